@@ -35,7 +35,7 @@ type Batch struct {
 	// tracked as a scan from its first to its last key. See kvpb.Header.
 	Coarse bool
 	// VisibleOnly restricts locking reads to the keys that the snapshot shows. For both, see kvpb.Header.
-	VisibleOnly, PassUpdates bool
+	VisibleOnly, IgnoreUpdates bool
 	// MaxKeys and TargetBytes limit the results of scans, as in kvpb.Header.
 	MaxKeys, TargetBytes int64
 	// GetBytes bounds a batch of Gets, as in kvpb.Header. The Gets that have a Resume are always the last ones.
@@ -173,7 +173,7 @@ func classify(requests []kvpb.Request) requestKinds {
 // header returns the header of the batch's KV requests.
 func (b *Batch) header() kvpb.Header {
 	return kvpb.Header{Wait: b.Wait, LockTimeout: b.LockTimeout, MaxKeys: b.MaxKeys, TargetBytes: b.TargetBytes,
-		GetBytes: b.GetBytes, VisibleOnly: b.VisibleOnly, IgnoreUpdates: b.PassUpdates}
+		GetBytes: b.GetBytes, VisibleOnly: b.VisibleOnly, IgnoreUpdates: b.IgnoreUpdates}
 }
 
 // plan lists the requests of a batch that must be sent to the ranges.

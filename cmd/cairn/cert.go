@@ -30,9 +30,9 @@ func certCommand() *cobra.Command {
   cairn cert client postgres
   cairn start-single-node --certs-dir=certs
 
-The first command creates a certificate authority (CA) in ./cairn-ca. Whoever has
+The first command creates a certificate authority (CA) in ./cairn-ca. Anyone with
 its key can become superuser, so keep it away from the nodes. The others write
-to ./certs. For several machines, give each node a directory of its own and
+to ./certs. For several machines, give each node its own directory and
 copy that to the machine:
 
   cairn cert node --certs-dir=db1 db1.example.org 10.0.0.1

@@ -19,7 +19,7 @@ import (
 	"github.com/cairndb/cairn/kv/kvpb"
 )
 
-// nodeIDs reads ids as they are given: apart or with commas.
+// nodeIDs parses node IDs, which may be separate arguments or separated by commas.
 func nodeIDs(arguments []string) ([]kvpb.NodeID, error) {
 	var ids []kvpb.NodeID
 	for _, a := range arguments {
@@ -27,7 +27,8 @@ func nodeIDs(arguments []string) ([]kvpb.NodeID, error) {
 			id, err := strconv.ParseInt(word, 10, 32)
 			if err != nil || id < 1 {
 				return nil, &node.HintError{
-					Err: fmt.Errorf("%q is no node's id", word), Hint: "ids are numbers, which cairn node ls shows",
+					Err:  fmt.Errorf("invalid node ID %q", word),
+					Hint: "node IDs are numbers; list them with: cairn node ls",
 				}
 			}
 			if !slices.Contains(ids, kvpb.NodeID(id)) {
@@ -43,23 +44,25 @@ func decommissionCommand() *cobra.Command {
 	wait := "all"
 	cmd := &cobra.Command{
 		Use:   "decommission ID… --host=RPCADDR",
-		Short: "Move all that nodes hold to others, for good",
-		Long: `Decommission nodes: their leases and replicas move to other nodes, and when none
-is left they are no part of the cluster any more and stop. A node that is dead
-can be decommissioned too; its replicas are made anew from the others.
-
-Until a node is empty it can be kept: cairn node recommission. Afterwards it can't
-come back; its machine can join as a new node with an empty store.
+		Short: "Move the data off nodes and remove them permanently",
+		Long: `Remove nodes from the cluster permanently. Their leases and replicas move to other
+nodes. When a node has no replicas left, it leaves the cluster and stops. A dead
+node can be decommissioned too. Its ranges are then re-replicated from the other
+nodes.
 
   cairn node decommission 4 5 --host=127.0.0.1:26357
 
-With --wait=all (the default) the command shows the progress and ends when the
-nodes are empty; leaving it with Ctrl-C stops nothing. With --wait=none it
-begins and ends at once; run it again to see how far it is, and to finish.`,
+Until a node is empty, "cairn node recommission" cancels the operation. After
+that, the machine can join again only as a new node with an empty store.
+
+With --wait=all (the default), the command shows its progress and returns when the
+nodes are empty. Interrupting it with Ctrl-C does not stop the decommissioning.
+With --wait=none, it returns immediately. Run it again to check the progress and
+to complete the operation.`,
 		Args: cobra.MinimumNArgs(1),
 		RunE: func(cmd *cobra.Command, arguments []string) error {
 			if wait != "all" && wait != "none" {
-				return fmt.Errorf("--wait=%s: it is all or none", wait)
+				return fmt.Errorf("--wait=%s: use all or none", wait)
 			}
 			ids, err := nodeIDs(arguments)
 			if err != nil {
@@ -83,7 +86,7 @@ begins and ends at once; run it again to see how far it is, and to finish.`,
 		},
 	}
 	connectionFlags(cmd, &connection)
-	cmd.Flags().StringVar(&wait, "wait", wait, "all: until the nodes are empty; none: only begin")
+	cmd.Flags().StringVar(&wait, "wait", wait, "all to wait until the nodes are empty, or none to return immediately")
 	return cmd
 }
 
@@ -113,20 +116,19 @@ func printMembers(out io.Writer, members []node.MemberStatus, rate string) {
 		}
 		silent := ""
 		if !m.Live && m.Membership != cluster.Decommissioned {
-			silent = ", does not answer"
+			silent = ", unreachable"
 		}
 		fmt.Fprintf(out, "node %d: %s%s, %d replicas left%s\n", m.ID, state, silent, m.Replicas, rate)
 	}
 }
 
-// When a decommissioning shows its progress, and when it says that there is none.
+// progressPause is the interval between progress checks. After standstill without progress, the command says so.
 const (
 	progressPause = time.Second
 	standstill    = 30 * time.Second
 )
 
-// waitEmpty shows the progress until the nodes are empty, and ends their
-// membership.
+// waitEmpty prints the progress until the nodes are empty, and then marks them as decommissioned.
 func waitEmpty(
 	ctx context.Context, out io.Writer, connection node.Connection, ids []kvpb.NodeID, members []node.MemberStatus,
 ) error {
@@ -139,7 +141,7 @@ func waitEmpty(
 			rate := ""
 			if done := first - left; done > 0 {
 				each := time.Since(began) / time.Duration(done)
-				rate = fmt.Sprintf(" (%.1f a second, about %s to go)", float64(done)/time.Since(began).Seconds(),
+				rate = fmt.Sprintf(" (%.1f per second, about %s remaining)", float64(done)/time.Since(began).Seconds(),
 					(each * time.Duration(left)).Round(time.Second))
 			}
 			printMembers(out, members, rate)
@@ -148,7 +150,7 @@ func waitEmpty(
 			moved = time.Now()
 			fmt.Fprintf(out, "nothing has moved for %s; %d replicas are left", standstill, left)
 			if stuck > 0 {
-				fmt.Fprintf(out, ", %d of ranges that have no quorum: start the nodes that don't answer", stuck)
+				fmt.Fprintf(out, ", %d of them in ranges that have no quorum: start the unreachable nodes", stuck)
 			}
 			fmt.Fprintln(out)
 		}
@@ -163,7 +165,7 @@ func waitEmpty(
 		}
 		select {
 		case <-ctx.Done():
-			fmt.Fprintln(out, "The nodes go on to be decommissioned; run the command again to see how far it is.")
+			fmt.Fprintln(out, "Decommissioning continues. Run the command again to see its progress.")
 			return nil
 		case <-time.After(progressPause):
 		}
@@ -186,9 +188,9 @@ func recommissionCommand() *cobra.Command {
 	var connection node.Connection
 	cmd := &cobra.Command{
 		Use:   "recommission ID… --host=RPCADDR",
-		Short: "Let nodes stay that are being decommissioned",
-		Long: `Recommission nodes that are being decommissioned and not empty yet: they stay, and
-get replicas and leases again.
+		Short: "Cancel the decommissioning of nodes",
+		Long: `Cancel the decommissioning of nodes that are not empty yet. They stay in the
+cluster and receive replicas and leases again.
 
   cairn node recommission 4 --host=127.0.0.1:26357`,
 		Args: cobra.MinimumNArgs(1),
@@ -202,7 +204,7 @@ get replicas and leases again.
 				return err
 			}
 			for _, m := range members {
-				fmt.Fprintf(cmd.OutOrStdout(), "node %d: stays, with %d replicas\n", m.ID, m.Replicas)
+				fmt.Fprintf(cmd.OutOrStdout(), "node %d: active, with %d replicas\n", m.ID, m.Replicas)
 			}
 			return nil
 		},

@@ -18,10 +18,10 @@ func demoCommand() *cobra.Command {
 	nodes := 3
 	cmd := &cobra.Command{
 		Use:   "demo [--nodes=3]",
-		Short: "Run a throw-away cluster in this process, with psql on it",
-		Long: `Start a cluster of several nodes in this process, on free loopback ports, and open
-psql on its first node if there is a psql. Everything is in memory and is gone
-when you leave.
+		Short: "Run a temporary in-memory cluster and connect psql to it",
+		Long: `Start a temporary cluster in this process, on free loopback ports, and connect
+psql to its first node if psql is installed. All data is kept in memory and is
+lost when the demo ends.
 
   cairn demo
   cairn demo --nodes=1`,
@@ -33,7 +33,7 @@ when you leave.
 			return demo(cmd.Context(), nodes)
 		},
 	}
-	cmd.Flags().IntVar(&nodes, "nodes", nodes, "how many nodes")
+	cmd.Flags().IntVar(&nodes, "nodes", nodes, "number of nodes")
 	return cmd
 }
 
@@ -52,15 +52,15 @@ func demo(ctx context.Context, count int) error {
 	signal.Notify(signals, syscall.SIGTERM, syscall.SIGINT)
 	psql, err := exec.LookPath("psql")
 	if err != nil {
-		fmt.Println("\nThere is no psql here (Debian: postgresql-client). Ctrl-C ends the demo.")
+		fmt.Println("\npsql is not installed (Debian package: postgresql-client). Ctrl-C ends the demo.")
 		<-signals
 		return nil
 	}
-	fmt.Print("\n\\q ends the demo; all its data goes with it.\n\n")
+	fmt.Print("\n\\q ends the demo and discards its data.\n\n")
 	shell := exec.CommandContext(ctx, psql, c.Nodes[0].URL())
 	shell.Stdin, shell.Stdout, shell.Stderr = os.Stdin, os.Stdout, os.Stderr
-	signal.Ignore(syscall.SIGINT) // psql's own
-	// How psql ended (a failing statement in a script, say) is psql's message, not ours.
+	signal.Ignore(syscall.SIGINT) // Ctrl-C is meant for psql.
+	// psql reports its own errors, such as a failed statement in a script.
 	_ = shell.Run()
 	return nil
 }

@@ -10,7 +10,7 @@ import (
 	"github.com/cairndb/cairn/kv/kvpb"
 )
 
-// drainPause is between two looks at a drain.
+// drainPause is the interval at which the command polls the progress of a drain.
 const drainPause = 200 * time.Millisecond
 
 func drainCommand() *cobra.Command {
@@ -18,20 +18,20 @@ func drainCommand() *cobra.Command {
 	timeout := time.Minute
 	cmd := &cobra.Command{
 		Use:   "drain [ID] --host=RPCADDR",
-		Short: "Send a node's clients and leases away before it is stopped",
-		Long: `Drain a node: it takes no new clients, lets those that are there end their
-transactions, and gives its leases to other nodes, so that stopping it afterwards
-disturbs nobody. Clients that are still there when --timeout is over are cut off.
-The node serves again after a restart.
+		Short: "Disconnect a node's clients and transfer its leases before a shutdown",
+		Long: `Prepare a node for shutdown. The node refuses new connections, lets open
+transactions finish, and transfers its leases to other nodes. Clients that are
+still connected after --timeout are disconnected. A drained node serves clients
+again after a restart.
 
-Without an id the node at --host itself drains.
+Without an ID, the node at --host is drained.
 
   cairn node drain --host=127.0.0.1:26357
   cairn node drain 2 --host=127.0.0.1:26357 --timeout=5m`,
 		Args: cobra.MaximumNArgs(1),
 		RunE: func(cmd *cobra.Command, arguments []string) error {
 			if timeout <= 0 {
-				return fmt.Errorf("--timeout=%s: it must be positive", timeout)
+				return fmt.Errorf("--timeout=%s: the timeout must be positive", timeout)
 			}
 			ids, err := nodeIDs(arguments)
 			if err != nil {
@@ -39,7 +39,7 @@ Without an id the node at --host itself drains.
 			}
 			id := kvpb.NodeID(0)
 			if len(ids) > 1 {
-				return fmt.Errorf("one node drains at a time, not %d", len(ids))
+				return fmt.Errorf("only one node can be drained at a time, but %d were given", len(ids))
 			} else if len(ids) == 1 {
 				id = ids[0]
 			}
@@ -73,6 +73,6 @@ Without an id the node at --host itself drains.
 		},
 	}
 	connectionFlags(cmd, &connection)
-	cmd.Flags().DurationVar(&timeout, "timeout", timeout, "how long clients may take to leave")
+	cmd.Flags().DurationVar(&timeout, "timeout", timeout, "how long to wait for clients to disconnect")
 	return cmd
 }

@@ -12,11 +12,12 @@ func initCommand() *cobra.Command {
 	var connection node.Connection
 	cmd := &cobra.Command{
 		Use:   "init --host=RPCADDR",
-		Short: "Make a waiting node the first of a new cluster",
-		Long: `Initialize a cluster, once in its life: the node at --host becomes its first
-node, and those that were started with it in their --join list join by themselves.
+		Short: "Initialize a new cluster",
+		Long: `Initialize a new cluster. Run this command once, after starting the nodes. The
+node at --host becomes the cluster's first node, and the nodes that have it in
+their --join list then join automatically.
 
-  cairn init --host=127.0.0.1:26258`,
+  cairn init --host=127.0.0.1:26357`,
 		Args: cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			clusterID, err := connection.Init(cmd.Context())
@@ -36,5 +37,5 @@ func connectionFlags(cmd *cobra.Command, c *node.Connection) {
 	f.StringVar(&c.Host, "host", node.DefaultConfig().RPCAddress, "RPC `address` of a node")
 	f.StringVar(&c.CertsDir, "certs-dir", "", "`directory` with the certificate of postgres, for a secure cluster")
 	f.BoolVar(&c.Insecure, "insecure", false,
-		"the cluster runs without TLS (the default where --certs-dir is not given)")
+		"connect without TLS (the default unless --certs-dir is given)")
 }

@@ -1,5 +1,4 @@
-// Command cairn is the whole of Cairn: the server and what manages it. Each
-// subcommand has a file of its own.
+// Command cairn is Cairn's server and its administration tool. Each subcommand is in its own file.
 package main
 
 import (
@@ -15,19 +14,19 @@ import (
 func main() {
 	root := &cobra.Command{
 		Use:   "cairn",
-		Short: "A distributed SQL database that any Postgres client can use",
-		Long: `Cairn is a distributed SQL database. Any Postgres client connects to any node;
-data is replicated to three nodes as soon as there are three, and survives the
-loss of one.
+		Short: "A distributed SQL database that is compatible with PostgreSQL",
+		Long: `Cairn is a distributed SQL database that is compatible with PostgreSQL. Clients
+can connect to any node. A cluster of three or more nodes keeps three replicas of
+all data and survives the loss of any one node.
 
-Try it on this machine, nothing is kept:
+Try a temporary cluster that keeps its data in memory:
   cairn demo
 
-Keep data, one node:
+Run a single node that keeps its data on disk:
   cairn start-single-node --insecure --store=./cairn-data
   psql postgresql://postgres@127.0.0.1:26257/postgres
 
-A cluster of three: see "cairn start --help".`,
+To run a cluster, see "cairn start --help".`,
 		SilenceUsage:  true,
 		SilenceErrors: true,
 		Version:       node.Version,

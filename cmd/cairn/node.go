@@ -15,17 +15,15 @@ import (
 func nodeCommand() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "node",
-		Short: "Show the cluster's nodes, let them rest or leave",
-		Long: `Show the cluster's nodes, let them rest or leave.
+		Short: "List, drain and decommission nodes",
+		Long: `List, drain and decommission the nodes of a cluster. For example:
 
-  cairn node ls              ids and addresses
-  cairn node status          health, ranges, leases and disk as well
-  cairn node drain           send a node's clients and leases away before it is stopped
-  cairn node decommission    move all that nodes hold to others, for good
-  cairn node recommission    let nodes stay that are being decommissioned`,
+  cairn node status --host=127.0.0.1:26357
+  cairn node drain 2 --host=127.0.0.1:26357
+  cairn node decommission 4 --host=127.0.0.1:26357`,
 	}
-	cmd.AddCommand(nodeListCommand("ls", "List the nodes' ids and addresses", false),
-		nodeListCommand("status", "Show the nodes' health, ranges, leases and disk", true),
+	cmd.AddCommand(nodeListCommand("ls", "List the IDs and addresses of the nodes", false),
+		nodeListCommand("status", "Show the health, ranges, leases and disk usage of the nodes", true),
 		drainCommand(), decommissionCommand(), recommissionCommand())
 	return cmd
 }
@@ -36,7 +34,7 @@ func nodeListCommand(use, short string, full bool) *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   use,
 		Short: short,
-		Long:  short + ", as the node at --host knows them.\n\n  cairn node " + use + " --host=127.0.0.1:26258",
+		Long:  short + ", as seen by the node at --host.\n\n  cairn node " + use + " --host=127.0.0.1:26357",
 		Args:  cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			nodes, err := connection.Nodes(cmd.Context())
@@ -73,7 +71,7 @@ func printNodes(w *tabwriter.Writer, nodes []cluster.Status, full bool) {
 		case n.Membership == cluster.Decommissioned:
 			state = "decommissioned"
 		case !n.Live:
-			state = fmt.Sprintf("silent for %s", n.Silent.Round(time.Second))
+			state = fmt.Sprintf("unreachable for %s", n.Silent.Round(time.Second))
 		case n.Draining:
 			state = "draining"
 		}

@@ -19,7 +19,7 @@ import (
 	"github.com/cairndb/cairn/kv/keys"
 )
 
-// recoverTimeout bounds the wait for the survivors to serve again.
+// recoverTimeout limits the wait for the surviving nodes to serve again.
 const recoverTimeout = 5 * time.Minute
 
 // recoverOptions are the flags of cairn recover.
@@ -38,7 +38,7 @@ func recoverCommand() *cobra.Command {
 writes may be lost. The command shows a plan and asks for confirmation.
 
 After the permanent loss of a majority of the nodes, start all nodes that are
-left and name one of them. They restart by themselves, and the lost nodes can
+left and name one of them. They restart automatically, and the lost nodes can
 never join again. If the lost nodes can be started, start them instead.
 
   cairn recover --host=127.0.0.1:26357

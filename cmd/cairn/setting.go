@@ -12,15 +12,17 @@ import (
 func settingCommand() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "setting",
-		Short: "Show and change what holds for the whole cluster",
-		Long: `Show and change what holds for the whole cluster:
+		Short: "Show and change cluster settings",
+		Long: `Show and change the settings that apply to the whole cluster:
 
-  replication_factor  how many nodes keep each piece of data: 3, 5, …
-  time_until_dead     how long a node is silent before its replicas are made anew
-  hold_version        on: an upgrade does not become final by itself
-  snapshot_rate       how fast a node sends ranges that move (52MiB/s): more repairs
-                      sooner, less leaves more to clients
-  follower_read_lag   how old a moment must be for any replica to answer reads of it
+  replication_factor  number of replicas of each range: 1, 3, 5 or 7 (default 3)
+  time_until_dead     how long a node can be unreachable before its ranges are
+                      re-replicated on other nodes (default 5m)
+  hold_version        if on, an upgrade is not finalized automatically (default off)
+  snapshot_rate       how fast a node sends snapshots of ranges; a higher rate repairs
+                      faster but slows down clients (default 52MiB/s)
+  follower_read_lag   how old a timestamp must be before any replica can serve
+                      reads at it (default 3s)
 
   cairn setting ls --host=127.0.0.1:26357
   cairn setting set replication_factor 5 --host=127.0.0.1:26357`,

@@ -17,7 +17,7 @@ import (
 	"github.com/cairndb/cairn/txn/hlc"
 )
 
-// drainTimeout is how long a node may take to leave after SIGTERM.
+// drainTimeout is how long a node may take to shut down after SIGTERM.
 const drainTimeout = 9 * time.Second
 
 // storeUmask makes the files of a store private to their owner.
@@ -28,25 +28,25 @@ func startCommand() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "start --store=DIR --join=RPCADDR,… (--insecure | --certs-dir=DIR)",
 		Short: "Start a node of a cluster",
-		Long: `Start a node. The first time, its store is empty and it waits for its cluster:
-it asks the --join addresses until one of them belongs to a cluster, or until
-"cairn init" makes this node the first of a new one. Afterwards the store knows
-its cluster, and --join only tells where to find it again.
+		Long: `Start a node. A node with an empty store waits until one of the --join addresses
+belongs to a cluster, and then joins it. To create a new cluster, start its nodes
+and run "cairn init" once. On later starts, the node uses --join only to find the
+other nodes.
 
-Three nodes on one machine, each in a terminal of its own:
+To run three nodes on one machine, start each in its own terminal:
 
   J=127.0.0.1:26357,127.0.0.1:26358,127.0.0.1:26359
   cairn start --insecure --store=n1 --listen=127.0.0.1:26257 --rpc=127.0.0.1:26357 --http=127.0.0.1:8080 --join=$J
   cairn start --insecure --store=n2 --listen=127.0.0.1:26258 --rpc=127.0.0.1:26358 --http=127.0.0.1:8081 --join=$J
   cairn start --insecure --store=n3 --listen=127.0.0.1:26259 --rpc=127.0.0.1:26359 --http=127.0.0.1:8082 --join=$J
 
-then, once:
+Then initialize the cluster and connect:
 
   cairn init --host=127.0.0.1:26357
   psql postgresql://postgres@127.0.0.1:26258/postgres
 
-SIGTERM (or Ctrl-C) drains the node and stops it within 10 seconds; a second
-signal stops it at once. No acknowledged write is lost either way. SIGHUP
+SIGTERM (or Ctrl-C) drains the node and stops it within 10 seconds. A second
+signal stops it immediately. No acknowledged write is lost in either case. SIGHUP
 reloads the certificates and --hba-file, and reopens --audit-log.
 
 For a secure cluster, see "cairn cert --help".`,
@@ -55,9 +55,9 @@ For a secure cluster, see "cairn cert --help".`,
 	}
 	commonFlags(cmd, &config)
 	cmd.Flags().StringVar(&config.AdvertiseRPC, "advertise-rpc", "",
-		"`address` by which other nodes reach --rpc, where that is another one (default: --rpc)")
+		"`address` at which other nodes reach this node, if it differs from --rpc")
 	cmd.Flags().StringSliceVar(&config.Join, "join", nil,
-		"RPC `addresses` of some nodes of the cluster, this one's may be among them")
+		"RPC `addresses` of some of the cluster's nodes, which may include this node")
 	return cmd
 }
 
@@ -66,13 +66,13 @@ func startSingleNodeCommand() *cobra.Command {
 	config.SingleNode = true
 	cmd := &cobra.Command{
 		Use:   "start-single-node (--insecure | --certs-dir=DIR) [--store=DIR]",
-		Short: "Start a cluster of one node",
-		Long: `Start a cluster that is this one node; it initializes itself the first time.
+		Short: "Start a single-node cluster",
+		Long: `Start a single-node cluster. It is initialized automatically on the first start.
 
   cairn start-single-node --insecure
   psql postgresql://postgres@127.0.0.1:26257/postgres
 
-Data is kept in --store; starting again with the same store finds it.`,
+The data is kept in the directory --store and is available after a restart.`,
 		Args: cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error { return run(cmd.Context(), config) },
 	}
@@ -82,41 +82,41 @@ Data is kept in --store; starting again with the same store finds it.`,
 
 func commonFlags(cmd *cobra.Command, c *node.Config) {
 	f := cmd.Flags()
-	f.StringVar(&c.StoreDir, "store", c.StoreDir, "`directory` of the node's data")
-	f.StringVar(&c.SQLAddress, "listen", c.SQLAddress, "`address` for Postgres clients")
-	f.StringVar(&c.RPCAddress, "rpc", c.RPCAddress, "`address` for the other nodes and for cairn's own commands")
+	f.StringVar(&c.StoreDir, "store", c.StoreDir, "`directory` for the node's data")
+	f.StringVar(&c.SQLAddress, "listen", c.SQLAddress, "`address` for PostgreSQL clients")
+	f.StringVar(&c.RPCAddress, "rpc", c.RPCAddress, "`address` for other nodes and for the cairn command")
 	f.StringVar(&c.HTTPAddress, "http", c.HTTPAddress, "`address` of /health and /metrics")
-	f.BoolVar(&c.Insecure, "insecure", false, "no TLS and no passwords; only on loopback addresses")
+	f.BoolVar(&c.Insecure, "insecure", false, "disable TLS and authentication (loopback addresses only)")
 	f.BoolVar(&c.InsecureRemote, "insecure-on-any-address", false,
-		"with --insecure: allow addresses that other machines reach; whoever reaches them is superuser")
+		"allow --insecure on non-loopback addresses; anyone who can connect is a superuser")
 	f.StringVar(&c.CertsDir, "certs-dir", "", "`directory` with ca.crt, node.crt and node.key; see cairn cert --help")
 	f.StringVar(&c.HBAFile, "hba-file", "",
 		"`file` of authentication rules in the format of pg_hba.conf (default: TLS with a certificate or a password)")
 	f.StringVar(&c.AuditLog, "audit-log", "",
 		"`file` for records of logins, schema changes and grants, in JSON (default: a secure node's own log)")
-	f.StringVar(&c.Locality, "locality", "", "where the node is, from wide to narrow: `region=…,zone=…`")
+	f.StringVar(&c.Locality, "locality", "",
+		"location of the node for replica placement, from wide to narrow: `region=…,zone=…`")
 	f.Var(&c.Ballast, "ballast",
-		"room that is kept on the disk, to be given back when it is full: a `size` (1GiB), or a share of the disk "+
-			"(1%) up to 256MiB")
+		"`size` of the ballast file, which is deleted to free space if the disk fills up: bytes (1GiB), or "+
+			"a percentage of the disk, capped at 256MiB")
 	f.Var(&c.Cache, "cache",
-		"memory for cached data: a `size` (256MiB) or a share of the machine's memory (25%); below 512MiB, what is "+
-			"buffered on its way to the disk and to other nodes is bounded more narrowly too")
+		"`size` of the block cache, in bytes (256MiB) or as a percentage of memory; below 512MiB, "+
+			"memtables and replication buffers are smaller too")
 	f.Var(&c.MaxSQLMemory, "max-sql-memory",
-		"memory that queries may use together: a `size` or a share; what has no room there goes to the disk")
+		"total `size` of query memory, in bytes or as a percentage of memory; larger queries spill to disk")
 	f.Var(&c.MaxSQLDisk, "max-sql-disk",
-		"room on the store's disk for the rows of queries that have none in memory: a `size` or a share of the disk; "+
-			"beyond it they fail with 53400")
+		"total `size` of the temporary files of queries that spill, in bytes or as a percentage of the disk; "+
+			"queries that exceed it fail with 53400")
 	f.DurationVar(&c.MaxOffset, "max-offset", c.MaxOffset,
-		"largest difference between the nodes' clocks; the same on all nodes")
-	// For tests: the machine's clock as another one would show it.
+		"maximum clock offset between nodes; must be the same on all nodes")
+	// Tests use this flag to simulate clock skew.
 	f.Var((*clockOffset)(&c.Clock), "clock-offset", "`duration` by which the node's clock differs from the machine's")
 	_ = f.MarkHidden("clock-offset")
-	f.StringVar(&c.LogFormat, "log-format", c.LogFormat, "human or json")
-	f.StringVar(&c.LogLevel, "log-level", c.LogLevel, "debug, info, warn or error")
+	f.StringVar(&c.LogFormat, "log-format", c.LogFormat, "log format: human or json")
+	f.StringVar(&c.LogLevel, "log-level", c.LogLevel, "minimum log level: debug, info, warn or error")
 }
 
-// clockOffset is a physical clock as a flag: a duration, by which it is ahead of
-// the machine's.
+// clockOffset is a flag value that shifts the system clock by a duration.
 type clockOffset hlc.PhysicalClock
 
 // Set implements pflag.Value.
@@ -135,7 +135,7 @@ func (*clockOffset) String() string { return "" }
 // Type implements pflag.Value.
 func (*clockOffset) Type() string { return "duration" }
 
-// run starts a node and keeps it until a signal comes.
+// run starts a node and runs it until it receives a signal, fails or is decommissioned.
 func run(ctx context.Context, config node.Config) error {
 	logger, err := node.NewLogger(os.Stderr, config.LogFormat, config.LogLevel)
 	if err != nil {
@@ -143,7 +143,7 @@ func run(ctx context.Context, config node.Config) error {
 	}
 	config.Logger = logger
 	config.Fatal = func(err error) {
-		logger.Error("the node ends at once", "error", restartIfAsked(err, logger))
+		logger.Error("fatal error; exiting", "error", restartIfAsked(err, logger))
 		os.Exit(1)
 	}
 	syscall.Umask(storeUmask)
@@ -154,8 +154,7 @@ func run(ctx context.Context, config node.Config) error {
 	signal.Notify(reload, syscall.SIGHUP)
 	config.Reload = reload
 
-	// A signal during the start (a node may wait for its cluster for long)
-	// abandons the start.
+	// A node can wait for its cluster indefinitely, so a signal must be able to cancel the start.
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
 	started := make(chan error, 1)
@@ -184,9 +183,9 @@ func run(ctx context.Context, config node.Config) error {
 	case s := <-signals:
 		logger.Info("draining", "signal", s.String())
 	case <-n.Left():
-		// Whoever decommissioned it through this very node gets an answer first.
+		// If the decommission command is connected to this node, let it receive its response.
 		time.Sleep(time.Second)
-		logger.Info("this node was decommissioned; stopping", "hint", "its store is not needed any more")
+		logger.Info("this node was decommissioned; stopping", "hint", "its store can be deleted")
 	case err := <-n.Failed():
 		return restartIfAsked(err, logger)
 	}
@@ -201,11 +200,11 @@ func run(ctx context.Context, config node.Config) error {
 		}
 		logger.Info("stopped")
 	case s := <-signals:
-		logger.Warn("second signal: leaving at once", "signal", s.String())
+		logger.Warn("received a second signal; exiting immediately", "signal", s.String())
 		os.Exit(1)
 	case <-time.After(drainTimeout + 500*time.Millisecond):
-		// The store is crash-safe, so leaving in the middle loses nothing.
-		slog.Warn("drain took too long; leaving")
+		// The store is crash-safe, so exiting now loses nothing.
+		slog.Warn("drain timed out; exiting")
 		os.Exit(1)
 	}
 	return nil

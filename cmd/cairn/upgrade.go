@@ -11,14 +11,14 @@ import (
 func upgradeCommand() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "upgrade",
-		Short: "Show or finish a cluster's upgrade to a newer version",
-		Long: `A cluster is upgraded node by node: stop a node, start it with the new binary, wait
-until it is ready, go on to the next. While nodes with both binaries run, they
-understand each other, and each may still go back. When the last one runs the new
-binary the upgrade becomes final by itself within seconds: older binaries are
-refused from then on.
+		Short: "Show or finalize a cluster upgrade",
+		Long: `Upgrade a cluster one node at a time: stop a node, start it with the new binary,
+and wait until it is ready. Old and new binaries can run together, and any node
+can be downgraded during that time. A few seconds after the last node has been
+upgraded, the upgrade is finalized automatically and older binaries are rejected.
 
-To look at the new binaries first, hold the upgrade before the last node:
+To evaluate the new release before finalizing it, hold the upgrade before you
+upgrade the last node:
 
   cairn setting set hold_version on --host=…
   cairn upgrade status --host=…
@@ -32,8 +32,8 @@ func upgradeStatusCommand() *cobra.Command {
 	var connection node.Connection
 	cmd := &cobra.Command{
 		Use:   "status",
-		Short: "Show how far the upgrade is",
-		Long:  "Show the cluster's version and what an upgrade waits for.",
+		Short: "Show the status of an upgrade",
+		Long:  "Show the cluster version and anything that prevents an upgrade from being finalized.",
 		Args:  cobra.NoArgs,
 		RunE:  func(cmd *cobra.Command, _ []string) error { return showUpgrade(cmd, connection) },
 	}
@@ -50,13 +50,13 @@ func showUpgrade(cmd *cobra.Command, connection node.Connection) error {
 	fmt.Fprintf(out, "The cluster has version %d, the node's binary %d.\n", s.Version, s.Binary.Own)
 	switch {
 	case s.Version >= s.Binary.Own:
-		fmt.Fprintln(out, "There is nothing to finish.")
+		fmt.Fprintln(out, "There is no upgrade to finalize.")
 	case s.Obstacle != "":
-		fmt.Fprintf(out, "The upgrade waits: %s.\n", s.Obstacle)
+		fmt.Fprintf(out, "The upgrade cannot be finalized yet: %s.\n", s.Obstacle)
 	case s.Held:
-		fmt.Fprintln(out, "The upgrade is held (hold_version); cairn upgrade finalize makes it final.")
+		fmt.Fprintln(out, "The upgrade is held by hold_version. To finalize it, run: cairn upgrade finalize")
 	default:
-		fmt.Fprintln(out, "The upgrade is about to become final.")
+		fmt.Fprintln(out, "The upgrade is being finalized.")
 	}
 	return nil
 }
@@ -65,8 +65,8 @@ func upgradeFinalizeCommand() *cobra.Command {
 	var connection node.Connection
 	cmd := &cobra.Command{
 		Use:   "finalize",
-		Short: "Let a held upgrade become final",
-		Long:  "Take hold_version back, so that the upgrade becomes final as soon as all nodes run the new binary.",
+		Short: "Finalize an upgrade that is being held",
+		Long:  "Turn hold_version off, so that the upgrade is finalized as soon as all nodes run the new binary.",
 		Args:  cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			if _, err := connection.Settings(cmd.Context(), "hold_version", "off"); err != nil {

@@ -18,20 +18,15 @@ import (
 func workloadCommand() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "workload",
-		Short: "Load known benchmarks' tables into a server and run their transactions",
-		Long: `Load the tables of a known benchmark and run its transactions, against Cairn or
-anything else that speaks Postgres' protocol:
+		Short: "Load and run the YCSB, TPC-C and TPC-H benchmarks",
+		Long: `Load and run standard benchmarks against Cairn or any other server that
+implements the PostgreSQL protocol:
 
-  ycsb  single rows of a large table, of which few are asked for often; six mixes:
-          a  half reads, half updates       d  reads of the newest rows, 5% inserts
-          b  5% updates                     e  scans of up to 100 rows, 5% inserts
-          c  reads only                     f  half of them read, then change in one transaction
-  tpcc  clients of wholesale warehouses enter, pay, deliver and look after orders:
-        the five transactions of TPC-C in its mix, without its waiting times
-  tpch  the 22 questions that TPC-H asks about the orders of a few years: large scans,
-        joins and aggregates
+  ycsb  reads and updates of single rows with skewed access, in six mixes
+  tpcc  the five order-processing transactions of TPC-C, without wait times
+  tpch  the 22 analytical queries of TPC-H
 
-First the tables, then as many runs as you like:
+Load a workload's tables once, and then run it any number of times:
 
   cairn workload init ycsb --url=postgresql://postgres@127.0.0.1:26257/postgres
   cairn workload run ycsb --mix=a --clients=8 --duration=30s
@@ -43,27 +38,26 @@ First the tables, then as many runs as you like:
   cairn workload init tpch --scale=0.1
   cairn workload run tpch --queries=1,6
 
-A transaction that meets another one (40001, 40P01) is run again, as programs
-should do it too (package txn/retry); its latency includes that. Any other error
-ends the run.`,
+A transaction that fails with 40001 or 40P01 is retried, and its latency includes
+the retries. Any other error ends the run.`,
 	}
 	initialize := &cobra.Command{
 		Use:   "init",
-		Short: "Make a workload's tables and fill them",
-		Long:  "Make a workload's tables and fill them. Tables of the same names are dropped before.",
+		Short: "Create and load a workload's tables",
+		Long:  "Create and load a workload's tables. Existing tables with the same names are dropped first.",
 	}
 	run := &cobra.Command{
 		Use:   "run",
-		Short: "Run a workload's transactions and tell how long they took",
-		Long: `Run a workload's transactions on tables that "cairn workload init" has made. Each
-second a line tells how it goes; a table at the end has the median, the 95th and
-the 99th percentile of each kind of transaction. Ctrl-C ends the run earlier.`,
+		Short: "Run a workload and report its throughput and latency",
+		Long: `Run a workload on the tables that "cairn workload init" has created. The command
+prints its progress every second. At the end it prints the median, 95th and 99th
+percentile latency of each kind of transaction. Ctrl-C ends the run early.`,
 	}
 	check := &cobra.Command{
 		Use:   "check",
-		Short: "Look whether a workload's tables agree with each other",
-		Long: "Look whether a workload's tables agree with each other, as transactions promise. Nobody may change " +
-			"them meanwhile.",
+		Short: "Check the consistency of a workload's tables",
+		Long: "Check the invariants that a workload's transactions must preserve. The tables must not be modified " +
+			"during the check.",
 	}
 	initialize.AddCommand(initYCSBCommand(), initTPCCCommand(), initTPCHCommand())
 	run.AddCommand(runYCSBCommand(), runTPCCCommand(), runTPCHCommand())
@@ -74,8 +68,7 @@ the 99th percentile of each kind of transaction. Ctrl-C ends the run earlier.`,
 
 const defaultWorkloadURL = "postgresql://postgres@127.0.0.1:26257/postgres"
 
-// workloadAction runs do with connections to the server that --url names, until
-// it ends or is interrupted.
+// workloadAction makes cmd call do with a connection pool for --url. The context ends on SIGINT or SIGTERM.
 func workloadAction(
 	cmd *cobra.Command, connections func() int, do func(context.Context, *pgxpool.Pool) error,
 ) *cobra.Command {
@@ -94,7 +87,7 @@ func workloadAction(
 	return cmd
 }
 
-// initAction loads a workload's tables.
+// initAction makes cmd load a workload's tables.
 func initAction(cmd *cobra.Command, load func(context.Context, *pgxpool.Pool, func(string)) error) *cobra.Command {
 	return workloadAction(cmd, func() int { return 2 * runtime.NumCPU() },
 		func(ctx context.Context, pool *pgxpool.Pool) error {
@@ -107,19 +100,20 @@ func initAction(cmd *cobra.Command, load func(context.Context, *pgxpool.Pool, fu
 		})
 }
 
-// runAction runs a workload, which choose may change the options for.
+// runAction makes cmd run the workload that choose returns. choose may modify the options.
 func runAction(
 	cmd *cobra.Command, clients int, choose func(*workload.Options) (workload.Workload, error),
 ) *cobra.Command {
 	o := workload.Options{}
 	f := cmd.Flags()
-	f.IntVar(&o.Clients, "clients", clients, "how many clients work at once, each on a connection of its own")
-	f.DurationVar(&o.Duration, "duration", 10*time.Second, "how long they work")
-	f.Int64Var(&o.Transactions, "transactions", 0, "end after this many transactions of all clients instead")
-	f.Uint64Var(&o.Seed, "seed", 1, "what the clients draw their work from")
+	f.IntVar(&o.Clients, "clients", clients, "number of concurrent clients, each with its own connection")
+	f.DurationVar(&o.Duration, "duration", 10*time.Second, "duration of the run")
+	f.Int64Var(&o.Transactions, "transactions", 0,
+		"stop after this many transactions in total, instead of after --duration")
+	f.Uint64Var(&o.Seed, "seed", 1, "random seed")
 	return workloadAction(cmd, func() int { return o.Clients }, func(ctx context.Context, pool *pgxpool.Pool) error {
 		if o.Clients < 1 || o.Transactions < 0 || o.Transactions == 0 && o.Duration <= 0 {
-			return errors.New("--clients, and --duration or --transactions, must be more than nothing")
+			return errors.New("--clients and either --duration or --transactions must be positive")
 		}
 		w, err := choose(&o)
 		if err != nil {
@@ -139,10 +133,10 @@ func initYCSBCommand() *cobra.Command {
 	rows := 100_000
 	cmd := &cobra.Command{
 		Use:   "ycsb [--rows=N]",
-		Short: "Make YCSB's table",
-		Long:  "Make YCSB's table, usertable: rows of ten columns with 100 letters each.",
+		Short: "Create and load the YCSB table",
+		Long:  "Create and load the YCSB table, usertable. Each row has ten columns of 100 characters.",
 	}
-	cmd.Flags().IntVar(&rows, "rows", rows, "how many rows of 1 kB")
+	cmd.Flags().IntVar(&rows, "rows", rows, "number of rows, of 1 kB each")
 	return initAction(cmd, func(ctx context.Context, pool *pgxpool.Pool, _ func(string)) error {
 		return workload.LoadYCSB(ctx, pool, rows)
 	})
@@ -155,9 +149,9 @@ func runYCSBCommand() *cobra.Command {
 		Short: "Run one of YCSB's six mixes",
 		Long: `Run one of YCSB's six mixes of operations on usertable:
 
-  a  half reads, half updates       d  reads of the newest rows, 5% inserts
-  b  5% updates                     e  scans of up to 100 rows, 5% inserts
-  c  reads only                     f  half of them read, then change in one transaction`,
+  a  50% reads, 50% updates       d  95% reads of recent rows, 5% inserts
+  b  95% reads, 5% updates        e  95% scans of up to 100 rows, 5% inserts
+  c  only reads                   f  50% reads, 50% read-modify-writes`,
 	}
 	cmd.Flags().StringVar(&mix, "mix", mix, "a `letter` from a to f")
 	return runAction(cmd, 8, func(*workload.Options) (workload.Workload, error) { return workload.NewYCSB(mix) })
@@ -167,16 +161,16 @@ func initTPCCCommand() *cobra.Command {
 	scale := workload.SpecifiedTPCC(10)
 	cmd := &cobra.Command{
 		Use:   "tpcc [--warehouses=10]",
-		Short: "Make TPC-C's nine tables",
-		Long: `Make TPC-C's nine tables: warehouse, district, customer, history, orders, new_order,
-order_line, item and stock. A warehouse has half a million rows. With less than
-the specified customers and items it is no TPC-C, but quick to try.`,
+		Short: "Create and load the TPC-C tables",
+		Long: `Create and load TPC-C's nine tables: warehouse, district, customer, history, orders,
+new_order, order_line, item and stock. Each warehouse has half a million rows.
+Fewer customers and items load faster, but do not conform to the specification.`,
 	}
 	f := cmd.Flags()
-	f.IntVar(&scale.Warehouses, "warehouses", scale.Warehouses, "how many warehouses")
+	f.IntVar(&scale.Warehouses, "warehouses", scale.Warehouses, "number of warehouses")
 	f.IntVar(&scale.Customers, "customers", scale.Customers,
-		"how many customers each of a warehouse's ten districts has")
-	f.IntVar(&scale.Items, "items", scale.Items, "how many items there are, and each warehouse has")
+		"number of customers in each of a warehouse's ten districts")
+	f.IntVar(&scale.Items, "items", scale.Items, "number of items that each warehouse stocks")
 	return initAction(cmd, func(ctx context.Context, pool *pgxpool.Pool, say func(string)) error {
 		return workload.LoadTPCC(ctx, pool, scale, say)
 	})
@@ -186,9 +180,9 @@ func runTPCCCommand() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "tpcc",
 		Short: "Run TPC-C's five transactions",
-		Long: `Run TPC-C's five transactions in the specified mix, without the times that its users
-take to type and think. Clients are spread over the warehouses. The rate of new
-orders a minute is what TPC-C calls tpmC.`,
+		Long: `Run TPC-C's five transactions in the specified mix, without keying and think
+times. The clients are distributed over the warehouses. The number of new orders
+per minute corresponds to TPC-C's metric tpmC.`,
 	}
 	return runAction(cmd, 8, func(*workload.Options) (workload.Workload, error) { return &workload.TPCC{}, nil })
 }
@@ -197,12 +191,13 @@ func initTPCHCommand() *cobra.Command {
 	scale := 1.0
 	cmd := &cobra.Command{
 		Use:   "tpch [--scale=1]",
-		Short: "Make TPC-H's eight tables",
-		Long: `Make TPC-H's eight tables, with their keys and indexes on what refers to others:
-region, nation, part, supplier, partsupp, customer, orders and lineitem. At scale 1
-they have 8.7 million rows and take about a gigabyte. The rows are always the same.`,
+		Short: "Create and load the TPC-H tables",
+		Long: `Create and load TPC-H's eight tables: region, nation, part, supplier, partsupp,
+customer, orders and lineitem. They have primary keys and indexes on their foreign
+keys. At scale 1 they have 8.7 million rows and take about 1 GB. The data is
+deterministic.`,
 	}
-	cmd.Flags().Float64Var(&scale, "scale", scale, "how large the tables are: a multiple of 0.01")
+	cmd.Flags().Float64Var(&scale, "scale", scale, "scale factor, a multiple of 0.01")
 	return initAction(cmd, func(ctx context.Context, pool *pgxpool.Pool, say func(string)) error {
 		return workload.LoadTPCH(ctx, pool, scale, say)
 	})
@@ -213,11 +208,11 @@ func runTPCHCommand() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "tpch [--queries=all]",
 		Short: "Run TPC-H's queries",
-		Long: `Run TPC-H's queries, each once unless --duration or --transactions ask for more,
-with the parameters that the specification has for validation.`,
+		Long: `Run TPC-H's queries with the specification's validation parameters. Each query
+runs once unless --duration or --transactions is given.`,
 	}
-	cmd.Flags().StringVar(&queries, "queries", queries, "`numbers` from 1 to 22 with commas between them")
-	cmd.Flags().BoolVar(&drawn, "drawn", drawn, "draw the parameters instead, others for each query")
+	cmd.Flags().StringVar(&queries, "queries", queries, "comma-separated query `numbers` from 1 to 22")
+	cmd.Flags().BoolVar(&drawn, "drawn", drawn, "use random parameters for each execution")
 	return runAction(cmd, 1, func(o *workload.Options) (workload.Workload, error) {
 		numbers, err := workload.TPCHNumbers(queries)
 		if err != nil {
@@ -233,9 +228,9 @@ with the parameters that the specification has for validation.`,
 func checkTPCCCommand() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "tpcc",
-		Short: "Look whether TPC-C's twelve conditions of consistency hold",
-		Long: `Look whether the twelve conditions of consistency of TPC-C's specification (clause
-3.3.2) hold. Nobody may change the tables meanwhile.`,
+		Short: "Check TPC-C's twelve consistency conditions",
+		Long: `Check the twelve consistency conditions of the TPC-C specification (clause 3.3.2).
+The tables must not be modified during the check.`,
 	}
 	return workloadAction(cmd, func() int { return 1 }, func(ctx context.Context, pool *pgxpool.Pool) error {
 		return workload.CheckTPCC(ctx, pool, func(holds string) { fmt.Fprintln(cmd.OutOrStdout(), holds) })

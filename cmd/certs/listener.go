@@ -53,7 +53,7 @@ func (l *listener) run() {
 			return
 		}
 		if err != nil {
-			// The caller of Accept decides whether to go on, and how long to pause.
+			// The caller of Accept decides whether to continue and how long to pause.
 			if !l.deliver(accepted{err: err}) {
 				return
 			}

@@ -1,10 +1,9 @@
-// Package console is a node's HTTP face for operators: /health for load
-// balancers and /metrics for Prometheus.
+// Package console serves a node's HTTP endpoints: /health for load balancers and /metrics for Prometheus.
 //
 //	GET /health          200 while the process runs
-//	GET /health?ready=1  200 while the node serves clients and its ranges have a quorum, otherwise 503 and why
-//	GET /metrics         what Registry collects, in Prometheus' text format
-//	GET /debug/pprof/    Go's profiles of the process: CPU, heap, goroutines, …; only for an administrator
+//	GET /health?ready=1  200 if the node serves clients and its ranges have a quorum; otherwise 503 and the reason
+//	GET /metrics         the registry's metrics in Prometheus's text format
+//	GET /debug/pprof/    Go's runtime profiles; only for an administrator
 package console
 
 import (
@@ -29,7 +28,7 @@ type Health struct {
 	Ready bool `json:"ready"`
 	// Reason says why the node is not ready.
 	Reason string `json:"reason,omitempty"`
-	// UnreachableNodes are the IDs of the cluster's members that the node does not hear from.
+	// UnreachableNodes lists the IDs of the members whose heartbeats the node does not receive.
 	UnreachableNodes []int `json:"unreachableNodes,omitempty"`
 }
 
@@ -45,7 +44,7 @@ func NewHandler(
 		if !h.Ready && r.FormValue("ready") == "1" {
 			w.WriteHeader(http.StatusServiceUnavailable)
 		}
-		// The client may be gone: nobody is left to be told.
+		// An error means that the client has disconnected.
 		_ = json.NewEncoder(w).Encode(h)
 	})
 	for name, page := range map[string]http.HandlerFunc{

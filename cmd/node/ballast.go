@@ -9,22 +9,20 @@ import (
 	"github.com/cockroachdb/pebble/v2/vfs"
 )
 
-// ballast is a file in the store that takes room on the disk only to give it
-// back: when others have filled the disk, or this node has in spite of its
-// reserve, removing it lets the node start, flush, compact and delete. It is made
-// anew when there is room again.
+// ballast is a file that reserves disk space. If the disk fills up, deleting the file lets the node start, flush,
+// compact and delete data. The file is created again when there is enough free space.
 type ballast struct {
 	fs     vfs.FS
 	path   string
-	size   Size // of the disk, where it is a share
+	size   Size // a percentage refers to the disk's capacity
 	logger *slog.Logger
-	// tried is when it was last made; failing is not repeated at once.
+	// tried is the time of the last attempt to create the file.
 	tried time.Time
 }
 
-// Bounds of the ballast: a share of the disk is at most maxBallastBytes; it is
-// given back when the room on the disk is less than a share of the reserve, and
-// made where so many times the reserve stays.
+// A ballast size that is given as a percentage is capped at maxBallastBytes. The file is deleted when the free space
+// falls below 1/ballastNeedShare of the disk reserve. It is created if ballastMakeFactor times the reserve would remain
+// free, at most once per ballastPause.
 const (
 	maxBallastBytes   = 256 << 20
 	ballastNeedShare  = 4
@@ -36,7 +34,7 @@ func newBallast(fs vfs.FS, dir string, size Size, logger *slog.Logger) *ballast 
 	return &ballast{fs: fs, path: fs.PathJoin(dir, "ballast"), size: size, logger: logger}
 }
 
-// keep makes, keeps or gives back the ballast, as the room on the disk asks for.
+// keep creates or deletes the ballast file according to the free disk space.
 func (b *ballast) keep(now time.Time, availableBytes, capacityBytes int64) {
 	wanted := b.size.bytes
 	if b.size.percent > 0 {
@@ -48,19 +46,19 @@ func (b *ballast) keep(now time.Time, availableBytes, capacityBytes int64) {
 	switch {
 	case present && (availableBytes < reserve/ballastNeedShare || wanted <= 0):
 		if err := b.fs.Remove(b.path); err != nil {
-			b.logger.Error("the ballast can't be given back", "path", b.path, "error", err)
+			b.logger.Error("failed to delete the ballast file", "path", b.path, "error", err)
 			return
 		}
 		if wanted > 0 {
 			b.logger.Error(
-				"the disk is full: the ballast is given back, so that data can be deleted; make room, it is the last",
+				"the disk is full; deleted the ballast file, which was the last reserve; free disk space now",
 				"path", b.path, "availableBytes", availableBytes)
 		}
 	case errors.Is(err, fs.ErrNotExist) && wanted > 0 && availableBytes > ballastMakeFactor*reserve+wanted &&
 		now.Sub(b.tried) > ballastPause:
 		b.tried = now
 		if err := b.make(wanted); err != nil {
-			b.logger.Warn("no ballast could be made", "path", b.path, "error", err)
+			b.logger.Warn("failed to create the ballast file", "path", b.path, "error", err)
 			_ = b.fs.Remove(b.path)
 		}
 	}
@@ -71,7 +69,7 @@ func (b *ballast) make(size int64) error {
 	if err != nil {
 		return err
 	}
-	// A file system that can't allocate gets zeros written.
+	// If the file system cannot preallocate, write zeros.
 	if err = f.Preallocate(0, size); err != nil {
 		zeros := make([]byte, 1<<20)
 		for err = nil; size > 0 && err == nil; size -= int64(len(zeros)) {

@@ -9,7 +9,7 @@ import (
 	"github.com/cockroachdb/pebble/v2/vfs"
 )
 
-func TestBallastIsGivenBackAndMadeAnew(t *testing.T) {
+func TestBallastIsDeletedAndRecreated(t *testing.T) {
 	dir := t.TempDir()
 	b := newBallast(vfs.Default, dir, Bytes(3<<20), slog.New(slog.DiscardHandler))
 	now := time.Now()

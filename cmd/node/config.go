@@ -19,21 +19,21 @@ import (
 	"github.com/cairndb/cairn/txn/hlc"
 )
 
-// Version is Cairn's version; the build sets it.
+// Version is Cairn's release version. The Makefile sets it with a linker flag.
 var Version = "unknown"
 
-// Config is what a node is started with. DefaultConfig has the defaults that
-// the commands show.
+// Config is the configuration of a node. Most fields correspond to flags of "cairn start". DefaultConfig returns the
+// defaults.
 type Config struct {
 	StoreDir    string
 	SQLAddress  string
 	RPCAddress  string
 	HTTPAddress string
-	// AdvertiseRPC is how other nodes reach RPCAddress; empty: as it is.
+	// AdvertiseRPC is the address at which other nodes reach this one. If it is empty, they use RPCAddress.
 	AdvertiseRPC string
-	// Join are RPC addresses of nodes of the cluster. Empty for a single node.
+	// Join lists the RPC addresses of some of the cluster's nodes. It is empty for a single node.
 	Join []string
-	// SingleNode initializes a new store as a cluster of its own.
+	// SingleNode makes a node with an empty store initialize its own cluster.
 	SingleNode bool
 
 	Insecure       bool
@@ -43,9 +43,9 @@ type Config struct {
 	AuditLog       string // the file for audit records; if empty, a secure node writes them to Logger
 	Locality       string // tiers, see allocator.ParseLocality
 	Cache          Size
-	Ballast        Size // room on the disk, see ballast; a share is the disk's
+	Ballast        Size // size of the ballast file; a percentage refers to the disk
 	MaxSQLMemory   Size
-	MaxSQLDisk     Size // for the rows of queries that have no room in memory; a share is the disk's
+	MaxSQLDisk     Size // limit for spilled temporary files; a percentage refers to the disk
 	MaxOffset      time.Duration
 	LogFormat      string
 	LogLevel       string
@@ -53,20 +53,18 @@ type Config struct {
 	Logger *slog.Logger
 	// Reload makes the node read its certificates and rules again, and reopen its audit log. It may be nil.
 	Reload <-chan os.Signal
-	// Binary is what this binary can live with; version.This if zero.
+	// Binary is the range of cluster versions that the node supports. Zero means version.This.
 	Binary version.Binary
-	// Fatal ends the process where the store can't be written any more, see
-	// engine.Options; nil: it panics.
+	// Fatal ends the process if the store cannot be written. If it is nil, the node panics. See engine.Options.
 	Fatal func(error)
-	// FS holds the store; the machine's file system if nil.
+	// FS is the file system of the store. Nil means the operating system's.
 	FS vfs.FS
-	// Clock is the physical clock; the machine's if nil.
+	// Clock is the physical clock. Nil means the system clock.
 	Clock hlc.PhysicalClock
-	// Listen and Dial are the network; the machine's (TCP) if nil.
+	// Listen and Dial provide the network. Nil means TCP.
 	Listen func(address string) (net.Listener, error)
 	Dial   rpc.DialFunc
-	// Transport, if set, stands between the store and the transport of Raft's
-	// messages: simulations lose, double and reorder them there.
+	// Transport, if set, wraps the Raft transport. Simulations use it to drop, duplicate and reorder messages.
 	Transport func(raftstore.Transport) raftstore.Transport
 }
 
@@ -87,7 +85,7 @@ func DefaultConfig() Config {
 	}
 }
 
-// HintError is an error with what to do about it.
+// HintError is an error with advice for the operator.
 type HintError struct {
 	Err  error
 	Hint string
@@ -102,7 +100,7 @@ func hint(err error, format string, args ...any) error {
 	return &HintError{Err: err, Hint: fmt.Sprintf(format, args...)}
 }
 
-// validate checks what can be checked before anything is opened.
+// validate checks the configuration without opening any files or sockets.
 func (c *Config) validate() error {
 	if c.Insecure == (c.CertsDir != "") {
 		return hint(fmt.Errorf("either --insecure or --certs-dir is needed"),
@@ -111,8 +109,8 @@ func (c *Config) validate() error {
 	}
 	if !c.SingleNode && len(c.Join) == 0 {
 		return hint(fmt.Errorf("--join is needed"),
-			"name RPC addresses of the cluster's nodes (this one's own will do for the first); for a cluster of one "+
-				"node there is: cairn start-single-node")
+			"list the RPC addresses of the cluster's nodes (the first node may list its own); to run a single "+
+				"node, use: cairn start-single-node")
 	}
 	for _, a := range []struct{ flag, address string }{
 		{"--listen", c.SQLAddress}, {"--rpc", c.RPCAddress}, {"--http", c.HTTPAddress},
@@ -127,7 +125,7 @@ func (c *Config) validate() error {
 		}
 		if c.Insecure && !c.InsecureRemote && !isLoopback(host) {
 			return hint(fmt.Errorf("%s=%s: --insecure listens on loopback addresses only", a.flag, a.address),
-				"use --certs-dir, or say --insecure-on-any-address if everyone who reaches %s may be superuser",
+				"use --certs-dir, or add --insecure-on-any-address if anyone who can reach %s may be a superuser",
 				a.address)
 		}
 	}
@@ -137,8 +135,8 @@ func (c *Config) validate() error {
 				"for example --advertise-rpc=db1.example.org:26357")
 		}
 	} else if host, _, _ := net.SplitHostPort(c.RPCAddress); !c.SingleNode && isUnspecified(host) {
-		return hint(fmt.Errorf("--rpc=%s: other nodes can't reach this one by that", c.RPCAddress),
-			"say how they do with --advertise-rpc=HOST:PORT, or listen on one address")
+		return hint(fmt.Errorf("--rpc=%s: other nodes cannot connect to a wildcard address", c.RPCAddress),
+			"give this node's address with --advertise-rpc=HOST:PORT, or listen on a specific address")
 	}
 	if _, err := allocator.ParseLocality(c.Locality); err != nil {
 		return fmt.Errorf("--locality: %w", err)
@@ -149,7 +147,7 @@ func (c *Config) validate() error {
 	return nil
 }
 
-// isUnspecified reports whether host stands for all of a machine's addresses.
+// isUnspecified reports whether host is a wildcard address, such as 0.0.0.0.
 func isUnspecified(host string) bool {
 	ip := net.ParseIP(host)
 	return host == "" || ip != nil && ip.IsUnspecified()
@@ -163,7 +161,7 @@ func isLoopback(host string) bool {
 	return ip != nil && ip.IsLoopback()
 }
 
-// NewLogger returns a logger in one of the formats human and json.
+// NewLogger returns a logger with the format "human" or "json".
 func NewLogger(w io.Writer, format, level string) (*slog.Logger, error) {
 	var l slog.Level
 	if err := l.UnmarshalText([]byte(level)); err != nil {
@@ -180,8 +178,7 @@ func NewLogger(w io.Writer, format, level string) (*slog.Logger, error) {
 	}
 }
 
-// Size is an amount of memory: bytes, or a share of the machine's memory. It
-// is a flag's value.
+// Size is a flag value that is either a number of bytes or a percentage of the machine's memory or disk.
 type Size struct {
 	bytes   int64
 	percent float64
@@ -211,11 +208,11 @@ var units = []struct {
 
 // Set implements pflag.Value.
 func (s *Size) Set(text string) error {
-	invalid := fmt.Errorf("%q is no size: write 256MiB, 1GiB or 25%%", text)
+	invalid := fmt.Errorf("invalid size %q: use a value such as 256MiB, 1GiB or 25%%", text)
 	if share, ok := strings.CutSuffix(text, "%"); ok {
 		p, err := strconv.ParseFloat(share, 64)
 		if err != nil || p <= 0 || p > 90 {
-			return fmt.Errorf("%q is no share: write a number up to 90, as in 25%%", text)
+			return fmt.Errorf("invalid percentage %q: use a positive number up to 90, such as 25%%", text)
 		}
 		*s = Size{percent: p}
 		return nil
@@ -235,10 +232,10 @@ func (s *Size) Set(text string) error {
 	return nil
 }
 
-// Resolve returns the number of bytes.
+// Resolve returns the number of bytes. A percentage refers to the machine's memory.
 func (s Size) Resolve() int64 { return s.of(machineMemory()) }
 
-// of returns the number of bytes where a share is one of whole.
+// of returns the number of bytes. A percentage refers to whole.
 func (s Size) of(whole int64) int64 {
 	if s.percent > 0 {
 		return int64(s.percent / 100 * float64(whole))
@@ -246,8 +243,8 @@ func (s Size) of(whole int64) int64 {
 	return s.bytes
 }
 
-// machineMemory returns the machine's memory in bytes, or the process's limit
-// (cgroup v2) where that is lower; 4 GiB where neither can be read.
+// machineMemory returns the machine's memory in bytes, or the cgroup v2 limit if that is lower. It returns 4 GiB if
+// neither can be read.
 func machineMemory() int64 {
 	memory := int64(4 << 30)
 	if b, err := os.ReadFile("/proc/meminfo"); err == nil {
@@ -264,7 +261,7 @@ func machineMemory() int64 {
 	return memory
 }
 
-// FormatSize writes bytes in binary units.
+// FormatSize formats a number of bytes in binary units.
 func FormatSize(n int64) string {
 	switch {
 	case n >= 1<<30:

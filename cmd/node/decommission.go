@@ -12,7 +12,7 @@ import (
 	"github.com/cairndb/cairn/kv/version"
 )
 
-// What a membershipRequest asks for.
+// These are the actions of a membershipRequest.
 const (
 	beginDecommission = "decommission"
 	endDecommission   = "decommissioned"
@@ -20,20 +20,19 @@ const (
 	showMembership    = "show"
 )
 
-// membershipRequest changes or shows what the cluster has decided about nodes.
+// membershipRequest changes or queries the membership of nodes.
 type membershipRequest struct {
 	Action string        `json:"action"`
 	Nodes  []kvpb.NodeID `json:"nodes"`
 }
 
-// MemberStatus is how far a node's decommissioning has come.
+// MemberStatus describes the progress of a node's decommissioning.
 type MemberStatus struct {
 	ID         kvpb.NodeID        `json:"id"`
 	Membership cluster.Membership `json:"membership"`
 	Live       bool               `json:"live"`
-	// Replicas that ranges have on the node, as the directory of ranges says; of
-	// them Stuck are of ranges most of whose replicas are on nodes that don't
-	// answer.
+	// Replicas is the number of the node's replicas according to the range directory. Stuck is how many of them belong
+	// to ranges without a quorum.
 	Replicas int `json:"replicas"`
 	Stuck    int `json:"stuck,omitempty"`
 }
@@ -42,12 +41,12 @@ type membershipResponse struct {
 	Nodes []MemberStatus `json:"nodes"`
 }
 
-// errOldCluster is what an older node could not understand yet.
+// errOldCluster rejects an operation that nodes with an older binary would not understand.
 var errOldCluster = errors.New(
-	"the cluster's upgrade is not final yet, and older nodes don't know of this\n  see: cairn upgrade status")
+	"this operation requires a finalized cluster upgrade\n  see: cairn upgrade status")
 
 func (n *Node) handleMembership(ctx context.Context, r *membershipRequest) (*membershipResponse, error) {
-	if err := n.waitServing(); err != nil {
+	if err := n.checkServing(); err != nil {
 		return nil, err
 	}
 	if !n.version.Active(version.Memberships) {
@@ -59,7 +58,7 @@ func (n *Node) handleMembership(ctx context.Context, r *membershipRequest) (*mem
 	}
 	exists := func(id kvpb.NodeID) bool { return id > 0 && id <= last }
 	if r.Action == endDecommission {
-		// Only what has no replicas any more.
+		// A node is marked as decommissioned only if it has no replicas.
 		left, err := n.memberships(ctx, r.Nodes)
 		if err != nil {
 			return nil, err
@@ -85,7 +84,7 @@ func (n *Node) handleMembership(ctx context.Context, r *membershipRequest) (*mem
 		return nil, err
 	}
 	if r.Action != showMembership {
-		n.config.Logger.Info("memberships", "action", r.Action, "nodes", r.Nodes)
+		n.config.Logger.Info("changed node membership", "action", r.Action, "nodes", r.Nodes)
 	}
 	all, err := n.memberships(ctx, r.Nodes)
 	if err != nil {
@@ -94,10 +93,10 @@ func (n *Node) handleMembership(ctx context.Context, r *membershipRequest) (*mem
 	return &membershipResponse{all}, nil
 }
 
-// metaPage is how many descriptors are read at once.
+// metaPage is the number of range descriptors that one scan reads.
 const metaPage = 10_000
 
-// memberships counts the nodes' replicas in the directory of ranges.
+// memberships returns the status of nodes. It counts their replicas in the range directory.
 func (n *Node) memberships(ctx context.Context, ids []kvpb.NodeID) ([]MemberStatus, error) {
 	all := make([]MemberStatus, len(ids))
 	for i, id := range ids {
@@ -118,7 +117,7 @@ func (n *Node) memberships(ctx context.Context, ids []kvpb.NodeID) ([]MemberStat
 	return all, nil
 }
 
-// eachRange calls visit with each descriptor in the directory of ranges, until it returns an error.
+// eachRange calls visit for each descriptor in the range directory, until visit returns an error.
 func (n *Node) eachRange(ctx context.Context, visit func(*kvpb.RangeDescriptor) error) error {
 	for span := (&kvpb.Span{Key: keys.MetaMin, EndKey: keys.MetaMax}); span != nil; {
 		r, err := n.router.Send(ctx, &kvpb.BatchRequest{Header: kvpb.Header{MaxKeys: metaPage},
@@ -140,7 +139,7 @@ func (n *Node) eachRange(ctx context.Context, visit func(*kvpb.RangeDescriptor) 
 	return nil
 }
 
-// countReplicas adds a range's replicas to the nodes that have them.
+// countReplicas adds the replicas of one range to the counts in all.
 func countReplicas(all []MemberStatus, d *kvpb.RangeDescriptor, live map[kvpb.NodeID]bool) {
 	answering := 0
 	for _, m := range d.Replicas {

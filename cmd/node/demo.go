@@ -10,7 +10,7 @@ import (
 	"github.com/cockroachdb/pebble/v2/vfs"
 )
 
-// Demo is a throw-away cluster in this process, in memory.
+// Demo is a temporary in-memory cluster in the current process.
 type Demo struct{ Nodes []*Node }
 
 // StartDemo starts a cluster of count nodes on free loopback ports.
@@ -18,8 +18,7 @@ func StartDemo(ctx context.Context, count int, logger *slog.Logger) (*Demo, erro
 	return startTogether(ctx, count, func(int) Config { return demoConfig(logger) })
 }
 
-// startTogether starts a cluster of count nodes in this process, config(0) to
-// config(count-1).
+// startTogether starts a cluster of count nodes in this process. Node i uses config(i).
 func startTogether(ctx context.Context, count int, config func(int) Config) (*Demo, error) {
 	first := config(0)
 	first.SingleNode = true
@@ -48,7 +47,7 @@ func demoConfig(logger *slog.Logger) Config {
 	return c
 }
 
-// Stop ends all nodes at once: their data goes with them.
+// Stop stops all nodes without draining them. Their data is lost.
 func (d *Demo) Stop(context.Context) error {
 	errs := make([]error, len(d.Nodes))
 	var done sync.WaitGroup

@@ -8,15 +8,13 @@ import (
 	"github.com/cairndb/cairn/kv/version"
 )
 
-// The room on the disk is looked at once a calmDiskInterval, where there is little of it
-// left once a diskInterval.
+// Free disk space is checked every calmDiskInterval, or every diskInterval if little is left.
 const (
 	diskInterval     = 250 * time.Millisecond
 	calmDiskInterval = time.Second
 )
 
-// diskPause returns the time between two looks: a disk writes far less than plentyBytes
-// in a calmDiskInterval.
+// diskPause returns the interval between checks. A disk cannot write plentyBytes within calmDiskInterval.
 func diskPause(availableBytes, capacityBytes int64) time.Duration {
 	const plentyBytes = 16 << 30
 	if availableBytes > reserveBytes(capacityBytes)+plentyBytes {
@@ -25,9 +23,8 @@ func diskPause(availableBytes, capacityBytes int64) time.Duration {
 	return diskInterval
 }
 
-// Reserve of disk space: with less than this available the store takes no
-// writes, so that what was taken in can still be flushed, compacted and
-// deleted. A fiftieth of the disk within these bounds.
+// The disk reserve is 2% of the capacity, within these bounds. If less space is free, the store rejects writes, so that
+// it can still flush, compact and delete the data that it has accepted.
 const (
 	minReserveBytes = 128 << 20
 	maxReserveBytes = 1 << 30
@@ -37,7 +34,7 @@ func reserveBytes(capacity int64) int64 {
 	return min(max(capacity/50, minReserveBytes), maxReserveBytes)
 }
 
-// watchDisk keeps the store from filling its disk, until ctx ends.
+// watchDisk monitors free disk space until ctx ends, and keeps the store from filling the disk.
 func (n *Node) watchDisk(ctx context.Context) {
 	timer := time.NewTimer(0)
 	defer timer.Stop()
@@ -47,7 +44,7 @@ func (n *Node) watchDisk(ctx context.Context) {
 			n.ballast.keep(time.Now(), int64(usage.AvailBytes), int64(usage.TotalBytes))
 			reserve := reserveBytes(int64(usage.TotalBytes))
 			n.engines.SetAvailable(int64(usage.AvailBytes), reserve, n.config.Logger)
-			// Queries stop before the store has to.
+			// Spilling queries must fail before the store has to reject writes.
 			n.sqlDisk.SetAvailable(int64(usage.AvailBytes) - 2*reserve)
 			pause = diskPause(int64(usage.AvailBytes), int64(usage.TotalBytes))
 		}
@@ -60,10 +57,10 @@ func (n *Node) watchDisk(ctx context.Context) {
 	}
 }
 
-// beat raises the node's heartbeat with its store's present figures.
+// beat increments the node's gossip heartbeat and publishes the store's current metrics.
 func (n *Node) beat() {
 	statistics := n.kv.Statistics()
-	// With those that arrive, so that no more than the store's share is sent to it.
+	// Count incoming replicas too, so that the allocators of other nodes do not send too many.
 	store := cluster.Store{
 		ID: n.identity.Store, At: n.clock.PhysicalNow(), Ranges: statistics.Ranges + statistics.Arriving,
 		Leases: statistics.Leases, UsedBytes: statistics.DiskBytes, Reads: statistics.Reads, Writes: statistics.Writes,

@@ -10,27 +10,26 @@ import (
 	"github.com/cairndb/cairn/kv/rpc"
 )
 
-// drainRequest begins a node's drain, or asks how far it is.
+// drainRequest starts draining a node or polls the progress.
 type drainRequest struct {
-	// Node is who is to drain; 0: who is asked.
+	// Node is the node to drain. Zero means the node that receives the request.
 	Node kvpb.NodeID `json:"node,omitempty"`
-	// Timeout bounds how long clients may take to leave by themselves.
+	// Timeout limits how long the node waits for its clients to disconnect.
 	Timeout time.Duration `json:"timeout"`
 }
 
-// DrainStatus is how far a node's drain has come.
+// DrainStatus describes the progress of a drain.
 type DrainStatus struct {
 	Node kvpb.NodeID `json:"node"`
-	// Connections of clients, and Leases that another node could hold, that are
-	// still there.
+	// Connections and Leases count the remaining client connections and transferable leases.
 	Connections int `json:"connections"`
 	Leases      int `json:"leases"`
-	// Done: the drain has ended, with what is left.
+	// Done is true if the drain has finished or timed out.
 	Done bool `json:"done"`
 }
 
-// waitServing returns an error while the node can't reach the cluster's ranges.
-func (n *Node) waitServing() error {
+// checkServing returns an error if the node cannot reach the cluster's ranges yet. It does not block.
+func (n *Node) checkServing() error {
 	select {
 	case <-n.serving:
 		return nil
@@ -39,11 +38,10 @@ func (n *Node) waitServing() error {
 	}
 }
 
-// handleDrain drains this node, or passes the request on to the one that is
-// meant. A node that has drained serves no clients and holds no leases until it
-// is started again; its replicas go on to follow.
+// handleDrain drains this node, or forwards the request to the node that it names. A drained node serves no clients and
+// holds no leases until it restarts. Its replicas remain followers.
 func (n *Node) handleDrain(ctx context.Context, r *drainRequest) (*DrainStatus, error) {
-	if err := n.waitServing(); err != nil {
+	if err := n.checkServing(); err != nil {
 		return nil, err
 	}
 	if !n.ready.Load() {
@@ -53,11 +51,11 @@ func (n *Node) handleDrain(ctx context.Context, r *drainRequest) (*DrainStatus, 
 		s, known := n.directory.Status(r.Node)
 		switch {
 		case !known:
-			return nil, fmt.Errorf("there is no node %d that this one knows\n  cairn node ls shows the cluster's nodes",
+			return nil, fmt.Errorf("there is no node %d\n  cairn node ls shows the cluster's nodes",
 				r.Node)
 		case !s.Live:
 			return nil, fmt.Errorf(
-				"node %d does not answer: there is nothing to drain\n  to move its data to other nodes: cairn node "+
+				"node %d does not answer and cannot be drained\n  to move its data to other nodes: cairn node "+
 					"decommission %d",
 				r.Node, r.Node,
 			)
@@ -74,12 +72,12 @@ func (n *Node) handleDrain(ctx context.Context, r *drainRequest) (*DrainStatus, 
 	return status, nil
 }
 
-// beginDrain sends clients and leases away in the background, once.
+// beginDrain starts disconnecting clients and transferring leases in the background. Later calls do nothing.
 func (n *Node) beginDrain(timeout time.Duration) {
 	if n.draining.Swap(true) {
 		return
 	}
-	n.beat() // others stop giving this node leases and replicas
+	n.beat() // Tell the other nodes to stop sending leases and replicas.
 	n.config.Logger.Info("draining", "timeout", timeout)
 	n.run(func() {
 		defer close(n.drained)

@@ -32,7 +32,7 @@ func (n *Node) notReady() string {
 		return "waiting for enough of the cluster's nodes"
 	}
 	if first, ok := n.directory.FirstRange(); ok && !first.HasQuorum(n.directory.HasLiveNode) {
-		return "the directory of ranges has lost its quorum"
+		return "the range directory has lost its quorum"
 	}
 	if _, unavailable := n.kv.Replication(); unavailable > 0 {
 		return fmt.Sprintf("%d of this node's ranges have lost their quorum", unavailable)

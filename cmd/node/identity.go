@@ -14,19 +14,18 @@ import (
 	"github.com/cairndb/cairn/raftstore/engine"
 )
 
-// identity is what a store knows of itself: written when the node becomes a
-// member of a cluster, and when the cluster's version rises.
+// identity is the content of a store's identity file. It is written when the node joins a cluster and when the cluster
+// version increases.
 type identity struct {
 	Version   int          `json:"version"`
 	ClusterID string       `json:"clusterId"`
 	Node      kvpb.NodeID  `json:"node"`
 	Store     kvpb.StoreID `json:"store"`
-	// Bootstrapping: the node is the first of the cluster and has not finished to
-	// make its first range. A crash in between is made good at the next start.
+	// Bootstrapping is true while the first node of a cluster is creating the first range. After a crash, the next
+	// start repeats the bootstrap.
 	Bootstrapping bool `json:"bootstrapping,omitempty"`
-	// ClusterVersion is the cluster's version as the node last knew it, 0 that of
-	// the first release. RefusesBelow is the version of the oldest binary that may
-	// be started on the store.
+	// ClusterVersion is the last cluster version that the node knew. The first release leaves it zero. RefusesBelow is
+	// the version of the oldest binary that may open the store.
 	ClusterVersion version.Version `json:"clusterVersion,omitempty"`
 	RefusesBelow   version.Version `json:"refusesBelow,omitempty"`
 	// Checksum covers the other fields of the file. It is empty if the file was written by a binary that maintains
@@ -34,7 +33,7 @@ type identity struct {
 	Checksum string `json:"checksum,omitempty"`
 }
 
-// expectFiles sets the options that follow from a store's having this identity.
+// expectFiles sets the options that say which files a store with this identity must have.
 func (id *identity) expectFiles(o *engine.Options) {
 	o.MustExist, o.MustHaveWatermarks = true, id.Checksum != ""
 	o.RefusesOlderBinaries = id.RefusesBelow >= version.Watermarks
@@ -51,8 +50,8 @@ func (id *identity) claim(e *engine.Engines) error {
 	return err
 }
 
-// Versions of the file. The first release reads only the first, and so is
-// refused where a store refuses it.
+// These are the format versions of the identity file. The first release reads only firstIdentity, so writing
+// identityVersion prevents it from opening the store.
 const (
 	firstIdentity   = 1
 	identityVersion = 2

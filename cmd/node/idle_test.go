@@ -23,11 +23,9 @@ import (
 	"github.com/cairndb/cairn/kv/server"
 )
 
-// BenchmarkIdleRanges has a cluster of three nodes in one process, on disk, split a
-// table into CAIRN_IDLE_RANGES ranges (10,000), waits until all sleep and nothing
-// is left of the requests that made them, and tells what they cost at rest: of
-// whole nodes, SQL and all, beyond what the cluster takes without them. Then it
-// starts one node anew.
+// BenchmarkIdleRanges measures the cost of idle ranges. It starts three nodes with on-disk stores in one process,
+// splits a table into CAIRN_IDLE_RANGES ranges (default 10,000), and waits until all have quiesced. It reports how much
+// more processor time and memory the nodes use than without these ranges. It then measures the restart of one node.
 //
 //	make bench-idle CAIRN_IDLE_RANGES=100000
 func BenchmarkIdleRanges(b *testing.B) {
@@ -58,7 +56,7 @@ func BenchmarkIdleRanges(b *testing.B) {
 	splitIdle(b, d, count)
 	split := time.Since(begin)
 	b.ReportMetric((processTime(b)-used).Seconds()*1000/float64(count), "cpu-ms/split")
-	// A few are always awake: the system's own, and those whose replicas are being compared.
+	// A few ranges are always active: the system ranges, and those in a consistency check.
 	awaitAll(b, d, "all ranges sleep", func(s *server.Statistics) bool {
 		return s.Ranges > count && s.Unquiesced <= 3+count/5000
 	})
@@ -83,8 +81,7 @@ func BenchmarkIdleRanges(b *testing.B) {
 		b.Error(err)
 	}
 	stopped := time.Since(begin)
-	// The others elect leaders for what it has led. Elsewhere they have processors of
-	// their own.
+	// Wait for the other nodes to take over first. In production that work would run on other machines.
 	others := d.Nodes[:2]
 	awaitAll(b, &Demo{Nodes: others}, "the others lead all ranges", func(s *server.Statistics) bool {
 		return others[0].statistics().Leaders+others[1].statistics().Leaders > count && s.Unquiesced <= 3+count/5000
@@ -112,8 +109,7 @@ func splitIdle(b *testing.B, d *Demo, count int) {
 	for i := range bounds {
 		bounds[i] = fmt.Sprintf("(%d)", i+1)
 	}
-	// Each statement's bounds lie all over the table, so that there are many ranges to
-	// split from the start.
+	// Shuffle the split keys, so that the splits are spread over many ranges from the start.
 	rand.Shuffle(count, func(i, j int) { bounds[i], bounds[j] = bounds[j], bounds[i] })
 	statements := make(chan []string)
 	var splitting sync.WaitGroup
@@ -121,7 +117,7 @@ func splitIdle(b *testing.B, d *Demo, count int) {
 		splitting.Go(func() {
 			for some := range statements {
 				sql := "ALTER TABLE pieces SPLIT AT VALUES " + strings.Join(some, ", ")
-				// What it has done before it failed need not be done again.
+				// A retry skips the splits that have succeeded.
 				err := tryIdle(n, sql)
 				for tries := 1; err != nil && tries < 5; tries++ {
 					b.Logf("a SPLIT AT is run again: %v", err)
@@ -193,8 +189,7 @@ func heapBytes() uint64 {
 	return m.HeapAlloc
 }
 
-// residentBytes returns the memory that the process has of the machine, 0 where
-// the machine does not say.
+// residentBytes returns the process's resident memory, or 0 if it is unknown.
 func residentBytes(b *testing.B) uint64 {
 	debug.FreeOSMemory()
 	statm, err := os.ReadFile("/proc/self/statm")

@@ -19,10 +19,10 @@ import (
 // retryInterval is the pause between attempts to find the cluster.
 const retryInterval = 500 * time.Millisecond
 
-// errNotInitialized is what a node answers that has no cluster yet.
+// errNotInitialized is the response of a node that has not joined a cluster yet.
 var errNotInitialized = errors.New("this node is not part of a cluster yet")
 
-// handleCalls registers the calls that a node answers from its first moment.
+// handleCalls registers the RPCs that a node serves even before it has joined a cluster.
 func (n *Node) handleCalls() {
 	rpc.Handle(n.rpcServer, callInit, rpc.Administrator, n.handleInit)
 	rpc.Handle(n.rpcServer, callJoin, rpc.Node, n.handleJoin)
@@ -39,7 +39,7 @@ func (n *Node) handleCalls() {
 	rpc.Handle(n.rpcServer, callRecovered, rpc.Administrator, n.handleRecovered)
 }
 
-// handleInit answers cairn init: the node becomes the first of a new cluster.
+// handleInit serves "cairn init". The node becomes the first node of a new cluster.
 func (n *Node) handleInit(ctx context.Context, _ *initRequest) (*initResponse, error) {
 	if n.config.SingleNode {
 		return nil, errors.New("a single node initializes itself; there is nothing to do")
@@ -64,7 +64,7 @@ func (n *Node) handleInit(ctx context.Context, _ *initRequest) (*initResponse, e
 	}
 }
 
-// handleJoin gives a new node an identity.
+// handleJoin assigns node and store IDs to a new node.
 func (n *Node) handleJoin(ctx context.Context, r *joinRequest) (*joinResponse, error) {
 	select {
 	case <-n.serving:
@@ -86,7 +86,7 @@ func (n *Node) handleJoin(ctx context.Context, r *joinRequest) (*joinResponse, e
 	if err != nil {
 		return nil, err
 	}
-	// An upgrade that becomes final meanwhile knows of the node, or refuses it.
+	// Check again while adding the member, so that a concurrent finalization either sees the node or rejects it.
 	var refusal *cluster.RefusedError
 	s, err = n.changeState(ctx, func(s *cluster.State) (*cluster.State, error) {
 		if refusal = mayJoin(s, r.Binary); refusal != nil {
@@ -103,13 +103,13 @@ func (n *Node) handleJoin(ctx context.Context, r *joinRequest) (*joinResponse, e
 	if refusal != nil {
 		return refuseJoin(r, refusal)
 	}
-	n.config.Logger.Info("a node joins", "node", node, "rpc", r.RPCAddress)
+	n.config.Logger.Info("a node has joined", "node", node, "rpc", r.RPCAddress)
 	return &joinResponse{
 		ClusterID: n.clusterID(), Node: kvpb.NodeID(node), Store: kvpb.StoreID(store), Version: s.Version,
 	}, nil
 }
 
-// refuseJoin tells a node that it can't join, in the way that it understands.
+// refuseJoin rejects a join request. The first release understands only an RPC error.
 func refuseJoin(r *joinRequest, refusal *cluster.RefusedError) (*joinResponse, error) {
 	if r.Binary.Own == 0 {
 		return nil, refusal
@@ -117,7 +117,7 @@ func refuseJoin(r *joinRequest, refusal *cluster.RefusedError) (*joinResponse, e
 	return &joinResponse{Refused: refusal}, nil
 }
 
-// mayJoin says why a binary can't join a cluster in the state; nil if it can.
+// mayJoin returns the reason why the binary b cannot join the cluster, or nil if it can.
 func mayJoin(s *cluster.State, b version.Binary) *cluster.RefusedError {
 	err := b.Check(s.Version)
 	if err == nil && b.OrFirst().Own < s.Target {
@@ -146,14 +146,13 @@ func (n *Node) handleExchange(_ context.Context, r *cluster.ExchangeRequest) (*c
 		return nil, errNotInitialized
 	}
 	if r.ClusterID != n.clusterID() {
-		// Nothing is learnt from a node of another cluster; it sees whose this is.
+		// Ignore the gossip of another cluster. The cluster ID in the response tells the sender about the mismatch.
 		return &cluster.ExchangeResponse{ClusterID: n.clusterID()}, nil
 	}
 	if refusal := n.refuse(&r.From); refusal != nil {
 		answer := &cluster.ExchangeResponse{ClusterID: n.clusterID(), Refused: refusal}
 		if r.From.Binary.Own == 0 {
-			// The first release knows no refusals; but it leaves, saying why, when a
-			// peer is of another cluster.
+			// The first release ignores Refused, but it exits and prints the cluster ID if that differs from its own.
 			answer.ClusterID += ", upgraded: " + refusal.Message
 		}
 		return answer, nil
@@ -172,19 +171,19 @@ func (n *Node) handleNodes(context.Context, *nodesRequest) (*nodesResponse, erro
 	return &nodesResponse{Nodes: n.directory.Nodes()}, nil
 }
 
-// becomeMember returns the identity of a store that has none: of a cluster
-// that it makes or joins. It waits for as long as it takes.
+// becomeMember obtains an identity for an empty store by creating or joining a cluster. It waits until that succeeds or
+// ctx ends.
 func (n *Node) becomeMember(ctx context.Context) (*identity, error) {
 	if n.config.SingleNode {
-		return n.found()
+		return n.createCluster()
 	}
 	command := "cairn init --host=" + n.rpcAddress
 	if n.secure() {
 		command += " --certs-dir=" + n.config.CertsDir
 	}
 	n.config.Logger.Info("waiting for a cluster", "join", n.config.Join,
-		"hint", "to make this node the first of a new cluster: "+command)
-	warnAt := time.Now().Add(joinPatience)
+		"hint", "to initialize a new cluster, run: "+command)
+	warnAt := time.Now().Add(joinWarnDelay)
 	for {
 		attempt, cancel := context.WithCancel(ctx)
 		joined := make(chan joinAttempt, 1)
@@ -210,39 +209,38 @@ func (n *Node) becomeMember(ctx context.Context) (*identity, error) {
 			}
 			return a.identity, writeIdentity(n.config.FS, n.config.StoreDir, *a.identity)
 		case answer != nil:
-			return n.foundFor(answer)
+			return n.createClusterFor(answer)
 		}
 		if len(a.unreachable) > 0 && time.Now().After(warnAt) {
 			warnAt = time.Now().Add(joinWarnInterval)
-			n.config.Logger.Warn("no node of a cluster answers", "errors", a.unreachable,
-				"hint", "--join wants RPC addresses of nodes (their --rpc), not those for Postgres clients")
+			n.config.Logger.Warn("no --join address is reachable", "errors", a.unreachable,
+				"hint", "--join takes the RPC addresses of nodes (their --rpc), not their SQL addresses")
 		}
 		select {
 		case <-ctx.Done():
 			return nil, ctx.Err()
 		case answer := <-n.initialize:
-			return n.foundFor(answer)
+			return n.createClusterFor(answer)
 		case <-time.After(retryInterval):
 		}
 	}
 }
 
-// When a node that waits for a cluster says that nobody answers.
+// A node that cannot reach any --join address logs a warning after joinWarnDelay, and then every joinWarnInterval.
 const (
-	joinPatience     = 5 * time.Second
+	joinWarnDelay    = 5 * time.Second
 	joinWarnInterval = time.Minute
 )
 
-// joinAttempt is the outcome of asking all --join addresses.
+// joinAttempt is the result of trying all --join addresses.
 type joinAttempt struct {
-	identity *identity // nil: not joined
-	refused  error     // the cluster does not take this binary
-	// unreachable says why each address does not answer as a node, by address;
-	// empty where one does.
+	identity *identity // nil if the node has not joined
+	refused  error     // set if the cluster rejects this binary
+	// unreachable lists the error for each address. It is empty if any node responded.
 	unreachable []string
 }
 
-// join asks the --join addresses, one after the other, for an identity.
+// join asks each --join address in turn for an identity.
 func (n *Node) join(ctx context.Context) joinAttempt {
 	var a joinAttempt
 	answered := false
@@ -279,15 +277,14 @@ func (n *Node) join(ctx context.Context) joinAttempt {
 	return a
 }
 
-// foundFor makes the node the first of a new cluster for a caller, who is told
-// once the cluster can be used, or that it can't be.
-func (n *Node) foundFor(answer chan error) (*identity, error) {
+// createClusterFor is like createCluster. Start later sends the outcome to answer, once the cluster is usable.
+func (n *Node) createClusterFor(answer chan error) (*identity, error) {
 	n.initAnswer = answer
-	return n.found()
+	return n.createCluster()
 }
 
-// found makes the identity of the first node of a new cluster.
-func (n *Node) found() (*identity, error) {
+// createCluster writes the identity of the first node of a new cluster.
+func (n *Node) createCluster() (*identity, error) {
 	own := n.config.Binary.Own
 	id := &identity{
 		ClusterID: uuid.NewString(), Node: 1, Store: 1, Bootstrapping: true, ClusterVersion: own, RefusesBelow: own,
@@ -295,8 +292,7 @@ func (n *Node) found() (*identity, error) {
 	return id, writeIdentity(n.config.FS, n.config.StoreDir, *id)
 }
 
-// writeFirstKeys fills the key space of a new cluster with what every cluster
-// has. It can be repeated.
+// writeFirstKeys writes the initial system keys of a new cluster. It is idempotent.
 func (n *Node) writeFirstKeys(ctx context.Context) error {
 	one := binary.BigEndian.AppendUint64(nil, 1)
 	clusterID, err := uuid.Parse(n.clusterID())
@@ -323,18 +319,16 @@ func (n *Node) writeFirstKeys(ctx context.Context) error {
 	return nil
 }
 
-// exchangeInterval is the pause between exchanges with other nodes, and so
-// between heartbeats.
+// exchangeInterval is the interval between gossip rounds, and therefore between heartbeats.
 const exchangeInterval = time.Second
 
-// silentAfter is how long a node may take to answer an exchange before it is
-// given up. Leases run out in about that time.
+// silentAfter is the timeout of a gossip request. It is about as long as a lease takes to expire.
 const silentAfter = 2 * time.Second
 
-// exchangePeers is how many nodes are told in a round.
+// exchangePeers is the number of peers that a node gossips with in each round.
 const exchangePeers = 3
 
-// exchange keeps the directory up to date until ctx ends.
+// exchange runs the gossip loop until ctx ends.
 func (n *Node) exchange(ctx context.Context) {
 	for round := 0; ; round++ {
 		n.beat()
@@ -350,8 +344,8 @@ func (n *Node) exchange(ctx context.Context) {
 	}
 }
 
-// peers returns the addresses to exchange with in a round: all known nodes by
-// turns, and where none is known the addresses of --join.
+// peers returns the addresses to gossip with in a round. It rotates through the known nodes, and uses the --join
+// addresses if it knows none.
 func (n *Node) peers(round int) []string {
 	self := n.directory.Self()
 	var addresses []string
@@ -366,7 +360,7 @@ func (n *Node) peers(round int) []string {
 		at := round * exchangePeers % len(addresses)
 		addresses = append(addresses[at:], addresses[:at]...)[:exchangePeers]
 	}
-	// A --join address that isn't a known node's may be a moved one's.
+	// An unknown --join address may belong to a node that has changed its address.
 	if len(addresses) == 0 || round%10 == 0 {
 		for _, a := range n.config.Join {
 			if !known[a] && !n.isSelf(a) {
@@ -401,25 +395,24 @@ func (n *Node) exchangeWith(ctx context.Context, address string) {
 		n.directory.LearnState(r.State)
 		return
 	case ctx.Err() != nil:
-		// A node that has fallen silent without closing its connections: calls
-		// that wait for it must fail, and none be made until it answers again.
+		// The peer is unresponsive but has not closed its connections. Fail the RPCs that wait for it, and fail new
+		// ones until it responds again.
 		n.dialer.MarkUnresponsive(address)
 	}
 	n.offsets.forget(address)
 }
 
-// foreign says that the store is of another cluster than a node at one of the
-// addresses that it was told to join.
+// foreign returns the error for a peer that belongs to a different cluster than this store.
 func (n *Node) foreign(address, clusterID string) error {
 	return hint(
-		fmt.Errorf("the store %s is of another cluster (%s) than the node at %s (%s)", n.config.StoreDir, n.clusterID(),
-			address, clusterID),
-		"start it with --join addresses of its own cluster; to join this one start with an empty --store",
+		fmt.Errorf("the store %s belongs to another cluster (%s) than the node at %s (%s)", n.config.StoreDir,
+			n.clusterID(), address, clusterID),
+		"give --join the addresses of the store's own cluster, or join this cluster with an empty --store",
 	)
 }
 
-// checkCluster asks the --join addresses that answer whether they are of the
-// store's cluster, before anything is done with it.
+// checkCluster verifies that the reachable --join addresses belong to the store's cluster. It runs before the store's
+// replicas are started.
 func (n *Node) checkCluster(ctx context.Context) error {
 	for _, address := range n.config.Join {
 		if n.isSelf(address) {
@@ -435,7 +428,7 @@ func (n *Node) checkCluster(ctx context.Context) error {
 			&cluster.ExchangeRequest{ClusterID: n.clusterID(), From: n.directory.Self()})
 		cancel()
 		if err != nil {
-			continue // not there now; it will be asked again
+			continue // Gossip repeats the check when the node becomes reachable.
 		}
 		if err := n.offsets.note(address, asked, r.Clock, n.clock.PhysicalNow()); err != nil {
 			return err

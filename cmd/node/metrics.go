@@ -6,7 +6,7 @@ import (
 	"github.com/cairndb/cairn/kv/server"
 )
 
-// statistics returns the store's figures, which are zero until its replicas have been loaded.
+// statistics returns the store's metrics, which are zero until its replicas have been loaded.
 func (n *Node) statistics() server.Statistics {
 	if !isClosed(n.hasRanges) {
 		return server.Statistics{}
@@ -14,8 +14,7 @@ func (n *Node) statistics() server.Statistics {
 	return n.kv.Statistics()
 }
 
-// registerMetrics registers the node's figures; they are zero until the layer
-// that they are about runs.
+// registerMetrics registers the node's Prometheus metrics. Each is zero until its layer has started.
 func (n *Node) registerMetrics(r *prometheus.Registry) {
 	gauge := func(name, help string, value func() float64) {
 		r.MustRegister(prometheus.NewGaugeFunc(prometheus.GaugeOpts{Name: name, Help: help}, value))
@@ -36,9 +35,9 @@ func (n *Node) registerMetrics(r *prometheus.Registry) {
 	gauge("cairn_leaders", "Ranges whose Raft group this node leads.", func() float64 {
 		return float64(n.statistics().Leaders)
 	})
-	gauge("cairn_replicas_awake", "Replicas that don't sleep: of ranges that are written to, or look for a leader.",
+	gauge("cairn_replicas_awake", "Replicas that are not quiesced, because their range has writes or no leader.",
 		func() float64 { return float64(n.statistics().Unquiesced) })
-	gauge("cairn_ranges_used", "Ranges that this node had requests for lately.", func() float64 {
+	gauge("cairn_ranges_used", "Ranges for which this node has recently served requests.", func() float64 {
 		return float64(n.statistics().Used)
 	})
 	gauge("cairn_ranges_underreplicated",
@@ -46,20 +45,20 @@ func (n *Node) registerMetrics(r *prometheus.Registry) {
 		func() float64 { return float64(n.statistics().Underreplicated) })
 	gauge("cairn_ranges_unavailable", "Ranges with a replica on this node that have lost their quorum.",
 		func() float64 { return float64(n.statistics().Unavailable) })
-	gauge("cairn_nodes_unreachable", "Members of the cluster that this node does not hear from.",
+	gauge("cairn_nodes_unreachable", "Members of the cluster whose heartbeats this node does not receive.",
 		func() float64 { return float64(len(n.unreachableNodes())) })
 	counter("cairn_replicas_divergent_total",
-		"Replicas that were found to differ from the others of their range; any is a reason to look at the disk.",
+		"Replicas that failed a consistency check. Any increase suggests a faulty disk.",
 		func() float64 { return float64(n.statistics().Divergent) })
 	counter("cairn_follower_reads_total",
-		"Reads of the past that this node answered for ranges whose lease another one held.",
+		"Follower reads served by this node.",
 		func() float64 { return float64(n.statistics().FollowerReads) })
-	counter("cairn_snapshot_sent_bytes_total", "Bytes of replicas that this node has sent to others.",
+	counter("cairn_snapshot_sent_bytes_total", "Bytes of Raft snapshots sent by this node.",
 		func() float64 { return float64(n.statistics().SnapshotsSent) })
 	counter("cairn_snapshot_received_bytes_total",
-		"Bytes of replicas that have come to this node, also of those that are under way.",
+		"Bytes of Raft snapshots received by this node, including snapshots in progress.",
 		func() float64 { return float64(n.statistics().SnapshotsReceived) })
-	gauge("cairn_disk_stalled", "1 while the disk does not answer and the node gives its leases up.", func() float64 {
+	gauge("cairn_disk_stalled", "1 while the disk is stalled and the node is giving up its leases.", func() float64 {
 		if n.statistics().DiskStalled {
 			return 1
 		}
@@ -69,7 +68,7 @@ func (n *Node) registerMetrics(r *prometheus.Registry) {
 		return float64(n.statistics().DiskBytes)
 	})
 	gauge("cairn_ranges_unserved",
-		"Ranges that this node could not reach for so long that requests to them fail at once.", func() float64 {
+		"Ranges whose circuit breaker is open on this node, so that requests fail immediately.", func() float64 {
 			select {
 			case <-n.serving:
 				return float64(n.router.OpenBreakers())
@@ -84,26 +83,26 @@ func (n *Node) registerMetrics(r *prometheus.Registry) {
 		}
 		return 0
 	})
-	gauge("cairn_sql_connections", "Clients' connections.", func() float64 {
+	gauge("cairn_sql_connections", "Open client connections.", func() float64 {
 		if !n.ready.Load() {
 			return 0
 		}
 		return float64(n.sql.Sessions())
 	})
-	gauge("cairn_sql_memory_bytes", "Memory that queries use, of --max-sql-memory.", func() float64 {
+	gauge("cairn_sql_memory_bytes", "Bytes of memory used by queries, limited by --max-sql-memory.", func() float64 {
 		if !n.ready.Load() {
 			return 0
 		}
 		return float64(n.sql.MemoryBytes())
 	})
-	gauge("cairn_sql_disk_bytes", "Disk that queries use, of --max-sql-disk, for rows that have no room in memory.",
+	gauge("cairn_sql_disk_bytes", "Bytes of temporary files of queries that spill, limited by --max-sql-disk.",
 		func() float64 {
 			if !n.ready.Load() {
 				return 0
 			}
 			return float64(n.sqlDisk.Used())
 		})
-	counter("cairn_sql_statements_total", "Statements that clients ran.", func() float64 {
+	counter("cairn_sql_statements_total", "SQL statements executed.", func() float64 {
 		if !n.ready.Load() {
 			return 0
 		}
@@ -111,17 +110,17 @@ func (n *Node) registerMetrics(r *prometheus.Registry) {
 	})
 }
 
-// queueCollector gives the figures of the queues that keep the ranges in shape.
+// queueCollector exports the metrics of the replica queues.
 type queueCollector struct{ n *Node }
 
 var (
-	queuePending = prometheus.NewDesc("cairn_queue_pending", "Ranges that a queue will work on.",
+	queuePending = prometheus.NewDesc("cairn_queue_pending", "Ranges waiting in a replica queue.",
 		[]string{"queue"}, nil)
-	queueRunning = prometheus.NewDesc("cairn_queue_running", "Ranges that a queue works on.", []string{"queue"}, nil)
-	queueDone    = prometheus.NewDesc("cairn_queue_done_total", "Pieces of work that a queue has done.",
+	queueRunning = prometheus.NewDesc("cairn_queue_running", "Ranges being processed.", []string{"queue"}, nil)
+	queueDone    = prometheus.NewDesc("cairn_queue_done_total", "Ranges that a replica queue has processed.",
 		[]string{"queue"}, nil)
-	queueFailed = prometheus.NewDesc("cairn_queue_failed_total", "Pieces of work that failed, and are tried again.",
-		[]string{"queue"}, nil)
+	queueFailed = prometheus.NewDesc("cairn_queue_failed_total",
+		"Failed attempts of a replica queue, which are retried.", []string{"queue"}, nil)
 )
 
 // Describe implements prometheus.Collector.

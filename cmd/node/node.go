@@ -1,10 +1,14 @@
-// Package node puts a node together: it opens the listeners and the store,
-// finds or makes the cluster, and starts and stops the layers in order. The
-// commands start it, and so do tests and the demo, in their own process.
+// Package node assembles the layers of Cairn into a running node. It opens the listeners and the store, creates or
+// joins a cluster, and starts and stops the layers in order. The cairn command, the demo and tests all start nodes
+// through this package.
 //
-//	listeners → store → identity (founds, joins or knows its cluster)
+//	listeners → store → identity (existing, or from creating or joining a cluster)
 //	  → kv/server ↔ kv/rpc ↔ other nodes → kv.Router → txn.DB
 //	  → catalog.Manager → sql.Server → pgwire.Server → clients
+//
+// It also implements the cluster's administration: joining and gossip (membership.go), the cluster state and upgrades
+// (state.go, upgrade.go), draining and decommissioning (drain.go, decommission.go), and recovery from damaged stores
+// and the loss of quorum (rebuild.go, salvage.go, recovery.go).
 package node
 
 import (
@@ -45,7 +49,7 @@ import (
 // Node is a running node.
 type Node struct {
 	config     Config
-	rpcAddress string // how other nodes reach this one
+	rpcAddress string // address at which other nodes reach this one
 	sqlAddress string
 	httpServer *http.Server
 	started    time.Time
@@ -73,8 +77,8 @@ type Node struct {
 	sql       *sql.Server
 	pgwire    *pgwire.Server
 
-	// initialize hands a cairn init to the goroutine that waits for a cluster,
-	// with where to answer; initAnswer is that once it was taken.
+	// initialize passes an init request to the goroutine that waits for a cluster. Each request is the channel for its
+	// response. initAnswer is the channel of the request that was accepted.
 	initialize chan chan error
 	initAnswer chan error
 	// hasIdentity is closed when the node is a member of a cluster, hasRanges when its replicas have been loaded, and
@@ -85,16 +89,16 @@ type Node struct {
 	ready       atomic.Bool
 	draining    atomic.Bool
 	rebuilding  atomic.Bool   // the store is damaged, and the node waits for its peers
-	drained     chan struct{} // closed when a drain that was asked for has ended
+	drained     chan struct{} // closed when a requested drain has finished
 
-	// version is the cluster's, as far as it is known here; see state.go.
+	// version is the active cluster version. See state.go.
 	version  *version.Cluster
 	adopting sync.Mutex
-	// persisted is the identity as it is on the disk; guarded by adopting. What
-	// never changes of it is in identity too.
+	// persisted is the identity as it is on disk. It is guarded by adopting. Its immutable fields can also be read from
+	// identity.
 	persisted identity
 	accepted  atomic.Uint32 // persisted.RefusesBelow
-	// followerReadLag is the cluster's setting in nanoseconds; 0: the default.
+	// followerReadLag is the cluster setting in nanoseconds. Zero means the default.
 	followerReadLag atomic.Int64
 	// leave is closed when the cluster has decommissioned the node.
 	leave     chan struct{}
@@ -103,17 +107,16 @@ type Node struct {
 	ballast   *ballast
 
 	failed chan error
-	// abandon ends Start, with what the node can't go on for.
+	// abandon cancels Start with a fatal error.
 	abandon context.CancelCauseFunc
-	// cancel ends what serves, cancelTasks the node's own tasks.
+	// cancel cancels running.
 	cancel context.CancelFunc
 	tasks  sync.WaitGroup
 	closed sync.Once
 }
 
-// Start starts a node and returns when it serves clients. That may take as long
-// as its cluster is not initialized or has no quorum; ctx abandons it, and so does
-// a store that fails meanwhile.
+// Start starts a node and returns when it serves clients. It blocks while the cluster is not initialized or has no
+// quorum. It returns early if ctx ends or the store fails.
 func Start(ctx context.Context, c Config) (*Node, error) {
 	if err := c.validate(); err != nil {
 		return nil, err
@@ -215,13 +218,13 @@ func (n *Node) start(ctx context.Context) error {
 	return n.startSQL(ctx, running)
 }
 
-// run runs a task that Stop waits for.
+// run starts a background task that Stop waits for.
 func (n *Node) run(task func()) {
 	n.tasks.Add(1)
 	go func() { defer n.tasks.Done(); task() }()
 }
 
-// fail reports that the node can't go on.
+// fail reports a fatal error.
 func (n *Node) fail(err error) {
 	n.abandon(err)
 	select {
@@ -230,7 +233,7 @@ func (n *Node) fail(err error) {
 	}
 }
 
-// Failed yields the error after which the node can't go on.
+// Failed returns a channel that receives the node's first fatal error.
 func (n *Node) Failed() <-chan error { return n.failed }
 
 func (n *Node) listen() error {
@@ -248,7 +251,7 @@ func (n *Node) listen() error {
 					l.flag)
 			}
 			return hint(fmt.Errorf("%s=%s: %w", l.flag, l.address, err),
-				"the address must be one of this machine's, and the port one that you may use")
+				"use an address of this machine and a port that you are allowed to listen on")
 		}
 	}
 	n.sqlAddress, n.rpcAddress = n.sqlListener.Addr().String(), n.rpcListener.Addr().String()
@@ -270,7 +273,7 @@ func (n *Node) serveRPC(ctx context.Context) {
 	}
 }
 
-// startKV starts what keeps ranges, and reaches those of other nodes.
+// startKV starts the range server, the router and gossip.
 func (n *Node) startKV(running context.Context) error {
 	n.transport = rpc.NewTransport(n.dialer, n.addressOfStore, n.version, n.config.Logger)
 	n.router = kv.NewRouter(kv.RouterConfig{
@@ -302,8 +305,7 @@ func (n *Node) startKV(running context.Context) error {
 	return nil
 }
 
-// parts divides a span by the nodes that serve it. Where that can't be told now, this one
-// shall do the work.
+// parts divides a span among its leaseholders. If they cannot be determined, it assigns the whole span to this node.
 func (n *Node) parts(ctx context.Context, span kvpb.Span) []exec.Part {
 	places, err := n.router.Places(ctx, span)
 	if err != nil {
@@ -341,8 +343,7 @@ func (n *Node) clockPeers() (peers []kv.Sender, complete bool) {
 	return peers, complete
 }
 
-// startSQL starts what serves clients, once the cluster's ranges can be
-// reached.
+// startSQL waits until the cluster's ranges are available and then starts the SQL layer.
 func (n *Node) startSQL(ctx, running context.Context) error {
 	if n.identity.Bootstrapping {
 		if err := n.bootstrap(ctx); err != nil {
@@ -354,7 +355,7 @@ func (n *Node) startSQL(ctx, running context.Context) error {
 	n.services = schemachange.NewServices(n.db, n.identity.Node, n.config.Logger)
 	if n.identity.Bootstrapping {
 		if err := n.db.Run(ctx, txn.Options{Name: "bootstrap"}, catalog.Bootstrap); err != nil {
-			return fmt.Errorf("making the first database: %w", err)
+			return fmt.Errorf("creating the first database: %w", err)
 		}
 		n.adopting.Lock()
 		n.persisted.Bootstrapping = false
@@ -393,17 +394,16 @@ func (n *Node) startSQL(ctx, running context.Context) error {
 	return nil
 }
 
-// bootstrap makes the first range of a new cluster and what it holds from the
-// start. A start after a crash in between repeats it.
+// bootstrap creates the first range of a new cluster and its initial keys. It is repeated after a crash.
 func (n *Node) bootstrap(ctx context.Context) error {
 	if err := n.kv.Bootstrap(ctx); err != nil {
-		return fmt.Errorf("making the first range: %w", err)
+		return fmt.Errorf("creating the first range: %w", err)
 	}
 	return n.writeFirstKeys(ctx)
 }
 
-// startServices registers the node and starts the catalog's cache and the jobs,
-// however long the cluster has no quorum.
+// startServices registers the node and starts the catalog cache and the jobs. It retries for as long as the cluster has
+// no quorum.
 func (n *Node) startServices(ctx context.Context) error {
 	logged := false
 	for {
@@ -449,9 +449,8 @@ func (n *Node) serveHTTP() {
 	})
 }
 
-// Stop drains the node and stops it: no new connections, running statements
-// may end, leases go to other nodes. When ctx ends it stops at once. Nothing
-// that was acknowledged is lost either way.
+// Stop drains the node and stops it. It refuses new connections, lets running statements finish and transfers the
+// leases. If ctx ends, it stops immediately. No acknowledged write is lost in either case.
 func (n *Node) Stop(ctx context.Context) error {
 	n.draining.Store(true)
 	drained, cancel := context.WithTimeout(ctx, drainTime)
@@ -466,14 +465,13 @@ func (n *Node) Stop(ctx context.Context) error {
 	return errors.Join(err, n.close())
 }
 
-// drainTime is how long clients and leases may take to leave.
+// drainTime limits how long Stop waits for clients and lease transfers.
 const drainTime = 5 * time.Second
 
-// lastWord is how long the store may take to end before the connections to other
-// nodes are closed.
-const lastWord = time.Second
+// storeCloseGrace is how long the store may take to close before the connections to other nodes are closed.
+const storeCloseGrace = time.Second
 
-// close stops what was started, in the reverse order.
+// close stops the layers that have been started, in reverse order.
 func (n *Node) close() (err error) {
 	n.closed.Do(func() {
 		if n.pgwire != nil {
@@ -506,11 +504,11 @@ func (n *Node) close() (err error) {
 				n.kv.Close()
 			}
 		}()
-		// The store's last word goes to its supporters, unless requests that wait for other
-		// nodes keep it from ending.
+		// Keep the connections open while the store sends its final liveness messages. Requests that wait for other
+		// nodes can prevent it from closing, so the wait is limited.
 		select {
 		case <-stored:
-		case <-time.After(lastWord):
+		case <-time.After(storeCloseGrace):
 		}
 		if n.transport != nil {
 			n.transport.Close()
@@ -528,30 +526,29 @@ func (n *Node) close() (err error) {
 	return err
 }
 
-// Close ends the node at once, without drain: what clients have not been
-// answered is of unknown outcome to them.
+// Close stops the node without draining it. The outcome of requests in progress is unknown to their clients.
 func (n *Node) Close() error { return n.close() }
 
-// DB begins transactions at this node, for tests in its process.
+// DB returns the node's transaction coordinator, for tests in the same process.
 func (n *Node) DB() *txn.DB { return n.db }
 
-// Router reaches all ranges through this node, for tests in its process.
+// Router returns the node's router, for tests in the same process.
 func (n *Node) Router() *kv.Router { return n.router }
 
 // Catalog returns the node's copy of the schema.
 func (n *Node) Catalog() *catalog.Manager { return n.services.Catalog }
 
-// Server serves this node's ranges, for tests in its process.
+// Server returns the node's range server, for tests in the same process.
 func (n *Node) Server() *server.Server { return n.kv }
 
-// ID returns the node's id.
+// ID returns the node's ID.
 func (n *Node) ID() kvpb.NodeID { return n.identity.Node }
 
-// ClusterID returns the id of the node's cluster.
+// ClusterID returns the ID of the node's cluster.
 func (n *Node) ClusterID() string { return n.identity.ClusterID }
 
-// clusterID is ClusterID once hasIdentity is closed.
+// clusterID is like ClusterID, but it is safe to call during the start, once hasIdentity is closed.
 func (n *Node) clusterID() string { return n.directory.ClusterID() }
 
-// HTTPAddress returns where /health and /metrics are.
+// HTTPAddress returns the address of /health and /metrics.
 func (n *Node) HTTPAddress() string { return n.httpListener.Addr().String() }

@@ -40,21 +40,21 @@ func query(t *testing.T, n *Node, sql string) (value int64) {
 	return value
 }
 
-// TestStoppedNodesLeaveNothingBehind starts and stops a node twice on one
-// store: its data is there again, its goroutines are not.
+// TestStoppedNodesLeaveNothingBehind starts and stops a node twice on one store. The data must persist, and no
+// goroutines may leak.
 func TestStoppedNodesLeaveNothingBehind(t *testing.T) {
 	defer goleak.VerifyNone(t, goleak.IgnoreCurrent())
 	c := demoConfig(slog.New(slog.DiscardHandler))
 	c.SingleNode, c.FS = true, vfs.NewMem()
-	for life := range 2 {
+	for run := range 2 {
 		n, err := Start(context.Background(), c)
 		if err != nil {
 			t.Fatal(err)
 		}
 		execute(t, n,
 			"CREATE TABLE IF NOT EXISTS lives (n INT PRIMARY KEY); INSERT INTO lives SELECT count(*) FROM lives")
-		if got := query(t, n, "SELECT count(*) FROM lives"); got != int64(life+1) {
-			t.Errorf("life %d: %d rows", life+1, got)
+		if got := query(t, n, "SELECT count(*) FROM lives"); got != int64(run+1) {
+			t.Errorf("run %d: %d rows", run+1, got)
 		}
 		if err := n.Stop(context.Background()); err != nil {
 			t.Error(err)

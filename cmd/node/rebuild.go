@@ -86,7 +86,7 @@ func (n *Node) replaceDamagedStore(ctx context.Context, damage *engine.DamageErr
 			return err
 		}
 	}
-	// The identity goes last, because the store counts as damaged for as long as it has one.
+	// The identity is moved last, because the store counts as damaged for as long as it has one.
 	kept, err := setAside(c.FS, c.StoreDir, append(dataEntries(), identityCopy, identityFile))
 	if err != nil {
 		return fmt.Errorf("moving the damaged files of store %s aside: %w", c.StoreDir, err)
@@ -152,7 +152,7 @@ type retireResponse struct{}
 
 // handleRetire grants a retireRequest if the cluster does not need the damaged store.
 func (n *Node) handleRetire(ctx context.Context, r *retireRequest) (*retireResponse, error) {
-	if err := n.waitServing(); err != nil {
+	if err := n.checkServing(); err != nil {
 		return nil, err
 	}
 	known := r.Node != 0

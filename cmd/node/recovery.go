@@ -287,7 +287,7 @@ func (n *Node) finishRecovery(ctx context.Context) error {
 	}
 	_, err := n.changeState(ctx, func(s *cluster.State) (*cluster.State, error) {
 		if s.Recovery == r.ID {
-			return s, nil // another survivor was first, and new nodes may have joined since
+			return s, nil // Another survivor has done this already, and new nodes may have joined since.
 		}
 		lost := slices.Clone(r.Lost)
 		for _, id := range slices.Sorted(maps.Keys(s.Members)) {

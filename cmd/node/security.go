@@ -58,7 +58,7 @@ func (n *Node) loadSecurity() error {
 
 func (n *Node) secure() bool { return n.config.CertsDir != "" }
 
-// certs returns the present certificates of a secure node.
+// certs returns the current certificates of a secure node.
 func (n *Node) certs() *certs.Set { return n.security.Load().certs }
 
 // reloadOnRequest serves Config.Reload until ctx ends. Open connections are not affected.
@@ -70,7 +70,7 @@ func (n *Node) reloadOnRequest(ctx context.Context) {
 		case <-n.config.Reload:
 		}
 		if err := errors.Join(n.auditFile.reopen(), n.loadSecurity()); err != nil {
-			n.config.Logger.Error("reloading failed; what could not be loaded stays as it was", "error", err)
+			n.config.Logger.Error("reloading failed; the previous configuration remains in use", "error", err)
 		} else {
 			n.config.Logger.Info("reloaded the certificates and the authentication rules")
 		}
@@ -95,14 +95,14 @@ func (n *Node) secured(l net.Listener, port string, config func(*certs.Set) *tls
 		return l
 	}
 	return certs.Listen(l, func() *tls.Config { return config(n.certs()) }, func(peer net.Addr, err error) {
-		// A load balancer's probe connects and leaves without a word.
+		// A load balancer's TCP probe disconnects without a handshake, which is not worth a record.
 		if _, broken := errors.AsType[*net.OpError](err); !broken && !errors.Is(err, io.EOF) {
 			n.audit.Info("handshake", "port", port, "client", peer.String(), "outcome", "refused", "error", err)
 		}
 	})
 }
 
-// identify tells the RPC server who is at the other end of a connection.
+// identify returns the identity of the peer of an RPC connection.
 func (n *Node) identify(conn net.Conn) rpc.Identity {
 	if !n.secure() {
 		return rpc.Node

@@ -11,13 +11,13 @@ import (
 	"github.com/cairndb/cairn/sql"
 )
 
-// peers is how this node's SQL layer reaches those of the others.
+// peers lets this node's SQL layer query the sessions of other nodes.
 type peers struct{ node *Node }
 
 var _ sql.Peers = peers{}
 
-// silentPeer is for how long a node may have been silent to be asked for its
-// sessions: one that is gone would only hold the answer up.
+// silentPeer is the time without a heartbeat after which a node is no longer asked for its sessions. Asking a dead node
+// would only delay the result.
 const silentPeer = 5 * time.Second
 
 // Nodes implements sql.Peers.
@@ -40,9 +40,9 @@ func (p peers) Ask(ctx context.Context, node kvpb.NodeID, r *sql.PeerRequest) (*
 	return rpc.Call[sql.PeerRequest, sql.PeerAnswer](ctx, p.node.dialer, address, callSessions, r)
 }
 
-var errNoSQL = errors.New("this node does not serve clients (yet)")
+var errNoSQL = errors.New("this node does not serve clients yet")
 
-// handleSessions answers another node's SQL layer.
+// handleSessions serves a request from another node's SQL layer.
 func (n *Node) handleSessions(_ context.Context, r *sql.PeerRequest) (*sql.PeerAnswer, error) {
 	if !n.ready.Load() {
 		return nil, errNoSQL
@@ -50,7 +50,7 @@ func (n *Node) handleSessions(_ context.Context, r *sql.PeerRequest) (*sql.PeerA
 	return n.sql.Answer(r), nil
 }
 
-// lockedKeys returns locks of this node's ranges for the SQL layer.
+// lockedKeys returns up to limit entries of this node's lock tables, for pg_locks.
 func (n *Node) lockedKeys(limit int) []sql.LockedKey {
 	locks := n.kv.Locks(limit)
 	all := make([]sql.LockedKey, len(locks))

@@ -13,13 +13,13 @@ import (
 	"github.com/cairndb/cairn/raftstore/closedts"
 )
 
-// settingsRequest changes a setting of the cluster, or shows all: without a name.
+// settingsRequest changes a cluster setting. If Name is empty, it only lists the settings.
 type settingsRequest struct {
 	Name  string `json:"name,omitempty"`
 	Value string `json:"value,omitempty"`
 }
 
-// Setting is a setting of the cluster with its present value.
+// Setting is a cluster setting with its current value.
 type Setting struct {
 	Name  string `json:"name"`
 	Value string `json:"value"`
@@ -30,7 +30,7 @@ type settingsResponse struct {
 }
 
 func (n *Node) handleSettings(ctx context.Context, r *settingsRequest) (*settingsResponse, error) {
-	if err := n.waitServing(); err != nil {
+	if err := n.checkServing(); err != nil {
 		return nil, err
 	}
 	s, err := n.changeState(ctx, func(s *cluster.State) (*cluster.State, error) {
@@ -41,8 +41,8 @@ func (n *Node) handleSettings(ctx context.Context, r *settingsRequest) (*setting
 		if err := next.Settings.Set(r.Name, r.Value); err != nil {
 			return nil, err
 		}
-		// Older nodes know nothing of settings and would work against them, except
-		// for the one that is about the upgrade itself.
+		// Nodes with an older binary would ignore the setting. hold_version is exempt, because it controls the upgrade
+		// itself.
 		if r.Name != "hold_version" && !n.version.Active(version.Memberships) {
 			return nil, errOldCluster
 		}
@@ -55,7 +55,7 @@ func (n *Node) handleSettings(ctx context.Context, r *settingsRequest) (*setting
 		return nil, err
 	}
 	if r.Name != "" {
-		n.config.Logger.Info("a setting of the cluster", "name", r.Name, "value", r.Value)
+		n.config.Logger.Info("changed a cluster setting", "name", r.Name, "value", r.Value)
 	}
 	defaults := cluster.Settings{
 		ReplicationFactor: allocator.DefaultReplicationFactor, TimeUntilDead: allocator.DefaultTimeUntilDead,
@@ -68,23 +68,22 @@ func (n *Node) handleSettings(ctx context.Context, r *settingsRequest) (*setting
 	return &settingsResponse{all}, nil
 }
 
-// closedLag is how old a moment must be for all replicas to answer reads of it. It costs
-// an atomic load.
+// closedLag returns how far closed timestamps trail the clock. It costs one atomic load.
 func (n *Node) closedLag() time.Duration {
 	return cmp.Or(time.Duration(n.followerReadLag.Load()), closedts.DefaultLag)
 }
 
-// followerReadAge is how old a moment must be for all replicas to know that they can
-// answer reads of it, where nothing goes wrong.
+// followerReadAge returns how old a timestamp must be for followers to serve reads at it under normal conditions. It
+// includes the time for a closed timestamp to reach them.
 func (n *Node) followerReadAge() time.Duration { return n.closedLag() + closedts.Slack }
 
-// distance says how far another node is away, by both localities.
+// distance returns the diversity of this node's and another node's localities, from 0 to 1.
 func (n *Node) distance(to kvpb.NodeID) float64 {
 	other, known := n.directory.Status(to)
 	if !known {
 		return 1
 	}
-	// What a node says of its locality was checked when it started.
+	// Each node validates its locality when it starts.
 	here, _ := allocator.ParseLocality(n.config.Locality)
 	there, _ := allocator.ParseLocality(other.Locality)
 	return allocator.Diversity(here, there)

@@ -5,7 +5,7 @@ import (
 	"net"
 )
 
-// listenTCP is net.Listen for connections that are read and written as socket does.
+// listenTCP is like net.Listen, but its connections use raw system calls. See socket_linux.go.
 func listenTCP(address string) (net.Listener, error) {
 	l, err := net.Listen("tcp", address)
 	if err != nil {
@@ -18,7 +18,7 @@ type socketListener struct{ net.Listener }
 
 func (l socketListener) Accept() (net.Conn, error) { return asSocket(l.Listener.Accept()) }
 
-// dialTCP is the other side of listenTCP.
+// dialTCP is like net.Dial, but its connection uses raw system calls.
 func dialTCP(ctx context.Context, address string) (net.Conn, error) {
 	return asSocket(new(net.Dialer).DialContext(ctx, "tcp", address))
 }

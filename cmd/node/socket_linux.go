@@ -11,10 +11,10 @@ import (
 	"unsafe"
 )
 
-// socket is a TCP connection whose system calls are not announced to Go's scheduler. They never
-// block, yet take long enough for the scheduler to think so: it wakes its monitor for each,
-// which hands the processor to another thread, and looks again every 20 µs. Waiting, deadlines
-// and Close are the standard library's.
+// socket is a TCP connection that uses raw system calls, which bypass Go's scheduler. The calls never block, but
+// ordinary ones take long enough for the scheduler's monitor thread to assume that they do. It then hands the processor
+// to another thread and polls every 20 µs. The standard library still implements waiting, deadlines and Close.
+// docs/design/performance.md has the measured gain.
 type socket struct {
 	net.Conn
 	raw     syscall.RawConn
@@ -24,18 +24,18 @@ type socket struct {
 // transfer is one direction of a socket.
 type transfer struct {
 	call    uintptr
-	attempt func(fd uintptr) (done bool) // try, bound once so that no call allocates
+	attempt func(fd uintptr) (done bool) // the method try, bound once to avoid an allocation per call
 
-	mu     sync.Mutex // held throughout a Read or Write, as net.Conn holds its own
+	mu     sync.Mutex // held throughout a Read or Write, as in net.Conn
 	buffer []byte     // guarded by mu, as are the results
 	moved  int
 	errno  syscall.Errno
 }
 
-// maxTransferBytes bounds one system call, which the garbage collector may have to wait for.
+// maxTransferBytes limits one system call, because a garbage collection must wait until a raw call returns.
 const maxTransferBytes = 256 << 10
 
-// asSocket makes a socket of a TCP connection, unless there is an error.
+// asSocket wraps a TCP connection in a socket. It passes err through.
 func asSocket(conn net.Conn, err error) (net.Conn, error) {
 	if err != nil {
 		return nil, err
@@ -61,7 +61,7 @@ func (t *transfer) try(fd uintptr) (done bool) {
 	}
 }
 
-// moveLocked moves some of b, which is not empty, as soon as the socket is ready for it.
+// moveLocked waits until the socket is ready and then transfers part of b, which must not be empty.
 func (s *socket) moveLocked(
 	t *transfer, name string, whenReady func(syscall.RawConn, func(uintptr) bool) error, b []byte,
 ) (int, error) {

@@ -4,6 +4,6 @@ package node
 
 import "net"
 
-// asSocket leaves a connection as it is. The race detector learns from the standard library's
-// calls that what is read was written before.
+// asSocket returns the connection unchanged. The race detector needs the standard library's calls, from which it learns
+// that a write happens before the corresponding read.
 func asSocket(conn net.Conn, err error) (net.Conn, error) { return conn, err }

@@ -31,7 +31,7 @@ func TestSocketIsAConnection(t *testing.T) {
 	}
 	to.SetReadDeadline(time.Time{})
 
-	sent := make([]byte, 16<<20) // more than the system buffers
+	sent := make([]byte, 16<<20) // larger than the kernel's socket buffers
 	rand.Read(sent)
 	written := make(chan error)
 	go func() {

@@ -13,22 +13,19 @@ import (
 	"github.com/cairndb/cairn/kv/version"
 )
 
-// The cluster's state (cluster.State) is one value in the key space, which nodes
-// replace by comparing. Copies of it travel with the exchange; each node adopts
-// what it hears:
+// The cluster state (cluster.State) is a single value in the key space, which nodes update with a conditional put.
+// Gossip spreads copies of it, and each node adopts the newest copy that it receives:
 //
-//	changeState ─→ keys.ClusterState          exchange with peers
-//	      └──────→ Directory.LearnState ←─────────────┘
-//	                     └─→ adopt: identity on disk, version gate, own membership
+//	changeState ─→ keys.ClusterState            gossip
+//	      └──────→ Directory.LearnState ←─────────┘
+//	                     └─→ adopt: identity file, version gate, own membership
 //
-// An upgrade becomes final in two steps, so that no older binary can be started
-// on a store by the time when something is written that it can't read: first
-// the state's Target rises and each node notes in its identity that older
-// binaries are refused (Accepted in its record says so), then the Version does.
+// An upgrade is finalized in two steps, so that every store rejects older binaries before any node writes data that
+// they cannot read. First the state's Target is raised. Each node records in its identity file that older binaries are
+// rejected, and reports that in the field Accepted of its gossip record. Then the state's Version is raised.
 
-// changeState replaces the cluster's state by what change makes of it, which
-// must be repeatable; the same state is no change. It returns the state
-// afterwards.
+// changeState replaces the cluster state with the result of change, and returns the new state. change may be called
+// several times. If it returns its argument, nothing is written.
 func (n *Node) changeState(
 	ctx context.Context, change func(*cluster.State) (*cluster.State, error),
 ) (*cluster.State, error) {
@@ -65,7 +62,7 @@ func (n *Node) changeState(
 	}
 }
 
-// changePause is between attempts to change the state beside others.
+// changePause is the pause before changeState retries after a conflict.
 const changePause = 20 * time.Millisecond
 
 func sleep(ctx context.Context, d time.Duration) error {
@@ -77,14 +74,14 @@ func sleep(ctx context.Context, d time.Duration) error {
 	}
 }
 
-// adopt makes the state that the directory knows this node's own. What can't be
-// taken back is on the disk before it takes effect.
+// adopt applies the gossiped cluster state to this node. Irreversible changes are written to the identity file before
+// they take effect.
 func (n *Node) adopt() error {
 	n.adopting.Lock()
 	defer n.adopting.Unlock()
 	s := n.directory.State()
 	refusesBelow := max(s.Version, s.Target)
-	// The store may know better than a directory that has heard of nobody yet.
+	// The identity file can be ahead of a directory that has not received any gossip yet.
 	if err := n.config.Binary.Check(max(s.Version, n.persisted.ClusterVersion)); err != nil {
 		return n.refused(err)
 	}
@@ -110,8 +107,7 @@ func (n *Node) adopt() error {
 	return nil
 }
 
-// checkVersion finds out whether this binary may be started on the store, by
-// what the store knows.
+// checkVersion checks the versions in the identity file to determine whether this binary may open the store.
 func (n *Node) checkVersion() error {
 	n.persisted = *n.identity
 	n.version = version.NewCluster(n.identity.ClusterVersion)
@@ -123,7 +119,7 @@ func (n *Node) checkVersion() error {
 	return n.refused(err)
 }
 
-// refused adds to a version's refusal what to do.
+// refused adds a hint to a *version.RefusedError. It returns other errors unchanged.
 func (n *Node) refused(err error) error {
 	if r, ok := errors.AsType[*version.RefusedError](err); ok {
 		return hint(err, "%s", r.Hint())
@@ -131,8 +127,8 @@ func (n *Node) refused(err error) error {
 	return err
 }
 
-// register notes in the cluster's state what this node runs, and finds out
-// whether it may.
+// register records this node's binary and address in the cluster state. It fails if the binary is not allowed or the
+// node has been decommissioned.
 func (n *Node) register(ctx context.Context) error {
 	_, err := n.changeState(ctx, func(s *cluster.State) (*cluster.State, error) {
 		if err := n.config.Binary.Check(max(s.Version, s.Target)); err != nil {
@@ -158,19 +154,18 @@ func (n *Node) decommissionedError() error {
 	return hint(errors.New(r.Message), "%s", r.Hint)
 }
 
-// decommissioned is what a node is told that was decommissioned.
+// decommissioned returns the refusal that a decommissioned node receives.
 func decommissioned(id kvpb.NodeID) *cluster.RefusedError {
 	return &cluster.RefusedError{
-		Message: fmt.Sprintf("this node (%d) was decommissioned: its cluster goes on without it", id),
-		Hint:    "to bring the machine back start it with an empty --store: it joins as a new node", Gone: true,
+		Message: fmt.Sprintf("this node (%d) was decommissioned and cannot rejoin the cluster", id),
+		Hint:    "to reuse the machine, start it with an empty --store so that it joins as a new node", Gone: true,
 	}
 }
 
-// Left is closed when the cluster has decommissioned this node: it has no data
-// any more, and should stop.
+// Left returns a channel that is closed when this node has been decommissioned. The node should then stop.
 func (n *Node) Left() <-chan struct{} { return n.leave }
 
-// refuse says why a peer can't be a node of this cluster; nil if it can.
+// refuse returns the reason why a peer cannot be a member of this cluster, or nil if it can.
 func (n *Node) refuse(from *cluster.Node) *cluster.RefusedError {
 	s := n.directory.State()
 	if s.Membership(from.ID) == cluster.Decommissioned || n.recovery.loses(from.ID) {
@@ -179,12 +174,11 @@ func (n *Node) refuse(from *cluster.Node) *cluster.RefusedError {
 	return mayJoin(s, from.Binary)
 }
 
-// refreshInterval is how often a node reads the cluster's state itself, in case
-// that who changed it died before it told anyone.
+// refreshInterval is how often a node reads the cluster state from the key space, in case the node that changed it died
+// before gossiping the change.
 const refreshInterval = time.Minute
 
-// keepState adopts what the exchange brings, and moves an upgrade on, until ctx
-// ends.
+// keepState adopts gossiped cluster states and finalizes upgrades until ctx ends.
 func (n *Node) keepState(ctx context.Context) {
 	for refresh := time.Now(); ; {
 		select {

@@ -27,7 +27,7 @@ func (n *Node) openStore(ctx context.Context) error {
 	}
 	if err != nil {
 		return hint(fmt.Errorf("--store=%s: %w", c.StoreDir, err),
-			"the directory must be one that you own and may write to")
+			"you must own the directory and have write permission")
 	}
 	n.ballast = newBallast(c.FS, c.StoreDir, c.Ballast, c.Logger)
 	var capacity int64
@@ -52,7 +52,7 @@ func (n *Node) openStore(ctx context.Context) error {
 func explainLocked(err error) error {
 	if _, locked := errors.AsType[*engine.LockedError](err); locked {
 		return hint(err,
-			"a node is running with this store: stop it first, or give this node a store of its own with --store=DIR")
+			"a node is running with this store: stop it first, or give this node its own store with --store=DIR")
 	}
 	return err
 }

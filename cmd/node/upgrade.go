@@ -11,8 +11,8 @@ import (
 	"github.com/cairndb/cairn/kv/version"
 )
 
-// finishUpgrade moves the cluster's version up once every node runs a binary for
-// it; see state.go for the two steps. The live node with the lowest id does it.
+// finishUpgrade raises the cluster version once every node runs a binary that supports it. state.go describes the two
+// steps. Only the live node with the lowest ID does this.
 func (n *Node) finishUpgrade(ctx context.Context) {
 	s := n.directory.State()
 	own := n.config.Binary.Own
@@ -23,7 +23,7 @@ func (n *Node) finishUpgrade(ctx context.Context) {
 	defer cancel()
 	last, err := n.lastNodeID(attempt)
 	if err != nil {
-		return // the next turn tries again
+		return // The next round tries again.
 	}
 	_, err = n.changeState(attempt, func(s *cluster.State) (*cluster.State, error) {
 		switch {
@@ -41,11 +41,11 @@ func (n *Node) finishUpgrade(ctx context.Context) {
 		return next, nil
 	})
 	if err != nil && ctx.Err() == nil {
-		n.config.Logger.Debug("an upgrade is not final yet", "error", err)
+		n.config.Logger.Debug("failed to finalize the upgrade", "error", err)
 	}
 }
 
-// isFirstLive reports whether no live node has a lower id.
+// isFirstLive reports whether this node has the lowest ID of all live nodes.
 func (n *Node) isFirstLive() bool {
 	for _, s := range n.directory.Nodes() {
 		if s.Live && s.Membership != cluster.Decommissioned {
@@ -55,8 +55,8 @@ func (n *Node) isFirstLive() bool {
 	return false
 }
 
-// obstacle says which node keeps the version from rising to v, as far as memory
-// tells; "" if none does.
+// obstacle describes a node that prevents raising the cluster version to v, according to gossip. It returns "" if there
+// is none.
 func (n *Node) obstacle(s *cluster.State, v version.Version) string {
 	for _, node := range n.directory.Nodes() {
 		if s.Membership(node.ID) != cluster.Decommissioned && node.Binary.OrFirst().Own < v {
@@ -76,13 +76,13 @@ func (n *Node) obstacle(s *cluster.State, v version.Version) string {
 			return fmt.Sprintf("node %d does not answer: start it, or decommission it", id)
 		case id == n.identity.Node && version.Version(n.accepted.Load()) < v, id != n.identity.Node &&
 			node.Accepted < v:
-			return fmt.Sprintf("node %d has not noted the upgrade yet", id)
+			return fmt.Sprintf("node %d has not acknowledged the upgrade yet", id)
 		}
 	}
 	return ""
 }
 
-// lastNodeID returns the highest id that a node was ever given.
+// lastNodeID returns the highest node ID that has been assigned.
 func (n *Node) lastNodeID(ctx context.Context) (kvpb.NodeID, error) {
 	r, err := n.router.Send(ctx, &kvpb.BatchRequest{
 		Requests: []kvpb.Request{{Kind: kvpb.Get, Key: keys.NodeIDAllocator}},
@@ -92,26 +92,26 @@ func (n *Node) lastNodeID(ctx context.Context) (kvpb.NodeID, error) {
 	}
 	value := r.Responses[0].Value
 	if len(value) != 8 {
-		return 0, fmt.Errorf("the counter of node ids is damaged: %x", value)
+		return 0, fmt.Errorf("the node ID counter is corrupt: %x", value)
 	}
 	return kvpb.NodeID(binary.BigEndian.Uint64(value)), nil
 }
 
 type upgradeRequest struct{}
 
-// UpgradeStatus is how far an upgrade has come.
+// UpgradeStatus describes the progress of an upgrade.
 type UpgradeStatus struct {
-	// Version is the cluster's, Binary what the asked node runs.
+	// Version is the cluster version. Binary describes the binary of the node that responded.
 	Version version.Version `json:"version"`
 	Binary  version.Binary  `json:"binary"`
-	// Held: the version does not rise by itself.
+	// Held is true if hold_version prevents automatic finalization.
 	Held bool `json:"held,omitempty"`
-	// Obstacle says what the upgrade waits for; "" if nothing.
+	// Obstacle explains what prevents finalization, or is empty.
 	Obstacle string `json:"obstacle,omitempty"`
 }
 
 func (n *Node) handleUpgrade(ctx context.Context, _ *upgradeRequest) (*UpgradeStatus, error) {
-	if err := n.waitServing(); err != nil {
+	if err := n.checkServing(); err != nil {
 		return nil, err
 	}
 	s, _, err := cluster.ReadState(ctx, n.router)

@@ -23,8 +23,7 @@ func within(t *testing.T, limit time.Duration, what string, reached func() bool)
 	}
 }
 
-// TestVersionsAreRefusedAtJoin: a binary that the cluster is too old for, and
-// one that is too old for the cluster, are told so and what to do.
+// TestVersionsAreRefusedAtJoin checks that a joining node whose binary is too new or too old gets an error with a hint.
 func TestVersionsAreRefusedAtJoin(t *testing.T) {
 	defer goleak.VerifyNone(t, goleak.IgnoreCurrent())
 	d, err := StartDemo(context.Background(), 1, slog.New(slog.DiscardHandler))
@@ -58,8 +57,8 @@ func TestVersionsAreRefusedAtJoin(t *testing.T) {
 	}
 }
 
-// TestUpgradeWaitsForAll: the version rises when the last node runs the new
-// binary and the hold is taken back, and the store then refuses the old one.
+// TestUpgradeWaitsForAll checks that the cluster version is raised only when the last node runs the new binary and
+// hold_version is off, and that the store then rejects the old binary.
 func TestUpgradeWaitsForAll(t *testing.T) {
 	defer goleak.VerifyNone(t, goleak.IgnoreCurrent())
 	ctx, cancel := context.WithTimeout(context.Background(), 2*time.Minute)
@@ -84,7 +83,7 @@ func TestUpgradeWaitsForAll(t *testing.T) {
 		return n
 	}
 	running = append(running, start(0, now))
-	// Addresses stay: the second node finds the first by it after a restart.
+	// Keep the addresses, so that the nodes find each other after a restart.
 	configs[0].RPCAddress = running[0].rpcAddress
 	running = append(running, start(1, now))
 	configs[1].RPCAddress = running[1].rpcAddress

@@ -38,8 +38,8 @@ func (k *rowLocker) send(ctx context.Context, keys [][]byte, visit func(i int, v
 		k.batch.Requests = append(k.batch.Requests, kvpb.Request{Kind: kvpb.Get, Lock: k.lock.Strength, Key: key})
 	}
 	k.batch.Wait, k.batch.LockTimeout = k.lock.Wait, k.rt.env.LockTimeout
-	k.batch.PassUpdates = passesUpdates(k.table, k.lock.Strength)
-	k.batch.VisibleOnly = k.batch.PassUpdates
+	k.batch.IgnoreUpdates = passesUpdates(k.table, k.lock.Strength)
+	k.batch.VisibleOnly = k.batch.IgnoreUpdates
 	err := k.rt.getEach(ctx, &k.batch, func(i int, r *kvpb.Response) error {
 		if r.Value == nil {
 			return nil

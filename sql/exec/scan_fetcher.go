@@ -214,8 +214,8 @@ func (f *fetcher) prepare() {
 		limit = 1 // blocks and pages come one at a time
 	}
 	strength := f.lock.Strength
-	f.batch.PassUpdates = f.statementRows && passesUpdates(f.table, strength)
-	f.batch.VisibleOnly = f.batch.PassUpdates ||
+	f.batch.IgnoreUpdates = f.statementRows && passesUpdates(f.table, strength)
+	f.batch.VisibleOnly = f.batch.IgnoreUpdates ||
 		strength != kvpb.LockNone && f.statementRows && f.rt.env.Isolation.IsWeak()
 	if f.batch.VisibleOnly && f.filtered {
 		strength, f.batch.VisibleOnly = kvpb.LockNone, false

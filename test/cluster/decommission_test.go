@@ -105,7 +105,7 @@ func TestDecommission(t *testing.T) {
 	first.expect(t, false, []string{"of 5 live nodes 2 would be left", "start 1 more first"}, "node",
 		"decommission", "3,4,5")
 	first.expect(t, false, []string{"there is no node 7"}, "node", "recommission", "7")
-	first.expect(t, true, []string{"node 4: stays"}, "node", "recommission", "4")
+	first.expect(t, true, []string{"node 4: active"}, "node", "recommission", "4")
 
 	// Begun, and taken back.
 	first.expect(t, true, []string{"node 4: decommissioning", "--wait=all"}, "node", "decommission", "4", "--wait=none")
@@ -113,7 +113,7 @@ func TestDecommission(t *testing.T) {
 		return s.Membership == cluster.Decommissioning
 	})
 	first.expect(t, true, []string{"live, decommissioning"}, "node", "status")
-	first.expect(t, true, []string{"node 4: stays"}, "node", "recommission", "4")
+	first.expect(t, true, []string{"node 4: active"}, "node", "recommission", "4")
 
 	// Asked through the node itself: it empties, is told so, and stops.
 	leaver.expect(t, true, []string{"node 4: decommissioned"}, "node", "decommission", "4")
@@ -132,7 +132,7 @@ func TestDecommission(t *testing.T) {
 	select {
 	case <-leaver.Exited():
 		if code := leaver.ExitCode(); code == 0 ||
-			!strings.Contains(leaver.Log(), "this node (4) was decommissioned: its cluster goes on without it") {
+			!strings.Contains(leaver.Log(), "this node (4) was decommissioned and cannot rejoin") {
 			t.Errorf("the decommissioned node, started again, left with code %d:\n%s", code, tail(leaver.Log(), 2000))
 		}
 	case <-time.After(startTimeout):
@@ -188,7 +188,7 @@ func TestDrainCommand(t *testing.T) {
 	c.holdLease(t, n)
 	idle := n.Connect(t)
 	c.Nodes[0].expect(t, false, []string{"there is no node 8"}, "node", "drain", "8")
-	c.Nodes[0].expect(t, false, []string{"it must be positive"}, "node", "drain", "--timeout=-1s")
+	c.Nodes[0].expect(t, false, []string{"must be positive"}, "node", "drain", "--timeout=-1s")
 	c.Nodes[0].expect(t, true, []string{"node " + id + ": drained"}, "node", "drain", id, "--timeout=20s")
 	if _, err := idle.Exec(context.Background(), "SELECT 1"); err == nil {
 		t.Error("a drained node still answers")

@@ -119,7 +119,7 @@ func TestJoinThroughTheWrongAddress(t *testing.T) {
 	for name, address := range map[string]string{"nobody": FreeAddress(t), "Postgres": single.SQL} {
 		n := new(Cluster).add(t, address)
 		n.waitFor(t, "saying that "+name+" is no node", func() bool {
-			return strings.Contains(n.Log(), "no node of a cluster answers") && strings.Contains(n.Log(), address)
+			return strings.Contains(n.Log(), "no --join address is reachable") && strings.Contains(n.Log(), address)
 		})
 		n.Signal(t, syscall.SIGTERM)
 		select {

@@ -118,8 +118,8 @@ func TestRollingUpgrade(t *testing.T) {
 					"The upgrade waits: node",
 				},
 				"upgrade", "status")
-			n.expect(t, false, []string{"the cluster's upgrade is not final yet"}, "node", "decommission", "2")
-			n.expect(t, false, []string{"the cluster's upgrade is not final yet"}, "setting", "set",
+			n.expect(t, false, []string{"requires a finalized cluster upgrade"}, "node", "decommission", "2")
+			n.expect(t, false, []string{"requires a finalized cluster upgrade"}, "setting", "set",
 				"replication_factor", "5")
 		}
 	}
@@ -128,7 +128,7 @@ func TestRollingUpgrade(t *testing.T) {
 			return strings.Contains(n.Log(), "the cluster is upgraded")
 		})
 	}
-	c.Nodes[0].expect(t, true, []string{fmt.Sprint("The cluster has version ", version.This.Own), "nothing to finish"},
+	c.Nodes[0].expect(t, true, []string{fmt.Sprint("The cluster has version ", version.This.Own), "no upgrade to finalize"},
 		"upgrade", "status")
 	w.waitFor(t, 100)
 
@@ -188,7 +188,7 @@ func TestUpgradeOfOneNode(t *testing.T) {
 	n.WaitReady(t)
 	n.waitFor(t, "the end of the upgrade", func() bool { return strings.Contains(n.Log(), "the cluster is upgraded") })
 	n.expect(t, true, []string{"hold_version", "off"}, "setting", "ls")
-	n.expect(t, true, []string{"nothing to finish"}, "upgrade", "finalize")
+	n.expect(t, true, []string{"no upgrade to finalize"}, "upgrade", "finalize")
 	var count int
 	if err := n.Connect(t).QueryRow(context.Background(), "SELECT count(*) FROM kept").Scan(&count); err != nil ||
 		count != 1 {

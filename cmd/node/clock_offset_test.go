@@ -14,12 +14,12 @@ func TestTheNodeWithTheWrongClockStops(t *testing.T) {
 		fails              bool
 	}{
 		{"a", 10 * second, 10 * second, 10 * second, false},
-		{"b", 10 * second, 12 * second, 10 * second, false}, // b's, as far as is known
-		{"a", 10 * second, 12 * second, 13 * second, false}, // it took long
+		{"b", 10 * second, 12 * second, 10 * second, false}, // So far, b appears to be the one that is wrong.
+		{"a", 10 * second, 12 * second, 13 * second, false}, // The round trip was slow.
 		{"c", 10 * second, 10*second + 499e6, 10 * second, false},
-		{"c", 10 * second, 0, 10 * second, false}, // it does not say
+		{"c", 10 * second, 0, 10 * second, false}, // The peer reports no clock.
 		{"c", 10 * second, 9 * second, 11 * second, true},
-		{"c", 10 * second, 10 * second, 10 * second, false}, // set right
+		{"c", 10 * second, 10 * second, 10 * second, false}, // The clock has been corrected.
 		{"a", 10 * second, 12 * second, 10 * second, true},
 	} {
 		if err := o.note(c.address, c.asked, c.read, c.heard); (err != nil) != c.fails {

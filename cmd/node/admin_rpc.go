@@ -13,7 +13,7 @@ import (
 	"github.com/cairndb/cairn/kv/version"
 )
 
-// Names of the calls between nodes, and from cairn's commands to nodes.
+// These are the names of the RPCs that nodes and the cairn command send to a node.
 const (
 	callInit     = "Init"
 	callJoin     = "Join"
@@ -37,10 +37,10 @@ type initResponse struct {
 	ClusterID string `json:"clusterId"`
 }
 
-// joinRequest asks a member of the cluster for an identity.
+// joinRequest asks a member of the cluster to assign node and store IDs to a new node.
 type joinRequest struct {
 	RPCAddress string `json:"rpcAddress"`
-	// Binary is what the node runs; the first release does not say.
+	// Binary describes the new node's binary. The first release leaves it zero.
 	Binary version.Binary `json:"binary"`
 }
 
@@ -48,9 +48,9 @@ type joinResponse struct {
 	ClusterID string       `json:"clusterId"`
 	Node      kvpb.NodeID  `json:"node"`
 	Store     kvpb.StoreID `json:"store"`
-	// Version is the cluster's; 0: the first release's.
+	// Version is the cluster version. The first release leaves it zero.
 	Version version.Version `json:"version,omitempty"`
-	// Refused says why the node can't join, with what to do; then the rest is empty.
+	// Refused explains why the node cannot join. If it is set, the other fields are empty.
 	Refused *cluster.RefusedError `json:"refused,omitempty"`
 }
 
@@ -60,22 +60,23 @@ type nodesResponse struct {
 	Nodes []cluster.Status `json:"nodes"`
 }
 
-// Connection is how cairn's commands reach a node.
+// Connection holds the parameters with which the cairn command connects to a node. Its methods are the client side of
+// the administrative RPCs.
 type Connection struct {
 	Host     string // RPC address
 	CertsDir string
 	Insecure bool
-	Dial     rpc.DialFunc // how to connect without TLS; TCP if nil
+	Dial     rpc.DialFunc // opens connections without TLS; nil means TCP
 }
 
-// callTimeout bounds a command's call.
+// callTimeout limits each administrative RPC.
 const callTimeout = 30 * time.Second
 
 func call[Request, Result any](ctx context.Context, c Connection, name string, request *Request) (*Result, error) {
 	dial := orTCP(c.Dial)
 	if c.CertsDir != "" {
 		if c.Insecure {
-			return nil, errors.New("--insecure and --certs-dir exclude each other")
+			return nil, errors.New("--insecure and --certs-dir cannot be used together")
 		}
 		set, err := certs.LoadAdministrator(c.CertsDir)
 		if err != nil {
@@ -95,10 +96,10 @@ func call[Request, Result any](ctx context.Context, c Connection, name string, r
 		return nil, err
 	}
 	return nil, hint(fmt.Errorf("no answer from a node at %s: %w", c.Host, err),
-		"--host is a node's RPC address (its --rpc), not the one for Postgres clients; with TLS --certs-dir is needed")
+		"--host must be a node's RPC address (its --rpc), not its SQL address; a secure cluster needs --certs-dir")
 }
 
-// Init makes the node the first of a new cluster and returns the cluster's id.
+// Init initializes a new cluster on the node and returns the cluster ID.
 func (c Connection) Init(ctx context.Context) (string, error) {
 	r, err := call[initRequest, initResponse](ctx, c, callInit, &initRequest{})
 	if err != nil {
@@ -107,7 +108,7 @@ func (c Connection) Init(ctx context.Context) (string, error) {
 	return r.ClusterID, nil
 }
 
-// Nodes returns the nodes of the cluster as the node knows them.
+// Nodes returns the cluster's nodes as the connected node sees them.
 func (c Connection) Nodes(ctx context.Context) ([]cluster.Status, error) {
 	r, err := call[nodesRequest, nodesResponse](ctx, c, callNodes, &nodesRequest{})
 	if err != nil {
@@ -116,30 +117,28 @@ func (c Connection) Nodes(ctx context.Context) ([]cluster.Status, error) {
 	return r.Nodes, nil
 }
 
-// Drain begins the drain of a node, or asks how far it is: of the one that is
-// connected to if id is 0. timeout bounds how long its clients may take.
+// Drain starts draining a node, if it is not draining yet, and returns the progress. An id of 0 means the connected
+// node. timeout limits how long the node waits for its clients.
 func (c Connection) Drain(ctx context.Context, id kvpb.NodeID, timeout time.Duration) (*DrainStatus, error) {
 	return call[drainRequest, DrainStatus](ctx, c, callDrain, &drainRequest{Node: id, Timeout: timeout})
 }
 
-// Decommission begins to move all that nodes hold to others, or shows how far
-// that is. Nodes that are decommissioned already stay so.
+// Decommission starts decommissioning nodes and returns their progress. It is idempotent.
 func (c Connection) Decommission(ctx context.Context, ids []kvpb.NodeID) ([]MemberStatus, error) {
 	return c.membership(ctx, beginDecommission, ids)
 }
 
-// EndDecommission ends the membership of nodes that have no replicas any more; if
-// one still has some it changes nothing.
+// EndDecommission marks nodes as decommissioned. It changes nothing if any of them still has replicas.
 func (c Connection) EndDecommission(ctx context.Context, ids []kvpb.NodeID) ([]MemberStatus, error) {
 	return c.membership(ctx, endDecommission, ids)
 }
 
-// Recommission lets nodes stay that are being decommissioned.
+// Recommission cancels the decommissioning of nodes.
 func (c Connection) Recommission(ctx context.Context, ids []kvpb.NodeID) ([]MemberStatus, error) {
 	return c.membership(ctx, recommission, ids)
 }
 
-// Members shows what the cluster has decided about nodes.
+// Members returns the membership and the replica count of nodes.
 func (c Connection) Members(ctx context.Context, ids []kvpb.NodeID) ([]MemberStatus, error) {
 	return c.membership(ctx, showMembership, ids)
 }
@@ -153,8 +152,7 @@ func (c Connection) membership(ctx context.Context, action string, ids []kvpb.No
 	return r.Nodes, nil
 }
 
-// Settings returns the cluster's settings, after changing the one that is named,
-// if any.
+// Settings returns the cluster settings. If name is not empty, it first sets that setting to value.
 func (c Connection) Settings(ctx context.Context, name, value string) ([]Setting, error) {
 	r, err := call[settingsRequest, settingsResponse](ctx, c, callSettings, &settingsRequest{Name: name, Value: value})
 	if err != nil {
@@ -163,7 +161,7 @@ func (c Connection) Settings(ctx context.Context, name, value string) ([]Setting
 	return r.Settings, nil
 }
 
-// Upgrade returns how far the cluster's upgrade is.
+// Upgrade returns the status of the cluster's upgrade.
 func (c Connection) Upgrade(ctx context.Context) (*UpgradeStatus, error) {
 	return call[upgradeRequest, UpgradeStatus](ctx, c, callUpgrade, &upgradeRequest{})
 }

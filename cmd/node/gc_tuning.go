@@ -7,32 +7,30 @@ import (
 	"runtime/metrics"
 )
 
-// shortCache is the size of the cache in bytes below which memory is taken to be
-// short.
-const shortCache = 512 << 20
+// smallCache is the --cache size in bytes below which the node assumes that memory is scarce.
+const smallCache = 512 << 20
 
-// reserve is never touched, so it takes no memory, but the collector counts it as
-// living. What lives of a node is little, and would be marked several times a second.
+// reserve is a heap ballast. It is never touched, so it uses no physical memory, but the garbage collector counts it as
+// live. Without it, a node's live heap is so small that the collector would run several times per second.
 var reserve []byte
 
-// maxReserve bounds reserve, in bytes.
+// maxReserve is the maximum size of reserve in bytes.
 const maxReserve = 128 << 20
 
-// TuneCollector sets Go's garbage collector to what the node may use, for a
-// process that is this node and nothing else. Garbage may take as much again as
-// what lives and a reserve of a quarter of the cache, or half as much where the
-// cache says that memory is short, but not what the machine does not have beside the
-// cache, which is not the collector's. GOGC and GOMEMLIMIT in the environment win.
+// TuneCollector configures Go's garbage collector for a process that runs only this node. It allocates a heap ballast
+// of a quarter of the cache size. It sets GOGC to 50 if the cache is small, and otherwise adjusts it as the heap grows.
+// It also sets a soft memory limit that leaves room for the block cache, which is outside the Go heap. GOGC and
+// GOMEMLIMIT in the environment take precedence.
 func (c *Config) TuneCollector() {
 	cache := c.Cache.Resolve()
 	percent, limit := os.Getenv("GOGC"), os.Getenv("GOMEMLIMIT")
 	if percent == "" && limit == "" {
 		reserve = make([]byte, min(cache/4, maxReserve))
 	}
-	if cache >= shortCache {
+	if cache >= smallCache {
 		useHugePages(min(cache, maxSlack))
 	}
-	if percent == "" && cache < shortCache {
+	if percent == "" && cache < smallCache {
 		debug.SetGCPercent(50)
 	} else if reserve != nil {
 		followHeap(min(cache/8, maxSlack))
@@ -46,14 +44,15 @@ func (c *Config) TuneCollector() {
 	}
 }
 
-// baseHeap is the memory that the collector may use beside twice --max-sql-memory, in bytes.
+// baseHeap is added to twice --max-sql-memory to give the soft memory limit, in bytes.
 const baseHeap = 384 << 20
 
-// heapLimits bounds the memory of the Go runtime, in bytes.
+// heapLimits holds the preferred and the maximum soft memory limit, in bytes.
 type heapLimits struct{ wanted, machine int64 }
 
-// limit returns the soft limit for a live heap of the given size. It exceeds the wanted one where so much lives, for
-// example with thousands of ranges or sessions, that the collector would otherwise run all the time.
+// limit returns the soft memory limit for a live heap of the given size. It exceeds the preferred limit if the live
+// heap is so large that the collector would otherwise run continuously, for example with thousands of ranges or
+// sessions.
 func (l heapLimits) limit(liveBytes int64) int64 {
 	const step = 64 << 20
 	return min(l.machine, max(l.wanted, (liveBytes*3/2+step)/step*step))
@@ -70,9 +69,9 @@ func limitHeap(l heapLimits) {
 	runtime.AddCleanup(new(*byte), limitHeap, l)
 }
 
-// useHugePages has memory come in huge pages from now on: much of what a request reads is in no
-// cache of the processor, and finding a small page takes longer than the read. The runtime is made
-// to map heapBytes beforehand, which nobody touches yet, and keeps them when they are freed.
+// useHugePages requests transparent huge pages for the heap, which reduces TLB misses. It first makes the runtime map
+// heapBytes of untouched memory, so that the advice covers it. The runtime keeps the mapping after the memory is freed.
+// docs/design/performance.md has the measured gain.
 func useHugePages(heapBytes int64) {
 	room := make([]byte, heapBytes)
 	followMappings(struct{}{})
@@ -80,31 +79,31 @@ func useHugePages(heapBytes int64) {
 	runtime.GC()
 }
 
-// followMappings asks for huge pages, now and after each collection.
+// followMappings requests huge pages now and after each garbage collection, which covers new mappings.
 func followMappings(none struct{}) {
 	adviseHugePages()
 	runtime.AddCleanup(new(*byte), followMappings, none)
 }
 
-// With thousands of ranges or sessions there is much to mark, each time the same. Then garbage may take
-// slackTimes as much as that on top, up to maxSlack bytes.
+// With thousands of ranges or sessions, each collection marks the same large set of objects. To collect less often, the
+// heap may grow by an additional slackTimes times the live heap, up to maxSlack bytes.
 const (
 	slackTimes = 8
 	maxSlack   = 512 << 20
 )
 
-// followHeap sets the collector's pace by what it has found, now and after each collection.
+// followHeap sets GOGC from the size of the live heap, now and after each collection.
 func followHeap(slackBytes int64) {
 	found := []metrics.Sample{{Name: "/gc/heap/live:bytes"}, {Name: "/gc/gogc:percent"}}
 	metrics.Read(found)
 	percent := collectorPercent(int64(found[0].Value.Uint64()), int64(len(reserve)), slackBytes)
-	if uint64(percent) != found[1].Value.Uint64() { // it stops the world
+	if uint64(percent) != found[1].Value.Uint64() { // SetGCPercent stops the world.
 		debug.SetGCPercent(percent)
 	}
 	runtime.AddCleanup(new(*byte), followHeap, slackBytes)
 }
 
-// collectorPercent returns GOGC for what lives, the reserve among it, in steps of 100.
+// collectorPercent returns GOGC, as a multiple of 100, for a live heap that includes the ballast.
 func collectorPercent(liveBytes, reserveBytes, slackBytes int64) int {
 	liveBytes = max(liveBytes, reserveBytes)
 	return 100 * int(1+min(slackTimes*(liveBytes-reserveBytes), slackBytes)/liveBytes)

@@ -8,12 +8,12 @@ import (
 	"golang.org/x/sys/unix"
 )
 
-// largeMapping is the size in bytes from which on a mapping is no thread's stack.
+// largeMapping is the size in bytes above which a mapping cannot be a thread's stack.
 const largeMapping = 16 << 20
 
-// adviseHugePages asks that what is not yet touched of the process's large anonymous mappings
-// come in huge pages, which most distributions give on request only. These are the heap and
-// Pebble's memtables; neither the runtime nor Pebble has a setting for it.
+// adviseHugePages requests huge pages for the process's large anonymous mappings, which hold the Go heap and Pebble's
+// memtables. Most distributions provide huge pages only on request, and neither the runtime nor Pebble has an option
+// for that.
 func adviseHugePages() {
 	mappings, err := os.ReadFile("/proc/self/maps")
 	if err != nil {
@@ -25,7 +25,7 @@ func adviseHugePages() {
 			continue
 		}
 		if _, err := fmt.Sscanf(line, "%x-%x", &begin, &end); err == nil && end-begin >= largeMapping {
-			// Advice changes no content; a kernel may have no huge pages, and a mapping may be gone.
+			// Errors are harmless: the kernel may lack huge pages, or the mapping may have been removed.
 			_, _, _ = unix.Syscall(unix.SYS_MADVISE, begin, end-begin, unix.MADV_HUGEPAGE)
 		}
 	}

@@ -6,20 +6,18 @@ import (
 	"time"
 )
 
-// offsets are how far other nodes' clocks are from this one's. A node whose
-// clock is further from most others' than the bound must not serve: what it
-// reads could be older than what was acknowledged before.
+// offsets tracks the clock offsets of other nodes. A node whose clock differs from most others by more than the bound
+// must stop, because its reads could miss acknowledged writes.
 type offsets struct {
 	bound time.Duration
 
 	mu        sync.Mutex
-	byAddress map[string]time.Duration // guarded by mu; the least that it can be, 0 within the bound
+	byAddress map[string]time.Duration // guarded by mu; lower bound of each offset, or 0 if it is within the bound
 }
 
-// note takes in what a node's clock read between two moments of ours, in
-// nanoseconds; 0: it did not say. It fails when this node's clock is the one
-// that is wrong: further off than the bound from more than half of the nodes
-// that were heard.
+// note records a peer's clock reading. asked and heard are the local times before and after the request, and read is
+// the peer's time, all in nanoseconds. A read of 0 is ignored. note returns an error if this node's clock exceeds the
+// bound relative to more than half of the known peers.
 func (o *offsets) note(address string, asked, read, heard int64) error {
 	if read == 0 {
 		return nil
@@ -50,11 +48,11 @@ func (o *offsets) note(address string, asked, read, heard int64) error {
 	return hint(
 		fmt.Errorf("this machine's clock is %s %s that of the node at %s, and --max-offset is %s",
 			off.Round(time.Millisecond), direction, address, o.bound),
-		"let both machines follow a time server (chrony, systemd-timesyncd), then start the node again",
+		"synchronize both machines with a time server (chrony, systemd-timesyncd), then start the node again",
 	)
 }
 
-// forget takes a node that does not answer out of the count.
+// forget removes the offset of an unreachable node.
 func (o *offsets) forget(address string) {
 	o.mu.Lock()
 	defer o.mu.Unlock()
