@@ -5,8 +5,7 @@ import (
 	"time"
 )
 
-// A histogram keeps durations to about a hundredth of their size: each power of
-// two is cut into as many buckets.
+// A histogram has a precision of about 1%. Each power of two is divided into 1<<bucketBits buckets.
 const (
 	bucketBits  = 6
 	bucketCount = (64 - bucketBits) << bucketBits
@@ -25,7 +24,7 @@ func bucketOf(d time.Duration) int {
 	return exponent<<bucketBits + int(v>>exponent)
 }
 
-// middle returns what a duration in a bucket is taken for.
+// middle returns the duration that represents a bucket.
 func middle(bucket int) time.Duration {
 	exponent := max(bucket>>bucketBits-1, 0)
 	low := uint64(bucket-exponent<<bucketBits) << exponent
@@ -38,7 +37,7 @@ func (h *Histogram) Add(d time.Duration, n int64) {
 	h.count += n
 }
 
-// Merge adds what another one has counted.
+// Merge adds the counts of another histogram.
 func (h *Histogram) Merge(other *Histogram) {
 	for i, n := range other.buckets {
 		h.buckets[i] += n
@@ -49,8 +48,7 @@ func (h *Histogram) Merge(other *Histogram) {
 // Count returns how many durations were added.
 func (h *Histogram) Count() int64 { return h.count }
 
-// Quantile returns the duration that a share of them (0.5: half) does not
-// exceed, and 0 if there is none.
+// Quantile returns the given quantile, for example the median for 0.5. It returns 0 if the histogram is empty.
 func (h *Histogram) Quantile(share float64) time.Duration {
 	rest := int64(share * float64(h.count))
 	for i, n := range h.buckets {
@@ -61,7 +59,7 @@ func (h *Histogram) Quantile(share float64) time.Duration {
 	return 0
 }
 
-// subtract takes away what an earlier state of the same histogram has counted.
+// subtract removes the counts of an earlier copy of the same histogram.
 func (h *Histogram) subtract(earlier *Histogram) {
 	for i, n := range earlier.buckets {
 		h.buckets[i] -= n

@@ -10,7 +10,7 @@ import (
 	"github.com/jackc/pgx/v5/pgxpool"
 )
 
-// drain reads all rows of an answer and returns how many there were.
+// drain reads all rows of a result and returns their number.
 func drain(rows pgx.Rows, err error) (int, error) {
 	if err != nil {
 		return 0, err
@@ -23,7 +23,7 @@ func drain(rows pgx.Rows, err error) (int, error) {
 	return count, rows.Err()
 }
 
-// execute runs statements, each by itself.
+// execute runs each statement in its own transaction.
 func execute(ctx context.Context, pool *pgxpool.Pool, statements ...string) error {
 	for _, statement := range statements {
 		if _, err := pool.Exec(ctx, statement); err != nil {
@@ -33,7 +33,7 @@ func execute(ctx context.Context, pool *pgxpool.Pool, statements ...string) erro
 	return nil
 }
 
-// copyTable fills a table with rows as NewRows makes them.
+// copyTable loads a table with COPY. See NewRows for count and row.
 func copyTable(
 	ctx context.Context, pool *pgxpool.Pool, table string, count int, row func(b []byte, i int) []byte,
 ) error {
@@ -57,16 +57,15 @@ func copyRows(ctx context.Context, pool *pgxpool.Pool, table string, rows *Rows)
 	return nil
 }
 
-// Rows is the text form of rows for COPY, made as it is read.
+// Rows is an io.Reader that generates rows in the text format of COPY on demand.
 type Rows struct {
 	count, next int
 	row         func(b []byte, i int) []byte
 	buffer      []byte
-	read        int // what of the buffer was read
+	read        int // bytes of buffer that have been read
 }
 
-// NewRows returns count rows. row appends the one of a number, from 0, to b,
-// without the end of its line.
+// NewRows returns a reader of count rows. row appends row i, counted from 0, to b without a newline.
 func NewRows(count int, row func(b []byte, i int) []byte) *Rows {
 	return &Rows{count: count, row: row}
 }
@@ -88,7 +87,7 @@ func (r *Rows) Read(p []byte) (int, error) {
 	return n, nil
 }
 
-// letters gives random text cheaply: parts of a long one.
+// letters generates random strings cheaply by slicing one long random string.
 type letters struct {
 	random *rand.Rand
 	pool   []byte
@@ -103,7 +102,7 @@ func newLetters(r *rand.Rand) *letters {
 	return t
 }
 
-// of returns length letters; they must not be changed.
+// of returns a random string of the given length. The caller must not modify it.
 func (t *letters) of(length int) []byte {
 	begin := t.random.IntN(len(t.pool) - length)
 	return t.pool[begin : begin+length]

@@ -11,15 +11,15 @@ import (
 	"github.com/jackc/pgx/v5/pgxpool"
 )
 
-// TestTPCHOnThreeNodes: the answers are PostgreSQL's at scale 0.1 (0.02 with -short), and what moves between the
-// nodes is much less than what they read.
+// TestTPCHOnThreeNodes checks at scale 0.1 (0.02 with -short) that the results equal PostgreSQL's, and that pushdown
+// transfers far fewer bytes between the nodes than they read.
 func TestTPCHOnThreeNodes(t *testing.T) {
 	scale := 0.1
 	if testing.Short() {
 		scale = 0.02
 	}
 	orderKeys := int(scale * 6_000_000)
-	var answers [TPCHQueries + 1]string // of Cairn, which comes first
+	var answers [TPCHQueries + 1]string // Cairn's results; Cairn runs first
 	onBoth(t, 3, 2, func(t *testing.T, pool *pgxpool.Pool) {
 		if err := LoadTPCH(t.Context(), pool, scale, func(string) {}); err != nil {
 			t.Fatal(err)

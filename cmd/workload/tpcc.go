@@ -13,47 +13,55 @@ import (
 	"github.com/jackc/pgx/v5/pgxpool"
 )
 
-// TPCCScale is how large TPC-C's tables are. The specification fixes all but the
-// number of warehouses; tests are content with less.
+// TPCCScale is the size of the TPC-C tables. The specification fixes everything but the number of warehouses. Tests use
+// smaller values.
 type TPCCScale struct {
 	Warehouses int
-	Customers  int // of each of a warehouse's ten districts, and as many orders
+	Customers  int // customers, and also orders, in each of a warehouse's ten districts
 	Items      int
 }
 
-// SpecifiedTPCC is the scale that the specification asks for.
+// SpecifiedTPCC returns the scale that the specification requires for a number of warehouses.
 func SpecifiedTPCC(warehouses int) TPCCScale {
 	return TPCCScale{Warehouses: warehouses, Customers: 3000, Items: 100_000}
 }
 
 const tpccDistricts = 10
 
-// delivered returns how many of a district's first orders are delivered: seven
-// of ten.
+// delivered returns how many of a district's initial orders are already delivered, which is 70%.
 func (s TPCCScale) delivered() int { return s.Customers * 7 / 10 }
 
-// tpccTables are the specification's (clause 1.3), keys first.
+// tpccTables are the tables of clause 1.3 of the specification, with the key columns first.
 var tpccTables = []struct{ name, columns string }{
-	{"warehouse", `w_id INT PRIMARY KEY, w_name VARCHAR(10), w_street_1 VARCHAR(20), w_street_2 VARCHAR(20), w_city VARCHAR(20), w_state CHAR(2), w_zip CHAR(9),
+	{"warehouse", `w_id INT PRIMARY KEY, w_name VARCHAR(10), w_street_1 VARCHAR(20), w_street_2 VARCHAR(20),
+		w_city VARCHAR(20), w_state CHAR(2), w_zip CHAR(9),
 		w_tax DECIMAL(4, 4), w_ytd DECIMAL(12, 2)`},
-	{"district", `d_w_id INT, d_id INT, d_name VARCHAR(10), d_street_1 VARCHAR(20), d_street_2 VARCHAR(20), d_city VARCHAR(20), d_state CHAR(2), d_zip CHAR(9),
+	{"district", `d_w_id INT, d_id INT, d_name VARCHAR(10), d_street_1 VARCHAR(20), d_street_2 VARCHAR(20),
+		d_city VARCHAR(20), d_state CHAR(2), d_zip CHAR(9),
 		d_tax DECIMAL(4, 4), d_ytd DECIMAL(12, 2), d_next_o_id INT, PRIMARY KEY (d_w_id, d_id)`},
-	{"customer", `c_w_id INT, c_d_id INT, c_id INT, c_first VARCHAR(16), c_middle CHAR(2), c_last VARCHAR(16), c_street_1 VARCHAR(20), c_street_2 VARCHAR(20), c_city VARCHAR(20),
-		c_state CHAR(2), c_zip CHAR(9), c_phone CHAR(16), c_since TIMESTAMP, c_credit CHAR(2), c_credit_lim DECIMAL(12, 2), c_discount DECIMAL(4, 4), c_balance DECIMAL(12, 2),
-		c_ytd_payment DECIMAL(12, 2), c_payment_cnt INT, c_delivery_cnt INT, c_data VARCHAR(500), PRIMARY KEY (c_w_id, c_d_id, c_id)`},
+	{"customer", `c_w_id INT, c_d_id INT, c_id INT, c_first VARCHAR(16), c_middle CHAR(2), c_last VARCHAR(16),
+		c_street_1 VARCHAR(20), c_street_2 VARCHAR(20), c_city VARCHAR(20),
+		c_state CHAR(2), c_zip CHAR(9), c_phone CHAR(16), c_since TIMESTAMP, c_credit CHAR(2),
+		c_credit_lim DECIMAL(12, 2), c_discount DECIMAL(4, 4), c_balance DECIMAL(12, 2),
+		c_ytd_payment DECIMAL(12, 2), c_payment_cnt INT, c_delivery_cnt INT, c_data VARCHAR(500),
+		PRIMARY KEY (c_w_id, c_d_id, c_id)`},
 	{
 		"history",
-		`h_c_w_id INT, h_c_d_id INT, h_c_id INT, h_w_id INT, h_d_id INT, h_date TIMESTAMP, h_amount DECIMAL(6, 2), h_data VARCHAR(24)`,
+		`h_c_w_id INT, h_c_d_id INT, h_c_id INT, h_w_id INT, h_d_id INT, h_date TIMESTAMP, h_amount DECIMAL(6, 2),
+			h_data VARCHAR(24)`,
 	},
 	{
 		"orders",
-		`o_w_id INT, o_d_id INT, o_id INT, o_c_id INT, o_entry_d TIMESTAMP, o_carrier_id INT, o_ol_cnt INT, o_all_local INT, PRIMARY KEY (o_w_id, o_d_id, o_id)`,
+		`o_w_id INT, o_d_id INT, o_id INT, o_c_id INT, o_entry_d TIMESTAMP, o_carrier_id INT, o_ol_cnt INT,
+			o_all_local INT, PRIMARY KEY (o_w_id, o_d_id, o_id)`,
 	},
 	{"new_order", `no_w_id INT, no_d_id INT, no_o_id INT, PRIMARY KEY (no_w_id, no_d_id, no_o_id)`},
-	{"order_line", `ol_w_id INT, ol_d_id INT, ol_o_id INT, ol_number INT, ol_i_id INT, ol_supply_w_id INT, ol_delivery_d TIMESTAMP, ol_quantity INT, ol_amount DECIMAL(6, 2),
+	{"order_line", `ol_w_id INT, ol_d_id INT, ol_o_id INT, ol_number INT, ol_i_id INT, ol_supply_w_id INT,
+		ol_delivery_d TIMESTAMP, ol_quantity INT, ol_amount DECIMAL(6, 2),
 		ol_dist_info CHAR(24), PRIMARY KEY (ol_w_id, ol_d_id, ol_o_id, ol_number)`},
 	{"item", `i_id INT PRIMARY KEY, i_im_id INT, i_name VARCHAR(24), i_price DECIMAL(5, 2), i_data VARCHAR(50)`},
-	{"stock", `s_w_id INT, s_i_id INT, s_quantity INT, ` + stockDistricts("s_dist_%02d CHAR(24), ") + `s_ytd INT, s_order_cnt INT, s_remote_cnt INT, s_data VARCHAR(50),
+	{"stock", `s_w_id INT, s_i_id INT, s_quantity INT, ` + stockDistricts("s_dist_%02d CHAR(24), ") + `s_ytd INT,
+		s_order_cnt INT, s_remote_cnt INT, s_data VARCHAR(50),
 		PRIMARY KEY (s_w_id, s_i_id)`},
 }
 
@@ -70,12 +78,11 @@ func stockDistricts(format string) string {
 	return b.String()
 }
 
-// LoadTPCC makes TPC-C's tables and fills them as clause 4.3.3 of the
-// specification says. Tables of the same names are dropped before. It tells say
-// what it has done.
+// LoadTPCC creates the TPC-C tables and loads them according to clause 4.3.3 of the specification. It first drops
+// existing tables with the same names. It reports its progress to say.
 func LoadTPCC(ctx context.Context, pool *pgxpool.Pool, scale TPCCScale, say func(string)) error {
 	if scale.Warehouses < 1 || scale.Customers < 10 || scale.Items < 100 {
-		return errors.New("TPC-C needs a warehouse, ten customers a district and a hundred items")
+		return errors.New("TPC-C needs at least 1 warehouse, 10 customers per district and 100 items")
 	}
 	for _, table := range tpccTables {
 		if err := execute(
@@ -91,7 +98,7 @@ func LoadTPCC(ctx context.Context, pool *pgxpool.Pool, scale TPCCScale, say func
 	for w := 1; w <= scale.Warehouses; w++ {
 		warehouses = append(warehouses, newTPCCLoader(scale, w).parts())
 	}
-	// One COPY a table, as in a dump: an empty table takes rows fastest.
+	// Use one COPY per table, as a dump does, because loading an empty table is fastest.
 	for t, table := range warehouses[0] {
 		count := 0
 		for _, parts := range warehouses {
@@ -116,13 +123,13 @@ func LoadTPCC(ctx context.Context, pool *pgxpool.Pool, scale TPCCScale, say func
 	return execute(ctx, pool, finish...)
 }
 
-// tpccLoader makes the rows of one warehouse.
+// tpccLoader generates the rows of one warehouse.
 type tpccLoader struct {
 	scale     TPCCScale
 	warehouse int
 	random    *rand.Rand
 	letters   *letters
-	lines     []int // how many lines the orders have, district by district
+	lines     []int // number of lines of each order, by district and order
 	line      struct{ order, number int }
 }
 
@@ -131,7 +138,7 @@ func newTPCCLoader(scale TPCCScale, warehouse int) *tpccLoader {
 	return &tpccLoader{scale: scale, warehouse: warehouse, random: r, letters: newLetters(r)}
 }
 
-// tpccPart is the rows that a table has of one warehouse, to be made in order.
+// tpccPart generates the rows of one table for one warehouse. They must be generated in order.
 type tpccPart struct {
 	name  string
 	count int
@@ -140,7 +147,7 @@ type tpccPart struct {
 
 func (l *tpccLoader) parts() []tpccPart {
 	orders := tpccDistricts * l.scale.Customers
-	// Each customer has one order, in an order of chance (clause 4.3.3.1).
+	// Each customer has one order, assigned by a random permutation (clause 4.3.3.1).
 	customers := make([][]int, tpccDistricts)
 	for d := range customers {
 		customers[d] = l.random.Perm(l.scale.Customers)
@@ -173,7 +180,7 @@ func (l *tpccLoader) parts() []tpccPart {
 	}
 }
 
-// loadTime is when everything that is loaded happened.
+// loadTime is the timestamp in all initial rows.
 const loadTime = "2026-01-01 00:00:00"
 
 // between returns a random number from low to high.
@@ -183,7 +190,7 @@ func between(r *rand.Rand, low, high int) int { return low + r.IntN(high-low+1) 
 
 func (l *tpccLoader) text(low, high int) []byte { return l.letters.of(l.between(low, high)) }
 
-// data returns text that holds "ORIGINAL" once in ten times (clause 4.3.3.1).
+// data returns a random string that contains "ORIGINAL" with a probability of 10% (clause 4.3.3.1).
 func (l *tpccLoader) data() []byte {
 	text := append([]byte(nil), l.text(26, 50)...)
 	if l.random.IntN(10) == 0 {
@@ -259,10 +266,10 @@ func (l *tpccLoader) orderLine(b []byte, _ int) []byte {
 		l.line.number, l.between(1, l.scale.Items), l.warehouse, delivered, amount, l.text(24, 24))
 }
 
-// cents writes an amount of money.
+// cents formats an amount of money.
 func cents(v int) string { return fmt.Sprintf("%d.%02d", v/100, v%100) }
 
-// Customers' last names are made of three syllables of ten (clause 4.3.2.3).
+// A customer's last name consists of three of ten syllables (clause 4.3.2.3).
 const tpccNames = 1000
 
 var syllables = []string{"BAR", "OUGHT", "ABLE", "PRI", "PRES", "ESE", "ANTI", "CALLY", "ATION", "EING"}
@@ -271,8 +278,7 @@ func lastName(number int) string {
 	return syllables[number/100] + syllables[number/10%10] + syllables[number%10]
 }
 
-// The constants of nonUniform for each use; those for names differ between load
-// and run by what clause 2.1.6.1 asks for.
+// These are the constants C of nonUniform. Those for names differ between load and run, as clause 2.1.6.1 requires.
 const (
 	nameLoadConstant = 157
 	nameRunConstant  = 223
@@ -280,21 +286,20 @@ const (
 	itemConstant     = 7911
 )
 
-// nonUniform returns a number from low to high, some of which come more often
-// (clause 2.1.6: NURand).
+// nonUniform implements the skewed distribution NURand of clause 2.1.6.
 func nonUniform(r *rand.Rand, spread, constant, low, high int) int {
 	return ((between(r, 0, spread)|between(r, low, high))+constant)%(high-low+1) + low
 }
 
-// TPCC is the transactions of TPC-C without its waiting times: clients of
-// wholesale warehouses enter, pay, deliver and look after orders.
+// TPCC is the workload of TPC-C's five order-processing transactions, without keying and think times.
 type TPCC struct{ scale TPCCScale }
 
 // start implements Workload.
 func (t *TPCC) start(ctx context.Context, c *client) (operation, error) {
 	if c.number == 0 {
 		err := c.pool.QueryRow(ctx,
-			`SELECT (SELECT count(*) FROM warehouse), (SELECT count(*) FROM customer WHERE c_w_id = 1 AND c_d_id = 1), (SELECT count(*) FROM item)`).Scan(&t.scale.Warehouses, &t.scale.Customers, &t.scale.Items)
+			`SELECT (SELECT count(*) FROM warehouse), (SELECT count(*) FROM customer WHERE c_w_id = 1 AND c_d_id = 1),
+				(SELECT count(*) FROM item)`).Scan(&t.scale.Warehouses, &t.scale.Customers, &t.scale.Items)
 		if err != nil || t.scale.Warehouses == 0 {
 			return nil, errors.Join(errMissing, err)
 		}
@@ -306,16 +311,15 @@ func (t *TPCC) start(ctx context.Context, c *client) (operation, error) {
 	return terminal.next, nil
 }
 
-// terminal is a client at its warehouse.
+// terminal is a TPC-C client, which belongs to one warehouse.
 type terminal struct {
 	*client
 	scale               TPCCScale
 	warehouse, district int
-	deck                []int // what is to be done next, as indexes of tpccDeck
+	deck                []int // remaining transactions of the shuffled deck, as indexes into tpccDeck
 }
 
-// tpccDeck has the kinds of transactions and how many of a deck of cards are of
-// each (clause 5.2.4.2).
+// tpccDeck defines the transaction mix as a deck of cards (clause 5.2.4.2).
 var tpccDeck = []struct {
 	name  string
 	cards int
@@ -346,7 +350,7 @@ func (t *terminal) anyCustomer() int {
 	return nonUniform(t.random, 1023, customerConstant, 1, t.scale.Customers)
 }
 
-// otherWarehouse returns one that is not the terminal's, if there are several.
+// otherWarehouse returns a random warehouse other than the terminal's, if there is one.
 func (t *terminal) otherWarehouse() int {
 	if t.scale.Warehouses == 1 {
 		return t.warehouse
@@ -354,8 +358,8 @@ func (t *terminal) otherWarehouse() int {
 	return (t.warehouse+t.random.IntN(t.scale.Warehouses-1))%t.scale.Warehouses + 1
 }
 
-// customer finds a customer by number or, three times of five, by name: of those
-// of the same name it is the one in the middle (clause 2.5.2.2).
+// customer returns id if name is negative. Otherwise it looks up the customers with that last name and returns the
+// middle one (clause 2.5.2.2).
 func (t *terminal) customer(ctx context.Context, tx pgx.Tx, warehouse, district, id, name int) (int, error) {
 	if name < 0 {
 		return id, nil
@@ -371,12 +375,12 @@ func (t *terminal) customer(ctx context.Context, tx pgx.Tx, warehouse, district,
 		return 0, err
 	}
 	if len(ids) == 0 {
-		return 0, fmt.Errorf("nobody is called %s", lastName(name))
+		return 0, fmt.Errorf("no customer has the last name %s", lastName(name))
 	}
 	return ids[(len(ids)-1)/2], nil
 }
 
-// customerChoice draws how customer looks for one.
+// customerChoice chooses the arguments for customer. It selects by name with a probability of 60%.
 func (t *terminal) customerChoice() (id, name int) {
 	if t.random.IntN(100) < 60 {
 		return 0, nonUniform(t.random, 255, nameRunConstant, 0, min(tpccNames, t.scale.Customers)-1)

@@ -10,8 +10,7 @@ import (
 	"github.com/jackc/pgx/v5"
 )
 
-// errUnknownItem ends a new order that names an item that nobody sells, as one
-// of a hundred does (clause 2.4.1.4): it is rolled back.
+// errUnknownItem rolls back a new order with an invalid item, which 1% of them have (clause 2.4.1.4).
 var errUnknownItem = errors.New("unknown item")
 
 type orderLine struct {
@@ -36,7 +35,7 @@ func (t *terminal) newOrder(ctx context.Context) error {
 			}
 		}
 	}
-	// Orders that take from the same stock do so in the same order.
+	// Update the stock rows in a fixed order to avoid deadlocks.
 	slices.SortFunc(lines, func(a, b orderLine) int {
 		return cmp.Or(cmp.Compare(a.supplier, b.supplier), cmp.Compare(a.item, b.item))
 	})
@@ -72,8 +71,10 @@ func (t *terminal) newOrder(ctx context.Context) error {
 			if l.supplier != t.warehouse {
 				remote = 1
 			}
-			items.Queue(fmt.Sprintf(`UPDATE stock SET s_quantity = CASE WHEN s_quantity >= $3 + 10 THEN s_quantity - $3 ELSE s_quantity - $3 + 91 END,
-				s_ytd = s_ytd + $3, s_order_cnt = s_order_cnt + 1, s_remote_cnt = s_remote_cnt + $4 WHERE s_w_id = $1 AND s_i_id = $2 RETURNING s_dist_%02d`, district),
+			items.Queue(fmt.Sprintf(`UPDATE stock SET s_quantity = CASE WHEN s_quantity >= $3 + 10 THEN s_quantity - $3
+				ELSE s_quantity - $3 + 91 END,
+				s_ytd = s_ytd + $3, s_order_cnt = s_order_cnt + 1, s_remote_cnt = s_remote_cnt + $4
+				WHERE s_w_id = $1 AND s_i_id = $2 RETURNING s_dist_%02d`, district),
 				l.supplier, l.item, l.quantity, remote).QueryRow(func(row pgx.Row) error { return row.Scan(&l.info) })
 		}
 		if err := tx.SendBatch(ctx, &items).Close(); err != nil {
@@ -95,7 +96,7 @@ func (t *terminal) newOrder(ctx context.Context) error {
 	return err
 }
 
-// payment books what a customer pays (clause 2.5).
+// payment records a customer's payment (clause 2.5).
 func (t *terminal) payment(ctx context.Context) error {
 	district := between(t.random, 1, tpccDistricts)
 	customerWarehouse, customerDistrict := t.warehouse, district
@@ -111,8 +112,10 @@ func (t *terminal) payment(ctx context.Context) error {
 		}
 		var warehouseName, districtName string
 		var updates pgx.Batch
-		updates.Queue(`UPDATE customer SET c_balance = c_balance - $4, c_ytd_payment = c_ytd_payment + $4, c_payment_cnt = c_payment_cnt + 1,
-			c_data = CASE WHEN c_credit = 'BC' THEN left($5 || c_data, 500) ELSE c_data END WHERE c_w_id = $1 AND c_d_id = $2 AND c_id = $3`,
+		updates.Queue(`UPDATE customer SET c_balance = c_balance - $4, c_ytd_payment = c_ytd_payment + $4,
+			c_payment_cnt = c_payment_cnt + 1,
+			c_data = CASE WHEN c_credit = 'BC' THEN left($5 || c_data, 500) ELSE c_data END
+			WHERE c_w_id = $1 AND c_d_id = $2 AND c_id = $3`,
 			customerWarehouse, customerDistrict, customer, amount,
 			fmt.Sprintf("%d %d %d %d %d %s ", customer, customerDistrict, customerWarehouse, district,
 				t.warehouse, amount))
@@ -129,7 +132,7 @@ func (t *terminal) payment(ctx context.Context) error {
 	})
 }
 
-// orderStatus looks at a customer's last order (clause 2.6).
+// orderStatus reads a customer's last order (clause 2.6).
 func (t *terminal) orderStatus(ctx context.Context) error {
 	district := between(t.random, 1, tpccDistricts)
 	id, name := t.customerChoice()
@@ -169,7 +172,7 @@ func (t *terminal) orderStatus(ctx context.Context) error {
 func (t *terminal) delivery(ctx context.Context) error {
 	carrier := between(t.random, 1, 10)
 	return t.transaction(ctx, func(tx pgx.Tx) error {
-		var orders, customers [tpccDistricts]int // 0: nothing is waiting
+		var orders, customers [tpccDistricts]int // 0 if the district has no new order
 		var oldest pgx.Batch
 		for i := range orders {
 			oldest.Queue("SELECT no_o_id FROM new_order WHERE no_w_id = $1 AND no_d_id = $2 ORDER BY no_o_id LIMIT "+
@@ -205,7 +208,8 @@ func (t *terminal) delivery(ctx context.Context) error {
 		for i, order := range orders {
 			if order != 0 {
 				credits.Queue(`UPDATE customer SET c_delivery_cnt = c_delivery_cnt + 1,
-					c_balance = c_balance + (SELECT sum(ol_amount) FROM order_line WHERE ol_w_id = $1 AND ol_d_id = $2 AND ol_o_id = $4)
+					c_balance = c_balance + (SELECT sum(ol_amount) FROM order_line WHERE ol_w_id = $1 AND ol_d_id = $2
+					AND ol_o_id = $4)
 					WHERE c_w_id = $1 AND c_d_id = $2 AND c_id = $3`, t.warehouse, i+1, customers[i], order)
 			}
 		}
@@ -213,8 +217,7 @@ func (t *terminal) delivery(ctx context.Context) error {
 	})
 }
 
-// stockLevel counts which items of the last twenty orders are running out
-// (clause 2.8).
+// stockLevel counts the items of the last twenty orders whose stock is low (clause 2.8).
 func (t *terminal) stockLevel(ctx context.Context) error {
 	threshold := between(t.random, 10, 20)
 	return t.transaction(ctx, func(tx pgx.Tx) error {
@@ -224,7 +227,9 @@ func (t *terminal) stockLevel(ctx context.Context) error {
 		).Scan(&next); err != nil {
 			return err
 		}
-		return tx.QueryRow(ctx, `SELECT count(DISTINCT s_i_id) FROM order_line JOIN stock ON s_w_id = ol_w_id AND s_i_id = ol_i_id
-			WHERE ol_w_id = $1 AND ol_d_id = $2 AND ol_o_id >= $3 AND ol_o_id < $4 AND s_quantity < $5`, t.warehouse, t.district, next-20, next, threshold).Scan(&low)
+		return tx.QueryRow(ctx, `SELECT count(DISTINCT s_i_id) FROM order_line JOIN stock
+			ON s_w_id = ol_w_id AND s_i_id = ol_i_id
+			WHERE ol_w_id = $1 AND ol_d_id = $2 AND ol_o_id >= $3 AND ol_o_id < $4
+			AND s_quantity < $5`, t.warehouse, t.district, next-20, next, threshold).Scan(&low)
 	})
 }

@@ -14,32 +14,41 @@ import (
 	"golang.org/x/sync/errgroup"
 )
 
-// tpchTables are TPC-H's (clause 1.4 of its specification), as they are loaded;
-// foreign keys come afterwards.
+// tpchTables are the tables of clause 1.4 of the TPC-H specification. Foreign keys are added after the load.
 var tpchTables = []struct{ name, columns string }{
 	{"region", `r_regionkey INT PRIMARY KEY, r_name CHAR(25) NOT NULL, r_comment VARCHAR(152) NOT NULL`},
 	{
 		"nation",
-		`n_nationkey INT PRIMARY KEY, n_name CHAR(25) NOT NULL, n_regionkey INT NOT NULL, n_comment VARCHAR(152) NOT NULL`,
+		`n_nationkey INT PRIMARY KEY, n_name CHAR(25) NOT NULL, n_regionkey INT NOT NULL,
+			n_comment VARCHAR(152) NOT NULL`,
 	},
-	{"part", `p_partkey INT PRIMARY KEY, p_name VARCHAR(55) NOT NULL, p_mfgr CHAR(25) NOT NULL, p_brand CHAR(10) NOT NULL, p_type VARCHAR(25) NOT NULL,
-		p_size INT NOT NULL, p_container CHAR(10) NOT NULL, p_retailprice DECIMAL(15, 2) NOT NULL, p_comment VARCHAR(23) NOT NULL`},
-	{"supplier", `s_suppkey INT PRIMARY KEY, s_name CHAR(25) NOT NULL, s_address VARCHAR(40) NOT NULL, s_nationkey INT NOT NULL, s_phone CHAR(15) NOT NULL,
+	{"part", `p_partkey INT PRIMARY KEY, p_name VARCHAR(55) NOT NULL, p_mfgr CHAR(25) NOT NULL,
+		p_brand CHAR(10) NOT NULL, p_type VARCHAR(25) NOT NULL,
+		p_size INT NOT NULL, p_container CHAR(10) NOT NULL, p_retailprice DECIMAL(15, 2) NOT NULL,
+		p_comment VARCHAR(23) NOT NULL`},
+	{"supplier", `s_suppkey INT PRIMARY KEY, s_name CHAR(25) NOT NULL, s_address VARCHAR(40) NOT NULL,
+		s_nationkey INT NOT NULL, s_phone CHAR(15) NOT NULL,
 		s_acctbal DECIMAL(15, 2) NOT NULL, s_comment VARCHAR(101) NOT NULL`},
-	{"partsupp", `ps_partkey INT NOT NULL, ps_suppkey INT NOT NULL, ps_availqty INT NOT NULL, ps_supplycost DECIMAL(15, 2) NOT NULL,
+	{"partsupp", `ps_partkey INT NOT NULL, ps_suppkey INT NOT NULL, ps_availqty INT NOT NULL, ps_supplycost DECIMAL(15,
+		2) NOT NULL,
 		ps_comment VARCHAR(199) NOT NULL, PRIMARY KEY (ps_partkey, ps_suppkey)`},
-	{"customer", `c_custkey INT PRIMARY KEY, c_name VARCHAR(25) NOT NULL, c_address VARCHAR(40) NOT NULL, c_nationkey INT NOT NULL, c_phone CHAR(15) NOT NULL,
+	{"customer", `c_custkey INT PRIMARY KEY, c_name VARCHAR(25) NOT NULL, c_address VARCHAR(40) NOT NULL,
+		c_nationkey INT NOT NULL, c_phone CHAR(15) NOT NULL,
 		c_acctbal DECIMAL(15, 2) NOT NULL, c_mktsegment CHAR(10) NOT NULL, c_comment VARCHAR(117) NOT NULL`},
-	{"orders", `o_orderkey BIGINT PRIMARY KEY, o_custkey INT NOT NULL, o_orderstatus CHAR(1) NOT NULL, o_totalprice DECIMAL(15, 2) NOT NULL, o_orderdate DATE NOT NULL,
-		o_orderpriority CHAR(15) NOT NULL, o_clerk CHAR(15) NOT NULL, o_shippriority INT NOT NULL, o_comment VARCHAR(79) NOT NULL`},
-	{"lineitem", `l_orderkey BIGINT NOT NULL, l_partkey INT NOT NULL, l_suppkey INT NOT NULL, l_linenumber INT NOT NULL, l_quantity DECIMAL(15, 2) NOT NULL,
-		l_extendedprice DECIMAL(15, 2) NOT NULL, l_discount DECIMAL(15, 2) NOT NULL, l_tax DECIMAL(15, 2) NOT NULL, l_returnflag CHAR(1) NOT NULL,
-		l_linestatus CHAR(1) NOT NULL, l_shipdate DATE NOT NULL, l_commitdate DATE NOT NULL, l_receiptdate DATE NOT NULL, l_shipinstruct CHAR(25) NOT NULL,
+	{"orders", `o_orderkey BIGINT PRIMARY KEY, o_custkey INT NOT NULL, o_orderstatus CHAR(1) NOT NULL,
+		o_totalprice DECIMAL(15, 2) NOT NULL, o_orderdate DATE NOT NULL,
+		o_orderpriority CHAR(15) NOT NULL, o_clerk CHAR(15) NOT NULL, o_shippriority INT NOT NULL,
+		o_comment VARCHAR(79) NOT NULL`},
+	{"lineitem", `l_orderkey BIGINT NOT NULL, l_partkey INT NOT NULL, l_suppkey INT NOT NULL, l_linenumber INT NOT NULL,
+		l_quantity DECIMAL(15, 2) NOT NULL,
+		l_extendedprice DECIMAL(15, 2) NOT NULL, l_discount DECIMAL(15, 2) NOT NULL, l_tax DECIMAL(15, 2) NOT NULL,
+		l_returnflag CHAR(1) NOT NULL,
+		l_linestatus CHAR(1) NOT NULL, l_shipdate DATE NOT NULL, l_commitdate DATE NOT NULL,
+		l_receiptdate DATE NOT NULL, l_shipinstruct CHAR(25) NOT NULL,
 		l_shipmode CHAR(10) NOT NULL, l_comment VARCHAR(44) NOT NULL, PRIMARY KEY (l_orderkey, l_linenumber)`},
 }
 
-// tpchKeys are the foreign keys (clause 1.4.2), each with the index that whoever
-// deletes or joins by it needs.
+// tpchKeys creates the foreign keys of clause 1.4.2, each with an index on its referencing columns.
 var tpchKeys = []string{
 	"ALTER TABLE nation ADD FOREIGN KEY (n_regionkey) REFERENCES region",
 	"CREATE INDEX ON supplier (s_nationkey)",
@@ -56,22 +65,21 @@ var tpchKeys = []string{
 	"ALTER TABLE lineitem ADD FOREIGN KEY (l_partkey, l_suppkey) REFERENCES partsupp",
 }
 
-// LoadTPCH makes TPC-H's tables and fills them by the rules of clause 4.2 of the
-// specification, always with the same rows. The scale is a multiple of 0.01; 1 is
-// about a gigabyte. Tables of the same names are dropped before. It tells say what
-// it has done.
+// LoadTPCH creates the TPC-H tables and loads deterministic data according to clause 4.2 of the specification. scale
+// must be a multiple of 0.01, and scale 1 is about 1 GB. LoadTPCH first drops existing tables with the same names. It
+// reports its progress to say.
 func LoadTPCH(ctx context.Context, pool *pgxpool.Pool, scale float64, say func(string)) error {
 	if scale < 0.01 || math.Abs(scale*100-math.Round(scale*100)) > 1e-6 {
-		return errors.New("TPC-H's scale is a multiple of 0.01")
+		return errors.New("the TPC-H scale must be a multiple of 0.01")
 	}
-	for i := len(tpchTables) - 1; i >= 0; i-- { // those that refer to others first
+	for i := len(tpchTables) - 1; i >= 0; i-- { // Drop the referencing tables first.
 		if err := execute(ctx, pool, "DROP TABLE IF EXISTS "+tpchTables[i].name); err != nil {
 			return err
 		}
 	}
 	g, loading := errgroup.WithContext(ctx)
 	g.SetLimit(int(pool.Config().MaxConns))
-	// The largest first: it takes as long as all others.
+	// Start with the largest table, which takes as long as all others together.
 	for _, table := range slices.Backward(TPCHTables(scale)) {
 		g.Go(func() error {
 			if err := execute(loading, pool, "CREATE TABLE "+table.Name+" ("+table.Columns+")"); err != nil {
@@ -107,7 +115,7 @@ type TPCHTable struct {
 	Rows    func() *Rows // for COPY
 }
 
-// TPCHTables returns the tables of a scale, each before those that refer to it.
+// TPCHTables returns the tables for a scale. Referenced tables come first.
 func TPCHTables(scale float64) []TPCHTable {
 	size, texts := tpchSizeOf(scale), newTPCHTexts()
 	var all []TPCHTable
@@ -121,7 +129,7 @@ func TPCHTables(scale float64) []TPCHTable {
 	return all
 }
 
-// tpchSize is how many rows there are.
+// tpchSize holds the row counts for a scale.
 type tpchSize struct{ suppliers, parts, customers, orders, clerks int }
 
 func tpchSizeOf(scale float64) tpchSize {
@@ -137,16 +145,16 @@ func (s tpchSize) supplierOf(part, i int) int {
 	return (part+i*(s.suppliers/4+(part-1)/s.suppliers))%s.suppliers + 1
 }
 
-// retailPrice is a part's, in cents.
+// retailPrice returns a part's price in cents.
 func retailPrice(part int) int { return 90_000 + part/10%20_001 + 100*(part%1000) }
 
-// Days are counted from the first of January 1992.
+// Dates are represented as days since 1992-01-01.
 const (
 	tpchDays  = 2557 // up to the end of 1998
 	tpchToday = 1263 // 1995-06-17
 )
 
-// tpchDates has the text of each day.
+// tpchDates holds the formatted date of each day.
 var tpchDates = func() (dates [tpchDays + 1]string) {
 	first := time.Date(1992, 1, 1, 0, 0, 0, 0, time.UTC)
 	for i := range dates {
@@ -155,15 +163,15 @@ var tpchDates = func() (dates [tpchDays + 1]string) {
 	return dates
 }()
 
-// tpchLoader makes the rows of one table. What a row is drawn from depends on its
-// number alone, so that an order and its lines agree.
+// tpchLoader generates the rows of one table. Each row's random seed depends only on its number, so an order and its
+// lines are consistent although they are generated separately.
 type tpchLoader struct {
 	tpchSize
 	texts  *tpchTexts
 	source rand.PCG
 	random *rand.Rand
 	order  tpchOrder
-	line   int // the next of the order
+	line   int // index of the order's next line
 }
 
 // tpchOrder is an order with its lines.
@@ -182,8 +190,7 @@ type tpchLine struct {
 
 func (l *tpchLoader) between(low, high int) int { return low + l.random.IntN(high-low+1) }
 
-// table returns how many rows a table has, and what makes them one after the
-// other.
+// table returns a table's row count and a function that generates its rows in order.
 func (l *tpchLoader) table(name string) (count int, row func(b []byte, i int) []byte) {
 	seeded := func(table uint64, row func([]byte, int) []byte) func([]byte, int) []byte {
 		return func(b []byte, i int) []byte {
@@ -246,7 +253,7 @@ func (l *tpchLoader) supplier(b []byte, i int) []byte {
 	b = l.partner(fmt.Appendf(b, "%d\tSupplier#%09d\t", i+1, i+1))
 	start := len(b)
 	b = l.comment(b, 25, 100)
-	// Of 10,000 suppliers five are complained about and five recommended.
+	// Out of 10,000 suppliers, five have complaints and five have recommendations.
 	if n := l.random.IntN(10_000); n < 10 {
 		words := "Customer Complaints"
 		if n >= 5 {
@@ -257,7 +264,7 @@ func (l *tpchLoader) supplier(b []byte, i int) []byte {
 	return b
 }
 
-// partner appends address, nation, phone and balance, with a tab behind each.
+// partner appends an address, a nation, a phone number and a balance, each followed by a tab.
 func (l *tpchLoader) partner(b []byte) []byte {
 	const alphabet = "0123456789abcdefghijklmnopqrstuvwxyz ABCDEFGHIJKLMNOPQRSTUVWXYZ,"
 	for range l.between(10, 40) {
@@ -284,16 +291,16 @@ func (l *tpchLoader) customer(b []byte, i int) []byte {
 	return l.comment(b, 29, 116)
 }
 
-// beginOrder makes what follows be drawn for an order.
+// beginOrder seeds the random generator for an order.
 func (l *tpchLoader) beginOrder(number int) {
 	l.source.Seed(7, uint64(number))
 	l.order.number = number
 }
 
-// lineCount is the first that is drawn for an order.
+// lineCount returns an order's number of lines. It must be the first call after beginOrder.
 func (l *tpchLoader) lineCount() int { return l.between(1, 7) }
 
-// drawOrder draws an order and its lines.
+// drawOrder generates an order and its lines.
 func (l *tpchLoader) drawOrder(number int) *tpchOrder {
 	l.beginOrder(number)
 	o := &l.order
@@ -328,7 +335,7 @@ func (l *tpchLoader) drawOrder(number int) *tpchOrder {
 	return o
 }
 
-// key is sparse: of each 32 only the first eight are used.
+// key returns the order's key. Keys are sparse: only the first 8 of every 32 are used.
 func (o *tpchOrder) key() int64 { return int64(o.number/8*32 + o.number%8 + 1) }
 
 func (l *tpchLoader) orderRow(b []byte, i int) []byte {
@@ -384,7 +391,7 @@ func (l *tpchLoader) comment(b []byte, low, high int) []byte {
 
 func pickOne(r *rand.Rand, words []string) string { return words[r.IntN(len(words))] }
 
-// appendCents writes an amount of money.
+// appendCents appends an amount of money.
 func appendCents(b []byte, cents int) []byte {
 	if cents < 0 {
 		b, cents = append(b, '-'), -cents

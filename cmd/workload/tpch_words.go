@@ -5,8 +5,7 @@ import (
 	"strings"
 )
 
-// The words that the specification prescribes (clause 4.2.2.13), since queries
-// ask for them.
+// The specification prescribes these words (clause 4.2.2.13), and the queries search for them.
 var (
 	tpchRegions = []string{"AFRICA", "AMERICA", "ASIA", "EUROPE", "MIDDLE EAST"}
 	tpchNations = []struct {
@@ -18,10 +17,14 @@ var (
 		{"KENYA", 0}, {"MOROCCO", 0}, {"MOZAMBIQUE", 0}, {"PERU", 1}, {"CHINA", 2}, {"ROMANIA", 3}, {"SAUDI ARABIA", 4},
 		{"VIETNAM", 2}, {"RUSSIA", 3}, {"UNITED KINGDOM", 3}, {"UNITED STATES", 1},
 	}
-	tpchColours = strings.Fields(`almond antique aquamarine azure beige bisque black blanched blue blush brown burlywood burnished chartreuse chiffon
-		chocolate coral cornflower cornsilk cream cyan dark deep dim dodger drab firebrick floral forest frosted gainsboro ghost goldenrod green grey
-		honeydew hot indian ivory khaki lace lavender lawn lemon light lime linen magenta maroon medium metallic midnight mint misty moccasin navajo
-		navy olive orange orchid pale papaya peach peru pink plum powder puff purple red rose rosy royal saddle salmon sandy seashell sienna sky slate
+	tpchColours = strings.Fields(`almond antique aquamarine azure beige bisque black blanched blue blush brown burlywood
+		burnished chartreuse chiffon
+		chocolate coral cornflower cornsilk cream cyan dark deep dim dodger drab firebrick floral forest frosted
+		gainsboro ghost goldenrod green grey
+		honeydew hot indian ivory khaki lace lavender lawn lemon light lime linen magenta maroon medium metallic
+		midnight mint misty moccasin navajo
+		navy olive orange orchid pale papaya peach peru pink plum powder puff purple red rose rosy royal saddle salmon
+		sandy seashell sienna sky slate
 		smoke snow spring steel tan thistle tomato turquoise violet wheat white yellow`)
 	tpchSegments     = []string{"AUTOMOBILE", "BUILDING", "FURNITURE", "HOUSEHOLD", "MACHINERY"}
 	tpchPriorities   = []string{"1-URGENT", "2-HIGH", "3-MEDIUM", "4-NOT SPECIFIED", "5-LOW"}
@@ -42,7 +45,7 @@ func tpchContainer(r *rand.Rand) string {
 		pickOne(r, []string{"CASE", "BOX", "BAG", "JAR", "PKG", "PACK", "CAN", "DRUM"})
 }
 
-// tpchTexts is a long text that comments are parts of.
+// tpchTexts holds a long random text. The comment columns are slices of it.
 type tpchTexts struct{ pool []byte }
 
 func newTPCHTexts() *tpchTexts {

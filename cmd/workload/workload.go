@@ -1,12 +1,9 @@
-// Package workload has the workloads of `cairn workload`: known mixes of
-// transactions that run against any server that speaks Postgres' protocol, so
-// that Cairn can be compared with others and with itself.
+// Package workload implements the benchmarks of "cairn workload": YCSB, TPC-C and TPC-H. They run against any server
+// that implements the PostgreSQL protocol, so Cairn can be compared with other databases.
 //
-//	LoadYCSB, LoadTPCC, LoadTPCH → tables with data → Run: clients, each with a connection,
-//	a retry of what met another transaction (txn/retry) → Summary
-//
-// Workloads draw what they do from a seed for each client; how their
-// transactions meet is up to the server.
+// LoadYCSB, LoadTPCC and LoadTPCH create the tables. Run executes a workload with concurrent clients, retries
+// conflicting transactions with txn/retry, and returns a Summary. Each client's operations are determined by a seed,
+// but their interleaving is not.
 package workload
 
 import (
@@ -28,34 +25,32 @@ import (
 	"github.com/cairndb/cairn/txn/retry"
 )
 
-// Workload is what clients do with loaded tables.
+// Workload generates the operations of a benchmark's clients.
 type Workload interface {
-	// start returns what a client does next, again and again; it is called for one
-	// client after the other.
+	// start returns the operation that a client runs repeatedly. It is called for each client in turn.
 	start(ctx context.Context, c *client) (operation, error)
 }
 
 // operation runs one transaction and returns its kind.
 type operation func(context.Context) (kind string, err error)
 
-// client is one connection's worth of work.
+// client is the state of one concurrent client.
 type client struct {
 	pool   *pgxpool.Pool
 	number int // from 0
 	random *rand.Rand
 
-	mu        sync.Mutex // guards what follows: progress is read while the client works
+	mu        sync.Mutex // guards the following fields, which the progress report reads
 	latencies map[string]*Histogram
 	retries   int64
 }
 
-// transaction runs fn in a transaction, as often as it takes.
+// transaction runs fn in a transaction and retries it after conflicts.
 func (c *client) transaction(ctx context.Context, fn func(pgx.Tx) error) error {
 	return retry.Pgx(ctx, c.pool, retry.Options{OnRetry: func(retry.Attempt) { c.retried() }}, fn)
 }
 
-// statement runs fn, which sends one statement that commits by itself, as often
-// as it takes.
+// statement calls fn, which must run one autocommit statement, and retries it after conflicts.
 func (c *client) statement(ctx context.Context, fn func() error) error {
 	for {
 		err := fn()
@@ -83,25 +78,25 @@ func (c *client) done(kind string, took time.Duration) {
 	h.Add(took, 1)
 }
 
-// Options say how a workload runs.
+// Options configure a run.
 type Options struct {
 	Clients int
-	// Transactions ends the run after that many of all clients; 0: Duration does.
+	// Transactions ends the run after this many transactions in total. If it is 0, the run ends after Duration.
 	Transactions int64
 	Duration     time.Duration
 	Seed         uint64
-	Progress     io.Writer // a line each second; nil: none
+	Progress     io.Writer // receives one line per second; may be nil
 }
 
-// Summary is what a run has done.
+// Summary holds the results of a run.
 type Summary struct {
 	Took      time.Duration
-	Kinds     map[string]*Histogram // latencies, repetitions included
-	Retries   int64                 // of transactions that met others (40001, 40P01)
+	Kinds     map[string]*Histogram // latencies by kind of transaction, including retries
+	Retries   int64                 // retries after 40001 or 40P01
 	Latencies Histogram             // of all kinds
 }
 
-// Connect returns connections for that many clients.
+// Connect returns a pool with one connection for each client.
 func Connect(ctx context.Context, url string, clients int) (*pgxpool.Pool, error) {
 	config, err := pgxpool.ParseConfig(url)
 	if err != nil {
@@ -119,12 +114,11 @@ func Connect(ctx context.Context, url string, clients int) (*pgxpool.Pool, error
 	return pool, nil
 }
 
-// lastTransactions is how long those that run when a run is interrupted may take.
+// lastTransactions is how long the transactions in progress may take after a run is interrupted.
 const lastTransactions = 10 * time.Second
 
-// Run lets clients work on loaded tables. The first error of one of them that is
-// not a reason to repeat a transaction ends the run. The end of ctx ends it too,
-// as its time does: with a summary.
+// Run runs a workload on loaded tables. The first error that is not retryable ends the run and is returned. If ctx
+// ends, Run stops early and still returns a summary.
 func Run(ctx context.Context, pool *pgxpool.Pool, w Workload, o Options) (*Summary, error) {
 	clients := make([]*client, o.Clients)
 	next := make([]operation, o.Clients)
@@ -140,7 +134,7 @@ func Run(ctx context.Context, pool *pgxpool.Pool, w Workload, o Options) (*Summa
 	}
 	working, stop := context.WithCancelCause(context.WithoutCancel(ctx))
 	defer stop(nil)
-	// Whatever ends a run, its last transactions end in order.
+	// However the run ends, the transactions in progress are allowed to finish.
 	var ended atomic.Bool
 	defer context.AfterFunc(ctx, func() {
 		ended.Store(true)
@@ -193,7 +187,7 @@ func report(w io.Writer, start time.Time, clients []*client, finished <-chan str
 		now := summarize(clients, time.Since(start))
 		since := now.Latencies
 		since.subtract(&before.Latencies)
-		fmt.Fprintf(w, "%4.0f s  %8.0f/s  p50 %8s  p99 %8s  %d repeated\n", now.Took.Seconds(),
+		fmt.Fprintf(w, "%4.0f s  %8.0f/s  p50 %8s  p99 %8s  %d retries\n", now.Took.Seconds(),
 			float64(since.Count())/(now.Took-before.Took).Seconds(), milliseconds(since.Quantile(0.5)),
 			milliseconds(since.Quantile(0.99)), now.Retries-before.Retries)
 		before = now
@@ -217,7 +211,7 @@ func summarize(clients []*client, took time.Duration) *Summary {
 	return s
 }
 
-// Rate returns the transactions of all kinds in a second.
+// Rate returns the number of transactions per second.
 func (s *Summary) Rate() float64 { return float64(s.Latencies.Count()) / s.Took.Seconds() }
 
 // String returns a table with a line for each kind of transaction.
@@ -232,11 +226,11 @@ func (s *Summary) String() string {
 		line(kind, s.Kinds[kind])
 	}
 	line("all", &s.Latencies)
-	fmt.Fprintf(&b, "%d transactions met others and were repeated\n", s.Retries)
+	fmt.Fprintf(&b, "%d retries after conflicts\n", s.Retries)
 	return b.String()
 }
 
 func milliseconds(d time.Duration) string { return fmt.Sprintf("%.2f ms", d.Seconds()*1000) }
 
-// errMissing says that a workload's tables aren't there.
+// errMissing reports that a workload's tables have not been loaded.
 var errMissing = errors.New("the workload's tables are missing or empty: load them first (cairn workload init)")

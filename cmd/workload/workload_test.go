@@ -16,7 +16,7 @@ import (
 	"github.com/cairndb/cairn/test/postgres"
 )
 
-// onBoth runs a test on the last of so many nodes of Cairn, and on PostgreSQL.
+// onBoth runs a test on the last node of a Cairn cluster, and then on PostgreSQL.
 func onBoth(t *testing.T, nodes, clients int, test func(*testing.T, *pgxpool.Pool)) {
 	connect := func(t *testing.T, url string) *pgxpool.Pool {
 		pool, err := Connect(t.Context(), url, clients)
@@ -79,7 +79,7 @@ func TestYCSB(t *testing.T) {
 				}
 			}
 		}
-		// Mixes d and e have inserted rows, each with a key of its own.
+		// Mixes d and e have inserted rows with distinct keys.
 		if err := pool.QueryRow(t.Context(), "SELECT count(*) FROM usertable").Scan(&y.existing); err != nil ||
 			y.existing < 501 {
 			t.Errorf("%d rows, %v", y.existing, err)
@@ -127,7 +127,7 @@ func TestInterruptedRun(t *testing.T) {
 	})
 }
 
-// writerFunc is called at each write.
+// writerFunc is an io.Writer that calls itself for each write.
 type writerFunc func()
 
 func (f writerFunc) Write(p []byte) (int, error) { f(); return len(p), nil }
@@ -160,7 +160,7 @@ func TestTPCC(t *testing.T) {
 		if err := check(); err != nil {
 			t.Errorf("after the run: %v", err)
 		}
-		// What is broken is noticed: each change breaks at least its own condition.
+		// Each change must be reported as a violation of at least its own condition.
 		for condition, change := range map[int]string{
 			1: "UPDATE warehouse SET w_ytd = w_ytd + 1 WHERE w_id = 1",
 			2: "UPDATE district SET d_next_o_id = d_next_o_id + 1 WHERE d_w_id = 1 AND d_id = 1",
@@ -202,8 +202,7 @@ func TestTPCC(t *testing.T) {
 	})
 }
 
-// TestTPCH has Cairn and PostgreSQL answer the queries, with the parameters for
-// validation and with drawn ones, from tables with the same rows.
+// TestTPCH compares the results of Cairn and PostgreSQL for all queries, with validation and with random parameters.
 func TestTPCH(t *testing.T) {
 	const scale = 0.01
 	var texts []string
@@ -211,7 +210,7 @@ func TestTPCH(t *testing.T) {
 		q := &tpchQueries[number-1]
 		texts = append(texts, TPCHQuery(number, scale), q.with(q.draw(rand.New(rand.NewPCG(1, uint64(number)))), scale))
 	}
-	var answers []string // of Cairn, which comes first
+	var answers []string // Cairn's results; Cairn runs first
 	onBoth(t, 1, 2, func(t *testing.T, pool *pgxpool.Pool) {
 		ctx := t.Context()
 		if err := LoadTPCH(ctx, pool, scale, func(string) {}); err != nil {

@@ -14,29 +14,27 @@ import (
 	"github.com/jackc/pgx/v5/pgxpool"
 )
 
-// Sizes of a row, and how many rows a scan reads at most, as YCSB has them (B. F.
-// Cooper and others, "Benchmarking Cloud Serving Systems with YCSB").
+// These are YCSB's default row size and maximum scan length (B. F. Cooper et al., "Benchmarking Cloud Serving Systems
+// with YCSB").
 const (
 	ycsbFields    = 10
 	ycsbFieldSize = 100
 	ycsbScan      = 100
 )
 
-// YCSB is one of the Yahoo! Cloud Serving Benchmark's workloads: a table of rows
-// of 1 kB, of which few are asked for often.
+// YCSB is a workload of the Yahoo! Cloud Serving Benchmark. It accesses rows of 1 kB with a Zipfian distribution.
 type YCSB struct {
 	mix ycsbMix
 
 	existing int64        // rows at the start of the run
-	inserted atomic.Int64 // numbers of rows that were given to inserts
+	inserted atomic.Int64 // next row number to insert
 	zipf     *zipf
 }
 
-// ycsbMix says what share of the operations are of which kind, in percent; the
-// rest are reads.
+// ycsbMix gives the percentage of each kind of operation. The remaining operations are reads.
 type ycsbMix struct {
 	update, insert, scan, modify int
-	latest                       bool // reads prefer what was inserted last
+	latest                       bool // reads prefer recently inserted rows
 }
 
 var ycsbMixes = map[string]ycsbMix{
@@ -48,7 +46,7 @@ var ycsbMixes = map[string]ycsbMix{
 	"f": {modify: 50},
 }
 
-// NewYCSB returns the workload of a letter, a to f.
+// NewYCSB returns the workload for a letter from a to f.
 func NewYCSB(letter string) (*YCSB, error) {
 	mix, ok := ycsbMixes[strings.ToLower(letter)]
 	if !ok {
@@ -57,7 +55,7 @@ func NewYCSB(letter string) (*YCSB, error) {
 	return &YCSB{mix: mix}, nil
 }
 
-// ycsbKey returns the key of a row: numbers that follow each other lie apart.
+// ycsbKey returns the key of a row. Consecutive numbers are hashed to distant keys.
 func ycsbKey(number int64) string { return fmt.Sprintf("user%020d", scramble(uint64(number))) }
 
 func scramble(v uint64) uint64 {
@@ -70,8 +68,8 @@ func scramble(v uint64) uint64 {
 	return h.Sum64()
 }
 
-// LoadYCSB makes YCSB's table and fills it with that many rows. A table of the
-// same name is dropped before.
+// LoadYCSB creates the YCSB table and loads the given number of rows. It first drops an existing table with the same
+// name.
 func LoadYCSB(ctx context.Context, pool *pgxpool.Pool, rows int) error {
 	columns := make([]string, ycsbFields)
 	for i := range columns {
@@ -134,7 +132,7 @@ func (y *YCSB) read(ctx context.Context, c *client) error {
 	number := y.pick(c)
 	return c.statement(ctx, func() error {
 		found, err := drain(c.pool.Query(ctx, "SELECT * FROM usertable WHERE ycsb_key = $1", ycsbKey(number)))
-		// What was inserted during the run may not be committed yet.
+		// A row that was inserted during the run may not be committed yet.
 		if err == nil && found != 1 && number < y.existing {
 			return fmt.Errorf("row %d was found %d times", number, found)
 		}
@@ -158,7 +156,7 @@ func (y *YCSB) insert(ctx context.Context, c *client, text *letters) error {
 		statement += fmt.Sprintf(", $%d", i+2)
 		values = append(values, string(text.of(ycsbFieldSize)))
 	}
-	// A run that was ended may have left rows behind the last one that is counted.
+	// An interrupted run may have left rows with numbers above the row count.
 	statement += ") ON CONFLICT DO NOTHING"
 	return c.statement(ctx, func() error {
 		_, err := c.pool.Exec(ctx, statement, values...)
@@ -188,9 +186,8 @@ func (y *YCSB) modify(ctx context.Context, c *client, text *letters) error {
 	})
 }
 
-// zipf draws ranks from 0, each less often than the one before (J. Gray and
-// others, "Quickly Generating Billion-Record Synthetic Databases"). It is safe
-// for concurrent use.
+// zipf generates Zipf-distributed ranks starting at 0 (J. Gray et al., "Quickly Generating Billion-Record Synthetic
+// Databases"). It is safe for concurrent use.
 type zipf struct {
 	n                       int64
 	theta, alpha, zeta, eta float64

@@ -14,7 +14,7 @@ import (
 
 const accounts = 100_000 * pgbenchScale
 
-// accountRows returns pgbench's accounts.
+// accountRows returns the rows of pgbench_accounts.
 func accountRows() io.Reader {
 	const rest = "\t0\t                                                                                    "
 	return workload.NewRows(accounts, func(b []byte, i int) []byte {
@@ -23,8 +23,7 @@ func accountRows() io.Reader {
 	})
 }
 
-// copyRows returns a job that fills a new table like pgbench's accounts, with
-// more behind its columns.
+// copyRows returns a job that loads a new table like pgbench_accounts. more is appended to the column definitions.
 func copyRows(more string) func(context.Context, *server, int, time.Duration) (sample, error) {
 	return func(ctx context.Context, s *server, _ int, _ time.Duration) (sample, error) {
 		conn, err := pgx.Connect(ctx, s.url())
@@ -46,12 +45,12 @@ func copyRows(more string) func(context.Context, *server, int, time.Duration) (s
 		if _, dropErr := conn.Exec(ctx, "DROP TABLE copied"); err == nil {
 			err = dropErr
 		}
-		s.settle(ctx) // what was dropped is not cleared in the other's turn
+		s.settle(ctx) // Keep the cleanup of the dropped table out of the other server's turn.
 		return sample{value: accounts / took.Seconds(), count: accounts}, err
 	}
 }
 
-// createIndex builds an index on pgbench's accounts.
+// createIndex builds an index on pgbench_accounts.
 func createIndex(ctx context.Context, s *server, _ int, _ time.Duration) (sample, error) {
 	conn, err := pgx.Connect(ctx, s.url())
 	if err != nil {

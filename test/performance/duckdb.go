@@ -19,10 +19,10 @@ import (
 //go:embed duckdb.mjs
 var duckdbProgram []byte
 
-// duckdbDirectory is where make has npm put the package @duckdb/node-api.
+// duckdbDirectory is where the Makefile installs the npm package @duckdb/node-api.
 const duckdbDirectory = "bin/duckdb"
 
-// startDuckDB starts a process of Node.js with DuckDB in it.
+// startDuckDB starts a Node.js process that embeds DuckDB.
 func startDuckDB(o *owner, _ int, _ ...string) *server {
 	if _, err := os.Stat(filepath.Join(duckdbDirectory, "node_modules/@duckdb/node-api")); err != nil {
 		o.Fatal("DuckDB is not measured: npm could not install @duckdb/node-api")
@@ -51,7 +51,7 @@ func startDuckDB(o *owner, _ int, _ ...string) *server {
 	answers := bufio.NewReader(output)
 	return &server{name: "DuckDB", pids: func() []int { return []int{command.Process.Pid} },
 		ask: func(ctx context.Context, text string) (time.Duration, error) {
-			// Whoever gives up ends the process: it serves nobody else.
+			// A query is canceled by killing the process, which has no other clients.
 			defer context.AfterFunc(ctx, func() { command.Process.Kill() })()
 			return askDuckDB(requests, answers, text)
 		}}
@@ -66,7 +66,7 @@ func askDuckDB(requests io.Writer, answers *bufio.Reader, text string) (time.Dur
 		return 0, err
 	}
 	if line, err = answers.ReadBytes('\n'); err != nil {
-		return 0, fmt.Errorf("DuckDB has left: %w", err)
+		return 0, fmt.Errorf("DuckDB has exited: %w", err)
 	}
 	var answer struct {
 		Nanoseconds int64  `json:"nanoseconds"`
@@ -81,7 +81,7 @@ func askDuckDB(requests io.Writer, answers *bufio.Reader, text string) (time.Dur
 	return time.Duration(answer.Nanoseconds), nil
 }
 
-// loadDuckDB fills DuckDB with the same rows, by way of a file.
+// loadDuckDB loads the TPC-H tables into DuckDB through temporary files.
 func loadDuckDB(ctx context.Context, s *server, scale float64) error {
 	dir, err := os.MkdirTemp("", "cairn-duckdb-*")
 	if err != nil {

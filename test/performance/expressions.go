@@ -6,13 +6,16 @@ import (
 	"time"
 )
 
-const expressionsTable = `CREATE TABLE events (id int PRIMARY KEY, a int, b bigint, f float8, price numeric(12, 2), words text, at timestamptz, document jsonb)`
+const expressionsTable = `CREATE TABLE events (id int PRIMARY KEY, a int, b bigint, f float8, price numeric(12, 2),
+	words text, at timestamptz, document jsonb)`
 
-const expressionsRows = `INSERT INTO events SELECT i, i * 7919 % 1000, i * 104729 % 1000003, i % 9973 / 7.0, i * 31 % 100000 / 100.0, md5(i::text),
-  '2020-01-01'::timestamptz + i * interval '97 s', jsonb_build_object('id', i, 'kind', 'k' || i % 10, 'tags', ARRAY[i % 3, i % 7], 'owner', jsonb_build_object('age', i % 90))
+const expressionsRows = `INSERT INTO events SELECT i, i * 7919 % 1000, i * 104729 % 1000003, i % 9973 / 7.0,
+	i * 31 % 100000 / 100.0, md5(i::text),
+  '2020-01-01'::timestamptz + i * interval '97 s', jsonb_build_object('id', i, 'kind', 'k' || i % 10, 'tags',
+  ARRAY[i % 3, i % 7], 'owner', jsonb_build_object('age', i % 90))
   FROM generate_series(1::bigint, 1000000) AS i`
 
-// expressionQueries each have one row for an answer: sending it is not what is measured.
+// expressionQueries each return one row, so that sending the result is not measured.
 var expressionQueries = [][2]string{
 	{"filter", `SELECT count(*) FROM events WHERE a < 500 AND b > 100000`},
 	{"arithmetic", `SELECT sum(a * 3 + b / 7 - id % 5), max(f * 1.5 + a) FROM events`},
@@ -31,7 +34,7 @@ var expressionQueries = [][2]string{
 	{"distinct texts", `SELECT count(*) FROM (SELECT DISTINCT left(words, 4) FROM events) AS d`},
 }
 
-// expressions measure what is done for each of a million rows.
+// expressions returns the family that measures per-row costs on a million rows.
 func expressions(limit time.Duration) family {
 	f := family{name: "A million rows", nodes: 1, flags: queryFlags, load: func(ctx context.Context, s *server) error {
 		return s.execute(ctx, expressionsTable, expressionsRows, "VACUUM ANALYZE events")
@@ -45,12 +48,7 @@ func expressions(limit time.Duration) family {
 
 func expressionsIntroduction() string {
 	var b strings.Builder
-	b.WriteString(
-		"# Expressions\n\nWhat is done for each row, on one node of Cairn beside PostgreSQL 15, measured as " +
-			"[TPC-H](tpch.md) is: medians in milliseconds, and Cairn's time : " +
-			"PostgreSQL's.\n" + "None shall be above 2. `make bench-expressions` measures them anew and writes " +
-			"this page.\n\n![Time as a multiple of PostgreSQL's](expressions.svg)\n\n```text\n",
-	)
+	b.WriteString(expressionsText + "\n```text\n")
 	b.WriteString(expressionsTable + ";\n" + expressionsRows + ";\n\n")
 	for _, q := range expressionQueries {
 		b.WriteString(q[1] + "; -- " + q[0] + "\n")

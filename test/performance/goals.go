@@ -5,21 +5,21 @@ import (
 	"math"
 )
 
-// goal is a promise about speed, and what it is measured by.
+// goal is a performance target with a minimum (must) and a desired value (goal).
 type goal struct {
 	text       string
 	must, goal float64
-	atMost     bool // the figure is to stay below must and goal, not above
+	atMost     bool // lower values are better
 	format     string
 	measured   func(*Results) (float64, bool)
 }
 
-// goals are the promises of the project's issue about speed.
+// goals are the project's performance targets.
 var goals = []goal{
 	{"one node, `-S` prepared, 8 clients", 0.6, 1.2, false, "%.2f", lowestRatio(on(1, "-S, prepared", 8))},
 	{"one node, `-N` prepared, 8 clients", 0.5, 1, false, "%.2f", lowestRatio(on(1, "-N, prepared", 8))},
 	{"one node, TPC-B prepared, 8 clients", 0.5, 1, false, "%.2f", lowestRatio(on(1, "TPC-B, prepared", 8))},
-	{"the lowest of the three with the simple protocol", 0.5, 1, false, "%.2f",
+	{"the lowest of these three ratios with the simple protocol", 0.5, 1, false, "%.2f",
 		lowestRatio(on(1, "-S, simple", 8), on(1, "-N, simple", 8), on(1, "TPC-B, simple", 8))},
 	{
 		"three nodes against a primary and two synchronous standbys: the lowest of `-N` and TPC-B, prepared, 8 " +
@@ -28,32 +28,26 @@ var goals = []goal{
 		lowestRatio(on(3, "-N, prepared", 8), on(3, "-N, prepared", 32), on(3, "TPC-B, prepared", 8),
 			on(3, "TPC-B, prepared", 32)),
 	},
-	{"p99 : p50 with 32 clients, one node: the highest of `-S`, `-N` and TPC-B, prepared", 10, 4, true, "%.1f", spread},
+	{"p99 / p50 with 32 clients, one node: the highest of `-S`, `-N` and TPC-B, prepared", 10, 4, true, "%.1f", spread},
 	{"COPY of 1M `pgbench_accounts` rows, one node", 0.5, 1, false, "%.2f", lowestRatio(Key{1, "bulk", "COPY", 1})},
-	{"CREATE INDEX on them", 0.5, 1, false, "%.2f", lowestRatio(Key{1, "bulk", "CREATE INDEX", 1})},
+	{"CREATE INDEX on those rows", 0.5, 1, false, "%.2f", lowestRatio(Key{1, "bulk", "CREATE INDEX", 1})},
 	{"hot row: 32 clients update one row", 0.3, 1, false, "%.2f", lowestRatio(on(1, "hot row", 32))},
-	{"start to first answered query, one node", 1, 1, true, "%.2f s", value(on(1, "start", 0))},
+	{"time from start to the first query result, one node", 1, 1, true, "%.2f s", value(on(1, "start", 0))},
 	{
 		"memory of a node in an hour of TPC-B with `--cache=256MiB`", 1024, 1024, true, "%.0f MiB",
 		value(Key{1, "an hour", "memory after TPC-B", 0}),
 	},
-	{"processor time of three nodes at rest, together", 2, 2, true, "%.1f%% of a core", value(on(3, "at rest", 0))},
+	{"processor time of three idle nodes in total", 2, 2, true, "%.1f%% of a core", value(on(3, "idle CPU", 0))},
 	{
-		"1 to 64 clients, the lowest rate behind the peak : the peak; the lowest of `-S`, `-N` and TPC-B", 0.9, 0.9,
-		false, "%.2f",
+		"1 to 64 clients, the lowest throughput beyond the peak / the peak; the lowest of `-S`, `-N` and TPC-B", 0.9,
+		0.9, false, "%.2f",
 		value(scaled("1 to 64 clients", selectOnly), scaled("1 to 64 clients", simpleUpdate),
 			scaled("1 to 64 clients", tpcb)),
 	},
-	{"10,000 ranges : one, `-S`", 0.95, 0.95, false, "%.2f", value(scaled("10,000 ranges", selectOnly))},
-	{"… one UPDATE", 0.95, 0.95, false, "%.2f", value(scaled("10,000 ranges", oneUpdate))},
-	{
-		"… `-N`, which then commits on two ranges", 0.95, 0.95, false, "%.2f",
-		value(scaled("10,000 ranges", simpleUpdate)),
-	},
-	{"10M rows : 1M, `-S`", 0.8, 0.8, false, "%.2f", value(scaled("10M rows", selectOnly))},
+	{"10M rows / 1M rows, `-S`", 0.8, 0.8, false, "%.2f", value(scaled("10M rows", selectOnly))},
 }
 
-// on is the key of one of pgbench's workloads.
+// on returns the key of a pgbench workload.
 func on(nodes int, workload string, clients int) Key { return Key{nodes, "pgbench", workload, clients} }
 
 // lowestRatio returns the lowest ratio of several rows, if all are measured.
@@ -100,7 +94,7 @@ func spread(r *Results) (float64, bool) {
 	return highest, true
 }
 
-// row returns the goal's line of the table.
+// row formats the goal as a row of the table.
 func (g *goal) row(r *Results) string {
 	show := func(v float64) string { return fmt.Sprintf(g.format, v) }
 	measured, reached := "not measured", ""
@@ -114,7 +108,7 @@ func (g *goal) row(r *Results) string {
 		case sign*v >= sign*g.goal:
 			reached = "goal"
 		case sign*v >= sign*g.must:
-			reached = "must"
+			reached = "minimum"
 		default:
 			reached = "**neither**"
 		}

@@ -11,7 +11,7 @@ import (
 	"time"
 )
 
-// describe says what machine this is, as far as it matters for databases.
+// describe returns a description of the machine's processors, memory and kernel.
 func describe() string {
 	model := runtime.GOARCH
 	if info, err := os.ReadFile("/proc/cpuinfo"); err == nil {
@@ -30,8 +30,7 @@ func describe() string {
 	return fmt.Sprintf("%d cores of %s, %d GiB of memory, %s", runtime.NumCPU(), model, (memory+(1<<19))>>20, system)
 }
 
-// loadAverage returns how many processes were running or waiting for a core in the
-// last minute: what is measured beside others' work says less.
+// loadAverage returns the one-minute load average, which shows whether other work disturbed a measurement.
 func loadAverage() (load float64) {
 	if content, err := os.ReadFile("/proc/loadavg"); err == nil {
 		fmt.Sscan(string(content), &load)
@@ -39,8 +38,7 @@ func loadAverage() (load float64) {
 	return load
 }
 
-// syncTime returns how long the disk of the servers' data takes to make a write
-// of 8 KiB durable: the median of many.
+// syncTime returns the median time for a durable write of 8 KiB on the disk that holds the servers' data.
 func syncTime() (time.Duration, error) {
 	f, err := os.CreateTemp("", "cairn-sync-*")
 	if err != nil {

@@ -1,12 +1,11 @@
-// Command performance is the yardstick of Cairn's speed: it runs the same
-// workloads on Cairn and on PostgreSQL 15 by turns, each with servers of its
-// own, and writes what it measured to docs/benchmarks/oltp.md. It is run by
-// make bench-oltp.
+// Command performance compares Cairn with PostgreSQL 15. It starts its own servers, runs the same workloads on them
+// alternately, and writes the results to docs/benchmarks. The make targets bench-oltp, bench-tpch and bench-expressions
+// run it.
 //
-//	families of workloads → servers, load → jobs, by turns → results → page, chart
+//	workload families → start and load servers → alternate runs → results → page and chart
 //
-// What fails is written down as such, and the rest goes on. The results are
-// written after each row, so that a run that was ended can be continued.
+// A failed workload is recorded as such, and the others continue. The results are saved after each row, so an
+// interrupted run can be resumed.
 package main
 
 import (
@@ -32,7 +31,7 @@ import (
 	"github.com/cairndb/cairn/test/postgres"
 )
 
-// measurement is what a run was asked for.
+// measurement holds the options of a run.
 type measurement struct {
 	families    []family
 	nodes       []int
@@ -41,25 +40,26 @@ type measurement struct {
 	duration    time.Duration
 	repetitions int
 	resume      bool
-	out         string // the page; results and chart are beside it
+	out         string // path of the page, from which those of the chart and the results are derived
 	page, chart func(*Results) string
-	conclusion  func(*Results) string // the last line of what is told; nil: none
+	conclusion  func(*Results) string // returns the last line of the output; may be nil
 	log         io.Writer
 }
 
 func main() {
 	m := measurement{families: slices.Concat(families, scalingFamilies), page: page, chart: chart, log: os.Stdout}
-	nodes := flag.String("nodes", "1,3", "clusters to measure, by their numbers of nodes")
-	clients := flag.String("clients", "1,8,32", "numbers of clients, for workloads that have none of their own")
-	workloads := flag.String("workloads", "", "regular expression of family/workload; -list shows them")
+	nodes := flag.String("nodes", "1,3", "cluster sizes to measure")
+	clients := flag.String("clients", "1,8,32", "client counts, for workloads that do not set their own")
+	workloads := flag.String("workloads", "", "regular expression that selects family/workload names; see -list")
 	flag.DurationVar(&m.duration, "duration", 3*time.Second, "how long each run of a workload takes, in whole seconds")
-	flag.IntVar(&m.repetitions, "repetitions", 3, "how often each server has its turn")
+	flag.IntVar(&m.repetitions, "repetitions", 3, "number of runs on each server")
 	flag.BoolVar(&m.resume, "resume", false,
-		"leave out what the last run has measured, if it was of this version, machine and settings")
-	flag.StringVar(&m.out, "out", "docs/benchmarks/oltp.md", "the page; its chart and results are beside it")
+		"skip the rows of the last run, if it had the same versions, machine and settings")
+	flag.StringVar(&m.out, "out", "docs/benchmarks/oltp.md", "path of the generated page")
 	quick := flag.Bool("quick", false,
-		"other defaults, for a few minutes: one node, 8 clients, 2 s, once, pgbench only")
-	list := flag.Bool("list", false, "show the workloads and leave")
+		"take only a few minutes: one node, 8 clients, one run of 2 s, pgbench only")
+	list := flag.Bool("list", false, "list the workloads and exit")
+	render := flag.Bool("render", false, "only regenerate the page and its chart from the stored results")
 	scale := flag.Float64("tpch", 0, "measure TPC-H at this scale instead, into docs/benchmarks/tpch.md")
 	queries := flag.String("queries", "all", "with -tpch: numbers from 1 to 22")
 	limit := flag.Duration("limit", time.Minute, "with -tpch: how long a query may take")
@@ -86,6 +86,13 @@ func main() {
 		}
 		return
 	}
+	if *render {
+		if err := m.render(); err != nil {
+			fmt.Fprintln(os.Stderr, err)
+			os.Exit(1)
+		}
+		return
+	}
 	if *quick {
 		defaults := map[string]string{
 			"nodes": "1", "clients": "8", "duration": "2s", "repetitions": "1", "workloads": "^(pgbench|bulk)/",
@@ -93,7 +100,7 @@ func main() {
 		flag.Visit(func(f *flag.Flag) { delete(defaults, f.Name) })
 		for name, value := range defaults {
 			if err := flag.Set(name, value); err != nil {
-				panic(err) // the map is wrong
+				panic(err) // The map names an unknown flag.
 			}
 		}
 	}
@@ -113,7 +120,7 @@ func main() {
 	}
 }
 
-// ofQueries has single queries measured, for a page of their own.
+// ofQueries configures m to time the individual queries of f and to write their page.
 func (m *measurement) ofQueries(f family, introduction, out string) {
 	m.families, m.chart, m.conclusion = []family{f}, queriesChart, geometricMean
 	m.page = func(r *Results) string { return queriesPage(introduction, r) }
@@ -127,15 +134,14 @@ func numbers(list string) ([]int, error) {
 	for word := range strings.SplitSeq(list, ",") {
 		n, err := strconv.Atoi(strings.TrimSpace(word))
 		if err != nil || n < 1 {
-			return nil, fmt.Errorf("%q: numbers with commas between them are meant", list)
+			return nil, fmt.Errorf("%q: expected a comma-separated list of numbers", list)
 		}
 		all = append(all, n)
 	}
 	return all, nil
 }
 
-// run measures all that was asked for. It returns an error if something of it
-// failed, after the rest was measured.
+// run measures all selected workloads. If some fail, it measures the rest and then returns an error.
 func (m *measurement) run(ctx context.Context) error {
 	began := time.Now()
 	file := resultsFile(m.out)
@@ -148,7 +154,7 @@ func (m *measurement) run(ctx context.Context) error {
 		return err
 	}
 	number := results.begin(run, m.resume)
-	fmt.Fprintf(m.log, "%s beside PostgreSQL %s on %s; a durable write takes %d µs\n", run.Cairn, run.Postgres,
+	fmt.Fprintf(m.log, "%s and PostgreSQL %s on %s; a durable write takes %d µs\n", run.Cairn, run.Postgres,
 		run.Machine, run.Sync)
 	var order []Key
 	for _, f := range m.families {
@@ -178,14 +184,14 @@ func (m *measurement) run(ctx context.Context) error {
 				return m.write(results, file)
 			})
 			if ctx.Err() != nil {
-				return errors.New("ended early; -resume (RESUME=1) goes on from here")
+				return errors.New("interrupted; continue with -resume (RESUME=1)")
 			}
 			if err != nil {
 				return err
 			}
 		}
 	}
-	fmt.Fprintf(m.log, "%s is written; all took %v\n", m.out, time.Since(began).Round(time.Second))
+	fmt.Fprintf(m.log, "wrote %s after %v\n", m.out, time.Since(began).Round(time.Second))
 	if m.conclusion != nil {
 		defer fmt.Fprintln(m.log, m.conclusion(results))
 	}
@@ -195,7 +201,7 @@ func (m *measurement) run(ctx context.Context) error {
 	return nil
 }
 
-// describe says what is measured where and how.
+// describe returns the versions, machine and settings of this run.
 func (m *measurement) describe() (run Run, err error) {
 	o := &owner{log: m.log}
 	err = o.attempt(func() {
@@ -218,7 +224,16 @@ func (m *measurement) describe() (run Run, err error) {
 	return run, err
 }
 
-// write writes results, page and chart.
+// render regenerates the page and the chart without measuring anything.
+func (m *measurement) render() error {
+	results, err := readResults(resultsFile(m.out))
+	if err != nil {
+		return err
+	}
+	return m.write(results, resultsFile(m.out))
+}
+
+// write writes the results, the page and the chart.
 func (m *measurement) write(r *Results, file string) error {
 	chartFile := strings.TrimSuffix(m.out, filepath.Ext(m.out)) + ".svg"
 	return errors.Join(r.write(file), os.WriteFile(m.out, []byte(m.page(r)), 0o644),
@@ -231,7 +246,7 @@ type todo struct {
 	job job
 }
 
-// selected returns the rows of a family that were asked for.
+// selected returns the rows of a family that the options select.
 func (m *measurement) selected(f family, nodes int) []todo {
 	var all []todo
 	if f.nodes != 0 && f.nodes != nodes {
@@ -252,15 +267,14 @@ func (m *measurement) selected(f family, nodes int) []todo {
 	return all
 }
 
-// measure starts servers, loads them and runs the jobs. It reports each row; the
-// error is report's.
+// measure starts and loads the servers, runs the jobs, and passes each row to report. It returns only report's errors.
 func (m *measurement) measure(ctx context.Context, f family, nodes int, rows []todo, report func(Row) error) error {
 	o := &owner{log: m.log}
 	defer o.end()
 	var servers [3]*server
 	var broken [3]error
 	if _, err := exec.LookPath(f.needs); f.needs != "" && err != nil {
-		broken[0] = fmt.Errorf("%s is missing: %s has it", f.needs, f.from)
+		broken[0] = fmt.Errorf("%s is missing: install %s", f.needs, f.from)
 		broken[1] = broken[0]
 	}
 	for i, start := range []func(*owner, int, ...string) *server{startCairn, startPostgres, f.more} {
@@ -276,7 +290,7 @@ func (m *measurement) measure(ctx context.Context, f family, nodes int, rows []t
 			continue
 		}
 		began := time.Now()
-		loading, cancel := context.WithTimeoutCause(ctx, patience, errors.New("the load did not end"))
+		loading, cancel := context.WithTimeoutCause(ctx, jobTimeout, errors.New("the load timed out"))
 		broken[i] = f.load(loading, servers[i])
 		cancel()
 		if servers[i].used = time.Now(); broken[i] == nil {
@@ -319,7 +333,7 @@ func (m *measurement) measure(ctx context.Context, f family, nodes int, rows []t
 	return nil
 }
 
-// line returns a row as it is told while others are still measured.
+// line formats a row for the progress output.
 func line(r *Row) string {
 	text := fmt.Sprintf("%d × %-34s %3d clients  %12s %12s %s", r.Nodes, r.Family+" "+r.Workload, r.Clients,
 		figure(r.Cairn), figure(r.Postgres), r.Unit)
@@ -335,11 +349,11 @@ type timed struct {
 	cpu time.Duration
 }
 
-// patience is how much longer than asked for a run may take, and how long a load.
-const patience = 10 * time.Minute
+// jobTimeout limits a load, and how far a run may exceed its duration.
+const jobTimeout = 10 * time.Minute
 
 func measureOnce(ctx context.Context, s *server, t todo, d time.Duration) (timed, error) {
-	ctx, cancel := context.WithTimeoutCause(ctx, d+patience, errors.New("it did not end"))
+	ctx, cancel := context.WithTimeoutCause(ctx, d+jobTimeout, errors.New("the run timed out"))
 	defer cancel()
 	before, err := s.cpu()
 	if err != nil {
@@ -354,8 +368,7 @@ func measureOnce(ctx context.Context, s *server, t todo, d time.Duration) (timed
 	return timed{one, (after - before) / time.Duration(one.count)}, err
 }
 
-// medians returns the medians of a server's samples, and why there are not as
-// many as there should be.
+// medians returns the medians of a server's samples. err is the reason why samples are missing, if any.
 func medians(samples []timed, err error) Figures {
 	var f Figures
 	if err != nil {
@@ -395,7 +408,7 @@ func middle(values []float64) float64 {
 	return (values[len(values)/2] + values[(len(values)-1)/2]) / 2
 }
 
-// digits rounds a figure to as many digits as measurements are good for.
+// digits rounds v to four significant digits.
 func digits(v float64) float64 {
 	rounded, _ := strconv.ParseFloat(strconv.FormatFloat(v, 'g', 4, 64), 64)
 	return rounded

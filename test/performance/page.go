@@ -1,6 +1,7 @@
 package main
 
 import (
+	_ "embed"
 	"fmt"
 	"math"
 	"slices"
@@ -8,33 +9,25 @@ import (
 	"strings"
 )
 
-const introduction = `# Performance
-
-Cairn beside PostgreSQL 15 on one machine, in one run, by turns (A B A B …); each figure is the median of the repetitions, each ratio is Cairn's rate : PostgreSQL's.
-` + "`make bench-oltp`" + ` measures everything anew and writes this page; ` + "`make bench-oltp QUICK=1`" + ` takes a few minutes. What is measured alone (` + "`WORKLOADS=`, `NODES=`, `CLIENTS=`" + `)
-takes the place of its old rows.
-
-- One node stands against one PostgreSQL server, three nodes as three processes against a primary with two streaming standbys, of which one must have each commit
-  (` + "`synchronous_standby_names = 'ANY 1 (s1, s2)'`" + `). All share the machine with the program that asks.
-- Both are as they are by default: fsync on, and the isolation level that a session has if nobody asks for one, which is SERIALIZABLE on Cairn and READ COMMITTED on PostgreSQL.
-- Latencies are in milliseconds; they include what had to be repeated after a conflict. "CPU" is the processor time that all the server's processes used for a transaction or a row, in microseconds:
-  it tells more than the rate where others use the machine too.
-- sysbench gives up transactions that met others and begins new ones: these are counted as failed.
-- YCSB's table has 100,000 rows of 1 kB, sysbench's one 100,000 rows; TPC-C has 10 warehouses and none of its waiting times, and its tables are checked afterwards.
-- pgbench has scale 10 and one thread. Clients of three nodes are all on one of them, another one in each repetition.
-- 10,000 ranges and 10M rows are measured beside a second node that has one range and 1M rows, with 8 prepared clients. Each stands still with its clients while the other has its turn of 0.1 s, for one minute
-  (reads) to six (writes), and all transactions are counted: compactions and whatever else a node does in the background are at its own expense.
-`
+// These are the texts with which the generated pages begin.
+var (
+	//go:embed introductions/oltp.md
+	oltpIntroduction string
+	//go:embed introductions/tpch.md
+	tpchIntroduction string
+	//go:embed introductions/expressions.md
+	expressionsText string
+)
 
 // page returns docs/benchmarks/oltp.md.
 func page(r *Results) string {
 	var b strings.Builder
-	b.WriteString(introduction)
-	b.WriteString("\n## Goals\n\n| | must | goal | measured | reached |\n|---|---|---|---|---|\n")
+	b.WriteString(oltpIntroduction)
+	b.WriteString("\n## Goals\n\n| | minimum | goal | measured | reached |\n|---|---|---|---|---|\n")
 	for _, g := range goals {
 		b.WriteString(g.row(r))
 	}
-	b.WriteString("\n![Cairn's rate as a multiple of PostgreSQL's](oltp.svg)\n")
+	b.WriteString("\n![Cairn's throughput as a multiple of PostgreSQL's](oltp.svg)\n")
 	for _, nodes := range []int{1, 3} {
 		rates := slices.DeleteFunc(slices.Clone(r.Rows), func(row Row) bool {
 			return row.Nodes != nodes || row.Clients == 0
@@ -45,17 +38,17 @@ func page(r *Results) string {
 		}
 	}
 	writeOthers(&b, r)
-	b.WriteString(runsTable(r, "a measurement", func(run Run) string {
+	b.WriteString(runsTable(r, "repetitions", func(run Run) string {
 		return fmt.Sprintf("%d times %g s", run.Repetitions, run.Seconds)
 	}))
 	return b.String()
 }
 
-// runsTable says what was measured where, and how in its last column.
+// runsTable returns the table of runs. Its last column has the heading how and the values that of returns.
 func runsTable(r *Results, how string, of func(Run) string) string {
 	var b strings.Builder
 	fmt.Fprintf(&b,
-		"\n## Runs\n\n| run | date | Cairn | PostgreSQL | machine | load before | durable write of 8 KiB | %s |\n"+
+		"\n## Runs\n\n| run | date | Cairn | PostgreSQL | machine | load average | durable write of 8 KiB | %s |\n"+
 			"|---|---|---|---|---|---|---|---|\n",
 		how)
 	for _, run := range r.Runs {
@@ -96,7 +89,16 @@ func writeRates(b *strings.Builder, rows []Row) {
 	}
 }
 
-// writeOthers writes what is no rate.
+const otherMeasurements = `
+## Other measurements
+
+"Memory" is the resident memory of the largest node after the pgbench runs. "Idle CPU" is the processor time of all
+nodes during 30 s, beginning 45 s after those runs. "Start" is the time from restarting a node until it has answered a
+query on its data.
+
+`
+
+// writeOthers writes the table of the measurements that are not throughputs.
 func writeOthers(b *strings.Builder, r *Results) {
 	header := false
 	for _, row := range r.Rows {
@@ -105,11 +107,7 @@ func writeOthers(b *strings.Builder, r *Results) {
 		}
 		if !header {
 			header = true
-			b.WriteString(
-				"\n## Beside rates\n\nMemory is that of the largest node after the runs of pgbench, processor time " +
-					"at rest that of all in the half minute that begins 45 s after them, the start that of one node " +
-					"whose data is there already, up to the first answer.\n\n",
-			)
+			b.WriteString(otherMeasurements)
 			b.WriteString("| | nodes | Cairn | PostgreSQL | | run |\n|---|---|---|---|---|---|\n")
 		}
 		fmt.Fprintf(b, "| %s | %d | %s | %s | %s | %d |\n", row.Workload, row.Nodes, figure(row.Cairn),
@@ -117,7 +115,7 @@ func writeOthers(b *strings.Builder, r *Results) {
 	}
 }
 
-// figure returns a value, and what went wrong.
+// figure formats a value together with its failures and its error.
 func figure(f Figures) string {
 	if f.Absent {
 		return ""
@@ -142,8 +140,7 @@ func latencies(f Figures) string {
 	return number(f.P50) + " / " + number(f.P95) + " / " + number(f.P99)
 }
 
-// number writes three digits that matter, or all those before the point with
-// separators.
+// number formats v with about three significant digits, and large values with thousands separators.
 func number(v float64) string {
 	if v < 100 {
 		digits := 2
@@ -159,8 +156,7 @@ func number(v float64) string {
 	return text
 }
 
-// chartClients is with how many clients a workload is in the chart, if it is
-// measured with several numbers of them.
+// chartClients is the client count that the chart shows for workloads that are measured with several.
 const chartClients = 8
 
 // charted returns the rows with rates that the chart shows: one for each
@@ -184,8 +180,7 @@ func charted(r *Results) []Row {
 	return all
 }
 
-// chart returns the ratios as an SVG: a line for each workload with a bar for
-// one node and one for three.
+// chart returns an SVG bar chart of the ratios, with bars for one node and for three nodes per workload.
 func chart(r *Results) string {
 	rows := charted(r)
 	var labels []string
@@ -234,7 +229,7 @@ func chart(r *Results) string {
 		x(1), height-24)
 	fmt.Fprintf(&b,
 		"<text x=\"%d\" y=\"16\" fill=\"%s\">one node</text><text x=\"%d\" y=\"16\" fill=\"%s\">three "+
-			"nodes</text><text x=\"%d\" y=\"16\" fill=\"#555\">Cairn : PostgreSQL 15</text>\n</svg>\n",
+			"nodes</text><text x=\"%d\" y=\"16\" fill=\"#555\">throughput relative to PostgreSQL 15</text>\n</svg>\n",
 		left, colours[1], left+75, colours[3], left+175)
 	return b.String()
 }

@@ -13,14 +13,14 @@ import (
 	"github.com/cairndb/cairn/cmd/workload"
 )
 
-// TestMeasurement measures three nodes of both kinds, with one job that works
-// and one that one of them refuses.
+// TestMeasurement measures three nodes of Cairn and of PostgreSQL, with one job that succeeds and one that fails on one
+// server.
 func TestMeasurement(t *testing.T) {
 	loads := 0
 	m := measurement{
 		families: []family{
 			{
-				name: "absent", needs: "no-such-program", from: "nobody",
+				name: "absent", needs: "no-such-program", from: "its package",
 				workloads: []job{{name: "any", clients: []int{1}}},
 			},
 			{name: "tiny", load: func(ctx context.Context, s *server) error {
@@ -32,7 +32,7 @@ func TestMeasurement(t *testing.T) {
 				{name: "refused", unit: perSecond,
 					run: func(_ context.Context, s *server, _ int, _ time.Duration) (sample, error) {
 						if s.name == "Cairn" {
-							return sample{}, errors.New("refused | for good")
+							return sample{}, errors.New("refused | permanently")
 						}
 						return sample{value: 1}, nil
 					}},
@@ -50,7 +50,8 @@ func TestMeasurement(t *testing.T) {
 		t.Fatal(err)
 	}
 	for _, want := range []string{
-		"## Three nodes", "| update | 2 |", `**refused \| for good**`, "no-such-program is missing: nobody has it",
+		"## Three nodes", "| update | 2 |", `**refused \| permanently**`,
+		"no-such-program is missing: install its package",
 	} {
 		if !strings.Contains(string(content), want) {
 			t.Errorf("the page has no %q:\n%s", want, content)
@@ -67,7 +68,7 @@ func TestMeasurement(t *testing.T) {
 			t.Errorf("%+v", f)
 		}
 	}
-	// What has succeeded is not measured again.
+	// Rows that have succeeded are not measured again.
 	m.resume, m.workloads = true, regexp.MustCompile("tiny/update")
 	if err := m.run(t.Context()); err != nil || loads != 2 {
 		t.Errorf("%v, %d loads", err, loads)
@@ -111,7 +112,7 @@ func TestResultsAreMerged(t *testing.T) {
 			t.Errorf("row %d is %+v", i, r.Rows[i])
 		}
 	}
-	// A workload that is no more leaves, and with it the run that nothing else is of.
+	// A workload that no longer exists is removed, together with a run that has no other rows.
 	r.put(row(1, "b", 1, second), order[1:])
 	if len(r.Rows) != 1 || len(r.Runs) != 1 || r.Runs[0].Number != second {
 		t.Errorf("%+v", r)
@@ -124,15 +125,16 @@ func TestGoals(t *testing.T) {
 		{Key: on(1, "-N, prepared", 8), Cairn: Figures{Value: 60}, Postgres: Figures{Value: 100}},
 		{Key: on(1, "TPC-B, prepared", 8), Cairn: Figures{Value: 40}, Postgres: Figures{Value: 100}},
 		{Key: on(1, "start", 0), Cairn: Figures{Value: 0.5}},
-		{Key: on(3, "at rest", 0), Cairn: Figures{Value: 2.5}},
+		{Key: on(3, "idle CPU", 0), Cairn: Figures{Value: 2.5}},
 	}}
 	for _, w := range []string{"-S, prepared", "-N, prepared", "TPC-B, prepared"} {
 		r.Rows = append(r.Rows, Row{Key: on(1, w, 32), Cairn: Figures{P50: 1, P99: 6}})
 	}
 	content := page(r)
 	for _, want := range []string{
-		"| 1.20 | 1.30 | goal |", "| 1.00 | 0.60 | must |", "| 1.00 | 0.40 | **neither** |",
-		"| 10.0 | 4.0 | 6.0 | must |", "| 0.50 s | goal |", "| 2.5% of a core | **neither** |", "| not measured |  |",
+		"| 1.20 | 1.30 | goal |", "| 1.00 | 0.60 | minimum |", "| 1.00 | 0.40 | **neither** |",
+		"| 10.0 | 4.0 | 6.0 | minimum |", "| 0.50 s | goal |", "| 2.5% of a core | **neither** |",
+		"| not measured |  |",
 	} {
 		if !strings.Contains(content, want) {
 			t.Errorf("the page has no %q:\n%s", want, content)

@@ -18,7 +18,7 @@ import (
 	"github.com/cairndb/cairn/cmd/workload"
 )
 
-// pgbenchScale is pgbench's scale factor: 100,000 accounts each.
+// pgbenchScale is pgbench's scale factor. Each unit has 100,000 accounts.
 const pgbenchScale = 10
 
 func loadPgbench(ctx context.Context, s *server) error {
@@ -47,11 +47,11 @@ func pgbenchJobs() []job {
 			run: pgbenchScript("UPDATE hot SET value = value + 1 WHERE id = 1;"),
 		},
 		job{name: "memory", unit: mebibytes, clients: []int{0}, run: memory},
-		job{name: "at rest", unit: coreShare, clients: []int{0}, duration: 30 * time.Second, run: rest},
+		job{name: "idle CPU", unit: coreShare, clients: []int{0}, duration: 30 * time.Second, run: idleCPU},
 		job{name: "start", unit: seconds, clients: []int{0}, run: firstAnswer})
 }
 
-// pgbench returns a job of pgbench with these arguments.
+// pgbench returns a job that runs pgbench with the given arguments.
 func pgbench(arguments ...string) func(context.Context, *server, int, time.Duration) (sample, error) {
 	return func(ctx context.Context, s *server, clients int, d time.Duration) (sample, error) {
 		dir, err := os.MkdirTemp("", "cairn-pgbench-*")
@@ -88,7 +88,7 @@ func pgbench(arguments ...string) func(context.Context, *server, int, time.Durat
 	}
 }
 
-// pgbenchScript returns a job of a script of our own.
+// pgbenchScript returns a job that runs a custom pgbench script.
 func pgbenchScript(text string) func(context.Context, *server, int, time.Duration) (sample, error) {
 	return func(ctx context.Context, s *server, clients int, d time.Duration) (sample, error) {
 		f, err := os.CreateTemp("", "cairn-script-*")
@@ -111,7 +111,7 @@ var (
 	programError  = regexp.MustCompile(`(?m)^.*(?:error|ERROR|FATAL): .*$`)
 )
 
-// pgbenchResult reads what pgbench prints at its end.
+// pgbenchResult parses pgbench's final report.
 func pgbenchResult(out string) (sample, error) {
 	if bad := programError.FindString(out); bad != "" {
 		return sample{}, errors.New(bad)
@@ -119,7 +119,7 @@ func pgbenchResult(out string) (sample, error) {
 	rate, count, failed := pgbenchRate.FindStringSubmatch(
 		out), pgbenchCount.FindStringSubmatch(out), pgbenchFailed.FindStringSubmatch(out)
 	if rate == nil || count == nil || failed == nil {
-		return sample{}, fmt.Errorf("pgbench said no result: %s", out)
+		return sample{}, fmt.Errorf("pgbench printed no result: %s", out)
 	}
 	var s sample
 	var errs [3]error
@@ -129,8 +129,8 @@ func pgbenchResult(out string) (sample, error) {
 	return s, errors.Join(errs[:]...)
 }
 
-// readPgbenchLog adds the latencies of a log to a histogram: the third field of
-// each line, in microseconds; those of failed transactions are words.
+// readPgbenchLog adds the latencies in a pgbench log to h. The third field of each line is the latency in microseconds,
+// or a word if the transaction failed.
 func readPgbenchLog(name string, h *workload.Histogram) error {
 	f, err := os.Open(name)
 	if err != nil {
@@ -150,8 +150,7 @@ func readPgbenchLog(name string, h *workload.Histogram) error {
 	return s.Err()
 }
 
-// runProgram returns what a program prints. Its error has the line in which the
-// program names its own, if there is one.
+// runProgram runs a program and returns its output. If it fails, the error includes the program's error message.
 func runProgram(ctx context.Context, name string, arguments ...string) (string, error) {
 	out, err := exec.CommandContext(ctx, name, arguments...).CombinedOutput()
 	if err == nil {

@@ -13,13 +13,13 @@ import (
 	"github.com/jackc/pgx/v5/pgconn"
 )
 
-// queryFlags are those of the servers for queries that read much.
+// queryFlags are the server options for analytical queries.
 var queryFlags = [2][]string{nil, {"shared_buffers=2GB", "work_mem=64MB", "max_parallel_workers_per_gather=2"}}
 
-// sessions keep a connection to each server: what it learns of the tables it learns once.
+// sessions keeps one connection per server, so that session caches stay warm between queries.
 type sessions map[*server]*pgx.Conn
 
-// query is the job of one client that asks once. What takes longer than limit is counted with it.
+// query returns a job that runs one query once. A query that exceeds limit is recorded with that time.
 func (all sessions) query(name, text string, limit time.Duration) job {
 	return job{name: name, unit: milliseconds, clients: []int{1},
 		run: func(ctx context.Context, s *server, _ int, _ time.Duration) (sample, error) {
@@ -54,7 +54,7 @@ func (all sessions) askWithin(ctx context.Context, s *server, text string, limit
 	return time.Since(began), err
 }
 
-// queriesPage returns a page of queries' times.
+// queriesPage returns a page with the times of individual queries.
 func queriesPage(introduction string, r *Results) string {
 	var b strings.Builder
 	b.WriteString(introduction)
@@ -92,7 +92,7 @@ func hasDuckDB(r *Results) bool {
 	return slices.ContainsFunc(r.Rows, func(row Row) bool { return row.DuckDB.Value > 0 })
 }
 
-// geometricMean is that of what is measured.
+// geometricMean formats the geometric mean of the measured ratios.
 func geometricMean(r *Results) string {
 	sum, count := 0.0, 0
 	for _, row := range r.Rows {
@@ -107,8 +107,8 @@ func geometricMean(r *Results) string {
 	return fmt.Sprintf("geometric mean of the ratio to PostgreSQL: %.2f", math.Exp(sum/float64(count)))
 }
 
-// queriesChart returns the ratios as an SVG: bars from 1 on, to the left for what is
-// faster than PostgreSQL.
+// queriesChart returns an SVG chart of the time ratios on a logarithmic axis. Bars to the left of 1 are faster than
+// PostgreSQL.
 func queriesChart(r *Results) string {
 	const rowHeight, left, width, top, most = 26, 130, 560, 34, 64.0
 	x := func(ratio float64) float64 {
@@ -150,8 +150,8 @@ func queriesChart(r *Results) string {
 		fmt.Fprintf(&b, "<text x=\"%d\" y=\"16\" fill=\"#999\">DuckDB</text>\n", left+60)
 	}
 	fmt.Fprintf(&b,
-		"<text x=\"%d\" y=\"16\" fill=\"#3b7ea1\">Cairn</text><text x=\"%d\" y=\"16\" fill=\"#555\">time : "+
-			"PostgreSQL 15's</text>\n</svg>\n",
+		"<text x=\"%d\" y=\"16\" fill=\"#3b7ea1\">Cairn</text><text x=\"%d\" y=\"16\" fill=\"#555\">time relative to "+
+			"PostgreSQL 15</text>\n</svg>\n",
 		left, left+130)
 	return b.String()
 }

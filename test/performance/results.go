@@ -11,28 +11,27 @@ import (
 	"slices"
 )
 
-// Results are the rows of one run or of several: rows that are measured again
-// take the place of the old ones. They are kept as JSON, a row a line.
+// Results holds the rows of one or more runs. A row that is measured again replaces the old one. The results are stored
+// as JSON with one row per line.
 type Results struct {
 	Runs []Run `json:"runs"`
 	Rows []Row `json:"rows"`
 }
 
-// Run is where, when and how rows were measured.
+// Run records where, when and how rows were measured.
 type Run struct {
 	Number      int     `json:"number"`
 	Date        string  `json:"date"`
 	Cairn       string  `json:"cairn"`
 	Postgres    string  `json:"postgres"`
 	Machine     string  `json:"machine"`
-	Sync        int64   `json:"sync"`    // what a durable write of 8 KiB takes there, in microseconds
-	Load        float64 `json:"load"`    // how many processes were running or waiting for a core before it began
-	Seconds     float64 `json:"seconds"` // how long each run of a workload takes
+	Sync        int64   `json:"sync"`    // duration of a durable write of 8 KiB, in microseconds
+	Load        float64 `json:"load"`    // load average before the run
+	Seconds     float64 `json:"seconds"` // duration of each repetition
 	Repetitions int     `json:"repetitions"`
 }
 
-// Row is a workload with a number of clients on Cairn and on PostgreSQL,
-// measured by turns.
+// Row holds the results of one workload with one client count on each server.
 type Row struct {
 	Key
 	Unit     string  `json:"unit"`
@@ -42,7 +41,7 @@ type Row struct {
 	Run      int     `json:"run"`
 }
 
-// Key tells a row from the others.
+// Key identifies a row.
 type Key struct {
 	Nodes    int    `json:"nodes"`
 	Family   string `json:"family"`
@@ -53,7 +52,7 @@ type Key struct {
 // Figures are the medians of one server's repetitions. Latencies are in
 // milliseconds, and 0 where none are measured.
 type Figures struct {
-	Absent bool    `json:"absent,omitempty"` // it was not to be measured
+	Absent bool    `json:"absent,omitempty"` // the server was not measured
 	Value  float64 `json:"value"`
 	P50    float64 `json:"p50,omitempty"`
 	P95    float64 `json:"p95,omitempty"`
@@ -61,8 +60,8 @@ type Figures struct {
 	// CPU is the processor time that the server used for one transaction or row, in
 	// microseconds.
 	CPU    float64 `json:"cpu,omitempty"`
-	Failed int64   `json:"failed,omitempty"` // transactions of all repetitions
-	Error  string  `json:"error,omitempty"`  // why there are no figures, or fewer repetitions
+	Failed int64   `json:"failed,omitempty"` // failed transactions in all repetitions
+	Error  string  `json:"error,omitempty"`  // why repetitions are missing
 }
 
 // ratio returns Cairn's rate as a multiple of PostgreSQL's, 0 if one is missing.
@@ -81,9 +80,8 @@ func (r *Results) find(k Key) *Row {
 	return nil
 }
 
-// put adds a row, or exchanges the one that was measured before, and drops what
-// has lost its place: rows of workloads that are not in the order, and runs that
-// no row is of any more.
+// put adds or replaces a row. It removes the rows of workloads that are not in order, and the runs that no longer have
+// rows.
 func (r *Results) put(row Row, order []Key) {
 	if old := r.find(row.Key); old != nil {
 		*old = row
@@ -103,8 +101,8 @@ func (r *Results) put(row Row, order []Key) {
 	})
 }
 
-// begin returns the number of a new run, or that of the last one if it is to be
-// continued and was of the same versions, machine and settings.
+// begin returns the number of a new run. If resume is set and the last run had the same versions, machine and settings,
+// it returns that run's number.
 func (r *Results) begin(run Run, resume bool) int {
 	if n := len(r.Runs); n > 0 {
 		last := r.Runs[n-1]
@@ -118,7 +116,7 @@ func (r *Results) begin(run Run, resume bool) int {
 	return run.Number
 }
 
-// readResults returns what a file has, nothing if there is none.
+// readResults reads a results file. A missing file yields empty results.
 func readResults(name string) (*Results, error) {
 	content, err := os.ReadFile(name)
 	if errors.Is(err, fs.ErrNotExist) {

@@ -13,29 +13,29 @@ import (
 	"time"
 )
 
-// How Cairn's rate changes with more clients, ranges or rows is measured against Cairn itself, in
-// many short turns: the differences are smaller than the machine's moods.
+// The scaling families compare Cairn with itself as clients, ranges or rows are added. They alternate in many short
+// turns, because the differences are smaller than the machine's noise over longer periods.
 const (
 	turnTime     = time.Second
 	clientsTurns = 7
-	// plainTurn is the turn of a server that is measured beside its plain one.
+	// plainTurn is the length of a turn when a server is compared with its baseline.
 	plainTurn = 100 * time.Millisecond
 )
 
-// scalingFamilies are those that have more of something.
+// scalingFamilies measure how throughput changes with the number of clients, ranges and rows.
 var scalingFamilies = []family{
-	scaling("1 to 64 clients", loadPgbench, "of the peak, at worst behind it", behindPeak, selectOnly,
+	scaling("1 to 64 clients", loadPgbench, "of the peak, at worst beyond it", behindPeak, selectOnly,
 		simpleUpdate, tpcb),
-	scaling("10,000 ranges", loadBesidePlain(pgbenchScale, 10_000), "of the rate with one", besidePlain, selectOnly,
-		oneUpdate, simpleUpdate),
-	scaling("10M rows", loadBesidePlain(10*pgbenchScale, 1), "of the rate with 1M", besidePlain, selectOnly),
+	scaling("10,000 ranges", loadBesidePlain(pgbenchScale, 10_000), "of the throughput with one range", besidePlain,
+		selectOnly, oneUpdate, simpleUpdate),
+	scaling("10M rows", loadBesidePlain(10*pgbenchScale, 1), "of the throughput with 1M rows", besidePlain, selectOnly),
 }
 
-// script is one of pgbench's, or the text of one.
+// script is a built-in or custom pgbench script.
 type script struct {
 	name, builtin, text string
-	// lasts is how long it runs beside a plain server, on both together. What writes needs time
-	// for a dozen compactions, of which one takes as long as thousands of transactions.
+	// lasts is the total duration of a comparison with the baseline. A script that writes must run for a dozen
+	// compactions, because one compaction takes as long as thousands of transactions.
 	lasts time.Duration
 }
 
@@ -47,7 +47,7 @@ var (
 		"\\set aid random(1, %d)\nUPDATE pgbench_accounts SET abalance = abalance + 1 WHERE aid = :aid;\n", accounts)}
 )
 
-// scaling returns a family that has a figure for each of some scripts.
+// scaling returns a family that measures one figure for each script.
 func scaling(
 	name string, load func(context.Context, *server) error, unit string,
 	figure func(context.Context, *server, script) (float64, error), scripts ...script,
@@ -63,10 +63,10 @@ func scaling(
 	return f
 }
 
-// scaled is the key of a script's figure in one of scalingFamilies.
+// scaled returns the key of a script's row in one of scalingFamilies.
 func scaled(family string, script script) Key { return Key{1, family, script.name + ", " + family, 0} }
 
-// behindPeak returns the lowest rate with more clients than the highest has, as a part of that.
+// behindPeak returns the lowest throughput at client counts beyond the peak, as a fraction of the peak.
 func behindPeak(ctx context.Context, s *server, script script) (float64, error) {
 	clients := []int{1, 4, 8, 16, 32, 64}
 	turns := make([][]float64, len(clients))
@@ -88,13 +88,13 @@ func behindPeak(ctx context.Context, s *server, script script) (float64, error) 
 	return slices.Min(rates[slices.Index(rates, peak):]) / peak, nil
 }
 
-// growMemtables takes a node past its first writes. Pebble begins with small memtables, and
-// keeps several of them for reads to search; splits would end that on one of two servers only.
+// growMemtables writes enough data for Pebble's memtables to reach their full size. Pebble starts with several small
+// ones, which slows down reads. Without this step, splits would end that phase on only one of the two servers.
 var growMemtables = slices.Concat([]string{"CREATE TABLE filler (value TEXT)"},
 	slices.Repeat([]string{"INSERT INTO filler VALUES (repeat('x', 1000000))"}, 130), []string{"DROP TABLE filler"})
 
-// loadBesidePlain returns a load of pgbench's tables at a scale, the accounts in so many ranges,
-// which also starts the server's plain one.
+// loadBesidePlain returns a load function that creates pgbench's tables at a scale, splits the accounts into the given
+// number of ranges, and also starts and loads a baseline server.
 func loadBesidePlain(scale, ranges int) func(context.Context, *server) error {
 	return func(ctx context.Context, s *server) error {
 		if err := s.owner.attempt(func() { s.plain = startCairn(s.owner, 1) }); err != nil {
@@ -104,7 +104,7 @@ func loadBesidePlain(scale, ranges int) func(context.Context, *server) error {
 			if err := each.execute(ctx, growMemtables...); err != nil {
 				return err
 			}
-			// Keys come first, so that no rows are left to be cleared meanwhile.
+			// Create the primary keys first, so that no table rewrite leaves garbage to clear during the run.
 			if _, err := runProgram(
 				ctx, "pgbench", "-i", "-q", "-I", "dtpgv", "-s", strconv.Itoa(scale), each.url(),
 			); err != nil {
@@ -122,9 +122,8 @@ func loadBesidePlain(scale, ranges int) func(context.Context, *server) error {
 	}
 }
 
-// besidePlain returns the server's transactions as a part of its plain one's. Each has a pgbench,
-// and stands still with it during the other's turns: so what it does in the background is at its own
-// expense, and what it does by the clock twice as much as it would be.
+// besidePlain returns the server's throughput as a fraction of its baseline's. Each server and its pgbench are
+// suspended during the other's turns, so each pays for its own background work. Periodic work counts double.
 func besidePlain(ctx context.Context, s *server, script script) (float64, error) {
 	ctx, cancel := context.WithCancel(ctx)
 	defer cancel()
@@ -146,7 +145,7 @@ func besidePlain(ctx context.Context, s *server, script script) (float64, error)
 		}
 		pids[i] = append(each.pids(), clients[i].Process.Pid)
 	}
-	time.Sleep(plainTurn) // both connect
+	time.Sleep(plainTurn) // Let both clients connect.
 	err := signalAll(slices.Concat(pids[:]...), syscall.SIGSTOP)
 	for err == nil && time.Until(end) > 2*plainTurn {
 		for _, turn := range pids {
@@ -156,7 +155,7 @@ func besidePlain(ctx context.Context, s *server, script script) (float64, error)
 		}
 	}
 	if err == nil {
-		time.Sleep(time.Until(end) + plainTurn) // then both find that their time is over
+		time.Sleep(time.Until(end) + plainTurn) // Both clients then find that their time is up.
 	}
 	if err = errors.Join(err, signalAll(slices.Concat(pids[:]...), syscall.SIGCONT)); err != nil {
 		cancel()

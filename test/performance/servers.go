@@ -18,15 +18,14 @@ import (
 	"github.com/cairndb/cairn/test/usage"
 )
 
-// owner is what servers belong to: it implements cluster.Owner for a program, as
-// a test does for itself. It is used by one goroutine.
+// owner implements cluster.Owner outside a test, and stops the servers that it owns. It is not safe for concurrent use.
 type owner struct {
 	log      io.Writer
 	cleanups []func()
 	failed   bool
 }
 
-// givenUp is what Fatal leaves with; attempt makes an error of it.
+// givenUp is the panic value of Fatal. attempt converts it to an error.
 type givenUp struct{ error }
 
 func (o *owner) Helper()                 {}
@@ -55,7 +54,7 @@ func (o *owner) TempDir() string {
 	return dir
 }
 
-// attempt runs f and returns what it gave up with.
+// attempt runs f and returns the error that f passed to Fatal, if any.
 func (o *owner) attempt(f func()) (err error) {
 	defer func() {
 		switch r := recover().(type) {
@@ -78,25 +77,25 @@ func (o *owner) end() {
 	o.cleanups = nil
 }
 
-// server is a database that is measured: one process or several.
+// server is a database under test, which consists of one or more processes.
 type server struct {
 	used  time.Time // when it last had work
 	name  string
-	urls  []string                           // one a node that takes writes
-	pids  func() []int                       // of the processes, without those that descend from them
-	stop  func() error                       // the first node, in order
-	start func() error                       // it again; it need not serve yet
-	heap  func() (bytes float64, known bool) // what the first node has allocated
+	urls  []string                           // one for each node that accepts writes
+	pids  func() []int                       // process IDs, without child processes
+	stop  func() error                       // shuts down the first node cleanly
+	start func() error                       // restarts the first node without waiting for it
+	heap  func() (bytes float64, known bool) // heap size of the first node
 	turn  int
 	owner *owner
-	// plain is one with less of something, that this one is measured against; nil: none.
+	// plain is the baseline server that this one is compared with, or nil.
 	plain *server
-	// ask runs a statement in a server that does not speak Postgres' protocol, and
-	// says how long it took.
+	// ask runs a statement and returns its duration. It is set for servers that do not implement the PostgreSQL
+	// protocol.
 	ask func(ctx context.Context, text string) (time.Duration, error)
 }
 
-// url returns the nodes' addresses by turns.
+// url returns the URLs of the nodes in rotation.
 func (s *server) url() string {
 	s.turn++
 	return s.urls[(s.turn-1)%len(s.urls)]
@@ -115,7 +114,7 @@ func (s *server) cpu() (time.Duration, error) {
 	return total, nil
 }
 
-// execute runs statements, each by itself.
+// execute runs each statement in its own transaction.
 func (s *server) execute(ctx context.Context, statements ...string) error {
 	conn, err := pgx.Connect(ctx, s.url())
 	if err != nil {
@@ -130,11 +129,10 @@ func (s *server) execute(ctx context.Context, statements ...string) error {
 	return nil
 }
 
-// settle waits until the server has done what the last load left it to do, or
-// for half a minute.
+// settle waits for up to 30 s until the server has finished its background work.
 func (s *server) settle(ctx context.Context) {
-	const look, quiet, patience = 500 * time.Millisecond, 0.1, 30 * time.Second
-	deadline := time.Now().Add(patience)
+	const look, quiet, timeout = 500 * time.Millisecond, 0.1, 30 * time.Second
+	deadline := time.Now().Add(timeout)
 	before, _ := s.cpu()
 	for time.Now().Before(deadline) {
 		select {
@@ -150,7 +148,7 @@ func (s *server) settle(ctx context.Context) {
 	}
 }
 
-// startCairn starts a cluster of that many nodes, each a process with these flags.
+// startCairn starts a cluster of count processes with the given flags.
 func startCairn(o *owner, count int, flags ...string) *server {
 	var nodes []*cluster.Node
 	if count == 1 {
@@ -183,9 +181,8 @@ func startCairn(o *owner, count int, flags ...string) *server {
 	return s
 }
 
-// startPostgres starts PostgreSQL with the durability that it has by default and
-// these settings: one server, or a primary whose commits wait for one of the
-// others.
+// startPostgres starts PostgreSQL with its default durability and the given settings. If count is above 1, it starts a
+// primary with synchronous standbys.
 func startPostgres(o *owner, count int, settings ...string) *server {
 	var names []string
 	for i := 1; i < count; i++ {

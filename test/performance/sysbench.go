@@ -12,7 +12,7 @@ import (
 	"github.com/cairndb/cairn/cmd/workload"
 )
 
-// sysbenchRows is how many rows sysbench's one table has.
+// sysbenchRows is the number of rows in sysbench's table.
 const sysbenchRows = 100_000
 
 func sysbench(ctx context.Context, s *server, arguments ...string) (string, error) {
@@ -59,13 +59,13 @@ var (
 	sysbenchBucket  = regexp.MustCompile(`(?m)^\s*([\d.]+) \|\**\s+(\d+)$`)
 )
 
-// sysbenchResult reads what sysbench prints. Transactions that met others are
-// given up and counted as errors that were ignored.
+// sysbenchResult parses sysbench's report. sysbench does not retry conflicting transactions but counts them as ignored
+// errors.
 func sysbenchResult(out string) (sample, error) {
 	rate, ignored, buckets := sysbenchRate.FindStringSubmatch(
 		out), sysbenchIgnored.FindStringSubmatch(out), sysbenchBucket.FindAllStringSubmatch(out, -1)
 	if rate == nil || ignored == nil || buckets == nil {
-		return sample{}, fmt.Errorf("sysbench said no result: %s", out)
+		return sample{}, fmt.Errorf("sysbench printed no result: %s", out)
 	}
 	s := sample{latencies: &workload.Histogram{}}
 	var errs [3]error

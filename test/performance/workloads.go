@@ -7,21 +7,20 @@ import (
 	"github.com/cairndb/cairn/cmd/workload"
 )
 
-// family is workloads that share a load: they run one after the other on the
-// same servers.
+// family is a group of workloads that run one after the other on the same servers and data.
 type family struct {
 	name string
-	// nodes is how many nodes it is measured with, 0 for whatever is chosen.
+	// nodes is the cluster size to use, or 0 for the sizes that the options select.
 	nodes int
-	// needs names a program that must be there, and from what brings it.
+	// needs names a required program, and from the package that provides it.
 	needs, from string
-	// flags are Cairn's, and settings of PostgreSQL, that are not as by default.
+	// flags holds Cairn's non-default flags and PostgreSQL's non-default settings.
 	flags [2][]string
-	// more starts a third server, which is measured beside the two if it can be had.
+	// more, if set, starts a third server to compare with.
 	more func(*owner, int, ...string) *server
-	// alone is for what PostgreSQL is not measured with.
+	// alone is true if only Cairn is measured.
 	alone bool
-	// long is for what takes so long that it is only measured if it is asked for.
+	// long is true if the family runs only when it is selected explicitly.
 	long      bool
 	load      func(context.Context, *server) error
 	workloads []job
@@ -30,11 +29,11 @@ type family struct {
 // job is one workload.
 type job struct {
 	name string
-	unit string // what its value counts: more is better where it is a rate
-	// clients are how many it is measured with, nil for the chosen ones. A job that
-	// has no clients has the one number 0.
+	unit string // unit of the measured value
+	// clients lists the client counts, or is nil for those that the options select. A job without clients has the
+	// single count 0.
 	clients  []int
-	duration time.Duration // 0: as chosen
+	duration time.Duration // 0 selects the duration from the options
 	run      func(ctx context.Context, s *server, clients int, d time.Duration) (sample, error)
 }
 
@@ -44,7 +43,7 @@ type sample struct {
 	count     int64 // of transactions or rows, 0 where there are none
 	failed    int64
 	latencies *workload.Histogram // nil where none are measured
-	givenUp   bool                // after so long that it is not run again
+	givenUp   bool                // the job timed out and is not repeated
 }
 
 const (
@@ -56,7 +55,7 @@ const (
 	coreShare     = "% of a core"
 )
 
-// families and then scalingFamilies are all that can be measured, in that order.
+// families, followed by scalingFamilies, lists all workloads of bench-oltp in order.
 var families = []family{
 	{name: "pgbench", needs: "pgbench", from: "Debian's postgresql-15", load: loadPgbench, workloads: pgbenchJobs()},
 	{name: "bulk", nodes: 1, needs: "pgbench", from: "Debian's postgresql-15", load: loadPgbench, workloads: []job{
@@ -71,7 +70,7 @@ var families = []family{
 			name: "10 warehouses", unit: perSecond, clients: []int{chartClients},
 			run: ours(func() (workload.Workload, error) { return &workload.TPCC{}, nil }),
 		},
-		{name: "conditions of consistency that hold", unit: "of 12", clients: []int{0}, run: checkTPCC},
+		{name: "TPC-C consistency conditions met", unit: "of 12", clients: []int{0}, run: checkTPCC},
 	}},
 	{name: "an hour", nodes: 1, long: true, alone: true, needs: "pgbench", from: "Debian's postgresql-15",
 		load:  loadPgbench,

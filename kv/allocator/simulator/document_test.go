@@ -39,7 +39,7 @@ func story(t testing.TB, nodes, ranges int) []event {
 	}
 	n := func(share float64) int { return max(1, int(share*float64(nodes))) }
 	return []event{
-		{"at first: random zones, skewed loads", func(*Simulation) {}},
+		{"initial state: random zones, skewed loads", func(*Simulation) {}},
 		{fmt.Sprintf("%d nodes die", n(0.01)), func(s *Simulation) { s.Kill(span(0, n(0.01))...) }},
 		{
 			fmt.Sprintf("%d nodes join", n(0.1)),
@@ -149,18 +149,28 @@ func TestDocument(t *testing.T) {
 
 func document(outcomes []outcome, nodes, ranges int, took time.Duration, memory uint64) string {
 	var b strings.Builder
-	fmt.Fprintf(&b, `# The allocator, simulated
+	fmt.Fprintf(&b, `# The allocator in simulation
 
-Written by %[1]smake allocator-sim%[1]s; don't edit. What decides where replicas and leases belong is %[1]skv/allocator%[1]s, whose package comment has the rules. Here
-the same code runs for %[2]s nodes (three regions of three zones) and %[3]s ranges of 1 to 64 MiB with three replicas each, whose loads differ by orders of magnitude
-(log-normal, σ = 1.2), on disks that they fill to three fifths. Stores know each other's figures of up to %[4]s ago, look at each of their ranges every %[5]s and at those that something has happened to at
-once, and send and receive 64 MiB/s each, half of that for moves that only even things out. One event follows when the one before has settled: when nothing was done for a whole sweep.
+"make allocator-sim" generates this page. It runs the code of kv/allocator, which places replicas and leases, on a
+simulated cluster.
 
-The whole run took %[6]s of processor time and %[7]d MiB of memory.
+- The cluster has %s nodes in three regions of three zones each.
+- It has %s ranges of 1 to 64 MiB with three replicas each, which fill 60%% of the disks. Their loads are log-normally
+  distributed with σ = 1.2.
+- A store's view of the other stores is up to %s old. It examines each of its ranges every %s, and immediately after a
+  failure.
+- A store sends and receives snapshots at 64 MiB/s. Rebalancing may use half of that.
+- Each event begins when the cluster has settled from the previous one, that is, when it has examined every range
+  without taking an action.
 
-| event | replicas moved | GiB moved | leases moved | none short after | settled after | worst store / mean: replicas | leases | bytes | load |
+The simulation took %s of processor time and %d MiB of memory.
+
+The last four columns show the imbalance before and after the event, as the ratio of the maximum to the mean over all
+stores.
+
+| event | replicas moved | GiB moved | leases moved | repaired after | settled after | replicas | leases | bytes | load |
 |---|---|---|---|---|---|---|---|---|---|
-`, "`", thousands(nodes), thousands(ranges), Step, sweep, took.Round(time.Second), memory>>20)
+`, thousands(nodes), thousands(ranges), Step, sweep, took.Round(time.Second), memory>>20)
 	for _, o := range outcomes {
 		repaired := "–"
 		if o.repaired > 0 {
@@ -173,9 +183,10 @@ The whole run took %[6]s of processor time and %[7]d MiB of memory.
 			pair(o.before.Bytes, o.after.Bytes), pair(o.before.Load, o.after.Load))
 	}
 	b.WriteString(`
-"None short after" includes the five minutes in which a silent node may come back, and for decommissioned nodes means that they are empty.
+"Repaired after" includes the five minutes for which the cluster waits for an unreachable node. For decommissioning, it
+is the time until the nodes are empty. The next table counts the ranges at risk, before and after each event.
 
-| event | ranges short of a replica | with one on a leaving node | without a quorum | that the loss of a region would stop | fullest disk |
+| event | under-replicated | on a decommissioning node | without a quorum | would not survive a region | fullest disk |
 |---|---|---|---|---|---|
 `)
 	for _, o := range outcomes {
@@ -185,7 +196,7 @@ The whole run took %[6]s of processor time and %[7]d MiB of memory.
 			pair(o.danger.OneRegion, o.end.OneRegion), 100*o.danger.Fullest, 100*o.end.Fullest)
 	}
 	b.WriteString(`
-Ranges that lost their quorum when several nodes died at once (two of three replicas) stay as they are: nothing may decide for them.
+A range that lost two of its three replicas at the same time has no quorum and cannot be repaired automatically.
 
 ![Imbalance over time](allocator.svg)
 `)

@@ -1,10 +1,10 @@
-// Command report writes docs/benchmarks/reliability.md and its chart from what simulations
-// did: the JSON lines of their statistics, and the table of what they found. It
-// is run by make reliability.
+// Command report writes docs/benchmarks/reliability.md and its chart from the statistics that the simulation tests
+// record as JSON lines. "make reliability" runs it.
 package main
 
 import (
 	"bufio"
+	_ "embed"
 	"encoding/json"
 	"flag"
 	"fmt"
@@ -15,7 +15,7 @@ import (
 	"strings"
 )
 
-// line is a line of statistics: of a run, of a failover, or of a broken rule.
+// line is one JSON line, which describes a run, a failover or a broken rule.
 type line struct {
 	Scenario       string         `json:"scenario"`
 	Seed           uint64         `json:"seed"`
@@ -38,21 +38,16 @@ type line struct {
 
 func main() {
 	statistics := flag.String("statistics", "", "file of JSON lines")
-	anomalies := flag.String("anomalies", "test/sim/testdata/anomalies.tsv", "table of what was found")
-	out := flag.String("out", "docs/benchmarks/reliability.md", "the page; the chart is beside it")
+	out := flag.String("out", "docs/benchmarks/reliability.md", "path of the generated page")
 	flag.Parse()
-	if err := run(*statistics, *anomalies, *out); err != nil {
+	if err := run(*statistics, *out); err != nil {
 		fmt.Fprintln(os.Stderr, err)
 		os.Exit(1)
 	}
 }
 
-func run(statistics, anomalies, out string) error {
+func run(statistics, out string) error {
 	lines, err := read(statistics)
-	if err != nil {
-		return err
-	}
-	found, err := os.ReadFile(anomalies)
 	if err != nil {
 		return err
 	}
@@ -61,7 +56,7 @@ func run(statistics, anomalies, out string) error {
 	if err := os.WriteFile(chart, []byte(draw(failovers)), 0o644); err != nil {
 		return err
 	}
-	return os.WriteFile(out, []byte(page(lines, failovers, string(found))), 0o644)
+	return os.WriteFile(out, []byte(page(lines, failovers)), 0o644)
 }
 
 func read(name string) ([]line, error) {
@@ -83,14 +78,14 @@ func read(name string) ([]line, error) {
 	return all, s.Err()
 }
 
-// failover is what was measured of one kind of fault.
+// failover holds the failover times for one kind of fault.
 type failover struct {
 	fault         string
 	seconds       []float64
 	median, worst float64
 }
 
-// failovers gathers what was measured by the fault that a line names, if any.
+// failovers groups the failover times by the fault that faultOf returns. It skips lines without a fault.
 func failovers(lines []line, faultOf func(*line) string) []failover {
 	byFault := map[string][]float64{}
 	var order []string
@@ -113,7 +108,7 @@ func failovers(lines []line, faultOf func(*line) string) []failover {
 	return all
 }
 
-// group is what the runs of one scenario did.
+// group sums the runs of one scenario.
 type group struct {
 	name             string
 	runs, operations int
@@ -121,7 +116,7 @@ type group struct {
 	anomalies        int
 }
 
-func page(lines []line, failovers []failover, found string) string {
+func page(lines []line, failovers []failover) string {
 	var b strings.Builder
 	groups, faults, operations := gather(lines)
 	var total group
@@ -132,27 +127,22 @@ func page(lines []line, failovers []failover, found string) string {
 		total.real += g.real
 		total.anomalies += g.anomalies
 	}
-	fmt.Fprintf(&b, `# Reliability
+	b.WriteString(introduction)
+	fmt.Fprintf(&b, `
+## Simulated runs
 
-What simulation shows, with figures. `+"`make reliability`"+` runs it and writes this page; `+"`make sim HOURS=8`"+` goes on with random seeds
-and stops at the first failure, with the seed and how to run it again.
+%d runs covered %.1f hours of virtual time in %.1f minutes of real time (%.2f virtual hours per minute).
+They checked %d operations and found %d anomalies.
 
-Whole clusters, as `+"`cmd/node`"+` starts them and SQL clients and all, live in one process under virtual time: a network with latency, loss, cuts in one
-direction or both; Raft's messages lost, doubled and reordered; disks that lose in a crash what was not synced, that are slow, stalled or full, fail to sync,
-and flip bits; clocks that differ and jump; nodes that are killed, started, joined and decommissioned; ranges that split, merge and move. Clients write down what they asked for and were told, and
-checkers judge the histories (`+"`test/sim/check`"+`). What is drawn from the seed is the same in every run; the order in which goroutines of one instant run is not.
-
-These figures are of %d runs: %.1f hours of virtual time in %.1f minutes of real time (%.2f virtual hours a minute, on a machine with two cores that was shared
-with others), %d operations judged, %d anomalies.
-
-`, total.runs, total.virtual/3600, total.real/60, total.virtual/3600/max(total.real/60, 1e-9), total.operations, total.anomalies)
+`, total.runs, total.virtual/3600, total.real/60, total.virtual/3600/max(total.real/60, 1e-9), total.operations,
+		total.anomalies)
 	b.WriteString(
 		"| scenario | runs | virtual minutes | real seconds | operations | anomalies |\n|---|---|---|---|---|---|\n")
 	for _, g := range groups {
 		fmt.Fprintf(&b, "| %s | %d | %.1f | %.1f | %d | %d |\n", g.name, g.runs, g.virtual/60, g.real,
 			g.operations, g.anomalies)
 	}
-	b.WriteString("\n## Operations judged\n\n| workload | operations |\n|---|---|\n")
+	b.WriteString("\n## Operations checked\n\n| workload | operations |\n|---|---|\n")
 	for _, k := range sorted(operations) {
 		fmt.Fprintf(&b, "| %s | %d |\n", k, operations[k])
 	}
@@ -160,38 +150,14 @@ with others), %d operations judged, %d anomalies.
 	for _, k := range sorted(faults) {
 		fmt.Fprintf(&b, "| %s | %d |\n", k, faults[k])
 	}
-	b.WriteString(workloads)
 	writeFailovers(&b, failovers)
 	writeProcesses(&b, lines)
 	writeRules(&b, lines)
-	b.WriteString(
-		"\n## Found and fixed\n\n| when | scenario | seed | what was seen | cause | fix |\n|---|---|---|---|---|---|\n")
-	for l := range strings.Lines(found) {
-		if l = strings.TrimSpace(l); l != "" && !strings.HasPrefix(l, "#") {
-			fmt.Fprintf(&b, "| %s |\n", strings.ReplaceAll(l, "\t", " | "))
-		}
-	}
 	return b.String()
 }
 
-// workloads says what is tried where.
-const workloads = `
-## What is tried, and where
-
-| what must hold | simulated clusters (` + "`test/sim/workload`" + `) | real processes (` + "`test/cluster`" + `) |
-|---|---|---|
-| registers are linearizable (porcupine) | ` + "`Registers` | `registers`" + ` |
-| the bank's total stays: one table, many tables, all levels | ` + "`Bank`, `SQLBank` | `bank`" + ` |
-| sets lose nothing and keep nothing that was rolled back; counters count once | ` + "`Set` | `set`" + ` |
-| monotonic, sequential, no long fork | ` + "`Order`" + ` | |
-| lists have no cycle of dependencies that their level forbids (G0, G1a–c, G-single, G2) | ` + "`Lists` | `lists`" + `, at three levels |
-| unique and foreign keys hold under races | ` + "`Constraints` | `set`" + ` |
-| indexes say what their table says, whatever is built, dropped, changed or undone beside writes | ` + "`Schema`, `Constraints` | `set`" + ` |
-| who is alive keeps its locks | ` + "`Patient`" + ` | |
-| each term of a range has one leader | in every run | |
-
-Write skew and the other anomalies of Adya's and Hermitage's lists are tried one by one at each isolation level, beside PostgreSQL 15 (` + "`test/oracle/testdata/isolation`" + `).
-`
+//go:embed introduction.md
+var introduction string
 
 func gather(lines []line) (groups []group, faults, operations map[string]int) {
 	faults, operations = map[string]int{}, map[string]int{}
@@ -237,17 +203,20 @@ func writeFailovers(b *strings.Builder, all []failover) {
 	if len(all) == 0 {
 		return
 	}
-	b.WriteString(
-		"\n## Failover\n\nFrom a fault of the leaseholder until a write that another node's client began afterwards " +
-			"succeeds, in virtual time:\n\n",
-	)
+	b.WriteString(`
+## Failover
+
+The failover time is the virtual time from a fault of the leaseholder until the first successful write that a client
+of another node began after the fault.
+
+`)
 	b.WriteString("![Failover times](reliability.svg)\n\n| fault | runs | median, s | worst, s |\n|---|---|---|---|\n")
 	for _, f := range all {
 		fmt.Fprintf(b, "| %s | %d | %.2f | %.2f |\n", f.fault, len(f.seconds), f.median, f.worst)
 	}
 }
 
-// writeProcesses writes what was done to real processes (test/cluster).
+// writeProcesses writes the results of the tests with real processes in test/cluster.
 func writeProcesses(b *strings.Builder, lines []line) {
 	operations, faults := map[string]int{}, map[string]int{}
 	var seconds float64
@@ -275,8 +244,11 @@ func writeProcesses(b *strings.Builder, lines []line) {
 	fmt.Fprintf(b, `
 ## Real processes
 
-The same checkers judge what SQL clients of three processes were told (`+"`test/cluster`, `TestHistories`"+`): killed, stopped, cut off from each other, with clocks
-that differ by up to 440 ms and change at each start, and a disk that fills up. %d runs, %.1f minutes, %d operations judged, %d anomalies.
+TestHistories in test/cluster applies the same checkers to a cluster of three processes. The processes are killed,
+suspended and partitioned. Their clocks differ by up to 440 ms and change with each restart, and one disk fills up.
+The recovery time is how long the slowest client of another node waited until it could write again.
+
+Runs: %d. Duration: %.1f minutes. Operations checked: %d. Anomalies: %d.
 
 | workload | operations |
 |---|---|
@@ -285,7 +257,7 @@ that differ by up to 440 ms and change at each start, and a disk that fills up. 
 		fmt.Fprintf(b, "| %s | %d |\n", k, operations[k])
 	}
 	b.WriteString(
-		"\n| fault | times | the slowest client of another node wrote again after, median, s | worst, s |\n" +
+		"\n| fault | times | median recovery, s | worst, s |\n" +
 			"|---|---|---|---|\n",
 	)
 	measured := map[string]failover{}
@@ -309,18 +281,20 @@ func writeRules(b *strings.Builder, lines []line) {
 		}
 		if !header {
 			header = true
-			b.WriteString(
-				"\n## Broken rules\n\nEach of these rules of the store (`kv/faultinject`) is broken by " +
-					"itself (`-tags " + "brokenrules`), and the simulation notices:\n\n",
-			)
-			b.WriteString("| rule | seeds tried | seconds | what was noticed |\n|---|---|---|---|\n")
+			b.WriteString(`
+## Broken rules
+
+To show that the checkers work, "make broken-rules" violates each correctness rule of kv/faultinject in turn. The
+simulation must detect every violation.
+
+`)
+			b.WriteString("| rule | seeds tried | seconds | detected as |\n|---|---|---|---|\n")
 		}
 		fmt.Fprintf(b, "| %s | %d | %.1f | %s |\n", l.Rule, l.Seeds, l.Seconds, l.Noticed)
 	}
 }
 
-// draw returns a chart of failover times as SVG: bars to the median, lines to the
-// worst.
+// draw returns an SVG chart of failover times, with a bar for the median and a line to the maximum.
 func draw(all []failover) string {
 	const rowHeight, left, width = 34, 250, 460
 	most := 1.0

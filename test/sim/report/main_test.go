@@ -7,7 +7,7 @@ import (
 	"testing"
 )
 
-func TestThePageSaysWhatRunsDid(t *testing.T) {
+func TestPage(t *testing.T) {
 	dir := t.TempDir()
 	write := func(name, content string) string {
 		path := filepath.Join(dir, name)
@@ -25,7 +25,7 @@ func TestThePageSaysWhatRunsDid(t *testing.T) {
 {"rule":"a lease ends","seeds":2,"seconds":1.5,"noticed":"not linearizable"}
 `)
 	out := filepath.Join(dir, "page.md")
-	if err := run(statistics, write("a", "# comment\n2026\tscenario\t7\tseen\tcause\tfix\n"), out); err != nil {
+	if err := run(statistics, out); err != nil {
 		t.Fatal(err)
 	}
 	page, err := os.ReadFile(out)
@@ -33,10 +33,10 @@ func TestThePageSaysWhatRunsDid(t *testing.T) {
 		t.Fatal(err)
 	}
 	for _, want := range []string{
-		"1.00 virtual hours a minute", "| a | 1 | 60.0 | 60.0 | 5 | 0 |", "| kill one | 2 |",
-		"| kill | 2 | 3.50 | 3.50 |", "1 runs, 1.5 minutes, 7 operations judged, 0 anomalies", "| set | 7 |",
-		"| kill one | 2 | 2.50 | 2.50 |", "| disk full | 1 | | |", "| a lease ends | 2 | 1.5 | not linearizable |",
-		"| 2026 | scenario | 7 | seen | cause | fix |",
+		"1.00 virtual hours per minute", "| a | 1 | 60.0 | 60.0 | 5 | 0 |", "| kill one | 2 |",
+		"| kill | 2 | 3.50 | 3.50 |", "Runs: 1. Duration: 1.5 minutes. Operations checked: 7. Anomalies: 0.",
+		"| set | 7 |", "| kill one | 2 | 2.50 | 2.50 |", "| disk full | 1 | | |",
+		"| a lease ends | 2 | 1.5 | not linearizable |",
 	} {
 		if !strings.Contains(string(page), want) {
 			t.Errorf("the page has no %q:\n%s", want, page)
@@ -46,7 +46,7 @@ func TestThePageSaysWhatRunsDid(t *testing.T) {
 		!strings.Contains(string(chart), "kill") {
 		t.Errorf("the chart: %v", err)
 	}
-	if err := run(write("bad", "{"), statistics, out); err == nil {
+	if err := run(write("bad", "{"), out); err == nil {
 		t.Error("a broken file is no error")
 	}
 }

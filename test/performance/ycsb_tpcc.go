@@ -7,7 +7,7 @@ import (
 	"github.com/cairndb/cairn/cmd/workload"
 )
 
-// ycsbRows is how many rows of 1 kB YCSB's table has.
+// ycsbRows is the number of rows, of 1 kB each, in the YCSB table.
 const ycsbRows = 100_000
 
 func loadYCSB(ctx context.Context, s *server) error {
@@ -28,8 +28,7 @@ func loadTPCC(ctx context.Context, s *server) error {
 	return workload.LoadTPCC(ctx, pool, workload.SpecifiedTPCC(10), func(string) {})
 }
 
-// checkTPCC counts the conditions of consistency that hold. One that doesn't is
-// an error.
+// checkTPCC counts the consistency conditions that hold. A violated condition is an error.
 func checkTPCC(ctx context.Context, s *server, _ int, _ time.Duration) (sample, error) {
 	pool, err := workload.Connect(ctx, s.url(), 1)
 	if err != nil {
@@ -52,7 +51,7 @@ func ycsbJobs() []job {
 	return all
 }
 
-// ours returns a job of one of Cairn's own workloads.
+// ours returns a job that runs a workload of package cmd/workload.
 func ours(choose func() (workload.Workload, error)) func(context.Context, *server, int, time.Duration) (sample, error) {
 	return func(ctx context.Context, s *server, clients int, d time.Duration) (sample, error) {
 		w, err := choose()

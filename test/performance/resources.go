@@ -10,7 +10,7 @@ import (
 	"github.com/cairndb/cairn/test/usage"
 )
 
-// memory tells what the largest node holds.
+// memory measures the memory of the largest node.
 func memory(_ context.Context, s *server, _ int, _ time.Duration) (sample, error) {
 	most := int64(0)
 	for _, pid := range s.pids() {
@@ -23,12 +23,11 @@ func memory(_ context.Context, s *server, _ int, _ time.Duration) (sample, error
 	return sample{value: float64(most) / (1 << 20)}, nil
 }
 
-// aftermath is how long a server is given for what its clients have left to do: statistics,
-// flushes, vacuum.
+// aftermath is the time that a server gets for background work after a workload, such as flushes and vacuum.
 const aftermath = 45 * time.Second
 
-// rest tells what all nodes together use while nobody asks them anything, nor has for aftermath.
-func rest(ctx context.Context, s *server, _ int, d time.Duration) (sample, error) {
+// idleCPU measures the processor time of all nodes, starting when they have been idle for aftermath.
+func idleCPU(ctx context.Context, s *server, _ int, d time.Duration) (sample, error) {
 	select {
 	case <-ctx.Done():
 	case <-time.After(aftermath - time.Since(s.used)):
@@ -47,8 +46,7 @@ func rest(ctx context.Context, s *server, _ int, d time.Duration) (sample, error
 	return sample{value: 100 * (after - before).Seconds() / time.Since(began).Seconds()}, err
 }
 
-// firstAnswer tells how long it takes from the start of a node, whose data is
-// there already, to the answer of a query of its data.
+// firstAnswer measures the time from restarting a node to the result of the first query on its data.
 func firstAnswer(ctx context.Context, s *server, _ int, _ time.Duration) (sample, error) {
 	ctx, cancel := context.WithTimeout(ctx, time.Minute)
 	defer cancel()
@@ -77,12 +75,11 @@ func firstAnswer(ctx context.Context, s *server, _ int, _ time.Duration) (sample
 	}
 }
 
-// memoryAfter runs TPC-B with 8 clients and tells the most memory that the
-// server held. It is an error if the heap, after it was collected, was larger in
-// the last quarter of the time than in the third.
+// memoryAfter runs TPC-B with 8 clients and returns the server's peak memory. It fails if the live heap grew from the
+// third quarter of the run to the fourth, which suggests a leak.
 func memoryAfter(ctx context.Context, s *server, _ int, d time.Duration) (sample, error) {
 	const steps, tolerated = 40, 1.1
-	most, smallest := 0.0, map[int]float64{} // heap by quarter
+	most, smallest := 0.0, map[int]float64{} // minimum heap size in each quarter
 	for i := range steps {
 		if _, err := pgbench("-M", "prepared")(ctx, s, chartClients, d/steps); err != nil {
 			return sample{}, err
