@@ -1,8 +1,8 @@
-// Package analyze reads tables to learn what the planner should know of their content.
+// Package analyze scans or samples tables to collect statistics for the planner.
 //
-//	rows (by whatever reads them) → statistics.Collector → catalog.Analysis → StoreStatistics
+//	rows from a Reader → statistics.Collector → catalog.Analysis → StoreStatistics
 //
-// ANALYZE asks for it, and a job does it by itself after many changes (Job).
+// The ANALYZE statement calls Run. Job does so automatically in the background after a table has changed enough.
 package analyze
 
 import (
@@ -19,41 +19,39 @@ import (
 	"github.com/cairndb/cairn/txn"
 )
 
-// A page is so many rows, or bytes of them, whichever is reached first.
+// A page ends at pageRows rows or pageBytes bytes, whichever comes first.
 const (
 	pageRows  = 256
 	pageBytes = 1 << 20
-	// smallTable and smallTableBytes are up to how many rows, and bytes of them, a table is read as
-	// a whole.
+	// A table of up to smallTable rows and smallTableBytes bytes is read completely.
 	smallTable      = 100_000
 	smallTableBytes = 32 << 20
-	// sampledParts are read of a larger one.
+	// sampledParts is the approximate number of spans that are sampled from a larger table.
 	sampledParts = 300
-	// maxGroups bounds for how many sets of columns combinations are counted.
+	// maxGroups bounds the number of column sets that get multi-column statistics.
 	maxGroups = 32
 )
 
-// Reader reads rows: a method value of a *txn.Txn.
+// Reader sends a batch of reads. It is usually the Send method of a *txn.Txn.
 type Reader func(context.Context, *txn.Batch) ([]kvpb.Response, error)
 
-// Request says what to look at.
+// Request describes the analysis of one table.
 type Request struct {
 	Table *catalog.Table
-	// Columns are those that ANALYZE names; none: all.
+	// Columns are the columns that ANALYZE names. If it is empty, all are analyzed.
 	Columns []catalog.ColumnID
 	// Target is default_statistics_target.
 	Target int
 	Read   Reader
-	// DB picks parts of large tables.
+	// DB chooses the spans to sample from a large table.
 	DB *txn.DB
-	// Live is how many rows there probably are.
+	// Live is the estimated number of rows.
 	Live int64
-	// Yield is that of statistics.Options.
+	// Yield is passed to statistics.Options.
 	Yield func()
 }
 
-// Run reads a table, and returns what it found. Of a large one it reads some parts, so that
-// it takes no longer for a larger one still.
+// Run reads a table and returns its statistics. A large table is sampled, so the time does not grow with its size.
 func Run(ctx context.Context, r *Request) (*statistics.Table, error) {
 	a := &analysis{request: r}
 	options := a.options()
@@ -87,7 +85,7 @@ func Run(ctx context.Context, r *Request) (*statistics.Table, error) {
 	return a.readParts(ctx, parts, size)
 }
 
-// readParts reads parts of a table that takes size bytes.
+// readParts reads the sampled spans of a table of size bytes, and extrapolates from them.
 func (a *analysis) readParts(ctx context.Context, parts []txn.Part, size int64) (*statistics.Table, error) {
 	rows, read := 0.0, 0.0
 	for _, p := range parts {
@@ -102,7 +100,7 @@ func (a *analysis) readParts(ctx context.Context, parts []txn.Part, size int64) 
 	return a.collector.Finish(math.Round(rows), min(1, read/float64(max(size, 1)))), nil
 }
 
-// analysis is one reading of a table.
+// analysis is the state of one call of Run.
 type analysis struct {
 	request   *Request
 	collector *statistics.Collector
@@ -111,8 +109,8 @@ type analysis struct {
 	buffer    kvpb.Buffer
 }
 
-// read shows the collector the rows of a span, with onlySmall no more than a small table has.
-// It reports whether those were all.
+// read passes the rows of a span to the collector, and reports whether it reached the end of the span. If onlySmall is
+// set, it stops at the limits of a small table.
 func (a *analysis) read(ctx context.Context, span kvpb.Span, onlySmall bool) (end bool, err error) {
 	for readBytes := 0; ; {
 		responses, err := a.request.Read(ctx, &txn.Batch{
@@ -143,7 +141,7 @@ func (a *analysis) read(ctx context.Context, span kvpb.Span, onlySmall bool) (en
 	}
 }
 
-// options say which columns and which sets of them are looked at.
+// options selects the columns and the column sets to analyze.
 func (a *analysis) options() statistics.Options {
 	t := a.request.Table
 	o := statistics.Options{Seed: uint64(t.ID), Yield: a.request.Yield}
@@ -155,7 +153,7 @@ func (a *analysis) options() statistics.Options {
 			continue
 		}
 		if catalog.ID(c.Type.OID) >= catalog.FirstUserID {
-			continue // the type may be gone while its values are still remembered
+			continue // a user-defined type could be dropped while statistics still hold its values
 		}
 		target := a.request.Target
 		if c.StatisticsTarget != nil {
@@ -164,7 +162,7 @@ func (a *analysis) options() statistics.Options {
 			}
 		}
 		if c.Type.OID == types.JSONOID || c.Type.OID == types.XMLOID {
-			target = 0 // it has no order
+			target = 0 // the type has no ordering
 		}
 		o.Columns = append(o.Columns, statistics.ColumnOptions{ID: uint32(c.ID), Type: c.Type, Target: target})
 	}
@@ -200,7 +198,7 @@ func (a *analysis) options() statistics.Options {
 	for _, ix := range append([]*catalog.Index{&t.Primary}, t.PublicIndexes()...) {
 		var prefix []uint32
 		for i, k := range ix.Columns {
-			// The whole of a unique key is known to be as many values as rows.
+			// A complete unique key needs no statistics, because it has as many distinct values as there are rows.
 			if !looked(k.Column) || ix.Unique && i == len(ix.Columns)-1 {
 				break
 			}

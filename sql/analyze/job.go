@@ -11,27 +11,27 @@ import (
 	"github.com/cairndb/cairn/txn"
 )
 
-// JobKind is the kind of jobs that Job runs. It is persisted.
+// JobKind names the jobs that Job runs. It is persisted.
 const JobKind = "analyze"
 
-// Payload says which table a job is for.
+// Payload identifies the table that a job analyzes.
 type Payload struct {
 	Table catalog.ID `json:"table"`
 }
 
 const (
-	// settled is how old the rows are that a job reads: nobody writes there any more, and any
-	// replica can answer.
+	// readAge is the minimum age of the snapshot that a job reads. It is old enough not to conflict with writers, and
+	// to be served by follower reads.
 	settled = 5 * time.Second
-	// restShare is for how long a job rests after work, in parts of the time that it worked.
+	// sleepRatio is the ratio of a job's sleeping time to its working time, which limits it to 2.5% of a processor.
 	restShare = 39
-	// workSlice is how long it works at a time, and so how long a client may have to wait for it.
+	// workSlice is how long a job works without a pause, and thus how long it can delay a client.
 	workSlice = 125 * time.Microsecond
 )
 
-// Job returns what analyzes tables by itself, out of the way of everybody else.
+// Job returns the job that analyzes tables automatically. It is throttled so that it does not disturb foreground work.
 func Job(db *txn.DB, m *catalog.Manager) jobs.Kind {
-	turn := make(chan struct{}, 1) // one works at a time
+	turn := make(chan struct{}, 1) // allows one analysis at a time
 	return func(ctx context.Context, j *jobs.Job) error {
 		var p Payload
 		if err := json.Unmarshal(j.Payload, &p); err != nil {
@@ -73,7 +73,8 @@ func Job(db *txn.DB, m *catalog.Manager) jobs.Kind {
 	}
 }
 
-// find returns a table as it is now, and its tally; nil if it was dropped.
+// find returns a table's current descriptor and its row modification counters. The descriptor is nil if the table was
+// dropped.
 func find(ctx context.Context, m *catalog.Manager, id catalog.ID) (t *catalog.Table, tally catalog.Tally, err error) {
 	if tally, err = m.ReadTally(ctx, id); err != nil {
 		return nil, tally, err
@@ -86,12 +87,13 @@ func find(ctx context.Context, m *catalog.Manager, id catalog.ID) (t *catalog.Ta
 	return t, tally, err
 }
 
-// Paced returns the Yield of a Job, which rests after each workSlice.
+// Paced returns a Yield function that throttles its caller by sleeping after each workSlice.
 func Paced(ctx context.Context) func() {
 	rested := time.Now()
 	return func() {
 		if worked := time.Since(rested); worked >= workSlice {
-			// Much more than a slice was spent waiting. When ctx has ended, the next read says so.
+			// Time far beyond a slice was spent waiting, so it is not counted. If ctx is canceled, the next read
+			// reports that.
 			_ = jobs.Rest(ctx, restShare*min(worked, 4*workSlice))
 			rested = time.Now()
 		}

@@ -57,7 +57,7 @@ func (c *tableCheck) newConstraintCheck(ctx context.Context) (*constraintCheck, 
 		}
 	}
 	for _, key := range c.table.ForeignKeys {
-		// Sessions may write rows that violate a waivable key, so it promises as little as one that is NOT VALID.
+		// Sessions may write rows that violate a waivable key, so it guarantees as little as one that is NOT VALID.
 		if key.State == catalog.Public && !key.NotValid && !key.Waivable {
 			f, err := c.newForeignKey(ctx, &key)
 			if err != nil {

@@ -10,12 +10,11 @@ import (
 	"github.com/cairndb/cairn/sql/vector"
 )
 
-// aggregate groups its input by hashing, or, where equal groups stand together,
-// by comparing with the last row. Groups come out in the order in which they
-// first came in.
+// aggregate implements GROUP BY. It uses a hash table, or, if the input is ordered by the grouping columns, compares
+// each row with the last group. Groups are returned in order of first appearance.
 //
-// Where there is no memory for more groups, those that are known are completed and
-// returned, and the rows of others, which were put aside, are grouped after them.
+// When no more groups fit in memory, the rows of new groups are spilled to disk. The groups in memory are completed and
+// returned first, and the spilled partitions are aggregated afterwards.
 type aggregate struct {
 	rt      *runtime
 	input   Operator
@@ -24,38 +23,37 @@ type aggregate struct {
 	ordered bool
 	demand  demand
 	hasID   bool
-	done    bool // the input is read
-	set     int  // being emitted
+	done    bool // the input is exhausted
+	set     int  // index of the grouping set being emitted
 	emitted int
 	out     *vector.Batch
 	keys    []*vector.Vector
 	groups  []int32
-	nulls   []*vector.Vector // of the columns that a grouping set leaves out
-	// complete counts the groups of ordered input that are being emitted while
-	// there is more input.
+	nulls   []*vector.Vector // values for the columns that a grouping set omits
+	// complete is the number of finished groups of ordered input that are being emitted before more input is read.
 	complete int
-	known    []int32 // rows of a batch whose groups are known
+	known    []int32 // rows of a batch whose groups are in memory
 	late     lateRows
-	peak     int64 // bytes of the largest table
-	// others group the rows that other nodes have; nil: the plan isn't made for that.
+	peak     int64 // size of the largest hash table, in bytes
+	// remote pushes partial aggregation down to other nodes. It is nil if the plan does not allow that.
 	others *delegation
 }
 
-// grouping is one grouping set: the groups that it has made so far.
+// grouping holds the groups of one grouping set.
 type grouping struct {
 	id      int
-	columns []int // positions in groupBy of the columns that count
-	absent  []int // of those that are NULL
+	columns []int // positions in groupBy of the set's columns
+	absent  []int // positions in groupBy of the omitted columns, which are NULL
 	store   *rowStore
 	table   *hashTable
 	items   []*aggregateItem
-	rest    *partitions // rows of groups that store has no room for
+	rest    *partitions // rows of the groups that do not fit in store
 }
 
 // aggregateItem is one aggregate of one grouping set.
 type aggregateItem struct {
 	aggregator
-	filter int // position of a boolean column, -1: none
+	filter int // position of the FILTER column, or -1
 	kept   []int32
 	groups []int32
 }
@@ -122,7 +120,7 @@ func (b *builder) aggregate(n *plan.Aggregate) (Operator, schema, error) {
 	return a, out, nil
 }
 
-// withAbsentKeys returns an aggregate whose direct arguments see NULL for the keys that a grouping set leaves out.
+// withAbsentKeys returns a copy of an aggregate whose direct arguments see NULL for the keys that a grouping set omits.
 func withAbsentKeys(item plan.AggregateItem, keys schema, absent []int) *plan.AggregateItem {
 	item.Direct = slices.Clone(item.Direct)
 	for i := range item.Direct {
@@ -134,11 +132,11 @@ func withAbsentKeys(item plan.AggregateItem, keys schema, absent []int) *plan.Ag
 	return &item
 }
 
-// sortsRows reports whether an aggregate needs its rows in an order, or different.
+// sortsRows reports whether an aggregate has ORDER BY or DISTINCT.
 func sortsRows(n *plan.AggregateItem) bool { return len(n.OrderBy) > 0 || n.Distinct }
 
-// aggregateItem compiles an aggregate over the groups of a store. hashed: there may be
-// many groups at a time.
+// aggregateItem compiles an aggregate over the groups in a store. hashed says that many groups may be in memory at
+// once.
 func (b *builder) aggregateItem(
 	n *plan.AggregateItem, s schema, groups *rowStore, hashed bool,
 ) (*aggregateItem, error) {
@@ -182,7 +180,7 @@ func (a *aggregate) Open(ctx context.Context) error {
 		g.reset()
 		g.rest.reset()
 		if len(g.columns) == 0 {
-			// There is one group whatever the input is.
+			// An empty grouping set has one group even if the input is empty.
 			g.store.appendRow(a.nulls, 0)
 			g.grow()
 		}
@@ -190,7 +188,7 @@ func (a *aggregate) Open(ctx context.Context) error {
 	return a.input.Open(ctx)
 }
 
-// reset forgets the groups.
+// reset discards the groups.
 func (g *grouping) reset() {
 	g.store.reset()
 	g.table.reset()
@@ -199,7 +197,7 @@ func (g *grouping) reset() {
 	}
 }
 
-// grow makes states for new groups.
+// grow allocates aggregate states for new groups.
 func (g *grouping) grow() {
 	for _, item := range g.items {
 		item.grow(g.store.length)
@@ -286,8 +284,7 @@ func (a *aggregate) Next(ctx context.Context) (*vector.Batch, error) {
 	return nil, nil
 }
 
-// nextInput returns the next rows to be grouped here. What other nodes have grouped is
-// merged as it comes.
+// nextInput returns the next rows to aggregate locally. It merges the partial results of other nodes as they arrive.
 func (a *aggregate) nextInput(ctx context.Context) (*vector.Batch, error) {
 	if err := ctx.Err(); err != nil {
 		return nil, err
@@ -314,8 +311,8 @@ func (a *aggregate) nextInput(ctx context.Context) (*vector.Batch, error) {
 	}
 }
 
-// merge takes in groups that another node has made: the key columns, then the partial
-// results of each item. There must be no rows that were put aside.
+// merge merges groups that another node has computed. The batch has the key columns, followed by the partial results of
+// each aggregate. No rows may have been spilled yet.
 func (a *aggregate) merge(b *vector.Batch) error {
 	g, r := a.sets[0], rowsOf(b)
 	keys, groups := b.Columns[:len(a.groupBy)], a.groups[:r.n]
@@ -345,7 +342,7 @@ func (a *aggregate) merge(b *vector.Batch) error {
 	return err
 }
 
-// addPartition groups the next rows that were put aside; false if there are none.
+// addPartition aggregates the next spilled partition. It returns false if there is none.
 func (a *aggregate) addPartition(ctx context.Context, g *grouping) (bool, error) {
 	if more, err := g.rest.next(); err != nil || !more {
 		return false, err
@@ -367,7 +364,7 @@ func (a *aggregate) addPartition(ctx context.Context, g *grouping) (bool, error)
 	}
 }
 
-// emitComplete yields the next of the complete groups of ordered input.
+// emitComplete returns the next batch of finished groups of ordered input.
 func (a *aggregate) emitComplete(g *grouping) (*vector.Batch, error) {
 	n := min(a.complete-a.emitted, vector.Size)
 	out, err := a.emit(g, a.emitted, n)
@@ -375,8 +372,8 @@ func (a *aggregate) emitComplete(g *grouping) (*vector.Batch, error) {
 	return out, err
 }
 
-// add puts a batch's rows into their groups, or aside. It returns false where groups
-// should leave.
+// add adds a batch's rows to their groups, or spills them. It returns false if the groups exceed the operator's share
+// of memory.
 func (a *aggregate) add(g *grouping, b *vector.Batch) (fits bool, err error) {
 	r := rowsOf(b)
 	groups := a.groups[:r.n]
@@ -414,7 +411,7 @@ func (a *aggregate) add(g *grouping, b *vector.Batch) (fits bool, err error) {
 		}
 	}
 	if len(g.columns) == 0 || g.rest.active || a.ordered && g.store.length == 1 {
-		// No group can leave for what these gather.
+		// No group can be emitted or spilled to free memory, so the states must fit.
 		return true, g.store.charge()
 	}
 	fits, err = g.store.fits()
@@ -424,8 +421,7 @@ func (a *aggregate) add(g *grouping, b *vector.Batch) (fits bool, err error) {
 	return fits, err
 }
 
-// addKnown finds the groups of a batch's rows and returns those that have one; the
-// others are put aside.
+// addKnown looks up the groups of a batch's rows. It returns the rows whose group is in memory, and spills the others.
 func (a *aggregate) addKnown(
 	g *grouping, b *vector.Batch, keys []*vector.Vector, r rows, hashes []uint64,
 ) (rows, error) {
@@ -455,7 +451,7 @@ func (a *aggregate) addOrdered(g *grouping, keys []*vector.Vector, r rows, group
 	}
 }
 
-// addFiltered is add for the rows that FILTER lets through.
+// addFiltered is add for the rows that pass FILTER.
 func (item *aggregateItem) addFiltered(b *vector.Batch, r rows, groups []int32) error {
 	if item.filter < 0 {
 		return item.add(b, r, groups)
@@ -473,7 +469,7 @@ func (item *aggregateItem) addFiltered(b *vector.Batch, r rows, groups []int32) 
 	return item.add(b, rows{item.kept, len(item.kept)}, item.groups)
 }
 
-// emit yields n groups from first on.
+// emit returns n groups, starting at group first.
 func (a *aggregate) emit(g *grouping, first, n int) (*vector.Batch, error) {
 	prepareVectors(a.out.Columns, n)
 	c := 0
@@ -500,7 +496,7 @@ func (a *aggregate) emit(g *grouping, first, n int) (*vector.Batch, error) {
 	return a.out, nil
 }
 
-// details are EXPLAIN ANALYZE's lines about the hash tables.
+// details returns EXPLAIN ANALYZE's lines about the hash tables.
 func (a *aggregate) details() []string {
 	if a.ordered || len(a.groupBy) == 0 {
 		return nil

@@ -8,32 +8,31 @@ import (
 	"github.com/cairndb/cairn/sql/vector"
 )
 
-// aggregator computes one aggregate for many groups, which are numbered from 0. The
-// memory of its states is accounted with the groups' store.
+// aggregator computes one aggregate function for many groups, which are numbered from 0. The memory of its states is
+// charged to the groups' store.
 type aggregator interface {
-	// grow makes states up to group n - 1.
+	// grow allocates states up to group n - 1.
 	grow(n int)
-	// add takes rows of a batch; groups[n] is the group of row n of r.
+	// add accumulates rows of a batch. groups[n] is the group of row n of r.
 	add(b *vector.Batch, r rows, groups []int32) error
-	// finish is called when all rows are added.
+	// finish is called after the last row has been added.
 	finish() error
-	// result sets value to of v to a group's result. The groups' results are taken in
-	// order, each once.
+	// result stores a group's result at position to of v. The caller requests each group once, in order.
 	result(group int, v *vector.Vector, to int) error
-	// keepLast makes the last group group 0 and forgets the others.
+	// keepLast makes the last group group 0 and discards the others.
 	keepLast()
 	reset()
 }
 
-// partialAggregator is an aggregator that takes in what others have made of rows: the columns are
-// those of partialsOf.
+// partialAggregator is an aggregator that can merge partial results from other nodes. The columns are those that
+// partialsOf describes.
 type partialAggregator interface {
 	aggregator
 	merge(columns []*vector.Vector, r rows, groups []int32) error
 }
 
-// partialsOf returns the aggregates of parts of the rows that an aggregate of all can be
-// made of; nil: there are none. Sums of floats depend on the order of their rows.
+// partialsOf returns the partial aggregates from which f can be computed, for example sum and count for avg, or nil if
+// f cannot be split. Sums of floats are not split, because they depend on the order of the rows.
 func partialsOf(f *types.Bound) []*types.Bound {
 	switch f.Name {
 	case "count", "min", "max", "bool_and", "bool_or", "every", "bit_and", "bit_or":
@@ -59,10 +58,9 @@ func partialsOf(f *types.Bound) []*types.Bound {
 	return nil
 }
 
-// typedAggregator returns the aggregator without interface values for common
-// aggregates, nil if there is none.
+// typedAggregator returns a specialized aggregator that avoids interface values, or nil if the function has none.
 func typedAggregator(groups *rowStore, f *types.Bound, arguments []int, s schema) aggregator {
-	groups.slot += 16 // most states
+	groups.slot += 16 // the size of most states
 	switch {
 	case f.Name == "count" && len(arguments) == 0:
 		return &counter{position: -1}
@@ -98,9 +96,9 @@ func typedAggregator(groups *rowStore, f *types.Bound, arguments []int, s schema
 	return nil
 }
 
-// counter is count.
+// counter implements count.
 type counter struct {
-	position int // -1: count(*)
+	position int // -1 for count(*)
 	counts   []int64
 }
 
@@ -143,7 +141,7 @@ func (c *counter) result(g int, v *vector.Vector, to int) error {
 func (c *counter) keepLast() { c.counts = append(c.counts[:0], c.counts[len(c.counts)-1]) }
 func (c *counter) reset()    { c.counts = c.counts[:0] }
 
-// intSum is sum of int2 and int4.
+// intSum implements sum of int2 and int4.
 type intSum struct {
 	position int
 	sums     []int64
@@ -196,7 +194,7 @@ func (s *intSum) keepLast() {
 
 func (s *intSum) reset() { s.sums, s.has = s.sums[:0], s.has[:0] }
 
-// floatSum is sum of float8.
+// floatSum implements sum of float8.
 type floatSum struct {
 	position int
 	sums     []float64
@@ -249,7 +247,7 @@ func (s *floatSum) keepLast() {
 
 func (s *floatSum) reset() { s.sums, s.has = s.sums[:0], s.has[:0] }
 
-// extreme is min or max.
+// extreme implements min and max.
 type extreme struct {
 	store    *rowStore
 	position int
@@ -289,8 +287,8 @@ func (e *extreme) merge(columns []*vector.Vector, r rows, groups []int32) error 
 	return nil
 }
 
-// set makes value i of v, not NULL, the best of a group. It shares no memory with
-// others.
+// set makes the non-NULL value i of v the result of group g. It copies a string, so as not to keep the batch's buffer
+// alive.
 func (e *extreme) set(g int, v *vector.Vector, i int) {
 	switch c := &e.best; c.kind {
 	case intKind:
@@ -334,7 +332,7 @@ func (e *extreme) reset() {
 	e.has = e.has[:0]
 }
 
-// generalAggregator calls the function's accumulators with datums.
+// generalAggregator implements any aggregate by passing datums to the function's accumulators.
 type generalAggregator struct {
 	rt        *runtime
 	function  *types.Bound
@@ -378,7 +376,7 @@ func (a *generalAggregator) add(b *vector.Batch, r rows, groups []int32) error {
 	return nil
 }
 
-// merge is for functions of one argument whose partial results are added as its values.
+// merge supports functions of one argument whose partial results can be accumulated like input values.
 func (a *generalAggregator) merge(columns []*vector.Vector, r rows, groups []int32) error {
 	for n := range r.n {
 		a.datums = append(a.datums[:0], columns[0].Datum(r.at(n)))
@@ -437,32 +435,31 @@ func (a *generalAggregator) reset() {
 	a.states, a.bytes = a.states[:0], a.bytes[:0]
 }
 
-// sortedAggregator is for aggregates with DISTINCT or ORDER BY, and for those whose
-// states are about as large as their rows. It keeps the rows, sorted by group and the
-// keys, and makes one group's state at a time when its result is asked for. DISTINCT
-// drops rows that are equal to the one before; without ORDER BY it sorts by the
-// arguments, as PostgreSQL does.
+// sortedAggregator implements aggregates with DISTINCT or ORDER BY, and those whose state is about as large as their
+// input, such as array_agg. It sorts the rows by group and sort keys, spilling if necessary, and builds one group's
+// state at a time when its result is requested. DISTINCT drops a row that equals the previous one. Without ORDER BY it
+// sorts by the arguments, as PostgreSQL does.
 type sortedAggregator struct {
 	general  *generalAggregator
-	sorter   *rowSorter // group, direct arguments, arguments, keys
+	sorter   *rowSorter // columns: group, direct arguments, arguments, sort keys
 	distinct bool
-	table    *hashTable // of DISTINCT: the rows that are in memory
+	table    *hashTable // for DISTINCT: deduplicates the rows in memory
 	inputs   []int      // positions in the batch of sorter's columns after the direct arguments
 	groups   vector.Vector
 	columns  []*vector.Vector
-	width    int // arguments, the direct ones among them
-	// anyOrder: the result doesn't depend on the order, and states are small.
+	width    int // number of arguments, including direct ones
+	// anyOrder is set if the result does not depend on the row order and the states are small.
 	anyOrder bool
-	length   int  // groups
-	added    bool // the rows are in general's states
-	// While results are taken: the next rows, and the last one's arguments.
+	length   int  // number of groups
+	added    bool // the rows have been added to general's states
+	// While results are read, batch and at give the next sorted row, and previous has the last row's arguments.
 	batch    *vector.Batch
 	at       int
 	previous []types.Datum
-	account  account // the present state's
+	account  account // memory of the current group's state
 }
 
-// ignoresOrder reports whether an aggregate has the same result in any order.
+// ignoresOrder reports whether an aggregate's result is independent of the order of its rows.
 func ignoresOrder(f *types.Bound) bool {
 	switch f.Name {
 	case "count", "min", "max", "bool_and", "bool_or", "every":
@@ -473,7 +470,7 @@ func ignoresOrder(f *types.Bound) bool {
 	return false
 }
 
-// keepsRows reports whether an aggregate's state has all values that were added.
+// keepsRows reports whether an aggregate's state holds all of its input values.
 func keepsRows(f *types.Bound) bool {
 	switch f.Name {
 	case "array_agg", "string_agg", "json_agg", "jsonb_agg", "json_object_agg", "jsonb_object_agg", "range_agg":
@@ -655,7 +652,7 @@ func (a *sortedAggregator) reset() {
 	a.length, a.added = 0, false
 }
 
-// keepLast makes the last group group 0 and forgets the others.
+// keepLast makes the last group group 0 and discards the others.
 func (g *grouping) keepLast() error {
 	row := make([]types.Datum, len(g.store.columns))
 	for c := range row {

@@ -12,11 +12,11 @@ import (
 	"github.com/cairndb/cairn/txn"
 )
 
-// instantTxn answers every Get with the same row, and writes with nothing.
+// instantTxn answers every Get with the same row, and ignores writes.
 type instantTxn struct {
 	value     []byte
 	responses []kvpb.Response
-	rows      []kvpb.KeyValue // of any Scan, without end
+	rows      []kvpb.KeyValue // returned by every Scan
 }
 
 func (f *instantTxn) Step() {}
@@ -169,8 +169,7 @@ func BenchmarkScanAggregate(b *testing.B) {
 	}))
 }
 
-// BenchmarkOperators runs the operators that keep rows, over 100,000 rows that have
-// room in memory.
+// BenchmarkOperators runs the operators that buffer rows, over 100,000 rows that fit in memory.
 func BenchmarkOperators(b *testing.B) {
 	const series = "(select i, i * 7919 % 100003 k, i % 1000 g, 'text ' || i * 31 % 5000 t from " +
 		"generate_series(1, 100000) i)"

@@ -10,31 +10,31 @@ import (
 	"github.com/cairndb/cairn/sql/vector"
 )
 
-// builder turns the nodes of one plan into operators.
+// builder compiles the nodes of one plan into operators.
 type builder struct {
 	rt   *runtime
 	plan *plan.Plan
-	// frames are the outer columns that were met, one list for each plan that is
-	// being built within another.
+	// frames is a stack with one entry for each nested plan being built. An entry lists the outer columns that the plan
+	// uses.
 	frames [][]plan.ColumnID
-	// common and work find what CTEScan and WorkScan read.
+	// ctes and work resolve the sources of CTEScan and WorkScan nodes.
 	common map[*plan.CTE]*commonTable
 	work   map[*plan.WorkTable]*workTable
 	stats  map[plan.Node]*measured
-	// writes: a node that writes was built; volatile: a volatile function was.
+	// writes is set once a data-modifying node has been built, and volatile once a volatile call has been compiled.
 	writes, volatile bool
-	// depth counts the With queries around: their rows are not "affected".
+	// depth is the number of enclosing CTEs. Rows that a CTE modifies do not count as affected rows.
 	depth int
 	// demand is the demand on the node that is built next.
 	demand  demand
 	effects effects
 	// bounded is set while expressions are compiled that may fail with errBatchTooLarge.
 	bounded bool
-	// These count the vectors so far. See operator_memory.go.
+	// These fields count the vectors allocated so far. See memory_operators.go.
 	operations, singles, columns int
 }
 
-// noteOuter records the use of a column that the input doesn't have.
+// noteOuter records a reference to a column that the input does not have.
 func (b *builder) noteOuter(id plan.ColumnID) {
 	if len(b.frames) == 0 {
 		b.frames = append(b.frames, nil)
@@ -45,15 +45,15 @@ func (b *builder) noteOuter(id plan.ColumnID) {
 	}
 }
 
-// allKnown fails if a column is used that nobody yields.
+// allKnown returns an error if the plan refers to a column that no operator produces.
 func (b *builder) allKnown() error {
 	if len(b.frames) > 0 && len(b.frames[0]) > 0 {
-		return internalf("columns %v are not there", b.frames[0])
+		return internalf("no operator produces columns %v", b.frames[0])
 	}
 	return nil
 }
 
-// inner runs build and returns the outer columns that what it built uses.
+// inner calls build to compile a nested plan, and returns the outer columns that this plan uses.
 func (b *builder) inner(build func() error) ([]plan.ColumnID, error) {
 	if len(b.frames) == 0 {
 		b.frames = append(b.frames, nil)
@@ -65,7 +65,7 @@ func (b *builder) inner(build func() error) ([]plan.ColumnID, error) {
 	return uses, err
 }
 
-// use says where a column comes from that an inner plan uses.
+// use locates a column that an inner plan refers to, either in s or in an enclosing query.
 func (b *builder) use(id plan.ColumnID, s schema) outerUse {
 	i := s.find(id)
 	if i < 0 {
@@ -82,7 +82,7 @@ func (b *builder) typeOf(id plan.ColumnID) *types.T {
 	return types.Unknown
 }
 
-// schemaOf makes a schema of columns by the plan's metadata.
+// schemaOf returns the schema of some columns, with the types from the plan's metadata.
 func (b *builder) schemaOf(ids []plan.ColumnID) schema {
 	s := make(schema, len(ids))
 	for i, id := range ids {
@@ -91,7 +91,7 @@ func (b *builder) schemaOf(ids []plan.ColumnID) schema {
 	return s
 }
 
-// build turns a node and what is below it into operators.
+// build compiles a node and its inputs into operators.
 func (b *builder) build(n plan.Node) (Operator, schema, error) {
 	demand, bounded := b.demand, b.bounded
 	b.demand, b.bounded = demandOnInputs(n, demand), false
@@ -181,12 +181,12 @@ type measured struct {
 	execution uint64
 	opened    time.Time
 	started   bool
-	failure   error // follows the rows that were returned last
-	// meteredColumns is the number of the columns whose vectors are charged to vectors.
+	failure   error // reported after the rows that were returned last
+	// meteredColumns is the number of columns whose memory is charged to the vectors field.
 	meteredColumns int
 	vectors        valueMemory
 	repeats        bool      // see repeatsValues
-	split          *splitter // of the last batch, if it was oversized
+	split          *splitter // splits the last batch, if it was oversized
 }
 
 func (m *measured) Open(ctx context.Context) error {

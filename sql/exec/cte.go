@@ -9,7 +9,7 @@ import (
 	"github.com/cairndb/cairn/sql/vector"
 )
 
-// commonTable is a query of WITH that is run once, as far as its readers read.
+// materializedCTE is a CTE that runs at most once, and only as far as its readers read. Its rows are kept in a spool.
 type commonTable struct {
 	query   Operator
 	columns []int // positions of the table's columns in the query's batches
@@ -17,13 +17,13 @@ type commonTable struct {
 	rows    *spool
 	opened  bool
 	done    bool
-	writes  bool   // it is run to its end in any case
+	writes  bool   // the CTE modifies rows, so it always runs to completion
 	demand  demand // of the reader that is asking for rows
 	// eager is set for the parts of a MERGE or a multi-table statement, which run in order before the main query.
 	eager bool
 }
 
-// more reads another batch.
+// more reads another batch into the spool.
 func (t *commonTable) more(ctx context.Context) error {
 	if !t.opened {
 		t.opened = true
@@ -141,7 +141,7 @@ func (w *with) Close() error {
 	return err
 }
 
-// commonScan reads a commonTable.
+// cteScan reads a materializedCTE.
 type commonScan struct {
 	table  *commonTable
 	demand demand
@@ -152,7 +152,7 @@ type commonScan struct {
 func (b *builder) commonScan(n *plan.CTEScan) (Operator, schema, error) {
 	t := b.common[n.CTE]
 	if t == nil {
-		return nil, nil, internalf("common table %q is read outside of its WITH", n.CTE.Name)
+		return nil, nil, internalf("CTE %q is read outside of its WITH", n.CTE.Name)
 	}
 	s := make(schema, len(n.Columns))
 	for i, id := range n.Columns {
@@ -195,10 +195,10 @@ func (b *builder) materialized(query Operator, s schema) Operator {
 	return &commonScan{table: t, out: &vector.Batch{Columns: newVectors(s.types())}}
 }
 
-// workTable is the rows that a recursive query's last round found.
+// workTable holds the rows that the previous iteration of a recursive query produced.
 type workTable struct{ rows *spool }
 
-// recursiveUnion is WITH RECURSIVE.
+// recursiveUnion executes WITH RECURSIVE. Each iteration, or round, runs step over the rows of the previous one.
 type recursiveUnion struct {
 	rt            *runtime
 	initial, step Operator
@@ -206,10 +206,10 @@ type recursiveUnion struct {
 	fromInitial   []int
 	fromStep      []int
 	work          *workTable
-	next          *spool    // what the running round finds
-	seen          *seenRows // of UNION without ALL
+	next          *spool    // rows of the current iteration
+	seen          *seenRows // for UNION without ALL
 	inStep, done  bool
-	ended         bool // the running round has read all
+	ended         bool // the current iteration's input is exhausted
 	running       Operator
 	columns       []*vector.Vector
 	out           vector.Batch
@@ -271,7 +271,7 @@ func (r *recursiveUnion) Next(ctx context.Context) (*vector.Batch, error) {
 	return nil, nil
 }
 
-// read returns the next rows that the running round has found, nil at its end.
+// read returns the next rows of the current iteration, or nil at its end.
 func (r *recursiveUnion) read(ctx context.Context) (*vector.Batch, error) {
 	if err := ctx.Err(); err != nil {
 		return nil, err
@@ -300,7 +300,7 @@ func (r *recursiveUnion) read(ctx context.Context) (*vector.Batch, error) {
 	return r.seen.endRound(ctx)
 }
 
-// nextRound makes what was found the work table, and runs the step over it.
+// nextRound makes the last iteration's rows the work table, and starts the next iteration.
 func (r *recursiveUnion) nextRound(ctx context.Context) error {
 	if err := r.running.Close(); err != nil {
 		return err

@@ -84,11 +84,11 @@ type effects struct {
 	ordered bool
 }
 
-// statelessFunctions are volatile, but no other call can tell when or how often they were called.
-var statelessFunctions = []string{
+// statelessFunctions are volatile, but no other call can observe when or how often they were called.
+var statelessFunctions = append([]string{
 	"random", "gen_random_uuid", "gen_random_bytes", "uuid_generate_v1", "uuid_generate_v1mc", "uuid_generate_v4",
-	"clock_timestamp", "timeofday", "cairn_row_id", "mysql_rand", "mysql_uuid", "mysql_sysdate", plan.RowSecurityCheck,
-}
+	"clock_timestamp", "timeofday", "cairn_row_id", plan.RowSecurityCheck,
+}, dialectStatelessFunctions...)
 
 // hasEffects reports whether an expression advances a sequence or changes other state, so that it must not be
 // evaluated twice for a row.

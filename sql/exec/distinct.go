@@ -8,22 +8,21 @@ import (
 	"github.com/cairndb/cairn/sql/vector"
 )
 
-// uniqueRows passes on the first of the rows that are equal in some columns. When
-// there is no memory for more, rows that it doesn't know are put aside and read when
-// the input has ended.
+// uniqueRows returns the first row for each distinct value of some columns. When its hash table reaches the memory
+// limit, rows with new values are spilled and processed after the end of the input.
 type uniqueRows struct {
-	on        []int     // positions in the input's batches
-	store     *rowStore // the columns on of what was passed on
+	on        []int     // positions of the distinct columns in the input
+	store     *rowStore // the distinct values returned so far
 	table     *hashTable
 	rest      *partitions
 	keys      []*vector.Vector
 	selection []int32
 	late      lateRows
 	out       vector.Batch
-	peak      int64 // bytes
+	peak      int64 // in bytes
 }
 
-// lateRows are rows of a batch that have to be put aside.
+// overflowRows collects the rows of a batch that must be spilled, with their hashes.
 type lateRows struct {
 	positions []int32
 	hashes    []uint64
@@ -73,8 +72,7 @@ func (u *uniqueRows) details() []string {
 	return u.rest.hashDetails(max(u.peak, u.store.account.used))
 }
 
-// next returns the next rows that are new, nil at the end; input returns those of
-// the input.
+// next returns the next distinct rows, or nil at the end. It calls input for more rows.
 func (u *uniqueRows) next(
 	ctx context.Context, input func(context.Context) (*vector.Batch, error),
 ) (*vector.Batch, error) {
@@ -109,7 +107,7 @@ func (u *uniqueRows) next(
 	}
 }
 
-// filter selects the rows of a batch that are new.
+// filter selects the rows of a batch that have not been seen before.
 func (u *uniqueRows) filter(b *vector.Batch) error {
 	u.keys = pick(u.keys, b, u.on)
 	u.selection = u.selection[:0]
@@ -133,7 +131,7 @@ func (u *uniqueRows) filter(b *vector.Batch) error {
 	return err
 }
 
-// distinctRows is DistinctRows.
+// distinctRows executes plan.DistinctRows.
 type distinctRows struct {
 	Operator
 	*uniqueRows
@@ -175,7 +173,7 @@ func (d *distinctRows) Next(ctx context.Context) (*vector.Batch, error) {
 	}
 }
 
-// firstOfRuns selects the rows of sorted input that differ from the one before.
+// firstOfRuns selects the rows of sorted input that differ from their predecessor.
 func (d *distinctRows) firstOfRuns(b *vector.Batch) {
 	d.keys = pick(d.keys, b, d.on)
 	d.selection = d.selection[:0]
@@ -190,7 +188,7 @@ func (d *distinctRows) firstOfRuns(b *vector.Batch) {
 	}
 }
 
-// details are EXPLAIN ANALYZE's lines about the table.
+// details returns EXPLAIN ANALYZE's lines about the hash table.
 func (d *distinctRows) details() []string {
 	if d.ordered {
 		return nil
@@ -203,14 +201,14 @@ func (d *distinctRows) Close() error {
 	return d.Operator.Close()
 }
 
-// setOperation is UNION, INTERSECT and EXCEPT by whole rows, NULLs being equal.
+// setOperation executes UNION, INTERSECT and EXCEPT. It compares whole rows and treats NULLs as equal.
 //
-//	UNION ALL      left, then right
-//	UNION          the same without repetitions
-//	INTERSECT, EXCEPT: the right side is counted in a hash table, then the
-//	left side's rows are passed on as their counts allow
+//	UNION ALL           the left input, then the right input
+//	UNION               the same without duplicates
+//	INTERSECT, EXCEPT   counts the right rows in a hash table, then returns
+//	                    the left rows that the counts allow
 //
-// Rows that the table has no room for are put aside on both sides.
+// Rows of either input that do not fit in the hash table are spilled.
 type setOperation struct {
 	rt          *runtime
 	operator    plan.SetOperator
@@ -221,19 +219,19 @@ type setOperation struct {
 	onRight     bool
 	columns     []*vector.Vector
 	picked      vector.Batch
-	union       *uniqueRows // of UNION
+	union       *uniqueRows // for UNION
 
-	store     *rowStore // of INTERSECT and EXCEPT
+	store     *rowStore // for INTERSECT and EXCEPT
 	table     *hashTable
-	counts    []int64     // of the right side's rows; -1: passed on already
-	rest      *partitions // right, left
+	counts    []int64     // occurrences in the right input; -1 if already returned
+	rest      *partitions // indexed by rightSide and leftSide
 	built     bool
 	late      lateRows
 	selection []int32
 	out       vector.Batch
 }
 
-// The sides of setOperation.rest and hashJoin.rest: the right one is read first.
+// These constants index the sides of setOperation.spill and hashJoin.spill. The right side is read first.
 const (
 	rightSide = iota
 	leftSide
@@ -287,7 +285,7 @@ func (o *setOperation) forget() {
 func (o *setOperation) Open(ctx context.Context) error {
 	o.reset()
 	o.onRight, o.built = false, false
-	// UNION opens its right side when it gets there, because opening evaluates expressions.
+	// UNION opens its right input only when it reaches it, because opening evaluates expressions.
 	if err := o.left.Open(ctx); err != nil || o.operator == plan.Union {
 		return err
 	}
@@ -320,7 +318,7 @@ func (o *setOperation) both(ctx context.Context) (*vector.Batch, error) {
 	return o.pick(ctx, o.right, o.rightCols)
 }
 
-// pick returns the next rows of an input with the columns of the result.
+// pick returns the next rows of an input, projected to the result's columns.
 func (o *setOperation) pick(ctx context.Context, from Operator, columns []int) (*vector.Batch, error) {
 	b, err := from.Next(ctx)
 	if err != nil || b == nil {
@@ -376,7 +374,7 @@ func (o *setOperation) nextCounted(ctx context.Context) (*vector.Batch, error) {
 	}
 }
 
-// count counts the right side's rows.
+// count reads the right input and counts the occurrences of each row.
 func (o *setOperation) count(ctx context.Context) error {
 	for {
 		b, err := o.side(ctx, rightSide)
@@ -432,7 +430,7 @@ func (o *setOperation) filter(b *vector.Batch) error {
 		case o.operator == plan.Except:
 			o.selection = append(o.selection, int32(i))
 			if !o.all {
-				// The next one like it is not passed on.
+				// Remember the row, so that its duplicates are not returned.
 				o.table.findOrAdd(b.Columns, b.Columns, i, hashes[n])
 				o.counts = append(o.counts, -1)
 			}
@@ -448,8 +446,8 @@ func (o *setOperation) filter(b *vector.Batch) error {
 	return err
 }
 
-// passes reports whether a left row is part of the result that equals a row of the
-// store.
+// passes reports whether a left row that equals the given row of the store belongs to the result, and updates the
+// count.
 func (o *setOperation) passes(row int32) bool {
 	count := &o.counts[row]
 	if o.operator == plan.Except {

@@ -1,72 +1,80 @@
-// Package exec runs plans: it turns the nodes of a plan.Plan into operators
-// that pass batches of column vectors on, and expressions into kernels over
-// such vectors.
+// Package exec executes query plans. It compiles the nodes of a plan.Plan into vectorized operators that pull batches
+// of columns from their inputs, and expressions into kernels over those columns.
 //
 //	plan.Plan → Prepare → Prepared → Start(Env) → Query: Open, Next…, Close
 //
 //	                 Query
 //	                   │ pulls batches (sql/vector)
 //	   operators: Project, Filter, Join, Aggregate, Sort, Insert …
-//	                   │                      │ tableWriter: rows → entries
+//	                   │                      │ tableWriter: rows → index entries
 //	   leaves: Scan, IndexJoin, Values …      │ end of the statement: foreign keys
 //	                   │ Get, Scan            │ ConditionalPut, Put, Delete
 //	                   └──────── txn ─────────┘
 //
-// A Prepared is the operators of one plan, without anything of an execution:
-// a session keeps it beside the cached plan and starts it again and again. It
-// never changes the plan, which is shared with other sessions, and serves one
-// execution at a time.
+// A Prepared holds the operators of one plan. A session keeps it beside the cached plan and reuses it, for one
+// execution at a time. It never modifies the plan, which is shared with other sessions.
 //
-// Operators may be opened again after they were closed or read in part: that
-// is how lateral joins and correlated subqueries run their inner plans, with
-// the outer row's values in runtime.outer. A batch belongs to the operator that
-// returned it until its next Next.
+// An operator can be reopened after it was closed or partly read. Lateral joins and correlated subqueries rerun their
+// inner plans in this way, with the outer row's values in runtime.outer. A batch belongs to the operator that returned
+// it, and is valid until the next call of that operator's Next.
+//
+// # Files
+//
+//	query.go, build.go, env.go   the public interface, and compilation of a plan into operators
+//	expr*.go                     expressions and their vectorized kernels
+//	scan*.go                     table and index scans, read-ahead, parallel scans
+//	join*.go                     hash, merge, lookup and lateral joins; Bloom filters (join_bloom.go)
+//	aggregate*.go, window*.go    GROUP BY, aggregate functions, window functions
+//	sort*.go, distinct.go, …     the other relational operators, one per file
+//	row_store.go, hash_table.go  in-memory row storage that the operators share
+//	memory_*.go                  memory budgets and accounting
+//	spill_*.go                   spilling to disk: temporary files, external sort, hash partitions, spools
+//	remote_*.go                  pushdown of plan fragments to leaseholders
+//	write*.go, lock*.go          INSERT, UPDATE, DELETE, ON CONFLICT, row locks
+//	fk_*.go                      foreign keys, referential actions, deferred constraints
 //
 // # Scans
 //
-// A scan finds where the wanted columns of a page's entries are (rowenc.Page), then
-// decodes them column by column: those of a condition for the rows that the
-// conditions before let through, all others for the rows that are left. Numerics are
-// computed in 64 bits as long as these hold them exactly (vector.Decimal). Of a long
-// scan the next page is read, and its batches are made, in goroutines beside the
-// query's own work (scanAhead). They end before the query returns rows: between its
-// calls a query does nothing.
+// A scan locates the requested columns in a page of index entries (rowenc.Page) and decodes them lazily: the columns of
+// a condition only for the rows that passed the earlier conditions, and the remaining columns only for the rows that
+// passed all of them. A long scan fetches and decodes in background goroutines (scanAhead), and reads several ranges in
+// parallel if the row order does not matter (allowAnyOrder). These goroutines stop before Query.Next returns, so a
+// query does no work between calls.
 //
-// Of many rows, those that other nodes have are filtered there, and grouped for an
-// aggregate (Leaseholder, delegation), with the joins between the two if their other sides
-// are small (stage). Hash joins tell scans which keys they have (sieve), and ranges are read
-// at the same time where the order doesn't show (inAnyOrder).
+// A hash join passes a Bloom filter of its build-side keys to the scan below its probe side (bloomFilter). A large scan
+// of remote ranges pushes its filter down to the leaseholders (fragment, Leaseholder). Below an aggregate, partial
+// aggregation and joins with a small build side are pushed down as well (remoteAggregate).
 //
 // # Order of evaluation
 //
-// A query must behave as if its rows were computed one at a time and on demand. demand.go paces the operators that
-// have side effects, and row_errors.go delays an error until its row is asked for.
+// A query must behave as if its rows were computed one at a time and on demand. demand.go paces the operators that have
+// side effects, and row_errors.go delays an error until its row is requested.
 //
-// # Memory
+// # Memory and spilling
 //
-// What an operator keeps beyond a batch is accounted in Env.Memory, once a batch.
-// Memory says when an operator has more than its share; then it goes on on Env.Disk:
+// An operator charges the data that it keeps beyond one batch to Env.Memory, once per batch. When it exceeds its share
+// of the budget, it spills to Env.Disk:
 //
-//	Sort, Window, aggregates with an order    rowSorter: sorted runs, merged
-//	Aggregate, DistinctRows, SetOperation     partitions: rows of groups that are not
-//	                                          known yet wait until those that are have left
-//	hash joins                                partitions of both sides; blocks of the right
-//	                                          side where that doesn't help
-//	With, RETURNING, cursors, partitions of   spool: rows to be read again, from anywhere
-//	windows, groups of merge joins
+//	Sort, Window, ordered aggregates        rowSorter: external merge sort
+//	Aggregate, DistinctRows, SetOperation   partitions: rows of new groups are spilled, and processed
+//	                                        after the groups in memory have been returned
+//	hash joins                              partitions of both inputs (Grace hash join), or a block
+//	                                        nested loop where partitioning does not help
+//	CTEs, RETURNING, cursors, window        spool: a row buffer with random access
+//	partitions, groups of merge joins
 //
-// An execution has one temporary file (tempFile), in which rows lie in runs of chunks
-// (chunk.go). It is gone when the execution ends, however that is. 53200 is left for
-// what has to be in memory at once: a value, or the state of one group.
+// An execution has one temporary file (tempFile), which holds rows as runs of chunks (spill_chunk.go) and disappears
+// however the execution ends. SQLSTATE 53200 remains for data that must be in memory at once, such as one value or the
+// state of one group.
 //
-// Large values that functions compute are charged to the same budget (value_memory.go). A function whose result can
-// be much larger than its arguments reserves the memory before it allocates it (types.Context.Reserve).
+// Large values that functions compute are charged to the same budget (memory_values.go). A function whose result can be
+// much larger than its arguments reserves the memory before it allocates it (types.Context.Reserve).
 //
 // # Writing
 //
-// Rows are written through the transaction as they come. Each execution reads under its own read view (read_view.go),
-// so it sees neither its own writes nor those of later statements, and it modifies each row at most once.
-// Constraints of single rows and unique indexes are checked as rows are
-// written, foreign keys at the end of the statement, after a Step. A plan that
-// writes is run to its end before its first row is returned, as in PostgreSQL.
+// Rows are written through the transaction as they are produced. Each execution reads under its own read view
+// (read_view.go), so it sees neither its own writes nor those of later statements, and it modifies each row at most
+// once. Single-row constraints and unique indexes are checked as rows are written. Foreign keys are checked at the end
+// of the statement, after a Step. As in PostgreSQL, a plan that writes runs to completion before its first row is
+// returned.
 package exec

@@ -12,7 +12,7 @@ import (
 	"github.com/cairndb/cairn/txn"
 )
 
-// Transaction is what the executor needs of a *txn.Txn.
+// Transaction is the part of *txn.Txn that the executor uses.
 type Transaction interface {
 	Send(ctx context.Context, b *txn.Batch) ([]kvpb.Response, error)
 	Step()
@@ -22,92 +22,86 @@ type Transaction interface {
 
 var _ Transaction = (*txn.Txn)(nil)
 
-// Env is what one execution of a plan works with. It must not change while the
-// Query runs.
+// Env is the environment of one execution of a plan. It must not change while the Query runs.
 type Env struct {
 	Txn Transaction
-	// Types is what functions may depend on; its Ctx is that of the execution.
+	// Types is the evaluation context of functions. Its Ctx is that of the execution.
 	Types *types.Context
-	// Resolver finds the tables that foreign keys lead to, and feeds virtual tables.
+	// Resolver looks up the tables at the other end of foreign keys, and supplies the contents of virtual tables.
 	Resolver catalog.Resolver
 	Session  catalog.SessionState // for virtual tables; may be nil
-	// Isolation is the transaction's level. Below Serializable constraints look at
-	// what is committed by now, and whatever is written is locked first.
+	// Isolation is the transaction's isolation level. Below Serializable, constraint checks read the latest committed
+	// data, and rows are locked before they are written.
 	Isolation kvpb.Isolation
-	// Parameters are $1, $2, …, in the plan's parameter types.
+	// Parameters are the values of $1, $2, …, which must have the plan's parameter types.
 	Parameters []types.Datum
-	// Input feeds plan.Input: batches of its columns, nil at the end.
+	// Input supplies the batches of plan.Input. It returns nil at the end.
 	Input func(ctx context.Context) (*vector.Batch, error)
-	// NewLoader, if set, has Insert write its rows past Txn, by one Loader an index: the
-	// table's indexes have ids that nobody else knows of. Txn must be moved to the
-	// present afterwards.
+	// NewLoader, if set, makes Insert bulk-ingest its rows outside Txn, with one Loader per index. The table's index
+	// IDs must not be visible to any other transaction. Afterwards the caller must advance Txn to the current time.
 	NewLoader func() *txn.Loader
-	// Memory is the query's budget; nil: no limit.
+	// Memory is the query's memory budget. Nil means no limit.
 	Memory *Memory
-	// Disk takes the rows that Memory has no room for; nil: the query fails then.
+	// Disk receives the rows that spill from Memory. If it is nil, the query fails with 53200 instead of spilling.
 	Disk *Disk
-	// DiskLimit bounds what the query puts there, in bytes; 0: no limit of its own.
+	// DiskLimit bounds the query's temporary file, in bytes. If it is 0, only the limit of Disk applies.
 	DiskLimit   int64
-	LockTimeout time.Duration // 0: none
-	// BindExpression binds the text of a default, check or generated column of a
-	// table (bind.TableExpression does it; Variables have the ids of the table's
-	// columns). Referential actions need it for tables that the plan doesn't name.
+	LockTimeout time.Duration // 0 means no timeout
+	// BindExpression binds the SQL text of a table's default, check constraint or generated column, as
+	// bind.TableExpression does: Variables have the IDs of the table's columns. Referential actions need it for tables
+	// that the plan does not mention.
 	BindExpression func(ctx context.Context, table *catalog.Table, text string, want *types.T) (plan.Scalar, error)
-	// ActAs makes a role the current user until its result is called. Referential actions evaluate the expressions of
-	// a table as its owner. It is nil if there is no session.
+	// ActAs makes a role the current user until restore is called. Referential actions use it to evaluate a table's
+	// expressions as its owner. It is nil if there is no session.
 	ActAs func(role string) (restore func())
-	// Changed, if set, is told how many rows of a table were written.
+	// Changed, if set, receives the number of rows that were inserted, updated and deleted in a table.
 	Changed func(*catalog.Changes)
-	// Deferred takes what constraints owe that are checked at the transaction's end; nil:
-	// all are checked with the statement.
+	// Deferred collects the pending checks of deferred constraints. If it is nil, all constraints are checked at the
+	// end of the statement.
 	Deferred *Deferred
-	// Statistics asks to measure each node, for EXPLAIN ANALYZE.
+	// Statistics enables the per-node measurements of EXPLAIN ANALYZE.
 	Statistics bool
-	// Parts divides a span of keys by the nodes that serve them, as far as this one has
-	// heard; nil: it serves all by itself.
+	// RangeSpans splits a span at range boundaries and names each range's leaseholder, according to this node's
+	// possibly stale information. If it is nil, all ranges count as local.
 	Parts func(context.Context, kvpb.Span) []Part
-	// Cuts returns ascending keys between two others that divide what this node stores there into
-	// parts of some megabytes; nil: none are known.
+	// SplitKeys returns ascending keys between start and end that divide the locally stored data into pieces of a few
+	// megabytes, for a parallel scan. It may be nil.
 	Cuts func(start, end []byte) [][]byte
-	// WaiveKeys: foreign keys that are Waivable are neither checked nor do they act.
+	// SkipWaivableKeys disables the checks and referential actions of the foreign keys that are marked Waivable.
 	WaiveKeys bool
-	// NotInserted is told of the value that a row has in a column with a sequence, where the row met
-	// another and so was not inserted; it may be nil.
+	// NotInserted, if set, receives the auto-increment value of a proposed row that an upsert did not insert.
 	NotInserted func(value int64)
 }
 
-// Part is some neighbouring keys that lie in one range. Node serves it (0: not known); Here: that
-// is this one.
+// RangeSpan is a span of keys within one range. Node is the range's leaseholder, or 0 if that is unknown. Local is set
+// if this node serves the range.
 type Part struct {
 	kvpb.Span
 	Node kvpb.NodeID
 	Here bool
 }
 
-// Operator yields batches. Open begins (or begins again), Next returns the
-// next batch, which has at least one row, or nil at the end; Close frees
-// what is held and may be called more than once.
+// Operator is a pull-based iterator over batches. Open starts or restarts it. Next returns a batch of at least one row,
+// or nil at the end. Close releases its resources and may be called more than once.
 type Operator interface {
 	Open(context.Context) error
 	Next(context.Context) (*vector.Batch, error)
 	Close() error
 }
 
-// runtime is what the operators and expressions of one Prepared share. Its
-// fields change with each execution.
+// runtime is the state that the operators and expressions of one Prepared share. Its fields change with each execution.
 type runtime struct {
 	env *Env
 	ctx context.Context
 	// view is the read view of the execution. See read_view.go.
 	view txn.View
-	// writers are those of the plan's nodes. modifyingCTEs is set if one of these is in a CTE.
+	// writers are the table writers of the plan's nodes. modifyingCTEs is set if a CTE updates or deletes rows.
 	writers       []*tableWriter
 	modifyingCTEs bool
-	// execution counts the executions: what depends on parameters only is
-	// computed once in each.
+	// execution numbers the executions. Values that depend only on parameters are cached until it changes.
 	execution uint64
-	// outer has at a column's id its value for the inner plans of lateral joins
-	// and subqueries; outerVersion counts its changes.
+	// outer holds, by column ID, the values of the outer columns for the inner plans of lateral joins and subqueries.
+	// outerVersion is incremented on each change.
 	outer        []types.Datum
 	outerVersion uint64
 
@@ -123,12 +117,12 @@ type runtime struct {
 	largeValues *largeValues
 	footprint   footprint
 
-	writes    bool      // the plan writes
-	calls     uint64    // of the query for rows
-	reading   []pauser  // that were read in this call
-	memory    account   // what belongs to no operator
-	temporary *tempFile // of this execution; nil: nothing was written to disk
-	atEnd     []func()  // release what outlives Close until the query's end
+	writes    bool      // the plan modifies rows
+	calls     uint64    // number of completed calls for rows; see endCall
+	reading   []pauser  // operators that may have started background reads in this call
+	memory    account   // memory that belongs to no particular operator
+	temporary *tempFile // nil until the execution spills
+	atEnd     []func()  // run by Query.Close, for state that outlives an operator's Close
 	affected  int64
 	keyChecks keyChecks
 }
@@ -141,7 +135,7 @@ func (rt *runtime) newRun() *run {
 	return &run{file: rt.temporary}
 }
 
-// closeTemporary gives the disk back.
+// closeTemporary deletes the execution's temporary file.
 func (rt *runtime) closeTemporary() {
 	if rt.temporary != nil {
 		rt.temporary.close()
@@ -149,11 +143,11 @@ func (rt *runtime) closeTemporary() {
 	}
 }
 
-// pauser is an operator that works beside the query's own goroutine.
+// pauser is an operator that runs background goroutines, which pause stops.
 type pauser interface{ pause() }
 
-// endCall ends what was begun for later pages: between its calls a query does
-// nothing, since whoever has its rows may write.
+// endCall stops all read-ahead. A query must be idle between calls of Next, because the caller may then write through
+// the same transaction.
 func (rt *runtime) endCall() {
 	for _, s := range rt.reading {
 		s.pause()
@@ -162,7 +156,7 @@ func (rt *runtime) endCall() {
 	rt.calls++
 }
 
-// setOuter makes d the value of an outer column.
+// setOuter sets the value of an outer column.
 func (rt *runtime) setOuter(id plan.ColumnID, d types.Datum) {
 	for int(id) >= len(rt.outer) {
 		rt.outer = append(rt.outer, types.DNull)

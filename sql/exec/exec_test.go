@@ -100,7 +100,7 @@ func TestInsertScanUpdateDelete(t *testing.T) {
 		t.Errorf("got\n%s", got)
 	}
 
-	// A span of the secondary index, backwards, through an index join.
+	// Scan a span of the secondary index in reverse, through an index join.
 	p = &planning{}
 	age, id := p.column("age", types.Int4), p.column("id", types.Int4)
 	name := p.column("name", types.Text)
@@ -237,7 +237,7 @@ func TestConstraintViolations(t *testing.T) {
 	}
 }
 
-// orders references users with the given actions.
+// orders creates a table that references users with the given actions.
 func orders(c *fakeCatalog, u *catalog.Table, onDelete, onUpdate catalog.Action) *catalog.Table {
 	o := c.add(101, "orders", catalog.Column{Name: "id", Type: types.Int4},
 		catalog.Column{Name: "user_id", Type: types.Int4})
@@ -304,7 +304,7 @@ func TestForeignKeys(t *testing.T) {
 				`23503: insert or update on table "orders" violates foreign key constraint "orders_user_id_fkey" DETAIL: Key (user_id)=(99) is not present in table "users". (public.orders  orders_user_id_fkey)`; got != want {
 				t.Errorf("got  %s\nwant %s", got, want)
 			}
-			// The failed statement is rolled back by the session; here by hand.
+			// A session would roll back the failed statement. Here its row is deleted by hand.
 			p = &planning{}
 			env.Txn.Step()
 			o.ForeignKeys[0].State = catalog.Absent
@@ -345,7 +345,7 @@ func TestJoins(t *testing.T) {
 			}
 			rows = append(rows, row)
 		}
-		slices.SortStableFunc(rows, func(a, b []types.Datum) int { // as a merge join wants it
+		slices.SortStableFunc(rows, func(a, b []types.Datum) int { // a merge join needs sorted input
 			if a[0].Null || b[0].Null {
 				return compareNulls(a[0].Null, b[0].Null, false)
 			}
@@ -444,8 +444,8 @@ func naiveJoin(kind plan.JoinKind, left, right [][]types.Datum, match func(a, b 
 	return out
 }
 
-// TestIndexStates: deletions reach indexes in all states, additions those that
-// are kept up to date.
+// TestIndexStates checks that deletions reach indexes in the delete-only and later states, and additions only those in
+// the write-only and public states.
 func TestIndexStates(t *testing.T) {
 	c := &fakeCatalog{}
 	f := newFakeTxn()
@@ -465,7 +465,7 @@ func TestIndexStates(t *testing.T) {
 	if got := count(); !slices.Equal(got, []int{2, 2, 0, 0}) {
 		t.Fatalf("after insert: %v", got)
 	}
-	// Entries that a node with another version of the table wrote.
+	// Add entries as a node with a newer version of the table would have written them.
 	for k := range table.Indexes[2:] {
 		l := rowenc.NewLayout(table, &table.Indexes[2+k])
 		for _, row := range [][]types.Datum{{i(1), i(10)}, {i(2), i(20)}} {
@@ -503,8 +503,8 @@ func TestIndexStates(t *testing.T) {
 	}
 }
 
-// TestNumericsAlike has numerics that 64 bits hold, and others, give what
-// sql/types gives.
+// TestNumericKernelsMatchTypes checks that the kernels agree with sql/types, both for numerics that fit in 64 bits and
+// for larger ones.
 func TestNumericsAlike(t *testing.T) {
 	texts := []string{
 		"0", "0.00", "1", "1.0", "1.000000000000000000000000", "-1", "100", "1e2", "0.01", "-0.01",
@@ -526,7 +526,7 @@ func TestNumericsAlike(t *testing.T) {
 			}
 		}
 	}
-	// The least integer may be in 64 bits, as arithmetic has it, or not, as it is parsed.
+	// The minimum int64 is a 64-bit Decimal if arithmetic produced it, but Large if it was parsed.
 	least := vector.New(types.Numeric)
 	least.Decimals[0] = vector.Decimal{Coefficient: math.MinInt64}
 	least.SetNumeric(1, least.Numeric(0))
@@ -576,7 +576,7 @@ func TestNumericsAlike(t *testing.T) {
 			}
 		}
 	}
-	// Sums of all from any place on, beside the general accumulators.
+	// Compare the sum of every suffix of the values with arbitrary-precision addition.
 	for from := range len(texts) {
 		sum := &numericSum{}
 		sum.grow(1)

@@ -8,16 +8,16 @@ import (
 
 // scalar is a compiled expression. It belongs to one goroutine.
 type scalar interface {
-	// eval returns a vector with the expression's value at each position of r,
-	// for the rows of b. It is valid until the next eval, and may be a column of b.
+	// eval evaluates the expression for the rows r of b. The result is defined at the positions of r, is valid until
+	// the next eval, and may be a column of b.
 	eval(b *vector.Batch, r rows) (*vector.Vector, error)
 }
 
-// single is a scalar that knows its value without a batch: constants,
-// parameters, outer columns and what is made of them.
+// single is a scalar that may have one value for all rows: a constant, a parameter, an outer column, or an expression
+// over these.
 type single interface {
 	scalar
-	// value returns the value; only to be called if isSingle.
+	// value returns that value. It may be called only if isSingle is true.
 	value() (types.Datum, error)
 	isSingle() bool
 }
@@ -42,19 +42,19 @@ func evalOne(s scalar) (types.Datum, error) {
 	return v.Datum(0), nil
 }
 
-// broadcast is a vector of one value.
+// broadcast is a vector that repeats one value.
 type broadcast struct {
 	v      vector.Vector
 	d      types.Datum
 	filled int
 }
 
-// set makes d the value.
+// set changes the value.
 func (b *broadcast) set(t *types.T, d types.Datum) {
 	b.v.Type, b.d, b.filled = t, d, 0
 }
 
-// get returns the vector, good up to position end.
+// get returns the vector, filled at least up to position end.
 func (b *broadcast) get(end int) *vector.Vector {
 	if end <= b.filled {
 		return &b.v
@@ -63,7 +63,7 @@ func (b *broadcast) get(end int) *vector.Vector {
 	if b.d.Null {
 		b.v.SetAllNull()
 		b.filled = vector.Size
-		// Positions above end may not have values: readers of NULLs may look.
+		// Allocate the whole vector, because kernels may read the values at NULL positions.
 		b.v.Prepare(b.v.Type, vector.Size)
 		b.v.SetAllNull()
 		return &b.v
@@ -91,7 +91,7 @@ func (b *broadcast) get(end int) *vector.Vector {
 	return &b.v
 }
 
-// constant is a constant.
+// constant evaluates plan.Constant.
 type constant struct {
 	d     types.Datum
 	t     *types.T
@@ -113,7 +113,7 @@ func (c *constant) eval(_ *vector.Batch, r rows) (*vector.Vector, error) {
 	return c.b.get(r.end()), nil
 }
 
-// parameter is $index.
+// parameter evaluates the placeholder $index.
 type parameter struct {
 	rt        *runtime
 	index     int
@@ -178,8 +178,8 @@ func (v *variable) eval(b *vector.Batch, _ rows) (*vector.Vector, error) {
 	return b.Columns[v.position], nil
 }
 
-// once is an expression that has one value in an execution: made of constants,
-// parameters and functions that are not volatile.
+// once caches an expression that has one value per execution, because it consists of constants, parameters and
+// non-volatile functions.
 type once struct {
 	rt        *runtime
 	s         scalar
@@ -318,8 +318,8 @@ func (b *builder) operation(e plan.Scalar, s schema) (scalar, error) {
 	return nil, internalf("unknown expression %T", e)
 }
 
-// fixed reports whether an expression has the same value throughout an
-// execution: no columns, no volatile functions, no subqueries.
+// isExecutionConstant reports whether an expression has the same value throughout an execution, because it has no
+// columns, volatile functions or subqueries.
 func fixed(e plan.Scalar) bool {
 	all := func(es []plan.Scalar) bool {
 		for _, e := range es {

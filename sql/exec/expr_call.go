@@ -9,22 +9,22 @@ import (
 	"github.com/cairndb/cairn/sql/vector"
 )
 
-// perRow computes a value from datums, row by row: functions without a kernel,
-// arrays, rows.
+// perRow evaluates an expression one row at a time, on datums. It is used for functions without a kernel, and for array
+// and row constructors.
 type perRow struct {
 	peak      int64 // see footprint.values
 	rt        *runtime
 	t         *types.T
 	arguments []scalar
-	// strict: a NULL argument makes the value NULL without a call.
+	// strict is set if a NULL argument makes the result NULL without a call.
 	strict bool
-	// volatile: each call may have another value.
+	// volatile is set if each call may return a different value.
 	volatile bool
-	// bounded: the evaluation of several rows may end with errBatchTooLarge.
+	// bounded is set if the evaluation of several rows may fail with errBatchTooLarge.
 	bounded bool
 	compute types.EvalFunc
-	// sessionless: it needs nothing of the session but settings. Then apart may have a copy of these for the
-	// execution apartIn; see readyApart.
+	// sessionless is set if the function needs only the session's settings. contextCopy may then hold a copy of them
+	// that is valid in execution copyExecution. See prepareConcurrent.
 	sessionless bool
 	apart       *types.Context
 	apartIn     uint64
@@ -43,10 +43,11 @@ func (p *perRow) context() *types.Context {
 	return p.rt.env.Types
 }
 
-// isSessionless is for perRow: what is stable and made for times or for to_char is so by zone and styles alone.
+// isSessionless reports whether a function depends on nothing in the session but its settings. Stable date/time
+// functions and to_char qualify, because they depend only on the time zone and the output styles.
 func isSessionless(f *types.Bound) bool {
 	ofTimes := slices.ContainsFunc(f.Overload.Args, func(t *types.T) bool { return t.Category == 'D' })
-	// queries bring notices
+	// Functions that return tsquery are excluded because they can raise notices.
 	return f.Volatility == 'i' && f.Return.OID != types.TSQueryOID ||
 		f.Volatility == 's' && (ofTimes || f.Name == "to_char")
 }
@@ -89,7 +90,7 @@ func (p *perRow) value() (types.Datum, error) {
 	return d, nil
 }
 
-// keep charges the results so far, which take the given bytes, of an evaluation for n rows.
+// keep charges the given bytes for the results computed so far in an evaluation of n rows.
 func (p *perRow) keep(env *types.Context, bytes int64, n int) error {
 	err := p.memory.Keep(env.Budget, bytes)
 	if p.bounded && n > 1 && (err != nil || bytes > vector.MaxBytes) {
@@ -154,10 +155,10 @@ next:
 	return &p.out, nil
 }
 
-// binaryCall is a call with a kernel for two arguments, unaryCall one for one.
+// binaryCall calls a kernel with two arguments.
 type binaryCall struct {
 	rt          *runtime
-	memory      valueMemory // of results that are long numerics
+	memory      valueMemory // charged for results that are long numerics
 	left, right scalar
 	t           *types.T
 	kernel      binaryKernel
@@ -209,6 +210,7 @@ func (c *binaryCall) evalRowByRow(left, right *vector.Vector, r rows) error {
 	return nil
 }
 
+// unaryCall calls a kernel with one argument.
 type unaryCall struct {
 	argument scalar
 	t        *types.T
@@ -226,7 +228,7 @@ func (c *unaryCall) eval(b *vector.Batch, r rows) (*vector.Vector, error) {
 	return &c.out, c.kernel(&c.out, v, r)
 }
 
-// relabeled is a cast that leaves values as they are.
+// relabeled is a cast that changes only the type and not the values.
 type relabeled struct {
 	argument scalar
 	t        *types.T
@@ -242,12 +244,12 @@ func (c *relabeled) eval(b *vector.Batch, r rows) (*vector.Vector, error) {
 	if err != nil || v.Type == c.t {
 		return v, err
 	}
-	c.out = *v // the slices are shared, the type is ours
+	c.out = *v // share the slices, but not the type
 	c.out.Type = c.t
 	return &c.out, nil
 }
 
-// call compiles a call, with a kernel where there is one.
+// call compiles a function call, using a kernel if there is one.
 func (b *builder) call(f *types.Bound, arguments []plan.Scalar, s schema) (scalar, error) {
 	compiled, err := b.scalars(arguments, s)
 	if err != nil {
@@ -256,7 +258,7 @@ func (b *builder) call(f *types.Bound, arguments []plan.Scalar, s schema) (scala
 	return b.apply(f, compiled, arguments), nil
 }
 
-// apply is call with compiled arguments.
+// apply is call for arguments that are already compiled.
 func (b *builder) apply(f *types.Bound, compiled []scalar, arguments []plan.Scalar) scalar {
 	name := procedureName(f)
 	b.volatile = b.volatile || f.Volatility == 'v'
@@ -279,7 +281,7 @@ func (b *builder) apply(f *types.Bound, compiled []scalar, arguments []plan.Scal
 		bounded: b.bounded, sessionless: isSessionless(f), compute: f.Eval}
 }
 
-// procedureName is the name of a function or of what is behind an operator.
+// procedureName returns the name of a function, or of the function that implements an operator.
 func procedureName(f *types.Bound) string {
 	if f.Procedure != "" {
 		return f.Procedure
@@ -317,12 +319,12 @@ const (
 	oidNumeric types.OID = 1700
 )
 
-// widens reports whether a cast goes to an integer type that has all values.
+// widens reports whether a cast converts an integer to a wider integer type.
 func widens(from, to *types.T) bool {
 	return from.OID == oidInt2 && (to.OID == oidInt4 || to.OID == oidInt8) || from.OID == oidInt4 && to.OID == oidInt8
 }
 
-// castKernel names the kernel of a cast.
+// castKernel returns the name of a cast's kernel, or "" if it has none.
 func castKernel(from, to *types.T) string {
 	integer := from.OID == oidInt2 || from.OID == oidInt4 || from.OID == oidInt8
 	switch {

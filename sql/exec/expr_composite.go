@@ -8,7 +8,7 @@ import (
 	"github.com/cairndb/cairn/sql/types"
 )
 
-// maxArrayElements is as in PostgreSQL: 1 GB of 8-byte values.
+// maxArrayElements is PostgreSQL's limit: 1 GB of 8-byte values.
 const maxArrayElements = 1<<27 - 1
 
 func arrayOf(e *plan.ArrayOf) types.EvalFunc {
@@ -97,11 +97,11 @@ func fieldOf(e *plan.Field) types.EvalFunc {
 	}
 }
 
-// subscript compiles array[…]: its arguments are the array, then for each
-// index its low (of slices) and high bound.
+// subscript compiles array[…]. The arguments are the array, followed by the lower bound (for slices) and the upper
+// bound of each subscript.
 func (b *builder) subscript(e *plan.Subscript, s schema) (scalar, error) {
 	arguments := []plan.Scalar{e.Array}
-	var has []bool // for each bound in turn, whether it is there
+	var has []bool // whether each bound is present
 	for _, x := range e.Indexes {
 		for _, bound := range []plan.Scalar{x.Low, x.High} {
 			has = append(has, bound != nil)
@@ -132,7 +132,7 @@ func (b *builder) subscript(e *plan.Subscript, s schema) (scalar, error) {
 	return &perRow{rt: b.rt, t: e.T, arguments: compiled, strict: true, bounded: b.bounded, compute: compute}, nil
 }
 
-// elementOf returns an element; the index stands in whichever bound is there.
+// elementOf returns an array element. Each subscript is in whichever of its two bounds is present.
 func elementOf(a *types.Array, bounds []int64, has []bool) types.Datum {
 	if len(a.Dims) != len(has)/2 {
 		return types.DNull
@@ -152,8 +152,7 @@ func elementOf(a *types.Array, bounds []int64, has []bool) types.Datum {
 	return a.Elems[at]
 }
 
-// sliceOf returns a part of an array, an empty one where the slice lies
-// outside.
+// sliceOf returns a slice of an array, which is empty if the bounds lie outside the array.
 func sliceOf(a *types.Array, bounds []int64, has []bool) types.Datum {
 	empty := types.ArrayOf(&types.Array{Elem: a.Elem})
 	if len(has)/2 > len(a.Dims) {

@@ -9,21 +9,21 @@ import (
 	"github.com/cairndb/cairn/sql/vector"
 )
 
-// domainValue checks that values are ones of a domain.
+// domainValue checks values against the constraints of a domain.
 type domainValue struct {
 	rt      *runtime
 	input   scalar
 	t       *types.T
 	notNull bool
-	checks  []scalar // over a batch whose one column is the value
+	checks  []scalar // evaluated over a batch whose only column is the value
 	names   []string
 	parts   []domainPart
 	batch   vector.Batch
 }
 
-// domainPart checks the elements of arrays, or a field of rows.
+// domainPart checks the elements of an array, or one field of a composite value.
 type domainPart struct {
-	field int // -1: elements
+	field int // -1 for array elements
 	check scalar
 	batch *vector.Batch
 }

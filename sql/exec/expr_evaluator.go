@@ -8,8 +8,8 @@ import (
 	"github.com/cairndb/cairn/sql/vector"
 )
 
-// EvalScalar evaluates an expression without columns: a default, a constant
-// of a DDL statement, the argument of EXECUTE.
+// EvalScalar evaluates an expression that refers to no columns, such as a default, a constant in a DDL statement or an
+// argument of EXECUTE.
 func EvalScalar(ctx context.Context, env *Env, s plan.Scalar) (types.Datum, error) {
 	e, err := NewEvaluator(ctx, env, nil, nil, []plan.Scalar{s})
 	if err != nil {
@@ -22,9 +22,8 @@ func EvalScalar(ctx context.Context, env *Env, s plan.Scalar) (types.Datum, erro
 	return out[0], nil
 }
 
-// Evaluator computes expressions over rows that don't come from a plan: checks,
-// defaults and generated columns in schema changes. It belongs to one
-// goroutine.
+// Evaluator evaluates expressions over rows that do not come from a plan, such as check constraints, defaults and
+// generated columns during a schema change. It is not safe for concurrent use.
 type Evaluator struct {
 	rt     *runtime
 	values []scalar
@@ -32,8 +31,7 @@ type Evaluator struct {
 	out    []types.Datum
 }
 
-// NewEvaluator compiles expressions whose Variables are columns, of the given
-// types.
+// NewEvaluator compiles expressions whose Variables refer to the given columns.
 func NewEvaluator(
 	ctx context.Context, env *Env, columns []plan.ColumnID, columnTypes []*types.T, expressions []plan.Scalar,
 ) (*Evaluator, error) {
@@ -74,9 +72,8 @@ func (e *Evaluator) Row(row []types.Datum) ([]types.Datum, error) {
 	return e.out, nil
 }
 
-// Batch evaluates the expressions over a batch with a vector for each column.
-// The vectors have values at the batch's rows and are valid until the next
-// call.
+// Batch evaluates the expressions over a batch that has a vector for each column. The results are defined at the
+// positions of the batch's rows, and are valid until the next call.
 func (e *Evaluator) Batch(b *vector.Batch) ([]*vector.Vector, error) {
 	out := make([]*vector.Vector, len(e.values))
 	for i, s := range e.values {

@@ -13,15 +13,14 @@ type valueSet struct {
 	t       *types.T
 	ints    map[int64]struct{}
 	strings map[string]struct{}
-	// others are by their hashes: equal values of these types may look different.
+	// others holds values by their hash, for types in which equal values can have different representations.
 	others  map[uint64][]types.Datum
 	hashes  []uint64
 	scratch []byte
 	hasNull bool
 }
 
-// hashable reports whether equality by e between values of t is the one that a valueSet
-// knows.
+// hashable reports whether the equality operator e on type t agrees with the equality that a valueSet implements.
 func hashable(e *types.Bound, t *types.T) bool {
 	if len(e.Args) != 2 || e.Args[0].OID != e.Args[1].OID {
 		return false
@@ -40,7 +39,7 @@ func hashable(e *types.Bound, t *types.T) bool {
 	return false
 }
 
-// hashedOnly reports whether equal values of a type may look different: 1.0 and 1.00.
+// hashedOnly reports whether equal values of a type can have different representations, such as 1.0 and 1.00.
 func hashedOnly(t *types.T) bool {
 	return kindOf(t) == decimalKind || t.OID == oidBPChar || t.Collation == types.Insensitive
 }
@@ -77,8 +76,7 @@ func (s *valueSet) add(d types.Datum) {
 	}
 }
 
-// contains sets out at r to whether v's values are in the set, with three
-// values.
+// contains sets out at r to whether v's values are in the set, using three-valued logic.
 func (s *valueSet) contains(out, v *vector.Vector, r rows, negated bool) {
 	flip := bit(negated)
 	if hashedOnly(s.t) {
@@ -115,7 +113,7 @@ func (s *valueSet) contains(out, v *vector.Vector, r rows, negated bool) {
 	}
 }
 
-// inSet is IN over values that are fixed throughout an execution.
+// inSet evaluates IN over a list that is constant throughout an execution.
 type inSet struct {
 	rt        *runtime
 	left      scalar
@@ -127,7 +125,7 @@ type inSet struct {
 	out       vector.Vector
 }
 
-// fill makes the set, once in an execution.
+// fill builds the set, once per execution.
 func (e *inSet) fill() error {
 	if e.execution == e.rt.execution {
 		return nil
@@ -157,8 +155,7 @@ func (e *inSet) eval(b *vector.Batch, r rows) (*vector.Vector, error) {
 	return &e.out, nil
 }
 
-// inList compiles IN: a set where that is possible, else comparisons one after
-// the other.
+// inList compiles IN to a hash set lookup if possible, and otherwise to a sequence of comparisons.
 func (b *builder) inList(e *plan.InList, s schema) (scalar, error) {
 	left, err := b.scalar(e.Left, s)
 	if err != nil {
@@ -212,14 +209,14 @@ func (e *sharedLeft) eval(b *vector.Batch, r rows) (*vector.Vector, error) {
 	return &e.out, nil
 }
 
-// anyAll is Left op ANY|ALL (array).
+// anyAll evaluates "left op ANY (array)" and "left op ALL (array)".
 type anyAll struct {
 	rt          *runtime
 	left, array scalar
 	operator    *types.Bound
 	all         bool
 	out         vector.Vector
-	// set is used for = ANY over an array that is fixed in an execution.
+	// useSet is set for = ANY over an array that is constant throughout an execution.
 	useSet    bool
 	execution uint64
 	nullArray bool

@@ -9,16 +9,14 @@ import (
 	"github.com/cairndb/cairn/sql/vector"
 )
 
-// binaryKernel computes out from a and b at the positions r; out's NULLs are
-// set already, and values at NULLs don't matter except that they must not
-// fail.
+// binaryKernel computes out from a and b at the positions r. The NULL bitmap of out is already set. A kernel may
+// compute any value at a NULL position, but must not fail there.
 type binaryKernel func(out, a, b *vector.Vector, r rows) error
 
-// unaryKernel is the same for one argument.
+// unaryKernel is like binaryKernel for one argument.
 type unaryKernel func(out, a *vector.Vector, r rows) error
 
-// The kernels by the name of PostgreSQL's function, with the kind of the
-// arguments.
+// These maps hold the kernels by the name of PostgreSQL's function, with the storage kind of the arguments.
 var (
 	binaryKernels = map[string]struct {
 		run  binaryKernel
@@ -44,8 +42,8 @@ func registerUnary(name string, k kind, run unaryKernel) {
 	}{run, k}
 }
 
-// The names of the comparisons in PostgreSQL's functions, and how they are
-// made of equality and order.
+// comparisons lists the suffixes of PostgreSQL's comparison functions, and derives each from = or < by swapping the
+// arguments or negating the result.
 var comparisons = []struct {
 	name                string
 	equal, swap, negate bool
@@ -60,7 +58,7 @@ func init() {
 		for _, p := range []string{"int2", "int4", "int8", "int24", "int28", "int42", "int48", "int82", "int84",
 			"date_", "time_", "timestamp_", "timestamptz_", "oid", "bool", "char"} {
 			if p == "char" {
-				continue // "char" is text here
+				continue // "char" is stored as a string
 			}
 			registerBinary(p+c.name, intKind, compareInts(c.equal, c.swap, c.negate))
 		}
@@ -76,8 +74,7 @@ func init() {
 		registerBinary("date_"+c.name+"_timestamp", intKind, compareDates(c.equal, c.swap, c.negate, true))
 		registerBinary("timestamp_"+c.name+"_date", intKind, compareDates(c.equal, c.swap, c.negate, false))
 	}
-	// PostgreSQL writes timestamps' and times' functions with and without zone
-	// differently.
+	// Integer arithmetic is checked against the range of the result type.
 	for _, width := range []struct {
 		names    []string
 		low, top int64
@@ -142,7 +139,7 @@ func init() {
 	})
 }
 
-// bit is 1 if b is true.
+// bit returns 1 if b is true, and 0 otherwise.
 func bit(b bool) int64 {
 	if b {
 		return 1
@@ -218,7 +215,7 @@ func compareStrings(equal, swap, negate bool) binaryKernel {
 	}
 }
 
-// unpadded returns a character(n) without the spaces that don't count.
+// unpadded returns a character(n) value without its insignificant trailing spaces.
 func unpadded(s string) string {
 	for len(s) > 0 && s[len(s)-1] == ' ' {
 		s = s[:len(s)-1]
@@ -245,7 +242,7 @@ func comparePadded(equal, swap, negate bool) binaryKernel {
 	}
 }
 
-// compareDates compares dates with timestamps; dateFirst says which is first.
+// compareDates compares dates with timestamps. dateFirst says that the date is the left argument.
 func compareDates(equal, swap, negate, dateFirst bool) binaryKernel {
 	flip := bit(negate)
 	return func(out, a, b *vector.Vector, r rows) error {
@@ -300,7 +297,7 @@ func subtractInts(low, top int64, outOfRange *pgerror.Error) binaryKernel {
 	}
 }
 
-// multiplied returns x*y and whether it fits 64 bits.
+// multiplied returns x*y and whether it fits in 64 bits.
 func multiplied(x, y int64) (int64, bool) {
 	if x == int64(int32(x)) && y == int64(int32(y)) {
 		return x * y, true
@@ -338,7 +335,7 @@ func multiplyInts(low, top int64, outOfRange *pgerror.Error) binaryKernel {
 
 func divisionByZero() error { return pgerror.New(pgerror.DivisionByZero, "division by zero") }
 
-// copyOf returns a copy of an error, which others may add a position to.
+// copyOf copies a shared error, because callers may add a position to it.
 func copyOf(e *pgerror.Error) error {
 	c := *e
 	return &c

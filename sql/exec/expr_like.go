@@ -7,20 +7,19 @@ import (
 	"github.com/cairndb/cairn/sql/vector"
 )
 
-// like is LIKE with a pattern that is the same for all rows of a batch.
+// like evaluates LIKE with a pattern that is the same for all rows of a batch.
 type like struct {
 	rt      *runtime
 	text    scalar
 	pattern single
 	negated bool
-	last    string // what parts are of
+	last    string // the pattern that parts was computed from
 	parts   []string
 	out     vector.Vector
 }
 
-// divide cuts a pattern at its %: what a text must begin with, what must follow
-// somewhere, one after the other, and what it must end with. Without a %, or with
-// other special characters, there are no parts.
+// splitPattern splits a pattern at each % into a required prefix, substrings that must follow in order, and a required
+// suffix. parts is nil if the pattern has no %, or has other special characters.
 func (l *like) divide(pattern string) {
 	if l.last == pattern {
 		return
@@ -31,7 +30,7 @@ func (l *like) divide(pattern string) {
 	}
 }
 
-// matches is types.Like for a pattern that was divided.
+// matches is types.Like for the pattern that was last passed to splitPattern.
 func (l *like) matches(s string) (bool, error) {
 	if l.parts == nil {
 		return types.Like(l.rt.ctx, s, l.last, false, false)

@@ -6,8 +6,8 @@ import (
 	"github.com/cairndb/cairn/sql/vector"
 )
 
-// logic is AND or OR. Its arguments are evaluated from left to right, each
-// only for the rows that the ones before did not decide.
+// logic evaluates AND or OR. It evaluates the arguments from left to right, each only for the rows that the earlier
+// ones left undecided.
 type logic struct {
 	arguments []scalar
 	or        bool
@@ -17,7 +17,7 @@ type logic struct {
 
 func (l *logic) eval(b *vector.Batch, r rows) (*vector.Vector, error) {
 	l.out.Prepare(types.Boolean, r.end())
-	decides := bit(l.or) // the value that decides
+	decides := bit(l.or) // the value that short-circuits
 	for n := range r.n {
 		l.out.Ints[r.at(n)] = 1 - decides
 	}
@@ -46,15 +46,14 @@ func (l *logic) eval(b *vector.Batch, r rows) (*vector.Vector, error) {
 		if len(open) == 0 || k == len(l.arguments)-1 {
 			break
 		}
-		// r may be the very slice that open was cut from: it was read before it
-		// was overwritten, as open never gets ahead of it.
+		// r and open may share memory. That is safe because the loop never writes ahead of the position that it reads.
 		r = rows{open, len(open)}
 	}
 	return &l.out, nil
 }
 
-// selectTrue narrows rows to those for which all conditions are true. The
-// result may be dst's memory, which must not be r's unless it comes from here.
+// selectTrue narrows r to the rows for which all conditions are true. The result may use the memory of dst, which must
+// not overlap r unless r is an earlier result of selectTrue.
 func selectTrue(conditions []scalar, b *vector.Batch, r rows, dst []int32) (rows, []int32, error) {
 	for _, c := range conditions {
 		if r.n == 0 {
@@ -128,7 +127,7 @@ func (e *isNull) eval(b *vector.Batch, r rows) (*vector.Vector, error) {
 	return &e.out, nil
 }
 
-// tupleNulls reports whether all fields are NULL, or none.
+// tupleNulls reports whether all fields are NULL if null is set, and otherwise whether none is.
 func tupleNulls(t *types.Tuple, null bool) bool {
 	for _, e := range t.Elems {
 		if e.Null != null {
@@ -167,8 +166,7 @@ func (e *isTruth) eval(b *vector.Batch, r rows) (*vector.Vector, error) {
 	return &e.out, nil
 }
 
-// distinctFrom is IS [NOT] DISTINCT FROM: equal compares where neither side is
-// NULL.
+// distinctFrom evaluates IS [NOT] DISTINCT FROM. It applies equal to the rows in which neither side is NULL.
 type distinctFrom struct {
 	left, right *fixedVector
 	equal       scalar
@@ -178,8 +176,7 @@ type distinctFrom struct {
 	out         vector.Vector
 }
 
-// fixedVector is a scalar that yields a vector given to it: how an expression is
-// evaluated once and used twice.
+// fixedVector is a scalar that returns a given vector. It allows an expression to be evaluated once and used twice.
 type fixedVector struct{ v *vector.Vector }
 
 func (f *fixedVector) eval(*vector.Batch, rows) (*vector.Vector, error) { return f.v, nil }
@@ -230,7 +227,7 @@ func (d *distinctFrom) eval(b *vector.Batch, r rows) (*vector.Vector, error) {
 
 type nullIf struct {
 	left, equal scalar
-	value       fixedVector // of left, for equal
+	value       fixedVector // result of left, as an argument of equal
 	out         vector.Vector
 	t           *types.T
 }
@@ -271,10 +268,10 @@ func (e *nullIf) eval(b *vector.Batch, r rows) (*vector.Vector, error) {
 	return &e.out, nil
 }
 
-// caseWhen is CASE: each arm is evaluated only for the rows that come to it.
+// caseWhen evaluates CASE. Each arm is evaluated only for the rows that reach it.
 type caseWhen struct {
 	conditions, results []scalar
-	otherwise           scalar // nil: NULL
+	otherwise           scalar // nil means ELSE NULL
 	t                   *types.T
 	out                 vector.Vector
 	open, taken         []int32
@@ -415,7 +412,7 @@ func (e *extremum) eval(b *vector.Batch, r rows) (*vector.Vector, error) {
 	return &e.out, nil
 }
 
-// let is plan.Let: it evaluates body over the batch with one more column.
+// let evaluates plan.Let: it adds the bound value to the batch as a column, and evaluates body.
 type let struct {
 	value, body scalar
 	position    int

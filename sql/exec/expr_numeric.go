@@ -9,8 +9,7 @@ import (
 	"github.com/cairndb/cairn/sql/vector"
 )
 
-// Numerics are computed in 64 bits where these hold the exact result, else by
-// sql/types.
+// The numeric kernels use 64-bit arithmetic if the exact result fits, and otherwise fall back to sql/types.
 func init() {
 	registerBinary("numeric_add", decimalKind, numericArithmetic(addDecimals, types.AddNumeric))
 	registerBinary("numeric_sub", decimalKind, numericArithmetic(func(a, b vector.Decimal) (vector.Decimal, bool) {
@@ -43,7 +42,7 @@ func init() {
 	}
 }
 
-// tenTo are the powers of ten that 64 bits hold.
+// tenTo lists the powers of ten that fit in an int64.
 var tenTo = func() (powers [19]int64) {
 	powers[0] = 1
 	for i := 1; i < len(powers); i++ {
@@ -52,8 +51,8 @@ var tenTo = func() (powers [19]int64) {
 	return powers
 }()
 
-// coefficientAt returns the coefficient of a value that is not large at a scale
-// that is not smaller than its own, if 64 bits hold it.
+// coefficientAt rescales a Decimal that is not Large to a scale at least as large as its own. It returns the
+// coefficient and whether that fits in 64 bits.
 func coefficientAt(d vector.Decimal, scale int32) (int64, bool) {
 	switch by := int(scale - d.Scale); {
 	case by == 0:
@@ -65,7 +64,7 @@ func coefficientAt(d vector.Decimal, scale int32) (int64, bool) {
 	}
 }
 
-// sumOf returns x + y, if 64 bits hold it.
+// sumOf returns x + y and whether it fits in 64 bits.
 func sumOf(x, y int64) (int64, bool) {
 	sum := x + y
 	return sum, (sum^x)&(sum^y) >= 0
@@ -101,7 +100,7 @@ func negateDecimal(d vector.Decimal) (vector.Decimal, bool) {
 		(negative != d.Coefficient || negative == 0)
 }
 
-// compareDecimals orders two values that are not large, if 64 bits do for that.
+// compareDecimals compares two Decimals. It returns false if one is Large or if rescaling overflows.
 func compareDecimals(a, b vector.Decimal) (order int, ok bool) {
 	if a.Scale == b.Scale {
 		return cmp.Compare(a.Coefficient, b.Coefficient), a.Scale >= 0
@@ -157,7 +156,7 @@ func compareNumerics(equal, swap, negate bool) binaryKernel {
 	}
 }
 
-// hashDecimal hashes a numeric: equal ones alike, whatever their scales are.
+// hashDecimal hashes a Decimal so that equal values have equal hashes regardless of their scales.
 func hashDecimal(d vector.Decimal) uint64 {
 	if d.Coefficient == 0 {
 		return 0
@@ -178,7 +177,7 @@ func hashNumeric(n *apd.Decimal) uint64 {
 	if !reduced.Coeff.IsUint64() {
 		return hashText(reduced.Coeff.String())
 	}
-	// The least integer is among those that 64 bits hold; its magnitude needs all of them.
+	// The magnitude is read as a uint64, because that of the minimum int64 needs all 64 bits.
 	d := vector.Decimal{Coefficient: int64(reduced.Coeff.Uint64()), Scale: -reduced.Exponent}
 	if reduced.Negative {
 		d.Coefficient = -d.Coefficient
@@ -186,21 +185,20 @@ func hashNumeric(n *apd.Decimal) uint64 {
 	return hashDecimal(d)
 }
 
-// numericSum is sum and avg of numerics, and of integers where the result is a
-// numeric.
+// numericSum implements sum and avg of numerics, and of integers if the result is a numeric.
 type numericSum struct {
 	position          int
 	integers, average bool
 	groups            []numericTotal
 }
 
-// numericTotal is the sum of a group: 128 bits at a scale, and rest.
+// numericTotal is the sum of a group: a 128-bit coefficient with a scale, plus rest.
 type numericTotal struct {
 	count int64
 	high  int64
 	low   uint64
 	scale int32
-	rest  *apd.Decimal // of what did not fit; nil: nothing
+	rest  *apd.Decimal // sum of the values that did not fit, or nil
 }
 
 func (s *numericSum) grow(n int) {
@@ -229,7 +227,7 @@ func (s *numericSum) add(b *vector.Batch, r rows, groups []int32) error {
 	return nil
 }
 
-// merge takes sums and, for an average, the numbers of their values.
+// merge adds partial sums and, for an average, their counts.
 func (s *numericSum) merge(columns []*vector.Vector, r rows, groups []int32) error {
 	v := columns[0]
 	for n := range r.n {
@@ -261,7 +259,7 @@ func (t *numericTotal) addCoefficient(v int64) {
 	t.high += v>>63 + int64(carry)
 }
 
-// add adds a value of another scale, or a large one.
+// add adds a value that has a different scale or is Large.
 func (t *numericTotal) add(v *vector.Vector, i int) error {
 	if d := v.Decimals[i]; d.Scale >= 0 {
 		if d.Scale < t.scale {
@@ -287,7 +285,7 @@ func (t *numericTotal) addRest(d *apd.Decimal) (err error) {
 	return err
 }
 
-// value returns the 128 bits as a numeric.
+// value returns the 128-bit part of the sum as a numeric.
 func (t *numericTotal) value() *apd.Decimal {
 	if t.high == int64(t.low)>>63 {
 		return vector.Decimal{Coefficient: int64(t.low), Scale: t.scale}.Numeric()

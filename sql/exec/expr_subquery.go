@@ -11,42 +11,41 @@ import (
 	"github.com/cairndb/cairn/sql/vector"
 )
 
-// maxCachedResults bounds how many results of a correlated subquery are kept.
+// maxCachedResults bounds the number of cached results of a correlated subquery.
 const maxCachedResults = 10000
 
 // outerUse is a column of an outer query that an inner plan uses.
 type outerUse struct {
 	id       plan.ColumnID
-	position int // in the batch; -1: it is an outer column here too, and set already
+	position int // in the batch, or -1 if the column comes from further out and is already set
 	t        *types.T
 }
 
-// subquery is a query within an expression. It is run for each row, unless it
-// has no outer columns or has been run with the same values before.
+// subquery evaluates a query within an expression. It runs the query for each row, unless the query is uncorrelated or
+// the result for the same outer values is cached.
 type subquery struct {
 	rt     *runtime
 	kind   plan.SubqueryKind
 	t      *types.T
 	query  Operator
-	column int  // of One and Rows
+	column int  // result column, for One and Rows
 	nested bool // that column has the array type t itself
 	outer  []outerUse
-	// volatile: it is run for each row whatever was found before.
+	// volatile disables the cache of results for correlated subqueries.
 	volatile bool
 
-	left         []scalar // of Any and All
+	left         []scalar // left operands, for Any and All
 	placeholders []plan.ColumnID
 	comparison   scalar
 
-	// hashed says that Any is an equality over a column of a query that is run
-	// once: its values become a set.
+	// hashed is set for an uncorrelated "= ANY" on one column, whose values are collected into set.
 	hashed     bool
 	hashColumn int
 	set        valueSet
-	inSet      bool // the set has all values: there was memory for them
+	inSet      bool // all values fitted in the set
 
 	execution uint64
-	ready     bool // without outer columns: result or set is there
+	ready     bool // result or set has been computed, for an uncorrelated subquery
 	result    types.Datum
 	cache     map[string]types.Datum
 	key       []byte
@@ -127,7 +126,7 @@ func containsID(ids []plan.ColumnID, id plan.ColumnID) bool {
 	return false
 }
 
-// setUpHash recognizes placeholder = column.
+// setUpHash enables hashing if the comparison has the form placeholder = column.
 func (q *subquery) setUpHash(e *plan.Subquery, inner schema) {
 	call, ok := e.Comparison.(*plan.Call)
 	if !ok || len(e.Left) != 1 || len(call.Arguments) != 2 || !hashable(call.Function, e.Left[0].Type()) {
@@ -205,7 +204,7 @@ func (q *subquery) forRow(b *vector.Batch, i int) (types.Datum, error) {
 	if d, ok := q.cache[string(q.key)]; ok && !q.volatile {
 		return d, nil
 	}
-	key := string(q.key) // running the query may come back here
+	key := string(q.key) // copied, because running the query may reenter this function
 	if q.failure != nil && key == q.failedKey {
 		return types.DNull, q.failure
 	}
@@ -229,8 +228,8 @@ func (q *subquery) forRow(b *vector.Batch, i int) (types.Datum, error) {
 	return d, nil
 }
 
-// appendImage appends a value such that different values (in looks, too) give
-// different bytes.
+// appendImage appends an encoding of a value that also distinguishes equal values with different representations, such
+// as 1.0 and 1.00.
 func appendImage(b []byte, t *types.T, d types.Datum) []byte {
 	if d.Null {
 		return append(b, 0)
@@ -249,7 +248,7 @@ func appendImage(b []byte, t *types.T, d types.Datum) []byte {
 	return b
 }
 
-// run runs the query with the outer values that are set.
+// run runs the query with the current outer values.
 func (q *subquery) run() (types.Datum, error) {
 	ctx := q.rt.ctx
 	if err := q.query.Open(ctx); err != nil {
@@ -333,7 +332,7 @@ func rowsArray(t *types.T, nested bool, elems []types.Datum) (types.Datum, error
 	return types.ArrayOf(array), nil
 }
 
-// fillSet runs the query once and keeps its values, if there is memory for them.
+// fillSet runs the query once and collects its values in the set, if they fit in memory.
 func (q *subquery) fillSet() error {
 	ctx := q.rt.ctx
 	if err := q.query.Open(ctx); err != nil {
@@ -358,7 +357,7 @@ func (q *subquery) fillSet() error {
 			q.set.add(d)
 		}
 		if !q.rt.memory.wish(bytes) {
-			// The query is run for each value that is looked for.
+			// Fall back to running the query for each value that is looked up.
 			q.ready, q.inSet = true, false
 			q.set = valueSet{t: q.set.t}
 			return q.rt.memory.resize(q.rt.memory.used - taken)

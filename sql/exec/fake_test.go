@@ -26,14 +26,14 @@ type fakeTxn struct {
 	mu       sync.Mutex
 	sent     int
 	requests int
-	pageRows int // at most so many rows a scan, to exercise Resume; 0: as asked
-	// ignoreBytes: pages are as long as they would be with one large row.
+	pageRows int // row limit of a scan, to exercise Resume; 0 for the requested limit
+	// ignoreBytes makes pages ignore their byte limit, as a page with one large row does.
 	ignoreBytes bool
 }
 
 type fakeVersion struct {
 	sequence int32
-	value    []byte // nil: deleted
+	value    []byte // nil if deleted
 }
 
 func newFakeTxn() *fakeTxn { return &fakeTxn{versions: map[string][]fakeVersion{}} }
@@ -150,12 +150,12 @@ func (f *fakeTxn) live(t *catalog.Table, ix *catalog.Index) int {
 	return n
 }
 
-// fakeCatalog resolves what tests need.
+// fakeCatalog implements the parts of catalog.Resolver that the tests need.
 type fakeCatalog struct {
 	catalog.Resolver
 	tables map[catalog.ID]*catalog.Table
 	named  map[string]*catalog.Table
-	rows   float64 // what the planner is told of tables' sizes; 0: nothing
+	rows   float64 // table size reported to the planner; 0 for no statistics
 }
 
 func (c *fakeCatalog) TableByID(_ context.Context, id catalog.ID) (*catalog.Table, error) {
@@ -170,7 +170,7 @@ func (c *fakeCatalog) SchemaByID(context.Context, catalog.ID) (*catalog.Schema, 
 	return &catalog.Schema{Header: catalog.Header{ID: catalog.PublicSchemaID, Name: "public"}}, nil
 }
 
-// add makes a table of columns; the first is its primary key.
+// add creates a table whose first column is its primary key.
 func (c *fakeCatalog) add(id catalog.ID, name string, columns ...catalog.Column) *catalog.Table {
 	t := &catalog.Table{Header: catalog.Header{ID: id, Name: name, Version: 1}, Schema: catalog.PublicSchemaID}
 	for i, col := range columns {
@@ -198,7 +198,7 @@ func addIndex(t *catalog.Table, name string, unique bool, columns ...catalog.Col
 	return &t.Indexes[len(t.Indexes)-1]
 }
 
-// planning makes plans by hand.
+// planning builds plans by hand.
 type planning struct{ metadata []plan.ColumnMetadata }
 
 func (p *planning) column(name string, t *types.T) plan.ColumnID {
@@ -249,7 +249,7 @@ func testEnv(f *fakeTxn, c *fakeCatalog) *Env {
 	return &Env{Txn: f, Types: &types.Context{Ctx: context.Background()}, Resolver: c, Memory: NewMemory(64<<20, nil)}
 }
 
-// operator returns an overload with a kernel, by PostgreSQL's function.
+// operator returns an overload that uses the kernel of the named PostgreSQL function.
 func operator(procedure string, ret *types.T, args ...*types.T) *types.Bound {
 	return &types.Bound{Overload: &types.Overload{Name: procedure, Procedure: procedure}, Args: args, Return: ret}
 }

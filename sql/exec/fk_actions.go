@@ -11,10 +11,10 @@ import (
 	"github.com/cairndb/cairn/sql/types"
 )
 
-// act carries out the action of a constraint for keys that are gone. What is
-// left to be checked at the end (NO ACTION) is returned.
+// runActions executes a constraint's referential actions for removed keys. It returns the keys that still need a NO
+// ACTION check at the end of the statement.
 func (k *keyChecks) act(ctx context.Context, l *keyList) (*keyList, error) {
-	// Deleted and changed keys have actions of their own.
+	// Deleted keys follow ON DELETE, and updated keys follow ON UPDATE.
 	deleted, changed := *l, *l
 	deleted.keys, deleted.replacements, changed.keys, changed.replacements = nil, nil, nil, nil
 	for i, key := range l.keys {
@@ -47,7 +47,7 @@ func (k *keyChecks) act(ctx context.Context, l *keyList) (*keyList, error) {
 		}
 		if part.action == catalog.SetDefault ||
 			part.action == catalog.Cascade && part.list == &changed && !sameTypes(m) {
-			// The default, or the new key once it is rounded to the referencing type, may be the key that is gone.
+			// The default, or the new key once it is rounded to the referencing type, may equal the removed key.
 			rest.keys = append(rest.keys, part.list.keys...)
 		}
 		if err != nil {
@@ -67,7 +67,7 @@ func sameTypes(m *KeyMapper) bool {
 	})
 }
 
-// propagate deletes or changes the rows that reference the list's keys.
+// propagate deletes or updates the rows that reference the list's keys.
 func (k *keyChecks) propagate(ctx context.Context, l *keyList, m *KeyMapper, action catalog.Action) error {
 	t, replacements := m.referencing, l.replacements
 	r, err := newReferencing(k.rt, m)
@@ -118,19 +118,19 @@ func (k *keyChecks) propagate(ctx context.Context, l *keyList, m *KeyMapper, act
 	return nil
 }
 
-// cascade makes the rows that an action writes: the constraint's columns
-// changed, generated columns computed anew, checks tested.
+// cascade computes the rows that a referential action writes. It sets the constraint's columns, recomputes the
+// generated columns and evaluates the check constraints.
 type cascade struct {
 	rt     *runtime
 	table  *catalog.Table
 	fk     *catalog.ForeignKey
 	action catalog.Action
-	// casts assign the referenced values to the referencing columns; defaults are evaluated anew for each row.
+	// casts convert the referenced values to the referencing columns' types. defaults is evaluated for each row.
 	casts     []*types.BoundCast
 	defaults  *Evaluator
 	generated []catalog.ColumnID
 	checks    []string
-	domains   int        // how many of the constraint's columns have one
+	domains   int        // number of the constraint's columns that have a domain type
 	evaluator *Evaluator // generated columns, checks, then columns with domains
 	row       []types.Datum
 }
@@ -182,7 +182,7 @@ func (k *keyChecks) newCascade(ctx context.Context, m *KeyMapper, action catalog
 	ids, ts := make([]plan.ColumnID, len(t.Columns)), make([]*types.T, len(t.Columns))
 	for i := range t.Columns {
 		if ids[i], ts[i] = plan.ColumnID(i+1), t.Columns[i].Type; ts[i] == nil {
-			ts[i] = types.Unknown // a dropped one
+			ts[i] = types.Unknown // a dropped column
 		}
 	}
 	var err error
@@ -231,7 +231,7 @@ func (k *keyChecks) bind(ctx context.Context, t *catalog.Table, text string, wan
 	return k.rt.env.BindExpression(ctx, t, text, want)
 }
 
-// computedColumns binds the columns that only the table's indexes have.
+// computedColumns binds the table's index expressions and partial index predicates.
 func (k *keyChecks) computedColumns(ctx context.Context, t *catalog.Table) ([]plan.ColumnValue, error) {
 	var computed []plan.ColumnValue
 	for _, c := range t.ComputedColumns() {
@@ -245,15 +245,15 @@ func (k *keyChecks) computedColumns(ctx context.Context, t *catalog.Table) ([]pl
 	return computed, nil
 }
 
-// change returns the new row for one whose key became replacement (nil: is
-// gone). It is valid until the next call.
+// change returns the new version of a row whose referenced key was updated to replacement, or deleted if replacement is
+// nil. The result is valid until the next call.
 func (c *cascade) change(ctx context.Context, old, replacement []types.Datum) ([]types.Datum, error) {
 	copy(c.row, old)
 	if err := c.assign(replacement); err != nil {
 		return nil, err
 	}
 	if c.evaluator != nil {
-		// Generated columns don't refer to each other.
+		// One pass is enough, because generated columns cannot refer to each other.
 		out, err := c.evaluate(c.evaluator, c.row)
 		if err != nil {
 			return nil, err
@@ -280,13 +280,13 @@ func (c *cascade) change(ctx context.Context, old, replacement []types.Datum) ([
 	return c.row, nil
 }
 
-// evaluate runs expressions of the referencing table as its owner, who has written them.
+// evaluate evaluates expressions of the referencing table with the privileges of its owner, who defined them.
 func (c *cascade) evaluate(e *Evaluator, row []types.Datum) ([]types.Datum, error) {
 	defer c.rt.asOwner(c.table)()
 	return e.Row(row)
 }
 
-// asOwner makes the owner of a table the current user until the result is called.
+// asOwner makes the owner of a table the current user until restore is called.
 func (rt *runtime) asOwner(t *catalog.Table) (restore func()) {
 	if rt.env.ActAs == nil {
 		return func() {}

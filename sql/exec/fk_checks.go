@@ -13,12 +13,12 @@ import (
 	"github.com/cairndb/cairn/txn"
 )
 
-// keyChecks is what a statement owes to foreign keys at its end: keys that
-// must be there because rows refer to them, and keys that are gone.
+// keyChecks queues the foreign key work that is pending at the end of a statement: referenced keys that must exist, and
+// removed keys that must no longer be referenced.
 //
 //	rows written ─→ added: the referenced key must exist
-//	            └─→ removed: by the constraint's action
-//	run: Step; actions (which write, and add to both lists) until none is left;
+//	            └─→ removed: the constraint's action applies
+//	run: Step; actions, which write and queue more keys, until none is left;
 //	     NO ACTION checks; existence checks, which lock the referenced rows
 type keyChecks struct {
 	rt      *runtime
@@ -35,15 +35,15 @@ type keyListID struct {
 	unique *catalog.Index
 }
 
-// keyList is some keys of one constraint, each once.
+// keyList is a set of keys of one constraint.
 type keyList struct {
-	table *catalog.Table // that was written: the referencing, or with gone the referenced one
+	table *catalog.Table // the written table: the referenced one if removed is set, else the referencing one
 	fk    *catalog.ForeignKey
 	gone  bool
 	// unique is set for a deferrable unique constraint instead of fk.
 	unique *catalog.Index
-	// keys are the values of the constraint's columns in table; for updated
-	// referenced rows replacement has the new values, nil for deleted ones.
+	// keys are the values of the constraint's columns in table. For removed keys, replacements has the new values of an
+	// updated row, and nil for a deleted row.
 	keys         [][]types.Datum
 	replacements [][]types.Datum
 	seen         map[string]struct{}
@@ -87,7 +87,7 @@ func (k *keyChecks) image(t *catalog.Table, row []types.Datum, columns []catalog
 	return k.scratch
 }
 
-// add puts a row's values of columns on the list, unless they are there.
+// add adds a row's values of columns to the list, unless the list already has them.
 func (k *keyChecks) add(l *keyList, row []types.Datum, columns []catalog.ColumnID) error {
 	image := k.image(l.table, row, columns)
 	if _, ok := l.seen[string(image)]; ok {
@@ -101,7 +101,7 @@ func (k *keyChecks) add(l *keyList, row []types.Datum, columns []catalog.ColumnI
 	return nil
 }
 
-// addGone records that the referenced key of old is removed, or replaced by that of row if row is not nil.
+// addRemoved records that the referenced key of old is removed, or replaced by that of row if row is not nil.
 func (k *keyChecks) addGone(t *catalog.Table, fk *catalog.ForeignKey, old, row []types.Datum) error {
 	l := k.list(t, fk, true)
 	if _, ok := l.seen[string(k.image(t, old, fk.ReferencedColumns))]; ok {
@@ -130,7 +130,7 @@ func valuesOf(row []types.Datum, columns []catalog.ColumnID) []types.Datum {
 	return values
 }
 
-// sameIn reports whether two rows have the same values of columns.
+// sameIn reports whether two rows have equal values in the given columns.
 func sameIn(t *catalog.Table, a, b []types.Datum, columns []catalog.ColumnID) bool {
 	for _, c := range columns {
 		x, y := a[c-1], b[c-1]
@@ -160,8 +160,7 @@ func identical(t *types.T, a, b types.Datum) bool {
 	return bytes.Equal(appendImage(nil, t, a), appendImage(nil, t, b))
 }
 
-// added notes what a new row of t refers to; old, if not nil, is the row that
-// it replaces.
+// added queues the checks of the keys that a new row of t references. old is the row that it replaces, or nil.
 func (k *keyChecks) added(ctx context.Context, t *catalog.Table, old, row []types.Datum) error {
 	for i := range t.ForeignKeys {
 		fk := &t.ForeignKeys[i]
@@ -187,8 +186,7 @@ func (k *keyChecks) added(ctx context.Context, t *catalog.Table, old, row []type
 	return nil
 }
 
-// removed notes the keys that go with a row of t, or change as row takes its
-// place.
+// removed queues the referenced keys that disappear when old is deleted, or replaced by row if row is not nil.
 func (k *keyChecks) removed(_ context.Context, t *catalog.Table, old, row []types.Datum) error {
 	for i := range t.ReferencedBy {
 		fk := &t.ReferencedBy[i]
@@ -205,7 +203,7 @@ func (k *keyChecks) removed(_ context.Context, t *catalog.Table, old, row []type
 	return nil
 }
 
-// replaced is both for an update.
+// replaced calls added and removed for an updated row.
 func (k *keyChecks) replaced(ctx context.Context, t *catalog.Table, old, row []types.Datum) error {
 	if len(t.ForeignKeys) > 0 {
 		if err := k.added(ctx, t, old, row); err != nil {
@@ -218,7 +216,7 @@ func (k *keyChecks) replaced(ctx context.Context, t *catalog.Table, old, row []t
 	return nil
 }
 
-// run carries out what is owed.
+// run executes the pending referential actions and checks.
 func (k *keyChecks) run(ctx context.Context) error {
 	if len(k.missing)+len(k.gone)+len(k.unique) == 0 {
 		return nil
@@ -232,7 +230,7 @@ func (k *keyChecks) run(ctx context.Context) error {
 	for len(k.gone) > 0 {
 		l := k.gone[0]
 		k.gone = k.gone[1:]
-		// Keys that come up while this list is worked off start another one.
+		// Keys that are removed while this list is processed go to a new list.
 		if id := (keyListID{fk: l.fk, gone: true}); k.index[id] == l {
 			delete(k.index, id)
 		}
@@ -308,8 +306,8 @@ func (k *keyChecks) get(
 	return nil
 }
 
-// lockGone locks the keys that are removed, so that no new row can reference them after the search for referencing
-// rows, and makes that search see everything committed by then.
+// lockRemoved locks the removed keys, so that no new row can reference them after the search for referencing rows, and
+// makes that search see everything committed by then.
 func (k *keyChecks) lockGone(ctx context.Context, l *keyList) error {
 	m, err := k.mapper(ctx, l.fk)
 	if err != nil {
@@ -347,7 +345,7 @@ func (k *keyChecks) lockReferenced(ctx context.Context, m *KeyMapper, keys [][]b
 	return k.get(ctx, m.referenced, keys, kvpb.LockKeyShare, each)
 }
 
-// checkPresent looks for the referenced keys and locks them against removal.
+// checkReferenced verifies that the referenced keys exist, and locks them against removal.
 func (k *keyChecks) checkPresent(ctx context.Context, l *keyList) error {
 	m, err := k.mapper(ctx, l.fk)
 	if err != nil {
@@ -379,7 +377,7 @@ func (k *keyChecks) checkPresent(ctx context.Context, l *keyList) error {
 	return missingKey(ctx, k.rt, l.table, m.referenced, l.fk, missing[first])
 }
 
-// checkGone fails if rows still reference keys that no longer exist.
+// checkRemoved fails if rows still reference keys that no longer exist.
 func (k *keyChecks) checkGone(ctx context.Context, l *keyList) error {
 	m, err := k.mapper(ctx, l.fk)
 	if err != nil {
@@ -401,7 +399,7 @@ func (k *keyChecks) checkGone(ctx context.Context, l *keyList) error {
 	return k.refuse(ctx, m, gone)
 }
 
-// refuse fails if a row references one of the keys, which are values of the referenced columns.
+// checkUnreferenced fails if a row references one of the keys, which are values of the referenced columns.
 func (k *keyChecks) refuse(ctx context.Context, m *KeyMapper, keys [][]types.Datum) error {
 	r, err := newReferencing(k.rt, m)
 	if err != nil {

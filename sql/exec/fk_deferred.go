@@ -13,14 +13,13 @@ import (
 	"github.com/cairndb/cairn/txn"
 )
 
-// Deferred is what a transaction owes to constraints that are checked at its end: keys, as
-// statements left them. Each is looked up anew when it is checked, so that it doesn't
-// matter what became of the rows since. The zero value owes nothing. It belongs to one
-// session.
+// Deferred holds a transaction's pending checks of deferred constraints, as lists of keys. Each key is looked up again
+// when it is checked, so later changes to the rows need not be tracked. The zero value has no pending checks. A
+// Deferred belongs to one session and is not safe for concurrent use.
 type Deferred struct {
 	modes  modes
 	lists  []*keyList
-	bytes  int64 // taken from memory
+	bytes  int64 // charged to memory
 	memory *Memory
 }
 
@@ -57,7 +56,7 @@ func (d *Deferred) RollbackTo(s DeferredSavepoint) {
 	d.modes, d.lists, d.bytes = s.modes, s.lists, s.bytes
 }
 
-// Set is SET CONSTRAINTS for constraints with some OIDs; nil: all.
+// Set executes SET CONSTRAINTS for the constraints with the given OIDs, or for all constraints if the list is nil.
 func (d *Deferred) Set(constraints []catalog.ID, isDeferred bool) {
 	m := immediate
 	if isDeferred {
@@ -76,7 +75,7 @@ func (d *Deferred) Set(constraints []catalog.ID, isDeferred bool) {
 	}
 }
 
-// defers reports whether a constraint waits for the transaction's end.
+// defers reports whether a list's constraint is currently deferred to the end of the transaction.
 func (d *Deferred) defers(l *keyList) bool {
 	id, deferrable, initially := l.constraint()
 	if d == nil || !deferrable {
@@ -89,7 +88,7 @@ func (d *Deferred) defers(l *keyList) bool {
 	return m == deferred || m == asDeclared && initially
 }
 
-// add keeps a list for the transaction's end.
+// add queues a list of keys to be checked at the end of the transaction.
 func (d *Deferred) add(m *Memory, l *keyList) error {
 	bytes := int64(len(l.keys)) * int64(64+len(l.columns())*32)
 	if err := m.Grow(bytes); err != nil {
@@ -101,22 +100,22 @@ func (d *Deferred) add(m *Memory, l *keyList) error {
 	return nil
 }
 
-// IsEmpty reports whether nothing is owed.
+// IsEmpty reports whether no checks are pending.
 func (d *Deferred) IsEmpty() bool { return len(d.lists) == 0 }
 
-// Owes reports whether something is to be checked that a table is part of.
+// HasPending reports whether writes to a table have left checks pending.
 func (d *Deferred) Owes(table catalog.ID) bool {
 	return slices.ContainsFunc(d.lists, func(l *keyList) bool { return l.table.ID == table })
 }
 
-// Forget gives up what is owed, and returns to how constraints were declared.
+// Reset discards the pending checks and undoes SET CONSTRAINTS.
 func (d *Deferred) Forget() {
 	d.memory.Shrink(d.bytes)
 	*d = Deferred{}
 }
 
-// Check checks what is owed to constraints that no longer wait, or with all to any. The
-// errors are those of a statement: 23503, 23505.
+// Check runs the pending checks of the constraints that are no longer deferred, or all pending checks if all is set. It
+// reports a violation as a statement would, with SQLSTATE 23503 or 23505.
 func (d *Deferred) Check(ctx context.Context, env *Env, all bool) error {
 	if len(d.lists) == 0 {
 		return nil
@@ -147,7 +146,7 @@ func (d *Deferred) Check(ctx context.Context, env *Env, all bool) error {
 	return nil
 }
 
-// renew returns the list for its constraint as it is now, nil if that was dropped.
+// renew returns a copy of the list that refers to the current descriptors, or nil if the constraint has been dropped.
 func (l *keyList) renew(ctx context.Context, r catalog.Resolver) (*keyList, error) {
 	found, err := r.RelationByID(ctx, l.table.ID)
 	if err != nil {
@@ -189,7 +188,7 @@ func (l *keyList) constraint() (id catalog.ID, deferrable, initially bool) {
 	return l.fk.OID, l.fk.Deferrable, l.fk.InitiallyDeferred
 }
 
-// columns are those whose values the list's keys are, in its table.
+// columns returns the columns of l.table whose values form the list's keys.
 func (l *keyList) columns() []catalog.ColumnID {
 	switch {
 	case l.unique != nil:
@@ -204,7 +203,7 @@ func (l *keyList) columns() []catalog.ColumnID {
 	return l.fk.Columns
 }
 
-// check checks a list now.
+// check checks a list of keys immediately.
 func (k *keyChecks) check(ctx context.Context, l *keyList) error {
 	switch {
 	case l.unique != nil:
@@ -215,7 +214,7 @@ func (k *keyChecks) check(ctx context.Context, l *keyList) error {
 	return k.checkPresent(ctx, l)
 }
 
-// checkOrDefer checks a list, unless its constraint waits for the transaction's end.
+// checkOrDefer checks a list of keys, or queues it if its constraint is deferred.
 func (k *keyChecks) checkOrDefer(ctx context.Context, l *keyList) error {
 	if d := k.rt.env.Deferred; d.defers(l) {
 		return d.add(k.rt.env.Memory, l)
@@ -223,8 +222,7 @@ func (k *keyChecks) checkOrDefer(ctx context.Context, l *keyList) error {
 	return k.check(ctx, l)
 }
 
-// claimed notes a new entry of a deferrable unique constraint, whose index takes several of
-// a key.
+// addUnique queues the check of a new entry of a deferrable unique constraint, whose index accepts duplicates.
 func (k *keyChecks) claimed(t *catalog.Table, l *rowenc.Layout, row []types.Datum) error {
 	for _, c := range l.Index.Columns {
 		if row[c.Column-1].Null && !l.Index.NullsNotDistinct {
@@ -244,9 +242,9 @@ func (k *keyChecks) claimed(t *catalog.Table, l *rowenc.Layout, row []types.Datu
 	return k.add(list, row, list.columns())
 }
 
-// checkUnique fails where an index has two entries of a key. The key's name without the
-// rest of an entry, under which nothing is stored, is locked first: so another transaction
-// with the same key has ended, or waits.
+// checkUnique fails if the index has two entries for one of the keys. Below SERIALIZABLE it first locks the key's
+// prefix, under which nothing is stored, so that any other transaction that checks the same key has either ended or
+// must wait.
 func (k *keyChecks) checkUnique(ctx context.Context, l *keyList) error {
 	layout := rowenc.NewLayout(l.table, l.unique)
 	prefixes := make([][]byte, len(l.keys))

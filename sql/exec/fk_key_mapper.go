@@ -167,7 +167,7 @@ func (m *KeyMapper) ReferencedKey(values []types.Datum) ([]byte, error) {
 	return key, err
 }
 
-// ownKey is ReferencedKey for values of the referenced columns.
+// ownKey is like ReferencedKey for values of the referenced columns.
 func (m *KeyMapper) ownKey(values []types.Datum) ([]byte, error) {
 	for i, at := range m.order {
 		m.scratch[i] = values[at]

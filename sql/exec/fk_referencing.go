@@ -14,15 +14,15 @@ import (
 	"github.com/cairndb/cairn/sql/types"
 )
 
-// referencing finds the rows of a table that refer to keys by a constraint:
-// through an index that begins with its columns, or by reading the table.
+// referencing finds the rows that reference given keys through a foreign key. It uses an index that begins with the
+// constraint's columns if there is one, and otherwise scans the table.
 type referencing struct {
 	rt      *runtime
 	table   *catalog.Table
 	fk      *catalog.ForeignKey
 	mapper  *KeyMapper
 	layout  *rowenc.Layout // of the index that is read
-	order   []int          // of the index's first columns in the constraint's; nil: all is read
+	order   []int          // result of keyOrder; nil if the whole table is scanned
 	decoder *rowenc.Decoder
 	row     []types.Datum
 	ids     []catalog.ColumnID
@@ -51,8 +51,8 @@ func newReferencing(rt *runtime, m *KeyMapper) (*referencing, error) {
 	return r, err
 }
 
-// keyOrder returns where in columns the index's first columns are, nil if they
-// are others.
+// keyOrder returns the position in columns of each of the index's leading columns, or nil if the index does not begin
+// with these columns.
 func keyOrder(ix *catalog.Index, columns []catalog.ColumnID) []int {
 	if len(ix.Columns) < len(columns) {
 		return nil
@@ -121,8 +121,7 @@ func (r *referencing) findEqual(
 		return r.findInAll(ctx, wanted, r.encode, r.encode, lock, each)
 	}
 	isPrimary := r.layout.Index.ID == r.table.Primary.ID
-	// Rows that came after the snapshot count, too. Where they are to be changed,
-	// locking them tells.
+	// Rows committed after the snapshot count too. If the rows are to be modified, locking them detects such rows.
 	f := fetcher{rt: r.rt, table: r.table, account: account{rt: r.rt}, latest: lock == kvpb.LockNone || !isPrimary}
 	defer f.close()
 	if isPrimary {

@@ -11,7 +11,7 @@ import (
 
 var (
 	hashSeed = maphash.MakeSeed()
-	// shortSeed keeps others from choosing short strings that collide.
+	// shortSeed prevents an attacker from choosing short strings that collide.
 	shortSeed = maphash.String(hashSeed, "")
 )
 
@@ -25,7 +25,7 @@ func mix(h, v uint64) uint64 {
 	return h ^ h>>32
 }
 
-// floatBits makes equal floats (0 and -0, all NaNs) the same bits.
+// floatBits returns the same bits for floats that compare equal: 0 and -0, and all NaNs.
 func floatBits(f float64) uint64 {
 	switch {
 	case f == 0:
@@ -42,7 +42,7 @@ const (
 	oidJSONB  types.OID = 3802
 )
 
-// hashText hashes a string; short ones, as flags and codes are, without a call.
+// hashText hashes a string. Short strings, such as flags and codes, are hashed inline.
 func hashText(s string) uint64 {
 	if len(s) > 8 {
 		return maphash.String(hashSeed, s)
@@ -54,8 +54,8 @@ func hashText(s string) uint64 {
 	return mix(shortSeed, h)
 }
 
-// hashDatum hashes a value that is not NULL; equal values hash alike. scratch
-// is for the encoding of those that need one.
+// hashDatum hashes a non-NULL value so that equal values have equal hashes. scratch is a buffer for the types that are
+// hashed by their key encoding.
 func hashDatum(t *types.T, d types.Datum, scratch []byte) (uint64, []byte) {
 	switch t.Family {
 	case types.BoolFamily, types.IntFamily:
@@ -83,18 +83,18 @@ func hashDatum(t *types.T, d types.Datum, scratch []byte) (uint64, []byte) {
 			return hashText(d.S), scratch
 		}
 	}
-	if t.OID == oidJSONB || t.Elem != nil && t.Elem.OID == oidJSONB { // Their keys are made from a tree.
+	// Their key encoding would have to parse the document.
+	if t.OID == oidJSONB || t.Elem != nil && t.Elem.OID == oidJSONB {
 		return types.HashTo(0, t, d), scratch
 	}
 	key, err := rowenc.AppendKey(scratch[:0], t, d, false)
-	if err != nil { // a type without an order, as in an array of json
+	if err != nil { // a type without an ordering, such as an array of json
 		return 0, scratch
 	}
 	return maphash.Bytes(hashSeed, key), key
 }
 
-// hashColumn mixes a column's values at r into hashes, which it numbers as r
-// does.
+// hashColumn mixes a column's values at r into hashes, where hashes[n] belongs to row n of r.
 func hashColumn(v *vector.Vector, r rows, hashes []uint64, scratch []byte) []byte {
 	switch k := kindOf(v.Type); {
 	case k == intKind && !v.HasNulls:
@@ -151,7 +151,7 @@ func hashColumn(v *vector.Vector, r rows, hashes []uint64, scratch []byte) []byt
 	return scratch
 }
 
-// equalDatums reports whether two values that are not NULL are equal.
+// equalDatums reports whether two non-NULL values are equal.
 func equalDatums(t *types.T, a, b types.Datum) bool {
 	switch t.Family {
 	case types.BoolFamily, types.IntFamily:
@@ -195,7 +195,7 @@ func equalStored(v *vector.Vector, i int, c *storedColumn, j int) bool {
 	return types.Compare(c.t, v.Datum(i), c.datum(j)) == 0
 }
 
-// equalRow reports whether the vectors have at position i the values of a store's row.
+// equalRow reports whether the values at position i of columns equal a row of a store.
 func equalRow(columns []*vector.Vector, i int, s *rowStore, row int) bool {
 	for c, v := range columns {
 		if !equalStored(v, i, &s.columns[c], row) {
@@ -205,16 +205,15 @@ func equalRow(columns []*vector.Vector, i int, s *rowStore, row int) bool {
 	return true
 }
 
-// hashTable finds rows of a store by some of its columns, the keys. Rows with
-// equal keys are chained, the oldest first. Its memory is accounted with the
-// store's.
+// hashTable indexes the rows of a store by some key columns. Rows with equal keys are chained in insertion order. Its
+// memory is charged to the store.
 type hashTable struct {
 	store   *rowStore
 	keys    []int // columns of store
 	buckets []int32
 	hashes  []uint64 // by row
-	next    []int32  // by row: the next of the bucket + 1
-	last    []int32  // by bucket: the last of its chain + 1
+	next    []int32  // by row: the next row of the bucket + 1
+	last    []int32  // by bucket: the last row of its chain + 1
 	scratch []byte
 	batch   [vector.Size]uint64
 }
@@ -285,8 +284,7 @@ func (h *hashTable) growBuckets() {
 	}
 }
 
-// first returns the first row whose keys equal those at position i of keys, -1
-// if there is none; following the next ones.
+// first returns the first row whose key equals position i of keys, or -1. following returns the further matches.
 func (h *hashTable) first(keys []*vector.Vector, i int, hash uint64) int32 {
 	if len(h.buckets) == 0 {
 		return -1
@@ -318,8 +316,8 @@ func (h *hashTable) match(keys []*vector.Vector, i int, hash uint64, link int32)
 	return -1
 }
 
-// findOrAdd returns the row whose keys equal those at position i, appending
-// one made of columns if there is none.
+// findOrAdd returns the row whose key equals position i of keys. If there is none, it appends position i of columns as
+// a new row.
 func (h *hashTable) findOrAdd(keys, columns []*vector.Vector, i int, hash uint64) (row int, added bool) {
 	if found := h.first(keys, i, hash); found >= 0 {
 		return int(found), false
@@ -329,7 +327,7 @@ func (h *hashTable) findOrAdd(keys, columns []*vector.Vector, i int, hash uint64
 	return h.store.length - 1, true
 }
 
-// pick returns the vectors at positions, in dst's memory.
+// pick returns the batch's vectors at the given positions, reusing dst.
 func pick(dst []*vector.Vector, b *vector.Batch, positions []int) []*vector.Vector {
 	dst = dst[:0]
 	for _, p := range positions {

@@ -10,19 +10,21 @@ import (
 	"github.com/cairndb/cairn/sql/vector"
 )
 
-// sieve drops most of a scan's rows that a hash join above would find no match for: before their
-// other columns are decoded, and before they leave their node. It is a Bloom filter of one integer key
-// of the join's right side, with three bits of one word for a value (Lang et al.,
-// "Performance-Optimal Filtering", VLDB 2019). It is the same on all nodes, and immutable.
+// bloomFilter is a runtime join filter. A hash join builds it from one integer key of its build (right) side and passes
+// it to the scan below its probe (left) side. The scan then drops most rows that cannot match before it decodes their
+// other columns or sends them over the network.
+//
+// It is a register-blocked Bloom filter that sets three bits of one 64-bit word per key (Lang et al.,
+// "Performance-Optimal Filtering", VLDB 2019). It is immutable, and its hash function is the same on all nodes.
 type sieve struct {
-	Column int    `json:"column"` // among the scan's
-	Words  []byte `json:"words"`  // a power of two of them, of 8 bytes each
+	Column int    `json:"column"` // position among the scan's columns
+	Words  []byte `json:"words"`  // 8-byte words; the length is a power of two
 }
 
 const (
-	// minSievedRows is how many rows a scan must be expected to yield to get sieves.
+	// minBloomFilterRows is the estimated number of rows from which a scan gets Bloom filters.
 	minSievedRows = 2 * vector.Size
-	// maxSieveKeys bounds a sieve by what a processor's caches hold, at one to two bytes a key.
+	// maxBloomFilterKeys keeps a Bloom filter within the processor's caches, at one to two bytes per key.
 	maxSieveKeys = 1 << 20
 )
 
@@ -40,7 +42,7 @@ func (s *sieve) place(key int64) (word []byte, mask uint64) {
 	return s.Words[int(h>>16)&(len(s.Words)-8):], 1<<(h>>58) | 1<<(h>>52&63) | 1<<(h>>46&63)
 }
 
-// sift returns those of r whose values in v may have a match, in dst's memory.
+// apply returns the rows of r whose value in v may have a match, reusing dst.
 func (s *sieve) sift(v *vector.Vector, r rows, dst []int32) (rows, []int32) {
 	kept := slices.Grow(dst[:0], r.n)
 	for n := range r.n {
@@ -52,13 +54,14 @@ func (s *sieve) sift(v *vector.Vector, r rows, dst []int32) (rows, []int32) {
 	return rows{kept, len(kept)}, kept
 }
 
-// sievedColumn is a column of a scan that a join compares with one of its right side.
+// bloomColumn is a scan column that a hash join compares with a column of its right side.
 type sievedColumn struct {
 	scan          *scan
 	column, right int
 }
 
-// sievedColumns returns what a hash join makes sieves for, once its sides are built.
+// bloomColumns returns the columns for which a hash join should build Bloom filters. Both of its inputs must have been
+// compiled.
 func (b *builder) sievedColumns(n *plan.Join, j *hashJoin) (all []sievedColumn) {
 	dropsLeft := n.Kind == plan.Inner || n.Kind == plan.Semi || n.Kind == plan.Right
 	if !dropsLeft || n.NullEqual || b.volatile || 2*n.Rows > n.Left.Estimated().Rows {
@@ -79,8 +82,8 @@ func (b *builder) sievedColumns(n *plan.Join, j *hashJoin) (all []sievedColumn) 
 	return all
 }
 
-// sourceOf returns the scan that a column comes from, if rows that it leaves out are only missed
-// as the rows of n with their values; otherwise nil.
+// sourceOf returns the scan that produces a column of n, provided that dropping the scan's rows with some value only
+// removes the rows of n that have this value. Otherwise it returns nil.
 func sourceOf(n plan.Node, id plan.ColumnID) *plan.Scan {
 	if !slices.Contains(n.Output(), id) {
 		return nil
@@ -105,7 +108,8 @@ func sourceOf(n plan.Node, id plan.ColumnID) *plan.Scan {
 	return nil
 }
 
-// handDownSieves is for a join that has all of its right side, and has not asked its left one yet.
+// pushDownBloomFilters builds the Bloom filters and passes them to their scans. The join must have its whole right side
+// in memory, and must not have read from its left side yet.
 func (j *hashJoin) handDownSieves() {
 	for _, c := range j.sieved {
 		if keys := j.store.columns[c.right].ints; len(keys) <= maxSieveKeys &&

@@ -50,7 +50,7 @@ func (b *builder) join(n *plan.Join) (Operator, schema, error) {
 		return j, out, nil
 	}
 	if (n.Kind == plan.Semi || n.Kind == plan.Anti) && len(n.On) == 0 {
-		p.right = nil // nobody looks at them
+		p.right = nil // the right columns are never read
 	}
 	base := storedJoin{
 		kind: n.Kind, left: left, right: right, pairs: p, nullEqual: n.NullEqual,
@@ -101,10 +101,10 @@ func demandOnRight(n *plan.Join, left demand) demand {
 	case n.Lateral || n.Method == plan.Merge:
 		return left
 	}
-	return nil // It is stored before the first row is joined.
+	return nil // The right input is read completely before the first row is joined.
 }
 
-// storedJoin is what joins share that keep rows of the right side.
+// storedJoin is the state shared by the hash and merge joins, which buffer rows of the right input.
 type storedJoin struct {
 	kind                 plan.JoinKind
 	left, right          Operator
@@ -115,42 +115,41 @@ type storedJoin struct {
 	keys                 []*vector.Vector
 }
 
-// hashJoin looks up each left row in a hash table of the right side. Without
-// equal columns it is the nested loop over all pairs.
+// hashJoin builds a hash table of the right input and probes it with each left row. Without equality columns it is a
+// nested loop join.
 //
-// Where the right side doesn't fit in memory, both sides are put apart on disk by
-// their equal columns, and one partition is joined after the other. What can't be put
-// apart is joined in blocks: the left side passes by each part of the right side that
-// fits.
+// If the right input does not fit in memory, both inputs are spilled into partitions by the hash of the equality
+// columns, and the partitions are joined one after the other (Grace hash join). Rows that cannot be partitioned are
+// joined by a block nested loop, which reads the left input once for each block of the right input that fits in memory.
 type hashJoin struct {
 	storedJoin
 	rt       *runtime
 	store    *rowStore
-	table    *hashTable // nil: all pairs are candidates
+	table    *hashTable // nil if all pairs are candidates
 	built    bool
-	nullRows []int32 // right rows with a NULL key, of a null-aware join
+	nullRows []int32 // right rows with a NULL key, in a null-aware join
 	input    *vector.Batch
 	hashes   []uint64
-	row      int   // of input
-	next     int32 // the next candidate of row; -1: the row is done
-	begun    bool  // next is of row
+	row      int   // current row of input
+	next     int32 // next candidate for row, or -1 if there is none
+	begun    bool  // next has been initialized for row
 	nullAt   int
-	lone     int // the next right row to be tried as unmatched
+	lone     int // next right row to examine for being unmatched
 	drained  bool
-	// firstDecides: one candidate is enough to know that the row has a match.
+	// firstDecides is set if one candidate is enough to know that the row has a match.
 	firstDecides bool
 	rest         *partitions
 	blocks       blocks
-	peak         int64 // bytes
+	peak         int64 // in bytes
 	rightSchema  schema
 	sieved       []sievedColumn
-	spilled      bool // the right side has not fitted in memory
+	spilled      bool // the right input did not fit in memory
 }
 
-// blocks is the state of a join whose right side comes in blocks.
+// blocks is the state of the block nested loop.
 type blocks struct {
 	active bool
-	// ahead are the right rows that come next; nil: the present block is the last.
+	// ahead is the first batch of the next block, or nil if the current block is the last.
 	ahead   *vector.Batch
 	left    *run
 	reader  *runReader
@@ -174,7 +173,7 @@ func (j *hashJoin) reset() {
 	j.peak, j.spilled = 0, false
 }
 
-// clear forgets the right rows, so that others can be joined.
+// clear discards the right rows in memory, before the next block or partition is read.
 func (j *hashJoin) clear() {
 	j.peak = max(j.peak, j.store.account.used)
 	j.store.reset()
@@ -186,8 +185,8 @@ func (j *hashJoin) clear() {
 	j.marks, j.pairs.marks = nil, nil
 }
 
-// nextRight and nextLeft return the next rows of a side: of the inputs at first, then of
-// one partition after the other.
+// nextRight and nextLeft return the next rows of a side: first from the input, and then from the current spilled
+// partition.
 func (j *hashJoin) nextRight(ctx context.Context) (*vector.Batch, error) {
 	if b := j.blocks.ahead; b != nil {
 		j.blocks.ahead = nil
@@ -221,7 +220,8 @@ func (j *hashJoin) leftInput(ctx context.Context) (*vector.Batch, error) {
 	return j.left.Next(ctx)
 }
 
-// build reads the right side as far as there is memory for it.
+// build reads the right side into memory. If it does not fit, build partitions the inputs or stops at the end of a
+// block.
 func (j *hashJoin) build(ctx context.Context) error {
 	for {
 		b, err := j.nextRight(ctx)
@@ -276,7 +276,7 @@ func (j *hashJoin) build(ctx context.Context) error {
 	return nil
 }
 
-// putApart puts both sides apart by their hashes and goes on to the first partition.
+// partitionInputs spills both sides into hash partitions and advances to the first partition.
 func (j *hashJoin) putApart(ctx context.Context) error {
 	j.rest.active = true
 	if err := j.rest.sides[rightSide].write(j.store, j.table.hashes, j.rest.current.depth); err != nil {
@@ -306,7 +306,8 @@ func (j *hashJoin) putApart(ctx context.Context) error {
 	return err
 }
 
-// endBlock ends a block of the right side, before which the left side is going to pass.
+// endBlock ends a block of the right side. If another block follows, it saves the left side so that it can be read
+// again.
 func (j *hashJoin) endBlock(ctx context.Context) error {
 	ahead, err := j.nextRight(ctx)
 	if err != nil {
@@ -321,7 +322,7 @@ func (j *hashJoin) endBlock(ctx context.Context) error {
 	return nil
 }
 
-// keepLeft writes the left side to disk, to be read once for each block.
+// keepLeft spills the left side, to be read once for each block.
 func (j *hashJoin) keepLeft(ctx context.Context) error {
 	k := &j.blocks
 	ts := j.rest.typesOf(leftSide)
@@ -373,7 +374,7 @@ func (j *hashJoin) endBlocks() {
 	j.pairs.leftMarks = nil
 }
 
-// advance goes on to the next block or partition; false if there is none.
+// advance moves to the next block or partition. It returns false if there is none.
 func (j *hashJoin) advance() (bool, error) {
 	if j.blocks.ahead != nil {
 		j.clear()
@@ -387,7 +388,7 @@ func (j *hashJoin) advance() (bool, error) {
 	return more, err
 }
 
-// prepare makes the join ready for left rows, unless it is.
+// prepare builds the hash table if that has not been done yet, so that left rows can be probed.
 func (j *hashJoin) prepare(ctx context.Context) error {
 	if j.built {
 		return nil
@@ -455,9 +456,9 @@ func (j *hashJoin) startBatch(b *vector.Batch) {
 	}
 }
 
-// addCandidates adds pairs until there is no room or the batch is done.
+// addCandidates adds candidate pairs until the output is full or the left batch is finished.
 func (j *hashJoin) addCandidates() (done bool) {
-	// One match of an earlier block says all about a row of these.
+	// In a semi or anti join, a match in an earlier block decides the row.
 	decided := j.pairs.leftMarks != nil && (j.kind == plan.Semi || j.kind == plan.Anti)
 	for ; j.row < j.input.Length; j.row++ {
 		if decided && !j.begun && j.pairs.hasMatched(j.row) {
@@ -514,7 +515,7 @@ func (j *hashJoin) following(i int) int32 {
 	return j.table.following(j.keys, i, j.hashes[j.row], j.next)
 }
 
-// unmatched returns right rows that no left row matched, nil at the end.
+// unmatched returns the next right rows that no left row matched, or nil at the end.
 func (j *hashJoin) unmatched() *vector.Batch {
 	if j.kind != plan.Right && j.kind != plan.Full {
 		return nil
@@ -527,7 +528,7 @@ func (j *hashJoin) unmatched() *vector.Batch {
 	return j.pairs.flushLone()
 }
 
-// details are EXPLAIN ANALYZE's lines about the right side.
+// details returns EXPLAIN ANALYZE's lines about the hash table.
 func (j *hashJoin) details() []string {
 	if j.table == nil {
 		return nil
@@ -544,7 +545,7 @@ func (j *hashJoin) Close() error {
 	return err
 }
 
-// lateralJoin runs its right side anew for each left row.
+// lateralJoin reruns its right input for each left row.
 type lateralJoin struct {
 	rt          *runtime
 	left, right Operator

@@ -10,8 +10,8 @@ import (
 	"github.com/cairndb/cairn/sql/vector"
 )
 
-// indexJoin fetches the rows that its input's rows name by their primary keys.
-// What it reads stands in its batches where the input's row stands.
+// indexJoin fetches table rows by the primary keys in its input. Each fetched row has the same position in the output
+// batch as its input row.
 type indexJoin struct {
 	*lookUps
 	node      *plan.IndexJoin
@@ -19,8 +19,8 @@ type indexJoin struct {
 	keep      []int
 	filter    []scalar
 	columns   []*vector.Vector
-	batch     *vector.Batch // of the input, while some of its rows are still to be read
-	found     int           // rows of batch
+	batch     *vector.Batch // current input batch, while some of its rows remain to be fetched
+	found     int           // number of rows of batch that were fetched
 	selection []int32
 	passed    []int32
 	out       vector.Batch
@@ -82,7 +82,8 @@ func (j *indexJoin) Next(ctx context.Context) (*vector.Batch, error) {
 	}
 }
 
-// read fetches the next rows of the batch, up to vector.MaxBytes, and decodes them at the places of its rows.
+// read fetches the next rows for the batch, up to vector.MaxBytes, and decodes them at the positions of their input
+// rows.
 func (j *indexJoin) read(ctx context.Context) error {
 	b := j.batch
 	j.selection = j.selection[:0]
@@ -114,14 +115,13 @@ func (j *indexJoin) read(ctx context.Context) error {
 	return nil
 }
 
-// lookupJoin looks up entries of an index for each row of its input, and keeps
-// the input's order where that matters.
+// lookupJoin looks up index entries for each input row. It preserves the input order if that matters.
 type lookupJoin struct {
 	*lookUps
 	decoder *rowenc.Decoder
 	pairs   *pairs
-	batch   *vector.Batch // of the input
-	next    int           // its row whose candidates are being added
+	batch   *vector.Batch // current input batch
+	next    int           // row of batch whose candidates are being added
 }
 
 func (b *builder) lookupJoin(n *plan.LookupJoin) (Operator, schema, error) {
@@ -167,8 +167,7 @@ func (j *lookupJoin) Next(ctx context.Context) (*vector.Batch, error) {
 	}
 }
 
-// add adds candidates until there is no room for more, or reports that all of
-// the batch's are added.
+// add adds candidate pairs until the output is full. It reports whether the input batch is finished.
 func (j *lookupJoin) add(ctx context.Context) (done bool, err error) {
 	for bytes := 0; ; j.pass() {
 		entry, upTo, err := j.peek(ctx)

@@ -16,35 +16,35 @@ import (
 	"github.com/cairndb/cairn/sql/vector"
 )
 
-// lookUps finds the entries of an index that begin with what the rows of an input say:
+// lookupReader finds, for each input row, the index entries that begin with the row's lookup key:
 //
-//	nextBatch → peek, pass, peek, pass, … until the batch has no more entries → nextBatch
+//	nextBatch → peek, advance, peek, advance, … until the batch has no more entries → nextBatch
 //
-// Where there are many rows, and their order doesn't matter, it gathers tens of thousands and goes
-// through them in the order of the index: one look-up then finds the file and often the block where
-// the last one has left them (MySQL's Batched Key Access). The next entries are read while these are used.
+// If there are many input rows and their order does not matter, it buffers tens of thousands and looks them up in index
+// order (batched key access). Each lookup then lands in the same SSTable as the previous one, and often in the same
+// block. The next entries are prefetched while the current ones are consumed.
 type lookUps struct {
 	input    paced
 	rt       *runtime
 	layout   *rowenc.Layout
-	key      []scalar // a row with a NULL there finds nothing
+	key      []scalar // a row with a NULL in its key matches nothing
 	fetcher  fetcher
-	locker   *rowLocker // of locking look-ups in a secondary index
-	anyOrder bool       // see inAnyOrder
+	locker   *rowLocker // set for locking lookups in a secondary index
+	anyOrder bool       // see allowAnyOrder
 
-	taken int    // rows of the input since Open
-	ended bool   // it has no more
-	call  uint64 // of the query, that it is noted as reading for, + 1
-	// gathered rows are yielded as out, in order.
+	taken int    // input rows read since Open
+	ended bool   // the input is exhausted
+	call  uint64 // runtime.calls + 1 when last added to runtime.reading
+	// gathered buffers the input rows. They are returned through out, in the sequence given by order.
 	gathered *rowStore
 	order    []int32
 	out      vector.Batch
-	// first and end are the current batch's rows, as the fetcher's origins count them.
+	// [first, end) are the rows of the current batch, numbered like the fetcher's origins.
 	first, end int
 	page       []kvpb.KeyValue
 	at         int
 
-	wanted  []keySpan // by each row; without a start: nothing
+	wanted  []keySpan // span to read for each row; start is nil if there is none
 	spans   []keySpan
 	origins []int32
 	vectors []*vector.Vector
@@ -52,10 +52,10 @@ type lookUps struct {
 }
 
 const (
-	// gatherAfter is after how many rows gathering begins, gatherBytes how much is gathered at most.
+	// gatherAfter is the number of input rows after which buffering begins, and gatherBytes bounds the buffer.
 	gatherAfter = vector.Size / 4
 	gatherBytes = 16 << 20
-	// lookUpBytes is the memory of a look-up beside its key and row.
+	// lookupBytes is the memory of a lookup in addition to its key and row.
 	lookUpBytes = 112
 )
 
@@ -103,7 +103,7 @@ func (l *lookUps) nextBatch(ctx context.Context) (*vector.Batch, error) {
 	return &l.out, nil
 }
 
-// gather takes in as many rows as it may keep.
+// gather buffers as many input rows as the memory budget allows, and starts their lookups.
 func (l *lookUps) gather(ctx context.Context) error {
 	rows := l.gathered
 	rows.reset()
@@ -126,8 +126,8 @@ func (l *lookUps) gather(ctx context.Context) error {
 	return nil
 }
 
-// sort sets order by the first bytes in which the wanted keys differ, which is close enough: they
-// fit into one number with the row's.
+// sort orders the rows approximately, by the first bytes in which their keys differ. These bytes and the row number fit
+// in one integer, which is fast to sort.
 func (l *lookUps) sort() {
 	var shared []byte
 	for _, w := range l.wanted {
@@ -151,7 +151,7 @@ func (l *lookUps) sort() {
 	}
 }
 
-// take returns the input's next batch, and adds what its rows look up to wanted.
+// take returns the next input batch, and appends the spans of its rows to wanted.
 func (l *lookUps) take(ctx context.Context) (b *vector.Batch, keyBytes int, err error) {
 	if !l.ended {
 		b, err = l.input.Next(ctx)
@@ -170,7 +170,7 @@ func (l *lookUps) take(ctx context.Context) (b *vector.Batch, keyBytes int, err 
 	if free := cap(l.wanted) - len(l.wanted); free < b.Length {
 		l.wanted = slices.Grow(l.wanted, max(b.Length, len(l.wanted)))
 	}
-	all := make([]byte, 0, 24*b.Length) // not used again: the transaction keeps keys
+	all := make([]byte, 0, 24*b.Length) // never reused, because the transaction retains keys
 	for n := range b.Length {
 		var w keySpan
 		if i := b.Row(n); !anyNull(l.vectors, i) {
@@ -191,7 +191,7 @@ func (l *lookUps) take(ctx context.Context) (b *vector.Batch, keyBytes int, err 
 	return b, keyBytes, nil
 }
 
-// start has what is wanted fetched.
+// start passes the wanted spans to the fetcher.
 func (l *lookUps) start() {
 	l.spans, l.origins = slices.Grow(l.spans[:0], len(l.wanted)), slices.Grow(l.origins[:0], len(l.wanted))
 	for i, w := range l.wanted {
@@ -206,8 +206,8 @@ func (l *lookUps) start() {
 	l.first, l.end, l.page, l.at = 0, 0, nil, 0
 }
 
-// peek returns the next entry, and for which of the current batch's rows it is; nil and the number
-// of these where they have no more.
+// peek returns the next entry and the row of the current batch that it belongs to. If the batch has no more entries, it
+// returns nil and the number of rows in the batch.
 func (l *lookUps) peek(ctx context.Context) (entry *kvpb.KeyValue, n int, err error) {
 	for l.at == len(l.page) && len(l.fetcher.spans) > 0 {
 		if err := l.nextPage(ctx); err != nil {
@@ -220,7 +220,7 @@ func (l *lookUps) peek(ctx context.Context) (entry *kvpb.KeyValue, n int, err er
 	return &l.page[l.at], int(l.fetcher.origin[l.at]) - l.first, nil
 }
 
-// pass goes past the entry that peek has returned.
+// advance moves past the entry that peek returned.
 func (l *lookUps) pass() { l.at++ }
 
 func (l *lookUps) nextPage(ctx context.Context) (err error) {

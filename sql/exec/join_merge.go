@@ -7,24 +7,24 @@ import (
 	"github.com/cairndb/cairn/sql/vector"
 )
 
-// mergeJoin joins two inputs that are sorted by their equal columns (rising,
-// NULLs last): it holds the right rows of one key at a time, the group.
+// mergeJoin joins two inputs that are sorted by their equality columns, ascending with NULLs last. It buffers the right
+// rows of one key at a time, called the group.
 //
 //	left   1 2 2 5        right group  {1} → {2,2,2} → {4} → {5}
 type mergeJoin struct {
 	storedJoin
 	group      *spool
-	key        *rowStore // the group's values of the equal columns
+	key        *rowStore // the group's values of the equality columns
 	picked     []int32
-	input      *vector.Batch // left
+	input      *vector.Batch // current left batch
 	row        int
 	rightBatch *vector.Batch
 	rightRow   int
 	rightDone  bool
 	hasGroup   bool
-	next       int // candidate in the group for row
+	next       int // next candidate in the group for row
 	lone       int
-	leaving    bool // the group's unmatched rows are being added
+	leaving    bool // the group's unmatched rows are being emitted
 	drained    bool
 }
 
@@ -92,7 +92,7 @@ func (j *mergeJoin) nextGroup(ctx context.Context) error {
 	return j.key.charge()
 }
 
-// compare orders the left row at position i against the group.
+// compare compares the key of the left row at position i with that of the group.
 func (j *mergeJoin) compare(i int) int {
 	for k := range j.leftKeys {
 		v, c := j.input.Columns[j.leftKeys[k]], &j.key.columns[k]
@@ -100,7 +100,7 @@ func (j *mergeJoin) compare(i int) int {
 		order := 0
 		switch {
 		case ln && rn && !j.nullEqual:
-			order = -1 // no match: the left row goes by
+			order = -1 // NULLs do not match, so advance the left side
 		case ln || rn:
 			order = compareNulls(ln, rn, false)
 		default:
@@ -116,7 +116,7 @@ func (j *mergeJoin) compare(i int) int {
 func (j *mergeJoin) Next(ctx context.Context) (*vector.Batch, error) {
 	for {
 		if j.leaving {
-			// Only flushLone may follow: pairs was flushed before.
+			// The output has been flushed, so it holds only unmatched right rows from here on.
 			if out, err := j.unmatched(); out != nil || err != nil {
 				return out, err
 			}
@@ -169,8 +169,8 @@ func (j *mergeJoin) Next(ctx context.Context) (*vector.Batch, error) {
 	}
 }
 
-// add adds pairs until there is no room, the batch is done, or the group's
-// unmatched rows have to leave first.
+// add adds candidate pairs until the output is full, the left batch is finished, or the group's unmatched rows must be
+// emitted first.
 func (j *mergeJoin) add(ctx context.Context) (done bool, err error) {
 	for j.row < j.input.Length {
 		if !j.hasGroup && (!j.rightDone || j.rightBatch != nil) {
@@ -212,7 +212,7 @@ func (j *mergeJoin) add(ctx context.Context) (done bool, err error) {
 	return true, nil
 }
 
-// unmatched returns rows of the group that no left row matched, nil at the end.
+// unmatched returns the next rows of the group that no left row matched, or nil at the end.
 func (j *mergeJoin) unmatched() (*vector.Batch, error) {
 	for ; j.lone < j.group.length() && !j.pairs.full(); j.lone++ {
 		if j.marks[j.lone>>6]&(1<<(j.lone&63)) != 0 {

@@ -7,52 +7,47 @@ import (
 	"github.com/cairndb/cairn/sql/vector"
 )
 
-// pairs is the common half of all joins: it collects candidate pairs of a left
-// and a right row, tests the residual condition on them, and yields what the
-// kind of join wants. Candidates of one left row follow each other, then the
-// left row is ended, so that the left side's order is kept.
+// joinOutput is the output stage that all join algorithms share. It buffers candidate pairs of a left and a right row,
+// tests the residual condition on them, and returns the rows that the join type requires. The caller adds the
+// candidates of one left row consecutively and then ends that row, which preserves the left input's order.
 //
 //	add, add, end, add, end, … → flush → batch
 //
-// At its end a left row that an outer or anti join may have to yield by itself
-// gets a place in the batch as well, with NULLs on the right; flush selects it
-// if no candidate passed.
+// Each candidate takes one slot of the batch. In a left, full, semi or anti join, the end of a left row takes a slot as
+// well. Except in a semi join, flush selects that slot, with NULLs on the right, if no candidate passed.
 //
-// A place says at first only which rows it is of: flush copies what the condition
-// needs, and all else for the places that it lets through, column by column.
+// A slot initially holds only row numbers. flush copies the columns that the condition needs for all candidates, and
+// the other columns only for the slots that it selects.
 type pairs struct {
 	kind plan.JoinKind
 	on   []scalar
-	// unknownPasses: the only condition is the comparison of NOT IN, and a pair
-	// for which it is unknown counts as a match.
+	// unknownPasses is set if the only condition is the comparison of NOT IN, so that a NULL result counts as a match.
 	unknownPasses bool
 	left          []*vector.Vector
 	right         []*vector.Vector
-	compared      []bool       // columns of candidate that on uses
-	candidate     vector.Batch // left, right
+	compared      []bool       // which columns of candidate the condition uses
+	candidate     vector.Batch // the left columns, then the right columns
 	out           vector.Batch
 	row           vector.Batch // one candidate, see testInTurn
 	n, room       int
-	// pace decides capacity, the number of places before the next flush.
+	// pace determines capacity, the number of slots between flushes.
 	pace     pace
 	capacity int
-	// source has the left rows of all places. store, if set, has the right ones: without
-	// it who adds a candidate sets the right columns.
+	// source holds the left rows of all slots, and store their right rows. If store is nil, the caller that adds a
+	// candidate sets the right columns itself.
 	source *vector.Batch
 	store  *rowStore
-	// At each place: the left row's position in source, whether it stands for that row's
-	// end, and the right row in store, or for marking, or the left row that ends.
+	// For each slot, leftRow is the left row's position in source, and isEnd says whether the slot ends that row.
+	// rightRow is the number of a candidate's right row, or, in an end slot, the left row's number in its batch.
 	leftRow  []int32
 	isEnd    []bool
 	rightRow []int32
-	// matched says that the left row that is being added had a match in an
-	// earlier batch.
+	// matched is set if the current left row had a match in an earlier batch.
 	matched bool
-	// marks, if set, are told the right rows that matched.
+	// marks, if set, is a bitmap of the right rows that have matched.
 	marks []uint64
-	// leftMarks, if set, have the left rows that matched: the right side comes in
-	// blocks, and all left rows pass by each. leftBase is the number of the input
-	// batch's first row, lastBlock says that no other block follows.
+	// leftMarks, if set, is a bitmap of the left rows that have matched in any block of a block nested loop. leftBase
+	// is the number of the input batch's first row, and lastBlock says that no further block follows.
 	leftMarks  []uint64
 	leftBase   int
 	lastBlock  bool
@@ -61,7 +56,7 @@ type pairs struct {
 	selection  []int32
 }
 
-// pairs makes the join of two schemas and returns the schema of its batches.
+// joinOutput builds the output stage for a join of two schemas, and returns the schema of its batches.
 func (b *builder) pairs(kind plan.JoinKind, left, right schema, on []plan.Scalar) (*pairs, schema, error) {
 	both := left.plus(right)
 	before := b.effects
@@ -94,7 +89,7 @@ func (p *pairs) reset() {
 	p.empty()
 }
 
-// empty forgets all places.
+// empty discards all slots.
 func (p *pairs) empty() {
 	p.n, p.source, p.capacity = 0, nil, vector.Size
 	if p.pace.rows() < vector.Size {
@@ -103,13 +98,13 @@ func (p *pairs) empty() {
 	p.leftRow, p.isEnd, p.rightRow = p.leftRow[:0], p.isEnd[:0], p.rightRow[:0]
 }
 
-// full reports whether there is no room for another candidate or end.
+// full reports whether all slots are in use.
 func (p *pairs) full() bool { return p.n == p.capacity }
 
 // decided reports, after a flush, whether the current left row of a semi or anti join needs no more candidates.
 func (p *pairs) decided() bool { return p.matched && !p.yieldsRight() }
 
-// ensure makes room for another place in columns.
+// ensure grows columns to hold another slot.
 func (p *pairs) ensure(columns []*vector.Vector) {
 	if p.n == 0 {
 		p.room = max(p.room, 4)
@@ -134,8 +129,7 @@ func (p *pairs) add(b *vector.Batch, i int) int {
 	return p.place(b, i, false, -1)
 }
 
-// addCopied adds the pair of a left row and a row of some store, which has a number
-// among the right rows.
+// addCopied adds a candidate whose right row is copied from a store. number identifies that row in marks.
 func (p *pairs) addCopied(b *vector.Batch, i int, s *rowStore, row, number int) {
 	at := p.place(b, i, false, int32(number))
 	for c := range p.right {
@@ -154,16 +148,16 @@ func (p *pairs) place(b *vector.Batch, i int, end bool, right int32) int {
 	return at
 }
 
-// end says that all candidates of a left row were added, row n of b, at position i.
+// end records that all candidates of a left row have been added. It is row n of b, at position i.
 func (p *pairs) end(b *vector.Batch, i, n int) {
-	// Nothing depends on rows without a match where only pairs are wanted, but Semi
-	// must know where the next row begins.
+	// Inner and right joins ignore unmatched left rows. A semi join needs the slot to know where the next row begins.
 	if p.kind != plan.Inner && p.kind != plan.Right {
 		p.place(b, i, true, int32(n))
 	}
 }
 
-// fill copies the columns of places that on uses, or the others.
+// fill copies, for the slots r, the columns that the condition uses if compared is set, and otherwise the other
+// columns.
 func (p *pairs) fill(r rows, compared bool) {
 	for c, v := range p.left {
 		if p.compared[c] == compared {
@@ -182,7 +176,7 @@ func (p *pairs) fill(r rows, compared bool) {
 
 func (p *pairs) yieldsRight() bool { return p.kind != plan.Semi && p.kind != plan.Anti }
 
-// loneRight adds a right row that had no match, with NULLs on the left.
+// addUnmatchedRight adds a right row that had no match, with NULLs on the left.
 func (p *pairs) loneRight(s *rowStore, row int) {
 	p.ensure(p.candidate.Columns)
 	at := p.n
@@ -195,7 +189,7 @@ func (p *pairs) loneRight(s *rowStore, row int) {
 	p.n++
 }
 
-// flushLone yields the rows that loneRight added.
+// flushUnmatched returns the rows that addUnmatchedRight added, or nil if there are none.
 func (p *pairs) flushLone() *vector.Batch {
 	if p.n == 0 {
 		return nil
@@ -205,8 +199,8 @@ func (p *pairs) flushLone() *vector.Batch {
 	return &p.out
 }
 
-// endOfBlock notes whether row n of the left batch has had a match, and returns true if
-// it never had one and never will.
+// endOfBlock records whether row n of the left batch matched in this block. It returns true if this is the last block
+// and the row has never matched.
 func (p *pairs) endOfBlock(n int) bool {
 	if p.matched {
 		row := p.leftBase + n
@@ -284,8 +278,8 @@ func (p *pairs) test() (rows, error) {
 	return p.testInTurn()
 }
 
-// testInTurn is test for one candidate after the other. It skips the candidates that cannot change the result of a
-// semi or anti join, and drops the places from the first failing candidate on.
+// testInTurn is like test, but evaluates one candidate at a time. It skips the candidates that cannot change the result
+// of a semi or anti join, and drops the slots from the first failing candidate on.
 func (p *pairs) testInTurn() (_ rows, err error) {
 	p.passed = p.passed[:0]
 	matched := p.matched
@@ -335,7 +329,7 @@ func (p *pairs) testTogether(passed rows) (rows, error) {
 	return rows{p.passed, len(p.passed)}, nil
 }
 
-// choose selects the places that the kind of join yields.
+// choose selects the slots that the join type returns.
 func (p *pairs) choose(passed rows) {
 	p.selection = p.selection[:0]
 	next := 0
@@ -366,10 +360,10 @@ func (p *pairs) choose(passed rows) {
 	}
 }
 
-// complete makes the selected places rows of the result.
+// complete fills in the remaining columns of the selected slots.
 func (p *pairs) complete() {
 	if !p.yieldsRight() {
-		// Each left row comes once, as it is.
+		// A semi or anti join returns each left row at most once and unchanged, so nothing is copied.
 		p.out.Columns = p.source.Columns[:len(p.left)]
 		for k, i := range p.selection {
 			p.selection[k] = p.leftRow[i]

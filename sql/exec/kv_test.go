@@ -23,7 +23,7 @@ import (
 	"github.com/cairndb/cairn/txn/hlc"
 )
 
-// alone is the transport of a store without others.
+// noTransport is the Raft transport of a store that has no peers.
 type alone struct{}
 
 func (alone) Send(kvpb.StoreID, []raftstore.Message) bool { return false }
@@ -32,13 +32,13 @@ func (alone) Snapshot(context.Context, raftstore.SnapshotHeader, io.Reader) erro
 	return fmt.Errorf("there is no other store")
 }
 
-// startNode starts the layers below sql, on a disk in memory.
+// startNode starts the layers below sql on an in-memory file system.
 func startNode(t testing.TB) *txn.DB {
 	t.Helper()
 	return startServed(t, func(ranges kv.Sender) kv.Sender { return ranges })
 }
 
-// startServed is startNode with something before the ranges.
+// startServed is like startNode, but lets the caller wrap the Sender of the ranges.
 func startServed(t testing.TB, by func(ranges kv.Sender) kv.Sender) *txn.DB {
 	t.Helper()
 	clock := hlc.NewClock(hlc.SystemClock, 50*time.Millisecond)
@@ -79,7 +79,7 @@ func TestScriptsOnStore(t *testing.T) {
 	runOnStore(t, func(*session) *txn.DB { return startNode(t) })
 }
 
-// runOnStore runs the scripts over the store of start, which may change a new session.
+// runOnStore runs each script on the store that start returns. start may also configure the script's session.
 func runOnStore(t *testing.T, start func(*session) *txn.DB) {
 	datadriven.Walk(t, "testdata", func(t *testing.T, path string) {
 		s := newSession()
@@ -107,9 +107,8 @@ func runOnStore(t *testing.T, start func(*session) *txn.DB) {
 	})
 }
 
-// BenchmarkOnStore runs pgbench's statements over a real store on a disk in
-// memory, each in a transaction of its own: what the layers below the session
-// cost.
+// BenchmarkOnStore measures the cost of the layers below the session. It runs pgbench's statements on a real store with
+// an in-memory file system, each in its own transaction.
 func BenchmarkOnStore(b *testing.B) {
 	db := startNode(b)
 	s := newSession()
@@ -162,8 +161,7 @@ func BenchmarkOnStore(b *testing.B) {
 	}
 }
 
-// TestRowLocks: what FOR UPDATE, NOWAIT, SKIP LOCKED and lock_timeout answer
-// while another transaction holds a row's lock.
+// TestRowLocks checks FOR UPDATE, NOWAIT, SKIP LOCKED and lock_timeout while another transaction holds a row lock.
 func TestRowLocks(t *testing.T) {
 	db := startNode(t)
 	s := newSession()

@@ -10,14 +10,14 @@ import (
 	"github.com/cairndb/cairn/sql/vector"
 )
 
-// cell is an expression of VALUES: a constant without being compiled, as bulk
-// inserts have them by the thousand, or a scalar.
+// cell is an expression in a VALUES list. A constant is stored in d without being compiled, because bulk inserts have
+// thousands of them. Any other expression is in s.
 type cell struct {
 	d types.Datum
 	s scalar
 }
 
-// values yields rows of expressions without columns.
+// values executes plan.Values.
 type values struct {
 	rt   *runtime
 	rows [][]cell
@@ -87,12 +87,12 @@ func (v *values) Next(ctx context.Context) (*vector.Batch, error) {
 
 func (v *values) Close() error { return nil }
 
-// input passes on what the caller feeds.
+// input returns the batches that the caller supplies through Env.Input.
 type input struct{ rt *runtime }
 
 func (i *input) Open(context.Context) error {
 	if i.rt.env.Input == nil {
-		return internalf("the plan wants input")
+		return internalf("the plan requires Env.Input")
 	}
 	return nil
 }
@@ -146,8 +146,8 @@ type project struct {
 	paced
 	keep   []int
 	items  []scalar
-	limit  *limit // above, if one is: rows beyond it are not computed
-	scan   *scan  // the input, if it is one
+	limit  *limit // the LIMIT directly above, if any; rows beyond it are not computed
+	scan   *scan  // the input, if it is a scan
 	wanted vector.Batch
 	out    vector.Batch
 }
@@ -213,7 +213,7 @@ func (p *project) compute(b *vector.Batch) (_ *vector.Batch, err error) {
 	return &p.out, nil
 }
 
-// appendValues appends those of some expressions for a batch.
+// appendValues evaluates items for a batch and appends the resulting vectors to values.
 func appendValues(values []*vector.Vector, items []scalar, b *vector.Batch) ([]*vector.Vector, error) {
 	for _, item := range items {
 		v, err := item.eval(b, rowsOf(b))
@@ -225,13 +225,13 @@ func appendValues(values []*vector.Vector, items []scalar, b *vector.Batch) ([]*
 	return values, nil
 }
 
-// limit passes on count rows after skipping offset.
+// limit skips offset rows and then returns at most count rows.
 type limit struct {
 	Operator
 	demand        demand
 	count, offset scalar
-	keys          []sortKey // of WITH TIES
-	ties          *rowStore // the last row
+	keys          []sortKey // for WITH TIES
+	ties          *rowStore // the last row within the limit
 	left          int64
 	skip          int64
 	selection     []int32
@@ -280,7 +280,7 @@ func (l *limit) demandOnInput() int {
 	return int(max(min(rows, allRows-l.skip)+l.skip, 1))
 }
 
-// countedInput returns the operator whose rows a limit counts, one for one.
+// countedInput returns the operator whose rows correspond one to one to those of op, skipping projections.
 func countedInput(op Operator) Operator {
 	for {
 		switch o := op.(type) {
@@ -362,7 +362,7 @@ func (l *limit) Next(ctx context.Context) (*vector.Batch, error) {
 	return nil, nil
 }
 
-// withTies adds the peers of the last row to the n rows from first on.
+// withTies extends the n rows starting at first by the peers of the last row, and returns the new count.
 func (l *limit) withTies(b *vector.Batch, first, n int) int {
 	if l.ties.length == 0 {
 		if n == 0 {

@@ -21,7 +21,7 @@ type rowLocker struct {
 	lock    plan.Locking
 	batch   txn.Batch
 	row     []types.Datum
-	decoder *rowenc.Decoder // of entries of index
+	decoder *rowenc.Decoder // decodes the entries of index
 	index   *rowenc.Layout
 }
 
@@ -31,7 +31,7 @@ func newRowLocker(rt *runtime, t *catalog.Table, l plan.Locking) *rowLocker {
 	}
 }
 
-// send locks keys, and calls visit with the index and the row of each that is neither gone nor skipped.
+// send locks keys, and calls visit with the position and the value of each row that was neither deleted nor skipped.
 func (k *rowLocker) send(ctx context.Context, keys [][]byte, visit func(i int, value []byte) error) error {
 	k.batch.Requests = k.batch.Requests[:0]
 	for _, key := range keys {
@@ -49,14 +49,14 @@ func (k *rowLocker) send(ctx context.Context, keys [][]byte, visit func(i int, v
 	return lockError(err, k.table)
 }
 
-// lockKeys locks keys, and reports for each whether it did.
+// lockKeys locks keys, and reports for each whether it was locked.
 func (k *rowLocker) lockKeys(ctx context.Context, keys [][]byte) ([]bool, error) {
 	locked := make([]bool, len(keys))
 	return locked, k.send(ctx, keys, func(i int, _ []byte) error { locked[i] = true; return nil })
 }
 
-// lockRows locks keys and returns their rows, nil for those that are gone or skipped. It fails with 53200 if the rows
-// do not fit in memory together.
+// lockRows locks keys and returns their rows, with nil for those that were deleted or skipped. It fails with 53200 if
+// the rows do not fit in memory together.
 func (k *rowLocker) lockRows(ctx context.Context, keys [][]byte) ([][]byte, error) {
 	values, memory := make([][]byte, len(keys)), account{rt: k.rt}
 	defer memory.release()
@@ -140,8 +140,7 @@ func newTargetLocks(rt *runtime, t *catalog.Table, input plan.Node, strength kvp
 	return l
 }
 
-// take locks the rows of a batch; one that was changed since the snapshot fails
-// the statement.
+// take locks the rows of a batch. It fails if one of them has changed since the snapshot.
 func (l *targetLocks) take(ctx context.Context, r *rowReader, b *vector.Batch) error {
 	if l.scanned && !(l.filtered && l.locker.rt.env.Isolation.IsWeak()) {
 		return nil
@@ -236,8 +235,8 @@ func (l *lockRows) Next(ctx context.Context) (*vector.Batch, error) {
 	}
 }
 
-// lock locks the table's rows in some rows of b and returns those that are
-// left. Rows without one (of an outer join) stay.
+// lock locks this table's rows for the selected rows of b, and returns those that were not skipped or deleted. Rows
+// that an outer join has NULL-extended are kept.
 func (t *lockedTable) lock(ctx context.Context, b *vector.Batch, selection []int32) ([]int32, error) {
 	var keys [][]byte
 	var owners []int32

@@ -53,7 +53,7 @@ type splitter struct {
 }
 
 // nextPart moves the rows to the front of its own vectors, for the reason given at isolateRow. It fails with 53200 if
-// the session's memory has no room for the repetitions within a single row.
+// the repetitions within a single row exceed the session's memory budget.
 func (s *splitter) nextPart(c *types.Context) (*vector.Batch, error) {
 	b := s.whole
 	s.source = s.source[:0]

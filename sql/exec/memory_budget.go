@@ -6,20 +6,18 @@ import (
 	"github.com/cairndb/cairn/sql/pgerror"
 )
 
-// Memory is a budget in bytes: of a session, with that of its node above it. It
-// is safe for concurrent use.
+// Memory is a memory budget in bytes. A session's budget has the node's budget as its parent. It is safe for concurrent
+// use.
 //
-// Who can write to disk instead asks whether bytes fit (account.fits). It gets
-// at most shareFactor times what the others have left, on each level (Choudhury
-// and Hahne, "Dynamic Queue Length Thresholds for Shared-Memory Packet
-// Switches", 1998): one large query may take most of the budget, and the more
-// there are the less each of them gets, without anybody counting them. Who has
-// more than that writes to disk with the next row and gives its memory back.
+// An operator that can spill asks whether more bytes fit (account.fits). At each level it may hold at most shareFactor
+// times the memory that is still free (Choudhury and Hahne, "Dynamic Queue Length Thresholds for Shared-Memory Packet
+// Switches", 1998). One large query can therefore use most of the budget, while many concurrent queries each get less,
+// without being counted. An operator above its share spills when it receives its next rows, and releases its memory.
 //
-//	0 ─────── what fits ─────── 3/4 ── what is needed ── 15/16 ── what is promised ── limit
+//	0 ─────── spillable ─────── 3/4 ── required ── 15/16 ── guaranteed ── limit
 //
-// The rest is for rows that can't be anywhere else, and for promisedBytes that
-// every operator gets however little there is, so that it goes on.
+// The last quarter is reserved for data that cannot be spilled, and for the guaranteedBytes that every operator gets so
+// that it can make progress.
 type Memory struct {
 	limit  int64
 	parent *Memory
@@ -29,40 +27,39 @@ type Memory struct {
 
 const (
 	shareFactor = 4
-	// fitReserve and needReserve are the parts of a budget that are kept for those
-	// who can't do without, and for what is promised.
+	// Spillable data must leave 1/fitReserve of a budget free, and required data 1/needReserve.
 	fitReserve  = 4
 	needReserve = 16
-	// promisedBytes is how much each operator may keep in any case.
+	// guaranteedBytes is the memory that each operator may use even if the budget is exhausted.
 	promisedBytes = 64 << 10
 )
 
-// NewMemory returns a budget of limit bytes (0: no limit of its own) that is
-// also taken from parent, unless that is nil.
+// NewMemory returns a budget of limit bytes, or one without a limit of its own if limit is 0. Allocations are also
+// charged to parent, unless it is nil.
 func NewMemory(limit int64, parent *Memory) *Memory {
 	return &Memory{limit: limit, parent: parent}
 }
 
-// Used returns how many bytes are taken, Peak how many were at most.
+// Used returns the number of bytes that are currently reserved.
 func (m *Memory) Used() int64 { return m.used.Load() }
 
-// Peak returns the most bytes that were taken at a time.
+// Peak returns the largest number of bytes that were reserved at one time.
 func (m *Memory) Peak() int64 { return m.peak.Load() }
 
-// Grow takes n bytes; 53200 where a limit forbids it, and then none is taken.
+// Grow reserves n bytes. If that would exceed a limit, it reserves nothing and fails with SQLSTATE 53200.
 func (m *Memory) Grow(n int64) error {
 	if full := m.take(n, needReserve); full != nil {
 		return pgerror.New(pgerror.OutOfMemory, "out of memory").
 			WithDetail("Queries need more than their budget of %d bytes (failed on a request of %d bytes).",
 				full.limit, n).
 			WithHint(
-				"Raise --max-sql-memory, or make the query keep less: smaller values, smaller arrays, fewer columns.")
+				"Raise --max-sql-memory, or use smaller values, smaller arrays or fewer columns in the query.")
 	}
 	return nil
 }
 
-// take takes n bytes unless a budget has fewer than its reserve left, which is the
-// nth part of it (0: none); then it returns that budget.
+// take reserves n bytes if that leaves at least 1/reserve of each budget free, or if it stays within the limits when
+// reserve is 0. Otherwise it reserves nothing and returns the budget that is full.
 func (m *Memory) take(n, reserve int64) *Memory {
 	for at := m; at != nil; at = at.parent {
 		used := at.used.Add(n)
@@ -78,14 +75,13 @@ func (m *Memory) take(n, reserve int64) *Memory {
 			return at
 		}
 		if used > at.peak.Load() {
-			at.peak.Store(used) // a race may lose a peak: it is for display
+			at.peak.Store(used) // a race may lose a peak, which is only for display
 		}
 	}
 	return nil
 }
 
-// fits reports whether an operator that has own bytes may take n more and leave
-// enough to others.
+// fits reports whether an operator that holds own bytes stays within its share if it reserves n more.
 func (m *Memory) fits(own, n int64) bool {
 	for ; m != nil; m = m.parent {
 		used := m.used.Load()
@@ -97,14 +93,14 @@ func (m *Memory) fits(own, n int64) bool {
 	return true
 }
 
-// Shrink gives n bytes back.
+// Shrink releases n bytes.
 func (m *Memory) Shrink(n int64) {
 	for ; m != nil; m = m.parent {
 		m.used.Add(-n)
 	}
 }
 
-// available returns how much more can be taken, or most if that is less.
+// available returns the number of bytes that can still be reserved, capped at most.
 func (m *Memory) available(most int64) int64 {
 	for ; m != nil; m = m.parent {
 		if m.limit > 0 {
@@ -114,16 +110,15 @@ func (m *Memory) available(most int64) int64 {
 	return max(most, 0)
 }
 
-// account is an operator's part of a query's memory.
+// account tracks one operator's use of the query's memory budget.
 type account struct {
 	rt   *runtime
 	used int64
-	// held is what was taken for the account, more than used mostly, so that small
-	// growth costs nothing.
+	// held is the amount reserved from the budget. It usually exceeds used, so that small growth is free.
 	held int64
 }
 
-// grow takes bytes that can't be done without; 53200 if there are none.
+// grow charges n bytes that cannot be spilled. It fails with 53200 if they are not available.
 func (a *account) grow(n int64) error {
 	if a.used+n > a.held {
 		if err := a.take(n); err != nil {
@@ -134,8 +129,8 @@ func (a *account) grow(n int64) error {
 	return nil
 }
 
-// take takes what is missing for n more bytes. What is promised is given even where
-// there is nothing left: nobody counts it then.
+// take reserves enough to cover n more bytes. Usage up to guaranteedBytes succeeds even if the budget is exhausted, and
+// is then not charged to it.
 func (a *account) take(n int64) error {
 	memory := a.rt.env.Memory
 	missing := a.used + n - a.held
@@ -151,10 +146,9 @@ func (a *account) take(n int64) error {
 	return nil
 }
 
-// fits takes n bytes for rows that are there already, and could be written to disk.
-// Where it returns false, they should be, now: the account has more than its share.
-// They are counted all the same, unless there is nothing left; then it is a batch at
-// most that nobody knows of. A query that may not write to disk gets 53200 instead.
+// fits charges n bytes for rows that are already in memory and could be spilled. It returns false if the account
+// exceeds its share, and the caller should then spill at once. The bytes are charged either way, unless the budget is
+// exhausted, in which case at most one batch is unaccounted. A query without a Disk gets error 53200 instead of false.
 func (a *account) fits(n int64) (bool, error) {
 	if a.used+n <= a.held {
 		a.used += n
@@ -164,7 +158,7 @@ func (a *account) fits(n int64) (bool, error) {
 	if a.rt.env.Disk == nil {
 		return true, a.grow(n)
 	}
-	// A little more, so that rows that come one by one don't ask each time.
+	// Reserve a little extra, so that rows that arrive one at a time do not each update the budget.
 	missing := a.used + n - a.held
 	ahead := min(a.used/8, 64<<10)
 	fits := memory.fits(a.held, missing+ahead) && memory.take(missing+ahead, fitReserve) == nil
@@ -181,8 +175,8 @@ func (a *account) fits(n int64) (bool, error) {
 	return fits, nil
 }
 
-// wish takes n bytes if the account has less than its share, and reports whether it
-// did: for what need not be kept.
+// tryGrow charges n bytes if the account stays within its share, and reports whether it did. It is for optional data,
+// such as caches.
 func (a *account) wish(n int64) bool {
 	memory := a.rt.env.Memory
 	if a.used+n > a.held {
@@ -196,7 +190,7 @@ func (a *account) wish(n int64) bool {
 	return true
 }
 
-// resize makes the account hold n bytes.
+// resize sets the account's usage to n bytes.
 func (a *account) resize(n int64) error {
 	if n > a.used {
 		return a.grow(n - a.used)
@@ -209,7 +203,7 @@ func (a *account) resize(n int64) error {
 	return nil
 }
 
-// release gives all back.
+// release returns all of the account's memory to the budget.
 func (a *account) release() {
 	if a.held != 0 {
 		a.rt.env.Memory.Shrink(a.held)

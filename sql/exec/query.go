@@ -10,17 +10,17 @@ import (
 	"github.com/cairndb/cairn/sql/vector"
 )
 
-// Prepared is a plan made ready to run, any number of times but one at a time.
+// Prepared is a compiled plan. It can be executed any number of times, and is not safe for concurrent use.
 type Prepared struct {
 	plan  *plan.Plan
 	rt    *runtime
 	root  Operator
 	stats map[plan.Node]*measured
 	query Query
-	// positions of the plan's result columns in root's batches.
+	// positions locates the plan's result columns in the batches of root.
 	positions []int
 	types     []*types.T
-	writes    bool // it has a node that writes
+	writes    bool // the plan modifies rows
 }
 
 // Prepare compiles a plan. The plan is not changed and may be shared.
@@ -52,10 +52,9 @@ func Prepare(p *plan.Plan) (*Prepared, error) {
 // Plan returns the plan.
 func (p *Prepared) Plan() *plan.Plan { return p.plan }
 
-// Start returns the query of one execution, to be opened, read and closed; the
-// last one should be closed. The Query is valid until the next Start. While a
-// query is open, as a suspended portal is, another one gets operators of its
-// own. The query reads under the transaction's current view, whatever runs before it is finished.
+// Start begins an execution. The caller opens, reads and closes the Query, which is valid until the next Start. If the
+// previous Query is still open, for example in a suspended portal, the new one gets its own operators. The query reads
+// under the transaction's current view, regardless of the statements that run before it finishes.
 func (p *Prepared) Start(ctx context.Context, env *Env) (*Query, error) {
 	if env.Types == nil {
 		return nil, internalf("an execution without a types.Context")
@@ -85,7 +84,7 @@ func (p *Prepared) Start(ctx context.Context, env *Env) (*Query, error) {
 	return &p.query, nil
 }
 
-// Build is Prepare and Start, for a plan that is run once.
+// Build calls Prepare and Start, for a plan that is run once.
 func Build(ctx context.Context, env *Env, p *plan.Plan) (*Query, error) {
 	prepared, err := Prepare(p)
 	if err != nil {
@@ -94,7 +93,7 @@ func Build(ctx context.Context, env *Env, p *plan.Plan) (*Query, error) {
 	return prepared.Start(ctx, env)
 }
 
-// Query is one execution of a plan. It is an Operator.
+// Query is one execution of a plan. It implements Operator, and is not safe for concurrent use.
 type Query struct {
 	// Columns are the positions of the plan's result columns in the batches.
 	Columns []int
@@ -102,12 +101,12 @@ type Query struct {
 	prepared *Prepared
 	opened   bool
 	finished bool
-	// buffered holds the rows of a plan that writes and returns.
+	// buffered holds the result rows of a plan that writes, such as those of RETURNING.
 	buffered *spool
 	out      *vector.Batch
 	emitted  int
-	// ahead are rows that ReadAhead has read; passed of them were returned. drained:
-	// there are no others.
+	// ahead holds the rows that ReadAhead has buffered, of which passed have been returned. drained is set if ReadAhead
+	// reached the end of the query.
 	ahead   *spool
 	passed  int
 	drained bool
@@ -139,9 +138,8 @@ func (q *Query) Expect(rows int64) {
 	}
 }
 
-// Next returns the next batch of rows, nil at the end. Rows of a plan that
-// writes come when all is written and checked; one that returns nothing does
-// its work in the first call.
+// Next returns the next batch of rows, or nil at the end. For a plan that writes, the first call performs all writes
+// and constraint checks before it returns any rows.
 func (q *Query) Next(ctx context.Context) (*vector.Batch, error) {
 	p := q.prepared
 	p.rt.ctx = ctx
@@ -160,7 +158,7 @@ func (q *Query) Next(ctx context.Context) (*vector.Batch, error) {
 	return q.emit(q.buffered, &q.emitted)
 }
 
-// emit returns rows that were kept, from next on.
+// emit returns buffered rows starting at *next, and advances *next.
 func (q *Query) emit(rows *spool, next *int) (*vector.Batch, error) {
 	if q.out == nil {
 		q.out = &vector.Batch{Columns: newVectors(q.prepared.types)}
@@ -187,9 +185,8 @@ func (q *Query) next(ctx context.Context) (*vector.Batch, error) {
 	return b, nil
 }
 
-// ReadAhead reads the query's first rows before any of them is returned, up to
-// about a number of bytes. An error that a new snapshot would mend then comes before
-// the client has seen anything.
+// ReadAhead buffers the query's first rows, up to about the given number of bytes. An error that a retry with a new
+// snapshot could fix then occurs before the client has seen any rows.
 func (q *Query) ReadAhead(ctx context.Context, bytes int64) error {
 	p := q.prepared
 	if p.writes || q.ahead != nil {
@@ -219,9 +216,8 @@ func (q *Query) ReadAhead(ctx context.Context, bytes int64) error {
 	return nil
 }
 
-// lockedRowGone words what a query meets that wants to lock a row that was
-// deleted since its snapshot: PostgreSQL speaks of an update, but where the
-// statement would have changed the row.
+// lockedRowGone adjusts the error for locking a row that was deleted after the snapshot. PostgreSQL reports that as a
+// concurrent update, except in a statement that would have modified the row.
 func lockedRowGone(err error) error {
 	if retry, ok := errors.AsType[*kvpb.TransactionRetryError](err); ok && retry.Reason == kvpb.RetryDeleted {
 		updated := *retry
@@ -295,8 +291,7 @@ func (p *Prepared) replaceOperators() error {
 	return nil
 }
 
-// Run reads the query to its end, for statements whose rows nobody wants, and
-// returns how many rows were affected.
+// Run opens the query, reads it to the end while discarding its rows, and returns the number of affected rows.
 func (q *Query) Run(ctx context.Context) (int64, error) {
 	q.Expect(0)
 	if err := q.Open(ctx); err != nil {
@@ -313,12 +308,11 @@ func (q *Query) Run(ctx context.Context) (int64, error) {
 	}
 }
 
-// RowsAffected returns how many rows the statement has inserted, updated or
-// deleted so far; those of modifying WITH queries don't count.
+// RowsAffected returns the number of rows that the statement has inserted, updated or deleted so far, excluding those
+// of data-modifying CTEs.
 func (q *Query) RowsAffected() int64 { return q.prepared.rt.affected }
 
-// Actual returns what was measured of a node where Env.Statistics asked for
-// it, nil if it never ran.
+// Actual returns the measurements of a node if Env.Statistics is set. It returns nil if the node never ran.
 func (q *Query) Actual(n plan.Node) *plan.ActualStats {
 	m := q.prepared.stats[n]
 	if m == nil || m.Loops == 0 {

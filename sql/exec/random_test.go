@@ -15,14 +15,14 @@ import (
 )
 
 var (
-	randomSeed    = flag.Uint64("seed", 1, "of TestRandom…")
-	randomQueries = flag.Int("queries", 40, "how many each of TestRandom… draws")
+	randomSeed    = flag.Uint64("seed", 1, "random seed of the TestRandom tests")
+	randomQueries = flag.Int("queries", 40, "number of queries that each TestRandom test generates")
 )
 
-// randomRows is the size of the large table, and what the planner takes all for.
+// randomRows is the size of the large table. The planner assumes this size for all tables.
 const randomRows = 2500
 
-// drawing makes queries over the tables large, medium and small, whose columns are alike.
+// queryGenerator generates random queries over the tables large, medium and small, which have the same columns.
 type drawing struct {
 	*rand.Rand
 	*session
@@ -58,7 +58,7 @@ func (d *drawing) rowsOf(query string) []string {
 
 func (d *drawing) one(of ...string) string { return of[d.IntN(len(of))] }
 
-// condition draws one on some of the tables.
+// condition generates a condition on some of the tables.
 func (d *drawing) condition(depth int, tables ...string) string {
 	x, compared := d.one(tables...), d.one("=", "<>", "<", "<=", ">", ">=")
 	if depth > 0 {
@@ -87,7 +87,7 @@ func (d *drawing) condition(depth int, tables ...string) string {
 	)
 }
 
-// from draws a join, and returns it with the names of its tables.
+// from generates a join, and returns it with the aliases of its tables.
 func (d *drawing) from() (text string, tables []string) {
 	text, tables = "large a", []string{"a"}
 	for _, name := range []string{"b", "c"}[:d.IntN(3)] {
@@ -100,9 +100,9 @@ func (d *drawing) from() (text string, tables []string) {
 	return text, tables
 }
 
-// TestRandomPartitions: each row makes a condition true, false or unknown (TLP: Rigger and Su,
-// "Finding Bugs in Database Systems via Query Partitioning", 2020); and it does so where the
-// planner can make no use of it as well (NoREC: the same, "Detecting Optimization Bugs", 2020).
+// TestRandomPartitions applies two oracles by Rigger and Su. The rows for which a condition is true, false and NULL
+// must together be all rows (TLP, "Finding Bugs in Database Systems via Query Partitioning", 2020). The condition must
+// also hold for the same number of rows when the planner cannot use it (NoREC, "Detecting Optimization Bugs", 2020).
 func TestRandomPartitions(t *testing.T) {
 	d := newDrawing(t)
 	for range *randomQueries {
@@ -122,8 +122,8 @@ func TestRandomPartitions(t *testing.T) {
 	}
 }
 
-// TestRandomSubqueries: a subquery that becomes a join yields what it does row by row, as it is run
-// if it has something volatile.
+// TestRandomSubqueries checks that a decorrelated subquery returns the same rows as row-by-row evaluation, which a
+// volatile call forces.
 func TestRandomSubqueries(t *testing.T) {
 	d := newDrawing(t)
 	for range 2 * *randomQueries {
@@ -173,7 +173,7 @@ func TestRandomSubqueries(t *testing.T) {
 	}
 }
 
-// inRanges divides each index by its first column; every nth part is served here.
+// inRanges splits each index by its first column, and makes every nth range local.
 func inRanges(nth int) func(context.Context, kvpb.Span) []Part {
 	return func(_ context.Context, span kvpb.Span) (parts []Part) {
 		_, _, rest, _ := keys.DecodeIndex(span.Key)
@@ -189,7 +189,8 @@ func inRanges(nth int) func(context.Context, kvpb.Span) []Part {
 	}
 }
 
-// TestRandomWays runs each query in all ways that there are: the rows must be the same.
+// TestRandomStrategies runs each query with different plans, batch sizes, memory limits and range layouts, and checks
+// that the rows are the same.
 func TestRandomWays(t *testing.T) {
 	d := newDrawing(t)
 	const indexes, hashed = plan.IndexScans | plan.IndexOnlyScans | plan.CombinedScans, plan.NestedLoops |
@@ -198,8 +199,8 @@ func TestRandomWays(t *testing.T) {
 		name      string
 		disabled  plan.Methods
 		batchRows int
-		memory    int64 // 0: any amount
-		nthIsHere int   // 0: one range
+		memory    int64 // 0 for the default
+		nthIsHere int   // argument of inRanges; 0 for a single range
 	}{
 		{name: "as planned"},
 		{name: "hash joins, no indexes", disabled: hashed | indexes},

@@ -19,11 +19,10 @@ import (
 	"github.com/cairndb/cairn/sql/vector"
 )
 
-// readsMany reports whether a scan is expected to read so many rows that a program is worth
-// its own bytes.
+// readsMany reports whether a scan is expected to read enough rows to justify sending a fragment.
 func readsMany(n *plan.Scan) bool { return n.Cost-n.Startup >= firstPageRows }
 
-// worthAsking reports whether there are many rows, and other nodes have some of them.
+// shouldPushDown reports whether the scan is large, takes no locks, and reads a range that another node serves.
 func (s *scan) worthAsking(ctx context.Context) bool {
 	n := s.node
 	return s.rt.env.Parts != nil && s.locker == nil && n.Lock.Strength == kvpb.LockNone && readsMany(n) &&
@@ -32,7 +31,7 @@ func (s *scan) worthAsking(ctx context.Context) bool {
 		})
 }
 
-// parts divides a span by the nodes that serve it; single keys are read from here.
+// rangeSpans splits a span at range boundaries. A point lookup always counts as local.
 func (s *scan) parts(ctx context.Context, span keySpan) []Part {
 	if span.end == nil {
 		return []Part{{Span: kvpb.Span{Key: span.start}, Here: true}}
@@ -40,8 +39,8 @@ func (s *scan) parts(ctx context.Context, span keySpan) []Part {
 	return s.rt.env.Parts(ctx, kvpb.Span{Key: span.start, EndKey: span.end})
 }
 
-// program returns what other nodes shall do with the rows that they find for the scan; nil:
-// nothing, also where most columns of all rows are wanted.
+// fragment returns the encoded fragment for the leaseholders to run on the scan's rows, or nil if there is none. A scan
+// that has no filter and reads most columns gains nothing from pushdown.
 func (s *scan) program() []byte {
 	n := s.node
 	if !s.asksOthers || len(n.Filter)+len(s.sieves) == 0 && 2*len(n.Columns) > len(n.Table.Columns) {
@@ -50,7 +49,8 @@ func (s *scan) program() []byte {
 	return newProgram(s, nil).marshal()
 }
 
-// elsewhere says, for EXPLAIN, what other nodes do with the rows; grouped: for an aggregate.
+// describePushdown lists, for EXPLAIN, the steps that run on the leaseholders. grouped says that they include partial
+// aggregation.
 func (s *scan) elsewhere(grouped bool) string {
 	var steps []string
 	if len(s.filter) > 0 {
@@ -64,8 +64,8 @@ func (s *scan) elsewhere(grouped bool) string {
 	return cmp.Or(strings.Join(steps, ", "), "Columns")
 }
 
-// Distribution says where the rows of a plan's node lie and what may be done with them there, as
-// names and values for EXPLAIN (DISTSQL). The query must not have been opened.
+// Distribution returns the name-value pairs that EXPLAIN (DISTSQL) shows for a plan node: which nodes serve its ranges,
+// and which steps can be pushed down to them. The query must not have been opened.
 func (q *Query) Distribution(ctx context.Context, n plan.Node) (lines [][2]string) {
 	m := q.prepared.stats[n]
 	if m == nil || m.rt.env.Parts == nil {
@@ -93,7 +93,7 @@ func (q *Query) Distribution(ctx context.Context, n plan.Node) (lines [][2]strin
 	var places []string
 	for _, node := range slices.Sorted(maps.Keys(ranges)) {
 		if node == 0 {
-			places = append(places, fmt.Sprintf("%d not asked yet", ranges[node]))
+			places = append(places, fmt.Sprintf("%d with unknown leaseholder", ranges[node]))
 		} else {
 			places = append(places, fmt.Sprintf("%d on node %d", ranges[node], node))
 		}
@@ -101,7 +101,7 @@ func (q *Query) Distribution(ctx context.Context, n plan.Node) (lines [][2]strin
 	return slices.Insert(lines, 0, [2]string{"Ranges", strings.Join(places, ", ")})
 }
 
-// isSmall reports whether the joins' right sides are expected to be small enough to be sent.
+// isSmall reports whether the build sides of the joins are estimated to be small enough to broadcast.
 func (d *delegation) isSmall() bool {
 	return !slices.ContainsFunc(d.stages, func(n plan.Node) bool {
 		j, ok := n.(*plan.Join)
@@ -109,7 +109,7 @@ func (d *delegation) isSmall() bool {
 	})
 }
 
-// marshal returns the program as it is sent; nil for none.
+// marshal encodes the fragment for a request. It returns nil for a nil fragment.
 func (p *program) marshal() []byte {
 	if p == nil {
 		return nil
@@ -121,42 +121,42 @@ func (p *program) marshal() []byte {
 	return raw
 }
 
-// delegation has other nodes group the rows that they have for an aggregate, after joining them
-// with what is small enough to be sent there, while this one does so with its own:
+// remoteAggregate pushes partial aggregation down to the leaseholders of remote ranges, together with the filters,
+// projections and small hash joins below the aggregate. The gateway aggregates its own ranges meanwhile.
 //
-//	parts elsewhere → askers → arrived → merge
-//	                              └ refused, or no memory for more groups → returned → scan
+//	remote spans → workers → results → merge
+//	                            └ not pushed down, or no memory for more groups → fallbackSpans → scan
 //
-// What is returned is read as rows by the scan after all others. The askers work only while
-// the aggregate reads its input.
+// The scan reads the fallback spans as ordinary rows, after all others. The workers run only while the aggregate is
+// reading its input.
 type delegation struct {
 	aggregate *aggregate
 	node      *plan.Aggregate
-	stages    []plan.Node // between the scan and it, from below
-	joins     []*hashJoin // among them, from above
+	stages    []plan.Node // nodes between the scan and the aggregate, bottom up
+	joins     []*hashJoin // the hash joins among them, top down
 	scan      *scan
-	below     []*measured      // the scan and what is above it
-	partials  [][]*types.Bound // of each of the aggregate's items
+	below     []*measured      // the scan, followed by the operators of nodes
+	partials  [][]*types.Bound // partial aggregates of each aggregate item
 	block     block
 	out       *vector.Batch
 
 	begun    bool
-	arrived  chan delegated // nil: nobody was asked
+	arrived  chan delegated // nil if no workers are running
 	cancel   context.CancelFunc
 	returned []keySpan
 }
 
-// delegated is what other nodes have made of the rows of a span; without a block it is to be
-// read here.
+// remoteResult is the result of the fragment for a span. If encoded is nil, the gateway must scan the span itself.
 type delegated struct {
 	span  keySpan
 	block []byte
 }
 
-// maxAskers is how many ranges an aggregate asks at the same time.
+// maxRemoteWorkers is the number of ranges that an aggregate queries concurrently.
 const maxAskers = 8
 
-// delegation returns how an aggregate can be divided; nil: it can't.
+// remoteAggregate prepares the pushdown of an aggregate. It returns nil if the aggregate cannot or should not be pushed
+// down.
 func (b *builder) delegation(n *plan.Aggregate, a *aggregate) *delegation {
 	if a.ordered || len(n.GroupingSets) > 0 {
 		return nil
@@ -196,7 +196,7 @@ func (b *builder) delegation(n *plan.Aggregate, a *aggregate) *delegation {
 	return d
 }
 
-// begin asks the other nodes, once after each Open.
+// begin starts the workers. It does so at most once after each Open.
 func (d *delegation) begin(ctx context.Context) error {
 	s := d.scan
 	if d.begun || !s.asksOthers {
@@ -223,7 +223,7 @@ func (d *delegation) begin(ctx context.Context) error {
 		}
 	}
 	s.fetcher.start(here, nil, lastPageRows)
-	s.fetcher.ofExecution() // the askers count there, too
+	s.fetcher.ofExecution() // reset the statistics before the workers share them
 	ctx, d.cancel = context.WithCancel(ctx)
 	spans := queueOf(elsewhere)
 	d.arrived = make(chan delegated)
@@ -238,8 +238,8 @@ func (d *delegation) begin(ctx context.Context) error {
 	return nil
 }
 
-// ask has spans grouped elsewhere. After a refusal or an error it asks no more: the scan
-// finds out what is the matter.
+// runWorker sends the fragment for each span that it takes from the queue. After an error or a response with plain
+// rows, it passes all further spans to the scan, which meets any error itself.
 func (d *delegation) ask(ctx context.Context, program []byte, spans <-chan keySpan) {
 	rt := d.scan.rt
 	f := fetcher{
@@ -280,7 +280,7 @@ func (d *delegation) ask(ctx context.Context, program []byte, spans <-chan keySp
 	}
 }
 
-// mergeArrived merges what others have grouped, with wait until they are done.
+// mergeResults merges the results that have arrived. If wait is set, it continues until all workers have finished.
 func (d *delegation) mergeArrived(ctx context.Context, wait bool) error {
 	for d.arrived != nil {
 		var next delegated
@@ -332,7 +332,7 @@ func (d *delegation) merge(raw []byte) error {
 	return nil
 }
 
-// readReturned has the scan read the rows that others have not grouped; false: there are
+// scanFallbackSpans restarts the scan on the spans that were not aggregated remotely. It returns false if there are
 // none.
 func (d *delegation) readReturned() bool {
 	if len(d.returned) == 0 {
@@ -347,7 +347,7 @@ func (d *delegation) readReturned() bool {
 	return true
 }
 
-// stop ends what others do for an aggregate that doesn't go on, and forgets it.
+// stop cancels the workers, waits for them, and discards their results.
 func (d *delegation) stop() {
 	if d == nil {
 		return

@@ -12,56 +12,54 @@ import (
 	"github.com/cairndb/cairn/sql/types"
 )
 
-// programVersion is that of a program's form and of the blocks that answer it. Who gets
-// another one returns rows, so that nodes of several versions go together. It rises with
-// every change, also with a new field: an older node would leave that out.
+// fragmentVersion is the version of the encoding of fragments and their results. A node that receives another version
+// returns plain rows, so that mixed-version clusters work. Increment it for every change, even a new field, because an
+// older node would ignore that field.
 const programVersion = 3
 
-// program is the part of a plan that other nodes carry out on the rows that they find for
-// a Scan, as it goes to them. It depends on nothing but the rows: no settings, no types
-// that users have made, no functions that are not immutable. Parameters, outer
-// columns and what is the same throughout an execution are values in it.
+// fragment is the wire form of the part of a plan that leaseholders run on the rows of a Scan. It depends on nothing
+// but those rows: it uses no settings, no user-defined types and only immutable functions. Parameters, outer columns
+// and other expressions that are constant in an execution are replaced by their values.
 type program struct {
 	Version int        `json:"version"`
 	Table   catalog.ID `json:"table"`
-	// Columns are those of the table that are read or are in a key, with their ids and
-	// types only.
+	// Columns are the table columns that are read or belong to a key, reduced to the fields that decoding needs.
 	Columns []catalog.Column   `json:"columns"`
 	Primary catalog.Index      `json:"primary"`
 	Index   catalog.Index      `json:"index"`
 	Reads   []plan.TableColumn `json:"reads"`
 	Filter  []*expression      `json:"filter,omitempty"`
 	Sieves  []sieve            `json:"sieves,omitempty"`
-	// With Aggregated, GroupBy and Partials are an Aggregate above Stages, which are above the scan.
+	// If Aggregated is set, the scan's rows pass through Operators and then an Aggregate of GroupBy and Partials.
 	Stages     []stage         `json:"stages,omitempty"`
 	Aggregated bool            `json:"aggregated,omitempty"`
 	GroupBy    []plan.ColumnID `json:"groupBy,omitempty"`
 	Partials   []partial       `json:"partials,omitempty"`
 }
 
-// partial is a plan.AggregateItem. Its column's id is its place, counted down from -1: plans
-// have no such ids.
+// partial is the wire form of a plan.AggregateItem. Its column ID is -1 minus its position, which cannot collide with
+// the IDs of a plan.
 type partial struct {
 	Function  *overload       `json:"function"`
 	Arguments []plan.ColumnID `json:"arguments,omitempty"`
 	Filter    plan.ColumnID   `json:"filter,omitempty"`
 }
 
-// expression is a plan.Scalar.
+// expression is the wire form of a plan.Scalar.
 type expression struct {
 	Is        form                `json:"is"`
 	Arguments []*expression       `json:"arguments,omitempty"`
 	Column    plan.ColumnID       `json:"column,omitempty"`
 	Type      *catalog.StoredType `json:"type,omitempty"`
-	Value     []byte              `json:"value,omitempty"` // as rowenc.AppendValue writes it
+	Value     []byte              `json:"value,omitempty"` // encoded by rowenc.AppendValue
 	Null      bool                `json:"null,omitempty"`
 	Function  *overload           `json:"function,omitempty"`
 	Truth     plan.Truth          `json:"truth,omitempty"`
-	// Flag is what the Scalar has in the way of a boolean: Negated, Least, All.
+	// Flag is the Scalar's boolean field: Negated, Least or All.
 	Flag bool `json:"flag,omitempty"`
 }
 
-// form says which Scalar an expression is. The numbers are those of programVersion.
+// form identifies the Scalar type of an expression. Renumbering requires a new fragmentVersion.
 type form uint8
 
 const (
@@ -75,32 +73,32 @@ const (
 	isNullForm
 	isTruthForm
 	distinctForm
-	caseForm // condition, result, …, and the result of ELSE if their number is odd
+	caseForm // arguments: condition, result, …, and the ELSE result if their number is odd
 	coalesceForm
 	extremumForm
 	inListForm
 	anyAllForm
 )
 
-// overload is a types.Bound.
+// overload is the wire form of a types.Bound.
 type overload struct {
 	OID       types.OID            `json:"oid"`
 	Operator  bool                 `json:"operator,omitempty"`
 	Arguments []catalog.StoredType `json:"arguments"`
 }
 
-// programmer makes a program of a leaf of a plan.
+// fragmentBuilder serializes a scan, and the operators above it, into a fragment.
 type programmer struct {
 	b       builder
 	columns schema
-	// stays: something can't be carried out elsewhere, or would not be the same there.
+	// unsupported is set once the builder meets something that another node cannot evaluate with the same result.
 	stays   bool
-	carried int // bytes, see takesAlong
+	carried int // size of the Bloom filters and broadcast rows; see reserve
 }
 
-// newProgram returns the program of a scan, and of what a delegation (nil: none) has above it; nil
-// where it has to stay here. The filter's conditions that stay would have to be checked on rows that
-// others have dropped, and may fail there: so all go or none.
+// newFragment returns the fragment for a scan and, unless d is nil, for the partial aggregate above it. It returns nil
+// if any part cannot be pushed down. A filter is pushed down completely or not at all, because a condition left at the
+// gateway might have raised an error on a row that the leaseholder dropped.
 func newProgram(s *scan, d *delegation) *program {
 	p := programmer{b: builder{rt: s.rt}}
 	out := p.scan(s.node)
@@ -144,7 +142,7 @@ func (p *programmer) scan(n *plan.Scan) *program {
 	return out
 }
 
-// aggregate adds the stages and the aggregate, whose items are computed as partials.
+// aggregate adds the operators below the aggregate, and the partial aggregates.
 func (p *programmer) aggregate(out *program, d *delegation) {
 	for i, n := range d.stages {
 		out.Stages = append(out.Stages, p.stage(n, d.below[i+1].op))
@@ -157,7 +155,7 @@ func (p *programmer) aggregate(out *program, d *delegation) {
 	}
 }
 
-// layoutOf returns what of an index rowenc.NewLayout looks at, for reading some columns.
+// layoutOf returns the fields of an index that rowenc.NewLayout requires to read the needed columns.
 func layoutOf(ix *catalog.Index, needed map[catalog.ColumnID]bool) catalog.Index {
 	stored := slices.DeleteFunc(slices.Clone(ix.Stored), func(id catalog.ColumnID) bool { return !needed[id] })
 	return catalog.Index{
@@ -197,7 +195,7 @@ func (p *programmer) expressions(list []plan.Scalar) []*expression {
 	return out
 }
 
-// value makes an expression of what e is throughout this execution.
+// value evaluates e, which is constant in this execution, and returns the result as a constant.
 func (p *programmer) value(e plan.Scalar) *expression {
 	t := p.storedType(e.Type())
 	x := &expression{Is: constantForm, Type: &t}
@@ -234,14 +232,14 @@ func (p *programmer) expression(e plan.Scalar) *expression {
 	switch e := e.(type) {
 	case *plan.Variable:
 		if p.columns.find(e.ID) < 0 {
-			return p.value(e) // of an outer query
+			return p.value(e) // a column of an outer query
 		}
 		t := p.storedType(e.T)
 		x.Is, x.Column, x.Type = columnForm, e.ID, &t
 	case *plan.Call:
 		x.Is, x.Function, x.Arguments = callForm, p.function(e.Function), p.expressions(e.Arguments)
 	case *plan.Cast:
-		// Who asks for a cast matters to those that change a value to fit a modifier.
+		// The wire form omits whether a cast is explicit, which matters when it coerces a value to a type modifier.
 		p.stays = e.Cast.Volatility != 'i' || e.Cast.To.Typmod >= 0 && !e.Cast.Relabel
 		t := p.storedType(e.Cast.To)
 		x.Is, x.Type, x.Arguments = castForm, &t, []*expression{p.expression(e.Input)}
@@ -287,7 +285,7 @@ func (p *programmer) expression(e plan.Scalar) *expression {
 	return x
 }
 
-// plan returns what a program says as a plan, and its scan and stages.
+// plan converts a fragment back into a plan. It also returns the nodes of the scan and of the operators.
 func (p *program) plan() (*plan.Plan, []plan.Node, error) {
 	table := &catalog.Table{Primary: p.Primary}
 	table.ID = p.Table
@@ -338,12 +336,12 @@ func (p *program) plan() (*plan.Plan, []plan.Node, error) {
 	return out, below, nil
 }
 
-// maxColumnID bounds what a program can have a node allocate.
+// maxColumnID bounds the memory that a malformed fragment can make a node allocate.
 const maxColumnID = 1 << 16
 
-var errMissingPart = errors.New("a program with a part missing")
+var errMissingPart = errors.New("malformed plan fragment")
 
-// columnIDs are the columns of the table that a program refers to.
+// columnIDs returns the table columns that the fragment refers to.
 func (p *program) columnIDs() []catalog.ColumnID {
 	ids := slices.Concat(p.Primary.Stored, p.Index.Stored)
 	for _, c := range slices.Concat(p.Primary.Columns, p.Index.Columns) {
@@ -355,7 +353,7 @@ func (p *program) columnIDs() []catalog.ColumnID {
 	return ids
 }
 
-// aggregate returns what a program has above its stages.
+// aggregate returns the fragment's partial Aggregate over input.
 func (p *program) aggregate(input plan.Node) (plan.Node, error) {
 	out := &plan.Aggregate{Input: input, GroupBy: p.GroupBy}
 	for i, item := range p.Partials {
@@ -370,14 +368,14 @@ func (p *program) aggregate(input plan.Node) (plan.Node, error) {
 	return out, nil
 }
 
-// readProgram is the reverse of json.Marshal for a program of this version.
+// readFragment decodes a fragment. It fails if the version is not fragmentVersion.
 func readProgram(raw []byte) (*program, error) {
 	var p program
 	if err := json.Unmarshal(raw, &p); err != nil {
 		return nil, err
 	}
 	if p.Version != programVersion {
-		return nil, fmt.Errorf("a program of version %d", p.Version)
+		return nil, fmt.Errorf("unsupported plan fragment version %d", p.Version)
 	}
 	return &p, nil
 }
@@ -388,7 +386,7 @@ func typeOfStored(s *catalog.StoredType) (*types.T, error) {
 			return t.WithTypmod(s.Typmod), nil
 		}
 	}
-	return nil, fmt.Errorf("a program with an unknown type")
+	return nil, fmt.Errorf("plan fragment has an unknown type")
 }
 
 func scalarsOf(list []*expression) ([]plan.Scalar, error) {
@@ -416,13 +414,13 @@ func (o *overload) bound() (*types.Bound, error) {
 	return types.Rebind(o.OID, o.Operator, arguments)
 }
 
-// leastArguments is how many arguments a form has at least.
+// leastArguments is the minimum number of arguments of each form.
 var leastArguments = map[form]int{
 	castForm: 1, notForm: 1, isNullForm: 1, isTruthForm: 1, distinctForm: 2, caseForm: 2, coalesceForm: 1,
 	extremumForm: 1, inListForm: 1, anyAllForm: 2,
 }
 
-// scalar is the reverse of programmer.expression.
+// scalar is the inverse of fragmentBuilder.expression.
 func (x *expression) scalar() (plan.Scalar, error) {
 	if x == nil || len(x.Arguments) < leastArguments[x.Is] {
 		return nil, errMissingPart
@@ -456,7 +454,7 @@ func (x *expression) scalar() (plan.Scalar, error) {
 	case castForm:
 		c, ok := types.FindCast(arguments[0].Type(), t, types.ExplicitCast)
 		if !ok {
-			return nil, fmt.Errorf("a program with an unknown cast")
+			return nil, fmt.Errorf("plan fragment has an unknown cast")
 		}
 		return &plan.Cast{Input: arguments[0], Cast: c}, nil
 	case andForm:
@@ -489,5 +487,5 @@ func (x *expression) scalar() (plan.Scalar, error) {
 	case anyAllForm:
 		return &plan.AnyAll{Left: arguments[0], Array: arguments[1], Operator: f, All: x.Flag}, nil
 	}
-	return nil, fmt.Errorf("a program with an unknown expression %d", x.Is)
+	return nil, fmt.Errorf("plan fragment has an unknown expression form %d", x.Is)
 }

@@ -12,21 +12,20 @@ import (
 	"github.com/cairndb/cairn/txn"
 )
 
-// Sender carries out batches on the ranges of this node: a kv.Sender.
+// Sender executes batches on this node's ranges. It has the method of kv.Sender.
 type Sender interface {
 	Send(context.Context, *kvpb.BatchRequest) (*kvpb.BatchResponse, error)
 }
 
-// Leaseholder answers other nodes' batches as the Sender below it does, but that the rows
-// of scans which have a program go through that before they leave:
+// Leaseholder runs the plan fragments that other nodes push down. It passes each batch to the underlying Sender, and
+// then replaces the rows of each scan that carries a fragment with the fragment's result:
 //
-//	gateway: scan ── program ──→ Leaseholder → ranges
-//	              ←── block ───              ← rows
+//	gateway: scan ── fragment ──→ Leaseholder → ranges
+//	              ←── result ────             ← rows
 //
-// By then the reads are done, with all that must hold for them. Where a program can't be
-// carried out, fails, or makes more bytes than it saves, the rows go as they are: who has
-// sent it works on them himself, and has the error that belongs there. It is safe for
-// concurrent use.
+// The fragment runs after the KV read has completed, so it does not affect the read's guarantees. If the fragment is
+// not understood, fails, or yields a result that is no smaller than the rows, the rows are returned unchanged. The
+// gateway then processes them itself, and meets any error at the right row. A Leaseholder is safe for concurrent use.
 type Leaseholder struct {
 	ranges  Sender
 	buffers sync.Pool // of *kvpb.Buffer
@@ -35,7 +34,7 @@ type Leaseholder struct {
 // NewLeaseholder returns a Leaseholder over this node's ranges.
 func NewLeaseholder(ranges Sender) *Leaseholder { return &Leaseholder{ranges: ranges} }
 
-// programMemory bounds what one program may keep beside its rows.
+// fragmentMemory is the memory budget of one fragment, in addition to the scanned rows.
 const programMemory = 4 * pageBytes
 
 // Send implements kv.Sender.
@@ -62,7 +61,8 @@ func (l *Leaseholder) Send(ctx context.Context, b *kvpb.BatchRequest) (*kvpb.Bat
 	return response, nil
 }
 
-// replaceRows makes the rows of an answer a block, if that works and is worth it.
+// replaceRows replaces the rows of a response with the fragment's result, if the fragment succeeds and its result is
+// smaller. It reports whether it did.
 func replaceRows(ctx context.Context, program []byte, a *kvpb.Response) bool {
 	if len(a.Rows) == 0 {
 		return false
@@ -79,7 +79,8 @@ func replaceRows(ctx context.Context, program []byte, a *kvpb.Response) bool {
 	return true
 }
 
-// foundRows is the Transaction of a program: whatever is scanned, they are found.
+// foundRows is the Transaction of a fragment. It answers the first scan with the rows that were already read,
+// regardless of the span.
 type foundRows []kvpb.KeyValue
 
 func (f *foundRows) Step() {}
@@ -94,8 +95,8 @@ func (f *foundRows) Send(context.Context, *txn.Batch) ([]kvpb.Response, error) {
 	return []kvpb.Response{{Rows: rows}}, nil
 }
 
-// runProgram returns what a program makes of rows, as a block: how many numbers follow, those of
-// the rows that its scan and each stage have yielded, and chunks.
+// runFragment runs a fragment over rows and returns the encoded result: the number of row counts, the row counts of the
+// scan and of each operator, and the output rows as chunks.
 func runProgram(ctx context.Context, raw []byte, found foundRows) ([]byte, error) {
 	p, err := readProgram(raw)
 	if err != nil {
@@ -141,15 +142,15 @@ func runProgram(ctx context.Context, raw []byte, found foundRows) ([]byte, error
 	return append(counts, chunks...), nil
 }
 
-// block reads the answer to a program.
+// resultReader decodes the result of a fragment.
 type block struct {
-	yielded []int64 // rows of the scan and the stages that it was made by
+	yielded []int64 // rows produced by the fragment's scan and by each operator
 	chunks  []byte
 	page    *rowStore
 	file    tempFile
 }
 
-// start takes a block.
+// start begins to read an encoded result.
 func (b *block) start(raw []byte) error {
 	counts, n := binary.Uvarint(raw)
 	for b.yielded = b.yielded[:0]; n > 0 && counts > 0; counts-- {
@@ -165,7 +166,7 @@ func (b *block) start(raw []byte) error {
 	return nil
 }
 
-// next fills a batch with the rows of the next of chunks, which must not be empty.
+// next fills a batch with the rows of the next chunk. b.chunks must not be empty.
 func (b *block) next(out *vector.Batch) error {
 	if len(b.chunks) < chunkHeader {
 		return damagedBlock()
@@ -183,5 +184,5 @@ func (b *block) next(out *vector.Batch) error {
 }
 
 func damagedBlock() error {
-	return pgerror.New(pgerror.DataCorrupted, "another node's answer is damaged")
+	return pgerror.New(pgerror.DataCorrupted, "the result of a plan fragment from another node is corrupted")
 }

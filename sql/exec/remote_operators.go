@@ -9,8 +9,8 @@ import (
 	"github.com/cairndb/cairn/sql/vector"
 )
 
-// stage is a node of a plan between a program's scan and its aggregate: a hash join with Join, a
-// Filter with only Conditions, otherwise a Project.
+// fragmentOperator is the wire form of a plan node between a fragment's scan and its aggregate. It is a hash join if
+// Join is set, otherwise a Filter if it has Conditions, and otherwise a Project.
 type stage struct {
 	Keep       []plan.ColumnID  `json:"keep,omitempty"`
 	Computed   []computedColumn `json:"computed,omitempty"`
@@ -18,14 +18,14 @@ type stage struct {
 	Join       *broadcastJoin   `json:"join,omitempty"`
 }
 
-// computedColumn is a plan.Item.
+// computedColumn is the wire form of a plan.Item.
 type computedColumn struct {
 	ID    plan.ColumnID `json:"id"`
 	Value *expression   `json:"value"`
 }
 
-// broadcastJoin is a hash join whose right side goes along to all who have rows of the left one. As a
-// node of a plan it is that side.
+// broadcastJoin is a hash join whose right side is sent to every node that has rows of the left side. As a plan.Node it
+// produces that right side.
 type broadcastJoin struct {
 	Kind       plan.JoinKind        `json:"kind"`
 	EqualLeft  []plan.ColumnID      `json:"equalLeft"`
@@ -44,14 +44,14 @@ func (*broadcastJoin) Inputs() []plan.Node { return nil }
 // Estimated implements plan.Node.
 func (*broadcastJoin) Estimated() *plan.Estimate { return &plan.Estimate{} }
 
-// A program goes with the request for each page. It takes along at most so many bytes of sieves and
-// rows, and so many rows for one join.
+// A fragment is sent with the request for every page, so its size is bounded. maxBroadcastBytes limits its Bloom
+// filters and broadcast rows together, and maxBroadcastRows limits the rows of one join.
 const (
 	maxBroadcastBytes = pageBytes / 64
 	maxBroadcastRows  = 16 * vector.Size
 )
 
-// isStage reports whether a node can work on each part of its first input by itself.
+// canPushDown reports whether a node can process each part of its first input independently.
 func isStage(n plan.Node) bool {
 	switch n := n.(type) {
 	case *plan.Project, *plan.Filter:
@@ -63,7 +63,7 @@ func isStage(n plan.Node) bool {
 	return false
 }
 
-// stage makes the next stage of a program of a node and its operator.
+// operator serializes a plan node. For a join, it takes the right side's rows from op.
 func (p *programmer) stage(n plan.Node, op Operator) (s stage) {
 	switch n := n.(type) {
 	case *plan.Filter:
@@ -92,7 +92,7 @@ func (p *programmer) stage(n plan.Node, op Operator) (s stage) {
 	return s
 }
 
-// takesAlong reports whether the program has room for so many more bytes, and counts them.
+// reserve adds bytes to the fragment's payload if they fit within maxBroadcastBytes, and reports whether they did.
 func (p *programmer) takesAlong(bytes int) bool {
 	if p.carried+bytes > maxBroadcastBytes {
 		return false
@@ -101,7 +101,7 @@ func (p *programmer) takesAlong(bytes int) bool {
 	return true
 }
 
-// appendChunks appends a store's rows as block reads them.
+// appendChunks encodes a store's rows in the format that resultReader reads.
 func appendChunks(b []byte, s *rowStore) []byte {
 	order := make([]int32, s.length)
 	for i := range order {
@@ -114,7 +114,7 @@ func appendChunks(b []byte, s *rowStore) []byte {
 	return b
 }
 
-// node is the reverse of programmer.stage.
+// node is the inverse of fragmentBuilder.operator.
 func (s *stage) node(input plan.Node) (plan.Node, error) {
 	conditions, err := scalarsOf(s.Conditions)
 	switch j := s.Join; {

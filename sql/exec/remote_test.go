@@ -14,7 +14,7 @@ import (
 	"github.com/cairndb/cairn/txn"
 )
 
-// counted counts the blocks among a Leaseholder's answers.
+// counted counts the fragments that a Leaseholder receives and the results that it returns.
 type counted struct {
 	*Leaseholder
 	asked, blocks *atomic.Int64
@@ -33,8 +33,7 @@ func (c counted) Send(ctx context.Context, b *kvpb.BatchRequest) (*kvpb.BatchRes
 	return response, err
 }
 
-// inTurns divides the keys of a table by its first column: another node has those below 2,
-// this one those below 4, and the other one the rest.
+// mostlyRemote splits an index by its first column. Values from 2 up to 4 are local, and all others are remote.
 func inTurns(_ context.Context, span kvpb.Span) (parts []Part) {
 	_, _, rest, _ := keys.DecodeIndex(span.Key)
 	index := span.Key[:len(span.Key)-len(rest)]
@@ -48,7 +47,7 @@ func inTurns(_ context.Context, span kvpb.Span) (parts []Part) {
 	return append(parts, Part{Span: span})
 }
 
-// programmed is a transaction whose rows are on other nodes.
+// remoteTxn is a transaction that runs fragments as a remote leaseholder would.
 type programmed struct{ *fakeTxn }
 
 func (p programmed) Send(ctx context.Context, b *txn.Batch) ([]kvpb.Response, error) {
@@ -61,8 +60,8 @@ func (p programmed) Send(ctx context.Context, b *txn.Batch) ([]kvpb.Response, er
 	return responses, err
 }
 
-// TestSpillElsewhere: where there is no memory for the groups of other nodes, their rows are
-// read instead.
+// TestSpillWithPushdown checks that the gateway falls back to reading rows if the groups from other nodes do not fit in
+// memory.
 func TestSpillElsewhere(t *testing.T) {
 	s := newSpilling(t)
 	enough := s.env.Memory
@@ -77,12 +76,12 @@ func TestSpillElsewhere(t *testing.T) {
 			t.Errorf("%s\ngot  %s\nwant %s", query, beginning(got), beginning(want))
 		}
 		if used := s.env.Memory.Used(); used != 0 {
-			t.Errorf("%s: %d bytes of memory are not given back", query, used)
+			t.Errorf("%s: %d bytes of memory were not released", query, used)
 		}
 	}
 }
 
-// TestScriptsElsewhere runs the scripts as if another node had most rows.
+// TestScriptsWithPushdown runs the scripts as if another node served most rows.
 func TestScriptsElsewhere(t *testing.T) {
 	var asked, blocks atomic.Int64
 	runOnStore(t, func(s *session) *txn.DB {
@@ -91,8 +90,8 @@ func TestScriptsElsewhere(t *testing.T) {
 			return counted{NewLeaseholder(ranges), &asked, &blocks}
 		})
 	})
-	t.Logf("%d programs, %d blocks", asked.Load(), blocks.Load())
+	t.Logf("%d fragments, %d results", asked.Load(), blocks.Load())
 	if blocks.Load() < 80 {
-		t.Error("too few scans were carried out elsewhere")
+		t.Error("too few scans were pushed down")
 	}
 }

@@ -9,7 +9,7 @@ import (
 	"github.com/cairndb/cairn/sql/vector"
 )
 
-// kind is the Go type in which a family's values are kept.
+// kind identifies the Go type that stores the values of a type family.
 type kind uint8
 
 const (
@@ -35,16 +35,16 @@ func kindOf(t *types.T) kind {
 	}
 }
 
-// storedColumn is a column of any length.
+// storedColumn is a column of a rowStore. Unlike a vector, it can have any length.
 type storedColumn struct {
 	t        *types.T
 	kind     kind
-	nulls    []uint64 // a bit a row, possibly shorter than the column
+	nulls    []uint64 // one bit per row; may be shorter than the column
 	ints     []int64
 	floats   []float64
 	strings  []string
 	decimals []vector.Decimal
-	refs     []any // of decimals, only as far as there are large ones
+	refs     []any // for decimals, extends only to the last Large value
 }
 
 func (c *storedColumn) null(i int) bool {
@@ -59,8 +59,8 @@ func (c *storedColumn) setNull(i int) {
 	c.nulls[i>>6] |= 1 << (i & 63)
 }
 
-// append adds value i of v as value at of the column, which is its length.
-// It returns the bytes that the value takes beside its slot.
+// append appends value i of v. at must be the column's current length. It returns the bytes that the value uses outside
+// its slot.
 func (c *storedColumn) append(v *vector.Vector, i, at int) int64 {
 	null := v.Null(i)
 	if null {
@@ -94,7 +94,7 @@ func (c *storedColumn) append(v *vector.Vector, i, at int) int64 {
 	return 0
 }
 
-// setLarge sets a numeric that is not in decimals, and returns its bytes.
+// setLarge stores a numeric that does not fit in decimals, and returns its size.
 func (c *storedColumn) setLarge(at int, ref any) int64 {
 	for len(c.refs) <= at {
 		c.refs = append(c.refs, nil)
@@ -103,8 +103,7 @@ func (c *storedColumn) setLarge(at int, ref any) int64 {
 	return types.RefSize(ref)
 }
 
-// setNumeric sets a numeric that decimals has a place for, and returns the bytes
-// that it takes beside that.
+// setNumeric stores a numeric at an existing position, and returns the bytes that it uses outside its slot.
 func (c *storedColumn) setNumeric(at int, d *apd.Decimal) int64 {
 	var ok bool
 	if c.decimals[at], ok = vector.DecimalOf(d); !ok {
@@ -121,8 +120,7 @@ func (c *storedColumn) numeric(i int) *apd.Decimal {
 	return c.decimals[i].Numeric()
 }
 
-// ownLast makes the last value one that shares no memory with others, which would
-// live as long as it does.
+// ownLast copies the last value if it is a string, so that it does not keep a shared buffer alive.
 func (c *storedColumn) ownLast(texts *vector.Texts) {
 	if c.kind == stringKind {
 		last := &c.strings[len(c.strings)-1]
@@ -155,7 +153,7 @@ func (c *storedColumn) appendDatum(d types.Datum, at int) int64 {
 	return 0
 }
 
-// copyTo makes value i of the column value to of v.
+// copyTo copies value i of the column to position to of v.
 func (c *storedColumn) copyTo(v *vector.Vector, to, i int) {
 	if c.null(i) {
 		v.SetNull(to)
@@ -180,8 +178,7 @@ func (c *storedColumn) copyTo(v *vector.Vector, to, i int) {
 	}
 }
 
-// gather makes value source[i] of the column value i of v, for all i of r whose source is
-// not -1.
+// gather copies value source[i] of the column to position i of v, for each i in r whose source is not -1.
 func (c *storedColumn) gather(v *vector.Vector, source []int32, r rows) {
 	if r.selection == nil && len(c.nulls) == 0 {
 		source = source[:r.n]
@@ -242,7 +239,8 @@ func (c *storedColumn) reset() {
 		c.decimals[:0], c.refs[:0]
 }
 
-// keep leaves the rows of the column that are named, in rising order.
+// keep compacts the column to the given rows, which must be in ascending order. It returns the bytes that their values
+// use outside their slots.
 func (c *storedColumn) keep(rows []int32, texts *vector.Texts) (bytes int64) {
 	nulls := c.nulls
 	c.nulls = nil
@@ -289,16 +287,16 @@ func (c *storedColumn) keep(rows []int32, texts *vector.Texts) (bytes int64) {
 	return bytes
 }
 
-// keptRows is how many rows' memory a store keeps for its next use.
+// keptRows is the largest number of rows whose buffers a store retains for reuse.
 const keptRows = 4096
 
-// rowStore keeps rows by column. Rows are numbered from 0. What is added is
-// accounted when fits or charge is called next, once a batch.
+// rowStore stores rows in memory by column. Rows are numbered from 0. Added rows are charged to the budget by the next
+// call of fits or charge, normally once per batch.
 type rowStore struct {
 	columns []storedColumn
 	length  int
-	slot    int64 // bytes of a row's slots
-	fresh   int64 // bytes that are not accounted yet
+	slot    int64 // fixed size of a row, in bytes
+	fresh   int64 // bytes added since the last charge
 	texts   vector.Texts
 	account account
 }
@@ -314,12 +312,12 @@ func newRowStore(rt *runtime, ts []*types.T) *rowStore {
 			s.slot += 16
 		}
 	}
-	s.slot += s.slot / 4 // slices have room to grow
+	s.slot += s.slot / 4 // allow for the slices' spare capacity
 	return s
 }
 
-// appendRow adds row i (a position) of some vectors, of which most rows are
-// not kept.
+// appendRow adds the row at position i of some vectors. It copies strings, because callers keep only few of a batch's
+// rows.
 func (s *rowStore) appendRow(columns []*vector.Vector, i int) {
 	s.fresh += s.slot
 	for c := range s.columns {
@@ -358,22 +356,21 @@ func (s *rowStore) appendVectors(columns []*vector.Vector, r rows) {
 	s.fresh += bytes
 }
 
-// charge accounts for what was added; 53200 where there is no memory for it.
+// charge charges the added rows to the budget. It fails with 53200 if they do not fit.
 func (s *rowStore) charge() error {
 	n := s.fresh
 	s.fresh = 0
 	return s.account.grow(n)
 }
 
-// fits accounts for what was added. It returns false where rows should be written
-// to disk and their memory given back.
+// fits charges the added rows to the budget. It returns false if the caller should spill rows and release their memory.
 func (s *rowStore) fits() (bool, error) {
 	n := s.fresh
 	s.fresh = 0
 	return s.account.fits(n)
 }
 
-// emit fills a batch with the rows from row first on and returns their number.
+// emit fills a batch with the rows starting at first, and returns their number.
 func (s *rowStore) emit(b *vector.Batch, first int) int {
 	n := min(s.length-first, vector.Size)
 	b.Reset()
@@ -408,7 +405,7 @@ func (s *rowStore) emit(b *vector.Batch, first int) int {
 	return n
 }
 
-// emitOrdered fills a batch with the rows that order names, from first on.
+// emitOrdered fills a batch with the rows listed in order[first:], and returns their number.
 func (s *rowStore) emitOrdered(b *vector.Batch, order []int32, first int) int {
 	n := min(len(order)-first, vector.Size)
 	b.Reset()
@@ -421,7 +418,7 @@ func (s *rowStore) emitOrdered(b *vector.Batch, order []int32, first int) int {
 	return n
 }
 
-// keep leaves the rows that are named, in rising order.
+// keep compacts the store to the given rows, which must be in ascending order.
 func (s *rowStore) keep(rows []int32) error {
 	bytes := s.slot * int64(len(rows))
 	for c := range s.columns {
@@ -431,7 +428,7 @@ func (s *rowStore) keep(rows []int32) error {
 	return s.account.resize(bytes)
 }
 
-// reset forgets the rows and keeps some of their memory for others.
+// reset discards the rows, but retains small buffers for reuse.
 func (s *rowStore) reset() {
 	if s.length > keptRows {
 		for c := range s.columns {

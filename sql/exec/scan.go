@@ -14,7 +14,7 @@ import (
 	"github.com/cairndb/cairn/sql/vector"
 )
 
-// scan reads spans of an index and decodes the wanted columns.
+// scan reads spans of an index, filters the entries and decodes the requested columns.
 type scan struct {
 	rt       *runtime
 	node     *plan.Scan
@@ -22,48 +22,48 @@ type scan struct {
 	decoder  *rowenc.Decoder
 	spans    []indexSpan
 	filter   []scalar
-	filterOn [][]int // the columns of each of filter
+	filterOn [][]int // the columns that each condition of filter uses
 	entries  *rowenc.Page
-	decoded  []bool // columns of the current entries
+	decoded  []bool // which columns of the current entries have been decoded
 	fetcher  fetcher
-	locker   *rowLocker // of a locking scan of a secondary index
+	locker   *rowLocker // set for a locking scan of a secondary index
 	page     []kvpb.KeyValue
-	left     int64  // rows that may still be returned, -1: no limit
-	limit    *limit // that counts its rows, and is opened before; nil: none
+	left     int64  // rows that may still be returned, or -1 for no limit
+	limit    *limit // the LIMIT directly above, if any; it is opened before the scan
 	types    []*types.T
 	scratch  []types.Datum
 	ranges   []keySpan
 	block    block
-	// asksOthers: there are many rows to be read, and other nodes have some of them.
+	// pushDown is set if the scan is large and other nodes serve some of its ranges.
 	asksOthers bool
-	anyOrder   bool    // see inAnyOrder
-	sieves     []sieve // of joins above; they come between Open and the first Next
+	anyOrder   bool    // see allowAnyOrder
+	sieves     []sieve // added by hash joins above, between Open and the first Next
 	begun      bool    // Next was called since Open
-	failure    error   // of the filter, for the row after those that were returned
-	// For EXPLAIN: the aggregate that other nodes may group the rows for, whether they have, and how
-	// many have read at the same time.
+	failure    error   // the filter's error for the row after those returned
+	// For EXPLAIN, remoteAggregate is the aggregate that may be pushed down with this scan, grouped says whether it
+	// was, and readers is the number of parallel readers.
 	above   *delegation
 	grouped bool
 	readers int
-	batch   *scanned // that Next returns while nobody reads ahead
+	batch   *scanned // the batch that Next returns without read-ahead
 	ahead   scanAhead
-	// projection is the node above, whose items those who read ahead compute as well; nil: none.
+	// projection is the Project directly above, if there is one. Read-ahead goroutines evaluate its items too.
 	projection *plan.Project
 }
 
-// scanned is a batch that a scan has made, with its memory.
+// scanned is an output batch of a scan, together with its buffers.
 type scanned struct {
 	vector.Batch
 	columns  []*vector.Vector
 	selected []int32
-	// items are those of the scan's projection, compiled for this batch, and computed their values.
+	// items are the expressions of the scan's projection, compiled for this batch. computed holds their values.
 	items    []scalar
 	computed []*vector.Vector
 }
 
 func newScanned(ts []*types.T) *scanned { return &scanned{columns: newVectors(ts)} }
 
-// tableSchema is the schema of some columns of a table, and their ids there.
+// tableSchema returns the schema of some columns of a table, and their catalog IDs.
 func tableSchema(t *catalog.Table, columns []plan.TableColumn) (schema, []catalog.ColumnID) {
 	s := make(schema, len(columns))
 	ids := make([]catalog.ColumnID, len(columns))
@@ -105,7 +105,7 @@ func (b *builder) scan(n *plan.Scan) (Operator, schema, error) {
 	}
 	op.fetcher.statementRows, op.fetcher.filtered = true, len(n.Filter) > 0
 	if n.Lock.Strength != kvpb.LockNone && n.Index.ID != n.Table.Primary.ID {
-		// The row is locked, not the index's entry.
+		// Lock the row in the primary index, not the secondary index entry.
 		op.locker = newRowLocker(b.rt, n.Table, n.Lock)
 		op.fetcher.lock = plan.Locking{}
 	}
@@ -122,7 +122,7 @@ func newVectors(ts []*types.T) []*vector.Vector {
 	return vectors
 }
 
-// prepareVectors makes room for n values in each.
+// prepareVectors prepares each vector to hold n values.
 func prepareVectors(vectors []*vector.Vector, n int) {
 	for _, v := range vectors {
 		v.Prepare(v.Type, n)
@@ -159,7 +159,8 @@ func (s *scan) Open(ctx context.Context) error {
 	if s.left > 0 && len(s.filter) == 0 {
 		first = s.left
 	} else if l := s.limit; l != nil && l.left > 0 && len(s.filter) == 0 {
-		first = min(l.skip, lastPageRows) + min(l.left, lastPageRows) // parameters, which the plan does not know
+		// may come from parameters, which the planner did not know
+		first = min(l.skip, lastPageRows) + min(l.left, lastPageRows)
 	}
 	s.asksOthers = s.worthAsking(ctx)
 	s.sieves, s.begun = nil, false
@@ -167,12 +168,11 @@ func (s *scan) Open(ctx context.Context) error {
 	return nil
 }
 
-// fewEntries is up to how many entries are decoded as a whole: finding their
-// columns first doesn't pay.
+// fewEntries is the number of entries up to which rows are decoded whole, because lazy decoding would not pay off.
 const fewEntries = 8
 
-// decode makes the next n entries of the page a batch, without those that the
-// filter doesn't let through. If the filter fails, the batch ends before the failing entry and s.failure is set.
+// decode decodes and filters the next n entries of the page into a batch. If the filter fails, the batch ends before
+// the failing entry and s.failure is set.
 func (s *scan) decode(out *scanned, n int) error {
 	prepareVectors(out.columns, n)
 	out.Batch = vector.Batch{Columns: out.columns, Length: n}
@@ -195,8 +195,8 @@ func (s *scan) decode(out *scanned, n int) error {
 	return nil
 }
 
-// decodeSelected decodes columns only where the conditions before let an entry
-// through.
+// decodeSelected decodes each column only for the entries that have passed the conditions and Bloom filters before its
+// first use.
 func (s *scan) decodeSelected(out *scanned, r rows) (rows, error) {
 	if err := s.entries.Locate(s.page[:r.n]); err != nil {
 		return r, err
@@ -251,7 +251,7 @@ func (s *scan) Next(ctx context.Context) (*vector.Batch, error) {
 	return &out.Batch, nil
 }
 
-// read makes the next batch out; false: there are no more.
+// read fills out with the next batch. It returns false at the end.
 func (s *scan) read(ctx context.Context, out *scanned) (more bool, err error) {
 	for s.left != 0 {
 		if s.failure != nil {
@@ -295,7 +295,7 @@ func (s *scan) read(ctx context.Context, out *scanned) (more bool, err error) {
 		if out.Length == 0 {
 			continue
 		}
-		if s.left > 0 && int64(out.Length) > s.left { // then there is a selection
+		if s.left > 0 && int64(out.Length) > s.left { // only with a filter, so there is a selection
 			out.Length = int(s.left)
 			out.Selection = out.Selection[:out.Length]
 		}
@@ -307,7 +307,7 @@ func (s *scan) read(ctx context.Context, out *scanned) (more bool, err error) {
 	return false, nil
 }
 
-// readBlock makes the next rows of a block, which another node has filtered, out.
+// readFragmentResult fills out with the next rows that a leaseholder has already filtered.
 func (s *scan) readBlock(ctx context.Context, out *scanned) error {
 	s.fetcher.readAhead(ctx)
 	out.Batch = vector.Batch{Columns: out.columns}

@@ -13,27 +13,27 @@ import (
 	"github.com/cairndb/cairn/txn"
 )
 
-// Sizes of what is asked for at a time.
+// These constants bound the size of one KV request batch.
 const (
 	firstPageRows = 256
 	lastPageRows  = 8192
 	pageBytes     = 4 << 20
-	minPageBytes  = promisedBytes / 2 // a page may be longer by a row
+	minPageBytes  = promisedBytes / 2 // a page may exceed its target by one row
 	maxGets       = 1024
 	maxScans      = 256
 	maxDoublings  = 3
 	maxKeptPage   = 256
-	// manyLookUps is from how many on they count as a scan, where others write: see txn.Batch.
+	// manyLookups is the number of lookups above which conflict detection treats them as one scan. See
+	// txn.Batch.Coarse.
 	manyLookUps = 4096
 )
 
-// fetcher reads spans of keys in pages, in order. The account holds the last
-// page's bytes.
+// fetcher reads key spans in order, one page at a time. Its account is charged for the last page.
 type fetcher struct {
 	rt      *runtime
-	table   *catalog.Table // for messages
+	table   *catalog.Table // for error messages
 	reverse bool
-	// latest: what is committed by now, whatever the snapshot is.
+	// latest makes the fetcher read the latest committed data instead of the snapshot.
 	latest bool
 	lock   plan.Locking
 	// Below SERIALIZABLE a statement locks only the rows that it returns or changes. If statementRows is set, the
@@ -42,44 +42,43 @@ type fetcher struct {
 	statementRows, filtered bool
 	// pace bounds the rows of a page if they are going to be locked.
 	pace pace
-	// most is how many rows the next page may have; it grows from page to page.
+	// most is the row limit of the next page. It grows from page to page.
 	most int64
-	// doublings of maxGets and maxScans: while look-ups find little, more go together, for
-	// waking other processors takes as long as dozens of them.
+	// doublings is how often maxGets and maxScans have been doubled. Batches grow while lookups return little data,
+	// because waking other processors costs as much as dozens of lookups.
 	doublings int
-	spans     []keySpan // what is left to read, in the order of reading
-	origins   []int32   // if set: for each span who wants it
+	spans     []keySpan // spans left to read, in reading order
+	origins   []int32   // optional: a caller-defined tag for each span
 	batch     txn.Batch
 	page      []kvpb.KeyValue
-	origin    []int32 // of the page's rows
-	// borrowed: the page is a response's own slice.
+	origin    []int32 // for each row of page, the tag of its span
+	// borrowed is set if page is the slice of a response and not a copy.
 	borrowed bool
 	account  account
 	peak     int64 // see footprint.pages
-	// buffers are the pages' memory by turns: one is used while the next is filled.
+	// buffers alternate as the memory of pages: one is consumed while the other is filled.
 	buffers [2]kvpb.Buffer
 	turn    int
-	asked   int    // spans, since close
-	call    uint64 // of the query, in which the page was read
-	ahead   *ahead // the request for the next page that is under way
-	// program is what other nodes shall do with the rows (see Leaseholder); nil: nothing.
-	// One that does it answers with block instead of a page.
+	asked   int    // number of spans requested since close
+	call    uint64 // value of runtime.calls when the page was read
+	ahead   *ahead // in-flight request for the next page
+	// fragment, if set, is pushed down to the leaseholders (see Leaseholder). A node that runs it responds with
+	// fragmentResult instead of a page.
 	program []byte
 	block   []byte
 	done    work
-	counts  *work // if set: counted there instead
+	counts  *work // if set, used instead of ownStats
 }
 
-// work is what a fetcher has done in an execution, for EXPLAIN ANALYZE.
+// fetchStats counts a fetcher's reads in one execution, for EXPLAIN ANALYZE.
 type work struct {
 	execution            uint64
 	pairs, bytes, blocks atomic.Int64
-	sieved               atomic.Int64 // rows that were dropped here
+	sieved               atomic.Int64 // rows that Bloom filters dropped on this node
 	kvpb.Meter
 }
 
-// ahead is a request that was sent before its answer was needed. Its fields are set
-// when done is closed.
+// prefetch is a request that was sent before its response was needed. responses and err are valid once done is closed.
 type ahead struct {
 	done      chan struct{}
 	cancel    context.CancelFunc
@@ -87,8 +86,8 @@ type ahead struct {
 	err       error
 }
 
-// start makes the fetcher read spans, which it takes over; first is how many
-// rows are probably wanted, 0 if unknown.
+// start begins to read spans, and takes ownership of the slice. first is the expected number of rows, or 0 if it is
+// unknown.
 func (f *fetcher) start(spans []keySpan, origins []int32, first int64) {
 	f.spans, f.origins = spans, origins
 	f.most = firstPageRows
@@ -97,8 +96,8 @@ func (f *fetcher) start(spans []keySpan, origins []int32, first int64) {
 	}
 }
 
-// next returns the next page, nil at the end or where block is set. Both are valid until
-// the next call.
+// next returns the next page. The page is empty at the end, and also if f.fragmentResult is set instead. Both are valid
+// until the next call.
 func (f *fetcher) next(ctx context.Context) ([]kvpb.KeyValue, error) {
 	if f.borrowed {
 		f.page, f.borrowed = nil, false
@@ -115,8 +114,8 @@ func (f *fetcher) next(ctx context.Context) ([]kvpb.KeyValue, error) {
 	return f.page, nil
 }
 
-// fetch sends for the first spans: keys or ranges, which are not mixed so that
-// a bound can't let a later one overtake.
+// fetch reads the first remaining spans. A batch has either point lookups or scans but not both, because a limit could
+// otherwise let a later span overtake an earlier one.
 func (f *fetcher) fetch(ctx context.Context) error {
 	if f.ahead != nil {
 		select {
@@ -129,7 +128,7 @@ func (f *fetcher) fetch(ctx context.Context) error {
 		if err == nil {
 			return f.take(responses)
 		}
-		// It is sent again, for an error that belongs to this moment.
+		// The prefetch failed. Send the request again, so that any error reflects the current state.
 	}
 	f.prepare()
 	responses, err := f.rt.send(f.measured(ctx), &f.batch)
@@ -139,9 +138,9 @@ func (f *fetcher) fetch(ctx context.Context) error {
 	return f.take(responses)
 }
 
-// readAhead sends for the next page while the caller works on this one, if it is
-// likely to want it: many pages were read, and the rows don't leave the query. The
-// caller sees to it that stopAhead is called before the query's rows are returned.
+// readAhead requests the next page while the caller processes the current one. It does so only if the page is likely to
+// be needed: many pages have been read, and the query has returned no rows since the last one. The caller must ensure
+// that stopAhead is called before the query returns rows.
 func (f *fetcher) readAhead(ctx context.Context) {
 	if f.ahead != nil || f.call != f.rt.calls || f.rt.writes || f.most < lastPageRows ||
 		f.lock.Strength != kvpb.LockNone || len(f.spans) == 0 {
@@ -160,7 +159,7 @@ func (f *fetcher) readAhead(ctx context.Context) {
 	}()
 }
 
-// stopAhead ends the request that is under way, if there is one.
+// stopAhead cancels the in-flight prefetch, if there is one, and waits for it.
 func (f *fetcher) stopAhead() {
 	if f.ahead != nil {
 		f.ahead.cancel()
@@ -169,7 +168,7 @@ func (f *fetcher) stopAhead() {
 	}
 }
 
-// measured is ctx for a request whose way is to be measured, if any is.
+// measured returns a context that measures a request's network traffic and lock waits, if statistics are enabled.
 func (f *fetcher) measured(ctx context.Context) context.Context {
 	if !f.rt.env.Statistics {
 		return ctx
@@ -177,7 +176,7 @@ func (f *fetcher) measured(ctx context.Context) context.Context {
 	return kvpb.WithMeter(ctx, &f.ofExecution().Meter)
 }
 
-// ofExecution returns what was done in this execution.
+// stats returns the statistics of the current execution. It resets those of an earlier one.
 func (f *fetcher) ofExecution() *work {
 	w := &f.done
 	if f.counts != nil {
@@ -202,7 +201,7 @@ func (f *fetcher) reads() *plan.ReadStats {
 	}
 }
 
-// prepare makes the batch for the first spans.
+// prepare builds the request batch for the first remaining spans.
 func (f *fetcher) prepare() {
 	f.batch.Requests = f.batch.Requests[:0]
 	points := f.spans[0].end == nil
@@ -211,7 +210,7 @@ func (f *fetcher) prepare() {
 	case points:
 		limit = maxGets << f.doublings
 	case f.program != nil:
-		limit = 1 // blocks and pages come one at a time
+		limit = 1 // fragment results and pages must not be mixed
 	}
 	strength := f.lock.Strength
 	f.batch.IgnoreUpdates = f.statementRows && passesUpdates(f.table, strength)
@@ -245,7 +244,8 @@ func (f *fetcher) prepare() {
 	if points {
 		f.batch.GetBytes = f.batch.TargetBytes
 	} else {
-		// What a program makes of a page is small, and each request takes the program along.
+		// Full-sized fragment requests have no row limit, because their results are small and every request has to
+		// carry the fragment.
 		if f.program == nil || f.most < lastPageRows {
 			f.batch.MaxKeys = min(f.most, int64(wanted))
 		}
@@ -257,8 +257,8 @@ func (f *fetcher) prepare() {
 	}
 }
 
-// take collects the responses' rows and keeps what is left of their spans. Where there
-// is no memory for the rows it changes nothing: an interrupted scan goes on from here.
+// take collects the rows of the responses and keeps the resume spans. If the rows do not fit in memory it changes
+// nothing, so that an interrupted scan can continue from the same point.
 func (f *fetcher) take(responses []kvpb.Response) error {
 	if err := f.account.resize(f.bytesOf(responses)); err != nil {
 		return err
@@ -268,7 +268,7 @@ func (f *fetcher) take(responses []kvpb.Response) error {
 		f.count(responses)
 	}
 	sent := len(responses)
-	left := 0 // spans that are kept, moved to the end of those that were sent
+	left := 0 // number of resume spans
 	for i := range responses {
 		r := &responses[i]
 		span := f.spans[i]
@@ -304,7 +304,7 @@ func (f *fetcher) take(responses []kvpb.Response) error {
 			f.origin = append(f.origin, origin)
 		}
 	}
-	// What is left comes before the spans that were not sent.
+	// Move the resume spans directly before the spans that were not sent.
 	copy(f.spans[sent-left:], f.spans[:left])
 	f.spans = f.spans[sent-left:]
 	if f.origins != nil {
@@ -321,8 +321,7 @@ func (f *fetcher) take(responses []kvpb.Response) error {
 	return nil
 }
 
-// bytesOf returns how many bytes the pairs of responses have, which are to the first
-// spans.
+// bytesOf returns the size of the data in the responses to the first remaining spans.
 func (f *fetcher) bytesOf(responses []kvpb.Response) int64 {
 	bytes := 0
 	for i := range responses {
@@ -338,7 +337,7 @@ func (f *fetcher) bytesOf(responses []kvpb.Response) int64 {
 	return int64(bytes)
 }
 
-// count notes what responses to the first spans have read.
+// count adds the responses to the first remaining spans to the statistics.
 func (f *fetcher) count(responses []kvpb.Response) {
 	to := f.ofExecution()
 	to.bytes.Add(f.bytesOf(responses))
@@ -364,7 +363,7 @@ func (f *fetcher) close() {
 		}
 	}
 	f.spans, f.origins, f.asked, f.doublings = nil, nil, 0, 0
-	// Values are let go, small buffers are kept for the next time.
+	// Drop references to values, but keep small buffers for reuse.
 	if f.borrowed || cap(f.page) > maxKeptPage {
 		f.borrowed = false
 		f.page, f.origin, f.batch.Requests = nil, nil, nil
@@ -400,7 +399,7 @@ func (rt *runtime) getEach(ctx context.Context, b *txn.Batch, visit func(int, *k
 	return nil
 }
 
-// lockError words the failure to get a lock as PostgreSQL does.
+// lockError translates a failure to acquire a lock into PostgreSQL's error.
 func lockError(err error, t *catalog.Table) error {
 	unavailable, ok := errors.AsType[*kvpb.LockNotAvailableError](err)
 	if !ok {

@@ -10,11 +10,11 @@ import (
 	"github.com/cairndb/cairn/sql/vector"
 )
 
-// A long scan whose rows may come in any order reads several ranges, or parts of them, at the same
-// time: copies of it take one after the other, and all fill the batches of its scanAhead.
+// A long scan whose row order does not matter reads several ranges, or parts of ranges, in parallel. Copies of the scan
+// take spans from a shared queue, and all of them fill the batches of its scanAhead.
 
-// inAnyOrder tells the scan and the look-ups that feed a node that all rows of the node are going to
-// be read, and that their order doesn't matter.
+// allowAnyOrder tells the scans and lookups that feed a node that all of the node's rows will be read, and that their
+// order does not matter.
 func (b *builder) inAnyOrder(n plan.Node) {
 	switch n := n.(type) {
 	case *plan.Scan:
@@ -34,13 +34,13 @@ func (b *builder) inAnyOrder(n plan.Node) {
 	}
 }
 
-// mindsOrder reports whether the order of its rows may show in an aggregate's result.
+// isOrderSensitive reports whether the order of the rows may affect an aggregate's result.
 func mindsOrder(n plan.AggregateItem) bool { return partialsOf(n.Function) == nil }
 
-// readerBytes is the memory that must be there for each reader.
+// readerBytes is the memory that must be available for each parallel reader.
 const readerBytes = 8 * pageBytes
 
-// share divides what the scan is to read among it and copies of it, if that is worth it.
+// parallelize distributes the scan's spans among parallel readers, if that is worthwhile.
 func (s *scan) share(ctx context.Context) error {
 	if !s.anyOrder || s.rt.env.Parts == nil || len(s.fetcher.spans) > maxScans || !s.canReadAhead() {
 		return nil
@@ -80,14 +80,14 @@ func (s *scan) share(ctx context.Context) error {
 	return nil
 }
 
-// A scan of minCutRows and more cuts ranges where it has fewer than partsAReader: else some readers
-// would be done long before the others.
+// A scan of at least minSubdivideRows rows subdivides its ranges if it has fewer than spansPerReader for each
+// processor. Otherwise some readers would finish long before the others.
 const (
 	minCutRows   = 100 * vector.Size
 	partsAReader = 4
 )
 
-// cut divides parts that this node serves further.
+// subdivide splits local spans at the keys that Env.SplitKeys suggests.
 func (s *scan) cut(parts []keySpan) (smaller []keySpan) {
 	if s.rt.env.Cuts == nil || s.node.Cost-s.node.Startup < minCutRows ||
 		len(parts) >= partsAReader*goruntime.GOMAXPROCS(0) {
@@ -104,7 +104,7 @@ func (s *scan) cut(parts []keySpan) (smaller []keySpan) {
 	return smaller
 }
 
-// queueOf returns a closed channel that has the spans.
+// queueOf returns a closed channel that contains the spans.
 func queueOf(spans []keySpan) <-chan keySpan {
 	queue := make(chan keySpan, len(spans))
 	for _, span := range spans {
@@ -114,7 +114,7 @@ func queueOf(spans []keySpan) <-chan keySpan {
 	return queue
 }
 
-// readParts is read that goes on with the next of some parts; nil: there are none.
+// readParts is like read, but continues with the next span from parts, unless parts is nil.
 func (s *scan) readParts(ctx context.Context, out *scanned, parts <-chan keySpan) (more bool, err error) {
 	for {
 		if more, err = s.read(ctx, out); more || err != nil || parts == nil {

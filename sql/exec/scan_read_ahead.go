@@ -8,22 +8,23 @@ import (
 	"github.com/cairndb/cairn/sql/plan"
 )
 
-// scanAhead is how a long scan reads, decodes and filters in a goroutine of its own,
-// while the query works on the batches before:
+// scanAhead lets a long scan fetch, decode and filter in background goroutines, while the query processes earlier
+// batches. Batches circulate through two channels:
 //
 //	free → read → full → Next → free
 //
-// The goroutine has the scan to itself. It ends before the query returns rows to
-// its caller, who may write then; what it has left in full is returned first.
+// While a goroutine runs, it has exclusive use of its scan. It stops before the query returns rows to the caller, which
+// may then write. Batches that remain in full are returned first afterwards.
 type scanAhead struct {
-	call   uint64 // of the query, that the scan is noted for, + 1
-	read   int    // batches in this call
+	call   uint64 // runtime.calls + 1 when last added to runtime.reading
+	read   int    // number of batches read in this call
 	free   chan *scanned
 	full   chan scanResult
-	lent   *scanned // that Next has returned last
+	lent   *scanned // the batch that Next returned last
 	cancel context.CancelFunc
-	done   chan struct{} // closed at the goroutines' end; nil: there are none
-	// helpers read beside the scan, each in a goroutine, what nobody has taken of parts; see share.
+	done   chan struct{} // closed when the goroutines have exited; nil if there are none
+	// helpers are the additional readers of a parallel scan. Each runs in its own goroutine and takes spans from parts.
+	// See parallelize.
 	helpers []*scan
 	parts   <-chan keySpan
 }
@@ -34,9 +35,9 @@ type scanResult struct {
 }
 
 const (
-	// aheadAfter is after how many batches of one call a scan begins to read ahead.
+	// aheadAfter is the number of batches in one call after which a scan starts to read ahead.
 	aheadAfter = 8
-	// aheadBatches is how many batches there are room for.
+	// aheadBatches is the number of batches that are buffered for each reader.
 	aheadBatches = 4
 )
 
@@ -78,7 +79,7 @@ func (s *scan) next(ctx context.Context) (*scanned, error) {
 	}
 }
 
-// take returns what was read ahead.
+// take returns a batch that was read ahead, or its error.
 func (s *scan) take(r scanResult) (*scanned, error) {
 	if r.err != nil {
 		s.pause()
@@ -89,20 +90,20 @@ func (s *scan) take(r scanResult) (*scanned, error) {
 	return r.batch, nil
 }
 
-// canReadAhead reports whether the scan may work beside the rest of its query.
+// canReadAhead reports whether the scan may run concurrently with the rest of its query.
 func (s *scan) canReadAhead() bool {
 	return s.left < 0 && s.locker == nil && s.fetcher.lock.Strength == 0 && !s.rt.writes && !s.rt.rowByRow &&
 		!slices.ContainsFunc(s.filter, func(condition scalar) bool { return !readyApart(condition) })
 }
 
-// beginAhead starts the goroutines if that is worth it and possible.
+// beginAhead starts the goroutines if read-ahead is possible and worthwhile, and reports whether it did.
 func (s *scan) beginAhead(ctx context.Context) bool {
 	a := &s.ahead
 	if a.parts == nil && a.read <= aheadAfter {
 		return false
 	}
 	if a.parts == nil && !s.canReadAhead() {
-		a.read = 0 // not to ask each time
+		a.read = 0 // avoid repeating the test for every batch
 		return false
 	}
 	readers := append([]*scan{s}, a.helpers...)
@@ -132,7 +133,8 @@ func (s *scan) beginAhead(ctx context.Context) bool {
 	return true
 }
 
-// fill has a reader fill batches until it has no more, or ctx ends: then it can go on from there.
+// fill fills batches from a reader until the reader is exhausted or ctx is canceled. After a cancellation, the reader
+// can resume where it stopped.
 func (a *scanAhead) fill(ctx context.Context, reader *scan) {
 	for {
 		select {
@@ -151,7 +153,8 @@ func (a *scanAhead) fill(ctx context.Context, reader *scan) {
 	}
 }
 
-// readInto makes one batch. A panic ends the statement, as in the session's goroutine, not the node.
+// readInto reads one batch. It converts a panic into an error, so that the panic fails only the statement, as it would
+// in the session's goroutine.
 func (a *scanAhead) readInto(ctx context.Context, reader *scan, batch *scanned) (more bool, err error) {
 	defer func() {
 		if p := recover(); p != nil {
@@ -165,7 +168,8 @@ func (a *scanAhead) readInto(ctx context.Context, reader *scan, batch *scanned) 
 	return more, err
 }
 
-// itemsApart compiles the items of the projection once more; nil: they can't be computed apart.
+// compileProjection compiles a private copy of the projection's items. It returns nil if they cannot be evaluated
+// concurrently.
 func (s *scan) itemsApart() (items []scalar) {
 	if s.projection == nil {
 		return nil
@@ -184,7 +188,7 @@ func (s *scan) itemsApart() (items []scalar) {
 	return items
 }
 
-// pause ends what goes on beside the query's own work.
+// pause stops the scan's background goroutines and prefetches.
 func (s *scan) pause() {
 	if s.ahead.done != nil {
 		s.ahead.cancel()
@@ -197,18 +201,18 @@ func (s *scan) pause() {
 	}
 }
 
-// endAhead is pause, and forgets what was read.
+// endAhead calls pause and discards the batches that were read ahead.
 func (s *scan) endAhead() {
 	s.pause()
 	for _, helper := range s.ahead.helpers {
-		_ = helper.Close() // a scan's has no errors
+		_ = helper.Close() // closing a scan cannot fail
 	}
 	s.ahead = scanAhead{call: s.ahead.call}
 }
 
-// readyApart reports whether an expression can be evaluated beside others of the
-// same query: it keeps to itself, but for values that are the same throughout the
-// execution. These are computed here; one that fails may never be needed.
+// prepareConcurrent reports whether an expression can be evaluated concurrently with the rest of its query, which
+// requires that it shares only values that are constant in the execution. It computes these values now. If one fails,
+// it returns false and no error, because the value may never be needed.
 func readyApart(s scalar) bool {
 	var parts []scalar
 	switch s := s.(type) {

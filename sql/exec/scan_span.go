@@ -10,10 +10,10 @@ import (
 	"github.com/cairndb/cairn/sql/types"
 )
 
-// keySpan is keys to read: [start, end), or only start if end is nil.
+// keySpan is the span [start, end), or the single key start if end is nil.
 type keySpan struct{ start, end []byte }
 
-// indexSpan is a plan.Span, compiled.
+// indexSpan is a compiled plan.Span.
 type indexSpan struct {
 	equal                       []scalar
 	nullEqual                   []bool
@@ -46,7 +46,7 @@ func (b *builder) spans(spans []plan.Span) ([]indexSpan, error) {
 	return out, nil
 }
 
-// keySpan evaluates the span; false if it is empty.
+// keySpan evaluates the span. It returns false if the span is empty.
 func (x *indexSpan) keySpan(l *rowenc.Layout, scratch []types.Datum) (keySpan, bool, []types.Datum, error) {
 	values := scratch[:0]
 	for i, e := range x.equal {
@@ -73,10 +73,10 @@ func (x *indexSpan) keySpan(l *rowenc.Layout, scratch []types.Datum) (keySpan, b
 	return s, ok, values, err
 }
 
-// ranged bounds the key column at position at.
+// ranged returns the span under prefix in which key column number at lies within the bounds.
 func (x *indexSpan) ranged(l *rowenc.Layout, prefix []byte, at int) (keySpan, bool, error) {
 	t, descending := l.KeyColumn(at)
-	// In the order of keys: which bound comes first.
+	// first and last are the bounds in key order, which is reversed for a descending column.
 	first, firstInclusive, last, lastInclusive := x.low, x.lowInclusive, x.high, x.highInclusive
 	if descending {
 		first, firstInclusive, last, lastInclusive = last, lastInclusive, first, firstInclusive
@@ -99,7 +99,7 @@ func (x *indexSpan) ranged(l *rowenc.Layout, prefix []byte, at int) (keySpan, bo
 			s.start = keys.PrefixEnd(key)
 		}
 	} else if s.start = prefix; descending {
-		// NULLs come first.
+		// Skip the NULLs, which sort first.
 		s.start = keys.PrefixEnd(keys.EncodeNullDescending(slices.Clone(prefix)))
 	}
 	if last != nil {
@@ -111,13 +111,13 @@ func (x *indexSpan) ranged(l *rowenc.Layout, prefix []byte, at int) (keySpan, bo
 			s.end = keys.PrefixEnd(key)
 		}
 	} else if s.end = keys.PrefixEnd(prefix); !descending {
-		// NULLs come last.
+		// Exclude the NULLs, which sort last.
 		s.end = keys.EncodeNullAscending(slices.Clone(prefix))
 	}
 	return s, bytes.Compare(s.start, s.end) < 0, nil
 }
 
-// mergeSpans sorts spans and joins those that overlap.
+// mergeSpans sorts spans and merges those that overlap.
 func mergeSpans(spans []keySpan) []keySpan {
 	if len(spans) < 2 {
 		return spans

@@ -12,8 +12,8 @@ import (
 	"github.com/cairndb/cairn/sql/types"
 )
 
-// TestScansReadAhead compares what queries answer whose scans have many short pages,
-// so that they read ahead, with the answers from a single one.
+// TestScansReadAhead checks that scans return the same results with many short pages, which trigger read-ahead, as with
+// a single page.
 func TestScansReadAhead(t *testing.T) {
 	s := newSpilling(t)
 	for _, query := range []string{
@@ -41,8 +41,8 @@ func TestScansReadAhead(t *testing.T) {
 	}
 }
 
-// TestPageWithoutMemory: a page that there was no memory for is not lost, since a scan
-// that reads ahead may be interrupted just then, and go on.
+// TestPageWithoutMemory checks that a page that did not fit in memory is fetched again, because a read-ahead scan may
+// be interrupted at that point and then resume.
 func TestPageWithoutMemory(t *testing.T) {
 	s := newSpilling(t)
 	wide := s.catalog.named["wide"]
@@ -75,8 +75,7 @@ func TestPageWithoutMemory(t *testing.T) {
 	}
 }
 
-// BenchmarkScanNumerics is TPC-H's first query in small, over 10,000 rows of which
-// one in ten is left out.
+// BenchmarkScanNumerics is a small version of TPC-H query 1, over 10,000 rows of which the filter drops one in ten.
 func BenchmarkScanNumerics(b *testing.B) {
 	s, f := newSession(), &instantTxn{}
 	t := s.catalog.add(101, "lines", catalog.Column{Name: "id", Type: types.Int8},

@@ -9,8 +9,8 @@ import (
 	"github.com/cairndb/cairn/sql/vector"
 )
 
-// virtualScan reads a virtual table. Its rows are made at once and kept for
-// the execution, as long as the constraints' values stay the same.
+// virtualScan reads a virtual table. It generates all rows when it is opened, and reuses them within the execution as
+// long as the constraints have the same values.
 type virtualScan struct {
 	rt          *runtime
 	table       *catalog.Table
@@ -19,7 +19,7 @@ type virtualScan struct {
 	filter      []scalar
 	store       *rowStore
 	execution   uint64
-	image       []byte // of the constraints' values that store was made for
+	image       []byte // encoded constraint values for which store was filled
 	scratch     []byte
 	next        int
 	row         []types.Datum
@@ -115,6 +115,5 @@ func (v *virtualScan) Next(ctx context.Context) (*vector.Batch, error) {
 	return nil, nil
 }
 
-// Close keeps the rows for the next Open of the same execution; their memory
-// is the query's until then.
+// Close keeps the rows for the next Open in the same execution. Their memory is released when the query is closed.
 func (v *virtualScan) Close() error { return nil }

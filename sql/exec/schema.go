@@ -13,10 +13,10 @@ type column struct {
 	t  *types.T
 }
 
-// schema says which columns an operator's batches have, in order.
+// schema lists the columns of an operator's batches, in order.
 type schema []column
 
-// find returns the position of a column, -1 if it is not there.
+// find returns the position of a column, or -1 if the schema does not have it.
 func (s schema) find(id plan.ColumnID) int {
 	for i := range s {
 		if s[i].id == id {
@@ -34,7 +34,7 @@ func (s schema) types() []*types.T {
 	return ts
 }
 
-// positions returns where columns are.
+// positions returns the position of each column. It fails if one is missing.
 func (s schema) positions(ids []plan.ColumnID) ([]int, error) {
 	positions := make([]int, len(ids))
 	for i, id := range ids {
@@ -49,12 +49,12 @@ func (s schema) plus(more schema) schema {
 	return append(append(make(schema, 0, len(s)+len(more)), s...), more...)
 }
 
-// internalf is an error that only a wrong plan can cause.
+// internalf returns an internal error, for conditions that only an invalid plan can cause.
 func internalf(format string, args ...any) error {
 	return pgerror.Newf(pgerror.Internal, "executor: "+format, args...)
 }
 
-// rows names rows of a batch by their positions: selection, or the first n.
+// rows identifies n rows of a batch: those at the positions in selection, or the first n if selection is nil.
 type rows struct {
 	selection []int32
 	n         int

@@ -8,15 +8,15 @@ import (
 	"github.com/cairndb/cairn/sql/vector"
 )
 
-// setCall is a call of a set-returning function, running or not.
+// setCall is a call of a set-returning function.
 type setCall struct {
 	function  *types.Bound
 	arguments []scalar
-	scalar    scalar // instead: one row of one value
+	scalar    scalar // set instead of function for an expression that yields one row
 	columns   int
-	spreads   bool            // the columns are the fields of its value
-	source    types.RowSource // nil: at its end
-	one       []types.Datum   // the only row of a scalar; nil: at its end
+	spreads   bool            // the result's fields are expanded into columns
+	source    types.RowSource // nil when exhausted
+	one       []types.Datum   // the only row of scalar; nil once it has been returned
 	datums    []types.Datum
 	memory    valueMemory // of source
 }
@@ -88,8 +88,7 @@ func (c *setCall) start(rt *runtime, batch *vector.Batch, i int) error {
 	return err
 }
 
-// next sets position to of the call's columns to its next row, to NULLs if
-// there is none.
+// next stores the call's next row at position to of columns. If there is none, it stores NULLs and returns false.
 func (c *setCall) next(columns []*vector.Vector, to int) (bool, error) {
 	row := c.one
 	if c.source != nil {
@@ -110,7 +109,7 @@ func (c *setCall) next(columns []*vector.Vector, to int) (bool, error) {
 		return false, nil
 	}
 	if len(row) == 1 && c.spreads {
-		// A row type's fields, each in a column.
+		// Expand a composite value into one column per field.
 		if row[0].Null {
 			row = nil
 		} else if t, ok := row[0].Ref.(*types.Tuple); ok {
@@ -127,13 +126,13 @@ func (c *setCall) next(columns []*vector.Vector, to int) (bool, error) {
 	return true, nil
 }
 
-// projectSet is ProjectSet.
+// projectSet executes plan.ProjectSet.
 type projectSet struct {
 	Operator
 	rt    *runtime
 	calls []*setCall
 	pace  pace
-	width int // columns of the input
+	width int // number of input columns
 	input *vector.Batch
 	row   int
 	inRow bool
@@ -167,7 +166,7 @@ func (p *projectSet) Next(ctx context.Context) (*vector.Batch, error) {
 		n := p.out.Length
 		if p.input == nil {
 			if n > 0 {
-				break // what is there first: the input may reuse its memory
+				break // return these rows first, because the input may reuse their memory
 			}
 			if err := ctx.Err(); err != nil {
 				return nil, err
@@ -211,7 +210,7 @@ func (p *projectSet) Next(ctx context.Context) (*vector.Batch, error) {
 	return p.out, nil
 }
 
-// nextOfAll advances calls in lockstep; false if all are at their ends.
+// nextOfAll advances the calls in lockstep. It returns false if all are exhausted.
 func nextOfAll(ctx context.Context, calls []*setCall, columns []*vector.Vector, to int) (bool, error) {
 	// A row can take a millisecond, as in a series of long numerics, so a whole batch is too long to wait for.
 	const rowsPerCheck = 16
@@ -230,7 +229,7 @@ func nextOfAll(ctx context.Context, calls []*setCall, columns []*vector.Vector, 
 	return any, nil
 }
 
-// functionScan is FunctionScan.
+// functionScan executes plan.FunctionScan.
 type functionScan struct {
 	rt          *runtime
 	calls       []*setCall

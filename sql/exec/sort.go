@@ -8,17 +8,16 @@ import (
 	"github.com/cairndb/cairn/sql/vector"
 )
 
-// sorter is Sort: all rows, or the first few, in order. Presorted input is sorted
-// stretch by stretch, a stretch being the rows that are equal in the keys by which
-// the input is sorted already.
+// sorter executes plan.Sort, with an optional limit. If the input is already sorted by a prefix of the keys, it sorts
+// each group of rows with an equal prefix separately (incremental sort).
 type sorter struct {
 	*rowSorter
 	input  Operator
-	left   int64 // of limit, -1: none
-	filled bool  // the rowSorter has rows to be returned
-	end    bool  // the input has no more
-	// Of presorted input: the columns that make a stretch, the present one's values
-	// there, and the batch that is being cut into stretches, from at on.
+	left   int64 // rows remaining under the limit, or -1 if there is none
+	filled bool  // the rowSorter has rows to return
+	end    bool  // the input is exhausted
+	// For an incremental sort, presorted lists the prefix columns, and groupKey has their values in the current group.
+	// batch and at give the next input row.
 	presorted []int
 	stretch   *rowStore
 	batch     *vector.Batch
@@ -90,7 +89,7 @@ func (s *sorter) Next(ctx context.Context) (*vector.Batch, error) {
 	return nil, nil
 }
 
-// fill reads the next rows to be sorted: a stretch of presorted input, or all.
+// fill reads and sorts the next group of presorted input, or otherwise all rows.
 func (s *sorter) fill(ctx context.Context) error {
 	for ended := false; !ended; {
 		if s.batch == nil {
@@ -124,8 +123,7 @@ func (s *sorter) fill(ctx context.Context) error {
 	return s.finish(ctx)
 }
 
-// addStretch adds the batch's rows that belong to the present stretch, and reports
-// whether that has ended.
+// addGroup adds the batch's rows that belong to the current group, and reports whether the group has ended.
 func (s *sorter) addStretch() (ended bool, err error) {
 	s.keyed = pick(s.keyed, s.batch, s.presorted)
 	s.picked = s.picked[:0]
@@ -152,7 +150,7 @@ func (s *sorter) Close() error {
 	return s.input.Close()
 }
 
-// details are EXPLAIN ANALYZE's lines about the sort.
+// details returns EXPLAIN ANALYZE's lines about the sort.
 func (s *sorter) details() []string {
 	switch {
 	case s.disk > 0:

@@ -12,7 +12,7 @@ import (
 	"github.com/cairndb/cairn/sql/vector"
 )
 
-// sortKey is a column to sort by, by its position.
+// sortKey is a sort column, identified by its position.
 type sortKey struct {
 	position   int
 	descending bool
@@ -31,7 +31,7 @@ func sortKeys(keys []plan.OrderKey, s schema) ([]sortKey, error) {
 	return out, nil
 }
 
-// compareFloats is PostgreSQL's order: NaN is equal to itself and greatest.
+// compareFloats compares in PostgreSQL's order, in which NaN equals itself and is greater than all other values.
 func compareFloats(a, b float64) int {
 	switch {
 	case a < b:
@@ -60,8 +60,7 @@ func compareNulls(a, b, nullsFirst bool) int {
 	}
 }
 
-// compareColumns compares value i of a with value j of b, of the same type and not
-// NULL.
+// compareColumns compares value i of a with value j of b. They must have the same type and not be NULL.
 func compareColumns(a *storedColumn, i int, b *storedColumn, j int) int {
 	switch a.kind {
 	case intKind:
@@ -103,8 +102,7 @@ func compareStores(keys []sortKey, a *rowStore, i int, b *rowStore, j int) int {
 // compare orders rows i and j by keys.
 func (s *rowStore) compare(keys []sortKey, i, j int) int { return compareStores(keys, s, i, s, j) }
 
-// sorted returns the numbers of the store's rows in the order of keys, in order's
-// memory; equal rows keep their order.
+// sorted returns the store's row numbers sorted by keys, reusing order. The sort is stable.
 func (s *rowStore) sorted(keys []sortKey, order []int32) []int32 {
 	order = slices.Grow(order[:0], s.length)
 	for i := range s.length {
@@ -140,14 +138,15 @@ func (s *rowStore) sorted(keys []sortKey, order []int32) []int32 {
 	return order
 }
 
-// sortEntry is a row with the beginning of its first key, which decides most comparisons without a look at
-// the row (Nyberg et al., AlphaSort, SIGMOD 1994).
+// sortEntry is a row number with a prefix of its first sort key, which decides most comparisons without access to the
+// row (Nyberg et al., AlphaSort, SIGMOD 1994).
 type sortEntry struct {
 	prefix uint64
 	row    int32
 }
 
-// prefix returns a number for a value that is not NULL: a greater one for greater values only.
+// prefix returns an abbreviated key for a non-NULL value. A greater prefix implies a greater value, but equal prefixes
+// imply nothing.
 func (c *storedColumn) prefix(i int) uint64 {
 	switch {
 	case c.kind == intKind && !c.t.IsUnsigned():
@@ -164,13 +163,13 @@ func (c *storedColumn) prefix(i int) uint64 {
 	return 0
 }
 
-// hasPlainInts reports whether a column's order is that of its ints.
+// hasPlainInts reports whether a column can be sorted by comparing its ints directly.
 func (c *storedColumn) hasPlainInts() bool {
 	return c.kind == intKind && len(c.nulls) == 0 && !c.t.IsUnsigned()
 }
 
-// countingSort sets order to the rows that have the values, sorted by them. It returns false where the values are too
-// far apart for that to be the fastest way.
+// countingSort sets order to the row numbers sorted by values. It returns false, without sorting, if the values span
+// too wide a range for a counting sort to be fastest.
 func countingSort(values []int64, descending bool, order []int32) bool {
 	if len(values) < 2 {
 		return true
@@ -200,8 +199,7 @@ func countingSort(values []int64, descending bool, order []int32) bool {
 	return true
 }
 
-// compareVectors compares value i of a with value j of b, of the same type and
-// not NULL.
+// compareVectors compares value i of a with value j of b. They must have the same type and not be NULL.
 func compareVectors(a *vector.Vector, i int, b *vector.Vector, j int) int {
 	switch kindOf(a.Type) {
 	case intKind:
@@ -222,7 +220,7 @@ func compareVectors(a *vector.Vector, i int, b *vector.Vector, j int) int {
 	return types.Compare(a.Type, a.Datum(i), b.Datum(j))
 }
 
-// compareStored compares value i of v with value j of c, not NULL.
+// compareStored compares value i of v with value j of c. Neither may be NULL.
 func compareStored(v *vector.Vector, i int, c *storedColumn, j int) int {
 	switch c.kind {
 	case intKind:

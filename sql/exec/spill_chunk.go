@@ -13,28 +13,28 @@ import (
 	"github.com/cairndb/cairn/sql/vector"
 )
 
-// Rows are written to disk in chunks of at most vector.Size, column by column:
+// Rows are spilled to disk in columnar chunks of at most vector.Size rows:
 //
-//	bytes, rows, checksum   4 bytes each, little endian; checksum is that of the rest
+//	bytes, rows, checksum   4 bytes each, little endian; the checksum covers the rest
 //	for each column
-//	  NULLs                 0: none; 1: a bit for each row follows, in words of 64
-//	  integers              least value (varint), width w in bytes, and for each row
-//	                        its difference to the least in w bytes
+//	  NULLs                 0: none; 1: a bitmap follows, in 64-bit words
+//	  integers              the minimum (varint), a width w in bytes, and for each row
+//	                        its difference from the minimum in w bytes
 //	  floats                8 bytes each
-//	  texts                 each one's length (uvarint), then all bytes
-//	  numerics              1: coefficients and scales follow, as integers; 0: as others
-//	  others                length and bytes of each (appendRef)
+//	  strings               all lengths (uvarint), then all bytes
+//	  numerics              1: coefficients and scales follow, as integers; 0: like other types
+//	  other types           length and bytes of each value (appendRef)
 //
-// Blocks that answer a program are chunks as well: programVersion is their version.
+// Fragment results are sent between nodes in the same format, so a change requires a new fragmentVersion.
 const (
 	chunkHeader = 12
-	// chunkBytes is about how much memory a chunk's rows take.
+	// chunkBytes is the approximate in-memory size of a chunk's rows.
 	chunkBytes = 16 << 10
 )
 
 var castagnoli = crc32.MakeTable(crc32.Castagnoli)
 
-// rowBytes is how much memory a row takes.
+// rowBytes returns the memory that a row uses.
 func (s *rowStore) rowBytes(row int) int64 {
 	bytes := s.slot
 	for c := range s.columns {
@@ -84,7 +84,7 @@ func (r *run) write(s *rowStore, rows []int32) error {
 	return nil
 }
 
-// appendChunk appends rows of a store, at most vector.Size, as a chunk.
+// appendChunk encodes at most vector.Size rows of a store as a chunk.
 func (f *tempFile) appendChunk(b []byte, s *rowStore, rows []int32) []byte {
 	start := len(b)
 	b = append(b, make([]byte, chunkHeader)...)
@@ -98,7 +98,7 @@ func (f *tempFile) appendChunk(b []byte, s *rowStore, rows []int32) []byte {
 	return b
 }
 
-// readChunk makes the n rows of a chunk, without its header, those of s.
+// readChunk replaces the rows of s with the n rows of a chunk. raw excludes the chunk's header.
 func (f *tempFile) readChunk(raw []byte, s *rowStore, n int, checksum uint32) (err error) {
 	if crc32.Checksum(raw, castagnoli) != checksum {
 		return damagedChunk()
@@ -112,8 +112,7 @@ func (f *tempFile) readChunk(raw []byte, s *rowStore, n int, checksum uint32) (e
 	return nil
 }
 
-// read makes the rows of the chunk at a position those of s, and returns the
-// position of the next one.
+// read replaces the rows of s with those of the chunk at an offset, and returns the offset of the next chunk.
 func (r *run) read(s *rowStore, at int64) (next int64, err error) {
 	var header [chunkHeader]byte
 	if err := r.readAt(header[:], at); err != nil {
@@ -139,7 +138,7 @@ func (r *run) read(s *rowStore, at int64) (next int64, err error) {
 }
 
 func damagedChunk() error {
-	return pgerror.New(pgerror.DataCorrupted, "a temporary file did not keep what was written").
+	return pgerror.New(pgerror.DataCorrupted, "a temporary file is corrupted").
 		WithHint("The store's disk may be failing.")
 }
 
@@ -234,8 +233,8 @@ func appendInts(b []byte, values []int64) []byte {
 	return b
 }
 
-// smallDecimals returns the numerics of rows as coefficients and scales; false: there
-// are large ones among them.
+// smallDecimals returns the numerics of some rows as coefficients and scales. It returns false if one does not fit in
+// 64 bits.
 func (c *storedColumn) smallDecimals(rows []int32) (coefficients, scales []int64, ok bool) {
 	coefficients, scales = make([]int64, len(rows)), make([]int64, len(rows))
 	for i, row := range rows {
@@ -251,7 +250,7 @@ func (c *storedColumn) smallDecimals(rows []int32) (coefficients, scales []int64
 	return coefficients, scales, true
 }
 
-// room returns s with a length of n.
+// withLength returns a slice of length n, reusing s if it has the capacity.
 func room[T any](s []T, n int) []T {
 	if cap(s) < n {
 		return make([]T, n)
@@ -259,7 +258,7 @@ func room[T any](s []T, n int) []T {
 	return s[:n]
 }
 
-// readColumn is the reverse of appendColumn for n rows; it returns what follows.
+// readColumn decodes n rows that appendColumn wrote, and returns the remaining bytes.
 func (f *tempFile) readColumn(b []byte, c *storedColumn, n int, texts *vector.Texts) ([]byte, error) {
 	if len(b) == 0 {
 		return nil, damagedChunk()
@@ -360,8 +359,8 @@ func readInts(b []byte, out []int64) []byte {
 	return b[width*len(out):]
 }
 
-// appendRef appends a value with its length. Records have no form of their own in
-// rowenc: their fields' types are those of this execution.
+// appendRef appends a length-prefixed value. rowenc cannot encode anonymous records, so their field types are written
+// as indexes into f.tuples, which is valid only in this execution.
 func (f *tempFile) appendRef(b []byte, t *types.T, d types.Datum) []byte {
 	start := len(b)
 	b = append(b, 0, 0, 0, 0)
@@ -412,7 +411,7 @@ func (f *tempFile) numberOf(t *types.T) int {
 	return number
 }
 
-// readRef is the reverse of appendRef.
+// readRef decodes a value that appendRef wrote.
 func (f *tempFile) readRef(b []byte, t *types.T) (d types.Datum, rest []byte, err error) {
 	length := binary.LittleEndian.Uint32(b)
 	b, rest = b[4:4+length], b[4+length:]
@@ -460,14 +459,13 @@ func (f *tempFile) readRef(b []byte, t *types.T) (d types.Datum, rest []byte, er
 	return d, rest, err
 }
 
-// runReader reads a run's rows in their order.
+// runReader reads the rows of a run sequentially.
 type runReader struct {
 	run  *run
 	at   int64
 	page *rowStore // the last chunk that was read
-	row  int       // of page, the next
-	// once: the run's rows are not wanted again, and their room on disk is given
-	// back.
+	row  int       // next row of page
+	// once is set if the run is read only once, so that its disk space can be freed as it is read.
 	once bool
 }
 
@@ -475,8 +473,7 @@ func newRunReader(rt *runtime, r *run, ts []*types.T, once bool) *runReader {
 	return &runReader{run: r, page: newRowStore(rt, ts), once: once}
 }
 
-// more reads the next chunk if all rows of the last one were taken, and returns
-// false at the end.
+// more reads the next chunk if the current one is exhausted. It returns false at the end of the run.
 func (r *runReader) more() (bool, error) {
 	if r.row < r.page.length {
 		return true, nil
@@ -496,7 +493,7 @@ func (r *runReader) more() (bool, error) {
 	return true, nil
 }
 
-// next fills a batch with the next rows; it has none at the end.
+// next fills a batch with the next rows. The batch is empty at the end of the run.
 func (r *runReader) next(b *vector.Batch) error {
 	b.Length = 0
 	more, err := r.more()
@@ -506,7 +503,7 @@ func (r *runReader) next(b *vector.Batch) error {
 	return err
 }
 
-// close frees the reader's memory, and the run's room if it is read once.
+// close frees the reader's memory, and the run's disk space if once is set.
 func (r *runReader) close() {
 	r.page.reset()
 	r.row = 0

@@ -13,37 +13,37 @@ import (
 	"github.com/cairndb/cairn/sql/types"
 )
 
-// Disk is where queries put the rows that their memory has no room for. It is
-// safe for concurrent use.
+// Disk is the temporary storage to which a node's queries spill rows that do not fit in memory. It is safe for
+// concurrent use.
 type Disk struct {
 	fs    vfs.FS
 	dir   string
 	limit int64
 	used  atomic.Int64
-	// most is what may be used since SetAvailable was told; 0: it never was.
+	// most is the limit derived from the last call of SetAvailable, or 0 if there was none.
 	most   atomic.Int64
 	serial atomic.Uint64
 }
 
-// NewDisk returns a Disk of at most limit bytes (0: no limit) in a directory
-// that is nobody else's: what a crash has left there is removed.
+// NewDisk returns a Disk that holds at most limit bytes, or any amount if limit is 0. It must have the directory to
+// itself, because it removes the files that a crash may have left there.
 func NewDisk(fs vfs.FS, dir string, limit int64) (*Disk, error) {
 	if err := fs.RemoveAll(dir); err != nil {
 		return nil, fmt.Errorf("removing temporary files: %w", err)
 	}
 	if err := fs.MkdirAll(dir, 0o700); err != nil {
-		return nil, fmt.Errorf("making the directory of temporary files: %w", err)
+		return nil, fmt.Errorf("creating the temporary file directory: %w", err)
 	}
 	return &Disk{fs: fs, dir: dir, limit: limit}, nil
 }
 
-// Used returns how many bytes files take.
+// Used returns the total size of the temporary files, in bytes.
 func (d *Disk) Used() int64 { return d.used.Load() }
 
-// SetAvailable says how many more bytes the file system has room for.
+// SetAvailable reports how many more bytes the file system can hold. Spilling beyond that fails with SQLSTATE 53100.
 func (d *Disk) SetAvailable(bytes int64) { d.most.Store(max(d.used.Load()+bytes, 1)) }
 
-// grow takes n bytes.
+// grow reserves n bytes.
 func (d *Disk) grow(n int64) error {
 	used := d.used.Add(n)
 	most := d.most.Load()
@@ -62,26 +62,25 @@ func (d *Disk) grow(n int64) error {
 
 func diskFull() *pgerror.Error {
 	return pgerror.New(pgerror.DiskFull, "could not write to a temporary file: the disk is full").
-		WithHint("Make room on the store's disk, or raise --max-sql-memory.")
+		WithHint("Free space on the store's disk, or raise --max-sql-memory.")
 }
 
-// tempFile is the temporary file of an execution. It has no name once it is
-// made, so that the system takes it back however the execution ends, be it with
-// the process. Its bytes are handed out in extents, which are used again when
-// their rows were read.
+// tempFile is the temporary file of an execution. It is unlinked as soon as it is created, so that the operating system
+// reclaims it however the execution or the process ends. Space is allocated in extents, which are reused after their
+// rows have been read.
 type tempFile struct {
 	disk  *Disk
-	limit int64 // bytes, 0: none
+	limit int64 // in bytes; 0 means no limit
 	file  vfs.File
 	end   int64
-	free  [extentClasses][]int64 // offsets
-	raw   []byte                 // for a chunk that is being written or read
-	// tuples are the types of records' fields that were written, by number.
+	free  [extentClasses][]int64 // offsets of the free extents, by size class
+	raw   []byte                 // buffer for the chunk being written or read
+	// tuples lists the field types of the records that were written, and numbers is its inverse.
 	tuples  []*types.T
 	numbers map[*types.T]int
 }
 
-// Extents of a run double in size: few runs are long.
+// Successive extents of a run double in size, because most runs are short.
 const (
 	firstExtent   = 16 << 10
 	extentClasses = 9 // up to 4 MiB
@@ -90,7 +89,7 @@ const (
 func extentClass(n int) int       { return min(n, extentClasses-1) }
 func extentBytes(class int) int64 { return firstExtent << class }
 
-// allocate returns the offset of an extent.
+// allocate allocates an extent and returns its offset.
 func (f *tempFile) allocate(class int) (int64, error) {
 	if free := f.free[class]; len(free) > 0 {
 		f.free[class] = free[:len(free)-1]
@@ -122,10 +121,10 @@ func (f *tempFile) allocate(class int) (int64, error) {
 	return f.end - size, nil
 }
 
-// close gives the file back.
+// close closes the file and releases its disk space.
 func (f *tempFile) close() {
 	if f.file != nil {
-		_ = f.file.Close() // nobody wants what it holds
+		_ = f.file.Close() // the contents are no longer needed
 	}
 	f.disk.used.Add(-f.end)
 	f.file, f.end, f.free, f.raw, f.tuples, f.numbers = nil, 0, [extentClasses][]int64{}, nil, nil, nil
@@ -138,25 +137,25 @@ func diskError(err error) error {
 	return fmt.Errorf("temporary file: %w", err)
 }
 
-// run is a sequence of bytes in a temporary file: chunks of rows.
+// run is a sequence of chunks in a temporary file.
 type run struct {
 	file    *tempFile
-	extents []int64 // offsets; the nth is of class extentClass(n)
-	dropped int     // of them, from the first on, that were given back
+	extents []int64 // file offsets; extent n has class extentClass(n)
+	dropped int     // number of leading extents that have been freed
 	length  int64
 	rows    int64
-	// largest is how much memory its largest chunk takes.
+	// largest is the in-memory size of the run's largest chunk.
 	largest int64
-	// indexed: chunks says where chunks are, and how many rows come before.
+	// If indexed is set, chunks records the offset and the first row number of each chunk.
 	indexed bool
 	chunks  []chunkStart
 }
 
 type chunkStart struct{ at, row int64 }
 
-// locate returns the extent of a position, and where in the extent it is.
+// locate maps an offset in a run to an extent and an offset within it.
 func locate(at int64) (extent int, offset int64) {
-	const doubling = firstExtent * (1<<(extentClasses-1) - 1) // bytes of those before the first of the last class
+	const doubling = firstExtent * (1<<(extentClasses-1) - 1) // total size of the extents below the last class
 	if at >= doubling {
 		size := extentBytes(extentClasses - 1)
 		return extentClasses - 1 + int((at-doubling)/size), (at - doubling) % size
@@ -165,7 +164,7 @@ func locate(at int64) (extent int, offset int64) {
 	return extent, at - firstExtent*(1<<extent-1)
 }
 
-// append writes p behind what is there.
+// append writes p at the end of the run.
 func (r *run) append(p []byte) error {
 	for len(p) > 0 {
 		extent, offset := locate(r.length)
@@ -187,7 +186,7 @@ func (r *run) append(p []byte) error {
 	return nil
 }
 
-// readAt fills p with what was written at a position.
+// readAt fills p with the bytes at an offset of the run.
 func (r *run) readAt(p []byte, at int64) error {
 	for len(p) > 0 {
 		extent, offset := locate(at)
@@ -201,7 +200,7 @@ func (r *run) readAt(p []byte, at int64) error {
 	return nil
 }
 
-// drop gives back the extents before a position.
+// drop frees the extents that lie entirely before an offset.
 func (r *run) drop(before int64) {
 	extent, _ := locate(before)
 	for ; r.dropped < min(extent, len(r.extents)); r.dropped++ {
@@ -210,7 +209,7 @@ func (r *run) drop(before int64) {
 	}
 }
 
-// release gives all back.
+// release frees all extents.
 func (r *run) release() {
 	for ; r.dropped < len(r.extents); r.dropped++ {
 		class := extentClass(r.dropped)

@@ -7,18 +7,17 @@ import (
 	"github.com/cairndb/cairn/sql/vector"
 )
 
-// Rows are put apart into fanOut partitions at a time, by as many bits of their
-// hashes. After maxDepth times there are no bits left that hash tables don't use.
+// Each level of partitioning splits rows into fanOut partitions by the next fanBits high bits of their hashes. After
+// maxDepth levels, only the low bits that the hash tables use are left.
 const (
 	fanBits  = 4
 	fanOut   = 1 << fanBits
 	maxDepth = 8
-	// stagingBytes is how much is collected before it is written to the partitions.
+	// stagingBytes is the amount of data that is buffered before it is written to the partitions.
 	stagingBytes = 1 << 20
 )
 
-// partitioner writes rows to disk, those with the same bits of their hashes
-// together, in the order in which they come.
+// partitioner spills rows into hash partitions. It preserves their order within each partition.
 type partitioner struct {
 	rt      *runtime
 	staging *rowStore
@@ -31,7 +30,7 @@ func newPartitioner(rt *runtime, ts []*types.T) *partitioner {
 	return &partitioner{rt: rt, staging: newRowStore(rt, ts)}
 }
 
-// reset forgets all rows.
+// reset discards all rows.
 func (p *partitioner) reset() {
 	p.staging.reset()
 	p.hashes = p.hashes[:0]
@@ -43,7 +42,7 @@ func (p *partitioner) reset() {
 	}
 }
 
-// add takes rows, with the hash of each.
+// add buffers rows, given the hash of each, and spills them when the buffer is full.
 func (p *partitioner) add(columns []*vector.Vector, r rows, hashes []uint64, depth int) error {
 	p.staging.appendVectors(columns, r)
 	p.hashes = append(p.hashes, hashes[:r.n]...)
@@ -61,7 +60,7 @@ func (p *partitioner) flush(depth int) error {
 	return err
 }
 
-// write takes the rows of a store.
+// write spills all rows of a store.
 func (p *partitioner) write(s *rowStore, hashes []uint64, depth int) error {
 	shift := max(64-fanBits*(depth+1), 0)
 	for i := range p.order {
@@ -88,29 +87,27 @@ func (p *partitioner) write(s *rowStore, hashes []uint64, depth int) error {
 	return nil
 }
 
-// partitions hold the rows that an operator has put aside because it had no memory
-// to go on with them. When it is done with the others it begins anew with those of
-// one partition after the other, which may be put apart again. Operators with two
-// inputs put both apart alike.
+// partitions holds the rows that a hash-based operator has spilled. After the operator has finished the rows in memory,
+// it processes one partition at a time, and may spill that partition again at the next level. An operator with two
+// inputs partitions both in the same way.
 //
 //	put, put, … → next → read, read, … (put, …) → next → … → reset
 type partitions struct {
 	rt    *runtime
 	sides []*partitioner
-	// active: rows are being put aside since the last next.
+	// active is set if the operator has started to spill since the last call of next.
 	active  bool
 	waiting []partition
-	// What is being read: the inputs' rows at first (depth 0), then a partition's.
+	// current is the partition being read. Its depth is 0 while the operator reads its inputs.
 	current partition
 	readers []*runReader
 	batches []*vector.Batch
-	// For EXPLAIN: how many partitions were read, and the bytes written.
+	// count is the number of partitions read, and disk the number of bytes spilled, for EXPLAIN.
 	count int
 	disk  int64
 }
 
-// hashDetails is EXPLAIN ANALYZE's line about a hash table, of which peak bytes were
-// in memory at a time.
+// hashDetails returns EXPLAIN ANALYZE's line about a hash table that used at most peak bytes of memory.
 func (p *partitions) hashDetails(peak int64) []string {
 	line := fmt.Sprintf("Batches: %d  Memory Usage: %s", p.count+1, kilobytes(peak))
 	if p.disk > 0 {
@@ -119,16 +116,15 @@ func (p *partitions) hashDetails(peak int64) []string {
 	return []string{line}
 }
 
-// partition is rows that were put aside together, of each side. nil: none.
+// partition is one hash partition. It has a run for each side, which is nil if that side has no rows.
 type partition struct {
 	runs  []*run
-	depth int // how often its rows were put apart
-	// skewed: it has most of the rows that were put apart, so that doing that again
-	// would not help.
+	depth int // number of times its rows have been partitioned
+	// skewed is set if the partition received most of its parent's rows, so that partitioning again would not help.
 	skewed bool
 }
 
-// newPartitions returns none, for inputs with columns of the given types.
+// newPartitions returns an empty set of partitions for inputs with the given column types.
 func newPartitions(rt *runtime, sides ...[]*types.T) *partitions {
 	p := &partitions{rt: rt}
 	for _, ts := range sides {
@@ -145,7 +141,7 @@ func (p *partitions) typesOf(side int) []*types.T {
 	return ts
 }
 
-// put puts rows of a side aside.
+// put spills rows of one side.
 func (p *partitions) put(side int, columns []*vector.Vector, r rows, hashes []uint64) error {
 	if r.n == 0 {
 		return nil
@@ -153,10 +149,10 @@ func (p *partitions) put(side int, columns []*vector.Vector, r rows, hashes []ui
 	return p.sides[side].add(columns, r, hashes, p.current.depth)
 }
 
-// reading reports whether a partition is being read, not the inputs.
+// reading reports whether the operator is reading a partition and not its inputs.
 func (p *partitions) reading() bool { return p.readers != nil }
 
-// next goes on to the next partition, or returns false if there is none.
+// next advances to the next partition. It returns false if there is none.
 func (p *partitions) next() (bool, error) {
 	p.stopReading()
 	if p.active {
@@ -167,7 +163,7 @@ func (p *partitions) next() (bool, error) {
 	if len(p.waiting) == 0 {
 		return false, nil
 	}
-	// The last ones first: those are the smallest, and their room is used again.
+	// Take the newest partitions first, because they are the smallest and their disk space can then be reused.
 	p.current = p.waiting[len(p.waiting)-1]
 	p.waiting = p.waiting[:len(p.waiting)-1]
 	p.count++
@@ -188,7 +184,7 @@ func (p *partitions) next() (bool, error) {
 	return true, nil
 }
 
-// close makes partitions of what was put aside.
+// close finishes the runs of the current level and queues them as partitions.
 func (p *partitions) close() error {
 	total := int64(0)
 	for _, s := range p.sides {
@@ -239,7 +235,7 @@ func (p *partitions) stopReading() {
 	p.readers = nil
 }
 
-// reset forgets everything.
+// reset discards all partitions and statistics.
 func (p *partitions) reset() {
 	if !p.active && p.count == 0 && len(p.waiting) == 0 {
 		return

@@ -7,21 +7,20 @@ import (
 	"github.com/cairndb/cairn/sql/vector"
 )
 
-// seenRows are the rows that WITH RECURSIVE … UNION has found, of which it returns
-// none twice. Where memory is short they lie on disk, apart by their hashes; what a
-// round finds waits there too, and is compared with them partition by partition when
-// the round has ended.
+// seenRows removes duplicates for WITH RECURSIVE … UNION by remembering all rows returned so far. If they do not fit in
+// memory, they are spilled into hash partitions. The rows of each later iteration are then spilled as well, and are
+// compared with them one partition at a time at the end of the iteration.
 type seenRows struct {
 	rt     *runtime
 	types  []*types.T
-	store  *rowStore // all rows, or those of a partition
+	store  *rowStore // all seen rows, or those of one partition
 	table  *hashTable
-	known  *partitioner // nil: they are in memory
-	found  *partitioner // of the present round
+	known  *partitioner // the spilled seen rows; nil while they fit in memory
+	found  *partitioner // rows of the current iteration
 	part   int          // the partition being compared
-	reader *runReader   // of found; nil: none
+	reader *runReader   // reads that partition of found, or is nil
 	batch  *vector.Batch
-	// selection are the new rows of a batch, hashes theirs.
+	// selection and hashes describe the new rows of a batch.
 	selection []int32
 	hashes    []uint64
 }
@@ -50,8 +49,8 @@ func (s *seenRows) forget() {
 	s.table.reset()
 }
 
-// filter returns the rows of a batch that were not seen before, as far as that can be
-// said before the round ends.
+// filter returns the rows of a batch that have not been seen before. After spilling has begun it returns none, and
+// endRound returns them instead.
 func (s *seenRows) filter(b *vector.Batch) (rows, error) {
 	hashes := s.table.hash(b.Columns, rowsOf(b))
 	if s.known != nil {
@@ -68,7 +67,7 @@ func (s *seenRows) filter(b *vector.Batch) (rows, error) {
 	return new, err
 }
 
-// add adds the rows of a batch that the table doesn't have, and returns them.
+// add inserts the rows of a batch that are not yet in the hash table, and returns them.
 func (s *seenRows) add(b *vector.Batch, hashes []uint64) rows {
 	s.selection, s.hashes = s.selection[:0], s.hashes[:0]
 	for n := range b.Length {
@@ -79,7 +78,7 @@ func (s *seenRows) add(b *vector.Batch, hashes []uint64) rows {
 	return rows{s.selection, len(s.selection)}
 }
 
-// endRound returns new rows of the round that has ended, nil when there are no more.
+// endRound returns the next new rows among those that the finished iteration spilled, or nil if there are no more.
 func (s *seenRows) endRound(ctx context.Context) (*vector.Batch, error) {
 	if s.known == nil {
 		return nil, nil
@@ -120,8 +119,8 @@ func (s *seenRows) endRound(ctx context.Context) (*vector.Batch, error) {
 	}
 }
 
-// nextPart reads what is known of the next partition in which the round found rows;
-// false if there is none.
+// nextPart loads the seen rows of the next partition in which the iteration found rows. It returns false if there is
+// none.
 func (s *seenRows) nextPart() (bool, error) {
 	if s.part == 0 {
 		if err := s.found.flush(0); err != nil {

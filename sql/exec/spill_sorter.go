@@ -8,28 +8,27 @@ import (
 	"github.com/cairndb/cairn/sql/vector"
 )
 
-// rowSorter puts rows in order; equal ones keep theirs. Where memory is short, it
-// sorts what it has and writes it to disk as a run; in the end the runs are merged
-// (Knuth, The Art of Computer Programming 3, 5.4.1).
+// rowSorter is a stable external merge sort. When its rows exceed its share of memory, it sorts them and spills them as
+// a run, and it merges the runs at the end (Knuth, The Art of Computer Programming 3, 5.4.1).
 //
 //	add, add, … → finish → next, next, … → reset
 type rowSorter struct {
 	rt    *runtime
 	types []*types.T
 	keys  []sortKey
-	limit int64 // only the first so many rows are wanted; 0: all
-	// Without runs, all rows are in store, in the order of order.
+	limit int64 // number of rows needed, or 0 for all
+	// If nothing was spilled, store has all rows and order is their sorted order.
 	store   *rowStore
 	order   []int32
 	emitted int
 	runs    []*run
 	merge   *merger
 	out     *vector.Batch
-	// For EXPLAIN: the most memory, and what was written at first.
+	// For EXPLAIN, peak is the peak memory and disk the size of the initial runs, in bytes.
 	peak, disk int64
 }
 
-// maxHeap is the most rows that are kept while others are dropped, with a limit.
+// maxHeap is the largest limit for which a top-N sort discards rows while it reads its input.
 const maxHeap = 1 << 16
 
 func newRowSorter(rt *runtime, ts []*types.T, keys []sortKey, limit int64) *rowSorter {
@@ -37,11 +36,11 @@ func newRowSorter(rt *runtime, ts []*types.T, keys []sortKey, limit int64) *rowS
 		rt: rt, types: ts, keys: keys, limit: limit, store: newRowStore(rt, ts),
 		out: &vector.Batch{Columns: newVectors(ts)},
 	}
-	s.store.slot += 4 + 16 // order, and a sortEntry
+	s.store.slot += 4 + 16 // an element of order and a sortEntry
 	return s
 }
 
-// reset forgets all rows.
+// reset discards all rows.
 func (s *rowSorter) reset() {
 	s.store.reset()
 	s.order, s.emitted = s.order[:0], 0
@@ -55,7 +54,7 @@ func (s *rowSorter) reset() {
 	s.runs = nil
 }
 
-// add takes rows.
+// add adds rows, and spills if they do not fit.
 func (s *rowSorter) add(columns []*vector.Vector, r rows) error {
 	s.store.appendVectors(columns, r)
 	fits, err := s.store.fits()
@@ -84,14 +83,14 @@ func (s *rowSorter) sort() {
 	}
 }
 
-// prune keeps the first limit rows of those in store, in their old order.
+// prune keeps only the limit smallest rows of store, in their insertion order.
 func (s *rowSorter) prune() error {
 	s.sort()
 	slices.Sort(s.order)
 	return s.store.keep(s.order)
 }
 
-// spill writes the rows in store to disk.
+// spill sorts the rows in store and writes them to disk as a run.
 func (s *rowSorter) spill() error {
 	if s.store.length == 0 {
 		return nil
@@ -111,7 +110,7 @@ func (s *rowSorter) spill() error {
 	return nil
 }
 
-// finish says that all rows were added.
+// finish ends the input. It sorts the rows in memory, or merges runs until one pass can merge the rest.
 func (s *rowSorter) finish(ctx context.Context) error {
 	s.emitted = 0
 	if len(s.runs) == 0 {
@@ -136,7 +135,7 @@ func (s *rowSorter) finish(ctx context.Context) error {
 	}
 }
 
-// pass merges neighbouring runs, as many at a time as first does, into fewer.
+// mergePass reduces the number of runs by merging adjacent ones, as many at a time as first merges.
 func (s *rowSorter) pass(ctx context.Context, first *merger) ([]*run, error) {
 	var merged []*run
 	width, left := len(first.readers), s.runs
@@ -208,17 +207,15 @@ func (s *rowSorter) next(ctx context.Context) (*vector.Batch, error) {
 	return s.out, nil
 }
 
-// merger merges sorted runs. Of rows that are equal, those of earlier runs come
-// first.
+// merger merges sorted runs. Among equal rows, those of earlier runs come first.
 type merger struct {
 	keys    []sortKey
 	readers []*runReader
-	heap    []int32 // of readers with rows, by their next ones: the least is the first
+	heap    []int32 // min-heap of the non-empty readers, by their next row
 	account account
 }
 
-// newMerger begins to merge runs, the first two of them at least, and as many as
-// there is memory for.
+// newMerger starts to merge as many leading runs as fit in memory, but at least two.
 func newMerger(rt *runtime, keys []sortKey, ts []*types.T, runs []*run) (*merger, error) {
 	m := &merger{keys: keys, account: account{rt: rt}}
 	for i, run := range runs {
@@ -256,7 +253,7 @@ func (m *merger) less(a, b int32) bool {
 	return a < b
 }
 
-// sink moves the reader at i of the heap to where it belongs below.
+// sink sifts down the reader at position i of the heap.
 func (m *merger) sink(i int) {
 	for {
 		least := 2*i + 1
@@ -274,9 +271,9 @@ func (m *merger) sink(i int) {
 	}
 }
 
-// next fills a batch with the next rows; it has none at the end.
+// next fills a batch with the next rows. The batch is empty at the end.
 func (m *merger) next(b *vector.Batch) error {
-	const most = 1 << 20 // bytes, so that large values don't add up
+	const most = 1 << 20 // bounds the bytes of a batch of large values
 	b.Selection = nil
 	prepareVectors(b.Columns, vector.Size)
 	n := 0

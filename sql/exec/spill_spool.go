@@ -7,40 +7,38 @@ import (
 	"github.com/cairndb/cairn/sql/vector"
 )
 
-// spool keeps rows in the order in which they come, to be read any number of times
-// and from anywhere: the last ones in memory, those before them on disk where memory
-// is short.
+// spool buffers rows in insertion order for repeated random access. If they do not fit in memory, the earlier rows are
+// spilled to disk and only the latest remain in memory.
 type spool struct {
 	rt    *runtime
 	types []*types.T
-	rows  *rowStore // from row first on
+	rows  *rowStore // the rows from number first on
 	first int
-	run   *run // nil: all rows are in memory
+	run   *run // nil while all rows are in memory
 	order []int32
-	// pages are chunks of run that were read lately, the next to go first.
+	// pages caches recently read chunks of run. oldest is the next one to be evicted.
 	pages   [spoolPages]spoolPage
 	oldest  int
-	account account // of pages and of the run's index
-	bytes   int64   // that all rows take in memory
+	account account // memory of pages and of the run's chunk index
+	bytes   int64   // in-memory size of all rows, including spilled ones
 }
 
-// spoolPages is how many chunks are kept that were read: rows of so many places may be
-// used at a time.
+// spoolPages is the number of cached chunks, and thus of positions that can be read alternately without I/O.
 const spoolPages = 4
 
 type spoolPage struct {
 	rows  *rowStore
-	first int // row
+	first int // number of the page's first row
 }
 
 func newSpool(rt *runtime, ts []*types.T) *spool {
 	return &spool{rt: rt, types: ts, rows: newRowStore(rt, ts), account: account{rt: rt}}
 }
 
-// length returns how many rows there are.
+// length returns the number of rows.
 func (s *spool) length() int { return s.first + s.rows.length }
 
-// reset forgets the rows.
+// reset discards the rows.
 func (s *spool) reset() {
 	s.rows.reset()
 	s.bytes = 0
@@ -58,8 +56,7 @@ func (s *spool) add(columns []*vector.Vector, r rows) error {
 	return s.settle()
 }
 
-// settle accounts for rows that were appended to s.rows, and writes them to disk if
-// they have to go.
+// chargeOrSpill charges the rows that were appended to s.rows, and spills them if they do not fit.
 func (s *spool) settle() error {
 	s.bytes += s.rows.fresh
 	fits, err := s.rows.fits()
@@ -85,8 +82,8 @@ func (s *spool) settle() error {
 	return err
 }
 
-// at returns where a row is: in a store that stays as it is while one other row is asked
-// for, until rows are added.
+// at returns the store that holds a row, and the row's position in it. The result stays valid during one further call
+// of at, but not after rows are added.
 func (s *spool) at(row int) (*rowStore, int, error) {
 	if row >= s.first {
 		return s.rows, row - s.first, nil
@@ -115,8 +112,8 @@ func (s *spool) at(row int) (*rowStore, int, error) {
 	return p.rows, row - p.first, nil
 }
 
-// emit fills a batch with some of the rows from first on, at least one if there is
-// any, and returns their number.
+// emit fills a batch with rows starting at number first, and returns their count. It returns at least one row if any
+// remain.
 func (s *spool) emit(b *vector.Batch, first int) (int, error) {
 	rows, i, err := s.at(first)
 	if err != nil {
@@ -125,12 +122,11 @@ func (s *spool) emit(b *vector.Batch, first int) (int, error) {
 	return rows.emit(b, i), nil
 }
 
-// RowList keeps rows for a session, in memory and on disk, beyond the query that they
-// come from. It belongs to one goroutine.
+// RowList stores rows for a session beyond the end of the query that produced them, and spills them if necessary. It is
+// not safe for concurrent use.
 type RowList struct{ spool *spool }
 
-// NewRowList returns a list of rows of the given types, which takes memory and disk
-// from env.
+// NewRowList returns an empty list of rows of the given types, which uses the Memory and Disk of env.
 func NewRowList(env *Env, ts []*types.T) *RowList {
 	return &RowList{newSpool(&runtime{env: env}, ts)}
 }
@@ -141,7 +137,7 @@ func (l *RowList) Append(row []types.Datum) error {
 	return l.spool.settle()
 }
 
-// Row returns row n, from 0.
+// Row returns row n, counting from 0.
 func (l *RowList) Row(n int) ([]types.Datum, error) {
 	rows, i, err := l.spool.at(n)
 	if err != nil {
@@ -154,10 +150,10 @@ func (l *RowList) Row(n int) ([]types.Datum, error) {
 	return row, nil
 }
 
-// Bytes returns how much memory all rows take, or would.
+// Bytes returns the in-memory size of all rows, including those that were spilled.
 func (l *RowList) Bytes() int64 { return l.spool.bytes }
 
-// Close gives memory and disk back.
+// Close releases the list's memory and disk space.
 func (l *RowList) Close() {
 	l.spool.reset()
 	l.spool.rt.closeTemporary()

@@ -28,13 +28,11 @@ func memoryDisk(t testing.TB) *Disk {
 	return d
 }
 
-// spillRows is how many rows the table of spilling queries has: with their texts
-// about fifteen times what an operator is promised.
+// spillRows is the number of rows in the table wide, which is then about fifteen times guaranteedBytes.
 const spillRows = 3000
 
-// newSpilling returns a session with tables whose rows don't fit what an operator is
-// promised: wide(id, k, part, amount, text), of which k is NULL now and then, part
-// has few values and text is long, and few(id, k).
+// newSpilling returns a session with the tables wide(id, k, part, amount, text), which exceeds guaranteedBytes, and
+// few(id, k). In wide, k is sometimes NULL, part has few distinct values, and text is long.
 func newSpilling(t *testing.T) *session {
 	s := newSession()
 	s.catalog.rows = spillRows
@@ -56,8 +54,8 @@ func newSpilling(t *testing.T) *session {
 	return s
 }
 
-// spillingQueries are run with little memory. Their rows are compared in any order,
-// unless a query begins with a star; one that begins with a minus may need little.
+// spillingQueries are run with a small memory budget. A leading "-" means that the query need not spill, and a leading
+// "*" that the order of its rows is compared too.
 var spillingQueries = []string{
 	"*select id, text from wide order by text, id",
 	"*select k, amount, id, left(text, 200) from wide order by k desc nulls last, amount",
@@ -109,8 +107,8 @@ var spillingQueries = []string{
 	"-select id, text in (select text from wide where id % 2 = 0) or id < 0 from wide where id < 30",
 }
 
-// TestSpill compares what queries answer with and without enough memory, for pages
-// of several sizes, and that they give all back.
+// TestSpill checks, for several page sizes, that queries return the same rows with and without spilling, and release
+// all memory and disk space.
 func TestSpill(t *testing.T) {
 	s := newSpilling(t)
 	enough := s.env.Memory
@@ -135,7 +133,7 @@ func TestSpill(t *testing.T) {
 				t.Errorf("%+v: %s: written to disk: %v", with, query, wrote)
 			}
 			if used := disk.Used(); used != 0 {
-				t.Errorf("%s: %d bytes on disk are not given back", query, used)
+				t.Errorf("%s: %d bytes on disk were not released", query, used)
 			}
 		}
 	}
@@ -153,8 +151,8 @@ func sameRows(want, got string, ordered bool) bool {
 
 func beginning(s string) string { return s[:min(len(s), 600)] }
 
-// TestManySpill runs as many large queries at a time as a busy node may have. Each of
-// them would fill a fifth of the memory that they have together.
+// TestManySpill runs as many concurrent large queries as a busy node may have. Each of them alone would fill a fifth of
+// their shared budget.
 func TestManySpill(t *testing.T) {
 	const sessions, limit = 64, 16 << 20
 	node := NewMemory(limit, nil)
@@ -197,12 +195,11 @@ func TestManySpill(t *testing.T) {
 		t.Errorf("%d of %d bytes were used at a time", peak, limit)
 	}
 	if node.Used() != 0 || disk.Used() != 0 {
-		t.Errorf("%d bytes of memory and %d on disk are not given back", node.Used(), disk.Used())
+		t.Errorf("%d bytes of memory and %d on disk were not released", node.Used(), disk.Used())
 	}
 }
 
-// TestDiskLimits: a query that may not write as much as it has to fails, with what
-// to do.
+// TestDiskLimits checks that a query that exceeds a disk limit fails with a helpful error.
 func TestDiskLimits(t *testing.T) {
 	s := newSpilling(t)
 	query := "select id, text from wide order by text"
@@ -228,12 +225,11 @@ func TestDiskLimits(t *testing.T) {
 		t.Error(got)
 	}
 	if used := s.env.Disk.Used(); used != 0 {
-		t.Errorf("%d bytes on disk are not given back", used)
+		t.Errorf("%d bytes on disk were not released", used)
 	}
 }
 
-// TestPartitionsGiveBack: rows that can't be written when the inputs have ended leave
-// nothing behind, whichever side they are of.
+// TestPartitionsReleaseMemory checks that no memory leaks on either side if the final flush of the partitions fails.
 func TestPartitionsGiveBack(t *testing.T) {
 	memory := NewMemory(1<<20, nil)
 	rt := &runtime{env: &Env{Disk: memoryDisk(t), DiskLimit: 1, Memory: memory}}
@@ -254,8 +250,7 @@ func TestPartitionsGiveBack(t *testing.T) {
 	}
 }
 
-// TestSpoolKeepsTwoRows: a row stays where it is while another one is asked for, also
-// where the chunks of both are on disk.
+// TestSpoolKeepsTwoRows checks that a row stays valid while another one is read, even if both were spilled.
 func TestSpoolKeepsTwoRows(t *testing.T) {
 	rt := &runtime{env: &Env{Disk: memoryDisk(t), Memory: NewMemory(128<<10, nil)}}
 	defer rt.closeTemporary()
@@ -284,8 +279,8 @@ func TestSpoolKeepsTwoRows(t *testing.T) {
 	}
 }
 
-// TestLargeGroupIsAccounted: what one group gathers can't leave memory, whether its rows
-// come sorted or not.
+// TestLargeGroupIsAccounted checks that the state of a single group, which cannot spill, is charged to the budget for
+// both sorted and unsorted input.
 func TestLargeGroupIsAccounted(t *testing.T) {
 	for _, ordered := range []bool{false, true} {
 		p := &planning{}
@@ -321,7 +316,7 @@ func TestLargeGroupIsAccounted(t *testing.T) {
 	}
 }
 
-// TestSpillIsExplained: EXPLAIN ANALYZE says what went to disk.
+// TestSpillIsExplained checks that EXPLAIN ANALYZE reports disk usage.
 func TestSpillIsExplained(t *testing.T) {
 	s := newSpilling(t)
 	s.env.Statistics = true
@@ -433,7 +428,7 @@ func TestRuns(t *testing.T) {
 	}
 }
 
-// TestDamagedRun: what the disk didn't keep is an error, not a wrong answer.
+// TestDamagedRun checks that a corrupted temporary file causes an error and not a wrong result.
 func TestDamagedRun(t *testing.T) {
 	rt := &runtime{env: &Env{Disk: memoryDisk(t)}}
 	defer rt.closeTemporary()

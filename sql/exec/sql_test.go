@@ -57,7 +57,7 @@ func parseExpression(text string) (parser.Expression, error) {
 	return statements[0].AST.(*parser.Select).Targets[0].Expression, nil
 }
 
-// session runs statements as a session would, one transaction for all.
+// session imitates a SQL session that runs all statements in one transaction.
 type session struct {
 	catalog  *fakeCatalog
 	txn      *fakeTxn
@@ -100,7 +100,7 @@ func (s *session) plan(text string) (*plan.Plan, error) {
 	return planner.Build(s.planning(text), statements[0].AST)
 }
 
-// run carries a statement out; writes of failed ones are taken back.
+// run executes a statement, and rolls back its writes if it fails.
 func (s *session) run(t *testing.T, text string) string {
 	s.txn.Step()
 	savepoint := s.txn.sequence
@@ -146,7 +146,7 @@ func (s *session) execute(t *testing.T, text string) (string, error) {
 	return b.String(), nil
 }
 
-// command carries out the directives other than run.
+// command executes the script directives other than run.
 func (s *session) command(t *testing.T, d *datadriven.TestData) string {
 	switch d.Cmd {
 	case "table":
@@ -161,7 +161,7 @@ func (s *session) command(t *testing.T, d *datadriven.TestData) string {
 	return "ok\n"
 }
 
-// rollBack takes back what was written after a sequence number.
+// rollBack undoes the writes after a sequence number.
 func (f *fakeTxn) rollBack(to int32) {
 	for k, versions := range f.versions {
 		f.versions[k] = slices.DeleteFunc(versions, func(v fakeVersion) bool { return v.sequence > to })
@@ -184,9 +184,8 @@ func describe(err error) string {
 	return s
 }
 
-// createTable reads a description: a name, then a line for each column
-// ("id int4 not null", the first is the primary key) and each "unique",
-// "index", "check", "references".
+// createTable creates a table from a description. The first line is its name. Each further line is a column, such as
+// "id int4 not null", or begins with "unique", "index", "check" or "references". The first column is the primary key.
 func (s *session) createTable(description string) error {
 	lines := strings.Split(strings.TrimSpace(description), "\n")
 	t := &catalog.Table{}
@@ -244,10 +243,9 @@ func (s *session) createTable(description string) error {
 	return nil
 }
 
-// TestScripts runs statements over an in-memory transaction. The expected
-// output is PostgreSQL 15's, '|' between columns and '-' for NULL. Each script
-// runs with several sizes that the planner is made to believe in, so that it
-// chooses other plans, and with pages of few rows.
+// TestScripts runs statements over an in-memory transaction. The expected output is PostgreSQL 15's, with '|' between
+// columns and '-' for NULL. Each script runs with several table size estimates, so that the planner chooses different
+// plans, and with very short pages.
 func TestScripts(t *testing.T) {
 	for _, rows := range []float64{-1, 3, 1e7} {
 		for _, pageRows := range []int{0, 2} {

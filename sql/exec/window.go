@@ -9,9 +9,8 @@ import (
 	"github.com/cairndb/cairn/sql/vector"
 )
 
-// window computes window functions: it sorts its input by partition and order,
-// computes some partitions at a time, and emits their rows in that order with the
-// functions' columns behind them.
+// window computes window functions. It sorts its input by PARTITION BY and ORDER BY, computes a few partitions at a
+// time, and returns their rows in that order, with the functions' results as additional columns.
 type window struct {
 	rt        *runtime
 	input     Operator
@@ -19,32 +18,31 @@ type window struct {
 	items     []*windowItem
 	sorter    *rowSorter
 	sorted    bool
-	// The rows in work, of one or more whole partitions. Where the sorter has all rows
-	// in memory they are those from begin to end there; else they are in rows, and batch
-	// has the ones that come next, from at on.
+	// The working set consists of one or more whole partitions. If the sort did not spill, it is [begin, end) of the
+	// sorter's rows. Otherwise it is in rows, and batch and at give the next sorted row.
 	begin, end int
 	rows       *spool
 	batch      *vector.Batch
 	at         int
-	key        *rowStore // the present partition's values of the columns keyed
+	key        *rowStore // the current partition's values of the columns in keyed
 	keyed      []int
 	keys       []*vector.Vector
 
 	results *spool
-	groups  *spool // of the partition that is being computed: each row's peer group
-	starts  *spool // and where each group begins, with one more at the end
+	groups  *spool // peer group of each row of the current partition
+	starts  *spool // first row of each peer group, followed by the partition's length
 	emitted int
 	picked  []int32
 	out     *vector.Batch
 	width   int
 }
 
-// windowItem is one function.
+// windowItem is one window function call.
 type windowItem struct {
 	memory    valueMemory // of an aggregate's state
 	function  *types.Bound
 	arguments []int
-	filter    int // -1: none
+	filter    int // position of the FILTER column, or -1
 	frame     *frame
 }
 
@@ -163,7 +161,7 @@ func (w *window) sort(ctx context.Context) error {
 	}
 }
 
-// row returns where row i of those in work is.
+// row returns the store and the position of row i of the working set.
 func (w *window) row(i int) (*rowStore, int, error) {
 	if w.sorter.merge == nil {
 		return w.sorter.store, int(w.sorter.order[w.begin+i]), nil
@@ -171,7 +169,7 @@ func (w *window) row(i int) (*rowStore, int, error) {
 	return w.rows.at(i)
 }
 
-// compute goes on with the next partitions, until there is a batch of results.
+// compute computes further partitions until it has at least a batch of results or the input ends.
 func (w *window) compute(ctx context.Context) error {
 	w.results.reset()
 	w.rows.reset()
@@ -191,8 +189,7 @@ func (w *window) compute(ctx context.Context) error {
 	return w.results.settle()
 }
 
-// nextPartition takes the rows of the next partition into work and returns their
-// number, 0 at the end.
+// nextPartition adds the next partition to the working set. It returns the partition's number of rows, or 0 at the end.
 func (w *window) nextPartition(ctx context.Context) (int, error) {
 	if w.sorter.merge == nil {
 		store, order := w.sorter.store, w.sorter.order
@@ -232,7 +229,7 @@ func (w *window) nextPartition(ctx context.Context) (int, error) {
 	}
 }
 
-// computePartition appends the results of n rows in work, from row first on.
+// computePartition appends the results for the partition of n rows that starts at row first of the working set.
 func (w *window) computePartition(ctx context.Context, first, n int) error {
 	p := &partitionRows{window: w, first: first, length: n}
 	if err := p.findPeers(); err != nil {
@@ -279,21 +276,20 @@ func (w *window) Close() error {
 	return w.input.Close()
 }
 
-// partitionRows are the rows of one partition. What can't be read is remembered in
-// err, since functions don't expect it.
+// partitionRows gives access to the rows of one partition. It records a read error in err, because window functions
+// cannot handle one.
 type partitionRows struct {
 	window        *window
-	first, length int // of the rows in work
+	first, length int // within the working set
 	err           error
-	// notNull are the rows whose value in the order's first column is not NULL; found
-	// when they are asked for.
+	// notNull caches the result of nonNullRows for the first ORDER BY column.
 	notNull *interval
 }
 
-// interval is half open.
+// interval is the range of rows [start, end).
 type interval struct{ start, end int }
 
-// findPeers fills the window's groups and starts. Few rows are not worth accounting.
+// findPeers fills the window's groups and starts. It charges their memory only for each full batch of entries.
 func (p *partitionRows) findPeers() error {
 	groups, starts := p.window.groups, p.window.starts
 	groups.reset()
@@ -353,7 +349,7 @@ func (p *partitionRows) value(column, row int) types.Datum {
 	return rows.columns[column].datum(at)
 }
 
-// Rows returns how many rows there are.
+// Rows returns the number of rows in the partition.
 func (p *partitionRows) Rows() int { return p.length }
 
 // Peers returns the rows that are equal to row in the window's order.
@@ -365,7 +361,7 @@ func (p *partitionRows) Peers(row int) (start, end int) {
 // PeerGroup returns the number of the row's peer group.
 func (p *partitionRows) PeerGroup(row int) int { return p.number(p.window.groups, row) }
 
-// valued returns the rows whose value in a column is not NULL: they stand together.
+// nonNullRows returns the rows in which a sort column is not NULL, which are contiguous.
 func (p *partitionRows) valued(column int) interval {
 	if p.notNull == nil {
 		low, high := 0, p.length
@@ -380,14 +376,14 @@ func (p *partitionRows) valued(column int) interval {
 	return *p.notNull
 }
 
-// windowView is a partition as one function sees it.
+// windowView is one window function's view of a partition.
 type windowView struct {
 	*partitionRows
 	item *windowItem
-	// The frame of frameRow: up to three runs of rows, in order.
+	// runs is the frame of row frameRow. EXCLUDE can split it into up to three intervals, in order.
 	frameRow int
 	runs     [3]interval
-	// Of an aggregate: its state, the rows that it has, and its result.
+	// For an aggregate, state has accumulated the rows in covered, and result is its value.
 	state   types.Accumulator
 	covered [3]interval
 	result  types.Datum
@@ -411,7 +407,7 @@ func (v *windowView) FrameRow(row, n int) (int, bool) {
 	return 0, false
 }
 
-// FrameRows returns how many rows a row's frame has.
+// FrameRows returns the number of rows in a row's frame.
 func (v *windowView) FrameRows(row int) int {
 	v.setFrame(row)
 	n := 0
@@ -449,7 +445,7 @@ func (v *windowView) setFrame(row int) {
 	}
 }
 
-// cut takes [from, to) out of the frame except [keep, keepEnd), which lies in it.
+// cut removes [from, to) from the frame, except for its subinterval [keep, keepEnd).
 func (v *windowView) cut(from, to, keep, keepEnd int) {
 	whole := v.runs[0]
 	clip := func(a, b int) interval {
@@ -459,8 +455,8 @@ func (v *windowView) cut(from, to, keep, keepEnd int) {
 	v.runs = [3]interval{clip(whole.start, from), clip(keep, keepEnd), clip(to, whole.end)}
 }
 
-// aggregate computes an aggregate over a row's frame. A frame that begins where the
-// last one did and ends later adds to the same state; others are computed anew.
+// aggregate computes an aggregate over a row's frame. If the frame extends the previous one at its end, the new rows
+// are added to the existing state. Any other frame is computed from scratch.
 func (v *windowView) aggregate(i int) (types.Datum, error) {
 	v.setFrame(i)
 	if v.err != nil || v.state != nil && v.covered == v.runs {
@@ -498,7 +494,7 @@ func (v *windowView) aggregate(i int) (types.Datum, error) {
 	return v.result, err
 }
 
-// add adds a row to the state, unless FILTER or a NULL keeps it out.
+// add adds a row to the state, unless FILTER or a NULL argument excludes it.
 func (v *windowView) add(row int) error {
 	rows, at, err := v.window.row(v.first + row)
 	if err != nil {

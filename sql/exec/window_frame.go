@@ -20,14 +20,14 @@ type frame struct {
 	start, end  frameBound
 	exclude     plan.FrameExclusion
 	order       []sortKey
-	plus, minus *types.Bound // of RANGE with offsets: order column ± offset
+	plus, minus *types.Bound // for RANGE with an offset: ORDER BY column ± offset
 	sumType     *types.T
 }
 
 type frameBound struct {
 	kind   plan.BoundKind
 	offset scalar
-	t      *types.T // of offset
+	t      *types.T // type of offset
 	value  types.Datum
 }
 
@@ -97,7 +97,7 @@ func negative(d types.Datum) bool {
 	case *types.IntervalValue:
 		return types.Compare(types.Interval, d, types.IntervalOf(types.IntervalValue{})) < 0
 	case nil:
-		return d.I < 0 // of a float too: its sign bit
+		return d.I < 0 // also tests the sign bit of a float
 	default:
 		_ = v
 		return d.Decimal().Negative && !d.Decimal().IsZero()
@@ -109,7 +109,7 @@ func isNaN(t *types.T, d types.Datum) bool {
 		t.Family == types.DecimalFamily && d.Decimal().Form == apd.NaN
 }
 
-// bounds returns the frame of a row, without the exclusion: [start, end).
+// bounds returns the frame [start, end) of a row, before EXCLUDE is applied.
 func (f *frame) bounds(p *partitionRows, row int) (start, end int, err error) {
 	if start, err = f.edge(p, row, &f.start, true); err != nil {
 		return 0, 0, err
@@ -118,7 +118,7 @@ func (f *frame) bounds(p *partitionRows, row int) (start, end int, err error) {
 	return start, max(start, end), err
 }
 
-// edge returns the first row of the frame, or the one after its last.
+// edge returns the first row of the frame if first is set, and otherwise the row after its last.
 func (f *frame) edge(p *partitionRows, row int, b *frameBound, first bool) (int, error) {
 	n := p.length
 	switch b.kind {
@@ -149,7 +149,7 @@ func (f *frame) edge(p *partitionRows, row int, b *frameBound, first bool) (int,
 	}
 }
 
-// away moves at by an offset, within [0, n].
+// applyOffset moves position at by the bound's offset. The result is -1 before the first position, and at most n.
 func away(at, n int, b *frameBound) int {
 	if b.kind == plan.Preceding {
 		if b.value.I > int64(at) {
@@ -181,8 +181,8 @@ func (f *frame) groupsEdge(p *partitionRows, row int, b *frameBound, first bool)
 	return p.number(starts, min(g+1, groups))
 }
 
-// rangeEdge compares the order column's values with the row's ± the offset.
-// NULLs are their own frame, as in PostgreSQL.
+// rangeEdge finds a RANGE bound by binary search for the row's ORDER BY value ± the offset. As in PostgreSQL, the bound
+// of a NULL value is that of its peer group.
 func (f *frame) rangeEdge(p *partitionRows, row int, b *frameBound, first bool) (int, error) {
 	key := f.order[0]
 	value := p.value(key.position, row)
@@ -269,8 +269,8 @@ func infiniteSign(t *types.T, d types.Datum) int {
 	return 0
 }
 
-// sumConverter makes the order column's values comparable to its sums: a date
-// plus an interval is a timestamp.
+// sumConverter returns a function that casts ORDER BY values to the type of value ± offset. For example, a date plus an
+// interval is a timestamp.
 func (f *frame) sumConverter(t *types.T) (func(types.Datum) (types.Datum, error), error) {
 	if t.OID == f.sumType.OID ||
 		kindOf(t) == kindOf(f.sumType) && (t.OID == oidInt2 || t.OID == oidInt4 || t.OID == oidInt8) {

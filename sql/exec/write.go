@@ -11,9 +11,9 @@ import (
 	"github.com/cairndb/cairn/sql/vector"
 )
 
-// rowReader makes a table's rows, as rowenc takes them, of batches.
+// rowReader extracts table rows from batches, in the layout that rowenc expects.
 type rowReader struct {
-	positions []int // by ordinal; -1: NULL
+	positions []int // batch position of each table column, or -1 for NULL
 	row       []types.Datum
 }
 
@@ -43,14 +43,14 @@ func (r *rowReader) read(columns []*vector.Vector, i int) []types.Datum {
 	return r.row
 }
 
-// constraints are what new rows of a table must meet by themselves.
+// constraints checks the single-row constraints on new rows: NOT NULL, CHECK and the check options of views.
 type constraints struct {
 	rt      *runtime
 	table   *catalog.Table
 	reader  *rowReader
 	notNull []int // ordinals
 	checks  []scalar
-	sources []plan.Check       // of checks
+	sources []plan.Check       // the definition of each of checks
 	given   []catalog.ColumnID // see plan.Insert
 }
 
@@ -89,13 +89,13 @@ func (c *constraints) take(which func(*plan.Check) bool) *constraints {
 	return taken
 }
 
-// refusesNull reports whether new NULLs of a column are errors.
+// refusesNull reports whether a column's NOT NULL constraint is enforced for new rows.
 func refusesNull(c *catalog.Column) bool {
 	return c.NotNull && !c.Dropped && c.State == catalog.Public &&
 		(c.NotNullState == catalog.Public || c.NotNullState == catalog.WriteOnly)
 }
 
-// test returns the violation of the first row that has one: 23502 or 23514.
+// test returns the violation of the first row that has one, for example error 23502 or 23514.
 func (c *constraints) test(ctx context.Context, b *vector.Batch) error {
 	failed, column := b.Length, 0
 	for _, o := range c.notNull {
@@ -114,8 +114,8 @@ func (c *constraints) test(ctx context.Context, b *vector.Batch) error {
 		if failed == 0 {
 			break
 		}
-		// Rows behind the first failed one are not looked at: their checks might
-		// fail to evaluate.
+		// Skip the rows from the first NULL violation on, because evaluating their checks might raise a different
+		// error.
 		v, err := check.eval(b, rows{b.Selection, failed})
 		if err != nil {
 			return err
@@ -136,7 +136,7 @@ func (c *constraints) test(ctx context.Context, b *vector.Batch) error {
 	return nil
 }
 
-// violation is the error for a row that doesn't meet a check.
+// violation returns the error for a row that fails a check.
 func (c *constraints) violation(ctx context.Context, k *plan.Check, row []types.Datum) error {
 	detail := failingRow(ctx, c.rt, c.table, row, c.given)
 	if !k.View {
@@ -147,7 +147,7 @@ func (c *constraints) violation(ctx context.Context, k *plan.Check, row []types.
 	return e
 }
 
-// earlier looks for a row before row n that violates a check after check k.
+// earlier returns the first violation of a check after number k by a row before number n, which takes precedence.
 func (c *constraints) earlier(ctx context.Context, b *vector.Batch, k, n int) error {
 	for m := range n {
 		i := b.Row(m)
@@ -164,7 +164,7 @@ func (c *constraints) earlier(ctx context.Context, b *vector.Batch, k, n int) er
 	return nil
 }
 
-// insert adds its input's rows to a table.
+// insert executes plan.Insert.
 type insert struct {
 	Operator
 	rt          *runtime
@@ -233,7 +233,7 @@ func (i *insert) Next(ctx context.Context) (*vector.Batch, error) {
 	return b, nil
 }
 
-// update replaces rows.
+// update executes plan.Update.
 type update struct {
 	Operator
 	rt          *runtime
@@ -265,7 +265,7 @@ func (b *builder) update(n *plan.Update) (Operator, schema, error) {
 	if u.constraints, err = b.constraints(n.Table, u.new, n.Checks, n.Supplied, s); err != nil {
 		return nil, nil, err
 	}
-	// What stays as it is has been checked when it came, or is not proven yet.
+	// Check NOT NULL only for assigned columns. The others were checked when they were written, or await validation.
 	changed := u.constraints.notNull[:0]
 	for _, o := range u.constraints.notNull {
 		if u.old.positions[o] != u.new.positions[o] {
@@ -322,7 +322,7 @@ func (u *update) Next(ctx context.Context) (*vector.Batch, error) {
 	}
 }
 
-// remove is Delete.
+// remove executes plan.Delete.
 type remove struct {
 	Operator
 	rt         *runtime

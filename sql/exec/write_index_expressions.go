@@ -11,10 +11,10 @@ import (
 	"github.com/cairndb/cairn/sql/types"
 )
 
-// Derivation computes the columns of a table that only its indexes have
-// (catalog.Column.Computed), row by row. It belongs to one goroutine.
+// IndexEvaluator evaluates a table's index expressions and partial index predicates (catalog.Column.Computed), one row
+// at a time. It is not safe for concurrent use.
 type Derivation struct {
-	columns   []catalog.ColumnID // computed
+	columns   []catalog.ColumnID // the computed columns
 	used      []catalog.ColumnID
 	evaluator *Evaluator
 	table     *catalog.Table
@@ -26,8 +26,8 @@ type Derivation struct {
 	absent []*catalog.Index
 }
 
-// NewDerivation compiles what bind.IndexExpressions bound; nil where there is nothing to
-// compute.
+// NewIndexEvaluator compiles the result of bind.IndexExpressions. It returns nil if there is nothing to compute. Row
+// and StoredRow accept a nil receiver.
 func NewDerivation(ctx context.Context, env *Env, t *catalog.Table, computed []plan.ColumnValue) (*Derivation, error) {
 	if len(computed) == 0 {
 		return nil, nil
@@ -62,7 +62,7 @@ func (d *Derivation) use(env *Env) {
 	d.env.Types = &d.settings
 }
 
-// renew makes it part of an execution, which may differ from the last in all settings.
+// renew attaches the evaluator to a new execution, whose settings may differ from those of the last one.
 func (d *Derivation) renew(rt *runtime) {
 	own := d.evaluator.rt
 	d.use(rt.env)
@@ -93,7 +93,7 @@ func (d *Derivation) compute(row []types.Datum, i int) error {
 	return err
 }
 
-// Row sets the computed columns of a new row, which has that of id n at n-1.
+// Row sets the computed columns of a new row. The column with ID n is at position n-1.
 func (d *Derivation) Row(row []types.Datum) error {
 	if d == nil {
 		return nil

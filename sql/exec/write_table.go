@@ -14,36 +14,34 @@ import (
 	"github.com/cairndb/cairn/txn"
 )
 
-// Bounds of what a tableWriter keeps before it sends.
+// A tableWriter sends its pending writes when they reach one of these limits.
 const (
 	maxPendingWrites = 2048
 	maxPendingBytes  = 1 << 20
 )
 
-// tableWriter writes rows of one table: the primary index's entry and those of
-// the secondary indexes, each as its State wants it. Writes are sent in
-// batches, in order; send must be called at the end. Rows are as in rowenc: the
-// column of id n at n-1.
+// tableWriter writes rows to a table's primary index, and to each secondary index as its schema change state requires.
+// It sends the writes in order and in batches, so the caller must call send at the end. As in rowenc, the column with
+// ID n is at position n-1 of a row.
 type tableWriter struct {
 	rt        *runtime
 	table     *catalog.Table
 	primary   *rowenc.Layout
 	secondary []*rowenc.Layout
-	derived   *Derivation // nil: no index has columns of its own
+	derived   *Derivation // nil if no index has expressions or a predicate
 	batch     txn.Batch
 	bytes     int
-	// For each request of the batch that must not meet an existing entry: the
-	// index, and where the row's values of its columns are in values.
+	// checks describes the conditional writes in batch, and values holds their key values for error messages.
 	checks  []uniqueCheck
 	values  []types.Datum
 	account account
 	oldKey  []byte
 	newKey  []byte
 	value   []byte
-	// loaders take new rows' entries past the transaction, those of the primary index
-	// first, then as in secondary; nil: they go through it.
+	// loaders, if set, bulk-ingest new entries outside the transaction. The first is for the primary index, and the
+	// others correspond to secondary.
 	loaders []*txn.Loader
-	// changes are those of rows that Env.Changed has not been told of.
+	// changes counts the row changes that have not yet been reported to Env.Changed.
 	changes catalog.Changes
 	// peers are the statement's other writers of the same table. contested is set if one of them updates or deletes
 	// rows.
@@ -56,7 +54,8 @@ type tableWriter struct {
 	observe func(*kvpb.Request)
 }
 
-// uniqueCheck is a write that must not meet an existing entry.
+// uniqueCheck describes a write that fails if its key exists. request and values are positions in the writer's batch
+// and values.
 type uniqueCheck struct {
 	request int
 	layout  *rowenc.Layout
@@ -123,7 +122,7 @@ func (w *tableWriter) flush(ctx context.Context) error {
 	return w.send(ctx)
 }
 
-// reset forgets what a failed execution may have left.
+// reset prepares the writer for an execution, and discards the writes that a failed one may have left.
 func (w *tableWriter) reset() {
 	w.discard()
 	if w.derived != nil {
@@ -152,7 +151,7 @@ func (w *tableWriter) closeLoaders() {
 	w.loaders = nil
 }
 
-// load gives a new row's entries to the loaders.
+// load passes a new row's index entries to the loaders.
 func (w *tableWriter) load(ctx context.Context, row []types.Datum) error {
 	for i, loader := range w.loaders {
 		l := w.primary
@@ -175,7 +174,7 @@ func (w *tableWriter) load(ctx context.Context, row []types.Datum) error {
 	return nil
 }
 
-// finishLoad waits until all entries are there.
+// finishLoad waits until all entries have been ingested.
 func (w *tableWriter) finishLoad(ctx context.Context) error {
 	for i, loader := range w.loaders {
 		if err := loader.Finish(ctx); err != nil {
@@ -189,7 +188,7 @@ func (w *tableWriter) finishLoad(ctx context.Context) error {
 	return nil
 }
 
-// explainLoad turns a key that comes twice into the violation of its unique index.
+// explainLoad translates a loader's duplicate key error into a unique violation.
 func (w *tableWriter) explainLoad(ctx context.Context, l *rowenc.Layout, err error) error {
 	failed, ok := errors.AsType[*kvpb.ConditionFailedError](err)
 	if !ok {
@@ -210,7 +209,7 @@ func (w *tableWriter) explainLoad(ctx context.Context, l *rowenc.Layout, err err
 	return uniqueViolation(ctx, w.rt, w.table, l.Index, values)
 }
 
-// request adds a write; key and value are taken over.
+// request queues a write. It takes ownership of key and value.
 func (w *tableWriter) request(kind kvpb.Kind, key, value []byte) {
 	w.batch.Requests = append(w.batch.Requests, kvpb.Request{Kind: kind, Key: key, Value: value})
 	w.bytes += len(key) + len(value) + 64
@@ -220,14 +219,14 @@ func (w *tableWriter) request(kind kvpb.Kind, key, value []byte) {
 	}
 }
 
-// replace adds a write of another value for an entry that is there: foreign
-// keys that refer to it need not wait for it.
+// replace queues a new value for an existing entry. It locks the key FOR NO KEY UPDATE, so that foreign key checks need
+// not wait for it.
 func (w *tableWriter) replace(key, value []byte) {
 	w.request(kvpb.Put, key, value)
 	w.batch.Requests[len(w.batch.Requests)-1].Lock = kvpb.LockNoKeyUpdate
 }
 
-// add writes an entry that the row of l must not share with another row.
+// add queues a new entry of an index, with a uniqueness check if the index requires one.
 func (w *tableWriter) add(l *rowenc.Layout, key []byte, row []types.Datum) error {
 	value, err := l.AppendValue(make([]byte, 0, 64), row)
 	if err != nil {
@@ -250,7 +249,7 @@ func (w *tableWriter) add(l *rowenc.Layout, key []byte, row []types.Datum) error
 	return nil
 }
 
-// adds reports whether new entries are written to an index.
+// receivesNewEntries reports whether an index's state requires new entries to be written.
 func adds(ix *catalog.Index) bool {
 	return ix.State == catalog.Public ||
 		ix.State == catalog.WriteOnly && !faultinject.Broken(faultinject.WritersMaintainNewIndexes)
@@ -373,7 +372,8 @@ func (w *tableWriter) updateEntry(l *rowenc.Layout, old, row []types.Datum) erro
 	return w.add(l, bytes.Clone(w.newKey), row)
 }
 
-// changeHeld is updateEntry for a partial index that has not both rows.
+// updatePartialEntry is updateEntry for the case that the index lacks an entry for the old row (was is false), the new
+// row (is is false), or both.
 func (w *tableWriter) changeHeld(l *rowenc.Layout, old, row []types.Datum, was, is bool) error {
 	if was {
 		key, err := l.AppendKey(nil, old)
@@ -399,8 +399,7 @@ func (w *tableWriter) sendIfFull(ctx context.Context) error {
 	return nil
 }
 
-// send carries the pending writes out; 23505 where one meets another row's
-// entry.
+// send sends the pending writes. It fails with 23505 if one conflicts with another row's entry.
 func (w *tableWriter) send(ctx context.Context) error {
 	if w.rt.env.Changed != nil && w.changes.Rows() > 0 {
 		w.rt.env.Changed(&w.changes)
@@ -425,8 +424,7 @@ func (w *tableWriter) send(ctx context.Context) error {
 	return err
 }
 
-// explain turns the failure of a conditional write into the violation of its
-// unique index.
+// explain translates the failure of a conditional write into a unique violation.
 func (w *tableWriter) explain(ctx context.Context, err error) error {
 	failed, ok := errors.AsType[*kvpb.ConditionFailedError](err)
 	if !ok {

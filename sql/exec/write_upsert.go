@@ -14,11 +14,11 @@ import (
 	"github.com/cairndb/cairn/txn"
 )
 
-// upsert executes INSERT … ON CONFLICT, and MySQL's variants of it (conflict_mysql.go).
+// upsert executes INSERT … ON CONFLICT and its variants in mysql.go.
 //
-// Each proposed row meets the table as the rows before it have left it. To avoid a round trip per row, upsert first
-// reads the arbiter index entries of a whole batch, and the rows that they lead to, into a cache. It then handles the
-// rows one at a time and applies every write to the cache as well.
+// Each proposed row sees the effects of the rows before it. To avoid a round trip per row, upsert first reads the
+// arbiter index entries of a whole batch, and the rows that they point to, into a cache. It then handles the rows one
+// at a time and applies every write to the cache as well.
 //
 // The locks are those that PostgreSQL takes. DO NOTHING does not lock a conflicting row. DO UPDATE locks it FOR NO KEY
 // UPDATE, or FOR UPDATE if it assigns to a key column. Both lock the keys that they are about to insert, so that
@@ -39,7 +39,7 @@ type upsert struct {
 	// entries caches the batch's keys, their rows' primary keys, and everything written since the batch was read.
 	entries map[string]conflictEntry
 	cached  account
-	// peerRequests is the writer's count of that name when entries was read.
+	// peerRequests is the value of tableWriter.peerRequests when entries was read.
 	peerRequests int
 	batch        txn.Batch
 	out          vector.Batch
@@ -329,7 +329,7 @@ func (u *upsert) readOwners(ctx context.Context) error {
 		return err
 	}
 	if u.conflict.InOrder || len(owners) == 0 {
-		return nil // MySQL updates a row any number of times.
+		return nil // With InOrder, a row may be updated any number of times.
 	}
 	modified, err := u.rt.env.Txn.Modified(ctx, u.rt.view, owners)
 	for i := range modified {

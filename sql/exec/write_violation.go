@@ -16,7 +16,7 @@ import (
 // in PostgreSQL.
 const maxShownValueBytes = 64
 
-// about sets the error's fields that name a table and a constraint.
+// withObjectNames sets the error's schema, table and constraint fields.
 func about(ctx context.Context, rt *runtime, e *pgerror.Error, t *catalog.Table, constraint string) *pgerror.Error {
 	e.Table, e.Constraint = t.Name, constraint
 	if rt.env.Resolver != nil {
@@ -27,7 +27,7 @@ func about(ctx context.Context, rt *runtime, e *pgerror.Error, t *catalog.Table,
 	return e
 }
 
-// uniqueViolation is 23505: the values of the index's columns are there already.
+// uniqueViolation returns error 23505 for duplicate values of an index's columns.
 func uniqueViolation(
 	ctx context.Context, rt *runtime, t *catalog.Table, ix *catalog.Index, values []types.Datum,
 ) error {
@@ -43,7 +43,7 @@ func uniqueViolation(
 	return about(ctx, rt, e, t, ix.Name)
 }
 
-// columnNames lists columns as error details do; quoted: as identifiers.
+// columnNames lists columns for an error detail. If quoted is set, names are quoted as identifiers where necessary.
 func columnNames(t *catalog.Table, columns []catalog.ColumnID, quoted bool) string {
 	names := make([]string, len(columns))
 	for i, id := range columns {
@@ -55,7 +55,7 @@ func columnNames(t *catalog.Table, columns []catalog.ColumnID, quoted bool) stri
 	return strings.Join(names, ", ")
 }
 
-// plainIdentifier reports whether a name needs no quotes, keywords aside.
+// plainIdentifier reports whether a name needs no quotes, ignoring keywords.
 func plainIdentifier(name string) bool {
 	for i, c := range name {
 		if !(c >= 'a' && c <= 'z' || c == '_' || i > 0 && c >= '0' && c <= '9') {
@@ -147,7 +147,7 @@ func keyOf(
 	return fmt.Sprintf("Key (%s)=(%s)", columnNames(t, columns, false), valueTexts(rt, t, columns, values))
 }
 
-// notNullViolation is 23502.
+// notNullViolation returns error 23502.
 func notNullViolation(ctx context.Context, rt *runtime, t *catalog.Table, c *catalog.Column, detail string) error {
 	e := pgerror.Newf(pgerror.NotNullViolation, "null value in column %q of relation %q violates not-null constraint",
 		c.Name, t.Name)
@@ -156,7 +156,7 @@ func notNullViolation(ctx context.Context, rt *runtime, t *catalog.Table, c *cat
 	return about(ctx, rt, e, t, "")
 }
 
-// checkViolation is 23514.
+// checkViolation returns error 23514.
 func checkViolation(ctx context.Context, rt *runtime, t *catalog.Table, constraint, detail string) error {
 	e := pgerror.Newf(pgerror.CheckViolation, "new row for relation %q violates check constraint %q",
 		t.Name, constraint)
@@ -164,7 +164,7 @@ func checkViolation(ctx context.Context, rt *runtime, t *catalog.Table, constrai
 	return about(ctx, rt, e, t, constraint)
 }
 
-// missingKey is 23503 of a referencing row.
+// missingKey returns error 23503 for a row that references a key that does not exist.
 func missingKey(
 	ctx context.Context, rt *runtime, t, referenced *catalog.Table, fk *catalog.ForeignKey, values []types.Datum,
 ) error {
@@ -174,7 +174,7 @@ func missingKey(
 	return about(ctx, rt, e, t, fk.Name)
 }
 
-// mixedNulls is 23503 of a MATCH FULL key that is NULL in part.
+// mixedNulls returns error 23503 for a MATCH FULL key that is partly NULL.
 func mixedNulls(ctx context.Context, rt *runtime, t *catalog.Table, fk *catalog.ForeignKey) error {
 	e := pgerror.Newf(pgerror.ForeignKeyViolation, "insert or update on table %q violates foreign key constraint %q",
 		t.Name, fk.Name)
@@ -182,7 +182,7 @@ func mixedNulls(ctx context.Context, rt *runtime, t *catalog.Table, fk *catalog.
 	return about(ctx, rt, e, t, fk.Name)
 }
 
-// stillReferenced is 23503 of a referenced row.
+// stillReferenced returns error 23503 for a removed key that is still referenced.
 func stillReferenced(
 	ctx context.Context, rt *runtime, referenced, t *catalog.Table, fk *catalog.ForeignKey, values []types.Datum,
 ) error {

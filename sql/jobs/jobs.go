@@ -1,12 +1,12 @@
-// Package jobs carries out work that outlives its statement: the clean-up
-// after schema changes, undoing what a failed one left behind.
+// Package jobs runs durable background work that outlives its statement, such as the cleanup after a schema change, the
+// rollback of a failed one, and automatic ANALYZE.
 //
-//	schemachange → Create (in the statement's transaction) → record under keys.JobPrefix
-//	                                                              ↓
-//	Registry of any node: claims a record for a while → Resume of its kind → progress → record deleted
+//	Create, in the statement's transaction → record under keys.JobPrefix
+//	                                                      ↓
+//	Registry of any node: claims the record → runs its Kind → saves progress → deletes the record
 //
-// A job's work must be idempotent: another node resumes it from its last saved
-// progress when its node dies.
+// A claim is a lease that the owning process keeps extending. Jobs must be idempotent, because another node resumes a
+// job from its last saved progress if the claim expires.
 package jobs
 
 import (
@@ -27,41 +27,40 @@ import (
 	"github.com/cairndb/cairn/txn"
 )
 
-// Config is what a Registry stands on.
+// Config holds the dependencies and settings of a Registry.
 type Config struct {
 	DB     *txn.DB
 	Node   kvpb.NodeID
 	Logger *slog.Logger
-	// ClaimDuration is how long a node owns a job without saying so again;
-	// 0: 15 s.
+	// ClaimDuration is how long a claim on a job lasts unless it is extended. The default is 15 s.
 	ClaimDuration time.Duration
-	// ScanInterval is how often a node looks for jobs that others left; 0: 30 s.
+	// ScanInterval is how often a node looks for unclaimed jobs. The default is 30 s.
 	ScanInterval time.Duration
 }
 
-// Job is a job as its kind sees it.
+// Job is a running job, as it is passed to its Kind.
 type Job struct {
 	ID      int64
-	Payload json.RawMessage // what it was created with
-	// Progress is what Save stored last, nil at first.
+	Payload json.RawMessage // the payload given to Create
+	// Progress is the value that Save stored last, or nil if there is none.
 	Progress json.RawMessage
 	registry *Registry
 }
 
-// Kind runs the jobs of one kind. An error makes the job be run again later,
-// unless it is ErrGivenUp.
+// Kind runs the jobs of one kind. If it returns an error other than ErrGivenUp, the job is retried with exponential
+// backoff.
 type Kind func(ctx context.Context, job *Job) error
 
-// ErrGivenUp is for kinds to return when a job must not be run again.
-var ErrGivenUp = errors.New("the job was given up")
+// ErrGivenUp is returned by a Kind whose job must not be retried.
+var ErrGivenUp = errors.New("the job cannot be retried")
 
-// Later is for kinds to return when a job can go on after that long only. It takes no slot
-// meanwhile.
+// Later is returned by a Kind whose job cannot continue until the duration has passed. The job does not count as
+// running meanwhile.
 type Later time.Duration
 
-func (l Later) Error() string { return "the job goes on after " + time.Duration(l).String() }
+func (l Later) Error() string { return "the job will resume after " + time.Duration(l).String() }
 
-// Rest lets a job pause, until ctx ends at most.
+// Sleep waits for the duration d. If ctx is canceled first, it returns the context's error.
 func Rest(ctx context.Context, d time.Duration) error {
 	select {
 	case <-time.After(d):
@@ -71,17 +70,17 @@ func Rest(ctx context.Context, d time.Duration) error {
 	}
 }
 
-// record is how a job is stored.
+// record is the stored form of a job.
 type record struct {
 	ID       int64           `json:"id"`
 	Kind     string          `json:"kind"`
 	Payload  json.RawMessage `json:"payload"`
 	Progress json.RawMessage `json:"progress,omitempty"`
 	Created  time.Time       `json:"created"`
-	// The claim: who runs the job, and until when nobody else may.
+	// Claimant and Node identify the process that has claimed the job. No other process may run it before Expiration.
 	Claimant   string `json:"claimant,omitempty"`
 	Node       int32  `json:"node,omitempty"`
-	Expiration int64  `json:"expiration,omitempty"` // ns
+	Expiration int64  `json:"expiration,omitempty"` // in nanoseconds since 1970
 	Attempts   int    `json:"attempts,omitempty"`
 	Error      string `json:"error,omitempty"`
 }
@@ -94,7 +93,7 @@ func key(id int64) []byte {
 type Registry struct {
 	config   Config
 	kinds    map[string]Kind
-	claimant string // names this process
+	claimant string // random ID of this process
 	ctx      context.Context
 	cancel   context.CancelFunc
 	done     sync.WaitGroup
@@ -107,7 +106,7 @@ type Registry struct {
 // maxRunning bounds the jobs that a node runs at once.
 const maxRunning = 4
 
-// NewRegistry returns a Registry; kinds are the jobs that it can run.
+// NewRegistry returns a Registry that can run the given kinds of jobs.
 func NewRegistry(c Config, kinds map[string]Kind) *Registry {
 	if c.ClaimDuration == 0 {
 		c.ClaimDuration = 15 * time.Second
@@ -126,14 +125,13 @@ func NewRegistry(c Config, kinds map[string]Kind) *Registry {
 	return r
 }
 
-// Start looks for jobs, and does so again when it is woken and now and then.
+// Start starts the goroutine that looks for jobs: immediately, after each Wake, and every ScanInterval.
 func (r *Registry) Start(context.Context) error {
 	r.done.Go(r.loop)
 	return nil
 }
 
-// Close stops the jobs and waits for them. They are resumed elsewhere, or by
-// the next process.
+// Close cancels the running jobs and waits for them. Another node resumes them, or this one after a restart.
 func (r *Registry) Close() {
 	r.cancel()
 	r.done.Wait()
@@ -147,29 +145,29 @@ func (r *Registry) Wake() {
 	}
 }
 
-// Create stores a job in a transaction; it is run once that has committed. The
-// caller wakes the registry then.
+// Create stores a job in transaction t and returns its ID. The job can run once t has committed, and the caller should
+// then call Wake.
 func (r *Registry) Create(ctx context.Context, t *txn.Txn, kind string, payload any) (int64, error) {
 	return r.create(ctx, t, kind, payload, false)
 }
 
-// CreateHeld stores a job that this process keeps for itself: it is run only
-// when Release is called or the process dies. Whoever finishes it otherwise
-// calls Finish in the transaction that makes it needless.
+// CreateHeld stores a job that this process claims but does not run. The job runs only if Release is called or the
+// process dies. If the job becomes unnecessary, the caller calls Finish in the transaction that makes it so.
 func (r *Registry) CreateHeld(ctx context.Context, t *txn.Txn, kind string, payload any) (int64, error) {
 	return r.create(ctx, t, kind, payload, true)
 }
 
 func (r *Registry) create(ctx context.Context, t *txn.Txn, kind string, payload any, hold bool) (int64, error) {
 	if r.kinds[kind] == nil {
-		return 0, pgerror.Newf(pgerror.Internal, "there are no jobs of the kind %q", kind)
+		return 0, pgerror.Newf(pgerror.Internal, "unknown job kind %q", kind)
 	}
 	body, err := json.Marshal(payload)
 	if err != nil {
 		return 0, err
 	}
 	now := r.config.DB.Clock().PhysicalNow()
-	// Milliseconds and a random number: ids rise with time and never meet.
+	// An ID combines the time in milliseconds with 20 random bits, so IDs increase over time and are very unlikely to
+	// collide.
 	id := now/1e6<<20 | int64(rand.Uint32N(1<<20))
 	j := record{ID: id, Kind: kind, Payload: body, Created: time.Unix(0, now).UTC()}
 	if hold {
@@ -187,8 +185,8 @@ func (r *Registry) create(ctx context.Context, t *txn.Txn, kind string, payload 
 	return id, nil
 }
 
-// Finish deletes a held job in a transaction. It fails with 40001 where the job is not
-// this process's any more: another may be at it.
+// Finish deletes a held job in transaction t. It fails with SQLSTATE 40001 if this process has lost its claim, because
+// another node may be running the job.
 func (r *Registry) Finish(ctx context.Context, t *txn.Txn, id int64) error {
 	responses, err := t.Send(ctx, &txn.Batch{
 		Requests: []kvpb.Request{{Kind: kvpb.Get, Key: key(id), Lock: kvpb.LockUpdate}},
@@ -204,13 +202,13 @@ func (r *Registry) Finish(ctx context.Context, t *txn.Txn, id int64) error {
 	}
 	if j.Claimant != r.claimant {
 		return pgerror.New(pgerror.SerializationFailure,
-			"what the transaction stored was given up, since this node was not heard of for a while")
+			"the transaction's work was abandoned because this node's claim on its job expired")
 	}
 	_, err = t.Send(ctx, &txn.Batch{Requests: []kvpb.Request{{Kind: kvpb.Delete, Key: key(id)}}})
 	return err
 }
 
-// Release stops holding a job: if it is still there it is run.
+// Release gives up the claim on a held job, so that the job runs if it still exists.
 func (r *Registry) Release(ctx context.Context, id int64) {
 	r.mu.Lock()
 	delete(r.held, id)
@@ -223,12 +221,12 @@ func (r *Registry) Release(ctx context.Context, id int64) {
 		return true
 	})
 	if err != nil {
-		r.config.Logger.Warn("releasing a job failed; it is run when its claim expires", "job", id, "error", err)
+		r.config.Logger.Warn("failed to release job; it will run when its claim expires", "job", id, "error", err)
 	}
 	r.Wake()
 }
 
-// Save stores the job's progress. It fails if another node has the job by now.
+// Save stores the job's progress and extends its claim. It fails if another node has taken over the job.
 func (j *Job) Save(ctx context.Context, progress any) error {
 	body, err := json.Marshal(progress)
 	if err != nil {
@@ -273,7 +271,7 @@ func (r *Registry) loop() {
 		}
 		next := r.config.ScanInterval
 		if err := r.claimAll(slots); err != nil && r.ctx.Err() == nil {
-			r.config.Logger.Warn("looking for jobs failed", "error", err)
+			r.config.Logger.Warn("failed to scan for jobs", "error", err)
 			next = time.Second
 		}
 		scan.Reset(next)
@@ -293,12 +291,12 @@ func (r *Registry) extendClaims() {
 			return j.Claimant == r.claimant
 		})
 		if err != nil && r.ctx.Err() == nil {
-			r.config.Logger.Warn("keeping a job failed", "job", id, "error", err)
+			r.config.Logger.Warn("failed to extend job claim", "job", id, "error", err)
 		}
 	}
 }
 
-// claimAll starts what nobody runs, as far as there are slots.
+// claimAll claims and starts unclaimed jobs while slots are free.
 func (r *Registry) claimAll(slots chan struct{}) error {
 	var found []record
 	err := r.config.DB.Run(r.ctx, txn.Options{Name: "find jobs", ReadOnly: true},
@@ -314,7 +312,7 @@ func (r *Registry) claimAll(slots chan struct{}) error {
 			for _, row := range responses[0].Rows {
 				var j record
 				if err := json.Unmarshal(row.Value, &j); err != nil {
-					r.config.Logger.Error("a stored job is damaged", "key", hex.EncodeToString(row.Key), "error", err)
+					r.config.Logger.Error("job record is corrupted", "key", hex.EncodeToString(row.Key), "error", err)
 					continue
 				}
 				found = append(found, j)
@@ -364,7 +362,7 @@ func (r *Registry) claimAll(slots chan struct{}) error {
 	return nil
 }
 
-// run runs a claimed job and deletes it, or leaves it for later.
+// run runs a claimed job. It then deletes the job, or schedules a retry.
 func (r *Registry) run(kind Kind, j record) {
 	logger := r.config.Logger.With("job", j.ID, "kind", j.Kind)
 	err := kind(r.ctx, &Job{ID: j.ID, Payload: j.Payload, Progress: j.Progress, registry: r})
@@ -376,12 +374,12 @@ func (r *Registry) run(kind Kind, j record) {
 	}
 	if err == nil || errors.Is(err, ErrGivenUp) {
 		if err != nil {
-			logger.Error("a job was given up", "error", err)
+			logger.Error("job failed permanently", "error", err)
 		}
 		err = r.config.DB.Run(r.ctx, txn.Options{Name: "finish job"},
 			func(ctx context.Context, t *txn.Txn) error { return r.Finish(ctx, t, j.ID) })
 		if err != nil {
-			logger.Warn("a finished job is run again", "error", err)
+			logger.Warn("failed to delete finished job; it will run again", "error", err)
 		}
 		return
 	}
@@ -389,7 +387,7 @@ func (r *Registry) run(kind Kind, j record) {
 	if later, ok := errors.AsType[Later](err); ok {
 		pause = max(pause, time.Duration(later))
 	} else {
-		logger.Warn("a job failed and is tried again", "error", err, "pause", pause)
+		logger.Warn("job failed and will be retried", "error", err, "pause", pause)
 	}
 	err = r.update(r.ctx, j.ID, func(stored *record) bool {
 		stored.Error, stored.Claimant = err.Error(), ""
@@ -397,15 +395,15 @@ func (r *Registry) run(kind Kind, j record) {
 		return true
 	})
 	if err != nil {
-		logger.Warn("storing a job's failure failed", "error", err)
+		logger.Warn("failed to record job failure", "error", err)
 	}
 	if pause < r.config.ScanInterval {
 		time.AfterFunc(pause, r.Wake)
 	}
 }
 
-// update changes a stored job; change returns whether to store it. It is not
-// called where the job is gone.
+// update modifies a stored job in its own transaction. change returns whether to write the record, and is not called if
+// the job no longer exists.
 func (r *Registry) update(ctx context.Context, id int64, change func(*record) bool) error {
 	return r.config.DB.Run(ctx, txn.Options{Name: "job"}, func(ctx context.Context, t *txn.Txn) error {
 		responses, err := t.Send(ctx, &txn.Batch{

@@ -14,7 +14,7 @@ import (
 	"github.com/cairndb/cairn/txn"
 )
 
-// runs are the jobs as they were run: which process, with what progress.
+// run records one run of a job: the process that ran it, and the progress that it started from.
 type run struct {
 	process  kvpb.NodeID
 	id       int64
@@ -25,7 +25,7 @@ type processes struct {
 	t     *testing.T
 	store *onestore.Store
 	runs  chan run
-	// result is what a run does after it was noted.
+	// result is the body of a job. It is called after the run has been recorded.
 	result func(ctx context.Context, r run, j *jobs.Job) error
 }
 
@@ -114,7 +114,7 @@ func TestAHeldJobRunsWhenItIsReleasedOrItsProcessDies(t *testing.T) {
 	}
 	released, kept := hold(), hold()
 	p.start(2)
-	// The claims are kept alive for longer than they last by themselves.
+	// Wait longer than ClaimDuration, to check that the claims are extended.
 	select {
 	case r := <-p.runs:
 		t.Fatalf("process %d ran job %d, which is held", r.process, r.id)
@@ -126,7 +126,7 @@ func TestAHeldJobRunsWhenItIsReleasedOrItsProcessDies(t *testing.T) {
 	}
 	first.Close()
 	got := <-p.runs
-	if got.id == released { // once more: its process died before it could note the end
+	if got.id == released { // it runs again if its process died before deleting it
 		got = <-p.runs
 	}
 	if got.id != kept || got.process != 2 {

@@ -13,8 +13,8 @@ import (
 	"github.com/cairndb/cairn/sql/vector"
 )
 
-// looksLost reports whether d, not NULL, of a type for which keyLoses holds,
-// would not come back from its key as it is.
+// needsValueCopy reports whether the key encoding fails to preserve the representation of d, as for the numeric 1.00. d
+// must not be NULL, and keyIsLossy must be true for its type.
 func looksLost(t *types.T, d types.Datum) bool {
 	switch t.Family {
 	case types.FloatFamily:
@@ -27,8 +27,7 @@ func looksLost(t *types.T, d types.Datum) bool {
 		if v.Coeff.Sign() == 0 {
 			return v.Exponent != 0 || v.Negative
 		}
-		// The key gives back integers without and fractions with the smallest
-		// scale.
+		// The key decodes to the smallest non-negative scale that represents the value.
 		if v.Exponent == 0 {
 			return false
 		}
@@ -48,31 +47,30 @@ func looksLost(t *types.T, d types.Datum) bool {
 	return true
 }
 
-// Decoder reads wanted columns out of entries of one index. It belongs to one
-// goroutine.
+// Decoder decodes selected columns from the entries of one index. It is not safe for concurrent use.
 type Decoder struct {
 	layout *Layout
-	// slots has at a column's id the position in the output, -1 if not wanted.
+	// slots maps a column ID to its position in the output, or to -1 if the column is not wanted.
 	slots    []int32
 	wanted   []catalog.ColumnID
 	typs     []*types.T
 	missing  []types.Datum
 	someMiss bool
-	// keyUpTo is how many columns of key and suffix have to be decoded;
-	// fromPrimary whether the value's primary key has to be.
+	// keyUpTo is the number of key and suffix columns that must be decoded. fromPrimary says whether the primary key in
+	// the entry's value must be decoded.
 	keyUpTo     int
 	fromPrimary bool
 	wantsValue  bool
 
-	// For DecodeTo: seen[i] is row if the current row had column i.
+	// For DecodeTo, seen[i] equals row if the current entry had column i.
 	seen []uint32
 	row  uint32
-	// Memory of strings that are yet to be read.
+	// texts allocates the decoded strings.
 	texts vector.Texts
 }
 
-// NewDecoder returns a Decoder whose output has wanted[i] at position i. All
-// of wanted must be in the index (Layout.Contains) and none twice.
+// NewDecoder returns a Decoder whose output has column wanted[i] at position i. The columns must be distinct and
+// present in the index (Layout.Contains).
 func NewDecoder(l *Layout, wanted []catalog.ColumnID) (*Decoder, error) {
 	d := &Decoder{layout: l, slots: make([]int32, len(l.Table.Columns)+1), wanted: wanted}
 	for i := range d.slots {
@@ -123,8 +121,8 @@ func (d *Decoder) Types() []*types.T { return d.typs }
 // NeedsValue reports whether any wanted column may be in the pair's value.
 func (d *Decoder) NeedsValue() bool { return d.wantsValue || d.fromPrimary }
 
-// Decode sets out[i] to the entry's wanted column i. The datums don't refer to
-// key or value.
+// Decode sets out[i] to the entry's wanted column i. The datums do not share memory with key or value. A malformed
+// entry causes SQLSTATE XX001.
 func (d *Decoder) Decode(key, value []byte, out []types.Datum) error {
 	copy(out, d.missing)
 	if d.keyUpTo > 0 {
@@ -147,11 +145,11 @@ func (d *Decoder) Decode(key, value []byte, out []types.Datum) error {
 		})
 }
 
-// decodeKey gives the wanted columns of the key.
+// decodeKey calls set for each wanted column in the key.
 func (d *Decoder) decodeKey(key []byte, set func(slot int32, v types.Datum)) error {
 	l := d.layout
 	if !bytes.HasPrefix(key, l.prefix) {
-		return damaged("a key of another index")
+		return damaged("key belongs to another index")
 	}
 	rest := key[len(l.prefix):]
 	for i := 0; i < d.keyUpTo; i++ {
@@ -172,20 +170,20 @@ func (d *Decoder) decodeKey(key []byte, set func(slot int32, v types.Datum)) err
 	return nil
 }
 
-// eachColumn gives the wanted columns of the value: those of the primary key
-// in a unique index's entry through set, the others through raw.
+// eachColumn visits the wanted columns of an entry's value. It calls set for the primary key columns in a unique
+// index's entry, and raw for the others.
 func (d *Decoder) eachColumn(
 	value []byte, set func(slot int32, v types.Datum), raw func(slot int32, raw []byte) error,
 ) error {
 	l := d.layout
 	if len(value) == 0 || value[0] != formatVersion {
-		return damaged("an unknown version of the row format")
+		return damaged("unknown version of the row format")
 	}
 	rest := value[1:]
 	if l.primary != nil && l.Index.Unique {
 		length, n := binary.Uvarint(rest)
 		if n <= 0 || length > uint64(len(rest)-n) {
-			return damaged("the primary key in an index entry")
+			return damaged("invalid primary key in an index entry")
 		}
 		pk := rest[n : n+int(length)]
 		rest = rest[n+int(length):]
@@ -223,11 +221,11 @@ func (d *Decoder) eachColumn(
 // row in the primary index.
 func (l *Layout) PrimaryKey(b []byte, primary *Layout, value []byte) ([]byte, error) {
 	if l.primary == nil || !l.Index.Unique || len(value) == 0 || value[0] != formatVersion {
-		return nil, damaged("an index entry without its primary key")
+		return nil, damaged("index entry has no primary key")
 	}
 	length, n := binary.Uvarint(value[1:])
 	if n <= 0 || length > uint64(len(value)-1-n) {
-		return nil, damaged("the primary key in an index entry")
+		return nil, damaged("invalid primary key in an index entry")
 	}
 	b = append(b, primary.prefix...)
 	return append(b, value[1+n:1+n+int(length)]...), nil

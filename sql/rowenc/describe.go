@@ -10,19 +10,18 @@ import (
 // maxDescribedBytes is how much of a value Describe shows.
 const maxDescribedBytes = 64
 
-// Describe names the columns and values of an entry's key for people, as error
-// details do: "(a, b)=(1, x)". A value that keys don't give back is shown as
-// "…".
+// Describe formats the columns and values of an entry's key as error details do: "(a, b)=(1, x)". A value that cannot
+// be decoded from a key is shown as "…".
 func Describe(ctx *types.Context, l *Layout, key []byte) (string, error) {
 	if !bytes.HasPrefix(key, l.prefix) {
-		return "", damaged("a key of another index")
+		return "", damaged("key belongs to another index")
 	}
 	var names []string
 	var values []string
 	rest := key[len(l.prefix):]
 	for i := range l.key {
 		if len(rest) == 0 {
-			break // the start of a span
+			break // a partial key, such as the start of a span
 		}
 		c := &l.key[i]
 		was := rest

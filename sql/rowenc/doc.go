@@ -1,27 +1,24 @@
-// Package rowenc turns rows of a table into key-value pairs and back.
+// Package rowenc encodes table rows as key-value pairs, and decodes them.
 //
-//	primary index    /table/<id>/<index>/<key columns>                    → all other columns
-//	unique index     /table/<id>/<index>/<key columns>                    → primary key, stored columns
+//	primary index    /table/<id>/<index>/<key columns>                      → all other columns
+//	unique index     /table/<id>/<index>/<key columns>                      → primary key, stored columns
 //	  with a NULL    /table/<id>/<index>/<key columns><rest of primary key> → primary key, stored columns
 //	other index      /table/<id>/<index>/<key columns><rest of primary key> → stored columns
 //
-// "rest of primary key" are the primary key's columns that the index's key
-// does not have already.
+// The "rest of primary key", or suffix, consists of the primary key columns that are not among the index's key columns.
 //
-// Key columns are written in an encoding whose bytes sort as PostgreSQL sorts
-// the values (key.go). For some types equal values may look different (1.0 and
-// 1.00): where the key loses the look, the value is kept beside the other
-// columns in the pair's value as well, and wins when the row is read.
+// Key columns use an order-preserving encoding, whose bytes sort as PostgreSQL sorts the values (key.go). In some
+// types, equal values have different representations, such as 1.0 and 1.00. If the key loses the representation, the
+// column is also stored in the pair's value, which takes precedence when the row is read.
 //
-// A pair's value is a version byte followed by the columns that are not NULL in
-// order of their ids, each a header (difference to the last column id, wire
-// kind) and its bytes (value.go). Columns that the reader doesn't know are
-// skipped by their kind; columns that are not there are NULL, or the column's
-// Missing value when the row is older than the column.
+// A pair's value is a version byte followed by the non-NULL columns in order of their IDs (value.go). Each has a
+// header, with the difference from the previous column ID and the wire kind, followed by its bytes. A reader skips
+// unknown columns by their wire kind. An absent column is NULL, or has the column's Missing value if the row is older
+// than the column.
 //
-// Rows are slices of datums with the column of id n at n-1 (the position in
-// catalog.Table.Columns): dropped columns keep their place and are ignored.
+// A row is a slice of datums with the column of ID n at position n-1, as in catalog.Table.Columns. Dropped columns keep
+// their position and are ignored.
 //
-// A Layout holds what can be prepared for one index; it is immutable and may
-// be shared. Writers and Decoders hold buffers and belong to one goroutine.
+// A Layout describes the encoding of one index. It is immutable and may be shared. Decoders and Pages hold buffers and
+// are not safe for concurrent use.
 package rowenc

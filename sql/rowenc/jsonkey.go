@@ -17,10 +17,9 @@ import (
 // more has too many values to fit in an index entry.
 const maxJSONKeyTreeBytes = 24 << 20
 
-// appendJSONKey writes a jsonb such that keys sort as PostgreSQL sorts them:
-// Object > Array > Boolean > Number > String > null, containers first by
-// their number of elements. The encoding is wrapped as a string of bytes so
-// that it can be skipped without being understood.
+// appendJSONKey encodes a jsonb value in PostgreSQL's order: Object > Array > Boolean > Number > String > null, with
+// containers compared by their number of elements first. The encoding is wrapped as a byte string, so that it can be
+// skipped without being parsed.
 func appendJSONKey(b []byte, text string) ([]byte, error) {
 	if strings.TrimSpace(text) == "[]" {
 		return keys.EncodeBytesAscending(b, []byte{jsonEmptyArray}), nil
@@ -72,7 +71,7 @@ func appendJSON(b []byte, v any) ([]byte, error) {
 		for name := range v {
 			names = append(names, name)
 		}
-		// jsonb keeps keys by length, then bytes.
+		// jsonb orders object keys by length, and then by bytes.
 		slices.SortFunc(names, func(x, y string) int {
 			return cmp.Or(cmp.Compare(len(x), len(y)), cmp.Compare(x, y))
 		})
@@ -91,7 +90,7 @@ func appendJSON(b []byte, v any) ([]byte, error) {
 
 func skipJSONKey(b []byte, flip byte) ([]byte, error) {
 	if len(b) == 0 || b[0]^flip == 0 {
-		return nil, damaged("a jsonb in a key")
+		return nil, damaged("malformed jsonb in a key")
 	}
 	return keys.SkipBytes(b)
 }

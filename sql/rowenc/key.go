@@ -21,8 +21,8 @@ const (
 	oidBPChar types.OID = 1042
 )
 
-// Markers of encodings that are not in kv/keys. None may be 0x00, 0x01, 0xfe
-// or 0xff: those are NULLs, or NULLs once complemented.
+// These markers begin the encodings that kv/keys does not provide. None may be 0x00, 0x01, 0xfe or 0xff, because those
+// bytes or their complements encode NULL.
 const (
 	decimalNegInf   = 0x20
 	decimalNegative = 0x21
@@ -49,7 +49,7 @@ func damaged(what string) error {
 	return pgerror.Newf(pgerror.DataCorrupted, "stored row is damaged: %s", what)
 }
 
-// CanBeKey returns an error if values of t have no order, as json's don't.
+// CanBeKey returns an error with SQLSTATE 42704 if type t has no ordering, as is the case for json.
 func CanBeKey(t *types.T) error {
 	switch {
 	case t.Family == types.TupleFamily && len(t.Fields) > 0 && t.OID != types.RecordOID:
@@ -72,8 +72,7 @@ func CanBeKey(t *types.T) error {
 	return nil
 }
 
-// keyLoses reports whether the key encoding of a value of t may not give back
-// the value exactly as it was.
+// keyIsLossy reports whether the key encoding of type t may fail to preserve a value exactly.
 func keyLoses(t *types.T) bool {
 	switch t.Family {
 	case types.DecimalFamily, types.IntervalFamily, types.ArrayFamily, types.TupleFamily, types.FloatFamily,
@@ -85,8 +84,8 @@ func keyLoses(t *types.T) bool {
 	return false
 }
 
-// AppendKey appends the order-preserving encoding of d, a value of type t.
-// Ascending NULLs sort last, descending ones first.
+// AppendKey appends the order-preserving encoding of d, a value of type t. NULLs sort last in ascending order, and
+// first in descending order.
 func AppendKey(b []byte, t *types.T, d types.Datum, descending bool) ([]byte, error) {
 	if d.Null {
 		if descending {
@@ -137,7 +136,7 @@ func AppendKey(b []byte, t *types.T, d types.Datum, descending bool) ([]byte, er
 		return complementIf(descending, b, func(b []byte) ([]byte, error) { return appendArrayKey(b, t, d.Array()) })
 	case types.TupleFamily:
 		return complementIf(descending, b, func(b []byte) ([]byte, error) {
-			// A marker keeps it apart from a NULL.
+			// The marker distinguishes a row whose first field is NULL from a NULL row.
 			b = append(b, arrayMarker)
 			for i, e := range d.Tuple().Elems {
 				var err error
@@ -184,10 +183,9 @@ func complement(b []byte) {
 	}
 }
 
-// DecodeKey returns the value that AppendKey wrote and what follows it. The
-// value of a type for which keyLoses holds may differ in looks; that of an
-// interval, an array or a jsonb is not given back at all (it is NULL): its
-// pair's value has it.
+// DecodeKey decodes a value that AppendKey wrote, and returns the remaining bytes. If keyIsLossy is true for the type,
+// the result may have a different representation. Some types, such as intervals, arrays and jsonb, cannot be decoded
+// from a key and yield NULL. The caller must read them from the pair's value.
 func DecodeKey(b []byte, t *types.T, descending bool) (rest []byte, d types.Datum, err error) {
 	if rest, null := keys.DecodeIfNull(b); null {
 		return rest, types.DNull, nil
@@ -225,7 +223,7 @@ func DecodeKey(b []byte, t *types.T, descending bool) (rest []byte, d types.Datu
 	return rest, types.DNull, err
 }
 
-// padded returns v with spaces up to n characters.
+// padded returns v padded with spaces to n characters.
 func padded(v []byte, n int) string {
 	characters := 0
 	for _, c := range v {
@@ -246,7 +244,7 @@ func decodeVarint(b []byte, descending bool) ([]byte, int64, error) {
 	return keys.DecodeVarintAscending(b)
 }
 
-// SkipKey returns what follows an encoded value of type t.
+// SkipKey returns the bytes that follow an encoded value of type t.
 func SkipKey(b []byte, t *types.T, descending bool) ([]byte, error) {
 	if rest, null := keys.DecodeIfNull(b); null {
 		return rest, nil
@@ -261,7 +259,7 @@ func SkipKey(b []byte, t *types.T, descending bool) ([]byte, error) {
 		return rest, err
 	case types.FloatFamily:
 		if len(b) < 9 {
-			return nil, damaged("a float in a key is cut short")
+			return nil, damaged("truncated float in a key")
 		}
 		return b[9:], nil
 	case types.BytesFamily, types.UnknownFamily:
@@ -282,11 +280,11 @@ func SkipKey(b []byte, t *types.T, descending bool) ([]byte, error) {
 	case types.ArrayFamily, types.TupleFamily, types.RangeFamily, types.MultirangeFamily:
 		return skipNested(b, t, flip)
 	}
-	return nil, damaged(fmt.Sprintf("a key of type %s", t.Name))
+	return nil, damaged(fmt.Sprintf("unexpected key of type %s", t.Name))
 }
 
-// intervalOrder returns what PostgreSQL compares intervals by: days of 24
-// hours, with months of 30 days, and what is left.
+// intervalOrder normalizes an interval as PostgreSQL does for comparisons, with 30-day months and 24-hour days. It
+// returns whole days and the remaining microseconds.
 func intervalOrder(v types.IntervalValue) (days, micros int64) {
 	const day = 24 * 60 * 60 * 1000000
 	days, micros = int64(v.Months)*30+int64(v.Days)+v.Micros/day, v.Micros%day
@@ -296,10 +294,9 @@ func intervalOrder(v types.IntervalValue) (days, micros int64) {
 	return days, micros
 }
 
-// appendDecimalKey writes the class of d, then the exponent e and the digits
-// of |d| = 0.d1d2d3… × 10^e with d1 and the last digit not zero, two digits a
-// byte, ended by 0. Of a negative number the exponent and the digits are
-// complemented.
+// appendDecimalKey writes the class marker of d, and then the exponent e and the digits of |d| = 0.d1d2d3… × 10^e,
+// where the first and the last digit are not zero. The digits are packed two per byte and terminated by 0. For a
+// negative number, the exponent and the digits are complemented.
 func appendDecimalKey(b []byte, d *apd.Decimal) []byte {
 	switch d.Form {
 	case apd.NaN, apd.NaNSignaling:
@@ -339,15 +336,14 @@ func appendDecimalKey(b []byte, d *apd.Decimal) []byte {
 	return b
 }
 
-// decodeDecimalKey returns the number with the fewest digits that is equal to
-// what was written, scale not negative.
+// decodeDecimalKey decodes a numeric with the smallest non-negative scale that represents it.
 func decodeDecimalKey(b []byte, descending bool) ([]byte, types.Datum, error) {
 	flip := byte(0)
 	if descending {
 		flip = 0xff
 	}
 	if len(b) == 0 {
-		return nil, types.Datum{}, damaged("a numeric in a key is cut short")
+		return nil, types.Datum{}, damaged("truncated numeric in a key")
 	}
 	marker, rest := b[0]^flip, b[1:]
 	switch marker {
@@ -359,7 +355,7 @@ func decodeDecimalKey(b []byte, descending bool) ([]byte, types.Datum, error) {
 		return rest, types.Decimal(new(apd.Decimal)), nil
 	case decimalPositive, decimalNegative:
 	default:
-		return nil, types.Datum{}, damaged("an unknown class of numeric in a key")
+		return nil, types.Datum{}, damaged("unknown class of numeric in a key")
 	}
 	var exponentBytes [9]byte
 	n := copy(exponentBytes[:], rest)
@@ -387,14 +383,14 @@ func decodeDecimalKey(b []byte, descending bool) ([]byte, types.Datum, error) {
 		}
 		digits = append(digits, '0'+c/10, '0'+c%10)
 	}
-	return nil, types.Datum{}, damaged("the digits of a numeric in a key")
+	return nil, types.Datum{}, damaged("invalid digits of a numeric in a key")
 }
 
 func decimalOf(negative bool, digits []byte, exponent int64) *apd.Decimal {
 	for len(digits) > 1 && digits[len(digits)-1] == '0' {
 		digits = digits[:len(digits)-1]
 	}
-	for int64(len(digits)) < exponent && exponent < 1<<18 { // integers have no exponent
+	for int64(len(digits)) < exponent && exponent < 1<<18 { // expand integers to scale 0
 		digits = append(digits, '0')
 	}
 	d := &apd.Decimal{Negative: negative, Exponent: int32(exponent - int64(len(digits)))}
@@ -426,9 +422,9 @@ func appendArrayKey(b []byte, t *types.T, a *types.Array) ([]byte, error) {
 	return b, nil
 }
 
-// skipNested skips a value that is made of others.
+// skipNested skips an array, a composite value, a range or a multirange.
 func skipNested(b []byte, t *types.T, flip byte) ([]byte, error) {
-	if flip != 0 { // rare: work on the complement
+	if flip != 0 { // descending keys of these types are rare, so a copy is acceptable
 		c := bytes.Clone(b)
 		complement(c)
 		rest, err := skipNested(c, t, 0)
@@ -448,7 +444,7 @@ func skipNested(b []byte, t *types.T, flip byte) ([]byte, error) {
 
 func skipArrayKey(b []byte, t *types.T) ([]byte, error) {
 	if len(b) == 0 || b[0] != arrayMarker {
-		return nil, damaged("an array in a key")
+		return nil, damaged("malformed array in a key")
 	}
 	b = b[1:]
 	var err error
@@ -458,7 +454,7 @@ func skipArrayKey(b []byte, t *types.T) ([]byte, error) {
 		}
 	}
 	if len(b) == 0 || b[0] != arrayEnd {
-		return nil, damaged("an array in a key")
+		return nil, damaged("malformed array in a key")
 	}
 	b, dims, err := keys.DecodeUvarintAscending(b[1:])
 	for i := uint64(0); err == nil && i < 2*dims; i++ {
@@ -469,7 +465,7 @@ func skipArrayKey(b []byte, t *types.T) ([]byte, error) {
 
 func skipTupleKey(b []byte, t *types.T) ([]byte, error) {
 	if len(b) == 0 || b[0] != arrayMarker {
-		return nil, damaged("a row in a key")
+		return nil, damaged("malformed row in a key")
 	}
 	b = b[1:]
 	for _, f := range t.Fields {
@@ -481,5 +477,5 @@ func skipTupleKey(b []byte, t *types.T) ([]byte, error) {
 	return b, nil
 }
 
-// appendFixed64 and fixed64 are the value form of floats.
+// appendFixed64 appends the value encoding of a float.
 func appendFixed64(b []byte, v uint64) []byte { return binary.LittleEndian.AppendUint64(b, v) }

@@ -12,7 +12,7 @@ import (
 
 // keyColumn is a column within a key.
 type keyColumn struct {
-	ordinal    int // in the row
+	ordinal    int // position in the row
 	column     catalog.ColumnID
 	typ        *types.T
 	descending bool
@@ -23,34 +23,33 @@ type valueColumn struct {
 	ordinal int
 	column  catalog.ColumnID
 	typ     *types.T
-	// alsoInKey: it is written only where the key loses its look.
+	// alsoInKey is set for a key column, which is written only if the key loses its representation.
 	alsoInKey bool
-	// hasMissing: NULL must be written, absence means another value.
+	// hasMissing is set if NULL must be written explicitly, because absence stands for the column's Missing value.
 	hasMissing bool
 }
 
-// Limits of an entry. A row is one key-value pair, which one command of Raft
-// carries: it is copied a few times on its way through log, network and memory of
-// each replica, and its range does nothing else meanwhile. A key is compared, and
-// copied to locks and caches, all the time. Beyond them it is 54000.
+// These are the size limits of an index entry. Exceeding one causes SQLSTATE 54000. A row is one key-value pair in one
+// Raft command, which each replica copies several times while its range can do nothing else. Keys are limited further
+// because they are constantly compared, and copied into locks and caches.
 const (
 	MaxRowBytes = 16 << 20
 	MaxKeyBytes = 64 << 10
 )
 
-// Layout is how one index of a table is laid out in keys and values.
+// Layout describes how one index of a table is encoded in keys and values. It is immutable and safe for concurrent use.
 type Layout struct {
 	Table *catalog.Table
 	Index *catalog.Index
 
 	prefix  []byte
-	key     []keyColumn   // the index's own
-	suffix  []keyColumn   // of the primary key, not among key
-	primary []keyColumn   // the primary key's; nil where the encoding is PrimaryEncoding
-	value   []valueColumn // by id
+	key     []keyColumn   // the index's key columns
+	suffix  []keyColumn   // the primary key columns that are not in key
+	primary []keyColumn   // all primary key columns; nil for PrimaryEncoding
+	value   []valueColumn // sorted by column ID
 }
 
-// NewLayout prepares an index of a table; ix is one of t's.
+// NewLayout returns the layout of ix, which must be an index of t.
 func NewLayout(t *catalog.Table, ix *catalog.Index) *Layout {
 	l := &Layout{Table: t, Index: ix, prefix: keys.Index(uint32(t.ID), uint32(ix.ID))}
 	inKey := map[catalog.ColumnID]bool{}
@@ -102,7 +101,7 @@ func newKeyColumn(t *catalog.Table, c catalog.IndexColumn) keyColumn {
 	}
 }
 
-// Prefix returns the prefix of all the index's keys; it must not be changed.
+// Prefix returns the common prefix of the index's keys. The caller must not modify it.
 func (l *Layout) Prefix() []byte { return l.prefix }
 
 // AppendKey appends the key of a row's entry.
@@ -131,21 +130,20 @@ func (l *Layout) AppendKey(b []byte, row []types.Datum) ([]byte, error) {
 	return b, nil
 }
 
-// keyIsUnique reports whether the key columns alone tell entries apart, given
-// whether one of them is NULL.
+// keyIsUnique reports whether the key columns alone identify an entry, given whether one of them is NULL.
 func (l *Layout) keyIsUnique(null bool) bool {
 	return l.Index.Encoding == catalog.PrimaryEncoding ||
 		l.Index.Unique && (!null || l.Index.NullsNotDistinct)
 }
 
-// Holds reports whether the index has an entry for a row: a partial one may not.
+// Holds reports whether the index has an entry for a row. That is false if the row fails a partial index's predicate.
 func (l *Layout) Holds(row []types.Datum) bool {
 	p := l.Index.Predicate
 	return p == 0 || !row[p-1].Null && row[p-1].Bool()
 }
 
-// MustBeUnique reports whether a row's entry may meet another row's under the
-// same key: then it has to be written with a check that there is none.
+// MustBeUnique reports whether a row's entry could have the same key as another row's. The writer must then check that
+// the key does not exist.
 func (l *Layout) MustBeUnique(row []types.Datum) bool {
 	if l.Index.Encoding == catalog.PrimaryEncoding {
 		return true
@@ -172,10 +170,9 @@ func appendKeyColumns(b []byte, columns []keyColumn, row []types.Datum) ([]byte,
 	return b, nil
 }
 
-// AppendPartialKey appends the index's prefix and the encoding of values for
-// the first len(values) columns of the key (those of the primary key's suffix
-// included): the prefix of all entries with these values. exact says that
-// there can be only one such entry and the key is it.
+// AppendPartialKey appends the index's prefix and the encoding of values, which belong to the first len(values) of
+// KeyColumns. The result is the prefix of all entries with these values. exact is true if it is the complete key of the
+// only possible entry.
 func (l *Layout) AppendPartialKey(b []byte, values []types.Datum) (key []byte, exact bool, err error) {
 	b = append(b, l.prefix...)
 	null := false
@@ -190,9 +187,8 @@ func (l *Layout) AppendPartialKey(b []byte, values []types.Datum) (key []byte, e
 	return b, unique && len(values) == len(l.key) || !unique && len(values) == len(l.key)+len(l.suffix), nil
 }
 
-// KeyColumns returns the columns of the index's key, with those of the primary
-// key that an entry of a non-unique index has behind them: what
-// AppendPartialKey takes values for and in what order entries are scanned.
+// KeyColumns returns the index's key columns, followed for a non-unique index by the remaining primary key columns.
+// They define the scan order, and the values that AppendPartialKey accepts.
 func (l *Layout) KeyColumns() []catalog.IndexColumn {
 	columns := slices.Clone(l.Index.Columns)
 	if l.keyIsUnique(false) {
@@ -252,7 +248,7 @@ func (l *Layout) AppendValue(b []byte, row []types.Datum) ([]byte, error) {
 		if d.Null || c.alsoInKey && !looksLost(c.typ, d) {
 			continue
 		}
-		if len(b)-start+len(d.S) > MaxRowBytes { // The row is refused, so the value need not be copied.
+		if len(b)-start+len(d.S) > MaxRowBytes { // The row will be rejected, so the value need not be copied.
 			omitted += len(d.S)
 			continue
 		}
@@ -262,13 +258,13 @@ func (l *Layout) AppendValue(b []byte, row []types.Datum) ([]byte, error) {
 	if size := len(b) - start + omitted; size > MaxRowBytes {
 		return nil, pgerror.Newf(pgerror.ProgramLimitExceeded, "row is too big: size %d, maximum size %d",
 			size, MaxRowBytes).
-			WithDetail("The row is one of table \"%s\".", l.Table.Name).
-			WithHint("Cut large values into several rows.")
+			WithDetail("The row belongs to table \"%s\".", l.Table.Name).
+			WithHint("Split large values across several rows.")
 	}
 	return b, nil
 }
 
-// Entry returns the pair of a row in new memory.
+// Entry returns a row's key and value in newly allocated memory.
 func (l *Layout) Entry(row []types.Datum) (key, value []byte, err error) {
 	if key, err = l.AppendKey(nil, row); err != nil {
 		return nil, nil, err

@@ -11,15 +11,12 @@ import (
 	"github.com/cairndb/cairn/sql/vector"
 )
 
-// Page decodes many entries of an index column by column:
-//
-//	Locate finds where the wanted columns are → Column decodes one, of some entries
-//
-// so that columns of entries that a filter drops are never decoded. It belongs to
-// one goroutine.
+// Page decodes many entries of an index lazily, one column at a time. Locate finds the offsets of the wanted columns,
+// and Column then decodes one column for selected entries, so that the columns of entries that a filter drops are never
+// decoded. A Page is not safe for concurrent use.
 type Page struct {
 	decoder *Decoder
-	// last is the last wanted column that may be in a value; 0: none.
+	// last is the highest ID of a wanted column that may be in an entry's value, or 0 if there is none.
 	last    uint32
 	columns []pageColumn
 	entries []kvpb.KeyValue
@@ -27,16 +24,15 @@ type Page struct {
 
 // pageColumn is a wanted column.
 type pageColumn struct {
-	keyPosition     int // in the index's key, -1: not there
-	primaryPosition int // in the primary key that the value of a unique index has, -1
+	keyPosition     int // position in the index key, or -1
+	primaryPosition int // position in the primary key within a unique index's value, or -1
 	places          []place
-	// recent are strings that were decoded before, by a part of their bytes: flags
-	// and codes come again and again.
+	// recent is a small cache of decoded strings, hashed by a few of their bytes, because flags and codes repeat often.
 	recent []string
 }
 
-// place is where a column is within an entry's value. Values begin with their
-// version, so that 0 is none; nullPlace says that a NULL is written.
+// byteRange locates a column within an entry's value. The zero range means that the column is absent, which is
+// unambiguous because a value begins with its version. nullRange stands for an explicit NULL.
 type place struct{ start, end uint32 }
 
 var nullPlace = place{1, 0}
@@ -63,8 +59,7 @@ func (d *Decoder) NewPage() *Page {
 	return p
 }
 
-// Locate takes entries, at most vector.Size, which must stay as they are until the
-// next call.
+// Locate finds the wanted columns in at most vector.Size entries, which must not change until the next call.
 func (p *Page) Locate(entries []kvpb.KeyValue) error {
 	p.entries = entries
 	for i := range p.columns {
@@ -97,7 +92,7 @@ func (p *Page) locate(entry int, value []byte) error {
 		if at++; header >= 0x80 {
 			var n int
 			if header, n = binary.Uvarint(value[at-1:]); n <= 0 || header/wireKinds > math.MaxUint32 {
-				return damaged("a column's header")
+				return damaged("invalid column header")
 			}
 			at += n - 1
 		}
@@ -118,13 +113,13 @@ func (p *Page) locate(entry int, value []byte) error {
 			if at < len(value) && value[at] < 0x80 {
 				length = uint64(value[at])
 			} else if length, n = binary.Uvarint(value[at:]); n <= 0 || length > MaxRowBytes {
-				return damaged("a column's length")
+				return damaged("invalid column length")
 			}
 			found = place{uint32(at + n), uint32(at + n + int(length))}
 			at += n + int(length)
 		}
 		if at > len(value) {
-			return damaged("a column is cut short")
+			return damaged("truncated column")
 		}
 		if id += uint32(header / wireKinds); id < uint32(len(slots)) && slots[id] >= 0 {
 			p.columns[slots[id]].places[entry] = found
@@ -136,26 +131,24 @@ func (p *Page) locate(entry int, value []byte) error {
 	return nil
 }
 
-// primaryBytes returns the primary key in an entry's value, nil where there is none,
-// and where the columns begin.
+// primaryBytes returns the primary key in an entry's value, or nil if it has none, and the offset of the first column.
 func (l *Layout) primaryBytes(value []byte) (pk []byte, at int, err error) {
 	if len(value) == 0 || value[0] != formatVersion {
-		return nil, 0, damaged("an unknown version of the row format")
+		return nil, 0, damaged("unknown version of the row format")
 	}
 	if l.primary == nil || !l.Index.Unique {
 		return nil, 1, nil
 	}
 	length, n := binary.Uvarint(value[1:])
 	if n <= 0 || length > uint64(len(value)-1-n) {
-		return nil, 0, damaged("the primary key in an index entry")
+		return nil, 0, damaged("invalid primary key in an index entry")
 	}
 	at = 1 + n + int(length)
 	return value[1+n : at], at, nil
 }
 
-// Column sets v to the wanted column i at the positions of selection, or at the
-// first n where that is nil. The vector has the column's type and room; its values
-// don't refer to the entries.
+// Column decodes wanted column i into v, for the first n positions in selection, or for 0 to n-1 if selection is nil. v
+// must have the column's type and enough capacity. Its values do not share memory with the entries.
 func (p *Page) Column(i int, v *vector.Vector, selection []int32, n int) error {
 	c := &p.columns[i]
 	for k := range n {
@@ -181,7 +174,7 @@ func (p *Page) Column(i int, v *vector.Vector, selection []int32, n int) error {
 			}
 			value, size := binary.Varint(raw)
 			if size <= 0 {
-				return damaged("an integer is cut short")
+				return damaged("truncated integer")
 			}
 			v.Ints[row] = value
 		case types.BytesFamily:
@@ -199,8 +192,7 @@ func (p *Page) Column(i int, v *vector.Vector, selection []int32, n int) error {
 	return nil
 }
 
-// text returns a string of raw's bytes, one that is there already if that is found
-// at once.
+// text returns raw as a string, from the cache of recent strings if possible.
 func (c *pageColumn) text(d *Decoder, raw []byte) string {
 	const most = 32
 	if len(raw) == 0 || len(raw) > most {
@@ -217,15 +209,15 @@ func (c *pageColumn) text(d *Decoder, raw []byte) string {
 	return *recent
 }
 
-// elsewhere sets a value that is not among the columns of the entry's value: it is
-// in a key, or was not there yet when the row was written.
+// decodeAbsent sets a column that is absent from the entry's value. It is either part of a key, NULL, or newer than the
+// row.
 func (p *Page) elsewhere(i int, v *vector.Vector, row int) error {
 	c, l := &p.columns[i], p.decoder.layout
 	switch {
 	case c.keyPosition >= 0:
 		key := p.entries[row].Key
 		if !bytes.HasPrefix(key, l.prefix) {
-			return damaged("a key of another index")
+			return damaged("key belongs to another index")
 		}
 		return keyColumnTo(v, row, key[len(l.prefix):], l.keyColumnAt, c.keyPosition)
 	case c.primaryPosition >= 0:
@@ -240,7 +232,7 @@ func (p *Page) elsewhere(i int, v *vector.Vector, row int) error {
 	}
 }
 
-// keyColumnTo sets a value to the column at a position of a key.
+// keyColumnTo decodes the column at a position of a key into a row of v.
 func keyColumnTo(v *vector.Vector, row int, key []byte, column func(int) *keyColumn, position int) (err error) {
 	for i := range position {
 		c := column(i)
@@ -254,7 +246,7 @@ func keyColumnTo(v *vector.Vector, row int, key []byte, column func(int) *keyCol
 	return err
 }
 
-// Release forgets the strings that were decoded.
+// Release drops the references to the entries and to the cached strings.
 func (p *Page) Release() {
 	p.entries = nil
 	for i := range p.columns {

@@ -4,9 +4,9 @@ import (
 	"github.com/cairndb/cairn/sql/types"
 )
 
-// Ranges in keys: empty ones first, then by the lower and the upper bound. A
-// bound is its kind, its value and, behind that, whether it is inclusive. A
-// multirange is its ranges, each after rangeNext, and rangeEnd.
+// These markers encode range types in keys. Empty ranges sort first, and the others by their lower and then their upper
+// bound. A bound consists of its kind, its value, and whether it is inclusive. A multirange is a sequence of ranges,
+// each preceded by rangeNext, and ends with rangeEnd.
 const (
 	rangeEmpty = 0x40
 	rangeFull  = 0x41
@@ -36,7 +36,7 @@ func appendRangeKey(b []byte, subtype *types.T, r *types.Range) ([]byte, error) 
 		if b, err = AppendKey(append(b, boundFinite), subtype, bound.Value, false); err != nil {
 			return nil, err
 		}
-		// [1 comes before (1, and 1) before 1].
+		// The lower bound "[1" sorts before "(1", and the upper bound "1)" before "1]".
 		if bound.Inclusive == bound.Upper {
 			b = append(b, 1)
 		} else {
@@ -58,7 +58,7 @@ func appendMultirangeKey(b []byte, subtype *types.T, ranges []*types.Range) ([]b
 
 func skipRangeKey(b []byte, t *types.T) ([]byte, error) {
 	if len(b) == 0 {
-		return nil, damaged("a range in a key")
+		return nil, damaged("malformed range in a key")
 	}
 	if t.Family == types.MultirangeFamily {
 		for len(b) > 0 && b[0] == rangeNext {
@@ -68,7 +68,7 @@ func skipRangeKey(b []byte, t *types.T) ([]byte, error) {
 			}
 		}
 		if len(b) == 0 || b[0] != rangeEnd {
-			return nil, damaged("a multirange in a key")
+			return nil, damaged("malformed multirange in a key")
 		}
 		return b[1:], nil
 	}
@@ -78,7 +78,7 @@ func skipRangeKey(b []byte, t *types.T) ([]byte, error) {
 	b = b[1:]
 	for range 2 {
 		if len(b) == 0 {
-			return nil, damaged("a range in a key")
+			return nil, damaged("malformed range in a key")
 		}
 		kind := b[0]
 		if b = b[1:]; kind != boundFinite {
@@ -89,7 +89,7 @@ func skipRangeKey(b []byte, t *types.T) ([]byte, error) {
 			return nil, err
 		}
 		if len(b) == 0 {
-			return nil, damaged("a range in a key")
+			return nil, damaged("malformed range in a key")
 		}
 		b = b[1:]
 	}
@@ -105,7 +105,7 @@ const (
 	storedUpperInfinite
 )
 
-// appendRange writes the flags and the bounds that are finite, as columns.
+// appendRange writes the flags, followed by the finite bounds encoded as columns.
 func appendRange(b []byte, subtype *types.T, r *types.Range) []byte {
 	flags := byte(0)
 	set := func(is bool, bit byte) {
@@ -127,10 +127,10 @@ func appendRange(b []byte, subtype *types.T, r *types.Range) []byte {
 	return b
 }
 
-// decodeRange returns the range with which b begins, and what follows it.
+// decodeRange decodes the range at the start of b, and returns the remaining bytes.
 func decodeRange(b []byte, subtype *types.T) (*types.Range, []byte, error) {
 	if len(b) == 0 {
-		return nil, nil, damaged("a range")
+		return nil, nil, damaged("malformed range")
 	}
 	flags, b := b[0], b[1:]
 	if flags&storedEmpty != 0 {
@@ -151,7 +151,7 @@ func decodeRange(b []byte, subtype *types.T) (*types.Range, []byte, error) {
 			return nil, nil, err
 		}
 		if raw == nil {
-			return nil, nil, damaged("a range")
+			return nil, nil, damaged("malformed range")
 		}
 		if bound.Value, err = DecodeValue(raw, subtype); err != nil {
 			return nil, nil, err

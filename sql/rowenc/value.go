@@ -13,15 +13,15 @@ import (
 // formatVersion is the first byte of every value.
 const formatVersion = 1
 
-// wireKind says how a column's bytes are found without knowing its type.
-// Persisted: never renumber.
+// wireKind tells a reader how to find the end of a column without knowing its type. The values are persisted and must
+// never be renumbered.
 type wireKind uint8
 
 const (
 	wireVarint wireKind = iota // zigzag
 	wireFixed64
 	wireBytes // length, bytes
-	wireNull  // nothing: NULL said explicitly, where absence means Missing
+	wireNull  // an explicit NULL, for a column that has a Missing value
 	wireKinds = 4
 )
 
@@ -64,8 +64,7 @@ func appendColumn(b []byte, delta uint32, t *types.T, d types.Datum) []byte {
 	return append(b, v...)
 }
 
-// AppendValue appends a value that is not NULL, by itself, as DecodeValue and
-// catalog.Column.Missing have it.
+// AppendValue appends the standalone encoding of a non-NULL value, which DecodeValue and catalog.Column.Missing use.
 func AppendValue(b []byte, t *types.T, d types.Datum) []byte {
 	switch kindOf(t) {
 	case wireVarint:
@@ -76,19 +75,18 @@ func AppendValue(b []byte, t *types.T, d types.Datum) []byte {
 	return appendPayload(b, t, d)
 }
 
-// DecodeValue is the reverse of AppendValue; b is the whole value. The datum
-// does not refer to b.
+// DecodeValue decodes the output of AppendValue, which must be all of b. The datum does not share memory with b.
 func DecodeValue(b []byte, t *types.T) (types.Datum, error) {
 	switch kindOf(t) {
 	case wireVarint:
 		v, n := binary.Varint(b)
 		if n <= 0 {
-			return types.Datum{}, damaged("an integer is cut short")
+			return types.Datum{}, damaged("truncated integer")
 		}
 		return types.Int(v), nil
 	case wireFixed64:
 		if len(b) < 8 {
-			return types.Datum{}, damaged("a float is cut short")
+			return types.Datum{}, damaged("truncated float")
 		}
 		return types.Datum{I: int64(binary.LittleEndian.Uint64(b))}, nil
 	}
@@ -174,15 +172,15 @@ func decodePayload(b []byte, t *types.T) (types.Datum, error) {
 func decodeInterval(b []byte) (types.IntervalValue, error) {
 	months, n := binary.Varint(b)
 	if n <= 0 {
-		return types.IntervalValue{}, damaged("an interval is cut short")
+		return types.IntervalValue{}, damaged("truncated interval")
 	}
 	days, m := binary.Varint(b[n:])
 	if m <= 0 {
-		return types.IntervalValue{}, damaged("an interval is cut short")
+		return types.IntervalValue{}, damaged("truncated interval")
 	}
 	micros, k := binary.Varint(b[n+m:])
 	if k <= 0 {
-		return types.IntervalValue{}, damaged("an interval is cut short")
+		return types.IntervalValue{}, damaged("truncated interval")
 	}
 	return types.IntervalValue{Months: int32(months), Days: int32(days), Micros: micros}, nil
 }
@@ -217,7 +215,7 @@ func appendDecimal(b []byte, d *apd.Decimal) []byte {
 // decodeDecimal sets d to what appendDecimal wrote.
 func decodeDecimal(d *apd.Decimal, b []byte) error {
 	if len(b) == 0 {
-		return damaged("a numeric is cut short")
+		return damaged("truncated numeric")
 	}
 	*d = apd.Decimal{}
 	switch b[0] {
@@ -231,11 +229,11 @@ func decodeDecimal(d *apd.Decimal, b []byte) error {
 		d.Negative = true
 	case storedFinite:
 	default:
-		return damaged("an unknown class of numeric")
+		return damaged("unknown class of numeric")
 	}
 	exponent, n := binary.Varint(b[1:])
 	if n <= 0 || exponent != int64(int32(exponent)) {
-		return damaged("the exponent of a numeric")
+		return damaged("invalid exponent of a numeric")
 	}
 	d.Exponent = int32(exponent)
 	coefficient := b[1+n:]
@@ -256,7 +254,7 @@ func decodeDecimal(d *apd.Decimal, b []byte) error {
 }
 
 func decodeArray(b []byte, t *types.T) (types.Datum, error) {
-	bad := damaged("an array")
+	bad := damaged("malformed array")
 	dims, n := binary.Uvarint(b)
 	if n <= 0 || dims > uint64(len(b)) {
 		return types.Datum{}, bad
@@ -302,12 +300,11 @@ func decodeArray(b []byte, t *types.T) (types.Datum, error) {
 	return types.ArrayOf(a), nil
 }
 
-// decodeTuple reads a value of a composite type, whose fields stay as they are as long as
-// rows have such values.
+// decodeTuple decodes a value of a composite type. The type's fields cannot change while stored rows use it.
 func decodeTuple(b []byte, t *types.T) (types.Datum, error) {
 	count, n := binary.Uvarint(b)
 	if n <= 0 || count != uint64(len(t.Fields)) {
-		return types.Datum{}, damaged("a row of type " + t.Name)
+		return types.Datum{}, damaged("malformed row of type " + t.Name)
 	}
 	b = b[n:]
 	row := &types.Tuple{}
@@ -330,14 +327,14 @@ func decodeTuple(b []byte, t *types.T) (types.Datum, error) {
 	return types.TupleOf(row), nil
 }
 
-// nextColumn cuts the next column off b: the difference of its id to the last
-// one's, and its bytes as DecodeValue takes them, nil for an explicit NULL.
+// nextColumn parses the first column in b. It returns the difference between its ID and the previous column's, and its
+// bytes for DecodeValue, which are nil for an explicit NULL.
 func nextColumn(b []byte) (delta uint32, raw, rest []byte, err error) {
 	header, n := uint64(0), 1
 	if len(b) > 0 && b[0] < 0x80 {
 		header = uint64(b[0])
 	} else if header, n = binary.Uvarint(b); n <= 0 || header/wireKinds > math.MaxUint32 {
-		return 0, nil, nil, damaged("a column's header")
+		return 0, nil, nil, damaged("invalid column header")
 	}
 	b = b[n:]
 	delta = uint32(header / wireKinds)
@@ -353,14 +350,14 @@ func nextColumn(b []byte) (delta uint32, raw, rest []byte, err error) {
 	case wireBytes:
 		v, n := binary.Uvarint(b)
 		if n <= 0 || v > uint64(len(b)-n) {
-			return 0, nil, nil, damaged("a column's length")
+			return 0, nil, nil, damaged("invalid column length")
 		}
 		b, length = b[n:], int(v)
-	default: // wireNull: raw is nil, which no other kind has
+	default: // wireNull, the only kind for which raw is nil
 		return delta, nil, b, nil
 	}
 	if length > len(b) {
-		return 0, nil, nil, damaged("a column is cut short")
+		return 0, nil, nil, damaged("truncated column")
 	}
 	return delta, b[:length], b[length:], nil
 }

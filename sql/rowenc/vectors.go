@@ -11,8 +11,8 @@ import (
 	"github.com/cairndb/cairn/sql/vector"
 )
 
-// DecodeTo sets position row of columns[i] to the entry's wanted column i. The
-// vectors have the types of Types; their values don't refer to key or value.
+// DecodeTo sets position row of columns[i] to the entry's wanted column i. The vectors must have the types that Types
+// returns. Their values do not share memory with key or value.
 func (d *Decoder) DecodeTo(key, value []byte, columns []*vector.Vector, row int) error {
 	if d.seen == nil {
 		d.seen = make([]uint32, len(d.wanted))
@@ -43,7 +43,7 @@ func (d *Decoder) DecodeTo(key, value []byte, columns []*vector.Vector, row int)
 func (d *Decoder) keyTo(key []byte, columns []*vector.Vector, row int) error {
 	l := d.layout
 	if !bytes.HasPrefix(key, l.prefix) {
-		return damaged("a key of another index")
+		return damaged("key belongs to another index")
 	}
 	rest := key[len(l.prefix):]
 	for i := 0; i < d.keyUpTo; i++ {
@@ -69,13 +69,13 @@ func (d *Decoder) keyTo(key []byte, columns []*vector.Vector, row int) error {
 func (d *Decoder) valueTo(value []byte, columns []*vector.Vector, row int) error {
 	l := d.layout
 	if len(value) == 0 || value[0] != formatVersion {
-		return damaged("an unknown version of the row format")
+		return damaged("unknown version of the row format")
 	}
 	rest := value[1:]
 	if l.primary != nil && l.Index.Unique {
 		length, n := binary.Uvarint(rest)
 		if n <= 0 || length > uint64(len(rest)-n) {
-			return damaged("the primary key in an index entry")
+			return damaged("invalid primary key in an index entry")
 		}
 		if d.fromPrimary {
 			if err := d.primaryTo(rest[n:n+int(length)], columns, row); err != nil {
@@ -108,8 +108,7 @@ func (d *Decoder) valueTo(value []byte, columns []*vector.Vector, row int) error
 	return nil
 }
 
-// primaryTo gives the wanted columns of the primary key that a unique index's
-// entry has.
+// primaryTo decodes the wanted columns of the primary key in a unique index's entry.
 func (d *Decoder) primaryTo(pk []byte, columns []*vector.Vector, row int) error {
 	for i := range d.layout.primary {
 		c := &d.layout.primary[i]
@@ -126,13 +125,13 @@ func (d *Decoder) primaryTo(pk []byte, columns []*vector.Vector, row int) error 
 	return nil
 }
 
-// columnTo sets a value from its bytes.
+// columnTo decodes a column's bytes into a row of v.
 func (d *Decoder) columnTo(v *vector.Vector, row int, raw []byte) error {
 	switch v.Type.Family {
 	case types.BoolFamily, types.IntFamily:
 		i, n := binary.Varint(raw)
 		if n <= 0 {
-			return damaged("an integer is cut short")
+			return damaged("truncated integer")
 		}
 		v.Ints[row] = i
 	case types.FloatFamily:
@@ -156,7 +155,7 @@ func (d *Decoder) columnTo(v *vector.Vector, row int, raw []byte) error {
 	return nil
 }
 
-// decimalTo sets a numeric from its bytes.
+// decimalTo decodes a numeric into a row of v, without allocating if it is small.
 func decimalTo(v *vector.Vector, row int, raw []byte) error {
 	if len(raw) >= 2 && len(raw) <= 2+7 && raw[0] <= storedNegative && raw[1] < 0x80 {
 		if exponent := int32(raw[1]>>1) ^ -int32(raw[1]&1); exponent <= 0 {

@@ -11,8 +11,7 @@ import (
 	"github.com/cairndb/cairn/sql/vector"
 )
 
-// everyType is a table with a column of each kind of encoding; its indexes
-// have each of them in their keys.
+// everyType returns a table with a column for each kind of encoding, and indexes that have each of them in a key.
 func everyType() (*catalog.Table, [][]types.Datum) {
 	ts := []*types.T{
 		types.Int4, types.Text, types.Boolean, types.Float8, types.Numeric, types.Interval, types.JSONB,
@@ -65,7 +64,7 @@ func everyType() (*catalog.Table, [][]types.Datum) {
 	}
 }
 
-// TestDecodeToEqualsDecode reads entries of all kinds of indexes both ways.
+// TestDecodeToEqualsDecode checks that the decoding methods agree on the entries of all kinds of indexes.
 func TestDecodeToEqualsDecode(t *testing.T) {
 	table, rows := everyType()
 	indexes := []*catalog.Index{&table.Primary}

@@ -11,62 +11,61 @@ import (
 )
 
 const (
-	// DefaultTarget is how many common values and parts of a histogram a column has at
-	// most, unless told otherwise: PostgreSQL's default_statistics_target.
+	// DefaultTarget is the default limit on a column's most common values and histogram buckets. It corresponds to
+	// PostgreSQL's default_statistics_target.
 	DefaultTarget = 100
-	// rowsPerTarget is how many rows a histogram's part takes to be as long as the others,
-	// within half of its length (Chaudhuri, Motwani, Narasayya, SIGMOD 1998).
+	// rowsPerTarget is the number of sampled rows per histogram bucket that keeps the error of a bucket's size within
+	// 50% (Chaudhuri, Motwani, Narasayya, SIGMOD 1998).
 	rowsPerTarget = 300
 	// maxSampledValues bounds the memory of a sample.
 	maxSampledValues = 1 << 19
-	// maxWidth is the size in bytes of the longest values that are kept; of longer ones
-	// only the beginning is.
+	// maxWidth is the length in bytes to which sampled values are truncated.
 	maxWidth = 1024
 )
 
-// Options say what a Collector looks at.
+// Options configures a Collector.
 type Options struct {
-	// Columns are those that rows have values of, in rising order of their ids.
+	// Columns describes the values of each row, in ascending order of column ID.
 	Columns []ColumnOptions
 	Groups  []GroupOptions
-	// Seed decides which rows are looked at closely: the same rows and seed give the same
-	// statistics.
+	// Seed determines which rows are sampled. The same rows and seed give the same statistics.
 	Seed uint64
-	// Yield, if set, is called after every few microseconds of work; it may take its time.
+	// Yield, if set, is called after every few microseconds of work. It may block to throttle the collector.
 	Yield func()
 }
 
-// ColumnOptions are a column's.
+// ColumnOptions configures the statistics of one column.
 type ColumnOptions struct {
 	ID   uint32
 	Type *types.T
-	// Target bounds the common values and the histogram; 0: only distinct values and NULLs
+	// Target bounds the number of most common values and histogram buckets. If it is 0, only distinct values and NULLs
 	// are counted.
 	Target int
 }
 
-// GroupOptions say what is to be known of columns together.
+// GroupOptions configures the multi-column statistics of one set of columns.
 type GroupOptions struct {
-	// Columns are in rising order of their ids, and among those of Options.
+	// Columns are IDs from Options.Columns, in ascending order.
 	Columns []uint32
-	// Target bounds the common combinations; 0: they are only counted.
+	// Target bounds the number of most common combinations. If it is 0, distinct combinations are only counted.
 	Target int
 }
 
-// Collector makes statistics of the rows that it is shown. It belongs to one goroutine.
-// Its memory is bounded whatever the number of rows.
+// Collector computes statistics from a stream of rows, in memory that does not depend on their number. It is not safe
+// for concurrent use.
 type Collector struct {
 	options  Options
 	random   *rand.Rand
 	capacity int
-	weight   float64 // of the rows of the current part
+	weight   float64 // number of table rows that each row of the current part represents
 	part     int32
-	rows     int64 // seen
+	rows     int64 // number of rows added
 	bytes    int64
-	hashes   []uint64 // of a row's values
+	hashes   []uint64 // hashes of the current row's values
 	columns  []columnCounter
 	groups   []groupCounter
-	// sample are the rows with the lowest ranks, below limit, and some others.
+	// sample is the reservoir. It has the rows with the lowest ranks, plus a surplus that thin removes. Rows with a
+	// rank of limit or more are not added.
 	sample []sampledRow
 	limit  float64
 	steps  int // see step
@@ -74,13 +73,13 @@ type Collector struct {
 
 type columnCounter struct {
 	distinct distinct
-	nulls    float64 // weighted, as all is
+	nulls    float64 // weighted, like rows and bytes
 	rows     float64
 	bytes    float64
 }
 
 type groupCounter struct {
-	columns  []int // places in a row
+	columns  []int // positions in a row
 	distinct distinct
 }
 
@@ -90,7 +89,7 @@ type sampledRow struct {
 	values []types.Datum
 }
 
-// NewCollector returns a Collector without rows.
+// NewCollector returns an empty Collector.
 func NewCollector(o Options) *Collector {
 	c := &Collector{
 		options: o, random: rand.New(rand.NewPCG(o.Seed, 1)), weight: 1, limit: math.Inf(1),
@@ -111,25 +110,24 @@ func NewCollector(o Options) *Collector {
 	return c
 }
 
-// step is called for each small piece of work.
+// step counts a small unit of work, and calls Yield periodically.
 func (c *Collector) step() {
 	if c.steps++; c.steps%256 == 0 && c.options.Yield != nil {
 		c.options.Yield()
 	}
 }
 
-// BeginPart says that the next rows are those of another part of the table, each of which
-// stands for so many. Parts are shown in the order of their rows.
+// BeginPart starts another sampled part of the table, in which each row represents weight rows. Parts must be added in
+// table order.
 func (c *Collector) BeginPart(weight float64) {
 	c.part++
 	c.weight = weight
 }
 
-// Rows returns how many rows the collector was shown.
+// Rows returns the number of rows that have been added.
 func (c *Collector) Rows() int64 { return c.rows }
 
-// Add shows the collector a row with the values of all columns, and its stored size. It
-// keeps nothing of values.
+// Add adds a row, given the values of Options.Columns and its stored size in bytes. It does not retain the slice.
 func (c *Collector) Add(values []types.Datum, bytes int) {
 	c.rows++
 	c.bytes += int64(bytes)
@@ -167,8 +165,8 @@ func widthOf(t *types.T, d *types.Datum) int {
 	return 16
 }
 
-// draw keeps a row if it is among those with the lowest random ranks, which rise more
-// slowly for rows with a larger weight (Efraimidis and Spirakis, 2006).
+// sampleRow implements weighted reservoir sampling. It keeps a row if its random rank is among the lowest, and rows
+// with a larger weight tend to have lower ranks (Efraimidis and Spirakis, 2006).
 func (c *Collector) draw(values []types.Datum) {
 	rank := c.random.ExpFloat64() / c.weight
 	if rank >= c.limit {
@@ -186,7 +184,7 @@ func (c *Collector) draw(values []types.Datum) {
 	c.sample = append(c.sample, row)
 }
 
-// thin leaves the rows with the lowest ranks, as many as there is room for.
+// thin reduces the sample to its capacity, keeping the rows with the lowest ranks.
 func (c *Collector) thin() {
 	if len(c.sample) <= c.capacity {
 		return
@@ -197,8 +195,8 @@ func (c *Collector) thin() {
 	c.limit = c.sample[c.capacity-1].rank
 }
 
-// Finish returns the statistics of a table with so many rows, of whose parts so large a
-// share was shown. Nothing may be added afterwards.
+// Finish returns the statistics of a table with the given number of rows. share is the fraction of the table that was
+// added, from 0 to 1. No rows may be added afterwards.
 func (c *Collector) Finish(rows, share float64) *Table {
 	c.thin()
 	slices.SortFunc(c.sample, func(a, b sampledRow) int { c.step(); return cmp.Compare(a.number, b.number) })
@@ -215,16 +213,16 @@ func (c *Collector) Finish(rows, share float64) *Table {
 	return t
 }
 
-// sampledValue is a value of a column with its row's place among those of the sample that have one.
+// sampledValue is a non-NULL value of a column, with its position in table order among the sample's non-NULL values.
 type sampledValue struct {
 	value types.Datum
 	row   int
 }
 
-// run is a value that came so often in the sample, from one place of the sorted values on.
+// run is a sequence of count equal values in the sorted sample, starting at first.
 type run struct{ first, count int }
 
-// column makes the statistics of a column.
+// column computes the statistics of a column.
 func (c *Collector) column(i int, rows, share float64) *Column {
 	o, counter := c.options.Columns[i], &c.columns[i]
 	s := &Column{ID: o.ID, Type: o.Type}
@@ -268,7 +266,7 @@ func (c *Collector) column(i int, rows, share float64) *Column {
 	return s
 }
 
-// group makes the statistics of columns together.
+// group computes the statistics of a set of columns.
 func (c *Collector) group(i int, rows, share float64) *Group {
 	o, counter := c.options.Groups[i], &c.groups[i]
 	g := &Group{Columns: o.Columns, Distinct: min(counter.distinct.estimate(share), max(rows, 1))}
@@ -318,7 +316,7 @@ func orderOf(t *types.T) func(a, b sampledValue) int {
 	return func(a, b sampledValue) int { return types.Compare(t, a.value, b.value) }
 }
 
-// correlation compares the order of sorted values with that of their rows.
+// correlation returns the correlation between the sort order of the values and the order of their rows.
 func correlation(values []sampledValue) float64 {
 	n := float64(len(values))
 	if n < 2 {
@@ -332,8 +330,8 @@ func correlation(values []sampledValue) float64 {
 	return (n*products - sum*sum) / (n*squares - sum*sum)
 }
 
-// commonRuns picks the values that are worth to be known one by one, the most frequent
-// first: all where there are few, else those that surely are more frequent than the rest.
+// commonRuns selects the most common values, most frequent first. It takes all values if there are few, and otherwise
+// those that are significantly more frequent than the rest.
 func commonRuns(runs []run, target int, s *Column, sampled int, rows float64) []run {
 	byCount := func(a, b run) int {
 		if a.count != b.count {
@@ -355,8 +353,8 @@ func commonRuns(runs []run, target int, s *Column, sampled int, rows float64) []
 	for len(repeated) > 0 {
 		least := repeated[len(repeated)-1]
 		total -= least.count
-		// What the value's count would be if it were one of the others, and how much a sample
-		// may be off by chance (the hypergeometric distribution).
+		// Compare the value's count with that expected for an uncommon value, allowing for the sampling error of the
+		// hypergeometric distribution.
 		others := max(1, s.Distinct-float64(len(repeated)-1))
 		expected := max(0, n*(1-s.NullShare)-float64(total)) / others
 		all := max(rows, n)
@@ -373,7 +371,7 @@ func commonRuns(runs []run, target int, s *Column, sampled int, rows float64) []
 	return repeated
 }
 
-// bounds cuts the sorted values without the common ones into parts of equal length.
+// bounds returns the boundaries of an equi-depth histogram of the sorted values, excluding the most common ones.
 func bounds(values []sampledValue, common []run, target int) []types.Datum {
 	skipped := slices.Clone(common)
 	slices.SortFunc(skipped, func(a, b run) int { return a.first - b.first })

@@ -3,13 +3,11 @@ package statistics
 // maxKept bounds how many hashes a distinct counter keeps.
 const maxKept = 8192
 
-// distinct estimates how many different values there are, of which it is shown all or
-// those of some parts of the table.
+// distinct estimates the number of distinct values, from the whole table or from sampled parts of it.
 //
-// It keeps the hashes that end in some zero bits, and more of these the more values
-// there are: a sample of the distinct values, not of the rows (Gibbons, "Distinct
-// Sampling", VLDB 2001). Of each it knows in how many parts it was seen: neighbours are
-// often alike, so that parts, and not rows, are what was drawn at random.
+// It keeps the hashes that end in a number of zero bits, and raises that number as more values arrive. This samples the
+// distinct values and not the rows (Gibbons, "Distinct Sampling", VLDB 2001). For each hash it counts the parts in
+// which it occurred, because parts and not rows were drawn at random, and adjacent rows are often similar.
 type distinct struct {
 	zeros uint
 	seen  map[uint64]presence
@@ -17,7 +15,7 @@ type distinct struct {
 
 type presence struct{ parts, last int32 }
 
-// add notes a value's hash in a part, which are numbered in their order.
+// add records a value's hash. Parts must be added in ascending order.
 func (d *distinct) add(hash uint64, part int32) {
 	if hash&(1<<d.zeros-1) != 0 {
 		return
@@ -40,7 +38,7 @@ func (d *distinct) add(hash uint64, part int32) {
 	}
 }
 
-// estimate returns the number of values where so large a share of all parts was read.
+// estimate returns the number of distinct values in the table, given the fraction of it that was read.
 func (d *distinct) estimate(read float64) float64 {
 	once, found := 0.0, 0.0
 	for _, p := range d.seen {
@@ -53,6 +51,6 @@ func (d *distinct) estimate(read float64) float64 {
 	if read >= 1 || seen == 0 {
 		return seen * scale
 	}
-	// The estimator Duj1 of Haas and Stokes (IBM RJ 10025), which PostgreSQL has for rows.
+	// This is the Duj1 estimator of Haas and Stokes (IBM RJ 10025), which PostgreSQL applies to sampled rows.
 	return scale * found * seen / (found - once + once*read)
 }

@@ -7,7 +7,7 @@ import (
 	"github.com/cairndb/cairn/sql/types"
 )
 
-// commonShare is the share of rows that have one of the common values.
+// commonShare returns the fraction of rows that have one of the most common values.
 func (c *Column) commonShare() float64 {
 	total := 0.0
 	for _, s := range c.Shares {
@@ -16,10 +16,10 @@ func (c *Column) commonShare() float64 {
 	return total
 }
 
-// rest is the share of rows that have neither NULL nor a common value.
+// rest returns the fraction of rows that have neither NULL nor one of the most common values.
 func (c *Column) rest() float64 { return max(0, 1-c.NullShare-c.commonShare()) }
 
-// find returns the place of v among the common values, -1 if it is none.
+// find returns the position of v among the most common values, or -1.
 func (c *Column) find(v types.Datum) int {
 	for i, common := range c.Common {
 		if types.Compare(c.Type, common, v) == 0 {
@@ -29,7 +29,7 @@ func (c *Column) find(v types.Datum) int {
 	return -1
 }
 
-// Equal returns the share of rows whose value is v, which is not NULL.
+// Equal returns the selectivity of "column = v". v must not be NULL.
 func (c *Column) Equal(v types.Datum) float64 {
 	if i := c.find(v); i >= 0 {
 		return c.Shares[i]
@@ -41,7 +41,7 @@ func (c *Column) Equal(v types.Datum) float64 {
 	return share
 }
 
-// EqualUnknown returns the share of rows that have one value, where nobody knows which.
+// EqualUnknown returns the selectivity of an equality with an unknown value, such as a parameter.
 func (c *Column) EqualUnknown() float64 {
 	share := (1 - c.NullShare) / max(1, c.Distinct)
 	if len(c.Shares) > 0 {
@@ -50,8 +50,7 @@ func (c *Column) EqualUnknown() float64 {
 	return share
 }
 
-// Below returns the share of rows whose value is less than v, or equal to it where
-// inclusive. v is not NULL.
+// Below returns the selectivity of "column < v", or of "column <= v" if inclusive is set. v must not be NULL.
 func (c *Column) Below(v types.Datum, inclusive bool) float64 {
 	share := 0.0
 	for i, common := range c.Common {
@@ -68,7 +67,7 @@ func (c *Column) Below(v types.Datum, inclusive bool) float64 {
 	return share + c.rest()*c.position(v)
 }
 
-// position returns which part of the values that aren't common lies before v.
+// position returns the fraction of the histogram that lies below v.
 func (c *Column) position(v types.Datum) float64 {
 	last := len(c.Bounds) - 1
 	at := sort.Search(len(c.Bounds), func(i int) bool { return types.Compare(c.Type, c.Bounds[i], v) > 0 })
@@ -81,7 +80,7 @@ func (c *Column) position(v types.Datum) float64 {
 	return (float64(at-1) + between(c.Type, v, c.Bounds[at-1], c.Bounds[at])) / float64(last)
 }
 
-// between returns where v lies from low (0) to high (1).
+// between interpolates the position of v between low (0) and high (1).
 func between(t *types.T, v, low, high types.Datum) float64 {
 	var at, from, to float64
 	switch {
@@ -114,8 +113,8 @@ func decimalOf(d types.Datum) float64 {
 	return f
 }
 
-// fraction reads the bytes of s from one on as the digits of a number below 1. Most
-// texts have only a part of all bytes: the digits are those from space to z.
+// fraction interprets the bytes of s, starting at from, as the digits of a number below 1. Only the characters from
+// space to 'z' count as distinct digits, because most strings use no others.
 func fraction(s string, from int) float64 {
 	const first, last = ' ', 'z'
 	value, digit := 0.0, 1.0
@@ -126,11 +125,11 @@ func fraction(s string, from int) float64 {
 	return value
 }
 
-// EqualPairs returns the share of all pairs of rows, one of each column's table, whose
-// values are equal. The columns' types must be comparable as they are.
+// EqualPairs returns the selectivity of the join condition a = b, as a fraction of all pairs of rows. The columns'
+// types must be comparable without a cast.
 //
-// As in PostgreSQL, common values meet their equals, and the others are taken to be
-// found on the side that has more of them.
+// As in PostgreSQL, the most common values are matched exactly. Each other value is assumed to occur on the side that
+// has more distinct values.
 func EqualPairs(a, b *Column) float64 {
 	if len(a.Common) == 0 || len(b.Common) == 0 {
 		return (1 - a.NullShare) * (1 - b.NullShare) / max(1, a.Distinct, b.Distinct)
@@ -159,8 +158,8 @@ func EqualPairs(a, b *Column) float64 {
 	return min(oneWay(a, b, matchedA, matchedB), oneWay(b, a, matchedB, matchedA))
 }
 
-// MatchedShare returns the share of a's rows that have an equal value among so many
-// distinct ones of b.
+// MatchedShare returns the selectivity of a semi join: the fraction of a's rows that have a match among the given
+// number of distinct values of b.
 func MatchedShare(a, b *Column, distinct float64) float64 {
 	if distinct >= b.Distinct && len(a.Common) > 0 && len(b.Common) > 0 && float64(len(b.Common)) >= b.Distinct {
 		// All of b's values are known.
@@ -176,8 +175,8 @@ func MatchedShare(a, b *Column, distinct float64) float64 {
 	return (1 - a.NullShare) * min(1, distinct/max(1, a.Distinct))
 }
 
-// DistinctAmong returns how many of distinct values are expected among some of the rows
-// that have them all, picked at random.
+// DistinctAmong returns the expected number of distinct values among picked rows, drawn at random from a table with the
+// given numbers of distinct values and rows.
 func DistinctAmong(distinct, rows, picked float64) float64 {
 	if rows <= 0 || distinct <= 0 || picked >= rows {
 		return max(0, min(distinct, max(picked, 1)))

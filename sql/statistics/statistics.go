@@ -1,13 +1,11 @@
-// Package statistics is what the planner knows of tables' content: how many rows
-// there are, which values their columns have and how often, and how columns depend on
-// each other.
+// Package statistics describes the contents of tables for the planner: row counts, distinct counts, most common values,
+// histograms and multi-column statistics. It computes them from rows and estimates selectivities from them.
 //
-//	rows of a table, all or a sample → Collector → Table → sql/catalog stores it and
-//	                                                     → sql/opt estimates by it
+//	rows of a table, all or a sample → Collector → Table → sql/catalog stores it
+//	                                                     → sql/opt estimates with it
 //
-// It works on values only: who reads the rows, and where statistics are stored, is
-// others' business. A Table never changes once it is made, so that plans and sessions
-// share it.
+// The package performs no I/O: sql/analyze reads the rows, and sql/catalog stores the result. A Table is immutable, so
+// plans and sessions can share it. A "share" is a fraction of rows, from 0 to 1.
 package statistics
 
 import (
@@ -19,53 +17,49 @@ import (
 	"github.com/cairndb/cairn/sql/types"
 )
 
-// Table is what is known of a table's rows.
+// Table holds the statistics of a table.
 type Table struct {
-	// Rows is how many there are, Width how many bytes one takes on average, as it is
-	// stored.
+	// Rows is the number of rows, and Width their average stored size in bytes.
 	Rows  float64 `json:"rows"`
 	Width float64 `json:"width"`
-	// At is when the rows were read, in nanoseconds since 1970; 0: nobody looked at
-	// columns yet.
+	// At is the time at which the rows were read, in nanoseconds since 1970. It is 0 if no columns have been analyzed.
 	At int64 `json:"at"`
-	// Columns are in rising order of their ids; those that nobody looked at are missing.
+	// Columns has the analyzed columns, in ascending order of ID.
 	Columns []*Column `json:"columns,omitempty"`
 	Groups  []*Group  `json:"groups,omitempty"`
 }
 
-// Column is what is known of the values of a column. Shares are of all rows, NULLs
-// included.
+// Column holds the statistics of a column. Its shares are fractions of all rows, including those with NULL.
 type Column struct {
 	ID        uint32
 	Type      *types.T
 	NullShare float64
-	Width     float64 // bytes of a value that isn't NULL
-	// Distinct is how many values there are, NULL not counted.
+	Width     float64 // average size of a non-NULL value, in bytes
+	// Distinct is the number of distinct non-NULL values.
 	Distinct float64
-	// Common are the values that are more frequent than others, the most frequent
-	// first, with their shares.
+	// Common lists the most common values (MCVs), most frequent first. Shares has their frequencies.
 	Common []types.Datum
 	Shares []float64
-	// Bounds cut the other values, in their order, into parts with as many rows each.
+	// Bounds are the bucket boundaries of an equi-depth histogram of the other values.
 	Bounds []types.Datum
-	// Correlation is how much the order of the values is that of the rows: from -1 to 1.
+	// Correlation is the correlation between the order of the values and that of the rows, from -1 to 1.
 	Correlation float64
 }
 
-// Group is what is known of several columns together.
+// Group holds the multi-column statistics of a set of columns.
 type Group struct {
-	// Columns are in rising order; Types are theirs.
+	// Columns are the column IDs in ascending order, and Types their types.
 	Columns []uint32
 	Types   []*types.T
-	// Distinct is how many combinations there are, those with NULLs included.
+	// Distinct is the number of distinct combinations, including those with NULLs.
 	Distinct float64
-	// Common are the most frequent combinations, values in the order of the columns, with
-	// their shares of all rows: only where a statistics object asks for them.
+	// Common lists the most common combinations, with values in the order of Columns, and Shares has their frequencies.
+	// They are collected only if a statistics object (CREATE STATISTICS) requests them.
 	Common [][]types.Datum
 	Shares []float64
 }
 
-// Column returns what is known of a column, nil for nothing.
+// Column returns the statistics of a column, or nil if there are none. t may be nil.
 func (t *Table) Column(id uint32) *Column {
 	if t == nil {
 		return nil
@@ -79,7 +73,7 @@ func (t *Table) Column(id uint32) *Column {
 	return t.Columns[i]
 }
 
-// Group returns what is known of a set of columns, in rising order; nil for nothing.
+// Group returns the statistics of a set of columns, given in ascending order, or nil if there are none. t may be nil.
 func (t *Table) Group(columns []uint32) *Group {
 	if t == nil {
 		return nil
@@ -92,7 +86,7 @@ func (t *Table) Group(columns []uint32) *Group {
 	return nil
 }
 
-// Over returns t with what an earlier analysis knows of columns and groups that t lacks.
+// Over returns t, completed by the columns and groups of an earlier analysis that t lacks.
 func (t *Table) Over(earlier *Table) *Table {
 	if earlier == nil {
 		return t
@@ -114,8 +108,8 @@ func (t *Table) Over(earlier *Table) *Table {
 	return &n
 }
 
-// WithRows returns t for a table that has grown or shrunk since: numbers of distinct
-// values that rose with the rows are taken to go on doing so.
+// WithRows returns a copy of t for a table that now has the given number of rows. Distinct counts that were a large
+// fraction of the rows are scaled proportionally.
 func (t *Table) WithRows(rows float64) *Table {
 	n := *t
 	n.Rows = rows
@@ -142,8 +136,8 @@ func (t *Table) WithRows(rows float64) *Table {
 	return &n
 }
 
-// growingShare is from which share of the rows on a number of distinct values is taken
-// to depend on the number of rows, as in PostgreSQL.
+// growingShare is the ratio of distinct values to rows from which the distinct count is assumed to grow with the table,
+// as in PostgreSQL.
 const growingShare = 0.1
 
 // storedColumn is a Column as it is persisted.
@@ -202,7 +196,7 @@ type storedGroup struct {
 	Columns  []uint32    `json:"columns"`
 	Types    []types.OID `json:"types"`
 	Distinct float64     `json:"distinct"`
-	// Common has the values of one column after the other's.
+	// Common has one list of values for each column.
 	Common [][][]byte `json:"common,omitempty"`
 	Shares []float64  `json:"shares,omitempty"`
 }
@@ -259,7 +253,7 @@ func (g *Group) UnmarshalJSON(b []byte) error {
 	return nil
 }
 
-// storeValues returns values as they are persisted, nil for NULL.
+// storeValues encodes values for storage, with nil for NULL.
 func storeValues(t *types.T, values []types.Datum) [][]byte {
 	stored := make([][]byte, len(values))
 	for i, v := range values {

@@ -11,8 +11,7 @@ import (
 	"github.com/cairndb/cairn/sql/types"
 )
 
-// collect shows a collector some rows of integers and texts, of which every nth block is
-// shown only.
+// collect computes statistics over generated rows of integers and strings, sampling one block of rows out of every few.
 func collect(t *testing.T, rows, every int, row func(i int) []types.Datum) *Table {
 	t.Helper()
 	const block = 100

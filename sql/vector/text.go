@@ -2,9 +2,9 @@ package vector
 
 import "unsafe"
 
-// Texts makes strings that share pieces of memory: one allocation serves many.
-// Pieces begin small, for those who want few. A piece lives as long as one of
-// its strings: who keeps few of many strings copies them to Texts of his own.
+// StringArena allocates many strings from shared buffers. The buffers start small, so that a few strings are cheap. A
+// buffer stays alive as long as any of its strings, so a caller that retains only a few of many strings should copy
+// them into its own arena. The zero value is ready to use.
 type Texts struct {
 	piece []byte
 	size  int
@@ -15,7 +15,7 @@ const (
 	lastPiece  = 16 << 10
 )
 
-// Make returns a string of b's bytes.
+// Make returns a copy of b as a string.
 func (t *Texts) Make(b []byte) string {
 	if len(b) == 0 {
 		return ""
@@ -29,9 +29,9 @@ func (t *Texts) Make(b []byte) string {
 	}
 	start := len(t.piece)
 	t.piece = append(t.piece, b...)
-	// The bytes are written once: the piece is only ever appended to.
+	// The string is immutable, because the buffer is only ever appended to.
 	return unsafe.String(&t.piece[start], len(b))
 }
 
-// Copy returns a string equal to s that doesn't share its memory.
+// Copy returns a copy of s that does not share its memory.
 func (t *Texts) Copy(s string) string { return t.Make(unsafe.Slice(unsafe.StringData(s), len(s))) }

@@ -1,11 +1,9 @@
-// Package vector holds columns of values of one type, as operators pass them
-// on: a batch of about a thousand rows, each column in a slice of its
-// family's Go type, with a bitmap of NULLs and a selection of the rows that
-// are still in play (Boncz et al., "MonetDB/X100", CIDR 2005).
+// Package vector defines the columnar batches that the executor's operators exchange. A batch has up to Size rows. Each
+// column is a slice of its type family's Go type with a NULL bitmap, and a selection vector lists the rows that have
+// not been filtered out (Boncz et al., "MonetDB/X100", CIDR 2005).
 //
-// A batch belongs to the operator that returned it, until that operator is
-// asked for the next one: who wants to keep values copies them. Nothing here is
-// safe for concurrent use.
+// A batch belongs to the operator that returned it, and is valid until that operator is asked for the next one. A
+// consumer must copy the values that it keeps. Nothing in this package is safe for concurrent use.
 package vector
 
 import (
@@ -16,15 +14,14 @@ import (
 	"github.com/cairndb/cairn/sql/types"
 )
 
-// Size is how many rows a batch holds at most.
+// Size is the maximum number of rows in a batch.
 const Size = 1024
 
 // MaxBytes is the size of variable-length values at which the producer of a batch stops adding rows.
 const MaxBytes = 8 << 20
 
-// Vector is one column of a batch. Which slice holds its values depends on the
-// family of its type; the others are nil. Values at NULL positions have no
-// meaning, but Refs that are read there may be nil.
+// Vector is one column of a batch. The family of its type determines which slice holds the values. Values at NULL
+// positions are undefined, and Refs may be nil there.
 type Vector struct {
 	Type *types.T
 	// HasNulls is false only if no bit of the bitmap is set.
@@ -38,20 +35,18 @@ type Vector struct {
 	Refs     []any     // all other families, as in Datum.Ref; Large numerics
 }
 
-// New returns a vector of Size values that are not NULL and zero.
+// New returns a vector of Size zero values, none of which is NULL.
 func New(t *types.T) *Vector {
 	v := &Vector{}
 	v.Reset(t)
 	return v
 }
 
-// Reset makes the vector one of type t with room for Size values and no NULLs.
-// Values are left over.
+// Reset is Prepare for Size values.
 func (v *Vector) Reset(t *types.T) { v.Prepare(t, Size) }
 
-// Prepare makes the vector one of type t with room for at least n values, at
-// most Size, and no NULLs. Values are left over or lost: short batches, as
-// point queries have them, don't pay for Size values.
+// Prepare gives the vector type t and capacity for at least n values, and clears its NULLs. n must not exceed Size. The
+// values are undefined afterwards. Short batches, such as those of point queries, do not allocate Size values.
 func (v *Vector) Prepare(t *types.T, n int) {
 	v.Type = t
 	v.ClearNulls()
@@ -79,7 +74,8 @@ func (v *Vector) Prepare(t *types.T, n int) {
 	}
 }
 
-// Grow makes room for at least n values, at most Size, and keeps those there are. It never shrinks the vector.
+// Grow ensures capacity for at least n values, at most Size, and preserves the existing ones. It never shrinks the
+// vector.
 func (v *Vector) Grow(n int) {
 	old := *v
 	v.Prepare(v.Type, n)
@@ -91,7 +87,7 @@ func (v *Vector) Grow(n int) {
 	copy(v.Refs, old.Refs)
 }
 
-// room rounds a number of values up to one of few sizes.
+// roundCapacity rounds a number of values up to one of three size classes.
 func room(n int) int {
 	switch {
 	case n <= 4:
@@ -103,7 +99,7 @@ func room(n int) int {
 	}
 }
 
-// ClearNulls makes no value NULL.
+// ClearNulls marks all values as not NULL.
 func (v *Vector) ClearNulls() {
 	if v.HasNulls {
 		clear(v.nulls[:])
@@ -123,7 +119,7 @@ func (v *Vector) SetNull(i int) {
 // UnsetNull makes value i not NULL.
 func (v *Vector) UnsetNull(i int) { v.nulls[i>>6] &^= 1 << (i & 63) }
 
-// CopyNulls makes the same values NULL as in from.
+// CopyNulls replaces the vector's NULL bitmap with that of from.
 func (v *Vector) CopyNulls(from *Vector) {
 	if !from.HasNulls {
 		v.ClearNulls()
@@ -133,7 +129,7 @@ func (v *Vector) CopyNulls(from *Vector) {
 	v.nulls = from.nulls
 }
 
-// UnionNulls makes NULL what is NULL in a or in b.
+// UnionNulls makes exactly those values NULL that are NULL in a or in b.
 func (v *Vector) UnionNulls(a, b *Vector) {
 	v.CopyNulls(a)
 	if !b.HasNulls {
@@ -171,7 +167,7 @@ func (v *Vector) Datum(i int) types.Datum {
 	}
 }
 
-// Set makes d value i; d is of the vector's type.
+// Set sets value i to d, which must have the vector's type.
 func (v *Vector) Set(i int, d types.Datum) {
 	if d.Null {
 		v.SetNull(i)
@@ -193,7 +189,7 @@ func (v *Vector) Set(i int, d types.Datum) {
 	}
 }
 
-// Copy makes value i of from, which is of the same family, value to of v.
+// Copy copies value i of from to position to of v. The vectors must have the same type family.
 func (v *Vector) Copy(to int, from *Vector, i int) {
 	if from.Null(i) {
 		v.SetNull(to)
@@ -218,8 +214,8 @@ func (v *Vector) Copy(to int, from *Vector, i int) {
 	}
 }
 
-// Gather makes value source[i] of from, which is of the same family, value i of v for n
-// positions i: those of selection, or, if that is nil, the first.
+// Gather copies value source[i] of from to position i of v, for the first n positions in selection, or for 0 to n-1 if
+// selection is nil. The vectors must have the same type family.
 func (v *Vector) Gather(from *Vector, source, selection []int32, n int) {
 	if selection != nil || from.HasNulls {
 		for k := range n {
@@ -253,7 +249,7 @@ func (v *Vector) Gather(from *Vector, source, selection []int32, n int) {
 	}
 }
 
-// Ref returns value i of a family that datums hold in Ref.
+// Ref returns value i, for the type families that use Datum.Ref.
 func (v *Vector) Ref(i int) any {
 	if v.Type.Family == types.DecimalFamily {
 		return v.Numeric(i)
@@ -261,7 +257,7 @@ func (v *Vector) Ref(i int) any {
 	return v.Refs[i]
 }
 
-// SetRef sets value i of a family that datums hold in Ref.
+// SetRef sets value i, for the type families that use Datum.Ref.
 func (v *Vector) SetRef(i int, ref any) {
 	if v.Type.Family == types.DecimalFamily {
 		v.SetNumeric(i, ref.(*apd.Decimal))
@@ -270,13 +266,13 @@ func (v *Vector) SetRef(i int, ref any) {
 	v.Refs[i] = ref
 }
 
-// Batch is some rows.
+// Batch is a set of rows, stored by column.
 type Batch struct {
 	Columns []*Vector
-	// Length is how many rows there are: with a Selection, how many it has.
+	// Length is the number of rows. If there is a Selection, it counts the selected rows.
 	Length int
-	// Selection are the positions of the rows in the vectors, rising; nil: the
-	// first Length.
+	// Selection lists the positions of the rows in the vectors, in ascending order. If it is nil, the rows are at the
+	// first Length positions.
 	Selection []int32
 }
 
