@@ -179,7 +179,7 @@ func (s *Session) refuseTablesInUse(ctx context.Context, n parser.Node) error {
 			return pgerror.Newf(pgerror.ObjectInUse,
 				"cannot %s %q because it is being used by active queries in this session", what, r.Head().Name)
 		}
-		if s.tx.deferred.Owes(r.Head().ID) {
+		if s.tx.deferred.HasPending(r.Head().ID) {
 			return pgerror.Newf(pgerror.ObjectInUse, "cannot %s %q because it has pending trigger events", what,
 				r.Head().Name)
 		}

@@ -218,9 +218,9 @@ func (s *Session) fillEnv(e *exec.Env) {
 	e.Isolation, e.LockTimeout = s.tx.kv.Options().Isolation, current.LockTimeout
 	e.Types, e.Session = &s.types, &s.functions
 	e.Memory, e.Disk, e.DiskLimit = s.memory, config.Disk, current.TempFileLimit
-	e.Parts, e.Cuts = config.Parts, config.Cuts
+	e.RangeSpans, e.SplitKeys = config.Parts, config.Cuts
 	e.BindExpression, e.Changed, e.ActAs = s.callbacks.bindExpression, s.callbacks.countChanges, s.callbacks.actAs
-	e.WaiveKeys, e.NotInserted = s.mysql.skipsForeignKeyChecks(), s.mysql.notInserted
+	e.SkipWaivableKeys, e.NotInserted = s.mysql.skipsForeignKeyChecks(), s.mysql.notInserted
 }
 
 // boundExpression binds a default, a check constraint or a generated column for the executor.

@@ -58,7 +58,7 @@ func (s *Session) restartTransaction(state transactionState) {
 	s.tx.state, s.tx.retried = state, true
 	s.tx.truncateSavepoints(0)
 	s.tx.statements, s.tx.changed = 0, s.tx.changed[:0]
-	s.tx.deferred.Forget()
+	s.tx.deferred.Reset()
 	if s.tx.kv == nil {
 		return
 	}

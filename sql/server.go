@@ -51,7 +51,7 @@ type Config struct {
 	// Locks returns up to limit locked keys of this node's ranges. It may be nil.
 	Locks func(limit int) []LockedKey
 	// Parts divides a key span by the nodes that hold its leases. If it is nil, this node serves all keys.
-	Parts func(context.Context, kvpb.Span) []exec.Part
+	Parts func(context.Context, kvpb.Span) []exec.RangeSpan
 	// Cuts returns split keys for a parallel scan of a key span. It is passed to the executor and may be nil.
 	Cuts func(start, end []byte) [][]byte
 	// MaxSQLMemory limits the total memory of all queries and sessions, in bytes. One session may use half of it. 0

@@ -205,7 +205,7 @@ func (s *Session) rollbackKV() {
 
 // finishTransaction returns the session to the idle state after a commit or a rollback.
 func (s *Session) finishTransaction() {
-	s.tx.deferred.Forget()
+	s.tx.deferred.Reset()
 	if s.tx.kv != nil {
 		s.activity.setTransaction(nil)
 	}

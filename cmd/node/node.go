@@ -306,14 +306,14 @@ func (n *Node) startKV(running context.Context) error {
 }
 
 // parts divides a span among its leaseholders. If they cannot be determined, it assigns the whole span to this node.
-func (n *Node) parts(ctx context.Context, span kvpb.Span) []exec.Part {
+func (n *Node) parts(ctx context.Context, span kvpb.Span) []exec.RangeSpan {
 	places, err := n.router.Places(ctx, span)
 	if err != nil {
-		return []exec.Part{{Span: span, Node: n.identity.Node, Here: true}}
+		return []exec.RangeSpan{{Span: span, Node: n.identity.Node, Local: true}}
 	}
-	parts := make([]exec.Part, len(places))
+	parts := make([]exec.RangeSpan, len(places))
 	for i, p := range places {
-		parts[i] = exec.Part{Span: p.Span, Node: p.Node, Here: p.Node == n.identity.Node}
+		parts[i] = exec.RangeSpan{Span: p.Span, Node: p.Node, Local: p.Node == n.identity.Node}
 	}
 	return parts
 }

@@ -22,9 +22,9 @@ type Payload struct {
 const (
 	// readAge is the minimum age of the snapshot that a job reads. It is old enough not to conflict with writers, and
 	// to be served by follower reads.
-	settled = 5 * time.Second
+	readAge = 5 * time.Second
 	// sleepRatio is the ratio of a job's sleeping time to its working time, which limits it to 2.5% of a processor.
-	restShare = 39
+	sleepRatio = 39
 	// workSlice is how long a job works without a pause, and thus how long it can delay a client.
 	workSlice = 125 * time.Microsecond
 )
@@ -45,7 +45,7 @@ func Job(db *txn.DB, m *catalog.Manager) jobs.Kind {
 		if at.Less(t.ModificationTime) {
 			at = db.Clock().Now()
 		}
-		if err := jobs.Rest(ctx, settled-time.Duration(db.Clock().PhysicalNow()-at.WallTime)); err != nil {
+		if err := jobs.Sleep(ctx, readAge-time.Duration(db.Clock().PhysicalNow()-at.WallTime)); err != nil {
 			return err
 		}
 		select {
@@ -75,16 +75,18 @@ func Job(db *txn.DB, m *catalog.Manager) jobs.Kind {
 
 // find returns a table's current descriptor and its row modification counters. The descriptor is nil if the table was
 // dropped.
-func find(ctx context.Context, m *catalog.Manager, id catalog.ID) (t *catalog.Table, tally catalog.Tally, err error) {
-	if tally, err = m.ReadTally(ctx, id); err != nil {
-		return nil, tally, err
+func find(
+	ctx context.Context, m *catalog.Manager, id catalog.ID,
+) (t *catalog.Table, counters catalog.Tally, err error) {
+	if counters, err = m.ReadTally(ctx, id); err != nil {
+		return nil, counters, err
 	}
 	err = m.Run(ctx, "analyze", catalog.Names{}, func(ctx context.Context, x *catalog.Transaction) error {
 		r, err := x.RelationByID(ctx, id)
 		t, _ = r.(*catalog.Table)
 		return err
 	})
-	return t, tally, err
+	return t, counters, err
 }
 
 // Paced returns a Yield function that throttles its caller by sleeping after each workSlice.
@@ -94,7 +96,7 @@ func Paced(ctx context.Context) func() {
 		if worked := time.Since(rested); worked >= workSlice {
 			// Time far beyond a slice was spent waiting, so it is not counted. If ctx is canceled, the next read
 			// reports that.
-			_ = jobs.Rest(ctx, restShare*min(worked, 4*workSlice))
+			_ = jobs.Sleep(ctx, sleepRatio*min(worked, 4*workSlice))
 			rested = time.Now()
 		}
 	}

@@ -16,10 +16,10 @@ import (
 // indexCheck compares one secondary index with its table.
 type indexCheck struct {
 	*tableCheck
-	index   *catalog.Index
-	layout  *rowenc.Layout
-	entries *rowDecoder
-	derived *exec.Derivation // computes the index's expressions and predicate; nil if it has none
+	index      *catalog.Index
+	layout     *rowenc.Layout
+	entries    *rowDecoder
+	indexExprs *exec.IndexEvaluator // computes the index's expressions and predicate; nil if it has none
 	// matched counts the entries that were found under the key of a row and point to that row.
 	matched int
 }
@@ -33,7 +33,7 @@ func (c *tableCheck) newIndexCheck(ctx context.Context, ix *catalog.Index) (*ind
 		return nil, err
 	}
 	x := &indexCheck{tableCheck: c, index: ix, layout: rowenc.NewLayout(c.table, ix)}
-	if x.derived, err = exec.NewDerivation(ctx, c.Env, c.table, computed); err != nil {
+	if x.indexExprs, err = exec.NewIndexEvaluator(ctx, c.Env, c.table, computed); err != nil {
 		return nil, err
 	}
 	x.entries, err = newRowDecoder(x.layout)
@@ -42,7 +42,7 @@ func (c *tableCheck) newIndexCheck(ctx context.Context, ix *catalog.Index) (*ind
 
 // keyOf fills in the row's index expressions and returns the key of its entry, or nil if a partial index omits it.
 func (x *indexCheck) keyOf(row []types.Datum) ([]byte, error) {
-	if err := x.derived.StoredRow(row); err != nil || !x.layout.Holds(row) {
+	if err := x.indexExprs.StoredRow(row); err != nil || !x.layout.Holds(row) {
 		return nil, err
 	}
 	return x.layout.AppendKey(nil, row)

@@ -33,10 +33,10 @@ type aggregate struct {
 	// complete is the number of finished groups of ordered input that are being emitted before more input is read.
 	complete int
 	known    []int32 // rows of a batch whose groups are in memory
-	late     lateRows
+	overflow overflowRows
 	peak     int64 // size of the largest hash table, in bytes
 	// remote pushes partial aggregation down to other nodes. It is nil if the plan does not allow that.
-	others *delegation
+	remote *remoteAggregate
 }
 
 // grouping holds the groups of one grouping set.
@@ -47,7 +47,7 @@ type grouping struct {
 	store   *rowStore
 	table   *hashTable
 	items   []*aggregateItem
-	rest    *partitions // rows of the groups that do not fit in store
+	spill   *partitions // rows of the groups that do not fit in store
 }
 
 // aggregateItem is one aggregate of one grouping set.
@@ -87,7 +87,7 @@ func (b *builder) aggregate(n *plan.Aggregate) (Operator, schema, error) {
 		a.ordered = a.ordered && !sortsRows(&n.Aggregates[i])
 	}
 	for id, set := range sets {
-		g := &grouping{id: id, store: newRowStore(b.rt, keyTypes), rest: newPartitions(b.rt, s.types())}
+		g := &grouping{id: id, store: newRowStore(b.rt, keyTypes), spill: newPartitions(b.rt, s.types())}
 		for i, c := range n.GroupBy {
 			if slices.Contains(set, c) {
 				g.columns = append(g.columns, i)
@@ -113,10 +113,10 @@ func (b *builder) aggregate(n *plan.Aggregate) (Operator, schema, error) {
 	}
 	a.out = &vector.Batch{Columns: newVectors(out.types())}
 	a.groups = make([]int32, vector.Size)
-	if (!n.Ordered || len(n.GroupBy) == 0) && !slices.ContainsFunc(n.Aggregates, mindsOrder) {
-		b.inAnyOrder(n.Input)
+	if (!n.Ordered || len(n.GroupBy) == 0) && !slices.ContainsFunc(n.Aggregates, isOrderSensitive) {
+		b.allowAnyOrder(n.Input)
 	}
-	a.others = b.delegation(n, a)
+	a.remote = b.remoteAggregate(n, a)
 	return a, out, nil
 }
 
@@ -175,10 +175,10 @@ func (b *builder) aggregateItem(
 
 func (a *aggregate) Open(ctx context.Context) error {
 	a.done, a.set, a.emitted, a.complete, a.peak = false, 0, 0, 0, 0
-	a.others.stop()
+	a.remote.stop()
 	for _, g := range a.sets {
 		g.reset()
-		g.rest.reset()
+		g.spill.reset()
 		if len(g.columns) == 0 {
 			// An empty grouping set has one group even if the input is empty.
 			g.store.appendRow(a.nulls, 0)
@@ -226,7 +226,7 @@ func (a *aggregate) Next(ctx context.Context) (*vector.Batch, error) {
 	for !a.done {
 		b, err := a.nextInput(ctx)
 		if err != nil {
-			a.others.stop()
+			a.remote.stop()
 			if g := a.sets[0]; a.ordered && g.store.length > 1 && dependsOnRows(err) {
 				out, failure := a.emit(g, 0, g.store.length-1) // the complete groups
 				return rowsThenError(out, cmp.Or(failure, err))
@@ -245,7 +245,7 @@ func (a *aggregate) Next(ctx context.Context) (*vector.Batch, error) {
 			}
 			break
 		}
-		roomy := true
+		allFit := true
 		for _, g := range a.sets {
 			if err := ctx.Err(); err != nil { // CUBE has up to 4,096 sets.
 				return nil, err
@@ -254,10 +254,10 @@ func (a *aggregate) Next(ctx context.Context) (*vector.Batch, error) {
 			if err != nil {
 				return nil, err
 			}
-			roomy = roomy && fits
+			allFit = allFit && fits
 		}
 		if g := a.sets[0]; a.ordered &&
-			(g.store.length > min(a.demand.rows(), vector.Size) || !roomy && g.store.length > 1) {
+			(g.store.length > min(a.demand.rows(), vector.Size) || !allFit && g.store.length > 1) {
 			// All groups but the last are complete.
 			a.complete = g.store.length - 1
 			return a.emitComplete(g)
@@ -289,23 +289,23 @@ func (a *aggregate) nextInput(ctx context.Context) (*vector.Batch, error) {
 	if err := ctx.Err(); err != nil {
 		return nil, err
 	}
-	if a.others == nil {
+	if a.remote == nil {
 		return a.input.Next(ctx)
 	}
-	if err := a.others.begin(ctx); err != nil {
+	if err := a.remote.begin(ctx); err != nil {
 		return nil, err
 	}
 	for {
-		if err := a.others.mergeArrived(ctx, false); err != nil {
+		if err := a.remote.mergeResults(ctx, false); err != nil {
 			return nil, err
 		}
 		if b, err := a.input.Next(ctx); b != nil || err != nil {
 			return b, err
 		}
-		if err := a.others.mergeArrived(ctx, true); err != nil {
+		if err := a.remote.mergeResults(ctx, true); err != nil {
 			return nil, err
 		}
-		if !a.others.readReturned() {
+		if !a.remote.scanFallbackSpans() {
 			return nil, nil
 		}
 	}
@@ -328,7 +328,7 @@ func (a *aggregate) merge(b *vector.Batch) error {
 	g.grow()
 	column := len(keys)
 	for i, item := range g.items {
-		partials := len(a.others.partials[i])
+		partials := len(a.remote.partials[i])
 		if err := item.aggregator.(partialAggregator).merge(b.Columns[column:column+partials], r, groups); err != nil {
 			return err
 		}
@@ -338,20 +338,20 @@ func (a *aggregate) merge(b *vector.Batch) error {
 		return g.store.charge()
 	}
 	fits, err := g.store.fits()
-	g.rest.active = g.rest.active || !fits
+	g.spill.active = g.spill.active || !fits
 	return err
 }
 
 // addPartition aggregates the next spilled partition. It returns false if there is none.
 func (a *aggregate) addPartition(ctx context.Context, g *grouping) (bool, error) {
-	if more, err := g.rest.next(); err != nil || !more {
+	if more, err := g.spill.next(); err != nil || !more {
 		return false, err
 	}
 	for {
 		if err := ctx.Err(); err != nil {
 			return false, err
 		}
-		b, err := g.rest.read(0)
+		b, err := g.spill.read(0)
 		if err != nil {
 			return false, err
 		}
@@ -393,7 +393,7 @@ func (a *aggregate) add(g *grouping, b *vector.Batch) (fits bool, err error) {
 			keys = append(keys, all[c])
 		}
 		hashes := g.table.hash(keys, r)
-		if g.rest.active {
+		if g.spill.active {
 			if r, err = a.addKnown(g, b, keys, r, hashes); err != nil {
 				return false, err
 			}
@@ -410,13 +410,13 @@ func (a *aggregate) add(g *grouping, b *vector.Batch) (fits bool, err error) {
 			return false, err
 		}
 	}
-	if len(g.columns) == 0 || g.rest.active || a.ordered && g.store.length == 1 {
+	if len(g.columns) == 0 || g.spill.active || a.ordered && g.store.length == 1 {
 		// No group can be emitted or spilled to free memory, so the states must fit.
 		return true, g.store.charge()
 	}
 	fits, err = g.store.fits()
 	if !fits && !a.ordered {
-		g.rest.active = true
+		g.spill.active = true
 	}
 	return fits, err
 }
@@ -426,17 +426,17 @@ func (a *aggregate) addKnown(
 	g *grouping, b *vector.Batch, keys []*vector.Vector, r rows, hashes []uint64,
 ) (rows, error) {
 	a.known = a.known[:0]
-	a.late.reset()
+	a.overflow.reset()
 	for n := range r.n {
 		i := r.at(n)
 		if row := g.table.first(keys, i, hashes[n]); row >= 0 {
 			a.groups[len(a.known)] = row
 			a.known = append(a.known, int32(i))
 		} else {
-			a.late.add(i, hashes[n])
+			a.overflow.add(i, hashes[n])
 		}
 	}
-	return rows{a.known, len(a.known)}, g.rest.put(0, b.Columns, a.late.rows(), a.late.hashes)
+	return rows{a.known, len(a.known)}, g.spill.put(0, b.Columns, a.overflow.rows(), a.overflow.hashes)
 }
 
 func (a *aggregate) addOrdered(g *grouping, keys []*vector.Vector, r rows, groups []int32) {
@@ -503,18 +503,18 @@ func (a *aggregate) details() []string {
 	}
 	all := partitions{}
 	for _, g := range a.sets {
-		all.count += g.rest.count
-		all.disk += g.rest.disk
+		all.count += g.spill.count
+		all.disk += g.spill.disk
 		a.peak = max(a.peak, g.store.account.used)
 	}
 	return all.hashDetails(a.peak)
 }
 
 func (a *aggregate) Close() error {
-	a.others.stop()
+	a.remote.stop()
 	for _, g := range a.sets {
 		g.reset()
-		g.rest.reset()
+		g.spill.reset()
 	}
 	return a.input.Close()
 }

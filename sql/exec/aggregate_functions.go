@@ -254,7 +254,7 @@ type extreme struct {
 	least    bool
 	best     storedColumn
 	has      []bool
-	texts    vector.Texts
+	texts    vector.StringArena
 }
 
 func (e *extreme) grow(n int) {
@@ -296,14 +296,14 @@ func (e *extreme) set(g int, v *vector.Vector, i int) {
 	case floatKind:
 		c.floats[g] = v.Floats[i]
 	case stringKind:
-		e.store.fresh += int64(len(v.Strings[i]) - len(c.strings[g]))
+		e.store.uncharged += int64(len(v.Strings[i]) - len(c.strings[g]))
 		c.strings[g] = e.texts.Copy(v.Strings[i])
 	case decimalKind:
 		if c.decimals[g] = v.Decimals[i]; v.Decimals[i].Scale == vector.Large {
-			e.store.fresh += c.setLarge(g, v.Refs[i])
+			e.store.uncharged += c.setLarge(g, v.Refs[i])
 		}
 	default:
-		e.store.fresh += types.RefSize(v.Refs[i]) - types.RefSize(c.refs[g])
+		e.store.uncharged += types.RefSize(v.Refs[i]) - types.RefSize(c.refs[g])
 		c.refs[g] = v.Refs[i]
 	}
 }
@@ -349,7 +349,7 @@ func (a *generalAggregator) grow(n int) {
 		s := a.function.NewAccumulator()
 		bytes := s.MemoryBytes()
 		a.states, a.bytes = append(a.states, s), append(a.bytes, bytes)
-		a.store.fresh += bytes + 32
+		a.store.uncharged += bytes + 32
 	}
 }
 
@@ -401,10 +401,10 @@ func (a *generalAggregator) addRow(g int) error {
 		return err
 	}
 	if bytes := s.MemoryBytes(); bytes != a.bytes[g] {
-		a.store.fresh += bytes - a.bytes[g]
+		a.store.uncharged += bytes - a.bytes[g]
 		a.bytes[g] = bytes
 		// States are normally charged after the batch, which is too late if its rows repeat a large value.
-		if a.store.fresh > vector.MaxBytes {
+		if a.store.uncharged > vector.MaxBytes {
 			return a.store.charge()
 		}
 	}
@@ -427,7 +427,7 @@ func (a *generalAggregator) keepLast() {
 	last, bytes := a.states[n], a.bytes[n]
 	a.reset()
 	a.states, a.bytes = append(a.states, last), append(a.bytes, bytes)
-	a.store.fresh += bytes + 32
+	a.store.uncharged += bytes + 32
 }
 
 func (a *generalAggregator) reset() {

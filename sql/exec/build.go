@@ -18,9 +18,9 @@ type builder struct {
 	// uses.
 	frames [][]plan.ColumnID
 	// ctes and work resolve the sources of CTEScan and WorkScan nodes.
-	common map[*plan.CTE]*commonTable
-	work   map[*plan.WorkTable]*workTable
-	stats  map[plan.Node]*measured
+	ctes  map[*plan.CTE]*materializedCTE
+	work  map[*plan.WorkTable]*workTable
+	stats map[plan.Node]*measured
 	// writes is set once a data-modifying node has been built, and volatile once a volatile call has been compiled.
 	writes, volatile bool
 	// depth is the number of enclosing CTEs. Rows that a CTE modifies do not count as affected rows.
@@ -155,7 +155,7 @@ func (b *builder) node(n plan.Node) (Operator, schema, error) {
 	case *plan.With:
 		return b.with(n)
 	case *plan.CTEScan:
-		return b.commonScan(n)
+		return b.cteScan(n)
 	case *plan.RecursiveUnion:
 		return b.recursiveUnion(n)
 	case *plan.WorkScan:

@@ -10,7 +10,7 @@ import (
 )
 
 // materializedCTE is a CTE that runs at most once, and only as far as its readers read. Its rows are kept in a spool.
-type commonTable struct {
+type materializedCTE struct {
 	query   Operator
 	columns []int // positions of the table's columns in the query's batches
 	picked  []*vector.Vector
@@ -24,7 +24,7 @@ type commonTable struct {
 }
 
 // more reads another batch into the spool.
-func (t *commonTable) more(ctx context.Context) error {
+func (t *materializedCTE) more(ctx context.Context) error {
 	if !t.opened {
 		t.opened = true
 		if err := t.query.Open(ctx); err != nil {
@@ -44,7 +44,7 @@ func (t *commonTable) more(ctx context.Context) error {
 }
 
 // finish runs a data-modifying query to its end.
-func (t *commonTable) finish(ctx context.Context) error {
+func (t *materializedCTE) finish(ctx context.Context) error {
 	for t.writes && !t.done {
 		if err := t.more(ctx); err != nil {
 			return err
@@ -58,13 +58,13 @@ func (t *commonTable) finish(ctx context.Context) error {
 // that several parts select.
 type with struct {
 	Operator
-	tables []*commonTable
+	tables []*materializedCTE
 }
 
 func (b *builder) with(n *plan.With) (Operator, schema, error) {
 	w := &with{}
-	if b.common == nil {
-		b.common = map[*plan.CTE]*commonTable{}
+	if b.ctes == nil {
+		b.ctes = map[*plan.CTE]*materializedCTE{}
 	}
 	for _, t := range n.CTEs {
 		outside := b.writes
@@ -72,7 +72,7 @@ func (b *builder) with(n *plan.With) (Operator, schema, error) {
 		if !t.SetsRowCount {
 			b.depth++
 		}
-		c := &commonTable{}
+		c := &materializedCTE{}
 		query, s, err := b.buildFor(func() int { return c.demand.rows() }, t.Query)
 		if !t.SetsRowCount {
 			b.depth--
@@ -90,7 +90,7 @@ func (b *builder) with(n *plan.With) (Operator, schema, error) {
 			ts = append(ts, s[p].t)
 		}
 		c.rows = newSpool(b.rt, ts)
-		b.common[t] = c
+		b.ctes[t] = c
 		w.tables = append(w.tables, c)
 	}
 	var s schema
@@ -142,15 +142,15 @@ func (w *with) Close() error {
 }
 
 // cteScan reads a materializedCTE.
-type commonScan struct {
-	table  *commonTable
+type cteScan struct {
+	table  *materializedCTE
 	demand demand
 	next   int
 	out    *vector.Batch
 }
 
-func (b *builder) commonScan(n *plan.CTEScan) (Operator, schema, error) {
-	t := b.common[n.CTE]
+func (b *builder) cteScan(n *plan.CTEScan) (Operator, schema, error) {
+	t := b.ctes[n.CTE]
 	if t == nil {
 		return nil, nil, internalf("CTE %q is read outside of its WITH", n.CTE.Name)
 	}
@@ -158,15 +158,15 @@ func (b *builder) commonScan(n *plan.CTEScan) (Operator, schema, error) {
 	for i, id := range n.Columns {
 		s[i] = column{id, t.rows.types[i]}
 	}
-	return &commonScan{table: t, demand: b.demand, out: &vector.Batch{Columns: newVectors(s.types())}}, s, nil
+	return &cteScan{table: t, demand: b.demand, out: &vector.Batch{Columns: newVectors(s.types())}}, s, nil
 }
 
-func (c *commonScan) Open(context.Context) error {
+func (c *cteScan) Open(context.Context) error {
 	c.next = 0
 	return nil
 }
 
-func (c *commonScan) Next(ctx context.Context) (*vector.Batch, error) {
+func (c *cteScan) Next(ctx context.Context) (*vector.Batch, error) {
 	for c.next == c.table.rows.length() {
 		if c.table.done {
 			return nil, nil
@@ -181,18 +181,18 @@ func (c *commonScan) Next(ctx context.Context) (*vector.Batch, error) {
 	return c.out, err
 }
 
-func (c *commonScan) Close() error { return nil }
+func (c *cteScan) Close() error { return nil }
 
 // materialized keeps the rows of an uncorrelated subquery, so that its volatile functions are not called again for
 // each outer row.
 func (b *builder) materialized(query Operator, s schema) Operator {
-	t := &commonTable{query: query, columns: firstNumbers(len(s)), rows: newSpool(b.rt, s.types())}
+	t := &materializedCTE{query: query, columns: firstNumbers(len(s)), rows: newSpool(b.rt, s.types())}
 	b.rt.atEnd = append(b.rt.atEnd, func() {
 		_ = t.query.Close() // The execution is over.
 		t.opened, t.done = false, false
 		t.rows.reset()
 	})
-	return &commonScan{table: t, out: &vector.Batch{Columns: newVectors(s.types())}}
+	return &cteScan{table: t, out: &vector.Batch{Columns: newVectors(s.types())}}
 }
 
 // workTable holds the rows that the previous iteration of a recursive query produced.

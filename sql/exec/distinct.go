@@ -14,30 +14,30 @@ type uniqueRows struct {
 	on        []int     // positions of the distinct columns in the input
 	store     *rowStore // the distinct values returned so far
 	table     *hashTable
-	rest      *partitions
+	spill     *partitions
 	keys      []*vector.Vector
 	selection []int32
-	late      lateRows
+	overflow  overflowRows
 	out       vector.Batch
 	peak      int64 // in bytes
 }
 
 // overflowRows collects the rows of a batch that must be spilled, with their hashes.
-type lateRows struct {
+type overflowRows struct {
 	positions []int32
 	hashes    []uint64
 }
 
-func (l *lateRows) reset() { l.positions, l.hashes = l.positions[:0], l.hashes[:0] }
+func (l *overflowRows) reset() { l.positions, l.hashes = l.positions[:0], l.hashes[:0] }
 
-func (l *lateRows) add(i int, hash uint64) {
+func (l *overflowRows) add(i int, hash uint64) {
 	l.positions, l.hashes = append(l.positions, int32(i)), append(l.hashes, hash)
 }
 
-func (l *lateRows) rows() rows { return rows{l.positions, len(l.positions)} }
+func (l *overflowRows) rows() rows { return rows{l.positions, len(l.positions)} }
 
 func newUniqueRows(rt *runtime, ts []*types.T, on []int) *uniqueRows {
-	u := &uniqueRows{on: on, rest: newPartitions(rt, ts)}
+	u := &uniqueRows{on: on, spill: newPartitions(rt, ts)}
 	var keys []*types.T
 	for _, p := range on {
 		keys = append(keys, ts[p])
@@ -64,12 +64,12 @@ func (u *uniqueRows) forget() {
 
 func (u *uniqueRows) reset() {
 	u.forget()
-	u.rest.reset()
+	u.spill.reset()
 	u.peak = 0
 }
 
 func (u *uniqueRows) details() []string {
-	return u.rest.hashDetails(max(u.peak, u.store.account.used))
+	return u.spill.hashDetails(max(u.peak, u.store.account.used))
 }
 
 // next returns the next distinct rows, or nil at the end. It calls input for more rows.
@@ -82,8 +82,8 @@ func (u *uniqueRows) next(
 		}
 		var b *vector.Batch
 		var err error
-		if u.rest.reading() {
-			b, err = u.rest.read(0)
+		if u.spill.reading() {
+			b, err = u.spill.read(0)
 		} else {
 			b, err = input(ctx)
 		}
@@ -92,7 +92,7 @@ func (u *uniqueRows) next(
 		}
 		if b == nil {
 			u.forget()
-			if more, err := u.rest.next(); err != nil || !more {
+			if more, err := u.spill.next(); err != nil || !more {
 				return nil, err
 			}
 			continue
@@ -112,14 +112,14 @@ func (u *uniqueRows) filter(b *vector.Batch) error {
 	u.keys = pick(u.keys, b, u.on)
 	u.selection = u.selection[:0]
 	hashes := u.table.hash(u.keys, rowsOf(b))
-	if u.rest.active {
-		u.late.reset()
+	if u.spill.active {
+		u.overflow.reset()
 		for n := range b.Length {
 			if i := b.Row(n); u.table.first(u.keys, i, hashes[n]) < 0 {
-				u.late.add(i, hashes[n])
+				u.overflow.add(i, hashes[n])
 			}
 		}
-		return u.rest.put(0, b.Columns, u.late.rows(), u.late.hashes)
+		return u.spill.put(0, b.Columns, u.overflow.rows(), u.overflow.hashes)
 	}
 	for n := range b.Length {
 		if _, added := u.table.findOrAdd(u.keys, u.keys, b.Row(n), hashes[n]); added {
@@ -127,7 +127,7 @@ func (u *uniqueRows) filter(b *vector.Batch) error {
 		}
 	}
 	fits, err := u.store.fits()
-	u.rest.active = !fits
+	u.spill.active = !fits
 	return err
 }
 
@@ -224,9 +224,9 @@ type setOperation struct {
 	store     *rowStore // for INTERSECT and EXCEPT
 	table     *hashTable
 	counts    []int64     // occurrences in the right input; -1 if already returned
-	rest      *partitions // indexed by rightSide and leftSide
+	spill     *partitions // indexed by rightSide and leftSide
 	built     bool
-	late      lateRows
+	overflow  overflowRows
 	selection []int32
 	out       vector.Batch
 }
@@ -259,7 +259,7 @@ func (b *builder) setOperation(n *plan.SetOperation) (Operator, schema, error) {
 		o.store = newRowStore(b.rt, s.types())
 		o.store.slot += 8 // counts
 		o.table = newHashTable(o.store, firstNumbers(len(s)))
-		o.rest = newPartitions(b.rt, s.types(), s.types())
+		o.spill = newPartitions(b.rt, s.types(), s.types())
 	case !n.All:
 		o.union = newUniqueRows(b.rt, s.types(), firstNumbers(len(s)))
 	}
@@ -270,9 +270,9 @@ func (o *setOperation) reset() {
 	if o.union != nil {
 		o.union.reset()
 	}
-	if o.rest != nil {
+	if o.spill != nil {
 		o.forget()
-		o.rest.reset()
+		o.spill.reset()
 	}
 }
 
@@ -335,8 +335,8 @@ func (o *setOperation) side(ctx context.Context, side int) (*vector.Batch, error
 		return nil, err
 	}
 	switch {
-	case o.rest.reading():
-		return o.rest.read(side)
+	case o.spill.reading():
+		return o.spill.read(side)
 	case side == rightSide:
 		return o.pick(ctx, o.right, o.rightCols)
 	default:
@@ -358,7 +358,7 @@ func (o *setOperation) nextCounted(ctx context.Context) (*vector.Batch, error) {
 		}
 		if b == nil {
 			o.forget()
-			if more, err := o.rest.next(); err != nil || !more {
+			if more, err := o.spill.next(); err != nil || !more {
 				return nil, err
 			}
 			o.built = false
@@ -382,17 +382,17 @@ func (o *setOperation) count(ctx context.Context) error {
 			return err
 		}
 		hashes := o.table.hash(b.Columns, rowsOf(b))
-		if o.rest.active {
-			o.late.reset()
+		if o.spill.active {
+			o.overflow.reset()
 			for n := range b.Length {
 				i := b.Row(n)
 				if row := o.table.first(b.Columns, i, hashes[n]); row >= 0 {
 					o.counts[row]++
 				} else {
-					o.late.add(i, hashes[n])
+					o.overflow.add(i, hashes[n])
 				}
 			}
-			if err := o.rest.put(rightSide, b.Columns, o.late.rows(), o.late.hashes); err != nil {
+			if err := o.spill.put(rightSide, b.Columns, o.overflow.rows(), o.overflow.hashes); err != nil {
 				return err
 			}
 			continue
@@ -408,14 +408,14 @@ func (o *setOperation) count(ctx context.Context) error {
 		if err != nil {
 			return err
 		}
-		o.rest.active = !fits
+		o.spill.active = !fits
 	}
 }
 
 // filter selects the left rows of a batch that are part of the result.
 func (o *setOperation) filter(b *vector.Batch) error {
 	o.selection = o.selection[:0]
-	o.late.reset()
+	o.overflow.reset()
 	hashes := o.table.hash(b.Columns, rowsOf(b))
 	for n := range b.Length {
 		i := b.Row(n)
@@ -425,8 +425,8 @@ func (o *setOperation) filter(b *vector.Batch) error {
 			if o.passes(row) {
 				o.selection = append(o.selection, int32(i))
 			}
-		case o.rest.active:
-			o.late.add(i, hashes[n])
+		case o.spill.active:
+			o.overflow.add(i, hashes[n])
 		case o.operator == plan.Except:
 			o.selection = append(o.selection, int32(i))
 			if !o.all {
@@ -436,12 +436,12 @@ func (o *setOperation) filter(b *vector.Batch) error {
 			}
 		}
 	}
-	if err := o.rest.put(leftSide, b.Columns, o.late.rows(), o.late.hashes); err != nil {
+	if err := o.spill.put(leftSide, b.Columns, o.overflow.rows(), o.overflow.hashes); err != nil {
 		return err
 	}
 	fits, err := o.store.fits()
 	if !fits {
-		o.rest.active = true
+		o.spill.active = true
 	}
 	return err
 }

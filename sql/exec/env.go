@@ -63,22 +63,22 @@ type Env struct {
 	Statistics bool
 	// RangeSpans splits a span at range boundaries and names each range's leaseholder, according to this node's
 	// possibly stale information. If it is nil, all ranges count as local.
-	Parts func(context.Context, kvpb.Span) []Part
+	RangeSpans func(context.Context, kvpb.Span) []RangeSpan
 	// SplitKeys returns ascending keys between start and end that divide the locally stored data into pieces of a few
 	// megabytes, for a parallel scan. It may be nil.
-	Cuts func(start, end []byte) [][]byte
+	SplitKeys func(start, end []byte) [][]byte
 	// SkipWaivableKeys disables the checks and referential actions of the foreign keys that are marked Waivable.
-	WaiveKeys bool
+	SkipWaivableKeys bool
 	// NotInserted, if set, receives the auto-increment value of a proposed row that an upsert did not insert.
 	NotInserted func(value int64)
 }
 
 // RangeSpan is a span of keys within one range. Node is the range's leaseholder, or 0 if that is unknown. Local is set
 // if this node serves the range.
-type Part struct {
+type RangeSpan struct {
 	kvpb.Span
-	Node kvpb.NodeID
-	Here bool
+	Node  kvpb.NodeID
+	Local bool
 }
 
 // Operator is a pull-based iterator over batches. Open starts or restarts it. Next returns a batch of at least one row,

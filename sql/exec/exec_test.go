@@ -209,19 +209,23 @@ func TestConstraintViolations(t *testing.T) {
 	}{
 		{
 			[]types.Datum{i(1), text("bob"), text("b@x"), i(1)},
-			`23505: duplicate key value violates unique constraint "users_pkey" DETAIL: Key (id)=(1) already exists. (public.users  users_pkey)`,
+			`23505: duplicate key value violates unique constraint "users_pkey" ` +
+				`DETAIL: Key (id)=(1) already exists. (public.users  users_pkey)`,
 		},
 		{
 			[]types.Datum{i(2), text("bob"), text("a@x"), i(1)},
-			`23505: duplicate key value violates unique constraint "users_email_key" DETAIL: Key (email)=(a@x) already exists. (public.users  users_email_key)`,
+			`23505: duplicate key value violates unique constraint "users_email_key" ` +
+				`DETAIL: Key (email)=(a@x) already exists. (public.users  users_email_key)`,
 		},
 		{
 			[]types.Datum{i(2), types.DNull, text("b@x"), i(1)},
-			`23502: null value in column "name" of relation "users" violates not-null constraint DETAIL: Failing row contains (2, null, b@x, 1). (public.users name )`,
+			`23502: null value in column "name" of relation "users" violates not-null constraint ` +
+				`DETAIL: Failing row contains (2, null, b@x, 1). (public.users name )`,
 		},
 		{
 			[]types.Datum{i(2), text("bob"), text("b@x"), i(-1)},
-			`23514: new row for relation "users" violates check constraint "users_age_check" DETAIL: Failing row contains (2, bob, b@x, -1). (public.users  users_age_check)`,
+			`23514: new row for relation "users" violates check constraint "users_age_check" ` +
+				`DETAIL: Failing row contains (2, bob, b@x, -1). (public.users  users_age_check)`,
 		},
 	} {
 		p := &planning{}
@@ -277,11 +281,15 @@ func TestForeignKeys(t *testing.T) {
 		}{
 			{
 				catalog.NoAction,
-				`23503: update or delete on table "users" violates foreign key constraint "orders_user_id_fkey" on table "orders" DETAIL: Key (id)=(1) is still referenced from table "orders". (public.orders  orders_user_id_fkey)`,
+				`23503: update or delete on table "users" violates foreign key constraint "orders_user_id_fkey" ` +
+					`on table "orders" ` +
+					`DETAIL: Key (id)=(1) is still referenced from table "orders". (public.orders  orders_user_id_fkey)`,
 			},
 			{
 				catalog.Restrict,
-				`23503: update or delete on table "users" violates foreign key constraint "orders_user_id_fkey" on table "orders" DETAIL: Key (id)=(1) is still referenced from table "orders". (public.orders  orders_user_id_fkey)`,
+				`23503: update or delete on table "users" violates foreign key constraint "orders_user_id_fkey" ` +
+					`on table "orders" ` +
+					`DETAIL: Key (id)=(1) is still referenced from table "orders". (public.orders  orders_user_id_fkey)`,
 			},
 			{catalog.Cascade, "12 2\n"},
 			{catalog.SetNull, "10 -\n11 -\n12 2\n"},
@@ -301,7 +309,9 @@ func TestForeignKeys(t *testing.T) {
 
 			p := &planning{}
 			if got, want := violation(t, env, p.plan(insertPlan(p, o, []types.Datum{i(13), i(99)}))),
-				`23503: insert or update on table "orders" violates foreign key constraint "orders_user_id_fkey" DETAIL: Key (user_id)=(99) is not present in table "users". (public.orders  orders_user_id_fkey)`; got != want {
+				`23503: insert or update on table "orders" violates foreign key constraint "orders_user_id_fkey" `+
+					`DETAIL: Key (user_id)=(99) is not present in table "users". `+
+					`(public.orders  orders_user_id_fkey)`; got != want {
 				t.Errorf("got  %s\nwant %s", got, want)
 			}
 			// A session would roll back the failed statement. Here its row is deleted by hand.
@@ -505,7 +515,7 @@ func TestIndexStates(t *testing.T) {
 
 // TestNumericKernelsMatchTypes checks that the kernels agree with sql/types, both for numerics that fit in 64 bits and
 // for larger ones.
-func TestNumericsAlike(t *testing.T) {
+func TestNumericKernelsMatchTypes(t *testing.T) {
 	texts := []string{
 		"0", "0.00", "1", "1.0", "1.000000000000000000000000", "-1", "100", "1e2", "0.01", "-0.01",
 		"12345678901234567890123", "9223372036854775807", "-9223372036854775808", "9223372036854775807.5",
@@ -616,7 +626,7 @@ func TestLikeInParts(t *testing.T) {
 	} {
 		for _, text := range []string{"", "a", "ab", "aba", "abba", "abab", "ababab", "a%b", "baab", "xabyybaz"} {
 			l := &like{rt: &runtime{ctx: t.Context()}}
-			l.divide(pattern)
+			l.splitPattern(pattern)
 			got, err := l.matches(text)
 			want, wantErr := types.Like(t.Context(), text, pattern, false, false)
 			if got != want || err != nil || wantErr != nil {

@@ -253,7 +253,7 @@ func (b *builder) scalar(e plan.Scalar, s schema) (scalar, error) {
 	}
 	switch e.(type) {
 	case *plan.Call, *plan.Cast, *plan.ArrayOf, *plan.RowOf, *plan.Coalesce, *plan.Case:
-		if fixed(e) {
+		if isExecutionConstant(e) {
 			return &once{rt: b.rt, s: compiled, t: e.Type(), meter: b.meter(&b.singles)}, nil
 		}
 	}
@@ -320,10 +320,10 @@ func (b *builder) operation(e plan.Scalar, s schema) (scalar, error) {
 
 // isExecutionConstant reports whether an expression has the same value throughout an execution, because it has no
 // columns, volatile functions or subqueries.
-func fixed(e plan.Scalar) bool {
+func isExecutionConstant(e plan.Scalar) bool {
 	all := func(es []plan.Scalar) bool {
 		for _, e := range es {
-			if !fixed(e) {
+			if !isExecutionConstant(e) {
 				return false
 			}
 		}
@@ -335,17 +335,17 @@ func fixed(e plan.Scalar) bool {
 	case *plan.Call:
 		return e.Function.Volatility != 'v' && all(e.Arguments)
 	case *plan.Cast:
-		return fixed(e.Input)
+		return isExecutionConstant(e.Input)
 	case *plan.And:
 		return all(e.Arguments)
 	case *plan.Or:
 		return all(e.Arguments)
 	case *plan.Not:
-		return fixed(e.Argument)
+		return isExecutionConstant(e.Argument)
 	case *plan.IsNull:
-		return fixed(e.Argument)
+		return isExecutionConstant(e.Argument)
 	case *plan.IsTruth:
-		return fixed(e.Argument)
+		return isExecutionConstant(e.Argument)
 	case *plan.ArrayOf:
 		return all(e.Elements)
 	case *plan.RowOf:
@@ -354,11 +354,11 @@ func fixed(e plan.Scalar) bool {
 		return all(e.Arguments)
 	case *plan.Case:
 		for _, w := range e.Whens {
-			if !fixed(w.Condition) || !fixed(w.Result) {
+			if !isExecutionConstant(w.Condition) || !isExecutionConstant(w.Result) {
 				return false
 			}
 		}
-		return e.Else == nil || fixed(e.Else)
+		return e.Else == nil || isExecutionConstant(e.Else)
 	}
 	return false
 }

@@ -25,9 +25,9 @@ type perRow struct {
 	compute types.EvalFunc
 	// sessionless is set if the function needs only the session's settings. contextCopy may then hold a copy of them
 	// that is valid in execution copyExecution. See prepareConcurrent.
-	sessionless bool
-	apart       *types.Context
-	apartIn     uint64
+	sessionless   bool
+	contextCopy   *types.Context
+	copyExecution uint64
 
 	vectors []*vector.Vector
 	datums  []types.Datum
@@ -36,9 +36,9 @@ type perRow struct {
 }
 
 func (p *perRow) context() *types.Context {
-	if p.apart != nil && p.apartIn == p.rt.execution {
-		p.apart.Ctx = p.rt.ctx // A cursor outlives the statement that made the copy.
-		return p.apart
+	if p.contextCopy != nil && p.copyExecution == p.rt.execution {
+		p.contextCopy.Ctx = p.rt.ctx // A cursor outlives the statement that made the copy.
+		return p.contextCopy
 	}
 	return p.rt.env.Types
 }

@@ -167,7 +167,7 @@ func (b *builder) inList(e *plan.InList, s schema) (scalar, error) {
 	}
 	allFixed := len(items) > 3
 	for _, item := range e.Items {
-		allFixed = allFixed && fixed(item) && item.Type().OID == e.Left.Type().OID
+		allFixed = allFixed && isExecutionConstant(item) && item.Type().OID == e.Left.Type().OID
 	}
 	if allFixed && hashable(e.Equal, e.Left.Type()) {
 		return &inSet{rt: b.rt, left: left, items: items, t: e.Left.Type(), negated: e.Negated}, nil
@@ -234,7 +234,7 @@ func (b *builder) anyAll(e *plan.AnyAll, s schema) (scalar, error) {
 	}
 	a := &anyAll{rt: b.rt, left: left, array: array, operator: e.Operator, all: e.All}
 	elem := e.Array.Type().Elem
-	a.useSet = !e.All && fixed(e.Array) && hashable(e.Operator, e.Left.Type()) && elem != nil &&
+	a.useSet = !e.All && isExecutionConstant(e.Array) && hashable(e.Operator, e.Left.Type()) && elem != nil &&
 		kindOf(elem) == kindOf(e.Left.Type())
 	a.set.t = e.Left.Type()
 	return a, nil

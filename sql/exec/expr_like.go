@@ -20,7 +20,7 @@ type like struct {
 
 // splitPattern splits a pattern at each % into a required prefix, substrings that must follow in order, and a required
 // suffix. parts is nil if the pattern has no %, or has other special characters.
-func (l *like) divide(pattern string) {
+func (l *like) splitPattern(pattern string) {
 	if l.last == pattern {
 		return
 	}
@@ -68,7 +68,7 @@ func (l *like) eval(b *vector.Batch, r rows) (*vector.Vector, error) {
 		return &l.out, nil
 	}
 	l.out.CopyNulls(v)
-	l.divide(pattern.S)
+	l.splitPattern(pattern.S)
 	for n := range r.n {
 		i := r.at(n)
 		if l.out.Null(i) {

@@ -222,7 +222,7 @@ func (q *subquery) forRow(b *vector.Batch, i int) (types.Datum, error) {
 	if q.cache == nil {
 		q.cache = map[string]types.Datum{}
 	}
-	if len(q.cache) < maxCachedResults && q.rt.memory.wish(int64(len(key)+len(d.S)+128)+types.RefSize(d.Ref)) {
+	if len(q.cache) < maxCachedResults && q.rt.memory.tryGrow(int64(len(key)+len(d.S)+128)+types.RefSize(d.Ref)) {
 		q.cache[key] = d
 	}
 	return d, nil
@@ -356,7 +356,7 @@ func (q *subquery) fillSet() error {
 			bytes += int64(len(d.S)) + 32
 			q.set.add(d)
 		}
-		if !q.rt.memory.wish(bytes) {
+		if !q.rt.memory.tryGrow(bytes) {
 			// Fall back to running the query for each value that is looked up.
 			q.ready, q.inSet = true, false
 			q.set = valueSet{t: q.set.t}

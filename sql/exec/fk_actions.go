@@ -13,7 +13,7 @@ import (
 
 // runActions executes a constraint's referential actions for removed keys. It returns the keys that still need a NO
 // ACTION check at the end of the statement.
-func (k *keyChecks) act(ctx context.Context, l *keyList) (*keyList, error) {
+func (k *keyChecks) runActions(ctx context.Context, l *keyList) (*keyList, error) {
 	// Deleted keys follow ON DELETE, and updated keys follow ON UPDATE.
 	deleted, changed := *l, *l
 	deleted.keys, deleted.replacements, changed.keys, changed.replacements = nil, nil, nil, nil
@@ -24,7 +24,7 @@ func (k *keyChecks) act(ctx context.Context, l *keyList) (*keyList, error) {
 		}
 		to.keys, to.replacements = append(to.keys, key), append(to.replacements, l.replacements[i])
 	}
-	rest := keyList{table: l.table, fk: l.fk, gone: true}
+	rest := keyList{table: l.table, fk: l.fk, removed: true}
 	for _, part := range []struct {
 		list   *keyList
 		action catalog.Action
@@ -41,7 +41,7 @@ func (k *keyChecks) act(ctx context.Context, l *keyList) (*keyList, error) {
 			return nil, err
 		}
 		if part.action == catalog.Restrict {
-			err = k.refuse(ctx, m, part.list.keys)
+			err = k.checkUnreferenced(ctx, m, part.list.keys)
 		} else {
 			err = k.propagate(ctx, part.list, m, part.action)
 		}

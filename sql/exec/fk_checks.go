@@ -21,25 +21,25 @@ import (
 //	run: Step; actions, which write and queue more keys, until none is left;
 //	     NO ACTION checks; existence checks, which lock the referenced rows
 type keyChecks struct {
-	rt      *runtime
-	missing []*keyList // in order of first use
-	gone    []*keyList
-	unique  []*keyList // new keys of deferrable unique constraints
-	index   map[keyListID]*keyList
-	scratch []byte
+	rt             *runtime
+	referencedKeys []*keyList // in order of first use
+	removedKeys    []*keyList
+	unique         []*keyList // new keys of deferrable unique constraints
+	index          map[keyListID]*keyList
+	scratch        []byte
 }
 
 type keyListID struct {
-	fk     *catalog.ForeignKey
-	gone   bool
-	unique *catalog.Index
+	fk      *catalog.ForeignKey
+	removed bool
+	unique  *catalog.Index
 }
 
 // keyList is a set of keys of one constraint.
 type keyList struct {
-	table *catalog.Table // the written table: the referenced one if removed is set, else the referencing one
-	fk    *catalog.ForeignKey
-	gone  bool
+	table   *catalog.Table // the written table: the referenced one if removed is set, else the referencing one
+	fk      *catalog.ForeignKey
+	removed bool
 	// unique is set for a deferrable unique constraint instead of fk.
 	unique *catalog.Index
 	// keys are the values of the constraint's columns in table. For removed keys, replacements has the new values of an
@@ -50,30 +50,30 @@ type keyList struct {
 }
 
 func (k *keyChecks) reset() {
-	if len(k.missing)+len(k.gone)+len(k.unique) > 0 {
-		k.missing, k.gone, k.unique = nil, nil, nil
+	if len(k.referencedKeys)+len(k.removedKeys)+len(k.unique) > 0 {
+		k.referencedKeys, k.removedKeys, k.unique = nil, nil, nil
 		clear(k.index)
 	}
 }
 
 func (k *keyChecks) enforced(fk *catalog.ForeignKey) bool {
-	return (fk.State == catalog.Public || fk.State == catalog.WriteOnly) && !(fk.Waivable && k.rt.env.WaiveKeys)
+	return (fk.State == catalog.Public || fk.State == catalog.WriteOnly) && !(fk.Waivable && k.rt.env.SkipWaivableKeys)
 }
 
-func (k *keyChecks) list(t *catalog.Table, fk *catalog.ForeignKey, gone bool) *keyList {
-	id := keyListID{fk: fk, gone: gone}
+func (k *keyChecks) list(t *catalog.Table, fk *catalog.ForeignKey, removed bool) *keyList {
+	id := keyListID{fk: fk, removed: removed}
 	if l := k.index[id]; l != nil {
 		return l
 	}
-	l := &keyList{table: t, fk: fk, gone: gone, seen: map[string]struct{}{}}
+	l := &keyList{table: t, fk: fk, removed: removed, seen: map[string]struct{}{}}
 	if k.index == nil {
 		k.index = map[keyListID]*keyList{}
 	}
 	k.index[id] = l
-	if gone {
-		k.gone = append(k.gone, l)
+	if removed {
+		k.removedKeys = append(k.removedKeys, l)
 	} else {
-		k.missing = append(k.missing, l)
+		k.referencedKeys = append(k.referencedKeys, l)
 	}
 	return l
 }
@@ -102,11 +102,11 @@ func (k *keyChecks) add(l *keyList, row []types.Datum, columns []catalog.ColumnI
 }
 
 // addRemoved records that the referenced key of old is removed, or replaced by that of row if row is not nil.
-func (k *keyChecks) addGone(t *catalog.Table, fk *catalog.ForeignKey, old, row []types.Datum) error {
+func (k *keyChecks) addRemoved(t *catalog.Table, fk *catalog.ForeignKey, old, row []types.Datum) error {
 	l := k.list(t, fk, true)
 	if _, ok := l.seen[string(k.image(t, old, fk.ReferencedColumns))]; ok {
 		// The actions for the keys of one list run together, but this one must see the effect of an earlier one.
-		delete(k.index, keyListID{fk: fk, gone: true})
+		delete(k.index, keyListID{fk: fk, removed: true})
 		l = k.list(t, fk, true)
 	}
 	if err := k.add(l, old, fk.ReferencedColumns); err != nil {
@@ -196,7 +196,7 @@ func (k *keyChecks) removed(_ context.Context, t *catalog.Table, old, row []type
 		if slices.ContainsFunc(fk.ReferencedColumns, func(c catalog.ColumnID) bool { return old[c-1].Null }) {
 			continue
 		}
-		if err := k.addGone(t, fk, old, row); err != nil {
+		if err := k.addRemoved(t, fk, old, row); err != nil {
 			return err
 		}
 	}
@@ -218,7 +218,7 @@ func (k *keyChecks) replaced(ctx context.Context, t *catalog.Table, old, row []t
 
 // run executes the pending referential actions and checks.
 func (k *keyChecks) run(ctx context.Context) error {
-	if len(k.missing)+len(k.gone)+len(k.unique) == 0 {
+	if len(k.referencedKeys)+len(k.removedKeys)+len(k.unique) == 0 {
 		return nil
 	}
 	if faultinject.Broken(faultinject.ForeignKeysChecked) {
@@ -227,19 +227,19 @@ func (k *keyChecks) run(ctx context.Context) error {
 	}
 	k.rt.step()
 	var checks []*keyList
-	for len(k.gone) > 0 {
-		l := k.gone[0]
-		k.gone = k.gone[1:]
+	for len(k.removedKeys) > 0 {
+		l := k.removedKeys[0]
+		k.removedKeys = k.removedKeys[1:]
 		// Keys that are removed while this list is processed go to a new list.
-		if id := (keyListID{fk: l.fk, gone: true}); k.index[id] == l {
+		if id := (keyListID{fk: l.fk, removed: true}); k.index[id] == l {
 			delete(k.index, id)
 		}
 		if k.rt.env.Isolation.IsWeak() {
-			if err := k.lockGone(ctx, l); err != nil {
+			if err := k.lockRemoved(ctx, l); err != nil {
 				return err
 			}
 		}
-		rest, err := k.act(ctx, l)
+		rest, err := k.runActions(ctx, l)
 		if err != nil {
 			return err
 		}
@@ -247,7 +247,7 @@ func (k *keyChecks) run(ctx context.Context) error {
 			checks = append(checks, rest)
 		}
 	}
-	for _, l := range slices.Concat(k.unique, checks, k.missing) {
+	for _, l := range slices.Concat(k.unique, checks, k.referencedKeys) {
 		if err := k.checkOrDefer(ctx, l); err != nil {
 			return err
 		}
@@ -308,7 +308,7 @@ func (k *keyChecks) get(
 
 // lockRemoved locks the removed keys, so that no new row can reference them after the search for referencing rows, and
 // makes that search see everything committed by then.
-func (k *keyChecks) lockGone(ctx context.Context, l *keyList) error {
+func (k *keyChecks) lockRemoved(ctx context.Context, l *keyList) error {
 	m, err := k.mapper(ctx, l.fk)
 	if err != nil {
 		return err
@@ -346,7 +346,7 @@ func (k *keyChecks) lockReferenced(ctx context.Context, m *KeyMapper, keys [][]b
 }
 
 // checkReferenced verifies that the referenced keys exist, and locks them against removal.
-func (k *keyChecks) checkPresent(ctx context.Context, l *keyList) error {
+func (k *keyChecks) checkReferenced(ctx context.Context, l *keyList) error {
 	m, err := k.mapper(ctx, l.fk)
 	if err != nil {
 		return err
@@ -378,7 +378,7 @@ func (k *keyChecks) checkPresent(ctx context.Context, l *keyList) error {
 }
 
 // checkRemoved fails if rows still reference keys that no longer exist.
-func (k *keyChecks) checkGone(ctx context.Context, l *keyList) error {
+func (k *keyChecks) checkRemoved(ctx context.Context, l *keyList) error {
 	m, err := k.mapper(ctx, l.fk)
 	if err != nil {
 		return err
@@ -387,20 +387,20 @@ func (k *keyChecks) checkGone(ctx context.Context, l *keyList) error {
 	if err != nil {
 		return err
 	}
-	var gone [][]types.Datum
+	var removed [][]types.Datum
 	if err := k.get(ctx, l.table, keys, kvpb.LockNone, func(i int, value []byte) error {
 		if value == nil {
-			gone = append(gone, l.keys[i])
+			removed = append(removed, l.keys[i])
 		}
 		return nil
-	}); err != nil || len(gone) == 0 {
+	}); err != nil || len(removed) == 0 {
 		return err
 	}
-	return k.refuse(ctx, m, gone)
+	return k.checkUnreferenced(ctx, m, removed)
 }
 
 // checkUnreferenced fails if a row references one of the keys, which are values of the referenced columns.
-func (k *keyChecks) refuse(ctx context.Context, m *KeyMapper, keys [][]types.Datum) error {
+func (k *keyChecks) checkUnreferenced(ctx context.Context, m *KeyMapper, keys [][]types.Datum) error {
 	r, err := newReferencing(k.rt, m)
 	if err != nil {
 		return err

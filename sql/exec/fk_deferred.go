@@ -104,12 +104,12 @@ func (d *Deferred) add(m *Memory, l *keyList) error {
 func (d *Deferred) IsEmpty() bool { return len(d.lists) == 0 }
 
 // HasPending reports whether writes to a table have left checks pending.
-func (d *Deferred) Owes(table catalog.ID) bool {
+func (d *Deferred) HasPending(table catalog.ID) bool {
 	return slices.ContainsFunc(d.lists, func(l *keyList) bool { return l.table.ID == table })
 }
 
 // Reset discards the pending checks and undoes SET CONSTRAINTS.
-func (d *Deferred) Forget() {
+func (d *Deferred) Reset() {
 	d.memory.Shrink(d.bytes)
 	*d = Deferred{}
 }
@@ -168,7 +168,7 @@ func (l *keyList) renew(ctx context.Context, r catalog.Resolver) (*keyList, erro
 		return nil, nil
 	}
 	constraints := t.ForeignKeys
-	if l.gone {
+	if l.removed {
 		constraints = t.ReferencedBy
 	}
 	for i := range constraints {
@@ -197,7 +197,7 @@ func (l *keyList) columns() []catalog.ColumnID {
 			columns[i] = c.Column
 		}
 		return columns
-	case l.gone:
+	case l.removed:
 		return l.fk.ReferencedColumns
 	}
 	return l.fk.Columns
@@ -208,10 +208,10 @@ func (k *keyChecks) check(ctx context.Context, l *keyList) error {
 	switch {
 	case l.unique != nil:
 		return k.checkUnique(ctx, l)
-	case l.gone:
-		return k.checkGone(ctx, l)
+	case l.removed:
+		return k.checkRemoved(ctx, l)
 	}
-	return k.checkPresent(ctx, l)
+	return k.checkReferenced(ctx, l)
 }
 
 // checkOrDefer checks a list of keys, or queues it if its constraint is deferred.
@@ -223,7 +223,7 @@ func (k *keyChecks) checkOrDefer(ctx context.Context, l *keyList) error {
 }
 
 // addUnique queues the check of a new entry of a deferrable unique constraint, whose index accepts duplicates.
-func (k *keyChecks) claimed(t *catalog.Table, l *rowenc.Layout, row []types.Datum) error {
+func (k *keyChecks) addUnique(t *catalog.Table, l *rowenc.Layout, row []types.Datum) error {
 	for _, c := range l.Index.Columns {
 		if row[c.Column-1].Null && !l.Index.NullsNotDistinct {
 			return nil

@@ -273,7 +273,7 @@ func (h *hashTable) link(row int32, hash uint64) {
 
 func (h *hashTable) growBuckets() {
 	n := max(2*len(h.buckets), 64)
-	h.store.fresh += int64(n-len(h.buckets)) * (8 + 12)
+	h.store.uncharged += int64(n-len(h.buckets)) * (8 + 12)
 	h.buckets, h.last = make([]int32, n), make([]int32, n)
 	for row := range h.next {
 		if h.next[row] < 0 {

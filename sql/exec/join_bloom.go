@@ -16,20 +16,20 @@ import (
 //
 // It is a register-blocked Bloom filter that sets three bits of one 64-bit word per key (Lang et al.,
 // "Performance-Optimal Filtering", VLDB 2019). It is immutable, and its hash function is the same on all nodes.
-type sieve struct {
+type bloomFilter struct {
 	Column int    `json:"column"` // position among the scan's columns
 	Words  []byte `json:"words"`  // 8-byte words; the length is a power of two
 }
 
 const (
 	// minBloomFilterRows is the estimated number of rows from which a scan gets Bloom filters.
-	minSievedRows = 2 * vector.Size
+	minBloomFilterRows = 2 * vector.Size
 	// maxBloomFilterKeys keeps a Bloom filter within the processor's caches, at one to two bytes per key.
-	maxSieveKeys = 1 << 20
+	maxBloomFilterKeys = 1 << 20
 )
 
-func newSieve(column int, keys []int64) sieve {
-	s := sieve{Column: column, Words: make([]byte, max(8, 1<<bits.Len(uint(len(keys)))))}
+func newBloomFilter(column int, keys []int64) bloomFilter {
+	s := bloomFilter{Column: column, Words: make([]byte, max(8, 1<<bits.Len(uint(len(keys)))))}
 	for _, key := range keys {
 		word, mask := s.place(key)
 		binary.LittleEndian.PutUint64(word, binary.LittleEndian.Uint64(word)|mask)
@@ -37,13 +37,13 @@ func newSieve(column int, keys []int64) sieve {
 	return s
 }
 
-func (s *sieve) place(key int64) (word []byte, mask uint64) {
+func (s *bloomFilter) place(key int64) (word []byte, mask uint64) {
 	h := mix(0, uint64(key)) * hashFactor
 	return s.Words[int(h>>16)&(len(s.Words)-8):], 1<<(h>>58) | 1<<(h>>52&63) | 1<<(h>>46&63)
 }
 
 // apply returns the rows of r whose value in v may have a match, reusing dst.
-func (s *sieve) sift(v *vector.Vector, r rows, dst []int32) (rows, []int32) {
+func (s *bloomFilter) apply(v *vector.Vector, r rows, dst []int32) (rows, []int32) {
 	kept := slices.Grow(dst[:0], r.n)
 	for n := range r.n {
 		i := r.at(n)
@@ -55,24 +55,24 @@ func (s *sieve) sift(v *vector.Vector, r rows, dst []int32) (rows, []int32) {
 }
 
 // bloomColumn is a scan column that a hash join compares with a column of its right side.
-type sievedColumn struct {
+type bloomColumn struct {
 	scan          *scan
 	column, right int
 }
 
 // bloomColumns returns the columns for which a hash join should build Bloom filters. Both of its inputs must have been
 // compiled.
-func (b *builder) sievedColumns(n *plan.Join, j *hashJoin) (all []sievedColumn) {
+func (b *builder) bloomColumns(n *plan.Join, j *hashJoin) (all []bloomColumn) {
 	dropsLeft := n.Kind == plan.Inner || n.Kind == plan.Semi || n.Kind == plan.Right
 	if !dropsLeft || n.NullEqual || b.volatile || 2*n.Rows > n.Left.Estimated().Rows {
 		return nil
 	}
 	for i, id := range n.EqualLeft {
 		from := sourceOf(n.Left, id)
-		if from == nil || from.Rows < minSievedRows || from.Limit > 0 || from.Lock.Strength != kvpb.LockNone {
+		if from == nil || from.Rows < minBloomFilterRows || from.Limit > 0 || from.Lock.Strength != kvpb.LockNone {
 			continue
 		}
-		c := sievedColumn{
+		c := bloomColumn{
 			scan: b.stats[from].op.(*scan), column: slices.Index(from.Output(), id), right: j.rightKeys[i],
 		}
 		if kindOf(c.scan.types[c.column]) == intKind && j.store.columns[c.right].kind == intKind {
@@ -110,11 +110,11 @@ func sourceOf(n plan.Node, id plan.ColumnID) *plan.Scan {
 
 // pushDownBloomFilters builds the Bloom filters and passes them to their scans. The join must have its whole right side
 // in memory, and must not have read from its left side yet.
-func (j *hashJoin) handDownSieves() {
-	for _, c := range j.sieved {
-		if keys := j.store.columns[c.right].ints; len(keys) <= maxSieveKeys &&
-			j.store.account.wish(2*int64(len(keys))) {
-			c.scan.sieves = append(c.scan.sieves, newSieve(c.column, keys))
+func (j *hashJoin) pushDownBloomFilters() {
+	for _, c := range j.bloomColumns {
+		if keys := j.store.columns[c.right].ints; len(keys) <= maxBloomFilterKeys &&
+			j.store.account.tryGrow(2*int64(len(keys))) {
+			c.scan.bloomFilters = append(c.scan.bloomFilters, newBloomFilter(c.column, keys))
 		}
 	}
 }

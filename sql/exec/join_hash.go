@@ -31,7 +31,7 @@ func (b *builder) join(n *plan.Join) (Operator, schema, error) {
 			outer = append(outer, u)
 		}
 	}
-	p, out, err := b.pairs(n.Kind, leftSchema, rightSchema, n.On)
+	p, out, err := b.joinOutput(n.Kind, leftSchema, rightSchema, n.On)
 	if err != nil {
 		return nil, nil, err
 	}
@@ -42,7 +42,7 @@ func (b *builder) join(n *plan.Join) (Operator, schema, error) {
 		if p.pace = b.paceSince(before); p.pace.lasting && (n.Kind == plan.Semi || n.Kind == plan.Anti) {
 			p.pace.demand = nextRowOnly
 		}
-		j := &lateralJoin{rt: b.rt, left: left, right: right, pairs: p, outer: outer}
+		j := &lateralJoin{rt: b.rt, left: left, right: right, output: p, outer: outer}
 		if !p.pace.volatile && !p.pace.lasting {
 			j.memo = b.memoized(right, rightSchema, outer)
 			j.right = j.memo
@@ -53,7 +53,7 @@ func (b *builder) join(n *plan.Join) (Operator, schema, error) {
 		p.right = nil // the right columns are never read
 	}
 	base := storedJoin{
-		kind: n.Kind, left: left, right: right, pairs: p, nullEqual: n.NullEqual,
+		kind: n.Kind, left: left, right: right, output: p, nullEqual: n.NullEqual,
 		nullAware: n.NullAware && n.Kind == plan.Anti,
 	}
 	if base.leftKeys, err = leftSchema.positions(n.EqualLeft); err != nil {
@@ -85,11 +85,11 @@ func (b *builder) join(n *plan.Join) (Operator, schema, error) {
 	}
 	j := &hashJoin{
 		storedJoin: base, rt: b.rt, store: store, table: table,
-		rest: newPartitions(b.rt, rightSchema.types(), leftSchema.types()), blocks: blocks{account: account{rt: b.rt}},
+		spill: newPartitions(b.rt, rightSchema.types(), leftSchema.types()), blocks: blocks{account: account{rt: b.rt}},
 		firstDecides: (n.Kind == plan.Semi || n.Kind == plan.Anti) && len(n.On) == 0, rightSchema: rightSchema,
 	}
-	j.sieved = b.sievedColumns(n, j)
-	b.inAnyOrder(n.Right)
+	j.bloomColumns = b.bloomColumns(n, j)
+	b.allowAnyOrder(n.Right)
 	return j, out, nil
 }
 
@@ -108,7 +108,7 @@ func demandOnRight(n *plan.Join, left demand) demand {
 type storedJoin struct {
 	kind                 plan.JoinKind
 	left, right          Operator
-	pairs                *pairs
+	output               *joinOutput
 	leftKeys, rightKeys  []int
 	nullEqual, nullAware bool
 	marks                []uint64
@@ -123,26 +123,26 @@ type storedJoin struct {
 // joined by a block nested loop, which reads the left input once for each block of the right input that fits in memory.
 type hashJoin struct {
 	storedJoin
-	rt       *runtime
-	store    *rowStore
-	table    *hashTable // nil if all pairs are candidates
-	built    bool
-	nullRows []int32 // right rows with a NULL key, in a null-aware join
-	input    *vector.Batch
-	hashes   []uint64
-	row      int   // current row of input
-	next     int32 // next candidate for row, or -1 if there is none
-	begun    bool  // next has been initialized for row
-	nullAt   int
-	lone     int // next right row to examine for being unmatched
-	drained  bool
+	rt            *runtime
+	store         *rowStore
+	table         *hashTable // nil if all pairs are candidates
+	built         bool
+	nullRows      []int32 // right rows with a NULL key, in a null-aware join
+	input         *vector.Batch
+	hashes        []uint64
+	row           int   // current row of input
+	next          int32 // next candidate for row, or -1 if there is none
+	begun         bool  // next has been initialized for row
+	nullAt        int
+	nextUnmatched int // next right row to examine for being unmatched
+	drained       bool
 	// firstDecides is set if one candidate is enough to know that the row has a match.
 	firstDecides bool
-	rest         *partitions
+	spill        *partitions
 	blocks       blocks
 	peak         int64 // in bytes
 	rightSchema  schema
-	sieved       []sievedColumn
+	bloomColumns []bloomColumn
 	spilled      bool // the right input did not fit in memory
 }
 
@@ -167,8 +167,8 @@ func (j *hashJoin) Open(ctx context.Context) error {
 
 func (j *hashJoin) reset() {
 	j.endBlocks()
-	j.rest.reset()
-	j.pairs.reset()
+	j.spill.reset()
+	j.output.reset()
 	j.clear()
 	j.peak, j.spilled = 0, false
 }
@@ -181,8 +181,8 @@ func (j *hashJoin) clear() {
 		j.table.reset()
 	}
 	j.nullRows = j.nullRows[:0]
-	j.built, j.input, j.lone, j.drained = false, nil, 0, false
-	j.marks, j.pairs.marks = nil, nil
+	j.built, j.input, j.nextUnmatched, j.drained = false, nil, 0, false
+	j.marks, j.output.marks = nil, nil
 }
 
 // nextRight and nextLeft return the next rows of a side: first from the input, and then from the current spilled
@@ -195,8 +195,8 @@ func (j *hashJoin) nextRight(ctx context.Context) (*vector.Batch, error) {
 	if err := ctx.Err(); err != nil {
 		return nil, err
 	}
-	if j.rest.reading() {
-		return j.rest.read(rightSide)
+	if j.spill.reading() {
+		return j.spill.read(rightSide)
 	}
 	return j.right.Next(ctx)
 }
@@ -204,7 +204,7 @@ func (j *hashJoin) nextRight(ctx context.Context) (*vector.Batch, error) {
 func (j *hashJoin) nextLeft(ctx context.Context) (*vector.Batch, error) {
 	if j.blocks.active {
 		b := j.blocks.batch
-		j.pairs.leftBase += b.Length
+		j.output.leftBase += b.Length
 		if err := j.blocks.reader.next(b); err != nil || b.Length == 0 {
 			return nil, err
 		}
@@ -214,8 +214,8 @@ func (j *hashJoin) nextLeft(ctx context.Context) (*vector.Batch, error) {
 }
 
 func (j *hashJoin) leftInput(ctx context.Context) (*vector.Batch, error) {
-	if j.rest.reading() {
-		return j.rest.read(leftSide)
+	if j.spill.reading() {
+		return j.spill.read(leftSide)
 	}
 	return j.left.Next(ctx)
 }
@@ -254,14 +254,14 @@ func (j *hashJoin) build(ctx context.Context) error {
 			continue
 		}
 		j.spilled = true
-		if j.table == nil || j.nullAware || j.blocks.active || j.rest.current.skewed ||
-			j.rest.current.depth == maxDepth {
+		if j.table == nil || j.nullAware || j.blocks.active || j.spill.current.skewed ||
+			j.spill.current.depth == maxDepth {
 			if err := j.endBlock(ctx); err != nil {
 				return err
 			}
 			break
 		}
-		if err := j.putApart(ctx); err != nil {
+		if err := j.partitionInputs(ctx); err != nil {
 			return err
 		}
 	}
@@ -270,16 +270,16 @@ func (j *hashJoin) build(ctx context.Context) error {
 			return err
 		}
 		j.marks = make([]uint64, j.store.length/64+1)
-		j.pairs.marks = j.marks
+		j.output.marks = j.marks
 	}
 	j.built = true
 	return nil
 }
 
 // partitionInputs spills both sides into hash partitions and advances to the first partition.
-func (j *hashJoin) putApart(ctx context.Context) error {
-	j.rest.active = true
-	if err := j.rest.sides[rightSide].write(j.store, j.table.hashes, j.rest.current.depth); err != nil {
+func (j *hashJoin) partitionInputs(ctx context.Context) error {
+	j.spill.active = true
+	if err := j.spill.sides[rightSide].write(j.store, j.table.hashes, j.spill.current.depth); err != nil {
 		return err
 	}
 	j.clear()
@@ -297,12 +297,12 @@ func (j *hashJoin) putApart(ctx context.Context) error {
 				break
 			}
 			j.keys = pick(j.keys, b, side.keys)
-			if err := j.rest.put(side.number, b.Columns, rowsOf(b), j.table.hash(j.keys, rowsOf(b))); err != nil {
+			if err := j.spill.put(side.number, b.Columns, rowsOf(b), j.table.hash(j.keys, rowsOf(b))); err != nil {
 				return err
 			}
 		}
 	}
-	_, err := j.rest.next()
+	_, err := j.spill.next()
 	return err
 }
 
@@ -325,7 +325,7 @@ func (j *hashJoin) endBlock(ctx context.Context) error {
 // keepLeft spills the left side, to be read once for each block.
 func (j *hashJoin) keepLeft(ctx context.Context) error {
 	k := &j.blocks
-	ts := j.rest.typesOf(leftSide)
+	ts := j.spill.typesOf(leftSide)
 	k.left = j.rt.newRun()
 	rows := newSpool(j.rt, ts)
 	defer rows.reset()
@@ -355,7 +355,7 @@ func (j *hashJoin) keepLeft(ctx context.Context) error {
 		if err := k.account.grow(k.left.rows / 8); err != nil {
 			return err
 		}
-		j.pairs.leftMarks = make([]uint64, k.left.rows/64+1)
+		j.output.leftMarks = make([]uint64, k.left.rows/64+1)
 	}
 	return nil
 }
@@ -371,7 +371,7 @@ func (j *hashJoin) endBlocks() {
 	j.blocks.left.release()
 	j.blocks.account.release()
 	j.blocks = blocks{account: j.blocks.account}
-	j.pairs.leftMarks = nil
+	j.output.leftMarks = nil
 }
 
 // advance moves to the next block or partition. It returns false if there is none.
@@ -381,7 +381,7 @@ func (j *hashJoin) advance() (bool, error) {
 		return true, nil
 	}
 	j.endBlocks()
-	more, err := j.rest.next()
+	more, err := j.spill.next()
 	if more {
 		j.clear()
 	}
@@ -397,11 +397,11 @@ func (j *hashJoin) prepare(ctx context.Context) error {
 		return err
 	}
 	if j.blocks.active {
-		j.blocks.reader = newRunReader(j.rt, j.blocks.left, j.rest.typesOf(leftSide), j.blocks.ahead == nil)
-		j.blocks.batch.Length, j.pairs.leftBase, j.pairs.lastBlock = 0, 0, j.blocks.ahead == nil
+		j.blocks.reader = newRunReader(j.rt, j.blocks.left, j.spill.typesOf(leftSide), j.blocks.ahead == nil)
+		j.blocks.batch.Length, j.output.leftBase, j.output.lastBlock = 0, 0, j.blocks.ahead == nil
 	}
 	if !j.spilled {
-		j.handDownSieves()
+		j.pushDownBloomFilters()
 	}
 	j.drained = j.store.length == 0 && (j.kind == plan.Inner || j.kind == plan.Right || j.kind == plan.Semi)
 	return nil
@@ -428,7 +428,7 @@ func (j *hashJoin) Next(ctx context.Context) (*vector.Batch, error) {
 				return nil, err
 			}
 			done := j.addCandidates()
-			out, err := j.pairs.flush()
+			out, err := j.output.flush()
 			if err != nil {
 				return rowsThenError(out, err)
 			}
@@ -459,9 +459,9 @@ func (j *hashJoin) startBatch(b *vector.Batch) {
 // addCandidates adds candidate pairs until the output is full or the left batch is finished.
 func (j *hashJoin) addCandidates() (done bool) {
 	// In a semi or anti join, a match in an earlier block decides the row.
-	decided := j.pairs.leftMarks != nil && (j.kind == plan.Semi || j.kind == plan.Anti)
+	decided := j.output.leftMarks != nil && (j.kind == plan.Semi || j.kind == plan.Anti)
 	for ; j.row < j.input.Length; j.row++ {
-		if decided && !j.begun && j.pairs.hasMatched(j.row) {
+		if decided && !j.begun && j.output.hasMatched(j.row) {
 			continue
 		}
 		i := j.input.Row(j.row)
@@ -469,24 +469,24 @@ func (j *hashJoin) addCandidates() (done bool) {
 			j.begun, j.next, j.nullAt = true, j.firstCandidate(i), 0
 		}
 		for j.next >= 0 {
-			if j.pairs.full() {
+			if j.output.full() {
 				return false
 			}
-			j.pairs.place(j.input, i, false, j.next)
+			j.output.addSlot(j.input, i, false, j.next)
 			if j.next = j.following(i); j.firstDecides {
 				j.next = -1
 			}
 		}
 		for ; j.nullAware && j.nullAt < len(j.nullRows); j.nullAt++ {
-			if j.pairs.full() {
+			if j.output.full() {
 				return false
 			}
-			j.pairs.place(j.input, i, false, j.nullRows[j.nullAt])
+			j.output.addSlot(j.input, i, false, j.nullRows[j.nullAt])
 		}
-		if j.pairs.full() {
+		if j.output.full() {
 			return false
 		}
-		j.pairs.end(j.input, i, j.row)
+		j.output.end(j.input, i, j.row)
 		j.begun = false
 	}
 	return true
@@ -520,12 +520,12 @@ func (j *hashJoin) unmatched() *vector.Batch {
 	if j.kind != plan.Right && j.kind != plan.Full {
 		return nil
 	}
-	for ; j.lone < j.store.length && !j.pairs.full(); j.lone++ {
-		if j.marks[j.lone>>6]&(1<<(j.lone&63)) == 0 {
-			j.pairs.loneRight(j.store, j.lone)
+	for ; j.nextUnmatched < j.store.length && !j.output.full(); j.nextUnmatched++ {
+		if j.marks[j.nextUnmatched>>6]&(1<<(j.nextUnmatched&63)) == 0 {
+			j.output.addUnmatchedRight(j.store, j.nextUnmatched)
 		}
 	}
-	return j.pairs.flushLone()
+	return j.output.flushUnmatched()
 }
 
 // details returns EXPLAIN ANALYZE's lines about the hash table.
@@ -533,7 +533,7 @@ func (j *hashJoin) details() []string {
 	if j.table == nil {
 		return nil
 	}
-	return j.rest.hashDetails(max(j.peak, j.store.account.used))
+	return j.spill.hashDetails(max(j.peak, j.store.account.used))
 }
 
 func (j *hashJoin) Close() error {
@@ -549,7 +549,7 @@ func (j *hashJoin) Close() error {
 type lateralJoin struct {
 	rt          *runtime
 	left, right Operator
-	pairs       *pairs
+	output      *joinOutput
 	outer       []outerUse
 	memo        *memoized // the same as right, or nil if its results cannot be reused
 	input       *vector.Batch
@@ -563,7 +563,7 @@ type lateralJoin struct {
 func (j *lateralJoin) Open(ctx context.Context) error {
 	j.input, j.batch, j.open = nil, nil, false
 	j.forgetResults()
-	j.pairs.reset()
+	j.output.reset()
 	return j.left.Open(ctx)
 }
 
@@ -583,8 +583,8 @@ func (j *lateralJoin) Next(ctx context.Context) (*vector.Batch, error) {
 			return nil, err
 		}
 		done, err := j.add(ctx)
-		out, err := j.pairs.flushBefore(err)
-		if j.open && j.pairs.decided() && (err == nil || dependsOnRows(err)) {
+		out, err := j.output.flushBefore(err)
+		if j.open && j.output.decided() && (err == nil || dependsOnRows(err)) {
 			j.enough, err = true, nil
 		}
 		if err != nil {
@@ -603,7 +603,7 @@ func (j *lateralJoin) add(ctx context.Context) (done bool, err error) {
 	for ; j.row < j.input.Length; j.row++ {
 		i := j.input.Row(j.row)
 		if !j.open {
-			if j.pairs.full() {
+			if j.output.full() {
 				return false, nil
 			}
 			for _, u := range j.outer {
@@ -616,7 +616,7 @@ func (j *lateralJoin) add(ctx context.Context) (done bool, err error) {
 		}
 		for !j.enough {
 			if j.batch == nil {
-				if j.pairs.full() {
+				if j.output.full() {
 					return false, nil
 				}
 				if j.batch, err = j.right.Next(ctx); err != nil {
@@ -628,21 +628,21 @@ func (j *lateralJoin) add(ctx context.Context) (done bool, err error) {
 				j.at = 0
 			}
 			for ; j.at < j.batch.Length; j.at++ {
-				if j.pairs.full() {
+				if j.output.full() {
 					return false, nil
 				}
-				to := j.pairs.add(j.input, i)
+				to := j.output.add(j.input, i)
 				from := j.batch.Row(j.at)
-				for c, v := range j.pairs.right {
+				for c, v := range j.output.right {
 					v.Copy(to, j.batch.Columns[c], from)
 				}
 			}
 			j.batch = nil
 		}
-		if j.pairs.full() {
+		if j.output.full() {
 			return false, nil
 		}
-		j.pairs.end(j.input, i, j.row)
+		j.output.end(j.input, i, j.row)
 		j.open = false
 		if err := j.right.Close(); err != nil {
 			return false, err

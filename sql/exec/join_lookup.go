@@ -13,7 +13,7 @@ import (
 // indexJoin fetches table rows by the primary keys in its input. Each fetched row has the same position in the output
 // batch as its input row.
 type indexJoin struct {
-	*lookUps
+	*lookupReader
 	node      *plan.IndexJoin
 	decoder   *rowenc.Decoder
 	keep      []int
@@ -31,13 +31,13 @@ func (b *builder) indexJoin(n *plan.IndexJoin) (Operator, schema, error) {
 	for i, id := range n.PrimaryKey {
 		key[i] = &plan.Variable{ID: id, T: n.Table.Column(n.Table.Primary.Columns[i].Column).Type}
 	}
-	l, s, err := b.lookUps(n.Input, key, n.Table, &n.Table.Primary, n.Lock)
+	l, s, err := b.lookupReader(n.Input, key, n.Table, &n.Table.Primary, n.Lock)
 	if err != nil {
 		return nil, nil, err
 	}
 	l.fetcher.statementRows, l.fetcher.filtered = true, len(n.Filter) > 0
 	out, wanted := tableSchema(n.Table, n.Columns)
-	j := &indexJoin{lookUps: l, node: n, columns: newVectors(out.types())}
+	j := &indexJoin{lookupReader: l, node: n, columns: newVectors(out.types())}
 	if j.decoder, err = rowenc.NewDecoder(j.layout, wanted); err != nil {
 		return nil, nil, err
 	}
@@ -55,7 +55,7 @@ func (b *builder) indexJoin(n *plan.IndexJoin) (Operator, schema, error) {
 
 func (j *indexJoin) Open(ctx context.Context) error {
 	j.batch = nil
-	return j.lookUps.Open(ctx)
+	return j.lookupReader.Open(ctx)
 }
 
 func (j *indexJoin) Next(ctx context.Context) (*vector.Batch, error) {
@@ -93,7 +93,7 @@ func (j *indexJoin) read(ctx context.Context) error {
 		}
 	}
 	prepareVectors(j.columns, b.End())
-	for bytes := 0; bytes < vector.MaxBytes; j.pass() {
+	for bytes := 0; bytes < vector.MaxBytes; j.advance() {
 		entry, n, err := j.peek(ctx)
 		if err != nil {
 			return err
@@ -117,31 +117,31 @@ func (j *indexJoin) read(ctx context.Context) error {
 
 // lookupJoin looks up index entries for each input row. It preserves the input order if that matters.
 type lookupJoin struct {
-	*lookUps
+	*lookupReader
 	decoder *rowenc.Decoder
-	pairs   *pairs
+	output  *joinOutput
 	batch   *vector.Batch // current input batch
 	next    int           // row of batch whose candidates are being added
 }
 
 func (b *builder) lookupJoin(n *plan.LookupJoin) (Operator, schema, error) {
-	l, s, err := b.lookUps(n.Input, n.Equal, n.Table, n.Index, n.Lock)
+	l, s, err := b.lookupReader(n.Input, n.Equal, n.Table, n.Index, n.Lock)
 	if err != nil {
 		return nil, nil, err
 	}
 	right, wanted := tableSchema(n.Table, n.Columns)
-	j := &lookupJoin{lookUps: l}
+	j := &lookupJoin{lookupReader: l}
 	if j.decoder, err = rowenc.NewDecoder(j.layout, wanted); err != nil {
 		return nil, nil, err
 	}
-	j.pairs, s, err = b.pairs(n.Kind, s, right, n.On)
+	j.output, s, err = b.joinOutput(n.Kind, s, right, n.On)
 	return j, s, err
 }
 
 func (j *lookupJoin) Open(ctx context.Context) error {
 	j.batch = nil
-	j.pairs.reset()
-	return j.lookUps.Open(ctx)
+	j.output.reset()
+	return j.lookupReader.Open(ctx)
 }
 
 func (j *lookupJoin) Next(ctx context.Context) (*vector.Batch, error) {
@@ -154,7 +154,7 @@ func (j *lookupJoin) Next(ctx context.Context) (*vector.Batch, error) {
 			j.batch, j.next = b, 0
 		}
 		done, err := j.add(ctx)
-		out, err := j.pairs.flushBefore(err)
+		out, err := j.output.flushBefore(err)
 		if err != nil {
 			return rowsThenError(out, err)
 		}
@@ -169,23 +169,23 @@ func (j *lookupJoin) Next(ctx context.Context) (*vector.Batch, error) {
 
 // add adds candidate pairs until the output is full. It reports whether the input batch is finished.
 func (j *lookupJoin) add(ctx context.Context) (done bool, err error) {
-	for bytes := 0; ; j.pass() {
+	for bytes := 0; ; j.advance() {
 		entry, upTo, err := j.peek(ctx)
 		if err != nil {
 			return false, err
 		}
 		for ; j.next < upTo; j.next++ {
-			if j.pairs.full() {
+			if j.output.full() {
 				return false, nil
 			}
-			j.pairs.end(j.batch, j.batch.Row(j.next), j.next)
+			j.output.end(j.batch, j.batch.Row(j.next), j.next)
 		}
-		if entry == nil || j.pairs.full() || bytes >= vector.MaxBytes {
+		if entry == nil || j.output.full() || bytes >= vector.MaxBytes {
 			return entry == nil, nil
 		}
 		bytes += len(entry.Value)
-		to := j.pairs.add(j.batch, j.batch.Row(upTo))
-		if err := j.decoder.DecodeTo(entry.Key, entry.Value, j.pairs.right, to); err != nil {
+		to := j.output.add(j.batch, j.batch.Row(upTo))
+		if err := j.decoder.DecodeTo(entry.Key, entry.Value, j.output.right, to); err != nil {
 			return false, err
 		}
 	}

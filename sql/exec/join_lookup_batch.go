@@ -23,7 +23,7 @@ import (
 // If there are many input rows and their order does not matter, it buffers tens of thousands and looks them up in index
 // order (batched key access). Each lookup then lands in the same SSTable as the previous one, and often in the same
 // block. The next entries are prefetched while the current ones are consumed.
-type lookUps struct {
+type lookupReader struct {
 	input    paced
 	rt       *runtime
 	layout   *rowenc.Layout
@@ -56,17 +56,17 @@ const (
 	gatherAfter = vector.Size / 4
 	gatherBytes = 16 << 20
 	// lookupBytes is the memory of a lookup in addition to its key and row.
-	lookUpBytes = 112
+	lookupBytes = 112
 )
 
-func (b *builder) lookUps(
+func (b *builder) lookupReader(
 	input plan.Node, key []plan.Scalar, t *catalog.Table, ix *catalog.Index, lock plan.Locking,
-) (*lookUps, schema, error) {
+) (*lookupReader, schema, error) {
 	op, s, err := b.build(input)
 	if err != nil {
 		return nil, nil, err
 	}
-	l := &lookUps{input: paced{Operator: op}, rt: b.rt, layout: rowenc.NewLayout(t, ix),
+	l := &lookupReader{input: paced{Operator: op}, rt: b.rt, layout: rowenc.NewLayout(t, ix),
 		gathered: newRowStore(b.rt, s.types()), out: vector.Batch{Columns: newVectors(s.types())}}
 	l.fetcher = fetcher{rt: b.rt, table: t, lock: lock, account: account{rt: b.rt}}
 	if lock.Strength != kvpb.LockNone {
@@ -79,14 +79,14 @@ func (b *builder) lookUps(
 	return l, s, err
 }
 
-func (l *lookUps) Open(ctx context.Context) error {
+func (l *lookupReader) Open(ctx context.Context) error {
 	l.pause()
 	l.taken, l.ended, l.order = 0, false, nil
 	return l.input.Open(ctx)
 }
 
 // nextBatch returns the next rows of the input, nil at the end.
-func (l *lookUps) nextBatch(ctx context.Context) (*vector.Batch, error) {
+func (l *lookupReader) nextBatch(ctx context.Context) (*vector.Batch, error) {
 	if !l.anyOrder || l.taken < gatherAfter {
 		l.wanted = l.wanted[:0]
 		b, _, err := l.take(ctx)
@@ -104,7 +104,7 @@ func (l *lookUps) nextBatch(ctx context.Context) (*vector.Batch, error) {
 }
 
 // gather buffers as many input rows as the memory budget allows, and starts their lookups.
-func (l *lookUps) gather(ctx context.Context) error {
+func (l *lookupReader) gather(ctx context.Context) error {
 	rows := l.gathered
 	rows.reset()
 	l.wanted, l.order = l.wanted[:0], l.order[:0]
@@ -118,8 +118,8 @@ func (l *lookUps) gather(ctx context.Context) error {
 			break
 		}
 		rows.appendBatch(b)
-		room = rows.account.wish(rows.fresh+int64(keyBytes+b.Length*lookUpBytes)) && rows.account.used < most
-		rows.fresh = 0
+		room = rows.account.tryGrow(rows.uncharged+int64(keyBytes+b.Length*lookupBytes)) && rows.account.used < most
+		rows.uncharged = 0
 	}
 	l.sort()
 	l.start()
@@ -128,7 +128,7 @@ func (l *lookUps) gather(ctx context.Context) error {
 
 // sort orders the rows approximately, by the first bytes in which their keys differ. These bytes and the row number fit
 // in one integer, which is fast to sort.
-func (l *lookUps) sort() {
+func (l *lookupReader) sort() {
 	var shared []byte
 	for _, w := range l.wanted {
 		if shared == nil {
@@ -152,7 +152,7 @@ func (l *lookUps) sort() {
 }
 
 // take returns the next input batch, and appends the spans of its rows to wanted.
-func (l *lookUps) take(ctx context.Context) (b *vector.Batch, keyBytes int, err error) {
+func (l *lookupReader) take(ctx context.Context) (b *vector.Batch, keyBytes int, err error) {
 	if !l.ended {
 		b, err = l.input.Next(ctx)
 	}
@@ -192,7 +192,7 @@ func (l *lookUps) take(ctx context.Context) (b *vector.Batch, keyBytes int, err 
 }
 
 // start passes the wanted spans to the fetcher.
-func (l *lookUps) start() {
+func (l *lookupReader) start() {
 	l.spans, l.origins = slices.Grow(l.spans[:0], len(l.wanted)), slices.Grow(l.origins[:0], len(l.wanted))
 	for i, w := range l.wanted {
 		if len(l.order) > 0 {
@@ -208,7 +208,7 @@ func (l *lookUps) start() {
 
 // peek returns the next entry and the row of the current batch that it belongs to. If the batch has no more entries, it
 // returns nil and the number of rows in the batch.
-func (l *lookUps) peek(ctx context.Context) (entry *kvpb.KeyValue, n int, err error) {
+func (l *lookupReader) peek(ctx context.Context) (entry *kvpb.KeyValue, n int, err error) {
 	for l.at == len(l.page) && len(l.fetcher.spans) > 0 {
 		if err := l.nextPage(ctx); err != nil {
 			return nil, 0, err
@@ -221,9 +221,9 @@ func (l *lookUps) peek(ctx context.Context) (entry *kvpb.KeyValue, n int, err er
 }
 
 // advance moves past the entry that peek returned.
-func (l *lookUps) pass() { l.at++ }
+func (l *lookupReader) advance() { l.at++ }
 
-func (l *lookUps) nextPage(ctx context.Context) (err error) {
+func (l *lookupReader) nextPage(ctx context.Context) (err error) {
 	l.at = 0
 	if l.page, err = l.fetcher.next(ctx); err != nil {
 		return err
@@ -241,7 +241,7 @@ func (l *lookUps) nextPage(ctx context.Context) (err error) {
 }
 
 // lockPage locks the rows of the page and drops those that are skipped.
-func (l *lookUps) lockPage(ctx context.Context) error {
+func (l *lookupReader) lockPage(ctx context.Context) error {
 	locked, origins := l.page[:0:0], l.fetcher.origin[:0:0]
 	for i := range l.page {
 		kept, err := l.locker.lockEntries(ctx, l.layout, []kvpb.KeyValue{l.page[i]})
@@ -256,11 +256,11 @@ func (l *lookUps) lockPage(ctx context.Context) error {
 	return nil
 }
 
-func (l *lookUps) pause() { l.fetcher.stopAhead() }
+func (l *lookupReader) pause() { l.fetcher.stopAhead() }
 
-func (l *lookUps) reads() *plan.ReadStats { return l.fetcher.reads() }
+func (l *lookupReader) reads() *plan.ReadStats { return l.fetcher.reads() }
 
-func (l *lookUps) Close() error {
+func (l *lookupReader) Close() error {
 	l.fetcher.close()
 	l.gathered.reset()
 	if l.page, l.order = nil, nil; cap(l.wanted) > vector.Size {

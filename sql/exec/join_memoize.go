@@ -52,7 +52,7 @@ func (m *memoized) Open(ctx context.Context) error {
 
 // reserve accounts for more bytes of results, and reports whether they may be kept.
 func (m *memoized) reserve(bytes int64) bool {
-	return m.account.used+bytes <= maxMemoizedBytes && m.account.wish(bytes)
+	return m.account.used+bytes <= maxMemoizedBytes && m.account.tryGrow(bytes)
 }
 
 func (m *memoized) Next(ctx context.Context) (*vector.Batch, error) {

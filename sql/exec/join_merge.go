@@ -13,28 +13,28 @@ import (
 //	left   1 2 2 5        right group  {1} → {2,2,2} → {4} → {5}
 type mergeJoin struct {
 	storedJoin
-	group      *spool
-	key        *rowStore // the group's values of the equality columns
-	picked     []int32
-	input      *vector.Batch // current left batch
-	row        int
-	rightBatch *vector.Batch
-	rightRow   int
-	rightDone  bool
-	hasGroup   bool
-	next       int // next candidate in the group for row
-	lone       int
-	leaving    bool // the group's unmatched rows are being emitted
-	drained    bool
+	group             *spool
+	key               *rowStore // the group's values of the equality columns
+	picked            []int32
+	input             *vector.Batch // current left batch
+	row               int
+	rightBatch        *vector.Batch
+	rightRow          int
+	rightDone         bool
+	hasGroup          bool
+	next              int // next candidate in the group for row
+	nextUnmatched     int
+	emittingUnmatched bool // the group's unmatched rows are being emitted
+	drained           bool
 }
 
 func (j *mergeJoin) Open(ctx context.Context) error {
-	j.pairs.reset()
-	j.pairs.marks = nil
+	j.output.reset()
+	j.output.marks = nil
 	j.group.reset()
 	j.key.reset()
 	j.input, j.rightBatch = nil, nil
-	j.rightDone, j.hasGroup, j.leaving, j.drained = false, false, false, false
+	j.rightDone, j.hasGroup, j.emittingUnmatched, j.drained = false, false, false, false
 	j.next = 0
 	if err := j.left.Open(ctx); err != nil {
 		return err
@@ -85,10 +85,10 @@ func (j *mergeJoin) nextGroup(ctx context.Context) error {
 	j.hasGroup = j.group.length() > 0
 	if j.hasGroup && j.keepsRight() {
 		j.marks = make([]uint64, j.group.length()/64+1)
-		j.pairs.marks = j.marks
-		j.key.fresh += int64(8 * len(j.marks))
+		j.output.marks = j.marks
+		j.key.uncharged += int64(8 * len(j.marks))
 	}
-	j.lone = 0
+	j.nextUnmatched = 0
 	return j.key.charge()
 }
 
@@ -115,19 +115,19 @@ func (j *mergeJoin) compare(i int) int {
 
 func (j *mergeJoin) Next(ctx context.Context) (*vector.Batch, error) {
 	for {
-		if j.leaving {
+		if j.emittingUnmatched {
 			// The output has been flushed, so it holds only unmatched right rows from here on.
 			if out, err := j.unmatched(); out != nil || err != nil {
 				return out, err
 			}
-			j.leaving = false
+			j.emittingUnmatched = false
 			if err := j.nextGroup(ctx); err != nil {
 				return nil, err
 			}
 			if j.drained && !j.hasGroup {
 				return nil, nil
 			}
-			j.leaving = j.drained
+			j.emittingUnmatched = j.drained
 			continue
 		}
 		if j.drained {
@@ -146,7 +146,7 @@ func (j *mergeJoin) Next(ctx context.Context) (*vector.Batch, error) {
 							return nil, err
 						}
 					}
-					j.leaving = j.hasGroup
+					j.emittingUnmatched = j.hasGroup
 				}
 				continue
 			}
@@ -156,7 +156,7 @@ func (j *mergeJoin) Next(ctx context.Context) (*vector.Batch, error) {
 			return nil, err
 		}
 		done, err := j.add(ctx)
-		out, err := j.pairs.flushBefore(err)
+		out, err := j.output.flushBefore(err)
 		if err != nil {
 			return rowsThenError(out, err)
 		}
@@ -185,7 +185,7 @@ func (j *mergeJoin) add(ctx context.Context) (done bool, err error) {
 		}
 		if order > 0 {
 			if j.keepsRight() {
-				j.leaving = true
+				j.emittingUnmatched = true
 				return false, nil
 			}
 			if err := j.nextGroup(ctx); err != nil {
@@ -194,19 +194,19 @@ func (j *mergeJoin) add(ctx context.Context) (done bool, err error) {
 			continue
 		}
 		for ; order == 0 && j.next < j.group.length(); j.next++ {
-			if j.pairs.full() {
+			if j.output.full() {
 				return false, nil
 			}
 			rows, row, err := j.group.at(j.next)
 			if err != nil {
 				return false, err
 			}
-			j.pairs.addCopied(j.input, i, rows, row, j.next)
+			j.output.addCopied(j.input, i, rows, row, j.next)
 		}
-		if j.pairs.full() {
+		if j.output.full() {
 			return false, nil
 		}
-		j.pairs.end(j.input, i, j.row)
+		j.output.end(j.input, i, j.row)
 		j.row, j.next = j.row+1, 0
 	}
 	return true, nil
@@ -214,23 +214,23 @@ func (j *mergeJoin) add(ctx context.Context) (done bool, err error) {
 
 // unmatched returns the next rows of the group that no left row matched, or nil at the end.
 func (j *mergeJoin) unmatched() (*vector.Batch, error) {
-	for ; j.lone < j.group.length() && !j.pairs.full(); j.lone++ {
-		if j.marks[j.lone>>6]&(1<<(j.lone&63)) != 0 {
+	for ; j.nextUnmatched < j.group.length() && !j.output.full(); j.nextUnmatched++ {
+		if j.marks[j.nextUnmatched>>6]&(1<<(j.nextUnmatched&63)) != 0 {
 			continue
 		}
-		rows, row, err := j.group.at(j.lone)
+		rows, row, err := j.group.at(j.nextUnmatched)
 		if err != nil {
 			return nil, err
 		}
-		j.pairs.loneRight(rows, row)
+		j.output.addUnmatchedRight(rows, row)
 	}
-	return j.pairs.flushLone(), nil
+	return j.output.flushUnmatched(), nil
 }
 
 func (j *mergeJoin) Close() error {
 	j.group.reset()
 	j.key.reset()
-	j.input, j.rightBatch, j.marks, j.pairs.marks = nil, nil, nil, nil
+	j.input, j.rightBatch, j.marks, j.output.marks = nil, nil, nil, nil
 	err := j.left.Close()
 	if e := j.right.Close(); err == nil {
 		err = e

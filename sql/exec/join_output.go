@@ -18,7 +18,7 @@ import (
 //
 // A slot initially holds only row numbers. flush copies the columns that the condition needs for all candidates, and
 // the other columns only for the slots that it selects.
-type pairs struct {
+type joinOutput struct {
 	kind plan.JoinKind
 	on   []scalar
 	// unknownPasses is set if the only condition is the comparison of NOT IN, so that a NULL result counts as a match.
@@ -29,7 +29,7 @@ type pairs struct {
 	candidate     vector.Batch // the left columns, then the right columns
 	out           vector.Batch
 	row           vector.Batch // one candidate, see testInTurn
-	n, room       int
+	n, allocated  int
 	// pace determines capacity, the number of slots between flushes.
 	pace     pace
 	capacity int
@@ -57,14 +57,14 @@ type pairs struct {
 }
 
 // joinOutput builds the output stage for a join of two schemas, and returns the schema of its batches.
-func (b *builder) pairs(kind plan.JoinKind, left, right schema, on []plan.Scalar) (*pairs, schema, error) {
+func (b *builder) joinOutput(kind plan.JoinKind, left, right schema, on []plan.Scalar) (*joinOutput, schema, error) {
 	both := left.plus(right)
 	before := b.effects
 	compiled, err := b.conditions(on, both)
 	if err != nil {
 		return nil, nil, err
 	}
-	p := &pairs{
+	p := &joinOutput{
 		kind: kind, on: compiled, left: newVectors(left.types()), right: newVectors(right.types()),
 		compared: make([]bool, len(both)),
 	}
@@ -84,13 +84,13 @@ func (b *builder) pairs(kind plan.JoinKind, left, right schema, on []plan.Scalar
 	return p, both, nil
 }
 
-func (p *pairs) reset() {
+func (p *joinOutput) reset() {
 	p.matched = false
 	p.empty()
 }
 
 // empty discards all slots.
-func (p *pairs) empty() {
+func (p *joinOutput) empty() {
 	p.n, p.source, p.capacity = 0, nil, vector.Size
 	if p.pace.rows() < vector.Size {
 		p.capacity = 1
@@ -99,45 +99,45 @@ func (p *pairs) empty() {
 }
 
 // full reports whether all slots are in use.
-func (p *pairs) full() bool { return p.n == p.capacity }
+func (p *joinOutput) full() bool { return p.n == p.capacity }
 
 // decided reports, after a flush, whether the current left row of a semi or anti join needs no more candidates.
-func (p *pairs) decided() bool { return p.matched && !p.yieldsRight() }
+func (p *joinOutput) decided() bool { return p.matched && !p.yieldsRight() }
 
 // ensure grows columns to hold another slot.
-func (p *pairs) ensure(columns []*vector.Vector) {
+func (p *joinOutput) ensure(columns []*vector.Vector) {
 	if p.n == 0 {
-		p.room = max(p.room, 4)
-		prepareVectors(columns, p.room)
+		p.allocated = max(p.allocated, 4)
+		prepareVectors(columns, p.allocated)
 		return
 	}
-	if p.n < p.room {
+	if p.n < p.allocated {
 		return
 	}
-	p.room = vector.Size
+	p.allocated = vector.Size
 	if p.n < 64 {
-		p.room = 64
+		p.allocated = 64
 	}
 	for _, v := range columns {
-		v.Grow(p.room)
+		v.Grow(p.allocated)
 	}
 }
 
 // add adds a candidate of the left row at position i of b, and returns the
 // position at which the caller sets the right row.
-func (p *pairs) add(b *vector.Batch, i int) int {
-	return p.place(b, i, false, -1)
+func (p *joinOutput) add(b *vector.Batch, i int) int {
+	return p.addSlot(b, i, false, -1)
 }
 
 // addCopied adds a candidate whose right row is copied from a store. number identifies that row in marks.
-func (p *pairs) addCopied(b *vector.Batch, i int, s *rowStore, row, number int) {
-	at := p.place(b, i, false, int32(number))
+func (p *joinOutput) addCopied(b *vector.Batch, i int, s *rowStore, row, number int) {
+	at := p.addSlot(b, i, false, int32(number))
 	for c := range p.right {
 		s.columns[c].copyTo(p.right[c], at, row)
 	}
 }
 
-func (p *pairs) place(b *vector.Batch, i int, end bool, right int32) int {
+func (p *joinOutput) addSlot(b *vector.Batch, i int, end bool, right int32) int {
 	if p.store == nil {
 		p.ensure(p.right)
 	}
@@ -149,16 +149,16 @@ func (p *pairs) place(b *vector.Batch, i int, end bool, right int32) int {
 }
 
 // end records that all candidates of a left row have been added. It is row n of b, at position i.
-func (p *pairs) end(b *vector.Batch, i, n int) {
+func (p *joinOutput) end(b *vector.Batch, i, n int) {
 	// Inner and right joins ignore unmatched left rows. A semi join needs the slot to know where the next row begins.
 	if p.kind != plan.Inner && p.kind != plan.Right {
-		p.place(b, i, true, int32(n))
+		p.addSlot(b, i, true, int32(n))
 	}
 }
 
 // fill copies, for the slots r, the columns that the condition uses if compared is set, and otherwise the other
 // columns.
-func (p *pairs) fill(r rows, compared bool) {
+func (p *joinOutput) fill(r rows, compared bool) {
 	for c, v := range p.left {
 		if p.compared[c] == compared {
 			v.Gather(p.source.Columns[c], p.leftRow, r.selection, r.n)
@@ -174,10 +174,10 @@ func (p *pairs) fill(r rows, compared bool) {
 	}
 }
 
-func (p *pairs) yieldsRight() bool { return p.kind != plan.Semi && p.kind != plan.Anti }
+func (p *joinOutput) yieldsRight() bool { return p.kind != plan.Semi && p.kind != plan.Anti }
 
 // addUnmatchedRight adds a right row that had no match, with NULLs on the left.
-func (p *pairs) loneRight(s *rowStore, row int) {
+func (p *joinOutput) addUnmatchedRight(s *rowStore, row int) {
 	p.ensure(p.candidate.Columns)
 	at := p.n
 	for _, v := range p.left {
@@ -190,7 +190,7 @@ func (p *pairs) loneRight(s *rowStore, row int) {
 }
 
 // flushUnmatched returns the rows that addUnmatchedRight added, or nil if there are none.
-func (p *pairs) flushLone() *vector.Batch {
+func (p *joinOutput) flushUnmatched() *vector.Batch {
 	if p.n == 0 {
 		return nil
 	}
@@ -201,7 +201,7 @@ func (p *pairs) flushLone() *vector.Batch {
 
 // endOfBlock records whether row n of the left batch matched in this block. It returns true if this is the last block
 // and the row has never matched.
-func (p *pairs) endOfBlock(n int) bool {
+func (p *joinOutput) endOfBlock(n int) bool {
 	if p.matched {
 		row := p.leftBase + n
 		p.leftMarks[row>>6] |= 1 << (row & 63)
@@ -211,13 +211,13 @@ func (p *pairs) endOfBlock(n int) bool {
 
 // hasMatched reports whether row n of the left batch matched a right row of this or an
 // earlier block.
-func (p *pairs) hasMatched(n int) bool {
+func (p *joinOutput) hasMatched(n int) bool {
 	row := p.leftBase + n
 	return p.leftMarks[row>>6]&(1<<(row&63)) != 0
 }
 
 // flushBefore is flush for candidates whose collection has ended with an error, which may be nil.
-func (p *pairs) flushBefore(failure error) (*vector.Batch, error) {
+func (p *joinOutput) flushBefore(failure error) (*vector.Batch, error) {
 	if failure != nil && !dependsOnRows(failure) {
 		return nil, failure
 	}
@@ -227,7 +227,7 @@ func (p *pairs) flushBefore(failure error) (*vector.Batch, error) {
 
 // flush tests the candidates and returns the rows that the join yields for
 // them, nil if there are none. With an error it returns the rows before the failing candidate.
-func (p *pairs) flush() (*vector.Batch, error) {
+func (p *joinOutput) flush() (*vector.Batch, error) {
 	if p.n == 0 {
 		return nil, nil
 	}
@@ -257,7 +257,7 @@ func (p *pairs) flush() (*vector.Batch, error) {
 }
 
 // test returns the candidates that meet the condition.
-func (p *pairs) test() (rows, error) {
+func (p *joinOutput) test() (rows, error) {
 	p.candidates = p.candidates[:0]
 	for i, end := range p.isEnd {
 		if !end {
@@ -280,7 +280,7 @@ func (p *pairs) test() (rows, error) {
 
 // testInTurn is like test, but evaluates one candidate at a time. It skips the candidates that cannot change the result
 // of a semi or anti join, and drops the slots from the first failing candidate on.
-func (p *pairs) testInTurn() (_ rows, err error) {
+func (p *joinOutput) testInTurn() (_ rows, err error) {
 	p.passed = p.passed[:0]
 	matched := p.matched
 	for i, end := range p.isEnd {
@@ -302,7 +302,7 @@ func (p *pairs) testInTurn() (_ rows, err error) {
 	return rows{p.passed, len(p.passed)}, err
 }
 
-func (p *pairs) passes(row *vector.Batch) (bool, error) {
+func (p *joinOutput) passes(row *vector.Batch) (bool, error) {
 	if !p.unknownPasses {
 		return allTrue(p.on, row)
 	}
@@ -310,7 +310,7 @@ func (p *pairs) passes(row *vector.Batch) (bool, error) {
 	return err == nil && (v.Null(0) || v.Ints[0] != 0), err
 }
 
-func (p *pairs) testTogether(passed rows) (rows, error) {
+func (p *joinOutput) testTogether(passed rows) (rows, error) {
 	if !p.unknownPasses {
 		var err error
 		passed, p.passed, err = selectTrue(p.on, &p.candidate, passed, p.passed)
@@ -330,7 +330,7 @@ func (p *pairs) testTogether(passed rows) (rows, error) {
 }
 
 // choose selects the slots that the join type returns.
-func (p *pairs) choose(passed rows) {
+func (p *joinOutput) choose(passed rows) {
 	p.selection = p.selection[:0]
 	next := 0
 	for i, end := range p.isEnd {
@@ -340,11 +340,11 @@ func (p *pairs) choose(passed rows) {
 		}
 		switch {
 		case end:
-			lone := !p.matched
+			unmatched := !p.matched
 			if p.leftMarks != nil {
-				lone = p.endOfBlock(int(p.rightRow[i]))
+				unmatched = p.endOfBlock(int(p.rightRow[i]))
 			}
-			if lone && p.kind != plan.Semi {
+			if unmatched && p.kind != plan.Semi {
 				p.selection = append(p.selection, int32(i))
 			}
 			p.matched = false
@@ -361,7 +361,7 @@ func (p *pairs) choose(passed rows) {
 }
 
 // complete fills in the remaining columns of the selected slots.
-func (p *pairs) complete() {
+func (p *joinOutput) complete() {
 	if !p.yieldsRight() {
 		// A semi or anti join returns each left row at most once and unchanged, so nothing is copied.
 		p.out.Columns = p.source.Columns[:len(p.left)]

@@ -24,11 +24,11 @@ import (
 )
 
 // noTransport is the Raft transport of a store that has no peers.
-type alone struct{}
+type noTransport struct{}
 
-func (alone) Send(kvpb.StoreID, []raftstore.Message) bool { return false }
+func (noTransport) Send(kvpb.StoreID, []raftstore.Message) bool { return false }
 
-func (alone) Snapshot(context.Context, raftstore.SnapshotHeader, io.Reader) error {
+func (noTransport) Snapshot(context.Context, raftstore.SnapshotHeader, io.Reader) error {
 	return fmt.Errorf("there is no other store")
 }
 
@@ -52,7 +52,7 @@ func startServed(t testing.TB, by func(ranges kv.Sender) kv.Sender) *txn.DB {
 	router := kv.NewRouter(kv.RouterConfig{Node: 1, FirstRange: directory.FirstRange, Clock: clock,
 		Remote: func(kvpb.NodeID) (kv.Sender, bool) { return nil, false }})
 	s, err := server.Open(server.Config{
-		Node: 1, Store: 1, Engines: engines, Clock: clock, Transport: alone{}, Logger: logger, Router: router,
+		Node: 1, Store: 1, Engines: engines, Clock: clock, Transport: noTransport{}, Logger: logger, Router: router,
 		Directory: directory, Failed: func(err error) { t.Errorf("the store failed: %v", err) },
 	})
 	if err != nil {

@@ -31,7 +31,7 @@ const (
 	fitReserve  = 4
 	needReserve = 16
 	// guaranteedBytes is the memory that each operator may use even if the budget is exhausted.
-	promisedBytes = 64 << 10
+	guaranteedBytes = 64 << 10
 )
 
 // NewMemory returns a budget of limit bytes, or one without a limit of its own if limit is 0. Allocations are also
@@ -135,7 +135,7 @@ func (a *account) take(n int64) error {
 	memory := a.rt.env.Memory
 	missing := a.used + n - a.held
 	if err := memory.Grow(missing); err != nil {
-		if a.used+n > promisedBytes {
+		if a.used+n > guaranteedBytes {
 			return err
 		}
 		if memory.take(missing, 0) != nil {
@@ -165,7 +165,7 @@ func (a *account) fits(n int64) (bool, error) {
 	switch {
 	case fits:
 		missing += ahead
-	case a.used+n <= promisedBytes && memory.take(missing, 0) == nil:
+	case a.used+n <= guaranteedBytes && memory.take(missing, 0) == nil:
 		fits = true
 	case memory.take(missing, needReserve) != nil:
 		return false, nil
@@ -177,7 +177,7 @@ func (a *account) fits(n int64) (bool, error) {
 
 // tryGrow charges n bytes if the account stays within its share, and reports whether it did. It is for optional data,
 // such as caches.
-func (a *account) wish(n int64) bool {
+func (a *account) tryGrow(n int64) bool {
 	memory := a.rt.env.Memory
 	if a.used+n > a.held {
 		missing := a.used + n - a.held

@@ -34,7 +34,7 @@ func (u *upsert) skipped(ctx context.Context, ix *catalog.Index, row []types.Dat
 		return nil
 	}
 	u.notInserted(row)
-	if err := u.writer.derived.Row(row); err != nil {
+	if err := u.writer.indexExprs.Row(row); err != nil {
 		return err
 	}
 	values := make([]types.Datum, len(ix.Columns))
@@ -109,8 +109,8 @@ func (u *upsert) removeConflicting(ctx context.Context, key []byte) error {
 	return u.writer.delete(ctx, row)
 }
 
-// mysqlAffected returns how many affected rows MySQL counts for replacing old with row: 2, or 0 if nothing changes.
-func (u *upsert) mysqlAffected(old, row []types.Datum) int64 {
+// affectedByUpdate returns how many affected rows MySQL counts for replacing old with row: 2, or 0 if nothing changes.
+func (u *upsert) affectedByUpdate(old, row []types.Datum) int64 {
 	for _, o := range u.update.ordinals {
 		if !identical(u.table.Columns[o].Type, old[o], row[o]) {
 			return 2

@@ -23,31 +23,33 @@ var (
 const randomRows = 2500
 
 // queryGenerator generates random queries over the tables large, medium and small, which have the same columns.
-type drawing struct {
+type queryGenerator struct {
 	*rand.Rand
 	*session
 	t *testing.T
 }
 
-func newDrawing(t *testing.T) *drawing {
+func newQueryGenerator(t *testing.T) *queryGenerator {
 	if testing.Short() {
 		*randomQueries = min(*randomQueries, 4)
 	}
-	d := &drawing{rand.New(rand.NewPCG(*randomSeed, 0)), newSession(), t}
+	d := &queryGenerator{rand.New(rand.NewPCG(*randomSeed, 0)), newSession(), t}
 	d.catalog.rows = randomRows
 	for i, name := range []string{"large", "medium", "small"} {
 		if err := d.createTable(name + "\nid int4 not null\nk int4\npart int8\namount numeric\ntext text\nday date\n" +
 			fmt.Sprintf("index %[1]s_k k\nindex %[1]s_part part,amount\nindex %[1]s_day day", name)); err != nil {
 			t.Fatal(err)
 		}
-		d.rowsOf(fmt.Sprintf(`insert into %s select i, nullif(i * 7919 %% 601, i %% 9), nullif(i %% 8, 7), nullif(i %% 41, 3) * 0.5,
-			repeat(chr(97 + nullif(i %% 27, 26)), 150) || i %% 100, date '2026-01-01' + nullif(i %% 60, 5) from generate_series(1, %d) i`, name, randomRows>>(3*i)))
+		d.rowsOf(fmt.Sprintf(`insert into %s select i, nullif(i * 7919 %% 601, i %% 9),
+			nullif(i %% 8, 7), nullif(i %% 41, 3) * 0.5,
+			repeat(chr(97 + nullif(i %% 27, 26)), 150) || i %% 100, date '2026-01-01' + nullif(i %% 60, 5)
+			from generate_series(1, %d) i`, name, randomRows>>(3*i)))
 	}
 	return d
 }
 
 // rowsOf returns a query's rows, sorted.
-func (d *drawing) rowsOf(query string) []string {
+func (d *queryGenerator) rowsOf(query string) []string {
 	d.t.Helper()
 	out := d.run(d.t, query)
 	if strings.HasPrefix(out, "ERROR") {
@@ -56,10 +58,10 @@ func (d *drawing) rowsOf(query string) []string {
 	return slices.Sorted(strings.Lines(out))
 }
 
-func (d *drawing) one(of ...string) string { return of[d.IntN(len(of))] }
+func (d *queryGenerator) one(of ...string) string { return of[d.IntN(len(of))] }
 
 // condition generates a condition on some of the tables.
-func (d *drawing) condition(depth int, tables ...string) string {
+func (d *queryGenerator) condition(depth int, tables ...string) string {
 	x, compared := d.one(tables...), d.one("=", "<>", "<", "<=", ">", ">=")
 	if depth > 0 {
 		switch left := d.condition(depth-1, tables...); d.IntN(6) {
@@ -88,7 +90,7 @@ func (d *drawing) condition(depth int, tables ...string) string {
 }
 
 // from generates a join, and returns it with the aliases of its tables.
-func (d *drawing) from() (text string, tables []string) {
+func (d *queryGenerator) from() (text string, tables []string) {
 	text, tables = "large a", []string{"a"}
 	for _, name := range []string{"b", "c"}[:d.IntN(3)] {
 		text += fmt.Sprintf(" %s join %s %s on %s.%s = %[3]s.%[6]s", d.one("", "", "", "left", "right", "full"),
@@ -104,7 +106,7 @@ func (d *drawing) from() (text string, tables []string) {
 // must together be all rows (TLP, "Finding Bugs in Database Systems via Query Partitioning", 2020). The condition must
 // also hold for the same number of rows when the planner cannot use it (NoREC, "Detecting Optimization Bugs", 2020).
 func TestRandomPartitions(t *testing.T) {
-	d := newDrawing(t)
+	d := newQueryGenerator(t)
 	for range *randomQueries {
 		from, tables := d.from()
 		all, condition := "select "+strings.Join(tables, ".id, ")+".id from "+from, d.condition(2, tables...)
@@ -125,7 +127,7 @@ func TestRandomPartitions(t *testing.T) {
 // TestRandomSubqueries checks that a decorrelated subquery returns the same rows as row-by-row evaluation, which a
 // volatile call forces.
 func TestRandomSubqueries(t *testing.T) {
-	d := newDrawing(t)
+	d := newQueryGenerator(t)
 	for range 2 * *randomQueries {
 		query := d.one(
 			"select a.id, (select b.id %s order by b.amount desc, b.id limit 1) from small a",
@@ -174,25 +176,25 @@ func TestRandomSubqueries(t *testing.T) {
 }
 
 // inRanges splits each index by its first column, and makes every nth range local.
-func inRanges(nth int) func(context.Context, kvpb.Span) []Part {
-	return func(_ context.Context, span kvpb.Span) (parts []Part) {
+func inRanges(nth int) func(context.Context, kvpb.Span) []RangeSpan {
+	return func(_ context.Context, span kvpb.Span) (parts []RangeSpan) {
 		_, _, rest, _ := keys.DecodeIndex(span.Key)
 		index := span.Key[:len(span.Key)-len(rest)]
 		for _, bound := range []int64{3, 200, 500, 1500} {
 			if at := keys.EncodeVarintAscending(slices.Clone(index), bound); string(span.Key) < string(at) &&
 				string(at) < string(span.EndKey) {
-				parts = append(parts, Part{Span: kvpb.Span{Key: span.Key, EndKey: at}, Here: len(parts)%nth == 0})
+				parts = append(parts, RangeSpan{Span: kvpb.Span{Key: span.Key, EndKey: at}, Local: len(parts)%nth == 0})
 				span.Key = at
 			}
 		}
-		return append(parts, Part{Span: span, Here: nth == 1})
+		return append(parts, RangeSpan{Span: span, Local: nth == 1})
 	}
 }
 
 // TestRandomStrategies runs each query with different plans, batch sizes, memory limits and range layouts, and checks
 // that the rows are the same.
-func TestRandomWays(t *testing.T) {
-	d := newDrawing(t)
+func TestRandomStrategies(t *testing.T) {
+	d := newQueryGenerator(t)
 	const indexes, hashed = plan.IndexScans | plan.IndexOnlyScans | plan.CombinedScans, plan.NestedLoops |
 		plan.MergeJoins
 	ways := []struct {
@@ -215,7 +217,7 @@ func TestRandomWays(t *testing.T) {
 		{name: "several nodes", nthIsHere: 2, disabled: hashed | indexes},
 		{name: "several nodes, little memory", nthIsHere: 3, memory: 384 << 10, disabled: hashed},
 	}
-	d.env.Txn, d.env.Disk = programmed{d.txn}, memoryDisk(t)
+	d.env.Txn, d.env.Disk = remoteTxn{d.txn}, memoryDisk(t)
 	for range *randomQueries {
 		from, tables := d.from()
 		query := fmt.Sprintf(d.one(
@@ -228,10 +230,10 @@ func TestRandomWays(t *testing.T) {
 		), d.one(tables...), from, d.condition(1, tables...))
 		var want []string
 		for i, way := range ways {
-			d.disabled, d.txn.pageRows, d.env.Memory, d.env.Parts = way.disabled, way.batchRows, NewMemory(way.memory,
-				nil), nil
+			d.disabled, d.txn.pageRows, d.env.Memory, d.env.RangeSpans = way.disabled, way.batchRows, NewMemory(
+				way.memory, nil), nil
 			if way.nthIsHere > 0 {
-				d.env.Parts = inRanges(way.nthIsHere)
+				d.env.RangeSpans = inRanges(way.nthIsHere)
 			}
 			if got := d.rowsOf(query + " -- " + way.name); i == 0 {
 				want = got

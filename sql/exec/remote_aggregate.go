@@ -23,42 +23,45 @@ import (
 func readsMany(n *plan.Scan) bool { return n.Cost-n.Startup >= firstPageRows }
 
 // shouldPushDown reports whether the scan is large, takes no locks, and reads a range that another node serves.
-func (s *scan) worthAsking(ctx context.Context) bool {
+func (s *scan) shouldPushDown(ctx context.Context) bool {
 	n := s.node
-	return s.rt.env.Parts != nil && s.locker == nil && n.Lock.Strength == kvpb.LockNone && readsMany(n) &&
+	return s.rt.env.RangeSpans != nil && s.locker == nil && n.Lock.Strength == kvpb.LockNone && readsMany(n) &&
 		slices.ContainsFunc(s.ranges, func(span keySpan) bool {
-			return slices.ContainsFunc(s.parts(ctx, span), func(p Part) bool { return !p.Here })
+			return slices.ContainsFunc(s.rangeSpans(ctx, span), func(p RangeSpan) bool { return !p.Local })
 		})
 }
 
 // rangeSpans splits a span at range boundaries. A point lookup always counts as local.
-func (s *scan) parts(ctx context.Context, span keySpan) []Part {
+func (s *scan) rangeSpans(ctx context.Context, span keySpan) []RangeSpan {
 	if span.end == nil {
-		return []Part{{Span: kvpb.Span{Key: span.start}, Here: true}}
+		return []RangeSpan{{Span: kvpb.Span{Key: span.start}, Local: true}}
 	}
-	return s.rt.env.Parts(ctx, kvpb.Span{Key: span.start, EndKey: span.end})
+	return s.rt.env.RangeSpans(ctx, kvpb.Span{Key: span.start, EndKey: span.end})
 }
 
 // fragment returns the encoded fragment for the leaseholders to run on the scan's rows, or nil if there is none. A scan
 // that has no filter and reads most columns gains nothing from pushdown.
-func (s *scan) program() []byte {
+func (s *scan) fragment() []byte {
 	n := s.node
-	if !s.asksOthers || len(n.Filter)+len(s.sieves) == 0 && 2*len(n.Columns) > len(n.Table.Columns) {
+	if !s.pushDown || len(n.Filter)+len(s.bloomFilters) == 0 && 2*len(n.Columns) > len(n.Table.Columns) {
 		return nil
 	}
-	return newProgram(s, nil).marshal()
+	return newFragment(s, nil).marshal()
 }
 
 // describePushdown lists, for EXPLAIN, the steps that run on the leaseholders. grouped says that they include partial
 // aggregation.
-func (s *scan) elsewhere(grouped bool) string {
+func (s *scan) describePushdown(grouped bool) string {
 	var steps []string
 	if len(s.filter) > 0 {
 		steps = append(steps, "Filter")
 	}
 	if grouped {
-		steps = append(append(steps, slices.Repeat([]string{"Hash Join"}, len(s.above.joins))...), "Partial Aggregate")
-	} else if slices.ContainsFunc(s.sieves, func(s sieve) bool { return len(s.Words) <= maxBroadcastBytes }) {
+		steps = append(append(steps, slices.Repeat([]string{"Hash Join"}, len(s.remoteAggregate.joins))...),
+			"Partial Aggregate")
+	} else if slices.ContainsFunc(s.bloomFilters, func(s bloomFilter) bool {
+		return len(s.Words) <= maxBroadcastBytes
+	}) {
 		steps = append(steps, "Join Keys")
 	}
 	return cmp.Or(strings.Join(steps, ", "), "Columns")
@@ -68,7 +71,7 @@ func (s *scan) elsewhere(grouped bool) string {
 // and which steps can be pushed down to them. The query must not have been opened.
 func (q *Query) Distribution(ctx context.Context, n plan.Node) (lines [][2]string) {
 	m := q.prepared.stats[n]
-	if m == nil || m.rt.env.Parts == nil {
+	if m == nil || m.rt.env.RangeSpans == nil {
 		return nil
 	}
 	var layout *rowenc.Layout
@@ -79,15 +82,18 @@ func (q *Query) Distribution(ctx context.Context, n plan.Node) (lines [][2]strin
 		layout = op.layout
 	case *scan:
 		layout = op.layout
-		if readsMany(op.node) && op.node.Lock.Strength == kvpb.LockNone && newProgram(op, nil) != nil {
-			groups := op.above != nil && op.above.isSmall() && newProgram(op, op.above) != nil
-			lines = append(lines, [2]string{"Planned at Leaseholders", op.elsewhere(groups)})
+		if readsMany(op.node) && op.node.Lock.Strength == kvpb.LockNone && newFragment(op, nil) != nil {
+			groups := op.remoteAggregate != nil && op.remoteAggregate.isSmall() &&
+				newFragment(op, op.remoteAggregate) != nil
+			lines = append(lines, [2]string{"Planned at Leaseholders", op.describePushdown(groups)})
 		}
 	default:
 		return nil
 	}
 	ranges := map[kvpb.NodeID]int{}
-	for _, p := range m.rt.env.Parts(ctx, kvpb.Span{Key: layout.Prefix(), EndKey: keys.PrefixEnd(layout.Prefix())}) {
+	for _, p := range m.rt.env.RangeSpans(ctx, kvpb.Span{
+		Key: layout.Prefix(), EndKey: keys.PrefixEnd(layout.Prefix()),
+	}) {
 		ranges[p.Node]++
 	}
 	var places []string
@@ -102,15 +108,15 @@ func (q *Query) Distribution(ctx context.Context, n plan.Node) (lines [][2]strin
 }
 
 // isSmall reports whether the build sides of the joins are estimated to be small enough to broadcast.
-func (d *delegation) isSmall() bool {
-	return !slices.ContainsFunc(d.stages, func(n plan.Node) bool {
+func (d *remoteAggregate) isSmall() bool {
+	return !slices.ContainsFunc(d.nodes, func(n plan.Node) bool {
 		j, ok := n.(*plan.Join)
 		return ok && j.Right.Estimated().Rows > maxBroadcastRows
 	})
 }
 
 // marshal encodes the fragment for a request. It returns nil for a nil fragment.
-func (p *program) marshal() []byte {
+func (p *fragment) marshal() []byte {
 	if p == nil {
 		return nil
 	}
@@ -129,41 +135,41 @@ func (p *program) marshal() []byte {
 //
 // The scan reads the fallback spans as ordinary rows, after all others. The workers run only while the aggregate is
 // reading its input.
-type delegation struct {
+type remoteAggregate struct {
 	aggregate *aggregate
 	node      *plan.Aggregate
-	stages    []plan.Node // nodes between the scan and the aggregate, bottom up
+	nodes     []plan.Node // nodes between the scan and the aggregate, bottom up
 	joins     []*hashJoin // the hash joins among them, top down
 	scan      *scan
 	below     []*measured      // the scan, followed by the operators of nodes
 	partials  [][]*types.Bound // partial aggregates of each aggregate item
-	block     block
+	reader    resultReader
 	out       *vector.Batch
 
-	begun    bool
-	arrived  chan delegated // nil if no workers are running
-	cancel   context.CancelFunc
-	returned []keySpan
+	begun         bool
+	results       chan remoteResult // nil if no workers are running
+	cancel        context.CancelFunc
+	fallbackSpans []keySpan
 }
 
 // remoteResult is the result of the fragment for a span. If encoded is nil, the gateway must scan the span itself.
-type delegated struct {
-	span  keySpan
-	block []byte
+type remoteResult struct {
+	span    keySpan
+	encoded []byte
 }
 
 // maxRemoteWorkers is the number of ranges that an aggregate queries concurrently.
-const maxAskers = 8
+const maxRemoteWorkers = 8
 
 // remoteAggregate prepares the pushdown of an aggregate. It returns nil if the aggregate cannot or should not be pushed
 // down.
-func (b *builder) delegation(n *plan.Aggregate, a *aggregate) *delegation {
+func (b *builder) remoteAggregate(n *plan.Aggregate, a *aggregate) *remoteAggregate {
 	if a.ordered || len(n.GroupingSets) > 0 {
 		return nil
 	}
-	d, input := &delegation{aggregate: a, node: n}, n.Input
-	for ; isStage(input); input = input.Inputs()[0] {
-		d.stages, d.below = slices.Insert(d.stages, 0, input), slices.Insert(d.below, 0, b.stats[input])
+	d, input := &remoteAggregate{aggregate: a, node: n}, n.Input
+	for ; canPushDown(input); input = input.Inputs()[0] {
+		d.nodes, d.below = slices.Insert(d.nodes, 0, input), slices.Insert(d.below, 0, b.stats[input])
 		switch op := b.stats[input].op.(type) {
 		case *hashJoin:
 			d.joins = append(d.joins, op)
@@ -191,15 +197,15 @@ func (b *builder) delegation(n *plan.Aggregate, a *aggregate) *delegation {
 			ts = append(ts, f.Return)
 		}
 	}
-	d.block.page, d.out = newRowStore(b.rt, ts), &vector.Batch{Columns: newVectors(ts)}
-	d.scan.above = d
+	d.reader.page, d.out = newRowStore(b.rt, ts), &vector.Batch{Columns: newVectors(ts)}
+	d.scan.remoteAggregate = d
 	return d
 }
 
 // begin starts the workers. It does so at most once after each Open.
-func (d *delegation) begin(ctx context.Context) error {
+func (d *remoteAggregate) begin(ctx context.Context) error {
 	s := d.scan
-	if d.begun || !s.asksOthers {
+	if d.begun || !s.pushDown {
 		return nil
 	}
 	d.begun = true
@@ -208,48 +214,48 @@ func (d *delegation) begin(ctx context.Context) error {
 			return err
 		}
 	}
-	program := newProgram(s, d).marshal()
-	if program == nil {
+	encoded := newFragment(s, d).marshal()
+	if encoded == nil {
 		return nil
 	}
-	var here, elsewhere []keySpan
+	var here, remote []keySpan
 	for _, span := range s.ranges {
-		for _, p := range s.parts(ctx, span) {
-			if p.Here {
+		for _, p := range s.rangeSpans(ctx, span) {
+			if p.Local {
 				here = append(here, keySpan{p.Key, p.EndKey})
 			} else {
-				elsewhere = append(elsewhere, keySpan{p.Key, p.EndKey})
+				remote = append(remote, keySpan{p.Key, p.EndKey})
 			}
 		}
 	}
 	s.fetcher.start(here, nil, lastPageRows)
-	s.fetcher.ofExecution() // reset the statistics before the workers share them
+	s.fetcher.stats() // reset the statistics before the workers share them
 	ctx, d.cancel = context.WithCancel(ctx)
-	spans := queueOf(elsewhere)
-	d.arrived = make(chan delegated)
-	var askers sync.WaitGroup
-	for range min(maxAskers, len(elsewhere)) {
-		askers.Go(func() { d.ask(ctx, program, spans) })
+	spans := queueOf(remote)
+	d.results = make(chan remoteResult)
+	var workers sync.WaitGroup
+	for range min(maxRemoteWorkers, len(remote)) {
+		workers.Go(func() { d.runWorker(ctx, encoded, spans) })
 	}
 	go func() {
-		askers.Wait()
-		close(d.arrived)
+		workers.Wait()
+		close(d.results)
 	}()
 	return nil
 }
 
 // runWorker sends the fragment for each span that it takes from the queue. After an error or a response with plain
 // rows, it passes all further spans to the scan, which meets any error itself.
-func (d *delegation) ask(ctx context.Context, program []byte, spans <-chan keySpan) {
+func (d *remoteAggregate) runWorker(ctx context.Context, encoded []byte, spans <-chan keySpan) {
 	rt := d.scan.rt
 	f := fetcher{
-		rt: rt, table: d.scan.node.Table, account: account{rt: rt}, program: program,
-		counts: d.scan.fetcher.ofExecution(),
+		rt: rt, table: d.scan.node.Table, account: account{rt: rt}, fragment: encoded,
+		sharedStats: d.scan.fetcher.stats(),
 	}
 	defer f.close()
-	send := func(a delegated) bool {
+	send := func(a remoteResult) bool {
 		select {
-		case d.arrived <- a:
+		case d.results <- a:
 			return true
 		case <-ctx.Done():
 			return false
@@ -265,7 +271,7 @@ func (d *delegation) ask(ctx context.Context, program []byte, spans <-chan keySp
 				refused = err != nil || len(page) > 0
 			}
 			if refused {
-				if !send(delegated{span: asked}) {
+				if !send(remoteResult{span: asked}) {
 					return
 				}
 				break
@@ -273,7 +279,7 @@ func (d *delegation) ask(ctx context.Context, program []byte, spans <-chan keySp
 			if len(f.spans) > 0 {
 				asked.end = f.spans[0].start
 			}
-			if f.block != nil && !send(delegated{asked, f.block}) {
+			if f.fragmentResult != nil && !send(remoteResult{asked, f.fragmentResult}) {
 				return
 			}
 		}
@@ -281,48 +287,48 @@ func (d *delegation) ask(ctx context.Context, program []byte, spans <-chan keySp
 }
 
 // mergeResults merges the results that have arrived. If wait is set, it continues until all workers have finished.
-func (d *delegation) mergeArrived(ctx context.Context, wait bool) error {
-	for d.arrived != nil {
-		var next delegated
+func (d *remoteAggregate) mergeResults(ctx context.Context, wait bool) error {
+	for d.results != nil {
+		var next remoteResult
 		var more bool
 		if wait {
-			next, more = <-d.arrived
+			next, more = <-d.results
 		} else {
 			select {
-			case next, more = <-d.arrived:
+			case next, more = <-d.results:
 			default:
 				return nil
 			}
 		}
 		if !more {
-			d.arrived = nil
+			d.results = nil
 			d.cancel()
 			return ctx.Err()
 		}
-		if next.block == nil || d.aggregate.sets[0].rest.active {
-			d.returned = append(d.returned, next.span)
+		if next.encoded == nil || d.aggregate.sets[0].spill.active {
+			d.fallbackSpans = append(d.fallbackSpans, next.span)
 			continue
 		}
-		if err := d.merge(next.block); err != nil {
+		if err := d.merge(next.encoded); err != nil {
 			return err
 		}
 	}
 	return nil
 }
 
-func (d *delegation) merge(raw []byte) error {
-	if err := d.block.start(raw); err != nil {
+func (d *remoteAggregate) merge(raw []byte) error {
+	if err := d.reader.start(raw); err != nil {
 		return err
 	}
-	if len(d.block.yielded) != len(d.below) {
-		return damagedBlock()
+	if len(d.reader.rowCounts) != len(d.below) {
+		return damagedResult()
 	}
 	for i, m := range d.below {
-		m.Rows += d.block.yielded[i]
+		m.Rows += d.reader.rowCounts[i]
 	}
 	d.scan.grouped = true
-	for len(d.block.chunks) > 0 {
-		if err := d.block.next(d.out); err != nil {
+	for len(d.reader.chunks) > 0 {
+		if err := d.reader.next(d.out); err != nil {
 			return err
 		}
 		if err := d.aggregate.merge(d.out); err != nil {
@@ -334,28 +340,28 @@ func (d *delegation) merge(raw []byte) error {
 
 // scanFallbackSpans restarts the scan on the spans that were not aggregated remotely. It returns false if there are
 // none.
-func (d *delegation) readReturned() bool {
-	if len(d.returned) == 0 {
+func (d *remoteAggregate) scanFallbackSpans() bool {
+	if len(d.fallbackSpans) == 0 {
 		return false
 	}
-	slices.SortFunc(d.returned, func(a, b keySpan) int { return bytes.Compare(a.start, b.start) })
-	d.scan.fetcher.start(d.returned, nil, lastPageRows)
+	slices.SortFunc(d.fallbackSpans, func(a, b keySpan) int { return bytes.Compare(a.start, b.start) })
+	d.scan.fetcher.start(d.fallbackSpans, nil, lastPageRows)
 	for _, j := range d.joins {
 		j.drained = false
 	}
-	d.returned = nil
+	d.fallbackSpans = nil
 	return true
 }
 
 // stop cancels the workers, waits for them, and discards their results.
-func (d *delegation) stop() {
+func (d *remoteAggregate) stop() {
 	if d == nil {
 		return
 	}
-	if d.arrived != nil {
+	if d.results != nil {
 		d.cancel()
-		for range d.arrived {
+		for range d.results {
 		}
 	}
-	d.begun, d.arrived, d.returned = false, nil, nil
+	d.begun, d.results, d.fallbackSpans = false, nil, nil
 }

@@ -15,26 +15,26 @@ import (
 // fragmentVersion is the version of the encoding of fragments and their results. A node that receives another version
 // returns plain rows, so that mixed-version clusters work. Increment it for every change, even a new field, because an
 // older node would ignore that field.
-const programVersion = 3
+const fragmentVersion = 3
 
 // fragment is the wire form of the part of a plan that leaseholders run on the rows of a Scan. It depends on nothing
 // but those rows: it uses no settings, no user-defined types and only immutable functions. Parameters, outer columns
 // and other expressions that are constant in an execution are replaced by their values.
-type program struct {
+type fragment struct {
 	Version int        `json:"version"`
 	Table   catalog.ID `json:"table"`
 	// Columns are the table columns that are read or belong to a key, reduced to the fields that decoding needs.
-	Columns []catalog.Column   `json:"columns"`
-	Primary catalog.Index      `json:"primary"`
-	Index   catalog.Index      `json:"index"`
-	Reads   []plan.TableColumn `json:"reads"`
-	Filter  []*expression      `json:"filter,omitempty"`
-	Sieves  []sieve            `json:"sieves,omitempty"`
+	Columns      []catalog.Column   `json:"columns"`
+	Primary      catalog.Index      `json:"primary"`
+	Index        catalog.Index      `json:"index"`
+	Reads        []plan.TableColumn `json:"reads"`
+	Filter       []*expression      `json:"filter,omitempty"`
+	BloomFilters []bloomFilter      `json:"sieves,omitempty"`
 	// If Aggregated is set, the scan's rows pass through Operators and then an Aggregate of GroupBy and Partials.
-	Stages     []stage         `json:"stages,omitempty"`
-	Aggregated bool            `json:"aggregated,omitempty"`
-	GroupBy    []plan.ColumnID `json:"groupBy,omitempty"`
-	Partials   []partial       `json:"partials,omitempty"`
+	Operators  []fragmentOperator `json:"stages,omitempty"`
+	Aggregated bool               `json:"aggregated,omitempty"`
+	GroupBy    []plan.ColumnID    `json:"groupBy,omitempty"`
+	Partials   []partial          `json:"partials,omitempty"`
 }
 
 // partial is the wire form of a plan.AggregateItem. Its column ID is -1 minus its position, which cannot collide with
@@ -88,35 +88,35 @@ type overload struct {
 }
 
 // fragmentBuilder serializes a scan, and the operators above it, into a fragment.
-type programmer struct {
+type fragmentBuilder struct {
 	b       builder
 	columns schema
 	// unsupported is set once the builder meets something that another node cannot evaluate with the same result.
-	stays   bool
-	carried int // size of the Bloom filters and broadcast rows; see reserve
+	unsupported  bool
+	payloadBytes int // size of the Bloom filters and broadcast rows; see reserve
 }
 
 // newFragment returns the fragment for a scan and, unless d is nil, for the partial aggregate above it. It returns nil
 // if any part cannot be pushed down. A filter is pushed down completely or not at all, because a condition left at the
 // gateway might have raised an error on a row that the leaseholder dropped.
-func newProgram(s *scan, d *delegation) *program {
-	p := programmer{b: builder{rt: s.rt}}
+func newFragment(s *scan, d *remoteAggregate) *fragment {
+	p := fragmentBuilder{b: builder{rt: s.rt}}
 	out := p.scan(s.node)
 	if d != nil {
 		p.aggregate(out, d)
 	}
-	for _, sieve := range s.sieves {
-		if p.takesAlong(len(sieve.Words)) {
-			out.Sieves = append(out.Sieves, sieve)
+	for _, bloom := range s.bloomFilters {
+		if p.reserve(len(bloom.Words)) {
+			out.BloomFilters = append(out.BloomFilters, bloom)
 		}
 	}
-	if p.stays {
+	if p.unsupported {
 		return nil
 	}
 	return out
 }
 
-func (p *programmer) scan(n *plan.Scan) *program {
+func (p *fragmentBuilder) scan(n *plan.Scan) *fragment {
 	p.columns, _ = tableSchema(n.Table, n.Columns)
 	needed := map[catalog.ColumnID]bool{}
 	for _, c := range n.Columns {
@@ -127,8 +127,8 @@ func (p *programmer) scan(n *plan.Scan) *program {
 			needed[c.Column] = true
 		}
 	}
-	out := &program{
-		Version: programVersion, Table: n.Table.ID, Primary: layoutOf(&n.Table.Primary, needed),
+	out := &fragment{
+		Version: fragmentVersion, Table: n.Table.ID, Primary: layoutOf(&n.Table.Primary, needed),
 		Index: layoutOf(n.Index, needed), Reads: n.Columns,
 	}
 	for i := range n.Table.Columns {
@@ -143,9 +143,9 @@ func (p *programmer) scan(n *plan.Scan) *program {
 }
 
 // aggregate adds the operators below the aggregate, and the partial aggregates.
-func (p *programmer) aggregate(out *program, d *delegation) {
-	for i, n := range d.stages {
-		out.Stages = append(out.Stages, p.stage(n, d.below[i+1].op))
+func (p *fragmentBuilder) aggregate(out *fragment, d *remoteAggregate) {
+	for i, n := range d.nodes {
+		out.Operators = append(out.Operators, p.operator(n, d.below[i+1].op))
 	}
 	out.Aggregated, out.GroupBy = true, d.node.GroupBy
 	for i, item := range d.node.Aggregates {
@@ -164,30 +164,30 @@ func layoutOf(ix *catalog.Index, needed map[catalog.ColumnID]bool) catalog.Index
 	}
 }
 
-func (p *programmer) storedType(t *types.T) catalog.StoredType {
+func (p *fragmentBuilder) storedType(t *types.T) catalog.StoredType {
 	for at := t; at != nil; at = at.Elem {
-		p.stays = p.stays || catalog.ID(at.OID) >= catalog.FirstUserID || at.Family == types.TupleFamily ||
+		p.unsupported = p.unsupported || catalog.ID(at.OID) >= catalog.FirstUserID || at.Family == types.TupleFamily ||
 			at.IsPseudo()
 	}
-	p.stays = p.stays || t.Collation != nil
+	p.unsupported = p.unsupported || t.Collation != nil
 	return catalog.StoredType{OID: t.OID, Typmod: t.Typmod}
 }
 
-func (p *programmer) function(f *types.Bound) *overload {
+func (p *fragmentBuilder) function(f *types.Bound) *overload {
 	o := &overload{OID: f.OID, Operator: f.IsOperator()}
 	if f.Volatility != 'i' || f.Order != nil || f.VariadicArray || catalog.ID(f.OID) >= catalog.FirstUserID {
-		p.stays = true
+		p.unsupported = true
 		return o
 	}
 	for _, t := range f.Args {
 		o.Arguments = append(o.Arguments, p.storedType(t))
 	}
 	again, err := types.Rebind(f.OID, o.Operator, f.Args)
-	p.stays = p.stays || err != nil || again.Return.OID != f.Return.OID
+	p.unsupported = p.unsupported || err != nil || again.Return.OID != f.Return.OID
 	return o
 }
 
-func (p *programmer) expressions(list []plan.Scalar) []*expression {
+func (p *fragmentBuilder) expressions(list []plan.Scalar) []*expression {
 	out := make([]*expression, len(list))
 	for i, e := range list {
 		out[i] = p.expression(e)
@@ -196,34 +196,34 @@ func (p *programmer) expressions(list []plan.Scalar) []*expression {
 }
 
 // value evaluates e, which is constant in this execution, and returns the result as a constant.
-func (p *programmer) value(e plan.Scalar) *expression {
+func (p *fragmentBuilder) value(e plan.Scalar) *expression {
 	t := p.storedType(e.Type())
 	x := &expression{Is: constantForm, Type: &t}
 	compiled, err := p.b.scalar(e, nil)
-	if p.stays || err != nil {
-		p.stays = true
+	if p.unsupported || err != nil {
+		p.unsupported = true
 		return x
 	}
 	d, err := evalOne(compiled)
-	if p.stays = err != nil; !p.stays && !d.Null {
+	if p.unsupported = err != nil; !p.unsupported && !d.Null {
 		x.Value = rowenc.AppendValue(nil, e.Type(), d)
 	}
 	x.Null = d.Null
 	return x
 }
 
-func (p *programmer) expression(e plan.Scalar) *expression {
-	if p.stays {
+func (p *fragmentBuilder) expression(e plan.Scalar) *expression {
+	if p.unsupported {
 		return nil
 	}
-	if fixed(e) {
+	if isExecutionConstant(e) {
 		return p.value(e)
 	}
 	// The leaseholder has the default settings, on which the immutable output of floats and bytea depends.
 	if settings := p.b.rt.env.Types; settings.ExtraFloatDigits < 0 || settings.ByteaEscape {
 		switch e.(type) {
 		case *plan.Cast, *plan.Call:
-			if p.stays = e.Type().Category == 'S' || e.Type().Family == types.ArrayFamily; p.stays {
+			if p.unsupported = e.Type().Category == 'S' || e.Type().Family == types.ArrayFamily; p.unsupported {
 				return nil
 			}
 		}
@@ -240,7 +240,7 @@ func (p *programmer) expression(e plan.Scalar) *expression {
 		x.Is, x.Function, x.Arguments = callForm, p.function(e.Function), p.expressions(e.Arguments)
 	case *plan.Cast:
 		// The wire form omits whether a cast is explicit, which matters when it coerces a value to a type modifier.
-		p.stays = e.Cast.Volatility != 'i' || e.Cast.To.Typmod >= 0 && !e.Cast.Relabel
+		p.unsupported = e.Cast.Volatility != 'i' || e.Cast.To.Typmod >= 0 && !e.Cast.Relabel
 		t := p.storedType(e.Cast.To)
 		x.Is, x.Type, x.Arguments = castForm, &t, []*expression{p.expression(e.Input)}
 	case *plan.And:
@@ -280,19 +280,19 @@ func (p *programmer) expression(e plan.Scalar) *expression {
 			p.expression(e.Left), p.expression(e.Array),
 		}
 	default:
-		p.stays = true
+		p.unsupported = true
 	}
 	return x
 }
 
 // plan converts a fragment back into a plan. It also returns the nodes of the scan and of the operators.
-func (p *program) plan() (*plan.Plan, []plan.Node, error) {
+func (p *fragment) plan() (*plan.Plan, []plan.Node, error) {
 	table := &catalog.Table{Primary: p.Primary}
 	table.ID = p.Table
 	for _, c := range p.Columns {
 		t, err := typeOfStored(&c.StoredType)
 		if err != nil || c.ID < 1 || c.ID > maxColumnID {
-			return nil, nil, errors.Join(err, errMissingPart)
+			return nil, nil, errors.Join(err, errMalformedFragment)
 		}
 		for c.ID > catalog.ColumnID(len(table.Columns)) {
 			table.Columns = append(table.Columns, catalog.Column{
@@ -304,7 +304,7 @@ func (p *program) plan() (*plan.Plan, []plan.Node, error) {
 	}
 	for _, id := range p.columnIDs() {
 		if id < 1 || int(id) > len(table.Columns) || table.Columns[id-1].Type == nil {
-			return nil, nil, errMissingPart
+			return nil, nil, errMalformedFragment
 		}
 	}
 	filter, err := scalarsOf(p.Filter)
@@ -313,14 +313,14 @@ func (p *program) plan() (*plan.Plan, []plan.Node, error) {
 	}
 	scan := &plan.Scan{Table: table, Index: &p.Index, Columns: p.Reads, Filter: filter}
 	out, below := &plan.Plan{Root: scan, ReadOnly: true}, []plan.Node{scan}
-	for _, s := range p.Sieves {
+	for _, s := range p.BloomFilters {
 		if s.Column < 0 || s.Column >= len(p.Reads) || kindOf(table.Column(p.Reads[s.Column].Column).Type) != intKind ||
 			len(s.Words) < 8 {
-			return nil, nil, errMissingPart
+			return nil, nil, errMalformedFragment
 		}
 	}
-	for i := range p.Stages {
-		if out.Root, err = p.Stages[i].node(out.Root); err != nil {
+	for i := range p.Operators {
+		if out.Root, err = p.Operators[i].node(out.Root); err != nil {
 			return nil, nil, err
 		}
 		below = append(below, out.Root)
@@ -339,10 +339,10 @@ func (p *program) plan() (*plan.Plan, []plan.Node, error) {
 // maxColumnID bounds the memory that a malformed fragment can make a node allocate.
 const maxColumnID = 1 << 16
 
-var errMissingPart = errors.New("malformed plan fragment")
+var errMalformedFragment = errors.New("malformed plan fragment")
 
 // columnIDs returns the table columns that the fragment refers to.
-func (p *program) columnIDs() []catalog.ColumnID {
+func (p *fragment) columnIDs() []catalog.ColumnID {
 	ids := slices.Concat(p.Primary.Stored, p.Index.Stored)
 	for _, c := range slices.Concat(p.Primary.Columns, p.Index.Columns) {
 		ids = append(ids, c.Column)
@@ -354,7 +354,7 @@ func (p *program) columnIDs() []catalog.ColumnID {
 }
 
 // aggregate returns the fragment's partial Aggregate over input.
-func (p *program) aggregate(input plan.Node) (plan.Node, error) {
+func (p *fragment) aggregate(input plan.Node) (plan.Node, error) {
 	out := &plan.Aggregate{Input: input, GroupBy: p.GroupBy}
 	for i, item := range p.Partials {
 		f, err := item.Function.bound()
@@ -369,12 +369,12 @@ func (p *program) aggregate(input plan.Node) (plan.Node, error) {
 }
 
 // readFragment decodes a fragment. It fails if the version is not fragmentVersion.
-func readProgram(raw []byte) (*program, error) {
-	var p program
+func readFragment(raw []byte) (*fragment, error) {
+	var p fragment
 	if err := json.Unmarshal(raw, &p); err != nil {
 		return nil, err
 	}
-	if p.Version != programVersion {
+	if p.Version != fragmentVersion {
 		return nil, fmt.Errorf("unsupported plan fragment version %d", p.Version)
 	}
 	return &p, nil
@@ -402,7 +402,7 @@ func scalarsOf(list []*expression) ([]plan.Scalar, error) {
 
 func (o *overload) bound() (*types.Bound, error) {
 	if o == nil {
-		return nil, errMissingPart
+		return nil, errMalformedFragment
 	}
 	arguments := make([]*types.T, len(o.Arguments))
 	for i := range o.Arguments {
@@ -423,7 +423,7 @@ var leastArguments = map[form]int{
 // scalar is the inverse of fragmentBuilder.expression.
 func (x *expression) scalar() (plan.Scalar, error) {
 	if x == nil || len(x.Arguments) < leastArguments[x.Is] {
-		return nil, errMissingPart
+		return nil, errMalformedFragment
 	}
 	arguments, err := scalarsOf(x.Arguments)
 	if err != nil {

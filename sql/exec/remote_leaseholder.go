@@ -35,21 +35,21 @@ type Leaseholder struct {
 func NewLeaseholder(ranges Sender) *Leaseholder { return &Leaseholder{ranges: ranges} }
 
 // fragmentMemory is the memory budget of one fragment, in addition to the scanned rows.
-const programMemory = 4 * pageBytes
+const fragmentMemory = 4 * pageBytes
 
 // Send implements kv.Sender.
 func (l *Leaseholder) Send(ctx context.Context, b *kvpb.BatchRequest) (*kvpb.BatchResponse, error) {
-	programs := false
+	hasFragments := false
 	for i := range b.Requests {
 		if q := &b.Requests[i]; len(q.Fragment) > 0 {
-			programs = true
+			hasFragments = true
 			if q.Buffer, _ = l.buffers.Get().(*kvpb.Buffer); q.Buffer == nil {
 				q.Buffer = &kvpb.Buffer{}
 			}
 		}
 	}
 	response, err := l.ranges.Send(ctx, b)
-	if err != nil || !programs {
+	if err != nil || !hasFragments {
 		return response, err
 	}
 	for i := range b.Requests {
@@ -63,7 +63,7 @@ func (l *Leaseholder) Send(ctx context.Context, b *kvpb.BatchRequest) (*kvpb.Bat
 
 // replaceRows replaces the rows of a response with the fragment's result, if the fragment succeeds and its result is
 // smaller. It reports whether it did.
-func replaceRows(ctx context.Context, program []byte, a *kvpb.Response) bool {
+func replaceRows(ctx context.Context, encoded []byte, a *kvpb.Response) bool {
 	if len(a.Rows) == 0 {
 		return false
 	}
@@ -71,7 +71,7 @@ func replaceRows(ctx context.Context, program []byte, a *kvpb.Response) bool {
 	for k := range a.Rows {
 		bytes += int64(len(a.Rows[k].Key) + len(a.Rows[k].Value))
 	}
-	block, err := runProgram(ctx, program, a.Rows)
+	block, err := runFragment(ctx, encoded, a.Rows)
 	if err != nil || int64(len(block)) >= bytes {
 		return false
 	}
@@ -97,8 +97,8 @@ func (f *foundRows) Send(context.Context, *txn.Batch) ([]kvpb.Response, error) {
 
 // runFragment runs a fragment over rows and returns the encoded result: the number of row counts, the row counts of the
 // scan and of each operator, and the output rows as chunks.
-func runProgram(ctx context.Context, raw []byte, found foundRows) ([]byte, error) {
-	p, err := readProgram(raw)
+func runFragment(ctx context.Context, raw []byte, found foundRows) ([]byte, error) {
+	p, err := readFragment(raw)
 	if err != nil {
 		return nil, err
 	}
@@ -106,7 +106,7 @@ func runProgram(ctx context.Context, raw []byte, found foundRows) ([]byte, error
 	if err != nil {
 		return nil, err
 	}
-	memory := NewMemory(programMemory, nil)
+	memory := NewMemory(fragmentMemory, nil)
 	env := &Env{Txn: &found, Types: &types.Context{Ctx: ctx, Budget: memory}, Memory: memory, Statistics: true}
 	q, err := Build(ctx, env, plan)
 	if err != nil {
@@ -116,7 +116,7 @@ func runProgram(ctx context.Context, raw []byte, found foundRows) ([]byte, error
 	if err := q.Open(ctx); err != nil {
 		return nil, err
 	}
-	q.prepared.stats[below[0]].op.(*scan).sieves = p.Sieves
+	q.prepared.stats[below[0]].op.(*scan).bloomFilters = p.BloomFilters
 	rows := newRowStore(q.prepared.rt, q.prepared.types)
 	defer rows.reset()
 	chunks := []byte{}
@@ -143,46 +143,46 @@ func runProgram(ctx context.Context, raw []byte, found foundRows) ([]byte, error
 }
 
 // resultReader decodes the result of a fragment.
-type block struct {
-	yielded []int64 // rows produced by the fragment's scan and by each operator
-	chunks  []byte
-	page    *rowStore
-	file    tempFile
+type resultReader struct {
+	rowCounts []int64 // rows produced by the fragment's scan and by each operator
+	chunks    []byte
+	page      *rowStore
+	file      tempFile
 }
 
 // start begins to read an encoded result.
-func (b *block) start(raw []byte) error {
+func (b *resultReader) start(raw []byte) error {
 	counts, n := binary.Uvarint(raw)
-	for b.yielded = b.yielded[:0]; n > 0 && counts > 0; counts-- {
+	for b.rowCounts = b.rowCounts[:0]; n > 0 && counts > 0; counts-- {
 		raw = raw[n:]
 		var rows uint64
 		rows, n = binary.Uvarint(raw)
-		b.yielded = append(b.yielded, int64(rows))
+		b.rowCounts = append(b.rowCounts, int64(rows))
 	}
 	if n <= 0 {
-		return damagedBlock()
+		return damagedResult()
 	}
 	b.chunks = raw[n:]
 	return nil
 }
 
 // next fills a batch with the rows of the next chunk. b.chunks must not be empty.
-func (b *block) next(out *vector.Batch) error {
+func (b *resultReader) next(out *vector.Batch) error {
 	if len(b.chunks) < chunkHeader {
-		return damagedBlock()
+		return damagedResult()
 	}
 	length, n := binary.LittleEndian.Uint32(b.chunks), binary.LittleEndian.Uint32(b.chunks[4:])
 	if length < chunkHeader || int(length) > len(b.chunks) || n > vector.Size {
-		return damagedBlock()
+		return damagedResult()
 	}
 	if b.file.readChunk(b.chunks[chunkHeader:length], b.page, int(n), binary.LittleEndian.Uint32(b.chunks[8:])) != nil {
-		return damagedBlock()
+		return damagedResult()
 	}
 	b.chunks = b.chunks[length:]
 	b.page.emit(out, 0)
 	return nil
 }
 
-func damagedBlock() error {
+func damagedResult() error {
 	return pgerror.New(pgerror.DataCorrupted, "the result of a plan fragment from another node is corrupted")
 }

@@ -11,7 +11,7 @@ import (
 
 // fragmentOperator is the wire form of a plan node between a fragment's scan and its aggregate. It is a hash join if
 // Join is set, otherwise a Filter if it has Conditions, and otherwise a Project.
-type stage struct {
+type fragmentOperator struct {
 	Keep       []plan.ColumnID  `json:"keep,omitempty"`
 	Computed   []computedColumn `json:"computed,omitempty"`
 	Conditions []*expression    `json:"conditions,omitempty"`
@@ -52,7 +52,7 @@ const (
 )
 
 // canPushDown reports whether a node can process each part of its first input independently.
-func isStage(n plan.Node) bool {
+func canPushDown(n plan.Node) bool {
 	switch n := n.(type) {
 	case *plan.Project, *plan.Filter:
 		return true
@@ -64,7 +64,7 @@ func isStage(n plan.Node) bool {
 }
 
 // operator serializes a plan node. For a join, it takes the right side's rows from op.
-func (p *programmer) stage(n plan.Node, op Operator) (s stage) {
+func (p *fragmentBuilder) operator(n plan.Node, op Operator) (s fragmentOperator) {
 	switch n := n.(type) {
 	case *plan.Filter:
 		s.Keep, s.Conditions = n.Output(), p.expressions(n.Conditions)
@@ -84,20 +84,21 @@ func (p *programmer) stage(n plan.Node, op Operator) (s stage) {
 		}
 		p.columns = append(p.columns, j.rightSchema...)
 		s.Conditions = p.expressions(n.On)
-		if p.stays = p.stays || j.store.length > maxBroadcastRows || j.store.account.used > pageBytes; !p.stays {
+		if p.unsupported = p.unsupported || j.store.length > maxBroadcastRows ||
+			j.store.account.used > pageBytes; !p.unsupported {
 			s.Join.Chunks = appendChunks(nil, j.store)
-			p.stays = !p.takesAlong(len(s.Join.Chunks))
+			p.unsupported = !p.reserve(len(s.Join.Chunks))
 		}
 	}
 	return s
 }
 
 // reserve adds bytes to the fragment's payload if they fit within maxBroadcastBytes, and reports whether they did.
-func (p *programmer) takesAlong(bytes int) bool {
-	if p.carried+bytes > maxBroadcastBytes {
+func (p *fragmentBuilder) reserve(bytes int) bool {
+	if p.payloadBytes+bytes > maxBroadcastBytes {
 		return false
 	}
-	p.carried += bytes
+	p.payloadBytes += bytes
 	return true
 }
 
@@ -115,13 +116,13 @@ func appendChunks(b []byte, s *rowStore) []byte {
 }
 
 // node is the inverse of fragmentBuilder.operator.
-func (s *stage) node(input plan.Node) (plan.Node, error) {
+func (s *fragmentOperator) node(input plan.Node) (plan.Node, error) {
 	conditions, err := scalarsOf(s.Conditions)
 	switch j := s.Join; {
 	case err != nil:
 		return nil, err
 	case j != nil && (len(j.Columns) != len(j.Types) || len(j.EqualLeft) != len(j.EqualRight)):
-		return nil, errMissingPart
+		return nil, errMalformedFragment
 	case j != nil:
 		return &plan.Join{
 			Kind: j.Kind, Method: plan.Hash, Left: input, Right: j, EqualLeft: j.EqualLeft, EqualRight: j.EqualRight,
@@ -144,7 +145,7 @@ func (s *stage) node(input plan.Node) (plan.Node, error) {
 // broadcastRows yields the right side of a broadcastJoin.
 type broadcastRows struct {
 	chunks []byte
-	block  block
+	reader resultReader
 	out    vector.Batch
 }
 
@@ -158,24 +159,24 @@ func (b *builder) broadcastJoin(n *broadcastJoin) (Operator, schema, error) {
 		s = append(s, column{id, t})
 	}
 	return &broadcastRows{
-		chunks: n.Chunks, block: block{page: newRowStore(b.rt, s.types())},
+		chunks: n.Chunks, reader: resultReader{page: newRowStore(b.rt, s.types())},
 		out: vector.Batch{Columns: newVectors(s.types())},
 	}, s, nil
 }
 
 func (r *broadcastRows) Open(context.Context) error {
-	r.block.chunks = r.chunks
+	r.reader.chunks = r.chunks
 	return nil
 }
 
 func (r *broadcastRows) Next(context.Context) (*vector.Batch, error) {
-	if len(r.block.chunks) == 0 {
+	if len(r.reader.chunks) == 0 {
 		return nil, nil
 	}
-	return &r.out, r.block.next(&r.out)
+	return &r.out, r.reader.next(&r.out)
 }
 
 func (r *broadcastRows) Close() error {
-	r.block.page.reset()
+	r.reader.page.reset()
 	return nil
 }

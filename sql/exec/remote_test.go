@@ -17,7 +17,7 @@ import (
 // counted counts the fragments that a Leaseholder receives and the results that it returns.
 type counted struct {
 	*Leaseholder
-	asked, blocks *atomic.Int64
+	asked, results *atomic.Int64
 }
 
 func (c counted) Send(ctx context.Context, b *kvpb.BatchRequest) (*kvpb.BatchResponse, error) {
@@ -26,7 +26,7 @@ func (c counted) Send(ctx context.Context, b *kvpb.BatchRequest) (*kvpb.BatchRes
 		if len(b.Requests[i].Fragment) > 0 {
 			c.asked.Add(1)
 			if err == nil && response.Responses[i].FragmentResult != nil {
-				c.blocks.Add(1)
+				c.results.Add(1)
 			}
 		}
 	}
@@ -34,27 +34,27 @@ func (c counted) Send(ctx context.Context, b *kvpb.BatchRequest) (*kvpb.BatchRes
 }
 
 // mostlyRemote splits an index by its first column. Values from 2 up to 4 are local, and all others are remote.
-func inTurns(_ context.Context, span kvpb.Span) (parts []Part) {
+func mostlyRemote(_ context.Context, span kvpb.Span) (parts []RangeSpan) {
 	_, _, rest, _ := keys.DecodeIndex(span.Key)
 	index := span.Key[:len(span.Key)-len(rest)]
 	for _, bound := range []int64{2, 4} {
 		at := keys.EncodeVarintAscending(slices.Clone(index), bound)
 		if bytes.Compare(span.Key, at) < 0 && bytes.Compare(at, span.EndKey) < 0 {
-			parts = append(parts, Part{Span: kvpb.Span{Key: span.Key, EndKey: at}, Here: bound == 4})
+			parts = append(parts, RangeSpan{Span: kvpb.Span{Key: span.Key, EndKey: at}, Local: bound == 4})
 			span.Key = at
 		}
 	}
-	return append(parts, Part{Span: span})
+	return append(parts, RangeSpan{Span: span})
 }
 
 // remoteTxn is a transaction that runs fragments as a remote leaseholder would.
-type programmed struct{ *fakeTxn }
+type remoteTxn struct{ *fakeTxn }
 
-func (p programmed) Send(ctx context.Context, b *txn.Batch) ([]kvpb.Response, error) {
+func (p remoteTxn) Send(ctx context.Context, b *txn.Batch) ([]kvpb.Response, error) {
 	responses, err := p.fakeTxn.Send(ctx, b)
 	for i := range responses {
-		if program := b.Requests[i].Fragment; len(program) > 0 {
-			replaceRows(ctx, program, &responses[i])
+		if encoded := b.Requests[i].Fragment; len(encoded) > 0 {
+			replaceRows(ctx, encoded, &responses[i])
 		}
 	}
 	return responses, err
@@ -62,16 +62,16 @@ func (p programmed) Send(ctx context.Context, b *txn.Batch) ([]kvpb.Response, er
 
 // TestSpillWithPushdown checks that the gateway falls back to reading rows if the groups from other nodes do not fit in
 // memory.
-func TestSpillElsewhere(t *testing.T) {
+func TestSpillWithPushdown(t *testing.T) {
 	s := newSpilling(t)
 	enough := s.env.Memory
 	for _, query := range spillingQueries {
 		query = strings.TrimPrefix(query, "-")
 		query, ordered := strings.CutPrefix(query, "*")
-		s.env.Memory, s.env.Disk, s.env.Txn, s.env.Parts = enough, nil, s.txn, nil
+		s.env.Memory, s.env.Disk, s.env.Txn, s.env.RangeSpans = enough, nil, s.txn, nil
 		want := s.run(t, query)
-		s.env.Memory, s.env.Disk, s.env.Txn, s.env.Parts = NewMemory(384<<10,
-			nil), memoryDisk(t), programmed{s.txn}, inTurns
+		s.env.Memory, s.env.Disk, s.env.Txn, s.env.RangeSpans = NewMemory(384<<10,
+			nil), memoryDisk(t), remoteTxn{s.txn}, mostlyRemote
 		if got := s.run(t, query); !sameRows(want, got, ordered) {
 			t.Errorf("%s\ngot  %s\nwant %s", query, beginning(got), beginning(want))
 		}
@@ -82,10 +82,10 @@ func TestSpillElsewhere(t *testing.T) {
 }
 
 // TestScriptsWithPushdown runs the scripts as if another node served most rows.
-func TestScriptsElsewhere(t *testing.T) {
+func TestScriptsWithPushdown(t *testing.T) {
 	var asked, blocks atomic.Int64
 	runOnStore(t, func(s *session) *txn.DB {
-		s.env.Parts = inTurns
+		s.env.RangeSpans = mostlyRemote
 		return startServed(t, func(ranges kv.Sender) kv.Sender {
 			return counted{NewLeaseholder(ranges), &asked, &blocks}
 		})

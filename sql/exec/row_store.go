@@ -121,7 +121,7 @@ func (c *storedColumn) numeric(i int) *apd.Decimal {
 }
 
 // ownLast copies the last value if it is a string, so that it does not keep a shared buffer alive.
-func (c *storedColumn) ownLast(texts *vector.Texts) {
+func (c *storedColumn) ownLast(texts *vector.StringArena) {
 	if c.kind == stringKind {
 		last := &c.strings[len(c.strings)-1]
 		*last = texts.Copy(*last)
@@ -241,7 +241,7 @@ func (c *storedColumn) reset() {
 
 // keep compacts the column to the given rows, which must be in ascending order. It returns the bytes that their values
 // use outside their slots.
-func (c *storedColumn) keep(rows []int32, texts *vector.Texts) (bytes int64) {
+func (c *storedColumn) keep(rows []int32, texts *vector.StringArena) (bytes int64) {
 	nulls := c.nulls
 	c.nulls = nil
 	old := *c
@@ -293,12 +293,12 @@ const keptRows = 4096
 // rowStore stores rows in memory by column. Rows are numbered from 0. Added rows are charged to the budget by the next
 // call of fits or charge, normally once per batch.
 type rowStore struct {
-	columns []storedColumn
-	length  int
-	slot    int64 // fixed size of a row, in bytes
-	fresh   int64 // bytes added since the last charge
-	texts   vector.Texts
-	account account
+	columns   []storedColumn
+	length    int
+	slot      int64 // fixed size of a row, in bytes
+	uncharged int64 // bytes added since the last charge
+	texts     vector.StringArena
+	account   account
 }
 
 func newRowStore(rt *runtime, ts []*types.T) *rowStore {
@@ -319,9 +319,9 @@ func newRowStore(rt *runtime, ts []*types.T) *rowStore {
 // appendRow adds the row at position i of some vectors. It copies strings, because callers keep only few of a batch's
 // rows.
 func (s *rowStore) appendRow(columns []*vector.Vector, i int) {
-	s.fresh += s.slot
+	s.uncharged += s.slot
 	for c := range s.columns {
-		s.fresh += s.columns[c].append(columns[c], i, s.length)
+		s.uncharged += s.columns[c].append(columns[c], i, s.length)
 		s.columns[c].ownLast(&s.texts)
 	}
 	s.length++
@@ -329,9 +329,9 @@ func (s *rowStore) appendRow(columns []*vector.Vector, i int) {
 
 // appendDatums adds a row of datums.
 func (s *rowStore) appendDatums(row []types.Datum) {
-	s.fresh += s.slot
+	s.uncharged += s.slot
 	for c := range s.columns {
-		s.fresh += s.columns[c].appendDatum(row[c], s.length)
+		s.uncharged += s.columns[c].appendDatum(row[c], s.length)
 	}
 	s.length++
 }
@@ -353,20 +353,20 @@ func (s *rowStore) appendVectors(columns []*vector.Vector, r rows) {
 		}
 	}
 	s.length += r.n
-	s.fresh += bytes
+	s.uncharged += bytes
 }
 
 // charge charges the added rows to the budget. It fails with 53200 if they do not fit.
 func (s *rowStore) charge() error {
-	n := s.fresh
-	s.fresh = 0
+	n := s.uncharged
+	s.uncharged = 0
 	return s.account.grow(n)
 }
 
 // fits charges the added rows to the budget. It returns false if the caller should spill rows and release their memory.
 func (s *rowStore) fits() (bool, error) {
-	n := s.fresh
-	s.fresh = 0
+	n := s.uncharged
+	s.uncharged = 0
 	return s.account.fits(n)
 }
 
@@ -424,7 +424,7 @@ func (s *rowStore) keep(rows []int32) error {
 	for c := range s.columns {
 		bytes += s.columns[c].keep(rows, &s.texts)
 	}
-	s.length, s.fresh = len(rows), 0
+	s.length, s.uncharged = len(rows), 0
 	return s.account.resize(bytes)
 }
 
@@ -439,6 +439,6 @@ func (s *rowStore) reset() {
 			s.columns[c].reset()
 		}
 	}
-	s.length, s.fresh = 0, 0
+	s.length, s.uncharged = 0, 0
 	s.account.release()
 }

@@ -16,37 +16,37 @@ import (
 
 // scan reads spans of an index, filters the entries and decodes the requested columns.
 type scan struct {
-	rt       *runtime
-	node     *plan.Scan
-	layout   *rowenc.Layout
-	decoder  *rowenc.Decoder
-	spans    []indexSpan
-	filter   []scalar
-	filterOn [][]int // the columns that each condition of filter uses
-	entries  *rowenc.Page
-	decoded  []bool // which columns of the current entries have been decoded
-	fetcher  fetcher
-	locker   *rowLocker // set for a locking scan of a secondary index
-	page     []kvpb.KeyValue
-	left     int64  // rows that may still be returned, or -1 for no limit
-	limit    *limit // the LIMIT directly above, if any; it is opened before the scan
-	types    []*types.T
-	scratch  []types.Datum
-	ranges   []keySpan
-	block    block
+	rt         *runtime
+	node       *plan.Scan
+	layout     *rowenc.Layout
+	decoder    *rowenc.Decoder
+	spans      []indexSpan
+	filter     []scalar
+	filterOn   [][]int // the columns that each condition of filter uses
+	entries    *rowenc.Page
+	decoded    []bool // which columns of the current entries have been decoded
+	fetcher    fetcher
+	locker     *rowLocker // set for a locking scan of a secondary index
+	page       []kvpb.KeyValue
+	left       int64  // rows that may still be returned, or -1 for no limit
+	limit      *limit // the LIMIT directly above, if any; it is opened before the scan
+	types      []*types.T
+	scratch    []types.Datum
+	ranges     []keySpan
+	remoteRows resultReader
 	// pushDown is set if the scan is large and other nodes serve some of its ranges.
-	asksOthers bool
-	anyOrder   bool    // see allowAnyOrder
-	sieves     []sieve // added by hash joins above, between Open and the first Next
-	begun      bool    // Next was called since Open
-	failure    error   // the filter's error for the row after those returned
+	pushDown     bool
+	anyOrder     bool          // see allowAnyOrder
+	bloomFilters []bloomFilter // added by hash joins above, between Open and the first Next
+	begun        bool          // Next was called since Open
+	failure      error         // the filter's error for the row after those returned
 	// For EXPLAIN, remoteAggregate is the aggregate that may be pushed down with this scan, grouped says whether it
 	// was, and readers is the number of parallel readers.
-	above   *delegation
-	grouped bool
-	readers int
-	batch   *scanned // the batch that Next returns without read-ahead
-	ahead   scanAhead
+	remoteAggregate *remoteAggregate
+	grouped         bool
+	readers         int
+	batch           *scanned // the batch that Next returns without read-ahead
+	ahead           scanAhead
 	// projection is the Project directly above, if there is one. Read-ahead goroutines evaluate its items too.
 	projection *plan.Project
 }
@@ -98,7 +98,7 @@ func (b *builder) scan(n *plan.Scan) (Operator, schema, error) {
 	}
 	op.entries, op.decoded = op.decoder.NewPage(), make([]bool, len(s))
 	op.batch = newScanned(op.types)
-	op.block.page = newRowStore(b.rt, op.types)
+	op.remoteRows.page = newRowStore(b.rt, op.types)
 	op.fetcher = fetcher{rt: b.rt, table: n.Table, reverse: n.Reverse, lock: n.Lock, account: account{rt: b.rt}}
 	if n.Lock.Strength != kvpb.LockNone {
 		op.fetcher.pace = b.lockingPace()
@@ -131,7 +131,7 @@ func prepareVectors(vectors []*vector.Vector, n int) {
 
 func (s *scan) Open(ctx context.Context) error {
 	s.endAhead()
-	s.page, s.block.chunks, s.failure = nil, nil, nil
+	s.page, s.remoteRows.chunks, s.failure = nil, nil, nil
 	s.left = -1
 	if s.node.Limit > 0 {
 		s.left = s.node.Limit
@@ -162,8 +162,8 @@ func (s *scan) Open(ctx context.Context) error {
 		// may come from parameters, which the planner did not know
 		first = min(l.skip, lastPageRows) + min(l.left, lastPageRows)
 	}
-	s.asksOthers = s.worthAsking(ctx)
-	s.sieves, s.begun = nil, false
+	s.pushDown = s.shouldPushDown(ctx)
+	s.bloomFilters, s.begun = nil, false
 	s.fetcher.start(s.ranges, nil, first)
 	return nil
 }
@@ -220,13 +220,13 @@ func (s *scan) decodeSelected(out *scanned, r rows) (rows, error) {
 			return r, err
 		}
 	}
-	for k := range s.sieves {
-		sieve, before := &s.sieves[k], r.n
-		if err := column(sieve.Column); err != nil {
+	for k := range s.bloomFilters {
+		bloom, before := &s.bloomFilters[k], r.n
+		if err := column(bloom.Column); err != nil {
 			return r, err
 		}
-		if r, out.selected = sieve.sift(out.columns[sieve.Column], r, out.selected); s.rt.env.Statistics {
-			s.fetcher.ofExecution().sieved.Add(int64(before - r.n))
+		if r, out.selected = bloom.apply(out.columns[bloom.Column], r, out.selected); s.rt.env.Statistics {
+			s.fetcher.stats().bloomDropped.Add(int64(before - r.n))
 		}
 	}
 	for i := range out.columns {
@@ -239,8 +239,8 @@ func (s *scan) decodeSelected(out *scanned, r rows) (rows, error) {
 
 func (s *scan) Next(ctx context.Context) (*vector.Batch, error) {
 	if !s.begun {
-		s.begun, s.fetcher.program = true, s.program()
-		if err := s.share(ctx); err != nil {
+		s.begun, s.fetcher.fragment = true, s.fragment()
+		if err := s.parallelize(ctx); err != nil {
 			return nil, err
 		}
 	}
@@ -257,15 +257,15 @@ func (s *scan) read(ctx context.Context, out *scanned) (more bool, err error) {
 		if s.failure != nil {
 			return false, s.failure
 		}
-		if len(s.block.chunks) > 0 {
-			return true, s.readBlock(ctx, out)
+		if len(s.remoteRows.chunks) > 0 {
+			return true, s.readFragmentResult(ctx, out)
 		}
 		if len(s.page) == 0 {
 			if s.page, err = s.fetcher.next(ctx); err != nil {
 				return false, err
 			}
-			if s.fetcher.block != nil {
-				if err := s.block.start(s.fetcher.block); err != nil {
+			if s.fetcher.fragmentResult != nil {
+				if err := s.remoteRows.start(s.fetcher.fragmentResult); err != nil {
 					return false, err
 				}
 				continue
@@ -308,10 +308,10 @@ func (s *scan) read(ctx context.Context, out *scanned) (more bool, err error) {
 }
 
 // readFragmentResult fills out with the next rows that a leaseholder has already filtered.
-func (s *scan) readBlock(ctx context.Context, out *scanned) error {
+func (s *scan) readFragmentResult(ctx context.Context, out *scanned) error {
 	s.fetcher.readAhead(ctx)
 	out.Batch = vector.Batch{Columns: out.columns}
-	if err := s.block.next(&out.Batch); err != nil {
+	if err := s.remoteRows.next(&out.Batch); err != nil {
 		return err
 	}
 	if s.left > 0 {
@@ -323,15 +323,15 @@ func (s *scan) readBlock(ctx context.Context, out *scanned) error {
 
 func (s *scan) reads() *plan.ReadStats {
 	r := s.fetcher.reads()
-	if s.fetcher.done.blocks.Load() > 0 {
-		r.Remote = s.elsewhere(s.grouped)
+	if s.fetcher.ownStats.fragmentResults.Load() > 0 {
+		r.Remote = s.describePushdown(s.grouped)
 	}
 	return r
 }
 
 func (s *scan) details() (lines []string) {
-	if sieved := s.fetcher.ofExecution().sieved.Load(); sieved > 0 {
-		lines = append(lines, fmt.Sprint("Rows Removed by Join Keys: ", sieved))
+	if dropped := s.fetcher.stats().bloomDropped.Load(); dropped > 0 {
+		lines = append(lines, fmt.Sprint("Rows Removed by Join Keys: ", dropped))
 	}
 	if s.readers > 1 {
 		lines = append(lines, fmt.Sprint("Parallel Readers: ", s.readers))
@@ -341,9 +341,9 @@ func (s *scan) details() (lines []string) {
 
 func (s *scan) Close() error {
 	s.endAhead()
-	s.page, s.block.chunks = nil, nil
-	s.sieves = nil
-	s.block.page.reset()
+	s.page, s.remoteRows.chunks = nil, nil
+	s.bloomFilters = nil
+	s.remoteRows.page.reset()
 	s.entries.Release()
 	s.fetcher.close()
 	return nil

@@ -18,14 +18,14 @@ const (
 	firstPageRows = 256
 	lastPageRows  = 8192
 	pageBytes     = 4 << 20
-	minPageBytes  = promisedBytes / 2 // a page may exceed its target by one row
+	minPageBytes  = guaranteedBytes / 2 // a page may exceed its target by one row
 	maxGets       = 1024
 	maxScans      = 256
 	maxDoublings  = 3
 	maxKeptPage   = 256
 	// manyLookups is the number of lookups above which conflict detection treats them as one scan. See
 	// txn.Batch.Coarse.
-	manyLookUps = 4096
+	manyLookups = 4096
 )
 
 // fetcher reads key spans in order, one page at a time. Its account is charged for the last page.
@@ -59,27 +59,27 @@ type fetcher struct {
 	// buffers alternate as the memory of pages: one is consumed while the other is filled.
 	buffers [2]kvpb.Buffer
 	turn    int
-	asked   int    // number of spans requested since close
-	call    uint64 // value of runtime.calls when the page was read
-	ahead   *ahead // in-flight request for the next page
+	asked   int       // number of spans requested since close
+	call    uint64    // value of runtime.calls when the page was read
+	ahead   *prefetch // in-flight request for the next page
 	// fragment, if set, is pushed down to the leaseholders (see Leaseholder). A node that runs it responds with
 	// fragmentResult instead of a page.
-	program []byte
-	block   []byte
-	done    work
-	counts  *work // if set, used instead of ownStats
+	fragment       []byte
+	fragmentResult []byte
+	ownStats       fetchStats
+	sharedStats    *fetchStats // if set, used instead of ownStats
 }
 
 // fetchStats counts a fetcher's reads in one execution, for EXPLAIN ANALYZE.
-type work struct {
-	execution            uint64
-	pairs, bytes, blocks atomic.Int64
-	sieved               atomic.Int64 // rows that Bloom filters dropped on this node
+type fetchStats struct {
+	execution                     uint64
+	pairs, bytes, fragmentResults atomic.Int64
+	bloomDropped                  atomic.Int64 // rows that Bloom filters dropped on this node
 	kvpb.Meter
 }
 
 // prefetch is a request that was sent before its response was needed. responses and err are valid once done is closed.
-type ahead struct {
+type prefetch struct {
 	done      chan struct{}
 	cancel    context.CancelFunc
 	responses []kvpb.Response
@@ -102,8 +102,8 @@ func (f *fetcher) next(ctx context.Context) ([]kvpb.KeyValue, error) {
 	if f.borrowed {
 		f.page, f.borrowed = nil, false
 	}
-	f.page, f.origin, f.block = f.page[:0], f.origin[:0], nil
-	for len(f.spans) > 0 && len(f.page) == 0 && f.block == nil {
+	f.page, f.origin, f.fragmentResult = f.page[:0], f.origin[:0], nil
+	for len(f.spans) > 0 && len(f.page) == 0 && f.fragmentResult == nil {
 		if err := ctx.Err(); err != nil {
 			return nil, err
 		}
@@ -150,7 +150,7 @@ func (f *fetcher) readAhead(ctx context.Context) {
 		return
 	}
 	f.prepare()
-	a := &ahead{done: make(chan struct{})}
+	a := &prefetch{done: make(chan struct{})}
 	ctx, a.cancel = context.WithCancel(f.measured(ctx))
 	f.ahead = a
 	go func() {
@@ -173,19 +173,19 @@ func (f *fetcher) measured(ctx context.Context) context.Context {
 	if !f.rt.env.Statistics {
 		return ctx
 	}
-	return kvpb.WithMeter(ctx, &f.ofExecution().Meter)
+	return kvpb.WithMeter(ctx, &f.stats().Meter)
 }
 
 // stats returns the statistics of the current execution. It resets those of an earlier one.
-func (f *fetcher) ofExecution() *work {
-	w := &f.done
-	if f.counts != nil {
-		w = f.counts
+func (f *fetcher) stats() *fetchStats {
+	w := &f.ownStats
+	if f.sharedStats != nil {
+		w = f.sharedStats
 	}
 	if w.execution != f.rt.execution {
 		w.execution = f.rt.execution
 		for _, count := range []*atomic.Int64{
-			&w.pairs, &w.bytes, &w.blocks, &w.sieved, &w.NetworkBytes, &w.LockWaitNanos,
+			&w.pairs, &w.bytes, &w.fragmentResults, &w.bloomDropped, &w.NetworkBytes, &w.LockWaitNanos,
 		} {
 			count.Store(0)
 		}
@@ -194,7 +194,7 @@ func (f *fetcher) ofExecution() *work {
 }
 
 func (f *fetcher) reads() *plan.ReadStats {
-	w := f.ofExecution()
+	w := f.stats()
 	return &plan.ReadStats{
 		Pairs: w.pairs.Load(), Bytes: w.bytes.Load(), NetworkBytes: w.NetworkBytes.Load(),
 		LockWait: time.Duration(w.LockWaitNanos.Load()),
@@ -209,7 +209,7 @@ func (f *fetcher) prepare() {
 	switch {
 	case points:
 		limit = maxGets << f.doublings
-	case f.program != nil:
+	case f.fragment != nil:
 		limit = 1 // fragment results and pages must not be mixed
 	}
 	strength := f.lock.Strength
@@ -225,7 +225,7 @@ func (f *fetcher) prepare() {
 	}
 	for i := 0; i < len(f.spans) && i < limit && (f.spans[i].end == nil) == points; i++ {
 		s := f.spans[i]
-		r := kvpb.Request{Kind: kvpb.Scan, Lock: strength, Key: s.start, EndKey: s.end, Fragment: f.program}
+		r := kvpb.Request{Kind: kvpb.Scan, Lock: strength, Key: s.start, EndKey: s.end, Fragment: f.fragment}
 		switch {
 		case points:
 			r.Kind, r.Fragment = kvpb.Get, nil
@@ -236,7 +236,7 @@ func (f *fetcher) prepare() {
 	}
 	f.batch.Wait, f.batch.LockTimeout = f.lock.Wait, f.rt.env.LockTimeout
 	f.asked += len(f.batch.Requests)
-	f.batch.Latest, f.batch.Coarse = f.latest, f.asked > manyLookUps && !f.rt.writes
+	f.batch.Latest, f.batch.Coarse = f.latest, f.asked > manyLookups && !f.rt.writes
 	f.batch.MaxKeys, f.batch.TargetBytes, f.batch.GetBytes = 0, 0, 0
 	if !points || len(f.batch.Requests) > 1 {
 		f.batch.TargetBytes = max(f.rt.env.Memory.available(4*pageBytes)/4, minPageBytes)
@@ -246,7 +246,7 @@ func (f *fetcher) prepare() {
 	} else {
 		// Full-sized fragment requests have no row limit, because their results are small and every request has to
 		// carry the fragment.
-		if f.program == nil || f.most < lastPageRows {
+		if f.fragment == nil || f.most < lastPageRows {
 			f.batch.MaxKeys = min(f.most, int64(wanted))
 		}
 		f.most = min(4*f.most, lastPageRows)
@@ -294,7 +294,7 @@ func (f *fetcher) take(responses []kvpb.Response) error {
 			}
 			continue
 		}
-		f.block = r.FragmentResult
+		f.fragmentResult = r.FragmentResult
 		if sent == 1 && len(r.Rows) > maxKeptPage {
 			f.page, f.borrowed = r.Rows, true
 		} else {
@@ -339,7 +339,7 @@ func (f *fetcher) bytesOf(responses []kvpb.Response) int64 {
 
 // count adds the responses to the first remaining spans to the statistics.
 func (f *fetcher) count(responses []kvpb.Response) {
-	to := f.ofExecution()
+	to := f.stats()
 	to.bytes.Add(f.bytesOf(responses))
 	for i := range responses {
 		r := &responses[i]
@@ -348,7 +348,7 @@ func (f *fetcher) count(responses []kvpb.Response) {
 			to.pairs.Add(1)
 		}
 		if r.FragmentResult != nil {
-			to.blocks.Add(1)
+			to.fragmentResults.Add(1)
 			to.pairs.Add(r.NumKeys)
 			to.bytes.Add(r.Int - int64(len(r.FragmentResult)))
 		}

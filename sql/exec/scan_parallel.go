@@ -15,47 +15,47 @@ import (
 
 // allowAnyOrder tells the scans and lookups that feed a node that all of the node's rows will be read, and that their
 // order does not matter.
-func (b *builder) inAnyOrder(n plan.Node) {
+func (b *builder) allowAnyOrder(n plan.Node) {
 	switch n := n.(type) {
 	case *plan.Scan:
-		b.stats[n].op.(*scan).anyOrder = !b.volatile && n.Cost-n.Startup >= minSievedRows
+		b.stats[n].op.(*scan).anyOrder = !b.volatile && n.Cost-n.Startup >= minBloomFilterRows
 	case *plan.LookupJoin:
 		b.stats[n].op.(*lookupJoin).anyOrder = !b.volatile && n.Lock.Strength == kvpb.LockNone
-		b.inAnyOrder(n.Input)
+		b.allowAnyOrder(n.Input)
 	case *plan.IndexJoin:
 		b.stats[n].op.(*indexJoin).anyOrder = !b.volatile && n.Lock.Strength == kvpb.LockNone
-		b.inAnyOrder(n.Input)
+		b.allowAnyOrder(n.Input)
 	case *plan.Project, *plan.Filter:
-		b.inAnyOrder(n.Inputs()[0])
+		b.allowAnyOrder(n.Inputs()[0])
 	case *plan.Join:
 		if n.Method != plan.Merge {
-			b.inAnyOrder(n.Left)
+			b.allowAnyOrder(n.Left)
 		}
 	}
 }
 
 // isOrderSensitive reports whether the order of the rows may affect an aggregate's result.
-func mindsOrder(n plan.AggregateItem) bool { return partialsOf(n.Function) == nil }
+func isOrderSensitive(n plan.AggregateItem) bool { return partialsOf(n.Function) == nil }
 
 // readerBytes is the memory that must be available for each parallel reader.
 const readerBytes = 8 * pageBytes
 
 // parallelize distributes the scan's spans among parallel readers, if that is worthwhile.
-func (s *scan) share(ctx context.Context) error {
-	if !s.anyOrder || s.rt.env.Parts == nil || len(s.fetcher.spans) > maxScans || !s.canReadAhead() {
+func (s *scan) parallelize(ctx context.Context) error {
+	if !s.anyOrder || s.rt.env.RangeSpans == nil || len(s.fetcher.spans) > maxScans || !s.canReadAhead() {
 		return nil
 	}
 	var parts []keySpan
 	for _, span := range s.fetcher.spans {
-		for _, p := range s.parts(ctx, span) {
+		for _, p := range s.rangeSpans(ctx, span) {
 			parts = append(parts, keySpan{p.Key, p.EndKey})
 		}
 	}
-	if !s.asksOthers {
-		parts = s.cut(parts)
+	if !s.pushDown {
+		parts = s.subdivide(parts)
 	}
-	readers := min(len(parts), int(s.rt.env.Memory.available(maxAskers*readerBytes)/readerBytes))
-	if !s.asksOthers {
+	readers := min(len(parts), int(s.rt.env.Memory.available(maxRemoteWorkers*readerBytes)/readerBytes))
+	if !s.pushDown {
 		readers = min(readers, goruntime.GOMAXPROCS(0))
 	}
 	if readers < 2 || len(parts) == len(s.ranges) {
@@ -69,8 +69,8 @@ func (s *scan) share(ctx context.Context) error {
 			return err
 		}
 		helper := op.(*scan)
-		helper.left, helper.sieves = -1, slices.Clip(s.sieves)
-		helper.fetcher.program, helper.fetcher.counts = s.fetcher.program, s.fetcher.ofExecution()
+		helper.left, helper.bloomFilters = -1, slices.Clip(s.bloomFilters)
+		helper.fetcher.fragment, helper.fetcher.sharedStats = s.fetcher.fragment, s.fetcher.stats()
 		if helper.canReadAhead() {
 			s.ahead.helpers = append(s.ahead.helpers, helper)
 		}
@@ -83,19 +83,19 @@ func (s *scan) share(ctx context.Context) error {
 // A scan of at least minSubdivideRows rows subdivides its ranges if it has fewer than spansPerReader for each
 // processor. Otherwise some readers would finish long before the others.
 const (
-	minCutRows   = 100 * vector.Size
-	partsAReader = 4
+	minSubdivideRows = 100 * vector.Size
+	spansPerReader   = 4
 )
 
 // subdivide splits local spans at the keys that Env.SplitKeys suggests.
-func (s *scan) cut(parts []keySpan) (smaller []keySpan) {
-	if s.rt.env.Cuts == nil || s.node.Cost-s.node.Startup < minCutRows ||
-		len(parts) >= partsAReader*goruntime.GOMAXPROCS(0) {
+func (s *scan) subdivide(parts []keySpan) (smaller []keySpan) {
+	if s.rt.env.SplitKeys == nil || s.node.Cost-s.node.Startup < minSubdivideRows ||
+		len(parts) >= spansPerReader*goruntime.GOMAXPROCS(0) {
 		return parts
 	}
 	for _, p := range parts {
 		if p.end != nil {
-			for _, at := range s.rt.env.Cuts(p.start, p.end) {
+			for _, at := range s.rt.env.SplitKeys(p.start, p.end) {
 				smaller, p.start = append(smaller, keySpan{p.start, at}), at
 			}
 		}

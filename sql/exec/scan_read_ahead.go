@@ -93,7 +93,7 @@ func (s *scan) take(r scanResult) (*scanned, error) {
 // canReadAhead reports whether the scan may run concurrently with the rest of its query.
 func (s *scan) canReadAhead() bool {
 	return s.left < 0 && s.locker == nil && s.fetcher.lock.Strength == 0 && !s.rt.writes && !s.rt.rowByRow &&
-		!slices.ContainsFunc(s.filter, func(condition scalar) bool { return !readyApart(condition) })
+		!slices.ContainsFunc(s.filter, func(condition scalar) bool { return !prepareConcurrent(condition) })
 }
 
 // beginAhead starts the goroutines if read-ahead is possible and worthwhile, and reports whether it did.
@@ -113,7 +113,7 @@ func (s *scan) beginAhead(ctx context.Context) bool {
 		for range batches {
 			batch := newScanned(s.types)
 			if len(readers) > 1 {
-				batch.items = s.itemsApart()
+				batch.items = s.compileProjection()
 			}
 			a.free <- batch
 		}
@@ -170,7 +170,7 @@ func (a *scanAhead) readInto(ctx context.Context, reader *scan, batch *scanned) 
 
 // compileProjection compiles a private copy of the projection's items. It returns nil if they cannot be evaluated
 // concurrently.
-func (s *scan) itemsApart() (items []scalar) {
+func (s *scan) compileProjection() (items []scalar) {
 	if s.projection == nil {
 		return nil
 	}
@@ -180,7 +180,7 @@ func (s *scan) itemsApart() (items []scalar) {
 			return nil
 		}
 		compiled, err := (&builder{rt: s.rt, bounded: true}).scalar(item.Value, columns)
-		if err != nil || !readyApart(compiled) {
+		if err != nil || !prepareConcurrent(compiled) {
 			return nil
 		}
 		items = append(items, compiled)
@@ -213,7 +213,7 @@ func (s *scan) endAhead() {
 // prepareConcurrent reports whether an expression can be evaluated concurrently with the rest of its query, which
 // requires that it shares only values that are constant in the execution. It computes these values now. If one fails,
 // it returns false and no error, because the value may never be needed.
-func readyApart(s scalar) bool {
+func prepareConcurrent(s scalar) bool {
 	var parts []scalar
 	switch s := s.(type) {
 	case *variable, *constant, *fixedVector:
@@ -226,7 +226,7 @@ func readyApart(s scalar) bool {
 		}
 		settings := *s.rt.env.Types
 		settings.SetSession(nil)
-		s.apart, s.apartIn, parts = &settings, s.rt.execution, s.arguments
+		s.contextCopy, s.copyExecution, parts = &settings, s.rt.execution, s.arguments
 	case *meteredScalar:
 		parts = []scalar{s.scalar}
 	case *coalesce:
@@ -257,5 +257,5 @@ func readyApart(s scalar) bool {
 	default:
 		return false
 	}
-	return !slices.ContainsFunc(parts, func(part scalar) bool { return !readyApart(part) })
+	return !slices.ContainsFunc(parts, func(part scalar) bool { return !prepareConcurrent(part) })
 }

@@ -28,13 +28,13 @@ func TestScansReadAhead(t *testing.T) {
 		"select count(*) from wide where id > 0 or id = 1 / 0",
 		"select f.id, (select count(*) from wide w where w.k > f.k and w.id > 4000) from few f where f.id < 6",
 	} {
-		s.txn.pageRows, s.env.Parts = 0, nil
+		s.txn.pageRows, s.env.RangeSpans = 0, nil
 		want := s.run(t, query)
 		s.txn.pageRows = 100
 		if got := s.run(t, query); got != want {
 			t.Errorf("%s\ngot  %s\nwant %s", query, beginning(got), beginning(want))
 		}
-		s.env.Parts = inRanges(1)
+		s.env.RangeSpans = inRanges(1)
 		if got := s.run(t, query); got != want {
 			t.Errorf("%s\nin several ranges %s\nwant %s", query, beginning(got), beginning(want))
 		}

@@ -19,7 +19,7 @@ type sorter struct {
 	// For an incremental sort, presorted lists the prefix columns, and groupKey has their values in the current group.
 	// batch and at give the next input row.
 	presorted []int
-	stretch   *rowStore
+	groupKey  *rowStore
 	batch     *vector.Batch
 	at        int
 	keyed     []*vector.Vector
@@ -32,7 +32,7 @@ func (b *builder) sort(n *plan.Sort) (Operator, schema, error) {
 		return nil, nil, err
 	}
 	if n.Presorted == 0 {
-		b.inAnyOrder(n.Input)
+		b.allowAnyOrder(n.Input)
 	}
 	keys, err := sortKeys(n.Keys, s)
 	if err != nil {
@@ -40,12 +40,12 @@ func (b *builder) sort(n *plan.Sort) (Operator, schema, error) {
 	}
 	out := &sorter{rowSorter: newRowSorter(b.rt, s.types(), keys[n.Presorted:], n.Limit), input: op}
 	if n.Presorted > 0 {
-		var stretch schema
+		var prefix schema
 		for _, k := range keys[:n.Presorted] {
 			out.presorted = append(out.presorted, k.position)
-			stretch = append(stretch, s[k.position])
+			prefix = append(prefix, s[k.position])
 		}
-		out.stretch = newRowStore(b.rt, stretch.types())
+		out.groupKey = newRowStore(b.rt, prefix.types())
 	}
 	return out, s, nil
 }
@@ -107,8 +107,8 @@ func (s *sorter) fill(ctx context.Context) error {
 			s.batch, s.at = b, 0
 		}
 		var err error
-		if s.stretch != nil {
-			ended, err = s.addStretch()
+		if s.groupKey != nil {
+			ended, err = s.addGroup()
 		} else {
 			err = s.add(s.batch.Columns, rowsOf(s.batch))
 			s.batch = nil
@@ -117,22 +117,22 @@ func (s *sorter) fill(ctx context.Context) error {
 			return err
 		}
 	}
-	if s.stretch != nil {
-		s.stretch.reset()
+	if s.groupKey != nil {
+		s.groupKey.reset()
 	}
 	return s.finish(ctx)
 }
 
 // addGroup adds the batch's rows that belong to the current group, and reports whether the group has ended.
-func (s *sorter) addStretch() (ended bool, err error) {
+func (s *sorter) addGroup() (ended bool, err error) {
 	s.keyed = pick(s.keyed, s.batch, s.presorted)
 	s.picked = s.picked[:0]
 	for ; s.at < s.batch.Length; s.at++ {
 		i := s.batch.Row(s.at)
-		if s.stretch.length == 0 {
-			s.stretch.appendRow(s.keyed, i)
+		if s.groupKey.length == 0 {
+			s.groupKey.appendRow(s.keyed, i)
 		}
-		if ended = !equalRow(s.keyed, i, s.stretch, 0); ended {
+		if ended = !equalRow(s.keyed, i, s.groupKey, 0); ended {
 			break
 		}
 		s.picked = append(s.picked, int32(i))

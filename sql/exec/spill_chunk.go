@@ -251,7 +251,7 @@ func (c *storedColumn) smallDecimals(rows []int32) (coefficients, scales []int64
 }
 
 // withLength returns a slice of length n, reusing s if it has the capacity.
-func room[T any](s []T, n int) []T {
+func withLength[T any](s []T, n int) []T {
 	if cap(s) < n {
 		return make([]T, n)
 	}
@@ -259,7 +259,7 @@ func room[T any](s []T, n int) []T {
 }
 
 // readColumn decodes n rows that appendColumn wrote, and returns the remaining bytes.
-func (f *tempFile) readColumn(b []byte, c *storedColumn, n int, texts *vector.Texts) ([]byte, error) {
+func (f *tempFile) readColumn(b []byte, c *storedColumn, n int, texts *vector.StringArena) ([]byte, error) {
 	if len(b) == 0 {
 		return nil, damagedChunk()
 	}
@@ -273,16 +273,16 @@ func (f *tempFile) readColumn(b []byte, c *storedColumn, n int, texts *vector.Te
 	}
 	switch c.kind {
 	case intKind:
-		c.ints = room(c.ints, n)
+		c.ints = withLength(c.ints, n)
 		return readInts(b, c.ints), nil
 	case floatKind:
-		c.floats = room(c.floats, n)
+		c.floats = withLength(c.floats, n)
 		for i := range c.floats {
 			c.floats[i] = math.Float64frombits(binary.LittleEndian.Uint64(b[8*i:]))
 		}
 		return b[8*n:], nil
 	case stringKind:
-		c.strings = room(c.strings, n)
+		c.strings = withLength(c.strings, n)
 		var lengths [vector.Size]int
 		for i := range n {
 			length, read := binary.Uvarint(b)
@@ -293,7 +293,7 @@ func (f *tempFile) readColumn(b []byte, c *storedColumn, n int, texts *vector.Te
 		}
 		return b, nil
 	case decimalKind:
-		c.decimals = room(c.decimals, n)
+		c.decimals = withLength(c.decimals, n)
 		clear(c.refs)
 		small := b[0] != 0
 		if b = b[1:]; small {
@@ -309,7 +309,7 @@ func (f *tempFile) readColumn(b []byte, c *storedColumn, n int, texts *vector.Te
 			return b, nil
 		}
 	default:
-		c.refs = room(c.refs, n)
+		c.refs = withLength(c.refs, n)
 		clear(c.refs)
 	}
 	for i := range n {

@@ -129,14 +129,14 @@ func (s *rowSorter) finish(ctx context.Context) error {
 			s.merge = m
 			return nil
 		}
-		if s.runs, err = s.pass(ctx, m); err != nil {
+		if s.runs, err = s.mergePass(ctx, m); err != nil {
 			return err
 		}
 	}
 }
 
 // mergePass reduces the number of runs by merging adjacent ones, as many at a time as first merges.
-func (s *rowSorter) pass(ctx context.Context, first *merger) ([]*run, error) {
+func (s *rowSorter) mergePass(ctx context.Context, first *merger) ([]*run, error) {
 	var merged []*run
 	width, left := len(first.readers), s.runs
 	for m := first; ; {

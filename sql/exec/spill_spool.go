@@ -53,12 +53,12 @@ func (s *spool) reset() {
 // add appends rows.
 func (s *spool) add(columns []*vector.Vector, r rows) error {
 	s.rows.appendVectors(columns, r)
-	return s.settle()
+	return s.chargeOrSpill()
 }
 
 // chargeOrSpill charges the rows that were appended to s.rows, and spills them if they do not fit.
-func (s *spool) settle() error {
-	s.bytes += s.rows.fresh
+func (s *spool) chargeOrSpill() error {
+	s.bytes += s.rows.uncharged
 	fits, err := s.rows.fits()
 	if err != nil || fits {
 		return err
@@ -134,7 +134,7 @@ func NewRowList(env *Env, ts []*types.T) *RowList {
 // Append adds a row.
 func (l *RowList) Append(row []types.Datum) error {
 	l.spool.rows.appendDatums(row)
-	return l.spool.settle()
+	return l.spool.chargeOrSpill()
 }
 
 // Row returns row n, counting from 0.

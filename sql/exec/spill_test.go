@@ -230,7 +230,7 @@ func TestDiskLimits(t *testing.T) {
 }
 
 // TestPartitionsReleaseMemory checks that no memory leaks on either side if the final flush of the partitions fails.
-func TestPartitionsGiveBack(t *testing.T) {
+func TestPartitionsReleaseMemory(t *testing.T) {
 	memory := NewMemory(1<<20, nil)
 	rt := &runtime{env: &Env{Disk: memoryDisk(t), DiskLimit: 1, Memory: memory}}
 	defer rt.closeTemporary()
@@ -259,7 +259,7 @@ func TestSpoolKeepsTwoRows(t *testing.T) {
 	const n = 2000
 	for row := range n {
 		s.rows.appendDatums([]types.Datum{i(int64(row)), text(strings.Repeat("x", 1000))})
-		if err := s.settle(); err != nil {
+		if err := s.chargeOrSpill(); err != nil {
 			t.Fatal(err)
 		}
 	}

@@ -186,7 +186,7 @@ func (w *window) compute(ctx context.Context) error {
 			return err
 		}
 	}
-	return w.results.settle()
+	return w.results.chargeOrSpill()
 }
 
 // nextPartition adds the next partition to the working set. It returns the partition's number of rows, or 0 at the end.
@@ -240,7 +240,7 @@ func (w *window) computePartition(ctx context.Context, first, n int) error {
 		views[k] = &windowView{partitionRows: p, item: item, frameRow: -1}
 	}
 	row := make([]types.Datum, len(w.items))
-	unsettled := int64(0)
+	uncharged := int64(0)
 	for i := range n {
 		for k, v := range views {
 			var err error
@@ -255,15 +255,15 @@ func (w *window) computePartition(ctx context.Context, first, n int) error {
 			if err != nil {
 				return err
 			}
-			unsettled += row[k].Size()
+			uncharged += row[k].Size()
 		}
 		w.results.rows.appendDatums(row)
-		if i&(vector.Size-1) == vector.Size-1 || unsettled > vector.MaxBytes {
-			unsettled = 0
+		if i&(vector.Size-1) == vector.Size-1 || uncharged > vector.MaxBytes {
+			uncharged = 0
 			if err := ctx.Err(); err != nil {
 				return err
 			}
-			if err := w.results.settle(); err != nil {
+			if err := w.results.chargeOrSpill(); err != nil {
 				return err
 			}
 		}
@@ -301,7 +301,7 @@ func (p *partitionRows) findPeers() error {
 		if to.rows.length&(vector.Size-1) != 0 {
 			return nil
 		}
-		return to.settle()
+		return to.chargeOrSpill()
 	}
 	order := p.window.sorter.keys[len(p.window.partition):]
 	for i := range p.length {
@@ -362,7 +362,7 @@ func (p *partitionRows) Peers(row int) (start, end int) {
 func (p *partitionRows) PeerGroup(row int) int { return p.number(p.window.groups, row) }
 
 // nonNullRows returns the rows in which a sort column is not NULL, which are contiguous.
-func (p *partitionRows) valued(column int) interval {
+func (p *partitionRows) nonNullRows(column int) interval {
 	if p.notNull == nil {
 		low, high := 0, p.length
 		for low < high && p.value(column, low).Null {

@@ -150,7 +150,7 @@ func (f *frame) edge(p *partitionRows, row int, b *frameBound, first bool) (int,
 }
 
 // applyOffset moves position at by the bound's offset. The result is -1 before the first position, and at most n.
-func away(at, n int, b *frameBound) int {
+func applyOffset(at, n int, b *frameBound) int {
 	if b.kind == plan.Preceding {
 		if b.value.I > int64(at) {
 			return -1
@@ -164,7 +164,7 @@ func away(at, n int, b *frameBound) int {
 }
 
 func (f *frame) rowsEdge(row, n int, b *frameBound, first bool) int {
-	at := away(row, n, b)
+	at := applyOffset(row, n, b)
 	if first {
 		return max(at, 0)
 	}
@@ -174,7 +174,7 @@ func (f *frame) rowsEdge(row, n int, b *frameBound, first bool) int {
 func (f *frame) groupsEdge(p *partitionRows, row int, b *frameBound, first bool) int {
 	starts := p.window.starts
 	groups := starts.length() - 1
-	g := away(p.PeerGroup(row), groups, b)
+	g := applyOffset(p.PeerGroup(row), groups, b)
 	if first {
 		return p.number(starts, max(g, 0))
 	}
@@ -203,8 +203,8 @@ func (f *frame) rangeEdge(p *partitionRows, row int, b *frameBound, first bool) 
 	if err != nil && !outOfRange {
 		return 0, err
 	}
-	valued := p.valued(key.position)
-	low, high := valued.start, valued.end
+	nonNull := p.nonNullRows(key.position)
+	low, high := nonNull.start, nonNull.end
 	// position compares a value with the limit, in ascending order.
 	position := func(v types.Datum) int { return types.Compare(f.sumType, v, limit) }
 	beyond := 1

@@ -13,7 +13,7 @@ import (
 
 // IndexEvaluator evaluates a table's index expressions and partial index predicates (catalog.Column.Computed), one row
 // at a time. It is not safe for concurrent use.
-type Derivation struct {
+type IndexEvaluator struct {
 	columns   []catalog.ColumnID // the computed columns
 	used      []catalog.ColumnID
 	evaluator *Evaluator
@@ -28,11 +28,13 @@ type Derivation struct {
 
 // NewIndexEvaluator compiles the result of bind.IndexExpressions. It returns nil if there is nothing to compute. Row
 // and StoredRow accept a nil receiver.
-func NewDerivation(ctx context.Context, env *Env, t *catalog.Table, computed []plan.ColumnValue) (*Derivation, error) {
+func NewIndexEvaluator(
+	ctx context.Context, env *Env, t *catalog.Table, computed []plan.ColumnValue,
+) (*IndexEvaluator, error) {
 	if len(computed) == 0 {
 		return nil, nil
 	}
-	d := &Derivation{table: t}
+	d := &IndexEvaluator{table: t}
 	d.use(env)
 	var ids []plan.ColumnID
 	var columnTypes []*types.T
@@ -54,7 +56,7 @@ func NewDerivation(ctx context.Context, env *Env, t *catalog.Table, computed []p
 }
 
 // use adopts the environment of an execution. It is nil while a plan is prepared.
-func (d *Derivation) use(env *Env) {
+func (d *IndexEvaluator) use(env *Env) {
 	if env == nil {
 		return
 	}
@@ -63,7 +65,7 @@ func (d *Derivation) use(env *Env) {
 }
 
 // renew attaches the evaluator to a new execution, whose settings may differ from those of the last one.
-func (d *Derivation) renew(rt *runtime) {
+func (d *IndexEvaluator) renew(rt *runtime) {
 	own := d.evaluator.rt
 	d.use(rt.env)
 	own.ctx = rt.ctx
@@ -72,7 +74,7 @@ func (d *Derivation) renew(rt *runtime) {
 
 // load makes a row the evaluator's input. PostgreSQL calls the output of floats and bytea immutable although it depends
 // on settings. An index uses their defaults, because a row's entry is found by computing it again in another session.
-func (d *Derivation) load(row []types.Datum, stored bool) {
+func (d *IndexEvaluator) load(row []types.Datum, stored bool) {
 	d.settings = *d.session
 	d.settings.ExtraFloatDigits, d.settings.ByteaEscape = 0, false
 	if stored {
@@ -85,7 +87,7 @@ func (d *Derivation) load(row []types.Datum, stored bool) {
 }
 
 // compute sets computed column number i of the loaded row.
-func (d *Derivation) compute(row []types.Datum, i int) error {
+func (d *IndexEvaluator) compute(row []types.Datum, i int) error {
 	v, err := d.evaluator.values[i].eval(d.evaluator.batch, rows{n: 1})
 	if err == nil {
 		row[d.columns[i]-1] = v.Datum(0)
@@ -94,7 +96,7 @@ func (d *Derivation) compute(row []types.Datum, i int) error {
 }
 
 // Row sets the computed columns of a new row. The column with ID n is at position n-1.
-func (d *Derivation) Row(row []types.Datum) error {
+func (d *IndexEvaluator) Row(row []types.Datum) error {
 	if d == nil {
 		return nil
 	}
@@ -112,7 +114,7 @@ func (d *Derivation) Row(row []types.Datum) error {
 //
 // If an expression fails for an index that is being built or dropped, the row has no entry there. If it fails for any
 // other index, the entry cannot be found, and StoredRow returns the error.
-func (d *Derivation) StoredRow(row []types.Datum) error {
+func (d *IndexEvaluator) StoredRow(row []types.Datum) error {
 	if d == nil {
 		return nil
 	}
@@ -145,7 +147,7 @@ func (d *Derivation) StoredRow(row []types.Datum) error {
 }
 
 // hasEntry reports whether an index can have an entry for the row that was last passed to StoredRow.
-func (d *Derivation) hasEntry(l *rowenc.Layout, row []types.Datum) bool {
+func (d *IndexEvaluator) hasEntry(l *rowenc.Layout, row []types.Datum) bool {
 	isIndex := func(ix *catalog.Index) bool { return ix.ID == l.Index.ID }
 	return l.Holds(row) && (d == nil || !slices.ContainsFunc(d.absent, isIndex))
 }

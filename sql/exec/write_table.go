@@ -24,13 +24,13 @@ const (
 // It sends the writes in order and in batches, so the caller must call send at the end. As in rowenc, the column with
 // ID n is at position n-1 of a row.
 type tableWriter struct {
-	rt        *runtime
-	table     *catalog.Table
-	primary   *rowenc.Layout
-	secondary []*rowenc.Layout
-	derived   *Derivation // nil if no index has expressions or a predicate
-	batch     txn.Batch
-	bytes     int
+	rt         *runtime
+	table      *catalog.Table
+	primary    *rowenc.Layout
+	secondary  []*rowenc.Layout
+	indexExprs *IndexEvaluator // nil if no index has expressions or a predicate
+	batch      txn.Batch
+	bytes      int
 	// checks describes the conditional writes in batch, and values holds their key values for error messages.
 	checks  []uniqueCheck
 	values  []types.Datum
@@ -73,7 +73,7 @@ func newTableWriter(rt *runtime, t *catalog.Table, computed []plan.ColumnValue) 
 		}
 	}
 	var err error
-	w.derived, err = NewDerivation(rt.ctx, rt.env, t, computed)
+	w.indexExprs, err = NewIndexEvaluator(rt.ctx, rt.env, t, computed)
 	return w, err
 }
 
@@ -125,8 +125,8 @@ func (w *tableWriter) flush(ctx context.Context) error {
 // reset prepares the writer for an execution, and discards the writes that a failed one may have left.
 func (w *tableWriter) reset() {
 	w.discard()
-	if w.derived != nil {
-		w.derived.renew(w.rt)
+	if w.indexExprs != nil {
+		w.indexExprs.renew(w.rt)
 	}
 	if w.rt.env.NewLoader != nil {
 		w.loaders = []*txn.Loader{w.rt.env.NewLoader()}
@@ -233,7 +233,7 @@ func (w *tableWriter) add(l *rowenc.Layout, key []byte, row []types.Datum) error
 		return err
 	}
 	if l.Index.Deferrable {
-		if err := w.rt.keyChecks.claimed(w.table, l, row); err != nil {
+		if err := w.rt.keyChecks.addUnique(w.table, l, row); err != nil {
 			return err
 		}
 	}
@@ -250,7 +250,7 @@ func (w *tableWriter) add(l *rowenc.Layout, key []byte, row []types.Datum) error
 }
 
 // receivesNewEntries reports whether an index's state requires new entries to be written.
-func adds(ix *catalog.Index) bool {
+func receivesNewEntries(ix *catalog.Index) bool {
 	return ix.State == catalog.Public ||
 		ix.State == catalog.WriteOnly && !faultinject.Broken(faultinject.WritersMaintainNewIndexes)
 }
@@ -258,7 +258,7 @@ func adds(ix *catalog.Index) bool {
 // insert writes a new row.
 func (w *tableWriter) insert(ctx context.Context, row []types.Datum) error {
 	w.changes.Inserted++
-	if err := w.derived.Row(row); err != nil {
+	if err := w.indexExprs.Row(row); err != nil {
 		return err
 	}
 	if w.loaders != nil {
@@ -272,7 +272,7 @@ func (w *tableWriter) insert(ctx context.Context, row []types.Datum) error {
 		return err
 	}
 	for _, l := range w.secondary {
-		if !adds(l.Index) || !l.Holds(row) {
+		if !receivesNewEntries(l.Index) || !l.Holds(row) {
 			continue
 		}
 		if key, err = l.AppendKey(make([]byte, 0, 48), row); err != nil {
@@ -288,7 +288,7 @@ func (w *tableWriter) insert(ctx context.Context, row []types.Datum) error {
 // delete removes a row.
 func (w *tableWriter) delete(ctx context.Context, row []types.Datum) error {
 	w.changes.Deleted++
-	if err := w.derived.StoredRow(row); err != nil {
+	if err := w.indexExprs.StoredRow(row); err != nil {
 		return err
 	}
 	key, err := w.primary.AppendKey(make([]byte, 0, 32), row)
@@ -297,7 +297,7 @@ func (w *tableWriter) delete(ctx context.Context, row []types.Datum) error {
 	}
 	w.request(kvpb.Delete, key, nil)
 	for _, l := range w.secondary {
-		if !w.derived.hasEntry(l, row) {
+		if !w.indexExprs.hasEntry(l, row) {
 			continue
 		}
 		if key, err = l.AppendKey(make([]byte, 0, 48), row); err != nil {
@@ -311,11 +311,11 @@ func (w *tableWriter) delete(ctx context.Context, row []types.Datum) error {
 // update replaces a row.
 func (w *tableWriter) update(ctx context.Context, old, row []types.Datum) error {
 	w.changes.Updated++
-	if w.derived != nil {
-		if err := w.derived.StoredRow(old); err != nil {
+	if w.indexExprs != nil {
+		if err := w.indexExprs.StoredRow(old); err != nil {
 			return err
 		}
-		if err := w.derived.Row(row); err != nil {
+		if err := w.indexExprs.Row(row); err != nil {
 			return err
 		}
 	}
@@ -332,8 +332,8 @@ func (w *tableWriter) update(ctx context.Context, old, row []types.Datum) error 
 
 func (w *tableWriter) updateEntry(l *rowenc.Layout, old, row []types.Datum) error {
 	var err error
-	if was, is := w.derived.hasEntry(l, old), l.Holds(row); !was || !is {
-		return w.changeHeld(l, old, row, was, is)
+	if was, is := w.indexExprs.hasEntry(l, old), l.Holds(row); !was || !is {
+		return w.updatePartialEntry(l, old, row, was, is)
 	}
 	if w.oldKey, err = l.AppendKey(w.oldKey[:0], old); err != nil {
 		return err
@@ -343,7 +343,7 @@ func (w *tableWriter) updateEntry(l *rowenc.Layout, old, row []types.Datum) erro
 	}
 	same := bytes.Equal(w.oldKey, w.newKey)
 	isPrimary := l.Index.ID == w.table.Primary.ID
-	if same && !isPrimary && adds(l.Index) {
+	if same && !isPrimary && receivesNewEntries(l.Index) {
 		before, err := l.AppendValue(nil, old)
 		if err != nil {
 			return err
@@ -366,7 +366,7 @@ func (w *tableWriter) updateEntry(l *rowenc.Layout, old, row []types.Datum) erro
 		return nil
 	}
 	w.request(kvpb.Delete, bytes.Clone(w.oldKey), nil)
-	if !adds(l.Index) {
+	if !receivesNewEntries(l.Index) {
 		return nil
 	}
 	return w.add(l, bytes.Clone(w.newKey), row)
@@ -374,7 +374,7 @@ func (w *tableWriter) updateEntry(l *rowenc.Layout, old, row []types.Datum) erro
 
 // updatePartialEntry is updateEntry for the case that the index lacks an entry for the old row (was is false), the new
 // row (is is false), or both.
-func (w *tableWriter) changeHeld(l *rowenc.Layout, old, row []types.Datum, was, is bool) error {
+func (w *tableWriter) updatePartialEntry(l *rowenc.Layout, old, row []types.Datum, was, is bool) error {
 	if was {
 		key, err := l.AppendKey(nil, old)
 		if err != nil {
@@ -382,7 +382,7 @@ func (w *tableWriter) changeHeld(l *rowenc.Layout, old, row []types.Datum, was, 
 		}
 		w.request(kvpb.Delete, key, nil)
 	}
-	if !is || !adds(l.Index) {
+	if !is || !receivesNewEntries(l.Index) {
 		return nil
 	}
 	key, err := l.AppendKey(nil, row)

@@ -238,7 +238,7 @@ func (u *upsert) readConflicts(ctx context.Context, b *vector.Batch) error {
 	u.keys, u.peerRequests = u.keys[:0], u.writer.peerRequests()
 	for n := range b.Length {
 		row := u.reader.read(b.Columns, b.Row(n))
-		if err := u.writer.derived.Row(row); err != nil {
+		if err := u.writer.indexExprs.Row(row); err != nil {
 			return err
 		}
 		for _, l := range u.arbiters {
@@ -445,7 +445,7 @@ func (u *upsert) updateConflicting(ctx context.Context, owner []byte, at []int32
 	updated := vector.Batch{Columns: u.out.Columns, Length: 1, Selection: at}
 	affected := int64(1)
 	if u.conflict.InOrder {
-		if affected = u.mysqlAffected(old, u.reader.read(updated.Columns, int(at[0]))); affected == 0 {
+		if affected = u.affectedByUpdate(old, u.reader.read(updated.Columns, int(at[0]))); affected == 0 {
 			return false, nil
 		}
 	}

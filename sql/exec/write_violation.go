@@ -17,7 +17,9 @@ import (
 const maxShownValueBytes = 64
 
 // withObjectNames sets the error's schema, table and constraint fields.
-func about(ctx context.Context, rt *runtime, e *pgerror.Error, t *catalog.Table, constraint string) *pgerror.Error {
+func withObjectNames(
+	ctx context.Context, rt *runtime, e *pgerror.Error, t *catalog.Table, constraint string,
+) *pgerror.Error {
 	e.Table, e.Constraint = t.Name, constraint
 	if rt.env.Resolver != nil {
 		if s, err := rt.env.Resolver.SchemaByID(ctx, t.Schema); err == nil && s != nil {
@@ -40,7 +42,7 @@ func uniqueViolation(
 		e.Detail = fmt.Sprintf("Key (%s)=(%s) already exists.", columnNames(t, columns, true),
 			valueTexts(rt, t, columns, values))
 	}
-	return about(ctx, rt, e, t, ix.Name)
+	return withObjectNames(ctx, rt, e, t, ix.Name)
 }
 
 // columnNames lists columns for an error detail. If quoted is set, names are quoted as identifiers where necessary.
@@ -153,7 +155,7 @@ func notNullViolation(ctx context.Context, rt *runtime, t *catalog.Table, c *cat
 		c.Name, t.Name)
 	e.Detail = detail
 	e.Column = c.Name
-	return about(ctx, rt, e, t, "")
+	return withObjectNames(ctx, rt, e, t, "")
 }
 
 // checkViolation returns error 23514.
@@ -161,7 +163,7 @@ func checkViolation(ctx context.Context, rt *runtime, t *catalog.Table, constrai
 	e := pgerror.Newf(pgerror.CheckViolation, "new row for relation %q violates check constraint %q",
 		t.Name, constraint)
 	e.Detail = detail
-	return about(ctx, rt, e, t, constraint)
+	return withObjectNames(ctx, rt, e, t, constraint)
 }
 
 // missingKey returns error 23503 for a row that references a key that does not exist.
@@ -171,7 +173,7 @@ func missingKey(
 	e := pgerror.Newf(pgerror.ForeignKeyViolation, "insert or update on table %q violates foreign key constraint %q",
 		t.Name, fk.Name).
 		WithDetail("%s is not present in table %q.", keyOf(ctx, rt, t, fk.Columns, values), referenced.Name)
-	return about(ctx, rt, e, t, fk.Name)
+	return withObjectNames(ctx, rt, e, t, fk.Name)
 }
 
 // mixedNulls returns error 23503 for a MATCH FULL key that is partly NULL.
@@ -179,7 +181,7 @@ func mixedNulls(ctx context.Context, rt *runtime, t *catalog.Table, fk *catalog.
 	e := pgerror.Newf(pgerror.ForeignKeyViolation, "insert or update on table %q violates foreign key constraint %q",
 		t.Name, fk.Name)
 	e.Detail = "MATCH FULL does not allow mixing of null and nonnull key values."
-	return about(ctx, rt, e, t, fk.Name)
+	return withObjectNames(ctx, rt, e, t, fk.Name)
 }
 
 // stillReferenced returns error 23503 for a removed key that is still referenced.
@@ -191,5 +193,5 @@ func stillReferenced(
 		t.Name).
 		WithDetail("%s is still referenced from table %q.",
 			keyOf(ctx, rt, referenced, fk.ReferencedColumns, values), t.Name)
-	return about(ctx, rt, e, t, fk.Name)
+	return withObjectNames(ctx, rt, e, t, fk.Name)
 }

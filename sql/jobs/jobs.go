@@ -61,7 +61,7 @@ type Later time.Duration
 func (l Later) Error() string { return "the job will resume after " + time.Duration(l).String() }
 
 // Sleep waits for the duration d. If ctx is canceled first, it returns the context's error.
-func Rest(ctx context.Context, d time.Duration) error {
+func Sleep(ctx context.Context, d time.Duration) error {
 	select {
 	case <-time.After(d):
 		return nil

@@ -15,7 +15,7 @@ import (
 
 // needsValueCopy reports whether the key encoding fails to preserve the representation of d, as for the numeric 1.00. d
 // must not be NULL, and keyIsLossy must be true for its type.
-func looksLost(t *types.T, d types.Datum) bool {
+func needsValueCopy(t *types.T, d types.Datum) bool {
 	switch t.Family {
 	case types.FloatFamily:
 		return d.I == math.MinInt64 // -0
@@ -66,7 +66,7 @@ type Decoder struct {
 	seen []uint32
 	row  uint32
 	// texts allocates the decoded strings.
-	texts vector.Texts
+	texts vector.StringArena
 }
 
 // NewDecoder returns a Decoder whose output has column wanted[i] at position i. The columns must be distinct and
@@ -96,14 +96,14 @@ func NewDecoder(l *Layout, wanted []catalog.ColumnID) (*Decoder, error) {
 		for j := range l.key {
 			if l.key[j].column == id {
 				d.keyUpTo = max(d.keyUpTo, j+1)
-				inValue = keyLoses(c.Type)
+				inValue = keyIsLossy(c.Type)
 			}
 		}
 		for j := range l.suffix {
 			if l.suffix[j].column != id {
 				continue
 			}
-			inValue = keyLoses(c.Type)
+			inValue = keyIsLossy(c.Type)
 			if l.Index.Unique {
 				d.fromPrimary = true
 			} else {

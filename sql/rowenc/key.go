@@ -73,7 +73,7 @@ func CanBeKey(t *types.T) error {
 }
 
 // keyIsLossy reports whether the key encoding of type t may fail to preserve a value exactly.
-func keyLoses(t *types.T) bool {
+func keyIsLossy(t *types.T) bool {
 	switch t.Family {
 	case types.DecimalFamily, types.IntervalFamily, types.ArrayFamily, types.TupleFamily, types.FloatFamily,
 		types.RangeFamily, types.MultirangeFamily:

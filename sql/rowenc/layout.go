@@ -60,7 +60,7 @@ func NewLayout(t *catalog.Table, ix *catalog.Index) *Layout {
 	var inValue []catalog.ColumnID
 	if ix.Encoding == catalog.PrimaryEncoding {
 		for i := range t.Columns {
-			if c := &t.Columns[i]; !c.Dropped && c.Computed == "" && (!inKey[c.ID] || keyLoses(c.Type)) {
+			if c := &t.Columns[i]; !c.Dropped && c.Computed == "" && (!inKey[c.ID] || keyIsLossy(c.Type)) {
 				inValue = append(inValue, c.ID)
 			}
 		}
@@ -74,7 +74,7 @@ func NewLayout(t *catalog.Table, ix *catalog.Index) *Layout {
 			}
 		}
 		for id := range inKey {
-			if keyLoses(t.Columns[id-1].Type) {
+			if keyIsLossy(t.Columns[id-1].Type) {
 				inValue = append(inValue, id)
 			}
 		}
@@ -245,7 +245,7 @@ func (l *Layout) AppendValue(b []byte, row []types.Datum) ([]byte, error) {
 			last = c.column
 			continue
 		}
-		if d.Null || c.alsoInKey && !looksLost(c.typ, d) {
+		if d.Null || c.alsoInKey && !needsValueCopy(c.typ, d) {
 			continue
 		}
 		if len(b)-start+len(d.S) > MaxRowBytes { // The row will be rejected, so the value need not be copied.

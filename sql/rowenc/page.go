@@ -26,16 +26,16 @@ type Page struct {
 type pageColumn struct {
 	keyPosition     int // position in the index key, or -1
 	primaryPosition int // position in the primary key within a unique index's value, or -1
-	places          []place
+	ranges          []byteRange
 	// recent is a small cache of decoded strings, hashed by a few of their bytes, because flags and codes repeat often.
 	recent []string
 }
 
 // byteRange locates a column within an entry's value. The zero range means that the column is absent, which is
 // unambiguous because a value begins with its version. nullRange stands for an explicit NULL.
-type place struct{ start, end uint32 }
+type byteRange struct{ start, end uint32 }
 
-var nullPlace = place{1, 0}
+var nullRange = byteRange{1, 0}
 
 // NewPage returns a Page for a decoder's columns.
 func (d *Decoder) NewPage() *Page {
@@ -64,10 +64,10 @@ func (p *Page) Locate(entries []kvpb.KeyValue) error {
 	p.entries = entries
 	for i := range p.columns {
 		c := &p.columns[i]
-		if len(c.places) < len(entries) {
-			c.places = make([]place, vector.Size)
+		if len(c.ranges) < len(entries) {
+			c.ranges = make([]byteRange, vector.Size)
 		} else {
-			clear(c.places[:len(entries)])
+			clear(c.ranges[:len(entries)])
 		}
 	}
 	if p.last == 0 {
@@ -96,7 +96,7 @@ func (p *Page) locate(entry int, value []byte) error {
 			}
 			at += n - 1
 		}
-		found := nullPlace
+		found := nullRange
 		switch wireKind(header % wireKinds) {
 		case wireVarint:
 			start := at
@@ -104,9 +104,9 @@ func (p *Page) locate(entry int, value []byte) error {
 				at++
 			}
 			at++
-			found = place{uint32(start), uint32(at)}
+			found = byteRange{uint32(start), uint32(at)}
 		case wireFixed64:
-			found = place{uint32(at), uint32(at + 8)}
+			found = byteRange{uint32(at), uint32(at + 8)}
 			at += 8
 		case wireBytes:
 			length, n := uint64(0), 1
@@ -115,14 +115,14 @@ func (p *Page) locate(entry int, value []byte) error {
 			} else if length, n = binary.Uvarint(value[at:]); n <= 0 || length > MaxRowBytes {
 				return damaged("invalid column length")
 			}
-			found = place{uint32(at + n), uint32(at + n + int(length))}
+			found = byteRange{uint32(at + n), uint32(at + n + int(length))}
 			at += n + int(length)
 		}
 		if at > len(value) {
 			return damaged("truncated column")
 		}
 		if id += uint32(header / wireKinds); id < uint32(len(slots)) && slots[id] >= 0 {
-			p.columns[slots[id]].places[entry] = found
+			p.columns[slots[id]].ranges[entry] = found
 		}
 		if id >= p.last {
 			break
@@ -156,11 +156,11 @@ func (p *Page) Column(i int, v *vector.Vector, selection []int32, n int) error {
 		if selection != nil {
 			row = int(selection[k])
 		}
-		at := c.places[row]
+		at := c.ranges[row]
 		if at.end == 0 {
-			if at == nullPlace {
+			if at == nullRange {
 				v.SetNull(row)
-			} else if err := p.elsewhere(i, v, row); err != nil {
+			} else if err := p.decodeAbsent(i, v, row); err != nil {
 				return err
 			}
 			continue
@@ -211,7 +211,7 @@ func (c *pageColumn) text(d *Decoder, raw []byte) string {
 
 // decodeAbsent sets a column that is absent from the entry's value. It is either part of a key, NULL, or newer than the
 // row.
-func (p *Page) elsewhere(i int, v *vector.Vector, row int) error {
+func (p *Page) decodeAbsent(i int, v *vector.Vector, row int) error {
 	c, l := &p.columns[i], p.decoder.layout
 	switch {
 	case c.keyPosition >= 0:

@@ -29,7 +29,7 @@ type build struct {
 	// transform turns a row of source into one of target, which has at least as
 	// many columns; nil: they are the same. It may fail: constraints.
 	transform func(row []types.Datum) error
-	derived   *exec.Derivation // of target's computed columns, where the indexes have some
+	derived   *exec.IndexEvaluator // of target's computed columns, where the indexes have some
 	// beside: other transactions write to the table meanwhile, and to the
 	// indexes, which are WriteOnly.
 	beside bool
@@ -120,12 +120,12 @@ func (b *build) change(row []types.Datum) error {
 }
 
 // derivation returns what computes the columns that only a table's indexes have.
-func (env *Env) derivation(ctx context.Context, t *catalog.Table) (*exec.Derivation, error) {
+func (env *Env) derivation(ctx context.Context, t *catalog.Table) (*exec.IndexEvaluator, error) {
 	computed, err := bind.IndexExpressions(env.storedContext(ctx), t)
 	if err != nil {
 		return nil, err
 	}
-	return exec.NewDerivation(ctx, env.execution(), t, computed)
+	return exec.NewIndexEvaluator(ctx, env.execution(), t, computed)
 }
 
 // load writes the entries of all rows past transactions.

@@ -135,7 +135,7 @@ func clearSpans(ctx context.Context, db *txn.DB, j *jobs.Job, p clearPayload) er
 		if wait > 0 {
 			return jobs.Later(wait)
 		}
-		if err := jobs.Rest(ctx, clearPause); err != nil {
+		if err := jobs.Sleep(ctx, clearPause); err != nil {
 			return err
 		}
 	}

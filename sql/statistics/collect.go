@@ -152,7 +152,7 @@ func (c *Collector) Add(values []types.Datum, bytes int) {
 		}
 		c.groups[i].distinct.add(h, c.part)
 	}
-	c.draw(values)
+	c.sampleRow(values)
 }
 
 func widthOf(t *types.T, d *types.Datum) int {
@@ -167,7 +167,7 @@ func widthOf(t *types.T, d *types.Datum) int {
 
 // sampleRow implements weighted reservoir sampling. It keeps a row if its random rank is among the lowest, and rows
 // with a larger weight tend to have lower ranks (Efraimidis and Spirakis, 2006).
-func (c *Collector) draw(values []types.Datum) {
+func (c *Collector) sampleRow(values []types.Datum) {
 	rank := c.random.ExpFloat64() / c.weight
 	if rank >= c.limit {
 		return

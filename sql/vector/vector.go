@@ -53,23 +53,23 @@ func (v *Vector) Prepare(t *types.T, n int) {
 	switch t.Family {
 	case types.BoolFamily, types.IntFamily:
 		if len(v.Ints) < n {
-			v.Ints = make([]int64, room(n))
+			v.Ints = make([]int64, roundCapacity(n))
 		}
 	case types.FloatFamily:
 		if len(v.Floats) < n {
-			v.Floats = make([]float64, room(n))
+			v.Floats = make([]float64, roundCapacity(n))
 		}
 	case types.DecimalFamily:
 		if len(v.Decimals) < n {
-			v.Decimals = make([]Decimal, room(n))
+			v.Decimals = make([]Decimal, roundCapacity(n))
 		}
 	case types.IntervalFamily, types.ArrayFamily, types.TupleFamily, types.RangeFamily, types.MultirangeFamily:
 		if len(v.Refs) < n {
-			v.Refs = make([]any, room(n))
+			v.Refs = make([]any, roundCapacity(n))
 		}
 	default:
 		if len(v.Strings) < n {
-			v.Strings = make([]string, room(n))
+			v.Strings = make([]string, roundCapacity(n))
 		}
 	}
 }
@@ -88,7 +88,7 @@ func (v *Vector) Grow(n int) {
 }
 
 // roundCapacity rounds a number of values up to one of three size classes.
-func room(n int) int {
+func roundCapacity(n int) int {
 	switch {
 	case n <= 4:
 		return 4
