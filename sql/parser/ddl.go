@@ -2,15 +2,6 @@ package parser
 
 import "github.com/cairndb/cairn/sql/types/mysqltypes"
 
-// Definitions are statements of DDL that are one to the client, with one command tag. They have a
-// transaction of their own: one that is open is committed before.
-type Definitions struct {
-	Tag  string
-	List []Node
-	// Temporary: they are about temporary tables, and part of the transaction that is open.
-	Temporary bool
-}
-
 // CreateTable is CREATE TABLE, also AS query.
 type CreateTable struct {
 	Name        TableName
@@ -26,15 +17,14 @@ type CreateTable struct {
 	Options     []Option
 	OnCommit    string // "", preserve, delete, drop
 	Tablespace  string
-	// As is the query of CREATE TABLE AS; its column names stand in AsColumns.
+	// As is the query of CREATE TABLE AS, and AsColumns is its column list.
 	As         Node
 	AsColumns  []string
 	WithNoData bool
 	OfType     *TypeName
 }
 
-// LikeTable is LIKE table in CREATE TABLE; Options is PostgreSQL's mask of
-// INCLUDING.
+// LikeTable is the LIKE clause of CREATE TABLE. Options is PostgreSQL's bit mask of INCLUDING options.
 type LikeTable struct {
 	Table   TableName
 	Options uint32
@@ -49,9 +39,10 @@ type ColumnDefinition struct {
 	CollationPosition Position
 	Constraints       []*Constraint
 	Options           []Option
-	// Declared is set where Type stands for one of MySQL's.
+	// Declared holds the type and attributes that the column was declared with in MySQL mode. Type is then its
+	// storage type.
 	Declared *mysqltypes.Declaration
-	// AutoIncrement gives it a sequence, as a serial type does.
+	// AutoIncrement gives the column a sequence, as a serial type does.
 	AutoIncrement bool
 	Comment       string
 }
@@ -59,7 +50,7 @@ type ColumnDefinition struct {
 // ConstraintKind is the kind of a Constraint.
 type ConstraintKind uint8
 
-// The kinds of constraints, of columns and of tables.
+// The kinds of column and table constraints.
 const (
 	NullAllowed ConstraintKind = iota
 	NotNull
@@ -78,13 +69,13 @@ type Constraint struct {
 	Position   Position
 	Kind       ConstraintKind
 	Name       string     // "" if none is written
-	Expression Expression // of Check, DefaultValue, Generated
-	Columns    []string   // of PrimaryKey, Unique, ForeignKey of a table
+	Expression Expression // for Check, DefaultValue and Generated
+	Columns    []string   // for a table's PrimaryKey, Unique and ForeignKey
 	Including  []string
 	UsingIndex string
-	// NullsNotDistinct is of Unique.
+	// NullsNotDistinct applies to Unique.
 	NullsNotDistinct bool
-	// IndexOptions and IndexTablespace are of PrimaryKey and Unique.
+	// IndexOptions and IndexTablespace apply to PrimaryKey and Unique.
 	IndexOptions    []Option
 	IndexTablespace string
 
@@ -95,29 +86,29 @@ type Constraint struct {
 	OnUpdate          ReferentialAction
 	OnDeleteColumns   []string
 
-	// Always: GENERATED ALWAYS AS IDENTITY rather than BY DEFAULT.
+	// Always is set for GENERATED ALWAYS AS IDENTITY, as opposed to BY DEFAULT.
 	Always  bool
-	Options []SequenceOption // of Identity
+	Options []SequenceOption // for Identity
 
 	Deferrable, InitiallyDeferred bool
 	NotValid, NoInherit           bool
-	// Waivable is of ForeignKey, see catalog.ForeignKey.
+	// Waivable marks a foreign key that a session can disable with foreign_key_checks = 0.
 	Waivable bool
-	// Written is of Check, see catalog.Check.
+	// Written is the text of a Check as the user wrote it, for SHOW CREATE TABLE.
 	Written string
 }
 
 // MatchKind is MATCH SIMPLE, FULL or PARTIAL.
 type MatchKind uint8
 
-// The kinds of matching.
+// The match types of a foreign key.
 const (
 	MatchSimple MatchKind = iota
 	MatchFull
 	MatchPartial
 )
 
-// ReferentialAction is ON DELETE and ON UPDATE.
+// ReferentialAction is the action of a foreign key's ON DELETE or ON UPDATE clause.
 type ReferentialAction uint8
 
 // The referential actions.
@@ -132,8 +123,8 @@ const (
 // IndexElement is a key column of an index, or an ON CONFLICT element.
 type IndexElement struct {
 	Position   Position
-	Column     string     // or
-	Expression Expression // of an expression index
+	Column     string     // empty if Expression is set
+	Expression Expression // for an expression index
 	Descending bool
 	NullsFirst bool
 	Collation  []string
@@ -143,7 +134,7 @@ type IndexElement struct {
 // CreateIndex is CREATE INDEX.
 type CreateIndex struct {
 	Position         Position
-	Name             string // "" : named by the system
+	Name             string // empty if the system chooses the name
 	Table            TableName
 	Method           string // btree if none is written
 	Unique           bool
@@ -155,9 +146,10 @@ type CreateIndex struct {
 	Where            Expression
 	Options          []Option
 	Tablespace       string
-	// Local: Name must be unique within the table only, and is the first column's if there is none.
+	// TableScopedName is set if Name needs to be unique only within the table. It then defaults to the name of the
+	// first column.
 	Local bool
-	// Implied: it is made only if no index begins with its columns.
+	// IfNotCovered creates the index only if no existing index begins with the same columns.
 	Implied bool
 }
 
@@ -200,12 +192,12 @@ type CreateView struct {
 	Recursive bool
 	Options   []Option
 	Check     string // "", local, cascaded
-	// Materialized view: a feature of its own.
+	// Materialized is set for CREATE MATERIALIZED VIEW.
 	Materialized bool
 	Tablespace   string
 	IfNotExists  bool
 	WithNoData   bool
-	// AnyColumns: with Replace it may have other columns than before, if no view reads it.
+	// AnyColumns allows Replace to change the view's columns, provided that no other view depends on it.
 	AnyColumns bool
 }
 
@@ -247,7 +239,7 @@ type AlterEnum struct {
 	IfNotExists bool
 }
 
-// AlterDomain is ALTER DOMAIN with one subcommand, of the kinds of ALTER TABLE's.
+// AlterDomain is ALTER DOMAIN. It has one subcommand, represented like those of ALTER TABLE.
 type AlterDomain struct {
 	Name    TableName
 	Command AlterCommand
@@ -258,10 +250,10 @@ type CreateFunction struct {
 	Name       TableName
 	Replace    bool
 	Parameters []FunctionParameter
-	Returns    *TypeName // nil: as the output parameters say
-	// Options are those of the statement by PostgreSQL's names, "as" among them.
+	Returns    *TypeName // nil if the output parameters determine the result
+	// Options uses PostgreSQL's option names. The body is the option "as".
 	Options []Option
-	// MySQL: the body is in that dialect.
+	// MySQL is set if the body is written in MySQL's dialect.
 	MySQL bool
 }
 
@@ -273,10 +265,10 @@ type FunctionParameter struct {
 	Default Expression
 }
 
-// ParameterMode says which way a parameter goes.
+// ParameterMode is the direction of a function parameter: IN, OUT and so on.
 type ParameterMode uint8
 
-// The modes.
+// The parameter modes.
 const (
 	ParameterIn ParameterMode = iota
 	ParameterOut
@@ -290,9 +282,9 @@ type SequenceOption struct {
 	Position Position
 	Kind     SequenceOptionKind
 	Value    int64
-	// None: NO MINVALUE, NO MAXVALUE, NO CYCLE; RESTART without value; OWNED BY NONE.
+	// None is set for NO MINVALUE, NO MAXVALUE, NO CYCLE, OWNED BY NONE, and RESTART without a value.
 	None  bool
-	Names []string // of OWNED BY
+	Names []string // for OWNED BY
 	Type  *TypeName
 }
 
@@ -329,7 +321,7 @@ type AlterSequence struct {
 	Options  []SequenceOption
 }
 
-// ObjectKind is what a DROP, COMMENT, RENAME, OWNER or GRANT is about.
+// ObjectKind is the kind of object that a DROP, COMMENT, RENAME, OWNER TO or GRANT applies to.
 type ObjectKind uint8
 
 // The kinds of objects.
@@ -354,20 +346,19 @@ const (
 	ObjectOther
 )
 
-// Drop is DROP of anything that has names.
+// Drop is DROP for any kind of object that is identified by a name.
 type Drop struct {
 	Kind         ObjectKind
 	Names        []TableName
 	IfExists     bool
 	Cascade      bool
 	Concurrently bool
-	// What names the kind where it is ObjectOther, as in "TRIGGER".
+	// What names the kind of object if Kind is ObjectOther, for example "TRIGGER".
 	What string
-	// Parameters are the types of functions' parameters, by place in Names; nil where the
-	// statement doesn't say them.
+	// Parameters has the parameter types of each function in Names, or nil where the statement omits them.
 	Parameters [][]*TypeName
-	// Orphan: views that read it stay, and fail until there is a relation of its name again. With
-	// IfExists a relation of another kind counts as none.
+	// KeepDependentViews leaves views that depend on the relation in place. They fail until a relation of the same name
+	// exists again. With IfExists, a relation of another kind is treated as missing.
 	Orphan bool
 }
 
@@ -375,7 +366,7 @@ type Drop struct {
 type CreateStatistics struct {
 	Name        TableName
 	IfNotExists bool
-	Kinds       []string // none: all
+	Kinds       []string // empty for all kinds
 	Columns     []string
 	Table       TableName
 }
@@ -420,29 +411,29 @@ const (
 	DisableRowSecurity
 	ForceRowSecurity
 	NoForceRowSecurity
-	AlterNothing // asks for what no table is without
+	AlterNothing // a no-op, such as SET WITHOUT OIDS
 	SetStatistics
 	SetStorageOptions
 	ResetStorageOptions
 	SetLogged
 	SetUnlogged
-	ClusterOn            // the index Name, or none
-	ModifyColumn         // Name becomes all that Column says, but for its name and its keys
-	MoveColumn           // Name comes after the one of NewName, or first
-	DropKey              // Name is as catalog.Table.KeyNamed takes it
-	RenameKey            // likewise, to NewName
-	RestartAutoIncrement // at Next, or above the largest value
-	OtherAlter           // What names it
+	ClusterOn            // CLUSTER ON Name, or SET WITHOUT CLUSTER if Name is empty
+	ModifyColumn         // redefines column Name as Column, keeping its name and keys
+	MoveColumn           // moves column Name after column NewName, or to the front
+	DropKey              // drops the index that the table's KeyNamed finds for Name
+	RenameKey            // renames that index to NewName
+	RestartAutoIncrement // restarts at Next, or above the column's largest value
+	OtherAlter           // an unsupported subcommand, which What names
 )
 
 // AlterCommand is one subcommand of ALTER TABLE.
 type AlterCommand struct {
 	Position   Position
 	Kind       AlterCommandKind
-	Name       string // of the column or constraint
+	Name       string // the name of the column or constraint
 	Column     *ColumnDefinition
 	Type       *TypeName
-	Collation  []string // of Type
+	Collation  []string // the collation of Type
 	Using      Expression
 	Default    Expression
 	Constraint *Constraint
@@ -451,19 +442,20 @@ type AlterCommand struct {
 	Cascade    bool
 	Options    []Option
 	Sequence   []SequenceOption
-	Target     int32 // of SET STATISTICS; -1: the default
+	Target     int32 // the target of SET STATISTICS, or -1 for the default
 	What       string
 	NewName    string
 	Next       int64
-	// Narrow is of DropColumn: indexes that have other columns too stay, with those, and views as with Drop.Orphan.
+	// NarrowIndexes makes DropColumn remove the column from multi-column indexes instead of dropping them. Dependent
+	// views are treated as with Drop.KeepDependentViews.
 	Narrow bool
 }
 
 // Rename is ALTER … RENAME.
 type Rename struct {
 	Kind     ObjectKind
-	Table    TableName // the relation, or what has only a name
-	Name     string    // of the column or constraint
+	Table    TableName // the relation, or an object that has only a name
+	Name     string    // the name of the column or constraint
 	NewName  string
 	IfExists bool
 	// RelationKind is the kind of Table for ObjectColumn and ObjectConstraint.
@@ -478,7 +470,7 @@ type SetSchema struct {
 	IfExists bool
 }
 
-// ChangeOwnerOf is ALTER … OWNER TO for what isn't a relation.
+// AlterOwner is ALTER … OWNER TO for an object other than a relation.
 type ChangeOwnerOf struct {
 	Kind  ObjectKind
 	Name  TableName
@@ -491,7 +483,7 @@ type ChangeOwnerOf struct {
 type Comment struct {
 	Kind  ObjectKind
 	Table TableName
-	Name  string // of the column or constraint
+	Name  string // the name of the column or constraint
 	// Parameters are the types of a function's parameters, or nil if the statement does not give them.
 	Parameters []*TypeName
 	// Text is the comment; Null removes it.
@@ -509,11 +501,11 @@ type CreateRole struct {
 // AlterRole is ALTER ROLE … with options, or SET, or ALTER GROUP with members.
 type AlterRole struct {
 	Name string
-	// DropMembers: the option rolemembers names those that leave.
+	// DropMembers is set if the option rolemembers lists members to remove rather than to add.
 	DropMembers bool
 	Options     []Option
 	Set         *Set
-	// Database is that of IN DATABASE, with Set.
+	// Database is the IN DATABASE clause of ALTER ROLE … SET.
 	Database string
 }
 
@@ -536,7 +528,7 @@ type Grant struct {
 	Roles       []string
 	GrantOption bool
 	Cascade     bool
-	Grantor     string // of GRANTED BY, or ""
+	Grantor     string // the role of GRANTED BY, or ""
 }
 
 // Privilege is one privilege in GRANT or REVOKE. Name is empty for ALL, and Columns for the whole object.
@@ -597,11 +589,10 @@ type GrantRole struct {
 	Granted []string
 	Roles   []string
 	Admin   bool   // the statement grants or revokes the admin option
-	Grantor string // of GRANTED BY, or ""
+	Grantor string // the role of GRANTED BY, or ""
 }
 
-// SplitAt is ALTER TABLE|INDEX … SPLIT AT VALUES, an extension, or with Undo
-// UNSPLIT AT VALUES.
+// SplitAt is Cairn's ALTER TABLE|INDEX … SPLIT AT VALUES, or UNSPLIT AT VALUES if Undo is set.
 type SplitAt struct {
 	Undo  bool
 	Index bool
@@ -616,7 +607,6 @@ type AlterDatabase struct {
 	Set     *Set
 }
 
-func (*Definitions) statement()            {}
 func (*CreateTable) statement()            {}
 func (*CreateIndex) statement()            {}
 func (*CreateSchema) statement()           {}

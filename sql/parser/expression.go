@@ -1,8 +1,7 @@
 package parser
 
-// Position is where a node stands in its statement's text: a byte offset from
-// 0, or -1 where it has none. Errors carry it in characters from 1, see
-// Statement.Character.
+// Position is a node's byte offset in the query string, counted from 0, or NoPosition. Errors report positions in
+// characters, counted from 1; see Character.
 type Position int32
 
 // NoPosition is the Position of a node that has none.
@@ -11,36 +10,33 @@ const NoPosition Position = -1
 // Expression is a scalar expression. The concrete types are pointers; nodes
 // are immutable.
 type Expression interface {
-	// At returns where the expression stands in the text.
+	// At returns the expression's position in the query string.
 	At() Position
 	expression()
 }
 
-// TypeName is a type as written: names with their qualification, modifiers
-// and array bounds.
+// TypeName is a type as the user wrote it: a qualified name, type modifiers and array bounds. For an interval, the
+// first modifier is the mask of its fields, such as YEAR TO MONTH.
 type TypeName struct {
 	Position   Position
 	Names      []string // "pg_catalog", "int4"
 	Modifiers  []Expression
 	ArrayDepth int
 	SetOf      bool
-	// IntervalFields is the mask of INTERVAL YEAR TO MONTH and the like, as in
-	// Modifiers' first element, when Names is interval.
-	Percent bool // %TYPE
+	Percent    bool // %TYPE
 }
 
 // Constant is a literal.
 type Constant struct {
 	Position Position
 	Kind     ConstantKind
-	// Text is the literal's value: digits of numbers, the bytes of a string
-	// after unescaping, "true"/"false".
+	// Text is the literal's value: the digits of a number, the unescaped bytes of a string, or "true" or "false".
 	Text string
 	// Int is the value of an IntegerConstant.
 	Int int32
 }
 
-// ConstantKind says what a literal is.
+// ConstantKind is the kind of a literal.
 type ConstantKind uint8
 
 // The kinds of literals. Integers that don't fit 32 bits are NumberConstant.
@@ -53,15 +49,14 @@ const (
 	BitConstant // B'101' or X'1F': Text begins with b or x
 )
 
-// ColumnReference is a name: column, table.column, schema.table.column, with
-// a star at the end where Star is set.
+// ColumnReference is column, table.column or schema.table.column. If Star is set, the name ends in *.
 type ColumnReference struct {
 	Position Position
 	Names    []string
 	Star     bool
 }
 
-// Parameter is $n, from 1.
+// Parameter is the placeholder $n. Numbers start at 1.
 type Parameter struct {
 	Position Position
 	Number   int
@@ -69,17 +64,17 @@ type Parameter struct {
 
 // Binary is Left Operator Right; for prefix operators Left is nil.
 type Binary struct {
-	Position Position // of the operator
-	Schema   string   // of OPERATOR(schema.+), else empty
+	Position Position // the operator's position
+	Schema   string   // set only by OPERATOR(schema.+)
 	Operator string
 	Left     Expression
 	Right    Expression
 	Lenient  bool
-	// Signed: the result of a lenient one may be negative although an operand is unsigned.
+	// Signed allows a negative result although an operand is unsigned. It applies only with LooseCoercion.
 	Signed bool
 }
 
-// Logical is an AND or OR of two or more, or a NOT of one.
+// Logical is an AND or OR of two or more arguments, or a NOT of one.
 type Logical struct {
 	Position  Position
 	Operator  LogicalOperator
@@ -96,7 +91,7 @@ const (
 	Not
 )
 
-// Test is a test with IS or a null-aware comparison.
+// Test is a postfix predicate such as IS NULL or IS TRUE.
 type Test struct {
 	Position Position
 	Kind     TestKind
@@ -104,7 +99,7 @@ type Test struct {
 	Not      bool
 }
 
-// TestKind says what is tested.
+// TestKind is the predicate of a Test.
 type TestKind uint8
 
 // The tests: IS [NOT] NULL, TRUE, FALSE, UNKNOWN.
@@ -113,7 +108,7 @@ const (
 	IsTrue
 	IsFalse
 	IsUnknown
-	// IsNonZero takes a value of any type as a condition; of NULL it is NULL.
+	// IsNonZero converts a value of any type to a condition. It yields NULL for NULL.
 	IsNonZero
 )
 
@@ -140,8 +135,8 @@ type Between struct {
 	Lenient             bool
 }
 
-// Like is Left [NOT] LIKE, ILIKE or SIMILAR TO Right. An ESCAPE stands in
-// Right as a function call, as in PostgreSQL's own tree.
+// Like is Left [NOT] LIKE, ILIKE or SIMILAR TO Right. An ESCAPE clause becomes a function call in Right, as in
+// PostgreSQL's own tree.
 type Like struct {
 	Position    Position
 	Kind        LikeKind
@@ -181,14 +176,14 @@ type AnyAll struct {
 type Subquery struct {
 	Position Position
 	Kind     SubqueryKind
-	// Left and Operator are of IN (operator "="), ANY and ALL.
+	// Left and Operator are set for IN (operator "="), ANY and ALL.
 	Left     Expression
 	Operator string
 	Query    Query
 	Lenient  bool
 }
 
-// SubqueryKind says what a subquery yields.
+// SubqueryKind says how the result of a subquery is used.
 type SubqueryKind uint8
 
 // The kinds of subqueries. x IN (SELECT …) is AnySubquery with "=".
@@ -203,7 +198,7 @@ const (
 // Call is a call of a function, an aggregate or a window function.
 type Call struct {
 	Position  Position
-	Names     []string // with qualification
+	Names     []string // the qualified name
 	Arguments []Expression
 	// ArgumentNames are the names of named arguments, "" for positional ones;
 	// nil if there are none.
@@ -212,10 +207,10 @@ type Call struct {
 	Distinct      bool
 	Variadic      bool
 	OrderBy       []OrderItem
-	WithinGroup   bool // OrderBy is of WITHIN GROUP
+	WithinGroup   bool // OrderBy comes from WITHIN GROUP
 	Filter        Expression
-	Over          *Window // nil: not a window function
-	// SQLSyntax: written in SQL's special syntax, as EXTRACT(… FROM …).
+	Over          *Window // nil unless this is a window function call
+	// SQLSyntax is set if the call was written in a special syntax, such as EXTRACT(… FROM …).
 	SQLSyntax bool
 	// BuiltIn is set if an unqualified name can only mean a built-in function, whatever the search path is.
 	BuiltIn bool
@@ -225,11 +220,11 @@ type Call struct {
 // Window is a window's definition, or a reference to one by name.
 type Window struct {
 	Position    Position
-	Name        string // of a definition in WINDOW
+	Name        string // the name that a WINDOW clause defines
 	Reference   string // the window it refers to or extends
 	PartitionBy []Expression
 	OrderBy     []OrderItem
-	Frame       *Frame // nil: the default
+	Frame       *Frame // nil for the default frame
 }
 
 // Frame is a window's frame.
@@ -265,7 +260,7 @@ const (
 // FrameBound is one end of a frame.
 type FrameBound struct {
 	Kind   BoundKind
-	Offset Expression // of Preceding and Following
+	Offset Expression // for Preceding and Following
 }
 
 // BoundKind is the kind of a FrameBound.
@@ -284,7 +279,7 @@ const (
 type Keyword struct {
 	Position Position
 	Name     string // in lower case
-	// Precision is of CURRENT_TIME(n) and the like, -1 for none.
+	// Precision is the n of CURRENT_TIME(n) and similar keywords, or -1.
 	Precision int32
 }
 
@@ -305,9 +300,9 @@ type Collate struct {
 // Case is CASE [Argument] WHEN … THEN … [ELSE …] END.
 type Case struct {
 	Position Position
-	Argument Expression // nil: searched
+	Argument Expression // nil for a searched CASE
 	Whens    []When
-	Else     Expression // nil: NULL
+	Else     Expression // nil means NULL
 	Lenient  bool
 }
 
@@ -357,15 +352,8 @@ type IndirectionStep struct {
 	Field string
 	Star  bool
 	Slice bool
-	Lower Expression // nil: open
-	Upper Expression // nil: open; the index where Slice is false
-}
-
-// Variable is a value of the session's that has a name: @name, or with System @@name.
-type Variable struct {
-	Position Position
-	Name     string // in lower case
-	System   bool
+	Lower Expression // nil if omitted
+	Upper Expression // nil if omitted; the subscript if Slice is false
 }
 
 // Default is DEFAULT in VALUES and SET.
@@ -419,7 +407,6 @@ func (e *MinMax) At() Position          { return e.Position }
 func (e *Array) At() Position           { return e.Position }
 func (e *Row) At() Position             { return e.Position }
 func (e *Indirection) At() Position     { return e.Position }
-func (e *Variable) At() Position        { return e.Position }
 func (e *Default) At() Position         { return e.Position }
 func (e *GroupingSet) At() Position     { return e.Position }
 func (e *Grouping) At() Position        { return e.Position }
@@ -447,7 +434,6 @@ func (*MinMax) expression()          {}
 func (*Array) expression()           {}
 func (*Row) expression()             {}
 func (*Indirection) expression()     {}
-func (*Variable) expression()        {}
 func (*Default) expression()         {}
 func (*GroupingSet) expression()     {}
 func (*Grouping) expression()        {}

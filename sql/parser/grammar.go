@@ -8,34 +8,35 @@ import (
 	"github.com/cairndb/cairn/sql/types"
 )
 
-// Grammar is a front end together with a way to predict its cost. The generated parsers of both dialects can neither
-// be interrupted nor report their allocations, so the limits on time and memory are enforced around them.
+// Grammar is a dialect's parser together with a way to predict its cost. The generated parsers of both dialects can
+// neither be interrupted nor report their allocations, so the limits on time and memory are enforced around them.
 type Grammar struct {
 	// Parse parses any number of statements. It must be safe for concurrent use.
 	Parse func(text string) ([]Statement, error)
-	// Nodes estimates the number of nodes in the tree of a text, without allocating in proportion to it.
+	// Nodes estimates the number of nodes in the syntax tree of a query string, without allocating in proportion to it.
 	Nodes func(text string) int
 }
 
-// SmallText is the length in bytes up to which a text is parsed without limits, which takes a few milliseconds and a
-// few megabytes at most.
+// SmallText is the length in bytes up to which a query string is parsed without limits. That takes a few milliseconds
+// and a few megabytes at most.
 const SmallText = 16 << 10
 
-// These estimate the memory that a text needs for each of its nodes and bytes. Parsing makes several intermediate trees
-// and copies of each string, and only the last tree remains. "make statement-limits" checks that they are high enough.
+// These constants estimate the memory that a query string needs per node and per byte. Parsing builds several
+// intermediate trees and copies of each string, and only the last tree remains. "make statement-limits" checks that the
+// estimates are high enough.
 const (
 	parsingBytesPerNode, parsingBytesPerByte = 600, 5
 	treeBytesPerNode, treeBytesPerByte       = 100, 2
 )
 
-// TreeBytes estimates the memory that a text and its statements take after parsing.
+// TreeBytes estimates the memory that a query string and its statements occupy after parsing.
 func (g Grammar) TreeBytes(text string) int64 {
 	return int64(g.Nodes(text))*treeBytesPerNode + int64(len(text))*treeBytesPerByte
 }
 
-// ParseWithin parses a text with working memory from a budget, which may be nil. It fails with 53200 if the budget is
-// too small, and returns ctx's error as soon as ctx ends. The parser then finishes in the background and keeps its
-// memory until it does, which bounds the number of such parsers.
+// ParseWithin parses a query string with working memory from a budget, which may be nil. It fails with 53200 if the
+// budget is too small, and returns ctx's error as soon as ctx ends. The parser then finishes in the background and
+// keeps its memory until it does, which bounds the number of such parsers.
 func (g Grammar) ParseWithin(ctx context.Context, budget types.Budget, text string) ([]Statement, error) {
 	if len(text) <= SmallText {
 		return g.Parse(text)

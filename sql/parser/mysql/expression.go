@@ -25,7 +25,7 @@ func stringConstant(s string) *parser.Constant {
 	return &parser.Constant{Position: nowhere, Kind: parser.StringConstant, Text: s}
 }
 
-// numberConstant is the literal of some digits.
+// numberConstant returns the literal for a string of digits.
 func numberConstant(digits string, at parser.Position) *parser.Constant {
 	if n, err := strconv.ParseInt(digits, 10, 32); err == nil && n > math.MinInt32 {
 		return &parser.Constant{Position: at, Kind: parser.IntegerConstant, Int: int32(n)}
@@ -35,7 +35,7 @@ func numberConstant(digits string, at parser.Position) *parser.Constant {
 
 func integerConstant(n int) *parser.Constant { return numberConstant(strconv.Itoa(n), nowhere) }
 
-// typeName writes a type of the engine's.
+// typeName returns the syntax node that names a Cairn type.
 func typeName(t *types.T) *parser.TypeName {
 	n := &parser.TypeName{Position: nowhere, Names: []string{"pg_catalog", t.Name}}
 	modifiers := []int32{t.Typmod}
@@ -59,7 +59,7 @@ func castTo(t *types.T, e parser.Expression) parser.Expression {
 	return &parser.Cast{Position: nowhere, Argument: e, Type: typeName(t)}
 }
 
-// call is one of a function of sql/types/mysqltypes.
+// call returns a call of a function that sql/types/mysqltypes implements.
 func call(function string, at parser.Position, arguments ...parser.Expression) *parser.Call {
 	return &parser.Call{
 		Position: at, Names: []string{"pg_catalog", mysqltypes.Prefix + function}, Arguments: arguments, Lenient: true,
@@ -85,7 +85,7 @@ func (l *lowering) expressions(list []ast.ExprNode) []parser.Expression {
 	return out
 }
 
-// optional is expression for one that may be missing.
+// optional is like expression, but returns nil for nil.
 func (l *lowering) optional(e ast.ExprNode) parser.Expression {
 	if e == nil {
 		return nil
@@ -93,7 +93,7 @@ func (l *lowering) optional(e ast.ExprNode) parser.Expression {
 	return l.expression(e)
 }
 
-// condition lowers an expression, if there is one, of which it matters whether it is true.
+// condition lowers an optional expression that is used as a truth value.
 func (l *lowering) condition(e ast.ExprNode) parser.Expression {
 	switch x := l.optional(e).(type) {
 	case nil, *parser.Logical, *parser.Test, *parser.Between, *parser.In, *parser.Distinct:
@@ -113,7 +113,7 @@ func (l *lowering) condition(e ast.ExprNode) parser.Expression {
 	}
 }
 
-// expression never returns nil.
+// expression lowers a scalar expression. It never returns nil.
 func (l *lowering) expression(e ast.ExprNode) parser.Expression {
 	defer l.leave()
 	if !l.enter() {
@@ -222,7 +222,7 @@ func (l *lowering) subquery(
 	proposed := l.proposed
 	defer func() { l.proposed = proposed }()
 	if proposed != nil {
-		l.proposed = func(*ast.ColumnName) string { return "" } // its names are its own
+		l.proposed = func(*ast.ColumnName) string { return "" } // Names in a subquery never mean the new row.
 	}
 	out.Query = l.query(query)
 	return out
@@ -237,7 +237,7 @@ func (l *lowering) like(subject parser.Expression, x *ast.PatternLikeOrIlikeExpr
 	return out
 }
 
-// proposedRow is what binding calls the row that an INSERT would have added.
+// proposedRow is the binder's name for the row that an INSERT proposes.
 const proposedRow = "excluded"
 
 func (l *lowering) column(c *ast.ColumnName, at parser.Position) parser.Expression {
@@ -252,7 +252,7 @@ func (l *lowering) column(c *ast.ColumnName, at parser.Position) parser.Expressi
 	return &parser.ColumnReference{Position: at, Names: qualified(c.Schema, c.Table, c.Name)}
 }
 
-// qualified returns those of some names that are there.
+// qualified returns the parts of a qualified name that are not empty.
 func qualified(parts ...ast.CIStr) (out []string) {
 	for _, part := range parts {
 		if part.O != "" {
@@ -302,7 +302,7 @@ func (l *lowering) literal(x *driver.ValueExpr) parser.Expression {
 	return &parser.Constant{Position: at, Kind: parser.StringConstant, Text: s}
 }
 
-// lenientOperators have PostgreSQL's names, functionOperators are functions.
+// sharedOperators are lowered to PostgreSQL's operators with LooseCoercion, and functionOperators to function calls.
 var (
 	lenientOperators = map[opcode.Op]string{
 		opcode.EQ: "=", opcode.NE: "<>", opcode.LT: "<", opcode.LE: "<=", opcode.GT: ">", opcode.GE: ">=",
@@ -340,8 +340,8 @@ func (l *lowering) binary(x *ast.BinaryOperationExpr) parser.Expression {
 	return null
 }
 
-// operand lowers one of arithmetic. How many digits a literal has behind its point decides those of the
-// result: without a position no plan takes it for one that may have any value.
+// operand lowers an operand of arithmetic. The scale of a decimal literal determines the scale of the result, so the
+// literal must not be auto-parameterized. Removing its position prevents that.
 func (l *lowering) operand(e ast.ExprNode) parser.Expression {
 	out := l.expression(e)
 	if k, ok := out.(*parser.Constant); ok && k.Kind == parser.NumberConstant && strings.Contains(k.Text, ".") {
@@ -350,7 +350,7 @@ func (l *lowering) operand(e ast.ExprNode) parser.Expression {
 	return out
 }
 
-// logical makes one node of a chain, however long.
+// logical flattens a chain of ANDs or ORs of any length into one node.
 func (l *lowering) logical(x *ast.BinaryOperationExpr) parser.Expression {
 	out := &parser.Logical{
 		Position: l.at(x),
@@ -401,7 +401,7 @@ func (l *lowering) caseOf(x *ast.CaseExpr) parser.Expression {
 	return out
 }
 
-// collation returns the one of the engine's that stands for one of MySQL's.
+// collation returns the Cairn collation that corresponds to a MySQL collation.
 func (l *lowering) collation(collation string) []string {
 	switch collation = strings.ToLower(collation); {
 	case strings.HasSuffix(collation, "_as_ci"):

@@ -14,7 +14,9 @@ import (
 	"github.com/cairndb/cairn/sql/types/mysqltypes"
 )
 
-// functionTable has the names of MySQL's functions, a chapter of its manual a line.
+// functionTable lists the names of MySQL's functions, with one line per chapter of its manual.
+//
+// go:embed functions.tsv
 //
 //go:embed functions.tsv
 var functionTable string
@@ -25,7 +27,7 @@ type chapter struct {
 	functions []string
 }
 
-// chapters are all that have functions; other names are those of functions that users have made.
+// chapters lists the chapters that describe functions. Any other name refers to a user-defined function.
 var chapters = func() (all []chapter) {
 	for line := range strings.Lines(functionTable) {
 		name, functions, _ := strings.Cut(line, "\t")
@@ -39,8 +41,8 @@ func isBuiltIn(function string) bool {
 		slices.ContainsFunc(chapters, func(c chapter) bool { return slices.Contains(c.functions, function) })
 }
 
-// special are the functions that are lowered to something else than a call by their name, with how many
-// arguments they take: at least, at most.
+// special lists the functions that are not lowered to a plain call of the same name, with their minimum and maximum
+// numbers of arguments.
 var special = map[string][2]int{
 	"if": {3, 3}, "ifnull": {2, 2}, "nullif": {2, 2}, "coalesce": {1, many}, "greatest": {2, many}, "least": {2, many},
 	"isnull": {1, 1}, "grouping": {1, many}, "any_value": {1, 1}, "convert": {2, 2}, ast.CharFunc: {2, many},
@@ -65,7 +67,7 @@ func (l *lowering) function(x *ast.FuncCallExpr) parser.Expression {
 	case !isSpecial && takes:
 		return withDigits(call(function, at, l.expressions(x.Args)...))
 	case function == "rand" || function == "format":
-		l.failAt(x, pgerror.Unsupported(strings.ToUpper(function)+" with so many arguments"))
+		l.failAt(x, pgerror.Unsupported(strings.ToUpper(function)+" with this number of arguments"))
 	case isSpecial || exists:
 		l.failAt(x,
 			mysqltypes.Error(1582, pgerror.UndefinedFunction,
@@ -76,7 +78,7 @@ func (l *lowering) function(x *ast.FuncCallExpr) parser.Expression {
 	return null
 }
 
-// withDigits gives a call like NOW(3) the type that shows so many digits of a second's parts.
+// withDigits casts a call such as NOW(3) to the type with that many fractional digits.
 func withDigits(c *parser.Call) parser.Expression {
 	if len(c.Arguments) != 1 {
 		return c
@@ -150,7 +152,7 @@ func (l *lowering) specialFunction(function string, at parser.Position, argument
 		written)
 }
 
-// shift is a moment with an interval added or subtracted.
+// shift lowers the addition of an interval to a date or time, or its subtraction.
 func (l *lowering) shift(how string, at parser.Position, moment, amount, unit ast.ExprNode) parser.Expression {
 	in, ok := unit.(*ast.TimeUnitExpr)
 	switch {
@@ -168,7 +170,7 @@ func (l *lowering) shift(how string, at parser.Position, moment, amount, unit as
 	return call(how, at, l.expression(moment), value, l.expression(unit))
 }
 
-// inCharacterSet is a string USING one, which is NULL for bytes.
+// inCharacterSet lowers the USING clause of CONVERT and CHAR. A missing or NULL character set means binary.
 func (l *lowering) inCharacterSet(s parser.Expression, set *parser.Constant) parser.Expression {
 	if set == nil || set.Kind == parser.NullConstant || set.Text == "binary" {
 		return call("as_binary", s.At(), s)
@@ -177,7 +179,7 @@ func (l *lowering) inCharacterSet(s parser.Expression, set *parser.Constant) par
 	return call("as_char", s.At(), s)
 }
 
-// temporalLiteral is DATE '…' and its like, which must be right.
+// temporalLiteral lowers DATE '…', TIME '…' or TIMESTAMP '…'. An invalid value is an error rather than a warning.
 func (l *lowering) temporalLiteral(kind string, written *parser.Constant) parser.Expression {
 	if written == nil {
 		l.fail(pgerror.Newf(pgerror.InvalidDatetimeFormat, "Incorrect %s value", kind))
@@ -235,7 +237,7 @@ func (l *lowering) cast(x *ast.FuncCastExpr) parser.Expression {
 	return null
 }
 
-// sharedAggregates are the aggregates and window functions that are PostgreSQL's, by both names.
+// sharedAggregates maps MySQL's names to PostgreSQL's for the aggregates and window functions that both have.
 var sharedAggregates = map[string]string{
 	"count": "count", "sum": "sum", "min": "min", "max": "max", "stddev_pop": "stddev_pop",
 	"stddev_samp": "stddev_samp", "var_pop": "var_pop", "var_samp": "var_samp", "std": "stddev_pop",
@@ -244,10 +246,10 @@ var sharedAggregates = map[string]string{
 	"lag": "lag", "lead": "lead", "first_value": "first_value", "last_value": "last_value", "nth_value": "nth_value",
 }
 
-// maxAverages bounds AVG within AVG, by way of subqueries: each binds its argument twice.
+// maxAverages limits how deeply AVG can nest through subqueries, because each level binds its argument twice.
 const maxAverages = 4
 
-// aggregate lowers a call of one, or with a window of any window function.
+// aggregate lowers a call of an aggregate or, if over is set, of any window function.
 func (l *lowering) aggregate(
 	function string, at parser.Position, arguments []ast.ExprNode, distinct bool, order *ast.OrderByClause,
 	over *parser.Window,
@@ -284,7 +286,8 @@ func (l *lowering) aggregate(
 	return out
 }
 
-// counting is COUNT: of all rows, or of those combinations that have no NULL.
+// counting lowers COUNT. A constant argument counts all rows, and several arguments count the rows in which none is
+// NULL.
 func counting(c *parser.Call) parser.Expression {
 	if k, ok := c.Arguments[0].(*parser.Constant); ok && k.Kind != parser.NullConstant && !c.Distinct {
 		c.Arguments, c.Star = nil, true

@@ -1,12 +1,12 @@
-// Package mysql is the front end for MySQL's dialect: pingcap's grammar, and the lowering of its tree
-// to Cairn's.
+// Package mysql parses MySQL's dialect with pingcap's grammar, and lowers the result to Cairn's syntax tree.
 //
-//	text → tokens ─┬─ what drivers say in PostgreSQL's grammar (route.go) → parser/postgres ─┬→ parser.Statement
-//	               └─ rewriting in place (rewrite.go) → pingcap's parser → lowering ─────────┘
+//	text → tokens ─┬─ statements that drivers send (route.go) → parser/postgres ─────┬→ parser.Statement
+//	               └─ in-place rewriting (rewrite.go) → pingcap's parser → lowering ─┘
 //
-// What means something else than in PostgreSQL becomes a lenient node or a call of a function of
-// sql/types/mysqltypes. Names are folded to lower case, and a database is a schema. What can't be
-// lowered is refused by name (0A000), and what has no effect is said in Statement.Notices.
+// A construct whose meaning differs from PostgreSQL's becomes a node with LooseCoercion or MySQLSemantics set (see
+// sql/parser/mysql_nodes.go), or a call of a function in sql/types/mysqltypes. Names are folded to lower case, and a
+// MySQL database is a schema. A feature that cannot be lowered is rejected by name (0A000), and a clause that has no
+// effect is reported in Statement.Notices.
 package mysql
 
 import (
@@ -26,10 +26,10 @@ import (
 	"github.com/cairndb/cairn/sql/types/mysqltypes"
 )
 
-// Parser parses texts, one at a time. The zero value is ready.
+// Parser parses query strings. It is not safe for concurrent use. The zero value is ready to use.
 type Parser struct{ grammar *tidb.Parser }
 
-// Grammar returns the front end for texts in a mode whose size a client controls.
+// Grammar returns the parser for a sql_mode, with the cost estimate that is needed for input of client-controlled size.
 func Grammar(mode mysqltypes.Mode) parser.Grammar {
 	return parser.Grammar{
 		Parse: func(text string) ([]parser.Statement, error) { return new(Parser).Parse(text, mode) },
@@ -37,11 +37,11 @@ func Grammar(mode mysqltypes.Mode) parser.Grammar {
 	}
 }
 
-// paddingPerNode is how many of the blanks in front of a statement of PostgreSQL's count as a node. Each such statement
-// is padded to its offset, so the work for many of them is quadratic.
+// paddingPerNode is the number of padding bytes that count as one node. Each statement that goes to PostgreSQL's
+// grammar is padded with spaces up to its offset, so the work for many such statements is quadratic.
 const paddingPerNode = 4 << 10
 
-// nodes is parser.Grammar.Nodes.
+// nodes implements parser.Grammar.Nodes.
 func nodes(query string, mode mysqltypes.Mode) (n int) {
 	for s := (scanner{text: query, mode: mode}); s.position < len(query); {
 		start, count := s, 0
@@ -58,7 +58,7 @@ func nodes(query string, mode mysqltypes.Mode) (n int) {
 	return n
 }
 
-// reachesPostgres reports whether PostgreSQL's grammar is given the next statement, or a part of it.
+// reachesPostgres reports whether all or part of the next statement goes to PostgreSQL's grammar.
 func (s scanner) reachesPostgres() bool {
 	begin := s.position
 	tokens, end := s.statement()
@@ -67,12 +67,12 @@ func (s scanner) reachesPostgres() bool {
 	return len(tokens) > 0 && (l.wrappedQuery() > 0 || l.isPostgres())
 }
 
-// Parse parses a text of any number of statements. Errors are *pgerror.Error, with a position where
-// one is known: 42601 for bad syntax, 54001 for what is nested too deeply, 0A000 for what Cairn lacks.
+// Parse parses a query string of any number of statements. Errors are *pgerror.Error, with a position if one is known:
+// 42601 for bad syntax, 54001 for excessive nesting, and 0A000 for unsupported features.
 func (p *Parser) Parse(text string, mode mysqltypes.Mode) (statements []parser.Statement, _ error) {
 	if !utf8.ValidString(text) {
 		return nil, pgerror.New(pgerror.CharacterNotInRepertoire, `invalid byte sequence for encoding "UTF8"`).
-			WithHint("Write bytes as 0x…: mysqldump does with --hex-blob.")
+			WithHint("Write binary data as 0x…, as mysqldump --hex-blob does.")
 	}
 	if err := refuseAmbiguousQuotes(text, mode); err != nil {
 		return nil, err
@@ -100,7 +100,7 @@ func (p *Parser) statement(l *lowering) (parser.Statement, error) {
 		return p.wrapping(l, at)
 	}
 	if l.isPostgres() {
-		// Spaces in the place of what comes before it keep positions right.
+		// Replacing the preceding text with spaces keeps positions correct.
 		list, err := postgres.Parse(blanked(l.text[:l.begin]) + l.text[l.begin:l.end])
 		if err != nil || len(list) == 1 {
 			return append(list, parser.Statement{})[0], err
@@ -121,7 +121,7 @@ func (p *Parser) statement(l *lowering) (parser.Statement, error) {
 	return parser.Statement{AST: node, Parameters: l.parameters, Notices: l.notices, Diagnostic: l.diagnostic}, l.err
 }
 
-// wrapping reads a statement of PostgreSQL's that ends in one of the session's dialect, from a token on.
+// wrapping parses PostgreSQL's PREPARE or DECLARE around a MySQL statement, which begins at the token with index at.
 func (p *Parser) wrapping(l *lowering, at int) (parser.Statement, error) {
 	begin := l.tokens[at].begin
 	outer, err := postgres.Parse(blanked(l.text[:l.begin]) + l.text[l.begin:begin] + " SELECT")
@@ -142,12 +142,12 @@ func (p *Parser) wrapping(l *lowering, at int) (parser.Statement, error) {
 			return out, nil
 		}
 	}
-	return out, pgerror.New(pgerror.Syntax, "a cursor is declared for a query")
+	return out, pgerror.New(pgerror.Syntax, "a cursor can only be declared for a query")
 }
 
 func blanked(text string) string { return strings.Repeat(" ", len(text)) }
 
-// grammarModes are the modes that the grammar has to know.
+// grammarModes are the sql_mode flags that affect the grammar.
 var grammarModes = map[mysqltypes.Mode]tidbmysql.SQLMode{
 	mysqltypes.ANSIQuotes: tidbmysql.ModeANSIQuotes, mysqltypes.PipesAsConcat: tidbmysql.ModePipesAsConcat,
 	mysqltypes.NoBackslashEscapes: tidbmysql.ModeNoBackslashEscapes,
@@ -155,14 +155,14 @@ var grammarModes = map[mysqltypes.Mode]tidbmysql.SQLMode{
 	mysqltypes.RealAsFloat:        tidbmysql.ModeRealAsFloat,
 }
 
-// parse gives the grammar one statement, whose places are those of l's. The slice that it returns is
-// used again by its next call; the tree is not.
+// parse runs the grammar on one statement, whose offsets must match those of l. The grammar reuses its result slice in
+// the next call, but not the tree.
 func (p *Parser) parse(l *lowering, text string) ast.StmtNode {
 	if p.grammar == nil {
 		p.grammar = tidb.New()
 	}
 	defer func() {
-		if r := recover(); r != nil { // its driver of literals does so for a number of more than 81 digits
+		if r := recover(); r != nil { // The grammar panics on a number of more than 81 digits.
 			p.grammar = nil
 			l.fail(pgerror.Newf(pgerror.Syntax, "MySQL's grammar can't read this statement: %v", r))
 		}
@@ -183,7 +183,7 @@ func (p *Parser) parse(l *lowering, text string) ast.StmtNode {
 		l.fail(pgerror.New(pgerror.Syntax, "syntax error: not one statement"))
 		return nil
 	}
-	for _, w := range warnings { // of what it drops
+	for _, w := range warnings { // The grammar warns about clauses that it drops.
 		if strings.Contains(w.Error(), "ignored") || strings.Contains(w.Error(), "not support") {
 			l.notice("%s", grammarPlace.ReplaceAllString(w.Error(), ""))
 		}
@@ -196,7 +196,7 @@ var (
 	grammarNumber = regexp.MustCompile(`(?s)^\[\w+:(\d+)\](.*)`)
 )
 
-// syntaxError words an error of the grammar.
+// syntaxError converts an error of the grammar to a client error.
 func (l *lowering) syntaxError(err error) error {
 	if feature := l.lackingFeature(); feature != "" {
 		return pgerror.Unsupported(feature)
@@ -228,26 +228,28 @@ func (l *lowering) syntaxError(err error) error {
 		WithHint("The session's dialect is mysql.")
 }
 
-// lowering turns one statement. The first error sticks; after it nodes may be nil and are not used.
+// lowering converts one statement to Cairn's syntax tree. It keeps the first error. Nodes built after an error may be
+// nil and are discarded.
 type lowering struct {
-	text       string // all statements
-	begin, end int    // of this one
+	text       string // the whole query string
+	begin, end int    // this statement's offsets in text
 	mode       mysqltypes.Mode
 	tokens     []token
 	parse      func(*lowering, string) ast.StmtNode
 
-	// What rewriting has found: the numbers of parameters and the parentheses of defaults by their places,
-	// and the names that an INSERT gives its new row.
+	// The results of rewriting: parameter numbers by offset, the offsets of the parentheses around defaults, and the
+	// alias that an INSERT gives its new row.
 	numbers  map[int]int
 	defaults [][2]int
 	newRow   *parser.Alias
 
-	// proposed finds the column of the new row that a name in ON DUPLICATE KEY UPDATE means; nil elsewhere.
+	// proposed resolves a name in ON DUPLICATE KEY UPDATE to a column of the new row. It is nil in other clauses.
 	proposed func(*ast.ColumnName) string
-	// generated is that of the tableDefinition within the expression of a generated column; inlined counts its uses.
+	// generated holds the table's earlier generated columns while the expression of a generated column is lowered.
+	// inlined counts their expansions.
 	generated map[string]generatedColumn
 	inlined   int
-	// depth is that of the node being lowered, averages how many calls of AVG it stands in.
+	// depth is the nesting depth of the current node, and averages is the number of AVG calls around it.
 	depth, averages int
 
 	parameters int
@@ -262,21 +264,21 @@ func (l *lowering) fail(err error) {
 	}
 }
 
-// failAt is fail for an error of a node's.
+// failAt is like fail, and adds the position of a node.
 func (l *lowering) failAt(n ast.Node, e *pgerror.Error) {
 	l.fail(e.WithPosition(parser.Character(l.text, l.at(n))))
 }
 
 func (l *lowering) unsupported(feature string) { l.fail(pgerror.Unsupported(feature)) }
 
-// refuseIf is unsupported where a statement has the feature.
+// refuseIf reports a feature as unsupported if the statement has it.
 func (l *lowering) refuseIf(has bool, feature string) {
 	if has {
 		l.unsupported(feature)
 	}
 }
 
-// unknownNode refuses a node by the name that the grammar has for it.
+// unknownNode reports a node as unsupported, using the name of its Go type.
 func (l *lowering) unknownNode(n any) {
 	l.unsupported(reflect.Indirect(reflect.ValueOf(n)).Type().Name() + " of MySQL's grammar")
 }
@@ -285,7 +287,7 @@ func (l *lowering) notice(format string, args ...any) {
 	l.notices = append(l.notices, fmt.Sprintf(format, args...))
 }
 
-// at returns where a node stands; the grammar knows that of expressions only.
+// at returns the position of a node. The grammar records positions only for expressions.
 func (l *lowering) at(n ast.Node) parser.Position {
 	if n == nil || n.OriginTextPosition() <= 0 {
 		return parser.NoPosition
@@ -293,10 +295,10 @@ func (l *lowering) at(n ast.Node) parser.Position {
 	return parser.Position(l.begin + n.OriginTextPosition())
 }
 
-// maxDepth bounds how deep the tree is, as PostgreSQL's front end does.
+// maxDepth limits the depth of the tree, as the guard in parser/postgres does.
 const maxDepth = 2000
 
-// enter goes one level down; false: that is too deep, or something has failed. The caller defers leave.
+// enter descends one level. It returns false if that is too deep or if an error has occurred. The caller defers leave.
 func (l *lowering) enter() bool {
 	if l.depth++; l.depth > maxDepth {
 		l.fail(tooComplex())
@@ -311,7 +313,7 @@ func tooComplex() error {
 		WithHint("Split long chains of operators, or use IN with a list.")
 }
 
-// name folds a name and cuts it as PostgreSQL's grammar does.
+// name folds an identifier to lower case and truncates it, as PostgreSQL's grammar does.
 func name(s ast.CIStr) string { return folded(s.O) }
 
 func folded(s string) string {

@@ -63,7 +63,7 @@ func TestTreesOutlastTheNextParse(t *testing.T) {
 	}
 }
 
-// TestFunctionLedger keeps the table of functions in docs/reference/mysql.md true.
+// TestFunctionLedger checks that the table of functions in docs/reference/mysql.md is up to date.
 func TestFunctionLedger(t *testing.T) {
 	documented, err := os.ReadFile("../../../docs/reference/mysql.md")
 	if err != nil {

@@ -17,7 +17,7 @@ import (
 
 var star = []parser.Target{{Position: nowhere, Expression: &parser.ColumnReference{Position: nowhere, Star: true}}}
 
-// query never returns nil.
+// query lowers a query. It never returns nil.
 func (l *lowering) query(n ast.Node) parser.Query {
 	defer l.leave()
 	if !l.enter() {
@@ -37,7 +37,7 @@ func (l *lowering) query(n ast.Node) parser.Query {
 	return &parser.Select{}
 }
 
-// around gives a query clauses that stand outside of it.
+// around applies WITH, ORDER BY and LIMIT clauses that are written outside a query.
 func (l *lowering) around(
 	q parser.Query, with *ast.WithClause, order *ast.OrderByClause, limit *ast.Limit,
 ) parser.Query {
@@ -66,13 +66,14 @@ var setOperators = map[ast.SetOprType]parser.SetOperation{
 	ast.IntersectAll: {Operator: parser.Intersect, All: true},
 }
 
-// setOperations joins queries by the operators before them; INTERSECT binds closer than the others.
+// setOperations combines a list of queries by the set operator before each. INTERSECT binds more tightly than the
+// others.
 func (l *lowering) setOperations(operands []ast.Node) parser.Query {
 	if l.depth+len(operands) > maxDepth {
 		l.fail(tooComplex())
 	}
 	whole := l.query(operands[0])
-	last := &whole // the operand that an INTERSECT would take
+	last := &whole // the left operand of a following INTERSECT
 	for _, n := range operands[1:] {
 		var after *ast.SetOprType
 		switch x := n.(type) {
@@ -158,7 +159,7 @@ func (l *lowering) optimizerHints(hints []*ast.TableOptimizerHint) {
 
 func (l *lowering) priority(p tidbmysql.PriorityEnum) {
 	if p != tidbmysql.NoPriority {
-		l.notice("%s has no effect: readers and writers of a table don't queue for it", tidbmysql.Priority2Str[p])
+		l.notice("%s has no effect: reads and writes do not wait for a table-level lock", tidbmysql.Priority2Str[p])
 	}
 }
 
@@ -169,7 +170,7 @@ func (l *lowering) joinOrder(straight bool) {
 	}
 }
 
-// maxLabel is how many bytes the name of a result has at most.
+// maxLabel is the maximum length in bytes of a result column's name.
 const maxLabel = 255
 
 func (l *lowering) targets(fields []*ast.SelectField) (out []parser.Target) {
@@ -203,7 +204,7 @@ func (l *lowering) targets(fields []*ast.SelectField) (out []parser.Target) {
 	return out
 }
 
-// withoutParentheses also takes a + off, which does nothing.
+// withoutParentheses strips parentheses and unary plus signs, which have no effect.
 func withoutParentheses(e ast.ExprNode) ast.ExprNode {
 	for {
 		switch x := e.(type) {
@@ -220,7 +221,7 @@ func withoutParentheses(e ast.ExprNode) ast.ExprNode {
 	}
 }
 
-// key lowers an item of ORDER BY or GROUP BY, where only a bare number is a place in the select list.
+// key lowers an item of ORDER BY or GROUP BY, in which only a bare number is a position in the select list.
 func (l *lowering) key(e ast.ExprNode) parser.Expression {
 	out := l.expression(e)
 	if _, isPlace := e.(*ast.PositionExpr); !isPlace {
@@ -252,7 +253,7 @@ func (l *lowering) tail(order *ast.OrderByClause, limit *ast.Limit) parser.Tail 
 	return out
 }
 
-// count lowers one of LIMIT, where the largest of 64 bits is written for "all".
+// count lowers an operand of LIMIT. MySQL users write the largest 64-bit number to mean "all rows".
 func (l *lowering) count(e ast.ExprNode) parser.Expression {
 	out := l.optional(e)
 	if k, ok := out.(*parser.Constant); ok && k.Kind == parser.NumberConstant {
@@ -262,7 +263,7 @@ func (l *lowering) count(e ast.ExprNode) parser.Expression {
 	return out
 }
 
-// groups lowers GROUP BY. WITH ROLLUP has each sum come after the groups that it is of.
+// groups lowers GROUP BY. WITH ROLLUP also orders the result so that each subtotal follows its groups.
 func (l *lowering) groups(q *parser.Select, g *ast.GroupByClause) {
 	for _, item := range g.Items {
 		if item.Desc {

@@ -8,14 +8,14 @@ import (
 	"github.com/cairndb/cairn/sql/pgerror"
 )
 
-// rewritten returns the statement as the grammar can read it. Everything stays at its place:
+// rewritten returns the statement in a form that the grammar accepts. Every token keeps its offset:
 //
-//	$2                       → ?             the number is kept aside
-//	E'a\\b', '…'::date       → 'a\\b', '…'   as drivers put values into a text
-//	LIMIT '5'                → LIMIT 5       likewise
-//	VALUES (…) AS new ON …   → VALUES (…) ON …
-//	DEFAULT (a + 1)          → CHECK (a + 1)  the grammar takes few expressions for defaults
-//	… WITH CHECK OPTION      → …             the grammar wants LOCAL or CASCADED
+//	$2                       → ?                  the number is recorded in l.numbers
+//	E'a\\b', '…'::date       → 'a\\b', '…'        drivers interpolate values like this
+//	LIMIT '5'                → LIMIT 5            likewise
+//	VALUES (…) AS new ON …   → VALUES (…) ON …    the alias is recorded in l.newRow
+//	DEFAULT (a + 1)          → CHECK (a + 1)      the grammar allows few expressions as defaults
+//	… WITH CHECK OPTION      → …                  the grammar requires LOCAL or CASCADED
 //	COLLATE unknown_to_it_ci → COLLATE utf8mb4_general_ci
 func (l *lowering) rewritten() string {
 	r := rewriter{l, []byte(l.text[l.begin:l.end])}
@@ -48,12 +48,12 @@ func (l *lowering) rewritten() string {
 		}
 	}
 	if marks > 0 && marks < len(l.numbers) {
-		l.fail(pgerror.New(pgerror.Syntax, "a statement has parameters either as ? or as $1, not both"))
+		l.fail(pgerror.New(pgerror.Syntax, "a statement cannot mix ? and $1 parameters"))
 	}
 	return string(r.out)
 }
 
-// insensitiveCollation is one that the grammar knows; all that end so are the same here.
+// insensitiveCollation is a collation that the grammar knows. Cairn treats all collations that end in _ci alike.
 const insensitiveCollation = "utf8mb4_general_ci"
 
 type rewriter struct {
@@ -61,7 +61,7 @@ type rewriter struct {
 	out []byte
 }
 
-// put writes something in the place of some tokens, and spaces in what is left of it.
+// put overwrites a range of tokens with a string, padded with spaces.
 func (r rewriter) put(first, last int, with string) {
 	for _, t := range r.tokens[first : last+1] {
 		copy(r.out[t.begin-r.begin:], blanked(r.text[t.begin:t.end]))
@@ -85,11 +85,11 @@ func (r rewriter) driverLiteral(i int) {
 	}
 }
 
-// rowAlias takes out AS name [(columns)] that ends at a place.
+// rowAlias removes and records a row alias, AS name [(columns)], that ends at the token with index last.
 func (r rewriter) rowAlias(last int) {
 	for i, t := range r.tokens[:last+1] {
 		if t.depth == 0 && r.is(i, "SELECT|TABLE") {
-			return // an alias is a relation's
+			return // The alias belongs to a relation.
 		}
 	}
 	alias, at := &parser.Alias{}, last

@@ -7,20 +7,24 @@ import (
 	"github.com/cairndb/cairn/sql/types/mysqltypes"
 )
 
-// Drivers, pools and psql keep their books in PostgreSQL's grammar, whatever the session's dialect. Which
-// grammar reads a statement is decided by its words alone; docs/reference/mysql.md states the rule.
+// Drivers, connection pools and psql send their housekeeping statements in PostgreSQL's syntax, whatever the session's
+// dialect. The tokens of a statement alone decide which grammar parses it. docs/reference/mysql.md states the rule.
 
-// postgresMark is a comment that has the statement behind it read by PostgreSQL's grammar.
+// postgresMark is a comment that sends the statement after it to PostgreSQL's grammar.
 const postgresMark = "/*postgres*/"
 
 const (
-	// postgresStatements are those that MySQL doesn't have, or has in the same words.
-	postgresStatements = "ABORT|BEGIN|CHECKPOINT|CLOSE|COPY|DEALLOCATE|DECLARE|DISCARD|END|FETCH|LISTEN|MOVE|NOTIFY|RESET|UNLISTEN|VACUUM"
-	// sharedStatements are the same in both but for how names are quoted.
+	// postgresStatements are the statements that MySQL either lacks or spells identically.
+	postgresStatements = "ABORT|BEGIN|CHECKPOINT|CLOSE|COPY|DEALLOCATE|DECLARE|DISCARD|END|FETCH|LISTEN|MOVE|" +
+		"NOTIFY|RESET|UNLISTEN|VACUUM"
+	// sharedStatements differ between the dialects only in how names are quoted.
 	sharedStatements = "SAVEPOINT|RELEASE|ROLLBACK|COMMIT"
-	// mysqlListings are what follows MySQL's SHOW.
-	mysqlListings = "BINARY|BINLOG|CHAR|CHARACTER|CHARSET|COLLATION|COLUMNS|COUNT|CREATE|DATABASES|ENGINE|ENGINES|ERRORS|EVENTS|EXTENDED|FIELDS|FULL|FUNCTION|GLOBAL|" + "GRANTS|INDEX|INDEXES|KEYS|LOCAL|MASTER|OPEN|PLUGINS|PRIVILEGES|PROCEDURE|PROCESSLIST|PROFILE|PROFILES|REPLICA|SCHEMAS|SESSION|SLAVE|STATUS|STORAGE|TABLE|" + "TABLES|TRIGGERS|VARIABLES|WARNINGS"
-	// postgresFunctions are those of the session, whose names don't begin with pg_.
+	// mysqlListings are the words that can follow SHOW in MySQL.
+	mysqlListings = "BINARY|BINLOG|CHAR|CHARACTER|CHARSET|COLLATION|COLUMNS|COUNT|CREATE|DATABASES|ENGINE|" +
+		"ENGINES|ERRORS|EVENTS|EXTENDED|FIELDS|FULL|FUNCTION|GLOBAL|GRANTS|INDEX|INDEXES|KEYS|LOCAL|MASTER|OPEN|" +
+		"PLUGINS|PRIVILEGES|PROCEDURE|PROCESSLIST|PROFILE|PROFILES|REPLICA|SCHEMAS|SESSION|SLAVE|STATUS|STORAGE|" +
+		"TABLE|TABLES|TRIGGERS|VARIABLES|WARNINGS"
+	// postgresFunctions are PostgreSQL's session functions whose names do not begin with pg_.
 	postgresFunctions = "current_setting|set_config|current_database|current_schema|current_schemas"
 )
 
@@ -58,7 +62,8 @@ func (l *lowering) isPostgres() bool {
 	return false
 }
 
-// wrappedQuery returns the place of the statement within DECLARE … FOR and PREPARE … AS, 0 in others.
+// wrappedQuery returns the token index of the inner statement of DECLARE … FOR or PREPARE … AS, and 0 for other
+// statements.
 func (l *lowering) wrappedQuery() int {
 	if !l.is(0, "DECLARE|PREPARE") || l.is(2, "FROM") || strings.HasPrefix(l.text[l.begin:l.end], postgresMark) {
 		return 0
@@ -74,7 +79,7 @@ func (l *lowering) wrappedQuery() int {
 	return 0
 }
 
-// namesAccount reports whether a statement about roles or rights is in MySQL's words, which are refused.
+// namesAccount reports whether a statement about roles or privileges uses MySQL's syntax, which is not supported.
 func (l *lowering) namesAccount() bool {
 	for i, t := range l.tokens {
 		if t.kind == variable || l.is(i, "IDENTIFIED|*") {
@@ -84,7 +89,7 @@ func (l *lowering) namesAccount() bool {
 	return false
 }
 
-// setsVariable reports whether a SET is MySQL's.
+// setsVariable reports whether a SET statement is in MySQL's syntax.
 func (l *lowering) setsVariable() bool {
 	i := 1
 	if l.is(i, "SESSION|LOCAL") {
@@ -100,14 +105,15 @@ func (l *lowering) setsVariable() bool {
 	return mysqltypes.SystemVariable(l.identifier(i)) != nil && !l.is(i+1, "TO")
 }
 
-// lacking are features that the grammar doesn't know, by words that no other statement has.
+// lacking lists MySQL features that the grammar cannot parse, each by a sequence of words that occurs in no other
+// statement.
 var lacking = [][]string{
 	{"JSON_TABLE", "("}, {"SOUNDS", "LIKE"}, {"INTO", "DUMPFILE"}, {"AGAINST", "("}, {"SPATIAL", "KEY|INDEX"},
 	{"CREATE|DROP|ALTER", "TRIGGER|PROCEDURE|EVENT|TABLESPACE|SERVER"}, {"TRIGGER"},
 	{"GEOMETRY|LINESTRING|POLYGON|MULTIPOINT|GEOMETRYCOLLECTION"},
 }
 
-// lackingFeature names what a statement has that is MySQL's, though the grammar fails on it; "" for nothing.
+// lackingFeature names the valid MySQL feature that made the grammar fail, or returns "" if it finds none.
 func (l *lowering) lackingFeature() string {
 	if l.is(0, "HANDLER|XA|SIGNAL|RESIGNAL|CHECK|CHECKSUM|REPAIR|INSTALL|UNINSTALL|CHANGE|PURGE|DELIMITER|GET") {
 		return l.word(0)

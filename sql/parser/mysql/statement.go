@@ -60,10 +60,10 @@ const (
 	accessExclusiveLock = 8
 )
 
-// transaction returns nil for a statement that is not about one.
+// transaction lowers a transaction control or locking statement. It returns nil for any other statement.
 func (l *lowering) transaction(n ast.StmtNode) parser.Node {
 	switch x := n.(type) {
-	case *ast.BeginStmt: // WITH CONSISTENT SNAPSHOT, which all have
+	case *ast.BeginStmt: // WITH CONSISTENT SNAPSHOT, which every transaction has anyway
 		l.refuseIf(x.CausalConsistencyOnly, "WITH CAUSAL CONSISTENCY ONLY")
 		return &parser.Transaction{Kind: parser.Begin, Start: true}
 	case *ast.CommitStmt:
@@ -134,8 +134,8 @@ func (l *lowering) insert(x *ast.InsertStmt) parser.Node {
 	return out
 }
 
-// proposedColumn returns the column of the new row that a name means: by the row's alias, or by what the
-// query puts into it. "" for none.
+// proposedColumn returns the column of the new row that a name refers to, either through the row alias or through the
+// source query's select list. It returns "" if there is none.
 func (l *lowering) proposedColumn(insert *parser.Insert, c *ast.ColumnName) string {
 	table, column, place := name(c.Table), name(c.Name), -1
 	switch q, _ := insert.Source.(*parser.Select); {
@@ -221,7 +221,7 @@ func (l *lowering) delete(x *ast.DeleteStmt) parser.Node {
 	return out
 }
 
-// listings are what SHOW can show, each with the place of the column that LIKE is about.
+// listings are the supported forms of SHOW, each with the index of the column that LIKE filters on.
 var listings = map[ast.ShowStmtType]parser.Listing{
 	ast.ShowDatabases: {What: "databases"}, ast.ShowTables: {What: "tables"}, ast.ShowColumns: {What: "columns"},
 	ast.ShowVariables: {What: "variables"}, ast.ShowIndex: {What: "index", Subject: -1},
@@ -267,7 +267,7 @@ func (l *lowering) explain(x *ast.ExplainStmt) parser.Node {
 		return l.statement(x.Stmt)
 	case *ast.SelectStmt, *ast.SetOprStmt, *ast.InsertStmt, *ast.UpdateStmt, *ast.DeleteStmt:
 	default:
-		l.unsupported("EXPLAIN of this")
+		l.unsupported("EXPLAIN of this kind of statement")
 		return nil
 	}
 	out := &parser.Explain{Statement: l.statement(x.Stmt)}
@@ -321,7 +321,7 @@ func (l *lowering) prepare(x *ast.PrepareStmt) parser.Node {
 	list, err := new(Parser).Parse(x.SQLText, l.mode|mysqltypes.EscapesKnown)
 	switch e, ok := err.(*pgerror.Error); {
 	case ok:
-		e.Position = 0 // it is one of the string's
+		e.Position = 0 // The position refers to the inner string.
 		l.fail(e)
 	case len(list) != 1:
 		l.fail(pgerror.New(pgerror.Syntax, "PREPARE takes one statement"))

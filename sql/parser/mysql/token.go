@@ -9,19 +9,19 @@ import (
 	"github.com/cairndb/cairn/sql/types/mysqltypes"
 )
 
-// token is a part of a text, as far as it has to be known before the grammar reads it.
+// token is a lexical token, with as much detail as routing and rewriting need before the grammar runs.
 type token struct {
 	kind       tokenKind
 	begin, end int
-	depth      int // how many parentheses it stands in; one of them counts as outside
+	depth      int // the number of enclosing parentheses; a parenthesis does not enclose itself
 }
 
 type tokenKind uint8
 
 const (
 	endOfText tokenKind = iota
-	word                // a name or a keyword, or a number that is not plain
-	number              // digits, with a point or without
+	word                // a name, a keyword, or a number that is not plain digits
+	number              // digits with an optional decimal point
 	text                // a string
 	quotedName
 	variable
@@ -30,12 +30,12 @@ const (
 
 const spaces = " \t\r\n\f\v"
 
-// scanner reads tokens (section 11 of the manual). What stands in /*! */ counts as text.
+// scanner splits a query string into tokens (chapter 11 of the MySQL manual). It scans the contents of /*! */ as SQL.
 type scanner struct {
 	text     string
 	mode     mysqltypes.Mode
 	position int
-	inside   bool // of /*! */
+	inside   bool // within /*! */
 }
 
 var wordBytes = func() (table [256]bool) {
@@ -59,7 +59,7 @@ func (s *scanner) skipWord() {
 	}
 }
 
-// skipPast goes on behind the next occurrence of something.
+// skipPast advances past the next occurrence of end, searching from the offset from.
 func (s *scanner) skipPast(from int, end string) {
 	if i := strings.Index(s.text[from:], end); i >= 0 {
 		s.position = from + i + len(end)
@@ -68,7 +68,7 @@ func (s *scanner) skipPast(from int, end string) {
 	}
 }
 
-// skipComment reports whether there is one, or the beginning or end of a /*! */.
+// skipComment skips a comment or a delimiter of /*! */, and reports whether there was one.
 func (s *scanner) skipComment() bool {
 	switch rest := s.text[s.position:]; {
 	case rest[0] == '#', strings.HasPrefix(rest, "--") && (len(rest) == 2 || rest[2] <= ' '):
@@ -88,7 +88,7 @@ func (s *scanner) skipComment() bool {
 	return true
 }
 
-// skipQuoted reports whether the quotes that begin here end.
+// skipQuoted skips a quoted string or name, and reports whether it is terminated.
 func (s *scanner) skipQuoted(backslashes bool) bool {
 	quote := s.text[s.position]
 	for s.position++; s.position < len(s.text); s.position++ {
@@ -135,7 +135,7 @@ func (s *scanner) next() token {
 	return token{begin: s.position, end: s.position}
 }
 
-// number reads what begins with a digit, which may be a name.
+// number scans a token that begins with a digit. In MySQL, that may be a name.
 func (s *scanner) number() tokenKind {
 	afterPoint := s.position > 0 && s.text[s.position-1] == '.'
 	if s.skip(isDigit); !afterPoint && strings.HasPrefix(s.text[s.position:], ".") {
@@ -149,7 +149,7 @@ func (s *scanner) number() tokenKind {
 	return number
 }
 
-// statement returns the tokens up to the next semicolon, and where they end.
+// statement returns the tokens up to the next semicolon, and the offset at which the statement ends.
 func (s *scanner) statement() (tokens []token, end int) {
 	depth := 0
 	for t := s.next(); ; t = s.next() {
@@ -166,8 +166,8 @@ func (s *scanner) statement() (tokens []token, end int) {
 	}
 }
 
-// Scan is postgres.Literals.Scan for a text in this dialect, whose shape begins with mark. Strings with a
-// backslash belong to the shape, and a text with parameters is its own.
+// Scan is postgres.Literals.Scan for MySQL's dialect. The fingerprint begins with mark. Strings that contain a
+// backslash stay in the fingerprint, and a query string with parameters is its own fingerprint.
 func Scan(l *postgres.Literals, mark, query string, mode mysqltypes.Mode) {
 	l.Begin(mark)
 	s := scanner{text: query, mode: mode}
@@ -185,9 +185,9 @@ func Scan(l *postgres.Literals, mark, query string, mode mysqltypes.Mode) {
 	l.End(query)
 }
 
-// refuseAmbiguousQuotes refuses a text that is well-formed also where a backslash is a character like any
-// other, but has other strings then. Drivers that put values into a text may take it so, and a value
-// with \' in it would end its string.
+// refuseAmbiguousQuotes guards against SQL injection. It rejects a query string that is also well-formed if a backslash
+// is an ordinary character, but whose string literals then end elsewhere. A driver that interpolates values may assume
+// those rules, and a value that contains \' would then break out of its literal.
 func refuseAmbiguousQuotes(query string, mode mysqltypes.Mode) error {
 	if mode&(mysqltypes.NoBackslashEscapes|mysqltypes.EscapesKnown) != 0 || !strings.Contains(query, `\'`) {
 		return nil
@@ -210,7 +210,7 @@ func refuseAmbiguousQuotes(query string, mode mysqltypes.Mode) error {
 		}
 		escaping := scanner{text: query, position: t.begin}
 		escaping.skipQuoted(true)
-		// no value of a driver's, or one with escapes
+		// A driver did not interpolate this string, or did so with backslash escapes.
 		if query[t.begin] == '"' || t.begin > 0 && query[t.begin-1] == 'E' {
 			plain.position = escaping.position
 			continue
@@ -225,10 +225,10 @@ func refuseAmbiguousQuotes(query string, mode mysqltypes.Mode) error {
 	}
 }
 
-// nonstandardEscape is the SQLSTATE of PostgreSQL's like refusal.
+// nonstandardEscape is the SQLSTATE of PostgreSQL's corresponding error.
 const nonstandardEscape = "22P06"
 
-// word returns the token at a place in upper case, if it is a word or a symbol; else "".
+// word returns token i in upper case if it is a word or a symbol, and "" otherwise.
 func (l *lowering) word(i int) string {
 	if i < 0 || i >= len(l.tokens) || l.tokens[i].kind != word && l.tokens[i].kind != symbol {
 		return ""
@@ -241,7 +241,7 @@ func (l *lowering) source(first, last int) string {
 	return l.text[l.tokens[first].begin:l.tokens[last].end]
 }
 
-// is reports whether some words stand from a place on; | separates alternatives.
+// is reports whether the tokens starting at index i match the given words. A | separates alternatives.
 func (l *lowering) is(i int, words ...string) bool {
 	for n, alternatives := range words {
 		if i+n < 0 || i+n >= len(l.tokens) {
@@ -258,7 +258,7 @@ func (l *lowering) is(i int, words ...string) bool {
 	return true
 }
 
-// closing returns the place of the parenthesis that closes the one at i, or of the last token.
+// closing returns the index of the parenthesis that closes the one at i, or of the last token if there is none.
 func (l *lowering) closing(i int) int {
 	for j := i + 1; j < len(l.tokens); j++ {
 		if l.tokens[j].depth == l.tokens[i].depth {
@@ -268,7 +268,7 @@ func (l *lowering) closing(i int) int {
 	return len(l.tokens) - 1
 }
 
-// identifier returns the name that a token is.
+// identifier returns token i as an unquoted, lower-case name.
 func (l *lowering) identifier(i int) string {
 	s := l.source(i, i)
 	if l.tokens[i].kind == quotedName && len(s) >= 2 {
@@ -277,8 +277,8 @@ func (l *lowering) identifier(i int) string {
 	return folded(s)
 }
 
-// maxChain bounds how many tokens lie on the way from a statement to any part of it. The grammar
-// walks its tree recursively, and nothing recovers from the end of a stack.
+// maxChain limits the number of tokens on the path from a statement to any of its parts. The grammar walks its tree
+// recursively, and Go cannot recover from a stack overflow.
 const maxChain = 200_000
 
 func (l *lowering) guard() error {

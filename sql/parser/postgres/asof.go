@@ -9,27 +9,26 @@ import (
 	"github.com/cairndb/cairn/sql/pgerror"
 )
 
-// AS OF SYSTEM TIME is not in PostgreSQL's grammar. It is found among the tokens
-// of a text and cut out, and the rest is parsed by the grammar:
+// PostgreSQL's grammar has no AS OF SYSTEM TIME. This file finds the clause among the tokens, blanks it out so that
+// offsets are preserved, and gives the rest to the grammar:
 //
 //	SELECT … FROM t AS OF SYSTEM TIME '-10s' WHERE …
-//	               └────── blanks ──────────┘
+//	                └─────── spaces ───────┘
 //	BEGIN AS OF SYSTEM TIME '-10s', ISOLATION LEVEL …
-//	      └─ READ ONLY and blanks ┘
+//	      └ READ ONLY and spaces ┘
 //
-// so that offsets stay those of the text. It stands after FROM or at the end of a
-// query, outside of parentheses, or among the modes of a transaction.
+// The clause may follow FROM or end a query, outside of parentheses, or be one of the modes of a transaction.
 
-// mentionsAsOf finds texts that may have an AS OF SYSTEM TIME; most have none.
+// mentionsAsOf is a quick test for query strings that may contain AS OF SYSTEM TIME.
 var mentionsAsOf = regexp.MustCompile(`(?i)\bOF\s+SYSTEM\s+TIME\b`)
 
 const asOfName = "AS OF SYSTEM TIME"
 
-// lexeme is a token with its place.
+// lexeme is a token with its offsets.
 type lexeme struct {
 	kind       token
 	begin, end int
-	level      int    // of parentheses around it
+	level      int    // the number of enclosing parentheses
 	word       string // in upper case, if it may be a keyword
 }
 
@@ -67,14 +66,14 @@ var afterAsOf = []string{
 	"READ", "ISOLATION", "NOT", "DEFERRABLE",
 }
 
-// asOfClause is one AS OF SYSTEM TIME of a text.
+// asOfClause is one occurrence of AS OF SYSTEM TIME in a query string.
 type asOfClause struct {
-	begin, end int // with its operand
+	begin, end int // including the operand
 	operand    parser.Expression
-	modes      bool // it is a mode of a transaction
+	modes      bool // the clause is a transaction mode
 }
 
-// parseAsOf parses a text with AS OF SYSTEM TIME; false if there is none.
+// parseAsOf parses a query string that contains AS OF SYSTEM TIME. It returns false if there is no such clause.
 func parseAsOf(text string) ([]parser.Statement, bool, error) {
 	if !mentionsAsOf.MatchString(text) || len(text) > MaxStatementBytes {
 		return nil, false, nil
@@ -113,7 +112,7 @@ func parseAsOf(text string) ([]parser.Statement, bool, error) {
 
 // findAsOf finds the clauses and parses their operands.
 func findAsOf(text string, all []lexeme) (clauses []asOfClause, err error) {
-	first := 0 // of the statement
+	first := 0 // the first token of the current statement
 	isWord := func(i int, word string) bool { return i < len(all) && all[i].word == word }
 	for i := 0; i < len(all); i++ {
 		l := &all[i]
@@ -127,7 +126,7 @@ func findAsOf(text string, all []lexeme) (clauses []asOfClause, err error) {
 		at := parser.Character(text, parser.Position(l.begin))
 		if l.level > 0 {
 			return nil, pgerror.Unsupported(asOfName + " in a subquery").
-				WithHint("It holds for the whole query: write it at its end.").
+				WithHint("The clause applies to the whole query. Write it at the end of the query.").
 				WithPosition(at)
 		}
 		c := asOfClause{begin: l.begin}
@@ -164,7 +163,7 @@ func findAsOf(text string, all []lexeme) (clauses []asOfClause, err error) {
 	return clauses, nil
 }
 
-// parseOperand parses what follows AS OF SYSTEM TIME.
+// parseOperand parses the expression after AS OF SYSTEM TIME.
 func parseOperand(text string, at int32) (parser.Expression, error) {
 	list, err := parseGrammar("SELECT " + text)
 	if err != nil {
@@ -182,7 +181,7 @@ func parseOperand(text string, at int32) (parser.Expression, error) {
 	return nil, pgerror.Newf(pgerror.Syntax, "%s takes one expression", asOfName).WithPosition(at)
 }
 
-// attachAsOf gives the clause to its statement.
+// attachAsOf stores the clause in its statement.
 func attachAsOf(s *parser.Statement, c asOfClause, at int32) error {
 	twice := pgerror.New(pgerror.Syntax, asOfName+" is given twice").WithPosition(at)
 	var modes *parser.TransactionModes
@@ -193,11 +192,11 @@ func attachAsOf(s *parser.Statement, c asOfClause, at int32) error {
 		modes = n.Modes
 	case *parser.Explain:
 		if !isQuery(n.Statement) {
-			return pgerror.Unsupported(asOfName + " for what is not a query").WithPosition(at)
+			return pgerror.Unsupported(asOfName + " in a statement other than a query").WithPosition(at)
 		}
 	default:
 		if !isQuery(s.AST) {
-			return pgerror.Unsupported(asOfName + " for what is not a query").WithPosition(at)
+			return pgerror.Unsupported(asOfName + " in a statement other than a query").WithPosition(at)
 		}
 	}
 	if modes == nil {
@@ -217,7 +216,7 @@ func attachAsOf(s *parser.Statement, c asOfClause, at int32) error {
 	return nil
 }
 
-// isQuery reports whether a statement only reads, as far as its form tells.
+// isQuery reports whether a statement has the form of a read-only query.
 func isQuery(n parser.Node) bool {
 	switch n.(type) {
 	case *parser.Select, *parser.SetOperation, *parser.Values:

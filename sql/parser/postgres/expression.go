@@ -21,7 +21,7 @@ func (c *converter) expressions(list []*pg.Node) []parser.Expression {
 	return out
 }
 
-// expression converts a scalar expression; nil for nil.
+// expression converts a scalar expression. It returns nil for nil.
 func (c *converter) expression(n *pg.Node) parser.Expression {
 	if n == nil || n.Node == nil || c.err != nil {
 		return nil
@@ -119,7 +119,7 @@ func (c *converter) expression(n *pg.Node) parser.Expression {
 			Position: position(v.GroupingFunc.Location), Arguments: c.expressions(v.GroupingFunc.Args),
 		}
 	case *pg.Node_NamedArgExpr:
-		return c.expression(v.NamedArgExpr.Arg) // the name is taken by call
+		return c.expression(v.NamedArgExpr.Arg) // converter.call records the name.
 	case *pg.Node_String_:
 		return &parser.Constant{Position: parser.NoPosition, Kind: parser.StringConstant, Text: v.String_.Sval}
 	case *pg.Node_Integer:
@@ -162,7 +162,7 @@ func (c *converter) constant(a *pg.A_Const) parser.Expression {
 	default:
 		k.Kind = parser.NullConstant
 		if !a.Isnull {
-			// protobuf leaves a zero integer out.
+			// Protobuf omits an integer that is zero.
 			k.Kind = parser.IntegerConstant
 		}
 	}
@@ -373,7 +373,7 @@ func nullsFirst(n pg.SortByNulls, descending bool) bool {
 	}
 }
 
-// keyword names, in the order of SQLValueFunctionOp.
+// keywords maps each SQLValueFunctionOp to its keyword.
 var keywords = map[pg.SQLValueFunctionOp]string{
 	pg.SQLValueFunctionOp_SVFOP_CURRENT_DATE:        "current_date",
 	pg.SQLValueFunctionOp_SVFOP_CURRENT_TIME:        "current_time",

@@ -6,27 +6,25 @@ import (
 	"github.com/cairndb/cairn/sql/pgerror"
 )
 
-// libpg_query recurses once for each level of its tree, when it parses, when
-// it writes the tree out, and again in protobuf; with too deep a tree it dies
-// of its stack, and the process with it. A chain like 1+1+1… is such a tree:
-// each operator is a level. The guard reads the tokens first and bounds both.
+// libpg_query recurses once per level of its tree: when it parses, when it serializes the tree, and again in protobuf.
+// A tree that is too deep overflows its stack and kills the process. A chain such as 1+1+1… is such a tree, because
+// each operator adds a level. The guard scans the tokens first, and limits both nesting and operator chains.
 //
-// Measured with pg_query_go v6.2.5: protobuf gives up at a depth of 10,000,
-// which an operator chain reaches at about 5,000 terms (two messages a level)
-// and nested parentheses never do (they leave no trace in the tree, but take
-// bison's stack, which is bounded at 10,000). Chains of AND and OR are flat.
+// Measured with pg_query_go v6.2.5: protobuf fails at a depth of 10,000. An operator chain reaches that at about 5,000
+// terms (two messages per level). Nested parentheses never do, because they leave no trace in the tree, but they use
+// bison's stack, which is limited to 10,000 entries. Chains of AND and OR are flat.
 const (
 	maxNesting = 500
 	// maxHeight bounds the operators on any path from the root of the tree to a leaf.
 	maxHeight = 2500
-	// MaxStatementBytes bounds a text.
+	// MaxStatementBytes limits the length of a query string.
 	MaxStatementBytes = 64 << 20
 )
 
 func tooComplex(at int32) error {
 	return pgerror.New(pgerror.StatementTooComplex, "statement is too complex").
 		WithHint(
-			"It nests expressions or chains operators more deeply than the parser can take safely. Use an IN list, " +
+			"It nests expressions or chains operators more deeply than the parser allows. Use an IN list, " +
 				"VALUES, or several statements.",
 		).
 		WithPosition(at)
@@ -36,11 +34,11 @@ func outOfRange(text string) error {
 	return pgerror.Newf(pgerror.NumericValueOutOfRange, `value "%s" is out of range for type bigint`, text)
 }
 
-// guard refuses a text that could overflow a stack further down.
+// guard rejects a query string that could overflow the stack of the parser or of a later stage.
 func guard(text string) error {
 	if len(text) > MaxStatementBytes {
 		return pgerror.New(pgerror.ProgramLimitExceeded,
-			fmt.Sprintf("the statement has %d bytes; at most %d are taken", len(text), MaxStatementBytes)).
+			fmt.Sprintf("the statement has %d bytes; the limit is %d", len(text), MaxStatementBytes)).
 			WithHint("Load large data with COPY, or in several statements.")
 	}
 	levels := make([]level, 1, 8)
@@ -90,7 +88,7 @@ type level struct {
 	inBetween bool
 	// combiners counts the joins and set operations. Each makes the tree higher, even if commas lie between them.
 	combiners int
-	// operators counts those of the current operand, and nested is the height of the highest level within it.
+	// operators counts the operators in the current operand, and nested is the height of the highest level within it.
 	operators, nested int
 	// finished is the height of the highest operand before the current one.
 	finished int
@@ -127,7 +125,7 @@ func popLevel(levels []level) []level {
 	return levels[:last]
 }
 
-// Nodes is parser.Grammar.Nodes for this dialect.
+// Nodes implements parser.Grammar.Nodes for this dialect.
 func Nodes(text string) (nodes int) {
 	for s := (scanner{text: text}); ; {
 		switch t := s.next(); {
@@ -150,7 +148,7 @@ func characterAt(text string, offset int) int32 {
 	return n
 }
 
-// token is what the guard tells apart.
+// token is a class of tokens that the guard distinguishes.
 type token uint8
 
 const (
@@ -225,9 +223,9 @@ func (s *scanner) next() token {
 		return tokenOperator
 	case c == '.':
 		s.pos++
-		return tokenOperator // a.b.c…: field selections nest
+		return tokenOperator // Field selections such as a.b.c nest.
 	default:
-		// Each character of an operator counts: "- - 1" and "--1"-like runs nest.
+		// Each character counts as an operator, because a run of prefix operators such as "- - 1" nests.
 		s.pos++
 		return tokenOperator
 	}
@@ -250,7 +248,7 @@ func (s *scanner) skipSpace() {
 	}
 }
 
-// comment skips a comment, which may hold others.
+// comment skips a block comment, which may be nested.
 func (s *scanner) comment() {
 	depth := 0
 	for s.pos < len(s.text) {
@@ -335,7 +333,7 @@ func (s *scanner) word() token {
 	}
 	w := s.text[begin:s.pos]
 	if s.peek(0) == '\'' && len(w) == 1 {
-		// E'…' knows backslashes; B, X and N strings don't.
+		// E'…' has backslash escapes. B, X and N strings do not.
 		s.quoted('\'', w == "e" || w == "E")
 		return tokenOther
 	}

@@ -12,7 +12,7 @@ import (
 	"google.golang.org/protobuf/reflect/protoreflect"
 )
 
-// meaningless are the parts of PostgreSQL's tree that change nothing, and why.
+// meaningless lists the fields of PostgreSQL's tree that the conversion may ignore, with the reason for each.
 var meaningless = map[string]string{
 	"AccessPriv.cols": refusedAnyway, "AlterTableCmd.num": refusedAnyway, "DoStmt.args": refusedAnyway,
 	"ReplicaIdentityStmt.identity_type": refusedAnyway, "Constraint.access_method": refusedAnyway,
@@ -36,9 +36,9 @@ var meaningless = map[string]string{
 
 const refusedAnyway = "the statement is refused later, by what it does"
 
-// TestNothingIsIgnored takes parts out of the trees of many statements, one at a
-// time: if Cairn's tree is always the same without it, the conversion ignores it,
-// and would accept what it doesn't do.
+// TestNothingIsIgnored removes one field at a time from the trees of many statements. If Cairn's tree never changes
+// when a field is removed, the conversion ignores that field, and Cairn would silently accept a clause that it does not
+// implement.
 func TestNothingIsIgnored(t *testing.T) {
 	text, err := os.ReadFile("../../../test/oracle/testdata/compatibility/statements.txt")
 	if err != nil {
@@ -75,7 +75,7 @@ func TestNothingIsIgnored(t *testing.T) {
 	}
 }
 
-// convertAnything converts a tree that no parser makes: it may panic.
+// convertAnything converts a tree that the parser could never produce, and recovers if the conversion panics.
 func convertAnything(text string, raw *pg.RawStmt) (ast any, err any) {
 	defer func() {
 		if r := recover(); r != nil {
@@ -89,7 +89,7 @@ func convertAnything(text string, raw *pg.RawStmt) (ast any, err any) {
 	return s.AST, nil
 }
 
-// withoutEach calls f with each set field of a tree taken out, and puts it back.
+// withoutEach clears each populated field of a tree in turn, calls f, and restores the field.
 func withoutEach(m protoreflect.Message, f func(part string)) {
 	m.Range(func(field protoreflect.FieldDescriptor, value protoreflect.Value) bool {
 		name := string(m.Descriptor().Name()) + "." + string(field.Name())

@@ -9,19 +9,19 @@ import (
 	"github.com/cairndb/cairn/sql/parser"
 )
 
-// Literals are the plain numbers and strings of a text, and its Shape: the text
-// with a mark for the kind of each in its place. Texts of one shape consist of the
-// same tokens but for the values of their literals:
+// Literals holds the plain numbers and strings of a query string, and its fingerprint: the query string with each
+// literal replaced by a marker for its kind. Queries with the same fingerprint differ only in the values of their
+// literals, so they can share an entry of the statement cache:
 //
 //	UPDATE t SET v = 'x' WHERE k = -17  →  UPDATE t SET v = ␀s WHERE k = -␀i
 //
-// A text with something that is not followed here, as an E'…', is its own shape
-// and has no literals. Both slices are valid until the next Scan.
+// A query string with a token that this scanner does not handle, such as E'…', is its own fingerprint and has no
+// literals. Both slices are valid until the next call of Scan.
 type Literals struct {
 	Shape []byte
 	List  []Literal
 
-	copied int // how much of the text is in Shape
+	copied int // the bytes of the query string that Fingerprint covers so far
 }
 
 // Literal is a number without a sign, or a string with its quotes.
@@ -30,7 +30,7 @@ type Literal struct {
 	Begin, End int
 }
 
-// LiteralKind tells literals apart that the grammar gives different types.
+// LiteralKind distinguishes literals to which the grammar gives different types.
 type LiteralKind byte
 
 // The kinds of literals: integers that fit 32 bits, those that need 64, numbers
@@ -43,7 +43,7 @@ const (
 	QuotingLiteral LiteralKind = 'q'
 )
 
-// What a byte may begin.
+// The kinds of token that a byte can begin.
 const (
 	beginsNothing = iota
 	beginsName
@@ -51,7 +51,7 @@ const (
 	beginsString
 	beginsQuotedName
 	beginsComment
-	beginsOther // what is not followed
+	beginsOther // a token that Scan does not handle
 )
 
 var begins = func() (table [256]uint8) {
@@ -70,7 +70,7 @@ var begins = func() (table [256]uint8) {
 	return table
 }()
 
-// Scan finds the literals of a text.
+// Scan computes the literals and the fingerprint of a query string.
 func (l *Literals) Scan(text string) {
 	l.Begin("")
 	for i := 0; i < len(text); {
@@ -118,12 +118,13 @@ func (l *Literals) Scan(text string) {
 	l.End(text)
 }
 
-// Begin, Add and End are Scan for another dialect's scanner. The shape begins with mark.
+// Begin starts a fingerprint with the prefix mark. Begin, Add and End let another dialect's scanner do the work of
+// Scan.
 func (l *Literals) Begin(mark string) {
 	l.Shape, l.List, l.copied = append(l.Shape[:0], mark...), l.List[:0], 0
 }
 
-// Add takes the next number or '…' of the text for a literal, if it is a plain one.
+// Add records the number or quoted string text[begin:end] as the next literal, if it is a plain one.
 func (l *Literals) Add(text string, begin, end int) {
 	read := numberAt
 	if text[begin] == '\'' {
@@ -139,12 +140,12 @@ func (l *Literals) add(text string, literal Literal) {
 	l.List, l.copied = append(l.List, literal), literal.End
 }
 
-// End completes the shape.
+// End completes the fingerprint.
 func (l *Literals) End(text string) { l.Shape = append(l.Shape, text[l.copied:]...) }
 
 func (l *Literals) none(text string) { l.Shape, l.List = append(l.Shape[:0], text...), l.List[:0] }
 
-// stringAt reads '…'; kind 0 if it has no end or is not text.
+// stringAt scans '…'. It returns kind 0 if the string is unterminated or is not valid text.
 func stringAt(text string, i int) (LiteralKind, int) {
 	begin, kind, ascii := i, StringLiteral, true
 	for i++; i < len(text); i++ {
@@ -167,7 +168,7 @@ func stringAt(text string, i int) (LiteralKind, int) {
 	return 0, i
 }
 
-// numberAt reads digits with at most one point; kind 0 for other numbers.
+// numberAt scans digits with at most one decimal point. It returns kind 0 for other numbers.
 func numberAt(text string, i int) (LiteralKind, int) {
 	begin, points := i, 0
 	for ; i < len(text) && (text[i] >= '0' && text[i] <= '9' || text[i] == '.'); i++ {
@@ -181,7 +182,7 @@ func numberAt(text string, i int) (LiteralKind, int) {
 	case points == 1:
 		return DecimalLiteral, i
 	}
-	// The least integers are numbers that don't fit without their sign.
+	// Exclude the magnitudes of the smallest int4 and int8, because their type depends on the sign before them.
 	n, err := strconv.ParseInt(text[begin:i], 10, 64)
 	switch {
 	case err != nil || n == 1<<31:
@@ -192,8 +193,8 @@ func numberAt(text string, i int) (LiteralKind, int) {
 	return BigintLiteral, i
 }
 
-// Find returns which literal of the text that was scanned a constant of its tree
-// is; negative: after a minus sign that is part of the constant. -1: it is none.
+// Find returns the index of the literal from which a constant in the syntax tree of text was parsed, or -1. negative
+// reports whether the constant includes a minus sign before the literal.
 func (l *Literals) Find(text string, k *parser.Constant) (index int, negative bool) {
 	at := int(k.Position)
 	if at < 0 || at >= len(text) {
@@ -232,7 +233,7 @@ func (l *Literals) Find(text string, k *parser.Constant) (index int, negative bo
 	return i, negative
 }
 
-// Text returns a number's digits, or what a string holds.
+// Text returns the digits of a number or the contents of a string.
 func (l Literal) Text(text string) string {
 	switch l.Kind {
 	case StringLiteral:

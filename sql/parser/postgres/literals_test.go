@@ -22,7 +22,7 @@ func TestLiterals(t *testing.T) {
 		"select date'2024-01-01'":        "select date<s>",
 		"select 6-5, 6/5":                "select <i>-<i>, <i>/<i>",
 
-		// What is not followed is left as it is, all of it.
+		// A token that the scanner does not handle leaves the whole query string unchanged.
 		"select 1, E'a'":                 "",
 		"select 1, U&'a'":                "",
 		"select 1, x'1f', b'0'":          "",
@@ -57,7 +57,7 @@ func TestLiterals(t *testing.T) {
 	}
 }
 
-// TestFindLiteral finds the constants that the grammar reads among the literals.
+// TestFindLiteral checks that the constants of the syntax tree are matched with their literals.
 func TestFindLiteral(t *testing.T) {
 	for text, want := range map[string][]string{
 		"select 1, -2, - 3, - -4, 5000000000, -1.50": {"1", "-2", "-3", "", "5000000000", "-1.50"},
@@ -100,8 +100,8 @@ func TestFindLiteral(t *testing.T) {
 	}
 }
 
-// FuzzLiterals: texts of one shape have the same tokens, so exchanging a literal that
-// the grammar reads as a constant for another of its kind changes that constant only.
+// FuzzLiterals checks that queries with the same fingerprint have the same tokens: replacing a literal by another of
+// its kind changes only that constant.
 func FuzzLiterals(f *testing.F) {
 	for _, text := range []string{
 		"select 1, 'a' from t where k = -5 -- 6\n and b <> 'x''y'", "select 1.5.5 + .5e1, \"a\"",

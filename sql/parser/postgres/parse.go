@@ -1,8 +1,11 @@
-// Package postgres is the front end for PostgreSQL's dialect: PostgreSQL's own
-// grammar (libpg_query, through pg_query_go) behind a guard that bounds what it
-// has to recurse into, and the conversion of its tree to Cairn's.
+// Package postgres parses PostgreSQL's dialect. It runs PostgreSQL's own grammar (libpg_query, through pg_query_go)
+// behind a guard that limits recursion, and converts the result to Cairn's syntax tree.
 //
 //	text → guard (nesting, operator chains) → libpg_query → protobuf → parser.Statement
+//
+// The converter is in statement.go, query.go, expression.go and the ddl files. asof.go and split_at.go add Cairn's own
+// syntax, literals.go computes query fingerprints without parsing, and redact.go removes secrets from statements that
+// are logged.
 package postgres
 
 import (
@@ -16,21 +19,21 @@ import (
 	"github.com/cairndb/cairn/sql/pgerror"
 )
 
-// Grammar and StoredGrammar are Parse and ParseStored for texts whose size a client controls.
+// Grammar and StoredGrammar wrap Parse and ParseStored for input whose size a client controls.
 var (
 	Grammar       = parser.Grammar{Parse: Parse, Nodes: Nodes}
 	StoredGrammar = parser.Grammar{Parse: ParseStored, Nodes: Nodes}
 )
 
-// Parse parses a text of any number of statements. Errors are *pgerror.Error
-// with a position: 42601 for bad syntax, 54001 for text that is too complex
-// to parse safely, 0A000 for what the grammar knows and Cairn's tree does not.
+// Parse parses a query string of any number of statements. It is safe for concurrent use. Errors are *pgerror.Error
+// with a position: 42601 for bad syntax, 54001 for input that is too complex to parse safely, and 0A000 for syntax that
+// Cairn does not support.
 func Parse(text string) ([]parser.Statement, error) {
 	if i := strings.IndexByte(text, 0); i >= 0 {
 		return nil, pgerror.New(pgerror.CharacterNotInRepertoire, `invalid byte sequence for encoding "UTF8": 0x00`)
 	}
 	statements, err := parseGrammar(text)
-	if pgerror.Code(err) != pgerror.Syntax { // as all of Cairn's own syntax is to the grammar
+	if pgerror.Code(err) != pgerror.Syntax { // Cairn's own syntax is a syntax error to the grammar.
 		return statements, err
 	}
 	if s, ok, err := parseAsOf(text); ok || err != nil {
@@ -49,7 +52,7 @@ func ParseStored(text string) ([]parser.Statement, error) {
 	return parseWith(converter{text: text, stored: true})
 }
 
-// parseGrammar parses a text of PostgreSQL's own statements.
+// parseGrammar parses a query string that has none of Cairn's syntax extensions.
 func parseGrammar(text string) ([]parser.Statement, error) { return parseWith(converter{text: text}) }
 
 // parseWith parses c.text, and converts each of its statements with a copy of c.
@@ -93,7 +96,7 @@ func convert(c converter, raw *pg.RawStmt) (s parser.Statement, err error) {
 func syntaxError(text string, err error) error {
 	e, ok := errors.AsType[*pgerrors.Error](err)
 	if !ok {
-		// The protobuf hand-over failed: its own bound on depth.
+		// Decoding the protobuf message failed, because the tree exceeds protobuf's depth limit.
 		return tooComplex(0)
 	}
 	if strings.Contains(e.Message, "stack depth limit") || strings.Contains(e.Message, "memory exhausted") {
@@ -110,7 +113,7 @@ func syntaxError(text string, err error) error {
 		out.Position = int32(e.Cursorpos)
 	}
 	if e.Message == "invalid Unicode escape" {
-		out.Hint = `Unicode escapes must be \XXXX or \+XXXXXX.` // of U&'…'
+		out.Hint = `Unicode escapes must be \XXXX or \+XXXXXX.` // for U&'…'
 		if strings.ContainsAny(characterAfter(text, e.Cursorpos), "uU") {
 			out.Code, out.Hint = pgerror.InvalidEscapeSequence, `Unicode escapes must be \uXXXX or \UXXXXXXXX.`
 		}
@@ -118,7 +121,7 @@ func syntaxError(text string, err error) error {
 	return out
 }
 
-// characterAfter is the character behind the nth one of a text, from 1; "" at its end.
+// characterAfter returns the character after the nth one, counting from 1, or "" at the end of the text.
 func characterAfter(text string, n int) string {
 	for _, r := range text {
 		if n--; n < 0 {
@@ -128,8 +131,8 @@ func characterAfter(text string, n int) string {
 	return ""
 }
 
-// complaints are those of the grammar's errors, by how they begin, that have
-// another SQLSTATE than a syntax error or a hint: libpg_query hands on neither.
+// grammarErrors lists, by message prefix, the grammar's errors that have a hint or a SQLSTATE other than 42601.
+// libpg_query reports neither.
 var complaints = []struct{ message, code, hint string }{
 	{"invalid byte sequence", pgerror.CharacterNotInRepertoire, ""},
 	{"frame ", pgerror.WindowingError, ""},
@@ -159,8 +162,8 @@ var complaints = []struct{ message, code, hint string }{
 	{"FOREIGN KEY constraints cannot be marked", pgerror.FeatureNotSupported, ""},
 }
 
-// converter turns one statement. The first error sticks; after it nodes may be
-// nil and are not used.
+// converter converts one statement to Cairn's syntax tree. It keeps the first error. Nodes built after an error may be
+// nil and are discarded.
 type converter struct {
 	text          string
 	statementText string // the part of text that is being converted
@@ -179,8 +182,7 @@ func (c *converter) unsupported(feature string, at int32) {
 	c.fail(pgerror.Unsupported(feature).WithPosition(parser.Character(c.text, position(at))))
 }
 
-// position turns a location of libpg_query, which is -1 or absent (0) where it
-// has none, to a Position.
+// position converts a libpg_query location to a Position. An unknown location is -1, or 0 if the field is absent.
 func position(location int32) parser.Position { return parser.Position(location) }
 
 // names returns the strings of a list of String nodes.

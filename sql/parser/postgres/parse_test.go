@@ -12,8 +12,7 @@ import (
 	"github.com/cairndb/cairn/sql/pgerror"
 )
 
-// TestScripts prints the tree of each statement of testdata: names and values
-// without what is zero, and without positions.
+// TestScripts prints the syntax tree of each statement in testdata, omitting zero values and positions.
 func TestScripts(t *testing.T) {
 	datadriven.Walk(t, "testdata", func(t *testing.T, path string) {
 		datadriven.RunTest(t, path, func(t *testing.T, d *datadriven.TestData) string {
@@ -76,8 +75,8 @@ func TestTextsAndOffsetsOfSeveralStatements(t *testing.T) {
 	}
 }
 
-// TestTooComplexTextsAreRefused: each of these texts overflows a stack in
-// libpg_query or in what reads its tree, unless it is refused before.
+// TestTooComplexTextsAreRefused checks that the guard rejects input that would overflow a stack in libpg_query or in
+// the code that reads its tree.
 func TestTooComplexTextsAreRefused(t *testing.T) {
 	for name, text := range map[string]string{
 		"operator chain":     "SELECT 1" + strings.Repeat("+1", 200_000),
@@ -142,7 +141,7 @@ func TestStatementsBeyondTheBoundAreRefused(t *testing.T) {
 	}
 }
 
-// FuzzParse: whatever the text, Parse returns; its errors have a SQLSTATE.
+// FuzzParse checks that Parse returns for any input, and that its errors have a SQLSTATE.
 func FuzzParse(f *testing.F) {
 	for _, text := range []string{
 		"SELECT a.b, count(*) FILTER (WHERE c) OVER (PARTITION BY d ORDER BY e) FROM t LEFT JOIN u USING (x) WHERE y " +

@@ -11,7 +11,7 @@ import (
 
 func typeOf(v any) string { return fmt.Sprintf("%T", v) }
 
-// query converts what yields rows.
+// query converts a SELECT, VALUES or set operation.
 func (c *converter) query(n *pg.Node) parser.Query {
 	if s := n.GetSelectStmt(); s != nil {
 		return c.selectStatement(s)
@@ -314,8 +314,8 @@ func (c *converter) insertColumns(list []*pg.Node) []parser.InsertColumn {
 	return out
 }
 
-// assignments converts SET. The columns of (a, b) = row come as one target
-// each, which refer to the same source.
+// assignments converts a SET list. PostgreSQL represents (a, b) = row as one target per column, all of which refer to
+// the same source.
 func (c *converter) assignments(list []*pg.Node) []parser.Assignment {
 	var out []parser.Assignment
 	for _, n := range list {

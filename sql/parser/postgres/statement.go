@@ -9,7 +9,7 @@ import (
 	"github.com/cairndb/cairn/sql/parser"
 )
 
-// statement converts a statement, or refuses it by its name.
+// statement converts a statement, or rejects it by name as unsupported.
 func (c *converter) statement(n *pg.Node) parser.Node {
 	if n == nil || c.err != nil {
 		return nil
@@ -97,8 +97,8 @@ func (c *converter) statement(n *pg.Node) parser.Node {
 	return nil
 }
 
-// statementName makes "CREATE TRIGGER" of CreateTrigStmt, as far as the name
-// allows: for the refusal of what is not converted.
+// statementName guesses the SQL name of an unsupported statement from its node type, for example "CREATE TRIGGER" for
+// CreateTrigStmt.
 func statementName(n *pg.Node) string {
 	if d := n.GetDefineStmt(); d != nil {
 		return "CREATE " + objectName(d.Kind)
@@ -261,7 +261,7 @@ func (c *converter) scalarText(n *pg.Node) string {
 	}
 }
 
-// roleName returns a role's name; current_user and the like as such.
+// roleName returns a role's name. Keywords such as CURRENT_USER are returned in lower case.
 func roleName(r *pg.RoleSpec) string {
 	switch r.GetRoletype() {
 	case pg.RoleSpecType_ROLESPEC_CURRENT_ROLE, pg.RoleSpecType_ROLESPEC_CURRENT_USER:
@@ -285,8 +285,8 @@ const (
 	cursorHold        = 0x0020
 )
 
-// takeInto takes INTO out of a SELECT, or out of the first one of a UNION, that
-// it makes a CREATE TABLE AS; nil if there is none.
+// takeInto removes and returns the INTO clause of a SELECT, or of the first branch of a set operation. The clause turns
+// the statement into CREATE TABLE AS. takeInto returns nil if there is none.
 func takeInto(s *pg.SelectStmt) *pg.IntoClause {
 	for s.GetLarg() != nil {
 		s = s.Larg

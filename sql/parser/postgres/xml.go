@@ -11,7 +11,8 @@ import (
 	"github.com/cairndb/cairn/sql/xml"
 )
 
-// XMLELEMENT and its kin become calls; sql/types/functions says what their arguments are.
+// xmlCall returns the function call that represents XMLELEMENT or a similar construct. sql/types/functions/xml.go
+// describes the arguments.
 
 func xmlCall(name string, at int32, arguments ...parser.Expression) *parser.Call {
 	return &parser.Call{Position: position(at), Names: []string{name}, Arguments: arguments}
@@ -49,14 +50,14 @@ func (c *converter) xmlExpression(e *pg.XmlExpr) parser.Expression {
 	case pg.XmlExprOp_IS_XMLROOT:
 		return xmlCall("xmlroot", e.Location, arguments...)
 	}
-	// IS DOCUMENT is a condition, which gives its column no name.
+	// IS DOCUMENT is wrapped in a condition, so that its result column gets no name.
 	return &parser.Logical{
 		Position: position(e.Location), Operator: parser.And,
 		Arguments: []parser.Expression{xmlCall("xml_is_document", e.Location, arguments...)},
 	}
 }
 
-// xmlNamed returns the names and values of attributes or elements by turns.
+// xmlNamed returns the names and values of attributes or elements, alternating.
 func (c *converter) xmlNamed(list []*pg.Node, what string) (out []parser.Expression) {
 	seen := map[string]bool{}
 	for _, n := range list {

@@ -19,7 +19,7 @@ func (c *converter) createFunction(s *pg.CreateFunctionStmt) parser.Node {
 		return nil
 	}
 	if s.SqlBody != nil {
-		c.unsupported("CREATE FUNCTION with a body that is no string", -1)
+		c.unsupported("CREATE FUNCTION with a SQL-standard body", -1)
 		return nil
 	}
 	out := &parser.CreateFunction{

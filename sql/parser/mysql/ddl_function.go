@@ -11,12 +11,13 @@ import (
 	"github.com/cairndb/cairn/sql/types/mysqltypes"
 )
 
-// The grammar knows no stored functions. Those that are one expression are read here from their tokens:
+// The grammar does not support stored functions. This file parses those that consist of one expression directly from
+// their tokens:
 //
 //	CREATE FUNCTION name (parameter type, …) RETURNS type [characteristics] RETURN expression
 //	DROP FUNCTION [IF EXISTS] name
 
-// tokenStatement returns nil for any other statement.
+// tokenStatement parses CREATE FUNCTION or DROP FUNCTION. It returns nil for any other statement.
 func (l *lowering) tokenStatement() parser.Node {
 	switch {
 	case l.is(0, "CREATE", "FUNCTION"):
@@ -38,7 +39,7 @@ func (l *lowering) tokenStatement() parser.Node {
 	return nil
 }
 
-// functionName reads the name that begins at a place, and returns the place behind it.
+// functionName reads the name that begins at a token index, and returns the index after it.
 func (l *lowering) functionName(at int) (parser.TableName, int) {
 	switch {
 	case at+2 < len(l.tokens) && l.is(at+1, "."):
@@ -49,7 +50,7 @@ func (l *lowering) functionName(at int) (parser.TableName, int) {
 	return parser.TableName{}, at + 1
 }
 
-// characteristics are the words that begin one, and the function's body.
+// characteristics are the words that can begin a function's characteristics or its body.
 const characteristics = "DETERMINISTIC|NOT|NO|READS|MODIFIES|CONTAINS|LANGUAGE|SQL|COMMENT|RETURN|BEGIN"
 
 func (l *lowering) createFunction() parser.Node {
@@ -71,7 +72,7 @@ func (l *lowering) createFunction() parser.Node {
 		body++
 	}
 	if !l.is(body, "RETURN") || body == len(l.tokens)-1 {
-		l.unsupported("a stored function that is more than RETURN and an expression")
+		l.unsupported("a stored function whose body is more than RETURN and an expression")
 		return nil
 	}
 	// Parameters and the result are read as the columns of a table.
@@ -104,7 +105,7 @@ func (l *lowering) createFunction() parser.Node {
 				out.Options[2].List[0] = fmt.Sprintf("SELECT CAST(%s AS DECIMAL(%d, %d))",
 					l.source(body+1, len(l.tokens)-1), mysqltypes.MaxPrecision, t.Scale)
 			}
-		} else { // any value of its class may be passed
+		} else { // Any value of the type's class may be passed.
 			out.Parameters = append(out.Parameters, parser.FunctionParameter{
 				Name: name(c.Name.Name), Type: typeName(mysqltypes.ClassOf(t.Storage()).Type()),
 			})

@@ -63,10 +63,10 @@ func (l *lowering) definition(n ast.StmtNode) parser.Node {
 		return nil
 	case *ast.CreateUserStmt, *ast.AlterUserStmt, *ast.DropUserStmt, *ast.GrantStmt, *ast.RevokeStmt:
 		l.fail(
-			pgerror.Unsupported("an account or a right in MySQL's words").
+			pgerror.Unsupported("managing accounts or privileges in MySQL's syntax").
 				WithHint(
-					"PostgreSQL's work in both dialects: CREATE ROLE name LOGIN PASSWORD '…', GRANT … ON ALL TABLES " +
-						"IN SCHEMA ….",
+					"PostgreSQL's syntax works in both dialects: CREATE ROLE name LOGIN PASSWORD '…', GRANT … ON " +
+						"ALL TABLES IN SCHEMA ….",
 				),
 		)
 		return nil
@@ -111,7 +111,7 @@ func (l *lowering) dropTable(x *ast.DropTableStmt) parser.Node {
 func (l *lowering) createView(x *ast.CreateViewStmt) parser.Node {
 	l.refuseIf(x.Security == ast.SecurityInvoker, "SQL SECURITY INVOKER")
 	if x.Definer != nil && !x.Definer.CurrentUser {
-		l.notice("DEFINER has no effect: a view has the rights of who makes it")
+		l.notice("DEFINER has no effect: a view runs with the privileges of its creator")
 	}
 	out := &parser.CreateView{
 		Name: l.tableName(x.ViewName), Columns: names(x.Cols), Query: l.query(x.Select), Text: x.Select.Text(),
@@ -123,13 +123,13 @@ func (l *lowering) createView(x *ast.CreateViewStmt) parser.Node {
 	return definitions("CREATE VIEW", out)
 }
 
-// tableDefinition gathers what CREATE TABLE and ALTER TABLE say of a table.
+// tableDefinition collects the clauses of a CREATE TABLE or ALTER TABLE.
 type tableDefinition struct {
 	*lowering
 	name          parser.TableName
-	collationName string                     // of columns that name none
-	generated     map[string]generatedColumn // those so far
-	// constraints are the primary key and the checks. All else is done by statements of its own.
+	collationName string                     // the default for columns without COLLATE
+	generated     map[string]generatedColumn // the generated columns seen so far
+	// constraints holds the primary key and the checks. Everything else becomes a separate statement.
 	constraints                  []*parser.Constraint
 	indexes, foreignKeys, others []parser.Node
 }
@@ -140,7 +140,7 @@ func (l *lowering) tableDefinition(t *ast.TableName) *tableDefinition {
 	}
 }
 
-// after returns the statements that follow the one with the columns.
+// after returns the statements that must run after the one that defines the columns.
 func (t *tableDefinition) after() []parser.Node {
 	return slices.Concat(t.indexes, t.foreignKeys, t.others)
 }
@@ -253,7 +253,7 @@ func (t *tableDefinition) constraint(k *ast.Constraint) {
 	}
 }
 
-// keyColumns returns the parts of a primary or a foreign key, which must be whole columns.
+// keyColumns returns the columns of a primary or foreign key. Prefixes and expressions are rejected.
 func (t *tableDefinition) keyColumns(parts []*ast.IndexPartSpecification) (columns []string) {
 	for _, p := range parts {
 		if p.Column == nil || p.Length > 0 {
@@ -282,7 +282,7 @@ func (t *tableDefinition) index(k *ast.Constraint, unique bool) {
 		switch {
 		case p.Expr != nil:
 			e.Expression = t.expression(p.Expr)
-		case p.Length > 0 && unique: // else the whole column serves as well
+		case p.Length > 0 && unique: // A non-unique index can simply cover the whole column.
 			e.Expression = call("left", nowhere, t.lowering.column(p.Column, nowhere), integerConstant(p.Length))
 		default:
 			e.Column = name(p.Column.Name)
@@ -292,7 +292,7 @@ func (t *tableDefinition) index(k *ast.Constraint, unique bool) {
 	t.indexes = append(t.indexes, out)
 }
 
-// referentialActions has RESTRICT for NO ACTION, and where none is written: they are one in MySQL.
+// referentialActions maps NO ACTION and an omitted action to RESTRICT, because MySQL treats all three alike.
 var referentialActions = map[ast.ReferOptionType]parser.ReferentialAction{
 	ast.ReferOptionNoOption: parser.Restrict, ast.ReferOptionNoAction: parser.Restrict,
 	ast.ReferOptionRestrict: parser.Restrict, ast.ReferOptionCascade: parser.Cascade,
@@ -322,8 +322,8 @@ func (t *tableDefinition) foreignKey(k *ast.Constraint) {
 	}))
 }
 
-// alterTable makes one statement of all that is about columns, so that rows are stored anew once. Columns
-// are renamed before that and the table after it.
+// alterTable combines all column changes into one statement, so that the table is rewritten only once. Column renames
+// run before that statement, and a table rename runs after it.
 func (l *lowering) alterTable(x *ast.AlterTableStmt) parser.Node {
 	a := &alteration{tableDefinition: l.tableDefinition(x.Table)}
 	for _, s := range x.Specs {
@@ -429,7 +429,7 @@ func (a *alteration) alterDefault(c *ast.ColumnDef) {
 	e := a.expression(c.Options[0].Expr)
 	declared := &mysqltypes.Declaration{Default: "(" + restored(c.Options[0].Expr) + ")"}
 	if t, value, isLiteral := literalValue(e); isLiteral && !value.Null && mysqltypes.ClassOf(t).IsNumber() {
-		e = stringConstant(t.Text(nil, value)) // which any type reads
+		e = stringConstant(t.Text(nil, value)) // A string literal can be read as any type.
 	}
 	if k, ok := e.(*parser.Constant); ok && k.Kind == parser.StringConstant {
 		declared.Default = mysqltypes.Quote(k.Text)

@@ -10,15 +10,14 @@ import (
 	"github.com/cairndb/cairn/sql/pgerror"
 )
 
-// mentionsSplit finds texts that may have a SPLIT AT; most have none.
+// mentionsSplit is a quick test for query strings that may contain SPLIT AT.
 var mentionsSplit = regexp.MustCompile(`(?i)\b(UN)?SPLIT\s+AT\b`)
 
-// splitAt matches ALTER TABLE|INDEX name [UN]SPLIT AT query, which PostgreSQL's
-// grammar does not know. The parts are parsed by it all the same.
+// splitAt matches ALTER TABLE|INDEX name [UN]SPLIT AT query, which PostgreSQL's grammar lacks. The grammar still parses
+// the name and the query.
 var splitAt = regexp.MustCompile(`(?is)^\s*ALTER\s+(TABLE|INDEX)\s+(\S+)\s+((?:UN)?SPLIT)\s+AT\s+(VALUES\b.*?)\s*$`)
 
-// parseExtension parses a text with statements of Cairn's own among its
-// statements; false if there are none.
+// parseExtension parses a query string that contains Cairn's own statements. It returns false if there are none.
 func parseExtension(text string) ([]parser.Statement, bool, error) {
 	if !mentionsSplit.MatchString(text) {
 		return nil, false, nil
@@ -79,13 +78,13 @@ func withoutPosition(err error) error {
 	return err
 }
 
-// piece is one statement's text, with the text before it.
+// piece is the text of one statement, together with the text before it.
 type piece struct {
 	before, text string
 	offset       int
 }
 
-// pieces cuts a text at the semicolons between its statements.
+// pieces splits a query string at the semicolons between its statements.
 func pieces(text string) []piece {
 	var all []piece
 	level, begin := 0, 0
@@ -107,12 +106,11 @@ func pieces(text string) []piece {
 	}
 }
 
-// parsePiece parses a piece so that offsets are those of the whole text: what
-// is before it is blanked.
+// parsePiece parses a piece after padding it with spaces, so that offsets refer to the whole query string.
 func parsePiece(p piece) ([]parser.Statement, error) {
 	statements, err := parseGrammar(strings.Repeat(" ", p.offset) + p.text)
 	if e, ok := errors.AsType[*pgerror.Error](err); ok && e.Position > 0 {
-		// Positions count characters, of which there are fewer than blanks.
+		// Positions count characters, but the padding has one space per byte.
 		e.Position -= int32(p.offset - utf8.RuneCountInString(p.before))
 	}
 	return statements, err

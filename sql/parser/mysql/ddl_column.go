@@ -16,7 +16,8 @@ import (
 	"github.com/cairndb/cairn/sql/types/mysqltypes"
 )
 
-// typeNames are those of types, binaryNames of those whose character set is binary.
+// typeNames maps the grammar's type codes to type names. binaryNames converts a name to its variant for the binary
+// character set.
 var (
 	typeNames = map[byte]string{
 		tidbmysql.TypeTiny: "tinyint", tidbmysql.TypeShort: "smallint", tidbmysql.TypeInt24: "mediumint",
@@ -42,10 +43,10 @@ func (l *lowering) columnType(column string, t *tidbtypes.FieldType) mysqltypes.
 		out.Name = "int"
 	}
 	if tidbmysql.HasZerofillFlag(t.GetFlag()) {
-		l.notice("ZEROFILL has no effect on column %q but to make it UNSIGNED", column)
+		l.notice("ZEROFILL has no effect on column %q except that it implies UNSIGNED", column)
 	}
 	switch out.Name {
-	case "text": // TEXT(n) is the smallest that holds so many characters
+	case "text": // TEXT(n) is the smallest text type that holds n characters.
 		if size := out.Length; size > 0 {
 			if t.GetCharset() != "binary" {
 				size *= 4
@@ -74,13 +75,13 @@ func (l *lowering) columnType(column string, t *tidbtypes.FieldType) mysqltypes.
 	return l.checked(column, out)
 }
 
-// maxLengths are those that types may have.
+// maxLengths is the largest length or precision that each type accepts.
 var maxLengths = map[string]int{
 	"char": 255, "binary": 255, "varchar": 65535, "varbinary": 65535, "bit": 64, "decimal": mysqltypes.MaxPrecision,
 	"float": 255, "double": 255,
 }
 
-// checked returns a type with its defaults, and fails where it has numbers or members that it can't have.
+// checked fills in a type's default length, and fails if its length, scale or members are invalid.
 func (l *lowering) checked(column string, t mysqltypes.ColumnType) mysqltypes.ColumnType {
 	if t.Length = max(t.Length, 0); t.Name == "decimal" && t.Length == 0 {
 		t.Length = 10
@@ -112,7 +113,7 @@ func (l *lowering) checked(column string, t mysqltypes.ColumnType) mysqltypes.Co
 	return t
 }
 
-// column lowers the definition of one; its keys go to the table.
+// column lowers a column definition. Keys declared on the column are added to the table.
 func (t *tableDefinition) column(c *ast.ColumnDef) *parser.ColumnDefinition {
 	own := name(c.Name.Name)
 	declared := &mysqltypes.Declaration{Type: t.columnType(own, c.Tp)}
@@ -157,7 +158,7 @@ func (t *tableDefinition) column(c *ast.ColumnDef) *parser.ColumnDefinition {
 	return out
 }
 
-// requireValue makes a column NOT NULL, which an ENUM's first member is the default of.
+// requireValue makes a column NOT NULL. An ENUM column without a default then defaults to its first member.
 func (t *tableDefinition) requireValue(c *parser.ColumnDefinition) {
 	given := slices.IndexFunc(c.Constraints, func(k *parser.Constraint) bool {
 		return k.Kind == parser.DefaultValue || k.Kind == parser.Generated
@@ -226,7 +227,8 @@ func (t *tableDefinition) generation(column string, g generatedColumn) parser.Ex
 	return e
 }
 
-// inline is a generated column within another's expression, where the engine takes none.
+// inline expands a generated column that another generated column refers to, because Cairn does not allow such
+// references.
 func (l *lowering) inline(g generatedColumn) parser.Expression {
 	const most = 1000
 	if l.inlined++; l.inlined > most {
@@ -235,7 +237,7 @@ func (l *lowering) inline(g generatedColumn) parser.Expression {
 	return castTo(g.storage, converted(l.expression(g.expression), g.storage))
 }
 
-// isDefault reports whether what the grammar takes for a check was written as a default.
+// isDefault reports whether a CHECK expression is really a DEFAULT (…) that rewritten disguised for the grammar.
 func (l *lowering) isDefault(e ast.ExprNode) bool {
 	at := int(l.at(e))
 	return slices.ContainsFunc(l.defaults, func(parentheses [2]int) bool {
@@ -243,7 +245,7 @@ func (l *lowering) isDefault(e ast.ExprNode) bool {
 	})
 }
 
-// restored writes a node as the grammar reads it.
+// restored formats a node of the grammar's tree as SQL.
 func restored(n interface {
 	Restore(*format.RestoreCtx) error
 }) string {
@@ -256,7 +258,8 @@ func restored(n interface {
 	return b.String()
 }
 
-// converted is a value that PostgreSQL's assignment makes one of a type of.
+// converted wraps e in MySQL's conversion to the class of a type, so that PostgreSQL's assignment cast can finish the
+// job.
 func converted(e parser.Expression, to *types.T) parser.Expression {
 	class := mysqltypes.ClassOf(to)
 	switch class {
@@ -270,7 +273,7 @@ func converted(e parser.Expression, to *types.T) parser.Expression {
 	return call(strings.TrimPrefix(class.Converter(), mysqltypes.Prefix), e.At(), e)
 }
 
-// defaultValue lowers a default. A literal becomes one of the column's type here.
+// defaultValue lowers a column default. A literal is converted to the column's type immediately.
 func (l *lowering) defaultValue(c *parser.ColumnDefinition, storage *types.T, written ast.ExprNode) parser.Expression {
 	e := l.expression(written)
 	from, value, isLiteral := literalValue(e)
@@ -285,7 +288,8 @@ func (l *lowering) defaultValue(c *parser.ColumnDefinition, storage *types.T, wr
 		return null
 	}
 	plain := &types.Context{}
-	if storage.OID == types.TimestampTZOID { // it is in the zone of the session that says it
+	// The literal is interpreted in the time zone of the session that runs the DDL.
+	if storage.OID == types.TimestampTZOID {
 		storage = types.Timestamp
 	}
 	d, err := c.Declared.Type.Store(c.Name, from, storage)(plain, []types.Datum{value})
@@ -301,7 +305,7 @@ func (l *lowering) defaultValue(c *parser.ColumnDefinition, storage *types.T, wr
 	return stringConstant(storage.Text(plain, d))
 }
 
-// literalValue returns that of a literal; false: e is none.
+// literalValue returns the type and value of a literal. It returns false if e is not a literal.
 func literalValue(e parser.Expression) (*types.T, types.Datum, bool) {
 	k, ok := e.(*parser.Constant)
 	if !ok {

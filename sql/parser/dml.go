@@ -1,0 +1,134 @@
+package parser
+
+// Insert is INSERT.
+type Insert struct {
+	With       *With
+	Table      TableName
+	Alias      string
+	Columns    []InsertColumn
+	Source     Query // nil for DEFAULT VALUES
+	Overriding Overriding
+	OnConflict *OnConflict
+	Returning  []Target
+	// MySQLSemantics selects MySQL's rules for INSERT; see mysql_nodes.go.
+	Lenient bool
+	// Tolerant is set for INSERT IGNORE. A value that does not fit its column raises a warning, and the nearest value
+	// that fits is stored.
+	Tolerant bool
+	// Recomputed allows VALUES to supply values for generated columns, as MariaDB's dumps do. They are treated as
+	// DEFAULT.
+	Recomputed bool
+}
+
+// InsertColumn is a target column.
+type InsertColumn struct {
+	Position Position
+	Name     string
+	Steps    []IndirectionStep
+	Table    string // the column's table qualifier in a joined Update, if written
+}
+
+// Overriding is OVERRIDING SYSTEM|USER VALUE.
+type Overriding uint8
+
+// The forms of the OVERRIDING clause.
+const (
+	OverridingNone Overriding = iota
+	OverridingUser
+	OverridingSystem
+)
+
+// OnConflict is ON CONFLICT.
+type OnConflict struct {
+	Position Position
+	// The arbiter is named by Elements, by Constraint, or not at all.
+	Elements   []IndexElement
+	Predicate  Expression // WHERE of a partial index
+	Constraint string
+	Update     bool // DO UPDATE; else DO NOTHING
+	Set        []Assignment
+	Where      Expression
+	// InOrder makes every unique index an arbiter, and lets each row see the effects of the rows before it. Replace
+	// additionally deletes the conflicting rows.
+	InOrder, Replace bool
+}
+
+// Assignment is column = value, or (columns) = row.
+type Assignment struct {
+	Position Position
+	Columns  []InsertColumn
+	// Value is the new value. For several columns it is a *Row, a *Subquery or another row value.
+	Value Expression
+	// Multiple is set if the assignment was written as (…) = ….
+	Multiple bool
+}
+
+// Update is UPDATE.
+type Update struct {
+	With      *With
+	Table     TableName
+	Alias     *Alias
+	Set       []Assignment
+	From      []TableExpression
+	Where     Expression
+	Cursor    string // WHERE CURRENT OF
+	Returning []Target
+	// Joined marks a multi-table UPDATE. From lists all relations, Table is empty, and the relations whose columns are
+	// assigned are updated.
+	Joined bool
+	// MySQLSemantics selects MySQL's rules for UPDATE; see mysql_nodes.go.
+	Lenient bool
+	Tail    // ORDER BY and LIMIT only
+}
+
+// Delete is DELETE.
+type Delete struct {
+	With      *With
+	Table     TableName
+	Alias     *Alias
+	Using     []TableExpression
+	Where     Expression
+	Cursor    string
+	Returning []Target
+	// Targets replaces Table in a multi-table DELETE. It names the relations of Using whose rows are deleted.
+	Targets []TableName
+	Tail    // ORDER BY and LIMIT only
+}
+
+// Merge is MERGE.
+type Merge struct {
+	With    *With
+	Table   TableName
+	Alias   *Alias
+	Source  TableExpression
+	On      Expression
+	Clauses []MergeClause
+}
+
+// MergeKind is the action of a WHEN clause of MERGE.
+type MergeKind uint8
+
+// The actions of MERGE.
+const (
+	MergeNothing MergeKind = iota
+	MergeInsert
+	MergeUpdate
+	MergeDelete
+)
+
+// MergeClause is WHEN [NOT] MATCHED [AND Condition] THEN ….
+type MergeClause struct {
+	Matched   bool
+	Condition Expression
+	Kind      MergeKind
+	Set       []Assignment // for MergeUpdate
+	// The remaining fields are for MergeInsert. Values is empty for DEFAULT VALUES.
+	Columns    []InsertColumn
+	Overriding Overriding
+	Values     []Expression
+}
+
+func (*Insert) statement() {}
+func (*Update) statement() {}
+func (*Delete) statement() {}
+func (*Merge) statement()  {}

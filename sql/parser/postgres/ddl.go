@@ -1,0 +1,368 @@
+package postgres
+
+import (
+	"strings"
+
+	pg "github.com/pganalyze/pg_query_go/v6"
+
+	"github.com/cairndb/cairn/sql/parser"
+	"github.com/cairndb/cairn/sql/pgerror"
+)
+
+// ddl converts a DDL statement. It returns nil for any statement that it does not know.
+func (c *converter) definition(n *pg.Node) parser.Node {
+	switch v := n.Node.(type) {
+	case *pg.Node_CreateStmt:
+		return c.createTable(v.CreateStmt)
+	case *pg.Node_CreateTableAsStmt:
+		return c.createTableAs(v.CreateTableAsStmt)
+	case *pg.Node_IndexStmt:
+		return c.createIndex(v.IndexStmt)
+	case *pg.Node_ViewStmt:
+		return c.createView(v.ViewStmt)
+	case *pg.Node_RefreshMatViewStmt:
+		s := v.RefreshMatViewStmt
+		return &parser.RefreshView{Name: c.tableName(s.Relation), Concurrently: s.Concurrent, WithNoData: s.SkipData}
+	case *pg.Node_CreateEnumStmt:
+		return &parser.CreateEnum{
+			Name: c.qualified(names(v.CreateEnumStmt.TypeName), -1), Labels: names(v.CreateEnumStmt.Vals),
+		}
+	case *pg.Node_CompositeTypeStmt:
+		out := &parser.CreateComposite{Name: c.tableName(v.CompositeTypeStmt.Typevar)}
+		for _, n := range v.CompositeTypeStmt.Coldeflist {
+			out.Attributes = append(out.Attributes, c.columnDefinition(n.GetColumnDef()))
+		}
+		return out
+	case *pg.Node_CreateDomainStmt:
+		s := v.CreateDomainStmt
+		out := &parser.CreateDomain{
+			Name: c.qualified(names(s.Domainname), -1), Type: c.typeName(s.TypeName),
+			Collation: names(s.CollClause.GetCollname()),
+		}
+		for _, n := range s.Constraints {
+			out.Constraints = append(out.Constraints, c.constraint(n.GetConstraint()))
+		}
+		return out
+	case *pg.Node_AlterEnumStmt:
+		return c.alterEnum(v.AlterEnumStmt)
+	case *pg.Node_AlterDomainStmt:
+		return c.alterDomain(v.AlterDomainStmt)
+	case *pg.Node_CreateFunctionStmt:
+		return c.createFunction(v.CreateFunctionStmt)
+	case *pg.Node_CreateSeqStmt:
+		return &parser.CreateSequence{
+			Name: c.tableName(v.CreateSeqStmt.Sequence), IfNotExists: v.CreateSeqStmt.IfNotExists,
+			Temporary: v.CreateSeqStmt.Sequence.GetRelpersistence() == "t",
+			Unlogged:  v.CreateSeqStmt.Sequence.GetRelpersistence() == "u",
+			Options:   c.sequenceOptions(v.CreateSeqStmt.Options),
+		}
+	case *pg.Node_AlterSeqStmt:
+		return &parser.AlterSequence{
+			Name: c.tableName(v.AlterSeqStmt.Sequence), IfExists: v.AlterSeqStmt.MissingOk,
+			Options: c.sequenceOptions(v.AlterSeqStmt.Options),
+		}
+	case *pg.Node_CreateSchemaStmt:
+		s := v.CreateSchemaStmt
+		out := &parser.CreateSchema{Name: s.Schemaname, IfNotExists: s.IfNotExists}
+		if s.Authrole != nil {
+			out.Authorization = roleName(s.Authrole)
+		}
+		for _, e := range s.SchemaElts {
+			out.Elements = append(out.Elements, c.statement(e))
+		}
+		return out
+	case *pg.Node_CreateStatsStmt:
+		return c.createStatistics(v.CreateStatsStmt)
+	case *pg.Node_CreateExtensionStmt:
+		s := v.CreateExtensionStmt
+		return &parser.CreateExtension{Name: s.Extname, IfNotExists: s.IfNotExists, Options: c.options(s.Options)}
+	case *pg.Node_CreatedbStmt:
+		return &parser.CreateDatabase{Name: v.CreatedbStmt.Dbname, Options: c.options(v.CreatedbStmt.Options)}
+	case *pg.Node_DropdbStmt:
+		out := &parser.DropDatabase{Name: v.DropdbStmt.Dbname, IfExists: v.DropdbStmt.MissingOk}
+		for _, o := range c.options(v.DropdbStmt.Options) {
+			out.Force = out.Force || o.Name == "force"
+		}
+		return out
+	case *pg.Node_AlterDatabaseStmt:
+		return &parser.AlterDatabase{Name: v.AlterDatabaseStmt.Dbname, Options: c.options(v.AlterDatabaseStmt.Options)}
+	case *pg.Node_AlterDatabaseSetStmt:
+		return &parser.AlterDatabase{Name: v.AlterDatabaseSetStmt.Dbname, Set: c.set(v.AlterDatabaseSetStmt.Setstmt)}
+	case *pg.Node_DropStmt:
+		return c.drop(v.DropStmt)
+	case *pg.Node_TruncateStmt:
+		return &parser.Truncate{
+			Tables: c.tableNames(v.TruncateStmt.Relations), RestartIdentity: v.TruncateStmt.RestartSeqs,
+			Cascade: v.TruncateStmt.Behavior == pg.DropBehavior_DROP_CASCADE,
+		}
+	case *pg.Node_AlterTableStmt:
+		return c.alterTable(v.AlterTableStmt)
+	case *pg.Node_RenameStmt:
+		return c.rename(v.RenameStmt)
+	case *pg.Node_AlterObjectSchemaStmt:
+		s := v.AlterObjectSchemaStmt
+		kind, _ := c.objectKind(s.ObjectType)
+		return &parser.SetSchema{
+			Kind: kind, Table: c.object(s.Relation, s.Object), Schema: s.Newschema, IfExists: s.MissingOk,
+		}
+	case *pg.Node_AlterOwnerStmt:
+		s := v.AlterOwnerStmt
+		kind, _ := c.objectKind(s.ObjectType)
+		return &parser.ChangeOwnerOf{Kind: kind, Name: c.object(s.Relation, s.Object), Owner: roleName(s.Newowner),
+			Parameters: c.parameterTypes(s.Object)}
+	case *pg.Node_CommentStmt:
+		return c.comment(v.CommentStmt)
+	case *pg.Node_CreateRoleStmt:
+		return &parser.CreateRole{
+			Name: v.CreateRoleStmt.Role, User: v.CreateRoleStmt.StmtType == pg.RoleStmtType_ROLESTMT_USER,
+			Options: c.options(v.CreateRoleStmt.Options),
+		}
+	case *pg.Node_AlterRoleStmt:
+		return &parser.AlterRole{
+			Name: roleName(v.AlterRoleStmt.Role), DropMembers: v.AlterRoleStmt.Action < 0,
+			Options: c.options(v.AlterRoleStmt.Options),
+		}
+	case *pg.Node_AlterRoleSetStmt:
+		return &parser.AlterRole{
+			Name: roleName(v.AlterRoleSetStmt.Role), Set: c.set(v.AlterRoleSetStmt.Setstmt),
+			Database: v.AlterRoleSetStmt.Database,
+		}
+	case *pg.Node_DropRoleStmt:
+		return &parser.DropRole{Names: roleNames(v.DropRoleStmt.Roles), IfExists: v.DropRoleStmt.MissingOk}
+	case *pg.Node_GrantStmt:
+		return c.grant(v.GrantStmt)
+	case *pg.Node_AlterDefaultPrivilegesStmt:
+		return c.alterDefaultPrivileges(v.AlterDefaultPrivilegesStmt)
+	case *pg.Node_CreatePolicyStmt:
+		s := v.CreatePolicyStmt
+		return &parser.CreatePolicy{
+			Policy: c.policy(s.PolicyName, s.Table, s.Roles, s.Qual, s.WithCheck), Command: s.CmdName,
+			Restrictive: !s.Permissive,
+		}
+	case *pg.Node_AlterPolicyStmt:
+		s := v.AlterPolicyStmt
+		return &parser.AlterPolicy{Policy: c.policy(s.PolicyName, s.Table, s.Roles, s.Qual, s.WithCheck)}
+	case *pg.Node_DropOwnedStmt:
+		s := v.DropOwnedStmt
+		return &parser.DropOwned{Roles: roleNames(s.Roles), Cascade: s.Behavior == pg.DropBehavior_DROP_CASCADE}
+	case *pg.Node_ReassignOwnedStmt:
+		s := v.ReassignOwnedStmt
+		return &parser.ReassignOwned{Roles: roleNames(s.Roles), Owner: roleName(s.Newrole)}
+	case *pg.Node_GrantRoleStmt:
+		s := v.GrantRoleStmt
+		out := &parser.GrantRole{Revoke: !s.IsGrant, Roles: roleNames(s.GranteeRoles), Grantor: roleName(s.Grantor)}
+		for _, g := range s.GrantedRoles {
+			out.Granted = append(out.Granted, g.GetAccessPriv().GetPrivName())
+		}
+		for _, o := range c.options(s.Opt) {
+			if out.Admin = true; o.Name != "admin" {
+				c.unsupported("the option "+strings.ToUpper(o.Name)+" of a role membership", -1)
+			}
+		}
+		return out
+	default:
+		return nil
+	}
+}
+
+func roleNames(list []*pg.Node) []string {
+	var out []string
+	for _, n := range list {
+		out = append(out, roleName(n.GetRoleSpec()))
+	}
+	return out
+}
+
+func (c *converter) createStatistics(s *pg.CreateStatsStmt) parser.Node {
+	out := &parser.CreateStatistics{
+		Name: c.qualified(names(s.Defnames), -1), IfNotExists: s.IfNotExists, Kinds: names(s.StatTypes),
+	}
+	if len(s.Relations) != 1 || s.Relations[0].GetRangeVar() == nil {
+		c.unsupported("CREATE STATISTICS on anything but a table", -1)
+		return nil
+	}
+	out.Table = c.tableName(s.Relations[0].GetRangeVar())
+	for _, e := range s.Exprs {
+		column := e.GetStatsElem()
+		if column.GetName() == "" {
+			c.unsupported("CREATE STATISTICS on expressions", -1)
+			return nil
+		}
+		out.Columns = append(out.Columns, column.Name)
+	}
+	return out
+}
+
+func (c *converter) createView(s *pg.ViewStmt) parser.Node {
+	out := &parser.CreateView{
+		Name: c.tableName(s.View), Columns: names(s.Aliases), Query: c.query(s.Query), Replace: s.Replace,
+		Temporary: s.View.GetRelpersistence() == "t", Options: c.options(s.Options),
+	}
+	if s.View.GetRelpersistence() == "u" {
+		c.fail(pgerror.New(pgerror.Syntax, "views cannot be unlogged because they do not have storage"))
+	}
+	switch s.WithCheckOption {
+	case pg.ViewCheckOption_LOCAL_CHECK_OPTION:
+		out.Check = "local"
+	case pg.ViewCheckOption_CASCADED_CHECK_OPTION:
+		out.Check = "cascaded"
+	}
+	return out
+}
+
+// objectKind converts an object type. For a kind without a constant of its own, it returns ObjectOther and the kind's
+// name.
+func (c *converter) objectKind(t pg.ObjectType) (parser.ObjectKind, string) {
+	kinds := map[pg.ObjectType]parser.ObjectKind{
+		pg.ObjectType_OBJECT_TABLE: parser.ObjectTable, pg.ObjectType_OBJECT_INDEX: parser.ObjectIndex,
+		pg.ObjectType_OBJECT_VIEW: parser.ObjectView, pg.ObjectType_OBJECT_SEQUENCE: parser.ObjectSequence,
+		pg.ObjectType_OBJECT_SCHEMA: parser.ObjectSchema, pg.ObjectType_OBJECT_DATABASE: parser.ObjectDatabase,
+		pg.ObjectType_OBJECT_COLUMN: parser.ObjectColumn, pg.ObjectType_OBJECT_TABCONSTRAINT: parser.ObjectConstraint,
+		pg.ObjectType_OBJECT_ROLE: parser.ObjectRole, pg.ObjectType_OBJECT_TYPE: parser.ObjectType,
+		pg.ObjectType_OBJECT_FUNCTION:  parser.ObjectFunction,
+		pg.ObjectType_OBJECT_MATVIEW:   parser.ObjectMaterializedView,
+		pg.ObjectType_OBJECT_EXTENSION: parser.ObjectExtension, pg.ObjectType_OBJECT_DOMAIN: parser.ObjectDomain,
+		pg.ObjectType_OBJECT_STATISTIC_EXT: parser.ObjectStatistics,
+		pg.ObjectType_OBJECT_ATTRIBUTE:     parser.ObjectAttribute,
+		pg.ObjectType_OBJECT_DOMCONSTRAINT: parser.ObjectDomainConstraint,
+	}
+	if k, ok := kinds[t]; ok {
+		return k, ""
+	}
+	return parser.ObjectOther, objectName(t)
+}
+
+// objectName returns the SQL spelling of an object type.
+func objectName(t pg.ObjectType) string {
+	name := strings.ReplaceAll(strings.TrimPrefix(t.String(), "OBJECT_"), "_", " ")
+	for short, long := range map[string]string{
+		"OPCLASS": "OPERATOR CLASS", "OPFAMILY": "OPERATOR FAMILY", "TSCONFIGURATION": "TEXT SEARCH CONFIGURATION",
+		"TSDICTIONARY": "TEXT SEARCH DICTIONARY", "TSPARSER": "TEXT SEARCH PARSER",
+		"TSTEMPLATE": "TEXT SEARCH TEMPLATE", "PARAMETER ACL": "PARAMETER", "FDW": "FOREIGN DATA WRAPPER",
+		"FOREIGN SERVER": "SERVER",
+	} {
+		if name == short {
+			return long
+		}
+	}
+	return name
+}
+
+// object returns the name of the object that a statement applies to.
+func (c *converter) object(r *pg.RangeVar, n *pg.Node) parser.TableName {
+	if r != nil {
+		return c.tableName(r)
+	}
+	switch v := n.GetNode().(type) {
+	case *pg.Node_List:
+		return c.qualified(names(v.List.Items), -1)
+	case *pg.Node_String_:
+		return parser.TableName{Position: parser.NoPosition, Name: v.String_.Sval}
+	case *pg.Node_TypeName:
+		return c.qualified(names(v.TypeName.Names), v.TypeName.Location)
+	case *pg.Node_ObjectWithArgs:
+		return c.qualified(names(v.ObjectWithArgs.Objname), -1)
+	default:
+		return parser.TableName{Position: parser.NoPosition}
+	}
+}
+
+func (c *converter) policy(name string, table *pg.RangeVar, roles []*pg.Node, using, check *pg.Node) parser.Policy {
+	return parser.Policy{
+		Name: name, Table: c.tableName(table), Roles: roleNames(roles), Using: c.expression(using),
+		Check: c.expression(check),
+	}
+}
+
+func (c *converter) drop(s *pg.DropStmt) parser.Node {
+	if s.RemoveType == pg.ObjectType_OBJECT_POLICY {
+		parts := names(s.Objects[0].GetList().GetItems())
+		return &parser.DropPolicy{
+			Name: last(parts), Table: c.qualified(parts[:len(parts)-1], -1), IfExists: s.MissingOk,
+		}
+	}
+	out := &parser.Drop{
+		IfExists: s.MissingOk, Cascade: s.Behavior == pg.DropBehavior_DROP_CASCADE, Concurrently: s.Concurrent,
+	}
+	out.Kind, out.What = c.objectKind(s.RemoveType)
+	for _, n := range s.Objects {
+		out.Names = append(out.Names, c.object(nil, n))
+		if out.Kind == parser.ObjectFunction {
+			out.Parameters = append(out.Parameters, c.parameterTypes(n))
+		}
+	}
+	return out
+}
+
+func (c *converter) comment(s *pg.CommentStmt) parser.Node {
+	out := &parser.Comment{Text: s.Comment, Null: s.Comment == ""}
+	var what string
+	if out.Kind, what = c.objectKind(s.Objtype); what != "" {
+		c.unsupported("COMMENT ON "+what, -1)
+	}
+	items := s.Object.GetList().GetItems()
+	list := names(items)
+	out.Parameters = c.parameterTypes(s.Object)
+	switch {
+	case out.Kind == parser.ObjectDomainConstraint:
+		out.Table, out.Name = c.object(nil, items[0]), last(list)
+	case (out.Kind == parser.ObjectColumn || out.Kind == parser.ObjectConstraint) && len(list) > 1:
+		out.Table, out.Name = c.qualified(list[:len(list)-1], -1), last(list)
+	default:
+		out.Table = c.object(nil, s.Object)
+	}
+	return out
+}
+
+// parameterTypes returns the types that identify a function, or nil if only its name is given or if the object is not a
+// function.
+func (c *converter) parameterTypes(function *pg.Node) []*parser.TypeName {
+	f := function.GetObjectWithArgs()
+	if f == nil || f.ArgsUnspecified {
+		return nil
+	}
+	return append([]*parser.TypeName{}, c.typeNames(f.GetObjargs())...)
+}
+
+func (c *converter) grant(s *pg.GrantStmt) *parser.Grant {
+	out := &parser.Grant{
+		Revoke: !s.IsGrant, AllInSchema: s.Targtype == pg.GrantTargetType_ACL_TARGET_ALL_IN_SCHEMA,
+		Roles: roleNames(s.Grantees), GrantOption: s.GrantOption, Cascade: s.Behavior == pg.DropBehavior_DROP_CASCADE,
+		Grantor: roleName(s.Grantor),
+	}
+	kind := s.Objtype
+	if kind == pg.ObjectType_OBJECT_ROUTINE {
+		kind = pg.ObjectType_OBJECT_FUNCTION // There are no procedures.
+	}
+	var what string
+	if out.Kind, what = c.objectKind(kind); what != "" {
+		c.unsupported("GRANT ON "+what, -1)
+	}
+	for _, n := range s.Objects {
+		out.Names = append(out.Names, c.object(n.GetRangeVar(), n))
+		if out.Kind == parser.ObjectFunction && !out.AllInSchema {
+			out.Parameters = append(out.Parameters, c.parameterTypes(n))
+		}
+	}
+	for _, n := range s.Privileges {
+		p := n.GetAccessPriv()
+		out.Privileges = append(out.Privileges, parser.Privilege{Name: p.GetPrivName(), Columns: names(p.GetCols())})
+	}
+	return out
+}
+
+func (c *converter) alterDefaultPrivileges(s *pg.AlterDefaultPrivilegesStmt) parser.Node {
+	out := &parser.AlterDefaultPrivileges{Action: c.grant(s.Action)}
+	for _, o := range c.options(s.Options) {
+		list := &out.Roles
+		if o.Name == "schemas" {
+			list = &out.Schemas
+		}
+		if *list != nil {
+			c.fail(pgerror.New(pgerror.Syntax, "conflicting or redundant options").
+				WithPosition(parser.Character(c.text, o.Position)))
+		}
+		*list = o.List
+	}
+	return out
+}

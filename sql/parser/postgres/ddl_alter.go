@@ -1,0 +1,192 @@
+package postgres
+
+import (
+	"strings"
+
+	pg "github.com/pganalyze/pg_query_go/v6"
+
+	"github.com/cairndb/cairn/sql/parser"
+)
+
+func (c *converter) alterTable(s *pg.AlterTableStmt) parser.Node {
+	out := &parser.AlterTable{Table: c.tableName(s.Relation), IfExists: s.MissingOk}
+	var what string
+	if out.Kind, what = c.objectKind(s.Objtype); what != "" {
+		c.unsupported("ALTER "+what, -1)
+	}
+	for _, n := range s.Cmds {
+		out.Commands = append(out.Commands, c.alterCommand(n.GetAlterTableCmd()))
+	}
+	return out
+}
+
+func (c *converter) alterCommand(a *pg.AlterTableCmd) parser.AlterCommand {
+	out := parser.AlterCommand{
+		Position: parser.NoPosition, Name: a.Name, IfExists: a.MissingOk,
+		Cascade: a.Behavior == pg.DropBehavior_DROP_CASCADE,
+	}
+	switch a.Subtype {
+	case pg.AlterTableType_AT_AddColumn:
+		out.Kind, out.Column = parser.AddColumn, c.columnDefinition(a.Def.GetColumnDef())
+	case pg.AlterTableType_AT_DropColumn:
+		out.Kind = parser.DropColumn
+	case pg.AlterTableType_AT_AlterColumnType:
+		d := a.Def.GetColumnDef()
+		out.Kind, out.Type, out.Using = parser.AlterColumnType, c.typeName(d.GetTypeName()), c.expression(
+			d.GetRawDefault())
+		out.Collation = names(d.GetCollClause().GetCollname())
+	case pg.AlterTableType_AT_ColumnDefault:
+		out.Kind = parser.DropColumnDefault
+		if a.Def != nil {
+			out.Kind, out.Default = parser.SetColumnDefault, c.expression(a.Def)
+		}
+	case pg.AlterTableType_AT_SetNotNull:
+		out.Kind = parser.SetNotNull
+	case pg.AlterTableType_AT_DropNotNull:
+		out.Kind = parser.DropNotNull
+	case pg.AlterTableType_AT_AddConstraint:
+		out.Kind, out.Constraint = parser.AddConstraint, c.constraint(a.Def.GetConstraint())
+	case pg.AlterTableType_AT_DropConstraint:
+		out.Kind = parser.DropConstraint
+	case pg.AlterTableType_AT_ValidateConstraint:
+		out.Kind = parser.ValidateConstraint
+	case pg.AlterTableType_AT_AlterConstraint:
+		k := a.Def.GetConstraint()
+		out.Kind, out.Constraint = parser.AlterConstraint, &parser.Constraint{
+			Position: parser.NoPosition, Name: k.GetConname(), Deferrable: k.GetDeferrable(),
+			InitiallyDeferred: k.GetInitdeferred(),
+		}
+	case pg.AlterTableType_AT_ChangeOwner:
+		out.Kind, out.Owner = parser.ChangeOwner, roleName(a.Newowner)
+	case pg.AlterTableType_AT_AddIdentity:
+		out.Kind, out.Constraint = parser.AddIdentity, c.constraint(a.Def.GetConstraint())
+	case pg.AlterTableType_AT_SetIdentity:
+		out.Kind = parser.SetIdentity
+		var sequence []*pg.Node
+		for _, n := range a.Def.GetList().GetItems() {
+			if d := n.GetDefElem(); d.GetDefname() == "generated" {
+				out.Constraint = &parser.Constraint{
+					Position: position(d.Location), Kind: parser.Identity,
+					Always: d.GetArg().GetInteger().GetIval() == 'a',
+				}
+			} else {
+				sequence = append(sequence, n)
+			}
+		}
+		out.Sequence = c.sequenceOptions(sequence)
+	case pg.AlterTableType_AT_DropIdentity:
+		out.Kind = parser.DropIdentity
+	case pg.AlterTableType_AT_DropExpression:
+		out.Kind = parser.DropExpression
+	case pg.AlterTableType_AT_EnableRowSecurity:
+		out.Kind = parser.EnableRowSecurity
+	case pg.AlterTableType_AT_DisableRowSecurity:
+		out.Kind = parser.DisableRowSecurity
+	case pg.AlterTableType_AT_ForceRowSecurity:
+		out.Kind = parser.ForceRowSecurity
+	case pg.AlterTableType_AT_NoForceRowSecurity:
+		out.Kind = parser.NoForceRowSecurity
+	case pg.AlterTableType_AT_DropOids:
+		out.Kind = parser.AlterNothing
+	case pg.AlterTableType_AT_ClusterOn, pg.AlterTableType_AT_DropCluster:
+		out.Kind = parser.ClusterOn
+	case pg.AlterTableType_AT_SetLogged:
+		out.Kind = parser.SetLogged
+	case pg.AlterTableType_AT_SetUnLogged:
+		out.Kind = parser.SetUnlogged
+	case pg.AlterTableType_AT_SetStatistics:
+		out.Kind, out.Target = parser.SetStatistics, a.Def.GetInteger().GetIval()
+	case pg.AlterTableType_AT_SetRelOptions:
+		out.Kind, out.Options = parser.SetStorageOptions, c.options(a.Def.GetList().GetItems())
+	case pg.AlterTableType_AT_ResetRelOptions:
+		out.Kind, out.Options = parser.ResetStorageOptions, c.options(a.Def.GetList().GetItems())
+	default:
+		out.Kind, out.What = parser.OtherAlter, alterName(a.Subtype)
+	}
+	return out
+}
+
+func (c *converter) rename(s *pg.RenameStmt) parser.Node {
+	if s.RenameType == pg.ObjectType_OBJECT_POLICY {
+		return &parser.AlterPolicy{Policy: c.policy(s.Subname, s.Relation, nil, nil, nil), NewName: s.Newname}
+	}
+	out := &parser.Rename{
+		Table: c.object(s.Relation, s.Object), Name: s.Subname, NewName: s.Newname, IfExists: s.MissingOk,
+	}
+	var what string
+	if out.Kind, what = c.objectKind(s.RenameType); what != "" {
+		c.unsupported("ALTER "+what+" RENAME", -1)
+	}
+	if out.RelationKind, what = c.objectKind(s.RelationType); what != "" && out.Kind == parser.ObjectColumn {
+		c.unsupported("ALTER "+what, -1)
+	}
+	switch out.Kind {
+	case parser.ObjectSchema, parser.ObjectDatabase, parser.ObjectRole:
+		if out.Table.Name == "" {
+			out.Table = parser.TableName{Position: parser.NoPosition, Name: s.Subname}
+		}
+	}
+	return out
+}
+
+func (c *converter) alterDomain(s *pg.AlterDomainStmt) parser.Node {
+	out := &parser.AlterDomain{Name: c.qualified(names(s.TypeName), -1)}
+	out.Command = parser.AlterCommand{
+		Position: parser.NoPosition, Name: s.Name, IfExists: s.MissingOk,
+		Cascade: s.Behavior == pg.DropBehavior_DROP_CASCADE,
+	}
+	switch s.Subtype {
+	case "T":
+		out.Command.Kind = parser.DropColumnDefault
+		if s.Def != nil {
+			out.Command.Kind, out.Command.Default = parser.SetColumnDefault, c.expression(s.Def)
+		}
+	case "N":
+		out.Command.Kind = parser.DropNotNull
+	case "O":
+		out.Command.Kind = parser.SetNotNull
+	case "C":
+		out.Command.Kind, out.Command.Constraint = parser.AddConstraint, c.constraint(s.Def.GetConstraint())
+	case "X":
+		out.Command.Kind = parser.DropConstraint
+	case "V":
+		out.Command.Kind = parser.ValidateConstraint
+	}
+	return out
+}
+
+func (c *converter) alterEnum(s *pg.AlterEnumStmt) *parser.AlterEnum {
+	out := &parser.AlterEnum{Name: c.qualified(names(s.TypeName), -1), New: s.NewVal, After: s.NewValIsAfter,
+		IfNotExists: s.SkipIfNewValExists}
+	// The tree does not distinguish an empty label from a missing one, but the keyword after the first label does.
+	scanned, err := pg.Scan(c.statementText)
+	if err != nil {
+		c.fail(err)
+	}
+	afterLabel := false
+	for _, t := range scanned.GetTokens() {
+		switch {
+		case t.Token == pg.Token_SCONST || t.Token == pg.Token_USCONST:
+			afterLabel = true
+		case afterLabel && t.Token == pg.Token_TO:
+			out.Old = new(s.OldVal)
+		case afterLabel && (t.Token == pg.Token_BEFORE || t.Token == pg.Token_AFTER):
+			out.Neighbor = new(s.NewValNeighbor)
+		}
+	}
+	return out
+}
+
+// alterName returns the SQL spelling of a subcommand, for example "ENABLE TRIGGER" for AT_EnableTrig.
+func alterName(t pg.AlterTableType) string {
+	name := strings.NewReplacer("Trig", "Trigger", "TableSpace", "Tablespace", "UnLogged",
+		"Unlogged").Replace(strings.TrimPrefix(t.String(), "AT_"))
+	var b strings.Builder
+	for i, r := range name {
+		if i > 0 && r >= 'A' && r <= 'Z' {
+			b.WriteByte(' ')
+		}
+		b.WriteRune(r)
+	}
+	return strings.ToUpper(b.String())
+}

@@ -1,0 +1,243 @@
+package parser
+
+// With is a WITH clause.
+type With struct {
+	Position  Position
+	Recursive bool
+	Tables    []*CommonTable
+}
+
+// CTE is a common table expression: one entry of a WITH clause.
+type CommonTable struct {
+	Position     Position
+	Name         string
+	Columns      []string
+	Query        Node         // a Query, or *Insert, *Update, *Delete
+	Materialized Materialized // the [NOT] MATERIALIZED hint
+	Search       *Search      // nil if absent
+	Cycle        *Cycle       // nil if absent
+}
+
+// Search is SEARCH DEPTH|BREADTH FIRST BY Columns SET Sequence.
+type Search struct {
+	Position Position
+	Breadth  bool
+	Columns  []string
+	Sequence string
+}
+
+// Cycle is CYCLE Columns SET Mark [TO Value DEFAULT Default] USING Path.
+type Cycle struct {
+	Position       Position
+	Columns        []string
+	Mark           string
+	Value, Default Expression
+	Path           string
+}
+
+// Materialized is [NOT] MATERIALIZED.
+type Materialized uint8
+
+// The materialization hints of a CTE.
+const (
+	MaterializeDefault Materialized = iota
+	MaterializeAlways
+	MaterializeNever
+)
+
+// Select is one SELECT without set operations.
+type Select struct {
+	Position   Position
+	With       *With
+	Distinct   bool
+	DistinctOn []Expression
+	Targets    []Target
+	From       []TableExpression
+	Where      Expression
+	GroupBy    []Expression
+	// GroupByDistinct is GROUP BY DISTINCT.
+	GroupByDistinct bool
+	Having          Expression
+	Windows         []*Window
+	Tail
+	// MySQLSemantics selects MySQL's rules for SELECT; see mysql_nodes.go.
+	Lenient bool
+	// AnyValues allows any ungrouped column in a grouped query, and takes its value from an arbitrary row of the group.
+	AnyValues bool
+}
+
+// Tail holds the clauses that may follow any query.
+type Tail struct {
+	OrderBy  []OrderItem
+	Limit    Expression
+	Offset   Expression
+	WithTies bool
+	Locks    []Lock
+}
+
+// SetOperation is Left UNION|INTERSECT|EXCEPT [ALL] Right.
+type SetOperation struct {
+	Position    Position
+	With        *With
+	Operator    SetOperator
+	All         bool
+	Left, Right Query
+	Tail
+	Lenient bool
+}
+
+// SetOperator is the operator of a SetOperation.
+type SetOperator uint8
+
+// The set operators.
+const (
+	Union SetOperator = iota
+	Intersect
+	Except
+)
+
+// Values is VALUES (…), (…).
+type Values struct {
+	Position Position
+	With     *With
+	Rows     [][]Expression
+	Tail
+	Lenient bool
+}
+
+// Target is an item of a select list or RETURNING list.
+type Target struct {
+	Position   Position
+	Expression Expression
+	Alias      string // "" if none is written
+	// Label is the column name that the client sees, if that differs from the name by which the query refers to it.
+	Label string
+}
+
+// OrderItem is an item of ORDER BY.
+type OrderItem struct {
+	Expression Expression
+	Descending bool
+	// NullsFirst is as written, or PostgreSQL's default for the direction.
+	NullsFirst bool
+	Using      string // ORDER BY x USING op
+	// UsingPosition is the position of the USING operator.
+	UsingPosition Position
+	// EnumOrder sorts an ENUM column by the order of its members instead of alphabetically.
+	Lenient bool
+}
+
+// Lock is FOR UPDATE|NO KEY UPDATE|SHARE|KEY SHARE [OF …] [NOWAIT|SKIP LOCKED].
+type Lock struct {
+	Strength LockStrength
+	Of       []*TableName
+	Wait     LockWait
+}
+
+// LockStrength is a Lock's strength.
+type LockStrength uint8
+
+// The row lock strengths, from weakest to strongest.
+const (
+	ForKeyShare LockStrength = iota
+	ForShare
+	ForNoKeyUpdate
+	ForUpdate
+)
+
+// LockWait is the wait policy for a row that another transaction has locked.
+type LockWait uint8
+
+// The wait policies: the default, NOWAIT and SKIP LOCKED.
+const (
+	LockBlock LockWait = iota
+	LockNoWait
+	LockSkip
+)
+
+// TableExpression is an item of FROM.
+type TableExpression interface{ tableExpression() }
+
+// TableReference is a relation in FROM.
+type TableReference struct {
+	TableName
+	Alias *Alias
+	// Sample is TABLESAMPLE, nil if none.
+	Sample *TableSample
+	Hints  []IndexHint
+}
+
+// TableSample is TABLESAMPLE Method (Arguments) [REPEATABLE (Seed)].
+type TableSample struct {
+	Position  Position
+	Method    []string
+	Arguments []Expression
+	Seed      Expression
+}
+
+// SubqueryReference is (query) AS alias in FROM.
+type SubqueryReference struct {
+	Query   Query
+	Alias   *Alias
+	Lateral bool
+}
+
+// FunctionReference is a function in FROM, or several in ROWS FROM.
+type FunctionReference struct {
+	Position   Position
+	Functions  []FunctionItem
+	RowsFrom   bool
+	Ordinality bool
+	Alias      *Alias
+	Lateral    bool
+	// Columns is the column definition list of a function that returns record.
+	Columns []ColumnDefinitionItem
+}
+
+// FunctionItem is one function of a FunctionReference.
+type FunctionItem struct {
+	Call    Expression
+	Columns []ColumnDefinitionItem
+}
+
+// ColumnDefinitionItem is one "name type" entry of a column definition list.
+type ColumnDefinitionItem struct {
+	Position Position
+	Name     string
+	Type     *TypeName
+}
+
+// Join is a JOIN.
+type Join struct {
+	Position    Position
+	Kind        JoinKind
+	Natural     bool
+	Left, Right TableExpression
+	Using       []string
+	UsingAlias  string
+	On          Expression // nil for CROSS JOIN
+	Alias       *Alias
+	Lenient     bool
+}
+
+// JoinKind is the kind of a Join.
+type JoinKind uint8
+
+// The kinds of joins. A CROSS JOIN is an InnerJoin without On.
+const (
+	InnerJoin JoinKind = iota
+	LeftJoin
+	RightJoin
+	FullJoin
+)
+
+func (*Select) statement()                  {}
+func (*SetOperation) statement()            {}
+func (*Values) statement()                  {}
+func (*Select) query()                      {}
+func (*SetOperation) query()                {}
+func (*Values) query()                      {}
+func (*TableReference) tableExpression()    {}
+func (*SubqueryReference) tableExpression() {}
+func (*FunctionReference) tableExpression() {}
+func (*Join) tableExpression()              {}
