@@ -71,7 +71,7 @@ func (s *Session) runDDL(ctx context.Context, p *prepared) (string, error) {
 
 // ddlName derives an approximate command name, such as "CREATE TABLE", from the type of a DDL statement.
 func ddlName(n parser.Node) string {
-	if d, ok := n.(*parser.Definitions); ok {
+	if d, ok := n.(*parser.DDLBatch); ok {
 		return d.Tag
 	}
 	name := strings.TrimPrefix(fmt.Sprintf("%T", n), "*parser.")

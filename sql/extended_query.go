@@ -395,7 +395,7 @@ func (s *Session) execute(ctx context.Context, p *portal, limit int64, last bool
 		if err := s.mysql.beforeStatement(ctx, p.prepared); err != nil {
 			return err
 		}
-		if d, ok := p.prepared.statement.AST.(*parser.Definitions); ok && !d.Temporary {
+		if d, ok := p.prepared.statement.AST.(*parser.DDLBatch); ok && !d.Temporary {
 			last = true
 		}
 	}

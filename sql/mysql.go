@@ -109,7 +109,7 @@ func (m *mysqlSession) beforeStatement(ctx context.Context, p *prepared) error {
 	}
 	commits, begins := false, p.planned()
 	switch n := p.statement.AST.(type) {
-	case *parser.Definitions:
+	case *parser.DDLBatch:
 		commits = !n.Temporary
 	case *parser.Transaction:
 		commits, begins = n.Kind == parser.Begin && s.tx.state == inBlock, n.Kind == parser.Savepoint

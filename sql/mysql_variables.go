@@ -111,7 +111,7 @@ func (m *mysqlSession) list(
 func (m *mysqlSession) runSetVariables(
 	ctx context.Context, n *parser.SetVariables, p *prepared, parameters []types.Datum,
 ) error {
-	query := &parser.Select{Position: parser.NoPosition, Lenient: true}
+	query := &parser.Select{Position: parser.NoPosition, MySQLSemantics: true}
 	for _, a := range n.List {
 		if _, toDefault := a.Value.(*parser.Default); toDefault {
 			a.Value = &parser.Constant{Position: parser.NoPosition, Kind: parser.NullConstant}

@@ -208,9 +208,9 @@ func (ps *preparedStatements) discardPlans() {
 
 // findSimple returns the cached statements for a simple query with the given literals, unless one of them is in use.
 func (ps *preparedStatements) findSimple(text string, l *postgres.Literals) ([]*prepared, bool) {
-	known, ok := ps.simple[string(l.Shape)]
+	known, ok := ps.simple[string(l.Fingerprint)]
 	if ok && known.list == nil {
-		ps.key = appendFixed(append(ps.key[:0], l.Shape...), text, l, known.fixed)
+		ps.key = appendFixed(append(ps.key[:0], l.Fingerprint...), text, l, known.fixed)
 		known, ok = ps.simple[string(ps.key)]
 	}
 	return known.list, ok && !slices.ContainsFunc(known.list, func(p *prepared) bool { return p.busy })
@@ -222,7 +222,7 @@ func (ps *preparedStatements) addSimple(text string, l *postgres.Literals, e *st
 		clear(ps.simple)
 	}
 	if len(e.fixed) > 0 {
-		ps.simple[string(l.Shape)] = cachedQuery{fixed: e.fixed}
+		ps.simple[string(l.Fingerprint)] = cachedQuery{fixed: e.fixed}
 	}
 	ps.simple[e.key] = cachedQuery{list: list}
 	ps.idleBytes += cachedTreeBytes(text)

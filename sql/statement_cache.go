@@ -80,9 +80,9 @@ func (c *statementCache) parse(prefix, text string, parse parseFunc) ([]parser.S
 func (c *statementCache) lookupFingerprint(
 	text string, l *postgres.Literals, parse parseFunc,
 ) (e *statementEntry, again bool, err error) {
-	shape := string(l.Shape)
+	shape := string(l.Fingerprint)
 	if e = c.statements.get(shape); e != nil && e.list == nil {
-		e = c.statements.get(string(appendFixed(l.Shape, text, l, e.fixed)))
+		e = c.statements.get(string(appendFixed(l.Fingerprint, text, l, e.fixed)))
 	}
 	if e != nil {
 		return e, true, nil
@@ -97,7 +97,7 @@ func (c *statementCache) lookupFingerprint(
 		c.statements.put(e.key, e, cachedTreeBytes(text))
 		return e, false, nil
 	}
-	e.key = string(appendFixed(l.Shape, text, l, e.fixed))
+	e.key = string(appendFixed(l.Fingerprint, text, l, e.fixed))
 	c.statements.put(shape, &statementEntry{key: shape, fixed: e.fixed}, int64(len(shape)+8*len(e.fixed)))
 	c.statements.put(e.key, e, cachedTreeBytes(text))
 	return e, false, nil

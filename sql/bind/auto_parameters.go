@@ -99,7 +99,7 @@ func (w *literalCollector) statement(n parser.Node) {
 
 func (w *literalCollector) with(c *parser.With) {
 	if c != nil {
-		for _, t := range c.Tables {
+		for _, t := range c.CTEs {
 			w.statement(t.Query)
 		}
 	}

@@ -49,7 +49,7 @@ type binder struct {
 	// arguments are the values of $1, $2, … while the body of a SQL function is being bound, and nil otherwise.
 	arguments []plan.Scalar
 	// laterCTEs are the CTEs that are not yet in scope, for the hint about forward references.
-	laterCTEs []*parser.CommonTable
+	laterCTEs []*parser.CTE
 	// viewDepth is the nesting depth of the views and SQL functions that are being expanded.
 	viewDepth int
 	// opaqueViews prevents the expansion of views, which can take time exponential in their depth. It is set if a query

@@ -39,7 +39,7 @@ type sortKey struct {
 // call binds a call of any kind of function.
 func (b *binder) call(s *scope, e *parser.Call) (plan.Scalar, error) {
 	x, err := b.anyCall(s, e)
-	if err != nil || !e.Lenient {
+	if err != nil || !e.LooseCoercion {
 		return x, err
 	}
 	return b.scaleResult(e, x)
@@ -65,7 +65,7 @@ func (b *binder) anyCall(s *scope, e *parser.Call) (plan.Scalar, error) {
 	}
 	arguments, bound, err := b.resolveCall(name, e, values, at)
 	if err != nil {
-		if len(values) == 1 && !e.Lenient { // f(row) can mean row.f, and type('text') can mean a cast.
+		if len(values) == 1 && !e.LooseCoercion { // f(row) can mean row.f, and type('text') can mean a cast.
 			if field, missing := b.field(values[0], name, e.Position); missing == nil {
 				return field, nil
 			}
@@ -112,7 +112,7 @@ func (b *binder) anyCall(s *scope, e *parser.Call) (plan.Scalar, error) {
 		return b.checkPopulated(bound, value)
 	}
 	call := &plan.Call{Function: bound, Arguments: arguments, Position: b.at(e.Position)}
-	if b.asWritten && !e.Lenient {
+	if b.asWritten && !e.LooseCoercion {
 		call.Syntax = e
 	}
 	return b.checkPopulated(bound, b.fold(call))

@@ -91,7 +91,7 @@ func (b *binder) compareRows(operator string, l, r []plan.Scalar, at parser.Posi
 func (b *binder) distinct(s *scope, e *parser.Distinct) (plan.Scalar, error) {
 	left, right, err := b.pair(s, e.Left, e.Right)
 	if err == nil {
-		left, right, err = b.coerceComparison(e.Lenient, left, right)
+		left, right, err = b.coerceComparison(e.LooseCoercion, left, right)
 	}
 	if err != nil {
 		return nil, err
@@ -136,7 +136,7 @@ func (b *binder) nullIf(s *scope, e *parser.NullIf) (plan.Scalar, error) {
 	if err != nil {
 		return nil, err
 	}
-	if !e.Lenient {
+	if !e.LooseCoercion {
 		return b.nullIfOf(value, right, e)
 	}
 	shared := sharedOperands{b: b}
@@ -145,7 +145,7 @@ func (b *binder) nullIf(s *scope, e *parser.NullIf) (plan.Scalar, error) {
 
 // nullIfOf binds NULLIF over bound operands. The result may use value twice if the comparison converts it.
 func (b *binder) nullIfOf(value, right plan.Scalar, e *parser.NullIf) (plan.Scalar, error) {
-	left, right, err := b.coerceComparison(e.Lenient, value, right)
+	left, right, err := b.coerceComparison(e.LooseCoercion, value, right)
 	if err != nil {
 		return nil, err
 	}
@@ -154,7 +154,7 @@ func (b *binder) nullIfOf(value, right plan.Scalar, e *parser.NullIf) (plan.Scal
 		return nil, err
 	}
 	// The result is the value before its conversion.
-	if e.Lenient && !isTypeless(value) && c.Arguments[0].Type() != value.Type() {
+	if e.LooseCoercion && !isTypeless(value) && c.Arguments[0].Type() != value.Type() {
 		if value, err = b.caseInsensitive(value); err != nil {
 			return nil, err
 		}
@@ -191,7 +191,7 @@ func (b *binder) between(s *scope, e *parser.Between) (plan.Scalar, error) {
 		}
 		compare := func(operator string, bound plan.Scalar, at parser.Expression) (plan.Scalar, error) {
 			return b.binaryOf(operator, x, bound, &parser.Binary{
-				Position: e.Position, Left: e.Argument, Right: at, Lenient: e.Lenient,
+				Position: e.Position, Left: e.Argument, Right: at, LooseCoercion: e.LooseCoercion,
 			})
 		}
 		l, err := compare(lower, low, e.Low)
@@ -241,7 +241,7 @@ func (b *binder) in(s *scope, e *parser.In) (plan.Scalar, error) {
 	}
 	shared := sharedOperands{b: b}
 	hasColumns := func(x plan.Scalar) bool { return !plan.ColumnsOf(x).Empty() }
-	if e.Lenient || !b.asWritten && !plan.IsVolatile(left) ||
+	if e.LooseCoercion || !b.asWritten && !plan.IsVolatile(left) ||
 		b.asWritten && (len(items) == 1 || !slices.ContainsFunc(items, hasColumns)) {
 		return shared.finish(b.inValues(shared.operand(left), items, e, at))
 	}
@@ -270,7 +270,7 @@ func (b *binder) inValues(
 	left plan.Scalar, items []plan.Scalar, e *parser.In, at []parser.Position,
 ) (_ plan.Scalar, err error) {
 	alike := true
-	if e.Lenient {
+	if e.LooseCoercion {
 		lefts, converted, err := b.coerceComparisons(slices.Repeat([]plan.Scalar{left}, len(items)), items)
 		if err != nil {
 			return nil, err
@@ -298,7 +298,7 @@ func (b *binder) inValues(
 	}
 	for i, x := range items {
 		if list[i], err = b.binaryOf(operator, left, x, &parser.Binary{
-			Position: e.Position, Left: e.Left, Right: e.List[i], Lenient: !alike,
+			Position: e.Position, Left: e.Left, Right: e.List[i], LooseCoercion: !alike,
 		}); err != nil {
 			return nil, err
 		}

@@ -17,7 +17,7 @@ type cteScope struct {
 
 // boundCTE is the binder's state for one CTE.
 type boundCTE struct {
-	parsed *parser.CommonTable
+	parsed *parser.CTE
 	// with is the clause that defines the CTE.
 	with    *withClause
 	state   bindingState
@@ -108,7 +108,7 @@ func (b *binder) withCTEs(s *scope, w *parser.With, body func() (*query, error))
 	outer := s.ctes
 	defer func() { s.ctes = outer }()
 	with := &withClause{scope: s, recursive: w.Recursive}
-	if err := b.bindWith(with, w.Tables); err != nil {
+	if err := b.bindWith(with, w.CTEs); err != nil {
 		return nil, err
 	}
 	q, err := body()
@@ -129,9 +129,9 @@ func (b *binder) withCTEs(s *scope, w *parser.With, body func() (*query, error))
 
 // bindWith binds the CTEs of a WITH clause and adds them to the scope. Each is visible to the later ones or, with
 // RECURSIVE, to all of them.
-func (b *binder) bindWith(with *withClause, tables []*parser.CommonTable) error {
+func (b *binder) bindWith(with *withClause, tables []*parser.CTE) error {
 	for i, t := range tables {
-		if slices.ContainsFunc(tables[:i], func(o *parser.CommonTable) bool { return o.Name == t.Name }) {
+		if slices.ContainsFunc(tables[:i], func(o *parser.CTE) bool { return o.Name == t.Name }) {
 			return b.fail(t.Position, pgerror.DuplicateAlias, "WITH query name %q specified more than once", t.Name)
 		}
 	}
@@ -235,7 +235,7 @@ func (b *binder) modify(s *scope, e parser.Node) (*query, error) {
 	return nil, pgerror.Unsupported("this kind of statement in WITH")
 }
 
-func (b *binder) nameColumns(q *query, t *parser.CommonTable) error {
+func (b *binder) nameColumns(q *query, t *parser.CTE) error {
 	if len(t.Columns) > len(q.columns) {
 		return b.fail(t.Position, pgerror.InvalidColumnReference,
 			"WITH query %q has %d columns available but %d columns specified", t.Name, len(q.columns), len(t.Columns))
@@ -269,7 +269,7 @@ func (b *binder) recursiveTerms(s *scope, union *parser.SetOperation, bound *bou
 		if ts[i].OID == types.UnknownOID {
 			ts[i] = types.Text
 		}
-		if union.Lenient { // The values of the recursive term will be converted to these types.
+		if union.LooseCoercion { // The values of the recursive term will be converted to these types.
 			ts[i] = widenedType(b.valueOfColumn(&left.columns[i]))
 		}
 	}
@@ -335,7 +335,7 @@ func (b *binder) recursiveUnion(
 	if len(left.columns) != len(right.columns) {
 		return nil, b.fail(parser.NoPosition, pgerror.Syntax, "each UNION query must have the same number of columns")
 	}
-	if union.Lenient {
+	if union.LooseCoercion {
 		if err := b.storeColumns(right, ts); err != nil {
 			return nil, err
 		}
@@ -355,7 +355,7 @@ func (b *binder) recursiveUnion(
 				i+1, ts[i].String(), t.String()).
 				WithHint("Cast the output of the non-recursive term to the correct type.")
 		}
-		if overall := b.overridingCollation(ts[i], r); overall != nil && !union.Lenient {
+		if overall := b.overridingCollation(ts[i], r); overall != nil && !union.LooseCoercion {
 			return nil, b.fail(l.position, pgerror.CollationMismatch,
 				"recursive query %q column %d has collation %q in non-recursive term but collation %q overall",
 				bound.parsed.Name, i+1, ts[i].Collation, overall).

@@ -18,7 +18,7 @@ type track struct {
 }
 
 // checkTracks checks that a CTE with SEARCH or CYCLE has the form of a recursive query.
-func (b *binder) checkTracks(t *parser.CommonTable, recursive bool) error {
+func (b *binder) checkTracks(t *parser.CTE, recursive bool) error {
 	if t.Search == nil && t.Cycle == nil {
 		return nil
 	}
@@ -40,7 +40,7 @@ func (b *binder) checkTracks(t *parser.CommonTable, recursive bool) error {
 
 // tracksOf checks the SEARCH and CYCLE clauses of a CTE whose own columns are names, and returns the columns that they
 // add.
-func (b *binder) tracksOf(t *parser.CommonTable, names []string) ([]track, error) {
+func (b *binder) tracksOf(t *parser.CTE, names []string) ([]track, error) {
 	var tracks []track
 	if s := t.Search; s != nil {
 		if err := cmp.Or(b.checkListed(names, "search", s.Columns, s.Position),
@@ -73,7 +73,7 @@ func (b *binder) tracksOf(t *parser.CommonTable, names []string) ([]track, error
 }
 
 // checkCycle checks the mark values and the column names in the CYCLE clause of a CTE whose own columns are names.
-func (b *binder) checkCycle(t *parser.CommonTable, names []string) error {
+func (b *binder) checkCycle(t *parser.CTE, names []string) error {
 	c := t.Cycle
 	marks, at, err := b.scalars(&scope{clause: clauseSelect}, []parser.Expression{c.Value, c.Default})
 	if err == nil {

@@ -137,7 +137,7 @@ func (p *queryPrinter) with(w *parser.With) {
 	if w.Recursive {
 		separator = "WITH RECURSIVE "
 	}
-	for _, t := range w.Tables {
+	for _, t := range w.CTEs {
 		p.text(separator + types.QuoteIdentifier(t.Name))
 		separator = ", "
 		if len(t.Columns) > 0 {
@@ -164,7 +164,7 @@ func (p *queryPrinter) with(w *parser.With) {
 }
 
 // tracks prints the SEARCH and CYCLE clauses.
-func (p *queryPrinter) tracks(t *parser.CommonTable) {
+func (p *queryPrinter) tracks(t *parser.CTE) {
 	if s := t.Search; s != nil {
 		p.text(
 			map[bool]string{false: " SEARCH DEPTH FIRST BY ", true: " SEARCH BREADTH FIRST BY "}[s.Breadth] +
@@ -639,7 +639,7 @@ func (d *deparser) comparedWith(x *plan.Subquery, operator string) (left []plan.
 
 // writtenCall returns e for plan.Call.Syntax, or nil if it is not a call in PostgreSQL's dialect.
 func writtenCall(e parser.Expression) *parser.Call {
-	if call, ok := e.(*parser.Call); ok && call != nil && !call.Lenient {
+	if call, ok := e.(*parser.Call); ok && call != nil && !call.LooseCoercion {
 		return call
 	}
 	return nil

@@ -166,7 +166,7 @@ func (b *binder) resolve(n parser.TableName) (catalog.Relation, error) {
 	if found == nil {
 		err := b.positioned(catalog.UndefinedTable(name), n.Position)
 		if e, ok := errors.AsType[*pgerror.Error](err); ok && n.Schema == "" &&
-			slices.ContainsFunc(b.laterCTEs, func(t *parser.CommonTable) bool { return t.Name == n.Name }) {
+			slices.ContainsFunc(b.laterCTEs, func(t *parser.CTE) bool { return t.Name == n.Name }) {
 			return nil, e.WithDetail(
 				"There is a WITH item named %q, but it cannot be referenced from this part of the query.", n.Name).
 				WithHint("Use WITH RECURSIVE, or re-order the WITH items to remove forward references.")

@@ -179,13 +179,13 @@ func (b *binder) joinUsing(
 		if err != nil {
 			return nil, nil, err
 		}
-		a, err := b.alternatives(e.Lenient, "JOIN/USING", []plan.Scalar{l, r}, []parser.Position{
+		a, err := b.alternatives(e.LooseCoercion, "JOIN/USING", []plan.Scalar{l, r}, []parser.Position{
 			parser.NoPosition, parser.NoPosition,
 		})
 		if err != nil {
 			return nil, nil, err
 		}
-		equal, err := b.binaryOf("=", l, r, &parser.Binary{Position: parser.NoPosition, Lenient: e.Lenient})
+		equal, err := b.binaryOf("=", l, r, &parser.Binary{Position: parser.NoPosition, LooseCoercion: e.LooseCoercion})
 		if err != nil {
 			return nil, nil, err
 		}
@@ -195,14 +195,14 @@ func (b *binder) joinUsing(
 		switch kind {
 		case plan.Inner:
 			// Prefer the side that needs no cast, which preserves its form: 1.0 instead of 1.
-			if lc != l && rc == r && !e.Lenient {
+			if lc != l && rc == r && !e.LooseCoercion {
 				value = rc
 			}
 		case plan.Right:
 			value = rc
 		case plan.Full:
 			either := &plan.Coalesce{Arguments: []plan.Scalar{lc, rc}, T: t}
-			if value = either; b.trace != nil && !e.Lenient {
+			if value = either; b.trace != nil && !e.LooseCoercion {
 				b.trace.merged[either] = mergedColumn{e, name}
 			}
 		}

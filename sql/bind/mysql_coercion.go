@@ -111,7 +111,7 @@ func (b *binder) memberNumber(x plan.Scalar) (plan.Scalar, error) {
 // values.
 func (b *binder) orderValue(s *scope, o parser.OrderItem) (plan.Scalar, error) {
 	v, err := b.scalar(s, o.Expression)
-	if err != nil || !o.Lenient {
+	if err != nil || !o.EnumOrder {
 		return v, err
 	}
 	return b.memberNumber(v)
@@ -403,7 +403,7 @@ func (b *binder) scaleResult(e *parser.Call, x plan.Scalar) (plan.Scalar, error)
 // saves the originals for scaleResult.
 func (b *binder) callArguments(s *scope, e *parser.Call) ([]plan.Scalar, []parser.Position, error) {
 	values, at, err := b.scalars(s, e.Arguments)
-	if err != nil || !e.Lenient {
+	if err != nil || !e.LooseCoercion {
 		return values, at, err
 	}
 	if b.unconverted == nil {

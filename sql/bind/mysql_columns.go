@@ -241,11 +241,11 @@ func withoutLastInsertID(x plan.Scalar) plan.Scalar {
 	return x
 }
 
-func (x *insertBinder) storeMode() storeMode { return storeMode{x.e.Lenient, x.e.Tolerant} }
+func (x *insertBinder) storeMode() storeMode { return storeMode{x.e.MySQLSemantics, x.e.Tolerant} }
 
 // usesAutoIncrement reports whether autoIncrement computes the value of a column.
 func (x *insertBinder) usesAutoIncrement(c *catalog.Column) bool {
-	return x.e.Lenient && c.OwnedSequence != 0
+	return x.e.MySQLSemantics && c.OwnedSequence != 0
 }
 
 // errNoDefault returns MySQL's error for an omitted NOT NULL column that has no default.

@@ -94,11 +94,11 @@ func (b *binder) presentResult(q *query) (err error) {
 func isMySQLQuery(q parser.Query) bool {
 	switch e := q.(type) {
 	case *parser.Select:
-		return e.Lenient
+		return e.MySQLSemantics
 	case *parser.SetOperation:
-		return e.Lenient
+		return e.LooseCoercion
 	case *parser.Values:
-		return e.Lenient
+		return e.LooseCoercion
 	}
 	return false
 }

@@ -96,7 +96,7 @@ func (b *binder) coalesce(s *scope, e *parser.Coalesce) (plan.Scalar, error) {
 	if err != nil {
 		return nil, err
 	}
-	a, err := b.alternatives(e.Lenient, "COALESCE", list, at)
+	a, err := b.alternatives(e.LooseCoercion, "COALESCE", list, at)
 	if err != nil {
 		return nil, err
 	}
@@ -112,7 +112,7 @@ func (b *binder) extremum(s *scope, e *parser.MinMax) (plan.Scalar, error) {
 	if err != nil {
 		return nil, err
 	}
-	a, err := b.alternatives(e.Lenient, what, list, at)
+	a, err := b.alternatives(e.LooseCoercion, what, list, at)
 	if err != nil {
 		return nil, err
 	}
@@ -121,7 +121,7 @@ func (b *binder) extremum(s *scope, e *parser.MinMax) (plan.Scalar, error) {
 			"could not identify a comparison function for type %s", a.t.String())
 	}
 	out := &plan.Extremum{Arguments: a.list, Least: e.Least, T: a.t}
-	if e.Lenient {
+	if e.LooseCoercion {
 		return b.withCommonScale(a, b.nullPropagatingExtremum(out))
 	}
 	return out, nil
@@ -213,7 +213,7 @@ func (b *binder) binary(s *scope, e *parser.Binary) (plan.Scalar, error) {
 		if err != nil {
 			return nil, err
 		}
-		if e.Lenient {
+		if e.LooseCoercion {
 			return b.arithmetic(e.Operator, nil, right, e.Position)
 		}
 		call, err := b.operator(e.Operator, nil, right, e.Position, leftmost(e.Right))
@@ -237,14 +237,14 @@ func (b *binder) binary(s *scope, e *parser.Binary) (plan.Scalar, error) {
 }
 
 func (b *binder) binaryOf(operator string, left, right plan.Scalar, e *parser.Binary) (plan.Scalar, error) {
-	if e.Lenient && strings.Contains("+-*/", operator) {
+	if e.LooseCoercion && strings.Contains("+-*/", operator) {
 		result, err := b.arithmetic(operator, left, right, e.Position)
 		if err != nil || e.Signed || !b.mayLeaveUnsigned(operator, left, right) {
 			return result, err
 		}
 		return b.callFolded(checkedUnsigned, result)
 	}
-	left, right, err := b.coerceComparison(e.Lenient, left, right)
+	left, right, err := b.coerceComparison(e.LooseCoercion, left, right)
 	if err != nil {
 		return nil, err
 	}
@@ -448,7 +448,7 @@ func (b *binder) caseOf(s *scope, e *parser.Case) (plan.Scalar, error) {
 		if argument, err = b.scalar(s, e.Argument); err != nil {
 			return nil, err
 		}
-		if e.Lenient {
+		if e.LooseCoercion {
 			argument, err = b.caseInsensitive(argument)
 		} else {
 			argument, err = b.textIfUnknown(argument, leftmost(e.Argument))
@@ -458,7 +458,7 @@ func (b *binder) caseOf(s *scope, e *parser.Case) (plan.Scalar, error) {
 		}
 	}
 	shared := sharedOperands{b: b}
-	if _, isRow := plan.RowConstructor(argument); isRow || e.Lenient && argument != nil {
+	if _, isRow := plan.RowConstructor(argument); isRow || e.LooseCoercion && argument != nil {
 		argument = shared.operand(argument)
 	} else if argument != nil {
 		argument = shared.value(argument)
@@ -472,7 +472,7 @@ func (b *binder) caseOf(s *scope, e *parser.Case) (plan.Scalar, error) {
 			condition, err = b.boolean(s, w.Condition, "CASE/WHEN")
 		} else if condition, err = b.scalar(s, w.Condition); err == nil {
 			condition, err = b.binaryOf("=", argument, condition, &parser.Binary{
-				Position: w.Position, Left: e.Argument, Right: w.Condition, Lenient: e.Lenient,
+				Position: w.Position, Left: e.Argument, Right: w.Condition, LooseCoercion: e.LooseCoercion,
 			})
 		}
 		if err != nil {
@@ -495,7 +495,7 @@ func (b *binder) caseOf(s *scope, e *parser.Case) (plan.Scalar, error) {
 	if err := b.rejectSetFunctions(s, sets, "CASE"); err != nil {
 		return nil, err
 	}
-	a, err := b.alternatives(e.Lenient, "CASE", append([]plan.Scalar{last}, results...),
+	a, err := b.alternatives(e.LooseCoercion, "CASE", append([]plan.Scalar{last}, results...),
 		append([]parser.Position{leftmost(e.Else)}, at...))
 	if err != nil {
 		return nil, err
@@ -504,7 +504,7 @@ func (b *binder) caseOf(s *scope, e *parser.Case) (plan.Scalar, error) {
 		whens[i].Result = a.list[i+1]
 	}
 	out := &plan.Case{Whens: whens, T: a.t}
-	if b.asWritten && !e.Lenient {
+	if b.asWritten && !e.LooseCoercion {
 		out.Operand = argument
 	}
 	if e.Else != nil {

@@ -136,7 +136,7 @@ func (b *binder) combine(e *parser.SetOperation, left, right *query) (*query, er
 		}
 		return nil, b.fail(at, pgerror.Syntax, "each %s query must have the same number of columns", what)
 	}
-	if e.Lenient {
+	if e.LooseCoercion {
 		if err := b.convertAlternatives(what, left, right); err != nil {
 			return nil, err
 		}
@@ -227,11 +227,14 @@ func (b *binder) valuesQuery(s *scope, e *parser.Values, o queryOptions) (*query
 	}
 	// ORDER BY may contain expressions, so bind this as SELECT * FROM (VALUES …).
 	if b.trace == nil && len(e.OrderBy) > 0 {
-		rows := &parser.SubqueryReference{Query: &parser.Values{Position: e.Position, Rows: e.Rows, Lenient: e.Lenient}}
+		rows := &parser.SubqueryReference{
+			Query: &parser.Values{Position: e.Position, Rows: e.Rows, LooseCoercion: e.LooseCoercion},
+		}
 		all := parser.Target{Expression: &parser.ColumnReference{Position: e.Position, Star: true}}
 		return b.selectQuery(s,
 			&parser.Select{
-				Targets: []parser.Target{all}, From: []parser.TableExpression{rows}, Tail: e.Tail, Lenient: e.Lenient,
+				Targets: []parser.Target{all}, From: []parser.TableExpression{rows}, Tail: e.Tail,
+				MySQLSemantics: e.LooseCoercion,
 			},
 			o)
 	}
@@ -250,7 +253,7 @@ func (b *binder) valuesQuery(s *scope, e *parser.Values, o queryOptions) (*query
 		}
 		t := types.Unknown
 		if len(rows) > 1 || !o.keepUnknown || !isUnknown(column[0]) {
-			a, err := b.alternatives(e.Lenient, "VALUES", column, positions)
+			a, err := b.alternatives(e.LooseCoercion, "VALUES", column, positions)
 			if err != nil {
 				return nil, err
 			}
@@ -260,7 +263,7 @@ func (b *binder) valuesQuery(s *scope, e *parser.Values, o queryOptions) (*query
 			rows[j][i] = column[j]
 		}
 		name := "column" + strconv.Itoa(i+1)
-		if e.Lenient {
+		if e.LooseCoercion {
 			name = "column_" + strconv.Itoa(i)
 		}
 		id := b.newColumn(name, t, columnLabel{scope: s})

@@ -83,7 +83,7 @@ func (b *binder) compareSubquery(out *plan.Subquery, left plan.Scalar, e *parser
 	placeholders := make([]plan.Scalar, len(list))
 	for i := range list {
 		column := b.Variable(out.Columns[i])
-		value, converted, err := b.coerceComparison(e.Lenient, list[i], column)
+		value, converted, err := b.coerceComparison(e.LooseCoercion, list[i], column)
 		if err != nil {
 			return err
 		}

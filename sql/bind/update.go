@@ -37,11 +37,11 @@ func (b *binder) update(s *scope, e *parser.Update) (*query, error) {
 			return nil, err
 		}
 		s.clause = clauseUpdate
-		assigned, err := view.assignments(b, e.Set, plan.TagUpdate, e.Lenient)
+		assigned, err := view.assignments(b, e.Set, plan.TagUpdate, e.MySQLSemantics)
 		if err != nil {
 			return nil, err
 		}
-		set, err := b.assignments(s, t, scan.Columns, assigned, storeMode{mysql: e.Lenient})
+		set, err := b.assignments(s, t, scan.Columns, assigned, storeMode{mysql: e.MySQLSemantics})
 		if err != nil {
 			return nil, err
 		}

@@ -148,9 +148,9 @@ type CreateIndex struct {
 	Tablespace       string
 	// TableScopedName is set if Name needs to be unique only within the table. It then defaults to the name of the
 	// first column.
-	Local bool
+	TableScopedName bool
 	// IfNotCovered creates the index only if no existing index begins with the same columns.
-	Implied bool
+	IfNotCovered bool
 }
 
 // CreateSchema is CREATE SCHEMA.
@@ -359,7 +359,7 @@ type Drop struct {
 	Parameters [][]*TypeName
 	// KeepDependentViews leaves views that depend on the relation in place. They fail until a relation of the same name
 	// exists again. With IfExists, a relation of another kind is treated as missing.
-	Orphan bool
+	KeepDependentViews bool
 }
 
 // CreateStatistics is CREATE STATISTICS.
@@ -448,7 +448,7 @@ type AlterCommand struct {
 	Next       int64
 	// NarrowIndexes makes DropColumn remove the column from multi-column indexes instead of dropping them. Dependent
 	// views are treated as with Drop.KeepDependentViews.
-	Narrow bool
+	NarrowIndexes bool
 }
 
 // Rename is ALTER … RENAME.
@@ -471,7 +471,7 @@ type SetSchema struct {
 }
 
 // AlterOwner is ALTER … OWNER TO for an object other than a relation.
-type ChangeOwnerOf struct {
+type AlterOwner struct {
 	Kind  ObjectKind
 	Name  TableName
 	Owner string
@@ -622,7 +622,7 @@ func (*Truncate) statement()               {}
 func (*AlterTable) statement()             {}
 func (*Rename) statement()                 {}
 func (*SetSchema) statement()              {}
-func (*ChangeOwnerOf) statement()          {}
+func (*AlterOwner) statement()             {}
 func (*Comment) statement()                {}
 func (*CreateRole) statement()             {}
 func (*AlterRole) statement()              {}

@@ -11,7 +11,7 @@ type Insert struct {
 	OnConflict *OnConflict
 	Returning  []Target
 	// MySQLSemantics selects MySQL's rules for INSERT; see mysql_nodes.go.
-	Lenient bool
+	MySQLSemantics bool
 	// Tolerant is set for INSERT IGNORE. A value that does not fit its column raises a warning, and the nearest value
 	// that fits is stored.
 	Tolerant bool
@@ -77,8 +77,8 @@ type Update struct {
 	// assigned are updated.
 	Joined bool
 	// MySQLSemantics selects MySQL's rules for UPDATE; see mysql_nodes.go.
-	Lenient bool
-	Tail    // ORDER BY and LIMIT only
+	MySQLSemantics bool
+	Tail           // ORDER BY and LIMIT only
 }
 
 // Delete is DELETE.

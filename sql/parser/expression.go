@@ -64,12 +64,12 @@ type Parameter struct {
 
 // Binary is Left Operator Right; for prefix operators Left is nil.
 type Binary struct {
-	Position Position // the operator's position
-	Schema   string   // set only by OPERATOR(schema.+)
-	Operator string
-	Left     Expression
-	Right    Expression
-	Lenient  bool
+	Position      Position // the operator's position
+	Schema        string   // set only by OPERATOR(schema.+)
+	Operator      string
+	Left          Expression
+	Right         Expression
+	LooseCoercion bool
 	// Signed allows a negative result although an operand is unsigned. It applies only with LooseCoercion.
 	Signed bool
 }
@@ -114,17 +114,17 @@ const (
 
 // Distinct is Left IS [NOT] DISTINCT FROM Right.
 type Distinct struct {
-	Position    Position
-	Left, Right Expression
-	Not         bool
-	Lenient     bool
+	Position      Position
+	Left, Right   Expression
+	Not           bool
+	LooseCoercion bool
 }
 
 // NullIf is NULLIF(Left, Right).
 type NullIf struct {
-	Position    Position
-	Left, Right Expression
-	Lenient     bool
+	Position      Position
+	Left, Right   Expression
+	LooseCoercion bool
 }
 
 // Between is Argument [NOT] BETWEEN [SYMMETRIC] Low AND High.
@@ -132,7 +132,7 @@ type Between struct {
 	Position            Position
 	Argument, Low, High Expression
 	Not, Symmetric      bool
-	Lenient             bool
+	LooseCoercion       bool
 }
 
 // Like is Left [NOT] LIKE, ILIKE or SIMILAR TO Right. An ESCAPE clause becomes a function call in Right, as in
@@ -156,11 +156,11 @@ const (
 
 // In is Left [NOT] IN (List…).
 type In struct {
-	Position Position
-	Left     Expression
-	List     []Expression
-	Not      bool
-	Lenient  bool
+	Position      Position
+	Left          Expression
+	List          []Expression
+	Not           bool
+	LooseCoercion bool
 }
 
 // AnyAll is Left Operator ANY|ALL (Array).
@@ -177,10 +177,10 @@ type Subquery struct {
 	Position Position
 	Kind     SubqueryKind
 	// Left and Operator are set for IN (operator "="), ANY and ALL.
-	Left     Expression
-	Operator string
-	Query    Query
-	Lenient  bool
+	Left          Expression
+	Operator      string
+	Query         Query
+	LooseCoercion bool
 }
 
 // SubqueryKind says how the result of a subquery is used.
@@ -213,8 +213,8 @@ type Call struct {
 	// SQLSyntax is set if the call was written in a special syntax, such as EXTRACT(… FROM …).
 	SQLSyntax bool
 	// BuiltIn is set if an unqualified name can only mean a built-in function, whatever the search path is.
-	BuiltIn bool
-	Lenient bool
+	BuiltIn       bool
+	LooseCoercion bool
 }
 
 // Window is a window's definition, or a reference to one by name.
@@ -299,11 +299,11 @@ type Collate struct {
 
 // Case is CASE [Argument] WHEN … THEN … [ELSE …] END.
 type Case struct {
-	Position Position
-	Argument Expression // nil for a searched CASE
-	Whens    []When
-	Else     Expression // nil means NULL
-	Lenient  bool
+	Position      Position
+	Argument      Expression // nil for a searched CASE
+	Whens         []When
+	Else          Expression // nil means NULL
+	LooseCoercion bool
 }
 
 // When is one branch of a Case.
@@ -314,17 +314,17 @@ type When struct {
 
 // Coalesce is COALESCE(Arguments…).
 type Coalesce struct {
-	Position  Position
-	Arguments []Expression
-	Lenient   bool
+	Position      Position
+	Arguments     []Expression
+	LooseCoercion bool
 }
 
 // MinMax is GREATEST or LEAST.
 type MinMax struct {
-	Position  Position
-	Least     bool
-	Arguments []Expression
-	Lenient   bool
+	Position      Position
+	Least         bool
+	Arguments     []Expression
+	LooseCoercion bool
 }
 
 // Array is ARRAY[Elements…].

@@ -24,7 +24,7 @@ package parser
 
 // DDLBatch is a list of DDL statements that the client wrote as one statement, and that therefore has one command tag.
 // It runs in a transaction of its own, and an open transaction is committed first.
-type Definitions struct {
+type DDLBatch struct {
 	Tag  string
 	List []Node
 	// Temporary is set if the statements concern temporary tables. They then run in the open transaction.
@@ -74,7 +74,7 @@ type Use struct{ Schema string }
 // locks it is UNLOCK TABLES, which commits that transaction.
 type LockTables struct{ Locks []*LockTable }
 
-func (*Definitions) statement()   {}
+func (*DDLBatch) statement()      {}
 func (*SetVariables) statement()  {}
 func (*Use) statement()           {}
 func (*LockTables) statement()    {}

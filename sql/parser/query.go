@@ -4,11 +4,11 @@ package parser
 type With struct {
 	Position  Position
 	Recursive bool
-	Tables    []*CommonTable
+	CTEs      []*CTE
 }
 
 // CTE is a common table expression: one entry of a WITH clause.
-type CommonTable struct {
+type CTE struct {
 	Position     Position
 	Name         string
 	Columns      []string
@@ -61,7 +61,7 @@ type Select struct {
 	Windows         []*Window
 	Tail
 	// MySQLSemantics selects MySQL's rules for SELECT; see mysql_nodes.go.
-	Lenient bool
+	MySQLSemantics bool
 	// AnyValues allows any ungrouped column in a grouped query, and takes its value from an arbitrary row of the group.
 	AnyValues bool
 }
@@ -83,7 +83,7 @@ type SetOperation struct {
 	All         bool
 	Left, Right Query
 	Tail
-	Lenient bool
+	LooseCoercion bool
 }
 
 // SetOperator is the operator of a SetOperation.
@@ -102,7 +102,7 @@ type Values struct {
 	With     *With
 	Rows     [][]Expression
 	Tail
-	Lenient bool
+	LooseCoercion bool
 }
 
 // Target is an item of a select list or RETURNING list.
@@ -124,7 +124,7 @@ type OrderItem struct {
 	// UsingPosition is the position of the USING operator.
 	UsingPosition Position
 	// EnumOrder sorts an ENUM column by the order of its members instead of alphabetically.
-	Lenient bool
+	EnumOrder bool
 }
 
 // Lock is FOR UPDATE|NO KEY UPDATE|SHARE|KEY SHARE [OF …] [NOWAIT|SKIP LOCKED].
@@ -209,15 +209,15 @@ type ColumnDefinitionItem struct {
 
 // Join is a JOIN.
 type Join struct {
-	Position    Position
-	Kind        JoinKind
-	Natural     bool
-	Left, Right TableExpression
-	Using       []string
-	UsingAlias  string
-	On          Expression // nil for CROSS JOIN
-	Alias       *Alias
-	Lenient     bool
+	Position      Position
+	Kind          JoinKind
+	Natural       bool
+	Left, Right   TableExpression
+	Using         []string
+	UsingAlias    string
+	On            Expression // nil for CROSS JOIN
+	Alias         *Alias
+	LooseCoercion bool
 }
 
 // JoinKind is the kind of a Join.

@@ -84,7 +84,7 @@ func (a *alteration) dropColumn(ctx context.Context, c *parser.AlterCommand) err
 		return catalog.UndefinedColumn(t, c.Name)
 	}
 	id := column.ID
-	if c.Narrow {
+	if c.NarrowIndexes {
 		if err := cmp.Or(a.orphanViews(ctx, column), a.narrowKeys(ctx, id)); err != nil {
 			return err
 		}

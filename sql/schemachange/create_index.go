@@ -27,7 +27,7 @@ func (env *Env) createIndex(ctx context.Context, s *parser.CreateIndex) error {
 	if err != nil {
 		return err
 	}
-	if s.Local {
+	if s.TableScopedName {
 		if needless, err := env.isNeedless(t, s); needless || err != nil {
 			return err
 		}
@@ -178,7 +178,7 @@ func (env *Env) newIndex(ctx context.Context, t *catalog.Table, s *parser.Create
 	if ix.Stored, err = c.includedColumns(s.Including); err != nil {
 		return ix, err
 	}
-	if s.Local {
+	if s.TableScopedName {
 		if err := c.label(ctx, &ix, s.Name); err != nil {
 			return ix, err
 		}

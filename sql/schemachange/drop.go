@@ -62,7 +62,7 @@ func wrongKind(wanted parser.ObjectKind, got parser.ObjectKind, name string) err
 
 func (env *Env) dropRelations(ctx context.Context, s *parser.Drop) error {
 	r := env.newRemoval()
-	r.cascade, r.orphan = s.Cascade, s.Orphan
+	r.cascade, r.orphan = s.Cascade, s.KeepDependentViews
 	for _, name := range s.Names {
 		relation, err := env.Catalog.Relation(ctx, nameOf(name))
 		if err != nil {
@@ -78,7 +78,7 @@ func (env *Env) dropRelations(ctx context.Context, s *parser.Drop) error {
 			return pgerror.Newf(pgerror.InsufficientPrivilege, "permission denied: %q is a system catalog",
 				relation.Head().Name)
 		}
-		if got := kindOf(relation); got != s.Kind && s.Orphan && s.IfExists {
+		if got := kindOf(relation); got != s.Kind && s.KeepDependentViews && s.IfExists {
 			env.notice(pgerror.SuccessfulCompletion, "%q is a %s, skipping", name.Name, catalog.KindName(relation))
 			continue
 		} else if got != s.Kind {

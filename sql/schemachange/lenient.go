@@ -30,7 +30,7 @@ func (env *Env) requireDialects() error {
 }
 
 // define runs statements that are one to the client.
-func (env *Env) define(ctx context.Context, s *parser.Definitions) (string, error) {
+func (env *Env) define(ctx context.Context, s *parser.DDLBatch) (string, error) {
 	if err := env.requireDialects(); err != nil {
 		return "", err
 	}
@@ -227,9 +227,10 @@ func (env *Env) isNeedless(t *catalog.Table, s *parser.CreateIndex) (bool, error
 				func(c catalog.IndexColumn, e parser.IndexElement) bool { return t.Column(c.Column).Name == e.Column })
 	}
 	switch {
-	case s.Implied && slices.ContainsFunc(t.Keys(), serves):
+	case s.IfNotCovered && slices.ContainsFunc(t.Keys(), serves):
 		return true, nil
-	case s.Implied || s.Name == "" || t.KeyNamed(s.Name) == nil && !strings.EqualFold(s.Name, catalog.PrimaryKeyName):
+	case s.IfNotCovered || s.Name == "" ||
+		t.KeyNamed(s.Name) == nil && !strings.EqualFold(s.Name, catalog.PrimaryKeyName):
 		return false, nil
 	case s.IfNotExists:
 		env.notice(pgerror.DuplicateTable, "key %q already exists, skipping", s.Name)

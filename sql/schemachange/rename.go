@@ -424,7 +424,7 @@ func (env *Env) setSchema(ctx context.Context, s *parser.SetSchema) error {
 	return nil
 }
 
-func (env *Env) changeOwnerOf(ctx context.Context, s *parser.ChangeOwnerOf) error {
+func (env *Env) changeOwnerOf(ctx context.Context, s *parser.AlterOwner) error {
 	owner, err := env.ownerOf(ctx, s.Owner)
 	if err != nil {
 		return err

@@ -113,7 +113,7 @@ func Handles(statement parser.Node) bool { return run(statement) != nil }
 // Execute runs a DDL statement and returns its command tag. It is one of
 // CreateTable (also AS), CreateIndex, CreateSchema, CreateDatabase, CreateView,
 // CreateSequence, CreateRole, their Alter and Drop forms, AlterTable, Rename,
-// SetSchema, ChangeOwnerOf, Comment, Truncate, Grant, GrantRole, SplitAt and
+// SetSchema, AlterOwner, Comment, Truncate, Grant, GrantRole, SplitAt and
 // Definitions of sql/parser; 0A000 otherwise. Errors are *pgerror.Error, or retryable ones.
 func Execute(ctx context.Context, env *Env, statement parser.Node) (tag string, err error) {
 	f := run(statement)
@@ -147,7 +147,7 @@ func run(statement parser.Node) func(context.Context, *Env) (string, error) {
 		return func(ctx context.Context, env *Env) (string, error) { return tag, f(ctx, env) }
 	}
 	switch s := statement.(type) {
-	case *parser.Definitions:
+	case *parser.DDLBatch:
 		return func(ctx context.Context, env *Env) (string, error) { return env.define(ctx, s) }
 	case *parser.CreateTable:
 		return func(ctx context.Context, env *Env) (string, error) { return env.createTable(ctx, s) }
@@ -211,7 +211,7 @@ func run(statement parser.Node) func(context.Context, *Env) (string, error) {
 		return with("ALTER "+kindName(s.Kind), func(ctx context.Context, env *Env) error {
 			return env.setSchema(ctx, s)
 		})
-	case *parser.ChangeOwnerOf:
+	case *parser.AlterOwner:
 		return with("ALTER "+kindName(s.Kind), func(ctx context.Context, env *Env) error {
 			return env.changeOwnerOf(ctx, s)
 		})

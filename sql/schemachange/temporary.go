@@ -159,7 +159,7 @@ func (env *Env) EndTemporary(ctx context.Context) error {
 // emptyOnCommit deletes the rows of the tables with ON COMMIT DELETE ROWS. It uses a single statement, because the
 // tables may reference each other.
 func (env *Env) emptyOnCommit(ctx context.Context, schema *catalog.Schema, tables []*catalog.Table) error {
-	var deletes []*parser.CommonTable
+	var deletes []*parser.CTE
 	for _, t := range tables {
 		for _, f := range t.ReferencedBy {
 			other, err := env.Catalog.TableByID(ctx, f.Table)
@@ -173,13 +173,13 @@ func (env *Env) emptyOnCommit(ctx context.Context, schema *catalog.Schema, table
 			}
 		}
 		name := parser.TableName{Position: parser.NoPosition, Schema: schema.Name, Name: t.Name}
-		deletes = append(deletes, &parser.CommonTable{Name: t.Name, Query: &parser.Delete{Table: name}})
+		deletes = append(deletes, &parser.CTE{Name: t.Name, Query: &parser.Delete{Table: name}})
 	}
 	if len(deletes) == 0 {
 		return nil
 	}
 	// The tables may belong to several roles, and the current one need not have any privilege on them.
-	_, err := env.InternalAs(ctx, catalog.DefaultSuperuserName, &parser.Select{With: &parser.With{Tables: deletes}})
+	_, err := env.InternalAs(ctx, catalog.DefaultSuperuserName, &parser.Select{With: &parser.With{CTEs: deletes}})
 	return err
 }
 

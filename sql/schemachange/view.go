@@ -275,7 +275,7 @@ func (env *Env) relationsOf(ctx context.Context, query parser.Node) (ids []catal
 	var references []*parser.TableReference
 	visit(reflect.ValueOf(query), func(n any) {
 		switch n := n.(type) {
-		case *parser.CommonTable:
+		case *parser.CTE:
 			common[n.Name] = true
 		case *parser.TableReference:
 			references = append(references, n)

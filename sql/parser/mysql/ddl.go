@@ -12,11 +12,11 @@ import (
 	"github.com/cairndb/cairn/sql/types/mysqltypes"
 )
 
-func definitions(tag string, list ...parser.Node) parser.Node {
-	return &parser.Definitions{Tag: tag, List: list}
+func ddlBatch(tag string, list ...parser.Node) parser.Node {
+	return &parser.DDLBatch{Tag: tag, List: list}
 }
 
-func (l *lowering) definition(n ast.StmtNode) parser.Node {
+func (l *lowering) ddl(n ast.StmtNode) parser.Node {
 	switch x := n.(type) {
 	case *ast.CreateTableStmt:
 		return l.createTable(x)
@@ -32,9 +32,9 @@ func (l *lowering) definition(n ast.StmtNode) parser.Node {
 			},
 			x.KeyType == ast.IndexKeyTypeUnique,
 		)
-		return definitions("CREATE INDEX", t.after()...)
+		return ddlBatch("CREATE INDEX", t.after()...)
 	case *ast.DropIndexStmt:
-		return definitions("DROP INDEX", l.tableDefinition(x.Table).alter(parser.AlterCommand{
+		return ddlBatch("DROP INDEX", l.tableDefinition(x.Table).alter(parser.AlterCommand{
 			Kind: parser.DropKey, Name: x.IndexName, IfExists: x.IfExists,
 		}))
 	case *ast.CreateViewStmt:
@@ -42,7 +42,7 @@ func (l *lowering) definition(n ast.StmtNode) parser.Node {
 	case *ast.DropTableStmt:
 		return l.dropTable(x)
 	case *ast.TruncateTableStmt:
-		return definitions("TRUNCATE TABLE", &parser.Truncate{
+		return ddlBatch("TRUNCATE TABLE", &parser.Truncate{
 			Tables: []parser.TableName{l.tableName(x.Table)}, RestartIdentity: true,
 		})
 	case *ast.RenameTableStmt:
@@ -50,14 +50,14 @@ func (l *lowering) definition(n ast.StmtNode) parser.Node {
 		for _, pair := range x.TableToTables {
 			list = append(list, renames(l.tableName(pair.OldTable), l.tableName(pair.NewTable))...)
 		}
-		return definitions("ALTER TABLE", list...)
+		return ddlBatch("ALTER TABLE", list...)
 	case *ast.CreateDatabaseStmt:
 		for _, o := range x.Options {
-			l.notice("%s has no effect", restored(o))
+			l.notice("%s has no effect", formatNode(o))
 			l.refuseIf(o.Tp == ast.DatabaseOptionCollate && !strings.HasSuffix(o.Value, "_ci"),
 				"a database whose collation doesn't end in _ci")
 		}
-		return definitions("CREATE SCHEMA", &parser.CreateSchema{Name: name(x.Name), IfNotExists: x.IfNotExists})
+		return ddlBatch("CREATE SCHEMA", &parser.CreateSchema{Name: name(x.Name), IfNotExists: x.IfNotExists})
 	case *ast.ProcedureInfo, *ast.DropProcedureStmt:
 		l.unsupported("a stored procedure")
 		return nil
@@ -71,8 +71,8 @@ func (l *lowering) definition(n ast.StmtNode) parser.Node {
 		)
 		return nil
 	case *ast.DropDatabaseStmt:
-		return definitions("DROP SCHEMA", &parser.Drop{
-			Kind: parser.ObjectSchema, Names: []parser.TableName{{Position: nowhere, Name: name(x.Name)}},
+		return ddlBatch("DROP SCHEMA", &parser.Drop{
+			Kind: parser.ObjectSchema, Names: []parser.TableName{{Position: noPosition, Name: name(x.Name)}},
 			IfExists: x.IfExists, Cascade: true,
 		})
 	}
@@ -93,19 +93,20 @@ func renames(from, to parser.TableName) (list []parser.Node) {
 
 func (l *lowering) dropTable(x *ast.DropTableStmt) parser.Node {
 	out := &parser.Drop{
-		Names: l.tableNames(x.Tables), IfExists: x.IfExists, Orphan: x.TemporaryKeyword == ast.TemporaryNone,
+		Names: l.tableNames(x.Tables), IfExists: x.IfExists,
+		KeepDependentViews: x.TemporaryKeyword == ast.TemporaryNone,
 	}
 	if x.IsView {
 		out.Kind = parser.ObjectView
-		return definitions("DROP VIEW", out)
+		return ddlBatch("DROP VIEW", out)
 	}
 	if x.TemporaryKeyword == ast.TemporaryNone {
-		return definitions("DROP TABLE", out)
+		return ddlBatch("DROP TABLE", out)
 	}
 	for i := range out.Names {
 		out.Names[i].Schema = "pg_temp"
 	}
-	return &parser.Definitions{Tag: "DROP TABLE", List: []parser.Node{out}, Temporary: true}
+	return &parser.DDLBatch{Tag: "DROP TABLE", List: []parser.Node{out}, Temporary: true}
 }
 
 func (l *lowering) createView(x *ast.CreateViewStmt) parser.Node {
@@ -120,7 +121,7 @@ func (l *lowering) createView(x *ast.CreateViewStmt) parser.Node {
 	if last := len(l.tokens) - 1; l.is(last-1, "CHECK", "OPTION") {
 		out.Check = map[bool]string{true: "local", false: "cascaded"}[l.is(last-2, "LOCAL")]
 	}
-	return definitions("CREATE VIEW", out)
+	return ddlBatch("CREATE VIEW", out)
 }
 
 // tableDefinition collects the clauses of a CREATE TABLE or ALTER TABLE.
@@ -147,7 +148,7 @@ func (t *tableDefinition) after() []parser.Node {
 
 func (t *tableDefinition) alter(commands ...parser.AlterCommand) parser.Node {
 	for i := range commands {
-		commands[i].Position = nowhere
+		commands[i].Position = noPosition
 	}
 	return &parser.AlterTable{Table: t.name, Commands: commands}
 }
@@ -187,7 +188,7 @@ func (l *lowering) createTable(x *ast.CreateTableStmt) parser.Node {
 				"Incorrect table definition; there can be only one auto column"),
 		)
 	}
-	return &parser.Definitions{
+	return &parser.DDLBatch{
 		Tag: "CREATE TABLE", List: append([]parser.Node{out}, t.after()...), Temporary: out.Temporary,
 	}
 }
@@ -206,7 +207,7 @@ func (t *tableDefinition) options(options []*ast.TableOption) {
 		case ast.TableOptionEngine:
 			t.notice("ENGINE=%s has no effect: all tables are transactional and replicated", o.StrValue)
 		case ast.TableOptionCharset:
-			t.refuseIf(o.StrValue == "binary" || o.UintValue == ast.TableOptionCharsetWithConvertTo, restored(o))
+			t.refuseIf(o.StrValue == "binary" || o.UintValue == ast.TableOptionCharsetWithConvertTo, formatNode(o))
 			t.characterSet(o.StrValue)
 		case ast.TableOptionCollate:
 			t.collationName = o.StrValue
@@ -221,9 +222,9 @@ func (t *tableDefinition) options(options []*ast.TableOption) {
 			ast.TableOptionPackKeys, ast.TableOptionStatsPersistent, ast.TableOptionStatsAutoRecalc,
 			ast.TableOptionStatsSamplePages, ast.TableOptionTablespace, ast.TableOptionPageChecksum,
 			ast.TableOptionTransactional:
-			t.notice("%s has no effect", restored(o))
+			t.notice("%s has no effect", formatNode(o))
 		default:
-			t.unsupported("the table option " + restored(o))
+			t.unsupported("the table option " + formatNode(o))
 		}
 	}
 }
@@ -232,13 +233,13 @@ func (t *tableDefinition) constraint(k *ast.Constraint) {
 	switch k.Tp {
 	case ast.ConstraintPrimaryKey:
 		t.constraints = append(t.constraints, &parser.Constraint{
-			Position: nowhere, Kind: parser.PrimaryKey, Columns: t.keyColumns(k.Keys),
+			Position: noPosition, Kind: parser.PrimaryKey, Columns: t.keyColumns(k.Keys),
 		})
 	case ast.ConstraintCheck:
 		t.refuseIf(!k.Enforced, "CHECK … NOT ENFORCED")
 		t.constraints = append(t.constraints, &parser.Constraint{
-			Position: nowhere, Kind: parser.Check, Name: folded(k.Name), Expression: t.condition(k.Expr),
-			Written: restored(k.Expr),
+			Position: noPosition, Kind: parser.Check, Name: folded(k.Name), Expression: t.condition(k.Expr),
+			Written: formatNode(k.Expr),
 		})
 	case ast.ConstraintKey, ast.ConstraintIndex:
 		t.index(k, false)
@@ -249,7 +250,7 @@ func (t *tableDefinition) constraint(k *ast.Constraint) {
 	case ast.ConstraintFulltext:
 		t.unsupported("a FULLTEXT index")
 	default:
-		t.unsupported(restored(k))
+		t.unsupported(formatNode(k))
 	}
 }
 
@@ -267,23 +268,23 @@ func (t *tableDefinition) keyColumns(parts []*ast.IndexPartSpecification) (colum
 
 func (t *tableDefinition) index(k *ast.Constraint, unique bool) {
 	out := &parser.CreateIndex{
-		Position: nowhere, Name: k.Name, Table: t.name, Method: "btree", Unique: unique, IfNotExists: k.IfNotExists,
-		Local: true,
+		Position: noPosition, Name: k.Name, Table: t.name, Method: "btree", Unique: unique, IfNotExists: k.IfNotExists,
+		TableScopedName: true,
 	}
 	if o := k.Option; o != nil {
 		t.refuseIf(o.Visibility == ast.IndexVisibilityInvisible || o.Condition != nil || o.ParserName.O != "",
-			"the index option "+restored(o))
+			"the index option "+formatNode(o))
 		if o.Comment != "" {
 			t.notice("the COMMENT of an index is not kept")
 		}
 	}
 	for _, p := range k.Keys {
-		e := parser.IndexElement{Position: nowhere, Descending: p.Desc, NullsFirst: p.Desc}
+		e := parser.IndexElement{Position: noPosition, Descending: p.Desc, NullsFirst: p.Desc}
 		switch {
 		case p.Expr != nil:
 			e.Expression = t.expression(p.Expr)
 		case p.Length > 0 && unique: // A non-unique index can simply cover the whole column.
-			e.Expression = call("left", nowhere, t.lowering.column(p.Column, nowhere), integerConstant(p.Length))
+			e.Expression = call("left", noPosition, t.lowering.column(p.Column, noPosition), integerConstant(p.Length))
 		default:
 			e.Column = name(p.Column.Name)
 		}
@@ -300,22 +301,22 @@ var referentialActions = map[ast.ReferOptionType]parser.ReferentialAction{
 }
 
 func (t *tableDefinition) foreignKey(k *ast.Constraint) {
-	t.refuseIf(k.Refer.Match != ast.MatchNone && k.Refer.Match != ast.MatchSimple || k.IfNotExists, restored(k))
+	t.refuseIf(k.Refer.Match != ast.MatchNone && k.Refer.Match != ast.MatchSimple || k.IfNotExists, formatNode(k))
 	referenced := t.tableName(k.Refer.Table)
 	if referenced.Schema == "" {
 		referenced.Schema = t.name.Schema
 	}
 	key := &parser.Constraint{
-		Position: nowhere, Kind: parser.ForeignKey, Name: folded(k.Name), Columns: t.keyColumns(k.Keys),
+		Position: noPosition, Kind: parser.ForeignKey, Name: folded(k.Name), Columns: t.keyColumns(k.Keys),
 		References: &referenced, ReferencedColumns: t.keyColumns(k.Refer.IndexPartSpecifications),
 		OnDelete: referentialActions[k.Refer.OnDelete.ReferOpt],
 		OnUpdate: referentialActions[k.Refer.OnUpdate.ReferOpt], Waivable: true,
 	}
 	index := &parser.CreateIndex{
-		Position: nowhere, Name: k.Name, Table: t.name, Method: "btree", Local: true, Implied: true,
+		Position: noPosition, Name: k.Name, Table: t.name, Method: "btree", TableScopedName: true, IfNotCovered: true,
 	}
 	for _, column := range key.Columns {
-		index.Elements = append(index.Elements, parser.IndexElement{Position: nowhere, Column: column})
+		index.Elements = append(index.Elements, parser.IndexElement{Position: noPosition, Column: column})
 	}
 	t.foreignKeys = append(t.foreignKeys, index, t.alter(parser.AlterCommand{
 		Kind: parser.AddConstraint, Constraint: key,
@@ -339,7 +340,7 @@ func (l *lowering) alterTable(x *ast.AlterTableStmt) parser.Node {
 	if list = slices.Concat(list, a.after(), a.last); len(list) == 0 {
 		return &parser.Maintenance{Tag: "ALTER TABLE", Tables: []parser.TableName{a.name}}
 	}
-	return definitions("ALTER TABLE", list...)
+	return ddlBatch("ALTER TABLE", list...)
 }
 
 type alteration struct {
@@ -356,7 +357,7 @@ func (a *alteration) specification(s *ast.AlterTableSpec) {
 	case ast.AlterTableOption:
 		a.refuseIf(slices.ContainsFunc(s.Options, func(o *ast.TableOption) bool {
 			return o.Tp == ast.TableOptionCollate && !strings.HasSuffix(o.StrValue, "_ci")
-		}), restored(s))
+		}), formatNode(s))
 		a.options(s.Options)
 	case ast.AlterTableAddColumns:
 		for _, c := range s.NewColumns {
@@ -378,7 +379,7 @@ func (a *alteration) specification(s *ast.AlterTableSpec) {
 		a.renameColumn(name(s.OldColumnName.Name), name(s.NewColumnName.Name))
 	case ast.AlterTableDropColumn:
 		a.add(parser.AlterCommand{
-			Kind: parser.DropColumn, Name: name(s.OldColumnName.Name), IfExists: s.IfExists, Narrow: true,
+			Kind: parser.DropColumn, Name: name(s.OldColumnName.Name), IfExists: s.IfExists, NarrowIndexes: true,
 		})
 	case ast.AlterTableAlterColumn:
 		a.alterDefault(s.NewColumns[0])
@@ -398,9 +399,9 @@ func (a *alteration) specification(s *ast.AlterTableSpec) {
 		a.last = renames(a.name, a.tableName(s.NewTable))
 	case ast.AlterTableAlgorithm, ast.AlterTableLock, ast.AlterTableForce, ast.AlterTableEnableKeys,
 		ast.AlterTableDisableKeys:
-		a.notice("%s has no effect", restored(s))
+		a.notice("%s has no effect", formatNode(s))
 	default:
-		a.unsupported("ALTER TABLE … " + restored(s))
+		a.unsupported("ALTER TABLE … " + formatNode(s))
 	}
 }
 
@@ -427,7 +428,7 @@ func (a *alteration) alterDefault(c *ast.ColumnDef) {
 		return
 	}
 	e := a.expression(c.Options[0].Expr)
-	declared := &mysqltypes.Declaration{Default: "(" + restored(c.Options[0].Expr) + ")"}
+	declared := &mysqltypes.Declaration{Default: "(" + formatNode(c.Options[0].Expr) + ")"}
 	if t, value, isLiteral := literalValue(e); isLiteral && !value.Null && mysqltypes.ClassOf(t).IsNumber() {
 		e = stringConstant(t.Text(nil, value)) // A string literal can be read as any type.
 	}

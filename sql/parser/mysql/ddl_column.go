@@ -122,7 +122,7 @@ func (t *tableDefinition) column(c *ast.ColumnDef) *parser.ColumnDefinition {
 	}
 	storage := declared.Type.Storage()
 	out := &parser.ColumnDefinition{
-		Position: nowhere, Name: own, Type: typeName(storage), Declared: declared, CollationPosition: nowhere,
+		Position: noPosition, Name: own, Type: typeName(storage), Declared: declared, CollationPosition: noPosition,
 	}
 	collation := cmp.Or(c.Tp.GetCollate(), t.collationName)
 	if set := c.Tp.GetCharset(); storage.IsCollatable() && set != "" {
@@ -169,10 +169,10 @@ func (t *tableDefinition) requireValue(c *parser.ColumnDefinition) {
 	case given < 0 && c.Declared.Type.Name == "enum":
 		c.Declared.Default = mysqltypes.Quote(c.Declared.Type.Members[0])
 		c.Constraints = append(c.Constraints, &parser.Constraint{
-			Position: nowhere, Kind: parser.DefaultValue, Expression: stringConstant(c.Declared.Type.Members[0]),
+			Position: noPosition, Kind: parser.DefaultValue, Expression: stringConstant(c.Declared.Type.Members[0]),
 		})
 	}
-	c.Constraints = append(c.Constraints, &parser.Constraint{Position: nowhere, Kind: parser.NotNull})
+	c.Constraints = append(c.Constraints, &parser.Constraint{Position: noPosition, Kind: parser.NotNull})
 }
 
 func invalidDefault(column string) error {
@@ -182,7 +182,7 @@ func invalidDefault(column string) error {
 func (t *tableDefinition) columnOption(c *parser.ColumnDefinition, storage *types.T, o *ast.ColumnOption) {
 	part := []*ast.IndexPartSpecification{{Column: &ast.ColumnName{Name: ast.NewCIStr(c.Name)}, Length: -1}}
 	add := func(kind parser.ConstraintKind, e parser.Expression) {
-		c.Constraints = append(c.Constraints, &parser.Constraint{Position: nowhere, Kind: kind, Expression: e})
+		c.Constraints = append(c.Constraints, &parser.Constraint{Position: noPosition, Kind: kind, Expression: e})
 	}
 	switch class := mysqltypes.ClassOf(storage); {
 	case o.Tp == ast.ColumnOptionCollate, o.Tp == ast.ColumnOptionNoOption:
@@ -205,12 +205,12 @@ func (t *tableDefinition) columnOption(c *parser.ColumnDefinition, storage *type
 			Tp: ast.ConstraintCheck, Name: o.ConstraintName, Expr: o.Expr, Enforced: o.Enforced,
 		})
 	case o.Tp == ast.ColumnOptionGenerated:
-		c.Declared.Generated = restored(o.Expr)
+		c.Declared.Generated = formatNode(o.Expr)
 		add(parser.Generated, t.generation(c.Name, generatedColumn{o.Expr, storage}))
 	case o.Tp == ast.ColumnOptionColumnFormat, o.Tp == ast.ColumnOptionStorage:
-		t.notice("%s has no effect", restored(o))
+		t.notice("%s has no effect", formatNode(o))
 	default:
-		t.unsupported(restored(o) + " for a column of type " + c.Declared.Type.Name)
+		t.unsupported(formatNode(o) + " for a column of type " + c.Declared.Type.Name)
 	}
 }
 
@@ -245,8 +245,8 @@ func (l *lowering) isDefault(e ast.ExprNode) bool {
 	})
 }
 
-// restored formats a node of the grammar's tree as SQL.
-func restored(n interface {
+// formatNode formats a node of the grammar's tree as SQL.
+func formatNode(n interface {
 	Restore(*format.RestoreCtx) error
 }) string {
 	var b strings.Builder
@@ -279,9 +279,9 @@ func (l *lowering) defaultValue(c *parser.ColumnDefinition, storage *types.T, wr
 	from, value, isLiteral := literalValue(e)
 	switch {
 	case !isLiteral:
-		c.Declared.Default = "(" + restored(written) + ")"
+		c.Declared.Default = "(" + formatNode(written) + ")"
 		if f, ok := written.(*ast.FuncCallExpr); ok && f.FnName.L == ast.CurrentTimestamp {
-			c.Declared.Default = strings.TrimSuffix(restored(written), "()")
+			c.Declared.Default = strings.TrimSuffix(formatNode(written), "()")
 		}
 		return converted(e, storage)
 	case value.Null:

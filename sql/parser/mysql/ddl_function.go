@@ -31,7 +31,7 @@ func (l *lowering) tokenStatement() parser.Node {
 		if end != len(l.tokens) {
 			l.fail(pgerror.New(pgerror.Syntax, "syntax error: DROP FUNCTION takes one name"))
 		}
-		return definitions("DROP FUNCTION", &parser.Drop{
+		return ddlBatch("DROP FUNCTION", &parser.Drop{
 			Kind: parser.ObjectFunction, Names: []parser.TableName{function}, IfExists: ifExists,
 			Parameters: [][]*parser.TypeName{nil},
 		})
@@ -43,9 +43,9 @@ func (l *lowering) tokenStatement() parser.Node {
 func (l *lowering) functionName(at int) (parser.TableName, int) {
 	switch {
 	case at+2 < len(l.tokens) && l.is(at+1, "."):
-		return parser.TableName{Position: nowhere, Schema: l.identifier(at), Name: l.identifier(at + 2)}, at + 3
+		return parser.TableName{Position: noPosition, Schema: l.identifier(at), Name: l.identifier(at + 2)}, at + 3
 	case at < len(l.tokens):
-		return parser.TableName{Position: nowhere, Name: l.identifier(at)}, at + 1
+		return parser.TableName{Position: noPosition, Name: l.identifier(at)}, at + 1
 	}
 	return parser.TableName{}, at + 1
 }
@@ -111,5 +111,5 @@ func (l *lowering) createFunction() parser.Node {
 			})
 		}
 	}
-	return definitions("CREATE FUNCTION", out)
+	return ddlBatch("CREATE FUNCTION", out)
 }

@@ -17,12 +17,12 @@ import (
 	"github.com/cairndb/cairn/sql/types/mysqltypes"
 )
 
-const nowhere = parser.NoPosition
+const noPosition = parser.NoPosition
 
-var null = &parser.Constant{Position: nowhere}
+var null = &parser.Constant{Position: noPosition}
 
 func stringConstant(s string) *parser.Constant {
-	return &parser.Constant{Position: nowhere, Kind: parser.StringConstant, Text: s}
+	return &parser.Constant{Position: noPosition, Kind: parser.StringConstant, Text: s}
 }
 
 // numberConstant returns the literal for a string of digits.
@@ -33,11 +33,11 @@ func numberConstant(digits string, at parser.Position) *parser.Constant {
 	return &parser.Constant{Position: at, Kind: parser.NumberConstant, Text: digits}
 }
 
-func integerConstant(n int) *parser.Constant { return numberConstant(strconv.Itoa(n), nowhere) }
+func integerConstant(n int) *parser.Constant { return numberConstant(strconv.Itoa(n), noPosition) }
 
 // typeName returns the syntax node that names a Cairn type.
 func typeName(t *types.T) *parser.TypeName {
-	n := &parser.TypeName{Position: nowhere, Names: []string{"pg_catalog", t.Name}}
+	n := &parser.TypeName{Position: noPosition, Names: []string{"pg_catalog", t.Name}}
 	modifiers := []int32{t.Typmod}
 	switch {
 	case t.Typmod < 0:
@@ -56,18 +56,19 @@ func typeName(t *types.T) *parser.TypeName {
 }
 
 func castTo(t *types.T, e parser.Expression) parser.Expression {
-	return &parser.Cast{Position: nowhere, Argument: e, Type: typeName(t)}
+	return &parser.Cast{Position: noPosition, Argument: e, Type: typeName(t)}
 }
 
 // call returns a call of a function that sql/types/mysqltypes implements.
 func call(function string, at parser.Position, arguments ...parser.Expression) *parser.Call {
 	return &parser.Call{
-		Position: at, Names: []string{"pg_catalog", mysqltypes.Prefix + function}, Arguments: arguments, Lenient: true,
+		Position: at, Names: []string{"pg_catalog", mysqltypes.Prefix + function}, Arguments: arguments,
+		LooseCoercion: true,
 	}
 }
 
 func binary(operator string, at parser.Position, left, right parser.Expression) *parser.Binary {
-	return &parser.Binary{Position: at, Operator: operator, Left: left, Right: right, Lenient: true}
+	return &parser.Binary{Position: at, Operator: operator, Left: left, Right: right, LooseCoercion: true}
 }
 
 func negated(e parser.Expression, not bool) parser.Expression {
@@ -186,14 +187,14 @@ func (l *lowering) predicate(e ast.ExprNode, at parser.Position) parser.Expressi
 	case *ast.BetweenExpr:
 		return &parser.Between{
 			Position: at, Argument: l.expression(x.Expr), Low: l.expression(x.Left), High: l.expression(x.Right),
-			Not: x.Not, Lenient: true,
+			Not: x.Not, LooseCoercion: true,
 		}
 	case *ast.PatternInExpr:
 		if x.Sel != nil {
 			return negated(l.subquery(parser.AnySubquery, at, x.Sel, "=", x.Expr), x.Not)
 		}
 		return &parser.In{
-			Position: at, Left: l.expression(x.Expr), List: l.expressions(x.List), Not: x.Not, Lenient: true,
+			Position: at, Left: l.expression(x.Expr), List: l.expressions(x.List), Not: x.Not, LooseCoercion: true,
 		}
 	case *ast.PatternLikeOrIlikeExpr:
 		return negated(l.like(l.expression(x.Expr), x), x.Not)
@@ -206,7 +207,7 @@ func (l *lowering) predicate(e ast.ExprNode, at parser.Position) parser.Expressi
 	case *ast.CompareSubqueryExpr:
 		l.refuseIf(x.Op == opcode.NullEQ, "<=> with ANY or ALL")
 		return l.subquery(map[bool]parser.SubqueryKind{false: parser.AnySubquery, true: parser.AllSubquery}[x.All], at,
-			x.R, lenientOperators[x.Op], x.L)
+			x.R, sharedOperators[x.Op], x.L)
 	case *ast.MatchAgainst:
 		l.unsupported("MATCH … AGAINST")
 	default:
@@ -218,7 +219,7 @@ func (l *lowering) predicate(e ast.ExprNode, at parser.Position) parser.Expressi
 func (l *lowering) subquery(
 	kind parser.SubqueryKind, at parser.Position, query ast.ExprNode, operator string, left ast.ExprNode,
 ) parser.Expression {
-	out := &parser.Subquery{Position: at, Kind: kind, Operator: operator, Left: l.optional(left), Lenient: true}
+	out := &parser.Subquery{Position: at, Kind: kind, Operator: operator, Left: l.optional(left), LooseCoercion: true}
 	proposed := l.proposed
 	defer func() { l.proposed = proposed }()
 	if proposed != nil {
@@ -304,7 +305,7 @@ func (l *lowering) literal(x *driver.ValueExpr) parser.Expression {
 
 // sharedOperators are lowered to PostgreSQL's operators with LooseCoercion, and functionOperators to function calls.
 var (
-	lenientOperators = map[opcode.Op]string{
+	sharedOperators = map[opcode.Op]string{
 		opcode.EQ: "=", opcode.NE: "<>", opcode.LT: "<", opcode.LE: "<=", opcode.GT: ">", opcode.GE: ">=",
 		opcode.Plus: "+", opcode.Minus: "-", opcode.Mul: "*", opcode.Div: "/",
 	}
@@ -323,14 +324,14 @@ func (l *lowering) binary(x *ast.BinaryOperationExpr) parser.Expression {
 		return binary("<>", at, l.condition(x.L), l.condition(x.R))
 	case opcode.NullEQ:
 		return &parser.Distinct{
-			Position: at, Left: l.expression(x.L), Right: l.expression(x.R), Not: true, Lenient: true,
+			Position: at, Left: l.expression(x.L), Right: l.expression(x.R), Not: true, LooseCoercion: true,
 		}
 	case opcode.Plus, opcode.Minus, opcode.Mul, opcode.Div:
-		out := binary(lenientOperators[x.Op], at, l.operand(x.L), l.operand(x.R))
+		out := binary(sharedOperators[x.Op], at, l.operand(x.L), l.operand(x.R))
 		out.Signed = x.Op == opcode.Minus && l.mode&mysqltypes.SignedSubtraction != 0
 		return out
 	}
-	if operator, ok := lenientOperators[x.Op]; ok {
+	if operator, ok := sharedOperators[x.Op]; ok {
 		return binary(operator, at, l.expression(x.L), l.expression(x.R))
 	}
 	if function, ok := functionOperators[x.Op]; ok {
@@ -345,7 +346,7 @@ func (l *lowering) binary(x *ast.BinaryOperationExpr) parser.Expression {
 func (l *lowering) operand(e ast.ExprNode) parser.Expression {
 	out := l.expression(e)
 	if k, ok := out.(*parser.Constant); ok && k.Kind == parser.NumberConstant && strings.Contains(k.Text, ".") {
-		k.Position = nowhere
+		k.Position = noPosition
 	}
 	return out
 }
@@ -387,7 +388,7 @@ func (l *lowering) unary(x *ast.UnaryOperationExpr) parser.Expression {
 }
 
 func (l *lowering) caseOf(x *ast.CaseExpr) parser.Expression {
-	out := &parser.Case{Position: l.at(x), Argument: l.optional(x.Value), Lenient: true}
+	out := &parser.Case{Position: l.at(x), Argument: l.optional(x.Value), LooseCoercion: true}
 	test := l.expression
 	if x.Value == nil {
 		test = l.condition

@@ -16,8 +16,6 @@ import (
 
 // functionTable lists the names of MySQL's functions, with one line per chapter of its manual.
 //
-// go:embed functions.tsv
-//
 //go:embed functions.tsv
 var functionTable string
 
@@ -101,7 +99,7 @@ func (l *lowering) specialFunction(function string, at parser.Position, argument
 	switch function {
 	case "if":
 		when := parser.When{Position: at, Condition: l.condition(arguments[0]), Result: l.expression(arguments[1])}
-		return &parser.Case{Position: at, Whens: []parser.When{when}, Else: l.expression(last), Lenient: true}
+		return &parser.Case{Position: at, Whens: []parser.When{when}, Else: l.expression(last), LooseCoercion: true}
 	case "trim":
 		if direction, ok := last.(*ast.TrimDirectionExpr); ok {
 			function = map[ast.TrimDirectionType]string{
@@ -121,11 +119,11 @@ func (l *lowering) specialFunction(function string, at parser.Position, argument
 	written, _ := a[len(a)-1].(*parser.Constant)
 	switch function {
 	case "ifnull", "coalesce":
-		return &parser.Coalesce{Position: at, Arguments: a, Lenient: true}
+		return &parser.Coalesce{Position: at, Arguments: a, LooseCoercion: true}
 	case "nullif":
-		return &parser.NullIf{Position: at, Left: a[0], Right: a[1], Lenient: true}
+		return &parser.NullIf{Position: at, Left: a[0], Right: a[1], LooseCoercion: true}
 	case "greatest", "least":
-		return &parser.MinMax{Position: at, Least: function == "least", Arguments: a, Lenient: true}
+		return &parser.MinMax{Position: at, Least: function == "least", Arguments: a, LooseCoercion: true}
 	case "isnull":
 		return &parser.Test{Position: at, Kind: parser.IsNull, Argument: a[0]}
 	case "grouping":
@@ -301,7 +299,7 @@ func counting(c *parser.Call) parser.Expression {
 }
 
 func (l *lowering) window(w *ast.WindowSpec) *parser.Window {
-	out := &parser.Window{Position: nowhere, Name: name(w.Name), Reference: name(w.Ref), OrderBy: l.order(w.OrderBy)}
+	out := &parser.Window{Position: noPosition, Name: name(w.Name), Reference: name(w.Ref), OrderBy: l.order(w.OrderBy)}
 	if w.PartitionBy != nil {
 		for _, item := range w.PartitionBy.Items {
 			out.PartitionBy = append(out.PartitionBy, l.expression(item.Expr))
@@ -337,7 +335,7 @@ func (l *lowering) frameBound(b *ast.FrameBound) parser.FrameBound {
 		l.refuseIf(b.Unit > ast.TimeUnitYear, "a frame in units of "+b.Unit.String())
 		one := castTo(types.Interval, stringConstant(strings.Replace("1 "+b.Unit.String(), "1 QUARTER", "3 MONTH", 1)))
 		out.Offset = &parser.Binary{
-			Position: nowhere, Operator: "*", Left: call("as_double", nowhere, out.Offset), Right: one,
+			Position: noPosition, Operator: "*", Left: call("as_double", noPosition, out.Offset), Right: one,
 		}
 	}
 	return out

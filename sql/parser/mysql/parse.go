@@ -198,7 +198,7 @@ var (
 
 // syntaxError converts an error of the grammar to a client error.
 func (l *lowering) syntaxError(err error) error {
-	if feature := l.lackingFeature(); feature != "" {
+	if feature := l.unparsableFeature(); feature != "" {
 		return pgerror.Unsupported(feature)
 	}
 	message := strings.TrimSpace(err.Error())

@@ -15,7 +15,9 @@ import (
 	"github.com/cairndb/cairn/sql/types/mysqltypes"
 )
 
-var star = []parser.Target{{Position: nowhere, Expression: &parser.ColumnReference{Position: nowhere, Star: true}}}
+var star = []parser.Target{
+	{Position: noPosition, Expression: &parser.ColumnReference{Position: noPosition, Star: true}},
+}
 
 // query lowers a query. It never returns nil.
 func (l *lowering) query(n ast.Node) parser.Query {
@@ -56,7 +58,8 @@ func (l *lowering) around(
 	}
 	from := &parser.SubqueryReference{Query: q, Alias: &parser.Alias{Name: "result"}}
 	return &parser.Select{
-		Position: nowhere, With: common, Targets: star, From: []parser.TableExpression{from}, Tail: tail, Lenient: true,
+		Position: noPosition, With: common, Targets: star, From: []parser.TableExpression{from}, Tail: tail,
+		MySQLSemantics: true,
 	}
 }
 
@@ -87,7 +90,7 @@ func (l *lowering) setOperations(operands []ast.Node) parser.Query {
 			break
 		}
 		s := setOperators[*after]
-		s.Position, s.Right, s.Lenient = nowhere, l.query(n), true
+		s.Position, s.Right, s.LooseCoercion = noPosition, l.query(n), true
 		if s.Operator == parser.Intersect {
 			s.Left, *last = *last, &s
 		} else {
@@ -101,10 +104,10 @@ func (l *lowering) with(w *ast.WithClause) *parser.With {
 	if w == nil {
 		return nil
 	}
-	out := &parser.With{Position: nowhere, Recursive: w.IsRecursive}
+	out := &parser.With{Position: noPosition, Recursive: w.IsRecursive}
 	for _, t := range w.CTEs {
-		out.Tables = append(out.Tables, &parser.CommonTable{
-			Position: nowhere, Name: name(t.Name), Columns: names(t.ColNameList), Query: l.query(t.Query),
+		out.CTEs = append(out.CTEs, &parser.CTE{
+			Position: noPosition, Name: name(t.Name), Columns: names(t.ColNameList), Query: l.query(t.Query),
 		})
 	}
 	return out
@@ -120,7 +123,7 @@ func (l *lowering) selectStatement(x *ast.SelectStmt) parser.Query {
 	}
 	with, tail := l.with(x.With), l.tail(x.OrderBy, x.Limit)
 	if x.Kind == ast.SelectStmtKindValues {
-		out := &parser.Values{Position: nowhere, With: with, Tail: tail, Lenient: true}
+		out := &parser.Values{Position: noPosition, With: with, Tail: tail, LooseCoercion: true}
 		for _, row := range x.Lists {
 			l.refuseIf(len(row.Values) == 0, "a row without values")
 			out.Rows = append(out.Rows, l.expressions(row.Values))
@@ -128,7 +131,7 @@ func (l *lowering) selectStatement(x *ast.SelectStmt) parser.Query {
 		return out
 	}
 	out := &parser.Select{
-		Position: nowhere, With: with, Distinct: x.Distinct, Targets: star, Tail: tail, Lenient: true,
+		Position: noPosition, With: with, Distinct: x.Distinct, Targets: star, Tail: tail, MySQLSemantics: true,
 		AnyValues: l.mode&mysqltypes.AnyValues != 0,
 	}
 	if x.Fields != nil {
@@ -176,11 +179,11 @@ const maxLabel = 255
 func (l *lowering) targets(fields []*ast.SelectField) (out []parser.Target) {
 	for _, f := range fields {
 		if w := f.WildCard; w != nil {
-			all := &parser.ColumnReference{Position: nowhere, Star: true}
+			all := &parser.ColumnReference{Position: noPosition, Star: true}
 			if w.Table.O != "" {
 				all.Names = qualified(w.Schema, w.Table)
 			}
-			out = append(out, parser.Target{Position: nowhere, Expression: all})
+			out = append(out, parser.Target{Position: noPosition, Expression: all})
 			continue
 		}
 		t := parser.Target{Position: l.at(f.Expr), Expression: l.expression(f.Expr), Label: f.AsName.O}
@@ -226,7 +229,7 @@ func (l *lowering) key(e ast.ExprNode) parser.Expression {
 	out := l.expression(e)
 	if _, isPlace := e.(*ast.PositionExpr); !isPlace {
 		if _, isLiteral := out.(*parser.Constant); isLiteral {
-			return &parser.Coalesce{Position: out.At(), Arguments: []parser.Expression{out}, Lenient: true}
+			return &parser.Coalesce{Position: out.At(), Arguments: []parser.Expression{out}, LooseCoercion: true}
 		}
 	}
 	return out
@@ -238,8 +241,8 @@ func (l *lowering) order(o *ast.OrderByClause) (out []parser.OrderItem) {
 	}
 	for _, item := range o.Items {
 		out = append(out, parser.OrderItem{
-			Expression: l.key(item.Expr), Descending: item.Desc, NullsFirst: !item.Desc, UsingPosition: nowhere,
-			Lenient: true,
+			Expression: l.key(item.Expr), Descending: item.Desc, NullsFirst: !item.Desc, UsingPosition: noPosition,
+			EnumOrder: true,
 		})
 	}
 	return out
@@ -258,7 +261,7 @@ func (l *lowering) count(e ast.ExprNode) parser.Expression {
 	out := l.optional(e)
 	if k, ok := out.(*parser.Constant); ok && k.Kind == parser.NumberConstant {
 		n, _ := strconv.ParseInt(k.Text, 10, 64)
-		return numberConstant(strconv.FormatInt(min(n, math.MaxInt64/2), 10), nowhere)
+		return numberConstant(strconv.FormatInt(min(n, math.MaxInt64/2), 10), noPosition)
 	}
 	return out
 }
@@ -277,7 +280,7 @@ func (l *lowering) groups(q *parser.Select, g *ast.GroupByClause) {
 	}
 	keys := q.GroupBy
 	q.GroupBy = []parser.Expression{
-		&parser.GroupingSet{Position: nowhere, Kind: parser.RollupGroupingSet, Elements: keys},
+		&parser.GroupingSet{Position: noPosition, Kind: parser.RollupGroupingSet, Elements: keys},
 	}
 	if len(q.OrderBy) > 0 || q.Distinct {
 		return
@@ -287,7 +290,7 @@ func (l *lowering) groups(q *parser.Select, g *ast.GroupByClause) {
 			key = q.Targets[k.Int-1].Expression
 		}
 		q.OrderBy = append(q.OrderBy,
-			parser.OrderItem{Expression: &parser.Grouping{Position: nowhere, Arguments: []parser.Expression{key}}},
+			parser.OrderItem{Expression: &parser.Grouping{Position: noPosition, Arguments: []parser.Expression{key}}},
 			parser.OrderItem{Expression: key, NullsFirst: true})
 	}
 }
@@ -317,8 +320,9 @@ func (l *lowering) lock(q *parser.Select, info *ast.SelectLockInfo, aggregates b
 	}
 	// Rows are locked before they are aggregated.
 	rows := &parser.Select{
-		Position: nowhere, Targets: star, From: q.From, Where: q.Where, Tail: parser.Tail{Locks: []parser.Lock{lock}},
-		Lenient: true,
+		Position: noPosition, Targets: star, From: q.From, Where: q.Where,
+		Tail:           parser.Tail{Locks: []parser.Lock{lock}},
+		MySQLSemantics: true,
 	}
 	q.From, q.Where = []parser.TableExpression{
 		&parser.SubqueryReference{Query: rows, Alias: &parser.Alias{Name: visibleName(table)}},
@@ -394,8 +398,8 @@ func (l *lowering) join(x *ast.Join) parser.TableExpression {
 		ast.CrossJoin: parser.InnerJoin, ast.LeftJoin: parser.LeftJoin, ast.RightJoin: parser.RightJoin,
 	}[x.Tp]
 	out := &parser.Join{
-		Position: nowhere, Kind: kind, Natural: x.NaturalJoin, Left: l.table(x.Left), Right: l.table(x.Right),
-		Lenient: true,
+		Position: noPosition, Kind: kind, Natural: x.NaturalJoin, Left: l.table(x.Left), Right: l.table(x.Right),
+		LooseCoercion: true,
 	}
 	for _, c := range x.Using {
 		out.Using = append(out.Using, name(c.Name))

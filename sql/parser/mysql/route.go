@@ -105,16 +105,16 @@ func (l *lowering) setsVariable() bool {
 	return mysqltypes.SystemVariable(l.identifier(i)) != nil && !l.is(i+1, "TO")
 }
 
-// lacking lists MySQL features that the grammar cannot parse, each by a sequence of words that occurs in no other
-// statement.
-var lacking = [][]string{
+// unparsableFeatures lists MySQL features that the grammar cannot parse, each by a sequence of words that occurs in no
+// other statement.
+var unparsableFeatures = [][]string{
 	{"JSON_TABLE", "("}, {"SOUNDS", "LIKE"}, {"INTO", "DUMPFILE"}, {"AGAINST", "("}, {"SPATIAL", "KEY|INDEX"},
 	{"CREATE|DROP|ALTER", "TRIGGER|PROCEDURE|EVENT|TABLESPACE|SERVER"}, {"TRIGGER"},
 	{"GEOMETRY|LINESTRING|POLYGON|MULTIPOINT|GEOMETRYCOLLECTION"},
 }
 
-// lackingFeature names the valid MySQL feature that made the grammar fail, or returns "" if it finds none.
-func (l *lowering) lackingFeature() string {
+// unparsableFeature names the valid MySQL feature that made the grammar fail, or returns "" if it finds none.
+func (l *lowering) unparsableFeature() string {
 	if l.is(0, "HANDLER|XA|SIGNAL|RESIGNAL|CHECK|CHECKSUM|REPAIR|INSTALL|UNINSTALL|CHANGE|PURGE|DELIMITER|GET") {
 		return l.word(0)
 	}
@@ -122,8 +122,8 @@ func (l *lowering) lackingFeature() string {
 		if l.is(i, "INTO") && i+1 < len(l.tokens) && l.tokens[i+1].kind == variable {
 			return "SELECT … INTO a variable"
 		}
-		if at := slices.IndexFunc(lacking, func(words []string) bool { return l.is(i, words...) }); at >= 0 {
-			return strings.TrimSuffix(strings.ToUpper(l.source(i, i+len(lacking[at])-1)), "(")
+		if at := slices.IndexFunc(unparsableFeatures, func(words []string) bool { return l.is(i, words...) }); at >= 0 {
+			return strings.TrimSuffix(strings.ToUpper(l.source(i, i+len(unparsableFeatures[at])-1)), "(")
 		}
 	}
 	return ""

@@ -51,7 +51,7 @@ func (l *lowering) statement(n ast.StmtNode) parser.Node {
 	if out := l.transaction(n); out != nil {
 		return out
 	}
-	return l.definition(n)
+	return l.ddl(n)
 }
 
 // Modes of LOCK TABLE.
@@ -108,16 +108,16 @@ func (l *lowering) insert(x *ast.InsertStmt) parser.Node {
 		return nil
 	}
 	out := &parser.Insert{
-		Table: table.TableName, Overriding: parser.OverridingSystem, Lenient: true, Tolerant: x.IgnoreErr,
+		Table: table.TableName, Overriding: parser.OverridingSystem, MySQLSemantics: true, Tolerant: x.IgnoreErr,
 		Recomputed: l.mode&mysqltypes.Lax != 0,
 	}
 	for _, c := range x.Columns {
-		out.Columns = append(out.Columns, parser.InsertColumn{Position: nowhere, Name: name(c.Name)})
+		out.Columns = append(out.Columns, parser.InsertColumn{Position: noPosition, Name: name(c.Name)})
 	}
 	if x.Select != nil {
 		out.Source = l.query(x.Select)
 	} else {
-		values := &parser.Values{Position: nowhere, Lenient: true}
+		values := &parser.Values{Position: noPosition, LooseCoercion: true}
 		for _, row := range x.Lists {
 			values.Rows = append(values.Rows, l.expressions(row))
 		}
@@ -125,7 +125,7 @@ func (l *lowering) insert(x *ast.InsertStmt) parser.Node {
 	}
 	if x.IsReplace || x.IgnoreErr || len(x.OnDuplicate) > 0 {
 		out.OnConflict = &parser.OnConflict{
-			Position: nowhere, InOrder: true, Replace: x.IsReplace, Update: len(x.OnDuplicate) > 0,
+			Position: noPosition, InOrder: true, Replace: x.IsReplace, Update: len(x.OnDuplicate) > 0,
 		}
 		l.proposed = func(c *ast.ColumnName) string { return l.proposedColumn(out, c) }
 		out.OnConflict.Set = l.assignments(x.OnDuplicate)
@@ -169,7 +169,7 @@ func (l *lowering) proposedColumn(insert *parser.Insert, c *ast.ColumnName) stri
 
 func (l *lowering) assignments(list []*ast.Assignment) (out []parser.Assignment) {
 	for _, a := range list {
-		column := parser.InsertColumn{Position: nowhere, Name: name(a.Column.Name), Table: name(a.Column.Table)}
+		column := parser.InsertColumn{Position: noPosition, Name: name(a.Column.Name), Table: name(a.Column.Table)}
 		out = append(out, parser.Assignment{
 			Position: l.at(a.Expr), Columns: []parser.InsertColumn{column}, Value: l.expression(a.Expr),
 		})
@@ -183,7 +183,7 @@ func (l *lowering) update(x *ast.UpdateStmt) parser.Node {
 	l.priority(x.Priority)
 	out := &parser.Update{
 		With: l.with(x.With), From: l.from(x.TableRefs), Set: l.assignments(x.List), Where: l.condition(x.Where),
-		Tail: l.tail(x.Order, x.Limit), Lenient: true,
+		Tail: l.tail(x.Order, x.Limit), MySQLSemantics: true,
 	}
 	table, single := singleTable(out.From)
 	if out.Joined = !single || len(table.Hints) > 0; out.Joined {
@@ -214,7 +214,7 @@ func (l *lowering) delete(x *ast.DeleteStmt) parser.Node {
 	case !single:
 		l.unknownNode(x.TableRefs)
 	case len(table.Hints) > 0:
-		out.Targets = []parser.TableName{{Position: nowhere, Name: visibleName(table)}}
+		out.Targets = []parser.TableName{{Position: noPosition, Name: visibleName(table)}}
 	default:
 		out.Table, out.Alias, out.Using = table.TableName, table.Alias, nil
 	}
@@ -235,26 +235,26 @@ func (l *lowering) show(x *ast.ShowStmt) parser.Node {
 		l.unsupported("SHOW " + strings.TrimSpace(l.word(1)+" "+l.word(2)))
 		return nil
 	}
-	listing.Position, listing.Full = nowhere, x.Full
+	listing.Position, listing.Full = noPosition, x.Full
 	if x.Table != nil {
 		listing.Table = l.tableName(x.Table)
 	}
 	listing.Table.Schema = cmp.Or(folded(x.DBName), listing.Table.Schema)
 	l.diagnostic = x.Tp == ast.ShowWarnings || x.Tp == ast.ShowErrors
 	out := &parser.Select{
-		Position: nowhere, Targets: star, From: []parser.TableExpression{&listing}, Where: l.condition(x.Where),
-		Tail: l.tail(nil, x.Limit), Lenient: true,
+		Position: noPosition, Targets: star, From: []parser.TableExpression{&listing}, Where: l.condition(x.Where),
+		Tail: l.tail(nil, x.Limit), MySQLSemantics: true,
 	}
-	subject := &parser.ColumnReference{Position: nowhere, Names: []string{parser.ListingSubject}}
+	subject := &parser.ColumnReference{Position: noPosition, Names: []string{parser.ListingSubject}}
 	switch {
 	case x.Pattern != nil:
 		out.Where = l.like(subject, x.Pattern)
 	case x.Column != nil:
-		out.Where = call("like", nowhere, subject, stringConstant(x.Column.Name.O))
+		out.Where = call("like", noPosition, subject, stringConstant(x.Column.Name.O))
 	case x.CountWarningsOrErrors:
-		count := &parser.Call{Position: nowhere, Names: []string{"count"}, Star: true}
+		count := &parser.Call{Position: noPosition, Names: []string{"count"}, Star: true}
 		out.Targets = []parser.Target{{
-			Position: nowhere, Expression: count,
+			Position: noPosition, Expression: count,
 			Alias: "@@session." + strings.TrimSuffix(listing.What, "s") + "_count",
 		}}
 	}
@@ -272,12 +272,12 @@ func (l *lowering) explain(x *ast.ExplainStmt) parser.Node {
 	}
 	out := &parser.Explain{Statement: l.statement(x.Stmt)}
 	if x.Analyze {
-		out.Options = append(out.Options, parser.Option{Position: nowhere, Name: "analyze"})
+		out.Options = append(out.Options, parser.Option{Position: noPosition, Name: "analyze"})
 	}
 	switch format := strings.ToLower(x.Format); format {
 	case "json":
 		out.Options = append(out.Options, parser.Option{
-			Position: nowhere, Name: "format", Value: format, HasValue: true,
+			Position: noPosition, Name: "format", Value: format, HasValue: true,
 		})
 	case "row", "tree", "traditional":
 	default:
@@ -290,7 +290,8 @@ func (l *lowering) set(x *ast.SetStmt) parser.Node {
 	out := &parser.SetVariables{}
 	add := func(variable string, system bool, value parser.Expression) {
 		out.List = append(out.List, parser.VariableAssignment{
-			Variable: parser.Variable{Position: nowhere, Name: strings.ToLower(variable), System: system}, Value: value,
+			Variable: parser.Variable{Position: noPosition, Name: strings.ToLower(variable), System: system},
+			Value:    value,
 		})
 	}
 	for _, v := range x.Variables {

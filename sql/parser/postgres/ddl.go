@@ -10,7 +10,7 @@ import (
 )
 
 // ddl converts a DDL statement. It returns nil for any statement that it does not know.
-func (c *converter) definition(n *pg.Node) parser.Node {
+func (c *converter) ddl(n *pg.Node) parser.Node {
 	switch v := n.Node.(type) {
 	case *pg.Node_CreateStmt:
 		return c.createTable(v.CreateStmt)
@@ -108,7 +108,7 @@ func (c *converter) definition(n *pg.Node) parser.Node {
 	case *pg.Node_AlterOwnerStmt:
 		s := v.AlterOwnerStmt
 		kind, _ := c.objectKind(s.ObjectType)
-		return &parser.ChangeOwnerOf{Kind: kind, Name: c.object(s.Relation, s.Object), Owner: roleName(s.Newowner),
+		return &parser.AlterOwner{Kind: kind, Name: c.object(s.Relation, s.Object), Owner: roleName(s.Newowner),
 			Parameters: c.parameterTypes(s.Object)}
 	case *pg.Node_CommentStmt:
 		return c.comment(v.CommentStmt)

@@ -18,8 +18,8 @@ import (
 // A query string with a token that this scanner does not handle, such as E'…', is its own fingerprint and has no
 // literals. Both slices are valid until the next call of Scan.
 type Literals struct {
-	Shape []byte
-	List  []Literal
+	Fingerprint []byte
+	List        []Literal
 
 	copied int // the bytes of the query string that Fingerprint covers so far
 }
@@ -121,7 +121,7 @@ func (l *Literals) Scan(text string) {
 // Begin starts a fingerprint with the prefix mark. Begin, Add and End let another dialect's scanner do the work of
 // Scan.
 func (l *Literals) Begin(mark string) {
-	l.Shape, l.List, l.copied = append(l.Shape[:0], mark...), l.List[:0], 0
+	l.Fingerprint, l.List, l.copied = append(l.Fingerprint[:0], mark...), l.List[:0], 0
 }
 
 // Add records the number or quoted string text[begin:end] as the next literal, if it is a plain one.
@@ -136,14 +136,16 @@ func (l *Literals) Add(text string, begin, end int) {
 }
 
 func (l *Literals) add(text string, literal Literal) {
-	l.Shape = append(append(l.Shape, text[l.copied:literal.Begin]...), 0, byte(literal.Kind))
+	l.Fingerprint = append(append(l.Fingerprint, text[l.copied:literal.Begin]...), 0, byte(literal.Kind))
 	l.List, l.copied = append(l.List, literal), literal.End
 }
 
 // End completes the fingerprint.
-func (l *Literals) End(text string) { l.Shape = append(l.Shape, text[l.copied:]...) }
+func (l *Literals) End(text string) { l.Fingerprint = append(l.Fingerprint, text[l.copied:]...) }
 
-func (l *Literals) none(text string) { l.Shape, l.List = append(l.Shape[:0], text...), l.List[:0] }
+func (l *Literals) none(text string) {
+	l.Fingerprint, l.List = append(l.Fingerprint[:0], text...), l.List[:0]
+}
 
 // stringAt scans '…'. It returns kind 0 if the string is unterminated or is not valid text.
 func stringAt(text string, i int) (LiteralKind, int) {

@@ -42,7 +42,7 @@ func TestLiterals(t *testing.T) {
 		}
 		var l Literals
 		l.Scan(text)
-		got := string(l.Shape)
+		got := string(l.Fingerprint)
 		for _, kind := range []LiteralKind{
 			IntegerLiteral, BigintLiteral, DecimalLiteral, StringLiteral, QuotingLiteral,
 		} {
@@ -128,7 +128,7 @@ func FuzzLiterals(f *testing.F) {
 		}
 		changed.WriteString(text[end:])
 		m.Scan(changed.String())
-		if string(l.Shape) != string(m.Shape) || len(l.List) != len(m.List) {
+		if string(l.Fingerprint) != string(m.Fingerprint) || len(l.List) != len(m.List) {
 			t.Fatalf("%q and %q have other shapes", text, changed.String())
 		}
 		again, err := Parse(changed.String())

@@ -103,7 +103,7 @@ func syntaxError(text string, err error) error {
 		return tooComplex(0)
 	}
 	out := pgerror.New(pgerror.Syntax, e.Message)
-	for _, c := range complaints {
+	for _, c := range grammarErrors {
 		if strings.HasPrefix(e.Message, c.message) {
 			out.Code, out.Hint = c.code, c.hint
 		}
@@ -133,7 +133,7 @@ func characterAfter(text string, n int) string {
 
 // grammarErrors lists, by message prefix, the grammar's errors that have a hint or a SQLSTATE other than 42601.
 // libpg_query reports neither.
-var complaints = []struct{ message, code, hint string }{
+var grammarErrors = []struct{ message, code, hint string }{
 	{"invalid byte sequence", pgerror.CharacterNotInRepertoire, ""},
 	{"frame ", pgerror.WindowingError, ""},
 	{"precision for type float", pgerror.InvalidParameterValue, ""},

@@ -113,7 +113,7 @@ func TestTooComplexTextsAreRefused(t *testing.T) {
 	}
 }
 
-func TestLargeButFlatTextsAreTaken(t *testing.T) {
+func TestLargeButFlatTextsAreAccepted(t *testing.T) {
 	for name, text := range map[string]string{
 		"IN list":       "SELECT 1 WHERE 1 IN (1" + strings.Repeat(",1", 100_000) + ")",
 		"VALUES":        "VALUES (1,2)" + strings.Repeat(",(1,2)", 50_000),

@@ -206,7 +206,7 @@ func (c *converter) with(w *pg.WithClause) *parser.With {
 		case pg.CTEMaterialize_CTEMaterializeNever:
 			m = parser.MaterializeNever
 		}
-		table := &parser.CommonTable{
+		table := &parser.CTE{
 			Position: position(t.Location), Name: t.Ctename, Columns: names(t.Aliascolnames),
 			Query: c.statement(t.Ctequery), Materialized: m,
 		}
@@ -223,7 +223,7 @@ func (c *converter) with(w *pg.WithClause) *parser.With {
 				Path: y.CyclePathColumn,
 			}
 		}
-		out.Tables = append(out.Tables, table)
+		out.CTEs = append(out.CTEs, table)
 	}
 	return out
 }

@@ -90,7 +90,7 @@ func (c *converter) statement(n *pg.Node) parser.Node {
 			Names: c.tableNames(v.ConstraintsSetStmt.Constraints), Deferred: v.ConstraintsSetStmt.Deferred,
 		}
 	}
-	if d := c.definition(n); d != nil || c.err != nil {
+	if d := c.ddl(n); d != nil || c.err != nil {
 		return d
 	}
 	c.unsupported(statementName(n), -1)
