@@ -518,3 +518,17 @@ func (a *aggregate) Close() error {
 	}
 	return a.input.Close()
 }
+
+// keepLast makes the last group group 0 and discards the others.
+func (g *grouping) keepLast() error {
+	row := make([]types.Datum, len(g.store.columns))
+	for c := range row {
+		row[c] = g.store.columns[c].datum(g.store.length - 1)
+	}
+	g.store.reset()
+	for _, item := range g.items {
+		item.keepLast()
+	}
+	g.store.appendDatums(row)
+	return g.store.charge()
+}

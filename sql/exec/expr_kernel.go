@@ -54,6 +54,13 @@ var comparisons = []struct {
 }
 
 func init() {
+	registerComparisons()
+	registerIntArithmetic()
+	registerFloatArithmetic()
+	registerCasts()
+}
+
+func registerComparisons() {
 	for _, c := range comparisons {
 		for _, p := range []string{"int2", "int4", "int8", "int24", "int28", "int42", "int48", "int82", "int84",
 			"date_", "time_", "timestamp_", "timestamptz_", "oid", "bool", "char"} {
@@ -74,7 +81,10 @@ func init() {
 		registerBinary("date_"+c.name+"_timestamp", intKind, compareDates(c.equal, c.swap, c.negate, true))
 		registerBinary("timestamp_"+c.name+"_date", intKind, compareDates(c.equal, c.swap, c.negate, false))
 	}
-	// Integer arithmetic is checked against the range of the result type.
+}
+
+// registerIntArithmetic registers the integer operators, which check the range of their result type.
+func registerIntArithmetic() {
 	for _, width := range []struct {
 		names    []string
 		low, top int64
@@ -102,6 +112,9 @@ func init() {
 		}
 		registerUnary(width.names[0]+"um", intKind, negateInts(width.low, width.err))
 	}
+}
+
+func registerFloatArithmetic() {
 	registerBinary("float8pl", floatKind, floatArithmetic(func(a, b float64) float64 { return a + b }))
 	registerBinary("float8mi", floatKind, floatArithmetic(func(a, b float64) float64 { return a - b }))
 	registerBinary("float8mul", floatKind, multiplyFloats)
@@ -113,6 +126,10 @@ func init() {
 		}
 		return nil
 	})
+}
+
+// registerCasts registers kernels under the names that castKernel returns.
+func registerCasts() {
 	registerUnary("cast int float8", intKind, func(out, a *vector.Vector, r rows) error {
 		for n := range r.n {
 			i := r.at(n)

@@ -7,114 +7,6 @@ import (
 	"github.com/cairndb/cairn/sql/vector"
 )
 
-func (b *builder) join(n *plan.Join) (Operator, schema, error) {
-	left, leftSchema, err := b.build(n.Left)
-	if err != nil {
-		return nil, nil, err
-	}
-	var right Operator
-	var rightSchema schema
-	before := b.effects
-	uses, err := b.inner(func() (err error) {
-		right, rightSchema, err = b.buildFor(demandOnRight(n, b.demand), n.Right)
-		return err
-	})
-	if err != nil {
-		return nil, nil, err
-	}
-	lateral := false
-	var outer []outerUse
-	for _, id := range uses {
-		u := b.use(id, leftSchema)
-		if u.position >= 0 {
-			lateral = true
-			outer = append(outer, u)
-		}
-	}
-	p, out, err := b.joinOutput(n.Kind, leftSchema, rightSchema, n.On)
-	if err != nil {
-		return nil, nil, err
-	}
-	if lateral || n.Lateral {
-		if n.Kind == plan.Right || n.Kind == plan.Full {
-			return nil, nil, internalf("a lateral right or full join")
-		}
-		if p.pace = b.paceSince(before); p.pace.lasting && (n.Kind == plan.Semi || n.Kind == plan.Anti) {
-			p.pace.demand = nextRowOnly
-		}
-		j := &lateralJoin{rt: b.rt, left: left, right: right, output: p, outer: outer}
-		if !p.pace.volatile && !p.pace.lasting {
-			j.memo = b.memoized(right, rightSchema, outer)
-			j.right = j.memo
-		}
-		return j, out, nil
-	}
-	if (n.Kind == plan.Semi || n.Kind == plan.Anti) && len(n.On) == 0 {
-		p.right = nil // the right columns are never read
-	}
-	base := storedJoin{
-		kind: n.Kind, left: left, right: right, output: p, nullEqual: n.NullEqual,
-		nullAware: n.NullAware && n.Kind == plan.Anti,
-	}
-	if base.leftKeys, err = leftSchema.positions(n.EqualLeft); err != nil {
-		return nil, nil, err
-	}
-	if base.rightKeys, err = rightSchema.positions(n.EqualRight); err != nil {
-		return nil, nil, err
-	}
-	if n.Method == plan.Merge && len(n.EqualLeft) > 0 && !base.nullAware {
-		var key schema
-		for _, p := range base.rightKeys {
-			key = append(key, rightSchema[p])
-		}
-		return &mergeJoin{
-			storedJoin: base, group: newSpool(b.rt, rightSchema.types()), key: newRowStore(b.rt, key.types()),
-		}, out, nil
-	}
-	if base.nullAware && len(n.EqualLeft) == 0 {
-		if len(n.On) != 1 {
-			return nil, nil, internalf("a null-aware join without equal columns")
-		}
-		base.nullAware, p.unknownPasses = false, true
-	}
-	store := newRowStore(b.rt, rightSchema.types())
-	p.store = store
-	var table *hashTable
-	if len(n.EqualLeft) > 0 {
-		table = newHashTable(store, base.rightKeys)
-	}
-	j := &hashJoin{
-		storedJoin: base, rt: b.rt, store: store, table: table,
-		spill: newPartitions(b.rt, rightSchema.types(), leftSchema.types()), blocks: blocks{account: account{rt: b.rt}},
-		firstDecides: (n.Kind == plan.Semi || n.Kind == plan.Anti) && len(n.On) == 0, rightSchema: rightSchema,
-	}
-	j.bloomColumns = b.bloomColumns(n, j)
-	b.allowAnyOrder(n.Right)
-	return j, out, nil
-}
-
-// demandOnRight returns the demand on the right side of a join, given the demand on its left side.
-func demandOnRight(n *plan.Join, left demand) demand {
-	switch {
-	case n.Lateral && (n.Kind == plan.Semi || n.Kind == plan.Anti):
-		return nextRowOnly
-	case n.Lateral || n.Method == plan.Merge:
-		return left
-	}
-	return nil // The right input is read completely before the first row is joined.
-}
-
-// storedJoin is the state shared by the hash and merge joins, which buffer rows of the right input.
-type storedJoin struct {
-	kind                 plan.JoinKind
-	left, right          Operator
-	output               *joinOutput
-	leftKeys, rightKeys  []int
-	nullEqual, nullAware bool
-	marks                []uint64
-	keys                 []*vector.Vector
-}
-
 // hashJoin builds a hash table of the right input and probes it with each left row. Without equality columns it is a
 // nested loop join.
 //
@@ -146,15 +38,27 @@ type hashJoin struct {
 	spilled      bool // the right input did not fit in memory
 }
 
-// blocks is the state of the block nested loop.
-type blocks struct {
-	active bool
-	// ahead is the first batch of the next block, or nil if the current block is the last.
-	ahead   *vector.Batch
-	left    *run
-	reader  *runReader
-	batch   *vector.Batch
-	account account
+func (b *builder) hashJoin(n *plan.Join, base storedJoin, leftSchema, rightSchema schema) (*hashJoin, error) {
+	if base.nullAware && len(n.EqualLeft) == 0 {
+		if len(n.On) != 1 {
+			return nil, internalf("a null-aware join without equality columns")
+		}
+		base.nullAware, base.output.unknownPasses = false, true
+	}
+	store := newRowStore(b.rt, rightSchema.types())
+	base.output.store = store
+	var table *hashTable
+	if len(n.EqualLeft) > 0 {
+		table = newHashTable(store, base.rightKeys)
+	}
+	j := &hashJoin{
+		storedJoin: base, rt: b.rt, store: store, table: table,
+		spill: newPartitions(b.rt, rightSchema.types(), leftSchema.types()), blocks: blocks{account: account{rt: b.rt}},
+		firstDecides: (n.Kind == plan.Semi || n.Kind == plan.Anti) && len(n.On) == 0, rightSchema: rightSchema,
+	}
+	j.bloomColumns = b.bloomColumns(n, j)
+	b.allowAnyOrder(n.Right)
+	return j, nil
 }
 
 func (j *hashJoin) Open(ctx context.Context) error {
@@ -274,118 +178,6 @@ func (j *hashJoin) build(ctx context.Context) error {
 	}
 	j.built = true
 	return nil
-}
-
-// partitionInputs spills both sides into hash partitions and advances to the first partition.
-func (j *hashJoin) partitionInputs(ctx context.Context) error {
-	j.spill.active = true
-	if err := j.spill.sides[rightSide].write(j.store, j.table.hashes, j.spill.current.depth); err != nil {
-		return err
-	}
-	j.clear()
-	for _, side := range []struct {
-		number int
-		keys   []int
-		next   func(context.Context) (*vector.Batch, error)
-	}{{rightSide, j.rightKeys, j.nextRight}, {leftSide, j.leftKeys, j.leftInput}} {
-		for {
-			b, err := side.next(ctx)
-			if err != nil {
-				return err
-			}
-			if b == nil {
-				break
-			}
-			j.keys = pick(j.keys, b, side.keys)
-			if err := j.spill.put(side.number, b.Columns, rowsOf(b), j.table.hash(j.keys, rowsOf(b))); err != nil {
-				return err
-			}
-		}
-	}
-	_, err := j.spill.next()
-	return err
-}
-
-// endBlock ends a block of the right side. If another block follows, it saves the left side so that it can be read
-// again.
-func (j *hashJoin) endBlock(ctx context.Context) error {
-	ahead, err := j.nextRight(ctx)
-	if err != nil {
-		return err
-	}
-	if ahead != nil && !j.blocks.active {
-		if err := j.keepLeft(ctx); err != nil {
-			return err
-		}
-	}
-	j.blocks.ahead = ahead
-	return nil
-}
-
-// keepLeft spills the left side, to be read once for each block.
-func (j *hashJoin) keepLeft(ctx context.Context) error {
-	k := &j.blocks
-	ts := j.spill.typesOf(leftSide)
-	k.left = j.rt.newRun()
-	rows := newSpool(j.rt, ts)
-	defer rows.reset()
-	for {
-		if err := ctx.Err(); err != nil {
-			return err
-		}
-		b, err := j.leftInput(ctx)
-		if err != nil {
-			return err
-		}
-		if b == nil {
-			break
-		}
-		rows.rows.appendBatch(b)
-		rows.order = rows.order[:0]
-		for row := range b.Length {
-			rows.order = append(rows.order, int32(row))
-		}
-		if err := k.left.write(rows.rows, rows.order); err != nil {
-			return err
-		}
-		rows.rows.reset()
-	}
-	k.active, k.batch = true, &vector.Batch{Columns: newVectors(ts)}
-	if j.kind != plan.Inner && j.kind != plan.Right {
-		if err := k.account.grow(k.left.rows / 8); err != nil {
-			return err
-		}
-		j.output.leftMarks = make([]uint64, k.left.rows/64+1)
-	}
-	return nil
-}
-
-func (j *hashJoin) endBlocks() {
-	if !j.blocks.active {
-		j.blocks.ahead = nil
-		return
-	}
-	if j.blocks.reader != nil {
-		j.blocks.reader.close()
-	}
-	j.blocks.left.release()
-	j.blocks.account.release()
-	j.blocks = blocks{account: j.blocks.account}
-	j.output.leftMarks = nil
-}
-
-// advance moves to the next block or partition. It returns false if there is none.
-func (j *hashJoin) advance() (bool, error) {
-	if j.blocks.ahead != nil {
-		j.clear()
-		return true, nil
-	}
-	j.endBlocks()
-	more, err := j.spill.next()
-	if more {
-		j.clear()
-	}
-	return more, err
 }
 
 // prepare builds the hash table if that has not been done yet, so that left rows can be probed.
@@ -538,128 +330,6 @@ func (j *hashJoin) details() []string {
 
 func (j *hashJoin) Close() error {
 	j.reset()
-	err := j.left.Close()
-	if e := j.right.Close(); err == nil {
-		err = e
-	}
-	return err
-}
-
-// lateralJoin reruns its right input for each left row.
-type lateralJoin struct {
-	rt          *runtime
-	left, right Operator
-	output      *joinOutput
-	outer       []outerUse
-	memo        *memoized // the same as right, or nil if its results cannot be reused
-	input       *vector.Batch
-	row         int
-	open        bool // the right side is being read
-	enough      bool // further right rows cannot change the result for this left row
-	batch       *vector.Batch
-	at          int
-}
-
-func (j *lateralJoin) Open(ctx context.Context) error {
-	j.input, j.batch, j.open = nil, nil, false
-	j.forgetResults()
-	j.output.reset()
-	return j.left.Open(ctx)
-}
-
-func (j *lateralJoin) Next(ctx context.Context) (*vector.Batch, error) {
-	for {
-		if j.input == nil {
-			b, err := j.left.Next(ctx)
-			if err != nil {
-				return nil, err
-			}
-			if b == nil {
-				return nil, nil
-			}
-			j.input, j.row = b, 0
-		}
-		if err := ctx.Err(); err != nil {
-			return nil, err
-		}
-		done, err := j.add(ctx)
-		out, err := j.output.flushBefore(err)
-		if j.open && j.output.decided() && (err == nil || dependsOnRows(err)) {
-			j.enough, err = true, nil
-		}
-		if err != nil {
-			return rowsThenError(out, err)
-		}
-		if done {
-			j.input = nil
-		}
-		if out != nil {
-			return out, nil
-		}
-	}
-}
-
-func (j *lateralJoin) add(ctx context.Context) (done bool, err error) {
-	for ; j.row < j.input.Length; j.row++ {
-		i := j.input.Row(j.row)
-		if !j.open {
-			if j.output.full() {
-				return false, nil
-			}
-			for _, u := range j.outer {
-				j.rt.setOuter(u.id, j.input.Columns[u.position].Datum(i))
-			}
-			if err := j.right.Open(ctx); err != nil {
-				return false, err
-			}
-			j.open, j.enough, j.batch = true, false, nil
-		}
-		for !j.enough {
-			if j.batch == nil {
-				if j.output.full() {
-					return false, nil
-				}
-				if j.batch, err = j.right.Next(ctx); err != nil {
-					return false, err
-				}
-				if j.batch == nil {
-					break
-				}
-				j.at = 0
-			}
-			for ; j.at < j.batch.Length; j.at++ {
-				if j.output.full() {
-					return false, nil
-				}
-				to := j.output.add(j.input, i)
-				from := j.batch.Row(j.at)
-				for c, v := range j.output.right {
-					v.Copy(to, j.batch.Columns[c], from)
-				}
-			}
-			j.batch = nil
-		}
-		if j.output.full() {
-			return false, nil
-		}
-		j.output.end(j.input, i, j.row)
-		j.open = false
-		if err := j.right.Close(); err != nil {
-			return false, err
-		}
-	}
-	return true, nil
-}
-
-func (j *lateralJoin) forgetResults() {
-	if j.memo != nil {
-		j.memo.forget()
-	}
-}
-
-func (j *lateralJoin) Close() error {
-	j.input, j.batch = nil, nil
-	j.forgetResults()
 	err := j.left.Close()
 	if e := j.right.Close(); err == nil {
 		err = e

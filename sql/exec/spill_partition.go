@@ -253,3 +253,17 @@ func (p *partitions) reset() {
 	}
 	p.waiting, p.active, p.current, p.count, p.disk = nil, false, partition{}, 0, 0
 }
+
+// overflowRows collects the rows of a batch that must be spilled, with their hashes.
+type overflowRows struct {
+	positions []int32
+	hashes    []uint64
+}
+
+func (l *overflowRows) reset() { l.positions, l.hashes = l.positions[:0], l.hashes[:0] }
+
+func (l *overflowRows) add(i int, hash uint64) {
+	l.positions, l.hashes = append(l.positions, int32(i)), append(l.hashes, hash)
+}
+
+func (l *overflowRows) rows() rows { return rows{l.positions, len(l.positions)} }

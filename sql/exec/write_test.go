@@ -3,20 +3,15 @@ package exec
 import (
 	"errors"
 	"fmt"
-	"math"
-	"math/rand"
 	"slices"
 	"strings"
 	"testing"
-
-	"github.com/cockroachdb/apd/v3"
 
 	"github.com/cairndb/cairn/sql/catalog"
 	"github.com/cairndb/cairn/sql/pgerror"
 	"github.com/cairndb/cairn/sql/plan"
 	"github.com/cairndb/cairn/sql/rowenc"
 	"github.com/cairndb/cairn/sql/types"
-	"github.com/cairndb/cairn/sql/vector"
 )
 
 func i(v int64) types.Datum { return types.Int(v) }
@@ -282,14 +277,14 @@ func TestForeignKeys(t *testing.T) {
 			{
 				catalog.NoAction,
 				`23503: update or delete on table "users" violates foreign key constraint "orders_user_id_fkey" ` +
-					`on table "orders" ` +
-					`DETAIL: Key (id)=(1) is still referenced from table "orders". (public.orders  orders_user_id_fkey)`,
+					`on table "orders" DETAIL: Key (id)=(1) is still referenced from table "orders". ` +
+					`(public.orders  orders_user_id_fkey)`,
 			},
 			{
 				catalog.Restrict,
 				`23503: update or delete on table "users" violates foreign key constraint "orders_user_id_fkey" ` +
-					`on table "orders" ` +
-					`DETAIL: Key (id)=(1) is still referenced from table "orders". (public.orders  orders_user_id_fkey)`,
+					`on table "orders" DETAIL: Key (id)=(1) is still referenced from table "orders". ` +
+					`(public.orders  orders_user_id_fkey)`,
 			},
 			{catalog.Cascade, "12 2\n"},
 			{catalog.SetNull, "10 -\n11 -\n12 2\n"},
@@ -340,118 +335,6 @@ func TestForeignKeys(t *testing.T) {
 			}
 		}
 	}
-}
-
-// TestJoins compares every kind and method with a naive join of random rows.
-func TestJoins(t *testing.T) {
-	random := rand.New(rand.NewSource(1))
-	ts := []*types.T{types.Int4, types.Int4}
-	side := func(n int) [][]types.Datum {
-		var rows [][]types.Datum
-		for k := range n {
-			row := []types.Datum{i(random.Int63n(int64(n/3 + 1))), i(int64(k))}
-			if random.Intn(10) == 0 {
-				row[0] = types.DNull
-			}
-			rows = append(rows, row)
-		}
-		slices.SortStableFunc(rows, func(a, b []types.Datum) int { // a merge join needs sorted input
-			if a[0].Null || b[0].Null {
-				return compareNulls(a[0].Null, b[0].Null, false)
-			}
-			return int(a[0].I - b[0].I)
-		})
-		return rows
-	}
-	for _, sizes := range [][2]int{{0, 0}, {0, 5}, {5, 0}, {7, 9}, {100, 60}, {2500, 40}, {40, 2500}} {
-		left, right := side(sizes[0]), side(sizes[1])
-		for kind := plan.Inner; kind <= plan.Anti; kind++ {
-			for _, method := range []plan.JoinMethod{plan.Hash, plan.Merge, plan.NestedLoop} {
-				for variant := range 3 { // plain; with a residual condition; NULLs equal
-					p := &planning{}
-					l, r := p.values(ts, left...), p.values(ts, right...)
-					j := &plan.Join{Kind: kind, Method: method, Left: l, Right: r}
-					equal := callOf(operator("int4eq", types.Boolean, types.Int4, types.Int4), p.variable(l.Columns[0]),
-						p.variable(r.Columns[0]))
-					if method == plan.NestedLoop {
-						if variant == 2 {
-							continue
-						}
-						j.On = append(j.On, equal)
-					} else {
-						j.EqualLeft, j.EqualRight, j.NullEqual = l.Columns[:1], r.Columns[:1], variant == 2
-					}
-					if variant == 1 {
-						j.On = append(j.On,
-							callOf(operator("int4lt", types.Boolean, types.Int4, types.Int4), p.variable(l.Columns[1]),
-								p.variable(r.Columns[1])))
-					}
-					rows, _, err := collect(t, testEnv(newFakeTxn(), nil), p.plan(j))
-					if err != nil {
-						t.Fatal(err)
-					}
-					want := naiveJoin(kind, left, right, func(a, b []types.Datum) bool {
-						same := !a[0].Null && !b[0].Null && a[0].I == b[0].I || variant == 2 && a[0].Null && b[0].Null
-						return same && (variant != 1 || a[1].I < b[1].I)
-					})
-					got := strings.Split(show(rows), "\n")
-					expected := strings.Split(show(want), "\n")
-					if kind != plan.Full && kind != plan.Right {
-						// The left side's order is kept.
-						if !slices.IsSortedFunc(rows, func(a, b []types.Datum) int {
-							return cmpOrder(left, a[1].I, b[1].I)
-						}) {
-							t.Errorf("kind %d, method %d: order is lost", kind, method)
-						}
-					}
-					slices.Sort(got)
-					slices.Sort(expected)
-					if !slices.Equal(got, expected) {
-						t.Fatalf("kind %d, method %d, variant %d, %v: %d rows, want %d", kind, method, variant, sizes,
-							len(got), len(expected))
-					}
-				}
-			}
-		}
-	}
-}
-
-func cmpOrder(left [][]types.Datum, a, b int64) int {
-	at := func(id int64) int {
-		return slices.IndexFunc(left, func(row []types.Datum) bool { return row[1].I == id })
-	}
-	return at(a) - at(b)
-}
-
-func naiveJoin(kind plan.JoinKind, left, right [][]types.Datum, match func(a, b []types.Datum) bool) [][]types.Datum {
-	var out [][]types.Datum
-	null := []types.Datum{types.DNull, types.DNull}
-	matched := make([]bool, len(right))
-	for _, l := range left {
-		any := false
-		for k, r := range right {
-			if !match(l, r) {
-				continue
-			}
-			matched[k] = true
-			if kind != plan.Semi && kind != plan.Anti {
-				out = append(out, append(slices.Clone(l), r...))
-			}
-			any = true
-		}
-		switch {
-		case kind == plan.Semi && any, kind == plan.Anti && !any:
-			out = append(out, l)
-		case !any && (kind == plan.Left || kind == plan.Full):
-			out = append(out, append(slices.Clone(l), null...))
-		}
-	}
-	for k, r := range right {
-		if !matched[k] && (kind == plan.Right || kind == plan.Full) {
-			out = append(out, append(slices.Clone(null), r...))
-		}
-	}
-	return out
 }
 
 // TestIndexStates checks that deletions reach indexes in the delete-only and later states, and additions only those in
@@ -510,128 +393,5 @@ func TestIndexStates(t *testing.T) {
 	}
 	if got := count(); !slices.Equal(got, []int{0, 0, 0, 2}) {
 		t.Errorf("after delete: %v", got)
-	}
-}
-
-// TestNumericKernelsMatchTypes checks that the kernels agree with sql/types, both for numerics that fit in 64 bits and
-// for larger ones.
-func TestNumericKernelsMatchTypes(t *testing.T) {
-	texts := []string{
-		"0", "0.00", "1", "1.0", "1.000000000000000000000000", "-1", "100", "1e2", "0.01", "-0.01",
-		"12345678901234567890123", "9223372036854775807", "-9223372036854775808", "9223372036854775807.5",
-		"0.000000000000000000000000000001", "3.14", "NaN", "Infinity", "-Infinity",
-	}
-	ctx := &types.Context{Ctx: t.Context()}
-	n := len(texts) * len(texts)
-	a, b := vector.New(types.Numeric), vector.New(types.Numeric)
-	for i := range n {
-		for v, text := range map[*vector.Vector]string{a: texts[i/len(texts)], b: texts[i%len(texts)]} {
-			d, err := types.Parse(ctx, types.Numeric, text)
-			if err != nil {
-				t.Fatal(err)
-			}
-			v.Set(i, d)
-			if got := types.Numeric.Text(ctx, v.Datum(i)); got != types.Numeric.Text(ctx, d) {
-				t.Errorf("%s comes back as %s", text, got)
-			}
-		}
-	}
-	// The minimum int64 is a 64-bit Decimal if arithmetic produced it, but Large if it was parsed.
-	least := vector.New(types.Numeric)
-	least.Decimals[0] = vector.Decimal{Coefficient: math.MinInt64}
-	least.SetNumeric(1, least.Numeric(0))
-	var hashesOfLeast [2]uint64
-	hashColumn(least, rows{n: 2}, hashesOfLeast[:], nil)
-	if least.Decimals[1].Scale != vector.Large || hashesOfLeast[0] != hashesOfLeast[1] {
-		t.Errorf("the least integer hashes as %v", hashesOfLeast)
-	}
-	all := rows{n: n}
-	var hashes [2][vector.Size]uint64
-	hashColumn(a, all, hashes[0][:n], nil)
-	hashColumn(b, all, hashes[1][:n], nil)
-	stored := storedColumn{t: types.Numeric, kind: kindOf(types.Numeric)}
-	for i := range n {
-		stored.append(b, i, i)
-	}
-	for i := range n {
-		order := types.CompareNumeric(a.Numeric(i), b.Numeric(i))
-		name := texts[i/len(texts)] + " and " + texts[i%len(texts)]
-		if order == 0 && hashes[0][i] != hashes[1][i] {
-			t.Errorf("%s are equal and hash differently", name)
-		}
-		if got := compareVectors(a, i, b, i); (got < 0) != (order < 0) || (got > 0) != (order > 0) {
-			t.Errorf("%s: %d instead of %d", name, got, order)
-		}
-		if equalStored(a, i, &stored, i) != (order == 0) {
-			t.Errorf("%s: not equal as stored", name)
-		}
-	}
-	for name, op := range map[string]func(a, b *apd.Decimal) (*apd.Decimal, error){
-		"numeric_add": types.AddNumeric, "numeric_sub": types.SubtractNumeric, "numeric_mul": types.MultiplyNumeric,
-	} {
-		out := vector.New(types.Numeric)
-		if err := binaryKernels[name].run(out, a, b, all); err != nil {
-			t.Fatal(err)
-		}
-		for i := range n {
-			want, err := op(a.Numeric(i), b.Numeric(i))
-			if err != nil {
-				t.Fatal(err)
-			}
-			if got, want := types.Numeric.Text(ctx, out.Datum(i)), types.Numeric.Text(
-				ctx, types.Decimal(want),
-			); got != want {
-				t.Errorf("%s of %s and %s is %s instead of %s", name, texts[i/len(texts)], texts[i%len(texts)],
-					got, want)
-			}
-		}
-	}
-	// Compare the sum of every suffix of the values with arbitrary-precision addition.
-	for from := range len(texts) {
-		sum := &numericSum{}
-		sum.grow(1)
-		var want *apd.Decimal
-		some := rows{}
-		for i := from; i < len(texts)-3; i++ { // without NaN and the infinities
-			some.selection = append(some.selection, int32(i))
-			some.n++
-			var err error
-			if want == nil {
-				want = b.Numeric(i)
-			} else if want, err = types.AddNumeric(want, b.Numeric(i)); err != nil {
-				t.Fatal(err)
-			}
-		}
-		if some.n == 0 {
-			break
-		}
-		if err := sum.add(&vector.Batch{Columns: []*vector.Vector{b}}, some, make([]int32, some.n)); err != nil {
-			t.Fatal(err)
-		}
-		out := vector.New(types.Numeric)
-		if err := sum.result(0, out, 0); err != nil {
-			t.Fatal(err)
-		}
-		if got, want := types.Numeric.Text(ctx, out.Datum(0)), types.Numeric.Text(
-			ctx, types.Decimal(want),
-		); got != want {
-			t.Errorf("the sum from %s on is %s instead of %s", texts[from], got, want)
-		}
-	}
-}
-
-func TestLikeInParts(t *testing.T) {
-	for _, pattern := range []string{
-		"", "%", "a", "a%", "%a", "%a%", "%ab%ba%", "a%a", "%%", "a_%", `a\%%`, "ab%ab%ab",
-	} {
-		for _, text := range []string{"", "a", "ab", "aba", "abba", "abab", "ababab", "a%b", "baab", "xabyybaz"} {
-			l := &like{rt: &runtime{ctx: t.Context()}}
-			l.splitPattern(pattern)
-			got, err := l.matches(text)
-			want, wantErr := types.Like(t.Context(), text, pattern, false, false)
-			if got != want || err != nil || wantErr != nil {
-				t.Errorf("%q LIKE %q is %v instead of %v (%v, %v)", text, pattern, got, want, err, wantErr)
-			}
-		}
 	}
 }

@@ -1,0 +1,100 @@
+package exec
+
+import (
+	"github.com/cairndb/cairn/sql/plan"
+	"github.com/cairndb/cairn/sql/vector"
+)
+
+// join compiles a plan.Join into a lateral join, a merge join or a hash join.
+func (b *builder) join(n *plan.Join) (Operator, schema, error) {
+	left, leftSchema, err := b.build(n.Left)
+	if err != nil {
+		return nil, nil, err
+	}
+	var right Operator
+	var rightSchema schema
+	before := b.effects
+	uses, err := b.inner(func() (err error) {
+		right, rightSchema, err = b.buildFor(demandOnRight(n, b.demand), n.Right)
+		return err
+	})
+	if err != nil {
+		return nil, nil, err
+	}
+	lateral := false
+	var outer []outerUse
+	for _, id := range uses {
+		u := b.use(id, leftSchema)
+		if u.position >= 0 {
+			lateral = true
+			outer = append(outer, u)
+		}
+	}
+	p, out, err := b.joinOutput(n.Kind, leftSchema, rightSchema, n.On)
+	if err != nil {
+		return nil, nil, err
+	}
+	if lateral || n.Lateral {
+		if n.Kind == plan.Right || n.Kind == plan.Full {
+			return nil, nil, internalf("a lateral right or full join")
+		}
+		if p.pace = b.paceSince(before); p.pace.lasting && (n.Kind == plan.Semi || n.Kind == plan.Anti) {
+			p.pace.demand = nextRowOnly
+		}
+		j := &lateralJoin{rt: b.rt, left: left, right: right, output: p, outer: outer}
+		if !p.pace.volatile && !p.pace.lasting {
+			j.memo = b.memoized(right, rightSchema, outer)
+			j.right = j.memo
+		}
+		return j, out, nil
+	}
+	if (n.Kind == plan.Semi || n.Kind == plan.Anti) && len(n.On) == 0 {
+		p.right = nil // the right columns are never read
+	}
+	base := storedJoin{
+		kind: n.Kind, left: left, right: right, output: p, nullEqual: n.NullEqual,
+		nullAware: n.NullAware && n.Kind == plan.Anti,
+	}
+	if base.leftKeys, err = leftSchema.positions(n.EqualLeft); err != nil {
+		return nil, nil, err
+	}
+	if base.rightKeys, err = rightSchema.positions(n.EqualRight); err != nil {
+		return nil, nil, err
+	}
+	if n.Method == plan.Merge && len(n.EqualLeft) > 0 && !base.nullAware {
+		var key schema
+		for _, p := range base.rightKeys {
+			key = append(key, rightSchema[p])
+		}
+		return &mergeJoin{
+			storedJoin: base, group: newSpool(b.rt, rightSchema.types()), key: newRowStore(b.rt, key.types()),
+		}, out, nil
+	}
+	j, err := b.hashJoin(n, base, leftSchema, rightSchema)
+	if err != nil {
+		return nil, nil, err
+	}
+	return j, out, nil
+}
+
+// demandOnRight returns the demand on the right side of a join, given the demand on its left side.
+func demandOnRight(n *plan.Join, left demand) demand {
+	switch {
+	case n.Lateral && (n.Kind == plan.Semi || n.Kind == plan.Anti):
+		return nextRowOnly
+	case n.Lateral || n.Method == plan.Merge:
+		return left
+	}
+	return nil // The right input is read completely before the first row is joined.
+}
+
+// storedJoin is the state shared by the hash and merge joins, which buffer rows of the right input.
+type storedJoin struct {
+	kind                 plan.JoinKind
+	left, right          Operator
+	output               *joinOutput
+	leftKeys, rightKeys  []int
+	nullEqual, nullAware bool
+	marks                []uint64
+	keys                 []*vector.Vector
+}

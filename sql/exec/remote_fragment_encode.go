@@ -1,0 +1,221 @@
+package exec
+
+import (
+	"encoding/json"
+	"slices"
+
+	"github.com/cairndb/cairn/sql/catalog"
+	"github.com/cairndb/cairn/sql/plan"
+	"github.com/cairndb/cairn/sql/rowenc"
+	"github.com/cairndb/cairn/sql/types"
+)
+
+// fragmentBuilder serializes a scan, and the operators above it, into a fragment.
+type fragmentBuilder struct {
+	b       builder
+	columns schema
+	// unsupported is set once the builder meets something that another node cannot evaluate with the same result.
+	unsupported  bool
+	payloadBytes int // size of the Bloom filters and broadcast rows; see reserve
+}
+
+// newFragment returns the fragment for a scan and, unless d is nil, for the partial aggregate above it. It returns nil
+// if any part cannot be pushed down. A filter is pushed down completely or not at all, because a condition left at the
+// gateway might have raised an error on a row that the leaseholder dropped.
+func newFragment(s *scan, d *remoteAggregate) *fragment {
+	p := fragmentBuilder{b: builder{rt: s.rt}}
+	out := p.scan(s.node)
+	if d != nil {
+		p.aggregate(out, d)
+	}
+	for _, bloom := range s.bloomFilters {
+		if p.reserve(len(bloom.Words)) {
+			out.BloomFilters = append(out.BloomFilters, bloom)
+		}
+	}
+	if p.unsupported {
+		return nil
+	}
+	return out
+}
+
+func (p *fragmentBuilder) scan(n *plan.Scan) *fragment {
+	p.columns, _ = tableSchema(n.Table, n.Columns)
+	needed := map[catalog.ColumnID]bool{}
+	for _, c := range n.Columns {
+		needed[c.Column] = true
+	}
+	for _, ix := range []*catalog.Index{&n.Table.Primary, n.Index} {
+		for _, c := range ix.Columns {
+			needed[c.Column] = true
+		}
+	}
+	out := &fragment{
+		Version: fragmentVersion, Table: n.Table.ID, Primary: layoutOf(&n.Table.Primary, needed),
+		Index: layoutOf(n.Index, needed), Reads: n.Columns,
+	}
+	for i := range n.Table.Columns {
+		if c := &n.Table.Columns[i]; needed[c.ID] {
+			out.Columns = append(out.Columns, catalog.Column{
+				ID: c.ID, StoredType: p.storedType(c.Type), Missing: c.Missing,
+			})
+		}
+	}
+	out.Filter = p.expressions(n.Filter)
+	return out
+}
+
+// aggregate adds the operators below the aggregate, and the partial aggregates.
+func (p *fragmentBuilder) aggregate(out *fragment, d *remoteAggregate) {
+	for i, n := range d.nodes {
+		out.Operators = append(out.Operators, p.operator(n, d.below[i+1].op))
+	}
+	out.Aggregated, out.GroupBy = true, d.node.GroupBy
+	for i, item := range d.node.Aggregates {
+		for _, f := range d.partials[i] {
+			out.Partials = append(out.Partials, partial{p.function(f), item.Arguments, item.Filter})
+		}
+	}
+}
+
+// layoutOf returns the fields of an index that rowenc.NewLayout requires to read the needed columns.
+func layoutOf(ix *catalog.Index, needed map[catalog.ColumnID]bool) catalog.Index {
+	stored := slices.DeleteFunc(slices.Clone(ix.Stored), func(id catalog.ColumnID) bool { return !needed[id] })
+	return catalog.Index{
+		ID: ix.ID, Unique: ix.Unique, Columns: ix.Columns, Stored: stored, NullsNotDistinct: ix.NullsNotDistinct,
+		Encoding: ix.Encoding,
+	}
+}
+
+func (p *fragmentBuilder) storedType(t *types.T) catalog.StoredType {
+	for at := t; at != nil; at = at.Elem {
+		p.unsupported = p.unsupported || catalog.ID(at.OID) >= catalog.FirstUserID || at.Family == types.TupleFamily ||
+			at.IsPseudo()
+	}
+	p.unsupported = p.unsupported || t.Collation != nil
+	return catalog.StoredType{OID: t.OID, Typmod: t.Typmod}
+}
+
+func (p *fragmentBuilder) function(f *types.Bound) *overload {
+	o := &overload{OID: f.OID, Operator: f.IsOperator()}
+	if f.Volatility != 'i' || f.Order != nil || f.VariadicArray || catalog.ID(f.OID) >= catalog.FirstUserID {
+		p.unsupported = true
+		return o
+	}
+	for _, t := range f.Args {
+		o.Arguments = append(o.Arguments, p.storedType(t))
+	}
+	again, err := types.Rebind(f.OID, o.Operator, f.Args)
+	p.unsupported = p.unsupported || err != nil || again.Return.OID != f.Return.OID
+	return o
+}
+
+func (p *fragmentBuilder) expressions(list []plan.Scalar) []*expression {
+	out := make([]*expression, len(list))
+	for i, e := range list {
+		out[i] = p.expression(e)
+	}
+	return out
+}
+
+// value evaluates e, which is constant in this execution, and returns the result as a constant.
+func (p *fragmentBuilder) value(e plan.Scalar) *expression {
+	t := p.storedType(e.Type())
+	x := &expression{Is: constantForm, Type: &t}
+	compiled, err := p.b.scalar(e, nil)
+	if p.unsupported || err != nil {
+		p.unsupported = true
+		return x
+	}
+	d, err := evalOne(compiled)
+	if p.unsupported = err != nil; !p.unsupported && !d.Null {
+		x.Value = rowenc.AppendValue(nil, e.Type(), d)
+	}
+	x.Null = d.Null
+	return x
+}
+
+func (p *fragmentBuilder) expression(e plan.Scalar) *expression {
+	if p.unsupported {
+		return nil
+	}
+	if isExecutionConstant(e) {
+		return p.value(e)
+	}
+	// The leaseholder has the default settings, on which the immutable output of floats and bytea depends.
+	if settings := p.b.rt.env.Types; settings.ExtraFloatDigits < 0 || settings.ByteaEscape {
+		switch e.(type) {
+		case *plan.Cast, *plan.Call:
+			if p.unsupported = e.Type().Category == 'S' || e.Type().Family == types.ArrayFamily; p.unsupported {
+				return nil
+			}
+		}
+	}
+	x := &expression{}
+	switch e := e.(type) {
+	case *plan.Variable:
+		if p.columns.find(e.ID) < 0 {
+			return p.value(e) // a column of an outer query
+		}
+		t := p.storedType(e.T)
+		x.Is, x.Column, x.Type = columnForm, e.ID, &t
+	case *plan.Call:
+		x.Is, x.Function, x.Arguments = callForm, p.function(e.Function), p.expressions(e.Arguments)
+	case *plan.Cast:
+		// The wire form omits whether a cast is explicit, which matters when it coerces a value to a type modifier.
+		p.unsupported = e.Cast.Volatility != 'i' || e.Cast.To.Typmod >= 0 && !e.Cast.Relabel
+		t := p.storedType(e.Cast.To)
+		x.Is, x.Type, x.Arguments = castForm, &t, []*expression{p.expression(e.Input)}
+	case *plan.And:
+		x.Is, x.Arguments = andForm, p.expressions(e.Arguments)
+	case *plan.Or:
+		x.Is, x.Arguments = orForm, p.expressions(e.Arguments)
+	case *plan.Not:
+		x.Is, x.Arguments = notForm, []*expression{p.expression(e.Argument)}
+	case *plan.IsNull:
+		x.Is, x.Flag, x.Arguments = isNullForm, e.Negated, []*expression{p.expression(e.Argument)}
+	case *plan.IsTruth:
+		x.Is, x.Truth, x.Flag, x.Arguments = isTruthForm, e.Value, e.Negated, []*expression{p.expression(e.Argument)}
+	case *plan.Distinct:
+		x.Is, x.Function, x.Flag, x.Arguments = distinctForm, p.function(e.Equal), e.Negated, []*expression{
+			p.expression(e.Left), p.expression(e.Right),
+		}
+	case *plan.Case:
+		t := p.storedType(e.T)
+		x.Is, x.Type = caseForm, &t
+		for _, w := range e.Whens {
+			x.Arguments = append(x.Arguments, p.expression(w.Condition), p.expression(w.Result))
+		}
+		if e.Else != nil {
+			x.Arguments = append(x.Arguments, p.expression(e.Else))
+		}
+	case *plan.Coalesce:
+		t := p.storedType(e.T)
+		x.Is, x.Type, x.Arguments = coalesceForm, &t, p.expressions(e.Arguments)
+	case *plan.Extremum:
+		t := p.storedType(e.T)
+		x.Is, x.Type, x.Flag, x.Arguments = extremumForm, &t, e.Least, p.expressions(e.Arguments)
+	case *plan.InList:
+		x.Is, x.Function, x.Flag = inListForm, p.function(e.Equal), e.Negated
+		x.Arguments = append([]*expression{p.expression(e.Left)}, p.expressions(e.Items)...)
+	case *plan.AnyAll:
+		x.Is, x.Function, x.Flag, x.Arguments = anyAllForm, p.function(e.Operator), e.All, []*expression{
+			p.expression(e.Left), p.expression(e.Array),
+		}
+	default:
+		p.unsupported = true
+	}
+	return x
+}
+
+// marshal encodes the fragment for a request. It returns nil for a nil fragment.
+func (p *fragment) marshal() []byte {
+	if p == nil {
+		return nil
+	}
+	raw, err := json.Marshal(p)
+	if err != nil {
+		return nil
+	}
+	return raw
+}

@@ -1,0 +1,132 @@
+package exec
+
+import (
+	"context"
+
+	"github.com/cairndb/cairn/sql/catalog"
+	"github.com/cairndb/cairn/sql/pgerror"
+	"github.com/cairndb/cairn/sql/plan"
+	"github.com/cairndb/cairn/sql/types"
+	"github.com/cairndb/cairn/sql/vector"
+)
+
+// constraints checks the single-row constraints on new rows: NOT NULL, CHECK and the check options of views.
+type constraints struct {
+	rt      *runtime
+	table   *catalog.Table
+	reader  *rowReader
+	notNull []int // ordinals
+	checks  []scalar
+	sources []plan.Check       // the definition of each of checks
+	given   []catalog.ColumnID // see plan.Insert
+}
+
+func (b *builder) constraints(
+	t *catalog.Table, reader *rowReader, checks []plan.Check, given []catalog.ColumnID, s schema,
+) (*constraints, error) {
+	c := &constraints{rt: b.rt, table: t, reader: reader, given: given}
+	for i := range t.Columns {
+		if refusesNull(&t.Columns[i]) {
+			c.notNull = append(c.notNull, i)
+		}
+	}
+	for _, check := range checks {
+		compiled, err := b.scalar(check.Expr, s)
+		if err != nil {
+			return nil, err
+		}
+		c.checks, c.sources = append(c.checks, compiled), append(c.sources, check)
+	}
+	return c, nil
+}
+
+// take moves some of c's checks to the result.
+func (c *constraints) take(which func(*plan.Check) bool) *constraints {
+	taken := &constraints{rt: c.rt, table: c.table, reader: c.reader, given: c.given}
+	own := *c
+	own.checks, own.sources = nil, nil
+	for i, source := range c.sources {
+		to := &own
+		if which(&source) {
+			to = taken
+		}
+		to.checks, to.sources = append(to.checks, c.checks[i]), append(to.sources, source)
+	}
+	*c = own
+	return taken
+}
+
+// refusesNull reports whether a column's NOT NULL constraint is enforced for new rows.
+func refusesNull(c *catalog.Column) bool {
+	return c.NotNull && !c.Dropped && c.State == catalog.Public &&
+		(c.NotNullState == catalog.Public || c.NotNullState == catalog.WriteOnly)
+}
+
+// test returns the violation of the first row that has one, for example error 23502 or 23514.
+func (c *constraints) test(ctx context.Context, b *vector.Batch) error {
+	failed, column := b.Length, 0
+	for _, o := range c.notNull {
+		p := c.reader.positions[o]
+		if p >= 0 && !b.Columns[p].HasNulls {
+			continue
+		}
+		for n := range failed {
+			if p < 0 || b.Columns[p].Null(b.Row(n)) {
+				failed, column = n, o
+				break
+			}
+		}
+	}
+	for k, check := range c.checks {
+		if failed == 0 {
+			break
+		}
+		// Skip the rows from the first NULL violation on, because evaluating their checks might raise a different
+		// error.
+		v, err := check.eval(b, rows{b.Selection, failed})
+		if err != nil {
+			return err
+		}
+		for n := range failed {
+			if i := b.Row(n); !v.Null(i) && v.Ints[i] == 0 {
+				if err := c.earlier(ctx, b, k, n); err != nil {
+					return err
+				}
+				return c.violation(ctx, &c.sources[k], c.reader.read(b.Columns, i))
+			}
+		}
+	}
+	if failed < b.Length {
+		detail := failingRow(ctx, c.rt, c.table, c.reader.read(b.Columns, b.Row(failed)), c.given)
+		return notNullViolation(ctx, c.rt, c.table, &c.table.Columns[column], detail)
+	}
+	return nil
+}
+
+// violation returns the error for a row that fails a check.
+func (c *constraints) violation(ctx context.Context, k *plan.Check, row []types.Datum) error {
+	detail := failingRow(ctx, c.rt, c.table, row, c.given)
+	if !k.View {
+		return checkViolation(ctx, c.rt, c.table, k.Name, detail)
+	}
+	e := pgerror.Newf(pgerror.WithCheckOptionViolation, "new row violates check option for view %q", k.Name)
+	e.Detail = detail
+	return e
+}
+
+// earlier returns the first violation of a check after number k by a row before number n, which takes precedence.
+func (c *constraints) earlier(ctx context.Context, b *vector.Batch, k, n int) error {
+	for m := range n {
+		i := b.Row(m)
+		for k2 := k + 1; k2 < len(c.checks); k2++ {
+			v, err := c.checks[k2].eval(b, rows{[]int32{int32(i)}, 1})
+			if err != nil {
+				return err
+			}
+			if !v.Null(i) && v.Ints[i] == 0 {
+				return c.violation(ctx, &c.sources[k2], c.reader.read(b.Columns, i))
+			}
+		}
+	}
+	return nil
+}
