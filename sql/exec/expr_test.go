@@ -40,7 +40,7 @@ func TestNumericKernelsMatchTypes(t *testing.T) {
 	var hashesOfLeast [2]uint64
 	hashColumn(least, rows{n: 2}, hashesOfLeast[:], nil)
 	if least.Decimals[1].Scale != vector.Large || hashesOfLeast[0] != hashesOfLeast[1] {
-		t.Errorf("the least integer hashes as %v", hashesOfLeast)
+		t.Errorf("the minimum int64 hashes as %v", hashesOfLeast)
 	}
 	all := rows{n: n}
 	var hashes [2][vector.Size]uint64

@@ -280,7 +280,7 @@ func collectPrepared(t testing.TB, env *Env, p *Prepared) ([][]types.Datum, int6
 			t.Error(err)
 		}
 		if used := env.Memory.Used(); used != 0 && !hasVirtual(p.plan.Root) {
-			t.Errorf("%d bytes are accounted after the end", used)
+			t.Errorf("%d bytes were not released", used)
 		}
 	}()
 	if err := q.Open(ctx); err != nil {

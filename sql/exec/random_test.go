@@ -114,7 +114,7 @@ func TestRandomPartitions(t *testing.T) {
 		parts := slices.Concat(met, d.rowsOf(all+" where not ("+condition+")"),
 			d.rowsOf(all+" where ("+condition+") is null"))
 		if slices.Sort(parts); !slices.Equal(parts, d.rowsOf(all)) {
-			t.Errorf("seed %d: %s\nis not its parts by %s", *randomSeed, all, condition)
+			t.Errorf("seed %d: %s\ndiffers from the union of its partitions by %s", *randomSeed, all, condition)
 		}
 		truths := d.rowsOf("select " + condition + " from " + from)
 		if counted := strings.Count(strings.Join(truths, ""), "t"); counted != len(met) {
@@ -170,7 +170,7 @@ func TestRandomSubqueries(t *testing.T) {
 		if joined := fmt.Sprintf(query, rows); !slices.Equal(
 			d.rowsOf(joined), d.rowsOf(fmt.Sprintf(query, rows+" and random() >= 0")),
 		) {
-			t.Errorf("seed %d: %s\nhas other rows than row by row", *randomSeed, joined)
+			t.Errorf("seed %d: %s\ndiffers from row-by-row evaluation", *randomSeed, joined)
 		}
 	}
 }
@@ -238,11 +238,11 @@ func TestRandomStrategies(t *testing.T) {
 			if got := d.rowsOf(query + " -- " + way.name); i == 0 {
 				want = got
 			} else if !slices.Equal(got, want) {
-				t.Errorf("seed %d, %s: %s\n%d rows, others than the %d of the plan", *randomSeed, way.name, query,
+				t.Errorf("seed %d, %s: %s\ngot %d rows that differ from the expected %d", *randomSeed, way.name, query,
 					len(got), len(want))
 			}
 			if memory, disk := d.env.Memory.Used(), d.env.Disk.Used(); memory != 0 || disk != 0 {
-				t.Errorf("%s: %s\nkeeps %d bytes of memory and %d of the disk", way.name, query, memory, disk)
+				t.Errorf("%s: %s\nleaked %d bytes of memory and %d on disk", way.name, query, memory, disk)
 			}
 		}
 	}

@@ -56,7 +56,7 @@ func TestPageWithoutMemory(t *testing.T) {
 	}
 	s.txn.ignoreBytes = true
 	if _, err := f.next(t.Context()); err == nil {
-		t.Fatal("there was memory for the page")
+		t.Fatal("the page unexpectedly fitted in memory")
 	}
 	s.env.Memory.Shrink(900 << 10)
 	rows := 0
@@ -71,7 +71,7 @@ func TestPageWithoutMemory(t *testing.T) {
 		rows += len(page)
 	}
 	if f.close(); rows != spillRows {
-		t.Errorf("%d of %d rows came", rows, spillRows)
+		t.Errorf("got %d of %d rows", rows, spillRows)
 	}
 }
 

@@ -243,10 +243,10 @@ func TestPartitionsReleaseMemory(t *testing.T) {
 		}
 	}
 	if _, err := p.next(); err == nil {
-		t.Fatal("the rows were written")
+		t.Fatal("spilling succeeded despite the disk limit")
 	}
 	if p.reset(); memory.Used() != 0 {
-		t.Errorf("%d bytes are accounted after the end", memory.Used())
+		t.Errorf("%d bytes were not released", memory.Used())
 	}
 }
 
@@ -424,7 +424,7 @@ func TestRuns(t *testing.T) {
 		}
 	}
 	if len(written.extents) != 0 {
-		t.Error("a run that was read once keeps its room")
+		t.Error("a run that was read once did not free its disk space")
 	}
 }
 

@@ -358,7 +358,7 @@ func TestIndexStates(t *testing.T) {
 	if got := count(); !slices.Equal(got, []int{2, 2, 0, 0}) {
 		t.Fatalf("after insert: %v", got)
 	}
-	// Add entries as a node with a newer version of the table would have written them.
+	// Add entries as a node with another version of the table would have written them.
 	for k := range table.Indexes[2:] {
 		l := rowenc.NewLayout(table, &table.Indexes[2+k])
 		for _, row := range [][]types.Datum{{i(1), i(10)}, {i(2), i(20)}} {
