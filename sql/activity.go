@@ -234,7 +234,7 @@ func (a *activity) row(pid int32, r *ConnectRequest) catalog.Activity {
 	}
 	if a.kvLocks != nil {
 		if id := a.kvLocks.Transaction(); !id.IsZero() {
-			row.Claims, row.Advisory = id.String(), a.advisory
+			row.AdvisoryTransaction, row.Advisory = id.String(), a.advisory
 		}
 	}
 	if a.state != "active" {

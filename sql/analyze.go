@@ -51,7 +51,7 @@ func (s *Session) runVacuum(ctx context.Context, n *parser.Vacuum) (string, erro
 func (s *Session) lockForMaintenance(ctx context.Context, n *parser.Vacuum, r *analyze.Request) (bool, error) {
 	x := s.tx.catalog
 	if n.SkipLocked {
-		if locked, err := x.KeepChangesAway(ctx, r.Table.ID); err != nil {
+		if locked, err := x.TryBlockSchemaChanges(ctx, r.Table.ID); err != nil {
 			return false, err
 		} else if !locked {
 			if len(n.Tables) > 0 {
@@ -163,7 +163,7 @@ func (s *Session) analyze(ctx context.Context, r *analyze.Request) error {
 			return err
 		}
 	}
-	before, err := s.tx.catalog.ReadTally(ctx, r.Table.ID)
+	before, err := s.tx.catalog.ReadRowCounters(ctx, r.Table.ID)
 	if err != nil {
 		return err
 	}

@@ -114,7 +114,7 @@ func TestAnalysisIsNotDoneTwice(t *testing.T) {
 	if err := analyze.Job(s.DB, s.Catalog)(t.Context(), &jobs.Job{Payload: payload}); err != nil {
 		t.Fatal(err)
 	}
-	if tally, err := s.Catalog.ReadTally(t.Context(), id); err != nil || tally.Analyses != 1 ||
+	if tally, err := s.Catalog.ReadRowCounters(t.Context(), id); err != nil || tally.Analyses != 1 ||
 		tally.AutoAnalyses != 0 || tally.Job != 0 {
 		t.Errorf("%+v, %v", tally, err)
 	}

@@ -27,7 +27,7 @@ type changeCounter struct {
 	server *Server
 
 	mu      sync.Mutex // guards the fields below
-	pending map[catalog.ID]*catalog.Changes
+	pending map[catalog.ID]*catalog.RowChanges
 	// left holds, for each table, how many more rows could change before it is due for analysis, as of the last flush.
 	left     map[catalog.ID]int64
 	timer    *time.Timer // calls run; nil if no counts are pending
@@ -40,7 +40,7 @@ type changeCounter struct {
 const maxTrackedTables = 10_000
 
 // add records the changes of a committed transaction.
-func (t *changeCounter) add(changes []catalog.Changes) {
+func (t *changeCounter) add(changes []catalog.RowChanges) {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	if t.closed {
@@ -51,9 +51,9 @@ func (t *changeCounter) add(changes []catalog.Changes) {
 		c := &changes[i]
 		known := t.pending[c.Table]
 		if known == nil {
-			known = &catalog.Changes{Table: c.Table}
+			known = &catalog.RowChanges{Table: c.Table}
 			if t.pending == nil {
-				t.pending = map[catalog.ID]*catalog.Changes{}
+				t.pending = map[catalog.ID]*catalog.RowChanges{}
 			}
 			t.pending[c.Table] = known
 		}
@@ -101,7 +101,7 @@ func (t *changeCounter) run() {
 // which the caller is about to analyze.
 func (t *changeCounter) flush(ctx context.Context, analyzed catalog.ID) error {
 	t.mu.Lock()
-	pending := make([]*catalog.Changes, 0, len(t.pending))
+	pending := make([]*catalog.RowChanges, 0, len(t.pending))
 	for _, c := range t.pending {
 		pending = append(pending, c)
 	}
@@ -160,7 +160,7 @@ func (t *changeCounter) close() {
 }
 
 // countChanges adds to the transaction's row modification counts.
-func (tx *transaction) countChanges(c *catalog.Changes) {
+func (tx *transaction) countChanges(c *catalog.RowChanges) {
 	for i := range tx.changed {
 		if known := &tx.changed[i]; known.Table == c.Table {
 			known.Add(c)

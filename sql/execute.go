@@ -207,7 +207,7 @@ const maxReadAhead = 16 << 20
 // each one is an allocation.
 type execCallbacks struct {
 	bindExpression func(ctx context.Context, table *catalog.Table, text string, want *types.T) (plan.Scalar, error)
-	countChanges   func(*catalog.Changes)
+	countChanges   func(*catalog.RowChanges)
 	actAs          func(role string) (restore func())
 }
 

@@ -64,7 +64,7 @@ func (m *mysqlSession) skipGiven(ctx context.Context) error {
 	if x.skipping, x.largest = nil, 0; q == nil {
 		return nil
 	}
-	return m.session.sequences.Skip(ctx, q, largest)
+	return m.session.sequences.AdvancePast(ctx, q, largest)
 }
 
 // notInserted implements exec.Env.NotInserted. It forgets a generated value whose row was not inserted after all.

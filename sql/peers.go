@@ -91,7 +91,7 @@ func (s *Server) Answer(r *PeerRequest) *PeerAnswer {
 	if r.Sessions || r.Transaction != "" {
 		for _, session := range s.allSessions() {
 			shown := session.activity.row(session.pid, &session.request)
-			holds := r.Transaction != "" && shown.Claims == r.Transaction
+			holds := r.Transaction != "" && shown.AdvisoryTransaction == r.Transaction
 			if r.Sessions || holds || shown.Transaction == r.Transaction {
 				shown.Ended = shown.Ended && !holds
 				a.Sessions = append(a.Sessions, shown)
@@ -102,7 +102,7 @@ func (s *Server) Answer(r *PeerRequest) *PeerAnswer {
 		a.Locks = s.config.Locks(min(r.Locks, maxShownLocks))
 	}
 	if r.Schema {
-		s.config.Catalog.Hurry()
+		s.config.Catalog.PollNow()
 	}
 	if r.Snapshot != "" {
 		a.Snapshot = s.exportedSnapshot(r.PID, r.Snapshot)

@@ -29,8 +29,8 @@ func (s *Server) lockSnapshot(ctx context.Context) *lockSnapshot {
 		if t.Transaction != "" && !t.Ended {
 			p.open[t.Transaction] = i
 		}
-		if t.Claims != "" {
-			p.open[t.Claims] = i
+		if t.AdvisoryTransaction != "" {
+			p.open[t.AdvisoryTransaction] = i
 		}
 	}
 	for i := range p.locks {

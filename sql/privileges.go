@@ -64,7 +64,7 @@ func (s *Session) checkIdentity(ctx context.Context) error {
 	if epoch == s.identities.epoch {
 		return nil
 	}
-	now, err := s.tx.catalog.Present(ctx)
+	now, err := s.tx.catalog.PresentSchema(ctx)
 	if err != nil {
 		return err
 	}

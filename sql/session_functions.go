@@ -79,7 +79,7 @@ func (s *sessionFunctions) SearchPath(ctx context.Context, withImplicit bool) ([
 		return nil, err
 	}
 	list := make([]string, 0, len(schemas))
-	if awaited, err := s.tx.catalog.AwaitsTemporarySchema(ctx); err != nil {
+	if awaited, err := s.tx.catalog.NeedsTemporarySchema(ctx); err != nil {
 		return nil, err
 	} else if awaited {
 		list = append(list, catalog.TemporarySchemaAlias)

@@ -159,7 +159,7 @@ func (s *Session) setRole(
 		return pgerror.Newf(pgerror.InsufficientPrivilege,
 			"cannot set parameter \"%s\" within security-restricted operation", g.Name)
 	}
-	x, err := x.Present(ctx)
+	x, err := x.PresentSchema(ctx)
 	if err != nil {
 		return err
 	}

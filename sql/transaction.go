@@ -62,7 +62,7 @@ type transaction struct {
 	// undoErr is set if a failed block could not return to its last savepoint. ROLLBACK TO then reports it.
 	undoErr error
 	// changed holds the row modification counts by table, for auto-analyze.
-	changed []catalog.Changes
+	changed []catalog.RowChanges
 	// deferred holds the pending checks of deferred constraints.
 	deferred exec.Deferred
 
@@ -397,7 +397,7 @@ func (s *Session) openSchema(ctx context.Context) error {
 	s.ensureTxn()
 	s.tx.catalog.SetLockWait(kvpb.WaitBlock, s.settings.current.LockTimeout)
 	if !s.tx.asOf.IsEmpty() {
-		if err := s.tx.catalog.ReadPast(ctx); err != nil {
+		if err := s.tx.catalog.UseHistoricalSchema(ctx); err != nil {
 			return err
 		}
 	}

@@ -77,8 +77,8 @@ func Job(db *txn.DB, m *catalog.Manager) jobs.Kind {
 // dropped.
 func find(
 	ctx context.Context, m *catalog.Manager, id catalog.ID,
-) (t *catalog.Table, counters catalog.Tally, err error) {
-	if counters, err = m.ReadTally(ctx, id); err != nil {
+) (t *catalog.Table, counters catalog.RowCounters, err error) {
+	if counters, err = m.ReadRowCounters(ctx, id); err != nil {
 		return nil, counters, err
 	}
 	err = m.Run(ctx, "analyze", catalog.Names{}, func(ctx context.Context, x *catalog.Transaction) error {

@@ -225,7 +225,7 @@ func (b *binder) tableRelation(s *scope, t *catalog.Table, name string, stored b
 func (r *relation) sortColumns() {
 	if t := r.table; t.Order != nil {
 		slices.SortFunc(r.columns, func(a, b relationColumn) int {
-			return t.Place(t.ColumnNamed(a.name).ID) - t.Place(t.ColumnNamed(b.name).ID)
+			return t.ColumnPosition(t.ColumnNamed(a.name).ID) - t.ColumnPosition(t.ColumnNamed(b.name).ID)
 		})
 	}
 }

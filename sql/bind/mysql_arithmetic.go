@@ -121,7 +121,7 @@ func (b *binder) arithmetic(operator string, left, right plan.Scalar, at parser.
 // isUnsigned reports whether x has an unsigned integer type.
 func (b *binder) isUnsigned(x plan.Scalar) bool {
 	if c := b.tableColumnOf(x); c != nil {
-		return c.Declared != nil && c.Declared.Type.Unsigned && strings.HasSuffix(c.Declared.Type.Name, "int")
+		return c.Dialect != nil && c.Dialect.Type.Unsigned && strings.HasSuffix(c.Dialect.Type.Name, "int")
 	}
 	switch e := x.(type) {
 	case *plan.Cast:

@@ -97,11 +97,11 @@ func (b *binder) convert(x plan.Scalar, to mysqltypes.Class) (_ plan.Scalar, err
 // memberNumber returns the numeric value of an ENUM or SET column. It returns any other expression unchanged.
 func (b *binder) memberNumber(x plan.Scalar) (plan.Scalar, error) {
 	c := b.tableColumnOf(x)
-	if c == nil || c.Declared == nil || len(c.Declared.Type.Members) == 0 {
+	if c == nil || c.Dialect == nil || len(c.Dialect.Type.Members) == 0 {
 		return x, nil
 	}
 	arguments := []plan.Scalar{x}
-	for _, word := range append([]string{c.Declared.Type.Name}, c.Declared.Type.Members...) {
+	for _, word := range append([]string{c.Dialect.Type.Name}, c.Dialect.Type.Members...) {
 		arguments = append(arguments, &plan.Constant{Value: types.String(word), T: types.Text})
 	}
 	return b.callNamed(mysqltypes.Prefix+"member_number", arguments...)

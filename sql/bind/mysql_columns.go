@@ -89,11 +89,11 @@ func Stored(v plan.Scalar, c *catalog.Column) plan.Scalar { return storeCall(v, 
 // stores them.
 func (b *binder) declaredTypeChecks(t *catalog.Table, row []plan.TableColumn) (checks []plan.Check) {
 	for _, r := range row {
-		if c := t.Column(r.Column); c != nil && c.Declared != nil && c.Declared.Type.IsNarrower() {
+		if c := t.Column(r.Column); c != nil && c.Dialect != nil && c.Dialect.Type.IsNarrower() {
 			checks = append(checks, plan.Check{
 				Name: c.Name,
 				Expr: plan.InternalCall("fits", 's', types.Boolean, []plan.Scalar{b.Variable(r.ID)},
-					c.Declared.Type.Check(c.Name, c.Type)),
+					c.Dialect.Type.Check(c.Name, c.Type)),
 			})
 		}
 	}
@@ -124,11 +124,11 @@ func (b *binder) addOnUpdateColumns(
 ) ([]plan.ColumnValue, error) {
 	assigned := set
 	for _, c := range t.VisibleColumns() {
-		if c.Declared == nil || !c.Declared.OnUpdate ||
+		if c.Dialect == nil || !c.Dialect.OnUpdate ||
 			slices.ContainsFunc(assigned, func(v plan.ColumnValue) bool { return v.Column == c.ID }) {
 			continue
 		}
-		now, err := b.callNamed(mysqltypes.Prefix+"now", integer(int64(c.Declared.Type.Scale)))
+		now, err := b.callNamed(mysqltypes.Prefix+"now", integer(int64(c.Dialect.Type.Scale)))
 		if err != nil {
 			return nil, err
 		}

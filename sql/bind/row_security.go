@@ -54,7 +54,7 @@ func (b *binder) secure(u *relationUse) error {
 		// In a historical read, the policy's subquery would also see old data, and so honor permissions that have since
 		// been deleted.
 		forReads := p.Command == catalog.SelectCommand || p.Command == catalog.AllCommands
-		if rights.ReadsPast() && forReads && len(p.DependsOn) > 0 {
+		if rights.IsHistorical() && forReads && len(p.DependsOn) > 0 {
 			return pgerror.Newf(pgerror.InsufficientPrivilege,
 				"permission denied for a historical read of table %q", t.Name).
 				WithDetail("Policy %q reads other rows, which may have changed since.", p.Name)

@@ -5,27 +5,28 @@ import (
 	"slices"
 )
 
-// amendment is a change of a table that is still to be stored.
+// amendment is a change to a table's descriptor that has not been stored yet.
 type amendment struct {
 	table  ID
 	change func(*Table) error
 }
 
-// Amend changes of a table what its running users can bear, and what several may
-// change at once: comments, privileges, who depends on it. x sees the change at once.
-// It is stored at x's commit, or when x locks the table after all: until then the
-// stored descriptor is free, so that Lock, which writes it in a transaction of its own,
-// doesn't wait for x itself. So change is called more than once, with what is stored by
-// then; it must not rely on what it did before. 42P01 if the table is gone.
+// Amend makes a change to a table that is compatible with the statements running on it and with concurrent changes of
+// the same kind, such as a change of its comments, privileges or dependents. x sees the change at once.
+//
+// The change is stored only when x commits or locks the table. Until then x holds no lock on the stored descriptor, so
+// Lock, which writes the descriptor in a separate transaction, does not wait for x itself. As a result, change is
+// called several times, each time on the version that is stored by then, and must not rely on its earlier calls. The
+// error is 42P01 if the table has been dropped.
 func (x *Transaction) Amend(ctx context.Context, id ID, change func(*Table) error) error {
 	if own, ok := x.changes.descriptors[id].(*Table); ok && !x.amends(id) {
 		n := Clone(own)
 		if err := change(n); err != nil {
 			return err
 		}
-		return x.WriteBeside(ctx, n)
+		return x.WriteKeepingFence(ctx, n)
 	}
-	stored, err := x.newest(ctx, id)
+	stored, err := x.readCommittedTable(ctx, id)
 	if err != nil {
 		return err
 	}
@@ -43,7 +44,7 @@ func (x *Transaction) Amend(ctx context.Context, id ID, change func(*Table) erro
 	return nil
 }
 
-// amended is a table after those of the changes that are its own.
+// amended returns a clone of a table with those amendments applied that belong to it.
 func amended(stored *Table, all []amendment) (*Table, error) {
 	n := Clone(stored)
 	for _, a := range all {
@@ -57,14 +58,14 @@ func amended(stored *Table, all []amendment) (*Table, error) {
 	return n, nil
 }
 
-// amends reports whether changes of the table are still to be stored.
+// amends reports whether the table has amendments that have not been stored yet.
 func (x *Transaction) amends(id ID) bool {
 	return slices.ContainsFunc(x.changes.amendments, func(a amendment) bool { return a.table == id })
 }
 
-// newest reads a table as it is committed. It does so beside x, whose own reads must not
-// be in the way of a fence.
-func (x *Transaction) newest(ctx context.Context, id ID) (t *Table, err error) {
+// readCommittedTable reads the newest committed version of a table. It uses a separate transaction, because a read by x
+// itself would conflict with the later write of a fence.
+func (x *Transaction) readCommittedTable(ctx context.Context, id ID) (t *Table, err error) {
 	if x.txn.Options().ReadOnly {
 		return nil, errReadOnly
 	}
@@ -73,12 +74,12 @@ func (x *Transaction) newest(ctx context.Context, id ID) (t *Table, err error) {
 		return err
 	})
 	if err == nil && t == nil {
-		err = x.gone(id)
+		err = x.droppedTableError(id)
 	}
 	return t, err
 }
 
-func (x *Transaction) gone(id ID) error {
+func (x *Transaction) droppedTableError(id ID) error {
 	name := Name{}
 	if d := x.base().byID[id]; d != nil {
 		name.Object = d.Head().Name
@@ -86,7 +87,7 @@ func (x *Transaction) gone(id ID) error {
 	return UndefinedTable(name)
 }
 
-// storeAmendments stores what Amend has changed of a table.
+// storeAmendments stores the pending amendments of a table.
 func (x *Transaction) storeAmendments(ctx context.Context, id ID) error {
 	if !x.amends(id) {
 		return nil
@@ -97,7 +98,7 @@ func (x *Transaction) storeAmendments(ctx context.Context, id ID) error {
 	}
 	old, ok := d.(*Table)
 	if !ok {
-		return x.gone(id)
+		return x.droppedTableError(id)
 	}
 	if err := x.touch(id, old.Version); err != nil {
 		return err

@@ -8,9 +8,9 @@ import (
 	"github.com/cairndb/cairn/txn"
 )
 
-// Bootstrap writes what every cluster is born with: the database and the role
-// postgres, the schema public and the role that owns it, whose only member is
-// the owner of the database. It does nothing where that is there.
+// Bootstrap writes the initial catalog of a new cluster: the database postgres, the role postgres, the schema public,
+// and its owner pg_database_owner, whose only member is the owner of the current database. It does nothing if the
+// catalog already exists.
 func Bootstrap(ctx context.Context, t *txn.Txn) error {
 	responses, err := t.Send(ctx, &txn.Batch{
 		Requests: []kvpb.Request{{Kind: kvpb.Get, Key: epochKey, Lock: kvpb.LockUpdate}},
@@ -21,7 +21,7 @@ func Bootstrap(ctx context.Context, t *txn.Txn) error {
 	if responses[0].Value != nil {
 		return nil
 	}
-	born := []Descriptor{
+	initial := []Descriptor{
 		&Role{Header: Header{ID: BootstrapSuperuserID, Name: DefaultSuperuserName, Version: 1},
 			Superuser: true, CreateDB: true, CreateRole: true, Login: true, Inherit: true, Replication: true,
 			BypassRLS: true, ConnLimit: -1},
@@ -39,7 +39,7 @@ func Bootstrap(ctx context.Context, t *txn.Txn) error {
 			Comment: "standard public schema"}, Database: PostgresDatabaseID},
 	}
 	batch := &txn.Batch{Requests: []kvpb.Request{{Kind: kvpb.Put, Key: epochKey, Value: encodeEpoch(1)}}}
-	for _, d := range born {
+	for _, d := range initial {
 		value, err := encode(d)
 		if err != nil {
 			return err
@@ -85,9 +85,9 @@ var (
 
 func isVirtualSchema(id ID) bool { return id == PgCatalogSchemaID || id == InformationSchemaID }
 
-// RegisterVirtual adds a virtual table to pg_catalog or information_schema of
-// every database. t needs Name, ID, Columns (names and types) and Virtual; the
-// rest is filled in. It is called in init functions only.
+// RegisterVirtual adds a virtual table to pg_catalog or information_schema in every database. The caller sets Name, ID,
+// Columns (names and types) and Virtual, and RegisterVirtual fills in the rest. It may be called only during package
+// initialization.
 func RegisterVirtual(schema string, t *Table) {
 	s := virtualSchemas[schema]
 	if s == nil || t.ID == 0 || t.ID >= FirstUserID || virtualByID[t.ID] != nil {
@@ -103,8 +103,7 @@ func RegisterVirtual(schema string, t *Table) {
 	virtualTables = append(virtualTables, t)
 }
 
-// RegisterVirtualView is RegisterVirtual for a view: Name, ID, Query and
-// Columns are needed.
+// RegisterVirtualView is like RegisterVirtual for a view. The caller sets Name, ID, Query and Columns.
 func RegisterVirtualView(schema string, v *View) {
 	s := virtualSchemas[schema]
 	if s == nil || v.ID == 0 || v.ID >= FirstUserID || virtualByID[v.ID] != nil {

@@ -6,8 +6,7 @@ import (
 	"slices"
 )
 
-// Clone returns a copy of a descriptor that shares nothing that can be
-// changed.
+// Clone returns a copy of a descriptor that can be modified without affecting the original.
 func Clone[D Descriptor](d D) D {
 	var c Descriptor
 	switch d := Descriptor(d).(type) {
@@ -69,7 +68,7 @@ func cloneTable(t *Table) *Table {
 	for i := range n.Checks {
 		n.Checks[i].Columns = slices.Clone(n.Checks[i].Columns)
 	}
-	n.Awaited, n.Order = slices.Clone(t.Awaited), slices.Clone(t.Order)
+	n.UnresolvedKeys, n.Order = slices.Clone(t.UnresolvedKeys), slices.Clone(t.Order)
 	n.Statistics = slices.Clone(t.Statistics)
 	n.Policies = slices.Clone(t.Policies)
 	for i := range n.Policies {

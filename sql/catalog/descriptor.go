@@ -10,21 +10,20 @@ import (
 	"github.com/cairndb/cairn/txn/hlc"
 )
 
-// ID names a descriptor; it is also the object's OID.
+// ID identifies a descriptor. It is also the object's OID.
 type ID uint32
 
 // ColumnID numbers the columns of a table from 1, including the hidden ones, and is never reused. Clients see
 // Table.AttributeNumber instead.
 type ColumnID uint32
 
-// IndexID numbers the indexes of a table from 1; it is part of their keys and
-// is never reused.
+// IndexID numbers the indexes of a table from 1. It is part of the key of every index entry, and is never reused.
 type IndexID uint32
 
-// Version counts the changes of a descriptor from 1.
+// Version is the version of a descriptor. It starts at 1 and increases with each committed change.
 type Version uint64
 
-// Ids of what every cluster is born with, as in PostgreSQL 15.
+// The IDs and names of the objects that every cluster starts with. They are those of PostgreSQL 15.
 const (
 	PostgresDatabaseID    ID = 5
 	PgCatalogSchemaID     ID = 11
@@ -51,18 +50,18 @@ type Descriptor interface {
 	Kind() Kind
 }
 
-// Relation is a Descriptor that lives in a schema: *Table, *View, *Sequence, or *Type and
-// *Function, which have names of their own: Resolver.Relation doesn't find them.
+// Relation is a Descriptor that belongs to a schema: a *Table, *View, *Sequence, *Type or *Function. Types and
+// functions have separate namespaces, so Resolver.Relation does not find them.
 type Relation interface {
 	Descriptor
-	// SchemaOf returns the id of the relation's schema.
+	// SchemaOf returns the ID of the relation's schema.
 	SchemaOf() ID
 }
 
-// Kind tells descriptors apart, also where they are stored: never renumber.
+// Kind is the kind of a descriptor. The values are stored and must not be renumbered.
 type Kind uint8
 
-// The kinds.
+// The kinds of descriptors.
 const (
 	DatabaseKind Kind = iota + 1
 	SchemaKind
@@ -74,45 +73,43 @@ const (
 	FunctionKind
 )
 
-// Header is what all descriptors have.
+// Header holds the fields that all descriptors have.
 type Header struct {
 	ID      ID      `json:"id"`
 	Name    string  `json:"name"`
 	Version Version `json:"version"`
 	Owner   string  `json:"owner,omitempty"`
 	Comment string  `json:"comment,omitempty"`
-	// ModificationTime is when this version was committed; it is the version's
-	// MVCC timestamp and not stored.
+	// ModificationTime is the commit timestamp of this version. It comes from MVCC and is not part of the stored value.
 	ModificationTime hlc.Timestamp `json:"-"`
-	// Uncommitted says that the transaction that read it also wrote it; a plan
-	// made with it must not be cached.
+	// Uncommitted is set if this version is private to the transaction that resolved it, usually because that
+	// transaction wrote it. A plan that uses such a version must not be cached.
 	Uncommitted bool `json:"-"`
-	// Dependents are the views (and other relations) whose definitions use
-	// this one.
+	// Dependents are the views and other relations whose definitions refer to this object.
 	Dependents []ID `json:"dependents,omitempty"`
-	// Grants are who may do what with it, where Granted; else the defaults hold (GrantsOf).
+	// Grants is the object's ACL if Granted is set. Otherwise the default privileges apply; see GrantsOf.
 	Grants  ACL  `json:"grants,omitempty"`
 	Granted bool `json:"granted,omitempty"`
-	// Fence is the schema change that has the relation for itself, see
-	// Transaction.Lock; nil for none.
+	// Fence identifies the schema change that has locked the relation, and is nil if there is none. See
+	// Transaction.LockIn.
 	Fence *Fence `json:"fence,omitempty"`
-	// Guarded tables are locked by LOCK TABLE now and then: whoever uses them takes a
-	// lock on their names, see TableMode.
+	// Guarded marks a table that LOCK TABLE has recently locked in a strong mode. Every statement that uses a guarded
+	// table takes its lock in the KV lock table, not only in memory. See table_lock.go.
 	Guarded bool `json:"guarded,omitempty"`
 
 	// types is the set that the descriptor's user-defined types were resolved in, or nil if it has none.
 	types *TypeSet
 }
 
-// Fence keeps transactions away from a relation that a schema change has for
-// itself. It holds as long as the lease of the node that runs the change.
+// Fence is stored in the descriptor of a relation that a schema change has locked, and makes other transactions wait
+// before they use the relation. It remains valid as long as the catalog lease of the node that runs the change.
 type Fence struct {
 	Node        int32  `json:"node"`
-	Incarnation string `json:"incarnation"` // of the node's process
-	Transaction uint64 `json:"transaction"` // numbers those of the process
-	// Shared says that the fence excludes only writers. Readers lock the table's names, as for a Guarded table, so
-	// that the owner can exclude them later without storing another fence. A node that does not know the field
-	// excludes readers as well.
+	Incarnation string `json:"incarnation"` // identifies the node's process
+	Transaction uint64 `json:"transaction"` // unique within the process
+	// Shared is set if the fence excludes only writers. Readers then take their locks in the KV lock table, as for a
+	// Guarded table, so that the owner can exclude them later without storing another fence. An older node that does
+	// not know this field excludes readers as well.
 	Shared bool `json:"shared,omitempty"`
 }
 
@@ -122,23 +119,22 @@ func (f *Fence) sameOwner(other *Fence) bool {
 		f.Node == other.Node && f.Incarnation == other.Incarnation && f.Transaction == other.Transaction
 }
 
-// excludes reports whether the fence, which may be nil, keeps out a statement with a weak lock mode.
+// excludes reports whether the fence, which may be nil, blocks a statement that needs the given weak lock mode.
 func (f *Fence) excludes(mode TableMode) bool { return f != nil && (!f.Shared || mode == RowExclusive) }
 
-// Head returns h itself: it makes every type that embeds Header a Descriptor.
+// Head returns h. It lets every type that embeds Header implement Descriptor.
 func (h *Header) Head() *Header { return h }
 
-// Database is a database.
+// Database is the descriptor of a database.
 type Database struct {
 	Header
-	// GCTTL is for how many seconds overwritten versions of rows are kept; 0: the
-	// cluster's default.
+	// GCTTL is the number of seconds for which old row versions are kept, or 0 for the cluster's default.
 	GCTTL int64 `json:"gcTTL,omitempty"`
-	// Extensions are the names of those that were created in the database.
+	// Extensions are the names of the extensions that have been created in the database.
 	Extensions []string `json:"extensions,omitempty"`
-	// ExtensionComments replace the comments that extensions come with, by the name of the extension.
+	// ExtensionComments maps the name of an extension to a comment that replaces its built-in one.
 	ExtensionComments map[string]string `json:"extensionComments,omitempty"`
-	// Settings are the defaults of the database's sessions.
+	// Settings are the defaults for sessions in the database (ALTER DATABASE SET).
 	Settings Settings `json:"settings,omitempty"`
 	// ConnLimit is how many sessions the database may have in the whole cluster, or nil for any number.
 	ConnLimit         *int32              `json:"connLimit,omitempty"`
@@ -149,49 +145,46 @@ type Database struct {
 type Schema struct {
 	Header
 	Database ID `json:"database"`
-	// Virtual schemas hold only virtual tables and are in every database.
+	// Virtual is set for pg_catalog and information_schema, which exist in every database and store no data.
 	Virtual bool `json:"-"`
 }
 
-// TemporarySchemaPrefix begins the names of schemas that hold sessions' temporary
-// relations; each session knows its own as TemporarySchemaAlias.
+// TemporarySchemaPrefix starts the name of every schema that holds a session's temporary relations. A session refers to
+// its own temporary schema as TemporarySchemaAlias.
 const (
 	TemporarySchemaPrefix = "pg_temp_"
 	TemporarySchemaAlias  = "pg_temp"
 )
 
-// IsTemporary reports whether the schema is one session's own.
+// IsTemporary reports whether the schema holds the temporary relations of a session.
 func (s *Schema) IsTemporary() bool { return strings.HasPrefix(s.Name, TemporarySchemaPrefix) }
 
-// OnCommit is what happens to a temporary table when a transaction commits. Persisted:
-// never renumber.
+// OnCommit is the ON COMMIT action of a temporary table. The values are stored and must not be renumbered.
 type OnCommit uint8
 
-// What may happen to it.
+// The ON COMMIT actions: PRESERVE ROWS, DELETE ROWS and DROP.
 const (
 	PreserveOnCommit OnCommit = iota
 	DeleteOnCommit
 	DropOnCommit
 )
 
-// State is where an element of a table stands in its online life. Writers look
-// at it; readers use Public elements only.
+// State is the stage that an index, column or constraint has reached in an online schema change, as in F1. Writers act
+// according to the state. Readers use only Public elements.
 type State uint8
 
-// The states, in the order an element passes them on its way in; on its way
-// out it passes them backwards.
+// An element that is being added passes through DeleteOnly, WriteOnly and Public. One that is being dropped passes
+// through them in reverse.
 const (
-	// Public: in full use.
+	// Public elements are in full use.
 	Public State = iota
-	// DeleteOnly: deletions (and the deletion half of updates) remove its
-	// entries; nothing adds any.
+	// DeleteOnly means that DELETE and UPDATE remove the element's entries, but no statement adds any.
 	DeleteOnly
-	// WriteOnly: writers keep it up to date, readers don't use it: existing
-	// rows may still lack their entries. An index is backfilled in this state;
-	// a constraint in this state is enforced for new rows and not yet proven
-	// for old ones.
+	// WriteOnly means that writers maintain the element but readers do not use it, because existing rows may still lack
+	// their entries. An index is backfilled in this state. A constraint in this state is enforced for new rows but has
+	// not been validated for existing ones.
 	WriteOnly
-	// Absent: dropped and being cleaned up.
+	// Absent means that the element has been dropped and its data is being removed.
 	Absent
 )
 
@@ -210,11 +203,11 @@ type Column struct {
 	ID   ColumnID `json:"id"`
 	Name string   `json:"name"`
 	Type *types.T `json:"-"`
-	// StoredType is Type as it is persisted.
+	// StoredType is the stored form of Type.
 	StoredType StoredType `json:"type"`
 	NotNull    bool       `json:"notNull,omitempty"`
-	// NotNullState is not Public while SET NOT NULL is being proven: WriteOnly
-	// columns refuse new NULLs but readers must not rely on it.
+	// NotNullState is WriteOnly while SET NOT NULL is being validated. Writers then reject new NULLs, but readers must
+	// not assume that the column has none.
 	NotNullState State `json:"notNullState,omitempty"`
 	// Default is the SQL text of the default expression, "" for none. For
 	// serial and identity columns it is nextval('schema.sequence'::regclass).
@@ -224,43 +217,42 @@ type Column struct {
 	Identity  Identity `json:"identity,omitempty"`
 	// OwnedSequence is the sequence behind a serial or identity column.
 	OwnedSequence ID `json:"ownedSequence,omitempty"`
-	// Missing is the value that rows written before ADD COLUMN … DEFAULT have
-	// for it, as rowenc.AppendValue writes it; nil for NULL.
+	// Missing is the column's value in rows that were written before ADD COLUMN ... DEFAULT, like
+	// pg_attribute.attmissingval. It is encoded by rowenc.AppendValue, and nil means NULL.
 	Missing []byte `json:"missing,omitzero"`
-	// Hidden columns (the row id of a table without a primary key) are not in
-	// SELECT * nor in pg_attribute.
+	// Hidden columns, such as the row ID of a table without a primary key, appear neither in SELECT * nor in
+	// pg_attribute.
 	Hidden  bool `json:"hidden,omitempty"`
 	Dropped bool `json:"dropped,omitempty"`
-	// Computed is, for a column that only indexes have, the SQL text of the expression
-	// that writers compute it by: a key of an index, or the condition of a partial one.
-	// Such columns are hidden and no names lead to them; their Name is the expression as
-	// people read it. Uses are the columns that it refers to.
+	// Computed is set for a column that exists only in indexes. It is the SQL text of an index expression or of a
+	// partial index's predicate, which writers evaluate. Such a column is hidden and cannot be referenced by name; its
+	// Name is the expression in readable form. Uses lists the columns that the expression refers to.
 	Computed string     `json:"computed,omitempty"`
 	Uses     []ColumnID `json:"uses,omitempty"`
-	// Bare: Computed is a function call, which CREATE INDEX takes without parentheses.
+	// Bare is set if Computed is a function call, which CREATE INDEX accepts without parentheses.
 	Bare bool `json:"bare,omitempty"`
-	// State is not Public while the column is being added or dropped: WriteOnly
-	// columns are invisible, but an UPDATE must keep what the row has there
-	// (Table.StoredColumns), because a transaction that uses the next or the
-	// last version of the table sees it.
+	// State is not Public while the column is being added or dropped. A WriteOnly column is invisible, but UPDATE must
+	// preserve its value (see Table.StoredColumns), because transactions that use the next or the previous version of
+	// the table can see it.
 	State   State  `json:"state,omitempty"`
 	Comment string `json:"comment,omitempty"`
 	// Grants are the privileges on this column alone, which add to those on the relation.
 	Grants ACL `json:"grants,omitempty"`
-	// StatisticsTarget is that of SET STATISTICS, nil for the default.
+	// StatisticsTarget is the value of ALTER COLUMN SET STATISTICS, or nil for the default.
 	StatisticsTarget *int32 `json:"statisticsTarget,omitempty"`
-	// Declared is set for a column that was made in MySQL's dialect; it holds for all sessions.
-	Declared *mysqltypes.Declaration `json:"declared,omitempty"`
+	// Dialect holds the attributes of a column that was defined in MySQL's dialect. They apply to sessions of either
+	// dialect. See mysql.go.
+	Dialect *mysqltypes.Declaration `json:"declared,omitempty"`
 }
 
 // IndexColumn is a key column of an index.
 type IndexColumn struct {
 	Column ColumnID `json:"column"`
-	// Name is that of a computed column in the index, as pg_attribute has it.
+	// Name is the name that pg_attribute shows for an index expression.
 	Name       string `json:"name,omitempty"`
 	Descending bool   `json:"desc,omitempty"`
-	// NullsFirst is as written or, by default, true for descending ones: the
-	// order that the encoding has. Other combinations are refused.
+	// NullsFirst is true by default for a descending column, which is the order that the key encoding produces. Other
+	// combinations of Descending and NullsFirst are rejected.
 	NullsFirst bool `json:"nullsFirst,omitempty"`
 	// Class is an operator class other than the default, and Collation a collation that sorts as the column's own does.
 	// They are only recorded, so that the index reads back as it was written.
@@ -288,13 +280,12 @@ func (c IndexColumn) Options() string {
 	return text
 }
 
-// IndexEncoding says what an index entry's value holds. Persisted: never
-// renumber.
+// IndexEncoding says what the value of an index entry holds. The constants are stored and must not be renumbered.
 type IndexEncoding uint8
 
-// SecondaryEncoding: key columns → primary key suffix and stored columns.
-// PrimaryEncoding: key columns → all other columns of the row; the table's
-// primary index has it, and an index that is about to become it.
+// With SecondaryEncoding, an entry maps the key columns to the rest of the primary key and the INCLUDE columns. With
+// PrimaryEncoding, it maps them to all other columns of the row. PrimaryEncoding is used by the primary index and by an
+// index that is about to replace it.
 const (
 	SecondaryEncoding IndexEncoding = iota
 	PrimaryEncoding
@@ -306,33 +297,33 @@ type Index struct {
 	OID     ID      `json:"oid"`
 	Name    string  `json:"name"`
 	Unique  bool    `json:"unique,omitempty"`
-	Primary bool    `json:"primary,omitempty"` // it is the PRIMARY KEY constraint, too
+	Primary bool    `json:"primary,omitempty"` // the index is also the PRIMARY KEY constraint
 	// Constraint says that the index is a UNIQUE (or PRIMARY KEY) constraint of
 	// the same name, whose OID is ConstraintOID.
 	Constraint    bool          `json:"constraint,omitempty"`
 	ConstraintOID ID            `json:"constraintOID,omitempty"`
 	Columns       []IndexColumn `json:"columns"`
-	// Stored are the columns of INCLUDE.
+	// Stored lists the INCLUDE columns.
 	Stored           []ColumnID    `json:"stored,omitempty"`
 	NullsNotDistinct bool          `json:"nullsNotDistinct,omitempty"`
 	Encoding         IndexEncoding `json:"encoding,omitempty"`
 	State            State         `json:"state,omitempty"`
-	// Deferrable says that the index is a unique constraint all the same, though not Unique:
-	// it takes several entries of a key, which statements or commits look for.
+	// Deferrable marks the index of a deferrable unique constraint. Unique is false for such an index, because it can
+	// hold duplicate keys until they are checked at the end of the statement or at commit.
 	Deferrable        bool `json:"deferrable,omitempty"`
 	InitiallyDeferred bool `json:"initiallyDeferred,omitempty"`
-	// Predicate is, for a partial index, the computed column that is true for the rows
-	// that the index has; 0: it has all.
+	// Predicate is the computed column that holds the predicate of a partial index, or 0 if the index has all rows.
 	Predicate ColumnID `json:"predicate,omitempty"`
 	// AfterSnapshot says that the index was built after the snapshot of the transaction that got this descriptor. The
 	// transaction maintains the index and checks constraints with it, but its queries must not read it.
 	AfterSnapshot bool `json:"-"`
-	// Job is the job that carries the index to Public or out, 0 if there is none.
+	// Job is the ID of the job that is building or dropping the index online, or 0.
 	Job int64 `json:"job,omitempty"`
-	// Comment is the index's, ConstraintComment that of its constraint.
+	// Comment is the comment on the index, and ConstraintComment the comment on its constraint.
 	Comment           string `json:"comment,omitempty"`
 	ConstraintComment string `json:"constraintComment,omitempty"`
-	// Label is the name that it has within its table, where that is not Name: see KeyNamed.
+	// Label is the index's name within its table if that differs from Name, which is unique in the schema. See
+	// KeyNamed.
 	Label string `json:"label,omitempty"`
 	// Parameters are the storage parameters, as in Table. Clustered marks the index that CLUSTER uses by default.
 	Parameters []string `json:"parameters,omitempty"`
@@ -345,15 +336,15 @@ type Check struct {
 	Name string `json:"name"`
 	// Expr is the SQL text of the condition over the table's column names.
 	Expr     string     `json:"expr"`
-	Columns  []ColumnID `json:"columns"` // that Expr refers to
+	Columns  []ColumnID `json:"columns"` // the columns that Expr refers to
 	State    State      `json:"state,omitempty"`
-	NotValid bool       `json:"notValid,omitempty"` // NOT VALID: enforced, not proven
+	NotValid bool       `json:"notValid,omitempty"` // enforced for new rows, but not validated
 	Comment  string     `json:"comment,omitempty"`
-	// Written is Expr in MySQL's dialect, if it was declared so.
-	Written string `json:"written,omitempty"`
+	// SourceExpr is the condition as the user wrote it, if that was in another dialect than Expr.
+	SourceExpr string `json:"written,omitempty"`
 }
 
-// Action is what happens to referencing rows when a referenced one changes.
+// Action is the referential action of a foreign key, which runs when a referenced row is deleted or updated.
 type Action uint8
 
 // The referential actions; NO ACTION is the default.
@@ -365,15 +356,13 @@ const (
 	SetDefault
 )
 
-// ForeignKey is a referential constraint. The same value stands in
-// Table.ForeignKeys of the referencing and in Table.ReferencedBy of the
-// referenced table.
+// ForeignKey is a foreign key constraint. It is stored twice: in Table.ForeignKeys of the referencing table and in
+// Table.ReferencedBy of the referenced table.
 type ForeignKey struct {
 	OID  ID     `json:"oid"`
 	Name string `json:"name"`
-	// Table.Columns reference ReferencedTable.ReferencedColumns, pairwise and as
-	// written; the latter are the key columns of the index ReferencedIndex, which
-	// may have them in another order.
+	// Columns of Table reference ReferencedColumns of ReferencedTable, pairwise and in the order written.
+	// ReferencedIndex is the unique index on the referenced columns, which may have them in another order.
 	Table             ID         `json:"table"`
 	Columns           []ColumnID `json:"columns"`
 	ReferencedTable   ID         `json:"referencedTable"`
@@ -387,13 +376,14 @@ type ForeignKey struct {
 	State             State      `json:"state,omitempty"`
 	NotValid          bool       `json:"notValid,omitempty"`
 	Comment           string     `json:"comment,omitempty"`
-	// Waivable: a session may write without it being checked (foreign_key_checks), so that it
-	// is nothing to rely on.
-	Waivable bool `json:"waivable,omitempty"`
+	// ChecksOptional is set if a session can turn off the checks of this key with foreign_key_checks = 0. The planner
+	// must not assume that such a key holds.
+	ChecksOptional bool `json:"waivable,omitempty"`
 }
 
-// AwaitedKey is a waivable foreign key to a table that is not there. It becomes one when that is made.
-type AwaitedKey struct {
+// UnresolvedForeignKey is a foreign key whose referenced table does not exist, which MySQL allows while
+// foreign_key_checks is 0. It becomes a ForeignKey when that table is created.
+type UnresolvedForeignKey struct {
 	Name              string   `json:"name,omitempty"`
 	Columns           []string `json:"columns"`
 	Schema            string   `json:"schema"`
@@ -403,52 +393,51 @@ type AwaitedKey struct {
 	OnUpdate          Action   `json:"onUpdate,omitempty"`
 }
 
-// StatisticsKind is a kind of a statistics object, as in pg_statistic_ext.stxkind.
+// StatisticsKind is a kind of extended statistics, as in pg_statistic_ext.stxkind.
 type StatisticsKind string
 
-// The kinds: how many combinations of values there are, how columns depend on each other,
-// and which combinations are frequent.
+// The kinds of extended statistics: distinct counts (ndistinct), functional dependencies and most common values (mcv).
 const (
 	DistinctStatistics   StatisticsKind = "d"
 	DependencyStatistics StatisticsKind = "f"
 	CommonStatistics     StatisticsKind = "m"
 )
 
-// StatisticsObject asks to know of columns together: CREATE STATISTICS. It is in the
-// schema of its table.
+// StatisticsObject is an extended statistics object (CREATE STATISTICS), which requests statistics on a group of
+// columns. It belongs to the schema of its table.
 type StatisticsObject struct {
 	OID     ID               `json:"oid"`
 	Name    string           `json:"name"`
-	Columns []ColumnID       `json:"columns"` // in rising order
+	Columns []ColumnID       `json:"columns"` // in ascending order
 	Kinds   []StatisticsKind `json:"kinds"`
 	// Owner is empty in objects from earlier releases, which belong to the owner of their table.
 	Owner   string `json:"owner,omitempty"`
 	Comment string `json:"comment,omitempty"`
 }
 
-// Table is a table: a base table, or a virtual one of pg_catalog or
-// information_schema.
+// Table is the descriptor of a base table, a materialized view, or a virtual table of pg_catalog or information_schema.
 type Table struct {
 	Header
 	Schema   ID       `json:"schema"`
 	Database ID       `json:"database"`
-	Columns  []Column `json:"columns"` // in order of their ids; dropped ones stay
+	Columns  []Column `json:"columns"` // ordered by ID, including dropped columns
 	// Primary is the index that holds the rows. If the table has no PRIMARY KEY
 	// its key is the hidden column rowid and Primary.Primary is false.
-	Primary      Index              `json:"primary"`
-	Indexes      []Index            `json:"indexes,omitempty"` // secondary, in every State
-	Checks       []Check            `json:"checks,omitempty"`
-	ForeignKeys  []ForeignKey       `json:"foreignKeys,omitempty"`
-	ReferencedBy []ForeignKey       `json:"referencedBy,omitempty"`
-	Statistics   []StatisticsObject `json:"statistics,omitempty"`
-	NextColumn   ColumnID           `json:"nextColumn"`
-	NextIndex    IndexID            `json:"nextIndex"`
-	OnCommit     OnCommit           `json:"onCommit,omitempty"`
-	Awaited      []AwaitedKey       `json:"awaited,omitempty"`
-	// Order has columns in the order of *, if that is not the one of their ids; others come after them.
+	Primary        Index                  `json:"primary"`
+	Indexes        []Index                `json:"indexes,omitempty"` // the secondary indexes, in any State
+	Checks         []Check                `json:"checks,omitempty"`
+	ForeignKeys    []ForeignKey           `json:"foreignKeys,omitempty"`
+	ReferencedBy   []ForeignKey           `json:"referencedBy,omitempty"`
+	Statistics     []StatisticsObject     `json:"statistics,omitempty"`
+	NextColumn     ColumnID               `json:"nextColumn"`
+	NextIndex      IndexID                `json:"nextIndex"`
+	OnCommit       OnCommit               `json:"onCommit,omitempty"`
+	UnresolvedKeys []UnresolvedForeignKey `json:"awaited,omitempty"`
+	// Order lists columns in the order of SELECT *, if that differs from the order of their IDs. Columns that it does
+	// not list come last.
 	Order []ColumnID `json:"order,omitempty"`
-	// Query is, for a materialized view, the SQL of the query that its rows are of, and
-	// DependsOn what it reads, as in View. Unpopulated: it has no rows to be read yet.
+	// Query and DependsOn are set for a materialized view, and have the same meaning as in View. Unpopulated is set if
+	// the view cannot be read until it is refreshed (WITH NO DATA).
 	Query       string `json:"query,omitempty"`
 	DependsOn   []ID   `json:"dependsOn,omitempty"`
 	Unpopulated bool   `json:"unpopulated,omitempty"`
@@ -463,19 +452,18 @@ type Table struct {
 	ForceRowSecurity bool     `json:"forceRowSecurity,omitempty"`
 	Policies         []Policy `json:"policies,omitempty"`
 
-	// Virtual makes the rows of a virtual table; nil for a base table.
+	// Virtual generates the rows of a virtual table. It is nil for a stored table.
 	Virtual *VirtualTable `json:"-"`
 }
 
-// View is a stored query.
+// View is the descriptor of a view.
 type View struct {
 	Header
 	Schema   ID `json:"schema"`
 	Database ID `json:"database"`
-	// Query is the deparsed SQL of the query, with all names qualified as they
-	// were resolved when the view was made.
+	// Query is the deparsed SQL of the query. All names are qualified as they were resolved when the view was created.
 	Query string `json:"query"`
-	// Columns are the view's output columns (ids, names and types only).
+	// Columns are the view's output columns. Only their IDs, names and types are set.
 	Columns []Column `json:"columns"`
 	// DependsOn are the relations that Query reads.
 	DependsOn []ID `json:"dependsOn,omitempty"`
@@ -483,11 +471,11 @@ type View struct {
 	Check string `json:"check,omitempty"`
 	// Parameters are the options of WITH other than check_option, as in Table.
 	Parameters []string `json:"parameters,omitempty"`
-	// Orphaned: something that Query reads was dropped, and is not in DependsOn.
+	// Orphaned is set if a relation that Query reads has been dropped. That relation is no longer in DependsOn.
 	Orphaned bool `json:"orphaned,omitempty"`
 }
 
-// Sequence is a sequence. Its state is the counter at Key.
+// Sequence is the descriptor of a sequence. The sequence's current value is stored separately, in the counter at Key.
 type Sequence struct {
 	Header
 	Schema     ID         `json:"schema"`
@@ -500,16 +488,15 @@ type Sequence struct {
 	Max        int64      `json:"max"`
 	Cache      int64      `json:"cache"`
 	Cycle      bool       `json:"cycle,omitempty"`
-	// The sequence's value is Base plus its counter, which is 0 (not stored)
-	// until the first nextval. A restart moves to a new counter with a new Base,
-	// so that it is undone when its transaction rolls back.
+	// The sequence's value is Base plus its counter. The counter is absent, which means 0, until the first nextval.
+	// RESTART switches to a new counter with a new Base, so that it is undone if its transaction rolls back.
 	Base    int64  `json:"base"`
 	Counter uint32 `json:"counter"`
-	// OwnerTable and OwnerColumn are of OWNED BY; the sequence is dropped with them.
+	// OwnerTable and OwnerColumn record OWNED BY. The sequence is dropped together with that column.
 	OwnerTable  ID       `json:"ownerTable,omitempty"`
 	OwnerColumn ColumnID `json:"ownerColumn,omitempty"`
-	// Identity says that it belongs to an identity column: pg_depend tells it
-	// apart from OWNED BY, and it can't be dropped by itself.
+	// Identity is set if the sequence belongs to an identity column. Unlike a sequence that is merely OWNED BY a
+	// column, it has an internal dependency in pg_depend and cannot be dropped by itself.
 	Identity bool `json:"identity,omitempty"`
 	// Unlogged is only recorded, as in Table.
 	Unlogged bool `json:"unlogged,omitempty"`
@@ -518,7 +505,7 @@ type Sequence struct {
 	draft *sequenceDraft
 }
 
-// StoredType is how a type is persisted.
+// StoredType is the form in which a descriptor stores a type.
 type StoredType struct {
 	OID    types.OID `json:"oid"`
 	Typmod int32     `json:"typmod"`
@@ -546,30 +533,28 @@ func (*View) Kind() Kind { return ViewKind }
 // Kind returns SequenceKind.
 func (*Sequence) Kind() Kind { return SequenceKind }
 
-// SchemaOf returns the id of the table's schema.
+// SchemaOf returns the ID of the table's schema.
 func (t *Table) SchemaOf() ID { return t.Schema }
 
-// SchemaOf returns the id of the view's schema.
+// SchemaOf returns the ID of the view's schema.
 func (v *View) SchemaOf() ID { return v.Schema }
 
-// SchemaOf returns the id of the sequence's schema.
+// SchemaOf returns the ID of the sequence's schema.
 func (s *Sequence) SchemaOf() ID { return s.Schema }
 
 // IsVirtual reports whether the table has no storage.
 func (t *Table) IsVirtual() bool { return t.Virtual != nil }
 
-// Column returns the column with an id, whatever its state, nil if there is
-// none or it is dropped.
+// Column returns the column with the given ID, in any state, or nil if it does not exist or has been dropped.
 func (t *Table) Column(id ColumnID) *Column {
-	// Ids are dense: the column is where its id says, unless damaged.
+	// Column IDs are dense, so the ID gives the position unless the descriptor is corrupt.
 	if i := int(id) - 1; i >= 0 && i < len(t.Columns) && t.Columns[i].ID == id && !t.Columns[i].Dropped {
 		return &t.Columns[i]
 	}
 	return nil
 }
 
-// ColumnNamed returns the column with a name, nil if there is none. Hidden
-// columns are found, too.
+// ColumnNamed returns the public column with the given name, or nil. It also finds hidden columns.
 func (t *Table) ColumnNamed(name string) *Column {
 	for i := range t.Columns {
 		if c := &t.Columns[i]; c.Name == name && !c.Dropped && c.State == Public && c.Computed == "" {
@@ -588,12 +573,12 @@ func (t *Table) VisibleColumns() []*Column {
 		}
 	}
 	if t.Order != nil {
-		slices.SortFunc(visible, func(a, b *Column) int { return t.Place(a.ID) - t.Place(b.ID) })
+		slices.SortFunc(visible, func(a, b *Column) int { return t.ColumnPosition(a.ID) - t.ColumnPosition(b.ID) })
 	}
 	return visible
 }
 
-// ColumnNames returns those of some columns.
+// ColumnNames returns the names of the given columns.
 func (t *Table) ColumnNames(ids []ColumnID) (names []string) {
 	for _, id := range ids {
 		names = append(names, t.Column(id).Name)
@@ -607,21 +592,21 @@ const DialectSetting = "dialect"
 // GCTTLSetting names the database setting for how long old row versions are kept before garbage collection.
 const GCTTLSetting = "gc_ttl"
 
-// Dialects are those that a session may have, the default first.
+// Dialects lists the SQL dialects that a session can use. The first is the default.
 var Dialects = []string{"postgres", "mysql"}
 
-// Place returns a number that tells where a column comes in *.
-func (t *Table) Place(id ColumnID) int {
+// ColumnPosition returns a sort key for the column's position in SELECT *.
+func (t *Table) ColumnPosition(id ColumnID) int {
 	if i := slices.Index(t.Order, id); i >= 0 {
 		return i
 	}
 	return len(t.Order) + int(id)
 }
 
-// PrimaryKeyName is what the primary key is called within its table.
+// PrimaryKeyName is MySQL's name for the primary key of every table.
 const PrimaryKeyName = "PRIMARY"
 
-// KeyName returns what an index is called within its table.
+// KeyName returns MySQL's name for the index, which is unique only within its table.
 func (ix *Index) KeyName() string {
 	if ix.Primary {
 		return PrimaryKeyName
@@ -637,7 +622,7 @@ func (t *Table) Keys() []*Index {
 	return t.PublicIndexes()
 }
 
-// KeyNamed finds one of Keys by its KeyName, in whatever case; nil: there is none.
+// KeyNamed returns the index among Keys with the given KeyName, ignoring case, or nil.
 func (t *Table) KeyNamed(name string) *Index {
 	for _, ix := range t.Keys() {
 		if strings.EqualFold(ix.KeyName(), name) {
@@ -647,25 +632,24 @@ func (t *Table) KeyNamed(name string) *Index {
 	return nil
 }
 
-// Spelling returns the column's name with the capitals that it was declared with.
+// Spelling returns the column's name in the letter case in which it was declared.
 func (c *Column) Spelling() string {
-	if c.Declared != nil && strings.EqualFold(c.Declared.Spelling, c.Name) {
-		return c.Declared.Spelling
+	if c.Dialect != nil && strings.EqualFold(c.Dialect.Spelling, c.Name) {
+		return c.Dialect.Spelling
 	}
 	return c.Name
 }
 
-// MySQLType returns the column's type in MySQL's dialect, nil if that has none like it.
+// MySQLType returns the column's type in MySQL's dialect, or nil if MySQL has no equivalent.
 func (c *Column) MySQLType() *mysqltypes.ColumnType {
-	if c.Declared != nil && c.Declared.Type.Name != "" {
-		return &c.Declared.Type
+	if c.Dialect != nil && c.Dialect.Type.Name != "" {
+		return &c.Dialect.Type
 	}
 	return mysqltypes.ColumnTypeOf(c.Type)
 }
 
-// StoredColumns returns the columns that rows have, in order: the hidden and
-// those in other states than Public as well. An UPDATE reads and rewrites them
-// all.
+// StoredColumns returns the columns that are stored in rows, in order, including hidden columns and those that are not
+// Public. UPDATE reads and rewrites all of them.
 func (t *Table) StoredColumns() []*Column {
 	stored := make([]*Column, 0, len(t.Columns))
 	for i := range t.Columns {
@@ -676,7 +660,7 @@ func (t *Table) StoredColumns() []*Column {
 	return stored
 }
 
-// ComputedColumns returns the columns that only indexes have.
+// ComputedColumns returns the columns that hold index expressions and partial index predicates.
 func (t *Table) ComputedColumns() []*Column {
 	var computed []*Column
 	for i := range t.Columns {
@@ -687,8 +671,8 @@ func (t *Table) ComputedColumns() []*Column {
 	return computed
 }
 
-// RemoveIndexes takes secondary indexes out of the table, with the computed columns that no other index has. An index
-// shares these columns with the copy that REINDEX CONCURRENTLY builds.
+// RemoveIndexes removes the secondary indexes for which remove returns true, and drops the computed columns that no
+// remaining index uses. An index shares its computed columns with the copy that REINDEX CONCURRENTLY builds.
 func (t *Table) RemoveIndexes(remove func(*Index) bool) {
 	t.Indexes = slices.DeleteFunc(t.Indexes, func(ix Index) bool { return remove(&ix) })
 	for _, c := range t.ComputedColumns() {
@@ -710,8 +694,7 @@ func (t *Table) UsesColumn(ix *Index, id ColumnID) bool {
 	})
 }
 
-// Index returns the index with an id, the primary one included, nil if there
-// is none.
+// Index returns the primary or secondary index with the given ID, or nil.
 func (t *Table) Index(id IndexID) *Index {
 	if t.Primary.ID == id {
 		return &t.Primary
@@ -746,8 +729,7 @@ func (ix *Index) IsKeyColumn(id ColumnID) bool {
 	return slices.ContainsFunc(ix.Columns, func(c IndexColumn) bool { return c.Column == id })
 }
 
-// NeverNull reports whether readers may rely on the column having no
-// NULLs.
+// NeverNull reports whether readers can assume that the column has no NULLs.
 func (c *Column) NeverNull() bool { return c.NotNull && c.NotNullState == Public }
 
 var (
@@ -784,7 +766,7 @@ func (v *View) SecurityBarrier() bool { return isOn(v.Parameters, "security_barr
 // SecurityInvoker reports whether the view has the option security_invoker.
 func (v *View) SecurityInvoker() bool { return isOn(v.Parameters, "security_invoker", false) }
 
-// isOn returns the value of a boolean storage parameter, or standard if it is not set.
+// isOn returns the value of a Boolean storage parameter, or standard if it is not set.
 func isOn(parameters []string, name string, standard bool) bool {
 	for _, setting := range parameters {
 		if value, found := strings.CutPrefix(setting, name+"="); found {

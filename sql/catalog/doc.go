@@ -1,52 +1,60 @@
-// Package catalog is what the SQL layer knows of databases, schemas, tables,
-// views, sequences and roles: their descriptors, how these are stored, cached
-// and leased, and how names are resolved to them.
+// Package catalog holds the descriptors of databases, schemas, tables, views, sequences, roles, types and functions. It
+// stores, caches and leases them, resolves names to them, and implements table locks and privilege checks.
 //
-//	binder, executor → Resolver ─┬→ cache of this node (Manager) ─→ KV, once per schema change
-//	                             └→ KV through the transaction, once it has changed the schema itself
+//	binder, executor → Resolver ─┬→ the node's cache (Manager) ─→ KV, once per schema change
+//	                             └→ the transaction's own uncommitted changes
+//
+// Descriptors are immutable once they have been read. To change one, modify a copy from Clone and store it with
+// Transaction.Write.
 //
 // # Storage
 //
-// A descriptor is one key-value pair under keys.DescriptorPrefix, a versioned
-// JSON document; a name is one pair under keys.NamespacePrefix, which makes it
-// unique within its parent. Both are ordinary transactional rows: DDL is as
-// atomic as any other statement. Each transaction that writes a descriptor
-// also increments the schema epoch as the last thing before it commits
-// (Transaction.BeforeCommit), so that nodes know by one read whether they are
-// up to date.
+// A descriptor is a versioned JSON document under keys.DescriptorPrefix. Each name is a key under keys.NamespacePrefix,
+// which makes it unique within its parent. Both are ordinary transactional keys, so DDL is as atomic as any other
+// statement. A transaction that writes a descriptor also increments the schema epoch just before it commits
+// (Transaction.BeforeCommit). A node can therefore tell with a single read whether its cache is current.
 //
 // # Leases
 //
-// As in F1 (Rae et al., VLDB 2013) at most two versions of a descriptor are in
-// use at a time. A node keeps one lease for the whole schema, a row under
-// keys.LeasePrefix with an expiration, the epoch up to which its cache is
-// refreshed and the older versions that its running transactions still use.
-// Transactions that used the cache must commit before the lease expires
-// (Txn deadline). Manager.WaitForVersion returns when no unexpired lease can
-// use an older version: a schema change takes its next step only then. A node
-// that nobody uses lets its lease run out and costs nothing.
+// As in F1 (Rae et al., VLDB 2013), at most two versions of a descriptor are in use at a time. Each node holds one
+// lease for the whole catalog. The lease is a key under keys.LeasePrefix that records an expiration, the epoch of the
+// node's cache, and the older versions that the node's running transactions still use. A transaction that has used the
+// cache must commit before the lease expires, which its commit deadline enforces. A schema change takes its next step
+// only when no unexpired lease can use an older version (Manager.WaitForVersion). An idle node lets its lease expire
+// and then sends no requests.
 //
 // # Locks
 //
-// Tables are locked as in PostgreSQL, without a call for those that nobody locks
-// strongly: see TableMode.
+// Tables have PostgreSQL's lock modes. A weak lock needs no KV request unless another transaction locks the table in a
+// strong mode; see table_lock.go.
 //
-// A change that running transactions can't bear locks the table (Transaction.LockIn): a transaction of its own stores
-// a Fence in the descriptor, all nodes are drained of the versions before, and a statement that the fence excludes
-// waits until it is gone. A shared fence excludes only writers. The changing transaction stores the new version
-// without the fence, so that commit and unlock are one. Any node removes the fence of a node whose lease has expired.
+// A change that is incompatible with running transactions locks the table (Transaction.LockIn). A separate transaction
+// stores a Fence in the descriptor, and the change waits until no node uses an earlier version. A statement that the
+// fence excludes waits until the fence is gone. A shared fence excludes only writers. The changing transaction stores
+// the new version without the fence, so it commits and unlocks atomically. Any node may remove the fence of a node
+// whose lease has expired.
 //
 // # Snapshots
 //
 // A statement uses the newest version of a table even if its snapshot is older, so that it cannot violate a newer
 // constraint. Transaction.atSnapshot adapts that version to the rows of the snapshot.
 //
-// # Ids
+// # IDs
 //
-// Descriptor ids are PostgreSQL's OIDs of the objects; those made by users
-// start at 16384. Indexes and constraints take their OIDs from the same
-// allocator. Ids are never reused.
+// The ID of a descriptor is the object's OID. IDs of user objects start at 16384 and are never reused. Indexes and
+// constraints take their OIDs from the same allocator.
 //
-// Descriptors are immutable once they are read: whoever changes one works on
-// a copy (Clone).
+// # Files
+//
+//	descriptor.go, table.go, type.go, function.go, role.go, policy.go   descriptor types
+//	storage.go, bootstrap.go                         stored form, initial catalog
+//	manager.go, snapshot.go, lease.go                the node's cache and its lease
+//	transaction*.go, amend.go                        a transaction's view, its changes and its commit
+//	resolver.go, resolve.go, list.go                 name resolution and listing
+//	table_lock.go, table_hold.go, fence.go           strong locks, weak locks and fences
+//	privilege.go, rights.go, password.go             ACLs, privilege checks and SCRAM verifiers
+//	statistics.go, row_counters.go                   planner statistics and the counters for auto-analyze
+//	sequence*.go, rowid.go                           sequences and hidden row IDs
+//	stored_sql*.go, type_set.go                      SQL text and user-defined types in descriptors
+//	virtual.go                                       the interface of pg_catalog and information_schema
 package catalog

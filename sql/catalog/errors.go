@@ -2,17 +2,17 @@ package catalog
 
 import "github.com/cairndb/cairn/sql/pgerror"
 
-// UndefinedTable is PostgreSQL's error for a relation that doesn't exist.
+// UndefinedTable returns error 42P01 for a relation that does not exist.
 func UndefinedTable(n Name) *pgerror.Error {
 	return pgerror.Newf(pgerror.UndefinedTable, "relation %q does not exist", n.String())
 }
 
-// UndefinedSchema is PostgreSQL's error for a schema that doesn't exist.
+// UndefinedSchema returns error 3F000 for a schema that does not exist.
 func UndefinedSchema(name string) *pgerror.Error {
 	return pgerror.Newf(pgerror.InvalidSchemaName, "schema %q does not exist", name)
 }
 
-// UndefinedColumn is the error of DDL on a column that the table lacks.
+// UndefinedColumn returns error 42703 for a DDL statement that names a column that the table does not have.
 func UndefinedColumn(t *Table, column string) *pgerror.Error {
 	return pgerror.Newf(pgerror.UndefinedColumn, "column %q of relation %q does not exist", column, t.Name)
 }

@@ -1,4 +1,4 @@
 package catalog
 
-// FindTable is the loop in which lookups are repeated, for tests that publish a schema in the middle of one.
+// FindTable exposes the retry loop of lookups, for tests that publish a new schema in the middle of a lookup.
 var FindTable = find[Table]

@@ -9,8 +9,7 @@ import (
 	"github.com/cairndb/cairn/sql/types"
 )
 
-// Function is a function that a user has made, written in SQL. Others may have its name
-// with other parameters.
+// Function is the descriptor of a user-defined SQL function. Functions with different parameters can share a name.
 type Function struct {
 	Header
 	Schema     ID          `json:"schema"`
@@ -19,13 +18,13 @@ type Function struct {
 	// Return is the type of the value or, with ReturnsSet, of each row.
 	Return     StoredType `json:"return"`
 	ReturnsSet bool       `json:"returnsSet,omitempty"`
-	// Body is one query, as written. Its names mean what they do for who calls it.
+	// Body is a single query, as written. Its names are resolved at each call, with the caller's search path.
 	Body string `json:"body"`
 	// Volatility is 'i'mmutable, 's'table or 'v'olatile.
 	Volatility byte `json:"volatility"`
-	// Strict: without a call NULL where an argument is NULL.
+	// Strict is set if the function returns NULL without being called when any argument is NULL.
 	Strict bool `json:"strict,omitempty"`
-	// MySQL: Body is in that dialect.
+	// MySQL is set if Body is written in MySQL's dialect.
 	MySQL bool `json:"mysql,omitempty"`
 	// Cost, Rows and Parallel are only recorded, for pg_proc. Their zero values stand for PostgreSQL's defaults.
 	Cost     float32 `json:"cost,omitempty"`
@@ -38,14 +37,14 @@ type Parameter struct {
 	Name string     `json:"name,omitempty"`
 	Mode Mode       `json:"mode"`
 	Type StoredType `json:"type"`
-	// Default is SQL text, "" for none.
+	// Default is the SQL text of the default value, or "".
 	Default string `json:"default,omitempty"`
 }
 
-// Mode says which way a parameter goes, by pg_proc's letters.
+// Mode is the mode of a parameter, as in pg_proc.proargmodes.
 type Mode byte
 
-// The modes.
+// The parameter modes: IN, OUT, INOUT, and a column of RETURNS TABLE.
 const (
 	In          Mode = 'i'
 	Out         Mode = 'o'
@@ -56,17 +55,17 @@ const (
 // Kind returns FunctionKind.
 func (*Function) Kind() Kind { return FunctionKind }
 
-// SchemaOf returns the id of the function's schema.
+// SchemaOf returns the ID of the function's schema.
 func (f *Function) SchemaOf() ID { return f.Schema }
 
 var _ Relation = (*Function)(nil)
 
-// Inputs are the parameters that a call gives arguments for.
+// Inputs returns the parameters for which a call passes arguments.
 func (f *Function) Inputs() []Parameter {
 	return f.parameters(func(m Mode) bool { return m == In || m == InOut })
 }
 
-// Outputs are those that make the columns of the result.
+// Outputs returns the parameters that form the columns of the result.
 func (f *Function) Outputs() []Parameter {
 	return f.parameters(func(m Mode) bool { return m != In })
 }
@@ -81,7 +80,7 @@ func (f *Function) parameters(wanted func(Mode) bool) []Parameter {
 	return found
 }
 
-// signature tells functions of one name apart.
+// signature returns a string that distinguishes the function from its overloads.
 func (f *Function) signature() string {
 	var b strings.Builder
 	b.WriteString(f.Name)
@@ -91,8 +90,8 @@ func (f *Function) signature() string {
 	return b.String()
 }
 
-// Overload describes the function for the resolution of calls. Nothing in it computes the
-// value: who binds a call puts the body in its place.
+// Overload describes the function for overload resolution. The result cannot be evaluated; the binder replaces a call
+// with the function's body.
 func (f *Function) Overload() (*types.Overload, error) {
 	o := &types.Overload{
 		OID: types.OID(f.ID), Name: f.Name, Volatility: f.Volatility, CalledOnNull: !f.Strict, OrderedSetArgs: -1,
@@ -108,7 +107,7 @@ func (f *Function) Overload() (*types.Overload, error) {
 		}
 		o.Args, o.ArgNames = append(o.Args, t), append(o.ArgNames, p.Name)
 		if p.Default != "" {
-			o.Defaults = append(o.Defaults, types.DNull) // bound anew for each call
+			o.Defaults = append(o.Defaults, types.DNull) // a placeholder, because each call binds the default
 		}
 	}
 	if o.Return, err = f.types.Load(f.Return); err != nil {
@@ -141,7 +140,7 @@ func (x *Transaction) Functions(ctx context.Context, name Name) ([]*Function, er
 		var found []*Function
 		for _, s := range schemas {
 			if name.Schema == "" && s.IsTemporary() {
-				continue // A temporary function must not take the place of one that a query means.
+				continue // As in PostgreSQL, a temporary function must not shadow the one that a query means.
 			}
 			for _, f := range x.functionsNamed(name.Object) {
 				if f.Schema == s.ID && !hasSignature(found, f) {
@@ -152,7 +151,7 @@ func (x *Transaction) Functions(ctx context.Context, name Name) ([]*Function, er
 		if len(found) > 0 || name.Schema == "" && len(types.Functions(name.Object)) > 0 {
 			return found, nil
 		}
-		if again, err := x.missed(ctx); err != nil || !again {
+		if again, err := x.refreshAfterMiss(ctx); err != nil || !again {
 			return nil, err
 		}
 	}
@@ -167,7 +166,7 @@ func hasSignature(list []*Function, f *Function) bool {
 	return false
 }
 
-// functionsNamed are all functions of a name, in whatever schema.
+// functionsNamed returns the functions with the given name in all schemas.
 func (x *Transaction) functionsNamed(name string) []*Function {
 	var found []*Function
 	for _, f := range x.base().functions[name] {
@@ -192,7 +191,7 @@ func (x *Transaction) AllFunctions(ctx context.Context) ([]*Function, error) {
 	})
 }
 
-// UsesType reports whether a parameter or the result is of the type with an id.
+// UsesType reports whether a parameter or the result has the type with the given ID.
 func (f *Function) UsesType(id ID) bool {
 	for _, s := range append(f.parameters(func(Mode) bool { return true }), Parameter{Type: f.Return}) {
 		if t, err := f.types.Load(s.Type); err == nil && usesType(t, types.OID(id)) {
@@ -202,10 +201,10 @@ func (f *Function) UsesType(id ID) bool {
 	return false
 }
 
-// Display is the function's name with the types of its parameters, as messages have it.
+// Display returns the function's name and parameter types, as shown in messages.
 func (f *Function) Display() string { return f.Name + "(" + f.Signature() + ")" }
 
-// Signature are the types of a function's parameters.
+// Signature returns the types of the input parameters, separated by commas.
 func (f *Function) Signature() string {
 	var parts []string
 	for _, p := range f.Inputs() {
@@ -214,7 +213,7 @@ func (f *Function) Signature() string {
 	return strings.Join(parts, ", ")
 }
 
-// Result is the type that the function returns, as pg_get_function_result prints it. typeName prints a type.
+// Result returns the function's result type as pg_get_function_result prints it. typeName formats a type.
 func (f *Function) Result(typeName func(*types.T) string) string {
 	name := func(s StoredType) string {
 		t, err := f.types.Load(s)
@@ -238,7 +237,7 @@ func (f *Function) Result(typeName func(*types.T) string) string {
 	return name(f.Return)
 }
 
-// ResolveTypesIn makes a function that has not been stored yet resolve its types in a set.
+// ResolveTypesIn sets the TypeSet in which a function that has not been stored yet resolves its types.
 func (f *Function) ResolveTypesIn(s *TypeSet) { f.types = s }
 
 // Type resolves the type of a parameter or of the result.
@@ -253,7 +252,7 @@ func (f *Function) TypeName(s StoredType) string {
 	return t.String()
 }
 
-// UndefinedFunction is the usual error for a function that isn't there.
+// UndefinedFunction returns error 42883 for a function that does not exist.
 func UndefinedFunction(signature string) *pgerror.Error {
 	return pgerror.Newf(pgerror.UndefinedFunction, "function %s does not exist", signature)
 }

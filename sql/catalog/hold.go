@@ -8,11 +8,10 @@ import (
 	"github.com/cairndb/cairn/txn"
 )
 
-// tableHold is a transaction's use of one table or sequence. Transaction.mu guards it.
+// tableHold records a transaction's use of one table or sequence. It is guarded by Transaction.mu.
 //
-// Registering a weak mode here is the lock: a schema change publishes its fence first and looks at the holds
-// afterwards, while a statement registers its mode first and looks for a fence afterwards. One of them therefore sees
-// the other.
+// Registering a weak mode here acquires the lock. A schema change publishes its fence and then inspects the holds,
+// while a statement registers its mode and then looks for a fence. At least one of them therefore sees the other.
 type tableHold struct {
 	id    ID
 	modes modeSet
@@ -22,8 +21,8 @@ type tableHold struct {
 	// table is the version in the node's cache that the transaction saw last.
 	table Descriptor
 
-	// named says that the transaction may have locks on the table's names. locked is the weak mode that these
-	// locks cover, and outdated the strength of the one on the "outdated" name.
+	// named is set if the transaction may hold locks on the table's lock names (see table_lock.go). locked is the weak
+	// mode that those locks cover, and outdated is the strength of the lock on the "outdated" name.
 	named    bool
 	locked   TableMode
 	outdated kvpb.LockStrength
@@ -136,7 +135,7 @@ func (x *Transaction) lockForStatement(ctx context.Context, u TableUse) error {
 	}
 	moved := seen.Primary.ID != t.Primary.ID
 	if x.txn.Options().Isolation == kvpb.Serializable && (moved || seen.hasIndexAfterSnapshot()) {
-		// Its constraint checks read at the snapshot, where the new indexes are empty.
+		// The transaction's constraint checks read at its snapshot, where the new indexes are empty.
 		return x.txn.MoveToPresent(ctx)
 	}
 	if moved {
@@ -181,7 +180,7 @@ func (x *Transaction) UseSequence(ctx context.Context, q *Sequence) (*Sequence, 
 // holdRelation takes a weak lock on a table or sequence and returns its newest version in the node's cache, or nil if
 // it does not exist. It waits for schema changes and strong locks that conflict with the mode.
 func (x *Transaction) holdRelation(ctx context.Context, u TableUse) (Descriptor, error) {
-	queued := false // x has its place on the table's "fence" name
+	queued := false // x is queued on the table's "fence" name
 	leaveQueue := func() {
 		if _, own := x.fenced[u.ID]; queued && !own {
 			x.txn.DowngradeNames(context.WithoutCancel(ctx), []txn.NameLock{nameLock(u.ID, fencePart, kvpb.LockNone)})
@@ -208,9 +207,9 @@ func (x *Transaction) holdRelation(ctx context.Context, u TableUse) (Descriptor,
 		fence, held := x.foreignFence(t), h.modes.weak()
 		switch {
 		case held != 0 && fence.excludes(held), held >= u.Mode:
-			// The owner of the fence waits for x, which may therefore go on in any weak mode.
+			// The owner of the fence is waiting for x, so x may continue in any weak mode.
 		case fence.excludes(u.Mode):
-			x.trimNames(ctx, u.ID) // the owner would wait for a lock that x has without using the table
+			x.trimNames(ctx, u.ID) // otherwise the owner would wait for a lock on a table that x does not use
 			queued = true
 			if err := x.waitForFence(ctx, u, fence); err != nil {
 				return nil, err
@@ -230,7 +229,7 @@ func (x *Transaction) holdRelation(ctx context.Context, u TableUse) (Descriptor,
 	}
 }
 
-// register records that x uses a table in a weak mode. It returns false if the cache has another version meanwhile.
+// register records that x uses a table in a weak mode. It returns false if d is no longer the cached version.
 func (x *Transaction) register(d Descriptor, mode TableMode) bool {
 	t := d.Head()
 	x.mu.Lock()
@@ -250,8 +249,8 @@ func (x *Transaction) register(d Descriptor, mode TableMode) bool {
 	return true
 }
 
-// lockWeakly takes a weak lock on the names of a marked table. A statement that has read nothing yet then sees what
-// was committed while it waited.
+// lockWeakly takes a weak lock on the lock names of a marked table. If the statement has read nothing yet, it will then
+// see the transactions that committed while it waited.
 func (x *Transaction) lockWeakly(ctx context.Context, u TableUse, fenced bool) error {
 	if err := x.lockNames(ctx, u, u.Mode.locks(u.ID, 0)...); err != nil {
 		return err
@@ -309,8 +308,8 @@ func (x *Transaction) atSnapshot(ctx context.Context, t *Table) (*Table, error) 
 	return n, nil
 }
 
-// adaptTable is the result of atSnapshot for the newest version of a table and that of the snapshot, which is nil if
-// the table did not exist then.
+// adaptTable computes the result of atSnapshot from the newest version of a table and the version in the snapshot. old
+// is nil if the table did not exist then.
 func adaptTable(newest, old *Table) *Table {
 	n := Clone(newest)
 	if old == nil {
@@ -340,8 +339,8 @@ func adaptTable(newest, old *Table) *Table {
 	return n
 }
 
-// readTable reads a table's descriptor at the transaction's snapshot; nil if there is none. If tracked is set, a
-// refresh checks the read.
+// readTable reads a table's descriptor at the transaction's snapshot, and returns nil if there is none. If tracked is
+// set, the read is validated when the transaction refreshes.
 func (x *Transaction) readTable(ctx context.Context, id ID, tracked bool) (*Table, error) {
 	key := descriptorKey(id)
 	responses, err := x.txn.Send(ctx, &txn.Batch{Requests: []kvpb.Request{{Kind: kvpb.Get, Key: key}},

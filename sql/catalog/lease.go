@@ -14,15 +14,14 @@ import (
 	"github.com/cairndb/cairn/txn"
 )
 
-// lease is a node's row under keys.LeasePrefix.
+// lease is a node's catalog lease, which is stored under keys.LeasePrefix.
 type lease struct {
 	Node        int32  `json:"node"`
 	Incarnation string `json:"incarnation"`
-	// Expiration is in nanoseconds of the cluster's clocks. Transactions that
-	// use the lease commit before it.
+	// Expiration is a wall time in nanoseconds. Transactions that use the lease must commit before it.
 	Expiration int64 `json:"expiration"`
-	// Epoch is of the schema that the node uses, except for what its running
-	// transactions still use in older versions.
+	// Epoch is the schema epoch of the node's cache. Using lists the older table versions that the node's running
+	// transactions still use.
 	Epoch uint64 `json:"epoch"`
 	Using []use  `json:"using,omitempty"`
 }
@@ -31,7 +30,7 @@ type lease struct {
 type use struct {
 	ID      ID      `json:"id"`
 	Version Version `json:"version"`
-	// Reads says that the transaction only reads the table in that version.
+	// Reads is set if the transaction only reads the table in that version.
 	Reads bool `json:"reads,omitempty"`
 }
 
@@ -39,8 +38,7 @@ func leaseKey(node kvpb.NodeID) []byte {
 	return binary.BigEndian.AppendUint64(slices.Clone(keys.LeasePrefix), uint64(node))
 }
 
-// renew writes the node's lease anew; without force not if somebody else just
-// did.
+// renew refreshes the cache and writes the node's lease. Unless force is set, it does nothing if the lease is fresh.
 func (m *Manager) renew(ctx context.Context, force bool) error {
 	select {
 	case m.refreshing <- struct{}{}:
@@ -50,7 +48,7 @@ func (m *Manager) renew(ctx context.Context, force bool) error {
 	}
 	fresh := m.expiration.Load()-m.now() > int64(m.config.LeaseDuration)*3/4
 	if s := m.current.Load(); !force && fresh && s.byID != nil {
-		return nil // somebody else renewed it while this one waited
+		return nil // another goroutine renewed the lease while this one waited
 	}
 	var expiration int64
 	var leased uint64
@@ -60,8 +58,8 @@ func (m *Manager) renew(ctx context.Context, force bool) error {
 			return err
 		}
 		m.lockUses(ctx)
-		// What is in use is collected after the new schema was published: nobody
-		// begins to use an older version after that.
+		// The versions in use are collected after the new schema has been published, because from then on no
+		// transaction can start to use an older version.
 		expiration = m.now() + int64(m.config.LeaseDuration)
 		leased = epoch
 		row, err := json.Marshal(lease{
@@ -79,13 +77,13 @@ func (m *Manager) renew(ctx context.Context, force bool) error {
 	if err != nil {
 		return err
 	}
-	anew := m.expiration.Load() <= m.now()
-	if anew {
+	afterGap := m.expiration.Load() <= m.now()
+	if afterGap {
 		m.term.Add(1)
 	}
 	m.expiration.Store(expiration)
 	m.leased.Store(leased)
-	if anew {
+	if afterGap {
 		m.resumePoll()
 	}
 	return nil
@@ -107,7 +105,7 @@ func (m *Manager) using() []use {
 			using = append(using, use{ID: h.id, Version: h.first, Reads: true})
 		}
 	})
-	// Of two uses of one version the writer's sorts first, and stays.
+	// If a writer and a reader use the same version, the writer's entry sorts first and is kept.
 	slices.SortFunc(using, func(a, b use) int {
 		if c := cmp.Or(cmp.Compare(a.ID, b.ID), cmp.Compare(a.Version, b.Version)); c != 0 || a.Reads == b.Reads {
 			return c
@@ -134,9 +132,8 @@ func (m *Manager) usesOlder(id ID, v Version, writers bool, exclude *Transaction
 	return found
 }
 
-// WaitForVersion returns when no node can use a version of the table below v
-// any more, whether by a plan, a running transaction or its lease. v must have
-// been committed; for a dropped table it is the one after its last.
+// WaitForVersion waits until no node can use a version of the table below v, whether through a plan, a running
+// transaction or its lease. Version v must have been committed. For a dropped table, pass its last version plus one.
 func (m *Manager) WaitForVersion(ctx context.Context, id ID, v Version) error {
 	return m.drain(ctx, id, v, false, nil)
 }
@@ -166,8 +163,8 @@ func (m *Manager) drain(ctx context.Context, id ID, v Version, writers bool, exc
 			return ctx.Err()
 		}
 	}
-	// The other nodes: all leases that don't know of v yet, or say that they use
-	// older ones, must be renewed or run out. The own schema has v.
+	// Now wait for the other nodes. Every lease that predates v, or that lists an older version as in use, must be
+	// renewed or expire. This node's epoch includes v.
 	epoch := m.current.Load().epoch
 	pause := 5 * time.Millisecond
 	for {
@@ -183,7 +180,7 @@ func (m *Manager) drain(ctx context.Context, id ID, v Version, writers bool, exc
 		if !blocked {
 			return nil
 		}
-		m.remindOthers()
+		m.notifyOtherNodes()
 		if err := pauseFor(ctx, pause); err != nil {
 			return err
 		}
@@ -191,8 +188,7 @@ func (m *Manager) drain(ctx context.Context, id ID, v Version, writers bool, exc
 	}
 }
 
-// waitForEpoch returns when all nodes know the schema of an epoch, or after a
-// while.
+// waitForEpoch waits until all nodes with a valid lease have seen the given epoch, or for at most two lease durations.
 func (m *Manager) waitForEpoch(ctx context.Context, epoch uint64) {
 	ctx, cancel := context.WithTimeout(ctx, 2*m.config.LeaseDuration)
 	defer cancel()
@@ -205,15 +201,14 @@ func (m *Manager) waitForEpoch(ctx context.Context, epoch uint64) {
 		if !slices.ContainsFunc(rows, behind) {
 			return
 		}
-		m.remindOthers()
+		m.notifyOtherNodes()
 		if pauseFor(ctx, pause) != nil {
 			return
 		}
 	}
 }
 
-// valid reports whether a lease may still be used by its node, whose clock may
-// be behind.
+// valid reports whether a lease may still be in use, allowing for its node's clock being behind.
 func (m *Manager) valid(l lease) bool {
 	return l.Expiration+int64(m.config.DB.Clock().MaxOffset()) > m.now()
 }

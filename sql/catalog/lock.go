@@ -11,8 +11,8 @@ import (
 	"github.com/cairndb/cairn/txn"
 )
 
-// suspectedDeadlock bounds a wait for another transaction that is not an edge in the deadlock graph. Such a wait is
-// rare: it takes a lock that was lost with its range's lease, or a node that does not know locks on tables.
+// suspectedDeadlock bounds a wait for another transaction that is not an edge in the deadlock graph. Such waits are
+// rare. They occur only if a lock was lost when its range's lease moved, or if a node predates table locks.
 const suspectedDeadlock = 15 * time.Second
 
 // minNodeWait is the least time that a lock request waits for the other nodes to answer, however small its lock
@@ -32,18 +32,18 @@ func (x *Transaction) Lock(ctx context.Context, relations ...Relation) error {
 }
 
 // LockIn locks existing tables for a schema change until the transaction ends, in Share mode or a stronger one. It
-// waits for the transactions that use them in a conflicting mode, on all nodes, and makes later ones wait. Every such
-// mode excludes writers; only AccessExclusive excludes readers. A sequence can be locked in the weaker modes,
-// against nextval and setval. Other relations, and those that x has created, are not locked.
+// waits for the transactions on all nodes that use the tables in a conflicting mode, and makes later ones wait. Every
+// such mode excludes writers, and only AccessExclusive excludes readers. A sequence can be locked in the modes below
+// AccessExclusive, which block nextval and setval. Other relations, and those that x has created, are not locked.
 //
-//	x.txn:            locks the table's names (table_lock.go)
-//	own transaction:  descriptor v+1 with Fence → all nodes drained of ≤ v
-//	x.txn:            reads v+1 … writes v+2 without Fence, commits
+//	x.txn:                 locks the table's lock names (table_lock.go)
+//	separate transaction:  writes version v+1 with a Fence; waits until no node uses a version ≤ v
+//	x.txn:                 reads v+1, later writes v+2 without the Fence, and commits
 //
-// It is the locks on names that wait, so that deadlocks are found and lock_timeout
-// holds. The fence is what keeps others away whatever becomes of those locks.
+// All waiting happens on the lock names, so that deadlocks are detected and lock_timeout applies. The fence excludes
+// other transactions even if those locks are lost.
 //
-// Afterwards the relations must be read from x again before they are cloned.
+// The caller must resolve the relations again before it clones them.
 func (x *Transaction) LockIn(ctx context.Context, mode TableMode, relations ...Relation) error {
 	if x.txn.Options().ReadOnly {
 		return errReadOnly
@@ -107,7 +107,7 @@ func (x *Transaction) putFences(ctx context.Context, ids []ID, shared bool) erro
 			break
 		}
 		if !m.locksTables() && x.copyHold(blocker).first != 0 {
-			return errDeadlock // the other waits for x to end
+			return errDeadlock // the owner of the fence is waiting for x to end
 		}
 		// The owner has released its locks and is about to remove the fence, or its node is dead.
 		if err := x.pollFence(ctx, blocker, fence); err != nil {
@@ -120,7 +120,8 @@ func (x *Transaction) putFences(ctx context.Context, ids []ID, shared bool) erro
 	return x.awaitNodes(ctx, m.settleMarks)
 }
 
-// takeFenced waits until the transactions that x's new fences exclude have ended, and makes the tables x's own.
+// takeFenced waits until the transactions that x's new fences exclude have ended, and then adds the fenced versions to
+// x's changes.
 func (x *Transaction) takeFenced(ctx context.Context, ids []ID, shared bool) error {
 	if len(ids) == 0 {
 		return nil
@@ -133,8 +134,8 @@ func (x *Transaction) takeFenced(ctx context.Context, ids []ID, shared bool) err
 			return err
 		}
 	}
-	// Those that used the tables may have written after the fence was: x must read
-	// later than they wrote.
+	// The previous users of the tables may have written at timestamps after the fence, and x must read above those
+	// writes. Storing the fence again moves x past them.
 	if _, _, err := x.fence(ctx, ids, shared); err != nil {
 		return err
 	}
@@ -174,22 +175,22 @@ func (x *Transaction) awaitNodes(ctx context.Context, wait func(context.Context)
 	return err
 }
 
-// TryLock is Lock for one table that x has not changed. It returns false, and leaves the table to its users, if they
-// do not end within the given time.
-func (x *Transaction) TryLock(ctx context.Context, t *Table, patience time.Duration) (bool, error) {
+// TryLock is like Lock for one table that x has not changed. If the table's current users do not finish within the
+// timeout, it releases its locks and returns false.
+func (x *Transaction) TryLock(ctx context.Context, t *Table, limit time.Duration) (bool, error) {
 	mark := x.MarkLocks()
 	wait, timeout := x.wait, x.lockTimeout
-	x.SetLockWait(kvpb.WaitBlock, patience)
+	x.SetLockWait(kvpb.WaitBlock, limit)
 	err := x.Lock(ctx, t)
 	x.SetLockWait(wait, timeout)
-	if !isRefusal(err) {
+	if !isLockNotAvailable(err) {
 		return err == nil, err
 	}
 	return false, x.ReleaseLocks(ctx, mark)
 }
 
-// fence puts x's fence around tables in a transaction of its own. If another
-// has one of them fenced, it returns that and does nothing.
+// fence stores x's fence in the descriptors of the tables, using a separate transaction. If another transaction has
+// fenced one of them, it stores nothing and returns that table and its fence.
 func (x *Transaction) fence(ctx context.Context, ids []ID, shared bool) (blocker ID, other *Fence, err error) {
 	m := x.manager
 	versions := map[ID]Version{}
@@ -265,8 +266,8 @@ func (m *Manager) countFences(n int) {
 	m.resumePoll()
 }
 
-// waitForFence returns when a table is no longer behind another transaction's fence, which excludes u.Mode. It leaves x
-// with a lock on the table's "fence" name.
+// waitForFence waits until another transaction's fence, which excludes u.Mode, has been removed from a table. When it
+// returns, x holds a lock on the table's "fence" name.
 func (x *Transaction) waitForFence(ctx context.Context, u TableUse, f *Fence) error {
 	if x.manager.locksTables() {
 		if err := x.lockNames(ctx, u, u.Mode.fenceLock(u.ID)); err != nil {
@@ -276,8 +277,8 @@ func (x *Transaction) waitForFence(ctx context.Context, u TableUse, f *Fence) er
 	return x.pollFence(ctx, u.ID, f)
 }
 
-// pollFence waits until the node's cache no longer has a fence whose owner holds no lock to wait for. It removes the
-// fence of a dead node.
+// pollFence waits until a fence has disappeared from the node's cache. It is for a fence whose owner holds no lock that
+// x could wait for. If the owner's node is dead, pollFence removes the fence.
 func (x *Transaction) pollFence(ctx context.Context, id ID, f *Fence) error {
 	m := x.manager
 	began := time.Now()
@@ -326,8 +327,8 @@ func (m *Manager) ownerIsDead(ctx context.Context, f *Fence) (bool, error) {
 	}), err
 }
 
-// liftFence removes x's fence from a table while x goes on. It returns false if x still has the descriptor locked,
-// which happens if its write has become an intent. The fence then stays until x ends.
+// liftFence removes x's fence from a table while x keeps running. It returns false if x still has the descriptor
+// locked, which happens if its write has become an intent. The fence then stays until x ends.
 func (x *Transaction) liftFence(ctx context.Context, id ID) (bool, error) {
 	x.txn.SetLockTimeout(0)
 	err := x.awaitNodes(txn.OnBehalfOf(ctx, x.txn), func(ctx context.Context) error {
@@ -347,8 +348,7 @@ func (x *Transaction) liftFence(ctx context.Context, id ID) (bool, error) {
 	return true, nil
 }
 
-// unfence takes x's fences away after x has ended without commit. Where that
-// fails it goes on trying in the background.
+// unfence removes x's fences after x has ended without committing. If that fails, it retries in the background.
 func (m *Manager) unfence(ctx context.Context, x *Transaction) {
 	ids := make([]ID, 0, len(x.fenced))
 	for id := range x.fenced {
@@ -373,7 +373,7 @@ func (m *Manager) unfence(ctx context.Context, x *Transaction) {
 	})
 }
 
-// dropFences takes a fence away from those of the tables that it is around.
+// dropFences removes fence f from those of the tables that have it.
 func (m *Manager) dropFences(ctx context.Context, ids []ID, f *Fence) error {
 	return m.Run(ctx, "unlock tables", Names{}, func(ctx context.Context, side *Transaction) error {
 		for _, id := range ids {
@@ -392,9 +392,9 @@ func (m *Manager) dropFences(ctx context.Context, ids []ID, f *Fence) error {
 	})
 }
 
-// Reload reads the newest version of a table, moving x past its commit, and
-// makes it the one that x sees and may change: for the steps of an online
-// change that other transactions took for x. Nil if the table is gone.
+// Reload reads and locks the newest version of a table, moves x past its commit, and makes it the version that x sees
+// and may change. An online schema change calls it after separate transactions have taken steps on x's behalf. It
+// returns nil if the table has been dropped.
 func (x *Transaction) Reload(ctx context.Context, id ID) (*Table, error) {
 	d, err := x.readLocked(ctx, id)
 	t, ok := d.(*Table)
@@ -408,7 +408,7 @@ func (x *Transaction) Reload(ctx context.Context, id ID) (*Table, error) {
 	return t, nil
 }
 
-// adopt makes d what x sees, before it is changed.
+// adopt adds an unmodified descriptor to x's changes, so that x sees that version.
 func (x *Transaction) adopt(d Descriptor) {
 	d.Head().Uncommitted = true
 	x.changes.descriptors[d.Head().ID] = d
@@ -420,7 +420,7 @@ func (x *Transaction) WaitForWriters(ctx context.Context, id ID, v Version) erro
 	return x.waitForUsers(ctx, id, v, true)
 }
 
-// WaitForVersion is WaitForWriters for the transactions that read the table as well.
+// WaitForVersion is like WaitForWriters, but also waits for the transactions that only read the table.
 func (x *Transaction) WaitForVersion(ctx context.Context, id ID, v Version) error {
 	return x.waitForUsers(ctx, id, v, false)
 }
@@ -446,8 +446,8 @@ func (x *Transaction) waitForUsers(ctx context.Context, id ID, v Version, writer
 	return x.awaitNodes(ctx, func(ctx context.Context) error { return m.drain(ctx, id, v, writers, x) })
 }
 
-// Peek reads a table through x's transaction as it is stored, whoever has it
-// locked; nil if there is none.
+// Peek reads the stored descriptor of a table through x's transaction, without waiting for a fence or taking a table
+// lock. It returns nil if there is none.
 func (x *Transaction) Peek(ctx context.Context, id ID) (*Table, error) {
 	return x.readTable(ctx, id, true)
 }

@@ -17,77 +17,74 @@ import (
 	"github.com/cairndb/cairn/txn/hlc"
 )
 
-// Config is what a Manager stands on.
+// Config holds the dependencies and parameters of a Manager.
 type Config struct {
 	DB     *txn.DB
 	Node   kvpb.NodeID
 	Logger *slog.Logger
-	// LeaseDuration is how long a node may use the schema that it knows without
-	// asking; 0: 6 s. A dead node holds up schema changes for as long.
+	// LeaseDuration is how long a node may use its cached schema without renewing its lease. A dead node delays schema
+	// changes by up to this long. The default is 6 s.
 	LeaseDuration time.Duration
-	// PollInterval is how often a node in use asks whether the schema changed;
-	// 0: 250 ms. It is how long schema changes wait for other nodes.
+	// PollInterval is how often an active node checks whether the schema has changed, which bounds how long a schema
+	// change waits for other nodes. The default is 250 ms.
 	PollInterval time.Duration
-	// GuardDuration is how long the users of a table go on locking it after the last
-	// LOCK TABLE; 0: 30 s.
+	// GuardDuration is how long a table remains Guarded after LOCK TABLE has marked it. The default is 30 s.
 	GuardDuration time.Duration
 }
 
-// Manager holds a node's copy of the schema and its lease on it. It is safe
-// for concurrent use.
+// Manager holds a node's cache of the schema and its catalog lease. It is safe for concurrent use.
 //
-// Lock order: refreshing, mu, activeMu, Transaction.mu. Only refreshing is held
-// across I/O: it makes one goroutine refresh at a time.
+// The lock order is refreshing, mu, activeMu, Transaction.mu. Only refreshing is held across I/O; it allows one refresh
+// at a time.
 type Manager struct {
 	config      Config
 	incarnation string
-	ctx         context.Context // ends with Close
+	ctx         context.Context // canceled by Close
 	cancel      context.CancelFunc
 	done        sync.WaitGroup
 
 	// current is the newest known schema.
 	current atomic.Pointer[snapshot]
-	// expiration is the lease's end, in the clock's wall time; term counts the
-	// leases that did not follow the last one without a gap.
+	// expiration is the wall time at which the lease expires. term is incremented whenever the lease is acquired after
+	// a gap, that is, after the previous one had expired.
 	expiration atomic.Int64
 	term       atomic.Int64
-	leased     atomic.Uint64 // the epoch in the lease
-	// used says that the cache was used since the poller last looked.
+	leased     atomic.Uint64 // the epoch in the stored lease
+	// used is set if the cache has been used since poll last checked.
 	used atomic.Bool
 
-	hurry  chan struct{}          // capacity 1: somebody waits for this node to know the schema
-	resume chan struct{}          // capacity 1: poll has something to keep again
-	remind atomic.Pointer[func()] // has the other nodes hurry; nil: they find out by themselves
+	pollNow chan struct{}          // capacity 1; makes poll check for changes now
+	resume  chan struct{}          // capacity 1; wakes poll after an idle period
+	notify  atomic.Pointer[func()] // calls PollNow on the other nodes; may be nil
 
-	refreshing chan struct{} // a mutex whose waiters have a context
+	refreshing chan struct{} // a mutex that can be acquired with a context
 
-	mu      sync.Mutex
-	fences  int           // guarded by mu; fences that this node holds
-	nextID  ID            // guarded by mu; ids in [nextID, endID) are reserved
-	endID   ID            // guarded by mu
-	reading chan struct{} // a mutex for the id allocator
+	mu         sync.Mutex
+	fences     int           // guarded by mu; fences that this node holds
+	nextID     ID            // guarded by mu; the IDs in [nextID, endID) are reserved
+	endID      ID            // guarded by mu
+	allocating chan struct{} // a mutex for the ID allocator
 
 	activeMu sync.Mutex
-	active   *Transaction  // guarded by activeMu; a list
-	waiters  atomic.Int32  // of ended
+	active   *Transaction  // guarded by activeMu; head of the list of running transactions
+	waiters  atomic.Int32  // number of goroutines that wait on ended
 	ended    chan struct{} // guarded by activeMu; closed when a transaction ends
 
-	numbers atomic.Uint64 // of transactions that lock
+	numbers atomic.Uint64 // numbers the transactions that store fences
 
 	statistics statisticsCache
 }
 
-// Names is where a session's unqualified names lead to.
+// Names is the part of a session's state that determines how unqualified names are resolved.
 type Names struct {
 	Database   string
-	SearchPath []string // as set: "$user" and schemas that don't exist are fine
+	SearchPath []string // as set; may include "$user" and schemas that do not exist
 	User       string
-	// Temporary is the schema of the session's temporary relations, "" for none yet. It is
-	// searched before all others.
+	// Temporary is the name of the session's temporary schema, or "" if it has none yet. It is searched first.
 	Temporary string
 }
 
-// NewManager returns a Manager; Start makes it work.
+// NewManager returns a Manager. Call Start before using it.
 func NewManager(c Config) *Manager {
 	if c.LeaseDuration == 0 {
 		c.LeaseDuration = 6 * time.Second
@@ -103,10 +100,10 @@ func NewManager(c Config) *Manager {
 	}
 	m := &Manager{
 		config:     c,
-		hurry:      make(chan struct{}, 1),
+		pollNow:    make(chan struct{}, 1),
 		resume:     make(chan struct{}, 1),
 		refreshing: make(chan struct{}, 1),
-		reading:    make(chan struct{}, 1),
+		allocating: make(chan struct{}, 1),
 		ended:      make(chan struct{}),
 	}
 	var random [8]byte
@@ -120,7 +117,7 @@ func NewManager(c Config) *Manager {
 	return m
 }
 
-// Start reads the schema and begins to renew the lease when it is in use.
+// Start reads the schema, acquires the lease, and starts the goroutine that renews the lease while it is in use.
 func (m *Manager) Start(ctx context.Context) error {
 	if err := m.renew(ctx, false); err != nil {
 		return err
@@ -129,8 +126,7 @@ func (m *Manager) Start(ctx context.Context) error {
 	return nil
 }
 
-// Close stops renewing, gives the lease back and waits for the goroutines. The
-// node's transactions must have ended.
+// Close stops the background goroutines and releases the lease. The node's transactions must have ended.
 func (m *Manager) Close() {
 	m.cancel()
 	m.done.Wait()
@@ -146,12 +142,12 @@ func (m *Manager) Close() {
 		return err
 	})
 	if err != nil {
-		m.config.Logger.Debug("the schema lease was left to expire", "error", err)
+		m.config.Logger.Debug("failed to release the catalog lease; it will expire", "error", err)
 	}
 }
 
-// Table returns a table as the node knows it, for being told of; nil if there is
-// none. It may be locked.
+// Table returns the cached descriptor of a table, or nil. It ignores locks and fences, so the result is suitable only
+// for display.
 func (m *Manager) Table(id ID) *Table {
 	t, _ := m.current.Load().byID[id].(*Table)
 	return t
@@ -160,26 +156,25 @@ func (m *Manager) Table(id ID) *Table {
 // Epoch returns the epoch of the newest schema that this node knows.
 func (m *Manager) Epoch() uint64 { return m.current.Load().epoch }
 
-// OnWaiting has remind called when this node waits for others to know of a change. It
-// is to call their Hurry, and must not block.
-func (m *Manager) OnWaiting(remind func()) { m.remind.Store(&remind) }
+// OnWaiting sets the function that is called while this node waits for other nodes to see a schema change. The function
+// should call PollNow on those nodes, and must not block.
+func (m *Manager) OnWaiting(remind func()) { m.notify.Store(&remind) }
 
-// Hurry makes the node look for changes of the schema now: somebody waits for that.
-func (m *Manager) Hurry() {
+// PollNow makes the node check for schema changes immediately, because another node is waiting for it.
+func (m *Manager) PollNow() {
 	select {
-	case m.hurry <- struct{}{}:
+	case m.pollNow <- struct{}{}:
 	default:
 	}
 }
 
-func (m *Manager) remindOthers() {
-	if remind := m.remind.Load(); remind != nil {
+func (m *Manager) notifyOtherNodes() {
+	if remind := m.notify.Load(); remind != nil {
 		(*remind)()
 	}
 }
 
-// Begin returns the view of the schema of one transaction. Every Transaction
-// must be ended by Committed or RolledBack.
+// Begin returns the view of the schema for transaction t. The caller must end it with Committed or RolledBack.
 func (m *Manager) Begin(t *txn.Txn, names Names) *Transaction {
 	x := &Transaction{manager: m, txn: t, names: names}
 	m.activeMu.Lock()
@@ -192,7 +187,7 @@ func (m *Manager) Begin(t *txn.Txn, names Names) *Transaction {
 	return x
 }
 
-// end takes x off the list of running transactions.
+// end removes x from the list of running transactions.
 func (m *Manager) end(x *Transaction) {
 	m.activeMu.Lock()
 	defer m.activeMu.Unlock()
@@ -208,7 +203,7 @@ func (m *Manager) end(x *Transaction) {
 	m.wakeDrainsLocked()
 }
 
-// wakeDrains tells the goroutines in drain that a transaction has given up tables.
+// wakeDrains wakes the goroutines in drain after a transaction has released tables.
 func (m *Manager) wakeDrains() {
 	m.activeMu.Lock()
 	defer m.activeMu.Unlock()
@@ -222,7 +217,7 @@ func (m *Manager) wakeDrainsLocked() {
 	}
 }
 
-// publish makes s the current schema unless a newer one is there.
+// publish makes s the cached schema, unless the cache already has the same or a newer epoch.
 func (m *Manager) publish(s *snapshot) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
@@ -232,8 +227,8 @@ func (m *Manager) publish(s *snapshot) {
 	m.current.Store(s)
 }
 
-// committed adds the changes of a transaction of this node, or reads them all
-// again where others came in between.
+// committed applies the changes of a local transaction to the cache. If other transactions have changed the schema in
+// between, it reads the whole schema instead.
 func (m *Manager) committed(ctx context.Context, changes map[ID]Descriptor, epoch uint64, at hlc.Timestamp) {
 	for id, d := range changes {
 		if d == nil {
@@ -256,8 +251,8 @@ func (m *Manager) committed(ctx context.Context, changes map[ID]Descriptor, epoc
 		return
 	}
 	if err := m.refresh(ctx); err != nil {
-		m.config.Logger.Warn("reading the schema failed", "error", err)
-		m.expiration.Store(0) // whoever needs it reads it
+		m.config.Logger.Warn("failed to read the schema after a schema change", "error", err)
+		m.expiration.Store(0) // forces the next user to read the schema
 	}
 }
 
@@ -276,16 +271,16 @@ func (m *Manager) refresh(ctx context.Context) error {
 		})
 }
 
-// refreshThrough reads the epoch, and the schema if it has changed, and
-// publishes it, as well as the news of statistics. It returns the epoch that t sees.
+// refreshThrough reads the epoch through t, and reads and publishes the schema if the epoch has changed. It also
+// applies the statistics log. It returns the epoch that t sees.
 func (m *Manager) refreshThrough(ctx context.Context, t *txn.Txn) (uint64, error) {
 	responses, err := t.Send(ctx, &txn.Batch{
-		Requests: []kvpb.Request{{Kind: kvpb.Get, Key: epochKey}, {Kind: kvpb.Get, Key: newsKey}},
+		Requests: []kvpb.Request{{Kind: kvpb.Get, Key: epochKey}, {Kind: kvpb.Get, Key: statisticsLogKey}},
 	})
 	if err != nil {
 		return 0, err
 	}
-	if err := m.statistics.learn(responses[1].Value); err != nil {
+	if err := m.statistics.applyLog(responses[1].Value); err != nil {
 		return 0, err
 	}
 	epoch, err := decodeEpoch(responses[0].Value)
@@ -303,7 +298,7 @@ func (m *Manager) refreshThrough(ctx context.Context, t *txn.Txn) (uint64, error
 	return s.epoch, nil
 }
 
-// poll keeps the copy and the lease of a node that is in use fresh.
+// poll keeps the cache current and renews the lease while the node is in use.
 func (m *Manager) poll() {
 	pause := m.config.PollInterval
 	ticker := time.NewTicker(pause)
@@ -315,7 +310,7 @@ func (m *Manager) poll() {
 		case <-m.ctx.Done():
 			return
 		case <-ticker.C:
-		case <-m.hurry:
+		case <-m.pollNow:
 		}
 		m.mu.Lock()
 		fencing := m.fences > 0
@@ -325,7 +320,7 @@ func (m *Manager) poll() {
 		} else {
 			idle++
 		}
-		// Who waits for an idle node has it hurry.
+		// An idle node can poll less often, because a node that waits for it calls its PollNow.
 		next := m.config.PollInterval
 		if idle > idlePolls {
 			next *= idlePolls
@@ -336,7 +331,7 @@ func (m *Manager) poll() {
 		}
 		left := time.Duration(m.expiration.Load() - m.now())
 		if idle > 0 && left <= 0 {
-			// The lease ran out; the next user gets another.
+			// The lease has expired. The next user of the cache acquires a new one.
 			select {
 			case <-m.ctx.Done():
 				return
@@ -346,7 +341,7 @@ func (m *Manager) poll() {
 		}
 		err := m.refresh(m.ctx)
 		using := m.using()
-		// As long as the lease holds, schema changes wait for it to follow.
+		// While the lease is valid, schema changes wait until it records the new epoch and the current uses.
 		behind := m.current.Load().epoch != m.leased.Load() || !slices.Equal(using, published)
 		if err == nil && (behind || idle <= idlePolls && left < m.config.LeaseDuration/2) {
 			published = using
@@ -356,16 +351,16 @@ func (m *Manager) poll() {
 			m.unguard(m.ctx)
 		}
 		if err != nil && m.ctx.Err() == nil {
-			m.config.Logger.Warn("renewing the schema lease failed", "error", err)
+			m.config.Logger.Warn("failed to renew the catalog lease", "error", err)
 		}
 	}
 }
 
-// idlePolls is after how many polls without a use the lease is no longer
-// renewed, and by how many times seldomer it is looked at then.
+// idlePolls is the number of polls without any use after which the lease is no longer renewed. It is also the factor by
+// which the poll interval then grows.
 const idlePolls = 4
 
-// resumePoll has poll go on, which rests while the node has no lease to keep.
+// resumePoll wakes poll, which sleeps while the node has no lease.
 func (m *Manager) resumePoll() {
 	select {
 	case m.resume <- struct{}{}:
@@ -375,7 +370,7 @@ func (m *Manager) resumePoll() {
 
 func (m *Manager) now() int64 { return m.config.DB.Clock().PhysicalNow() }
 
-// ensure makes sure that the node's lease holds for a while and returns its end.
+// ensure renews the lease unless at least a quarter of its duration is left, and returns its expiration.
 func (m *Manager) ensure(ctx context.Context) (expiration int64, err error) {
 	if !m.used.Load() {
 		m.used.Store(true)
@@ -386,16 +381,16 @@ func (m *Manager) ensure(ctx context.Context) (expiration int64, err error) {
 		return expiration, nil
 	}
 	if err := m.renew(ctx, false); err != nil {
-		return 0, pgerror.Newf(pgerror.CannotConnectNow, "the schema can't be read: %v", err)
+		return 0, pgerror.Newf(pgerror.CannotConnectNow, "could not read the schema: %v", err)
 	}
 	return m.expiration.Load(), nil
 }
 
-// NewID returns an id that no object had before.
+// newID allocates a descriptor ID that has never been used.
 func (m *Manager) newID(ctx context.Context) (ID, error) {
 	select {
-	case m.reading <- struct{}{}:
-		defer func() { <-m.reading }()
+	case m.allocating <- struct{}{}:
+		defer func() { <-m.allocating }()
 	case <-ctx.Done():
 		return 0, ctx.Err()
 	}

@@ -16,7 +16,7 @@ import (
 	"github.com/cairndb/cairn/txn"
 )
 
-// node is one node's catalog; several work on one store.
+// node is the catalog of one node. The nodes of a test share one store.
 type node struct {
 	t       *testing.T
 	db      *txn.DB
@@ -126,7 +126,7 @@ func (n *node) lockedClone(x *catalog.Transaction, name string) *catalog.Table {
 	return catalog.Clone(n.table(x, name))
 }
 
-func TestEachNodeSeesWhatWasCommitted(t *testing.T) {
+func TestEachNodeSeesCommittedChanges(t *testing.T) {
 	nodes := cluster(t, 2)
 	nodes[0].create("t")
 	nodes[1].run(func(x *catalog.Transaction) {
@@ -210,7 +210,7 @@ func TestNamesOfRelationsAndIndexesAreUnique(t *testing.T) {
 		}
 		n.rollback(x)
 	}
-	// A name that the transaction freed can be taken by it.
+	// A transaction can reuse a name that it has freed.
 	n.run(func(x *catalog.Transaction) {
 		if err := x.Drop(t.Context(), n.lockedClone(x, "t")); err != nil {
 			t.Fatal(err)
@@ -221,7 +221,7 @@ func TestNamesOfRelationsAndIndexesAreUnique(t *testing.T) {
 	})
 }
 
-func TestLockWaitsForUsersOnAllNodesAndKeepsNewOnesAway(t *testing.T) {
+func TestLockWaitsForUsersOnAllNodesAndBlocksNewOnes(t *testing.T) {
 	nodes := cluster(t, 2)
 	nodes[0].create("t")
 	user := nodes[1].begin()
@@ -238,14 +238,14 @@ func TestLockWaitsForUsersOnAllNodesAndKeepsNewOnesAway(t *testing.T) {
 			t.Error(err)
 		}
 	}()
-	// A newcomer meets the fence and waits until the changer has ended.
+	// A new user of the table finds the fence, and waits until the schema change has ended.
 	newcomer := make(chan string)
 	go func() {
 		for {
 			x := nodes[1].begin()
 			r, err := x.Relation(t.Context(), catalog.Name{Object: "t"})
 			if err == nil && r.Head().Version == 1 {
-				nodes[1].rollback(x) // before the fence
+				nodes[1].rollback(x) // the fence has not been stored yet
 				continue
 			}
 			nodes[1].rollback(x)
@@ -262,7 +262,7 @@ func TestLockWaitsForUsersOnAllNodesAndKeepsNewOnesAway(t *testing.T) {
 	select {
 	case <-locked:
 		t.Fatal("the lock did not wait for a running user")
-	case <-time.After(50 * time.Millisecond): // enough for a lock that does not wait
+	case <-time.After(50 * time.Millisecond): // long enough to expose a lock that does not wait
 	}
 	if err := nodes[1].commit(user); err != nil {
 		t.Fatal(err)
@@ -281,7 +281,7 @@ func TestLockWaitsForUsersOnAllNodesAndKeepsNewOnesAway(t *testing.T) {
 	}
 }
 
-func TestRollbackTakesTheLockAway(t *testing.T) {
+func TestRollbackReleasesTheLock(t *testing.T) {
 	nodes := cluster(t, 2)
 	nodes[0].create("t")
 	x := nodes[0].begin()
@@ -292,8 +292,8 @@ func TestRollbackTakesTheLockAway(t *testing.T) {
 	}
 }
 
-// lockEventually locks a table in transactions that are begun again where they
-// turn out to be older than what they waited for, as sessions do.
+// lockEventually locks a table. Like a session, it retries the transaction if that turns out to be older than the one
+// that it waited for.
 func (n *node) lockEventually(name string) {
 	n.t.Helper()
 	err := n.manager.Run(n.t.Context(), "lock", postgres, func(ctx context.Context, x *catalog.Transaction) error {
@@ -308,7 +308,7 @@ func (n *node) lockEventually(name string) {
 	}
 }
 
-func TestACommitGivesBackTablesThatWereLockedAndNotChanged(t *testing.T) {
+func TestCommitUnlocksUnchangedTables(t *testing.T) {
 	nodes := cluster(t, 2)
 	nodes[0].create("t")
 	x := nodes[0].begin()
@@ -332,12 +332,12 @@ func TestFenceOfADeadNodeIsBroken(t *testing.T) {
 	nodes[0].create("t")
 	x := nodes[0].begin()
 	nodes[0].lockedClone(x, "t")
-	_ = x.Txn().Rollback(t.Context()) // as if the node had died: nobody calls RolledBack
+	_ = x.Txn().Rollback(t.Context()) // simulates a crash, in which RolledBack is never called
 	nodes[0].manager.Close()
 	nodes[1].lockEventually("t")
 }
 
-func TestTwoThatWaitForEachOtherAreADeadlock(t *testing.T) {
+func TestTableLockDeadlockIsDetected(t *testing.T) {
 	n := cluster(t, 1)[0]
 	n.create("t")
 	x, y := n.begin(), n.begin()
@@ -353,7 +353,7 @@ func TestTwoThatWaitForEachOtherAreADeadlock(t *testing.T) {
 			done <- err
 		}()
 	}
-	// The one that goes on may say so before the other, which it waited for.
+	// The survivor may report its result before the deadlock victim does.
 	first, second := <-done, <-done
 	if first == nil {
 		first, second = second, first
@@ -364,7 +364,7 @@ func TestTwoThatWaitForEachOtherAreADeadlock(t *testing.T) {
 	}
 }
 
-func TestUsersPayForLocksForAWhileOnly(t *testing.T) {
+func TestGuardedFlagExpires(t *testing.T) {
 	nodes := cluster(t, 2)
 	nodes[0].create("t")
 	locker, user := nodes[1].begin(), nodes[0].begin()
@@ -383,7 +383,7 @@ func TestUsersPayForLocksForAWhileOnly(t *testing.T) {
 	}
 	for nodes[0].manager.Table(id).Guarded || nodes[1].manager.Table(id).Guarded {
 		for _, n := range nodes {
-			n.run(func(x *catalog.Transaction) { n.table(x, "t") }) // a catalog that nobody uses does nothing
+			n.run(func(x *catalog.Transaction) { n.table(x, "t") }) // an unused catalog does no background work
 		}
 	}
 }
@@ -422,7 +422,7 @@ func TestCachedPlansAreDroppedWhenTheirTableChanges(t *testing.T) {
 func TestAnOlderSnapshotResolvesNewNamesAndListsOldOnes(t *testing.T) {
 	n := cluster(t, 1)[0]
 	x := n.begin()
-	// It must have a timestamp: by reading.
+	// A read gives the transaction its timestamp.
 	if _, err := x.Txn().Send(t.Context(), &txn.Batch{
 		Requests: []kvpb.Request{{Kind: kvpb.Get, Key: []byte("\x04x")}},
 	}); err != nil {
@@ -484,17 +484,17 @@ func TestSequences(t *testing.T) {
 	}
 }
 
-func testSequence(t *testing.T, sender kv.Sender, canDraw bool) {
+func testSequence(t *testing.T, sender kv.Sender, canAllocate bool) {
 	ctx, one := t.Context(), types.Call{First: true, Rows: 1}
 	state := func() *catalog.SequenceState {
-		return catalog.NewSequenceState(sender, func() bool { return canDraw })
+		return catalog.NewSequenceState(sender, func() bool { return canAllocate })
 	}
 	q := &catalog.Sequence{
 		Header: catalog.Header{ID: 20000, Name: "s", Version: 1}, Increment: 2, Min: 1, Max: 9, Start: 1, Base: -1,
 		Cache: 2,
 	}
 	cached := []int64{1, 5, 3, 7, 9}
-	if !canDraw { // then one value at a time
+	if !canAllocate { // the fallback takes one value at a time
 		q.ID, cached = 20001, []int64{1, 3, 5, 7, 9}
 	}
 	a, b := state(), state()
@@ -543,7 +543,7 @@ func testSequence(t *testing.T, sender kv.Sender, canDraw bool) {
 	}
 }
 
-// counted counts what is sent.
+// counted counts the batches that are sent.
 type counted struct {
 	kv.Sender
 	sent int
@@ -554,8 +554,8 @@ func (c *counted) Send(ctx context.Context, b *kvpb.BatchRequest) (*kvpb.BatchRe
 	return c.Sender.Send(ctx, b)
 }
 
-// TestSequenceValuesOfManyRows: they are taken at once, and what an error leaves
-// of them is never given out.
+// TestSequenceValuesOfManyRows checks that the values for a multi-row statement are allocated with one request, and
+// that the values left over after an error are never returned.
 func TestSequenceValuesOfManyRows(t *testing.T) {
 	sender := &counted{Sender: cluster(t, 1)[0].db.NonTransactional()}
 	ctx, always := t.Context(), func() bool { return true }
@@ -566,7 +566,7 @@ func TestSequenceValuesOfManyRows(t *testing.T) {
 		}
 		s, other := catalog.NewSequenceState(sender, always), catalog.NewSequenceState(sender, always)
 		sender.sent = 0
-		for i := range 60 { // of 100, then the statement fails
+		for i := range 60 { // the statement fails after 60 of its 100 rows
 			if v, err := s.Next(ctx, q, types.Call{First: i == 0, Rows: 100 - i}); err != nil || v != int64(i+1) {
 				t.Fatalf("row %d gets %d, %v", i, v, err)
 			}
@@ -603,7 +603,7 @@ func TestAStatementThatIsCanceledWhileItWaitsLeavesNoLock(t *testing.T) {
 	n.lockEventually("t")
 }
 
-// BenchmarkResolve is the look-up of a name in a running transaction.
+// BenchmarkResolve measures the lookup of a name in a running transaction.
 func BenchmarkResolve(b *testing.B) {
 	store := onestore.Open(b)
 	db := store.DB(b, 1)

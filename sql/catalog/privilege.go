@@ -8,10 +8,10 @@ import (
 	"github.com/cairndb/cairn/sql/types"
 )
 
-// Privileges is a set of what may be done with an object. Persisted: never renumber.
+// Privileges is a set of privileges on an object. The bits are stored and must not be renumbered.
 type Privileges uint32
 
-// The privileges.
+// The privileges of PostgreSQL's GRANT.
 const (
 	MayInsert Privileges = 1 << iota
 	MaySelect
@@ -23,7 +23,7 @@ const (
 	MayExecute
 	MayUse
 	MayCreate
-	MayMakeTemporary
+	MayCreateTemporary
 	MayConnect
 )
 
@@ -36,13 +36,13 @@ var privilegeNames = []struct {
 	{MayInsert, 'a', "INSERT"}, {MaySelect, 'r', "SELECT"}, {MayUpdate, 'w', "UPDATE"}, {MayDelete, 'd', "DELETE"},
 	{MayTruncate, 'D', "TRUNCATE"}, {MayReference, 'x', "REFERENCES"}, {MayTrigger, 't', "TRIGGER"},
 	{MayExecute, 'X', "EXECUTE"}, {MayUse, 'U', "USAGE"}, {MayCreate, 'C', "CREATE"},
-	{MayMakeTemporary, 'T', "TEMPORARY"}, {MayConnect, 'c', "CONNECT"},
+	{MayCreateTemporary, 'T', "TEMPORARY"}, {MayConnect, 'c', "CONNECT"},
 }
 
-// PrivilegeNamed returns a privilege by its name in upper case, 0 for none.
+// PrivilegeNamed returns the privilege with the given upper-case name, or 0.
 func PrivilegeNamed(name string) Privileges {
 	if name == "TEMP" {
-		return MayMakeTemporary
+		return MayCreateTemporary
 	}
 	for _, p := range privilegeNames {
 		if p.name == name {
@@ -52,11 +52,11 @@ func PrivilegeNamed(name string) Privileges {
 	return 0
 }
 
-// Grant is what a role may do with an object because another one granted it.
+// Grant is an entry of an ACL: the privileges that one role has granted to another.
 type Grant struct {
-	Grantee string `json:"grantee,omitempty"` // "": everybody
+	Grantee string `json:"grantee,omitempty"` // "" means PUBLIC
 	Grantor string `json:"grantor"`
-	// Grantable are those of Privileges that the grantee may grant in turn.
+	// Grantable is the subset of Privileges that was granted WITH GRANT OPTION.
 	Privileges Privileges `json:"privileges"`
 	Grantable  Privileges `json:"grantable,omitempty"`
 }
@@ -76,7 +76,7 @@ func (g Grant) String() string {
 	return b.String() + "/" + types.QuoteACLRole(g.Grantor)
 }
 
-// AllPrivileges are those that there are for an object.
+// AllPrivileges returns the privileges that apply to an object of d's kind.
 func AllPrivileges(d Descriptor) Privileges {
 	switch d.(type) {
 	case *Table, *View:
@@ -86,7 +86,7 @@ func AllPrivileges(d Descriptor) Privileges {
 	case *Schema:
 		return MayUse | MayCreate
 	case *Database:
-		return MayCreate | MayMakeTemporary | MayConnect
+		return MayCreate | MayCreateTemporary | MayConnect
 	case *Type:
 		return MayUse
 	case *Function:
@@ -112,29 +112,29 @@ func GrantsOf(d Descriptor) ACL {
 		return h.Grants
 	}
 	grants := ACL{{Grantee: h.Owner, Grantor: h.Owner, Privileges: AllPrivileges(d)}}
-	everybody := Privileges(0)
+	public := Privileges(0)
 	switch d := d.(type) {
 	case *Schema:
 		if d.Virtual || d.Name == PublicSchemaName {
-			everybody = MayUse
+			public = MayUse
 		}
 	case *Database:
-		everybody = MayMakeTemporary | MayConnect
+		public = MayCreateTemporary | MayConnect
 	case *Type, *Function:
-		everybody = AllPrivileges(d)
+		public = AllPrivileges(d)
 	case *Table:
 		if d.IsVirtual() && !slices.Contains(restrictedCatalogs, d.Name) {
-			everybody = MaySelect
+			public = MaySelect
 		}
 	case *View:
 		if isVirtualSchema(d.Schema) {
-			everybody = MaySelect
+			public = MaySelect
 		}
 	}
-	if everybody == 0 {
+	if public == 0 {
 		return grants
 	}
-	all := Grant{Grantor: h.Owner, Privileges: everybody}
+	all := Grant{Grantor: h.Owner, Privileges: public}
 	switch d.(type) {
 	case *Database, *Type, *Function: // in PostgreSQL's order
 		return ACL{all, grants[0]}
@@ -238,9 +238,9 @@ func (p Privileges) Names() (names []string) {
 	return names
 }
 
-// ColumnIDsOf returns the columns of a table or view, including the dropped and hidden ones, so that the column with ID
-// n is at index n-1. It returns nil for other descriptors.
-func ColumnIDsOf(d Descriptor) []Column {
+// RelationColumns returns the columns of a table or view, including the dropped and hidden ones, so that the column
+// with ID n is at index n-1. It returns nil for other descriptors.
+func RelationColumns(d Descriptor) []Column {
 	switch d := d.(type) {
 	case *Table:
 		return d.Columns
@@ -254,7 +254,7 @@ func ColumnIDsOf(d Descriptor) []Column {
 // They may be changed if the descriptor is a clone.
 func ACLsOf(d Descriptor) []*ACL {
 	all := []*ACL{&d.Head().Grants}
-	columns := ColumnIDsOf(d)
+	columns := RelationColumns(d)
 	for i := range columns {
 		if !columns[i].Dropped && columns[i].Grants != nil {
 			all = append(all, &columns[i].Grants)
@@ -310,8 +310,8 @@ func ClassOf(d Descriptor) byte {
 	}[d.Kind()]
 }
 
-// FixGrants records a schema's present privileges in its descriptor if they would otherwise change with its name. Only
-// the schema that a database is created with gives everybody USAGE; one that is named public later does not.
+// FixGrants records a schema's current privileges in its descriptor if renaming it would otherwise change them. Only
+// the schema that a database is created with grants USAGE to PUBLIC; one that is renamed to public does not.
 func (s *Schema) FixGrants(newName string) {
 	if s.Name == PublicSchemaName || newName == PublicSchemaName {
 		s.Grants, s.Granted = GrantsOf(s), true

@@ -12,7 +12,7 @@ import (
 
 func encodeID(id ID) []byte { return binary.BigEndian.AppendUint32(nil, uint32(id)) }
 
-// base is where what x did not change comes from.
+// base returns the committed schema on top of which x's own changes apply.
 func (x *Transaction) base() *snapshot {
 	if x.private != nil {
 		return x.private
@@ -20,7 +20,7 @@ func (x *Transaction) base() *snapshot {
 	return x.manager.current.Load()
 }
 
-// named returns the id that has a name, 0 for none.
+// named returns the ID of the descriptor that owns a name, or 0.
 func (x *Transaction) named(k nameKey) ID {
 	if id, own := x.changes.names[k]; own {
 		return id
@@ -31,10 +31,10 @@ func (x *Transaction) named(k nameKey) ID {
 	return x.base().names[k]
 }
 
-// missed is called where a name or id was not found. It brings the node's cache up to date, and reports whether to look
-// again. That is needed even if the refresh has found nothing new, because another goroutine may have published a
-// version between the caller's lookup and this call.
-func (x *Transaction) missed(ctx context.Context) (again bool, err error) {
+// refreshAfterMiss is called when a name or ID was not found. It brings the node's cache up to date, and reports
+// whether to repeat the lookup. That is needed even if the refresh has found nothing new, because another goroutine may
+// have published a version between the caller's lookup and this call.
+func (x *Transaction) refreshAfterMiss(ctx context.Context) (again bool, err error) {
 	if x.private != nil {
 		return false, nil
 	}
@@ -51,7 +51,7 @@ func (x *Transaction) missed(ctx context.Context) (again bool, err error) {
 	return true, nil
 }
 
-// get returns the descriptor with an id as x sees it, nil if there is none. A table is locked in AccessShare mode.
+// get returns the descriptor with the given ID as x sees it, or nil. It locks a table in AccessShare mode.
 func (x *Transaction) get(ctx context.Context, id ID) (Descriptor, error) {
 	d, err := x.getVersion(ctx, id)
 	return withCurrentTypes(x, d), err
@@ -142,7 +142,7 @@ func (x *Transaction) CurrentDatabase() *Database {
 	return d
 }
 
-// peek is get for what is not a table, without I/O.
+// peek returns a descriptor from x's changes or from the cache. Unlike get, it takes no lock and does no I/O.
 func (x *Transaction) peek(id ID) Descriptor {
 	if d, own := x.changes.descriptors[id]; own {
 		return d
@@ -195,9 +195,9 @@ func (x *Transaction) SearchPath(ctx context.Context) ([]*Schema, error) {
 	return path, nil
 }
 
-// mayLookInto reports whether unqualified names may lead the user into a schema.
+// mayLookInto reports whether a schema counts in the user's search path, which requires the USAGE privilege.
 func (x *Transaction) mayLookInto(ctx context.Context, s *Schema) (bool, error) {
-	if x.names.User == "" || !x.past && !s.Granted && (s.Owner == x.names.User || s.Name == PublicSchemaName) {
+	if x.names.User == "" || !x.historical && !s.Granted && (s.Owner == x.names.User || s.Name == PublicSchemaName) {
 		return true, nil
 	}
 	rights, err := x.Rights(ctx, x.names.User)
@@ -235,9 +235,9 @@ func (x *Transaction) CreationSchema(ctx context.Context) (*Schema, error) {
 	return nil, pgerror.New(pgerror.InvalidSchemaName, "no schema has been selected to create in")
 }
 
-// AwaitsTemporarySchema reports whether new objects belong in a temporary schema that the session does not have yet,
-// because no schema that exists precedes pg_temp in the search path.
-func (x *Transaction) AwaitsTemporarySchema(ctx context.Context) (bool, error) {
+// NeedsTemporarySchema reports whether new objects belong in a temporary schema that the session does not have yet,
+// because no existing schema precedes pg_temp in the search path.
+func (x *Transaction) NeedsTemporarySchema(ctx context.Context) (bool, error) {
 	at := slices.Index(x.names.SearchPath, TemporarySchemaAlias)
 	if at < 0 {
 		return false, nil
@@ -256,7 +256,7 @@ func (x *Transaction) Relation(ctx context.Context, name Name) (Relation, error)
 }
 
 func (x *Transaction) relation(ctx context.Context, name Name, get getter) (Relation, error) {
-	d, _, err := x.inSpace(ctx, relationNames, name, get, func(d Descriptor, object string) bool {
+	d, _, err := x.lookUp(ctx, relationNames, name, get, func(d Descriptor, object string) bool {
 		return d.Head().Name == object
 	})
 	if err != nil || d == nil {
@@ -272,7 +272,7 @@ func (x *Transaction) Index(ctx context.Context, name Name) (*Table, *Index, err
 
 func (x *Transaction) index(ctx context.Context, name Name, get getter) (*Table, *Index, error) {
 	var index *Index
-	d, _, err := x.inSpace(ctx, relationNames, name, get, func(d Descriptor, object string) bool {
+	d, _, err := x.lookUp(ctx, relationNames, name, get, func(d Descriptor, object string) bool {
 		t, ok := d.(*Table)
 		if !ok {
 			return false
@@ -288,16 +288,16 @@ func (x *Transaction) index(ctx context.Context, name Name, get getter) (*Table,
 
 // Type implements Resolver.
 func (x *Transaction) Type(ctx context.Context, name Name) (*Type, error) {
-	d, _, err := x.inSpace(ctx, typeNames, name, x.get, func(Descriptor, string) bool { return true })
+	d, _, err := x.lookUp(ctx, typeNames, name, x.get, func(Descriptor, string) bool { return true })
 	if err != nil || d == nil {
 		return nil, err
 	}
 	return d.(*Type), nil
 }
 
-// inSpace finds the descriptor that owns a name and is accepted, in the schema of the name
-// or along the search path.
-func (x *Transaction) inSpace(
+// lookUp returns the first descriptor that owns a name and satisfies accept. It searches the name's schema, or the
+// search path if the name is unqualified.
+func (x *Transaction) lookUp(
 	ctx context.Context, space nameSpace, name Name, get getter, accept func(d Descriptor, object string) bool,
 ) (Descriptor, *Schema, error) {
 	if name.Database != "" && name.Database != x.names.Database {
@@ -327,14 +327,14 @@ search:
 				return d, s, nil
 			}
 		}
-		again, err := x.missed(ctx)
+		again, err := x.refreshAfterMiss(ctx)
 		if err != nil || !again {
 			return nil, nil, err
 		}
 	}
 }
 
-// schemasFor returns where a relation of a name is looked for, in this order.
+// schemasFor returns the schemas in which a name is looked up, in order.
 func (x *Transaction) schemasFor(ctx context.Context, name Name) ([]*Schema, error) {
 	if name.Schema == "" {
 		return x.SearchPath(ctx)
@@ -364,7 +364,7 @@ func (x *Transaction) relationByID(ctx context.Context, id ID, get getter) (Rela
 		if r, ok := d.(Relation); ok {
 			return r, nil
 		}
-		if again, err := x.missed(ctx); err != nil || !again {
+		if again, err := x.refreshAfterMiss(ctx); err != nil || !again {
 			return nil, err
 		}
 	}
@@ -414,8 +414,7 @@ func (x *Transaction) RoleNamed(ctx context.Context, name string) (*Role, error)
 	})
 }
 
-// find calls look until it finds something or the schema is known to be the
-// newest.
+// find calls look until it returns a result or the cached schema is known to be the newest.
 func find[D any](ctx context.Context, x *Transaction, look func() *D) (*D, error) {
 	for {
 		if x.private == nil {
@@ -426,7 +425,7 @@ func find[D any](ctx context.Context, x *Transaction, look func() *D) (*D, error
 		if d := look(); d != nil {
 			return d, nil
 		}
-		if again, err := x.missed(ctx); err != nil || !again {
+		if again, err := x.refreshAfterMiss(ctx); err != nil || !again {
 			return nil, err
 		}
 	}
@@ -509,8 +508,8 @@ func (x *Transaction) Roles(ctx context.Context) ([]*Role, error) {
 	return roles, err
 }
 
-// list returns the accepted descriptors in order of their ids. Tables in it
-// are not noted as used: they are for looking at.
+// list returns the descriptors that satisfy accept, ordered by ID. It does not lock tables, so the result is suitable
+// for inspection only.
 func list[D Descriptor](ctx context.Context, x *Transaction, accept func(Descriptor) (D, bool)) ([]D, error) {
 	s, err := x.schemaAtSnapshot(ctx)
 	if err != nil {
@@ -592,8 +591,7 @@ func (x *Transaction) schemaAtSnapshot(ctx context.Context) (*snapshot, error) {
 	return x.listed, nil
 }
 
-// IndexNamed returns the index with a name, the primary key's included, nil if
-// there is none.
+// IndexNamed returns the primary key or secondary index with the given name, or nil.
 func (t *Table) IndexNamed(name string) *Index {
 	if t.Primary.Primary && t.Primary.Name == name {
 		return &t.Primary
@@ -606,14 +604,13 @@ func (t *Table) IndexNamed(name string) *Index {
 	return nil
 }
 
-// NameTaken reports whether a relation or index of a schema has a name, as far
-// as is known: Create and Write make sure.
+// NameTaken reports whether a relation or index in a schema has the given name, according to the cache. Create and
+// Write make the authoritative check.
 func (x *Transaction) NameTaken(schema ID, name string) bool {
 	return x.named(nameKey{schema, relationNames, name}) != 0
 }
 
-// EveryDescriptor returns all descriptors of all databases, in order of their
-// ids.
+// EveryDescriptor returns the descriptors of all databases, ordered by ID.
 func (x *Transaction) EveryDescriptor(ctx context.Context) ([]Descriptor, error) {
 	return list(ctx, x, func(d Descriptor) (Descriptor, bool) { return d, true })
 }

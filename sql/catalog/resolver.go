@@ -6,10 +6,10 @@ import (
 	"github.com/cairndb/cairn/sql/statistics"
 )
 
-// Name is a relation's name as it was written: Schema and Database may be "".
+// Name is a relation's name as it was written. Schema and Database may be empty.
 type Name struct{ Database, Schema, Object string }
 
-// String returns the name as error messages of PostgreSQL quote it.
+// String returns the name as PostgreSQL's error messages show it.
 func (n Name) String() string {
 	switch {
 	case n.Database != "":
@@ -21,34 +21,31 @@ func (n Name) String() string {
 	}
 }
 
-// Resolver finds descriptors for one transaction. Where a lookup by name finds
-// nothing it returns nil and no error, so that callers can word their own
-// errors; UndefinedTable words the usual one. What it returns must not be
-// changed. It is not safe for concurrent use, except for the *ByID methods
-// that remote or parallel parts of a plan call on what was resolved before.
+// Resolver finds descriptors for one transaction. A lookup by name that finds nothing returns nil and no error, so that
+// the caller can choose the error; UndefinedTable builds the usual one. The caller must not modify the descriptors.
+//
+// A Resolver is not safe for concurrent use, except that remote or parallel parts of a plan may call the ByID methods
+// for objects that have already been resolved.
 type Resolver interface {
-	// CurrentDatabase is the session's database.
+	// CurrentDatabase returns the session's database.
 	CurrentDatabase() *Database
-	// SearchPath returns the existing schemas of the search path, pg_catalog
-	// first unless it is named elsewhere in it.
+	// SearchPath returns the schemas of the search path that exist. pg_catalog comes first unless the path names it.
 	SearchPath(ctx context.Context) ([]*Schema, error)
-	// CreationSchema is where an unqualified new name goes: the first of the
-	// search path, 3F000 "no schema has been selected to create in" otherwise.
+	// CreationSchema returns the schema in which an object with an unqualified name is created, which is the first one
+	// in the search path. The error is 3F000 if there is none.
 	CreationSchema(ctx context.Context) (*Schema, error)
 
-	// Relation finds a table, view or sequence by name, along the search path
-	// unless the name has a schema. In a schema that doesn't exist it finds
-	// nothing; a foreign database is 0A000 "cross-database references are not
-	// implemented".
+	// Relation finds a table, view or sequence by name, using the search path if the name is unqualified. It returns
+	// nil if the name's schema does not exist, and error 0A000 if the name refers to another database.
 	Relation(ctx context.Context, name Name) (Relation, error)
-	// Index finds an index by name and its table.
+	// Index finds an index by name, and also returns its table.
 	Index(ctx context.Context, name Name) (*Table, *Index, error)
-	// Type finds a type that a user made, by name; the built-in ones come before it.
+	// Type finds a user-defined type by name. Built-in types take precedence, so callers look for those first.
 	Type(ctx context.Context, name Name) (*Type, error)
-	// Functions finds the functions of a name that users made, those of earlier schemas of
-	// the search path first. One whose name a built-in function has may be found late.
+	// Functions finds the user-defined functions with a name, in search path order. A miss does not refresh the cache
+	// if a built-in function has the same name, so a new overload of a built-in function may be found late.
 	Functions(ctx context.Context, name Name) ([]*Function, error)
-	// RelationByID finds a table, view, sequence, type or function by id.
+	// RelationByID finds a table, view, sequence, type or function by ID.
 	RelationByID(ctx context.Context, id ID) (Relation, error)
 	// TableByID is RelationByID for a table that must exist.
 	TableByID(ctx context.Context, id ID) (*Table, error)
@@ -58,13 +55,13 @@ type Resolver interface {
 	DatabaseNamed(ctx context.Context, name string) (*Database, error)
 	RoleNamed(ctx context.Context, name string) (*Role, error)
 
-	// Statistics returns what is known of a table's content, nil for nothing.
+	// Statistics returns the planner statistics of a table, or nil if there are none.
 	Statistics(ctx context.Context, t *Table) (*statistics.Table, error)
-	// Tallies returns the tallies of all tables that have one.
-	Tallies(ctx context.Context) (map[ID]*Tally, error)
+	// AllRowCounters returns the row counters of all tables that have them.
+	AllRowCounters(ctx context.Context) (map[ID]*RowCounters, error)
 
-	// Relations lists all relations of the current database, virtual ones
-	// included; Schemas, Databases and Roles likewise. In order of their ids.
+	// Relations lists the relations of the current database, including virtual ones, ordered by ID. The following
+	// methods list other kinds of objects in the same way.
 	Relations(ctx context.Context) ([]Relation, error)
 	Types(ctx context.Context) ([]*Type, error)
 	AllFunctions(ctx context.Context) ([]*Function, error)
@@ -72,8 +69,8 @@ type Resolver interface {
 	Databases(ctx context.Context) ([]*Database, error)
 	Roles(ctx context.Context) ([]*Role, error)
 
-	// Epoch changes whenever any descriptor may have changed: a plan that was
-	// made under the same Epoch, search path and database may be used as it is.
-	// Zero after the transaction changed the schema itself: cache nothing.
+	// Epoch returns a number that changes whenever any descriptor may have changed. A plan can be reused without checks
+	// while the epoch, search path and database stay the same. Epoch returns 0 once the transaction has changed the
+	// schema itself; its plans must not be cached then.
 	Epoch() uint64
 }

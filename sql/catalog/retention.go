@@ -9,13 +9,11 @@ import (
 	"github.com/cairndb/cairn/txn"
 )
 
-// A database says for how long overwritten versions of its rows are kept. The
-// ranges know of tables only, so that it is published table by table, in the
-// transaction that makes the table or changes the database (kv/retention reads
-// it).
+// The GC TTL, for which old row versions are kept, is a property of a database. Ranges know only about tables, so the
+// TTL is published under one key per table, by the transaction that creates the table or alters the database. Package
+// kv/retention reads those keys.
 
-// retentionOf returns the request that publishes for how many seconds a table's
-// overwritten versions are kept; 0: as long as the cluster says.
+// retentionOf returns the request that publishes a table's GC TTL in seconds. Zero selects the cluster's default.
 func retentionOf(table ID, seconds int64) kvpb.Request {
 	key := keys.Retention(uint32(table))
 	if seconds == 0 {
@@ -24,8 +22,8 @@ func retentionOf(table ID, seconds int64) kvpb.Request {
 	return kvpb.Request{Kind: kvpb.Put, Key: key, Value: binary.AppendUvarint(nil, uint64(seconds))}
 }
 
-// SetGCTTL changes for how many seconds overwritten versions of a database's
-// rows are kept; 0: the cluster's default.
+// SetGCTTL sets the number of seconds for which old versions of a database's rows are kept. Zero selects the cluster's
+// default.
 func (x *Transaction) SetGCTTL(ctx context.Context, database *Database, seconds int64) error {
 	d := Clone(Descriptor(database)).(*Database)
 	d.GCTTL = seconds

@@ -8,12 +8,12 @@ import (
 	"github.com/cairndb/cairn/sql/pgerror"
 )
 
-// Rights is what one role may do. Every privilege check in Cairn is made through it. It is immutable, and is valid
-// until the schema changes, so callers get it anew for each statement.
+// Rights holds the effective privileges of one role. Every privilege check in Cairn goes through it. It is immutable
+// and valid until the schema changes, so callers obtain it again for each statement.
 //
-// A transaction that reads the past has the rights of the present, because REVOKE would otherwise not protect data that
-// is already there. An object that has been dropped, or changed so that those rights no longer fit it, remains readable
-// only by its owner.
+// A historical (AS OF SYSTEM TIME) transaction is checked against the current privileges, because REVOKE would
+// otherwise not protect existing data. If an object has been dropped, or has changed so much that the current
+// privileges no longer fit its old version, only its owner can read that version.
 type Rights struct {
 	name string
 	// roles are the role and those whose privileges it inherits, the nearest first. It is empty for PUBLIC and for a
@@ -21,18 +21,19 @@ type Rights struct {
 	roles []*Role
 	// temporary is the name of the session's temporary schema, which it may use under any role.
 	temporary string
-	// present is the schema that the rights are of. past is set if the transaction reads an older one.
+	// present is the schema that the privileges come from. past is the older schema of a historical transaction, or
+	// nil.
 	present, past *snapshot
 }
 
 // Rights returns the rights of a role. The empty name means PUBLIC.
 func (x *Transaction) Rights(ctx context.Context, role string) (*Rights, error) {
-	now, err := x.Present(ctx)
+	now, err := x.PresentSchema(ctx)
 	if err != nil {
 		return nil, err
 	}
 	var past *snapshot
-	if x.past {
+	if x.historical {
 		past = x.private
 	}
 	unchanged := len(x.changes.descriptors) == 0
@@ -67,9 +68,9 @@ func SuperuserRights() *Rights {
 	return &Rights{name: DefaultSuperuserName, roles: []*Role{{Superuser: true}}}
 }
 
-// Present returns x itself, or a read-only view of the newest schema if x reads the past.
-func (x *Transaction) Present(ctx context.Context) (*Transaction, error) {
-	if !x.past {
+// PresentSchema returns x itself, or a read-only view of the newest schema if x is a historical transaction.
+func (x *Transaction) PresentSchema(ctx context.Context) (*Transaction, error) {
+	if !x.historical {
 		return x, nil
 	}
 	if _, err := x.manager.ensure(ctx); err != nil {
@@ -78,8 +79,8 @@ func (x *Transaction) Present(ctx context.Context) (*Transaction, error) {
 	return &Transaction{manager: x.manager, names: x.names, private: x.manager.current.Load()}, nil
 }
 
-// ReadsPast reports whether the rights are used by a transaction that reads the past.
-func (r *Rights) ReadsPast() bool { return r.past != nil }
+// IsHistorical reports whether the rights belong to a historical (AS OF SYSTEM TIME) transaction.
+func (r *Rights) IsHistorical() bool { return r.past != nil }
 
 // Name returns the name of the role.
 func (r *Rights) Name() string { return r.name }
@@ -101,7 +102,7 @@ func (r *Rights) MayCreateRoles() bool { return r.Superuser() || r.attributes().
 // MayCreateDatabases reports whether the role is a superuser or has the attribute CREATEDB.
 func (r *Rights) MayCreateDatabases() bool { return r.Superuser() || r.attributes().CreateDB }
 
-// Has reports whether the role has the privileges of another role, as a superuser has those of all.
+// Has reports whether the role has the privileges of another role. A superuser has those of every role.
 func (r *Rights) Has(role string) bool { return r.Superuser() || r.inherits(role) }
 
 // inherits reports whether the role is the given one or inherits from it. Every role inherits from PUBLIC ("").
@@ -196,7 +197,8 @@ func (r *Rights) On(d Descriptor) (may, mayGrant Privileges) {
 // OnColumn is On for a column of a table or view. It includes the privileges on the whole relation.
 func (r *Rights) OnColumn(d Descriptor, column ColumnID) (may, mayGrant Privileges) {
 	may, mayGrant = r.On(d)
-	if columns := ColumnIDsOf(r.current(d)); column > 0 && int(column) <= len(columns) && !columns[column-1].Dropped {
+	if columns := RelationColumns(r.current(d)); column > 0 && int(column) <= len(columns) &&
+		!columns[column-1].Dropped {
 		own, ownGrantable := r.granted(columns[column-1].Grants)
 		may, mayGrant = may|own, mayGrant|ownGrantable
 	}
@@ -206,7 +208,7 @@ func (r *Rights) OnColumn(d Descriptor, column ColumnID) (may, mayGrant Privileg
 // OnAnyColumn returns the union of the role's privileges on a relation and on each of its columns.
 func (r *Rights) OnAnyColumn(d Descriptor) (may, mayGrant Privileges) {
 	may, mayGrant = r.On(d)
-	for _, c := range ColumnIDsOf(r.current(d)) {
+	for _, c := range RelationColumns(r.current(d)) {
 		if !c.Dropped {
 			own, ownGrantable := r.granted(c.Grants)
 			may, mayGrant = may|own, mayGrant|ownGrantable

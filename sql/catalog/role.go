@@ -32,7 +32,7 @@ type Role struct {
 // Settings are defaults for run-time parameters, each as "name=value". The slice is never changed in place.
 type Settings []string
 
-// Without returns the settings without that of a parameter.
+// Without returns a copy of the settings that omits the named parameter.
 func (s Settings) Without(name string) Settings {
 	return slices.DeleteFunc(slices.Clone(s), func(setting string) bool { return isSettingOf(setting, name) })
 }
@@ -159,7 +159,7 @@ func NamesRole(d Descriptor, role string) bool {
 	return slices.ContainsFunc(roleReferences(d), func(name *string) bool { return *name == role })
 }
 
-// ReplaceRole makes one role stand for another wherever a descriptor, which must be a clone, names it.
+// ReplaceRole replaces every reference to role from with role to in a descriptor, which must be a clone.
 func ReplaceRole(d Descriptor, from, to string) {
 	for _, name := range roleReferences(d) {
 		if *name == from {

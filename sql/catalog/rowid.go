@@ -12,22 +12,23 @@ import (
 // key.
 const RowIDDefault = "cairn_row_id()"
 
-// A row id is a time and the node that gave it out: rows of one node sort by their age, and no two
-// nodes give out the same. The time must not run ahead of the clock, or a node that is started anew
-// would repeat itself; so the first 511 nodes count 3.2 million a second, more than a load needs:
+// rowIDs is the state of the row ID generator. A row ID consists of a timestamp and the ID of the node that generated
+// it, so the rows of one node sort by age and no two nodes generate the same ID. The timestamp must not run ahead of
+// the clock, or a restarted node would repeat IDs. The first 511 nodes therefore get five more bits of time, which
+// allows 3.2 million IDs per second, more than a bulk load needs:
 //
-//	48 bits of 10 µs | 1 | 5 bits within these | 9 bits of node
-//	48 bits of 10 µs | 0 | 14 bits of node
+//	48 bits: time in 10 µs | 1 | 5 bits: fraction of 10 µs | 9 bits: node
+//	48 bits: time in 10 µs | 0 | 14 bits: node
 var rowIDs struct {
 	node atomic.Int64
-	last atomic.Int64 // time of the last id of this process, in 32nds of 10 µs
+	last atomic.Int64 // timestamp of this process's last ID, in units of 10/32 µs
 }
 
 const rowIDLowBits, rowIDFineBits, rowIDShortNodeBits = 15, 5, 9
 
 func setRowIDNode(n kvpb.NodeID) { rowIDs.node.Store(int64(n) & (1<<(rowIDLowBits-1) - 1)) }
 
-// NextRowID returns a new row id.
+// NextRowID returns a new row ID. It is safe for concurrent use.
 func NextRowID() int64 {
 	low, step := rowIDs.node.Load(), int64(1)
 	if low >= 1<<rowIDShortNodeBits {

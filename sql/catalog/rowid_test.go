@@ -7,7 +7,7 @@ import (
 	"github.com/cairndb/cairn/kv/kvpb"
 )
 
-// TestRowIDs: they rise, tell their node, and a load's don't get ahead of the clock.
+// TestRowIDs checks that row IDs increase, identify their node, and do not run ahead of the clock during a bulk load.
 func TestRowIDs(t *testing.T) {
 	defer rowIDs.node.Store(rowIDs.node.Load())
 	start, seen := time.Now().Add(time.Hour).UnixMicro()/10, map[int64]bool{}

@@ -17,8 +17,8 @@ import (
 // Key returns the key of the sequence's counter.
 func (q *Sequence) Key() []byte { return keys.Index(uint32(q.ID), q.Counter) }
 
-// markKey returns the key that holds the counter at which is_called is false. If it is absent, that counter is 0. If
-// its value is no counter, there is none.
+// markKey returns the key that stores the counter value at which is_called is false. If the key is absent, that value
+// is 0. If it holds alwaysCalled, is_called is true at every value.
 func (q *Sequence) markKey() []byte { return append(q.Key(), 'm') }
 
 // RestartAt makes value the next value of the sequence, once q is stored. It moves to an unused counter, which is
@@ -27,25 +27,25 @@ func (q *Sequence) RestartAt(value int64) {
 	q.Counter, q.Base, q.draft = rand.Uint32()|1<<31, value-q.Increment, nil
 }
 
-// position is where a sequence stands. The next value is always Base + counter + Increment. If called is false,
+// position is the state of a sequence. The next value is always Base + counter + Increment. If called is false,
 // PostgreSQL shows that value as last_value, and otherwise Base + counter.
 type position struct {
 	counter int64
 	called  bool
 }
 
-// counters carries out what counters need: the database's non-transactional sender.
-type counters interface {
+// counterSender sends the requests on counter keys. It is the database's non-transactional sender.
+type counterSender interface {
 	Send(context.Context, *kvpb.BatchRequest) (*kvpb.BatchResponse, error)
 }
 
-// counterAttempts is how often advanceCounter sends a request whose answer is lost.
+// counterAttempts is the number of times that advanceCounter sends a request whose response is lost.
 const counterAttempts = 3
 
 // advanceCounter takes values from a counter, outside any transaction. If the answer is lost, because the statement is
 // canceled or the leaseholder dies, the counter may have skipped some values, but the caller's transaction has
 // certainly not committed. So the request is sent again, and the error is never a *kvpb.AmbiguousResultError.
-func advanceCounter(ctx context.Context, sender counters, r kvpb.Request) (*kvpb.Response, error) {
+func advanceCounter(ctx context.Context, sender counterSender, r kvpb.Request) (*kvpb.Response, error) {
 	for attempt := 1; ; attempt++ {
 		response, err := sender.Send(ctx, &kvpb.BatchRequest{Requests: []kvpb.Request{r}})
 		if err == nil {
@@ -62,36 +62,34 @@ func advanceCounter(ctx context.Context, sender counters, r kvpb.Request) (*kvpb
 	}
 }
 
-// SequenceState is what one session knows of sequences: values that it has
-// reserved (CACHE), what it gave out last. Its functions are those of
-// PostgreSQL's nextval, currval, lastval and setval; they are not
-// transactional. It is not safe for concurrent use.
+// SequenceState is a session's state for sequences: the values that it has reserved (CACHE), and the last value that it
+// obtained from each. Its methods implement nextval, currval, lastval and setval, which are not transactional. It is
+// not safe for concurrent use.
 type SequenceState struct {
-	sender  counters
-	canDraw func() bool
-	cached  map[ID]*reserved
-	last    ID // the sequence of the last Next
+	sender      counterSender
+	canAllocate func() bool
+	cached      map[ID]*reserved
+	last        ID // the sequence of the last call to Next
 }
 
-// reserved are values of a sequence that only this session gives out: left
-// ones from next on.
+// reserved holds the values of a sequence that a session has reserved: left values, starting with next.
 type reserved struct {
-	version Version // of the sequence: another one voids them
+	version Version // the sequence's version; a new version invalidates the values
 	next    int64
 	left    int64
 	current int64
-	defined bool // current is
+	defined bool // whether current is set
 }
 
-// NewSequenceState returns the state of a new session; s is the database's
-// non-transactional sender, and canDraw reports whether all nodes understand kvpb.AllocateSequence.
-func NewSequenceState(s counters, canDraw func() bool) *SequenceState {
-	return &SequenceState{sender: s, canDraw: canDraw, cached: map[ID]*reserved{}}
+// NewSequenceState returns the state for a new session. s is the database's non-transactional sender, and canAllocate
+// reports whether all nodes understand kvpb.AllocateSequence.
+func NewSequenceState(s counterSender, canAllocate func() bool) *SequenceState {
+	return &SequenceState{sender: s, canAllocate: canAllocate, cached: map[ID]*reserved{}}
 }
 
-// Next is nextval: 2200H past the end. Values for all rows of a call are taken in
-// one step; what an error leaves of them is not given out later, when other
-// sessions may have had higher ones.
+// Next implements nextval. The error is 2200H if the sequence has reached its limit. The values for all rows of a call
+// are reserved with one request. Values that are left over after an error are discarded, because other sessions may
+// have obtained higher ones in the meantime.
 func (s *SequenceState) Next(ctx context.Context, q *Sequence, call types.Call) (int64, error) {
 	r := s.cached[q.ID]
 	if r == nil {
@@ -112,8 +110,7 @@ func (s *SequenceState) Next(ctx context.Context, q *Sequence, call types.Call) 
 	return r.current, nil
 }
 
-// reserve takes the next values for this session: as many as it is to cache, or
-// as rows need.
+// reserve allocates values for this session: enough for the given number of rows, rounded up to a multiple of CACHE.
 func (s *SequenceState) reserve(ctx context.Context, q *Sequence, r *reserved, rows int64) error {
 	r.version, r.left = q.Version, 0
 	cache := max(q.Cache, 1)
@@ -150,19 +147,19 @@ func (s *SequenceState) reserve(ctx context.Context, q *Sequence, r *reserved, r
 	return nil
 }
 
-// take draws values from the sequence's private or shared counter.
+// take allocates values from the sequence's private or shared counter.
 func (s *SequenceState) take(ctx context.Context, q *Sequence, a *kvpb.AllocateArgs) (last, taken int64, err error) {
 	switch {
 	case q.draft != nil:
 		last, taken = q.draft.take(a)
 		return last, taken, nil
-	case s.canDraw():
-		return s.draw(ctx, q, a)
+	case s.canAllocate():
+		return s.allocate(ctx, q, a)
 	}
-	return s.drawByComparison(ctx, q, a)
+	return s.allocateByComparison(ctx, q, a)
 }
 
-// hasValueAfter reports whether the sequence can go on from a value without cycling.
+// hasValueAfter reports whether the sequence can advance from a value without cycling.
 func (q *Sequence) hasValueAfter(value int64) bool {
 	next := value + q.Increment
 	return next > value == (q.Increment > 0) && !outOfBounds(q, next)
@@ -175,7 +172,9 @@ func counterOverflow(q *Sequence) error {
 		WithHint("Use ALTER SEQUENCE ... RESTART WITH to continue from a closer value.")
 }
 
-func (s *SequenceState) draw(ctx context.Context, q *Sequence, a *kvpb.AllocateArgs) (last, taken int64, err error) {
+func (s *SequenceState) allocate(
+	ctx context.Context, q *Sequence, a *kvpb.AllocateArgs,
+) (last, taken int64, err error) {
 	response, err := advanceCounter(ctx, s.sender, kvpb.Request{Kind: kvpb.AllocateSequence, Key: q.Key(), Allocate: a})
 	if err != nil {
 		return 0, 0, err
@@ -183,9 +182,9 @@ func (s *SequenceState) draw(ctx context.Context, q *Sequence, a *kvpb.AllocateA
 	return response.Int, response.NumKeys, nil
 }
 
-// drawByComparison is draw, of one value, as long as there may be nodes that don't know
-// how to.
-func (s *SequenceState) drawByComparison(
+// allocateByComparison allocates one value with a conditional put. It replaces allocate while some node may not
+// understand kvpb.AllocateSequence.
+func (s *SequenceState) allocateByComparison(
 	ctx context.Context, q *Sequence, a *kvpb.AllocateArgs,
 ) (last, taken int64, err error) {
 	for {
@@ -210,15 +209,14 @@ func (s *SequenceState) drawByComparison(
 
 func outOfBounds(q *Sequence, v int64) bool { return v > q.Max || v < q.Min }
 
-// counterOf returns what the counter is at a value, or its largest or least value where
-// that is too far away.
+// counterOf returns the counter that corresponds to a value of the sequence, clamped to the range of int64.
 func (q *Sequence) counterOf(value int64) int64 {
-	// Base itself may lie outside of the integers; the first value doesn't.
+	// Base may have overflowed, but the first value, Base + Increment, is exact.
 	steps := subtract(value, q.Base+q.Increment)
 	return subtract(steps, -q.Increment)
 }
 
-// subtract returns a-b, or the integer next to it.
+// subtract returns a-b, clamped to the range of int64.
 func subtract(a, b int64) int64 {
 	switch d := a - b; {
 	case a >= b && d < 0:
@@ -239,7 +237,7 @@ func limitReached(q *Sequence) error {
 		q.Name, q.Min)
 }
 
-// Current is currval: 55000 before the first Next.
+// Current implements currval. The error is 55000 if the session has not obtained a value from the sequence.
 func (s *SequenceState) Current(q *Sequence) (int64, error) {
 	if r := s.cached[q.ID]; r != nil && r.defined {
 		return r.current, nil
@@ -261,7 +259,7 @@ func NoLastValue() error {
 	return pgerror.New(pgerror.ObjectNotInPrerequisiteState, "lastval is not yet defined in this session")
 }
 
-// Set is setval: 22003 out of bounds.
+// Set implements setval. The error is 22003 if the value is out of bounds.
 func (s *SequenceState) Set(ctx context.Context, q *Sequence, value int64, called bool) error {
 	if outOfBounds(q, value) {
 		return pgerror.Newf(pgerror.NumericValueOutOfRange,
@@ -291,12 +289,13 @@ func (s *SequenceState) Set(ctx context.Context, q *Sequence, value int64, calle
 	return nil
 }
 
-// Skip has a rising sequence go on after a value, unless it is past that.
-func (s *SequenceState) Skip(ctx context.Context, q *Sequence, value int64) error {
+// AdvancePast makes an ascending sequence continue after value, unless it is already beyond it. AUTO_INCREMENT columns
+// need this when a statement supplies an explicit value.
+func (s *SequenceState) AdvancePast(ctx context.Context, q *Sequence, value int64) error {
 	if q.Increment < 0 || value < q.Min {
 		return nil
 	}
-	if !s.canDraw() {
+	if !s.canAllocate() {
 		return pgerror.Unsupported("a value for an AUTO_INCREMENT column before all nodes are upgraded")
 	}
 	if r := s.cached[q.ID]; r != nil && r.left > 0 && r.next <= value {
@@ -310,7 +309,7 @@ func (s *SequenceState) Skip(ctx context.Context, q *Sequence, value int64) erro
 		}
 		return nil
 	}
-	_, _, err := s.draw(ctx, q, &kvpb.AllocateArgs{Count: math.MaxInt64, Step: q.Increment, Limit: limit})
+	_, _, err := s.allocate(ctx, q, &kvpb.AllocateArgs{Count: math.MaxInt64, Step: q.Increment, Limit: limit})
 	return err
 }
 
@@ -333,8 +332,8 @@ func (s *SequenceState) position(ctx context.Context, q *Sequence) (position, er
 		return position{}, err
 	}
 	var counter int64
-	if s.canDraw() {
-		counter, _, err = s.draw(ctx, q, &kvpb.AllocateArgs{Step: q.Increment})
+	if s.canAllocate() {
+		counter, _, err = s.allocate(ctx, q, &kvpb.AllocateArgs{Step: q.Increment})
 	} else if stored, failed := s.send(ctx, kvpb.Request{Kind: kvpb.Get, Key: q.Key()}); failed == nil {
 		counter = decodeCounter(stored.Value)
 	} else {
@@ -364,7 +363,7 @@ func (s *SequenceState) storeMark(ctx context.Context, q *Sequence, at position)
 	return err
 }
 
-// Discard is DISCARD SEQUENCES.
+// Discard implements DISCARD SEQUENCES.
 func (s *SequenceState) Discard() { s.cached, s.last = map[ID]*reserved{}, 0 }
 
 func (s *SequenceState) send(ctx context.Context, r kvpb.Request) (*kvpb.Response, error) {

@@ -23,7 +23,7 @@ type sequenceDraft struct {
 	set bool
 }
 
-// take is a draw of one value.
+// take allocates one value from the private position.
 func (d *sequenceDraft) take(a *kvpb.AllocateArgs) (last, taken int64) {
 	switch room := subtract(a.Limit, d.counter); {
 	case a.Step > 0 && room >= a.Step || a.Step < 0 && room <= a.Step:
@@ -38,7 +38,7 @@ func (d *sequenceDraft) take(a *kvpb.AllocateArgs) (last, taken int64) {
 
 // DraftSequence gives q, which is a changed clone of old that x is about to write, a private position until x commits.
 func (x *Transaction) DraftSequence(ctx context.Context, s *SequenceState, old, q *Sequence) error {
-	if x.Created(q.ID) || !s.canDraw() {
+	if x.Created(q.ID) || !s.canAllocate() {
 		return nil
 	}
 	at, err := s.position(ctx, old)
@@ -50,7 +50,7 @@ func (x *Transaction) DraftSequence(ctx context.Context, s *SequenceState, old, 
 		*draft = *old.draft
 	}
 	q.draft = draft
-	x.AtLast(func(ctx context.Context) error {
+	x.OnBeforeCommit(func(ctx context.Context) error {
 		// A later statement may have altered, restarted or dropped the sequence.
 		if final, ok := x.changes.descriptors[q.ID].(*Sequence); ok && final.draft == draft {
 			return x.publishDraft(ctx, s, final)
@@ -69,7 +69,7 @@ func (x *Transaction) publishDraft(ctx context.Context, s *SequenceState, q *Seq
 	case d.counter != d.start && d.counter > d.start == d.ascends:
 		// If the commit fails after this, the sequence merely has a gap.
 		args := &kvpb.AllocateArgs{Count: 1, Step: d.counter - d.start, Limit: d.counter}
-		last, taken, err := s.draw(ctx, q, args)
+		last, taken, err := s.allocate(ctx, q, args)
 		if err == nil && (taken == 0 || last != d.counter) {
 			err = pgerror.Newf(pgerror.SerializationFailure,
 				"could not serialize access due to concurrent use of sequence %q", q.Name).

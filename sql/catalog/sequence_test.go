@@ -8,7 +8,7 @@ import (
 	"github.com/cairndb/cairn/kv/kvpb"
 )
 
-// losingSender loses the answers to its first requests.
+// losingSender loses the responses to its first requests.
 type losingSender struct{ lose, sent int }
 
 func (s *losingSender) Send(context.Context, *kvpb.BatchRequest) (*kvpb.BatchResponse, error) {
@@ -18,8 +18,8 @@ func (s *losingSender) Send(context.Context, *kvpb.BatchRequest) (*kvpb.BatchRes
 	return &kvpb.BatchResponse{Responses: []kvpb.Response{{Int: int64(s.sent)}}}, nil
 }
 
-// TestLostAnswerOfCounter checks that nextval never reports an unknown outcome (40003), which is for commits.
-func TestLostAnswerOfCounter(t *testing.T) {
+// TestLostCounterResponse checks that nextval never reports an unknown outcome (40003), which is for commits.
+func TestLostCounterResponse(t *testing.T) {
 	request := kvpb.Request{Kind: kvpb.Increment, Delta: 1}
 	if response, err := advanceCounter(t.Context(), &losingSender{lose: 1}, request); err != nil || response.Int != 2 {
 		t.Errorf("after one lost answer: got %v, %v", response, err)

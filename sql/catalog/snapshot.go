@@ -16,24 +16,24 @@ import (
 	"github.com/cairndb/cairn/txn/hlc"
 )
 
-// snapshot is the whole schema at one time. It is immutable.
+// snapshot is the whole schema at one epoch. It is immutable.
 type snapshot struct {
 	epoch uint64
-	// asOf is when the newest change in it was committed.
+	// asOf is the commit timestamp of the newest change in the snapshot.
 	asOf  hlc.Timestamp
 	byID  map[ID]Descriptor
 	names map[nameKey]ID
-	// functions by their names: several may have one.
+	// functions maps a name to its overloads.
 	functions map[string][]*Function
 	types     *TypeSet
 
 	lists sync.Once
-	// all descriptors in order of their ids; guarded by lists.
+	// sorted holds all descriptors, ordered by ID. It is computed once, under lists.
 	sorted []Descriptor
 }
 
-// readSnapshot reads the whole schema through t, which is not bound by that: it may move
-// past later changes.
+// readSnapshot reads the whole schema through t. The reads are not tracked, so they do not keep t from moving past
+// later schema changes. The scan is repeated if t's timestamp moves during it.
 func (m *Manager) readSnapshot(ctx context.Context, t *txn.Txn) (*snapshot, error) {
 	for {
 		at := t.ReadTimestamp()
@@ -43,7 +43,7 @@ func (m *Manager) readSnapshot(ctx context.Context, t *txn.Txn) (*snapshot, erro
 	}
 }
 
-// scanSchema is readSnapshot, but for t's moving meanwhile.
+// scanSchema scans all descriptors. The result is consistent only if t's read timestamp has not moved meanwhile.
 func (m *Manager) scanSchema(ctx context.Context, t *txn.Txn) (*snapshot, error) {
 	s := &snapshot{byID: map[ID]Descriptor{}, names: map[nameKey]ID{}, functions: map[string][]*Function{}}
 	var descriptors []Descriptor
@@ -97,7 +97,7 @@ func (s *snapshot) fill(descriptors []Descriptor, lateLabel lateLabelFunc) error
 	return nil
 }
 
-// put adds d while s is being made.
+// put adds d to a snapshot under construction.
 func (s *snapshot) put(d Descriptor) {
 	h := d.Head()
 	s.byID[h.ID] = d
@@ -110,8 +110,8 @@ func (s *snapshot) put(d Descriptor) {
 	s.asOf = s.asOf.Max(h.ModificationTime)
 }
 
-// with returns s after the changes of a transaction (nil: dropped) that was
-// committed at a time as the given epoch.
+// with returns the snapshot that results from applying the changes of a transaction that committed at the given epoch
+// and timestamp. A nil descriptor in changes means that it was dropped.
 func (s *snapshot) with(changes map[ID]Descriptor, epoch uint64, at hlc.Timestamp) *snapshot {
 	n := &snapshot{
 		epoch: epoch, asOf: s.asOf, byID: maps.Clone(s.byID), names: maps.Clone(s.names),
@@ -152,7 +152,7 @@ func (s *snapshot) with(changes map[ID]Descriptor, epoch uint64, at hlc.Timestam
 	return n
 }
 
-// all returns the descriptors in order of their ids.
+// all returns the descriptors, ordered by ID.
 func (s *snapshot) all() []Descriptor {
 	s.lists.Do(func() {
 		s.sorted = make([]Descriptor, 0, len(s.byID))

@@ -6,21 +6,21 @@ import (
 	"github.com/cairndb/cairn/sql/statistics"
 )
 
-// TestNewsOfStatistics: a node forgets what it knows of just those tables that were
-// analyzed since it last heard, and of all when it has missed too much.
-func TestNewsOfStatistics(t *testing.T) {
+// TestStatisticsLog checks that a node evicts only the tables that were analyzed since it last read the log, and evicts
+// all tables if it has missed entries.
+func TestStatisticsLog(t *testing.T) {
 	known := &statistics.Table{Rows: 1}
 	c := &statisticsCache{known: map[ID]*statistics.Table{1: known, 2: known, 3: known}}
-	var news []byte
+	var log []byte
 	analyze := func(ids ...ID) {
 		t.Helper()
 		for _, id := range ids {
 			var err error
-			if news, err = addNews(news, id); err != nil {
+			if log, err = appendStatisticsLog(log, id); err != nil {
 				t.Fatal(err)
 			}
 		}
-		if err := c.learn(news); err != nil {
+		if err := c.applyLog(log); err != nil {
 			t.Fatal(err)
 		}
 	}
@@ -32,22 +32,22 @@ func TestNewsOfStatistics(t *testing.T) {
 	}
 	since := func(id ID, epoch uint64) bool { return c.sinceLocked(id, epoch) }
 	if since(1, first) || !since(2, first) || since(3, first) || since(2, c.epoch.Load()) {
-		t.Error("table 2 only was analyzed since the first news")
+		t.Error("only table 2 was analyzed since the first log entry")
 	}
-	for range 2 * maxNews {
+	for range 2 * maxLogEntries {
 		var err error
-		if news, err = addNews(news, 4); err != nil {
+		if log, err = appendStatisticsLog(log, 4); err != nil {
 			t.Fatal(err)
 		}
 	}
 	analyze(5)
 	if len(c.known) != 0 || !since(3, first) || since(3, c.epoch.Load()) {
-		t.Error("a node that missed news takes any table to be analyzed")
+		t.Error("a node that missed entries must assume that any table was analyzed")
 	}
-	if len(news) != newsHead+maxNews*newsEntry {
-		t.Errorf("%d bytes of news", len(news))
+	if len(log) != logHeaderSize+maxLogEntries*logEntrySize {
+		t.Errorf("the log has %d bytes", len(log))
 	}
-	if err := c.learn(news[:len(news)-1]); err == nil {
-		t.Error("damaged news were read")
+	if err := c.applyLog(log[:len(log)-1]); err == nil {
+		t.Error("a corrupt log was accepted")
 	}
 }

@@ -12,18 +12,18 @@ import (
 	"github.com/cairndb/cairn/sql/types"
 )
 
-// documentFormat is the version of the documents' form.
+// documentFormat is the format version of stored descriptors.
 const documentFormat = 1
 
-// document is a descriptor as it is stored.
+// document is the stored form of a descriptor.
 type document struct {
 	Format     int             `json:"format"`
 	Kind       Kind            `json:"kind"`
 	Descriptor json.RawMessage `json:"descriptor"`
 }
 
-// epochKey holds the schema epoch, 8 bytes big endian: it sorts before all
-// descriptors, so that one scan reads both.
+// epochKey stores the schema epoch as 8 big-endian bytes. It sorts just before the descriptors, so that one scan reads
+// both.
 var epochKey = descriptorKey(0)
 
 func descriptorKey(id ID) []byte {
@@ -31,7 +31,7 @@ func descriptorKey(id ID) []byte {
 	return binary.BigEndian.AppendUint32(k, uint32(id))
 }
 
-// nameSpace tells apart what names must be unique among.
+// nameSpace identifies a class of objects whose names must be unique within a parent.
 type nameSpace byte
 
 const (
@@ -44,8 +44,7 @@ const (
 	functionNames   nameSpace = 'f'
 )
 
-// nameKey is a name within its parent: a schema, a database, or 0 for what
-// belongs to the cluster.
+// nameKey is a name within its parent. The parent is a schema, a database, or 0 for databases and roles.
 type nameKey struct {
 	parent ID
 	space  nameSpace
@@ -58,7 +57,7 @@ func (k nameKey) key() []byte {
 	return append(append(b, byte(k.space)), k.name...)
 }
 
-// namesOf returns all names that a descriptor takes; the first is its own.
+// namesOf returns the names that a descriptor owns, such as those of a table's indexes. Its own name is first.
 func namesOf(d Descriptor) []nameKey {
 	name := d.Head().Name
 	switch d := d.(type) {
@@ -93,7 +92,7 @@ func namesOf(d Descriptor) []nameKey {
 	panic(fmt.Sprintf("catalog: descriptor of type %T", d))
 }
 
-// parentOf returns the schema or database that something is in, 0 for none.
+// parentOf returns the ID of the schema or database that contains an object, or 0.
 func parentOf(d Descriptor) ID {
 	if r, ok := d.(Relation); ok {
 		return r.SchemaOf()
@@ -101,7 +100,7 @@ func parentOf(d Descriptor) ID {
 	return namesOf(d)[0].parent
 }
 
-// nameTaken is PostgreSQL's error for a name that something else has.
+// nameTaken returns PostgreSQL's error for a name that is already in use.
 func nameTaken(k nameKey) error {
 	switch k.space {
 	case databaseNames:
@@ -152,7 +151,7 @@ func storeTypes(columns []Column) {
 	}
 }
 
-// StoredTypeOf returns a type as it is persisted.
+// StoredTypeOf returns the stored form of a type.
 func StoredTypeOf(t *types.T) StoredType {
 	s := StoredType{OID: t.OID, Typmod: t.Typmod, Domain: t.Domain}
 	if t.Elem != nil {
@@ -164,7 +163,7 @@ func StoredTypeOf(t *types.T) StoredType {
 	return s
 }
 
-// decode reads what encode wrote. The result has no types until it is attached to a TypeSet.
+// decode is the inverse of encode. The result has no types until it is attached to a TypeSet.
 func decode(kv kvpb.KeyValue) (Descriptor, error) {
 	damaged := func(err error) error {
 		return pgerror.Newf(pgerror.DataCorrupted, "the stored descriptor at %x is damaged: %v", kv.Key, err)

@@ -60,7 +60,7 @@ func StoredSQLOf(d Descriptor) []StoredSQL {
 	return slices.DeleteFunc(all, func(s StoredSQL) bool { return *s.Text == "" })
 }
 
-// nameChange records the texts that a write of a descriptor added and the names that it took away.
+// nameChange records the SQL texts that a write of a descriptor added, and the names that it retired.
 type nameChange struct {
 	id ID
 	// texts are the new texts, and retired the fragments of SQL that no longer mean what they did.

@@ -8,9 +8,9 @@ import (
 	"github.com/cairndb/cairn/sql/types"
 )
 
-// TextAt returns where something that ends with a name stands in a text, from a place on; -1
-// for nowhere.
-func TextAt(text, what string, from int) int {
+// IndexOfName returns the index of the first occurrence of what in text, at or after from, that is not followed by more
+// characters of a name. It returns -1 if there is none.
+func IndexOfName(text, what string, from int) int {
 	for {
 		i := strings.Index(text[from:], what)
 		if i < 0 {
@@ -29,18 +29,18 @@ func isNamePart(c byte) bool {
 		c >= '0' && c <= '9' || c >= 'a' && c <= 'z' || c >= 'A' && c <= 'Z' || c >= 0x80
 }
 
-// MentionsType reports whether stored SQL has a cast to a type. Earlier versions stored types of the schema public
-// without it.
+// MentionsType reports whether stored SQL has a cast to a type. Earlier releases stored the types of the schema public
+// without the schema name.
 func MentionsType(text string, t *Type) bool {
-	return TextAt(text, "::"+types.QuoteIdentifier(t.SchemaName)+"."+types.QuoteIdentifier(t.Name), 0) >= 0 ||
-		TextAt(text, "::"+t.SQLName(), 0) >= 0
+	return IndexOfName(text, "::"+types.QuoteIdentifier(t.SchemaName)+"."+types.QuoteIdentifier(t.Name), 0) >= 0 ||
+		IndexOfName(text, "::"+t.SQLName(), 0) >= 0
 }
 
-// relationConstant is how stored texts have a relation as a value.
+// relationConstant matches a regclass constant in stored SQL.
 var relationConstant = regexp.MustCompile(`'((?:[^']|'')+)'::regclass`)
 
-// RelationsIn returns the relations that a stored text has as values: by their ids, or, as
-// the defaults of serial columns do, by their names.
+// RelationsIn returns the relations that stored SQL refers to in regclass constants. A constant holds either an ID or,
+// as in the default of a serial column, a qualified name.
 func RelationsIn(text string) (ids []ID, names []Name) {
 	for _, found := range relationConstant.FindAllStringSubmatch(text, -1) {
 		if id, err := strconv.ParseUint(found[1], 10, 32); err == nil {

@@ -15,11 +15,11 @@ import (
 	"github.com/cairndb/cairn/txn"
 )
 
-// TableMode is how strongly a transaction locks a table.
+// TableMode is the mode of a table lock.
 type TableMode uint8
 
-// PostgreSQL's modes, with its numbers. The first three, which statements take for
-// what they read and write, are weak: they don't conflict with each other.
+// The lock modes of PostgreSQL, with its numbers. Queries and DML statements take the first three, which are called
+// weak because they do not conflict with each other. The others are called strong.
 const (
 	AccessShare TableMode = iota + 1
 	RowShare
@@ -39,32 +39,30 @@ var tableModeNames = [...]string{
 // String returns the name that pg_locks has for the mode.
 func (m TableMode) String() string { return tableModeNames[min(int(m), len(tableModeNames)-1)] }
 
-// Locks on tables lie in the lock table of the rows, on names that belong to the
-// table (keys.TableLock). So they wait, time out and deadlock together with rows.
-// PostgreSQL's table of conflicts is made of the conflicts of row locks:
+// Table locks are implemented as locks on "lock names", which are special keys of the table (keys.TableLock), in the
+// same KV lock table as row locks. They therefore share the row locks' queues, timeouts and deadlock detection.
+// PostgreSQL's conflict matrix for tables is composed from the conflicts of the row lock strengths:
 //
 //	                        strong     users       writers[0…7]
 //	AccessShare                        KeyShare
 //	RowShare                           Share
-//	RowExclusive                       Share       Share, of all
+//	RowExclusive                       Share       Share, on all
 //	ShareUpdateExclusive    Update
-//	Share                   Share                  Update, of any one
-//	ShareRowExclusive       Update                 Update, of one
+//	Share                   Share                  Update, on any one
+//	ShareRowExclusive       Update                 Update, on one
 //	Exclusive               Update     NoKeyUpdate
 //	AccessExclusive         Update     Update
 //
-// Statements don't pay for that as long as nobody locks the table strongly: what
-// their transactions use is known to their node (Transaction.holds). Whoever wants a
-// strong lock first marks the table, in a transaction of its own, and waits until
-// all nodes have seen the mark. A node that sees it takes the locks that its running
-// transactions should have (Manager.lockUses); later ones take theirs by
-// themselves. Only then the strong lock is asked for. The mark is a Fence for a
-// schema change; for LOCK TABLE it is Guarded, which is taken away some time after
-// the last use (Manager.unguard).
+// As long as no transaction locks a table in a strong mode, weak locks are recorded only in the memory of their node
+// (Transaction.holds). A transaction that wants a strong lock first marks the table, in a separate transaction, and
+// waits until all nodes have seen the mark. A node that sees the mark takes the KV locks on behalf of its running
+// transactions (Manager.lockUses), and later transactions take theirs themselves. Only then is the strong lock
+// requested. The mark of a schema change is a Fence. The mark of LOCK TABLE is the Guarded flag, which is cleared after
+// a while (Manager.unguard).
 //
-//	strong ─→ mark ─→ nodes lock for their transactions ─→ users, writers: waits here
+//	lock "strong" ─→ mark ─→ nodes lock for their transactions ─→ lock "users" or "writers" (waits here)
 //
-// The lock on strong comes before the mark: who holds it keeps the mark.
+// The lock on "strong" is taken before the table is marked, and the mark is not removed while that lock is held.
 //
 // Two more names exist so that every wait for a descriptor version is an edge in the deadlock graph:
 //
@@ -86,8 +84,8 @@ func nameLock(id ID, part byte, s kvpb.LockStrength) txn.NameLock {
 	return txn.NameLock{Key: keys.TableLock(uint32(id), part), Strength: s}
 }
 
-// fenceLock is the lock on the table's "fence" name: of the fence's owner for a strong mode, and of a statement that
-// waits for the fence for a weak one.
+// fenceLock returns the lock on the table's "fence" name. For a strong mode it is the lock of the fence's owner, and
+// for a weak mode that of a statement that waits for the fence.
 func (m TableMode) fenceLock(id ID) txn.NameLock {
 	switch {
 	case m == AccessExclusive:
@@ -101,7 +99,7 @@ func (m TableMode) fenceLock(id ID) txn.NameLock {
 	}
 }
 
-// queueLock is taken in a strong mode before the table is marked.
+// queueLock returns the lock on the "strong" name, which a strong mode takes before the table is marked.
 func (m TableMode) queueLock(id ID) txn.NameLock {
 	if m == Share {
 		return nameLock(id, strongPart, kvpb.LockShare)
@@ -109,8 +107,8 @@ func (m TableMode) queueLock(id ID) txn.NameLock {
 	return nameLock(id, strongPart, kvpb.LockUpdate)
 }
 
-// changeLocks are taken by a schema change before it fences the table. Two changes in Share mode exclude each other,
-// unlike in PostgreSQL, because each of them writes the table's descriptor.
+// changeLocks returns the locks that a schema change takes before it fences the table. Two changes in Share mode
+// exclude each other, unlike in PostgreSQL, because each of them writes the table's descriptor.
 func (m TableMode) changeLocks(id ID) []txn.NameLock {
 	if m < Share {
 		return []txn.NameLock{m.queueLock(id)}
@@ -118,8 +116,8 @@ func (m TableMode) changeLocks(id ID) []txn.NameLock {
 	return []txn.NameLock{m.queueLock(id), m.fenceLock(id)}
 }
 
-// locks are taken once the table is marked. part chooses among the writers' names. A weak mode includes the weaker
-// ones, so that it can be downgraded to them.
+// locks returns the locks to take once the table is marked. part selects one of the "writers" names. A weak mode
+// includes the locks of the weaker modes, so that it can be downgraded to them.
 func (m TableMode) locks(id ID, part int) []txn.NameLock {
 	switch m {
 	case AccessShare:
@@ -159,13 +157,13 @@ func (s modeSet) weak() TableMode {
 	return 0
 }
 
-// TableUse is a table and how strongly it is locked.
+// TableUse is a table and a lock mode.
 type TableUse struct {
 	ID   ID
 	Mode TableMode
 }
 
-// SetLockWait says how x waits for locks from now on, and for how long; 0: without a bound.
+// SetLockWait sets the wait policy and timeout for x's subsequent lock requests. A zero timeout means no limit.
 func (x *Transaction) SetLockWait(wait kvpb.WaitPolicy, timeout time.Duration) {
 	if timeout != x.lockTimeout {
 		x.txn.SetLockTimeout(timeout)
@@ -173,13 +171,15 @@ func (x *Transaction) SetLockWait(wait kvpb.WaitPolicy, timeout time.Duration) {
 	x.wait, x.lockTimeout = wait, timeout
 }
 
-// lockNames takes locks on a table's names under the transaction's wait policy. u is what pg_locks shows meanwhile.
+// lockNames takes locks on a table's lock names under the transaction's wait policy. pg_locks shows u as the requested
+// lock while it waits.
 func (x *Transaction) lockNames(ctx context.Context, u TableUse, locks ...txn.NameLock) error {
 	x.mu.Lock()
 	x.wanted = u
 	x.hold(u.ID).named = true
 	x.mu.Unlock()
-	// A strong request that is past the table's queue waits for its users, and keeps others queued meanwhile.
+	// A strong request that already holds the "strong" name waits for the table's users, and blocks later requests
+	// meanwhile.
 	part := locks[0].Key[len(locks[0].Key)-1]
 	yields := u.Mode >= Share && part != strongPart
 	return x.txn.LockNames(ctx, locks, txn.NameOptions{Wait: x.wait, Timeout: x.lockTimeout, Yields: yields})
@@ -193,8 +193,7 @@ func (x *Transaction) granted(u TableUse) {
 	h.modes = h.modes.with(u.Mode)
 }
 
-// Locks returns the transaction's locks on tables, and the one that it asked for
-// last. Others may call it.
+// Locks returns the table locks that x holds, and the one that it requested last. It is safe for concurrent use.
 func (x *Transaction) Locks() (held []TableUse, wanted TableUse) {
 	x.mu.Lock()
 	defer x.mu.Unlock()
@@ -293,8 +292,7 @@ func (x *Transaction) trimNames(ctx context.Context, id ID) {
 	x.txn.DowngradeNames(ctx, kept)
 }
 
-// LockTable locks an existing table in any mode, to the transaction's end or to
-// ROLLBACK TO.
+// LockTable locks an existing table in any mode, until the transaction ends or rolls back to an earlier savepoint.
 func (x *Transaction) LockTable(ctx context.Context, u TableUse) error {
 	if x.Created(u.ID) {
 		return nil
@@ -304,7 +302,7 @@ func (x *Transaction) LockTable(ctx context.Context, u TableUse) error {
 	}
 	if !x.manager.locksTables() {
 		if u.Mode == ShareUpdateExclusive {
-			return nil // it conflicts with schema changes only, whose fences do not need it
+			return nil // this mode conflicts only with schema changes, which their fences protect
 		}
 		return pgerror.Unsupported("LOCK TABLE in a strong mode before the cluster's upgrade is final")
 	}
@@ -330,13 +328,13 @@ func (x *Transaction) LockTable(ctx context.Context, u TableUse) error {
 // table's mark.
 func (x *Transaction) lockMarked(ctx context.Context, u TableUse) error {
 	if u.Mode == Share {
-		// Any of the writers' names will do.
+		// Any one of the "writers" names is enough, so look for a free one.
 		for part := range writerParts {
 			err := x.txn.LockNames(ctx, u.Mode.locks(u.ID, part), txn.NameOptions{Wait: kvpb.WaitError})
 			if err == nil {
 				x.granted(u)
 			}
-			if !isRefusal(err) {
+			if !isLockNotAvailable(err) {
 				return err
 			}
 		}
@@ -350,12 +348,12 @@ func (x *Transaction) lockMarked(ctx context.Context, u TableUse) error {
 	return nil
 }
 
-func isRefusal(err error) bool { return errors.As(err, new(*kvpb.LockNotAvailableError)) }
+func isLockNotAvailable(err error) bool { return errors.As(err, new(*kvpb.LockNotAvailableError)) }
 
-// locksTables reports whether all nodes know of locks on tables.
+// locksTables reports whether the cluster version supports table locks.
 func (m *Manager) locksTables() bool { return m.config.DB.Version().Active(version.TableLocks) }
 
-// guard marks a table for LOCK TABLE. The caller holds the lock that keeps the mark.
+// guard marks a table for LOCK TABLE. The caller holds the lock on the "strong" name, which keeps the mark in place.
 func (m *Manager) guard(ctx context.Context, id ID) error {
 	if err := m.refresh(ctx); err != nil {
 		return err
@@ -390,8 +388,8 @@ func (m *Manager) setGuarded(
 	})
 }
 
-// settleMarks returns when all nodes have locked, for their running transactions,
-// the tables that are marked in the schema as it is now.
+// settleMarks waits until every node has taken, on behalf of its running transactions, the locks on the tables that are
+// marked in the current schema.
 func (m *Manager) settleMarks(ctx context.Context) error {
 	m.lockUses(ctx)
 	epoch := m.current.Load().epoch
@@ -404,24 +402,26 @@ func (m *Manager) settleMarks(ctx context.Context) error {
 		if !slices.ContainsFunc(rows, behind) {
 			return nil
 		}
-		m.remindOthers()
+		m.notifyOtherNodes()
 		if err := pauseFor(ctx, pause); err != nil {
 			return err
 		}
 	}
 }
 
-// QueueForChange waits until no other transaction changes the named tables or has them locked in conflict with a
-// strong mode, and keeps others from doing so until x ends. A statement that is going to lock tables calls it before it
-// resolves them, because a transaction that uses a table while it waits is waited for itself. A name may be that of
-// an index; unknown names are ignored. If related is set, it includes the tables that foreign keys connect them with.
+// QueueForChange waits until no other transaction is changing the named tables or holds a conflicting strong lock on
+// them, and blocks such transactions until x ends. A statement that is going to lock tables calls it before it resolves
+// them. Resolving takes a weak lock, and the running schema change would then deadlock with x.
+//
+// A name may be that of an index, and unknown names are ignored. If related is set, the tables connected to the named
+// ones by foreign keys are included.
 func (x *Transaction) QueueForChange(ctx context.Context, mode TableMode, related bool, names ...Name) error {
 	if !x.manager.locksTables() || x.txn.Options().ReadOnly {
 		return nil
 	}
 	var ids []ID
 	for _, name := range names {
-		t, err := x.glance(ctx, name)
+		t, err := x.peekTable(ctx, name)
 		if err != nil {
 			return err
 		}
@@ -460,9 +460,9 @@ func (x *Transaction) QueueForChange(ctx context.Context, mode TableMode, relate
 	return err
 }
 
-// ChangeOnline reduces the lock that QueueForChange took in Share mode to what a change needs that never fences the
-// table: it keeps other schema changes away, and no statement.
-func (x *Transaction) ChangeOnline(ctx context.Context, id ID) error {
+// DowngradeForOnlineChange reduces the Share lock that QueueForChange took to ShareUpdateExclusive, for a change that
+// never fences the table. That mode blocks other schema changes but no queries or DML.
+func (x *Transaction) DowngradeForOnlineChange(ctx context.Context, id ID) error {
 	if err := x.LockTable(ctx, TableUse{id, ShareUpdateExclusive}); err != nil {
 		return err
 	}
@@ -470,24 +470,24 @@ func (x *Transaction) ChangeOnline(ctx context.Context, id ID) error {
 	return nil
 }
 
-// KeepChangesAway takes ShareUpdateExclusive on a table without waiting. False: another
-// transaction changes it or has it locked strongly.
-func (x *Transaction) KeepChangesAway(ctx context.Context, id ID) (bool, error) {
+// TryBlockSchemaChanges takes ShareUpdateExclusive on a table without waiting. It returns false if another transaction
+// is changing the table or holds a strong lock on it.
+func (x *Transaction) TryBlockSchemaChanges(ctx context.Context, id ID) (bool, error) {
 	if !x.manager.locksTables() {
 		return false, nil
 	}
 	defer x.SetLockWait(x.wait, x.lockTimeout)
 	x.SetLockWait(kvpb.WaitError, x.lockTimeout)
 	err := x.LockTable(ctx, TableUse{id, ShareUpdateExclusive})
-	if isRefusal(err) {
+	if isLockNotAvailable(err) {
 		return false, nil
 	}
 	return err == nil, err
 }
 
-// glance returns the table that has a name, or an index of it, without using it; nil for
-// none.
-func (x *Transaction) glance(ctx context.Context, name Name) (*Table, error) {
+// peekTable returns the table that has the given name, or an index of that name, without locking it. It returns nil if
+// there is none.
+func (x *Transaction) peekTable(ctx context.Context, name Name) (*Table, error) {
 	schemas, err := x.schemasFor(ctx, name)
 	if err != nil {
 		return nil, err
@@ -501,11 +501,11 @@ func (x *Transaction) glance(ctx context.Context, name Name) (*Table, error) {
 	return nil, nil
 }
 
-// lockingAtOnce is how many transactions lockUses locks for at the same time.
-const lockingAtOnce = 16
+// lockUsesConcurrency is the number of transactions for which lockUses takes locks in parallel.
+const lockUsesConcurrency = 16
 
-// lockUses takes the locks that the node's running transactions should have on tables that are marked, or that they
-// use in an outdated version. No other lock is in the way, because its holder would have waited for this call.
+// lockUses takes the KV locks that the node's running transactions need on tables that are marked, or that they use in
+// an outdated version. No conflicting lock can exist yet, because its holder would have waited for this call.
 func (m *Manager) lockUses(ctx context.Context) {
 	current := m.current.Load()
 	type missing struct {
@@ -533,7 +533,7 @@ func (m *Manager) lockUses(ctx context.Context) {
 			all = append(all, l)
 		}
 	})
-	slots := make(chan struct{}, lockingAtOnce)
+	slots := make(chan struct{}, lockUsesConcurrency)
 	var done sync.WaitGroup
 	for _, l := range all {
 		slots <- struct{}{}
@@ -544,7 +544,8 @@ func (m *Manager) lockUses(ctx context.Context) {
 				locks = append(locks, nameLock(l.id, outdatedPart, l.outdated))
 			}
 			if err := l.x.txn.LockNames(ctx, locks, txn.NameOptions{Wait: kvpb.WaitError}); err != nil {
-				m.config.Logger.Debug("a running transaction got no lock on its table", "table", l.id, "error", err)
+				m.config.Logger.Debug("failed to lock a table on behalf of a running transaction", "table",
+					l.id, "error", err)
 				return
 			}
 			l.x.mu.Lock()
@@ -567,13 +568,13 @@ func (s *snapshot) changesIndexes(t *Table) bool {
 	})
 }
 
-// marked reports whether users of a table must lock its names. Who has guarded it
-// knows that all nodes understand that, even if this one has not heard of it yet.
+// marked reports whether the users of a table must lock its lock names. A Guarded flag proves that the cluster version
+// supports table locks, even if this node has not learned of that version yet.
 func (m *Manager) marked(h *Header) bool { return h.Guarded || h.Fence != nil && m.locksTables() }
 
-// unguard takes away the marks of tables some time after they were made, unless
-// somebody has one locked strongly, so that their users no longer pay for them.
-// Other nodes than the first one, which may be gone, wait longer.
+// unguard clears the Guarded flag of tables that were marked more than GuardDuration ago and are not locked in a strong
+// mode, so that their weak locks become free again. Node 1 normally does this. The other nodes wait longer and take
+// over if it is gone.
 func (m *Manager) unguard(ctx context.Context) {
 	after := m.config.GuardDuration
 	if m.config.Node != 1 {
@@ -588,8 +589,8 @@ func (m *Manager) unguard(ctx context.Context) {
 			queue := []txn.NameLock{AccessExclusive.queueLock(t.ID)}
 			return side.txn.LockNames(ctx, queue, txn.NameOptions{Wait: kvpb.WaitError})
 		})
-		if err != nil && !isRefusal(err) {
-			m.config.Logger.Debug("a table stays marked", "table", t.Name, "error", err)
+		if err != nil && !isLockNotAvailable(err) {
+			m.config.Logger.Debug("failed to clear the LOCK TABLE mark of a table", "table", t.Name, "error", err)
 		}
 	}
 }

@@ -14,19 +14,19 @@ import (
 	"github.com/cairndb/cairn/txn/hlc"
 )
 
-// Transaction is the schema as one transaction sees it. It implements Resolver. Names and IDs lead to the newest
-// committed descriptors, from the node's cache, unless the transaction has changed them itself. Lists, from which the
-// catalog tables are made, show the schema of the transaction's snapshot. Both are as in PostgreSQL.
+// Transaction is the schema as one transaction sees it. It implements Resolver. Names and IDs resolve to the newest
+// committed descriptors in the node's cache, unless the transaction has changed them itself. Lists, from which the
+// system catalogs are generated, show the schema at the transaction's snapshot. Both rules match PostgreSQL.
 //
-// What the session owes it:
+// The session must call:
 //
-//   - before each commit: BeforeCommit;
-//   - afterwards Committed, or RolledBack, exactly once; also for a transaction
-//     that is going to be restarted, which then begins a new one;
-//   - at SAVEPOINT and ROLLBACK TO: Savepoint and RollbackTo, MarkLocks and ReleaseLocks;
-//   - before it runs a plan: Use with the plan's tables.
+//   - BeforeCommit before each attempt to commit;
+//   - Committed or RolledBack exactly once at the end, even if the transaction is going to be retried, in which case
+//     the retry gets a new Transaction;
+//   - Savepoint and MarkLocks at SAVEPOINT, and RollbackTo and ReleaseLocks at ROLLBACK TO;
+//   - Use, with the plan's tables, before it runs a plan.
 //
-// It belongs to one session and is not safe for concurrent use.
+// A Transaction belongs to one session and is not safe for concurrent use.
 type Transaction struct {
 	manager *Manager
 	txn     *txn.Txn
@@ -37,49 +37,49 @@ type Transaction struct {
 	mu sync.Mutex
 	// holds are the tables that the transaction uses or locks. Guarded by mu, as is adapted.
 	holds       []tableHold
-	inlineHolds [4]tableHold // the first of holds
+	inlineHolds [4]tableHold // initial backing array of holds
 	adapted     map[ID]adaptedTable
-	wanted      TableUse // the lock that it asked for last; guarded by mu
+	wanted      TableUse // the lock requested last; guarded by mu
 	wait        kvpb.WaitPolicy
 	lockTimeout time.Duration
 
-	// private, if set, is the schema that the transaction sees in place of the node's cache. past says that it is the
-	// schema of AS OF SYSTEM TIME.
-	private *snapshot
-	past    bool
+	// private, if set, is the schema that the transaction sees instead of the node's cache. historical is set if that
+	// is the schema of AS OF SYSTEM TIME.
+	private    *snapshot
+	historical bool
 	// rights is the last result of Rights.
 	rights *Rights
-	// listed is the schema at listedAt, for lists, if the cache is newer than that.
+	// listed is the schema at timestamp listedAt. Lists use it if the cache is newer than the transaction's snapshot.
 	listed   *snapshot
 	listedAt hlc.Timestamp
-	// deadline is the end of the lease that txn knows of, term its term.
+	// deadline is the lease expiration that was last given to txn, and term is the term of that lease.
 	deadline, term int64
-	checked        *snapshot // known to be the newest when a name was missing
+	checked        *snapshot // the cached schema after the last refresh for a missing name
 
-	changes Savepoint // what was done to the schema so far
+	changes Savepoint // the transaction's schema changes so far
 	// changeBegan is the committed schema at the start of the running call of RunChange, and nil outside of one.
 	changeBegan *snapshot
-	// stored are the versions that the touched descriptors had before, 0 for
-	// those that are new.
+	// stored holds the version that each changed descriptor had before the transaction, or 0 if it is new.
 	stored map[ID]Version
-	fenced map[ID]Version // tables that Lock took, and their versions then
-	number uint64         // names the transaction in fences
-	// shared is set if the transaction has changed an object that is not temporary. quiet says that Committed need not
+	fenced map[ID]Version // the fenced tables, and the versions that carry the fence
+	number uint64         // identifies the transaction in fences
+	// shared is set if the transaction has changed an object that is not temporary. quiet is set if Committed need not
 	// wait for other nodes even then. epoch is the one that BeforeCommit wrote, and 0 before that.
-	shared bool
-	quiet  bool
-	epoch  uint64
-	hooks  []func(context.Context)
-	undo   []func(context.Context)
-	ends   []func(context.Context)
-	// last are the first changes.last ones of what BeforeCommit does first, once.
-	last     []func(context.Context) error
-	lastDone int
+	shared     bool
+	quiet      bool
+	epoch      uint64
+	onCommit   []func(context.Context)
+	onRollback []func(context.Context)
+	onEnd      []func(context.Context)
+	// beforeCommit holds the hooks of OnBeforeCommit. The first changes.beforeCommit of them are in effect, and the
+	// first beforeCommitDone have already run.
+	beforeCommit     []func(context.Context) error
+	beforeCommitDone int
 
-	// analyzed is what is known of tables that the transaction made.
+	// analyzed holds the uncommitted statistics of tables that the transaction owns.
 	analyzed map[ID]*statistics.Table
 
-	path   []*Schema // SearchPath for pathOf; nil after any change
+	path   []*Schema // cached result of SearchPath for pathOf; reset by any change
 	pathOf *snapshot
 	types  transactionTypes
 }
@@ -90,14 +90,15 @@ type adaptedTable struct {
 	at    hlc.Timestamp
 }
 
-// Savepoint marks what a transaction did to the schema so far.
+// Savepoint records a transaction's schema changes up to some point.
 type Savepoint struct {
-	// descriptors as changed, nil where dropped; names as taken, 0 where freed.
-	descriptors map[ID]Descriptor
-	names       map[nameKey]ID
-	hooks, last int
-	amendments  []amendment
-	nameChanges []nameChange
+	// descriptors holds the changed descriptors, with nil for a dropped one. names holds the changed names, with 0 for
+	// a freed one.
+	descriptors            map[ID]Descriptor
+	names                  map[nameKey]ID
+	onCommit, beforeCommit int
+	amendments             []amendment
+	nameChanges            []nameChange
 }
 
 var _ Resolver = (*Transaction)(nil)
@@ -105,54 +106,51 @@ var _ Resolver = (*Transaction)(nil)
 // Txn returns the transaction that x belongs to.
 func (x *Transaction) Txn() *txn.Txn { return x.txn }
 
-// SetNames changes where unqualified names lead to (SET search_path, SET ROLE).
+// SetNames changes how unqualified names are resolved, for example after SET search_path or SET ROLE.
 func (x *Transaction) SetNames(n Names) { x.names, x.path = n, nil }
 
-// Names returns where unqualified names lead to.
+// Names returns the state that determines how unqualified names are resolved.
 func (x *Transaction) Names() Names { return x.names }
 
-// NewID returns an id that nothing had before.
+// NewID allocates a descriptor ID or OID that has never been used.
 func (x *Transaction) NewID(ctx context.Context) (ID, error) { return x.manager.newID(ctx) }
 
-// OnCommit has f called once the transaction has committed, unless it is
-// rolled back to an earlier savepoint.
+// OnCommit registers f to run after the transaction has committed. Rolling back to an earlier savepoint cancels it.
 func (x *Transaction) OnCommit(f func(context.Context)) {
-	x.hooks = append(x.hooks[:x.changes.hooks:x.changes.hooks], f)
-	x.changes.hooks++
+	x.onCommit = append(x.onCommit[:x.changes.onCommit:x.changes.onCommit], f)
+	x.changes.onCommit++
 }
 
-// OnRollback has f called if the transaction ends without a commit, whatever
-// savepoints were rolled back to.
-func (x *Transaction) OnRollback(f func(context.Context)) { x.undo = append(x.undo, f) }
+// OnRollback registers f to run if the transaction ends without committing. Savepoints do not affect it.
+func (x *Transaction) OnRollback(f func(context.Context)) { x.onRollback = append(x.onRollback, f) }
 
-// OnEnd has f called when the transaction has ended, however it did and whatever
-// savepoints were rolled back to.
-func (x *Transaction) OnEnd(f func(context.Context)) { x.ends = append(x.ends, f) }
+// OnEnd registers f to run when the transaction has committed or rolled back. Savepoints do not affect it.
+func (x *Transaction) OnEnd(f func(context.Context)) { x.onEnd = append(x.onEnd, f) }
 
-// AtLast has f called before the transaction commits, unless it is rolled back to an
-// earlier savepoint. An error keeps it from committing.
-func (x *Transaction) AtLast(f func(context.Context) error) {
-	x.last = append(x.last[:x.changes.last:x.changes.last], f)
-	x.changes.last++
+// OnBeforeCommit registers f to run just before the transaction commits. An error from f prevents the commit. Rolling
+// back to an earlier savepoint cancels it.
+func (x *Transaction) OnBeforeCommit(f func(context.Context) error) {
+	x.beforeCommit = append(x.beforeCommit[:x.changes.beforeCommit:x.changes.beforeCommit], f)
+	x.changes.beforeCommit++
 }
 
-// Changed reports whether the transaction wrote descriptors.
+// Changed reports whether the transaction has written or fenced any descriptor.
 func (x *Transaction) Changed() bool { return len(x.changes.descriptors) > 0 || len(x.fenced) > 0 }
 
-// Created reports whether the transaction made the descriptor itself.
+// Created reports whether the transaction has created the descriptor.
 func (x *Transaction) Created(id ID) bool {
 	v, ok := x.stored[id]
 	return ok && v == 0
 }
 
-// Owns reports whether no other transaction writes an existing or new relation until this one ends: it made the
-// relation, or has locked it (LockIn).
+// Owns reports whether other transactions are unable to write a relation until x ends, because x has created it or
+// locked it with LockIn.
 func (x *Transaction) Owns(id ID) bool {
 	_, fenced := x.fenced[id]
 	return fenced || x.Created(id)
 }
 
-// Exclusive reports whether no other transaction reads a relation either.
+// Exclusive reports whether x owns a relation and other transactions cannot read it either.
 func (x *Transaction) Exclusive(id ID) bool {
 	return x.Created(id) || x.Owns(id) && x.holdsIn(id, AccessExclusive)
 }
@@ -163,8 +161,8 @@ func (x *Transaction) changed(id ID) bool {
 	return own && !x.amends(id)
 }
 
-// Create stores a new descriptor, with Version 1, under its name: 42P07 and
-// its like if the name is taken. It gives d an id if it has none.
+// Create stores a new descriptor with Version 1, and assigns it an ID if it has none. If the name is in use, the error
+// is 42P07 or its equivalent for the kind of object.
 func (x *Transaction) Create(ctx context.Context, d Descriptor) error {
 	h := d.Head()
 	if h.ID == 0 {
@@ -181,9 +179,8 @@ func (x *Transaction) Create(ctx context.Context, d Descriptor) error {
 	return x.store(ctx, d, nil, nil)
 }
 
-// Write stores a changed clone of a descriptor. It sets the next Version.
-// Tables that transactions may be using must be locked, unless the change is
-// one that they can bear, as a step of an online schema change.
+// Write stores a modified clone of a descriptor and sets its next Version. A table that other transactions may be using
+// must be locked first, unless the change is compatible with them, as a step of an online schema change is.
 func (x *Transaction) Write(ctx context.Context, d Descriptor) error {
 	h := d.Head()
 	old, err := x.acquire(ctx, d)
@@ -194,9 +191,9 @@ func (x *Transaction) Write(ctx context.Context, d Descriptor) error {
 	return x.store(ctx, d, old, nil)
 }
 
-// WriteBeside is Write for a step of an online change, in a transaction of its
-// own: the table may be locked by another transaction and stays so.
-func (x *Transaction) WriteBeside(ctx context.Context, d Descriptor) error {
+// WriteKeepingFence is like Write, but preserves a fence that another transaction has stored in the descriptor. The
+// steps of an online schema change, which run in separate transactions, use it.
+func (x *Transaction) WriteKeepingFence(ctx context.Context, d Descriptor) error {
 	h := d.Head()
 	old, err := x.acquire(ctx, d)
 	if err != nil {
@@ -206,7 +203,7 @@ func (x *Transaction) WriteBeside(ctx context.Context, d Descriptor) error {
 	return x.store(ctx, d, old, x.foreignFence(old))
 }
 
-// foreignFence is the fence that another transaction has around d.
+// foreignFence returns d's fence if it belongs to another transaction, and nil otherwise.
 func (x *Transaction) foreignFence(d Descriptor) *Fence {
 	if f := d.Head().Fence; f != nil && !x.owns(f) {
 		return f
@@ -226,7 +223,7 @@ func (x *Transaction) Drop(ctx context.Context, d Descriptor) error {
 	}
 	if t, ok := old.(*Table); ok {
 		batch.Requests = append(batch.Requests, kvpb.Request{Kind: kvpb.Delete, Key: contentKey(t.ID)}, kvpb.Request{
-			Kind: kvpb.Delete, Key: tallyKey(t.ID),
+			Kind: kvpb.Delete, Key: countersKey(t.ID),
 		})
 		if db, ok := x.peek(t.Database).(*Database); ok && db.GCTTL > 0 {
 			batch.Requests = append(batch.Requests, retentionOf(t.ID, 0))
@@ -247,8 +244,8 @@ func (x *Transaction) Drop(ctx context.Context, d Descriptor) error {
 	return nil
 }
 
-// Rename gives d, a clone, another name or parent (a schema, a database; 0:
-// the same) and stores it.
+// Rename gives d, which must be a clone, a new name and parent, and stores it. newParent is a schema or database, or 0
+// to keep the current one.
 func (x *Transaction) Rename(ctx context.Context, d Descriptor, newName string, newParent ID) error {
 	d.Head().Name = newName
 	if newParent != 0 {
@@ -272,7 +269,7 @@ func (x *Transaction) Rename(ctx context.Context, d Descriptor, newName string, 
 
 var errReadOnly = pgerror.New(pgerror.ReadOnlySQLTransaction, "cannot change the schema in a read-only transaction")
 
-// touch begins the change of a descriptor whose stored version is v.
+// touch records that x is about to change a descriptor whose stored version is v.
 func (x *Transaction) touch(id ID, v Version) error {
 	if x.txn.Options().ReadOnly {
 		return errReadOnly
@@ -287,8 +284,8 @@ func (x *Transaction) touch(id ID, v Version) error {
 	return nil
 }
 
-// acquire locks the stored descriptor, which must be the version that d was
-// cloned from, and returns it as it is after the transaction's own changes.
+// acquire locks the stored descriptor, which must be the version that d was cloned from. It returns that descriptor
+// with the transaction's earlier changes applied.
 func (x *Transaction) acquire(ctx context.Context, d Descriptor) (Descriptor, error) {
 	id := d.Head().ID
 	if err := x.storeAmendments(ctx, id); err != nil {
@@ -317,8 +314,7 @@ func (x *Transaction) Stale(id ID) error {
 	}
 }
 
-// readLocked reads the newest version of a descriptor and locks it; nil if
-// there is none.
+// readLocked reads and locks the newest version of a descriptor. It returns nil if there is none.
 func (x *Transaction) readLocked(ctx context.Context, id ID) (Descriptor, error) {
 	responses, err := x.txn.Send(ctx, &txn.Batch{
 		Requests: []kvpb.Request{{Kind: kvpb.Get, Key: descriptorKey(id), Lock: kvpb.LockUpdate}},
@@ -329,8 +325,8 @@ func (x *Transaction) readLocked(ctx context.Context, id ID) (Descriptor, error)
 	return x.decode(id, responses[0].Value, responses[0].Timestamp)
 }
 
-// store writes d, with a fence or none, and its names; old is what it replaces,
-// if anything.
+// store writes d with the given fence, which may be nil, and updates its names. old is the version that d replaces, or
+// nil.
 func (x *Transaction) store(ctx context.Context, d, old Descriptor, fence *Fence) error {
 	d = Clone(d)
 	h := d.Head()
@@ -404,7 +400,7 @@ func (x *Transaction) isTemporary(d Descriptor) bool {
 	return ok && schema.IsTemporary()
 }
 
-// requireFree fails if one of the names is taken, and locks them.
+// requireFree locks the names, and fails if one of them is in use.
 func (x *Transaction) requireFree(ctx context.Context, names []nameKey) error {
 	batch := &txn.Batch{}
 	var asked []nameKey
@@ -443,23 +439,22 @@ func (s Savepoint) clone() Savepoint {
 	return s
 }
 
-// RollbackTo forgets what was done to the schema since the mark; the mark
-// stays valid.
+// RollbackTo discards the schema changes made since the savepoint. The savepoint remains valid.
 func (x *Transaction) RollbackTo(s Savepoint) {
 	touched := len(x.changes.descriptors) > 0
 	x.changes = s.clone()
-	x.lastDone, x.listed = min(x.lastDone, s.last), nil
+	x.beforeCommitDone, x.listed = min(x.beforeCommitDone, s.beforeCommit), nil
 	if touched && x.changes.descriptors == nil {
 		x.changes.descriptors, x.changes.names = map[ID]Descriptor{}, map[nameKey]ID{}
 	}
 	x.path, x.types = nil, transactionTypes{}
 }
 
-// BeforeCommit prepares the commit: it sets the transaction's deadline, and
-// for one that changed the schema it writes the schema's new epoch.
+// BeforeCommit prepares the commit. It runs the OnBeforeCommit hooks, stores pending amendments, increments the schema
+// epoch if the transaction has changed the schema, and sets the commit deadline.
 func (x *Transaction) BeforeCommit(ctx context.Context) error {
-	for ; x.lastDone < x.changes.last; x.lastDone++ {
-		if err := x.last[x.lastDone](ctx); err != nil {
+	for ; x.beforeCommitDone < x.changes.beforeCommit; x.beforeCommitDone++ {
+		if err := x.beforeCommit[x.beforeCommitDone](ctx); err != nil {
 			return err
 		}
 	}
@@ -482,9 +477,9 @@ func (x *Transaction) BeforeCommit(ctx context.Context) error {
 	return x.checkTerm()
 }
 
-// checkTerm checks the tables that the transaction uses after a gap between two leases. Schema changes did not wait
-// for this node during the gap, so a writer can commit only if none has happened. What a read-only transaction has
-// read stays valid.
+// checkTerm validates the tables that the transaction uses after a gap between two leases. Schema changes did not wait
+// for this node during the gap, so a writer can commit only if none of its tables has changed. The results of a
+// read-only transaction remain valid.
 func (x *Transaction) checkTerm() error {
 	term := x.manager.term.Load()
 	if term == x.term || !x.txn.HasWrites() {
@@ -501,7 +496,7 @@ func (x *Transaction) checkTerm() error {
 }
 
 func (x *Transaction) writeEpoch(ctx context.Context) error {
-	// Tables that were locked and not changed after all lose their fence.
+	// Remove the fence from tables that were locked but not changed.
 	for id := range x.fenced {
 		if d, known := x.changes.descriptors[id]; known && (d == nil || d.Head().Fence == nil) {
 			continue
@@ -551,8 +546,9 @@ func (x *Transaction) writeEpoch(ctx context.Context) error {
 	return nil
 }
 
-// checkParents fails where x and another transaction together would leave something in a schema or
-// database that is gone: neither has written what the other has. x has locked the epoch of latest.
+// checkParents returns a retryable error if x and a concurrent transaction together would leave an object in a dropped
+// schema or database. Their writes do not overlap, so KV finds no conflict. latest is the schema at the epoch that x
+// has locked.
 func (x *Transaction) checkParents(latest *snapshot) error {
 	changes, drops := x.changes.descriptors, false
 	for _, d := range changes {
@@ -580,7 +576,7 @@ func (x *Transaction) checkParents(latest *snapshot) error {
 func (x *Transaction) Committed(ctx context.Context) {
 	m := x.manager
 	if x.epoch != 0 {
-		// The client may be gone: the node must learn of it all the same.
+		// The cache must be updated even if the client has gone away.
 		ctx = context.WithoutCancel(ctx)
 		m.committed(ctx, x.changes.descriptors, x.epoch, x.txn.CommitTimestamp())
 		m.countFences(-len(x.fenced))
@@ -589,54 +585,53 @@ func (x *Transaction) Committed(ctx context.Context) {
 	if x.epoch != 0 && x.shared && !x.quiet {
 		m.waitForEpoch(ctx, x.epoch)
 	}
-	for _, f := range x.hooks[:x.changes.hooks] {
+	for _, f := range x.onCommit[:x.changes.onCommit] {
 		f(ctx)
 	}
-	for _, f := range x.ends {
+	for _, f := range x.onEnd {
 		f(ctx)
 	}
 }
 
-// ReadPast has the transaction, which reads the past, see the schema of then.
-func (x *Transaction) ReadPast(ctx context.Context) error {
+// UseHistoricalSchema makes a historical (AS OF SYSTEM TIME) transaction see the schema at its read timestamp.
+func (x *Transaction) UseHistoricalSchema(ctx context.Context) error {
 	if x.private != nil {
 		return nil
 	}
 	s, err := x.manager.readSnapshot(ctx, x.txn)
 	if err == nil {
-		x.private, x.past, x.path = s, true, nil
+		x.private, x.historical, x.path = s, true, nil
 	}
 	return err
 }
 
-// NewSnapshot tells that the transaction reads at a later time from now on, as
-// READ COMMITTED does with each statement.
+// NewSnapshot must be called when the transaction moves to a later snapshot, as READ COMMITTED does for each statement.
 func (x *Transaction) NewSnapshot() { x.checked = nil }
 
-// RolledBack tells that the transaction ended otherwise. Where it had tables
-// locked it is rolled back here, if it isn't yet.
+// RolledBack must be called after the transaction has ended without committing. If it has fenced tables, RolledBack
+// rolls back the KV transaction, unless that has already happened, and removes the fences.
 func (x *Transaction) RolledBack(ctx context.Context) {
 	m := x.manager
 	m.end(x)
 	if len(x.fenced) > 0 {
-		// Its locks on the descriptors would be in the way.
+		// The transaction's locks on the descriptors would block the removal of the fences.
 		if err := x.txn.Rollback(context.WithoutCancel(ctx)); err != nil {
 			m.config.Logger.Debug("rollback failed", "error", err)
 		}
 		m.unfence(context.WithoutCancel(ctx), x)
 	}
 	if x.epoch != 0 {
-		// The outcome may be unknown.
+		// The commit may have succeeded if its outcome was ambiguous.
 		if err := m.refresh(ctx); err != nil {
 			m.expiration.Store(0)
 		}
 	}
-	for _, f := range append(x.undo, x.ends...) {
+	for _, f := range append(x.onRollback, x.onEnd...) {
 		f(context.WithoutCancel(ctx))
 	}
 }
 
-// ensureLease makes sure that the cache may be used, and tells txn until when.
+// ensureLease makes sure that the node holds a lease, and sets the transaction's deadline to the lease's expiration.
 func (x *Transaction) ensureLease(ctx context.Context) error {
 	expiration, err := x.manager.ensure(ctx)
 	if err != nil {
@@ -652,9 +647,8 @@ func (x *Transaction) ensureLease(ctx context.Context) error {
 	return nil
 }
 
-// ExtendDeadline implements txn.DeadlineKeeper: a commit that came too late for the
-// node's lease may be made under the next, as long as what it uses is current or
-// was promised without a gap.
+// ExtendDeadline implements txn.DeadlineKeeper. A commit that has missed the expiration of the node's lease can proceed
+// under the next lease, provided that there was no gap between the two or that its tables are unchanged.
 func (x *Transaction) ExtendDeadline(ctx context.Context, past hlc.Timestamp) (hlc.Timestamp, error) {
 	m := x.manager
 	if m.expiration.Load() <= past.WallTime {
@@ -669,8 +663,8 @@ func (x *Transaction) ExtendDeadline(ctx context.Context, past hlc.Timestamp) (h
 	return hlc.Timestamp{WallTime: x.deadline}, nil
 }
 
-// Run runs fn in a transaction of its own and commits it: how a schema change
-// takes a step that others see at once. fn may be run several times.
+// Run runs fn in a new transaction and commits it, retrying as necessary, so fn may be called several times. A schema
+// change uses it for a step that other transactions must see at once.
 func (m *Manager) Run(
 	ctx context.Context, name string, names Names, fn func(context.Context, *Transaction) error,
 ) error {
@@ -686,8 +680,7 @@ func (m *Manager) Run(
 	}
 }
 
-// againError: the attempt had tables locked, and a new transaction is needed
-// for the next.
+// againError reports a retryable failure of an attempt that had fenced tables. The retry needs a new KV transaction.
 type againError struct{ cause error }
 
 func (e *againError) Error() string { return e.cause.Error() }
@@ -710,9 +703,9 @@ func (m *Manager) runOnce(
 		case err == nil || !txn.IsRetryable(err):
 			return err
 		case len(x.fenced) > 0:
-			return &againError{err} // rolled back first, then the tables are unlocked
+			return &againError{err} // the fences are removed after the rollback
 		}
-		// Before the transaction is restarted: what comes then is another attempt's.
+		// End x before the KV transaction restarts, because everything after the restart belongs to the next attempt.
 		x.RolledBack(ctx)
 		x = nil
 		return err

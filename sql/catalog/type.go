@@ -9,43 +9,43 @@ import (
 	"github.com/cairndb/cairn/sql/types"
 )
 
-// TypeForm says what a Type is made of. Persisted: never renumber.
+// TypeForm is the kind of a user-defined type. The values are stored and must not be renumbered.
 type TypeForm uint8
 
-// The forms of types that users make.
+// The kinds of user-defined types.
 const (
 	EnumForm TypeForm = iota + 1
 	DomainForm
 	CompositeForm
 )
 
-// Type is a type that a user has made.
+// Type is the descriptor of a user-defined type: an enum, a domain or a composite type.
 type Type struct {
 	Header
 	Schema   ID       `json:"schema"`
 	Database ID       `json:"database"`
 	Form     TypeForm `json:"form"`
-	// ArrayID is the OID of the type of its arrays.
+	// ArrayID is the OID of the corresponding array type.
 	ArrayID ID `json:"arrayID,omitempty"`
-	// SchemaName is that of Schema, for printing the type where nobody knows of sessions.
+	// SchemaName is the name of Schema. It allows the type to be printed without access to the catalog.
 	SchemaName string `json:"schemaName"`
 
-	// Labels are an enum's, in order.
+	// Labels are the labels of an enum, in sort order.
 	Labels []types.EnumLabel `json:"labels,omitempty"`
 
-	// Base is what values of a domain are by themselves: its type may be another domain.
+	// Base is the underlying type of a domain, which may itself be a domain.
 	Base       *types.T   `json:"-"`
 	StoredBase StoredType `json:"base"`
 	NotNull    bool       `json:"notNull,omitempty"`
-	Default    string     `json:"default,omitempty"` // SQL text, "" for none
-	// OwnDefault says that Default is all there is, because the default of Base was copied when the domain was created.
-	// Domains from earlier releases use the current default of Base if they have none.
+	Default    string     `json:"default,omitempty"` // SQL text, or ""
+	// OwnDefault is set if Default is authoritative, because the default of Base was copied when the domain was
+	// created. Domains from earlier releases use the current default of Base if they have none.
 	OwnDefault bool `json:"ownDefault,omitempty"`
-	// Checks are over one column, called value.
+	// Checks are the constraints of a domain. They refer to a single column named value.
 	Checks []Check `json:"checks,omitempty"`
 
-	// Columns are a composite type's attributes: ids, names and types only. RelationID is
-	// its OID in pg_class.
+	// Columns are the attributes of a composite type; only their IDs, names and types are set. RelationID is the type's
+	// OID in pg_class.
 	Columns    []Column `json:"columns,omitempty"`
 	RelationID ID       `json:"relationID,omitempty"`
 }
@@ -53,12 +53,12 @@ type Type struct {
 // Kind returns TypeKind.
 func (*Type) Kind() Kind { return TypeKind }
 
-// SchemaOf returns the id of the type's schema.
+// SchemaOf returns the ID of the type's schema.
 func (t *Type) SchemaOf() ID { return t.Schema }
 
 var _ Relation = (*Type)(nil)
 
-// T returns the type as values and expressions have it.
+// T returns the type in the representation that values and expressions use.
 func (t *Type) T() *types.T {
 	if t.Form == DomainForm {
 		return t.Base.AsDomain(&types.DomainName{OID: types.OID(t.ID), ArrayOID: types.OID(t.ArrayID),
@@ -82,7 +82,7 @@ func (t *Type) T() *types.T {
 	return d
 }
 
-// SQLName is the type's name as SQL text has it: with its schema, unless that is public.
+// SQLName returns the type's quoted name, qualified by its schema unless that is public.
 func (t *Type) SQLName() string {
 	if t.SchemaName == PublicSchemaName {
 		return types.QuoteIdentifier(t.Name)
@@ -90,7 +90,7 @@ func (t *Type) SQLName() string {
 	return types.QuoteIdentifier(t.SchemaName) + "." + types.QuoteIdentifier(t.Name)
 }
 
-// Attribute returns the attribute of a composite type with a name, nil if there is none.
+// Attribute returns the attribute of a composite type with the given name, or nil.
 func (t *Type) Attribute(name string) *Column {
 	for i := range t.Columns {
 		if c := &t.Columns[i]; c.Name == name && !c.Dropped {
@@ -100,14 +100,14 @@ func (t *Type) Attribute(name string) *Column {
 	return nil
 }
 
-// UsesType reports whether a column's values are of the type with an id, or arrays of it.
+// UsesType reports whether a column has the type with the given ID, or an array of it.
 func (c *Column) UsesType(id ID) bool { return usesType(c.Type, types.OID(id)) }
 
 func usesType(t *types.T, oid types.OID) bool {
 	return t != nil && (t.OID == oid || t.Domain == oid || usesType(t.Elem, oid))
 }
 
-// ValueTable is what a domain's checks are over: a table whose one column is value.
+// ValueTable returns the table against which a domain's checks are bound. Its only column is named value.
 func (t *Type) ValueTable() *Table {
 	return &Table{Columns: []Column{{ID: 1, Name: "value", Type: t.Base}}}
 }
@@ -130,8 +130,7 @@ func DefaultOf(ctx context.Context, r Resolver, c *Column) (string, error) {
 	return text, nil
 }
 
-// TypeNamed resolves the name of a type as types.FromName does, those that users made
-// included.
+// TypeNamed resolves a type name like types.FromName, but also finds user-defined types.
 func TypeNamed(ctx context.Context, r Resolver, names []string, modifiers []int32, arrayDepth int) (*types.T, error) {
 	t, err := types.FromName(names, modifiers, arrayDepth)
 	if pgerror.Code(err) != pgerror.UndefinedObject || len(names) > 2 {
@@ -146,13 +145,13 @@ func TypeNamed(ctx context.Context, r Resolver, names []string, modifiers []int3
 		return nil, failed
 	}
 	if found == nil && name.Schema == "" {
-		// Expressions that earlier versions have stored name the types of this schema without it.
+		// Expressions stored by earlier releases omit the schema of types in public.
 		if found, failed = r.Type(ctx, Name{Schema: PublicSchemaName, Object: name.Object}); failed != nil {
 			return nil, failed
 		}
 	}
 	if element, isArray := strings.CutPrefix(name.Object, "_"); found == nil && isArray && element != "" {
-		// The type of the arrays of a type is called like that.
+		// The array type of a type t is named _t.
 		names = append(slices.Clone(names[:len(names)-1]), element)
 		if t, failed := TypeNamed(ctx, r, names, modifiers, 1); failed == nil {
 			return t, nil
@@ -203,7 +202,7 @@ func ReadableSQL(stored string) string {
 		return stored
 	}
 	var b strings.Builder
-	var quote byte // of the literal or identifier that the scan is in
+	var quote byte // the opening quote of the current literal or identifier, or 0
 	for i := 0; i < len(stored); i++ {
 		c := stored[i]
 		switch {

@@ -7,51 +7,47 @@ import (
 	"github.com/cairndb/cairn/sql/types"
 )
 
-// VirtualTable makes the rows of a virtual table, which always are those that
-// the running transaction would see.
+// VirtualTable generates the rows of a virtual table, as the running transaction sees them.
 type VirtualTable struct {
-	// Lookups are the columns by which Rows can find rows quicker than by
-	// making them all; the executor passes equality constraints on these.
+	// Lookups are the columns by which Rows can find rows without generating all of them. The executor passes equality
+	// constraints on these columns.
 	Lookups []ColumnID
-	// Rows calls emit for each row, with one datum for each column in order;
-	// emit must not keep the slice. Rows that don't meet the constraints may be
-	// emitted, too: the caller still filters.
+	// Rows calls emit for each row, with one datum per column. emit must not retain the slice. Rows may also emit rows
+	// that do not satisfy the constraints, because the caller filters them again.
 	Rows func(ctx context.Context, env *VirtualEnv, constraints []VirtualConstraint,
 		emit func(row []types.Datum) error) error
 }
 
-// VirtualConstraint restricts a column to one of some values.
+// VirtualConstraint restricts a column to a list of values.
 type VirtualConstraint struct {
 	Column ColumnID
 	Values []types.Datum
 }
 
-// VirtualEnv is what virtual tables are made from.
+// VirtualEnv holds the sources from which virtual tables generate their rows.
 type VirtualEnv struct {
 	Resolver Resolver
-	// Session tells of the sessions and settings; nil in tests.
+	// Session provides information about sessions and settings. It is nil in tests.
 	Session SessionState
 }
 
-// SessionState is what virtual tables show of the running server. The session
-// layer implements it.
+// SessionState gives virtual tables access to the state of the running server. Package sql implements it.
 type SessionState interface {
 	// Rights returns the rights of the current user.
 	Rights(context.Context) (*Rights, error)
-	// Settings are the rows of pg_settings.
+	// Settings returns the rows of pg_settings.
 	Settings() []Setting
-	// Activity are the rows of pg_stat_activity, of all nodes that answer.
+	// Activity returns the rows of pg_stat_activity from all reachable nodes.
 	Activity(context.Context) []Activity
-	// Locks are the rows of pg_locks, likewise.
+	// Locks returns the rows of pg_locks from all reachable nodes.
 	Locks(context.Context) []Lock
-	// Cursors and PreparedStatements are the rows of pg_cursors and
-	// pg_prepared_statements.
+	// Cursors and PreparedStatements return the rows of pg_cursors and pg_prepared_statements.
 	Cursors() []Cursor
 	PreparedStatements() []PreparedStatement
 	// ShownSequenceValue is pg_sequences.last_value. It is NULL if no value has been taken, or if the user may neither
 	// read nor use the sequence.
 	ShownSequenceValue(context.Context, *Sequence) (types.Datum, error)
-	// Expression is pg_get_expr.
+	// Expression implements pg_get_expr.
 	Expression(ctx context.Context, stored string, relation types.OID, pretty bool) (string, bool, error)
 	// IsUpdatable reports whether a view is automatically updatable.
 	IsUpdatable(context.Context, *View) (bool, error)
@@ -76,12 +72,12 @@ type PreparedStatement struct {
 	GenericPlans, CustomPlans int64
 }
 
-// Setting is a run-time parameter.
+// Setting is a row of pg_settings.
 type Setting struct {
 	Name, Value, Unit, Category, Description, Context, VarType, Source, Default string
 }
 
-// Activity is a session.
+// Activity describes a session for pg_stat_activity and pg_locks. It is sent between nodes as JSON.
 type Activity struct {
 	PID             int32
 	Database        string
@@ -91,20 +87,19 @@ type Activity struct {
 	ClientPort      int32
 	State           string
 	Query           string
-	BackendStart    int64 // timestamptz, as in types
+	BackendStart    int64 // a timestamptz, as are the next three fields
 	QueryStart      int64
-	XactStart       int64 // MinInt64: none
+	XactStart       int64 // math.MinInt64 outside a transaction
 	StateChange     int64
-	// Transaction names the one that is open, or with Ended the last one; "" for
-	// none.
+	// Transaction is the ID of the open transaction or, if Ended is set, of the last one. It is empty if there is none.
 	Transaction string
 	Ended       bool
-	// WaitEventType and WaitEvent say what the session waits for; "": nothing.
+	// WaitEventType and WaitEvent describe what the session is waiting for. They are empty if it is not waiting.
 	WaitEventType, WaitEvent string
-	// Claims names the transaction that holds the advisory locks, "" for none.
-	Claims   string         `json:",omitempty"`
-	Advisory []AdvisoryLock `json:",omitempty"`
-	// Tables are the locks on tables, Wanted the one that was asked for last.
+	// AdvisoryTransaction is the ID of the transaction that holds the session's advisory locks, or "".
+	AdvisoryTransaction string         `json:"Claims,omitempty"`
+	Advisory            []AdvisoryLock `json:",omitempty"`
+	// Tables are the table locks that the session holds, and Wanted is the one that it requested last.
 	Tables []TableUse `json:",omitempty"`
 	Wanted TableUse
 }
@@ -112,7 +107,7 @@ type Activity struct {
 // AdvisoryLock is an advisory lock that a session holds.
 type AdvisoryLock struct {
 	Database ID
-	Form     byte // objsubid: 1 named by a bigint, 2 by two integers
+	Form     byte // objsubid: 1 for a bigint key, 2 for a pair of integers
 	Number   int64
 	Shared   bool
 }
@@ -121,23 +116,23 @@ type AdvisoryLock struct {
 type Lock struct {
 	Type        string // transactionid, virtualxid, relation, tuple or advisory
 	Database    string
-	Relation    ID     // of relation and tuple
-	Page, Tuple int64  // of tuple: a hash of the key, as there are neither
-	Virtual     string // of virtualxid
-	Transaction string // of transactionid: as in Activity
-	PID         int32  // who holds it or waits for it
+	Relation    ID     // for relation and tuple locks
+	Page, Tuple int64  // for tuple locks; a hash of the key, because Cairn has no pages
+	Virtual     string // for virtualxid locks
+	Transaction string // for transactionid locks; as in Activity
+	PID         int32  // the session that holds or awaits the lock
 	Mode        string
 	Advisory    AdvisoryLock
 	Granted     bool
-	WaitStart   int64 // timestamptz, MinInt64: does not wait
+	WaitStart   int64 // a timestamptz, or math.MinInt64 if not waiting
 }
 
-// TransactionNumber is the xid that stands for a transaction in pg_locks and
-// pg_stat_activity: transactions have no numbers but random names.
+// TransactionNumber derives the xid that pg_locks and pg_stat_activity show for a transaction. Cairn's transaction IDs
+// are random strings, not numbers.
 func TransactionNumber(name string) int64 {
 	n, err := strconv.ParseUint(name[:min(len(name), 8)], 16, 32)
 	if err != nil || n < 3 {
-		return 3 // the first normal one in PostgreSQL
+		return 3 // PostgreSQL's FirstNormalTransactionId
 	}
 	return int64(n)
 }

@@ -58,7 +58,7 @@ func (c *tableCheck) newConstraintCheck(ctx context.Context) (*constraintCheck, 
 	}
 	for _, key := range c.table.ForeignKeys {
 		// Sessions may write rows that violate a waivable key, so it guarantees as little as one that is NOT VALID.
-		if key.State == catalog.Public && !key.NotValid && !key.Waivable {
+		if key.State == catalog.Public && !key.NotValid && !key.ChecksOptional {
 			f, err := c.newForeignKey(ctx, &key)
 			if err != nil {
 				return nil, err

@@ -55,7 +55,7 @@ type Env struct {
 	// expressions as its owner. It is nil if there is no session.
 	ActAs func(role string) (restore func())
 	// Changed, if set, receives the number of rows that were inserted, updated and deleted in a table.
-	Changed func(*catalog.Changes)
+	Changed func(*catalog.RowChanges)
 	// Deferred collects the pending checks of deferred constraints. If it is nil, all constraints are checked at the
 	// end of the statement.
 	Deferred *Deferred

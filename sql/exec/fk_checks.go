@@ -57,7 +57,8 @@ func (k *keyChecks) reset() {
 }
 
 func (k *keyChecks) enforced(fk *catalog.ForeignKey) bool {
-	return (fk.State == catalog.Public || fk.State == catalog.WriteOnly) && !(fk.Waivable && k.rt.env.SkipWaivableKeys)
+	return (fk.State == catalog.Public || fk.State == catalog.WriteOnly) &&
+		!(fk.ChecksOptional && k.rt.env.SkipWaivableKeys)
 }
 
 func (k *keyChecks) list(t *catalog.Table, fk *catalog.ForeignKey, removed bool) *keyList {

@@ -42,7 +42,7 @@ type tableWriter struct {
 	// others correspond to secondary.
 	loaders []*txn.Loader
 	// changes counts the row changes that have not yet been reported to Env.Changed.
-	changes catalog.Changes
+	changes catalog.RowChanges
 	// peers are the statement's other writers of the same table. contested is set if one of them updates or deletes
 	// rows.
 	peers     []*tableWriter
@@ -65,7 +65,7 @@ type uniqueCheck struct {
 func newTableWriter(rt *runtime, t *catalog.Table, computed []plan.ColumnValue) (*tableWriter, error) {
 	w := &tableWriter{
 		rt: rt, table: t, primary: rowenc.NewLayout(t, &t.Primary), account: account{rt: rt},
-		changes: catalog.Changes{Table: t.ID},
+		changes: catalog.RowChanges{Table: t.ID},
 	}
 	for i := range t.Indexes {
 		if t.Indexes[i].State != catalog.Absent {
@@ -140,7 +140,7 @@ func (w *tableWriter) reset() {
 // discard drops the pending writes.
 func (w *tableWriter) discard() {
 	w.batch.Requests, w.checks, w.values, w.bytes = w.batch.Requests[:0], w.checks[:0], w.values[:0], 0
-	w.changes = catalog.Changes{Table: w.table.ID}
+	w.changes = catalog.RowChanges{Table: w.table.ID}
 	w.account.used, w.account.held = 0, 0
 }
 
@@ -403,7 +403,7 @@ func (w *tableWriter) sendIfFull(ctx context.Context) error {
 func (w *tableWriter) send(ctx context.Context) error {
 	if w.rt.env.Changed != nil && w.changes.Rows() > 0 {
 		w.rt.env.Changed(&w.changes)
-		w.changes = catalog.Changes{Table: w.table.ID}
+		w.changes = catalog.RowChanges{Table: w.table.ID}
 	}
 	if w.loaders != nil {
 		return w.finishLoad(ctx)

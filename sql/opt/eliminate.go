@@ -99,8 +99,8 @@ func refersTo(from, to *plan.Scan, on []plan.Scalar) bool {
 		pairs[from.Columns[i].Column] = to.Columns[j].Column
 	}
 	return slices.ContainsFunc(from.Table.ForeignKeys, func(k catalog.ForeignKey) bool {
-		if k.ReferencedTable != to.Table.ID || k.NotValid || k.State != catalog.Public || k.Deferrable || k.Waivable ||
-			len(k.Columns) != len(pairs) || len(on) != len(pairs) {
+		if k.ReferencedTable != to.Table.ID || k.NotValid || k.State != catalog.Public || k.Deferrable ||
+			k.ChecksOptional || len(k.Columns) != len(pairs) || len(on) != len(pairs) {
 			return false
 		}
 		for i, c := range k.Columns {

@@ -14,7 +14,7 @@ import (
 	"github.com/cairndb/cairn/sql/types"
 )
 
-// missingValue is a value as catalog.Column.Missing has it; never nil.
+// missingValue encodes a value for catalog.Column.Missing. The result is never nil.
 func missingValue(t *types.T, d types.Datum) []byte {
 	return rowenc.AppendValue([]byte{}, t, d)
 }
@@ -23,15 +23,14 @@ func decodeMissing(c *catalog.Column) (types.Datum, error) {
 	return rowenc.DecodeValue(c.Missing, c.Type)
 }
 
-// numbering gives existing rows the values of a new sequence.
+// numbering assigns the values of a new sequence, or new row IDs, to existing rows.
 type numbering struct {
 	column   catalog.ColumnID
 	sequence *catalog.Sequence
-	decimal  bool // the column is
+	decimal  bool // the column has type numeric
 }
 
-// numbers returns the numberings of new serial and identity columns, and of a
-// new hidden row id.
+// numbers returns the numberings for new serial and identity columns and for a new hidden row ID.
 func (a *alteration) numbers(columns []catalog.ColumnID) (numbers []numbering) {
 	for _, id := range columns {
 		n := numbering{column: id, decimal: a.table.Column(id).Type.Family == types.DecimalFamily}
@@ -47,8 +46,8 @@ func (a *alteration) numbers(columns []catalog.ColumnID) (numbers []numbering) {
 	return numbers
 }
 
-// next returns the next number; the sequence, which nobody else knows yet,
-// goes on behind it.
+// next returns the value for the next row. It advances the sequence by changing its Base, which is safe because the
+// sequence has not been stored yet.
 func (n *numbering) next() (types.Datum, error) {
 	if n.sequence == nil {
 		return types.Int(catalog.NextRowID()), nil
@@ -85,7 +84,7 @@ func (a *alteration) dropColumn(ctx context.Context, c *parser.AlterCommand) err
 	}
 	id := column.ID
 	if c.NarrowIndexes {
-		if err := cmp.Or(a.orphanViews(ctx, column), a.narrowKeys(ctx, id)); err != nil {
+		if err := cmp.Or(a.orphanViews(ctx, column), a.shrinkIndexes(ctx, id)); err != nil {
 			return err
 		}
 	}
@@ -97,7 +96,7 @@ func (a *alteration) dropColumn(ctx context.Context, c *parser.AlterCommand) err
 	if len(d.described) > 0 && !c.Cascade {
 		return pgerror.Newf(pgerror.DependentObjectsStillExist,
 			"cannot drop %s because other objects depend on it", what).
-			WithDetail("%s", limited(d.described)).
+			WithDetail("%s", joinLimited(d.described)).
 			WithHint("Use DROP ... CASCADE to drop the dependent objects too.")
 	}
 	env.cascadeNotice(d.cascaded)
@@ -117,15 +116,14 @@ func (a *alteration) dropColumn(ctx context.Context, c *parser.AlterCommand) err
 	column = t.Column(id)
 	column.Dropped, column.NotNull, column.Default, column.Generated, column.OwnedSequence = true, false, "", "", 0
 	if t.Primary.IsKeyColumn(id) {
-		a.losePrimaryKey()
+		a.replacePrimaryKeyWithRowID()
 	}
 	return nil
 }
 
-// dependents is what hangs on a column or constraint from outside the table's
-// own constraints.
+// dependents collects the objects that depend on a column or constraint and are dropped only with CASCADE.
 type dependents struct {
-	described []string // "view v depends on column a of table t"
+	described []string // for example "view v depends on column a of table t"
 	cascaded  []string
 	views     []*catalog.View
 	keys      []catalog.ForeignKey
@@ -138,8 +136,8 @@ func (d *dependents) add(what, on string) {
 	d.cascaded = append(d.cascaded, what)
 }
 
-// columnDependents finds the views, foreign keys of other tables and generated
-// columns that need a column.
+// columnDependents finds the views, policies, generated columns and foreign keys of other tables that depend on a
+// column.
 func (a *alteration) columnDependents(ctx context.Context, column *catalog.Column, what string) (dependents, error) {
 	t, env := a.table, a.env
 	var d dependents
@@ -222,14 +220,14 @@ func (a *alteration) dropGroupedViews(ctx context.Context, what string, cascade 
 	if !cascade {
 		return pgerror.Newf(pgerror.DependentObjectsStillExist,
 			"cannot drop %s because other objects depend on it", what).
-			WithDetail("%s", limited(d.described)).
+			WithDetail("%s", joinLimited(d.described)).
 			WithHint("Use DROP ... CASCADE to drop the dependent objects too.")
 	}
 	a.env.cascadeNotice(d.cascaded)
 	return a.dropDependents(ctx, d)
 }
 
-// dropDependents carries out CASCADE.
+// dropDependents drops the dependents, as CASCADE requires.
 func (a *alteration) dropDependents(ctx context.Context, d dependents) error {
 	env := a.env
 	if len(d.views) > 0 {
@@ -238,11 +236,12 @@ func (a *alteration) dropDependents(ctx context.Context, d dependents) error {
 		for _, v := range d.views {
 			r.add(v)
 		}
-		// Only this table's own list of dependents is changed in memory.
+		// The statement stores its own copy of the table at the end, so the views must be removed from that copy as
+		// well.
 		for _, v := range d.views {
 			a.table.Dependents = slices.DeleteFunc(a.table.Dependents, func(id catalog.ID) bool { return id == v.ID })
 		}
-		if err := r.check(ctx, false); err != nil {
+		if err := r.run(ctx, false); err != nil {
 			return err
 		}
 	}
@@ -254,7 +253,7 @@ func (a *alteration) dropDependents(ctx context.Context, d dependents) error {
 		}
 	}
 	for _, f := range d.keys {
-		if err := a.dropKeyOf(ctx, f); err != nil {
+		if err := a.dropReferencingKey(ctx, f); err != nil {
 			return err
 		}
 	}
@@ -266,8 +265,8 @@ func (a *alteration) dropDependents(ctx context.Context, d dependents) error {
 	return nil
 }
 
-// dropKeyOf removes a foreign key that references the table.
-func (a *alteration) dropKeyOf(ctx context.Context, f catalog.ForeignKey) error {
+// dropReferencingKey removes a foreign key that references the table.
+func (a *alteration) dropReferencingKey(ctx context.Context, f catalog.ForeignKey) error {
 	same := func(o catalog.ForeignKey) bool { return o.OID == f.OID }
 	a.table.ReferencedBy = slices.DeleteFunc(a.table.ReferencedBy, same)
 	if f.Table == a.table.ID {
@@ -279,7 +278,8 @@ func (a *alteration) dropKeyOf(ctx context.Context, f catalog.ForeignKey) error 
 	})
 }
 
-// changeOther locks the table at the other end of a foreign key and changes it. The table is stored at the end.
+// changeOther locks the table at the other end of a foreign key and changes it. That table is stored at the end of the
+// statement.
 func (a *alteration) changeOther(
 	ctx context.Context, mode catalog.TableMode, id catalog.ID, change func(*catalog.Table),
 ) error {
@@ -301,7 +301,7 @@ func (a *alteration) changeOther(
 	return nil
 }
 
-// dropElements drops the indexes and constraints that have a column.
+// dropElements drops the table's indexes, constraints and statistics objects that use a column.
 func (a *alteration) dropElements(id catalog.ColumnID) {
 	t := a.table
 	t.RemoveIndexes(func(ix *catalog.Index) bool {
@@ -322,8 +322,7 @@ func (a *alteration) dropElements(id catalog.ColumnID) {
 	}
 }
 
-// dropOwnKey removes a foreign key of the table; the other side is stored at
-// the end.
+// dropOwnKey removes a foreign key of the table. removeBackReferences later updates the referenced table.
 func (a *alteration) dropOwnKey(f catalog.ForeignKey) {
 	same := func(o catalog.ForeignKey) bool { return o.OID == f.OID }
 	a.table.ForeignKeys = slices.DeleteFunc(a.table.ForeignKeys, same)
@@ -334,14 +333,14 @@ func (a *alteration) dropOwnKey(f catalog.ForeignKey) {
 	a.unreferenced = append(a.unreferenced, f)
 }
 
-// losePrimaryKey makes the rows move to a hidden row id.
-func (a *alteration) losePrimaryKey() {
+// replacePrimaryKeyWithRowID adds a hidden row ID column and schedules a rewrite that makes it the primary key.
+func (a *alteration) replacePrimaryKeyWithRowID() {
 	t := a.table
 	old := t.Primary.ID
 	next := t.NextIndex
 	a.addRowID()
 	t.NextIndex = next
-	t.Primary.ID = old // renumbered with all others
+	t.Primary.ID = old // the rewrite renumbers all indexes
 	a.rewrite = true
 	a.set = append(a.set, columnValue{t.Primary.Columns[0].Column, nil, false})
 }
@@ -354,10 +353,12 @@ func (a *alteration) dropConstraint(ctx context.Context, c *parser.AlterCommand)
 	}
 	if i := slices.IndexFunc(t.ForeignKeys, func(f catalog.ForeignKey) bool { return f.Name == c.Name }); i >= 0 {
 		a.dropOwnKey(t.ForeignKeys[i])
-		return a.settleUnreferenced(ctx)
+		return a.removeBackReferences(ctx)
 	}
-	if i := slices.IndexFunc(t.Awaited, func(k catalog.AwaitedKey) bool { return k.Name == c.Name }); i >= 0 {
-		t.Awaited = slices.Delete(t.Awaited, i, i+1)
+	if i := slices.IndexFunc(
+		t.UnresolvedKeys, func(k catalog.UnresolvedForeignKey) bool { return k.Name == c.Name },
+	); i >= 0 {
+		t.UnresolvedKeys = slices.Delete(t.UnresolvedKeys, i, i+1)
 		return nil
 	}
 	var ix *catalog.Index
@@ -383,17 +384,17 @@ func (a *alteration) dropConstraint(ctx context.Context, c *parser.AlterCommand)
 			return err
 		}
 	}
-	keys, err := env.keysOver(ctx, t, ix, what, c.Cascade)
+	keys, err := env.keysReferencing(ctx, t, ix, what, c.Cascade)
 	if err != nil {
 		return err
 	}
 	for _, f := range keys {
-		if err := a.dropKeyOf(ctx, f); err != nil {
+		if err := a.dropReferencingKey(ctx, f); err != nil {
 			return err
 		}
 	}
 	if a.names.freed[ix.Name] = true; ix.Primary {
-		a.losePrimaryKey()
+		a.replacePrimaryKeyWithRowID()
 		return nil
 	}
 	a.clear.addIndex(t.ID, ix.ID)
@@ -402,8 +403,8 @@ func (a *alteration) dropConstraint(ctx context.Context, c *parser.AlterCommand)
 	return nil
 }
 
-// settleUnreferenced takes dropped foreign keys out of what they referenced.
-func (a *alteration) settleUnreferenced(ctx context.Context) error {
+// removeBackReferences removes the dropped foreign keys from the tables that they referenced.
+func (a *alteration) removeBackReferences(ctx context.Context) error {
 	for _, f := range a.unreferenced {
 		err := a.changeOther(ctx, catalog.AccessExclusive, f.ReferencedTable, func(o *catalog.Table) {
 			o.ReferencedBy = slices.DeleteFunc(o.ReferencedBy, func(r catalog.ForeignKey) bool {
@@ -418,11 +419,10 @@ func (a *alteration) settleUnreferenced(ctx context.Context) error {
 	return nil
 }
 
-// alterType changes a column's type, by a rewrite unless the values stay as
-// they are.
+// alterType implements ALTER COLUMN TYPE. It schedules a table rewrite unless the stored values remain valid.
 func (a *alteration) alterType(ctx context.Context, c *parser.AlterCommand) error {
 	env := a.env
-	column, err := a.existing(c.Name)
+	column, err := a.existingColumn(c.Name)
 	if err != nil {
 		return err
 	}
@@ -466,11 +466,12 @@ func (a *alteration) alterType(ctx context.Context, c *parser.AlterCommand) erro
 			return err
 		}
 	}
-	column.Declared = nil
+	column.Dialect = nil
 	return a.retype(ctx, column, to, value, c.Type)
 }
 
-// retype gives a column a type, which was written as name. Its rows get a value, unless that is nil.
+// retype changes a column's type to the one that was written as name, and rebinds the expressions that use the column.
+// If value is not nil, a rewrite computes the column's new values from it.
 func (a *alteration) retype(
 	ctx context.Context, column *catalog.Column, to *types.T, value plan.Scalar, name *parser.TypeName,
 ) error {
@@ -494,7 +495,7 @@ func (a *alteration) retype(
 		}
 		k.Expr = b.text
 		if value != nil && !k.NotValid {
-			a.provenChecks = append(a.provenChecks, k.Name)
+			a.checksToValidate = append(a.checksToValidate, k.Name)
 		}
 	}
 	for _, k := range t.ComputedColumns() {
@@ -515,7 +516,7 @@ func (a *alteration) retype(
 		if err := rowenc.CanBeKey(b.scalar.Type()); err != nil {
 			return err
 		}
-		// Its entries may look different now.
+		// If the expression's type has changed, so has the encoding of the index entries.
 		a.rewrite = a.rewrite || !k.Type.Equal(b.scalar.Type())
 		k.Type = b.scalar.Type()
 		env.describeComputed(t, k, b)
@@ -524,8 +525,7 @@ func (a *alteration) retype(
 	return nil
 }
 
-// sameStored reports whether values of one type are stored just as those of
-// another that takes them all.
+// sameStored reports whether every value of type from is also a value of type to, with the same encoding.
 func sameStored(from, to *types.T) bool {
 	text := func(t *types.T) bool {
 		return t.OID == types.Text.OID || t.OID == types.Varchar.OID
@@ -630,7 +630,8 @@ func (a *alteration) retypeDefault(ctx context.Context, column *catalog.Column, 
 }
 
 // noteRetypedKeys records the foreign keys that have a column on either side. Their types are checked when all
-// subcommands have run, because one statement may change both sides. If the column's values change, so are their rows.
+// subcommands have run, because one statement may change both sides. If the column's values change, the keys are also
+// validated again.
 func (a *alteration) noteRetypedKeys(column catalog.ColumnID, rewritten bool) {
 	t := a.table
 	for _, f := range slices.Concat(t.ForeignKeys, t.ReferencedBy) {
@@ -638,7 +639,7 @@ func (a *alteration) noteRetypedKeys(column catalog.ColumnID, rewritten bool) {
 			f.ReferencedTable == t.ID && slices.Contains(f.ReferencedColumns, column) {
 			a.retypedKeys = append(a.retypedKeys, f.OID)
 			if rewritten && !f.NotValid {
-				a.provenKeys = append(a.provenKeys, f.OID)
+				a.keysToValidate = append(a.keysToValidate, f.OID)
 			}
 		}
 	}
@@ -646,7 +647,7 @@ func (a *alteration) noteRetypedKeys(column catalog.ColumnID, rewritten bool) {
 
 func (a *alteration) alterIdentity(ctx context.Context, c *parser.AlterCommand) error {
 	env, t := a.env, a.table
-	column, err := a.existing(c.Name)
+	column, err := a.existingColumn(c.Name)
 	if err != nil {
 		return err
 	}
@@ -688,7 +689,7 @@ func (a *alteration) alterIdentity(ctx context.Context, c *parser.AlterCommand) 
 	return nil
 }
 
-// setIdentity is SET GENERATED and SET with options of the sequence.
+// setIdentity implements SET GENERATED and the SET forms that change options of the identity sequence.
 func (a *alteration) setIdentity(ctx context.Context, column *catalog.Column, c *parser.AlterCommand) error {
 	if column.Identity == catalog.NoIdentity {
 		return pgerror.Newf(pgerror.ObjectNotInPrerequisiteState, "column %q of relation %q is not an identity column",
@@ -722,9 +723,9 @@ func (a *alteration) setIdentity(ctx context.Context, column *catalog.Column, c 
 	return a.env.alterSequenceOf(ctx, q, c.Sequence)
 }
 
-// dropExpression makes a plain column of a generated one, which keeps its values.
+// dropExpression turns a generated column into a plain one, which keeps its values.
 func (a *alteration) dropExpression(c *parser.AlterCommand) error {
-	column, err := a.existing(c.Name)
+	column, err := a.existingColumn(c.Name)
 	if err != nil {
 		return err
 	}

@@ -14,40 +14,39 @@ import (
 	"github.com/cairndb/cairn/txn"
 )
 
-// alteration is an ALTER TABLE under way. Its commands change the descriptor
-// and note what has to be done to the rows, which happens once at the end.
+// alteration is an ALTER TABLE in progress. Its subcommands change the descriptor and record the work that the rows
+// need. finishAlteration does that work once, at the end.
 type alteration struct {
 	*tableChange
-	old *catalog.Table // as it was when it was locked
-	// online is set for VALIDATE CONSTRAINT by itself, which keeps no writers away.
+	old *catalog.Table // the table when it was locked
+	// online is set for VALIDATE CONSTRAINT on its own, which does not block writers.
 	online bool
 
-	// rewrite: all rows are stored anew, with values that set computes from the
-	// old ones.
+	// rewrite is set if the table must be rewritten. set says how new column values are computed.
 	rewrite bool
 	set     []columnValue
-	// built are new indexes, proven ones of constraints that must hold already.
-	built         []catalog.IndexID
-	provenNotNull []catalog.ColumnID
-	provenChecks  []string
-	provenKeys    []catalog.ID // OIDs of foreign keys
-	clear         clearPayload
-	dropped       []*catalog.Sequence
-	retypedKeys   []catalog.ID         // foreign keys with a column whose type has changed
-	unreferenced  []catalog.ForeignKey // dropped, and still in ReferencedBy
-	reserved      *reservation
-	reservedEnd   catalog.IndexID
+	// built lists the new indexes. The next three fields list the constraints to validate against existing rows.
+	built             []catalog.IndexID
+	notNullToValidate []catalog.ColumnID
+	checksToValidate  []string
+	keysToValidate    []catalog.ID // OIDs of foreign keys
+	clear             clearPayload
+	dropped           []*catalog.Sequence
+	retypedKeys       []catalog.ID         // foreign keys with a column whose type has changed
+	unreferenced      []catalog.ForeignKey // dropped keys that are still in ReferencedBy
+	reserved          *reservation
+	reservedEnd       catalog.IndexID
 }
 
-// columnValue is how a rewrite computes a column: from the old columns, or
-// from the new ones where after is set.
+// columnValue says how a rewrite computes a column. value refers to the old columns, or to the new ones if after is
+// set. A nil value takes the next number of a new sequence or a new row ID.
 type columnValue struct {
 	column catalog.ColumnID
 	value  plan.Scalar
 	after  bool
 }
 
-// pass is the order in which PostgreSQL carries out subcommands.
+// pass returns the rank of a subcommand in the order in which PostgreSQL runs them.
 func pass(k parser.AlterCommandKind) int {
 	switch k {
 	case parser.DropColumn, parser.DropConstraint, parser.DropKey:
@@ -112,7 +111,7 @@ func (env *Env) alterTable(ctx context.Context, s *parser.AlterTable) error {
 	return a.finishAlteration(ctx)
 }
 
-// actionNames are the subcommands that only tables have, in errors.
+// actionNames maps the subcommands that apply only to tables to their names in error messages.
 var actionNames = map[parser.AlterCommandKind]string{
 	parser.AddColumn: "ADD COLUMN", parser.DropColumn: "DROP COLUMN",
 	parser.AlterColumnType: "ALTER COLUMN ... SET DATA TYPE", parser.SetColumnDefault: "ALTER COLUMN ... SET DEFAULT",
@@ -133,7 +132,7 @@ func cannotPerform(c *parser.AlterCommand, r catalog.Relation) error {
 		WithDetail("This operation is not supported for %ss.", catalog.KindName(r))
 }
 
-// alterOnline runs the subcommands that keep neither readers nor writers away.
+// alterOnline runs the subcommands that block neither readers nor writers.
 func (env *Env) alterOnline(ctx context.Context, t *catalog.Table, commands []parser.AlterCommand) (err error) {
 	for _, c := range commands {
 		switch c.Kind {
@@ -153,8 +152,8 @@ func (env *Env) alterOnline(ctx context.Context, t *catalog.Table, commands []pa
 	return nil
 }
 
-// validateOnline is VALIDATE CONSTRAINT. Writers have enforced the constraint since it was added, so it is enough to
-// check the rows of any later snapshot.
+// validateOnline implements VALIDATE CONSTRAINT. Writers have enforced the constraint since it was added, so it is
+// enough to check the rows of any later snapshot.
 func (env *Env) validateOnline(ctx context.Context, id catalog.ID, name string) error {
 	if _, err := env.Catalog.Use(ctx, nil, []catalog.TableUse{{ID: id, Mode: catalog.RowShare}}); err != nil {
 		return err
@@ -164,7 +163,7 @@ func (env *Env) validateOnline(ctx context.Context, id catalog.ID, name string) 
 		return err
 	}
 	a := &alteration{tableChange: &tableChange{env: env, table: t}, online: true}
-	if err := a.validateConstraint(name); err != nil || len(a.provenChecks)+len(a.provenKeys) == 0 {
+	if err := a.validateConstraint(name); err != nil || len(a.checksToValidate)+len(a.keysToValidate) == 0 {
 		return err
 	}
 	wrote := env.Catalog.Wrote(id)
@@ -175,7 +174,8 @@ func (env *Env) validateOnline(ctx context.Context, id catalog.ID, name string) 
 	}
 	switch {
 	case !wrote:
-		// In a transaction of its own the check reads the present, and later writes cannot make the commit fail.
+		// A separate transaction reads the current rows, and later writes to them cannot make the statement's commit
+		// fail.
 		o := txn.Options{Name: "validate constraint", ReadOnly: true}
 		err = env.DB.Run(ctx, o, func(ctx context.Context, x *txn.Txn) error {
 			if err := x.RemoveUncertainty(ctx); err != nil {
@@ -183,14 +183,14 @@ func (env *Env) validateOnline(ctx context.Context, id catalog.ID, name string) 
 			}
 			beside := *env
 			beside.Txn, a.env = x, &beside
-			return a.prove(ctx, false)
+			return a.validate(ctx, false)
 		})
 	case env.Txn.Options().Isolation == kvpb.ReadCommitted:
-		err = a.prove(ctx, false)
+		err = a.validate(ctx, false)
 	default:
-		// The check must see both the transaction's own writes and the present, which takes a lock against writers.
+		// The check must see both the transaction's own writes and the current rows, which requires blocking writers.
 		if err = env.Catalog.LockIn(ctx, catalog.Share, t); err == nil {
-			err = a.prove(ctx, false)
+			err = a.validate(ctx, false)
 		}
 	}
 	if err != nil {
@@ -201,8 +201,8 @@ func (env *Env) validateOnline(ctx context.Context, id catalog.ID, name string) 
 	})
 }
 
-// beginAlteration locks the table. Where rows of a large table may have to be
-// written, index ids are reserved before, for doing it in chunks.
+// beginAlteration locks the table. If the statement may have to write the rows of a large table, it first reserves
+// index IDs, so that the rows can be written in separate transactions.
 func (env *Env) beginAlteration(
 	ctx context.Context, t *catalog.Table, commands []parser.AlterCommand,
 ) (*alteration, error) {
@@ -218,7 +218,7 @@ func (env *Env) beginAlteration(
 		}
 		return false
 	})
-	if mayWrite && env.ownTransactions(t) {
+	if mayWrite && env.canUseSeparateTxns(t) {
 		small, err := env.isSmall(ctx, t)
 		if err != nil {
 			return nil, err
@@ -254,12 +254,12 @@ func (a *alteration) command(ctx context.Context, c *parser.AlterCommand) error 
 	case parser.SetColumnDefault, parser.DropColumnDefault:
 		return a.setDefault(ctx, c)
 	case parser.SetNotNull:
-		column, err := a.existing(c.Name)
+		column, err := a.existingColumn(c.Name)
 		if err != nil || column.NotNull {
 			return err
 		}
 		column.NotNull = true
-		a.provenNotNull = append(a.provenNotNull, column.ID)
+		a.notNullToValidate = append(a.notNullToValidate, column.ID)
 		return nil
 	case parser.DropNotNull:
 		return a.dropNotNull(c)
@@ -304,7 +304,7 @@ func (a *alteration) command(ctx context.Context, c *parser.AlterCommand) error 
 // maxTarget is the largest statistics target, as in PostgreSQL.
 const maxTarget = 10_000
 
-// setTarget is SET STATISTICS.
+// setTarget implements ALTER COLUMN SET STATISTICS.
 func (env *Env) setTarget(t *catalog.Table, c *parser.AlterCommand) error {
 	column := t.ColumnNamed(c.Name)
 	if column == nil || column.Hidden {
@@ -325,8 +325,8 @@ func (env *Env) setTarget(t *catalog.Table, c *parser.AlterCommand) error {
 	return nil
 }
 
-// existing returns a column that a command names.
-func (a *alteration) existing(name string) (*catalog.Column, error) {
+// existingColumn returns the column that a subcommand names, or an error if it does not exist or is a system column.
+func (a *alteration) existingColumn(name string) (*catalog.Column, error) {
 	c := a.table.ColumnNamed(name)
 	if slices.Contains(systemColumns, name) {
 		return nil, pgerror.Newf(pgerror.FeatureNotSupported, "cannot alter system column %q", name)
@@ -353,15 +353,15 @@ func (a *alteration) addNewColumn(ctx context.Context, c *parser.AlterCommand) e
 	if err := a.fillColumn(ctx, id); err != nil {
 		return err
 	}
-	return a.takePending(ctx)
+	return a.addPendingConstraints(ctx)
 }
 
-// fillColumn gives existing rows their value of a new column: a constant
-// beside the table, or by a rewrite.
+// fillColumn gives existing rows a value for a new column. A constant is stored in the descriptor (Column.Missing), and
+// any other value requires a rewrite.
 func (a *alteration) fillColumn(ctx context.Context, id catalog.ColumnID) error {
 	column, env := a.table.Column(id), a.env
 	if column.Type.HasDomain() && column.Generated == "" && column.OwnedSequence == 0 {
-		// Whatever rows there are get a value that the domain has to allow.
+		// The domain's constraints must be checked for each existing row.
 		value, err := bind.ColumnDefault(env.storedContext(ctx), a.table, column)
 		if err != nil {
 			return err
@@ -381,7 +381,7 @@ func (a *alteration) fillColumn(ctx context.Context, id catalog.ColumnID) error 
 	case column.Default != "":
 		if column.OwnedSequence != 0 &&
 			slices.ContainsFunc(a.sequences, func(q *catalog.Sequence) bool { return q.ID == column.OwnedSequence }) {
-			// Its sequence is not committed, nor is its name known to anyone else.
+			// The default cannot be bound, because its sequence has not been stored yet.
 			a.rewrite = true
 			a.set = append(a.set, columnValue{id, nil, false})
 			return nil
@@ -404,8 +404,8 @@ func (a *alteration) fillColumn(ctx context.Context, id catalog.ColumnID) error 
 			return nil
 		}
 		column.Missing = missingValue(column.Type, d)
-	case column.Declared != nil && column.NotNull && !column.Declared.Type.Zero(column.Type).Null:
-		column.Missing = missingValue(column.Type, column.Declared.Type.Zero(column.Type))
+	case column.Dialect != nil && column.NotNull && !column.Dialect.Type.Zero(column.Type).Null:
+		column.Missing = missingValue(column.Type, column.Dialect.Type.Zero(column.Type))
 	default:
 		a.requireNotNull(column)
 	}
@@ -414,19 +414,19 @@ func (a *alteration) fillColumn(ctx context.Context, id catalog.ColumnID) error 
 
 func (a *alteration) requireNotNull(c *catalog.Column) {
 	if c.NotNull {
-		a.provenNotNull = append(a.provenNotNull, c.ID)
+		a.notNullToValidate = append(a.notNullToValidate, c.ID)
 	}
 }
 
-// takePending makes the constraints that were added by the last command.
-func (a *alteration) takePending(ctx context.Context) error {
+// addPendingConstraints creates the constraints that the last subcommand has added.
+func (a *alteration) addPendingConstraints(ctx context.Context) error {
 	t := a.table
 	for _, p := range a.checks {
 		if err := a.bindCheck(ctx, p); err != nil {
 			return err
 		}
 		if k := &t.Checks[len(t.Checks)-1]; !k.NotValid {
-			a.provenChecks = append(a.provenChecks, k.Name)
+			a.checksToValidate = append(a.checksToValidate, k.Name)
 		}
 	}
 	a.checks = nil
@@ -437,17 +437,17 @@ func (a *alteration) takePending(ctx context.Context) error {
 	}
 	a.keys = nil
 	for _, k := range a.foreign {
-		if awaited, err := a.await(ctx, k); err != nil {
+		if unresolved, err := a.recordUnresolvedKey(ctx, k); err != nil {
 			return err
-		} else if awaited {
+		} else if unresolved {
 			continue
 		}
 		i, err := a.makeForeignKey(ctx, k)
 		if err != nil {
 			return err
 		}
-		if f := &t.ForeignKeys[i]; !f.NotValid && !(f.Waivable && a.env.WaiveKeys) {
-			a.provenKeys = append(a.provenKeys, f.OID)
+		if f := &t.ForeignKeys[i]; !f.NotValid && !(f.ChecksOptional && a.env.WaiveKeys) {
+			a.keysToValidate = append(a.keysToValidate, f.OID)
 		}
 	}
 	a.foreign = nil
@@ -469,10 +469,10 @@ func (a *alteration) addNewConstraint(ctx context.Context, k *parser.Constraint)
 	if err := a.addConstraint(k); err != nil {
 		return err
 	}
-	return a.takePending(ctx)
+	return a.addPendingConstraints(ctx)
 }
 
-// constraintUsingIndex makes a unique constraint of a unique index.
+// constraintUsingIndex turns a unique index into a unique constraint (ADD CONSTRAINT ... USING INDEX).
 func (a *alteration) constraintUsingIndex(k *parser.Constraint) error {
 	if k.Kind != parser.Unique || k.Deferrable {
 		return a.env.at(pgerror.Unsupported("PRIMARY KEY USING INDEX"), k.Position)
@@ -552,24 +552,24 @@ func (a *alteration) addKey(ctx context.Context, k *keySpec) error {
 		return nil
 	}
 	for _, c := range nullable {
-		a.provenNotNull = append(a.provenNotNull, c.ID)
+		a.notNullToValidate = append(a.notNullToValidate, c.ID)
 	}
-	// The rows move from the hidden row id to the key.
+	// The rewrite moves the rows from the hidden row ID to the new key.
 	for _, column := range t.Primary.Columns {
 		if c := t.Column(column.Column); c != nil && c.Hidden {
 			c.Dropped = true
-			// where the same statement has made it
+			// The same statement may have added the row ID by dropping the old primary key.
 			a.set = slices.DeleteFunc(a.set, func(v columnValue) bool { return v.column == c.ID })
 		}
 	}
-	ix.ID = t.Primary.ID // renumbered with all others
+	ix.ID = t.Primary.ID // the rewrite renumbers all indexes
 	t.Primary = ix
 	a.rewrite = true
 	return nil
 }
 
 func (a *alteration) setDefault(ctx context.Context, c *parser.AlterCommand) error {
-	column, err := a.existing(c.Name)
+	column, err := a.existingColumn(c.Name)
 	if err != nil {
 		return err
 	}
@@ -587,12 +587,12 @@ func (a *alteration) setDefault(ctx context.Context, c *parser.AlterCommand) err
 		}
 		return e
 	}
-	if column.Declared != nil {
-		declared := *column.Declared
+	if column.Dialect != nil {
+		declared := *column.Dialect
 		if declared.Default = ""; c.Column != nil {
 			declared.Default = c.Column.Declared.Default
 		}
-		column.Declared = &declared
+		column.Dialect = &declared
 	}
 	if c.Kind == parser.DropColumnDefault {
 		column.Default = ""
@@ -604,7 +604,7 @@ func (a *alteration) setDefault(ctx context.Context, c *parser.AlterCommand) err
 }
 
 func (a *alteration) dropNotNull(c *parser.AlterCommand) error {
-	column, err := a.existing(c.Name)
+	column, err := a.existingColumn(c.Name)
 	if err != nil {
 		return err
 	}
@@ -624,7 +624,7 @@ func (a *alteration) validateConstraint(name string) error {
 		if k := &t.Checks[i]; k.Name == name {
 			if k.NotValid {
 				k.NotValid = false
-				a.provenChecks = append(a.provenChecks, name)
+				a.checksToValidate = append(a.checksToValidate, name)
 			}
 			return nil
 		}
@@ -633,7 +633,7 @@ func (a *alteration) validateConstraint(name string) error {
 		if f := &t.ForeignKeys[i]; f.Name == name {
 			if f.NotValid {
 				f.NotValid = false
-				a.provenKeys = append(a.provenKeys, f.OID)
+				a.keysToValidate = append(a.keysToValidate, f.OID)
 			}
 			return nil
 		}
@@ -645,7 +645,7 @@ func (a *alteration) validateConstraint(name string) error {
 	return pgerror.Newf(pgerror.UndefinedObject, "constraint %q of relation %q does not exist", name, t.Name)
 }
 
-// alterConstraint is ALTER CONSTRAINT, which only says when a foreign key is checked.
+// alterConstraint implements ALTER CONSTRAINT, which changes only whether a foreign key is deferred.
 func (a *alteration) alterConstraint(ctx context.Context, k *parser.Constraint) error {
 	t := a.table
 	change := func(keys []catalog.ForeignKey, oid catalog.ID) {
@@ -702,38 +702,37 @@ func (a *alteration) changeOwner(ctx context.Context, owner string) error {
 	return nil
 }
 
-// finishAlteration writes rows and indexes, proves the constraints, stores the
-// descriptors.
+// finishAlteration writes rows and indexes, validates the new constraints, and stores the descriptors.
 func (a *alteration) finishAlteration(ctx context.Context) error {
 	t, env := a.table, a.env
-	if err := a.settleUnreferenced(ctx); err != nil {
+	if err := a.removeBackReferences(ctx); err != nil {
 		return err
 	}
 	views, err := a.rewriteViews(ctx)
 	if err != nil {
 		return err
 	}
-	own := false
+	separate := false
 	switch {
 	case a.rewrite:
 		if err := env.renumber(ctx, t, a.reserved); err != nil {
 			return err
 		}
 		a.followRenumbering()
-		own = a.withinReservation()
-		if err := a.rewriteRows(ctx, own); err != nil {
+		separate = a.withinReservation()
+		if err := a.rewriteRows(ctx, separate); err != nil {
 			return err
 		}
 	case len(a.built) > 0:
 		a.useReservation()
-		own = a.withinReservation()
-		if err := a.buildIndexes(ctx, own); err != nil {
+		separate = a.withinReservation()
+		if err := a.buildIndexes(ctx, separate); err != nil {
 			return err
 		}
 	default:
-		own = env.ownTransactions(t)
+		separate = env.canUseSeparateTxns(t)
 	}
-	if err := a.prove(ctx, own); err != nil {
+	if err := a.validate(ctx, separate); err != nil {
 		return err
 	}
 	for _, q := range a.sequences {
@@ -790,7 +789,7 @@ func (a *alteration) followRenumbering() {
 	}
 }
 
-// useReservation gives the new indexes reserved ids.
+// useReservation gives the new indexes their reserved IDs.
 func (a *alteration) useReservation() {
 	if a.reserved == nil {
 		return
@@ -807,8 +806,8 @@ func (a *alteration) useReservation() {
 	}
 }
 
-// withinReservation reports whether all that is going to be written lies in
-// the reserved ids, so that it may be done in transactions of its own.
+// withinReservation reports whether all indexes that are going to be written have reserved IDs, so that separate
+// transactions may write them.
 func (a *alteration) withinReservation() bool {
 	if a.reserved == nil {
 		return false
@@ -821,26 +820,26 @@ func (a *alteration) withinReservation() bool {
 		!slices.ContainsFunc(a.table.Indexes, func(ix catalog.Index) bool { return !within(ix.ID) })
 }
 
-func (a *alteration) rewriteRows(ctx context.Context, own bool) error {
+func (a *alteration) rewriteRows(ctx context.Context, separate bool) error {
 	t, env := a.table, a.env
 	transform, err := a.transform(ctx)
 	if err != nil {
 		return err
 	}
 	for i := range t.Columns {
-		// Rows are stored with all their values now.
+		// The rewrite stores every value in the rows.
 		if t.Columns[i].Missing != nil {
 			t.Columns[i].Missing = nil
 		}
 	}
 	r := a.reserved
-	if !own {
+	if !separate {
 		r = nil
 	}
 	return env.rewrite(ctx, a.old, t, r, transform)
 }
 
-// transform returns how old rows become new ones.
+// transform returns a function that converts an old row into a new one, in place.
 func (a *alteration) transform(ctx context.Context) (func(row []types.Datum) error, error) {
 	env, t := a.env, a.table
 	var before, after []plan.Scalar
@@ -911,8 +910,10 @@ func (a *alteration) transform(ctx context.Context) (func(row []types.Datum) err
 	}, nil
 }
 
-func (a *alteration) buildIndexes(ctx context.Context, own bool) error {
-	b := build{env: a.env, source: a.old, target: a.table, own: own, past: own && a.env.canLoad()}
+func (a *alteration) buildIndexes(ctx context.Context, separate bool) error {
+	b := indexBuild{
+		env: a.env, source: a.old, target: a.table, separateTxns: separate, ingest: separate && a.env.canLoad(),
+	}
 	transform, err := a.transform(ctx)
 	if err != nil {
 		return err
@@ -926,42 +927,42 @@ func (a *alteration) buildIndexes(ctx context.Context, own bool) error {
 	if err := b.run(ctx); err != nil {
 		return err
 	}
-	if err := b.proveDeferrable(ctx); err != nil {
+	if err := b.validateDeferrable(ctx); err != nil {
 		return err
 	}
-	if own {
-		return a.env.keep(ctx, a.reserved)
+	if separate {
+		return a.env.keepReservation(ctx, a.reserved)
 	}
 	return nil
 }
 
-// prove checks the constraints that existing rows must meet.
-func (a *alteration) prove(ctx context.Context, own bool) error {
+// validate checks the existing rows against the new and changed constraints.
+func (a *alteration) validate(ctx context.Context, separate bool) error {
 	t, env := a.table, a.env
-	if len(a.provenNotNull) > 0 && !a.rewrite {
+	if len(a.notNullToValidate) > 0 && !a.rewrite {
 		var columns []*catalog.Column
-		for _, id := range a.provenNotNull {
+		for _, id := range a.notNullToValidate {
 			if c := t.Column(id); c != nil && c.NotNull {
 				columns = append(columns, c)
 			}
 		}
 		if len(columns) > 0 {
-			if err := env.checkNotNull(ctx, t, own, columns...); err != nil {
+			if err := env.checkNotNull(ctx, t, separate, columns...); err != nil {
 				return err
 			}
 		}
 	}
-	for _, name := range a.provenChecks {
+	for _, name := range a.checksToValidate {
 		for i := range t.Checks {
 			if t.Checks[i].Name == name {
-				if err := env.checkRows(ctx, t, own, &t.Checks[i]); err != nil {
+				if err := env.checkRows(ctx, t, separate, &t.Checks[i]); err != nil {
 					return err
 				}
 			}
 		}
 	}
 	for _, f := range t.ForeignKeys {
-		if err := a.proveKey(ctx, &f, own); err != nil {
+		if err := a.validateKey(ctx, &f, separate); err != nil {
 			return err
 		}
 	}
@@ -969,16 +970,16 @@ func (a *alteration) prove(ctx context.Context, own bool) error {
 		if f.Table == t.ID {
 			continue
 		}
-		if err := a.proveKey(ctx, &f, own); err != nil {
+		if err := a.validateKey(ctx, &f, separate); err != nil {
 			return err
 		}
 	}
 	return nil
 }
 
-// proveKey checks the types and the rows of a foreign key from or to the table, as far as the statement requires it.
-func (a *alteration) proveKey(ctx context.Context, f *catalog.ForeignKey, own bool) error {
-	checkRows := slices.Contains(a.provenKeys, f.OID)
+// validateKey checks the types and the rows of a foreign key from or to the table, as far as the statement requires it.
+func (a *alteration) validateKey(ctx context.Context, f *catalog.ForeignKey, separate bool) error {
+	checkRows := slices.Contains(a.keysToValidate, f.OID)
 	if !checkRows && !slices.Contains(a.retypedKeys, f.OID) {
 		return nil
 	}
@@ -1002,9 +1003,9 @@ func (a *alteration) proveKey(ctx context.Context, f *catalog.ForeignKey, own bo
 	}
 	for _, other := range []*catalog.Table{referencing, referenced} {
 		// The other table's rows may be uncommitted even if this one's are not.
-		own = own && (other.ID == a.table.ID || a.env.ownTransactions(other))
+		separate = separate && (other.ID == a.table.ID || a.env.canUseSeparateTxns(other))
 	}
-	return a.env.checkForeignKey(ctx, referencing, own, referenced, f)
+	return a.env.checkForeignKey(ctx, referencing, separate, referenced, f)
 }
 
 // keyTable returns one of the two tables of a foreign key, locked, as the statement has left it.

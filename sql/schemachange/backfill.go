@@ -19,31 +19,31 @@ import (
 	"github.com/cairndb/cairn/txn/hlc"
 )
 
-// build is the writing of indexes of a table from its existing rows.
-type build struct {
+// indexBuild backfills indexes of a table from its existing rows.
+type indexBuild struct {
 	env    *Env
-	source *catalog.Table // as the rows are stored now
-	target *catalog.Table // as the indexes shall be
-	// indexes of target are written.
+	source *catalog.Table // describes the rows as they are stored now
+	target *catalog.Table // describes the indexes to write
+	// indexes are the indexes of target to write.
 	indexes []*catalog.Index
-	// transform turns a row of source into one of target, which has at least as
-	// many columns; nil: they are the same. It may fail: constraints.
+	// transform converts a row of source into a row of target, which has at least as many columns. It returns an error
+	// if the row violates a constraint. It is nil if the rows are the same.
 	transform func(row []types.Datum) error
-	derived   *exec.IndexEvaluator // of target's computed columns, where the indexes have some
-	// beside: other transactions write to the table meanwhile, and to the
-	// indexes, which are WriteOnly.
-	beside bool
-	// own: in transactions of its own, chunk by chunk.
-	own bool
-	// past: written past transactions. Nobody reads the indexes, and nobody else writes
-	// to them unless beside, when they can't be unique.
-	past bool
-	// inserts: the rows are new to the table, for the error if one is there twice.
+	derived   *exec.IndexEvaluator // evaluates index expressions and predicates; nil if there are none
+	// concurrent is set if other transactions write the table during the build. They maintain the indexes, which are
+	// WriteOnly.
+	concurrent bool
+	// separateTxns is set if each chunk uses its own transaction instead of the statement's.
+	separateTxns bool
+	// ingest is set if the entries are ingested as SSTables, outside any transaction. No transaction may read the
+	// indexes. Other transactions may write them only if concurrent is set, and then the indexes must not be unique.
+	ingest bool
+	// inserts is set if the rows are new to the table. A duplicate key is then reported as for INSERT.
 	inserts bool
 }
 
-// run writes the entries of all rows.
-func (b *build) run(ctx context.Context) error {
+// run writes the index entries of all rows.
+func (b *indexBuild) run(ctx context.Context) error {
 	layouts := make([]*rowenc.Layout, len(b.indexes))
 	for i, ix := range b.indexes {
 		layouts[i] = rowenc.NewLayout(b.target, ix)
@@ -73,15 +73,15 @@ func (b *build) run(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	if b.past {
+	if b.ingest {
 		return b.load(ctx, s, layouts)
 	}
 	for !s.done() {
 		var next []byte
 		tried := false
 		work := func(ctx context.Context, t *txn.Txn) error {
-			// A chunk fails if any of its rows is written meanwhile, which beside busy
-			// writers happens to a large one every time.
+			// A chunk must be retried if any of its rows is written meanwhile. On a busy table that happens to a large
+			// chunk every time, so each retry halves the size.
 			if tried {
 				s.limit = max(s.limit/2, 1)
 			}
@@ -93,7 +93,7 @@ func (b *build) run(ctx context.Context) error {
 			next = n
 			return b.write(ctx, t, layouts, rows)
 		}
-		if b.own {
+		if b.separateTxns {
 			err = b.env.DB.Run(ctx, txn.Options{Name: "build index"}, work)
 		} else {
 			if err = work(ctx, b.env.Txn); err == nil {
@@ -109,8 +109,8 @@ func (b *build) run(ctx context.Context) error {
 	return nil
 }
 
-// change makes a row of source one of target.
-func (b *build) change(row []types.Datum) error {
+// convert turns a row of source into a row of target, including its computed columns.
+func (b *indexBuild) convert(row []types.Datum) error {
 	if b.transform != nil {
 		if err := b.transform(row); err != nil {
 			return err
@@ -119,7 +119,7 @@ func (b *build) change(row []types.Datum) error {
 	return b.derived.Row(row)
 }
 
-// derivation returns what computes the columns that only a table's indexes have.
+// derivation returns an evaluator for a table's index expressions and partial index predicates.
 func (env *Env) derivation(ctx context.Context, t *catalog.Table) (*exec.IndexEvaluator, error) {
 	computed, err := bind.IndexExpressions(env.storedContext(ctx), t)
 	if err != nil {
@@ -128,13 +128,13 @@ func (env *Env) derivation(ctx context.Context, t *catalog.Table) (*exec.IndexEv
 	return exec.NewIndexEvaluator(ctx, env.execution(), t, computed)
 }
 
-// load writes the entries of all rows past transactions.
-func (b *build) load(ctx context.Context, s *rowScanner, layouts []*rowenc.Layout) error {
+// load ingests the index entries of all rows as SSTables.
+func (b *indexBuild) load(ctx context.Context, s *rowScanner, layouts []*rowenc.Layout) error {
 	loaders := make([]*txn.Loader, len(layouts))
-	// All writers keep the indexes up by now.
+	// From this timestamp on, all writers maintain the indexes.
 	begin := b.env.DB.Clock().Now()
 	for i := range loaders {
-		if b.beside {
+		if b.concurrent {
 			loaders[i] = b.env.DB.NewBackfiller(begin)
 		} else {
 			loaders[i] = b.env.DB.NewLoader()
@@ -159,7 +159,7 @@ func (b *build) load(ctx context.Context, s *rowScanner, layouts []*rowenc.Layou
 			if err := s.decode(&page.rows[i], row); err != nil {
 				return err
 			}
-			if err := b.change(row); err != nil {
+			if err := b.convert(row); err != nil {
 				return err
 			}
 			for j, l := range layouts {
@@ -188,31 +188,31 @@ func (b *build) load(ctx context.Context, s *rowScanner, layouts []*rowenc.Layou
 	return b.env.Txn.MoveToPresent(ctx)
 }
 
-// pages are a table's rows as they are read, ahead of who works on them.
+// pages is a stream of a table's rows that a goroutine reads ahead of their consumer.
 type pages struct {
 	read   chan page
-	free   chan *kvpb.Buffer // of pages that were worked on
+	free   chan *kvpb.Buffer // buffers that the consumer has finished with
 	cancel context.CancelFunc
 }
 
 type page struct {
 	rows   []kvpb.KeyValue
-	buffer *kvpb.Buffer  // that rows are in
-	at     hlc.Timestamp // when they were read, or before
+	buffer *kvpb.Buffer  // backs rows
+	at     hlc.Timestamp // at or before the timestamp of the read
 	err    error
 }
 
-// close ends the reading.
+// close stops the reading goroutine and waits for it.
 func (p *pages) close() {
 	p.cancel()
 	for range p.read {
 	}
 }
 
-// readAhead reads what s is about to scan.
-func (b *build) readAhead(ctx context.Context, s *rowScanner) *pages {
+// readAhead starts a goroutine that reads the remaining rows of s.
+func (b *indexBuild) readAhead(ctx context.Context, s *rowScanner) *pages {
 	ctx, cancel := context.WithCancel(ctx)
-	// One page is read, one waits, one is worked on.
+	// Three buffers let one page be read and one be queued while the third is processed.
 	p := &pages{read: make(chan page, 1), free: make(chan *kvpb.Buffer, 3), cancel: cancel}
 	for range cap(p.free) {
 		p.free <- new(kvpb.Buffer)
@@ -232,7 +232,7 @@ func (b *build) readAhead(ctx context.Context, s *rowScanner) *pages {
 				next.rows, from, err = s.fetch(ctx, t, next.buffer)
 				return err
 			}
-			if b.own {
+			if b.separateTxns {
 				next.err = b.env.DB.Run(ctx, txn.Options{Name: "build index", ReadOnly: true}, read)
 			} else {
 				next.err = read(ctx, b.env.Txn)
@@ -251,8 +251,8 @@ func (b *build) readAhead(ctx context.Context, s *rowScanner) *pages {
 	return p
 }
 
-// loadFailed explains a Loader's error.
-func (b *build) loadFailed(l *rowenc.Layout, err error) error {
+// loadFailed converts a Loader's report of a duplicate key into a unique violation.
+func (b *indexBuild) loadFailed(l *rowenc.Layout, err error) error {
 	failed, ok := errors.AsType[*kvpb.ConditionFailedError](err)
 	if !ok {
 		return err
@@ -272,10 +272,10 @@ func (b *build) loadFailed(l *rowenc.Layout, err error) error {
 	return b.duplicate(l, row)
 }
 
-// write writes the entries of some rows.
-func (b *build) write(ctx context.Context, t *txn.Txn, layouts []*rowenc.Layout, rows [][]types.Datum) error {
+// write writes the index entries of the rows through t, and checks unique indexes for duplicates.
+func (b *indexBuild) write(ctx context.Context, t *txn.Txn, layouts []*rowenc.Layout, rows [][]types.Datum) error {
 	batch := &txn.Batch{}
-	check := &txn.Batch{} // Gets of keys that must be free
+	check := &txn.Batch{} // reads the keys that must not exist yet
 	type claim struct {
 		layout *rowenc.Layout
 		row    []types.Datum
@@ -288,7 +288,7 @@ func (b *build) write(ctx context.Context, t *txn.Txn, layouts []*rowenc.Layout,
 		for len(row) < width {
 			row = append(row, types.DNull)
 		}
-		if err := b.change(row); err != nil {
+		if err := b.convert(row); err != nil {
 			return err
 		}
 		for _, l := range layouts {
@@ -321,7 +321,7 @@ func (b *build) write(ctx context.Context, t *txn.Txn, layouts []*rowenc.Layout,
 				continue
 			}
 			c := claims[i]
-			if !b.beside || !sameRow(c.layout, responses[i].Value, c.value) {
+			if !b.concurrent || !sameRow(c.layout, responses[i].Value, c.value) {
 				return b.duplicate(c.layout, c.row)
 			}
 		}
@@ -333,8 +333,8 @@ func (b *build) write(ctx context.Context, t *txn.Txn, layouts []*rowenc.Layout,
 	return err
 }
 
-// sameRow reports whether two entries under one key of a unique index are of
-// the same row: a running writer indexed it first.
+// sameRow reports whether two entries with the same key in a unique index belong to the same row. That happens if a
+// concurrent writer has indexed the row first.
 func sameRow(l *rowenc.Layout, a, b []byte) bool {
 	none := rowenc.NewLayout(l.Table, &l.Table.Primary)
 	ka, errA := l.PrimaryKey(nil, none, a)
@@ -342,12 +342,12 @@ func sameRow(l *rowenc.Layout, a, b []byte) bool {
 	return errA == nil && errB == nil && bytes.Equal(ka, kb)
 }
 
-// proveDeferrable fails where an index of a deferrable constraint, which was built as if it
-// weren't unique, has two entries of a key.
-func (b *build) proveDeferrable(ctx context.Context) error {
+// validateDeferrable checks the indexes of deferrable constraints for duplicates, because they are built as non-unique
+// indexes.
+func (b *indexBuild) validateDeferrable(ctx context.Context) error {
 	for _, ix := range b.indexes {
 		if ix.Deferrable {
-			if err := b.proveUnique(ctx, ix); err != nil {
+			if err := b.validateUnique(ctx, ix); err != nil {
 				return err
 			}
 		}
@@ -355,14 +355,14 @@ func (b *build) proveDeferrable(ctx context.Context) error {
 	return nil
 }
 
-func (b *build) proveUnique(ctx context.Context, ix *catalog.Index) error {
+func (b *indexBuild) validateUnique(ctx context.Context, ix *catalog.Index) error {
 	l := rowenc.NewLayout(b.target, ix)
 	columns := columnsOf(ix)
 	decoder, err := rowenc.NewDecoder(l, columns)
 	if err != nil {
 		return err
 	}
-	span := prefixOf(b.target.ID, ix.ID)
+	span := indexSpan(b.target.ID, ix.ID)
 	var last []byte
 	row, values := make([]types.Datum, len(b.target.Columns)), make([]types.Datum, len(columns))
 	for span.Key != nil {
@@ -402,8 +402,8 @@ func (b *build) proveUnique(ctx context.Context, ix *catalog.Index) error {
 	return nil
 }
 
-// duplicate is PostgreSQL's error for rows that a unique index can't hold.
-func (b *build) duplicate(l *rowenc.Layout, row []types.Datum) error {
+// duplicate returns PostgreSQL's error for a row that violates a unique index.
+func (b *indexBuild) duplicate(l *rowenc.Layout, row []types.Datum) error {
 	text, detail := "could not create unique index %q", "Key %s is duplicated."
 	if b.inserts {
 		text, detail = "duplicate key value violates unique constraint %q", "Key %s already exists."
@@ -425,8 +425,8 @@ func columnsOf(ix *catalog.Index) []catalog.ColumnID {
 	return ids
 }
 
-// keyText writes columns and their values as details of errors have them:
-// (a, b)=(1, x), the names as identifiers where quoted.
+// keyText formats columns and their values for an error detail, for example "(a, b)=(1, x)". If quoted is set, the
+// names are quoted as identifiers where necessary.
 func (env *Env) keyText(t *catalog.Table, columns []catalog.ColumnID, row []types.Datum, quoted bool) string {
 	var names, values strings.Builder
 	for i, id := range columns {
@@ -457,15 +457,14 @@ func (env *Env) schemaName(id catalog.ID) string {
 	return s.Name
 }
 
-// reservation is index ids that a build writes under in transactions of its
-// own, and the job that clears them if the statement's does not commit.
+// reservation is a block of index IDs under which separate transactions write for a statement. Its job deletes that
+// data unless the statement's transaction commits.
 type reservation struct {
 	first catalog.IndexID
 	job   int64
 }
 
-// reserve takes n index ids of a table for good. The table must not be locked
-// yet by the transaction.
+// reserve permanently allocates n index IDs of a table. The transaction must not have locked the table yet.
 func (env *Env) reserve(ctx context.Context, t *catalog.Table, n int) (*reservation, error) {
 	r := &reservation{}
 	held := int64(0)
@@ -484,10 +483,10 @@ func (env *Env) reserve(ctx context.Context, t *catalog.Table, n int) (*reservat
 			now = catalog.Clone(now)
 			r.first = now.NextIndex
 			now.NextIndex += catalog.IndexID(n)
-			if err := x.WriteBeside(ctx, now); err != nil {
+			if err := x.WriteKeepingFence(ctx, now); err != nil {
 				return err
 			}
-			p := clearPayload{Unseen: true}
+			p := clearPayload{NeverVisible: true}
 			for i := range n {
 				p.addIndex(t.ID, r.first+catalog.IndexID(i))
 			}
@@ -507,17 +506,16 @@ func (env *Env) reserve(ctx context.Context, t *catalog.Table, n int) (*reservat
 	return r, nil
 }
 
-// keep makes what was written under the reservation stay when the transaction
-// commits.
-func (env *Env) keep(ctx context.Context, r *reservation) error {
+// keepReservation makes the statement's commit delete the reservation's job, so that the data is kept.
+func (env *Env) keepReservation(ctx context.Context, r *reservation) error {
 	if r == nil {
 		return nil
 	}
 	return env.Jobs.Finish(ctx, env.Txn, r.job)
 }
 
-// prefixOf returns the span of an index's keys.
-func prefixOf(table catalog.ID, index catalog.IndexID) kvpb.Span {
+// indexSpan returns the span of an index's keys.
+func indexSpan(table catalog.ID, index catalog.IndexID) kvpb.Span {
 	p := keys.Index(uint32(table), uint32(index))
 	return kvpb.Span{Key: p, EndKey: keys.PrefixEnd(p)}
 }

@@ -16,19 +16,19 @@ import (
 	"github.com/cairndb/cairn/txn/hlc"
 )
 
-// The kinds of jobs. Their names are persisted.
+// The kinds of jobs. The names are stored and must not change.
 const (
 	clearJob  = "clear"
 	undoJob   = "undo index"
 	retireJob = "retire index"
 )
 
-// clearPayload is the spans of keys whose data is to be deleted: of dropped
-// tables, indexes, and of builds that were given up.
+// clearPayload lists the key spans whose data is to be deleted: those of dropped tables, dropped indexes and abandoned
+// index builds.
 type clearPayload struct {
 	Spans []clearSpan `json:"spans"`
-	// Unseen: no committed descriptor has let anybody read the data, so no past needs it.
-	Unseen bool `json:"unseen,omitempty"`
+	// NeverVisible is set if no committed descriptor has made the data readable, so historical reads do not need it.
+	NeverVisible bool `json:"neverVisible,omitempty"`
 }
 
 type clearSpan struct {
@@ -37,7 +37,7 @@ type clearSpan struct {
 }
 
 func (p *clearPayload) addIndex(table catalog.ID, index catalog.IndexID) {
-	s := prefixOf(table, index)
+	s := indexSpan(table, index)
 	p.Spans = append(p.Spans, clearSpan{s.Key, s.EndKey})
 }
 
@@ -46,13 +46,13 @@ func (p *clearPayload) addTable(table catalog.ID) {
 	p.Spans = append(p.Spans, clearSpan{k, keys.PrefixEnd(k)})
 }
 
-// undoPayload is an index that is being built or removed online.
+// undoPayload identifies an index that is being built or removed online.
 type undoPayload struct {
 	Table catalog.ID      `json:"table"`
 	Index catalog.IndexID `json:"index"`
 }
 
-// jobKinds are the jobs of schema changes, and those that keep statistics fresh.
+// jobKinds returns the jobs of schema changes and the auto-analyze job.
 func jobKinds(db *txn.DB, m *catalog.Manager) map[string]jobs.Kind {
 	return map[string]jobs.Kind{
 		clearJob: func(ctx context.Context, j *jobs.Job) error {
@@ -84,29 +84,29 @@ func jobKinds(db *txn.DB, m *catalog.Manager) map[string]jobs.Kind {
 	}
 }
 
-// clearProgress is how far a clear job is.
+// clearProgress is the checkpoint of a clear job.
 type clearProgress struct {
-	// Since is when it began: no later moment needs the data.
+	// Since is when the job started. Reads at later timestamps do not need the data.
 	Since hlc.Timestamp `json:"since"`
 	Span  int           `json:"span"`
-	Key   []byte        `json:"key"` // where to go on in it; nil: at its beginning
+	Key   []byte        `json:"key"` // resume key within the span; nil for its start
 }
 
 const (
-	// clearRows is how many keys are deleted at once.
+	// clearRows is the number of keys deleted in one step.
 	clearRows = 2000
-	// clearPause is between two steps in one span: clients come first.
+	// clearPause is the delay between two steps in one span, which leaves capacity for clients.
 	clearPause = 20 * time.Millisecond
-	// clearSteps is after how many steps progress is saved.
+	// clearSteps is the number of steps between checkpoints.
 	clearSteps = 100
 )
 
-// clearSpans removes all data in spans. A few rows are deleted. Many stay as they are for as
-// long as the past can be read, and are purged then: a deletion for each would cost more than
-// loading them did.
+// clearSpans removes all data in the spans. A small span is cleared with MVCC deletions. A large one is left in place
+// until historical reads can no longer reach it, and is then purged, because a tombstone for each row would cost more
+// than loading the rows did.
 func clearSpans(ctx context.Context, db *txn.DB, j *jobs.Job, p clearPayload) error {
 	var progress clearProgress
-	if !p.Unseen {
+	if !p.NeverVisible {
 		progress.Since = db.Clock().Now()
 	}
 	if j.Progress != nil {
@@ -142,7 +142,8 @@ func clearSpans(ctx context.Context, db *txn.DB, j *jobs.Job, p clearPayload) er
 	return nil
 }
 
-// clearSome purges or deletes the beginning of a span, and returns where and when to go on.
+// clearSome purges or deletes the start of a span. It returns the key at which to resume, and how long to wait before
+// that.
 func clearSome(
 	ctx context.Context, db *txn.DB, s clearSpan, since hlc.Timestamp, purge bool,
 ) (next []byte, wait time.Duration, err error) {
@@ -157,7 +158,7 @@ func clearSome(
 		if a := &response.Responses[0]; a.Int > 0 || !bytes.Equal(a.Value, s.Key) {
 			return a.Value, time.Duration(a.Int), nil
 		}
-		// A deletion resolves the intents that are in the way.
+		// The purge is blocked by intents, which a deletion resolves.
 	}
 	response, err := sender.Send(ctx, &kvpb.BatchRequest{
 		Header:   kvpb.Header{MaxKeys: clearRows},
@@ -172,32 +173,32 @@ func clearSome(
 // undoIndex removes an index whose build did not become part of a committed
 // transaction.
 func undoIndex(ctx context.Context, db *txn.DB, m *catalog.Manager, j *jobs.Job, p undoPayload) error {
-	version, public, err := forgetIndex(ctx, m, p)
+	version, public, err := removeUnfinishedIndex(ctx, m, p)
 	if err != nil || public {
 		return err
 	}
 	return clearIndex(ctx, db, m, j, p, version, true)
 }
 
-// clearIndex deletes the entries of an index that the given version of its table no longer has. For unseen, see
+// clearIndex deletes the entries of an index that the given version of its table no longer has. For neverVisible, see
 // clearPayload.
 func clearIndex(
 	ctx context.Context, db *txn.DB, m *catalog.Manager, j *jobs.Job, p undoPayload, version catalog.Version,
-	unseen bool,
+	neverVisible bool,
 ) error {
 	if version != 0 {
 		if err := m.WaitForVersion(ctx, p.Table, version); err != nil {
 			return err
 		}
 	}
-	spans := clearPayload{Unseen: unseen}
+	spans := clearPayload{NeverVisible: neverVisible}
 	spans.addIndex(p.Table, p.Index)
 	return clearSpans(ctx, db, j, spans)
 }
 
-// forgetIndex takes an index that is not public yet out of its table. It returns the
-// table's new version, 0 if the table is gone.
-func forgetIndex(
+// removeUnfinishedIndex removes an index from its table unless the index is public, which the second result reports. It
+// returns the table's new version, or 0 if the table has been dropped.
+func removeUnfinishedIndex(
 	ctx context.Context, m *catalog.Manager, p undoPayload,
 ) (version catalog.Version, public bool, err error) {
 	err = m.Run(ctx, "undo index", catalog.Names{}, func(ctx context.Context, x *catalog.Transaction) error {
@@ -218,12 +219,12 @@ func forgetIndex(
 			}
 		}
 		version = t.Version + 1
-		return x.WriteBeside(ctx, t)
+		return x.WriteKeepingFence(ctx, t)
 	})
 	return version, public, err
 }
 
-// clearLater has data deleted once the transaction has committed.
+// clearLater creates a job that deletes the data once the transaction has committed.
 func (env *Env) clearLater(ctx context.Context, p clearPayload) error {
 	if len(p.Spans) == 0 {
 		return nil

@@ -14,7 +14,7 @@ import (
 	"github.com/cairndb/cairn/sql/types"
 )
 
-// systemColumns are PostgreSQL's, which no column may be named like.
+// systemColumns are the names of PostgreSQL's system columns, which no user column may have.
 var systemColumns = []string{"tableoid", "ctid", "xmin", "xmax", "cmin", "cmax"}
 
 // IsSystemColumn reports whether a name is that of one of PostgreSQL's system columns.
@@ -49,7 +49,7 @@ func (c *tableChange) newColumn(name string, t *types.T, at parser.Position) (*c
 	return &table.Columns[len(table.Columns)-1], nil
 }
 
-// renameRowID makes room for a user's column of the hidden one's name.
+// renameRowID renames the hidden row ID column, so that a user column can take its name.
 func (c *tableChange) renameRowID(hidden *catalog.Column) {
 	for name := hidden.Name + "_"; ; name += "_" {
 		if c.table.ColumnNamed(name) == nil {
@@ -59,7 +59,7 @@ func (c *tableChange) renameRowID(hidden *catalog.Column) {
 	}
 }
 
-// addColumn adds a column as written, and what its constraints ask for.
+// addColumn adds a column from its definition, and queues its constraints.
 func (c *tableChange) addColumn(ctx context.Context, d *parser.ColumnDefinition) error {
 	env := c.env
 	if d.Type == nil {
@@ -87,7 +87,7 @@ func (c *tableChange) addColumn(ctx context.Context, d *parser.ColumnDefinition)
 		return err
 	}
 	id := column.ID
-	column.Declared, column.Comment = d.Declared, d.Comment
+	column.Dialect, column.Comment = d.Declared, d.Comment
 	if serial != nil || d.AutoIncrement {
 		column.NotNull = true
 		if err := c.addSequence(ctx, column, nil, false); err != nil {
@@ -103,10 +103,10 @@ func (c *tableChange) addColumn(ctx context.Context, d *parser.ColumnDefinition)
 	return nil
 }
 
-// columnFlags are what a column's constraints said so far.
+// columnFlags records which clauses of a column definition have been seen so far.
 type columnFlags struct {
 	serial                       bool
-	nullable                     bool // NULL or NOT NULL was said
+	nullable                     bool // NULL or NOT NULL was specified
 	hasDefault, hasGen, identity bool
 }
 
@@ -198,7 +198,7 @@ func (c *tableChange) makeIdentity(ctx context.Context, column *catalog.Column, 
 	return c.addSequence(ctx, column, k.Options, true)
 }
 
-// addSequence makes the sequence behind a serial or identity column.
+// addSequence creates the sequence of a serial or identity column.
 func (c *tableChange) addSequence(
 	ctx context.Context, column *catalog.Column, options []parser.SequenceOption, identity bool,
 ) error {
@@ -211,8 +211,8 @@ func (c *tableChange) addSequence(
 		Type: column.Type, OwnerTable: c.table.ID, OwnerColumn: column.ID, Identity: identity,
 		Unlogged: c.table.Unlogged,
 	}
-	if column.Declared != nil {
-		q.Type = types.Int8 // the column's type says where it ends
+	if column.Dialect != nil {
+		q.Type = types.Int8 // the column's own type enforces the upper limit
 	}
 	for _, o := range options {
 		if o.Kind == parser.SequenceName && len(o.Names) > 0 {
@@ -235,13 +235,12 @@ func (c *tableChange) addSequence(
 	return nil
 }
 
-// DefaultSequenceText is the default of a serial or identity column, as it is
-// stored.
+// DefaultSequenceText returns the stored default expression of a serial or identity column.
 func DefaultSequenceText(schema *catalog.Schema, q *catalog.Sequence) string {
 	return "nextval(" + quoteLiteral(quote(schema.Name)+"."+quote(q.Name)) + "::regclass)"
 }
 
-// collated returns t COLLATE names; t itself without any.
+// collated returns t with the named collation, or t itself if names is empty.
 func collated(t *types.T, names []string) (*types.T, error) {
 	if len(names) == 0 {
 		return t, nil
@@ -249,7 +248,7 @@ func collated(t *types.T, names []string) (*types.T, error) {
 	return t.Collate(names)
 }
 
-// requireStorable fails for a column with a collation that can't be kept.
+// requireStorable returns an error if a column's collation is indeterminate or cannot be stored yet.
 func (env *Env) requireStorable(column string, t *types.T) error {
 	switch {
 	case t.Collation.Conflict() != nil:
@@ -262,7 +261,7 @@ func (env *Env) requireStorable(column string, t *types.T) error {
 	return nil
 }
 
-// requireIndexable fails for a column whose type has no order.
+// requireIndexable returns an error if a column's type has no ordering.
 func (env *Env) requireIndexable(column *catalog.Column) error { return rowenc.CanBeKey(column.Type) }
 
 // bindDefaults binds the defaults and generation expressions of new columns.
@@ -310,7 +309,7 @@ func withoutAssignmentCast(s plan.Scalar) plan.Scalar {
 	return s
 }
 
-// bindDefault returns the text to store of a column's default; "" for NULL.
+// bindDefault returns the text to store for a column's default, or "" if the default is NULL.
 func (env *Env) bindDefault(
 	ctx context.Context, table *catalog.Table, column *catalog.Column, e parser.Expression,
 ) (string, error) {
@@ -332,8 +331,8 @@ func (env *Env) bindDefault(
 	return b.text, nil
 }
 
-// sequenceDefault recognizes nextval('name'), so that the stored text has the
-// sequence's full name whatever the search path is, and notes the dependency.
+// sequenceDefault recognizes the default nextval('name') and records the table's dependency on the sequence. It returns
+// text with the sequence's qualified name, which does not depend on the search path.
 func (env *Env) sequenceDefault(
 	ctx context.Context, table *catalog.Table, column *catalog.Column, e parser.Expression,
 ) (string, bool, error) {
@@ -371,13 +370,13 @@ func (env *Env) sequenceDefault(
 	}
 	q, ok := r.(*catalog.Sequence)
 	if !ok {
-		return "", false, nil // binding says what is wrong
+		return "", false, nil // the binder reports the error
 	}
 	schema, err := env.Catalog.SchemaByID(ctx, q.Schema)
 	if err != nil {
 		return "", false, err
 	}
-	// The sequence is written even if it knows the table already, so that a concurrent rename or drop conflicts.
+	// The sequence is written even if it already lists the table, so that a concurrent rename or drop conflicts.
 	n := catalog.Clone(q)
 	if q.OwnerTable != table.ID && !slices.Contains(q.Dependents, table.ID) {
 		n.Dependents = append(n.Dependents, table.ID)
@@ -392,7 +391,7 @@ func (env *Env) sequenceDefault(
 	return text, false, nil
 }
 
-// bounds are the smallest and largest value of an integer type.
+// bounds returns the smallest and largest value of an integer type.
 func bounds(t *types.T) (low, high int64) {
 	switch t.OID {
 	case types.Int2.OID:

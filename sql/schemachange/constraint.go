@@ -13,7 +13,7 @@ import (
 	"github.com/cairndb/cairn/sql/types"
 )
 
-// addConstraint takes a table's constraint; finish makes it.
+// addConstraint queues a table constraint. finish or addPendingConstraints creates it.
 func (c *tableChange) addConstraint(k *parser.Constraint) error {
 	env := c.env
 	switch k.Kind {
@@ -73,10 +73,10 @@ func (c *tableChange) bindCheck(ctx context.Context, p pendingCheck) error {
 	var b bound
 	var err error
 	if p.copied != nil {
-		check.Name, check.Comment, check.Written = p.copied.Name, p.copied.Comment, p.copied.Written
+		check.Name, check.Comment, check.SourceExpr = p.copied.Name, p.copied.Comment, p.copied.SourceExpr
 		b, err = env.bindStored(ctx, t, p.copied.Expr, types.Boolean, "check constraints")
 	} else {
-		check.Name, check.Written, check.NotValid = p.constraint.Name, p.constraint.Written, p.constraint.NotValid &&
+		check.Name, check.SourceExpr, check.NotValid = p.constraint.Name, p.constraint.Written, p.constraint.NotValid &&
 			!c.isNew
 		b, err = env.bindExpression(ctx, t, p.constraint.Expression, types.Boolean, "check constraints")
 	}
@@ -120,8 +120,8 @@ func inOrderOfUse(b bound) (columns []catalog.ColumnID) {
 	return columns
 }
 
-// claimConstraintName takes a name that the user gave to a check or foreign
-// key; it must be new in the table.
+// claimConstraintName reserves the name that the user has given to a check or foreign key constraint. It fails if the
+// table already has a constraint of that name.
 func (c *tableChange) claimConstraintName(name string) error {
 	if constraintNames(c.table)[name] {
 		return pgerror.Newf(pgerror.DuplicateObject, "constraint %q for relation %q already exists", name, c.table.Name)
@@ -135,8 +135,8 @@ var actions = map[parser.ReferentialAction]catalog.Action{
 	parser.SetNull: catalog.SetNull, parser.SetDefault: catalog.SetDefault,
 }
 
-// makeForeignKey adds a foreign key to the table and to the one that it
-// references, which it locks. The result is the key's position in ForeignKeys.
+// makeForeignKey adds a foreign key to the table and to the referenced table, which it locks. It returns the key's
+// index in ForeignKeys.
 func (c *tableChange) makeForeignKey(ctx context.Context, k *parser.Constraint) (int, error) {
 	t, env := c.table, c.env
 	if err := env.refuseForeignKeyClauses(k); err != nil {
@@ -152,7 +152,7 @@ func (c *tableChange) makeForeignKey(ctx context.Context, k *parser.Constraint) 
 	f := catalog.ForeignKey{
 		Name: k.Name, Table: t.ID, ReferencedTable: referenced.ID, OnDelete: actions[k.OnDelete],
 		OnUpdate: actions[k.OnUpdate], MatchFull: k.Match == parser.MatchFull, Deferrable: k.Deferrable,
-		InitiallyDeferred: k.InitiallyDeferred, NotValid: k.NotValid && !c.isNew, Waivable: k.Waivable,
+		InitiallyDeferred: k.InitiallyDeferred, NotValid: k.NotValid && !c.isNew, ChecksOptional: k.Waivable,
 	}
 	for i, name := range k.Columns {
 		column := t.ColumnNamed(name)
@@ -217,8 +217,8 @@ func (env *Env) refuseForeignKeyClauses(k *parser.Constraint) error {
 	return nil
 }
 
-// referencedTable returns the clone of the table that a foreign key
-// references: the table itself, or another, which is locked.
+// referencedTable returns the modifiable copy of the table that a foreign key references. That is either the table
+// being changed or another one, which it locks.
 func (c *tableChange) referencedTable(ctx context.Context, k *parser.Constraint) (*catalog.Table, error) {
 	env, name := c.env, *k.References
 	if name.Name == c.table.Name && (name.Schema == "" || name.Schema == c.schema.Name) {
@@ -232,7 +232,7 @@ func (c *tableChange) referencedTable(ctx context.Context, k *parser.Constraint)
 		return nil, env.at(err, name.Position)
 	}
 	if r == nil {
-		// As PostgreSQL has it: the name was looked up while the table was made.
+		// As in PostgreSQL, this error has no position.
 		return nil, catalog.UndefinedTable(nameOf(name))
 	}
 	t, ok := r.(*catalog.Table)
@@ -259,8 +259,8 @@ func (c *tableChange) referencedTable(ctx context.Context, k *parser.Constraint)
 	return n, nil
 }
 
-// matchReferenced finds the unique index that the referenced columns (none:
-// the primary key) are the key of, in whatever order.
+// matchReferenced finds the unique index whose key consists of the referenced columns, in any order, and records it in
+// f. If names is empty, it uses the primary key.
 func matchReferenced(f *catalog.ForeignKey, t *catalog.Table, names []string) error {
 	disagree := pgerror.New(pgerror.InvalidForeignKey,
 		"number of referencing and referenced columns for foreign key disagree")
@@ -309,8 +309,8 @@ func matchReferenced(f *catalog.ForeignKey, t *catalog.Table, names []string) er
 	return nil
 }
 
-// uniqueIndexOver returns a unique index whose key columns are these, in any
-// order, the primary key if it will do.
+// uniqueIndexOver returns a unique index with exactly these key columns, in any order, or nil. It prefers the primary
+// key.
 func uniqueIndexOver(t *catalog.Table, columns []catalog.ColumnID) *catalog.Index {
 	fits := func(ix *catalog.Index) bool {
 		return ix.Unique && ix.Predicate == 0 && ix.State == catalog.Public && len(ix.Columns) == len(columns) &&

@@ -28,7 +28,7 @@ func (env *Env) createIndex(ctx context.Context, s *parser.CreateIndex) error {
 		return err
 	}
 	if s.TableScopedName {
-		if needless, err := env.isNeedless(t, s); needless || err != nil {
+		if skip, err := env.skipsIndex(t, s); skip || err != nil {
 			return err
 		}
 	} else if s.Name != "" && env.Catalog.NameTaken(t.Schema, s.Name) {
@@ -49,7 +49,7 @@ func (env *Env) createIndex(ctx context.Context, s *parser.CreateIndex) error {
 	if online {
 		return env.createIndexOnline(ctx, s, t)
 	}
-	// Behind a lock, all at once.
+	// Build the index in the statement's transaction, under a lock that blocks writers.
 	n, err := env.lockTableIn(ctx, catalog.Share, t)
 	if err != nil {
 		return err
@@ -71,13 +71,13 @@ func (env *Env) createIndex(ctx context.Context, s *parser.CreateIndex) error {
 // buildLocked writes the entries of ix, which is an index of the locked table t with an unused ID. If there are many
 // rows, it changes the ID to one that can be bulk-loaded.
 func (env *Env) buildLocked(ctx context.Context, t *catalog.Table, ix *catalog.Index) error {
-	b := build{env: env, source: t, target: t, indexes: []*catalog.Index{ix}}
+	b := indexBuild{env: env, source: t, target: t, indexes: []*catalog.Index{ix}}
 	if env.canLoad() {
 		few, err := hasFewRows(ctx, env.Txn, t)
 		if err != nil {
 			return err
 		}
-		if b.past = !few; b.past {
+		if b.ingest = !few; b.ingest {
 			ids, keep, err := env.loadedIndexes(ctx, t, 1)
 			if err != nil {
 				return err
@@ -89,7 +89,7 @@ func (env *Env) buildLocked(ctx context.Context, t *catalog.Table, ix *catalog.I
 	if err := b.run(ctx); err != nil {
 		return err
 	}
-	return b.proveDeferrable(ctx)
+	return b.validateDeferrable(ctx)
 }
 
 func (env *Env) refuseIndexClauses(s *parser.CreateIndex) error {
@@ -119,11 +119,10 @@ func (env *Env) findIndexedTable(ctx context.Context, name parser.TableName) (*c
 		}
 		return nil, e
 	}
-	return t, env.requireCreateBeside(ctx, t)
+	return t, env.requireCreateInSchemaOf(ctx, t)
 }
 
-// newIndex makes the descriptor of an index of t, a clone, which gets the next
-// index id.
+// newIndex returns the descriptor of a new index of t, which must be a clone. The index gets t's next index ID.
 func (env *Env) newIndex(ctx context.Context, t *catalog.Table, s *parser.CreateIndex) (catalog.Index, error) {
 	c, err := env.changeOf(ctx, t)
 	if err != nil {
@@ -179,7 +178,7 @@ func (env *Env) newIndex(ctx context.Context, t *catalog.Table, s *parser.Create
 		return ix, err
 	}
 	if s.TableScopedName {
-		if err := c.label(ctx, &ix, s.Name); err != nil {
+		if err := c.nameIndexInTable(ctx, &ix, s.Name); err != nil {
 			return ix, err
 		}
 	} else if ix.Name == "" {
@@ -189,10 +188,10 @@ func (env *Env) newIndex(ctx context.Context, t *catalog.Table, s *parser.Create
 			return ix, err
 		}
 	}
-	return ix, c.number(ctx, &ix)
+	return ix, c.assignIDs(ctx, &ix)
 }
 
-// unusedName is ChooseIndexColumnNames of PostgreSQL for one more column.
+// unusedName returns a name for an index column that is not in names, like PostgreSQL's ChooseIndexColumnNames.
 func unusedName(names []string, name string) string {
 	if name == "" {
 		name = "expr"
@@ -205,8 +204,9 @@ func unusedName(names []string, name string) string {
 	return chosen
 }
 
-// indexColumn finds or makes the column of an index's element. In another order than its own a column is
-// an expression, which e then has.
+// indexColumn returns the column for an element of an index, and adds a computed column if the element is an
+// expression. A column with a collation that sorts differently from its own counts as an expression; e is changed
+// accordingly.
 func (c *tableChange) indexColumn(ctx context.Context, e *parser.IndexElement) (*catalog.Column, error) {
 	if e.Expression == nil {
 		column := c.table.ColumnNamed(e.Column)
@@ -224,8 +224,7 @@ func (c *tableChange) indexColumn(ctx context.Context, e *parser.IndexElement) (
 	return c.indexExpression(ctx, e.Expression)
 }
 
-// indexExpression makes the column that an index has of an expression; a column in
-// parentheses is that column.
+// indexExpression adds the computed column for an index expression. A column name in parentheses yields that column.
 func (c *tableChange) indexExpression(ctx context.Context, e parser.Expression) (*catalog.Column, error) {
 	b, err := c.env.bindExpression(ctx, c.table, e, nil, "index expressions")
 	if err != nil {
@@ -240,7 +239,7 @@ func (c *tableChange) indexExpression(ctx context.Context, e parser.Expression) 
 	return c.computedColumn(b), nil
 }
 
-// predicate makes the column that a partial index has of its condition.
+// predicate adds the computed column for the predicate of a partial index.
 func (c *tableChange) predicate(ctx context.Context, e parser.Expression) (*catalog.Column, error) {
 	b, err := c.env.bindExpression(ctx, c.table, e, types.Boolean, "index predicates")
 	if err != nil {
@@ -271,7 +270,7 @@ func requireImmutable(b bound, part string) error {
 	return nil
 }
 
-// computedColumn adds a column that only an index has.
+// computedColumn adds a hidden column that holds the value of an index expression or predicate.
 func (c *tableChange) computedColumn(b bound) *catalog.Column {
 	t := c.table
 	t.Columns = append(t.Columns, catalog.Column{ID: t.NextColumn, Type: b.scalar.Type(), Hidden: true})
@@ -281,8 +280,8 @@ func (c *tableChange) computedColumn(b bound) *catalog.Column {
 	return column
 }
 
-// describeComputed stores how a computed column is written, now that the table's columns
-// have the names that they have.
+// describeComputed sets a computed column's stored text and readable name, using the current names of the table's
+// columns.
 func (env *Env) describeComputed(t *catalog.Table, column *catalog.Column, b bound) {
 	column.Computed, column.Uses, column.Bare = b.text, b.columns, bind.IsBareCall(b.scalar)
 	column.Name = bind.DeparsePretty(b.scalar, func(id plan.ColumnID) string {
@@ -293,8 +292,7 @@ func (env *Env) describeComputed(t *catalog.Table, column *catalog.Column, b bou
 	}
 }
 
-// checkOperatorClass lets the default operator classes pass, and those whose
-// order is the same here.
+// checkOperatorClass accepts a type's default operator class, and the classes that sort the same way in Cairn.
 func (env *Env) checkOperatorClass(e parser.IndexElement, column *catalog.Column) error {
 	if len(e.Class) == 0 {
 		return nil
@@ -313,15 +311,15 @@ func (env *Env) checkOperatorClass(e parser.IndexElement, column *catalog.Column
 	}
 }
 
-// createIndexOnline builds an index beside running transactions.
+// createIndexOnline builds an index while other transactions read and write the table.
 //
-//	own transaction:   index DeleteOnly, held undo job    → all nodes drained of the version before
-//	own transaction:   index WriteOnly                    → drained again: all writers maintain it
-//	own transactions:  existing rows, chunk by chunk
-//	env.Txn:           index Public, job deleted
+//	separate transaction:    add the index as DeleteOnly, with a held undo job; wait for older writers
+//	separate transaction:    make it WriteOnly; wait again, after which all writers maintain it
+//	separate transactions:   backfill the existing rows, chunk by chunk
+//	statement's transaction: make it Public, and delete the job
 func (env *Env) createIndexOnline(ctx context.Context, s *parser.CreateIndex, t *catalog.Table) error {
 	id := t.ID
-	if err := env.Catalog.ChangeOnline(ctx, id); err != nil {
+	if err := env.Catalog.DowngradeForOnlineChange(ctx, id); err != nil {
 		return err
 	}
 	if err := env.registerIndexUses(ctx, s, id); err != nil {
@@ -337,13 +335,13 @@ func (env *Env) createIndexOnline(ctx context.Context, s *parser.CreateIndex, t 
 	}
 	env.Catalog.OnRollback(func(ctx context.Context) {
 		if job != 0 {
-			// At once: the statement may be tried again. Where it fails the job does it.
-			_, _, _ = forgetIndex(ctx, env.Manager, undoPayload{id, ix.ID})
+			// Remove the index at once, because the statement may be retried. If this fails, the job removes it.
+			_, _, _ = removeUnfinishedIndex(ctx, env.Manager, undoPayload{id, ix.ID})
 		}
 		release(ctx)
 	})
-	version, err := env.stepIndex(ctx, id, func(ctx context.Context, x *catalog.Transaction, n *catalog.Table) error {
-		release(ctx) // of an earlier attempt
+	version, err := env.stepOnline(ctx, id, func(ctx context.Context, x *catalog.Transaction, n *catalog.Table) error {
+		release(ctx) // releases the job of an earlier attempt
 		var err error
 		if ix, err = env.newIndex(ctx, n, s); err != nil {
 			return err
@@ -362,12 +360,12 @@ func (env *Env) createIndexOnline(ctx context.Context, s *parser.CreateIndex, t 
 	if err := env.backfillOnline(ctx, id, &ix, version); err != nil {
 		return err
 	}
-	// What it reads through the index from now on must not be older than the entries.
+	// From now on the transaction may read the index, so its timestamp must not be older than the entries.
 	if err := env.Txn.MoveToPresent(ctx); err != nil {
 		return err
 	}
 	err = env.Catalog.Amend(ctx, id, func(n *catalog.Table) error {
-		return changeBuilt(n, ix.ID, job, func(ix *catalog.Index) { ix.State, ix.Job = catalog.Public, 0 })
+		return changeJobIndex(n, ix.ID, job, func(ix *catalog.Index) { ix.State, ix.Job = catalog.Public, 0 })
 	})
 	if err != nil {
 		return err
@@ -426,8 +424,8 @@ func (env *Env) backfillOnline(ctx context.Context, id catalog.ID, ix *catalog.I
 	if err := env.Catalog.WaitForWriters(ctx, id, version); err != nil {
 		return err
 	}
-	version, err := env.stepIndex(ctx, id, func(_ context.Context, _ *catalog.Transaction, n *catalog.Table) error {
-		return changeBuilt(n, ix.ID, ix.Job, func(ix *catalog.Index) { ix.State = catalog.WriteOnly })
+	version, err := env.stepOnline(ctx, id, func(_ context.Context, _ *catalog.Transaction, n *catalog.Table) error {
+		return changeJobIndex(n, ix.ID, ix.Job, func(ix *catalog.Index) { ix.State = catalog.WriteOnly })
 	})
 	if err != nil {
 		return err
@@ -447,14 +445,16 @@ func (env *Env) backfillOnline(ctx context.Context, id catalog.ID, ix *catalog.I
 	if err != nil {
 		return err
 	}
-	b := build{env: env, source: source, target: source, indexes: []*catalog.Index{target}, beside: true, own: true,
-		past: !small && !target.Unique && env.canLoad()}
+	b := indexBuild{
+		env: env, source: source, target: source, indexes: []*catalog.Index{target}, concurrent: true,
+		separateTxns: true,
+		ingest:       !small && !target.Unique && env.canLoad(),
+	}
 	return b.run(ctx)
 }
 
-// stepIndex changes a table in a transaction of its own and returns the new
-// version.
-func (env *Env) stepIndex(
+// stepOnline changes a table in a separate transaction and returns the new version.
+func (env *Env) stepOnline(
 	ctx context.Context, id catalog.ID, change func(context.Context, *catalog.Transaction, *catalog.Table) error,
 ) (version catalog.Version, err error) {
 	err = env.Manager.Run(ctx, "index step", env.Catalog.Names(),
@@ -472,15 +472,14 @@ func (env *Env) stepIndex(
 				if err := change(ctx, x, n); err != nil {
 					return err
 				}
-				return x.WriteBeside(ctx, n)
+				return x.WriteKeepingFence(ctx, n)
 			})
 		})
 	return version, err
 }
 
-// changeBuilt changes the index that a job builds; somebody may have dropped
-// it.
-func changeBuilt(t *catalog.Table, id catalog.IndexID, job int64, change func(*catalog.Index)) error {
+// changeJobIndex changes the index that belongs to a job. It fails if another transaction has dropped the index.
+func changeJobIndex(t *catalog.Table, id catalog.IndexID, job int64, change func(*catalog.Index)) error {
 	for i := range t.Indexes {
 		if ix := &t.Indexes[i]; ix.ID == id && ix.Job == job {
 			change(ix)
@@ -494,7 +493,7 @@ func indexGone(name string) error {
 	return pgerror.Newf(pgerror.SerializationFailure, "the table was changed while index %q was built", name)
 }
 
-// committedTable reads a table as it is committed now.
+// committedTable reads the newest committed version of a table.
 func (env *Env) committedTable(ctx context.Context, id catalog.ID) (t *catalog.Table, err error) {
 	err = env.Manager.Run(ctx, "read table", env.Catalog.Names(),
 		func(ctx context.Context, x *catalog.Transaction) error {

@@ -19,11 +19,11 @@ func (env *Env) createTable(ctx context.Context, s *parser.CreateTable) (string,
 	if err := env.refuseTableClauses(s); err != nil {
 		return "", err
 	}
-	schema, err := env.placeOf(ctx, s.Name, s.Temporary)
+	schema, err := env.relationSchema(ctx, s.Name, s.Temporary)
 	if err != nil {
 		return "", err
 	}
-	if err := checkUnloggedPlace(schema, s.Unlogged); err != nil {
+	if err := checkUnloggedSchema(schema, s.Unlogged); err != nil {
 		return "", env.at(err, s.Name.Position)
 	}
 	if s.OnCommit != "" && !schema.IsTemporary() {
@@ -83,7 +83,7 @@ func (env *Env) createTable(ctx context.Context, s *parser.CreateTable) (string,
 
 var onCommits = map[string]catalog.OnCommit{"delete": catalog.DeleteOnCommit, "drop": catalog.DropOnCommit}
 
-// refuseTableClauses refuses what Cairn's tables lack.
+// refuseTableClauses rejects the clauses of CREATE TABLE that Cairn does not support.
 func (env *Env) refuseTableClauses(s *parser.CreateTable) error {
 	switch {
 	case s.PartitionBy != "" || s.PartitionOf != nil:
@@ -110,7 +110,7 @@ func (c *tableChange) setStorage(s *parser.CreateTable) (err error) {
 	return err
 }
 
-// relationExists reports whether a schema has a relation or index of a name.
+// relationExists reports whether a schema has a relation or index with the given name.
 func (env *Env) relationExists(ctx context.Context, schema *catalog.Schema, name string) (bool, error) {
 	if env.Catalog.NameTaken(schema.ID, name) {
 		return true, nil
@@ -119,8 +119,7 @@ func (env *Env) relationExists(ctx context.Context, schema *catalog.Schema, name
 	return r != nil, err
 }
 
-// tableChange builds columns and constraints into a table that is new, or
-// locked by the transaction.
+// tableChange adds columns and constraints to a table that is new or that the transaction has locked.
 type tableChange struct {
 	env    *Env
 	schema *catalog.Schema
@@ -128,14 +127,14 @@ type tableChange struct {
 	isNew  bool
 	names  *namer
 
-	sequences []*catalog.Sequence // of new serial and identity columns
-	defaults  []pendingExpression // of columns, to be bound when all columns are known
+	sequences []*catalog.Sequence // the sequences of new serial and identity columns
+	defaults  []pendingExpression // bound once all columns are known
 	generated []pendingExpression
 	keys      []*keySpec
 	copied    []copiedIndex
 	checks    []pendingCheck
 	foreign   []*parser.Constraint
-	// referenced are clones of other tables that foreign keys lead to.
+	// referenced holds clones of the other tables that the statement's foreign keys change.
 	referenced map[catalog.ID]*catalog.Table
 }
 
@@ -146,9 +145,9 @@ type pendingExpression struct {
 
 type pendingCheck struct {
 	constraint *parser.Constraint
-	// column it was written at, "" for a table's.
+	// column is the column in whose definition the check was written, or "" for a table constraint.
 	column string
-	// copied is a check of another table (LIKE).
+	// copied is set if LIKE has copied the check from another table.
 	copied *catalog.Check
 }
 
@@ -167,7 +166,7 @@ type keySpec struct {
 	comment, constraintComment string
 }
 
-// newTable begins a table.
+// newTable starts the definition of a new table.
 func (env *Env) newTable(ctx context.Context, schema *catalog.Schema, name string) (*tableChange, error) {
 	id, err := env.Catalog.NewID(ctx)
 	if err != nil {
@@ -188,7 +187,7 @@ func (env *Env) newTable(ctx context.Context, schema *catalog.Schema, name strin
 	return c, nil
 }
 
-// changeOf begins to change a locked table; t is a clone of it.
+// changeOf starts a change of a locked table. t must be a clone.
 func (env *Env) changeOf(ctx context.Context, t *catalog.Table) (*tableChange, error) {
 	schema, err := env.Catalog.SchemaByID(ctx, t.Schema)
 	if err != nil {
@@ -197,7 +196,7 @@ func (env *Env) changeOf(ctx context.Context, t *catalog.Table) (*tableChange, e
 	return &tableChange{env: env, schema: schema, table: t, names: env.newNamer(t.Schema)}, nil
 }
 
-// create stores the new table and what belongs to it.
+// create stores the new table, its sequences and its dependencies.
 func (c *tableChange) create(ctx context.Context) error {
 	for _, q := range c.sequences {
 		if err := c.env.create(ctx, q); err != nil {
@@ -222,8 +221,8 @@ func (c *tableChange) writeReferenced(ctx context.Context) error {
 	return nil
 }
 
-// finish binds and names what needs all columns: defaults, checks, keys,
-// foreign keys, in PostgreSQL's order.
+// finish creates the parts of a table that need all its columns to be known: defaults, checks, keys and foreign keys,
+// in PostgreSQL's order.
 func (c *tableChange) finish(ctx context.Context) error {
 	if err := c.bindDefaults(ctx); err != nil {
 		return err
@@ -252,7 +251,7 @@ func (c *tableChange) finish(ctx context.Context) error {
 	return nil
 }
 
-// addRowID gives a table without a primary key its hidden one.
+// addRowID adds a hidden row ID column and makes it the key of the primary index.
 func (c *tableChange) addRowID() {
 	t := c.table
 	name := catalog.HiddenRowIDColumnName
@@ -270,7 +269,7 @@ func (c *tableChange) addRowID() {
 	t.NextIndex++
 }
 
-// makeKeys turns keySpecs of a new table into indexes, the primary key first.
+// makeKeys creates the indexes for the keySpecs of a new table, starting with the primary key.
 func (c *tableChange) makeKeys(ctx context.Context) error {
 	slices.SortStableFunc(c.keys, func(a, b *keySpec) int {
 		switch {
@@ -307,8 +306,7 @@ func (c *tableChange) makeKeys(ctx context.Context) error {
 	return nil
 }
 
-// keyIndex makes the index of a PRIMARY KEY or UNIQUE constraint; the primary
-// key's columns become NOT NULL.
+// keyIndex returns the index for a PRIMARY KEY or UNIQUE constraint. It makes the columns of a primary key NOT NULL.
 func (c *tableChange) keyIndex(ctx context.Context, k *keySpec) (catalog.Index, error) {
 	t, env := c.table, c.env
 	what := "unique"
@@ -366,7 +364,7 @@ func (c *tableChange) keyIndex(ctx context.Context, k *keySpec) (catalog.Index, 
 		}
 		c.names.relations[ix.Name] = true
 	}
-	return ix, c.number(ctx, &ix)
+	return ix, c.assignIDs(ctx, &ix)
 }
 
 // includedColumns finds the columns of INCLUDE.
@@ -381,8 +379,8 @@ func (c *tableChange) includedColumns(names []string) (stored []catalog.ColumnID
 	return stored, nil
 }
 
-// number gives an index its id and OIDs.
-func (c *tableChange) number(ctx context.Context, ix *catalog.Index) (err error) {
+// assignIDs gives an index its ID and OIDs.
+func (c *tableChange) assignIDs(ctx context.Context, ix *catalog.Index) (err error) {
 	ix.ID = c.table.NextIndex
 	c.table.NextIndex++
 	if ix.OID, err = c.env.Catalog.NewID(ctx); err != nil {
@@ -394,7 +392,7 @@ func (c *tableChange) number(ctx context.Context, ix *catalog.Index) (err error)
 	return err
 }
 
-// createTableAs makes a table of a query's columns and fills it.
+// createTableAs creates a table with the columns of a query and fills it.
 func (env *Env) createTableAs(ctx context.Context, s *parser.CreateTable, schema *catalog.Schema) (string, error) {
 	query, ok := s.As.(parser.Query)
 	if !ok {
@@ -432,7 +430,7 @@ func (env *Env) createTableAs(ctx context.Context, s *parser.CreateTable, schema
 		if err != nil {
 			return "", err
 		}
-		made.Declared = spelled(name, column)
+		made.Dialect = spellingOf(name, column)
 	}
 	if err := c.finish(ctx); err != nil {
 		return "", err
@@ -467,7 +465,7 @@ func splitWith(query parser.Query) (with *parser.With, rest parser.Query) {
 	return with, query
 }
 
-// The bits of LIKE … INCLUDING that Cairn has something for.
+// The bits of LIKE ... INCLUDING that have an effect in Cairn.
 const (
 	includeComments    = 1 << 0
 	includeConstraints = 1 << 2
@@ -478,7 +476,7 @@ const (
 	includeStatistics  = 1 << 7
 )
 
-// like copies another table's columns.
+// like implements the LIKE clause, which copies another table's columns and optionally its constraints and indexes.
 func (c *tableChange) like(ctx context.Context, l *parser.LikeTable) error {
 	r, err := c.env.Catalog.Relation(ctx, nameOf(l.Table))
 	if err != nil {
@@ -496,7 +494,9 @@ func (c *tableChange) like(ctx context.Context, l *parser.LikeTable) error {
 		return c.env.at(catalog.UndefinedTable(nameOf(l.Table)), l.Table.Position)
 	case *catalog.Table:
 		columns = slices.Clone(r.Columns)
-		slices.SortFunc(columns, func(a, b catalog.Column) int { return r.Place(a.ID) - r.Place(b.ID) })
+		slices.SortFunc(columns, func(a, b catalog.Column) int {
+			return r.ColumnPosition(a.ID) - r.ColumnPosition(b.ID)
+		})
 	case *catalog.View:
 		columns = r.Columns
 	default:
@@ -515,7 +515,7 @@ func (c *tableChange) like(ctx context.Context, l *parser.LikeTable) error {
 		if err != nil {
 			return err
 		}
-		n.NotNull, n.Declared = old.NotNull, old.Declared
+		n.NotNull, n.Dialect = old.NotNull, old.Dialect
 		if l.Options&includeComments != 0 {
 			n.Comment = old.Comment
 		}
@@ -525,7 +525,7 @@ func (c *tableChange) like(ctx context.Context, l *parser.LikeTable) error {
 		if old.Generated != "" && l.Options&includeGenerated != 0 {
 			n.Generated = old.Generated
 		}
-		if autoIncrement := old.Declared != nil &&
+		if autoIncrement := old.Dialect != nil &&
 			old.OwnedSequence != 0; (old.Identity != catalog.NoIdentity || autoIncrement) &&
 			l.Options&includeIdentity != 0 {
 			n.Identity = old.Identity
@@ -562,7 +562,7 @@ func (c *tableChange) likeSequence(ctx context.Context, column, old *catalog.Col
 	if err != nil {
 		return err
 	}
-	if q, ok := r.(*catalog.Sequence); ok && old.Declared == nil {
+	if q, ok := r.(*catalog.Sequence); ok && old.Dialect == nil {
 		options = []parser.SequenceOption{
 			{Kind: parser.SequenceStart, Value: q.Start}, {Kind: parser.SequenceIncrement, Value: q.Increment},
 			{Kind: parser.SequenceMinValue, Value: q.Min}, {Kind: parser.SequenceMaxValue, Value: q.Max},
@@ -572,7 +572,7 @@ func (c *tableChange) likeSequence(ctx context.Context, column, old *catalog.Col
 	return c.addSequence(ctx, column, options, old.Identity != catalog.NoIdentity)
 }
 
-// likeStatistics copies another table's statistics objects, under names of their own.
+// likeStatistics copies another table's statistics objects and gives them new names.
 func (c *tableChange) likeStatistics(ctx context.Context, source *catalog.Table) error {
 	for _, o := range source.Statistics {
 		columns := source.ColumnNames(o.Columns)
@@ -601,7 +601,7 @@ func (c *tableChange) likeStatistics(ctx context.Context, source *catalog.Table)
 	return nil
 }
 
-// likeIndexes copies another table's indexes, under names of their own.
+// likeIndexes queues copies of another table's indexes, which get new names.
 func (c *tableChange) likeIndexes(source *catalog.Table, withComments bool) {
 	if !withComments {
 		source = catalog.Clone(source)
@@ -633,14 +633,14 @@ func (c *tableChange) likeIndexes(source *catalog.Table, withComments bool) {
 	}
 }
 
-// copiedIndex is an index of another table (LIKE) that is no constraint.
+// copiedIndex is an index that LIKE copies and that does not belong to a constraint.
 type copiedIndex struct {
 	table              *catalog.Table
 	index              *catalog.Index
 	columns, including []string
 }
 
-// copiedColumn returns the column that a copied index has for one of its table's.
+// copiedColumn returns the column of the new table that corresponds to a column of a copied index.
 func (c *tableChange) copiedColumn(
 	ctx context.Context, source *catalog.Table, id catalog.ColumnID, name string,
 ) (catalog.ColumnID, error) {
@@ -655,7 +655,7 @@ func (c *tableChange) copiedColumn(
 	return c.computedColumn(b).ID, nil
 }
 
-// makeCopies makes the indexes that LIKE asks for.
+// makeCopies creates the indexes that likeIndexes has queued.
 func (c *tableChange) makeCopies(ctx context.Context) error {
 	for _, o := range c.copied {
 		ix := catalog.Index{Unique: o.index.Unique, NullsNotDistinct: o.index.NullsNotDistinct, Label: o.index.Label,
@@ -687,7 +687,7 @@ func (c *tableChange) makeCopies(ctx context.Context) error {
 		); err != nil {
 			return err
 		}
-		if err := c.number(ctx, &ix); err != nil {
+		if err := c.assignIDs(ctx, &ix); err != nil {
 			return err
 		}
 		c.table.Indexes = append(c.table.Indexes, ix)

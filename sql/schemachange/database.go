@@ -11,8 +11,7 @@ import (
 	"github.com/cairndb/cairn/sql/pgerror"
 )
 
-// Bounds of gc_ttl, in seconds: shorter ones would take versions from under
-// transactions that are under way.
+// The bounds of gc_ttl, in seconds. A shorter TTL would remove versions that running transactions still need.
 const (
 	minGCTTL = int64(time.Minute / time.Second)
 	maxGCTTL = int64(10 * 365 * 24 * time.Hour / time.Second)
@@ -62,15 +61,15 @@ func (env *Env) limitConnections(d *catalog.Database, o parser.Option) error {
 	return err
 }
 
-// gcTTL reads a value of gc_ttl, as PostgreSQL reads those of settings in
-// seconds.
+// gcTTL parses a value of gc_ttl as PostgreSQL parses a setting whose unit is seconds.
 func gcTTL(values []parser.Expression) (seconds int64, err error) {
 	if len(values) != 1 {
 		return 0, pgerror.Newf(pgerror.InvalidParameterValue, "SET %s takes only one argument", catalog.GCTTLSetting)
 	}
 	c, ok := values[0].(*parser.Constant)
 	if !ok {
-		return 0, pgerror.Newf(pgerror.InvalidParameterValue, "invalid value for parameter \"%s\"", catalog.GCTTLSetting)
+		return 0, pgerror.Newf(pgerror.InvalidParameterValue, "invalid value for parameter \"%s\"",
+			catalog.GCTTLSetting)
 	}
 	text := strings.TrimSpace(c.Text)
 	if c.Kind == parser.IntegerConstant && text == "" {
@@ -89,7 +88,8 @@ func gcTTL(values []parser.Expression) (seconds int64, err error) {
 	total := number * scale
 	if !(total >= float64(minGCTTL) && total <= float64(maxGCTTL)) {
 		return 0, pgerror.Newf(pgerror.InvalidParameterValue,
-			"%s is outside the valid range for parameter \"%s\" (%d s .. %d s)", text, catalog.GCTTLSetting, minGCTTL, maxGCTTL)
+			"%s is outside the valid range for parameter \"%s\" (%d s .. %d s)", text, catalog.GCTTLSetting, minGCTTL,
+			maxGCTTL)
 	}
 	return int64(total), nil
 }

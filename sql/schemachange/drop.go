@@ -35,7 +35,7 @@ func (env *Env) drop(ctx context.Context, s *parser.Drop) (string, error) {
 	return "", pgerror.Unsupported(tag)
 }
 
-// relationKinds are what DROP TABLE and its like are about.
+// kindOf returns the kind of a relation as DDL statements name it.
 func kindOf(r catalog.Relation) parser.ObjectKind {
 	switch r := r.(type) {
 	case *catalog.Table:
@@ -50,7 +50,7 @@ func kindOf(r catalog.Relation) parser.ObjectKind {
 	return parser.ObjectTable
 }
 
-// wrongKind is PostgreSQL's error for DROP TABLE of a view and the like.
+// wrongKind returns PostgreSQL's error for a DROP of the wrong kind, such as DROP TABLE of a view.
 func wrongKind(wanted parser.ObjectKind, got parser.ObjectKind, name string) error {
 	article := map[parser.ObjectKind]string{
 		parser.ObjectTable: "a table", parser.ObjectView: "a view", parser.ObjectSequence: "a sequence",
@@ -99,10 +99,11 @@ func (env *Env) dropRelations(ctx context.Context, s *parser.Drop) error {
 		}
 		r.add(relation)
 	}
-	return r.check(ctx, len(s.Names) > 1)
+	return r.run(ctx, len(s.Names) > 1)
 }
 
-// dropMissing answers DROP of a relation that isn't there.
+// dropMissing reports a DROP of a relation that does not exist: with a notice for IF EXISTS, and otherwise with an
+// error.
 func (env *Env) dropMissing(ctx context.Context, s *parser.Drop, name parser.TableName) error {
 	what := strings.ToLower(kindName(s.Kind))
 	if name.Schema != "" {
@@ -136,7 +137,7 @@ func (env *Env) dropMissing(ctx context.Context, s *parser.Drop, name parser.Tab
 	return pgerror.Newf(code, "%s %q does not exist", what, name.Name)
 }
 
-// describe names a relation as messages about dependencies do.
+// describe names an object as messages about dependencies do, for example "view sales.v".
 func (env *Env) describe(ctx context.Context, d catalog.Descriptor) string {
 	name := d.Head().Name
 	switch d := d.(type) {
@@ -162,27 +163,26 @@ func (env *Env) describe(ctx context.Context, d catalog.Descriptor) string {
 	return catalog.KindName(d) + " " + quote(name)
 }
 
-// removal is a set of relations that are dropped together, with what depends
-// on them.
+// removal is a set of objects that are dropped together, along with their dependents.
 type removal struct {
 	env     *Env
 	objects []catalog.Relation
 	in      map[catalog.ID]bool
-	// followed are those whose dependents are known.
+	// followed holds the objects whose dependents have been collected.
 	followed map[catalog.ID]bool
 	schemas  []*catalog.Schema
 	cascade  bool
-	orphan   bool // as in parser.Drop
-	// what is dropped because something else is
-	dependents []string // "view v depends on table t"
-	cascaded   []string // "view v"
+	orphan   bool // keep dependent views as orphans; see parser.Drop
+	// The following fields hold the dependents that have been found.
+	dependents []string // for example "view v depends on table t"
+	cascaded   []string // for example "view v"
 	keys       []catalog.ForeignKey
 	defaults   []columnName
 	policies   []policyName
-	// changes and indexes are what tables lose with a type.
+	// changes and indexes are the parts of remaining tables that use a dropped type or sequence.
 	changes map[catalog.ID][]parser.AlterCommand
 	indexes []indexName
-	// attributes are those of composite types whose own type is dropped.
+	// attributes are the attributes of composite types that have a dropped type.
 	attributes []columnName
 	// domainChecks are the constraints of domains that use a dropped sequence.
 	domainChecks []domainCheck
@@ -217,15 +217,15 @@ func (r *removal) add(o catalog.Relation) {
 	}
 }
 
-// depends notes that something must go because of what it depends on.
+// depends records, for messages, that one object must be dropped because it depends on another.
 func (r *removal) depends(what, on string) {
 	r.dependents = append(r.dependents, what+" depends on "+on)
 	r.cascaded = append(r.cascaded, what)
 }
 
-// check finds what depends on the objects, refuses to go on if there is
-// anything and CASCADE was not said, and removes all.
-func (r *removal) check(ctx context.Context, several bool) error {
+// run collects the dependents of the objects and drops everything. The error is 2BP01 if there are dependents and
+// cascade is not set. several selects the wording for a statement that names several objects.
+func (r *removal) run(ctx context.Context, several bool) error {
 	if len(r.objects) == 0 && len(r.schemas) == 0 {
 		return nil
 	}
@@ -246,7 +246,7 @@ func (r *removal) check(ctx context.Context, several bool) error {
 				message = "cannot drop desired object(s) because other objects depend on them"
 			}
 			return pgerror.New(pgerror.DependentObjectsStillExist, message).
-				WithDetail("%s", limited(r.dependents)).
+				WithDetail("%s", joinLimited(r.dependents)).
 				WithHint("Use DROP ... CASCADE to drop the dependent objects too.")
 		}
 		r.env.cascadeNotice(r.cascaded)
@@ -254,8 +254,8 @@ func (r *removal) check(ctx context.Context, several bool) error {
 	return r.remove(ctx)
 }
 
-// limited joins lines as PostgreSQL does for clients: at most 100.
-func limited(lines []string) string {
+// joinLimited joins the lines of an error detail. Like PostgreSQL, it shows at most 100.
+func joinLimited(lines []string) string {
 	const most = 100
 	if len(lines) > most {
 		lines = append(slices.Clone(lines[:most]), "and more")
@@ -276,11 +276,11 @@ func (env *Env) cascadeNotice(dropped []string) {
 		lines[i] = "drop cascades to " + d
 	}
 	e := pgerror.Newf(pgerror.SuccessfulCompletion, "drop cascades to %d other objects", len(dropped)).
-		WithDetail("%s", limited(lines))
+		WithDetail("%s", joinLimited(lines))
 	env.Notice("NOTICE", e)
 }
 
-// collect follows dependencies until nothing new comes.
+// collect finds all direct and indirect dependents of the objects.
 func (r *removal) collect(ctx context.Context) error {
 	for i := 0; i < len(r.objects); i++ {
 		if err := r.follow(ctx, r.objects[i]); err != nil {
@@ -290,15 +290,14 @@ func (r *removal) collect(ctx context.Context) error {
 	return nil
 }
 
-// follow finds what depends on an object, and at once what depends on that: errors tell of
-// it in this order.
+// follow finds the dependents of an object depth first, which is the order in which messages list them.
 func (r *removal) follow(ctx context.Context, o catalog.Relation) error {
 	if r.followed[o.Head().ID] {
 		return nil
 	}
 	r.followed[o.Head().ID] = true
 	env := r.env
-	// Sequences that columns own go without saying.
+	// A table's owned sequences are dropped with it even without CASCADE.
 	if t, ok := o.(*catalog.Table); ok {
 		if err := r.addOwned(ctx, t); err != nil {
 			return err
@@ -318,7 +317,7 @@ func (r *removal) follow(ctx context.Context, o catalog.Relation) error {
 		switch d := d.(type) {
 		case *catalog.View:
 			if r.orphan {
-				err = env.orphan(ctx, d, o.Head().ID)
+				err = env.orphanView(ctx, d, o.Head().ID)
 				break
 			}
 			r.depends(env.describe(ctx, d), on)
@@ -337,7 +336,7 @@ func (r *removal) follow(ctx context.Context, o catalog.Relation) error {
 				err = r.addSequenceUses(ctx, q, d)
 			}
 			if t, ok := o.(*catalog.Type); ok {
-				r.addTyped(ctx, t, d)
+				r.addTypeUses(ctx, t, d)
 			}
 		case *catalog.Type, *catalog.Function:
 			t, ok := o.(*catalog.Type)
@@ -365,7 +364,7 @@ func (r *removal) follow(ctx context.Context, o catalog.Relation) error {
 			if err != nil {
 				return err
 			}
-			if !f.Waivable || !env.WaiveKeys {
+			if !f.ChecksOptional || !env.WaiveKeys {
 				r.depends("constraint "+quote(f.Name)+" on "+env.describe(ctx, t), on)
 			}
 			r.keys = append(r.keys, f)
@@ -401,8 +400,7 @@ func (r *removal) addOwned(ctx context.Context, t *catalog.Table) error {
 			r.add(q)
 		}
 	}
-	// OWNED BY links sequences that the column doesn't know of, where it has
-	// another already.
+	// A column records only one sequence, but OWNED BY can link more to it.
 	relations, err := r.env.Catalog.Newest().Relations(ctx)
 	if err != nil {
 		return err
@@ -479,8 +477,8 @@ func (r *removal) dropDomainChecks(ctx context.Context) error {
 	return nil
 }
 
-// remove drops the objects, takes them out of what remains, and has their data
-// deleted.
+// remove drops the objects, removes the references to them from the remaining objects, and schedules the deletion of
+// their data.
 func (r *removal) remove(ctx context.Context) error {
 	env := r.env
 	for _, p := range r.policies {
@@ -490,7 +488,7 @@ func (r *removal) remove(ctx context.Context) error {
 			}
 		}
 	}
-	if err := r.changeTyped(ctx); err != nil {
+	if err := r.dropTypeUses(ctx); err != nil {
 		return err
 	}
 	if err := r.lock(ctx); err != nil {
@@ -532,8 +530,8 @@ func (r *removal) remove(ctx context.Context) error {
 		}
 	}
 	for _, f := range r.keys {
-		if f.Waivable && env.WaiveKeys && !r.in[f.Table] {
-			if err := env.awaitAgain(ctx, f); err != nil {
+		if f.ChecksOptional && env.WaiveKeys && !r.in[f.Table] {
+			if err := env.unresolveForeignKey(ctx, f); err != nil {
 				return err
 			}
 		}
@@ -613,7 +611,7 @@ func committedVersion(d catalog.Descriptor) catalog.Version {
 	return d.Head().Version
 }
 
-// lock locks all tables that are dropped or changed, at once.
+// lock locks all tables that are dropped or changed, in one call.
 func (r *removal) lock(ctx context.Context) error {
 	ids := map[catalog.ID]bool{}
 	for _, o := range r.objects {
@@ -648,8 +646,8 @@ func (r *removal) lock(ctx context.Context) error {
 	return r.env.Catalog.Lock(ctx, relations...)
 }
 
-// detachTable takes a table out of those that it references and out of the
-// sequences that its defaults use.
+// detachTable removes the references to a dropped table from the tables that it references and from the sequences that
+// its defaults use.
 func (r *removal) detachTable(ctx context.Context, t *catalog.Table) error {
 	env := r.env
 	for _, f := range t.ForeignKeys {
@@ -684,8 +682,7 @@ func (r *removal) detachTable(ctx context.Context, t *catalog.Table) error {
 	return nil
 }
 
-// removeDependent takes a view (or table) out of what a relation knows to
-// depend on it. Tables needn't be locked for that.
+// removeDependent removes a view or table from the dependents of a remaining relation. That needs no table lock.
 func (r *removal) removeDependent(ctx context.Context, of, dependent catalog.ID) error {
 	if r.in[of] {
 		return nil
@@ -727,8 +724,7 @@ func (env *Env) changeDependents(ctx context.Context, of catalog.ID, change func
 	return env.Catalog.Write(ctx, n)
 }
 
-// removeForeignKey takes a foreign key out of both its tables, which are
-// locked.
+// removeForeignKey removes a foreign key from both its tables, which must be locked.
 func (env *Env) removeForeignKey(ctx context.Context, f catalog.ForeignKey) error {
 	same := func(o catalog.ForeignKey) bool { return o.OID == f.OID }
 	ids := []catalog.ID{f.Table}
@@ -806,12 +802,12 @@ func (env *Env) dropIndexes(ctx context.Context, s *parser.Drop) error {
 // dropIndexOnline is DROP INDEX CONCURRENTLY. It hides the index from new queries, waits for the transactions that may
 // still read it, and then removes it. Writers maintain the index until then, so a failed statement can restore it.
 func (env *Env) dropIndexOnline(ctx context.Context, t *catalog.Table, ix *catalog.Index) error {
-	if _, err := env.keysOver(ctx, t, ix, "index "+quote(ix.Name), false); err != nil {
+	if _, err := env.keysReferencing(ctx, t, ix, "index "+quote(ix.Name), false); err != nil {
 		return err
 	}
 	setState := func(ctx context.Context, state catalog.State) (catalog.Version, error) {
-		return env.stepIndex(ctx, t.ID, func(_ context.Context, _ *catalog.Transaction, n *catalog.Table) error {
-			return changeBuilt(n, ix.ID, ix.Job, func(ix *catalog.Index) { ix.State = state })
+		return env.stepOnline(ctx, t.ID, func(_ context.Context, _ *catalog.Transaction, n *catalog.Table) error {
+			return changeJobIndex(n, ix.ID, ix.Job, func(ix *catalog.Index) { ix.State = state })
 		})
 	}
 	if ix.State == catalog.Public {
@@ -857,7 +853,7 @@ func (env *Env) dropIndex(ctx context.Context, t *catalog.Table, id catalog.Inde
 	if ix == nil {
 		return pgerror.Newf(pgerror.UndefinedObject, "the index does not exist")
 	}
-	keys, err := env.keysOver(ctx, n, ix, "index "+quote(ix.Name), cascade)
+	keys, err := env.keysReferencing(ctx, n, ix, "index "+quote(ix.Name), cascade)
 	if err != nil {
 		return err
 	}
@@ -878,10 +874,9 @@ func (env *Env) dropIndex(ctx context.Context, t *catalog.Table, id catalog.Inde
 	return env.clearLater(ctx, clear)
 }
 
-// keysOver returns the foreign keys that reference a table by an index that is
-// going to be dropped; their tables are locked. Without cascade there may be
-// none.
-func (env *Env) keysOver(
+// keysReferencing returns the foreign keys that depend on an index that is about to be dropped, and locks their tables.
+// The error is 2BP01 if there are any and cascade is not set.
+func (env *Env) keysReferencing(
 	ctx context.Context, t *catalog.Table, ix *catalog.Index, what string, cascade bool,
 ) ([]catalog.ForeignKey, error) {
 	var keys []catalog.ForeignKey
@@ -911,7 +906,7 @@ func (env *Env) keysOver(
 	if !cascade {
 		return nil, pgerror.Newf(pgerror.DependentObjectsStillExist,
 			"cannot drop %s because other objects depend on it", what).
-			WithDetail("%s", limited(dependents)).
+			WithDetail("%s", joinLimited(dependents)).
 			WithHint("Use DROP ... CASCADE to drop the dependent objects too.")
 	}
 	env.cascadeNotice(cascaded)
@@ -944,7 +939,7 @@ func (env *Env) dropSchemas(ctx context.Context, s *parser.Drop) error {
 			return err
 		}
 	}
-	return r.check(ctx, len(s.Names) > 1)
+	return r.run(ctx, len(s.Names) > 1)
 }
 
 // addSchema adds a schema, and as its dependents the objects in it that have not been added before.

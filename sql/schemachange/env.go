@@ -17,7 +17,7 @@ import (
 	"github.com/cairndb/cairn/sql/types"
 )
 
-// at adds the place in the statement's text to an error that has none.
+// at adds a position in the statement's text to an error that has none.
 func (env *Env) at(err error, p parser.Position) error {
 	if e, ok := err.(*pgerror.Error); ok {
 		return e.WithPosition(parser.Character(env.Text, p))
@@ -41,10 +41,10 @@ func nameOf(t parser.TableName) catalog.Name {
 	return catalog.Name{Database: t.Database, Schema: t.Schema, Object: t.Name}
 }
 
-// display is a relation's name as messages quote it.
+// display returns a relation's name as messages show it.
 func display(t parser.TableName) string { return nameOf(t).String() }
 
-// planContext returns what binding needs.
+// planContext returns the context for binding parts of the statement.
 func (env *Env) planContext(ctx context.Context) *bind.Context {
 	return &bind.Context{
 		Ctx: ctx, Resolver: env.Catalog, Types: env.Types, Text: env.Text,
@@ -56,8 +56,7 @@ func (env *Env) planContext(ctx context.Context) *bind.Context {
 	}
 }
 
-// storedContext is planContext for text of the catalog: errors have no
-// positions in it.
+// storedContext returns the context for binding stored SQL, whose errors have no positions.
 func (env *Env) storedContext(ctx context.Context) *bind.Context {
 	c := env.planContext(ctx)
 	c.Text = ""
@@ -78,7 +77,7 @@ func ParseExpression(text string) (parser.Expression, error) {
 	return nil, pgerror.Newf(pgerror.DataCorrupted, "stored expression %q is damaged", text)
 }
 
-// evaluate computes an expression without columns.
+// evaluate computes an expression that refers to no columns.
 func (env *Env) evaluate(ctx context.Context, s plan.Scalar) (types.Datum, error) {
 	return exec.EvalScalar(ctx, env.execution(), s)
 }
@@ -135,8 +134,8 @@ func (env *Env) requireMayDrop(ctx context.Context, r catalog.Relation) error {
 	return env.requireOwner(r)
 }
 
-// requireCreateBeside returns error 42501 unless the user may create objects in the schema of a relation.
-func (env *Env) requireCreateBeside(ctx context.Context, r catalog.Relation) error {
+// requireCreateInSchemaOf returns error 42501 unless the user may create objects in the schema of a relation.
+func (env *Env) requireCreateInSchemaOf(ctx context.Context, r catalog.Relation) error {
 	schema, err := env.Catalog.SchemaByID(ctx, r.SchemaOf())
 	if err != nil || schema == nil {
 		return err
@@ -144,7 +143,8 @@ func (env *Env) requireCreateBeside(ctx context.Context, r catalog.Relation) err
 	return env.requireCreate(schema)
 }
 
-// creationSchema is where a new relation goes, checked that the user may.
+// creationSchema returns the schema in which a new object is created, and checks that the user may create objects
+// there.
 func (env *Env) creationSchema(ctx context.Context, name parser.TableName) (*catalog.Schema, error) {
 	if name.Database != "" &&
 		(env.Catalog.CurrentDatabase() == nil || name.Database != env.Catalog.CurrentDatabase().Name) {
@@ -154,11 +154,11 @@ func (env *Env) creationSchema(ctx context.Context, name parser.TableName) (*cat
 			name.Position,
 		)
 	}
-	awaited, err := env.Catalog.AwaitsTemporarySchema(ctx)
+	needsTemporary, err := env.Catalog.NeedsTemporarySchema(ctx)
 	if err != nil {
 		return nil, err
 	}
-	if name.Schema == catalog.TemporarySchemaAlias || name.Schema == "" && awaited {
+	if name.Schema == catalog.TemporarySchemaAlias || name.Schema == "" && needsTemporary {
 		return env.temporarySchema(ctx)
 	}
 	var s *catalog.Schema
@@ -185,8 +185,7 @@ func (env *Env) requireCreate(s *catalog.Schema) error {
 	return env.rights.Require(s, catalog.MayCreate)
 }
 
-// findTable finds a base table for a change by its owner; nil where it does
-// not exist and may not.
+// findTable is like findRelation, but fails unless the relation is a table.
 func (env *Env) findTable(ctx context.Context, name parser.TableName, missingOK bool) (*catalog.Table, error) {
 	r, err := env.findRelation(ctx, name, missingOK)
 	if err != nil || r == nil {
@@ -199,7 +198,8 @@ func (env *Env) findTable(ctx context.Context, name parser.TableName, missingOK 
 	return t, nil
 }
 
-// findRelation finds a relation for a change by its owner.
+// findRelation finds a relation that is about to be changed, and checks that the user owns it. If it does not exist and
+// missingOK is set, findRelation sends a notice and returns nil.
 func (env *Env) findRelation(ctx context.Context, name parser.TableName, missingOK bool) (catalog.Relation, error) {
 	r, err := env.Catalog.Relation(ctx, nameOf(name))
 	if err != nil {
@@ -227,13 +227,13 @@ func (env *Env) findRelation(ctx context.Context, name parser.TableName, missing
 	return r, env.requireOwner(r)
 }
 
-// lockTable makes a table the transaction's own and returns a clone to change.
+// lockTable locks a table in AccessExclusive mode and returns a clone to change.
 func (env *Env) lockTable(ctx context.Context, t *catalog.Table) (*catalog.Table, error) {
 	return env.lockTableIn(ctx, catalog.AccessExclusive, t)
 }
 
-// lockTableIn is lockTable in a given mode. A mode below AccessExclusive lets readers go on with the version before, so
-// the change must leave everything in place that they may read.
+// lockTableIn is like lockTable in a given mode. A mode below AccessExclusive lets readers continue with the previous
+// version, so the change must leave everything in place that they may read.
 func (env *Env) lockTableIn(ctx context.Context, mode catalog.TableMode, t *catalog.Table) (*catalog.Table, error) {
 	if err := env.Catalog.LockIn(ctx, mode, t); err != nil {
 		return nil, err
@@ -241,7 +241,7 @@ func (env *Env) lockTableIn(ctx context.Context, mode catalog.TableMode, t *cata
 	return env.cloneTable(ctx, t.ID)
 }
 
-// cloneTable returns a table as the transaction has it now, to be changed.
+// cloneTable returns a clone of the transaction's current version of a table.
 func (env *Env) cloneTable(ctx context.Context, id catalog.ID) (*catalog.Table, error) {
 	t, err := env.Catalog.TableByID(ctx, id)
 	if err != nil {
@@ -250,7 +250,7 @@ func (env *Env) cloneTable(ctx context.Context, id catalog.ID) (*catalog.Table, 
 	return catalog.Clone(t), nil
 }
 
-// columnType resolves the type of a column; serial is told by serialOf before.
+// columnType resolves the type of a column. The caller must handle serial types first, with serialOf.
 func (env *Env) columnType(ctx context.Context, t *parser.TypeName, column string) (*types.T, error) {
 	if t.Percent {
 		return nil, env.at(pgerror.Unsupported("%TYPE"), t.Position)
@@ -292,7 +292,7 @@ func (env *Env) collatedType(
 	return t, env.requireStorable(column, t)
 }
 
-// requireTypeUsage fails with 42501 unless columns may have a type.
+// requireTypeUsage returns error 42501 unless the user has the USAGE privilege on a type.
 func (env *Env) requireTypeUsage(ctx context.Context, t *types.T) error {
 	for t.Elem != nil {
 		t = t.Elem
@@ -311,7 +311,7 @@ func (env *Env) requireTypeUsage(ctx context.Context, t *types.T) error {
 	return env.rights.Require(d, catalog.MayUse)
 }
 
-// serialOf returns the integer type of a serial one, nil for others.
+// serialOf returns the integer type that a serial type stands for, or nil for any other type.
 func serialOf(t *parser.TypeName) *types.T {
 	if t == nil || len(t.Names) != 1 {
 		return nil
@@ -327,7 +327,7 @@ func serialOf(t *parser.TypeName) *types.T {
 	return nil
 }
 
-// bound is a bound expression of a table, with its text to be stored.
+// bound is a bound expression over a table, with the columns that it uses and the text to store.
 type bound struct {
 	scalar  plan.Scalar
 	columns []catalog.ColumnID
@@ -366,7 +366,7 @@ func (env *Env) bindWith(
 	return bound{s, slices.Compact(columns), text}, nil
 }
 
-// bindStored binds the text of the catalog.
+// bindStored is like bindExpression for an expression that the catalog has stored as text.
 func (env *Env) bindStored(
 	ctx context.Context, table *catalog.Table, text string, want *types.T, what string,
 ) (bound, error) {
@@ -377,7 +377,7 @@ func (env *Env) bindStored(
 	return env.bindWith(env.storedContext(ctx), table, e, want, what)
 }
 
-// quote writes an identifier as PostgreSQL's quote_identifier does.
+// quote quotes an identifier if necessary, like PostgreSQL's quote_identifier.
 func quote(name string) string {
 	plain := name != "" && !(name[0] >= '0' && name[0] <= '9')
 	for i := 0; plain && i < len(name); i++ {
@@ -392,7 +392,7 @@ func quote(name string) string {
 
 func quoteLiteral(s string) string { return "'" + strings.ReplaceAll(s, "'", "''") + "'" }
 
-// reserved are the keywords that must be quoted as names.
+// reserved holds the keywords that must be quoted when they are used as identifiers.
 var reserved = func() map[string]bool {
 	m := map[string]bool{}
 	for _, w := range strings.Fields(`all analyse analyze and any array as asc asymmetric authorization between bigint binary bit boolean both

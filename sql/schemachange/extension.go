@@ -13,8 +13,8 @@ import (
 // extensionTypes are the types that come with an extension.
 var extensionTypes = map[string]*types.T{"citext": types.Citext, "vector": types.VectorType}
 
-// createExtension notes that the database wants an extension. What it brings is there
-// without, so that nothing else has to be done.
+// createExtension records an extension in the database's descriptor. Nothing else is needed, because the types and
+// functions of the supported extensions are built in.
 func (env *Env) createExtension(ctx context.Context, s *parser.CreateExtension) error {
 	database := env.Catalog.CurrentDatabase()
 	if err := env.rights.Require(database, catalog.MayCreate); err != nil {
@@ -87,7 +87,7 @@ func (env *Env) dropExtensions(ctx context.Context, s *parser.Drop) error {
 	return env.Catalog.Write(ctx, d)
 }
 
-// checkExtensionUnused returns an error where columns have a type of an extension.
+// checkExtensionUnused returns an error if a column has a type of the extension.
 func (env *Env) checkExtensionUnused(ctx context.Context, name string, cascade bool) error {
 	t := extensionTypes[name]
 	if t == nil {
@@ -118,6 +118,6 @@ func (env *Env) checkExtensionUnused(ctx context.Context, name string, cascade b
 	}
 	return pgerror.Newf(pgerror.DependentObjectsStillExist,
 		"cannot drop extension %s because other objects depend on it", name).
-		WithDetail("%s", limited(dependents)).
+		WithDetail("%s", joinLimited(dependents)).
 		WithHint("Drop them first.")
 }

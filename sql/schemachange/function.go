@@ -14,7 +14,7 @@ import (
 	"github.com/cairndb/cairn/sql/types"
 )
 
-// createFunction is CREATE FUNCTION … LANGUAGE SQL.
+// createFunction implements CREATE FUNCTION ... LANGUAGE SQL.
 func (env *Env) createFunction(ctx context.Context, s *parser.CreateFunction) error {
 	if !env.DB.Version().Active(version.Functions) {
 		return pgerror.Unsupported("CREATE FUNCTION before all nodes are upgraded")
@@ -84,8 +84,8 @@ func (env *Env) createFunction(ctx context.Context, s *parser.CreateFunction) er
 	return env.registerUses(ctx, n)
 }
 
-// checkBody binds a new function's query, unless that is left to its calls. Dumps create functions before the tables
-// that they read.
+// checkBody binds a new function's query, unless check_function_bodies is off. Dumps turn it off because they create
+// functions before the tables that those read.
 func (env *Env) checkBody(ctx context.Context, f *catalog.Function) error {
 	if env.SkipFunctionBodies {
 		return nil
@@ -185,7 +185,7 @@ func (env *Env) addParameter(ctx context.Context, f *catalog.Function, p parser.
 		return err
 	}
 	for _, o := range f.Parameters {
-		// An input and an output may share a name, unless a table's column is among them.
+		// An input and an output may share a name, unless the output is a column of RETURNS TABLE.
 		if p.Name != "" && o.Name == p.Name &&
 			(o.Mode == mode || mode == catalog.TableColumn || o.Mode == catalog.InOut || mode == catalog.InOut) {
 			return pgerror.Newf(pgerror.InvalidFunctionDefinition, "parameter name %q used more than once", p.Name)
@@ -238,7 +238,7 @@ func (env *Env) usableFunctionType(ctx context.Context, n *parser.TypeName) (*ty
 	return t, env.requireTypeUsage(ctx, t)
 }
 
-// returnType sets what a function returns, which its output parameters say as well.
+// returnType sets a function's result type, and checks it against the output parameters.
 func (env *Env) returnType(ctx context.Context, f *catalog.Function, n *parser.TypeName) error {
 	outputs := f.Outputs()
 	implied := catalog.StoredTypeOf(types.Record)
@@ -254,7 +254,7 @@ func (env *Env) returnType(ctx context.Context, f *catalog.Function, n *parser.T
 	}
 	f.ReturnsSet = n.SetOf
 	if len(outputs) > 0 && outputs[len(outputs)-1].Mode == catalog.TableColumn {
-		f.Return = implied // RETURNS TABLE: what the grammar says for it is of no use
+		f.Return = implied // for RETURNS TABLE, the columns determine the type
 		return nil
 	}
 	t, err := env.usableFunctionType(ctx, n)
@@ -295,10 +295,10 @@ func (env *Env) dropFunctions(ctx context.Context, s *parser.Drop) error {
 		}
 		r.add(f)
 	}
-	return r.check(ctx, len(s.Names) > 1)
+	return r.run(ctx, len(s.Names) > 1)
 }
 
-// writtenTypes prints the types of parameters as messages do.
+// writtenTypes formats a list of parameter types for a message.
 func (env *Env) writtenTypes(ctx context.Context, parameters []*parser.TypeName) string {
 	names := make([]string, len(parameters))
 	for i, n := range parameters {
@@ -322,7 +322,7 @@ func (env *Env) functionToAlter(
 	return f, err
 }
 
-// findFunction finds a function by name and parameters, or by name where parameters is nil.
+// findFunction finds a function by name and parameter types, or by name alone if parameters is nil.
 func (env *Env) findFunction(
 	ctx context.Context, name parser.TableName, parameters []*parser.TypeName,
 ) (*catalog.Function, error) {

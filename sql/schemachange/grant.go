@@ -231,7 +231,7 @@ func (env *Env) addColumnPrivilege(
 			return err
 		}
 	}
-	columns := catalog.ColumnIDsOf(d)
+	columns := catalog.RelationColumns(d)
 	for _, name := range p.Columns {
 		i := slices.IndexFunc(columns, func(c catalog.Column) bool {
 			return c.Name == name && !c.Dropped && !c.Hidden && c.State == catalog.Public
@@ -259,7 +259,8 @@ func (env *Env) grantOn(ctx context.Context, s *parser.Grant, d catalog.Descript
 	if err != nil {
 		return err
 	}
-	// Each change is a column ID, or 0 for the whole object, with what the user can grant of it and in whose name.
+	// changes maps a column ID, or 0 for the whole object, to the privileges that the user can grant on it and the
+	// grantor to record.
 	changes := map[catalog.ColumnID]catalog.Grant{}
 	if whole != 0 {
 		if may, mayGrant := env.rights.On(d); may|mayGrant == 0 {
@@ -267,7 +268,7 @@ func (env *Env) grantOn(ctx context.Context, s *parser.Grant, d catalog.Descript
 		}
 		changes[0] = env.grantable(s, d, catalog.GrantsOf(d), whole, strconv.Quote(h.Name), len(s.Privileges) == 0)
 	}
-	for _, c := range catalog.ColumnIDsOf(d) {
+	for _, c := range catalog.RelationColumns(d) {
 		acl := slices.Concat(catalog.GrantsOf(d), c.Grants)
 		if implied := whole & catalog.ColumnPrivileges; s.Revoke && implied != 0 && columns[c.ID] == 0 {
 			// Revoking a privilege on a relation revokes it on each column too.
@@ -294,7 +295,7 @@ func (env *Env) grantOn(ctx context.Context, s *parser.Grant, d catalog.Descript
 			if column == 0 {
 				*acl, n.Head().Granted = catalog.GrantsOf(n), true
 			} else {
-				acl = &catalog.ColumnIDsOf(n)[column-1].Grants
+				acl = &catalog.RelationColumns(n)[column-1].Grants
 			}
 			if *acl, err = changeACL(*acl, s, grantees, g.Grantor, n.Head().Owner, g.Privileges); err != nil {
 				return err
@@ -372,8 +373,8 @@ func checkCircularity(acl catalog.ACL, g catalog.Grant, owner string) error {
 	return nil
 }
 
-// requireUsage fails with 42501 where a statement names something in a schema that the user
-// may not look into.
+// requireUsage returns error 42501 if a statement names an object in a schema on which the user lacks the USAGE
+// privilege.
 func (env *Env) requireUsage(ctx context.Context, statement parser.Node) (err error) {
 	check := func(name string, at parser.Position) {
 		if name == "" || err != nil {

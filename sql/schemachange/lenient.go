@@ -20,18 +20,17 @@ import (
 	"github.com/cairndb/cairn/sql/types/mysqltypes"
 )
 
-// The DDL that only MySQL's front end asks for: see parser.Definitions and the kinds of parser.AlterCommand.
-
-func (env *Env) requireDialects() error {
+func (env *Env) requireMySQLDialect() error {
 	if !env.DB.Version().Active(version.MySQLDialect) {
 		return pgerror.Unsupported("MySQL's dialect before all nodes are upgraded")
 	}
 	return nil
 }
 
-// define runs statements that are one to the client.
-func (env *Env) define(ctx context.Context, s *parser.DDLBatch) (string, error) {
-	if err := env.requireDialects(); err != nil {
+// runMySQLDDL runs the list of statements into which the parser has translated one MySQL DDL statement. Afterwards it
+// resolves the foreign keys and views that were waiting for a table.
+func (env *Env) runMySQLDDL(ctx context.Context, s *parser.DDLBatch) (string, error) {
+	if err := env.requireMySQLDialect(); err != nil {
 		return "", err
 	}
 	env.AutoCommit = env.AutoCommit && len(s.List) == 1
@@ -40,7 +39,7 @@ func (env *Env) define(ctx context.Context, s *parser.DDLBatch) (string, error) 
 		creation, creates := n.(*parser.CreateTable)
 		existed := false
 		if creates && creation.IfNotExists {
-			schema, err := env.placeOf(ctx, creation.Name, creation.Temporary)
+			schema, err := env.relationSchema(ctx, creation.Name, creation.Temporary)
 			if err != nil {
 				return "", err
 			}
@@ -57,29 +56,30 @@ func (env *Env) define(ctx context.Context, s *parser.DDLBatch) (string, error) 
 		}
 		env.Txn.Step()
 	}
-	return tag, env.adoptAwaited(ctx)
+	return tag, env.resolveDangling(ctx)
 }
 
-// await keeps a foreign key to a table that is not there, if the session allows that; false: it is not kept.
-func (a *alteration) await(ctx context.Context, k *parser.Constraint) (bool, error) {
+// recordUnresolvedKey records a foreign key whose referenced table does not exist, if foreign_key_checks is off. It
+// reports whether it has done so.
+func (a *alteration) recordUnresolvedKey(ctx context.Context, k *parser.Constraint) (bool, error) {
 	if !k.Waivable || !a.env.WaiveKeys {
 		return false, nil
 	}
 	if r, err := a.env.Catalog.Relation(ctx, nameOf(*k.References)); r != nil || err != nil {
 		return false, err
 	}
-	a.table.Awaited = append(a.table.Awaited, catalog.AwaitedKey{
+	a.table.UnresolvedKeys = append(a.table.UnresolvedKeys, catalog.UnresolvedForeignKey{
 		Name: k.Name, Columns: k.Columns, Schema: cmp.Or(k.References.Schema, a.schema.Name), Table: k.References.Name,
 		ReferencedColumns: k.ReferencedColumns, OnDelete: actions[k.OnDelete], OnUpdate: actions[k.OnUpdate],
 	})
-	a.env.notice(pgerror.SuccessfulCompletion, "the foreign key to %q has no effect until that table is made",
+	a.env.notice(pgerror.SuccessfulCompletion, "the foreign key to %q has no effect until that table is created",
 		k.References.Name)
 	return true, nil
 }
 
-// awaitAgain has a foreign key, whose tables are locked, wait for another table in the place of the one that is
-// dropped.
-func (env *Env) awaitAgain(ctx context.Context, f catalog.ForeignKey) error {
+// unresolveForeignKey records a foreign key as unresolved because its referenced table is being dropped. It takes
+// effect again when a table of that name is created. Both tables must be locked.
+func (env *Env) unresolveForeignKey(ctx context.Context, f catalog.ForeignKey) error {
 	referenced, err := env.Catalog.TableByID(ctx, f.ReferencedTable)
 	if err != nil {
 		return err
@@ -88,7 +88,7 @@ func (env *Env) awaitAgain(ctx context.Context, f catalog.ForeignKey) error {
 	if err != nil {
 		return err
 	}
-	t.Awaited = append(t.Awaited, catalog.AwaitedKey{
+	t.UnresolvedKeys = append(t.UnresolvedKeys, catalog.UnresolvedForeignKey{
 		Name: f.Name, Columns: t.ColumnNames(f.Columns), Schema: env.schemaName(referenced.Schema),
 		Table: referenced.Name, ReferencedColumns: referenced.ColumnNames(f.ReferencedColumns), OnDelete: f.OnDelete,
 		OnUpdate: f.OnUpdate,
@@ -96,8 +96,8 @@ func (env *Env) awaitAgain(ctx context.Context, f catalog.ForeignKey) error {
 	return env.Catalog.Write(ctx, t)
 }
 
-// orphan has a view do without a relation that is dropped.
-func (env *Env) orphan(ctx context.Context, v *catalog.View, dropped catalog.ID) error {
+// orphanView keeps a view although a relation that it reads is being dropped, and marks it as Orphaned.
+func (env *Env) orphanView(ctx context.Context, v *catalog.View, dropped catalog.ID) error {
 	env.orphans = append(env.orphans, v.ID)
 	n := catalog.Clone(v)
 	n.Orphaned, n.DependsOn = true, slices.DeleteFunc(slices.Clone(n.DependsOn),
@@ -105,20 +105,20 @@ func (env *Env) orphan(ctx context.Context, v *catalog.View, dropped catalog.ID)
 	return env.Catalog.Write(ctx, n)
 }
 
-// orphanViews lets go of the views that use a column, which changes or goes.
+// orphanViews marks the views that use a column as Orphaned, because the column is being changed or dropped.
 func (a *alteration) orphanViews(ctx context.Context, column *catalog.Column) error {
 	views, err := a.env.viewsUsing(ctx, a.table, column.ID)
 	for _, v := range views {
 		if r, _ := a.env.Catalog.RelationByID(ctx, v.ID); err == nil && kindOf(r) == parser.ObjectView {
 			a.table.Dependents = slices.DeleteFunc(a.table.Dependents, func(id catalog.ID) bool { return id == v.ID })
-			err = a.env.orphan(ctx, v, a.table.ID)
+			err = a.env.orphanView(ctx, v, a.table.ID)
 		}
 	}
 	return err
 }
 
-// adoptView has an orphaned view depend on what it reads, if all that is there again.
-func (env *Env) adoptView(ctx context.Context, id catalog.ID) error {
+// rebindOrphanedView makes an orphaned view usable again if its query can be bound.
+func (env *Env) rebindOrphanedView(ctx context.Context, id catalog.ID) error {
 	r, err := env.Catalog.RelationByID(ctx, id)
 	if err != nil {
 		return err
@@ -133,7 +133,8 @@ func (env *Env) adoptView(ctx context.Context, id catalog.ID) error {
 		err == nil && len(bound.Columns) != len(v.Columns) {
 		if slices.Contains(env.orphans, id) {
 			env.notice(pgerror.SuccessfulCompletion,
-				"view %q can't be used until what it reads is there again, or it is replaced", v.Name)
+				"view %q cannot be used until the tables and columns that it reads exist again, or it is replaced",
+				v.Name)
 		}
 		return nil
 	} else if err != nil {
@@ -150,24 +151,24 @@ func (env *Env) adoptView(ctx context.Context, id catalog.ID) error {
 	return env.addDependents(ctx, n, v.DependsOn)
 }
 
-// adoptAwaited connects the user's foreign keys and views with the relations that they have waited for.
-func (env *Env) adoptAwaited(ctx context.Context) error {
+// resolveDangling connects the user's unresolved foreign keys and orphaned views to the relations that now exist.
+func (env *Env) resolveDangling(ctx context.Context) error {
 	relations, err := env.Catalog.Newest().Relations(ctx)
 	if err != nil {
 		return err
 	}
 	for _, r := range relations {
 		if v, ok := r.(*catalog.View); ok && v.Orphaned && env.requireOwner(v) == nil {
-			if err := env.adoptView(ctx, v.ID); err != nil {
+			if err := env.rebindOrphanedView(ctx, v.ID); err != nil {
 				return err
 			}
 		}
 		t, ok := r.(*catalog.Table)
-		if !ok || len(t.Awaited) == 0 || env.requireOwner(t) != nil {
+		if !ok || len(t.UnresolvedKeys) == 0 || env.requireOwner(t) != nil {
 			continue
 		}
-		for _, k := range t.Awaited {
-			if err := env.adopt(ctx, t, k); err != nil {
+		for _, k := range t.UnresolvedKeys {
+			if err := env.resolveForeignKey(ctx, t, k); err != nil {
 				return err
 			}
 		}
@@ -175,14 +176,15 @@ func (env *Env) adoptAwaited(ctx context.Context) error {
 	return nil
 }
 
-// adopt doesn't look at the rows that there are, as MySQL doesn't.
-func (env *Env) adopt(ctx context.Context, t *catalog.Table, k catalog.AwaitedKey) error {
+// resolveForeignKey turns an unresolved foreign key into a real one if its referenced table exists. Like MySQL, it does
+// not validate the existing rows.
+func (env *Env) resolveForeignKey(ctx context.Context, t *catalog.Table, k catalog.UnresolvedForeignKey) error {
 	referenced, err := env.Catalog.Relation(ctx, catalog.Name{Schema: k.Schema, Object: k.Table})
 	if referenced == nil || err != nil {
 		return err
 	}
 	if t.Owner != env.User {
-		// The key must not borrow the privileges of whoever happens to run this statement.
+		// The key must not borrow the privileges of the role that happens to run this statement.
 		owner, err := env.Catalog.Rights(ctx, t.Owner)
 		if err != nil || !owner.May(referenced, catalog.MayReference) {
 			return err
@@ -192,7 +194,9 @@ func (env *Env) adopt(ctx context.Context, t *catalog.Table, k catalog.AwaitedKe
 	if err != nil {
 		return err
 	}
-	n.Awaited = slices.DeleteFunc(n.Awaited, func(o catalog.AwaitedKey) bool { return reflect.DeepEqual(o, k) })
+	n.UnresolvedKeys = slices.DeleteFunc(n.UnresolvedKeys, func(o catalog.UnresolvedForeignKey) bool {
+		return reflect.DeepEqual(o, k)
+	})
 	c, err := env.changeOf(ctx, n)
 	if err != nil {
 		return err
@@ -219,8 +223,9 @@ func (env *Env) adopt(ctx context.Context, t *catalog.Table, k catalog.AwaitedKe
 	return c.writeReferenced(ctx)
 }
 
-// isNeedless reports whether an index with a name of its table's own is not to be made.
-func (env *Env) isNeedless(t *catalog.Table, s *parser.CreateIndex) (bool, error) {
+// skipsIndex reports whether an index with a table-local name need not be created, either because of IF NOT EXISTS or
+// because an existing index already serves the foreign key that implies it. A duplicate name is an error.
+func (env *Env) skipsIndex(t *catalog.Table, s *parser.CreateIndex) (bool, error) {
 	serves := func(ix *catalog.Index) bool {
 		return ix.Predicate == 0 && len(ix.Columns) >= len(s.Elements) &&
 			slices.EqualFunc(ix.Columns[:len(s.Elements)], s.Elements,
@@ -243,8 +248,9 @@ func duplicateKeyName(name string) error {
 	return mysqltypes.Error(1061, pgerror.DuplicateTable, "Duplicate key name '%s'", name)
 }
 
-// label gives an index its name within the table, and one for the schema that is made of that.
-func (c *tableChange) label(ctx context.Context, ix *catalog.Index, wanted string) (err error) {
+// nameIndexInTable gives an index its table-local name (Label), and derives from that a name that is unique in the
+// schema.
+func (c *tableChange) nameIndexInTable(ctx context.Context, ix *catalog.Index, wanted string) (err error) {
 	if first := c.table.Column(ix.Columns[0].Column); wanted == "" && first.Computed == "" {
 		wanted = first.Spelling()
 	}
@@ -269,7 +275,7 @@ func (a *alteration) dropKey(ctx context.Context, c *parser.AlterCommand) error 
 	case ix.Constraint:
 		return a.dropConstraint(ctx, &parser.AlterCommand{Name: ix.Name})
 	}
-	if _, err := a.env.keysOver(ctx, t, ix, "index "+quote(c.Name), false); err != nil {
+	if _, err := a.env.keysReferencing(ctx, t, ix, "index "+quote(c.Name), false); err != nil {
 		return err
 	}
 	id := ix.ID
@@ -292,12 +298,13 @@ func (a *alteration) renameKey(c *parser.AlterCommand) error {
 	return nil
 }
 
-// narrowKeys adds, for each index that has a column among others, one without it.
-func (a *alteration) narrowKeys(ctx context.Context, id catalog.ColumnID) error {
+// shrinkIndexes adds, for each multi-column index on a column that is being dropped, a copy without that column. MySQL
+// keeps such indexes, whereas PostgreSQL drops them.
+func (a *alteration) shrinkIndexes(ctx context.Context, id catalog.ColumnID) error {
 	t := a.table
 	if t.Primary.IsKeyColumn(id) && len(t.Primary.Columns) > 1 {
 		return pgerror.Unsupported("dropping one of the columns of a primary key").
-			WithHint("Say DROP PRIMARY KEY and ADD PRIMARY KEY with it.")
+			WithHint("Add DROP PRIMARY KEY and ADD PRIMARY KEY to the same statement.")
 	}
 	for _, ix := range slices.Clone(t.Indexes) {
 		left := slices.DeleteFunc(slices.Clone(ix.Columns), func(c catalog.IndexColumn) bool { return c.Column == id })
@@ -305,7 +312,7 @@ func (a *alteration) narrowKeys(ctx context.Context, id catalog.ColumnID) error 
 			continue
 		}
 		ix.Columns = left
-		if err := a.number(ctx, &ix); err != nil {
+		if err := a.assignIDs(ctx, &ix); err != nil {
 			return err
 		}
 		t.Indexes, a.built = append(t.Indexes, ix), append(a.built, ix.ID)
@@ -314,7 +321,7 @@ func (a *alteration) narrowKeys(ctx context.Context, id catalog.ColumnID) error 
 }
 
 func (a *alteration) moveColumn(c *parser.AlterCommand) error {
-	moved, err := a.existing(c.Name)
+	moved, err := a.existingColumn(c.Name)
 	if err != nil {
 		return err
 	}
@@ -326,7 +333,7 @@ func (a *alteration) moveColumn(c *parser.AlterCommand) error {
 	}
 	place := 0
 	if c.NewName != "" {
-		before, err := a.existing(c.NewName)
+		before, err := a.existingColumn(c.NewName)
 		if err != nil || before.ID == moved.ID {
 			return catalog.UndefinedColumn(a.table, c.NewName)
 		}
@@ -338,17 +345,17 @@ func (a *alteration) moveColumn(c *parser.AlterCommand) error {
 	return nil
 }
 
-// modifyColumn gives a column a whole new definition.
+// modifyColumn implements MODIFY and CHANGE, which replace the whole definition of a column.
 func (a *alteration) modifyColumn(ctx context.Context, c *parser.AlterCommand) error {
 	d := c.Column
-	column, err := a.existing(c.Name)
+	column, err := a.existingColumn(c.Name)
 	if err != nil {
 		return err
 	}
 	if column.Generated != "" || d.Declared.Generated != "" {
 		return pgerror.Unsupported("MODIFY or CHANGE of a generated column").WithHint("Drop it and add it again.")
 	}
-	if err := a.redeclare(ctx, column, d); err != nil {
+	if err := a.modifyColumnType(ctx, column, d); err != nil {
 		return err
 	}
 	if err := a.setAutoIncrement(ctx, column, d.AutoIncrement); err != nil {
@@ -367,8 +374,9 @@ func (a *alteration) modifyColumn(ctx context.Context, c *parser.AlterCommand) e
 	return a.bindDefaults(ctx)
 }
 
-// redeclare changes a column's type. Rows are stored anew unless all values that it may have stay as they are.
-func (a *alteration) redeclare(ctx context.Context, column *catalog.Column, d *parser.ColumnDefinition) error {
+// modifyColumnType changes a column's type. It schedules a rewrite unless every value of the old type stays valid and
+// keeps its encoding.
+func (a *alteration) modifyColumnType(ctx context.Context, column *catalog.Column, d *parser.ColumnDefinition) error {
 	to, err := a.env.collatedType(ctx, d.Type, d.Collation, column.Name)
 	if err != nil {
 		return err
@@ -383,7 +391,7 @@ func (a *alteration) redeclare(ctx context.Context, column *catalog.Column, d *p
 			return err
 		}
 	}
-	if column.Declared = d.Declared; column.OwnedSequence == 0 {
+	if column.Dialect = d.Declared; column.OwnedSequence == 0 {
 		column.Default = ""
 	}
 	if before != nil && len(now.Members) > len(before.Members) {
@@ -392,19 +400,19 @@ func (a *alteration) redeclare(ctx context.Context, column *catalog.Column, d *p
 	var value plan.Scalar
 	if !(same || sameStored(from, to)) || now.IsNarrower() && !reflect.DeepEqual(before, &now) {
 		value = bind.Stored(&plan.Variable{ID: plan.ColumnID(column.ID), T: from}, &catalog.Column{
-			Name: column.Name, Type: to, Declared: d.Declared,
+			Name: column.Name, Type: to, Dialect: d.Declared,
 		})
 	}
 	return a.retype(ctx, column, to, value, d.Type)
 }
 
-// setAutoIncrement gives a column that has rows a sequence, or takes it away.
+// setAutoIncrement adds or removes AUTO_INCREMENT on an existing column, by creating or dropping its sequence.
 func (a *alteration) setAutoIncrement(ctx context.Context, column *catalog.Column, wanted bool) error {
 	if column.OwnedSequence == 0 {
 		if !wanted {
 			return nil
 		}
-		next, err := a.aboveLargest(ctx, column)
+		next, err := a.nextAutoIncrement(ctx, column)
 		if err == nil {
 			err = a.addSequence(ctx, column, nil, false)
 		}
@@ -435,8 +443,8 @@ func (a *alteration) sequenceOf(ctx context.Context, column *catalog.Column) (*c
 	return nil, cmp.Or(err, error(pgerror.Newf(pgerror.Internal, "column %q has no sequence", column.Name)))
 }
 
-// aboveLargest returns the least positive number that is larger than all in a column.
-func (a *alteration) aboveLargest(ctx context.Context, column *catalog.Column) (int64, error) {
+// nextAutoIncrement returns the smallest positive number that is larger than every value in a column.
+func (a *alteration) nextAutoIncrement(ctx context.Context, column *catalog.Column) (int64, error) {
 	query, err := postgres.Parse(
 		"SELECT greatest(max(" + quote(column.Name) + ")::int8, 0) + 1 FROM " + quote(a.schema.Name) + "." +
 			quote(a.table.Name),
@@ -459,7 +467,7 @@ func (a *alteration) restartAutoIncrement(ctx context.Context, wanted int64) err
 			"AUTO_INCREMENT=%d has no effect: the table has no such column", wanted)
 		return nil
 	}
-	next, err := a.aboveLargest(ctx, columns[i])
+	next, err := a.nextAutoIncrement(ctx, columns[i])
 	if err != nil {
 		return err
 	}
@@ -471,8 +479,9 @@ func (a *alteration) restartAutoIncrement(ctx context.Context, wanted int64) err
 	return a.env.Catalog.Write(ctx, q)
 }
 
-// spelled returns what a column of a view or a new table keeps of its query's label, nil for nothing.
-func spelled(name string, c plan.ResultColumn) *mysqltypes.Declaration {
+// spellingOf returns the attributes that preserve the letter case of a query's column label in a view or new table, or
+// nil if none are needed.
+func spellingOf(name string, c plan.ResultColumn) *mysqltypes.Declaration {
 	if c.Label == name || !strings.EqualFold(c.Label, name) {
 		return nil
 	}

@@ -11,51 +11,51 @@ import (
 	"github.com/cairndb/cairn/txn"
 )
 
-// loadedIndex marks the ids of indexes that a load stored rows under. They are of the
-// allocator that never gives an id twice, while a table's own are given again after a
-// rollback.
+// loadedIndex is set in the IDs of bulk-loaded indexes. These IDs come from the descriptor ID allocator, which never
+// repeats an ID. A table's own index IDs would not do, because they are reused after a rollback.
 const loadedIndex = 1 << 31
 
-// Load stores many new rows of a table past the transaction.
+// Load bulk-loads rows into a table by ingesting SSTables outside the transaction.
 //
-// They go under new ids of the table's indexes. As long as no descriptor with these has
-// committed, nobody knows of what is stored there: so what becomes of the transaction,
-// or of a savepoint in it, becomes of the rows. Those that nobody will know of are
-// cleared by a job, which the transaction deletes last of all.
+// The rows are stored under new index IDs, so they stay invisible until a descriptor with those IDs commits. The rows
+// therefore commit or roll back with the descriptor, also to a savepoint. A cleanup job deletes the rows of a load that
+// does not commit; the transaction deletes that job just before it commits.
 //
-//	the transaction's own table:  descriptor with the new ids → rows
-//	one that others may use:      rows → lock → rows of others → descriptor
+// The order of the steps depends on whether other transactions can use the table:
 //
-// The latter keeps schema changes and other loads away from its beginning: they would
-// wait for each other in the end.
+//	exclusive table:  write the descriptor with the new IDs → load
+//	shared table:     load → lock → copy the existing rows → write the descriptor
+//
+// A load of a shared table blocks schema changes and other loads from its start, because they would otherwise deadlock
+// with it at its end.
 type Load struct {
-	// Table is as its rows are to be stored, by a txn.Loader for each index.
+	// Table describes the indexes to load. The caller writes each of them with a txn.Loader.
 	Table *catalog.Table
 
 	env    *Env
 	before *catalog.Table
-	beside bool // others may use the table
+	shared bool // other transactions may use the table
 	keep   func()
 }
 
-// loadLockPatience is how long a load waits for those that use its table. Then its rows
-// go through the transaction after all. It is short because new readers queue behind the load meanwhile.
-const loadLockPatience = 50 * time.Millisecond
+// loadLockTimeout is how long a load waits for the other users of its table. After that it copies its rows through the
+// transaction instead. It is short because new readers queue behind the load meanwhile.
+const loadLockTimeout = 50 * time.Millisecond
 
-// BeginLoad begins a load of a table that has few rows, none if it is the transaction's
-// own. nil: rows must go through the transaction.
+// BeginLoad starts a bulk load. The table must be empty if the transaction has it exclusively, and small otherwise.
+// BeginLoad returns nil if a bulk load is not possible; the caller must then write the rows through the transaction.
 func (env *Env) BeginLoad(ctx context.Context, t *catalog.Table) (*Load, error) {
-	// Loaders tell of equal keys, which entries of a deferrable constraint never have.
+	// A Loader detects duplicates by equal keys, which the index of a deferrable constraint never has.
 	loadable := func(ix catalog.Index) bool { return ix.State == catalog.Public && !ix.Deferrable }
-	own := env.Catalog.Exclusive(t.ID)
-	// Below SERIALIZABLE the transaction can't read what others write meanwhile.
+	exclusive := env.Catalog.Exclusive(t.ID)
+	// Below SERIALIZABLE, the transaction cannot read the rows that others write during the load.
 	alone := env.AutoCommit && !env.Txn.Options().Isolation.IsWeak()
-	if !own && !alone || !env.canLoad() || len(t.ReferencedBy) > 0 ||
+	if !exclusive && !alone || !env.canLoad() || len(t.ReferencedBy) > 0 ||
 		slices.ContainsFunc(t.Indexes, func(ix catalog.Index) bool { return !loadable(ix) }) {
 		return nil, nil
 	}
-	if own {
-		span := prefixOf(t.ID, t.Primary.ID)
+	if exclusive {
+		span := indexSpan(t.ID, t.Primary.ID)
 		found, err := env.Txn.Send(ctx, &txn.Batch{
 			Requests: []kvpb.Request{{Kind: kvpb.Scan, Key: span.Key, EndKey: span.EndKey}}, MaxKeys: 1,
 		})
@@ -64,21 +64,21 @@ func (env *Env) BeginLoad(ctx context.Context, t *catalog.Table) (*Load, error) 
 		}
 	} else if small, err := env.isSmall(ctx, t); err != nil || !small {
 		return nil, err
-	} else if kept, err := env.Catalog.KeepChangesAway(ctx, t.ID); err != nil || !kept {
+	} else if kept, err := env.Catalog.TryBlockSchemaChanges(ctx, t.ID); err != nil || !kept {
 		return nil, err
 	}
 	ids, keep, err := env.loadedIndexes(ctx, t, 1+len(t.Indexes))
 	if err != nil {
 		return nil, err
 	}
-	l := &Load{env: env, before: t, beside: !own, keep: keep, Table: withIndexes(t, ids)}
-	if own {
+	l := &Load{env: env, before: t, shared: !exclusive, keep: keep, Table: withIndexes(t, ids)}
+	if exclusive {
 		return l, l.publish(ctx, t)
 	}
 	return l, nil
 }
 
-// withIndexes returns a clone of t whose indexes have other ids.
+// withIndexes returns a clone of t whose indexes have the given IDs, starting with the primary index.
 func withIndexes(t *catalog.Table, ids []catalog.IndexID) *catalog.Table {
 	n := catalog.Clone(t)
 	n.Primary.ID = ids[0]
@@ -96,7 +96,7 @@ func indexIDs(t *catalog.Table) []catalog.IndexID {
 	return ids
 }
 
-// publish makes the loaded rows those of the table, which is now as given.
+// publish switches the table to the loaded indexes. now is the table's current descriptor.
 func (l *Load) publish(ctx context.Context, now *catalog.Table) error {
 	l.keep()
 	if !l.env.Catalog.Created(now.ID) {
@@ -111,13 +111,13 @@ func (l *Load) publish(ctx context.Context, now *catalog.Table) error {
 	return l.env.Catalog.Write(ctx, withIndexes(now, indexIDs(l.Table)))
 }
 
-// Finish ends a load, after the loaders have finished: the transaction sees the rows.
+// Finish completes a load, after which the transaction sees the rows. All loaders must have finished.
 func (l *Load) Finish(ctx context.Context) error {
 	env := l.env
-	if err := env.Txn.MoveToPresent(ctx); err != nil || !l.beside {
+	if err := env.Txn.MoveToPresent(ctx); err != nil || !l.shared {
 		return err
 	}
-	if locked, err := env.Catalog.TryLock(ctx, l.before, loadLockPatience); err != nil {
+	if locked, err := env.Catalog.TryLock(ctx, l.before, loadLockTimeout); err != nil {
 		return err
 	} else if !locked {
 		return l.copying(l.Table, l.before).run(ctx)
@@ -130,34 +130,33 @@ func (l *Load) Finish(ctx context.Context) error {
 		len(now.ReferencedBy) > 0 {
 		return pgerror.Newf(pgerror.SerializationFailure, "table %q was changed while rows were copied to it", now.Name)
 	}
-	// What others have written until they were locked out.
+	// Copy the existing rows, including those that other transactions wrote before the lock was granted.
 	if err := env.Txn.MoveToPresent(ctx); err != nil {
 		return err
 	}
 	b := l.copying(now, l.Table)
-	b.past = true
+	b.ingest = true
 	if err := b.run(ctx); err != nil {
 		return err
 	}
 	return l.publish(ctx, now)
 }
 
-// copying returns what copies all rows between two sets of the table's indexes.
-func (l *Load) copying(from, to *catalog.Table) *build {
-	b := &build{env: l.env, source: from, target: to, indexes: []*catalog.Index{&to.Primary}, inserts: true}
+// copying returns a build that copies all rows from one set of the table's indexes to another.
+func (l *Load) copying(from, to *catalog.Table) *indexBuild {
+	b := &indexBuild{env: l.env, source: from, target: to, indexes: []*catalog.Index{&to.Primary}, inserts: true}
 	for i := range to.Indexes {
 		b.indexes = append(b.indexes, &to.Indexes[i])
 	}
 	return b
 }
 
-// loadedIndexes returns count ids for indexes of t that nobody knows of. What is stored
-// under them is cleared when the transaction has ended, unless it commits after keep was
-// called, and not rolled back to a savepoint before that.
+// loadedIndexes allocates count unused index IDs for t. The data under them is deleted when the transaction ends,
+// unless keep has been called and the transaction commits without having rolled back to a savepoint before that call.
 func (env *Env) loadedIndexes(
 	ctx context.Context, t *catalog.Table, count int,
 ) (ids []catalog.IndexID, keep func(), err error) {
-	spans := clearPayload{Unseen: true}
+	spans := clearPayload{NeverVisible: true}
 	for range count {
 		id, err := env.Catalog.NewID(ctx)
 		if err != nil {
@@ -172,17 +171,17 @@ func (env *Env) loadedIndexes(
 	}
 	env.Catalog.OnEnd(func(ctx context.Context) { env.Jobs.Release(ctx, job) })
 	return ids, func() {
-		env.Catalog.AtLast(func(ctx context.Context) error { return env.Jobs.Finish(ctx, env.Txn, job) })
+		env.Catalog.OnBeforeCommit(func(ctx context.Context) error { return env.Jobs.Finish(ctx, env.Txn, job) })
 	}, nil
 }
 
-// canLoad reports whether the transaction can take in what goes past it.
+// canLoad reports whether the transaction can use bulk ingestion. It must be able to move its timestamp past the
+// ingested data.
 func (env *Env) canLoad() bool {
 	return env.DB.CanLoad() && (env.AutoCommit || env.Txn.Options().Isolation != kvpb.Snapshot)
 }
 
-// holdClear stores a job, in a transaction of its own, that clears spans once it is
-// released.
+// holdClear creates a held job, in a separate transaction, that deletes the spans once it is released.
 func (env *Env) holdClear(ctx context.Context, p clearPayload) (job int64, err error) {
 	err = env.DB.Run(ctx, txn.Options{Name: "begin load"}, func(ctx context.Context, t *txn.Txn) error {
 		if job != 0 {

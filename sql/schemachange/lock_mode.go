@@ -7,9 +7,10 @@ import (
 	"github.com/cairndb/cairn/sql/parser"
 )
 
-// The lock modes of schema changes follow section 13.3.1 of PostgreSQL's manual. docs/reference/isolation.md lists them.
+// The lock modes of schema changes follow section 13.3.1 of PostgreSQL's manual. docs/reference/isolation.md lists
+// them.
 
-// queue takes the statement's place in the lock queues of the tables that it names, before it resolves them.
+// queue enters the lock queues of the tables that a statement names, before the statement resolves them.
 func (env *Env) queue(ctx context.Context, statement parser.Node) error {
 	in := func(mode catalog.TableMode, related bool, tables ...parser.TableName) error {
 		names := make([]catalog.Name, len(tables))
@@ -138,8 +139,8 @@ func refreshMode(s *parser.RefreshView) catalog.TableMode {
 	return catalog.AccessExclusive
 }
 
-// reindexMode is the mode of REINDEX. PostgreSQL locks the table in Share mode and the index in AccessExclusive mode,
-// which keeps away every query that the planner considers the index for.
+// reindexMode returns the lock mode of REINDEX. PostgreSQL locks the table in Share mode and the index in
+// AccessExclusive mode, which blocks every query for which the planner considers the index.
 func reindexMode(s *parser.Reindex) catalog.TableMode {
 	if s.Concurrently {
 		return catalog.ShareUpdateExclusive

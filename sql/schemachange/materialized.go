@@ -11,10 +11,10 @@ import (
 	"github.com/cairndb/cairn/sql/pgerror"
 )
 
-// A materialized view is a table that remembers the query of its rows (catalog.Table.Query).
-// Only here is it without the query for a moment, so that rows can be inserted.
+// A materialized view is a table that records the query of its rows (catalog.Table.Query). The code in this file clears
+// the query temporarily, so that it can insert the rows as into a plain table.
 
-// createMaterialized is CREATE MATERIALIZED VIEW; it returns the command tag.
+// createMaterialized implements CREATE MATERIALIZED VIEW and returns the command tag.
 func (env *Env) createMaterialized(ctx context.Context, s *parser.CreateView) (string, error) {
 	schema, err := env.creationSchema(ctx, s.Name)
 	if err != nil {
@@ -63,16 +63,16 @@ func (env *Env) createMaterialized(ctx context.Context, s *parser.CreateView) (s
 	if err := env.addDependentsOf(ctx, c.table.ID, v.DependsOn, nil); err != nil {
 		return "", err
 	}
-	affected, err := env.fill(ctx, c.table.ID, v.Query, v.DependsOn, !s.WithNoData)
+	affected, err := env.populateView(ctx, c.table.ID, v.Query, v.DependsOn, !s.WithNoData)
 	if err != nil || s.WithNoData {
 		return "CREATE MATERIALIZED VIEW", err
 	}
 	return fmt.Sprintf("SELECT %d", affected), nil
 }
 
-// fill gives a table, which the transaction has for itself and which is empty, the rows of
-// a query and makes it a materialized view of that.
-func (env *Env) fill(
+// populateView turns an empty table, which the transaction owns, into a materialized view of a query. If populate is
+// set, it first inserts the query's rows.
+func (env *Env) populateView(
 	ctx context.Context, id catalog.ID, query string, dependsOn []catalog.ID, populate bool,
 ) (affected int64, err error) {
 	t, err := env.cloneTable(ctx, id)
@@ -85,7 +85,8 @@ func (env *Env) fill(
 			return 0, err
 		}
 		into := parser.TableName{Position: parser.NoPosition, Schema: env.schemaName(t.Schema), Name: t.Name}
-		// Whoever refreshes it, its owner must not read more by that.
+		// The query runs with the owner's privileges, so that the owner gains no access when another role refreshes the
+		// view.
 		if affected, err = env.InternalAs(ctx, t.Owner, &parser.Insert{Table: into, Source: parsed}); err != nil {
 			return 0, err
 		}
@@ -100,7 +101,7 @@ func (env *Env) fill(
 	return affected, env.registerUses(ctx, t)
 }
 
-// refresh is REFRESH MATERIALIZED VIEW.
+// refresh implements REFRESH MATERIALIZED VIEW.
 func (env *Env) refresh(ctx context.Context, s *parser.RefreshView) error {
 	r, err := env.findRelation(ctx, s.Name, false)
 	if err != nil {
@@ -145,22 +146,22 @@ func (env *Env) refresh(ctx context.Context, s *parser.RefreshView) error {
 		return err
 	}
 	if s.Concurrently {
-		// Readers go on with the old rows, so these are replaced in place.
+		// Readers continue to use the current indexes, so the rows are replaced in place.
 		view := parser.TableName{Position: parser.NoPosition, Schema: env.schemaName(n.Schema), Name: n.Name}
 		if _, err := env.InternalAs(ctx, n.Owner, &parser.Delete{Table: view}); err != nil {
 			return err
 		}
 	}
-	// The view holds the result of its query at some past moment, so later writes to the tables below it are no
-	// conflict. If they were, a view that is being read could never be refreshed beside a steady stream of writes.
+	// The view holds the result of its query at one snapshot, so later writes to its base tables are not a conflict. If
+	// they were, a view that is being read could never be refreshed under a steady stream of writes.
 	return env.Txn.WithSnapshotReads(func() error {
-		_, err := env.fill(ctx, n.ID, query, dependsOn, !s.WithNoData)
+		_, err := env.populateView(ctx, n.ID, query, dependsOn, !s.WithNoData)
 		return err
 	})
 }
 
-// asView shows a materialized view as a plain one, for what only looks at queries; nil for
-// what is neither.
+// asView returns a view or materialized view as a View, for code that needs only its query. It returns nil for other
+// relations.
 func asView(r catalog.Relation) *catalog.View {
 	switch r := r.(type) {
 	case *catalog.View:

@@ -49,15 +49,14 @@ func clip(s string, n int) string {
 	return s[:n]
 }
 
-// namer chooses names for what a statement makes in a schema; names that it
-// gave out count as taken.
+// namer chooses names for the objects that a statement creates in a schema. It never returns a name twice.
 type namer struct {
 	env         *Env
 	schema      catalog.ID
 	relations   map[string]bool
 	constraints map[string]bool
-	freed       map[string]bool // of indexes that the statement has dropped
-	loaded      bool            // constraints has those that are stored
+	freed       map[string]bool // names of indexes that the statement has dropped
+	loaded      bool            // constraints includes the stored constraint names
 }
 
 func (env *Env) newNamer(schema catalog.ID) *namer {
@@ -91,7 +90,7 @@ func (n *namer) constraintTaken(ctx context.Context, name string) (bool, error) 
 	return n.constraints[name], nil
 }
 
-// constraintNames are the names of a table's constraints.
+// constraintNames returns the names of a table's constraints.
 func constraintNames(t *catalog.Table) map[string]bool {
 	names := map[string]bool{}
 	if t.Primary.Primary {
@@ -111,7 +110,7 @@ func constraintNames(t *catalog.Table) map[string]bool {
 	return names
 }
 
-// relation chooses a relation's name (ChooseRelationName).
+// relation chooses an unused relation name, like PostgreSQL's ChooseRelationName.
 func (n *namer) relation(ctx context.Context, name1, name2, label string, isConstraint bool) (string, error) {
 	for pass := 0; ; pass++ {
 		name := objectName(name1, name2, numbered(label, pass))
@@ -132,7 +131,7 @@ func (n *namer) relation(ctx context.Context, name1, name2, label string, isCons
 	}
 }
 
-// constraint chooses a constraint's name (ChooseConstraintName).
+// constraint chooses an unused constraint name, like PostgreSQL's ChooseConstraintName.
 func (n *namer) constraint(ctx context.Context, name1, name2, label string) (string, error) {
 	for pass := 0; ; pass++ {
 		name := objectName(name1, name2, numbered(label, pass))
@@ -154,7 +153,7 @@ func numbered(label string, pass int) string {
 	return label + strconv.Itoa(pass)
 }
 
-// columnPart joins columns' names for the name of an index or foreign key.
+// columnPart joins column names for use in the name of an index or foreign key.
 func columnPart(columns []string) string {
 	var b strings.Builder
 	for _, c := range columns {

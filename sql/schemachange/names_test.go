@@ -8,7 +8,7 @@ import (
 	"github.com/cairndb/cairn/sql/catalog"
 )
 
-// The wanted names are PostgreSQL 15's.
+// The expected names are those that PostgreSQL 15 chooses.
 func TestObjectNamesAreCutAsPostgreSQLDoes(t *testing.T) {
 	long := strings.Repeat("long", 20)
 	for _, c := range []struct{ table, column, label, want string }{

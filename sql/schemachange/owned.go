@@ -136,7 +136,7 @@ func (env *Env) dropOwned(ctx context.Context, s *parser.DropOwned) error {
 			return err
 		}
 	}
-	if err := r.check(ctx, len(r.objects)+len(schemas) > 1); err != nil {
+	if err := r.run(ctx, len(r.objects)+len(schemas) > 1); err != nil {
 		return err
 	}
 	if objects, err = env.reachableObjects(ctx); err != nil {
@@ -157,8 +157,8 @@ func (env *Env) dropOwned(ctx context.Context, s *parser.DropOwned) error {
 	return nil
 }
 
-// revokeAll takes from some roles all that has been granted to them in a descriptor, and drops their statistics objects
-// in it. Default privileges are changed only in the current database.
+// revokeAll revokes all privileges that the roles have in a descriptor, and drops their statistics objects in it.
+// Default privileges are changed only in the current database.
 func revokeAll(d catalog.Descriptor, roles []string, currentDatabase catalog.ID) (err error) {
 	if t, ok := d.(*catalog.Table); ok {
 		t.Statistics = slices.DeleteFunc(t.Statistics, func(o catalog.StatisticsObject) bool {
@@ -216,7 +216,7 @@ func (env *Env) dependenciesOnRole(ctx context.Context, role string) (lines []st
 		for _, o := range statisticsOwnedBy(d, role) {
 			lines = append(lines, "owner of statistics object "+quote(o.Name))
 		}
-		for _, c := range catalog.ColumnIDsOf(d) {
+		for _, c := range catalog.RelationColumns(d) {
 			if !c.Dropped && h.Owner != role && c.Grants.Mentions(role) {
 				lines = append(lines, "privileges for column "+quote(c.Name)+" of "+env.describe(ctx, d))
 			}

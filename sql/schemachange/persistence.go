@@ -10,8 +10,8 @@ import (
 // Unlogged relations are stored as durably as others. PostgreSQL's rules for them are enforced all the same, so that
 // PostgreSQL can restore a dump of the schema.
 
-// checkUnloggedPlace refuses an unlogged relation in a temporary schema.
-func checkUnloggedPlace(schema *catalog.Schema, unlogged bool) error {
+// checkUnloggedSchema refuses an unlogged relation in a temporary schema.
+func checkUnloggedSchema(schema *catalog.Schema, unlogged bool) error {
 	if !unlogged || !schema.IsTemporary() {
 		return nil
 	}
@@ -49,7 +49,7 @@ func (env *Env) checkKeyPersistence(ctx context.Context, t, referenced *catalog.
 		"constraints on %s tables may reference only %s tables", from, to)
 }
 
-// setUnlogged is SET LOGGED and SET UNLOGGED of a table. The sequences that it owns change with it.
+// setUnlogged implements SET LOGGED and SET UNLOGGED for a table and the sequences that it owns.
 func (a *alteration) setUnlogged(ctx context.Context, unlogged bool) error {
 	t, env := a.table, a.env
 	if err := env.checkLoggedChange(ctx, t); err != nil || t.Unlogged == unlogged {

@@ -195,20 +195,20 @@ func (env *Env) rebuildLocked(ctx context.Context, table, oid catalog.ID) (strin
 	return ix.Name, env.clearLater(ctx, entries)
 }
 
-// rebuildOnline rebuilds an index while other transactions read and write its table. It returns the name. Each step
-// commits by itself:
+// rebuildOnline rebuilds an index while other transactions read and write its table, and returns its name. Each step
+// commits separately:
 //
 //  1. A copy of the index is added and backfilled, as by CREATE INDEX CONCURRENTLY.
 //  2. The two exchange their identities. The old index is still maintained, for transactions that still read it.
 //  3. The old index is retired.
 //
-// At each moment a job stands ready to remove whichever of the two is not public, should the statement fail.
+// At every point, a job exists that removes whichever of the two is not public if the statement fails.
 func (env *Env) rebuildOnline(ctx context.Context, table, oid catalog.ID) (string, error) {
-	if err := env.Catalog.ChangeOnline(ctx, table); err != nil {
+	if err := env.Catalog.DowngradeForOnlineChange(ctx, table); err != nil {
 		return "", err
 	}
 	var added catalog.Index
-	version, err := env.stepIndex(ctx, table,
+	version, err := env.stepOnline(ctx, table,
 		func(ctx context.Context, x *catalog.Transaction, t *catalog.Table) error {
 			ix, err := publicIndex(t, oid)
 			if err != nil {
@@ -232,13 +232,13 @@ func (env *Env) rebuildOnline(ctx context.Context, table, oid catalog.ID) (strin
 	}
 	env.Catalog.OnRollback(func(ctx context.Context) {
 		// Writers stop maintaining the copy at once. If this fails, the job removes it.
-		_, _, _ = forgetIndex(ctx, env.Manager, undoPayload{table, added.ID})
+		_, _, _ = removeUnfinishedIndex(ctx, env.Manager, undoPayload{table, added.ID})
 	})
 	if err := env.backfillOnline(ctx, table, &added, version); err != nil {
 		return "", err
 	}
 	var old catalog.Index
-	_, err = env.stepIndex(ctx, table, func(ctx context.Context, x *catalog.Transaction, t *catalog.Table) error {
+	_, err = env.stepOnline(ctx, table, func(ctx context.Context, x *catalog.Transaction, t *catalog.Table) error {
 		ix, err := publicIndex(t, oid)
 		if err != nil {
 			return err
@@ -257,7 +257,7 @@ func (env *Env) rebuildOnline(ctx context.Context, table, oid catalog.ID) (strin
 		if err := env.Jobs.Finish(ctx, x.Txn(), added.Job); err != nil {
 			return err
 		}
-		return moveReferencesBeside(ctx, x, t, old.ID, added.ID)
+		return moveReferencesOnline(ctx, x, t, old.ID, added.ID)
 	})
 	if err != nil {
 		return "", err
@@ -266,7 +266,7 @@ func (env *Env) rebuildOnline(ctx context.Context, table, oid catalog.ID) (strin
 	return old.Name, err
 }
 
-// withoutIdentity returns an index with the same entries as ix that is no constraint and has no name or comment.
+// withoutIdentity returns an index with the same entries as ix, but without its name, comments and constraint.
 func withoutIdentity(ix catalog.Index) catalog.Index {
 	ix.Name, ix.Label, ix.Comment, ix.ConstraintComment = "", "", "", ""
 	ix.Constraint, ix.ConstraintOID, ix.Deferrable, ix.InitiallyDeferred, ix.Clustered = false, 0, false, false, false
@@ -283,9 +283,9 @@ func (env *Env) holdRetirement(ctx context.Context, x *catalog.Transaction, p un
 	return job, err
 }
 
-// moveReferencesBeside makes the foreign keys that reference one index of t reference another, without locking their
+// moveReferencesOnline makes the foreign keys that reference one index of t reference another, without locking their
 // tables.
-func moveReferencesBeside(
+func moveReferencesOnline(
 	ctx context.Context, x *catalog.Transaction, t *catalog.Table, from, to catalog.IndexID,
 ) error {
 	move := func(keys []catalog.ForeignKey) {
@@ -310,7 +310,7 @@ func moveReferencesBeside(
 		}
 		child = catalog.Clone(child)
 		move(child.ForeignKeys)
-		if err := x.WriteBeside(ctx, child); err != nil {
+		if err := x.WriteKeepingFence(ctx, child); err != nil {
 			return err
 		}
 	}
@@ -320,7 +320,8 @@ func moveReferencesBeside(
 }
 
 // retireIndex removes an index that is not public from its table, without blocking the table's users. It first waits
-// until no transaction reads the index, and then until none adds entries to it. Its results are those of forgetIndex.
+// until no transaction reads the index, and then until none adds entries to it. Its results are those of
+// removeUnfinishedIndex.
 func retireIndex(
 	ctx context.Context, m *catalog.Manager, p undoPayload,
 	waitForVersion func(context.Context, catalog.ID, catalog.Version) error,
@@ -361,7 +362,7 @@ func retireIndex(
 		}
 		t = catalog.Clone(t)
 		t.Index(p.Index).State, version = catalog.DeleteOnly, t.Version+1
-		return x.WriteBeside(ctx, t)
+		return x.WriteKeepingFence(ctx, t)
 	})
 	if err == nil && version != 0 {
 		err = waitForVersion(ctx, p.Table, version)
@@ -369,5 +370,5 @@ func retireIndex(
 	if err != nil {
 		return 0, false, err
 	}
-	return forgetIndex(ctx, m, p)
+	return removeUnfinishedIndex(ctx, m, p)
 }

@@ -66,13 +66,13 @@ func (env *Env) renameRelation(ctx context.Context, s *parser.Rename) error {
 	if s.NewName == r.Head().Name || env.Catalog.NameTaken(r.SchemaOf(), s.NewName) {
 		return pgerror.Newf(pgerror.DuplicateTable, "relation %q already exists", s.NewName)
 	}
-	if err := env.requireCreateBeside(ctx, r); err != nil {
+	if err := env.requireCreateInSchemaOf(ctx, r); err != nil {
 		return err
 	}
 	return env.move(ctx, r, s.NewName, 0)
 }
 
-// move gives a relation another name or schema, and lets what names it follow.
+// move changes the name or schema of a relation, and rewrites the stored SQL that refers to it.
 func (env *Env) move(ctx context.Context, r catalog.Relation, name string, schema catalog.ID) error {
 	from, err := env.Catalog.SchemaByID(ctx, r.SchemaOf())
 	if err != nil {
@@ -103,7 +103,7 @@ func (env *Env) move(ctx context.Context, r catalog.Relation, name string, schem
 	})
 }
 
-// moveDefaults makes the defaults that name a sequence follow its renaming.
+// moveDefaults replaces the text from with to in the stored SQL that uses a renamed sequence.
 func (env *Env) moveDefaults(ctx context.Context, q *catalog.Sequence, from, to string) error {
 	ids := slices.Clone(q.Dependents)
 	if q.OwnerTable != 0 && !slices.Contains(ids, q.OwnerTable) {
@@ -138,7 +138,7 @@ func (env *Env) renameIndex(ctx context.Context, t *catalog.Table, id catalog.In
 	if !env.rights.Owns(t) {
 		return notPermitted("must be owner of index %s", t.Index(id).Name)
 	}
-	if err := env.requireCreateBeside(ctx, t); err != nil {
+	if err := env.requireCreateInSchemaOf(ctx, t); err != nil {
 		return err
 	}
 	if env.Catalog.NameTaken(t.Schema, name) {
@@ -203,7 +203,8 @@ func (env *Env) renameColumn(ctx context.Context, s *parser.Rename) error {
 	return env.storeRenamedColumn(ctx, n, s)
 }
 
-// storeRenamedColumn stores a clone of a table or view with a renamed column, and makes stored SQL follow.
+// storeRenamedColumn stores a clone of a table or view with a renamed column, and rewrites the stored SQL that uses the
+// column.
 func (env *Env) storeRenamedColumn(ctx context.Context, n catalog.Relation, s *parser.Rename) error {
 	r := bind.Renaming{ColumnOf: n.Head().ID, Column: s.Name, NewColumn: s.NewName}
 	return env.withRenaming(ctx, r, []catalog.Relation{n}, func() error { return env.Catalog.Write(ctx, n) })
@@ -233,7 +234,7 @@ func (env *Env) renameConstraint(ctx context.Context, s *parser.Rename) error {
 	for i := range n.ForeignKeys {
 		if f := &n.ForeignKeys[i]; f.Name == s.Name {
 			f.Name = s.NewName
-			return env.renameKeyElsewhere(ctx, n, *f)
+			return env.renameReferencedKey(ctx, n, *f)
 		}
 	}
 	if ix := n.IndexNamed(s.Name); ix != nil {
@@ -245,8 +246,8 @@ func (env *Env) renameConstraint(ctx context.Context, s *parser.Rename) error {
 	return env.Catalog.Write(ctx, n)
 }
 
-// renameKeyElsewhere renames a foreign key in the table that it references.
-func (env *Env) renameKeyElsewhere(ctx context.Context, n *catalog.Table, f catalog.ForeignKey) error {
+// renameReferencedKey renames a foreign key in the table that it references, and stores both tables.
+func (env *Env) renameReferencedKey(ctx context.Context, n *catalog.Table, f catalog.ForeignKey) error {
 	other := n
 	if f.ReferencedTable != n.ID {
 		r, err := env.Catalog.TableByID(ctx, f.ReferencedTable)
@@ -409,7 +410,7 @@ func (env *Env) setSchema(ctx context.Context, s *parser.SetSchema) error {
 	if !ok {
 		return nil
 	}
-	// Its sequences go with it.
+	// The table's owned sequences move with it.
 	relations, err := env.Catalog.Newest().Relations(ctx)
 	if err != nil {
 		return err
@@ -475,7 +476,7 @@ func (env *Env) changeOwnerOf(ctx context.Context, s *parser.AlterOwner) error {
 	return env.Catalog.Write(ctx, n)
 }
 
-// alterOther is ALTER TABLE, VIEW or SEQUENCE on what is no table.
+// alterOther implements ALTER TABLE, ALTER VIEW and ALTER SEQUENCE for a view or sequence.
 func (env *Env) alterOther(ctx context.Context, s *parser.AlterTable, r catalog.Relation) error {
 	got := kindOf(r)
 	if s.Kind != got && s.Kind != parser.ObjectTable {
@@ -529,7 +530,7 @@ func (env *Env) alterOther(ctx context.Context, s *parser.AlterTable, r catalog.
 	return nil
 }
 
-// alterIndex is ALTER INDEX.
+// alterIndex implements ALTER INDEX.
 func (env *Env) alterIndex(ctx context.Context, s *parser.AlterTable) error {
 	t, ix, err := env.Catalog.Index(ctx, nameOf(s.Table))
 	if err != nil {

@@ -13,9 +13,8 @@ import (
 	"github.com/cairndb/cairn/txn"
 )
 
-// renumber gives all indexes of a table new ids, beginning with those of a
-// reservation if there is one, and has the data of the old ones deleted.
-// Indexes that are being built are left away: their builder starts again.
+// renumber gives all indexes of a table new IDs, taken from the reservation if there is one, and schedules the deletion
+// of the old data. Indexes that are not public are removed, which makes their builds start again.
 func (env *Env) renumber(ctx context.Context, t *catalog.Table, r *reservation) error {
 	next := t.NextIndex
 	if r != nil {
@@ -44,8 +43,7 @@ func (env *Env) renumber(ctx context.Context, t *catalog.Table, r *reservation) 
 	return env.clearLater(ctx, old)
 }
 
-// moveReferences makes the foreign keys that reference t's indexes follow
-// their new ids.
+// moveReferences updates the foreign keys that reference t's indexes with the new index IDs.
 func (env *Env) moveReferences(ctx context.Context, t *catalog.Table, moved map[catalog.IndexID]catalog.IndexID) error {
 	for i := range t.ReferencedBy {
 		f := &t.ReferencedBy[i]
@@ -82,14 +80,13 @@ func (env *Env) moveReferences(ctx context.Context, t *catalog.Table, moved map[
 	return nil
 }
 
-// rewrite stores all rows of a locked table anew: from old, as they are, to t,
-// whose indexes have ids that nothing was stored under.
+// rewrite copies all rows of a locked table from the indexes of old to those of t, which must have unused IDs.
 func (env *Env) rewrite(
 	ctx context.Context, old, t *catalog.Table, r *reservation, transform func(row []types.Datum) error,
 ) error {
-	b := build{
-		env: env, source: old, target: t, indexes: []*catalog.Index{&t.Primary}, own: r != nil,
-		past: r != nil && env.canLoad(),
+	b := indexBuild{
+		env: env, source: old, target: t, indexes: []*catalog.Index{&t.Primary}, separateTxns: r != nil,
+		ingest: r != nil && env.canLoad(),
 	}
 	for i := range t.Indexes {
 		b.indexes = append(b.indexes, &t.Indexes[i])
@@ -111,10 +108,10 @@ func (env *Env) rewrite(
 	if err := b.run(ctx); err != nil {
 		return err
 	}
-	if err := b.proveDeferrable(ctx); err != nil {
+	if err := b.validateDeferrable(ctx); err != nil {
 		return err
 	}
-	return env.keep(ctx, r)
+	return env.keepReservation(ctx, r)
 }
 
 func requiredColumns(t *catalog.Table) (required []*catalog.Column) {
@@ -132,9 +129,9 @@ func (env *Env) containsNull(t *catalog.Table, c *catalog.Column) error {
 	return e
 }
 
-// checkNotNull proves that a column of a locked table has no NULLs.
-func (env *Env) checkNotNull(ctx context.Context, t *catalog.Table, own bool, columns ...*catalog.Column) error {
-	return env.eachRow(ctx, t, own, nil, func(rows [][]types.Datum, _ *txn.Txn) error {
+// checkNotNull verifies that the columns of a locked table contain no NULLs.
+func (env *Env) checkNotNull(ctx context.Context, t *catalog.Table, separate bool, columns ...*catalog.Column) error {
+	return env.eachRow(ctx, t, separate, nil, func(rows [][]types.Datum, _ *txn.Txn) error {
 		for _, row := range rows {
 			for _, c := range columns {
 				if row[c.ID-1].Null {
@@ -146,7 +143,7 @@ func (env *Env) checkNotNull(ctx context.Context, t *catalog.Table, own bool, co
 	})
 }
 
-// evaluator computes expressions over the rows of a table.
+// evaluator returns an evaluator for expressions over the rows of a table.
 func (env *Env) evaluator(ctx context.Context, t *catalog.Table, expressions ...plan.Scalar) (*exec.Evaluator, error) {
 	columns := make([]plan.ColumnID, len(t.Columns))
 	columnTypes := make([]*types.T, len(t.Columns))
@@ -156,8 +153,8 @@ func (env *Env) evaluator(ctx context.Context, t *catalog.Table, expressions ...
 	return exec.NewEvaluator(ctx, env.execution(), columns, columnTypes, expressions)
 }
 
-// checkRows proves that the rows of a locked table meet a check constraint.
-func (env *Env) checkRows(ctx context.Context, t *catalog.Table, own bool, check *catalog.Check) error {
+// checkRows verifies that the rows of a locked table satisfy a check constraint.
+func (env *Env) checkRows(ctx context.Context, t *catalog.Table, separate bool, check *catalog.Check) error {
 	b, err := env.bindStored(ctx, t, check.Expr, types.Boolean, "check constraints")
 	if err != nil {
 		return err
@@ -166,7 +163,7 @@ func (env *Env) checkRows(ctx context.Context, t *catalog.Table, own bool, check
 	if err != nil {
 		return err
 	}
-	return env.eachRow(ctx, t, own, nil, func(rows [][]types.Datum, _ *txn.Txn) error {
+	return env.eachRow(ctx, t, separate, nil, func(rows [][]types.Datum, _ *txn.Txn) error {
 		for _, row := range rows {
 			out, err := e.Row(row)
 			if err != nil {
@@ -183,16 +180,15 @@ func (env *Env) checkRows(ctx context.Context, t *catalog.Table, own bool, check
 	})
 }
 
-// checkForeignKey proves that each row of a locked table has its referenced
-// row; the referenced table is locked, too.
+// checkForeignKey verifies that each row of t has its referenced row. Both tables must be locked.
 func (env *Env) checkForeignKey(
-	ctx context.Context, t *catalog.Table, own bool, referenced *catalog.Table, f *catalog.ForeignKey,
+	ctx context.Context, t *catalog.Table, separate bool, referenced *catalog.Table, f *catalog.ForeignKey,
 ) error {
 	mapper, err := exec.NewKeyMapper(env.Types, t, referenced, f)
 	if err != nil {
 		return err
 	}
-	prefix := len(prefixOf(referenced.ID, f.ReferencedIndex).Key)
+	prefix := len(indexSpan(referenced.ID, f.ReferencedIndex).Key)
 	violated := func(row []types.Datum) error {
 		key := "Key"
 		if env.rights.MaySee(t, f.Columns...) {
@@ -205,7 +201,7 @@ func (env *Env) checkForeignKey(
 		return e
 	}
 	found := foundKeys{}
-	return env.eachRow(ctx, t, own, f.Columns, func(rows [][]types.Datum, x *txn.Txn) error {
+	return env.eachRow(ctx, t, separate, f.Columns, func(rows [][]types.Datum, x *txn.Txn) error {
 		batch := &txn.Batch{TargetBytes: chunkBytes, Coarse: true}
 		var asking [][]types.Datum
 		values := make([]types.Datum, len(f.Columns))
@@ -256,10 +252,10 @@ func (env *Env) checkForeignKey(
 	})
 }
 
-// foundKeys are short keys that are known to be in a locked table: most are referred to many times.
+// foundKeys caches short keys that are known to exist in a locked table, because most keys are referenced many times.
 type foundKeys map[shortKey]struct{}
 
-// shortKey is a key with zeros behind it. No key of an index begins with another.
+// shortKey is a key padded with zeros. That is unambiguous because no key of an index is a prefix of another.
 type shortKey [20]byte
 
 // maxFoundKeys bounds foundKeys at about 40 MiB.

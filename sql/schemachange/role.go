@@ -117,7 +117,7 @@ func (env *Env) alterRole(ctx context.Context, s *parser.AlterRole) error {
 		return notPermitted("permission denied")
 	}
 	if r.ID == catalog.BootstrapSuperuserID && !n.Superuser {
-		// PostgreSQL 16 refuses this too. Cairn has no single-user mode in which to get a superuser back.
+		// PostgreSQL 16 refuses this too. Cairn has no single-user mode in which to restore a superuser.
 		return pgerror.New(pgerror.FeatureNotSupported, "permission denied to alter role").
 			WithDetail("The bootstrap user must have the SUPERUSER attribute.")
 	}
@@ -277,7 +277,7 @@ func (env *Env) dropRole(ctx context.Context, r *catalog.Role) error {
 	if len(dependencies) > 0 {
 		return pgerror.Newf(pgerror.DependentObjectsStillExist,
 			"role %q cannot be dropped because some objects depend on it", r.Name).
-			WithDetail("%s", limited(dependencies))
+			WithDetail("%s", joinLimited(dependencies))
 	}
 	all, err := env.Catalog.Newest().EveryDescriptor(ctx)
 	if err != nil {

@@ -12,14 +12,14 @@ import (
 	"github.com/cairndb/cairn/txn"
 )
 
-// A chunk is so many rows, or bytes of them, whichever is reached first.
+// A chunk ends when it reaches either of these limits.
 const (
 	chunkRows  = 2048
 	chunkBytes = 1 << 20
 )
 
-// smallTable is up to how many rows a change does all in the statement's
-// transaction rather than in chunks of their own.
+// smallTable is the number of rows up to which a schema change does all its work in the statement's transaction instead
+// of in separate ones.
 const smallTable = 1000
 
 // rowScanner reads the rows of a table by its primary index, chunk by chunk.
@@ -29,14 +29,14 @@ type rowScanner struct {
 	decoder *rowenc.Decoder
 	wanted  []catalog.ColumnID
 	out     []types.Datum
-	values  []types.Datum // of the last chunk
-	next    []byte        // where the next chunk begins; nil at the end
+	values  []types.Datum // backs the rows of the last chunk
+	next    []byte        // start of the next chunk; nil at the end
 	end     []byte
-	limit   int64 // of a chunk's rows
+	limit   int64 // maximum number of rows in a chunk
 }
 
-// newRowScanner returns a scanner whose rows have the columns for which wanted holds;
-// nil: all.
+// newRowScanner returns a scanner that decodes the columns for which wanted returns true, or all columns if wanted is
+// nil.
 func newRowScanner(t *catalog.Table, wanted func(catalog.ColumnID) bool) (*rowScanner, error) {
 	s := &rowScanner{table: t, limit: chunkRows}
 	for _, c := range t.StoredColumns() {
@@ -54,8 +54,8 @@ func newRowScanner(t *catalog.Table, wanted func(catalog.ColumnID) bool) (*rowSc
 	return s, nil
 }
 
-// fetch reads the next rows through t, as they are stored, into buffer if there is one.
-// It may be called again after an error: the scanner moves on by advance.
+// fetch reads the next chunk of encoded rows through t, into buffer if that is not nil. It can be called again after an
+// error, because only advance moves the scanner.
 func (s *rowScanner) fetch(
 	ctx context.Context, t *txn.Txn, buffer *kvpb.Buffer,
 ) (rows []kvpb.KeyValue, next []byte, err error) {
@@ -72,7 +72,7 @@ func (s *rowScanner) fetch(
 	return responses[0].Rows, next, nil
 }
 
-// decode puts a row's columns into row, that of id n at n-1.
+// decode decodes a row. The column with ID n is stored in row[n-1].
 func (s *rowScanner) decode(kv *kvpb.KeyValue, row []types.Datum) error {
 	if err := s.decoder.Decode(kv.Key, kv.Value, s.out); err != nil {
 		return err
@@ -83,7 +83,7 @@ func (s *rowScanner) decode(kv *kvpb.KeyValue, row []types.Datum) error {
 	return nil
 }
 
-// chunk is fetch with the rows decoded. They are valid until the next call.
+// chunk is like fetch, but decodes the rows. They are valid until the next call.
 func (s *rowScanner) chunk(ctx context.Context, t *txn.Txn) (rows [][]types.Datum, next []byte, err error) {
 	fetched, next, err := s.fetch(ctx, t, nil)
 	if err != nil {
@@ -109,18 +109,17 @@ func (s *rowScanner) advance(next []byte) { s.next = next }
 
 func (s *rowScanner) done() bool { return s.next == nil }
 
-// ownTransactions reports whether a table may be read and written for a
-// change in transactions beside the statement's: it has nothing uncommitted of
-// that, and the statement is alone.
-func (env *Env) ownTransactions(t *catalog.Table) bool {
+// canUseSeparateTxns reports whether separate transactions may read and write a table for the statement. That requires
+// that the table is committed and that the statement is alone in its transaction.
+func (env *Env) canUseSeparateTxns(t *catalog.Table) bool {
 	return env.AutoCommit && !env.Catalog.Created(t.ID)
 }
 
-// eachRow calls f for all rows of a table, which nobody changes meanwhile: the
-// transaction has locked or made it. own: through transactions beside the
-// statement's, which has written none of the rows. They have the given columns; nil: all.
+// eachRow calls f for all rows of a table, chunk by chunk. The transaction must have locked or created the table. If
+// separate is set, each chunk is read in its own transaction, so the statement's transaction must not have written any
+// of the rows. Only the given columns are decoded, or all if columns is nil.
 func (env *Env) eachRow(
-	ctx context.Context, t *catalog.Table, own bool, columns []catalog.ColumnID,
+	ctx context.Context, t *catalog.Table, separate bool, columns []catalog.ColumnID,
 	f func(rows [][]types.Datum, t *txn.Txn) error,
 ) error {
 	s, err := newRowScanner(t, func(id catalog.ColumnID) bool { return columns == nil || slices.Contains(columns, id) })
@@ -137,7 +136,7 @@ func (env *Env) eachRow(
 			next = n
 			return f(rows, t)
 		}
-		if own {
+		if separate {
 			err = env.DB.Run(ctx, txn.Options{Name: "check rows", ReadOnly: true}, work)
 		} else {
 			err = work(ctx, env.Txn)
@@ -150,7 +149,7 @@ func (env *Env) eachRow(
 	return nil
 }
 
-// isSmall reports whether a table has few rows, as of now.
+// isSmall reports whether a table currently has at most smallTable committed rows.
 func (env *Env) isSmall(ctx context.Context, t *catalog.Table) (small bool, err error) {
 	err = env.DB.Run(ctx, txn.Options{Name: "look at table", ReadOnly: true},
 		func(ctx context.Context, x *txn.Txn) error {
@@ -160,9 +159,9 @@ func (env *Env) isSmall(ctx context.Context, t *catalog.Table) (small bool, err 
 	return small, err
 }
 
-// hasFewRows reports whether a transaction sees few rows in a table.
+// hasFewRows reports whether transaction x sees at most smallTable rows in a table.
 func hasFewRows(ctx context.Context, x *txn.Txn, t *catalog.Table) (bool, error) {
-	span := prefixOf(t.ID, t.Primary.ID)
+	span := indexSpan(t.ID, t.Primary.ID)
 	responses, err := x.Send(ctx, &txn.Batch{
 		Requests: []kvpb.Request{{Kind: kvpb.Scan, Key: span.Key, EndKey: span.EndKey}}, MaxKeys: smallTable,
 	})

@@ -1,23 +1,37 @@
-// Package schemachange carries out DDL: it checks what a statement asks for,
-// changes descriptors through catalog.Transaction, builds and proves what the
-// change needs, and leaves the clean-up to jobs.
+// Package schemachange executes DDL statements. It validates a statement, changes descriptors through
+// catalog.Transaction, backfills indexes and validates constraints as needed, and leaves cleanup to jobs.
 //
 //	parser.Node → Execute ─┬→ descriptors, in the statement's transaction
-//	                       ├→ rows and index entries: in that transaction, or past it where
-//	                       │  there are many and nobody else knows of them (backfill.go, load.go)
-//	                       └→ jobs: delete the data of what was dropped, undo builds that failed
+//	                       ├→ rows and index entries: in that transaction or, if there are many, in separate
+//	                       │  transactions or as ingested SSTables
+//	                       └→ jobs, which delete dropped data and undo failed index builds
 //
-// # How DDL stays transactional and safe beside DML
+// # Concurrency with DML
 //
-// A statement that changes a table locks it first, in PostgreSQL's mode (lock_mode.go). It waits for the running
-// transactions that conflict with that mode, and new ones wait for the change. Behind the lock everything can happen in
-// one step, and be rolled back.
+// A statement that changes a table first locks it in the mode that PostgreSQL uses (lock_mode.go). It waits for the
+// running transactions that conflict with that mode, and new ones wait for it. Under the lock, the whole change happens
+// in one step and can be rolled back.
 //
-// CREATE INDEX by itself does not lock: transactions of its own take the index
-// to DeleteOnly and WriteOnly, waiting in between until nobody uses the version
-// before; then existing rows are indexed in chunks beside running writers, and
-// the statement's transaction makes the index public. A job that the last
-// transaction deletes undoes the index if it never commits.
+// CREATE INDEX outside a transaction block does not block writers of a large table. Separate transactions move the
+// index to DeleteOnly and then to WriteOnly, and wait after each step until no transaction writes with the previous
+// version. The existing rows are then backfilled in chunks while writers continue, and the statement's transaction
+// makes the index public. A job removes the index if that transaction never commits.
+//
+// # Files
+//
+// Execute (execute.go) dispatches a statement to a method of Env (env.go). Most files implement the statements that
+// they are named after. The others are:
+//
+//	reporter.go, authorizer.go, binder.go,     the parts of Env
+//	descriptors.go, dependencies.go,
+//	statement_txn.go, cleanup.go
+//	column.go, constraint.go, names.go         shared by CREATE TABLE and ALTER TABLE
+//	backfill.go, rewrite.go, validate.go,      work on existing rows
+//	row_scanner.go, bulk_load.go
+//	removal.go                                 dependency tracking for DROP
+//	stored_sql.go                              rewriting of stored SQL after a rename
+//	jobs.go                                    the background jobs
+//	mysql*.go                                  DDL that only MySQL's dialect has
 package schemachange
 
 import (
@@ -33,7 +47,7 @@ import (
 	"github.com/cairndb/cairn/txn"
 )
 
-// Env is what a statement runs in.
+// Env is the environment of a statement.
 type Env struct {
 	Txn     *txn.Txn
 	Catalog *catalog.Transaction
@@ -41,17 +55,16 @@ type Env struct {
 	DB      *txn.DB
 	Jobs    *jobs.Registry
 	Types   *types.Context
-	// Text is the text that the tree's positions refer to.
+	// Text is the query string to which the positions in the syntax tree refer.
 	Text string
-	// AutoCommit: the statement is alone in its transaction.
+	// AutoCommit is set if the statement is alone in its transaction.
 	AutoCommit bool
-	// Internal runs a *parser.Select, Insert, Update or Delete as a statement of
-	// the same transaction, seeing what the transaction did so far, and returns
-	// the rows or how many were affected.
+	// Internal runs a *parser.Select, Insert, Update or Delete in the same transaction, where it sees the transaction's
+	// changes so far. It returns the result rows or the number of affected rows.
 	Internal func(ctx context.Context, statement parser.Node) (rows [][]types.Datum, affected int64, err error)
-	// InternalAs is Internal for a statement that must have the rights of some role.
+	// InternalAs is like Internal, but runs the statement with the privileges of a role.
 	InternalAs func(ctx context.Context, role string, statement parser.Node) (affected int64, err error)
-	// Notice sends a NOTICE (or WARNING) beside the result; it may be nil.
+	// Notice sends a message of the given severity, such as NOTICE or WARNING, to the client. It may be nil.
 	Notice func(severity string, e *pgerror.Error)
 	// WaiveKeys: foreign keys that are Waivable need not hold, nor their tables be there.
 	WaiveKeys bool
@@ -59,8 +72,8 @@ type Env struct {
 	User, SessionUser string
 	// ChangeSettings applies SET or RESET to the defaults of a role or database, with the checks of a session's SET.
 	ChangeSettings func(context.Context, catalog.Settings, *parser.Set) (catalog.Settings, error)
-	// BeginTemporary tells the session which schema it has for temporary relations from now
-	// on, and the job that it must release at its end.
+	// BeginTemporary gives the session the name of its new temporary schema, and the job that it must release when it
+	// ends.
 	BeginTemporary func(schema string, job int64)
 
 	// VacateDatabase waits for the other sessions of a database to end, and returns 55006 if they do not. If force is
@@ -77,7 +90,7 @@ type Env struct {
 	typesAtStart *catalog.TypeSet
 }
 
-// Services are what runs behind the statements on a node.
+// Services are the background services that DDL needs on each node.
 type Services struct {
 	Catalog *catalog.Manager
 	Jobs    *jobs.Registry
@@ -93,7 +106,7 @@ func NewServices(db *txn.DB, node kvpb.NodeID, logger *slog.Logger) *Services {
 	return s
 }
 
-// Start starts both; the catalog must have been bootstrapped.
+// Start starts the services. The catalog must have been bootstrapped.
 func (s *Services) Start(ctx context.Context) error {
 	if err := s.Catalog.Start(ctx); err != nil {
 		return err
@@ -101,22 +114,19 @@ func (s *Services) Start(ctx context.Context) error {
 	return s.Jobs.Start(ctx)
 }
 
-// Close stops both, after the sessions have ended.
+// Close stops the services. All sessions must have ended.
 func (s *Services) Close() {
 	s.Jobs.Close()
 	s.Catalog.Close()
 }
 
-// Handles reports whether Execute takes a statement.
-func Handles(statement parser.Node) bool { return run(statement) != nil }
+// Handles reports whether Execute can run a statement.
+func Handles(statement parser.Node) bool { return handlerOf(statement) != nil }
 
-// Execute runs a DDL statement and returns its command tag. It is one of
-// CreateTable (also AS), CreateIndex, CreateSchema, CreateDatabase, CreateView,
-// CreateSequence, CreateRole, their Alter and Drop forms, AlterTable, Rename,
-// SetSchema, AlterOwner, Comment, Truncate, Grant, GrantRole, SplitAt and
-// Definitions of sql/parser; 0A000 otherwise. Errors are *pgerror.Error, or retryable ones.
+// Execute runs a DDL statement and returns its command tag. The error is 0A000 if Handles returns false for the
+// statement, and 25006 in a read-only transaction. Other errors are either *pgerror.Error or retryable.
 func Execute(ctx context.Context, env *Env, statement parser.Node) (tag string, err error) {
-	f := run(statement)
+	f := handlerOf(statement)
 	if f == nil {
 		return "", pgerror.Unsupported("this statement")
 	}
@@ -141,14 +151,14 @@ func Execute(ctx context.Context, env *Env, statement parser.Node) (tag string, 
 	return tag, err
 }
 
-// run returns what runs a statement, nil for what is no DDL.
-func run(statement parser.Node) func(context.Context, *Env) (string, error) {
+// handlerOf returns the function that runs a statement, or nil if the statement is not DDL.
+func handlerOf(statement parser.Node) func(context.Context, *Env) (string, error) {
 	with := func(tag string, f func(context.Context, *Env) error) func(context.Context, *Env) (string, error) {
 		return func(ctx context.Context, env *Env) (string, error) { return tag, f(ctx, env) }
 	}
 	switch s := statement.(type) {
 	case *parser.DDLBatch:
-		return func(ctx context.Context, env *Env) (string, error) { return env.define(ctx, s) }
+		return func(ctx context.Context, env *Env) (string, error) { return env.runMySQLDDL(ctx, s) }
 	case *parser.CreateTable:
 		return func(ctx context.Context, env *Env) (string, error) { return env.createTable(ctx, s) }
 	case *parser.CreateIndex:
@@ -247,7 +257,7 @@ func run(statement parser.Node) func(context.Context, *Env) (string, error) {
 	return nil
 }
 
-// kindName is the kind of an object in command tags and messages, in upper case.
+// kindName returns the upper-case name of an object kind, for command tags and messages.
 func kindName(k parser.ObjectKind) string {
 	switch k {
 	case parser.ObjectTable:
@@ -284,7 +294,7 @@ func kindName(k parser.ObjectKind) string {
 
 func renameTag(s *parser.Rename) string {
 	if s.Kind == parser.ObjectConstraint {
-		return "TABLE" // the grammar gives no kind
+		return "TABLE" // the grammar does not record the relation's kind
 	}
 	if s.Kind == parser.ObjectColumn {
 		return kindName(s.RelationKind)
@@ -292,7 +302,7 @@ func renameTag(s *parser.Rename) string {
 	return kindName(s.Kind)
 }
 
-// readOnlyName is how PostgreSQL names a statement in the refusal of 25006.
+// readOnlyName returns the name of a statement in PostgreSQL's error 25006.
 func readOnlyName(statement parser.Node) string {
 	switch s := statement.(type) {
 	case *parser.CreateTable:

@@ -11,11 +11,11 @@ import (
 )
 
 func (env *Env) createSequence(ctx context.Context, s *parser.CreateSequence) error {
-	schema, err := env.placeOf(ctx, s.Name, s.Temporary)
+	schema, err := env.relationSchema(ctx, s.Name, s.Temporary)
 	if err != nil {
 		return err
 	}
-	if err := checkUnloggedPlace(schema, s.Unlogged); err != nil {
+	if err := checkUnloggedSchema(schema, s.Unlogged); err != nil {
 		return err
 	}
 	exists, err := env.relationExists(ctx, schema, s.Name.Name)
@@ -43,8 +43,8 @@ func (env *Env) createSequence(ctx context.Context, s *parser.CreateSequence) er
 	return env.create(ctx, q)
 }
 
-// sequenceOptions sets the parameters of a new sequence. Those of identity
-// columns have the column's type.
+// sequenceOptions sets the parameters of a new sequence. If typed is set, the sequence belongs to a column, which
+// determines its type.
 func (env *Env) sequenceOptions(
 	ctx context.Context, q *catalog.Sequence, options []parser.SequenceOption, typed bool,
 ) error {
@@ -62,7 +62,7 @@ func (env *Env) sequenceOptions(
 	return env.changeSequence(ctx, q, options, true)
 }
 
-// sequenceChange is what options ask of a sequence.
+// sequenceChange holds the options of a statement about a sequence. An option that was not specified is nil.
 type sequenceChange struct {
 	seen                                                         map[parser.SequenceOptionKind]bool
 	start, increment, minimum, maximum, cache, cycle, restart, t *parser.SequenceOption
@@ -170,7 +170,8 @@ func (env *Env) changeSequence(
 	return nil
 }
 
-// changeSequenceType sets the data type; it reports which bounds follow it.
+// changeSequenceType sets a sequence's data type. It reports which bounds were at the limits of the old type and must
+// move to those of the new one.
 func (env *Env) changeSequenceType(
 	ctx context.Context, q *catalog.Sequence, o *parser.SequenceOption, isNew bool,
 ) (resetMin, resetMax bool, err error) {
@@ -234,7 +235,7 @@ func changeSequenceBounds(q *catalog.Sequence, c sequenceChange, isNew, resetMin
 	return nil
 }
 
-// ownSequence carries out OWNED BY.
+// ownSequence implements OWNED BY.
 func (env *Env) ownSequence(ctx context.Context, q *catalog.Sequence, options []parser.SequenceOption) error {
 	for _, o := range options {
 		if o.Kind != parser.SequenceOwnedBy {
@@ -276,7 +277,8 @@ func (env *Env) ownSequence(ctx context.Context, q *catalog.Sequence, options []
 	return nil
 }
 
-// setSequenceOwner links q to a column, and the column to q where it is free.
+// setSequenceOwner makes a column the owner of q, or removes the owner if t is nil. The column records q unless it
+// already owns a sequence.
 func (env *Env) setSequenceOwner(
 	ctx context.Context, q *catalog.Sequence, t *catalog.Table, column *catalog.Column,
 ) error {
@@ -300,7 +302,7 @@ func (env *Env) setSequenceOwner(
 	return env.setOwnedSequence(ctx, t.ID, column.ID, 0, q.ID)
 }
 
-// setOwnedSequence changes the sequence that a column owns from one to another.
+// setOwnedSequence changes a column's OwnedSequence to the ID to, if it currently equals from.
 func (env *Env) setOwnedSequence(
 	ctx context.Context, table catalog.ID, column catalog.ColumnID, from, to catalog.ID,
 ) error {

@@ -15,9 +15,9 @@ import (
 	"github.com/cairndb/cairn/sql/types"
 )
 
-// splitAt splits the ranges of a table or index where given values of its
-// first key columns would stand, or with Undo lets those bounds go: ranges that
-// stay small are merged there by and by. It takes effect at once.
+// splitAt implements SPLIT AT, which splits the ranges of a table or index at given values of its leading key columns.
+// With s.Undo it implements UNSPLIT AT, after which small ranges are eventually merged at those keys. Both take effect
+// immediately and are not transactional.
 func (env *Env) splitAt(ctx context.Context, s *parser.SplitAt) error {
 	var t *catalog.Table
 	var ix *catalog.Index
@@ -70,24 +70,24 @@ func (env *Env) splitAt(ctx context.Context, s *parser.SplitAt) error {
 	if s.Undo {
 		kind = kvpb.AdminUnsplit
 	}
-	return env.setBounds(ctx, kind, keys)
+	return env.changeSplits(ctx, kind, keys)
 }
 
-// boundsAtOnce is how many bounds between ranges one statement asks for at a time.
-const boundsAtOnce = 16
+// splitConcurrency is the number of split requests that a statement sends in parallel.
+const splitConcurrency = 16
 
-// setBounds has ranges split at keys, or lets those bounds go, several at a time.
-func (env *Env) setBounds(ctx context.Context, kind kvpb.Kind, keys [][]byte) error {
+// changeSplits sends an AdminSplit or AdminUnsplit request for each key, several in parallel.
+func (env *Env) changeSplits(ctx context.Context, kind kvpb.Kind, keys [][]byte) error {
 	ctx, cancel := context.WithCancelCause(ctx)
 	defer cancel(nil)
 	slices.SortFunc(keys, bytes.Compare)
 	next := make(chan []byte, len(keys))
-	for _, i := range halving(len(keys)) {
+	for _, i := range bisectionOrder(len(keys)) {
 		next <- keys[i]
 	}
 	close(next)
 	var asking sync.WaitGroup
-	for range min(boundsAtOnce, len(keys)) {
+	for range min(splitConcurrency, len(keys)) {
 		asking.Go(func() {
 			for key := range next {
 				if ctx.Err() != nil {
@@ -105,9 +105,9 @@ func (env *Env) setBounds(ctx context.Context, kind kvpb.Kind, keys [][]byte) er
 	return context.Cause(ctx)
 }
 
-// halving returns the numbers below n so that each halves what those before it have
-// left whole: splits in that order are of different ranges.
-func halving(n int) []int {
+// bisectionOrder returns the numbers below n in an order in which each one bisects an interval that the earlier ones
+// have left. Consecutive splits in this order affect different ranges, so they can run in parallel.
+func bisectionOrder(n int) []int {
 	type part struct{ from, to int }
 	order := make([]int, 0, n)
 	for parts := []part{{0, n}}; len(parts) > 0; parts = parts[1:] {

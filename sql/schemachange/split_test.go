@@ -5,12 +5,12 @@ import (
 	"testing"
 )
 
-func TestHalvingNamesEachOnce(t *testing.T) {
-	if got := halving(7); !slices.Equal(got, []int{3, 1, 5, 0, 2, 4, 6}) {
+func TestBisectionOrderIsAPermutation(t *testing.T) {
+	if got := bisectionOrder(7); !slices.Equal(got, []int{3, 1, 5, 0, 2, 4, 6}) {
 		t.Errorf("%v", got)
 	}
 	for n := range 40 {
-		got := halving(n)
+		got := bisectionOrder(n)
 		slices.Sort(got)
 		for i := range n {
 			if len(got) != n || got[i] != i {

@@ -23,10 +23,10 @@ type statisticsKind struct {
 	kind catalog.StatisticsKind
 }
 
-// maxStatisticsColumns is how many columns one object has at most, as in PostgreSQL.
+// maxStatisticsColumns is the maximum number of columns in a statistics object, as in PostgreSQL.
 const maxStatisticsColumns = 8
 
-// createStatistics is CREATE STATISTICS.
+// createStatistics implements CREATE STATISTICS.
 func (env *Env) createStatistics(ctx context.Context, s *parser.CreateStatistics) error {
 	t, err := env.findTable(ctx, s.Table, false)
 	if err != nil {
@@ -84,7 +84,7 @@ func (env *Env) createStatistics(ctx context.Context, s *parser.CreateStatistics
 	})
 }
 
-// statisticsNamed finds a statistics object and its table, nil for none.
+// statisticsNamed finds a statistics object and its table. It returns nil if there is none.
 func (env *Env) statisticsNamed(
 	ctx context.Context, name parser.TableName,
 ) (*catalog.Table, *catalog.StatisticsObject, error) {
@@ -119,7 +119,7 @@ func (env *Env) statisticsNamed(
 	return nil, nil, nil
 }
 
-// changeStatistics changes a statistics object for its owner.
+// changeStatistics changes a statistics object, which the user must own.
 func (env *Env) changeStatistics(
 	ctx context.Context, name parser.TableName, change func(*catalog.StatisticsObject),
 ) error {
@@ -137,7 +137,7 @@ func (env *Env) changeStatistics(
 	})
 }
 
-// changeStatisticsOwner is ALTER STATISTICS … OWNER TO.
+// changeStatisticsOwner implements ALTER STATISTICS ... OWNER TO.
 func (env *Env) changeStatisticsOwner(ctx context.Context, name parser.TableName, owner string) error {
 	t, _, err := env.statisticsToChange(ctx, name)
 	if err != nil {
@@ -161,7 +161,7 @@ func statisticsOwnedBy(d catalog.Descriptor, roles ...string) (owned []*catalog.
 	return owned
 }
 
-// statisticsToChange finds a statistics object and its table for a change by its owner.
+// statisticsToChange finds a statistics object and its table, and checks that the user owns the object.
 func (env *Env) statisticsToChange(
 	ctx context.Context, name parser.TableName,
 ) (*catalog.Table, *catalog.StatisticsObject, error) {
@@ -177,7 +177,7 @@ func (env *Env) statisticsToChange(
 	return t, o, nil
 }
 
-// dropStatistics is DROP STATISTICS.
+// dropStatistics implements DROP STATISTICS.
 func (env *Env) dropStatistics(ctx context.Context, s *parser.Drop) error {
 	for _, name := range s.Names {
 		t, o, err := env.statisticsToChange(ctx, name)
@@ -202,8 +202,7 @@ func (env *Env) dropStatistics(ctx context.Context, s *parser.Drop) error {
 	return nil
 }
 
-// StatisticsKinds returns the kinds of a statistics object as CREATE STATISTICS names
-// them, "" for all.
+// KindNames returns the kinds of a statistics object as CREATE STATISTICS lists them, or "" if it has all kinds.
 func StatisticsKinds(o *catalog.StatisticsObject) string {
 	if len(o.Kinds) == len(statisticsKinds) {
 		return ""

@@ -15,8 +15,8 @@ import (
 // A rename therefore rewrites the texts of all dependent objects in its own transaction. It binds each text before the
 // rename, which resolves the names to objects, and prints it with the new names. No text is matched as a string.
 
-// withRenaming runs change, which renames the given objects as r describes, and makes the stored SQL of the objects and
-// of everything that depends on them follow.
+// withRenaming runs change, which renames the given objects as r describes, and rewrites the stored SQL of those
+// objects and of all their dependents.
 func (env *Env) withRenaming(
 	ctx context.Context, r bind.Renaming, objects []catalog.Relation, change func() error,
 ) error {
@@ -190,7 +190,7 @@ func (env *Env) storeRewritten(ctx context.Context, rewritten []rewrittenSQL) er
 		if t, ok := d.(*catalog.Table); ok {
 			for i := range t.Checks {
 				if _, changes := r.texts[t.Checks[i].Expr]; changes {
-					t.Checks[i].Written = ""
+					t.Checks[i].SourceExpr = ""
 				}
 			}
 		}

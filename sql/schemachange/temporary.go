@@ -14,9 +14,8 @@ import (
 	"github.com/cairndb/cairn/txn"
 )
 
-// Temporary relations are ordinary ones in a schema that the session has for itself. A job
-// drops that schema: the session's node holds it until the session ends, and when the node
-// dies another one runs it.
+// temporaryJob drops a session's temporary schema, in which its temporary relations are stored like ordinary ones. The
+// session's node holds the job until the session ends. If that node dies, another one runs the job.
 
 const temporaryJob = "drop temporary schema"
 
@@ -24,11 +23,10 @@ type temporaryPayload struct {
 	Schema catalog.ID `json:"schema"`
 }
 
-// temporarySchema returns the session's schema for temporary relations, which it makes if
-// there is none yet.
+// temporarySchema returns the session's temporary schema, and creates it if necessary.
 func (env *Env) temporarySchema(ctx context.Context) (*catalog.Schema, error) {
 	names, database := env.Catalog.Names(), env.Catalog.CurrentDatabase()
-	if !env.rights.May(database, catalog.MayMakeTemporary) {
+	if !env.rights.May(database, catalog.MayCreateTemporary) {
 		return nil, pgerror.Newf(pgerror.InsufficientPrivilege,
 			"permission denied to create temporary tables in database %q", database.Name)
 	}
@@ -59,7 +57,7 @@ func (env *Env) temporarySchema(ctx context.Context) (*catalog.Schema, error) {
 	return s, nil
 }
 
-// dropTemporary drops what a session has left behind.
+// dropTemporary runs a temporaryJob. It drops the schema and everything in it.
 func (s *Services) dropTemporary(ctx context.Context, db *txn.DB, j *jobs.Job) error {
 	var p temporaryPayload
 	if err := json.Unmarshal(j.Payload, &p); err != nil {
@@ -85,9 +83,9 @@ func (s *Services) dropTemporary(ctx context.Context, db *txn.DB, j *jobs.Job) e
 	})
 }
 
-// placeOf is creationSchema for a relation that may be temporary: by its clause or by its
-// schema.
-func (env *Env) placeOf(ctx context.Context, name parser.TableName, temporary bool) (*catalog.Schema, error) {
+// relationSchema is like creationSchema for a relation that may be temporary, because of either its TEMPORARY clause or
+// its schema.
+func (env *Env) relationSchema(ctx context.Context, name parser.TableName, temporary bool) (*catalog.Schema, error) {
 	own := name.Schema == catalog.TemporarySchemaAlias ||
 		name.Schema != "" && name.Schema == env.Catalog.Names().Temporary
 	if temporary && name.Schema != "" && !own {
@@ -120,11 +118,11 @@ func (env *Env) DiscardTemporary(ctx context.Context) error {
 			dropped.add(r)
 		}
 	}
-	return dropped.check(ctx, false)
+	return dropped.run(ctx, false)
 }
 
-// EndTemporary does what ON COMMIT says to the session's temporary tables, as the last thing
-// before the transaction commits.
+// EndTemporary applies the ON COMMIT actions of the session's temporary tables. The session calls it just before the
+// transaction commits.
 func (env *Env) EndTemporary(ctx context.Context) error {
 	schema, err := env.Catalog.SchemaNamed(ctx, env.Catalog.Names().Temporary)
 	if err != nil || schema == nil {
@@ -153,7 +151,7 @@ func (env *Env) EndTemporary(ctx context.Context) error {
 	if err := env.emptyOnCommit(ctx, schema, emptied); err != nil {
 		return err
 	}
-	return dropped.check(ctx, false)
+	return dropped.run(ctx, false)
 }
 
 // emptyOnCommit deletes the rows of the tables with ON COMMIT DELETE ROWS. It uses a single statement, because the
@@ -183,7 +181,7 @@ func (env *Env) emptyOnCommit(ctx context.Context, schema *catalog.Schema, table
 	return err
 }
 
-// readsTemporary reports whether one of some relations is temporary.
+// readsTemporary reports whether any of the relations is temporary.
 func (env *Env) readsTemporary(ctx context.Context, ids []catalog.ID) (bool, error) {
 	schema, err := env.Catalog.SchemaNamed(ctx, env.Catalog.Names().Temporary)
 	if err != nil || schema == nil {

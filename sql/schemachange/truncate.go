@@ -9,8 +9,8 @@ import (
 	"github.com/cairndb/cairn/sql/pgerror"
 )
 
-// truncate empties tables by giving their indexes new ids: nothing is read or
-// deleted until the transaction has committed.
+// truncate empties tables by giving their indexes new IDs. The old data is deleted only after the transaction has
+// committed.
 func (env *Env) truncate(ctx context.Context, s *parser.Truncate) error {
 	var tables []*catalog.Table
 	in := map[catalog.ID]bool{}
@@ -30,7 +30,7 @@ func (env *Env) truncate(ctx context.Context, s *parser.Truncate) error {
 	for i := 0; i < len(tables); i++ {
 		t := tables[i]
 		for _, f := range t.ReferencedBy {
-			if in[f.Table] || f.Waivable && env.WaiveKeys {
+			if in[f.Table] || f.ChecksOptional && env.WaiveKeys {
 				continue
 			}
 			other, err := env.Catalog.TableByID(ctx, f.Table)
@@ -72,7 +72,7 @@ func (env *Env) truncate(ctx context.Context, s *parser.Truncate) error {
 		if err := env.Catalog.Write(ctx, n); err != nil {
 			return err
 		}
-		if err := env.Catalog.Emptied(ctx, n.ID); err != nil {
+		if err := env.Catalog.CountTruncation(ctx, n.ID); err != nil {
 			return err
 		}
 		if s.RestartIdentity {
@@ -84,7 +84,7 @@ func (env *Env) truncate(ctx context.Context, s *parser.Truncate) error {
 	return nil
 }
 
-// tableToTruncate finds a table whose rows the user may take away all at once.
+// tableToTruncate finds a table and checks that the user has the TRUNCATE privilege on it.
 func (env *Env) tableToTruncate(ctx context.Context, name parser.TableName) (*catalog.Table, error) {
 	r, err := env.Catalog.Relation(ctx, nameOf(name))
 	if err != nil {
@@ -96,7 +96,7 @@ func (env *Env) tableToTruncate(ctx context.Context, name parser.TableName) (*ca
 	return env.findTable(ctx, name, false)
 }
 
-// restartSequences makes the sequences of a table's columns begin anew.
+// restartSequences restarts the sequences that a table's columns own.
 func (env *Env) restartSequences(ctx context.Context, t *catalog.Table) error {
 	relations, err := env.Catalog.Newest().Relations(ctx)
 	if err != nil {

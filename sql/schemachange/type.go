@@ -15,18 +15,18 @@ import (
 	"github.com/cairndb/cairn/txn"
 )
 
-// labelDistance is how far the ranks of an enum's labels are apart at first, so that forty
-// more fit between any two of them, each beside the last.
-const labelDistance = 1 << 40
+// labelRankGap is the initial distance between the ranks of an enum's labels. It can be halved forty times, so at least
+// forty labels can be inserted between any two.
+const labelRankGap = 1 << 40
 
-// withoutPositions is env for definitions whose errors have no positions in PostgreSQL.
+// withoutPositions returns a copy of env whose errors have no positions, for statements where PostgreSQL's have none.
 func (env *Env) withoutPositions() *Env {
 	c := *env
 	c.Text = ""
 	return &c
 }
 
-// newType begins a type of a name that is free.
+// newType starts the definition of a new type, and checks that its name is free.
 func (env *Env) newType(ctx context.Context, name parser.TableName, form catalog.TypeForm) (*catalog.Type, error) {
 	schema, err := env.creationSchema(ctx, name)
 	if err != nil {
@@ -58,7 +58,7 @@ func (env *Env) newType(ctx context.Context, name parser.TableName, form catalog
 	return t, err
 }
 
-// create stores a new type.
+// createType stores a new type and registers its dependencies.
 func (env *Env) createType(ctx context.Context, t *catalog.Type) error {
 	if err := env.create(ctx, t); err != nil {
 		return err
@@ -84,7 +84,7 @@ func (env *Env) createEnum(ctx context.Context, s *parser.CreateEnum) error {
 		if err != nil {
 			return err
 		}
-		t.Labels = append(t.Labels, types.EnumLabel{OID: types.OID(oid), Name: label, Rank: int64(i+1) * labelDistance})
+		t.Labels = append(t.Labels, types.EnumLabel{OID: types.OID(oid), Name: label, Rank: int64(i+1) * labelRankGap})
 	}
 	return env.createType(ctx, t)
 }
@@ -142,7 +142,7 @@ func (env *Env) alterEnum(ctx context.Context, s *parser.AlterEnum) error {
 	rank, ok := rankBetween(n.Labels, place)
 	if !ok {
 		return pgerror.Newf(pgerror.ProgramLimitExceeded,
-			"too many labels were added at this place of enum %s", t.SQLName())
+			"too many labels were added at this position of enum %s", t.SQLName())
 	}
 	oid, err := env.Catalog.NewID(ctx)
 	if err != nil {
@@ -154,15 +154,15 @@ func (env *Env) alterEnum(ctx context.Context, s *parser.AlterEnum) error {
 	return env.Catalog.Write(ctx, n)
 }
 
-// rankBetween returns a rank for a new label at a place; false where there is none left.
+// rankBetween returns a rank for a new label at index place, or false if no rank is left there.
 func rankBetween(labels []types.EnumLabel, place int) (int64, bool) {
 	switch {
 	case len(labels) == 0:
-		return labelDistance, true
+		return labelRankGap, true
 	case place == 0:
-		return labels[0].Rank - labelDistance, labels[0].Rank > math.MinInt64+labelDistance
+		return labels[0].Rank - labelRankGap, labels[0].Rank > math.MinInt64+labelRankGap
 	case place == len(labels):
-		return labels[place-1].Rank + labelDistance, labels[place-1].Rank < math.MaxInt64-labelDistance
+		return labels[place-1].Rank + labelRankGap, labels[place-1].Rank < math.MaxInt64-labelRankGap
 	}
 	low, high := labels[place-1].Rank, labels[place].Rank
 	return low + (high-low)/2, high-low > 1
@@ -199,7 +199,7 @@ func (env *Env) addAttribute(ctx context.Context, t *catalog.Type, a *parser.Col
 	return nil
 }
 
-// alterComposite is ALTER TYPE with subcommands about attributes.
+// alterComposite implements the subcommands of ALTER TYPE that change a composite type.
 func (env *Env) alterComposite(ctx context.Context, s *parser.AlterTable) error {
 	t, err := env.typeToChange(ctx, s.Table)
 	if err != nil {
@@ -254,9 +254,10 @@ func (env *Env) alterComposite(ctx context.Context, s *parser.AlterTable) error 
 	return env.registerUses(ctx, n)
 }
 
-// requireNoStoredUse is error 0A000 if stored SQL would lose its meaning when a composite type gains an attribute, or
-// when the given attribute is dropped or changed. Stored SQL lists the fields of a value by position, so only a NULL of
-// the type can stay, and only if the attribute is new. within is the composite type itself or a type that contains it.
+// requireNoStoredUse returns error 0A000 if stored SQL would lose its meaning when a composite type gains an attribute,
+// or when the given attribute is dropped or changed. Stored SQL lists the fields of a value by position, so only a NULL
+// of the type can stay, and only if the attribute is new. within is the composite type itself or a type that contains
+// it.
 func (env *Env) requireNoStoredUse(
 	ctx context.Context, composite, within *catalog.Type, attribute *catalog.Column,
 ) error {
@@ -265,7 +266,7 @@ func (env *Env) requireNoStoredUse(
 			return catalog.MentionsType(strings.ReplaceAll(*s.Text, "NULL::", "NULL "), within)
 		}
 		return catalog.MentionsType(*s.Text, within) ||
-			catalog.TextAt(*s.Text, ")."+types.QuoteIdentifier(attribute.Name), 0) >= 0
+			catalog.IndexOfName(*s.Text, ")."+types.QuoteIdentifier(attribute.Name), 0) >= 0
 	}
 	for _, id := range within.Dependents {
 		d, err := env.Catalog.RelationByID(ctx, id)
@@ -286,7 +287,7 @@ func (env *Env) requireNoStoredUse(
 	return nil
 }
 
-// requireNoValues refuses to change a type that columns have, by itself or in another.
+// requireNoValues returns error 0A000 if a table or index has a column of the type, or of a type that contains it.
 func (env *Env) requireNoValues(ctx context.Context, t *catalog.Type, name string) error {
 	for _, id := range t.Dependents {
 		r, err := env.Catalog.RelationByID(ctx, id)
@@ -441,7 +442,7 @@ func (env *Env) setDomainDefault(ctx context.Context, t *catalog.Type, e parser.
 	return err
 }
 
-// addDomainCheck adds a check, which it refuses to be anything else.
+// addDomainCheck adds a check constraint to a domain, and rejects any other kind of constraint.
 func (env *Env) addDomainCheck(ctx context.Context, t *catalog.Type, k *parser.Constraint) error {
 	if what := map[parser.ConstraintKind]string{
 		parser.Unique: "unique", parser.PrimaryKey: "primary key", parser.Exclusion: "exclusion",
@@ -511,7 +512,7 @@ func (env *Env) alterDomain(ctx context.Context, s *parser.AlterDomain) error {
 		n.NotNull = false
 	case parser.AddConstraint:
 		if err = env.addDomainCheck(ctx, n, c.Constraint); err == nil && !c.Constraint.NotValid {
-			err = env.proveDomainCheck(ctx, n, &n.Checks[len(n.Checks)-1])
+			err = env.validateDomainCheck(ctx, n, &n.Checks[len(n.Checks)-1])
 		}
 	case parser.DropConstraint:
 		if at >= 0 {
@@ -527,7 +528,7 @@ func (env *Env) alterDomain(ctx context.Context, s *parser.AlterDomain) error {
 			return pgerror.Newf(pgerror.UndefinedObject, "constraint %q of domain %q does not exist", c.Name, t.Name)
 		}
 		n.Checks[at].NotValid = false
-		err = env.proveDomainCheck(ctx, n, &n.Checks[at])
+		err = env.validateDomainCheck(ctx, n, &n.Checks[at])
 	}
 	if err != nil {
 		return err
@@ -538,8 +539,8 @@ func (env *Env) alterDomain(ctx context.Context, s *parser.AlterDomain) error {
 	return env.registerUses(ctx, n)
 }
 
-// proveDomainCheck checks all values of a domain that tables have.
-func (env *Env) proveDomainCheck(ctx context.Context, t *catalog.Type, k *catalog.Check) error {
+// validateDomainCheck verifies that all stored values of a domain satisfy a check constraint.
+func (env *Env) validateDomainCheck(ctx context.Context, t *catalog.Type, k *catalog.Check) error {
 	b, err := env.bindStored(ctx, t.ValueTable(), k.Expr, types.Boolean, "check constraints")
 	if err != nil {
 		return err
@@ -558,8 +559,8 @@ func (env *Env) proveDomainCheck(ctx context.Context, t *catalog.Type, k *catalo
 	})
 }
 
-// checkDomainColumns calls check for all values of columns of a domain, or of domains over
-// it, and keeps writers away from their tables until the transaction has ended.
+// checkDomainColumns calls check for every value in the columns of a domain and of the domains based on it. It blocks
+// the writers of those tables until the transaction ends.
 func (env *Env) checkDomainColumns(
 	ctx context.Context, t *catalog.Type, check func(*catalog.Table, *catalog.Column, types.Datum) error,
 ) error {
@@ -588,12 +589,12 @@ func (env *Env) checkDomainColumns(
 			if len(columns) == 0 {
 				continue
 			}
-			own := env.ownTransactions(r)
+			separate := env.canUseSeparateTxns(r)
 			table, err := env.lockTableIn(ctx, catalog.Share, r)
 			if err != nil {
 				return err
 			}
-			if err := env.eachRow(ctx, table, own, nil, func(rows [][]types.Datum, _ *txn.Txn) error {
+			if err := env.eachRow(ctx, table, separate, nil, func(rows [][]types.Datum, _ *txn.Txn) error {
 				for _, row := range rows {
 					for _, id := range columns {
 						if err := check(table, table.Column(id), row[id-1]); err != nil {
@@ -605,7 +606,7 @@ func (env *Env) checkDomainColumns(
 			}); err != nil {
 				return err
 			}
-			// What is locked must be written: that gives it back.
+			// Writing the locked table removes its fence when the transaction commits.
 			if err := env.Catalog.Write(ctx, table); err != nil {
 				return err
 			}
@@ -619,7 +620,7 @@ func (env *Env) checkDomainColumns(
 	return nil
 }
 
-// typeToChange finds a type for a change by its owner.
+// typeToChange finds a type and checks that the user owns it.
 func (env *Env) typeToChange(ctx context.Context, name parser.TableName) (*catalog.Type, error) {
 	t, err := env.Catalog.Type(ctx, nameOf(name))
 	if err != nil {
@@ -654,11 +655,10 @@ func (env *Env) dropTypes(ctx context.Context, s *parser.Drop) error {
 		}
 		r.add(t)
 	}
-	return r.check(ctx, len(s.Names) > 1)
+	return r.run(ctx, len(s.Names) > 1)
 }
 
-// moveType gives a type another name or schema, and lets the expressions that name it
-// follow.
+// moveType changes the name or schema of a type, and rewrites the stored SQL that refers to it.
 func (env *Env) moveType(ctx context.Context, t *catalog.Type, name string, schema *catalog.Schema) error {
 	n := catalog.Clone(t)
 	n.Name = name
@@ -668,8 +668,8 @@ func (env *Env) moveType(ctx context.Context, t *catalog.Type, name string, sche
 	return env.renameInType(ctx, n)
 }
 
-// renameInType stores a clone of a type that has another name, schema, label or attribute name, and makes the stored
-// SQL that uses the type follow.
+// renameInType stores a clone of a type that has another name, schema, label or attribute name, and rewrites the stored
+// SQL that uses the type.
 func (env *Env) renameInType(ctx context.Context, t *catalog.Type) error {
 	r := bind.Renaming{Types: env.Catalog.TypeSet().With(map[catalog.ID]catalog.Descriptor{t.ID: t})}
 	return env.withRenaming(ctx, r, []catalog.Relation{t}, func() error { return env.Catalog.Write(ctx, t) })
@@ -719,7 +719,7 @@ func (env *Env) registerUses(ctx context.Context, r catalog.Relation) error {
 		}
 	}
 	if r.Kind() == catalog.ViewKind {
-		return nil // views know what they depend on
+		return nil // a view's dependencies are registered from its DependsOn
 	}
 	for _, s := range catalog.StoredSQLOf(r) {
 		ids, names := catalog.RelationsIn(*s.Text)
@@ -763,8 +763,8 @@ func (env *Env) lockTypeNames(ctx context.Context, r catalog.Relation) error {
 	})
 }
 
-// addTyped notes what of a table needs a type.
-func (r *removal) addTyped(ctx context.Context, t *catalog.Type, table *catalog.Table) {
+// addTypeUses records the columns, defaults, indexes and constraints of a table that use a dropped type.
+func (r *removal) addTypeUses(ctx context.Context, t *catalog.Type, table *catalog.Table) {
 	env := r.env
 	on, of := env.describe(ctx, t), " of "+env.describe(ctx, table)
 	change := func(c parser.AlterCommand, what string) {
@@ -775,7 +775,7 @@ func (r *removal) addTyped(ctx context.Context, t *catalog.Type, table *catalog.
 		}
 		r.depends(what, on)
 		c.Position, c.Cascade = parser.NoPosition, true
-		c.IfExists = true // A constraint may go with its column.
+		c.IfExists = true // The constraint may already have been dropped with its column.
 		r.changes[table.ID] = append(r.changes[table.ID], c)
 	}
 	for i := len(table.Columns) - 1; i >= 0; i-- {
@@ -847,10 +847,10 @@ func (r *removal) dropAttributes(ctx context.Context) error {
 	return nil
 }
 
-// changeTyped takes out of tables what needs a type that is dropped.
-func (r *removal) changeTyped(ctx context.Context) error {
+// dropTypeUses drops the parts of remaining tables that addTypeUses and addSequenceUses have recorded.
+func (r *removal) dropTypeUses(ctx context.Context) error {
 	env := *r.env
-	// The user has been told of these changes, and need not own the tables.
+	// The user has already been notified of these changes, and need not own the tables.
 	env.Notice, env.rights = nil, catalog.SuperuserRights()
 	for id, commands := range r.changes {
 		if r.in[id] {
@@ -875,7 +875,7 @@ func (r *removal) changeTyped(ctx context.Context) error {
 		if err != nil {
 			return err
 		}
-		if ix := t.IndexNamed(name.index); ix != nil { // it may have gone with a column
+		if ix := t.IndexNamed(name.index); ix != nil { // it may have been dropped with a column
 			if err := env.dropIndex(ctx, t, ix.ID, true); err != nil {
 				return err
 			}

@@ -28,7 +28,7 @@ func (env *Env) createView(ctx context.Context, s *parser.CreateView) error {
 	if temporary && !s.Temporary && s.Name.Schema == "" {
 		env.notice(pgerror.SuccessfulCompletion, "view %q will be a temporary view", s.Name.Name)
 	}
-	schema, err := env.placeOf(ctx, s.Name, temporary || s.Temporary)
+	schema, err := env.relationSchema(ctx, s.Name, temporary || s.Temporary)
 	if err != nil {
 		return err
 	}
@@ -132,7 +132,7 @@ func (env *Env) bindView(ctx context.Context, s *parser.CreateView) (*catalog.Vi
 			return nil, err
 		}
 		v.Columns = append(v.Columns, catalog.Column{
-			ID: catalog.ColumnID(i + 1), Name: name, Type: t, Declared: spelled(name, column),
+			ID: catalog.ColumnID(i + 1), Name: name, Type: t, Dialect: spellingOf(name, column),
 		})
 	}
 	if v.Query, err = bind.DeparseQuery(env.planContext(ctx), s.Query, bind.StoredQuery); err != nil {
@@ -144,7 +144,7 @@ func (env *Env) bindView(ctx context.Context, s *parser.CreateView) (*catalog.Vi
 	}
 	if strings.HasPrefix(pgerror.Code(err), "42") {
 		return nil, pgerror.Unsupported("this query in a view").
-			WithDetail("As it would be stored it can't be read: %v.", err)
+			WithDetail("The stored form of the query could not be read back: %v.", err)
 	} else if err != nil {
 		return nil, err
 	}
@@ -210,7 +210,7 @@ func (env *Env) alterViewOptions(ctx context.Context, v *catalog.View, c *parser
 	return nil
 }
 
-// replaceable checks what CREATE OR REPLACE VIEW may change.
+// replaceable returns an error unless CREATE OR REPLACE VIEW may replace the columns of old with those of v.
 func replaceable(old, v *catalog.View) error {
 	if len(v.Columns) < len(old.Columns) {
 		return pgerror.New(pgerror.InvalidTableDefinition, "cannot drop columns from view")
@@ -242,8 +242,8 @@ func collationName(t *types.T) string {
 	return t.Collation.Name
 }
 
-// addDependents makes what a view reads know of it; before is what an earlier
-// version of it read.
+// addDependents registers a view as a dependent of the relations that it reads. before lists the relations that its
+// previous version read.
 func (env *Env) addDependents(ctx context.Context, v *catalog.View, before []catalog.ID) error {
 	return env.addDependentsOf(ctx, v.ID, v.DependsOn, before)
 }
@@ -261,7 +261,7 @@ func (env *Env) addDependentsOf(ctx context.Context, view catalog.ID, dependsOn,
 		}
 	}
 	for _, id := range dependsOn {
-		// A relation is written even if it knows the view already, so that a concurrent rename of a column conflicts.
+		// A relation is written even if it already lists the view, so that a concurrent rename of a column conflicts.
 		if err := env.addDependent(ctx, id, view); err != nil {
 			return err
 		}
@@ -269,7 +269,7 @@ func (env *Env) addDependentsOf(ctx context.Context, view catalog.ID, dependsOn,
 	return nil
 }
 
-// relationsOf returns the ids of the relations that a query names.
+// relationsOf returns the IDs of the user relations that a query names.
 func (env *Env) relationsOf(ctx context.Context, query parser.Node) (ids []catalog.ID, err error) {
 	common := map[string]bool{}
 	var references []*parser.TableReference
@@ -296,7 +296,7 @@ func (env *Env) relationsOf(ctx context.Context, query parser.Node) (ids []catal
 	return ids, nil
 }
 
-// visit calls f with a pointer to each struct in a tree, from the outside in.
+// visit calls f with a pointer to each struct in a syntax tree, parents before children.
 func visit(v reflect.Value, f func(any)) {
 	switch v.Kind() {
 	case reflect.Interface:
@@ -345,7 +345,7 @@ func (env *Env) viewsUsing(ctx context.Context, t *catalog.Table, column catalog
 	})
 }
 
-// viewsWhere returns the views that read a table and whose queries pass a test.
+// viewsWhere returns the views that read a table and whose queries satisfy test.
 func (env *Env) viewsWhere(
 	ctx context.Context, t *catalog.Table, test func(*bind.Context, parser.Query) (bool, error),
 ) (views []*catalog.View, err error) {

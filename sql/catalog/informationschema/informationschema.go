@@ -1,6 +1,5 @@
-// Package informationschema is the schema information_schema: the SQL
-// standard's views of the catalog as PostgreSQL 15 has them, as virtual tables
-// over the descriptors of sql/catalog. Importing it registers them.
+// Package informationschema implements information_schema, the SQL standard's views of the catalog, as in PostgreSQL
+// 15. Each view is a virtual table over the descriptors of sql/catalog. Importing the package registers the tables.
 package informationschema
 
 import (
@@ -61,21 +60,21 @@ func init() {
 	})
 }
 
-// reader is a scan with what most tables need.
+// reader is a scan together with the catalog data that most of the views need.
 type reader struct {
 	*systemtable.Scan
-	rights   *catalog.Rights
-	database types.Datum
-	schemas  map[catalog.ID]types.Datum
-	all      []catalog.Relation
-	made     map[types.OID]*catalog.Type // what users made, also by the OIDs of its arrays
+	rights    *catalog.Rights
+	database  types.Datum
+	schemas   map[catalog.ID]types.Datum
+	all       []catalog.Relation
+	userTypes map[types.OID]*catalog.Type // user-defined types, by their own OID and by their array OID
 }
 
 // read prepares a scan over the relations that the user owns or has any privilege on.
 func read(s *systemtable.Scan) (*reader, error) {
 	r := &reader{
 		Scan: s, database: types.String(s.Resolver.CurrentDatabase().Name), schemas: map[catalog.ID]types.Datum{},
-		made: map[types.OID]*catalog.Type{},
+		userTypes: map[types.OID]*catalog.Type{},
 	}
 	schemas, err := s.Resolver.Schemas(s.Ctx)
 	if err != nil {
@@ -84,14 +83,14 @@ func read(s *systemtable.Scan) (*reader, error) {
 	for _, x := range schemas {
 		r.schemas[x.ID] = types.String(x.Name)
 	}
-	made, err := s.Resolver.Types(s.Ctx)
+	userTypes, err := s.Resolver.Types(s.Ctx)
 	if err != nil {
 		return nil, err
 	}
-	for _, t := range made {
-		r.made[types.OID(t.ID)] = t
+	for _, t := range userTypes {
+		r.userTypes[types.OID(t.ID)] = t
 		if t.ArrayID != 0 {
-			r.made[types.OID(t.ArrayID)] = t
+			r.userTypes[types.OID(t.ArrayID)] = t
 		}
 	}
 	if r.rights, err = s.Rights(); err != nil {
@@ -200,7 +199,7 @@ func (r *reader) column(schema catalog.ID, relation string, number int, c *catal
 	precision, radix, scale := numericPrecision(c.Type)
 	dataType, typeSchema := r.dataType(c.Type)
 	domainCatalog, domainSchema, domainName := types.DNull, types.DNull, types.DNull
-	if t := r.made[c.Type.Domain]; t != nil {
+	if t := r.userTypes[c.Type.Domain]; t != nil {
 		domainCatalog, domainSchema, domainName = r.database, r.schemas[t.Schema], types.String(t.Name)
 	}
 	collation := [3]types.Datum{types.DNull, types.DNull, types.DNull}
@@ -242,7 +241,7 @@ func (r *reader) column(schema catalog.ID, relation string, number int, c *catal
 // dataType returns the value of data_type for a type, and the name of the type's schema.
 func (r *reader) dataType(t *types.T) (name string, schema types.Datum) {
 	name, schema = t.SQLName, types.String(catalog.PgCatalogSchemaName)
-	if made := r.made[t.OID]; made != nil {
+	if made := r.userTypes[t.OID]; made != nil {
 		name, schema = "USER-DEFINED", r.schemas[made.Schema]
 	}
 	if t.Elem != nil && t.Category == 'A' {
@@ -251,7 +250,7 @@ func (r *reader) dataType(t *types.T) (name string, schema types.Datum) {
 	return name, schema
 }
 
-// maxOctets is what a UTF-8 character may take.
+// maxOctets is the maximum length of a UTF-8 character in bytes.
 const maxOctets = 4
 
 func characterLengths(t *types.T) (length, octets types.Datum) {
@@ -347,12 +346,12 @@ func sequencesRows(s *systemtable.Scan) error {
 
 func number(n int64) types.Datum { return types.String(strconv.FormatInt(n, 10)) }
 
-// constraint is a constraint of a table as these views see it.
+// constraint is a table constraint of any kind.
 type constraint struct {
 	name string
-	kind string // "PRIMARY KEY", …
+	kind string // for example "PRIMARY KEY"
 	key  []catalog.ColumnID
-	// foreign is set for foreign keys, index for unique ones.
+	// One of foreign, index and check is set, according to the kind.
 	foreign *catalog.ForeignKey
 	index   *catalog.Index
 	check   *catalog.Check
@@ -383,7 +382,7 @@ func constraintsOf(t *catalog.Table) []constraint {
 	return all
 }
 
-// notNullName is the name that these views give to a NOT NULL of a column.
+// notNullName returns the name of the check constraint that represents a column's NOT NULL in these views.
 func notNullName(t *catalog.Table, c *catalog.Column) string {
 	return fmt.Sprintf("%d_%d_%d_not_null", t.Schema, t.ID, t.AttributeNumber(c.ID))
 }
@@ -446,8 +445,7 @@ func keyColumnUsageRows(s *systemtable.Scan) error {
 	return nil
 }
 
-// positionInUnique returns where column i of a foreign key stands in the
-// unique constraint that it references.
+// positionInUnique returns the position of column i of a foreign key in the unique constraint that it references.
 func (r *reader) positionInUnique(f *catalog.ForeignKey, i int) (types.Datum, error) {
 	referenced, err := r.Resolver.TableByID(r.Ctx, f.ReferencedTable)
 	if err != nil {
@@ -468,7 +466,7 @@ func constraintColumnUsageRows(s *systemtable.Scan) error {
 	if err != nil {
 		return err
 	}
-	if r.all, err = s.Resolver.Relations(s.Ctx); err != nil { // The owner of the used table counts.
+	if r.all, err = s.Resolver.Relations(s.Ctx); err != nil { // Visibility depends on the referenced table.
 		return err
 	}
 	for _, t := range r.baseTables() {

@@ -10,7 +10,7 @@ import (
 
 // The standard's views show only the objects that the current user owns or has a privilege on.
 
-// has reports whether the user owns an object or has one of some privileges on it or on any of its columns.
+// has reports whether the user owns an object, or has any of the given privileges on it or on one of its columns.
 func (r *reader) has(d catalog.Descriptor, anyOf catalog.Privileges) bool {
 	may, _ := r.rights.OnAnyColumn(d)
 	return may&anyOf != 0 || r.rights.Owns(d)
@@ -52,13 +52,13 @@ const (
 	columnGrantColumns = "grantor grantee table_catalog table_schema table_name column_name privilege_type is_grantable"
 )
 
-// grantRow is one privilege of an ACL's entry.
+// grantRow is a single privilege from an ACL entry.
 type grantRow struct {
 	grantor, grantee, privilege string
 	grantable                   bool
 }
 
-// grantRows appends the privileges of an ACL that are among some and that the user has granted or received. Those of
+// grantRows appends the privileges of an ACL that are in among and that the user has granted or received. Privileges of
 // PUBLIC are included if the user has granted them or if public is set.
 func (r *reader) grantRows(
 	rows []grantRow, acl catalog.ACL, owner string, among catalog.Privileges, public bool,
@@ -118,7 +118,7 @@ func columnGrants(public bool) systemtable.Definition {
 		for _, d := range r.grantedRelations() {
 			owner := d.Head().Owner
 			whole := slices.Clip(r.grantRows(nil, catalog.GrantsOf(d), owner, catalog.ColumnPrivileges, public))
-			for _, c := range catalog.ColumnIDsOf(d) {
+			for _, c := range catalog.RelationColumns(d) {
 				if c.Dropped || c.Hidden || c.State != catalog.Public {
 					continue
 				}

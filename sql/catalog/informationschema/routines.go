@@ -23,7 +23,7 @@ var parameterModes = map[catalog.Mode]string{
 	catalog.In: "IN", catalog.Out: "OUT", catalog.InOut: "INOUT", catalog.TableColumn: "OUT",
 }
 
-// specificName returns a name that tells a function from its overloads.
+// specificName returns a name that distinguishes a function from its overloads.
 func specificName(f *catalog.Function) types.Datum {
 	return types.String(fmt.Sprintf("%s_%d", f.Name, f.ID))
 }

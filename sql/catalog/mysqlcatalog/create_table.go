@@ -13,7 +13,7 @@ import (
 
 func quoted(name string) string { return "`" + strings.ReplaceAll(name, "`", "``") + "`" }
 
-// createTable writes the statement that makes a table like t.
+// createTable returns the CREATE TABLE statement for t, as SHOW CREATE TABLE prints it.
 func createTable(ctx context.Context, x *catalog.Transaction, t *catalog.Table) (string, error) {
 	var lines []string
 	for _, c := range t.VisibleColumns() {
@@ -35,16 +35,16 @@ func createTable(ctx context.Context, x *catalog.Transaction, t *catalog.Table) 
 			}
 			name = quoted(schema.Name) + "." + name
 		}
-		lines = append(lines, foreignKeyDefinition(name, catalog.AwaitedKey{
+		lines = append(lines, foreignKeyDefinition(name, catalog.UnresolvedForeignKey{
 			Name: f.Name, Columns: t.ColumnNames(f.Columns),
 			ReferencedColumns: referenced.ColumnNames(f.ReferencedColumns), OnDelete: f.OnDelete, OnUpdate: f.OnUpdate,
 		}))
 	}
-	for _, k := range t.Awaited {
+	for _, k := range t.UnresolvedKeys {
 		lines = append(lines, foreignKeyDefinition(quoted(k.Schema)+"."+quoted(k.Table), k))
 	}
 	for _, k := range t.Checks {
-		lines = append(lines, "CONSTRAINT "+quoted(k.Name)+" CHECK ("+cmp.Or(k.Written, k.Expr)+")")
+		lines = append(lines, "CONSTRAINT "+quoted(k.Name)+" CHECK ("+cmp.Or(k.SourceExpr, k.Expr)+")")
 	}
 	text := "CREATE TABLE " + quoted(t.Name) + " (\n  " + strings.Join(lines, ",\n  ") +
 		"\n) DEFAULT CHARSET=utf8mb4 COLLATE=" + types.Insensitive.Name
@@ -75,7 +75,7 @@ func columnDefinition(c *catalog.Column) string {
 }
 
 func currentTimestamp(c *catalog.Column) string {
-	if digits := c.Declared.Type.Scale; digits > 0 {
+	if digits := c.Dialect.Type.Scale; digits > 0 {
 		return fmt.Sprintf("CURRENT_TIMESTAMP(%d)", digits)
 	}
 	return "CURRENT_TIMESTAMP"
@@ -109,7 +109,7 @@ var actions = map[catalog.Action]string{
 	catalog.Cascade: "CASCADE", catalog.SetNull: "SET NULL", catalog.SetDefault: "SET DEFAULT",
 }
 
-func foreignKeyDefinition(table string, k catalog.AwaitedKey) string {
+func foreignKeyDefinition(table string, k catalog.UnresolvedForeignKey) string {
 	list := func(names []string) string {
 		parts := make([]string, len(names))
 		for i, name := range names {

@@ -1,5 +1,5 @@
-// Package mysqlcatalog shows descriptors as MySQL's SHOW statements do (section 15.7.7 of its manual). A
-// database of MySQL's is a schema here. Like pg_catalog, it shows definitions to everyone.
+// Package mysqlcatalog presents descriptors in the form of MySQL's SHOW statements (section 15.7.7 of the MySQL
+// manual). A MySQL database corresponds to a schema. Like pg_catalog, the package shows definitions to every user.
 package mysqlcatalog
 
 import (
@@ -15,13 +15,14 @@ import (
 	"github.com/cairndb/cairn/sql/types/mysqltypes"
 )
 
-// Listing is the answer to a SHOW.
+// Listing is the result of a SHOW statement.
 type Listing struct {
 	Fields []types.Field
 	Rows   [][]types.Datum
 }
 
-// NewListing returns one without rows. Its columns are text, but for those whose names begin with #.
+// NewListing returns an empty Listing with the named columns. A name that starts with # denotes an integer column, and
+// any other name a text column.
 func NewListing(names ...string) *Listing {
 	l := &Listing{}
 	for _, name := range names {
@@ -34,7 +35,7 @@ func NewListing(names ...string) *Listing {
 	return l
 }
 
-// Add adds a row of strings, ints and nils.
+// Add appends a row. Each value is a string, an int, or nil for NULL.
 func (l *Listing) Add(values ...any) {
 	row := make([]types.Datum, len(values))
 	for i, v := range values {
@@ -55,8 +56,8 @@ func (l *Listing) sorted() *Listing {
 	return l
 }
 
-// List answers a SHOW about the schema. Errors: 3F000 and 42P01 for what isn't there, 42809 for a relation
-// of another kind.
+// List runs a SHOW statement about the schema. The errors are 3F000 for a missing schema, 42P01 for a missing table,
+// and 42809 for a relation of the wrong kind.
 func List(ctx context.Context, x *catalog.Transaction, wanted *parser.Listing) (*Listing, error) {
 	switch wanted.What {
 	case "databases":
@@ -141,7 +142,7 @@ func typeOf(c *catalog.Column) string {
 	return c.Type.String()
 }
 
-// collationOf is nil for a column that has none.
+// collationOf returns the name of a column's collation, or nil if its type is not collatable.
 func collationOf(c *catalog.Column) any {
 	switch {
 	case !c.Type.IsCollatable():
@@ -152,10 +153,11 @@ func collationOf(c *catalog.Column) any {
 	return "utf8mb4_bin"
 }
 
-// declarationOf has PostgreSQL's text for the expressions that were written in that dialect.
+// declarationOf returns a column's MySQL attributes. An expression that was written in PostgreSQL's dialect is returned
+// in that dialect.
 func declarationOf(c *catalog.Column) (d mysqltypes.Declaration) {
-	if c.Declared != nil {
-		d = *c.Declared
+	if c.Dialect != nil {
+		d = *c.Dialect
 	}
 	switch {
 	case c.Default == "" || c.OwnedSequence != 0:
@@ -201,7 +203,7 @@ func defaultAndExtra(c *catalog.Column) (value any, extra string) {
 	case d.Default != "":
 		value, extra = d.Default, "DEFAULT_GENERATED"
 	}
-	if c.Declared != nil && c.Declared.OnUpdate {
+	if c.Dialect != nil && c.Dialect.OnUpdate {
 		extra = strings.TrimSpace(extra + " on update " + currentTimestamp(c))
 	}
 	return value, extra
@@ -221,7 +223,7 @@ func keyOf(t *catalog.Table, c *catalog.Column) (key string) {
 	return key
 }
 
-// orderedKeys has the unique ones first.
+// orderedKeys returns the indexes of a table, with the unique ones first.
 func orderedKeys(t *catalog.Table) (keys []*catalog.Index) {
 	for _, unique := range []bool{true, false} {
 		for _, ix := range t.Keys() {

@@ -10,8 +10,7 @@ import (
 	"github.com/cairndb/cairn/sql/types"
 )
 
-// clusterTables are about what belongs to no database, and about the running
-// server.
+// clusterTables describe cluster-wide objects and the running server.
 var clusterTables = map[string]systemtable.Definition{
 	"pg_database": {
 		Columns: `oid datname datdba encoding datlocprovider datistemplate datallowconn datconnlimit dattablespace datcollate datctype datacl`,
@@ -236,15 +235,16 @@ func activityRows(s *systemtable.Scan) error {
 		}
 		s.Emit(systemtable.ID(ids[a.Database]), types.String(a.Database), types.Int(int64(a.PID)),
 			systemtable.ID(users[a.User]), types.String(a.User), types.String(a.ApplicationName),
-			systemtable.TextOrNull(a.ClientAddress), port, moment(a.BackendStart), moment(a.XactStart),
-			moment(a.QueryStart), moment(a.StateChange), systemtable.TextOrNull(a.WaitEventType),
-			systemtable.TextOrNull(a.WaitEvent), systemtable.TextOrNull(a.State), xid, types.String(a.Query), kind)
+			systemtable.TextOrNull(a.ClientAddress), port, timestampOrNull(a.BackendStart),
+			timestampOrNull(a.XactStart), timestampOrNull(a.QueryStart), timestampOrNull(a.StateChange),
+			systemtable.TextOrNull(a.WaitEventType), systemtable.TextOrNull(a.WaitEvent),
+			systemtable.TextOrNull(a.State), xid, types.String(a.Query), kind)
 	}
 	return nil
 }
 
-// moment is a timestamptz, NULL for one that is not known.
-func moment(t int64) types.Datum {
+// timestampOrNull returns a timestamptz datum, or NULL for math.MinInt64.
+func timestampOrNull(t int64) types.Datum {
 	if t == math.MinInt64 {
 		return types.DNull
 	}
@@ -303,7 +303,7 @@ func lockRows(s *systemtable.Scan) error {
 		}
 		s.Emit(types.String(l.Type), database, relation, page, tuple, systemtable.TextOrNull(l.Virtual), xid, class,
 			object, form, types.String(strconv.Itoa(int(l.PID))+"/1"), types.Int(int64(l.PID)), types.String(l.Mode),
-			types.Bool(l.Granted), types.Bool(false), moment(l.WaitStart))
+			types.Bool(l.Granted), types.Bool(false), timestampOrNull(l.WaitStart))
 	}
 	return nil
 }

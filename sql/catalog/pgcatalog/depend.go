@@ -90,8 +90,8 @@ func (d *dependencies) onType(object address, t *types.T) {
 	}
 }
 
-// onColumns adds a dependency on each of some columns of a table. A column that only an index has stands for the table
-// and for the objects that its expression names.
+// onColumns adds a dependency on each of the given columns of a table. For an index expression, it adds dependencies on
+// the table and on the objects that the expression names.
 func (d *dependencies) onColumns(object address, t *catalog.Table, columns []catalog.ColumnID, kind byte) {
 	for _, id := range columns {
 		d.add(object, address{pgClassOID, t.ID, t.AttributeNumber(id)}, kind)
@@ -99,7 +99,7 @@ func (d *dependencies) onColumns(object address, t *catalog.Table, columns []cat
 	}
 }
 
-// onNamesIn adds dependencies on the types that stored SQL casts to, and the relations that it has as constants.
+// onNamesIn adds dependencies on the types that stored SQL casts to, and on the relations in its regclass constants.
 func (d *dependencies) onNamesIn(object address, text string) {
 	if text == "" {
 		return

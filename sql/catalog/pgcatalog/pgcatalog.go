@@ -1,18 +1,22 @@
-// Package pgcatalog is the schema pg_catalog: PostgreSQL 15's system catalogs
-// as virtual tables over the descriptors of sql/catalog, as far as psql,
-// drivers and ORMs ask them. Importing it registers them.
+// Package pgcatalog implements pg_catalog: the system catalogs of PostgreSQL 15, to the extent that psql, pg_dump,
+// drivers and ORMs query them. Each catalog is a virtual table over the descriptors of sql/catalog. Importing the
+// package registers the tables.
 //
-//	relations.go   pg_class, pg_attribute, pg_index, pg_constraint, pg_attrdef, pg_sequence, …
-//	depend.go      pg_depend
-//	opclass.go     pg_opclass, pg_opfamily, pg_amop, pg_amproc
-//	types.go       pg_type, pg_proc, pg_operator, … from the registry of sql/types
-//	statistics.go  pg_stats, pg_stat_user_tables, …
-//	cluster.go     pg_database, pg_roles, pg_settings, pg_stat_activity, …
-//	security.go    pg_default_acl, pg_db_role_setting, …
-//	textsearch.go  pg_ts_config, pg_ts_dict, …
+//	relations.go     pg_class, pg_attribute, pg_attrdef, pg_namespace, pg_tables, pg_views, ...
+//	indexes.go       pg_index, pg_indexes
+//	constraints.go   pg_constraint
+//	sequences.go     pg_sequence, pg_sequences
+//	descriptions.go  pg_description
+//	depend.go        pg_depend
+//	opclass.go       pg_opclass, pg_opfamily, pg_amop, pg_amproc
+//	types.go         pg_type, pg_proc, pg_operator, ...
+//	statistics.go    pg_stats, pg_stat_user_tables, ...
+//	cluster.go       pg_database, pg_roles, pg_settings, pg_stat_activity, ...
+//	security.go      pg_default_acl, pg_db_role_setting, pg_policy, ...
+//	textsearch.go    pg_ts_config, pg_ts_dict, ...
 //
-// OIDs are those of the descriptors; what has no descriptor of its own
-// (defaults, row types) has one that is made of its owner's.
+// The OID of an object is the ID of its descriptor. An object without a descriptor, such as a column default, gets an
+// OID that is derived from its owner's.
 package pgcatalog
 
 import (
@@ -59,7 +63,7 @@ const (
 	pgStatisticExtOID catalog.ID = 3381
 )
 
-// Access methods and tablespaces.
+// The OIDs of the access methods and tablespaces.
 const (
 	heapMethod        = 2
 	btreeMethod       = 403
@@ -67,8 +71,8 @@ const (
 	globalTablespace  = 1664
 )
 
-// derivedOID returns the OID of something that has none of its own: part n, of
-// a kind, of an object. It lies where no descriptor's does.
+// derivedOID returns an OID for an object that has no descriptor, by hashing its kind, its owner and its number within
+// the owner. The top bit is set, so that the result does not collide with a descriptor ID.
 func derivedOID(kind byte, owner catalog.ID, n int64) catalog.ID {
 	h := fnv.New32a()
 	h.Write([]byte{kind, byte(owner), byte(owner >> 8), byte(owner >> 16), byte(owner >> 24), byte(n), byte(n >> 8)})
@@ -83,8 +87,7 @@ func defaultOID(t *catalog.Table, c *catalog.Column) catalog.ID {
 // ruleOID returns the OID of the rule that stands for the query of a view or materialized view.
 func ruleOID(view catalog.ID) catalog.ID { return derivedOID('r', view, 0) }
 
-// relations returns those relations that a scan is about: the lookup column n
-// is their OID.
+// relations returns the relations that a scan asks for. Lookup column n holds their OID.
 func relations(s *systemtable.Scan, n int) ([]catalog.Relation, error) {
 	values, restricted := s.Wanted(n)
 	if !restricted {
@@ -106,7 +109,7 @@ func relations(s *systemtable.Scan, n int) ([]catalog.Relation, error) {
 	return found, nil
 }
 
-// tables returns the base tables among relations.
+// tables is like relations, but returns only the stored tables.
 func tables(s *systemtable.Scan, n int) ([]*catalog.Table, error) {
 	all, err := relations(s, n)
 	return baseTables(all), err
@@ -155,8 +158,7 @@ func schemaNames(s *systemtable.Scan) (map[catalog.ID]string, error) {
 	return names, nil
 }
 
-// indexesOf returns the indexes that clients see: not the primary index of a
-// table without PRIMARY KEY.
+// indexesOf returns the indexes that clients see. That excludes the primary index of a table without a PRIMARY KEY.
 func indexesOf(t *catalog.Table) []*catalog.Index {
 	var all []*catalog.Index
 	if t.HasPrimaryKey() {

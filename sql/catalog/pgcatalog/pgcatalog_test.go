@@ -8,9 +8,8 @@ import (
 	"github.com/cairndb/cairn/sql/types"
 )
 
-// shop resolves a table with a primary key, a check and a foreign key to
-// itself, a sequence that it owns, and an enum. Methods that virtual tables don't call
-// are nil.
+// shop is a fake Resolver. It has a table with a primary key, a check constraint and a foreign key to itself, a
+// sequence owned by that table, and an enum. It omits the methods that virtual tables do not call.
 type shop struct{ catalog.Resolver }
 
 var (
@@ -52,7 +51,9 @@ func (shop) Relations(context.Context) ([]catalog.Relation, error) {
 	return []catalog.Relation{goods, numbers}, nil
 }
 
-func (shop) Tallies(context.Context) (map[catalog.ID]*catalog.Tally, error) { return nil, nil }
+func (shop) AllRowCounters(context.Context) (map[catalog.ID]*catalog.RowCounters, error) {
+	return nil, nil
+}
 
 func (shop) RelationByID(_ context.Context, id catalog.ID) (catalog.Relation, error) {
 	switch id {

@@ -11,7 +11,7 @@ import (
 	"github.com/cairndb/cairn/sql/types"
 )
 
-// relationTables are about tables, views, sequences and what belongs to them.
+// relationTables describe tables, views, sequences and their parts.
 var relationTables = map[string]systemtable.Definition{
 	"pg_class": {
 		Columns: `oid relname relnamespace relowner relam relfilenode relpages reltuples relhasindex relpersistence relkind relnatts
@@ -70,7 +70,7 @@ func classRows(s *systemtable.Scan) error {
 	}
 	temporary, populated, acl := map[catalog.ID]bool{}, true, types.DNull
 	var parameters []string
-	var secured *catalog.Table // the last table
+	var secured *catalog.Table // the table visited last
 	unlogged, rowType := false, catalog.ID(0)
 	schemas, err := s.Resolver.Schemas(s.Ctx)
 	if err != nil {
@@ -104,12 +104,12 @@ func classRows(s *systemtable.Scan) error {
 			types.Bool(secured != nil && secured.ID == id && secured.RowSecurity),
 			types.Bool(secured != nil && secured.ID == id && secured.ForceRowSecurity), systemtable.ID(rowType))
 	}
-	// An index is looked up by its own OID, which its table doesn't have.
+	// Scan all relations, because the requested OID may be that of an index, which RelationByID does not find.
 	all, err := s.Resolver.Relations(s.Ctx)
 	if err != nil {
 		return err
 	}
-	tallies, err := s.Resolver.Tallies(s.Ctx)
+	counters, err := s.Resolver.AllRowCounters(s.Ctx)
 	if err != nil {
 		return err
 	}
@@ -120,7 +120,7 @@ func classRows(s *systemtable.Scan) error {
 		case *catalog.Table:
 			secured = r
 			indexes := indexesOf(r)
-			pages, rows := sizeOf(tallies[r.ID])
+			pages, rows := sizeOf(counters[r.ID])
 			kind := byte('r')
 			if r.Query != "" {
 				kind = 'm'
@@ -176,8 +176,8 @@ func classRows(s *systemtable.Scan) error {
 	return nil
 }
 
-// grantsOf is who may do what with an object, NULL where nobody said. The first schemas of a
-// database come with grants.
+// grantsOf returns the ACL of an object, or NULL if it has the default privileges. The initial schemas of a database
+// always show their ACL.
 func grantsOf(d catalog.Descriptor) types.Datum {
 	schema, ok := d.(*catalog.Schema)
 	if !d.Head().Granted && (!ok || !schema.Virtual && schema.Name != catalog.PublicSchemaName) {
@@ -201,8 +201,8 @@ func textsOrNull(texts []string) types.Datum {
 // pageBytes is the size of PostgreSQL's pages.
 const pageBytes = 8192
 
-// sizeOf returns relpages and reltuples of a table: 0 and -1 where nobody looked.
-func sizeOf(t *catalog.Tally) (pages, rows float64) {
+// sizeOf returns relpages and reltuples for a table. They are 0 and -1 if it has never been analyzed.
+func sizeOf(t *catalog.RowCounters) (pages, rows float64) {
 	if t == nil || !t.EverAnalyzed() {
 		return 0, -1
 	}
@@ -248,7 +248,7 @@ func attribute(s *systemtable.Scan, relation catalog.ID, number int, c *catalog.
 		types.String(generated), types.Bool(false), types.Bool(true), systemtable.OID(c.Type.CollationOID()), acl)
 }
 
-// declaredTypmod is a column's type modifier; a domain has it for itself.
+// declaredTypmod returns a column's type modifier. It is -1 for a domain, whose modifier is in pg_type.
 func declaredTypmod(t *types.T) int64 {
 	if t.DeclaredOID() != t.OID {
 		return -1
@@ -305,14 +305,13 @@ func attributeRows(s *systemtable.Scan) error {
 	return nil
 }
 
-// sequenceColumns are those of a sequence's relation.
+// sequenceColumns are the columns that a sequence has when it is read as a table.
 var sequenceColumns = []catalog.Column{
 	{Name: "last_value", Type: types.Int8, NotNull: true}, {Name: "log_cnt", Type: types.Int8, NotNull: true},
 	{Name: "is_called", Type: types.Boolean, NotNull: true},
 }
 
-// indexColumns returns the table's columns that an index has: key columns, then
-// stored ones.
+// indexColumns returns the table columns of an index: its key columns, followed by its INCLUDE columns.
 func indexColumns(ix *catalog.Index) []catalog.ColumnID {
 	all := make([]catalog.ColumnID, 0, len(ix.Columns)+len(ix.Stored))
 	for _, c := range ix.Columns {
@@ -456,7 +455,7 @@ func constraintRows(s *systemtable.Scan) error {
 	return domainConstraintRows(s)
 }
 
-// domainConstraintRows are the checks of domains.
+// domainConstraintRows emits the rows of pg_constraint for the check constraints of domains.
 func domainConstraintRows(s *systemtable.Scan) error {
 	all, err := s.Resolver.Types(s.Ctx)
 	if err != nil || !s.WantsID(0, 0) {
@@ -541,7 +540,7 @@ func initialPrivilegeRows(s *systemtable.Scan) error {
 	return nil
 }
 
-// sequences returns the sequences that a scan is about.
+// sequences is like relations, but returns only the sequences.
 func sequences(s *systemtable.Scan, n int) ([]*catalog.Sequence, error) {
 	all, err := relations(s, n)
 	if err != nil {
@@ -581,11 +580,11 @@ func descriptionRows(s *systemtable.Scan) error {
 	for _, x := range schemas {
 		row(x.ID, pgNamespaceOID, 0, x.Comment)
 	}
-	made, err := s.Resolver.Types(s.Ctx)
+	userTypes, err := s.Resolver.Types(s.Ctx)
 	if err != nil {
 		return err
 	}
-	for _, t := range made {
+	for _, t := range userTypes {
 		row(t.ID, pgTypeOID, 0, t.Comment)
 		for i, c := range t.Columns {
 			if !c.Dropped {
@@ -717,8 +716,7 @@ func indexesRows(s *systemtable.Scan) error {
 	return nil
 }
 
-// IndexDefinition returns the CREATE INDEX that makes an index, as
-// pg_get_indexdef words it.
+// IndexDefinition returns the CREATE INDEX statement for an index, as pg_get_indexdef prints it.
 func IndexDefinition(t *catalog.Table, ix *catalog.Index, schema string) string {
 	var b strings.Builder
 	b.WriteString("CREATE ")

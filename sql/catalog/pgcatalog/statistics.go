@@ -10,7 +10,7 @@ import (
 	"github.com/cairndb/cairn/sql/types"
 )
 
-// statisticsTables show what the planner knows of tables' content, and how it keeps up.
+// statisticsTables show planner statistics and the row counters that drive auto-analyze.
 var statisticsTables = map[string]systemtable.Definition{
 	"pg_stats": {
 		Columns: `schemaname tablename attname inherited null_frac avg_width n_distinct most_common_vals most_common_freqs histogram_bounds correlation`,
@@ -22,16 +22,16 @@ var statisticsTables = map[string]systemtable.Definition{
 	},
 	"pg_statistic_ext": {
 		Columns: `oid stxrelid stxname stxnamespace stxowner stxstattarget stxkeys stxkind`, Lookups: "stxrelid",
-		Rows: objectRows,
+		Rows: statisticsObjectRows,
 	},
-	"pg_stat_all_tables":  {Columns: tallyColumns, Lookups: "relid", Rows: tallyRows},
-	"pg_stat_user_tables": {Columns: tallyColumns, Lookups: "relid", Rows: tallyRows},
+	"pg_stat_all_tables":  {Columns: tableStatColumns, Lookups: "relid", Rows: tableStatRows},
+	"pg_stat_user_tables": {Columns: tableStatColumns, Lookups: "relid", Rows: tableStatRows},
 }
 
-const tallyColumns = `relid schemaname relname n_tup_ins n_tup_upd n_tup_del n_live_tup n_mod_since_analyze last_analyze last_autoanalyze
+const tableStatColumns = `relid schemaname relname n_tup_ins n_tup_upd n_tup_del n_live_tup n_mod_since_analyze last_analyze last_autoanalyze
 	analyze_count autoanalyze_count`
 
-// eachColumn calls f for the columns that something is known of.
+// eachColumn calls f for each visible column that has statistics, until f returns false.
 func eachColumn(
 	s *systemtable.Scan, tables []*catalog.Table,
 	f func(*catalog.Table, *catalog.Column, *statistics.Table, *statistics.Column) bool,
@@ -50,7 +50,8 @@ func eachColumn(
 	return nil
 }
 
-// distinctShown is n_distinct: negative where it is taken to grow with the table.
+// distinctShown returns n_distinct. A negative value is a fraction of the rows, used when the number of distinct values
+// is expected to grow with the table.
 func distinctShown(t *statistics.Table, c *statistics.Column) types.Datum {
 	if t.Rows > 0 && c.Distinct > 0.1*t.Rows {
 		return types.Float(-c.Distinct / t.Rows)
@@ -58,7 +59,7 @@ func distinctShown(t *statistics.Table, c *statistics.Column) types.Datum {
 	return types.Float(math.Round(c.Distinct))
 }
 
-// textsOf returns values as an array of texts, NULL for none.
+// textsOf returns values as a text array, or NULL if there are none.
 func textsOf(t *types.T, values []types.Datum) types.Datum {
 	if len(values) == 0 {
 		return types.DNull
@@ -104,7 +105,7 @@ func statsRows(s *systemtable.Scan) error {
 		})
 }
 
-// Kinds of pg_statistic's slots.
+// The values of pg_statistic.stakindN.
 const (
 	commonKind      = 1
 	histogramKind   = 2
@@ -125,7 +126,7 @@ func statisticRows(s *systemtable.Scan) error {
 		})
 }
 
-// timeOf returns a time in nanoseconds since 1970 as a timestamptz, NULL for never.
+// timeOf converts Unix nanoseconds to a timestamptz. It returns NULL for 0.
 func timeOf(nanoseconds int64) types.Datum {
 	if nanoseconds == 0 {
 		return types.DNull
@@ -134,7 +135,7 @@ func timeOf(nanoseconds int64) types.Datum {
 	return types.Int(nanoseconds/1000 - unixToPostgresMicros)
 }
 
-func tallyRows(s *systemtable.Scan) error {
+func tableStatRows(s *systemtable.Scan) error {
 	names, err := schemaNames(s)
 	if err != nil {
 		return err
@@ -143,14 +144,14 @@ func tallyRows(s *systemtable.Scan) error {
 	if err != nil {
 		return err
 	}
-	tallies, err := s.Resolver.Tallies(s.Ctx)
+	counters, err := s.Resolver.AllRowCounters(s.Ctx)
 	if err != nil {
 		return err
 	}
 	for _, t := range all {
-		n := tallies[t.ID]
+		n := counters[t.ID]
 		if n == nil {
-			n = &catalog.Tally{}
+			n = &catalog.RowCounters{}
 		}
 		s.Emit(systemtable.ID(t.ID), types.String(names[t.Schema]), types.String(t.Name), types.Int(n.Inserted),
 			types.Int(n.Updated), types.Int(n.Deleted), types.Int(n.Live), types.Int(n.Modified), timeOf(n.Analyzed),
@@ -159,7 +160,7 @@ func tallyRows(s *systemtable.Scan) error {
 	return nil
 }
 
-func objectRows(s *systemtable.Scan) error {
+func statisticsObjectRows(s *systemtable.Scan) error {
 	owners, err := roleIDs(s)
 	if err != nil {
 		return err

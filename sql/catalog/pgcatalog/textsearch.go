@@ -7,7 +7,7 @@ import (
 	"github.com/cairndb/cairn/sql/types"
 )
 
-// textSearchTables are about what full text search knows.
+// textSearchTables describe the configurations, dictionaries and parser of full text search.
 var textSearchTables = map[string]systemtable.Definition{
 	"pg_ts_config":     {Columns: "oid cfgname cfgnamespace cfgowner cfgparser", Rows: configurationRows},
 	"pg_ts_config_map": {Columns: "mapcfg maptokentype mapseqno mapdict", Rows: configurationMapRows},
@@ -16,7 +16,7 @@ var textSearchTables = map[string]systemtable.Definition{
 	"pg_ts_template":   {Columns: "oid tmplname tmplnamespace", Rows: templateRows},
 }
 
-// OIDs of the parser and of what dictionaries are made from, as in PostgreSQL.
+// The OIDs of the default parser and the dictionary templates, as in PostgreSQL.
 const (
 	defaultParser    = 3722
 	simpleTemplate   = 3727

@@ -11,7 +11,7 @@ import (
 	"github.com/cairndb/cairn/sql/types/mysqltypes"
 )
 
-// typeTables are about types, functions and operators.
+// typeTables describe types, functions, operators and extensions.
 var typeTables = map[string]systemtable.Definition{
 	"pg_type": {
 		Columns: `oid typname typnamespace typowner typlen typbyval typtype typcategory typispreferred typisdefined typdelim typelem typarray
@@ -45,7 +45,7 @@ var typeTables = map[string]systemtable.Definition{
 	"pg_language": {Columns: "oid lanname lanowner lanispl lanpltrusted", Rows: languageRows},
 }
 
-// byValue, alignment and storage are pg_type's typbyval, typalign, typstorage.
+// byValue, alignment and storage return typbyval, typalign and typstorage of pg_type.
 func byValue(t *types.T) bool { return t.Size == 1 || t.Size == 2 || t.Size == 4 || t.Size == 8 }
 
 func alignment(t *types.T) byte {
@@ -105,10 +105,10 @@ func typeRows(s *systemtable.Scan) error {
 			types.Int(-1), systemtable.OID(t.CollationOID()), types.Int(0), types.Bool(false), types.Int(0),
 			types.DNull, types.DNull, types.DNull)
 	}
-	return definedTypeRows(s)
+	return userTypeRows(s)
 }
 
-// inputOutput are the columns of pg_type about a type's functions.
+// inputOutput returns the columns of pg_type that name a type's I/O functions.
 func inputOutput(t *types.T) [6]types.Datum {
 	f := t.InputOutput()
 	return [6]types.Datum{
@@ -117,8 +117,8 @@ func inputOutput(t *types.T) [6]types.Datum {
 	}
 }
 
-// definedTypeRows are those of pg_type for types that users made, and their arrays.
-func definedTypeRows(s *systemtable.Scan) error {
+// userTypeRows emits the rows of pg_type for user-defined types and their array types.
+func userTypeRows(s *systemtable.Scan) error {
 	all, err := s.Resolver.Types(s.Ctx)
 	if err != nil {
 		return err
@@ -200,7 +200,7 @@ var procedureKinds = map[types.Kind]byte{
 func procedureRows(s *systemtable.Scan) error {
 	for _, f := range types.AllFunctions() {
 		if strings.HasPrefix(f.Name, mysqltypes.Prefix) {
-			continue // they have neither OIDs nor declared types
+			continue // these internal functions have neither OIDs nor declared types
 		}
 		arguments := make([]types.OID, len(f.Args))
 		for i, t := range f.Args {
@@ -234,7 +234,7 @@ func procedureRows(s *systemtable.Scan) error {
 	return sqlFunctionRows(s)
 }
 
-// sqlFunctionRows are those of pg_proc for functions that users made.
+// sqlFunctionRows emits the rows of pg_proc for user-defined functions.
 func sqlFunctionRows(s *systemtable.Scan) error {
 	all, err := s.Resolver.AllFunctions(s.Ctx)
 	if err != nil || len(all) == 0 {
@@ -289,7 +289,8 @@ func operatorRows(s *systemtable.Scan) error {
 	return nil
 }
 
-// firstCastOID lies below catalog.FirstUserID by more than there are casts, or pg_dump would take them for a user's.
+// firstCastOID is low enough that the OIDs of all casts stay below catalog.FirstUserID. Otherwise pg_dump would treat
+// them as user-defined.
 const firstCastOID = 10000
 
 func castRows(s *systemtable.Scan) error {
@@ -336,10 +337,10 @@ func collationRows(s *systemtable.Scan) error {
 	return nil
 }
 
-// internalLanguage is the language of built-in functions.
+// internalLanguage is the OID of the language of built-in functions.
 const internalLanguage = 12
 
-// sqlLanguage is that of functions written in SQL.
+// sqlLanguage is the OID of the language of SQL functions.
 const sqlLanguage = 14
 
 func languageRows(s *systemtable.Scan) error {

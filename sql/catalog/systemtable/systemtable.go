@@ -1,12 +1,11 @@
-// Package systemtable makes the virtual tables of pg_catalog and
-// information_schema from the facts about their columns and from functions that
-// yield their rows.
+// Package systemtable builds the virtual tables of pg_catalog and information_schema from a list of their columns and
+// from functions that generate their rows.
 //
-//	columns.tsv (what PostgreSQL 15 has) ─┐
-//	rows: the columns that Cairn fills  ──┴→ catalog.RegisterVirtual
+//	columns.tsv (all columns in PostgreSQL 15) ──┐
+//	Definition (the columns that Cairn fills)  ──┴→ catalog.RegisterVirtual
 //
-// A table without rows is one about a feature that Cairn does not have: it
-// really is empty. Everything here runs in init functions.
+// A table without a Definition describes a feature that Cairn does not have, so it is correctly empty. Tables are
+// registered during package initialization.
 package systemtable
 
 import (
@@ -19,7 +18,7 @@ import (
 	"github.com/cairndb/cairn/sql/types"
 )
 
-// Scan is one reading of a virtual table.
+// Scan is one scan of a virtual table.
 type Scan struct {
 	Ctx      context.Context
 	Resolver catalog.Resolver
@@ -27,15 +26,15 @@ type Scan struct {
 
 	constraints []catalog.VirtualConstraint
 	defaults    []types.Datum
-	ordinals    []int // of the columns that rows give, in the table
+	ordinals    []int // position in the table of each column that Emit receives
 	row         []types.Datum
 	emit        func([]types.Datum) error
 	lookups     []catalog.ColumnID
 	err         error
 }
 
-// Emit adds a row: a value for each of the columns that the table was defined
-// with, in their order. It reports whether more rows are wanted.
+// Emit outputs a row. It takes one value for each of Definition.Columns, in that order, and reports whether the caller
+// should continue.
 func (s *Scan) Emit(values ...types.Datum) bool {
 	if s.err != nil {
 		return false
@@ -60,8 +59,8 @@ func (s *Scan) Rights() (*catalog.Rights, error) {
 	return s.Session.Rights(s.Ctx)
 }
 
-// Wanted returns the values that the lookup column n (counted as in the
-// table's definition, from 0) is restricted to, and whether it is at all.
+// Wanted returns the values to which the query restricts lookup column n, and whether it restricts that column at all.
+// n is an index into Definition.Lookups.
 func (s *Scan) Wanted(n int) ([]types.Datum, bool) {
 	for _, c := range s.constraints {
 		if c.Column == s.lookups[n] {
@@ -71,8 +70,7 @@ func (s *Scan) Wanted(n int) ([]types.Datum, bool) {
 	return nil, false
 }
 
-// WantsID reports whether rows about an object are wanted, as far as lookup
-// column n, its OID, says.
+// WantsID reports whether the query's constraint on lookup column n, which holds an OID, admits the given ID.
 func (s *Scan) WantsID(n int, id catalog.ID) bool {
 	values, restricted := s.Wanted(n)
 	if !restricted {
@@ -86,22 +84,21 @@ func (s *Scan) WantsID(n int, id catalog.ID) bool {
 	return false
 }
 
-// Definition says how a table gets its rows.
+// Definition describes how the rows of a virtual table are generated.
 type Definition struct {
-	// Columns are the names of those that Rows gives values for, separated by
-	// spaces. The others are NULL, or zero where they are never NULL.
+	// Columns names the columns for which Rows supplies values, separated by white space. The other columns are NULL,
+	// or zero if they are NOT NULL.
 	Columns string
-	// Lookups are columns by which Rows looks things up.
+	// Lookups names the columns by which Rows can look up rows, separated by white space.
 	Lookups string
-	// Rows calls Emit for each row; nil: there are none.
+	// Rows calls Emit for each row. If it is nil, the table is empty.
 	Rows func(*Scan) error
 }
 
-// Register registers the tables that facts describe, with the rows of
-// definitions. Each line of facts has the table's OID, its name and kind, a
-// column's name and type, and whether it is NOT NULL, separated by tabs. It
-// returns the tables by name.
-func Register(schema, facts string, definitions map[string]Definition) map[string]*catalog.Table {
+// Register registers the tables that columnList describes, with the rows of definitions, and returns them by name. Each
+// line of columnList has these tab-separated fields: the table's OID, name and kind, and a column's name, type and NOT
+// NULL flag.
+func Register(schema, columnList string, definitions map[string]Definition) map[string]*catalog.Table {
 	tables := map[string]*catalog.Table{}
 	var t *catalog.Table
 	finish := func() {
@@ -112,7 +109,7 @@ func Register(schema, facts string, definitions map[string]Definition) map[strin
 			tables[t.Name] = t
 		}
 	}
-	for line := range strings.Lines(facts) {
+	for line := range strings.Lines(columnList) {
 		f := strings.Split(strings.TrimSuffix(line, "\n"), "\t")
 		oid, err := strconv.ParseUint(f[0], 10, 32)
 		if err != nil {
@@ -179,13 +176,13 @@ func define(t *catalog.Table, d Definition) {
 		}}
 }
 
-// ID returns an object's id as a datum.
+// ID returns a descriptor ID as a datum.
 func ID(id catalog.ID) types.Datum { return types.Int(int64(id)) }
 
 // OID returns an OID as a datum.
 func OID(oid types.OID) types.Datum { return types.Int(int64(oid)) }
 
-// TextOrNull returns a text, NULL for an empty one.
+// TextOrNull returns s as a datum, or NULL if it is empty.
 func TextOrNull(s string) types.Datum {
 	if s == "" {
 		return types.DNull
@@ -193,7 +190,7 @@ func TextOrNull(s string) types.Datum {
 	return types.String(s)
 }
 
-// Integers returns an array, or a vector type's value, of numbers.
+// Integers returns the numbers as a value of the given array or vector type.
 func Integers[N ~int | ~int16 | ~int32 | ~int64 | ~uint32](array *types.T, numbers []N) types.Datum {
 	elements := make([]types.Datum, len(numbers))
 	for i, n := range numbers {

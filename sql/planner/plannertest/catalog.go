@@ -137,8 +137,8 @@ func (c *Catalog) Statistics(_ context.Context, t *catalog.Table) (*statistics.T
 	return c.analyzed[t.ID], nil
 }
 
-// Tallies implements catalog.Resolver.
-func (c *Catalog) Tallies(context.Context) (map[catalog.ID]*catalog.Tally, error) {
+// AllRowCounters implements catalog.Resolver.
+func (c *Catalog) AllRowCounters(context.Context) (map[catalog.ID]*catalog.RowCounters, error) {
 	return nil, nil
 }
 
