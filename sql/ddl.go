@@ -104,15 +104,17 @@ func (tx *transaction) forbidReindexInBlock(n *parser.Reindex) error {
 
 // schemaEnv returns the environment for a schema change. text is the query string to which error positions refer.
 func (s *Session) schemaEnv(text string) *schemachange.Env {
-	return &schemachange.Env{
+	return schemachange.NewEnv(schemachange.Config{
 		Txn: s.tx.kv, Catalog: s.tx.catalog, Manager: s.server.config.Catalog, DB: s.server.config.DB,
 		Jobs: s.server.config.Jobs, Types: &s.types, Text: text, AutoCommit: s.tx.autoCommits(),
-		Internal: s.internalQuery, InternalAs: s.internalQueryAs, Notice: s.notice, User: s.CurrentUser(),
-		SessionUser: s.SessionUser(), ChangeSettings: s.changeDefaults, BeginTemporary: s.beginTemporary,
-		VacateDatabase:     s.vacateDatabase,
-		SkipFunctionBodies: s.settings.current.Get(settings.Builtin("check_function_bodies")) == "off",
-		WaiveKeys:          s.mysql.skipsForeignKeyChecks(),
-	}
+		User: s.CurrentUser(), SessionUser: s.SessionUser(), Notice: s.notice,
+		SkipForeignKeyChecks: s.mysql.skipsForeignKeyChecks(),
+		Session: schemachange.Session{
+			Internal: s.internalQuery, InternalAs: s.internalQueryAs, ChangeSettings: s.changeDefaults,
+			BeginTemporary: s.beginTemporary, VacateDatabase: s.vacateDatabase,
+			SkipFunctionBodies: s.settings.current.Get(settings.Builtin("check_function_bodies")) == "off",
+		},
+	})
 }
 
 // refuseTablesInUse returns error 55006 if a schema change would alter a table that an open cursor or portal of the

@@ -220,7 +220,7 @@ func (s *Session) fillEnv(e *exec.Env) {
 	e.Memory, e.Disk, e.DiskLimit = s.memory, config.Disk, current.TempFileLimit
 	e.RangeSpans, e.SplitKeys = config.Parts, config.Cuts
 	e.BindExpression, e.Changed, e.ActAs = s.callbacks.bindExpression, s.callbacks.countChanges, s.callbacks.actAs
-	e.SkipWaivableKeys, e.NotInserted = s.mysql.skipsForeignKeyChecks(), s.mysql.notInserted
+	e.SkipForeignKeyChecks, e.NotInserted = s.mysql.skipsForeignKeyChecks(), s.mysql.notInserted
 }
 
 // boundExpression binds a default, a check constraint or a generated column for the executor.

@@ -270,14 +270,14 @@ func TestLockWaitsForUsersOnAllNodesAndBlocksNewOnes(t *testing.T) {
 	<-locked
 	select {
 	case c := <-newcomer:
-		t.Fatalf("a newcomer used a locked table (%q)", c)
+		t.Fatalf("a new transaction used a locked table (%q)", c)
 	default:
 	}
 	if err := nodes[0].commit(changer); err != nil {
 		t.Fatal(err)
 	}
 	if c := <-newcomer; c != "changed" {
-		t.Errorf("the newcomer saw %q", c)
+		t.Errorf("the new transaction saw %q", c)
 	}
 }
 
@@ -580,7 +580,7 @@ func TestSequenceValuesOfManyRows(t *testing.T) {
 		}
 		v, err := s.Next(ctx, q, types.Call{First: true, Rows: 1})
 		if err != nil || cache == 1 && v <= between {
-			t.Errorf("after the error comes %d, though another session had %d: %v", v, between, err)
+			t.Errorf("got %d after the error, although another session already had %d: %v", v, between, err)
 		}
 	}
 }
@@ -594,7 +594,7 @@ func TestAStatementThatIsCanceledWhileItWaitsLeavesNoLock(t *testing.T) {
 	defer cancel()
 	x := n.begin()
 	if err := x.Lock(ctx, n.table(x, "t")); err == nil {
-		t.Error("the lock was given though the table is in use")
+		t.Error("the lock was granted although the table is in use")
 	}
 	n.rollback(x)
 	if err := n.commit(user); err != nil {

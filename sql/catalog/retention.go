@@ -43,3 +43,6 @@ func (x *Transaction) SetGCTTL(ctx context.Context, database *Database, seconds 
 	_, err = x.txn.Send(ctx, batch)
 	return err
 }
+
+// GCTTLSetting names the database setting for how long old row versions are kept before garbage collection.
+const GCTTLSetting = "gc_ttl"

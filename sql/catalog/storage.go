@@ -206,23 +206,4 @@ func decode(kv kvpb.KeyValue) (Descriptor, error) {
 	return d, nil
 }
 
-// decodeDialect reads the default dialect of a role or database that was stored before version.AccessControl, when it
-// was their only setting and had a field of its own.
-func decodeDialect(d Descriptor, encoded []byte) error {
-	if d.Kind() != RoleKind && d.Kind() != DatabaseKind {
-		return nil
-	}
-	var old struct {
-		Dialect string `json:"dialect"`
-	}
-	if err := json.Unmarshal(encoded, &old); err != nil || old.Dialect == "" {
-		return err
-	}
-	switch settings := (Settings{}).With(DialectSetting, old.Dialect); d := d.(type) {
-	case *Role:
-		d.Settings = map[ID]Settings{0: settings}
-	case *Database:
-		d.Settings = settings
-	}
-	return nil
-}
+func encodeID(id ID) []byte { return binary.BigEndian.AppendUint32(nil, uint32(id)) }

@@ -15,7 +15,7 @@ import (
 // A text can also name a schema, an attribute, or a label inside a composite constant without touching the descriptor
 // that has the name. Those conflicts are found at commit, while the schema epoch is locked: whichever of the two
 // transactions commits second fails with a retryable error. The test searches the new texts for fragments such as
-// "sales.", so it can report a conflict where there is none, but only beside a concurrent rename.
+// "sales.", so it can report a conflict where there is none, but only during a concurrent rename.
 
 // StoredSQL is one SQL text of a descriptor.
 type StoredSQL struct {

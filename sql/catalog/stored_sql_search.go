@@ -8,16 +8,16 @@ import (
 	"github.com/cairndb/cairn/sql/types"
 )
 
-// IndexOfName returns the index of the first occurrence of what in text, at or after from, that is not followed by more
-// characters of a name. It returns -1 if there is none.
-func IndexOfName(text, what string, from int) int {
+// IndexOfName returns the index of the first occurrence of name in text, at or after from, that is not followed by more
+// identifier characters. It returns -1 if there is none.
+func IndexOfName(text, name string, from int) int {
 	for {
-		i := strings.Index(text[from:], what)
+		i := strings.Index(text[from:], name)
 		if i < 0 {
 			return -1
 		}
 		at := from + i
-		from = at + len(what)
+		from = at + len(name)
 		if from == len(text) || !isNamePart(text[from]) {
 			return at
 		}

@@ -67,8 +67,9 @@ type Env struct {
 	// SplitKeys returns ascending keys between start and end that divide the locally stored data into pieces of a few
 	// megabytes, for a parallel scan. It may be nil.
 	SplitKeys func(start, end []byte) [][]byte
-	// SkipWaivableKeys disables the checks and referential actions of the foreign keys that are marked Waivable.
-	SkipWaivableKeys bool
+	// SkipForeignKeyChecks disables the checks and referential actions of the foreign keys that have ChecksOptional
+	// set.
+	SkipForeignKeyChecks bool
 	// NotInserted, if set, receives the auto-increment value of a proposed row that an upsert did not insert.
 	NotInserted func(value int64)
 }

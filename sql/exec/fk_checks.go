@@ -58,7 +58,7 @@ func (k *keyChecks) reset() {
 
 func (k *keyChecks) enforced(fk *catalog.ForeignKey) bool {
 	return (fk.State == catalog.Public || fk.State == catalog.WriteOnly) &&
-		!(fk.ChecksOptional && k.rt.env.SkipWaivableKeys)
+		!(fk.ChecksOptional && k.rt.env.SkipForeignKeyChecks)
 }
 
 func (k *keyChecks) list(t *catalog.Table, fk *catalog.ForeignKey, removed bool) *keyList {

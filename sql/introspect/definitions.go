@@ -10,7 +10,6 @@ import (
 	"github.com/cairndb/cairn/sql/catalog"
 	"github.com/cairndb/cairn/sql/parser"
 	"github.com/cairndb/cairn/sql/parser/postgres"
-	"github.com/cairndb/cairn/sql/schemachange"
 	"github.com/cairndb/cairn/sql/types"
 )
 
@@ -159,7 +158,7 @@ func (in *Inspector) statisticsDefinition(ctx context.Context, request types.Def
 		if err != nil {
 			return "", false, err
 		}
-		kinds := schemachange.StatisticsKinds(o)
+		kinds := o.KindNames()
 		if kinds != "" {
 			kinds = " (" + kinds + ")"
 		}

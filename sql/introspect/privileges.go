@@ -6,7 +6,6 @@ import (
 
 	"github.com/cairndb/cairn/sql/catalog"
 	"github.com/cairndb/cairn/sql/pgerror"
-	"github.com/cairndb/cairn/sql/schemachange"
 	"github.com/cairndb/cairn/sql/types"
 )
 
@@ -136,7 +135,7 @@ func (in *Inspector) hasRole(
 func hasCheckedColumn(r catalog.Relation, check types.PrivilegeCheck) (bool, error) {
 	columns := attributesOf(r)
 	switch name := check.ColumnName; {
-	case r.Kind() == catalog.SequenceKind || schemachange.IsSystemColumn(name):
+	case r.Kind() == catalog.SequenceKind || catalog.IsSystemColumn(name):
 		return true, nil
 	case name == "":
 		return check.Column <= 0 || int(check.Column) <= len(columns) && !columns[check.Column-1].Dropped, nil

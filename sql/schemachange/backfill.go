@@ -94,10 +94,10 @@ func (b *indexBuild) run(ctx context.Context) error {
 			return b.write(ctx, t, layouts, rows)
 		}
 		if b.separateTxns {
-			err = b.env.DB.Run(ctx, txn.Options{Name: "build index"}, work)
+			err = b.env.tx.db.Run(ctx, txn.Options{Name: "build index"}, work)
 		} else {
-			if err = work(ctx, b.env.Txn); err == nil {
-				b.env.Txn.Step()
+			if err = work(ctx, b.env.tx.kv); err == nil {
+				b.env.tx.kv.Step()
 			}
 		}
 		if err != nil {
@@ -121,7 +121,7 @@ func (b *indexBuild) convert(row []types.Datum) error {
 
 // derivation returns an evaluator for a table's index expressions and partial index predicates.
 func (env *Env) derivation(ctx context.Context, t *catalog.Table) (*exec.IndexEvaluator, error) {
-	computed, err := bind.IndexExpressions(env.storedContext(ctx), t)
+	computed, err := bind.IndexExpressions(env.binder.storedContext(ctx), t)
 	if err != nil {
 		return nil, err
 	}
@@ -132,12 +132,12 @@ func (env *Env) derivation(ctx context.Context, t *catalog.Table) (*exec.IndexEv
 func (b *indexBuild) load(ctx context.Context, s *rowScanner, layouts []*rowenc.Layout) error {
 	loaders := make([]*txn.Loader, len(layouts))
 	// From this timestamp on, all writers maintain the indexes.
-	begin := b.env.DB.Clock().Now()
+	begin := b.env.tx.db.Clock().Now()
 	for i := range loaders {
 		if b.concurrent {
-			loaders[i] = b.env.DB.NewBackfiller(begin)
+			loaders[i] = b.env.tx.db.NewBackfiller(begin)
 		} else {
-			loaders[i] = b.env.DB.NewLoader()
+			loaders[i] = b.env.tx.db.NewLoader()
 		}
 		defer loaders[i].Close()
 	}
@@ -185,7 +185,7 @@ func (b *indexBuild) load(ctx context.Context, s *rowScanner, layouts []*rowenc.
 			return b.loadFailed(layouts[i], err)
 		}
 	}
-	return b.env.Txn.MoveToPresent(ctx)
+	return b.env.tx.kv.MoveToPresent(ctx)
 }
 
 // pages is a stream of a table's rows that a goroutine reads ahead of their consumer.
@@ -233,9 +233,9 @@ func (b *indexBuild) readAhead(ctx context.Context, s *rowScanner) *pages {
 				return err
 			}
 			if b.separateTxns {
-				next.err = b.env.DB.Run(ctx, txn.Options{Name: "build index", ReadOnly: true}, read)
+				next.err = b.env.tx.db.Run(ctx, txn.Options{Name: "build index", ReadOnly: true}, read)
 			} else {
-				next.err = read(ctx, b.env.Txn)
+				next.err = read(ctx, b.env.tx.kv)
 			}
 			select {
 			case p.read <- next:
@@ -368,7 +368,7 @@ func (b *indexBuild) validateUnique(ctx context.Context, ix *catalog.Index) erro
 	for span.Key != nil {
 		// Entries that were written outside the transaction are newer than its snapshot, which does not move below
 		// SERIALIZABLE.
-		responses, err := b.env.Txn.Send(ctx, &txn.Batch{
+		responses, err := b.env.tx.kv.Send(ctx, &txn.Batch{
 			Requests: []kvpb.Request{{Kind: kvpb.Scan, Key: span.Key, EndKey: span.EndKey}},
 			MaxKeys:  chunkRows, TargetBytes: chunkBytes, Latest: true,
 		})
@@ -410,10 +410,10 @@ func (b *indexBuild) duplicate(l *rowenc.Layout, row []types.Datum) error {
 	}
 	e := pgerror.Newf(pgerror.UniqueViolation, text, l.Index.Name).
 		WithDetail(detail, b.env.keyText(l.Table, columnsOf(l.Index), row, true))
-	if !b.inserts && b.env.rights.Restricted(l.Table) {
+	if !b.inserts && b.env.auth.rights.Restricted(l.Table) {
 		e.Detail = "Duplicate keys exist."
 	}
-	e.Schema, e.Table, e.Constraint = b.env.schemaName(l.Table.Schema), l.Table.Name, l.Index.Name
+	e.Schema, e.Table, e.Constraint = b.env.objects.schemaName(l.Table.Schema), l.Table.Name, l.Index.Name
 	return e
 }
 
@@ -443,75 +443,10 @@ func (env *Env) keyText(t *catalog.Table, columns []catalog.ColumnID, row []type
 		if d := row[id-1]; d.Null {
 			values.WriteString("null")
 		} else {
-			values.Write(types.AppendText(nil, env.Types, c.Type, d))
+			values.Write(types.AppendText(nil, env.types, c.Type, d))
 		}
 	}
 	return "(" + names.String() + ")=(" + values.String() + ")"
-}
-
-func (env *Env) schemaName(id catalog.ID) string {
-	s, err := env.Catalog.SchemaByID(context.Background(), id)
-	if err != nil || s == nil {
-		return ""
-	}
-	return s.Name
-}
-
-// reservation is a block of index IDs under which separate transactions write for a statement. Its job deletes that
-// data unless the statement's transaction commits.
-type reservation struct {
-	first catalog.IndexID
-	job   int64
-}
-
-// reserve permanently allocates n index IDs of a table. The transaction must not have locked the table yet.
-func (env *Env) reserve(ctx context.Context, t *catalog.Table, n int) (*reservation, error) {
-	r := &reservation{}
-	held := int64(0)
-	err := env.Manager.Run(ctx, "reserve indexes", env.Catalog.Names(),
-		func(ctx context.Context, x *catalog.Transaction) error {
-			if held != 0 {
-				env.Jobs.Release(ctx, held)
-			}
-			now, err := x.Reload(ctx, t.ID)
-			if err != nil {
-				return err
-			}
-			if now == nil {
-				return catalog.UndefinedTable(catalog.Name{Object: t.Name})
-			}
-			now = catalog.Clone(now)
-			r.first = now.NextIndex
-			now.NextIndex += catalog.IndexID(n)
-			if err := x.WriteKeepingFence(ctx, now); err != nil {
-				return err
-			}
-			p := clearPayload{NeverVisible: true}
-			for i := range n {
-				p.addIndex(t.ID, r.first+catalog.IndexID(i))
-			}
-			held, err = env.Jobs.CreateHeld(ctx, x.Txn(), clearJob, p)
-			return err
-		})
-	if err != nil {
-		if held != 0 {
-			env.Jobs.Release(ctx, held)
-		}
-		return nil, err
-	}
-	r.job = held
-	release := func(ctx context.Context) { env.Jobs.Release(ctx, held) }
-	env.Catalog.OnRollback(release)
-	env.Catalog.OnCommit(release)
-	return r, nil
-}
-
-// keepReservation makes the statement's commit delete the reservation's job, so that the data is kept.
-func (env *Env) keepReservation(ctx context.Context, r *reservation) error {
-	if r == nil {
-		return nil
-	}
-	return env.Jobs.Finish(ctx, env.Txn, r.job)
 }
 
 // indexSpan returns the span of an index's keys.

@@ -5,27 +5,19 @@ import (
 	"math"
 	"slices"
 
-	"github.com/cairndb/cairn/kv/version"
 	"github.com/cairndb/cairn/sql/catalog"
 	"github.com/cairndb/cairn/sql/parser"
 	"github.com/cairndb/cairn/sql/pgerror"
 	"github.com/cairndb/cairn/sql/plan"
-	"github.com/cairndb/cairn/sql/rowenc"
 	"github.com/cairndb/cairn/sql/types"
 )
-
-// systemColumns are the names of PostgreSQL's system columns, which no user column may have.
-var systemColumns = []string{"tableoid", "ctid", "xmin", "xmax", "cmin", "cmax"}
-
-// IsSystemColumn reports whether a name is that of one of PostgreSQL's system columns.
-func IsSystemColumn(name string) bool { return slices.Contains(systemColumns, name) }
 
 // newColumn appends a column to the table. The pointer is valid until the next
 // column is added.
 func (c *tableChange) newColumn(name string, t *types.T, at parser.Position) (*catalog.Column, error) {
 	table := c.table
-	if slices.Contains(systemColumns, name) {
-		return nil, c.env.at(
+	if catalog.IsSystemColumn(name) {
+		return nil, c.env.report.at(
 			pgerror.Newf(pgerror.DuplicateColumn, "column name %q conflicts with a system column name", name), at)
 	}
 	if old := table.ColumnNamed(name); old != nil {
@@ -63,10 +55,10 @@ func (c *tableChange) renameRowID(hidden *catalog.Column) {
 func (c *tableChange) addColumn(ctx context.Context, d *parser.ColumnDefinition) error {
 	env := c.env
 	if d.Type == nil {
-		return env.at(pgerror.Unsupported("a column without a type"), d.Position)
+		return env.report.at(pgerror.Unsupported("a column without a type"), d.Position)
 	}
 	if len(d.Options) > 0 {
-		return env.at(pgerror.Unsupported("column options"), d.Position)
+		return env.report.at(pgerror.Unsupported("column options"), d.Position)
 	}
 	serial := serialOf(d.Type)
 	t := serial
@@ -76,11 +68,12 @@ func (c *tableChange) addColumn(ctx context.Context, d *parser.ColumnDefinition)
 			return err
 		}
 	} else if d.Type.ArrayDepth > 0 {
-		return env.at(pgerror.New(pgerror.FeatureNotSupported, "array of serial is not implemented"), d.Type.Position)
+		return env.report.at(pgerror.New(pgerror.FeatureNotSupported, "array of serial is not implemented"),
+			d.Type.Position)
 	}
 	t, err := collated(t, d.Collation)
 	if err != nil {
-		return env.at(err, d.CollationPosition)
+		return env.report.at(err, d.CollationPosition)
 	}
 	column, err := c.newColumn(d.Name, t, d.Position)
 	if err != nil {
@@ -115,7 +108,7 @@ func (c *tableChange) columnConstraint(
 ) error {
 	env, name := c.env, column.Name
 	fail := func(format string, args ...any) error {
-		return env.at(pgerror.Newf(pgerror.Syntax, format, args...), k.Position)
+		return env.report.at(pgerror.Newf(pgerror.Syntax, format, args...), k.Position)
 	}
 	conflict := func() error {
 		switch {
@@ -178,7 +171,7 @@ func (c *tableChange) columnConstraint(
 		n.Columns = []string{name}
 		return c.addConstraint(&n)
 	default:
-		return env.at(pgerror.Unsupported("this column constraint"), k.Position)
+		return env.report.at(pgerror.Unsupported("this column constraint"), k.Position)
 	}
 	return nil
 }
@@ -202,7 +195,7 @@ func (c *tableChange) makeIdentity(ctx context.Context, column *catalog.Column, 
 func (c *tableChange) addSequence(
 	ctx context.Context, column *catalog.Column, options []parser.SequenceOption, identity bool,
 ) error {
-	id, err := c.env.Catalog.NewID(ctx)
+	id, err := c.env.catalog.NewID(ctx)
 	if err != nil {
 		return err
 	}
@@ -240,30 +233,6 @@ func DefaultSequenceText(schema *catalog.Schema, q *catalog.Sequence) string {
 	return "nextval(" + quoteLiteral(quote(schema.Name)+"."+quote(q.Name)) + "::regclass)"
 }
 
-// collated returns t with the named collation, or t itself if names is empty.
-func collated(t *types.T, names []string) (*types.T, error) {
-	if len(names) == 0 {
-		return t, nil
-	}
-	return t.Collate(names)
-}
-
-// requireStorable returns an error if a column's collation is indeterminate or cannot be stored yet.
-func (env *Env) requireStorable(column string, t *types.T) error {
-	switch {
-	case t.Collation.Conflict() != nil:
-		return pgerror.Newf(pgerror.IndeterminateCollation,
-			"no collation was derived for column %q with collatable type %s", column, t).
-			WithHint("Use the COLLATE clause to set the collation explicitly.")
-	case t.Collation.IsLinguistic() && !env.DB.Version().Active(version.Collations):
-		return pgerror.Unsupported("a language's collation before the cluster's upgrade is final")
-	}
-	return nil
-}
-
-// requireIndexable returns an error if a column's type has no ordering.
-func (env *Env) requireIndexable(column *catalog.Column) error { return rowenc.CanBeKey(column.Type) }
-
 // bindDefaults binds the defaults and generation expressions of new columns.
 func (c *tableChange) bindDefaults(ctx context.Context) error {
 	for _, p := range c.defaults {
@@ -276,14 +245,14 @@ func (c *tableChange) bindDefaults(ctx context.Context) error {
 	}
 	for _, p := range c.generated {
 		column := c.table.Column(p.column)
-		b, err := c.env.bindExpression(ctx, c.table, p.expression, column.Type, "column generation expressions")
+		b, err := c.env.binder.bindExpression(ctx, c.table, p.expression, column.Type, "column generation expressions")
 		if err != nil {
 			return err
 		}
 		for _, id := range b.columns {
 			if used := c.table.Column(id); used.Generated != "" ||
 				slices.ContainsFunc(c.generated, func(g pendingExpression) bool { return g.column == id }) {
-				return c.env.at(
+				return c.env.report.at(
 					pgerror.Newf(pgerror.InvalidObjectDefinition,
 						"cannot use generated column %q in column generation expression", used.Name).
 						WithDetail("A generated column cannot reference another generated column."),
@@ -316,7 +285,7 @@ func (env *Env) bindDefault(
 	if text, ok, err := env.sequenceDefault(ctx, table, column, e); err != nil || ok {
 		return text, err
 	}
-	b, err := env.bindExpression(ctx, table, e, column.Type, "DEFAULT expressions")
+	b, err := env.binder.bindExpression(ctx, table, e, column.Type, "DEFAULT expressions")
 	if err != nil {
 		if pgerror.Code(err) == pgerror.DatatypeMismatch {
 			if pe, ok := err.(*pgerror.Error); ok && pe.Column == "" {
@@ -364,7 +333,7 @@ func (env *Env) sequenceDefault(
 	if len(names) == 2 {
 		name.Schema = names[0]
 	}
-	r, err := env.Catalog.Relation(ctx, name)
+	r, err := env.catalog.Relation(ctx, name)
 	if err != nil {
 		return "", false, err
 	}
@@ -372,7 +341,7 @@ func (env *Env) sequenceDefault(
 	if !ok {
 		return "", false, nil // the binder reports the error
 	}
-	schema, err := env.Catalog.SchemaByID(ctx, q.Schema)
+	schema, err := env.catalog.SchemaByID(ctx, q.Schema)
 	if err != nil {
 		return "", false, err
 	}
@@ -381,7 +350,7 @@ func (env *Env) sequenceDefault(
 	if q.OwnerTable != table.ID && !slices.Contains(q.Dependents, table.ID) {
 		n.Dependents = append(n.Dependents, table.ID)
 	}
-	if err := env.Catalog.Write(ctx, n); err != nil {
+	if err := env.catalog.Write(ctx, n); err != nil {
 		return "", false, err
 	}
 	text := DefaultSequenceText(schema, q)

@@ -21,27 +21,11 @@ func (env *Env) comment(ctx context.Context, s *parser.Comment) error {
 			return pgerror.Newf(pgerror.WrongObjectType, "%q is not a %s", r.Head().Name,
 				strings.ToLower(kindName(s.Kind)))
 		}
-		return env.amend(ctx, r, func(d catalog.Descriptor) error { d.Head().Comment = s.Text; return nil })
+		return env.objects.amend(ctx, r, func(d catalog.Descriptor) error { d.Head().Comment = s.Text; return nil })
 	case parser.ObjectIndex:
-		t, ix, err := env.Catalog.Index(ctx, nameOf(s.Table))
-		if err != nil {
-			return err
-		}
-		if t == nil {
-			return catalog.UndefinedTable(nameOf(s.Table))
-		}
-		if err := env.requireOwner(t); err != nil {
-			return err
-		}
-		id := ix.ID
-		return env.amend(ctx, t, func(d catalog.Descriptor) error {
-			if ix := d.(*catalog.Table).Index(id); ix != nil {
-				ix.Comment = s.Text
-			}
-			return nil
-		})
+		return env.commentOnIndex(ctx, s)
 	case parser.ObjectColumn, parser.ObjectConstraint:
-		if t, err := env.Catalog.Type(ctx, nameOf(s.Table)); err != nil {
+		if t, err := env.catalog.Type(ctx, nameOf(s.Table)); err != nil {
 			return err
 		} else if t != nil && t.Form == catalog.CompositeForm && s.Kind == parser.ObjectColumn {
 			return env.commentInType(ctx, s)
@@ -51,9 +35,9 @@ func (env *Env) comment(ctx context.Context, s *parser.Comment) error {
 			return err
 		}
 		if s.Kind == parser.ObjectColumn {
-			return env.amend(ctx, r, func(d catalog.Descriptor) error { return commentColumn(d, s) })
+			return env.objects.amend(ctx, r, func(d catalog.Descriptor) error { return commentColumn(d, s) })
 		}
-		return env.amend(ctx, r, func(d catalog.Descriptor) error { return commentConstraint(d, s) })
+		return env.objects.amend(ctx, r, func(d catalog.Descriptor) error { return commentConstraint(d, s) })
 	case parser.ObjectType, parser.ObjectDomain:
 		t, err := env.typeToChange(ctx, s.Table)
 		if err != nil {
@@ -73,7 +57,7 @@ func (env *Env) comment(ctx context.Context, s *parser.Comment) error {
 	case parser.ObjectStatistics:
 		return env.changeStatistics(ctx, s.Table, func(o *catalog.StatisticsObject) { o.Comment = s.Text })
 	case parser.ObjectSchema:
-		schema, err := env.Catalog.SchemaNamed(ctx, s.Table.Name)
+		schema, err := env.catalog.SchemaNamed(ctx, s.Table.Name)
 		if err == nil && schema == nil {
 			err = catalog.UndefinedSchema(s.Table.Name)
 		}
@@ -85,7 +69,7 @@ func (env *Env) comment(ctx context.Context, s *parser.Comment) error {
 		}
 		return env.commentOn(ctx, schema, s.Text)
 	case parser.ObjectDatabase:
-		d, err := env.Catalog.DatabaseNamed(ctx, s.Table.Name)
+		d, err := env.catalog.DatabaseNamed(ctx, s.Table.Name)
 		if err != nil {
 			return err
 		}
@@ -94,29 +78,53 @@ func (env *Env) comment(ctx context.Context, s *parser.Comment) error {
 		}
 		return env.commentOn(ctx, d, s.Text)
 	case parser.ObjectRole:
-		r, err := env.roleToAlter(ctx, s.Table.Name)
-		switch {
-		case err != nil:
-			return err
-		case r.Superuser && !env.rights.Superuser():
-			return notPermitted("must be superuser")
-		case !env.rights.MayCreateRoles():
-			return notPermitted("must have CREATEROLE privilege")
-		}
-		n := catalog.Clone(r)
-		n.Comment = s.Text
-		return env.Catalog.Write(ctx, n)
+		return env.commentOnRole(ctx, s)
 	}
 	return pgerror.Unsupported("COMMENT ON " + kindName(s.Kind))
 }
 
+func (env *Env) commentOnIndex(ctx context.Context, s *parser.Comment) error {
+	t, ix, err := env.catalog.Index(ctx, nameOf(s.Table))
+	if err != nil {
+		return err
+	}
+	if t == nil {
+		return catalog.UndefinedTable(nameOf(s.Table))
+	}
+	if err := env.auth.requireOwner(t); err != nil {
+		return err
+	}
+	id := ix.ID
+	return env.objects.amend(ctx, t, func(d catalog.Descriptor) error {
+		if ix := d.(*catalog.Table).Index(id); ix != nil {
+			ix.Comment = s.Text
+		}
+		return nil
+	})
+}
+
+func (env *Env) commentOnRole(ctx context.Context, s *parser.Comment) error {
+	r, err := env.auth.roleToAlter(ctx, s.Table.Name)
+	switch {
+	case err != nil:
+		return err
+	case r.Superuser && !env.auth.rights.Superuser():
+		return notPermitted("must be superuser")
+	case !env.auth.rights.MayCreateRoles():
+		return notPermitted("must have CREATEROLE privilege")
+	}
+	n := catalog.Clone(r)
+	n.Comment = s.Text
+	return env.catalog.Write(ctx, n)
+}
+
 func (env *Env) commentOn(ctx context.Context, d catalog.Descriptor, text string) error {
-	if err := env.requireOwner(d); err != nil {
+	if err := env.auth.requireOwner(d); err != nil {
 		return err
 	}
 	n := catalog.Clone(d)
 	n.Head().Comment = text
-	return env.Catalog.Write(ctx, n)
+	return env.catalog.Write(ctx, n)
 }
 
 // commentInType sets the comment of an attribute of a composite type or of a constraint of a domain.
@@ -132,28 +140,14 @@ func (env *Env) commentInType(ctx context.Context, s *parser.Comment) error {
 			return pgerror.Newf(pgerror.UndefinedColumn, "column %q of relation %q does not exist", s.Name, t.Name)
 		}
 		a.Comment = s.Text
-		return env.Catalog.Write(ctx, n)
+		return env.catalog.Write(ctx, n)
 	}
 	i := slices.IndexFunc(n.Checks, func(k catalog.Check) bool { return k.Name == s.Name })
 	if i < 0 {
 		return pgerror.Newf(pgerror.UndefinedObject, "constraint %q for domain %s does not exist", s.Name, t.SQLName())
 	}
 	n.Checks[i].Comment = s.Text
-	return env.Catalog.Write(ctx, n)
-}
-
-// amend applies a change that running transactions need not wait for, such as a comment or a privilege. It takes no
-// lock, and may call change several times with newer versions of the descriptor.
-func (env *Env) amend(ctx context.Context, r catalog.Descriptor, change func(catalog.Descriptor) error) error {
-	t, ok := r.(*catalog.Table)
-	if !ok {
-		n := catalog.Clone(r)
-		if err := change(n); err != nil {
-			return err
-		}
-		return env.Catalog.Write(ctx, n)
-	}
-	return env.Catalog.Amend(ctx, t.ID, func(n *catalog.Table) error { return change(n) })
+	return env.catalog.Write(ctx, n)
 }
 
 func commentColumn(d catalog.Descriptor, s *parser.Comment) error {

@@ -19,15 +19,15 @@ func (c *tableChange) addConstraint(k *parser.Constraint) error {
 	switch k.Kind {
 	case parser.PrimaryKey, parser.Unique:
 		if k.Deferrable && k.Kind == parser.PrimaryKey {
-			return env.at(pgerror.Unsupported("a DEFERRABLE primary key"), k.Position)
+			return env.report.at(pgerror.Unsupported("a DEFERRABLE primary key"), k.Position)
 		}
 		if k.UsingIndex != "" {
-			return env.at(pgerror.Unsupported("a constraint USING INDEX"), k.Position)
+			return env.report.at(pgerror.Unsupported("a constraint USING INDEX"), k.Position)
 		}
 		primary := k.Kind == parser.PrimaryKey
 		if primary &&
 			(c.table.HasPrimaryKey() || slices.ContainsFunc(c.keys, func(o *keySpec) bool { return o.primary })) {
-			return env.at(
+			return env.report.at(
 				pgerror.Newf(pgerror.InvalidTableDefinition, "multiple primary keys for table %q are not allowed",
 					c.table.Name),
 				k.Position,
@@ -48,19 +48,19 @@ func (c *tableChange) addConstraint(k *parser.Constraint) error {
 	case parser.ForeignKey:
 		c.foreign = append(c.foreign, k)
 	case parser.Exclusion:
-		return env.at(pgerror.Unsupported("EXCLUDE constraints"), k.Position)
+		return env.report.at(pgerror.Unsupported("EXCLUDE constraints"), k.Position)
 	default:
-		return env.at(pgerror.Unsupported("this table constraint"), k.Position)
+		return env.report.at(pgerror.Unsupported("this table constraint"), k.Position)
 	}
 	return nil
 }
 
 func refuseCheckClauses(env *Env, k *parser.Constraint) error {
 	if k.NoInherit {
-		return env.at(pgerror.Unsupported("NO INHERIT"), k.Position)
+		return env.report.at(pgerror.Unsupported("NO INHERIT"), k.Position)
 	}
 	if k.Deferrable || k.InitiallyDeferred {
-		return env.at(pgerror.New(pgerror.FeatureNotSupported, "CHECK constraints cannot be marked DEFERRABLE"),
+		return env.report.at(pgerror.New(pgerror.FeatureNotSupported, "CHECK constraints cannot be marked DEFERRABLE"),
 			k.Position)
 	}
 	return nil
@@ -74,11 +74,11 @@ func (c *tableChange) bindCheck(ctx context.Context, p pendingCheck) error {
 	var err error
 	if p.copied != nil {
 		check.Name, check.Comment, check.SourceExpr = p.copied.Name, p.copied.Comment, p.copied.SourceExpr
-		b, err = env.bindStored(ctx, t, p.copied.Expr, types.Boolean, "check constraints")
+		b, err = env.binder.bindStored(ctx, t, p.copied.Expr, types.Boolean, "check constraints")
 	} else {
-		check.Name, check.SourceExpr, check.NotValid = p.constraint.Name, p.constraint.Written, p.constraint.NotValid &&
-			!c.isNew
-		b, err = env.bindExpression(ctx, t, p.constraint.Expression, types.Boolean, "check constraints")
+		check.Name, check.SourceExpr = p.constraint.Name, p.constraint.Written
+		check.NotValid = p.constraint.NotValid && !c.isNew
+		b, err = env.binder.bindExpression(ctx, t, p.constraint.Expression, types.Boolean, "check constraints")
 	}
 	if err != nil {
 		return err
@@ -95,7 +95,7 @@ func (c *tableChange) bindCheck(ctx context.Context, p pendingCheck) error {
 	} else if err := c.claimConstraintName(check.Name); err != nil {
 		return err
 	}
-	if check.OID, err = env.Catalog.NewID(ctx); err != nil {
+	if check.OID, err = env.catalog.NewID(ctx); err != nil {
 		return err
 	}
 	t.Checks = append(t.Checks, check)
@@ -140,7 +140,7 @@ var actions = map[parser.ReferentialAction]catalog.Action{
 func (c *tableChange) makeForeignKey(ctx context.Context, k *parser.Constraint) (int, error) {
 	t, env := c.table, c.env
 	if err := env.refuseForeignKeyClauses(k); err != nil {
-		return 0, env.at(err, k.Position)
+		return 0, env.report.at(err, k.Position)
 	}
 	referenced, err := c.referencedTable(ctx, k)
 	if err != nil {
@@ -157,14 +157,14 @@ func (c *tableChange) makeForeignKey(ctx context.Context, k *parser.Constraint) 
 	for i, name := range k.Columns {
 		column := t.ColumnNamed(name)
 		if column == nil || column.Hidden {
-			return 0, env.at(
+			return 0, env.report.at(
 				pgerror.Newf(pgerror.UndefinedColumn,
 					"column %q referenced in foreign key constraint does not exist", name),
 				k.Position,
 			)
 		}
 		if slices.Contains(k.Columns[:i], name) {
-			return 0, env.at(
+			return 0, env.report.at(
 				pgerror.Newf(pgerror.InvalidForeignKey,
 					"foreign key referencing-columns list must not contain duplicates"),
 				k.Position,
@@ -176,7 +176,7 @@ func (c *tableChange) makeForeignKey(ctx context.Context, k *parser.Constraint) 
 		return 0, err
 	}
 	if referenced != t || !c.isNew {
-		if err := env.rights.RequireColumns(referenced, catalog.MayReference, f.ReferencedColumns); err != nil {
+		if err := env.auth.rights.RequireColumns(referenced, catalog.MayReference, f.ReferencedColumns); err != nil {
 			return 0, err
 		}
 	}
@@ -199,7 +199,7 @@ func (c *tableChange) makeForeignKey(ctx context.Context, k *parser.Constraint) 
 				"invalid ON DELETE or ON UPDATE action for foreign key constraint containing generated column")
 		}
 	}
-	if f.OID, err = env.Catalog.NewID(ctx); err != nil {
+	if f.OID, err = env.catalog.NewID(ctx); err != nil {
 		return 0, err
 	}
 	t.ForeignKeys = append(t.ForeignKeys, f)
@@ -222,14 +222,14 @@ func (env *Env) refuseForeignKeyClauses(k *parser.Constraint) error {
 func (c *tableChange) referencedTable(ctx context.Context, k *parser.Constraint) (*catalog.Table, error) {
 	env, name := c.env, *k.References
 	if name.Name == c.table.Name && (name.Schema == "" || name.Schema == c.schema.Name) {
-		if r, err := env.Catalog.Relation(ctx, nameOf(name)); err == nil &&
+		if r, err := env.catalog.Relation(ctx, nameOf(name)); err == nil &&
 			(r == nil && c.isNew || r != nil && r.Head().ID == c.table.ID) {
 			return c.table, nil
 		}
 	}
-	r, err := env.Catalog.Relation(ctx, nameOf(name))
+	r, err := env.catalog.Relation(ctx, nameOf(name))
 	if err != nil {
-		return nil, env.at(err, name.Position)
+		return nil, env.report.at(err, name.Position)
 	}
 	if r == nil {
 		// As in PostgreSQL, this error has no position.
@@ -245,10 +245,10 @@ func (c *tableChange) referencedTable(ctx context.Context, k *parser.Constraint)
 	if own := c.referenced[t.ID]; own != nil {
 		return own, nil
 	}
-	if err := env.rights.RequireColumns(t, catalog.MayReference, nil); err != nil {
+	if err := env.auth.rights.RequireColumns(t, catalog.MayReference, nil); err != nil {
 		return nil, err
 	}
-	n, err := env.lockTableIn(ctx, catalog.ShareRowExclusive, t)
+	n, err := env.objects.lockTableIn(ctx, catalog.ShareRowExclusive, t)
 	if err != nil {
 		return nil, err
 	}

@@ -19,7 +19,7 @@ func (env *Env) createIndex(ctx context.Context, s *parser.CreateIndex) error {
 	if err := env.refuseIndexClauses(s); err != nil {
 		return err
 	}
-	if s.Concurrently && !env.AutoCommit {
+	if s.Concurrently && !env.tx.autoCommit {
 		return pgerror.New(pgerror.ActiveSQLTransaction,
 			"CREATE INDEX CONCURRENTLY cannot run inside a transaction block")
 	}
@@ -31,16 +31,16 @@ func (env *Env) createIndex(ctx context.Context, s *parser.CreateIndex) error {
 		if skip, err := env.skipsIndex(t, s); skip || err != nil {
 			return err
 		}
-	} else if s.Name != "" && env.Catalog.NameTaken(t.Schema, s.Name) {
+	} else if s.Name != "" && env.catalog.NameTaken(t.Schema, s.Name) {
 		if s.IfNotExists {
-			env.notice(pgerror.DuplicateTable, "relation %q already exists, skipping", s.Name)
+			env.report.notice(pgerror.DuplicateTable, "relation %q already exists, skipping", s.Name)
 			return nil
 		}
 		return pgerror.Newf(pgerror.DuplicateTable, "relation %q already exists", s.Name)
 	}
 	online := s.Concurrently
-	if !online && env.AutoCommit && !env.Catalog.Created(t.ID) {
-		small, err := env.isSmall(ctx, t)
+	if !online && env.tx.autoCommit && !env.catalog.Created(t.ID) {
+		small, err := env.tx.isSmall(ctx, t)
 		if err != nil {
 			return err
 		}
@@ -50,7 +50,7 @@ func (env *Env) createIndex(ctx context.Context, s *parser.CreateIndex) error {
 		return env.createIndexOnline(ctx, s, t)
 	}
 	// Build the index in the statement's transaction, under a lock that blocks writers.
-	n, err := env.lockTableIn(ctx, catalog.Share, t)
+	n, err := env.objects.lockTableIn(ctx, catalog.Share, t)
 	if err != nil {
 		return err
 	}
@@ -62,23 +62,23 @@ func (env *Env) createIndex(ctx context.Context, s *parser.CreateIndex) error {
 	if err := env.buildLocked(ctx, n, &n.Indexes[len(n.Indexes)-1]); err != nil {
 		return err
 	}
-	if err := env.Catalog.Write(ctx, n); err != nil {
+	if err := env.catalog.Write(ctx, n); err != nil {
 		return err
 	}
-	return env.registerUses(ctx, n)
+	return env.deps.registerUses(ctx, n)
 }
 
 // buildLocked writes the entries of ix, which is an index of the locked table t with an unused ID. If there are many
 // rows, it changes the ID to one that can be bulk-loaded.
 func (env *Env) buildLocked(ctx context.Context, t *catalog.Table, ix *catalog.Index) error {
 	b := indexBuild{env: env, source: t, target: t, indexes: []*catalog.Index{ix}}
-	if env.canLoad() {
-		few, err := hasFewRows(ctx, env.Txn, t)
+	if env.tx.canLoad() {
+		few, err := hasFewRows(ctx, env.tx.kv, t)
 		if err != nil {
 			return err
 		}
 		if b.ingest = !few; b.ingest {
-			ids, keep, err := env.loadedIndexes(ctx, t, 1)
+			ids, keep, err := env.cleanup.loadedIndexes(ctx, t, 1)
 			if err != nil {
 				return err
 			}
@@ -96,7 +96,7 @@ func (env *Env) refuseIndexClauses(s *parser.CreateIndex) error {
 	switch s.Method {
 	case "btree":
 	case "hash", "gin", "gist", "spgist", "brin":
-		return env.at(pgerror.Unsupported("index method "+s.Method), s.Position)
+		return env.report.at(pgerror.Unsupported("index method "+s.Method), s.Position)
 	default:
 		return pgerror.Newf(pgerror.UndefinedObject, "access method %q does not exist", s.Method)
 	}
@@ -119,7 +119,7 @@ func (env *Env) findIndexedTable(ctx context.Context, name parser.TableName) (*c
 		}
 		return nil, e
 	}
-	return t, env.requireCreateInSchemaOf(ctx, t)
+	return t, env.auth.requireCreateInSchemaOf(ctx, t)
 }
 
 // newIndex returns the descriptor of a new index of t, which must be a clone. The index gets t's next index ID.
@@ -155,8 +155,8 @@ func (env *Env) newIndex(ctx context.Context, t *catalog.Table, s *parser.Create
 			return ix, err
 		}
 		if e.NullsFirst != e.Descending {
-			return ix, env.at(pgerror.Unsupported("an index with NULLS FIRST ascending or NULLS LAST descending"),
-				e.Position)
+			return ix, env.report.at(
+				pgerror.Unsupported("an index with NULLS FIRST ascending or NULLS LAST descending"), e.Position)
 		}
 		name := column.Name
 		if column.Computed != "" {
@@ -226,7 +226,7 @@ func (c *tableChange) indexColumn(ctx context.Context, e *parser.IndexElement) (
 
 // indexExpression adds the computed column for an index expression. A column name in parentheses yields that column.
 func (c *tableChange) indexExpression(ctx context.Context, e parser.Expression) (*catalog.Column, error) {
-	b, err := c.env.bindExpression(ctx, c.table, e, nil, "index expressions")
+	b, err := c.env.binder.bindExpression(ctx, c.table, e, nil, "index expressions")
 	if err != nil {
 		return nil, err
 	}
@@ -241,7 +241,7 @@ func (c *tableChange) indexExpression(ctx context.Context, e parser.Expression) 
 
 // predicate adds the computed column for the predicate of a partial index.
 func (c *tableChange) predicate(ctx context.Context, e parser.Expression) (*catalog.Column, error) {
-	b, err := c.env.bindExpression(ctx, c.table, e, types.Boolean, "index predicates")
+	b, err := c.env.binder.bindExpression(ctx, c.table, e, types.Boolean, "index predicates")
 	if err != nil {
 		return nil, err
 	}
@@ -256,7 +256,7 @@ func requireIndexExpression(e parser.Expression, b bound, part string) error {
 	err := requireImmutable(b, part)
 	visit(reflect.ValueOf(e), func(n any) {
 		if r, ok := n.(*parser.ColumnReference); ok && err == nil && len(r.Names) > 0 &&
-			slices.Contains(systemColumns, r.Names[len(r.Names)-1]) {
+			catalog.IsSystemColumn(r.Names[len(r.Names)-1]) {
 			err = pgerror.New(pgerror.FeatureNotSupported, "index creation on system columns is not supported")
 		}
 	})
@@ -276,20 +276,8 @@ func (c *tableChange) computedColumn(b bound) *catalog.Column {
 	t.Columns = append(t.Columns, catalog.Column{ID: t.NextColumn, Type: b.scalar.Type(), Hidden: true})
 	t.NextColumn++
 	column := &t.Columns[len(t.Columns)-1]
-	c.env.describeComputed(t, column, b)
+	c.env.binder.describeComputed(t, column, b)
 	return column
-}
-
-// describeComputed sets a computed column's stored text and readable name, using the current names of the table's
-// columns.
-func (env *Env) describeComputed(t *catalog.Table, column *catalog.Column, b bound) {
-	column.Computed, column.Uses, column.Bare = b.text, b.columns, bind.IsBareCall(b.scalar)
-	column.Name = bind.DeparsePretty(b.scalar, func(id plan.ColumnID) string {
-		return quote(t.Column(catalog.ColumnID(id)).Name)
-	})
-	if !column.Bare {
-		column.Name = "(" + column.Name + ")"
-	}
 }
 
 // checkOperatorClass accepts a type's default operator class, and the classes that sort the same way in Cairn.
@@ -307,201 +295,6 @@ func (env *Env) checkOperatorClass(e parser.IndexElement, column *catalog.Column
 		}
 		return nil
 	default:
-		return env.at(pgerror.Unsupported("operator class \""+name+"\""), e.Position)
+		return env.report.at(pgerror.Unsupported("operator class \""+name+"\""), e.Position)
 	}
-}
-
-// createIndexOnline builds an index while other transactions read and write the table.
-//
-//	separate transaction:    add the index as DeleteOnly, with a held undo job; wait for older writers
-//	separate transaction:    make it WriteOnly; wait again, after which all writers maintain it
-//	separate transactions:   backfill the existing rows, chunk by chunk
-//	statement's transaction: make it Public, and delete the job
-func (env *Env) createIndexOnline(ctx context.Context, s *parser.CreateIndex, t *catalog.Table) error {
-	id := t.ID
-	if err := env.Catalog.DowngradeForOnlineChange(ctx, id); err != nil {
-		return err
-	}
-	if err := env.registerIndexUses(ctx, s, id); err != nil {
-		return err
-	}
-	var ix catalog.Index
-	job := int64(0)
-	release := func(ctx context.Context) {
-		if job != 0 {
-			env.Jobs.Release(ctx, job)
-			job = 0
-		}
-	}
-	env.Catalog.OnRollback(func(ctx context.Context) {
-		if job != 0 {
-			// Remove the index at once, because the statement may be retried. If this fails, the job removes it.
-			_, _, _ = removeUnfinishedIndex(ctx, env.Manager, undoPayload{id, ix.ID})
-		}
-		release(ctx)
-	})
-	version, err := env.stepOnline(ctx, id, func(ctx context.Context, x *catalog.Transaction, n *catalog.Table) error {
-		release(ctx) // releases the job of an earlier attempt
-		var err error
-		if ix, err = env.newIndex(ctx, n, s); err != nil {
-			return err
-		}
-		ix.State = catalog.DeleteOnly
-		if job, err = env.Jobs.CreateHeld(ctx, x.Txn(), undoJob, undoPayload{id, ix.ID}); err != nil {
-			return err
-		}
-		ix.Job = job
-		n.Indexes = append(n.Indexes, ix)
-		return nil
-	})
-	if err != nil {
-		return err
-	}
-	if err := env.backfillOnline(ctx, id, &ix, version); err != nil {
-		return err
-	}
-	// From now on the transaction may read the index, so its timestamp must not be older than the entries.
-	if err := env.Txn.MoveToPresent(ctx); err != nil {
-		return err
-	}
-	err = env.Catalog.Amend(ctx, id, func(n *catalog.Table) error {
-		return changeJobIndex(n, ix.ID, job, func(ix *catalog.Index) { ix.State, ix.Job = catalog.Public, 0 })
-	})
-	if err != nil {
-		return err
-	}
-	env.Catalog.OnCommit(release)
-	return env.Jobs.Finish(ctx, env.Txn, job)
-}
-
-// registerIndexUses is registerUses for the expressions of an index that is about to be built online. Writers evaluate
-// them from the first step on, so the types that they name must keep their names from before that step. The table's
-// other types are left alone, because the locks are held for as long as the build takes.
-func (env *Env) registerIndexUses(ctx context.Context, s *parser.CreateIndex, table catalog.ID) error {
-	t, err := env.cloneTable(ctx, table)
-	if err != nil {
-		return err
-	}
-	before := len(t.Columns)
-	if _, err := env.newIndex(ctx, t, s); err != nil || len(t.Columns) == before {
-		return err
-	}
-	expressions := &catalog.Table{Header: t.Header}
-	for _, c := range t.Columns[before:] {
-		expressions.Columns = append(expressions.Columns, c)
-		for _, id := range c.Uses {
-			expressions.Columns = append(expressions.Columns, catalog.Column{Type: t.Column(id).Type})
-		}
-	}
-	if err := env.registerUses(ctx, expressions); err != nil {
-		return err
-	}
-	return env.lockNestedTypes(ctx, expressions)
-}
-
-// lockNestedTypes extends lockTypeNames to the types inside those that r uses, whose labels can appear in a composite
-// constant. Other schema changes find such a conflict when they commit, which is too late for an online build.
-func (env *Env) lockNestedTypes(ctx context.Context, r catalog.Relation) error {
-	all, err := env.Catalog.Newest().Types(ctx)
-	if err != nil || env.typesAtStart == nil {
-		return err
-	}
-	nested := map[catalog.ID]bool{}
-	outer := slices.DeleteFunc(slices.Clone(all), func(t *catalog.Type) bool { return !usesType(r, t) })
-	for ; len(outer) > 0; outer = outer[1:] {
-		for _, t := range all {
-			if !nested[t.ID] && usesType(outer[0], t) {
-				nested[t.ID], outer = true, append(outer, t)
-			}
-		}
-	}
-	return env.Catalog.LockTypeNames(ctx, env.typesAtStart, func(t *catalog.Type) bool { return nested[t.ID] })
-}
-
-// backfillOnline takes an index that the given version of its table has added as DeleteOnly to WriteOnly, and writes
-// the entries of the existing rows.
-func (env *Env) backfillOnline(ctx context.Context, id catalog.ID, ix *catalog.Index, version catalog.Version) error {
-	if err := env.Catalog.WaitForWriters(ctx, id, version); err != nil {
-		return err
-	}
-	version, err := env.stepOnline(ctx, id, func(_ context.Context, _ *catalog.Transaction, n *catalog.Table) error {
-		return changeJobIndex(n, ix.ID, ix.Job, func(ix *catalog.Index) { ix.State = catalog.WriteOnly })
-	})
-	if err != nil {
-		return err
-	}
-	if err := env.Catalog.WaitForWriters(ctx, id, version); err != nil {
-		return err
-	}
-	source, err := env.committedTable(ctx, id)
-	if err != nil {
-		return err
-	}
-	target := source.Index(ix.ID)
-	if target == nil {
-		return indexGone(ix.Name)
-	}
-	small, err := env.isSmall(ctx, source)
-	if err != nil {
-		return err
-	}
-	b := indexBuild{
-		env: env, source: source, target: source, indexes: []*catalog.Index{target}, concurrent: true,
-		separateTxns: true,
-		ingest:       !small && !target.Unique && env.canLoad(),
-	}
-	return b.run(ctx)
-}
-
-// stepOnline changes a table in a separate transaction and returns the new version.
-func (env *Env) stepOnline(
-	ctx context.Context, id catalog.ID, change func(context.Context, *catalog.Transaction, *catalog.Table) error,
-) (version catalog.Version, err error) {
-	err = env.Manager.Run(ctx, "index step", env.Catalog.Names(),
-		func(ctx context.Context, x *catalog.Transaction) error {
-			t, err := x.Reload(ctx, id)
-			if err != nil {
-				return err
-			}
-			if t == nil {
-				return pgerror.Newf(pgerror.UndefinedTable, "the table was dropped")
-			}
-			n := catalog.Clone(t)
-			version = n.Version + 1
-			return x.RunChange(ctx, func() error {
-				if err := change(ctx, x, n); err != nil {
-					return err
-				}
-				return x.WriteKeepingFence(ctx, n)
-			})
-		})
-	return version, err
-}
-
-// changeJobIndex changes the index that belongs to a job. It fails if another transaction has dropped the index.
-func changeJobIndex(t *catalog.Table, id catalog.IndexID, job int64, change func(*catalog.Index)) error {
-	for i := range t.Indexes {
-		if ix := &t.Indexes[i]; ix.ID == id && ix.Job == job {
-			change(ix)
-			return nil
-		}
-	}
-	return indexGone("")
-}
-
-func indexGone(name string) error {
-	return pgerror.Newf(pgerror.SerializationFailure, "the table was changed while index %q was built", name)
-}
-
-// committedTable reads the newest committed version of a table.
-func (env *Env) committedTable(ctx context.Context, id catalog.ID) (t *catalog.Table, err error) {
-	err = env.Manager.Run(ctx, "read table", env.Catalog.Names(),
-		func(ctx context.Context, x *catalog.Transaction) error {
-			t, err = x.Peek(ctx, id)
-			if err == nil && t == nil {
-				err = pgerror.New(pgerror.UndefinedTable, "the table was dropped")
-			}
-			return err
-		})
-	return t, err
 }

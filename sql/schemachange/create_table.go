@@ -24,7 +24,7 @@ func (env *Env) createTable(ctx context.Context, s *parser.CreateTable) (string,
 		return "", err
 	}
 	if err := checkUnloggedSchema(schema, s.Unlogged); err != nil {
-		return "", env.at(err, s.Name.Position)
+		return "", env.report.at(err, s.Name.Position)
 	}
 	if s.OnCommit != "" && !schema.IsTemporary() {
 		return "", pgerror.New(pgerror.InvalidTableDefinition, "ON COMMIT can only be used on temporary tables")
@@ -33,12 +33,12 @@ func (env *Env) createTable(ctx context.Context, s *parser.CreateTable) (string,
 	if s.As != nil {
 		tag = "CREATE TABLE AS"
 	}
-	exists, err := env.relationExists(ctx, schema, s.Name.Name)
+	exists, err := env.objects.relationExists(ctx, schema, s.Name.Name)
 	if err != nil {
 		return "", err
 	}
 	if exists && s.IfNotExists {
-		env.notice(pgerror.DuplicateTable, "relation %q already exists, skipping", s.Name.Name)
+		env.report.notice(pgerror.DuplicateTable, "relation %q already exists, skipping", s.Name.Name)
 		return tag, nil
 	}
 	if exists {
@@ -87,11 +87,11 @@ var onCommits = map[string]catalog.OnCommit{"delete": catalog.DeleteOnCommit, "d
 func (env *Env) refuseTableClauses(s *parser.CreateTable) error {
 	switch {
 	case s.PartitionBy != "" || s.PartitionOf != nil:
-		return env.at(pgerror.Unsupported("table partitioning"), s.Name.Position)
+		return env.report.at(pgerror.Unsupported("table partitioning"), s.Name.Position)
 	case len(s.Inherits) > 0:
-		return env.at(pgerror.Unsupported("table inheritance"), s.Name.Position)
+		return env.report.at(pgerror.Unsupported("table inheritance"), s.Name.Position)
 	case s.OfType != nil:
-		return env.at(pgerror.Unsupported("CREATE TABLE OF type"), s.Name.Position)
+		return env.report.at(pgerror.Unsupported("CREATE TABLE OF type"), s.Name.Position)
 	}
 	return checkTablespace(s.Tablespace)
 }
@@ -108,15 +108,6 @@ func (c *tableChange) setStorage(s *parser.CreateTable) (err error) {
 	c.table.OnCommit, c.table.Unlogged = onCommits[s.OnCommit], s.Unlogged
 	c.table.Parameters, err = setTableParameters(nil, s.Options)
 	return err
-}
-
-// relationExists reports whether a schema has a relation or index with the given name.
-func (env *Env) relationExists(ctx context.Context, schema *catalog.Schema, name string) (bool, error) {
-	if env.Catalog.NameTaken(schema.ID, name) {
-		return true, nil
-	}
-	r, err := env.Catalog.Relation(ctx, catalog.Name{Schema: schema.Name, Object: name})
-	return r != nil, err
 }
 
 // tableChange adds columns and constraints to a table that is new or that the transaction has locked.
@@ -168,18 +159,18 @@ type keySpec struct {
 
 // newTable starts the definition of a new table.
 func (env *Env) newTable(ctx context.Context, schema *catalog.Schema, name string) (*tableChange, error) {
-	id, err := env.Catalog.NewID(ctx)
+	id, err := env.catalog.NewID(ctx)
 	if err != nil {
 		return nil, err
 	}
-	database := env.Catalog.CurrentDatabase()
+	database := env.catalog.CurrentDatabase()
 	if database == nil {
-		return nil, pgerror.Newf(pgerror.InvalidCatalogName, "database %q does not exist", env.Catalog.Names().Database)
+		return nil, pgerror.Newf(pgerror.InvalidCatalogName, "database %q does not exist", env.catalog.Names().Database)
 	}
 	c := &tableChange{
 		env: env, schema: schema, isNew: true, names: env.newNamer(schema.ID),
 		table: &catalog.Table{
-			Header: catalog.Header{ID: id, Name: name, Owner: env.User}, Schema: schema.ID, Database: database.ID,
+			Header: catalog.Header{ID: id, Name: name, Owner: env.auth.user}, Schema: schema.ID, Database: database.ID,
 			NextColumn: 1, NextIndex: 1,
 		},
 	}
@@ -189,7 +180,7 @@ func (env *Env) newTable(ctx context.Context, schema *catalog.Schema, name strin
 
 // changeOf starts a change of a locked table. t must be a clone.
 func (env *Env) changeOf(ctx context.Context, t *catalog.Table) (*tableChange, error) {
-	schema, err := env.Catalog.SchemaByID(ctx, t.Schema)
+	schema, err := env.catalog.SchemaByID(ctx, t.Schema)
 	if err != nil {
 		return nil, err
 	}
@@ -206,7 +197,7 @@ func (c *tableChange) create(ctx context.Context) error {
 	if err := c.env.create(ctx, c.table); err != nil {
 		return err
 	}
-	if err := c.env.registerUses(ctx, c.table); err != nil {
+	if err := c.env.deps.registerUses(ctx, c.table); err != nil {
 		return err
 	}
 	return c.writeReferenced(ctx)
@@ -214,7 +205,7 @@ func (c *tableChange) create(ctx context.Context) error {
 
 func (c *tableChange) writeReferenced(ctx context.Context) error {
 	for _, id := range slices.Sorted(maps.Keys(c.referenced)) {
-		if err := c.env.Catalog.Write(ctx, c.referenced[id]); err != nil {
+		if err := c.env.catalog.Write(ctx, c.referenced[id]); err != nil {
 			return err
 		}
 	}
@@ -324,11 +315,11 @@ func (c *tableChange) keyIndex(ctx context.Context, k *keySpec) (catalog.Index, 
 	for i, name := range k.columns {
 		column := t.ColumnNamed(name)
 		if column == nil || column.Hidden {
-			return ix, env.at(pgerror.Newf(pgerror.UndefinedColumn, "column %q named in key does not exist", name),
-				k.position)
+			return ix, env.report.at(
+				pgerror.Newf(pgerror.UndefinedColumn, "column %q named in key does not exist", name), k.position)
 		}
 		if slices.Contains(k.columns[:i], name) {
-			return ix, env.at(
+			return ix, env.report.at(
 				pgerror.Newf(pgerror.DuplicateColumn, "column %q appears twice in %s constraint", name, what),
 				k.position)
 		}
@@ -341,11 +332,11 @@ func (c *tableChange) keyIndex(ctx context.Context, k *keySpec) (catalog.Index, 
 		ix.Columns = append(ix.Columns, catalog.IndexColumn{Column: column.ID})
 	}
 	if k.primary && len(k.including) > 0 {
-		return ix, env.at(pgerror.Unsupported("PRIMARY KEY … INCLUDE"), k.position)
+		return ix, env.report.at(pgerror.Unsupported("PRIMARY KEY … INCLUDE"), k.position)
 	}
 	stored, err := c.includedColumns(k.including)
 	if err != nil {
-		return ix, env.at(err, k.position)
+		return ix, env.report.at(err, k.position)
 	}
 	ix.Stored = stored
 	if ix.Name == "" {
@@ -383,11 +374,11 @@ func (c *tableChange) includedColumns(names []string) (stored []catalog.ColumnID
 func (c *tableChange) assignIDs(ctx context.Context, ix *catalog.Index) (err error) {
 	ix.ID = c.table.NextIndex
 	c.table.NextIndex++
-	if ix.OID, err = c.env.Catalog.NewID(ctx); err != nil {
+	if ix.OID, err = c.env.catalog.NewID(ctx); err != nil {
 		return err
 	}
 	if ix.Constraint {
-		ix.ConstraintOID, err = c.env.Catalog.NewID(ctx)
+		ix.ConstraintOID, err = c.env.catalog.NewID(ctx)
 	}
 	return err
 }
@@ -396,9 +387,9 @@ func (c *tableChange) assignIDs(ctx context.Context, ix *catalog.Index) (err err
 func (env *Env) createTableAs(ctx context.Context, s *parser.CreateTable, schema *catalog.Schema) (string, error) {
 	query, ok := s.As.(parser.Query)
 	if !ok {
-		return "", env.at(pgerror.Unsupported("CREATE TABLE AS EXECUTE"), s.Name.Position)
+		return "", env.report.at(pgerror.Unsupported("CREATE TABLE AS EXECUTE"), s.Name.Position)
 	}
-	plan, err := env.describeQuery(ctx, query)
+	plan, err := env.binder.describeQuery(ctx, query)
 	if err != nil {
 		return "", err
 	}
@@ -423,7 +414,7 @@ func (env *Env) createTableAs(ctx context.Context, s *parser.CreateTable, schema
 		if t.IsPseudo() {
 			return "", pgerror.Newf(pgerror.InvalidTableDefinition, "column %q has pseudo-type %s", name, t.String())
 		}
-		if err := env.requireTypeUsage(ctx, t); err != nil {
+		if err := env.auth.requireTypeUsage(ctx, t); err != nil {
 			return "", err
 		}
 		made, err := c.newColumn(name, t, parser.NoPosition)
@@ -445,7 +436,7 @@ func (env *Env) createTableAs(ctx context.Context, s *parser.CreateTable, schema
 		Table: parser.TableName{Position: parser.NoPosition, Schema: schema.Name, Name: s.Name.Name},
 	}
 	insert.With, insert.Source = splitWith(query)
-	_, affected, err := env.Internal(ctx, insert)
+	_, affected, err := env.session.Internal(ctx, insert)
 	if err != nil {
 		return "", err
 	}
@@ -463,234 +454,4 @@ func splitWith(query parser.Query) (with *parser.With, rest parser.Query) {
 		with, c.With, query = q.With, nil, &c
 	}
 	return with, query
-}
-
-// The bits of LIKE ... INCLUDING that have an effect in Cairn.
-const (
-	includeComments    = 1 << 0
-	includeConstraints = 1 << 2
-	includeDefaults    = 1 << 3
-	includeGenerated   = 1 << 4
-	includeIdentity    = 1 << 5
-	includeIndexes     = 1 << 6
-	includeStatistics  = 1 << 7
-)
-
-// like implements the LIKE clause, which copies another table's columns and optionally its constraints and indexes.
-func (c *tableChange) like(ctx context.Context, l *parser.LikeTable) error {
-	r, err := c.env.Catalog.Relation(ctx, nameOf(l.Table))
-	if err != nil {
-		return c.env.at(err, l.Table.Position)
-	}
-	if r != nil {
-		if err := c.env.rights.Require(r, catalog.MaySelect); err != nil {
-			return err
-		}
-	}
-	var columns []catalog.Column
-	source, isTable := r.(*catalog.Table)
-	switch r := r.(type) {
-	case nil:
-		return c.env.at(catalog.UndefinedTable(nameOf(l.Table)), l.Table.Position)
-	case *catalog.Table:
-		columns = slices.Clone(r.Columns)
-		slices.SortFunc(columns, func(a, b catalog.Column) int {
-			return r.ColumnPosition(a.ID) - r.ColumnPosition(b.ID)
-		})
-	case *catalog.View:
-		columns = r.Columns
-	default:
-		return c.env.at(pgerror.Newf(pgerror.WrongObjectType, "relation %q is invalid in LIKE clause", r.Head().Name),
-			l.Table.Position)
-	}
-	for i := range columns {
-		old := &columns[i]
-		if old.Dropped || old.Hidden || old.State != catalog.Public {
-			continue
-		}
-		if err := c.env.requireTypeUsage(ctx, old.Type); err != nil {
-			return err
-		}
-		n, err := c.newColumn(old.Name, old.Type, l.Table.Position)
-		if err != nil {
-			return err
-		}
-		n.NotNull, n.Dialect = old.NotNull, old.Dialect
-		if l.Options&includeComments != 0 {
-			n.Comment = old.Comment
-		}
-		if old.Default != "" && old.Identity == catalog.NoIdentity && l.Options&includeDefaults != 0 {
-			n.Default = old.Default
-		}
-		if old.Generated != "" && l.Options&includeGenerated != 0 {
-			n.Generated = old.Generated
-		}
-		if autoIncrement := old.Dialect != nil &&
-			old.OwnedSequence != 0; (old.Identity != catalog.NoIdentity || autoIncrement) &&
-			l.Options&includeIdentity != 0 {
-			n.Identity = old.Identity
-			if err := c.likeSequence(ctx, n, old); err != nil {
-				return err
-			}
-		}
-	}
-	if !isTable {
-		return nil
-	}
-	if l.Options&includeConstraints != 0 {
-		for i := range source.Checks {
-			check := source.Checks[i]
-			if l.Options&includeComments == 0 {
-				check.Comment = ""
-			}
-			c.checks = append(c.checks, pendingCheck{copied: &check})
-		}
-	}
-	if l.Options&includeIndexes != 0 {
-		c.likeIndexes(source, l.Options&includeComments != 0)
-	}
-	if l.Options&includeStatistics != 0 {
-		return c.likeStatistics(ctx, source)
-	}
-	return nil
-}
-
-// likeSequence gives a column a sequence with the parameters of another column's.
-func (c *tableChange) likeSequence(ctx context.Context, column, old *catalog.Column) error {
-	var options []parser.SequenceOption
-	r, err := c.env.Catalog.RelationByID(ctx, old.OwnedSequence)
-	if err != nil {
-		return err
-	}
-	if q, ok := r.(*catalog.Sequence); ok && old.Dialect == nil {
-		options = []parser.SequenceOption{
-			{Kind: parser.SequenceStart, Value: q.Start}, {Kind: parser.SequenceIncrement, Value: q.Increment},
-			{Kind: parser.SequenceMinValue, Value: q.Min}, {Kind: parser.SequenceMaxValue, Value: q.Max},
-			{Kind: parser.SequenceCache, Value: q.Cache}, {Kind: parser.SequenceCycle, None: !q.Cycle},
-		}
-	}
-	return c.addSequence(ctx, column, options, old.Identity != catalog.NoIdentity)
-}
-
-// likeStatistics copies another table's statistics objects and gives them new names.
-func (c *tableChange) likeStatistics(ctx context.Context, source *catalog.Table) error {
-	for _, o := range source.Statistics {
-		columns := source.ColumnNames(o.Columns)
-		copied := catalog.StatisticsObject{Kinds: o.Kinds, Owner: c.env.User}
-		for _, name := range columns {
-			copied.Columns = append(copied.Columns, c.table.ColumnNamed(name).ID)
-		}
-		slices.Sort(copied.Columns)
-		for pass, taken := 0, true; taken; pass++ {
-			copied.Name = objectName(c.table.Name, columnPart(columns), numbered("stat", pass))
-			other, _, err := c.env.statisticsNamed(ctx, parser.TableName{Schema: c.schema.Name, Name: copied.Name})
-			if err != nil {
-				return err
-			}
-			taken = other != nil ||
-				slices.ContainsFunc(c.table.Statistics, func(s catalog.StatisticsObject) bool {
-					return s.Name == copied.Name
-				})
-		}
-		var err error
-		if copied.OID, err = c.env.Catalog.NewID(ctx); err != nil {
-			return err
-		}
-		c.table.Statistics = append(c.table.Statistics, copied)
-	}
-	return nil
-}
-
-// likeIndexes queues copies of another table's indexes, which get new names.
-func (c *tableChange) likeIndexes(source *catalog.Table, withComments bool) {
-	if !withComments {
-		source = catalog.Clone(source)
-		for _, ix := range source.Keys() {
-			ix.Comment, ix.ConstraintComment = "", ""
-		}
-	}
-	names := source.ColumnNames
-	add := func(ix *catalog.Index) {
-		c.keys = append(c.keys, &keySpec{
-			position: parser.NoPosition, primary: ix.Primary, nullsNotDistinct: ix.NullsNotDistinct,
-			deferrable: ix.Deferrable, initiallyDeferred: ix.InitiallyDeferred, columns: names(columnsOf(ix)),
-			including: names(ix.Stored), parameters: ix.Parameters, comment: ix.Comment,
-			constraintComment: ix.ConstraintComment,
-		})
-	}
-	if source.Primary.Primary {
-		add(&source.Primary)
-	}
-	for i := range source.Indexes {
-		ix := &source.Indexes[i]
-		switch {
-		case ix.State != catalog.Public:
-		case ix.Constraint:
-			add(ix)
-		default:
-			c.copied = append(c.copied, copiedIndex{source, ix, names(columnsOf(ix)), names(ix.Stored)})
-		}
-	}
-}
-
-// copiedIndex is an index that LIKE copies and that does not belong to a constraint.
-type copiedIndex struct {
-	table              *catalog.Table
-	index              *catalog.Index
-	columns, including []string
-}
-
-// copiedColumn returns the column of the new table that corresponds to a column of a copied index.
-func (c *tableChange) copiedColumn(
-	ctx context.Context, source *catalog.Table, id catalog.ColumnID, name string,
-) (catalog.ColumnID, error) {
-	old := source.Column(id)
-	if old.Computed == "" {
-		return c.table.ColumnNamed(name).ID, nil
-	}
-	b, err := c.env.bindStored(ctx, c.table, old.Computed, nil, "index expressions")
-	if err != nil {
-		return 0, err
-	}
-	return c.computedColumn(b).ID, nil
-}
-
-// makeCopies creates the indexes that likeIndexes has queued.
-func (c *tableChange) makeCopies(ctx context.Context) error {
-	for _, o := range c.copied {
-		ix := catalog.Index{Unique: o.index.Unique, NullsNotDistinct: o.index.NullsNotDistinct, Label: o.index.Label,
-			Parameters: o.index.Parameters, Comment: o.index.Comment}
-		names := slices.Clone(o.columns)
-		for i, name := range o.columns {
-			column := o.index.Columns[i]
-			if column.Name != "" {
-				names[i] = column.Name
-			}
-			id, err := c.copiedColumn(ctx, o.table, column.Column, name)
-			if err != nil {
-				return err
-			}
-			column.Column = id
-			ix.Columns = append(ix.Columns, column)
-		}
-		var err error
-		if o.index.Predicate != 0 {
-			if ix.Predicate, err = c.copiedColumn(ctx, o.table, o.index.Predicate, ""); err != nil {
-				return err
-			}
-		}
-		if ix.Stored, err = c.includedColumns(o.including); err != nil {
-			return err
-		}
-		if ix.Name, err = c.names.relation(
-			ctx, c.table.Name, columnPart(append(names, o.including...)), "idx", false,
-		); err != nil {
-			return err
-		}
-		if err := c.assignIDs(ctx, &ix); err != nil {
-			return err
-		}
-		c.table.Indexes = append(c.table.Indexes, ix)
-	}
-	return nil
 }

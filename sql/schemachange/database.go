@@ -19,11 +19,11 @@ const (
 
 // alterDatabase runs ALTER DATABASE with options, SET or RESET.
 func (env *Env) alterDatabase(ctx context.Context, s *parser.AlterDatabase) error {
-	d, err := env.databaseNamed(ctx, s.Name)
+	d, err := env.objects.databaseNamed(ctx, s.Name)
 	if err != nil {
 		return err
 	}
-	if err := env.requireOwner(d); err != nil {
+	if err := env.auth.requireOwner(d); err != nil {
 		return err
 	}
 	if s.Set != nil && s.Set.Name == catalog.GCTTLSetting {
@@ -33,7 +33,7 @@ func (env *Env) alterDatabase(ctx context.Context, s *parser.AlterDatabase) erro
 				return err
 			}
 		}
-		return env.Catalog.SetGCTTL(ctx, d, seconds)
+		return env.catalog.SetGCTTL(ctx, d, seconds)
 	}
 	n := catalog.Clone(d)
 	if s.Set != nil {
@@ -43,13 +43,13 @@ func (env *Env) alterDatabase(ctx context.Context, s *parser.AlterDatabase) erro
 	}
 	for _, o := range s.Options {
 		if o.Name != "connection_limit" {
-			return env.at(pgerror.Unsupported("ALTER DATABASE … "+strings.ToUpper(o.Name)), o.Position)
+			return env.report.at(pgerror.Unsupported("ALTER DATABASE … "+strings.ToUpper(o.Name)), o.Position)
 		}
 		if err := env.limitConnections(n, o); err != nil {
 			return err
 		}
 	}
-	return env.Catalog.Write(ctx, n)
+	return env.catalog.Write(ctx, n)
 }
 
 // limitConnections applies CONNECTION LIMIT to a database.
@@ -92,4 +92,122 @@ func gcTTL(values []parser.Expression) (seconds int64, err error) {
 			maxGCTTL)
 	}
 	return int64(total), nil
+}
+
+func (env *Env) createDatabase(ctx context.Context, s *parser.CreateDatabase) error {
+	if !env.tx.autoCommit {
+		return pgerror.New(pgerror.ActiveSQLTransaction, "CREATE DATABASE cannot run inside a transaction block")
+	}
+	if !env.auth.rights.MayCreateDatabases() {
+		return pgerror.New(pgerror.InsufficientPrivilege, "permission denied to create database")
+	}
+	d := &catalog.Database{Header: catalog.Header{Name: s.Name, Owner: env.auth.user}}
+	var err error
+	for _, o := range s.Options {
+		value := o.Value
+		switch o.Name {
+		case "owner":
+			if d.Owner, err = env.auth.ownerOf(ctx, value); err != nil {
+				return err
+			}
+		case "encoding":
+			if e := strings.ToLower(strings.ReplaceAll(value, "-", "")); e != "utf8" && e != "unicode" && e != "6" &&
+				e != "1" {
+				return env.report.at(pgerror.Unsupported("database encoding "+value), o.Position)
+			}
+		case "template":
+			if value != "template0" && value != "template1" && value != "default" && value != "" {
+				return env.report.at(pgerror.Unsupported("CREATE DATABASE … TEMPLATE "+value), o.Position)
+			}
+		case "lc_collate", "lc_ctype", "locale":
+			if value != "C" && value != "POSIX" && !strings.HasPrefix(value, "C.") {
+				return env.report.at(pgerror.Unsupported("locale \""+value+"\""), o.Position)
+			}
+		case "locale_provider":
+			if !strings.EqualFold(value, "libc") {
+				return env.report.at(pgerror.Unsupported("locale provider "+value), o.Position)
+			}
+		case "connection_limit":
+			if err := env.limitConnections(d, o); err != nil {
+				return err
+			}
+		case "tablespace":
+			if err := checkTablespace(value); err != nil {
+				return err
+			}
+		default:
+			return env.report.at(pgerror.Unsupported("CREATE DATABASE … "+strings.ToUpper(o.Name)), o.Position)
+		}
+	}
+	old, err := env.catalog.DatabaseNamed(ctx, s.Name)
+	if err != nil {
+		return err
+	}
+	if old != nil {
+		return pgerror.Newf(pgerror.DuplicateDatabase, "database %q already exists", s.Name)
+	}
+	if err := env.catalog.Create(ctx, d); err != nil {
+		return err
+	}
+	return env.catalog.Create(ctx, &catalog.Schema{
+		Header: catalog.Header{
+			Name: catalog.PublicSchemaName, Owner: catalog.DatabaseOwnerRoleName, Comment: "standard public schema",
+		},
+		Database: d.ID,
+	})
+}
+
+func (env *Env) dropDatabase(ctx context.Context, s *parser.DropDatabase) error {
+	if !env.tx.autoCommit {
+		return pgerror.New(pgerror.ActiveSQLTransaction, "DROP DATABASE cannot run inside a transaction block")
+	}
+	d, err := env.catalog.DatabaseNamed(ctx, s.Name)
+	if err != nil {
+		return err
+	}
+	if d == nil {
+		if s.IfExists {
+			env.report.notice(pgerror.SuccessfulCompletion, "database %q does not exist, skipping", s.Name)
+			return nil
+		}
+		return pgerror.Newf(pgerror.InvalidCatalogName, "database %q does not exist", s.Name)
+	}
+	if err := env.auth.requireOwner(d); err != nil {
+		return err
+	}
+	if d.Name == env.catalog.Names().Database {
+		return pgerror.New(pgerror.ObjectInUse, "cannot drop the currently open database")
+	}
+	if err := env.session.VacateDatabase(ctx, d.Name, s.Force); err != nil {
+		return err
+	}
+	all, err := env.catalog.Newest().EveryDescriptor(ctx)
+	if err != nil {
+		return err
+	}
+	r := env.newRemoval()
+	for _, descriptor := range all {
+		switch o := descriptor.(type) {
+		case *catalog.Schema:
+			if o.Database == d.ID {
+				r.schemas = append(r.schemas, o)
+			}
+		case catalog.Relation:
+			if catalog.DatabaseOf(o) == d.ID {
+				r.add(o)
+			}
+		case *catalog.Role:
+			if o.Settings[d.ID] != nil {
+				n := catalog.Clone(o)
+				delete(n.Settings, d.ID)
+				if err := env.catalog.Write(ctx, n); err != nil {
+					return err
+				}
+			}
+		}
+	}
+	if err := r.remove(ctx); err != nil {
+		return err
+	}
+	return env.catalog.Drop(ctx, d)
 }

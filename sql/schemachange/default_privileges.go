@@ -1,7 +1,6 @@
 package schemachange
 
 import (
-	"cmp"
 	"context"
 	"slices"
 
@@ -16,7 +15,7 @@ func (env *Env) create(ctx context.Context, d catalog.Descriptor) error {
 	if r, ok := d.(catalog.Relation); ok {
 		schema = r.SchemaOf()
 	}
-	h, database := d.Head(), env.Catalog.CurrentDatabase()
+	h, database := d.Head(), env.catalog.CurrentDatabase()
 	acl := catalog.GrantsOf(d)
 	builtIn := acl
 	if i := findDefaults(database, h.Owner, 0, catalog.ClassOf(d)); i >= 0 {
@@ -27,14 +26,14 @@ func (env *Env) create(ctx context.Context, d catalog.Descriptor) error {
 			acl = acl.Add(g)
 		}
 	}
-	acl, err := env.sortedByRole(ctx, acl)
+	acl, err := env.auth.sortedByRole(ctx, acl)
 	if err != nil {
 		return err
 	}
 	if !slices.Equal(acl, builtIn) {
 		h.Grants, h.Granted = acl, true
 	}
-	return env.Catalog.Create(ctx, d)
+	return env.catalog.Create(ctx, d)
 }
 
 // findDefaults returns the index of an entry in a database's default privileges, or -1.
@@ -47,29 +46,12 @@ func findDefaults(d *catalog.Database, role string, schema catalog.ID, class byt
 	})
 }
 
-// sortedByRole returns an ACL in the order of its grantees' OIDs, in which PostgreSQL keeps default privileges.
-func (env *Env) sortedByRole(ctx context.Context, acl catalog.ACL) (catalog.ACL, error) {
-	ids := map[string]catalog.ID{}
-	for _, g := range acl {
-		if g.Grantee == "" {
-			continue
-		}
-		r, err := env.roleNamed(ctx, g.Grantee)
-		if err != nil {
-			return nil, err
-		}
-		ids[g.Grantee] = r.ID
-	}
-	byID := func(a, b catalog.Grant) int { return cmp.Compare(ids[a.Grantee], ids[b.Grantee]) }
-	return slices.SortedStableFunc(slices.Values(acl), byID), nil
-}
-
 // alterDefaultPrivileges runs ALTER DEFAULT PRIVILEGES.
 func (env *Env) alterDefaultPrivileges(ctx context.Context, s *parser.AlterDefaultPrivileges) error {
 	if err := env.requireAccessControl("ALTER DEFAULT PRIVILEGES"); err != nil {
 		return err
 	}
-	grantees, err := env.grantees(ctx, s.Action)
+	grantees, err := env.auth.grantees(ctx, s.Action)
 	if err != nil {
 		return err
 	}
@@ -82,7 +64,7 @@ func (env *Env) alterDefaultPrivileges(ctx context.Context, s *parser.AlterDefau
 		schemas = nil
 	}
 	for _, name := range s.Schemas {
-		schema, err := env.schemaNamed(ctx, name)
+		schema, err := env.objects.schemaNamed(ctx, name)
 		if err != nil {
 			return err
 		}
@@ -90,11 +72,11 @@ func (env *Env) alterDefaultPrivileges(ctx context.Context, s *parser.AlterDefau
 	}
 	roles := s.Roles
 	if len(roles) == 0 {
-		roles = []string{env.User}
+		roles = []string{env.auth.user}
 	}
-	database := catalog.Clone(env.Catalog.CurrentDatabase())
+	database := catalog.Clone(env.catalog.CurrentDatabase())
 	for _, name := range roles {
-		role, err := env.ownerOf(ctx, name)
+		role, err := env.auth.ownerOf(ctx, name)
 		if err != nil {
 			return err
 		}
@@ -104,7 +86,7 @@ func (env *Env) alterDefaultPrivileges(ctx context.Context, s *parser.AlterDefau
 			}
 		}
 	}
-	return env.Catalog.Write(ctx, database)
+	return env.catalog.Write(ctx, database)
 }
 
 // changeDefaults applies a GRANT or REVOKE to one entry of a database's default privileges. An entry that has no effect
@@ -141,11 +123,11 @@ func (env *Env) changeDefaults(
 	if err != nil {
 		return err
 	}
-	if entry.Grants, err = env.sortedByRole(ctx, acl); err != nil || slices.Equal(entry.Grants, neutral) {
+	if entry.Grants, err = env.auth.sortedByRole(ctx, acl); err != nil || slices.Equal(entry.Grants, neutral) {
 		return err
 	}
 	if entry.OID == 0 {
-		if entry.OID, err = env.Catalog.NewID(ctx); err != nil {
+		if entry.OID, err = env.catalog.NewID(ctx); err != nil {
 			return err
 		}
 	}
@@ -155,23 +137,11 @@ func (env *Env) changeDefaults(
 
 // dropDefaults removes entries from the default privileges of the current database.
 func (env *Env) dropDefaults(ctx context.Context, remove func(catalog.DefaultPrivileges) bool) error {
-	d := env.Catalog.CurrentDatabase()
+	d := env.catalog.CurrentDatabase()
 	if d == nil || !slices.ContainsFunc(d.DefaultPrivileges, remove) {
 		return nil
 	}
 	d = catalog.Clone(d)
 	d.DefaultPrivileges = slices.DeleteFunc(d.DefaultPrivileges, remove)
-	return env.Catalog.Write(ctx, d)
-}
-
-// describeDefaults names an entry of default privileges as messages about dependencies do.
-func (env *Env) describeDefaults(p catalog.DefaultPrivileges) string {
-	class := map[byte]string{
-		'r': "relations", 'S': "sequences", 'f': "functions", 'T': "types", 'n': "schemas",
-	}[p.Class]
-	text := "default privileges on new " + class + " belonging to role " + p.Role
-	if p.Schema != 0 {
-		text += " in schema " + env.schemaName(p.Schema)
-	}
-	return text
+	return env.catalog.Write(ctx, d)
 }

@@ -16,13 +16,13 @@ var extensionTypes = map[string]*types.T{"citext": types.Citext, "vector": types
 // createExtension records an extension in the database's descriptor. Nothing else is needed, because the types and
 // functions of the supported extensions are built in.
 func (env *Env) createExtension(ctx context.Context, s *parser.CreateExtension) error {
-	database := env.Catalog.CurrentDatabase()
-	if err := env.rights.Require(database, catalog.MayCreate); err != nil {
+	database := env.catalog.CurrentDatabase()
+	if err := env.auth.rights.Require(database, catalog.MayCreate); err != nil {
 		return err
 	}
 	if slices.Contains(database.Extensions, s.Name) {
 		if s.IfNotExists {
-			env.notice(pgerror.DuplicateObject, "extension %q already exists, skipping", s.Name)
+			env.report.notice(pgerror.DuplicateObject, "extension %q already exists, skipping", s.Name)
 			return nil
 		}
 		return pgerror.Newf(pgerror.DuplicateObject, "extension %q already exists", s.Name)
@@ -42,11 +42,11 @@ func (env *Env) createExtension(ctx context.Context, s *parser.CreateExtension) 
 	}
 	d := catalog.Clone(database)
 	d.Extensions = append(d.Extensions, s.Name)
-	return env.Catalog.Write(ctx, d)
+	return env.catalog.Write(ctx, d)
 }
 
 func (env *Env) commentOnExtension(ctx context.Context, name, text string) error {
-	d := catalog.Clone(env.Catalog.CurrentDatabase())
+	d := catalog.Clone(env.catalog.CurrentDatabase())
 	if name == "plpgsql" { // PostgreSQL has it in every database.
 		return pgerror.Unsupported("COMMENT ON EXTENSION plpgsql")
 	}
@@ -54,28 +54,28 @@ func (env *Env) commentOnExtension(ctx context.Context, name, text string) error
 		return pgerror.Newf(pgerror.UndefinedObject, "extension %q does not exist", name)
 	}
 	// Any role that may create an extension may restore its comment, which follows it in a dump.
-	if err := env.rights.Require(d, catalog.MayCreate); err != nil {
+	if err := env.auth.rights.Require(d, catalog.MayCreate); err != nil {
 		return err
 	}
 	if d.ExtensionComments == nil {
 		d.ExtensionComments = map[string]string{}
 	}
 	d.ExtensionComments[name] = text
-	return env.Catalog.Write(ctx, d)
+	return env.catalog.Write(ctx, d)
 }
 
 func (env *Env) dropExtensions(ctx context.Context, s *parser.Drop) error {
-	d := catalog.Clone(env.Catalog.CurrentDatabase())
+	d := catalog.Clone(env.catalog.CurrentDatabase())
 	for _, name := range s.Names {
 		i := slices.Index(d.Extensions, name.Name)
 		if i < 0 {
 			if !s.IfExists {
 				return pgerror.Newf(pgerror.UndefinedObject, "extension %q does not exist", name.Name)
 			}
-			env.notice(pgerror.SuccessfulCompletion, "extension %q does not exist, skipping", name.Name)
+			env.report.notice(pgerror.SuccessfulCompletion, "extension %q does not exist, skipping", name.Name)
 			continue
 		}
-		if err := env.requireOwner(d); err != nil {
+		if err := env.auth.requireOwner(d); err != nil {
 			return err
 		}
 		if err := env.checkExtensionUnused(ctx, name.Name, s.Cascade); err != nil {
@@ -84,7 +84,7 @@ func (env *Env) dropExtensions(ctx context.Context, s *parser.Drop) error {
 		d.Extensions = slices.Delete(d.Extensions, i, i+1)
 		delete(d.ExtensionComments, name.Name)
 	}
-	return env.Catalog.Write(ctx, d)
+	return env.catalog.Write(ctx, d)
 }
 
 // checkExtensionUnused returns an error if a column has a type of the extension.
@@ -93,7 +93,7 @@ func (env *Env) checkExtensionUnused(ctx context.Context, name string, cascade b
 	if t == nil {
 		return nil
 	}
-	relations, err := env.Catalog.Newest().Relations(ctx)
+	relations, err := env.catalog.Newest().Relations(ctx)
 	if err != nil {
 		return err
 	}
@@ -106,7 +106,7 @@ func (env *Env) checkExtensionUnused(ctx context.Context, name string, cascade b
 		for _, c := range table.Columns {
 			if !c.Dropped && (c.Type.OID == t.OID || c.Type.Elem != nil && c.Type.Elem.OID == t.OID) {
 				dependents = append(dependents,
-					"column "+quote(c.Name)+" of "+env.describe(ctx, table)+" depends on type "+t.Name)
+					"column "+quote(c.Name)+" of "+env.objects.describe(ctx, table)+" depends on type "+t.Name)
 			}
 		}
 	}

@@ -16,7 +16,7 @@ import (
 
 // createFunction implements CREATE FUNCTION ... LANGUAGE SQL.
 func (env *Env) createFunction(ctx context.Context, s *parser.CreateFunction) error {
-	if !env.DB.Version().Active(version.Functions) {
+	if !env.tx.db.Version().Active(version.Functions) {
 		return pgerror.Unsupported("CREATE FUNCTION before all nodes are upgraded")
 	}
 	schema, err := env.creationSchema(ctx, s.Name)
@@ -24,10 +24,10 @@ func (env *Env) createFunction(ctx context.Context, s *parser.CreateFunction) er
 		return err
 	}
 	f := &catalog.Function{
-		Header: catalog.Header{Name: s.Name.Name, Owner: env.User}, Schema: schema.ID,
-		Database: env.Catalog.CurrentDatabase().ID, Volatility: 'v', MySQL: s.MySQL,
+		Header: catalog.Header{Name: s.Name.Name, Owner: env.auth.user}, Schema: schema.ID,
+		Database: env.catalog.CurrentDatabase().ID, Volatility: 'v', MySQL: s.MySQL,
 	}
-	f.ResolveTypesIn(env.Catalog.TypeSet())
+	f.ResolveTypesIn(env.catalog.TypeSet())
 	if err := env.functionOptions(f, s.Options); err != nil {
 		return err
 	}
@@ -42,8 +42,8 @@ func (env *Env) createFunction(ctx context.Context, s *parser.CreateFunction) er
 	if f.Rows != 0 && !f.ReturnsSet {
 		return pgerror.New(pgerror.InvalidParameterValue, "ROWS is not applicable when function does not return a set")
 	}
-	f.ResolveTypesIn(env.Catalog.TypeSet()) // Resolving the names may have read a newer schema.
-	old, err := env.functionLike(ctx, f)
+	f.ResolveTypesIn(env.catalog.TypeSet()) // Resolving the names may have read a newer schema.
+	old, err := env.objects.functionLike(ctx, f)
 	if err != nil {
 		return err
 	}
@@ -54,12 +54,12 @@ func (env *Env) createFunction(ctx context.Context, s *parser.CreateFunction) er
 		if err := env.create(ctx, f); err != nil {
 			return err
 		}
-		return env.registerUses(ctx, f)
+		return env.deps.registerUses(ctx, f)
 	}
 	if !s.Replace {
 		return pgerror.Newf(pgerror.DuplicateFunction, "function %q already exists with same argument types", f.Name)
 	}
-	if err := env.requireOwner(old); err != nil {
+	if err := env.auth.requireOwner(old); err != nil {
 		return err
 	}
 	if old.Result((*types.T).String) != f.Result((*types.T).String) || len(old.Outputs()) != len(f.Outputs()) {
@@ -78,37 +78,26 @@ func (env *Env) createFunction(ctx context.Context, s *parser.CreateFunction) er
 	n := catalog.Clone(old)
 	n.Parameters, n.Body, n.Volatility, n.Strict, n.MySQL = f.Parameters, f.Body, f.Volatility, f.Strict, f.MySQL
 	n.Cost, n.Rows, n.Parallel = f.Cost, f.Rows, f.Parallel
-	if err := env.Catalog.Write(ctx, n); err != nil {
+	if err := env.catalog.Write(ctx, n); err != nil {
 		return err
 	}
-	return env.registerUses(ctx, n)
+	return env.deps.registerUses(ctx, n)
 }
 
 // checkBody binds a new function's query, unless check_function_bodies is off. Dumps turn it off because they create
 // functions before the tables that those read.
 func (env *Env) checkBody(ctx context.Context, f *catalog.Function) error {
-	if env.SkipFunctionBodies {
+	if env.session.SkipFunctionBodies {
 		return nil
 	}
-	return bind.CheckFunction(env.storedContext(ctx), f)
-}
-
-// functionLike finds the function with the name, schema and parameters of f.
-func (env *Env) functionLike(ctx context.Context, f *catalog.Function) (*catalog.Function, error) {
-	all, err := env.Catalog.Newest().AllFunctions(ctx)
-	for _, o := range all {
-		if o.Schema == f.Schema && o.Display() == f.Display() {
-			return o, err
-		}
-	}
-	return nil, err
+	return bind.CheckFunction(env.binder.storedContext(ctx), f)
 }
 
 func (env *Env) functionOptions(f *catalog.Function, options []parser.Option) error {
 	language, body := "", false
 	for i, o := range options {
 		if slices.ContainsFunc(options[:i], func(earlier parser.Option) bool { return earlier.Name == o.Name }) {
-			return env.at(pgerror.New(pgerror.Syntax, "conflicting or redundant options"), o.Position)
+			return env.report.at(pgerror.New(pgerror.Syntax, "conflicting or redundant options"), o.Position)
 		}
 		switch o.Name {
 		case "language":
@@ -124,7 +113,7 @@ func (env *Env) functionOptions(f *catalog.Function, options []parser.Option) er
 			f.Strict = o.Value == "true"
 		case "security":
 			if o.Value == "true" {
-				return env.at(pgerror.Unsupported("SECURITY DEFINER"), o.Position)
+				return env.report.at(pgerror.Unsupported("SECURITY DEFINER"), o.Position)
 			}
 		case "parallel", "cost", "rows":
 			if err := recordPlannerHint(f, o); err != nil {
@@ -132,10 +121,10 @@ func (env *Env) functionOptions(f *catalog.Function, options []parser.Option) er
 			}
 		case "leakproof":
 			if o.Value == "true" {
-				return env.at(pgerror.Unsupported("LEAKPROOF"), o.Position)
+				return env.report.at(pgerror.Unsupported("LEAKPROOF"), o.Position)
 			}
 		default:
-			return env.at(pgerror.Unsupported("CREATE FUNCTION … "+strings.ToUpper(o.Name)), o.Position)
+			return env.report.at(pgerror.Unsupported("CREATE FUNCTION … "+strings.ToUpper(o.Name)), o.Position)
 		}
 	}
 	switch {
@@ -199,7 +188,7 @@ func (env *Env) addParameter(ctx context.Context, f *catalog.Function, p parser.
 			return pgerror.New(pgerror.InvalidFunctionDefinition, "only input parameters can have default values")
 		}
 	case p.Default != nil:
-		b, err := env.bindWith(env.planContext(ctx), nil, p.Default, t, "DEFAULT expressions")
+		b, err := env.binder.bindWith(env.binder.planContext(ctx), nil, p.Default, t, "DEFAULT expressions")
 		if err != nil {
 			return err
 		}
@@ -215,16 +204,17 @@ func (env *Env) addParameter(ctx context.Context, f *catalog.Function, p parser.
 // functionType resolves the type of a parameter or result.
 func (env *Env) functionType(ctx context.Context, n *parser.TypeName) (*types.T, error) {
 	if n.Percent {
-		return nil, env.at(pgerror.Unsupported("%TYPE"), n.Position)
+		return nil, env.report.at(pgerror.Unsupported("%TYPE"), n.Position)
 	}
-	t, err := catalog.TypeNamed(ctx, env.Catalog, n.Names, integersOf(n.Modifiers), n.ArrayDepth)
+	t, err := catalog.TypeNamed(ctx, env.catalog, n.Names, integersOf(n.Modifiers), n.ArrayDepth)
 	switch {
 	case err != nil:
-		return nil, env.at(err, n.Position)
+		return nil, env.report.at(err, n.Position)
 	case t.HasDomain():
-		return nil, env.at(pgerror.Unsupported("a domain as a function's type"), n.Position)
+		return nil, env.report.at(pgerror.Unsupported("a domain as a function's type"), n.Position)
 	case t.IsPseudo() && t.OID != types.RecordOID:
-		return nil, env.at(pgerror.Unsupported("a function written in SQL with the type "+t.String()), n.Position)
+		return nil, env.report.at(pgerror.Unsupported("a function written in SQL with the type "+t.String()),
+			n.Position)
 	}
 	return t, nil
 }
@@ -235,7 +225,7 @@ func (env *Env) usableFunctionType(ctx context.Context, n *parser.TypeName) (*ty
 	if err != nil {
 		return nil, err
 	}
-	return t, env.requireTypeUsage(ctx, t)
+	return t, env.auth.requireTypeUsage(ctx, t)
 }
 
 // returnType sets a function's result type, and checks it against the output parameters.
@@ -267,7 +257,7 @@ func (env *Env) returnType(ctx context.Context, f *catalog.Function, n *parser.T
 		return pgerror.Newf(pgerror.InvalidFunctionDefinition,
 			"function result type must be %s because of OUT parameters", f.TypeName(implied))
 	case len(outputs) == 0 && t.OID == types.RecordOID:
-		return env.at(pgerror.Unsupported("a function written in SQL that returns record"), n.Position)
+		return env.report.at(pgerror.Unsupported("a function written in SQL that returns record"), n.Position)
 	}
 	return nil
 }
@@ -282,13 +272,13 @@ func (env *Env) dropFunctions(ctx context.Context, s *parser.Drop) error {
 			if s.Parameters[i] != nil {
 				signature = display(name) + "(" + env.writtenTypes(ctx, s.Parameters[i]) + ")"
 			}
-			env.notice(pgerror.SuccessfulCompletion, "function %s does not exist, skipping", signature)
+			env.report.notice(pgerror.SuccessfulCompletion, "function %s does not exist, skipping", signature)
 			continue
 		}
 		if err != nil {
 			return err
 		}
-		if err := env.requireMayDrop(ctx, f); pgerror.Code(err) == pgerror.InsufficientPrivilege {
+		if err := env.auth.requireMayDrop(ctx, f); pgerror.Code(err) == pgerror.InsufficientPrivilege {
 			return notPermitted("must be owner of function %s", display(name))
 		} else if err != nil {
 			return err
@@ -326,7 +316,7 @@ func (env *Env) functionToAlter(
 func (env *Env) findFunction(
 	ctx context.Context, name parser.TableName, parameters []*parser.TypeName,
 ) (*catalog.Function, error) {
-	found, err := env.Catalog.Functions(ctx, nameOf(name))
+	found, err := env.catalog.Functions(ctx, nameOf(name))
 	if err != nil {
 		return nil, err
 	}

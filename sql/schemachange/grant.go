@@ -4,7 +4,6 @@ import (
 	"context"
 	"fmt"
 	"maps"
-	"reflect"
 	"slices"
 	"strconv"
 	"strings"
@@ -17,7 +16,7 @@ import (
 
 // grant runs GRANT and REVOKE on objects.
 func (env *Env) grant(ctx context.Context, s *parser.Grant) (string, error) {
-	if other, err := env.isOtherGrantor(ctx, s.Grantor); err != nil {
+	if other, err := env.auth.isOtherGrantor(ctx, s.Grantor); err != nil {
 		return "", err
 	} else if other {
 		return "", pgerror.New(pgerror.FeatureNotSupported, "grantor must be current user")
@@ -39,7 +38,7 @@ func (env *Env) grant(ctx context.Context, s *parser.Grant) (string, error) {
 			}
 		}
 	}
-	grantees, err := env.grantees(ctx, s)
+	grantees, err := env.auth.grantees(ctx, s)
 	if err != nil {
 		return "", err
 	}
@@ -54,34 +53,6 @@ func (env *Env) grant(ctx context.Context, s *parser.Grant) (string, error) {
 	return "GRANT", nil
 }
 
-// grantees resolves the roles of a GRANT or REVOKE. PUBLIC becomes "".
-func (env *Env) grantees(ctx context.Context, s *parser.Grant) (grantees []string, _ error) {
-	for _, name := range s.Roles {
-		if name == "public" {
-			if s.GrantOption && !s.Revoke {
-				return nil, pgerror.New(pgerror.InvalidGrantOperation, "grant options can only be granted to roles")
-			}
-			grantees = append(grantees, "")
-			continue
-		}
-		r, err := env.roleNamed(ctx, name)
-		if err != nil {
-			return nil, err
-		}
-		grantees = append(grantees, r.Name)
-	}
-	return grantees, nil
-}
-
-// isOtherGrantor reports whether a GRANTED BY clause, which may be empty, names a role other than the current user.
-func (env *Env) isOtherGrantor(ctx context.Context, name string) (bool, error) {
-	if name == "" {
-		return false, nil
-	}
-	r, err := env.roleNamed(ctx, name)
-	return err == nil && r.Name != env.User, err
-}
-
 // grantedObjects returns the objects that the i-th name of a GRANT stands for.
 func (env *Env) grantedObjects(ctx context.Context, s *parser.Grant, i int) ([]catalog.Descriptor, error) {
 	one := func(d catalog.Descriptor, err error) ([]catalog.Descriptor, error) {
@@ -93,9 +64,9 @@ func (env *Env) grantedObjects(ctx context.Context, s *parser.Grant, i int) ([]c
 	}
 	switch s.Kind {
 	case parser.ObjectSchema:
-		return one(env.schemaNamed(ctx, name.Name))
+		return one(env.objects.schemaNamed(ctx, name.Name))
 	case parser.ObjectDatabase:
-		return one(env.databaseNamed(ctx, name.Name))
+		return one(env.objects.databaseNamed(ctx, name.Name))
 	case parser.ObjectFunction:
 		f, err := env.findFunction(ctx, name, s.Parameters[i])
 		if err != nil && len(types.Functions(name.Name)) > 0 {
@@ -103,7 +74,7 @@ func (env *Env) grantedObjects(ctx context.Context, s *parser.Grant, i int) ([]c
 		}
 		return one(f, err)
 	case parser.ObjectTable, parser.ObjectSequence:
-		r, err := env.Catalog.Relation(ctx, nameOf(name))
+		r, err := env.catalog.Relation(ctx, nameOf(name))
 		if err == nil && r == nil {
 			err = catalog.UndefinedTable(nameOf(name))
 		} else if err == nil && s.Kind == parser.ObjectSequence && r.Kind() != catalog.SequenceKind {
@@ -111,7 +82,7 @@ func (env *Env) grantedObjects(ctx context.Context, s *parser.Grant, i int) ([]c
 		}
 		return one(r, err)
 	case parser.ObjectType, parser.ObjectDomain:
-		t, err := env.Catalog.Type(ctx, nameOf(name))
+		t, err := env.catalog.Type(ctx, nameOf(name))
 		if err == nil && t == nil {
 			err = pgerror.Newf(pgerror.UndefinedObject, "type %q does not exist", display(name))
 		} else if err == nil && s.Kind == parser.ObjectDomain && t.Form != catalog.DomainForm {
@@ -124,18 +95,18 @@ func (env *Env) grantedObjects(ctx context.Context, s *parser.Grant, i int) ([]c
 
 // allInSchema returns the objects of ALL TABLES, SEQUENCES or FUNCTIONS IN SCHEMA.
 func (env *Env) allInSchema(ctx context.Context, name string, kind parser.ObjectKind) ([]catalog.Descriptor, error) {
-	schema, err := env.schemaNamed(ctx, name)
+	schema, err := env.objects.schemaNamed(ctx, name)
 	if err != nil {
 		return nil, err
 	}
 	if schema.Virtual {
 		return nil, pgerror.Unsupported("changing the privileges of system catalogs")
 	}
-	if err := env.rights.Require(schema, catalog.MayUse); err != nil {
+	if err := env.auth.rights.Require(schema, catalog.MayUse); err != nil {
 		return nil, err
 	}
 	model, _ := modelOf(kind)
-	all, err := env.Catalog.Newest().EveryDescriptor(ctx)
+	all, err := env.catalog.Newest().EveryDescriptor(ctx)
 	return slices.DeleteFunc(all, func(d catalog.Descriptor) bool {
 		r, ok := d.(catalog.Relation)
 		return !ok || r.SchemaOf() != schema.ID || catalog.ClassOf(d) != catalog.ClassOf(model)
@@ -207,8 +178,8 @@ func (env *Env) wantedPrivileges(
 		whole |= privilege
 	}
 	if extra := whole &^ catalog.AllPrivileges(d); extra != 0 && d.Kind() == catalog.SequenceKind {
-		env.warning(pgerror.InvalidGrantOperation, "sequence %q only supports USAGE, SELECT, and UPDATE privileges",
-			d.Head().Name)
+		env.report.warning(pgerror.InvalidGrantOperation,
+			"sequence %q only supports USAGE, SELECT, and UPDATE privileges", d.Head().Name)
 		whole &^= extra
 	} else if extra != 0 {
 		return 0, nil, pgerror.New(pgerror.InvalidGrantOperation, "invalid privilege type USAGE for table")
@@ -263,7 +234,7 @@ func (env *Env) grantOn(ctx context.Context, s *parser.Grant, d catalog.Descript
 	// grantor to record.
 	changes := map[catalog.ColumnID]catalog.Grant{}
 	if whole != 0 {
-		if may, mayGrant := env.rights.On(d); may|mayGrant == 0 {
+		if may, mayGrant := env.auth.rights.On(d); may|mayGrant == 0 {
 			return catalog.Denied(d)
 		}
 		changes[0] = env.grantable(s, d, catalog.GrantsOf(d), whole, strconv.Quote(h.Name), len(s.Privileges) == 0)
@@ -272,11 +243,11 @@ func (env *Env) grantOn(ctx context.Context, s *parser.Grant, d catalog.Descript
 		acl := slices.Concat(catalog.GrantsOf(d), c.Grants)
 		if implied := whole & catalog.ColumnPrivileges; s.Revoke && implied != 0 && columns[c.ID] == 0 {
 			// Revoking a privilege on a relation revokes it on each column too.
-			grantor, privileges := env.rights.Grantor(d, acl, implied)
+			grantor, privileges := env.auth.rights.Grantor(d, acl, implied)
 			changes[c.ID] = catalog.Grant{Grantor: grantor, Privileges: privileges}
 		} else if wanted := columns[c.ID]; wanted != 0 {
 			what := fmt.Sprintf("column %q of relation %q", c.Name, h.Name)
-			if may, mayGrant := env.rights.OnColumn(d, c.ID); may|mayGrant == 0 {
+			if may, mayGrant := env.auth.rights.OnColumn(d, c.ID); may|mayGrant == 0 {
 				return notPermitted("permission denied for %s", what)
 			}
 			if s.Revoke {
@@ -289,7 +260,7 @@ func (env *Env) grantOn(ctx context.Context, s *parser.Grant, d catalog.Descript
 	if len(changes) == 0 {
 		return nil
 	}
-	return env.amend(ctx, d, func(n catalog.Descriptor) (err error) {
+	return env.objects.amend(ctx, d, func(n catalog.Descriptor) (err error) {
 		for column, g := range changes {
 			acl := &n.Head().Grants
 			if column == 0 {
@@ -310,15 +281,15 @@ func (env *Env) grantOn(ctx context.Context, s *parser.Grant, d catalog.Descript
 func (env *Env) grantable(
 	s *parser.Grant, d catalog.Descriptor, acl catalog.ACL, wanted catalog.Privileges, what string, all bool,
 ) catalog.Grant {
-	grantor, privileges := env.rights.Grantor(d, acl, wanted)
+	grantor, privileges := env.auth.rights.Grantor(d, acl, wanted)
 	code, verb := pgerror.PrivilegeNotGranted, "were granted"
 	if s.Revoke {
 		code, verb = pgerror.PrivilegeNotRevoked, "could be revoked"
 	}
 	if privileges == 0 {
-		env.warning(code, "no privileges %s for %s", verb, what)
+		env.report.warning(code, "no privileges %s for %s", verb, what)
 	} else if privileges != wanted && !all {
-		env.warning(code, "not all privileges %s for %s", verb, what)
+		env.report.warning(code, "not all privileges %s for %s", verb, what)
 	}
 	return catalog.Grant{Grantor: grantor, Privileges: privileges}
 }
@@ -371,43 +342,4 @@ func checkCircularity(acl catalog.ACL, g catalog.Grant, owner string) error {
 		return pgerror.New(pgerror.InvalidGrantOperation, "grant options cannot be granted back to your own grantor")
 	}
 	return nil
-}
-
-// requireUsage returns error 42501 if a statement names an object in a schema on which the user lacks the USAGE
-// privilege.
-func (env *Env) requireUsage(ctx context.Context, statement parser.Node) (err error) {
-	check := func(name string, at parser.Position) {
-		if name == "" || err != nil {
-			return
-		}
-		schema, missing := env.Catalog.SchemaNamed(ctx, name)
-		if missing == nil && schema != nil && !schema.IsTemporary() {
-			err = env.at(env.rights.Require(schema, catalog.MayUse), at)
-		}
-	}
-	visit(reflect.ValueOf(statement), func(n any) {
-		switch n := n.(type) {
-		case *parser.CreateTable:
-			check(n.Name.Schema, n.Name.Position)
-		case *parser.CreateView:
-			check(n.Name.Schema, n.Name.Position)
-		case *parser.CreateSequence:
-			check(n.Name.Schema, n.Name.Position)
-		case *parser.TableReference:
-			check(n.Schema, n.Position)
-		case *parser.LikeTable:
-			check(n.Table.Schema, n.Table.Position)
-		case *parser.Call:
-			if len(n.Names) == 2 {
-				check(n.Names[0], n.Position)
-			}
-		case *parser.TypeName:
-			if len(n.Names) == 2 {
-				check(n.Names[0], n.Position)
-			}
-		case *parser.TableName:
-			check(n.Schema, parser.NoPosition)
-		}
-	})
-	return err
 }

@@ -17,7 +17,7 @@ func (env *Env) queue(ctx context.Context, statement parser.Node) error {
 		for i, t := range tables {
 			names[i] = nameOf(t)
 		}
-		return env.Catalog.QueueForChange(ctx, mode, related, names...)
+		return env.catalog.QueueForChange(ctx, mode, related, names...)
 	}
 	switch s := statement.(type) {
 	case *parser.CreateTable:

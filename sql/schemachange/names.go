@@ -67,12 +67,12 @@ func (env *Env) newNamer(schema catalog.ID) *namer {
 }
 
 func (n *namer) relationTaken(name string) bool {
-	return n.relations[name] || !n.freed[name] && n.env.Catalog.NameTaken(n.schema, name)
+	return n.relations[name] || !n.freed[name] && n.env.catalog.NameTaken(n.schema, name)
 }
 
 func (n *namer) constraintTaken(ctx context.Context, name string) (bool, error) {
 	if !n.loaded {
-		relations, err := n.env.Catalog.Newest().Relations(ctx)
+		relations, err := n.env.catalog.Newest().Relations(ctx)
 		if err != nil {
 			return false, err
 		}

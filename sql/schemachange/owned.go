@@ -9,50 +9,20 @@ import (
 	"github.com/cairndb/cairn/sql/pgerror"
 )
 
-// ownersToActFor resolves the roles of DROP OWNED or REASSIGN OWNED, whose privileges the user must have. verb is
-// "drop" or "reassign".
-func (env *Env) ownersToActFor(ctx context.Context, names []string, verb string) (owners []string, _ error) {
-	for _, name := range names {
-		r, err := env.roleNamed(ctx, name)
-		if err != nil {
-			return nil, err
-		}
-		if !env.rights.Has(r.Name) {
-			return nil, notPermitted("permission denied to %s objects", verb)
-		}
-		if r.ID < catalog.FirstUserID {
-			action := map[string]string{"drop": "drop", "reassign": "reassign ownership of"}[verb]
-			return nil, pgerror.Newf(pgerror.DependentObjectsStillExist,
-				"cannot %s objects owned by role %s because they are required by the database system", action, r.Name)
-		}
-		owners = append(owners, r.Name)
-	}
-	return owners, nil
-}
-
-// reachableObjects returns the databases and the objects of the current database.
-func (env *Env) reachableObjects(ctx context.Context) ([]catalog.Descriptor, error) {
-	all, err := env.Catalog.Newest().EveryDescriptor(ctx)
-	current := env.Catalog.CurrentDatabase().ID
-	return slices.DeleteFunc(all, func(d catalog.Descriptor) bool {
-		return d.Kind() != catalog.DatabaseKind && catalog.DatabaseOf(d) != current
-	}), err
-}
-
 // reassignOwned runs REASSIGN OWNED.
 func (env *Env) reassignOwned(ctx context.Context, s *parser.ReassignOwned) error {
-	owners, err := env.ownersToActFor(ctx, s.Roles, "reassign")
+	owners, err := env.auth.ownersToActFor(ctx, s.Roles, "reassign")
 	if err != nil {
 		return err
 	}
-	to, err := env.roleNamed(ctx, s.Owner)
+	to, err := env.auth.roleNamed(ctx, s.Owner)
 	if err != nil {
 		return err
 	}
-	if !env.rights.Has(to.Name) {
+	if !env.auth.rights.Has(to.Name) {
 		return notPermitted("permission denied to reassign objects")
 	}
-	objects, err := env.reachableObjects(ctx)
+	objects, err := env.objects.reachableObjects(ctx)
 	if err != nil {
 		return err
 	}
@@ -61,10 +31,10 @@ func (env *Env) reassignOwned(ctx context.Context, s *parser.ReassignOwned) erro
 		if !owned && statisticsOwnedBy(d, owners...) == nil {
 			continue
 		}
-		if err := env.checkNewOwner(ctx, d, to.Name); err != nil {
+		if err := env.auth.checkNewOwner(ctx, d, to.Name); err != nil {
 			return err
 		}
-		err := env.amend(ctx, d, func(n catalog.Descriptor) error {
+		err := env.objects.amend(ctx, d, func(n catalog.Descriptor) error {
 			if owned {
 				catalog.ChangeOwner(n, to.Name)
 			}
@@ -80,41 +50,14 @@ func (env *Env) reassignOwned(ctx context.Context, s *parser.ReassignOwned) erro
 	return nil
 }
 
-// checkNewOwner returns error 42501 if giving an object to another role would let it have an object that it could not
-// have created.
-func (env *Env) checkNewOwner(ctx context.Context, d catalog.Descriptor, owner string) error {
-	if env.rights.Superuser() || owner == d.Head().Owner {
-		return nil
-	}
-	switch d := d.(type) {
-	case *catalog.Database:
-		if !env.rights.MayCreateDatabases() {
-			return notPermitted("permission denied to change owner of database")
-		}
-	case *catalog.Schema:
-		return env.rights.Require(env.Catalog.CurrentDatabase(), catalog.MayCreate)
-	case catalog.Relation:
-		schema, err := env.Catalog.SchemaByID(ctx, d.SchemaOf())
-		if err != nil || schema == nil {
-			return err
-		}
-		rights, err := env.Catalog.Rights(ctx, owner)
-		if err != nil {
-			return err
-		}
-		return rights.Require(schema, catalog.MayCreate)
-	}
-	return nil
-}
-
 // dropOwned runs DROP OWNED. It drops the roles' objects in the current database, and revokes their privileges on the
 // other objects there and on all databases.
 func (env *Env) dropOwned(ctx context.Context, s *parser.DropOwned) error {
-	owners, err := env.ownersToActFor(ctx, s.Roles, "drop")
+	owners, err := env.auth.ownersToActFor(ctx, s.Roles, "drop")
 	if err != nil {
 		return err
 	}
-	objects, err := env.reachableObjects(ctx)
+	objects, err := env.objects.reachableObjects(ctx)
 	if err != nil {
 		return err
 	}
@@ -139,16 +82,16 @@ func (env *Env) dropOwned(ctx context.Context, s *parser.DropOwned) error {
 	if err := r.run(ctx, len(r.objects)+len(schemas) > 1); err != nil {
 		return err
 	}
-	if objects, err = env.reachableObjects(ctx); err != nil {
+	if objects, err = env.objects.reachableObjects(ctx); err != nil {
 		return err
 	}
-	current := env.Catalog.CurrentDatabase().ID
+	current := env.catalog.CurrentDatabase().ID
 	for _, d := range objects {
 		mentioned := func(role string) bool { return catalog.NamesRole(d, role) }
 		if !slices.ContainsFunc(owners, mentioned) {
 			continue
 		}
-		if err := env.amend(ctx, d, func(n catalog.Descriptor) error {
+		if err := env.objects.amend(ctx, d, func(n catalog.Descriptor) error {
 			return revokeAll(n, owners, current)
 		}); err != nil {
 			return err
@@ -202,41 +145,92 @@ func revokeAll(d catalog.Descriptor, roles []string, currentDatabase catalog.ID)
 
 // dependenciesOnRole describes the objects that keep a role from being dropped.
 func (env *Env) dependenciesOnRole(ctx context.Context, role string) (lines []string, _ error) {
-	all, err := env.Catalog.Newest().EveryDescriptor(ctx)
+	all, err := env.catalog.Newest().EveryDescriptor(ctx)
 	if err != nil {
 		return nil, err
 	}
 	for _, d := range all {
 		h := d.Head()
 		if h.Owner == role {
-			lines = append(lines, "owner of "+env.describe(ctx, d))
+			lines = append(lines, "owner of "+env.objects.describe(ctx, d))
 		} else if h.Grants.Mentions(role) {
-			lines = append(lines, "privileges for "+env.describe(ctx, d))
+			lines = append(lines, "privileges for "+env.objects.describe(ctx, d))
 		}
 		for _, o := range statisticsOwnedBy(d, role) {
 			lines = append(lines, "owner of statistics object "+quote(o.Name))
 		}
 		for _, c := range catalog.RelationColumns(d) {
 			if !c.Dropped && h.Owner != role && c.Grants.Mentions(role) {
-				lines = append(lines, "privileges for column "+quote(c.Name)+" of "+env.describe(ctx, d))
+				lines = append(lines, "privileges for column "+quote(c.Name)+" of "+env.objects.describe(ctx, d))
 			}
 		}
 		if t, ok := d.(*catalog.Table); ok {
 			for _, p := range t.Policies {
 				if slices.Contains(p.Roles, role) {
-					lines = append(lines, "target of "+env.describePolicy(ctx, policyName{t, p.Name}))
+					lines = append(lines, "target of "+env.objects.describePolicy(ctx, policyName{t, p.Name}))
 				}
 			}
 		}
 		if database, ok := d.(*catalog.Database); ok {
 			for _, p := range database.DefaultPrivileges {
 				if p.Role == role {
-					lines = append(lines, "owner of "+env.describeDefaults(p))
+					lines = append(lines, "owner of "+env.objects.describeDefaults(p))
 				} else if p.Grants.Mentions(role) {
-					lines = append(lines, "privileges for "+env.describeDefaults(p))
+					lines = append(lines, "privileges for "+env.objects.describeDefaults(p))
 				}
 			}
 		}
 	}
 	return lines, nil
+}
+
+func (env *Env) changeOwnerOf(ctx context.Context, s *parser.AlterOwner) error {
+	owner, err := env.auth.ownerOf(ctx, s.Owner)
+	if err != nil {
+		return err
+	}
+	var d catalog.Descriptor
+	switch s.Kind {
+	case parser.ObjectSchema:
+		schema, err := env.catalog.SchemaNamed(ctx, s.Name.Name)
+		if err != nil {
+			return err
+		}
+		if schema == nil {
+			return catalog.UndefinedSchema(s.Name.Name)
+		}
+		d = schema
+	case parser.ObjectDatabase:
+		database, err := env.catalog.DatabaseNamed(ctx, s.Name.Name)
+		if err != nil {
+			return err
+		}
+		if database == nil {
+			return pgerror.Newf(pgerror.InvalidCatalogName, "database %q does not exist", s.Name.Name)
+		}
+		d = database
+	case parser.ObjectType, parser.ObjectDomain:
+		t, err := env.typeToChange(ctx, s.Name)
+		if err != nil {
+			return err
+		}
+		d = t
+	case parser.ObjectFunction:
+		if d, err = env.functionToAlter(ctx, s.Name, s.Parameters); err != nil {
+			return err
+		}
+	case parser.ObjectStatistics:
+		return env.changeStatisticsOwner(ctx, s.Name, owner)
+	default:
+		return pgerror.Unsupported("ALTER " + kindName(s.Kind) + " OWNER TO")
+	}
+	if err := env.auth.requireOwner(d); err != nil {
+		return err
+	}
+	if err := env.auth.checkNewOwner(ctx, d, owner); err != nil {
+		return err
+	}
+	n := catalog.Clone(d)
+	catalog.ChangeOwner(n, owner)
+	return env.catalog.Write(ctx, n)
 }

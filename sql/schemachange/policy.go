@@ -20,7 +20,7 @@ func (env *Env) lockPolicyTable(ctx context.Context, name parser.TableName) (*ca
 	if t.Query != "" {
 		return nil, pgerror.Newf(pgerror.WrongObjectType, "%q is not a table", t.Name)
 	}
-	return env.lockTable(ctx, t)
+	return env.objects.lockTable(ctx, t)
 }
 
 func duplicatePolicy(t *catalog.Table, name string) error {
@@ -52,7 +52,7 @@ func (env *Env) createPolicy(ctx context.Context, s *parser.CreatePolicy) error 
 	if s.Check != nil && (p.Command == catalog.SelectCommand || p.Command == catalog.DeleteCommand) {
 		return pgerror.New(pgerror.Syntax, "WITH CHECK cannot be applied to SELECT or DELETE")
 	}
-	if p.OID, err = env.Catalog.NewID(ctx); err != nil {
+	if p.OID, err = env.catalog.NewID(ctx); err != nil {
 		return err
 	}
 	t.Policies = append(t.Policies, p)
@@ -85,11 +85,11 @@ func (env *Env) storePolicy(ctx context.Context, t *catalog.Table, p *catalog.Po
 		return pgerror.New(pgerror.Syntax, "only WITH CHECK expression allowed for INSERT")
 	}
 	if len(s.Roles) > 0 {
-		if p.Roles, err = env.grantees(ctx, &parser.Grant{Roles: s.Roles}); err != nil {
+		if p.Roles, err = env.auth.grantees(ctx, &parser.Grant{Roles: s.Roles}); err != nil {
 			return err
 		}
 		if slices.Contains(p.Roles, "") && len(p.Roles) > 1 {
-			env.Notice("WARNING",
+			env.report.send("WARNING",
 				pgerror.New(pgerror.InvalidParameterValue, "ignoring specified roles other than PUBLIC").
 					WithHint("All roles are members of the PUBLIC role."))
 			p.Roles = []string{""}
@@ -105,28 +105,28 @@ func (env *Env) storePolicy(ctx context.Context, t *catalog.Table, p *catalog.Po
 				return err
 			}
 		}
-		if err := env.addPolicyDependencies(ctx, p, *clause.stored); err != nil {
+		if err := env.deps.addPolicyDependencies(ctx, p, *clause.stored); err != nil {
 			return err
 		}
 	}
-	if err := env.Catalog.Write(ctx, t); err != nil {
+	if err := env.catalog.Write(ctx, t); err != nil {
 		return err
 	}
 	others := slices.DeleteFunc(slices.Clone(p.DependsOn), func(id catalog.ID) bool { return id == t.ID })
-	if err := env.addDependentsOf(ctx, t.ID, others, nil); err != nil {
+	if err := env.deps.addDependentsOf(ctx, t.ID, others, nil); err != nil {
 		return err
 	}
-	return env.registerUses(ctx, t)
+	return env.deps.registerUses(ctx, t)
 }
 
 // policyText binds a condition of a policy and returns it in the form of catalog.Policy.Using.
 func (env *Env) policyText(ctx context.Context, t *catalog.Table, condition parser.Expression) (string, error) {
-	name := parser.TableName{Position: parser.NoPosition, Schema: env.schemaName(t.Schema), Name: t.Name}
+	name := parser.TableName{Position: parser.NoPosition, Schema: env.objects.schemaName(t.Schema), Name: t.Name}
 	query := &parser.Select{
 		Position: parser.NoPosition, From: []parser.TableExpression{&parser.TableReference{TableName: name}},
 		Where: condition,
 	}
-	c := env.planContext(ctx)
+	c := env.binder.planContext(ctx)
 	c.Text = "" // PostgreSQL reports no positions in a policy.
 	text, err := bind.DeparseQuery(c, query, bind.StoredQuery)
 	if e, ok := err.(*pgerror.Error); ok {
@@ -136,24 +136,6 @@ func (env *Env) policyText(ctx context.Context, t *catalog.Table, condition pars
 		return "", &worded
 	}
 	return text, err
-}
-
-// addPolicyDependencies adds the relations that the subqueries of a stored condition read.
-func (env *Env) addPolicyDependencies(ctx context.Context, p *catalog.Policy, text string) error {
-	if text == "" {
-		return nil
-	}
-	query, err := parseStoredQuery(text)
-	if err != nil {
-		return err
-	}
-	ids, err := env.relationsOf(ctx, &parser.Select{Where: query.(*parser.Select).Where})
-	for _, id := range ids {
-		if !slices.Contains(p.DependsOn, id) {
-			p.DependsOn = append(p.DependsOn, id)
-		}
-	}
-	return err
 }
 
 // dropPolicy runs DROP POLICY.
@@ -167,9 +149,9 @@ func (env *Env) dropPolicy(ctx context.Context, s *parser.DropPolicy) error {
 		return err
 	case t.PolicyNamed(s.Name) != nil:
 		t.RemovePolicy(s.Name)
-		return env.Catalog.Write(ctx, t)
+		return env.catalog.Write(ctx, t)
 	case s.IfExists:
-		env.notice(pgerror.SuccessfulCompletion, "policy %q for relation %q does not exist, skipping", s.Name,
+		env.report.notice(pgerror.SuccessfulCompletion, "policy %q for relation %q does not exist, skipping", s.Name,
 			display(s.Table))
 		return nil
 	}
@@ -180,52 +162,6 @@ func (env *Env) dropPolicy(ctx context.Context, s *parser.DropPolicy) error {
 type policyName struct {
 	table *catalog.Table
 	name  string
-}
-
-func (env *Env) describePolicy(ctx context.Context, p policyName) string {
-	return "policy " + quote(p.name) + " on " + env.describe(ctx, p.table)
-}
-
-// removePolicy drops a policy because something that it depends on is dropped.
-func (env *Env) removePolicy(ctx context.Context, p policyName) error {
-	t, err := env.lockTable(ctx, p.table)
-	if err != nil {
-		return err
-	}
-	t.RemovePolicy(p.name)
-	return env.Catalog.Write(ctx, t)
-}
-
-// policiesUsing returns the policies, of t and of other tables, that use a column of t.
-func (env *Env) policiesUsing(ctx context.Context, t *catalog.Table, column string) (found []policyName, _ error) {
-	for _, id := range append([]catalog.ID{t.ID}, t.Dependents...) {
-		r, err := env.Catalog.RelationByID(ctx, id)
-		if err != nil {
-			return nil, err
-		}
-		owner, ok := r.(*catalog.Table)
-		if !ok {
-			continue
-		}
-		for _, p := range owner.Policies {
-			if id == t.ID && t.PolicyNamed(p.Name) == nil || id != t.ID && !slices.Contains(p.DependsOn, t.ID) {
-				continue
-			}
-			for _, text := range slices.DeleteFunc([]string{p.Using, p.Check}, func(s string) bool { return s == "" }) {
-				query, err := parseStoredQuery(text)
-				if err != nil {
-					return nil, err
-				}
-				if uses, err := bind.QueryUsesColumn(env.storedContext(ctx), query, t.ID, column); err != nil {
-					return nil, err
-				} else if uses {
-					found = append(found, policyName{owner, p.Name})
-					break
-				}
-			}
-		}
-	}
-	return found, nil
 }
 
 // addPolicies notes the policies of a table that depend on an object that is being dropped.
@@ -239,7 +175,7 @@ func (r *removal) addPolicies(ctx context.Context, t *catalog.Table, on catalog.
 			!slices.ContainsFunc(r.policies, func(o policyName) bool {
 				return o.table.ID == t.ID && o.name == p.Name
 			}) {
-			r.depends(r.env.describePolicy(ctx, name), r.env.describe(ctx, on))
+			r.depends(r.env.objects.describePolicy(ctx, name), r.env.objects.describe(ctx, on))
 			r.policies = append(r.policies, name)
 		}
 	}

@@ -28,7 +28,7 @@ func (env *Env) reindex(ctx context.Context, s *parser.Reindex) error {
 		return err
 	}
 	for _, target := range targets {
-		schema, err := env.Catalog.SchemaByID(ctx, target.table.Schema)
+		schema, err := env.catalog.SchemaByID(ctx, target.table.Schema)
 		if err != nil {
 			return err
 		}
@@ -41,8 +41,8 @@ func (env *Env) reindex(ctx context.Context, s *parser.Reindex) error {
 			if err != nil {
 				return err
 			}
-			if s.Verbose && env.Notice != nil {
-				env.Notice("INFO", pgerror.Newf(pgerror.SuccessfulCompletion, "index %q was reindexed", name))
+			if s.Verbose && env.report.send != nil {
+				env.report.send("INFO", pgerror.Newf(pgerror.SuccessfulCompletion, "index %q was reindexed", name))
 			}
 		}
 	}
@@ -57,7 +57,7 @@ func (env *Env) reindexTargets(ctx context.Context, s *parser.Reindex) ([]reinde
 	case parser.ObjectTable:
 		return env.indexesOfTable(ctx, s)
 	case parser.ObjectSchema:
-		schema, err := env.Catalog.SchemaNamed(ctx, s.Name.Name)
+		schema, err := env.catalog.SchemaNamed(ctx, s.Name.Name)
 		if err != nil {
 			return nil, err
 		}
@@ -66,7 +66,7 @@ func (env *Env) reindexTargets(ctx context.Context, s *parser.Reindex) ([]reinde
 		}
 		return env.indexesIn(ctx, schema, func(t *catalog.Table) bool { return t.Schema == schema.ID })
 	default:
-		database := env.Catalog.CurrentDatabase()
+		database := env.catalog.CurrentDatabase()
 		if database == nil || s.Name.Name != "" && s.Name.Name != database.Name {
 			return nil, pgerror.New(pgerror.FeatureNotSupported, "can only reindex the currently open database")
 		}
@@ -76,12 +76,12 @@ func (env *Env) reindexTargets(ctx context.Context, s *parser.Reindex) ([]reinde
 }
 
 func (env *Env) namedIndex(ctx context.Context, name parser.TableName) ([]reindexTarget, error) {
-	t, ix, err := env.Catalog.Index(ctx, nameOf(name))
+	t, ix, err := env.catalog.Index(ctx, nameOf(name))
 	if err != nil {
 		return nil, err
 	}
 	if t == nil {
-		r, err := env.Catalog.Relation(ctx, nameOf(name))
+		r, err := env.catalog.Relation(ctx, nameOf(name))
 		if err != nil {
 			return nil, err
 		}
@@ -90,7 +90,7 @@ func (env *Env) namedIndex(ctx context.Context, name parser.TableName) ([]reinde
 		}
 		return nil, pgerror.Newf(pgerror.WrongObjectType, "%q is not an index", name.Name)
 	}
-	if err := env.requireOwner(t); pgerror.Code(err) == pgerror.InsufficientPrivilege {
+	if err := env.auth.requireOwner(t); pgerror.Code(err) == pgerror.InsufficientPrivilege {
 		return nil, pgerror.Newf(pgerror.InsufficientPrivilege, "must be owner of index %s", ix.Name)
 	} else if err != nil || ix.ID == t.Primary.ID {
 		return nil, err
@@ -99,20 +99,20 @@ func (env *Env) namedIndex(ctx context.Context, name parser.TableName) ([]reinde
 }
 
 func (env *Env) indexesOfTable(ctx context.Context, s *parser.Reindex) ([]reindexTarget, error) {
-	r, err := env.Catalog.Relation(ctx, nameOf(s.Name))
+	r, err := env.catalog.Relation(ctx, nameOf(s.Name))
 	if err != nil {
 		return nil, err
 	}
 	t, ok := r.(*catalog.Table)
 	if !ok {
-		if owner, _, err := env.Catalog.Index(ctx, nameOf(s.Name)); err != nil {
+		if owner, _, err := env.catalog.Index(ctx, nameOf(s.Name)); err != nil {
 			return nil, err
 		} else if r == nil && owner == nil {
 			return nil, catalog.UndefinedTable(nameOf(s.Name))
 		}
 		return nil, pgerror.Newf(pgerror.WrongObjectType, "%q is not a table or materialized view", s.Name.Name)
 	}
-	if err := env.requireOwner(t); err != nil {
+	if err := env.auth.requireOwner(t); err != nil {
 		return nil, err
 	}
 	if t.IsVirtual() && s.Concurrently {
@@ -126,7 +126,7 @@ func (env *Env) indexesOfTable(ctx context.Context, s *parser.Reindex) ([]reinde
 		if s.Concurrently {
 			message = "table %q has no indexes that can be reindexed concurrently"
 		}
-		env.notice(pgerror.SuccessfulCompletion, message, t.Name)
+		env.report.notice(pgerror.SuccessfulCompletion, message, t.Name)
 	}
 	return []reindexTarget{allIndexes(t)}, nil
 }
@@ -135,10 +135,10 @@ func (env *Env) indexesOfTable(ctx context.Context, s *parser.Reindex) ([]reinde
 func (env *Env) indexesIn(
 	ctx context.Context, container catalog.Descriptor, chosen func(*catalog.Table) bool,
 ) (targets []reindexTarget, err error) {
-	if err := env.requireOwner(container); err != nil {
+	if err := env.auth.requireOwner(container); err != nil {
 		return nil, err
 	}
-	tables, err := env.Catalog.StoredTables(ctx)
+	tables, err := env.catalog.StoredTables(ctx)
 	for _, t := range tables {
 		if chosen(t) {
 			targets = append(targets, allIndexes(t))
@@ -167,11 +167,11 @@ func publicIndex(t *catalog.Table, oid catalog.ID) (*catalog.Index, error) {
 
 // rebuildLocked rebuilds an index in the statement's transaction, under a lock on its table. It returns the name.
 func (env *Env) rebuildLocked(ctx context.Context, table, oid catalog.ID) (string, error) {
-	t, err := env.Catalog.TableByID(ctx, table)
+	t, err := env.catalog.TableByID(ctx, table)
 	if err != nil {
 		return "", err
 	}
-	if t, err = env.lockTable(ctx, t); err != nil {
+	if t, err = env.objects.lockTable(ctx, t); err != nil {
 		return "", err
 	}
 	ix, err := publicIndex(t, oid)
@@ -184,15 +184,15 @@ func (env *Env) rebuildLocked(ctx context.Context, table, oid catalog.ID) (strin
 	if err := env.buildLocked(ctx, t, ix); err != nil {
 		return "", err
 	}
-	if err := env.moveReferences(ctx, t, map[catalog.IndexID]catalog.IndexID{old: ix.ID}); err != nil {
+	if err := env.objects.moveReferences(ctx, t, map[catalog.IndexID]catalog.IndexID{old: ix.ID}); err != nil {
 		return "", err
 	}
-	if err := env.Catalog.Write(ctx, t); err != nil {
+	if err := env.catalog.Write(ctx, t); err != nil {
 		return "", err
 	}
 	var entries clearPayload
 	entries.addIndex(table, old)
-	return ix.Name, env.clearLater(ctx, entries)
+	return ix.Name, env.cleanup.clearLater(ctx, entries)
 }
 
 // rebuildOnline rebuilds an index while other transactions read and write its table, and returns its name. Each step
@@ -204,11 +204,11 @@ func (env *Env) rebuildLocked(ctx context.Context, table, oid catalog.ID) (strin
 //
 // At every point, a job exists that removes whichever of the two is not public if the statement fails.
 func (env *Env) rebuildOnline(ctx context.Context, table, oid catalog.ID) (string, error) {
-	if err := env.Catalog.DowngradeForOnlineChange(ctx, table); err != nil {
+	if err := env.catalog.DowngradeForOnlineChange(ctx, table); err != nil {
 		return "", err
 	}
 	var added catalog.Index
-	version, err := env.stepOnline(ctx, table,
+	version, err := env.tx.stepOnline(ctx, table,
 		func(ctx context.Context, x *catalog.Transaction, t *catalog.Table) error {
 			ix, err := publicIndex(t, oid)
 			if err != nil {
@@ -223,22 +223,22 @@ func (env *Env) rebuildOnline(ctx context.Context, table, oid catalog.ID) (strin
 			if added.OID, err = x.NewID(ctx); err != nil {
 				return err
 			}
-			added.Job, err = env.holdRetirement(ctx, x, undoPayload{table, added.ID})
+			added.Job, err = env.cleanup.holdRetirement(ctx, x, undoPayload{table, added.ID})
 			t.Indexes = append(t.Indexes, added)
 			return err
 		})
 	if err != nil {
 		return "", err
 	}
-	env.Catalog.OnRollback(func(ctx context.Context) {
+	env.catalog.OnRollback(func(ctx context.Context) {
 		// Writers stop maintaining the copy at once. If this fails, the job removes it.
-		_, _, _ = removeUnfinishedIndex(ctx, env.Manager, undoPayload{table, added.ID})
+		_, _, _ = removeUnfinishedIndex(ctx, env.tx.manager, undoPayload{table, added.ID})
 	})
 	if err := env.backfillOnline(ctx, table, &added, version); err != nil {
 		return "", err
 	}
 	var old catalog.Index
-	_, err = env.stepOnline(ctx, table, func(ctx context.Context, x *catalog.Transaction, t *catalog.Table) error {
+	_, err = env.tx.stepOnline(ctx, table, func(ctx context.Context, x *catalog.Transaction, t *catalog.Table) error {
 		ix, err := publicIndex(t, oid)
 		if err != nil {
 			return err
@@ -251,10 +251,10 @@ func (env *Env) rebuildOnline(ctx context.Context, table, oid catalog.ID) (strin
 		*built = withoutIdentity(old)
 		built.OID, built.Name, built.State = added.OID, added.Name, catalog.WriteOnly
 		ix.ID = added.ID
-		if built.Job, err = env.holdRetirement(ctx, x, undoPayload{table, old.ID}); err != nil {
+		if built.Job, err = env.cleanup.holdRetirement(ctx, x, undoPayload{table, old.ID}); err != nil {
 			return err
 		}
-		if err := env.Jobs.Finish(ctx, x.Txn(), added.Job); err != nil {
+		if err := env.cleanup.jobs.Finish(ctx, x.Txn(), added.Job); err != nil {
 			return err
 		}
 		return moveReferencesOnline(ctx, x, t, old.ID, added.ID)
@@ -262,7 +262,7 @@ func (env *Env) rebuildOnline(ctx context.Context, table, oid catalog.ID) (strin
 	if err != nil {
 		return "", err
 	}
-	_, _, err = retireIndex(ctx, env.Manager, undoPayload{table, old.ID}, env.Catalog.WaitForVersion)
+	_, _, err = retireIndex(ctx, env.tx.manager, undoPayload{table, old.ID}, env.catalog.WaitForVersion)
 	return old.Name, err
 }
 
@@ -271,16 +271,6 @@ func withoutIdentity(ix catalog.Index) catalog.Index {
 	ix.Name, ix.Label, ix.Comment, ix.ConstraintComment = "", "", "", ""
 	ix.Constraint, ix.ConstraintOID, ix.Deferrable, ix.InitiallyDeferred, ix.Clustered = false, 0, false, false, false
 	return ix
-}
-
-// holdRetirement stores, in x, the job that retires an index unless it is public. The job runs when the statement's
-// transaction has ended.
-func (env *Env) holdRetirement(ctx context.Context, x *catalog.Transaction, p undoPayload) (int64, error) {
-	job, err := env.Jobs.CreateHeld(ctx, x.Txn(), retireJob, p)
-	if err == nil {
-		env.Catalog.OnEnd(func(ctx context.Context) { env.Jobs.Release(ctx, job) })
-	}
-	return job, err
 }
 
 // moveReferencesOnline makes the foreign keys that reference one index of t reference another, without locking their

@@ -41,12 +41,12 @@ func (env *Env) rename(ctx context.Context, s *parser.Rename) error {
 }
 
 func (env *Env) renameRelation(ctx context.Context, s *parser.Rename) error {
-	r, err := env.Catalog.Relation(ctx, nameOf(s.Table))
+	r, err := env.catalog.Relation(ctx, nameOf(s.Table))
 	if err != nil {
 		return err
 	}
 	if r == nil {
-		t, ix, err := env.Catalog.Index(ctx, nameOf(s.Table))
+		t, ix, err := env.catalog.Index(ctx, nameOf(s.Table))
 		if err != nil {
 			return err
 		}
@@ -63,10 +63,10 @@ func (env *Env) renameRelation(ctx context.Context, s *parser.Rename) error {
 			parser.ObjectMaterializedView: "a materialized view"}
 		return pgerror.Newf(pgerror.WrongObjectType, "%q is not %s", r.Head().Name, article[s.Kind])
 	}
-	if s.NewName == r.Head().Name || env.Catalog.NameTaken(r.SchemaOf(), s.NewName) {
+	if s.NewName == r.Head().Name || env.catalog.NameTaken(r.SchemaOf(), s.NewName) {
 		return pgerror.Newf(pgerror.DuplicateTable, "relation %q already exists", s.NewName)
 	}
-	if err := env.requireCreateInSchemaOf(ctx, r); err != nil {
+	if err := env.auth.requireCreateInSchemaOf(ctx, r); err != nil {
 		return err
 	}
 	return env.move(ctx, r, s.NewName, 0)
@@ -74,25 +74,25 @@ func (env *Env) renameRelation(ctx context.Context, s *parser.Rename) error {
 
 // move changes the name or schema of a relation, and rewrites the stored SQL that refers to it.
 func (env *Env) move(ctx context.Context, r catalog.Relation, name string, schema catalog.ID) error {
-	from, err := env.Catalog.SchemaByID(ctx, r.SchemaOf())
+	from, err := env.catalog.SchemaByID(ctx, r.SchemaOf())
 	if err != nil {
 		return err
 	}
 	to := from
 	if schema != 0 {
-		if to, err = env.Catalog.SchemaByID(ctx, schema); err != nil {
+		if to, err = env.catalog.SchemaByID(ctx, schema); err != nil {
 			return err
 		}
 	}
 	if t, ok := r.(*catalog.Table); ok {
-		if r, err = env.lockTable(ctx, t); err != nil {
+		if r, err = env.objects.lockTable(ctx, t); err != nil {
 			return err
 		}
 	}
 	renaming := bind.Renaming{Relations: map[catalog.ID]catalog.Name{r.Head().ID: {Schema: to.Name, Object: name}}}
 	return env.withRenaming(ctx, renaming, []catalog.Relation{r}, func() error {
 		n := catalog.Clone[catalog.Descriptor](r)
-		if err := env.Catalog.Rename(ctx, n, name, schema); err != nil {
+		if err := env.catalog.Rename(ctx, n, name, schema); err != nil {
 			return err
 		}
 		if q, ok := r.(*catalog.Sequence); ok {
@@ -110,7 +110,7 @@ func (env *Env) moveDefaults(ctx context.Context, q *catalog.Sequence, from, to 
 		ids = append(ids, q.OwnerTable)
 	}
 	for _, id := range ids {
-		r, err := env.Catalog.RelationByID(ctx, id)
+		r, err := env.catalog.RelationByID(ctx, id)
 		if err != nil {
 			return err
 		}
@@ -120,14 +120,14 @@ func (env *Env) moveDefaults(ctx context.Context, q *catalog.Sequence, from, to 
 		}
 		n := catalog.Clone(r)
 		if t, ok := r.(*catalog.Table); ok {
-			if n, err = env.lockTable(ctx, t); err != nil {
+			if n, err = env.objects.lockTable(ctx, t); err != nil {
 				return err
 			}
 		}
 		for _, s := range catalog.StoredSQLOf(n) {
 			*s.Text = strings.ReplaceAll(*s.Text, from, to)
 		}
-		if err := env.Catalog.Write(ctx, n); err != nil {
+		if err := env.catalog.Write(ctx, n); err != nil {
 			return err
 		}
 	}
@@ -135,16 +135,16 @@ func (env *Env) moveDefaults(ctx context.Context, q *catalog.Sequence, from, to 
 }
 
 func (env *Env) renameIndex(ctx context.Context, t *catalog.Table, id catalog.IndexID, name string) error {
-	if !env.rights.Owns(t) {
+	if !env.auth.rights.Owns(t) {
 		return notPermitted("must be owner of index %s", t.Index(id).Name)
 	}
-	if err := env.requireCreateInSchemaOf(ctx, t); err != nil {
+	if err := env.auth.requireCreateInSchemaOf(ctx, t); err != nil {
 		return err
 	}
-	if env.Catalog.NameTaken(t.Schema, name) {
+	if env.catalog.NameTaken(t.Schema, name) {
 		return pgerror.Newf(pgerror.DuplicateTable, "relation %q already exists", name)
 	}
-	n, err := env.lockTableIn(ctx, catalog.ShareRowExclusive, t)
+	n, err := env.objects.lockTableIn(ctx, catalog.ShareRowExclusive, t)
 	if err != nil {
 		return err
 	}
@@ -153,7 +153,7 @@ func (env *Env) renameIndex(ctx context.Context, t *catalog.Table, id catalog.In
 		return pgerror.New(pgerror.UndefinedObject, "the index does not exist")
 	}
 	ix.Name = name
-	return env.Catalog.Write(ctx, n)
+	return env.catalog.Write(ctx, n)
 }
 
 func (env *Env) renameColumn(ctx context.Context, s *parser.Rename) error {
@@ -161,7 +161,7 @@ func (env *Env) renameColumn(ctx context.Context, s *parser.Rename) error {
 	if err != nil || r == nil {
 		return err
 	}
-	if slices.Contains(systemColumns, s.NewName) {
+	if catalog.IsSystemColumn(s.NewName) {
 		return pgerror.Newf(pgerror.DuplicateColumn, "column name %q conflicts with a system column name", s.NewName)
 	}
 	exists := pgerror.Newf(pgerror.DuplicateColumn, "column %q of relation %q already exists", s.NewName, r.Head().Name)
@@ -183,12 +183,12 @@ func (env *Env) renameColumn(ctx context.Context, s *parser.Rename) error {
 		return pgerror.Newf(pgerror.WrongObjectType, "cannot rename columns of relation %q", r.Head().Name).
 			WithDetail("This operation is not supported for sequences.")
 	}
-	n, err := env.lockTable(ctx, t)
+	n, err := env.objects.lockTable(ctx, t)
 	if err != nil {
 		return err
 	}
 	column := n.ColumnNamed(s.Name)
-	if slices.Contains(systemColumns, s.Name) {
+	if catalog.IsSystemColumn(s.Name) {
 		return pgerror.Newf(pgerror.FeatureNotSupported, "cannot rename system column %q", s.Name)
 	}
 	if column == nil || column.Hidden {
@@ -207,7 +207,7 @@ func (env *Env) renameColumn(ctx context.Context, s *parser.Rename) error {
 // column.
 func (env *Env) storeRenamedColumn(ctx context.Context, n catalog.Relation, s *parser.Rename) error {
 	r := bind.Renaming{ColumnOf: n.Head().ID, Column: s.Name, NewColumn: s.NewName}
-	return env.withRenaming(ctx, r, []catalog.Relation{n}, func() error { return env.Catalog.Write(ctx, n) })
+	return env.withRenaming(ctx, r, []catalog.Relation{n}, func() error { return env.catalog.Write(ctx, n) })
 }
 
 func (env *Env) renameConstraint(ctx context.Context, s *parser.Rename) error {
@@ -215,7 +215,7 @@ func (env *Env) renameConstraint(ctx context.Context, s *parser.Rename) error {
 	if err != nil || t == nil {
 		return err
 	}
-	n, err := env.lockTable(ctx, t)
+	n, err := env.objects.lockTable(ctx, t)
 	if err != nil {
 		return err
 	}
@@ -228,7 +228,7 @@ func (env *Env) renameConstraint(ctx context.Context, s *parser.Rename) error {
 	for i := range n.Checks {
 		if n.Checks[i].Name == s.Name {
 			n.Checks[i].Name = s.NewName
-			return env.Catalog.Write(ctx, n)
+			return env.catalog.Write(ctx, n)
 		}
 	}
 	for i := range n.ForeignKeys {
@@ -238,23 +238,23 @@ func (env *Env) renameConstraint(ctx context.Context, s *parser.Rename) error {
 		}
 	}
 	if ix := n.IndexNamed(s.Name); ix != nil {
-		if env.Catalog.NameTaken(n.Schema, s.NewName) {
+		if env.catalog.NameTaken(n.Schema, s.NewName) {
 			return pgerror.Newf(pgerror.DuplicateTable, "relation %q already exists", s.NewName)
 		}
 		ix.Name = s.NewName
 	}
-	return env.Catalog.Write(ctx, n)
+	return env.catalog.Write(ctx, n)
 }
 
 // renameReferencedKey renames a foreign key in the table that it references, and stores both tables.
 func (env *Env) renameReferencedKey(ctx context.Context, n *catalog.Table, f catalog.ForeignKey) error {
 	other := n
 	if f.ReferencedTable != n.ID {
-		r, err := env.Catalog.TableByID(ctx, f.ReferencedTable)
+		r, err := env.catalog.TableByID(ctx, f.ReferencedTable)
 		if err != nil {
 			return err
 		}
-		if other, err = env.lockTableIn(ctx, catalog.ShareRowExclusive, r); err != nil {
+		if other, err = env.objects.lockTableIn(ctx, catalog.ShareRowExclusive, r); err != nil {
 			return err
 		}
 	}
@@ -264,37 +264,37 @@ func (env *Env) renameReferencedKey(ctx context.Context, n *catalog.Table, f cat
 		}
 	}
 	if other != n {
-		if err := env.Catalog.Write(ctx, other); err != nil {
+		if err := env.catalog.Write(ctx, other); err != nil {
 			return err
 		}
 	}
-	return env.Catalog.Write(ctx, n)
+	return env.catalog.Write(ctx, n)
 }
 
 func (env *Env) renameSchema(ctx context.Context, s *parser.Rename) error {
-	schema, err := env.Catalog.SchemaNamed(ctx, s.Table.Name)
+	schema, err := env.catalog.SchemaNamed(ctx, s.Table.Name)
 	if err != nil {
 		return err
 	}
 	if schema == nil {
 		return catalog.UndefinedSchema(s.Table.Name)
 	}
-	if err := env.requireOwner(schema); err != nil {
+	if err := env.auth.requireOwner(schema); err != nil {
 		return err
 	}
-	if err := env.rights.Require(env.Catalog.CurrentDatabase(), catalog.MayCreate); err != nil {
+	if err := env.auth.rights.Require(env.catalog.CurrentDatabase(), catalog.MayCreate); err != nil {
 		return err
 	}
 	if schema.Virtual || reservedSchema(s.NewName) {
 		return pgerror.Newf(pgerror.ReservedName, "unacceptable schema name %q", s.NewName).
 			WithDetail("The prefix \"pg_\" is reserved for system schemas.")
 	}
-	relations, err := env.Catalog.Newest().Relations(ctx)
+	relations, err := env.catalog.Newest().Relations(ctx)
 	if err != nil {
 		return err
 	}
 	relations = slices.DeleteFunc(relations, func(r catalog.Relation) bool { return r.SchemaOf() != schema.ID })
-	allTypes, err := env.Catalog.Newest().Types(ctx)
+	allTypes, err := env.catalog.Newest().Types(ctx)
 	if err != nil {
 		return err
 	}
@@ -311,7 +311,7 @@ func (env *Env) renameSchema(ctx context.Context, s *parser.Rename) error {
 		}
 	}
 	if len(moved) > 0 {
-		renaming.Types = env.Catalog.TypeSet().With(moved)
+		renaming.Types = env.catalog.TypeSet().With(moved)
 	}
 	return env.withRenaming(ctx, renaming, relations, func() error {
 		return env.storeRenamedSchema(ctx, schema, s.NewName, relations)
@@ -324,10 +324,10 @@ func (env *Env) storeRenamedSchema(
 ) error {
 	n := catalog.Clone(schema)
 	n.FixGrants(name)
-	err := env.Catalog.Rename(ctx, n, name, 0)
+	err := env.catalog.Rename(ctx, n, name, 0)
 	for _, r := range contents {
 		if t, ok := r.(*catalog.Type); ok && err == nil {
-			err = env.Catalog.Write(ctx, t)
+			err = env.catalog.Write(ctx, t)
 		}
 	}
 	// This comes second because the clones of the domains still have their old defaults.
@@ -340,29 +340,29 @@ func (env *Env) storeRenamedSchema(
 }
 
 func (env *Env) renameDatabase(ctx context.Context, s *parser.Rename) error {
-	if !env.AutoCommit {
+	if !env.tx.autoCommit {
 		return pgerror.New(pgerror.ActiveSQLTransaction, "ALTER DATABASE RENAME cannot run inside a transaction block")
 	}
-	d, err := env.Catalog.DatabaseNamed(ctx, s.Table.Name)
+	d, err := env.catalog.DatabaseNamed(ctx, s.Table.Name)
 	if err != nil {
 		return err
 	}
 	if d == nil {
 		return pgerror.Newf(pgerror.InvalidCatalogName, "database %q does not exist", s.Table.Name)
 	}
-	if err := env.requireOwner(d); err != nil {
+	if err := env.auth.requireOwner(d); err != nil {
 		return err
 	}
-	if !env.rights.MayCreateDatabases() {
+	if !env.auth.rights.MayCreateDatabases() {
 		return notPermitted("permission denied to rename database")
 	}
-	if d.Name == env.Catalog.Names().Database {
+	if d.Name == env.catalog.Names().Database {
 		return pgerror.New(pgerror.FeatureNotSupported, "current database cannot be renamed")
 	}
-	if err := env.VacateDatabase(ctx, d.Name, false); err != nil {
+	if err := env.session.VacateDatabase(ctx, d.Name, false); err != nil {
 		return err
 	}
-	return env.Catalog.Rename(ctx, catalog.Clone(d), s.NewName, 0)
+	return env.catalog.Rename(ctx, catalog.Clone(d), s.NewName, 0)
 }
 
 func (env *Env) setSchema(ctx context.Context, s *parser.SetSchema) error {
@@ -377,17 +377,17 @@ func (env *Env) setSchema(ctx context.Context, s *parser.SetSchema) error {
 	if err != nil || r == nil {
 		return err
 	}
-	schema, err := env.Catalog.SchemaNamed(ctx, s.Schema)
+	schema, err := env.catalog.SchemaNamed(ctx, s.Schema)
 	if err != nil {
 		return err
 	}
 	if schema == nil {
 		return catalog.UndefinedSchema(s.Schema)
 	}
-	if err := env.requireCreate(schema); err != nil {
+	if err := env.auth.requireCreate(schema); err != nil {
 		return err
 	}
-	if temporary, err := env.isTemporary(ctx, r); err != nil {
+	if temporary, err := env.objects.isTemporary(ctx, r); err != nil {
 		return err
 	} else if temporary || schema.IsTemporary() {
 		return pgerror.New(pgerror.FeatureNotSupported, "cannot move objects into or out of temporary schemas")
@@ -397,9 +397,9 @@ func (env *Env) setSchema(ctx context.Context, s *parser.SetSchema) error {
 	}
 	if q, ok := r.(*catalog.Sequence); ok && q.OwnerTable != 0 {
 		return pgerror.New(pgerror.FeatureNotSupported, "cannot move an owned sequence into another schema").
-			WithDetail("Sequence %q is linked to table %q.", q.Name, env.tableName(ctx, q.OwnerTable))
+			WithDetail("Sequence %q is linked to table %q.", q.Name, env.objects.tableName(ctx, q.OwnerTable))
 	}
-	if env.Catalog.NameTaken(schema.ID, r.Head().Name) {
+	if env.catalog.NameTaken(schema.ID, r.Head().Name) {
 		return pgerror.Newf(pgerror.DuplicateTable, "relation %q already exists in schema %q",
 			r.Head().Name, schema.Name)
 	}
@@ -411,7 +411,7 @@ func (env *Env) setSchema(ctx context.Context, s *parser.SetSchema) error {
 		return nil
 	}
 	// The table's owned sequences move with it.
-	relations, err := env.Catalog.Newest().Relations(ctx)
+	relations, err := env.catalog.Newest().Relations(ctx)
 	if err != nil {
 		return err
 	}
@@ -420,153 +420,6 @@ func (env *Env) setSchema(ctx context.Context, s *parser.SetSchema) error {
 			if err := env.move(ctx, q, q.Name, schema.ID); err != nil {
 				return err
 			}
-		}
-	}
-	return nil
-}
-
-func (env *Env) changeOwnerOf(ctx context.Context, s *parser.AlterOwner) error {
-	owner, err := env.ownerOf(ctx, s.Owner)
-	if err != nil {
-		return err
-	}
-	var d catalog.Descriptor
-	switch s.Kind {
-	case parser.ObjectSchema:
-		schema, err := env.Catalog.SchemaNamed(ctx, s.Name.Name)
-		if err != nil {
-			return err
-		}
-		if schema == nil {
-			return catalog.UndefinedSchema(s.Name.Name)
-		}
-		d = schema
-	case parser.ObjectDatabase:
-		database, err := env.Catalog.DatabaseNamed(ctx, s.Name.Name)
-		if err != nil {
-			return err
-		}
-		if database == nil {
-			return pgerror.Newf(pgerror.InvalidCatalogName, "database %q does not exist", s.Name.Name)
-		}
-		d = database
-	case parser.ObjectType, parser.ObjectDomain:
-		t, err := env.typeToChange(ctx, s.Name)
-		if err != nil {
-			return err
-		}
-		d = t
-	case parser.ObjectFunction:
-		if d, err = env.functionToAlter(ctx, s.Name, s.Parameters); err != nil {
-			return err
-		}
-	case parser.ObjectStatistics:
-		return env.changeStatisticsOwner(ctx, s.Name, owner)
-	default:
-		return pgerror.Unsupported("ALTER " + kindName(s.Kind) + " OWNER TO")
-	}
-	if err := env.requireOwner(d); err != nil {
-		return err
-	}
-	if err := env.checkNewOwner(ctx, d, owner); err != nil {
-		return err
-	}
-	n := catalog.Clone(d)
-	catalog.ChangeOwner(n, owner)
-	return env.Catalog.Write(ctx, n)
-}
-
-// alterOther implements ALTER TABLE, ALTER VIEW and ALTER SEQUENCE for a view or sequence.
-func (env *Env) alterOther(ctx context.Context, s *parser.AlterTable, r catalog.Relation) error {
-	got := kindOf(r)
-	if s.Kind != got && s.Kind != parser.ObjectTable {
-		return pgerror.Newf(pgerror.WrongObjectType, "%q is not a %s", r.Head().Name, strings.ToLower(kindName(s.Kind)))
-	}
-	for i := range s.Commands {
-		c := &s.Commands[i]
-		if now, err := env.Catalog.RelationByID(ctx, r.Head().ID); err != nil {
-			return err
-		} else if i > 0 {
-			r = now // as the earlier subcommands have left it
-		}
-		if v, ok := r.(*catalog.View); ok &&
-			(c.Kind == parser.SetStorageOptions || c.Kind == parser.ResetStorageOptions) {
-			v = catalog.Clone(v)
-			if err := env.alterViewOptions(ctx, v, c); err != nil {
-				return err
-			}
-			if err := env.Catalog.Write(ctx, v); err != nil {
-				return err
-			}
-			continue
-		}
-		if c.Kind == parser.ChangeOwner {
-			owner, err := env.ownerOf(ctx, c.Owner)
-			if err != nil {
-				return err
-			}
-			if err := env.checkNewOwner(ctx, r, owner); err != nil {
-				return err
-			}
-			n := catalog.Clone[catalog.Descriptor](r)
-			catalog.ChangeOwner(n, owner)
-			if err := env.Catalog.Write(ctx, n); err != nil {
-				return err
-			}
-			continue
-		}
-		if q, ok := r.(*catalog.Sequence); ok && (c.Kind == parser.SetLogged || c.Kind == parser.SetUnlogged) {
-			if err := env.setSequenceUnlogged(ctx, q, c.Kind == parser.SetUnlogged); err != nil {
-				return err
-			}
-			continue
-		}
-		if actionNames[c.Kind] == "" ||
-			got == parser.ObjectView && (c.Kind == parser.SetColumnDefault || c.Kind == parser.DropColumnDefault) {
-			return env.at(pgerror.Unsupported("this subcommand of ALTER "+kindName(got)), c.Position)
-		}
-		return cannotPerform(c, r)
-	}
-	return nil
-}
-
-// alterIndex implements ALTER INDEX.
-func (env *Env) alterIndex(ctx context.Context, s *parser.AlterTable) error {
-	t, ix, err := env.Catalog.Index(ctx, nameOf(s.Table))
-	if err != nil {
-		return err
-	}
-	if t == nil {
-		if s.IfExists {
-			env.notice(pgerror.SuccessfulCompletion, "relation %q does not exist, skipping", display(s.Table))
-			return nil
-		}
-		return catalog.UndefinedTable(nameOf(s.Table))
-	}
-	if err := env.requireOwner(t); err != nil {
-		return err
-	}
-	for i := range s.Commands {
-		c := &s.Commands[i]
-		switch c.Kind {
-		case parser.SetStorageOptions, parser.ResetStorageOptions:
-			err := env.Catalog.Amend(ctx, t.ID, func(n *catalog.Table) (err error) {
-				changed := n.IndexNamed(ix.Name)
-				switch {
-				case changed == nil:
-					err = catalog.UndefinedTable(nameOf(s.Table))
-				case c.Kind == parser.SetStorageOptions:
-					changed.Parameters, err = setParameters(changed.Parameters, c.Options, indexParameters)
-				default:
-					changed.Parameters = resetParameters(changed.Parameters, c.Options)
-				}
-				return err
-			})
-			if err != nil {
-				return err
-			}
-		default:
-			return env.at(pgerror.Unsupported("this subcommand of ALTER INDEX "+ix.Name), c.Position)
 		}
 	}
 	return nil

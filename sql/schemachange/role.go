@@ -12,30 +12,6 @@ import (
 	"github.com/cairndb/cairn/sql/types"
 )
 
-// roleNamed resolves a role name as the parser returns it, including CURRENT_USER and SESSION_USER. It returns error
-// 42704 if there is no such role.
-func (env *Env) roleNamed(ctx context.Context, name string) (*catalog.Role, error) {
-	switch name {
-	case "current_user":
-		name = env.User
-	case "session_user":
-		name = env.SessionUser
-	}
-	r, err := env.Catalog.RoleNamed(ctx, name)
-	if err == nil && r == nil {
-		err = pgerror.Newf(pgerror.UndefinedObject, "role %q does not exist", name)
-	}
-	return r, err
-}
-
-// roleToAlter is roleNamed for a role that is about to be changed.
-func (env *Env) roleToAlter(ctx context.Context, name string) (*catalog.Role, error) {
-	if strings.HasPrefix(name, "pg_") {
-		return nil, reservedRoleName(name).WithDetail("Cannot alter reserved roles.")
-	}
-	return env.roleNamed(ctx, name)
-}
-
 func reservedRoleName(name string) *pgerror.Error {
 	return pgerror.Newf(pgerror.ReservedName, "role name %q is reserved", name)
 }
@@ -48,7 +24,7 @@ func (env *Env) checkRoleName(ctx context.Context, name string) error {
 	if slices.Contains([]string{"public", "none", "current_user", "session_user"}, name) {
 		return reservedRoleName(name)
 	}
-	old, err := env.Catalog.RoleNamed(ctx, name)
+	old, err := env.catalog.RoleNamed(ctx, name)
 	if err == nil && old != nil {
 		err = pgerror.Newf(pgerror.DuplicateObject, "role %q already exists", name)
 	}
@@ -58,7 +34,7 @@ func (env *Env) checkRoleName(ctx context.Context, name string) error {
 func (env *Env) createRole(ctx context.Context, s *parser.CreateRole) error {
 	r := &catalog.Role{Header: catalog.Header{Name: s.Name}, Inherit: true, Login: s.User, ConnLimit: -1}
 	options, err := env.roleOptions(r, s.Options)
-	switch superuser := env.rights.Superuser(); {
+	switch superuser := env.auth.rights.Superuser(); {
 	case err != nil:
 		return err
 	case r.Superuser && !superuser:
@@ -67,13 +43,13 @@ func (env *Env) createRole(ctx context.Context, s *parser.CreateRole) error {
 		return notPermitted("must be superuser to create replication users")
 	case r.BypassRLS && !superuser:
 		return notPermitted("must be superuser to create bypassrls users")
-	case !env.rights.MayCreateRoles():
+	case !env.auth.rights.MayCreateRoles():
 		return notPermitted("permission denied to create role")
 	}
 	if err := env.checkRoleName(ctx, s.Name); err != nil {
 		return err
 	}
-	if err := env.Catalog.Create(ctx, r); err != nil {
+	if err := env.catalog.Create(ctx, r); err != nil {
 		return err
 	}
 	for _, of := range options["addroleto"].List {
@@ -91,7 +67,7 @@ func (env *Env) alterRole(ctx context.Context, s *parser.AlterRole) error {
 	if s.Set != nil {
 		return env.alterRoleSettings(ctx, s)
 	}
-	r, err := env.roleToAlter(ctx, s.Name)
+	r, err := env.auth.roleToAlter(ctx, s.Name)
 	if err != nil {
 		return err
 	}
@@ -104,16 +80,16 @@ func (env *Env) alterRole(ctx context.Context, s *parser.AlterRole) error {
 	if has("rolemembers") { // ALTER GROUP has no other options.
 		return env.changeMembers(ctx, r.Name, options["rolemembers"].List, s.DropMembers, false)
 	}
-	ownPassword := r.Name == env.User && len(options) == 1 && has("password")
+	ownPassword := r.Name == env.auth.user && len(options) == 1 && has("password")
 	switch {
-	case env.rights.Superuser():
+	case env.auth.rights.Superuser():
 	case r.Superuser || has("superuser"):
 		return notPermitted("must be superuser to alter superuser roles or change superuser attribute")
 	case r.Replication || has("isreplication"):
 		return notPermitted("must be superuser to alter replication roles or change replication attribute")
 	case has("bypassrls"):
 		return notPermitted("must be superuser to change bypassrls attribute")
-	case !env.rights.MayCreateRoles() && !ownPassword:
+	case !env.auth.rights.MayCreateRoles() && !ownPassword:
 		return notPermitted("permission denied")
 	}
 	if r.ID == catalog.BootstrapSuperuserID && !n.Superuser {
@@ -121,7 +97,7 @@ func (env *Env) alterRole(ctx context.Context, s *parser.AlterRole) error {
 		return pgerror.New(pgerror.FeatureNotSupported, "permission denied to alter role").
 			WithDetail("The bootstrap user must have the SUPERUSER attribute.")
 	}
-	return env.Catalog.Write(ctx, n)
+	return env.catalog.Write(ctx, n)
 }
 
 // alterRoleSettings runs ALTER ROLE … SET and RESET.
@@ -132,18 +108,18 @@ func (env *Env) alterRoleSettings(ctx context.Context, s *parser.AlterRole) erro
 	if s.Name == "" {
 		return env.alterDatabase(ctx, &parser.AlterDatabase{Name: s.Database, Set: s.Set})
 	}
-	r, err := env.roleToAlter(ctx, s.Name)
+	r, err := env.auth.roleToAlter(ctx, s.Name)
 	switch {
 	case err != nil:
 		return err
-	case r.Superuser && !env.rights.Superuser():
+	case r.Superuser && !env.auth.rights.Superuser():
 		return notPermitted("must be superuser to alter superusers")
-	case !env.rights.MayCreateRoles() && r.Name != env.User:
+	case !env.auth.rights.MayCreateRoles() && r.Name != env.auth.user:
 		return notPermitted("permission denied")
 	}
 	var database catalog.ID
 	if s.Database != "" {
-		d, err := env.databaseNamed(ctx, s.Database)
+		d, err := env.objects.databaseNamed(ctx, s.Database)
 		if err != nil {
 			return err
 		}
@@ -160,7 +136,7 @@ func (env *Env) alterRoleSettings(ctx context.Context, s *parser.AlterRole) erro
 	if n.Settings[database] = settings; len(settings) == 0 {
 		delete(n.Settings, database)
 	}
-	return env.Catalog.Write(ctx, n)
+	return env.catalog.Write(ctx, n)
 }
 
 // changeSettings applies SET or RESET to the defaults of a role or database.
@@ -168,7 +144,7 @@ func (env *Env) changeSettings(ctx context.Context, old catalog.Settings, s *par
 	if err := env.requireAccessControl("a default setting of a role or database"); err != nil {
 		return nil, err
 	}
-	return env.ChangeSettings(ctx, old, s)
+	return env.session.ChangeSettings(ctx, old, s)
 }
 
 // roleOptions applies the attributes of CREATE ROLE or ALTER ROLE to a role. It returns all options by name, including
@@ -181,7 +157,7 @@ func (env *Env) roleOptions(r *catalog.Role, list []parser.Option) (map[string]p
 	options := map[string]parser.Option{}
 	for _, o := range list {
 		if _, repeated := options[o.Name]; repeated {
-			return nil, env.at(pgerror.New(pgerror.Syntax, "conflicting or redundant options"), o.Position)
+			return nil, env.report.at(pgerror.New(pgerror.Syntax, "conflicting or redundant options"), o.Position)
 		}
 		options[o.Name] = o
 		var err error
@@ -191,18 +167,19 @@ func (env *Env) roleOptions(r *catalog.Role, list []parser.Option) (map[string]p
 		case "validUntil":
 			if err = env.requireAccessControl("VALID UNTIL"); err == nil {
 				var until types.Datum
-				until, err = types.Parse(env.Types, types.TimestampTZ, o.Value)
+				until, err = types.Parse(env.types, types.TimestampTZ, o.Value)
 				r.ValidUntil = &until.I
 			}
 		case "password":
 			if o.HasValue && o.Value == "" {
-				env.notice(pgerror.SuccessfulCompletion, "empty string is not a valid password, clearing password")
+				env.report.notice(pgerror.SuccessfulCompletion,
+					"empty string is not a valid password, clearing password")
 			}
 			r.Password, err = passwordVerifier(o.Value)
 		case "adminmembers", "rolemembers", "addroleto":
 		default:
 			if flags[o.Name] == nil {
-				return nil, env.at(pgerror.Unsupported("role option "+strings.ToUpper(o.Name)), o.Position)
+				return nil, env.report.at(pgerror.Unsupported("role option "+strings.ToUpper(o.Name)), o.Position)
 			}
 			*flags[o.Name] = o.Value != "false" && o.Value != "0"
 		}
@@ -237,17 +214,17 @@ func passwordVerifier(password string) (string, error) {
 }
 
 func (env *Env) dropRoles(ctx context.Context, s *parser.DropRole) error {
-	if !env.rights.MayCreateRoles() {
+	if !env.auth.rights.MayCreateRoles() {
 		return notPermitted("permission denied to drop role")
 	}
 	for _, name := range s.Names {
-		r, err := env.Catalog.RoleNamed(ctx, name)
+		r, err := env.catalog.RoleNamed(ctx, name)
 		switch {
 		case err != nil:
 		case r != nil:
 			err = env.dropRole(ctx, r)
 		case s.IfExists:
-			env.notice(pgerror.SuccessfulCompletion, "role %q does not exist, skipping", name)
+			env.report.notice(pgerror.SuccessfulCompletion, "role %q does not exist, skipping", name)
 		default:
 			err = pgerror.Newf(pgerror.UndefinedObject, "role %q does not exist", name)
 		}
@@ -260,11 +237,11 @@ func (env *Env) dropRoles(ctx context.Context, s *parser.DropRole) error {
 
 func (env *Env) dropRole(ctx context.Context, r *catalog.Role) error {
 	switch {
-	case r.Name == env.User:
+	case r.Name == env.auth.user:
 		return pgerror.New(pgerror.ObjectInUse, "current user cannot be dropped")
-	case r.Name == env.SessionUser:
+	case r.Name == env.auth.sessionUser:
 		return pgerror.New(pgerror.ObjectInUse, "session user cannot be dropped")
-	case r.Superuser && !env.rights.Superuser():
+	case r.Superuser && !env.auth.rights.Superuser():
 		return notPermitted("must be superuser to drop superusers")
 	case r.ID < catalog.FirstUserID:
 		return pgerror.Newf(pgerror.DependentObjectsStillExist,
@@ -279,7 +256,7 @@ func (env *Env) dropRole(ctx context.Context, r *catalog.Role) error {
 			"role %q cannot be dropped because some objects depend on it", r.Name).
 			WithDetail("%s", joinLimited(dependencies))
 	}
-	all, err := env.Catalog.Newest().EveryDescriptor(ctx)
+	all, err := env.catalog.Newest().EveryDescriptor(ctx)
 	if err != nil {
 		return err
 	}
@@ -290,17 +267,17 @@ func (env *Env) dropRole(ctx context.Context, r *catalog.Role) error {
 			}
 		}
 	}
-	return env.Catalog.Drop(ctx, r)
+	return env.catalog.Drop(ctx, r)
 }
 
 func (env *Env) renameRole(ctx context.Context, s *parser.Rename) error {
-	r, err := env.roleNamed(ctx, s.Table.Name)
+	r, err := env.auth.roleNamed(ctx, s.Table.Name)
 	switch {
 	case err != nil:
 		return err
-	case r.Name == env.SessionUser:
+	case r.Name == env.auth.sessionUser:
 		return pgerror.New(pgerror.FeatureNotSupported, "session user cannot be renamed")
-	case r.Name == env.User:
+	case r.Name == env.auth.user:
 		return pgerror.New(pgerror.FeatureNotSupported, "current user cannot be renamed")
 	case r.IsPredefined():
 		return reservedRoleName(r.Name).WithDetail("Role names starting with \"pg_\" are reserved.")
@@ -309,25 +286,25 @@ func (env *Env) renameRole(ctx context.Context, s *parser.Rename) error {
 		return err
 	}
 	switch {
-	case r.Superuser && !env.rights.Superuser():
+	case r.Superuser && !env.auth.rights.Superuser():
 		return notPermitted("must be superuser to rename superusers")
-	case !env.rights.MayCreateRoles():
+	case !env.auth.rights.MayCreateRoles():
 		return notPermitted("permission denied to rename role")
 	case r.ID == catalog.BootstrapSuperuserID:
 		return pgerror.Unsupported("renaming the bootstrap superuser")
 	}
-	all, err := env.Catalog.Newest().EveryDescriptor(ctx)
+	all, err := env.catalog.Newest().EveryDescriptor(ctx)
 	if err != nil {
 		return err
 	}
-	if err := env.Catalog.Rename(ctx, catalog.Clone(r), s.NewName, 0); err != nil {
+	if err := env.catalog.Rename(ctx, catalog.Clone(r), s.NewName, 0); err != nil {
 		return err
 	}
 	for _, d := range all {
 		if !catalog.NamesRole(d, r.Name) {
 			continue
 		}
-		err := env.amend(ctx, d, func(n catalog.Descriptor) error {
+		err := env.objects.amend(ctx, d, func(n catalog.Descriptor) error {
 			catalog.ReplaceRole(n, r.Name, s.NewName)
 			return nil
 		})

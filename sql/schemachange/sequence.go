@@ -18,20 +18,20 @@ func (env *Env) createSequence(ctx context.Context, s *parser.CreateSequence) er
 	if err := checkUnloggedSchema(schema, s.Unlogged); err != nil {
 		return err
 	}
-	exists, err := env.relationExists(ctx, schema, s.Name.Name)
+	exists, err := env.objects.relationExists(ctx, schema, s.Name.Name)
 	if err != nil {
 		return err
 	}
 	if exists {
 		if s.IfNotExists {
-			env.notice(pgerror.DuplicateTable, "relation %q already exists, skipping", s.Name.Name)
+			env.report.notice(pgerror.DuplicateTable, "relation %q already exists, skipping", s.Name.Name)
 			return nil
 		}
 		return pgerror.Newf(pgerror.DuplicateTable, "relation %q already exists", s.Name.Name)
 	}
 	q := &catalog.Sequence{
-		Header: catalog.Header{Name: s.Name.Name, Owner: env.User}, Schema: schema.ID,
-		Database: env.Catalog.CurrentDatabase().ID, Type: types.Int8,
+		Header: catalog.Header{Name: s.Name.Name, Owner: env.auth.user}, Schema: schema.ID,
+		Database: env.catalog.CurrentDatabase().ID, Type: types.Int8,
 	}
 	q.Unlogged = s.Unlogged
 	if err := env.sequenceOptions(ctx, q, s.Options, false); err != nil {
@@ -53,7 +53,7 @@ func (env *Env) sequenceOptions(
 		var kept []parser.SequenceOption
 		for _, o := range options {
 			if o.Kind == parser.SequenceType {
-				return env.at(pgerror.New(pgerror.Syntax, "conflicting or redundant options"), o.Position)
+				return env.report.at(pgerror.New(pgerror.Syntax, "conflicting or redundant options"), o.Position)
 			}
 			kept = append(kept, o)
 		}
@@ -73,7 +73,7 @@ func (env *Env) readSequenceOptions(options []parser.SequenceOption) (sequenceCh
 	for i := range options {
 		o := &options[i]
 		if c.seen[o.Kind] {
-			return c, env.at(pgerror.New(pgerror.Syntax, "conflicting or redundant options"), o.Position)
+			return c, env.report.at(pgerror.New(pgerror.Syntax, "conflicting or redundant options"), o.Position)
 		}
 		c.seen[o.Kind] = true
 		switch o.Kind {
@@ -243,10 +243,10 @@ func (env *Env) ownSequence(ctx context.Context, q *catalog.Sequence, options []
 		}
 		if q.Identity {
 			return pgerror.New(pgerror.FeatureNotSupported, "cannot change ownership of identity sequence").
-				WithDetail("Sequence %q is linked to table %q.", q.Name, env.tableName(ctx, q.OwnerTable))
+				WithDetail("Sequence %q is linked to table %q.", q.Name, env.objects.tableName(ctx, q.OwnerTable))
 		}
 		if o.None {
-			return env.setSequenceOwner(ctx, q, nil, nil)
+			return env.objects.setSequenceOwner(ctx, q, nil, nil)
 		}
 		if len(o.Names) < 2 {
 			return pgerror.New(pgerror.Syntax, "invalid OWNED BY option").
@@ -272,59 +272,9 @@ func (env *Env) ownSequence(ctx context.Context, q *catalog.Sequence, options []
 		if column == nil || column.Hidden {
 			return catalog.UndefinedColumn(t, o.Names[len(o.Names)-1])
 		}
-		return env.setSequenceOwner(ctx, q, t, column)
+		return env.objects.setSequenceOwner(ctx, q, t, column)
 	}
 	return nil
-}
-
-// setSequenceOwner makes a column the owner of q, or removes the owner if t is nil. The column records q unless it
-// already owns a sequence.
-func (env *Env) setSequenceOwner(
-	ctx context.Context, q *catalog.Sequence, t *catalog.Table, column *catalog.Column,
-) error {
-	if q.OwnerTable != 0 && (t == nil || t.ID != q.OwnerTable || column.ID != q.OwnerColumn) {
-		if err := env.setOwnedSequence(ctx, q.OwnerTable, q.OwnerColumn, q.ID, 0); err != nil {
-			return err
-		}
-	}
-	q.OwnerTable, q.OwnerColumn = 0, 0
-	if t == nil {
-		return nil
-	}
-	q.OwnerTable, q.OwnerColumn = t.ID, column.ID
-	if q.ID == 0 {
-		id, err := env.Catalog.NewID(ctx)
-		if err != nil {
-			return err
-		}
-		q.ID = id
-	}
-	return env.setOwnedSequence(ctx, t.ID, column.ID, 0, q.ID)
-}
-
-// setOwnedSequence changes a column's OwnedSequence to the ID to, if it currently equals from.
-func (env *Env) setOwnedSequence(
-	ctx context.Context, table catalog.ID, column catalog.ColumnID, from, to catalog.ID,
-) error {
-	r, err := env.Catalog.RelationByID(ctx, table)
-	t, ok := r.(*catalog.Table)
-	if err != nil || !ok || t.Column(column) == nil || t.Column(column).OwnedSequence != from {
-		return err
-	}
-	n, err := env.lockTableIn(ctx, catalog.ShareRowExclusive, t)
-	if err != nil {
-		return err
-	}
-	n.Column(column).OwnedSequence = to
-	return env.Catalog.Write(ctx, n)
-}
-
-func (env *Env) tableName(ctx context.Context, id catalog.ID) string {
-	r, err := env.Catalog.RelationByID(ctx, id)
-	if err != nil || r == nil {
-		return ""
-	}
-	return r.Head().Name
 }
 
 func (env *Env) alterSequence(ctx context.Context, s *parser.AlterSequence) error {
@@ -336,10 +286,10 @@ func (env *Env) alterSequence(ctx context.Context, s *parser.AlterSequence) erro
 	if !ok {
 		return pgerror.Newf(pgerror.WrongObjectType, "%q is not a sequence", r.Head().Name)
 	}
-	if err := env.Catalog.LockIn(ctx, catalog.ShareRowExclusive, q); err != nil {
+	if err := env.catalog.LockIn(ctx, catalog.ShareRowExclusive, q); err != nil {
 		return err
 	}
-	if r, err = env.Catalog.RelationByID(ctx, q.ID); err != nil {
+	if r, err = env.catalog.RelationByID(ctx, q.ID); err != nil {
 		return err
 	}
 	if q, ok = r.(*catalog.Sequence); !ok {
@@ -354,7 +304,7 @@ func (env *Env) alterSequenceOf(ctx context.Context, q *catalog.Sequence, option
 	if err := env.changeSequence(ctx, q, options, false); err != nil {
 		return err
 	}
-	state := catalog.NewSequenceState(env.DB.NonTransactional(), env.DB.CanAllocateSequences)
+	state := catalog.NewSequenceState(env.tx.db.NonTransactional(), env.tx.db.CanAllocateSequences)
 	value, called, err := state.Stored(ctx, old)
 	if err != nil {
 		return err
@@ -375,7 +325,7 @@ func (env *Env) alterSequenceOf(ctx context.Context, q *catalog.Sequence, option
 		if slices.ContainsFunc(options, func(o parser.SequenceOption) bool {
 			return o.Kind != parser.SequenceOwnedBy
 		}) {
-			if err := env.Catalog.DraftSequence(ctx, state, old, q); err != nil {
+			if err := env.catalog.DraftSequence(ctx, state, old, q); err != nil {
 				return err
 			}
 		}
@@ -383,5 +333,5 @@ func (env *Env) alterSequenceOf(ctx context.Context, q *catalog.Sequence, option
 	if err := env.ownSequence(ctx, q, options); err != nil {
 		return err
 	}
-	return env.Catalog.Write(ctx, q)
+	return env.catalog.Write(ctx, q)
 }

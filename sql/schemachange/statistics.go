@@ -4,24 +4,11 @@ import (
 	"cmp"
 	"context"
 	"slices"
-	"strings"
 
 	"github.com/cairndb/cairn/sql/catalog"
 	"github.com/cairndb/cairn/sql/parser"
 	"github.com/cairndb/cairn/sql/pgerror"
 )
-
-// statisticsKinds are the kinds of CREATE STATISTICS with their letters in
-// pg_statistic_ext.stxkind, in the order in which PostgreSQL shows them.
-var statisticsKinds = []statisticsKind{
-	{"ndistinct", catalog.DistinctStatistics}, {"dependencies", catalog.DependencyStatistics},
-	{"mcv", catalog.CommonStatistics},
-}
-
-type statisticsKind struct {
-	name string
-	kind catalog.StatisticsKind
-}
 
 // maxStatisticsColumns is the maximum number of columns in a statistics object, as in PostgreSQL.
 const maxStatisticsColumns = 8
@@ -39,13 +26,13 @@ func (env *Env) createStatistics(ctx context.Context, s *parser.CreateStatistics
 	if schema.ID != t.Schema {
 		return pgerror.Unsupported("CREATE STATISTICS in another schema than the table's")
 	}
-	if found, _, err := env.statisticsNamed(ctx, s.Name); err != nil || found != nil && s.IfNotExists {
+	if found, _, err := env.objects.statisticsNamed(ctx, s.Name); err != nil || found != nil && s.IfNotExists {
 		if err == nil {
-			env.notice(pgerror.DuplicateObject, "statistics object %q already exists, skipping", s.Name.Name)
+			env.report.notice(pgerror.DuplicateObject, "statistics object %q already exists, skipping", s.Name.Name)
 		}
 		return err
 	}
-	o := catalog.StatisticsObject{Name: s.Name.Name, Owner: env.User}
+	o := catalog.StatisticsObject{Name: s.Name.Name, Owner: env.auth.user}
 	for _, name := range s.Columns {
 		c := t.ColumnNamed(name)
 		switch {
@@ -64,59 +51,17 @@ func (env *Env) createStatistics(ctx context.Context, s *parser.CreateStatistics
 		return pgerror.New(pgerror.InvalidObjectDefinition, "extended statistics require at least 2 columns")
 	}
 	slices.Sort(o.Columns)
-	for _, name := range s.Kinds {
-		if !slices.ContainsFunc(statisticsKinds, func(k statisticsKind) bool { return k.name == name }) {
-			return pgerror.Newf(pgerror.Syntax, "unrecognized statistics kind %q", name)
-		}
-	}
-	for _, k := range statisticsKinds {
-		if len(s.Kinds) == 0 || slices.Contains(s.Kinds, k.name) {
-			o.Kinds = append(o.Kinds, k.kind)
-		}
-	}
-	if o.OID, err = env.Catalog.NewID(ctx); err != nil {
+	if o.Kinds, err = catalog.ParseStatisticsKinds(s.Kinds); err != nil {
 		return err
 	}
-	return env.amend(ctx, t, func(d catalog.Descriptor) error {
+	if o.OID, err = env.catalog.NewID(ctx); err != nil {
+		return err
+	}
+	return env.objects.amend(ctx, t, func(d catalog.Descriptor) error {
 		n := d.(*catalog.Table)
 		n.Statistics = append(n.Statistics, o)
 		return nil
 	})
-}
-
-// statisticsNamed finds a statistics object and its table. It returns nil if there is none.
-func (env *Env) statisticsNamed(
-	ctx context.Context, name parser.TableName,
-) (*catalog.Table, *catalog.StatisticsObject, error) {
-	relations, err := env.Catalog.Newest().Relations(ctx)
-	if err != nil {
-		return nil, nil, err
-	}
-	path, err := env.Catalog.SearchPath(ctx)
-	if err != nil {
-		return nil, nil, err
-	}
-	if name.Schema != "" {
-		schema, err := env.Catalog.SchemaNamed(ctx, name.Schema)
-		if err != nil || schema == nil {
-			return nil, nil, err
-		}
-		path = []*catalog.Schema{schema}
-	}
-	for _, schema := range path {
-		for _, r := range relations {
-			t, ok := r.(*catalog.Table)
-			if !ok || t.Schema != schema.ID {
-				continue
-			}
-			if i := slices.IndexFunc(t.Statistics, func(o catalog.StatisticsObject) bool {
-				return o.Name == name.Name
-			}); i >= 0 {
-				return t, &t.Statistics[i], nil
-			}
-		}
-	}
-	return nil, nil, nil
 }
 
 // changeStatistics changes a statistics object, which the user must own.
@@ -127,7 +72,7 @@ func (env *Env) changeStatistics(
 	if err != nil {
 		return err
 	}
-	return env.Catalog.Amend(ctx, t.ID, func(n *catalog.Table) error {
+	return env.catalog.Amend(ctx, t.ID, func(n *catalog.Table) error {
 		for i := range n.Statistics {
 			if n.Statistics[i].OID == o.OID {
 				change(&n.Statistics[i])
@@ -143,7 +88,7 @@ func (env *Env) changeStatisticsOwner(ctx context.Context, name parser.TableName
 	if err != nil {
 		return err
 	}
-	if err := env.checkNewOwner(ctx, t, owner); err != nil {
+	if err := env.auth.checkNewOwner(ctx, t, owner); err != nil {
 		return err
 	}
 	return env.changeStatistics(ctx, name, func(o *catalog.StatisticsObject) { o.Owner = owner })
@@ -165,13 +110,13 @@ func statisticsOwnedBy(d catalog.Descriptor, roles ...string) (owned []*catalog.
 func (env *Env) statisticsToChange(
 	ctx context.Context, name parser.TableName,
 ) (*catalog.Table, *catalog.StatisticsObject, error) {
-	t, o, err := env.statisticsNamed(ctx, name)
+	t, o, err := env.objects.statisticsNamed(ctx, name)
 	switch {
 	case err != nil:
 		return nil, nil, err
 	case t == nil:
 		return nil, nil, pgerror.Newf(pgerror.UndefinedObject, "statistics object %q does not exist", display(name))
-	case !env.rights.Has(cmp.Or(o.Owner, t.Owner)):
+	case !env.auth.rights.Has(cmp.Or(o.Owner, t.Owner)):
 		return nil, nil, pgerror.Newf(pgerror.InsufficientPrivilege, "must be owner of statistics object %s", o.Name)
 	}
 	return t, o, nil
@@ -182,14 +127,15 @@ func (env *Env) dropStatistics(ctx context.Context, s *parser.Drop) error {
 	for _, name := range s.Names {
 		t, o, err := env.statisticsToChange(ctx, name)
 		if pgerror.Code(err) == pgerror.UndefinedObject && s.IfExists {
-			env.notice(pgerror.SuccessfulCompletion, "statistics object %q does not exist, skipping", display(name))
+			env.report.notice(pgerror.SuccessfulCompletion, "statistics object %q does not exist, skipping",
+				display(name))
 			continue
 		}
 		if err != nil {
 			return err
 		}
 		oid := o.OID
-		err = env.amend(ctx, t, func(d catalog.Descriptor) error {
+		err = env.objects.amend(ctx, t, func(d catalog.Descriptor) error {
 			n := d.(*catalog.Table)
 			n.Statistics = slices.DeleteFunc(n.Statistics,
 				func(o catalog.StatisticsObject) bool { return o.OID == oid })
@@ -200,18 +146,4 @@ func (env *Env) dropStatistics(ctx context.Context, s *parser.Drop) error {
 		}
 	}
 	return nil
-}
-
-// KindNames returns the kinds of a statistics object as CREATE STATISTICS lists them, or "" if it has all kinds.
-func StatisticsKinds(o *catalog.StatisticsObject) string {
-	if len(o.Kinds) == len(statisticsKinds) {
-		return ""
-	}
-	var names []string
-	for _, k := range statisticsKinds {
-		if slices.Contains(o.Kinds, k.kind) {
-			names = append(names, k.name)
-		}
-	}
-	return strings.Join(names, ", ")
 }

@@ -185,7 +185,7 @@ func (env *Env) cluster(ctx context.Context, s *parser.Cluster) error {
 	case !ok:
 		return pgerror.Newf(pgerror.WrongObjectType, "%q is not a table or materialized view", r.Head().Name)
 	case s.Index != "":
-		return env.Catalog.Amend(ctx, t.ID, func(n *catalog.Table) error { return markClustered(n, s.Index) })
+		return env.catalog.Amend(ctx, t.ID, func(n *catalog.Table) error { return markClustered(n, s.Index) })
 	case !slices.ContainsFunc(t.Keys(), func(ix *catalog.Index) bool { return ix.Clustered }):
 		return pgerror.Newf(pgerror.UndefinedObject, "there is no previously clustered index for table %q", t.Name)
 	}

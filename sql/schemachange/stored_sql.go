@@ -8,7 +8,6 @@ import (
 	"github.com/cairndb/cairn/sql/catalog"
 	"github.com/cairndb/cairn/sql/parser"
 	"github.com/cairndb/cairn/sql/pgerror"
-	"github.com/cairndb/cairn/sql/plan"
 )
 
 // The catalog stores defaults, checks, generated columns, index expressions and views as SQL text with qualified names.
@@ -57,7 +56,7 @@ func (env *Env) rewriteDependents(
 	}
 	var rewritten []rewrittenSQL
 	for i := 0; i < len(ids); i++ {
-		d, err := env.Catalog.RelationByID(ctx, ids[i])
+		d, err := env.catalog.RelationByID(ctx, ids[i])
 		if err != nil {
 			return nil, err
 		}
@@ -68,10 +67,10 @@ func (env *Env) rewriteDependents(
 			// A view can name a label or an attribute without naming the type, through a column of a table.
 			visit(d.Head().Dependents...)
 		}
-		texts, err := env.rewriteSQL(ctx, d, r)
+		texts, err := env.binder.rewriteSQL(ctx, d, r)
 		if t, ok := d.(*catalog.Table); ok && err == nil && len(texts) > 0 {
-			if t, err = env.lockTable(ctx, t); err == nil {
-				texts, err = env.rewriteSQL(ctx, t, r) // It may have changed before it was locked.
+			if t, err = env.objects.lockTable(ctx, t); err == nil {
+				texts, err = env.binder.rewriteSQL(ctx, t, r) // It may have changed before it was locked.
 			}
 		}
 		if err != nil {
@@ -83,39 +82,6 @@ func (env *Env) rewriteDependents(
 		}
 	}
 	return rewritten, nil
-}
-
-// rewriteSQL returns the texts of d that a renaming changes, with their new forms.
-func (env *Env) rewriteSQL(ctx context.Context, d catalog.Relation, r bind.Renaming) (map[string]string, error) {
-	if v, ok := d.(*catalog.View); ok && v.Orphaned {
-		return nil, nil // It cannot be bound.
-	}
-	if r.Layout != nil {
-		if depends, err := dependsOnLayout(d); err != nil || !depends {
-			return nil, err
-		}
-	}
-	texts := map[string]string{}
-	for _, s := range catalog.StoredSQLOf(d) {
-		if s.IsQuery && s.Over == nil && d.Head().ID == r.ColumnOf {
-			continue // The names of a view's columns are not part of its query.
-		}
-		if !s.IsQuery && r.Types == nil && (s.Over == nil || s.Over.ID != r.ColumnOf || r.NewColumn == "") {
-			continue
-		}
-		before, err := env.printSQL(ctx, d, s, bind.Renaming{})
-		if err != nil {
-			return nil, err
-		}
-		after, err := env.printSQL(ctx, d, s, r)
-		if err != nil {
-			return nil, err
-		}
-		if after != before {
-			texts[*s.Text] = after
-		}
-	}
-	return texts, nil
 }
 
 // dependsOnLayout reports whether d has a query whose meaning can change when its relations gain or lose columns that
@@ -139,43 +105,11 @@ func dependsOnLayout(d catalog.Relation) (depends bool, _ error) {
 	return depends, err
 }
 
-// printSQL binds a stored text of d and prints it with new names.
-func (env *Env) printSQL(
-	ctx context.Context, d catalog.Relation, s catalog.StoredSQL, r bind.Renaming,
-) (string, error) {
-	c := env.storedContext(ctx)
-	if s.IsQuery {
-		query, err := parseStoredQuery(*s.Text)
-		if err != nil {
-			return "", err
-		}
-		return bind.DeparseRenamedQuery(c, query, r)
-	}
-	e, err := ParseExpression(*s.Text)
-	if err != nil {
-		return "", err
-	}
-	scalar, _, err := bind.TableExpression(c, s.Over, e, nil, "expressions")
-	if err != nil {
-		return "", err
-	}
-	return bind.DeparseStored(scalar, func(id plan.ColumnID) string {
-		name := s.Over.Columns[id-1].Name
-		switch {
-		case d.Kind() == catalog.TypeKind:
-			return "VALUE"
-		case s.Over.ID == r.ColumnOf && name == r.Column:
-			return quote(r.NewColumn)
-		}
-		return quote(name)
-	}, r), nil
-}
-
 // storeRewritten writes the new texts after the rename, and verifies that they can be bound.
 func (env *Env) storeRewritten(ctx context.Context, rewritten []rewrittenSQL) error {
 	var verify []catalog.Relation
 	for _, r := range rewritten {
-		d, err := env.Catalog.RelationByID(ctx, r.id)
+		d, err := env.catalog.RelationByID(ctx, r.id)
 		if err != nil {
 			return err
 		}
@@ -199,41 +133,25 @@ func (env *Env) storeRewritten(ctx context.Context, rewritten []rewrittenSQL) er
 				*s.Text = text
 			}
 		}
-		if err := env.describeIndexExpressions(ctx, d); err != nil {
+		if err := env.binder.describeIndexExpressions(ctx, d); err != nil {
 			return err
 		}
-		if err := env.Catalog.Write(ctx, d); err != nil {
+		if err := env.catalog.Write(ctx, d); err != nil {
 			return err
 		}
 		verify = append(verify, d)
 	}
 	for _, d := range verify {
 		for _, s := range catalog.StoredSQLOf(d) {
-			if _, err := env.printSQL(ctx, d, s, bind.Renaming{}); err != nil && pgerror.Code(err)[:2] == "42" {
+			if _, err := env.binder.printSQL(ctx, d, s, bind.Renaming{}); err != nil && pgerror.Code(err)[:2] == "42" {
 				return pgerror.Newf(pgerror.FeatureNotSupported, "cannot adapt %s to the new name",
-					env.describe(ctx, d)).
+					env.objects.describe(ctx, d)).
 					WithDetail("Its definition could no longer be read: %v.", err).
 					WithHint("Drop it, and create it again after the change.")
 			} else if err != nil {
 				return err
 			}
 		}
-	}
-	return nil
-}
-
-// describeIndexExpressions updates the readable form of a table's index expressions from their stored text.
-func (env *Env) describeIndexExpressions(ctx context.Context, d catalog.Relation) error {
-	t, ok := d.(*catalog.Table)
-	if !ok {
-		return nil
-	}
-	for _, c := range t.ComputedColumns() {
-		b, err := env.bindStored(ctx, t, c.Computed, nil, "index expressions")
-		if err != nil {
-			return err
-		}
-		env.describeComputed(t, c, b)
 	}
 	return nil
 }

@@ -3,7 +3,6 @@ package schemachange
 import (
 	"context"
 	"encoding/json"
-	"slices"
 	"strconv"
 
 	"github.com/cairndb/cairn/sql/catalog"
@@ -25,35 +24,35 @@ type temporaryPayload struct {
 
 // temporarySchema returns the session's temporary schema, and creates it if necessary.
 func (env *Env) temporarySchema(ctx context.Context) (*catalog.Schema, error) {
-	names, database := env.Catalog.Names(), env.Catalog.CurrentDatabase()
-	if !env.rights.May(database, catalog.MayCreateTemporary) {
+	names, database := env.catalog.Names(), env.catalog.CurrentDatabase()
+	if !env.auth.rights.May(database, catalog.MayCreateTemporary) {
 		return nil, pgerror.Newf(pgerror.InsufficientPrivilege,
 			"permission denied to create temporary tables in database %q", database.Name)
 	}
 	if names.Temporary != "" {
-		if s, err := env.Catalog.SchemaNamed(ctx, names.Temporary); err != nil || s != nil {
+		if s, err := env.catalog.SchemaNamed(ctx, names.Temporary); err != nil || s != nil {
 			return s, err
 		}
 	}
-	id, err := env.Catalog.NewID(ctx)
+	id, err := env.catalog.NewID(ctx)
 	if err != nil {
 		return nil, err
 	}
 	s := &catalog.Schema{
 		Header: catalog.Header{
-			ID: id, Name: catalog.TemporarySchemaPrefix + strconv.FormatUint(uint64(id), 10), Owner: env.User,
+			ID: id, Name: catalog.TemporarySchemaPrefix + strconv.FormatUint(uint64(id), 10), Owner: env.auth.user,
 		},
 		Database: database.ID,
 	}
-	job, err := env.Jobs.CreateHeld(ctx, env.Txn, temporaryJob, temporaryPayload{id})
+	job, err := env.cleanup.jobs.CreateHeld(ctx, env.tx.kv, temporaryJob, temporaryPayload{id})
 	if err != nil {
 		return nil, err
 	}
-	env.Catalog.OnRollback(func(ctx context.Context) { env.Jobs.Release(ctx, job) })
-	if err := env.Catalog.Create(ctx, s); err != nil {
+	env.catalog.OnRollback(func(ctx context.Context) { env.cleanup.jobs.Release(ctx, job) })
+	if err := env.catalog.Create(ctx, s); err != nil {
 		return nil, err
 	}
-	env.BeginTemporary(s.Name, job)
+	env.session.BeginTemporary(s.Name, job)
 	return s, nil
 }
 
@@ -64,8 +63,10 @@ func (s *Services) dropTemporary(ctx context.Context, db *txn.DB, j *jobs.Job) e
 		return jobs.ErrGivenUp
 	}
 	return s.Catalog.Run(ctx, temporaryJob, catalog.Names{}, func(ctx context.Context, x *catalog.Transaction) error {
-		env := &Env{Txn: x.Txn(), Catalog: x, Manager: s.Catalog, DB: db, Jobs: s.Jobs, Types: &types.Context{Ctx: ctx},
-			rights: catalog.SuperuserRights()}
+		env := NewEnv(Config{
+			Txn: x.Txn(), Catalog: x, Manager: s.Catalog, DB: db, Jobs: s.Jobs, Types: &types.Context{Ctx: ctx},
+		})
+		env.auth.rights = catalog.SuperuserRights()
 		all, err := x.EveryDescriptor(ctx)
 		if err != nil {
 			return err
@@ -83,34 +84,18 @@ func (s *Services) dropTemporary(ctx context.Context, db *txn.DB, j *jobs.Job) e
 	})
 }
 
-// relationSchema is like creationSchema for a relation that may be temporary, because of either its TEMPORARY clause or
-// its schema.
-func (env *Env) relationSchema(ctx context.Context, name parser.TableName, temporary bool) (*catalog.Schema, error) {
-	own := name.Schema == catalog.TemporarySchemaAlias ||
-		name.Schema != "" && name.Schema == env.Catalog.Names().Temporary
-	if temporary && name.Schema != "" && !own {
-		return nil, env.at(
-			pgerror.New(pgerror.InvalidTableDefinition, "cannot create temporary relation in non-temporary schema"),
-			name.Position)
-	}
-	if temporary || own {
-		return env.temporarySchema(ctx)
-	}
-	return env.creationSchema(ctx, name)
-}
-
 // DiscardTemporary drops the session's temporary tables, views and sequences in the statement's transaction.
 func (env *Env) DiscardTemporary(ctx context.Context) error {
-	schema, err := env.Catalog.SchemaNamed(ctx, env.Catalog.Names().Temporary)
+	schema, err := env.catalog.SchemaNamed(ctx, env.catalog.Names().Temporary)
 	if err != nil || schema == nil {
 		return err
 	}
-	all, err := env.Catalog.EveryDescriptor(ctx)
+	all, err := env.catalog.EveryDescriptor(ctx)
 	if err != nil {
 		return err
 	}
 	quiet := *env
-	quiet.Notice, quiet.rights = nil, catalog.SuperuserRights()
+	quiet.report.send, quiet.auth.rights = nil, catalog.SuperuserRights()
 	dropped := quiet.newRemoval()
 	dropped.cascade = true
 	for _, d := range all {
@@ -124,15 +109,15 @@ func (env *Env) DiscardTemporary(ctx context.Context) error {
 // EndTemporary applies the ON COMMIT actions of the session's temporary tables. The session calls it just before the
 // transaction commits.
 func (env *Env) EndTemporary(ctx context.Context) error {
-	schema, err := env.Catalog.SchemaNamed(ctx, env.Catalog.Names().Temporary)
+	schema, err := env.catalog.SchemaNamed(ctx, env.catalog.Names().Temporary)
 	if err != nil || schema == nil {
 		return err
 	}
-	relations, err := env.Catalog.Relations(ctx)
+	relations, err := env.catalog.Relations(ctx)
 	if err != nil {
 		return err
 	}
-	env.rights = catalog.SuperuserRights()
+	env.auth.rights = catalog.SuperuserRights()
 	dropped := env.newRemoval()
 	dropped.cascade = true
 	var emptied []*catalog.Table
@@ -160,7 +145,7 @@ func (env *Env) emptyOnCommit(ctx context.Context, schema *catalog.Schema, table
 	var deletes []*parser.CTE
 	for _, t := range tables {
 		for _, f := range t.ReferencedBy {
-			other, err := env.Catalog.TableByID(ctx, f.Table)
+			other, err := env.catalog.TableByID(ctx, f.Table)
 			if err != nil {
 				return err
 			}
@@ -177,18 +162,7 @@ func (env *Env) emptyOnCommit(ctx context.Context, schema *catalog.Schema, table
 		return nil
 	}
 	// The tables may belong to several roles, and the current one need not have any privilege on them.
-	_, err := env.InternalAs(ctx, catalog.DefaultSuperuserName, &parser.Select{With: &parser.With{CTEs: deletes}})
+	_, err := env.session.InternalAs(ctx, catalog.DefaultSuperuserName,
+		&parser.Select{With: &parser.With{CTEs: deletes}})
 	return err
-}
-
-// readsTemporary reports whether any of the relations is temporary.
-func (env *Env) readsTemporary(ctx context.Context, ids []catalog.ID) (bool, error) {
-	schema, err := env.Catalog.SchemaNamed(ctx, env.Catalog.Names().Temporary)
-	if err != nil || schema == nil {
-		return false, err
-	}
-	relations, err := env.Catalog.Relations(ctx)
-	return slices.ContainsFunc(relations, func(r catalog.Relation) bool {
-		return r.SchemaOf() == schema.ID && slices.Contains(ids, r.Head().ID)
-	}), err
 }

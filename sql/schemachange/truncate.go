@@ -30,10 +30,10 @@ func (env *Env) truncate(ctx context.Context, s *parser.Truncate) error {
 	for i := 0; i < len(tables); i++ {
 		t := tables[i]
 		for _, f := range t.ReferencedBy {
-			if in[f.Table] || f.ChecksOptional && env.WaiveKeys {
+			if in[f.Table] || env.mysql.ignoresKey(&f) {
 				continue
 			}
-			other, err := env.Catalog.TableByID(ctx, f.Table)
+			other, err := env.catalog.TableByID(ctx, f.Table)
 			if err != nil {
 				return err
 			}
@@ -43,8 +43,8 @@ func (env *Env) truncate(ctx context.Context, s *parser.Truncate) error {
 					WithDetail("Table %q references %q.", other.Name, t.Name).
 					WithHint("Truncate table %q at the same time, or use TRUNCATE ... CASCADE.", other.Name)
 			}
-			env.notice(pgerror.SuccessfulCompletion, "truncate cascades to table %q", other.Name)
-			if err := env.rights.Require(other, catalog.MayTruncate); err != nil {
+			env.report.notice(pgerror.SuccessfulCompletion, "truncate cascades to table %q", other.Name)
+			if err := env.auth.rights.Require(other, catalog.MayTruncate); err != nil {
 				return err
 			}
 			in[other.ID] = true
@@ -55,11 +55,11 @@ func (env *Env) truncate(ctx context.Context, s *parser.Truncate) error {
 	for i, t := range tables {
 		relations[i] = t
 	}
-	if err := env.Catalog.Lock(ctx, relations...); err != nil {
+	if err := env.catalog.Lock(ctx, relations...); err != nil {
 		return err
 	}
 	for _, t := range tables {
-		n, err := env.cloneTable(ctx, t.ID)
+		n, err := env.objects.cloneTable(ctx, t.ID)
 		if err != nil {
 			return err
 		}
@@ -69,10 +69,10 @@ func (env *Env) truncate(ctx context.Context, s *parser.Truncate) error {
 		for i := range n.Columns {
 			n.Columns[i].Missing = nil
 		}
-		if err := env.Catalog.Write(ctx, n); err != nil {
+		if err := env.catalog.Write(ctx, n); err != nil {
 			return err
 		}
-		if err := env.Catalog.CountTruncation(ctx, n.ID); err != nil {
+		if err := env.catalog.CountTruncation(ctx, n.ID); err != nil {
 			return err
 		}
 		if s.RestartIdentity {
@@ -86,19 +86,19 @@ func (env *Env) truncate(ctx context.Context, s *parser.Truncate) error {
 
 // tableToTruncate finds a table and checks that the user has the TRUNCATE privilege on it.
 func (env *Env) tableToTruncate(ctx context.Context, name parser.TableName) (*catalog.Table, error) {
-	r, err := env.Catalog.Relation(ctx, nameOf(name))
+	r, err := env.catalog.Relation(ctx, nameOf(name))
 	if err != nil {
 		return nil, err
 	}
 	if t, ok := r.(*catalog.Table); ok && !t.IsVirtual() {
-		return t, env.rights.Require(t, catalog.MayTruncate)
+		return t, env.auth.rights.Require(t, catalog.MayTruncate)
 	}
 	return env.findTable(ctx, name, false)
 }
 
 // restartSequences restarts the sequences that a table's columns own.
 func (env *Env) restartSequences(ctx context.Context, t *catalog.Table) error {
-	relations, err := env.Catalog.Newest().Relations(ctx)
+	relations, err := env.catalog.Newest().Relations(ctx)
 	if err != nil {
 		return err
 	}
@@ -110,7 +110,7 @@ func (env *Env) restartSequences(ctx context.Context, t *catalog.Table) error {
 		}
 		n := catalog.Clone(q)
 		n.RestartAt(n.Start)
-		if err := env.Catalog.Write(ctx, n); err != nil {
+		if err := env.catalog.Write(ctx, n); err != nil {
 			return err
 		}
 	}

@@ -2,17 +2,13 @@ package schemachange
 
 import (
 	"context"
-	"reflect"
 	"slices"
 	"strings"
 
 	"github.com/cairndb/cairn/sql/bind"
 	"github.com/cairndb/cairn/sql/catalog"
 	"github.com/cairndb/cairn/sql/parser"
-	"github.com/cairndb/cairn/sql/parser/postgres"
 	"github.com/cairndb/cairn/sql/pgerror"
-	"github.com/cairndb/cairn/sql/plan"
-	"github.com/cairndb/cairn/sql/planner"
 	"github.com/cairndb/cairn/sql/types"
 )
 
@@ -21,19 +17,19 @@ func (env *Env) createView(ctx context.Context, s *parser.CreateView) error {
 	if err != nil {
 		return err
 	}
-	temporary, err := env.readsTemporary(ctx, v.DependsOn)
+	temporary, err := env.objects.readsTemporary(ctx, v.DependsOn)
 	if err != nil {
 		return err
 	}
 	if temporary && !s.Temporary && s.Name.Schema == "" {
-		env.notice(pgerror.SuccessfulCompletion, "view %q will be a temporary view", s.Name.Name)
+		env.report.notice(pgerror.SuccessfulCompletion, "view %q will be a temporary view", s.Name.Name)
 	}
 	schema, err := env.relationSchema(ctx, s.Name, temporary || s.Temporary)
 	if err != nil {
 		return err
 	}
-	v.Schema, v.Database, v.Name, v.Owner = schema.ID, env.Catalog.CurrentDatabase().ID, s.Name.Name, env.User
-	old, err := env.Catalog.Relation(ctx, catalog.Name{Schema: schema.Name, Object: s.Name.Name})
+	v.Schema, v.Database, v.Name, v.Owner = schema.ID, env.catalog.CurrentDatabase().ID, s.Name.Name, env.auth.user
+	old, err := env.catalog.Relation(ctx, catalog.Name{Schema: schema.Name, Object: s.Name.Name})
 	if err != nil {
 		return err
 	}
@@ -41,10 +37,10 @@ func (env *Env) createView(ctx context.Context, s *parser.CreateView) error {
 		if err := env.create(ctx, v); err != nil {
 			return err
 		}
-		if err := env.registerUses(ctx, v); err != nil {
+		if err := env.deps.registerUses(ctx, v); err != nil {
 			return err
 		}
-		return env.addDependents(ctx, v, nil)
+		return env.deps.addDependents(ctx, v, nil)
 	}
 	if !s.Replace {
 		return pgerror.Newf(pgerror.DuplicateTable, "relation %q already exists", s.Name.Name)
@@ -53,7 +49,7 @@ func (env *Env) createView(ctx context.Context, s *parser.CreateView) error {
 	if !ok {
 		return pgerror.Newf(pgerror.WrongObjectType, "%q is not a view", s.Name.Name)
 	}
-	if err := env.requireOwner(previous); err != nil {
+	if err := env.auth.requireOwner(previous); err != nil {
 		return err
 	}
 	if err := replaceable(previous, v); err != nil && (!s.AnyColumns || len(previous.Dependents) > 0) {
@@ -74,15 +70,15 @@ func (env *Env) createView(ctx context.Context, s *parser.CreateView) error {
 	if err := env.storeReplaced(ctx, previous, n); err != nil {
 		return err
 	}
-	if err := env.registerUses(ctx, n); err != nil {
+	if err := env.deps.registerUses(ctx, n); err != nil {
 		return err
 	}
-	return env.addDependents(ctx, n, previous.DependsOn)
+	return env.deps.addDependents(ctx, n, previous.DependsOn)
 }
 
 // storeReplaced stores the new version of a view. If it has more columns, the views that read it are adjusted.
 func (env *Env) storeReplaced(ctx context.Context, old, v *catalog.View) error {
-	write := func() error { return env.Catalog.Write(ctx, v) }
+	write := func() error { return env.catalog.Write(ctx, v) }
 	if len(v.Columns) == len(old.Columns) {
 		return write()
 	}
@@ -93,17 +89,9 @@ func (env *Env) storeReplaced(ctx context.Context, old, v *catalog.View) error {
 	return env.withRenaming(ctx, bind.Renaming{ColumnOf: v.ID, Layout: layout}, []catalog.Relation{v}, write)
 }
 
-// describeQuery returns the columns of a query. It evaluates nothing and does not require the query's materialized
-// views to be populated, because the query may never run.
-func (env *Env) describeQuery(ctx context.Context, query parser.Query) (*plan.Plan, error) {
-	c := env.planContext(ctx)
-	c.DescribeOnly = true
-	return planner.Build(c, query)
-}
-
 // bindView binds a view's query and returns its columns, text and dependencies.
 func (env *Env) bindView(ctx context.Context, s *parser.CreateView) (*catalog.View, error) {
-	plan, err := env.describeQuery(ctx, s.Query)
+	plan, err := env.binder.describeQuery(ctx, s.Query)
 	if err != nil {
 		return nil, err
 	}
@@ -128,19 +116,19 @@ func (env *Env) bindView(ctx context.Context, s *parser.CreateView) (*catalog.Vi
 		if slices.ContainsFunc(v.Columns, func(c catalog.Column) bool { return c.Name == name }) {
 			return nil, pgerror.Newf(pgerror.DuplicateColumn, "column %q specified more than once", name)
 		}
-		if err := env.requireTypeUsage(ctx, t); err != nil {
+		if err := env.auth.requireTypeUsage(ctx, t); err != nil {
 			return nil, err
 		}
 		v.Columns = append(v.Columns, catalog.Column{
 			ID: catalog.ColumnID(i + 1), Name: name, Type: t, Dialect: spellingOf(name, column),
 		})
 	}
-	if v.Query, err = bind.DeparseQuery(env.planContext(ctx), s.Query, bind.StoredQuery); err != nil {
+	if v.Query, err = bind.DeparseQuery(env.binder.planContext(ctx), s.Query, bind.StoredQuery); err != nil {
 		return nil, err
 	}
 	stored, err := viewQuery(v)
 	if err == nil {
-		_, err = bind.DeparseQuery(env.storedContext(ctx), stored, bind.StoredQuery)
+		_, err = bind.DeparseQuery(env.binder.storedContext(ctx), stored, bind.StoredQuery)
 	}
 	if strings.HasPrefix(pgerror.Code(err), "42") {
 		return nil, pgerror.Unsupported("this query in a view").
@@ -154,12 +142,12 @@ func (env *Env) bindView(ctx context.Context, s *parser.CreateView) (*catalog.Vi
 			return nil, err
 		}
 	}
-	if v.DependsOn, err = env.relationsOf(ctx, s.Query); err != nil {
+	if v.DependsOn, err = env.deps.relationsOf(ctx, s.Query); err != nil {
 		return nil, err
 	}
 	used, _ := catalog.RelationsIn(v.Query)
 	for _, id := range used {
-		if d, err := env.Catalog.RelationByID(ctx, id); err != nil {
+		if d, err := env.catalog.RelationByID(ctx, id); err != nil {
 			return nil, err
 		} else if d != nil && !slices.Contains(v.DependsOn, id) {
 			v.DependsOn = append(v.DependsOn, id)
@@ -187,7 +175,7 @@ func (env *Env) setViewOptions(ctx context.Context, v *catalog.View, options []p
 		return err
 	}
 	if v.Check != "" {
-		if why := bind.NotUpdatable(env.storedContext(ctx), v); why != "" {
+		if why := bind.NotUpdatable(env.binder.storedContext(ctx), v); why != "" {
 			return pgerror.New(pgerror.FeatureNotSupported,
 				"WITH CHECK OPTION is supported only on automatically updatable views").WithHint("%s", why)
 		}
@@ -240,135 +228,4 @@ func collationName(t *types.T) string {
 		return "default"
 	}
 	return t.Collation.Name
-}
-
-// addDependents registers a view as a dependent of the relations that it reads. before lists the relations that its
-// previous version read.
-func (env *Env) addDependents(ctx context.Context, v *catalog.View, before []catalog.ID) error {
-	return env.addDependentsOf(ctx, v.ID, v.DependsOn, before)
-}
-
-func (env *Env) addDependentsOf(ctx context.Context, view catalog.ID, dependsOn, before []catalog.ID) error {
-	for _, id := range before {
-		if slices.Contains(dependsOn, id) {
-			continue
-		}
-		err := env.changeDependents(ctx, id, func(ids []catalog.ID) []catalog.ID {
-			return slices.DeleteFunc(ids, func(d catalog.ID) bool { return d == view })
-		})
-		if err != nil {
-			return err
-		}
-	}
-	for _, id := range dependsOn {
-		// A relation is written even if it already lists the view, so that a concurrent rename of a column conflicts.
-		if err := env.addDependent(ctx, id, view); err != nil {
-			return err
-		}
-	}
-	return nil
-}
-
-// relationsOf returns the IDs of the user relations that a query names.
-func (env *Env) relationsOf(ctx context.Context, query parser.Node) (ids []catalog.ID, err error) {
-	common := map[string]bool{}
-	var references []*parser.TableReference
-	visit(reflect.ValueOf(query), func(n any) {
-		switch n := n.(type) {
-		case *parser.CTE:
-			common[n.Name] = true
-		case *parser.TableReference:
-			references = append(references, n)
-		}
-	})
-	for _, t := range references {
-		if t.Schema == "" && common[t.Name] {
-			continue
-		}
-		r, err := env.Catalog.Relation(ctx, nameOf(t.TableName))
-		if err != nil {
-			return nil, err
-		}
-		if r != nil && r.Head().ID >= catalog.FirstUserID && !slices.Contains(ids, r.Head().ID) {
-			ids = append(ids, r.Head().ID)
-		}
-	}
-	return ids, nil
-}
-
-// visit calls f with a pointer to each struct in a syntax tree, parents before children.
-func visit(v reflect.Value, f func(any)) {
-	switch v.Kind() {
-	case reflect.Interface:
-		if !v.IsNil() {
-			visit(v.Elem(), f)
-		}
-	case reflect.Pointer:
-		if !v.IsNil() {
-			visit(v.Elem(), f)
-		}
-	case reflect.Struct:
-		if v.CanAddr() && v.CanInterface() {
-			f(v.Addr().Interface())
-		}
-		for i := range v.NumField() {
-			visit(v.Field(i), f)
-		}
-	case reflect.Slice:
-		for i := range v.Len() {
-			visit(v.Index(i), f)
-		}
-	}
-}
-
-// viewQuery parses a view's stored query.
-func viewQuery(v *catalog.View) (parser.Query, error) { return parseStoredQuery(v.Query) }
-
-// parseStoredQuery parses a query as the catalog stores it. The caller may change the result.
-func parseStoredQuery(text string) (parser.Query, error) {
-	statements, err := postgres.ParseStored(text)
-	if err != nil {
-		return nil, err
-	}
-	if len(statements) == 1 {
-		if q, ok := statements[0].AST.(parser.Query); ok {
-			return q, nil
-		}
-	}
-	return nil, pgerror.Newf(pgerror.DataCorrupted, "stored query %q is damaged", text)
-}
-
-// viewsUsing returns the views that use a column of a table.
-func (env *Env) viewsUsing(ctx context.Context, t *catalog.Table, column catalog.ColumnID) ([]*catalog.View, error) {
-	return env.viewsWhere(ctx, t, func(c *bind.Context, query parser.Query) (bool, error) {
-		return bind.QueryUsesColumn(c, query, t.ID, t.Column(column).Name)
-	})
-}
-
-// viewsWhere returns the views that read a table and whose queries satisfy test.
-func (env *Env) viewsWhere(
-	ctx context.Context, t *catalog.Table, test func(*bind.Context, parser.Query) (bool, error),
-) (views []*catalog.View, err error) {
-	for _, id := range t.Dependents {
-		r, err := env.Catalog.RelationByID(ctx, id)
-		if err != nil {
-			return nil, err
-		}
-		v := asView(r)
-		if v == nil {
-			continue
-		}
-		query, err := viewQuery(v)
-		if err != nil {
-			return nil, err
-		}
-		uses, err := test(env.storedContext(ctx), query)
-		if err != nil && !v.Orphaned {
-			return nil, err
-		}
-		if uses {
-			views = append(views, v)
-		}
-	}
-	return views, nil
 }

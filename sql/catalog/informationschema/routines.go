@@ -12,9 +12,9 @@ import (
 // The views routines and parameters list the functions that users have created.
 
 const routineColumns = `specific_catalog specific_schema specific_name routine_catalog routine_schema routine_name
-	routine_type data_type type_udt_catalog type_udt_schema type_udt_name dtd_identifier routine_body routine_definition
-	external_language parameter_style is_deterministic sql_data_access is_null_call schema_level_routine
-	max_dynamic_result_sets security_type as_locator is_udt_dependent`
+	routine_type data_type type_udt_catalog type_udt_schema type_udt_name dtd_identifier routine_body
+	routine_definition external_language parameter_style is_deterministic sql_data_access is_null_call
+	schema_level_routine max_dynamic_result_sets security_type as_locator is_udt_dependent`
 
 const parameterColumns = `specific_catalog specific_schema specific_name ordinal_position parameter_mode is_result
 	as_locator parameter_name data_type udt_catalog udt_schema udt_name dtd_identifier parameter_default`

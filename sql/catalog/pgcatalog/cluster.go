@@ -13,8 +13,9 @@ import (
 // clusterTables describe cluster-wide objects and the running server.
 var clusterTables = map[string]systemtable.Definition{
 	"pg_database": {
-		Columns: `oid datname datdba encoding datlocprovider datistemplate datallowconn datconnlimit dattablespace datcollate datctype datacl`,
-		Rows:    databaseRows,
+		Columns: `oid datname datdba encoding datlocprovider datistemplate datallowconn datconnlimit dattablespace
+			datcollate datctype datacl`,
+		Rows: databaseRows,
 	},
 	"pg_authid": {
 		Columns: "oid rolname rolsuper rolinherit rolcreaterole rolcreatedb rolcanlogin rolreplication rolbypassrls " +
@@ -43,8 +44,8 @@ var clusterTables = map[string]systemtable.Definition{
 		Rows:    settingRows,
 	},
 	"pg_stat_activity": {
-		Columns: `datid datname pid usesysid usename application_name client_addr client_port backend_start xact_start query_start state_change
-			wait_event_type wait_event state backend_xid query backend_type`,
+		Columns: `datid datname pid usesysid usename application_name client_addr client_port backend_start xact_start
+			query_start state_change wait_event_type wait_event state backend_xid query backend_type`,
 		Rows: activityRows,
 	},
 	"pg_cursors": {Columns: "name statement is_holdable is_binary is_scrollable creation_time", Rows: cursorRows},
@@ -53,8 +54,9 @@ var clusterTables = map[string]systemtable.Definition{
 		Rows:    preparedStatementRows,
 	},
 	"pg_locks": {
-		Columns: `locktype database relation page tuple virtualxid transactionid classid objid objsubid virtualtransaction pid mode granted fastpath waitstart`,
-		Rows:    lockRows,
+		Columns: `locktype database relation page tuple virtualxid transactionid classid objid objsubid
+			virtualtransaction pid mode granted fastpath waitstart`,
+		Rows: lockRows,
 	},
 }
 

@@ -1,4 +1,4 @@
--- The B-tree operator classes of PostgreSQL 15, as facts for opclass.tsv. Each line has the name of a catalog and one
+-- Generates opclass.tsv, the B-tree operator classes of PostgreSQL 15. Each line has the name of a catalog and one
 -- of its rows: psql -X -A -t -F $'\t' -f opclass.sql > opclass.tsv
 SELECT 'pg_opfamily', oid, opfmethod, opfname, opfnamespace, opfowner
 FROM pg_opfamily WHERE opfmethod = 403 ORDER BY oid;

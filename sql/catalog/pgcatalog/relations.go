@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"math"
 	"slices"
-	"strings"
 
 	"github.com/cairndb/cairn/sql/catalog"
 	"github.com/cairndb/cairn/sql/catalog/systemtable"
@@ -14,24 +13,25 @@ import (
 // relationTables describe tables, views, sequences and their parts.
 var relationTables = map[string]systemtable.Definition{
 	"pg_class": {
-		Columns: `oid relname relnamespace relowner relam relfilenode relpages reltuples relhasindex relpersistence relkind relnatts
-			relchecks relhasrules relhastriggers relispopulated relreplident relacl reloptions relrowsecurity
-			relforcerowsecurity reltype`,
+		Columns: `oid relname relnamespace relowner relam relfilenode relpages reltuples relhasindex relpersistence
+			relkind relnatts relchecks relhasrules relhastriggers relispopulated relreplident relacl reloptions
+			relrowsecurity relforcerowsecurity reltype`,
 		Lookups: "oid", Rows: classRows,
 	},
 	"pg_attribute": {
-		Columns: `attrelid attname atttypid attstattarget attlen attnum attndims attcacheoff atttypmod attbyval attalign attstorage
-			attnotnull atthasdef attidentity attgenerated attisdropped attislocal attcollation attacl`,
+		Columns: `attrelid attname atttypid attstattarget attlen attnum attndims attcacheoff atttypmod attbyval
+			attalign attstorage attnotnull atthasdef attidentity attgenerated attisdropped attislocal attcollation
+			attacl`,
 		Lookups: "attrelid", Rows: attributeRows,
 	},
 	"pg_index": {
-		Columns: `indexrelid indrelid indnatts indnkeyatts indisunique indnullsnotdistinct indisprimary indimmediate indisvalid indisready indislive
-			indkey indcollation indclass indoption indexprs indpred indisclustered`,
+		Columns: `indexrelid indrelid indnatts indnkeyatts indisunique indnullsnotdistinct indisprimary indimmediate
+			indisvalid indisready indislive indkey indcollation indclass indoption indexprs indpred indisclustered`,
 		Lookups: "indrelid", Rows: indexRows,
 	},
 	"pg_constraint": {
-		Columns: `oid conname connamespace contype condeferrable condeferred convalidated conrelid conindid confrelid confupdtype confdeltype
-			confmatchtype conislocal connoinherit conkey confkey conbin contypid`,
+		Columns: `oid conname connamespace contype condeferrable condeferred convalidated conrelid conindid confrelid
+			confupdtype confdeltype confmatchtype conislocal connoinherit conkey confkey conbin contypid`,
 		Lookups: "conrelid", Rows: constraintRows,
 	},
 	"pg_attrdef":   {Columns: "oid adrelid adnum adbin", Lookups: "adrelid", Rows: defaultRows},
@@ -63,46 +63,96 @@ var relationTables = map[string]systemtable.Definition{
 
 func char(c byte) types.Datum { return types.String(string(c)) }
 
+// class holds the values of a row of pg_class that differ between relations.
+type class struct {
+	id, schema, rowType             catalog.ID
+	name, owner                     string
+	kind                            byte
+	method                          int64
+	pages, tuples                   float64
+	attributes, checks              int
+	hasIndex, hasRules, hasTriggers bool
+	unlogged, unpopulated           bool
+	rowSecurity, forceRowSecurity   bool
+	acl                             types.Datum
+	parameters                      []string
+}
+
+// emit emits the row if the scan wants it, and reports whether to continue.
+func (c *class) emit(s *systemtable.Scan, owners map[string]catalog.ID, temporary map[catalog.ID]bool) bool {
+	if !s.WantsID(0, c.id) {
+		return true
+	}
+	persistence := byte('p')
+	if temporary[c.schema] {
+		persistence = 't'
+	} else if c.unlogged {
+		persistence = 'u'
+	}
+	file := c.id
+	if c.kind == 'v' {
+		file = 0
+	}
+	identity := byte('d')
+	if c.kind != 'r' && c.kind != 'm' {
+		identity = 'n'
+	}
+	return s.Emit(systemtable.ID(c.id), types.String(c.name), systemtable.ID(c.schema), systemtable.ID(owners[c.owner]),
+		types.Int(c.method), systemtable.ID(file), types.Int(int64(c.pages)), types.Float(c.tuples),
+		types.Bool(c.hasIndex), char(persistence), char(c.kind), types.Int(int64(c.attributes)),
+		types.Int(int64(c.checks)), types.Bool(c.hasRules), types.Bool(c.hasTriggers), types.Bool(!c.unpopulated),
+		char(identity), c.acl, textsOrNull(c.parameters), types.Bool(c.rowSecurity), types.Bool(c.forceRowSecurity),
+		systemtable.ID(c.rowType))
+}
+
+// appendClasses appends the row of a relation and, for a table, the rows of its indexes. counters may be nil.
+func appendClasses(rows []class, r catalog.Relation, counters *catalog.RowCounters) []class {
+	h := r.Head()
+	c := class{id: h.ID, name: h.Name, schema: r.SchemaOf(), owner: h.Owner, acl: grantsOf(r)}
+	var indexes []*catalog.Index
+	switch r := r.(type) {
+	case *catalog.Table:
+		indexes = indexesOf(r)
+		c.kind, c.method = 'r', heapMethod
+		if r.Query != "" {
+			c.kind, c.hasRules = 'm', true
+		}
+		c.pages, c.tuples = sizeOf(counters)
+		c.attributes, c.checks = len(r.Attributes()), len(r.Checks)
+		c.hasIndex, c.hasTriggers = len(indexes) > 0, len(r.ForeignKeys)+len(r.ReferencedBy) > 0
+		c.unlogged, c.unpopulated, c.parameters = r.Unlogged, r.Unpopulated, r.Parameters
+		c.rowSecurity, c.forceRowSecurity = r.RowSecurity, r.ForceRowSecurity
+	case *catalog.View:
+		c.kind, c.attributes, c.hasRules, c.parameters = 'v', len(r.Columns), true, r.Parameters
+		if r.Check != "" {
+			c.parameters = append(slices.Clip(c.parameters), "check_option="+r.Check)
+		}
+	case *catalog.Sequence:
+		c.kind, c.pages, c.tuples, c.attributes, c.unlogged = 'S', 1, 1, len(sequenceColumns), r.Unlogged
+	}
+	rows = append(rows, c)
+	for _, ix := range indexes {
+		rows = append(rows, class{
+			id: ix.OID, name: ix.Name, schema: c.schema, owner: c.owner, kind: 'i', method: btreeMethod,
+			pages: c.pages, tuples: c.tuples, attributes: len(ix.Columns) + len(ix.Stored), unlogged: c.unlogged,
+			acl: types.DNull, parameters: ix.Parameters,
+		})
+	}
+	return rows
+}
+
 func classRows(s *systemtable.Scan) error {
 	owners, err := roleIDs(s)
 	if err != nil {
 		return err
 	}
-	temporary, populated, acl := map[catalog.ID]bool{}, true, types.DNull
-	var parameters []string
-	var secured *catalog.Table // the table visited last
-	unlogged, rowType := false, catalog.ID(0)
 	schemas, err := s.Resolver.Schemas(s.Ctx)
 	if err != nil {
 		return err
 	}
+	temporary := map[catalog.ID]bool{}
 	for _, x := range schemas {
 		temporary[x.ID] = x.IsTemporary()
-	}
-	row := func(
-		id catalog.ID, name string, namespace catalog.ID, owner string, method int64, pages, tuples float64,
-		hasIndex bool, kind byte, attributes, checks int, hasRules, hasTriggers bool,
-	) bool {
-		persistence := byte('p')
-		if temporary[namespace] {
-			persistence = 't'
-		} else if unlogged {
-			persistence = 'u'
-		}
-		file := id
-		if kind == 'v' {
-			file = 0
-		}
-		identity := byte('d')
-		if kind != 'r' && kind != 'm' {
-			identity = 'n'
-		}
-		return s.Emit(systemtable.ID(id), types.String(name), systemtable.ID(namespace), systemtable.ID(owners[owner]),
-			types.Int(method), systemtable.ID(file), types.Int(int64(pages)), types.Float(tuples), types.Bool(hasIndex),
-			char(persistence), char(kind), types.Int(int64(attributes)), types.Int(int64(checks)), types.Bool(hasRules),
-			types.Bool(hasTriggers), types.Bool(populated), char(identity), acl, textsOrNull(parameters),
-			types.Bool(secured != nil && secured.ID == id && secured.RowSecurity),
-			types.Bool(secured != nil && secured.ID == id && secured.ForceRowSecurity), systemtable.ID(rowType))
 	}
 	// Scan all relations, because the requested OID may be that of an index, which RelationByID does not find.
 	all, err := s.Resolver.Relations(s.Ctx)
@@ -113,63 +163,25 @@ func classRows(s *systemtable.Scan) error {
 	if err != nil {
 		return err
 	}
+	var rows []class
 	for _, r := range all {
-		h := r.Head()
-		acl = grantsOf(r)
-		switch r := r.(type) {
-		case *catalog.Table:
-			secured = r
-			indexes := indexesOf(r)
-			pages, rows := sizeOf(counters[r.ID])
-			kind := byte('r')
-			if r.Query != "" {
-				kind = 'm'
-			}
-			populated, parameters, unlogged = !r.Unpopulated, r.Parameters, r.Unlogged
-			if s.WantsID(0, h.ID) && !row(h.ID, h.Name, r.Schema, h.Owner, heapMethod, pages, rows, len(indexes) > 0,
-				kind, len(r.Attributes()),
-				len(r.Checks), r.Query != "", len(r.ForeignKeys)+len(r.ReferencedBy) > 0) {
+		rows = appendClasses(rows[:0], r, counters[r.Head().ID])
+		for i := range rows {
+			if !rows[i].emit(s, owners, temporary) {
 				return nil
 			}
-			populated, acl = true, types.DNull
-			for _, ix := range indexes {
-				parameters = ix.Parameters
-				if s.WantsID(0, ix.OID) &&
-					!row(
-						ix.OID, ix.Name, r.Schema, h.Owner, btreeMethod, pages, rows, false, 'i',
-						len(ix.Columns)+len(ix.Stored), 0, false, false,
-					) {
-					return nil
-				}
-			}
-			parameters, unlogged = nil, false
-		case *catalog.View:
-			parameters = r.Parameters
-			if r.Check != "" {
-				parameters = append(slices.Clip(parameters), "check_option="+r.Check)
-			}
-			if s.WantsID(0, h.ID) &&
-				!row(h.ID, h.Name, r.Schema, h.Owner, 0, 0, 0, false, 'v', len(r.Columns), 0, true, false) {
-				return nil
-			}
-			parameters = nil
-		case *catalog.Sequence:
-			unlogged = r.Unlogged
-			if s.WantsID(0, h.ID) && !row(h.ID, h.Name, r.Schema, h.Owner, 0, 1, 1, false, 'S', 3, 0, false, false) {
-				return nil
-			}
-			unlogged = false
 		}
 	}
-	composites, err := s.Resolver.Types(s.Ctx)
+	userTypes, err := s.Resolver.Types(s.Ctx)
 	if err != nil {
 		return err
 	}
-	acl = types.DNull
-	for _, t := range composites {
-		rowType = t.ID
-		if t.Form == catalog.CompositeForm && s.WantsID(0, t.RelationID) &&
-			!row(t.RelationID, t.Name, t.Schema, t.Owner, 0, 0, 0, false, 'c', len(t.Columns), 0, false, false) {
+	for _, t := range userTypes {
+		c := class{
+			id: t.RelationID, name: t.Name, schema: t.Schema, owner: t.Owner, kind: 'c', attributes: len(t.Columns),
+			acl: types.DNull, rowType: t.ID,
+		}
+		if t.Form == catalog.CompositeForm && !c.emit(s, owners, temporary) {
 			return nil
 		}
 	}
@@ -311,15 +323,6 @@ var sequenceColumns = []catalog.Column{
 	{Name: "is_called", Type: types.Boolean, NotNull: true},
 }
 
-// indexColumns returns the table columns of an index: its key columns, followed by its INCLUDE columns.
-func indexColumns(ix *catalog.Index) []catalog.ColumnID {
-	all := make([]catalog.ColumnID, 0, len(ix.Columns)+len(ix.Stored))
-	for _, c := range ix.Columns {
-		all = append(all, c.Column)
-	}
-	return append(all, ix.Stored...)
-}
-
 func indexAttributes(s *systemtable.Scan, t *catalog.Table, ix *catalog.Index) bool {
 	for i, id := range indexColumns(ix) {
 		c := t.Column(id)
@@ -336,140 +339,6 @@ func indexAttributes(s *systemtable.Scan, t *catalog.Table, ix *catalog.Index) b
 		}
 	}
 	return true
-}
-
-func indexRows(s *systemtable.Scan) error {
-	all, err := tables(s, 0)
-	if err != nil {
-		return err
-	}
-	for _, t := range all {
-		for _, ix := range indexesOf(t) {
-			var collations, classes []int64
-			var options []int64
-			for _, k := range ix.Columns {
-				c := t.Column(k.Column)
-				option := int64(0)
-				if k.Descending {
-					option |= 1
-				}
-				if k.NullsFirst {
-					option |= 2
-				}
-				options = append(options, option)
-				collations = append(collations, int64(c.Type.CollationOID()))
-				classes = append(classes, operatorClassOf(c.Type, k.Class))
-			}
-			attributes := t.AttributeNumbers(indexColumns(ix))
-			var expressions []string
-			for _, id := range indexColumns(ix) {
-				if c := t.Column(id); c.Computed != "" {
-					expressions = append(expressions, c.Computed)
-				}
-			}
-			predicate := ""
-			if ix.Predicate != 0 {
-				predicate = t.Column(ix.Predicate).Computed
-			}
-			public := ix.State == catalog.Public
-			if !s.Emit(
-				systemtable.ID(ix.OID), systemtable.ID(t.ID), types.Int(int64(len(ix.Columns)+len(ix.Stored))),
-				types.Int(int64(len(ix.Columns))), types.Bool(ix.Unique || ix.Deferrable),
-				types.Bool(ix.NullsNotDistinct), types.Bool(ix.Primary), types.Bool(!ix.Deferrable), types.Bool(public),
-				types.Bool(public), types.Bool(true), systemtable.Integers(types.Int2Vector, attributes),
-				systemtable.Integers(types.OIDVector, collations), systemtable.Integers(types.OIDVector, classes),
-				systemtable.Integers(types.Int2Vector, options),
-				systemtable.TextOrNull(strings.Join(expressions, ", ")), systemtable.TextOrNull(predicate),
-				types.Bool(ix.Clustered),
-			) {
-				return nil
-			}
-		}
-	}
-	return nil
-}
-
-var actionCodes = map[catalog.Action]byte{
-	catalog.NoAction: 'a', catalog.Restrict: 'r', catalog.Cascade: 'c', catalog.SetNull: 'n', catalog.SetDefault: 'd',
-}
-
-func constraintRows(s *systemtable.Scan) error {
-	all, err := tables(s, 0)
-	if err != nil {
-		return err
-	}
-	smallints := types.ArrayTypeOf(types.Int2)
-	for _, t := range all {
-		row := func(oid catalog.ID, name string, kind byte, deferrable, deferred, valid bool, index, other catalog.ID,
-			update, remove, match byte, key []catalog.ColumnID, otherKey []int, expression string) bool {
-			from := types.DNull
-			if otherKey != nil {
-				from = systemtable.Integers(smallints, otherKey)
-			}
-			return s.Emit(systemtable.ID(oid), types.String(name), systemtable.ID(t.Schema), char(kind),
-				types.Bool(deferrable), types.Bool(deferred), types.Bool(valid), systemtable.ID(t.ID),
-				systemtable.ID(index), systemtable.ID(other), char(update), char(remove), char(match), types.Bool(true),
-				types.Bool(kind != 'c'), systemtable.Integers(smallints, t.AttributeNumbers(key)), from,
-				systemtable.TextOrNull(expression), types.Int(0))
-		}
-		for _, ix := range indexesOf(t) {
-			kind := byte('u')
-			if ix.Primary {
-				kind = 'p'
-			}
-			key := indexColumns(ix)[:len(ix.Columns)]
-			if ix.Constraint &&
-				!row(
-					ix.ConstraintOID, ix.Name, kind, ix.Deferrable, ix.InitiallyDeferred, true, ix.OID, 0, ' ', ' ',
-					' ', key, nil, "",
-				) {
-				return nil
-			}
-		}
-		for _, c := range t.Checks {
-			if !row(c.OID, c.Name, 'c', false, false, !c.NotValid, 0, 0, ' ', ' ', ' ', c.Columns, nil, c.Expr) {
-				return nil
-			}
-		}
-		for i := range t.ForeignKeys {
-			f := &t.ForeignKeys[i]
-			match := byte('s')
-			if f.MatchFull {
-				match = 'f'
-			}
-			referenced, err := s.Resolver.TableByID(s.Ctx, f.ReferencedTable)
-			if err != nil {
-				return err
-			}
-			var index catalog.ID
-			if ix := referenced.Index(f.ReferencedIndex); ix != nil {
-				index = ix.OID
-			}
-			if !row(f.OID, f.Name, 'f', f.Deferrable, f.InitiallyDeferred, !f.NotValid, index, f.ReferencedTable,
-				actionCodes[f.OnUpdate], actionCodes[f.OnDelete], match, f.Columns,
-				referenced.AttributeNumbers(f.ReferencedColumns), "") {
-				return nil
-			}
-		}
-	}
-	return domainConstraintRows(s)
-}
-
-// domainConstraintRows emits the rows of pg_constraint for the check constraints of domains.
-func domainConstraintRows(s *systemtable.Scan) error {
-	all, err := s.Resolver.Types(s.Ctx)
-	if err != nil || !s.WantsID(0, 0) {
-		return err
-	}
-	for _, t := range all {
-		for _, k := range t.Checks {
-			s.Emit(systemtable.ID(k.OID), types.String(k.Name), systemtable.ID(t.Schema), char('c'), types.Bool(false),
-				types.Bool(false), types.Bool(!k.NotValid), types.Int(0), types.Int(0), types.Int(0), char(' '),
-				char(' '), char(' '), types.Bool(true), types.Bool(false), types.DNull, types.DNull,
-				types.String(k.Expr), systemtable.ID(t.ID))
-		}
-	}
-	return nil
 }
 
 func defaultRows(s *systemtable.Scan) error {
@@ -540,108 +409,6 @@ func initialPrivilegeRows(s *systemtable.Scan) error {
 	return nil
 }
 
-// sequences is like relations, but returns only the sequences.
-func sequences(s *systemtable.Scan, n int) ([]*catalog.Sequence, error) {
-	all, err := relations(s, n)
-	if err != nil {
-		return nil, err
-	}
-	var found []*catalog.Sequence
-	for _, r := range all {
-		if q, ok := r.(*catalog.Sequence); ok {
-			found = append(found, q)
-		}
-	}
-	return found, nil
-}
-
-func sequenceRows(s *systemtable.Scan) error {
-	all, err := sequences(s, 0)
-	if err != nil {
-		return err
-	}
-	for _, q := range all {
-		s.Emit(systemtable.ID(q.ID), systemtable.OID(q.StoredType.OID), types.Int(q.Start), types.Int(q.Increment),
-			types.Int(q.Max), types.Int(q.Min), types.Int(q.Cache), types.Bool(q.Cycle))
-	}
-	return nil
-}
-
-func descriptionRows(s *systemtable.Scan) error {
-	row := func(object, class catalog.ID, column int, text string) {
-		if text != "" {
-			s.Emit(systemtable.ID(object), systemtable.ID(class), types.Int(int64(column)), types.String(text))
-		}
-	}
-	schemas, err := s.Resolver.Schemas(s.Ctx)
-	if err != nil {
-		return err
-	}
-	for _, x := range schemas {
-		row(x.ID, pgNamespaceOID, 0, x.Comment)
-	}
-	userTypes, err := s.Resolver.Types(s.Ctx)
-	if err != nil {
-		return err
-	}
-	for _, t := range userTypes {
-		row(t.ID, pgTypeOID, 0, t.Comment)
-		for i, c := range t.Columns {
-			if !c.Dropped {
-				row(t.RelationID, pgClassOID, i+1, c.Comment)
-			}
-		}
-		for _, c := range t.Checks {
-			row(c.OID, pgConstraintOID, 0, c.Comment)
-		}
-	}
-	functions, err := s.Resolver.AllFunctions(s.Ctx)
-	if err != nil {
-		return err
-	}
-	for _, f := range functions {
-		row(f.ID, pgProcOID, 0, f.Comment)
-	}
-	for _, e := range installedExtensions(s) {
-		row(extensionOID(e), pgExtensionOID, 0, e.Comment)
-	}
-	all, err := s.Resolver.Relations(s.Ctx)
-	if err != nil {
-		return err
-	}
-	for _, r := range all {
-		row(r.Head().ID, pgClassOID, 0, r.Head().Comment)
-		if v, ok := r.(*catalog.View); ok {
-			for i, c := range v.Columns {
-				row(v.ID, pgClassOID, i+1, c.Comment)
-			}
-		}
-		t, ok := r.(*catalog.Table)
-		if !ok {
-			continue
-		}
-		for i, c := range t.Attributes() {
-			if !c.Dropped {
-				row(t.ID, pgClassOID, i+1, c.Comment)
-			}
-		}
-		for _, o := range t.Statistics {
-			row(o.OID, pgStatisticExtOID, 0, o.Comment)
-		}
-		for _, ix := range indexesOf(t) {
-			row(ix.OID, pgClassOID, 0, ix.Comment)
-			row(ix.ConstraintOID, pgConstraintOID, 0, ix.ConstraintComment)
-		}
-		for _, c := range t.Checks {
-			row(c.OID, pgConstraintOID, 0, c.Comment)
-		}
-		for _, f := range t.ForeignKeys {
-			row(f.OID, pgConstraintOID, 0, f.Comment)
-		}
-	}
-	return nil
-}
-
 func tablesRows(s *systemtable.Scan) error {
 	names, err := schemaNames(s)
 	if err != nil {
@@ -693,100 +460,6 @@ func materializedRows(s *systemtable.Scan) error {
 			s.Emit(types.String(names[t.Schema]), types.String(t.Name), types.String(t.Owner),
 				types.Bool(len(indexesOf(t)) > 0), types.Bool(!t.Unpopulated),
 				types.String(catalog.ReadableSQL(t.Query)+";"))
-		}
-	}
-	return nil
-}
-
-func indexesRows(s *systemtable.Scan) error {
-	names, err := schemaNames(s)
-	if err != nil {
-		return err
-	}
-	all, err := allTables(s)
-	if err != nil {
-		return err
-	}
-	for _, t := range all {
-		for _, ix := range indexesOf(t) {
-			s.Emit(types.String(names[t.Schema]), types.String(t.Name), types.String(ix.Name),
-				types.String(IndexDefinition(t, ix, names[t.Schema])))
-		}
-	}
-	return nil
-}
-
-// IndexDefinition returns the CREATE INDEX statement for an index, as pg_get_indexdef prints it.
-func IndexDefinition(t *catalog.Table, ix *catalog.Index, schema string) string {
-	var b strings.Builder
-	b.WriteString("CREATE ")
-	if ix.Unique || ix.Deferrable {
-		b.WriteString("UNIQUE ")
-	}
-	b.WriteString(
-		"INDEX " + types.QuoteIdentifier(ix.Name) + " ON " + types.QuoteIdentifier(schema) + "." +
-			types.QuoteIdentifier(t.Name) + " USING btree (",
-	)
-	for i, k := range ix.Columns {
-		if i > 0 {
-			b.WriteString(", ")
-		}
-		b.WriteString(IndexColumnDefinition(t, k))
-	}
-	b.WriteString(")")
-	for i, id := range ix.Stored {
-		if i == 0 {
-			b.WriteString(" INCLUDE (")
-		} else {
-			b.WriteString(", ")
-		}
-		b.WriteString(types.QuoteIdentifier(t.Column(id).Name))
-		if i == len(ix.Stored)-1 {
-			b.WriteString(")")
-		}
-	}
-	if ix.NullsNotDistinct {
-		b.WriteString(" NULLS NOT DISTINCT")
-	}
-	if ix.Predicate != 0 {
-		b.WriteString(" WHERE " + catalog.ReadableSQL(t.Column(ix.Predicate).Computed))
-	}
-	return b.String()
-}
-
-// IndexColumnDefinition returns a key column of an index with its direction.
-func IndexColumnDefinition(t *catalog.Table, k catalog.IndexColumn) string {
-	c := t.Column(k.Column)
-	text := types.QuoteIdentifier(c.Name)
-	switch {
-	case c.Bare:
-		text = catalog.ReadableSQL(c.Computed)
-	case c.Computed != "":
-		text = "(" + catalog.ReadableSQL(c.Computed) + ")"
-	}
-	return text + k.Options()
-}
-
-func sequencesRows(s *systemtable.Scan) error {
-	names, err := schemaNames(s)
-	if err != nil {
-		return err
-	}
-	all, err := s.Resolver.Relations(s.Ctx)
-	if err != nil {
-		return err
-	}
-	for _, r := range all {
-		if q, ok := r.(*catalog.Sequence); ok {
-			last := types.DNull
-			if s.Session != nil {
-				if last, err = s.Session.ShownSequenceValue(s.Ctx, q); err != nil {
-					return err
-				}
-			}
-			s.Emit(types.String(names[q.Schema]), types.String(q.Name), types.String(q.Owner),
-				systemtable.OID(q.StoredType.OID), types.Int(q.Start), types.Int(q.Min), types.Int(q.Max),
-				types.Int(q.Increment), types.Bool(q.Cycle), types.Int(q.Cache), last)
 		}
 	}
 	return nil

@@ -13,11 +13,13 @@ import (
 // statisticsTables show planner statistics and the row counters that drive auto-analyze.
 var statisticsTables = map[string]systemtable.Definition{
 	"pg_stats": {
-		Columns: `schemaname tablename attname inherited null_frac avg_width n_distinct most_common_vals most_common_freqs histogram_bounds correlation`,
-		Rows:    statsRows,
+		Columns: `schemaname tablename attname inherited null_frac avg_width n_distinct most_common_vals
+			most_common_freqs histogram_bounds correlation`,
+		Rows: statsRows,
 	},
 	"pg_statistic": {
-		Columns: `starelid staattnum stainherit stanullfrac stawidth stadistinct stakind1 stanumbers1 stavalues1 stakind2 stavalues2 stakind3 stanumbers3`,
+		Columns: `starelid staattnum stainherit stanullfrac stawidth stadistinct stakind1 stanumbers1 stavalues1
+			stakind2 stavalues2 stakind3 stanumbers3`,
 		Lookups: "starelid", Rows: statisticRows,
 	},
 	"pg_statistic_ext": {
@@ -28,8 +30,8 @@ var statisticsTables = map[string]systemtable.Definition{
 	"pg_stat_user_tables": {Columns: tableStatColumns, Lookups: "relid", Rows: tableStatRows},
 }
 
-const tableStatColumns = `relid schemaname relname n_tup_ins n_tup_upd n_tup_del n_live_tup n_mod_since_analyze last_analyze last_autoanalyze
-	analyze_count autoanalyze_count`
+const tableStatColumns = `relid schemaname relname n_tup_ins n_tup_upd n_tup_del n_live_tup n_mod_since_analyze
+	last_analyze last_autoanalyze analyze_count autoanalyze_count`
 
 // eachColumn calls f for each visible column that has statistics, until f returns false.
 func eachColumn(

@@ -8,21 +8,20 @@ import (
 	"github.com/cairndb/cairn/sql/catalog"
 	"github.com/cairndb/cairn/sql/catalog/systemtable"
 	"github.com/cairndb/cairn/sql/types"
-	"github.com/cairndb/cairn/sql/types/mysqltypes"
 )
 
 // typeTables describe types, functions, operators and extensions.
 var typeTables = map[string]systemtable.Definition{
 	"pg_type": {
-		Columns: `oid typname typnamespace typowner typlen typbyval typtype typcategory typispreferred typisdefined typdelim typelem typarray
-			typinput typoutput typreceive typsend typmodin typmodout typalign typstorage typtypmod typcollation typrelid typnotnull typbasetype
-			typdefault typdefaultbin typacl`,
+		Columns: `oid typname typnamespace typowner typlen typbyval typtype typcategory typispreferred typisdefined
+			typdelim typelem typarray typinput typoutput typreceive typsend typmodin typmodout typalign typstorage
+			typtypmod typcollation typrelid typnotnull typbasetype typdefault typdefaultbin typacl`,
 		Lookups: "oid", Rows: typeRows,
 	},
 	"pg_enum": {Columns: "oid enumtypid enumsortorder enumlabel", Rows: enumRows},
 	"pg_proc": {
-		Columns: `oid proname pronamespace proowner prolang procost prorows provariadic prokind proisstrict proretset provolatile proparallel
-			pronargs pronargdefaults prorettype proargtypes proargnames prosrc proacl`,
+		Columns: `oid proname pronamespace proowner prolang procost prorows provariadic prokind proisstrict proretset
+			provolatile proparallel pronargs pronargdefaults prorettype proargtypes proargnames prosrc proacl`,
 		Rows: procedureRows,
 	},
 	"pg_operator": {
@@ -54,9 +53,8 @@ func alignment(t *types.T) byte {
 		return 'c'
 	case t.Size == 2:
 		return 's'
-	case t.Size == 8 ||
-		t.Size >= 16, t.Category == 'G', t.OID == types.TimeTZOID, t.Elem != nil &&
-		(t.Elem.Size == 8 || t.Elem.Category == 'G'):
+	case t.Size == 8 || t.Size >= 16, t.Category == 'G', t.OID == types.TimeTZOID,
+		t.Elem != nil && (t.Elem.Size == 8 || t.Elem.Category == 'G'):
 		return 'd'
 	default:
 		return 'i'
@@ -65,8 +63,8 @@ func alignment(t *types.T) byte {
 
 func storage(t *types.T) byte {
 	switch {
-	case t.Size > 0 ||
-		t.Size == -2, t.OID == types.Int2VectorOID, t.OID == types.OIDVectorOID, t.OID == types.TSQueryOID:
+	case t.Size > 0 || t.Size == -2,
+		t.OID == types.Int2VectorOID, t.OID == types.OIDVectorOID, t.OID == types.TSQueryOID:
 		return 'p'
 	case t.OID == types.NumericOID:
 		return 'm'
@@ -199,8 +197,8 @@ var procedureKinds = map[types.Kind]byte{
 
 func procedureRows(s *systemtable.Scan) error {
 	for _, f := range types.AllFunctions() {
-		if strings.HasPrefix(f.Name, mysqltypes.Prefix) {
-			continue // these internal functions have neither OIDs nor declared types
+		if isDialectFunction(f.Name) {
+			continue
 		}
 		arguments := make([]types.OID, len(f.Args))
 		for i, t := range f.Args {

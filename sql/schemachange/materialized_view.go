@@ -20,12 +20,12 @@ func (env *Env) createMaterialized(ctx context.Context, s *parser.CreateView) (s
 	if err != nil {
 		return "", err
 	}
-	exists, err := env.relationExists(ctx, schema, s.Name.Name)
+	exists, err := env.objects.relationExists(ctx, schema, s.Name.Name)
 	if err != nil {
 		return "", err
 	}
 	if exists && s.IfNotExists {
-		env.notice(pgerror.DuplicateTable, "relation %q already exists, skipping", s.Name.Name)
+		env.report.notice(pgerror.DuplicateTable, "relation %q already exists, skipping", s.Name.Name)
 		return "CREATE MATERIALIZED VIEW", nil
 	}
 	if exists {
@@ -35,7 +35,7 @@ func (env *Env) createMaterialized(ctx context.Context, s *parser.CreateView) (s
 	if err != nil {
 		return "", err
 	}
-	if temporary, err := env.readsTemporary(ctx, v.DependsOn); err != nil || temporary {
+	if temporary, err := env.objects.readsTemporary(ctx, v.DependsOn); err != nil || temporary {
 		if err == nil {
 			err = pgerror.New(pgerror.FeatureNotSupported, "materialized views must not use temporary tables or views")
 		}
@@ -60,7 +60,7 @@ func (env *Env) createMaterialized(ctx context.Context, s *parser.CreateView) (s
 	if err := c.create(ctx); err != nil {
 		return "", err
 	}
-	if err := env.addDependentsOf(ctx, c.table.ID, v.DependsOn, nil); err != nil {
+	if err := env.deps.addDependentsOf(ctx, c.table.ID, v.DependsOn, nil); err != nil {
 		return "", err
 	}
 	affected, err := env.populateView(ctx, c.table.ID, v.Query, v.DependsOn, !s.WithNoData)
@@ -75,7 +75,7 @@ func (env *Env) createMaterialized(ctx context.Context, s *parser.CreateView) (s
 func (env *Env) populateView(
 	ctx context.Context, id catalog.ID, query string, dependsOn []catalog.ID, populate bool,
 ) (affected int64, err error) {
-	t, err := env.cloneTable(ctx, id)
+	t, err := env.objects.cloneTable(ctx, id)
 	if err != nil {
 		return 0, err
 	}
@@ -84,21 +84,23 @@ func (env *Env) populateView(
 		if err != nil {
 			return 0, err
 		}
-		into := parser.TableName{Position: parser.NoPosition, Schema: env.schemaName(t.Schema), Name: t.Name}
+		into := parser.TableName{Position: parser.NoPosition, Schema: env.objects.schemaName(t.Schema), Name: t.Name}
 		// The query runs with the owner's privileges, so that the owner gains no access when another role refreshes the
 		// view.
-		if affected, err = env.InternalAs(ctx, t.Owner, &parser.Insert{Table: into, Source: parsed}); err != nil {
+		if affected, err = env.session.InternalAs(ctx, t.Owner, &parser.Insert{
+			Table: into, Source: parsed,
+		}); err != nil {
 			return 0, err
 		}
-		if t, err = env.cloneTable(ctx, id); err != nil {
+		if t, err = env.objects.cloneTable(ctx, id); err != nil {
 			return 0, err
 		}
 	}
 	t.Query, t.DependsOn, t.Unpopulated = query, dependsOn, !populate
-	if err := env.Catalog.Write(ctx, t); err != nil {
+	if err := env.catalog.Write(ctx, t); err != nil {
 		return 0, err
 	}
-	return affected, env.registerUses(ctx, t)
+	return affected, env.deps.registerUses(ctx, t)
 }
 
 // refresh implements REFRESH MATERIALIZED VIEW.
@@ -127,11 +129,11 @@ func (env *Env) refresh(ctx context.Context, s *parser.RefreshView) error {
 			return ix.Unique && ix.Predicate == 0 && ix.State == catalog.Public && onColumns
 		}):
 			return pgerror.Newf(pgerror.ObjectNotInPrerequisiteState,
-				"cannot refresh materialized view \"%s.%s\" concurrently", env.schemaName(t.Schema), t.Name).
+				"cannot refresh materialized view \"%s.%s\" concurrently", env.objects.schemaName(t.Schema), t.Name).
 				WithHint("Create a unique index with no WHERE clause on one or more columns of the materialized view.")
 		}
 	}
-	n, err := env.lockTableIn(ctx, refreshMode(s), t)
+	n, err := env.objects.lockTableIn(ctx, refreshMode(s), t)
 	if err != nil {
 		return err
 	}
@@ -142,19 +144,19 @@ func (env *Env) refresh(ctx context.Context, s *parser.RefreshView) error {
 			return err
 		}
 	}
-	if err := env.Catalog.Write(ctx, n); err != nil {
+	if err := env.catalog.Write(ctx, n); err != nil {
 		return err
 	}
 	if s.Concurrently {
 		// Readers continue to use the current indexes, so the rows are replaced in place.
-		view := parser.TableName{Position: parser.NoPosition, Schema: env.schemaName(n.Schema), Name: n.Name}
-		if _, err := env.InternalAs(ctx, n.Owner, &parser.Delete{Table: view}); err != nil {
+		view := parser.TableName{Position: parser.NoPosition, Schema: env.objects.schemaName(n.Schema), Name: n.Name}
+		if _, err := env.session.InternalAs(ctx, n.Owner, &parser.Delete{Table: view}); err != nil {
 			return err
 		}
 	}
 	// The view holds the result of its query at one snapshot, so later writes to its base tables are not a conflict. If
 	// they were, a view that is being read could never be refreshed under a steady stream of writes.
-	return env.Txn.WithSnapshotReads(func() error {
+	return env.tx.kv.WithSnapshotReads(func() error {
 		_, err := env.populateView(ctx, n.ID, query, dependsOn, !s.WithNoData)
 		return err
 	})

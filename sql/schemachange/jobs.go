@@ -11,7 +11,6 @@ import (
 	"github.com/cairndb/cairn/sql/analyze"
 	"github.com/cairndb/cairn/sql/catalog"
 	"github.com/cairndb/cairn/sql/jobs"
-	"github.com/cairndb/cairn/sql/pgerror"
 	"github.com/cairndb/cairn/txn"
 	"github.com/cairndb/cairn/txn/hlc"
 )
@@ -222,19 +221,4 @@ func removeUnfinishedIndex(
 		return x.WriteKeepingFence(ctx, t)
 	})
 	return version, public, err
-}
-
-// clearLater creates a job that deletes the data once the transaction has committed.
-func (env *Env) clearLater(ctx context.Context, p clearPayload) error {
-	if len(p.Spans) == 0 {
-		return nil
-	}
-	if env.Jobs == nil {
-		return pgerror.New(pgerror.Internal, "there is no job registry")
-	}
-	if _, err := env.Jobs.Create(ctx, env.Txn, clearJob, p); err != nil {
-		return err
-	}
-	env.Catalog.OnCommit(func(context.Context) { env.Jobs.Wake() })
-	return nil
 }

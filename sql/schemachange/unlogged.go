@@ -18,19 +18,14 @@ func checkUnloggedSchema(schema *catalog.Schema, unlogged bool) error {
 	return pgerror.New(pgerror.InvalidTableDefinition, "only temporary relations may be created in temporary schemas")
 }
 
-func (env *Env) isTemporary(ctx context.Context, r catalog.Relation) (bool, error) {
-	s, err := env.Catalog.SchemaByID(ctx, r.SchemaOf())
-	return s != nil && s.IsTemporary(), err
-}
-
 // checkKeyPersistence refuses a foreign key to a table that is less durable than t, or from a temporary table to one
 // that other sessions can change.
 func (env *Env) checkKeyPersistence(ctx context.Context, t, referenced *catalog.Table) error {
-	fromTemporary, err := env.isTemporary(ctx, t)
+	fromTemporary, err := env.objects.isTemporary(ctx, t)
 	if err != nil {
 		return err
 	}
-	toTemporary, err := env.isTemporary(ctx, referenced)
+	toTemporary, err := env.objects.isTemporary(ctx, referenced)
 	if err != nil {
 		return err
 	}
@@ -64,7 +59,7 @@ func (a *alteration) setUnlogged(ctx context.Context, unlogged bool) error {
 		if unlogged {
 			id = f.Table
 		}
-		other, err := env.Catalog.TableByID(ctx, id)
+		other, err := env.catalog.TableByID(ctx, id)
 		if err != nil {
 			return err
 		}
@@ -77,7 +72,7 @@ func (a *alteration) setUnlogged(ctx context.Context, unlogged bool) error {
 	for _, q := range a.sequences {
 		q.Unlogged = unlogged
 	}
-	relations, err := env.Catalog.Newest().Relations(ctx)
+	relations, err := env.catalog.Newest().Relations(ctx)
 	if err != nil {
 		return err
 	}
@@ -97,12 +92,12 @@ func (env *Env) setSequenceUnlogged(ctx context.Context, q *catalog.Sequence, un
 	}
 	n := catalog.Clone(q)
 	n.Unlogged = unlogged
-	return env.Catalog.Write(ctx, n)
+	return env.catalog.Write(ctx, n)
 }
 
 // checkLoggedChange refuses SET LOGGED and SET UNLOGGED for a temporary relation.
 func (env *Env) checkLoggedChange(ctx context.Context, r catalog.Relation) error {
-	temporary, err := env.isTemporary(ctx, r)
+	temporary, err := env.objects.isTemporary(ctx, r)
 	if err != nil || !temporary {
 		return err
 	}

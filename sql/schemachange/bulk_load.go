@@ -11,10 +11,6 @@ import (
 	"github.com/cairndb/cairn/txn"
 )
 
-// loadedIndex is set in the IDs of bulk-loaded indexes. These IDs come from the descriptor ID allocator, which never
-// repeats an ID. A table's own index IDs would not do, because they are reused after a rollback.
-const loadedIndex = 1 << 31
-
 // Load bulk-loads rows into a table by ingesting SSTables outside the transaction.
 //
 // The rows are stored under new index IDs, so they stay invisible until a descriptor with those IDs commits. The rows
@@ -47,27 +43,27 @@ const loadLockTimeout = 50 * time.Millisecond
 func (env *Env) BeginLoad(ctx context.Context, t *catalog.Table) (*Load, error) {
 	// A Loader detects duplicates by equal keys, which the index of a deferrable constraint never has.
 	loadable := func(ix catalog.Index) bool { return ix.State == catalog.Public && !ix.Deferrable }
-	exclusive := env.Catalog.Exclusive(t.ID)
+	exclusive := env.catalog.Exclusive(t.ID)
 	// Below SERIALIZABLE, the transaction cannot read the rows that others write during the load.
-	alone := env.AutoCommit && !env.Txn.Options().Isolation.IsWeak()
-	if !exclusive && !alone || !env.canLoad() || len(t.ReferencedBy) > 0 ||
+	alone := env.tx.autoCommit && !env.tx.kv.Options().Isolation.IsWeak()
+	if !exclusive && !alone || !env.tx.canLoad() || len(t.ReferencedBy) > 0 ||
 		slices.ContainsFunc(t.Indexes, func(ix catalog.Index) bool { return !loadable(ix) }) {
 		return nil, nil
 	}
 	if exclusive {
 		span := indexSpan(t.ID, t.Primary.ID)
-		found, err := env.Txn.Send(ctx, &txn.Batch{
+		found, err := env.tx.kv.Send(ctx, &txn.Batch{
 			Requests: []kvpb.Request{{Kind: kvpb.Scan, Key: span.Key, EndKey: span.EndKey}}, MaxKeys: 1,
 		})
 		if err != nil || len(found[0].Rows) > 0 {
 			return nil, err
 		}
-	} else if small, err := env.isSmall(ctx, t); err != nil || !small {
+	} else if small, err := env.tx.isSmall(ctx, t); err != nil || !small {
 		return nil, err
-	} else if kept, err := env.Catalog.TryBlockSchemaChanges(ctx, t.ID); err != nil || !kept {
+	} else if kept, err := env.catalog.TryBlockSchemaChanges(ctx, t.ID); err != nil || !kept {
 		return nil, err
 	}
-	ids, keep, err := env.loadedIndexes(ctx, t, 1+len(t.Indexes))
+	ids, keep, err := env.cleanup.loadedIndexes(ctx, t, 1+len(t.Indexes))
 	if err != nil {
 		return nil, err
 	}
@@ -99,30 +95,30 @@ func indexIDs(t *catalog.Table) []catalog.IndexID {
 // publish switches the table to the loaded indexes. now is the table's current descriptor.
 func (l *Load) publish(ctx context.Context, now *catalog.Table) error {
 	l.keep()
-	if !l.env.Catalog.Created(now.ID) {
+	if !l.env.catalog.Created(now.ID) {
 		var old clearPayload
 		for _, id := range indexIDs(now) {
 			old.addIndex(now.ID, id)
 		}
-		if err := l.env.clearLater(ctx, old); err != nil {
+		if err := l.env.cleanup.clearLater(ctx, old); err != nil {
 			return err
 		}
 	}
-	return l.env.Catalog.Write(ctx, withIndexes(now, indexIDs(l.Table)))
+	return l.env.catalog.Write(ctx, withIndexes(now, indexIDs(l.Table)))
 }
 
 // Finish completes a load, after which the transaction sees the rows. All loaders must have finished.
 func (l *Load) Finish(ctx context.Context) error {
 	env := l.env
-	if err := env.Txn.MoveToPresent(ctx); err != nil || !l.shared {
+	if err := env.tx.kv.MoveToPresent(ctx); err != nil || !l.shared {
 		return err
 	}
-	if locked, err := env.Catalog.TryLock(ctx, l.before, loadLockTimeout); err != nil {
+	if locked, err := env.catalog.TryLock(ctx, l.before, loadLockTimeout); err != nil {
 		return err
 	} else if !locked {
 		return l.copying(l.Table, l.before).run(ctx)
 	}
-	now, err := env.Catalog.TableByID(ctx, l.before.ID)
+	now, err := env.catalog.TableByID(ctx, l.before.ID)
 	if err != nil {
 		return err
 	}
@@ -131,7 +127,7 @@ func (l *Load) Finish(ctx context.Context) error {
 		return pgerror.Newf(pgerror.SerializationFailure, "table %q was changed while rows were copied to it", now.Name)
 	}
 	// Copy the existing rows, including those that other transactions wrote before the lock was granted.
-	if err := env.Txn.MoveToPresent(ctx); err != nil {
+	if err := env.tx.kv.MoveToPresent(ctx); err != nil {
 		return err
 	}
 	b := l.copying(now, l.Table)
@@ -149,49 +145,4 @@ func (l *Load) copying(from, to *catalog.Table) *indexBuild {
 		b.indexes = append(b.indexes, &to.Indexes[i])
 	}
 	return b
-}
-
-// loadedIndexes allocates count unused index IDs for t. The data under them is deleted when the transaction ends,
-// unless keep has been called and the transaction commits without having rolled back to a savepoint before that call.
-func (env *Env) loadedIndexes(
-	ctx context.Context, t *catalog.Table, count int,
-) (ids []catalog.IndexID, keep func(), err error) {
-	spans := clearPayload{NeverVisible: true}
-	for range count {
-		id, err := env.Catalog.NewID(ctx)
-		if err != nil {
-			return nil, nil, err
-		}
-		ids = append(ids, loadedIndex|catalog.IndexID(id))
-		spans.addIndex(t.ID, loadedIndex|catalog.IndexID(id))
-	}
-	job, err := env.holdClear(ctx, spans)
-	if err != nil {
-		return nil, nil, err
-	}
-	env.Catalog.OnEnd(func(ctx context.Context) { env.Jobs.Release(ctx, job) })
-	return ids, func() {
-		env.Catalog.OnBeforeCommit(func(ctx context.Context) error { return env.Jobs.Finish(ctx, env.Txn, job) })
-	}, nil
-}
-
-// canLoad reports whether the transaction can use bulk ingestion. It must be able to move its timestamp past the
-// ingested data.
-func (env *Env) canLoad() bool {
-	return env.DB.CanLoad() && (env.AutoCommit || env.Txn.Options().Isolation != kvpb.Snapshot)
-}
-
-// holdClear creates a held job, in a separate transaction, that deletes the spans once it is released.
-func (env *Env) holdClear(ctx context.Context, p clearPayload) (job int64, err error) {
-	err = env.DB.Run(ctx, txn.Options{Name: "begin load"}, func(ctx context.Context, t *txn.Txn) error {
-		if job != 0 {
-			env.Jobs.Release(ctx, job)
-		}
-		job, err = env.Jobs.CreateHeld(ctx, t, clearJob, p)
-		return err
-	})
-	if err != nil && job != 0 {
-		env.Jobs.Release(ctx, job)
-	}
-	return job, err
 }

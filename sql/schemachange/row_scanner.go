@@ -109,56 +109,6 @@ func (s *rowScanner) advance(next []byte) { s.next = next }
 
 func (s *rowScanner) done() bool { return s.next == nil }
 
-// canUseSeparateTxns reports whether separate transactions may read and write a table for the statement. That requires
-// that the table is committed and that the statement is alone in its transaction.
-func (env *Env) canUseSeparateTxns(t *catalog.Table) bool {
-	return env.AutoCommit && !env.Catalog.Created(t.ID)
-}
-
-// eachRow calls f for all rows of a table, chunk by chunk. The transaction must have locked or created the table. If
-// separate is set, each chunk is read in its own transaction, so the statement's transaction must not have written any
-// of the rows. Only the given columns are decoded, or all if columns is nil.
-func (env *Env) eachRow(
-	ctx context.Context, t *catalog.Table, separate bool, columns []catalog.ColumnID,
-	f func(rows [][]types.Datum, t *txn.Txn) error,
-) error {
-	s, err := newRowScanner(t, func(id catalog.ColumnID) bool { return columns == nil || slices.Contains(columns, id) })
-	if err != nil {
-		return err
-	}
-	for !s.done() {
-		var next []byte
-		work := func(ctx context.Context, t *txn.Txn) error {
-			rows, n, err := s.chunk(ctx, t)
-			if err != nil {
-				return err
-			}
-			next = n
-			return f(rows, t)
-		}
-		if separate {
-			err = env.DB.Run(ctx, txn.Options{Name: "check rows", ReadOnly: true}, work)
-		} else {
-			err = work(ctx, env.Txn)
-		}
-		if err != nil {
-			return err
-		}
-		s.advance(next)
-	}
-	return nil
-}
-
-// isSmall reports whether a table currently has at most smallTable committed rows.
-func (env *Env) isSmall(ctx context.Context, t *catalog.Table) (small bool, err error) {
-	err = env.DB.Run(ctx, txn.Options{Name: "look at table", ReadOnly: true},
-		func(ctx context.Context, x *txn.Txn) error {
-			small, err = hasFewRows(ctx, x, t)
-			return err
-		})
-	return small, err
-}
-
 // hasFewRows reports whether transaction x sees at most smallTable rows in a table.
 func hasFewRows(ctx context.Context, x *txn.Txn, t *catalog.Table) (bool, error) {
 	span := indexSpan(t.ID, t.Primary.ID)

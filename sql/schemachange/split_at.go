@@ -23,14 +23,14 @@ func (env *Env) splitAt(ctx context.Context, s *parser.SplitAt) error {
 	var ix *catalog.Index
 	var err error
 	if s.Index {
-		t, ix, err = env.Catalog.Index(ctx, nameOf(s.Table))
+		t, ix, err = env.catalog.Index(ctx, nameOf(s.Table))
 		if err == nil && t == nil {
-			err = env.at(catalog.UndefinedTable(nameOf(s.Table)), s.Table.Position)
+			err = env.report.at(catalog.UndefinedTable(nameOf(s.Table)), s.Table.Position)
 		}
 		if err != nil {
 			return err
 		}
-		if err := env.requireOwner(t); err != nil {
+		if err := env.auth.requireOwner(t); err != nil {
 			return err
 		}
 	} else {
@@ -39,12 +39,12 @@ func (env *Env) splitAt(ctx context.Context, s *parser.SplitAt) error {
 		}
 		ix = &t.Primary
 	}
-	if env.Catalog.Created(t.ID) {
+	if env.catalog.Created(t.ID) {
 		return pgerror.New(pgerror.ObjectNotInPrerequisiteState,
 			"cannot split a table in the transaction that creates it")
 	}
 	layout := rowenc.NewLayout(t, ix)
-	c := env.planContext(ctx)
+	c := env.binder.planContext(ctx)
 	keys := make([][]byte, 0, len(s.Rows))
 	for _, row := range s.Rows {
 		if len(row) == 0 || len(row) > len(ix.Columns) {
@@ -93,7 +93,7 @@ func (env *Env) changeSplits(ctx context.Context, kind kvpb.Kind, keys [][]byte)
 				if ctx.Err() != nil {
 					return
 				}
-				_, err := env.DB.NonTransactional().Send(ctx, &kvpb.BatchRequest{
+				_, err := env.tx.db.NonTransactional().Send(ctx, &kvpb.BatchRequest{
 					Requests: []kvpb.Request{{Kind: kind, Key: key, Admin: &kvpb.AdminArgs{SplitKey: key}}}})
 				if err != nil {
 					cancel(err)

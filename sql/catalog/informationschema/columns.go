@@ -1,0 +1,147 @@
+package informationschema
+
+import (
+	"strconv"
+
+	"github.com/cairndb/cairn/sql/catalog"
+	"github.com/cairndb/cairn/sql/catalog/systemtable"
+	"github.com/cairndb/cairn/sql/types"
+)
+
+func columnsRows(s *systemtable.Scan) error {
+	r, err := read(s)
+	if err != nil {
+		return err
+	}
+	for _, x := range r.all {
+		switch t := x.(type) {
+		case *catalog.Table:
+			for i, c := range t.Attributes() {
+				if t.Query == "" && !c.Dropped && c.State == catalog.Public && r.hasColumn(t, c.ID) {
+					if err := r.column(t.Schema, t.Name, i+1, c, !t.IsVirtual()); err != nil {
+						return err
+					}
+				}
+			}
+		case *catalog.View:
+			for i := range t.Columns {
+				if !r.hasColumn(t, t.Columns[i].ID) {
+					continue
+				}
+				if err := r.column(t.Schema, t.Name, i+1, &t.Columns[i], false); err != nil {
+					return err
+				}
+			}
+		}
+	}
+	return nil
+}
+
+func (r *reader) column(schema catalog.ID, relation string, number int, c *catalog.Column, updatable bool) error {
+	length, octets := characterLengths(c.Type)
+	precision, radix, scale := numericPrecision(c.Type)
+	dataType, typeSchema := r.dataType(c.Type)
+	domainCatalog, domainSchema, domainName := types.DNull, types.DNull, types.DNull
+	if t := r.userTypes[c.Type.Domain]; t != nil {
+		domainCatalog, domainSchema, domainName = r.database, r.schemas[t.Schema], types.String(t.Name)
+	}
+	collation := [3]types.Datum{types.DNull, types.DNull, types.DNull}
+	if k := c.Type.Collation; k != nil {
+		collation = [3]types.Datum{r.database, types.String(catalog.PgCatalogSchemaName), types.String(k.Name)}
+	}
+	value, generated, expression := systemtable.TextOrNull(catalog.ReadableSQL(c.Default)), "NEVER", types.DNull
+	if c.Generated != "" {
+		value, generated, expression = types.DNull, "ALWAYS", types.String(catalog.ReadableSQL(c.Generated))
+	}
+	identity := []types.Datum{types.DNull, types.DNull, types.DNull, types.DNull, types.DNull}
+	cycle := false
+	if c.Identity != catalog.NoIdentity {
+		value = types.DNull
+		identity[0] = types.String("BY DEFAULT")
+		if c.Identity == catalog.IdentityAlways {
+			identity[0] = types.String("ALWAYS")
+		}
+		owned, err := r.Resolver.RelationByID(r.Ctx, c.OwnedSequence)
+		if err != nil {
+			return err
+		}
+		if q, ok := owned.(*catalog.Sequence); ok {
+			cycle = q.Cycle
+			for i, n := range []int64{q.Start, q.Increment, q.Max, q.Min} {
+				identity[i+1] = types.String(strconv.FormatInt(n, 10))
+			}
+		}
+	}
+	r.Emit(r.database, r.schemas[schema], types.String(relation), types.String(c.Name), types.Int(int64(number)), value,
+		yesOrNo(!c.NotNull), types.String(dataType), length, octets, precision, radix, scale, datetimePrecision(c.Type),
+		collation[0], collation[1], collation[2], domainCatalog, domainSchema, domainName, r.database, typeSchema,
+		types.String(c.Type.Name), types.String(strconv.Itoa(number)), yesOrNo(false),
+		yesOrNo(c.Identity != catalog.NoIdentity), identity[0], identity[1], identity[2], identity[3], identity[4],
+		yesOrNo(cycle), types.String(generated), expression, yesOrNo(updatable))
+	return nil
+}
+
+// dataType returns the value of data_type for a type, and the name of the type's schema.
+func (r *reader) dataType(t *types.T) (name string, schema types.Datum) {
+	name, schema = t.SQLName, types.String(catalog.PgCatalogSchemaName)
+	if made := r.userTypes[t.OID]; made != nil {
+		name, schema = "USER-DEFINED", r.schemas[made.Schema]
+	}
+	if t.Elem != nil && t.Category == 'A' {
+		name = "ARRAY"
+	}
+	return name, schema
+}
+
+// maxOctets is the maximum length of a UTF-8 character in bytes.
+const maxOctets = 4
+
+func characterLengths(t *types.T) (length, octets types.Datum) {
+	switch t.OID {
+	case types.VarcharOID, types.BPCharOID:
+		if t.Typmod >= 4 {
+			return types.Int(int64(t.Typmod - 4)), types.Int(int64(t.Typmod-4) * maxOctets)
+		}
+		return types.DNull, types.Int(1 << 30)
+	case types.TextOID:
+		return types.DNull, types.Int(1 << 30)
+	}
+	return types.DNull, types.DNull
+}
+
+func numericPrecision(t *types.T) (precision, radix, scale types.Datum) {
+	switch t.OID {
+	case types.Int2OID:
+		return types.Int(16), types.Int(2), types.Int(0)
+	case types.Int4OID:
+		return types.Int(32), types.Int(2), types.Int(0)
+	case types.Int8OID:
+		return types.Int(64), types.Int(2), types.Int(0)
+	case types.Float4OID:
+		return types.Int(24), types.Int(2), types.DNull
+	case types.Float8OID:
+		return types.Int(53), types.Int(2), types.DNull
+	case types.NumericOID:
+		if t.Typmod >= 4 {
+			m := t.Typmod - 4
+			return types.Int(int64(m >> 16 & 0xffff)), types.Int(10), types.Int(int64(m & 0x7ff))
+		}
+		return types.DNull, types.Int(10), types.DNull
+	}
+	return types.DNull, types.DNull, types.DNull
+}
+
+func datetimePrecision(t *types.T) types.Datum {
+	switch t.OID {
+	case types.DateOID:
+		return types.Int(0)
+	case types.TimeOID, types.TimeTZOID, types.TimestampOID, types.TimestampTZOID:
+		if t.Typmod >= 0 {
+			return types.Int(int64(t.Typmod))
+		}
+		return types.Int(6)
+	case types.IntervalOID:
+		return types.Int(6)
+	}
+	return types.DNull
+}

@@ -1,0 +1,214 @@
+package informationschema
+
+import (
+	"fmt"
+
+	"github.com/cairndb/cairn/sql/catalog"
+	"github.com/cairndb/cairn/sql/catalog/systemtable"
+	"github.com/cairndb/cairn/sql/types"
+)
+
+// constraint is a table constraint of any kind.
+type constraint struct {
+	name string
+	kind string // for example "PRIMARY KEY"
+	key  []catalog.ColumnID
+	// One of foreign, index and check is set, according to the kind.
+	foreign *catalog.ForeignKey
+	index   *catalog.Index
+	check   *catalog.Check
+}
+
+func constraintsOf(t *catalog.Table) []constraint {
+	var all []constraint
+	for _, ix := range append([]*catalog.Index{&t.Primary}, t.PublicIndexes()...) {
+		if !ix.Constraint {
+			continue
+		}
+		c := constraint{name: ix.Name, kind: "UNIQUE", index: ix}
+		if ix.Primary {
+			c.kind = "PRIMARY KEY"
+		}
+		for _, k := range ix.Columns {
+			c.key = append(c.key, k.Column)
+		}
+		all = append(all, c)
+	}
+	for i := range t.ForeignKeys {
+		f := &t.ForeignKeys[i]
+		all = append(all, constraint{name: f.Name, kind: "FOREIGN KEY", key: f.Columns, foreign: f})
+	}
+	for i := range t.Checks {
+		all = append(all, constraint{name: t.Checks[i].Name, kind: "CHECK", check: &t.Checks[i]})
+	}
+	return all
+}
+
+// notNullName returns the name of the check constraint that represents a column's NOT NULL in these views.
+func notNullName(t *catalog.Table, c *catalog.Column) string {
+	return fmt.Sprintf("%d_%d_%d_not_null", t.Schema, t.ID, t.AttributeNumber(c.ID))
+}
+
+func tableConstraintsRows(s *systemtable.Scan) error {
+	r, err := read(s)
+	if err != nil {
+		return err
+	}
+	for _, t := range r.baseTables() {
+		if !r.has(t, ^catalog.MaySelect) {
+			continue
+		}
+		schema := r.schemas[t.Schema]
+		row := func(name, kind string, deferrable, deferred bool, distinct types.Datum) {
+			s.Emit(r.database, schema, types.String(name), r.database, schema, types.String(t.Name), types.String(kind),
+				yesOrNo(deferrable), yesOrNo(deferred), yesOrNo(true), distinct)
+		}
+		for _, c := range constraintsOf(t) {
+			distinct := types.DNull
+			if c.kind == "UNIQUE" {
+				distinct = yesOrNo(!c.index.NullsNotDistinct)
+			}
+			deferrable := c.foreign != nil && c.foreign.Deferrable || c.index != nil && c.index.Deferrable
+			deferred := c.foreign != nil && c.foreign.InitiallyDeferred || c.index != nil && c.index.InitiallyDeferred
+			row(c.name, c.kind, deferrable, deferred, distinct)
+		}
+		for _, c := range t.VisibleColumns() {
+			if c.NotNull {
+				row(notNullName(t, c), "CHECK", false, false, types.DNull)
+			}
+		}
+	}
+	return nil
+}
+
+func keyColumnUsageRows(s *systemtable.Scan) error {
+	r, err := read(s)
+	if err != nil {
+		return err
+	}
+	for _, t := range r.baseTables() {
+		schema := r.schemas[t.Schema]
+		for _, c := range constraintsOf(t) {
+			for i, id := range c.key {
+				if !r.hasColumn(t, id) {
+					continue
+				}
+				position := types.DNull
+				if c.foreign != nil {
+					if position, err = r.positionInUnique(c.foreign, i); err != nil {
+						return err
+					}
+				}
+				s.Emit(r.database, schema, types.String(c.name), r.database, schema, types.String(t.Name),
+					types.String(t.Column(id).Name), types.Int(int64(i+1)), position)
+			}
+		}
+	}
+	return nil
+}
+
+// positionInUnique returns the position of column i of a foreign key in the unique constraint that it references.
+func (r *reader) positionInUnique(f *catalog.ForeignKey, i int) (types.Datum, error) {
+	referenced, err := r.Resolver.TableByID(r.Ctx, f.ReferencedTable)
+	if err != nil {
+		return types.DNull, err
+	}
+	if ix := referenced.Index(f.ReferencedIndex); ix != nil {
+		for n, k := range ix.Columns {
+			if k.Column == f.ReferencedColumns[i] {
+				return types.Int(int64(n + 1)), nil
+			}
+		}
+	}
+	return types.DNull, nil
+}
+
+func constraintColumnUsageRows(s *systemtable.Scan) error {
+	r, err := read(s)
+	if err != nil {
+		return err
+	}
+	if r.all, err = s.Resolver.Relations(s.Ctx); err != nil { // Visibility depends on the referenced table.
+		return err
+	}
+	for _, t := range r.baseTables() {
+		for _, c := range constraintsOf(t) {
+			of, used := t, c.key
+			switch {
+			case c.foreign != nil:
+				if of, err = r.Resolver.TableByID(r.Ctx, c.foreign.ReferencedTable); err != nil {
+					return err
+				}
+				used = c.foreign.ReferencedColumns
+			case c.check != nil:
+				used = c.check.Columns
+			}
+			if !r.rights.Owns(of) {
+				continue
+			}
+			for _, id := range used {
+				s.Emit(r.database, r.schemas[of.Schema], types.String(of.Name), types.String(of.Column(id).Name),
+					r.database, r.schemas[t.Schema], types.String(c.name))
+			}
+		}
+	}
+	return nil
+}
+
+var actionNames = map[catalog.Action]string{
+	catalog.NoAction: "NO ACTION", catalog.Restrict: "RESTRICT", catalog.Cascade: "CASCADE",
+	catalog.SetNull: "SET NULL", catalog.SetDefault: "SET DEFAULT",
+}
+
+func referentialConstraintsRows(s *systemtable.Scan) error {
+	r, err := read(s)
+	if err != nil {
+		return err
+	}
+	for _, t := range r.baseTables() {
+		if !r.has(t, ^catalog.MaySelect) {
+			continue
+		}
+		for i := range t.ForeignKeys {
+			f := &t.ForeignKeys[i]
+			referenced, err := s.Resolver.TableByID(s.Ctx, f.ReferencedTable)
+			if err != nil {
+				return err
+			}
+			uniqueDatabase, uniqueSchema, unique := types.DNull, types.DNull, types.DNull
+			if ix := referenced.Index(f.ReferencedIndex); ix != nil && ix.Constraint {
+				uniqueDatabase, uniqueSchema, unique = r.database, r.schemas[referenced.Schema], types.String(ix.Name)
+			}
+			match := "NONE"
+			if f.MatchFull {
+				match = "FULL"
+			}
+			s.Emit(r.database, r.schemas[t.Schema], types.String(f.Name), uniqueDatabase, uniqueSchema, unique,
+				types.String(match), types.String(actionNames[f.OnUpdate]), types.String(actionNames[f.OnDelete]))
+		}
+	}
+	return nil
+}
+
+func checkConstraintsRows(s *systemtable.Scan) error {
+	r, err := read(s)
+	if err != nil {
+		return err
+	}
+	for _, t := range r.baseTables() {
+		if !r.rights.Owns(t) {
+			continue
+		}
+		for _, c := range t.Checks {
+			s.Emit(r.database, r.schemas[t.Schema], types.String(c.Name),
+				types.String("("+catalog.ReadableSQL(c.Expr)+")"))
+		}
+		for _, c := range t.VisibleColumns() {
+			if c.NotNull {
+				s.Emit(r.database, r.schemas[t.Schema], types.String(notNullName(t, c)),
+					types.String(c.Name+" IS NOT NULL"))
+			}
+		}
+	}
+	return nil
+}

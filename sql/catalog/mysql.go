@@ -1,0 +1,92 @@
+package catalog
+
+import (
+	"cmp"
+	"encoding/json"
+	"strings"
+
+	"github.com/cairndb/cairn/sql/types/mysqltypes"
+)
+
+// This file holds the parts of descriptors that exist for MySQL's dialect. Package mysqlcatalog presents descriptors in
+// MySQL's form.
+
+// ColumnDialect holds the attributes of a column that PostgreSQL's column definitions cannot express, such as its exact
+// MySQL type and ON UPDATE CURRENT_TIMESTAMP.
+type ColumnDialect = mysqltypes.Declaration
+
+// DialectSetting is the run-time parameter that chooses one of Dialects.
+const DialectSetting = "dialect"
+
+// Dialects lists the SQL dialects that a session can use. The first is the default.
+var Dialects = []string{"postgres", "mysql"}
+
+// UnresolvedForeignKey is a foreign key whose referenced table does not exist, which MySQL allows while
+// foreign_key_checks is 0. It becomes a ForeignKey when that table is created.
+type UnresolvedForeignKey struct {
+	Name              string   `json:"name,omitempty"`
+	Columns           []string `json:"columns"`
+	Schema            string   `json:"schema"`
+	Table             string   `json:"table"`
+	ReferencedColumns []string `json:"referencedColumns"`
+	OnDelete          Action   `json:"onDelete,omitempty"`
+	OnUpdate          Action   `json:"onUpdate,omitempty"`
+}
+
+// PrimaryKeyName is MySQL's name for the primary key of every table.
+const PrimaryKeyName = "PRIMARY"
+
+// KeyName returns MySQL's name for the index, which is unique only within its table.
+func (ix *Index) KeyName() string {
+	if ix.Primary {
+		return PrimaryKeyName
+	}
+	return cmp.Or(ix.Label, ix.Name)
+}
+
+// KeyNamed returns the index among Keys with the given KeyName, ignoring case, or nil.
+func (t *Table) KeyNamed(name string) *Index {
+	for _, ix := range t.Keys() {
+		if strings.EqualFold(ix.KeyName(), name) {
+			return ix
+		}
+	}
+	return nil
+}
+
+// Spelling returns the column's name in the letter case in which it was declared.
+func (c *Column) Spelling() string {
+	if c.Dialect != nil && strings.EqualFold(c.Dialect.Spelling, c.Name) {
+		return c.Dialect.Spelling
+	}
+	return c.Name
+}
+
+// MySQLType returns the column's type in MySQL's dialect, or nil if MySQL has no equivalent.
+func (c *Column) MySQLType() *mysqltypes.ColumnType {
+	if c.Dialect != nil && c.Dialect.Type.Name != "" {
+		return &c.Dialect.Type
+	}
+	return mysqltypes.ColumnTypeOf(c.Type)
+}
+
+// decodeDialect reads the default dialect of a role or database that was stored before version.AccessControl, when it
+// was their only setting and had a field of its own.
+func decodeDialect(d Descriptor, encoded []byte) error {
+	if d.Kind() != RoleKind && d.Kind() != DatabaseKind {
+		return nil
+	}
+	var old struct {
+		Dialect string `json:"dialect"`
+	}
+	if err := json.Unmarshal(encoded, &old); err != nil || old.Dialect == "" {
+		return err
+	}
+	switch settings := (Settings{}).With(DialectSetting, old.Dialect); d := d.(type) {
+	case *Role:
+		d.Settings = map[ID]Settings{0: settings}
+	case *Database:
+		d.Settings = settings
+	}
+	return nil
+}

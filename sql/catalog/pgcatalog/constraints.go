@@ -1,0 +1,87 @@
+package pgcatalog
+
+import (
+	"github.com/cairndb/cairn/sql/catalog"
+	"github.com/cairndb/cairn/sql/catalog/systemtable"
+	"github.com/cairndb/cairn/sql/types"
+)
+
+var actionCodes = map[catalog.Action]byte{
+	catalog.NoAction: 'a', catalog.Restrict: 'r', catalog.Cascade: 'c', catalog.SetNull: 'n', catalog.SetDefault: 'd',
+}
+
+func constraintRows(s *systemtable.Scan) error {
+	all, err := tables(s, 0)
+	if err != nil {
+		return err
+	}
+	smallints := types.ArrayTypeOf(types.Int2)
+	for _, t := range all {
+		row := func(oid catalog.ID, name string, kind byte, deferrable, deferred, valid bool, index, other catalog.ID,
+			update, remove, match byte, key []catalog.ColumnID, otherKey []int, expression string) bool {
+			from := types.DNull
+			if otherKey != nil {
+				from = systemtable.Integers(smallints, otherKey)
+			}
+			return s.Emit(systemtable.ID(oid), types.String(name), systemtable.ID(t.Schema), char(kind),
+				types.Bool(deferrable), types.Bool(deferred), types.Bool(valid), systemtable.ID(t.ID),
+				systemtable.ID(index), systemtable.ID(other), char(update), char(remove), char(match), types.Bool(true),
+				types.Bool(kind != 'c'), systemtable.Integers(smallints, t.AttributeNumbers(key)), from,
+				systemtable.TextOrNull(expression), types.Int(0))
+		}
+		for _, ix := range indexesOf(t) {
+			kind := byte('u')
+			if ix.Primary {
+				kind = 'p'
+			}
+			key := indexColumns(ix)[:len(ix.Columns)]
+			if ix.Constraint && !row(ix.ConstraintOID, ix.Name, kind, ix.Deferrable, ix.InitiallyDeferred, true, ix.OID,
+				0, ' ', ' ', ' ', key, nil, "") {
+				return nil
+			}
+		}
+		for _, c := range t.Checks {
+			if !row(c.OID, c.Name, 'c', false, false, !c.NotValid, 0, 0, ' ', ' ', ' ', c.Columns, nil, c.Expr) {
+				return nil
+			}
+		}
+		for i := range t.ForeignKeys {
+			f := &t.ForeignKeys[i]
+			match := byte('s')
+			if f.MatchFull {
+				match = 'f'
+			}
+			referenced, err := s.Resolver.TableByID(s.Ctx, f.ReferencedTable)
+			if err != nil {
+				return err
+			}
+			var index catalog.ID
+			if ix := referenced.Index(f.ReferencedIndex); ix != nil {
+				index = ix.OID
+			}
+			if !row(f.OID, f.Name, 'f', f.Deferrable, f.InitiallyDeferred, !f.NotValid, index, f.ReferencedTable,
+				actionCodes[f.OnUpdate], actionCodes[f.OnDelete], match, f.Columns,
+				referenced.AttributeNumbers(f.ReferencedColumns), "") {
+				return nil
+			}
+		}
+	}
+	return domainConstraintRows(s)
+}
+
+// domainConstraintRows emits the rows of pg_constraint for the check constraints of domains.
+func domainConstraintRows(s *systemtable.Scan) error {
+	all, err := s.Resolver.Types(s.Ctx)
+	if err != nil || !s.WantsID(0, 0) {
+		return err
+	}
+	for _, t := range all {
+		for _, k := range t.Checks {
+			s.Emit(systemtable.ID(k.OID), types.String(k.Name), systemtable.ID(t.Schema), char('c'), types.Bool(false),
+				types.Bool(false), types.Bool(!k.NotValid), types.Int(0), types.Int(0), types.Int(0), char(' '),
+				char(' '), char(' '), types.Bool(true), types.Bool(false), types.DNull, types.DNull,
+				types.String(k.Expr), systemtable.ID(t.ID))
+		}
+	}
+	return nil
+}

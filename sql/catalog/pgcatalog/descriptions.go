@@ -1,0 +1,82 @@
+package pgcatalog
+
+import (
+	"github.com/cairndb/cairn/sql/catalog"
+	"github.com/cairndb/cairn/sql/catalog/systemtable"
+	"github.com/cairndb/cairn/sql/types"
+)
+
+func descriptionRows(s *systemtable.Scan) error {
+	row := func(object, class catalog.ID, column int, text string) {
+		if text != "" {
+			s.Emit(systemtable.ID(object), systemtable.ID(class), types.Int(int64(column)), types.String(text))
+		}
+	}
+	schemas, err := s.Resolver.Schemas(s.Ctx)
+	if err != nil {
+		return err
+	}
+	for _, x := range schemas {
+		row(x.ID, pgNamespaceOID, 0, x.Comment)
+	}
+	userTypes, err := s.Resolver.Types(s.Ctx)
+	if err != nil {
+		return err
+	}
+	for _, t := range userTypes {
+		row(t.ID, pgTypeOID, 0, t.Comment)
+		for i, c := range t.Columns {
+			if !c.Dropped {
+				row(t.RelationID, pgClassOID, i+1, c.Comment)
+			}
+		}
+		for _, c := range t.Checks {
+			row(c.OID, pgConstraintOID, 0, c.Comment)
+		}
+	}
+	functions, err := s.Resolver.AllFunctions(s.Ctx)
+	if err != nil {
+		return err
+	}
+	for _, f := range functions {
+		row(f.ID, pgProcOID, 0, f.Comment)
+	}
+	for _, e := range installedExtensions(s) {
+		row(extensionOID(e), pgExtensionOID, 0, e.Comment)
+	}
+	all, err := s.Resolver.Relations(s.Ctx)
+	if err != nil {
+		return err
+	}
+	for _, r := range all {
+		row(r.Head().ID, pgClassOID, 0, r.Head().Comment)
+		if v, ok := r.(*catalog.View); ok {
+			for i, c := range v.Columns {
+				row(v.ID, pgClassOID, i+1, c.Comment)
+			}
+		}
+		t, ok := r.(*catalog.Table)
+		if !ok {
+			continue
+		}
+		for i, c := range t.Attributes() {
+			if !c.Dropped {
+				row(t.ID, pgClassOID, i+1, c.Comment)
+			}
+		}
+		for _, o := range t.Statistics {
+			row(o.OID, pgStatisticExtOID, 0, o.Comment)
+		}
+		for _, ix := range indexesOf(t) {
+			row(ix.OID, pgClassOID, 0, ix.Comment)
+			row(ix.ConstraintOID, pgConstraintOID, 0, ix.ConstraintComment)
+		}
+		for _, c := range t.Checks {
+			row(c.OID, pgConstraintOID, 0, c.Comment)
+		}
+		for _, f := range t.ForeignKeys {
+			row(f.OID, pgConstraintOID, 0, f.Comment)
+		}
+	}
+	return nil
+}

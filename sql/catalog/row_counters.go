@@ -1,0 +1,223 @@
+package catalog
+
+import (
+	"context"
+	"encoding/binary"
+	"encoding/json"
+
+	"github.com/cairndb/cairn/kv/keys"
+	"github.com/cairndb/cairn/kv/kvpb"
+	"github.com/cairndb/cairn/sql/pgerror"
+	"github.com/cairndb/cairn/txn"
+	"github.com/cairndb/cairn/txn/hlc"
+)
+
+// RowCounters counts the changes to a table's rows and records its analyses. It drives auto-analyze and is shown in
+// pg_stat_user_tables.
+type RowCounters struct {
+	// Inserted, Updated and Deleted count rows since the table was created.
+	Inserted int64 `json:"inserted,omitempty"`
+	Updated  int64 `json:"updated,omitempty"`
+	Deleted  int64 `json:"deleted,omitempty"`
+	// Live is the estimated number of rows. Modified is the number of rows changed since the last analysis.
+	Live     int64 `json:"live,omitempty"`
+	Modified int64 `json:"modified,omitempty"`
+	// Rows and Bytes are the size of the table at the last analysis.
+	Rows  float64 `json:"rows,omitempty"`
+	Bytes float64 `json:"bytes,omitempty"`
+	// Analyzed and AutoAnalyzed are the times of the last manual and automatic analysis, in Unix nanoseconds. Analyses
+	// and AutoAnalyses count them.
+	Analyzed     int64 `json:"analyzed,omitempty"`
+	AutoAnalyzed int64 `json:"autoAnalyzed,omitempty"`
+	Analyses     int64 `json:"analyses,omitempty"`
+	AutoAnalyses int64 `json:"autoAnalyses,omitempty"`
+	// Job is the ID of the pending auto-analyze job, or 0.
+	Job int64 `json:"job,omitempty"`
+	// At is the MVCC timestamp of the stored counters. All the changes that they count were committed before it.
+	At hlc.Timestamp `json:"-"`
+}
+
+// RowChanges counts inserted, updated and deleted rows of one table.
+type RowChanges struct {
+	Table                      ID
+	Inserted, Updated, Deleted int64
+}
+
+// Rows returns the total number of changed rows.
+func (c *RowChanges) Rows() int64 { return c.Inserted + c.Updated + c.Deleted }
+
+// Add adds the counts of o, which must be for the same table.
+func (c *RowChanges) Add(o *RowChanges) {
+	c.Inserted, c.Updated, c.Deleted = c.Inserted+o.Inserted, c.Updated+o.Updated, c.Deleted+o.Deleted
+}
+
+// A table is due for analysis once dueAfter rows plus the fraction dueAfterFraction of its rows have changed. These
+// correspond to PostgreSQL's autovacuum_analyze_threshold and autovacuum_analyze_scale_factor.
+const (
+	dueAfter         = 50
+	dueAfterFraction = 0.1
+)
+
+// left returns how many more rows can change before the table is due for analysis.
+func (t *RowCounters) left() int64 { return dueAfter + int64(dueAfterFraction*t.Rows) - t.Modified }
+
+// EverAnalyzed reports whether the table has been analyzed, and thus whether Rows and Bytes are valid.
+func (t *RowCounters) EverAnalyzed() bool { return t.Analyses+t.AutoAnalyses > 0 }
+
+func decodeCounters(value []byte) (t RowCounters, err error) {
+	if value == nil {
+		return t, nil
+	}
+	if err := json.Unmarshal(value, &t); err != nil {
+		return t, pgerror.Newf(pgerror.DataCorrupted, "the stored row counters of a table are damaged: %v", err)
+	}
+	return t, nil
+}
+
+// ReadRowCounters returns the committed row counters of a table.
+func (m *Manager) ReadRowCounters(ctx context.Context, id ID) (t RowCounters, err error) {
+	response, err := m.config.DB.NonTransactional().Send(ctx, &kvpb.BatchRequest{
+		Requests: []kvpb.Request{{Kind: kvpb.Get, Key: countersKey(id)}},
+	})
+	if err != nil {
+		return t, err
+	}
+	t, err = decodeCounters(response.Responses[0].Value)
+	t.At = response.Responses[0].Timestamp
+	return t, err
+}
+
+// ReadRowCounters is like Manager.ReadRowCounters, but includes x's own changes if x owns the table.
+func (x *Transaction) ReadRowCounters(ctx context.Context, id ID) (t RowCounters, err error) {
+	if !x.Owns(id) {
+		return x.manager.ReadRowCounters(ctx, id)
+	}
+	responses, err := x.txn.Send(ctx, &txn.Batch{Untracked: true,
+		Requests: []kvpb.Request{{Kind: kvpb.Get, Key: countersKey(id)}}})
+	if err != nil {
+		return t, err
+	}
+	t, err = decodeCounters(responses[0].Value)
+	t.At = responses[0].Timestamp
+	return t, err
+}
+
+// CountTruncation updates a table's row counters as if all its rows had been deleted.
+func (x *Transaction) CountTruncation(ctx context.Context, id ID) error {
+	return changeCounters(ctx, x.txn, id, func(t *RowCounters) {
+		t.Deleted, t.Modified, t.Live = t.Deleted+t.Live, t.Modified+t.Live, 0
+	})
+}
+
+// changeCounters changes a table's row counters, if it has any. The lock protects the read, which is not tracked: once
+// ROLLBACK TO has undone the change, a background update of the counters must not make the user's transaction fail.
+func changeCounters(ctx context.Context, x *txn.Txn, id ID, change func(*RowCounters)) error {
+	responses, err := x.Send(ctx, &txn.Batch{Untracked: true,
+		Requests: []kvpb.Request{{Kind: kvpb.Get, Key: countersKey(id), Lock: kvpb.LockUpdate}}})
+	if err != nil || responses[0].Value == nil {
+		return err
+	}
+	t, err := decodeCounters(responses[0].Value)
+	if err != nil {
+		return err
+	}
+	change(&t)
+	value, err := json.Marshal(t)
+	if err != nil {
+		return err
+	}
+	_, err = x.Send(ctx, &txn.Batch{Requests: []kvpb.Request{{Kind: kvpb.Put, Key: countersKey(id), Value: value}}})
+	return err
+}
+
+// CountChanges adds changes to the row counters of their tables. For each table that becomes due for analysis it calls
+// ask, which creates an auto-analyze job in the same transaction and returns its ID. The result says how many more rows
+// of each table can change before the table is due again.
+func (m *Manager) CountChanges(
+	ctx context.Context, changes []*RowChanges, ask func(context.Context, *txn.Txn, ID) (int64, error),
+) (left map[ID]int64, err error) {
+	err = m.config.DB.Run(ctx, txn.Options{Name: "count changes"}, func(ctx context.Context, t *txn.Txn) error {
+		left = make(map[ID]int64, len(changes))
+		batch := &txn.Batch{}
+		for _, c := range changes {
+			batch.Requests = append(batch.Requests, kvpb.Request{Kind: kvpb.Get, Key: descriptorKey(c.Table)},
+				kvpb.Request{Kind: kvpb.Get, Key: countersKey(c.Table), Lock: kvpb.LockUpdate})
+		}
+		responses, err := t.Send(ctx, batch)
+		if err != nil {
+			return err
+		}
+		write := &txn.Batch{}
+		for i, c := range changes {
+			if responses[2*i].Value == nil {
+				continue // the table has been dropped
+			}
+			counters, err := decodeCounters(responses[2*i+1].Value)
+			if err != nil {
+				return err
+			}
+			counters.Inserted, counters.Updated, counters.Deleted = counters.Inserted+c.Inserted,
+				counters.Updated+c.Updated,
+				counters.Deleted+c.Deleted
+			counters.Live, counters.Modified = max(0, counters.Live+c.Inserted-c.Deleted), counters.Modified+c.Rows()
+			if counters.left() < 0 && counters.Job == 0 {
+				if counters.Job, err = ask(ctx, t, c.Table); err != nil {
+					return err
+				}
+			}
+			if left[c.Table] = counters.left(); counters.Job != 0 {
+				left[c.Table] = (&RowCounters{Rows: float64(counters.Live)}).left() // the value after the job has run
+			}
+			value, err := json.Marshal(counters)
+			if err != nil {
+				return err
+			}
+			write.Requests = append(write.Requests, kvpb.Request{
+				Kind: kvpb.Put, Key: countersKey(c.Table), Value: value,
+			})
+		}
+		if len(write.Requests) == 0 {
+			return nil
+		}
+		_, err = t.Send(ctx, write)
+		return err
+	})
+	return left, err
+}
+
+// ConfirmDue reports whether a table is still due for its pending auto-analyze job. If it is not, for example after a
+// manual ANALYZE, ConfirmDue records that the job has ended.
+func (m *Manager) ConfirmDue(ctx context.Context, id ID) (due bool, err error) {
+	err = m.config.DB.Run(ctx, txn.Options{Name: "confirm analysis"}, func(ctx context.Context, t *txn.Txn) error {
+		return changeCounters(ctx, t, id, func(counters *RowCounters) {
+			if due = counters.left() < 0; !due {
+				counters.Job = 0
+			}
+		})
+	})
+	return due, err
+}
+
+// AllRowCounters implements Resolver. It reads the newest counters outside the transaction, so that concurrent updates
+// of the counters cannot make the transaction fail.
+func (x *Transaction) AllRowCounters(ctx context.Context) (map[ID]*RowCounters, error) {
+	first := countersKey(0)
+	response, err := x.manager.config.DB.NonTransactional().Send(ctx, &kvpb.BatchRequest{
+		Requests: []kvpb.Request{{Kind: kvpb.Scan, Key: first, EndKey: keys.PrefixEnd(first[:len(first)-4])}}})
+	if err != nil {
+		return nil, err
+	}
+	rows := response.Responses[0].Rows
+	all := make(map[ID]*RowCounters, len(rows)+len(x.analyzed))
+	for id, s := range x.analyzed {
+		all[id] = &RowCounters{Live: int64(s.Rows), Rows: s.Rows, Bytes: s.Rows * s.Width, Analyses: 1}
+	}
+	for _, row := range rows {
+		t, err := decodeCounters(row.Value)
+		if err != nil {
+			return nil, err
+		}
+		all[ID(binary.BigEndian.Uint32(row.Key[len(first)-4:]))] = &t
+	}
+	return all, nil
+}

@@ -1,0 +1,70 @@
+package catalog
+
+import (
+	"slices"
+	"strings"
+
+	"github.com/cairndb/cairn/sql/pgerror"
+)
+
+// StatisticsKind is a kind of extended statistics, as in pg_statistic_ext.stxkind.
+type StatisticsKind string
+
+// The kinds of extended statistics: distinct counts (ndistinct), functional dependencies and most common values (mcv).
+const (
+	DistinctStatistics   StatisticsKind = "d"
+	DependencyStatistics StatisticsKind = "f"
+	CommonStatistics     StatisticsKind = "m"
+)
+
+// StatisticsObject is an extended statistics object (CREATE STATISTICS), which requests statistics on a group of
+// columns. It belongs to the schema of its table.
+type StatisticsObject struct {
+	OID     ID               `json:"oid"`
+	Name    string           `json:"name"`
+	Columns []ColumnID       `json:"columns"` // in ascending order
+	Kinds   []StatisticsKind `json:"kinds"`
+	// Owner is empty in objects from earlier releases, which belong to the owner of their table.
+	Owner   string `json:"owner,omitempty"`
+	Comment string `json:"comment,omitempty"`
+}
+
+// statisticsKinds pairs each kind with its name in CREATE STATISTICS, in the order in which PostgreSQL shows them.
+var statisticsKinds = []namedStatisticsKind{
+	{"ndistinct", DistinctStatistics}, {"dependencies", DependencyStatistics}, {"mcv", CommonStatistics},
+}
+
+type namedStatisticsKind struct {
+	name string
+	kind StatisticsKind
+}
+
+// ParseStatisticsKinds returns the kinds that CREATE STATISTICS names, or all kinds if it names none. The error is
+// 42601 for an unknown name.
+func ParseStatisticsKinds(names []string) (kinds []StatisticsKind, _ error) {
+	for _, name := range names {
+		if !slices.ContainsFunc(statisticsKinds, func(k namedStatisticsKind) bool { return k.name == name }) {
+			return nil, pgerror.Newf(pgerror.Syntax, "unrecognized statistics kind %q", name)
+		}
+	}
+	for _, k := range statisticsKinds {
+		if len(names) == 0 || slices.Contains(names, k.name) {
+			kinds = append(kinds, k.kind)
+		}
+	}
+	return kinds, nil
+}
+
+// KindNames returns the object's kinds as CREATE STATISTICS lists them, or "" if it has all kinds.
+func (o *StatisticsObject) KindNames() string {
+	if len(o.Kinds) == len(statisticsKinds) {
+		return ""
+	}
+	var names []string
+	for _, k := range statisticsKinds {
+		if slices.Contains(o.Kinds, k.kind) {
+			names = append(names, k.name)
+		}
+	}
+	return strings.Join(names, ", ")
+}

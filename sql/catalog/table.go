@@ -1,0 +1,426 @@
+package catalog
+
+import (
+	"slices"
+
+	"github.com/cairndb/cairn/sql/types"
+)
+
+// OnCommit is the ON COMMIT action of a temporary table. The values are stored and must not be renumbered.
+type OnCommit uint8
+
+// The ON COMMIT actions: PRESERVE ROWS, DELETE ROWS and DROP.
+const (
+	PreserveOnCommit OnCommit = iota
+	DeleteOnCommit
+	DropOnCommit
+)
+
+// State is the stage that an index, column or constraint has reached in an online schema change, as in F1. Writers act
+// according to the state. Readers use only Public elements.
+type State uint8
+
+// An element that is being added passes through DeleteOnly, WriteOnly and Public. One that is being dropped passes
+// through them in reverse.
+const (
+	// Public elements are in full use.
+	Public State = iota
+	// DeleteOnly means that DELETE and UPDATE remove the element's entries, but no statement adds any.
+	DeleteOnly
+	// WriteOnly means that writers maintain the element but readers do not use it, because existing rows may still lack
+	// their entries. An index is backfilled in this state. A constraint in this state is enforced for new rows but has
+	// not been validated for existing ones.
+	WriteOnly
+	// Absent means that the element has been dropped and its data is being removed.
+	Absent
+)
+
+// Identity says whether a column is an identity column.
+type Identity uint8
+
+// The kinds of identity columns.
+const (
+	NoIdentity Identity = iota
+	IdentityAlways
+	IdentityByDefault
+)
+
+// Column is a column of a table.
+type Column struct {
+	ID   ColumnID `json:"id"`
+	Name string   `json:"name"`
+	Type *types.T `json:"-"`
+	// StoredType is the stored form of Type.
+	StoredType StoredType `json:"type"`
+	NotNull    bool       `json:"notNull,omitempty"`
+	// NotNullState is WriteOnly while SET NOT NULL is being validated. Writers then reject new NULLs, but readers must
+	// not assume that the column has none.
+	NotNullState State `json:"notNullState,omitempty"`
+	// Default is the SQL text of the default expression, "" for none. For
+	// serial and identity columns it is nextval('schema.sequence'::regclass).
+	Default string `json:"default,omitempty"`
+	// Generated is the SQL text of a GENERATED ALWAYS AS … STORED expression.
+	Generated string   `json:"generated,omitempty"`
+	Identity  Identity `json:"identity,omitempty"`
+	// OwnedSequence is the sequence behind a serial or identity column.
+	OwnedSequence ID `json:"ownedSequence,omitempty"`
+	// Missing is the column's value in rows that were written before ADD COLUMN ... DEFAULT, like
+	// pg_attribute.attmissingval. It is encoded by rowenc.AppendValue, and nil means NULL.
+	Missing []byte `json:"missing,omitzero"`
+	// Hidden columns, such as the row ID of a table without a primary key, appear neither in SELECT * nor in
+	// pg_attribute.
+	Hidden  bool `json:"hidden,omitempty"`
+	Dropped bool `json:"dropped,omitempty"`
+	// Computed is set for a column that exists only in indexes. It is the SQL text of an index expression or of a
+	// partial index's predicate, which writers evaluate. Such a column is hidden and cannot be referenced by name; its
+	// Name is the expression in readable form. Uses lists the columns that the expression refers to.
+	Computed string     `json:"computed,omitempty"`
+	Uses     []ColumnID `json:"uses,omitempty"`
+	// Bare is set if Computed is a function call, which CREATE INDEX accepts without parentheses.
+	Bare bool `json:"bare,omitempty"`
+	// State is not Public while the column is being added or dropped. A WriteOnly column is invisible, but UPDATE must
+	// preserve its value (see Table.StoredColumns), because transactions that use the next or the previous version of
+	// the table can see it.
+	State   State  `json:"state,omitempty"`
+	Comment string `json:"comment,omitempty"`
+	// Grants are the privileges on this column alone, which add to those on the relation.
+	Grants ACL `json:"grants,omitempty"`
+	// StatisticsTarget is the value of ALTER COLUMN SET STATISTICS, or nil for the default.
+	StatisticsTarget *int32 `json:"statisticsTarget,omitempty"`
+	// Dialect is set for a column that was defined in another dialect. It applies to sessions of every dialect.
+	Dialect *ColumnDialect `json:"declared,omitempty"`
+}
+
+// IndexColumn is a key column of an index.
+type IndexColumn struct {
+	Column ColumnID `json:"column"`
+	// Name is the name that pg_attribute shows for an index expression.
+	Name       string `json:"name,omitempty"`
+	Descending bool   `json:"desc,omitempty"`
+	// NullsFirst is true by default for a descending column, which is the order that the key encoding produces. Other
+	// combinations of Descending and NullsFirst are rejected.
+	NullsFirst bool `json:"nullsFirst,omitempty"`
+	// Class is an operator class other than the default, and Collation a collation that sorts as the column's own does.
+	// They are only recorded, so that the index reads back as it was written.
+	Class     string `json:"class,omitempty"`
+	Collation string `json:"collation,omitempty"`
+}
+
+// Options returns the clauses that follow the column's name or expression in CREATE INDEX, each after a space.
+func (c IndexColumn) Options() string {
+	text := ""
+	if c.Collation != "" {
+		text += " COLLATE " + types.QuoteIdentifier(c.Collation)
+	}
+	if c.Class != "" {
+		text += " " + c.Class
+	}
+	switch {
+	case c.Descending && c.NullsFirst:
+		text += " DESC"
+	case c.Descending:
+		text += " DESC NULLS LAST"
+	case c.NullsFirst:
+		text += " NULLS FIRST"
+	}
+	return text
+}
+
+// IndexEncoding says what the value of an index entry holds. The constants are stored and must not be renumbered.
+type IndexEncoding uint8
+
+// With SecondaryEncoding, an entry maps the key columns to the rest of the primary key and the INCLUDE columns. With
+// PrimaryEncoding, it maps them to all other columns of the row. PrimaryEncoding is used by the primary index and by an
+// index that is about to replace it.
+const (
+	SecondaryEncoding IndexEncoding = iota
+	PrimaryEncoding
+)
+
+// Index is the primary or a secondary index of a table.
+type Index struct {
+	ID      IndexID `json:"id"`
+	OID     ID      `json:"oid"`
+	Name    string  `json:"name"`
+	Unique  bool    `json:"unique,omitempty"`
+	Primary bool    `json:"primary,omitempty"` // the index is also the PRIMARY KEY constraint
+	// Constraint says that the index is a UNIQUE (or PRIMARY KEY) constraint of
+	// the same name, whose OID is ConstraintOID.
+	Constraint    bool          `json:"constraint,omitempty"`
+	ConstraintOID ID            `json:"constraintOID,omitempty"`
+	Columns       []IndexColumn `json:"columns"`
+	// Stored lists the INCLUDE columns.
+	Stored           []ColumnID    `json:"stored,omitempty"`
+	NullsNotDistinct bool          `json:"nullsNotDistinct,omitempty"`
+	Encoding         IndexEncoding `json:"encoding,omitempty"`
+	State            State         `json:"state,omitempty"`
+	// Deferrable marks the index of a deferrable unique constraint. Unique is false for such an index, because it can
+	// hold duplicate keys until they are checked at the end of the statement or at commit.
+	Deferrable        bool `json:"deferrable,omitempty"`
+	InitiallyDeferred bool `json:"initiallyDeferred,omitempty"`
+	// Predicate is the computed column that holds the predicate of a partial index, or 0 if the index has all rows.
+	Predicate ColumnID `json:"predicate,omitempty"`
+	// AfterSnapshot says that the index was built after the snapshot of the transaction that got this descriptor. The
+	// transaction maintains the index and checks constraints with it, but its queries must not read it.
+	AfterSnapshot bool `json:"-"`
+	// Job is the ID of the job that is building or dropping the index online, or 0.
+	Job int64 `json:"job,omitempty"`
+	// Comment is the comment on the index, and ConstraintComment the comment on its constraint.
+	Comment           string `json:"comment,omitempty"`
+	ConstraintComment string `json:"constraintComment,omitempty"`
+	// Label is the index's name within its table if that differs from Name, which is unique in the schema. See
+	// KeyNamed.
+	Label string `json:"label,omitempty"`
+	// Parameters are the storage parameters, as in Table. Clustered marks the index that CLUSTER uses by default.
+	Parameters []string `json:"parameters,omitempty"`
+	Clustered  bool     `json:"clustered,omitempty"`
+}
+
+// Check is a check constraint.
+type Check struct {
+	OID  ID     `json:"oid"`
+	Name string `json:"name"`
+	// Expr is the SQL text of the condition over the table's column names.
+	Expr     string     `json:"expr"`
+	Columns  []ColumnID `json:"columns"` // the columns that Expr refers to
+	State    State      `json:"state,omitempty"`
+	NotValid bool       `json:"notValid,omitempty"` // enforced for new rows, but not validated
+	Comment  string     `json:"comment,omitempty"`
+	// SourceExpr is the condition as the user wrote it, if that was in another dialect than Expr.
+	SourceExpr string `json:"written,omitempty"`
+}
+
+// Action is the referential action of a foreign key, which runs when a referenced row is deleted or updated.
+type Action uint8
+
+// The referential actions; NO ACTION is the default.
+const (
+	NoAction Action = iota
+	Restrict
+	Cascade
+	SetNull
+	SetDefault
+)
+
+// ForeignKey is a foreign key constraint. It is stored twice: in Table.ForeignKeys of the referencing table and in
+// Table.ReferencedBy of the referenced table.
+type ForeignKey struct {
+	OID  ID     `json:"oid"`
+	Name string `json:"name"`
+	// Columns of Table reference ReferencedColumns of ReferencedTable, pairwise and in the order written.
+	// ReferencedIndex is the unique index on the referenced columns, which may have them in another order.
+	Table             ID         `json:"table"`
+	Columns           []ColumnID `json:"columns"`
+	ReferencedTable   ID         `json:"referencedTable"`
+	ReferencedColumns []ColumnID `json:"referencedColumns"`
+	ReferencedIndex   IndexID    `json:"referencedIndex"`
+	OnDelete          Action     `json:"onDelete,omitempty"`
+	OnUpdate          Action     `json:"onUpdate,omitempty"`
+	MatchFull         bool       `json:"matchFull,omitempty"`
+	Deferrable        bool       `json:"deferrable,omitempty"`
+	InitiallyDeferred bool       `json:"initiallyDeferred,omitempty"`
+	State             State      `json:"state,omitempty"`
+	NotValid          bool       `json:"notValid,omitempty"`
+	Comment           string     `json:"comment,omitempty"`
+	// ChecksOptional is set if a session can turn off the checks of this key with foreign_key_checks = 0. The planner
+	// must not assume that such a key holds.
+	ChecksOptional bool `json:"waivable,omitempty"`
+}
+
+// Table is the descriptor of a base table, a materialized view, or a virtual table of pg_catalog or information_schema.
+type Table struct {
+	Header
+	Schema   ID       `json:"schema"`
+	Database ID       `json:"database"`
+	Columns  []Column `json:"columns"` // ordered by ID, including dropped columns
+	// Primary is the index that holds the rows. If the table has no PRIMARY KEY
+	// its key is the hidden column rowid and Primary.Primary is false.
+	Primary        Index                  `json:"primary"`
+	Indexes        []Index                `json:"indexes,omitempty"` // the secondary indexes, in any State
+	Checks         []Check                `json:"checks,omitempty"`
+	ForeignKeys    []ForeignKey           `json:"foreignKeys,omitempty"`
+	ReferencedBy   []ForeignKey           `json:"referencedBy,omitempty"`
+	Statistics     []StatisticsObject     `json:"statistics,omitempty"`
+	NextColumn     ColumnID               `json:"nextColumn"`
+	NextIndex      IndexID                `json:"nextIndex"`
+	OnCommit       OnCommit               `json:"onCommit,omitempty"`
+	UnresolvedKeys []UnresolvedForeignKey `json:"awaited,omitempty"`
+	// Order lists columns in the order of SELECT *, if that differs from the order of their IDs. Columns that it does
+	// not list come last.
+	Order []ColumnID `json:"order,omitempty"`
+	// Query and DependsOn are set for a materialized view, and have the same meaning as in View. Unpopulated is set if
+	// the view cannot be read until it is refreshed (WITH NO DATA).
+	Query       string `json:"query,omitempty"`
+	DependsOn   []ID   `json:"dependsOn,omitempty"`
+	Unpopulated bool   `json:"unpopulated,omitempty"`
+
+	// Parameters are the storage parameters, each as "name=value". The slice is replaced, never changed in place.
+	Parameters []string `json:"parameters,omitempty"`
+	// Unlogged is only recorded: such a table is stored as durably as any other.
+	Unlogged bool `json:"unlogged,omitempty"`
+
+	// RowSecurity says that the Policies are enforced, and ForceRowSecurity that they apply to the owner as well.
+	RowSecurity      bool     `json:"rowSecurity,omitempty"`
+	ForceRowSecurity bool     `json:"forceRowSecurity,omitempty"`
+	Policies         []Policy `json:"policies,omitempty"`
+
+	// Virtual generates the rows of a virtual table. It is nil for a stored table.
+	Virtual *VirtualTable `json:"-"`
+}
+
+// IsVirtual reports whether the table has no storage.
+func (t *Table) IsVirtual() bool { return t.Virtual != nil }
+
+// Column returns the column with the given ID, in any state, or nil if it does not exist or has been dropped.
+func (t *Table) Column(id ColumnID) *Column {
+	// Column IDs are dense, so the ID gives the position unless the descriptor is corrupt.
+	if i := int(id) - 1; i >= 0 && i < len(t.Columns) && t.Columns[i].ID == id && !t.Columns[i].Dropped {
+		return &t.Columns[i]
+	}
+	return nil
+}
+
+// ColumnNamed returns the public column with the given name, or nil. It also finds hidden columns.
+func (t *Table) ColumnNamed(name string) *Column {
+	for i := range t.Columns {
+		if c := &t.Columns[i]; c.Name == name && !c.Dropped && c.State == Public && c.Computed == "" {
+			return c
+		}
+	}
+	return nil
+}
+
+// VisibleColumns returns the columns of SELECT *, in order.
+func (t *Table) VisibleColumns() []*Column {
+	visible := make([]*Column, 0, len(t.Columns))
+	for i := range t.Columns {
+		if c := &t.Columns[i]; !c.Dropped && !c.Hidden && c.State == Public {
+			visible = append(visible, c)
+		}
+	}
+	if t.Order != nil {
+		slices.SortFunc(visible, func(a, b *Column) int { return t.ColumnPosition(a.ID) - t.ColumnPosition(b.ID) })
+	}
+	return visible
+}
+
+// ColumnNames returns the names of the given columns.
+func (t *Table) ColumnNames(ids []ColumnID) (names []string) {
+	for _, id := range ids {
+		names = append(names, t.Column(id).Name)
+	}
+	return names
+}
+
+// ColumnPosition returns a sort key for the column's position in SELECT *.
+func (t *Table) ColumnPosition(id ColumnID) int {
+	if i := slices.Index(t.Order, id); i >= 0 {
+		return i
+	}
+	return len(t.Order) + int(id)
+}
+
+// Keys returns the primary key, if there is one, and the public indexes.
+func (t *Table) Keys() []*Index {
+	if t.HasPrimaryKey() {
+		return append([]*Index{&t.Primary}, t.PublicIndexes()...)
+	}
+	return t.PublicIndexes()
+}
+
+// StoredColumns returns the columns that are stored in rows, in order, including hidden columns and those that are not
+// Public. UPDATE reads and rewrites all of them.
+func (t *Table) StoredColumns() []*Column {
+	stored := make([]*Column, 0, len(t.Columns))
+	for i := range t.Columns {
+		if c := &t.Columns[i]; !c.Dropped && c.Computed == "" {
+			stored = append(stored, c)
+		}
+	}
+	return stored
+}
+
+// ComputedColumns returns the columns that hold index expressions and partial index predicates.
+func (t *Table) ComputedColumns() []*Column {
+	var computed []*Column
+	for i := range t.Columns {
+		if c := &t.Columns[i]; !c.Dropped && c.Computed != "" {
+			computed = append(computed, c)
+		}
+	}
+	return computed
+}
+
+// RemoveIndexes removes the secondary indexes for which remove returns true, and drops the computed columns that no
+// remaining index uses. An index shares its computed columns with the copy that REINDEX CONCURRENTLY builds.
+func (t *Table) RemoveIndexes(remove func(*Index) bool) {
+	t.Indexes = slices.DeleteFunc(t.Indexes, func(ix Index) bool { return remove(&ix) })
+	for _, c := range t.ComputedColumns() {
+		if !slices.ContainsFunc(t.Indexes, func(ix Index) bool {
+			return ix.IsKeyColumn(c.ID) || ix.Predicate == c.ID
+		}) {
+			c.Dropped, c.Computed, c.Uses = true, "", nil
+		}
+	}
+}
+
+// UsesColumn reports whether the index's entries depend on a column of the table.
+func (t *Table) UsesColumn(ix *Index, id ColumnID) bool {
+	if ix.IsKeyColumn(id) || slices.Contains(ix.Stored, id) {
+		return true
+	}
+	return slices.ContainsFunc(t.Columns, func(c Column) bool {
+		return slices.Contains(c.Uses, id) && (ix.IsKeyColumn(c.ID) || ix.Predicate == c.ID)
+	})
+}
+
+// Index returns the primary or secondary index with the given ID, or nil.
+func (t *Table) Index(id IndexID) *Index {
+	if t.Primary.ID == id {
+		return &t.Primary
+	}
+	for i := range t.Indexes {
+		if t.Indexes[i].ID == id {
+			return &t.Indexes[i]
+		}
+	}
+	return nil
+}
+
+// PublicIndexes returns the secondary indexes that readers may use.
+func (t *Table) PublicIndexes() []*Index {
+	var public []*Index
+	for i := range t.Indexes {
+		if t.Indexes[i].State == Public {
+			public = append(public, &t.Indexes[i])
+		}
+	}
+	return public
+}
+
+// AnalyzesAutomatically reports whether the storage parameter autovacuum_enabled is on, as it is by default.
+func (t *Table) AnalyzesAutomatically() bool { return isOn(t.Parameters, "autovacuum_enabled", true) }
+
+// HasPrimaryKey reports whether the table has a PRIMARY KEY constraint.
+func (t *Table) HasPrimaryKey() bool { return t.Primary.Primary }
+
+// IsKeyColumn reports whether the column is part of an index's key.
+func (ix *Index) IsKeyColumn(id ColumnID) bool {
+	return slices.ContainsFunc(ix.Columns, func(c IndexColumn) bool { return c.Column == id })
+}
+
+// NeverNull reports whether readers can assume that the column has no NULLs.
+func (c *Column) NeverNull() bool { return c.NotNull && c.NotNullState == Public }
+
+// IndexNamed returns the primary key or secondary index with the given name, or nil.
+func (t *Table) IndexNamed(name string) *Index {
+	if t.Primary.Primary && t.Primary.Name == name {
+		return &t.Primary
+	}
+	for i := range t.Indexes {
+		if t.Indexes[i].Name == name {
+			return &t.Indexes[i]
+		}
+	}
+	return nil
+}

@@ -1,0 +1,264 @@
+package catalog
+
+import (
+	"context"
+
+	"github.com/cairndb/cairn/kv/kvpb"
+	"github.com/cairndb/cairn/txn"
+	"github.com/cairndb/cairn/txn/hlc"
+)
+
+// BeforeCommit prepares the commit. It runs the OnBeforeCommit hooks, stores pending amendments, increments the schema
+// epoch if the transaction has changed the schema, and sets the commit deadline.
+func (x *Transaction) BeforeCommit(ctx context.Context) error {
+	for ; x.beforeCommitDone < x.changes.beforeCommit; x.beforeCommitDone++ {
+		if err := x.beforeCommit[x.beforeCommitDone](ctx); err != nil {
+			return err
+		}
+	}
+	for len(x.changes.amendments) > 0 {
+		if err := x.storeAmendments(ctx, x.changes.amendments[0].table); err != nil {
+			return err
+		}
+	}
+	if x.Changed() && x.epoch == 0 {
+		if err := x.writeEpoch(ctx); err != nil {
+			return err
+		}
+	}
+	if x.deadline == 0 {
+		return nil
+	}
+	if err := x.ensureLease(ctx); err != nil {
+		return err
+	}
+	return x.checkTerm()
+}
+
+// checkTerm validates the tables that the transaction uses after a gap between two leases. Schema changes did not wait
+// for this node during the gap, so a writer can commit only if none of its tables has changed. The results of a
+// read-only transaction remain valid.
+func (x *Transaction) checkTerm() error {
+	term := x.manager.term.Load()
+	if term == x.term || !x.txn.HasWrites() {
+		return nil
+	}
+	current := x.manager.current.Load()
+	for _, h := range x.copyHolds() {
+		if d := current.byID[h.id]; h.first != 0 && !x.Owns(h.id) && (d == nil || d.Head().Version != h.first) {
+			return x.Stale(h.id)
+		}
+	}
+	x.term = term
+	return nil
+}
+
+func (x *Transaction) writeEpoch(ctx context.Context) error {
+	// Remove the fence from tables that were locked but not changed.
+	for id := range x.fenced {
+		if d, known := x.changes.descriptors[id]; known && (d == nil || d.Head().Fence == nil) {
+			continue
+		}
+		d, err := x.readLocked(ctx, id)
+		if err != nil {
+			return err
+		}
+		if d == nil || d.Head().Fence == nil || !x.owns(d.Head().Fence) {
+			return x.Stale(id)
+		}
+		if err := x.Write(ctx, Clone(d)); err != nil {
+			return err
+		}
+	}
+	responses, err := x.txn.Send(ctx, &txn.Batch{
+		Requests: []kvpb.Request{{Kind: kvpb.Get, Key: epochKey, Lock: kvpb.LockUpdate}},
+	})
+	if err != nil {
+		return err
+	}
+	epoch, err := decodeEpoch(responses[0].Value)
+	if err != nil {
+		return err
+	}
+	latest := x.manager.current.Load()
+	if latest.epoch != epoch {
+		if latest, err = x.manager.readSnapshot(ctx, x.txn); err != nil {
+			return err
+		}
+	}
+	if err := x.checkParents(latest); err != nil {
+		return err
+	}
+	if err := x.checkRoles(latest); err != nil {
+		return err
+	}
+	if err := x.checkNames(latest); err != nil {
+		return err
+	}
+	if _, err := x.txn.Send(ctx, &txn.Batch{
+		Requests: []kvpb.Request{{Kind: kvpb.Put, Key: epochKey, Value: encodeEpoch(epoch + 1)}},
+	}); err != nil {
+		return err
+	}
+	x.epoch = epoch + 1
+	return nil
+}
+
+// checkParents returns a retryable error if x and a concurrent transaction together would leave an object in a dropped
+// schema or database. Their writes do not overlap, so KV finds no conflict. latest is the schema at the epoch that x
+// has locked.
+func (x *Transaction) checkParents(latest *snapshot) error {
+	changes, drops := x.changes.descriptors, false
+	for _, d := range changes {
+		if d == nil {
+			drops = true
+		} else if parent := parentOf(d); parent != 0 && virtualByID[parent] == nil && changes[parent] == nil &&
+			latest.byID[parent] == nil {
+			return x.Stale(parent)
+		}
+	}
+	if !drops {
+		return nil
+	}
+	for id, d := range latest.byID {
+		_, changed := changes[id]
+		if parent, touched := changes[parentOf(d)]; touched && parent == nil && !changed {
+			return x.Stale(id)
+		}
+	}
+	return nil
+}
+
+// Committed must be called after the transaction has committed. If that changed the schema, it returns when every node
+// knows the new schema or has lost its lease. This includes new objects, because they can change what a name means.
+func (x *Transaction) Committed(ctx context.Context) {
+	m := x.manager
+	if x.epoch != 0 {
+		// The cache must be updated even if the client has gone away.
+		ctx = context.WithoutCancel(ctx)
+		m.committed(ctx, x.changes.descriptors, x.epoch, x.txn.CommitTimestamp())
+		m.countFences(-len(x.fenced))
+	}
+	m.end(x)
+	if x.epoch != 0 && x.shared && !x.quiet {
+		m.waitForEpoch(ctx, x.epoch)
+	}
+	for _, f := range x.onCommit[:x.changes.onCommit] {
+		f(ctx)
+	}
+	for _, f := range x.onEnd {
+		f(ctx)
+	}
+}
+
+// RolledBack must be called after the transaction has ended without committing. If it has fenced tables, RolledBack
+// rolls back the KV transaction, unless that has already happened, and removes the fences.
+func (x *Transaction) RolledBack(ctx context.Context) {
+	m := x.manager
+	m.end(x)
+	if len(x.fenced) > 0 {
+		// The transaction's locks on the descriptors would block the removal of the fences.
+		if err := x.txn.Rollback(context.WithoutCancel(ctx)); err != nil {
+			m.config.Logger.Debug("rollback failed", "error", err)
+		}
+		m.unfence(context.WithoutCancel(ctx), x)
+	}
+	if x.epoch != 0 {
+		// The commit may have succeeded if its outcome was ambiguous.
+		if err := m.refresh(ctx); err != nil {
+			m.expiration.Store(0)
+		}
+	}
+	for _, f := range append(x.onRollback, x.onEnd...) {
+		f(context.WithoutCancel(ctx))
+	}
+}
+
+// ensureLease makes sure that the node holds a lease, and sets the transaction's deadline to the lease's expiration.
+func (x *Transaction) ensureLease(ctx context.Context) error {
+	expiration, err := x.manager.ensure(ctx)
+	if err != nil {
+		return err
+	}
+	if x.deadline == 0 {
+		x.term = x.manager.term.Load()
+	}
+	if expiration != x.deadline {
+		x.txn.SetDeadline(hlc.Timestamp{WallTime: expiration}, x)
+		x.deadline = expiration
+	}
+	return nil
+}
+
+// ExtendDeadline implements txn.DeadlineKeeper. A commit that has missed the expiration of the node's lease can proceed
+// under the next lease, provided that there was no gap between the two or that its tables are unchanged.
+func (x *Transaction) ExtendDeadline(ctx context.Context, past hlc.Timestamp) (hlc.Timestamp, error) {
+	m := x.manager
+	if m.expiration.Load() <= past.WallTime {
+		if err := m.renew(ctx, true); err != nil {
+			return hlc.Timestamp{}, err
+		}
+	}
+	if err := x.checkTerm(); err != nil {
+		return hlc.Timestamp{}, err
+	}
+	x.deadline = m.expiration.Load()
+	return hlc.Timestamp{WallTime: x.deadline}, nil
+}
+
+// Run runs fn in a new transaction and commits it, retrying as necessary, so fn may be called several times. A schema
+// change uses it for a step that other transactions must see at once.
+func (m *Manager) Run(
+	ctx context.Context, name string, names Names, fn func(context.Context, *Transaction) error,
+) error {
+	for {
+		err := m.runOnce(ctx, name, names, fn)
+		again, ok := err.(*againError)
+		if !ok {
+			return err
+		}
+		if ctx.Err() != nil {
+			return again.cause
+		}
+	}
+}
+
+// againError reports a retryable failure of an attempt that had fenced tables. The retry needs a new KV transaction.
+type againError struct{ cause error }
+
+func (e *againError) Error() string { return e.cause.Error() }
+
+func (m *Manager) runOnce(
+	ctx context.Context, name string, names Names, fn func(context.Context, *Transaction) error,
+) error {
+	var x *Transaction
+	err := m.config.DB.Run(ctx, txn.Options{Name: name}, func(ctx context.Context, t *txn.Txn) error {
+		x = m.Begin(t, names)
+		x.quiet = true
+		err := fn(ctx, x)
+		if err == nil {
+			err = x.BeforeCommit(ctx)
+		}
+		if err == nil {
+			err = t.Commit(ctx)
+		}
+		switch {
+		case err == nil || !txn.IsRetryable(err):
+			return err
+		case len(x.fenced) > 0:
+			return &againError{err} // the fences are removed after the rollback
+		}
+		// End x before the KV transaction restarts, because everything after the restart belongs to the next attempt.
+		x.RolledBack(ctx)
+		x = nil
+		return err
+	})
+	if x != nil {
+		if err != nil {
+			x.RolledBack(ctx)
+		} else {
+			x.Committed(ctx)
+		}
+	}
+	return err
+}

@@ -1,0 +1,278 @@
+package catalog
+
+import (
+	"context"
+	"slices"
+
+	"github.com/cairndb/cairn/kv/kvpb"
+	"github.com/cairndb/cairn/sql/pgerror"
+	"github.com/cairndb/cairn/txn"
+)
+
+// Create stores a new descriptor with Version 1, and assigns it an ID if it has none. If the name is in use, the error
+// is 42P07 or its equivalent for the kind of object.
+func (x *Transaction) Create(ctx context.Context, d Descriptor) error {
+	h := d.Head()
+	if h.ID == 0 {
+		id, err := x.NewID(ctx)
+		if err != nil {
+			return err
+		}
+		h.ID = id
+	}
+	h.Version = 1
+	if err := x.touch(h.ID, 0); err != nil {
+		return err
+	}
+	return x.store(ctx, d, nil, nil)
+}
+
+// Write stores a modified clone of a descriptor and sets its next Version. A table that other transactions may be using
+// must be locked first, unless the change is compatible with them, as a step of an online schema change is.
+func (x *Transaction) Write(ctx context.Context, d Descriptor) error {
+	h := d.Head()
+	old, err := x.acquire(ctx, d)
+	if err != nil {
+		return err
+	}
+	h.Version = x.stored[h.ID] + 1
+	return x.store(ctx, d, old, nil)
+}
+
+// WriteKeepingFence is like Write, but preserves a fence that another transaction has stored in the descriptor. The
+// steps of an online schema change, which run in separate transactions, use it.
+func (x *Transaction) WriteKeepingFence(ctx context.Context, d Descriptor) error {
+	h := d.Head()
+	old, err := x.acquire(ctx, d)
+	if err != nil {
+		return err
+	}
+	h.Version = x.stored[h.ID] + 1
+	return x.store(ctx, d, old, x.foreignFence(old))
+}
+
+// foreignFence returns d's fence if it belongs to another transaction, and nil otherwise.
+func (x *Transaction) foreignFence(d Descriptor) *Fence {
+	if f := d.Head().Fence; f != nil && !x.owns(f) {
+		return f
+	}
+	return nil
+}
+
+// Drop removes a descriptor and its name.
+func (x *Transaction) Drop(ctx context.Context, d Descriptor) error {
+	old, err := x.acquire(ctx, d)
+	if err != nil {
+		return err
+	}
+	batch := &txn.Batch{Requests: []kvpb.Request{{Kind: kvpb.Delete, Key: descriptorKey(d.Head().ID)}}}
+	for _, n := range namesOf(old) {
+		batch.Requests = append(batch.Requests, kvpb.Request{Kind: kvpb.Delete, Key: n.key()})
+	}
+	if t, ok := old.(*Table); ok {
+		batch.Requests = append(batch.Requests, kvpb.Request{Kind: kvpb.Delete, Key: contentKey(t.ID)}, kvpb.Request{
+			Kind: kvpb.Delete, Key: countersKey(t.ID),
+		})
+		if db, ok := x.peek(t.Database).(*Database); ok && db.GCTTL > 0 {
+			batch.Requests = append(batch.Requests, retentionOf(t.ID, 0))
+		}
+	}
+	if _, err := x.txn.Send(ctx, batch); err != nil {
+		return err
+	}
+	for _, n := range namesOf(old) {
+		x.changes.names[n] = 0
+	}
+	x.shared = x.shared || !x.isTemporary(d)
+	x.changes.descriptors[d.Head().ID] = nil
+	if d.Kind() == TypeKind {
+		x.types = transactionTypes{}
+	}
+	x.path = nil
+	return nil
+}
+
+// Rename gives d, which must be a clone, a new name and parent, and stores it. newParent is a schema or database, or 0
+// to keep the current one.
+func (x *Transaction) Rename(ctx context.Context, d Descriptor, newName string, newParent ID) error {
+	d.Head().Name = newName
+	if newParent != 0 {
+		switch d := d.(type) {
+		case *Table:
+			d.Schema = newParent
+		case *View:
+			d.Schema = newParent
+		case *Sequence:
+			d.Schema = newParent
+		case *Type:
+			d.Schema = newParent
+		case *Function:
+			d.Schema = newParent
+		case *Schema:
+			d.Database = newParent
+		}
+	}
+	return x.Write(ctx, d)
+}
+
+var errReadOnly = pgerror.New(pgerror.ReadOnlySQLTransaction, "cannot change the schema in a read-only transaction")
+
+// touch records that x is about to change a descriptor whose stored version is v.
+func (x *Transaction) touch(id ID, v Version) error {
+	if x.txn.Options().ReadOnly {
+		return errReadOnly
+	}
+	if x.stored == nil {
+		x.stored = map[ID]Version{}
+	}
+	if x.changes.descriptors == nil {
+		x.changes.descriptors, x.changes.names = map[ID]Descriptor{}, map[nameKey]ID{}
+	}
+	x.stored[id] = v
+	return nil
+}
+
+// acquire locks the stored descriptor, which must be the version that d was cloned from. It returns that descriptor
+// with the transaction's earlier changes applied.
+func (x *Transaction) acquire(ctx context.Context, d Descriptor) (Descriptor, error) {
+	id := d.Head().ID
+	if err := x.storeAmendments(ctx, id); err != nil {
+		return nil, err
+	}
+	if own, ok := x.changes.descriptors[id]; ok {
+		if own == nil {
+			return nil, pgerror.Newf(pgerror.Internal, "descriptor %d was dropped", id)
+		}
+		return own, nil
+	}
+	old, err := x.readLocked(ctx, id)
+	if err != nil {
+		return nil, err
+	}
+	if v, ok := x.stored[id]; old == nil || old.Head().Version != d.Head().Version && (!ok || v != old.Head().Version) {
+		return nil, x.Stale(id)
+	}
+	return old, x.touch(id, old.Head().Version)
+}
+
+// Stale returns the retryable error of a transaction that has relied on an outdated version of a descriptor.
+func (x *Transaction) Stale(id ID) error {
+	return &kvpb.TransactionRetryError{
+		Reason: kvpb.RetryDeadline, Key: descriptorKey(id), At: x.manager.config.DB.Clock().Now(),
+	}
+}
+
+// readLocked reads and locks the newest version of a descriptor. It returns nil if there is none.
+func (x *Transaction) readLocked(ctx context.Context, id ID) (Descriptor, error) {
+	responses, err := x.txn.Send(ctx, &txn.Batch{
+		Requests: []kvpb.Request{{Kind: kvpb.Get, Key: descriptorKey(id), Lock: kvpb.LockUpdate}},
+	})
+	if err != nil || responses[0].Value == nil {
+		return nil, err
+	}
+	return x.decode(id, responses[0].Value, responses[0].Timestamp)
+}
+
+// store writes d with the given fence, which may be nil, and updates its names. old is the version that d replaces, or
+// nil.
+func (x *Transaction) store(ctx context.Context, d, old Descriptor, fence *Fence) error {
+	d = Clone(d)
+	h := d.Head()
+	h.Fence = fence
+	var taken, freed []nameKey
+	var before []nameKey
+	if old != nil {
+		before = namesOf(old)
+	}
+	after := namesOf(d)
+	for i, n := range after {
+		if slices.Contains(after[:i], n) {
+			return nameTaken(n)
+		}
+		if !slices.Contains(before, n) {
+			taken = append(taken, n)
+		}
+	}
+	for _, n := range before {
+		if !slices.Contains(after, n) {
+			freed = append(freed, n)
+		}
+	}
+	if err := x.requireFree(ctx, taken); err != nil {
+		return err
+	}
+	value, err := encode(d)
+	if err != nil {
+		return err
+	}
+	batch := &txn.Batch{Requests: []kvpb.Request{{Kind: kvpb.Put, Key: descriptorKey(h.ID), Value: value}}}
+	for _, n := range taken {
+		batch.Requests = append(batch.Requests, kvpb.Request{Kind: kvpb.Put, Key: n.key(), Value: encodeID(h.ID)})
+	}
+	for _, n := range freed {
+		batch.Requests = append(batch.Requests, kvpb.Request{Kind: kvpb.Delete, Key: n.key()})
+	}
+	if t, ok := d.(*Table); ok && old == nil {
+		if db, ok := x.peek(t.Database).(*Database); ok && db.GCTTL > 0 {
+			batch.Requests = append(batch.Requests, retentionOf(t.ID, db.GCTTL))
+		}
+	}
+	if _, err := x.txn.Send(ctx, batch); err != nil {
+		return err
+	}
+	for _, n := range freed {
+		x.changes.names[n] = 0
+	}
+	for _, n := range taken {
+		x.changes.names[n] = h.ID
+	}
+	x.noteNames(old, d)
+	x.shared = x.shared || !x.isTemporary(d)
+	h.Uncommitted = true
+	err = x.TypeSet().attachInPlace(d)
+	x.changes.descriptors[h.ID] = d
+	x.path = nil
+	if d.Kind() == TypeKind {
+		x.types = transactionTypes{}
+	}
+	return err
+}
+
+// isTemporary reports whether an object is a temporary schema or is in one. Only one session uses it, so other nodes
+// need not learn of it at once.
+func (x *Transaction) isTemporary(d Descriptor) bool {
+	if r, ok := d.(Relation); ok {
+		d = x.peek(r.SchemaOf())
+	}
+	schema, ok := d.(*Schema)
+	return ok && schema.IsTemporary()
+}
+
+// requireFree locks the names, and fails if one of them is in use.
+func (x *Transaction) requireFree(ctx context.Context, names []nameKey) error {
+	batch := &txn.Batch{}
+	var asked []nameKey
+	for _, n := range names {
+		if id, own := x.changes.names[n]; own {
+			if id != 0 {
+				return nameTaken(n)
+			}
+			continue
+		}
+		asked = append(asked, n)
+		batch.Requests = append(batch.Requests, kvpb.Request{Kind: kvpb.Get, Key: n.key(), Lock: kvpb.LockUpdate})
+	}
+	if len(asked) == 0 {
+		return nil
+	}
+	responses, err := x.txn.Send(ctx, batch)
+	if err != nil {
+		return err
+	}
+	for i := range responses {
+		if responses[i].Value != nil {
+			return nameTaken(asked[i])
+		}
+	}
+	return nil
+}

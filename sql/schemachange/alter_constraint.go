@@ -1,0 +1,403 @@
+package schemachange
+
+import (
+	"context"
+	"slices"
+
+	"github.com/cairndb/cairn/kv/kvpb"
+	"github.com/cairndb/cairn/sql/catalog"
+	"github.com/cairndb/cairn/sql/parser"
+	"github.com/cairndb/cairn/sql/pgerror"
+	"github.com/cairndb/cairn/txn"
+)
+
+// addPendingConstraints creates the constraints that the last subcommand has added.
+func (a *alteration) addPendingConstraints(ctx context.Context) error {
+	t := a.table
+	for _, p := range a.checks {
+		if err := a.bindCheck(ctx, p); err != nil {
+			return err
+		}
+		if k := &t.Checks[len(t.Checks)-1]; !k.NotValid {
+			a.checksToValidate = append(a.checksToValidate, k.Name)
+		}
+	}
+	a.checks = nil
+	for _, k := range a.keys {
+		if err := a.addKey(ctx, k); err != nil {
+			return err
+		}
+	}
+	a.keys = nil
+	for _, k := range a.foreign {
+		if unresolved, err := a.recordUnresolvedKey(ctx, k); err != nil {
+			return err
+		} else if unresolved {
+			continue
+		}
+		i, err := a.makeForeignKey(ctx, k)
+		if err != nil {
+			return err
+		}
+		if f := &t.ForeignKeys[i]; !f.NotValid && !a.env.mysql.ignoresKey(f) {
+			a.keysToValidate = append(a.keysToValidate, f.OID)
+		}
+	}
+	a.foreign = nil
+	return nil
+}
+
+func (a *alteration) addNewConstraint(ctx context.Context, k *parser.Constraint) error {
+	if k.Name != "" && (k.Kind == parser.PrimaryKey || k.Kind == parser.Unique) && k.UsingIndex == "" &&
+		a.names.relationTaken(k.Name) {
+		return pgerror.Newf(pgerror.DuplicateTable, "relation %q already exists", k.Name)
+	}
+	if k.Name != "" && constraintNames(a.table)[k.Name] {
+		return pgerror.Newf(pgerror.DuplicateObject, "constraint %q for relation %q already exists",
+			k.Name, a.table.Name)
+	}
+	if k.UsingIndex != "" {
+		return a.constraintUsingIndex(k)
+	}
+	if err := a.addConstraint(k); err != nil {
+		return err
+	}
+	return a.addPendingConstraints(ctx)
+}
+
+// constraintUsingIndex turns a unique index into a unique constraint (ADD CONSTRAINT ... USING INDEX).
+func (a *alteration) constraintUsingIndex(k *parser.Constraint) error {
+	if k.Kind != parser.Unique || k.Deferrable {
+		return a.env.report.at(pgerror.Unsupported("PRIMARY KEY USING INDEX"), k.Position)
+	}
+	for i := range a.table.Indexes {
+		ix := &a.table.Indexes[i]
+		if ix.Name != k.UsingIndex {
+			continue
+		}
+		if ix.Constraint {
+			return a.env.report.at(
+				pgerror.Newf(pgerror.ObjectNotInPrerequisiteState,
+					"index %q is already associated with a constraint", ix.Name),
+				k.Position,
+			)
+		}
+		if err := canBackConstraint(a.table, ix); err != nil {
+			return a.env.report.at(err, k.Position)
+		}
+		if k.Name != "" && k.Name != ix.Name {
+			a.env.report.notice(pgerror.SuccessfulCompletion,
+				"ALTER TABLE / ADD CONSTRAINT USING INDEX will rename index %q to %q", ix.Name, k.Name)
+			if a.names.relationTaken(k.Name) {
+				return pgerror.Newf(pgerror.DuplicateTable, "relation %q already exists", k.Name)
+			}
+			ix.Name = k.Name
+		}
+		ix.Constraint = true
+		oid, err := a.env.catalog.NewID(context.Background())
+		ix.ConstraintOID = oid
+		return err
+	}
+	return a.env.report.at(pgerror.Newf(pgerror.UndefinedObject, "index %q does not exist", k.UsingIndex), k.Position)
+}
+
+// canBackConstraint fails unless an index is one that a UNIQUE constraint could have created.
+func canBackConstraint(t *catalog.Table, ix *catalog.Index) error {
+	unfit := func(format string, args ...any) error {
+		return pgerror.Newf(pgerror.WrongObjectType, format, args...).
+			WithDetail("Cannot create a primary key or unique constraint using such an index.")
+	}
+	isComputed := func(c catalog.IndexColumn) bool { return t.Column(c.Column).Computed != "" }
+	descending := slices.IndexFunc(ix.Columns, func(c catalog.IndexColumn) bool { return c.Descending })
+	switch {
+	case ix.State != catalog.Public:
+		return pgerror.Newf(pgerror.ObjectNotInPrerequisiteState, "index %q is not valid", ix.Name)
+	case !ix.Unique:
+		return unfit("%q is not a unique index", ix.Name)
+	case slices.ContainsFunc(ix.Columns, isComputed): // A column with another collation is an expression too.
+		return unfit("index %q contains expressions", ix.Name)
+	case ix.Predicate != 0:
+		return unfit("%q is a partial index", ix.Name)
+	case descending >= 0:
+		return unfit("index %q column number %d does not have default sorting behavior", ix.Name, descending+1)
+	}
+	return nil
+}
+
+// addKey adds a PRIMARY KEY or UNIQUE constraint.
+func (a *alteration) addKey(ctx context.Context, k *keySpec) error {
+	t := a.table
+	var nullable []*catalog.Column
+	if k.primary {
+		for _, name := range k.columns {
+			if c := t.ColumnNamed(name); c != nil && !c.NotNull {
+				nullable = append(nullable, c)
+			}
+		}
+	}
+	ix, err := a.keyIndex(ctx, k)
+	if err != nil {
+		return err
+	}
+	if !k.primary {
+		t.Indexes = append(t.Indexes, ix)
+		a.built = append(a.built, ix.ID)
+		return nil
+	}
+	for _, c := range nullable {
+		a.notNullToValidate = append(a.notNullToValidate, c.ID)
+	}
+	// The rewrite moves the rows from the hidden row ID to the new key.
+	for _, column := range t.Primary.Columns {
+		if c := t.Column(column.Column); c != nil && c.Hidden {
+			c.Dropped = true
+			// The same statement may have added the row ID by dropping the old primary key.
+			a.set = slices.DeleteFunc(a.set, func(v columnValue) bool { return v.column == c.ID })
+		}
+	}
+	ix.ID = t.Primary.ID // the rewrite renumbers all indexes
+	t.Primary = ix
+	a.rewrite = true
+	return nil
+}
+
+func (a *alteration) validateConstraint(name string) error {
+	t := a.table
+	for i := range t.Checks {
+		if k := &t.Checks[i]; k.Name == name {
+			if k.NotValid {
+				k.NotValid = false
+				a.checksToValidate = append(a.checksToValidate, name)
+			}
+			return nil
+		}
+	}
+	for i := range t.ForeignKeys {
+		if f := &t.ForeignKeys[i]; f.Name == name {
+			if f.NotValid {
+				f.NotValid = false
+				a.keysToValidate = append(a.keysToValidate, f.OID)
+			}
+			return nil
+		}
+	}
+	if constraintNames(t)[name] {
+		return pgerror.Newf(pgerror.WrongObjectType,
+			"constraint %q of relation %q is not a foreign key or check constraint", name, t.Name)
+	}
+	return pgerror.Newf(pgerror.UndefinedObject, "constraint %q of relation %q does not exist", name, t.Name)
+}
+
+// alterConstraint implements ALTER CONSTRAINT, which changes only whether a foreign key is deferred.
+func (a *alteration) alterConstraint(ctx context.Context, k *parser.Constraint) error {
+	t := a.table
+	change := func(keys []catalog.ForeignKey, oid catalog.ID) {
+		for i := range keys {
+			if keys[i].OID == oid {
+				keys[i].Deferrable, keys[i].InitiallyDeferred = k.Deferrable, k.InitiallyDeferred
+			}
+		}
+	}
+	for i := range t.ForeignKeys {
+		f := t.ForeignKeys[i]
+		if f.Name != k.Name {
+			continue
+		}
+		change(t.ForeignKeys, f.OID)
+		if f.ReferencedTable == t.ID {
+			change(t.ReferencedBy, f.OID)
+			return nil
+		}
+		// Only the writers of the referenced table depend on when the key is checked.
+		return a.changeOther(ctx, catalog.ShareRowExclusive, f.ReferencedTable, func(o *catalog.Table) {
+			change(o.ReferencedBy, f.OID)
+		})
+	}
+	if constraintNames(t)[k.Name] {
+		return pgerror.Newf(pgerror.WrongObjectType, "constraint %q of relation %q is not a foreign key constraint",
+			k.Name, t.Name)
+	}
+	return pgerror.Newf(pgerror.UndefinedObject, "constraint %q of relation %q does not exist", k.Name, t.Name)
+}
+
+// validateOnline implements VALIDATE CONSTRAINT. Writers have enforced the constraint since it was added, so it is
+// enough to check the rows of any later snapshot.
+func (env *Env) validateOnline(ctx context.Context, id catalog.ID, name string) error {
+	if _, err := env.catalog.Use(ctx, nil, []catalog.TableUse{{ID: id, Mode: catalog.RowShare}}); err != nil {
+		return err
+	}
+	t, err := env.objects.cloneTable(ctx, id)
+	if err != nil {
+		return err
+	}
+	a := &alteration{tableChange: &tableChange{env: env, table: t}, online: true}
+	if err := a.validateConstraint(name); err != nil || len(a.checksToValidate)+len(a.keysToValidate) == 0 {
+		return err
+	}
+	wrote := env.catalog.Wrote(id)
+	for _, f := range t.ForeignKeys {
+		if f.Name == name {
+			wrote = wrote || env.catalog.Wrote(f.ReferencedTable)
+		}
+	}
+	switch {
+	case !wrote:
+		// A separate transaction reads the current rows, and later writes to them cannot make the statement's commit
+		// fail.
+		o := txn.Options{Name: "validate constraint", ReadOnly: true}
+		err = env.tx.db.Run(ctx, o, func(ctx context.Context, x *txn.Txn) error {
+			if err := x.RemoveUncertainty(ctx); err != nil {
+				return err
+			}
+			separate := *env
+			separate.tx.kv, a.env = x, &separate
+			return a.validate(ctx, false)
+		})
+	case env.tx.kv.Options().Isolation == kvpb.ReadCommitted:
+		err = a.validate(ctx, false)
+	default:
+		// The check must see both the transaction's own writes and the current rows, which requires blocking writers.
+		if err = env.catalog.LockIn(ctx, catalog.Share, t); err == nil {
+			err = a.validate(ctx, false)
+		}
+	}
+	if err != nil {
+		return err
+	}
+	return env.catalog.Amend(ctx, id, func(n *catalog.Table) error {
+		return (&alteration{tableChange: &tableChange{table: n}}).validateConstraint(name)
+	})
+}
+
+func (a *alteration) dropConstraint(ctx context.Context, c *parser.AlterCommand) error {
+	t, env := a.table, a.env
+	if i := slices.IndexFunc(t.Checks, func(k catalog.Check) bool { return k.Name == c.Name }); i >= 0 {
+		t.Checks = slices.Delete(t.Checks, i, i+1)
+		return nil
+	}
+	if i := slices.IndexFunc(t.ForeignKeys, func(f catalog.ForeignKey) bool { return f.Name == c.Name }); i >= 0 {
+		a.dropOwnKey(t.ForeignKeys[i])
+		return a.removeBackReferences(ctx)
+	}
+	if i := slices.IndexFunc(
+		t.UnresolvedKeys, func(k catalog.UnresolvedForeignKey) bool { return k.Name == c.Name },
+	); i >= 0 {
+		t.UnresolvedKeys = slices.Delete(t.UnresolvedKeys, i, i+1)
+		return nil
+	}
+	var ix *catalog.Index
+	if t.HasPrimaryKey() && t.Primary.Name == c.Name {
+		ix = &t.Primary
+	}
+	for i := range t.Indexes {
+		if t.Indexes[i].Constraint && t.Indexes[i].Name == c.Name {
+			ix = &t.Indexes[i]
+		}
+	}
+	if ix == nil {
+		if c.IfExists {
+			env.report.notice(pgerror.SuccessfulCompletion, "constraint %q of relation %q does not exist, skipping",
+				c.Name, t.Name)
+			return nil
+		}
+		return pgerror.Newf(pgerror.UndefinedObject, "constraint %q of relation %q does not exist", c.Name, t.Name)
+	}
+	what := "constraint " + quote(c.Name) + " on " + env.objects.describe(ctx, t)
+	if ix.Primary {
+		if err := a.dropGroupedViews(ctx, what, c.Cascade); err != nil {
+			return err
+		}
+	}
+	keys, err := env.keysReferencing(ctx, t, ix, what, c.Cascade)
+	if err != nil {
+		return err
+	}
+	for _, f := range keys {
+		if err := a.dropReferencingKey(ctx, f); err != nil {
+			return err
+		}
+	}
+	if a.names.freed[ix.Name] = true; ix.Primary {
+		a.replacePrimaryKeyWithRowID()
+		return nil
+	}
+	a.clear.addIndex(t.ID, ix.ID)
+	id := ix.ID
+	t.RemoveIndexes(func(o *catalog.Index) bool { return o.ID == id })
+	return nil
+}
+
+// dropReferencingKey removes a foreign key that references the table.
+func (a *alteration) dropReferencingKey(ctx context.Context, f catalog.ForeignKey) error {
+	same := func(o catalog.ForeignKey) bool { return o.OID == f.OID }
+	a.table.ReferencedBy = slices.DeleteFunc(a.table.ReferencedBy, same)
+	if f.Table == a.table.ID {
+		a.table.ForeignKeys = slices.DeleteFunc(a.table.ForeignKeys, same)
+		return nil
+	}
+	return a.changeOther(ctx, catalog.AccessExclusive, f.Table, func(o *catalog.Table) {
+		o.ForeignKeys = slices.DeleteFunc(o.ForeignKeys, same)
+	})
+}
+
+// dropOwnKey removes a foreign key of the table. removeBackReferences later updates the referenced table.
+func (a *alteration) dropOwnKey(f catalog.ForeignKey) {
+	same := func(o catalog.ForeignKey) bool { return o.OID == f.OID }
+	a.table.ForeignKeys = slices.DeleteFunc(a.table.ForeignKeys, same)
+	if f.ReferencedTable == a.table.ID {
+		a.table.ReferencedBy = slices.DeleteFunc(a.table.ReferencedBy, same)
+		return
+	}
+	a.unreferenced = append(a.unreferenced, f)
+}
+
+// removeBackReferences removes the dropped foreign keys from the tables that they referenced.
+func (a *alteration) removeBackReferences(ctx context.Context) error {
+	for _, f := range a.unreferenced {
+		err := a.changeOther(ctx, catalog.AccessExclusive, f.ReferencedTable, func(o *catalog.Table) {
+			o.ReferencedBy = slices.DeleteFunc(o.ReferencedBy, func(r catalog.ForeignKey) bool {
+				return r.OID == f.OID
+			})
+		})
+		if err != nil {
+			return err
+		}
+	}
+	a.unreferenced = nil
+	return nil
+}
+
+// changeOther locks the table at the other end of a foreign key and changes it. That table is stored at the end of the
+// statement.
+func (a *alteration) changeOther(
+	ctx context.Context, mode catalog.TableMode, id catalog.ID, change func(*catalog.Table),
+) error {
+	if a.referenced[id] == nil {
+		t, err := a.env.catalog.TableByID(ctx, id)
+		if err != nil {
+			return err
+		}
+		n, err := a.env.objects.lockTableIn(ctx, mode, t)
+		if err != nil {
+			return err
+		}
+		if a.referenced == nil {
+			a.referenced = map[catalog.ID]*catalog.Table{}
+		}
+		a.referenced[id] = n
+	}
+	change(a.referenced[id])
+	return nil
+}
+
+// replacePrimaryKeyWithRowID adds a hidden row ID column and schedules a rewrite that makes it the primary key.
+func (a *alteration) replacePrimaryKeyWithRowID() {
+	t := a.table
+	old := t.Primary.ID
+	next := t.NextIndex
+	a.addRowID()
+	t.NextIndex = next
+	t.Primary.ID = old // the rewrite renumbers all indexes
+	a.rewrite = true
+	a.set = append(a.set, columnValue{t.Primary.Columns[0].Column, nil, false})
+}

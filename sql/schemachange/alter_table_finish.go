@@ -1,0 +1,340 @@
+package schemachange
+
+import (
+	"context"
+	"slices"
+
+	"github.com/cairndb/cairn/sql/bind"
+	"github.com/cairndb/cairn/sql/catalog"
+	"github.com/cairndb/cairn/sql/plan"
+	"github.com/cairndb/cairn/sql/types"
+)
+
+// finishAlteration writes rows and indexes, validates the new constraints, and stores the descriptors.
+func (a *alteration) finishAlteration(ctx context.Context) error {
+	t, env := a.table, a.env
+	if err := a.removeBackReferences(ctx); err != nil {
+		return err
+	}
+	views, err := a.rewriteViews(ctx)
+	if err != nil {
+		return err
+	}
+	separate := false
+	switch {
+	case a.rewrite:
+		if err := env.renumber(ctx, t, a.reserved); err != nil {
+			return err
+		}
+		a.followRenumbering()
+		separate = a.withinReservation()
+		if err := a.rewriteRows(ctx, separate); err != nil {
+			return err
+		}
+	case len(a.built) > 0:
+		a.useReservation()
+		separate = a.withinReservation()
+		if err := a.buildIndexes(ctx, separate); err != nil {
+			return err
+		}
+	default:
+		separate = env.tx.canUseSeparateTxns(t)
+	}
+	if err := a.validate(ctx, separate); err != nil {
+		return err
+	}
+	for _, q := range a.sequences {
+		if err := env.create(ctx, q); err != nil {
+			return err
+		}
+	}
+	for _, q := range a.dropped {
+		if err := env.catalog.Drop(ctx, q); err != nil {
+			return err
+		}
+		a.clear.addTable(q.ID)
+	}
+	if err := env.catalog.Write(ctx, t); err != nil {
+		return err
+	}
+	if err := env.deps.registerUses(ctx, t); err != nil {
+		return err
+	}
+	if err := a.writeReferenced(ctx); err != nil {
+		return err
+	}
+	if err := env.storeRewritten(ctx, views); err != nil {
+		return err
+	}
+	return env.cleanup.clearLater(ctx, a.clear)
+}
+
+// rewriteViews computes the new texts of the views that read the table, if columns are added, moved or dropped.
+func (a *alteration) rewriteViews(ctx context.Context) ([]rewrittenSQL, error) {
+	before, after := a.old.VisibleColumns(), a.table.VisibleColumns()
+	if slices.EqualFunc(before, after, func(b, c *catalog.Column) bool { return b.ID == c.ID }) {
+		return nil, nil
+	}
+	layout := make([]bind.LayoutColumn, len(after))
+	for i, c := range after {
+		layout[i] = bind.LayoutColumn{Name: c.Name, Added: a.old.Column(c.ID) == nil}
+	}
+	return a.env.rewriteDependents(ctx, bind.Renaming{ColumnOf: a.table.ID, Layout: layout},
+		[]catalog.Relation{a.table})
+}
+
+// followRenumbering updates the statement's copies of other tables, which are written last, with the new IDs of the
+// indexes that their foreign keys reference.
+func (a *alteration) followRenumbering() {
+	for _, f := range a.table.ReferencedBy {
+		if other := a.referenced[f.Table]; other != nil {
+			if i := slices.IndexFunc(other.ForeignKeys, func(o catalog.ForeignKey) bool {
+				return o.OID == f.OID
+			}); i >= 0 {
+				other.ForeignKeys[i].ReferencedIndex = f.ReferencedIndex
+			}
+		}
+	}
+}
+
+// useReservation gives the new indexes their reserved IDs.
+func (a *alteration) useReservation() {
+	if a.reserved == nil {
+		return
+	}
+	next := a.reserved.first
+	for i, id := range a.built {
+		for j := range a.table.Indexes {
+			if ix := &a.table.Indexes[j]; ix.ID == id {
+				ix.ID = next
+				a.built[i] = next
+				next++
+			}
+		}
+	}
+}
+
+// withinReservation reports whether all indexes that are going to be written have reserved IDs, so that separate
+// transactions may write them.
+func (a *alteration) withinReservation() bool {
+	if a.reserved == nil {
+		return false
+	}
+	within := func(id catalog.IndexID) bool { return id >= a.reserved.first && id < a.reservedEnd }
+	if !a.rewrite {
+		return !slices.ContainsFunc(a.built, func(id catalog.IndexID) bool { return !within(id) })
+	}
+	return within(a.table.Primary.ID) &&
+		!slices.ContainsFunc(a.table.Indexes, func(ix catalog.Index) bool { return !within(ix.ID) })
+}
+
+func (a *alteration) rewriteRows(ctx context.Context, separate bool) error {
+	t, env := a.table, a.env
+	transform, err := a.transform(ctx)
+	if err != nil {
+		return err
+	}
+	for i := range t.Columns {
+		// The rewrite stores every value in the rows.
+		if t.Columns[i].Missing != nil {
+			t.Columns[i].Missing = nil
+		}
+	}
+	r := a.reserved
+	if !separate {
+		r = nil
+	}
+	return env.rewrite(ctx, a.old, t, r, transform)
+}
+
+// transform returns a function that converts an old row into a new one, in place.
+func (a *alteration) transform(ctx context.Context) (func(row []types.Datum) error, error) {
+	env, t := a.env, a.table
+	var before, after []plan.Scalar
+	var beforeIDs, afterIDs []catalog.ColumnID
+	var numbered []catalog.ColumnID
+	for _, s := range a.set {
+		switch {
+		case s.value == nil:
+			numbered = append(numbered, s.column)
+		case s.after:
+			after, afterIDs = append(after, s.value), append(afterIDs, s.column)
+		default:
+			before, beforeIDs = append(before, s.value), append(beforeIDs, s.column)
+		}
+	}
+	constants := map[catalog.ColumnID]types.Datum{}
+	for i := range t.Columns {
+		c := &t.Columns[i]
+		if c.Missing == nil || int(c.ID) <= len(a.old.Columns) {
+			continue
+		}
+		d, err := decodeMissing(c)
+		if err != nil {
+			return nil, err
+		}
+		constants[c.ID] = d
+	}
+	first, err := env.evaluator(ctx, a.old, before...)
+	if err != nil {
+		return nil, err
+	}
+	last, err := env.evaluator(ctx, t, after...)
+	if err != nil {
+		return nil, err
+	}
+	numbers := a.numbers(numbered)
+	width := len(a.old.Columns)
+	return func(row []types.Datum) error {
+		if len(before) > 0 {
+			values, err := first.Row(row[:width])
+			if err != nil {
+				return err
+			}
+			for i, d := range values {
+				row[beforeIDs[i]-1] = d
+			}
+		}
+		for id, d := range constants {
+			row[id-1] = d
+		}
+		for _, n := range numbers {
+			d, err := n.next()
+			if err != nil {
+				return err
+			}
+			row[n.column-1] = d
+		}
+		if len(after) > 0 {
+			values, err := last.Row(row)
+			if err != nil {
+				return err
+			}
+			for i, d := range values {
+				row[afterIDs[i]-1] = d
+			}
+		}
+		return nil
+	}, nil
+}
+
+func (a *alteration) buildIndexes(ctx context.Context, separate bool) error {
+	b := indexBuild{
+		env: a.env, source: a.old, target: a.table, separateTxns: separate, ingest: separate && a.env.tx.canLoad(),
+	}
+	transform, err := a.transform(ctx)
+	if err != nil {
+		return err
+	}
+	b.transform = transform
+	for _, id := range a.built {
+		if ix := a.table.Index(id); ix != nil {
+			b.indexes = append(b.indexes, ix)
+		}
+	}
+	if err := b.run(ctx); err != nil {
+		return err
+	}
+	if err := b.validateDeferrable(ctx); err != nil {
+		return err
+	}
+	if separate {
+		return a.env.cleanup.keepReservation(ctx, a.reserved)
+	}
+	return nil
+}
+
+// validate checks the existing rows against the new and changed constraints.
+func (a *alteration) validate(ctx context.Context, separate bool) error {
+	t, env := a.table, a.env
+	if len(a.notNullToValidate) > 0 && !a.rewrite {
+		var columns []*catalog.Column
+		for _, id := range a.notNullToValidate {
+			if c := t.Column(id); c != nil && c.NotNull {
+				columns = append(columns, c)
+			}
+		}
+		if len(columns) > 0 {
+			if err := env.checkNotNull(ctx, t, separate, columns...); err != nil {
+				return err
+			}
+		}
+	}
+	for _, name := range a.checksToValidate {
+		for i := range t.Checks {
+			if t.Checks[i].Name == name {
+				if err := env.checkRows(ctx, t, separate, &t.Checks[i]); err != nil {
+					return err
+				}
+			}
+		}
+	}
+	for _, f := range t.ForeignKeys {
+		if err := a.validateKey(ctx, &f, separate); err != nil {
+			return err
+		}
+	}
+	for _, f := range t.ReferencedBy {
+		if f.Table == t.ID {
+			continue
+		}
+		if err := a.validateKey(ctx, &f, separate); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// validateKey checks the types and the rows of a foreign key from or to the table, as far as the statement requires it.
+func (a *alteration) validateKey(ctx context.Context, f *catalog.ForeignKey, separate bool) error {
+	checkRows := slices.Contains(a.keysToValidate, f.OID)
+	if !checkRows && !slices.Contains(a.retypedKeys, f.OID) {
+		return nil
+	}
+	referencing, err := a.keyTable(ctx, f.Table)
+	if err != nil {
+		return err
+	}
+	referenced, err := a.keyTable(ctx, f.ReferencedTable)
+	if err != nil {
+		return err
+	}
+	for i, id := range f.Columns {
+		if err := comparableColumns(
+			f.Name, referencing.Column(id), referenced.Column(f.ReferencedColumns[i]),
+		); err != nil {
+			return err
+		}
+	}
+	if !checkRows {
+		return nil
+	}
+	for _, other := range []*catalog.Table{referencing, referenced} {
+		// The other table's rows may be uncommitted even if this one's are not.
+		separate = separate && (other.ID == a.table.ID || a.env.tx.canUseSeparateTxns(other))
+	}
+	return a.env.checkForeignKey(ctx, referencing, separate, referenced, f)
+}
+
+// keyTable returns one of the two tables of a foreign key, locked, as the statement has left it.
+func (a *alteration) keyTable(ctx context.Context, id catalog.ID) (*catalog.Table, error) {
+	if id == a.table.ID {
+		return a.table, nil
+	}
+	if t := a.referenced[id]; t != nil {
+		return t, nil
+	}
+	t, err := a.env.catalog.TableByID(ctx, id)
+	if err != nil {
+		return nil, err
+	}
+	if a.online {
+		_, err = a.env.catalog.Use(ctx, nil, []catalog.TableUse{{ID: id, Mode: catalog.RowShare}})
+	} else {
+		err = a.env.catalog.Lock(ctx, t)
+	}
+	if err != nil {
+		return nil, err
+	}
+	return a.env.catalog.TableByID(ctx, id)
+}

@@ -1,0 +1,144 @@
+package schemachange
+
+import (
+	"context"
+
+	"github.com/cairndb/cairn/sql/catalog"
+	"github.com/cairndb/cairn/sql/jobs"
+	"github.com/cairndb/cairn/sql/pgerror"
+	"github.com/cairndb/cairn/txn"
+)
+
+// cleanup creates the jobs that delete data after a statement's transaction has ended: the data of dropped objects if
+// it commits, and the data of unfinished index builds and loads if it does not. jobs.go implements the jobs.
+type cleanup struct {
+	jobs    *jobs.Registry
+	catalog *catalog.Transaction
+	db      *txn.DB
+	manager *catalog.Manager
+}
+
+// clearLater creates a job that deletes the data once the transaction has committed.
+func (cl *cleanup) clearLater(ctx context.Context, p clearPayload) error {
+	if len(p.Spans) == 0 {
+		return nil
+	}
+	if cl.jobs == nil {
+		return pgerror.New(pgerror.Internal, "there is no job registry")
+	}
+	if _, err := cl.jobs.Create(ctx, cl.catalog.Txn(), clearJob, p); err != nil {
+		return err
+	}
+	cl.catalog.OnCommit(func(context.Context) { cl.jobs.Wake() })
+	return nil
+}
+
+// holdClear creates a held job, in a separate transaction, that deletes the spans once it is released.
+func (cl *cleanup) holdClear(ctx context.Context, p clearPayload) (job int64, err error) {
+	err = cl.db.Run(ctx, txn.Options{Name: "begin load"}, func(ctx context.Context, t *txn.Txn) error {
+		if job != 0 {
+			cl.jobs.Release(ctx, job)
+		}
+		job, err = cl.jobs.CreateHeld(ctx, t, clearJob, p)
+		return err
+	})
+	if err != nil && job != 0 {
+		cl.jobs.Release(ctx, job)
+	}
+	return job, err
+}
+
+// reservation is a block of index IDs under which separate transactions write for a statement. Its job deletes that
+// data unless the statement's transaction commits.
+type reservation struct {
+	first catalog.IndexID
+	job   int64
+}
+
+// reserve permanently allocates n index IDs of a table. The transaction must not have locked the table yet.
+func (cl *cleanup) reserve(ctx context.Context, t *catalog.Table, n int) (*reservation, error) {
+	r := &reservation{}
+	held := int64(0)
+	err := cl.manager.Run(ctx, "reserve indexes", cl.catalog.Names(),
+		func(ctx context.Context, x *catalog.Transaction) error {
+			if held != 0 {
+				cl.jobs.Release(ctx, held)
+			}
+			now, err := x.Reload(ctx, t.ID)
+			if err != nil {
+				return err
+			}
+			if now == nil {
+				return catalog.UndefinedTable(catalog.Name{Object: t.Name})
+			}
+			now = catalog.Clone(now)
+			r.first = now.NextIndex
+			now.NextIndex += catalog.IndexID(n)
+			if err := x.WriteKeepingFence(ctx, now); err != nil {
+				return err
+			}
+			p := clearPayload{NeverVisible: true}
+			for i := range n {
+				p.addIndex(t.ID, r.first+catalog.IndexID(i))
+			}
+			held, err = cl.jobs.CreateHeld(ctx, x.Txn(), clearJob, p)
+			return err
+		})
+	if err != nil {
+		if held != 0 {
+			cl.jobs.Release(ctx, held)
+		}
+		return nil, err
+	}
+	r.job = held
+	release := func(ctx context.Context) { cl.jobs.Release(ctx, held) }
+	cl.catalog.OnRollback(release)
+	cl.catalog.OnCommit(release)
+	return r, nil
+}
+
+// keepReservation makes the statement's commit delete the reservation's job, so that the data is kept.
+func (cl *cleanup) keepReservation(ctx context.Context, r *reservation) error {
+	if r == nil {
+		return nil
+	}
+	return cl.jobs.Finish(ctx, cl.catalog.Txn(), r.job)
+}
+
+// loadedIndexes allocates count unused index IDs for t. The data under them is deleted when the transaction ends,
+// unless keep has been called and the transaction commits without having rolled back to a savepoint before that call.
+func (cl *cleanup) loadedIndexes(
+	ctx context.Context, t *catalog.Table, count int,
+) (ids []catalog.IndexID, keep func(), err error) {
+	spans := clearPayload{NeverVisible: true}
+	for range count {
+		id, err := cl.catalog.NewID(ctx)
+		if err != nil {
+			return nil, nil, err
+		}
+		ids = append(ids, loadedIndex|catalog.IndexID(id))
+		spans.addIndex(t.ID, loadedIndex|catalog.IndexID(id))
+	}
+	job, err := cl.holdClear(ctx, spans)
+	if err != nil {
+		return nil, nil, err
+	}
+	cl.catalog.OnEnd(func(ctx context.Context) { cl.jobs.Release(ctx, job) })
+	return ids, func() {
+		cl.catalog.OnBeforeCommit(func(ctx context.Context) error { return cl.jobs.Finish(ctx, cl.catalog.Txn(), job) })
+	}, nil
+}
+
+// holdRetirement stores, in x, the job that retires an index unless it is public. The job runs when the statement's
+// transaction has ended.
+func (cl *cleanup) holdRetirement(ctx context.Context, x *catalog.Transaction, p undoPayload) (int64, error) {
+	job, err := cl.jobs.CreateHeld(ctx, x.Txn(), retireJob, p)
+	if err == nil {
+		cl.catalog.OnEnd(func(ctx context.Context) { cl.jobs.Release(ctx, job) })
+	}
+	return job, err
+}
+
+// loadedIndex is set in the IDs of bulk-loaded indexes. These IDs come from the descriptor ID allocator, which never
+// repeats an ID. A table's own index IDs would not do, because they are reused after a rollback.
+const loadedIndex = 1 << 31

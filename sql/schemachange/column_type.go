@@ -1,0 +1,103 @@
+package schemachange
+
+import (
+	"context"
+
+	"github.com/cairndb/cairn/kv/version"
+	"github.com/cairndb/cairn/sql/catalog"
+	"github.com/cairndb/cairn/sql/parser"
+	"github.com/cairndb/cairn/sql/pgerror"
+	"github.com/cairndb/cairn/sql/rowenc"
+	"github.com/cairndb/cairn/sql/types"
+)
+
+// columnType resolves the type of a column. The caller must handle serial types first, with serialOf.
+func (env *Env) columnType(ctx context.Context, t *parser.TypeName, column string) (*types.T, error) {
+	if t.Percent {
+		return nil, env.report.at(pgerror.Unsupported("%TYPE"), t.Position)
+	}
+	if t.SetOf {
+		return nil, env.report.at(
+			pgerror.Newf(pgerror.InvalidTableDefinition, "column %q cannot be declared SETOF", column), t.Position)
+	}
+	modifiers := make([]int32, 0, len(t.Modifiers))
+	for _, m := range t.Modifiers {
+		k, ok := m.(*parser.Constant)
+		if !ok || k.Kind != parser.IntegerConstant {
+			return nil, env.report.at(
+				pgerror.New(pgerror.Syntax, "type modifiers must be simple constants or identifiers"), t.Position)
+		}
+		modifiers = append(modifiers, k.Int)
+	}
+	r, err := catalog.TypeNamed(ctx, env.catalog, t.Names, modifiers, t.ArrayDepth)
+	if err != nil {
+		return nil, env.report.at(err, t.Position)
+	}
+	if r.IsPseudo() {
+		return nil, pgerror.Newf(pgerror.InvalidTableDefinition, "column %q has pseudo-type %s", column, r.String())
+	}
+	return r, env.auth.requireTypeUsage(ctx, r)
+}
+
+// collatedType is columnType with a COLLATE clause, which may be empty.
+func (env *Env) collatedType(
+	ctx context.Context, name *parser.TypeName, collation []string, column string,
+) (*types.T, error) {
+	t, err := env.columnType(ctx, name, column)
+	if err == nil {
+		t, err = collated(t, collation)
+	}
+	if err != nil {
+		return nil, err
+	}
+	return t, env.requireStorable(column, t)
+}
+
+// serialOf returns the integer type that a serial type stands for, or nil for any other type.
+func serialOf(t *parser.TypeName) *types.T {
+	if t == nil || len(t.Names) != 1 {
+		return nil
+	}
+	switch t.Names[0] {
+	case "smallserial", "serial2":
+		return types.Int2
+	case "serial", "serial4":
+		return types.Int4
+	case "bigserial", "serial8":
+		return types.Int8
+	}
+	return nil
+}
+
+// collated returns t with the named collation, or t itself if names is empty.
+func collated(t *types.T, names []string) (*types.T, error) {
+	if len(names) == 0 {
+		return t, nil
+	}
+	return t.Collate(names)
+}
+
+// requireStorable returns an error if a column's collation is indeterminate or cannot be stored yet.
+func (env *Env) requireStorable(column string, t *types.T) error {
+	switch {
+	case t.Collation.Conflict() != nil:
+		return pgerror.Newf(pgerror.IndeterminateCollation,
+			"no collation was derived for column %q with collatable type %s", column, t).
+			WithHint("Use the COLLATE clause to set the collation explicitly.")
+	case t.Collation.IsLinguistic() && !env.tx.db.Version().Active(version.Collations):
+		return pgerror.Unsupported("a language's collation before the cluster's upgrade is final")
+	}
+	return nil
+}
+
+// requireIndexable returns an error if a column's type has no ordering.
+func (env *Env) requireIndexable(column *catalog.Column) error { return rowenc.CanBeKey(column.Type) }
+
+func integersOf(list []parser.Expression) (modifiers []int32) {
+	for _, m := range list {
+		if k, ok := m.(*parser.Constant); ok {
+			modifiers = append(modifiers, k.Int)
+		}
+	}
+	return modifiers
+}

@@ -1,0 +1,148 @@
+package schemachange
+
+import (
+	"context"
+
+	"github.com/cairndb/cairn/sql/catalog"
+	"github.com/cairndb/cairn/sql/parser"
+	"github.com/cairndb/cairn/sql/pgerror"
+)
+
+// createIndexOnline builds an index while other transactions read and write the table.
+//
+//	separate transaction:    add the index as DeleteOnly, with a held undo job; wait for older writers
+//	separate transaction:    make it WriteOnly; wait again, after which all writers maintain it
+//	separate transactions:   backfill the existing rows, chunk by chunk
+//	statement's transaction: make it Public, and delete the job
+func (env *Env) createIndexOnline(ctx context.Context, s *parser.CreateIndex, t *catalog.Table) error {
+	id := t.ID
+	if err := env.catalog.DowngradeForOnlineChange(ctx, id); err != nil {
+		return err
+	}
+	if err := env.registerIndexUses(ctx, s, id); err != nil {
+		return err
+	}
+	var ix catalog.Index
+	job := int64(0)
+	release := func(ctx context.Context) {
+		if job != 0 {
+			env.cleanup.jobs.Release(ctx, job)
+			job = 0
+		}
+	}
+	env.catalog.OnRollback(func(ctx context.Context) {
+		if job != 0 {
+			// Remove the index at once, because the statement may be retried. If this fails, the job removes it.
+			_, _, _ = removeUnfinishedIndex(ctx, env.tx.manager, undoPayload{id, ix.ID})
+		}
+		release(ctx)
+	})
+	version, err := env.tx.stepOnline(ctx, id,
+		func(ctx context.Context, x *catalog.Transaction, n *catalog.Table) error {
+			release(ctx) // releases the job of an earlier attempt
+			var err error
+			if ix, err = env.newIndex(ctx, n, s); err != nil {
+				return err
+			}
+			ix.State = catalog.DeleteOnly
+			if job, err = env.cleanup.jobs.CreateHeld(ctx, x.Txn(), undoJob, undoPayload{id, ix.ID}); err != nil {
+				return err
+			}
+			ix.Job = job
+			n.Indexes = append(n.Indexes, ix)
+			return nil
+		})
+	if err != nil {
+		return err
+	}
+	if err := env.backfillOnline(ctx, id, &ix, version); err != nil {
+		return err
+	}
+	// From now on the transaction may read the index, so its timestamp must not be older than the entries.
+	if err := env.tx.kv.MoveToPresent(ctx); err != nil {
+		return err
+	}
+	err = env.catalog.Amend(ctx, id, func(n *catalog.Table) error {
+		return changeJobIndex(n, ix.ID, job, func(ix *catalog.Index) { ix.State, ix.Job = catalog.Public, 0 })
+	})
+	if err != nil {
+		return err
+	}
+	env.catalog.OnCommit(release)
+	return env.cleanup.jobs.Finish(ctx, env.tx.kv, job)
+}
+
+// registerIndexUses is registerUses for the expressions of an index that is about to be built online. Writers evaluate
+// them from the first step on, so the types that they name must keep their names from before that step. The table's
+// other types are left alone, because the locks are held for as long as the build takes.
+func (env *Env) registerIndexUses(ctx context.Context, s *parser.CreateIndex, table catalog.ID) error {
+	t, err := env.objects.cloneTable(ctx, table)
+	if err != nil {
+		return err
+	}
+	before := len(t.Columns)
+	if _, err := env.newIndex(ctx, t, s); err != nil || len(t.Columns) == before {
+		return err
+	}
+	expressions := &catalog.Table{Header: t.Header}
+	for _, c := range t.Columns[before:] {
+		expressions.Columns = append(expressions.Columns, c)
+		for _, id := range c.Uses {
+			expressions.Columns = append(expressions.Columns, catalog.Column{Type: t.Column(id).Type})
+		}
+	}
+	if err := env.deps.registerUses(ctx, expressions); err != nil {
+		return err
+	}
+	return env.deps.lockNestedTypes(ctx, expressions)
+}
+
+// backfillOnline takes an index that the given version of its table has added as DeleteOnly to WriteOnly, and writes
+// the entries of the existing rows.
+func (env *Env) backfillOnline(ctx context.Context, id catalog.ID, ix *catalog.Index, version catalog.Version) error {
+	if err := env.catalog.WaitForWriters(ctx, id, version); err != nil {
+		return err
+	}
+	version, err := env.tx.stepOnline(ctx, id, func(_ context.Context, _ *catalog.Transaction, n *catalog.Table) error {
+		return changeJobIndex(n, ix.ID, ix.Job, func(ix *catalog.Index) { ix.State = catalog.WriteOnly })
+	})
+	if err != nil {
+		return err
+	}
+	if err := env.catalog.WaitForWriters(ctx, id, version); err != nil {
+		return err
+	}
+	source, err := env.tx.committedTable(ctx, id)
+	if err != nil {
+		return err
+	}
+	target := source.Index(ix.ID)
+	if target == nil {
+		return indexGone(ix.Name)
+	}
+	small, err := env.tx.isSmall(ctx, source)
+	if err != nil {
+		return err
+	}
+	b := indexBuild{
+		env: env, source: source, target: source, indexes: []*catalog.Index{target}, concurrent: true,
+		separateTxns: true,
+		ingest:       !small && !target.Unique && env.tx.canLoad(),
+	}
+	return b.run(ctx)
+}
+
+// changeJobIndex changes the index that belongs to a job. It fails if another transaction has dropped the index.
+func changeJobIndex(t *catalog.Table, id catalog.IndexID, job int64, change func(*catalog.Index)) error {
+	for i := range t.Indexes {
+		if ix := &t.Indexes[i]; ix.ID == id && ix.Job == job {
+			change(ix)
+			return nil
+		}
+	}
+	return indexGone("")
+}
+
+func indexGone(name string) error {
+	return pgerror.Newf(pgerror.SerializationFailure, "the table was changed while index %q was built", name)
+}

@@ -1,0 +1,231 @@
+package schemachange
+
+import (
+	"context"
+	"reflect"
+	"slices"
+
+	"github.com/cairndb/cairn/sql/catalog"
+	"github.com/cairndb/cairn/sql/parser"
+)
+
+// dependencies maintains the lists of dependents in descriptors (catalog.Header.Dependents), and keeps the types that
+// a statement uses from being renamed or dropped concurrently.
+type dependencies struct {
+	catalog *catalog.Transaction
+	// typesAtStart are the types from before the statement resolved any name or waited for any lock.
+	typesAtStart *catalog.TypeSet
+}
+
+// registerUses records a relation, type or function as a dependent of the types that it uses and of the sequences that
+// its expressions name. None of these can be dropped while another transaction begins to use it, because both
+// transactions write its descriptor.
+func (deps *dependencies) registerUses(ctx context.Context, r catalog.Relation) error {
+	if err := deps.lockTypeNames(ctx, r); err != nil {
+		return err
+	}
+	all, err := deps.catalog.Newest().Types(ctx)
+	if err != nil {
+		return err
+	}
+	id := r.Head().ID
+	for _, t := range all {
+		if t.ID == id || slices.Contains(t.Dependents, id) || !usesType(r, t) {
+			continue
+		}
+		if err := deps.addDependent(ctx, t.ID, id); err != nil {
+			return err
+		}
+	}
+	if r.Kind() == catalog.ViewKind {
+		return nil // a view's dependencies are registered from its DependsOn
+	}
+	for _, s := range catalog.StoredSQLOf(r) {
+		ids, names := catalog.RelationsIn(*s.Text)
+		for _, name := range names {
+			if d, err := deps.catalog.Relation(ctx, name); err != nil {
+				return err
+			} else if d != nil {
+				ids = append(ids, d.Head().ID)
+			}
+		}
+		for _, named := range ids {
+			d, err := deps.catalog.RelationByID(ctx, named)
+			if err != nil {
+				return err
+			}
+			q, ok := d.(*catalog.Sequence)
+			if !ok || q.OwnerTable == id || slices.Contains(q.Dependents, id) {
+				continue
+			}
+			if err := deps.addDependent(ctx, named, id); err != nil {
+				return err
+			}
+		}
+	}
+	return nil
+}
+
+// lockTypeNames makes sure that the names of types, labels and attributes in a relation's stored SQL are valid until
+// the transaction ends. A statement that has waited for a concurrent rename may have printed the old names; it is
+// retried.
+func (deps *dependencies) lockTypeNames(ctx context.Context, r catalog.Relation) error {
+	texts := catalog.StoredSQLOf(r)
+	if len(texts) == 0 || deps.typesAtStart == nil {
+		return nil
+	}
+	return deps.catalog.LockTypeNames(ctx, deps.typesAtStart, func(t *catalog.Type) bool {
+		if len(t.Columns) > 0 { // An expression can select an attribute without naming the type.
+			return usesType(r, t)
+		}
+		return slices.ContainsFunc(texts, func(s catalog.StoredSQL) bool { return catalog.MentionsType(*s.Text, t) })
+	})
+}
+
+// lockNestedTypes extends lockTypeNames to the types inside those that r uses, whose labels can appear in a composite
+// constant. Other schema changes find such a conflict when they commit, which is too late for an online build.
+func (deps *dependencies) lockNestedTypes(ctx context.Context, r catalog.Relation) error {
+	all, err := deps.catalog.Newest().Types(ctx)
+	if err != nil || deps.typesAtStart == nil {
+		return err
+	}
+	nested := map[catalog.ID]bool{}
+	outer := slices.DeleteFunc(slices.Clone(all), func(t *catalog.Type) bool { return !usesType(r, t) })
+	for ; len(outer) > 0; outer = outer[1:] {
+		for _, t := range all {
+			if !nested[t.ID] && usesType(outer[0], t) {
+				nested[t.ID], outer = true, append(outer, t)
+			}
+		}
+	}
+	return deps.catalog.LockTypeNames(ctx, deps.typesAtStart, func(t *catalog.Type) bool { return nested[t.ID] })
+}
+
+// addDependents registers a view as a dependent of the relations that it reads. before lists the relations that its
+// previous version read.
+func (deps *dependencies) addDependents(ctx context.Context, v *catalog.View, before []catalog.ID) error {
+	return deps.addDependentsOf(ctx, v.ID, v.DependsOn, before)
+}
+
+func (deps *dependencies) addDependentsOf(ctx context.Context, view catalog.ID, dependsOn, before []catalog.ID) error {
+	for _, id := range before {
+		if slices.Contains(dependsOn, id) {
+			continue
+		}
+		err := deps.changeDependents(ctx, id, func(ids []catalog.ID) []catalog.ID {
+			return slices.DeleteFunc(ids, func(d catalog.ID) bool { return d == view })
+		})
+		if err != nil {
+			return err
+		}
+	}
+	for _, id := range dependsOn {
+		// A relation is written even if it already lists the view, so that a concurrent rename of a column conflicts.
+		if err := deps.addDependent(ctx, id, view); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// addDependent records that one object depends on another. The error is retryable if that has been dropped meanwhile.
+func (deps *dependencies) addDependent(ctx context.Context, of, dependent catalog.ID) error {
+	if d, err := deps.catalog.RelationByID(ctx, of); err != nil {
+		return err
+	} else if d == nil && of >= catalog.FirstUserID {
+		return deps.catalog.Stale(of)
+	}
+	return deps.changeDependents(ctx, of, func(ids []catalog.ID) []catalog.ID {
+		if slices.Contains(ids, dependent) {
+			return ids
+		}
+		return append(ids, dependent)
+	})
+}
+
+// changeDependents changes the list of the objects that depend on another, unless that is built in or has been dropped.
+func (deps *dependencies) changeDependents(
+	ctx context.Context, of catalog.ID, change func([]catalog.ID) []catalog.ID,
+) error {
+	d, err := deps.catalog.RelationByID(ctx, of)
+	if err != nil || d == nil || d.Head().ID < catalog.FirstUserID {
+		return err
+	}
+	if t, ok := d.(*catalog.Table); ok {
+		return deps.catalog.Amend(ctx, t.ID, func(n *catalog.Table) error {
+			n.Dependents = change(n.Dependents)
+			return nil
+		})
+	}
+	n := catalog.Clone(d)
+	n.Head().Dependents = change(n.Head().Dependents)
+	return deps.catalog.Write(ctx, n)
+}
+
+// relationsOf returns the IDs of the user relations that a query names.
+func (deps *dependencies) relationsOf(ctx context.Context, query parser.Node) (ids []catalog.ID, err error) {
+	common := map[string]bool{}
+	var references []*parser.TableReference
+	visit(reflect.ValueOf(query), func(n any) {
+		switch n := n.(type) {
+		case *parser.CTE:
+			common[n.Name] = true
+		case *parser.TableReference:
+			references = append(references, n)
+		}
+	})
+	for _, t := range references {
+		if t.Schema == "" && common[t.Name] {
+			continue
+		}
+		r, err := deps.catalog.Relation(ctx, nameOf(t.TableName))
+		if err != nil {
+			return nil, err
+		}
+		if r != nil && r.Head().ID >= catalog.FirstUserID && !slices.Contains(ids, r.Head().ID) {
+			ids = append(ids, r.Head().ID)
+		}
+	}
+	return ids, nil
+}
+
+// addPolicyDependencies adds the relations that the subqueries of a stored condition read.
+func (deps *dependencies) addPolicyDependencies(ctx context.Context, p *catalog.Policy, text string) error {
+	if text == "" {
+		return nil
+	}
+	query, err := parseStoredQuery(text)
+	if err != nil {
+		return err
+	}
+	ids, err := deps.relationsOf(ctx, &parser.Select{Where: query.(*parser.Select).Where})
+	for _, id := range ids {
+		if !slices.Contains(p.DependsOn, id) {
+			p.DependsOn = append(p.DependsOn, id)
+		}
+	}
+	return err
+}
+
+// usesType reports whether a relation has values of a type or names it.
+func usesType(r catalog.Relation, t *catalog.Type) bool {
+	columns := []catalog.Column{}
+	switch r := r.(type) {
+	case *catalog.Table:
+		columns = r.Columns
+	case *catalog.View:
+		columns = r.Columns
+	case *catalog.Type:
+		columns = r.Columns
+		if r.Base != nil {
+			columns = []catalog.Column{{Type: r.Base}}
+		}
+	case *catalog.Function:
+		if r.UsesType(t.ID) {
+			return true
+		}
+	}
+	return slices.ContainsFunc(columns, func(c catalog.Column) bool { return !c.Dropped && c.UsesType(t.ID) }) ||
+		slices.ContainsFunc(catalog.StoredSQLOf(r),
+			func(s catalog.StoredSQL) bool { return catalog.MentionsType(*s.Text, t) })
+}

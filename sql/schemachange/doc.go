@@ -1,0 +1,41 @@
+// Package schemachange executes DDL statements. It validates a statement, changes descriptors through
+// catalog.Transaction, backfills indexes and validates constraints as needed, and leaves cleanup to jobs.
+//
+//	parser.Node → Execute ─┬→ descriptors, in the statement's transaction
+//	                       ├→ rows and index entries: in that transaction or, if there are many, in separate
+//	                       │  transactions or as ingested SSTables
+//	                       └→ jobs, which delete dropped data and undo failed index builds
+//
+// # Concurrency with DML
+//
+// A statement that changes a table first locks it in the mode that PostgreSQL uses (lock_mode.go). It waits for the
+// running transactions that conflict with that mode, and new ones wait for it. Under the lock, the whole change happens
+// in one step and can be rolled back.
+//
+// CREATE INDEX outside a transaction block does not block writers of a large table. Separate transactions move the
+// index to DeleteOnly and then to WriteOnly, and wait after each step until no transaction writes with the previous
+// version. The existing rows are then backfilled in chunks while writers continue, and the statement's transaction
+// makes the index public. A job removes the index if that transaction never commits.
+//
+// # Files
+//
+// Execute (execute.go) dispatches a statement to a method of Env (env.go), which coordinates these parts:
+//
+//	statement_txn.go  the statement's transaction, and the separate ones that work for it
+//	reporter.go       error positions and notices
+//	authorizer.go     role names and privilege checks
+//	descriptors.go    looking up, locking and editing descriptors
+//	binder.go         binding and printing of SQL
+//	dependencies.go   lists of dependents, and locks on type names
+//	cleanup.go        creation of cleanup jobs
+//	mysql*.go         DDL that only MySQL's dialect has
+//
+// Most other files implement the statements that they are named after. These are shared by several statements:
+//
+//	column.go, constraint.go, names.go    columns, constraints and their generated names
+//	backfill.go, rewrite.go, validate.go  index backfills, table rewrites and constraint validation
+//	bulk_load.go                          SSTable ingestion for COPY
+//	removal.go                            DROP and its CASCADE
+//	stored_sql.go                         rewriting of stored SQL after a rename
+//	jobs.go, services.go                  the background jobs
+package schemachange

@@ -1,0 +1,230 @@
+package schemachange
+
+import (
+	"cmp"
+	"context"
+	"slices"
+
+	"github.com/cairndb/cairn/sql/bind"
+	"github.com/cairndb/cairn/sql/catalog"
+	"github.com/cairndb/cairn/sql/parser"
+	"github.com/cairndb/cairn/sql/pgerror"
+)
+
+func (a *alteration) dropColumn(ctx context.Context, c *parser.AlterCommand) error {
+	t, env := a.table, a.env
+	column := t.ColumnNamed(c.Name)
+	if catalog.IsSystemColumn(c.Name) {
+		return pgerror.Newf(pgerror.FeatureNotSupported, "cannot drop system column %q", c.Name)
+	}
+	if column == nil || column.Hidden {
+		if c.IfExists {
+			env.report.notice(pgerror.SuccessfulCompletion, "column %q of relation %q does not exist, skipping",
+				c.Name, t.Name)
+			return nil
+		}
+		return catalog.UndefinedColumn(t, c.Name)
+	}
+	id := column.ID
+	if c.NarrowIndexes {
+		if err := cmp.Or(a.orphanViews(ctx, column), a.shrinkIndexes(ctx, id)); err != nil {
+			return err
+		}
+	}
+	what := "column " + quote(column.Name) + " of " + env.objects.describe(ctx, t)
+	d, err := a.columnDependents(ctx, column, what)
+	if err != nil {
+		return err
+	}
+	if len(d.described) > 0 && !c.Cascade {
+		return pgerror.Newf(pgerror.DependentObjectsStillExist,
+			"cannot drop %s because other objects depend on it", what).
+			WithDetail("%s", joinLimited(d.described)).
+			WithHint("Use DROP ... CASCADE to drop the dependent objects too.")
+	}
+	env.report.cascadeNotice(d.cascaded)
+	if err := a.dropDependents(ctx, d); err != nil {
+		return err
+	}
+	if column.OwnedSequence != 0 {
+		r, err := env.catalog.RelationByID(ctx, column.OwnedSequence)
+		if err != nil {
+			return err
+		}
+		if q, ok := r.(*catalog.Sequence); ok {
+			a.dropped = append(a.dropped, q)
+		}
+	}
+	a.dropElements(id)
+	column = t.Column(id)
+	column.Dropped, column.NotNull, column.Default, column.Generated, column.OwnedSequence = true, false, "", "", 0
+	if t.Primary.IsKeyColumn(id) {
+		a.replacePrimaryKeyWithRowID()
+	}
+	return nil
+}
+
+// dependents collects the objects that depend on a column or constraint and are dropped only with CASCADE.
+type dependents struct {
+	described []string // for example "view v depends on column a of table t"
+	cascaded  []string
+	views     []*catalog.View
+	keys      []catalog.ForeignKey
+	generated []catalog.ColumnID
+	policies  []policyName
+}
+
+func (d *dependents) add(what, on string) {
+	d.described = append(d.described, what+" depends on "+on)
+	d.cascaded = append(d.cascaded, what)
+}
+
+// columnDependents finds the views, policies, generated columns and foreign keys of other tables that depend on a
+// column.
+func (a *alteration) columnDependents(ctx context.Context, column *catalog.Column, what string) (dependents, error) {
+	t, env := a.table, a.env
+	var d dependents
+	for i := range t.Columns {
+		g := &t.Columns[i]
+		if g.Dropped || g.Generated == "" || g.ID == column.ID {
+			continue
+		}
+		b, err := env.binder.bindStored(ctx, t, g.Generated, g.Type, "column generation expressions")
+		if err != nil {
+			return d, err
+		}
+		if slices.Contains(b.columns, column.ID) {
+			d.add("column "+quote(g.Name)+" of "+env.objects.describe(ctx, t), what)
+			d.generated = append(d.generated, g.ID)
+		}
+	}
+	for _, f := range t.ReferencedBy {
+		if f.Table == t.ID || !slices.Contains(f.ReferencedColumns, column.ID) {
+			continue
+		}
+		other, err := env.catalog.TableByID(ctx, f.Table)
+		if err != nil {
+			return d, err
+		}
+		d.add("constraint "+quote(f.Name)+" on "+env.objects.describe(ctx, other), what)
+		d.keys = append(d.keys, f)
+	}
+	var err error
+	if d.policies, err = env.binder.policiesUsing(ctx, t, column.Name); err != nil {
+		return d, err
+	}
+	for _, p := range d.policies {
+		d.add(env.objects.describePolicy(ctx, p), what)
+	}
+	views, err := env.binder.viewsUsing(ctx, t, column.ID)
+	if err != nil {
+		return d, err
+	}
+	return d, d.addViews(ctx, env, views, what)
+}
+
+// addViews adds views that depend on an object, and the views that depend on those.
+func (d *dependents) addViews(ctx context.Context, env *Env, views []*catalog.View, on string) error {
+	for _, v := range views {
+		d.add(env.objects.describe(ctx, v), on)
+		d.views = append(d.views, v)
+	}
+	for i := 0; i < len(d.views); i++ {
+		v := d.views[i]
+		for _, id := range v.Dependents {
+			r, err := env.catalog.RelationByID(ctx, id)
+			if err != nil {
+				return err
+			}
+			if o, ok := r.(*catalog.View); ok &&
+				!slices.ContainsFunc(d.views, func(e *catalog.View) bool { return e.ID == o.ID }) {
+				d.add(env.objects.describe(ctx, o), env.objects.describe(ctx, v))
+				d.views = append(d.views, o)
+			}
+		}
+	}
+	return nil
+}
+
+// dropGroupedViews drops the views that group by the table's primary key and select other columns, because they are
+// invalid without that key. It is error 2BP01 if there are any and cascade is not set. what describes the key.
+func (a *alteration) dropGroupedViews(ctx context.Context, what string, cascade bool) error {
+	views, err := a.env.binder.viewsWhere(ctx, a.table, func(c *bind.Context, query parser.Query) (bool, error) {
+		tables, err := bind.PrimaryKeysUsed(c, query)
+		return slices.Contains(tables, a.table.ID), err
+	})
+	if err != nil || len(views) == 0 {
+		return err
+	}
+	var d dependents
+	if err := d.addViews(ctx, a.env, views, what); err != nil {
+		return err
+	}
+	if !cascade {
+		return pgerror.Newf(pgerror.DependentObjectsStillExist,
+			"cannot drop %s because other objects depend on it", what).
+			WithDetail("%s", joinLimited(d.described)).
+			WithHint("Use DROP ... CASCADE to drop the dependent objects too.")
+	}
+	a.env.report.cascadeNotice(d.cascaded)
+	return a.dropDependents(ctx, d)
+}
+
+// dropDependents drops the dependents, as CASCADE requires.
+func (a *alteration) dropDependents(ctx context.Context, d dependents) error {
+	env := a.env
+	if len(d.views) > 0 {
+		r := env.newRemoval()
+		r.cascade = true
+		for _, v := range d.views {
+			r.add(v)
+		}
+		// The statement stores its own copy of the table at the end, so the views must be removed from that copy as
+		// well.
+		for _, v := range d.views {
+			a.table.Dependents = slices.DeleteFunc(a.table.Dependents, func(id catalog.ID) bool { return id == v.ID })
+		}
+		if err := r.run(ctx, false); err != nil {
+			return err
+		}
+	}
+	for _, p := range d.policies {
+		if p.table.ID == a.table.ID {
+			a.table.RemovePolicy(p.name)
+		} else if err := env.objects.removePolicy(ctx, p); err != nil {
+			return err
+		}
+	}
+	for _, f := range d.keys {
+		if err := a.dropReferencingKey(ctx, f); err != nil {
+			return err
+		}
+	}
+	for _, id := range d.generated {
+		a.dropElements(id)
+		c := a.table.Column(id)
+		c.Dropped, c.NotNull, c.Generated = true, false, ""
+	}
+	return nil
+}
+
+// dropElements drops the table's indexes, constraints and statistics objects that use a column.
+func (a *alteration) dropElements(id catalog.ColumnID) {
+	t := a.table
+	t.RemoveIndexes(func(ix *catalog.Index) bool {
+		if !t.UsesColumn(ix, id) {
+			return false
+		}
+		a.clear.addIndex(t.ID, ix.ID)
+		return true
+	})
+	t.Checks = slices.DeleteFunc(t.Checks, func(k catalog.Check) bool { return slices.Contains(k.Columns, id) })
+	t.Statistics = slices.DeleteFunc(t.Statistics, func(o catalog.StatisticsObject) bool {
+		return slices.Contains(o.Columns, id)
+	})
+	for _, f := range slices.Clone(t.ForeignKeys) {
+		if slices.Contains(f.Columns, id) || f.ReferencedTable == t.ID && slices.Contains(f.ReferencedColumns, id) {
+			a.dropOwnKey(f)
+		}
+	}
+}

@@ -1,0 +1,249 @@
+package schemachange
+
+import (
+	"context"
+
+	"github.com/cairndb/cairn/sql/parser"
+	"github.com/cairndb/cairn/sql/pgerror"
+)
+
+// Handles reports whether Execute can run a statement.
+func Handles(statement parser.Node) bool { return handlerOf(statement) != nil }
+
+// Execute runs a DDL statement and returns its command tag. The error is 0A000 if Handles returns false for the
+// statement, and 25006 in a read-only transaction. Other errors are either *pgerror.Error or retryable.
+func Execute(ctx context.Context, env *Env, statement parser.Node) (tag string, err error) {
+	f := handlerOf(statement)
+	if f == nil {
+		return "", pgerror.Unsupported("this statement")
+	}
+	if env.tx.kv.Options().ReadOnly {
+		return "", pgerror.Newf(pgerror.ReadOnlySQLTransaction, "cannot execute %s in a read-only transaction",
+			readOnlyName(statement))
+	}
+	env.deps.typesAtStart = env.catalog.TypeSet()
+	if env.auth.rights, err = env.catalog.Rights(ctx, env.auth.user); err != nil {
+		return "", err
+	}
+	if err := env.requireUsage(ctx, statement); err != nil {
+		return "", err
+	}
+	if err := env.queue(ctx, statement); err != nil {
+		return "", err
+	}
+	err = env.catalog.RunChange(ctx, func() (err error) {
+		tag, err = f(ctx, env)
+		return err
+	})
+	return tag, err
+}
+
+// handler runs a statement and returns its command tag.
+type handler func(context.Context, *Env) (tag string, err error)
+
+// withTag returns the handler for a statement whose command tag is known in advance.
+func withTag[S any](tag string, run func(*Env, context.Context, S) error, s S) handler {
+	return func(ctx context.Context, env *Env) (string, error) { return tag, run(env, ctx, s) }
+}
+
+// withOwnTag returns the handler for a statement that computes its command tag.
+func withOwnTag[S any](run func(*Env, context.Context, S) (string, error), s S) handler {
+	return func(ctx context.Context, env *Env) (string, error) { return run(env, ctx, s) }
+}
+
+// handlerOf returns the function that runs a statement, or nil if the statement is not DDL.
+func handlerOf(statement parser.Node) handler {
+	switch s := statement.(type) {
+	case *parser.DDLBatch:
+		return withOwnTag((*Env).runMySQLDDL, s)
+	case *parser.CreateTable:
+		return withOwnTag((*Env).createTable, s)
+	case *parser.CreateIndex:
+		return withTag("CREATE INDEX", (*Env).createIndex, s)
+	case *parser.Cluster:
+		return withTag("CLUSTER", (*Env).cluster, s)
+	case *parser.Reindex:
+		return withTag("REINDEX", (*Env).reindex, s)
+	case *parser.CreateStatistics:
+		return withTag("CREATE STATISTICS", (*Env).createStatistics, s)
+	case *parser.CreateSchema:
+		return withTag("CREATE SCHEMA", (*Env).createSchema, s)
+	case *parser.CreateExtension:
+		return withTag("CREATE EXTENSION", (*Env).createExtension, s)
+	case *parser.CreateDatabase:
+		return withTag("CREATE DATABASE", (*Env).createDatabase, s)
+	case *parser.DropDatabase:
+		return withTag("DROP DATABASE", (*Env).dropDatabase, s)
+	case *parser.AlterDatabase:
+		return withTag("ALTER DATABASE", (*Env).alterDatabase, s)
+	case *parser.RefreshView:
+		return withTag("REFRESH MATERIALIZED VIEW", (*Env).refresh, s)
+	case *parser.CreateView:
+		if s.Materialized {
+			return withOwnTag((*Env).createMaterialized, s)
+		}
+		return withTag("CREATE VIEW", (*Env).createView, s)
+	case *parser.CreateEnum:
+		return withTag("CREATE TYPE", (*Env).createEnum, s)
+	case *parser.CreateComposite:
+		return withTag("CREATE TYPE", (*Env).createComposite, s)
+	case *parser.CreateDomain:
+		return withTag("CREATE DOMAIN", (*Env).createDomain, s)
+	case *parser.CreateFunction:
+		return withTag("CREATE FUNCTION", (*Env).createFunction, s)
+	case *parser.AlterEnum:
+		return withTag("ALTER TYPE", (*Env).alterEnum, s)
+	case *parser.AlterDomain:
+		return withTag("ALTER DOMAIN", (*Env).alterDomain, s)
+	case *parser.CreateSequence:
+		return withTag("CREATE SEQUENCE", (*Env).createSequence, s)
+	case *parser.AlterSequence:
+		return withTag("ALTER SEQUENCE", (*Env).alterSequence, s)
+	case *parser.Drop:
+		return withOwnTag((*Env).drop, s)
+	case *parser.Truncate:
+		return withTag("TRUNCATE TABLE", (*Env).truncate, s)
+	case *parser.AlterTable:
+		return withTag("ALTER "+kindName(s.Kind), (*Env).alterTable, s)
+	case *parser.Rename:
+		return withTag("ALTER "+renameTag(s), (*Env).rename, s)
+	case *parser.SetSchema:
+		return withTag("ALTER "+kindName(s.Kind), (*Env).setSchema, s)
+	case *parser.AlterOwner:
+		return withTag("ALTER "+kindName(s.Kind), (*Env).changeOwnerOf, s)
+	case *parser.Comment:
+		return withTag("COMMENT", (*Env).comment, s)
+	case *parser.CreateRole:
+		return withTag("CREATE ROLE", (*Env).createRole, s)
+	case *parser.AlterRole:
+		return withTag("ALTER ROLE", (*Env).alterRole, s)
+	case *parser.DropRole:
+		return withTag("DROP ROLE", (*Env).dropRoles, s)
+	case *parser.CreatePolicy:
+		return withTag("CREATE POLICY", (*Env).createPolicy, s)
+	case *parser.AlterPolicy:
+		return withTag("ALTER POLICY", (*Env).alterPolicy, s)
+	case *parser.DropPolicy:
+		return withTag("DROP POLICY", (*Env).dropPolicy, s)
+	case *parser.DropOwned:
+		return withTag("DROP OWNED", (*Env).dropOwned, s)
+	case *parser.ReassignOwned:
+		return withTag("REASSIGN OWNED", (*Env).reassignOwned, s)
+	case *parser.AlterDefaultPrivileges:
+		return withTag("ALTER DEFAULT PRIVILEGES", (*Env).alterDefaultPrivileges, s)
+	case *parser.Grant:
+		return withOwnTag((*Env).grant, s)
+	case *parser.GrantRole:
+		return withOwnTag((*Env).grantRole, s)
+	case *parser.SplitAt:
+		return withTag("ALTER TABLE", (*Env).splitAt, s)
+	}
+	return nil
+}
+
+// kindName returns the upper-case name of an object kind, for command tags and messages.
+func kindName(k parser.ObjectKind) string {
+	switch k {
+	case parser.ObjectTable:
+		return "TABLE"
+	case parser.ObjectIndex:
+		return "INDEX"
+	case parser.ObjectView:
+		return "VIEW"
+	case parser.ObjectSequence:
+		return "SEQUENCE"
+	case parser.ObjectSchema:
+		return "SCHEMA"
+	case parser.ObjectDatabase:
+		return "DATABASE"
+	case parser.ObjectRole:
+		return "ROLE"
+	case parser.ObjectType, parser.ObjectAttribute:
+		return "TYPE"
+	case parser.ObjectFunction:
+		return "FUNCTION"
+	case parser.ObjectMaterializedView:
+		return "MATERIALIZED VIEW"
+	case parser.ObjectExtension:
+		return "EXTENSION"
+	case parser.ObjectDomain, parser.ObjectDomainConstraint:
+		return "DOMAIN"
+	case parser.ObjectStatistics:
+		return "STATISTICS"
+	case parser.ObjectColumn, parser.ObjectConstraint:
+		return "TABLE"
+	}
+	return "OBJECT"
+}
+
+func renameTag(s *parser.Rename) string {
+	if s.Kind == parser.ObjectConstraint {
+		return "TABLE" // the grammar does not record the relation's kind
+	}
+	if s.Kind == parser.ObjectColumn {
+		return kindName(s.RelationKind)
+	}
+	return kindName(s.Kind)
+}
+
+// readOnlyName returns the name of a statement in PostgreSQL's error 25006.
+func readOnlyName(statement parser.Node) string {
+	switch s := statement.(type) {
+	case *parser.CreateTable:
+		if s.As != nil {
+			return "CREATE TABLE AS"
+		}
+		return "CREATE TABLE"
+	case *parser.CreateIndex:
+		return "CREATE INDEX"
+	case *parser.CreateStatistics:
+		return "CREATE STATISTICS"
+	case *parser.CreateSchema:
+		return "CREATE SCHEMA"
+	case *parser.CreateExtension:
+		return "CREATE EXTENSION"
+	case *parser.CreateDatabase:
+		return "CREATE DATABASE"
+	case *parser.DropDatabase:
+		return "DROP DATABASE"
+	case *parser.RefreshView:
+		return "REFRESH MATERIALIZED VIEW"
+	case *parser.CreateView:
+		return "CREATE VIEW"
+	case *parser.CreateEnum, *parser.CreateComposite:
+		return "CREATE TYPE"
+	case *parser.CreateDomain:
+		return "CREATE DOMAIN"
+	case *parser.CreateFunction:
+		return "CREATE FUNCTION"
+	case *parser.AlterEnum:
+		return "ALTER TYPE"
+	case *parser.AlterDomain:
+		return "ALTER DOMAIN"
+	case *parser.CreateSequence:
+		return "CREATE SEQUENCE"
+	case *parser.AlterSequence:
+		return "ALTER SEQUENCE"
+	case *parser.Drop:
+		return "DROP " + kindName(s.Kind)
+	case *parser.Truncate:
+		return "TRUNCATE TABLE"
+	case *parser.AlterTable:
+		return "ALTER " + kindName(s.Kind)
+	case *parser.Rename:
+		return "ALTER " + renameTag(s)
+	case *parser.Comment:
+		return "COMMENT"
+	case *parser.CreateRole:
+		return "CREATE ROLE"
+	case *parser.AlterRole:
+		return "ALTER ROLE"
+	case *parser.DropRole:
+		return "DROP ROLE"
+	case *parser.Grant:
+		return "GRANT"
+	case *parser.GrantRole:
+		return "GRANT ROLE"
+	}
+	return "this statement"
+}

@@ -1,0 +1,236 @@
+package schemachange
+
+import (
+	"cmp"
+	"context"
+	"reflect"
+	"slices"
+
+	"github.com/cairndb/cairn/kv/version"
+	"github.com/cairndb/cairn/sql/catalog"
+	"github.com/cairndb/cairn/sql/parser"
+	"github.com/cairndb/cairn/sql/parser/mysql"
+	"github.com/cairndb/cairn/sql/pgerror"
+)
+
+// The mysql*.go files implement the DDL that only MySQL's dialect has. The parser translates one MySQL statement into a
+// parser.DDLBatch of ordinary statements, some of which use MySQL-only kinds of parser.AlterCommand.
+
+// mysqlState is the part of Env for MySQL's dialect.
+type mysqlState struct {
+	// skipForeignKeyChecks is set if foreign_key_checks is 0.
+	skipForeignKeyChecks bool
+	// orphans are the views that the statement has marked as Orphaned.
+	orphans []catalog.ID
+}
+
+// ignoresKey reports whether the statement may violate a foreign key, or drop the table that it references.
+func (m *mysqlState) ignoresKey(f *catalog.ForeignKey) bool {
+	return f.ChecksOptional && m.skipForeignKeyChecks
+}
+
+// mysqlGrammar returns the grammar for the bodies of functions that were created in MySQL's dialect.
+func mysqlGrammar() parser.Grammar { return mysql.Grammar(0) }
+
+func (env *Env) requireMySQLDialect() error {
+	if !env.tx.db.Version().Active(version.MySQLDialect) {
+		return pgerror.Unsupported("MySQL's dialect before all nodes are upgraded")
+	}
+	return nil
+}
+
+// runMySQLDDL runs the list of statements into which the parser has translated one MySQL DDL statement. Afterwards it
+// resolves the foreign keys and views that were waiting for a table.
+func (env *Env) runMySQLDDL(ctx context.Context, s *parser.DDLBatch) (string, error) {
+	if err := env.requireMySQLDialect(); err != nil {
+		return "", err
+	}
+	env.tx.autoCommit = env.tx.autoCommit && len(s.List) == 1
+	tag := s.Tag
+	for _, n := range s.List {
+		creation, creates := n.(*parser.CreateTable)
+		existed := false
+		if creates && creation.IfNotExists {
+			schema, err := env.relationSchema(ctx, creation.Name, creation.Temporary)
+			if err != nil {
+				return "", err
+			}
+			if existed, err = env.objects.relationExists(ctx, schema, creation.Name.Name); err != nil {
+				return "", err
+			}
+		}
+		own, err := Execute(ctx, env, n)
+		if err != nil || existed {
+			return tag, err
+		}
+		if creates && creation.As != nil {
+			tag = own
+		}
+		env.tx.kv.Step()
+	}
+	return tag, env.resolveDangling(ctx)
+}
+
+// recordUnresolvedKey records a foreign key whose referenced table does not exist, if foreign_key_checks is off. It
+// reports whether it has done so.
+func (a *alteration) recordUnresolvedKey(ctx context.Context, k *parser.Constraint) (bool, error) {
+	if !k.Waivable || !a.env.mysql.skipForeignKeyChecks {
+		return false, nil
+	}
+	if r, err := a.env.catalog.Relation(ctx, nameOf(*k.References)); r != nil || err != nil {
+		return false, err
+	}
+	a.table.UnresolvedKeys = append(a.table.UnresolvedKeys, catalog.UnresolvedForeignKey{
+		Name: k.Name, Columns: k.Columns, Schema: cmp.Or(k.References.Schema, a.schema.Name), Table: k.References.Name,
+		ReferencedColumns: k.ReferencedColumns, OnDelete: actions[k.OnDelete], OnUpdate: actions[k.OnUpdate],
+	})
+	a.env.report.notice(pgerror.SuccessfulCompletion, "the foreign key to %q has no effect until that table is created",
+		k.References.Name)
+	return true, nil
+}
+
+// unresolveForeignKey records a foreign key as unresolved because its referenced table is being dropped. It takes
+// effect again when a table of that name is created. Both tables must be locked.
+func (env *Env) unresolveForeignKey(ctx context.Context, f catalog.ForeignKey) error {
+	referenced, err := env.catalog.TableByID(ctx, f.ReferencedTable)
+	if err != nil {
+		return err
+	}
+	t, err := env.objects.cloneTable(ctx, f.Table)
+	if err != nil {
+		return err
+	}
+	t.UnresolvedKeys = append(t.UnresolvedKeys, catalog.UnresolvedForeignKey{
+		Name: f.Name, Columns: t.ColumnNames(f.Columns), Schema: env.objects.schemaName(referenced.Schema),
+		Table: referenced.Name, ReferencedColumns: referenced.ColumnNames(f.ReferencedColumns), OnDelete: f.OnDelete,
+		OnUpdate: f.OnUpdate,
+	})
+	return env.catalog.Write(ctx, t)
+}
+
+// orphanView keeps a view although a relation that it reads is being dropped, and marks it as Orphaned.
+func (env *Env) orphanView(ctx context.Context, v *catalog.View, dropped catalog.ID) error {
+	env.mysql.orphans = append(env.mysql.orphans, v.ID)
+	n := catalog.Clone(v)
+	n.Orphaned, n.DependsOn = true, slices.DeleteFunc(slices.Clone(n.DependsOn),
+		func(id catalog.ID) bool { return id == dropped })
+	return env.catalog.Write(ctx, n)
+}
+
+// orphanViews marks the views that use a column as Orphaned, because the column is being changed or dropped.
+func (a *alteration) orphanViews(ctx context.Context, column *catalog.Column) error {
+	views, err := a.env.binder.viewsUsing(ctx, a.table, column.ID)
+	for _, v := range views {
+		if r, _ := a.env.catalog.RelationByID(ctx, v.ID); err == nil && kindOf(r) == parser.ObjectView {
+			a.table.Dependents = slices.DeleteFunc(a.table.Dependents, func(id catalog.ID) bool { return id == v.ID })
+			err = a.env.orphanView(ctx, v, a.table.ID)
+		}
+	}
+	return err
+}
+
+// rebindOrphanedView makes an orphaned view usable again if its query can be bound.
+func (env *Env) rebindOrphanedView(ctx context.Context, id catalog.ID) error {
+	r, err := env.catalog.RelationByID(ctx, id)
+	if err != nil {
+		return err
+	}
+	v := r.(*catalog.View)
+	query, err := viewQuery(v)
+	if err != nil {
+		return err
+	}
+	bound, err := env.bindView(ctx, &parser.CreateView{Query: query})
+	if code := pgerror.Code(err); err != nil && slices.Contains([]string{"0A", "3F", "42", "54"}, code[:2]) ||
+		err == nil && len(bound.Columns) != len(v.Columns) {
+		if slices.Contains(env.mysql.orphans, id) {
+			env.report.notice(pgerror.SuccessfulCompletion,
+				"view %q cannot be used until the tables and columns that it reads exist again, or it is replaced",
+				v.Name)
+		}
+		return nil
+	} else if err != nil {
+		return err
+	}
+	n := catalog.Clone(v)
+	for i := range n.Columns {
+		n.Columns[i].Type, n.Columns[i].StoredType = bound.Columns[i].Type, catalog.StoredTypeOf(bound.Columns[i].Type)
+	}
+	n.Orphaned, n.DependsOn = false, bound.DependsOn
+	if err := env.catalog.Write(ctx, n); err != nil {
+		return err
+	}
+	return env.deps.addDependents(ctx, n, v.DependsOn)
+}
+
+// resolveDangling connects the user's unresolved foreign keys and orphaned views to the relations that now exist.
+func (env *Env) resolveDangling(ctx context.Context) error {
+	relations, err := env.catalog.Newest().Relations(ctx)
+	if err != nil {
+		return err
+	}
+	for _, r := range relations {
+		if v, ok := r.(*catalog.View); ok && v.Orphaned && env.auth.requireOwner(v) == nil {
+			if err := env.rebindOrphanedView(ctx, v.ID); err != nil {
+				return err
+			}
+		}
+		t, ok := r.(*catalog.Table)
+		if !ok || len(t.UnresolvedKeys) == 0 || env.auth.requireOwner(t) != nil {
+			continue
+		}
+		for _, k := range t.UnresolvedKeys {
+			if err := env.resolveForeignKey(ctx, t, k); err != nil {
+				return err
+			}
+		}
+	}
+	return nil
+}
+
+// resolveForeignKey turns an unresolved foreign key into a real one if its referenced table exists. Like MySQL, it does
+// not validate the existing rows.
+func (env *Env) resolveForeignKey(ctx context.Context, t *catalog.Table, k catalog.UnresolvedForeignKey) error {
+	referenced, err := env.catalog.Relation(ctx, catalog.Name{Schema: k.Schema, Object: k.Table})
+	if referenced == nil || err != nil {
+		return err
+	}
+	if t.Owner != env.auth.user {
+		// The key must not borrow the privileges of the role that happens to run this statement.
+		owner, err := env.catalog.Rights(ctx, t.Owner)
+		if err != nil || !owner.May(referenced, catalog.MayReference) {
+			return err
+		}
+	}
+	n, err := env.objects.lockTable(ctx, t)
+	if err != nil {
+		return err
+	}
+	n.UnresolvedKeys = slices.DeleteFunc(n.UnresolvedKeys, func(o catalog.UnresolvedForeignKey) bool {
+		return reflect.DeepEqual(o, k)
+	})
+	c, err := env.changeOf(ctx, n)
+	if err != nil {
+		return err
+	}
+	key := &parser.Constraint{
+		Position: parser.NoPosition, Kind: parser.ForeignKey, Name: k.Name, Columns: k.Columns,
+		ReferencedColumns: k.ReferencedColumns, Waivable: true,
+		References: &parser.TableName{Position: parser.NoPosition, Schema: k.Schema, Name: k.Table},
+	}
+	for written, action := range actions {
+		if action == k.OnDelete {
+			key.OnDelete = written
+		}
+		if action == k.OnUpdate {
+			key.OnUpdate = written
+		}
+	}
+	if _, err := c.makeForeignKey(ctx, key); err != nil {
+		return err
+	}
+	if err := env.catalog.Write(ctx, n); err != nil {
+		return err
+	}
+	return c.writeReferenced(ctx)
+}

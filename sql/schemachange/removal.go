@@ -1,0 +1,674 @@
+package schemachange
+
+import (
+	"context"
+	"maps"
+	"slices"
+	"strings"
+
+	"github.com/cairndb/cairn/sql/catalog"
+	"github.com/cairndb/cairn/sql/parser"
+	"github.com/cairndb/cairn/sql/pgerror"
+)
+
+// removal is a set of objects that are dropped together, along with their dependents.
+type removal struct {
+	env     *Env
+	objects []catalog.Relation
+	in      map[catalog.ID]bool
+	// followed holds the objects whose dependents have been collected.
+	followed map[catalog.ID]bool
+	schemas  []*catalog.Schema
+	cascade  bool
+	orphan   bool // keep dependent views as orphans; see parser.Drop
+	// The following fields hold the dependents that have been found.
+	dependents []string // for example "view v depends on table t"
+	cascaded   []string // for example "view v"
+	keys       []catalog.ForeignKey
+	defaults   []columnName
+	policies   []policyName
+	// changes and indexes are the parts of remaining tables that use a dropped type or sequence.
+	changes map[catalog.ID][]parser.AlterCommand
+	indexes []indexName
+	// attributes are the attributes of composite types that have a dropped type.
+	attributes []columnName
+	// domainChecks are the constraints of domains that use a dropped sequence.
+	domainChecks []domainCheck
+}
+
+type domainCheck struct {
+	domain catalog.ID
+	name   string
+}
+
+type indexName struct {
+	table catalog.ID
+	index string
+}
+
+type columnName struct {
+	table  catalog.ID
+	column catalog.ColumnID
+}
+
+func (env *Env) newRemoval() *removal {
+	return &removal{
+		env: env, in: map[catalog.ID]bool{}, followed: map[catalog.ID]bool{},
+		changes: map[catalog.ID][]parser.AlterCommand{},
+	}
+}
+
+func (r *removal) add(o catalog.Relation) {
+	if !r.in[o.Head().ID] {
+		r.in[o.Head().ID] = true
+		r.objects = append(r.objects, o)
+	}
+}
+
+// depends records, for messages, that one object must be dropped because it depends on another.
+func (r *removal) depends(what, on string) {
+	r.dependents = append(r.dependents, what+" depends on "+on)
+	r.cascaded = append(r.cascaded, what)
+}
+
+// run collects the dependents of the objects and drops everything. The error is 2BP01 if there are dependents and
+// cascade is not set. several selects the wording for a statement that names several objects.
+func (r *removal) run(ctx context.Context, several bool) error {
+	if len(r.objects) == 0 && len(r.schemas) == 0 {
+		return nil
+	}
+	described := ""
+	if len(r.objects) > 0 {
+		described = r.env.objects.describe(ctx, r.objects[0])
+	}
+	if len(r.schemas) > 0 {
+		described = "schema " + r.schemas[0].Name
+	}
+	if err := r.collect(ctx); err != nil {
+		return err
+	}
+	if len(r.dependents) > 0 {
+		if !r.cascade {
+			message := "cannot drop " + described + " because other objects depend on it"
+			if several {
+				message = "cannot drop desired object(s) because other objects depend on them"
+			}
+			return pgerror.New(pgerror.DependentObjectsStillExist, message).
+				WithDetail("%s", joinLimited(r.dependents)).
+				WithHint("Use DROP ... CASCADE to drop the dependent objects too.")
+		}
+		r.env.report.cascadeNotice(r.cascaded)
+	}
+	return r.remove(ctx)
+}
+
+// collect finds all direct and indirect dependents of the objects.
+func (r *removal) collect(ctx context.Context) error {
+	for i := 0; i < len(r.objects); i++ {
+		if err := r.follow(ctx, r.objects[i]); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// follow finds the dependents of an object depth first, which is the order in which messages list them.
+func (r *removal) follow(ctx context.Context, o catalog.Relation) error {
+	if r.followed[o.Head().ID] {
+		return nil
+	}
+	r.followed[o.Head().ID] = true
+	env := r.env
+	// A table's owned sequences are dropped with it even without CASCADE.
+	if t, ok := o.(*catalog.Table); ok {
+		if err := r.addOwned(ctx, t); err != nil {
+			return err
+		}
+	}
+	on := env.objects.describe(ctx, o)
+	dependents := slices.Clone(o.Head().Dependents)
+	slices.Sort(dependents)
+	for _, id := range dependents {
+		if r.in[id] {
+			continue
+		}
+		d, err := env.catalog.RelationByID(ctx, id)
+		if err != nil {
+			return err
+		}
+		if err := r.followDependent(ctx, d, o, on); err != nil {
+			return err
+		}
+	}
+	switch o := o.(type) {
+	case *catalog.Table:
+		for _, f := range o.ReferencedBy {
+			if r.in[f.Table] {
+				continue
+			}
+			t, err := env.catalog.TableByID(ctx, f.Table)
+			if err != nil {
+				return err
+			}
+			if !env.mysql.ignoresKey(&f) {
+				r.depends("constraint "+quote(f.Name)+" on "+env.objects.describe(ctx, t), on)
+			}
+			r.keys = append(r.keys, f)
+		}
+	case *catalog.Sequence:
+		if o.OwnerTable == 0 || r.in[o.OwnerTable] {
+			return nil
+		}
+		d, err := env.catalog.RelationByID(ctx, o.OwnerTable)
+		if err != nil {
+			return err
+		}
+		if t, ok := d.(*catalog.Table); ok {
+			if err := r.addSequenceUses(ctx, o, t); err != nil {
+				return err
+			}
+		}
+	}
+	return nil
+}
+
+// followDependent records what happens to d, which is listed as a dependent of the dropped object o: either d is
+// dropped as a whole, or it loses the parts that use o. on describes o.
+func (r *removal) followDependent(ctx context.Context, d, o catalog.Relation, on string) error {
+	dropWhole := func() error {
+		r.depends(r.env.objects.describe(ctx, d), on)
+		r.add(d)
+		return r.follow(ctx, d)
+	}
+	t, isType := o.(*catalog.Type)
+	q, isSequence := o.(*catalog.Sequence)
+	switch d := d.(type) {
+	case *catalog.View:
+		if r.orphan {
+			return r.env.orphanView(ctx, d, o.Head().ID)
+		}
+		return dropWhole()
+	case *catalog.Table:
+		if d.Query != "" && (slices.Contains(d.DependsOn, o.Head().ID) || isType && usesType(d, t)) {
+			return dropWhole()
+		}
+		r.addPolicies(ctx, d, o)
+		if isSequence {
+			return r.addSequenceUses(ctx, q, d)
+		}
+		if isType {
+			r.addTypeUses(ctx, t, d)
+		}
+	case *catalog.Type, *catalog.Function:
+		composite, ok := d.(*catalog.Type)
+		switch {
+		case isSequence:
+			return r.addSequenceUses(ctx, q, d)
+		case isType && ok && composite.Form == catalog.CompositeForm:
+			r.addAttributes(t, composite, on)
+		case isType && usesType(d, t):
+			return dropWhole()
+		}
+	}
+	return nil
+}
+
+// addOwned adds the sequences that a table owns.
+func (r *removal) addOwned(ctx context.Context, t *catalog.Table) error {
+	for i := range t.Columns {
+		id := t.Columns[i].OwnedSequence
+		if id == 0 || t.Columns[i].Dropped || r.in[id] {
+			continue
+		}
+		d, err := r.env.catalog.RelationByID(ctx, id)
+		if err != nil {
+			return err
+		}
+		if q, ok := d.(*catalog.Sequence); ok {
+			r.add(q)
+		}
+	}
+	// A column records only one sequence, but OWNED BY can link more to it.
+	relations, err := r.env.catalog.Newest().Relations(ctx)
+	if err != nil {
+		return err
+	}
+	for _, d := range relations {
+		if q, ok := d.(*catalog.Sequence); ok && q.OwnerTable == t.ID {
+			r.add(q)
+		}
+	}
+	return nil
+}
+
+// addSequenceUses notes the defaults and constraints of a table, domain or function that use a sequence. As in
+// PostgreSQL, a domain or function is dropped as a whole if one of its defaults does.
+func (r *removal) addSequenceUses(ctx context.Context, q *catalog.Sequence, user catalog.Relation) error {
+	schema, err := r.env.catalog.SchemaByID(ctx, q.Schema)
+	if err != nil || schema == nil {
+		return err
+	}
+	uses := func(text string) bool {
+		ids, names := catalog.RelationsIn(text)
+		return slices.Contains(ids, q.ID) || slices.Contains(names, catalog.Name{Schema: schema.Name, Object: q.Name})
+	}
+	what, on, whole := r.env.objects.describe(ctx, user), r.env.objects.describe(ctx, q), false
+	switch d := user.(type) {
+	case *catalog.Table:
+		for i := range d.Columns {
+			if c := &d.Columns[i]; !c.Dropped && uses(c.Default) {
+				r.depends("default value for column "+quote(c.Name)+" of "+what, on)
+				r.defaults = append(r.defaults, columnName{d.ID, c.ID})
+			}
+		}
+		for _, k := range d.Checks {
+			if uses(k.Expr) {
+				r.depends("constraint "+quote(k.Name)+" on "+what, on)
+				r.changes[d.ID] = append(r.changes[d.ID], parser.AlterCommand{
+					Position: parser.NoPosition, Kind: parser.DropConstraint, Name: k.Name, IfExists: true})
+			}
+		}
+	case *catalog.Type:
+		whole = uses(d.Default)
+		for _, k := range d.Checks {
+			if !whole && uses(k.Expr) {
+				r.depends("constraint "+quote(k.Name), on)
+				r.domainChecks = append(r.domainChecks, domainCheck{d.ID, k.Name})
+			}
+		}
+	case *catalog.Function:
+		whole = slices.ContainsFunc(d.Parameters, func(p catalog.Parameter) bool { return uses(p.Default) })
+	}
+	if !whole {
+		return nil
+	}
+	r.depends(what, on)
+	r.add(user)
+	return r.follow(ctx, user)
+}
+
+// dropDomainChecks drops the constraints that addSequenceUses has noted, from the domains that remain.
+func (r *removal) dropDomainChecks(ctx context.Context) error {
+	for _, k := range r.domainChecks {
+		d, err := r.env.catalog.RelationByID(ctx, k.domain)
+		if err != nil {
+			return err
+		}
+		if t, ok := d.(*catalog.Type); ok {
+			t = catalog.Clone(t)
+			t.Checks = slices.DeleteFunc(t.Checks, func(c catalog.Check) bool { return c.Name == k.name })
+			if err := r.env.catalog.Write(ctx, t); err != nil {
+				return err
+			}
+		}
+	}
+	return nil
+}
+
+// remove drops the objects, removes the references to them from the remaining objects, and schedules the deletion of
+// their data.
+func (r *removal) remove(ctx context.Context) error {
+	env := r.env
+	for _, p := range r.policies {
+		if !r.in[p.table.ID] {
+			if err := env.objects.removePolicy(ctx, p); err != nil {
+				return err
+			}
+		}
+	}
+	if err := r.dropTypeUses(ctx); err != nil {
+		return err
+	}
+	if err := r.lock(ctx); err != nil {
+		return err
+	}
+	var clear clearPayload
+	for _, o := range r.objects {
+		now, err := env.catalog.RelationByID(ctx, o.Head().ID)
+		if err != nil {
+			return err
+		}
+		if err := r.detach(ctx, now, &clear); err != nil {
+			return err
+		}
+	}
+	if err := r.dropKeysAndDefaults(ctx); err != nil {
+		return err
+	}
+	for _, o := range r.objects {
+		now, err := env.catalog.RelationByID(ctx, o.Head().ID)
+		if err != nil {
+			return err
+		}
+		if now == nil {
+			continue
+		}
+		if r.followed[o.Head().ID] && gainedDependents(o, now) {
+			return env.catalog.Stale(o.Head().ID)
+		}
+		if err := env.catalog.Drop(ctx, now); err != nil {
+			return err
+		}
+	}
+	if err := r.dropAttributes(ctx); err != nil {
+		return err
+	}
+	if err := r.dropDomainChecks(ctx); err != nil {
+		return err
+	}
+	for _, s := range r.schemas {
+		if err := env.catalog.Drop(ctx, s); err != nil {
+			return err
+		}
+		if err := env.dropDefaults(
+			ctx, func(p catalog.DefaultPrivileges) bool { return p.Schema == s.ID },
+		); err != nil {
+			return err
+		}
+	}
+	return env.cleanup.clearLater(ctx, clear)
+}
+
+// detach removes the references to a dropped object from the remaining objects, and adds its data to clear. now is the
+// object's current descriptor, and may be nil.
+func (r *removal) detach(ctx context.Context, now catalog.Relation, clear *clearPayload) error {
+	switch now := now.(type) {
+	case *catalog.Table:
+		if err := r.detachTable(ctx, now); err != nil {
+			return err
+		}
+		for _, id := range now.DependsOn {
+			if err := r.removeDependent(ctx, id, now.ID); err != nil {
+				return err
+			}
+		}
+		clear.addTable(now.ID)
+	case *catalog.View:
+		for _, id := range now.DependsOn {
+			if err := r.removeDependent(ctx, id, now.ID); err != nil {
+				return err
+			}
+		}
+	case *catalog.Sequence:
+		if now.OwnerTable != 0 && !r.in[now.OwnerTable] {
+			if err := r.env.objects.setOwnedSequence(ctx, now.OwnerTable, now.OwnerColumn, now.ID, 0); err != nil {
+				return err
+			}
+		}
+		clear.addTable(now.ID)
+	}
+	return nil
+}
+
+// dropKeysAndDefaults drops the foreign keys and column defaults that depend on the dropped objects.
+func (r *removal) dropKeysAndDefaults(ctx context.Context) error {
+	env := r.env
+	for _, f := range r.keys {
+		if env.mysql.ignoresKey(&f) && !r.in[f.Table] {
+			if err := env.unresolveForeignKey(ctx, f); err != nil {
+				return err
+			}
+		}
+		if err := env.objects.removeForeignKey(ctx, f); err != nil {
+			return err
+		}
+	}
+	for _, d := range r.defaults {
+		t, err := env.objects.cloneTable(ctx, d.table)
+		if err != nil {
+			return err
+		}
+		if t.Column(d.column).Identity == catalog.NoIdentity {
+			t.Column(d.column).Default = ""
+		}
+		if err := env.catalog.Write(ctx, t); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// gainedDependents reports whether an object has dependents that it did not have in the version whose dependents were
+// followed. A concurrent transaction can add them until the object is locked. Any new version of a type counts, because
+// it can stand for a new default, constraint or index of a table that was a dependent already.
+func gainedDependents(followed, now catalog.Relation) bool {
+	if now.Kind() == catalog.TypeKind {
+		return committedVersion(now) != committedVersion(followed)
+	}
+	isNew := func(id catalog.ID) bool { return !slices.Contains(followed.Head().Dependents, id) }
+	if slices.ContainsFunc(now.Head().Dependents, isNew) {
+		return true
+	}
+	t, ok := now.(*catalog.Table)
+	return ok && slices.ContainsFunc(t.ReferencedBy, func(f catalog.ForeignKey) bool {
+		isSame := func(old catalog.ForeignKey) bool { return old.OID == f.OID }
+		return !slices.ContainsFunc(followed.(*catalog.Table).ReferencedBy, isSame)
+	})
+}
+
+// committedVersion returns the version of a descriptor before the transaction's own changes.
+func committedVersion(d catalog.Descriptor) catalog.Version {
+	if d.Head().Uncommitted {
+		return d.Head().Version - 1
+	}
+	return d.Head().Version
+}
+
+// lock locks all tables that are dropped or changed, in one call.
+func (r *removal) lock(ctx context.Context) error {
+	ids := map[catalog.ID]bool{}
+	for _, o := range r.objects {
+		switch o := o.(type) {
+		case *catalog.Table:
+			ids[o.ID] = true
+			for _, f := range o.ForeignKeys {
+				ids[f.ReferencedTable] = true
+			}
+		case *catalog.Sequence:
+			if o.OwnerTable != 0 {
+				ids[o.OwnerTable] = true
+			}
+		}
+	}
+	for _, f := range r.keys {
+		ids[f.Table] = true
+	}
+	for _, d := range r.defaults {
+		ids[d.table] = true
+	}
+	var relations []catalog.Relation
+	for _, id := range slices.Sorted(maps.Keys(ids)) {
+		d, err := r.env.catalog.RelationByID(ctx, id)
+		if err != nil {
+			return err
+		}
+		if d != nil {
+			relations = append(relations, d)
+		}
+	}
+	return r.env.catalog.Lock(ctx, relations...)
+}
+
+// detachTable removes the references to a dropped table from the tables that it references and from the sequences that
+// its defaults use.
+func (r *removal) detachTable(ctx context.Context, t *catalog.Table) error {
+	env := r.env
+	for _, f := range t.ForeignKeys {
+		if r.in[f.ReferencedTable] {
+			continue
+		}
+		n, err := env.objects.cloneTable(ctx, f.ReferencedTable)
+		if err != nil {
+			return err
+		}
+		n.ReferencedBy = slices.DeleteFunc(n.ReferencedBy, func(o catalog.ForeignKey) bool { return o.OID == f.OID })
+		if err := env.catalog.Write(ctx, n); err != nil {
+			return err
+		}
+	}
+	if !slices.ContainsFunc(t.Columns, func(c catalog.Column) bool {
+		return strings.Contains(c.Default, "nextval(") && c.OwnedSequence == 0
+	}) {
+		return nil
+	}
+	relations, err := env.catalog.Newest().Relations(ctx)
+	if err != nil {
+		return err
+	}
+	for _, d := range relations {
+		if q, ok := d.(*catalog.Sequence); ok && !r.in[q.ID] && slices.Contains(q.Dependents, t.ID) {
+			if err := r.removeDependent(ctx, q.ID, t.ID); err != nil {
+				return err
+			}
+		}
+	}
+	return nil
+}
+
+// removeDependent removes a view or table from the dependents of a remaining relation. That needs no table lock.
+func (r *removal) removeDependent(ctx context.Context, of, dependent catalog.ID) error {
+	if r.in[of] {
+		return nil
+	}
+	return r.env.deps.changeDependents(ctx, of, func(ids []catalog.ID) []catalog.ID {
+		return slices.DeleteFunc(ids, func(id catalog.ID) bool { return id == dependent })
+	})
+}
+
+// addSchema adds a schema, and as its dependents the objects in it that have not been added before.
+func (r *removal) addSchema(ctx context.Context, schema *catalog.Schema) error {
+	r.schemas = append(r.schemas, schema)
+	all, err := r.env.catalog.Newest().EveryDescriptor(ctx)
+	for _, d := range all {
+		o, ok := d.(catalog.Relation)
+		if !ok || o.SchemaOf() != schema.ID || r.in[o.Head().ID] {
+			continue
+		}
+		if q, ok := o.(*catalog.Sequence); !ok || q.OwnerTable == 0 {
+			r.depends(r.env.objects.describe(ctx, o), "schema "+schema.Name)
+		}
+		r.add(o)
+	}
+	return err
+}
+
+// addTypeUses records the columns, defaults, indexes and constraints of a table that use a dropped type.
+func (r *removal) addTypeUses(ctx context.Context, t *catalog.Type, table *catalog.Table) {
+	env := r.env
+	on, of := env.objects.describe(ctx, t), " of "+env.objects.describe(ctx, table)
+	change := func(c parser.AlterCommand, what string) {
+		if slices.ContainsFunc(r.changes[table.ID], func(o parser.AlterCommand) bool {
+			return o.Kind == c.Kind && o.Name == c.Name
+		}) {
+			return // It also depends on another dropped type, such as a domain's base type.
+		}
+		r.depends(what, on)
+		c.Position, c.Cascade = parser.NoPosition, true
+		c.IfExists = true // The constraint may already have been dropped with its column.
+		r.changes[table.ID] = append(r.changes[table.ID], c)
+	}
+	for i := len(table.Columns) - 1; i >= 0; i-- {
+		c := &table.Columns[i]
+		switch {
+		case c.Dropped || c.Hidden:
+		case c.UsesType(t.ID), catalog.MentionsType(c.Generated, t):
+			change(parser.AlterCommand{Kind: parser.DropColumn, Name: c.Name}, "column "+quote(c.Name)+of)
+		}
+	}
+	for i := range table.Columns {
+		if c := &table.Columns[i]; !c.Dropped && !c.UsesType(t.ID) && catalog.MentionsType(c.Default, t) {
+			change(parser.AlterCommand{Kind: parser.DropColumnDefault, Name: c.Name},
+				"default value for column "+quote(c.Name)+of)
+		}
+	}
+	for i := range table.Indexes {
+		ix := &table.Indexes[i]
+		if slices.ContainsFunc(table.ComputedColumns(), func(c *catalog.Column) bool {
+			return (ix.Predicate == c.ID || ix.IsKeyColumn(c.ID)) && catalog.MentionsType(c.Computed, t)
+		}) {
+			r.depends("index "+quote(ix.Name), on)
+			r.indexes = append(r.indexes, indexName{table.ID, ix.Name})
+		}
+	}
+	for _, k := range table.Checks {
+		if catalog.MentionsType(k.Expr, t) {
+			change(parser.AlterCommand{Kind: parser.DropConstraint, Name: k.Name},
+				"constraint "+quote(k.Name)+" on "+env.objects.describe(ctx, table))
+		}
+	}
+}
+
+// addAttributes notes the attributes of a composite type that have a dropped type.
+func (r *removal) addAttributes(dropped, composite *catalog.Type, on string) {
+	for _, c := range composite.Columns {
+		if name := (columnName{composite.ID, c.ID}); !c.Dropped && c.UsesType(dropped.ID) &&
+			!slices.Contains(r.attributes, name) {
+			r.depends("column "+quote(c.Name)+" of composite type "+composite.SQLName(), on)
+			r.attributes = append(r.attributes, name)
+		}
+	}
+}
+
+// dropAttributes drops the attributes that addAttributes has noted. It is error 0A000 if a remaining table stores
+// values of their composite type.
+func (r *removal) dropAttributes(ctx context.Context) error {
+	for _, a := range r.attributes {
+		d, err := r.env.catalog.RelationByID(ctx, a.table)
+		if err != nil {
+			return err
+		}
+		t, ok := d.(*catalog.Type)
+		if !ok {
+			continue
+		}
+		if err := r.env.requireNoValues(ctx, t, t.Name); err != nil {
+			return err
+		}
+		if err := r.env.requireNoStoredUse(ctx, t, t, &t.Columns[a.column-1]); err != nil {
+			return err
+		}
+		t = catalog.Clone(t)
+		t.Columns[a.column-1].Dropped = true
+		if err := r.env.catalog.Write(ctx, t); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// dropTypeUses drops the parts of remaining tables that addTypeUses and addSequenceUses have recorded.
+func (r *removal) dropTypeUses(ctx context.Context) error {
+	env := *r.env
+	// The user has already been notified of these changes, and need not own the tables.
+	env.report.send, env.auth.rights = nil, catalog.SuperuserRights()
+	for id, commands := range r.changes {
+		if r.in[id] {
+			continue
+		}
+		t, err := env.catalog.TableByID(ctx, id)
+		if err != nil {
+			return err
+		}
+		name := parser.TableName{Position: parser.NoPosition, Schema: env.objects.schemaName(t.Schema), Name: t.Name}
+		if err := env.alterTable(ctx, &parser.AlterTable{
+			Kind: parser.ObjectTable, Table: name, Commands: commands,
+		}); err != nil {
+			return err
+		}
+	}
+	for _, name := range r.indexes {
+		if r.in[name.table] {
+			continue
+		}
+		t, err := env.catalog.TableByID(ctx, name.table)
+		if err != nil {
+			return err
+		}
+		if ix := t.IndexNamed(name.index); ix != nil { // it may have been dropped with a column
+			if err := env.dropIndex(ctx, t, ix.ID, true); err != nil {
+				return err
+			}
+		}
+	}
+	return nil
+}

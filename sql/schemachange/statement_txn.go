@@ -1,0 +1,118 @@
+package schemachange
+
+import (
+	"context"
+	"slices"
+
+	"github.com/cairndb/cairn/kv/kvpb"
+	"github.com/cairndb/cairn/sql/catalog"
+	"github.com/cairndb/cairn/sql/pgerror"
+	"github.com/cairndb/cairn/sql/types"
+	"github.com/cairndb/cairn/txn"
+)
+
+// statementTxn is the transaction of a statement. It also runs the separate transactions that work on the statement's
+// behalf, and decides when those may be used.
+type statementTxn struct {
+	kv      *txn.Txn
+	catalog *catalog.Transaction
+	// autoCommit is set if the statement is alone in its transaction.
+	autoCommit bool
+
+	db      *txn.DB
+	manager *catalog.Manager
+}
+
+// canUseSeparateTxns reports whether separate transactions may read and write a table for the statement. That requires
+// that the table is committed and that the statement is alone in its transaction.
+func (tx *statementTxn) canUseSeparateTxns(t *catalog.Table) bool {
+	return tx.autoCommit && !tx.catalog.Created(t.ID)
+}
+
+// canLoad reports whether the transaction can use bulk ingestion. It must be able to move its timestamp past the
+// ingested data.
+func (tx *statementTxn) canLoad() bool {
+	return tx.db.CanLoad() && (tx.autoCommit || tx.kv.Options().Isolation != kvpb.Snapshot)
+}
+
+// isSmall reports whether a table currently has at most smallTable committed rows.
+func (tx *statementTxn) isSmall(ctx context.Context, t *catalog.Table) (small bool, err error) {
+	err = tx.db.Run(ctx, txn.Options{Name: "look at table", ReadOnly: true},
+		func(ctx context.Context, x *txn.Txn) error {
+			small, err = hasFewRows(ctx, x, t)
+			return err
+		})
+	return small, err
+}
+
+// eachRow calls f for all rows of a table, chunk by chunk. The transaction must have locked or created the table. If
+// separate is set, each chunk is read in its own transaction, so the statement's transaction must not have written any
+// of the rows. Only the given columns are decoded, or all if columns is nil.
+func (tx *statementTxn) eachRow(
+	ctx context.Context, t *catalog.Table, separate bool, columns []catalog.ColumnID,
+	f func(rows [][]types.Datum, t *txn.Txn) error,
+) error {
+	s, err := newRowScanner(t, func(id catalog.ColumnID) bool { return columns == nil || slices.Contains(columns, id) })
+	if err != nil {
+		return err
+	}
+	for !s.done() {
+		var next []byte
+		work := func(ctx context.Context, t *txn.Txn) error {
+			rows, n, err := s.chunk(ctx, t)
+			if err != nil {
+				return err
+			}
+			next = n
+			return f(rows, t)
+		}
+		if separate {
+			err = tx.db.Run(ctx, txn.Options{Name: "check rows", ReadOnly: true}, work)
+		} else {
+			err = work(ctx, tx.kv)
+		}
+		if err != nil {
+			return err
+		}
+		s.advance(next)
+	}
+	return nil
+}
+
+// stepOnline changes a table in a separate transaction and returns the new version.
+func (tx *statementTxn) stepOnline(
+	ctx context.Context, id catalog.ID, change func(context.Context, *catalog.Transaction, *catalog.Table) error,
+) (version catalog.Version, err error) {
+	err = tx.manager.Run(ctx, "index step", tx.catalog.Names(),
+		func(ctx context.Context, x *catalog.Transaction) error {
+			t, err := x.Reload(ctx, id)
+			if err != nil {
+				return err
+			}
+			if t == nil {
+				return pgerror.Newf(pgerror.UndefinedTable, "the table was dropped")
+			}
+			n := catalog.Clone(t)
+			version = n.Version + 1
+			return x.RunChange(ctx, func() error {
+				if err := change(ctx, x, n); err != nil {
+					return err
+				}
+				return x.WriteKeepingFence(ctx, n)
+			})
+		})
+	return version, err
+}
+
+// committedTable reads the newest committed version of a table.
+func (tx *statementTxn) committedTable(ctx context.Context, id catalog.ID) (t *catalog.Table, err error) {
+	err = tx.manager.Run(ctx, "read table", tx.catalog.Names(),
+		func(ctx context.Context, x *catalog.Transaction) error {
+			t, err = x.Peek(ctx, id)
+			if err == nil && t == nil {
+				err = pgerror.New(pgerror.UndefinedTable, "the table was dropped")
+			}
+			return err
+		})
+	return t, err
+}
