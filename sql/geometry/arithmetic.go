@@ -7,7 +7,7 @@ import (
 	"github.com/cairndb/cairn/sql/pgerror"
 )
 
-// tolerance is by how much numbers may differ that count as equal.
+// tolerance is the largest difference between numbers that count as equal.
 const tolerance = 1e-6
 
 func isZero(a float64) bool { return math.Abs(a) <= tolerance }
@@ -18,7 +18,7 @@ func less(a, b float64) bool { return a+tolerance < b }
 
 func lessOrSame(a, b float64) bool { return a <= b+tolerance }
 
-// before is the order of float8: NaN comes last.
+// before implements the order of float8, in which NaN comes last.
 func before(a, b float64) bool { return a < b || b != b && a == a }
 
 func minimum(a, b float64) float64 {
@@ -35,12 +35,12 @@ func maximum(a, b float64) float64 {
 	return a
 }
 
-// arithmetic computes with floats and keeps the first error: 22003 where a result is out
-// of range, 22012 for a division by zero.
+// arithmetic performs checked floating-point arithmetic and keeps the first error: 22003 for overflow or underflow, and
+// 22012 for division by zero.
 type arithmetic struct {
 	limiter limit.Limiter
 	err     error
-	// depth is that of the recursion in isSegmentInside.
+	// depth is the recursion depth of isSegmentInside.
 	depth int
 }
 
@@ -58,7 +58,7 @@ func (c *arithmetic) fail(code, message string) {
 	}
 }
 
-// checked returns v, which may be infinite or zero where that is said.
+// checked returns v, and records an error if it is infinite or zero unless the corresponding flag allows that.
 func (c *arithmetic) checked(v float64, infinite, zero bool) float64 {
 	switch {
 	case math.IsInf(v, 0) && !infinite:
@@ -86,7 +86,7 @@ func (c *arithmetic) over(a, b float64) float64 {
 	return c.checked(a/b, math.IsInf(a, 0) || b == 0, a == 0 || math.IsInf(b, 0))
 }
 
-// hypotenuse is computed as PostgreSQL does it, to the last digit.
+// hypotenuse uses PostgreSQL's algorithm, so that results match to the last digit.
 func (c *arithmetic) hypotenuse(x, y float64) float64 {
 	switch {
 	case math.IsInf(x, 0) || math.IsInf(y, 0):
@@ -106,7 +106,7 @@ func (c *arithmetic) hypotenuse(x, y float64) float64 {
 	return c.checked(x*math.Sqrt(1+square), false, false)
 }
 
-// withoutSign makes 0 of -0.
+// withoutSign turns -0 into 0.
 func withoutSign(v float64) float64 {
 	if v == 0 {
 		return 0

@@ -6,7 +6,7 @@ import (
 	"github.com/cairndb/cairn/sql/pgerror"
 )
 
-// is reports whether two points are the same; NaN is itself here.
+// is reports whether two points are equal. NaN equals NaN here.
 func (p Point) is(q Point) bool {
 	exactly := func(a, b float64) bool { return a == b || a != a && b != b }
 	return same(p.X, q.X) && same(p.Y, q.Y) || exactly(p.X, q.X) && exactly(p.Y, q.Y)
@@ -16,7 +16,7 @@ func (c *arithmetic) add(p, q Point) Point { return Point{c.plus(p.X, q.X), c.pl
 
 func (c *arithmetic) subtract(p, q Point) Point { return Point{c.minus(p.X, q.X), c.minus(p.Y, q.Y)} }
 
-// multiply and divide take points for complex numbers: they turn and scale.
+// multiply and divide treat points as complex numbers, so they rotate and scale.
 func (c *arithmetic) multiply(p, q Point) Point {
 	return Point{c.minus(c.times(p.X, q.X), c.times(p.Y, q.Y)), c.plus(c.times(p.X, q.Y), c.times(p.Y, q.X))}
 }
@@ -39,7 +39,7 @@ func (c *arithmetic) middle(p, q Point) Point {
 
 func (c *arithmetic) length(s Segment) float64 { return c.distance(s[0], s[1]) }
 
-// slope is infinite where the points lie above each other.
+// slope returns the slope of the line through two points, which is infinite for a vertical line.
 func (c *arithmetic) slope(p, q Point) float64 {
 	switch {
 	case same(p.X, q.X):
@@ -50,7 +50,7 @@ func (c *arithmetic) slope(p, q Point) float64 {
 	return c.over(c.minus(p.Y, q.Y), c.minus(p.X, q.X))
 }
 
-// normalSlope is the slope of what is perpendicular to the line through two points.
+// normalSlope returns the slope of a perpendicular to the line through two points.
 func (c *arithmetic) normalSlope(p, q Point) float64 {
 	switch {
 	case same(p.X, q.X):
@@ -73,7 +73,7 @@ func (c *arithmetic) line(p Point, slope float64) Line {
 
 func (c *arithmetic) lineThrough(p, q Point) Line { return c.line(p, c.slope(p, q)) }
 
-// crossing returns where two lines meet; false: they are parallel, or the same.
+// crossing returns the intersection of two lines, or false if they are parallel or identical.
 func (c *arithmetic) crossing(l, m Line) (Point, bool) {
 	if isZero(l.B) {
 		if l, m = m, l; isZero(l.B) {
@@ -88,7 +88,8 @@ func (c *arithmetic) crossing(l, m Line) (Point, bool) {
 	return Point{withoutSign(x), withoutSign(y)}, true
 }
 
-// isOnSegment uses that the way over a point of the segment is no longer.
+// isOnSegment reports whether a point lies on a segment, in which case its distances to the endpoints add up to the
+// length.
 func (c *arithmetic) isOnSegment(p Point, s Segment) bool {
 	return same(c.distance(p, s[0])+c.distance(p, s[1]), c.length(s))
 }
@@ -97,7 +98,8 @@ func (c *arithmetic) isOnLine(p Point, l Line) bool {
 	return isZero(c.plus(c.plus(c.times(l.A, p.X), c.times(l.B, p.Y)), l.C))
 }
 
-// segmentMeetsLine returns where they meet; an end of the segment exactly.
+// segmentMeetsLine returns the intersection of a segment and a line. A result within tolerance of an endpoint is
+// replaced by that endpoint.
 func (c *arithmetic) segmentMeetsLine(s Segment, l Line) (Point, bool) {
 	p, ok := c.crossing(c.lineThrough(s[0], s[1]), l)
 	switch {
@@ -116,14 +118,14 @@ func (c *arithmetic) segmentsMeet(s, t Segment) (Point, bool) {
 	return p, ok && c.isOnSegment(p, t)
 }
 
-// nearest is the point of something that is closest to something else, and how far away
-// that is; NaN where it can't be told.
+// nearest is the point of one shape that is closest to another, and its distance. The distance is NaN if it is
+// undefined.
 type nearest struct {
 	point    Point
 	distance float64
 }
 
-// or returns the nearer of two, the first if they are equally near.
+// or returns the nearer of two results, or the first if there is a tie.
 func (n nearest) or(m nearest) nearest {
 	if before(m.distance, n.distance) {
 		return m
@@ -132,7 +134,7 @@ func (n nearest) or(m nearest) nearest {
 }
 
 func (c *arithmetic) onLineToPoint(l Line, p Point) nearest {
-	slope := 0.0 // of the perpendicular
+	slope := 0.0 // the slope of the perpendicular
 	switch {
 	case isZero(l.A):
 		slope = math.Inf(1)
@@ -181,7 +183,7 @@ func boxOf(p, q Point) Box {
 	return Box{p, q}
 }
 
-// bounds returns the smallest box with all points.
+// bounds returns the bounding box of the points.
 func bounds(points []Point) Box {
 	b := Box{points[0], points[0]}
 	for _, p := range points[1:] {
@@ -248,8 +250,8 @@ func (c *arithmetic) boxMeetsSegment(b Box, s Segment) bool {
 	return false
 }
 
-// inBoxToSegment gives, where they meet, what of the segment is closest to the middle of
-// the box.
+// inBoxToSegment returns the point of a box that is closest to a segment. If they intersect, it returns the point of
+// the segment that is closest to the box's center.
 func (c *arithmetic) inBoxToSegment(b Box, s Segment) nearest {
 	if c.boxMeetsSegment(b, s) {
 		return nearest{c.onSegmentToPoint(s, c.middle(b.High, b.Low)).point, 0}
@@ -262,7 +264,7 @@ func (c *arithmetic) inBoxToSegment(b Box, s Segment) nearest {
 	return n
 }
 
-// segments returns the parts of a path, that from the last point to the first at first.
+// segments returns the segments of a path. The closing segment of a closed path comes first.
 func (p Path) segments() []Segment {
 	var segments []Segment
 	for i := range p.Points {
@@ -292,8 +294,8 @@ func (c *arithmetic) anySegmentsMeet(a, b []Segment) bool {
 	return false
 }
 
-// sign is -1, 0 or 1 as a number is below, at or above zero, and NaN of NaN, which no
-// comparison holds for.
+// sign returns -1, 0 or 1 for a negative, zero or positive number. For NaN it returns NaN, which fails every
+// comparison.
 func sign(v float64) float64 {
 	switch {
 	case isZero(v):
@@ -306,8 +308,8 @@ func sign(v float64) float64 {
 	return v
 }
 
-// turn counts how a border goes round the origin: 2 for each time that it passes the
-// axis to the right upwards, 1 for half of it. on: it goes through the origin.
+// turn returns an edge's contribution to a polygon's winding number around the origin: ±2 if it crosses the positive
+// x-axis, with + for upward, and ±1 if it only begins or ends there. on is set if the edge passes through the origin.
 func (c *arithmetic) turn(p, previous Point) (turns int, on bool) {
 	x, y, px, py := sign(p.X), sign(p.Y), sign(previous.X), sign(previous.Y)
 	direction := func(up bool) int {
@@ -371,8 +373,8 @@ func (c *arithmetic) toPolygon(p Point, polygon Polygon) float64 {
 	return n.distance
 }
 
-// isSegmentInside reports whether a segment is in a polygon, by looking at its parts
-// between the edges, from one on, that it crosses.
+// isSegmentInside reports whether a segment lies within a polygon. It splits the segment where it crosses edges[from:],
+// and checks each piece.
 func (c *arithmetic) isSegmentInside(p, q Point, edges []Segment, from int, polygon Polygon) bool {
 	const maxDepth = 10000
 	if c.depth++; c.depth > maxDepth {
@@ -409,8 +411,8 @@ func (c *arithmetic) isSegmentInside(p, q Point, edges []Segment, from int, poly
 	return crossed || c.isInside(c.middle(p, q), polygon)
 }
 
-// isTouchingInside is about a segment that begins on an edge: where it goes on along the
-// edge, what is behind the edge's end must be inside.
+// isTouchingInside handles a segment that begins on an edge. If it runs along the edge, the part beyond the edge's end
+// must be inside the polygon.
 func (c *arithmetic) isTouchingInside(on, end Point, edge Segment, edges []Segment, from int, polygon Polygon) bool {
 	s := Segment{on, end}
 	for i, corner := range edge {
@@ -437,8 +439,7 @@ func (c *arithmetic) polygonContains(outer, inner Polygon) bool {
 	return true
 }
 
-// isSameRound reports whether two polygons have the same corners, from any on and in
-// either direction.
+// isSameRound reports whether two polygons have the same vertices, starting at any vertex and in either direction.
 func (c *arithmetic) isSameRound(a, b Polygon) bool {
 	n := len(a)
 	if n != len(b) {
@@ -460,7 +461,8 @@ func (c *arithmetic) isSameRound(a, b Polygon) bool {
 	return false
 }
 
-// circleAround has the mean of the corners as center, and their mean distance as radius.
+// circleAround returns the circle whose center is the mean of a polygon's vertices, and whose radius is their mean
+// distance from it.
 func (c *arithmetic) circleAround(p Polygon) Circle {
 	n := float64(len(p))
 	var circle Circle

@@ -1,9 +1,7 @@
-// Package geometry is what PostgreSQL's geometric types are: points, segments,
-// lines, boxes, paths, polygons and circles in the plane, their forms and what is
-// computed of them.
+// Package geometry implements PostgreSQL's geometric types: points, line segments, lines, boxes, paths, polygons and
+// circles in the plane.
 //
-// Coordinates that differ by a millionth at most are the same, as there. Procedures
-// has the operations by the names that PostgreSQL's source gives them; sql/types and
-// sql/types/functions make operators and functions of them. They take and give shapes in
-// PostgreSQL's binary form, in which datums hold them. Errors are *pgerror.Error.
+// Procedures holds the operations under their names in PostgreSQL's source, and sql/types and sql/types/functions
+// register them as operators and functions. They take and return shapes in PostgreSQL's binary form, which is also how
+// datums hold them. As in PostgreSQL, coordinates that differ by at most 1e-6 are equal. Errors are *pgerror.Error.
 package geometry

@@ -23,8 +23,8 @@ func readFloat(text string) (float64, string, error) {
 
 func appendFloat(b []byte, v float64) []byte { return strconv.AppendFloat(b, v, 'g', -1, 64) }
 
-// FuzzShape: what is read is written so that it is read alike, and in no form anything
-// can break what is computed of it.
+// FuzzShape checks that parsed shapes survive a round trip through the text and binary forms, and that no input breaks
+// a procedure.
 func FuzzShape(f *testing.F) {
 	for _, text := range []string{
 		"(1,2)", "[(1,2),(3,4)]", "((1,2),(3,4),(5,0))", "{1,-1,0}", "<(1,2),3>", "1,2,3", "(1,2),(0,NaN)",

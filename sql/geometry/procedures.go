@@ -10,17 +10,17 @@ import (
 
 // Value is an argument or the result of a Procedure, as a datum holds it.
 type Value struct {
-	// Bits are those of a float64, an integer, or 1 for true.
+	// Bits holds the bits of a float64, an integer, or 1 for true.
 	Bits int64
 	// Shape is a shape in binary form.
 	Shape string
 	Null  bool
 }
 
-// Procedure computes something of values that are not NULL.
+// Procedure is a geometric operation. Its arguments are never NULL.
 type Procedure func(limiter limit.Limiter, args []Value) (Value, error)
 
-// argument reads a value as an A: a shape, a float64 or an int.
+// argument decodes a value as an A, which is a shape, a float64 or an int.
 func argument[A any](v Value) A {
 	var a A
 	switch p := any(&a).(type) {
@@ -46,7 +46,7 @@ func argument[A any](v Value) A {
 	return a
 }
 
-// valueOf is the opposite of argument; nil is NULL.
+// valueOf is the inverse of argument. It converts nil to NULL.
 func valueOf(v any) Value {
 	switch v := v.(type) {
 	case nil:
@@ -85,14 +85,14 @@ func of2[A, B any](f func(c *arithmetic, a A, b B) any) Procedure {
 	}
 }
 
-// swapped is a procedure with its two arguments the other way round.
+// swapped returns a procedure with its two arguments exchanged.
 func swapped(p Procedure) Procedure {
 	return func(limiter limit.Limiter, args []Value) (Value, error) {
 		return p(limiter, []Value{args[1], args[0]})
 	}
 }
 
-// pointOrNull is the point of something that is nearest to something else.
+// pointOrNull returns the nearest point, or nil if it is undefined.
 func pointOrNull(n nearest) any {
 	if n.distance != n.distance {
 		return nil
@@ -100,7 +100,7 @@ func pointOrNull(n nearest) any {
 	return n.point
 }
 
-// Procedures are the operations by the names of PostgreSQL's functions.
+// Procedures holds the operations, keyed by their names in PostgreSQL's source.
 var Procedures = makeProcedures()
 
 func makeProcedures() map[string]Procedure {
@@ -114,7 +114,7 @@ func makeProcedures() map[string]Procedure {
 	return all
 }
 
-// comparisons are the relations of two sizes.
+// comparisons compares two sizes, with tolerance.
 var comparisons = map[string]func(a, b float64) bool{
 	"eq": same, "ne": func(a, b float64) bool { return math.Abs(a-b) > tolerance },
 	"lt": less, "le": lessOrSame,
@@ -133,7 +133,7 @@ func addPoints(all map[string]Procedure) {
 	all["point_horiz"] = of2(func(_ *arithmetic, a, b Point) any { return same(a.Y, b.Y) })
 	all["point_distance"] = of2(func(c *arithmetic, a, b Point) any { return c.distance(a, b) })
 	all["point_slope"] = of2(func(c *arithmetic, a, b Point) any { return c.slope(a, b) })
-	// Shapes are moved, turned and scaled point by point.
+	// Shapes are translated, rotated and scaled point by point.
 	for name, f := range map[string]func(c *arithmetic, p, q Point) Point{
 		"add": (*arithmetic).add, "sub": (*arithmetic).subtract, "mul": (*arithmetic).multiply,
 		"div": (*arithmetic).divide,
@@ -335,7 +335,7 @@ func addPaths(all map[string]Procedure) {
 	all["path_distance"] = of2(func(c *arithmetic, a, b Path) any { return c.shortest(a.segments(), b.segments()) })
 }
 
-// shortest is the distance of the nearest two of some segments; nil without any.
+// shortest returns the smallest distance between a segment of a and a segment of b, or nil if either is empty.
 func (c *arithmetic) shortest(a, b []Segment) any {
 	var shortest any
 	for _, s := range a {
@@ -396,11 +396,11 @@ func addCircles(all map[string]Procedure) {
 	all["pt_contained_circle"] = swapped(all["circle_contain_pt"])
 }
 
-// extent is how far a shape reaches in one direction.
+// extent is the interval that a shape covers on one axis.
 type extent struct{ low, high float64 }
 
-// addPositions defines whether a shape lies beside, above or below another one, for all
-// shapes that have an extent. Polygons are compared without tolerance.
+// addPositions defines the left, right, above and below operators for boxes, polygons and circles. Polygons are
+// compared without tolerance.
 func addPositions(all map[string]Procedure) {
 	exactly := func(a, b float64) bool { return a < b }
 	atMost := func(a, b float64) bool { return a <= b }
@@ -441,7 +441,7 @@ func positions[S shape](
 	}
 }
 
-// addDistances defines distances, nearest points and contacts of shapes of two kinds.
+// addDistances defines the distance, closest point and intersection operators between different kinds of shapes.
 func addDistances(all map[string]Procedure) {
 	positive := func(d float64) float64 {
 		if d < 0 {

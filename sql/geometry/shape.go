@@ -7,22 +7,22 @@ import (
 	"github.com/cairndb/cairn/sql/pgerror"
 )
 
-// The shapes. Values are not changed once made.
+// The geometric types. Values are immutable.
 type (
 	// Point is a point, or a vector from the origin.
 	Point struct{ X, Y float64 }
 	// Segment is a line between two points.
 	Segment [2]Point
-	// Line is where Ax + By + C = 0.
+	// Line is the set of points for which Ax + By + C = 0.
 	Line struct{ A, B, C float64 }
-	// Box has its upper right and its lower left corner.
+	// Box is a rectangle, given by its upper right and lower left corners.
 	Box struct{ High, Low Point }
-	// Path is open or closed.
+	// Path is an open or closed sequence of connected points.
 	Path struct {
 		Closed bool
 		Points []Point
 	}
-	// Polygon is like a closed path, with what is inside.
+	// Polygon is like a closed path, but includes its interior.
 	Polygon []Point
 	// Circle is a disk.
 	Circle struct {
@@ -31,7 +31,7 @@ type (
 	}
 )
 
-// shapes are the types of values by the names of SQL's types.
+// shape is the constraint that all geometric types satisfy.
 type shape interface {
 	Point | Segment | Line | Box | Path | Polygon | Circle
 }
@@ -123,8 +123,7 @@ func decode[S shape](s string) S {
 	return value
 }
 
-// Check checks the binary form of a shape, of the SQL type of that name, and returns it as
-// values have it.
+// Check validates the binary form of the SQL type named kind, and returns it in normalized form.
 func Check(kind, s string) (string, error) {
 	bad := func(message string) (string, error) {
 		return "", pgerror.New(pgerror.InvalidBinaryRepresentation, message)
@@ -133,7 +132,7 @@ func Check(kind, s string) (string, error) {
 	if points := s; length == 0 {
 		if kind == "path" && s != "" {
 			points = s[1:]
-			s = encode(decode[Path](s)) // any flag but 0 is 1
+			s = encode(decode[Path](s)) // Normalize any nonzero flag to 1.
 		}
 		if len(points) < 4 {
 			return "", pgerror.New(pgerror.ProtocolViolation, "insufficient data left in message")

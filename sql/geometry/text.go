@@ -6,8 +6,8 @@ import (
 	"github.com/cairndb/cairn/sql/pgerror"
 )
 
-// ReadFloat reads the number with which a text begins, white space around it included,
-// and returns what follows; 22P02 where there is none. AppendFloat writes one.
+// ReadFloat parses the number at the start of a string, with any white space around it, and returns the rest. It
+// returns 22P02 if there is no number. AppendFloat formats a number.
 type (
 	ReadFloat   func(text string) (v float64, rest string, err error)
 	AppendFloat func(b []byte, v float64) []byte
@@ -15,7 +15,7 @@ type (
 
 func space(s string) string { return strings.TrimLeft(s, " \t\n\v\f\r") }
 
-// reader reads the text form of a shape. The first error stays.
+// reader parses the text form of a shape. It keeps the first error.
 type reader struct {
 	kind, text, rest string
 	float            ReadFloat
@@ -29,8 +29,7 @@ func (r *reader) fail() {
 	}
 }
 
-// skip skips a character, and white space behind it where that is said; false: it is
-// not there.
+// skip consumes the character c and, if spaces is set, any white space after it. It returns false if c is not next.
 func (r *reader) skip(c byte, spaces bool) bool {
 	if r.rest == "" || r.rest[0] != c {
 		return false
@@ -73,8 +72,7 @@ func (r *reader) point() Point {
 	return p
 }
 
-// points reads so many points, with or without parentheses around each and all, or
-// brackets around all of an open path.
+// points parses count points. Each point and the whole list may be in parentheses, and an open path is in brackets.
 func (r *reader) points(count int, mayBeOpen bool) (points []Point, open bool) {
 	r.rest = space(r.rest)
 	enclosed := false
@@ -103,7 +101,7 @@ func (r *reader) points(count int, mayBeOpen bool) (points []Point, open bool) {
 	return points, open
 }
 
-// count returns how many points a text has, by its commas.
+// count derives the number of points from the number of commas.
 func (r *reader) count() int {
 	commas := strings.Count(r.text, ",")
 	if commas%2 == 0 {
@@ -112,8 +110,8 @@ func (r *reader) count() int {
 	return (commas + 1) / 2
 }
 
-// Parse reads the text form of a shape, of the SQL type of that name, into its binary
-// form. Errors are 22P02, and those of numbers.
+// Parse converts the text form of the SQL type named kind to its binary form. It returns 22P02 for bad syntax, or the
+// error of float.
 func Parse(kind, text string, float ReadFloat) (string, error) {
 	r := &reader{kind: kind, text: text, rest: text, float: float}
 	var s any
@@ -216,7 +214,7 @@ func (r *reader) circle() Circle {
 	return c
 }
 
-// AppendText appends the text form of a shape in binary form.
+// AppendText appends the text form of a shape, which is given in binary form.
 func AppendText(b []byte, kind, s string, float AppendFloat) []byte {
 	point := func(p Point) { b = append(float(append(float(append(b, '('), p.X), ','), p.Y), ')') }
 	points := func(begin, end string, points ...Point) []byte {

@@ -6,7 +6,7 @@ package limit
 type Limiter interface {
 	// Interrupted returns an error once the statement has been canceled. It is cheap enough for each step of a loop.
 	Interrupted() error
-	// Reserve announces that the call is about to use n bytes in all. It fails if they are not available.
+	// Reserve announces that the call is about to use n bytes in total. It fails if they are not available.
 	Reserve(n int64) error
 }
 

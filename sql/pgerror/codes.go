@@ -1,6 +1,6 @@
 package pgerror
 
-// SQLSTATEs, by PostgreSQL's appendix A. The list holds those in use.
+// The SQLSTATE codes that Cairn uses, from appendix A of the PostgreSQL manual.
 const (
 	SuccessfulCompletion         = "00000"
 	Warning                      = "01000"

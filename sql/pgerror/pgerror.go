@@ -1,6 +1,6 @@
-// Package pgerror is the error that a client sees: a SQLSTATE, a message and
-// what helps to mend it. It is made at the edge that knows the SQLSTATE,
-// wrapped with %w on the way up, and written to the wire once, by pgwire.
+// Package pgerror defines the errors that clients see, with a SQLSTATE, a message, and optional detail and hint. An
+// error is created by the code that knows its SQLSTATE, may be wrapped with %w on the way up, and is written to the
+// wire by pgwire.
 package pgerror
 
 import (
@@ -8,13 +8,13 @@ import (
 	"fmt"
 )
 
-// Error is an error response of the Postgres protocol.
+// Error holds the fields of an ErrorResponse message of the PostgreSQL protocol.
 type Error struct {
 	Code     string // SQLSTATE, one of this package's constants
 	Message  string
 	Detail   string
 	Hint     string
-	Position int32 // in characters of the query, from 1; 0: none
+	Position int32 // the one-based character position in the query string, or 0
 	Where    string
 
 	Schema, Table, Column, DataType, Constraint string
@@ -25,7 +25,7 @@ type Error struct {
 	cause error
 }
 
-// Origin is the place in PostgreSQL's source code that raises an error. Some errors share their SQLSTATE with
+// Origin is the location in PostgreSQL's source code that raises an error. Some errors share their SQLSTATE with
 // unrelated ones, so drivers recognize them by the name of the routine, which does not depend on the message language.
 type Origin struct {
 	Routine, File string
@@ -49,13 +49,13 @@ func (e *Error) WithOrigin(o *Origin) *Error {
 	return e
 }
 
-// WithCause remembers the error of the layers below that e tells of.
+// WithCause records the lower-level error that e reports, and returns e.
 func (e *Error) WithCause(cause error) *Error {
 	e.cause = cause
 	return e
 }
 
-// Unwrap returns what WithCause was given.
+// Unwrap returns the error that was passed to WithCause.
 func (e *Error) Unwrap() error { return e.cause }
 
 func (e *Error) Error() string { return e.Message }
@@ -68,25 +68,25 @@ func Newf(code, format string, args ...any) *Error {
 	return &Error{Code: code, Message: fmt.Sprintf(format, args...)}
 }
 
-// Unsupported returns the refusal of a feature that Cairn lacks, by its name:
-// "MERGE is not supported yet" with SQLSTATE 0A000.
+// Unsupported returns the error (0A000) for a feature that Cairn lacks. Its message is "<feature> is not supported by
+// Cairn yet".
 func Unsupported(feature string) *Error {
 	return &Error{Code: FeatureNotSupported, Message: feature + " is not supported by Cairn yet"}
 }
 
-// WithDetail, WithHint and WithPosition set a field and return e.
+// WithDetail sets the detail and returns e.
 func (e *Error) WithDetail(format string, args ...any) *Error {
 	e.Detail = fmt.Sprintf(format, args...)
 	return e
 }
 
-// WithHint sets the hint.
+// WithHint sets the hint and returns e.
 func (e *Error) WithHint(format string, args ...any) *Error {
 	e.Hint = fmt.Sprintf(format, args...)
 	return e
 }
 
-// WithPosition sets the position, in characters from 1, unless one is set.
+// WithPosition sets the one-based character position unless one is already set, and returns e.
 func (e *Error) WithPosition(position int32) *Error {
 	if e.Position == 0 {
 		e.Position = position
@@ -94,7 +94,7 @@ func (e *Error) WithPosition(position int32) *Error {
 	return e
 }
 
-// Code returns the SQLSTATE of err, XX000 for an error that has none.
+// Code returns the SQLSTATE of err, or XX000 if it has none.
 func Code(err error) string {
 	if e, ok := errors.AsType[*Error](err); ok {
 		return e.Code

@@ -2,7 +2,7 @@ package regularexpression
 
 import "sync"
 
-// A Cache keeps compiled patterns, and starts afresh when they are too large together. The zero value is empty. It is
+// A Cache holds compiled patterns, and is cleared when their total size exceeds a limit. The zero value is empty. It is
 // safe for concurrent use.
 type Cache[K comparable, V any] struct {
 	// mu guards all fields.

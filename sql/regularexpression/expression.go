@@ -1,14 +1,12 @@
-// Package regularexpression matches PostgreSQL's advanced regular expressions, as
-// its manual has them in chapter 9.7.3: with back references, look-around, and a
-// preference for long or short matches that parts of an expression hand to the whole.
+// Package regularexpression implements PostgreSQL's advanced regular expressions (PostgreSQL manual, section 9.7.3),
+// including back references, lookahead and lookbehind, and the rule that a subexpression's greediness propagates to the
+// whole expression.
 //
-// A pattern is parsed to a tree (parse.go), which is compiled to one program
-// (program.go). Simulating the program on a text tells where the leftmost match
-// begins and where it may end, in time proportional to the text (search.go). Which
-// part of the match belongs to which subexpression is found by dividing the match
-// from the left, each part as long or short as it prefers (divide.go). Whether there is
-// a match at all is left to Go's regular expressions where they know all of the
-// pattern's elements (plain.go), for they are quicker.
+// A pattern is parsed into a tree (parse.go) and compiled into an NFA program (program.go). Simulating the NFA finds
+// the start and the possible ends of the leftmost match, in time proportional to the input (search.go). Capture groups
+// are then assigned by dividing the match from left to right, making each part as long or short as it prefers
+// (captures.go). If the caller only asks whether there is a match, and Go's regexp package supports the whole pattern,
+// that package is used because it is faster (goregexp.go).
 package regularexpression
 
 import (
@@ -19,14 +17,14 @@ import (
 	"github.com/cairndb/cairn/sql/pgerror"
 )
 
-// Options are the flags of PostgreSQL's regular expressions; the options at the
-// beginning of a pattern, (?i), come on top.
+// Options are the flags of a regular expression. Embedded options at the start of a pattern, such as (?i), override
+// them.
 type Options struct {
 	IgnoreCase bool // i
-	// DotExcludesNewline: . and [^…] don't match a newline (p, n);
-	// LineAnchors: ^ and $ match at newlines (w, n).
+	// DotExcludesNewline keeps . and [^…] from matching a newline (p, n). LineAnchors lets ^ and $ match at newlines
+	// (w, n).
 	DotExcludesNewline, LineAnchors bool
-	Expanded                        bool // x: white space and comments don't count
+	Expanded                        bool // x: ignore white space and comments
 	Literal                         bool // q
 }
 
@@ -34,15 +32,15 @@ type Options struct {
 type Expression struct {
 	root    *node
 	program []instruction
-	// groups is the number of subexpressions in parentheses that capture.
+	// groups is the number of capture groups.
 	groups     int
 	ignoreCase bool
-	// references: there are back references.
+	// references is set if the pattern has back references.
 	references bool
-	plain      *regexp.Regexp // nil: Go's can't do it
+	plain      *regexp.Regexp // the equivalent for Go's regexp package, or nil
 }
 
-// Groups returns how many subexpressions capture.
+// Groups returns the number of capture groups.
 func (e *Expression) Groups() int { return e.groups }
 
 // Matches reports whether the text has a match. It fails if the statement is canceled during a long search.
@@ -57,9 +55,9 @@ func (e *Expression) Matches(limiter limit.Limiter, text string) (bool, error) {
 	return e.plain.MatchString(text), nil
 }
 
-// Match returns the first match that begins at the byte offset from or later: its
-// bounds and those of each group, -1 for one that took no part. nil: there is none.
-// It fails where the search would take too long, or if the limiter stops it.
+// Match finds the first match that begins at or after the byte offset from. It returns the start and end offsets of the
+// match and of each group, with -1 for a group that did not participate, or nil if there is no match. It fails if the
+// search would take too long or the limiter stops it.
 func (e *Expression) Match(limiter limit.Limiter, text string, from int) ([]int, error) {
 	m := &matcher{limiter: limiter, expression: e, text: text}
 	for {
@@ -81,7 +79,7 @@ func (e *Expression) Match(limiter limit.Limiter, text string, from int) ([]int,
 		if found != nil {
 			return found, nil
 		}
-		// With back references it may not be the one that the program tells.
+		// The NFA only approximates back references, so its match can be false. Try the next offset.
 		if begin >= len(text) {
 			return nil, nil
 		}
@@ -99,7 +97,7 @@ var cache Cache[key, *Expression]
 // compileBytes is the memory that compiling takes for each byte of a pattern, up to maximumProgram of them.
 const compileBytes = 768
 
-// Compile parses a pattern. Malformed ones are 2201B. Results are cached.
+// Compile compiles a pattern, or returns 2201B if it is malformed. Results are cached.
 func Compile(limiter limit.Limiter, pattern string, options Options) (*Expression, error) {
 	if e, ok := cache.Get(key{pattern, options}); ok {
 		return e, nil

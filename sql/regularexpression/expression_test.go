@@ -73,8 +73,8 @@ func TestMalformed(t *testing.T) {
 	}
 }
 
-// FuzzMatch compares with Go's package, where that knows the pattern, and asks
-// whether groups lie within the match.
+// FuzzMatch compares with Go's regexp package where that supports the pattern, and checks that groups lie within the
+// match.
 func FuzzMatch(f *testing.F) {
 	for _, pattern := range []string{`(a|b)*?c\1`, `(?<=a)[^b-d[:digit:]]{1,3}`, `(?i)\mx|y\M$`, `((a)|b)*(c?)+`} {
 		f.Add(pattern, "abcabc xy")

@@ -17,14 +17,14 @@ const (
 	sequence
 	alternatives
 	repetition
-	group // captures
+	group // a capture group
 	reference
 	constraint
 	lookAround
 )
 
-// preference is whether an expression wants to match much or little. It is the
-// one of its first part that has any.
+// preference says whether an expression is greedy or non-greedy. A sequence takes the preference of its first part that
+// has one.
 type preference uint8
 
 const (
@@ -36,28 +36,26 @@ const (
 // unbounded is the maximum of * and +.
 const unbounded = -1
 
-// node is a part of an expression.
+// node is a node of a pattern's syntax tree.
 type node struct {
 	kind    kind
 	prefers preference
-	class   class   // of characters
-	parts   []*node // of all but characters, references and constraints
-	// least and most bound a repetition; number is that of a group or a reference.
+	class   class   // for characters
+	parts   []*node // for all kinds except characters, reference and constraint
+	// least and most are the bounds of a repetition. number identifies the group of a group or back reference.
 	least, most, number int
-	// groupsBefore and groupsAfter are how many groups begin before a repetition and
-	// up to its end.
+	// groupsBefore and groupsAfter count the groups that open before the start and before the end of a repetition.
 	groupsBefore, groupsAfter int
 	condition                 condition
-	// behind and negated tell the kinds of look-around.
+	// behind and negated distinguish the four kinds of lookaround.
 	behind, negated bool
-	// captures: there are groups or references within, so that a match must be
-	// divided.
+	// captures is set if the node contains groups or back references, so that its match must be divided.
 	captures bool
-	// begin and end are the part's instructions in the program.
+	// begin and end delimit the node's instructions in the program.
 	begin, end int
 }
 
-// condition is what a constraint asks of a place in the text.
+// condition is a zero-width assertion about a position in the text.
 type condition uint8
 
 const (
@@ -71,7 +69,7 @@ const (
 	noWordBoundary
 )
 
-// class is a set of characters, as pairs of bounds. Once it has been parsed they ascend and do not overlap.
+// class is a set of characters, stored as pairs of inclusive bounds. After parsing, the ranges are sorted and disjoint.
 type class struct {
 	ranges  []rune
 	negated bool
@@ -84,7 +82,7 @@ func (c *class) contains(r rune) bool {
 	return (isBound || i%2 == 1) != c.negated
 }
 
-// matches is contains, for a letter in either case.
+// matches is like contains, but can ignore case.
 func (c *class) matches(r rune, ignoreCase bool) bool {
 	if !ignoreCase {
 		return c.contains(r)
@@ -96,7 +94,7 @@ func (c *class) matches(r rune, ignoreCase bool) bool {
 	return found != c.negated
 }
 
-// maximumDepth bounds how deep parentheses may be nested.
+// maximumDepth limits the nesting of parentheses.
 const maximumDepth = 1000
 
 // maximumCount is the largest bound in {m,n}.
@@ -107,12 +105,11 @@ type parser struct {
 	text    string
 	at      int
 	depth   int
-	// groups are those whose parenthesis was opened, by number from 1; closed says
-	// for which it was closed again.
+	// groups lists the capture groups opened so far, with group n at index n-1. closed records which have been closed.
 	groups     []*node
 	closed     []bool
 	references bool
-	// plain: within look-around, where nothing captures.
+	// plain is the nesting depth of lookaround constraints, within which parentheses do not capture.
 	plain int
 	// parts counts atoms and branches, each of which becomes an instruction or more.
 	parts int
@@ -160,7 +157,7 @@ func character(r rune) *node {
 	return n
 }
 
-// embeddedOptions reads (?xyz) at the beginning.
+// embeddedOptions consumes (?xyz) at the start of a pattern.
 func (p *parser) embeddedOptions(pattern string) (string, *pgerror.Error) {
 	if !strings.HasPrefix(pattern, "(?") || len(pattern) < 3 || pattern[2] < 'a' || pattern[2] > 'z' {
 		return pattern, nil
@@ -179,7 +176,7 @@ func (p *parser) embeddedOptions(pattern string) (string, *pgerror.Error) {
 	return pattern[end+1:], nil
 }
 
-// Set changes the options by a flag's letter; false: it is none.
+// Set applies a flag letter to the options. It returns false for an unknown flag.
 func (o *Options) Set(flag rune) (bool, *pgerror.Error) {
 	switch flag {
 	case 'i':
@@ -209,7 +206,7 @@ func (o *Options) Set(flag rune) (bool, *pgerror.Error) {
 	return true, nil
 }
 
-// blanks skips what the expanded syntax leaves out, and comments.
+// blanks skips comments and, in the expanded syntax, white space.
 func (p *parser) blanks() *pgerror.Error {
 	for p.at < len(p.text) {
 		rest := p.text[p.at:]
@@ -284,7 +281,7 @@ func (p *parser) branch() (*node, *pgerror.Error) {
 	}
 }
 
-// quantified reads the quantifier behind an atom, if there is one.
+// quantified parses the quantifier after an atom, if there is one.
 func (p *parser) quantified(atom *node, groupsBefore int) (*node, *pgerror.Error) {
 	if err := p.blanks(); err != nil {
 		return nil, err
@@ -324,7 +321,7 @@ func (p *parser) quantified(atom *node, groupsBefore int) (*node, *pgerror.Error
 		p.at++
 	}
 	if fixed {
-		out.prefers = atom.prefers // {m}, but not {m,m}: the one that SIMILAR TO uses
+		out.prefers = atom.prefers // {m} inherits the atom's preference, unlike {m,m}, which SIMILAR TO uses.
 	}
 	if p.at < len(p.text) && (strings.IndexByte("*+?", p.text[p.at]) >= 0 || p.text[p.at] == '{' && p.digitAt(p.at+1)) {
 		return nil, invalid("quantifier operand invalid")
@@ -400,7 +397,7 @@ func (p *parser) anchor(text, line condition) *node {
 	return &node{kind: constraint, condition: text}
 }
 
-// lookArounds are how they begin.
+// lookArounds lists the opening text of each kind of lookaround.
 var lookArounds = []struct {
 	text            string
 	behind, negated bool
@@ -441,7 +438,7 @@ func (p *parser) parenthesis() (*node, *pgerror.Error) {
 	return out, nil
 }
 
-// enclosed reads what is in parentheses, and the closing one.
+// enclosed parses the contents of parentheses, and the closing parenthesis.
 func (p *parser) enclosed() (*node, *pgerror.Error) {
 	inner, err := p.alternatives()
 	if err != nil {
@@ -459,7 +456,7 @@ var constraints = map[byte]condition{
 	'A': textBegins, 'Z': textEnds, 'm': wordBegins, 'M': wordEnds, 'y': wordBoundary, 'Y': noWordBoundary,
 }
 
-// escape reads what a backslash begins, outside of brackets.
+// escape parses a backslash escape outside a bracket expression.
 func (p *parser) escape() (*node, *pgerror.Error) {
 	if p.at+1 >= len(p.text) {
 		return nil, invalid(`invalid escape \ sequence`)
@@ -500,13 +497,13 @@ func (p *parser) reference(number int) (*node, *pgerror.Error) {
 	return &node{kind: reference, number: number, captures: true}, nil
 }
 
-// shorthand is the class of \d, \s, \w and their opposites.
+// shorthand returns the class of \d, \s, \w and their negations.
 func shorthand(c byte) (ranges []rune, negated, ok bool) {
 	name := map[byte]string{'d': "digit", 's': "space", 'w': "word"}[c|0x20]
 	return namedClasses[name], c < 'a', name != ""
 }
 
-// namedClasses are those of [:name:]. They are of ASCII, as in the locale C.
+// namedClasses defines the [:name:] classes. They contain only ASCII characters, as in the C locale.
 var namedClasses = map[string][]rune{
 	"alnum": {'0', '9', 'A', 'Z', 'a', 'z'}, "alpha": {'A', 'Z', 'a', 'z'}, "ascii": {0, 127},
 	"blank": {'\t', '\t', ' ', ' '}, "cntrl": {0, 31, 127, 127}, "digit": {'0', '9'}, "graph": {33, 126},
@@ -551,7 +548,7 @@ func characterEscape(s string) (rune, int, bool) {
 	}
 	v, err := strconv.ParseUint(s[2:2+digits], base, 32)
 	if base == 8 {
-		digits-- // there is no letter before them
+		digits-- // An octal escape has no letter before its digits.
 	}
 	return rune(v), 2 + digits, err == nil && v <= utf8.MaxRune
 }
@@ -678,7 +675,7 @@ func (p *parser) bracketCharacter() (rune, *pgerror.Error) {
 	return r, nil
 }
 
-// characterNames are the commoner ones of POSIX's names.
+// characterNames has the most common POSIX character names.
 var characterNames = map[string]rune{
 	"NUL": 0, "tab": '\t', "newline": '\n', "carriage-return": '\r', "space": ' ', "hyphen": '-', "hyphen-minus": '-',
 	"period": '.', "full-stop": '.', "slash": '/', "solidus": '/', "backslash": '\\', "circumflex": '^',
@@ -686,7 +683,7 @@ var characterNames = map[string]rune{
 	"semicolon": ';', "asterisk": '*', "plus-sign": '+', "dollar-sign": '$', "zero": '0', "one": '1',
 }
 
-// named reads [:name:] and its like, and returns the name.
+// named parses [:name:], [.name.] or [=name=], and returns the name.
 func (p *parser) named(delimiter byte) (string, *pgerror.Error) {
 	rest := p.text[p.at+2:]
 	end := strings.Index(rest, string(delimiter)+"]")
@@ -715,7 +712,7 @@ func merged(ranges []rune) []rune {
 	return out
 }
 
-// complement returns the ranges of all other characters. The given ones ascend.
+// complement returns the ranges of all other characters. The input must be sorted.
 func complement(ranges []rune) []rune {
 	var out []rune
 	next := rune(0)

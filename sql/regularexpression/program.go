@@ -1,14 +1,14 @@
 package regularexpression
 
-// operation is what an instruction does with a place in the text.
+// operation is the opcode of an NFA instruction.
 type operation uint8
 
 const (
-	consume operation = iota // a character of the class, go on with the next instruction
-	fork                     // go on at the next instruction and at the target
-	jump                     // go on at the target
-	hold                     // go on if the condition holds here
-	look                     // go on if the look-around does
+	consume operation = iota // consume a character of the class
+	fork                     // continue at both the next instruction and the target
+	jump                     // continue at the target
+	hold                     // continue if the condition holds
+	look                     // continue at the target if the lookaround matches
 )
 
 type instruction struct {
@@ -17,16 +17,16 @@ type instruction struct {
 	node      *node
 }
 
-// maximumProgram bounds what repetitions of repetitions expand to.
+// maximumProgram limits the number of instructions, because nested repetitions multiply.
 const maximumProgram = 100000
 
-// compiler lays the instructions of each part between begin and end, so that a
-// part can be run by itself: it matches when end is reached.
+// compiler emits each node's instructions contiguously, from its begin to its end, so that a node can be run on its
+// own. It has matched when a thread reaches end.
 type compiler struct {
 	program []instruction
 	groups  []*node
-	// copies counts within how many copies for repetitions and references a part
-	// lies: a node keeps the place of its first.
+	// copies is the nesting depth of the copies that are being emitted for repetitions and back references. A node
+	// records only the position of its first copy.
 	copies int
 	// references counts the back references that the part is being copied for. Such a copy omits the group's
 	// constraints, because they apply where the group matched and not where its text is repeated.
@@ -40,7 +40,7 @@ func (c *compiler) add(i instruction) int {
 	return len(c.program) - 1
 }
 
-// emit adds a part's instructions; false: there are too many.
+// emit appends a node's instructions. It returns false if the program is too large.
 func (c *compiler) emit(n *node) bool {
 	if c.copies == 0 {
 		n.begin = len(c.program)
@@ -82,14 +82,14 @@ func (c *compiler) emit(n *node) bool {
 	case repetition:
 		return c.repeat(n)
 	case reference:
-		// Any text that the group could match: dividing the match compares it.
+		// Accept any text that the group could match. divide compares the actual text later.
 		c.copies, c.references = c.copies+1, c.references+1
 		defer func() { c.copies, c.references = c.copies-1, c.references-1 }()
 		return c.emit(c.groups[n.number-1].parts[0])
 	case constraint:
 		c.add(instruction{operation: hold, node: n})
 	case lookAround:
-		// The inner part lies beside the way.
+		// The inner expression is emitted here, but threads jump over it.
 		at := c.add(instruction{operation: look, node: n})
 		inner := *n.parts[0]
 		outer := c.copies
@@ -103,7 +103,7 @@ func (c *compiler) emit(n *node) bool {
 	return true
 }
 
-// repeat writes a repetition out: the copies that must be there, then those that may.
+// repeat unrolls a repetition: first the required copies, then the optional ones.
 func (c *compiler) repeat(n *node) bool {
 	part := n.parts[0]
 	written := 0

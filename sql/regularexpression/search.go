@@ -11,24 +11,23 @@ type matcher struct {
 	limiter    limit.Limiter
 	expression *Expression
 	text       string
-	// behind remembers for each look-behind the places where its part ends.
+	// behind caches, for each lookbehind, the offsets at which its subexpression can end.
 	behind map[*node][]bool
-	// groups are the bounds of what the groups match, from group 1 on.
+	// groups holds the start and end offsets of the capture groups, beginning with group 1.
 	groups []int
-	// barren are divisions that were tried in vain.
+	// failed memoizes the divisions that have no solution.
 	barren map[division]struct{}
-	// steps counts the work; with maximumSteps it is given up.
+	// steps counts the work done. The search is abandoned after maximumSteps.
 	steps int
 	// nextCheck is the number of steps at which the limiter and maximumSteps are checked again.
 	nextCheck int
-	// held is the memory of the choices that a division may return to, and kept that of behind and barren.
+	// held is the memory of the choices that a division may backtrack to, and kept is the memory of behind and failed.
 	held, kept int64
 	// err says why the search was given up. Its results are then meaningless.
 	err error
 }
 
-// maximumSteps bounds how long the search for a back reference's text may take: some
-// seconds.
+// maximumSteps limits backtracking for back references to a few seconds.
 const maximumSteps = 300_000_000
 
 // stepsPerCheck is the work between two checks for cancellation, about a millisecond.
@@ -56,14 +55,13 @@ func (m *matcher) take(counter *int64, bytes int) bool {
 // returnTo sets held to an earlier value.
 func (m *matcher) returnTo(held int64) { m.held = held }
 
-// thread is a place in the program that the text read so far leads to; begin is
-// where its match began.
+// thread is an NFA state that the input so far can reach. begin is the offset at which its match started.
 type thread struct{ at, begin int }
 
-// threads is a set of threads, each place once: the first that comes there stays.
+// threads is a set of threads with at most one per instruction. The first to arrive wins.
 type threads struct {
 	list []thread
-	seen []int // for each place the generation in which it was added
+	seen []int // the generation in which each instruction was last added
 	now  int
 }
 
@@ -76,8 +74,8 @@ func runeLength(s string) int {
 	return size
 }
 
-// search finds the leftmost match of a part that begins at from or later, and its
-// shortest and its longest end; begin is -1 if there is none.
+// search finds the leftmost match of a node at or after from, and returns its start and its shortest and longest ends.
+// begin is -1 if there is no match.
 func (m *matcher) search(n *node, from int) (begin, shortest, longest int) {
 	begin = -1
 	m.run(n, from, len(m.text), true, func(t thread, at int) bool {
@@ -92,7 +90,8 @@ func (m *matcher) search(n *node, from int) (begin, shortest, longest int) {
 	return begin, shortest, longest
 }
 
-// ends returns where the part may end if it begins at a place, in their order. It adds their memory to held.
+// ends returns, in ascending order, the offsets at which a node's match from begin can end. It adds their memory to
+// held.
 func (m *matcher) ends(n *node, begin, limit int) []int {
 	const endBytes = 16 // The slice may have twice the capacity that it needs.
 	var out []int
@@ -103,7 +102,7 @@ func (m *matcher) ends(n *node, begin, limit int) []int {
 	return out
 }
 
-// fits reports whether the part matches exactly what lies between two places.
+// fits reports whether a node matches exactly text[begin:end].
 func (m *matcher) fits(n *node, begin, end int) bool {
 	found := false
 	m.run(n, begin, end, false, func(_ thread, at int) bool {
@@ -113,9 +112,8 @@ func (m *matcher) fits(n *node, begin, end int) bool {
 	return found
 }
 
-// run simulates a part's instructions from a place on, up to limit, and calls
-// matched at each place where it may end, in their order, until that is false.
-// anywhere: a match may begin at any place, until the first is found.
+// run simulates a node's instructions on text[from:limit]. It calls matched at each offset at which a match ends, in
+// order, until that returns false. If anywhere is set, a match may start at any offset until the first one is found.
 func (m *matcher) run(n *node, from, limit int, anywhere bool, matched func(t thread, at int) bool) {
 	if m.steps += (n.end-n.begin)/16 + 1; m.err != nil || m.steps > m.nextCheck && m.givesUp() {
 		return
@@ -130,7 +128,7 @@ func (m *matcher) run(n *node, from, limit int, anywhere bool, matched func(t th
 				if !matched(t, at) {
 					return
 				}
-				break // those behind began later
+				break // The remaining threads started later.
 			}
 		}
 		if at >= limit || len(current.list) == 0 && (found || !anywhere) {
@@ -154,7 +152,7 @@ func (m *matcher) run(n *node, from, limit int, anywhere bool, matched func(t th
 	}
 }
 
-// follow adds what a thread leads to without reading a character.
+// follow adds the epsilon closure of a thread to a set.
 func (m *matcher) follow(n *node, to *threads, t thread, at int) {
 	for {
 		if to.seen[t.at-n.begin] == to.now {
@@ -215,7 +213,7 @@ func (m *matcher) holds(c condition, at int) bool {
 	return m.wordBefore(at) == m.wordAfter(at)
 }
 
-// looksAround reports whether the part of a look-around begins, or ends, at a place.
+// looksAround reports whether the subexpression of a lookahead begins, or that of a lookbehind ends, at an offset.
 func (m *matcher) looksAround(n *node, at int) bool {
 	part := n.parts[0]
 	if !n.behind {

@@ -30,34 +30,32 @@ import (
 	"github.com/cairndb/cairn/sql/limit"
 )
 
-// stopWordFiles lists words that are in so many texts that nobody looks for them: those of
-// PostgreSQL's package, which come from Snowball.
+// stopWordFiles holds the stop words of each language. They are PostgreSQL's lists, which come from Snowball.
 //
 //go:embed stopwords
 var stopWordFiles embed.FS
 
-// Dictionary makes lexemes of words.
+// Dictionary normalizes words to lexemes.
 type Dictionary struct {
-	// OID is that of pg_ts_dict.
+	// OID is the OID in pg_ts_dict.
 	OID  uint32
 	Name string
 	stem func(*snowballstem.Env) bool
 	stop map[string]bool
 }
 
-// Configuration says which dictionary reads which tokens.
+// Configuration maps token types to dictionaries.
 type Configuration struct {
-	// OID is that of pg_ts_config.
+	// OID is the OID in pg_ts_config.
 	OID  uint32
 	Name string
-	// ascii reads words in Latin letters without accents, words those in other letters
-	// too, other reads all other tokens that count.
+	// ascii handles words of ASCII letters, words handles words with other letters, and other handles all remaining
+	// indexed tokens.
 	ascii, words, other *Dictionary
 }
 
-// languages are those whose words can be stemmed, with the OIDs that PostgreSQL gives to their
-// dictionaries; that of the configuration is the next. Words in Latin letters are English
-// in those with foreign set.
+// languages lists the languages that have a stemmer. oid is PostgreSQL's OID of the dictionary, and the configuration
+// has the next OID. If foreign is set, ASCII words are stemmed as English.
 var languages = []struct {
 	oid     uint32
 	name    string
@@ -75,14 +73,14 @@ var languages = []struct {
 	{13203, "turkish", turkish.Stem, false},
 }
 
-// missingLanguages are PostgreSQL's others.
+// missingLanguages are the languages that PostgreSQL supports and Cairn does not.
 var missingLanguages = strings.Fields(
 	"armenian basque catalan greek hindi indonesian lithuanian nepali serbian yiddish")
 
-// IsMissing reports whether there is a configuration of the name in PostgreSQL only.
+// IsMissing reports whether a configuration exists in PostgreSQL but not in Cairn.
 func IsMissing(configuration string) bool { return slices.Contains(missingLanguages, configuration) }
 
-// Dictionaries and Configurations are all there are.
+// Dictionaries and Configurations list all that exist. Users cannot add to them.
 var (
 	Dictionaries   = makeDictionaries()
 	Configurations = makeConfigurations()
@@ -92,7 +90,7 @@ func makeDictionaries() []*Dictionary {
 	all := []*Dictionary{{OID: 3765, Name: "simple"}}
 	for _, l := range languages {
 		d := &Dictionary{OID: l.oid, Name: l.name + "_stem", stem: l.stem, stop: make(map[string]bool)}
-		words, _ := stopWordFiles.ReadFile("stopwords/" + l.name) // not every language has some
+		words, _ := stopWordFiles.ReadFile("stopwords/" + l.name) // Not every language has stop words.
 		for word := range strings.FieldsSeq(string(words)) {
 			d.stop[word] = true
 		}
@@ -119,16 +117,16 @@ func makeConfigurations() []*Configuration {
 	return all
 }
 
-// stemRussian takes ё for е, as most texts do.
+// stemRussian treats ё as е, as most Russian writing does.
 func stemRussian(env *snowballstem.Env) bool {
 	env.SetCurrent(strings.ReplaceAll(env.Current(), "ё", "е"))
 	return russian.Stem(env)
 }
 
-// maxStemmed is the longest word that is stemmed: longer ones are none of a language.
+// maxStemmed is the length of the longest word that is stemmed. Longer ones are not natural language.
 const maxStemmed = 1000
 
-// Lexeme returns what a word is looked for as; false: it is a stop word.
+// Lexeme returns the normalized form of a word, or false for a stop word.
 func (d *Dictionary) Lexeme(word string) (string, bool) {
 	word = strings.Map(unicode.ToLower, word)
 	switch {
@@ -144,7 +142,7 @@ func (d *Dictionary) Lexeme(word string) (string, bool) {
 	return env.Current(), true
 }
 
-// Dictionary returns which dictionary reads tokens of a type; nil: they are passed over.
+// Dictionary returns the dictionary for a token type, or nil if such tokens are not indexed.
 func (c *Configuration) Dictionary(t TokenType) *Dictionary {
 	switch t {
 	case Blank, Tag, Protocol, Entity:
@@ -157,13 +155,13 @@ func (c *Configuration) Dictionary(t TokenType) *Dictionary {
 	return c.other
 }
 
-// Document collects the lexemes of texts. The zero value is an empty one.
+// Document accumulates the lexemes of one or more strings. The zero value is an empty document.
 type Document struct {
 	words []documentWord
 	at    int
-	// atLast has the lexemes at the last possible position, which all later words share.
+	// atLast holds the lexemes at the maximum position, which all later words share.
 	atLast map[string]bool
-	// TooLong tells that words were passed over because they are too long.
+	// TooLong is set if any word was skipped because of its length.
 	TooLong bool
 }
 
@@ -172,7 +170,7 @@ type documentWord struct {
 	at   int
 }
 
-// Add appends a text. It fails if the limiter stops it.
+// Add tokenizes a string and appends its lexemes. It fails if the limiter stops it.
 func (d *Document) Add(limiter limit.Limiter, c *Configuration, text string) error {
 	const wordBytes = 256
 	z := NewTokenizer(text)
@@ -207,7 +205,7 @@ func (d *Document) addWord(lexeme string) {
 	d.words = append(d.words, documentWord{lexeme, d.at})
 }
 
-// Part appends a text that no phrase reaches into from the one before.
+// Part is like Add, but leaves a gap in the positions afterwards, so that a phrase cannot span two parts.
 func (d *Document) Part(limiter limit.Limiter, c *Configuration, text string) error {
 	before := len(d.words)
 	err := d.Add(limiter, c, text)

@@ -1,11 +1,10 @@
-// Package textsearch is full text search as PostgreSQL has it: the values of
-// tsvector and tsquery, how texts become them, and what they are asked.
+// Package textsearch implements PostgreSQL's full text search: the tsvector and tsquery types, the default parser and
+// dictionaries, matching, ranking and highlighting. It also implements the trigram similarity of pg_trgm.
 //
 //	text ──Tokenizer──▶ tokens ──Configuration──▶ lexemes ──Document──▶ Vector ─┐
-//	text ──ParseQuery, PlainQuery, PhraseQuery, WebQuery──▶ Query ──────────────┴─▶ Matches, Rank, Headline
+//	text ──ParseQuery──▶ Query ─────────────────────────────────────────────────┴─▶ Matches, Rank, Headline
 //
-// sql/types has these values as strings in PostgreSQL's binary form, which
-// Encode and Decode* translate; sql/types/functions makes functions of the rest.
-// All values are immutable, and all functions may be used concurrently. Errors are
-// *pgerror.Error. Trigrams, by which texts are alike (pg_trgm), are here too.
+// Datums hold these values in PostgreSQL's binary form, which Encode, DecodeVector and DecodeQuery convert. sql/types
+// and sql/types/functions expose the rest as SQL operators and functions. Vectors and queries are immutable and safe
+// for concurrent use. Errors are *pgerror.Error.
 package textsearch

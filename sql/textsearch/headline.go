@@ -118,17 +118,17 @@ func splitOptions(text string) ([][2]string, error) {
 	}
 }
 
-// headlineToken is a token of the text. Where several words of the query are there, it
-// comes again for each further one, repeated.
+// headlineToken is a token of the document. If several query words match it, a copy with repeated set follows for each
+// additional word.
 type headlineToken struct {
 	Token
 	at       int
-	word     *Node // of the query
+	word     *Node // the matching query word
 	repeated bool
 	chosen   bool
 }
 
-// countsAsWord is false for tokens whose parts come again, and for what is no text.
+// countsAsWord is false for blanks, tags, and compound tokens whose parts follow as separate tokens.
 func (t *headlineToken) countsAsWord() bool {
 	switch t.Type {
 	case Blank, Tag, URL, HyphenatedNumberWord, HyphenatedAsciiWord, HyphenatedWord:
@@ -146,8 +146,8 @@ type headline struct {
 	query  Query
 }
 
-// Headline returns the parts of a text in which a query's words are, marked. options are
-// those of ts_headline. 22023 for options that make no sense.
+// Headline implements ts_headline. It returns excerpts of a document with the query's words highlighted, or 22023 for
+// invalid options.
 func Headline(limiter limit.Limiter, c *Configuration, text string, q Query, options string) (string, error) {
 	o, err := parseHeadlineOptions(options)
 	if err != nil {
@@ -166,7 +166,7 @@ func Headline(limiter limit.Limiter, c *Configuration, text string, q Query, opt
 	default:
 		h.choose(h.best())
 	}
-	// The choice has ended early if the statement is canceled.
+	// The selection is incomplete if the statement was canceled.
 	if err := cmp.Or(limiter.Interrupted(), limiter.Reserve(h.markupBytes())); err != nil {
 		return "", err
 	}
@@ -223,7 +223,7 @@ func (h *headline) read(c *Configuration, text string) error {
 	return nil
 }
 
-// nextFound returns the first token from i on that is a word of the query; -1: none is.
+// nextFound returns the index of the first token at or after i that matches a query word, or -1.
 func (h *headline) nextFound(i int) int {
 	for ; i < len(h.tokens); i++ {
 		if h.tokens[i].word != nil {
@@ -233,8 +233,8 @@ func (h *headline) nextFound(i int) int {
 	return -1
 }
 
-// cover returns the first part from a token on that the query matches, if it is not too
-// long. It finds none if the statement is canceled.
+// cover returns the first span of tokens at or after from that satisfies the query and is not too long. It finds none
+// if the statement is canceled.
 func (h *headline) cover(from int) (first, last int, ok bool) {
 	if h.query == nil {
 		return 0, 0, false
@@ -269,7 +269,7 @@ func (h *headline) isBadEnd(i int) bool {
 	return !t.countsAsWord() || len(t.Text) <= h.shortWord
 }
 
-// tally counts the words of a headline and those that the query has.
+// wordCount counts the words of an excerpt, and how many of them match the query.
 type tally struct{ words, found int }
 
 func (n *tally) add(t *headlineToken, by int) {
@@ -281,7 +281,7 @@ func (n *tally) add(t *headlineToken, by int) {
 	}
 }
 
-// best returns the part that shows most of the query's words, with a cover if possible.
+// best returns the excerpt with the most query words, preferring one that contains a whole cover.
 func (h *headline) best() (first, last int) {
 	bestFound, bestCovers := -1, false
 	for from := 0; ; {
@@ -304,7 +304,7 @@ func (h *headline) best() (first, last int) {
 	return first, last
 }
 
-// beginning returns where as many words end as there must be.
+// beginning returns the index of the token at which the first minWords words end.
 func (h *headline) beginning() int {
 	var n tally
 	last := 0
@@ -315,7 +315,7 @@ func (h *headline) beginning() int {
 	return last
 }
 
-// around lengthens or shortens a cover to what may be shown.
+// around extends or shortens a cover to fit minWords and maxWords.
 func (h *headline) around(begin, end int) (first, last int, n tally) {
 	first, last = begin, begin
 	i := begin
@@ -338,7 +338,7 @@ func (h *headline) around(begin, end int) (first, last int, n tally) {
 			break
 		}
 	}
-	if n.words < h.minWords { // the text is at its end: go back
+	if n.words < h.minWords { // The document has ended, so extend backward.
 		for i = begin - 1; i >= 0; i-- {
 			if n.add(&h.tokens[i], 1); n.words >= h.maxWords || !h.isBadEnd(i) && n.words >= h.minWords {
 				break
@@ -355,14 +355,14 @@ func (h *headline) choose(first, last int) {
 	}
 }
 
-// fragment is a cover, or a part of one that is too long.
+// fragment is a cover, or a piece of a cover that is too long.
 type fragment struct {
 	first, last int
 	tally
-	gone bool // chosen, or overlaps one that is
+	gone bool // already chosen, or overlaps a chosen fragment
 }
 
-// fragments returns the covers, cut so that each begins and ends with a word of the query.
+// fragments returns the covers, split into pieces that begin and end with a query word.
 func (h *headline) fragments() []fragment {
 	var all []fragment
 	for from := 0; ; from++ {
@@ -393,7 +393,7 @@ func (h *headline) fragments() []fragment {
 	}
 }
 
-// chooseFragments takes the fragments with most words of the query.
+// chooseFragments selects the fragments with the most query words.
 func (h *headline) chooseFragments() {
 	all := h.fragments()
 	some := false
@@ -420,7 +420,7 @@ func (h *headline) chooseFragments() {
 	}
 }
 
-// stretch lengthens a fragment on both sides, to the next one at most.
+// stretch extends a fragment on both sides, without overlapping a chosen fragment.
 func (h *headline) stretch(f *fragment) (first, last int) {
 	first, last = f.first, f.last
 	if f.words >= h.maxWords {
@@ -445,7 +445,7 @@ func (h *headline) stretch(f *fragment) (first, last int) {
 	return first, last
 }
 
-// String writes what is chosen, with the query's words marked.
+// String returns the chosen tokens, with the query's words highlighted.
 func (h *headline) String() string {
 	var b strings.Builder
 	shows, fragments := false, 0
@@ -463,7 +463,7 @@ func (h *headline) String() string {
 		case !shows:
 		case t.Type == Tag && !h.all:
 			b.WriteByte(' ')
-		case !t.countsAsWord() && t.Type != Blank && t.Type != Tag: // its parts follow
+		case !t.countsAsWord() && t.Type != Blank && t.Type != Tag: // Its parts follow.
 		case t.word != nil:
 			b.WriteString(h.start + t.Text + h.stop)
 		default:

@@ -7,8 +7,7 @@ import (
 	"github.com/cairndb/cairn/sql/limit"
 )
 
-// answer is what is known of a match. Of lexemes without positions nobody knows whether
-// they make a phrase.
+// answer is the three-valued result of a match. It is unknown whether lexemes without positions form a phrase.
 type answer uint8
 
 const (
@@ -17,19 +16,19 @@ const (
 	unknown
 )
 
-// places are where a part of a phrase ends, in order; with except it is everywhere else.
+// places lists, in order, the positions at which a subexpression of a phrase ends. If except is set, it matches at all
+// other positions instead.
 type places struct {
 	at     []int
 	except bool
-	// width is how many lexemes lie between the beginning of the part and its end.
+	// width is the distance in lexemes from the start of the subexpression's match to its end.
 	width int
 }
 
-// lookup tells where a word of a query is. Without wanted, places aren't asked for.
+// lookup reports whether a query word occurs in the document. If wanted is set, it also returns the positions.
 type lookup func(word *Node, wanted bool) (answer, []int)
 
-// Matches reports whether the vector has what the query asks for; nothing matches an
-// empty query.
+// Matches implements the @@ operator. An empty query matches nothing.
 func (v Vector) Matches(limiter limit.Limiter, q Query) (bool, error) {
 	find := func(word *Node, wanted bool) (answer, []int) {
 		if limiter.Interrupted() != nil {
@@ -40,7 +39,7 @@ func (v Vector) Matches(limiter limit.Limiter, q Query) (bool, error) {
 	return q != nil && q.matches(find) == yes, limiter.Interrupted()
 }
 
-// matching returns the lexemes that a word of a query stands for.
+// matching returns the lexemes that a query word matches. A prefix can match several.
 func (v Vector) matching(word *Node) Vector {
 	start, ok := v.find(word.Word)
 	end := start
@@ -80,7 +79,7 @@ func (v Vector) lookup(word *Node, wanted bool) (answer, []int) {
 	return found, at
 }
 
-// matches evaluates the query where it doesn't matter at which places.
+// matches evaluates a query outside any phrase, where positions do not matter.
 func (n *Node) matches(find lookup) answer {
 	switch n.Operator {
 	case Not:
@@ -113,7 +112,7 @@ func (n *Node) matches(find lookup) answer {
 	return found
 }
 
-// phrase evaluates a query below a phrase. With yes there are places, or except is set.
+// phrase evaluates a query within a phrase. If the answer is yes, the result has positions or has except set.
 func (n *Node) phrase(find lookup) (answer, places) {
 	switch n.Operator {
 	case NoOperator:
@@ -143,7 +142,7 @@ func (n *Node) phrase(find lookup) (answer, places) {
 	case foundLeft == unknown || foundRight == unknown:
 		return unknown, places{}
 	}
-	// The places of both are where the wider of them ends.
+	// Align both operands with the end of the wider one.
 	width := max(left.width, right.width)
 	moveLeft, moveRight := width-left.width, width-right.width
 	if n.Operator == Phrase {
@@ -158,7 +157,7 @@ func (n *Node) phrase(find lookup) (answer, places) {
 	return yes, result
 }
 
-// combine returns the places that are in either or in both of two, once they are moved.
+// combine shifts two sets of positions, and returns their union if either is set and their intersection otherwise.
 func combine(a, b places, moveA, moveB int, either bool) places {
 	in := func(inA, inB bool) bool {
 		if either {
@@ -166,7 +165,7 @@ func combine(a, b places, moveA, moveB int, either bool) places {
 		}
 		return inA && inB
 	}
-	// What holds for a place in neither list holds for all but those that are listed.
+	// The result for positions in neither list determines whether the result is negated.
 	result := places{except: in(a.except, b.except)}
 	i, j := 0, 0
 	for i < len(a.at) || j < len(b.at) {

@@ -7,45 +7,45 @@ import (
 	"github.com/cairndb/cairn/sql/pgerror"
 )
 
-// Operator is what a Node does. The numbers are PostgreSQL's.
+// Operator is the operator of a Node. The values match PostgreSQL's.
 type Operator uint8
 
-// The operators; a Node of none is a word.
+// The tsquery operators. A Node with NoOperator is a word.
 const (
 	NoOperator Operator = iota
 	Not
 	And
 	Or
 	Phrase
-	// stopWord stands for a word that no lexeme came of, until simplify removes it.
+	// stopWord is a placeholder for a word that yielded no lexeme, until simplify removes it.
 	stopWord
 )
 
-// precedence is how strongly operators bind.
+// precedence gives the precedence of each operator.
 var precedence = [...]int{NoOperator: 0, Not: 4, And: 2, Or: 1, Phrase: 3}
 
-// Node is a query or a part of one. It is immutable once it is in a Query.
+// Node is a node of a tsquery. It is immutable once it is part of a Query.
 type Node struct {
 	Operator Operator
 	// Left and Right are the operands; Not has Right only.
 	Left, Right *Node
-	// Distance is how far behind the end of Left that of Right lies, for Phrase.
+	// Distance is the N of the Phrase operator <N>.
 	Distance int
 
 	Word string
-	// Weights are the weights that match, a bit each; 0: all.
+	// Weights is a bit mask of the weights that match. Zero matches all.
 	Weights uint8
 	Prefix  bool
 	depth   int32
 }
 
-// maxDepth is how deeply operators may be nested.
+// maxDepth limits the nesting of operators.
 const maxDepth = 16000
 
 // maxDistance is the largest distance of a phrase.
 const maxDistance = 1 << 14
 
-// Query is a value of tsquery: a Node, nil for the empty query.
+// Query is a tsquery value: its root Node, or nil for the empty query.
 type Query = *Node
 
 func errTooDeep() error {
@@ -57,7 +57,7 @@ func errDistance() error {
 		"distance in phrase operator must be an integer value between zero and %d inclusive", maxDistance)
 }
 
-// newNode returns an error where operators are nested too deeply.
+// newNode returns an operator node, or 54001 if operators are nested too deeply.
 func newNode(operator Operator, left, right *Node, distance int) (*Node, error) {
 	n := &Node{Operator: operator, Left: left, Right: right, Distance: distance, depth: right.depth + 1}
 	if left != nil {
@@ -69,7 +69,7 @@ func newNode(operator Operator, left, right *Node, distance int) (*Node, error) 
 	return n, nil
 }
 
-// Combine joins two queries by And, Or or Phrase; an empty one leaves the other.
+// Combine joins two queries with And, Or or Phrase. If one is empty, it returns the other.
 func Combine(operator Operator, a, b Query, distance int) (Query, error) {
 	switch {
 	case a == nil:
@@ -82,7 +82,7 @@ func Combine(operator Operator, a, b Query, distance int) (Query, error) {
 	return newNode(operator, a, b, distance)
 }
 
-// Negate returns the opposite of a query.
+// Negate returns the negation of a query.
 func Negate(q Query) (Query, error) {
 	if q == nil {
 		return nil, nil
@@ -90,7 +90,7 @@ func Negate(q Query) (Query, error) {
 	return newNode(Not, nil, q, 0)
 }
 
-// Nodes is how many words and operators the query has.
+// Nodes returns the number of words and operators in the query.
 func (n *Node) Nodes() int {
 	if n == nil {
 		return 0
@@ -98,7 +98,7 @@ func (n *Node) Nodes() int {
 	return 1 + n.Left.Nodes() + n.Right.Nodes()
 }
 
-// words appends the words of the query from the last to the first, as PostgreSQL has them.
+// words appends the words of the query from last to first, which is PostgreSQL's storage order.
 func (n *Node) words(to []*Node) []*Node {
 	switch {
 	case n == nil:
@@ -109,7 +109,7 @@ func (n *Node) words(to []*Node) []*Node {
 	return n.Left.words(n.Right.words(to))
 }
 
-// String is the text form.
+// String returns the text form.
 func (n *Node) String() string {
 	if n == nil {
 		return ""
@@ -119,8 +119,8 @@ func (n *Node) String() string {
 	return b.String()
 }
 
-// write writes the query as an operand of an operator with that precedence; behindPhrase
-// tells that it is the right one of a phrase.
+// write formats the query as an operand of an operator with the precedence outer. behindPhrase is set for the right
+// operand of a phrase.
 func (n *Node) write(b *strings.Builder, outer int, behindPhrase bool) {
 	if n.Operator == NoOperator {
 		writeQuoted(b, n.Word)
@@ -165,14 +165,14 @@ func (n *Node) write(b *strings.Builder, outer int, behindPhrase bool) {
 	}
 }
 
-// Types of the parts of a query in binary form.
+// The node types in the binary form of a query.
 const (
 	wordWire     = 1
 	operatorWire = 2
 )
 
-// Encode returns the query in PostgreSQL's binary form: operators before their operands,
-// the right one first.
+// Encode returns the query in PostgreSQL's binary form, in which each operator precedes its right and then its left
+// operand.
 func (n *Node) Encode() string {
 	return string(n.encode(binary.BigEndian.AppendUint32(nil, uint32(n.Nodes()))))
 }
@@ -204,7 +204,7 @@ func malformedQuery(what string) error {
 	return pgerror.New(pgerror.InvalidBinaryRepresentation, "invalid tsquery: "+what)
 }
 
-// ReadQuery checks and reads the binary form.
+// ReadQuery validates and decodes the binary form.
 func ReadQuery(s string) (Query, error) {
 	if len(s) < 4 {
 		return nil, pgerror.New(pgerror.ProtocolViolation, "insufficient data left in message")
@@ -244,7 +244,7 @@ func (r *queryReader) node(depth int) (*Node, error) {
 	switch r.rest = r.rest[2:]; kind {
 	case wordWire:
 		end := strings.IndexByte(r.rest, 0)
-		if end == 0 { // the flag of a prefix is 0
+		if end == 0 { // The first zero is the prefix flag.
 			end = strings.IndexByte(r.rest[1:], 0) + 1
 		}
 		switch {
@@ -289,9 +289,9 @@ func (r *queryReader) operator(operator Operator, depth int) (*Node, error) {
 	return newNode(operator, left, right, distance)
 }
 
-// simplify removes stop words. Phrases keep the distance that the removed words took: before
-// and behind are what the operators on either side have to add. nil where nothing is
-// left; then both are the same and count once.
+// simplify removes stop words. Phrases keep the distance that the removed words occupied: before and behind are the
+// amounts that the phrase operators on either side must add. If nothing remains, simple is nil, and before and behind
+// are equal and count only once.
 func (n *Node) simplify() (simple *Node, before, behind int) {
 	switch n.Operator {
 	case NoOperator:
@@ -332,7 +332,8 @@ func (n *Node) simplify() (simple *Node, before, behind int) {
 	return simple, 0, 0
 }
 
-// WithoutNegations returns the part of the query that an index could look for; nil: all.
+// WithoutNegations returns the part of the query that an index could search for, or nil if it would have to scan
+// everything.
 func (n *Node) WithoutNegations() *Node {
 	switch {
 	case n.Operator == NoOperator:

@@ -9,13 +9,13 @@ import (
 	"github.com/cairndb/cairn/sql/limit"
 )
 
-// Weights are what the weights D, C, B and A count in ranks.
+// Weights gives the value of the weight labels D, C, B and A in ranking.
 type Weights [4]float32
 
-// DefaultWeights are those of ranks that don't say others.
+// DefaultWeights are used if a call specifies none.
 var DefaultWeights = Weights{0.1, 0.2, 0.4, 1}
 
-// Ways to make ranks of documents of different sizes comparable, to be or'ed.
+// The bits of the normalization argument, which compensates for document length.
 const (
 	byLogarithmOfLength = 1 << iota
 	byLength
@@ -25,7 +25,7 @@ const (
 	toFraction
 )
 
-// length is how many positions the vector has; a lexeme without any counts as one.
+// length returns the number of positions in the vector. A lexeme without positions counts as one.
 func (v Vector) length() int {
 	n := 0
 	for _, l := range v {
@@ -34,14 +34,14 @@ func (v Vector) length() int {
 	return n
 }
 
-// distinctWords returns the words of a query, each once, in their order.
+// distinctWords returns the words of a query, sorted and without duplicates.
 func distinctWords(q Query) []*Node {
 	words := q.words(nil)
 	slices.SortStableFunc(words, func(a, b *Node) int { return strings.Compare(a.Word, b.Word) })
 	return slices.CompactFunc(words, func(a, b *Node) bool { return a.Word == b.Word })
 }
 
-// nearness is what two words count that are so far from each other.
+// nearness returns the weight of two words at the given distance.
 func nearness(distance int) float32 {
 	if distance > 100 {
 		return 1e-30
@@ -49,8 +49,8 @@ func nearness(distance int) float32 {
 	return float32(1 / (1.005 + 0.05*math.Exp(float64(float32(distance))/1.5-2)))
 }
 
-// Rank is ts_rank: the more often the query's words are there the higher, and with And
-// and Phrase the closer they are.
+// Rank implements ts_rank. The rank grows with the frequency of the query's words or, for And and Phrase, with their
+// proximity.
 func (v Vector) Rank(limiter limit.Limiter, weights Weights, q Query, normalization int) (float32, error) {
 	if len(v) == 0 || q == nil {
 		return 0, nil
@@ -84,7 +84,7 @@ func (v Vector) Rank(limiter limit.Limiter, weights Weights, q Query, normalizat
 	return rank, limiter.Interrupted()
 }
 
-// rankByFrequency adds for each word its weights, over the squares of their numbers.
+// rankByFrequency sums each word's weights, dividing the nth occurrence by n².
 func (v Vector) rankByFrequency(weights Weights, words []*Node) float32 {
 	rank := float32(0)
 	for _, word := range words {
@@ -100,15 +100,15 @@ func (v Vector) rankByFrequency(weights Weights, words []*Node) float32 {
 					best, at = w, i
 				}
 			}
-			// The heaviest counts as if it were the first; π²/6 is the limit.
+			// The heaviest occurrence counts as the first. The series converges to π²/6.
 			rank = float32(float64(rank) + float64(best+sum-best/float32((at+1)*(at+1)))/1.64493406685)
 		}
 	}
 	return rank / float32(len(words))
 }
 
-// rankByDistance joins what each pair of places of two words counts; -1: there is none. It ends early
-// if the statement is canceled.
+// rankByDistance combines the scores of all pairs of occurrences of two different words. It returns -1 if there is no
+// pair, and ends early if the statement is canceled.
 func (v Vector) rankByDistance(limiter limit.Limiter, weights Weights, words []*Node) float32 {
 	nowhere := []Position{maxPosition}
 	isNowhere := func(p []Position) bool { return &p[0] == &nowhere[0] }
@@ -146,14 +146,14 @@ func (v Vector) rankByDistance(limiter limit.Limiter, weights Weights, words []*
 	return rank
 }
 
-// occurrence is a place in a document with the query's words that are there.
+// occurrence is a position in a document, with the query words that match there.
 type occurrence struct {
 	position Position
 	lexeme   int
 	words    []*Node
 }
 
-// occurrences returns where the words of a query are, in order.
+// occurrences returns the positions at which query words occur, in order.
 func (v Vector) occurrences(limiter limit.Limiter, q Query) ([]occurrence, error) {
 	const occurrenceBytes = 160
 	var all []occurrence
@@ -188,8 +188,7 @@ func (v Vector) occurrences(limiter limit.Limiter, q Query) ([]occurrence, error
 	return joined, nil
 }
 
-// window is a part of a document that grows by one occurrence after the other, forwards
-// or backwards.
+// window is a span of a document that grows by one occurrence at a time, forward or backward.
 type window struct {
 	places    map[*Node][]int
 	backwards bool
@@ -216,8 +215,8 @@ func (w *window) lookup(word *Node, wanted bool) (answer, []int) {
 	return yes, at
 }
 
-// cover returns the first shortest part, from an occurrence on, that the query matches. It finds none if
-// the statement is canceled.
+// cover returns the first minimal span of occurrences, at or after from, that satisfies the query. It finds none if the
+// statement is canceled.
 func cover(limiter limit.Limiter, q Query, o []occurrence, from int) (first, last int, ok bool) {
 	for ; from < len(o); from++ {
 		w := window{places: make(map[*Node][]int)}
@@ -243,9 +242,8 @@ func cover(limiter limit.Limiter, q Query, o []occurrence, from int) (first, las
 	return 0, 0, false
 }
 
-// RankCovers is ts_rank_cd: the more parts of the document match, and the shorter they
-// are, the higher (Clarke, Cormack and Tudhope, "Relevance ranking for one to three term
-// queries", 1999).
+// RankCovers implements ts_rank_cd, or cover density ranking: more and shorter covers give a higher rank (Clarke,
+// Cormack and Tudhope, "Relevance ranking for one to three term queries", 1999).
 func (v Vector) RankCovers(limiter limit.Limiter, weights Weights, q Query, normalization int) (float32, error) {
 	if q == nil {
 		return 0, nil
@@ -266,7 +264,7 @@ func (v Vector) RankCovers(limiter limit.Limiter, weights Weights, q Query, norm
 		}
 		begin, end := o[first].position.At(), o[last].position.At()
 		noise := end - begin - (last - first)
-		if noise < 0 { // positions end at the last possible
+		if noise < 0 { // This can happen because positions are clamped to maxPosition.
 			noise = (last - first) / 2
 		}
 		rank += float64(last-first+1) / inverse / float64(1+noise)

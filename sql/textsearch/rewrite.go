@@ -9,8 +9,7 @@ import (
 	"github.com/cairndb/cairn/sql/limit"
 )
 
-// SortKey returns what the order of queries is that of the bytes of: PostgreSQL's, in
-// which short ones come first.
+// SortKey returns a key whose bytewise order is PostgreSQL's order of queries, in which shorter ones come first.
 func (n *Node) SortKey() string {
 	if n == nil {
 		return ""
@@ -42,8 +41,7 @@ func (n *Node) sortKey(b []byte) []byte {
 	return b
 }
 
-// checksum is the one by which PostgreSQL orders words: CRC-32 as it was first
-// implemented there.
+// checksum is PostgreSQL's legacy CRC-32, by which it orders the words of a query.
 func checksum(word string) uint32 {
 	sum := ^uint32(0)
 	for i := range len(word) {
@@ -52,22 +50,22 @@ func checksum(word string) uint32 {
 	return ^sum
 }
 
-// flat is a query in which operands of And and Or within their like are one list, sorted.
+// flat is a query in which nested And or Or operators are flattened into one sorted list of operands.
 type flat struct {
 	node     *Node // a word, or an operator without its operands
 	operands []*flat
-	// replaced is what came in place of something else: it isn't searched again.
+	// replaced marks a substituted subtree, which is not searched again.
 	replaced bool
 }
 
-// flatten returns the query with its lists, sorted.
+// flatten returns the flattened and sorted form of a query.
 func flatten(n *Node) *flat {
 	f := lists(n)
 	f.sort()
 	return f
 }
 
-// lists is flatten without the order: right operands come first.
+// lists is like flatten, but does not sort. Right operands come first.
 func lists(n *Node) *flat {
 	f := &flat{node: n}
 	f.addOperands(n)
@@ -115,7 +113,7 @@ func compareFlat(a, b *flat) int {
 		cmp.Compare(b.node.Distance, a.node.Distance))
 }
 
-// query makes operators with two operands again.
+// query converts the flattened form back to binary operators.
 func (f *flat) query() (*Node, error) {
 	if f.node.Operator == NoOperator {
 		return f.node, nil
@@ -127,7 +125,7 @@ func (f *flat) query() (*Node, error) {
 	if f.node.Operator == Not {
 		return newNode(Not, nil, right, 0)
 	}
-	// The first two are joined, the last becomes the second, and so on.
+	// Join the first two operands, move the last into the second position, and repeat.
 	rest := slices.Clone(f.operands[1:])
 	for {
 		left, err := rest[0].query()
@@ -144,8 +142,8 @@ func (f *flat) query() (*Node, error) {
 	}
 }
 
-// Rewrite replaces each part of the query that is target; parts are removed where
-// substitute is empty.
+// Rewrite implements ts_rewrite. It replaces each occurrence of target with substitute, or removes it if substitute is
+// empty.
 func Rewrite(limiter limit.Limiter, q, target, substitute Query) (Query, error) {
 	if q == nil || target == nil {
 		return q, nil
@@ -178,8 +176,7 @@ func (w *rewriter) substitute() *flat {
 	return replacement(w.by)
 }
 
-// replacement returns a query as it is, to be put in place of something else; nil for an
-// empty one.
+// replacement copies a query, without flattening it, as a substituted subtree. It returns nil for an empty query.
 func replacement(n *Node) *flat {
 	if n == nil {
 		return nil
@@ -193,7 +190,7 @@ func replacement(n *Node) *flat {
 	return f
 }
 
-// replace returns nil where nothing is left.
+// replace rewrites a subtree. It returns nil if nothing remains.
 func (w *rewriter) replace(f *flat) *flat {
 	target := w.target
 	if w.err = cmp.Or(w.err, w.limiter.Interrupted()); f.replaced || w.err != nil {
@@ -230,7 +227,7 @@ func (w *rewriter) replace(f *flat) *flat {
 	return r
 }
 
-// without removes the operands of a target; false: some aren't there. Both are sorted.
+// without removes the target's operands from a list, and reports whether all were present. Both lists must be sorted.
 func without(operands, target []*flat) ([]*flat, bool) {
 	var rest []*flat
 	for _, o := range operands {
@@ -243,7 +240,7 @@ func without(operands, target []*flat) ([]*flat, bool) {
 	return rest, len(target) == 0
 }
 
-// Contains reports whether all words of r are words of q, whatever the operators.
+// Contains reports whether every word of r occurs in q, ignoring operators.
 func Contains(q, r Query) bool {
 	words := make(map[string]bool)
 	for _, word := range q.words(nil) {

@@ -8,10 +8,14 @@ import (
 	"github.com/cairndb/cairn/sql/limit"
 )
 
-// TestTokens has what PostgreSQL's default parser finds: the number of the type and the text.
+// TestTokens compares with the output of PostgreSQL's default parser, written as the token type's number and the text.
 func TestTokens(t *testing.T) {
-	const text = `Foo-bar2 a.b@x.org http://x.com:80/a?b=c <b class="x">é-a</b> &amp; -1.5 1.2.3 2e-5 /usr/lib x_y <script>if a</script> 12-34 +7 -1.2.3 v1.0`
-	const want = `15:Foo-bar2¦11:Foo¦12:-¦9:bar2¦12: ¦4:a.b@x.org¦12: ¦14:http://¦5:x.com:80/a?b=c¦6:x.com:80¦18:/a?b=c¦12: ¦13:<b class="x">¦17:é-a¦10:é¦12:-¦11:a¦13:</b>` + `¦12: ¦23:&amp;¦12: ¦20:-1.5¦12: ¦8:1.2.3¦12: ¦7:2e-5¦12: ¦19:/usr/lib¦12: ¦1:x¦12:_¦1:y¦12: ¦13:<script>¦12:if a¦13:</script>¦12: ¦22:12¦21:-34¦12: ¦21:+7¦12: ¦12:-¦8:1.2.3¦12: ¦19:v1.0`
+	const text = `Foo-bar2 a.b@x.org http://x.com:80/a?b=c <b class="x">é-a</b> ` +
+		`&amp; -1.5 1.2.3 2e-5 /usr/lib x_y <script>if a</script> 12-34 +7 -1.2.3 v1.0`
+	const want = `15:Foo-bar2¦11:Foo¦12:-¦9:bar2¦12: ¦4:a.b@x.org¦12: ¦14:http://¦5:x.com:80/a?b=c¦6:x.com:80¦` +
+		`18:/a?b=c¦12: ¦13:<b class="x">¦17:é-a¦10:é¦12:-¦11:a¦13:</b>¦12: ¦23:&amp;¦12: ¦20:-1.5¦` +
+		`12: ¦8:1.2.3¦12: ¦7:2e-5¦12: ¦19:/usr/lib¦12: ¦1:x¦12:_¦1:y¦12: ¦13:<script>¦` +
+		`12:if a¦13:</script>¦12: ¦22:12¦21:-34¦12: ¦21:+7¦12: ¦12:-¦8:1.2.3¦12: ¦19:v1.0`
 	var got []string
 	z := NewTokenizer(text)
 	for token, ok := z.Next(); ok; token, ok = z.Next() {
@@ -22,7 +26,7 @@ func TestTokens(t *testing.T) {
 	}
 }
 
-// TestLongTexts has texts that would take forever if each token were looked for up to the end.
+// TestLongTexts uses input that would take quadratic time if the scan for each token ran to the end.
 func TestLongTexts(t *testing.T) {
 	for _, piece := range []string{"a_", "a.", "a-", "<!--", "1_a", "a@", "<a '", "&a"} {
 		z := NewTokenizer(strings.Repeat(piece, 1<<17))
@@ -31,7 +35,7 @@ func TestLongTexts(t *testing.T) {
 	}
 }
 
-// FuzzTokens: a text is all there in its tokens, besides those that come again as parts.
+// FuzzTokens checks that the tokens, apart from repeated parts, concatenate to the input.
 func FuzzTokens(f *testing.F) {
 	for _, text := range []string{
 		"the cat-fish's 1.5e3", "http://a.org/b?c <x y='\\'z'>", "a@b.cd/e ../f ~/g", "<style><!-- -->", "é́-1a--b",
@@ -45,7 +49,7 @@ func FuzzTokens(f *testing.F) {
 			switch token.Type {
 			case Host, URLPath:
 				if strings.HasSuffix(all.String(), token.Text) || strings.Contains(all.String(), token.Text+"/") {
-					continue // of a URL
+					continue // part of a URL
 				}
 			case HyphenatedAsciiWord, HyphenatedWord, HyphenatedNumberWord:
 				continue
@@ -58,7 +62,7 @@ func FuzzTokens(f *testing.F) {
 	})
 }
 
-// FuzzVector: what is read is written so that it is read alike, in both forms.
+// FuzzVector checks that vectors survive a round trip through the text and binary forms.
 func FuzzVector(f *testing.F) {
 	for _, text := range []string{"a 'b c':3 d\\ e:4b,2", "a:1,1A,99999*", "'\\\\x''y'", "a:0", "'", ":a::1"} {
 		f.Add(text)
@@ -81,7 +85,7 @@ func FuzzVector(f *testing.F) {
 	})
 }
 
-// FuzzQuery is FuzzVector for queries, in each syntax.
+// FuzzQuery is like FuzzVector for queries, in each syntax.
 func FuzzQuery(f *testing.F) {
 	for _, text := range []string{
 		"a & !(b | 'c d':*AB) <3> e", "\"a b\" or -c", "the & of", "a <-> (the <-> b)", "((((",
@@ -100,7 +104,7 @@ func FuzzQuery(f *testing.F) {
 		for _, c := range []*Configuration{nil, english} {
 			for syntax := OperatorSyntax; syntax <= WebSyntax; syntax++ {
 				if c == nil && syntax != OperatorSyntax {
-					break // to_tsquery and its kin have a configuration
+					break // The other syntaxes always have a configuration.
 				}
 				q, _, err := ParseQuery(limit.None, c, syntax, text)
 				if err != nil || q == nil {

@@ -6,7 +6,7 @@ import (
 	"unicode/utf8"
 )
 
-// TokenType says what a piece of text looks like. The numbers are PostgreSQL's.
+// TokenType is the type of a token. The values match PostgreSQL's.
 type TokenType uint8
 
 // The types of tokens of the default parser.
@@ -36,7 +36,7 @@ const (
 	Entity
 )
 
-// TokenTypes has the names and descriptions of the types, the first at 0.
+// TokenTypes has the name and description of each token type t at index t-1.
 var TokenTypes = [...]struct{ Alias, Description string }{
 	{"asciiword", "Word, all ASCII"}, {"word", "Word, all letters"}, {"numword", "Word, letters and digits"},
 	{"email", "Email address"}, {"url", "URL"}, {"host", "Host"}, {"sfloat", "Scientific notation"},
@@ -49,34 +49,33 @@ var TokenTypes = [...]struct{ Alias, Description string }{
 	{"entity", "XML entity"},
 }
 
-// Token is a piece of text.
+// Token is a substring of a document, with its type.
 type Token struct {
 	Type TokenType
 	Text string
 }
 
-// Tokenizer takes a text apart as PostgreSQL's default parser does. Tokens follow each
-// other without gaps, but a URL comes again as its host and path, and a hyphenated word as
-// its parts.
+// Tokenizer splits a string into tokens as PostgreSQL's default parser does. The tokens cover the input without gaps. A
+// URL is additionally followed by its host and path, and a hyphenated word by its parts.
 type Tokenizer struct {
 	text string
 	at   int
-	// parts tells that the parts of a hyphenated word are next.
+	// parts is set while the parts of a hyphenated word are being returned.
 	parts bool
-	// pending are tokens that were found with an earlier one.
+	// pending holds tokens that were found together with an earlier one.
 	pending []Token
-	// hidden tells that the text is that of a <script> or <style>.
+	// hidden is set within a <script> or <style> element.
 	hidden bool
-	// hostless is up to where no host or address begins that isn't found yet, and
-	// openComment that no comment ends: else texts could be made that take forever.
+	// hostless is the offset before which no further host name or address begins, and openComment is set if no comment
+	// terminator remains. They prevent quadratic time on adversarial input.
 	hostless    int
 	openComment bool
 }
 
-// NewTokenizer returns a Tokenizer of a text.
+// NewTokenizer returns a Tokenizer for a string.
 func NewTokenizer(text string) *Tokenizer { return &Tokenizer{text: text} }
 
-// Next returns the next token; false: there is none.
+// Next returns the next token, or false at the end of the input.
 func (z *Tokenizer) Next() (Token, bool) {
 	if len(z.pending) > 0 {
 		t := z.pending[0]
@@ -114,18 +113,18 @@ func isHostCharacter(c byte) bool { return isASCIILetter(c) || isDigit(c) }
 
 func isFileCharacter(c byte) bool { return isHostCharacter(c) || c == '_' }
 
-// character says what the character at a position is to words.
+// character classifies characters by their role in words.
 type character uint8
 
 const (
 	noWord      character = iota
 	asciiLetter           // a-z
 	digit                 // 0-9
-	letter                // others, and digits of other scripts
-	mark                  // goes on a word, but begins none
+	letter                // other letters, and digits of other scripts
+	mark                  // can continue a word but not begin one
 )
 
-// character returns the class and the length of what is at p; noWord at the end.
+// character returns the class and length of the character at p, or noWord at the end of the input.
 func (z *Tokenizer) character(p int) (character, int) {
 	if p >= len(z.text) {
 		return noWord, 0
@@ -149,7 +148,7 @@ func (z *Tokenizer) character(p int) (character, int) {
 	return noWord, size
 }
 
-// byteAt returns 0 behind the end.
+// byteAt returns the byte at p, or 0 beyond the end of the input.
 func (z *Tokenizer) byteAt(p int) byte {
 	if p < len(z.text) {
 		return z.text[p]
@@ -157,7 +156,7 @@ func (z *Tokenizer) byteAt(p int) byte {
 	return 0
 }
 
-// scan finds the token that begins here, outside of hyphenated words.
+// scan returns the type and end of the next token, outside of a hyphenated word.
 func (z *Tokenizer) scan() (TokenType, int) {
 	p := z.at
 	c := z.text[p]
@@ -195,7 +194,7 @@ func (z *Tokenizer) scan() (TokenType, int) {
 	return Blank, z.blank(p)
 }
 
-// blank returns where a word or something else may begin again.
+// blank returns the next offset at which a token other than a blank can begin.
 func (z *Tokenizer) blank(p int) int {
 	_, size := z.character(p)
 	for p += size; p < len(z.text); p += size {
@@ -212,7 +211,7 @@ func (z *Tokenizer) blank(p int) int {
 	return p
 }
 
-// letters returns where a run of letters, digits and marks ends, and what it is together.
+// letters scans a run of letters, digits and marks, and returns its token type and end.
 func (z *Tokenizer) letters(p int, kind TokenType) (TokenType, int) {
 	for {
 		class, size := z.character(p)
@@ -257,7 +256,7 @@ func (z *Tokenizer) word(start int) (TokenType, int) {
 	return kind, end
 }
 
-// numberWord goes on behind letters and digits.
+// numberWord continues scanning after a run of letters and digits.
 func (z *Tokenizer) numberWord(p int) (TokenType, int) {
 	switch z.byteAt(p) {
 	case '@':
@@ -276,13 +275,13 @@ func (z *Tokenizer) numberWord(p int) (TokenType, int) {
 	return NumberWord, p
 }
 
-// hyphenated goes on behind the first part of a hyphenated word; 0: it is none.
+// hyphenated continues scanning after the first part of a hyphenated word. It returns 0 if the word is not hyphenated.
 func (z *Tokenizer) hyphenated(kind TokenType, p int) (TokenType, int) {
 	start := p
 	for z.byteAt(p) == '-' {
 		next := p + 1
 		class, _ := z.character(next)
-		if class == digit { // a number is no part, unless letters follow
+		if class == digit { // A number is only a part if letters follow it.
 			next = z.digits(next)
 			if class, _ = z.character(next); class == noWord {
 				break
@@ -301,8 +300,7 @@ func (z *Tokenizer) hyphenated(kind TokenType, p int) (TokenType, int) {
 	}[kind], p
 }
 
-// part finds the next part of a hyphenated word, or the hyphen between two; 0: there is
-// none.
+// part scans the next part of a hyphenated word, or the hyphen between two. It returns 0 at the end of the word.
 func (z *Tokenizer) part() (TokenType, int) {
 	class, _ := z.character(z.at)
 	switch {
@@ -324,7 +322,7 @@ func (z *Tokenizer) part() (TokenType, int) {
 	}[kind], end
 }
 
-// exponent returns the end of the digits of an exponent behind e; 0: there is none.
+// exponent returns the end of the exponent, such as e-5, that begins at p, or 0 if there is none.
 func (z *Tokenizer) exponent(p int) int {
 	if z.byteAt(p)|0x20 != 'e' {
 		return 0
@@ -335,7 +333,7 @@ func (z *Tokenizer) exponent(p int) int {
 	return z.digits(p)
 }
 
-// digits returns the end of digits; 0: there are none.
+// digits returns the end of a run of digits, or 0 if there is none.
 func (z *Tokenizer) digits(p int) int {
 	start := p
 	for isDigit(z.byteAt(p)) {
@@ -382,7 +380,7 @@ func (z *Tokenizer) number(start int) (TokenType, int) {
 	return UnsignedInteger, p
 }
 
-// signed reads a number from its first digit. The sign of a version is a blank.
+// signed scans a signed number from its first digit. A sign before a version number is a blank.
 func (z *Tokenizer) signed(start int) (TokenType, int) {
 	p := z.digits(start)
 	kind := SignedInteger

@@ -9,8 +9,8 @@ import (
 	"github.com/cairndb/cairn/sql/limit"
 )
 
-// Trigram is three characters of a word, which has two spaces before it and one behind.
-// Where they are more than three bytes it is a checksum of them.
+// Trigram is three consecutive characters of a word that is padded with two leading spaces and one trailing space. If
+// they take more than three bytes, it is their checksum.
 type Trigram [3]byte
 
 func newTrigram(characters string) Trigram {
@@ -21,7 +21,7 @@ func newTrigram(characters string) Trigram {
 	return Trigram{byte(sum), byte(sum >> 8), byte(sum >> 16)}
 }
 
-// String is the trigram as show_trgm has it.
+// String formats the trigram as show_trgm does.
 func (t Trigram) String() string {
 	for _, c := range t {
 		if !isHostCharacter(c) && !isSpace(c) {
@@ -31,8 +31,8 @@ func (t Trigram) String() string {
 	return string(t[:])
 }
 
-// wordTrigrams returns the trigrams of a text in its order, and which of them begin and end
-// words. It ends early if the statement is canceled.
+// wordTrigrams returns the trigrams of a string in input order, and marks those that begin and end words. It ends early
+// if the statement is canceled.
 func wordTrigrams(limiter limit.Limiter, text string) (trigrams []Trigram, begins, ends []bool) {
 	isWord := func(r rune) bool { return unicode.IsLetter(r) || unicode.IsDigit(r) }
 	for word := range strings.FieldsFuncSeq(text, func(r rune) bool { return !isWord(r) }) {
@@ -50,17 +50,17 @@ func wordTrigrams(limiter limit.Limiter, text string) (trigrams []Trigram, begin
 
 func compareTrigrams(a, b Trigram) int { return slices.Compare(a[:], b[:]) }
 
-// Trigrams returns the trigrams of a text, each once and in order.
+// Trigrams returns the trigrams of a string, sorted and without duplicates.
 func Trigrams(limiter limit.Limiter, text string) ([]Trigram, error) {
 	trigrams, _, _ := wordTrigrams(limiter, text)
 	slices.SortFunc(trigrams, compareTrigrams)
 	return slices.Compact(trigrams), limiter.Interrupted()
 }
 
-// share is how many of two sets' elements are in both, of those in either.
+// jaccard returns the Jaccard index of two sets, given the sizes of their intersection and of each set.
 func share(common, a, b int) float32 { return float32(common) / float32(a+b-common) }
 
-// Similarity is how many of the trigrams of two texts are the same, from 0 to 1.
+// Similarity returns the fraction of trigrams that two strings share, from 0 to 1.
 func Similarity(limiter limit.Limiter, a, b string) (float32, error) {
 	x, err := Trigrams(limiter, a)
 	if len(x) == 0 || err != nil {
@@ -79,19 +79,20 @@ func Similarity(limiter limit.Limiter, a, b string) (float32, error) {
 	return share(common, len(x), len(y)), nil
 }
 
-// extent is a part of a text whose trigrams are compared with those of another one.
+// extent is a span of one string's trigrams that is compared with the trigrams of another string.
 type extent struct {
 	wanted   map[Trigram]bool
 	trigrams []Trigram
-	last     map[Trigram]int // where a trigram of the part is last
-	from     int             // -1: it hasn't begun
+	last     map[Trigram]int // the last index of each trigram in the span
+	from     int             // -1 until the span has begun
 	distinct int
 	common   int
 }
 
 func (e *extent) similarity() float32 { return share(e.common, len(e.wanted), e.distinct) }
 
-// shorten moves the beginning to where the part is most similar, if it may begin there.
+// shorten advances the start of the span to the allowed position that maximizes similarity, and returns that
+// similarity.
 func (e *extent) shorten(to int, mayBegin func(i int) bool) float32 {
 	best, shortest := e.similarity(), *e
 	shorter := *e
@@ -117,9 +118,8 @@ func (e *extent) shorten(to int, mayBegin func(i int) bool) float32 {
 	return best
 }
 
-// WordSimilarity is how similar a text is to the part of another one that is most like it;
-// strict: to a part that begins and ends with words. It can take quadratic time, and fails if the statement
-// is canceled.
+// WordSimilarity returns the greatest similarity between word and any span of text. If strict is set, the span must
+// begin and end at word boundaries. It can take quadratic time, and fails if the statement is canceled.
 func WordSimilarity(limiter limit.Limiter, word, text string, strict bool) (float32, error) {
 	e := extent{wanted: make(map[Trigram]bool), last: make(map[Trigram]int), from: -1}
 	wanted, err := Trigrams(limiter, word)

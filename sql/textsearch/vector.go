@@ -11,16 +11,15 @@ import (
 // Limits of PostgreSQL's format.
 const (
 	maxPosition  = 1<<14 - 1
-	maxPositions = 255 // of a lexeme
+	maxPositions = 255 // per lexeme
 	maxWord      = 1<<11 - 2
-	maxText      = 1<<20 - 1 // of a vector or a query
+	maxText      = 1<<20 - 1 // bytes per vector or query
 )
 
-// Position is where a lexeme stands in a document, from 1, with its weight.
+// Position is the one-based position of a lexeme in a document, with its weight.
 type Position uint16
 
-// NewPosition returns a position; those beyond the last possible are that one. Weights
-// are 0 (D) to 3 (A).
+// NewPosition returns a position, clamped to the maximum. Weights range from 0 (D) to 3 (A).
 func NewPosition(at, weight int) Position { return Position(weight<<14 | min(at, maxPosition)) }
 
 // At returns the position without the weight.
@@ -29,16 +28,16 @@ func (p Position) At() int { return int(p & maxPosition) }
 // Weight returns 0 for D to 3 for A.
 func (p Position) Weight() int { return int(p >> 14) }
 
-// Lexeme is a word of a Vector, with its positions in order; none where they aren't known.
+// Lexeme is a word of a Vector, with its sorted positions. A stripped lexeme has none.
 type Lexeme struct {
 	Word      string
 	Positions []Position
 }
 
-// Vector is a value of tsvector: lexemes in the order of their words' bytes, none twice.
+// Vector is a tsvector value: lexemes in bytewise order, without duplicates.
 type Vector []Lexeme
 
-// NewVector sorts lexemes and joins those of the same word. 54000 where it would be too long.
+// NewVector sorts lexemes and merges duplicates. It returns 54000 if the vector is too large.
 func NewVector(lexemes []Lexeme) (Vector, error) {
 	slices.SortStableFunc(lexemes, func(a, b Lexeme) int { return strings.Compare(a.Word, b.Word) })
 	var v Vector
@@ -60,7 +59,7 @@ func NewVector(lexemes []Lexeme) (Vector, error) {
 	return v, nil
 }
 
-// textSize is what PostgreSQL needs for words and positions.
+// textSize returns the bytes that PostgreSQL would use to store the words and positions.
 func (v Vector) textSize() int {
 	size := 0
 	for _, l := range v {
@@ -71,8 +70,7 @@ func (v Vector) textSize() int {
 	return size
 }
 
-// normalPositions sorts positions. Of two at the same place the one with the higher
-// weight is left.
+// normalPositions sorts positions and removes duplicates, keeping the highest weight.
 func normalPositions(positions []Position) []Position {
 	positions = slices.Clone(positions)
 	slices.SortFunc(positions, func(a, b Position) int {
@@ -108,8 +106,7 @@ func DecodeVector(s string) Vector {
 	return v
 }
 
-// decodeVector returns false where the form is not one of a vector; the order of lexemes
-// isn't checked.
+// decodeVector returns false for malformed input. It does not check the order of the lexemes.
 func decodeVector(s string) (Vector, bool) {
 	if len(s) < 4 {
 		return nil, false
@@ -139,7 +136,7 @@ func decodeVector(s string) (Vector, bool) {
 	return v, s == ""
 }
 
-// ReadVector checks and reads the binary form that a client sent.
+// ReadVector validates and decodes the binary form that a client sent.
 func ReadVector(b string) (Vector, error) {
 	v, ok := decodeVector(b)
 	if !ok {
@@ -161,7 +158,7 @@ func ReadVector(b string) (Vector, error) {
 	return NewVector(v)
 }
 
-// String is the text form.
+// String returns the text form.
 func (v Vector) String() string {
 	var b strings.Builder
 	for i, l := range v {
@@ -191,8 +188,7 @@ func writeQuoted(b *strings.Builder, word string) {
 	b.WriteByte('\'')
 }
 
-// SortKey returns what the order of vectors is that of the bytes of: PostgreSQL's, which
-// has short ones first.
+// SortKey returns a key whose bytewise order is PostgreSQL's order of vectors, in which shorter ones come first.
 func (v Vector) SortKey() string {
 	b := binary.BigEndian.AppendUint32(nil, uint32(8+4*len(v)+v.textSize()))
 	b = binary.BigEndian.AppendUint32(b, uint32(len(v)))
@@ -207,14 +203,14 @@ func (v Vector) SortKey() string {
 			continue
 		}
 		b = binary.BigEndian.AppendUint16(b, ^uint16(len(l.Positions)))
-		for _, p := range l.Positions { // the later and the heavier first
+		for _, p := range l.Positions { // Later positions and higher weights sort first.
 			b = binary.BigEndian.AppendUint16(b, ^uint16(p.At()<<2|p.Weight()))
 		}
 	}
 	return string(b)
 }
 
-// find returns the place of a word, or where it would be.
+// find returns the index of a word, or the index at which it would be inserted.
 func (v Vector) find(word string) (int, bool) {
 	return slices.BinarySearchFunc(v, word, func(l Lexeme, word string) int { return strings.Compare(l.Word, word) })
 }
@@ -228,7 +224,7 @@ func (v Vector) Strip() Vector {
 	return stripped
 }
 
-// WithWeight gives the positions of the words another weight; of all where words is nil.
+// WithWeight sets the weight of the given words, or of all words if words is nil.
 func (v Vector) WithWeight(weight int, words []string) Vector {
 	weighed := slices.Clone(v)
 	change := func(l *Lexeme) {
@@ -260,8 +256,7 @@ func (v Vector) Without(words []string) Vector {
 	return slices.DeleteFunc(slices.Clone(v), func(l Lexeme) bool { return unwanted[l.Word] })
 }
 
-// Filter keeps positions with one of the weights, a set of bits, and the lexemes that
-// have some.
+// Filter keeps the positions whose weight is in a bit mask, and drops lexemes that have no such position.
 func (v Vector) Filter(weights int) Vector {
 	var filtered Vector
 	for _, l := range v {
@@ -278,7 +273,7 @@ func (v Vector) Filter(weights int) Vector {
 	return filtered
 }
 
-// Concatenate returns a vector of both, in which the positions of w lie behind those of v.
+// Concatenate returns the union of two vectors, with the positions of w shifted to follow those of v.
 func (v Vector) Concatenate(w Vector) (Vector, error) {
 	last := 0
 	for _, l := range v {
@@ -292,7 +287,7 @@ func (v Vector) Concatenate(w Vector) (Vector, error) {
 		if i, ok := v.find(l.Word); ok && len(l.Positions) > 0 {
 			positions = slices.Clone(v[i].Positions)
 		}
-		for _, p := range l.Positions { // of those beyond the last possible the first stays
+		for _, p := range l.Positions { // Of the positions beyond the maximum, only the first is kept.
 			if n := len(positions); n > 0 && positions[n-1].At() == maxPosition {
 				break
 			}
@@ -303,7 +298,7 @@ func (v Vector) Concatenate(w Vector) (Vector, error) {
 	return NewVector(lexemes)
 }
 
-// ParseVector reads the text form. 42601 for bad syntax, 54000 for what is too long.
+// ParseVector parses the text form. It returns 42601 for bad syntax, and 54000 if a word or the vector is too long.
 func ParseVector(text string) (Vector, error) {
 	var lexemes []Lexeme
 	r := &wordReader{text: text}

@@ -6,9 +6,9 @@ import (
 	"github.com/cairndb/cairn/sql/pgerror"
 )
 
-// AssignElement returns the array with the element at some subscripts changed,
-// as UPDATE … SET a[1] = … does. An array of one dimension grows to the
-// subscript, with NULLs between; one that is NULL or empty has the element only.
+// AssignElement returns a copy of the array with one element replaced, as in UPDATE … SET a[1] = …. A one-dimensional
+// array grows to reach the subscript and is padded with NULLs. A NULL or empty array becomes an array of that element
+// alone.
 func AssignElement(ctx *Context, array Datum, elem *T, subscripts []Datum, value Datum) (Datum, error) {
 	at, err := assignedSubscripts(subscripts)
 	if err != nil {
@@ -46,9 +46,8 @@ func AssignElement(ctx *Context, array Datum, elem *T, subscripts []Datum, value
 	return ArrayOf(&out), nil
 }
 
-// AssignSlice returns the array with its elements between a lower and an upper bound in each
-// dimension, which may be left out (nil), replaced by the first ones of source. Only arrays of one
-// dimension grow.
+// AssignSlice returns a copy of the array in which a slice is replaced by the leading elements of source. bounds has
+// the lower and upper bound of each dimension, with nil for an omitted bound. Only one-dimensional arrays can grow.
 func AssignSlice(ctx *Context, array Datum, elem *T, bounds [][2]*Datum, source Datum) (Datum, error) {
 	if source.Null {
 		return array, nil
@@ -78,7 +77,7 @@ func AssignSlice(ctx *Context, array Datum, elem *T, bounds [][2]*Datum, source 
 	return ArrayOf(out), nil
 }
 
-// assignedSlice returns the first of some elements in the shape of a slice of old.
+// assignedSlice arranges the leading elements in the shape of the given slice of old.
 func assignedSlice(old *Array, bounds [][2]*Datum, elements []Datum) (*Array, error) {
 	if len(old.Dims) > 0 && len(bounds) > len(old.Dims) {
 		return nil, pgerror.New(pgerror.ArraySubscriptError, "wrong number of array subscripts")
@@ -116,8 +115,7 @@ func assignedSlice(old *Array, bounds [][2]*Datum, elements []Datum) (*Array, er
 	return slice, nil
 }
 
-// grown copies an array of one dimension so that it has elements from first to
-// last.
+// grown copies a one-dimensional array, padded with NULLs to cover the subscripts first to last.
 func grown(ctx *Context, a *Array, first, last int32) (*Array, error) {
 	low, high := int64(min(first, a.Bounds[0])), max(int64(last), int64(a.Bounds[0])+int64(a.Dims[0])-1)
 	if high-low >= maxArrayElements {

@@ -8,13 +8,13 @@ import (
 	"github.com/cairndb/cairn/sql/pgerror"
 )
 
-// A bit string is kept as its digits, '0' and '1': that is its text form, and
-// sorts as PostgreSQL sorts it, the shorter of two that begin alike first.
+// A bit string is stored as the characters '0' and '1'. That is also its text form, and it sorts as in PostgreSQL,
+// where a prefix comes before the longer string.
 
-// maxBits is the longest declared length.
+// maxBits is the largest length that a bit type can declare.
 const maxBits = 10 * 1024 * 1024 * 8
 
-// parseBits reads binary digits, perhaps after b, or hexadecimal ones after x.
+// parseBits parses binary digits with an optional prefix b, or hexadecimal digits with the prefix x.
 func parseBits(text string) (Datum, error) {
 	digits := text
 	if text != "" {
@@ -83,8 +83,8 @@ func parseBitsBinary(b []byte) (Datum, error) {
 	return String(string(digits)), nil
 }
 
-// bitCoercion makes a bit string one of bit(n): casts cut it or fill it up with
-// zeros, assignments want the length as it is.
+// bitCoercion coerces a bit string to bit(n). An explicit cast truncates it or pads it with zeros, whereas an
+// assignment requires the exact length.
 func bitCoercion(n int, explicit bool) func(*Context, Datum) (Datum, error) {
 	return func(ctx *Context, d Datum) (Datum, error) {
 		switch {
@@ -116,8 +116,8 @@ func varbitCoercion(n int, explicit bool) func(*Context, Datum) (Datum, error) {
 	}
 }
 
-// CombineBits returns the bit string whose digits op makes of those of two
-// strings; verb names it in the error for different lengths.
+// CombineBits applies op to the corresponding bits of two bit strings. verb names the operation in the error for
+// strings of different lengths.
 func CombineBits(a, b, verb string, op func(x, y byte) byte) (Datum, error) {
 	if len(a) != len(b) {
 		return DNull, pgerror.Newf(pgerror.StringDataLengthMismatch, "cannot %s bit strings of different sizes", verb)
@@ -129,7 +129,7 @@ func CombineBits(a, b, verb string, op func(x, y byte) byte) (Datum, error) {
 	return String(string(r)), nil
 }
 
-// shiftBits moves the digits to the left, or to the right where by is negative.
+// shiftBits shifts left, or right if by is negative.
 func shiftBits(digits string, by int64) Datum {
 	n := int64(len(digits))
 	switch {
@@ -141,7 +141,7 @@ func shiftBits(digits string, by int64) Datum {
 	return String(strings.Repeat("0", int(-by)) + digits[:n+by])
 }
 
-// integerToBits returns the last n bits of an integer, more with its sign.
+// integerToBits returns the low n bits of an integer, sign-extended if necessary.
 func integerToBits(v, n int64) Datum {
 	if n <= 0 || n > maxBits {
 		n = 1
@@ -193,7 +193,7 @@ func defineBitStrings() {
 	})
 	fromInteger := func(_ []*T, ret *T) EvalFunc {
 		return func(_ *Context, a []Datum) (Datum, error) {
-			if len(a) > 1 { // called by its name, with the length
+			if len(a) > 1 { // The function was called by name, with an explicit length.
 				return integerToBits(a[0].I, a[1].I), nil
 			}
 			return integerToBits(a[0].I, int64(ret.Typmod)), nil

@@ -8,10 +8,10 @@ import (
 	"sync/atomic"
 )
 
-//go:embed facts/casts.tsv
+//go:embed pgdata/casts.tsv
 var castFacts string
 
-//go:embed facts/extensions/casts.tsv
+//go:embed pgdata/extensions/casts.tsv
 var extensionCasts string
 
 // castFact is a row of pg_cast.
@@ -48,7 +48,7 @@ type CatalogCast struct {
 	Method             byte
 }
 
-// AllCasts returns the casts between built-in types that can be done.
+// AllCasts returns the implemented casts between built-in types.
 func AllCasts() []CatalogCast {
 	var all []CatalogCast
 	for pair, fact := range casts {
@@ -67,7 +67,7 @@ func AllCasts() []CatalogCast {
 	return all
 }
 
-// pathway says how a cast is done, as find_coercion_pathway does.
+// pathway says how a cast is performed, like the result of PostgreSQL's find_coercion_pathway.
 type pathway uint8
 
 const (
@@ -84,11 +84,10 @@ func isTrueArray(t *T) bool { return t.Family == ArrayFamily && t.Elem != nil }
 // IsVector reports whether the type is int2vector or oidvector, whose values have one dimension and no NULLs.
 func (t *T) IsVector() bool { return t.OID == Int2VectorOID || t.OID == OIDVectorOID }
 
-// InvalidVector is the error for an array of another shape that is to be a value of such a type.
+// InvalidVector returns the error for an array whose shape is invalid for int2vector or oidvector.
 func InvalidVector(t *T) error { return mismatch("array is not a valid %s", t.Name) }
 
-// findPathway returns how values of from become values of to in the context,
-// modifiers aside.
+// findPathway determines how to cast between two types in a context, ignoring type modifiers.
 func findPathway(from, to *T, context CastContext) (pathway, castFact) {
 	if from.OID == to.OID && (to.OID != RecordOID || !to.IsNamedRow()) {
 		return relabelPathway, castFact{}
@@ -123,8 +122,8 @@ func findPathway(from, to *T, context CastContext) (pathway, castFact) {
 	return noPathway, castFact{}
 }
 
-// canCoerce reports whether an argument of type from may be given where to is
-// declared, in the context; polymorphic types take all and are checked together.
+// canCoerce reports whether an argument of type from can be passed to a parameter of type to in a context. Polymorphic
+// parameters accept any type here, because resolvePolymorphic checks them together.
 func canCoerce(from, to *T, context CastContext) bool {
 	if from.OID == to.OID || to.OID == AnyOID || to.IsPolymorphic() || from.OID == UnknownOID {
 		return true
@@ -160,9 +159,9 @@ var (
 
 const maxCachedCasts = 10000
 
-// FindCast returns the cast from one type to another in a context, with the
-// coercion to the modifiers of to; false if there is none. From Unknown it is
-// to's input function.
+// FindCast returns the cast from one type to another in a context, including the coercion to the target's modifiers. It
+// returns false if there is none. The cast from Unknown is the target's input function. FindCast is safe for concurrent
+// use.
 func FindCast(from, to *T, context CastContext) (*BoundCast, bool) {
 	cacheable := from.isPlain() && to.isPlain()
 	key := castKey{from.OID, to.OID, from.Typmod, to.Typmod, context}
@@ -185,8 +184,8 @@ func FindCast(from, to *T, context CastContext) (*BoundCast, bool) {
 	return c, true
 }
 
-// addGuard protects the node from casts of large values. A cast that only reads a text has the guard of the input
-// function.
+// addGuard protects the node from casts of large values. A cast that only parses a string relies on the guard of the
+// input function.
 func (c *BoundCast) addGuard() {
 	if c.eval == nil || c.Procedure == "" && c.From.keepsText() {
 		return
@@ -236,11 +235,12 @@ func makeCast(from, to *T, context CastContext) *BoundCast {
 	return c
 }
 
-// relabelEval is for binary coercible types that Cairn represents differently.
+// relabelEval returns the conversion for binary-coercible types that Cairn represents differently, or nil if none is
+// needed.
 func relabelEval(from, to *T) func(*Context, Datum) (Datum, error) {
 	if from.Family == IntFamily && to.Family == IntFamily && from.OID != to.OID {
 		switch {
-		case to.OID == Int4OID: // an unsigned oid's bits
+		case to.OID == Int4OID: // Reinterpret the bits of the unsigned OID.
 			return func(_ *Context, d Datum) (Datum, error) { return Int(int64(int32(d.I))), nil }
 		case from.OID == Int4OID:
 			return func(_ *Context, d Datum) (Datum, error) { return Int(int64(uint32(d.I))), nil }
@@ -249,8 +249,8 @@ func relabelEval(from, to *T) func(*Context, Datum) (Datum, error) {
 	return nil
 }
 
-// functionCast calls the cast's function. (Those that take the modifier too are
-// typmodCoercion's.)
+// functionCast sets up a cast that calls a function. Cast functions that take a type modifier are handled by
+// typmodCoercion instead.
 func functionCast(c *BoundCast, from, to *T, fact castFact, explicit bool) *BoundCast {
 	impl := procedures[fact.procedure]
 	eval := impl.eval
@@ -268,8 +268,7 @@ func functionCast(c *BoundCast, from, to *T, fact castFact, explicit bool) *Boun
 	return c
 }
 
-// addTypmodCoercion appends the coercion to to's modifier where the value may
-// not have it.
+// addTypmodCoercion appends the coercion to the target's modifier, unless the value is known to satisfy it.
 func addTypmodCoercion(c *BoundCast, from, to *T, explicit bool) {
 	if to.Typmod >= 0 && !(from.OID == to.OID && from.Typmod == to.Typmod) {
 		if coerce := typmodCoercion(to, explicit); coerce != nil {
@@ -317,8 +316,7 @@ func arrayCast(c *BoundCast, from, to *T, context CastContext) *BoundCast {
 	return c
 }
 
-// rowCast converts a row field by field to the fields of to; a row becomes an
-// anonymous record as it is.
+// rowCast converts a row to a composite type, field by field. A cast to an anonymous record leaves the row unchanged.
 func rowCast(from, to *T, context CastContext) func(*Context, Datum) (Datum, error) {
 	if len(to.Fields) == 0 {
 		return nil

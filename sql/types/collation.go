@@ -12,35 +12,37 @@ import (
 	"github.com/cairndb/cairn/sql/pgerror"
 )
 
-// Collation is an order of texts: by their bytes, or by the Unicode Collation Algorithm (UTS #10)
-// with a language's rules. In all but Insensitive texts are equal only if their bytes are. It is a
-// part of a type (T.Collation), where nil is the database's default, which goes by bytes. Collations
-// are immutable, and compared as pointers.
+// Collation is a sort order for strings: either bytewise, or the Unicode Collation Algorithm (UTS #10) with the rules
+// of a language. All collations except Insensitive are deterministic, which means that strings are equal only if their
+// bytes are. A collation is part of a type (T.Collation), where nil is the database default, which is bytewise.
+// Collations are immutable and are compared by pointer.
 type Collation struct {
 	OID  OID
-	Name string // what descriptors store
-	// Provider is as in pg_collation: 'c' for the C library's names, 'i' for ICU's.
+	Name string // stored in descriptors
+	// Provider is pg_collation.collprovider: 'c' for libc locale names and 'i' for ICU names.
 	Provider byte
-	// Language is whose rules hold for order and case; nil: bytes and ASCII.
+	// Language selects the rules for ordering and case conversion. If it is nil, ordering is bytewise and only ASCII
+	// letters have case.
 	Language *language.Tag
 
 	collators sync.Pool // of *collator
-	// rivals are the two collations that a value was made of, if it has none for that reason.
+	// conflicting is set for the indeterminate collation of an expression whose inputs have these two different
+	// collations.
 	rivals []*Collation
 }
 
-// The OIDs of collations that PostgreSQL has fixed, and the first of all others.
+// The collation OIDs that are fixed in PostgreSQL, and the first OID of the remaining collations.
 const (
 	DefaultCollationOID OID = 100
 	cCollationOID       OID = 950
 	firstCollationOID   OID = 12600
 )
 
-// furtherLocales go by the rules of another one that the library lists.
+// furtherLocales are locales that the collate package does not list, because they share the rules of one that it does.
 const furtherLocales = `de de-AT de-CH en-AU en-CA en-GB en-IE en-IN en-NZ en-ZA es-AR es-CL es-CO es-MX es-US fr fr-BE fr-CH
 	ga id it it-CH ms nl nl-BE pt pt-PT sv-FI sw zh-HK zh-TW`
 
-// Collations returns all but the default. The slice must not be changed.
+// Collations returns all collations except the default. The caller must not modify the slice.
 var Collations = sync.OnceValue(func() []*Collation {
 	all := []*Collation{
 		{OID: cCollationOID, Name: "C", Provider: 'c'}, {OID: cCollationOID + 1, Name: "POSIX", Provider: 'c'},
@@ -69,14 +71,14 @@ var Collations = sync.OnceValue(func() []*Collation {
 	return append(all, Insensitive)
 })
 
-// Insensitive is MySQL's default collation: the first level of the Unicode Collation Algorithm, at
-// which neither case nor accents count. Spaces at the end do.
+// Insensitive ignores case and accents, but not trailing spaces. It is the primary level of the Unicode Collation
+// Algorithm, and the default collation in MySQL mode.
 var Insensitive = &Collation{
 	OID: firstCollationOID - 1, Name: "utf8mb4_0900_ai_ci", Provider: 'i', Language: &language.Und,
 }
 
-// CollationNamed finds a collation by its name, which may have a schema; "default" is nil. 42704
-// where there is none.
+// CollationNamed finds a collation by its optionally qualified name. It returns nil for "default", and 42704 if there
+// is no such collation.
 func CollationNamed(names ...string) (*Collation, error) {
 	if name := names[len(names)-1]; len(names) == 1 || names[len(names)-2] == "pg_catalog" {
 		if name == "default" {
@@ -90,7 +92,7 @@ func CollationNamed(names ...string) (*Collation, error) {
 		strings.Join(names, "."))
 }
 
-// String is the name, also of the default.
+// String returns the collation's name, or "default" for nil.
 func (c *Collation) String() string {
 	if c == nil {
 		return "default"
@@ -98,12 +100,13 @@ func (c *Collation) String() string {
 	return c.Name
 }
 
-// IsLinguistic reports whether the order is another than that of bytes.
+// IsLinguistic reports whether the collation's order differs from bytewise order.
 func (c *Collation) IsLinguistic() bool { return c != nil && c.Language != nil }
 
 const collateHint = "You can choose the collation by applying the COLLATE clause to one or both expressions."
 
-// Conflict is 42P21 for what is made of texts with different collations, and so has none; else nil.
+// Conflict returns 42P21 if the collation is indeterminate because it derives from two different implicit collations,
+// and nil otherwise.
 func (c *Collation) Conflict() error {
 	if c == nil || c.rivals == nil {
 		return nil
@@ -118,14 +121,14 @@ type collator struct {
 	buffer collate.Buffer
 }
 
-// sortKey returns what orders a text; but in Insensitive its own bytes decide last.
-// Indexes store these keys:
-// TestSortKeysStay fails where a new version of the library has others.
+// sortKey returns a key whose bytewise order is the collation's order. Except in Insensitive, the string's own bytes
+// break ties. Indexes store these keys, so TestSortKeysAreStable fails if a new version of the library changes them.
 func (c *Collation) sortKey(text string) string {
 	if c != Insensitive {
 		return c.weights(text) + "\x00" + text
 	}
-	// The library takes some microseconds. Within ASCII no character changes its neighbour's weight.
+	// The library takes microseconds per string. ASCII has a fast path, because no ASCII character affects the weight
+	// of its neighbor.
 	key, ascii := make([]byte, 0, 128), asciiWeights()
 	for i := range len(text) {
 		if text[i] >= utf8.RuneSelf {
@@ -155,10 +158,10 @@ func (c *Collation) weights(text string) string {
 	return string(with.KeyFromString(&with.buffer, text))
 }
 
-// IsCollatable reports whether t is a type of texts, or of arrays of them.
+// IsCollatable reports whether t is a string type or an array of one.
 func (t *T) IsCollatable() bool { return t.Category == 'S' || t.Elem != nil && t.Elem.Category == 'S' }
 
-// CollationOID is what the catalogs have for t's collation; 0: it can't have one.
+// CollationOID returns the OID that the system catalogs show for t's collation, or 0 if t is not collatable.
 func (t *T) CollationOID() OID {
 	switch {
 	case !t.IsCollatable():
@@ -171,8 +174,8 @@ func (t *T) CollationOID() OID {
 	return DefaultCollationOID
 }
 
-// Collate returns t COLLATE names, as a column has it: 42704 for an unknown collation, 42804 for a
-// type without any.
+// Collate returns t with the named collation, as in a column definition. It returns 42704 for an unknown collation and
+// 42804 if t is not collatable.
 func (t *T) Collate(names []string) (*T, error) {
 	if !t.IsCollatable() {
 		return nil, mismatch("collations are not supported by type %s", t.WithTypmod(-1))
@@ -181,7 +184,7 @@ func (t *T) Collate(names []string) (*T, error) {
 	return t.WithCollation(c, false), err
 }
 
-// WithCollation returns t with another collation, if it can have one.
+// WithCollation returns t with the given collation. It returns t itself if t is not collatable.
 func (t *T) WithCollation(c *Collation, explicit bool) *T {
 	if t.Collation == c && t.ExplicitCollation == explicit || !t.IsCollatable() {
 		return t
@@ -208,15 +211,16 @@ func (t *T) WithCollation(c *Collation, explicit bool) *T {
 // CollatedAs returns t with the collation of another type.
 func (t *T) CollatedAs(other *T) *T { return t.WithCollation(other.Collation, other.ExplicitCollation) }
 
-// CollatesLike reports whether the collations of two types are the same order.
+// CollatesLike reports whether the collations of two types define the same order.
 func (t *T) CollatesLike(u *T) bool {
 	return t.Collation == u.Collation || !t.Collation.IsLinguistic() && !u.Collation.IsLinguistic()
 }
 
 func (t *T) hasCollation() bool { return t.Collation != nil || t.ExplicitCollation }
 
-// commonCollation returns a type with the collation of what is made of values of some types (section
-// 24.2.1 of PostgreSQL's manual): an explicit one goes before others, and any before the default.
+// commonCollation returns a type that carries the collation of an expression with inputs of the given types (PostgreSQL
+// manual, section 24.2.1). An explicit collation takes precedence over implicit ones, and any collation over the
+// default.
 func commonCollation(ts []*T) (*T, error) {
 	common := Text
 	for _, t := range ts {
@@ -234,7 +238,7 @@ func commonCollation(ts []*T) (*T, error) {
 	return common, nil
 }
 
-// collate gives a call's arguments and its result the collation that the actual types have in common.
+// collate assigns the common collation of the actual argument types to a call's arguments and result.
 func (b *Bound) collate(actual []*T) error {
 	common, err := commonCollation(actual)
 	if err != nil {
@@ -252,7 +256,8 @@ func (b *Bound) collate(actual []*T) error {
 	return nil
 }
 
-// comparison says for which orders of its arguments an operator is true; nil: it is no comparison.
+// comparison returns the predicate that maps the result of Compare to the operator's result, or nil if the operator is
+// not a comparison.
 func (b *Bound) comparison() func(order int) bool {
 	for _, c := range comparisons {
 		if c.operator == b.Name && len(b.Args) == 2 {
@@ -262,7 +267,7 @@ func (b *Bound) comparison() func(order int) bool {
 	return nil
 }
 
-// ComparesByCollation reports whether a call is a comparison of texts that their collation decides.
+// ComparesByCollation reports whether the call is a string comparison whose result depends on a collation.
 func (b *Bound) ComparesByCollation() bool {
 	return len(b.Args) == 2 && b.Args[0].hasCollation() &&
 		(b.Name != "=" && b.Name != "<>" || b.Args[0].Collation == Insensitive) && b.comparison() != nil

@@ -7,8 +7,8 @@ import (
 	"unicode"
 )
 
-// TestSortKeysStay: indexes have these keys, and descriptors these names. If a new version of the library
-// changes them, the old tables must be kept for what was stored with them.
+// TestSortKeysAreStable guards stored data: indexes contain these keys, and descriptors these names. If a new version
+// of the library changes them, Cairn must keep the old tables for existing data.
 func TestSortKeysStay(t *testing.T) {
 	sum := sha256.New()
 	for _, c := range Collations() {

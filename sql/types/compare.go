@@ -3,19 +3,14 @@ package types
 import (
 	"bytes"
 	"cmp"
-	"math"
-	"math/bits"
 	"strings"
-
-	"github.com/cockroachdb/apd/v3"
 
 	"github.com/cairndb/cairn/sql/pgerror"
 )
 
-// Compare is the order of a type's values as PostgreSQL's btree has it: less
-// than 0 if a comes before b. Neither is NULL. Texts are compared by their
-// collation, NaN is greatest and equal to itself, NULLs within
-// arrays and rows are greatest.
+// Compare orders two non-NULL values as PostgreSQL's B-tree does, and returns a negative number if a comes first.
+// Strings follow their collation. NaN is equal to itself and greater than any number. NULLs within arrays and rows sort
+// last.
 func Compare(t *T, a, b Datum) int {
 	switch t.Family {
 	case BoolFamily, IntFamily:
@@ -51,20 +46,19 @@ func Compare(t *T, a, b Datum) int {
 	return strings.Compare(a.S, b.S)
 }
 
-// IsOrderedByBytes reports whether values of the bytes family are equal, and in order, as
-// their bytes are.
+// IsOrderedByBytes reports whether comparing the bytes of two values of the bytes family gives the type's order and
+// equality.
 func (t *T) IsOrderedByBytes() bool {
 	return t.OID != BPCharOID && t.OID != JSONBOID && t.SortKey == nil
 }
 
-// IsEqualByBytes reports whether values of the bytes family are equal where their bytes are.
+// IsEqualByBytes reports whether two values of the bytes family are equal exactly if their bytes are.
 func (t *T) IsEqualByBytes() bool {
 	return (t.OID == TextOID || t.OID == VarcharOID || t.OID == NameOID) && t.Collation != Insensitive ||
 		t.IsOrderedByBytes()
 }
 
-// IsUnsigned reports whether Datum.I of t's values has the bits of a uint64, by which they
-// are ordered.
+// IsUnsigned reports whether Datum.I holds a uint64 for this type, and must be compared as one.
 func (t *T) IsUnsigned() bool { return t.OID == PgLSNOID || t.OID == Xid8OID }
 
 func compareUnsigned(a, b uint64) int {
@@ -77,7 +71,7 @@ func compareUnsigned(a, b uint64) int {
 	return 0
 }
 
-// compareNullable puts NULLs last.
+// compareNullable is like Compare, and sorts NULLs last.
 func compareNullable(t *T, a, b Datum) int {
 	switch {
 	case a.Null && b.Null:
@@ -95,7 +89,7 @@ func compareNullable(t *T, a, b Datum) int {
 func compareArrays(t *T, a, b *Array) int {
 	vector, element := t.OID == OIDVectorOID, a.Elem
 	if t.IsCollatable() {
-		element = t.Elem // casts leave the values' own as it was
+		element = t.Elem // Casts do not update the collation in the value's own element type.
 	}
 	if vector && len(a.Elems) != len(b.Elems) {
 		return len(a.Elems) - len(b.Elems)
@@ -114,8 +108,8 @@ func compareArrays(t *T, a, b *Array) int {
 	if len(a.Dims) != len(b.Dims) {
 		return len(a.Dims) - len(b.Dims)
 	}
-	// Dimension by dimension, as stored keys have it. PostgreSQL compares all lengths before any bound, which gives
-	// another order only for arrays of three or more dimensions with equal elements.
+	// Compare dimension by dimension, as the key encoding does. PostgreSQL compares all lengths before any bound, which
+	// gives a different order only for arrays of three or more dimensions with equal elements.
 	for i := range a.Dims {
 		if c := cmp.Or(cmp.Compare(a.Dims[i], b.Dims[i]), cmp.Compare(a.Bounds[i], b.Bounds[i])); c != 0 {
 			return c
@@ -137,128 +131,6 @@ func compareRows(a, b *Tuple) int {
 	return len(a.Elems) - len(b.Elems)
 }
 
-// Constants of the hash: odd numbers with mixed bits (wyhash).
-const (
-	hashPrime1 = 0xa0761d6478bd642f
-	hashPrime2 = 0xe7037ed1a0b428db
-	hashNull   = 0x8ebc6af09c88c6e3
-)
-
-func mixHash(h, v uint64) uint64 {
-	hi, lo := bits.Mul64(h^hashPrime1, v^hashPrime2)
-	return hi ^ lo
-}
-
-func hashString(h uint64, s string) uint64 {
-	h = mixHash(h, uint64(len(s)))
-	for len(s) >= 8 {
-		h = mixHash(h,
-			uint64(s[0])|uint64(
-				s[1],
-			)<<8|uint64(s[2])<<16|uint64(s[3])<<24|uint64(s[4])<<32|uint64(s[5])<<40|uint64(s[6])<<48|uint64(s[7])<<56)
-		s = s[8:]
-	}
-	tail := uint64(0)
-	for i := range len(s) {
-		tail |= uint64(s[i]) << (8 * i)
-	}
-	return mixHash(h, tail)
-}
-
-// HashTo mixes a value into a hash. Values that Compare calls equal hash alike
-// (1.0 and 1.00, 1 month and 30 days); NULLs do too.
-func HashTo(h uint64, t *T, d Datum) uint64 {
-	if d.Null {
-		return mixHash(h, hashNull)
-	}
-	switch t.Family {
-	case BoolFamily, IntFamily:
-		return mixHash(h, uint64(d.I))
-	case FloatFamily:
-		f := d.Float()
-		switch {
-		case f == 0:
-			f = 0
-		case math.IsNaN(f):
-			f = math.NaN()
-		}
-		return mixHash(h, math.Float64bits(f+0))
-	case DecimalFamily:
-		return hashNumeric(h, d.Decimal())
-	case IntervalFamily:
-		days, micros := intervalSpan(d.Interval())
-		return mixHash(mixHash(h, uint64(days)), uint64(micros))
-	case ArrayFamily:
-		a := d.Array()
-		h = mixHash(h, uint64(len(a.Elems)))
-		for _, e := range a.Elems {
-			h = HashTo(h, a.Elem, e)
-		}
-		return h
-	case TupleFamily:
-		row := d.Tuple()
-		for i, e := range row.Elems {
-			h = HashTo(h, row.Types[i], e)
-		}
-		return h
-	case RangeFamily:
-		return d.Range().hash(h, t.Subtype)
-	case MultirangeFamily:
-		for _, r := range d.Ranges() {
-			h = r.hash(h, t.Subtype.Subtype)
-		}
-		return h
-	case VoidFamily:
-		return h
-	}
-	switch {
-	case t.OID == BPCharOID && t.Collation != Insensitive:
-		return hashString(h, trimBPChar(d.S))
-	case t.OID == JSONBOID:
-		return hashJSON(h, d.S)
-	case !t.IsEqualByBytes():
-		return hashString(h, t.SortKey(d.S))
-	}
-	return hashString(h, d.S)
-}
-
-// hashNumeric hashes the number without zeros at its end.
-func hashNumeric(h uint64, d *apd.Decimal) uint64 {
-	if d.Form != apd.Finite {
-		return mixHash(h, uint64(int64(rankNumeric(d)))+hashPrime2)
-	}
-	if d.Coeff.IsUint64() {
-		c, exponent := d.Coeff.Uint64(), int64(d.Exponent)
-		if c == 0 {
-			return mixHash(h, 0)
-		}
-		for c%10 == 0 {
-			c /= 10
-			exponent++
-		}
-		return mixHash(mixHash(h, c), uint64(exponent)<<1|bit(d.Negative))
-	}
-	var buffer [64]byte
-	digits := d.Coeff.Append(buffer[:0], 10)
-	exponent := int64(d.Exponent)
-	for digits[len(digits)-1] == '0' {
-		digits = digits[:len(digits)-1]
-		exponent++
-	}
-	if len(digits) <= 19 { // may be written with fewer digits elsewhere
-		c := uint64(0)
-		for _, digit := range digits {
-			c = c*10 + uint64(digit-'0')
-		}
-		return mixHash(mixHash(h, c), uint64(exponent)<<1|bit(d.Negative))
-	}
-	c := uint64(len(digits))
-	for _, digit := range digits {
-		c = c*0x100000001b3 ^ uint64(digit)
-	}
-	return mixHash(mixHash(h, c), uint64(exponent)<<1|bit(d.Negative))
-}
-
 func bit(b bool) uint64 {
 	if b {
 		return 1
@@ -274,7 +146,7 @@ type comparison struct {
 // ordered reports whether the operator needs more than equality.
 func (c comparison) ordered() bool { return c.holds(-1) != c.holds(1) }
 
-// comparisons are the six operators by the endings of their functions' names.
+// comparisons lists the six comparison operators with the suffixes of their function names.
 var comparisons = []comparison{
 	{"eq", "=", func(c int) bool { return c == 0 }},
 	{"ne", "<>", func(c int) bool { return c != 0 }},
@@ -284,8 +156,8 @@ var comparisons = []comparison{
 	{"ge", ">=", func(c int) bool { return c >= 0 }},
 }
 
-// defineComparison implements the comparisons whose names are the pattern with
-// * replaced by eq, ne ….
+// defineComparison implements six comparison functions, whose names are the pattern with * replaced by eq, ne, lt, le,
+// gt and ge.
 func defineComparison(pattern string, compare func(ctx *Context, a, b Datum) int) {
 	for _, c := range comparisons {
 		define(strings.Replace(pattern, "*", c.suffix, 1), func(ctx *Context, a []Datum) (Datum, error) {
@@ -430,8 +302,8 @@ func checkComparableArrays(a, b *Array, ordered bool) error {
 	return nil
 }
 
-// comparableRows reports why two rows can't be compared: PostgreSQL does not cast
-// between their columns.
+// comparableRows returns an error unless two rows have the same column types. PostgreSQL does not cast columns when it
+// compares records.
 func comparableRows(a, b *Tuple) error {
 	for i := range min(len(a.Types), len(b.Types)) {
 		if a.Types[i].OID != b.Types[i].OID {
@@ -445,8 +317,8 @@ func comparableRows(a, b *Tuple) error {
 	return nil
 }
 
-// DateForComparison returns a date as what timestamps are compared with: one that is
-// out of their range is still greater.
+// DateForComparison converts a date for comparison with timestamps. A date beyond their range becomes greater than
+// every finite timestamp.
 func DateForComparison(days int64) int64 {
 	if v, err := DateToTimestamp(days); err == nil {
 		return v
@@ -454,8 +326,7 @@ func DateForComparison(days int64) int64 {
 	return InfiniteTime - 1
 }
 
-// defineMixedDateComparisons compares dates, timestamps and timestamptzs with
-// each other.
+// defineMixedDateComparisons implements the comparisons between date, timestamp and timestamptz.
 func defineMixedDateComparisons() {
 	asTZ := func(ctx *Context, v int64) int64 {
 		if isInfiniteTime(v) || v == InfiniteTime-1 {

@@ -8,48 +8,47 @@ import (
 	"github.com/cairndb/cairn/sql/pgerror"
 )
 
-// Context is what the value of an expression may depend on besides its
-// arguments. A session has one and changes it between statements; it is not
-// safe for concurrent use. The zero value has PostgreSQL's defaults and UTC.
+// Context holds everything other than its arguments that a function's result may depend on. Each session has one, and
+// updates it between statements. It is not safe for concurrent use. The zero value has PostgreSQL's default settings
+// and the time zone UTC.
 type Context struct {
 	Ctx context.Context
-	// StatementTime and TransactionTime are timestamptz values: µs since
-	// 2000-01-01 UTC.
+	// StatementTime and TransactionTime are timestamptz values: microseconds since 2000-01-01 UTC.
 	StatementTime, TransactionTime int64
-	// Now is clock_timestamp(); nil: the machine's clock.
+	// Now implements clock_timestamp(). If it is nil, the system clock is used.
 	Now func() int64
-	// Location is the setting TimeZone; nil: UTC.
+	// Location is the TimeZone setting. Nil means UTC.
 	Location *time.Location
 	// DateStyle and DateOrder are the two halves of the setting DateStyle.
 	DateStyle        DateStyle
 	DateOrder        DateOrder
 	IntervalStyle    IntervalStyle
 	ExtraFloatDigits ExtraFloatDigits
-	// ByteaEscape is bytea_output = escape; else it is hex.
+	// ByteaEscape is set if bytea_output is escape rather than hex.
 	ByteaEscape bool
-	Random      *rand.Rand // nil: the process's source
+	Random      *rand.Rand // nil for the process-wide source
 	// session is read through Session. background is set in the copy that a background call uses.
 	session    SessionFunctions
 	background *backgroundCall
-	// Abandoned takes the calls that a canceled statement leaves running. If it is nil, no call is abandoned.
+	// Abandoned tracks the calls that a canceled statement leaves running. If it is nil, no call is abandoned.
 	Abandoned *AbandonedCalls
-	// Budget limits the memory of large values; nil: there is no limit. See Reserve.
+	// Budget limits the memory of large values. Nil means no limit. See Reserve.
 	Budget Budget
 	// Reservation holds the memory that the running call reserves. It may be nil.
 	Reservation *Reservation
-	// Call is set anew for each call of a function.
+	// Call is updated before each function call.
 	Call Call
-	// Warn takes what is wrong with a value where a function can go on with another. It returns the
-	// error if the statement must fail instead, as it does where Warn is nil. It must be safe for
-	// concurrent use: copies of the Context have it too.
+	// Warn reports a problem with a value for which a function can continue with a substitute. It returns the error if
+	// the statement must fail instead, which is also the behavior if Warn is nil. It must be safe for concurrent use,
+	// because copies of the Context share it.
 	Warn func(*pgerror.Error) error
 }
 
-// Call says where a function's call stands among those for other rows, so that
-// what costs a round trip can be done for all of them at once.
+// Call gives the position of a function call within a batch of rows, so that a function such as nextval can make one
+// round trip for the whole batch.
 type Call struct {
-	First bool // no row of these was computed before
-	Rows  int  // that are still to be computed, this one included
+	First bool // this is the first row of the batch
+	Rows  int  // the rows that remain, including this one
 }
 
 // DateStyle is how dates are printed.
@@ -63,7 +62,7 @@ const (
 	GermanDates
 )
 
-// DateOrder is how ambiguous dates are read, and printed in some styles.
+// DateOrder is the field order for parsing ambiguous dates, and for printing in some styles.
 type DateOrder uint8
 
 // The date orders.
@@ -84,9 +83,8 @@ const (
 	ISO8601Intervals
 )
 
-// ExtraFloatDigits is the setting extra_float_digits less 1, so that the zero
-// value is PostgreSQL's default: floats in their shortest exact form. Below 0
-// digits are rounded away.
+// ExtraFloatDigits is the extra_float_digits setting minus 1, so that the zero value is PostgreSQL's default, which
+// prints the shortest exact form. Negative values round the output.
 type ExtraFloatDigits int8
 
 // Interrupted returns an error once the statement has been canceled or has timed out. It costs an atomic load, so a
@@ -133,19 +131,19 @@ func (c *Context) location() *time.Location {
 	return c.Location
 }
 
-// postgresEpoch is 2000-01-01 in seconds of Unix.
+// postgresEpoch is 2000-01-01 in Unix seconds.
 const postgresEpoch = 946684800
 
-// TimestampOf returns the timestamptz value of a moment.
+// TimestampOf converts a time.Time to a timestamptz value.
 func TimestampOf(t time.Time) int64 { return (t.Unix()-postgresEpoch)*1e6 + int64(t.Nanosecond()/1000) }
 
-// TimeOf returns the moment of a finite timestamptz value, in UTC.
+// TimeOf converts a finite timestamptz value to a time.Time in UTC.
 func TimeOf(timestamp int64) time.Time {
 	seconds, micros := floorDivide(timestamp, 1e6)
 	return time.Unix(seconds+postgresEpoch, micros*1000).UTC()
 }
 
-// ClockTime returns the present moment as a timestamptz value.
+// ClockTime returns the current time as a timestamptz value.
 func (c *Context) ClockTime() int64 {
 	if c == nil || c.Now == nil {
 		return TimestampOf(time.Now())

@@ -6,9 +6,8 @@ import (
 	"github.com/cockroachdb/apd/v3"
 )
 
-// Datum is one SQL value. It does not carry its type: the expression or
-// column it belongs to does. It is passed by value; Null tells NULL whatever
-// the other fields hold. See Family for which field represents which type.
+// Datum is one SQL value, and is passed by value. It does not carry its type, which belongs to its expression or
+// column. If Null is set, the other fields are ignored. Family says which field represents each type.
 type Datum struct {
 	I    int64
 	S    string
@@ -16,7 +15,7 @@ type Datum struct {
 	Null bool
 }
 
-// DNull is NULL of every type.
+// DNull is the NULL value of every type.
 var DNull = Datum{Null: true}
 
 // Bool returns a boolean datum.
@@ -67,16 +66,16 @@ func (d Datum) Array() *Array { return d.Ref.(*Array) }
 // Tuple returns the value of a row datum that is not NULL.
 func (d Datum) Tuple() *Tuple { return d.Ref.(*Tuple) }
 
-// IntervalValue is PostgreSQL's interval: the three parts don't convert into each
-// other except by justify_*.
+// IntervalValue is a PostgreSQL interval. The three fields are independent, and only the justify_* functions convert
+// between them.
 type IntervalValue struct {
 	Months int32
 	Days   int32
 	Micros int64
 }
 
-// Array is a PostgreSQL array: Dims are its lengths by dimension (none for an
-// empty array), Bounds the lower bounds, Elems the elements in row-major order.
+// Array is a PostgreSQL array. Dims has the length of each dimension and is empty for an empty array. Bounds has the
+// lower bounds, and Elems the elements in row-major order.
 type Array struct {
 	Elem   *T
 	Dims   []int32
@@ -88,4 +87,13 @@ type Array struct {
 type Tuple struct {
 	Types []*T
 	Elems []Datum
+}
+
+// NewArray returns a one-dimensional array, or the empty array if there are no elements. It takes ownership of the
+// slice.
+func NewArray(element *T, elements []Datum) *Array {
+	if len(elements) == 0 {
+		return &Array{Elem: element}
+	}
+	return &Array{Elem: element, Dims: []int32{int32(len(elements))}, Bounds: []int32{1}, Elems: elements}
 }

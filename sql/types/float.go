@@ -52,7 +52,7 @@ func specialFloat(s string) (float64, bool) {
 	return 0, false
 }
 
-// looksLikeNumber accepts a decimal number with an optional exponent.
+// looksLikeNumber reports whether s is a decimal number with an optional exponent.
 func looksLikeNumber(s string) bool {
 	i := 0
 	if i < len(s) && (s[i] == '+' || s[i] == '-') {
@@ -84,8 +84,8 @@ func looksLikeNumber(s string) bool {
 	return i == len(s)
 }
 
-// appendFloat prints the shortest form that reads back as f, or as many digits
-// as extra_float_digits says.
+// appendFloat formats f in the shortest form that parses back to it, or with the precision that extra_float_digits
+// selects.
 func appendFloat(b []byte, ctx *Context, f float64, bits int) []byte {
 	switch {
 	case math.IsNaN(f):
@@ -114,9 +114,9 @@ func appendFloat(b []byte, ctx *Context, f float64, bits int) []byte {
 	return appendGeneral(b, f, -1, limit)
 }
 
-// appendLargeFloat prints a float that may have a shortest form just half way
-// to its neighbour: PostgreSQL then gives a digit more, as its Ryu (unlike
-// Go's) does not rely on the reader to round to even.
+// appendLargeFloat formats a float whose shortest form may lie exactly halfway to a neighboring float. PostgreSQL
+// prints an extra digit in that case, because its Ryu implementation, unlike Go's, does not rely on the reader rounding
+// to even.
 func appendLargeFloat(b []byte, f float64, bits, limit int) []byte {
 	var shortest [32]byte
 	text := strconv.AppendFloat(shortest[:0], f, 'e', -1, bits)
@@ -153,8 +153,8 @@ func appendLargeFloat(b []byte, f float64, bits, limit int) []byte {
 	return appendGeneral(b, f, -1, limit)
 }
 
-// appendGeneral is printf's %.*g, with precision -1 for the shortest form;
-// from 10^limit on it uses an exponent.
+// appendGeneral is printf's %.*g, where precision -1 selects the shortest form. It uses an exponent for values of
+// 10^limit and above.
 func appendGeneral(b []byte, f float64, precision, limit int) []byte {
 	bits := 64
 	if limit == 6 && precision < 0 {
@@ -190,7 +190,7 @@ func appendGeneral(b []byte, f float64, precision, limit int) []byte {
 	return b
 }
 
-// trimFraction removes zeros at the end of a fraction.
+// trimFraction removes trailing zeros after the decimal point.
 func trimFraction(b []byte, start int) []byte {
 	if !strings.Contains(string(b[start:]), ".") {
 		return b
@@ -211,7 +211,7 @@ func underflow() error {
 	return pgerror.New(pgerror.NumericValueOutOfRange, "value out of range: underflow")
 }
 
-// floatArithmetic computes in 32 bits where both sides are float4.
+// floatArithmetic implements checked arithmetic. single rounds results to 32 bits, for two float4 operands.
 type floatArithmetic struct{ single bool }
 
 func (f floatArithmetic) round(v float64) float64 {
@@ -327,7 +327,7 @@ func defineFloatConversions() {
 	}
 }
 
-// FloatPower is a ^ b with PostgreSQL's errors.
+// FloatPower returns a ^ b, with PostgreSQL's errors.
 func FloatPower(a, b float64) (float64, error) {
 	switch {
 	case math.IsNaN(a):
@@ -358,7 +358,7 @@ func FloatPower(a, b float64) (float64, error) {
 	return r, nil
 }
 
-// compareFloats is PostgreSQL's order: NaN equals NaN and is greatest.
+// compareFloats implements PostgreSQL's order, in which NaN equals NaN and is greater than any number.
 func compareFloats(a, b float64) int {
 	switch {
 	case a < b:

@@ -8,7 +8,7 @@ import (
 	"github.com/cockroachdb/apd/v3"
 )
 
-// FuzzParseBinary: what a client may send is refused, or can be printed, compared and sent back.
+// FuzzParseBinary checks that any binary input is either rejected or can be printed, compared and sent back.
 func FuzzParseBinary(f *testing.F) {
 	for i, typ := range All() {
 		for _, text := range []string{
@@ -39,7 +39,7 @@ func FuzzParseBinary(f *testing.F) {
 	})
 }
 
-// FuzzNumeric compares arithmetic with that of fractions: results are these, rounded to their own scale.
+// FuzzNumeric checks that numeric arithmetic gives the exact rational result, rounded to the result's scale.
 func FuzzNumeric(f *testing.F) {
 	f.Add("1", "3")
 	f.Add("-9223372036854775808", "0.000001")
@@ -77,7 +77,8 @@ func FuzzNumeric(f *testing.F) {
 	})
 }
 
-// FuzzJSONPath: a path is stored as it is printed, so that must be a path, and find what the text does.
+// FuzzJSONPath checks that the printed form of a path, which is what gets stored, parses and finds the same values as
+// the original.
 func FuzzJSONPath(f *testing.F) {
 	f.Add(`strict $.a[0 to last] ? (@ > 1 && !exists(@.b)).type()`, `{"a": [1, 2.5, {"b": null}]}`)
 	f.Add(`-$.**{1 to 2}.keyvalue().value.double() % 2`, `[{"x": "1e3"}]`)
@@ -97,7 +98,7 @@ func FuzzJSONPath(f *testing.F) {
 	})
 }
 
-// FuzzJSONParts: walking over a text finds what parsing it does.
+// FuzzJSONParts checks that scanning JSON text finds the same values as parsing it.
 func FuzzJSONParts(f *testing.F) {
 	f.Add(` { "a" : [1, "]"], "b\"\u0041": {"c": ":"}, "a": null } `)
 	f.Add(`[[], {}, "\\", 1e3 ]`)

@@ -23,7 +23,7 @@ func appendShape(b []byte, ctx *Context, t *T, shape string) []byte {
 	return geometry.AppendText(b, t.Name, shape, func(b []byte, v float64) []byte { return appendFloat(b, ctx, v, 64) })
 }
 
-// GeometricFunction returns the operation of sql/geometry that has a name.
+// GeometricFunction returns the implementation of the named procedure of sql/geometry.
 func GeometricFunction(name string) EvalFunc {
 	procedure := geometry.Procedures[name]
 	return func(ctx *Context, a []Datum) (Datum, error) {
@@ -39,8 +39,8 @@ func GeometricFunction(name string) EvalFunc {
 	}
 }
 
-// ShapeComponent returns what gives part n of a shape: a float8 or a point. NULL where
-// there is none.
+// ShapeComponent returns the function that computes shape[n], which is a float8 or a point, or NULL if n is out of
+// range.
 func ShapeComponent(component *T) EvalFunc {
 	size := int64(component.Size)
 	return func(_ *Context, a []Datum) (Datum, error) {
@@ -57,7 +57,7 @@ func defineGeometry() {
 	for name := range geometry.Procedures {
 		define(name, GeometricFunction(name))
 	}
-	// Two are written in SQL there.
+	// PostgreSQL defines these two functions in SQL.
 	circlePolygon := GeometricFunction("circle_poly")
 	define("polygon", func(ctx *Context, a []Datum) (Datum, error) {
 		return circlePolygon(ctx, []Datum{Int(12), a[0]})
@@ -66,6 +66,6 @@ func defineGeometry() {
 	define("path_contain_pt", func(ctx *Context, a []Datum) (Datum, error) { return onPath(ctx, []Datum{a[1], a[0]}) })
 }
 
-// IsGeometric reports whether t is a point or another shape. Those are neither sorted nor
-// grouped: their operators = and < compare sizes, and not exactly.
+// IsGeometric reports whether t is a geometric type. Such types cannot be sorted or grouped, because their = and <
+// operators compare sizes, and only approximately.
 func (t *T) IsGeometric() bool { return t.Category == 'G' }

@@ -14,14 +14,14 @@ import (
 // Every function, operator, aggregate, cast and input function is called through a guard, which protects the node from
 // large arguments without any help from the function:
 //
-//   - It reserves the function's working memory, which it estimates from the arguments (see cost.go).
+//   - It reserves the function's working memory, which it estimates from the arguments (see guard_cost.go).
 //   - It runs the function in a goroutine of its own and abandons it if the statement is canceled, so that the
 //     statement ends at once even inside a library. The memory stays reserved until the function returns.
 //
 // That is enough for a function whose time and memory are proportional to its arguments. Any other function must call
 // Context.Reserve as its memory grows and Context.Interrupted in its loops, or an abandoned call would go on for long.
 
-// unguardedBytes is the size of the arguments up to which a function is simply called.
+// unguardedBytes is the total argument size up to which a function is called directly.
 const unguardedBytes = 512
 
 // slowNumericBytes is the size from which a call with numerics can take long, although it needs little memory.
@@ -32,11 +32,11 @@ type guard struct {
 	costs []cost
 	// volatile functions are never abandoned, because they have effects.
 	volatile bool
-	// slow is set if an argument is a numeric, with which the time grows much faster than the size.
+	// slow is set if an argument is a numeric, for which time grows much faster than size.
 	slow bool
 }
 
-// guardOf returns the guard of a function for arguments of some types, or nil if the function needs none.
+// guardOf returns the guard of a function for the given argument types, or nil if the function needs none.
 func guardOf(name string, volatility byte, args []*T) *guard {
 	if !slices.ContainsFunc(args, (*T).canBeLarge) || ignoresSize[name] {
 		return nil
@@ -165,7 +165,7 @@ func runGuarded[R any](ctx *Context, g *guard, size int64, args []Datum, f func(
 		if err := inner.reserve(memory); err != nil {
 			return result, 0, err
 		}
-		own.kept = own.held // Whatever the function reserves comes on top.
+		own.kept = own.held // The function's own reservations are added to this.
 	}
 	if large && !g.volatile && ctx.Abandoned != nil {
 		return runAbandonable(&inner, slices.Clone(args), f)
@@ -293,7 +293,7 @@ func (a *AbandonedCalls) wait(ctx context.Context) error {
 	return nil
 }
 
-// running forgets the calls that have returned, and returns the channel of another one, or nil.
+// running drops the calls that have returned, and returns the done channel of one that has not, or nil.
 func (a *AbandonedCalls) running() chan struct{} {
 	a.mu.Lock()
 	defer a.mu.Unlock()

@@ -9,7 +9,7 @@ import (
 	"github.com/cairndb/cairn/sql/pgerror"
 )
 
-// trimSpace removes what C's isspace takes for space.
+// trimSpace removes leading and trailing white space, as defined by C's isspace.
 func trimSpace(s string) string {
 	for s != "" && isSpace(s[0]) {
 		s = s[1:]
@@ -41,7 +41,7 @@ func parseInteger(t *T, text string) (Datum, error) {
 	return Int(v), nil
 }
 
-// parseOID reads an oid, which may be written as a negative int4 too.
+// parseOID parses an oid, which may also be written as a negative int4.
 func parseOID(t *T, text string) (Datum, error) {
 	s := trimSpace(text)
 	v, err := strconv.ParseInt(s, 10, 64)
@@ -59,8 +59,8 @@ func isOutOfRange(err error) bool {
 	return ok && e.Err == strconv.ErrRange
 }
 
-// parseTransactionID reads xid, cid and xid8 as PostgreSQL does: a number as C writes it,
-// in base 8, 10 or 16, whatever follows it; without one it is 0.
+// parseTransactionID parses xid, cid and xid8 as PostgreSQL does. It accepts a C-style octal, decimal or hexadecimal
+// number, ignores any trailing text, and returns 0 if there is no number.
 func parseTransactionID(t *T, text string) Datum {
 	s := strings.TrimLeft(text, " \t\n\v\f\r")
 	negative := strings.HasPrefix(s, "-")
@@ -97,13 +97,13 @@ func parseTransactionID(t *T, text string) Datum {
 
 var errDivisionByZero = pgerror.New(pgerror.DivisionByZero, "division by zero")
 
-// errDivision returns a fresh error, as callers may set its position.
+// errDivision returns a new error each time, because callers may set its position.
 func errDivision() *pgerror.Error {
 	e := *errDivisionByZero
 	return &e
 }
 
-// intOf checks that a result fits its type.
+// intOf returns v as a datum of the integer type t, or 22003 if it does not fit.
 func intOf(t *T, v int64) (Datum, error) {
 	if t.Size == 4 && v != int64(int32(v)) || t.Size == 2 && v != int64(int16(v)) {
 		return DNull, typeOutOfRange(t)
@@ -143,8 +143,8 @@ func absUint64(v int64) uint64 {
 	return uint64(v)
 }
 
-// defineIntegers implements the arithmetic of int2, int4 and int8 in all mixes,
-// their bit operators and conversions.
+// defineIntegers implements arithmetic for every combination of int2, int4 and int8, and their bitwise operators and
+// casts.
 func defineIntegers() {
 	for _, mix := range []struct {
 		name string
@@ -232,7 +232,7 @@ func defineIntegerBits(t *T) {
 	define(t.Name+"or", func(_ *Context, a []Datum) (Datum, error) { return Datum{I: a[0].I | a[1].I}, nil })
 	define(t.Name+"xor", func(_ *Context, a []Datum) (Datum, error) { return Datum{I: a[0].I ^ a[1].I}, nil })
 	define(t.Name+"not", func(_ *Context, a []Datum) (Datum, error) { return Datum{I: ^a[0].I}, nil })
-	mask := int64(31) // as processors do, and PostgreSQL with them
+	mask := int64(31) // Shift counts wrap around, as they do in hardware and therefore in PostgreSQL.
 	if t.Size == 8 {
 		mask = 63
 	}

@@ -7,9 +7,9 @@ import (
 	"github.com/cairndb/cairn/sql/pgerror"
 )
 
-// AssignJSON returns a jsonb value with the place that a path leads to changed, as UPDATE …
-// SET j['a'][0] = … does. What is missing on the way is made: arrays for numbers, objects for
-// other texts. A NULL target becomes an array where array is set, else an object.
+// AssignJSON returns a copy of a jsonb value with the value at a path replaced, as in UPDATE … SET j['a'][0] = ….
+// Missing containers are created: arrays for integer subscripts and objects for others. A NULL target becomes an array
+// if array is set, and an object otherwise.
 func AssignJSON(ctx *Context, target Datum, array bool, path []Datum, value Datum) (Datum, error) {
 	if err := ctx.Reserve(assignmentBytes(target, path, value)); err != nil {
 		return DNull, err
@@ -43,7 +43,7 @@ func AssignJSON(ctx *Context, target Datum, array bool, path []Datum, value Datu
 	return String(string(text)), err
 }
 
-// assignmentBytes estimates the memory of an assignment, in which each subscript may fill an array up with nulls.
+// assignmentBytes estimates the memory of an assignment, in which each subscript may pad an array with nulls.
 func assignmentBytes(target Datum, path []Datum, value Datum) int64 {
 	bytes := jsonTree.of(target) + jsonTree.of(value)
 	for _, p := range path {
@@ -54,7 +54,7 @@ func assignmentBytes(target Datum, path []Datum, value Datum) int64 {
 	return bytes
 }
 
-// maxAssignedItem bounds the arrays that assignments fill up with nulls.
+// maxAssignedItem limits the length of arrays that assignments pad with nulls.
 const maxAssignedItem = 1 << 20
 
 func (v *JSONValue) withPart(path []Datum, level int, part *JSONValue) (*JSONValue, error) {
@@ -108,7 +108,7 @@ func (v *JSONValue) withPart(path []Datum, level int, part *JSONValue) (*JSONVal
 		WithDetail("The path assumes key is a composite object, but it is a scalar value.")
 }
 
-// extended returns an array with an element behind its end, and nulls between.
+// extended returns a copy of an array, padded with nulls up to index at, with element at that index.
 func (v *JSONValue) extended(at int64, element *JSONValue) *JSONValue {
 	items := slices.Clone(v.Items)
 	for int64(len(items)) < at {
@@ -117,7 +117,7 @@ func (v *JSONValue) extended(at int64, element *JSONValue) *JSONValue {
 	return &JSONValue{Kind: JSONArray, Items: append(items, *element)}
 }
 
-// newPart makes what is missing between a place and the part.
+// newPart wraps a value in the containers that path[level:] requires.
 func newPart(path []Datum, level int, part *JSONValue) *JSONValue {
 	for i := len(path) - 1; i >= level; i-- {
 		if at, err := strconv.ParseInt(path[i].S, 10, 32); err == nil && at >= 0 && at < maxAssignedItem {

@@ -30,7 +30,7 @@ func (k JSONKind) String() string {
 	return [...]string{"null", "string", "number", "boolean", "array", "object"}[k]
 }
 
-// compareJSONTexts is jsonb's order.
+// compareJSONTexts compares two jsonb values in normal form.
 func compareJSONTexts(a, b string) int {
 	switch {
 	case a == b || a == "" || b == "":
@@ -119,7 +119,7 @@ func withoutTrailingZeros(number string) string {
 	return strings.TrimSuffix(strings.TrimRight(number, "0"), ".")
 }
 
-// hashJSON hashes numbers by value, and all else by text.
+// hashJSON hashes numbers by value, and everything else by its text.
 func hashJSON(h uint64, text string) uint64 {
 	for text != "" {
 		if c := text[0]; c != '"' && jsonStructure[c] || c == ' ' {

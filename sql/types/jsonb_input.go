@@ -19,7 +19,7 @@ func parseJSONB(ctx *Context, text string) (Datum, error) {
 type jsonbWriter struct {
 	ctx *Context
 	out []byte
-	// members are those of the objects that are open, the outermost object's first.
+	// members holds the members of the open objects, starting with the outermost.
 	members []jsonbMember
 	// expansion is the length of the numbers that had an exponent, which the guard cannot foresee.
 	expansion int64
@@ -92,7 +92,7 @@ func (w *jsonbWriter) endObject(firstMember int) error {
 	return w.ctx.Interrupted()
 }
 
-// reorder writes the members of the innermost object again in the order of their keys, with the last of duplicates.
+// reorder rewrites the members of the innermost object in key order, keeping the last of any duplicates.
 func (w *jsonbWriter) reorder(members []jsonbMember) {
 	start := members[0].start
 	written := slices.Clone(w.out[start:])

@@ -5,9 +5,9 @@ import (
 	"strings"
 )
 
-// keywordFacts are what pg_get_keywords() returns in PostgreSQL 15.
+// keywordData is the result of pg_get_keywords() in PostgreSQL 15.
 //
-//go:embed facts/keywords.tsv
+//go:embed pgdata/keywords.tsv
 var keywordFacts string
 
 // Keyword is a keyword of PostgreSQL's grammar.
@@ -16,15 +16,15 @@ type Keyword struct {
 	// Category is U (unreserved), C (unreserved, not a function or type), T
 	// (reserved, may be a function or type) or R (reserved).
 	Category    string
-	BareLabel   bool // it may be a column's label without AS
+	BareLabel   bool // it can be a column label without AS
 	Description string
 	LabelNote   string
 }
 
-// Keywords are all keywords. They must not be changed.
+// Keywords lists all keywords. It must not be modified.
 var Keywords = readKeywords()
 
-// quotedWords are those keywords that can't stand for a name without quotes.
+// quotedWords are the keywords that must be quoted when used as names.
 var quotedWords = func() map[string]bool {
 	words := make(map[string]bool)
 	for _, k := range Keywords {
@@ -45,8 +45,7 @@ func readKeywords() []Keyword {
 	return all
 }
 
-// QuoteIdentifier returns a name as SQL writes it: in quotes where it needs
-// them.
+// QuoteIdentifier returns a name as an SQL identifier, quoted only if necessary.
 func QuoteIdentifier(name string) string {
 	plain := name != "" && !isDigit(name[0])
 	for i := 0; i < len(name) && plain; i++ {

@@ -13,8 +13,8 @@ var errLikeEscape = pgerror.New(pgerror.InvalidEscapeSequence, "LIKE pattern mus
 // longText is the length in bytes above which a match, whose time can be quadratic, checks for cancellation.
 const longText = 256
 
-// Like matches a string against a LIKE pattern with the escape character \.
-// bytewise: _ is one byte.
+// Like matches a string against a LIKE pattern whose escape character is a backslash. If bytewise is set, _ matches one
+// byte instead of one character.
 func Like(ctx context.Context, s, pattern string, ignoreCase, bytewise bool) (bool, error) {
 	if ignoreCase {
 		s, pattern = strings.ToLower(s), strings.ToLower(pattern)
@@ -22,9 +22,8 @@ func Like(ctx context.Context, s, pattern string, ignoreCase, bytewise bool) (bo
 	return like(ctx, s, pattern, bytewise)
 }
 
-// like goes through both from the left. After a % it tries the rest of the
-// pattern at every place, going back to the last % only: an earlier one need
-// not be tried again.
+// like matches from left to right. After a %, it tries the rest of the pattern at each position. It backtracks only to
+// the last %, because retrying an earlier one cannot produce a new match.
 func like(ctx context.Context, s, pattern string, bytewise bool) (bool, error) {
 	restPattern, restString, back := "", "", false
 	for {
@@ -44,7 +43,7 @@ func like(ctx context.Context, s, pattern string, bytewise bool) (bool, error) {
 				restPattern, restString, back = pattern, s, true
 				continue
 			case s == "":
-				return false, nil // not even if an escape character ends the pattern
+				return false, nil // This is not an error even if the pattern ends in an escape character.
 			case c == '_':
 				s, pattern = s[characterSize(s, bytewise):], pattern[1:]
 				continue
@@ -92,8 +91,8 @@ func characterSize(s string, bytewise bool) int {
 	return size
 }
 
-// LikeEscape rewrites a pattern with another escape character, or none (""),
-// to one with \. 22025 if escape has more than one character.
+// LikeEscape rewrites a pattern that has a different escape character, or none (""), to use a backslash. It returns
+// 22025 if escape is longer than one character.
 func LikeEscape(pattern, escape string) (string, error) {
 	if escape == `\` {
 		return pattern, nil

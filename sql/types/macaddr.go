@@ -6,10 +6,9 @@ import (
 	"github.com/cairndb/cairn/sql/pgerror"
 )
 
-// A macaddr is kept as its 6 bytes, a macaddr8 as its 8.
+// A macaddr is stored as 6 bytes, and a macaddr8 as 8.
 
-// macForms are the ways to write a macaddr: how many bytes stand between two
-// separators.
+// macForms lists the input formats of macaddr, each as a separator and the number of bytes between separators.
 var macForms = []struct {
 	separator byte
 	bytes     int
@@ -34,8 +33,7 @@ func parseMacaddr(text string) (Datum, error) {
 	return DNull, invalidInput(Macaddr, text)
 }
 
-// scanMac reads six hexadecimal numbers, of two digits where several stand
-// together.
+// scanMac parses six hexadecimal bytes. Each has at most two digits unless all are separated.
 func scanMac(s string, separator byte, together int) (values [6]uint64, ok bool) {
 	for i := range values {
 		if i > 0 && i%together == 0 {
@@ -62,8 +60,8 @@ func scanMac(s string, separator byte, together int) (values [6]uint64, ok bool)
 	return values, trimSpace(s) == ""
 }
 
-// parseMacaddr8 reads 8 bytes, or 6 between which FF and FE are put, with one
-// kind of separator wherever it likes.
+// parseMacaddr8 parses 8 bytes, or 6 bytes with FF and FE inserted in the middle. One kind of separator may follow any
+// byte.
 func parseMacaddr8(text string) (Datum, error) {
 	var b []byte
 	separator := byte(0)
@@ -88,7 +86,7 @@ func parseMacaddr8(text string) (Datum, error) {
 	return macaddr8Of(string(b)), nil
 }
 
-// macaddr8Of makes a macaddr8 of 6 bytes, or of 8.
+// macaddr8Of converts an address of 6 or 8 bytes to a macaddr8.
 func macaddr8Of(s string) Datum {
 	if len(s) == 6 {
 		return String(s[:3] + "\xff\xfe" + s[3:])

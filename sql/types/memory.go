@@ -7,7 +7,7 @@ import (
 	"github.com/cockroachdb/apd/v3"
 )
 
-// Budget is the memory from which large values are taken. It is safe for concurrent use.
+// Budget is the memory pool that large values are charged to. It is safe for concurrent use.
 type Budget interface {
 	// Grow takes n bytes, or takes nothing and fails with 53200.
 	Grow(n int64) error
@@ -87,10 +87,10 @@ type Reservation struct {
 	kept, held int64
 }
 
-// Reserve announces that the running call is about to use n bytes in all, including what it has reserved before. It
-// fails with 53200 if the budget does not have them. A function whose result or working memory can be much larger
-// than its arguments calls it before it allocates. Without a Reservation, the bytes must be available but are not held.
-// Unless n is small it also fails if the statement has been canceled, so a loop that calls it needs no other check.
+// Reserve announces that the running call is about to use n bytes in total, including its earlier reservations. It
+// fails with 53200 if the budget does not have them. A function whose result or working memory can be much larger than
+// its arguments calls it before allocating. Without a Reservation, the bytes must be available but are not held. Unless
+// n is small, Reserve also fails if the statement has been canceled, so a loop that calls it needs no other check.
 func (c *Context) Reserve(n int64) error {
 	if n <= SmallValueBytes || c == nil {
 		return nil
@@ -152,7 +152,7 @@ func (r *Reservation) Keep(budget Budget, n int64) error {
 // IsEmpty reports whether the reservation holds nothing.
 func (r *Reservation) IsEmpty() bool { return r.held == 0 }
 
-// Trim gives back the working memory of finished calls, and goes on holding their results.
+// Trim releases the working memory of finished calls, but keeps the memory of their results.
 func (r *Reservation) Trim() {
 	if r.held > r.kept {
 		r.budget.Shrink(r.held - r.kept)
@@ -160,7 +160,7 @@ func (r *Reservation) Trim() {
 	}
 }
 
-// Release gives everything back.
+// Release releases all memory.
 func (r *Reservation) Release() {
 	r.kept = 0
 	r.Trim()

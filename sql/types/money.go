@@ -10,12 +10,12 @@ import (
 	"github.com/cairndb/cairn/sql/pgerror"
 )
 
-// Money is kept in cents. It is written as in the locale C: -$1,234.56.
+// Money is stored in cents, and formatted as in the C locale: -$1,234.56.
 
 const centDigits = 2
 
-// parseMoney reads an amount with the currency's symbol and the sign before or
-// behind it, or in parentheses if it is negative.
+// parseMoney parses an amount. The currency symbol and the sign may come before or after it, and parentheses mean that
+// it is negative.
 func parseMoney(text string) (Datum, error) {
 	s := strings.TrimLeft(text, " \t\n\r\v\f")
 	symbol := func() {
@@ -28,7 +28,7 @@ func parseMoney(text string) (Datum, error) {
 	}
 	symbol()
 	value, decimals, overflow := int64(0), -1, false
-	// Amounts grow downwards: there is one negative number more.
+	// The amount accumulates as a negative number, because int64 has one more negative value than positive ones.
 	grow := func(factor, digit int64) {
 		product, ok := mulInt64(value, factor)
 		sum, ok2 := subInt64(product, digit)
@@ -88,7 +88,7 @@ func appendMoney(b []byte, v int64) []byte {
 	return append(b, '.', byte('0'+amount/10%10), byte('0'+amount%10))
 }
 
-// cents is a result in whole cents, or 22003 if that is no amount.
+// cents returns an amount in cents, or 22003 if ok is false.
 func cents(v int64, ok bool) (Datum, error) {
 	if !ok {
 		return DNull, pgerror.New(pgerror.NumericValueOutOfRange, "money out of range")
@@ -96,7 +96,7 @@ func cents(v int64, ok bool) (Datum, error) {
 	return Int(v), nil
 }
 
-// roundedCents rounds to cents.
+// roundedCents rounds a fractional number of cents, or returns 22003 if it is out of range.
 func roundedCents(v float64) (Datum, error) {
 	v = math.RoundToEven(v)
 	return cents(int64(v), v >= -1<<63 && v < 1<<63)

@@ -11,15 +11,14 @@ import (
 	"github.com/cairndb/cairn/sql/pgerror"
 )
 
-// Network is a value of inet or cidr: an address and how many of its bits are
-// the network's. It is kept such that its bytes sort as PostgreSQL sorts it:
+// Network is an inet or cidr value: an address and a prefix length. Its encoding sorts bytewise in PostgreSQL's order:
 //
-//	4 or 6, the network's address, its bits, the rest of the address
+//	family (4 or 6), network address, prefix length, host bits
 //
-// The rest, which is the address without the network's bits, is left out where it is zero.
+// The host bits are omitted if they are all zero.
 type Network struct{ netip.Prefix }
 
-// NetworkOf returns the value of a datum of inet or cidr.
+// NetworkOf decodes an inet or cidr datum.
 func NetworkOf(d Datum) Network {
 	size := net4
 	if d.S[0] == 6 {
@@ -55,17 +54,16 @@ func (n Network) Datum() Datum {
 	return String(string(b))
 }
 
-// Network returns the value without the bits that are not the network's.
+// Network returns the value with its host bits cleared.
 func (n Network) Network() Network { return Network{n.Masked()} }
 
-// WithBits returns the same address in a network of so many bits.
+// WithBits returns the same address with a different prefix length.
 func (n Network) WithBits(bits int) Network { return Network{netip.PrefixFrom(n.Addr(), bits)} }
 
-// MaxBits is 32 or 128.
+// MaxBits returns the length of the address in bits: 32 or 128.
 func (n Network) MaxBits() int { return n.Addr().BitLen() }
 
-// Map returns the network with each byte of the address changed; host has the
-// bits of the byte that are not the network's.
+// Map applies change to each byte of the address. host is the host mask of that byte.
 func (n Network) Map(change func(address, host byte) byte) Network {
 	address := n.Addr().AsSlice()
 	for i := range address {
@@ -75,11 +73,11 @@ func (n Network) Map(change func(address, host byte) byte) Network {
 	return Network{netip.PrefixFrom(ip, n.Bits())}
 }
 
-// HostText is the address alone.
+// HostText returns the address without the prefix length.
 func (n Network) HostText() string {
 	ip := n.Addr()
 	if !ip.Is4() {
-		// PostgreSQL writes what begins with 96 zeros as an IPv4 address, too.
+		// PostgreSQL also uses dotted notation for an address that begins with 96 zero bits.
 		b := ip.As16()
 		high, low := binary.BigEndian.Uint64(b[:8]), binary.BigEndian.Uint64(b[8:])
 		if high == 0 && low <= math.MaxUint32 && low > math.MaxUint16 {
@@ -125,9 +123,8 @@ func parseNetwork6(text string) (Network, bool) {
 	return Network{netip.PrefixFrom(ip, width)}, true
 }
 
-// parseNetwork4 reads up to four bytes in decimal and the network's bits. The
-// bits of a cidr may be left out; then they are those of the address's class,
-// or of the bytes that were given.
+// parseNetwork4 parses up to four decimal bytes and a prefix length. For a cidr, an omitted prefix length is derived
+// from the address class or from the number of bytes given.
 func parseNetwork4(text string, cidr bool) (Network, bool) {
 	var address [4]byte
 	number, mask, masked := strings.Cut(text, "/")
@@ -161,7 +158,7 @@ func parseNetwork4(text string, cidr bool) (Network, bool) {
 	return Network{netip.PrefixFrom(netip.AddrFrom4(address), width)}, true
 }
 
-// classBits are the bits of a network by its class (RFC 791).
+// classBits returns the prefix length of an address class (RFC 791).
 func classBits(first byte) int {
 	switch {
 	case first >= 240:
@@ -174,8 +171,7 @@ func classBits(first byte) int {
 	return 16
 }
 
-// networkBytes reads the bytes of an address, those of a cidr also in one
-// hexadecimal number, and returns how many there are.
+// networkBytes parses the bytes of an address and returns their number. A cidr may also be one hexadecimal number.
 func networkBytes(text string, cidr bool, address *[4]byte) (int, bool) {
 	if digits, hexadecimal := strings.CutPrefix(strings.ToLower(text), "0x"); hexadecimal && cidr {
 		if len(digits) == 0 || len(digits) > 8 {
@@ -216,10 +212,10 @@ func appendNetwork(b []byte, t *T, d Datum) []byte {
 	return strconv.AppendInt(append(b, '/'), int64(n.Bits()), 10)
 }
 
-// NetworkText is the address with the network's bits, also where they are all.
+// NetworkText returns the address with its prefix length, even for a single host.
 func NetworkText(d Datum) string { return string(appendNetwork(nil, Cidr, d)) }
 
-// Families in the binary form.
+// The address family codes of the binary form.
 const inet4Wire, inet6Wire = 2, 3
 
 func appendNetworkBinary(b []byte, t *T, d Datum) []byte {
@@ -258,12 +254,12 @@ func parseNetworkBinary(t *T, b []byte) (Datum, error) {
 	return n.Datum(), nil
 }
 
-// contains reports whether n's network has all of m's; equal networks, too.
+// contains reports whether n's network contains or equals m's.
 func (n Network) contains(m Network) bool {
 	return n.Addr().Is4() == m.Addr().Is4() && n.Bits() <= m.Bits() && n.Masked().Contains(m.Addr())
 }
 
-// combineNetworks makes an address of two, byte by byte.
+// combineNetworks applies op to the corresponding bytes of two addresses.
 func combineNetworks(a, b Datum, verb string, op func(x, y byte) byte) (Datum, error) {
 	n, m := NetworkOf(a), NetworkOf(b)
 	if n.Addr().Is4() != m.Addr().Is4() {
@@ -281,7 +277,7 @@ func networkOutOfRange() error {
 	return pgerror.New(pgerror.NumericValueOutOfRange, "result is out of range")
 }
 
-// addToNetwork moves an address by an integer.
+// addToNetwork adds an integer to an address.
 func addToNetwork(d Datum, by int64) (Datum, error) {
 	n := NetworkOf(d)
 	high, low, size := n.halves()
@@ -298,7 +294,7 @@ func addToNetwork(d Datum, by int64) (Datum, error) {
 	return Network{netip.PrefixFrom(ip, n.Bits())}.Datum(), nil
 }
 
-// halves returns the address as a number and how many bytes it has.
+// halves returns the address as a 128-bit number, and its length in bytes.
 func (n Network) halves() (high, low uint64, size int) {
 	var address [16]byte
 	b := n.Addr().AsSlice()

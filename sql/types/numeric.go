@@ -12,8 +12,8 @@ import (
 	"github.com/cairndb/cairn/sql/pgerror"
 )
 
-// A numeric is an apd.Decimal whose exponent is not positive: minus the
-// exponent is its display scale, as PostgreSQL keeps it. A zero is never negative.
+// A numeric is an apd.Decimal whose exponent is zero or negative. The negated exponent is PostgreSQL's display scale.
+// Zero is never negative.
 
 // Limits of PostgreSQL's numeric.
 const (
@@ -49,10 +49,10 @@ func parseNumeric(text string) (Datum, error) {
 	return Decimal(d), nil
 }
 
-// ShortNumeric reads digits with a point or without, as a value of the numeric type t:
-// coefficient / 10^scale. false: it takes more than that, Parse must see it.
+// ShortNumeric is the fast path for parsing a short decimal number as the numeric type t. The value is coefficient /
+// 10^scale. If ok is false, the caller must use Parse.
 func ShortNumeric(t *T, text []byte) (coefficient int64, scale int32, ok bool) {
-	const most = 18 // digits that 64 bits hold
+	const most = 18 // the decimal digits that always fit in an int64
 	digits := text
 	if len(digits) > 0 && digits[0] == '-' {
 		digits = digits[1:]
@@ -96,7 +96,7 @@ func ShortNumeric(t *T, text []byte) (coefficient int64, scale int32, ok bool) {
 	return coefficient, scale, true
 }
 
-// decimalFromText reads what looksLikeNumber accepts.
+// decimalFromText parses a string that looksLikeNumber accepts.
 func decimalFromText(s string) (*apd.Decimal, error) {
 	d := new(apd.Decimal)
 	if s[0] == '+' || s[0] == '-' {
@@ -211,7 +211,7 @@ func appendNumeric(b []byte, d *apd.Decimal) []byte {
 	}
 	scale := int(-d.Exponent)
 	digits := len(b) - start
-	if digits <= scale { // zeros in front: 0.00ddd
+	if digits <= scale { // Add leading zeros, as in 0.00ddd.
 		missing := scale - digits + 1
 		for range missing {
 			b = append(b, '0')
@@ -231,8 +231,7 @@ func appendNumeric(b []byte, d *apd.Decimal) []byte {
 
 func scaleOf(d *apd.Decimal) int64 { return int64(-d.Exponent) }
 
-// rescale returns the coefficient of d with another scale, rounded half away
-// from zero.
+// rescale returns d with the given scale, rounded half away from zero.
 func rescale(d *apd.Decimal, scale int64) *apd.Decimal {
 	r := &apd.Decimal{Negative: d.Negative, Exponent: int32(-scale)}
 	if have := scaleOf(d); scale >= have {
@@ -251,8 +250,8 @@ func rescale(d *apd.Decimal, scale int64) *apd.Decimal {
 	return r
 }
 
-// RoundNumeric rounds a finite number to a scale, which may be negative, half
-// away from zero; the display scale is then 0.
+// RoundNumeric rounds a number to a scale, half away from zero. The scale may be negative, in which case the result's
+// display scale is 0.
 func RoundNumeric(d *apd.Decimal, scale int64) *apd.Decimal {
 	if d.Form != apd.Finite {
 		return d
@@ -265,8 +264,7 @@ func RoundNumeric(d *apd.Decimal, scale int64) *apd.Decimal {
 	return r
 }
 
-// divideRounded sets z to the quotient of numbers that are not negative,
-// rounded half up.
+// divideRounded sets z to a / b, rounded half up. Neither operand may be negative.
 func divideRounded(z, a, b *apd.BigInt) {
 	var remainder apd.BigInt
 	z.QuoRem(a, b, &remainder)
@@ -311,7 +309,7 @@ func numericModifiers(typmod int32) (precision, scale int64) {
 	return int64(m>>16) & 0xffff, int64((m&0x7ff)^1024) - 1024
 }
 
-// CompareNumeric is the order of numerics: NaN equals NaN and is greatest.
+// CompareNumeric compares two numerics. NaN equals NaN and is greater than any number.
 func CompareNumeric(a, b *apd.Decimal) int {
 	if a.Form != apd.Finite || b.Form != apd.Finite {
 		return rankNumeric(a) - rankNumeric(b)

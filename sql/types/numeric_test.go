@@ -2,9 +2,9 @@ package types
 
 import "testing"
 
-// TestShortNumeric compares what is read quickly with what Parse makes of it.
+// TestShortNumeric checks that the fast path agrees with Parse.
 func TestShortNumeric(t *testing.T) {
-	const modifiers = 4 // what is added to a typmod
+	const modifiers = 4 // the offset that PostgreSQL adds to a typmod
 	texts := []string{
 		"0", "-0", "7", "-12.5", "12.50", ".5", "5.", "0.05", "999.99", "-999.99", "1000", "99999999999999.99",
 		"123456789012345678", "1234567890123456789", "00000000000000000001", "", "-", ".", "-.", "1.2.3", "1e3", " 1",

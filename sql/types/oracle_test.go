@@ -13,7 +13,7 @@ import (
 	"github.com/cairndb/cairn/sql/pgerror"
 )
 
-// testdata/expected.tsv holds what PostgreSQL 15 answered (testdata/generate.py).
+// testdata/expected.tsv holds the results of PostgreSQL 15. testdata/generate.py regenerates it.
 
 func unescapeCopy(s string) string {
 	return strings.NewReplacer(`\\`, `\`, `\n`, "\n", `\t`, "\t", `\r`, "\r").Replace(s)
@@ -27,7 +27,7 @@ func oracleContext(t *testing.T) *Context {
 	return &Context{Ctx: context.Background(), Location: location, TransactionTime: TimestampOf(time.Now())}
 }
 
-// oracleType reads a type as the expressions write it.
+// oracleType parses a type name as expected.tsv spells it.
 func oracleType(name string) (*T, error) {
 	fields := map[string]int32{
 		"day": intervalDay, "hour to minute": intervalHour | intervalMinute,
@@ -162,7 +162,7 @@ func withSetting(ctx Context, setting string) (Context, error) {
 	return ctx, nil
 }
 
-// binaryForm returns the binary form in hex, once it has read it back.
+// binaryForm returns a value's binary form in hexadecimal, after checking that it can be read back.
 func binaryForm(ctx *Context, typeName, text string) (oracleValue, error) {
 	v, err := literalOf(ctx, typeName, text)
 	if err != nil {
@@ -182,7 +182,7 @@ func binaryForm(ctx *Context, typeName, text string) (oracleValue, error) {
 	return oracleValue{Text, String(hex.EncodeToString(b))}, nil
 }
 
-// answerOf writes a result as the table has it.
+// answerOf formats a result as in expected.tsv.
 func answerOf(ctx *Context, v oracleValue, err error) (string, string) {
 	if err == nil && !v.d.Null {
 		v2, castErr := castTo(ctx, v, Text)
@@ -208,7 +208,7 @@ func answerOf(ctx *Context, v oracleValue, err error) (string, string) {
 	return e.Code, abbreviate.Replace(text)
 }
 
-// abbreviate shortens what the table repeats often.
+// abbreviate shortens the messages that expected.tsv repeats most often.
 var abbreviate = strings.NewReplacer(
 	" /H/ No operator matches the given name and argument types. You might need to add explicit type casts.",
 	" /H/ no match", "operator does not exist: ", "no: ")

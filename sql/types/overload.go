@@ -1,14 +1,13 @@
 package types
 
-// EvalFunc computes a function's value. args are of the types that it was
-// bound to; it must not keep the slice. NULL arguments are only seen by
-// functions that are CalledOnNull. Errors are *pgerror.Error.
+// EvalFunc computes a function's result. args have the types that the function was bound to, and the function must not
+// retain the slice. Only functions that are CalledOnNull receive NULL arguments. Errors are *pgerror.Error.
 type EvalFunc func(ctx *Context, args []Datum) (Datum, error)
 
-// Kind says what an overload is.
+// Kind distinguishes scalar, set-returning, aggregate and window functions.
 type Kind uint8
 
-// The kinds.
+// The kinds of functions.
 const (
 	ScalarFunction Kind = iota
 	SetFunction
@@ -16,8 +15,8 @@ const (
 	WindowFunction
 )
 
-// RowSource yields the rows of a set-returning function. Next returns false
-// after the last; the slice is good until the next call.
+// RowSource yields the rows of a set-returning function. Next returns false after the last row. The slice is valid
+// until the next call.
 type RowSource interface {
 	Next() ([]Datum, bool, error)
 }
@@ -28,38 +27,36 @@ type RowsFunc func(ctx *Context, args []Datum) (RowSource, error)
 // Accumulator is the state of an aggregate over one group. It is not safe for
 // concurrent use.
 type Accumulator interface {
-	// Add takes a row's arguments; it must not keep the slice. Overloads that
-	// aren't CalledOnNull don't see rows with a NULL argument.
+	// Add accumulates one row's arguments, and must not retain the slice. Rows with a NULL argument are skipped unless
+	// the overload is CalledOnNull.
 	Add(ctx *Context, args []Datum) error
-	// Result may be called more than once, and rows added afterwards.
+	// Result returns the current value. It may be called more than once, and more rows may be added afterwards.
 	Result(ctx *Context) (Datum, error)
-	// MemoryBytes is about how much the state takes.
+	// MemoryBytes estimates the size of the state.
 	MemoryBytes() int64
 }
 
-// Merger is an Accumulator that takes in the state of another one of its kind,
-// which is not used afterwards.
+// Merger is an Accumulator that supports partial aggregation. Merge absorbs another state of the same aggregate, which
+// must not be used afterwards.
 type Merger interface {
 	Accumulator
 	Merge(ctx *Context, other Accumulator) error
 }
 
-// Direction is how values are sorted by one of several keys.
+// Direction is the sort order of one key.
 type Direction struct{ Descending, NullsFirst bool }
 
-// WindowPartition is what a window function sees of its partition. Rows are
-// numbered from 0 in the window's order.
+// WindowPartition gives a window function access to its partition. Rows are numbered from 0 in the window's order.
 type WindowPartition interface {
 	Rows() int
 	// Argument is the value of argument n at a row.
 	Argument(n, row int) Datum
-	// Peers is the half-open interval of the rows that are equal in the window's
-	// order to the row.
+	// Peers returns the half-open range of rows that sort equal to the given row.
 	Peers(row int) (start, end int)
 	// PeerGroup is the number of the row's peer group, from 0.
 	PeerGroup(row int) int
-	// FrameRow returns the nth row (from 0) of the frame of a row; false: it has fewer.
-	// FrameRows is how many rows it has.
+	// FrameRow returns the nth row, counting from 0, of a row's frame, or false if the frame is shorter. FrameRows
+	// returns the size of the frame.
 	FrameRow(row, n int) (int, bool)
 	FrameRows(row int) int
 }
@@ -67,68 +64,64 @@ type WindowPartition interface {
 // WindowFunc computes a window function at a row of the partition.
 type WindowFunc func(ctx *Context, partition WindowPartition, row int) (Datum, error)
 
-// Overload is a function, an operator or an aggregate with the types that it is
-// declared for. It is immutable once registered.
+// Overload is one signature of a function, operator or aggregate, with its implementation. It is immutable once
+// registered.
 type Overload struct {
-	// OID is pg_proc's, or pg_operator's of an operator.
+	// OID is the OID in pg_proc, or in pg_operator for an operator.
 	OID  OID
 	Name string
 	Kind Kind
-	// Args are the declared types, polymorphic ones too. Of a prefix operator
-	// there is one. With Variadic the last is an array, or Any.
+	// Args are the declared argument types, which may be polymorphic. A prefix operator has one. If Variadic is set,
+	// the last is an array type or Any.
 	Args     []*T
 	Variadic bool
-	// NullArrayIsEmpty: VARIADIC NULL gives no arguments at all, where it makes the
-	// value of other functions NULL.
+	// NullArrayIsEmpty treats VARIADIC NULL as an empty argument list. Otherwise it makes the result NULL.
 	NullArrayIsEmpty bool
-	// Defaults are the values of the last arguments where they are left out.
+	// Defaults are the default values of the trailing arguments.
 	Defaults []Datum
 	ArgNames []string
 	Return   *T
-	// ReturnNames are the columns' names of a function that returns a record with
-	// fixed columns, in ReturnTypes; else both are nil.
+	// ReturnNames and ReturnTypes describe the columns of a function that returns a record with fixed columns. Both are
+	// nil for other functions.
 	ReturnNames []string
-	// OutName is the name of the one OUT parameter of a function that returns a
-	// value; "" for most.
+	// OutName is the name of a function's only OUT parameter, if it has exactly one.
 	OutName     string
 	ReturnTypes []*T
-	// Volatility is 'i'mmutable, 's'table or 'v'olatile; 0 is read as immutable.
+	// Volatility is 'i' (immutable), 's' (stable) or 'v' (volatile). Zero means immutable.
 	Volatility byte
-	// CalledOnNull: else a NULL argument makes the value NULL without a call (and
-	// an aggregate skips the row).
+	// CalledOnNull is the opposite of STRICT. If it is false, a NULL argument makes the result NULL without a call, and
+	// an aggregate skips the row.
 	CalledOnNull bool
 
-	// One of these computes it. Those that begin with Bind depend on the actual
-	// types.
+	// One of these fields implements the overload. Those that take types are called once at bind time, with the actual
+	// argument and result types.
 	Eval       EvalFunc
 	Bind       func(args []*T, ret *T) EvalFunc
 	Rows       RowsFunc
 	BindRows   func(args []*T, ret *T) RowsFunc
 	Accumulate func(args []*T, ret *T) func() Accumulator
 	Window     func(args []*T, ret *T) WindowFunc
-	// ReturnType gives the type where polymorphism doesn't; nil: it does.
+	// ReturnType computes the result type if the rules for polymorphic types cannot. It is usually nil.
 	ReturnType func(args []*T) (*T, error)
 
-	// ParameterType gives the type that a statement's parameter gets as an argument that may have any;
-	// nil: text.
+	// ParameterType returns the type of an untyped statement parameter that is passed to an argument of type Any. If it
+	// is nil, the type is text.
 	ParameterType func(argument int) *T
 
-	// OrderedSetArgs is how many direct arguments an ordered-set aggregate has
-	// before WITHIN GROUP, -1 in all that aren't one (Register sets it where
-	// WithinGroup is false).
+	// WithinGroup marks an ordered-set aggregate, and OrderedSetArgs is its number of direct arguments. Register sets
+	// OrderedSetArgs to -1 for all other overloads.
 	WithinGroup    bool
 	OrderedSetArgs int
-	// Hypothetical, of an ordered-set aggregate that tells where a row of its direct
-	// arguments would stand, makes the accumulators for an order. args are the types of the
-	// direct arguments, the same as those of the aggregated ones that follow them.
+	// Hypothetical creates the accumulators of a hypothetical-set aggregate, such as rank(x) WITHIN GROUP, for a sort
+	// order. args are the types of the direct arguments, which the aggregated arguments share.
 	Hypothetical func(args []*T, order []Direction) func() Accumulator
 
-	// Procedure is the name of an operator's or a cast's function in PostgreSQL's
-	// source ("int4pl"), ProcedureOID its OID. Empty for functions that are none.
+	// Procedure is the name in PostgreSQL's source of the function behind an operator or cast, such as "int4pl", and
+	// ProcedureOID is its OID. Both are empty for other functions.
 	Procedure    string
 	ProcedureOID OID
-	// Commutator and Negator are operators' OIDs, 0: none. Mergeable and Hashable
-	// tell that an equality operator belongs to a btree and a hash class.
+	// Commutator and Negator are operator OIDs, or 0. Mergeable and Hashable say whether an equality operator supports
+	// merge joins and hash joins.
 	Commutator, Negator OID
 	Mergeable, Hashable bool
 	Description         string
@@ -137,21 +130,20 @@ type Overload struct {
 // IsOperator reports whether the overload is an operator.
 func (o *Overload) IsOperator() bool { return o.ProcedureOID != 0 && o.OID != o.ProcedureOID }
 
-// Bound is an overload with its actual types, made once in binding and then
-// shared. Arguments must be cast to Args, implicitly, by who binds.
+// Bound is an overload resolved for the actual types of a call. It is created once by the binder and then shared. The
+// binder must implicitly cast the arguments to Args.
 type Bound struct {
 	*Overload
-	// Args are the types of the call's arguments, in the function's order, after
-	// implicit casts. Those of a variadic function's last parameter are one by one.
+	// Args are the argument types after implicit casts, in parameter order. Variadic arguments are listed individually.
 	Args []*T
-	// Order gives for each of Args the position of the argument in the call, -1
-	// for one that was left out: its value is in Default. nil: as they are.
+	// Order maps each of Args to its position in the call, or to -1 if it was omitted and takes its value from Default.
+	// Nil means that the call's order is used as is.
 	Order   []int
 	Default []Datum
 	Return  *T
-	// CalledOnNull is the overload's, or true where Eval sees to NULLs itself.
+	// CalledOnNull is the overload's flag, or true if Eval handles NULLs itself.
 	CalledOnNull bool
-	// VariadicArray tells that the call was written with VARIADIC array.
+	// VariadicArray is set if the call passed an array with the VARIADIC keyword.
 	VariadicArray bool
 
 	Eval           EvalFunc
@@ -160,7 +152,7 @@ type Bound struct {
 	Window         WindowFunc
 }
 
-// Call is Eval with the rule for NULL arguments.
+// Call calls Eval, or returns NULL if the function is strict and an argument is NULL.
 func (b *Bound) Call(ctx *Context, args []Datum) (Datum, error) {
 	if !b.CalledOnNull {
 		for i := range args {
@@ -172,11 +164,10 @@ func (b *Bound) Call(ctx *Context, args []Datum) (Datum, error) {
 	return b.Eval(ctx, args)
 }
 
-// CastContext says how a cast was asked for.
+// CastContext is the context in which a cast is requested, as in pg_cast.castcontext.
 type CastContext uint8
 
-// The contexts: implicit casts are allowed in all of them, assignment casts in
-// assignments and explicitly.
+// The cast contexts. Each also permits the casts of the contexts before it.
 const (
 	ImplicitCast CastContext = iota
 	AssignmentCast
@@ -186,19 +177,19 @@ const (
 // BoundCast converts values of From to To, with To's modifiers. It is immutable.
 type BoundCast struct {
 	From, To *T
-	// Context is the one it is allowed in at least.
+	// Context is the most restrictive context that permits the cast.
 	Context CastContext
-	// Relabel: the value stays as it is (Eval returns it).
+	// Relabel is set if the cast does not change the datum.
 	Relabel bool
-	// Volatility as in Overload: text forms may depend on settings.
+	// Volatility is as in Overload. A cast through text may depend on settings.
 	Volatility byte
-	// Procedure is the cast's function as in Overload; empty: through the text
-	// form, by elements, or no change.
+	// Procedure names the cast's function, as in Overload. It is empty for casts through text, element-wise casts and
+	// relabeling.
 	Procedure string
 	eval      func(ctx *Context, d Datum) (Datum, error)
 }
 
-// NewCast returns an immutable cast that is none of the catalog's; eval sees no NULL.
+// NewCast returns an immutable cast that is not in pg_cast. eval is never called with NULL.
 func NewCast(from, to *T, eval func(*Context, Datum) (Datum, error)) *BoundCast {
 	if g := guardOf("", 'i', []*T{from}); g != nil && eval != nil {
 		eval = g.cast(eval)

@@ -1,7 +1,6 @@
 package types
 
 import (
-	"encoding/binary"
 	"slices"
 	"sort"
 	"strings"
@@ -9,27 +8,26 @@ import (
 	"github.com/cairndb/cairn/sql/pgerror"
 )
 
-// Range is a value of a range type. It is immutable, and in its canonical form:
-// bounds of integers and dates are [lower,upper).
+// Range is an immutable value of a range type, in canonical form. Integer and date ranges are always [lower,upper).
 type Range struct {
 	Lower, Upper RangeBound
 	// Empty ranges have no bounds.
 	Empty bool
 }
 
-// RangeBound is where a range begins or ends.
+// RangeBound is the lower or upper bound of a range.
 type RangeBound struct {
-	Value     Datum // of the subtype, unless Infinite
+	Value     Datum // a value of the subtype, unless Infinite is set
 	Infinite  bool
 	Inclusive bool
 	Upper     bool
 }
 
-// Multirange is a value of a multirange type: ranges in their order that neither
-// are empty nor touch each other. It is immutable.
+// Multirange is an immutable value of a multirange type. Its ranges are sorted and non-empty, and neither overlap nor
+// touch.
 type Multirange struct{ Ranges []*Range }
 
-// RangeOf and MultirangeOf return datums; the values must not change afterwards.
+// RangeOf returns a range datum. r must not change afterwards.
 func RangeOf(r *Range) Datum { return Datum{Ref: r} }
 
 // MultirangeOf returns a multirange datum.
@@ -38,8 +36,7 @@ func MultirangeOf(m *Multirange) Datum { return Datum{Ref: m} }
 // Range returns the value of a range datum that is not NULL.
 func (d Datum) Range() *Range { return d.Ref.(*Range) }
 
-// Ranges returns the ranges that are not empty of a range or a multirange datum
-// that is not NULL. They must not be changed.
+// Ranges returns the non-empty ranges of a non-NULL range or multirange datum. The caller must not modify them.
 func (d Datum) Ranges() []*Range {
 	if m, ok := d.Ref.(*Multirange); ok {
 		return m.Ranges
@@ -50,7 +47,7 @@ func (d Datum) Ranges() []*Range {
 	return nil
 }
 
-// compareBoundValues compares where two bounds lie, whether inclusive or not.
+// compareBoundValues compares the values of two bounds, ignoring whether they are inclusive.
 func compareBoundValues(subtype *T, a, b RangeBound) int {
 	side := func(b RangeBound) int {
 		switch {
@@ -67,7 +64,7 @@ func compareBoundValues(subtype *T, a, b RangeBound) int {
 	return Compare(subtype, a.Value, b.Value)
 }
 
-// compareBounds is the order of bounds: (1 comes behind [1, and 1) before 1].
+// compareBounds orders bounds, taking inclusiveness into account: "(1" comes after "[1", and "1)" before "1]".
 func compareBounds(subtype *T, a, b RangeBound) int {
 	if c := compareBoundValues(subtype, a, b); c != 0 || a.Infinite {
 		return c
@@ -112,8 +109,8 @@ func (r *Range) hash(h uint64, subtype *T) uint64 {
 
 func rangeError(message string) *pgerror.Error { return pgerror.New(pgerror.DataException, message) }
 
-// NewRange returns the range of type t between two bounds, whose Upper it sets.
-// 22000 where the lower one is greater.
+// NewRange returns the canonical range of type t between two bounds, and sets their Upper fields. It returns 22000 if
+// the lower bound is greater.
 func NewRange(t *T, lower, upper RangeBound) (*Range, error) {
 	lower.Upper, upper.Upper = false, true
 	lower.Inclusive, upper.Inclusive = lower.Inclusive && !lower.Infinite, upper.Inclusive && !upper.Infinite
@@ -144,10 +141,10 @@ func NewRange(t *T, lower, upper RangeBound) (*Range, error) {
 	return &Range{Lower: lower, Upper: upper}, nil
 }
 
-// isDiscrete reports whether each value of a subtype has a next one.
+// isDiscrete reports whether every value of a subtype has a successor.
 func isDiscrete(t *T) bool { return t.OID == Int4OID || t.OID == Int8OID || t.OID == DateOID }
 
-// nextBound moves a bound to the next value and turns its Inclusive around.
+// nextBound moves a bound to the next value and inverts Inclusive.
 func nextBound(subtype *T, b RangeBound) (RangeBound, error) {
 	if b.Infinite || subtype.OID == DateOID && isInfiniteTime(b.Value.I) {
 		return b, nil
@@ -169,8 +166,7 @@ func nextBound(subtype *T, b RangeBound) (RangeBound, error) {
 	return b, nil
 }
 
-// NewMultirange returns the multirange that has what the ranges have. t is the
-// multirange's type.
+// NewMultirange returns the union of the ranges as a value of the multirange type t.
 func NewMultirange(t *T, ranges []*Range) *Multirange {
 	subtype := t.Subtype.Subtype
 	sorted := slices.DeleteFunc(slices.Clone(ranges), func(r *Range) bool { return r.Empty })
@@ -189,7 +185,7 @@ func NewMultirange(t *T, ranges []*Range) *Multirange {
 	return m
 }
 
-// SpanRanges returns the smallest range that has both.
+// SpanRanges returns the smallest range that contains both ranges.
 func SpanRanges(subtype *T, a, b *Range) *Range {
 	switch {
 	case a.Empty:
@@ -211,14 +207,13 @@ func overlapping(subtype *T, a, b *Range) bool {
 	return compareBounds(subtype, a.Lower, b.Upper) <= 0 && compareBounds(subtype, b.Lower, a.Upper) <= 0
 }
 
-// boundsTouch reports whether nothing lies between the end of a range and the
-// beginning of another, and nothing in both.
+// boundsTouch reports whether an upper and a lower bound are adjacent, with neither a gap nor an overlap.
 func boundsTouch(subtype *T, upper, lower RangeBound) bool {
 	return !upper.Infinite && !lower.Infinite && Compare(subtype, upper.Value, lower.Value) == 0 &&
 		upper.Inclusive != lower.Inclusive
 }
 
-// intersectRanges returns nil where two ranges have nothing in common.
+// intersectRanges returns the intersection of two ranges, or nil if it is empty.
 func intersectRanges(subtype *T, a, b *Range) *Range {
 	if !overlapping(subtype, a, b) {
 		return nil
@@ -233,8 +228,8 @@ func intersectRanges(subtype *T, a, b *Range) *Range {
 	return &r
 }
 
-// IntersectRanges returns what two lists of ranges have in common. Like the other functions of lists, it needs them
-// sorted and disjoint, as in a multirange.
+// IntersectRanges returns the intersection of two lists of ranges. Like the other functions on lists, it requires them
+// to be sorted and disjoint, as in a multirange.
 func IntersectRanges(subtype *T, a, b []*Range) []*Range {
 	var common []*Range
 	for len(a) > 0 && len(b) > 0 {
@@ -250,7 +245,7 @@ func IntersectRanges(subtype *T, a, b []*Range) []*Range {
 	return common
 }
 
-// subtractRange returns what a has before and behind b.
+// subtractRange returns the parts of a that lie before and after b.
 func subtractRange(subtype *T, a, b *Range) []*Range {
 	if !overlapping(subtype, a, b) {
 		return []*Range{a}
@@ -286,7 +281,7 @@ func subtractRanges(subtype *T, a, b []*Range) []*Range {
 	return rest
 }
 
-// containsRanges reports whether each of b lies within one of a.
+// containsRanges reports whether each range in b lies within a range in a.
 func containsRanges(subtype *T, a, b []*Range) bool {
 	for _, y := range b {
 		a = a[sort.Search(len(a), func(i int) bool { return compareBounds(subtype, a[i].Upper, y.Upper) >= 0 }):]
@@ -297,283 +292,7 @@ func containsRanges(subtype *T, a, b []*Range) bool {
 	return true
 }
 
-func malformedRange(text, detail string) error {
-	return pgerror.Newf(pgerror.InvalidTextRepresentation, "malformed range literal: \"%s\"", text).
-		WithDetail("%s", detail)
-}
-
-func parseRange(ctx *Context, t *T, text string) (Datum, error) {
-	s := trimSpace(text)
-	if len(s) >= 5 && strings.EqualFold(s[:5], "empty") {
-		if len(s) > 5 {
-			return DNull, malformedRange(text, "Junk after \"empty\" key word.")
-		}
-		return RangeOf(&Range{Empty: true}), nil
-	}
-	if s == "" || s[0] != '[' && s[0] != '(' {
-		return DNull, malformedRange(text, "Missing left parenthesis or bracket.")
-	}
-	lower := RangeBound{Inclusive: s[0] == '['}
-	low, rest, ok := rangeBoundText(s[1:])
-	switch {
-	case !ok:
-		return DNull, malformedRange(text, "Unexpected end of input.")
-	case rest[0] != ',':
-		return DNull, malformedRange(text, "Missing comma after lower bound.")
-	}
-	high, rest, ok := rangeBoundText(rest[1:])
-	switch {
-	case !ok:
-		return DNull, malformedRange(text, "Unexpected end of input.")
-	case rest[0] == ',':
-		return DNull, malformedRange(text, "Too many commas.")
-	case len(rest) > 1:
-		return DNull, malformedRange(text, "Junk after right parenthesis or bracket.")
-	}
-	upper := RangeBound{Inclusive: rest[0] == ']'}
-	var err error
-	if lower.Infinite = low == nil; !lower.Infinite {
-		if lower.Value, err = Parse(ctx, t.Subtype, *low); err != nil {
-			return DNull, err
-		}
-	}
-	if upper.Infinite = high == nil; !upper.Infinite {
-		if upper.Value, err = Parse(ctx, t.Subtype, *high); err != nil {
-			return DNull, err
-		}
-	}
-	r, err := NewRange(t, lower, upper)
-	return RangeOf(r), err
-}
-
-// rangeBoundText reads a bound up to , ) or ], with which rest begins; nil: there
-// is none.
-func rangeBoundText(s string) (value *string, rest string, ok bool) {
-	if s != "" && strings.IndexByte(",)]", s[0]) >= 0 {
-		return nil, s, true
-	}
-	var b []byte
-	quoted := false
-	for i := 0; i < len(s); i++ {
-		switch c := s[i]; {
-		case !quoted && strings.IndexByte(",)]", c) >= 0:
-			text := string(b)
-			return &text, s[i:], true
-		case c == '\\':
-			if i++; i < len(s) {
-				b = append(b, s[i])
-			}
-		case c == '"' && quoted && i+1 < len(s) && s[i+1] == '"':
-			i++
-			b = append(b, '"')
-		case c == '"':
-			quoted = !quoted
-		default:
-			b = append(b, c)
-		}
-	}
-	return nil, "", false
-}
-
-func appendRange(b []byte, ctx *Context, subtype *T, r *Range) []byte {
-	if r.Empty {
-		return append(b, "empty"...)
-	}
-	if b = append(b, '('); r.Lower.Inclusive {
-		b[len(b)-1] = '['
-	}
-	b = append(appendRangeBound(b, ctx, subtype, r.Lower), ',')
-	if b = append(appendRangeBound(b, ctx, subtype, r.Upper), ')'); r.Upper.Inclusive {
-		b[len(b)-1] = ']'
-	}
-	return b
-}
-
-func appendRangeBound(b []byte, ctx *Context, subtype *T, bound RangeBound) []byte {
-	if bound.Infinite {
-		return b
-	}
-	start := len(b)
-	b = AppendText(b, ctx, subtype, bound.Value)
-	text := string(b[start:])
-	if text != "" && !strings.ContainsAny(text, "\"\\()[], \t\n\v\f\r") {
-		return b
-	}
-	return append(b[:start], quotedText(text, strings.Count(text, `"`)+strings.Count(text, `\`), false)...)
-}
-
-func malformedMultirange(text, detail string) error {
-	return pgerror.Newf(pgerror.InvalidTextRepresentation, "malformed multirange literal: \"%s\"", text).
-		WithDetail("%s", detail)
-}
-
-func parseMultirange(ctx *Context, t *T, text string) (Datum, error) {
-	s, ok := strings.CutPrefix(trimSpace(text), "{")
-	if !ok {
-		return DNull, malformedMultirange(text, "Missing left brace.")
-	}
-	var ranges []*Range
-	bytes := int64(0)
-	for s = trimSpace(s); !strings.HasPrefix(s, "}") || ranges != nil; {
-		end := 0
-		switch {
-		case s == "":
-			return DNull, malformedMultirange(text, "Unexpected end of input.")
-		case len(s) >= 5 && strings.EqualFold(s[:5], "empty"):
-			end = 5
-		case s[0] == '[' || s[0] == '(':
-			if end = rangeLength(s); end < 0 {
-				return DNull, malformedMultirange(text, "Unexpected end of input.")
-			}
-		default:
-			return DNull, malformedMultirange(text, "Expected range start.")
-		}
-		d, err := parseRange(ctx, t.Subtype, s[:end])
-		if err != nil {
-			return DNull, err
-		}
-		ranges, bytes = append(ranges, d.Range()), bytes+d.Size()
-		if err := ctx.step(bytes); err != nil {
-			return DNull, err
-		}
-		if s = trimSpace(s[end:]); strings.HasPrefix(s, "}") {
-			break
-		}
-		if s == "" {
-			return DNull, malformedMultirange(text, "Unexpected end of input.")
-		}
-		if s[0] != ',' {
-			return DNull, malformedMultirange(text, "Expected comma or end of multirange.")
-		}
-		s = trimSpace(s[1:])
-	}
-	if len(s) > 1 {
-		return DNull, malformedMultirange(text, "Junk after closing right brace.")
-	}
-	return MultirangeOf(NewMultirange(t, ranges)), nil
-}
-
-// rangeLength returns how long the range is with which s begins, -1 if it has no end.
-func rangeLength(s string) int {
-	quoted := false
-	for i := 1; i < len(s); i++ {
-		switch c := s[i]; {
-		case c == '\\':
-			i++
-		case c == '"':
-			quoted = !quoted
-		case !quoted && (c == ')' || c == ']'):
-			return i + 1
-		}
-	}
-	return -1
-}
-
-func appendMultirange(b []byte, ctx *Context, t *T, m *Multirange) []byte {
-	b = append(b, '{')
-	for i, r := range m.Ranges {
-		if i > 0 {
-			b = append(b, ',')
-		}
-		b = appendRange(b, ctx, t.Subtype.Subtype, r)
-	}
-	return append(b, '}')
-}
-
-// Flags of a range in binary form.
-const (
-	rangeEmptyWire = 1 << iota
-	lowerInclusiveWire
-	upperInclusiveWire
-	lowerInfiniteWire
-	upperInfiniteWire
-)
-
-func appendRangeBinary(b []byte, subtype *T, r *Range) ([]byte, error) {
-	if r.Empty {
-		return append(b, rangeEmptyWire), nil
-	}
-	b = append(b, byte(bit(r.Lower.Inclusive)*lowerInclusiveWire|bit(r.Upper.Inclusive)*upperInclusiveWire|
-		bit(r.Lower.Infinite)*lowerInfiniteWire|bit(r.Upper.Infinite)*upperInfiniteWire))
-	for _, bound := range []RangeBound{r.Lower, r.Upper} {
-		if bound.Infinite {
-			continue
-		}
-		var err error
-		if b, err = appendSized(b, subtype, bound.Value); err != nil {
-			return nil, err
-		}
-	}
-	return b, nil
-}
-
-func parseRangeBinary(ctx *Context, t *T, b []byte) (Datum, error) {
-	if len(b) == 0 {
-		return DNull, pgerror.New(pgerror.ProtocolViolation, "insufficient data left in message")
-	}
-	flags, r := b[0], &binaryReader{ctx: ctx, b: b[1:]}
-	if flags&rangeEmptyWire != 0 {
-		if len(r.b) > 0 {
-			return DNull, wrongLength(t)
-		}
-		return RangeOf(&Range{Empty: true}), nil
-	}
-	lower := RangeBound{Infinite: flags&lowerInfiniteWire != 0, Inclusive: flags&lowerInclusiveWire != 0}
-	upper := RangeBound{Infinite: flags&upperInfiniteWire != 0, Inclusive: flags&upperInclusiveWire != 0}
-	for _, bound := range []*RangeBound{&lower, &upper} {
-		if bound.Infinite {
-			continue
-		}
-		var err error
-		if bound.Value, err = r.value(t.Subtype); err != nil {
-			return DNull, err
-		}
-		if bound.Value.Null {
-			return DNull, wrongLength(t)
-		}
-	}
-	if len(r.b) > 0 {
-		return DNull, wrongLength(t)
-	}
-	value, err := NewRange(t, lower, upper)
-	return RangeOf(value), err
-}
-
-func appendMultirangeBinary(b []byte, t *T, m *Multirange) ([]byte, error) {
-	b = binary.BigEndian.AppendUint32(b, uint32(len(m.Ranges)))
-	for _, r := range m.Ranges {
-		var err error
-		if b, err = appendSized(b, t.Subtype, RangeOf(r)); err != nil {
-			return nil, err
-		}
-	}
-	return b, nil
-}
-
-func parseMultirangeBinary(ctx *Context, t *T, b []byte) (Datum, error) {
-	r := &binaryReader{ctx: ctx, b: b}
-	var ranges []*Range
-	count := r.int32()
-	if count < 0 {
-		return DNull, wrongLength(t)
-	}
-	for range count {
-		d, err := r.value(t.Subtype)
-		if err != nil {
-			return DNull, err
-		}
-		if d.Null {
-			return DNull, wrongLength(t)
-		}
-		ranges = append(ranges, d.Range())
-	}
-	if r.short || len(r.b) > 0 {
-		return DNull, wrongLength(t)
-	}
-	return MultirangeOf(NewMultirange(t, ranges)), nil
-}
-
-// subtypeOf is the type of a range's or a multirange's bounds.
+// subtypeOf returns the type of the bounds of a range or multirange.
 func subtypeOf(t *T) *T {
 	if t.Family == MultirangeFamily {
 		return t.Subtype.Subtype
@@ -581,8 +300,8 @@ func subtypeOf(t *T) *T {
 	return t.Subtype
 }
 
-// rangeTests are the operators between ranges and multiranges, by PostgreSQL's
-// names: a range is a multirange of one.
+// rangeTests implements the predicates on ranges and multiranges, under PostgreSQL's names. A range is treated as a
+// multirange with one member.
 var rangeTests = map[string]func(subtype *T, a, b []*Range) bool{
 	"overlaps": func(subtype *T, a, b []*Range) bool { return len(IntersectRanges(subtype, a, b)) > 0 },
 	"contains": containsRanges,
@@ -607,7 +326,7 @@ var rangeTests = map[string]func(subtype *T, a, b []*Range) bool{
 	}),
 }
 
-// whereBoth makes a test false where one side is empty.
+// whereBoth wraps a predicate so that it is false if either operand is empty.
 func whereBoth(test func(subtype *T, a, b []*Range) bool) func(subtype *T, a, b []*Range) bool {
 	return func(subtype *T, a, b []*Range) bool { return len(a) > 0 && len(b) > 0 && test(subtype, a, b) }
 }
@@ -653,8 +372,7 @@ func defineRanges() {
 	defineRangeSets()
 }
 
-// defineRangeSets defines union, intersection and difference. Those of ranges
-// must be one range again.
+// defineRangeSets implements union, intersection and difference. For ranges, the result must be a single range.
 func defineRangeSets() {
 	for name, combine := range map[string]struct {
 		of   func(subtype *T, a, b []*Range) []*Range

@@ -9,40 +9,42 @@ import (
 	"github.com/cairndb/cairn/sql/pgerror"
 )
 
-// The resolution of functions and operators follows chapter 10 of PostgreSQL's
-// manual and, where that leaves things open, parse_func.c and parse_oper.c:
-// candidates of the name → those whose types the arguments can become
-// implicitly → most exact matches → most preferred types → the category of
-// untyped literals → all of one type.
-
-// functionNames are those of all of PostgreSQL's functions, one a line.
+// Function and operator resolution follows chapter 10 of the PostgreSQL manual and, for details, parse_func.c and
+// parse_oper.c. The candidates with the right name are narrowed down in these steps:
 //
-//go:embed facts/functionnames.tsv
+//  1. Keep those to which the arguments can be cast implicitly.
+//  2. Keep those with the most exact matches.
+//  3. Keep those with the most preferred types.
+//  4. Keep those that agree with the type category chosen for each untyped literal.
+//  5. Assume that the untyped literals have the same type as all other arguments.
+
+// functionNames lists the names of all PostgreSQL functions, one per line, including those that Cairn lacks.
+//
+//go:embed pgdata/function_names.tsv
 var functionNames string
 
 // candidate is an overload with its parameters laid out for a call.
 type candidate struct {
 	overload *Overload
-	args     []*T // as many as the call has arguments, defaults excluded
+	args     []*T // one per argument of the call, excluding defaults
 	order    []int
-	defaults int // how many of the last parameters take their defaults
+	defaults int // the number of trailing parameters that take their defaults
 	expanded bool
 }
 
-// ResolveFunction finds the function that a call means. args are the types of
-// its arguments, Unknown for untyped literals and parameters without a type;
-// argNames are their names in named notation, "" for those without (nil: none
-// has one); variadic tells of VARIADIC before the last. A call with one argument
-// whose name is a type's may be a cast. Errors: 42883 where there is no such
-// function, 0A000 where only PostgreSQL has it, 42725 where several would do.
+// ResolveFunction resolves a function call. args are the argument types, with Unknown for untyped literals and
+// parameters. argNames has the names of arguments in named notation and "" for positional ones, or is nil. variadic is
+// set if the last argument is marked VARIADIC. A one-argument call whose name is a type name may resolve to a cast.
+//
+// It returns 42883 if there is no such function, 0A000 if only PostgreSQL has it, and 42725 if the call is ambiguous.
 func ResolveFunction(name string, args []*T, argNames []string, variadic bool) (*Bound, error) {
 	return ResolveAmong(functionsByName[name], name, args, argNames, variadic)
 }
 
-// ResolveAmong is ResolveFunction among other functions than the built-in ones of the name.
+// ResolveAmong is like ResolveFunction, but chooses among the given overloads instead of the built-in ones.
 func ResolveAmong(functions []*Overload, name string, args []*T, argNames []string, variadic bool) (*Bound, error) {
 	candidates := functionCandidates(functions, args, argNames, variadic)
-	for _, c := range candidates { // exact ones first
+	for _, c := range candidates { // An exact match wins.
 		if sameTypes(c.args, args) {
 			return bind(c, args, variadic)
 		}
@@ -78,7 +80,7 @@ func hasNames(argNames []string) bool {
 	return slices.ContainsFunc(argNames, func(n string) bool { return n != "" })
 }
 
-// ArgumentList is how errors write the types of a call's arguments.
+// ArgumentList formats the argument types of a call for an error message.
 func ArgumentList(args []*T, argNames []string) string {
 	var b strings.Builder
 	for i, t := range args {
@@ -93,9 +95,8 @@ func ArgumentList(args []*T, argNames []string) string {
 	return b.String()
 }
 
-// functionCandidates returns the overloads that a call with so many arguments
-// can mean, each laid out for it; of two with the same types the one that
-// isn't variadic and takes fewer defaults.
+// functionCandidates returns the overloads that accept the call's number of arguments. Of two with the same argument
+// types, it prefers the one that is not variadic, and then the one that uses fewer defaults.
 func functionCandidates(functions []*Overload, args []*T, argNames []string, variadic bool) []*candidate {
 	var found []*candidate
 	for _, o := range functions {
@@ -151,8 +152,7 @@ func layOut(o *Overload, n int, argNames []string, variadic bool) *candidate {
 	return &candidate{overload: o, args: o.Args[:n], defaults: parameters - n}
 }
 
-// layOutNamed matches arguments to parameters by name; those without a name
-// come first.
+// layOutNamed matches arguments to parameters by name. Positional arguments come first.
 func layOutNamed(o *Overload, n int, argNames []string) *candidate {
 	if n > len(o.Args) || len(o.ArgNames) < len(o.Args) {
 		return nil
@@ -206,7 +206,7 @@ func candidateMatches(c *candidate, args []*T) bool {
 	return true
 }
 
-// selectCandidate is func_select_candidate; nil: it can't be decided.
+// selectCandidate corresponds to PostgreSQL's func_select_candidate. It returns nil if the call is ambiguous.
 func selectCandidate(candidates []*candidate, args []*T) *candidate {
 	exact := func(c *candidate, i int) bool { return args[i].OID != UnknownOID && c.args[i].OID == args[i].OID }
 	candidates = withMostMatches(candidates, args, exact)
@@ -258,8 +258,8 @@ func withMostMatches(candidates []*candidate, args []*T, match func(c *candidate
 	return best
 }
 
-// withLiteralCategories decides for each untyped literal the category of the
-// type that it becomes, strings first, and keeps the candidates that agree.
+// withLiteralCategories chooses a type category for each untyped literal, preferring strings, and keeps the candidates
+// that agree.
 func withLiteralCategories(candidates []*candidate, args []*T) []*candidate {
 	categories := make([]byte, len(args))
 	preferred := make([]bool, len(args))
@@ -303,7 +303,8 @@ func withLiteralCategories(candidates []*candidate, args []*T) []*candidate {
 	return kept
 }
 
-// assumingOneType takes literals for the type that all other arguments have.
+// assumingOneType assumes that untyped literals have the type that all other arguments share, and returns the only
+// match or nil.
 func assumingOneType(candidates []*candidate, args []*T) *candidate {
 	var known *T
 	for _, t := range args {
@@ -330,7 +331,7 @@ type operatorKey struct {
 	left, right OID
 }
 
-// HasOperator reports whether a schema has a built-in operator of some name.
+// HasOperator reports whether a built-in operator's name can be qualified with a schema.
 func HasOperator(schema, name string) bool {
 	return schema == "pg_catalog" ||
 		slices.ContainsFunc(operatorsByName[name], func(o *Overload) bool { return o.OID.IsInSchema(schema) })
@@ -338,9 +339,8 @@ func HasOperator(schema, name string) bool {
 
 var operatorCache sync.Map // operatorKey → *Bound
 
-// ResolveOperator finds the operator that left name right means; left is nil
-// for a prefix operator. Untyped literals are of type Unknown. Errors: 42883,
-// 42725.
+// ResolveOperator resolves the expression "left name right". left is nil for a prefix operator, and untyped literals
+// have the type Unknown. It returns 42883 if there is no such operator and 42725 if it is ambiguous.
 func ResolveOperator(name string, left, right *T) (*Bound, error) {
 	args := []*T{left, right}
 	key := operatorKey{name: name, right: right.OID}
@@ -371,7 +371,7 @@ func resolveOperator(name string, args []*T) (*Bound, error) {
 		}
 	}
 	exact := args
-	if len(args) == 2 { // a literal is tried as the other side's type first
+	if len(args) == 2 { // An untyped literal is first assumed to have the other operand's type.
 		switch {
 		case args[0].OID == UnknownOID && args[1].OID != UnknownOID:
 			exact = []*T{args[1], args[1]}
@@ -405,13 +405,13 @@ func resolveOperator(name string, args []*T) (*Bound, error) {
 		WithHint("No operator matches the given name and argument %s. You might need to add %s.", arguments, cast)
 }
 
-// castAsFunction is float8(x) and the like, where no function is that exactly.
+// castAsFunction resolves a call such as float8(x) as a cast, if no function matches exactly.
 func castAsFunction(name string, from *T) *Bound {
 	to, ok := typesByName[name]
 	if !ok || to.IsPseudo() {
 		return nil
 	}
-	if from.OID == UnknownOID { // the literal is read as one of the type
+	if from.OID == UnknownOID { // The literal is parsed as the target type.
 		from = to
 	}
 	path, fact := findPathway(from, to, ExplicitCast)
@@ -429,8 +429,8 @@ func castAsFunction(name string, from *T) *Bound {
 	return &Bound{Overload: o, Args: []*T{from}, Return: to, Eval: eval}
 }
 
-// Rebind returns the function, or operator, with an OID for arguments of the types that a
-// Bound of it has: another node has resolved the call.
+// Rebind rebuilds a Bound that another node has resolved, from the function's or operator's OID and the Bound's
+// argument types.
 func Rebind(oid OID, operator bool, args []*T) (*Bound, error) {
 	find := FunctionByOID
 	if operator {

@@ -6,11 +6,9 @@ import (
 	"time"
 )
 
-// SessionFunctions is what only the running session knows, as functions and
-// the reg* types need it: sequences, settings, names of objects, their
-// definitions and comments. The session implements it (through the catalog);
-// Context.Session holds it. It belongs to one session and is not safe for
-// concurrent use. Errors are *pgerror.Error in PostgreSQL's words.
+// SessionFunctions gives built-in functions and the reg* types access to the running session: its sequences and
+// settings, and the names, definitions and comments of catalog objects. Package sql implements it, and Context.Session
+// returns it. It is not safe for concurrent use. Errors are *pgerror.Error with PostgreSQL's messages.
 type SessionFunctions interface {
 	SequenceFunctions
 	SettingFunctions
@@ -18,28 +16,27 @@ type SessionFunctions interface {
 	ObjectFunctions
 }
 
-// SequenceFunctions are nextval and its like. The OID is the sequence's, as a
-// regclass holds it; what is not a sequence is 42809.
+// SequenceFunctions implements nextval and related functions. Sequences are identified by OID. A relation that is not a
+// sequence causes 42809.
 type SequenceFunctions interface {
-	// NextValue advances the sequence and returns its new value; 2200H at its end.
-	// It may take the values for the call's other rows with it.
+	// NextValue advances the sequence and returns its new value, or 2200H if it is exhausted. It may also allocate the
+	// values for the other rows of the call's batch.
 	NextValue(ctx context.Context, sequence OID, call Call) (int64, error)
 	// RowSecurityActive reports whether row-level security restricts the current user on a table.
 	RowSecurityActive(ctx context.Context, table OID) (bool, error)
 	// NextIdentity is NextValue for the default of an identity column, which needs no privilege on the sequence.
 	NextIdentity(ctx context.Context, sequence OID, call Call) (int64, error)
-	// CurrentValue is what NextValue returned last in this session for the
-	// sequence; 55000 "currval of sequence … is not yet defined in this session".
+	// CurrentValue returns the last value that NextValue returned for the sequence in this session, or 55000 if there
+	// is none.
 	CurrentValue(ctx context.Context, sequence OID) (int64, error)
-	// SetValue sets the sequence's value; called tells that the next value comes
-	// after it. 22003 where the value is out of the sequence's bounds.
+	// SetValue sets the sequence's value. If called is set, the next value comes after it. It returns 22003 if the
+	// value is out of bounds.
 	SetValue(ctx context.Context, sequence OID, value int64, called bool) error
-	// LastValue is what NextValue returned last in this session, of whichever
-	// sequence; 55000 "lastval is not yet defined in this session".
+	// LastValue returns the last value that NextValue returned for any sequence in this session, or 55000 if there is
+	// none.
 	LastValue(ctx context.Context) (int64, error)
-	// SequenceParameters are the sequence's options and data type, for
-	// pg_sequence_parameters; LastSequenceValue is its value as pg_sequences
-	// shows it: false where it has not been called yet.
+	// SequenceParameters returns the sequence's options and data type, for pg_sequence_parameters. LastSequenceValue
+	// returns its value as shown in pg_sequences, or false if it has not been used yet.
 	SequenceParameters(ctx context.Context, sequence OID) (SequenceParameters, error)
 	LastSequenceValue(ctx context.Context, sequence OID) (int64, bool, error)
 	// RequireSequenceAccess returns 42501 unless the current user has USAGE or SELECT on a sequence.
@@ -53,51 +50,49 @@ type SequenceParameters struct {
 	Type                                      OID
 }
 
-// SettingFunctions are the session's settings (SHOW, SET).
+// SettingFunctions gives access to the session's settings, as SHOW and SET do.
 type SettingFunctions interface {
-	// Setting returns a setting's value as SHOW prints it; false if there is none
-	// of that name. Names are not case-sensitive.
+	// Setting returns a setting's value as SHOW prints it, or false if there is no such setting. Names are
+	// case-insensitive.
 	Setting(ctx context.Context, name string) (string, bool)
-	// SetSetting sets it, until the transaction's end if local, and returns the
-	// value as SHOW prints it. A NULL value resets it.
+	// SetSetting changes a setting and returns the new value as SHOW prints it. If local is set, the change lasts until
+	// the end of the transaction. A NULL value resets the setting.
 	SetSetting(ctx context.Context, name string, value Datum, local bool) (string, error)
 }
 
-// ConnectionFunctions tell about the session, its server and its transaction.
+// ConnectionFunctions describes the session, its server and its transaction.
 type ConnectionFunctions interface {
 	CurrentUser() string
 	SessionUser() string
 	CurrentDatabase() string
-	// SearchPath are the existing schemas of the search path in order, without
-	// those that are searched though it doesn't name them; with implicit those
-	// too (pg_catalog). current_schema() is the first without implicit.
+	// SearchPath returns the schemas of the search path that exist, in order. If implicit is set, it includes
+	// implicitly searched schemas such as pg_catalog. current_schema() is the first schema without implicit.
 	SearchPath(ctx context.Context, implicit bool) ([]string, error)
-	// BackendPID is the process id of the session in its BackendKeyData.
+	// BackendPID returns the process ID that the session sent in BackendKeyData.
 	BackendPID() int32
-	// Version is version(): "PostgreSQL 15.x (Cairn …) on …".
+	// Version implements version(): "PostgreSQL 15.x (Cairn …) on …".
 	Version() string
 	// ServerStartTime and SettingsLoadTime are timestamptz values.
 	ServerStartTime() int64
-	// FollowerReadTimestamp is the latest timestamptz, for a statement of the given time,
-	// that all replicas can answer reads of.
+	// FollowerReadTimestamp returns the latest timestamptz at which every replica can serve follower reads, for a
+	// statement that started at the given time.
 	FollowerReadTimestamp(statement int64) int64
 	SettingsLoadTime() int64
-	// ClientAddress and ServerAddress are the ends of the connection, the zero
-	// value for one that has none.
+	// ClientAddress and ServerAddress return the endpoints of the connection, or the zero value if it has no IP
+	// addresses.
 	ClientAddress() netip.AddrPort
 	ServerAddress() netip.AddrPort
-	// CurrentQuery is the text that the client sent.
+	// CurrentQuery returns the query string that the client sent.
 	CurrentQuery() string
-	// TransactionID is a number that names the transaction, for txid_current;
-	// false from TransactionIDIfAssigned where none has been given out yet.
+	// TransactionID returns the transaction's number for txid_current, assigning one if necessary.
+	// TransactionIDIfAssigned returns false if none has been assigned.
 	TransactionID(ctx context.Context) (uint64, error)
 	TransactionIDIfAssigned(ctx context.Context) (uint64, bool, error)
 	// ExportSnapshot returns an identifier by which sessions on any node can share the transaction's snapshot, until
 	// the transaction ends.
 	ExportSnapshot(ctx context.Context) (string, error)
-	// CancelBackend cancels the running statement of the session with the process
-	// id, TerminateBackend ends the session; false if there is none (the caller
-	// warns).
+	// CancelBackend cancels the running statement of the session with the given process ID, and TerminateBackend ends
+	// that session. Both return false if there is no such session, and the caller then sends a warning.
 	CancelBackend(ctx context.Context, pid int32) (bool, error)
 	TerminateBackend(ctx context.Context, pid int32) (bool, error)
 	// AwaitTermination waits for a terminated session to end. If it does not in time, it warns and returns false.
@@ -105,96 +100,84 @@ type ConnectionFunctions interface {
 	// CheckConsistency returns the rows of cairn.check for a table, or for all tables if relation is 0. If progress is
 	// set, it sends notices while it runs.
 	CheckConsistency(ctx context.Context, relation OID, progress bool) (RowSource, error)
-	// BlockingPIDs are the sessions, on whichever node, that are in the way of the
-	// session with the process id: holders of a lock, then those before it in
-	// the lock's queue. None where it doesn't wait.
+	// BlockingPIDs returns the sessions, on any node, that block the given session: first the holders of the lock, then
+	// those ahead of it in the queue. The result is empty if the session is not waiting.
 	BlockingPIDs(ctx context.Context, pid int32) ([]int32, error)
-	// AdvisoryLock takes an advisory lock; false where it must not wait and would
-	// have to. AdvisoryUnlock gives one up that was taken for the session; false, with
-	// a warning, where there is none. AdvisoryUnlockAll gives all of those up.
+	// AdvisoryLock acquires an advisory lock. It returns false if l.Try is set and the lock is unavailable.
+	// AdvisoryUnlock releases a session-level lock, or warns and returns false if it is not held. AdvisoryUnlockAll
+	// releases all session-level locks.
 	AdvisoryLock(ctx context.Context, l AdvisoryLock) (bool, error)
 	AdvisoryUnlock(ctx context.Context, l AdvisoryLock) (bool, error)
 	AdvisoryUnlockAll(ctx context.Context)
-	// Notice sends a message to the client beside the result, severity "NOTICE"
-	// or "WARNING".
+	// Notice sends the client a message with the severity "NOTICE" or "WARNING".
 	Notice(severity, code, message string)
 }
 
-// AdvisoryLock is an advisory lock as a function asks for it.
+// AdvisoryLock describes a request for an advisory lock.
 type AdvisoryLock struct {
-	Form   byte  // 1: named by a bigint, 2: by two integers, the halves of Number
-	Number int64 // within the database
+	Form   byte  // 1 for a bigint key, 2 for two integer keys, which are the halves of Number
+	Number int64 // the key, which is scoped to the database
 	Shared bool
-	// Try doesn't wait. Transaction takes it until the transaction's end instead of
-	// the session's.
+	// Try fails instead of waiting. Transaction holds the lock until the end of the transaction instead of the session.
 	Try, Transaction bool
 }
 
-// ObjectFunctions know the catalog's objects by name and OID.
+// ObjectFunctions looks up catalog objects by name and OID.
 type ObjectFunctions interface {
-	// ObjectByName finds an object of the reg* type (Regclass, Regnamespace,
-	// Regrole; types and functions are resolved without a session) by its name,
-	// as its input function reads it: possibly qualified and quoted, or a number.
-	// Not found: false, and no error; a malformed name is 42602, an unknown
-	// schema is "not found".
+	// ObjectByName finds the object that a value of a reg* type names, such as Regclass, Regnamespace or Regrole.
+	// Built-in types and functions are resolved without it. The name may be qualified or quoted, or be a number. It
+	// returns false if the object or its schema does not exist, and 42602 if the name is malformed.
 	ObjectByName(ctx context.Context, reg *T, name string) (OID, bool, error)
-	// ObjectName is the object's name as the reg* type prints it: qualified where
-	// the search path doesn't lead to it, quoted where needed. False: no such
-	// object.
+	// ObjectName returns an object's name as its reg* type prints it: quoted if necessary, and qualified if it is not
+	// visible in the search path. It returns false if there is no such object.
 	ObjectName(ctx context.Context, reg *T, object OID) (string, bool, error)
-	// ObjectVisible is pg_table_is_visible and its like: can the object be named
-	// without its schema? catalog is the system catalog that holds the object
-	// ("pg_class", "pg_type", "pg_proc", "pg_operator", …). False in the second
-	// result: no such object (the function then is NULL).
+	// ObjectVisible implements pg_table_is_visible and similar functions, which ask whether an object can be named
+	// without its schema. catalog is the system catalog that lists the object, such as "pg_class" or "pg_type". If
+	// exists is false, the function returns NULL.
 	ObjectVisible(ctx context.Context, catalog string, object OID) (visible, exists bool, err error)
-	// Comment is obj_description: catalog names the system catalog that holds the
-	// object; column is the number of a table's column or 0. False: no comment.
+	// Comment implements obj_description. catalog is the system catalog that lists the object, and column is a column
+	// number or 0. It returns false if there is no comment.
 	Comment(ctx context.Context, catalog string, object OID, column int32) (string, bool, error)
-	// HasPrivilege answers has_*_privilege. False in the second result: no such
-	// object (NULL).
+	// HasPrivilege implements has_*_privilege. If exists is false, the function returns NULL.
 	HasPrivilege(ctx context.Context, check PrivilegeCheck) (has, exists bool, err error)
-	// RoleName and RoleByName translate roles; membership is asked with HasPrivilege.
+	// RoleName and RoleByName map between role OIDs and names. HasPrivilege checks membership.
 	RoleName(ctx context.Context, role OID) (string, bool, error)
 	RoleByName(ctx context.Context, name string) (OID, bool, error)
-	// DatabaseName translates a database's OID; DatabaseByName its name.
+	// DatabaseName and DatabaseByName map between database OIDs and names.
 	DatabaseName(ctx context.Context, database OID) (string, bool, error)
 	DatabaseByName(ctx context.Context, name string) (OID, bool, error)
-	// Definition is the text of pg_get_indexdef, pg_get_viewdef,
-	// pg_get_constraintdef and their like. False: no such object (NULL).
+	// Definition implements pg_get_indexdef, pg_get_viewdef, pg_get_constraintdef and similar functions. It returns
+	// false if there is no such object.
 	Definition(ctx context.Context, request DefinitionRequest) (string, bool, error)
-	// Expression is pg_get_expr: stored is the text of a pg_node_tree column
-	// (pg_attrdef.adbin, pg_index.indpred …), as the system catalogs of this
-	// database yield it; relation is the table it belongs to, or 0.
+	// Expression implements pg_get_expr. stored is the value of a pg_node_tree column of Cairn's system catalogs, such
+	// as pg_attrdef.adbin. relation is the table that it belongs to, or 0.
 	Expression(ctx context.Context, stored string, relation OID, pretty bool) (string, bool, error)
-	// SerialSequence is pg_get_serial_sequence: the qualified name of the sequence
-	// that a column of a table owns. An unknown table or column is an error, a
-	// column without a sequence false.
+	// SerialSequence implements pg_get_serial_sequence, which returns the qualified name of the sequence that a column
+	// owns. It returns an error for an unknown table or column, and false if the column owns no sequence.
 	SerialSequence(ctx context.Context, table, column string) (string, bool, error)
-	// RelationSize is the size in bytes of a relation's data (Main), of its indexes,
-	// or of both; false: no such relation.
+	// RelationSize returns the size in bytes of a relation's data, its indexes, or both. It returns false if there is
+	// no such relation.
 	RelationSize(ctx context.Context, relation OID, part SizePart) (int64, bool, error)
-	// DatabaseSize is that of all relations of a database.
+	// DatabaseSize returns the total size in bytes of a database's relations.
 	DatabaseSize(ctx context.Context, database OID) (int64, bool, error)
 }
 
-// PrivilegeCheck asks whether a role has one of some privileges on an object.
+// PrivilegeCheck asks whether a role has any of the given privileges on an object.
 type PrivilegeCheck struct {
-	// Role is the role asked about; 0 is PUBLIC.
+	// Role is the role to check. Zero means PUBLIC.
 	Role OID
-	// Catalog holds the object: "pg_class" (tables, views, sequences),
-	// "pg_database", "pg_namespace", "pg_proc", "pg_type", "pg_language",
-	// "pg_authid" (membership: MEMBER, USAGE), ….
+	// Catalog is the system catalog that lists the object, such as "pg_class", "pg_database", "pg_namespace",
+	// "pg_proc", "pg_type" or "pg_language". For "pg_authid", the privileges MEMBER and USAGE check role membership.
 	Catalog string
 	Object  OID
-	// Column is a number of a column, 0 for the whole object, AnyColumn for
-	// has_any_column_privilege.
-	// ColumnName names it instead; a column that doesn't exist is 42703.
+	// Column is a column number, 0 for the whole object, or AnyColumn for has_any_column_privilege. ColumnName can name
+	// the column instead, in which case an unknown column causes 42703.
 	Column     int32
 	ColumnName string
 	// Sequence says that the object must be a sequence; any other relation is 42809.
 	Sequence bool
-	// Privileges are in upper case ("SELECT"); one of them suffices.
-	// WithGrant[i] asks for the right to grant Privileges[i] too.
+	// Privileges are in upper case, such as "SELECT", and any one of them suffices. WithGrant[i] also requires the
+	// grant option for Privileges[i].
 	Privileges []string
 	WithGrant  []bool
 }
@@ -202,26 +185,24 @@ type PrivilegeCheck struct {
 // AnyColumn is PrivilegeCheck.Column for any column or the whole table.
 const AnyColumn int32 = -1
 
-// DefinitionRequest names the definition that is wanted.
+// DefinitionRequest identifies the object whose definition is requested, and how to format it.
 type DefinitionRequest struct {
 	Kind   DefinitionKind
 	Object OID
-	// Column is of IndexDefinition: the number of an index column from 1; 0: all
-	// of CREATE INDEX.
+	// Column selects one column of an IndexDefinition, counting from 1. Zero selects the whole CREATE INDEX statement.
 	Column int32
 	Pretty bool
-	// Wrap is the column at which a view's pretty definition wraps; -1: default.
+	// Wrap is the line width for a pretty-printed view definition, or -1 for the default.
 	Wrap int32
 }
 
-// DefinitionKind says what is defined.
+// DefinitionKind identifies one of the pg_get_* functions.
 type DefinitionKind uint8
 
-// The kinds: pg_get_indexdef, pg_get_viewdef, pg_get_constraintdef,
-// pg_get_ruledef, pg_get_triggerdef, pg_get_functiondef, pg_get_partkeydef,
-// pg_get_partition_constraintdef, pg_get_statisticsobjdef,
-// pg_get_statisticsobjdef_columns; and of functions that users made
-// pg_get_function_arguments, pg_get_function_identity_arguments, pg_get_function_result.
+// The kinds correspond, in order, to pg_get_indexdef, pg_get_viewdef, pg_get_constraintdef, pg_get_ruledef,
+// pg_get_triggerdef, pg_get_functiondef, pg_get_partkeydef, pg_get_partition_constraintdef, pg_get_statisticsobjdef and
+// pg_get_statisticsobjdef_columns, and, for user-defined functions, pg_get_function_arguments,
+// pg_get_function_identity_arguments and pg_get_function_result.
 const (
 	IndexDefinition DefinitionKind = iota
 	ViewDefinition

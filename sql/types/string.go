@@ -11,7 +11,7 @@ import (
 // nameBytes is the longest identifier (NAMEDATALEN - 1).
 const nameBytes = 63
 
-// TruncateName cuts s to the 63 bytes of an identifier, without splitting a character.
+// TruncateName truncates s to the 63 bytes of an identifier, without splitting a character.
 func TruncateName(s string) string {
 	if len(s) <= nameBytes {
 		return s
@@ -185,11 +185,11 @@ func appendUUID(b []byte, s string) []byte {
 	return b
 }
 
-// trimBPChar removes the spaces that don't count in char(n).
+// trimBPChar removes trailing spaces, which are insignificant in char(n).
 func trimBPChar(s string) string { return strings.TrimRight(s, " ") }
 
-// characterPrefix returns the bytes of the first n characters; false: s has
-// fewer, then how many it has.
+// characterPrefix returns the length in bytes and in characters of the first n characters of s, or of all of s if it is
+// shorter. more reports whether s has further characters.
 func characterPrefix(s string, n int) (bytes, characters int, more bool) {
 	if len(s) < n {
 		return len(s), utf8.RuneCountInString(s), false
@@ -207,8 +207,8 @@ func tooLong(t string, n int) error {
 	return pgerror.Newf(pgerror.StringDataRightTruncation, "value too long for type %s(%d)", t, n)
 }
 
-// lengthCoercion cuts to varchar(n), or cuts and pads to char(n). What is cut
-// off may only be spaces, unless the cast is explicit.
+// lengthCoercion truncates to varchar(n), or truncates and pads to char(n). Only spaces may be truncated unless the
+// cast is explicit.
 func lengthCoercion(typmod int32, pad, explicit bool) func(*Context, Datum) (Datum, error) {
 	n := int(typmod) - 4
 	name := "character varying"

@@ -7,7 +7,7 @@ import (
 	"github.com/cairndb/cairn/sql/textsearch"
 )
 
-// TSVectorOf and TSQueryOf return datums of a tsvector and a tsquery.
+// TSVectorOf returns a tsvector datum.
 func TSVectorOf(v textsearch.Vector) Datum { return String(v.Encode()) }
 
 // TSQueryOf returns a tsquery datum.
@@ -19,15 +19,14 @@ func (d Datum) TSVector() textsearch.Vector { return textsearch.DecodeVector(d.S
 // TSQuery returns the value of a tsquery datum that is not NULL.
 func (d Datum) TSQuery() textsearch.Query { return textsearch.DecodeQuery(d.S) }
 
-// notice tells the client something beside the result; "" is nothing.
+// notice sends a NOTICE to the client, unless the message is empty.
 func (c *Context) notice(message string) {
 	if message != "" && c != nil && c.session != nil {
 		c.background.unlessAbandoned(func() { c.session.Notice("NOTICE", pgerror.SuccessfulCompletion, message) })
 	}
 }
 
-// ParseTSQuery reads a query, as textsearch.ParseQuery does, and tells the client what it
-// should know.
+// ParseTSQuery parses a tsquery with textsearch.ParseQuery, and sends any notice to the client.
 func ParseTSQuery(ctx *Context, c *textsearch.Configuration, syntax textsearch.Syntax, text string) (Datum, error) {
 	q, notice, err := textsearch.ParseQuery(ctx, c, syntax, text)
 	if err != nil {
@@ -49,7 +48,7 @@ func DocumentVector(ctx *Context, d *textsearch.Document) (Datum, error) {
 	return TSVectorOf(v), nil
 }
 
-// TextSearchConfiguration is the one of the setting default_text_search_config.
+// TextSearchConfiguration returns the configuration that the default_text_search_config setting names.
 func (c *Context) TextSearchConfiguration() (*textsearch.Configuration, error) {
 	name, ok := c.Setting("default_text_search_config")
 	if !ok {
@@ -72,7 +71,7 @@ func TextSearchConfigurationOf(d Datum) (*textsearch.Configuration, error) {
 	return nil, pgerror.Newf(pgerror.UndefinedObject, "text search configuration %d does not exist", d.I)
 }
 
-// textSearchNames are the names of configurations or of dictionaries, by their OIDs.
+// textSearchNames returns the names of the configurations or dictionaries, keyed by OID.
 func textSearchNames(t *T) map[int64]string {
 	names := make(map[int64]string)
 	if t.OID == RegconfigOID {

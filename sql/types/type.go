@@ -1,43 +1,23 @@
-// Package types is what SQL values are: types, datums, their text and binary
-// forms, casts, operators, functions and aggregates with their resolution, as
-// PostgreSQL defines them. It knows nothing of plans or storage.
-//
-//	text, binary ──Parse, ParseBinary──▶ Datum ──AppendText, AppendBinary──▶ text, binary
-//	                                      │ ▲
-//	        ResolveOperator, ResolveFunction ─▶ Bound.Eval      Compare, HashTo
-//	                               FindCast ─▶ BoundCast.Eval
-//
-// What there is comes from PostgreSQL itself: the tables in facts/ (types,
-// casts, operators and the functions behind them, dumped from a server) say the
-// names, OIDs, types and volatilities; Go functions, registered under the names
-// that PostgreSQL's source gives them ("int4pl"), say what they do (see
-// define). An operator or cast without its Go function does not exist.
-// sql/types/functions adds all other functions through Register. Everything is
-// registered by init functions, in this package before those of others, and
-// never changes afterwards, so that all but a Context may be used
-// concurrently.
-//
-// testdata/expected.tsv is what PostgreSQL 15 answers to some 19,000
-// expressions; the tests compare.
 package types
 
-// OID is PostgreSQL's object identifier of a type.
+// OID is a PostgreSQL object identifier.
 type OID uint32
 
-// Family says how values of a type are represented, in a Datum and in a
-// vector (sql/vector). Many types share a family.
+// Family says how the values of a type are represented in a Datum and in a vector (sql/vector). Many types share a
+// family.
 type Family uint8
 
-// The families.
+// The type families.
 const (
-	UnknownFamily Family = iota // an untyped literal or NULL; represented as Bytes
+	UnknownFamily Family = iota // an untyped literal or NULL, represented like BytesFamily
 	BoolFamily                  // Datum.I is 0 or 1
-	// Datum.I: int2/4/8, oid, date (days since 2000-01-01), time (µs since midnight), timestamp and timestamptz (µs
-	// since 2000-01-01 UTC; MinInt64/MaxInt64 are -infinity/infinity)
+	// IntFamily uses Datum.I, for example for the integer types, oid, date (days since 2000-01-01), time (microseconds
+	// since midnight), and timestamp and timestamptz (microseconds since 2000-01-01 UTC, with MinInt64 and MaxInt64 as
+	// ±infinity).
 	IntFamily
-	FloatFamily // Datum.I holds the bits of a float64; float4 too
-	// Datum.S: text, varchar, char(n), name, bytea, uuid (16 bytes), json (its text), jsonb (its text in PostgreSQL's
-	// output form)
+	FloatFamily // Datum.I holds the bits of a float64, even for float4
+	// BytesFamily uses Datum.S, for example for the string types, bytea, uuid (16 bytes), json (its text) and jsonb
+	// (its text in PostgreSQL's output form).
 	BytesFamily
 	DecimalFamily    // Datum.Ref is an *apd.Decimal, immutable
 	IntervalFamily   // Datum.Ref is an *IntervalValue, immutable
@@ -48,9 +28,8 @@ const (
 	VoidFamily
 )
 
-// T is a type with its modifiers. Types are immutable; those without
-// modifiers are the package's variables and can be compared as pointers after
-// Typmod is ruled out. Use Equal or the OID otherwise.
+// T is a SQL type with its modifiers. Types are immutable. Built-in types without modifiers are variables of this
+// package and can be compared by pointer. In general, use Equal or compare OIDs.
 type T struct {
 	OID    OID
 	Family Family
@@ -61,7 +40,7 @@ type T struct {
 	// Typmod is PostgreSQL's type modifier, -1 for none: varchar(10) has 14,
 	// numeric(10,2) has (10<<16|2)+4, timestamp(3) has 3.
 	Typmod int32
-	// Size is pg_type.typlen: bytes of the binary form, -1 for variable.
+	// Size is pg_type.typlen: the size in bytes, or -1 for a variable-length type.
 	Size int16
 	// Category and Preferred drive the resolution of operators and functions
 	// (pg_type.typcategory, typispreferred).
@@ -71,17 +50,16 @@ type T struct {
 	Elem *T
 	// ArrayOID is the type of arrays of this type, 0 if there is none.
 	ArrayOID OID
-	// Subtype is what the bounds of a range type are, and what the ranges of a
-	// multirange type are; nil in others. Multirange is the type of multiranges of
-	// a range type.
+	// Subtype is the bound type of a range type, or the range type of a multirange type, and nil otherwise. Multirange
+	// is the multirange type of a range type.
 	Subtype, Multirange *T
 	// Fields are the columns of a TupleFamily type, nil for an anonymous record.
 	Fields []Field
-	// SortKey returns, for a value of the bytes family, the bytes that it is compared, hashed and
-	// kept in keys by; nil where those are the value's own (or the type has rules of its own).
+	// SortKey maps a value of the bytes family to the bytes that are used to compare it, hash it and encode it in keys.
+	// It is nil if those are the value's own bytes, or if the type has special rules.
 	SortKey func(value string) string
-	// Domain is, for a column that was declared with one, the domain's OID. All else is
-	// that of the type below the domain: only who assigns values looks at it.
+	// Domain is the OID of the domain that a column was declared with, or 0. All other fields describe the base type,
+	// so only code that assigns values needs to consult it.
 	Domain OID
 	// DomainName names that domain. It is nil if Domain is 0.
 	DomainName *DomainName
@@ -89,8 +67,8 @@ type T struct {
 	Schema string
 	// Enum has the labels of an enum type, and is nil for other types.
 	Enum *Enum
-	// Collation orders texts, also within an array; nil: the default. ExplicitCollation tells that it comes
-	// from a COLLATE in the expression, not from a column.
+	// Collation orders strings, including those in an array. Nil is the default collation. ExplicitCollation is set if
+	// it comes from a COLLATE clause in the expression rather than from a column.
 	Collation         *Collation
 	ExplicitCollation bool
 }

@@ -2,7 +2,7 @@ package types
 
 import "github.com/cairndb/cairn/sql/xml"
 
-// IsSet reports whether a setting of the session has a value; without a session none has.
+// IsSet reports whether a session setting has the given value. It returns false if there is no session.
 func (c *Context) IsSet(name, value string) bool {
 	actual, ok := c.Setting(name)
 	return ok && actual == value

@@ -29,15 +29,16 @@ type query struct {
 	stopped error
 }
 
-// step stops the query if the statement is canceled or does not have some bytes more than the results take.
+// step stops the query if the statement is canceled, or if it cannot reserve bytes in addition to the memory of the
+// results.
 func (q *query) step(bytes int64) {
 	if q.stopped = cmp.Or(q.limiter.Interrupted(), q.limiter.Reserve(q.results+bytes)); q.stopped != nil {
 		panic(q.stopped)
 	}
 }
 
-// Query returns what an expression of XPath 1.0 finds in a document, each as a value. namespaces are the
-// URIs of the expression's prefixes. A bad expression is 22000, and one that is too long is 54001.
+// Query evaluates an XPath 1.0 expression on a document, and returns each result as XML text. namespaces maps the
+// expression's prefixes to URIs. It returns 22000 for an invalid expression and 54001 for one that is too long.
 func (n *Node) Query(limiter limit.Limiter, path string, namespaces map[string]string) (found []string, err error) {
 	if len(path) > maxPath {
 		return nil, pgerror.New(pgerror.StatementTooComplex, "XPath expression is too long")
@@ -52,7 +53,7 @@ func (n *Node) Query(limiter limit.Limiter, path string, namespaces map[string]s
 		return nil, invalid.WithDetail("%v", err)
 	}
 	defer func() {
-		if r := recover(); r != nil { // so the library tells of arguments of the wrong type
+		if r := recover(); r != nil { // The library also panics on arguments of the wrong type.
 			found, err = nil, cmp.Or[error](q.stopped, invalid.WithDetail("%v", r))
 		}
 	}()
@@ -72,7 +73,7 @@ func (n *Node) Query(limiter limit.Limiter, path string, namespaces map[string]s
 	}
 }
 
-// value writes a node as XML, with further namespaces.
+// value serializes a node as XML, with additional namespace declarations.
 func (q *query) value(n *Node, namespaces []xml.Attr) string {
 	q.step(0)
 	switch n.kind {
@@ -100,7 +101,8 @@ func (q *query) value(n *Node, namespaces []xml.Attr) string {
 	return Element(qualified(n.name), attributes.String(), content...)
 }
 
-// namespace returns the declaration that holds for a node's name, if one below some ancestor (nil: any) has it.
+// namespace returns the declaration that applies to a node's prefix. It searches the node and its ancestors up to, but
+// excluding, below, which may be nil.
 func (n *Node) namespace(below *Node) (xml.Attr, bool) {
 	for at := n; at != below && (n.kind == xpath.ElementNode || n.name.Space != ""); at = at.parent {
 		if uri, ok := at.declared[declaring(n.name.Space)]; ok {
@@ -124,7 +126,7 @@ func (n *Node) HasValidNamespaces() bool {
 	return !slices.ContainsFunc(n.attributes, invalid) && !slices.ContainsFunc(n.children, invalid)
 }
 
-// inherited appends the namespaces that n and its parts use, and that are declared above top.
+// inherited appends the namespace declarations above top that n or its descendants use.
 func (q *query) inherited(n, top *Node, listed map[xml.Attr]bool, list []xml.Attr) []xml.Attr {
 	q.step(0)
 	_, within := n.namespace(top.parent)

@@ -1,10 +1,10 @@
-// Package xml is what values of the type xml are (chapters 8.13 and 9.15 of PostgreSQL's manual): texts
-// that are well-formed, as a document or as content. It is for sql/types.
+// Package xml implements the xml type (PostgreSQL manual, sections 8.13 and 9.15), whose values are well-formed
+// documents or content fragments. It is used by sql/types.
 //
-//	text ──Parse──▶ Node ──Query (XPath 1.0)──▶ texts
+//	text ──Parse──▶ Node ──Query (XPath 1.0)──▶ strings
 //
-// Document type declarations are kept, but not read: the entities that they define are unknown, and
-// nothing outside of the text is ever looked at. Trees are immutable.
+// Document type declarations are preserved but not interpreted, so the entities that they define are unknown and
+// external resources are never read. Trees are immutable.
 package xml
 
 import (
@@ -22,31 +22,32 @@ import (
 	"github.com/cairndb/cairn/sql/pgerror"
 )
 
-// Node is a part of a value, or all of it.
+// Node is a node of a parsed XML value, or its root.
 type Node struct {
 	kind                 xpath.NodeType
 	name                 xml.Name // Space is the prefix
 	text                 string
-	namespaces           []xml.Attr          // that an element declares
-	declared             map[xml.Name]string // the same, by the names of their attributes
+	namespaces           []xml.Attr          // the namespaces that an element declares
+	declared             map[xml.Name]string // the same namespaces, keyed by attribute name
 	attributes, children []*Node
 	parent               *Node
-	place                int  // among the parent's attributes or children
-	hasDoctype           bool // of the root: it has a document type declaration, which only a document may have
+	place                int  // the index among the parent's attributes or children
+	hasDoctype           bool // set on the root if there is a DOCTYPE, which only a document may have
 }
 
-// instructionNode is a processing instruction, which XPath's library doesn't know.
+// instructionNode is the node type of a processing instruction, which the XPath library lacks.
 const instructionNode xpath.NodeType = -1
 
-// maxDepth bounds elements within elements, as libxml2 does.
+// maxDepth limits the nesting of elements, as libxml2 does.
 const maxDepth = 256
 
-// Parse reads a document, which has one element at its top (else 2200M), or any content (2200N).
+// Parse parses a document, which must have exactly one root element, or a content fragment. It returns 2200M for an
+// invalid document and 2200N for invalid content.
 func Parse(text string, document bool) (*Node, error) {
 	_, body := CutDeclaration(text)
 	root, err := parse(body)
 	if err == nil && (document || root.hasDoctype) && !root.IsDocument() {
-		err = errors.New("a document has exactly one element at its top")
+		err = errors.New("a document must have exactly one root element")
 	}
 	switch {
 	case err == nil:
@@ -65,12 +66,12 @@ func parse(body string) (*Node, error) {
 		case xml.StartElement:
 			at = at.add(&at.children, &Node{kind: xpath.ElementNode, name: t.Name})
 			if depth++; depth > maxDepth {
-				return nil, fmt.Errorf("more than %d elements are within each other", maxDepth)
+				return nil, fmt.Errorf("elements are nested more than %d levels deep", maxDepth)
 			}
 			err = at.setAttributes(t.Attr)
 		case xml.EndElement:
 			if t.Name != at.name {
-				return nil, fmt.Errorf("</%s> doesn't end the innermost element", qualified(t.Name))
+				return nil, fmt.Errorf("</%s> does not close the innermost open element", qualified(t.Name))
 			}
 			at, depth = at.parent, depth-1
 		case xml.CharData:
@@ -91,7 +92,7 @@ func parse(body string) (*Node, error) {
 		}
 		switch {
 		case errors.Is(err, io.EOF) && depth > 0:
-			return nil, fmt.Errorf("<%s> has no end", qualified(at.name))
+			return nil, fmt.Errorf("<%s> is not closed", qualified(at.name))
 		case errors.Is(err, io.EOF):
 			return at, nil
 		case err != nil:
@@ -111,7 +112,7 @@ func (n *Node) setAttributes(attributes []xml.Attr) error {
 	for _, a := range attributes {
 		switch {
 		case seen[a.Name]:
-			return fmt.Errorf("the attribute %s comes twice", qualified(a.Name))
+			return fmt.Errorf("attribute %s appears more than once", qualified(a.Name))
 		case a.Name.Space == "xmlns" || a.Name == declaring(""):
 			if n.declared == nil {
 				n.declared = map[xml.Name]string{}
@@ -125,7 +126,7 @@ func (n *Node) setAttributes(attributes []xml.Attr) error {
 	return nil
 }
 
-// declaring is the attribute that declares the namespace of a prefix.
+// declaring returns the name of the attribute that declares a prefix's namespace.
 func declaring(prefix string) xml.Name {
 	if prefix == "" {
 		return xml.Name{Local: "xmlns"}
@@ -139,21 +140,22 @@ func (n *Node) isContent() bool {
 	return n.kind == xpath.ElementNode || n.kind == xpath.TextNode && strings.TrimSpace(n.text) != ""
 }
 
-// IsDocument reports whether a whole value has one element at its top, and no text beside it.
+// IsDocument reports whether a value has exactly one root element and no text outside it.
 func (n *Node) IsDocument() bool {
 	i := slices.IndexFunc(n.children, (*Node).isContent)
 	return i >= 0 && n.children[i].kind == xpath.ElementNode &&
 		!slices.ContainsFunc(n.children[i+1:], (*Node).isContent)
 }
 
-// Declaration is what <?xml … ?> says, but for the encoding; "" is nothing.
+// Declaration holds the fields of <?xml … ?> other than the encoding. An absent field is empty.
 type Declaration struct{ Version, Standalone string }
 
 var declaration = regexp.MustCompile(
-	`^<\?xml\s+version\s*=\s*["']([^"']*)["'](?:\s+encoding\s*=\s*["'][^"']*["'])?(?:\s+standalone\s*=\s*["'](yes|no)["'])?\s*\?>`,
+	`^<\?xml\s+version\s*=\s*["']([^"']*)["'](?:\s+encoding\s*=\s*["'][^"']*["'])?` +
+		`(?:\s+standalone\s*=\s*["'](yes|no)["'])?\s*\?>`,
 )
 
-// CutDeclaration divides a value into its declaration and the rest.
+// CutDeclaration splits a value into its XML declaration and the rest.
 func CutDeclaration(text string) (Declaration, string) {
 	if found := declaration.FindStringSubmatch(text); found != nil {
 		return Declaration{found[1], found[2]}, text[len(found[0]):]
@@ -161,7 +163,7 @@ func CutDeclaration(text string) (Declaration, string) {
 	return Declaration{}, text
 }
 
-// String is the declaration as it is written; "" where it says nothing but the defaults.
+// String formats the declaration, or returns "" if all fields have their defaults.
 func (d Declaration) String() string {
 	if d.Version == "" {
 		d.Version = "1.0"
@@ -175,7 +177,7 @@ func (d Declaration) String() string {
 	return ""
 }
 
-// Output is a value as clients get it.
+// Output returns a value's output form, which omits a redundant declaration.
 func Output(text string) string {
 	d, body := CutDeclaration(text)
 	if d.String() == "" {
@@ -184,7 +186,7 @@ func Output(text string) string {
 	return d.String() + body
 }
 
-// Concatenate joins values under one declaration, of what all agree in.
+// Concatenate joins values under one declaration, which keeps the fields that all of them agree on.
 func Concatenate(values []string) string {
 	var all Declaration
 	var b strings.Builder
@@ -196,7 +198,8 @@ func Concatenate(values []string) string {
 		if d.Version != all.Version {
 			all.Version = ""
 		}
-		all.Standalone = min(all.Standalone, d.Standalone) // nothing, then no, then yes
+		// An absent field takes precedence over "no", and "no" over "yes".
+		all.Standalone = min(all.Standalone, d.Standalone)
 	}
 	return all.String() + b.String()
 }
@@ -207,15 +210,15 @@ var (
 		"&#10;", "\t", "&#9;")
 )
 
-// Escape returns a text as content.
+// Escape escapes a string for use as element content.
 func Escape(text string) string { return textEscapes.Replace(text) }
 
-// Attribute returns an attribute as it follows an element's name.
+// Attribute formats an attribute, with a leading space.
 func Attribute(name, value string) string {
 	return " " + name + `="` + attributeEscapes.Replace(value) + `"`
 }
 
-// Element returns an element; without any content it has one tag.
+// Element formats an element. Without content, it is an empty-element tag.
 func Element(name, attributes string, content ...string) string {
 	if len(content) == 0 {
 		return "<" + name + attributes + "/>"
@@ -223,8 +226,8 @@ func Element(name, attributes string, content ...string) string {
 	return "<" + name + attributes + ">" + strings.Join(content, "") + "</" + name + ">"
 }
 
-// Name makes a name of an SQL identifier (SQL/XML, section 9.1). fully is for those that were not
-// meant as one: they get no prefix, and don't begin with "xml".
+// Name maps an SQL identifier to an XML name (SQL/XML, section 9.1). fully selects full escaping, for identifiers such
+// as column names: it also escapes colons and a leading "xml".
 func Name(identifier string, fully bool) string {
 	var b strings.Builder
 	for i, r := range identifier {

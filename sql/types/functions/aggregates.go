@@ -9,10 +9,10 @@ import (
 	"github.com/cairndb/cairn/sql/types"
 )
 
-// datumBytes is what a Datum takes without what it points to.
+// datumBytes is the size of a Datum, excluding the memory that it points to.
 const datumBytes = types.DatumBytes
 
-// always makes a factory of accumulators that don't depend on types.
+// always adapts an accumulator constructor that does not depend on the argument types.
 func always(f func() types.Accumulator) func([]*types.T, *types.T) func() types.Accumulator {
 	return func([]*types.T, *types.T) func() types.Accumulator { return f }
 }
@@ -112,14 +112,13 @@ func (s *integerSum) Merge(_ *types.Context, o types.Accumulator) error {
 	return nil
 }
 
-// decimalSum sums numerics and integers exactly. Integers gather in small until
-// it would overflow.
+// decimalSum sums numerics and integers exactly. Integers accumulate in small until it would overflow.
 type decimalSum struct {
 	integers, average bool
 	n                 int64
 	small             int64
 	sum               apd.Decimal
-	// NaN and the infinities are counted apart.
+	// These flags record NaN and the infinities, which are not added to sum.
 	nan, positive, negative bool
 }
 
@@ -142,7 +141,7 @@ func (s *decimalSum) Add(_ *types.Context, a []types.Datum) error {
 func (s *decimalSum) addDecimal(v *apd.Decimal) {
 	switch {
 	case v.Form == apd.Finite:
-		_, _ = exact.Add(&s.sum, &s.sum, v) // finite and exact: cannot fail
+		_, _ = exact.Add(&s.sum, &s.sum, v) // Exact addition of finite values cannot fail.
 	case isNaN(v):
 		s.nan = true
 	case v.Negative:
@@ -193,7 +192,7 @@ func (s *decimalSum) Merge(_ *types.Context, o types.Accumulator) error {
 	return nil
 }
 
-// floatSum adds floats in the order in which they come; single in float4.
+// floatSum adds floats in input order. If single is set, it rounds each step to float4.
 type floatSum struct {
 	single, average bool
 	n               int64
@@ -275,8 +274,8 @@ func (s *intervalSum) Merge(_ *types.Context, o types.Accumulator) error {
 	return s.add(other.sum)
 }
 
-// divideInterval hands the fractions of months down to days and those of days
-// to the time, as interval_div does.
+// divideInterval divides as interval_div does: fractional months carry into days, and fractional days into the time
+// part.
 func divideInterval(v types.IntervalValue, by float64) types.IntervalValue {
 	out := types.IntervalValue{Months: int32(float64(v.Months) / by), Days: int32(float64(v.Days) / by)}
 	round := func(x float64) float64 { return math.RoundToEven(x*microsPerSecond) / microsPerSecond }
@@ -292,7 +291,7 @@ func divideInterval(v types.IntervalValue, by float64) types.IntervalValue {
 	return out
 }
 
-// extremum is min or max.
+// extremum implements min and max.
 type extremum struct {
 	t    *types.T
 	sign int
@@ -323,7 +322,7 @@ func (e *extremum) Merge(ctx *types.Context, o types.Accumulator) error {
 	return nil
 }
 
-// bitFold folds integers or booleans.
+// bitFold implements the bitwise and Boolean aggregates.
 type bitFold struct {
 	fold  func(a, b int64) int64
 	some  bool
@@ -358,7 +357,7 @@ func (f *bitFold) Merge(_ *types.Context, o types.Accumulator) error {
 	return nil
 }
 
-// textJoin is string_agg.
+// textJoin implements string_agg.
 type textJoin struct {
 	some bool
 	b    []byte
@@ -387,5 +386,5 @@ func (j *textJoin) Result(*types.Context) (types.Datum, error) {
 
 func (j *textJoin) MemoryBytes() int64 { return int64(unsafe.Sizeof(*j)) + int64(cap(j.b)) }
 
-// coefficientBytes is about what a numeric's digits take.
+// coefficientBytes estimates the memory of a numeric's digits.
 func coefficientBytes(d *apd.Decimal) int64 { return int64(d.Coeff.BitLen()/8) + 8 }

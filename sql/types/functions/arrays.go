@@ -11,7 +11,7 @@ import (
 	"github.com/cairndb/cairn/sql/types"
 )
 
-// maximumArraySize is the most elements that an array may have.
+// maximumArraySize is the maximum number of elements in an array.
 const maximumArraySize = 134217727
 
 func errArraySize() error {
@@ -59,7 +59,7 @@ func defineArrays(d definitions) {
 	defineArrayTexts(d)
 }
 
-// elementType is the element type of an argument, without modifiers.
+// elementType returns the element type of an array type, or t itself if it is not an array.
 func elementType(t *types.T) *types.T {
 	if t.Elem == nil {
 		return t
@@ -212,7 +212,8 @@ func defineArrayEdits(d definitions) {
 	})
 }
 
-// search is bind for a function that compares the elements of its first argument with a value.
+// search is like bind, for a function that compares the elements of its first argument with a value. It checks that the
+// element type has an equality operator.
 func (d definitions) search(signature string, bind func(args []*types.T, ret *types.T) types.EvalFunc) {
 	d.bind(signature, func(args []*types.T, ret *types.T) types.EvalFunc {
 		eval, missing := bind(args, ret), elementType(args[0]).RequireEquality()
@@ -226,7 +227,8 @@ func (d definitions) search(signature string, bind func(args []*types.T, ret *ty
 	})
 }
 
-// notDistinct is IS NOT DISTINCT FROM. One comparison can be slow, so it is false once the statement is canceled.
+// notDistinct implements IS NOT DISTINCT FROM. One comparison can be slow, so it returns false once the statement is
+// canceled.
 func notDistinct(ctx *types.Context, t *types.T, a, b types.Datum) bool {
 	if a.Null || b.Null {
 		return a.Null && b.Null

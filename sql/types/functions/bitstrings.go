@@ -7,8 +7,7 @@ import (
 	"github.com/cairndb/cairn/sql/types"
 )
 
-// Bit strings are kept as their digits: what holds for bytes of bytea holds for
-// them.
+// A bit string is stored with one byte per bit, so the helpers for bytea also work for it.
 func defineBitStrings(d definitions) {
 	length := func(_ *types.Context, a []types.Datum) (types.Datum, error) {
 		return types.Int(int64(len(a[0].S))), nil
@@ -75,7 +74,7 @@ func defineBitStrings(d definitions) {
 	}
 }
 
-// fold combines the values one after the other.
+// fold is an aggregate that applies a binary function to its values in turn.
 type fold struct {
 	combine func(ctx *types.Context, a, b types.Datum) (types.Datum, error)
 	value   types.Datum

@@ -102,7 +102,8 @@ func defineTypeFunctions(d definitions) {
 			if err != nil {
 				return types.DNull, err
 			}
-			if t.OID == types.NumericOID { // two bytes of header instead of the binary form's eight
+			// A stored numeric has a two-byte header, whereas the binary form has eight bytes.
+			if t.OID == types.NumericOID {
 				return types.Int(int64(len(b)) - 2), nil
 			}
 			return types.Int(int64(len(b)) + 4), nil
@@ -223,7 +224,7 @@ func defineDefinitions(d definitions) {
 	d.rows("pg_get_keywords()", keywordRows)
 }
 
-// keywordRows are PostgreSQL's keywords.
+// keywordRows implements pg_get_keywords.
 func keywordRows(*types.Context, []types.Datum) (types.RowSource, error) {
 	rows := &sliceRows{}
 	for _, k := range types.Keywords {
@@ -235,7 +236,7 @@ func keywordRows(*types.Context, []types.Datum) (types.RowSource, error) {
 	return rows, nil
 }
 
-// defineFunctionDefinitions describes functions: the session knows those of users.
+// defineFunctionDefinitions implements the pg_get_function_* functions. The session describes user-defined functions.
 func defineFunctionDefinitions(d definitions) {
 	describe := func(kind types.DefinitionKind, f func(o *types.Overload) string) types.EvalFunc {
 		return func(ctx *types.Context, a []types.Datum) (types.Datum, error) {
@@ -276,7 +277,7 @@ func defineFunctionDefinitions(d definitions) {
 	}))
 }
 
-// defineNames defines the look-ups by name and what is visible.
+// defineNames implements the to_reg* and pg_*_is_visible functions.
 func defineNames(d definitions) {
 	for name, reg := range map[string]*types.T{
 		"to_regclass": types.Regclass, "to_regtype": types.Regtype, "to_regproc": types.Regproc,
@@ -389,7 +390,7 @@ func relationSize(part types.SizePart) sessionFunc {
 	}
 }
 
-// sizeUnits are those of pg_size_pretty with the size up to which each is used.
+// sizeUnits are the units of pg_size_pretty, each with the value up to which it is used.
 var sizeUnits = []struct {
 	name  string
 	limit int64
@@ -411,7 +412,7 @@ func prettySize(size int64) string {
 			}
 			return strconv.FormatInt(size, 10) + " " + unit.name
 		}
-		// Half units are kept for rounding at the end.
+		// Keep one extra bit for the final rounding.
 		next := sizeUnits[i+1]
 		shift := next.bits - unit.bits
 		if next.round {
@@ -456,7 +457,7 @@ func prettyNumericSize(d *apd.Decimal) string {
 	return ""
 }
 
-// sizeBytes reads "1.5 GB".
+// sizeBytes implements pg_size_bytes, which parses a size such as "1.5 GB".
 func sizeBytes(ctx *types.Context, a []types.Datum) (types.Datum, error) {
 	s := strings.TrimSpace(a[0].S)
 	end := 0

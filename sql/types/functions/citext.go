@@ -6,8 +6,7 @@ import (
 	"github.com/cairndb/cairn/sql/types"
 )
 
-// defineCitext defines the functions that look for text within a citext: those for text,
-// told to overlook case.
+// defineCitext implements the citext search functions by calling the text versions case-insensitively.
 func defineCitext(d definitions) {
 	for _, flags := range []string{"", ",text"} {
 		for _, name := range []string{"regexp_match", "regexp_split_to_array"} {
@@ -51,8 +50,7 @@ func defineCitext(d definitions) {
 	})
 }
 
-// withoutCase returns arguments whose flags, the nth, have pattern and text compared without
-// regard to case, unless they ask for it.
+// withoutCase adds the flag "i" to argument n, unless the flags ask for a case-sensitive match.
 func withoutCase(a []types.Datum, n int) []types.Datum {
 	flags := optional(a, n, "")
 	if !strings.Contains(flags, "c") {
@@ -61,7 +59,7 @@ func withoutCase(a []types.Datum, n int) []types.Datum {
 	return append(a[:n:n], types.String(flags))
 }
 
-// literalPattern returns the regular expression that matches a text.
+// literalPattern returns a regular expression that matches text literally.
 func literalPattern(text string) string {
 	var b strings.Builder
 	for _, r := range text {

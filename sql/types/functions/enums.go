@@ -48,7 +48,7 @@ func enumEnd(t *types.T, last bool) types.EvalFunc {
 	}
 }
 
-// enumRange is the array of the labels between two, NULL for no limit.
+// enumRange returns the array of labels from low to high. A NULL bound means no limit.
 func enumRange(t *types.T, low, high types.Datum) (types.Datum, error) {
 	var elements []types.Datum
 	for _, l := range t.Enum.Labels {

@@ -22,13 +22,13 @@ import (
 )
 
 var oracle = flag.String("oracle", "",
-	"connection string of a PostgreSQL 15: writes testdata/expressions anew with its answers")
+	"connection string of a PostgreSQL 15: rewrites the results in testdata/expressions")
 
 const expressionFile = "testdata/expressions"
 
-// TestExpressions evaluates expressions and compares with what PostgreSQL 15
-// answers. The file has the expression and its result in turn; rows are
-// separated by " | "; lines that begin with # are comments.
+// TestExpressions evaluates the expressions in testdata/expressions and compares the results with those of PostgreSQL
+// 15. The file alternates between expressions and results. Rows are separated by " | ", and lines that begin with # are
+// comments.
 func TestExpressions(t *testing.T) {
 	content, err := os.ReadFile(expressionFile)
 	if err != nil {
@@ -54,7 +54,7 @@ func TestExpressions(t *testing.T) {
 	t.Logf("%d of %d expressions differ", failed, total)
 }
 
-// askOracle lets PostgreSQL answer each expression of the file.
+// askOracle evaluates each expression of the file in PostgreSQL, and returns the updated file.
 func askOracle(t *testing.T, content string) []byte {
 	ctx := context.Background()
 	conn, err := pgx.Connect(ctx, *oracle)
@@ -161,11 +161,10 @@ func evaluateStatement(text string) ([]types.Datum, *types.T, error) {
 	return []types.Datum{v}, t, err
 }
 
-// evaluator computes expressions straight from the syntax tree: enough of
-// binding to call functions.
+// evaluator evaluates expressions directly from the syntax tree, with just enough binding to call functions.
 type evaluator struct {
 	ctx *types.Context
-	// columns are the current row's of an aggregate's input.
+	// columns holds the current input row of an aggregate.
 	columns     map[string]types.Datum
 	columnTypes map[string]*types.T
 }
@@ -306,7 +305,7 @@ func (e *evaluator) array(x *parser.Array) (types.Datum, *types.T, error) {
 			return types.DNull, nil, err
 		}
 	}
-	if element.Elem != nil { // of arrays
+	if element.Elem != nil { // an array of arrays
 		first := values[0].Array()
 		out := &types.Array{
 			Elem: first.Elem, Dims: append([]int32{int32(len(values))}, first.Dims...),

@@ -153,12 +153,12 @@ func stripNulls(v *jsonValue) *jsonValue {
 	return out
 }
 
-// jsonEdit says how editJSON changes the place that a path leads to.
+// jsonEdit describes the change that editJSON makes at the end of a path.
 type jsonEdit struct {
-	set    bool // jsonb_set: replace it
-	create bool // with set: add it if it isn't there
+	set    bool // jsonb_set: replace the value
+	create bool // with set: add the value if it is missing
 	remove bool // jsonb_delete_path
-	after  bool // jsonb_insert: after the place instead of before
+	after  bool // jsonb_insert: insert after the element instead of before it
 	value  *jsonValue
 }
 
@@ -244,7 +244,7 @@ func (e jsonEdit) applyToArray(
 	count := int64(len(v.items))
 	if index < 0 {
 		if -index > count {
-			index = -1 // before the first
+			index = -1 // before the first element
 		} else {
 			index += count
 		}
@@ -277,7 +277,7 @@ func (e jsonEdit) applyToArray(
 	return v.insert(int(index), e.value), nil
 }
 
-// setLax is jsonb_set_lax: jsonb_set with a choice of what a NULL value means.
+// setLax implements jsonb_set_lax, which is jsonb_set with a choice of how to treat a NULL value.
 func setLax(_ *types.Context, a []types.Datum) (types.Datum, error) {
 	if a[0].Null || a[1].Null || a[3].Null {
 		return types.DNull, nil

@@ -66,7 +66,7 @@ func defineJSONPaths(d definitions) {
 	}
 }
 
-// readPathMoment reads a text for datetime(): the fields of the format decide the type.
+// readPathDatetime parses a string for datetime(). The fields in the format determine the result type.
 func readPathMoment(text, format string) (*types.PathMoment, error) {
 	var dated, timed bool
 	for _, n := range timeFormatOf(format).nodes {

@@ -39,7 +39,7 @@ func float1(f func(float64) float64) types.EvalFunc {
 	}
 }
 
-// float1Err is float1 for a function that refuses some arguments.
+// float1Err is like float1, for a function that can fail.
 func float1Err(f func(float64) (float64, error)) types.EvalFunc {
 	return func(_ *types.Context, a []types.Datum) (types.Datum, error) {
 		v, err := f(a[0].Float())
@@ -119,7 +119,7 @@ func randomFloat(ctx *types.Context) float64 {
 	return rand.Float64()
 }
 
-// checked refuses a result that overflowed though its argument was finite.
+// checked returns an overflow error if a finite argument produced an infinite result.
 func checked(result, argument float64) (float64, error) {
 	if math.IsInf(result, 0) && !math.IsInf(argument, 0) {
 		return 0, errOverflow()
@@ -142,7 +142,7 @@ func exponential(x float64) (float64, error) {
 	return checked(v, x)
 }
 
-// checkLogarithm refuses what has no logarithm; sign is that of the argument.
+// checkLogarithm returns an error unless the argument's sign is positive.
 func checkLogarithm(sign int) error {
 	switch {
 	case sign == 0:
@@ -177,7 +177,7 @@ func decimalLogarithm(x float64) (float64, error) {
 	return types.FloatLog10(x), nil
 }
 
-// periodic refuses infinity.
+// periodic wraps a trigonometric function so that it rejects infinite arguments.
 func periodic(f func(float64) float64) func(float64) (float64, error) {
 	return func(x float64) (float64, error) {
 		if math.IsInf(x, 0) {
@@ -187,7 +187,7 @@ func periodic(f func(float64) float64) func(float64) (float64, error) {
 	}
 }
 
-// within refuses what is out of bounds.
+// within wraps a function so that it rejects arguments outside [low, high].
 func within(low, high float64, f func(float64) float64) func(float64) (float64, error) {
 	return func(x float64) (float64, error) {
 		if x < low || x > high {
@@ -197,8 +197,8 @@ func within(low, high float64, f func(float64) float64) func(float64) (float64, 
 	}
 }
 
-// Trigonometry in degrees is exact at the multiples of 30 and 45 degrees: the
-// values are scaled by what the machine computes there, as PostgreSQL does.
+// The trigonometric functions in degrees must be exact at multiples of 30 and 45 degrees. As in PostgreSQL, results are
+// scaled by the values that the math library computes at those angles.
 var (
 	radiansPerDegree = math.Pi / 180
 
@@ -217,7 +217,7 @@ func cosd060(x float64) float64 {
 	return 1 - (1-math.Cos(x*radiansPerDegree))/oneMinusCos60/2
 }
 
-// sindFirst and cosdFirst are for the first quadrant.
+// sindFirst and cosdFirst compute the sine and cosine in the first quadrant.
 func sindFirst(x float64) float64 {
 	if x <= 30 {
 		return sind030(x)
@@ -259,7 +259,7 @@ func cosd(x float64) float64 {
 	return sign * cosdFirst(x)
 }
 
-// firstQuadrant folds an angle whose function has a period of 180 degrees.
+// firstQuadrant reduces an angle to the first quadrant, for a function with a period of 180 degrees.
 func firstQuadrant(x float64) (folded, sign float64) {
 	x = math.Mod(x, 360)
 	sign = 1
@@ -384,7 +384,7 @@ func defineIntegers(d definitions) {
 	})
 }
 
-// gcd is not negative, unless it is the lowest integer.
+// gcd returns the greatest common divisor. It is negative only if it is the smallest int64.
 func gcd(a, b int64) int64 {
 	for b != 0 {
 		if b == -1 {
@@ -411,7 +411,7 @@ func defineBuckets(d definitions) {
 		case low == high:
 			return types.DNull, pgerror.New(invalidWidthBucket, "lower bound cannot equal upper bound")
 		}
-		if low > high { // mirrored
+		if low > high { // Mirror a descending histogram.
 			x, low, high = -x, -low, -high
 		}
 		switch {

@@ -28,7 +28,7 @@ var (
 	tens = strings.Fields("- - twenty thirty forty fifty sixty seventy eighty ninety")
 )
 
-// numberInWords names a number below a thousand.
+// numberInWords spells out a number below one thousand.
 func numberInWords(n uint64) string {
 	rest := n % 100
 	below := smallNumbers[min(rest, 19)]

@@ -70,7 +70,7 @@ func defineNetworks(d definitions) {
 	d.scalar("macaddr8_set7bit(macaddr8)", text1(func(s string) string { return string([]byte{s[0] | 2}) + s[1:] }))
 }
 
-// mergeNetworks returns the smallest network that has both.
+// mergeNetworks returns the smallest network that contains both arguments.
 func mergeNetworks(_ *types.Context, a []types.Datum) (types.Datum, error) {
 	n, m := types.NetworkOf(a[0]), types.NetworkOf(a[1])
 	if n.Addr().Is4() != m.Addr().Is4() {
@@ -87,7 +87,7 @@ func mergeNetworks(_ *types.Context, a []types.Datum) (types.Datum, error) {
 	return n.WithBits(min(common, n.Bits(), m.Bits())).Network().Datum(), nil
 }
 
-// abbreviateNetwork leaves out what follows the network's bits.
+// abbreviateNetwork formats a network without the bytes after its prefix.
 func abbreviateNetwork(n types.Network) string {
 	address := n.Addr().AsSlice()
 	suffix := "/" + strconv.Itoa(n.Bits())
@@ -138,7 +138,7 @@ func abbreviateNetwork(n types.Network) string {
 	return b.String() + suffix
 }
 
-// longestZeros finds the longest run of zeros, the first of several.
+// longestZeros finds the longest run of zeros, or the first such run if there is a tie.
 func longestZeros(words []int) (start, length int) {
 	run := 0
 	for i, w := range words {

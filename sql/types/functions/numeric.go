@@ -11,9 +11,8 @@ import (
 	"github.com/cairndb/cairn/sql/types"
 )
 
-// PostgreSQL's limits of numerics (numeric.h, numeric.c). Scales of results
-// follow from the weight of the first digit in base 10000, as there: the rules
-// are those of numeric.c's select_div_scale and its callers.
+// PostgreSQL's limits for numeric (numeric.h, numeric.c). As in PostgreSQL, the scale of a result is derived from the
+// weight of the first base-10000 digit, following select_div_scale and its callers.
 const (
 	numericMinimumDigits = 16
 	numericMaximumScale  = 1000
@@ -32,7 +31,7 @@ var (
 	numericOne  = apd.New(1, 0)
 )
 
-// scaleOf is the number of digits after the point that a numeric shows.
+// scaleOf returns a numeric's display scale.
 func scaleOf(d *apd.Decimal) int32 { return max(0, -d.Exponent) }
 
 func powerOfTen(n int32) *apd.BigInt {
@@ -70,7 +69,7 @@ func quantize(d *apd.Decimal, scale int32, round bool) *apd.Decimal {
 	return out
 }
 
-// roundTo rounds to a scale that may be negative; the result's scale is not.
+// roundTo rounds or truncates to a scale, which may be negative. The result's display scale is never negative.
 func roundTo(d *apd.Decimal, scale int32, round bool) *apd.Decimal {
 	if d.Form != apd.Finite {
 		return d
@@ -82,7 +81,7 @@ func roundTo(d *apd.Decimal, scale int32, round bool) *apd.Decimal {
 	return out
 }
 
-// exact is a context that loses nothing in addition and multiplication.
+// exact is a context in which addition and multiplication do not round.
 var exact = apd.Context{Precision: 0, MaxExponent: apd.MaxExponent, MinExponent: apd.MinExponent}
 
 func add(a, b *apd.Decimal) *apd.Decimal {
@@ -96,13 +95,13 @@ func add(a, b *apd.Decimal) *apd.Decimal {
 		return b
 	}
 	out := new(apd.Decimal)
-	_, _ = exact.Add(out, a, b) // cannot fail: finite and exact
+	_, _ = exact.Add(out, a, b) // Exact addition of finite values cannot fail.
 	return fixZero(out)
 }
 
 func subtract(a, b *apd.Decimal) *apd.Decimal { return add(a, types.NegateNumeric(b)) }
 
-// multiply is of finite numerics; the scale is the sum of both.
+// multiply multiplies finite numerics. The result's scale is the sum of their scales.
 func multiply(a, b *apd.Decimal) *apd.Decimal {
 	out := &apd.Decimal{Exponent: a.Exponent + b.Exponent, Negative: a.Negative != b.Negative}
 	out.Coeff.Mul(&a.Coeff, &b.Coeff)
@@ -125,7 +124,7 @@ func divide(a, b *apd.Decimal, scale int32) *apd.Decimal {
 	return types.DivideToScale(a, b, int64(scale))
 }
 
-// divideTruncated is the whole part of a quotient of finite numerics.
+// divideTruncated returns the integer part of the quotient of finite numerics.
 func divideTruncated(a, b *apd.Decimal) *apd.Decimal {
 	var numerator, denominator apd.BigInt
 	numerator.Set(&a.Coeff)
@@ -167,7 +166,7 @@ func floorQuotient(a, b int) int {
 	return q
 }
 
-// limitScale keeps a result's scale within what PostgreSQL shows.
+// limitScale raises a result's scale to that of the inputs, and clamps it to PostgreSQL's limit.
 func limitScale(scale int, inputs ...*apd.Decimal) int32 {
 	for _, d := range inputs {
 		scale = max(scale, int(scaleOf(d)))
@@ -175,11 +174,11 @@ func limitScale(scale int, inputs ...*apd.Decimal) int32 {
 	return int32(min(max(scale, 0), numericMaximumScale))
 }
 
-// adjusted is the exponent of the first decimal digit.
+// adjusted returns the exponent of the first decimal digit.
 func adjusted(d *apd.Decimal) int { return int(d.NumDigits()) + int(d.Exponent) - 1 }
 
 func numericSquareRoot(d *apd.Decimal, scale int32) *apd.Decimal {
-	// Integer square root of the value at twice the scale and two digits more.
+	// Take the integer square root at twice the scale, with two guard digits.
 	scaled := quantize(d, 2*(scale+2), false)
 	out := &apd.Decimal{Exponent: -(scale + 2)}
 	out.Coeff.Sqrt(&scaled.Coeff)
@@ -188,7 +187,7 @@ func numericSquareRoot(d *apd.Decimal, scale int32) *apd.Decimal {
 
 func squareRootScale(d *apd.Decimal) int32 {
 	weight, _ := leading(d)
-	// Half the weight in decimal digits, as numeric_sqrt has it.
+	// The result has half the weight in decimal digits, as in numeric_sqrt.
 	decimal := (weight+1)*2 - 1
 	return limitScale(numericMinimumDigits-decimal, d)
 }
@@ -221,7 +220,7 @@ func logarithmWeight(d *apd.Decimal) int {
 	return int(math.Log10(math.Abs(logarithm)))
 }
 
-// naturalLog is ln(d) to a scale; d is positive and finite.
+// naturalLog returns ln(d) rounded to a scale. d must be positive and finite.
 func naturalLog(d *apd.Decimal, scale int32) *apd.Decimal {
 	return types.LogarithmToScale(d, int64(scale))
 }

@@ -11,8 +11,7 @@ import (
 type privilegeFamily struct {
 	function string
 	catalog  string
-	// reg is the type through which a name is looked up, nil for those that are
-	// known by OID only.
+	// reg is the reg* type that resolves the object's name, or nil if there is none.
 	reg        *types.T
 	privileges string
 }
@@ -66,7 +65,7 @@ func definePrivileges(d definitions) {
 	}
 }
 
-// roleArgument is the role that is asked about, and the arguments after it.
+// roleArgument returns the role to check, which defaults to the current user, and the remaining arguments.
 func roleArgument(
 	ctx *types.Context, s types.SessionFunctions, kind string, a []types.Datum,
 ) (types.OID, []types.Datum, error) {
@@ -111,7 +110,7 @@ func parsePrivileges(check *types.PrivilegeCheck, list, allowed string) error {
 		if name == "TEMP" {
 			name = "TEMPORARY"
 		}
-		if name == "RULE" { // a privilege that there was once: nobody has it
+		if name == "RULE" { // RULE is an obsolete privilege that no role has.
 			continue
 		}
 		check.Privileges, check.WithGrant = append(check.Privileges, name), append(check.WithGrant, grant)

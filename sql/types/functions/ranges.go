@@ -75,7 +75,7 @@ func defineRanges(d definitions) {
 	})
 }
 
-// boundOf returns where a range or a multirange begins or ends; false: it is empty.
+// boundOf returns the lower or upper bound of a range or multirange, or false if it is empty.
 func boundOf(d types.Datum, upper bool) (types.RangeBound, bool) {
 	ranges := d.Ranges()
 	switch {
@@ -87,7 +87,7 @@ func boundOf(d types.Datum, upper bool) (types.RangeBound, bool) {
 	return ranges[0].Lower, true
 }
 
-// newRange makes a range of two bounds and how inclusive they are.
+// newRange implements the range constructors, which take two bounds and optional flags such as "[)".
 func newRange(_ []*types.T, ret *types.T) types.EvalFunc {
 	return func(_ *types.Context, a []types.Datum) (types.Datum, error) {
 		flags := "[)"
@@ -110,7 +110,7 @@ func newRange(_ []*types.T, ret *types.T) types.EvalFunc {
 	}
 }
 
-// newMultirange makes a multirange of nothing, a range or an array of ranges.
+// newMultirange implements the multirange constructors, which take no argument, a range, or an array of ranges.
 func newMultirange(args []*types.T, ret *types.T) types.EvalFunc {
 	return func(_ *types.Context, a []types.Datum) (types.Datum, error) {
 		var ranges []*types.Range
@@ -145,7 +145,7 @@ func intersection(t *types.T, a, b types.Datum) types.Datum {
 	return types.RangeOf(&types.Range{Empty: true})
 }
 
-// rangeUnion collects ranges into a multirange of type t.
+// rangeUnion implements range_agg, which collects ranges into a multirange of type t.
 type rangeUnion struct {
 	t      *types.T
 	ranges []*types.Range

@@ -11,10 +11,10 @@ import (
 	"github.com/cairndb/cairn/sql/types"
 )
 
-// sessionFunc is a function that asks the session.
+// sessionFunc implements a function that needs the session.
 type sessionFunc func(ctx *types.Context, s types.SessionFunctions, a []types.Datum) (types.Datum, error)
 
-// session defines a function that asks the session.
+// session defines a scalar function that needs the session.
 func (d definitions) session(signature string, f sessionFunc) {
 	d.scalar(signature, func(ctx *types.Context, a []types.Datum) (types.Datum, error) {
 		s, err := sessionOf(ctx)
@@ -25,7 +25,7 @@ func (d definitions) session(signature string, f sessionFunc) {
 	})
 }
 
-// textOrNull is a text, or NULL where there is none.
+// textOrNull converts the result of a lookup to a text datum, or to NULL if ok is false.
 func textOrNull(s string, ok bool, err error) (types.Datum, error) {
 	if err != nil || !ok {
 		return types.DNull, err
@@ -256,8 +256,8 @@ func defineTransactions(d definitions) {
 	})
 }
 
-// defineSnapshots defines what is asked of snapshots. There is no current one to be had: a
-// transaction reads as of a time, and nobody has a list of those that run.
+// defineSnapshots defines the functions on pg_snapshot and txid_snapshot. The current snapshot is not available,
+// because a transaction reads at a timestamp and no node has a list of all running transactions.
 func defineSnapshots(d definitions) {
 	for _, names := range [][]string{
 		{"pg_snapshot", "pg_visible_in_snapshot(xid8,", "pg_current_snapshot()"},
@@ -395,7 +395,7 @@ func defineServer(d definitions) {
 		})
 }
 
-// defineIndexProperties tells what indexes can do: all are ordered.
+// defineIndexProperties defines the functions that report index capabilities. All of Cairn's indexes are ordered.
 func defineIndexProperties(d definitions) {
 	answer := func(properties map[string]bool) types.EvalFunc {
 		return func(_ *types.Context, a []types.Datum) (types.Datum, error) {

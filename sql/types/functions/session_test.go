@@ -8,7 +8,7 @@ import (
 	"github.com/cairndb/cairn/sql/types"
 )
 
-// fakeSession answers what the tests ask; anything else is a nil pointer.
+// fakeSession implements the methods that the tests need. Any other method panics.
 type fakeSession struct {
 	types.SessionFunctions
 	sequence int64
@@ -121,7 +121,7 @@ func TestSessionFunctions(t *testing.T) {
 	expect(call(t, newContext(), "lastval", nil), "ERROR function cannot be called outside of a session")
 }
 
-// TestJSONRecords: columns come from the query's list.
+// TestJSONRecords checks that the columns come from the query's column definition list.
 func TestJSONRecords(t *testing.T) {
 	bound, err := types.ResolveFunction("json_to_recordset", []*types.T{types.JSON}, nil, false)
 	if err != nil {
@@ -159,8 +159,7 @@ func TestJSONRecords(t *testing.T) {
 	}
 }
 
-// partition is a window partition over values that are sorted, with the frame
-// from its start to the last peer.
+// partition is a window partition over sorted values. Each row's frame runs from the start to its last peer.
 type partition []int64
 
 func (p partition) Rows() int { return len(p) }
@@ -197,8 +196,7 @@ func (p partition) FrameRows(row int) int {
 	return end
 }
 
-// TestWindowFunctions: the answers are PostgreSQL's for
-// f(x, 2) over (order by x) from unnest('{2,3,3,5,8}').
+// TestWindowFunctions compares with PostgreSQL's results for f(x, 2) OVER (ORDER BY x) FROM unnest('{2,3,3,5,8}').
 func TestWindowFunctions(t *testing.T) {
 	for _, test := range []struct {
 		name string

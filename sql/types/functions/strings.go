@@ -13,8 +13,7 @@ import (
 	"github.com/cairndb/cairn/sql/types"
 )
 
-// maximumBytes is the longest value that a function makes (PostgreSQL's
-// MaxAllocSize).
+// maximumBytes is the size of the largest value that a function may produce (PostgreSQL's MaxAllocSize).
 const maximumBytes = 1<<30 - 1
 
 func defineStrings(d definitions) {
@@ -222,7 +221,7 @@ func substring(s string, start, end int64) string {
 	return s[from:]
 }
 
-// bounds turns SQL's position and length into a start and an end from 0.
+// bounds converts SQL's one-based position and length to a zero-based start and end.
 func bounds(position, length int64) (start, end int64, err error) {
 	end = position - 1 + length
 	if length < 0 {
@@ -243,8 +242,8 @@ func substringFor(_ *types.Context, a []types.Datum) (types.Datum, error) {
 	return types.String(substring(a[0].S, start, end)), nil
 }
 
-// overlay replaces length units of a[0] from a[2] on by a[1]; slice takes
-// units (characters or bytes).
+// overlay replaces length units of a[0], starting at position a[2], with a[1]. slice determines whether the units are
+// characters or bytes.
 func overlay(a []types.Datum, length int64, slice func(string, int64, int64) string) (types.Datum, error) {
 	if a[2].I <= 0 {
 		return types.DNull, pgerror.New(pgerror.SubstringError, "negative substring length not allowed")
@@ -343,7 +342,7 @@ func translate(s, from, to string) string {
 	}, s)
 }
 
-// unescapeUnicode undoes \XXXX, \+XXXXXX, \uXXXX, \UXXXXXXXX and \\.
+// unescapeUnicode implements unistr, which decodes \XXXX, \+XXXXXX, \uXXXX, \UXXXXXXXX and \\.
 func unescapeUnicode(s string) (types.Datum, error) {
 	bad := func() (types.Datum, error) {
 		return types.DNull, pgerror.New(pgerror.Syntax, "invalid Unicode escape").
@@ -404,8 +403,7 @@ func unescapeUnicode(s string) (types.Datum, error) {
 	return types.String(out.String()), nil
 }
 
-// unicodeEscape reads what follows a backslash and returns the code point and
-// how many bytes it took.
+// unicodeEscape parses the text after a backslash, and returns the code point and the number of bytes consumed.
 func unicodeEscape(s string) (code rune, size int, ok bool) {
 	digits, skip := 4, 0
 	switch {
@@ -441,8 +439,8 @@ func hexValue(c byte) (byte, bool) {
 	return 0, false
 }
 
-// changeCase is a function that does so letter by letter, or as its argument's collation says: ICU's know
-// a language's rules, and "C" knows no letters but ASCII's.
+// changeCase binds a case conversion according to the argument's collation. ICU collations apply the rules of their
+// language, and "C" converts only ASCII letters. All others convert character by character.
 func changeCase(
 	letters func(string) string, byLanguage func(language.Tag, ...cases.Option) cases.Caser,
 ) func([]*types.T, *types.T) types.EvalFunc {

@@ -10,11 +10,11 @@ import (
 	"github.com/cairndb/cairn/sql/types"
 )
 
-// configured is a function that gets a text search configuration.
+// configured implements a function that takes a text search configuration.
 type configured func(ctx *types.Context, c *textsearch.Configuration, a []types.Datum) (types.Datum, error)
 
-// configured defines a function with a configuration as first argument, and without one: the
-// session's.
+// configured defines two overloads: one whose first argument is a configuration, and one that uses the session's
+// default.
 func (d definitions) configured(name, args string, eval configured) {
 	d.scalar(name+"(regconfig,"+args+")", func(ctx *types.Context, a []types.Datum) (types.Datum, error) {
 		c, err := types.TextSearchConfigurationOf(a[0])
@@ -78,7 +78,7 @@ func defineTextSearch(d definitions) {
 	defineTokens(d)
 }
 
-// searchedKeys is the bit for keys of objects beside those of the kinds of values.
+// searchedKeys is the flag bit for object keys. The lower bits are for the kinds of values.
 const searchedKeys = 1 << (jsonObject + 1)
 
 // searchedKinds reads the flags of json_to_tsvector: a string or an array of strings.
@@ -120,7 +120,7 @@ func searchedKinds(flags string) (int, error) {
 	return kinds, nil
 }
 
-// jsonVector makes a vector of the parts of a JSON value that are of some kinds.
+// jsonVector builds a tsvector from the parts of a JSON value that the kinds mask selects.
 func jsonVector(ctx *types.Context, c *textsearch.Configuration, text string, kinds int) (types.Datum, error) {
 	v, err := parseJSON(text)
 	if err != nil {
@@ -150,7 +150,7 @@ func jsonVector(ctx *types.Context, c *textsearch.Configuration, text string, ki
 	return types.DocumentVector(ctx, &document)
 }
 
-// lexemesOf returns the texts of an array.
+// lexemesOf returns the strings of an array, or an error if one is NULL.
 func lexemesOf(array types.Datum, what string) ([]string, error) {
 	words := []string{}
 	for _, e := range array.Array().Elems {
@@ -162,7 +162,7 @@ func lexemesOf(array types.Datum, what string) ([]string, error) {
 	return words, nil
 }
 
-// weightOf returns 0 for D to 3 for A, -1 for what is no weight.
+// weightOf maps the weights D to A to the numbers 0 to 3. It returns -1 for any other letter.
 func weightOf(letter string) int {
 	if letter == "" {
 		return -1
@@ -316,7 +316,7 @@ func defineTSQueries(d definitions) {
 	})
 }
 
-// rankWeights reads the weights D, C, B, A; what is negative is the default.
+// rankWeights reads an array of weights in the order D, C, B, A. A negative weight selects the default.
 func rankWeights(array types.Datum) (textsearch.Weights, error) {
 	weights := textsearch.DefaultWeights
 	a := array.Array()
@@ -415,7 +415,7 @@ func mapStrings(v *jsonValue, f func(string) (string, error)) (*jsonValue, error
 	return r, nil
 }
 
-// defaultParser is the OID of the one parser that there is.
+// defaultParser is the OID of the only text search parser.
 const defaultParser = 3722
 
 func defineTokens(d definitions) {
@@ -464,7 +464,7 @@ func defineTokens(d definitions) {
 	})
 }
 
-// lexemeArray is what a dictionary makes of a word: nothing of a stop word.
+// lexemeArray returns the lexemes that a dictionary produces for a word. The array is empty for a stop word.
 func lexemeArray(dictionary *textsearch.Dictionary, word string) types.Datum {
 	if lexeme, ok := dictionary.Lexeme(word); ok {
 		return textArray([]string{lexeme})
@@ -472,7 +472,7 @@ func lexemeArray(dictionary *textsearch.Dictionary, word string) types.Datum {
 	return textArray(nil)
 }
 
-// debugRows shows the tokens of a text with their dictionaries and lexemes.
+// debugRows implements ts_debug, which lists each token with its dictionary and lexemes.
 func debugRows(c *textsearch.Configuration, text string) types.RowSource {
 	z := textsearch.NewTokenizer(text)
 	return funcRows(func() ([]types.Datum, bool, error) {

@@ -19,7 +19,7 @@ func defineTime(d definitions) {
 	d.scalar("statement_timestamp()", func(ctx *types.Context, _ []types.Datum) (types.Datum, error) {
 		return types.Int(ctx.StatementTime), nil
 	})
-	// CockroachDB's, for AS OF SYSTEM TIME.
+	// This function comes from CockroachDB, and is meant for AS OF SYSTEM TIME.
 	d.session("follower_read_timestamp()",
 		func(ctx *types.Context, s types.SessionFunctions, _ []types.Datum) (types.Datum, error) {
 			return types.Int(s.FollowerReadTimestamp(ctx.StatementTime)), nil
@@ -65,7 +65,7 @@ func defineAges(d definitions) {
 		}
 		return types.IntervalOf(calendarAge(a, b)), nil
 	}
-	// today is the local midnight that the statement's transaction began after.
+	// today returns local midnight of the day on which the transaction began.
 	today := func(ctx *types.Context) int64 {
 		local := toLocal(locationOf(ctx), ctx.TransactionTime)
 		days, _ := floorDivide(local, microsPerDay)
@@ -162,8 +162,7 @@ func defineTruncation(d definitions) {
 	d.scalar("date_bin(interval,timestamptz,timestamptz)", bin)
 }
 
-// truncateTimestamp truncates in the local calendar of location; nil: of the
-// timestamp itself.
+// truncateTimestamp truncates in the local time of location. location is nil for a timestamp without time zone.
 func truncateTimestamp(unitName string, timestamp int64, t *types.T, location *time.Location) (types.Datum, error) {
 	if isInfiniteTimestamp(timestamp) {
 		return types.Int(timestamp), nil
@@ -197,7 +196,7 @@ func truncateTimestamp(unitName string, timestamp int64, t *types.T, location *t
 	switch {
 	case location == nil:
 	case unit == "microsecond" || unit == "millisecond" || unit == "second" || unit == "minute" || unit == "hour":
-		truncated = timestamp - (local - truncated) // in the same offset
+		truncated = timestamp - (local - truncated) // Keep the same UTC offset.
 	default:
 		truncated = fromLocal(location, truncated)
 	}
@@ -205,7 +204,7 @@ func truncateTimestamp(unitName string, timestamp int64, t *types.T, location *t
 	return types.Int(truncated), err
 }
 
-// truncateDate truncates the date; false: not to this unit.
+// truncateDate truncates the date to a unit. It returns false if the unit is not supported.
 func (c *civil) truncateDate(unit string) bool {
 	switch unit {
 	case "day":
@@ -426,8 +425,7 @@ func defineJustification(d definitions) {
 	}
 }
 
-// defineOverlaps defines OVERLAPS: of two periods, each from a start to an end
-// or of a length.
+// defineOverlaps defines OVERLAPS, in which each period is a start and either an end or a length.
 func defineOverlaps(d definitions) {
 	for _, t := range []*types.T{types.Timestamp, types.TimestampTZ, types.Time, types.TimeTZ} {
 		end := func(ctx *types.Context, start, length types.Datum) (types.Datum, error) {
@@ -471,7 +469,7 @@ func defineOverlaps(d definitions) {
 	}
 }
 
-// periodsOverlap has SQL's three values: what is not NULL may decide.
+// periodsOverlap uses three-valued logic: the endpoints that are not NULL may suffice to decide the result.
 func periodsOverlap(t *types.T, start1, end1, start2, end2 types.Datum) types.Datum {
 	order := func(start, end types.Datum) (types.Datum, types.Datum, bool) {
 		if start.Null {
@@ -496,7 +494,7 @@ func periodsOverlap(t *types.T, start1, end1, start2, end2 types.Datum) types.Da
 	case c < 0:
 		start1, end1, start2, end2 = start2, end2, start1, end1
 	}
-	// The first period starts later now.
+	// From here on, the first period is the one that starts later.
 	if end2.Null {
 		return types.DNull
 	}
@@ -509,7 +507,7 @@ func periodsOverlap(t *types.T, start1, end1, start2, end2 types.Datum) types.Da
 	return types.Bool(false)
 }
 
-// maxZoneOffset bounds an interval that is used as a time zone, in µs.
+// maxZoneOffset limits an interval that is used as a time zone, in microseconds.
 const maxZoneOffset = 7 * microsPerDay
 
 func defineTimeZones(d definitions) {

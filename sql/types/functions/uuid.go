@@ -8,7 +8,7 @@ import (
 	"github.com/cairndb/cairn/sql/types"
 )
 
-// defineUUIDs defines what makes UUIDs: gen_random_uuid and the functions of uuid-ossp.
+// defineUUIDs defines gen_random_uuid and the functions of uuid-ossp.
 func defineUUIDs(d definitions) {
 	made := func(make func() (uuid.UUID, error)) types.EvalFunc {
 		return func(*types.Context, []types.Datum) (types.Datum, error) {
@@ -24,7 +24,7 @@ func defineUUIDs(d definitions) {
 		if err == nil {
 			_, err = rand.Read(id[10:])
 		}
-		id[10] |= 1 // a multicast address, which no machine has
+		id[10] |= 1 // Set the multicast bit, so that this is not the address of a real machine.
 		return id, err
 	}))
 	for name, id := range map[string]uuid.UUID{

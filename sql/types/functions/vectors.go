@@ -12,7 +12,7 @@ func defineVectors(d definitions) {
 	d.aggregate("avg(vector)", always(func() types.Accumulator { return &vectorSum{average: true} }))
 }
 
-// vectorSum adds vectors number by number.
+// vectorSum implements sum and avg of vectors, element by element.
 type vectorSum struct {
 	average bool
 	rows    float64

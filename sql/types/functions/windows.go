@@ -5,7 +5,7 @@ import (
 	"github.com/cairndb/cairn/sql/types"
 )
 
-// defineWindows defines the functions that only work OVER a window.
+// defineWindows defines the functions that require an OVER clause.
 func defineWindows(d definitions) {
 	plain := func(f types.WindowFunc) func([]*types.T, *types.T) types.WindowFunc {
 		return func([]*types.T, *types.T) types.WindowFunc { return f }
@@ -75,8 +75,8 @@ func defineWindows(d definitions) {
 		}))
 }
 
-// ntile numbers the buckets of a partition; the first ones are one row longer
-// where it doesn't divide evenly. The count is that of the first row.
+// ntile returns a row's bucket number. If the rows do not divide evenly, the first buckets get one extra row. The
+// number of buckets is taken from the first row.
 func ntile(_ *types.Context, p types.WindowPartition, row int) (types.Datum, error) {
 	buckets := p.Argument(0, 0)
 	switch {
@@ -93,7 +93,8 @@ func ntile(_ *types.Context, p types.WindowPartition, row int) (types.Datum, err
 	return types.Int(longer + (at-longer*(size+1))/size + 1), nil
 }
 
-// shifted is the first argument at a row some rows away, or the default.
+// shifted implements lag and lead. It returns the first argument at another row, or fallback if that row is outside the
+// partition.
 func shifted(p types.WindowPartition, row int, direction, offset int64, fallback types.Datum) types.Datum {
 	at := int64(row) + direction*offset
 	if at < 0 || at >= int64(p.Rows()) {

@@ -40,7 +40,8 @@ func defineXML(d definitions) {
 	d.aggregate("xmlagg(xml)", always(func() types.Accumulator { return &xmlJoin{} }))
 }
 
-// queryXML takes a path, a document, and maybe pairs of a prefix and a namespace.
+// queryXML evaluates an XPath. Its arguments are the path, the document, and an optional array of prefix and namespace
+// pairs.
 func queryXML(ctx *types.Context, a []types.Datum) ([]string, error) {
 	namespaces := map[string]string{}
 	if len(a) > 2 && len(a[2].Array().Elems) > 0 {
@@ -62,7 +63,7 @@ func queryXML(ctx *types.Context, a []types.Datum) ([]string, error) {
 	return document.Query(ctx, a[0].S, namespaces)
 }
 
-// xmlJoin is xmlagg.
+// xmlJoin implements xmlagg.
 type xmlJoin struct {
 	values []string
 	bytes  int64
@@ -83,10 +84,10 @@ func (j *xmlJoin) Result(*types.Context) (types.Datum, error) {
 
 func (j *xmlJoin) MemoryBytes() int64 { return j.bytes + 16*int64(cap(j.values)) }
 
-// firstXMLSyntaxOID is that of the first of xmlSyntax; PostgreSQL has none of them.
+// firstXMLSyntaxOID is the first OID of the functions in xmlSyntax, which do not exist in PostgreSQL.
 const firstXMLSyntaxOID = 8510
 
-// xmlSyntax returns the functions that the parser makes of XMLELEMENT and its kin.
+// xmlSyntax returns the functions to which the parser lowers XMLELEMENT and similar constructs.
 func xmlSyntax() []types.Overload {
 	list := []types.Overload{
 		{Name: "xmlconcat", Args: []*types.T{types.ArrayTypeOf(types.XML)}, Variadic: true, Eval: concatenateXML},
@@ -129,11 +130,12 @@ func xmlSyntax() []types.Overload {
 
 func concatenateXML(ctx *types.Context, a []types.Datum) (types.Datum, error) {
 	var j xmlJoin
-	_ = j.Add(ctx, a[0].Array().Elems) // can't fail
+	_ = j.Add(ctx, a[0].Array().Elems) // Add cannot fail.
 	return j.Result(ctx)
 }
 
-// xmlElement takes how many attributes there are, the name, names and values of these, and the content.
+// xmlElement implements XMLELEMENT. Its arguments are the number of attributes, the element name, alternating attribute
+// names and values, and the content.
 func xmlElement(ts []*types.T, _ *types.T) types.EvalFunc {
 	return func(ctx *types.Context, a []types.Datum) (types.Datum, error) {
 		if err := checkFinite(ts, a); err != nil {
@@ -156,7 +158,7 @@ func xmlElement(ts []*types.T, _ *types.T) types.EvalFunc {
 	}
 }
 
-// xmlForest takes names and contents by turns.
+// xmlForest implements XMLFOREST. Its arguments alternate between names and contents.
 func xmlForest(ts []*types.T, _ *types.T) types.EvalFunc {
 	return func(ctx *types.Context, a []types.Datum) (types.Datum, error) {
 		if err := checkFinite(ts, a); err != nil {
@@ -195,7 +197,7 @@ func checkFinite(ts []*types.T, values []types.Datum) error {
 	return nil
 }
 
-// xmlText writes a value as XML Schema has it.
+// xmlText formats a value in its XML Schema representation.
 func xmlText(ctx *types.Context, t *types.T, v types.Datum) string {
 	switch t.OID {
 	case types.BooleanOID, types.DateOID, types.TimestampOID, types.TimestampTZOID:
@@ -245,7 +247,8 @@ func xmlInstruction(_ *types.Context, a []types.Datum) (types.Datum, error) {
 	return types.String("<?" + text + "?>"), nil
 }
 
-// xmlRoot takes a value, its version, and the grammar's number for STANDALONE YES, NO, NO VALUE, or none.
+// xmlRoot implements XMLROOT. Its arguments are the value, the version, and the grammar's code for STANDALONE YES, NO,
+// NO VALUE or omitted.
 func xmlRoot(_ *types.Context, a []types.Datum) (types.Datum, error) {
 	if a[0].Null {
 		return types.DNull, nil

@@ -8,7 +8,8 @@ import (
 	"github.com/cairndb/cairn/sql/types"
 )
 
-// aggregate is the definition of one that PostgreSQL has no like of (section 14.19.1); see function.
+// aggregate defines an aggregate that PostgreSQL has no equivalent of (section 14.19.1). Its fields are like those of
+// function.
 type aggregate struct {
 	name, parameters string
 	result           func(arguments []*types.T) *types.T
@@ -16,7 +17,7 @@ type aggregate struct {
 	traits           traits
 }
 
-// state is that of an aggregate over one group.
+// state is the state of an aggregate over one group.
 type state interface {
 	add(*call)
 	value(*call) types.Datum
@@ -93,7 +94,7 @@ func (s *bitsState) add(c *call)             { s.bits = s.combine(s.bits, c.cast
 func (s *bitsState) value(*call) types.Datum { return unsigned(s.bits) }
 func (s *bitsState) sizeBytes() int64        { return 0 }
 
-// concatenation is GROUP_CONCAT, whose last argument is the separator.
+// concatenation implements GROUP_CONCAT, whose last argument is the separator.
 type concatenation struct {
 	text        []byte
 	begun, full bool
@@ -130,7 +131,7 @@ func (s *concatenation) value(c *call) types.Datum {
 
 func (s *concatenation) sizeBytes() int64 { return int64(cap(s.text)) }
 
-// collection is a JSON array of a group's values, or an object of its pairs.
+// collection implements JSON_ARRAYAGG and JSON_OBJECTAGG.
 type collection struct {
 	all  document
 	size int64

@@ -9,11 +9,12 @@ import (
 	"github.com/cairndb/cairn/sql/types"
 )
 
-// Prefix stands before the names of MySQL's functions among all others.
+// Prefix is prepended to the names of MySQL's functions in the sql/types registry.
 const Prefix = "mysql_"
 
-// call is one evaluation of a function. Its methods convert arguments, by their places; the first
-// error sticks, and so does that one of them makes the value NULL.
+// call is one evaluation of a function. Its methods convert arguments, which they identify by index. It keeps the first
+// error, and remembers if a conversion has made the result NULL, so that implementations need not check after each
+// step.
 type call struct {
 	ctx    *types.Context
 	values []types.Datum
@@ -25,7 +26,7 @@ type call struct {
 
 var calls = sync.Pool{New: func() any { return new(call) }}
 
-// evaluator returns what runs a function over arguments of some types.
+// evaluator adapts an implementation to a types.EvalFunc for the given argument and result types.
 func evaluator(arguments []*types.T, result *types.T, compute func(*call) types.Datum) types.EvalFunc {
 	return func(ctx *types.Context, values []types.Datum) (types.Datum, error) {
 		c := calls.Get().(*call)
@@ -44,7 +45,7 @@ func evaluator(arguments []*types.T, result *types.T, compute func(*call) types.
 func (c *call) has(i int) bool    { return i < len(c.values) }
 func (c *call) class(i int) Class { return ClassOf(c.types[i]) }
 
-// fail makes the call an error.
+// fail records an error for the call.
 func (c *call) fail(err error) types.Datum {
 	if c.err == nil {
 		c.err = err
@@ -52,14 +53,14 @@ func (c *call) fail(err error) types.Datum {
 	return types.DNull
 }
 
-// warn lets the call go on, unless the statement is one that writes.
+// warn raises a warning, which becomes an error in a statement that writes.
 func (c *call) warn(e *pgerror.Error) {
 	if c.err == nil && !c.null {
 		c.err = warn(c.ctx, e)
 	}
 }
 
-// refuse makes the value NULL, with a warning.
+// refuse raises a warning and makes the result NULL.
 func (c *call) refuse(e *pgerror.Error) types.Datum {
 	c.warn(e)
 	c.null = true
@@ -74,7 +75,7 @@ func (c *call) stops() bool {
 	return c.err != nil
 }
 
-// reserve reports whether the call may use so many bytes, and fails it otherwise.
+// reserve reserves memory for the call. If that is not available, it fails the call and returns false.
 func (c *call) reserve(bytes int64) bool {
 	if c.err == nil {
 		c.err = c.ctx.Reserve(bytes)
@@ -82,7 +83,7 @@ func (c *call) reserve(bytes int64) bool {
 	return c.err == nil
 }
 
-// checked returns the value of something that may fail.
+// checked returns d, or fails the call if err is not nil.
 func (c *call) checked(d types.Datum, err error) types.Datum {
 	if err != nil {
 		return c.fail(err)
@@ -90,11 +91,12 @@ func (c *call) checked(d types.Datum, err error) types.Datum {
 	return d
 }
 
-// function is the definition of one.
+// function defines a scalar function.
 type function struct {
-	// names are all that it goes by, with spaces between them.
+	// names lists the function's name and its synonyms, separated by spaces.
 	names string
-	// parameters has a letter for each, see parameterTypes. Those behind | may be left out, and * repeats the last.
+	// parameters has one letter per parameter; see parameterTypes. Those after | are optional, and a trailing * repeats
+	// the last.
 	parameters string
 	result     func(arguments []*types.T) *types.T
 	compute    func(*call) types.Datum
@@ -106,11 +108,11 @@ type traits uint8
 const (
 	plain     traits = 0
 	seesNulls traits = 1 << iota
-	stable           // it depends on the session or the statement
+	stable           // depends on the session or the statement
 	volatile
 )
 
-// parameterTypes are what a statement's parameters become where they are arguments.
+// parameterTypes maps each parameter letter to the type that an untyped statement parameter gets in that position.
 var parameterTypes = map[byte]*types.T{'s': types.Text, 'i': types.Int8, 'n': types.Numeric, 'd': types.Float8,
 	'm': types.Timestamp, 't': types.Interval, 'j': types.Text}
 
@@ -159,7 +161,8 @@ func register(names, parameters string, result func([]*types.T) *types.T, o type
 	}
 }
 
-// Takes reports whether there is a function of a name without Prefix, and whether it takes so many arguments.
+// Takes reports whether a function exists, given its name without Prefix, and whether it accepts that number of
+// arguments.
 func Takes(name string, arguments int) (exists, takes bool) {
 	all := types.Functions(Prefix + name)
 	return len(all) > 0, slices.ContainsFunc(all, func(o *types.Overload) bool {
@@ -179,8 +182,8 @@ var (
 	aJSON     = always(types.JSONB)
 )
 
-// aString is the type of a string that is made of the arguments: bytes if one of them is, and else in
-// the collation of their columns.
+// aString is the result type rule for a string built from the arguments. The result is binary if any argument is, and
+// otherwise has the collation of their columns.
 func aString(arguments []*types.T) *types.T {
 	t := Text
 	for _, a := range arguments {
@@ -188,31 +191,32 @@ func aString(arguments []*types.T) *types.T {
 		case c == Binary || c == Bits:
 			return types.Bytea
 		case c == String && a.OID != types.UnknownOID:
-			t = types.Text // types.Bound brings their collation
+			t = types.Text // types.Bound adds their collation.
 		}
 	}
 	return t
 }
 
-// likeFirst is aString for what is made of the first argument only.
+// likeFirst is like aString, but considers only the first argument.
 func likeFirst(arguments []*types.T) *types.T { return aString(arguments[:1]) }
 
-// Session is what functions need of the running session; types.Context.Session has it.
+// Session is the session state that MySQL's functions need. The value of types.Context.Session implements it.
 type Session interface {
-	// LastInsertID is the first value that the last INSERT with any has drawn for an AUTO_INCREMENT
-	// column, 0 before the first.
+	// LastInsertID returns the first AUTO_INCREMENT value of the most recent INSERT that generated any, or 0 if none
+	// has.
 	LastInsertID() int64
 	SetLastInsertID(int64)
-	// RowCount is how many rows the statement before has changed, -1 if it has returned rows.
+	// RowCount returns the number of rows that the previous statement changed, or -1 if it returned rows.
 	RowCount() int64
-	// AutoIncrement returns what a column with a sequence gets where a statement gives it a value: the
-	// sequence's next one for NULL and mostly for 0, else that value, which the sequence then skips.
+	// AutoIncrement returns the value to store in an AUTO_INCREMENT column. For NULL, and for 0 unless
+	// NO_AUTO_VALUE_ON_ZERO is set, that is the sequence's next value. Otherwise it is the given value, and the
+	// sequence advances past it.
 	AutoIncrement(sequence types.OID, given types.Datum, call types.Call) (int64, error)
-	// GroupConcatLimit is group_concat_max_len, in bytes.
+	// GroupConcatLimit returns group_concat_max_len, in bytes.
 	GroupConcatLimit() int
 }
 
-// SessionOf returns the session of a context; 55000 where there is none.
+// SessionOf returns the session of a context, or 55000 if there is none.
 func SessionOf(ctx *types.Context) (Session, error) {
 	if s, ok := ctx.Session().(Session); ok {
 		return s, nil
@@ -220,7 +224,7 @@ func SessionOf(ctx *types.Context) (Session, error) {
 	return nil, pgerror.New(pgerror.ObjectNotInPrerequisiteState, "function cannot be called outside of a session")
 }
 
-// ofSession returns a function that needs the session.
+// ofSession adapts an implementation that needs the session.
 func ofSession(compute func(*call, Session) types.Datum) func(*call) types.Datum {
 	return func(c *call) types.Datum {
 		s, err := SessionOf(c.ctx)

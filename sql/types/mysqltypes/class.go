@@ -6,25 +6,25 @@ import (
 	"github.com/cairndb/cairn/sql/types"
 )
 
-// Class is what MySQL's rules of conversion tell types apart by.
+// Class groups the types that MySQL's conversion rules treat alike.
 type Class uint8
 
-// The classes. Those of numbers come first, each wider than the one before.
+// The type classes. The numeric classes come first, from narrowest to widest.
 const (
-	Integer Class = iota // booleans too
+	Integer Class = iota // includes booleans
 	Decimal
 	Double
-	Bits // BIT columns and literals like 0x1F: a number or bytes, as the context wants it
+	Bits // BIT columns and literals such as 0x1F, which are numbers or bytes depending on the context
 	String
 	Binary
 	Date
 	Datetime
 	Time
 	JSON
-	Other // a type that MySQL lacks; it is its text where it meets another
+	Other // a type that MySQL lacks; it is converted to text when mixed with another
 )
 
-// ClassOf returns the class of a type; an untyped literal is a String.
+// ClassOf returns the class of a type. An untyped literal is a String.
 func ClassOf(t *types.T) Class {
 	switch t.OID {
 	case types.BooleanOID, types.Int2OID, types.Int4OID, types.Int8OID:
@@ -52,13 +52,13 @@ func ClassOf(t *types.T) Class {
 	return Other
 }
 
-// IsNumber reports whether values of the class are numbers wherever they stand.
+// IsNumber reports whether values of the class are numbers in every context.
 func (c Class) IsNumber() bool { return c <= Double }
 
-// IsTemporal reports whether they are dates or times.
+// IsTemporal reports whether values of the class are dates or times.
 func (c Class) IsTemporal() bool { return c == Date || c == Datetime || c == Time }
 
-// classTypes are the types that values are converted to, converters the functions that do it.
+// classTypes has the target type of each class, and converters the function that converts a value to it.
 var (
 	classTypes = [...]*types.T{
 		Integer: types.Int8, Decimal: types.Numeric, Double: types.Float8, Bits: types.Varbit, String: types.Text,
@@ -72,16 +72,16 @@ var (
 	}
 )
 
-// Type returns the type that holds all values of the class.
+// Type returns the type that can hold all values of the class.
 func (c Class) Type() *types.T { return classTypes[c] }
 
-// Converter returns the name of the function that makes a value of Type of any other.
+// Converter returns the name of the function that converts any value to Type.
 func (c Class) Converter() string { return Prefix + converters[c] }
 
-// Text is the type of strings that come from no column.
+// Text is the type of strings that do not come from a column. It has MySQL's default collation.
 var Text = types.Text.WithCollation(types.Insensitive, false)
 
-// NumberClass returns what a value is in arithmetic (section 14.6.1).
+// NumberClass returns the class that a value is converted to in arithmetic (section 14.6.1).
 func NumberClass(t *types.T) Class {
 	switch c := ClassOf(t); {
 	case c.IsNumber():
@@ -96,7 +96,7 @@ func NumberClass(t *types.T) Class {
 	return Double
 }
 
-// ComparedAs returns what values of two classes are compared as (section 14.3).
+// ComparedAs returns the class in which values of two classes are compared (section 14.3).
 func ComparedAs(a, b Class) Class {
 	a, b = min(a, b), max(a, b)
 	switch {
@@ -120,7 +120,7 @@ func ComparedAs(a, b Class) Class {
 	return Binary
 }
 
-// CommonClass returns the class of what is one of several values, as in CASE and UNION (section 14.5).
+// CommonClass returns the result class of a choice among several values, as in CASE and UNION (section 14.5).
 func CommonClass(classes []Class) Class {
 	low, high := slices.Min(classes), slices.Max(classes)
 	switch {
@@ -136,7 +136,7 @@ func CommonClass(classes []Class) Class {
 	return String
 }
 
-// The bounds of DECIMAL, and how many digits a quotient has more than its dividend.
+// The limits of DECIMAL, and the number of digits by which the scale of a quotient exceeds that of its dividend.
 const (
 	MaxPrecision      = 65
 	MaxScale          = 30
@@ -148,7 +148,7 @@ func DecimalOf(precision, scale int) *types.T {
 	return types.Numeric.WithTypmod(int32(precision<<16|scale) + 4)
 }
 
-// ScaleOf returns how many digits all values of a type have behind the point; false: they differ.
+// ScaleOf returns the scale that all values of a type have, or false if it varies.
 func ScaleOf(t *types.T) (int, bool) {
 	switch c := ClassOf(t); {
 	case c == Decimal && t.Typmod >= 4:
@@ -159,7 +159,7 @@ func ScaleOf(t *types.T) (int, bool) {
 	return 0, false
 }
 
-// fractionDigits returns how many digits of a second's parts a type has; -1: as many as needed.
+// fractionDigits returns a type's fractional seconds precision, or -1 if it is unspecified.
 func fractionDigits(t *types.T) int {
 	if digits := t.Typmod & 0xffff; t.Typmod >= 0 && digits <= 6 {
 		return int(digits)
@@ -167,9 +167,9 @@ func fractionDigits(t *types.T) int {
 	return -1
 }
 
-// temporalOf returns the type of a class with so many digits of a second's parts.
+// temporalOf returns the type of a temporal class with the given fractional seconds precision.
 func temporalOf(c Class, digits int) *types.T {
-	const allFields = 0x7fff << 16 // of an interval's modifier
+	const allFields = 0x7fff << 16 // the field mask of an interval's typmod
 	switch {
 	case digits < 0 || c == Date:
 		return c.Type()

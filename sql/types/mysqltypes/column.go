@@ -15,19 +15,18 @@ import (
 	"github.com/cairndb/cairn/sql/types"
 )
 
-// ColumnType is the type of a column as MySQL's dialect declares it. Descriptors store it, and it is
-// immutable.
+// ColumnType is a column's type as it was declared in MySQL's dialect. It is stored in descriptors, and is immutable.
 type ColumnType struct {
-	// Name is in lower case, and not a synonym: "int", "mediumtext", "enum".
+	// Name is the canonical lower-case name, such as "int", "mediumtext" or "enum".
 	Name string `json:"name"`
-	// Length is the first number in parentheses and Scale the second, or the digits of a second's parts.
+	// Length is the first number in parentheses. Scale is the second, or the fractional seconds precision.
 	Length   int      `json:"length,omitempty"`
 	Scale    int      `json:"scale,omitempty"`
 	Unsigned bool     `json:"unsigned,omitempty"`
-	Members  []string `json:"members,omitempty"` // of ENUM and SET
+	Members  []string `json:"members,omitempty"` // for ENUM and SET
 }
 
-// integerBits are the sizes of the integer types, largeBytes those of the TEXT and BLOB types.
+// integerBits has the widths of the integer types, and largeBytes the maximum sizes of the TEXT and BLOB types.
 var (
 	integerBits = map[string]int{"tinyint": 8, "smallint": 16, "mediumint": 24, "int": 32, "bigint": 64}
 	largeBytes  = map[string]int{
@@ -42,7 +41,7 @@ var (
 	lastTimestamp  = types.TimestampOf(time.Unix(math.MaxInt32, 999_999_000))
 )
 
-// Storage returns the type that the column has to the engine, without a collation.
+// Storage returns the Cairn type in which the column is stored, without a collation.
 func (t *ColumnType) Storage() *types.T {
 	if bits, ok := integerBits[t.Name]; ok {
 		if t.Unsigned {
@@ -87,8 +86,8 @@ func (t *ColumnType) Storage() *types.T {
 	return types.Text
 }
 
-// ColumnTypeOf returns the type of MySQL's that is nearest to that of a column which a Postgres session
-// has made; nil: there is none.
+// ColumnTypeOf returns the closest MySQL type for a column that was created in PostgreSQL's dialect, or nil if there is
+// none.
 func ColumnTypeOf(t *types.T) *ColumnType {
 	length, digits := int(t.Typmod-4), fractionDigits(t)
 	if digits < 0 {
@@ -124,7 +123,7 @@ func ColumnTypeOf(t *types.T) *ColumnType {
 	return &ColumnType{Name: name}
 }
 
-// String writes the type as SHOW COLUMNS does.
+// String formats the type as SHOW COLUMNS does.
 func (t *ColumnType) String() string {
 	s := t.Name
 	switch _, integer := integerBits[s]; {
@@ -148,7 +147,7 @@ func (t *ColumnType) String() string {
 
 var quoting = strings.NewReplacer(`\`, `\\`, "'", "''", "\x00", `\0`, "\n", `\n`, "\r", `\r`)
 
-// Quote writes a string literal.
+// Quote returns s as a MySQL string literal.
 func Quote(s string) string { return "'" + quoting.Replace(s) + "'" }
 
 var unquoting = strings.NewReplacer(`\\`, `\`, "''", "'", `\0`, "\x00", `\n`, "\n", `\r`, "\r")
@@ -156,7 +155,7 @@ var unquoting = strings.NewReplacer(`\\`, `\`, "''", "'", `\0`, "\x00", `\n`, "\
 // Unquote undoes Quote.
 func Unquote(s string) string { return unquoting.Replace(s[1 : len(s)-1]) }
 
-// IsNarrower reports whether Storage has values that the column must not have.
+// IsNarrower reports whether the storage type has values that the column must reject.
 func (t *ColumnType) IsNarrower() bool {
 	switch t.Name {
 	case "smallint", "int", "bigint", "decimal":
@@ -169,8 +168,8 @@ func (t *ColumnType) IsNarrower() bool {
 	return true
 }
 
-// TakesAsCast reports whether the assignment cast of a type to Storage gives what Store would, for the
-// values that the column may have.
+// TakesAsCast reports whether the assignment cast from a type to the storage type agrees with Store for all values that
+// the column accepts.
 func (t *ColumnType) TakesAsCast(from, storage *types.T) bool {
 	class, to := ClassOf(from), ClassOf(storage)
 	switch {
@@ -184,8 +183,8 @@ func (t *ColumnType) TakesAsCast(from, storage *types.T) bool {
 	return class == to && to != Bits && from.OID != types.BPCharOID
 }
 
-// Zero returns the value that a column without a default gets where it can't have NULL (section 13.6);
-// NULL for dates, of which there is no such one here.
+// Zero returns the implicit default of a NOT NULL column (section 13.6). It returns NULL for dates, because Cairn has
+// no zero date.
 func (t *ColumnType) Zero(storage *types.T) types.Datum {
 	switch ClassOf(storage) {
 	case Decimal:
@@ -208,8 +207,8 @@ func (t *ColumnType) Zero(storage *types.T) types.Datum {
 	return types.Datum{}
 }
 
-// Store returns what makes a value of a column, which has the type storage, of one of another type.
-// Where it doesn't fit, that is a warning and the nearest value that does, or an error (see Warn).
+// Store returns a function that converts a value of type from for storing in the column. A value that does not fit is
+// replaced by the nearest one that does, with a warning, or causes an error; see types.Context.Warn.
 func (t *ColumnType) Store(column string, from, storage *types.T) types.EvalFunc {
 	s := &storing{ColumnType: t, column: column, storage: storage}
 	convert := evaluator([]*types.T{from}, storage, s.convert)
@@ -221,12 +220,12 @@ func (t *ColumnType) Store(column string, from, storage *types.T) types.EvalFunc
 	}
 }
 
-// Check returns a condition over a value of a column that is true, or fails with what is wrong with it.
+// Check returns a function that validates a stored value. It returns true, or the error that Store would raise.
 func (t *ColumnType) Check(column string, storage *types.T) types.EvalFunc {
 	store := t.Store(column, storage, storage)
 	return func(ctx *types.Context, values []types.Datum) (types.Datum, error) {
 		if t.Name == "enum" && values[0].S == "" {
-			return types.Bool(true), nil // what IGNORE makes of a wrong one
+			return types.Bool(true), nil // INSERT IGNORE stores an invalid member as ''.
 		}
 		_, err := store(&types.Context{Location: ctx.Location}, values)
 		return types.Bool(true), err
@@ -279,7 +278,7 @@ func (s *storing) convert(c *call) types.Datum {
 	return s.string(c)
 }
 
-// number returns the value as one. Of a string all counts, also what comes after a point.
+// number converts the value to a number. For a string, that includes any fractional part.
 func (s *storing) number(c *call) *apd.Decimal {
 	if class := c.class(0); class != String && class != Binary {
 		return c.decimal(0)
@@ -389,7 +388,7 @@ func (s *storing) temporal(c *call) types.Datum {
 		}
 		return c.durationDatum(d)
 	}
-	// There is no zero date to take the place of a wrong one.
+	// An invalid date is always an error, because there is no zero date to replace it with.
 	strict := call{
 		ctx: &types.Context{Location: c.location(), StatementTime: c.ctx.StatementTime}, values: c.values,
 		types: c.types,
@@ -438,7 +437,7 @@ func (s *storing) string(c *call) types.Datum {
 	return types.String(kept)
 }
 
-// members makes a value of an ENUM or a SET of its members' names or of its number.
+// members converts member names, or their number, to an ENUM or SET value.
 func (s *storing) members(c *call) types.Datum {
 	number, known := uint64(0), false
 	if !c.class(0).IsNumber() {
@@ -461,7 +460,8 @@ func (s *storing) members(c *call) types.Datum {
 	return types.String(strings.Join(chosen, ","))
 }
 
-// numberOf returns the place of an ENUM's member from 1, or the bits of a SET's; false: one is unknown.
+// numberOf returns the one-based index of an ENUM member, or the bit mask of a SET value. known is false if a name is
+// not a member.
 func (t *ColumnType) numberOf(storage *types.T, names string) (number uint64, known bool) {
 	place := func(name string) int {
 		if i := slices.Index(t.Members, name); i >= 0 {
@@ -487,12 +487,12 @@ func (t *ColumnType) numberOf(storage *types.T, names string) (number uint64, kn
 	return number, known
 }
 
-// memberNumber is what a value of an ENUM or SET column is as a number, and is sorted by. The
-// arguments are the value, the type's name and its members.
+// memberNumber returns the numeric value of an ENUM or SET, which is also its sort order. The arguments are the value,
+// the type's name and its members.
 func memberNumber(c *call) types.Datum {
 	if c.class(0) != String && c.class(0) != Binary {
 		return c.fail(
-			pgerror.Newf(pgerror.DatatypeMismatch, "a value of type %s is no ENUM or SET", c.types[0].SQLName))
+			pgerror.Newf(pgerror.DatatypeMismatch, "a value of type %s is not an ENUM or SET", c.types[0].SQLName))
 	}
 	t := &ColumnType{Name: c.text(1)}
 	for _, member := range c.values[2:] {
@@ -502,20 +502,21 @@ func memberNumber(c *call) types.Datum {
 	return types.Int(int64(number))
 }
 
-// Declaration is how a column was declared, as far as its type to the engine doesn't tell.
+// Declaration holds the attributes of a MySQL column definition that its storage type does not capture.
 type Declaration struct {
-	// Type has no name where the engine's tells all.
+	// Type has an empty name if the storage type describes the column fully.
 	Type ColumnType `json:"type"`
-	// Spelling is the name with its capitals.
+	// Spelling is the column's name in its original case.
 	Spelling string `json:"spelling,omitempty"`
-	// Default and Generated are the expressions as written, for SHOW; a literal's is its value in quotes.
+	// Default and Generated are the expressions as written, for SHOW. A literal default is its quoted value.
 	Default   string `json:"default,omitempty"`
 	Generated string `json:"generated,omitempty"`
-	// OnUpdate: it gets the statement's time when other columns of its row change.
+	// OnUpdate is ON UPDATE CURRENT_TIMESTAMP: the column gets the statement's time when another column of its row
+	// changes.
 	OnUpdate bool `json:"onUpdate,omitempty"`
 }
 
-// TextOf returns a value as the string that it is in MySQL's dialect.
+// TextOf converts a value to a string by MySQL's rules.
 func TextOf(ctx *types.Context, t *types.T, d types.Datum) string {
 	c := call{ctx: ctx, values: []types.Datum{d}, types: []*types.T{t}}
 	return c.text(0)

@@ -13,7 +13,7 @@ import (
 	"github.com/cairndb/cairn/sql/types"
 )
 
-// conversions are CAST's, and what binding puts where types meet (sections 14.3 and 14.10).
+// conversions implement CAST, and the implicit conversions that the binder inserts (sections 14.3 and 14.10).
 var conversions = []function{
 	{"as_signed", "i", anInteger, func(c *call) types.Datum { return types.Int(int64(c.castInteger(0))) }, plain},
 	{"as_unsigned", "i", anUnsigned, func(c *call) types.Datum { return unsigned(c.castInteger(0)) }, plain},
@@ -29,7 +29,7 @@ var conversions = []function{
 	{"json_of", "j", aJSON, func(c *call) types.Datum { return c.jsonDatum(c.jsonOf(0)) }, plain},
 }
 
-// Unsigned is the type that holds all of BIGINT UNSIGNED.
+// Unsigned is the storage type of BIGINT UNSIGNED.
 var Unsigned = DecimalOf(20, 0)
 
 var anUnsigned = always(Unsigned)
@@ -70,7 +70,7 @@ func (c *call) text(i int) string {
 	return t.Text(c.ctx, d)
 }
 
-// string returns the value of a function that makes a string; a text must be one.
+// string returns a string result. Unless the result type is binary, invalid UTF-8 makes it NULL with a warning.
 func (c *call) string(s string) types.Datum {
 	if c.result.OID != types.ByteaOID && (!utf8.ValidString(s) || strings.IndexByte(s, 0) >= 0) {
 		return c.refuse(
@@ -86,11 +86,11 @@ func bitsAsNumber(digits string) *big.Int {
 	return n
 }
 
-// formatDouble writes the shortest digits that are the same number, with an exponent where it is large.
+// formatDouble formats a float in its shortest exact form, with an exponent if it is very large or small.
 func formatDouble(f float64, single bool) string {
 	digits := -1
 	if single {
-		f, _ = strconv.ParseFloat(strconv.FormatFloat(f, 'e', 5, 32), 64) // a FLOAT shows six
+		f, _ = strconv.ParseFloat(strconv.FormatFloat(f, 'e', 5, 32), 64) // A FLOAT shows six digits.
 	}
 	if size := math.Abs(f); f == 0 || size >= 1e-15 && size < 1e15 || math.IsNaN(f) || math.IsInf(f, 0) {
 		return strconv.FormatFloat(f, 'f', digits, 64)
@@ -105,7 +105,7 @@ func digitsAt(s string, i int) int {
 	return i
 }
 
-// numberPrefix returns the number that a string begins with, "" for none, and whether that is all of it.
+// numberPrefix returns the number at the start of a string, or "" if there is none, and whether it is the whole string.
 func numberPrefix(s string, integer bool) (number string, whole bool) {
 	s = strings.TrimRight(strings.TrimLeft(s, " \t\n\r"), " ")
 	begin := 0
@@ -136,12 +136,12 @@ func truncatedValue(kind, text string) *pgerror.Error {
 	return Error(1292, pgerror.InvalidTextRepresentation, "Truncated incorrect %s value: '%s'", kind, clipped(text))
 }
 
-// clipped returns as much of a value as a message has room for.
+// clipped truncates and sanitizes a value for use in a message.
 func clipped(s string) string {
 	return strings.ToValidUTF8(strings.ReplaceAll(s[:min(len(s), 128)], "\x00", "?"), "?")
 }
 
-// numberText returns the number that an argument of a class of strings begins with.
+// numberText returns the number at the start of a string argument, and warns about any trailing text.
 func (c *call) numberText(i int, kind string) string {
 	s := c.text(i)
 	if c.class(i) == JSON {
@@ -198,7 +198,8 @@ func (c *call) decimal(i int) *apd.Decimal {
 
 var punctuation = strings.NewReplacer("-", "", " ", "", ":", "")
 
-// parseDecimal reads what numberPrefix has found. What is beyond all that DECIMAL holds stays just beyond.
+// parseDecimal parses a result of numberPrefix. A magnitude far beyond the range of DECIMAL is clamped to one that is
+// still out of range.
 func parseDecimal(number string) *apd.Decimal {
 	const farBeyond = 2 * MaxPrecision
 	f, _ := strconv.ParseFloat(number, 64)
@@ -229,7 +230,7 @@ func shortened(number string, f float64) string {
 	return digits
 }
 
-// integer returns an argument rounded, and within the bounds of BIGINT.
+// integer returns an argument rounded and clamped to the range of BIGINT.
 func (c *call) integer(i int) int64 {
 	if c.class(i) == Integer {
 		return c.values[i].I
@@ -244,7 +245,7 @@ func (c *call) integer(i int) int64 {
 	return math.MaxInt64
 }
 
-// optionalInteger is integer for an argument that may be left out.
+// optionalInteger is like integer, and returns standard if the argument was omitted.
 func (c *call) optionalInteger(i int, standard int64) int64 {
 	if c.has(i) {
 		return c.integer(i)
@@ -252,7 +253,7 @@ func (c *call) optionalInteger(i int, standard int64) int64 {
 	return standard
 }
 
-// wholeNumber rounds a number, and cuts a string off at its point.
+// wholeNumber rounds a numeric argument, but truncates a string at its decimal point.
 func (c *call) wholeNumber(i int) *big.Int {
 	var d *apd.Decimal
 	switch c.class(i) {
@@ -267,7 +268,7 @@ func (c *call) wholeNumber(i int) *big.Int {
 	return n
 }
 
-// castInteger returns the 64 bits of an argument, which may be signed or not.
+// castInteger returns the 64-bit pattern of a signed or unsigned argument.
 func (c *call) castInteger(i int) uint64 {
 	if c.class(i) == Integer {
 		return uint64(c.values[i].I)
@@ -286,7 +287,8 @@ func (c *call) castInteger(i int) uint64 {
 	return math.MaxUint64
 }
 
-// fitDecimal rounds to a scale; false: that has too many digits, and the nearest number is returned that hasn't.
+// fitDecimal rounds to a scale. If the result exceeds the precision, it returns the nearest number that fits, and
+// false.
 func fitDecimal(d *apd.Decimal, precision, scale int) (*apd.Decimal, bool) {
 	if d = types.RoundNumeric(d, int64(scale)); d.IsZero() || d.NumDigits() <= int64(precision) {
 		return d, true
@@ -334,10 +336,11 @@ func asBinary(c *call) types.Datum {
 	return types.String(s + strings.Repeat("\x00", int(n)-len(s)))
 }
 
-// MaxString is max_allowed_packet: the bytes of the longest string that a function makes.
+// MaxString is max_allowed_packet, the size in bytes of the longest string that a function may produce.
 const MaxString = 64 << 20
 
-// hasRoom reports whether a string of so many bytes may be made; else the value is NULL.
+// canAllocate reports whether the call may build a string of the given size. If that exceeds MaxString, the result is
+// NULL with a warning.
 func (c *call) hasRoom(sizeBytes int64) bool {
 	if sizeBytes > MaxString {
 		c.refuse(
@@ -348,7 +351,7 @@ func (c *call) hasRoom(sizeBytes int64) bool {
 	return !c.null && c.reserve(2*sizeBytes)
 }
 
-// year returns an argument as a YEAR, of which two digits may be left out; false: it is none.
+// year converts an argument to a YEAR, expanding two-digit years. It returns false if the year is out of range.
 func (c *call) year(i int) (int64, bool) {
 	if class := c.class(i); class == Date || class == Datetime {
 		return int64(c.moment(i).Year()), true
@@ -368,9 +371,9 @@ func asYear(c *call) types.Datum {
 	return types.Int(year)
 }
 
-// Exactly returns the cast of a string literal to the type of what it is compared with, which fails
-// unless that comparison is the one that MySQL would make; nil where it never is. With it an index
-// can be used.
+// Exactly returns a cast from a string literal to the type of the value that it is compared with, so that the
+// comparison can use an index. The cast fails unless that gives the same result as MySQL's comparison. Exactly returns
+// nil for types for which it never does.
 func Exactly(to *types.T) *types.BoundCast { return exactCasts[to.OID] }
 
 var exactCasts = map[types.OID]*types.BoundCast{

@@ -1,18 +1,18 @@
-// Package mysqltypes is what values mean in MySQL's dialect: how they are converted where types
-// meet, what a column of one of MySQL's types takes, and MySQL's functions. The source is the
-// MySQL 8.0 Reference Manual, chapters 13 (Data Types) and 14 (Functions and Operators).
+// Package mysqltypes implements the semantics of values in MySQL mode: implicit conversions, the rules for storing a
+// value in a column, and MySQL's functions. Section numbers in comments refer to the MySQL 8.0 Reference Manual, mainly
+// chapters 13 (Data Types) and 14 (Functions and Operators).
 //
-// There are no types of its own. Each of MySQL's is kept as one of sql/types, which is all that
-// the engine and Postgres sessions see:
+// The package adds no types. Each MySQL type is stored as a type of sql/types, which is all that the executor and
+// PostgreSQL-mode sessions see:
 //
-//	ColumnType ── Storage ─→ *types.T ── ClassOf ─→ Class ─→ ComparedAs, CommonType, Converter
+//	ColumnType ── Storage ─→ *types.T ── ClassOf ─→ Class ─→ ComparedAs, CommonClass, Converter
 //
-// Functions are registered in sql/types under their names with Prefix before them. So they are
-// functions like any other to the planner, to stored views and defaults, and to Postgres sessions.
-// They take arguments of any type, and convert them themselves.
+// Functions are registered in sql/types with Prefix before their names, so the planner, stored views and defaults, and
+// PostgreSQL-mode sessions treat them like any other function. They accept arguments of any type and convert them
+// themselves. To add one, add a row to a table such as stringFunctions; call.go explains the columns.
 //
-// What MySQL does with a warning (a text that is no number, a division by zero) goes to
-// types.Context.Warn, which makes an error of it in a statement that writes.
+// Conditions for which MySQL raises a warning, such as a non-numeric string in arithmetic or division by zero, are
+// passed to types.Context.Warn, which turns them into errors in statements that write.
 //
-// Everything here is safe for concurrent use.
+// Everything in this package is safe for concurrent use.
 package mysqltypes

@@ -8,15 +8,15 @@ import (
 	"github.com/cairndb/cairn/sql/types"
 )
 
-// numberDetail is the last line of the DETAIL of an error in MySQL's dialect.
+// numberDetail is the format of the last line of an error's DETAIL in MySQL mode.
 const numberDetail = "MySQL error %d."
 
-// Error returns an error that has MySQL's number for it beside its SQLSTATE.
+// Error returns an error with both a SQLSTATE and MySQL's error number.
 func Error(number int, code, format string, args ...any) *pgerror.Error {
 	return pgerror.Newf(code, format, args...).WithDetail(numberDetail, number)
 }
 
-// numbers are those of the MySQL 8.0 Error Reference for what Cairn says with a SQLSTATE.
+// numbers maps Cairn's SQLSTATEs to the numbers in the MySQL 8.0 Error Reference.
 var numbers = map[string]int{
 	pgerror.FeatureNotSupported: 1235, pgerror.CardinalityViolation: 1242, pgerror.StringDataRightTruncation: 1406,
 	pgerror.NumericValueOutOfRange: 1264, pgerror.InvalidDatetimeFormat: 1292, pgerror.DatetimeFieldOverflow: 1292,
@@ -38,7 +38,7 @@ var numbers = map[string]int{
 	pgerror.SequenceLimitExceeded: 1467, pgerror.QueryCanceled: 1317, pgerror.AdminShutdown: 1053,
 }
 
-// closerNumbers tell errors with one SQLSTATE apart, by words of their messages.
+// closerNumbers distinguishes errors that share a SQLSTATE by a fragment of their message.
 var closerNumbers = []struct {
 	code, words string
 	number      int
@@ -59,10 +59,10 @@ var closerNumbers = []struct {
 	{pgerror.QueryCanceled, "statement timeout", 3024},
 }
 
-// unknownError is MySQL's number for an error that has no other.
+// unknownError is MySQL's number for an error without a more specific one.
 const unknownError = 1105
 
-// Number returns MySQL's number for an error, and whether its DETAIL says it already.
+// Number returns MySQL's number for an error, and whether its DETAIL already states it.
 func Number(e *pgerror.Error) (number int, said bool) {
 	if _, err := fmt.Sscanf(e.Detail[strings.LastIndexByte(e.Detail, '\n')+1:], numberDetail, &number); err == nil {
 		return number, true
@@ -89,7 +89,7 @@ func Numbered(e *pgerror.Error) *pgerror.Error {
 	return &numbered
 }
 
-// warn returns nil where the statement goes on with a warning.
+// warn raises a warning. It returns an error if the statement must fail instead.
 func warn(ctx *types.Context, e *pgerror.Error) error {
 	if ctx == nil || ctx.Warn == nil {
 		return e

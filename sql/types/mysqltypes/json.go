@@ -11,8 +11,8 @@ import (
 	"github.com/cairndb/cairn/sql/types"
 )
 
-// jsonFunctions are those of section 14.17. A JSON value is kept as jsonb, which has the same order
-// of keys and the same text.
+// jsonFunctions are the JSON functions (section 14.17). JSON values are stored as jsonb, which has the same key order
+// and text form.
 var jsonFunctions = []function{
 	{"json_array", "|s*", aJSON, jsonArray, seesNulls},
 	{"json_array_append", "jss*", aJSON, changing(appendAt), seesNulls},
@@ -67,7 +67,7 @@ var jsonFunctions = []function{
 	}), plain},
 }
 
-// document is a JSON value of a call's own, which it may change.
+// document is a parsed JSON value that belongs to one call, which may modify it.
 type document = types.JSONValue
 
 // partBytes is the memory of a document in a slice that grows.
@@ -75,7 +75,7 @@ const partBytes = 256
 
 func jsonString(s string) *document { return &document{Kind: types.JSONString, String: s} }
 
-// document reads an argument that is JSON or its text.
+// document parses an argument that is a JSON value or JSON text.
 func (c *call) document(i int) *document {
 	text := c.text(i)
 	var err error
@@ -101,7 +101,7 @@ func (c *call) document(i int) *document {
 	return v
 }
 
-// jsonOf returns any argument as a JSON value: a string becomes one of JSON's.
+// jsonOf converts any argument to a JSON value. A string becomes a JSON string and is not parsed.
 func (c *call) jsonOf(i int) *document {
 	switch class := c.class(i); {
 	case c.values[i].Null:
@@ -230,7 +230,8 @@ func (c *call) member(i int) types.JSONMember {
 	return types.JSONMember{Key: c.optionalText(i, ""), Value: *c.jsonOf(i + 1)}
 }
 
-// jsonAt returns a function of the first argument, or of its part that a path at a place leads to.
+// jsonAt adapts an implementation that works on the first argument or, if the argument with index place is present, on
+// the value at that path.
 func jsonAt(place int, compute func(*call, *document) types.Datum) func(*call) types.Datum {
 	return func(c *call) types.Datum {
 		v := c.document(0)
@@ -312,7 +313,7 @@ func jsonSearch(c *call) types.Datum {
 		}
 	}
 	var search func(v *document, path string, inside bool)
-	bytes := int64(0) // of the paths that were found and those on the stack
+	bytes := int64(0) // the memory of the paths found and of those on the stack
 	search = func(v *document, path string, inside bool) {
 		bytes += int64(len(path))
 		defer func() { bytes -= int64(len(path)) }()
@@ -334,7 +335,7 @@ func jsonSearch(c *call) types.Datum {
 	return c.oneOrArray(found, all && len(found.Items) > 1)
 }
 
-// changing returns a function of a document and of pairs of a path and a value.
+// changing adapts an implementation whose arguments are a document followed by pairs of a path and a value.
 func changing(change func(c *call, root *document, p path, value *document)) func(*call) types.Datum {
 	return func(c *call) types.Datum {
 		if len(c.values)%2 == 0 {
@@ -419,7 +420,7 @@ func merging(merge func(c *call, a, b *document) *document) func(*call) types.Da
 	}
 }
 
-// patched is the merge of RFC 7396.
+// patched implements JSON_MERGE_PATCH (RFC 7396).
 func (c *call) patched(v, patch *document) *document {
 	if patch.Kind != types.JSONObject {
 		return patch
@@ -461,7 +462,7 @@ func (c *call) preserved(a, b *document) *document {
 func (c *call) appendPretty(b []byte, v *document, newLine string) []byte {
 	all := parts(v)
 	if len(all) == 0 {
-		b, _ = v.AppendJSONB(b) // it was read from that form
+		b, _ = v.AppendJSONB(b) // This cannot fail, because the value was parsed from that form.
 		return b
 	}
 	brackets := map[types.JSONKind]string{types.JSONArray: "[]", types.JSONObject: "{}"}[v.Kind]

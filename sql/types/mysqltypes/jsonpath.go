@@ -10,7 +10,7 @@ import (
 	"github.com/cairndb/cairn/sql/types"
 )
 
-// path leads to parts of a JSON value (section 13.5, "JSON Path Syntax").
+// path is a parsed JSON path (section 13.5, "JSON Path Syntax").
 type path []step
 
 type step struct {
@@ -29,7 +29,7 @@ const (
 	descendantsStep                 // **
 )
 
-// cell is a place in an array, from its beginning or its end.
+// cell is an array index, counted from the start or from the end.
 type cell struct {
 	n       int
 	fromEnd bool
@@ -55,7 +55,7 @@ var (
 	)
 )
 
-// pathKey writes a key as a step has it.
+// pathKey formats a key as a path step, quoted if necessary.
 func pathKey(key string) string {
 	if identifier.MatchString(key) {
 		return key
@@ -68,7 +68,7 @@ func parseCell(text string) cell {
 	return cell{n, strings.HasPrefix(text, "last")}
 }
 
-// parsePath reads a path; false: it is none.
+// parsePath parses a path. It returns false for invalid syntax.
 func parsePath(text string) (p path, ok bool) {
 	rest, ok := strings.CutPrefix(strings.TrimSpace(text), "$")
 	for ok && rest != "" {
@@ -112,7 +112,7 @@ func (c *call) path(i int) path {
 	return p
 }
 
-// exactPath is path for one that leads to one part at most.
+// exactPath is like path, but rejects wildcards and ranges.
 func (c *call) exactPath(i int) path {
 	p := c.path(i)
 	if !p.isExact() {
@@ -129,7 +129,7 @@ func (p path) isExact() bool {
 	return !slices.ContainsFunc(p, func(s step) bool { return s.kind > elementStep })
 }
 
-// find returns the parts that the path leads to, each once.
+// find returns the values that the path selects, without duplicates.
 func (p path) find(c *call, root *document) []*document {
 	found := []*document{root}
 	for _, s := range p {
@@ -168,7 +168,7 @@ func (s step) follow(v *document, visit func(*document)) {
 			visit(&v.Items[i])
 		}
 	case s.kind == elementStep && s.from.n == 0:
-		visit(v) // anything is an array of itself
+		visit(v) // Any other value counts as an array that contains only itself.
 	}
 }
 
@@ -179,7 +179,7 @@ func (p path) first(c *call, root *document) *document {
 	return nil
 }
 
-// parent returns what the last step begins at, nil if that is not there.
+// parent returns the value that the last step applies to, or nil if it does not exist, and that step.
 func (p path) parent(c *call, root *document) (*document, step) {
 	if len(p) == 0 {
 		return nil, step{}

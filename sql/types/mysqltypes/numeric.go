@@ -15,7 +15,8 @@ import (
 	"github.com/cairndb/cairn/sql/types"
 )
 
-// operators are those that differ from PostgreSQL's for operands of the same types (sections 14.6.1, 14.12).
+// operators implements the operators that differ from PostgreSQL's even for operands of the same type (sections 14.6.1
+// and 14.12).
 var operators = []function{
 	{"divide", "nn", func(a []*types.T) *types.T { return max(widest(a), Decimal).Type() }, divide, plain},
 	{"rescale", "ni", always(types.Numeric), func(c *call) types.Datum {
@@ -46,7 +47,7 @@ var operators = []function{
 	{"member_number", "sss*", anInteger, memberNumber, plain},
 }
 
-// numericFunctions are those of section 14.6.2.
+// numericFunctions are the mathematical functions (section 14.6.2).
 var numericFunctions = []function{
 	{"abs", "n", sameNumber, absolute, plain},
 	{"acos", "d", aDouble, ofDouble(math.Acos), plain},
@@ -92,7 +93,7 @@ var numericFunctions = []function{
 	{"truncate", "ni", sameNumber, rounding(apd.RoundDown, math.Trunc), plain},
 }
 
-// widest returns the class that arithmetic on some types is done in.
+// widest returns the class in which arithmetic on the given types is done.
 func widest(arguments []*types.T) (class Class) {
 	for _, t := range arguments {
 		class = max(class, NumberClass(t))
@@ -113,7 +114,7 @@ func (c *call) outOfRange(kind string) types.Datum {
 	return c.fail(Error(1690, pgerror.NumericValueOutOfRange, "%s value is out of range", kind))
 }
 
-// finite returns a DOUBLE: NULL for what is no number, and an error for what is too large.
+// finite returns a DOUBLE result. NaN becomes NULL, and infinity is an error.
 func (c *call) finite(f float64) types.Datum {
 	switch {
 	case math.IsNaN(f):
@@ -124,7 +125,7 @@ func (c *call) finite(f float64) types.Datum {
 	return types.Float(f)
 }
 
-// number returns a decimal as the call's type, which may be an integer.
+// number converts a decimal to the call's result type, which may be an integer.
 func (c *call) number(d *apd.Decimal) types.Datum {
 	if c.result.Family == types.DecimalFamily {
 		return types.Decimal(d)
@@ -142,7 +143,7 @@ func (c *call) dividedByZero() types.Datum {
 
 func scaleOf(d *apd.Decimal) int64 { return int64(max(-d.Exponent, 0)) }
 
-// quotient returns a / b, cut off at a scale.
+// quotient returns a / b, truncated to a scale.
 func quotient(a, b *apd.Decimal, scale int64) *apd.Decimal {
 	dividend, divisor := new(apd.BigInt).Set(&a.Coeff), new(apd.BigInt).Set(&b.Coeff)
 	shift, widened := int64(a.Exponent)-int64(b.Exponent)+scale, dividend
@@ -155,8 +156,8 @@ func quotient(a, b *apd.Decimal, scale int64) *apd.Decimal {
 	return q
 }
 
-// divide is / with the digits that MySQL goes on computing with, which come in groups of nine: 1/3*3
-// is 1.0000. Binding rounds what is shown (rescale).
+// divide implements /. Like MySQL, it keeps extra digits, in groups of nine, for further computation, so that 1/3*3 is
+// 1.0000. The binder rounds the final result with the function rescale.
 func divide(c *call) types.Datum {
 	if c.result.Family == types.FloatFamily {
 		a, b := c.double(0), c.double(1)
@@ -219,7 +220,7 @@ func absolute(c *call) types.Datum {
 	return c.number(new(apd.Decimal).Abs(c.decimal(0)))
 }
 
-// log10 is exact for powers of ten, which the library's is not.
+// log10 is exact for powers of ten, unlike math.Log10.
 func log10(x float64) float64 {
 	if n := math.Round(math.Log10(x)); math.Pow10(int(n)) == x {
 		return n
@@ -227,7 +228,7 @@ func log10(x float64) float64 {
 	return math.Log10(x)
 }
 
-// logarithm returns one of the last argument; a first one is the base.
+// logarithm implements a logarithm of the last argument. If there are two arguments, the first is the base.
 func logarithm(log func(float64) float64) func(*call) types.Datum {
 	return func(c *call) types.Datum {
 		x, divisor := c.double(len(c.values)-1), 1.0
@@ -249,7 +250,7 @@ func power(c *call) types.Datum {
 	return c.finite(f)
 }
 
-// rounding returns a function that keeps as many digits behind the point as its second argument says.
+// rounding implements a rounding function whose optional second argument is the number of decimal places.
 func rounding(exact apd.Rounder, approximate func(float64) float64) func(*call) types.Datum {
 	return func(c *call) types.Datum {
 		digits := c.optionalInteger(1, 0)
@@ -282,7 +283,7 @@ func roundDecimal(d *apd.Decimal, digits int64, how apd.Rounder) *apd.Decimal {
 	return types.RoundNumeric(cut, max(digits, 0))
 }
 
-// convertBase is CONV; a negative base is one of signed numbers.
+// convertBase implements CONV. A negative base means that the number is signed.
 func convertBase(c *call) types.Datum {
 	from, to := c.integer(1), c.integer(2)
 	if valid := func(base int64) bool { return base >= 2 && base <= 36 || base <= -2 && base >= -36 }; !valid(from) ||
@@ -296,7 +297,7 @@ func convertBase(c *call) types.Datum {
 			break
 		}
 	}
-	n, _ := strconv.ParseUint(text[:end], base, 64) // the largest where it is too large
+	n, _ := strconv.ParseUint(text[:end], base, 64) // On overflow, ParseUint returns the maximum.
 	if negative {
 		n = -n
 	}

@@ -13,8 +13,8 @@ import (
 // A pattern is a compiled regular expression whose searches can be interrupted.
 type pattern struct {
 	*regexp.Regexp
-	// afterOne matches one character and then the pattern as its first group. It searches from the middle of a text,
-	// where ^ and \b depend on the preceding character.
+	// afterOne matches one character followed by the pattern as its first group. It is used to search from the middle
+	// of a string, where ^ and \b depend on the preceding character.
 	afterOne *regexp.Regexp
 	// size is about the number of instructions.
 	size int
@@ -66,7 +66,8 @@ func compilePattern(limiter limit.Limiter, text string) (*pattern, error) {
 	return p, nil
 }
 
-// patternSize counts the parts of a pattern with its repetitions written out. Sixteen bounds of a class count as one.
+// patternSize counts the nodes of a pattern with its repetitions expanded. Sixteen range bounds of a character class
+// count as one.
 func patternSize(tree *syntax.Regexp) int {
 	size := 1 + len(tree.Rune)/16
 	if tree.Op == syntax.OpLiteral {

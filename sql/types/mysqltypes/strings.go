@@ -15,7 +15,7 @@ import (
 	"github.com/cairndb/cairn/sql/types"
 )
 
-// stringFunctions are those of section 14.8.
+// stringFunctions are the string functions (section 14.8).
 var stringFunctions = []function{
 	{"ascii", "s", anInteger, func(c *call) types.Datum { return types.Int(int64((c.text(0) + "\x00")[0])) }, plain},
 	{"bin", "i", aText, inBase(2), plain},
@@ -86,13 +86,13 @@ var stringFunctions = []function{
 	}, plain},
 }
 
-// characters is how strings are counted and compared.
+// characters says how strings are divided into characters and compared.
 type characters struct {
-	bytes       bool // one by one
+	bytes       bool // each byte is a character
 	insensitive bool // see types.Insensitive
 }
 
-// characters returns the way of some arguments together.
+// characters returns the common rules of the arguments with the given indexes.
 func (c *call) characters(places ...int) characters {
 	ts := make([]*types.T, 0, 3)
 	for _, i := range places {
@@ -115,7 +115,7 @@ func (in characters) count(s string) int64 {
 	return int64(utf8.RuneCountInString(s))
 }
 
-// first returns the first n of a string, after the rest.
+// first returns the first n characters of s. The method after returns the rest.
 func (in characters) first(s string, n int64) string {
 	if in.bytes || n >= int64(len(s)) {
 		return s[:max(min(n, int64(len(s))), 0)]
@@ -130,7 +130,7 @@ func (in characters) first(s string, n int64) string {
 
 func (in characters) after(s string, n int64) string { return s[len(in.first(s, n)):] }
 
-// next returns the first of a string that has one.
+// next returns the first character of a non-empty string.
 func (in characters) next(s string) string {
 	if in.bytes || s[0] < utf8.RuneSelf {
 		return s[:1]
@@ -139,7 +139,7 @@ func (in characters) next(s string) string {
 	return s[:size]
 }
 
-// same compares two single ones.
+// same reports whether two single characters are equal.
 func (in characters) same(a, b string) bool {
 	switch {
 	case a == b || !in.insensitive:
@@ -167,7 +167,7 @@ func (in characters) hasPrefix(s, prefix string) bool {
 	return true
 }
 
-// optionalText is text for an argument that may be left out, or NULL.
+// optionalText is like text, and returns standard if the argument was omitted or is NULL.
 func (c *call) optionalText(i int, standard string) string {
 	if c.has(i) && !c.values[i].Null {
 		return c.text(i)
@@ -189,7 +189,7 @@ func (c *call) locate(sought, s string, from int64) types.Datum {
 	return types.Int(from)
 }
 
-// joined joins the arguments from a place on that are not NULL.
+// joined concatenates the non-NULL arguments, starting at the index from.
 func (c *call) joined(from int, separator string) types.Datum {
 	var b strings.Builder
 	before := ""
@@ -217,7 +217,8 @@ func decoded(b []byte, err error) types.Datum { return types.Datum{S: string(b),
 
 func inBase(base int) func(*call) types.Datum {
 	return func(c *call) types.Datum {
-		if class := c.class(0); class == Decimal || class == Double { // it is read as a string is, up to its point
+		// The fractional part is dropped, as for a string.
+		if class := c.class(0); class == Decimal || class == Double {
 			c = &call{
 				ctx: c.ctx, values: []types.Datum{types.Decimal(roundDecimal(c.decimal(0), 0, apd.RoundDown))},
 				types: []*types.T{types.Numeric},
@@ -352,7 +353,8 @@ func padding(join func(s, pad string) string) func(*call) types.Datum {
 	}
 }
 
-// trimming takes the second argument, or spaces, off the ends of the first as often as it is there.
+// trimming implements the TRIM functions, which repeatedly remove the second argument, or a space, from the ends of the
+// first.
 func trimming(cuts ...func(s, part string) (string, bool)) func(*call) types.Datum {
 	return func(c *call) types.Datum {
 		s, part := c.text(0), c.optionalText(1, " ")
@@ -414,9 +416,9 @@ func reverse(c *call) types.Datum {
 	return types.String(string(reversed))
 }
 
-// soundex is the original algorithm, which drops vowels before it drops repetitions.
+// soundex implements the original Soundex algorithm, which drops vowels before duplicates.
 func soundex(c *call) types.Datum {
-	const codes = "01230120022455012623010202" // of A to Z
+	const codes = "01230120022455012623010202" // for A to Z
 	var out []rune
 	last := byte(0)
 	for _, r := range strings.ToUpper(c.text(0)) {
@@ -455,7 +457,7 @@ func substringIndex(c *call) types.Datum {
 		return types.String("")
 	}
 	s := c.text(0)
-	before := count // The result lies on one side of the delimiter that has so many parts before it.
+	before := count // the number of parts before the delimiter at which the string is cut
 	if count < 0 {
 		before += int64(strings.Count(s, delimiter)) + 1
 	}

@@ -8,25 +8,26 @@ import (
 	"github.com/cairndb/cairn/sql/pgerror"
 )
 
-// Mode is what sql_mode changes here (section 7.1.11); the zero value is MySQL 8's default.
+// Mode holds the sql_mode flags that affect Cairn (section 7.1.11). The zero value is MySQL 8's default.
 type Mode uint16
 
-// The modes.
+// The sql_mode flags.
 const (
 	ANSIQuotes Mode = 1 << iota
 	PipesAsConcat
 	NoBackslashEscapes
 	HighNotPrecedence
 	RealAsFloat
-	AnyValues   // without ONLY_FULL_GROUP_BY
+	AnyValues   // ONLY_FULL_GROUP_BY is off
 	ZeroIsValue // NO_AUTO_VALUE_ON_ZERO
 	SignedSubtraction
-	Lax // without a strict mode
-	// EscapesKnown is none of sql_mode's: the client has been told that a backslash escapes in strings.
+	Lax // no strict mode is set
+	// EscapesKnown is not part of sql_mode. It means that the client has been told that backslashes are escapes in
+	// strings.
 	EscapesKnown
 )
 
-// lastingModes can't be turned off.
+// lastingModes are always in effect, and cannot be turned off.
 var lastingModes = []string{"STRICT_TRANS_TABLES", "NO_ZERO_IN_DATE", "NO_ZERO_DATE", "ERROR_FOR_DIVISION_BY_ZERO"}
 
 var (
@@ -35,14 +36,13 @@ var (
 		"HIGH_NOT_PRECEDENCE":  HighNotPrecedence, "REAL_AS_FLOAT": RealAsFloat, "NO_AUTO_VALUE_ON_ZERO": ZeroIsValue,
 		"ONLY_FULL_GROUP_BY":      AnyValues,
 		"NO_UNSIGNED_SUBTRACTION": SignedSubtraction, "ANSI": RealAsFloat | PipesAsConcat | ANSIQuotes | AnyValues,
-		// These hold in any case.
+		// Cairn always behaves as these modes specify.
 		"TRADITIONAL": 0, "STRICT_ALL_TABLES": 0, "IGNORE_SPACE": 0, "NO_ENGINE_SUBSTITUTION": 0, "NO_DIR_IN_CREATE": 0,
 		"NO_AUTO_CREATE_USER": 0}
 	lackingModes = []string{"ALLOW_INVALID_DATES", "PAD_CHAR_TO_FULL_LENGTH", "TIME_TRUNCATE_FRACTIONAL"}
 )
 
-// ParseMode reads a value of sql_mode.
-// Errors: 22023 for what is no mode, 0A000 for one that Cairn lacks.
+// ParseMode parses a value of sql_mode. It returns 22023 for an unknown mode and 0A000 for an unsupported one.
 func ParseMode(text string) (mode Mode, _ error) {
 	for name := range strings.SplitSeq(strings.ToUpper(text), ",") {
 		m, known := modes[name]
@@ -56,10 +56,10 @@ func ParseMode(text string) (mode Mode, _ error) {
 			mode |= Lax
 		}
 	}
-	return mode ^ AnyValues ^ Lax, nil // these two stand for what is not said
+	return mode ^ AnyValues ^ Lax, nil // These two flags represent the absence of a mode.
 }
 
-// WrongValue is the error for one that a variable can't have.
+// WrongValue returns the error for an invalid value of a system variable.
 func WrongValue(variable, value string) error {
 	if variable == "time_zone" {
 		return Error(1298, pgerror.InvalidParameterValue, "Unknown or incorrect time zone: '%s'", value)
@@ -68,7 +68,7 @@ func WrongValue(variable, value string) error {
 		variable, value)
 }
 
-// IsUTF8 reports whether a character set has no characters but those of UTF-8 in that encoding.
+// IsUTF8 reports whether a character set is UTF-8 or a subset of it.
 func IsUTF8(set string) bool {
 	return slices.Contains([]string{"utf8mb4", "utf8mb3", "utf8", "ascii"}, strings.ToLower(set))
 }
@@ -80,10 +80,10 @@ type Variable struct {
 	Effect        Effect
 }
 
-// VariableKind is what values a Variable has.
+// VariableKind is the type of a Variable's values.
 type VariableKind uint8
 
-// The kinds. A switch is "1" or "0", and shown as ON or OFF.
+// The kinds of variables. A switch is stored as "1" or "0", and shown as ON or OFF.
 const (
 	StringVariable VariableKind = iota
 	SwitchVariable
@@ -92,17 +92,17 @@ const (
 	CollationVariable
 )
 
-// Effect is what comes of setting a Variable.
+// Effect says what happens when a Variable is set.
 type Effect uint8
 
-// The effects.
+// The effects of setting a variable.
 const (
-	Honoured Effect = iota // by the session, or all values that it takes mean the same
-	NoEffect               // it is kept, and the client is told so
-	Fixed                  // another value is refused
+	Honoured Effect = iota // the session applies the value, or all accepted values are equivalent
+	NoEffect               // the value is stored, and a notice says that it has no effect
+	Fixed                  // any value other than the default is rejected
 )
 
-// Variables are those that there are, in the order of their names.
+// Variables lists the supported system variables, sorted by name.
 var Variables = []Variable{
 	{"auto_increment_increment", "1", NumberVariable, Fixed},
 	{"auto_increment_offset", "1", NumberVariable, Fixed},
@@ -150,8 +150,8 @@ var Variables = []Variable{
 	{"warning_count", "0", NumberVariable, Fixed},
 }
 
-// SystemVariable finds one by its name in lower case, also by the one that it had before MySQL 8; nil:
-// there is none.
+// SystemVariable finds a variable by its lower-case name, including the tx_* names from before MySQL 8. It returns nil
+// if there is none.
 func SystemVariable(name string) *Variable {
 	if rest, old := strings.CutPrefix(name, "tx_"); old {
 		name = "transaction_" + rest
@@ -162,7 +162,8 @@ func SystemVariable(name string) *Variable {
 	return nil
 }
 
-// Canonical returns a value as the variable keeps it. Errors: 22023, and 0A000 for one that Cairn can't honour.
+// Canonical returns a value in the form in which the variable stores it. It returns 22023 for an invalid value and
+// 0A000 for an unsupported one.
 func (v *Variable) Canonical(value string) (string, error) {
 	valid, possible := true, true
 	switch lower := strings.ToLower(value); v.Kind {

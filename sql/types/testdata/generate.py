@@ -1,7 +1,7 @@
 #!/usr/bin/env python3
-"""Asks PostgreSQL 15 (PGHOST, PGUSER; psql on the path) what expressions yield and
-writes expected.tsv: kind, its arguments, result type, result or SQLSTATE and message.
-The clock's settings are PostgreSQL's defaults with TimeZone America/New_York."""
+"""Evaluates the test expressions in PostgreSQL 15 (PGHOST, PGUSER; psql on the path) and writes expected.tsv.
+Each line has the kind of test, its arguments, and either the result type and value or the SQLSTATE and message.
+Date and time settings are PostgreSQL's defaults, with TimeZone America/New_York."""
 import itertools, os, subprocess, sys
 
 here = os.path.dirname(os.path.abspath(__file__))

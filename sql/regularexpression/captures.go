@@ -1,0 +1,179 @@
+package regularexpression
+
+import (
+	"slices"
+	"strings"
+)
+
+// division is a subproblem of assigning captures: a repetition that has completed some rounds and must still match
+// text[begin:end].
+type division struct {
+	repetition         *node
+	rounds, begin, end int
+}
+
+// captures returns the offsets of the match that starts at begin, and of its groups. It returns nil if a back reference
+// does not match.
+func (m *matcher) captures(begin, end int) []int {
+	e := m.expression
+	defer m.returnTo(m.held)
+	m.groups = make([]int, 2*e.groups)
+	ends := []int{end}
+	if e.references {
+		ends = m.preferred(e.root, begin, len(m.text))
+	}
+	for _, end := range ends {
+		if m.err != nil {
+			break
+		}
+		for i := range m.groups {
+			m.groups[i] = -1
+		}
+		if m.divide(e.root, begin, end) {
+			return append([]int{begin, end}, m.groups...)
+		}
+	}
+	return nil
+}
+
+// preferred returns the offsets at which a subexpression can end, in its order of preference.
+func (m *matcher) preferred(n *node, begin, limit int) []int {
+	ends := m.ends(n, begin, limit)
+	if n.prefers != shorter {
+		slices.Reverse(ends)
+	}
+	return ends
+}
+
+// attempt calls f, and restores the capture groups if it fails.
+func (m *matcher) attempt(f func() bool) bool {
+	// The stack counts too, and is bounded even without a budget, because its overflow would end the process.
+	const frameBytes, maximumHeld = 1024, 256 << 20
+	defer m.returnTo(m.held)
+	if m.steps += len(m.groups) / 16; m.held > maximumHeld && m.err == nil {
+		m.err = errTooLong()
+	}
+	if !m.take(&m.held, frameBytes+8*len(m.groups)) {
+		return false
+	}
+	before := slices.Clone(m.groups)
+	if f() {
+		return true
+	}
+	copy(m.groups, before)
+	return false
+}
+
+// divide assigns the capture groups within a subexpression that is known to match text[begin:end].
+func (m *matcher) divide(n *node, begin, end int) bool {
+	if !n.captures {
+		return true
+	}
+	switch n.kind {
+	case group:
+		if !m.divide(n.parts[0], begin, end) {
+			return false
+		}
+		m.groups[2*n.number-2], m.groups[2*n.number-1] = begin, end
+	case reference:
+		from, to := m.groups[2*n.number-2], m.groups[2*n.number-1]
+		if from < 0 {
+			return false
+		}
+		if m.expression.ignoreCase {
+			return strings.EqualFold(m.text[from:to], m.text[begin:end])
+		}
+		return m.text[from:to] == m.text[begin:end]
+	case sequence:
+		return m.divideSequence(n, 0, begin, end)
+	case alternatives:
+		return slices.ContainsFunc(n.parts, func(part *node) bool {
+			return m.fits(part, begin, end) && m.attempt(func() bool { return m.divide(part, begin, end) })
+		})
+	case repetition:
+		const manyRounds = 256
+		d := division{n, 0, begin, end}
+		if n.most == unbounded && end-begin > manyRounds && m.attempt(func() bool { return m.divideDirectly(d) }) {
+			return true
+		}
+		return m.divideRepetition(d)
+	}
+	return true
+}
+
+// divideSequence divides the text among the parts of a sequence, starting with part i. The preferences of earlier parts
+// take priority.
+func (m *matcher) divideSequence(n *node, i, begin, end int) bool {
+	if !slices.ContainsFunc(n.parts[i:], func(part *node) bool { return part.captures }) {
+		return true
+	}
+	part := n.parts[i]
+	if i+1 == len(n.parts) {
+		return m.divide(part, begin, end)
+	}
+	rest := &node{begin: n.parts[i+1].begin, end: n.end}
+	defer m.returnTo(m.held)
+	return slices.ContainsFunc(m.preferred(part, begin, end), func(middle int) bool {
+		return m.fits(rest, middle, end) && m.attempt(func() bool {
+			return m.divide(part, begin, middle) && m.divideSequence(n, i+1, middle, end)
+		})
+	})
+}
+
+// divideDirectly divides an unbounded repetition if each round can end at its preferred offset. That is the first
+// division that divideRepetition would try, and a loop finds it without a stack frame per round.
+func (m *matcher) divideDirectly(d division) bool {
+	for held := m.held; d.begin < d.end; d.rounds++ {
+		ends := m.preferred(d.repetition.parts[0], d.begin, d.end)
+		m.returnTo(held)
+		i := slices.IndexFunc(ends, func(middle int) bool { return middle > d.begin })
+		if i < 0 || !m.divideRound(d, ends[i]) {
+			return false
+		}
+		d.begin = ends[i]
+	}
+	return m.divideRepetition(d)
+}
+
+// divideRound divides the next round of a repetition, which ends at middle.
+func (m *matcher) divideRound(d division, middle int) bool {
+	for i := 2 * d.repetition.groupsBefore; i < 2*d.repetition.groupsAfter; i++ {
+		m.groups[i] = -1
+	}
+	return m.divide(d.repetition.parts[0], d.begin, middle)
+}
+
+// divideRepetition chooses the next round of a repetition. The capture groups are those of the last round.
+func (m *matcher) divideRepetition(d division) bool {
+	n, part := d.repetition, d.repetition.parts[0]
+	if d.begin == d.end {
+		if d.rounds > 0 && d.rounds >= n.least {
+			return true
+		}
+		// An empty round still sets its capture groups.
+		return m.fits(part, d.begin, d.end) && m.divide(part, d.begin, d.end) || d.rounds >= n.least
+	}
+	if n.most != unbounded && d.rounds == n.most {
+		return false
+	}
+	if n.most == unbounded {
+		d.rounds = min(d.rounds, n.least)
+	}
+	if _, ok := m.barren[d]; ok {
+		return false
+	}
+	defer m.returnTo(m.held)
+	found := slices.ContainsFunc(m.preferred(part, d.begin, d.end), func(middle int) bool {
+		return middle > d.begin && m.attempt(func() bool {
+			return m.divideRound(d, middle) && m.divideRepetition(division{n, d.rounds + 1, middle, d.end})
+		})
+	})
+	const entryBytes = 80
+	if !found && !m.expression.references && m.take(&m.kept, entryBytes) {
+		if m.barren == nil {
+			m.barren = map[division]struct{}{}
+		}
+		m.barren[d] = struct{}{}
+	}
+	return found
+}

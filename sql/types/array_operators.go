@@ -1,0 +1,176 @@
+package types
+
+import (
+	"math"
+
+	"github.com/cairndb/cairn/sql/pgerror"
+)
+
+func incompatibleArrays(detail string) error {
+	e := pgerror.New(pgerror.ArraySubscriptError, "cannot concatenate incompatible arrays")
+	e.Detail = detail
+	return e
+}
+
+// AppendElement returns the array with an element added at the end. It treats a NULL array as empty.
+func AppendElement(element *T, array, e Datum) (Datum, error) {
+	return addElement(element, array, e, false)
+}
+
+// PrependElement returns the array with an element added at the front. The lower bound does not change.
+func PrependElement(element *T, e, array Datum) (Datum, error) {
+	return addElement(element, array, e, true)
+}
+
+func addElement(element *T, array, e Datum, front bool) (Datum, error) {
+	if array.Null || len(array.Array().Elems) == 0 {
+		return ArrayOf(NewArray(element, []Datum{e})), nil
+	}
+	a := array.Array()
+	if len(a.Dims) != 1 {
+		return DNull, pgerror.New(pgerror.DataException, "argument must be empty or one-dimensional array")
+	}
+	r := &Array{Elem: element, Dims: []int32{a.Dims[0] + 1}, Bounds: a.Bounds, Elems: make([]Datum, 0, len(a.Elems)+1)}
+	if front {
+		r.Elems = append(append(r.Elems, e), a.Elems...)
+	} else {
+		r.Elems = append(append(r.Elems, a.Elems...), e)
+	}
+	return lengthened(r)
+}
+
+// LowerBoundTooLarge is the error for a dimension whose lower bound plus its length does not fit in an integer.
+func LowerBoundTooLarge(bound int32) error {
+	return pgerror.Newf(pgerror.ProgramLimitExceeded, "array lower bound is too large: %d", bound)
+}
+
+// lengthened returns an array whose first dimension has grown, or 54000 if its upper bound no longer fits.
+func lengthened(a *Array) (Datum, error) {
+	if int64(a.Bounds[0])+int64(a.Dims[0]) > math.MaxInt32 {
+		return DNull, LowerBoundTooLarge(a.Bounds[0])
+	}
+	return ArrayOf(a), nil
+}
+
+// ConcatenateArrays joins two arrays along their first dimension. One of them may have one dimension fewer.
+func ConcatenateArrays(element *T, a, b Datum) (Datum, error) {
+	switch {
+	case a.Null:
+		return b, nil
+	case b.Null:
+		return a, nil
+	}
+	x, y := a.Array(), b.Array()
+	if len(x.Elems) == 0 {
+		return b, nil
+	}
+	if len(y.Elems) == 0 {
+		return a, nil
+	}
+	r := &Array{
+		Elem: element, Elems: append(append(make([]Datum, 0, len(x.Elems)+len(y.Elems)), x.Elems...), y.Elems...),
+	}
+	const element1 = "Arrays with differing element dimensions are not compatible for concatenation."
+	switch len(x.Dims) - len(y.Dims) {
+	case 0:
+		if !sameInts(x.Dims[1:], y.Dims[1:]) || !sameInts(x.Bounds[1:], y.Bounds[1:]) {
+			return DNull, incompatibleArrays(element1)
+		}
+		r.Dims, r.Bounds = append([]int32{x.Dims[0] + y.Dims[0]}, x.Dims[1:]...), x.Bounds
+	case -1:
+		if !sameInts(x.Dims, y.Dims[1:]) || !sameInts(x.Bounds, y.Bounds[1:]) {
+			return DNull, incompatibleArrays("Arrays with differing dimensions are not compatible for concatenation.")
+		}
+		r.Dims, r.Bounds = append([]int32{y.Dims[0] + 1}, y.Dims[1:]...), y.Bounds
+	case 1:
+		if !sameInts(x.Dims[1:], y.Dims) || !sameInts(x.Bounds[1:], y.Bounds) {
+			return DNull, incompatibleArrays("Arrays with differing dimensions are not compatible for concatenation.")
+		}
+		r.Dims, r.Bounds = append([]int32{x.Dims[0] + 1}, x.Dims[1:]...), x.Bounds
+	default:
+		e := incompatibleArrays("").(*pgerror.Error)
+		return DNull, e.WithDetail("Arrays of %d and %d dimensions are not compatible for concatenation.",
+			len(x.Dims), len(y.Dims))
+	}
+	return lengthened(r)
+}
+
+func sameInts(a, b []int32) bool {
+	if len(a) != len(b) {
+		return false
+	}
+	for i := range a {
+		if a[i] != b[i] {
+			return false
+		}
+	}
+	return true
+}
+
+// containsElement reports whether an element that is not NULL is in the array. It gives up if the statement is
+// canceled, which the caller must check.
+func containsElement(ctx *Context, a *Array, e Datum) bool {
+	for _, mine := range a.Elems {
+		if ctx.Interrupted() != nil {
+			break
+		}
+		if !mine.Null && Compare(a.Elem, mine, e) == 0 {
+			return true
+		}
+	}
+	return false
+}
+
+func containsAll(ctx *Context, a, b *Array) (bool, error) {
+	for _, e := range b.Elems {
+		if e.Null || !containsElement(ctx, a, e) {
+			return false, ctx.Interrupted()
+		}
+	}
+	return true, nil
+}
+
+func overlap(ctx *Context, a, b *Array) (bool, error) {
+	for _, e := range b.Elems {
+		if err := ctx.Interrupted(); err != nil {
+			return false, err
+		}
+		if !e.Null && containsElement(ctx, a, e) {
+			return true, nil
+		}
+	}
+	return false, ctx.Interrupted()
+}
+
+func defineArrays() {
+	defineBind("array_append", func(args []*T, _ *T) EvalFunc {
+		element := args[0].Elem
+		return func(_ *Context, a []Datum) (Datum, error) { return AppendElement(element, a[0], a[1]) }
+	})
+	defineBind("array_prepend", func(args []*T, _ *T) EvalFunc {
+		element := args[1].Elem
+		return func(_ *Context, a []Datum) (Datum, error) { return PrependElement(element, a[0], a[1]) }
+	})
+	defineBind("array_cat", func(args []*T, _ *T) EvalFunc {
+		element := args[0].Elem
+		return func(ctx *Context, a []Datum) (Datum, error) {
+			if err := ctx.Reserve(a[0].Size() + a[1].Size()); err != nil {
+				return DNull, err
+			}
+			return ConcatenateArrays(element, a[0], a[1])
+		}
+	})
+	for name, test := range map[string]func(ctx *Context, a, b *Array) (bool, error){
+		"arraycontains":  containsAll,
+		"arraycontained": func(ctx *Context, a, b *Array) (bool, error) { return containsAll(ctx, b, a) },
+		"arrayoverlap":   overlap,
+	} {
+		define(name, func(ctx *Context, a []Datum) (Datum, error) {
+			if x := a[0].Array(); len(x.Elems) > 0 && !x.Elem.HasEquality() {
+				return DNull, x.Elem.RequireEquality()
+			}
+			holds, err := test(ctx, a[0].Array(), a[1].Array())
+			return Bool(holds), err
+		})
+	}
+}

@@ -1,0 +1,35 @@
+// Package functions implements PostgreSQL's built-in scalar, aggregate, window and set-returning functions. Importing
+// it registers them in sql/types. Other packages call it directly only for a few exported helpers.
+//
+// A function consists of a declaration and an implementation, which are matched by signature. A signature is the name
+// followed by the internal names of the argument types, such as "lpad(text,int4)".
+//
+//	pg_proc.tsv: OID, types, defaults, volatility, strictness ─┐
+//	                                                           ├─▶ types.Register
+//	define* functions: Go code, keyed by signature ────────────┘
+//
+// # Adding a function
+//
+// First implement it in the define* function of its subject, for example in defineStrings:
+//
+//	d.scalar("reverse(text)", func(_ *types.Context, a []types.Datum) (types.Datum, error) {
+//		return types.String(reverse(a[0].S)), nil
+//	})
+//
+// The arguments have already been cast to the declared types, and a strict function never sees NULL. Use d.bind if the
+// code depends on the actual types, d.session if it needs the session, and d.rows, d.aggregate or d.window for the other
+// kinds of function. A function whose memory or time can be much more than proportional to its arguments must call
+// Context.Reserve and Context.Interrupted; see sql/types/guard.go.
+//
+// Then declare it. With a PostgreSQL 15 server, run these commands in this directory:
+//
+//	psql -X -f pg_proc.sql >/tmp/all.tsv
+//	go test -run TestDeclarations -all /tmp/all.tsv
+//
+// They rewrite pg_proc.tsv with PostgreSQL's row for each implemented signature. Rows for functions that PostgreSQL
+// lacks are written by hand and are preserved. TestDeclarations fails if a declaration or an implementation is missing.
+//
+// Finally, add expressions to testdata/expressions, and let PostgreSQL fill in the expected results:
+//
+//	go test -run TestExpressions -oracle CONNECTION_STRING
+package functions

@@ -1,0 +1,370 @@
+package types
+
+import (
+	"cmp"
+	"math"
+	"strconv"
+	"strings"
+
+	"github.com/cairndb/cairn/sql/pgerror"
+)
+
+func intervalOutOfRange() *pgerror.Error {
+	return pgerror.New(pgerror.DatetimeFieldOverflow, "interval out of range")
+}
+
+// intervalUnit is a unit of time, from small to large.
+type intervalUnit uint8
+
+const (
+	noUnit intervalUnit = iota
+	microsecondUnit
+	millisecondUnit
+	secondUnit
+	minuteUnit
+	hourUnit
+	dayUnit
+	weekUnit
+	monthUnit
+	yearUnit
+	decadeUnit
+	centuryUnit
+	millenniumUnit
+	agoUnit
+)
+
+// intervalUnits maps unit names, truncated to ten letters, to units.
+var intervalUnits = func() map[string]intervalUnit {
+	names := map[intervalUnit]string{
+		microsecondUnit: "us usec usecs usecond useconds microsecon",
+		millisecondUnit: "ms msec msecs msecond mseconds millisecon",
+		secondUnit:      "s sec secs second seconds",
+		minuteUnit:      "m min mins minute minutes",
+		hourUnit:        "h hr hrs hour hours",
+		dayUnit:         "d day days",
+		weekUnit:        "w week weeks",
+		monthUnit:       "mon mons month months",
+		yearUnit:        "y yr yrs year years",
+		decadeUnit:      "dec decs decade decades",
+		centuryUnit:     "c cent century centuries",
+		millenniumUnit:  "mil mils millennium millennia",
+		agoUnit:         "ago",
+	}
+	units := make(map[string]intervalUnit)
+	for unit, list := range names {
+		for name := range strings.FieldsSeq(list) {
+			units[name] = unit
+		}
+	}
+	return units
+}()
+
+// microsOf gives the length in microseconds of each unit smaller than a day.
+var microsOf = map[intervalUnit]float64{
+	microsecondUnit: 1, millisecondUnit: 1e3, secondUnit: 1e6, minuteUnit: 60e6, hourUnit: 3600e6,
+}
+
+// intervalSum adds up the parts of an interval.
+type intervalSum struct {
+	months, days, micros int64
+}
+
+func (s *intervalSum) addMicros(unit float64, v int64, fraction float64) error {
+	whole, ok := mulInt64(v, int64(unit))
+	if !ok {
+		return errIntervalOverflow
+	}
+	if whole, ok = addInt64(whole, roundHalf(fraction*unit)); !ok {
+		return errIntervalOverflow
+	}
+	if s.micros, ok = addInt64(s.micros, whole); !ok {
+		return errIntervalOverflow
+	}
+	return nil
+}
+
+func roundHalf(f float64) int64 {
+	whole := math.Trunc(f)
+	if rest := f - whole; rest > 0.5 {
+		whole++
+	} else if rest < -0.5 {
+		whole--
+	}
+	return int64(whole)
+}
+
+// addDays adds v + fraction periods of unit days each. A fractional day carries into the time part.
+func (s *intervalSum) addDays(unit float64, v int64, fraction float64) error {
+	days := fraction * unit
+	whole := math.Trunc(days)
+	s.days += v*int64(unit) + int64(whole)
+	return s.addMicros(float64(microsPerDay), 0, days-whole)
+}
+
+func (s *intervalSum) add(unit intervalUnit, v int64, fraction float64) error {
+	if v > math.MaxInt32 || v < math.MinInt32 {
+		if _, ok := microsOf[unit]; !ok {
+			return errIntervalOverflow
+		}
+	}
+	switch unit {
+	case dayUnit:
+		return s.addDays(1, v, fraction)
+	case weekUnit:
+		return s.addDays(7, v, fraction)
+	case monthUnit:
+		if s.months += v; s.months != int64(int32(s.months)) {
+			return errIntervalOverflow
+		}
+		return s.addDays(30, 0, fraction)
+	case yearUnit, decadeUnit, centuryUnit, millenniumUnit:
+		years := map[intervalUnit]float64{yearUnit: 1, decadeUnit: 10, centuryUnit: 100, millenniumUnit: 1000}[unit]
+		s.months += v*int64(years)*12 + int64(math.RoundToEven(fraction*years*12))
+		return nil
+	}
+	return s.addMicros(microsOf[unit], v, fraction)
+}
+
+func (s *intervalSum) value() (IntervalValue, error) {
+	if s.months != int64(int32(s.months)) || s.days != int64(int32(s.days)) {
+		return IntervalValue{}, errIntervalOverflow
+	}
+	return IntervalValue{Months: int32(s.months), Days: int32(s.days), Micros: s.micros}, nil
+}
+
+func parseInterval(ctx *Context, text string, typmod int32) (Datum, error) {
+	fields := int32(intervalFullRange)
+	if typmod >= 0 {
+		fields = typmod >> 16 & intervalFullRange
+	}
+	v, err := decodeInterval(ctx, text, fields)
+	if err == errBadFormat {
+		if iso, ok := strings.CutPrefix(text, "P"); ok {
+			v, err = decodeISOInterval(iso)
+		}
+	}
+	if err == errFieldOverflow {
+		err = errIntervalOverflow
+	}
+	if err != nil {
+		return DNull, datetimeError(err, Interval, text)
+	}
+	return IntervalOf(v), nil
+}
+
+// rightmostUnit returns the smallest unit in an interval type's field mask, which is the unit of a bare number.
+func rightmostUnit(fields int32) intervalUnit {
+	switch {
+	case fields == intervalFullRange || fields&intervalSecond != 0:
+		return secondUnit
+	case fields&intervalMinute != 0:
+		return minuteUnit
+	case fields&intervalHour != 0:
+		return hourUnit
+	case fields&intervalDay != 0:
+		return dayUnit
+	case fields&intervalMonth != 0:
+		return monthUnit
+	case fields&intervalYear != 0:
+		return yearUnit
+	}
+	return secondUnit
+}
+
+// decodeInterval decodes the fields from right to left, because a unit follows its number.
+func decodeInterval(ctx *Context, text string, rangeFields int32) (IntervalValue, error) {
+	fields, err := splitDatetime(text)
+	if err != nil || len(fields) == 0 {
+		return IntervalValue{}, errBadFormat
+	}
+	var sum intervalSum
+	unit := noUnit
+	seen := make(map[intervalUnit]bool)
+	ago := false
+	negative := ctx != nil && ctx.IntervalStyle == SQLStandardIntervals && leadingMinusOnly(fields)
+	claim := func(u intervalUnit) error {
+		if seen[u] {
+			return errBadFormat
+		}
+		seen[u] = true
+		return nil
+	}
+	for i := len(fields) - 1; i >= 0; i-- {
+		f := fields[i]
+		switch {
+		case f.kind == wordField || f.kind == specialField:
+			name := f.text[:min(len(f.text), 10)]
+			u, ok := intervalUnits[name]
+			if !ok {
+				return IntervalValue{}, errBadFormat
+			}
+			if unit = u; u == agoUnit {
+				ago = true
+			}
+		case f.kind == timeField || f.kind == signedField && strings.Contains(f.text, ":"):
+			if seen[hourUnit] || seen[minuteUnit] || seen[secondUnit] || seen[millisecondUnit] ||
+				seen[microsecondUnit] {
+				return IntervalValue{}, errBadFormat
+			}
+			if err := sum.addClock(f.text, rangeFields, negative); err != nil {
+				return IntervalValue{}, err
+			}
+			seen[hourUnit], seen[minuteUnit], seen[secondUnit] = true, true, true
+			seen[millisecondUnit], seen[microsecondUnit] = true, true
+			unit = dayUnit
+		default:
+			if unit == agoUnit {
+				return IntervalValue{}, errBadFormat
+			}
+			if unit == noUnit {
+				unit = rightmostUnit(rangeFields)
+			}
+			u, err := sum.addNumber(f.text, unit, negative)
+			if err != nil {
+				return IntervalValue{}, err
+			}
+			if err := claim(u); err != nil {
+				return IntervalValue{}, err
+			}
+			if u == secondUnit && strings.Contains(strings.TrimRight(f.text, "0."), ".") {
+				// A fraction of a second includes the smaller units.
+				if err := cmp.Or(claim(millisecondUnit), claim(microsecondUnit)); err != nil {
+					return IntervalValue{}, err
+				}
+			}
+			if unit = u; u == hourUnit {
+				unit = dayUnit // A bare number to the left of the hours counts days.
+			}
+			if u == monthUnit && strings.Contains(f.text[1:], "-") {
+				seen[yearUnit] = true
+			}
+		}
+	}
+	if len(seen) == 0 {
+		return IntervalValue{}, errBadFormat
+	}
+	v, err := sum.value()
+	if err == nil && ago {
+		if v, err = NegateInterval(v); err != nil {
+			err = errIntervalOverflow
+		}
+	}
+	return v, err
+}
+
+// leadingMinusOnly reports whether the first field is negative and no other has a sign. In the sql_standard style, that
+// sign applies to all fields.
+func leadingMinusOnly(fields []datetimeField) bool {
+	if fields[0].text[0] != '-' {
+		return false
+	}
+	for _, f := range fields[1:] {
+		if f.text[0] == '-' || f.text[0] == '+' {
+			return false
+		}
+	}
+	return true
+}
+
+func (s *intervalSum) addClock(text string, rangeFields int32, negative bool) error {
+	if text[0] == '-' || text[0] == '+' {
+		negative = text[0] == '-'
+		text = text[1:]
+	}
+	hour, minute, second, micros, err := clock(text, rangeFields == intervalMinute|intervalSecond)
+	if err != nil {
+		return err
+	}
+	total := int64(hour)*3600e6 + int64(minute)*60e6 + int64(second)*1e6 + micros
+	if hour > math.MaxInt64/3_600_000_000 || total < 0 {
+		return errFieldOverflow
+	}
+	if negative {
+		total = -total
+	}
+	return s.addMicros(1, total, 0)
+}
+
+// addNumber adds a number of a unit, or years-months, and returns the unit.
+func (s *intervalSum) addNumber(text string, unit intervalUnit, negative bool) (intervalUnit, error) {
+	digits := text
+	if text[0] == '-' || text[0] == '+' {
+		negative = text[0] == '-'
+		digits = text[1:]
+	}
+	sign := int64(1)
+	if negative {
+		sign = -1
+	}
+	if years, months, ok := strings.Cut(digits, "-"); ok {
+		y, err := atoi(years)
+		if err != nil {
+			return 0, intervalFieldError(err)
+		}
+		m, err := atoi(months)
+		if err != nil || m > 11 {
+			if err == errBadFormat {
+				return 0, err
+			}
+			return 0, errFieldOverflow
+		}
+		s.months += sign * (int64(y)*12 + int64(m))
+		return monthUnit, nil
+	}
+	whole, fractionDigits, _ := strings.Cut(digits, ".")
+	if spanOf(whole, isDigit) != len(whole) || spanOf(fractionDigits, isDigit) != len(fractionDigits) ||
+		whole == "" && fractionDigits == "" {
+		return 0, errBadFormat
+	}
+	v := int64(0)
+	if whole != "" {
+		var err error
+		if negative {
+			whole = "-" + whole
+		}
+		if v, err = strconv.ParseInt(whole, 10, 64); err != nil {
+			return 0, errIntervalOverflow
+		}
+	}
+	fraction := 0.0
+	if fractionDigits != "" {
+		fraction, _ = strconv.ParseFloat("0."+fractionDigits, 64)
+	}
+	return unit, s.add(unit, v, float64(sign)*fraction)
+}
+
+func intervalFieldError(err error) error {
+	if err == errFieldOverflow {
+		return errIntervalOverflow
+	}
+	return err
+}
+
+// adjustInterval truncates an interval to the fields of its type, and rounds it to the type's precision.
+func adjustInterval(v IntervalValue, typmod int32) IntervalValue {
+	if typmod < 0 {
+		return v
+	}
+	fields, precision := typmod>>16&intervalFullRange, typmod&0xffff
+	if fields != intervalFullRange {
+		const all = intervalYear | intervalMonth | intervalDay | intervalHour | intervalMinute | intervalSecond
+		fields &= all
+		lowest := rightmostUnit(fields)
+		switch lowest {
+		case yearUnit:
+			v = IntervalValue{Months: v.Months / 12 * 12}
+		case monthUnit:
+			v = IntervalValue{Months: v.Months}
+		case dayUnit:
+			v.Micros = 0
+		case hourUnit:
+			v.Micros = v.Micros / 3600e6 * 3600e6
+		case minuteUnit:
+			v.Micros = v.Micros / 60e6 * 60e6
+		}
+	}
+	if precision != intervalFullPrecision {
+		v.Micros = roundMicros(v.Micros, precision)
+	}
+	return v
+}

@@ -1,0 +1,712 @@
+package types
+
+import (
+	"errors"
+	"math"
+	"strconv"
+	"strings"
+
+	"github.com/cockroachdb/apd/v3"
+
+	"github.com/cairndb/cairn/sql/pgerror"
+	"github.com/cairndb/cairn/sql/regularexpression"
+)
+
+// QueryJSONPath returns the values that a path selects from a jsonb value. vars is an object with the path's variables.
+// If silent is set, a suppressible error, such as a missing key in strict mode or a non-numeric operand, ends the
+// search and sets failed instead of being returned. useZone permits comparisons between values with and without a time
+// zone, which otherwise fail with 0A000.
+func QueryJSONPath(ctx *Context, useZone bool, target, path, vars string, silent bool) (
+	found []*JSONValue, failed bool, err error,
+) {
+	p, err := compileJSONPath(ctx, path)
+	if err != nil {
+		return nil, false, err
+	}
+	return runJSONPath(&pathRun{ctx: ctx, useZone: useZone, path: p}, target, vars, silent)
+}
+
+func runJSONPath(r *pathRun, target, vars string, silent bool) (found []*JSONValue, failed bool, err error) {
+	p := r.path
+	root, err := mustJSON(target)
+	if err != nil {
+		return nil, false, err
+	}
+	r.root, r.current, r.lax, r.size = root, root, p.lax, -1
+	if r.vars, err = mustJSON(vars); err != nil {
+		return nil, false, err
+	}
+	if r.vars.Kind != JSONObject {
+		return nil, false, pgerror.New(pgerror.InvalidParameterValue, "\"vars\" argument is not an object").
+			WithDetail("Jsonpath parameters should be encoded as key-value pairs of \"vars\" object.")
+	}
+	err = r.run(p.root, root, p.lax, &found)
+	if soft, ok := errors.AsType[pathError](err); ok {
+		if r.onlyExistence && len(found) > 0 {
+			return found, false, nil
+		}
+		if silent {
+			return found, true, nil
+		}
+		return nil, true, soft.cause
+	}
+	return found, false, err
+}
+
+// JSONPathExists reports whether a path selects any value. It returns NULL after a suppressed error.
+func JSONPathExists(ctx *Context, useZone bool, target, path, vars string, silent bool) (Datum, error) {
+	p, err := compileJSONPath(ctx, path)
+	if err != nil {
+		return DNull, err
+	}
+	// In lax mode the first value decides, and later failures do not count.
+	r := &pathRun{ctx: ctx, useZone: useZone, path: p, onlyExistence: p.lax}
+	found, failed, err := runJSONPath(r, target, vars, silent)
+	if err != nil || failed {
+		return DNull, err
+	}
+	return Bool(len(found) > 0), nil
+}
+
+// JSONPathMatch returns the result of a predicate path, or NULL if that is unknown.
+func JSONPathMatch(ctx *Context, useZone bool, target, path, vars string, silent bool) (Datum, error) {
+	found, _, err := QueryJSONPath(ctx, useZone, target, path, vars, silent)
+	if err != nil {
+		return DNull, err
+	}
+	if len(found) == 1 {
+		switch found[0].Kind {
+		case JSONBoolean:
+			return Bool(found[0].Bool), nil
+		case JSONNull:
+			return DNull, nil
+		}
+	}
+	if silent {
+		return DNull, nil
+	}
+	return DNull, pgerror.New(pgerror.SingletonJSONItemRequired, "single boolean result is expected")
+}
+
+// pathError is a suppressible evaluation error, which a predicate turns into unknown.
+type pathError struct{ cause *pgerror.Error }
+
+func (e pathError) Error() string { return e.cause.Message }
+
+func pathFailure(code, format string, args ...any) error {
+	return pathError{pgerror.Newf(code, format, args...)}
+}
+
+// truth is the three-valued result of a predicate.
+type truth uint8
+
+const (
+	isFalse truth = iota
+	isTrue
+	isUnknown
+)
+
+func truthOf(b bool) truth {
+	if b {
+		return isTrue
+	}
+	return isFalse
+}
+
+// pathRun is one evaluation of a path.
+type pathRun struct {
+	path                *jsonPath
+	ctx                 *Context
+	useZone             bool
+	root, current, vars *JSONValue
+	// lax suppresses structural errors. It is also set below ** in strict mode, whereas path.lax alone controls the
+	// wrapping and unwrapping of arrays.
+	lax bool
+	// onlyExistence is set if the caller only asks whether there is a value.
+	onlyExistence bool
+	size          int64 // the length of the innermost subscripted array
+	objects       int64 // the number of objects that keyvalue() has assigned an ID
+	// foundBytes is the memory of the values in the result and in the operands that are being evaluated.
+	foundBytes int64
+}
+
+// follow passes v to the node after p, or adds it to found if there is none.
+func (r *pathRun) follow(p *pathItem, v *JSONValue, found *[]*JSONValue) error {
+	return r.step(p.next, v, r.path.lax, found)
+}
+
+func (r *pathRun) step(next *pathItem, v *JSONValue, unwrap bool, found *[]*JSONValue) error {
+	if next == nil {
+		*found = append(*found, v)
+		const valueBytes, pairBytes = 128, 512
+		if r.foundBytes += valueBytes; v.isScalar() {
+			r.foundBytes += int64(len(v.Raw))
+		} else if v.Raw == "" { // Only keyvalue() makes objects.
+			r.foundBytes += pairBytes
+		}
+		return r.ctx.Reserve(r.foundBytes)
+	}
+	return r.run(next, v, unwrap, found)
+}
+
+// dropOperands returns to an earlier value of foundBytes.
+func (r *pathRun) dropOperands(foundBytes int64) { r.foundBytes = foundBytes }
+
+// structural returns a structural error, or nil in lax mode.
+func (r *pathRun) structural(code, format string, args ...any) error {
+	if r.lax {
+		return nil
+	}
+	return pathFailure(code, format, args...)
+}
+
+// run evaluates p on v. If unwrap is set, an accessor that does not apply to arrays is applied to each element instead.
+func (r *pathRun) run(p *pathItem, v *JSONValue, unwrap bool, found *[]*JSONValue) error {
+	if err := r.ctx.Interrupted(); err != nil {
+		return err
+	}
+	if p.kind >= pathComparison {
+		t, err := r.test(p, v)
+		if err != nil {
+			return err
+		}
+		return r.follow(p, truthValue(t), found)
+	}
+	switch p.kind {
+	case pathNull, pathBool, pathString, pathNumber:
+		return r.follow(p, p.literal(), found)
+	case pathRoot:
+		return r.follow(p, r.root, found)
+	case pathCurrent:
+		return r.follow(p, r.current, found)
+	case pathVariable:
+		value := r.vars.Field(p.text)
+		if value == nil {
+			return pgerror.Newf(pgerror.UndefinedObject, "could not find jsonpath variable \"%s\"", p.text)
+		}
+		return r.follow(p, value, found)
+	case pathLast:
+		return r.follow(p, numberValue(NumericFromInt(r.size-1)), found)
+	case pathArithmetic:
+		return r.arithmetic(p, v, found)
+	case pathSign:
+		return r.sign(p, v, found)
+	case pathDeep:
+		return r.deep(p, v, found)
+	case pathAnyIndex:
+		switch {
+		case v.Kind == JSONArray:
+			return r.each(v, func(e *JSONValue) error { return r.step(p.next, e, r.path.lax, found) })
+		case r.path.lax:
+			return r.follow(p, v, found)
+		}
+		return r.structural(pgerror.JSONArrayNotFound,
+			"jsonpath wildcard array accessor can only be applied to an array")
+	case pathIndexes:
+		return r.subscript(p, v, found)
+	}
+	if unwrap && v.Kind == JSONArray && !(p.kind == pathMethod && (p.text == "type" || p.text == "size")) {
+		return r.each(v, func(e *JSONValue) error { return r.run(p, e, false, found) })
+	}
+	switch p.kind {
+	case pathKey:
+		if v.Kind != JSONObject {
+			return r.structural(pgerror.JSONMemberNotFound, "jsonpath member accessor can only be applied to an object")
+		}
+		if field := v.Field(p.text); field != nil {
+			return r.follow(p, field, found)
+		}
+		return r.structural(pgerror.JSONMemberNotFound, "JSON object does not contain key \"%s\"", p.text)
+	case pathAnyKey:
+		if v.Kind != JSONObject {
+			return r.structural(pgerror.JSONObjectNotFound,
+				"jsonpath wildcard member accessor can only be applied to an object")
+		}
+		return r.each(v, func(e *JSONValue) error { return r.step(p.next, e, r.path.lax, found) })
+	case pathFilter:
+		current := r.current
+		r.current = v
+		t, err := r.test(p.left, v)
+		if r.current = current; err != nil || t != isTrue {
+			return err
+		}
+		return r.follow(p, v, found)
+	}
+	return r.method(p, v, found)
+}
+
+// each calls f for each element of an array or each value of an object.
+func (r *pathRun) each(v *JSONValue, f func(*JSONValue) error) error {
+	for i := range v.Items {
+		if err := f(&v.Items[i]); err != nil {
+			return err
+		}
+	}
+	for i := range v.Fields {
+		if err := f(&v.Fields[i].Value); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+func (r *pathRun) deep(p *pathItem, v *JSONValue, found *[]*JSONValue) error {
+	lax := r.lax
+	r.lax = true
+	defer func() { r.lax = lax }()
+	if p.first == 0 {
+		if err := r.follow(p, v, found); err != nil {
+			return err
+		}
+	}
+	return r.descend(p, v, 1, found)
+}
+
+func (r *pathRun) descend(p *pathItem, v *JSONValue, level int64, found *[]*JSONValue) error {
+	if err := r.ctx.Interrupted(); err != nil || level > p.last {
+		return err
+	}
+	return r.each(v, func(e *JSONValue) error {
+		leaves := p.first == deepest && p.last == deepest && e.isScalar()
+		if level >= p.first || leaves {
+			if err := r.step(p.next, e, r.path.lax, found); err != nil {
+				return err
+			}
+		}
+		return r.descend(p, e, level+1, found)
+	})
+}
+
+func (r *pathRun) subscript(p *pathItem, v *JSONValue, found *[]*JSONValue) error {
+	if v.Kind != JSONArray && !r.path.lax {
+		return r.structural(pgerror.JSONArrayNotFound, "jsonpath array accessor can only be applied to an array")
+	}
+	size := r.size
+	defer func() { r.size = size }()
+	count := int64(1)
+	if v.Kind == JSONArray {
+		count = int64(len(v.Items))
+	}
+	for _, index := range p.indexes {
+		r.size = count
+		from, err := r.index(index[0], v)
+		if err != nil {
+			return err
+		}
+		to := from
+		if index[1] != nil {
+			if to, err = r.index(index[1], v); err != nil {
+				return err
+			}
+		}
+		if !r.lax && (from < 0 || from > to || to >= count) {
+			return pathFailure(pgerror.InvalidJSONSubscript, "jsonpath array subscript is out of bounds")
+		}
+		for i := max(from, 0); i <= min(to, count-1); i++ {
+			e := v
+			if v.Kind == JSONArray {
+				e = &v.Items[i]
+			}
+			if err := r.follow(p, e, found); err != nil {
+				return err
+			}
+		}
+	}
+	return nil
+}
+
+func (r *pathRun) index(p *pathItem, v *JSONValue) (int64, error) {
+	defer r.dropOperands(r.foundBytes)
+	var found []*JSONValue
+	if err := r.run(p, v, r.path.lax, &found); err != nil {
+		return 0, err
+	}
+	if len(found) != 1 || found[0].Kind != JSONNumber {
+		return 0, pathFailure(pgerror.InvalidJSONSubscript, "jsonpath array subscript is not a single numeric value")
+	}
+	d, err := decimalFromText(found[0].Raw)
+	if err != nil {
+		return 0, err
+	}
+	whole := new(apd.Decimal).Set(d)
+	if whole.Exponent < 0 { // Truncate toward zero.
+		whole.Coeff.Quo(&whole.Coeff, powerOfTen(int64(-whole.Exponent)))
+		whole.Exponent = 0
+	}
+	n, err := NumericToInt(Int4, whole)
+	if err != nil {
+		return 0, pathFailure(pgerror.InvalidJSONSubscript, "jsonpath array subscript is out of integer range")
+	}
+	return n, nil
+}
+
+// sequence evaluates an operand. In lax mode, arrays are replaced by their elements.
+func (r *pathRun) sequence(p *pathItem, v *JSONValue) ([]*JSONValue, error) {
+	var found []*JSONValue
+	if err := r.run(p, v, r.path.lax, &found); err != nil || !r.path.lax {
+		return found, err
+	}
+	var flat []*JSONValue
+	for _, e := range found {
+		if e.Kind != JSONArray {
+			flat = append(flat, e)
+			continue
+		}
+		const pointerBytes = 16 // The slice may have twice the capacity that it needs.
+		r.foundBytes += pointerBytes * int64(len(e.Items))
+		if err := r.ctx.Reserve(r.foundBytes); err != nil {
+			return nil, err
+		}
+		for i := range e.Items {
+			flat = append(flat, &e.Items[i])
+		}
+	}
+	return flat, nil
+}
+
+func (r *pathRun) number(p *pathItem, v *JSONValue, side, operator string) (*apd.Decimal, error) {
+	defer r.dropOperands(r.foundBytes)
+	operand, err := r.sequence(p, v)
+	if err != nil {
+		return nil, err
+	}
+	if len(operand) != 1 || operand[0].Kind != JSONNumber {
+		return nil, pathFailure(pgerror.SingletonJSONItemRequired,
+			"%s operand of jsonpath operator %s is not a single numeric value", side, operator)
+	}
+	return decimalFromText(operand[0].Raw)
+}
+
+func (r *pathRun) arithmetic(p *pathItem, v *JSONValue, found *[]*JSONValue) error {
+	left, err := r.number(p.left, v, "left", p.text)
+	if err != nil {
+		return err
+	}
+	right, err := r.number(p.right, v, "right", p.text)
+	if err != nil {
+		return err
+	}
+	operation := map[string]func(a, b *apd.Decimal) (*apd.Decimal, error){
+		"+": AddNumeric, "-": SubtractNumeric, "*": MultiplyNumeric, "/": DivideNumeric, "%": ModuloNumeric}[p.text]
+	result, err := operation(left, right)
+	if e, ok := errors.AsType[*pgerror.Error](err); ok {
+		return pathError{e}
+	}
+	return r.follow(p, numberValue(result), found)
+}
+
+func (r *pathRun) sign(p *pathItem, v *JSONValue, found *[]*JSONValue) error {
+	operand, err := r.sequence(p.left, v)
+	if err != nil {
+		return err
+	}
+	for _, e := range operand {
+		if e.Kind != JSONNumber {
+			if r.onlyExistence && p == r.path.root && p.next == nil {
+				continue
+			}
+			return pathFailure(pgerror.JSONNumberNotFound,
+				"operand of unary jsonpath operator %s is not a numeric value", p.text)
+		}
+		if p.text == "-" {
+			d, err := decimalFromText(e.Raw)
+			if err != nil {
+				return err
+			}
+			e = numberValue(NegateNumeric(d))
+		}
+		if err := r.follow(p, e, found); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+func (r *pathRun) method(p *pathItem, v *JSONValue, found *[]*JSONValue) error {
+	switch p.text {
+	case "type":
+		return r.follow(p, stringValue(v.typeName()), found)
+	case "size":
+		size := 1
+		if v.Kind == JSONArray {
+			size = len(v.Items)
+		} else if !r.path.lax {
+			return r.structural(pgerror.JSONArrayNotFound,
+				"jsonpath item method .size() can only be applied to an array")
+		}
+		return r.follow(p, numberValue(NumericFromInt(int64(size))), found)
+	case "datetime":
+		return r.datetime(p, v, found)
+	case "keyvalue":
+		return r.keyValue(p, v, found)
+	case "double":
+		d, err := pathDouble(v)
+		if err != nil {
+			return err
+		}
+		return r.follow(p, numberValue(d), found)
+	}
+	if v.Kind != JSONNumber {
+		return pathFailure(pgerror.NonNumericJSONItem,
+			"jsonpath item method .%s() can only be applied to a numeric value", p.text)
+	}
+	d, err := decimalFromText(v.Raw)
+	if err != nil {
+		return err
+	}
+	switch p.text {
+	case "abs":
+		if d.Negative {
+			d = NegateNumeric(d)
+		}
+	default: // floor and ceiling
+		whole := new(apd.Decimal).Set(d)
+		if whole.Exponent < 0 {
+			whole.Coeff.Quo(&whole.Coeff, powerOfTen(int64(-whole.Exponent)))
+			whole.Exponent = 0
+		}
+		step := int64(0)
+		if cut := CompareNumeric(d, whole); cut < 0 && p.text == "floor" {
+			step = -1
+		} else if cut > 0 && p.text == "ceiling" {
+			step = 1
+		}
+		if whole.Coeff.Sign() == 0 {
+			whole.Negative = false
+		}
+		if d, err = AddNumeric(whole, NumericFromInt(step)); err != nil {
+			return err
+		}
+	}
+	return r.follow(p, numberValue(d), found)
+}
+
+// pathDouble implements the double() method.
+func pathDouble(v *JSONValue) (*apd.Decimal, error) {
+	text, what := v.Raw, "numeric"
+	switch v.Kind {
+	case JSONString:
+		text, what = v.String, "string"
+	case JSONNumber:
+	default:
+		return nil, pathFailure(pgerror.NonNumericJSONItem,
+			"jsonpath item method .double() can only be applied to a string or numeric value")
+	}
+	f, err := parseFloat(Float8, text)
+	if err != nil || math.IsInf(f.Float(), 0) || math.IsNaN(f.Float()) {
+		if what == "string" {
+			return nil, pathFailure(pgerror.NonNumericJSONItem,
+				"string argument of jsonpath item method .double() is not a valid representation of a double "+
+					"precision number")
+		}
+		return nil, pathFailure(pgerror.NonNumericJSONItem,
+			"numeric argument of jsonpath item method .double() is out of range for type double precision")
+	}
+	if what == "numeric" {
+		return decimalFromText(text)
+	}
+	return decimalFromText(strconv.FormatFloat(f.Float(), 'g', 15, 64))
+}
+
+// keyValue implements keyvalue(), which yields an object {key, value, id} for each member. id identifies the containing
+// object.
+func (r *pathRun) keyValue(p *pathItem, v *JSONValue, found *[]*JSONValue) error {
+	if v.Kind != JSONObject {
+		return pathFailure(pgerror.JSONObjectNotFound,
+			"jsonpath item method .keyvalue() can only be applied to an object")
+	}
+	id := int64(0)
+	if v != r.root {
+		r.objects++
+		id = r.objects
+	}
+	for i := range v.Fields {
+		pair := &JSONValue{Kind: JSONObject, Fields: []JSONMember{
+			{Key: "id", Value: *numberValue(NumericFromInt(id))}, {Key: "key", Value: *stringValue(v.Fields[i].Key)},
+			{Key: "value", Value: v.Fields[i].Value}}}
+		if err := r.follow(p, pair, found); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// test evaluates a predicate.
+func (r *pathRun) test(p *pathItem, v *JSONValue) (truth, error) {
+	defer r.dropOperands(r.foundBytes)
+	switch p.kind {
+	case pathAnd, pathOr:
+		decisive := truthOf(p.kind == pathOr)
+		left, err := r.test(p.left, v)
+		if err != nil || left == decisive {
+			return left, err
+		}
+		right, err := r.test(p.right, v)
+		if err != nil || right == decisive || left != isUnknown {
+			return right, err
+		}
+		return isUnknown, nil
+	case pathNot:
+		t, err := r.test(p.left, v)
+		if t != isUnknown {
+			t = truthOf(t == isFalse)
+		}
+		return t, err
+	case pathIsUnknown:
+		t, err := r.test(p.left, v)
+		return truthOf(t == isUnknown), err
+	case pathExists:
+		var found []*JSONValue
+		err := r.run(p.left, v, r.path.lax, &found)
+		if _, soft := errors.AsType[pathError](err); soft {
+			if r.path.lax && len(found) > 0 {
+				return isTrue, nil
+			}
+			return isUnknown, nil
+		}
+		return truthOf(len(found) > 0), err
+	}
+	return r.compare(p, v)
+}
+
+// compare tests each pair of values of the two operands. In lax mode, the first true pair decides the result. In strict
+// mode, any unknown pair does.
+func (r *pathRun) compare(p *pathItem, v *JSONValue) (truth, error) {
+	left, err := r.sequence(p.left, v)
+	right := []*JSONValue{nil}
+	if err == nil && p.right != nil {
+		right, err = r.sequence(p.right, v)
+	}
+	if _, soft := errors.AsType[pathError](err); soft {
+		return isUnknown, nil
+	}
+	if err != nil {
+		return isUnknown, err
+	}
+	result, unknown := isFalse, false
+	for _, x := range left {
+		for _, y := range right {
+			if err := r.ctx.Interrupted(); err != nil {
+				return isUnknown, err
+			}
+			t, err := r.holds(p, x, y)
+			switch {
+			case err != nil:
+				return isUnknown, err
+			case t == isUnknown && !r.path.lax, t == isTrue && r.path.lax:
+				return t, nil
+			case t == isUnknown:
+				unknown = true
+			case t == isTrue:
+				result = isTrue
+			}
+		}
+	}
+	if unknown && result == isFalse {
+		return isUnknown, nil
+	}
+	return result, nil
+}
+
+var pathComparisons = map[string]func(order int) bool{
+	"==": func(c int) bool { return c == 0 }, "!=": func(c int) bool { return c != 0 },
+	"<": func(c int) bool { return c < 0 }, "<=": func(c int) bool { return c <= 0 },
+	">": func(c int) bool { return c > 0 }, ">=": func(c int) bool { return c >= 0 },
+}
+
+// holds evaluates a comparison for one pair of values.
+func (r *pathRun) holds(p *pathItem, x, y *JSONValue) (truth, error) {
+	switch p.kind {
+	case pathStartsWith:
+		if x.Kind != JSONString || y.Kind != JSONString {
+			return isUnknown, nil
+		}
+		return truthOf(strings.HasPrefix(x.String, y.String)), nil
+	case pathLikeRegex:
+		if x.Kind != JSONString {
+			return isUnknown, nil
+		}
+		expression, err := regularexpression.Compile(r.ctx, p.text, pathExpressionOptions(p.flags))
+		if err != nil {
+			return isUnknown, err
+		}
+		found, err := expression.Matches(r.ctx, x.String)
+		return truthOf(found), err
+	}
+	switch {
+	case x.Kind != y.Kind && (x.Kind == JSONNull || y.Kind == JSONNull):
+		return truthOf(p.text == "!="), nil
+	case x.Kind != y.Kind || !x.isScalar():
+		return isUnknown, nil
+	}
+	c := 0
+	switch x.Kind {
+	case JSONString:
+		if c = strings.Compare(x.String, y.String); x.moment != nil || y.moment != nil {
+			order, ok, err := r.compareMoments(x.moment, y.moment)
+			if !ok {
+				return isUnknown, err
+			}
+			c = order
+		}
+	case JSONBoolean:
+		c = int(bit(x.Bool)) - int(bit(y.Bool))
+	case JSONNumber:
+		a, err := decimalFromText(x.Raw)
+		if err != nil {
+			return isUnknown, err
+		}
+		b, err := decimalFromText(y.Raw)
+		if err != nil {
+			return isUnknown, err
+		}
+		c = CompareNumeric(a, b)
+	}
+	return truthOf(pathComparisons[p.text](c)), nil
+}
+
+func (p *pathItem) literal() *JSONValue {
+	switch p.kind {
+	case pathString:
+		return stringValue(p.text)
+	case pathNumber:
+		return &JSONValue{Kind: JSONNumber, Raw: p.text}
+	case pathBool:
+		return truthValue(truthOf(p.text == "true"))
+	}
+	return truthValue(isUnknown)
+}
+
+func truthValue(t truth) *JSONValue {
+	switch t {
+	case isTrue:
+		return &JSONValue{Kind: JSONBoolean, Raw: "true", Bool: true}
+	case isFalse:
+		return &JSONValue{Kind: JSONBoolean, Raw: "false"}
+	}
+	return &JSONValue{Kind: JSONNull, Raw: "null"}
+}
+
+func stringValue(s string) *JSONValue {
+	return &JSONValue{Kind: JSONString, Raw: string(AppendJSONString(nil, s)), String: s}
+}
+
+func numberValue(d *apd.Decimal) *JSONValue {
+	return &JSONValue{Kind: JSONNumber, Raw: string(appendNumeric(nil, d))}
+}
+
+func (v *JSONValue) typeName() string {
+	if v.moment != nil {
+		return v.moment.Type.SQLName
+	}
+	return v.Kind.String()
+}
+
+func defineJSONPaths() {
+	define("jsonb_path_exists_opr", func(ctx *Context, a []Datum) (Datum, error) {
+		return JSONPathExists(ctx, false, a[0].S, a[1].S, "{}", true)
+	})
+	define("jsonb_path_match_opr", func(ctx *Context, a []Datum) (Datum, error) {
+		return JSONPathMatch(ctx, false, a[0].S, a[1].S, "{}", true)
+	})
+}

@@ -1,0 +1,220 @@
+package types
+
+import (
+	"cmp"
+	"slices"
+)
+
+// bind builds the Bound for the chosen candidate.
+func bind(c *candidate, args []*T, variadicArray bool) (*Bound, error) {
+	o := c.overload
+	b := &Bound{Overload: o, Args: c.args, Return: o.Return, CalledOnNull: o.CalledOnNull, VariadicArray: variadicArray}
+	declaredReturn := o.Return
+	polymorphic := declaredReturn.IsPolymorphic()
+	for _, t := range c.args {
+		polymorphic = polymorphic || t.IsPolymorphic()
+	}
+	b.Args = make([]*T, len(c.args), max(len(c.args), len(o.Args))+1)
+	if polymorphic {
+		concrete, err := resolvePolymorphic(c.args, args, declaredReturn)
+		if err != nil {
+			return nil, err
+		}
+		copy(b.Args[:len(args)], concrete)
+		b.Return = concrete[len(args)]
+	} else {
+		copy(b.Args, c.args)
+	}
+	for i, t := range b.Args {
+		switch {
+		case t.OID == AnyOID:
+			b.Args[i] = args[i]
+		case t.Family == TupleFamily && args[i].Family == TupleFamily:
+			b.Args[i] = args[i]
+		case t.OID == args[i].OID: // Keep the argument's modifiers, so that no cast is needed.
+			b.Args[i] = args[i]
+		}
+	}
+	addDefaults(b, c)
+	if o.ReturnType != nil {
+		t, err := o.ReturnType(b.Args)
+		if err != nil {
+			return nil, err
+		}
+		b.Return = t
+	} else if o.ReturnTypes != nil && o.Return.OID == RecordOID {
+		fields := make([]Field, len(o.ReturnTypes))
+		for i := range fields {
+			fields[i] = Field{Name: o.ReturnNames[i], Type: o.ReturnTypes[i]}
+		}
+		row := *Record
+		row.Fields = fields
+		b.Return = &row
+	}
+	if slices.ContainsFunc(args, (*T).hasCollation) {
+		if err := b.collate(args); err != nil {
+			return nil, err
+		}
+	}
+	addEvaluation(b, c)
+	b.addGuard()
+	return b, nil
+}
+
+// addGuard protects the node from calls with large arguments.
+func (b *Bound) addGuard() {
+	g := guardOf(cmp.Or(b.Procedure, b.Name), b.Volatility, b.Args)
+	if g != nil && b.Eval != nil {
+		b.Eval = g.eval(b.Eval)
+	}
+	if g != nil && b.Rows != nil {
+		b.Rows = g.rows(b.Rows)
+	}
+	if g != nil && b.NewAccumulator != nil {
+		b.NewAccumulator = g.accumulators(b.NewAccumulator)
+	}
+}
+
+// SetReturn gives a function that returns records the row type of a column definition list.
+func (b *Bound) SetReturn(t *T) {
+	b.Return = t
+	if b.Bind == nil && b.BindRows == nil {
+		return
+	}
+	if b.Bind != nil {
+		b.Eval = b.Bind(b.Args, t)
+	}
+	if b.BindRows != nil {
+		b.Rows = b.BindRows(b.Args, t)
+	}
+	b.addGuard()
+}
+
+// addDefaults appends the omitted parameters, and reorders the arguments of a call in named notation.
+func addDefaults(b *Bound, c *candidate) {
+	o := c.overload
+	if c.order != nil {
+		byCall := b.Args
+		b.Order = c.order
+		b.Args = make([]*T, len(o.Args))
+		b.Default = make([]Datum, len(o.Args))
+		for i, from := range c.order {
+			if from >= 0 {
+				b.Args[i] = byCall[from]
+			} else {
+				b.Args[i] = o.Args[i]
+				b.Default[i] = o.Defaults[i-(len(o.Args)-len(o.Defaults))]
+			}
+		}
+		return
+	}
+	if c.defaults == 0 {
+		return
+	}
+	n := len(b.Args)
+	b.Order = make([]int, len(o.Args))
+	b.Default = make([]Datum, len(o.Args))
+	for i := range o.Args {
+		b.Order[i] = i
+		if i >= n {
+			b.Order[i] = -1
+			b.Args = append(b.Args, o.Args[i])
+			b.Default[i] = o.Defaults[len(o.Defaults)-(len(o.Args)-i)]
+		}
+	}
+}
+
+// addEvaluation sets the call's implementation. For a variadic function, it wraps the implementation to collect the
+// trailing arguments into an array.
+func addEvaluation(b *Bound, c *candidate) {
+	o := c.overload
+	args := b.Args
+	collect := c.expanded && o.Args[len(o.Args)-1].OID != AnyOID
+	fixed := len(o.Args) - 1
+	if collect {
+		element := b.Args[fixed]
+		args = append(append([]*T{}, b.Args[:fixed]...), arrayOfElement(element))
+	}
+	b.Eval, b.Rows = o.Eval, o.Rows
+	if o.Bind != nil {
+		b.Eval = o.Bind(args, b.Return)
+	}
+	if b.ComparesByCollation() {
+		holds := b.comparison()
+		b.Eval = func(_ *Context, a []Datum) (Datum, error) { return Bool(holds(Compare(args[0], a[0], a[1]))), nil }
+	}
+	if o.BindRows != nil {
+		b.Rows = o.BindRows(args, b.Return)
+	}
+	if o.Accumulate != nil {
+		b.NewAccumulator = o.Accumulate(args, b.Return)
+	}
+	if o.Window != nil {
+		b.Window = o.Window(args, b.Return)
+	}
+	if b.VariadicArray && o.Args[len(o.Args)-1].OID == AnyOID && o.Bind != nil {
+		b.Eval = spreadArray(o, args, b.Return)
+	}
+	if !collect {
+		return
+	}
+	b.CalledOnNull = true
+	strict := !o.CalledOnNull
+	element := b.Args[fixed]
+	pack := func(values []Datum) ([]Datum, bool) {
+		packed := make([]Datum, fixed+1)
+		for i := range fixed {
+			if packed[i] = values[i]; strict && values[i].Null {
+				return nil, false
+			}
+		}
+		packed[fixed] = ArrayOf(NewArray(element, append([]Datum{}, values[fixed:]...)))
+		return packed, true
+	}
+	if eval := b.Eval; eval != nil {
+		b.Eval = func(ctx *Context, values []Datum) (Datum, error) {
+			packed, ok := pack(values)
+			if !ok {
+				return DNull, nil
+			}
+			return eval(ctx, packed)
+		}
+	}
+	if rows := b.Rows; rows != nil {
+		b.Rows = func(ctx *Context, values []Datum) (RowSource, error) {
+			packed, ok := pack(values)
+			if !ok {
+				return noRows{}, nil
+			}
+			return rows(ctx, packed)
+		}
+	}
+}
+
+// spreadArray implements a VARIADIC "any" function that was called with VARIADIC array, by passing the elements as
+// separate arguments. A NULL array makes the result NULL unless NullArrayIsEmpty is set.
+func spreadArray(o *Overload, args []*T, ret *T) EvalFunc {
+	fixed := len(args) - 1
+	return func(ctx *Context, values []Datum) (Datum, error) {
+		if values[fixed].Null {
+			if o.NullArrayIsEmpty {
+				return o.Bind(args[:fixed], ret)(ctx, values[:fixed])
+			}
+			return DNull, nil
+		}
+		array, ok := values[fixed].Ref.(*Array)
+		if !ok {
+			return DNull, mismatch("VARIADIC argument must be an array")
+		}
+		ts := append([]*T{}, args[:fixed]...)
+		for range array.Elems {
+			ts = append(ts, array.Elem)
+		}
+		return o.Bind(ts, ret)(ctx, append(append([]Datum{}, values[:fixed]...), array.Elems...))
+	}
+}
+
+// noRows is the empty RowSource.
+type noRows struct{}
+
+func (noRows) Next() ([]Datum, bool, error) { return nil, false, nil }

@@ -1,0 +1,260 @@
+package types
+
+import (
+	"cmp"
+	_ "embed"
+	"regexp"
+	"strconv"
+	"strings"
+	"sync"
+	"time"
+	_ "time/tzdata" // zones where the machine has none
+
+	"github.com/cairndb/cairn/sql/pgerror"
+)
+
+//go:embed pgdata/zones.tsv
+var zoneFacts string
+
+//go:embed pgdata/zone_names.tsv
+var zoneNames string
+
+// zoneTables returns two maps with lower-case keys: from abbreviations to their offsets in seconds east of UTC, and
+// from zone names to their canonical spelling.
+var zoneTables = sync.OnceValues(func() (abbreviations map[string]int, names map[string]string) {
+	abbreviations, names = make(map[string]int), make(map[string]string)
+	for _, r := range factLines(zoneFacts) {
+		if offset, err := strconv.Atoi(r[1]); err == nil {
+			abbreviations[strings.ToLower(r[0])] = offset
+		}
+	}
+	for name := range strings.SplitSeq(strings.TrimSpace(zoneNames), "\n") {
+		names[strings.ToLower(name)] = name
+	}
+	return abbreviations, names
+})
+
+func zoneAbbreviation(name string) (int, bool) {
+	abbreviations, _ := zoneTables()
+	offset, ok := abbreviations[strings.ToLower(name)]
+	return offset, ok
+}
+
+// TimeZoneNames returns the time zone names that PostgreSQL lists, in order. The system's time zone database may lack
+// some of them.
+func TimeZoneNames() []string { return strings.Fields(zoneNames) }
+
+// TimeZoneAbbreviation is an abbreviation of a time zone, in upper case.
+type TimeZoneAbbreviation struct {
+	Name   string
+	Offset int // seconds east of UTC
+	Summer bool
+}
+
+// TimeZoneAbbreviations returns the abbreviations that PostgreSQL knows, in order.
+func TimeZoneAbbreviations() []TimeZoneAbbreviation {
+	var out []TimeZoneAbbreviation
+	for _, r := range factLines(zoneFacts) {
+		if offset, err := strconv.Atoi(r[1]); err == nil {
+			out = append(out, TimeZoneAbbreviation{Name: r[0], Offset: offset, Summer: r[2] == "t"})
+		}
+	}
+	return out
+}
+
+func unknownZone(name string) *pgerror.Error {
+	return pgerror.Newf(pgerror.InvalidParameterValue, "time zone \"%s\" not recognized", name)
+}
+
+// LookupZone finds the time zone of AT TIME ZONE and of functions that take one. As in PostgreSQL, an abbreviation
+// comes before a zone of the same name, so CET is a fixed offset here and observes summer time in SET TIME ZONE.
+func LookupZone(name string) (*time.Location, error) {
+	if history := changingAbbreviation(name); history != nil {
+		return history, nil
+	}
+	if offset, ok := zoneAbbreviation(name); ok {
+		return time.FixedZone(strings.ToUpper(name), offset), nil
+	}
+	return LoadLocation(name)
+}
+
+// LoadLocation finds a time zone by its name, in upper or lower case, or by a POSIX specification such as "UTC+3",
+// which is west of Greenwich. It returns 22023 if there is none.
+func LoadLocation(name string) (*time.Location, error) {
+	_, names := zoneTables()
+	if canonical, ok := names[strings.TrimPrefix(strings.ToLower(name), "posix/")]; ok {
+		if canonical == "UTC" {
+			return time.UTC, nil
+		}
+		if location, err := time.LoadLocation(canonical); err == nil {
+			return location, nil
+		}
+	}
+	if location, ok := posixZone(name); ok {
+		return location, nil
+	}
+	return nil, unknownZone(name)
+}
+
+// The parts of a POSIX time zone specification: a name and offset for standard time, optionally a name and offset for
+// summer time, and optionally the rules for when summer time begins and ends.
+const (
+	posixName   = `(<[^>]*>|[^-+,0-9<][^-+,0-9]*)`
+	posixClock  = `[-+]?\d{1,3}(?::\d{1,2}){0,2}`
+	posixChange = `,(?:J?\d{1,3}|M(?:0?[1-9]|1[0-2])\.[1-5]\.[0-6])(?:/` + posixClock + `)?`
+)
+
+var posixSpecification = regexp.MustCompile(
+	`^` + posixName + `?(` + posixClock + `)(?:` + posixName + `(` + posixClock + `)?((?:` + posixChange + `){2})?)?$`)
+
+// posixZone reads a POSIX time zone specification, such as "+02:00" or "CET-1CEST,M3.5.0,M10.5.0/3". Its offsets count
+// west of Greenwich.
+func posixZone(s string) (*time.Location, bool) {
+	const maxLength = 255 // as in PostgreSQL
+	if len(s) > maxLength {
+		return nil, false
+	}
+	m := posixSpecification.FindStringSubmatch(strings.ToUpper(s))
+	if m == nil {
+		return nil, false
+	}
+	standard, offset, summer, summerOffset, rules := strings.Trim(m[1], "<>"), m[2], m[3], m[4], m[5]
+	west, ok := posixOffset(offset)
+	if _, valid := posixOffset(cmp.Or(summerOffset, "0")); !ok || !valid {
+		return nil, false
+	}
+	if summer == "" {
+		return time.FixedZone(standard, -west), true
+	}
+	rule := "<" + standard + ">" + offset + "<" + strings.Trim(summer, "<>") + ">" + summerOffset + rules
+	location, err := makeLocation(m[0], standard, []zonePeriod{{dawnOfTime, -west}}, rule)
+	return location, err == nil
+}
+
+// posixOffset returns the seconds of an offset that matches posixClock, and whether its fields are within range.
+func posixOffset(text string) (seconds int, ok bool) {
+	units, limits := []int{3600, 60, 1}, []int{167, 59, 60}
+	for i, field := range strings.Split(strings.TrimLeft(text, "+-"), ":") {
+		n, err := strconv.Atoi(field)
+		if err != nil || n > limits[i] {
+			return 0, false
+		}
+		seconds += n * units[i]
+	}
+	if text[0] == '-' {
+		return -seconds, true
+	}
+	return seconds, true
+}
+
+// LocationOfOffset parses the time zone argument of make_timestamptz, which is a name or a numeric offset that is
+// positive east of Greenwich.
+func LocationOfOffset(text string) (*time.Location, error) {
+	if text != "" && isDigit(text[0]) {
+		return nil, pgerror.Newf(pgerror.InvalidParameterValue,
+			"invalid input syntax for type numeric time zone: \"%s\"", text).
+			WithHint("Numeric time zones must have \"-\" or \"+\" as first character.")
+	}
+	switch offset, err := decodeZone(text); err {
+	case nil:
+		return time.FixedZone("", offset), nil
+	case errZoneDisplacement:
+		return nil, pgerror.Newf(pgerror.InvalidParameterValue, "numeric time zone \"%s\" out of range", text)
+	}
+	return LookupZone(text)
+}
+
+var errZoneDisplacement = pgerror.New(pgerror.InvalidTimeZoneDisplacement, "time zone displacement out of range")
+
+// decodeZone parses ±hh[:mm[:ss]] or ±hhmm into seconds east of UTC. Minutes and seconds may be empty.
+func decodeZone(s string) (int, error) {
+	if s == "" || s[0] != '+' && s[0] != '-' {
+		return 0, errBadFormat
+	}
+	var parts [3]int
+	body := s[1:]
+	if !strings.Contains(body, ":") && len(body) > 2 {
+		if len(body) > 6 {
+			return 0, errBadFormat
+		}
+		if len(body) > 4 {
+			body = body[:len(body)-4] + ":" + body[len(body)-4:len(body)-2] + ":" + body[len(body)-2:]
+		} else {
+			body = body[:len(body)-2] + ":" + body[len(body)-2:]
+		}
+	}
+	n := 0
+	for part := range strings.SplitSeq(body, ":") {
+		if part == "" && n > 0 {
+			part = "0"
+		}
+		v, err := strconv.Atoi(part)
+		if err != nil || n == len(parts) || part[0] == '-' || part[0] == '+' {
+			return 0, errBadFormat
+		}
+		parts[n] = v
+		n++
+	}
+	if parts[0] > 15 || parts[1] > 59 || parts[2] > 59 {
+		return 0, errZoneDisplacement
+	}
+	offset := parts[0]*3600 + parts[1]*60 + parts[2]
+	if s[0] == '-' {
+		offset = -offset
+	}
+	return offset, nil
+}
+
+// offsetAt returns a zone's offset, in seconds east of UTC, at a timestamptz.
+func offsetAt(location *time.Location, timestamp int64) int {
+	if location == time.UTC {
+		return 0
+	}
+	seconds, _ := floorDivide(timestamp, 1e6)
+	_, offset := time.Unix(seconds+postgresEpoch, 0).In(location).Zone()
+	return offset
+}
+
+// offsetOfLocal returns a zone's offset at a local timestamp. For a time that a daylight saving transition skips, it
+// returns the offset before the transition, and for a time that occurs twice, the offset after it. An abbreviation such
+// as MSK has its new meaning in both cases.
+func offsetOfLocal(location *time.Location, local int64) int {
+	if location == time.UTC {
+		return 0
+	}
+	const day = 86400
+	seconds, _ := floorDivide(local, 1e6)
+	seconds += postgresEpoch
+	before := time.Unix(seconds-day, 0).In(location)
+	_, first := before.Zone()
+	_, second := time.Unix(seconds+day, 0).In(location).Zone()
+	_, end := before.ZoneBounds()
+	if end.IsZero() || end.Unix() > seconds+day {
+		return first
+	}
+	boundary := end.Unix()
+	_, second2 := end.Zone()
+	if second2 != second {
+		second = second2
+	}
+	asBefore, asAfter := seconds-int64(first), seconds-int64(second)
+	switch {
+	case asBefore < boundary && asAfter < boundary:
+		return first
+	case asBefore >= boundary && asAfter >= boundary:
+		return second
+	case asBefore > asAfter && changingAbbreviation(location.String()) != location:
+		return first
+	}
+	return second
+}
+
+// ToLocal converts a finite timestamptz to the local timestamp in a zone. ToUTC is the inverse.
+func ToLocal(location *time.Location, timestamp int64) int64 {
+	return timestamp + int64(offsetAt(location, timestamp))*1e6
+}
+
+// ToUTC converts a finite timestamp in a zone to a timestamptz value.
+func ToUTC(location *time.Location, local int64) int64 {
+	return local - int64(offsetOfLocal(location, local))*1e6
+}

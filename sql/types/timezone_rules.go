@@ -1,0 +1,89 @@
+package types
+
+import (
+	_ "embed"
+	"encoding/binary"
+	"math"
+	"strings"
+	"sync"
+	"time"
+)
+
+// zonePeriod is a period during which a zone has one offset, in seconds east of UTC. start is in Unix seconds.
+type zonePeriod struct {
+	start  int64
+	offset int
+}
+
+// makeLocation returns a zone that goes through some periods and then follows a POSIX rule, unless that is empty.
+// Package time accepts such zones only in the TZif format of RFC 8536.
+func makeLocation(name, abbreviation string, periods []zonePeriod, rule string) (*time.Location, error) {
+	header := func(b []byte, transitions, kinds, characters int) []byte {
+		b = append(append(b, "TZif2"...), make([]byte, 15+3*4)...)
+		for _, n := range []int{transitions, kinds, characters} {
+			b = binary.BigEndian.AppendUint32(b, uint32(n))
+		}
+		return b
+	}
+	b := header(header(nil, 0, 0, 0), len(periods), len(periods), len(abbreviation)+1)
+	for _, p := range periods {
+		b = binary.BigEndian.AppendUint64(b, uint64(p.start))
+	}
+	for i := range periods {
+		b = append(b, byte(i))
+	}
+	for _, p := range periods {
+		b = append(binary.BigEndian.AppendUint32(b, uint32(p.offset)), 0, 0)
+	}
+	return time.LoadLocationFromTZData(name, append(b, abbreviation+"\x00\n"+rule+"\n"...))
+}
+
+// dawnOfTime is before every timestamp, in Unix seconds.
+const dawnOfTime = math.MinInt64 / 1_000_000
+
+//go:embed pgdata/changing_zones.tsv
+var changingZoneFacts string
+
+// changingZones are the abbreviations, in lower case, whose offset has changed over time.
+var changingZones = sync.OnceValue(func() map[string]func() *time.Location {
+	zones := map[string]func() *time.Location{}
+	for _, r := range factLines(changingZoneFacts) {
+		zones[strings.ToLower(r[0])] = sync.OnceValue(func() *time.Location { return historyOf(r[0], r[1]) })
+	}
+	return zones
+})
+
+// changingAbbreviation returns the history of an abbreviation such as MSK, or nil if its offset is fixed.
+func changingAbbreviation(name string) *time.Location {
+	if history := changingZones()[strings.ToLower(name)]; history != nil {
+		return history()
+	}
+	return nil
+}
+
+// historyOf returns a zone whose offset at any time is the one that an abbreviation most recently had in the named
+// zone. If that zone has never used the abbreviation, it returns the zone itself. The result is nil if the zone is
+// unknown.
+func historyOf(abbreviation, zone string) *time.Location {
+	location, err := time.LoadLocation(zone)
+	if err != nil {
+		return nil
+	}
+	var periods []zonePeriod
+	const lastYear = 2037 // Later changes follow a yearly rule.
+	for at := time.Unix(dawnOfTime, 0).In(location); !at.IsZero() && at.Year() <= lastYear; _, at = at.ZoneBounds() {
+		name, offset := at.Zone()
+		if name == abbreviation && (len(periods) == 0 || periods[len(periods)-1].offset != offset) {
+			periods = append(periods, zonePeriod{at.Unix(), offset})
+		}
+	}
+	if len(periods) == 0 {
+		return location
+	}
+	periods[0].start = dawnOfTime
+	history, err := makeLocation(abbreviation, abbreviation, periods, "")
+	if err != nil {
+		return nil
+	}
+	return history
+}

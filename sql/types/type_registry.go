@@ -1,0 +1,292 @@
+package types
+
+import (
+	"cmp"
+	_ "embed"
+	"slices"
+	"strconv"
+	"strings"
+)
+
+//go:generate pgdata/generate.sh
+
+//go:embed pgdata/types.tsv
+var typeFacts string
+
+//go:embed pgdata/extensions/types.tsv
+var extensionTypes string
+
+// typeEntry is a row of pgdata/types.tsv.
+type typeFact struct {
+	oid            OID
+	name, sqlName  string
+	size           int16
+	category       byte
+	preferred      bool
+	element, array OID
+	pseudo         bool
+}
+
+var (
+	factsByOID  = loadTypeFacts()
+	builtins    = make(map[OID]*T)
+	typesByName = make(map[string]*T)
+	typeOrder   []*T
+)
+
+func factLines(table string) [][]string {
+	lines := strings.Split(strings.TrimSuffix(table, "\n"), "\n")
+	rows := make([][]string, len(lines))
+	for i, line := range lines {
+		rows[i] = strings.Split(line, "\t")
+	}
+	return rows
+}
+
+// mustOID parses an OID in the embedded tables. It panics on malformed input, because the tables are generated.
+func factOID(s string) OID {
+	v, err := strconv.ParseUint(s, 10, 32)
+	if err != nil {
+		panic("types: pgdata: " + err.Error())
+	}
+	return OID(v)
+}
+
+func loadTypeFacts() map[OID]typeFact {
+	facts := make(map[OID]typeFact)
+	for _, r := range factLines(typeFacts + extensionTypes) {
+		size, err := strconv.ParseInt(r[3], 10, 16)
+		if err != nil {
+			panic("types: pgdata: " + err.Error())
+		}
+		f := typeFact{
+			oid: factOID(r[0]), name: r[1], sqlName: r[2], size: int16(size), category: r[4][0], preferred: r[5] == "t",
+			element: factOID(r[6]), array: factOID(r[7]), pseudo: r[8] == "p",
+		}
+		facts[f.oid] = f
+	}
+	return facts
+}
+
+// builtin registers a built-in type and its array type.
+func builtin(oid OID, family Family) *T {
+	t := newBuiltin(factsByOID[oid], family)
+	if t.ArrayOID != 0 {
+		array := newBuiltin(factsByOID[t.ArrayOID], ArrayFamily)
+		array.Elem = t
+	}
+	return t
+}
+
+// keyedType registers a type of the bytes family whose values are ordered by a sort key rather than by their bytes.
+func keyedType(oid OID, sortKey func(value string) string) *T {
+	t := builtin(oid, BytesFamily)
+	t.SortKey = sortKey
+	return t
+}
+
+// rangeType registers a range type and its multirange type.
+func rangeType(oid OID, subtype *T, multirange OID) *T {
+	t := builtin(oid, RangeFamily)
+	t.Subtype, t.Multirange = subtype, builtin(multirange, MultirangeFamily)
+	t.Multirange.Subtype = t
+	return t
+}
+
+func newBuiltin(f typeFact, family Family) *T {
+	t := &T{
+		OID: f.oid, Family: family, Name: f.name, SQLName: f.sqlName, Typmod: -1, Size: f.size, Category: f.category,
+		Preferred: f.preferred, ArrayOID: f.array,
+	}
+	builtins[f.oid] = t
+	typesByName[f.name] = t
+	typeOrder = append(typeOrder, t)
+	return t
+}
+
+func init() { // These types refer to other types, so they are completed after initialization.
+	Int2Vector.Elem, OIDVector.Elem = Int2, OIDType
+}
+
+// ByOID returns the built-in type with the OID. The catalog resolves user-defined types.
+func ByOID(oid OID) (*T, bool) {
+	t, ok := builtins[oid]
+	return t, ok
+}
+
+// ByName returns the built-in type with the given pg_type.typname, such as "int4" or "_int4" for its array.
+// ParseTypeName handles SQL spellings such as "integer".
+func ByName(name string) (*T, bool) {
+	t, ok := typesByName[name]
+	return t, ok
+}
+
+// All returns the built-in types, including arrays and pseudo-types. The caller must not modify the slice.
+func All() []*T { return typeOrder }
+
+// IsPseudo reports whether t is a pseudo-type, which no column can have.
+func (t *T) IsPseudo() bool { return t.Category == 'P' || t.OID == UnknownOID }
+
+// IsNamedRow reports whether t is a composite type, or the record of a relation that a cast names.
+func (t *T) IsNamedRow() bool { return t.Family == TupleFamily && t.Name != "record" }
+
+// FieldType returns the type of field i of a row of type t. For an anonymous record, it takes the type from the row.
+func (t *T) FieldType(row *Tuple, i int) *T {
+	if t.OID == RecordOID {
+		return row.Types[i]
+	}
+	return t.Fields[i].Type
+}
+
+// Delimiter returns the character that separates values of t in the text form of an array.
+func (t *T) Delimiter() byte {
+	if t.OID == BoxOID {
+		return ';'
+	}
+	return ','
+}
+
+// Component returns the type of x[0], x[1] and so on for a geometric value or a name. It returns nil for other types.
+func (t *T) Component() *T {
+	switch t.OID {
+	case PointOID, LineOID:
+		return Float8
+	case LsegOID, BoxOID:
+		return Point
+	case NameOID:
+		return CharType
+	}
+	return nil
+}
+
+// ArrayTypeOf returns the array type of t, with t's modifiers, or nil if there is none. For an array it returns t
+// itself, because dimensions are not part of the type.
+func ArrayTypeOf(t *T) *T {
+	if t.Family == ArrayFamily && t.OID != Int2VectorOID && t.OID != OIDVectorOID {
+		return t
+	}
+	array := builtins[t.ArrayOID]
+	if array == nil {
+		if t.ArrayOID == 0 {
+			return nil
+		}
+		return &T{
+			OID: t.ArrayOID, Family: ArrayFamily, Name: "_" + t.Name, SQLName: t.SQLName + "[]", Typmod: t.Typmod,
+			Size: -1, Category: 'A', Elem: t,
+		}
+	}
+	if array.Elem != t {
+		c := *array
+		c.Elem, c.Typmod, c.Collation, c.ExplicitCollation = t, t.Typmod, t.Collation, t.ExplicitCollation
+		return &c
+	}
+	return array
+}
+
+// WithTypmod returns t with the given type modifier, where -1 means none.
+func (t *T) WithTypmod(typmod int32) *T {
+	if t.Typmod == typmod {
+		return t
+	}
+	if typmod < 0 {
+		if base, ok := builtins[t.OID]; ok {
+			return base.CollatedAs(t)
+		}
+	}
+	c := *t
+	c.Typmod = typmod
+	if c.Elem != nil {
+		c.Elem = c.Elem.WithTypmod(typmod)
+	}
+	return &c
+}
+
+// Equal reports whether both are the same type with the same modifiers and collation.
+func (t *T) Equal(u *T) bool {
+	return t == u || t != nil && u != nil && t.OID == u.OID && t.Typmod == u.Typmod && t.Collation == u.Collation
+}
+
+// isPlain reports whether the OID and the modifier fully describe the type.
+func (t *T) isPlain() bool {
+	return builtins[t.OID] != nil && t.Fields == nil && t.Domain == 0 && !t.hasCollation() &&
+		(t.Elem == nil || t.Elem.isPlain())
+}
+
+// HasDomain reports whether t, its element type or one of its field types is a domain.
+func (t *T) HasDomain() bool {
+	return t.Domain != 0 || t.Elem != nil && t.Elem.HasDomain() ||
+		slices.ContainsFunc(t.Fields, func(f Field) bool { return f.Type.HasDomain() })
+}
+
+// AsDomain returns t marked as the base type of a domain. If domain is nil, it removes the mark.
+func (t *T) AsDomain(domain *DomainName) *T {
+	if t.DomainName == domain {
+		return t
+	}
+	c := *t
+	if c.Domain, c.DomainName = 0, domain; domain != nil {
+		c.Domain = domain.OID
+	}
+	return &c
+}
+
+// UserSchema returns the schema of a user-defined type or of an array of one, and "" for a built-in type.
+func (t *T) UserSchema() string {
+	switch {
+	case t.DomainName != nil:
+		return t.DomainName.Schema
+	case t.Elem != nil:
+		return t.Elem.UserSchema()
+	}
+	return t.Schema
+}
+
+// DeclaredOID returns the OID that the system catalogs show for t. For a domain or an array of one, that is the
+// domain's OID or its array OID, whereas t.OID is that of the base type.
+func (t *T) DeclaredOID() OID {
+	if t.Domain == 0 && t.Elem != nil && t.Elem.Domain != 0 && t.Elem.DomainName.ArrayOID != 0 {
+		return t.Elem.DomainName.ArrayOID
+	}
+	return cmp.Or(t.Domain, t.OID)
+}
+
+// String returns the SQL name of the type with its modifiers, like format_type.
+func (t *T) String() string {
+	if t.Domain != 0 {
+		return t.DomainName.SQLName
+	}
+	if t.Elem != nil && t.Elem.Domain != 0 {
+		return t.Elem.String() + "[]"
+	}
+	if t.Typmod < 0 {
+		return t.SQLName
+	}
+	if t.Family == ArrayFamily && t.Elem != nil {
+		return t.Elem.WithTypmod(t.Typmod).String() + "[]"
+	}
+	modifiers := typmodText(t.OID, t.Typmod)
+	switch t.OID {
+	case TimeOID, TimestampOID, TimeTZOID, TimestampTZOID:
+		first, rest, found := strings.Cut(t.SQLName, " ")
+		if found {
+			return first + modifiers + " " + rest
+		}
+	case BPCharOID:
+		return "character" + modifiers
+	}
+	return t.SQLName + modifiers
+}
+
+// Declared returns the name to use in a declaration or cast. It differs from String for "character" and "bit", which
+// would imply a length of 1 without a modifier.
+func (t *T) Declared() string {
+	if t.Typmod < 0 && t.Domain == 0 {
+		switch t.OID {
+		case BPCharOID:
+			return "bpchar"
+		case BitOID:
+			return "\"bit\""
+		}
+	}
+	return t.String()
+}
