@@ -159,7 +159,7 @@ func (m *matcher) divideRepetition(d division) bool {
 	if n.most == unbounded {
 		d.rounds = min(d.rounds, n.least)
 	}
-	if _, ok := m.barren[d]; ok {
+	if _, ok := m.failed[d]; ok {
 		return false
 	}
 	defer m.returnTo(m.held)
@@ -170,10 +170,10 @@ func (m *matcher) divideRepetition(d division) bool {
 	})
 	const entryBytes = 80
 	if !found && !m.expression.references && m.take(&m.kept, entryBytes) {
-		if m.barren == nil {
-			m.barren = map[division]struct{}{}
+		if m.failed == nil {
+			m.failed = map[division]struct{}{}
 		}
-		m.barren[d] = struct{}{}
+		m.failed[d] = struct{}{}
 	}
 	return found
 }

@@ -37,7 +37,7 @@ type Expression struct {
 	ignoreCase bool
 	// references is set if the pattern has back references.
 	references bool
-	plain      *regexp.Regexp // the equivalent for Go's regexp package, or nil
+	goRegexp   *regexp.Regexp // the equivalent for Go's regexp package, or nil
 }
 
 // Groups returns the number of capture groups.
@@ -45,14 +45,14 @@ func (e *Expression) Groups() int { return e.groups }
 
 // Matches reports whether the text has a match. It fails if the statement is canceled during a long search.
 func (e *Expression) Matches(limiter limit.Limiter, text string) (bool, error) {
-	if e.plain == nil {
+	if e.goRegexp == nil {
 		found, err := e.Match(limiter, text, 0)
 		return found != nil, err
 	}
 	if reader := ReaderIfLong(limiter, text, len(e.program)); reader != nil {
-		return e.plain.MatchReader(reader), limiter.Interrupted()
+		return e.goRegexp.MatchReader(reader), limiter.Interrupted()
 	}
-	return e.plain.MatchString(text), nil
+	return e.goRegexp.MatchString(text), nil
 }
 
 // Match finds the first match that begins at or after the byte offset from. It returns the start and end offsets of the
@@ -128,14 +128,14 @@ func compile(pattern string, options Options) (*Expression, *pgerror.Error) {
 		return nil, errTooComplex()
 	}
 	e.program = c.program
-	if len(pattern)+len(e.program) <= maximumPlain {
-		e.plain = plain(root, e.ignoreCase)
+	if len(pattern)+len(e.program) <= maximumGoRegexp {
+		e.goRegexp = goRegexp(root, e.ignoreCase)
 	}
 	return e, nil
 }
 
-// maximumPlain bounds the patterns that are also given to Go's package, whose compiler cannot be interrupted.
-const maximumPlain = 30000
+// maximumGoRegexp bounds the patterns that are also given to Go's package, whose compiler cannot be interrupted.
+const maximumGoRegexp = 30000
 
 func errTooComplex() *pgerror.Error { return invalid("regular expression is too complex") }
 

@@ -91,7 +91,7 @@ func FuzzMatch(f *testing.F) {
 		if err != nil {
 			return
 		}
-		if e.plain != nil && e.plain.MatchString(text) != (found != nil) {
+		if e.goRegexp != nil && e.goRegexp.MatchString(text) != (found != nil) {
 			t.Fatalf("%q in %q: got %v", pattern, text, found)
 		}
 		for _, bound := range found {

@@ -41,12 +41,12 @@ func (r *interruptibleReader) ReadRune() (rune, int, error) {
 
 // goRegexp translates an expression to an equivalent for Go's regexp package. It returns nil if that is impossible, for
 // example with back references or lookaround.
-func plain(root *node, ignoreCase bool) *regexp.Regexp {
+func goRegexp(root *node, ignoreCase bool) *regexp.Regexp {
 	var out strings.Builder
 	if ignoreCase {
 		out.WriteString("(?i)")
 	}
-	if !writePlain(&out, root) {
+	if !writeGoRegexp(&out, root) {
 		return nil
 	}
 	expression, err := regexp.Compile(out.String())
@@ -56,18 +56,18 @@ func plain(root *node, ignoreCase bool) *regexp.Regexp {
 	return expression
 }
 
-var plainConditions = map[condition]string{
+var goConditions = map[condition]string{
 	textBegins: `\A`, textEnds: `\z`, lineBegins: `(?m:^)`, lineEnds: `(?m:$)`, wordBoundary: `\b`,
 	noWordBoundary: `\B`,
 }
 
-func writePlain(out *strings.Builder, n *node) bool {
+func writeGoRegexp(out *strings.Builder, n *node) bool {
 	switch n.kind {
 	case characters:
 		writeClass(out, n.class)
 		return true
 	case constraint:
-		text, ok := plainConditions[n.condition]
+		text, ok := goConditions[n.condition]
 		out.WriteString(text)
 		return ok
 	case reference, lookAround:
@@ -78,7 +78,7 @@ func writePlain(out *strings.Builder, n *node) bool {
 		if n.kind == alternatives && i > 0 {
 			out.WriteByte('|')
 		}
-		if !writePlain(out, part) {
+		if !writeGoRegexp(out, part) {
 			return false
 		}
 	}

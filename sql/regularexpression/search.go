@@ -16,7 +16,7 @@ type matcher struct {
 	// groups holds the start and end offsets of the capture groups, beginning with group 1.
 	groups []int
 	// failed memoizes the divisions that have no solution.
-	barren map[division]struct{}
+	failed map[division]struct{}
 	// steps counts the work done. The search is abandoned after maximumSteps.
 	steps int
 	// nextCheck is the number of steps at which the limiter and maximumSteps are checked again.

@@ -270,9 +270,9 @@ func (h *headline) isBadEnd(i int) bool {
 }
 
 // wordCount counts the words of an excerpt, and how many of them match the query.
-type tally struct{ words, found int }
+type wordCount struct{ words, found int }
 
-func (n *tally) add(t *headlineToken, by int) {
+func (n *wordCount) add(t *headlineToken, by int) {
 	if t.countsAsWord() {
 		n.words += by
 	}
@@ -306,7 +306,7 @@ func (h *headline) best() (first, last int) {
 
 // beginning returns the index of the token at which the first minWords words end.
 func (h *headline) beginning() int {
-	var n tally
+	var n wordCount
 	last := 0
 	for i := 0; i < len(h.tokens) && n.words < h.minWords; i++ {
 		n.add(&h.tokens[i], 1)
@@ -316,7 +316,7 @@ func (h *headline) beginning() int {
 }
 
 // around extends or shortens a cover to fit minWords and maxWords.
-func (h *headline) around(begin, end int) (first, last int, n tally) {
+func (h *headline) around(begin, end int) (first, last int, n wordCount) {
 	first, last = begin, begin
 	i := begin
 	for ; i <= end && n.words < h.maxWords; i++ {
@@ -358,7 +358,7 @@ func (h *headline) choose(first, last int) {
 // fragment is a cover, or a piece of a cover that is too long.
 type fragment struct {
 	first, last int
-	tally
+	wordCount
 	gone bool // already chosen, or overlaps a chosen fragment
 }
 
@@ -426,7 +426,7 @@ func (h *headline) stretch(f *fragment) (first, last int) {
 	if f.words >= h.maxWords {
 		return first, last
 	}
-	n := f.tally
+	n := f.wordCount
 	room := n.words + (h.maxWords-n.words)/2
 	for i := first - 1; i >= 0 && n.words < room && !h.tokens[i].chosen; i-- {
 		n.add(&h.tokens[i], 1)

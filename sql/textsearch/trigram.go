@@ -58,7 +58,7 @@ func Trigrams(limiter limit.Limiter, text string) ([]Trigram, error) {
 }
 
 // jaccard returns the Jaccard index of two sets, given the sizes of their intersection and of each set.
-func share(common, a, b int) float32 { return float32(common) / float32(a+b-common) }
+func jaccard(common, a, b int) float32 { return float32(common) / float32(a+b-common) }
 
 // Similarity returns the fraction of trigrams that two strings share, from 0 to 1.
 func Similarity(limiter limit.Limiter, a, b string) (float32, error) {
@@ -76,7 +76,7 @@ func Similarity(limiter limit.Limiter, a, b string) (float32, error) {
 			common++
 		}
 	}
-	return share(common, len(x), len(y)), nil
+	return jaccard(common, len(x), len(y)), nil
 }
 
 // extent is a span of one string's trigrams that is compared with the trigrams of another string.
@@ -89,7 +89,7 @@ type extent struct {
 	common   int
 }
 
-func (e *extent) similarity() float32 { return share(e.common, len(e.wanted), e.distinct) }
+func (e *extent) similarity() float32 { return jaccard(e.common, len(e.wanted), e.distinct) }
 
 // shorten advances the start of the span to the allowed position that maximizes similarity, and returns that
 // similarity.

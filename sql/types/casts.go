@@ -9,13 +9,13 @@ import (
 )
 
 //go:embed pgdata/casts.tsv
-var castFacts string
+var castData string
 
 //go:embed pgdata/extensions/casts.tsv
 var extensionCasts string
 
-// castFact is a row of pg_cast.
-type castFact struct {
+// castEntry is a row of pg_cast.
+type castEntry struct {
 	context    CastContext
 	method     byte // 'f'unction, 'b'inary coercible, 'i'nput and output
 	procedure  string
@@ -27,16 +27,16 @@ type typePair struct{ from, to OID }
 
 var casts = loadCasts()
 
-func loadCasts() map[typePair]castFact {
+func loadCasts() map[typePair]castEntry {
 	contexts := map[string]CastContext{"i": ImplicitCast, "a": AssignmentCast, "e": ExplicitCast}
 	volatility := make(map[string]byte)
-	for _, r := range factLines(procedureFacts + extensionProcedures) {
+	for _, r := range tsvRows(procedureData + extensionProcedures) {
 		volatility[r[0]] = r[5][0]
 	}
-	table := make(map[typePair]castFact)
-	for _, r := range factLines(castFacts + extensionCasts) {
-		fact := castFact{contexts[r[2]], r[3][0], r[5], factOID(r[4]), cmp.Or(volatility[r[4]], 'i')}
-		table[typePair{factOID(r[0]), factOID(r[1])}] = fact
+	table := make(map[typePair]castEntry)
+	for _, r := range tsvRows(castData + extensionCasts) {
+		entry := castEntry{contexts[r[2]], r[3][0], r[5], mustOID(r[4]), cmp.Or(volatility[r[4]], 'i')}
+		table[typePair{mustOID(r[0]), mustOID(r[1])}] = entry
 	}
 	return table
 }
@@ -51,15 +51,15 @@ type CatalogCast struct {
 // AllCasts returns the implemented casts between built-in types.
 func AllCasts() []CatalogCast {
 	var all []CatalogCast
-	for pair, fact := range casts {
+	for pair, entry := range casts {
 		from, to := builtins[pair.from], builtins[pair.to]
 		if from == nil || to == nil {
 			continue
 		}
-		if impl := procedures[fact.procedure]; fact.method == 'f' && impl.eval == nil && impl.bind == nil {
+		if impl := procedures[entry.procedure]; entry.method == 'f' && impl.eval == nil && impl.bind == nil {
 			continue
 		}
-		all = append(all, CatalogCast{pair.from, pair.to, fact.function, fact.context, fact.method})
+		all = append(all, CatalogCast{pair.from, pair.to, entry.function, entry.context, entry.method})
 	}
 	slices.SortFunc(all, func(a, b CatalogCast) int {
 		return cmp.Or(cmp.Compare(a.From, b.From), cmp.Compare(a.To, b.To))
@@ -88,38 +88,38 @@ func (t *T) IsVector() bool { return t.OID == Int2VectorOID || t.OID == OIDVecto
 func InvalidVector(t *T) error { return mismatch("array is not a valid %s", t.Name) }
 
 // findPathway determines how to cast between two types in a context, ignoring type modifiers.
-func findPathway(from, to *T, context CastContext) (pathway, castFact) {
+func findPathway(from, to *T, context CastContext) (pathway, castEntry) {
 	if from.OID == to.OID && (to.OID != RecordOID || !to.IsNamedRow()) {
-		return relabelPathway, castFact{}
+		return relabelPathway, castEntry{}
 	}
-	if fact, ok := casts[typePair{from.OID, to.OID}]; ok {
-		if fact.context > context {
-			return noPathway, castFact{}
+	if entry, ok := casts[typePair{from.OID, to.OID}]; ok {
+		if entry.context > context {
+			return noPathway, castEntry{}
 		}
-		switch fact.method {
+		switch entry.method {
 		case 'b':
-			return relabelPathway, fact
+			return relabelPathway, entry
 		case 'i':
-			return textPathway, fact
+			return textPathway, entry
 		}
-		if impl := procedures[fact.procedure]; impl.eval == nil && impl.bind == nil {
-			return noPathway, castFact{}
+		if impl := procedures[entry.procedure]; impl.eval == nil && impl.bind == nil {
+			return noPathway, castEntry{}
 		}
-		return functionPathway, fact
+		return functionPathway, entry
 	}
 	if from.OID == RecordOID && to.Family == TupleFamily || to.OID == RecordOID && from.Family == TupleFamily {
-		return rowPathway, castFact{}
+		return rowPathway, castEntry{}
 	}
 	if isTrueArray(from) && isTrueArray(to) && !to.IsVector() {
 		if path, _ := findPathway(from.Elem, to.Elem, context); path != noPathway {
-			return arrayPathway, castFact{}
+			return arrayPathway, castEntry{}
 		}
-		return noPathway, castFact{}
+		return noPathway, castEntry{}
 	}
 	if context >= AssignmentCast && to.Category == 'S' || context >= ExplicitCast && from.Category == 'S' {
-		return textPathway, castFact{}
+		return textPathway, castEntry{}
 	}
-	return noPathway, castFact{}
+	return noPathway, castEntry{}
 }
 
 // canCoerce reports whether an argument of type from can be passed to a parameter of type to in a context. Polymorphic
@@ -203,17 +203,17 @@ func makeCast(from, to *T, context CastContext) *BoundCast {
 		c.Volatility, _ = textVolatility(to)
 		return c
 	}
-	path, fact := findPathway(from, to, context)
-	c.Context = fact.context
+	path, entry := findPathway(from, to, context)
+	c.Context = entry.context
 	switch path {
 	case noPathway:
 		return nil
 	case relabelPathway:
 		c.eval = relabelEval(from, to)
 	case functionPathway:
-		c.Procedure = fact.procedure
-		c.Volatility = max(c.Volatility, fact.volatility)
-		return functionCast(c, from, to, fact, explicit)
+		c.Procedure = entry.procedure
+		c.Volatility = max(c.Volatility, entry.volatility)
+		return functionCast(c, from, to, entry, explicit)
 	case textPathway:
 		c.Context = AssignmentCast
 		if to.Category != 'S' {
@@ -251,13 +251,13 @@ func relabelEval(from, to *T) func(*Context, Datum) (Datum, error) {
 
 // functionCast sets up a cast that calls a function. Cast functions that take a type modifier are handled by
 // typmodCoercion instead.
-func functionCast(c *BoundCast, from, to *T, fact castFact, explicit bool) *BoundCast {
-	impl := procedures[fact.procedure]
+func functionCast(c *BoundCast, from, to *T, entry castEntry, explicit bool) *BoundCast {
+	impl := procedures[entry.procedure]
 	eval := impl.eval
 	if eval == nil {
 		eval = impl.bind([]*T{from}, to)
 	}
-	if from.OID == Int2OID && fact.procedure == "i2toi4" && to.OID != Int4OID { // to oid or a reg* type
+	if from.OID == Int2OID && entry.procedure == "i2toi4" && to.OID != Int4OID { // to oid or a reg* type
 		eval = func(_ *Context, a []Datum) (Datum, error) { return Int(int64(uint32(a[0].I))), nil }
 	}
 	c.eval = func(ctx *Context, d Datum) (Datum, error) {

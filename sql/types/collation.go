@@ -28,7 +28,7 @@ type Collation struct {
 	collators sync.Pool // of *collator
 	// conflicting is set for the indeterminate collation of an expression whose inputs have these two different
 	// collations.
-	rivals []*Collation
+	conflicting []*Collation
 }
 
 // The collation OIDs that are fixed in PostgreSQL, and the first OID of the remaining collations.
@@ -39,8 +39,8 @@ const (
 )
 
 // furtherLocales are locales that the collate package does not list, because they share the rules of one that it does.
-const furtherLocales = `de de-AT de-CH en-AU en-CA en-GB en-IE en-IN en-NZ en-ZA es-AR es-CL es-CO es-MX es-US fr fr-BE fr-CH
-	ga id it it-CH ms nl nl-BE pt pt-PT sv-FI sw zh-HK zh-TW`
+const furtherLocales = `de de-AT de-CH en-AU en-CA en-GB en-IE en-IN en-NZ en-ZA es-AR es-CL es-CO es-MX es-US
+	fr fr-BE fr-CH ga id it it-CH ms nl nl-BE pt pt-PT sv-FI sw zh-HK zh-TW`
 
 // Collations returns all collations except the default. The caller must not modify the slice.
 var Collations = sync.OnceValue(func() []*Collation {
@@ -108,11 +108,11 @@ const collateHint = "You can choose the collation by applying the COLLATE clause
 // Conflict returns 42P21 if the collation is indeterminate because it derives from two different implicit collations,
 // and nil otherwise.
 func (c *Collation) Conflict() error {
-	if c == nil || c.rivals == nil {
+	if c == nil || c.conflicting == nil {
 		return nil
 	}
 	return pgerror.Newf(pgerror.CollationMismatch, "collation mismatch between implicit collations \"%s\" and \"%s\"",
-		c.rivals[0], c.rivals[1]).
+		c.conflicting[0], c.conflicting[1]).
 		WithHint(collateHint)
 }
 
@@ -229,10 +229,10 @@ func commonCollation(ts []*T) (*T, error) {
 			return nil, pgerror.Newf(pgerror.CollationMismatch,
 				"collation mismatch between explicit collations \"%s\" and \"%s\"", common.Collation, t.Collation)
 		case !t.hasCollation() || common.ExplicitCollation:
-		case t.ExplicitCollation || common.Collation == nil || t.Collation.rivals != nil:
+		case t.ExplicitCollation || common.Collation == nil || t.Collation.conflicting != nil:
 			common = t
-		case t.Collation != common.Collation && common.Collation.rivals == nil:
-			common = Text.WithCollation(&Collation{rivals: []*Collation{common.Collation, t.Collation}}, false)
+		case t.Collation != common.Collation && common.Collation.conflicting == nil:
+			common = Text.WithCollation(&Collation{conflicting: []*Collation{common.Collation, t.Collation}}, false)
 		}
 	}
 	return common, nil

@@ -9,7 +9,7 @@ import (
 
 // TestSortKeysAreStable guards stored data: indexes contain these keys, and descriptors these names. If a new version
 // of the library changes them, Cairn must keep the old tables for existing data.
-func TestSortKeysStay(t *testing.T) {
+func TestSortKeysAreStable(t *testing.T) {
 	sum := sha256.New()
 	for _, c := range Collations() {
 		if fmt.Fprint(sum, c.Name); c.IsLinguistic() {

@@ -216,7 +216,7 @@ func appendTimeTZ(b []byte, v int64) []byte {
 }
 
 func appendTimestamp(b []byte, ctx *Context, v int64) []byte {
-	return appendMoment(b, ctx, v, 0, nil)
+	return appendLocalTimestamp(b, ctx, v, 0, nil)
 }
 
 func appendTimestampTZ(b []byte, ctx *Context, v int64) []byte {
@@ -225,11 +225,11 @@ func appendTimestampTZ(b []byte, ctx *Context, v int64) []byte {
 	}
 	location := ctx.location()
 	offset := offsetAt(location, v)
-	return appendMoment(b, ctx, v+int64(offset)*1e6, offset, location)
+	return appendLocalTimestamp(b, ctx, v+int64(offset)*1e6, offset, location)
 }
 
 // appendLocalTimestamp formats a local date and time. location is nil for a timestamp without time zone.
-func appendMoment(b []byte, ctx *Context, local int64, offset int, location *time.Location) []byte {
+func appendLocalTimestamp(b []byte, ctx *Context, local int64, offset int, location *time.Location) []byte {
 	if isInfiniteTime(local) {
 		return appendInfinity(b, local)
 	}

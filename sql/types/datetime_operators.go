@@ -23,18 +23,18 @@ func AddInterval(timestamp int64, v IntervalValue) (int64, error) {
 	days, micros := floorDivide(timestamp, microsPerDay)
 	if v.Months != 0 {
 		days = AddMonths(days, v.Months)
-		if _, err := momentOf(days, micros, 0); err != nil {
+		if _, err := checkedTimestamp(days, micros, 0); err != nil {
 			return 0, err
 		}
 	}
-	timestamp, err := momentOf(days+int64(v.Days), micros, 0)
+	timestamp, err := checkedTimestamp(days+int64(v.Days), micros, 0)
 	if err != nil {
 		return 0, err
 	}
-	return momentOf(0, timestamp, v.Micros)
+	return checkedTimestamp(0, timestamp, v.Micros)
 }
 
-func momentOf(days, micros, more int64) (int64, error) {
+func checkedTimestamp(days, micros, more int64) (int64, error) {
 	t, ok := mulInt64(days, microsPerDay)
 	if ok {
 		if t, ok = addInt64(t, micros); ok {
@@ -61,7 +61,7 @@ func AddIntervalTZ(ctx *Context, timestamp int64, v IntervalValue) (int64, error
 		}
 		timestamp = ToUTC(location, local)
 	}
-	return momentOf(0, timestamp, v.Micros)
+	return checkedTimestamp(0, timestamp, v.Micros)
 }
 
 // NegateInterval returns -v.
@@ -282,7 +282,7 @@ func defineDates() {
 		if err != nil || isInfiniteTime(t) {
 			return Int(t), err
 		}
-		return intResult(momentOf(0, t, micros))
+		return intResult(checkedTimestamp(0, t, micros))
 	}
 	define("datetime_timestamp", func(_ *Context, a []Datum) (Datum, error) { return dateTime(a[0].I, a[1].I) })
 	define("timedate_pl", func(_ *Context, a []Datum) (Datum, error) { return dateTime(a[1].I, a[0].I) })
@@ -292,7 +292,7 @@ func defineDates() {
 			return Int(t), err
 		}
 		micros, offset := unpackTimeTZ(packed)
-		return intResult(momentOf(0, t, micros-int64(offset)*1e6))
+		return intResult(checkedTimestamp(0, t, micros-int64(offset)*1e6))
 	}
 	define("datetimetz_timestamptz", func(_ *Context, a []Datum) (Datum, error) { return dateTimeTZ(a[0].I, a[1].I) })
 	define("timetzdate_pl", func(_ *Context, a []Datum) (Datum, error) { return dateTimeTZ(a[1].I, a[0].I) })
@@ -395,7 +395,7 @@ func defineDatetimeCasts() {
 		if isInfiniteTime(a[0].I) {
 			return a[0], nil
 		}
-		return intResult(momentOf(0, timestampFromTZ(ctx, a[0].I), 0))
+		return intResult(checkedTimestamp(0, timestampFromTZ(ctx, a[0].I), 0))
 	})
 	define("timestamp_time", func(_ *Context, a []Datum) (Datum, error) {
 		if isInfiniteTime(a[0].I) {

@@ -21,7 +21,7 @@ type datetimeDecoder struct {
 	bc                     bool
 	afternoon              int // 1 for PM, 0 for AM, -1 if unspecified
 	textMonth              bool
-	moment                 int // a special value such as epoch or infinity, or -1
+	special                int // a special value such as epoch or infinity, or -1
 	julian, timeMark       bool
 	daylight               bool
 	julianDays, hasJulian  int64
@@ -45,7 +45,7 @@ func decodeDatetime(ctx *Context, text string, onlyTime bool) (*datetimeDecoder,
 	if len(fields) == 0 {
 		return nil, errBadFormat
 	}
-	d := &datetimeDecoder{ctx: ctx, afternoon: -1, moment: -1, onlyTime: onlyTime}
+	d := &datetimeDecoder{ctx: ctx, afternoon: -1, special: -1, onlyTime: onlyTime}
 	for i, f := range fields {
 		if err := d.field(f, i, fields); err != nil {
 			return nil, err
@@ -382,13 +382,13 @@ func (d *datetimeDecoder) word(text string) error {
 		}
 		d.daylight = true
 		d.offset += 3600
-	case momentWord:
-		return d.setMoment(w.value)
+	case specialWord:
+		return d.setSpecial(w.value)
 	}
 	return nil
 }
 
-func (d *datetimeDecoder) setMoment(moment int) error {
+func (d *datetimeDecoder) setSpecial(moment int) error {
 	location := d.ctx.location()
 	now := int64(0)
 	if d.ctx != nil {
@@ -397,24 +397,24 @@ func (d *datetimeDecoder) setMoment(moment int) error {
 	local := ToLocal(location, now)
 	days, micros := floorDivide(local, microsPerDay)
 	switch moment {
-	case nowMoment:
+	case specialNow:
 		d.hour, d.minute, d.second, d.micros = int(micros/3600e6), int(micros/60e6%60), int(micros/1e6%60), micros%1e6
 		d.year, d.month, d.day = DateOf(days)
 		d.offset = offsetAt(location, now)
 		return d.claim(haveDate | haveTime | haveZone)
-	case todayMoment, tomorrowMoment, yesterdayMoment:
-		if moment == tomorrowMoment {
+	case specialToday, specialTomorrow, specialYesterday:
+		if moment == specialTomorrow {
 			days++
-		} else if moment == yesterdayMoment {
+		} else if moment == specialYesterday {
 			days--
 		}
 		d.year, d.month, d.day = DateOf(days)
 		return d.claim(haveDate)
-	case allballsMoment:
+	case specialAllballs:
 		d.hour, d.minute, d.second, d.micros, d.offset = 0, 0, 0, 0, 0
 		return d.claim(haveTime | haveZone)
 	}
-	d.moment = moment
+	d.special = moment
 	return d.claim(haveDate | haveTime | haveZone)
 }
 
@@ -423,7 +423,7 @@ func (d *datetimeDecoder) finish() error {
 	if d.julian || d.timeMark {
 		return errBadFormat
 	}
-	if d.moment >= 0 {
+	if d.special >= 0 {
 		return nil
 	}
 	if d.have&haveYear != 0 && d.hasJulian == 0 {
@@ -492,12 +492,12 @@ func parseDate(ctx *Context, text string) (Datum, error) {
 	if err != nil {
 		return DNull, datetimeError(err, Date, text)
 	}
-	switch d.moment {
-	case infinityMoment:
+	switch d.special {
+	case specialInfinity:
 		return Int(InfiniteTime), nil
-	case negativeInfinityMoment:
+	case specialNegativeInfinity:
 		return Int(NegativeInfiniteTime), nil
-	case epochMoment:
+	case specialEpoch:
 		return Int(-postgresEpoch / 86400), nil
 	}
 	days := DaysOf(d.year, d.month, d.day)
@@ -556,14 +556,14 @@ func plainDate(s string) (int64, bool) {
 }
 
 func parseTimestamp(ctx *Context, text string) (Datum, error) {
-	return parseMoment(ctx, Timestamp, text)
+	return parseTimestampOfType(ctx, Timestamp, text)
 }
 
 func parseTimestampTZ(ctx *Context, text string) (Datum, error) {
-	return parseMoment(ctx, TimestampTZ, text)
+	return parseTimestampOfType(ctx, TimestampTZ, text)
 }
 
-func parseMoment(ctx *Context, t *T, text string) (Datum, error) {
+func parseTimestampOfType(ctx *Context, t *T, text string) (Datum, error) {
 	if v, ok := plainTimestamp(text); ok {
 		if t.OID == TimestampTZOID {
 			v = ToUTC(ctx.location(), v)
@@ -574,12 +574,12 @@ func parseMoment(ctx *Context, t *T, text string) (Datum, error) {
 	if err != nil {
 		return DNull, datetimeError(err, t, text)
 	}
-	switch d.moment {
-	case infinityMoment:
+	switch d.special {
+	case specialInfinity:
 		return Int(InfiniteTime), nil
-	case negativeInfinityMoment:
+	case specialNegativeInfinity:
 		return Int(NegativeInfiniteTime), nil
-	case epochMoment:
+	case specialEpoch:
 		return Int(-postgresEpoch * 1e6), nil
 	}
 	outOfRange := pgerror.Newf(pgerror.DatetimeFieldOverflow, "timestamp out of range: \"%s\"", text)

@@ -187,7 +187,7 @@ const (
 	weekdayWord
 	meridianWord
 	eraWord
-	momentWord // now, today …
+	specialWord // now, today …
 	ignoredWord
 	timeMarkWord // t
 	julianWord
@@ -201,24 +201,25 @@ type datetimeWord struct {
 
 // The special date and time values.
 const (
-	nowMoment = iota
-	todayMoment
-	tomorrowMoment
-	yesterdayMoment
-	epochMoment
-	infinityMoment
-	negativeInfinityMoment
-	allballsMoment
+	specialNow = iota
+	specialToday
+	specialTomorrow
+	specialYesterday
+	specialEpoch
+	specialInfinity
+	specialNegativeInfinity
+	specialAllballs
 )
 
 var datetimeWords = func() map[string]datetimeWord {
 	words := map[string]datetimeWord{
 		"am": {meridianWord, 0}, "pm": {meridianWord, 1}, "ad": {eraWord, 0}, "bc": {eraWord, 1},
-		"now": {momentWord, nowMoment}, "today": {momentWord, todayMoment}, "tomorrow": {momentWord, tomorrowMoment},
-		"yesterday": {momentWord, yesterdayMoment}, "epoch": {momentWord, epochMoment},
-		"infinity": {momentWord, infinityMoment}, "-infinity": {momentWord, negativeInfinityMoment},
-		"+infinity": {momentWord, infinityMoment}, "allballs": {momentWord, allballsMoment}, "at": {ignoredWord, 0},
-		"on": {ignoredWord, 0}, "t": {timeMarkWord, 0}, "j": {julianWord, 0}, "jd": {julianWord, 0},
+		"now": {specialWord, specialNow}, "today": {specialWord, specialToday},
+		"tomorrow": {specialWord, specialTomorrow}, "yesterday": {specialWord, specialYesterday},
+		"epoch": {specialWord, specialEpoch}, "infinity": {specialWord, specialInfinity},
+		"-infinity": {specialWord, specialNegativeInfinity}, "+infinity": {specialWord, specialInfinity},
+		"allballs": {specialWord, specialAllballs}, "at": {ignoredWord, 0}, "on": {ignoredWord, 0},
+		"t": {timeMarkWord, 0}, "j": {julianWord, 0}, "jd": {julianWord, 0},
 		"julian": {julianWord, 0},
 		"dst":    {daylightWord, 0},
 	}

@@ -3,10 +3,10 @@ package types
 import _ "embed"
 
 //go:embed pgdata/operators.tsv
-var operatorFacts string
+var operatorData string
 
 //go:embed pgdata/procedures.tsv
-var procedureFacts string
+var procedureData string
 
 //go:embed pgdata/extensions/operators.tsv
 var extensionOperators string
@@ -42,20 +42,20 @@ var (
 
 // registerProcedures registers the operators, and the functions behind operators and casts, that have an
 // implementation.
-func registerFacts() {
+func registerProcedures() {
 	procedureByOID := make(map[OID]Overload)
-	for _, r := range factLines(procedureFacts + extensionProcedures) {
+	for _, r := range tsvRows(procedureData + extensionProcedures) {
 		impl, ok := procedures[r[2]]
 		if !ok {
 			continue
 		}
 		args, ok := typesOf(r[3])
-		ret, known := builtins[factOID(r[4])]
+		ret, known := builtins[mustOID(r[4])]
 		if !ok || !known {
 			continue
 		}
 		o := Overload{
-			OID: factOID(r[0]), Name: r[1], Args: args, Return: ret, Volatility: r[5][0], CalledOnNull: r[6] == "f",
+			OID: mustOID(r[0]), Name: r[1], Args: args, Return: ret, Volatility: r[5][0], CalledOnNull: r[6] == "f",
 			Eval: impl.eval, Bind: impl.bind, Procedure: r[2], Description: r[7],
 		}
 		o.ProcedureOID = o.OID
@@ -66,10 +66,10 @@ func registerFacts() {
 	for _, o := range procedureByOID {
 		byProcedure[o.Procedure] = append(byProcedure[o.Procedure], o)
 	}
-	for _, r := range factLines(operatorFacts + extensionOperators) {
+	for _, r := range tsvRows(operatorData + extensionOperators) {
 		args := make([]*T, 0, 2)
 		for _, s := range r[2:4] {
-			if oid := factOID(s); oid != 0 {
+			if oid := mustOID(s); oid != 0 {
 				args = append(args, builtins[oid])
 			}
 		}
@@ -77,8 +77,8 @@ func registerFacts() {
 			if !sameTypes(p.Args, args) {
 				continue
 			}
-			p.ProcedureOID, p.OID, p.Name = p.OID, factOID(r[0]), r[1]
-			p.Commutator, p.Negator, p.Mergeable, p.Hashable = factOID(r[6]), factOID(r[7]), r[8] == "t", r[9] == "t"
+			p.ProcedureOID, p.OID, p.Name = p.OID, mustOID(r[0]), r[1]
+			p.Commutator, p.Negator, p.Mergeable, p.Hashable = mustOID(r[6]), mustOID(r[7]), r[8] == "t", r[9] == "t"
 			RegisterOperator(p.Name, p)
 		}
 	}
@@ -107,7 +107,7 @@ func init() {
 	defineVectors()
 	defineXML()
 	registerInputOutput()
-	registerFacts()
+	registerProcedures()
 }
 
 func typesOf(oids string) ([]*T, bool) {
@@ -117,7 +117,7 @@ func typesOf(oids string) ([]*T, bool) {
 		for n < len(oids) && oids[n] != ' ' {
 			n++
 		}
-		t, ok := builtins[factOID(oids[:n])]
+		t, ok := builtins[mustOID(oids[:n])]
 		if !ok {
 			return nil, false
 		}

@@ -11,7 +11,7 @@ import (
 )
 
 //go:embed pgdata/io_functions.tsv
-var inputOutputFacts string
+var inputOutputData string
 
 // inputOutputFunction is one of PostgreSQL's type I/O functions. Clients look them up by name to distinguish arrays
 // from other types.
@@ -38,7 +38,7 @@ type inputOutput struct {
 
 var readInputOutput = sync.OnceValue(func() *inputOutput {
 	x := &inputOutput{byName: map[string]OID{}, byType: map[OID]InputOutput{}, volatility: map[OID]byte{}}
-	for line := range strings.Lines(inputOutputFacts) {
+	for line := range strings.Lines(inputOutputData) {
 		c := strings.Split(strings.TrimSuffix(line, "\n"), "\t")
 		if c[0] == "type" {
 			x.byType[oidOf(c[1])] = InputOutput{

@@ -34,7 +34,7 @@ type JSONValue struct {
 	Items  []JSONValue  // for an array
 	Fields []JSONMember // for an object, in input order and including duplicates
 	// datetime is set for a string that jsonpath's datetime() method has converted, and is nil otherwise.
-	moment *PathMoment
+	datetime *PathDatetime
 }
 
 // JSONMember is a field of an object.

@@ -7,18 +7,20 @@ import (
 )
 
 // PathDatetime is the result of jsonpath's datetime() method: a date, time, timetz, timestamp or timestamptz.
-type PathMoment struct {
+type PathDatetime struct {
 	Type  *T
 	Value Datum
 	Text  string // in ISO 8601, with the time zone of the input
 }
 
 // readPathDatetime parses a string strictly with a to_timestamp format.
-var readPathMoment func(text, format string) (*PathMoment, error)
+var readPathDatetime func(text, format string) (*PathDatetime, error)
 
 // RegisterPathDatetimeParser installs the parser for datetime(). It is called by the init function of
 // sql/types/functions, which implements formats.
-func RegisterPathMoments(read func(text, format string) (*PathMoment, error)) { readPathMoment = read }
+func RegisterPathDatetimeParser(read func(text, format string) (*PathDatetime, error)) {
+	readPathDatetime = read
+}
 
 // isoFormats are tried by datetime() without a format.
 var isoFormats = func() []string {
@@ -34,9 +36,9 @@ var isoFormats = func() []string {
 // datetime implements the datetime() method. Its optional format is p.left.
 func (r *pathRun) datetime(p *pathItem, v *JSONValue, found *[]*JSONValue) error {
 	switch {
-	case readPathMoment == nil:
+	case readPathDatetime == nil:
 		return pgerror.Unsupported("jsonpath item method .datetime()")
-	case v.Kind != JSONString || v.moment != nil:
+	case v.Kind != JSONString || v.datetime != nil:
 		return pathFailure(pgerror.InvalidJSONDatetime,
 			"jsonpath item method .datetime() can only be applied to a string")
 	}
@@ -45,10 +47,10 @@ func (r *pathRun) datetime(p *pathItem, v *JSONValue, found *[]*JSONValue) error
 		formats = []string{p.left.text}
 	}
 	for _, format := range formats {
-		m, err := readPathMoment(v.String, format)
+		m, err := readPathDatetime(v.String, format)
 		if err == nil {
 			v = stringValue(m.Text)
-			v.moment = m
+			v.datetime = m
 			return r.follow(p, v, found)
 		}
 		if cause, ok := errors.AsType[*pgerror.Error](err); ok && p.left != nil {
@@ -60,7 +62,7 @@ func (r *pathRun) datetime(p *pathItem, v *JSONValue, found *[]*JSONValue) error
 }
 
 // compareDatetimes compares two values, at least one of which is a datetime. ok is false if they are not comparable.
-func (r *pathRun) compareMoments(x, y *PathMoment) (order int, ok bool, err error) {
+func (r *pathRun) compareDatetimes(x, y *PathDatetime) (order int, ok bool, err error) {
 	if x == nil || y == nil {
 		return 0, false, nil
 	}

@@ -642,8 +642,8 @@ func (r *pathRun) holds(p *pathItem, x, y *JSONValue) (truth, error) {
 	c := 0
 	switch x.Kind {
 	case JSONString:
-		if c = strings.Compare(x.String, y.String); x.moment != nil || y.moment != nil {
-			order, ok, err := r.compareMoments(x.moment, y.moment)
+		if c = strings.Compare(x.String, y.String); x.datetime != nil || y.datetime != nil {
+			order, ok, err := r.compareDatetimes(x.datetime, y.datetime)
 			if !ok {
 				return isUnknown, err
 			}
@@ -696,8 +696,8 @@ func numberValue(d *apd.Decimal) *JSONValue {
 }
 
 func (v *JSONValue) typeName() string {
-	if v.moment != nil {
-		return v.moment.Type.SQLName
+	if v.datetime != nil {
+		return v.datetime.Type.SQLName
 	}
 	return v.Kind.String()
 }

@@ -139,10 +139,10 @@ func (p *pathParser) syntax() {
 	case 's':
 		near = "\""
 	}
-	p.complain("syntax error", near)
+	p.syntaxErrorNear("syntax error", near)
 }
 
-func (p *pathParser) complain(what, near string) {
+func (p *pathParser) syntaxErrorNear(what, near string) {
 	if near == "" {
 		p.fail(pgerror.Newf(pgerror.Syntax, "%s at end of jsonpath input", what))
 		return
@@ -160,7 +160,7 @@ func (p *pathParser) advance() {
 		} else if strings.HasPrefix(p.text[p.at:], "/*") {
 			end := strings.Index(p.text[p.at+2:], "*/")
 			if end < 0 {
-				p.complain("unexpected end of comment", "")
+				p.syntaxErrorNear("unexpected end of comment", "")
 				return
 			}
 			p.at += end + 4
@@ -214,7 +214,7 @@ func (p *pathParser) number() string {
 	}
 	digits()
 	if whole := p.text[start:p.at]; len(whole) > 1 && whole[0] == '0' {
-		p.complain("trailing junk after numeric literal", whole[:2])
+		p.syntaxErrorNear("trailing junk after numeric literal", whole[:2])
 		return ""
 	}
 	if p.at < len(p.text) && p.text[p.at] == '.' && !strings.HasPrefix(p.text[p.at:], ".*") {
@@ -229,13 +229,13 @@ func (p *pathParser) number() string {
 		first := p.at
 		if digits(); p.at == first {
 			p.at = min(first, len(p.text))
-			p.complain("trailing junk after numeric literal", p.text[start:mark+1])
+			p.syntaxErrorNear("trailing junk after numeric literal", p.text[start:mark+1])
 			return ""
 		}
 	}
 	if p.at < len(p.text) && strings.IndexByte(pathSpecials, p.text[p.at]) < 0 {
 		_, size := utf8.DecodeRuneInString(p.text[p.at:])
-		p.complain("trailing junk after numeric literal", p.text[start:p.at+size])
+		p.syntaxErrorNear("trailing junk after numeric literal", p.text[start:p.at+size])
 		return ""
 	}
 	d, err := decimalFromText(p.text[start:p.at])
@@ -281,7 +281,7 @@ func (p *pathParser) quoted() string {
 			p.at++
 		}
 	}
-	p.complain("unexpected end of quoted string", "")
+	p.syntaxErrorNear("unexpected end of quoted string", "")
 	return ""
 }
 
@@ -289,7 +289,7 @@ func (p *pathParser) quoted() string {
 func (p *pathParser) escape(b []byte) []byte {
 	start := p.at
 	if p.at += 2; p.at > len(p.text) {
-		p.complain("unexpected end after backslash", "")
+		p.syntaxErrorNear("unexpected end after backslash", "")
 		return b
 	}
 	digits := ""
@@ -326,7 +326,7 @@ func (p *pathParser) escape(b []byte) []byte {
 	p.at = min(p.at, len(p.text))
 	r, err := strconv.ParseUint(digits, 16, 32)
 	if err != nil || r > utf8.MaxRune || r>>11 == 0xd800>>11 {
-		p.complain("invalid unicode sequence", p.text[start:p.at])
+		p.syntaxErrorNear("invalid unicode sequence", p.text[start:p.at])
 		return b
 	}
 	if r == 0 {

@@ -8,7 +8,7 @@ import (
 // keywordData is the result of pg_get_keywords() in PostgreSQL 15.
 //
 //go:embed pgdata/keywords.tsv
-var keywordFacts string
+var keywordData string
 
 // Keyword is a keyword of PostgreSQL's grammar.
 type Keyword struct {
@@ -37,7 +37,7 @@ var quotedWords = func() map[string]bool {
 
 func readKeywords() []Keyword {
 	var all []Keyword
-	for _, c := range factLines(keywordFacts) {
+	for _, c := range tsvRows(keywordData) {
 		all = append(all, Keyword{
 			Word: c[0], Category: c[1], BareLabel: c[2] == "t", Description: c[3], LabelNote: c[4],
 		})

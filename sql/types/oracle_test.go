@@ -213,7 +213,7 @@ var abbreviate = strings.NewReplacer(
 	" /H/ No operator matches the given name and argument types. You might need to add explicit type casts.",
 	" /H/ no match", "operator does not exist: ", "no: ")
 
-func TestAnswersAsPostgreSQL(t *testing.T) {
+func TestMatchesPostgreSQL(t *testing.T) {
 	table, err := os.ReadFile("testdata/expected.tsv")
 	if err != nil {
 		t.Fatal(err)

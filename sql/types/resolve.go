@@ -414,9 +414,9 @@ func castAsFunction(name string, from *T) *Bound {
 	if from.OID == UnknownOID { // The literal is parsed as the target type.
 		from = to
 	}
-	path, fact := findPathway(from, to, ExplicitCast)
+	path, entry := findPathway(from, to, ExplicitCast)
 	relabel := path == relabelPathway
-	if !relabel && (path != textPathway || fact.method == 'i') ||
+	if !relabel && (path != textPathway || entry.method == 'i') ||
 		path == textPathway && (from.Family == TupleFamily && to.Category == 'S') {
 		return nil
 	}

@@ -14,7 +14,7 @@ import (
 )
 
 //go:embed pgdata/zones.tsv
-var zoneFacts string
+var zoneData string
 
 //go:embed pgdata/zone_names.tsv
 var zoneNames string
@@ -23,7 +23,7 @@ var zoneNames string
 // from zone names to their canonical spelling.
 var zoneTables = sync.OnceValues(func() (abbreviations map[string]int, names map[string]string) {
 	abbreviations, names = make(map[string]int), make(map[string]string)
-	for _, r := range factLines(zoneFacts) {
+	for _, r := range tsvRows(zoneData) {
 		if offset, err := strconv.Atoi(r[1]); err == nil {
 			abbreviations[strings.ToLower(r[0])] = offset
 		}
@@ -54,7 +54,7 @@ type TimeZoneAbbreviation struct {
 // TimeZoneAbbreviations returns the abbreviations that PostgreSQL knows, in order.
 func TimeZoneAbbreviations() []TimeZoneAbbreviation {
 	var out []TimeZoneAbbreviation
-	for _, r := range factLines(zoneFacts) {
+	for _, r := range tsvRows(zoneData) {
 		if offset, err := strconv.Atoi(r[1]); err == nil {
 			out = append(out, TimeZoneAbbreviation{Name: r[0], Offset: offset, Summer: r[2] == "t"})
 		}

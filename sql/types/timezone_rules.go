@@ -42,12 +42,12 @@ func makeLocation(name, abbreviation string, periods []zonePeriod, rule string) 
 const dawnOfTime = math.MinInt64 / 1_000_000
 
 //go:embed pgdata/changing_zones.tsv
-var changingZoneFacts string
+var changingZoneData string
 
 // changingZones are the abbreviations, in lower case, whose offset has changed over time.
 var changingZones = sync.OnceValue(func() map[string]func() *time.Location {
 	zones := map[string]func() *time.Location{}
-	for _, r := range factLines(changingZoneFacts) {
+	for _, r := range tsvRows(changingZoneData) {
 		zones[strings.ToLower(r[0])] = sync.OnceValue(func() *time.Location { return historyOf(r[0], r[1]) })
 	}
 	return zones

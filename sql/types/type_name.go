@@ -31,7 +31,7 @@ func FromName(names []string, modifiers []int32, arrayDepth int) (*T, error) {
 	}
 	if !ok {
 		if len(names) == 1 || names[0] == "pg_catalog" {
-			for _, f := range factsByOID {
+			for _, f := range typeEntries {
 				if f.name == name {
 					return nil, pgerror.Unsupported("type " + name)
 				}

@@ -11,13 +11,13 @@ import (
 //go:generate pgdata/generate.sh
 
 //go:embed pgdata/types.tsv
-var typeFacts string
+var typeData string
 
 //go:embed pgdata/extensions/types.tsv
 var extensionTypes string
 
 // typeEntry is a row of pgdata/types.tsv.
-type typeFact struct {
+type typeEntry struct {
 	oid            OID
 	name, sqlName  string
 	size           int16
@@ -28,13 +28,13 @@ type typeFact struct {
 }
 
 var (
-	factsByOID  = loadTypeFacts()
+	typeEntries = loadTypeEntries()
 	builtins    = make(map[OID]*T)
 	typesByName = make(map[string]*T)
 	typeOrder   []*T
 )
 
-func factLines(table string) [][]string {
+func tsvRows(table string) [][]string {
 	lines := strings.Split(strings.TrimSuffix(table, "\n"), "\n")
 	rows := make([][]string, len(lines))
 	for i, line := range lines {
@@ -44,7 +44,7 @@ func factLines(table string) [][]string {
 }
 
 // mustOID parses an OID in the embedded tables. It panics on malformed input, because the tables are generated.
-func factOID(s string) OID {
+func mustOID(s string) OID {
 	v, err := strconv.ParseUint(s, 10, 32)
 	if err != nil {
 		panic("types: pgdata: " + err.Error())
@@ -52,27 +52,27 @@ func factOID(s string) OID {
 	return OID(v)
 }
 
-func loadTypeFacts() map[OID]typeFact {
-	facts := make(map[OID]typeFact)
-	for _, r := range factLines(typeFacts + extensionTypes) {
+func loadTypeEntries() map[OID]typeEntry {
+	entries := make(map[OID]typeEntry)
+	for _, r := range tsvRows(typeData + extensionTypes) {
 		size, err := strconv.ParseInt(r[3], 10, 16)
 		if err != nil {
 			panic("types: pgdata: " + err.Error())
 		}
-		f := typeFact{
-			oid: factOID(r[0]), name: r[1], sqlName: r[2], size: int16(size), category: r[4][0], preferred: r[5] == "t",
-			element: factOID(r[6]), array: factOID(r[7]), pseudo: r[8] == "p",
+		f := typeEntry{
+			oid: mustOID(r[0]), name: r[1], sqlName: r[2], size: int16(size), category: r[4][0], preferred: r[5] == "t",
+			element: mustOID(r[6]), array: mustOID(r[7]), pseudo: r[8] == "p",
 		}
-		facts[f.oid] = f
+		entries[f.oid] = f
 	}
-	return facts
+	return entries
 }
 
 // builtin registers a built-in type and its array type.
 func builtin(oid OID, family Family) *T {
-	t := newBuiltin(factsByOID[oid], family)
+	t := newBuiltin(typeEntries[oid], family)
 	if t.ArrayOID != 0 {
-		array := newBuiltin(factsByOID[t.ArrayOID], ArrayFamily)
+		array := newBuiltin(typeEntries[t.ArrayOID], ArrayFamily)
 		array.Elem = t
 	}
 	return t
@@ -93,7 +93,7 @@ func rangeType(oid OID, subtype *T, multirange OID) *T {
 	return t
 }
 
-func newBuiltin(f typeFact, family Family) *T {
+func newBuiltin(f typeEntry, family Family) *T {
 	t := &T{
 		OID: f.oid, Family: family, Name: f.name, SQLName: f.sqlName, Typmod: -1, Size: f.size, Category: f.category,
 		Preferred: f.preferred, ArrayOID: f.array,

@@ -67,7 +67,7 @@ func defineJSONPaths(d definitions) {
 }
 
 // readPathDatetime parses a string for datetime(). The fields in the format determine the result type.
-func readPathMoment(text, format string) (*types.PathMoment, error) {
+func readPathDatetime(text, format string) (*types.PathDatetime, error) {
 	var dated, timed bool
 	for _, n := range timeFormatOf(format).nodes {
 		timed = timed || isClockPattern(n.upper)
@@ -76,7 +76,7 @@ func readPathMoment(text, format string) (*types.PathMoment, error) {
 			return nil, errFormat("invalid datetime format separator: \"%s\"", n.text)
 		}
 	}
-	days, micros, offset, zoned, err := readMoment(text, format, true)
+	days, micros, offset, zoned, err := readDatetime(text, format, true)
 	switch {
 	case err != nil:
 		return nil, err
@@ -87,7 +87,7 @@ func readPathMoment(text, format string) (*types.PathMoment, error) {
 	case days < minimumDate || days >= endDate || timed && days >= endTimestamp/microsPerDay:
 		return nil, errTimestampRange()
 	}
-	m := &types.PathMoment{
+	m := &types.PathDatetime{
 		Type: types.Timestamp, Value: types.Int(days*microsPerDay + micros - int64(offset)*microsPerSecond),
 	}
 	if zoned {

@@ -11,7 +11,7 @@ import (
 )
 
 //go:embed pg_proc.tsv
-var facts string
+var declarationData string
 
 // definitions maps signatures to implementations.
 type definitions map[string]*types.Overload
@@ -78,7 +78,7 @@ func define() definitions {
 }
 
 // declaration is a row of pg_proc.tsv.
-type fact struct {
+type declaration struct {
 	oid               types.OID
 	name              string
 	kind              byte // pg_proc.prokind: f, a or w
@@ -95,7 +95,7 @@ type fact struct {
 	description, line string
 }
 
-func (f *fact) signature() string { return f.name + "(" + strings.Join(f.args, ",") + ")" }
+func (f *declaration) signature() string { return f.name + "(" + strings.Join(f.args, ",") + ")" }
 
 func splitList(s string) []string {
 	if s == "" {
@@ -105,8 +105,8 @@ func splitList(s string) []string {
 }
 
 // parseDeclarations parses pg_proc.tsv. It panics on malformed input, because the table is generated.
-func parseFacts(table string) []fact {
-	var out []fact
+func parseDeclarations(table string) []declaration {
+	var out []declaration
 	for line := range strings.Lines(table) {
 		line = strings.TrimSuffix(line, "\n")
 		c := strings.Split(line, "\t")
@@ -115,7 +115,7 @@ func parseFacts(table string) []fact {
 			panic("functions: pg_proc.tsv: " + line)
 		}
 		direct, _ := strconv.Atoi(c[14])
-		out = append(out, fact{
+		out = append(out, declaration{
 			oid: types.OID(oid), name: c[1], kind: c[2][0], args: splitList(c[3]), variadic: c[4] != "",
 			argNames: splitList(c[6]), ret: c[7], volatility: c[8][0], strict: c[9] != "", setOf: c[10] != "",
 			outs: splitList(c[11]), defaults: c[12], withinGroup: c[13] == "o" || c[13] == "h", directArgs: direct,
@@ -128,18 +128,18 @@ func parseFacts(table string) []fact {
 func init() {
 	implementations := define()
 	var overloads []types.Overload
-	for _, f := range parseFacts(facts) {
+	for _, f := range parseDeclarations(declarationData) {
 		if o := implementations[f.signature()]; o != nil {
 			f.complete(o)
 			overloads = append(overloads, *o)
 		}
 	}
 	types.Register(append(overloads, xmlSyntax()...)...)
-	types.RegisterPathMoments(readPathMoment)
+	types.RegisterPathDatetimeParser(readPathDatetime)
 }
 
 // complete fills in an overload's catalog information from its declaration.
-func (f *fact) complete(o *types.Overload) {
+func (f *declaration) complete(o *types.Overload) {
 	o.OID, o.Name, o.Variadic, o.ArgNames = f.oid, f.name, f.variadic, f.argNames
 	o.Volatility, o.Description = f.volatility, f.description
 	if o.Kind == types.ScalarFunction || o.Kind == types.SetFunction {

@@ -9,21 +9,22 @@ import (
 	"testing"
 )
 
-var allFacts = flag.String("all", "", "rewrite pg_proc.tsv from this output of pg_proc.sql")
+var allDeclarations = flag.String("all", "", "rewrite pg_proc.tsv from this output of pg_proc.sql")
 
 // TestDeclarations checks that the rows of pg_proc.tsv and the implementations correspond one to one. With -all, it
 // rewrites pg_proc.tsv first.
-func TestFacts(t *testing.T) {
+func TestDeclarations(t *testing.T) {
 	implementations := define()
-	table := facts
-	if *allFacts != "" {
-		all, err := os.ReadFile(*allFacts)
+	table := declarationData
+	if *allDeclarations != "" {
+		all, err := os.ReadFile(*allDeclarations)
 		if err != nil {
 			t.Fatal(err)
 		}
 		var kept strings.Builder
 		wanted := maps.Clone(implementations)
-		for _, f := range parseFacts(string(all) + facts) { // Keep the rows of extensions and of Cairn's own functions.
+		// Keep the rows of extensions and of Cairn's own functions.
+		for _, f := range parseDeclarations(string(all) + declarationData) {
 			if wanted[f.signature()] != nil {
 				delete(wanted, f.signature())
 				kept.WriteString(f.line + "\n")
@@ -35,7 +36,7 @@ func TestFacts(t *testing.T) {
 		}
 	}
 	seen := make(map[string]bool)
-	for _, f := range parseFacts(table) {
+	for _, f := range parseDeclarations(table) {
 		if seen[f.signature()] = true; implementations[f.signature()] == nil {
 			t.Errorf("pg_proc.tsv has %s, which isn't implemented", f.signature())
 		}

@@ -35,7 +35,7 @@ func defineTime(d definitions) {
 	defineAges(d)
 	defineExtract(d)
 	defineTruncation(d)
-	defineMaking(d)
+	defineTimeConstructors(d)
 	defineJustification(d)
 	defineOverlaps(d)
 	defineTimeZones(d)
@@ -274,7 +274,7 @@ func truncateInterval(_ *types.Context, a []types.Datum) (types.Datum, error) {
 	return types.IntervalOf(v), nil
 }
 
-func defineMaking(d definitions) {
+func defineTimeConstructors(d definitions) {
 	date := func(year, month, day int64) (int64, error) {
 		y := year
 		if y < 0 {

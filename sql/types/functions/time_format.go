@@ -157,7 +157,7 @@ var (
 )
 
 // brokenDownTime is the timestamp or interval that to_char formats.
-type moment struct {
+type brokenDownTime struct {
 	civil
 	interval bool
 	zone     string
@@ -170,25 +170,27 @@ func defineTimeFormats(d definitions) {
 		if a[1].S == "" || isInfiniteTimestamp(a[0].I) {
 			return types.DNull, nil
 		}
-		return formatMoment(moment{civil: civilOf(a[0].I)}, a[1].S)
+		return formatDatetime(brokenDownTime{civil: civilOf(a[0].I)}, a[1].S)
 	})
 	d.scalar("to_char(timestamptz,text)", func(ctx *types.Context, a []types.Datum) (types.Datum, error) {
 		if a[1].S == "" || isInfiniteTimestamp(a[0].I) {
 			return types.DNull, nil
 		}
 		zone, offset := types.TimeOf(a[0].I).In(locationOf(ctx)).Zone()
-		m := moment{civil: civilOf(a[0].I + int64(offset)*microsPerSecond), zone: zone, offset: offset, hasZone: true}
-		return formatMoment(m, a[1].S)
+		m := brokenDownTime{
+			civil: civilOf(a[0].I + int64(offset)*microsPerSecond), zone: zone, offset: offset, hasZone: true,
+		}
+		return formatDatetime(m, a[1].S)
 	})
 	d.scalar("to_char(interval,text)", func(_ *types.Context, a []types.Datum) (types.Datum, error) {
 		if a[1].S == "" {
 			return types.DNull, nil
 		}
 		v := a[0].Interval()
-		m := moment{interval: true}
+		m := brokenDownTime{interval: true}
 		m.year, m.month, m.day = int(v.Months/monthsPerYear), int(v.Months%monthsPerYear), int(v.Days)
 		m.setTime(v.Micros)
-		return formatMoment(m, a[1].S)
+		return formatDatetime(m, a[1].S)
 	})
 	d.scalar("to_date(text,text)",
 		func(_ *types.Context, a []types.Datum) (types.Datum, error) { return toDate(a[0].S, a[1].S) })
@@ -198,7 +200,7 @@ func defineTimeFormats(d definitions) {
 	defineNumberFormats(d)
 }
 
-func formatMoment(m moment, format string) (types.Datum, error) {
+func formatDatetime(m brokenDownTime, format string) (types.Datum, error) {
 	b := make([]byte, 0, 64)
 	for _, n := range timeFormatOf(format).nodes {
 		if n.pattern == "" {
@@ -279,7 +281,7 @@ func errIntervalPattern() error {
 }
 
 // shownYear converts a year before 1 AD to its BC number. It does not change the years of an interval.
-func (m moment) shownYear(year int) int {
+func (m brokenDownTime) shownYear(year int) int {
 	if m.interval || year > 0 {
 		return year
 	}
@@ -295,7 +297,7 @@ func isClockPattern(upper string) bool {
 	return false
 }
 
-func (m *moment) appendPattern(b []byte, n formatNode) ([]byte, error) {
+func (m *brokenDownTime) appendPattern(b []byte, n formatNode) ([]byte, error) {
 	if isClockPattern(n.upper) {
 		return m.appendClock(b, n, n.upper), nil
 	}
@@ -315,7 +317,7 @@ func (m *moment) appendPattern(b []byte, n formatNode) ([]byte, error) {
 	}
 }
 
-func (m *moment) appendClock(b []byte, n formatNode, p string) []byte {
+func (m *brokenDownTime) appendClock(b []byte, n formatNode, p string) []byte {
 	// The sign of a negative interval field needs an extra position.
 	width := func(field int) int {
 		if field < 0 {
@@ -356,7 +358,7 @@ func (m *moment) appendClock(b []byte, n formatNode, p string) []byte {
 	return appendNumber(b, m.micros/int(math.Pow10(6-digits)), digits, false)
 }
 
-func (m *moment) appendZone(b []byte, n formatNode, p string) []byte {
+func (m *brokenDownTime) appendZone(b []byte, n formatNode, p string) []byte {
 	if p == "TZ" {
 		if n.pattern == "tz" {
 			return append(b, strings.ToLower(m.zone)...)
@@ -384,7 +386,7 @@ func (m *moment) appendZone(b []byte, n formatNode, p string) []byte {
 	return b
 }
 
-func (m *moment) appendName(b []byte, n formatNode, p string) []byte {
+func (m *brokenDownTime) appendName(b []byte, n formatNode, p string) []byte {
 	day := weekday(m.days())
 	switch p {
 	case "MONTH":
@@ -410,7 +412,7 @@ func (m *moment) appendName(b []byte, n formatNode, p string) []byte {
 	return append(b, spelled(era, n.pattern)...)
 }
 
-func (m *moment) appendDate(b []byte, n formatNode, p string) []byte {
+func (m *brokenDownTime) appendDate(b []byte, n formatNode, p string) []byte {
 	year := m.shownYear(m.year)
 	isoYear, isoWeekNumber, dayOfYear := 0, 0, 0
 	if m.interval {
@@ -501,7 +503,7 @@ func (m *moment) appendDate(b []byte, n formatNode, p string) []byte {
 
 // julian returns the Julian day. An interval can have a month below 1, so for intervals it repeats the arithmetic of
 // PostgreSQL's date2j.
-func (m moment) julian() int64 {
+func (m brokenDownTime) julian() int64 {
 	if !m.interval {
 		return m.days() + epochJulian
 	}

@@ -13,7 +13,7 @@ import (
 
 // datetimeFields holds the fields that to_timestamp and to_date have parsed. An absent field is zero, except that
 // weekday (with Sunday as 0) is -1, and julian and secondsOfDay are unset.
-type momentFields struct {
+type datetimeFields struct {
 	hour, minute, second, micros, secondsOfDay int
 	twelveHours, afternoon                     bool
 	day, month, dayOfYear, weekday, week       int
@@ -25,7 +25,7 @@ type momentFields struct {
 	precision                                  int // for FF1 to FF6
 }
 
-const nothing = math.MinInt32
+const unset = math.MinInt32
 
 // timeReader parses a string according to a format.
 type timeReader struct {
@@ -34,7 +34,7 @@ type timeReader struct {
 	fixed   bool
 	skipped int  // the input characters skipped beyond those in the format
 	strict  bool // the input must match the whole format exactly
-	fields  momentFields
+	fields  datetimeFields
 }
 
 func errFormat(format string, args ...any) *pgerror.Error {
@@ -43,11 +43,11 @@ func errFormat(format string, args ...any) *pgerror.Error {
 
 // readDatetime parses a string according to a format. It returns the date in days, the time of day in microseconds and,
 // if the format has a zone, the offset in seconds east of UTC.
-func readMoment(input, format string, strict bool) (days, micros int64, offset int, hasZone bool, err error) {
+func readDatetime(input, format string, strict bool) (days, micros int64, offset int, hasZone bool, err error) {
 	parsed := timeFormatOf(format)
 	r := &timeReader{
 		input: input, rest: input, fixed: parsed.fixed || strict, strict: strict,
-		fields: momentFields{weekday: -1, julian: nothing, secondsOfDay: nothing},
+		fields: datetimeFields{weekday: -1, julian: unset, secondsOfDay: unset},
 	}
 	if err = r.read(parsed.nodes); err != nil {
 		return 0, 0, 0, false, err
@@ -72,7 +72,7 @@ func readMoment(input, format string, strict bool) (days, micros int64, offset i
 
 // toDate implements to_date.
 func toDate(input, format string) (types.Datum, error) {
-	days, _, _, _, err := readMoment(input, format, false)
+	days, _, _, _, err := readDatetime(input, format, false)
 	if err == nil && (days < minimumDate || days >= endDate) {
 		err = pgerror.Newf(pgerror.DatetimeFieldOverflow, "date out of range: \"%s\"", input)
 	}
@@ -81,7 +81,7 @@ func toDate(input, format string) (types.Datum, error) {
 
 // toTimestamp implements to_timestamp(text, text).
 func toTimestamp(ctx *types.Context, input, format string) (types.Datum, error) {
-	days, micros, offset, hasZone, err := readMoment(input, format, false)
+	days, micros, offset, hasZone, err := readDatetime(input, format, false)
 	switch {
 	case err != nil:
 		return types.DNull, err
@@ -480,7 +480,7 @@ func nearYear2020(year int) int {
 func (r *timeReader) timeOfDay() (int64, error) {
 	f := &r.fields
 	hour, minute, second := f.hour, f.minute, f.second
-	if f.secondsOfDay != nothing {
+	if f.secondsOfDay != unset {
 		hour, minute, second = f.secondsOfDay/3600, f.secondsOfDay/60%60, f.secondsOfDay%60
 	}
 	if f.twelveHours {
@@ -503,7 +503,7 @@ func (r *timeReader) timeOfDay() (int64, error) {
 }
 
 // fullYear combines the year, century and BC fields. Year 0 is 1 BC.
-func (f *momentFields) fullYear() int {
+func (f *datetimeFields) fullYear() int {
 	century, year := f.century, f.year
 	if f.bc {
 		century = -century
@@ -539,7 +539,7 @@ func (f *momentFields) fullYear() int {
 // date combines the date fields into days since 2000-01-01.
 func (r *timeReader) date() (int64, error) {
 	f := &r.fields
-	if f.julian != nothing {
+	if f.julian != unset {
 		return int64(f.julian) - epochJulian, nil
 	}
 	year := f.fullYear()

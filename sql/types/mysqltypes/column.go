@@ -393,8 +393,8 @@ func (s *storing) temporal(c *call) types.Datum {
 		ctx: &types.Context{Location: c.location(), StatementTime: c.ctx.StatementTime}, values: c.values,
 		types: c.types,
 	}
-	m := strict.moment(0)
-	d := momentDatum(m.Round(unit))
+	m := strict.datetime(0)
+	d := datetimeDatum(m.Round(unit))
 	switch s.storage.OID {
 	case types.DateOID:
 		d = dateDatum(m)

@@ -21,8 +21,8 @@ var conversions = []function{
 	{"as_decimal", "n|ii", always(types.Numeric), asDecimal, plain},
 	{"as_char", "s|i", func(a []*types.T) *types.T { return textOf(a[0]) }, asChar, plain},
 	{"as_binary", "s|i", someBytes, asBinary, plain},
-	{"as_date", "m", aDate, func(c *call) types.Datum { return dateDatum(c.moment(0)) }, plain},
-	{"as_datetime", "m", momentLikeFirst, func(c *call) types.Datum { return momentDatum(c.moment(0)) }, plain},
+	{"as_date", "m", aDate, func(c *call) types.Datum { return dateDatum(c.datetime(0)) }, plain},
+	{"as_datetime", "m", datetimeLikeFirst, func(c *call) types.Datum { return datetimeDatum(c.datetime(0)) }, plain},
 	{"as_time", "t", durationLikeFirst, func(c *call) types.Datum { return c.durationDatum(c.duration(0)) }, plain},
 	{"as_year", "i", anInteger, asYear, plain},
 	{"as_json", "j", aJSON, asJSON, plain},
@@ -63,7 +63,7 @@ func (c *call) text(i int) string {
 	case Bits:
 		return string(bitsAsNumber(d.S).FillBytes(make([]byte, (len(d.S)+7)/8)))
 	case Date, Datetime:
-		return formatMoment(c.moment(i), class, fractionDigits(t))
+		return formatDatetime(c.datetime(i), class, fractionDigits(t))
 	case Time:
 		return formatDuration(c.duration(i), fractionDigits(t))
 	}
@@ -330,7 +330,7 @@ func asBinary(c *call) types.Datum {
 			Error(1292, pgerror.StringDataRightTruncation, "Truncated incorrect BINARY(%d) value: '%s'", n, clipped(s)))
 		return types.String(s[:n])
 	}
-	if !c.hasRoom(n) {
+	if !c.canAllocate(n) {
 		return types.DNull
 	}
 	return types.String(s + strings.Repeat("\x00", int(n)-len(s)))
@@ -341,7 +341,7 @@ const MaxString = 64 << 20
 
 // canAllocate reports whether the call may build a string of the given size. If that exceeds MaxString, the result is
 // NULL with a warning.
-func (c *call) hasRoom(sizeBytes int64) bool {
+func (c *call) canAllocate(sizeBytes int64) bool {
 	if sizeBytes > MaxString {
 		c.refuse(
 			Error(1301, pgerror.ProgramLimitExceeded,
@@ -354,7 +354,7 @@ func (c *call) hasRoom(sizeBytes int64) bool {
 // year converts an argument to a YEAR, expanding two-digit years. It returns false if the year is out of range.
 func (c *call) year(i int) (int64, bool) {
 	if class := c.class(i); class == Date || class == Datetime {
-		return int64(c.moment(i).Year()), true
+		return int64(c.datetime(i).Year()), true
 	}
 	n := c.integer(i)
 	if n > 0 && n < 100 || n == 0 && c.class(i) == String && len(c.text(i)) < 4 {
@@ -383,12 +383,12 @@ var exactCasts = map[types.OID]*types.BoundCast{
 		return types.Decimal(parseDecimal(number)), whole
 	}),
 	types.DateOID: exactCast(types.Date, func(_ *types.Context, s string) (types.Datum, bool) {
-		m, _, ok := parseMoment(s)
+		m, _, ok := parseDatetime(s)
 		return dateDatum(m), ok && m.Equal(midnight(m))
 	}),
 	types.TimestampOID: exactCast(types.Timestamp, func(_ *types.Context, s string) (types.Datum, bool) {
-		m, _, ok := parseMoment(s)
-		return momentDatum(m), ok
+		m, _, ok := parseDatetime(s)
+		return datetimeDatum(m), ok
 	}),
 }
 

@@ -21,7 +21,7 @@ const (
 
 func midnight(m time.Time) time.Time { return m.Truncate(day) }
 
-func momentDatum(m time.Time) types.Datum { return types.Int(types.TimestampOf(m)) }
+func datetimeDatum(m time.Time) types.Datum { return types.Int(types.TimestampOf(m)) }
 
 func dateDatum(m time.Time) types.Datum {
 	return types.Int(types.DaysOf(m.Year(), int(m.Month()), m.Day()))
@@ -51,7 +51,7 @@ func digitsLike(arguments ...*types.T) (digits int) {
 	return digits
 }
 
-func momentLikeFirst(a []*types.T) *types.T   { return temporalOf(Datetime, digitsLike(a[0])) }
+func datetimeLikeFirst(a []*types.T) *types.T { return temporalOf(Datetime, digitsLike(a[0])) }
 func durationLikeFirst(a []*types.T) *types.T { return temporalOf(Time, digitsLike(a[0])) }
 
 func (c *call) location() *time.Location {
@@ -69,13 +69,13 @@ func (c *call) local(timestamp int64) time.Time {
 func (c *call) now() time.Time { return c.local(c.ctx.StatementTime) }
 
 // datetime converts an argument to a datetime. An invalid value makes the result NULL, with a warning.
-func (c *call) moment(i int) time.Time {
-	m, _ := c.momentWithClass(i)
+func (c *call) datetime(i int) time.Time {
+	m, _ := c.datetimeWithClass(i)
 	return m
 }
 
 // datetimeWithClass is like datetime, and also returns whether the value is a Date or a Datetime.
-func (c *call) momentWithClass(i int) (m time.Time, class Class) {
+func (c *call) datetimeWithClass(i int) (m time.Time, class Class) {
 	ok, d := true, c.values[i]
 	switch class = c.class(i); {
 	case class == Date:
@@ -88,10 +88,10 @@ func (c *call) momentWithClass(i int) (m time.Time, class Class) {
 	case class == Time:
 		m, class = midnight(c.now()).Add(c.duration(i)), Datetime
 	case class.IsNumber():
-		m, class, ok = parseMoment(padMoment(c.decimal(i).Text('f')))
+		m, class, ok = parseDatetime(padDatetime(c.decimal(i).Text('f')))
 	default:
 		text, offset, zoned := cutZone(strings.Trim(c.text(i), `"`))
-		if m, class, ok = parseMoment(text); ok && zoned {
+		if m, class, ok = parseDatetime(text); ok && zoned {
 			m = c.local(types.TimestampOf(m.Add(-offset)))
 		}
 	}
@@ -121,7 +121,7 @@ func cutZone(s string) (_ string, offset time.Duration, zoned bool) {
 }
 
 // padDatetime restores the leading zeros of a datetime that was written as a number.
-func padMoment(number string) string {
+func padDatetime(number string) string {
 	digits := digitsAt(number, 0)
 	for _, width := range []int{6, 8, 12, 14} {
 		if digits <= width {
@@ -139,8 +139,8 @@ func fullYear(twoDigits int) int {
 }
 
 // parseDatetime parses a date with an optional time. Dates with a zero month or day are invalid.
-func parseMoment(s string) (m time.Time, class Class, ok bool) {
-	fields, rest := splitMoment(strings.TrimSpace(s))
+func parseDatetime(s string) (m time.Time, class Class, ok bool) {
+	fields, rest := splitDatetime(strings.TrimSpace(s))
 	if len(fields) < 3 {
 		return m, class, false
 	}
@@ -157,7 +157,7 @@ func parseMoment(s string) (m time.Time, class Class, ok bool) {
 	if len(fields) == len(parts) {
 		fraction, rest = cutFraction(rest)
 	}
-	m, ok = momentOf(parts)
+	m, ok = datetimeOf(parts)
 	if class = Datetime; len(fields) == 3 {
 		class = Date
 	}
@@ -165,7 +165,7 @@ func parseMoment(s string) (m time.Time, class Class, ok bool) {
 }
 
 // splitDatetime returns up to six numeric fields, which are either delimited or of fixed width.
-func splitMoment(s string) (fields []string, rest string) {
+func splitDatetime(s string) (fields []string, rest string) {
 	if n := digitsAt(s, 0); n > 4 {
 		width := 2
 		if n == 8 || n >= 14 {
@@ -195,7 +195,7 @@ func splitMoment(s string) (fields []string, rest string) {
 
 // datetimeOf builds a datetime from a year, month, day, hour, minute and second. It returns false if a field is out of
 // range.
-func momentOf(p [6]int) (time.Time, bool) {
+func datetimeOf(p [6]int) (time.Time, bool) {
 	m := time.Date(p[0], time.Month(p[1]), p[2], p[3], p[4], p[5], 0, time.UTC)
 	return m, m.Year() == p[0] && int(m.Month()) == p[1] && m.Day() == p[2] && m.Hour() == p[3] && m.Minute() == p[4] &&
 		m.Second() == p[5]
@@ -221,7 +221,7 @@ func (c *call) duration(i int) time.Duration {
 		seconds := float64(v.Months)*30*86400 + float64(v.Days)*86400 + float64(v.Micros/1e6)
 		return time.Duration(max(min(seconds, 1e9), -1e9))*time.Second + time.Duration(v.Micros%1e6)*time.Microsecond
 	case class.IsTemporal():
-		m := c.moment(i)
+		m := c.datetime(i)
 		return m.Sub(midnight(m))
 	}
 	text := strings.Trim(c.text(i), `"`)
@@ -233,15 +233,15 @@ func (c *call) duration(i int) time.Duration {
 }
 
 // looksLikeDatetime reports whether a string that may be a datetime or a duration is a datetime.
-func looksLikeMoment(s string) bool {
-	_, class, ok := parseMoment(s)
+func looksLikeDatetime(s string) bool {
+	_, class, ok := parseDatetime(s)
 	return ok && (class == Datetime && len(s) >= 12 || strings.Count(s, "-") == 2)
 }
 
 // parseDuration parses [D ]H:M[:S][.f] or [[H]MM]SS[.f], or takes the time of day from a datetime.
 func parseDuration(s string) (d time.Duration, ok bool) {
-	if s = strings.TrimSpace(s); looksLikeMoment(s) {
-		m, _, _ := parseMoment(s)
+	if s = strings.TrimSpace(s); looksLikeDatetime(s) {
+		m, _, _ := parseDatetime(s)
 		return m.Sub(midnight(m)), true
 	}
 	s, negative := strings.CutPrefix(s, "-")
@@ -288,7 +288,7 @@ func formatFraction(micros, digits int) string {
 	return fmt.Sprintf(".%06d", micros)[:1+digits]
 }
 
-func formatMoment(m time.Time, class Class, digits int) string {
+func formatDatetime(m time.Time, class Class, digits int) string {
 	if class == Date {
 		return m.Format(time.DateOnly)
 	}

@@ -219,7 +219,7 @@ func readFormatted(c *call) types.Datum {
 	if r.yearDay > 0 {
 		r.parts[1], r.parts[2] = 1, 1
 	}
-	m, ok := momentOf(r.parts)
+	m, ok := datetimeOf(r.parts)
 	if !ok || r.failed || r.parts[0] == 0 {
 		return c.refuse(
 			Error(1411, pgerror.InvalidDatetimeFormat, "Incorrect datetime value: '%s' for function str_to_date",
@@ -230,7 +230,7 @@ func readFormatted(c *call) types.Datum {
 		c.warn(
 			Error(1292, pgerror.InvalidDatetimeFormat, "Truncated incorrect datetime value: '%s'", clipped(c.text(0))))
 	}
-	return c.within(m.AddDate(0, 0, max(r.yearDay-1, 0)).Add(r.fraction))
+	return c.temporalResult(m.AddDate(0, 0, max(r.yearDay-1, 0)).Add(r.fraction))
 }
 
 // standardFormats has the date, time and datetime formats of GET_FORMAT.

@@ -20,36 +20,36 @@ var calendarFunctions = []function{
 	{"subtract_seconds", "mss", shifted(Datetime), addInterval(-1), plain},
 	{"addtime", "mt", shifted(Datetime), addTime(1), plain},
 	{"subtime", "mt", shifted(Datetime), addTime(-1), plain},
-	{"convert_tz", "mss", momentLikeFirst, convertZone, plain},
-	{"date", "m", aDate, func(c *call) types.Datum { return dateDatum(c.moment(0)) }, plain},
-	{"date_format", "ms", aText, func(c *call) types.Datum { return c.formatted(c.moment(0), nil) }, plain},
+	{"convert_tz", "mss", datetimeLikeFirst, convertZone, plain},
+	{"date", "m", aDate, func(c *call) types.Datum { return dateDatum(c.datetime(0)) }, plain},
+	{"date_format", "ms", aText, func(c *call) types.Datum { return c.formatted(c.datetime(0), nil) }, plain},
 	{
 		"datediff", "mm", anInteger,
-		func(c *call) types.Datum { return types.Int(dayNumber(c.moment(0)) - dayNumber(c.moment(1))) }, plain,
+		func(c *call) types.Datum { return types.Int(dayNumber(c.datetime(0)) - dayNumber(c.datetime(1))) }, plain,
 	},
-	{"day dayofmonth", "m", anInteger, ofMoment(time.Time.Day), plain},
-	{"dayname", "m", aText, func(c *call) types.Datum { return types.String(c.moment(0).Weekday().String()) }, plain},
-	{"dayofweek", "m", anInteger, ofMoment(func(m time.Time) int { return int(m.Weekday()) + 1 }), plain},
-	{"dayofyear", "m", anInteger, ofMoment(time.Time.YearDay), plain},
+	{"day dayofmonth", "m", anInteger, ofDatetime(time.Time.Day), plain},
+	{"dayname", "m", aText, func(c *call) types.Datum { return types.String(c.datetime(0).Weekday().String()) }, plain},
+	{"dayofweek", "m", anInteger, ofDatetime(func(m time.Time) int { return int(m.Weekday()) + 1 }), plain},
+	{"dayofyear", "m", anInteger, ofDatetime(time.Time.YearDay), plain},
 	{"extract", "sm", anInteger, extract, plain},
 	{"from_days", "i", aDate, func(c *call) types.Datum {
-		return c.within(time.Date(0, 1, 1+int(min(max(c.integer(0), -1), 1e7)), 0, 0, 0, 0, time.UTC))
+		return c.temporalResult(time.Date(0, 1, 1+int(min(max(c.integer(0), -1), 1e7)), 0, 0, 0, 0, time.UTC))
 	}, plain},
 	{"get_format", "ss", aText, standardFormat, plain},
 	{"hour", "m", anInteger, ofDuration(time.Hour, math.MaxInt64), plain},
-	{"last_day", "m", aDate, func(c *call) types.Datum { return dateDatum(lastDay(c.moment(0))) }, plain},
+	{"last_day", "m", aDate, func(c *call) types.Datum { return dateDatum(lastDay(c.datetime(0))) }, plain},
 	{"makedate", "ii", aDate, makeDate, plain},
 	{"maketime", "iin", func(a []*types.T) *types.T { return durationLikeFirst(a[2:]) }, makeTime, plain},
 	{"microsecond", "m", anInteger, ofDuration(time.Microsecond, 1e6), plain},
 	{"minute", "m", anInteger, ofDuration(time.Minute, 60), plain},
-	{"month", "m", anInteger, ofMoment(func(m time.Time) int { return int(m.Month()) }), plain},
-	{"monthname", "m", aText, func(c *call) types.Datum { return types.String(c.moment(0).Month().String()) }, plain},
+	{"month", "m", anInteger, ofDatetime(func(m time.Time) int { return int(m.Month()) }), plain},
+	{"monthname", "m", aText, func(c *call) types.Datum { return types.String(c.datetime(0).Month().String()) }, plain},
 	{"period_add", "ii", anInteger, func(c *call) types.Datum {
 		months := c.period(0) + c.integer(1)
 		return types.Int(months/12*100 + months%12 + 1)
 	}, plain},
 	{"period_diff", "ii", anInteger, func(c *call) types.Datum { return types.Int(c.period(0) - c.period(1)) }, plain},
-	{"quarter", "m", anInteger, ofMoment(quarter), plain},
+	{"quarter", "m", anInteger, ofDatetime(quarter), plain},
 	{
 		"sec_to_time", "n", durationLikeFirst, func(c *call) types.Datum { return c.durationDatum(c.seconds(0, 1e9)) },
 		plain,
@@ -73,25 +73,25 @@ var calendarFunctions = []function{
 		return temporalOf(Datetime, digitsLike(a...))
 	}, func(c *call) types.Datum {
 		if c.has(1) {
-			return c.within(c.moment(0).Add(c.duration(1)))
+			return c.temporalResult(c.datetime(0).Add(c.duration(1)))
 		}
-		return momentDatum(c.moment(0))
+		return datetimeDatum(c.datetime(0))
 	}, plain},
 	{"timestampdiff", "smm", anInteger, unitsBetween, plain},
-	{"to_days", "m", anInteger, func(c *call) types.Datum { return types.Int(dayNumber(c.moment(0))) }, plain},
+	{"to_days", "m", anInteger, func(c *call) types.Datum { return types.Int(dayNumber(c.datetime(0))) }, plain},
 	{
 		"to_seconds", "m", anInteger,
-		func(c *call) types.Datum { return types.Int(c.moment(0).Unix() + unixDay*86400) }, plain,
+		func(c *call) types.Datum { return types.Int(c.datetime(0).Unix() + unixDay*86400) }, plain,
 	},
 	{"week", "m|i", anInteger, func(c *call) types.Datum {
-		_, week := weekOf(c.moment(0), c.optionalInteger(1, 0))
+		_, week := weekOf(c.datetime(0), c.optionalInteger(1, 0))
 		return types.Int(int64(week))
 	}, plain},
-	{"weekday", "m", anInteger, ofMoment(func(m time.Time) int { return (int(m.Weekday()) + 6) % 7 }), plain},
-	{"weekofyear", "m", anInteger, ofMoment(func(m time.Time) int { _, week := m.ISOWeek(); return week }), plain},
-	{"year", "m", anInteger, ofMoment(time.Time.Year), plain},
+	{"weekday", "m", anInteger, ofDatetime(func(m time.Time) int { return (int(m.Weekday()) + 6) % 7 }), plain},
+	{"weekofyear", "m", anInteger, ofDatetime(func(m time.Time) int { _, week := m.ISOWeek(); return week }), plain},
+	{"year", "m", anInteger, ofDatetime(time.Time.Year), plain},
 	{"yearweek", "m|i", anInteger, func(c *call) types.Datum {
-		year, week := weekOf(c.moment(0), c.optionalInteger(1, 0)|weeksFromOne)
+		year, week := weekOf(c.datetime(0), c.optionalInteger(1, 0)|weeksFromOne)
 		return types.Int(int64(year*100 + week))
 	}, plain},
 }
@@ -99,21 +99,21 @@ var calendarFunctions = []function{
 // clockFunctions depend on the current time or on the session's time zone. Those that return the current time take an
 // optional number of fractional digits.
 var clockFunctions = []function{
-	{"now current_timestamp localtime localtimestamp", "|i", ofClock(Datetime), present((*call).now), stable},
-	{"curdate current_date", "", aDate, present((*call).now), stable},
-	{"curtime current_time", "|i", ofClock(Time), present((*call).now), stable},
+	{"now current_timestamp localtime localtimestamp", "|i", ofClock(Datetime), currentTime((*call).now), stable},
+	{"curdate current_date", "", aDate, currentTime((*call).now), stable},
+	{"curtime current_time", "|i", ofClock(Time), currentTime((*call).now), stable},
 	{
-		"sysdate", "|i", ofClock(Datetime), present(func(c *call) time.Time { return c.local(c.ctx.ClockTime()) }),
+		"sysdate", "|i", ofClock(Datetime), currentTime(func(c *call) time.Time { return c.local(c.ctx.ClockTime()) }),
 		volatile,
 	},
-	{"utc_timestamp", "|i", ofClock(Datetime), present(universal), stable},
-	{"utc_date", "", aDate, present(universal), stable},
-	{"utc_time", "|i", ofClock(Time), present(universal), stable},
+	{"utc_timestamp", "|i", ofClock(Datetime), currentTime(universal), stable},
+	{"utc_date", "", aDate, currentTime(universal), stable},
+	{"utc_time", "|i", ofClock(Time), currentTime(universal), stable},
 	{"from_unixtime", "n|s", func(a []*types.T) *types.T {
 		if len(a) > 1 {
 			return Text
 		}
-		return momentLikeFirst(a)
+		return datetimeLikeFirst(a)
 	}, fromUnixTime, stable},
 	{"unix_timestamp", "|m", func(a []*types.T) *types.T {
 		if len(a) > 0 && ClassOf(a[0]) == Datetime && digitsLike(a[0]) > 0 {
@@ -134,8 +134,8 @@ func lastDay(m time.Time) time.Time { return time.Date(m.Year(), m.Month()+1, 0,
 
 func universal(c *call) time.Time { return types.TimeOf(c.ctx.StatementTime) }
 
-func ofMoment(part func(time.Time) int) func(*call) types.Datum {
-	return func(c *call) types.Datum { return types.Int(int64(part(c.moment(0)))) }
+func ofDatetime(part func(time.Time) int) func(*call) types.Datum {
+	return func(c *call) types.Datum { return types.Int(int64(part(c.datetime(0)))) }
 }
 
 func ofDuration(unit time.Duration, modulus int64) func(*call) types.Datum {
@@ -146,20 +146,20 @@ func ofClock(class Class) func([]*types.T) *types.T {
 	return func(a []*types.T) *types.T { return temporalOf(class, -len(a)) }
 }
 
-func present(read func(*call) time.Time) func(*call) types.Datum {
+func currentTime(read func(*call) time.Time) func(*call) types.Datum {
 	return func(c *call) types.Datum {
 		digits := c.optionalInteger(0, 0)
 		if digits < 0 || digits > 6 {
 			return c.fail(
 				Error(1426, pgerror.InvalidParameterValue, "Too-big precision %d specified. Maximum is 6.", digits))
 		}
-		return c.within(read(c).Truncate(time.Second / time.Duration(math.Pow10(int(digits)))))
+		return c.temporalResult(read(c).Truncate(time.Second / time.Duration(math.Pow10(int(digits)))))
 	}
 }
 
 // temporalResult converts a datetime to the call's result type. It returns NULL with a warning if the year is outside 1
 // to 9999.
-func (c *call) within(m time.Time) types.Datum {
+func (c *call) temporalResult(m time.Time) types.Datum {
 	if m.Year() < 1 || m.Year() > maxYear {
 		return c.refuse(Error(1441, pgerror.DatetimeFieldOverflow, "Datetime function: datetime field overflow"))
 	}
@@ -169,7 +169,7 @@ func (c *call) within(m time.Time) types.Datum {
 	case Time:
 		return c.durationDatum(m.Sub(midnight(m)))
 	}
-	return momentDatum(m)
+	return datetimeDatum(m)
 }
 
 // seconds returns an argument as a number of seconds, clamped to ±most.
@@ -262,7 +262,7 @@ func addInterval(sign int64) func(*call) types.Datum {
 			c.null = c.null || months != 0 || max(micros, -micros) > 2*maxDuration.Microseconds()
 			return c.durationDatum(c.duration(0) + time.Duration(sign*micros)*time.Microsecond)
 		}
-		m, class := c.momentWithClass(0)
+		m, class := c.datetimeWithClass(0)
 		if in := c.units(2); in[len(in)-1].months == 0 && in[len(in)-1].micros < day.Microseconds() {
 			class = Datetime
 		}
@@ -272,25 +272,25 @@ func addInterval(sign int64) func(*call) types.Datum {
 
 // movedTo is like temporalResult, but formats the result as a string if the call's result type is a string.
 func (c *call) movedTo(m time.Time, class Class) types.Datum {
-	if d := c.within(m); d.Null || ClassOf(c.result) != String {
+	if d := c.temporalResult(m); d.Null || ClassOf(c.result) != String {
 		return d
 	}
-	return types.String(formatMoment(m, class, -1))
+	return types.String(formatDatetime(m, class, -1))
 }
 
 // isDatetime reports whether an argument that may be a datetime or a duration is a datetime.
-func (c *call) isMoment(i int) bool {
+func (c *call) isDatetime(i int) bool {
 	class := c.class(i)
-	return class != Time && (class.IsTemporal() || looksLikeMoment(c.text(i)))
+	return class != Time && (class.IsTemporal() || looksLikeDatetime(c.text(i)))
 }
 
 func addTime(sign time.Duration) func(*call) types.Datum {
 	return func(c *call) types.Datum {
-		if c.isMoment(1) {
+		if c.isDatetime(1) {
 			return types.DNull
 		}
-		if c.isMoment(0) {
-			return c.movedTo(c.moment(0).Add(sign*c.duration(1)), Datetime)
+		if c.isDatetime(0) {
+			return c.movedTo(c.datetime(0).Add(sign*c.duration(1)), Datetime)
 		}
 		sum := c.durationDatum(c.duration(0) + sign*c.duration(1))
 		if ClassOf(c.result) == String {
@@ -302,16 +302,16 @@ func addTime(sign time.Duration) func(*call) types.Datum {
 
 func timeDifference(c *call) types.Datum {
 	switch {
-	case c.isMoment(0) != c.isMoment(1):
+	case c.isDatetime(0) != c.isDatetime(1):
 		return types.DNull
-	case c.isMoment(0):
-		return c.durationDatum(max(c.moment(0).Sub(c.moment(1)), -math.MaxInt64))
+	case c.isDatetime(0):
+		return c.durationDatum(max(c.datetime(0).Sub(c.datetime(1)), -math.MaxInt64))
 	}
 	return c.durationDatum(c.duration(0) - c.duration(1))
 }
 
 func unitsBetween(c *call) types.Datum {
-	u, from, to, sign := c.units(0)[0], c.moment(1), c.moment(2), int64(1)
+	u, from, to, sign := c.units(0)[0], c.datetime(1), c.datetime(2), int64(1)
 	if u.months == 0 {
 		return types.Int((to.UnixMicro() - from.UnixMicro()) / u.micros)
 	}
@@ -332,10 +332,11 @@ func extract(c *call) types.Datum {
 	var m time.Time
 	var clock time.Duration
 	days := 0
-	if in[0].months == 0 && in[0].micros < day.Microseconds() || len(in) > 1 && in[0].name == "DAY" && !c.isMoment(1) {
+	if in[0].months == 0 && in[0].micros < day.Microseconds() ||
+		len(in) > 1 && in[0].name == "DAY" && !c.isDatetime(1) {
 		clock = c.duration(1)
 	} else {
-		m = c.moment(1)
+		m = c.datetime(1)
 		days, clock = m.Day(), m.Sub(midnight(m))
 	}
 	_, week := weekOf(m, 0)
@@ -411,7 +412,7 @@ func makeDate(c *call) types.Datum {
 	if year < 100 {
 		year = int64(fullYear(int(year)))
 	}
-	return c.within(time.Date(int(year), 1, int(days), 0, 0, 0, 0, time.UTC))
+	return c.temporalResult(time.Date(int(year), 1, int(days), 0, 0, 0, 0, time.UTC))
 }
 
 func makeTime(c *call) types.Datum {
@@ -448,7 +449,7 @@ func convertZone(c *call) types.Datum {
 	if !known || !alsoKnown {
 		return types.DNull
 	}
-	return c.within(types.TimeOf(types.ToLocal(to, types.ToUTC(from, types.TimestampOf(c.moment(0))))))
+	return c.temporalResult(types.TimeOf(types.ToLocal(to, types.ToUTC(from, types.TimestampOf(c.datetime(0))))))
 }
 
 // lastUnixTime is the largest Unix time that MySQL supports, around the end of the year 3000.
@@ -463,14 +464,14 @@ func fromUnixTime(c *call) types.Datum {
 	if c.has(1) {
 		return c.formatted(m, nil)
 	}
-	return momentDatum(m)
+	return datetimeDatum(m)
 }
 
 func unixTime(c *call) types.Datum {
 	timestamp := c.ctx.StatementTime
 	if c.has(0) {
 		if timestamp = c.values[0].I; c.types[0].OID != types.TimestampTZOID {
-			timestamp = types.ToUTC(c.location(), types.TimestampOf(c.moment(0)))
+			timestamp = types.ToUTC(c.location(), types.TimestampOf(c.datetime(0)))
 		}
 	}
 	moment := types.TimeOf(timestamp)

@@ -115,7 +115,7 @@ func (c *call) jsonOf(i int) *document {
 	case class == Binary || class == Bits:
 		return jsonString("base64:type15:" + base64.StdEncoding.EncodeToString([]byte(c.text(i))))
 	case class == Datetime:
-		return jsonString(formatMoment(c.moment(i), class, 6))
+		return jsonString(formatDatetime(c.datetime(i), class, 6))
 	case class == Time:
 		return jsonString(formatDuration(c.duration(i), 6))
 	}

@@ -36,7 +36,7 @@ var operators = []function{
 		}
 		return q
 	}, plain},
-	{"div", "nn", anInteger, divideWholly, plain},
+	{"div", "nn", anInteger, integerDivide, plain},
 	{"mod", "nn", func(a []*types.T) *types.T { return widest(a).Type() }, modulo, plain},
 	{"bitand", "ii", anUnsigned, bitwise(func(a, b uint64) uint64 { return a & b }), plain},
 	{"bitor", "ii", anUnsigned, bitwise(func(a, b uint64) uint64 { return a | b }), plain},
@@ -175,7 +175,7 @@ func divide(c *call) types.Datum {
 	return types.Decimal(quotient(a, b, min(scale, groups(2*MaxScale))))
 }
 
-func divideWholly(c *call) types.Datum {
+func integerDivide(c *call) types.Datum {
 	if a, b := c.values[0].I, c.values[1].I; c.class(0) == Integer && c.class(1) == Integer && b != 0 && b != -1 {
 		return types.Int(a / b)
 	}

@@ -163,7 +163,7 @@ func regexpReplace(c *call) types.Datum {
 		if c.stops() || !c.reserve(2*int64(most)) {
 			break
 		}
-		if out = p.ExpandString(append(out, s[done:groups[0]]...), with, s, groups); !c.hasRoom(int64(len(out))) {
+		if out = p.ExpandString(append(out, s[done:groups[0]]...), with, s, groups); !c.canAllocate(int64(len(out))) {
 			break
 		}
 		done = groups[1]

@@ -197,7 +197,7 @@ func (c *call) joined(from int, separator string) types.Datum {
 		if c.values[i].Null {
 			continue
 		}
-		if s := c.text(i); c.hasRoom(int64(b.Len() + len(before) + len(s))) {
+		if s := c.text(i); c.canAllocate(int64(b.Len() + len(before) + len(s))) {
 			b.WriteString(before)
 			b.WriteString(s)
 			before = separator
@@ -207,7 +207,7 @@ func (c *call) joined(from int, separator string) types.Datum {
 }
 
 func (c *call) repeated(s string, times int64) types.Datum {
-	if times = min(max(times, 0), MaxString+1); !c.hasRoom(times * int64(len(s))) {
+	if times = min(max(times, 0), MaxString+1); !c.canAllocate(times * int64(len(s))) {
 		return types.DNull
 	}
 	return types.String(strings.Repeat(s, int(times)))
@@ -265,7 +265,7 @@ func element(c *call) types.Datum {
 
 func exportSet(c *call) types.Datum {
 	set, count := c.castInteger(0), min(uint64(c.optionalInteger(4, 64)), 64)
-	if !c.hasRoom(int64(count) * int64(max(len(c.text(1)), len(c.text(2)))+len(c.optionalText(3, ",")))) {
+	if !c.canAllocate(int64(count) * int64(max(len(c.text(1)), len(c.text(2)))+len(c.optionalText(3, ",")))) {
 		return types.DNull
 	}
 	words := make([]string, count)
@@ -399,7 +399,7 @@ func quoteValue(c *call) types.Datum {
 
 func replace(c *call) types.Datum {
 	s, old, with := c.text(0), c.text(1), c.text(2)
-	if old == "" || !c.hasRoom(int64(len(s))+int64(strings.Count(s, old))*int64(len(with)-len(old))) {
+	if old == "" || !c.canAllocate(int64(len(s))+int64(strings.Count(s, old))*int64(len(with)-len(old))) {
 		return types.String(s)
 	}
 	return types.String(strings.ReplaceAll(s, old, with))
