@@ -97,8 +97,8 @@ var functionCosts = byName(map[string]cost{
 	json_extract_path_text json_out jsonb_out json_send jsonb_send format`: copies,
 	// These escape their arguments, or expand them in another way.
 	`to_json to_jsonb row_to_json array_to_json json_build_* jsonb_build_* json_object jsonb_object encode
-	quote_literal quote_nullable
-	xmlelement xmlforest json_agg jsonb_agg json_object_agg jsonb_object_agg`: {perByte: 6},
+	quote_literal quote_nullable xmlelement xmlforest
+	json_agg jsonb_agg json_object_agg jsonb_object_agg`: {perByte: 6},
 	`normalize is_normalized show_trgm`:                                            {perByte: 16},
 	`to_tsquery plainto_tsquery phraseto_tsquery websearch_to_tsquery ts_match_tt`: lexemes,
 	`to_char to_date to_timestamp to_number mysql_date_format mysql_time_format`:   {perByte: 128},

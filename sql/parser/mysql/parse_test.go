@@ -41,7 +41,7 @@ func TestRefusals(t *testing.T) {
 		"GRANT ALL ON a.* TO b": "0A000 account", "SELECT * FROM t PARTITION (p)": "0A000 PARTITION",
 		"SELECT ST_X(a)": "0A000 ST_X", "SET GLOBAL a = 1": "0A000 GLOBAL", "UPDATE IGNORE t SET a = 1": "0A000 IGNORE",
 		"CREATE TABLE t (a GEOMETRY)": "0A000 GEOMETRY", "CALL p()": "0A000 CallStmt",
-		"SELECT 1 +": "42601 end of input", "SELECT ?, $1": "42601 not both", "SELECT '\xff'": "22021 UTF8",
+		"SELECT 1 +": "42601 end of input", "SELECT ?, $1": "42601 cannot mix", "SELECT '\xff'": "22021 UTF8",
 		"SELECT " + strings.Repeat("-(", 5000) + "1": "54001 too complex",
 	} {
 		code, words, _ := strings.Cut(want, " ")
