@@ -89,7 +89,7 @@ func (c call) isLong() bool {
 	return slices.ContainsFunc(c.values, func(s sample) bool { return s.unit != "" })
 }
 
-// A generator makes calls. It is not safe for concurrent use.
+// A generator generates calls. It is not safe for concurrent use.
 type generator struct {
 	*rand.Rand
 	long, short map[types.OID][]sample

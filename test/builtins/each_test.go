@@ -25,8 +25,8 @@ const (
 	firstSize, lastSize = 4 << 10, 4 << 20
 	// sessionBytes is the budget of a session on the node of TestUnderLoad.
 	sessionBytes = 128 << 20
-	// A call is canceled after callTimeout. It may use slowCall of processor time in all, including the work that
-	// goes on after the statement has abandoned it.
+	// A call is canceled after callTimeout. It may use slowCall of processor time in total, including the work that
+	// continues after the statement has abandoned it.
 	callTimeout, slowCall = 20 * time.Millisecond, 600 * time.Millisecond
 	// A call may use uncountedBytes, and uncountedFactor times its reservation and its arguments.
 	uncountedBytes, uncountedFactor = 16 << 20, 3
@@ -53,7 +53,7 @@ func TestEachCall(t *testing.T) {
 	}
 }
 
-// A cost is what one call has used.
+// A cost holds the time and memory that one call used.
 type cost struct {
 	call                      call
 	time                      time.Duration
@@ -257,15 +257,15 @@ func readMetric(name string) int64 {
 	return int64(values[0].Value.Uint64())
 }
 
-// watchAllocations returns a function that tells how many bytes have been allocated since.
+// watchAllocations returns a function that reports how many bytes have been allocated since the call.
 func watchAllocations() func() int64 {
 	const allocated = "/gc/heap/allocs:bytes"
 	before := readMetric(allocated)
 	return func() int64 { return readMetric(allocated) - before }
 }
 
-// watchLiveHeap collects garbage continuously. It returns a function that ends this and tells by how many bytes the
-// live heap and the stacks have grown at most.
+// watchLiveHeap collects garbage continuously. It returns a function that stops it and reports the peak growth of the
+// live heap and the stacks, in bytes.
 func watchLiveHeap() func() int64 {
 	live := func() int64 {
 		runtime.GC()

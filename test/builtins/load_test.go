@@ -98,7 +98,7 @@ func connect(ctx context.Context, node *cluster.Node) (*pgconn.PgConn, error) {
 	return pgconn.ConnectConfig(ctx, config)
 }
 
-// generate sends statements for all builtins in a random order, again and again, and then closes the channel.
+// generate repeatedly sends statements for all builtins in a random order, and closes the channel when the run is over.
 func generate(statements chan<- statement) {
 	defer close(statements)
 	g, all, end, size := newGenerator(), allBuiltins(), time.Now().Add(*duration), *largest

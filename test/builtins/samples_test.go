@@ -104,7 +104,7 @@ func (s sample) text(size int) string {
 	return string(b) + s.middle + strings.Repeat(s.closer, n) + s.suffix
 }
 
-// expression returns SQL that computes the text anew for each row of a query with an integer column g.
+// expression returns SQL that recomputes the text for each row of a query with an integer column g.
 func (s sample) expression(size int) string {
 	n := s.units(size)
 	units := fmt.Sprintf("repeat(%s, %d + g * 0)", literal(s.unit), n)

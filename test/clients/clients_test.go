@@ -1,4 +1,4 @@
-// Package clients runs the same program through the clients that people use.
+// Package clients runs the same program through several client drivers.
 package clients
 
 import (
@@ -15,9 +15,8 @@ import (
 	"github.com/cairndb/cairn/test/cluster"
 )
 
-// The CRUD program, in Go with pgx and in Python with psycopg2 (crud.py):
-// create a table, insert with RETURNING, read by parameters of each common
-// type, update, roll back, violate a constraint, delete.
+// TestPgx runs a CRUD program with pgx. crud.py is the same program for psycopg2. It creates a table, inserts with
+// RETURNING, reads with parameters of each common type, updates, rolls back, violates a constraint and deletes.
 
 func TestPgx(t *testing.T) {
 	ctx := context.Background()
@@ -140,7 +139,7 @@ func crud(t *testing.T, ctx context.Context, conn *pgx.Conn) {
 
 func TestPsycopg2(t *testing.T) {
 	node := cluster.StartSingle(t, filepath.Join(t.TempDir(), "store"))
-	// Debian's Python, which Debian's python3-psycopg2 belongs to.
+	// Use Debian's Python, for which python3-psycopg2 is installed.
 	cmd := exec.Command("/usr/bin/python3", "crud.py", node.URL())
 	cmd.Stderr = os.Stderr
 	out, err := cmd.Output()

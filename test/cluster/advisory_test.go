@@ -8,8 +8,8 @@ import (
 	"github.com/jackc/pgx/v5"
 )
 
-// TestAdvisoryLocksSurvive holds that an advisory lock is lost with its holder only:
-// not with the node that kept it, and not later than that.
+// TestAdvisoryLocksSurvive checks that an advisory lock survives the death of its leaseholder, and is released soon
+// after the death of its session's node.
 func TestAdvisoryLocksSurvive(t *testing.T) {
 	c := StartCluster(t, 3)
 	c.WaitReplicated(t)
@@ -24,7 +24,7 @@ func TestAdvisoryLocksSurvive(t *testing.T) {
 				"pg_try_advisory_xact_lock_shared(2)").Scan(&exclusive, &shared, &both)
 		return exclusive, shared, both, err
 	}
-	c.Nodes[0].Kill(t) // it has led all ranges so far
+	c.Nodes[0].Kill(t) // This node holds all leases.
 	for range 20 {
 		if exclusive, shared, both, err := tries(other); exclusive || shared || !both {
 			t.Fatalf("after the node's death: %t, %t, %t, %v", exclusive, shared, both, err)

@@ -14,20 +14,19 @@ import (
 	"github.com/cairndb/cairn/test/sim/check"
 )
 
-// patience bounds a transaction of a client. What takes longer has no known
-// outcome, or none.
-const patience = 10 * time.Second
+// transactionTimeout limits a client's transaction.
+const transactionTimeout = 10 * time.Second
 
-// client runs transactions over one session at a time, mostly on its own node.
+// client runs transactions on one connection at a time, usually to the same node.
 type client struct {
 	run    *run
 	id     int
 	random *rand.Rand
 	conn   *pgx.Conn
-	node   int // that conn is to
+	node   int // node that conn is connected to
 }
 
-// session returns the client's connection, and makes one where it has none.
+// session returns the client's connection, and opens one if necessary.
 func (c *client) session(ctx context.Context) (*pgx.Conn, error) {
 	if c.conn != nil && !c.conn.IsClosed() {
 		return c.conn, nil
@@ -40,7 +39,7 @@ func (c *client) session(ctx context.Context) (*pgx.Conn, error) {
 	if err != nil {
 		return nil, err
 	}
-	// Both protocols have the same promises to keep.
+	// Test both the simple and the extended protocol.
 	if c.random.IntN(3) == 0 {
 		config.DefaultQueryExecMode = pgx.QueryExecModeSimpleProtocol
 	}
@@ -64,10 +63,9 @@ func (c *client) drop() {
 	c.conn = nil
 }
 
-// transact carries out one transaction: fn between begin and COMMIT, or by itself
-// where begin is empty and fn is one statement.
+// transact runs fn between begin and COMMIT. If begin is empty, fn must run one autocommit statement.
 func (c *client) transact(begin string, fn func(context.Context, *pgx.Conn) error) check.Outcome {
-	ctx, cancel := context.WithTimeout(context.Background(), patience)
+	ctx, cancel := context.WithTimeout(context.Background(), transactionTimeout)
 	defer cancel()
 	conn, err := c.session(ctx)
 	if err != nil {
@@ -86,7 +84,7 @@ func (c *client) transact(begin string, fn func(context.Context, *pgx.Conn) erro
 	return outcome
 }
 
-// attempt is transact over a connection.
+// attempt implements transact on a given connection.
 func attempt(
 	ctx context.Context, conn *pgx.Conn, begin string, fn func(context.Context, *pgx.Conn) error,
 ) (check.Outcome, error) {
@@ -105,7 +103,7 @@ func attempt(
 		}
 		return check.SQLOutcome(err), err
 	}
-	// Nothing was asked to be committed: it won't be.
+	// The transaction failed before or at COMMIT, so it is aborted.
 	if check.SQLState(err) != "" {
 		if _, rollback := conn.Exec(ctx, "ROLLBACK"); rollback != nil && check.SQLState(rollback) == "" {
 			return check.Aborted, rollback
@@ -120,7 +118,7 @@ type success struct {
 	check.Interval
 }
 
-// run is a cluster with clients and what they were told.
+// run is a cluster together with the results of its clients.
 type run struct {
 	cluster *Cluster
 	began   time.Time
@@ -128,7 +126,7 @@ type run struct {
 	mu        sync.Mutex
 	successes []success      // guarded by mu
 	errors    map[string]int // guarded by mu; by SQLSTATE, "" for lost connections
-	wrong     []string       // guarded by mu; errors that must not be
+	wrong     []string       // guarded by mu; unexpected errors
 }
 
 func (r *run) now() time.Duration { return time.Since(r.began) }
@@ -139,14 +137,14 @@ func (r *run) succeeded(s success) {
 	r.successes = append(r.successes, s)
 }
 
-// expected are the errors that faults and other clients give reason for.
+// expected lists the SQLSTATEs that faults and concurrent clients can cause.
 var expected = []string{
-	// conflicts; an account's floor; a key that was free when it was read
+	// conflicts, an overdrawn account, and a concurrent insertion of the same key
 	"", "40001", "40P01", "40003", "23514", "23505",
-	"57P01", "57P02", "57P03", "57014", "53100", "08006", // a node leaves, starts or is alone; a full disk
+	"57P01", "57P02", "57P03", "57014", "53100", "08006", // a node that is stopping, starting or isolated; a full disk
 }
 
-// note takes in an error of a client.
+// note records a client's error.
 func (r *run) note(c *client, err error) {
 	if err == nil {
 		return
@@ -163,7 +161,7 @@ func (r *run) note(c *client, err error) {
 func (r *run) eventually(fn func(context.Context, *pgx.Conn) error) error {
 	deadline := time.Now().Add(startTimeout)
 	for i := 0; ; i++ {
-		ctx, cancel := context.WithTimeout(context.Background(), 3*patience)
+		ctx, cancel := context.WithTimeout(context.Background(), 3*transactionTimeout)
 		conn, err := pgx.Connect(ctx, r.cluster.Nodes[i%len(r.cluster.Nodes)].URL())
 		if err == nil {
 			err = fn(ctx, conn)
@@ -177,12 +175,12 @@ func (r *run) eventually(fn func(context.Context, *pgx.Conn) error) error {
 	}
 }
 
-// exec carries out statements that may be repeated.
+// exec runs idempotent statements, with retries.
 func (r *run) exec(statements ...string) error {
 	for _, statement := range statements {
 		err := r.eventually(func(ctx context.Context, conn *pgx.Conn) error {
 			_, err := conn.Exec(ctx, statement)
-			if check.SQLState(err) == "42P07" { // the first attempt has succeeded
+			if check.SQLState(err) == "42P07" { // An earlier attempt has succeeded.
 				return nil
 			}
 			return err

@@ -6,9 +6,8 @@ import (
 	"time"
 )
 
-// TestANodeWhoseClockIsWrongStops: further off than --max-offset it must not
-// serve, says so, and does others no harm; with a good clock it is one of them
-// again.
+// TestANodeWhoseClockIsWrongStops checks that a node whose clock exceeds --max-offset stops with an explanation, does
+// not affect the others, and can rejoin with a correct clock.
 func TestANodeWhoseClockIsWrongStops(t *testing.T) {
 	for name, offset := range map[string]string{"ahead": "2s", "behind": "-2s"} {
 		t.Run(name, func(t *testing.T) {

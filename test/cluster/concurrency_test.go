@@ -21,7 +21,7 @@ import (
 var (
 	concurrencyFor  = flag.Duration("concurrency", 3*time.Second, "how long TestRandomConcurrency runs")
 	concurrencySeed = flag.Uint64("concurrency-seed", 1, "the seed of TestRandomConcurrency; 0 picks one")
-	concurrencyAll  = flag.Bool("concurrency-all", false, "TestRandomConcurrency goes on after its first finding")
+	concurrencyAll  = flag.Bool("concurrency-all", false, "TestRandomConcurrency continues after its first finding")
 )
 
 const (
@@ -107,7 +107,7 @@ type concurrentRun struct {
 	seed    uint64
 	ctx     context.Context // ends with the first finding
 	stop    context.CancelFunc
-	// acknowledged is the highest value of the table "counter" whose commit a client has been told of.
+	// acknowledged is the highest value of the table "counter" whose commit has been acknowledged.
 	acknowledged atomic.Int64
 
 	mu       sync.Mutex
@@ -245,7 +245,8 @@ func (w *concurrentRun) waits() string {
 		return err.Error()
 	}
 	defer conn.Close(ctx)
-	results, err := conn.Exec(ctx, `SELECT format('%s blocked by %s, %s since %s: %s', pid, pg_blocking_pids(pid), state,
+	results, err := conn.Exec(ctx, `SELECT format('%s blocked by %s, %s since %s: %s', pid, pg_blocking_pids(pid),
+		state,
 		query_start, left(query, 100)) FROM pg_stat_activity WHERE state <> 'idle'`).ReadAll()
 	if err != nil {
 		return err.Error()

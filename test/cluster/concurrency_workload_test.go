@@ -267,7 +267,7 @@ func (s *randomSession) changeConstraints() {
 	}
 }
 
-// changeStructure runs a schema change that the other sessions' statements can bear.
+// changeStructure runs a schema change that does not invalidate the other sessions' statements.
 func (s *randomSession) changeStructure() {
 	defer s.linger(100 * time.Millisecond)
 	defer s.setTimeouts()()

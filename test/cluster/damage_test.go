@@ -35,7 +35,7 @@ func newStoredRows(t *testing.T, n *Node) *storedRows {
 	return s
 }
 
-// run repeats an idempotent statement until it succeeds, because leases may be moving.
+// run retries an idempotent statement until it succeeds, because leases may be moving.
 func (s *storedRows) run(n *Node, statement string, arguments ...any) (rows int) {
 	s.t.Helper()
 	conn := n.Connect(s.t)

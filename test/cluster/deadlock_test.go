@@ -14,8 +14,8 @@ import (
 type lockStep struct {
 	session   int
 	statement string
-	// waits says that the test goes on as soon as the statement is blocked. Its outcome is checked before the session's
-	// next statement.
+	// waits makes the test continue as soon as the statement is blocked. The statement's result is checked before its
+	// session's next statement.
 	waits bool
 	state string // the expected SQLSTATE
 }

@@ -11,8 +11,7 @@ import (
 	"github.com/cairndb/cairn/kv/cluster"
 )
 
-// cairn runs a command of cairn's against a node and returns what it says and its
-// exit code.
+// cairn runs a cairn command against a node and returns its output and exit code.
 func (n *Node) cairn(t testing.TB, arguments ...string) (string, int) {
 	t.Helper()
 	ctx, cancel := context.WithTimeout(context.Background(), 2*startTimeout)
@@ -28,7 +27,7 @@ func (n *Node) cairn(t testing.TB, arguments ...string) (string, int) {
 	return string(out), command.ProcessState.ExitCode()
 }
 
-// expect runs a command that must succeed or not, and say the words.
+// expect runs a command and checks whether it succeeds and that its output contains words.
 func (n *Node) expect(t testing.TB, succeeds bool, words []string, arguments ...string) {
 	t.Helper()
 	out, code := n.cairn(t, arguments...)
@@ -42,7 +41,7 @@ func (n *Node) expect(t testing.TB, succeeds bool, words []string, arguments ...
 	}
 }
 
-// cut splits the key space in a dozen ranges.
+// cut creates the table "pieces" and splits it into about a dozen ranges.
 func (c *Cluster) cut(t testing.TB) {
 	t.Helper()
 	conn := c.Nodes[0].Connect(t)
@@ -60,7 +59,7 @@ func (c *Cluster) cut(t testing.TB) {
 	}
 }
 
-// countPieces reads what cut wrote, through a node.
+// countPieces checks the rows of the table "pieces" through a node.
 func countPieces(t testing.TB, n *Node) {
 	t.Helper()
 	var count int
@@ -70,7 +69,7 @@ func countPieces(t testing.TB, n *Node) {
 	}
 }
 
-// waitStatus waits until a node knows another to be so.
+// waitStatus waits until n's status of the node about satisfies so.
 func (n *Node) waitStatus(t testing.TB, about *Node, what string, so func(cluster.Status) bool) {
 	t.Helper()
 	n.waitFor(t, what, func() bool { return so(n.status(t, about)) })
@@ -83,7 +82,7 @@ func ranges(s cluster.Status) (count int) {
 	return count
 }
 
-// TestDecommission lets live and dead nodes leave a cluster under load.
+// TestDecommission decommissions live and dead nodes under load.
 func TestDecommission(t *testing.T) {
 	t.Parallel()
 	c := startNumbered(t)
@@ -98,16 +97,16 @@ func TestDecommission(t *testing.T) {
 		first.waitStatus(t, n, "replicas on a new node", func(s cluster.Status) bool { return ranges(s) > 0 })
 	}
 
-	// What can't be.
+	// Invalid requests are rejected.
 	first.expect(t, false, []string{"there is no node 9", "cairn node ls"}, "node", "decommission", "9")
-	first.expect(t, false, []string{`"x" is no node's id`}, "node", "decommission", "x")
+	first.expect(t, false, []string{`invalid node ID "x"`}, "node", "decommission", "x")
 	first.expect(t, false, []string{"--wait=some"}, "node", "decommission", "4", "--wait=some")
 	first.expect(t, false, []string{"of 5 live nodes 2 would be left", "start 1 more first"}, "node",
 		"decommission", "3,4,5")
 	first.expect(t, false, []string{"there is no node 7"}, "node", "recommission", "7")
 	first.expect(t, true, []string{"node 4: active"}, "node", "recommission", "4")
 
-	// Begun, and taken back.
+	// Decommissioning can be canceled.
 	first.expect(t, true, []string{"node 4: decommissioning", "--wait=all"}, "node", "decommission", "4", "--wait=none")
 	first.waitStatus(t, leaver, "decommissioning", func(s cluster.Status) bool {
 		return s.Membership == cluster.Decommissioning
@@ -115,7 +114,7 @@ func TestDecommission(t *testing.T) {
 	first.expect(t, true, []string{"live, decommissioning"}, "node", "status")
 	first.expect(t, true, []string{"node 4: active"}, "node", "recommission", "4")
 
-	// Asked through the node itself: it empties, is told so, and stops.
+	// A node that decommissions itself reports success and then stops.
 	leaver.expect(t, true, []string{"node 4: decommissioned"}, "node", "decommission", "4")
 	select {
 	case <-leaver.Exited():
@@ -139,8 +138,7 @@ func TestDecommission(t *testing.T) {
 		t.Error("a decommissioned node is taken back")
 	}
 
-	// A dead one: its replicas are made anew without it, long before it would count
-	// as dead by its silence.
+	// Decommissioning a dead node re-replicates its ranges without waiting for time_until_dead.
 	dying.Kill(t)
 	first.expect(t, true, []string{"node 5: decommissioned"}, "node", "decommission", "5")
 	w.waitFor(t, 50)
@@ -149,9 +147,9 @@ func TestDecommission(t *testing.T) {
 	first.expect(t, false, []string{"of 3 live nodes 2 would be left"}, "node", "decommission", "2")
 }
 
-// TestReplicasOfADeadNodeAreMadeAnew: without anybody's doing, after
+// TestReplicasOfADeadNodeAreReplaced checks that a dead node's ranges are re-replicated automatically after
 // time_until_dead.
-func TestReplicasOfADeadNodeAreMadeAnew(t *testing.T) {
+func TestReplicasOfADeadNodeAreReplaced(t *testing.T) {
 	t.Parallel()
 	c := startNumbered(t)
 	first := c.Nodes[0]
@@ -165,8 +163,8 @@ func TestReplicasOfADeadNodeAreMadeAnew(t *testing.T) {
 	first.waitStatus(t, spare, "replicas on the new node", func(s cluster.Status) bool { return ranges(s) > 0 })
 	total, _ := first.Metric("cairn_replicas")
 	c.Nodes[2].Kill(t)
-	// All ranges have three replicas again when the three that are left have all of them.
-	first.waitFor(t, "replicas made anew", func() bool {
+	// The ranges are fully replicated when each of the three remaining nodes has all of them.
+	first.waitFor(t, "re-replication", func() bool {
 		for _, n := range []*Node{first, c.Nodes[1], spare} {
 			if have, ok := n.Metric("cairn_replicas"); !ok || have < total {
 				return false
@@ -177,14 +175,14 @@ func TestReplicasOfADeadNodeAreMadeAnew(t *testing.T) {
 	countPieces(t, spare)
 }
 
-// TestDrainCommand: clients and leases leave, the node stays, and is back after
-// a restart.
+// TestDrainCommand checks that a drained node has no clients or leases, keeps running, and serves again after a
+// restart.
 func TestDrainCommand(t *testing.T) {
 	t.Parallel()
 	c := startNumbered(t)
 	c.cut(t)
 	n := c.Nodes[1]
-	id := fmt.Sprint(c.Nodes[0].status(t, n).ID) // ids are given in the order of joining
+	id := fmt.Sprint(c.Nodes[0].status(t, n).ID) // IDs are assigned in the order of joining.
 	c.holdLease(t, n)
 	idle := n.Connect(t)
 	c.Nodes[0].expect(t, false, []string{"there is no node 8"}, "node", "drain", "8")
@@ -207,7 +205,7 @@ func TestDrainCommand(t *testing.T) {
 	countPieces(t, n)
 }
 
-// TestLocalitiesSpreadReplicas: of three replicas each zone has one.
+// TestLocalitiesSpreadReplicas checks that each of three zones gets one replica of each range.
 func TestLocalitiesSpreadReplicas(t *testing.T) {
 	t.Parallel()
 	zone := 0
@@ -216,8 +214,7 @@ func TestLocalitiesSpreadReplicas(t *testing.T) {
 		return []string{fmt.Sprintf("--locality=region=eu,zone=%d", min(zone, 3))}
 	})
 	c.cut(t)
-	// The fourth shares the third's zone: nodes 1 and 2 have all ranges, the others
-	// between them each once.
+	// Nodes 3 and 4 share a zone, so they divide its replicas between them. Nodes 1 and 2 have all ranges.
 	c.Nodes[0].waitFor(t, "spread replicas", func() bool {
 		var have [4]float64
 		for i, n := range c.Nodes {

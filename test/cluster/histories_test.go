@@ -19,8 +19,7 @@ import (
 	"github.com/cairndb/cairn/test/sim/check"
 )
 
-// processStatistics is what a run of real processes did: a line of
-// CAIRN_SIM_STATISTICS, beside those of simulations.
+// processStatistics summarizes a run with real processes, as a line of the file CAIRN_SIM_STATISTICS.
 type processStatistics struct {
 	Processes   string         `json:"processes"`
 	Seed        uint64         `json:"seed"`
@@ -37,9 +36,8 @@ type processFailover struct {
 	Seconds  float64 `json:"seconds"`
 }
 
-// TestHistories has clients work on three processes with faults, and the checkers
-// of the simulation judge what they were told. CAIRN_CLUSTER_SECONDS says for how
-// long, CAIRN_CLUSTER_SEED which faults there are.
+// TestHistories runs clients against three processes under faults and checks their histories with the simulation's
+// checkers. CAIRN_CLUSTER_SECONDS sets the duration, and CAIRN_CLUSTER_SEED the faults.
 func TestHistories(t *testing.T) {
 	if testing.Short() {
 		t.Skip("takes a minute")
@@ -93,7 +91,7 @@ func TestHistories(t *testing.T) {
 			})
 		}
 	}
-	n.wreak(t, r.began.Add(duration))
+	n.injectUntil(t, r.began.Add(duration))
 	for _, node := range r.cluster.Nodes {
 		node.WaitReady(t)
 	}
@@ -104,7 +102,7 @@ func TestHistories(t *testing.T) {
 	s := processStatistics{
 		Processes: "three processes", Seed: seed, Operations: map[string]int{}, Faults: map[string]int{},
 	}
-	s.Anomaly = strings.Join(r.judge(t, workloads, s.Operations), "; ")
+	s.Anomaly = strings.Join(r.checkWorkloads(t, workloads, s.Operations), "; ")
 	r.expectProgress(t)
 	s.RealSeconds = r.now().Seconds()
 	for _, i := range n.injected {
@@ -121,7 +119,7 @@ func TestHistories(t *testing.T) {
 	}
 }
 
-// startRun starts three nodes whose links, disks and clocks are the nemesis's.
+// startRun starts three nodes whose network, disks and clocks the nemesis controls.
 func startRun(t *testing.T, seed uint64) (*run, *nemesis) {
 	small := smallDisk(t)
 	r := &run{cluster: &Cluster{}, errors: map[string]int{}, began: time.Now()}
@@ -144,9 +142,8 @@ func startRun(t *testing.T, seed uint64) (*run, *nemesis) {
 	return r, n
 }
 
-// judge reads what there is in the end and has each workload checked. It returns
-// the anomalies.
-func (r *run) judge(t *testing.T, workloads []workload, operations map[string]int) (anomalies []string) {
+// checkWorkloads reads the final state of each workload, checks its history, and returns the anomalies.
+func (r *run) checkWorkloads(t *testing.T, workloads []workload, operations map[string]int) (anomalies []string) {
 	for _, w := range workloads {
 		if err := w.finish(r); err != nil {
 			t.Errorf("%s: what there is in the end can't be read: %v", w.name(), err)
@@ -164,10 +161,10 @@ func (r *run) judge(t *testing.T, workloads []workload, operations map[string]in
 	return anomalies
 }
 
-// expectProgress checks that each node takes writes now that all is healed.
+// expectProgress checks that each node accepts writes after all faults have been healed.
 func (r *run) expectProgress(t *testing.T) {
 	for i, node := range r.cluster.Nodes {
-		ctx, cancel := context.WithTimeout(context.Background(), patience)
+		ctx, cancel := context.WithTimeout(context.Background(), transactionTimeout)
 		conn, err := pgx.Connect(ctx, node.URL())
 		if err == nil {
 			for _, table := range []string{
@@ -187,15 +184,15 @@ func (r *run) expectProgress(t *testing.T) {
 	}
 }
 
-// failovers returns for each fault that takes a node away when the slowest of the
-// clients of other nodes had a transaction committed that it began afterwards.
+// failovers returns a failover time for each fault that makes a node unavailable. It is the time until the slowest
+// client of another node committed a transaction that it began after the fault.
 func (r *run) failovers(all []injected, clients map[int]bool) (found []processFailover) {
 	measured := []string{killOne, killAll, killAgain, stopOne, partition, oneWayIn, oneWayOut, drainOne}
 	for _, i := range all {
 		if !slices.Contains(measured, i.fault) {
 			continue
 		}
-		first, at := map[int]time.Duration{}, map[int]int{} // at: where clients were
+		first, at := map[int]time.Duration{}, map[int]int{} // at holds each client's node.
 		for _, s := range r.successes {
 			if s.End < i.at {
 				at[s.client] = s.node

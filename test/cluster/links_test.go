@@ -8,34 +8,32 @@ import (
 	"testing"
 )
 
-// links are the ways between nodes, which can be cut.
+// links controls the network between nodes.
 type links interface {
 	// prepare gives a node its addresses, and returns the flags that it needs.
 	prepare(t *testing.T, n *Node) []string
-	// partial reports whether single directions between two nodes can be cut; where
-	// not, cut takes all ways to a node.
+	// partial reports whether cut can affect a single direction of one link. Otherwise cut blocks all traffic to its
+	// destination.
 	partial() bool
-	// cut drops what a node sends to another. Nobody is told.
+	// cut silently drops the traffic from one node to another.
 	cut(t *testing.T, from, to *Node)
-	// heal makes all ways good again.
+	// heal restores all links.
 	heal(t *testing.T)
 }
 
-// newLinks returns links between namespaces of the kernel's network, or, where the
-// process may not make them, proxies.
+// newLinks uses network namespaces if the process may create them, and proxies otherwise.
 func newLinks(t *testing.T) links {
 	l := &namespaces{id: 1 + rand.IntN(60000), nodes: map[*Node]string{}}
 	if err := l.create(t); err != nil {
-		t.Logf("network namespaces are not allowed here, ways are cut by proxies: %v", err)
+		t.Logf("network namespaces are not allowed here, using proxies to cut links: %v", err)
 		return &proxies{byNode: map[*Node]*proxy{}}
 	}
 	return l
 }
 
-// namespaces has each node in a network namespace of its own, all plugged into
-// one bridge, at which the test's clients are too.
+// namespaces puts each node in its own network namespace. A bridge connects the nodes and the test's clients.
 type namespaces struct {
-	id    int // of the bridge; it is in all names and addresses
+	id    int // random number that is part of all names and addresses
 	nodes map[*Node]string
 }
 
@@ -116,7 +114,7 @@ func (l *namespaces) heal(t *testing.T) {
 	}
 }
 
-// proxies are before each node's RPC address.
+// proxies puts a proxy in front of each node's RPC address.
 type proxies struct{ byNode map[*Node]*proxy }
 
 // prepare implements links.

@@ -12,9 +12,8 @@ import (
 	"github.com/jackc/pgx/v5"
 )
 
-// BenchmarkLargeTransaction has a node with a small cache carry out transactions of
-// a million rows each, and reports the most memory that it took for each (peak
-// resident set, MiB):
+// BenchmarkLargeTransaction runs transactions of a million rows on a node with a small cache, and reports the peak
+// resident memory of each in MiB:
 //
 //	go test ./test/cluster -run '^$' -bench LargeTransaction -benchtime 1x -timeout 30m
 func BenchmarkLargeTransaction(b *testing.B) {
@@ -60,8 +59,7 @@ func BenchmarkLargeTransaction(b *testing.B) {
 	}
 }
 
-// watchMemory follows how much memory a node takes, until the function that it
-// returns is called, which tells the most in MiB.
+// watchMemory samples a node's resident memory. The returned function stops it and returns the peak in MiB.
 func watchMemory(b *testing.B, n *Node) (peak func() float64) {
 	var most atomic.Int64
 	stop, done := make(chan struct{}), make(chan struct{})

@@ -16,17 +16,17 @@ import (
 	"github.com/jackc/pgx/v5"
 )
 
-// Faults of real processes.
+// These are the faults that are injected into real processes.
 const (
 	killOne    = "kill one"
 	killAll    = "kill all"
-	killAgain  = "kill while it starts"
-	stopOne    = "stop one" // SIGSTOP: it neither answers nor closes its connections
+	killAgain  = "kill during startup"
+	stopOne    = "suspend one" // SIGSTOP: the node does not respond but keeps its connections open
 	drainOne   = "drain and restart"
-	partition  = "partition"   // a node is cut off from the others, not from clients
-	oneWayIn   = "one-way cut" // a node is heard and does not hear
-	oneWayOut  = "one-way cut, the other way round"
-	bridgeCut  = "bridge" // two nodes don't reach each other, a third reaches both
+	partition  = "partition"         // a node is cut off from the other nodes, but not from clients
+	oneWayIn   = "one-way partition" // a node can send but not receive
+	oneWayOut  = "one-way partition, the other way round"
+	bridgeCut  = "bridge" // two nodes cannot reach each other, but a third reaches both
 	lowDisk    = "disk nearly full"
 	fullDisk   = "disk full"
 	transfer   = "lease transfer"
@@ -35,28 +35,25 @@ const (
 	largeValue = "large values"
 )
 
-// injected is a fault that was injected.
+// injected records an injected fault.
 type injected struct {
 	fault  string
-	victim int // of the nodes; -1: none by itself
+	victim int // index of the node, or -1 if the fault has no single victim
 	at     time.Duration
 }
 
-// nemesis makes the life of a cluster hard, one fault at a time, and makes good
-// again what it broke.
+// nemesis injects one fault at a time and then heals it.
 type nemesis struct {
 	run    *run
 	links  links
 	random *rand.Rand
-	// small is the directory of a small file system that holds the last node's store,
-	// empty where there is none.
+	// small is the mount point of a small file system that holds the last node's store, or empty.
 	small    string
 	faults   []string
 	injected []injected
 }
 
-// clockSkew is how far clocks are off at most, in either direction: together within
-// the nodes' --max-offset.
+// clockSkew is the maximum clock offset in either direction. Twice that is still within --max-offset.
 const clockSkew = 220 * time.Millisecond
 
 func newNemesis(r *run, l links, small string, seed uint64) *nemesis {
@@ -71,15 +68,14 @@ func newNemesis(r *run, l links, small string, seed uint64) *nemesis {
 	return n
 }
 
-// skew gives a node another clock, from its next start on.
+// skew gives a node a new clock offset for its next start.
 func (n *nemesis) skew(node *Node) {
 	offset := time.Duration(n.random.Int64N(int64(2*clockSkew))) - clockSkew
 	node.arguments = append(node.arguments[:node.plain:node.plain], "--clock-offset="+offset.String())
 }
 
-// wreak injects faults until the end: all kinds in a random order, again and
-// again.
-func (n *nemesis) wreak(t *testing.T, end time.Time) {
+// injectUntil injects faults until the given time. It cycles through all kinds in random order.
+func (n *nemesis) injectUntil(t *testing.T, end time.Time) {
 	var order []int
 	for time.Until(end) > 0 {
 		n.pause(time.Second, 2*time.Second)
@@ -97,7 +93,7 @@ func (n *nemesis) pause(least, most time.Duration) {
 	time.Sleep(least + time.Duration(n.random.Int64N(int64(most-least))))
 }
 
-// last waits for as long as a fault lasts: now and then so long that leases move.
+// last waits for the random duration of a fault, which is sometimes long enough for leases to move.
 func (n *nemesis) last() { n.pause(500*time.Millisecond, 6*time.Second) }
 
 func (n *nemesis) count(fault string, victim int) {
@@ -158,7 +154,7 @@ func (n *nemesis) inject(t *testing.T, fault string) {
 	}
 }
 
-// cut cuts ways from and to a node.
+// cut cuts the links from and to a node.
 func (n *nemesis) cut(t *testing.T, fault string, i int) {
 	nodes := n.run.cluster.Nodes
 	for j, other := range nodes {
@@ -174,8 +170,7 @@ func (n *nemesis) cut(t *testing.T, fault string, i int) {
 	}
 }
 
-// nearlyBytes is what is left of a disk that is nearly full: less than the node's
-// reserve.
+// nearlyBytes is the free space of a nearly full disk. It is less than the node's reserve.
 const nearlyBytes = 60 << 20
 
 // fill fills the small file system for a while.
@@ -192,7 +187,7 @@ func (n *nemesis) fill(t *testing.T, fault string) {
 	filler := filepath.Join(n.small, "filler")
 	f, err := os.Create(filler)
 	if err == nil {
-		// What the store takes meanwhile can't be had any more.
+		// The store may have used some of the space in the meantime.
 		if err = syscall.Fallocate(int(f.Fd()), 0, 0, max(bytes, 1)); errors.Is(err, syscall.ENOSPC) {
 			err = nil
 		}
@@ -207,8 +202,7 @@ func (n *nemesis) fill(t *testing.T, fault string) {
 	}
 }
 
-// revive starts what has left though nobody killed it. Only a node whose disk is
-// full may.
+// revive restarts nodes that have stopped themselves. That is allowed only after a full disk.
 func (n *nemesis) revive(t *testing.T) {
 	last := n.injected[len(n.injected)-1]
 	for i, node := range n.run.cluster.Nodes {
@@ -227,8 +221,8 @@ func (n *nemesis) revive(t *testing.T) {
 	}
 }
 
-// operate does what goes on in any cluster: some node becomes the leaseholder of
-// the system's range, ranges are split and merged, schemas change.
+// operate performs a random administrative operation: a lease transfer of the system range, a split and merge, a schema
+// change or a large write.
 func (n *nemesis) operate(t *testing.T) {
 	var statement string
 	number := n.random.IntN(40)
@@ -262,7 +256,7 @@ func (n *nemesis) operate(t *testing.T) {
 		statement = "INSERT INTO large SELECT g, string_agg(md5(random()::text), '') FROM generate_series(1, 3) g, " +
 			"generate_series(1, 10000) h GROUP BY g " + "ON CONFLICT (k) DO UPDATE SET v = excluded.v"
 	}
-	ctx, cancel := context.WithTimeout(context.Background(), patience)
+	ctx, cancel := context.WithTimeout(context.Background(), transactionTimeout)
 	defer cancel()
 	conn, err := pgx.Connect(ctx, n.run.cluster.Nodes[n.random.IntN(len(n.run.cluster.Nodes))].URL())
 	if err != nil {

@@ -12,8 +12,7 @@ import (
 	"testing"
 )
 
-// pgbenchSeconds is how long each of pgbench's runs takes: short where nobody
-// asked for more.
+// pgbenchSeconds returns the duration of each pgbench run, which CAIRN_PGBENCH_SECONDS can raise.
 func pgbenchSeconds(t *testing.T) int {
 	t.Helper()
 	text := os.Getenv("CAIRN_PGBENCH_SECONDS")
@@ -37,9 +36,8 @@ func TestPgbenchOnThreeNodes(t *testing.T) {
 	runPgbench(t, 2, c.Nodes)
 }
 
-// runPgbench loads pgbench's tables, runs its three scripts in its three
-// protocols with 8 clients through the nodes by turns, and checks that no
-// money was lost or made.
+// runPgbench loads pgbench's tables and runs its three scripts with its three protocols, with 8 clients and on each
+// node in turn. It then checks that the balances are consistent.
 func runPgbench(t *testing.T, scale int, nodes []*Node) {
 	t.Helper()
 	pgbench(t, nodes[0], "-i", "-q", "-s", strconv.Itoa(scale))
@@ -86,7 +84,7 @@ func pgbench(t *testing.T, n *Node, arguments ...string) string {
 	return string(out)
 }
 
-// TestBalancesAgree runs TPC-B alone: all four sums are the same.
+// TestBalancesAgree runs only TPC-B, after which all four sums must be equal.
 func TestBalancesAgree(t *testing.T) {
 	n := StartSingle(t, filepath.Join(t.TempDir(), "store"))
 	pgbench(t, n, "-i", "-q", "-s", "1")

@@ -1,5 +1,5 @@
-// Package cluster starts Cairn's binary as a user does, in one or several
-// processes, and lets tests kill, stop and restart them.
+// Package cluster runs the cairn binary as one or more real processes, which tests can kill, suspend and restart. Its
+// tests cover the command line, failover, upgrades and recovery.
 package cluster
 
 import (
@@ -26,12 +26,11 @@ import (
 	"github.com/cairndb/cairn/kv/cluster"
 )
 
-// startTimeout bounds the start of a node, on a machine that is busy with
-// other tests.
+// startTimeout limits the start of a node. It allows for a machine that is busy with other tests.
 const startTimeout = 60 * time.Second
 
-// Owner is what processes belong to and end with: a test, or a program that
-// measures. Its methods are those of testing.TB; Fatal and Fatalf don't return.
+// Owner is a test or benchmark program that owns processes and stops them when it ends. Its methods are those of
+// testing.TB. Fatal and Fatalf must not return.
 type Owner interface {
 	Helper()
 	Cleanup(func())
@@ -51,7 +50,8 @@ var build = sync.OnceValues(func() (string, error) {
 	if err != nil {
 		return "", fmt.Errorf("go env: %w", err)
 	}
-	// In one place, whoever builds it: others may run the one that was there before.
+	// All test processes build to the same path. Rename it into place, because another may be running the previous
+	// binary.
 	binary := filepath.Join(filepath.Dir(strings.TrimSpace(string(module))), "bin", "cairn-of-tests")
 	fresh := fmt.Sprintf("%s-%d", binary, os.Getpid())
 	out, err := exec.Command("go", "build", "-o", fresh, "github.com/cairndb/cairn/cmd/cairn").CombinedOutput()
@@ -64,8 +64,8 @@ var build = sync.OnceValues(func() (string, error) {
 	return binary, nil
 })
 
-// Binary returns the path of the cairn binary: $CAIRN_BINARY, or one built
-// from this tree, once a test process.
+// Binary returns the path of the cairn binary. It is $CAIRN_BINARY if that is set, and is otherwise built once per test
+// process.
 func Binary(t Owner) string {
 	t.Helper()
 	binary, err := build()
@@ -75,23 +75,23 @@ func Binary(t Owner) string {
 	return binary
 }
 
-// Node is one process.
+// Node is a node that runs as a child process.
 type Node struct {
 	SQL, RPC, HTTP string
 	Store          string
 	arguments      []string
 	binary         string
-	plain          int      // how many arguments there are but those of the next start
-	within         []string // a command that runs another in the node's network
+	plain          int      // number of arguments that are kept between starts
+	within         []string // command prefix that enters the node's network namespace
 	command        *exec.Cmd
 	log            *logBuffer
 	exited         chan struct{}
 }
 
-// Cluster is several nodes, stopped when the test ends.
+// Cluster is a group of nodes that are stopped when the test ends.
 type Cluster struct{ Nodes []*Node }
 
-// logBuffer collects what a process says; it is safe for concurrent use.
+// logBuffer collects the output of a process. It is safe for concurrent use.
 type logBuffer struct {
 	mu sync.Mutex
 	b  bytes.Buffer
@@ -109,17 +109,15 @@ func (l *logBuffer) String() string {
 	return l.b.String()
 }
 
-// lastPort is the last port that FreeAddress looked at. Ports from 32768 on are
-// left alone: the system gives them to outgoing connections, and a node that is
-// down for a moment would find its own taken.
+// lastPort is the last port that FreeAddress tried. It avoids the ephemeral ports from 32768 up, because an outgoing
+// connection could take the port of a node that is restarting.
 var lastPort atomic.Int64
 
 const firstPort, endPort = 12000, 32000
 
 func init() { lastPort.Store(firstPort + rand.Int64N(endPort-firstPort)) }
 
-// FreeAddress returns a loopback address whose port was free a moment ago, and
-// that it returns once.
+// FreeAddress returns a loopback address whose port is currently free. It does not return the same address twice.
 func FreeAddress(t Owner) string {
 	t.Helper()
 	for range endPort - firstPort {
@@ -236,11 +234,11 @@ func (n *Node) waitFor(t Owner, what string, reached func() bool) {
 	for !reached() {
 		select {
 		case <-n.exited:
-			t.Fatalf("the node left before %s:\n%s", what, n.Log())
+			t.Fatalf("the node exited before %s:\n%s", what, n.Log())
 		case <-time.After(20 * time.Millisecond):
 		}
 		if time.Now().After(deadline) {
-			t.Fatalf("the node did not get to %s:\n%s", what, n.Log())
+			t.Fatalf("timed out before %s:\n%s", what, n.Log())
 		}
 	}
 }
@@ -253,14 +251,14 @@ func (n *Node) Signal(t Owner, s os.Signal) {
 	}
 }
 
-// Kill ends the process as a power cut would, short of the disk's own cache.
+// Kill kills the process with SIGKILL and waits for it.
 func (n *Node) Kill(t Owner) {
 	t.Helper()
 	n.Signal(t, syscall.SIGKILL)
 	<-n.exited
 }
 
-// PID returns the number of the process.
+// PID returns the process ID.
 func (n *Node) PID() int { return n.command.Process.Pid }
 
 // PeakResident returns the most resident memory that the process has had, in bytes, or false if it has ended.
@@ -272,18 +270,18 @@ func (n *Node) PeakResident() (int64, bool) {
 	return kilobytes << 10, err == nil
 }
 
-// ResetPeakResident makes PeakResident start again from the present resident memory.
+// ResetPeakResident resets PeakResident to the current resident memory.
 func (n *Node) ResetPeakResident() {
 	_ = os.WriteFile(fmt.Sprintf("/proc/%d/clear_refs", n.PID()), []byte("5"), 0)
 }
 
-// Exited is closed when the process has ended.
+// Exited returns a channel that is closed when the process has ended.
 func (n *Node) Exited() <-chan struct{} { return n.exited }
 
 // ExitCode returns the exit code of a process that has ended.
 func (n *Node) ExitCode() int { return n.command.ProcessState.ExitCode() }
 
-// Log returns all that the node's processes have printed.
+// Log returns the output of all of the node's processes so far.
 func (n *Node) Log() string { return n.log.String() }
 
 // Metric returns the sum of a metric's samples, and false while the node does
@@ -309,7 +307,7 @@ func (n *Node) Metric(name string) (float64, bool) {
 	return sum, found
 }
 
-// status returns what the node knows about a node, itself or another.
+// status returns n's view of the node about, which may be n itself.
 func (n *Node) status(t Owner, about *Node) cluster.Status {
 	t.Helper()
 	nodes, err := node.Connection{Host: n.RPC, Insecure: true}.Nodes(context.Background())
@@ -339,14 +337,14 @@ func (c *Cluster) WaitReplicated(t Owner) {
 			}
 			return total
 		}
-		// In this order: learners count as replicas, and a node that has not heard of the third
-		// yet misses no voters.
+		// The order matters. Learners count as replicas, and a node that does not know the third node yet reports no
+		// under-replication.
 		leaders := sum("cairn_leaders")
 		return leaders > 0 && sum("cairn_replicas") == 3*leaders && sum("cairn_ranges_underreplicated") == 0
 	})
 }
 
-// URL returns how clients connect.
+// URL returns the node's connection string.
 func (n *Node) URL() string { return "postgresql://postgres@" + n.SQL + "/postgres?sslmode=disable" }
 
 // Connect returns a connection that is closed when the test ends.

@@ -35,9 +35,8 @@ func TestRestartWithOneNodeMissing(t *testing.T) {
 	w.verify(t, c.Nodes[0])
 }
 
-// TestNodeCatchesUp: a node that was away for a few writes catches up by the
-// log, one that was away for many by a snapshot; then it can stand in for
-// another one.
+// TestNodeCatchesUp checks that a restarted node catches up from the Raft log after a few missed writes, and from a
+// snapshot after many. It must then be able to replace another node in the quorum.
 func TestNodeCatchesUp(t *testing.T) {
 	t.Parallel()
 	c := startNumbered(t)
@@ -64,7 +63,7 @@ func TestNodeCatchesUp(t *testing.T) {
 		insert(absence.rows, absence.size)
 		c.Nodes[2].Start(t)
 		c.Nodes[2].WaitReady(t)
-		// A lease goes only where all is that was committed.
+		// A lease is transferred only to a replica that has caught up.
 		c.holdLease(t, c.Nodes[2])
 		c.Nodes[1].Kill(t)
 		attempt, cancel := context.WithTimeout(ctx, startTimeout)
@@ -79,7 +78,7 @@ func TestNodeCatchesUp(t *testing.T) {
 	}
 }
 
-// TestFourthNode joins a running cluster through any of its nodes and serves.
+// TestFourthNode checks that a node can join a running cluster through any member and then serves clients.
 func TestFourthNode(t *testing.T) {
 	t.Parallel()
 	c := startNumbered(t)
@@ -99,7 +98,7 @@ func TestFourthNode(t *testing.T) {
 	}
 }
 
-// add starts another node that is told of the given addresses.
+// add starts another node with the given --join addresses.
 func (c *Cluster) add(t testing.TB, join ...string) *Node {
 	t.Helper()
 	n := newNode(t, filepath.Join(t.TempDir(), "store"))
@@ -111,8 +110,8 @@ func (c *Cluster) add(t testing.TB, join ...string) *Node {
 	return n
 }
 
-// TestJoinThroughTheWrongAddress: the node says what is wrong while it waits,
-// and leaves when asked.
+// TestJoinThroughTheWrongAddress checks that a node with an unusable --join address logs the problem and still exits on
+// SIGTERM.
 func TestJoinThroughTheWrongAddress(t *testing.T) {
 	t.Parallel()
 	single := StartSingle(t, filepath.Join(t.TempDir(), "store"))
@@ -130,8 +129,8 @@ func TestJoinThroughTheWrongAddress(t *testing.T) {
 	}
 }
 
-// TestJoinListsOnlyItself: the first node of a cluster needs no other's
-// address, neither when it is made nor later.
+// TestJoinListsOnlyItself checks that the first node of a cluster can start and restart with only its own address in
+// --join.
 func TestJoinListsOnlyItself(t *testing.T) {
 	t.Parallel()
 	c := &Cluster{}

@@ -10,9 +10,8 @@ import (
 	"github.com/jackc/pgx/v5"
 )
 
-// TestSchemaIsReadAgain has objects of all kinds depend on each other, drops some of what
-// the others have used, and starts the node anew: whatever a descriptor may hold must be
-// readable by a node that knows nothing yet.
+// TestSchemaIsReadAgain creates interdependent objects of all kinds, drops some of them, and restarts the node. The
+// node must be able to load every remaining descriptor with an empty cache.
 func TestSchemaIsReadAgain(t *testing.T) {
 	t.Parallel()
 	n := StartSingle(t, filepath.Join(t.TempDir(), "store"))
@@ -23,7 +22,8 @@ func TestSchemaIsReadAgain(t *testing.T) {
 		"CREATE TYPE pair AS (x INT, y TEXT)",
 		"CREATE DOMAIN positive AS INT CHECK (VALUE > 0)",
 		"CREATE DOMAIN lost AS TEXT DEFAULT 'l' CHECK (VALUE <> '')",
-		`CREATE TABLE people (id INT PRIMARY KEY, feels mood DEFAULT 'ok', was gone DEFAULT 'a', had gone[], age positive, home pair, word lost,
+		`CREATE TABLE people (id INT PRIMARY KEY, feels mood DEFAULT 'ok', was gone DEFAULT 'a', had gone[],
+			age positive, home pair, word lost,
 			stay int4range, address inet, CHECK (feels <> 'sad'), twice INT GENERATED ALWAYS AS (age * 2) STORED)`,
 		"CREATE INDEX by_word ON people (lower(word)) WHERE was = 'a'",
 		"CREATE UNIQUE INDEX happy ON people (age) WHERE feels = 'happy'",

@@ -17,10 +17,9 @@ import (
 	"github.com/jackc/pgx/v5/pgconn"
 )
 
-// BenchmarkSplits splits a table many times (CAIRN_BENCH_SPLITS, 10,000 by default)
-// on a cluster of three while clients write all over it, and reports the rate of
-// splits and what clients notice. A transaction that fails fails it: clients write
-// rows of their own, so that they can't be in each other's way.
+// BenchmarkSplits splits a table CAIRN_BENCH_SPLITS times (default 10,000) on three nodes while clients write to it,
+// and reports the split rate and the clients' latency. Each client writes its own rows, so any failed transaction fails
+// the benchmark.
 //
 //	make bench-splits
 func BenchmarkSplits(b *testing.B) {
@@ -119,7 +118,7 @@ func splitUnderWrites(b *testing.B, splits int) {
 	b.ReportMetric(float64(quantile(during, 0.99).Microseconds())/1e3, "p99-ms")
 }
 
-// quantile of sorted durations.
+// quantile returns the quantile q of sorted durations.
 func quantile(sorted []time.Duration, q float64) time.Duration {
 	if len(sorted) == 0 {
 		return 0
@@ -127,15 +126,14 @@ func quantile(sorted []time.Duration, q float64) time.Duration {
 	return sorted[int(q*float64(len(sorted)-1))].Round(10 * time.Microsecond)
 }
 
-// pieceWriters are clients that count up rows, each two of its own in a
-// transaction.
+// pieceWriters are clients that each increment two of their own rows per transaction.
 type pieceWriters struct {
 	rows int
 	stop chan struct{}
 	done sync.WaitGroup
 
 	mu      sync.Mutex
-	took    []time.Duration // of transactions since the last cut
+	took    []time.Duration // latencies since the last call to cut
 	failed  []error
 	written int
 }
@@ -175,7 +173,7 @@ func (w *pieceWriters) run(conn *pgx.Conn, client int) {
 	}
 }
 
-// cut returns how long the transactions since the last cut took.
+// cut returns and resets the recorded latencies.
 func (w *pieceWriters) cut() []time.Duration {
 	w.mu.Lock()
 	defer w.mu.Unlock()

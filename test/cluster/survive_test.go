@@ -21,16 +21,15 @@ import (
 	"github.com/cairndb/cairn/kv/rpc"
 )
 
-// writers insert numbered rows through some nodes and remember which were
-// acknowledged. A row whose fate is unknown is not written again: numbers are
-// never reused, so a row that is there twice was applied twice.
+// writers insert numbered rows through some nodes and record which were acknowledged. Numbers are never reused, not
+// even after an unknown outcome, so a duplicate row means that a write was applied twice.
 type writers struct {
 	next         atomic.Int64
 	mu           sync.Mutex
 	acknowledged []int64
 	unknown      map[int64]bool
 	since        time.Time       // see expectRecovery
-	again        []time.Duration // by writer: its first success after since
+	again        []time.Duration // time from since until each writer's first success
 	stop         chan struct{}
 	done         sync.WaitGroup
 }
@@ -63,7 +62,7 @@ func (w *writers) run(index int, url string) {
 			c, err := pgx.Connect(attempt, url)
 			cancel()
 			if err != nil {
-				time.Sleep(10 * time.Millisecond) // the processors are for the nodes
+				time.Sleep(10 * time.Millisecond) // Leave the processors to the nodes.
 				continue
 			}
 			conn = c
@@ -76,7 +75,7 @@ func (w *writers) run(index int, url string) {
 		w.mu.Lock()
 		if err == nil {
 			w.acknowledged = append(w.acknowledged, id)
-			// What was under way is acknowledged within moments.
+			// Ignore writes that were already in flight, which are acknowledged immediately.
 			if took := time.Since(w.since); w.again[index] == 0 && took > 100*time.Millisecond {
 				w.again[index] = took
 			}
@@ -107,7 +106,7 @@ func (w *writers) waitFor(t *testing.T, more int) time.Duration {
 	return time.Since(begin)
 }
 
-// verify ends the writers and checks each row.
+// verify stops the writers and checks each row.
 func (w *writers) verify(t *testing.T, through *Node) {
 	t.Helper()
 	close(w.stop)
@@ -134,7 +133,7 @@ func (w *writers) verify(t *testing.T, through *Node) {
 				w.unknown[id])
 		}
 	}
-	t.Logf("%d rows acknowledged, %d of unknown fate, %d there", len(acknowledged), len(w.unknown), len(found))
+	t.Logf("%d rows acknowledged, %d with unknown outcome, %d there", len(acknowledged), len(w.unknown), len(found))
 }
 
 func startNumbered(t *testing.T) *Cluster {
@@ -147,7 +146,7 @@ func startNumbered(t *testing.T) *Cluster {
 func (c *Cluster) createNumbered(t *testing.T) {
 	t.Helper()
 	conn := c.Nodes[0].Connect(t)
-	// No primary key on id: a row that was applied twice must show.
+	// The table has no primary key, so that a write that is applied twice shows as a duplicate.
 	if _, err := conn.Exec(context.Background(), "CREATE TABLE numbered (id BIGINT, writer INT)"); err != nil {
 		t.Fatal(err)
 	}
@@ -158,8 +157,7 @@ func (c *Cluster) createNumbered(t *testing.T) {
 // is lost.
 const recoveryBound = 6 * time.Second
 
-// expectRecovery waits until each writer has written again and fails where one
-// needs longer than recoveryBound.
+// expectRecovery waits until each writer has written again. It fails the test if one takes longer than recoveryBound.
 func (w *writers) expectRecovery(t *testing.T, event string) {
 	t.Helper()
 	w.mu.Lock()
@@ -184,9 +182,8 @@ func (w *writers) expectRecovery(t *testing.T, event string) {
 	t.Logf("the writers wrote again %v after the %s", took, event)
 }
 
-// holdLease makes a node the leaseholder of the range that holds the
-// directory of ranges, the system's keys and the small tables, so that its
-// loss is the worst that can happen.
+// holdLease transfers the lease of the first range to a node. That range holds the range directory, the system keys and
+// all small tables, so losing this node is the worst case.
 func (c *Cluster) holdLease(t *testing.T, holder *Node) {
 	t.Helper()
 	ctx, cancel := context.WithTimeout(context.Background(), startTimeout)
@@ -201,7 +198,7 @@ func (c *Cluster) holdLease(t *testing.T, holder *Node) {
 	}
 }
 
-// transferLease is holdLease until ctx ends.
+// transferLease implements holdLease. It retries until ctx ends.
 func (c *Cluster) transferLease(ctx context.Context, to int) error {
 	holder := c.Nodes[to]
 	nodes, err := node.Connection{Host: holder.RPC, Insecure: true}.Nodes(ctx)

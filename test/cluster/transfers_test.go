@@ -15,9 +15,8 @@ import (
 	"github.com/jackc/pgx/v5/pgconn"
 )
 
-// transfers are clients that move money between accounts, in explicit
-// transactions of several statements, and keep account of what they were told
-// about each.
+// transfers are clients that move money between accounts in multi-statement transactions and record the outcome of
+// each.
 type transfers struct {
 	accounts int
 	stop     chan struct{}
@@ -25,17 +24,17 @@ type transfers struct {
 
 	mu        sync.Mutex
 	next      int64
-	committed map[int64]bool // by id of the transfer
+	committed map[int64]bool // by transfer ID
 	unknown   map[int64]bool
-	refused   map[int64]bool // told that it can be tried again
+	refused   map[int64]bool // failed with a retryable error
 	codes     map[string]int
-	lasts     map[string]time.Time // last commit by the node's address
+	lasts     map[string]time.Time // time of the last commit, by node address
 	longest   map[string]time.Duration
 }
 
 const startBalance = 1000
 
-// startTransfers makes the accounts and lets clients of each node work.
+// startTransfers creates the accounts and starts clients on each node.
 func startTransfers(t *testing.T, accounts, clients int, nodes ...*Node) *transfers {
 	t.Helper()
 	x := &transfers{
@@ -98,7 +97,7 @@ func (x *transfers) run(n *Node) {
 	}
 }
 
-// transfer moves money once. committing: COMMIT was sent.
+// transfer runs one transfer. committing reports whether COMMIT was sent.
 func (x *transfers) transfer(ctx context.Context, conn *pgx.Conn, id int64) (committing bool, err error) {
 	from, to, amount := rand.IntN(x.accounts)+1, rand.IntN(x.accounts)+1, rand.IntN(20)-10
 	for _, s := range []struct {
@@ -164,8 +163,7 @@ func (x *transfers) waitFor(t *testing.T, more int) {
 	}
 }
 
-// expectOnlyConflicts fails where clients got errors so far that have other
-// causes than each other.
+// expectOnlyConflicts fails the test if clients have received errors other than conflicts.
 func (x *transfers) expectOnlyConflicts(t *testing.T) {
 	t.Helper()
 	x.mu.Lock()
@@ -177,8 +175,7 @@ func (x *transfers) expectOnlyConflicts(t *testing.T) {
 	}
 }
 
-// verify ends the clients and checks that each transfer became what its client
-// was told.
+// verify stops the clients and checks that the stored transfers match the outcomes that the clients saw.
 func (x *transfers) verify(t *testing.T, through *Node) {
 	t.Helper()
 	close(x.stop)
@@ -214,12 +211,12 @@ func (x *transfers) verify(t *testing.T, through *Node) {
 		sum != int64(x.accounts)*startBalance {
 		t.Errorf("the accounts' sum is %d, %v", sum, err)
 	}
-	t.Logf("%d transfers acknowledged, %d refused, %d of unknown fate; errors %v; longest pauses %v", len(x.committed),
-		len(x.refused), len(x.unknown), x.codes, x.longest)
+	t.Logf("%d transfers acknowledged, %d refused, %d with unknown outcome; errors %v; longest pauses %v",
+		len(x.committed), len(x.refused), len(x.unknown), x.codes, x.longest)
 }
 
-// TestTransfersSurviveTheLossOfANode kills the node that serves all ranges in
-// the middle of transactions, once with clients of its own.
+// TestTransfersSurviveTheLossOfANode kills the leaseholder of all ranges in the middle of transactions, including those
+// of its own clients.
 func TestTransfersSurviveTheLossOfANode(t *testing.T) {
 	t.Parallel()
 	c := StartCluster(t, 3)
@@ -245,8 +242,8 @@ func TestTransfersSurviveTheLossOfANode(t *testing.T) {
 	}
 }
 
-// TestDrainCostsOtherClientsNothing: a node that leaves on SIGTERM hands its
-// leases over; clients of the other nodes see no error.
+// TestDrainCostsOtherClientsNothing checks that a node transfers its leases on SIGTERM, so that clients of the other
+// nodes see no errors.
 func TestDrainCostsOtherClientsNothing(t *testing.T) {
 	t.Parallel()
 	c := StartCluster(t, 3)
@@ -275,8 +272,7 @@ func TestDrainCostsOtherClientsNothing(t *testing.T) {
 	}
 }
 
-// TestSplitsUnderWrites splits a table below running transactions, and loses
-// a node when its ranges are spread over all of them.
+// TestSplitsUnderWrites splits a table during transactions, and kills a node once the leases are spread over all nodes.
 func TestSplitsUnderWrites(t *testing.T) {
 	t.Parallel()
 	c := StartCluster(t, 3)

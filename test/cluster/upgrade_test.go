@@ -61,7 +61,7 @@ func first(t *testing.T) string {
 	return binary
 }
 
-// stop ends a node as an operator does.
+// stop stops a node with SIGTERM.
 func (n *Node) stop(t testing.TB) {
 	t.Helper()
 	n.Signal(t, syscall.SIGTERM)
@@ -72,9 +72,8 @@ func (n *Node) stop(t testing.TB) {
 	}
 }
 
-// TestRollingUpgrade runs three nodes of the first release, restarts one after
-// the other with this tree's binary under load, and sees the upgrade become
-// final and the old binary refused.
+// TestRollingUpgrade starts three nodes of the first release and upgrades them one by one under load. It checks that
+// the upgrade is finalized and that the old binary is then rejected.
 func TestRollingUpgrade(t *testing.T) {
 	t.Parallel()
 	old := first(t)
@@ -128,11 +127,12 @@ func TestRollingUpgrade(t *testing.T) {
 			return strings.Contains(n.Log(), "the cluster is upgraded")
 		})
 	}
-	c.Nodes[0].expect(t, true, []string{fmt.Sprint("The cluster has version ", version.This.Own), "no upgrade to finalize"},
-		"upgrade", "status")
+	c.Nodes[0].expect(t, true,
+		[]string{fmt.Sprint("The cluster has version ", version.This.Own), "no upgrade to finalize"}, "upgrade",
+		"status")
 	w.waitFor(t, 100)
 
-	// No way back: the store refuses the old binary.
+	// The store now rejects the old binary.
 	c.Nodes[1].stop(t)
 	c.Nodes[1].binary = old
 	c.Nodes[1].Start(t)
@@ -152,7 +152,7 @@ func TestRollingUpgrade(t *testing.T) {
 	w.verify(t, c.Nodes[1])
 	countPieces(t, c.Nodes[2])
 
-	// Nor does the cluster take an old one as a new node.
+	// The cluster also rejects a new node with the old binary.
 	late := newNode(t, filepath.Join(t.TempDir(), "store"))
 	late.binary = old
 	late.arguments = []string{
@@ -164,7 +164,7 @@ func TestRollingUpgrade(t *testing.T) {
 	late.waitFor(t, "being refused", func() bool { return strings.Contains(late.Log(), "this binary is too old") })
 }
 
-// TestUpgradeOfOneNode: a single node is a cluster too.
+// TestUpgradeOfOneNode upgrades a single-node cluster.
 func TestUpgradeOfOneNode(t *testing.T) {
 	t.Parallel()
 	old := first(t)

@@ -14,20 +14,19 @@ import (
 	"github.com/cairndb/cairn/test/sim/check"
 )
 
-// workload is operations of clients and their history. operate is called
-// concurrently, the others are not.
+// workload generates operations and records their history. Only operate is called concurrently.
 type workload interface {
 	name() string
 	clients() int
 	setup(r *run) error
 	operate(c *client)
-	// finish reads what there is in the end.
+	// finish reads the final state.
 	finish(r *run) error
 	check() *check.Anomaly
 	operations() int
 }
 
-// history is what all workloads collect.
+// history is a list of recorded operations. It is safe for concurrent use.
 type history[T any] struct {
 	mu  sync.Mutex
 	all []T // guarded by mu
@@ -45,10 +44,10 @@ func (h *history[T]) len() int {
 	return len(h.all)
 }
 
-// linger lets other clients come between a transaction's steps.
+// linger pauses briefly, so that other clients run between the steps of a transaction.
 func (c *client) linger() { time.Sleep(time.Duration(c.random.Int64N(int64(4 * time.Millisecond)))) }
 
-// lists is transactions of reads of and appends to lists, at one level.
+// lists is a workload of transactions that read and append to lists at one isolation level.
 type lists struct {
 	level    check.Level
 	elements atomic.Int64
@@ -57,8 +56,8 @@ type lists struct {
 }
 
 const (
-	listKeys     = 6   // that are worked on at a time
-	listElements = 240 // that are tried, after which other keys are taken
+	listKeys     = 6   // keys in use at a time
+	listElements = 240 // appends after which the workload moves on to new keys
 )
 
 func (l *lists) name() string  { return "lists, " + l.level.String() }
@@ -99,7 +98,7 @@ func (l *lists) operate(c *client) {
 	l.history.add(t)
 }
 
-// step is one or two statements of a transaction.
+// step runs one or two statements of a transaction.
 func (l *lists) step(
 	ctx context.Context, c *client, conn *pgx.Conn, t *check.Transaction, first int, single bool,
 ) error {
@@ -113,7 +112,7 @@ func (l *lists) step(
 	case kind == 3:
 		return l.read(ctx, conn, t, k, k, []string{" FOR UPDATE", " FOR SHARE", " FOR NO KEY UPDATE"}[c.random.IntN(3)])
 	case kind == 4 && !single && l.level != check.ReadCommitted:
-		// Read, and write what follows from it: an update that must not be lost.
+		// This read-modify-write must not lose an update.
 		if err := l.read(ctx, conn, t, k, k, ""); err != nil {
 			return err
 		}
@@ -181,7 +180,7 @@ func (l *lists) finish(r *run) error {
 func (l *lists) check() *check.Anomaly { return check.Lists(l.history.all, l.final, l.level) }
 func (l *lists) operations() int       { return l.history.len() }
 
-// registers is reads, writes and compare-and-sets of single rows.
+// registers is a workload of reads, writes and compare-and-sets of single rows.
 type registers struct {
 	done, unknown atomic.Int64
 	values        atomic.Int64
@@ -189,9 +188,9 @@ type registers struct {
 }
 
 const (
-	registerKeys       = 3   // that are worked on at a time
-	registerOperations = 300 // after which others are taken
-	registerUnknown    = 3   // unknown outcomes, likewise: each makes histories much harder to judge
+	registerKeys       = 3   // keys in use at a time
+	registerOperations = 300 // operations after which the workload moves on to new keys
+	registerUnknown    = 3   // the same limit for unknown outcomes, each of which makes the check much slower
 	registerRows       = 20_000
 )
 
@@ -236,7 +235,7 @@ func (w *registers) operate(c *client) {
 			o.Value = value
 			return nil
 		}
-		// Most of what is expected is what is there.
+		// Usually expect the current value, so that most comparisons succeed.
 		if c.random.IntN(3) > 0 {
 			o.Expected = value
 		}
@@ -249,7 +248,7 @@ func (w *registers) operate(c *client) {
 	})
 	o.End = c.run.now()
 	if o.Outcome == check.Unknown {
-		if o.Failed { // it was a read
+		if o.Failed { // A failed comparison writes nothing.
 			return
 		}
 		w.unknown.Add(1)
@@ -261,7 +260,7 @@ func (*registers) finish(*run) error       { return nil }
 func (w *registers) check() *check.Anomaly { return check.Registers(w.history.all) }
 func (w *registers) operations() int       { return w.history.len() }
 
-// bank is transfers between accounts in several tables, at all levels.
+// bank is a workload of transfers between accounts in several tables, at all isolation levels.
 type bank struct {
 	reads     history[check.BankRead]
 	transfers atomic.Int64
@@ -269,7 +268,7 @@ type bank struct {
 
 const (
 	bankTables   = 3
-	bankAccounts = 4 // a table
+	bankAccounts = 4 // per table
 	bankBalance  = 20
 	bankTotal    = bankTables * bankAccounts * bankBalance
 	bankQuery    = "SELECT balance FROM bank0 UNION ALL SELECT balance FROM bank1 UNION ALL SELECT balance FROM bank2"
@@ -314,15 +313,15 @@ func (w *bank) operate(c *client) {
 	w.transfers.Add(1)
 }
 
-// read reads all accounts: in one statement, in one of the past, or table by
-// table, where one snapshot serves all of a transaction's statements.
+// read reads all accounts with one statement, possibly AS OF SYSTEM TIME. Above READ COMMITTED it may also use one
+// statement per table.
 func (w *bank) read(c *client, level check.Level, begin string) {
 	query := bankQuery
 	byTable := level != check.ReadCommitted && c.random.IntN(2) == 0
 	if !byTable {
 		begin = ""
 		if c.random.IntN(3) == 0 {
-			most := min(time.Second, c.run.now()) // the tables were there when the run began
+			most := min(time.Second, c.run.now()) // The tables did not exist before the run began.
 			query += fmt.Sprintf(" AS OF SYSTEM TIME '-%dms'", 1+c.random.Int64N(1+most.Milliseconds()))
 		}
 	}
@@ -359,8 +358,8 @@ func (w *bank) finish(r *run) error {
 func (w *bank) check() *check.Anomaly { return check.Bank(w.reads.all, bankTotal) }
 func (w *bank) operations() int       { return w.reads.len() + int(w.transfers.Load()) }
 
-// set is insertions of elements, some together, while the table's indexes and
-// columns come and go.
+// set is a workload that inserts elements, sometimes several per transaction, while the table's indexes and columns
+// change.
 type set struct {
 	next       atomic.Int64
 	insertions history[check.Insertion]
@@ -400,7 +399,7 @@ func (w *set) operate(c *client) {
 	var all []check.Insertion
 	started := c.run.now()
 	for range count {
-		// Neighbouring numbers lie on ranges that are far from each other.
+		// Map consecutive numbers to different ranges.
 		n := w.next.Add(1)
 		all = append(all, check.Insertion{Element: n%7*1_000_000 + n})
 	}
@@ -420,7 +419,7 @@ func (w *set) operate(c *client) {
 	}
 }
 
-// finish reads the table, and the index beside it.
+// finish reads the elements from the table and from its index.
 func (w *set) finish(r *run) (err error) {
 	if w.final, err = r.numbers("SELECT e FROM elements ORDER BY e"); err != nil {
 		return err

@@ -42,7 +42,7 @@ func checkDatabase(t *testing.T, postgres, cairn, name string) {
 	requireSameDump(t, "Cairn's dump differs from PostgreSQL's",
 		run(t, "", "pg_dump", inDatabase(t, postgres, name)), plain)
 
-	// A restored database may dump a little differently even in PostgreSQL, so that is what Cairn is compared with.
+	// Even in PostgreSQL, a restored database may dump slightly differently. Compare Cairn with a restored copy.
 	reference, restored := createDatabase(t, postgres, "restored"), createDatabase(t, cairn, "restored")
 	defer psql(t, postgres, "DROP DATABASE restored")
 	defer psql(t, cairn, "DROP DATABASE restored")

@@ -67,8 +67,8 @@ func startPostgres(t *testing.T) string {
 	return server.URL
 }
 
-// normalize removes what differs between two dumps of the same content: the server's version, the random key that
-// guards psql's commands, and the order of rows.
+// normalize removes the irrelevant differences between dumps: the server's version, the random key that guards psql's
+// commands, and the order of rows.
 func normalize(dump string) string {
 	var lines []string
 	firstRow := -1

@@ -1,4 +1,4 @@
-// Package layers keeps the order in which packages may import each other.
+// Package layers enforces which packages may import each other.
 package layers
 
 import (
@@ -12,12 +12,11 @@ import (
 
 const module = "github.com/cairndb/cairn/"
 
-// vocabulary are leaves that everyone may import.
+// vocabulary lists the leaf packages that any package may import.
 var vocabulary = []string{"txn/hlc", "kv/keys", "kv/kvpb", "kv/faultinject", "kv/version", "kv/wire"}
 
-// allowed says for each package which others of the project it may import, in
-// production code, besides the vocabulary. A trailing /... stands for a whole
-// layer. docs/design/architecture.md gives the reasons.
+// allowed lists the packages that each package may import in production code, in addition to vocabulary. A trailing
+// /... matches all subpackages. docs/design/architecture.md describes the layers.
 var allowed = map[string][]string{
 	"cmd/...":      {"cmd/...", "pgwire/...", "sql/...", "txn", "txn/retry", "kv/...", "raftstore/..."},
 	"pgwire":       {"pgwire/hba", "sql/..."},
@@ -110,7 +109,7 @@ func TestImportOrder(t *testing.T) {
 		name := strings.TrimPrefix(p.ImportPath, module)
 		rule, ok := ruleOf(name)
 		if !ok {
-			t.Errorf("%s has no place in the order of the layers: give it one in this test and in docs/design/architecture.md",
+			t.Errorf("%s has no import rule: add it to this test and to docs/design/architecture.md",
 				name)
 			continue
 		}

@@ -1,5 +1,5 @@
-// Package mariadb starts MariaDB servers of their own, each with its data in a temporary directory, as the
-// oracle for MySQL's dialect. MariaDB is Debian's package; it is set to MySQL 8's defaults where it has them.
+// Package mariadb starts temporary MariaDB servers as the reference for the MySQL dialect. It uses Debian's package,
+// configured with the defaults of MySQL 8 where possible.
 package mariadb
 
 import (
@@ -20,10 +20,10 @@ import (
 
 const (
 	program = "/usr/sbin/mariadbd"
-	// collation is the nearest to MySQL's utf8mb4_0900_ai_ci.
-	collation = "utf8mb4_uca1400_nopad_ai_ci"
-	mode      = "ONLY_FULL_GROUP_BY,STRICT_TRANS_TABLES,NO_ZERO_IN_DATE,NO_ZERO_DATE,ERROR_FOR_DIVISION_BY_ZERO,NO_ENGINE_SUBSTITUTION"
-	patience  = time.Minute
+	// collation is MariaDB's closest equivalent of utf8mb4_0900_ai_ci.
+	collation    = "utf8mb4_uca1400_nopad_ai_ci"
+	mode         = "ONLY_FULL_GROUP_BY,STRICT_TRANS_TABLES,NO_ZERO_IN_DATE,NO_ZERO_DATE,ERROR_FOR_DIVISION_BY_ZERO,NO_ENGINE_SUBSTITUTION"
+	startTimeout = time.Minute
 )
 
 // Server is a running server.
@@ -32,7 +32,7 @@ type Server struct {
 	process   *exec.Cmd
 }
 
-// Start returns when a new server accepts connections. It doesn't sync what it writes.
+// Start starts a new server and waits until it accepts connections. The server does not sync its writes.
 func Start(ctx context.Context) (_ *Server, err error) {
 	if _, err := os.Stat(program); err != nil {
 		return nil, errors.New("MariaDB is missing; `make deps` installs it (Debian: mariadb-server)")
@@ -66,7 +66,7 @@ func Start(ctx context.Context) (_ *Server, err error) {
 	if err := s.process.Start(); err != nil {
 		return nil, errors.Join(err, os.RemoveAll(s.dir))
 	}
-	for began := time.Now(); time.Since(began) < patience && ctx.Err() == nil; time.Sleep(10 * time.Millisecond) {
+	for began := time.Now(); time.Since(began) < startTimeout && ctx.Err() == nil; time.Sleep(10 * time.Millisecond) {
 		if conn, err := net.Dial("tcp", "127.0.0.1:"+s.port); err == nil {
 			return s, conn.Close()
 		}
@@ -76,14 +76,14 @@ func Start(ctx context.Context) (_ *Server, err error) {
 	return nil, fmt.Errorf("MariaDB did not accept connections:\n%s", text)
 }
 
-// Stop ends the server at once and removes its data.
+// Stop kills the server and removes its data.
 func (s *Server) Stop() {
 	s.process.Process.Kill()
 	s.process.Wait()
 	os.RemoveAll(s.dir)
 }
 
-// Dump returns what mysqldump writes of a database.
+// Dump returns the output of mysqldump for a database.
 func (s *Server) Dump(ctx context.Context, database string, flags ...string) (string, error) {
 	flags = append(
 		[]string{
@@ -98,13 +98,14 @@ func (s *Server) Dump(ctx context.Context, database string, flags ...string) (st
 	return string(out), err
 }
 
-// Conn is a session; it is not for concurrent use.
+// Conn is a MariaDB session. It is not safe for concurrent use.
 type Conn struct {
 	*sql.Conn
 	pool *sql.DB
 }
 
-// NewDatabase makes one and connects to it. An UPDATE counts the rows that it finds, as Cairn's does.
+// NewDatabase creates a database and connects to it. On this connection UPDATE reports the number of matched rows, as
+// Cairn does, instead of the number of changed rows.
 func (s *Server) NewDatabase(ctx context.Context, name string) (*Conn, error) {
 	pool, err := sql.Open("mysql", "root@tcp(127.0.0.1:"+s.port+")/?clientFoundRows=true")
 	if err != nil {
@@ -127,7 +128,8 @@ func (s *Server) NewDatabase(ctx context.Context, name string) (*Conn, error) {
 // Close ends the session.
 func (c *Conn) Close() error { return errors.Join(c.Conn.Close(), c.pool.Close()) }
 
-// Query runs a statement and returns its columns. row gets values as text, nil for NULL, valid during the call.
+// Query runs a statement and returns the names of its columns. It calls row for each result row with the values as
+// text, or nil for NULL. The values are valid only during the call.
 func (c *Conn) Query(ctx context.Context, statement string, row func([][]byte)) (columns []string, err error) {
 	rows, err := c.QueryContext(ctx, statement)
 	if err != nil {

@@ -7,8 +7,8 @@ import (
 	"testing"
 )
 
-// TestApplication moves a shop from MariaDB to Cairn as docs/reference/mysql.md says, runs its statements on both,
-// and then uses its rows from a session in PostgreSQL's dialect.
+// TestApplication migrates a shop from MariaDB to Cairn by following docs/how-to/migrate-from-mysql.md, runs the shop's
+// statements on both servers, and then uses the same rows from a session in the PostgreSQL dialect.
 func TestApplication(t *testing.T) {
 	url, oracle := startCairn(t), startMariaDB(t)
 	both := newPair(t, url, oracle, "shop")
@@ -21,7 +21,7 @@ func TestApplication(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	// As one text, and by psql over what is there then.
+	// Load the dump twice: first as a single query string, then with psql over the existing tables.
 	mustRun(t, both.cairn, dump)
 	load := exec.Command("psql", "-X", "-q", "-v", "ON_ERROR_STOP=1", url)
 	load.Stdin = strings.NewReader("SET dialect = mysql;\n" + dump)
@@ -46,7 +46,8 @@ func TestApplication(t *testing.T) {
 
 	postgres := connect(t, url, "search_path=shop")
 	expect(t, postgres,
-		`SELECT displayname, status, born, created_at, encode(password_hash, 'hex') = md5('7') FROM users WHERE email = 'USER7@example.com'`,
+		`SELECT displayname, status, born, created_at, encode(password_hash, 'hex') = md5('7') FROM users
+			WHERE email = 'USER7@example.com'`,
 		`李 🙂|active|1967|2024-01-03 01:00:00+00|t`)
 	expect(t, postgres,
 		`SELECT count(*) FILTER (WHERE attributes::jsonb @> '{"color": "red"}'), 7 / 2 FROM products`, "60|3")

@@ -1,4 +1,4 @@
-// Package mysql_test shows MySQL's dialect from outside, beside MariaDB.
+// Package mysql_test tests the MySQL dialect through the wire protocol and compares the results with MariaDB.
 package mysql_test
 
 import (
@@ -26,7 +26,7 @@ import (
 )
 
 var (
-	files    = flag.String("files", "testdata/statements/*.sql", "of TestStatements")
+	files    = flag.String("files", "testdata/statements/*.sql", "the files that TestStatements runs")
 	cairnURL = flag.String("cairn", "", "URL of a server to use instead of a new one")
 )
 
@@ -46,7 +46,7 @@ func startMariaDB(t *testing.T) *mariadb.Server {
 	return s
 }
 
-// connect connects with some settings, each as name=value.
+// connect opens a connection with the given settings, each in the form name=value.
 func connect(t testing.TB, url string, settings ...string) *pgconn.PgConn {
 	t.Helper()
 	config, err := pgconn.ParseConfig(url)
@@ -71,11 +71,11 @@ func mustRun(t testing.TB, conn *pgconn.PgConn, text string) {
 	}
 }
 
-// pair is a session on each server, in databases of one name.
+// pair holds one session on each server. Both use a database of the same name.
 type pair struct {
 	cairn *pgconn.PgConn
 	maria *mariadb.Conn
-	// extended: Cairn is asked in that protocol.
+	// extended selects the extended query protocol for Cairn.
 	extended bool
 }
 
@@ -93,9 +93,9 @@ func newPair(t *testing.T, url string, oracle *mariadb.Server, database string) 
 	return pair{cairn: cairn, maria: maria}
 }
 
-// outcome is what a statement answers.
+// outcome is the result or error of a statement.
 type outcome struct {
-	number   int // of the error
+	number   int // the MySQL error number
 	message  string
 	columns  []string
 	rows     [][]string
@@ -121,11 +121,11 @@ var (
 	errorNumber = regexp.MustCompile(`MySQL error (\d+)\.$`)
 	changing    = regexp.MustCompile(`^(INSERT|REPLACE|UPDATE|DELETE)`)
 	ordered     = regexp.MustCompile(`ORDER BY [^()]*(\([^()]*\)[^()]*)*$|^SHOW|^DESC`)
-	// mariaNumbers are MySQL's for errors that MariaDB numbers otherwise.
+	// mariaNumbers maps MariaDB's error numbers to MySQL's where the two differ.
 	mariaNumbers = map[uint16]int{4025: 3819, 1906: 3105, 4078: 1241, 4092: 1051}
 )
 
-// run returns the outcomes of a statement, with values written alike where they are the same.
+// run executes a statement on both servers and returns the outcomes with their values normalized.
 func (p pair) run(t *testing.T, statement string) (cairn, maria outcome) {
 	var kinds []uint32
 	results, err := p.onCairn(t, statement)
@@ -143,7 +143,7 @@ func (p pair) run(t *testing.T, statement string) (cairn, maria outcome) {
 			cairn.columns, kinds = append(cairn.columns, f.Name), append(kinds, f.DataTypeOID)
 		}
 		for _, row := range results[0].Rows {
-			cairn.rows = append(cairn.rows, written(row, kinds, true))
+			cairn.rows = append(cairn.rows, normalizeRow(row, kinds, true))
 		}
 		if changing.MatchString(statement) {
 			cairn.affected = results[0].CommandTag.RowsAffected()
@@ -173,9 +173,9 @@ func (p pair) onMariaDB(t *testing.T, statement string, kinds []uint32) (o outco
 			o.affected, err = result.RowsAffected()
 		}
 	} else if o.columns, err = p.maria.Query(t.Context(), statement, func(row [][]byte) {
-		o.rows = append(o.rows, written(row, kinds, false))
+		o.rows = append(o.rows, normalizeRow(row, kinds, false))
 	}); len(o.rows) == 0 {
-		o.columns = nil // pgconn doesn't keep them either
+		o.columns = nil // pgconn also drops the columns of an empty result
 	}
 	if e, ok := errors.AsType[*mysql.MySQLError](err); ok {
 		o = outcome{number: int(e.Number), message: e.Message}
@@ -188,8 +188,9 @@ func (p pair) onMariaDB(t *testing.T, statement string, kinds []uint32) (o outco
 	return o
 }
 
-// written takes from values what only the protocols' ways to write the types of Cairn's columns differ in.
-func written(row [][]byte, kinds []uint32, cairn bool) []string {
+// normalizeRow normalizes the values of a row, removing differences that come only from the text formats of the two wire
+// protocols. kinds holds the type OIDs of Cairn's columns.
+func normalizeRow(row [][]byte, kinds []uint32, cairn bool) []string {
 	out := make([]string, len(row))
 	for i, value := range row {
 		s, kind := string(value), uint32(0)
@@ -223,7 +224,7 @@ func written(row [][]byte, kinds []uint32, cairn bool) []string {
 	return out
 }
 
-// difference says how two outcomes differ, "" if they don't.
+// difference describes how two outcomes differ. It returns "" if they are equal.
 func difference(cairn, maria outcome) string {
 	if cairn.String() != maria.String() || !slices.Equal(cairn.columns, maria.columns) {
 		return fmt.Sprintf("\n\tCairn:   %v %s %q\n\tMariaDB: %v %s %q", cairn, cairn.message, cairn.columns, maria,
@@ -234,8 +235,8 @@ func difference(cairn, maria outcome) string {
 
 var choices = regexp.MustCompile(`«([^«»]*)»`)
 
-// statementsOf reads a file with a statement on each line. One with «a ¦ b» stands for one with a and
-// one with b; "-- name: a ¦ b" lets «name» stand for that.
+// statementsOf reads a file with one statement per line. A line that contains «a ¦ b» expands to one statement with a
+// and one with b. The line "-- name: a ¦ b" defines «name» as a shorthand for those alternatives.
 func statementsOf(t *testing.T, file string) (statements []string) {
 	text, err := os.ReadFile(file)
 	if err != nil {
@@ -268,7 +269,8 @@ func statementsOf(t *testing.T, file string) (statements []string) {
 	return statements
 }
 
-// readLedger returns what Cairn is to answer where that is not what MariaDB does, by file and statement.
+// readLedger returns the known differences from MariaDB: for each file, the statements together with Cairn's expected
+// outcome.
 func readLedger(t *testing.T) map[string]map[string]bool {
 	f, err := os.Open("testdata/ledger.txt")
 	if err != nil {
@@ -287,7 +289,8 @@ func readLedger(t *testing.T) map[string]map[string]bool {
 	return ledger
 }
 
-// compare runs a file's statements on both servers, and returns how many there are and how many differ.
+// compare runs the statements of a file on both servers. It returns the number of statements and the number whose
+// outcomes differ.
 func (p pair) compare(t *testing.T, file string, ledger map[string]bool) (all, differing int) {
 	statements := statementsOf(t, file)
 	for _, statement := range statements {
@@ -304,14 +307,15 @@ func (p pair) compare(t *testing.T, file string, ledger map[string]bool) (all, d
 	}
 	for entry, met := range ledger {
 		if !met {
-			t.Errorf("the ledger has what is no longer so: %s", entry)
+			t.Errorf("the ledger has an obsolete entry: %s", entry)
 		}
 	}
 	return len(statements), differing
 }
 
-// TestStatements runs files on both servers, in both protocols. Rows, the names of columns, the counts of changed rows
-// and the numbers of errors must be the same, or what Cairn answers must be in the ledger, under a reason.
+// TestStatements runs the test files on both servers, using both the simple and the extended protocol. Rows, column
+// names, affected row counts and error numbers must match, unless testdata/ledger.txt lists Cairn's outcome with a
+// reason.
 func TestStatements(t *testing.T) {
 	names, err := filepath.Glob(*files)
 	if err != nil || len(names) == 0 {

@@ -15,7 +15,7 @@ import (
 
 var (
 	mutations = flag.Int("mutations", 3, "how many changed statements TestMutations makes of each")
-	seed      = flag.Uint64("seed", 1, "of TestMutations")
+	seed      = flag.Uint64("seed", 1, "the random seed of TestMutations")
 
 	operand = regexp.MustCompile(`'[^']*'|-?\b\d+(\.\d+)?\b|\bNULL\b|\b[a-z_]+\b`)
 	hostile = []string{
@@ -25,7 +25,7 @@ var (
 		"(SELECT 1)", "COUNT(*)", "ROW_NUMBER() OVER ()", "@a", "DEFAULT", "1 / 3", "CAST(1 AS FLOAT)",
 		"'a' COLLATE utf8mb4_bin", "$1",
 	}
-	// foreignValues are those that only PostgreSQL's dialect can make.
+	// foreignValues are values that only the PostgreSQL dialect can produce.
 	foreignValues = []string{
 		"'NaN'::numeric", "'Infinity'::numeric", "1e1000", "'NaN'::float8", "'-Infinity'::float4",
 		"'infinity'::timestamptz", "'-infinity'::date", "'4000-01-01 BC'::timestamp", "'5000000-01-01'::date",
@@ -35,7 +35,7 @@ var (
 	}
 )
 
-// mutated gives a statement another operand, or some words of another statement in place of its own.
+// mutated replaces one operand of a statement, or replaces some of its words with words from another statement.
 func mutated(random *rand.Rand, statement, other string) string {
 	if places := operand.FindAllStringIndex(statement, -1); len(places) > 0 && random.IntN(3) > 0 {
 		at, own := places[random.IntN(len(places))], places[random.IntN(len(places))]
@@ -57,7 +57,8 @@ func mutated(random *rand.Rand, statement, other string) string {
 	)
 }
 
-// TestMutations runs the statements of the files, and others like them. None may end in an internal error.
+// TestMutations runs the statements of the test files and random mutations of them. No statement may cause an internal
+// error.
 func TestMutations(t *testing.T) {
 	names, err := filepath.Glob(*files)
 	if err != nil {

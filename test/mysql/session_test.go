@@ -16,7 +16,8 @@ import (
 	"github.com/jackc/pgx/v5/pgtype"
 )
 
-// stateOf returns the SQLSTATE of an error, "" for none; that of an internal one if it is not the server's.
+// stateOf returns the SQLSTATE of err, or "" if err is nil. An error that did not come from the server is reported as
+// XX000.
 func stateOf(err error) string {
 	if e, ok := errors.AsType[*pgconn.PgError](err); ok {
 		return e.Code
@@ -26,7 +27,8 @@ func stateOf(err error) string {
 	return ""
 }
 
-// answer returns the rows of a text's last statement, its tag if it has none, or the SQLSTATE.
+// answer runs a query string and returns the rows of its last statement, the command tag if there are no rows, or the
+// SQLSTATE if it fails.
 func answer(t *testing.T, conn *pgconn.PgConn, text string) string {
 	results, err := conn.Exec(t.Context(), text).ReadAll()
 	if err != nil {
@@ -38,12 +40,12 @@ func answer(t *testing.T, conn *pgconn.PgConn, text string) string {
 	}
 	o := outcome{columns: []string{}}
 	for _, row := range last.Rows {
-		o.rows = append(o.rows, written(row, nil, true))
+		o.rows = append(o.rows, normalizeRow(row, nil, true))
 	}
 	return o.String()
 }
 
-// expect runs texts, each of which is followed by its answer.
+// expect runs a script that alternates query strings and their expected answers.
 func expect(t *testing.T, conn *pgconn.PgConn, script ...string) {
 	t.Helper()
 	for step := range slices.Chunk(script, 2) {
@@ -154,7 +156,7 @@ func TestParameters(t *testing.T) {
 				check("[[b]]", "SELECT s FROM t WHERE id > ? AND n = ?", 1, 4)
 				check("42601", "SELECT ?, $1", 1)
 			}
-			// An error leaves the transaction as it was before the statement, also where it is one of the words.
+			// An error rolls back only the failed statement, even if the error occurs during parsing or binding.
 			check("[]", "BEGIN")
 			check("[]", "DELETE FROM t WHERE id = $1", 1)
 			check("23505", "INSERT INTO t (s) VALUES ($1), ($2)", "c", "B")
@@ -201,13 +203,14 @@ func TestPlans(t *testing.T) {
 	}
 }
 
-// TestTextsOfOneShape: statements that differ in their literals only share a plan, which must not keep any.
-func TestTextsOfOneShape(t *testing.T) {
+// TestStatementsSharingAPlan checks that statements that differ only in their literals can share a cached plan without reusing
+// each other's literals.
+func TestStatementsSharingAPlan(t *testing.T) {
 	both := newPair(t, startCairn(t), startMariaDB(t), "shapes")
 	both.compare(t, "testdata/shapes.sql", nil)
 }
 
-func TestShownTablesCanBeMadeAgain(t *testing.T) {
+func TestShowCreateTableRoundTrips(t *testing.T) {
 	url := startCairn(t)
 	conn := connect(t, url, "dialect=mysql")
 	for _, statement := range statementsOf(t, "testdata/shop/schema.sql") {
@@ -232,7 +235,7 @@ func TestShownTablesCanBeMadeAgain(t *testing.T) {
 	}
 }
 
-// TestTypedParameters: drivers like pgjdbc and psycopg say which types they send.
+// TestTypedParameters sends parameters with explicit types, as pgjdbc and psycopg do.
 func TestTypedParameters(t *testing.T) {
 	conn := connect(t, startCairn(t), "dialect=mysql")
 	mustRun(t, conn,
@@ -276,8 +279,9 @@ func TestTypedParameters(t *testing.T) {
 	}
 }
 
-// TestCountersSideBySide: no increment is lost and no key drawn twice, at each level.
-func TestCountersSideBySide(t *testing.T) {
+// TestConcurrentCounters checks at each isolation level that concurrent clients lose no increment and never receive the
+// same AUTO_INCREMENT value.
+func TestConcurrentCounters(t *testing.T) {
 	const clients, rounds = 6, 60
 	url := startCairn(t)
 	admin := connect(t, url, "dialect=mysql")
@@ -311,7 +315,7 @@ func TestCountersSideBySide(t *testing.T) {
 	}
 }
 
-func TestRights(t *testing.T) {
+func TestPrivileges(t *testing.T) {
 	url := startCairn(t)
 	mustRun(t, connect(t, url, "dialect=mysql"),
 		"CREATE TABLE own (id INT AUTO_INCREMENT PRIMARY KEY, a INT); CREATE TABLE seen LIKE own; CREATE TABLE "+

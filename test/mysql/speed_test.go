@@ -11,8 +11,8 @@ import (
 	"github.com/jackc/pgx/v5/pgconn"
 )
 
-// BenchmarkDialects runs one statement on one table in both dialects by turns, and tells the ratio of
-// the median times. Writes are synced.
+// BenchmarkDialects runs the same statement alternately in both dialects and reports the ratio of the median latencies.
+// Writes are synced to disk.
 func BenchmarkDialects(b *testing.B) {
 	const rows = 10_000
 	url := startCairn(b)
@@ -34,7 +34,7 @@ func BenchmarkDialects(b *testing.B) {
 			b.Run(c[0]+"/"+protocol, func(b *testing.B) {
 				var times [2][]time.Duration
 				for n := 0; b.Loop(); n++ {
-					// Each has a row of its own, and is first every other time.
+					// Each dialect uses its own row, and the two take turns going first.
 					for turn := range 2 {
 						which, began := (n+turn)%2, time.Now()
 						runTimed(b, sessions[which], c[1], strconv.Itoa(1+(2*n+turn)*7919%rows),

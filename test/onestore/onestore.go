@@ -1,7 +1,7 @@
-// Package onestore is the key-value layers of one node in memory, for tests of
-// what stands on them: a store that needs no network and no disk.
+// Package onestore runs the key-value layers of a single node in memory, for tests of the layers above them. It uses
+// neither the network nor the disk.
 //
-//	txn.DB → kv.Router → kv/server → raftstore → Pebble on a file system in memory
+//	txn.DB → kv.Router → kv/server → raftstore → Pebble on an in-memory file system
 package onestore
 
 import (
@@ -23,13 +23,13 @@ import (
 	"github.com/cairndb/cairn/txn/hlc"
 )
 
-// Store is a running store.
+// Store is a running in-memory store.
 type Store struct {
 	Router *kv.Router
 	Clock  *hlc.Clock
 }
 
-// Open starts an empty store; it ends with the test.
+// Open starts an empty store, which is closed when the test ends.
 func Open(t testing.TB) *Store {
 	t.Helper()
 	clock := hlc.NewClock(hlc.SystemClock, 50*time.Millisecond)
@@ -62,14 +62,14 @@ func Open(t testing.TB) *Store {
 	return &Store{Router: router, Clock: clock}
 }
 
-// DB returns the coordinator of a node that works on the store.
+// DB returns a transaction coordinator for the given node ID that uses the store.
 func (s *Store) DB(t testing.TB, node kvpb.NodeID) *txn.DB {
 	db := txn.NewDB(txn.Config{Sender: s.Router, Clock: s.Clock, Node: node, Logger: slog.New(slog.DiscardHandler)})
 	t.Cleanup(db.Close)
 	return db
 }
 
-// noTransport has nobody to send to.
+// noTransport is a Raft transport without peers.
 type noTransport struct{}
 
 func (noTransport) Send(kvpb.StoreID, []raftstore.Message) bool { return false }

@@ -10,10 +10,10 @@ import (
 	"github.com/jackc/pgx/v5/pgconn"
 )
 
-// firstUserOID is where the types of extensions and users begin, which each server numbers in its own way.
+// firstUserOID is the first OID of extension and user-defined types. The two servers assign these OIDs differently.
 const firstUserOID = 9000
 
-// Outcome is what a server made of a statement, as a client sees it.
+// Outcome is the result or error of a statement as a client sees it.
 type Outcome struct {
 	Columns []string // name and type
 	Rows    [][]string
@@ -22,8 +22,8 @@ type Outcome struct {
 	SQLState, Message, Detail, Constraint string
 }
 
-// Execute runs a statement with the simple protocol and returns the outcome of
-// the last of the statements it consists of. The error is about the connection.
+// Execute runs a query string with the simple protocol and returns the outcome of its last statement. SQL errors are
+// part of the outcome; the returned error reports only connection failures.
 func Execute(ctx context.Context, conn *pgconn.PgConn, sql string) (Outcome, error) {
 	var o Outcome
 	results := conn.Exec(ctx, sql)
@@ -55,8 +55,8 @@ func Execute(ctx context.Context, conn *pgconn.PgConn, sql string) (Outcome, err
 	return o, err
 }
 
-// Difference says how b differs from a, "" if it doesn't. Rows are compared
-// without their order unless ordered.
+// Difference describes how b differs from a, or returns "" if they are equal. Row order matters only if ordered is
+// true.
 func Difference(a, b Outcome, ordered bool) string {
 	if a.SQLState != b.SQLState {
 		return fmt.Sprintf("SQLSTATE %q (%s) against %q (%s)", a.SQLState, a.Message, b.SQLState, b.Message)

@@ -44,10 +44,9 @@ var documentation = flag.String("documentation", "",
 	"directory with the HTML of PostgreSQL 15's manual: rewrites chapters.tsv, which says what chapter 9 "+
 		"describes where")
 
-// TestCompatibility compares docs/reference/compatibility.md with what both servers say now:
-// the statements of testdata/compatibility are run on both, and their catalogs
-// say which functions, operators, types and casts there are. With -rewrite it
-// writes the page.
+// TestCompatibility checks that docs/reference/compatibility.md is up to date. It runs the statements in
+// testdata/compatibility on both servers and compares the functions, operators, types and casts in their catalogs. With
+// -rewrite it regenerates the page.
 func TestCompatibility(t *testing.T) {
 	if *documentation != "" {
 		writeChapters(t, *documentation)
@@ -89,7 +88,7 @@ func TestCompatibility(t *testing.T) {
 	}
 }
 
-// ledgerChapter is a line of the totals: how much there is, and the rest by name.
+// ledgerChapter is one row of the summary table: the number of supported items and the names of the missing ones.
 type ledgerChapter struct {
 	title   string
 	there   int
@@ -163,7 +162,7 @@ func compareStatements(t *testing.T, ctx context.Context, servers [2]*pgconn.PgC
 			refusals[server] = run(server, statement)
 			run(server, "ROLLBACK")
 		}
-		// An object that PostgreSQL has from the start may be missing by its own name.
+		// A built-in object of PostgreSQL may also be reported as undefined.
 		refused := refusals[1] != nil &&
 			(refusals[1].Code == "0A000" || refusals[0] == nil &&
 				(refusals[1].Code == "42883" || refusals[1].Code == "42704"))
@@ -183,28 +182,35 @@ func compareStatements(t *testing.T, ctx context.Context, servers [2]*pgconn.PgC
 	return chapters
 }
 
-// callable selects the functions that queries can call: not those behind types,
-// operators, casts, aggregates and indexes.
-const callable = `SELECT p.oid, proname, p.oid::regprocedure, coalesce((SELECT string_agg(t::regtype::text, ' ') FROM unnest(proargtypes) t), '')
+// callable selects the functions that queries call directly. It excludes the support functions of types, operators,
+// casts, aggregates and indexes.
+const callable = `SELECT p.oid, proname, p.oid::regprocedure, coalesce((SELECT string_agg(t::regtype::text, ' ')
+	FROM unnest(proargtypes) t), '')
 FROM pg_proc p WHERE pronamespace = 'pg_catalog'::regnamespace AND NOT 'internal'::regtype = ANY (proargtypes::oid[])
-	AND (prorettype NOT IN ('internal'::regtype, 'trigger'::regtype, 'event_trigger'::regtype) OR proname = ANY ($1)) AND proname NOT LIKE 'binary\_upgrade\_%'
-	AND NOT EXISTS (SELECT FROM pg_operator WHERE p.oid IN (oprrest, oprjoin) OR oprcode = p.oid AND NOT proname = ANY ($1))
+	AND (prorettype NOT IN ('internal'::regtype, 'trigger'::regtype, 'event_trigger'::regtype) OR proname = ANY ($1))
+	AND proname NOT LIKE 'binary\_upgrade\_%'
+	AND NOT EXISTS (SELECT FROM pg_operator WHERE p.oid IN (oprrest, oprjoin) OR oprcode = p.oid
+	AND NOT proname = ANY ($1))
 	AND NOT EXISTS (SELECT FROM pg_cast WHERE castfunc = p.oid AND NOT proname = ANY ($1))
-	AND NOT EXISTS (SELECT FROM pg_type WHERE p.oid IN (typinput, typoutput, typreceive, typsend, typmodin, typmodout, typanalyze, typsubscript))
-	AND NOT EXISTS (SELECT FROM pg_aggregate WHERE p.oid IN (aggtransfn, aggfinalfn, aggcombinefn, aggserialfn, aggdeserialfn, aggmtransfn, aggminvtransfn, aggmfinalfn))
+	AND NOT EXISTS (SELECT FROM pg_type WHERE p.oid IN (typinput, typoutput, typreceive, typsend, typmodin, typmodout,
+	typanalyze, typsubscript))
+	AND NOT EXISTS (SELECT FROM pg_aggregate WHERE p.oid IN (aggtransfn, aggfinalfn, aggcombinefn, aggserialfn,
+	aggdeserialfn, aggmtransfn, aggminvtransfn, aggmfinalfn))
 	AND NOT EXISTS (SELECT FROM pg_amproc WHERE amproc = p.oid)
 ORDER BY proname, 3::text`
 
-// catalogQueries select what else the catalogs list, by OID.
+// catalogQueries select the other kinds of built-in object. The first column is the OID.
 var catalogQueries = []struct{ title, sql string }{
 	{"operators", `SELECT oid, oid::regoperator FROM pg_operator WHERE oid < 16384 ORDER BY oprname, 2::text`},
 	{
 		"types",
-		`SELECT oid, format_type(oid, NULL) FROM pg_type WHERE oid < 16384 AND typrelid = 0 AND typcategory <> 'A' AND typnamespace = 'pg_catalog'::regnamespace ORDER BY 2`,
+		`SELECT oid, format_type(oid, NULL) FROM pg_type WHERE oid < 16384 AND typrelid = 0 AND typcategory <> 'A'
+			AND typnamespace = 'pg_catalog'::regnamespace ORDER BY 2`,
 	},
 	{
 		"casts",
-		`SELECT castsource || ' ' || casttarget, castsource::regtype || ' → ' || casttarget::regtype FROM pg_cast ORDER BY 2`,
+		`SELECT castsource || ' ' || casttarget, castsource::regtype || ' → ' || casttarget::regtype FROM pg_cast
+			ORDER BY 2`,
 	},
 }
 
@@ -220,7 +226,7 @@ func compareCatalogs(t *testing.T, ctx context.Context, servers [2]*pgconn.PgCon
 		}
 		return result.Rows
 	}
-	// known returns what Cairn's catalog has, by the first column.
+	// known returns the set of values in the first column of a query on Cairn.
 	known := func(sql string) map[string]bool {
 		rows := map[string]bool{}
 		for _, r := range query(1, sql) {
@@ -265,8 +271,8 @@ func compareCatalogs(t *testing.T, ctx context.Context, servers [2]*pgconn.PgCon
 	return all
 }
 
-// chapterOf picks one of the chapters that describe functions of a name: "length"
-// is in those of strings, bytes and text search.
+// chapterOf uses the argument types to choose among the chapters that describe a function name. For example, "length"
+// appears in the chapters on strings, binary strings and text search.
 func chapterOf(chapters []string, arguments string) string {
 	for _, kind := range []struct{ pattern, chapter string }{
 		{"tsvector|tsquery|regconfig", "9.13"}, {"point|box|lseg|path$|polygon|circle|line", "9.11"},
@@ -287,8 +293,8 @@ func chapterNumber(title string) int {
 	return n
 }
 
-// readChapters returns the chapters by number, and by each function's name the
-// numbers of those that describe it.
+// readChapters returns the chapters by number and, for each function name, the numbers of the chapters that describe
+// it.
 func readChapters(t *testing.T) (map[string]*ledgerChapter, map[string][]string) {
 	text, err := os.ReadFile(chaptersFile)
 	if err != nil {
@@ -311,8 +317,8 @@ var (
 	pageFunction  = regexp.MustCompile(`<code class="function">([a-z_0-9]+)`)
 )
 
-// writeChapters writes chapters.tsv: number, title and the names of the functions
-// that a chapter lists. Where no table lists a name, its first mention counts.
+// writeChapters writes chapters.tsv, which holds each chapter's number, title and function names. A name that appears
+// in no table is assigned to the chapter that mentions it first.
 func writeChapters(t *testing.T, directory string) {
 	pages, err := filepath.Glob(filepath.Join(directory, "functions-*.html"))
 	if err != nil || len(pages) == 0 {

@@ -66,7 +66,7 @@ func TestIsolation(t *testing.T) {
 	}
 }
 
-// interleaving is a file of tests with one setup.
+// interleaving is a file of isolation tests that share one setup.
 type interleaving struct {
 	setup []string
 	tests []*interleavedTest
@@ -75,7 +75,7 @@ type interleaving struct {
 type interleavedTest struct {
 	name   string
 	levels []string
-	why    map[string]string // by level, or "all"
+	why    map[string]string // the reason for a known difference, keyed by isolation level or "all"
 	steps  []interleavedStep
 	checks []string
 }
@@ -126,7 +126,7 @@ func parseInterleaving(t *testing.T, path string) *interleaving {
 	return s
 }
 
-// run runs all tests on PostgreSQL and on Cairn and returns what they print.
+// run runs all tests on PostgreSQL and on Cairn and returns the output of each.
 func (s *interleaving) run(t *testing.T, servers [2]string) string {
 	var out strings.Builder
 	for _, test := range s.tests {
@@ -154,11 +154,11 @@ func (s *interleaving) run(t *testing.T, servers [2]string) string {
 	return out.String()
 }
 
-// interleavedSession is a connection of a test with the step that it runs.
+// interleavedSession is one connection of a test and the step that it is executing.
 type interleavedSession struct {
 	name    string
 	conn    *pgconn.PgConn
-	done    chan string // nil: idle
+	done    chan string // nil while the session is idle
 	waiting bool
 }
 
@@ -218,7 +218,7 @@ func (x *interleavedTest) run(t *testing.T, server string, setup []string, level
 		go func() { s.done <- execute(ctx, s.conn, statement) }()
 		report(s, step.statement)
 		for again := true; again; {
-			// What goes on may let others go on.
+			// A step that finishes can unblock the steps of other sessions.
 			again = false
 			for _, other := range sessions {
 				if other != s && other.done != nil {
@@ -241,8 +241,8 @@ func (x *interleavedTest) run(t *testing.T, server string, setup []string, level
 	return out.String()
 }
 
-// settle waits until the session's step has ended or waits for others; it
-// reports whether it has ended.
+// settle waits until the session's step has finished or is blocked by another session. It reports whether the step
+// finished.
 func (s *interleavedSession) settle(ctx context.Context, control *pgconn.PgConn) bool {
 	blocked := fmt.Sprintf("SELECT cardinality(pg_blocking_pids(%d)) > 0", s.conn.PID())
 	for seen := 0; seen < 8; {
@@ -263,8 +263,7 @@ func (s *interleavedSession) settle(ctx context.Context, control *pgconn.PgConn)
 	return false
 }
 
-// execute runs a statement and returns its rows, its tag or its error, a line
-// each, indented.
+// execute runs a statement and returns its rows, command tag or error as indented lines.
 func execute(ctx context.Context, conn *pgconn.PgConn, statement string) string {
 	results, err := conn.Exec(ctx, statement).ReadAll()
 	var out strings.Builder

@@ -24,9 +24,8 @@ func TestMain(m *testing.M) {
 	os.Exit(code)
 }
 
-// TestScripts runs each script of testdata with psql, in a new database of
-// PostgreSQL 15 and of Cairn. All that psql prints must be the same: rows,
-// headings, command tags, errors, \d.
+// TestScripts runs each script in testdata with psql, in a new database on PostgreSQL 15 and on Cairn. The complete
+// output must be identical, including rows, headings, command tags, errors and the output of \d.
 func TestScripts(t *testing.T) {
 	scripts, err := filepath.Glob("testdata/*.sql")
 	if err != nil || len(scripts) == 0 {
@@ -70,7 +69,7 @@ func psql(t *testing.T, database, script string) string {
 	cmd := exec.Command("psql", "-X", "-a", "-f", filepath.Base(script), database)
 	cmd.Dir = filepath.Dir(script)
 	cmd.Env = append(os.Environ(), "PGCLIENTENCODING=UTF8", "PGTZ=UTC", "PAGER=cat")
-	// Both streams in one: the order of errors and results is part of it.
+	// Merge stdout and stderr, so that the order of errors and results is compared too.
 	out, err := cmd.CombinedOutput()
 	if err != nil {
 		t.Fatalf("psql: %v\n%s", err, out)
@@ -78,12 +77,10 @@ func psql(t *testing.T, database, script string) string {
 	return place.ReplaceAllString(moment.ReplaceAllString(string(out), "a moment of today"), "")
 }
 
-// place matches the lines that tell, with \set VERBOSITY verbose, where in
-// PostgreSQL's source an error comes from.
+// place matches the LOCATION lines that \set VERBOSITY verbose prints. They name a place in PostgreSQL's source code.
 var place = regexp.MustCompile(`(?m)^LOCATION:  .*\n`)
 
-// moment matches moments of the day on which the test runs, which can't be the
-// same on both servers.
+// moment matches timestamps on the current day, which cannot be equal on both servers.
 var moment = regexp.MustCompile(time.Now().UTC().Format("2006-01-02") + ` \d\d:\d\d:\d\d(\.\d+)?(\+00)?`)
 
 func diff(t *testing.T, want, got string) string {
@@ -96,6 +93,6 @@ func diff(t *testing.T, want, got string) string {
 	}
 	cmd := exec.Command("diff", "-U2", "PostgreSQL", "Cairn")
 	cmd.Dir = dir
-	out, _ := cmd.CombinedOutput() // exit code 1 says that they differ
+	out, _ := cmd.CombinedOutput() // diff exits with status 1 if the files differ
 	return string(out)
 }

@@ -1,5 +1,5 @@
-// Package oracle compares Cairn with PostgreSQL 15: the same statements on
-// both, and what came back.
+// Package oracle tests Cairn against PostgreSQL 15 by running the same statements on both servers and comparing the
+// results.
 package oracle
 
 import (
@@ -13,13 +13,14 @@ import (
 var running *postgres.Server
 
 var start = sync.OnceValue(func() (err error) {
-	// An oracle's data need not survive. The cost of a disabled planner method would make it compile every query.
+	// The oracle's data need not be durable. JIT is off because the cost penalty of a disabled planner method would
+	// make PostgreSQL compile every query.
 	running, err = postgres.Start("fsync=off", "jit=off")
 	return err
 })
 
-// StartPostgres returns the URL of a PostgreSQL 15 that all tests of this
-// process share. TestMain must end with Stop.
+// StartPostgres returns the URL of a PostgreSQL 15 server that all tests in this process share. TestMain must call Stop
+// before it exits.
 func StartPostgres(t testing.TB) string {
 	t.Helper()
 	if err := start(); err != nil {

@@ -6,13 +6,13 @@ import (
 	"strings"
 )
 
-// generator writes random queries over the tables of tables(): joins of all
-// kinds, correlated subqueries, grouping, windows and set operations, over few
-// values and many NULLs, so that most of them have rows.
+// generator produces random queries over the tables that its tables method creates: joins of all kinds, correlated
+// subqueries, grouping, window functions and set operations. The tables have few distinct values and many NULLs, so
+// that most queries return rows.
 type generator struct {
 	*rand.Rand
 	aliases int
-	// columns are those of the tables r, s and u; a is a key of s.
+	// columns lists the columns of the tables r, s and u. Column a is a key of s.
 	columns map[string][]string
 	// key and payload are the types of the columns k and p of typedTables. largeJoin is set if a join of those tables
 	// on k alone could have too many rows.
@@ -20,7 +20,7 @@ type generator struct {
 	largeJoin    bool
 }
 
-// column is a column in view that holds a number.
+// column is a numeric column that is in scope.
 type column struct{ table, name string }
 
 func (g *generator) pick(list ...string) string { return list[g.IntN(len(list))] }
@@ -30,7 +30,7 @@ func (g *generator) alias() string {
 	return fmt.Sprintf("t%d", g.aliases)
 }
 
-// tables draws a schema in the place of the last one: columns, their types, keys, indexes and rows.
+// tables replaces the previous schema with a random one, including column types, keys, indexes and rows.
 func (g *generator) tables() []string {
 	out := []string{"DROP TABLE IF EXISTS r, s, u"}
 	g.columns = map[string][]string{}
@@ -122,8 +122,7 @@ func (g *generator) expression(in []column, depth int) string {
 		g.correlated(own, in, depth-1))
 }
 
-// correlated returns a condition of a subquery, often one that compares its columns
-// with outer ones for equality.
+// correlated returns a condition for a subquery, often an equality between its columns and outer columns.
 func (g *generator) correlated(own, in []column, depth int) string {
 	all := append(append([]column(nil), own...), in...)
 	if g.IntN(2) == 0 {
@@ -202,7 +201,7 @@ func (g *generator) from(depth int) (string, []column) {
 	switch kind := g.pick("JOIN", "LEFT JOIN", "LEFT JOIN", "RIGHT JOIN", "FULL JOIN", "CROSS JOIN"); kind {
 	case "CROSS JOIN":
 		return fmt.Sprintf("(%s CROSS JOIN %s)", left, right), all
-	case "FULL JOIN": // PostgreSQL takes no other conditions
+	case "FULL JOIN": // PostgreSQL supports only equality conditions here
 		return fmt.Sprintf("(%s FULL JOIN %s ON %s)", left, right, equal), all
 	default:
 		if g.IntN(2) == 0 {
@@ -246,7 +245,7 @@ func (g *generator) list() (string, []column, string) {
 	return from, in, " WHERE " + strings.Join(where, " AND ")
 }
 
-// query returns a query whose rows are the same whatever their order.
+// query returns a query whose set of result rows is deterministic.
 func (g *generator) query() string {
 	from, in := g.from(g.IntN(3))
 	where := ""

@@ -20,8 +20,9 @@ import (
 
 var smithTime = flag.Duration("smith", 0, "for how long TestSmith runs")
 
-// TestSmith runs what sqlsmith makes of Cairn's catalogs. Any error will do but an internal one, and
-// each statement must heed its timeout. sqlsmith only writes them: it doesn't tell SQLSTATEs.
+// TestSmith runs the statements that sqlsmith generates from Cairn's catalogs. Any error except an internal one is
+// acceptable, and every statement must obey its timeout. The test executes the statements itself, because sqlsmith does
+// not report SQLSTATEs.
 func TestSmith(t *testing.T) {
 	if *smithTime == 0 {
 		t.Skip("make smith runs it")
@@ -40,7 +41,7 @@ func TestSmith(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	t.Cleanup(func() { _ = smith.Wait() }) // it is killed
+	t.Cleanup(func() { _ = smith.Wait() }) // sqlsmith is killed, so Wait returns an error
 	statements, outcomes, told := bufio.NewReader(pipe), map[string]int{}, map[string]bool{}
 	var conn *pgconn.PgConn
 	for count, end := 1, time.Now().Add(*smithTime); time.Now().Before(end); count++ {

@@ -21,8 +21,8 @@ var (
 	cairnURL = flag.String("cairn", "", "the same for Cairn")
 )
 
-// TestStatements runs files with one statement a line on both servers. Rows in any order, the names and
-// types of columns, command tags, SQLSTATEs and messages must be the same.
+// TestStatements runs files with one statement per line on both servers. The rows (in any order), column names and
+// types, command tags, SQLSTATEs and messages must be the same.
 func TestStatements(t *testing.T) {
 	files, err := filepath.Glob(*statementFiles)
 	if err != nil || len(files) == 0 {
@@ -51,7 +51,7 @@ func TestStatements(t *testing.T) {
 	}
 }
 
-// onBoth returns what runs a statement in a new database of each of two servers.
+// onBoth creates a database on each server and returns a function that runs a statement in both.
 func onBoth(t *testing.T, servers [2]string, database string) func(sql string) [2]oracle.Outcome {
 	var conns []*pgconn.PgConn
 	for _, url := range servers {

@@ -1,6 +1,5 @@
-// Package postgres starts PostgreSQL 15 servers of their own, each with its data
-// in a temporary directory: as the oracle that answers are compared with, and as
-// the yardstick that speed is measured by. PostgreSQL is Debian's package.
+// Package postgres starts private PostgreSQL 15 servers, each with its data in a temporary directory. Tests use them as
+// the reference for results, and benchmarks as the baseline for speed. The binaries come from Debian's package.
 package postgres
 
 import (
@@ -20,14 +19,14 @@ import (
 	"github.com/jackc/pgx/v5"
 )
 
-// binaries is the directory of PostgreSQL's programs, with a slash at its end.
+// binaries is the directory of PostgreSQL's programs, with a trailing slash.
 const binaries = "/usr/lib/postgresql/15/bin/"
 
 // Program returns the path of one of PostgreSQL 15's programs, such as pg_dump.
 func Program(name string) string { return binaries + name }
 
-// patience bounds a start and how long standbys take to follow.
-const patience = time.Minute
+// startTimeout limits the wait for a server to start and for a standby to begin streaming.
+const startTimeout = time.Minute
 
 // Version returns the installed version, such as "15.18".
 func Version() (string, error) {
@@ -42,7 +41,7 @@ func Version() (string, error) {
 
 var errMissing = errors.New("PostgreSQL 15 is missing; `make deps` installs it (Debian: postgresql-15)")
 
-// Server is a running server. Its methods are not for concurrent use.
+// Server is a running PostgreSQL server. Its methods are not safe for concurrent use.
 type Server struct {
 	URL    string
 	port   int
@@ -52,9 +51,8 @@ type Server struct {
 	exited chan struct{}
 }
 
-// Start makes a database cluster and starts its server with settings, each a
-// name=value of postgresql.conf; everything else is as PostgreSQL has it by
-// default, with the timezone UTC and the locale C.
+// Start runs initdb and starts a server with the given settings, each in the form name=value. All other settings have
+// PostgreSQL's defaults, except that the time zone is UTC and the locale is C.
 func Start(settings ...string) (*Server, error) {
 	s, err := newServer(settings)
 	if err != nil {
@@ -72,8 +70,7 @@ func Start(settings ...string) (*Server, error) {
 	return s, nil
 }
 
-// Standby starts a server that follows s as a streaming standby of that name,
-// and returns when it does.
+// Standby starts a streaming standby of s with the given name and waits until it is streaming.
 func (s *Server) Standby(name string) (*Server, error) {
 	source := fmt.Sprintf("host=127.0.0.1 port=%d user=postgres application_name=%s", s.port, name)
 	standby, err := newServer([]string{"primary_conninfo=" + source})
@@ -86,7 +83,7 @@ func (s *Server) Standby(name string) (*Server, error) {
 		err = standby.Resume()
 	}
 	if err == nil {
-		err = s.followed(name)
+		err = s.awaitStandby(name)
 	}
 	if err != nil {
 		standby.Stop()
@@ -95,7 +92,7 @@ func (s *Server) Standby(name string) (*Server, error) {
 	return standby, nil
 }
 
-// newServer prepares a directory that PostgreSQL's user owns.
+// newServer creates a directory that is owned by the postgres user.
 func newServer(settings []string) (*Server, error) {
 	if _, err := os.Stat(binaries + "postgres"); err != nil {
 		return nil, errMissing
@@ -127,8 +124,7 @@ func newServer(settings []string) (*Server, error) {
 	}, nil
 }
 
-// credential is whom PostgreSQL runs as, if not as this process: it refuses to
-// run as root.
+// credential returns the user that runs PostgreSQL if this process is root, because PostgreSQL refuses to run as root.
 func credential() (*syscall.Credential, error) {
 	if os.Getuid() != 0 {
 		return nil, nil
@@ -144,14 +140,14 @@ func credential() (*syscall.Credential, error) {
 
 func (s *Server) data() string { return filepath.Join(s.dir, "data") }
 
-// PID is the process all others of the server descend from.
+// PID returns the process ID of the postmaster, the ancestor of the server's other processes.
 func (s *Server) PID() int { return s.server.Process.Pid }
 
 // command prepares one of PostgreSQL's programs.
 func (s *Server) command(program string, arguments ...string) (*exec.Cmd, error) {
 	c, err := credential()
 	command := exec.Command(binaries+program, arguments...)
-	// Who started it and dies must not leave servers behind.
+	// Kill the server if the process that started it dies.
 	command.SysProcAttr = &syscall.SysProcAttr{Credential: c, Pdeathsig: syscall.SIGQUIT}
 	command.Dir = s.dir
 	return command, err
@@ -168,11 +164,10 @@ func (s *Server) run(program string, arguments ...string) error {
 	return nil
 }
 
-// Shutdown ends the server in order. Its data stays, for Resume.
+// Shutdown stops the server cleanly and keeps its data for Resume.
 func (s *Server) Shutdown() { s.end(syscall.SIGINT) }
 
-// Resume starts a server that does not run, and returns as soon as it accepts
-// connections.
+// Resume starts a stopped server and waits until it accepts connections.
 func (s *Server) Resume() error {
 	log, err := os.OpenFile(filepath.Join(s.dir, "log"), os.O_CREATE|os.O_APPEND|os.O_WRONLY, 0o644)
 	if err != nil {
@@ -199,8 +194,8 @@ func (s *Server) Resume() error {
 	})
 }
 
-// followed waits until a standby of that name gets the log as it is written.
-func (s *Server) followed(name string) error {
+// awaitStandby waits until the standby with the given name is streaming the WAL.
+func (s *Server) awaitStandby(name string) error {
 	return s.wait("be followed by "+name, func(ctx context.Context) bool {
 		conn, err := pgx.Connect(ctx, s.URL)
 		if err != nil {
@@ -216,7 +211,7 @@ func (s *Server) followed(name string) error {
 }
 
 func (s *Server) wait(what string, reached func(context.Context) bool) error {
-	ctx, cancel := context.WithTimeout(context.Background(), patience)
+	ctx, cancel := context.WithTimeout(context.Background(), startTimeout)
 	defer cancel()
 	for !reached(ctx) {
 		select {
@@ -236,7 +231,7 @@ func (s *Server) end(how syscall.Signal) {
 	<-s.exited
 }
 
-// Stop ends the server at once and removes its data.
+// Stop kills the server and removes its data.
 func (s *Server) Stop() {
 	if s.server != nil {
 		s.end(syscall.SIGQUIT)

@@ -271,7 +271,7 @@ func (c *secureCluster) filesArePrivate(t *testing.T) {
 	}
 }
 
-// authorityIsReplaced follows the procedure in docs/reference/security.md.
+// authorityIsReplaced follows the procedure in docs/how-to/secure-a-cluster.md.
 func (c *secureCluster) authorityIsReplaced(t *testing.T) {
 	reloadAll := func() {
 		for _, p := range c.nodes {

@@ -10,8 +10,7 @@ import (
 	"github.com/cairndb/cairn/txn"
 )
 
-// benchmarkCluster is one node with its disk in memory: what the layers
-// between SQL and the disk cost.
+// benchmarkCluster returns one node with an in-memory disk, to measure the layers between SQL and the disk.
 func benchmarkCluster(b *testing.B) (context.Context, *simulation) {
 	return context.Background(), newSimulation(b, 1, 1)
 }
@@ -60,8 +59,7 @@ func BenchmarkOnePutCommit(b *testing.B) {
 	})
 }
 
-// BenchmarkReadModifyWrite is an UPDATE by key: a locking read, then the write
-// with the commit.
+// BenchmarkReadModifyWrite simulates an UPDATE by key: a locking read, followed by a write with the commit.
 func BenchmarkReadModifyWrite(b *testing.B) {
 	ctx, s := benchmarkCluster(b)
 	db := s.nodes[0].db

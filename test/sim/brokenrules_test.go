@@ -18,14 +18,14 @@ import (
 	"github.com/cairndb/cairn/test/sim/workload"
 )
 
-// brokenRule says which scenario shows that a rule is broken.
+// brokenRule pairs a rule with a scenario that detects its violation.
 type brokenRule struct {
 	rule     faultinject.Rule
 	scenario Scenario
 }
 
-// seedsTried is how many are tried before the rule counts as not missed. Runs are not
-// exactly repeatable, and some rules show in one of three only.
+// seedsTried is the number of seeds after which a violation counts as undetected. Runs are not exactly reproducible,
+// and some violations show in only one run of three.
 const seedsTried = 40
 
 func only(w func() workload.Workload) func() []workload.Workload {
@@ -43,19 +43,19 @@ func oneRegister() workload.Workload { return &workload.Registers{Keys: 1} }
 func counter() workload.Workload     { return &workload.Set{OnlyCounter: true} }
 func bank() workload.Workload        { return &workload.Bank{Accounts: 8} }
 func set() workload.Workload         { return &workload.Set{} }
-func patient() workload.Workload     { return &workload.Patient{} }
+func longLocks() workload.Workload   { return &workload.LongLocks{} }
 func large() workload.Workload       { return &workload.Large{} }
 func past() workload.Workload        { return &workload.Past{} }
 func constraints() workload.Workload { return &workload.Constraints{} }
 func schema() workload.Workload      { return &workload.Schema{} }
 
-// busy is a scenario without faults of hardware.
+// busy returns a scenario without hardware faults.
 func busy(nodes int, w func() workload.Workload, faults ...nemesis.Fault) Scenario {
 	return Scenario{Nodes: nodes, Workloads: only(w), Clients: 9, For: 8 * time.Second, Think: 3 * time.Millisecond,
 		Plan: nemesis.Plan{Faults: faults, Operate: 300 * time.Millisecond}}
 }
 
-// hard is a scenario with faults of hardware.
+// hard returns a scenario with hardware faults.
 func hard(w func() workload.Workload, faults ...nemesis.Fault) Scenario {
 	return Scenario{
 		Nodes: 3, Workloads: only(w), Clients: 9, For: 40 * time.Second, Think: 20 * time.Millisecond,
@@ -65,51 +65,47 @@ func hard(w func() workload.Workload, faults ...nemesis.Fault) Scenario {
 	}
 }
 
-// alone has one node, whose clients keep it busy.
+// alone changes a scenario to one node with busy clients.
 func alone(s Scenario) Scenario {
 	s.Nodes, s.Think, s.For, s.Plan.Last = 1, 3*time.Millisecond, 15*time.Second, 200*time.Millisecond
 	return s
 }
 
-// brief ends after a few faults.
+// brief shortens a scenario to a few faults.
 func brief(s Scenario) Scenario {
 	s.For = 3 * s.Plan.Pause
 	return s
 }
 
-// crowded has more clients, for longer.
+// crowded gives a scenario more clients and more time.
 func crowded(s Scenario) Scenario {
 	s.Clients, s.For, s.Plan.Operate = 30, max(s.For, 20*time.Second), min(s.Plan.Operate, 150*time.Millisecond)
 	return s
 }
 
-// restless is a scenario in which leases are given away all the time. Many clients
-// are at one key, so somebody has looked at the lease, waits for a latch while it
-// is given away, and proposes behind it: what then is rejected must not take effect.
+// restless returns a scenario with constant lease transfers. Many clients contend for one key, so some request checks
+// the lease, waits for a latch during a transfer, and then proposes under the old lease. That proposal must be
+// rejected.
 func restless(w func() workload.Workload) Scenario {
 	s := busy(3, w, nemesis.Transfer)
 	s.For, s.Plan.Operate = 3*time.Second, 60*time.Millisecond
 	return s
 }
 
-// leisurely is a scenario in which clocks stay apart: what replicas of a range say
-// to each other brings their clocks together, but two nodes of the five have none,
-// and their clients rarely ask. Whoever writes or reads next may be on a clock that
-// is behind.
+// leisurely returns a scenario in which the clocks stay skewed. Raft messages synchronize the hybrid clocks of
+// replicas, but two of the five nodes have no replica and few requests, so their clocks can be behind.
 func leisurely(w func() workload.Workload) Scenario {
 	return Scenario{Nodes: 5, Workloads: only(w), Clients: 5, For: 20 * time.Second, Think: 100 * time.Millisecond}
 }
 
-// cutOff is a scenario in which a node hears nothing for longer than followers wait
-// before they read, and has clients all the same.
+// cutOff returns a scenario in which a node with clients is partitioned for longer than the follower read lag.
 func cutOff(w func() workload.Workload) Scenario {
 	s := hard(w, nemesis.Partition, nemesis.OneWay)
 	s.Plan.Last = 15 * time.Second
 	return s
 }
 
-// elections is a scenario in which there are elections, and votes given in them are
-// forgotten if they can be.
+// elections returns a scenario that restarts nodes right after they vote, so that unsynced votes are lost.
 func elections(w func() workload.Workload) Scenario {
 	s := hard(w, nemesis.KillVoter)
 	s.Clients, s.For, s.Plan.Last = 3, 2*time.Minute, 15*time.Second
@@ -119,7 +115,7 @@ func elections(w func() workload.Workload) Scenario {
 var brokenRules = []brokenRule{
 	{faultinject.WritesAboveReads, busy(1, lists)},
 	{faultinject.ReadsCheckUncertainty, leisurely(oneRegister)},
-	// With several nodes, whose logs then contradict each other, a run may take many minutes to end.
+	// With several nodes, their logs would diverge and a run could take many minutes to end.
 	{faultinject.SyncBeforeAcknowledging, brief(alone(hard(set, nemesis.KillAll)))},
 	{faultinject.LeaseEnds, hard(registers, nemesis.Stop, nemesis.Partition, nemesis.OneWay)},
 	{faultinject.NewLeaseAboveReads, busy(3, lists, nemesis.Transfer, nemesis.Split)},
@@ -131,7 +127,7 @@ var brokenRules = []brokenRule{
 	{faultinject.WriteTooOld, leisurely(oneRegister)},
 	{faultinject.ReadsWaitForIntents, busy(1, bank)},
 	{faultinject.AbortedStaysAborted, crowded(hard(slowestLists, nemesis.Stop, nemesis.Partition))},
-	{faultinject.LiveTxnsAreNotAborted, busy(1, patient)},
+	{faultinject.LiveTxnsAreNotAborted, busy(1, longLocks)},
 	{faultinject.RolledBackIsGone, busy(1, lists)},
 	{faultinject.LatchesUntilApplied, busy(3, lists)},
 	{faultinject.AmbiguousIsNotRetried, hard(set, nemesis.Kill, nemesis.Stop)},
@@ -147,11 +143,10 @@ var brokenRules = []brokenRule{
 	{faultinject.LocalCommitIsOneWrite, alone(hard(bank, nemesis.Split, nemesis.KillSyncing))},
 }
 
-// breakVariable names the rule that a child process breaks.
+// breakVariable is the environment variable that tells a child process which rule to break.
 const breakVariable = "CAIRN_SIM_BREAK"
 
-// TestWithRuleBroken is run in a process of its own for each rule: what is broken
-// may end it in any way.
+// TestWithRuleBroken runs in a separate process for each rule, because a violation can crash the process.
 func TestWithRuleBroken(t *testing.T) {
 	number, err := strconv.Atoi(os.Getenv(breakVariable))
 	if err != nil {
@@ -162,7 +157,7 @@ func TestWithRuleBroken(t *testing.T) {
 		t.Fatalf("no scenario for rule %d (%s)", number, faultinject.Rule(number))
 	}
 	b := brokenRules[at]
-	b.scenario.Name = "broken: " + b.faultinject.String()
+	b.scenario.Name = "broken: " + b.rule.String()
 	b.scenario.Prepared = func() { faultinject.Break(b.rule) }
 	go exitOnFailure(t)
 	for seed := range uint64(seedsTried) {
@@ -175,8 +170,8 @@ func TestWithRuleBroken(t *testing.T) {
 	}
 }
 
-// exitOnFailure ends the process at the first complaint. The rest of the run has nothing
-// to add, and a cluster whose logs contradict each other may never get to its end.
+// exitOnFailure ends the process at the first failure. The rest of the run adds nothing, and a cluster with divergent
+// logs may never finish.
 func exitOnFailure(t *testing.T) {
 	for ticks := time.Tick(100 * time.Millisecond); !t.Failed(); {
 		select {
@@ -188,9 +183,8 @@ func exitOnFailure(t *testing.T) {
 	os.Exit(1)
 }
 
-// TestBrokenRulesAreNoticed breaks each rule and has the simulation notice it:
-// a checker complains, the cluster does not come back, or a node stops because of
-// what it finds.
+// TestBrokenRulesAreNoticed breaks each rule in turn and requires the simulation to fail: a checker finds an anomaly,
+// the cluster does not recover, or a node stops.
 func TestBrokenRulesAreNoticed(t *testing.T) {
 	for _, r := range faultinject.All() {
 		t.Run(r.String(), func(t *testing.T) {
@@ -213,19 +207,18 @@ func TestBrokenRulesAreNoticed(t *testing.T) {
 	}
 }
 
-// noticed is what showed that a rule is broken.
+// noticed records how the violation of a rule was detected.
 type noticed struct {
 	Rule    string  `json:"rule"`
-	Seeds   int     `json:"seeds"` // that were tried
+	Seeds   int     `json:"seeds"` // number of seeds tried
 	Seconds float64 `json:"seconds"`
 	Noticed string  `json:"noticed"`
 }
 
-// ruleTimeout bounds the real time that one rule takes.
+// ruleTimeout limits the real time for one rule.
 const ruleTimeout = 8 * time.Minute
 
-// withBrokenRule runs the scenario of a rule in another process: of the whole cluster,
-// or of the support protocol by itself.
+// withBrokenRule runs a rule's scenario in a child process. Rules of store liveness use that package's own simulation.
 func withBrokenRule(t *testing.T, r faultinject.Rule) (out string, failed bool) {
 	ctx, cancel := context.WithTimeout(context.Background(), ruleTimeout)
 	defer cancel()
@@ -242,7 +235,7 @@ func withBrokenRule(t *testing.T, r faultinject.Rule) (out string, failed bool) 
 	return string(raw), err != nil
 }
 
-// complaint returns the line of an output that says what was noticed.
+// complaint returns the line of the output that reports the failure.
 func complaint(out string) string {
 	for line := range strings.Lines(out) {
 		if strings.Contains(line, "seed ") && !strings.Contains(line, "trying") &&

@@ -34,7 +34,7 @@ type damageRun struct {
 	rows   int
 }
 
-// The rows alternate between two tables that no descriptor describes, each in a range of its own.
+// The rows alternate between two tables without descriptors, each in its own range.
 const firstDamageTable = 90_000
 
 func damageRowKey(row int) []byte {
@@ -62,7 +62,7 @@ func (r *damageRun) must(err error) {
 	}
 }
 
-// transact repeats a transaction until it commits.
+// transact retries a transaction until it commits.
 func (r *damageRun) transact(body func(context.Context, *txn.Txn) error) {
 	r.t.Helper()
 	r.Await("a transaction commits", func(ctx context.Context) bool {
@@ -105,7 +105,8 @@ func (r *damageRun) checkComplete() {
 	}
 }
 
-// start starts a node, and again whenever it asks for that. It returns nil once the node serves, or its refusal.
+// start starts a node and restarts it whenever it requests that. It returns nil once the node serves, or the error with
+// which it refuses to start.
 func (r *damageRun) start(m *cluster.Machine) (refusal error) {
 	r.t.Helper()
 	m.Start()
@@ -225,7 +226,7 @@ func TestDamagedNodeOfThree(t *testing.T) {
 	})
 }
 
-// TestDamagedStoresUnderLoad judges the histories of clients while one store after another is damaged and rebuilt.
+// TestDamagedStoresUnderLoad checks the clients' histories while one store after another is damaged and rebuilt.
 func TestDamagedStoresUnderLoad(t *testing.T) {
 	s := Scenario{Name: "damaged stores", Nodes: 3, Workloads: keyValue, Clients: 6, For: 90 * time.Second,
 		Think: 100 * time.Millisecond,
@@ -272,7 +273,7 @@ func (r *damageRun) readCorruptBlock(m *cluster.Machine) {
 	r.Await("the node reads the corrupt block", func(ctx context.Context) bool {
 		if n := m.Node(); n != nil {
 			for row := range 2 {
-				_ = r.TransferLease(ctx, damageRowKey(row), n.Server().Store) // repeated until it has worked
+				_ = r.TransferLease(ctx, damageRowKey(row), n.Server().Store) // The loop retries it.
 			}
 			_, _ = n.Router().Send(ctx, &kvpb.BatchRequest{Requests: []kvpb.Request{
 				{Kind: kvpb.Scan, Key: keys.Table(firstDamageTable), EndKey: keys.Table(firstDamageTable + 2)}}})

@@ -13,19 +13,19 @@ import (
 	"github.com/cairndb/cairn/txn"
 )
 
-// failoverFaults are what may happen to a leaseholder. The clients are elsewhere.
+// failoverFaults are the faults that are injected into the leaseholder. The clients use other nodes.
 var failoverFaults = []struct {
 	name   string
 	inject func(c *cluster.Cluster, m *cluster.Machine)
 }{
 	{"kill", func(_ *cluster.Cluster, m *cluster.Machine) { m.Kill() }},
 	{
-		"stop (silent, connections stay)",
+		"suspend (connections stay open)",
 		func(c *cluster.Cluster, m *cluster.Machine) { cutBoth(c, m); cutClient(c, m) },
 	},
 	{"partition", func(c *cluster.Cluster, m *cluster.Machine) { cutBoth(c, m) }},
-	{"one-way: is not heard", func(c *cluster.Cluster, m *cluster.Machine) { cutFrom(c, m) }},
-	{"one-way: does not hear", func(c *cluster.Cluster, m *cluster.Machine) { cutTo(c, m) }},
+	{"one-way partition: cannot send", func(c *cluster.Cluster, m *cluster.Machine) { cutFrom(c, m) }},
+	{"one-way partition: cannot receive", func(c *cluster.Cluster, m *cluster.Machine) { cutTo(c, m) }},
 	{"stalled disk", func(_ *cluster.Cluster, m *cluster.Machine) { m.Disk().Stall() }},
 }
 
@@ -52,12 +52,11 @@ func cutClient(c *cluster.Cluster, m *cluster.Machine) {
 	c.Network.Cut(m.Name, "client")
 }
 
-// failoverBound is what no fault may exceed: a clients' patience, not the aim.
+// failoverBound is the limit for every fault. It is what clients would tolerate, not the target.
 const failoverBound = 15 * time.Second
 
-// TestFailover measures, in virtual time, how long a range can't be written to
-// after a fault of its leaseholder: from the fault until a write that was begun
-// after it succeeds at another node.
+// TestFailover measures the virtual time from a fault of a range's leaseholder until a write that began afterwards
+// succeeds on another node.
 func TestFailover(t *testing.T) {
 	for _, f := range failoverFaults {
 		t.Run(f.name, func(t *testing.T) {
@@ -107,7 +106,7 @@ func failover(t *testing.T, c *cluster.Cluster, inject func(*cluster.Cluster, *c
 			other = m
 		}
 	}
-	// Some writes before, so that everything is warm, up to a random moment.
+	// Warm the caches with some writes, and inject the fault at a random time.
 	for range 5 {
 		if err := write(other, 5*time.Second); err != nil {
 			t.Fatal(err)
@@ -116,7 +115,7 @@ func failover(t *testing.T, c *cluster.Cluster, inject func(*cluster.Cluster, *c
 	}
 	began := time.Now()
 	inject(c, holder)
-	// Several clients: one whose write was sent to the lost node waits for it.
+	// Use several clients, because one whose write went to the failed node waits for it.
 	var writers sync.WaitGroup
 	first := make(chan time.Duration, 1)
 	for stop := false; !stop && time.Since(began) < time.Minute; {

@@ -19,7 +19,7 @@ import (
 	"github.com/cairndb/cairn/test/sim/cluster"
 )
 
-// planRecovery waits until the plan gives up the expected number of nodes.
+// planRecovery waits until the recovery plan lists the expected number of lost nodes.
 func (r *damageRun) planRecovery(m *cluster.Machine, lost int) (plan *node.Recovery) {
 	r.t.Helper()
 	r.Await("a recovery can be planned", func(ctx context.Context) bool {
@@ -110,7 +110,7 @@ func TestRecoveryFromTwoOfFive(t *testing.T) {
 		place(keys.Min, 0, 1, 2)
 		place(damageRowKey(1), 1, 3, 4)
 		place(damageRowKey(0), 2, 3, 4)
-		time.Sleep(500 * time.Millisecond) // the former members learn of their removal
+		time.Sleep(500 * time.Millisecond) // Let the former members learn of their removal.
 		for _, m := range machines[2:] {
 			m.Remove()
 		}

@@ -1,18 +1,16 @@
-// Package sim proves the store under simulation: whole clusters in one process,
-// under virtual time, with everything that goes wrong going wrong, and clients
-// whose histories are judged.
+// Package sim tests Cairn by simulation. It runs whole clusters in one process with virtual time, injects faults, and
+// checks the clients' histories for anomalies.
 //
-//	cluster   machines with cmd/node's nodes; network, disks and clocks in memory
-//	nemesis   faults of hardware, and an operator's acts, from a seed
-//	workload  what clients do
-//	check     pure functions that judge histories
-//	sim       scenarios: which of these go together; the tests; the rules that are
-//	          broken one at a time (-tags brokenrules) to check the checkers
+//	cluster   machines that run real nodes on an in-memory network, disk and clock
+//	nemesis   injects random hardware faults and administrative operations
+//	workload  generates the clients' operations
+//	check     pure functions that find anomalies in histories
+//	sim       scenarios that combine these, and the tests; with -tags brokenrules,
+//	          also tests that the checkers detect deliberate bugs
 //
-// Every run has its seed in its name; CAIRN_SIM_SEED runs that one only,
-// CAIRN_SIM_SEEDS says how many are tried, CAIRN_SIM_HOURS for how long TestEndless
-// goes on with random ones (make sim). What runs did is appended, as JSON
-// lines, to the file that CAIRN_SIM_STATISTICS names.
+// Each run has its seed in its subtest name. CAIRN_SIM_SEED runs only that seed, CAIRN_SIM_SEEDS sets the number of
+// seeds, and CAIRN_SIM_HOURS sets how long TestEndless tries random seeds (make sim). If CAIRN_SIM_STATISTICS names a
+// file, each run appends its statistics to it as a JSON line.
 package sim
 
 import (
@@ -32,26 +30,24 @@ import (
 	"github.com/cairndb/cairn/test/sim/workload"
 )
 
-// Scenario is a run: a cluster, what clients do to it, and what goes wrong
-// meanwhile.
+// Scenario defines a simulation: the size of the cluster, its workloads and its faults.
 type Scenario struct {
 	Name  string
 	Nodes int
-	// Workloads make what the clients do by turns.
+	// Workloads returns the workloads. Each operation of a client comes from a random one of them.
 	Workloads func() []workload.Workload
 	Clients   int
-	// For is how long it goes on, in virtual time; Think the clients' pause between
-	// two operations at most.
+	// For is the virtual duration of the run. Think is the maximum pause between two operations of a client.
 	For, Think time.Duration
 	Plan       nemesis.Plan
-	// MayStop: nodes may end themselves; Unjudged: what they said before is not held
-	// against them, since clocks were off by more than they may.
-	MayStop, Unjudged bool
+	// MayStop allows nodes to stop themselves. Unchecked disables the history checks, for scenarios in which clocks
+	// exceed the maximum offset.
+	MayStop, Unchecked bool
 	// Prepared, if set, is called when the clients are about to begin.
 	Prepared func()
 }
 
-// Statistics is what a run did.
+// Statistics summarizes a run.
 type Statistics struct {
 	Scenario       string         `json:"scenario"`
 	Seed           uint64         `json:"seed"`
@@ -62,8 +58,7 @@ type Statistics struct {
 	Anomaly        string         `json:"anomaly,omitempty"`
 }
 
-// Run runs a scenario under virtual time and fails the test where a checker
-// complains.
+// Run runs a scenario in virtual time and fails the test if a checker finds an anomaly.
 func Run(t *testing.T, s Scenario, seed uint64) {
 	real := stopwatch()
 	var statistics Statistics
@@ -74,21 +69,20 @@ func Run(t *testing.T, s Scenario, seed uint64) {
 	}
 }
 
-// stopwatch measures real time, from outside of a bubble.
+// stopwatch measures real time. It must be used outside a synctest bubble.
 func stopwatch() func() time.Duration {
 	began := time.Now()
 	return func() time.Duration { return time.Since(began) }
 }
 
-// Failover is how long a range could not be written to after a fault of its
-// leaseholder.
+// Failover records how long a range was unavailable for writes after a fault of its leaseholder.
 type Failover struct {
 	Failover string  `json:"failover"`
 	Seed     uint64  `json:"seed"`
 	Seconds  float64 `json:"seconds"`
 }
 
-// writeStatistics appends a line about a run.
+// writeStatistics appends a JSON line to the statistics file, if there is one.
 func writeStatistics(statistics any) error {
 	name := os.Getenv("CAIRN_SIM_STATISTICS")
 	if name == "" {
@@ -109,16 +103,15 @@ func writeStatistics(statistics any) error {
 	return err
 }
 
-// finishPatience bounds, in virtual time, how long a healed cluster takes until
-// all that was written can be read.
-const finishPatience = 5 * time.Minute
+// finishTimeout limits the virtual time that a healed cluster may take to serve the final reads.
+const finishTimeout = 5 * time.Minute
 
 func run(t *testing.T, s Scenario, seed uint64) Statistics {
 	began := time.Now()
 	c := cluster.Start(t, cluster.Options{Nodes: s.Nodes, Seed: seed, Skewed: true, MayStop: s.MayStop})
 	e := &workload.Env{Cluster: c, Began: began}
 	workloads := s.Workloads()
-	ctx, cancel := context.WithTimeout(context.Background(), s.For+2*finishPatience)
+	ctx, cancel := context.WithTimeout(context.Background(), s.For+2*finishTimeout)
 	defer cancel()
 	plan := s.Plan
 	for _, w := range workloads {
@@ -145,16 +138,16 @@ func run(t *testing.T, s Scenario, seed uint64) Statistics {
 	clients.Wait()
 	n.Stop()
 	statistics := Statistics{Scenario: s.Name, Seed: seed, Operations: map[string]int{}}
-	finish, cancelFinish := context.WithTimeout(ctx, finishPatience)
+	finish, cancelFinish := context.WithTimeout(ctx, finishTimeout)
 	defer cancelFinish()
 	for _, w := range workloads {
 		if err := w.Finish(finish, e); err != nil {
-			t.Fatalf("seed %d: %s: the cluster does not come back after all is healed: %v", seed, w.Name(), err)
+			t.Fatalf("seed %d: %s: the cluster did not recover after all faults were healed: %v", seed, w.Name(), err)
 		}
 	}
 	for _, w := range workloads {
 		statistics.Operations[w.Name()] = w.Operations()
-		if s.Unjudged {
+		if s.Unchecked {
 			continue
 		}
 		if a := w.Check(); a != nil {
@@ -169,15 +162,14 @@ func run(t *testing.T, s Scenario, seed uint64) Statistics {
 	return statistics
 }
 
-// SeedVariable and the others are how runs are chosen.
+// These environment variables select the runs. See the package comment.
 const (
 	SeedVariable  = "CAIRN_SIM_SEED"
 	SeedsVariable = "CAIRN_SIM_SEEDS"
 	HoursVariable = "CAIRN_SIM_HOURS"
 )
 
-// Seeds calls fn in a subtest for each seed that is to be tried: count of them,
-// or what the environment says.
+// Seeds calls fn in a subtest for each seed from 1 to count, unless the environment selects other seeds.
 func Seeds(t *testing.T, count int, fn func(t *testing.T, seed uint64)) {
 	t.Helper()
 	from := uint64(1)

@@ -25,7 +25,7 @@ func sqlWorkloads() []workload.Workload {
 	return []workload.Workload{&workload.SQLBank{Level: "SERIALIZABLE"}, &workload.Constraints{}}
 }
 
-// everything is what happens where everything happens.
+// everything is the plan with all hardware faults and administrative operations.
 var everything = nemesis.Plan{
 	Faults: append(append([]nemesis.Fault(nil), nemesis.Hardware...), nemesis.Operator...),
 	Pause:  4 * time.Second, Last: 6 * time.Second, Operate: 2 * time.Second,
@@ -57,10 +57,10 @@ var scenarios = []Scenario{
 		Name: "five nodes, everything", Nodes: 5, Workloads: keyValue, Clients: 10, For: 60 * time.Second,
 		Think: 50 * time.Millisecond, Plan: everything,
 	},
-	// Commits whose answers are lost, which takes leases that move beside faults, and what is read between two
-	// timestamps.
+	// This scenario produces ambiguous commits, which need lease transfers during faults, and checks them with
+	// historical reads.
 	{
-		Name: "the past, everything", Nodes: 5, Workloads: thePast, Clients: 10, For: 40 * time.Second,
+		Name: "historical reads, everything", Nodes: 5, Workloads: thePast, Clients: 10, For: 40 * time.Second,
 		Think: 40 * time.Millisecond,
 		Plan: nemesis.Plan{
 			Faults: everything.Faults, Pause: 2 * time.Second, Last: 5 * time.Second, Operate: 700 * time.Millisecond,
@@ -76,7 +76,7 @@ var scenarios = []Scenario{
 	},
 	{
 		Name: "clocks out of bound", Nodes: 3, Workloads: keyValue, Clients: 6, For: 40 * time.Second,
-		Think: 60 * time.Millisecond, MayStop: true, Unjudged: true,
+		Think: 60 * time.Millisecond, MayStop: true, Unchecked: true,
 		Plan: nemesis.Plan{
 			Faults: []nemesis.Fault{nemesis.ClockWild, nemesis.Split, nemesis.Transfer}, Pause: 3 * time.Second,
 			Last: 5 * time.Second, Operate: 2 * time.Second,
@@ -116,7 +116,7 @@ func thePast() []workload.Workload { return []workload.Workload{&workload.Past{}
 
 func schemaChanges() []workload.Workload { return []workload.Workload{&workload.Schema{}} }
 
-// atLevel is workloads at a level weaker than serializable.
+// atLevel returns workloads that run at a weaker isolation level than serializable.
 func atLevel(isolation kvpb.Isolation, level string) func() []workload.Workload {
 	return func() []workload.Workload {
 		return []workload.Workload{
@@ -125,8 +125,8 @@ func atLevel(isolation kvpb.Isolation, level string) func() []workload.Workload 
 	}
 }
 
-// TestEndless goes on with random seeds for as long as CAIRN_SIM_HOURS says, and
-// stops at the first failure: make sim HOURS=…
+// TestEndless runs scenarios with random seeds for CAIRN_SIM_HOURS hours, or until the first failure. Run it with "make
+// sim HOURS=…".
 func TestEndless(t *testing.T) {
 	hours, err := strconv.ParseFloat(os.Getenv(HoursVariable), 64)
 	if err != nil {

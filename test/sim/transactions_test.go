@@ -27,13 +27,13 @@ func put(ctx context.Context, t *txn.Txn, key string, value []byte) error {
 	return err
 }
 
-// simulation is a cluster for tests that tell by hand what happens.
+// simulation is a cluster for scripted tests.
 type simulation struct {
 	*cluster.Cluster
 	nodes []*member
 }
 
-// member is a node of it.
+// member is a node of a simulation.
 type member struct {
 	id     kvpb.NodeID
 	router *kv.Router
@@ -49,7 +49,7 @@ func newSimulation(t testing.TB, nodes int, seed uint64) *simulation {
 	return s
 }
 
-// simulate runs a test on one node with keys a… and b… on different ranges.
+// simulate runs a test on a cluster in which the keys a… and b… are on different ranges.
 func simulate(t *testing.T, nodes int, test func(ctx context.Context, t *testing.T, s *simulation)) {
 	synctest.Test(t, func(t *testing.T) {
 		s := newSimulation(t, nodes, 1)
@@ -58,7 +58,7 @@ func simulate(t *testing.T, nodes int, test func(ctx context.Context, t *testing
 		if err := s.Split(ctx, []byte("\x04b")); err != nil {
 			t.Fatal(err)
 		}
-		time.Sleep(10 * time.Second) // until the leases are spread
+		time.Sleep(10 * time.Second) // Wait until the leases are spread.
 		test(ctx, t, s)
 	})
 }
@@ -97,7 +97,7 @@ func TestDeadlocksAreBrokenSoon(t *testing.T) {
 			var txns []*txn.Txn
 			for i, key := range names {
 				x := s.nodes[i%nodes].db.Begin(txn.Options{})
-				time.Sleep(50 * time.Millisecond) // ages that differ by more than the clocks
+				time.Sleep(50 * time.Millisecond) // The ages must differ by more than the clock skew.
 				if _, err := get(ctx, x, key, kvpb.LockUpdate); err != nil {
 					t.Fatal(err)
 				}

@@ -21,8 +21,7 @@ import (
 	"github.com/cairndb/cairn/test/sqllogictest"
 )
 
-// TestOwnFiles runs the records of testdata, which were written for what Cairn
-// has and hold on PostgreSQL 15 as well.
+// TestOwnFiles runs the files in testdata, which were written for Cairn and also pass on PostgreSQL 15.
 func TestOwnFiles(t *testing.T) {
 	names, err := filepath.Glob("testdata/*.slt")
 	if err != nil || len(names) == 0 {
@@ -36,14 +35,12 @@ func TestOwnFiles(t *testing.T) {
 	}
 }
 
-// corpus is where the records of SQLite's sqllogictest project lie, beside the
-// checkout; they are not part of it.
+// corpus is the location of SQLite's sqllogictest corpus, which is not part of this repository.
 const corpus = "../../../shared/corpus"
 
 var whole = flag.Bool("whole", false, "TestCorpus runs all files, on PostgreSQL 15 as well, and tells both times")
 
-// TestCorpus runs records of SQLite's sqllogictest project: all that
-// PostgreSQL 15 answers as they say, Cairn must.
+// TestCorpus runs SQLite's sqllogictest corpus. Cairn must pass every record that PostgreSQL 15 passes.
 func TestCorpus(t *testing.T) {
 	root, names := unpack(t)
 	misses := readMisses(t, filepath.Join(corpus, "postgresql15-misses.txt"))
@@ -80,7 +77,7 @@ func TestCorpus(t *testing.T) {
 	}
 }
 
-// unpack returns where the corpus' files are now, and their names there.
+// unpack extracts the corpus and returns the directory and the names of its files.
 func unpack(t *testing.T) (root string, names []string) {
 	archive, err := filepath.Abs(filepath.Join(corpus, "sqlite-slt.tar.xz"))
 	if err != nil {
@@ -107,8 +104,8 @@ func unpack(t *testing.T) (root string, names []string) {
 	return root, names
 }
 
-// TestCorpusInMySQLDialect runs the records that are for the engine mysql: all that MariaDB answers as
-// they say, Cairn must. MariaDB runs the files in which Cairn misses any.
+// TestCorpusInMySQLDialect runs the corpus as the engine "mysql". Cairn must pass every record that MariaDB passes.
+// Only the files in which Cairn fails a record are run on MariaDB.
 func TestCorpusInMySQLDialect(t *testing.T) {
 	root, names := unpack(t)
 	node := cluster.StartSingle(t, filepath.Join(t.TempDir(), "store"))

@@ -11,8 +11,7 @@ import (
 
 var databases atomic.Int64
 
-// RunFile runs a file in a database of its own on the server of dsn and drops
-// the database afterwards.
+// RunFile runs a file in a new database on the server at dsn and drops the database afterwards.
 func RunFile(ctx context.Context, dsn, name string, o Options) (Result, error) {
 	file, err := os.Open(name)
 	if err != nil {

@@ -1,14 +1,5 @@
-// Package sqllogictest runs files in the format of SQLite's sqllogictest
-// project against any server that speaks the Postgres protocol. It knows
-// nothing of Cairn: it takes a connection.
-//
-// The format (sqlite.org/sqllogictest, "About"): records divided by blank
-// lines. "statement ok|error" is followed by SQL; "query TYPES SORTMODE LABEL"
-// by SQL, a line of dashes and the expected values, one a line, or their
-// count and MD5. "skipif"/"onlyif ENGINE" guard the record behind them,
-// "hash-threshold N" says from how many values on results are hashed, "halt"
-// ends the file. Two forms of our own: "statement error SQLSTATE" checks the
-// code too, and a query's SQL may be checked with "rowsort" like theirs.
+// Package sqllogictest runs files in the format of SQLite's sqllogictest project against any server that speaks the
+// PostgreSQL protocol. It does not depend on Cairn's code.
 package sqllogictest
 
 import (
@@ -21,17 +12,17 @@ import (
 
 // record is one statement or query of a file.
 type record struct {
-	line          int // of the statement or query directive, from 1
+	line          int // line number of the statement or query directive, starting at 1
 	sql           string
 	isQuery       bool
 	expectError   bool
-	sqlState      string // expected, where the file names one
-	types         string // of the query's columns: T, I or R each
+	sqlState      string // the expected SQLSTATE, if the file gives one
+	types         string // one letter per result column: T (text), I (integer) or R (real)
 	sortMode      string // nosort, rowsort or valuesort
 	label         string
 	expected      []string
 	hashThreshold int
-	skip          bool // the file excludes the engine
+	skip          bool // set if skipif or onlyif excludes this engine
 	halt          bool
 }
 
@@ -48,7 +39,7 @@ func newParser(r io.Reader, engine string) *parser {
 	return &parser{in: bufio.NewReaderSize(r, 1<<16), engine: engine}
 }
 
-// readLine returns the next line without its end, and false at the end.
+// readLine returns the next line without its terminator, or false at the end of the file.
 func (p *parser) readLine() (string, bool) {
 	s, err := p.in.ReadString('\n')
 	if err != nil && s == "" {
@@ -72,7 +63,7 @@ func (p *parser) next() (*record, error) {
 		if strings.HasPrefix(line, "#") || strings.TrimSpace(line) == "" {
 			continue
 		}
-		// The corpus writes comments behind directives: "skipif mysql # why".
+		// The corpus has comments after directives, as in "skipif mysql # why".
 		if i := strings.Index(line, "#"); i > 0 {
 			line = line[:i]
 		}

@@ -16,20 +16,20 @@ import (
 	"github.com/jackc/pgx/v5/pgconn"
 )
 
-// Options say how a file is run.
+// Options control how a file is run.
 type Options struct {
-	// Engine is the name that skipif and onlyif are compared with; "postgresql"
-	// if empty. With "mysql" RunFile asks for that dialect.
+	// Engine is the name that skipif and onlyif directives are compared with. The default is "postgresql". If it is
+	// "mysql", RunFile selects the MySQL dialect.
 	Engine string
-	// Timeout bounds each statement; no bound if zero.
+	// Timeout limits each statement. Zero means no limit.
 	Timeout time.Duration
-	// Failed, if set, is told of each record that did not do as the file says.
+	// Failed, if set, is called for each record whose outcome differs from the expected one.
 	Failed func(Failure)
 }
 
-// Failure is a record whose outcome isn't the file's.
+// Failure describes a record whose outcome differs from the expected one.
 type Failure struct {
-	Line   int // of the record in the file, from 1
+	Line   int // line number of the record, starting at 1
 	SQL    string
 	Reason string
 }
@@ -44,15 +44,15 @@ func (r *Result) Add(o Result) {
 	r.Skipped += o.Skipped
 }
 
-// Conn is a session of some server's.
+// Conn is a session on the server under test.
 type Conn interface {
-	// Query runs a statement and returns its columns. row gets values as text, nil for NULL.
+	// Query runs a statement and returns the names of its columns. It calls row for each result row with the values as
+	// text, or nil for NULL.
 	Query(ctx context.Context, statement string, row func([][]byte)) (columns []string, err error)
 }
 
-// Run runs all records of a file, in order, on one connection. It returns an
-// error where the file is malformed or the connection is lost; a record that
-// fails is counted and reported, and the run goes on.
+// Run runs all records of a file in order on one connection. It returns an error if the file is malformed or the
+// connection is lost. A failed record is counted and reported, and the run continues.
 func Run(ctx context.Context, conn Conn, file io.Reader, o Options) (Result, error) {
 	if o.Engine == "" {
 		o.Engine = "postgresql"
@@ -87,7 +87,7 @@ func Run(ctx context.Context, conn Conn, file io.Reader, o Options) (Result, err
 	}
 }
 
-// check runs a record and says what is wrong with its outcome, "" if nothing.
+// check runs a record and describes how its outcome differs from the expected one. It returns "" if the record passed.
 func check(ctx context.Context, conn Conn, rec *record, labels map[string]string, timeout time.Duration) string {
 	if timeout > 0 {
 		var cancel context.CancelFunc
@@ -144,7 +144,7 @@ func format(v []byte, kind byte) string {
 		if err != nil {
 			return s
 		}
-		switch { // as C's printf
+		switch { // format the value as C's printf does
 		case math.IsNaN(f):
 			return "nan"
 		case math.IsInf(f, 0):

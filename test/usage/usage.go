@@ -1,5 +1,4 @@
-// Package usage tells what running processes use of the machine, as Linux counts
-// it.
+// Package usage reports the CPU time and memory of running processes, using Linux's /proc file system.
 package usage
 
 import (
@@ -12,18 +11,18 @@ import (
 	"time"
 )
 
-// tick is the unit in which Linux gives processor times to programs.
+// tick is the unit of the CPU times in /proc.
 const tick = 10 * time.Millisecond
 
-// process is what /proc/PID/stat says of a process.
+// process holds the relevant fields of /proc/PID/stat.
 type process struct {
 	pid, parent int
-	own         time.Duration // of the process
-	reaped      time.Duration // of those of its children, and theirs, that have ended
+	own         time.Duration // CPU time of the process itself
+	reaped      time.Duration // CPU time of its terminated descendants
 }
 
-// parse reads the content of a stat file. The fields are counted behind the
-// command's name, which may hold anything.
+// parse parses the contents of a stat file. Fields are counted from the end of the command name, which can contain any
+// character.
 func parse(stat []byte) (process, error) {
 	nameEnd := bytes.LastIndexByte(stat, ')')
 	fields := bytes.Fields(stat[nameEnd+1:])
@@ -48,9 +47,8 @@ func parse(stat []byte) (process, error) {
 	return p, nil
 }
 
-// tree returns a process and all that descend from it. It looks until nobody has
-// come or gone meanwhile: the time of a child that ends is its parent's from then
-// on, and would be missed if the parent was read before.
+// tree returns a process and all of its descendants. It repeats the scan until no process has started or exited during
+// it. The CPU time of an exiting child moves to its parent, and would be missed if the parent had already been read.
 func tree(root int) ([]process, error) {
 	same := func(a, b process) bool { return a.pid == b.pid }
 	before, err := look(root)
@@ -75,7 +73,7 @@ func look(root int) ([]process, error) {
 	for _, name := range names {
 		stat, err := os.ReadFile(name)
 		if err != nil {
-			continue // it has ended
+			continue // the process has exited
 		}
 		p, err := parse(stat)
 		if err != nil {
@@ -95,8 +93,7 @@ func look(root int) ([]process, error) {
 	return found, nil
 }
 
-// CPU returns the processor time that a process and all that descended from it
-// have used, to a hundredth of a second.
+// CPU returns the CPU time that a process and all of its descendants have used, with a resolution of 10 ms.
 func CPU(pid int) (time.Duration, error) {
 	all, err := tree(pid)
 	total := time.Duration(0)
@@ -106,8 +103,8 @@ func CPU(pid int) (time.Duration, error) {
 	return total, err
 }
 
-// OwnCPU is CPU without those that descended from the process. It reads one file where
-// CPU looks at all processes of the machine, which many calls would disturb.
+// OwnCPU is like CPU but excludes descendants. It reads a single file, whereas CPU scans every process on the machine
+// and would disturb a measurement if called often.
 func OwnCPU(pid int) (time.Duration, error) {
 	stat, err := os.ReadFile(fmt.Sprintf("/proc/%d/stat", pid))
 	if err != nil {
@@ -117,8 +114,7 @@ func OwnCPU(pid int) (time.Duration, error) {
 	return p.own, err
 }
 
-// Memory returns the bytes of memory that a process and those that descend from
-// it hold; what several of them share is counted once.
+// Memory returns the resident memory of a process and its descendants in bytes. Shared pages are counted once.
 func Memory(pid int) (int64, error) {
 	all, err := tree(pid)
 	total := int64(0)

@@ -42,7 +42,7 @@ func TestDescendantsCount(t *testing.T) {
 	}
 }
 
-// TestEndedChildrenCount: what a child has used is its parent's once it has ended.
+// TestEndedChildrenCount checks that the CPU time of a terminated child is attributed to its parent.
 func TestEndedChildrenCount(t *testing.T) {
 	before, err := CPU(os.Getpid())
 	if err != nil {

@@ -1,18 +1,17 @@
-// Package check judges histories: what clients of a database asked for and were
-// told. Its functions are pure: a history in, an *Anomaly or nil out, with the
-// transactions that show it and why.
+// Package check finds anomalies in histories, which record the operations of clients and their results. Each checker is
+// a pure function that returns nil or an *Anomaly with an explanation.
 //
-//	Lists      list-append: cycles of dependencies (Adya's G0, G1a, G1b, G1c, G-single, G2), lost and undone writes
-//	Registers  reads, writes, compare-and-set of single keys: linearizable
-//	Bank       transfers: the sum stays
-//	Set        insertions: none lost, none from transactions that did not commit
-//	Monotonic  a counter over many keys: later timestamps have greater values
-//	Sequential a client's writes are seen in its order
-//	Past       each moment of the past is the same for all who read it
+//	Lists      list-append: dependency cycles (Adya's G0, G1a, G1b, G1c, G-single, G2), lost and undone writes
+//	Registers  reads, writes and compare-and-sets of single keys are linearizable
+//	Bank       transfers preserve the total
+//	Set        no committed insertion is lost, and no aborted one appears
+//	Monotonic  later commits of a counter over many keys have greater values
+//	Sequential a client's writes become visible in order
+//	Past       a historical read returns the last value committed before its timestamp
 //	LongFork   no two readers see two writes in opposite orders
 //
-// An operation whose outcome is unknown may or may not have taken effect; where
-// others have seen its effect it has.
+// An operation with an unknown outcome may or may not have taken effect. It counts as committed if another operation
+// has seen its effect.
 package check
 
 import (
@@ -21,10 +20,10 @@ import (
 	"time"
 )
 
-// Outcome is what a client knows of what became of its transaction.
+// Outcome is the result of a transaction, as far as its client knows.
 type Outcome int
 
-// Outcomes.
+// These are the possible outcomes.
 const (
 	Committed Outcome = iota
 	Aborted
@@ -33,10 +32,10 @@ const (
 
 func (o Outcome) String() string { return [...]string{"committed", "aborted", "unknown"}[o] }
 
-// Anomaly is something that must not be.
+// Anomaly is a violation of a consistency guarantee.
 type Anomaly struct {
 	Name string
-	// Explanation has a line for each step that leads to it.
+	// Explanation has one line for each piece of evidence.
 	Explanation []string
 }
 
@@ -51,14 +50,13 @@ func found(name, format string, args ...any) *Anomaly {
 	return &Anomaly{Name: name, Explanation: []string{fmt.Sprintf(format, args...)}}
 }
 
-// Interval is when an operation was asked for and answered. End is zero for one
-// that was never answered.
+// Interval holds the times of an operation's request and response. End is zero if there was no response.
 type Interval struct{ Begin, End time.Duration }
 
-// Level is an isolation level, by what it allows.
+// Level is an isolation level.
 type Level int
 
-// Levels, from strong to weak.
+// These are the levels from strongest to weakest.
 const (
 	Serializable Level = iota
 	Snapshot

@@ -21,7 +21,7 @@ func final(lists ...[]int64) (m map[int][]int64) {
 	return m
 }
 
-// name returns the first word of an anomaly's name.
+// name returns an anomaly's name without its parenthesized description.
 func name(a *Anomaly) string {
 	if a == nil {
 		return ""
@@ -35,7 +35,7 @@ func TestListsTellsAnomaliesApart(t *testing.T) {
 		name    string
 		history []Transaction
 		final   map[int][]int64
-		want    [3]string // at the three levels
+		want    [3]string // for each of the three levels
 	}{
 		{
 			"good",
@@ -180,8 +180,8 @@ func TestMonotonicSequentialLongForkCounter(t *testing.T) {
 		{Monotonic([]Step{{1, ts(1), Committed}}, nil), "lost value"},
 		{Sequential([]Trail{{[]bool{false, true, true}}, {[]bool{false, false}}}), ""},
 		{Sequential([]Trail{{[]bool{true, false, true}}}), "not sequential"},
-		{LongFork([]Picture{{Seen: []bool{true, false}}, {Seen: []bool{true, true}}}), ""},
-		{LongFork([]Picture{{Seen: []bool{true, false}}, {Seen: []bool{false, true}}}), "long fork"},
+		{LongFork([]Observation{{Seen: []bool{true, false}}, {Seen: []bool{true, true}}}), ""},
+		{LongFork([]Observation{{Seen: []bool{true, false}}, {Seen: []bool{false, true}}}), "long fork"},
 		{Counter([]Count{{1, Committed}, {1, Unknown}, {1, Aborted}}, 2), ""},
 		{Counter([]Count{{1, Committed}, {1, Unknown}}, 3), "wrong count"},
 		{Counter([]Count{{1, Committed}}, 0), "wrong count"},

@@ -9,27 +9,26 @@ import (
 // Operation is a read of a key's list, or an append to it.
 type Operation struct {
 	Key    int
-	Append int64   // the element; 0: a read
-	List   []int64 // what a read saw
+	Append int64   // element to append, or 0 for a read
+	List   []int64 // result of a read
 }
 
-// Transaction is one of a history of lists. Each element is appended once in the
-// whole history, so that a list tells who wrote it and in which order (Kingsbury
-// and Alvaro, "Elle: Inferring Isolation Anomalies from Experimental
-// Observations", 2020).
+// Transaction is a transaction in a list-append history. Each element is appended only once in the whole history, so a
+// list reveals its writers and their order (Kingsbury and Alvaro, "Elle: Inferring Isolation Anomalies from
+// Experimental Observations", 2020).
 type Transaction struct {
 	Operations []Operation
 	Outcome    Outcome
-	Client     int // for people
+	Client     int // only used in explanations
 }
 
-// dependency is why one transaction comes before another.
+// dependency is the kind of an edge in the serialization graph.
 type dependency int
 
 const (
 	writeWrite dependency = iota
 	writeRead
-	readWrite // the reader did not see the write
+	readWrite // anti-dependency: the reader did not see the write
 )
 
 type edge struct {
@@ -38,8 +37,7 @@ type edge struct {
 	why      string
 }
 
-// Lists looks for anomalies that a level does not allow. final are the lists at
-// the end, read when all was over.
+// Lists looks for anomalies that level forbids. final holds the lists as read after all transactions had ended.
 func Lists(history []Transaction, final map[int][]int64, level Level) *Anomaly {
 	l := listHistory{
 		transactions: history, final: final, writers: map[int64]int{}, place: map[int64]int{}, last: map[[2]int]int64{},
@@ -52,16 +50,16 @@ func Lists(history []Transaction, final map[int][]int64, level Level) *Anomaly {
 	return l.cycles(level)
 }
 
-// listHistory is a history with what was worked out of it.
+// listHistory is a history with indexes that are derived from it.
 type listHistory struct {
 	transactions []Transaction
 	final        map[int][]int64
-	writers      map[int64]int    // by element
-	place        map[int64]int    // of an element in its final list
-	last         map[[2]int]int64 // by transaction and key: its last append
+	writers      map[int64]int    // appending transaction, by element
+	place        map[int64]int    // index of each element in its final list
+	last         map[[2]int]int64 // last element appended, by transaction and key
 }
 
-// index finds out who wrote what.
+// index builds the indexes, and finds duplicate and unknown elements.
 func (l *listHistory) index() *Anomaly {
 	for id, t := range l.transactions {
 		for _, o := range t.Operations {
@@ -97,13 +95,13 @@ func sortedKeys[V any](m map[int]V) []int {
 	return all
 }
 
-// internal checks that transactions see their own writes, and the same twice.
+// internal checks that each transaction reads its own writes.
 func (l *listHistory) internal() *Anomaly {
 	for id, t := range l.transactions {
 		if t.Outcome != Committed {
 			continue
 		}
-		own := map[int][]int64{} // appended since the transaction began
+		own := map[int][]int64{} // elements that the transaction has appended so far
 		for _, o := range t.Operations {
 			if o.Append != 0 {
 				own[o.Key] = append(own[o.Key], o.Append)
@@ -118,7 +116,7 @@ func (l *listHistory) internal() *Anomaly {
 	return nil
 }
 
-// others returns the part of a read that is not the reader's own.
+// others returns list without the trailing elements that transaction id appended.
 func (l *listHistory) others(id int, list []int64) []int64 {
 	for len(list) > 0 && l.writers[list[len(list)-1]] == id {
 		list = list[:len(list)-1]
@@ -126,8 +124,7 @@ func (l *listHistory) others(id int, list []int64) []int64 {
 	return list
 }
 
-// dirty looks for reads of what was never committed (G1a) or was not the last
-// word (G1b).
+// dirty looks for reads of aborted writes (G1a) and of intermediate writes (G1b).
 func (l *listHistory) dirty() *Anomaly {
 	for id, t := range l.transactions {
 		if t.Outcome != Committed {
@@ -161,7 +158,7 @@ func (l *listHistory) dirty() *Anomaly {
 	return nil
 }
 
-// versions checks that all reads are of versions that the list went through.
+// versions checks that every read returned a prefix of the final list.
 func (l *listHistory) versions() *Anomaly {
 	for id, t := range l.transactions {
 		if t.Outcome != Committed {
@@ -180,8 +177,7 @@ func (l *listHistory) versions() *Anomaly {
 	return nil
 }
 
-// lost looks for acknowledged writes that are gone, and undone ones that are
-// there.
+// lost looks for committed writes that are missing and for aborted writes that are present.
 func (l *listHistory) lost() *Anomaly {
 	for id, t := range l.transactions {
 		for _, o := range t.Operations {
@@ -202,8 +198,7 @@ func (l *listHistory) lost() *Anomaly {
 	return nil
 }
 
-// tookEffect reports whether a transaction of unknown outcome has committed, as
-// far as can be told.
+// tookEffect reports whether a transaction committed. For an unknown outcome it checks the final lists.
 func (l *listHistory) tookEffect(id int) bool {
 	t := &l.transactions[id]
 	if t.Outcome != Unknown {
@@ -243,7 +238,7 @@ func (l *listHistory) edges() [][]edge {
 			list, final := l.others(id, o.List), l.final[o.Key]
 			n := len(list)
 			if n > len(final) || !slices.Equal(list, final[:n]) {
-				continue // a read of an unknown transaction's last attempt
+				continue // The transaction's outcome is unknown, and this read does not fit the final list.
 			}
 			if n > 0 {
 				add(l.writers[list[n-1]], id, writeRead, "appended %d to list %d, which was read by", list[n-1], o.Key)
@@ -261,7 +256,7 @@ func (l *listHistory) name(id int) string {
 	return fmt.Sprintf("transaction %d (%s, of client %d)", id, t.Outcome, t.Client)
 }
 
-// cycles looks for the simplest cycle that the level does not allow.
+// cycles looks for the simplest kind of cycle that level forbids.
 func (l *listHistory) cycles(level Level) *Anomaly {
 	all := l.edges()
 	if path := cycle(all, func(e edge) bool { return e.kind == writeWrite }); path != nil {
@@ -306,7 +301,7 @@ func (l *listHistory) explain(name string, path []edge) *Anomaly {
 	return a
 }
 
-// shortest returns the shortest way over edges that may be used, nil for none.
+// shortest returns the shortest path over the edges that may accepts, or nil if there is none.
 func shortest(all [][]edge, from, to int, may func(edge) bool) []edge {
 	by := map[int]edge{}
 	queue := []int{from}
@@ -332,8 +327,8 @@ func shortest(all [][]edge, from, to int, may func(edge) bool) []edge {
 	return nil
 }
 
-// cycle returns the edges of a cycle over edges that may be used, nil for none.
-// It is as short as the first edge found on one allows.
+// cycle returns a cycle over the edges that may accepts, or nil if there is none. It is the shortest cycle through the
+// first back edge that a depth-first search finds.
 func cycle(all [][]edge, may func(edge) bool) []edge {
 	const (
 		unseen = iota

@@ -6,7 +6,7 @@ import (
 	"github.com/jackc/pgx/v5/pgconn"
 )
 
-// SQLState returns an error's SQLSTATE, "" where the server said nothing.
+// SQLState returns an error's SQLSTATE, or "" if it did not come from the server.
 func SQLState(err error) string {
 	if e, ok := errors.AsType[*pgconn.PgError](err); ok {
 		return e.Code
@@ -14,7 +14,7 @@ func SQLState(err error) string {
 	return ""
 }
 
-// SQLOutcome says what an error of a statement that commits leaves known.
+// SQLOutcome returns the outcome of a commit that returned err.
 func SQLOutcome(err error) Outcome {
 	switch state := SQLState(err); {
 	case err == nil:
@@ -24,6 +24,6 @@ func SQLOutcome(err error) Outcome {
 	case state != "":
 		return Aborted
 	default:
-		return Unknown // the connection is gone
+		return Unknown // The connection was lost.
 	}
 }

@@ -6,26 +6,25 @@ import (
 	"github.com/cairndb/cairn/txn/hlc"
 )
 
-// PastWrite is a value that was given to keys; no two have the same. Keys begin as 0.
+// PastWrite is a transaction that wrote a unique value to some keys. All keys are initially 0.
 type PastWrite struct {
 	Keys    []int
 	Value   int64
 	Outcome Outcome
-	At      hlc.Timestamp // of the commit, where it is known
+	At      hlc.Timestamp // commit timestamp, if known
 }
 
-// PastRead is what one read of a moment of the past found, by key.
+// PastRead is the result of a historical read of all keys.
 type PastRead struct {
 	Client int
 	At     hlc.Timestamp
 	Values []int64
 }
 
-// Past checks that each read has found, of each key, the last value that was committed
-// at or before its moment, whenever and wherever it was asked.
+// Past checks that each historical read returned, for each key, the last value committed at or before its timestamp.
 func Past(writes []PastWrite, reads []PastRead) *Anomaly {
 	byValue := map[int64]*PastWrite{}
-	byKey := map[int][]*PastWrite{} // committed, by rising timestamps
+	byKey := map[int][]*PastWrite{} // committed writes in timestamp order
 	for i := range writes {
 		w := &writes[i]
 		byValue[w.Value] = w
@@ -41,8 +40,8 @@ func Past(writes []PastWrite, reads []PastRead) *Anomaly {
 	}
 	reads = slices.Clone(reads)
 	slices.SortStableFunc(reads, func(a, b PastRead) int { return a.At.Compare(b.At) })
-	// unknown is, by key, the write of unknown outcome that was seen last: it has
-	// committed before that moment.
+	// unknown holds, for each key, the latest read of a write with an unknown outcome. That write committed before the
+	// read's timestamp.
 	type sighting struct {
 		value int64
 		at    hlc.Timestamp
@@ -59,7 +58,7 @@ func Past(writes []PastWrite, reads []PastRead) *Anomaly {
 			w := byValue[got]
 			switch {
 			case got != 0 && (w == nil || !slices.Contains(w.Keys, k)):
-				return found("out of thin air", "client %d read %d in key %d as of %s: nobody wrote it there",
+				return found("out of thin air", "client %d read %d in key %d as of %s: no transaction wrote that value",
 					r.Client, got, k, r.At)
 			case got != 0 && w.Outcome == Aborted:
 				return found("undone write", "client %d read %d in key %d as of %s: it was rolled back", r.Client,
@@ -67,10 +66,10 @@ func Past(writes []PastWrite, reads []PastRead) *Anomaly {
 			case got != 0 && w.Outcome == Unknown:
 				unknown[k] = sighting{got, r.At}
 			case got != last.Value:
-				return found("another past", "client %d read %d in key %d as of %s: %d was committed at %s", r.Client,
+				return found("wrong historical value", "client %d read %d in key %d as of %s: %d was committed at %s", r.Client,
 					got, k, r.At, last.Value, last.At)
 			case last.At.Less(unknown[k].at):
-				return found("another past", "client %d read %d in key %d as of %s: %d was there at %s", r.Client, got,
+				return found("wrong historical value", "client %d read %d in key %d as of %s: %d was there at %s", r.Client, got,
 					k, r.At, unknown[k].value, unknown[k].at)
 			}
 		}

@@ -9,29 +9,29 @@ import (
 	"github.com/anishathalye/porcupine"
 )
 
-// RegisterKind is what was asked of a register.
+// RegisterKind is the type of an operation on a register.
 type RegisterKind int
 
-// Kinds of operations on registers.
+// These are the operations on registers.
 const (
 	Read RegisterKind = iota
 	Write
 	CompareAndSet
 )
 
-// RegisterOperation is an operation on one register. Registers begin as 0.
+// RegisterOperation is an operation on one register. All registers are initially 0.
 type RegisterOperation struct {
 	Client, Key int
 	Kind        RegisterKind
-	// Value is what was read or written, Expected what CompareAndSet replaced.
+	// Value is the value read or written. Expected is the value that CompareAndSet expected.
 	Value, Expected int64
-	// Failed: CompareAndSet found something else, namely Value.
+	// Failed is true if CompareAndSet found another value, which is then in Value.
 	Failed  bool
 	Outcome Outcome
 	Interval
 }
 
-// registerModel is a register for porcupine.
+// registerModel is the specification of a register for the linearizability checker.
 var registerModel = porcupine.Model{
 	Partition: func(history []porcupine.Operation) [][]porcupine.Operation {
 		byKey := map[int][]porcupine.Operation{}
@@ -56,7 +56,7 @@ var registerModel = porcupine.Model{
 		case o.Failed:
 			return value == o.Value && value != o.Expected, value
 		case o.Outcome == Unknown && value != o.Expected:
-			return true, value // it failed, and nobody was told
+			return true, value // The comparison failed, but the client did not learn that.
 		default:
 			return value == o.Expected, o.Value
 		}
@@ -64,11 +64,10 @@ var registerModel = porcupine.Model{
 	Equal: func(a, b any) bool { return a.(int64) == b.(int64) },
 }
 
-// registerPatience bounds how long a history is looked at.
-const registerPatience = 5 * time.Second
+// checkTimeout limits the linearizability check of one register.
+const checkTimeout = 5 * time.Second
 
-// Registers checks that the history is linearizable, key by key. It is nil too
-// where that could not be decided in time.
+// Registers checks that each register's history is linearizable. It also returns nil if the check times out.
 func Registers(history []RegisterOperation) *Anomaly {
 	operations := make([]porcupine.Operation, 0, len(history))
 	clients := 0
@@ -81,14 +80,14 @@ func Registers(history []RegisterOperation) *Anomaly {
 		}
 		p := porcupine.Operation{ClientId: o.Client, Input: o, Call: int64(o.Begin), Return: int64(o.End)}
 		if o.Outcome == Unknown {
-			// It may take effect at any time, so its client counts as another's.
+			// The operation may take effect at any later time, so treat it as that of a new client.
 			p.ClientId, p.Return = clients, math.MaxInt64
 			clients++
 		}
 		operations = append(operations, p)
 	}
 	for _, part := range registerModel.Partition(operations) {
-		if porcupine.CheckOperationsTimeout(registerModel, part, registerPatience) != porcupine.Illegal {
+		if porcupine.CheckOperationsTimeout(registerModel, part, checkTimeout) != porcupine.Illegal {
 			continue
 		}
 		a := &Anomaly{Name: "not linearizable"}
@@ -101,8 +100,7 @@ func Registers(history []RegisterOperation) *Anomaly {
 	return nil
 }
 
-// shrink returns the shortest beginning of a history that is not linearizable,
-// with at most its last 20 operations.
+// shrink finds the shortest prefix of a history that is not linearizable and returns up to 20 of its last operations.
 func shrink(part []porcupine.Operation) []porcupine.Operation {
 	n := sort.Search(len(part), func(n int) bool {
 		return porcupine.CheckOperationsTimeout(registerModel, part[:n+1], time.Second) == porcupine.Illegal

@@ -1,21 +1,18 @@
-// Package cluster runs whole clusters in one process for simulations: nodes as
-// cmd/node starts them, SQL and all, on machines whose clock, disk and network
-// are in memory and go wrong on demand.
+// Package cluster runs whole clusters in one process for simulations. The nodes are real, including their SQL layer,
+// but their clocks, disks and network are simulated and can be made to fail.
 //
 //	Cluster ─┬─ Machine ─┬─ clock   skews, drifts, jumps
-//	         │           ├─ disk    loses what was not synced in a crash; slow, stalled, full, fails to sync, flips bits
-//	         │           └─ process cmd/node.Node; killed, stopped, started again
-//	         └─ network.Network     cut, lossy, slow; Raft's messages lost, doubled, reordered
+//	         │           ├─ disk    loses unsynced writes in a crash; slow, stalled, full, fails to sync, flips bits
+//	         │           └─ process cmd/node.Node; killed, stopped, restarted
+//	         └─ network.Network     partitioned, lossy, slow; Raft messages lost, duplicated, reordered
 //
-// Inside a testing/synctest bubble time is virtual: an hour of a cluster's life
-// takes seconds. That is no determinism: goroutines that are ready at one instant
-// run in any order. But what is drawn from the seed (faults, what clients do,
-// when messages arrive) is the same in every run.
+// Inside a testing/synctest bubble, time is virtual and idle periods take no real time. A run is not fully
+// deterministic, because goroutines that are ready at the same instant run in any order. The seed does determine the
+// faults, the clients' operations and the message delays.
 //
-// A crash is exact: first nothing leaves the machine any more, then its disk is
-// copied as it would be found after the crash, then the process is ended, whose
-// further writes go nowhere. Clients within the process (Do) are told that the
-// outcome is unknown.
+// A crash has three steps. The machine is first disconnected from the network. Its disk is then copied in the state
+// that a crash would leave. Finally the node is stopped, and its remaining writes go to the old copy. A client in the
+// same process (Machine.Do) gets an unknown outcome.
 package cluster
 
 import (
@@ -37,23 +34,20 @@ import (
 	"github.com/cairndb/cairn/test/sim/network"
 )
 
-// MaxOffset is the bound on differences between clocks that nodes are started
-// with.
+// MaxOffset is the --max-offset of the simulated nodes.
 const MaxOffset = 50 * time.Millisecond
 
-// Options say what a cluster shall be.
+// Options configure a cluster.
 type Options struct {
 	Nodes int
 	Seed  uint64
-	// Skewed: clocks differ from the start, by up to MaxOffset from each other.
+	// Skewed gives each clock a random offset below MaxOffset.
 	Skewed bool
-	// MayStop: nodes may end themselves, because of their clock or disk; it is
-	// counted, not a failure.
+	// MayStop allows nodes to stop themselves because of their clock or disk. Otherwise that fails the test.
 	MayStop bool
 }
 
-// Cluster is a running cluster. Its methods are for one goroutine at a time, but
-// for those that say otherwise.
+// Cluster is a simulated cluster. Its methods are not safe for concurrent use unless their comments say so.
 type Cluster struct {
 	t       testing.TB
 	options Options
@@ -63,16 +57,15 @@ type Cluster struct {
 	random   *rand.Rand            // guarded by mu
 	machines []*Machine            // guarded by mu; in order of joining
 	messages MessageFaults         // guarded by mu
-	leaders  map[leadership]uint64 // guarded by mu; replicas, by what they were heard to lead
-	// afterVote: see AfterVote; guarded by mu.
+	leaders  map[leadership]uint64 // guarded by mu; the leader observed in each term of each range
+	// afterVote is the callback of AfterVote. It is guarded by mu.
 	afterVote func(voter *Machine, candidate kvpb.NodeID)
 	faults    map[string]int // guarded by mu; by kind
 	stopping  bool           // guarded by mu
-	wait      sync.WaitGroup // messages under way, processes
+	wait      sync.WaitGroup // delayed messages and running nodes
 }
 
-// Start starts a cluster, which ends with the test, and waits until the ranges
-// that it begins with have replicas on three nodes, or on the only one.
+// Start starts a cluster that is closed when the test ends. It waits until the initial ranges are fully replicated.
 func Start(t testing.TB, o Options) *Cluster {
 	c := &Cluster{
 		t: t, options: o, Network: network.New(o.Seed), random: rand.New(rand.NewPCG(o.Seed, 17)),
@@ -103,7 +96,7 @@ func Start(t testing.TB, o Options) *Cluster {
 	return c
 }
 
-// Close ends all nodes. Further calls do nothing.
+// Close stops all nodes. Later calls do nothing.
 func (c *Cluster) Close() {
 	c.mu.Lock()
 	closed := c.stopping
@@ -125,12 +118,11 @@ func (c *Cluster) Close() {
 	time.Sleep(clientsEnd)
 }
 
-// clientsEnd is how long clients go on with connections that they gave up: pgx cancels
-// what was under way there, in the background, and takes up to 15 s. The bubble's time
-// stands still once its test returns, and they would never be done.
+// clientsEnd is how long Close waits for abandoned client connections. pgx cancels their queries in the background,
+// which takes up to 15 s. Virtual time stops when the test returns, so these goroutines would otherwise never finish.
 const clientsEnd = 20 * time.Second
 
-// Seed returns what the cluster's chances come from.
+// Seed returns the cluster's random seed.
 func (c *Cluster) Seed() uint64 { return c.options.Seed }
 
 // Machines returns the machines in the order in which they joined. Safe for
@@ -141,31 +133,31 @@ func (c *Cluster) Machines() []*Machine {
 	return append([]*Machine(nil), c.machines...)
 }
 
-// Random calls fn with the cluster's source of chance. Safe for concurrent use.
+// Random calls fn with the cluster's random generator. It is safe for concurrent use.
 func (c *Cluster) Random(fn func(*rand.Rand)) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	fn(c.random)
 }
 
-// IntN draws a number below n. Safe for concurrent use.
+// IntN returns a random number in [0, n). It is safe for concurrent use.
 func (c *Cluster) IntN(n int) (drawn int) {
 	c.Random(func(r *rand.Rand) { drawn = r.IntN(n) })
 	return drawn
 }
 
-// Sleep waits a random time of up to most, until an instant at which nothing else
-// happens. Safe for concurrent use.
+// Sleep waits for a random time of up to most, ending at an instant at which no other event is scheduled. It is safe
+// for concurrent use.
 func (c *Cluster) Sleep(most time.Duration) { time.Sleep(c.Network.Delay(most)) }
 
-// Count notes that a fault of a kind was injected. Safe for concurrent use.
+// Count records that a fault was injected. It is safe for concurrent use.
 func (c *Cluster) Count(kind string) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	c.faults[kind]++
 }
 
-// Faults returns how many faults of which kind were injected.
+// Faults returns the number of injected faults by kind.
 func (c *Cluster) Faults() map[string]int {
 	all := c.Network.Counts()
 	c.mu.Lock()
@@ -188,13 +180,13 @@ func (c *Cluster) Await(what string, condition func(context.Context) bool) {
 			return
 		}
 		if time.Now().After(deadline) {
-			c.t.Fatalf("seed %d: waited in vain until %s", c.options.Seed, what)
+			c.t.Fatalf("seed %d: timed out waiting until %s", c.options.Seed, what)
 		}
 		time.Sleep(100 * time.Millisecond)
 	}
 }
 
-// Heal ends all faults: the network is whole, disks work, all machines run.
+// Heal ends all network, disk and clock faults and restarts the machines that are down.
 func (c *Cluster) Heal() {
 	c.Network.HealAll()
 	c.SetMessageFaults(MessageFaults{})
@@ -207,11 +199,10 @@ func (c *Cluster) Heal() {
 	}
 }
 
-// errNobody: no node serves.
-var errNobody = errors.New("no node serves")
+// errNoNode means that no node is serving.
+var errNoNode = errors.New("no node serves")
 
-// Serving returns a machine whose node serves, at random. Safe for concurrent
-// use.
+// Serving returns a random machine whose node is serving. It is safe for concurrent use.
 func (c *Cluster) Serving() (*Machine, bool) {
 	var serving []*Machine
 	for _, m := range c.Machines() {
@@ -229,11 +220,11 @@ func (c *Cluster) Serving() (*Machine, bool) {
 func (c *Cluster) send(ctx context.Context, q kvpb.Request) (*kvpb.Response, error) {
 	m, ok := c.Serving()
 	if !ok {
-		return nil, errNobody
+		return nil, errNoNode
 	}
 	n := m.Node()
 	if n == nil {
-		return nil, errNobody
+		return nil, errNoNode
 	}
 	response, err := n.Router().Send(ctx, &kvpb.BatchRequest{Requests: []kvpb.Request{q}})
 	if err != nil {
@@ -242,7 +233,7 @@ func (c *Cluster) send(ctx context.Context, q kvpb.Request) (*kvpb.Response, err
 	return &response.Responses[0], nil
 }
 
-// Ranges returns all ranges as the directory has them.
+// Ranges returns all descriptors in the range directory.
 func (c *Cluster) Ranges(ctx context.Context) ([]kvpb.RangeDescriptor, error) {
 	response, err := c.send(ctx, kvpb.Request{Kind: kvpb.Scan, Key: keys.MetaMin, EndKey: keys.MetaMax})
 	if err != nil {
@@ -292,7 +283,7 @@ func (c *Cluster) Leaseholder(ctx context.Context, key []byte) (*Machine, bool) 
 	return nil, false
 }
 
-// Split splits the range that holds key there.
+// Split splits a range at key.
 func (c *Cluster) Split(ctx context.Context, key []byte) error {
 	_, err := c.send(ctx, kvpb.Request{Kind: kvpb.AdminSplit, Key: key, Admin: &kvpb.AdminArgs{SplitKey: key}})
 	return err
@@ -304,21 +295,19 @@ func (c *Cluster) TransferLease(ctx context.Context, key []byte, to kvpb.StoreID
 	return err
 }
 
-// ChangeReplicas gives the range that holds key replicas on other stores.
+// ChangeReplicas moves the replicas of the range that holds key to the given stores.
 func (c *Cluster) ChangeReplicas(ctx context.Context, key []byte, to []kvpb.ReplicaTarget) error {
 	_, err := c.send(ctx, kvpb.Request{Kind: kvpb.AdminChangeReplicas, Key: key, Admin: &kvpb.AdminArgs{Targets: to}})
 	return err
 }
 
-// Merge takes the bound at the end of a range away.
+// Merge merges a range with its right neighbor.
 func (c *Cluster) Merge(ctx context.Context, d *kvpb.RangeDescriptor) error {
 	_, err := c.send(ctx, kvpb.Request{Kind: kvpb.AdminMerge, Key: d.Start, Admin: &kvpb.AdminArgs{SplitKey: d.End}})
 	return err
 }
 
-// Decommission moves all that a machine's node holds to the others, ends its
-// membership and takes the machine away. Where that is not done when ctx ends, the
-// node stays.
+// Decommission decommissions a machine's node and removes the machine. If ctx ends first, the node is recommissioned.
 func (c *Cluster) Decommission(ctx context.Context, m *Machine) error {
 	ids := []kvpb.NodeID{m.ID()}
 	for {
@@ -338,7 +327,7 @@ func (c *Cluster) Decommission(ctx context.Context, m *Machine) error {
 		}
 		select {
 		case <-ctx.Done():
-			// As the operator would.
+			// Cancel the decommissioning, as an operator would.
 			undo, cancel := context.WithTimeout(context.Background(), 30*time.Second)
 			defer cancel()
 			return errors.Join(err, c.command(func(command node.Connection) error {
@@ -352,21 +341,21 @@ func (c *Cluster) Decommission(ctx context.Context, m *Machine) error {
 
 var errNotYet = errors.New("not yet")
 
-// command runs one of cairn's commands against some node.
+// command runs an administrative command against a random node.
 func (c *Cluster) command(fn func(node.Connection) error) error {
 	m, ok := c.Serving()
 	if !ok {
-		return errNobody
+		return errNoNode
 	}
 	return fn(m.Connection())
 }
 
-// Connection returns how cairn's commands reach the machine's node.
+// Connection returns the connection for administrative commands to the machine's node.
 func (m *Machine) Connection() node.Connection {
 	return node.Connection{Host: m.Name + ":26357", Insecure: true, Dial: m.cluster.Network.Host("operator").Dial}
 }
 
-// logger writes what the nodes say where CAIRN_TEST_LOG is set.
+// logger returns the nodes' logger, which discards everything unless CAIRN_TEST_LOG is set.
 func logger() *slog.Logger {
 	if os.Getenv("CAIRN_TEST_LOG") != "" {
 		return slog.New(slog.NewTextHandler(os.Stderr, &slog.HandlerOptions{Level: slog.LevelDebug}))

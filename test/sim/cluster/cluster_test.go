@@ -50,7 +50,7 @@ func TestAClusterLosesAndRegainsNodes(t *testing.T) {
 		for i, m := range machines {
 			m.Kill()
 			other := machines[(i+1)%3]
-			// Those that were on their way to the leaseholder are of unknown outcome.
+			// Requests that were in flight to the leaseholder have an unknown outcome.
 			for attempt := range 5 {
 				if err := put(other, "\x04key", m.Name); err == nil {
 					break
@@ -82,9 +82,8 @@ func TestAClusterLosesAndRegainsNodes(t *testing.T) {
 	})
 }
 
-// TestDisksThatFail: a node whose disk fails to sync ends itself before it acknowledges
-// anything; on a full one it refuses writes, and nothing else; where a block is not what
-// was written it stops. In each case it goes on when the disk is well.
+// TestDisksThatFail checks that a node stops before acknowledging a write that it cannot sync, rejects only writes when
+// its disk is full, and stops when it reads a corrupt block. In each case it must work again once the disk is healthy.
 func TestDisksThatFail(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		c := Start(t, Options{Nodes: 1, Seed: 1})
@@ -118,7 +117,7 @@ func TestDisksThatFail(t *testing.T) {
 			t.Error(err)
 		}
 
-		// So much that the node has tables on its disk.
+		// Write enough to create SSTables.
 		for range 30 {
 			if err := put(m, "\x04large", strings.Repeat("x", 1<<20)); err != nil {
 				t.Fatal(err)

@@ -14,17 +14,16 @@ import (
 	"github.com/cockroachdb/pebble/v2/vfs/errorfs"
 )
 
-// clock is a machine's physical clock: virtual time with an offset, and a drift
-// since a moment. It may jump in both directions.
+// clock is a machine's physical clock: virtual time plus an offset and a drift. It can jump in both directions.
 type clock struct {
 	mu     sync.Mutex
-	offset time.Duration // guarded by mu; at since
-	usual  time.Duration // guarded by mu; where settle leads back to
-	drift  float64       // guarded by mu; of virtual time
+	offset time.Duration // guarded by mu; offset at the time since
+	usual  time.Duration // guarded by mu; offset that settle restores
+	drift  float64       // guarded by mu; as a fraction of elapsed virtual time
 	since  time.Time     // guarded by mu
 }
 
-// Clock is a machine's clock, for who makes it fail.
+// Clock injects faults into a machine's clock.
 type Clock clock
 
 func (c *clock) now() int64 {
@@ -41,7 +40,7 @@ func (c *clock) offsetLocked(now time.Time) time.Duration {
 	return c.offset + time.Duration(c.drift*float64(now.Sub(c.since)))
 }
 
-// set gives the clock the offset that it is to have as a rule.
+// set sets the clock's normal offset.
 func (c *clock) set(offset time.Duration) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -55,14 +54,14 @@ func (c *clock) settle() {
 	c.offset, c.drift = c.usual, 0
 }
 
-// Jump moves the clock to an offset from true time at once.
+// Jump sets the clock's offset from true time.
 func (c *Clock) Jump(to time.Duration) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	c.offset, c.drift = to, 0
 }
 
-// Offset returns the clock's present offset from true time.
+// Offset returns the clock's current offset from true time.
 func (c *Clock) Offset() time.Duration {
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -72,17 +71,17 @@ func (c *Clock) Offset() time.Duration {
 // Settle ends drifts and jumps.
 func (c *Clock) Settle() { (*clock)(c).settle() }
 
-// disk is a machine's disk, in memory. It knows what was synced.
+// disk is a machine's in-memory disk. It tracks which writes have been synced.
 type disk struct {
 	used     bool        // a node has run on it
 	replaced atomic.Bool // Replace has been called
 
 	mu  sync.Mutex
 	mem *vfs.MemFS // guarded by mu
-	now *injector  // guarded by mu; of the process that runs
+	now *injector  // guarded by mu; the running process's injector
 }
 
-// Disk is a machine's disk, for who makes it fail.
+// Disk injects faults into a machine's disk.
 type Disk disk
 
 func newDisk() *disk {
@@ -91,35 +90,34 @@ func newDisk() *disk {
 	return d
 }
 
-// What a disk says of its room: as a rule, and when it is nearly full.
+// These are the usages that a disk reports normally and when it is nearly full.
 var (
 	roomy  = vfs.DiskUsage{TotalBytes: 1 << 40, AvailBytes: 1 << 39, UsedBytes: 1 << 39}
 	scarce = vfs.DiskUsage{TotalBytes: 1 << 40, AvailBytes: 1 << 20, UsedBytes: 1<<40 - 1<<20}
 )
 
-// fs returns the disk as the next process sees it.
+// fs returns the file system for the next process.
 func (d *disk) fs() vfs.FS {
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	return rottingFS{errorfs.Wrap(d.mem, d.now), d.now}
 }
 
-// crash leaves on the disk what was synced, and some of the rest; the process
-// that used it writes to a copy from now on.
+// crash replaces the disk with a copy that has all synced writes and some unsynced ones. The old process keeps writing
+// to the discarded original.
 func (d *disk) crash(c *Cluster) {
 	random := rand.New(rand.NewPCG(uint64(c.IntN(1<<30)), 3))
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	usage, _ := d.mem.GetDiskUsage("")
-	// Half of the crashes are power cuts that keep nothing more than what was
-	// synced; the others keep some, as when a process is killed.
+	// Half of the crashes lose all unsynced writes. The others keep some or, like a killed process, all of them.
 	d.mem = d.mem.CrashClone(vfs.CrashCloneCfg{UnsyncedDataPercent: []int{0, 0, 20, 100}[random.IntN(4)], RNG: random})
 	d.mem.TestingSetDiskUsage(usage)
 	before := d.now
 	d.now = newInjector()
 	d.now.full.Store(before.full.Load())
 	d.now.fullLog.Store(before.fullLog.Load())
-	before.heal() // the old process must be able to end
+	before.heal() // The old process must be able to exit.
 }
 
 func (d *disk) heal() {
@@ -129,29 +127,28 @@ func (d *disk) heal() {
 	d.now.heal()
 }
 
-// isHarmed reports whether the disk has failed its present process, so that that may
-// end itself.
+// isHarmed reports whether a disk fault has hit the current process, which allows it to stop.
 func (d *disk) isHarmed() bool {
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	return d.now.harmed.Load()
 }
 
-// Stall makes every sync wait until Heal.
+// Stall blocks every sync of the Raft log until Heal.
 func (d *Disk) Stall() { d.injector().stall() }
 
-// SetSyncTime makes every sync of Raft's log take some time.
+// SetSyncTime makes every sync of the Raft log take the given time.
 func (d *Disk) SetSyncTime(t time.Duration) { d.injector().syncTime.Store(int64(t)) }
 
-// Fill leaves nearly no room on the disk until Heal: what the node keeps in reserve.
+// Fill reduces the free space to less than the node's reserve until Heal.
 func (d *Disk) Fill() {
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	d.mem.TestingSetDiskUsage(scarce)
 }
 
-// FillUp leaves no room at all until Heal: others have taken the reserve, too. Unless
-// logToo is set, the files of Raft's log have theirs already.
+// FillUp makes writes fail with ENOSPC until Heal. Unless logToo is set, writes to the Raft log still succeed, as if
+// its files were preallocated.
 func (d *Disk) FillUp(logToo bool) {
 	d.Fill()
 	i := d.injector()
@@ -162,7 +159,7 @@ func (d *Disk) FillUp(logToo bool) {
 // FailSyncs makes every sync fail until the process has ended.
 func (d *Disk) FailSyncs() { d.injector().syncFails.Store(true) }
 
-// Rot flips a bit in the next block of a table that is read.
+// Rot flips a bit in the next SSTable block that is read.
 func (d *Disk) Rot() { d.injector().rots.Store(true) }
 
 // Files returns the disk's files, without any faults. The result is valid until the next crash.
@@ -172,7 +169,7 @@ func (d *Disk) Files() *vfs.MemFS {
 	return d.mem
 }
 
-// Replace gives a machine on which no process runs other files, for example an earlier copy of its own.
+// Replace replaces the files of a stopped machine, for example with an earlier copy.
 func (d *Disk) Replace(files *vfs.MemFS) {
 	d.replaced.Store(true)
 	files.TestingSetDiskUsage(roomy)
@@ -190,16 +187,16 @@ func (d *Disk) injector() *injector {
 	return d.now
 }
 
-// injector makes the operations of one process on its disk fail.
+// injector injects faults into the disk operations of one process.
 type injector struct {
 	full, fullLog   atomic.Bool
 	syncFails, rots atomic.Bool
 	syncTime        atomic.Int64 // time.Duration
-	// harmed: an operation has failed, or brought what was not written.
+	// harmed is set once an operation has failed or returned corrupt data.
 	harmed atomic.Bool
 
 	mu      sync.Mutex
-	stalled chan struct{} // guarded by mu; closed when it goes on, nil: not stalled
+	stalled chan struct{} // guarded by mu; closed when the stall ends; nil if not stalled
 }
 
 var _ errorfs.Injector = (*injector)(nil)
@@ -209,8 +206,8 @@ func newInjector() *injector { return &injector{} }
 // String implements errorfs.Injector.
 func (i *injector) String() string { return "a machine's disk" }
 
-// MaybeError implements errorfs.Injector. Only logs and tables have errors: for any in
-// its manifest Pebble ends the process, and can't be talked into going on as a ghost.
+// MaybeError implements errorfs.Injector. It fails only operations on WALs and SSTables. After a manifest error Pebble
+// exits the process, which would end the whole simulation.
 func (i *injector) MaybeError(op errorfs.Op) error {
 	if !strings.HasSuffix(op.Path, ".log") && !strings.HasSuffix(op.Path, ".sst") {
 		return nil
@@ -229,8 +226,8 @@ func (i *injector) MaybeError(op errorfs.Op) error {
 	return nil
 }
 
-// retryPause is how long it takes until an operation on a table fails: what flushes
-// tries again at once, and virtual time would stand still.
+// retryPause delays the failure of an SSTable operation. Pebble retries a failed flush immediately, so virtual time
+// would otherwise never advance.
 const retryPause = 20 * time.Millisecond
 
 func (i *injector) fail(op, path string, cause error) error {
@@ -241,8 +238,8 @@ func (i *injector) fail(op, path string, cause error) error {
 	return &fs.PathError{Op: op, Path: path, Err: cause}
 }
 
-// sync waits as long as a sync takes. Only that of Raft's log may take time: under
-// virtual time nobody may sleep who holds a mutex that others wait for.
+// sync waits for the duration of a sync. Only syncs of the Raft log may take time. Other syncs can hold a mutex, and
+// virtual time does not advance while a goroutine waits for a mutex.
 func (i *injector) sync(path string) {
 	if !strings.Contains(path, "log/") || !strings.HasSuffix(path, ".log") {
 		return
@@ -280,7 +277,7 @@ func (i *injector) heal() {
 	}
 }
 
-// rottingFS is a file system whose tables may have changed since they were written.
+// rottingFS is a file system that can corrupt reads of SSTables.
 type rottingFS struct {
 	vfs.FS
 	injector *injector
@@ -299,15 +296,14 @@ func (f rottingFS) Open(name string, options ...vfs.OpenOption) (vfs.File, error
 	return rottingFile{file, f.injector, about.Size()}, nil
 }
 
-// rottingFile is a table of a rottingFS.
+// rottingFile is an SSTable in a rottingFS.
 type rottingFile struct {
 	vfs.File
 	injector  *injector
 	sizeBytes int64
 }
 
-// footerBytes is the end of a table, which says where its blocks are and has no
-// checksum.
+// footerBytes is the size of an SSTable's footer, which has no checksum and is never corrupted.
 const footerBytes = 64
 
 // ReadAt implements io.ReaderAt.

@@ -13,8 +13,7 @@ import (
 	"github.com/cairndb/cairn/raftstore/engine"
 )
 
-// TestSlowDiskLetsTimePass: a log that exchanges its file again and again, on a disk whose
-// syncs take time, doesn't keep virtual time from passing.
+// TestSlowDiskLetsTimePass checks that virtual time advances while Pebble rotates its WAL on a disk with slow syncs.
 func TestSlowDiskLetsTimePass(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		d := newDisk()

@@ -15,34 +15,33 @@ import (
 	"github.com/cairndb/cairn/txn"
 )
 
-// Machine is where a node runs: it outlives the node's process. Its methods are
-// safe for concurrent use.
+// Machine is a simulated host that runs one node process at a time. Its methods are safe for concurrent use.
 type Machine struct {
 	cluster *Cluster
-	Name    string // also its host on the network
+	Name    string // also its host name on the network
 	index   int
 	clock   *clock
 	disk    *disk
 
 	mu      sync.Mutex
-	process *process    // guarded by mu; nil: none runs
-	removed bool        // guarded by mu; it does not come back
+	process *process    // guarded by mu; nil if the node is down
+	removed bool        // guarded by mu; the machine is never restarted
 	id      kvpb.NodeID // guarded by mu
-	failure error       // guarded by mu; why the last process ended itself
+	failure error       // guarded by mu; why the last process stopped itself
 }
 
-// process is one life of a node.
+// process is one run of a node, from its start until it stops or crashes.
 type process struct {
 	machine *Machine
 	host    *network.Host
 	cancel  context.CancelFunc
-	ended   chan struct{} // closed when nothing of it runs any more
+	ended   chan struct{} // closed when the node has shut down completely
 
 	mu   sync.Mutex
-	node *node.Node // guarded by mu; once it serves
-	// eager is the node's transactions laid down write by write: guarded by mu.
+	node *node.Node // guarded by mu; set once the node serves
+	// eager is a coordinator that writes each intent immediately instead of buffering it. It is guarded by mu.
 	eager *txn.DB
-	dead  bool // guarded by mu; from the moment of its crash
+	dead  bool // guarded by mu; set at the moment of the crash
 }
 
 // Join adds a machine to the cluster and waits until its node serves.
@@ -61,7 +60,7 @@ func (c *Cluster) Join() *Machine {
 	return m
 }
 
-// ID returns the node's id, once it has joined. It changes when the node rebuilds a damaged store.
+// ID returns the node's ID, once it has joined. The ID changes when the node rebuilds a damaged store.
 func (m *Machine) ID() kvpb.NodeID {
 	m.mu.Lock()
 	defer m.mu.Unlock()
@@ -71,7 +70,7 @@ func (m *Machine) ID() kvpb.NodeID {
 // StoreDir is the directory of the store on every machine's disk.
 const StoreDir = "store"
 
-// config is what the machine's node is started with.
+// config returns the configuration of the machine's node.
 func (m *Machine) config(p *process) node.Config {
 	c := node.DefaultConfig()
 	host := p.host
@@ -81,12 +80,12 @@ func (m *Machine) config(p *process) node.Config {
 	c.Cache, c.MaxSQLMemory = node.Bytes(512<<20), node.Bytes(64<<20)
 	c.MaxOffset, c.Clock = MaxOffset, m.clock.now
 	c.Ballast = node.Bytes(0)
-	// Nothing that the process does from then on reaches anybody.
+	// A fatal error crashes the simulated process instead of the test.
 	c.Fatal = func(err error) { p.over(err); p.cancel() }
 	c.Listen = func(address string) (net.Listener, error) { return host.Listen(address) }
 	c.Dial = host.Dial
 	c.Transport = func(t raftstore.Transport) raftstore.Transport { return faultyTransport{t, m.cluster, m} }
-	// The first founds the cluster, and the others join; later all know all.
+	// The first machine creates the cluster and the others join it. After a restart, each lists all others.
 	c.SingleNode = m.index == 0 && !m.disk.used
 	for _, other := range m.cluster.Machines() {
 		if other != m && (other.index < m.index || m.disk.used) {
@@ -99,8 +98,8 @@ func (m *Machine) config(p *process) node.Config {
 	return c
 }
 
-// Start starts a node on the machine, if none runs. It does not wait until it
-// serves: that may take the other nodes.
+// Start starts the machine's node if it is down. It does not wait until the node serves, because that may require other
+// nodes.
 func (m *Machine) Start() {
 	m.mu.Lock()
 	defer m.mu.Unlock()
@@ -115,7 +114,7 @@ func (m *Machine) Start() {
 	m.cluster.wait.Go(func() { p.run(ctx, config) })
 }
 
-// run is a life of a node: until it is killed, or ends itself.
+// run runs a node until it is killed or stops itself.
 func (p *process) run(ctx context.Context, config node.Config) {
 	defer close(p.ended)
 	n, err := node.Start(ctx, config)
@@ -136,7 +135,7 @@ func (p *process) run(ctx context.Context, config node.Config) {
 	select {
 	case <-ctx.Done():
 	case err := <-n.Failed():
-		// What it could not go on with is the crash of its process.
+		// Treat a fatal error as a crash.
 		p.over(err)
 	}
 	p.eager.Close()
@@ -154,7 +153,7 @@ func (m *Machine) noteID(id kvpb.NodeID) {
 	m.id = id
 }
 
-// over notes that a process has ended by itself.
+// over records that a process has stopped itself, and crashes it.
 func (p *process) over(err error) {
 	m, c := p.machine, p.machine.cluster
 	p.mu.Lock()
@@ -174,16 +173,15 @@ func (p *process) over(err error) {
 	m.mu.Unlock()
 	c.mu.Lock()
 	stopping := c.stopping
-	c.faults["node ended itself"]++
+	c.faults["node stopped itself"]++
 	c.mu.Unlock()
 	if !stopping && !harmed && !c.options.MayStop {
-		c.t.Errorf("seed %d: %s ended itself: %v", c.options.Seed, m.Name, err)
+		c.t.Errorf("seed %d: %s stopped itself: %v", c.options.Seed, m.Name, err)
 	}
 }
 
-// Kill ends the node's process as a power cut would, or a SIGKILL if the disk
-// keeps everything: at once, with what was not synced lost in part. It returns
-// when the machine can start another.
+// Kill crashes the node immediately, like a power failure. Some or all unsynced writes are lost. When Kill returns, the
+// machine can be started again.
 func (m *Machine) Kill() {
 	m.mu.Lock()
 	p := m.process
@@ -204,14 +202,14 @@ func (m *Machine) Kill() {
 	p.cancel()
 }
 
-// Failure returns the error with which the last process ended itself, or nil if it has not done so.
+// Failure returns the error with which the last process stopped itself, or nil.
 func (m *Machine) Failure() error {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	return m.failure
 }
 
-// Stop ends the process without a crash of the disk, and waits for it.
+// Stop stops the node without losing writes and waits until it has shut down.
 func (m *Machine) Stop() {
 	m.mu.Lock()
 	p := m.process
@@ -227,7 +225,7 @@ func (m *Machine) Stop() {
 	<-p.ended
 }
 
-// Remove kills the node for good.
+// Remove kills the node permanently.
 func (m *Machine) Remove() {
 	m.mu.Lock()
 	m.removed = true
@@ -235,14 +233,14 @@ func (m *Machine) Remove() {
 	m.Kill()
 }
 
-// Removed reports whether the machine is out of use.
+// Removed reports whether Remove has been called.
 func (m *Machine) Removed() bool {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	return m.removed
 }
 
-// Node returns the node that serves on the machine, nil for none.
+// Node returns the machine's node if it is serving, and nil otherwise.
 func (m *Machine) Node() *node.Node {
 	m.mu.Lock()
 	p := m.process
@@ -258,28 +256,27 @@ func (m *Machine) Node() *node.Node {
 	return p.node
 }
 
-// IsUp reports whether a process runs, serving or not.
+// IsUp reports whether the node is running, even if it does not serve yet.
 func (m *Machine) IsUp() bool {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	return m.process != nil
 }
 
-// Disk returns how to make the machine's disk fail.
+// Disk returns the handle for injecting disk faults.
 func (m *Machine) Disk() *Disk { return (*Disk)(m.disk) }
 
-// Clock returns how to make the machine's clock fail.
+// Clock returns the handle for injecting clock faults.
 func (m *Machine) Clock() *Clock { return (*Clock)(m.clock) }
 
-// ErrDown: nothing was sent, the machine's node does not serve.
+// ErrDown means that the node was not serving, so nothing was sent.
 var ErrDown = errors.New("the node is down")
 
-// ErrCrashed: the node crashed meanwhile; the outcome is unknown.
+// ErrCrashed means that the node crashed during the operation, whose outcome is unknown.
 var ErrCrashed = errors.New("the node crashed")
 
-// Do has a client within the node's process work with its transactions; eager
-// ones lay each write down at once. It returns ErrDown, ErrCrashed, or what fn
-// returned.
+// Do calls fn with the node's transaction coordinator. If eager is true, the coordinator does not buffer writes. Do
+// returns ErrDown, ErrCrashed or the result of fn.
 func (m *Machine) Do(eager bool, fn func(*txn.DB) error) error {
 	m.mu.Lock()
 	p := m.process

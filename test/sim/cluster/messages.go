@@ -9,22 +9,22 @@ import (
 	"github.com/cairndb/cairn/raftstore"
 )
 
-// MessageFaults are what happens to Raft's messages, in percent of them.
+// MessageFaults gives the percentages of Raft messages that are lost, duplicated or delayed.
 type MessageFaults struct {
 	Lost, Doubled int
-	// Late ones are overtaken by others: they take up to LateBy more.
+	// Late messages are delayed by up to LateBy, so that others overtake them.
 	Late   int
 	LateBy time.Duration
 }
 
-// SetMessageFaults says what happens to Raft's messages from now on.
+// SetMessageFaults sets the faults for all later Raft messages.
 func (c *Cluster) SetMessageFaults(f MessageFaults) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	c.messages = f
 }
 
-// copyOf returns a message that shares nothing with Raft.
+// copyOf returns a deep copy of a message.
 func copyOf(m *raftstore.Message) raftstore.Message {
 	b := m.Encode(nil, nil)
 	c, _, err := raftstore.DecodeMessage(b)
@@ -40,8 +40,8 @@ type leadership struct {
 	term uint64
 }
 
-// watch looks at what a machine is about to say: each term has one leader at most,
-// and who waits for a vote (AfterVote) is told of it.
+// watch inspects the messages that a machine sends. It checks that each term has at most one leader, and calls the
+// callback of AfterVote.
 func (c *Cluster) watch(from *Machine, messages []raftstore.Message) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -66,9 +66,8 @@ func (c *Cluster) watch(from *Machine, messages []raftstore.Message) {
 	}
 }
 
-// AfterVote has voted called, once, when a replica on some machine is about to tell a
-// candidate on another node that it has its vote; nil: nothing is called any more. It
-// reports whether somebody was still waiting for a vote. Safe for concurrent use.
+// AfterVote arranges for voted to be called once, when some replica is about to grant a vote. A nil callback cancels
+// that. AfterVote reports whether an earlier callback was still pending. It is safe for concurrent use.
 func (c *Cluster) AfterVote(voted func(voter *Machine, candidate kvpb.NodeID)) (waited bool) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
@@ -77,11 +76,11 @@ func (c *Cluster) AfterVote(voted func(voter *Machine, candidate kvpb.NodeID)) (
 	return waited
 }
 
-// faultyTransport loses, doubles and reorders messages before they are sent.
+// faultyTransport drops, duplicates and reorders outgoing messages.
 type faultyTransport struct {
 	raftstore.Transport
 	cluster *Cluster
-	machine *Machine // that sends
+	machine *Machine // the sender
 }
 
 // Send implements raftstore.Transport.
@@ -102,7 +101,7 @@ func (t faultyTransport) Send(to kvpb.StoreID, messages []raftstore.Message) boo
 			c.faults["message lost"]++
 			continue
 		case c.random.IntN(100) < f.Doubled:
-			c.faults["message doubled"]++
+			c.faults["message duplicated"]++
 			late[time.Duration(c.random.Int64N(int64(f.LateBy)+1))] = m
 			now = append(now, m)
 		case c.random.IntN(100) < f.Late:

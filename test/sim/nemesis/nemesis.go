@@ -1,6 +1,6 @@
-// Package nemesis makes a cluster's life hard, at random from the cluster's seed:
-// it breaks hardware and has an operator rearrange the ranges, one fault after
-// the other in each of the two roles, and makes good again what it broke.
+// Package nemesis injects random faults into a simulated cluster. One goroutine injects hardware faults and heals each
+// before the next. Another performs administrative operations, such as splits and lease transfers. All choices come
+// from the cluster's seed.
 package nemesis
 
 import (
@@ -18,35 +18,36 @@ import (
 	"github.com/cairndb/cairn/test/sim/network"
 )
 
-// Fault is a kind of trouble.
+// Fault is a kind of fault. Its value is its name in statistics.
 type Fault string
 
-// Faults of hardware.
+// These are the hardware faults.
 const (
-	Kill        Fault = "kill one"                 // a crash of one node; unsynced writes are lost
-	KillAll     Fault = "kill all"                 // of all nodes at once
-	KillSyncing Fault = "kill all while they sync" // healthy disks take no time: no other kill falls between two syncs
-	KillAgain   Fault = "kill while it starts"
-	KillVoter   Fault = "kill who has voted" // at once, and its candidate is not heard from then on
-	Stop        Fault = "stop one"           // a node hears and says nothing, and keeps its connections
-	Partition   Fault = "partition"          // a minority is cut off from the rest
-	OneWay      Fault = "one-way cut"        // a node is heard and does not hear, or the other way round
-	Bridge      Fault = "bridge"             // two nodes don't reach each other, a third reaches both
-	SlowLinks   Fault = "slow, lossy links"  // segments are late, lost and sent again
-	BadMessages Fault = "messages lost, doubled, reordered"
-	ClockJump   Fault = "clock jump"         // within the bound
-	ClockWild   Fault = "clock out of bound" // for runs in which nodes may stop
+	Kill    Fault = "kill one" // one node crashes and loses unsynced writes
+	KillAll Fault = "kill all" // all nodes crash at once
+	// slows the disks first, so that the crash can fall between two syncs
+	KillSyncing Fault = "kill all during syncs"
+	KillAgain   Fault = "kill during startup"
+	KillVoter   Fault = "kill after a vote" // a node restarts right after it votes, and the candidate is cut off
+	Stop        Fault = "suspend one"       // a node is unresponsive but keeps its connections
+	Partition   Fault = "partition"         // one node is cut off from the others
+	OneWay      Fault = "one-way partition" // a node can send but not receive, or the reverse
+	Bridge      Fault = "bridge"            // two nodes cannot reach each other, but a third reaches both
+	SlowLinks   Fault = "slow, lossy links" // segments are delayed, lost and retransmitted
+	BadMessages Fault = "messages lost, duplicated, reordered"
+	ClockJump   Fault = "clock jump"         // within the maximum offset
+	ClockWild   Fault = "clock out of bound" // only for scenarios in which nodes may stop
 	SlowDisk    Fault = "slow disk"
 	StalledDisk Fault = "stalled disk"
-	SyncError   Fault = "disk that fails to sync" // the node must end before it acknowledges
-	ScarceDisk  Fault = "disk nearly full"        // the node refuses writes
+	SyncError   Fault = "sync failure"     // the node must stop before it acknowledges
+	ScarceDisk  Fault = "disk nearly full" // the node rejects writes
 	FullDisk    Fault = "disk full"
-	FlippedBit  Fault = "flipped bit" // in a block that the node reads
+	FlippedBit  Fault = "flipped bit" // in an SSTable block that the node reads
 	// DamagedStore is for clusters of three nodes. The next fault waits until the store has been rebuilt.
 	DamagedStore Fault = "damaged store"
 )
 
-// Faults of the operator: what goes on in any cluster.
+// These are the administrative operations, which also occur in a healthy cluster.
 const (
 	Split    Fault = "split"
 	Transfer Fault = "lease transfer"
@@ -55,29 +56,29 @@ const (
 	Replace  Fault = "node joined, another decommissioned"
 )
 
-// Hardware are the faults that every cluster must stand.
+// Hardware lists the faults that every cluster must tolerate.
 var Hardware = []Fault{
 	Kill, KillAll, KillSyncing, KillAgain, KillVoter, Stop, Partition, OneWay, Bridge, SlowLinks, BadMessages,
 	ClockJump, SlowDisk, StalledDisk, SyncError, ScarceDisk, FullDisk, FlippedBit,
 }
 
-// Operator is what goes on in any cluster.
+// Operator lists the administrative operations that work on any cluster.
 var Operator = []Fault{Split, Transfer, Move, Merge}
 
-// isOperators reports whether a fault is an act of the operator.
-func isOperators(f Fault) bool { return f == Replace || slices.Contains(Operator, f) }
+// isAdministrative reports whether a fault is an administrative operation.
+func isAdministrative(f Fault) bool { return f == Replace || slices.Contains(Operator, f) }
 
-// Plan says what happens, and how often.
+// Plan selects the faults and their frequency.
 type Plan struct {
 	Faults []Fault
-	// Pause is how long it is quiet between two faults of hardware at most, Last how
-	// long one lasts at most, Operate the pause between two acts of the operator.
+	// Pause is the maximum time between two hardware faults, and Last the maximum duration of one. Operate is the
+	// maximum time between two administrative operations.
 	Pause, Last, Operate time.Duration
-	// SplitKeys are where ranges may be split.
+	// SplitKeys are the keys at which ranges may be split.
 	SplitKeys [][]byte
 }
 
-// Nemesis is under way until Stop.
+// Nemesis injects faults until Stop is called.
 type Nemesis struct {
 	cluster *cluster.Cluster
 	plan    Plan
@@ -86,13 +87,13 @@ type Nemesis struct {
 	work    sync.WaitGroup
 }
 
-// Start begins to make trouble.
+// Start starts injecting faults.
 func Start(c *cluster.Cluster, p Plan) *Nemesis {
 	ctx, cancel := context.WithCancel(context.Background())
 	n := &Nemesis{cluster: c, plan: p, ctx: ctx, cancel: cancel}
 	var hardware, operator []Fault
 	for _, f := range p.Faults {
-		if isOperators(f) {
+		if isAdministrative(f) {
 			operator = append(operator, f)
 		} else {
 			hardware = append(hardware, f)
@@ -103,7 +104,7 @@ func Start(c *cluster.Cluster, p Plan) *Nemesis {
 	return n
 }
 
-// repeat injects one fault after the other.
+// repeat starts a goroutine that injects random faults one after the other.
 func (n *Nemesis) repeat(faults []Fault, pause time.Duration) {
 	if len(faults) == 0 {
 		return
@@ -115,14 +116,14 @@ func (n *Nemesis) repeat(faults []Fault, pause time.Duration) {
 	})
 }
 
-// Stop ends the trouble and heals what is left of it.
+// Stop stops injecting faults and heals the remaining ones.
 func (n *Nemesis) Stop() {
 	n.cancel()
 	n.work.Wait()
 	n.cluster.Heal()
 }
 
-// sleep waits up to most, and reports whether to go on.
+// sleep waits for a random time of up to most. It returns false if the nemesis has been stopped.
 func (n *Nemesis) sleep(most time.Duration) bool {
 	timer := time.NewTimer(n.cluster.Network.Delay(most))
 	defer timer.Stop()
@@ -134,10 +135,10 @@ func (n *Nemesis) sleep(most time.Duration) bool {
 	}
 }
 
-// last waits for as long as a fault lasts.
+// last waits for the random duration of a fault.
 func (n *Nemesis) last() { n.sleep(n.plan.Last) }
 
-// victim returns a machine at random.
+// victim returns a random machine.
 func (n *Nemesis) victim() *cluster.Machine {
 	var there []*cluster.Machine
 	for _, m := range n.cluster.Machines() {
@@ -150,7 +151,7 @@ func (n *Nemesis) victim() *cluster.Machine {
 
 func (n *Nemesis) inject(f Fault) {
 	c := n.cluster
-	if isOperators(f) {
+	if isAdministrative(f) {
 		n.operate(f)
 		return
 	}
@@ -228,7 +229,7 @@ func (n *Nemesis) damageStore() {
 	files = files.CrashClone(vfs.CrashCloneCfg{UnsyncedDataPercent: 100, RNG: random})
 	action := []damage.Action{damage.Flip, damage.Truncate, damage.Delete}[random.IntN(3)]
 	if err := (damage.Case{Action: action, Pattern: "log/*.log"}).Apply(files, cluster.StoreDir, random); err != nil {
-		c.Count(string(DamagedStore) + " (failed)") // the process was killed before it had a WAL
+		c.Count(string(DamagedStore) + " (failed)") // The process was killed before it had a WAL.
 	}
 	m.Disk().Replace(files)
 	m.Start()
@@ -236,7 +237,7 @@ func (n *Nemesis) damageStore() {
 	}
 }
 
-// killAll is a power failure, after which the disks are well.
+// killAll simulates a power failure of all machines, which also heals their disks.
 func (n *Nemesis) killAll() {
 	for _, m := range n.cluster.Machines() {
 		m.Kill()
@@ -250,7 +251,7 @@ func (n *Nemesis) killAll() {
 	}
 }
 
-// failDisk has a disk fail for a while. The node may end itself for it.
+// failDisk injects a temporary disk fault, which may stop the node.
 func (n *Nemesis) failDisk(f Fault) {
 	m := n.victim()
 	switch f {
@@ -263,7 +264,7 @@ func (n *Nemesis) failDisk(f Fault) {
 	case FullDisk:
 		m.Disk().FillUp(n.cluster.IntN(2) == 0)
 	case FlippedBit:
-		// What a node has in memory it does not read again.
+		// Restart the node, because it would not reread a block that it has cached.
 		m.Kill()
 		m.Disk().Rot()
 		m.Start()
@@ -273,12 +274,12 @@ func (n *Nemesis) failDisk(f Fault) {
 	m.Start()
 }
 
-// voteArrives is how long a vote is on its way, at most.
+// voteArrives is the maximum time for a vote to reach the candidate.
 const voteArrives = 5 * time.Millisecond
 
-// killVoter restarts all, so that there are elections, and has somebody forget whom it
-// has voted for, if it can. The winner is not heard: others will stand for election in
-// the same term.
+// killVoter restarts all nodes to force elections, and crashes a node right after it votes. It also cuts off the
+// candidate, so that other nodes campaign in the same term. A voter that has lost its vote would then elect a second
+// leader.
 func (n *Nemesis) killVoter() {
 	voted := make(chan struct{})
 	n.cluster.AfterVote(func(voter *cluster.Machine, candidate kvpb.NodeID) {
@@ -310,7 +311,7 @@ func (n *Nemesis) killVoter() {
 		n.last()
 	case <-n.ctx.Done():
 		if !n.cluster.AfterVote(nil) {
-			<-voted // it is under way
+			<-voted // The callback is already running.
 		}
 	}
 	n.cluster.Network.HealAll()
@@ -327,7 +328,7 @@ func (n *Nemesis) eachLink(fn func(from, to string)) {
 	}
 }
 
-// cut cuts links for a while.
+// cut partitions the network temporarily.
 func (n *Nemesis) cut(f Fault) {
 	c, w := n.cluster, n.cluster.Network
 	victim := n.victim().Name
@@ -351,11 +352,10 @@ func (n *Nemesis) cut(f Fault) {
 	w.HealAll()
 }
 
-// operateTimeout bounds an act of the operator.
+// operateTimeout limits an administrative operation.
 const operateTimeout = 20 * time.Second
 
-// operate rearranges ranges. Where that fails, because of the faults that go on,
-// it is left.
+// operate performs an administrative operation. Concurrent faults can make it fail, which is only counted.
 func (n *Nemesis) operate(f Fault) {
 	c := n.cluster
 	ctx, cancel := context.WithTimeout(n.ctx, operateTimeout)
@@ -396,10 +396,10 @@ func (n *Nemesis) operate(f Fault) {
 	}
 }
 
-// replaceTimeout bounds how long a node takes to leave.
+// replaceTimeout limits the decommissioning of a node.
 const replaceTimeout = 2 * time.Minute
 
-// replace has a node join and another one leave.
+// replace adds a node and decommissions another.
 func (n *Nemesis) replace() error {
 	leaving := n.victim()
 	n.cluster.Join()
@@ -421,8 +421,7 @@ func (n *Nemesis) rangeOf(ctx context.Context, key []byte) (kvpb.RangeDescriptor
 	return kvpb.RangeDescriptor{}, false
 }
 
-// targets returns three nodes, or all but one where there are just three, for a
-// range's replicas.
+// targets returns up to three random nodes for a range's replicas. In a cluster of three it sometimes returns two.
 func (n *Nemesis) targets(d *kvpb.RangeDescriptor) []kvpb.ReplicaTarget {
 	machines := n.cluster.Machines()
 	var order []int

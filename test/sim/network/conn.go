@@ -8,10 +8,10 @@ import (
 	"time"
 )
 
-// segment is what one Write has sent.
+// segment holds the data of one Write.
 type segment struct {
 	bytes []byte
-	at    time.Time // when it arrives
+	at    time.Time // arrival time
 }
 
 // half is one direction of a connection. Its fields are guarded by the
@@ -22,18 +22,17 @@ type half struct {
 	writer, reader *Host
 	segments       []segment
 	buffered       int
-	// ended: nothing is written any more; the reader learns it at endAt, with end
-	// as the cause.
+	// ended is true once the writer has closed or crashed. The reader receives the error end at the time endAt.
 	ended      bool
 	end        error
 	endAt      time.Time
 	readerGone bool
 	readBy     time.Time     // the reader's deadline
-	writeBy    time.Time     // the writer's
-	changed    chan struct{} // closed and replaced when anything of the above changes
+	writeBy    time.Time     // the writer's deadline
+	changed    chan struct{} // closed and replaced whenever another field changes
 }
 
-// window bounds what is under way and not read yet.
+// window is the maximum number of unread bytes.
 const window = 1 << 20
 
 func (h *half) changeLocked() {
@@ -41,7 +40,7 @@ func (h *half) changeLocked() {
 	h.changed = make(chan struct{})
 }
 
-// endLocked has the reader find an end behind all that was sent.
+// endLocked ends the stream. The reader receives cause after all data that was sent.
 func (h *half) endLocked(cause error) {
 	if h.ended {
 		return
@@ -63,7 +62,7 @@ type Conn struct {
 
 var _ net.Conn = (*Conn)(nil)
 
-// connectLocked makes a connection from a process to one that listens.
+// connectLocked creates a connection from one process to a listening process.
 func (n *Network) connectLocked(from, to *Host, at string) (near, far *Conn) {
 	there := &half{
 		network: n, link: n.linkLocked(from.name, to.name), writer: from, reader: to, changed: make(chan struct{}),
@@ -77,7 +76,7 @@ func (n *Network) connectLocked(from, to *Host, at string) (near, far *Conn) {
 		&Conn{in: there, out: back, local: address(at), remote: client}
 }
 
-// pause waits until a moment (the zero time: for ever), or a change.
+// pause waits until the given time or until changed is closed. A zero time means no timeout.
 func pause(until time.Time, changed <-chan struct{}) {
 	var due <-chan time.Time
 	if !until.IsZero() {
@@ -91,7 +90,7 @@ func pause(until time.Time, changed <-chan struct{}) {
 	}
 }
 
-// sooner returns the earlier of two moments, of which a zero one is never.
+// sooner returns the earlier of two times. A zero time means never.
 func sooner(a, b time.Time) time.Time {
 	if a.IsZero() || !b.IsZero() && b.Before(a) {
 		return b
@@ -114,7 +113,7 @@ func (c *Conn) Read(p []byte) (int, error) {
 			n.mu.Unlock()
 			return 0, os.ErrDeadlineExceeded
 		case h.link.cut:
-			// Until it is healed.
+			// Wait until the link is healed.
 		case len(h.segments) > 0 && !now.Before(h.segments[0].at):
 			s := &h.segments[0]
 			read := copy(p, s.bytes)
@@ -157,7 +156,7 @@ func (c *Conn) Write(p []byte) (int, error) {
 			n.mu.Unlock()
 			return 0, syscall.EPIPE
 		case h.readerGone:
-			// The word of it is on its way.
+			// The writer has not yet learned that the reader is gone.
 			n.mu.Unlock()
 			return len(p), nil
 		case !h.writeBy.IsZero() && !time.Now().Before(h.writeBy):

@@ -1,17 +1,14 @@
-// Package network is a network in memory, for nodes that live in one
-// process: stream connections with latency between named hosts, whose links can
-// be cut in one direction or both, slowed down, or made to lose what they carry.
+// Package network is an in-memory network for nodes that run in one process. It provides stream connections between
+// named hosts. Each link can be cut in one or both directions, slowed down, or made lossy.
 //
-//	node ── Host.Dial ──→ conn ── segments, each delivered at an instant of its own ──→ conn ←── Host.Listen ── node
+//	node ── Host.Dial ──→ conn ── segments, each with its own arrival time ──→ conn ←── Host.Listen ── node
 //
-// It behaves as TCP does where that matters to who uses it: what is written
-// while a link is cut arrives after the cut, a lost segment is late and holds up
-// those behind it, the connections of a process that dies are reset. All delays
-// are drawn from one seed, and no two deliveries fall on the same instant, so that
-// under virtual time (testing/synctest) one event follows the other.
+// Connections behave like TCP. Data that is written while a link is cut arrives after it is healed. A lost segment is
+// retransmitted and delays the segments behind it. The connections of a crashed process are reset. All delays come from
+// one seed, and no two deliveries have the same time, so events have a definite order in virtual time
+// (testing/synctest).
 //
-// Everything is safe for concurrent use. One mutex guards the whole network: it
-// is never held while anything waits.
+// The package is safe for concurrent use. One mutex guards the whole network and is never held during a wait.
 package network
 
 import (
@@ -29,20 +26,20 @@ import (
 type Network struct {
 	mu        sync.Mutex
 	random    *rand.Rand           // guarded by mu
-	last      time.Time            // guarded by mu; of the latest delivery
+	last      time.Time            // guarded by mu; time of the most recently scheduled delivery
 	links     map[[2]string]*link  // guarded by mu; by from and to
 	listeners map[string]*listener // guarded by mu; by address
-	counts    map[string]int       // guarded by mu; what has happened, by kind
-	halves    map[*half]struct{}   // guarded by mu; all that are open
+	counts    map[string]int       // guarded by mu; injected faults by kind
+	halves    map[*half]struct{}   // guarded by mu; all open streams
 	healed    chan struct{}        // guarded by mu; closed and replaced when a link is healed
 	defaults  Quality              // guarded by mu
 }
 
-// Quality is how well a link carries.
+// Quality describes the delay and loss of a link.
 type Quality struct {
-	// Latency is the least delay, Jitter what is added at most.
+	// Latency is the minimum delay. Jitter is the maximum additional delay.
 	Latency, Jitter time.Duration
-	// LossPercent of the segments are lost and sent again after a while.
+	// LossPercent is the percentage of segments that are lost and retransmitted after 200 to 600 ms.
 	LossPercent int
 }
 
@@ -61,15 +58,14 @@ func New(seed uint64) *Network {
 	}
 }
 
-// Host is a process on a machine of that name. When it has crashed another takes
-// its place under the same name.
+// Host is the network endpoint of one process. After a crash, a new Host with the same name replaces it.
 type Host struct {
 	network *Network
 	name    string
 	dead    bool // guarded by network.mu
 }
 
-// Host returns a new process on a machine.
+// Host returns the endpoint for a new process on the named machine.
 func (n *Network) Host(name string) *Host { return &Host{network: n, name: name} }
 
 func (n *Network) linkLocked(from, to string) *link {
@@ -82,7 +78,7 @@ func (n *Network) linkLocked(from, to string) *link {
 	return l
 }
 
-// instantLocked returns when something that is sent now over a link arrives.
+// instantLocked returns the arrival time of a segment that is sent over a link now.
 func (n *Network) instantLocked(l *link) time.Time {
 	delay := l.quality.Latency
 	if l.quality.Jitter > 0 {
@@ -95,7 +91,7 @@ func (n *Network) instantLocked(l *link) time.Time {
 	return n.uniqueLocked(time.Now().Add(delay))
 }
 
-// uniqueLocked moves an instant so that nothing else is delivered at it.
+// uniqueLocked adjusts a time slightly, so that it differs from other delivery times.
 func (n *Network) uniqueLocked(at time.Time) time.Time {
 	at = at.Truncate(time.Microsecond).Add(time.Duration(n.random.Int64N(1000)))
 	if !at.After(n.last) && n.last.Sub(at) < time.Microsecond {
@@ -105,8 +101,7 @@ func (n *Network) uniqueLocked(at time.Time) time.Time {
 	return at
 }
 
-// Delay returns a delay of up to most, drawn from the network's seed, that ends at
-// an instant of its own.
+// Delay returns a random delay of up to most that does not end at the same time as another event.
 func (n *Network) Delay(most time.Duration) time.Duration {
 	n.mu.Lock()
 	defer n.mu.Unlock()
@@ -114,29 +109,28 @@ func (n *Network) Delay(most time.Duration) time.Duration {
 	return max(n.uniqueLocked(now.Add(time.Duration(n.random.Int64N(int64(most)+1)))).Sub(now), 0)
 }
 
-// Chance draws whether something happens whose probability is percent.
+// Chance returns true with the given probability in percent.
 func (n *Network) Chance(percent int) bool {
 	n.mu.Lock()
 	defer n.mu.Unlock()
 	return percent > 0 && n.random.IntN(100) < percent
 }
 
-// Cut lets nothing through from one host to another until Heal.
+// Cut blocks all traffic from one host to another until Heal.
 func (n *Network) Cut(from, to string) {
 	n.mu.Lock()
 	defer n.mu.Unlock()
 	n.linkLocked(from, to).cut = true
 }
 
-// IsCut reports whether anything gets through from one host to another.
+// IsCut reports whether the link from one host to another is cut.
 func (n *Network) IsCut(from, to string) bool {
 	n.mu.Lock()
 	defer n.mu.Unlock()
 	return n.linkLocked(from, to).cut
 }
 
-// Heal undoes Cut. What was sent meanwhile arrives some time later, as it is sent
-// again.
+// Heal undoes Cut. Data that was sent in the meantime arrives after a retransmission delay.
 func (n *Network) Heal(from, to string) {
 	n.mu.Lock()
 	defer n.mu.Unlock()
@@ -161,7 +155,7 @@ func (n *Network) Heal(from, to string) {
 	}
 }
 
-// HealAll heals all links and gives them their first quality.
+// HealAll heals all links and restores their default quality.
 func (n *Network) HealAll() {
 	n.mu.Lock()
 	var cut [][2]string
@@ -177,14 +171,14 @@ func (n *Network) HealAll() {
 	}
 }
 
-// SetQuality says how well the link from one host to another carries.
+// SetQuality sets the quality of the link from one host to another.
 func (n *Network) SetQuality(from, to string, q Quality) {
 	n.mu.Lock()
 	defer n.mu.Unlock()
 	n.linkLocked(from, to).quality = q
 }
 
-// Counts returns how often what happened to segments.
+// Counts returns the number of injected network faults by kind.
 func (n *Network) Counts() map[string]int {
 	n.mu.Lock()
 	defer n.mu.Unlock()
@@ -257,7 +251,7 @@ func (l *listener) closeLocked() {
 // Addr implements net.Listener.
 func (l *listener) Addr() net.Addr { return l.address }
 
-// sleep waits until a moment, or ctx ends.
+// sleep waits until the given time or until ctx ends.
 func sleep(ctx context.Context, until time.Time) error {
 	timer := time.NewTimer(time.Until(until))
 	defer timer.Stop()
@@ -269,8 +263,7 @@ func sleep(ctx context.Context, until time.Time) error {
 	}
 }
 
-// Dial connects to an address. Nobody answers while a link between the two is
-// cut.
+// Dial connects to an address. It blocks while either direction of the link is cut.
 func (h *Host) Dial(ctx context.Context, to string) (net.Conn, error) {
 	n := h.network
 	name, _, err := net.SplitHostPort(to)
@@ -326,8 +319,8 @@ func (h *Host) Dial(ctx context.Context, to string) (net.Conn, error) {
 	}
 }
 
-// Crash ends the process: its connections are reset, its listeners are closed,
-// and whatever still runs of it reaches nobody.
+// Crash resets the process's connections and closes its listeners. Its remaining goroutines can no longer send
+// anything.
 func (h *Host) Crash() {
 	n := h.network
 	n.mu.Lock()

@@ -24,7 +24,7 @@ func number(value []byte) int64 {
 
 func encode(n int64) []byte { return binary.BigEndian.AppendUint64(nil, uint64(n)) }
 
-// Registers is reads, writes and compare-and-sets of single keys.
+// Registers is a workload of reads, writes and compare-and-sets of single keys.
 type Registers struct {
 	Keys    int
 	values  atomic.Int64
@@ -71,7 +71,7 @@ func (w *Registers) Operate(ctx context.Context, e *Env, id int, random *rand.Ra
 			if err != nil {
 				return err
 			}
-			// What is expected is what was there a moment ago, most of the time.
+			// The expected value is the one that was just read.
 			o.Value, o.Expected = target, number(value)
 			linger(random)
 			return put(ctx, t, k, encode(target))
@@ -105,7 +105,7 @@ func (w *Registers) Check() *check.Anomaly { return check.Registers(w.history.al
 // Operations implements Workload.
 func (w *Registers) Operations() int { return w.history.len() }
 
-// Bank is transfers between accounts, and audits of all of them.
+// Bank is a workload of transfers between accounts and audits of all accounts.
 type Bank struct {
 	Accounts  int
 	Isolation kvpb.Isolation
@@ -233,10 +233,10 @@ func (w *Bank) Check() *check.Anomaly {
 // Operations implements Workload.
 func (w *Bank) Operations() int { return w.reads.len() + int(w.transfers.Load()) }
 
-// Set is insertions of elements, each a key, some rolled back, and reads of all;
-// and additions to a counter.
+// Set is a workload that inserts elements as separate keys, rolls some of them back, and reads the whole set. It also
+// increments a counter.
 type Set struct {
-	// OnlyCounter: no elements.
+	// OnlyCounter limits the workload to the counter.
 	OnlyCounter bool
 
 	elements   atomic.Int64
@@ -286,7 +286,7 @@ func (w *Set) Operate(ctx context.Context, e *Env, id int, random *rand.Rand) {
 		w.count(ctx, c)
 		return
 	}
-	// Several elements at once lie on several ranges.
+	// Insert several elements, so that the transaction spans several ranges.
 	var batch []check.Insertion
 	for range 1 + random.IntN(3) {
 		batch = append(batch, check.Insertion{Element: w.elements.Add(1), Interval: check.Interval{Begin: e.now()}})
@@ -310,13 +310,12 @@ func (w *Set) Operate(ctx context.Context, e *Env, id int, random *rand.Rand) {
 	w.insertions.add(batch...)
 }
 
-// count adds to a counter outside of any transaction: a command that must not be
-// carried out twice.
+// count increments the counter without a transaction. Such a request must never be applied twice.
 func (w *Set) count(ctx context.Context, c *client) {
 	m := c.machine()
 	var sent bool
 	err := m.Do(false, func(db *txn.DB) error {
-		ctx, cancel := context.WithTimeout(ctx, patience)
+		ctx, cancel := context.WithTimeout(ctx, operationTimeout)
 		defer cancel()
 		sent = true
 		_, err := db.NonTransactional().Send(ctx, &kvpb.BatchRequest{
@@ -365,14 +364,13 @@ func (w *Set) Check() *check.Anomaly {
 // Operations implements Workload.
 func (w *Set) Operations() int { return w.insertions.len() + w.reads.len() + w.counts.len() }
 
-// Order is three workloads about the order in which things are seen: values that
-// rise with time, a client's writes one after the other, and pictures of single
-// writes.
+// Order combines three workloads that check the order in which writes become visible. See check.Monotonic,
+// check.Sequential and check.LongFork.
 type Order struct {
 	trailSeq, forkSeq atomic.Int64
 	steps             history[check.Step]
 	trails            history[check.Trail]
-	pictures          map[int64]*history[check.Picture] // by group
+	observations      map[int64]*history[check.Observation] // by group
 	final             []int64
 }
 
@@ -381,9 +379,9 @@ func (*Order) Name() string { return "monotonic, sequential, long fork" }
 
 // Setup implements Workload.
 func (w *Order) Setup(context.Context, *Env) error {
-	w.pictures = map[int64]*history[check.Picture]{}
+	w.observations = map[int64]*history[check.Observation]{}
 	for g := range int64(forkGroups) {
-		w.pictures[g] = &history[check.Picture]{}
+		w.observations[g] = &history[check.Observation]{}
 	}
 	return nil
 }
@@ -495,7 +493,7 @@ func (w *Order) longFork(ctx context.Context, c *client) {
 		})
 		return
 	}
-	p := check.Picture{Client: c.id}
+	p := check.Observation{Client: c.id}
 	outcome, _ := c.transact(ctx, txn.Options{}, func(ctx context.Context, t *txn.Txn) error {
 		p.Seen = make([]bool, forkKeys)
 		for _, i := range c.random.Perm(forkKeys) {
@@ -508,7 +506,7 @@ func (w *Order) longFork(ctx context.Context, c *client) {
 		return nil
 	})
 	if outcome == check.Committed {
-		w.pictures[g].add(p)
+		w.observations[g].add(p)
 	}
 }
 
@@ -535,7 +533,7 @@ func (w *Order) Check() *check.Anomaly {
 	if a := check.Sequential(w.trails.all); a != nil {
 		return a
 	}
-	for _, p := range w.pictures {
+	for _, p := range w.observations {
 		if a := check.LongFork(p.all); a != nil {
 			return a
 		}
@@ -546,7 +544,7 @@ func (w *Order) Check() *check.Anomaly {
 // Operations implements Workload.
 func (w *Order) Operations() int {
 	n := w.steps.len() + w.trails.len()
-	for _, p := range w.pictures {
+	for _, p := range w.observations {
 		n += p.len()
 	}
 	return n

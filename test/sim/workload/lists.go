@@ -13,15 +13,14 @@ import (
 	"github.com/cairndb/cairn/txn"
 )
 
-// Lists is transactions of random reads of and appends to lists: reads, scans,
-// locking reads, conditional writes, savepoints that are rolled back, writes that
-// wait in the coordinator and writes that are laid down at once.
+// Lists is a workload of transactions that read and append to random lists. It uses point reads, scans, locking reads,
+// conditional writes and savepoint rollbacks, with buffered and unbuffered writes.
 type Lists struct {
-	// Keys is how many lists there are at a time; the fewer, the more conflicts.
+	// Keys is the number of lists. Fewer lists cause more conflicts.
 	Keys int
 	// Isolation is the level of all transactions.
 	Isolation kvpb.Isolation
-	// Linger is how long transactions pause between their steps at most; 0: 2 ms.
+	// Linger is the maximum pause between the steps of a transaction. It is at least 2 ms.
 	Linger time.Duration
 
 	elements atomic.Int64
@@ -79,13 +78,13 @@ func (l *Lists) Operate(ctx context.Context, e *Env, id int, random *rand.Rand) 
 	steps := 1 + random.IntN(4)
 	var attempt *check.Transaction
 	outcome, _ := c.transact(ctx, txn.Options{Isolation: l.Isolation}, func(ctx context.Context, t *txn.Txn) error {
-		if attempt != nil { // it failed and is made again
+		if attempt != nil { // The previous attempt failed.
 			attempt.Outcome = check.Aborted
 			l.history.add(*attempt)
 		}
 		attempt = &check.Transaction{Client: id}
 		t.Step()
-		if random.IntN(4) == 0 { // the history shows whether such a snapshot misses an earlier commit
+		if random.IntN(4) == 0 { // The history shows whether such a snapshot misses an earlier commit.
 			if err := t.RemoveUncertainty(ctx); err != nil {
 				return err
 			}
@@ -140,7 +139,7 @@ func (l *Lists) step(ctx context.Context, t *txn.Txn, a *check.Transaction, rand
 		}
 		a.Operations = append(a.Operations, check.Operation{Key: k, List: decodeList(value)})
 		return nil
-	case 3: // an append that is undone
+	case 3: // an append that is rolled back
 		s := t.Savepoint()
 		var undone check.Transaction
 		if err := l.append(ctx, t, &undone, k, kvpb.LockUpdate); err != nil {
@@ -160,8 +159,7 @@ func (l *Lists) step(ctx context.Context, t *txn.Txn, a *check.Transaction, rand
 		return err
 	default:
 		lock := kvpb.LockNone
-		// The weaker levels keep an update from being lost where the row is locked
-		// when it is read, as UPDATE does.
+		// The weaker levels prevent lost updates only if the read locks the row, as UPDATE does.
 		if weak || random.IntN(2) == 0 {
 			lock = kvpb.LockUpdate
 		}

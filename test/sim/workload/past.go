@@ -13,9 +13,8 @@ import (
 	"github.com/cairndb/cairn/txn/hlc"
 )
 
-// Past is writes of one or two keys, and reads of all of them as they were a while ago,
-// which any replica may answer. Some of the keys are written to rarely, so that their
-// range rests in between.
+// Past is a workload of writes to one or two keys and historical reads of all keys, which followers may serve. Some
+// keys are rarely written, so their range quiesces and uses the side transport.
 type Past struct {
 	values  atomic.Int64
 	began   hlc.Timestamp
@@ -26,13 +25,12 @@ type Past struct {
 
 const (
 	pastKeys = 8
-	// pastReach is how long ago reads look, at most: beyond what followers have closed,
-	// and before.
+	// pastReach is the maximum age of a read. It covers timestamps on both sides of the closed timestamp.
 	pastReach = 8 * time.Second
 )
 
 // Name implements Workload.
-func (*Past) Name() string { return "past" }
+func (*Past) Name() string { return "historical reads" }
 
 func pastKey(k int) []byte { return key(fmt.Sprintf("past/%d", k)) }
 
@@ -56,7 +54,7 @@ func (w *Past) Operate(ctx context.Context, e *Env, id int, random *rand.Rand) {
 		w.read(ctx, c, time.Duration(random.Int64N(int64(pastReach))))
 		return
 	}
-	// The first keys are written to all the time, the last ones now and then.
+	// The first keys are written frequently and the last ones rarely.
 	k := random.IntN(1 + random.IntN(pastKeys))
 	write := check.PastWrite{Keys: []int{k}, Value: w.values.Add(1)}
 	if other := random.IntN(pastKeys / 2); other != k && random.IntN(2) == 0 {
@@ -78,7 +76,7 @@ func (w *Past) Operate(ctx context.Context, e *Env, id int, random *rand.Rand) {
 	w.writes.add(write)
 }
 
-// read reads all keys as they were a while ago.
+// read reads all keys at the given age.
 func (w *Past) read(ctx context.Context, c *client, ago time.Duration) {
 	r := check.PastRead{Client: c.id}
 	byScan := c.random.IntN(2) == 0
@@ -86,7 +84,7 @@ func (w *Past) read(ctx context.Context, c *client, ago time.Duration) {
 		if r.At = db.Clock().Now().Add(-ago); r.At.Less(w.began) {
 			return nil
 		}
-		ctx, cancel := context.WithTimeout(ctx, patience)
+		ctx, cancel := context.WithTimeout(ctx, operationTimeout)
 		defer cancel()
 		return db.Run(ctx, txn.Options{AsOf: r.At}, func(ctx context.Context, t *txn.Txn) (err error) {
 			r.Values, err = w.valuesOf(ctx, t, byScan)
@@ -120,18 +118,18 @@ func (w *Past) valuesOf(ctx context.Context, t *txn.Txn, byScan bool) ([]int64, 
 	return values, nil
 }
 
-// Finish implements Workload: all nodes tell the same story of the whole run.
+// Finish implements Workload. It reads the history of the whole run through every node.
 func (w *Past) Finish(ctx context.Context, e *Env) error {
-	// As long as a commit that a client has given up may take.
-	time.Sleep(patience)
-	end := time.Since(e.Began) - patience
+	// Wait for commits that their clients have abandoned.
+	time.Sleep(operationTimeout)
+	end := time.Since(e.Began) - operationTimeout
 	for i, m := range e.Cluster.Machines() {
 		if m.Removed() || m.Node() == nil {
 			continue
 		}
 		c := &client{env: e, random: rand.New(rand.NewPCG(uint64(i), 5)), id: i}
 		for at := time.Duration(0); at < end && ctx.Err() == nil; at += end/50 + time.Millisecond {
-			w.read(ctx, c, patience+at)
+			w.read(ctx, c, operationTimeout+at)
 		}
 	}
 	return ctx.Err()

@@ -21,10 +21,9 @@ import (
 	"github.com/cairndb/cairn/txn"
 )
 
-// Schema is random changes of a table's indexes and columns beside random writes to
-// it. Many changes fail on purpose or are rolled back: unique indexes over values that
-// are there twice, statements that run out of time, transactions that are undone. In
-// the end each index must have exactly what the table's rows say.
+// Schema is a workload of random index and column changes on a table, concurrent with random writes. Many changes are
+// meant to fail or are rolled back: unique indexes on duplicate values, statement timeouts and aborted transactions. In
+// the end each index must match the table's rows exactly.
 type Schema struct {
 	sessions   sessions
 	next       atomic.Int64
@@ -40,14 +39,14 @@ func (*Schema) Name() string { return "random schema changes" }
 // SplitKeys implements Workload.
 func (*Schema) SplitKeys() [][]byte { return nil }
 
-// oldRows is how many rows there are in the beginning: so many that an index over them is
-// built beside others' writes, and not in the statement's own transaction.
+// oldRows is the initial number of rows. It is large enough that indexes are built online instead of in the statement's
+// transaction.
 const oldRows = 1200
 
-// changePause is the time between two changes of the schema, at most.
+// changePause is the maximum pause before a schema change.
 const changePause = 300 * time.Millisecond
 
-// Setup implements Workload. Rows with a positive id are only ever added.
+// Setup implements Workload. Rows with a positive id are never updated or deleted.
 func (*Schema) Setup(ctx context.Context, e *Env) error {
 	return e.exec(ctx, "CREATE TABLE changing (id INT PRIMARY KEY, a INT, b TEXT, c INT NOT NULL DEFAULT 5)",
 		fmt.Sprintf(
@@ -67,9 +66,9 @@ func (w *Schema) Operate(ctx context.Context, e *Env, id int, random *rand.Rand)
 	}
 	switch n := random.IntN(100); {
 	case id == 0 && n < 20:
-		ctx, cancel := context.WithTimeout(ctx, patience)
+		ctx, cancel := context.WithTimeout(ctx, operationTimeout)
 		defer cancel()
-		_ = w.compare(ctx, e) // what can't be read now is compared later
+		_ = w.compare(ctx, e) // If this fails, a later comparison finds any difference.
 	case id < schemaClients:
 		w.change(ctx, e, c)
 	case n < 30:
@@ -115,8 +114,8 @@ func write(random *rand.Rand) string {
 	}[random.IntN(7)]
 }
 
-// change changes the schema: in a statement by itself, with too little time, or in a
-// transaction that writes, too, and may be undone.
+// change runs a random schema change: by itself, with a short timeout, or in a transaction that also writes and may be
+// rolled back.
 func (w *Schema) change(ctx context.Context, e *Env, c *client) {
 	random := c.random
 	columns := []string{"a", "b", "c", "a, b", "c DESC, a", "b DESC", "extra1", "extra2, c"}[random.IntN(8)]
@@ -177,8 +176,8 @@ func (w *Schema) Finish(ctx context.Context, e *Env) (err error) {
 	}
 }
 
-// compare notes where the table's indexes and rows differ at a moment. It is for one
-// goroutine at a time.
+// compare records the differences between the table's indexes and its rows in one snapshot. It is not safe for
+// concurrent use.
 func (w *Schema) compare(ctx context.Context, e *Env) error {
 	m, ok := e.Cluster.Serving()
 	if !ok {
@@ -219,7 +218,7 @@ func (w *Schema) compare(ctx context.Context, e *Env) error {
 	return err
 }
 
-// tableRows returns a table's rows, each with the column of id n at n-1.
+// tableRows returns a table's rows. The column with ID n is at index n-1.
 func tableRows(ctx context.Context, t *txn.Txn, table *catalog.Table) ([][]types.Datum, error) {
 	layout := rowenc.NewLayout(table, &table.Primary)
 	var wanted []catalog.ColumnID
@@ -251,7 +250,7 @@ func tableRows(ctx context.Context, t *txn.Txn, table *catalog.Table) ([][]types
 	return rows, nil
 }
 
-// compareIndex returns where an index does not say what the rows say.
+// compareIndex returns the differences between an index and the table's rows.
 func compareIndex(
 	ctx context.Context, t *txn.Txn, table *catalog.Table, ix *catalog.Index, rows [][]types.Datum,
 ) (differences []string, err error) {

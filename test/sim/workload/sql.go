@@ -17,10 +17,10 @@ import (
 	"github.com/cairndb/cairn/test/sim/cluster"
 )
 
-// ClientHost is the machine that SQL's clients run on.
+// ClientHost is the network host of the SQL clients.
 const ClientHost = "client"
 
-// sessions are clients' connections, one a client, kept while they work.
+// sessions keeps one connection for each client.
 type sessions struct {
 	mu       sync.Mutex
 	byClient map[int]*pgx.Conn // guarded by mu
@@ -38,7 +38,7 @@ func connect(ctx context.Context, e *Env, m *cluster.Machine) (*pgx.Conn, error)
 	return pgx.ConnectConfig(ctx, config)
 }
 
-// session returns a client's connection, and makes one where it has none.
+// session returns a client's connection, and opens one if necessary.
 func (s *sessions) session(ctx context.Context, e *Env, c *client) (*pgx.Conn, error) {
 	s.mu.Lock()
 	if s.byClient == nil {
@@ -85,12 +85,12 @@ func (s *sessions) close() {
 	}
 }
 
-// run has a client carry out one transaction: fn, and COMMIT if begin is set. It
-// returns the outcome and the last error.
+// run runs fn on a client's connection. If begin is not empty, it wraps fn in that statement and COMMIT. It returns the
+// outcome and the last error.
 func (s *sessions) run(
 	ctx context.Context, e *Env, c *client, begin string, fn func(context.Context, *pgx.Conn) error,
 ) (check.Outcome, error) {
-	ctx, cancel := context.WithTimeout(ctx, patience)
+	ctx, cancel := context.WithTimeout(ctx, operationTimeout)
 	defer cancel()
 	conn, err := s.session(ctx, e, c)
 	if err != nil {
@@ -119,7 +119,7 @@ func (s *sessions) run(
 			return outcome, err
 		}
 	}
-	// Nothing was asked to be committed: it won't be.
+	// The transaction failed before or at COMMIT, so it is aborted.
 	if check.SQLState(err) == "" {
 		s.drop(c)
 	} else if _, rollback := conn.Exec(ctx, "ROLLBACK"); rollback != nil {
@@ -128,8 +128,7 @@ func (s *sessions) run(
 	return check.Aborted, err
 }
 
-// exec carries out statements, each by itself, however often it takes: they must
-// be ones that can be repeated.
+// exec runs each statement and retries it until it succeeds. The statements must be idempotent.
 func (e *Env) exec(ctx context.Context, statements ...string) error {
 	for _, statement := range statements {
 		for {
@@ -140,7 +139,7 @@ func (e *Env) exec(ctx context.Context, statements ...string) error {
 			if state := check.SQLState(err); ctx.Err() != nil || strings.HasPrefix(state, "42") && state != "42P07" {
 				return fmt.Errorf("%s: %w", statement, err)
 			} else if state == "42P07" || state == "42701" {
-				break // there already: the first attempt has succeeded
+				break // The object exists, so an earlier attempt has succeeded.
 			}
 			time.Sleep(200 * time.Millisecond)
 		}
@@ -154,7 +153,7 @@ func (e *Env) query(ctx context.Context, statement string, scan func(pgx.Rows) e
 	if !ok {
 		return cluster.ErrDown
 	}
-	ctx, cancel := context.WithTimeout(ctx, 2*patience)
+	ctx, cancel := context.WithTimeout(ctx, 2*operationTimeout)
 	defer cancel()
 	conn, err := connect(ctx, e, m)
 	if err != nil {
@@ -176,7 +175,7 @@ func (e *Env) query(ctx context.Context, statement string, scan func(pgx.Rows) e
 	return rows.Err()
 }
 
-// numbers returns the single column of a query, however often it takes.
+// numbers returns the single column of a query, which it retries until it succeeds.
 func (e *Env) numbers(ctx context.Context, statement string) (all []int64, err error) {
 	for {
 		all = nil
@@ -193,8 +192,7 @@ func (e *Env) numbers(ctx context.Context, statement string) (all []int64, err e
 	}
 }
 
-// SQLBank is transfers between accounts in several tables, in SQL, at one of the
-// isolation levels.
+// SQLBank is a workload of SQL transfers between accounts in several tables, at a given isolation level.
 type SQLBank struct {
 	// Level is as in BEGIN ISOLATION LEVEL.
 	Level     string
@@ -205,7 +203,7 @@ type SQLBank struct {
 
 const (
 	bankTables   = 3
-	bankAccounts = 4 // a table
+	bankAccounts = 4 // per table
 )
 
 // Name implements Workload.
@@ -234,7 +232,7 @@ func (w *SQLBank) Operate(ctx context.Context, e *Env, id int, random *rand.Rand
 	begin := "BEGIN ISOLATION LEVEL " + w.Level
 	if random.IntN(3) == 0 {
 		read := check.BankRead{Client: id}
-		// Totals over several statements hold where one snapshot serves them all.
+		// At READ COMMITTED, only a single statement sees a consistent total.
 		if w.Level == "READ COMMITTED" || random.IntN(2) == 0 {
 			begin = ""
 		}
@@ -304,8 +302,8 @@ func (w *SQLBank) Check() *check.Anomaly {
 // Operations implements Workload.
 func (w *SQLBank) Operations() int { return w.reads.len() + int(w.transfers.Load()) }
 
-// Constraints is rows with unique columns and foreign keys that are written by
-// races, while columns and indexes are added to their tables.
+// Constraints is a workload of concurrent writes to tables with unique columns and foreign keys, while columns and
+// indexes are added and dropped.
 type Constraints struct {
 	sessions   sessions
 	next       atomic.Int64
@@ -398,8 +396,7 @@ func (w *Constraints) changeSchema(ctx context.Context, e *Env, c *client) {
 	}
 }
 
-// Finish implements Workload. All indexes are there in the end, and must say
-// what the table says.
+// Finish implements Workload. It creates all indexes and checks them and the constraints against the rows.
 func (w *Constraints) Finish(ctx context.Context, e *Env) (err error) {
 	w.sessions.close()
 	if err := e.exec(ctx, "CREATE INDEX IF NOT EXISTS children_parent ON children (parent)",
@@ -414,12 +411,12 @@ func (w *Constraints) Finish(ctx context.Context, e *Env) (err error) {
 			"HAVING count(*) > 1) d",
 		"children without their parent": "SELECT count(*) FROM children c WHERE parent IS NOT NULL AND NOT EXISTS " +
 			"(SELECT 1 FROM parents p WHERE p.id = c.parent)",
-		"rows that an index on slot has not": "SELECT count(*) FROM (SELECT id, slot FROM children) c WHERE slot IS " +
+		"rows missing from the index on slot": "SELECT count(*) FROM (SELECT id, slot FROM children) c WHERE slot IS " +
 			"NOT NULL AND id NOT IN (SELECT d.id FROM generate_series(0, 29) g JOIN children d ON d.slot = g)",
-		"rows that an index on parent has not": "SELECT count(*) FROM (SELECT id, parent FROM children) c WHERE " +
+		"rows missing from the index on parent": "SELECT count(*) FROM (SELECT id, parent FROM children) c WHERE " +
 			"parent IS NOT NULL AND id NOT IN (SELECT d.id FROM generate_series(1, 10) g JOIN children d ON " +
 			"d.parent = g)",
-		"rows that an index on note has not": "SELECT (SELECT count(*) FROM children) - (SELECT count(*) FROM " +
+		"rows missing from the index on note": "SELECT (SELECT count(*) FROM children) - (SELECT count(*) FROM " +
 			"children WHERE note = 'new') - (SELECT count(*) FROM children WHERE note = 'moved')",
 		"rows that only the index on slot has": "SELECT count(*) FROM (SELECT slot FROM children WHERE slot = 3 OR " +
 			"slot = 5 OR slot = 8) i WHERE slot NOT IN (SELECT slot + 0 FROM children WHERE slot IS NOT NULL)",

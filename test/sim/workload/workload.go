@@ -1,8 +1,7 @@
-// Package workload is what clients do to a cluster in a simulation, and what
-// must hold of what they are told. Each workload writes its history down and has
-// it judged by package check.
+// Package workload generates the operations of simulated clients. Each workload records a history and verifies it with
+// package check.
 //
-//	Setup ─→ Operate, by many clients, while faults go on ─→ Finish, after all is healed ─→ Check
+//	Setup ─→ Operate, concurrently and under faults ─→ Finish, after healing ─→ Check
 package workload
 
 import (
@@ -19,25 +18,24 @@ import (
 	"github.com/cairndb/cairn/txn"
 )
 
-// Workload is operations of clients and their history. Operate is called
-// concurrently, the others are not.
+// Workload generates operations and records their history. Only Operate is called concurrently.
 type Workload interface {
 	Name() string
-	// Setup prepares what the clients work on.
+	// Setup creates the initial data.
 	Setup(ctx context.Context, e *Env) error
-	// Operate is one operation of a client. What it is told goes into the history.
+	// Operate runs one operation of a client and records its result.
 	Operate(ctx context.Context, e *Env, client int, random *rand.Rand)
-	// Finish reads what there is in the end.
+	// Finish reads the final state.
 	Finish(ctx context.Context, e *Env) error
-	// Check judges the history.
+	// Check looks for an anomaly in the history.
 	Check() *check.Anomaly
-	// Operations is how many operations the history has.
+	// Operations returns the number of operations in the history.
 	Operations() int
-	// SplitKeys are where ranges may be split.
+	// SplitKeys returns keys at which ranges may be split.
 	SplitKeys() [][]byte
 }
 
-// Env is the cluster that a workload runs on, and the time since the run began.
+// Env holds the cluster that a workload runs on and the start time of the run.
 type Env struct {
 	Cluster *cluster.Cluster
 	Began   time.Time
@@ -45,12 +43,12 @@ type Env struct {
 
 func (e *Env) now() time.Duration { return time.Since(e.Began) }
 
-// key returns a key that no table has.
+// key returns a key outside all SQL tables.
 func key(name string) []byte {
 	return append(keys.Table(4_000_000), name...)
 }
 
-// history is what all workloads collect.
+// history is a list of recorded operations. It is safe for concurrent use.
 type history[T any] struct {
 	mu  sync.Mutex
 	all []T // guarded by mu
@@ -68,20 +66,19 @@ func (h *history[T]) len() int {
 	return len(h.all)
 }
 
-// patience bounds an operation. What takes longer has no known outcome, or none.
-const patience = 15 * time.Second
+// operationTimeout limits an operation.
+const operationTimeout = 15 * time.Second
 
-// client is who runs transactions.
+// client runs transactions for a workload.
 type client struct {
 	env    *Env
 	random *rand.Rand
 	id     int
-	// eager: each write is laid down at once.
+	// eager disables write buffering.
 	eager bool
 }
 
-// machine returns where the client is connected: mostly to one node, sometimes to
-// another.
+// machine returns the machine for the client's next operation. Nine times out of ten it is the client's usual one.
 func (c *client) machine() *cluster.Machine {
 	machines := c.env.Cluster.Machines()
 	if c.random.IntN(10) > 0 {
@@ -92,15 +89,14 @@ func (c *client) machine() *cluster.Machine {
 	return machines[c.random.IntN(len(machines))]
 }
 
-// transact runs fn in a transaction until it commits, and returns what the client
-// knows of it. began is called before each attempt.
+// transact runs fn in a transaction with retries. It returns the outcome and the last attempt.
 func (c *client) transact(
 	ctx context.Context, o txn.Options, fn func(context.Context, *txn.Txn) error,
 ) (check.Outcome, *txn.Txn) {
 	var last *txn.Txn
 	m := c.machine()
 	err := m.Do(c.eager, func(db *txn.DB) error {
-		ctx, cancel := context.WithTimeout(ctx, patience)
+		ctx, cancel := context.WithTimeout(ctx, operationTimeout)
 		defer cancel()
 		return db.Run(ctx, o, func(ctx context.Context, t *txn.Txn) error {
 			last = t
@@ -113,7 +109,7 @@ func (c *client) transact(
 	return outcomeOf(err), last
 }
 
-// outcomeOf says what an error of a transaction leaves known.
+// outcomeOf returns the outcome of a transaction that returned err.
 func outcomeOf(err error) check.Outcome {
 	switch {
 	case err == nil:
@@ -125,14 +121,14 @@ func outcomeOf(err error) check.Outcome {
 	}
 }
 
-// must runs fn in a transaction until it commits, however long that takes.
+// must retries fn in a transaction until it commits or ctx ends.
 func (e *Env) must(ctx context.Context, fn func(context.Context, *txn.Txn) error) error {
 	for {
 		m, ok := e.Cluster.Serving()
 		var err error = cluster.ErrDown
 		if ok {
 			err = m.Do(false, func(db *txn.DB) error {
-				ctx, cancel := context.WithTimeout(ctx, patience)
+				ctx, cancel := context.WithTimeout(ctx, operationTimeout)
 				defer cancel()
 				return db.Run(ctx, txn.Options{}, fn)
 			})
@@ -170,7 +166,7 @@ func scan(ctx context.Context, t *txn.Txn, prefix []byte) ([]kvpb.KeyValue, erro
 	return r[0].Rows, nil
 }
 
-// linger lets other clients come between a transaction's steps.
+// linger pauses briefly, so that other clients run between the steps of a transaction.
 func linger(random *rand.Rand) {
 	time.Sleep(time.Duration(random.Int64N(int64(2 * time.Millisecond))))
 }

@@ -8,13 +8,13 @@ import (
 	"github.com/cairndb/cairn/txn/hlc"
 )
 
-// BankRead is what one transaction saw of all accounts.
+// BankRead holds the balances of all accounts as one transaction read them.
 type BankRead struct {
 	Balances []int64
 	Client   int
 }
 
-// Bank checks that all reads have the same total, and that nobody owes anything.
+// Bank checks that every read has the expected total and no negative balance.
 func Bank(reads []BankRead, total int64) *Anomaly {
 	for i, r := range reads {
 		var sum int64
@@ -39,15 +39,14 @@ type Insertion struct {
 	Interval
 }
 
-// SetRead is what one transaction saw of a whole set.
+// SetRead holds the elements of a set as one transaction read them.
 type SetRead struct {
 	Elements []int64
 	Interval
 }
 
-// Set checks that the final set has each element once that was acknowledged, and
-// none whose transaction was not committed. A read that began after an
-// insertion was acknowledged must have seen it.
+// Set checks that the final set contains each committed element exactly once and no aborted element. It also checks
+// that a read saw every insertion that was acknowledged before it began.
 func Set(insertions []Insertion, reads []SetRead, final []int64) *Anomaly {
 	there := map[int64]bool{}
 	for _, e := range final {
@@ -88,16 +87,15 @@ func Set(insertions []Insertion, reads []SetRead, final []int64) *Anomaly {
 	return nil
 }
 
-// Step is a transaction that found the greatest value of all keys and wrote the
-// next.
+// Step is a transaction that read the maximum of all keys and wrote the next higher value.
 type Step struct {
 	Value   int64
-	At      hlc.Timestamp // of the commit; zero where it is not known
+	At      hlc.Timestamp // commit timestamp, or zero if unknown
 	Outcome Outcome
 }
 
-// Monotonic checks that values rise with the commits' timestamps, that none was
-// given twice, and that none that was acknowledged is missing in the end.
+// Monotonic checks that the values strictly increase with their commit timestamps, and that no committed value is
+// missing from final.
 func Monotonic(steps []Step, final []int64) *Anomaly {
 	var committed []Step
 	for _, s := range steps {
@@ -120,15 +118,14 @@ func Monotonic(steps []Step, final []int64) *Anomaly {
 	return nil
 }
 
-// Trail is what a reader found of keys that a client wrote one after the other,
-// each in a transaction of its own; the reader looked for the last first.
+// Trail is a reader's view of keys that one client wrote in order, each in its own transaction. The reader read them in
+// the reverse order.
 type Trail struct {
-	// Seen says of each key, from the last written to the first, whether it was
-	// there.
+	// Seen reports whether each key existed, from the last written to the first.
 	Seen []bool
 }
 
-// Sequential checks that who saw a later write saw all earlier ones.
+// Sequential checks that a reader that saw a write also saw all earlier writes of the same client.
 func Sequential(trails []Trail) *Anomaly {
 	for i, t := range trails {
 		at := slices.Index(t.Seen, true)
@@ -143,17 +140,16 @@ func Sequential(trails []Trail) *Anomaly {
 	return nil
 }
 
-// Picture is what one transaction saw of keys that are written once each.
-type Picture struct {
+// Observation records which of a group of write-once keys a transaction saw.
+type Observation struct {
 	Seen   []bool
 	Client int
 }
 
-// LongFork checks that of any two pictures of the same keys one has all that the
-// other has.
-func LongFork(pictures []Picture) *Anomaly {
-	for i, a := range pictures {
-		for j, b := range pictures[:i] {
+// LongFork checks that, of any two observations of the same keys, one is a subset of the other.
+func LongFork(observations []Observation) *Anomaly {
+	for i, a := range observations {
+		for j, b := range observations[:i] {
 			if len(a.Seen) != len(b.Seen) {
 				continue
 			}
@@ -177,14 +173,14 @@ func LongFork(pictures []Picture) *Anomaly {
 	return nil
 }
 
-// Count is a change of a counter.
+// Count is an increment of a counter.
 type Count struct {
 	Delta   int64
 	Outcome Outcome
 }
 
-// Counter checks that the final value is the sum of what was acknowledged, and
-// at most of what was not.
+// Counter checks that the final value includes all committed increments, and otherwise only increments with an unknown
+// outcome.
 func Counter(counts []Count, final int64) *Anomaly {
 	var least, most int64
 	for _, c := range counts {

@@ -11,9 +11,8 @@ import (
 	"testing"
 )
 
-// TestClientsGoOnWhenANodeFallsSilent: a node that neither answers nor closes
-// its connections costs clients of the others no more than one that dies, and
-// comes back as if nothing had been.
+// TestClientsGoOnWhenANodeFallsSilent suspends a node, which keeps its connections open. Clients of the other nodes
+// must recover as fast as after a crash, and the node must work again when it resumes.
 func TestClientsGoOnWhenANodeFallsSilent(t *testing.T) {
 	for silent := range 3 {
 		t.Run(fmt.Sprintf("node %d", silent+1), func(t *testing.T) {
@@ -37,8 +36,7 @@ func TestClientsGoOnWhenANodeFallsSilent(t *testing.T) {
 	}
 }
 
-// proxy is a way to a node that can be cut: connections stay open, new ones
-// are taken, and nothing comes through, as behind a firewall that drops packets.
+// proxy forwards connections to a node. While it is cut, it accepts connections but drops their data, like a firewall.
 type proxy struct {
 	address string
 	cut     atomic.Bool
@@ -100,7 +98,7 @@ func (p *proxy) copy(to, from net.Conn) {
 	for {
 		n, err := from.Read(buffer)
 		if p.cut.Load() {
-			// Lost, and with it the connection, though nobody is told.
+			// Drop the data, and silently abandon the connection.
 			_, _ = io.Copy(io.Discard, from)
 			to.Close()
 			return
@@ -118,8 +116,8 @@ func (p *proxy) copy(to, from net.Conn) {
 	}
 }
 
-// TestClientsGoOnWhenANodeCantBeReached cuts the way to a node, not that from
-// it: the node goes on to tell the others that it is well, and can't answer.
+// TestClientsGoOnWhenANodeCantBeReached blocks the connections to a node but not those from it. The node keeps sending
+// heartbeats but cannot receive requests.
 func TestClientsGoOnWhenANodeCantBeReached(t *testing.T) {
 	t.Parallel()
 	var proxies []*proxy

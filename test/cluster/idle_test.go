@@ -18,13 +18,12 @@ func (n *Node) cpuTime(t Owner) time.Duration {
 	return used
 }
 
-// TestRestIsQuiet: nodes without clients use next to nothing, and their logs
-// say nothing.
-func TestRestIsQuiet(t *testing.T) {
+// TestIdleClusterIsQuiet checks that nodes without clients use almost no processor time and log nothing.
+func TestIdleClusterIsQuiet(t *testing.T) {
 	t.Parallel()
 	c := startNumbered(t)
 	const settled, watched, bound = 4 * time.Second, 6 * time.Second, 0.05
-	time.Sleep(settled) // leases run out
+	time.Sleep(settled) // Let the ranges quiesce.
 	var before []time.Duration
 	var logs []string
 	for _, n := range c.Nodes {

@@ -18,7 +18,7 @@ import (
 	"github.com/jackc/pgx/v5/pgconn"
 )
 
-// TestBadStatements: each gives its error, and the session goes on.
+// TestBadStatements checks that each invalid statement returns its error and leaves the session usable.
 func TestBadStatements(t *testing.T) {
 	n := StartSingle(t, filepath.Join(t.TempDir(), "store"))
 	ctx := context.Background()
@@ -48,7 +48,7 @@ func TestBadStatements(t *testing.T) {
 			var got *pgconn.PgError
 			if !errors.As(err, &got) {
 				if conn.IsClosed() {
-					// A text that can't be one message ends the connection; the server stays.
+					// An invalid protocol message ends the connection but not the server.
 					conn = n.Connect(t)
 				}
 				if c.code != "" {
@@ -67,8 +67,7 @@ func TestBadStatements(t *testing.T) {
 	}
 }
 
-// TestBrokenPackets: whatever comes in on a connection, other connections
-// work on.
+// TestBrokenPackets checks that malformed input on one connection does not affect others.
 func TestBrokenPackets(t *testing.T) {
 	n := StartSingle(t, filepath.Join(t.TempDir(), "store"))
 	startup := startupMessage("user", "postgres", "database", "postgres")
@@ -97,7 +96,7 @@ func TestBrokenPackets(t *testing.T) {
 			if _, err := conn.Write(packet); err != nil {
 				t.Fatal(err)
 			}
-			// The sender goes away in the middle of what it may have to say.
+			// The client disconnects, possibly in the middle of a message.
 			if err := conn.(*net.TCPConn).CloseWrite(); err != nil {
 				t.Fatal(err)
 			}
@@ -121,8 +120,7 @@ func startupMessage(parameters ...string) []byte {
 	return append(binary.BigEndian.AppendUint32(nil, uint32(len(body)+4)), body...)
 }
 
-// TestHalfOpenConnections: connections that never say anything cost others
-// nothing.
+// TestHalfOpenConnections checks that connections that never send anything do not affect other clients or the shutdown.
 func TestHalfOpenConnections(t *testing.T) {
 	n := StartSingle(t, filepath.Join(t.TempDir(), "store"))
 	for range 50 {
@@ -143,7 +141,7 @@ func TestHalfOpenConnections(t *testing.T) {
 	}
 }
 
-// refused runs a node that must not start and returns what it says.
+// refused runs a command that must fail and returns its output.
 func refused(t *testing.T, arguments ...string) string {
 	t.Helper()
 	ctx, cancel := context.WithTimeout(context.Background(), startTimeout)
@@ -206,8 +204,8 @@ func TestClusterRefusesASecondInitAndForeignStores(t *testing.T) {
 	}
 }
 
-// TestFullDisk fills a small file system. Writes are refused with 53100,
-// deleting makes room again, and nothing acknowledged is lost.
+// TestFullDisk fills a small file system. Writes must fail with 53100, deletions must still work, and no acknowledged
+// write may be lost.
 func TestFullDisk(t *testing.T) {
 	if os.Geteuid() != 0 {
 		t.Skip("mounting a small file system needs root")
@@ -223,7 +221,7 @@ func TestFullDisk(t *testing.T) {
 	if _, err := conn.Exec(ctx, "CREATE TABLE filler (id INT PRIMARY KEY, data TEXT)"); err != nil {
 		t.Fatal(err)
 	}
-	// Text that does not compress, so that the disk sees it.
+	// Use random text, so that compression does not shrink it.
 	insert := "INSERT INTO filler SELECT $1, string_agg(md5(random()::text), '') FROM generate_series(1, 8192)"
 	acknowledged, full := 0, false
 	for i := range 4000 {
@@ -258,7 +256,7 @@ func TestFullDisk(t *testing.T) {
 	}
 }
 
-// TestDrain: SIGTERM lets a node leave within 10 s, with its clients told.
+// TestDrain checks that a node disconnects its clients and exits within 10 s of SIGTERM.
 func TestDrain(t *testing.T) {
 	n := StartSingle(t, filepath.Join(t.TempDir(), "store"))
 	conn := n.Connect(t)
@@ -286,7 +284,7 @@ func TestDrain(t *testing.T) {
 	if err := n.Connect(t).QueryRow(context.Background(), "SELECT a FROM t").Scan(&a); err != nil || a != 1 {
 		t.Errorf("after the restart: %d, %v", a, err)
 	}
-	// Ready, draining, gone: never an error in the log.
+	// A normal start and shutdown must not log errors.
 	if strings.Contains(n.Log(), "level=ERROR") {
 		t.Error(fmt.Sprint("the log has errors:\n", n.Log()))
 	}

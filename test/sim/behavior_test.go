@@ -61,7 +61,7 @@ func expect(t *testing.T, what, got, want string) {
 	}
 }
 
-// fill writes keys with their names as values, on both sides of the split.
+// fill writes the given keys, each with its name as the value.
 func fill(ctx context.Context, t *testing.T, db *txn.DB, names ...string) {
 	t.Helper()
 	x := db.Begin(txn.Options{})
@@ -130,12 +130,12 @@ func TestConditionsAndCounters(t *testing.T) {
 			if !ok || string(failed.Actual) != "b1" || !errors.As(err, &e) || e.Index != 1 {
 				t.Errorf("commit %v: %v", commit, err)
 			}
-			// The transaction goes on without the failed batch.
+			// The transaction continues without the failed batch.
 			mustPut(ctx, t, x, "\x04a5", "on")
 			mustCommit(ctx, t, x)
 			expect(t, "after a failed condition", scan(ctx, t, db.Begin(txn.Options{}), "\x04a", "\x04z", 0),
 				"a1=a1 a5=on b1=b1 ")
-			// The second of two on one key sees the first.
+			// The second conditional put on a key sees the first.
 			x = db.Begin(txn.Options{})
 			if _, err = x.Send(ctx, &txn.Batch{
 				Commit: commit, Requests: []kvpb.Request{condition("b5", "", "x"), condition("b5", "", "y")},
@@ -167,7 +167,7 @@ func TestConditionsAndCounters(t *testing.T) {
 	})
 }
 
-func TestBigTransactionsAreLaidDown(t *testing.T) {
+func TestLargeTransactionsFlushIntents(t *testing.T) {
 	simulate(t, 3, func(ctx context.Context, t *testing.T, s *simulation) {
 		n := s.nodes[0]
 		db := txn.NewDB(txn.Config{Sender: n.router, Clock: n.db.Clock(), Node: n.id, BufferBytes: 4000})
@@ -192,7 +192,7 @@ func TestBigTransactionsAreLaidDown(t *testing.T) {
 			expect(t, "committed",
 				mustGet(ctx, t, s.nodes[2].db.Begin(txn.Options{}), fmt.Sprintf("\x04%c%03d", 'a'+i%2, i)), "first")
 		}
-		// Rolled back as a whole, nothing is left.
+		// A rollback removes all of the intents.
 		x = db.Begin(txn.Options{})
 		for i := range 100 {
 			mustPut(ctx, t, x, fmt.Sprintf("\x04%c%03d", 'a'+i%2, i), "third")
@@ -213,7 +213,7 @@ func TestLocksOutlastIdleTimeAndEndWithTheirHolder(t *testing.T) {
 				t.Fatal(err)
 			}
 		}
-		time.Sleep(20 * time.Second) // heartbeats keep it alive
+		time.Sleep(20 * time.Second) // Heartbeats keep the holder alive.
 		locked := func(wait kvpb.WaitPolicy, timeout time.Duration) (kvpb.Response, error) {
 			x := s.nodes[1].db.Begin(txn.Options{})
 			defer x.Rollback(ctx)
@@ -235,13 +235,13 @@ func TestLocksOutlastIdleTimeAndEndWithTheirHolder(t *testing.T) {
 		if r, err := locked(kvpb.WaitSkip, 0); err != nil || len(r.Rows) != 0 {
 			t.Errorf("SKIP LOCKED: %v, %v", r.Rows, err)
 		}
-		// Plain reads don't care.
+		// Non-locking reads do not wait for the lock.
 		expect(t, "a read", scan(ctx, t, s.nodes[1].db.Begin(txn.Options{}), "\x04a", "\x04z", 0), "a=a b=b ")
 		mustCommit(ctx, t, holder)
 		if r, err := locked(kvpb.WaitError, 0); err != nil || len(r.Rows) != 2 {
 			t.Errorf("NOWAIT after the commit: %v, %v", r.Rows, err)
 		}
-		// A holder whose coordinator is gone is given up.
+		// A holder whose coordinator has stopped is aborted.
 		db := txn.NewDB(txn.Config{Sender: s.nodes[2].router, Clock: s.nodes[2].db.Clock(), Node: 3})
 		lost := db.Begin(txn.Options{})
 		if _, err := get(ctx, lost, "\x04a", kvpb.LockUpdate); err != nil {
@@ -285,14 +285,14 @@ func TestRetryErrorsAndRestart(t *testing.T) {
 		if x.CommitTimestamp().Less(other.CommitTimestamp()) {
 			t.Error("committed before what it saw")
 		}
-		// A change elsewhere is repaired by a refresh.
+		// A refresh succeeds if only keys that were not read have changed.
 		x = db.Begin(txn.Options{})
 		expect(t, "b", mustGet(ctx, t, x, "\x04b"), "b")
 		expect(t, "somebody's read", mustGet(ctx, t, db.Begin(txn.Options{}), "\x04c"), "c")
 		fill(ctx, t, db, "c")
 		mustPut(ctx, t, x, "\x04c", "mine")
 		mustCommit(ctx, t, x)
-		// A deadline that has passed.
+		// A commit after the deadline fails.
 		x = db.Begin(txn.Options{})
 		x.SetDeadline(x.ReadTimestamp().Prev(), nil)
 		mustPut(ctx, t, x, "\x04c", "too late")
@@ -300,7 +300,7 @@ func TestRetryErrorsAndRestart(t *testing.T) {
 		if err := x.Commit(ctx); !errors.As(err, &retry) || retry.Reason != kvpb.RetryDeadline {
 			t.Errorf("a deadline: %v", err)
 		}
-		// One that is put off, for writes here and there and for none.
+		// A deadline can be extended, with writes on one range, on two ranges or on none.
 		for _, keys := range [][]string{{"\x04c"}, {"\x04a", "\x04y"}, nil} {
 			x = db.Begin(txn.Options{})
 			_ = mustGet(ctx, t, x, "\x04b")
@@ -323,7 +323,7 @@ func TestRetryErrorsAndRestart(t *testing.T) {
 		if err := x.Commit(ctx); !errors.As(err, &retry) || retry.Reason != kvpb.RetryDeadline {
 			t.Errorf("a deadline that is kept: %v", err)
 		}
-		// The past.
+		// A historical transaction can read but not write.
 		past := db.Begin(txn.Options{AsOf: other.CommitTimestamp()})
 		expect(t, "in the past", mustGet(ctx, t, past, "\x04a"), "other")
 		if err := put(ctx, past, "\x04a", nil); err == nil {
@@ -332,7 +332,7 @@ func TestRetryErrorsAndRestart(t *testing.T) {
 	})
 }
 
-// deadlines puts a transaction's deadline off, or refuses to.
+// deadlines extends a transaction's deadline, or refuses to.
 type deadlines struct {
 	asked   int
 	refuses bool

@@ -21,16 +21,13 @@ import (
 	"github.com/cairndb/cairn/raftstore"
 )
 
-// BenchmarkFourthNode has a cluster of three hold some data (CAIRN_BENCH_MIB, 1024
-// by default), lets a fourth node join while clients update rows, and reports how
-// fast data moves to it, from its first byte to its last, and what that does to the
-// clients' latencies meanwhile. Six clients think between two updates for long, shortly,
-// or not at all; after each of these the node leaves again:
+// BenchmarkFourthNode loads CAIRN_BENCH_MIB of data (default 1024) into three nodes and adds a fourth while six clients
+// update rows. It reports the rebalancing rate and its effect on the clients' latency. It repeats this with long, short
+// and no think times, and decommissions the node after each round.
 //
 //	make bench-fourth-node
 //
-// CAIRN_BENCH_PROFILES names a directory for profiles of the nodes' processor time
-// while data moves, node1.pprof to node4.pprof.
+// If CAIRN_BENCH_PROFILES names a directory, it receives the CPU profiles node1.pprof to node4.pprof.
 func BenchmarkFourthNode(b *testing.B) {
 	sizeMiB := 1024
 	if text := os.Getenv("CAIRN_BENCH_MIB"); text != "" {
@@ -53,14 +50,14 @@ func BenchmarkFourthNode(b *testing.B) {
 	}
 }
 
-// Data has come to a new node when none has followed for movingPause. It is asked every
-// lookPause: an answer takes as much processor time as several updates.
+// Rebalancing is complete when no data has arrived for movingPause. The metrics are polled only every lookPause,
+// because that costs as much as several updates.
 const (
 	movingPause = 5 * time.Second
 	lookPause   = time.Second
 )
 
-// dismissFourth has the node that joined last give its replicas back, in a hurry.
+// dismissFourth decommissions the fourth node at a high snapshot rate.
 func dismissFourth(b *testing.B, c *Cluster) {
 	first, fourth := c.Nodes[0], c.Nodes[3]
 	first.expect(b, true, nil, "setting", "set", "snapshot_rate", "500MiB/s")
@@ -73,7 +70,7 @@ func dismissFourth(b *testing.B, c *Cluster) {
 
 func joinFourth(b *testing.B, c *Cluster, think time.Duration) {
 	load := startUpdates(b, c.Nodes, think)
-	time.Sleep(10 * time.Second) // warm
+	time.Sleep(10 * time.Second) // warm-up
 	rested := time.Now()
 	time.Sleep(20 * time.Second)
 	joined := time.Now()
@@ -111,7 +108,7 @@ func joinFourth(b *testing.B, c *Cluster, think time.Duration) {
 		b.Fatalf("next to nothing moved to the fourth node: %.0f bytes", last.bytes)
 	}
 	before, during := load.between(rested, joined), load.between(first.at.Add(-lookPause), last.at)
-	// The last byte came at some time before the last look.
+	// The last interval is incomplete, so leave it out.
 	rate := (beforeLast.bytes - first.bytes) / 1e6 / beforeLast.at.Sub(first.at).Seconds()
 	b.Logf("%.0f MB moved in %s: %.1f MB/s", last.bytes/1e6, took.Round(100*time.Millisecond), rate)
 	for i := range nodes {
@@ -132,7 +129,7 @@ func joinFourth(b *testing.B, c *Cluster, think time.Duration) {
 	b.ReportMetric(float64(during.quantile(0.99).Microseconds())/1e3, "p99during-ms")
 }
 
-// profile takes profiles of the nodes for some seconds, if any are wanted.
+// profile takes CPU profiles of the nodes if CAIRN_BENCH_PROFILES is set.
 func profile(b *testing.B, nodes []*Node) {
 	directory := os.Getenv("CAIRN_BENCH_PROFILES")
 	if directory == "" {
@@ -243,7 +240,7 @@ func startUpdates(b *testing.B, nodes []*Node, think time.Duration) *updates {
 	return u
 }
 
-// between returns the latencies of what began between two moments.
+// between returns the latencies of the updates that began between two times.
 func (u *updates) between(from, to time.Time) latencies {
 	u.mu.Lock()
 	defer u.mu.Unlock()

@@ -12,42 +12,39 @@ import (
 	"github.com/cairndb/cairn/txn"
 )
 
-// Patient is transactions that take long and hold locks, beside others that wait
-// for them: as long as their coordinator is alive they are left alone. It is for
-// clusters without faults.
-type Patient struct {
+// LongLocks is a workload of long transactions that hold locks while others wait for them. The holders must not be
+// aborted while their coordinators are alive. It requires a cluster without faults.
+type LongLocks struct {
 	held    atomic.Int64
 	aborted history[string]
 }
 
 // Name implements Workload.
-func (*Patient) Name() string { return "patient" }
+func (*LongLocks) Name() string { return "long locks" }
 
 // Setup implements Workload.
-func (*Patient) Setup(context.Context, *Env) error { return nil }
+func (*LongLocks) Setup(context.Context, *Env) error { return nil }
 
 // SplitKeys implements Workload.
-func (*Patient) SplitKeys() [][]byte { return nil }
+func (*LongLocks) SplitKeys() [][]byte { return nil }
 
-func patientKey(k int) []byte { return key(fmt.Sprintf("patient/%d", k)) }
+func longLockKey(k int) []byte { return key(fmt.Sprintf("patient/%d", k)) }
 
-// holdTime is how long locks are held: longer than a transaction without
-// heartbeats counts as alive.
+// holdTime is how long locks are held. It exceeds the time after which a transaction without heartbeats expires.
 const holdTime = 6 * time.Second
 
-// Operate implements Workload. A third of the clients hold a lock each, the others
-// wait for one.
-func (w *Patient) Operate(ctx context.Context, e *Env, id int, random *rand.Rand) {
+// Operate implements Workload. The first three clients each hold a lock, and the others wait for one.
+func (w *LongLocks) Operate(ctx context.Context, e *Env, id int, random *rand.Rand) {
 	c := &client{env: e, random: random, id: id, eager: true}
 	k := id % 3
 	attempts := 0
 	outcome, _ := c.transact(ctx, txn.Options{}, func(ctx context.Context, t *txn.Txn) error {
 		attempts++
-		if id >= 3 { // one that waits
-			_, err := get(ctx, t, patientKey(k), kvpb.LockUpdate)
+		if id >= 3 { // a waiting client
+			_, err := get(ctx, t, longLockKey(k), kvpb.LockUpdate)
 			return err
 		}
-		if err := put(ctx, t, patientKey(k), encode(w.held.Add(1))); err != nil {
+		if err := put(ctx, t, longLockKey(k), encode(w.held.Add(1))); err != nil {
 			return err
 		}
 		time.Sleep(holdTime)
@@ -59,20 +56,20 @@ func (w *Patient) Operate(ctx context.Context, e *Env, id int, random *rand.Rand
 }
 
 // Finish implements Workload.
-func (*Patient) Finish(context.Context, *Env) error { return nil }
+func (*LongLocks) Finish(context.Context, *Env) error { return nil }
 
 // Check implements Workload.
-func (w *Patient) Check() *check.Anomaly {
+func (w *LongLocks) Check() *check.Anomaly {
 	if len(w.aborted.all) == 0 {
 		return nil
 	}
-	return &check.Anomaly{Name: "aborted though alive", Explanation: w.aborted.all}
+	return &check.Anomaly{Name: "live transaction aborted", Explanation: w.aborted.all}
 }
 
 // Operations implements Workload.
-func (w *Patient) Operations() int { return int(w.held.Load()) }
+func (w *LongLocks) Operations() int { return int(w.held.Load()) }
 
-// Large is values so large that logs are cut off all the time.
+// Large is a Set workload with additional large values, which cause frequent Raft log truncations.
 type Large struct{ Set }
 
 // Name implements Workload.
