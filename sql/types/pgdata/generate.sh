@@ -5,25 +5,32 @@ set -e
 cd "$(dirname "$0")"
 dump() { psql -X -d template1 -A -t -F "$(printf '\t')" -c "$2" >"$1"; }
 
-dump types.tsv "select t.oid, typname, format_type(t.oid, null), typlen, typcategory, typispreferred, typelem, typarray, typtype
+dump types.tsv "select t.oid, typname, format_type(t.oid, null), typlen, typcategory, typispreferred, typelem,
+    typarray, typtype
   from pg_type t left join pg_class c on c.oid = typrelid
-  where (typnamespace = 'pg_catalog'::regnamespace) and typtype in ('b', 'p', 'r', 'm') and (typelem = 0 or typelem in (select oid from pg_type where typtype in ('b', 'p', 'r', 'm'))) order by t.oid"
+  where (typnamespace = 'pg_catalog'::regnamespace) and typtype in ('b', 'p', 'r', 'm')
+      and (typelem = 0 or typelem in (select oid from pg_type where typtype in ('b', 'p', 'r', 'm'))) order by t.oid"
 # A cast's function is named by its source function in the server, or by its
 # name where it is written in SQL; it is - for a binary coercible cast.
 dump casts.tsv "select castsource, casttarget, castcontext, castmethod, coalesce(p.oid, 0),
     coalesce(case when prolang = 14 then proname else prosrc end, '-'), coalesce(pronargs, 0)
   from pg_cast left join pg_proc p on p.oid = castfunc order by 1, 2"
-dump operators.tsv "select o.oid, oprname, oprleft, oprright, oprresult, case when prolang = 14 then proname else prosrc end, oprcom, oprnegate, oprcanmerge, oprcanhash
+dump operators.tsv "select o.oid, oprname, oprleft, oprright, oprresult, case when prolang = 14 then proname
+    else prosrc end, oprcom, oprnegate, oprcanmerge, oprcanhash
   from pg_operator o join pg_proc p on p.oid = oprcode order by o.oid"
 # The functions behind operators and casts; they can be called by name too.
-dump procedures.tsv "select p.oid, proname, case when prolang = 14 then proname else prosrc end, proargtypes, prorettype, provolatile, proisstrict, coalesce(d.description, '')
+dump procedures.tsv "select p.oid, proname, case when prolang = 14 then proname else prosrc end, proargtypes,
+    prorettype, provolatile, proisstrict, coalesce(d.description, '')
   from pg_proc p left join pg_description d on d.objoid = p.oid and d.classoid = 'pg_proc'::regclass
-  where prokind = 'f' and (p.oid in (select oprcode from pg_operator) or p.oid in (select castfunc from pg_cast)) order by p.oid"
-dump function_names.tsv "select distinct proname from pg_proc where pronamespace = 'pg_catalog'::regnamespace order by 1"
+  where prokind = 'f' and (p.oid in (select oprcode from pg_operator) or p.oid in (select castfunc from pg_cast))
+      order by p.oid"
+dump function_names.tsv "select distinct proname from pg_proc where pronamespace = 'pg_catalog'::regnamespace
+    order by 1"
 dump zones.tsv "select abbrev, extract(epoch from utc_offset)::int, is_dst from pg_timezone_abbrevs order by 1"
 # The abbreviations that stand for a zone and not for a fixed offset.
 dump changing_zones.tsv "select m[1], m[2] from pg_config,
     regexp_matches(pg_read_file(setting || '/timezonesets/Default'), '^([A-Z]+)\s+(\w+/\S+)', 'gn') m
   where name = 'SHAREDIR' order by 1"
-dump zone_names.tsv "select name from pg_timezone_names where name not like 'posix%' and name not in ('localtime', 'Factory') order by 1"
+dump zone_names.tsv "select name from pg_timezone_names where name not like 'posix%'
+    and name not in ('localtime', 'Factory') order by 1"
 psql -X -d template1 -A -t -F "$(printf '\t')" -f io_functions.sql >io_functions.tsv
