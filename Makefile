@@ -8,11 +8,12 @@ LDFLAGS  := -X github.com/cairndb/cairn/cmd/node.Version=$(VERSION)
 RACE     := ./raftstore ./raftstore/closedts ./raftstore/engine ./kv/server ./kv ./kv/cluster ./kv/concurrency ./kv/rpc \
             ./txn ./txn/hlc ./sql/catalog ./sql/jobs
 RACE_SQL := ./txn/retry ./pgwire ./sql ./sql/exec
-# These tests move much data with few goroutines. The detector makes them take minutes, and sees their code in others.
+# These tests move a lot of data with few goroutines. They take minutes under the detector, and other tests cover the
+# same code.
 RACE_SKIP := TestSlowFollowerIsWaitedFor|TestStuckFollowerIsGivenUp|TestCheckFindsWhatWasChanged|TestJoins|TestSpill$$
 RACE_SKIP := $(RACE_SKIP)|TestCrashWhileASnapshotComesIn|TestWritersBesideManySplits|TestNobodyWaitsForAFirstSnapshot
 RACE_SKIP := $(RACE_SKIP)|TestRangeCacheFindsWhatItHas|TestBreakersAreBounded|TestLoader|TestDamageIsNeverSilent
-# These are the slowest of the others with the detector, so only `make long-test` runs them with it.
+# These tests are slow under the detector, so only `make long-test` runs them with it.
 RACE_LONG := |TestBank|TestNothingAcknowledgedIsLost|TestFastPathLosesNothing|TestBrokenSnapshotsAreRefused
 RACE_LONG := $(RACE_LONG)|TestTotalsAreThoseOfAFullCount|TestMergeSurvivesCrashes|TestFaults|TestInterruptedChange
 RACE_LONG := $(RACE_LONG)|TestMergeOfAnAbsentStore|TestSlowSnapshotIsSentOnce|TestLaggingReplicaTakesASnapshot
@@ -24,16 +25,16 @@ STATICCHECK := honnef.co/go/tools/cmd/staticcheck@v0.8.2
 .PHONY: help build run demo test deps unit race simulation sim reliability cluster-test slt lint bench bench-record bench-check bench-oltp bench-tpch bench-expressions smith fuzz bench-idle bench-splits bench-fourth-node bench-analysis bench-dialects profile clean allocator-sim
 
 help: ## show this list
-	@awk -F ':.*## ' '/^[a-z-]+:.*## / {printf "  make %-18s %s\n", $$1, $$2}' $(MAKEFILE_LIST)
+	@awk -F ':.*## ' '/^[a-z-]+:.*## / {printf "  make %-20s %s\n", $$1, $$2}' $(MAKEFILE_LIST)
 
-build: ## build bin/cairn, optimized by a profile
+build: ## build bin/cairn with profile-guided optimization
 	@mkdir -p bin
 	$(TOOL) build -ldflags '$(LDFLAGS)' -o bin/cairn ./cmd/cairn
 
 run: build ## build, then run a one-node cluster with its data in ./cairn-data
 	@exec ./bin/cairn start-single-node --insecure --store=./cairn-data
 
-demo: build ## a throw-away cluster of three nodes in one process, with psql on it
+demo: build ## run a temporary three-node cluster in one process and open psql on it
 	@exec ./bin/cairn demo --nodes=3
 
 deps:
@@ -67,7 +68,7 @@ SHORT     := -short
 
 # Tests of real nodes mostly wait for clocks and disks, so the checks that need only a processor run beside them at a
 # lower priority. The build comes first, or each part would compile the same packages.
-test: ## install what the tests need, then run all that CI runs
+test: ## install the test dependencies and run the same checks as CI
 	@$(MAKE) --no-print-directory -j2 deps build
 	@$(MAKE) --no-print-directory -j3 cluster-test unit background-checks
 
@@ -77,9 +78,9 @@ background-checks:
 long-test: RACE += $(RACE_SQL)
 long-test: RACE_LONG :=
 long-test: SHORT :=
-long-test: deps unit simulation race broken-rules ## what is too slow for CI: all seeds, more race detection, broken-rules
+long-test: deps unit simulation race broken-rules ## run the tests that are too slow for CI: all seeds, more race detection
 
-unit:
+unit: ## run the unit tests (all packages outside test/)
 	$(NODE_TEST) $(SHORT) $$($(GO) list ./... | grep -v /test/)
 
 # The two SQL grammars are not optimized, which saves much of their build time. They must still be instrumented: the
@@ -89,20 +90,20 @@ race: export CGO_CFLAGS := -O0
 race:
 	$(TEST) -race -gcflags='github.com/pingcap/...=-dwarf=false -N -l' -short -skip '$(RACE_SKIP)$(RACE_LONG)' $(RACE)
 
-cluster-test: build
+cluster-test: build ## run the tests that start real nodes
 	CAIRN_BINARY=$(CURDIR)/bin/cairn $(NODE_TEST) -count=1 $$($(GO) list ./test/... | grep -v /test/sim)
 
-simulation: ## whole clusters under virtual time, with faults
+simulation: ## simulate whole clusters with faults in virtual time
 	$(TEST) $(SHORT) -count=1 ./test/sim/...
 
-damage-test: build ## damage every kind of file in a store in every way, in simulation and with real processes
+damage-test: build ## corrupt every kind of store file, in simulation and with real processes
 	CAIRN_SIM_SEEDS=$(or $(SEEDS),5) $(TEST) -count=1 -run 'Damaged|CorruptBlock|OutdatedCopy|Recovery|Salvage' ./test/sim
 	CAIRN_BINARY=$(CURDIR)/bin/cairn $(NODE_TEST) -count=1 -run Damaged ./test/cluster -all-damage
 
-statement-limits: build ## huge and pathological statements from 32 connections, with bounds on memory and time
+statement-limits: build ## check memory and time limits with pathological statements
 	CAIRN_BINARY=$(CURDIR)/bin/cairn $(GO) test -count=1 -timeout 0 -v -run 'AllShapes|LargeStatements' ./test/security -all-shapes
 
-broken-rules: ## break the store's rules one at a time; the simulation must notice each
+broken-rules: ## disable safety rules one at a time and check that the simulation detects each
 	$(TEST) -count=1 -tags brokenrules -run 'BrokenRules' ./test/sim
 
 HOURS ?= 1
@@ -116,35 +117,35 @@ reliability: ## simulate, then write docs/benchmarks/reliability.md and its char
 	CAIRN_SIM_STATISTICS=$(CURDIR)/bin/simulation.jsonl CAIRN_CLUSTER_SECONDS=300 $(GO) test -count=1 -timeout 0 -run 'TestHistories' ./test/cluster
 	$(GO) run ./test/sim/report -statistics bin/simulation.jsonl
 
-slt: deps build ## SQLite's whole corpus on Cairn and on PostgreSQL 15 by turns, with their times; then in MySQL's dialect
+slt: deps build ## run SQLite's sqllogictest corpus on Cairn and PostgreSQL 15, then in the MySQL dialect
 	CAIRN_BINARY=$(CURDIR)/bin/cairn $(GO) test -count=1 -timeout 0 -run TestCorpus -v ./test/sqllogictest -whole
 
 smith: ALSO := sqlsmith
-smith: deps build ## sqlsmith's random statements: none may end in an internal error (DURATION=1h)
+smith: deps build ## look for internal errors with sqlsmith (DURATION=1h)
 	CAIRN_BINARY=$(CURDIR)/bin/cairn $(GO) test -count=1 -timeout 0 -run TestSmith -v ./test/oracle -smith $(or $(DURATION),1h)
 
-random-protocol: deps build ## random protocol messages, compared with PostgreSQL (DURATION=20m on one node, then on three)
+random-protocol: deps build ## compare random protocol messages with PostgreSQL (DURATION=20m, SEED=...)
 	CAIRN_BINARY=$(CURDIR)/bin/cairn $(GO) test -count=1 -timeout 0 -v ./test/protocol -seed $(or $(SEED),0) -duration $(or $(DURATION),20m)
 
-random-transactions: deps build ## random transaction scripts, compared with PostgreSQL (DURATION=20m, SEED=...)
+random-transactions: deps build ## compare random transactions with PostgreSQL (DURATION=20m, SEED=...)
 	CAIRN_BINARY=$(CURDIR)/bin/cairn $(GO) test -count=1 -timeout 0 -v ./test/transactions -seed $(or $(SEED),0) -duration $(or $(DURATION),20m)
 
-random-queries: deps build ## random queries of every type and operator, compared with PostgreSQL (DURATION=20m, SEED=...)
+random-queries: deps build ## compare random queries with PostgreSQL (DURATION=20m, SEED=...)
 	CAIRN_BINARY=$(CURDIR)/bin/cairn $(GO) test -count=1 -timeout 0 -run TestRandomQueries -v ./test/oracle \
 	  -queries-for $(or $(DURATION),20m) -seed $(or $(SEED),$$(date +%s))
 
-random-concurrency: build ## writers and readers beside schema changes on three nodes, under a watchdog (DURATION=20m, SEED=...)
+random-concurrency: build ## run DML and DDL concurrently on three nodes (DURATION=20m, SEED=...)
 	CAIRN_BINARY=$(CURDIR)/bin/cairn $(GO) test -count=1 -timeout 0 -run TestRandomConcurrency -v ./test/cluster \
 	  -concurrency $(or $(DURATION),20m) -concurrency-seed $(or $(SEED),0)
 
-random-functions: build ## every built-in function with huge arguments from 32 connections (DURATION=20m, SEED=..., ONLY=regexp)
+random-functions: build ## call functions with huge arguments under load (DURATION=20m, SEED=..., ONLY=regexp)
 	CAIRN_BINARY=$(CURDIR)/bin/cairn $(GO) test -count=1 -timeout 0 -run TestUnderLoad -v ./test/builtins \
 	  -duration $(or $(DURATION),20m) -seed $(or $(SEED),$$(date +%s)) -only '$(ONLY)'
 
-each-function: ## the same calls one at a time, naming those that are slow or large (SEED=..., ONLY=regexp)
+each-function: ## make the same calls one at a time and list the expensive ones (SEED=..., ONLY=regexp)
 	$(GO) test -count=1 -timeout 0 -run TestEachCall -v ./test/builtins -each -seed $(or $(SEED),$$(date +%s)) -only '$(ONLY)'
 
-fuzz: ## each fuzz target in turn (DURATION=1m); what fails is kept in its testdata
+fuzz: ## run each fuzz target (DURATION=1m); failing inputs are saved in testdata
 	@git grep -o '^func Fuzz[A-Za-z]*' -- '*_test.go' | while read -r file target; do \
 	  $(GO) test -run '^$$' -fuzz "^$$target\$$" -fuzztime $(or $(DURATION),1m) ./$$(dirname $$file) || exit 1; done
 
@@ -154,8 +155,9 @@ allocator-sim: ## simulate the allocator at full size (minutes) and write docs/b
 generate: ## regenerate the .pb.go files from the .proto files
 	$(GO) run ./kv/wire/protogen
 
-lint: ## gofmt, go vet, staticcheck
+lint: ## run gofmt, go vet and staticcheck, and check line lengths
 	@unformatted=$$(gofmt -l $$(git ls-files '*.go')); [ -z "$$unformatted" ] || { echo "not gofmt'ed: $$unformatted"; exit 1; }
+	$(TOOL) run ./test/linelength .
 	$(TOOL) vet ./...
 	$(TOOL) run $(STATICCHECK) ./...
 
@@ -163,54 +165,53 @@ HOT       := ./txn/... ./kv/... ./raftstore/... ./sql/... ./pgwire/...
 BENCHSTAT := golang.org/x/perf/cmd/benchstat@v0.0.0-20260908200009-22c9c6c9d4da
 RECORDED  := test/performance/benchmarks.txt
 
-bench: ## benchmarks of the hot paths
+bench: ## run the microbenchmarks
 	$(GO) test -run '^$$' -short -bench . -benchmem $(HOT)
 
-bench-record: ## run them several times and record that, for bench-check
+bench-record: ## record the microbenchmark results as the baseline for bench-check
 	$(GO) test -run '^$$' -short -bench . -benchmem -count 6 -benchtime 50ms $(HOT) | grep -E '^(goos|goarch|pkg|cpu|Benchmark)' > $(RECORDED)
 
-bench-check: ## run them several times and say what became slower since the record
+bench-check: ## list the microbenchmarks that are slower than the baseline
 	@mkdir -p bin
 	@$(MAKE) --no-print-directory bench-record RECORDED=bin/benchmarks.txt
 	@$(GO) run $(BENCHSTAT) $(RECORDED) bin/benchmarks.txt > bin/benchstat.txt
 	@awk -f test/performance/slower.awk bin/benchstat.txt
-	@echo "All of it: bin/benchstat.txt. Times say something only where the machine was as quiet as for the record."
+	@echo "The full comparison is in bin/benchstat.txt. Times are comparable only on the same, idle machine."
 
-# NODES=1,3 CLIENTS=1,8,32 DURATION=3s REPETITIONS=3 WORKLOADS=REGEXP choose what
-# is measured and how; RESUME=1 continues a run that was ended.
+# NODES=1,3 CLIENTS=1,8,32 DURATION=3s REPETITIONS=3 WORKLOADS=REGEXP select the measurements.
+# RESUME=1 continues an interrupted run.
 bench-oltp: ALSO := sysbench
-bench-oltp: deps build ## Cairn beside PostgreSQL 15, into docs/benchmarks/oltp.md (QUICK=1: minutes)
+bench-oltp: deps build ## compare OLTP with PostgreSQL 15 and write docs/benchmarks/oltp.md (QUICK=1)
 	CAIRN_BINARY=bin/cairn $(GO) run ./test/performance $(if $(QUICK),-quick) $(if $(RESUME),-resume) $(if $(NODES),-nodes=$(NODES)) \
 	  $(if $(CLIENTS),-clients=$(CLIENTS)) $(if $(DURATION),-duration=$(DURATION)) $(if $(REPETITIONS),-repetitions=$(REPETITIONS)) $(if $(WORKLOADS),-workloads='$(WORKLOADS)')
 
-# SCALE=1 QUERIES=1,6 REPETITIONS=3 LIMIT=1m choose what is measured and how;
-# RESUME=1 continues a run that was ended.
+# SCALE=1 QUERIES=1,6 REPETITIONS=3 LIMIT=1m select the measurements. RESUME=1 continues an interrupted run.
 DUCKDB := @duckdb/node-api@1.5.6-r.1
-bench-tpch: deps build ## TPC-H on Cairn beside PostgreSQL 15, into docs/benchmarks/tpch.md (SCALE=1, QUERIES=all)
-	@mkdir -p bin/duckdb && npm install --silent --no-fund --no-audit --prefix bin/duckdb $(DUCKDB) >/dev/null || echo "npm can't install $(DUCKDB): without DuckDB's figures"
+bench-tpch: deps build ## compare TPC-H with PostgreSQL 15 and write docs/benchmarks/tpch.md (SCALE=1)
+	@mkdir -p bin/duckdb && npm install --silent --no-fund --no-audit --prefix bin/duckdb $(DUCKDB) >/dev/null || echo "npm could not install $(DUCKDB); continuing without DuckDB"
 	CAIRN_BINARY=bin/cairn $(GO) run ./test/performance -tpch=$(or $(SCALE),1) -queries=$(or $(QUERIES),all) $(if $(RESUME),-resume) \
 	  $(if $(REPETITIONS),-repetitions=$(REPETITIONS)) $(if $(LIMIT),-limit=$(LIMIT))
 
-bench-expressions: deps build ## expressions over a million rows beside PostgreSQL 15, into docs/benchmarks/expressions.md
+bench-expressions: deps build ## compare expression speed and write docs/benchmarks/expressions.md
 	CAIRN_BINARY=bin/cairn $(GO) run ./test/performance -expressions
 
-bench-idle: ## what idle ranges cost: CAIRN_IDLE_RANGES of them (10,000), on three nodes
+bench-idle: ## measure the cost of idle ranges on three nodes (CAIRN_IDLE_RANGES=10000)
 	$(GO) test -run '^$$' -bench IdleRanges -benchtime 1x -timeout 2h ./cmd/node
 
-bench-splits: ## what clients notice of CAIRN_BENCH_SPLITS splits (10,000) of the table that they write to
+bench-splits: ## measure client latency during splits (CAIRN_BENCH_SPLITS=10000)
 	$(GO) test -run '^$$' -bench Splits -benchtime 1x -timeout 2h ./test/cluster
 
-bench-fourth-node: ## how fast CAIRN_BENCH_MIB of data (1,024) go to a node that joins, and what clients notice
+bench-fourth-node: ## measure rebalancing to a new node (CAIRN_BENCH_MIB=1024)
 	$(GO) test -run '^$$' -bench FourthNode -benchtime 1x -timeout 2h ./test/cluster
 
-bench-analysis: ## what clients notice of statistics being collected
+bench-analysis: ## measure client latency during ANALYZE
 	$(GO) test -run '^$$' -bench LatencyDuringAnalyze -benchtime 1x -v ./sql
 
-bench-dialects: build ## the same statements in MySQL's dialect and in PostgreSQL's by turns
+bench-dialects: build ## compare the speed of the MySQL and PostgreSQL dialects
 	CAIRN_BINARY=$(CURDIR)/bin/cairn $(GO) test -run '^$$' -bench Dialects ./test/mysql
 
-profile: ## renew the profile that builds are optimized by: a minute of a node (HTTP=host:port) under pgbench and TPC-H
+profile: ## record a new PGO profile from a node that is under load (HTTP=host:port)
 	$(GO) tool pprof -proto -seconds 60 -output cmd/cairn/default.pgo http://$(HTTP)/debug/pprof/profile
 
-clean: ## remove bin/; never touches data
+clean: ## remove bin/ (data directories are kept)
 	rm -rf bin

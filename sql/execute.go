@@ -218,7 +218,7 @@ func (s *Session) fillEnv(e *exec.Env) {
 	e.Isolation, e.LockTimeout = s.tx.kv.Options().Isolation, current.LockTimeout
 	e.Types, e.Session = &s.types, &s.functions
 	e.Memory, e.Disk, e.DiskLimit = s.memory, config.Disk, current.TempFileLimit
-	e.RangeSpans, e.SplitKeys = config.Parts, config.Cuts
+	e.RangeSpans, e.SplitKeys = config.RangeSpans, config.SplitKeys
 	e.BindExpression, e.Changed, e.ActAs = s.callbacks.bindExpression, s.callbacks.countChanges, s.callbacks.actAs
 	e.SkipForeignKeyChecks, e.NotInserted = s.mysql.skipsForeignKeyChecks(), s.mysql.notInserted
 }

@@ -50,10 +50,10 @@ type Config struct {
 	FollowerReadAge func() time.Duration
 	// Locks returns up to limit locked keys of this node's ranges. It may be nil.
 	Locks func(limit int) []LockedKey
-	// Parts divides a key span by the nodes that hold its leases. If it is nil, this node serves all keys.
-	Parts func(context.Context, kvpb.Span) []exec.RangeSpan
-	// Cuts returns split keys for a parallel scan of a key span. It is passed to the executor and may be nil.
-	Cuts func(start, end []byte) [][]byte
+	// RangeSpans divides a key span by the nodes that hold its leases. If it is nil, this node serves all keys.
+	RangeSpans func(context.Context, kvpb.Span) []exec.RangeSpan
+	// SplitKeys returns split keys for a parallel scan of a key span. It is passed to the executor and may be nil.
+	SplitKeys func(start, end []byte) [][]byte
 	// MaxSQLMemory limits the total memory of all queries and sessions, in bytes. One session may use half of it. 0
 	// means no limit.
 	MaxSQLMemory int64

@@ -305,8 +305,9 @@ func (n *Node) startKV(running context.Context) error {
 	return nil
 }
 
-// parts divides a span among its leaseholders. If they cannot be determined, it assigns the whole span to this node.
-func (n *Node) parts(ctx context.Context, span kvpb.Span) []exec.RangeSpan {
+// rangeSpans divides a span among its leaseholders. If they cannot be determined, it assigns the whole span to this
+// node.
+func (n *Node) rangeSpans(ctx context.Context, span kvpb.Span) []exec.RangeSpan {
 	places, err := n.router.Places(ctx, span)
 	if err != nil {
 		return []exec.RangeSpan{{Span: span, Node: n.identity.Node, Local: true}}
@@ -374,8 +375,9 @@ func (n *Node) startSQL(ctx, running context.Context) error {
 	if n.sql, err = sql.NewServer(sql.Config{
 		DB: n.db, Catalog: n.services.Catalog, Jobs: n.services.Jobs, Clock: n.clock, Node: n.identity.Node,
 		ClusterID: n.identity.ClusterID, Version: Version, Logger: n.config.Logger, Peers: peers{n},
-		FollowerReadAge: n.followerReadAge, Locks: n.lockedKeys, Parts: n.parts, Cuts: n.engines.State.SplitKeys,
-		MaxSQLMemory: n.config.MaxSQLMemory.Resolve(), Disk: n.sqlDisk, Audit: n.audit, TLS: n.secure(),
+		FollowerReadAge: n.followerReadAge, Locks: n.lockedKeys, RangeSpans: n.rangeSpans,
+		SplitKeys: n.engines.State.SplitKeys, MaxSQLMemory: n.config.MaxSQLMemory.Resolve(), Disk: n.sqlDisk,
+		Audit: n.audit, TLS: n.secure(),
 	}); err != nil {
 		return err
 	}

@@ -29,12 +29,12 @@ func TestNarrowedReaderReadsTheSame(t *testing.T) {
 		for i := range 30 {
 			w := &Writer{Batch: s.state.NewBatch(), Timestamp: hlc.Timestamp{WallTime: int64(random.IntN(40) + 1)}}
 			w.Reader = NewReader(s.state, true)
-			laid := random.IntN(6)
+			shape := random.IntN(6)
 			var err error
-			if laid > 0 {
+			if shape > 0 {
 				err = w.Put(key(i), fmt.Appendf(nil, "v%d", i), 0)
 			}
-			if laid < 2 {
+			if shape < 2 {
 				w.Txn, w.Timestamp, w.ReadTimestamp = own, own.WriteTimestamp, own.ReadTimestamp
 				if random.IntN(8) == 0 {
 					w.Txn = other
@@ -45,7 +45,7 @@ func TestNarrowedReaderReadsTheSame(t *testing.T) {
 			if err != nil {
 				t.Fatal(err)
 			}
-			if laid < 3 {
+			if shape < 3 {
 				locked = append(locked, key(i))
 			}
 			w.Close()

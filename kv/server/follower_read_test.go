@@ -99,9 +99,9 @@ func TestFollowersLeaveIntentsToTheLeaseholder(t *testing.T) {
 			}
 		}
 		send(kvpb.Request{Kind: kvpb.Put, Key: []byte("\x04a"), Value: []byte("laid"), Sequence: 1})
-		laid := n.clock.Now()
+		written := n.clock.Now()
 		time.Sleep(closedts.DefaultLag + closedts.Slack)
-		c.expectAsOf(t, "beside an intent", "\x04b", laid, "", 2)
+		c.expectAsOf(t, "beside an intent", "\x04b", written, "", 2)
 		c.expectAsOf(t, "before an intent", "\x04a", writer.MinTimestamp.Prev(), "", 2)
 		// Anchor the transaction on another key, so that the commit leaves the intent unresolved.
 		writer.Key = []byte("\x04c")
@@ -111,7 +111,7 @@ func TestFollowersLeaveIntentsToTheLeaseholder(t *testing.T) {
 				Commit: true, LockSpans: []kvpb.Span{{Key: []byte("\x04a"), EndKey: []byte("\x04b")}},
 			},
 		})
-		c.expectAsOf(t, "a committed intent", "\x04a", laid, "laid", 0)
+		c.expectAsOf(t, "a committed intent", "\x04a", written, "laid", 0)
 		stop()
 	})
 }

@@ -59,8 +59,8 @@ func (k *intentKeys) load(lease int64, from engine.Reader, d *kvpb.RangeDescript
 	return nil
 }
 
-func (k *intentKeys) addLocked(laid [][]byte) {
-	for _, key := range laid {
+func (k *intentKeys) addLocked(written [][]byte) {
+	for _, key := range written {
 		if k.keys.Len() >= maxIntentKeys || k.bytes+len(key) > maxIntentBytes {
 			k.forgetLocked()
 			return
@@ -93,8 +93,8 @@ func (k *intentKeys) canReload(ready int64) bool {
 }
 
 // applied records the intents that a command has written and removed under a lease. The command's latches must be held.
-func (k *intentKeys) applied(lease int64, laid, gone [][]byte) {
-	if len(laid) == 0 && len(gone) == 0 {
+func (k *intentKeys) applied(lease int64, written, gone [][]byte) {
+	if len(written) == 0 && len(gone) == 0 {
 		return
 	}
 	k.mu.Lock()
@@ -108,7 +108,7 @@ func (k *intentKeys) applied(lease int64, laid, gone [][]byte) {
 		}
 	}
 	// Add last, so that a key that is in both lists stays in the set.
-	k.addLocked(laid)
+	k.addLocked(written)
 }
 
 // split removes the keys of the right-hand range, which begins at start.

@@ -24,12 +24,12 @@ func TestIntentKeysNeverForgetOne(t *testing.T) {
 			if random.IntN(6) > 0 {
 				break
 			}
-			var laid [][]byte
+			var written [][]byte
 			for i := range maxIntentKeys + 1 {
-				laid = append(laid, fmt.Appendf(nil, "k%03d/%d", random.IntN(200), i))
-				present[string(laid[i])] = true
+				written = append(written, fmt.Appendf(nil, "k%03d/%d", random.IntN(200), i))
+				present[string(written[i])] = true
 			}
-			k.applied(1, laid, nil)
+			k.applied(1, written, nil)
 		case 1, 4, 5: // Resolve all intents.
 			var gone [][]byte
 			for p := range present {
@@ -48,10 +48,10 @@ func TestIntentKeysNeverForgetOne(t *testing.T) {
 			}
 			k.split(start)
 		}
-		laid, gone := key(), key()
+		written, gone := key(), key()
 		delete(present, string(gone))
-		present[string(laid)] = true
-		k.applied(1, [][]byte{laid}, [][]byte{gone})
+		present[string(written)] = true
+		k.applied(1, [][]byte{written}, [][]byte{gone})
 
 		x := &execution{batch: &kvpb.BatchRequest{}}
 		x.lease.Sequence = 1

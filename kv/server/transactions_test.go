@@ -182,7 +182,7 @@ func TestDeadCoordinatorsAreAbortedQuickly(t *testing.T) {
 			c.t.Errorf("the next writer waited %s for a node that is silent", took)
 		}
 		if took := wait(2, "\x04b", cluster.Node{ID: 8, Incarnation: 2}); took > 100*time.Millisecond {
-			c.t.Errorf("the next writer waited %s for a node that was started anew", took)
+			c.t.Errorf("the next writer waited %s for a node that had restarted", took)
 		}
 	})
 }

@@ -1,5 +1,6 @@
 // Package hba reads and evaluates host-based authentication rules, which decide how a client must prove its identity.
-// The format is that of PostgreSQL 15's pg_hba.conf (manual, section 21.1). docs/reference/security.md lists the differences.
+// The format is that of PostgreSQL 15's pg_hba.conf (manual, section 21.1). docs/reference/security.md lists the
+// differences.
 package hba
 
 import (

@@ -21,8 +21,9 @@ import (
 const (
 	program = "/usr/sbin/mariadbd"
 	// collation is MariaDB's closest equivalent of utf8mb4_0900_ai_ci.
-	collation    = "utf8mb4_uca1400_nopad_ai_ci"
-	mode         = "ONLY_FULL_GROUP_BY,STRICT_TRANS_TABLES,NO_ZERO_IN_DATE,NO_ZERO_DATE,ERROR_FOR_DIVISION_BY_ZERO,NO_ENGINE_SUBSTITUTION"
+	collation = "utf8mb4_uca1400_nopad_ai_ci"
+	mode      = "ONLY_FULL_GROUP_BY,STRICT_TRANS_TABLES,NO_ZERO_IN_DATE,NO_ZERO_DATE," +
+		"ERROR_FOR_DIVISION_BY_ZERO,NO_ENGINE_SUBSTITUTION"
 	startTimeout = time.Minute
 )
 

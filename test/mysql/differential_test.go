@@ -188,8 +188,8 @@ func (p pair) onMariaDB(t *testing.T, statement string, kinds []uint32) (o outco
 	return o
 }
 
-// normalizeRow normalizes the values of a row, removing differences that come only from the text formats of the two wire
-// protocols. kinds holds the type OIDs of Cairn's columns.
+// normalizeRow normalizes the values of a row, removing differences that come only from the text formats of the two
+// wire protocols. kinds holds the type OIDs of Cairn's columns.
 func normalizeRow(row [][]byte, kinds []uint32, cairn bool) []string {
 	out := make([]string, len(row))
 	for i, value := range row {

@@ -203,8 +203,8 @@ func TestPlans(t *testing.T) {
 	}
 }
 
-// TestStatementsSharingAPlan checks that statements that differ only in their literals can share a cached plan without reusing
-// each other's literals.
+// TestStatementsSharingAPlan checks that statements that differ only in their literals can share a cached plan without
+// reusing each other's literals.
 func TestStatementsSharingAPlan(t *testing.T) {
 	both := newPair(t, startCairn(t), startMariaDB(t), "shapes")
 	both.compare(t, "testdata/shapes.sql", nil)

@@ -1,5 +1,5 @@
-# Says what benchstat's comparison shows to cost more than before: time, memory or
-# allocations of an operation. Differences that chance explains are left out.
+# Prints the benchmarks whose time, memory or allocations per operation increased in benchstat's
+# comparison. Differences that are not statistically significant are omitted.
 /^pkg:/ { package = $2; sub(/^.*cairndb\/cairn\//, "", package) }
 / vs base/ { unit = $2; compared = 1 }
 unit ~ /^(sec|B|allocs)\/op$/ && match($0, /\+[0-9.]+% \(p=/) {

@@ -45,7 +45,7 @@ func newServer(t *testing.T, urls ...string) *server {
 	return s
 }
 
-// connectObserver waits until the server accepts connections, and creates the tables anew.
+// connectObserver waits until the server accepts connections, and recreates the tables.
 func (s *server) connectObserver() {
 	deadline := time.Now().Add(*answerTimeout)
 	observer, err := pgconn.Connect(s.Context(), s.urls[0])

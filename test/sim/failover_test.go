@@ -81,9 +81,9 @@ func TestFailover(t *testing.T) {
 
 func failover(t *testing.T, c *cluster.Cluster, inject func(*cluster.Cluster, *cluster.Machine)) time.Duration {
 	key := append(keys.Table(4_000_000), "failover"...)
-	write := func(m *cluster.Machine, patience time.Duration) error {
+	write := func(m *cluster.Machine, timeout time.Duration) error {
 		return m.Do(false, func(db *txn.DB) error {
-			ctx, cancel := context.WithTimeout(context.Background(), patience)
+			ctx, cancel := context.WithTimeout(context.Background(), timeout)
 			defer cancel()
 			_, err := db.Begin(txn.Options{}).Send(ctx, &txn.Batch{
 				Commit: true, Requests: []kvpb.Request{{Kind: kvpb.Put, Key: key, Value: []byte("x")}},

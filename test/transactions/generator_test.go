@@ -66,7 +66,7 @@ func (g *generator) key(keyType, n string, odd bool) string {
 // placeholder matches {name} and {first choice|second choice}, innermost first.
 var placeholder = regexp.MustCompile(`\{([^{}]*)\}`)
 
-// expand fills in a template. {t} and {name} have one value throughout it; the others are drawn anew each time.
+// expand fills in a template. {t} and {name} have one value throughout it; the others are random at each use.
 // {near} is one of two adjacent ids, so that the rows of one statement often collide, and {fresh} is probably unused.
 func (g *generator) expand(template string) string {
 	g.names++

@@ -50,7 +50,8 @@ func (c *chart) svg() string {
 	fmt.Fprintf(&b, `<rect width="%d" height="%d" fill="white"/>`+"\n", chartWidth, chartHeight)
 	for v := 1.0; v <= worst; v += 0.25 {
 		fmt.Fprintf(&b,
-			`<line x1="%d" x2="%d" y1="%.1f" y2="%.1f" stroke="#ddd"/><text x="%d" y="%.1f" text-anchor="end">%.2f</text>`+"\n",
+			`<line x1="%d" x2="%d" y1="%.1f" y2="%.1f" stroke="#ddd"/>`+
+				`<text x="%d" y="%.1f" text-anchor="end">%.2f</text>`+"\n",
 			left, chartWidth-right, y(v), y(v), left-6, y(v)+4, v)
 	}
 	for h := time.Duration(0); h <= end; h += max(time.Hour, (end / 12).Round(time.Hour)) {
@@ -59,7 +60,8 @@ func (c *chart) svg() string {
 	}
 	for i, m := range c.marks {
 		fmt.Fprintf(&b,
-			`<line x1="%.1f" x2="%.1f" y1="%d" y2="%d" stroke="#999" stroke-dasharray="3 3"/><text x="%.1f" y="%d" fill="#555" font-size="11">%d</text><title>%s</title>`+"\n",
+			`<line x1="%.1f" x2="%.1f" y1="%d" y2="%d" stroke="#999" stroke-dasharray="3 3"/>`+
+				`<text x="%.1f" y="%d" fill="#555" font-size="11">%d</text><title>%s</title>`+"\n",
 			x(m.at), x(m.at), top-8, chartHeight-bottom, x(m.at)+3, top+4, i+1, html.EscapeString(m.text))
 	}
 	var legend []string
@@ -68,7 +70,8 @@ func (c *chart) svg() string {
 	}
 	half := (len(legend) + 1) / 2
 	fmt.Fprintf(&b,
-		`<text x="%d" y="38" fill="#555" font-size="11">%s</text><text x="%d" y="52" fill="#555" font-size="11">%s</text>`+"\n",
+		`<text x="%d" y="38" fill="#555" font-size="11">%s</text>`+
+			`<text x="%d" y="52" fill="#555" font-size="11">%s</text>`+"\n",
 		left, html.EscapeString(strings.Join(legend[:half], " · ")), left,
 		html.EscapeString(strings.Join(legend[half:], " · ")))
 	lines := []struct {

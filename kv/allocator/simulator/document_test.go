@@ -168,7 +168,8 @@ The simulation took %s of processor time and %d MiB of memory.
 The last four columns show the imbalance before and after the event, as the ratio of the maximum to the mean over all
 stores.
 
-| event | replicas moved | GiB moved | leases moved | repaired after | settled after | replicas | leases | bytes | load |
+| event | replicas moved | GiB moved | leases moved | repaired after | settled after `+
+		`| replicas | leases | bytes | load |
 |---|---|---|---|---|---|---|---|---|---|
 `, thousands(nodes), thousands(ranges), Step, sweep, took.Round(time.Second), memory>>20)
 	for _, o := range outcomes {

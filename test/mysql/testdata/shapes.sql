@@ -1,4 +1,4 @@
--- Each statement comes several times, with literals for which it is bound in different ways.
+-- Each statement appears several times, with literals that cause it to be bound differently.
 CREATE TABLE t (id INT PRIMARY KEY, s VARCHAR(5), d DECIMAL(6,2), at DATETIME, e ENUM('a', 'b'))
 INSERT INTO t VALUES («1 ¦ 2 ¦ 3 ¦ 3», «'x' ¦ 'toolong' ¦ '2'», «1.5 ¦ 2.255», «'2020-01-02' ¦ 'no'», 'a')
 INSERT INTO t VALUES («'4' ¦ '5' ¦ '6.5' ¦ '8x' ¦ '9'», 7, '1.005', 20200103, 2)

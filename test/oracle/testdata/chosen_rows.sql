@@ -1,4 +1,4 @@
--- TABLESAMPLE: which rows it chooses differs, how many hardly.
+-- TABLESAMPLE. The servers choose different rows, but about the same number of them.
 CREATE TABLE many AS SELECT n FROM generate_series(1, 10000) AS n;
 SELECT count(*) BETWEEN 700 AND 1300, avg(n) BETWEEN 4000 AND 6000 FROM many TABLESAMPLE BERNOULLI (10);
 SELECT count(*) BETWEEN 2100 AND 2900 FROM many AS m TABLESAMPLE BERNOULLI (50) REPEATABLE (1) JOIN many TABLESAMPLE BERNOULLI (50) REPEATABLE (2) USING (n);

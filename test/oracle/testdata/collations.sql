@@ -1,4 +1,4 @@
--- Collations order texts, go with them through expressions, and are kept by columns and indexes.
+-- Collations order strings, propagate through expressions, and are stored with columns and indexes.
 CREATE TABLE words (id int, plain text, de varchar(20) COLLATE "de-x-icu" PRIMARY KEY, sv text COLLATE "sv-SE-x-icu", c text COLLATE "C", pad char(8) COLLATE "en-x-icu");
 INSERT INTO words SELECT n, w, w, w, w, w FROM unnest('{Zebra,ärger,apfel,Apfel,öl,ober,Äpfel,a b,ab,a-b,10,9,"",straße,strasse}'::text[]) WITH ORDINALITY AS u (w, n);
 CREATE INDEX ON words (sv DESC);
@@ -36,7 +36,7 @@ SELECT '"de-x-icu"'::regcollation, 100::regcollation, to_regcollation('none');
 PREPARE after (text) AS SELECT count(*) FILTER (WHERE de > $1), count(*) FILTER (WHERE plain > $1) FROM words;
 EXECUTE after ('b');
 
--- What has two has none.
+-- An expression with two conflicting implicit collations has no collation.
 SELECT de || sv FROM words WHERE id = 1;
 SELECT 1 COLLATE "C";
 SELECT 'a' COLLATE "nowhere";
@@ -49,7 +49,7 @@ SELECT de FROM words UNION SELECT sv FROM words;
 SELECT 'a' COLLATE "C" < 'b' COLLATE "POSIX";
 \set VERBOSITY default
 
--- In what is stored.
+-- Collations in stored objects.
 INSERT INTO words (de) VALUES ('öl');
 INSERT INTO words (de) VALUES ('öl') ON CONFLICT (de) DO UPDATE SET id = 50 RETURNING id, de;
 CREATE VIEW late AS SELECT plain COLLATE "sv-x-icu" AS word FROM words WHERE plain > 'z' COLLATE "sv-x-icu";

@@ -104,7 +104,7 @@ ALTER TABLE u DROP CONSTRAINT u_i_key;
 INSERT INTO u VALUES (3, 'again');
 ALTER TABLE u ADD UNIQUE (i) DEFERRABLE;
 \set SHOW_CONTEXT never
--- what is unique only in the end, where rows are written in other ways
+-- Values that are unique only at the end, written by other kinds of statement.
 CREATE TABLE loaded (i int UNIQUE DEFERRABLE, t text);
 INSERT INTO loaded VALUES (1, 'a') ON CONFLICT DO NOTHING;
 \copy loaded FROM PROGRAM 'seq 1 20000 | sed "s/$/\tlong enough for a load/"; printf "7\tx\n"'

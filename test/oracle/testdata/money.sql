@@ -1,4 +1,4 @@
--- Amounts of money, as the locale C writes them.
+-- The money type in the C locale.
 CREATE TABLE prices (m money);
 INSERT INTO prices VALUES ('123');
 SELECT m, m + '123', m + '123.45', m - '123.45', m / '2'::money AS share, m * 2, 2 * m, m / 2, m * 2::int2, 2::int2 * m, m / 2::int2, m * 2::int8, 2::int8 * m, m / 2::int8 FROM prices;

@@ -27,7 +27,7 @@ SELECT id FROM users WHERE active AND age BETWEEN 20 AND 22 AND id < 100 ORDER B
 SELECT id FROM users WHERE lower(email) = 'u5@example.org' AND deleted_at IS NULL;
 SELECT id FROM users WHERE lower(email) = 'u7@example.org' AND deleted_at IS NULL;
 SELECT id FROM users WHERE lower(email) = 'u7@example.org';
--- uniqueness holds among the rows that the index has
+-- Uniqueness applies only to the rows in the index.
 INSERT INTO users VALUES (1001, 'x', 'u5@EXAMPLE.org');
 INSERT INTO users VALUES (1001, 'x', 'u7@EXAMPLE.org');
 INSERT INTO users VALUES (1002, 'x', 'u7@example.ORG');
@@ -38,7 +38,7 @@ UPDATE users SET email = upper(email) WHERE id < 10;
 SELECT id FROM users WHERE lower(email) = 'u7@example.org' AND deleted_at IS NULL;
 DELETE FROM users WHERE id = 7;
 UPDATE users SET deleted_at = NULL WHERE id = 1001;
--- as arbiters
+-- As arbiters of ON CONFLICT.
 INSERT INTO users (id, name, email) VALUES (2001, 'again', 'U5@example.org') ON CONFLICT (lower(email)) WHERE deleted_at IS NULL DO UPDATE SET name = excluded.name RETURNING id, name;
 INSERT INTO users (id, name, email) VALUES (2001, 'again', 'U5@example.org') ON CONFLICT (lower(email)) WHERE deleted_at IS NULL AND age > 3 DO NOTHING RETURNING id, name;
 INSERT INTO users (id, name, email) VALUES (2001, 'again', 'U5@example.org') ON CONFLICT (lower(email)) DO NOTHING;
@@ -80,7 +80,7 @@ CREATE INDEX ON plain ((1 / (a - 1)));
 SELECT a, b FROM plain ORDER BY a, b;
 DELETE FROM plain WHERE a = 11;
 INSERT INTO plain VALUES (1, 'fails');
--- what happens to them when the table changes
+-- Effects of ALTER TABLE on these indexes.
 ALTER TABLE users RENAME COLUMN age TO years;
 ALTER TABLE users RENAME COLUMN name TO "full name";
 ALTER TABLE users RENAME TO people;
@@ -103,11 +103,11 @@ BEGIN;
 CREATE INDEX rolled_back ON people (length("full name"));
 ROLLBACK;
 INSERT INTO people (id, "full name", years) VALUES (2, 'Bob', 36);
--- foreign keys don't count them
+-- Foreign keys cannot reference them.
 CREATE TABLE parent (id int, code text);
 CREATE UNIQUE INDEX ON parent (code) WHERE id > 0;
 CREATE TABLE child (code text REFERENCES parent (code));
--- actions keep them up to date
+-- Referential actions maintain them.
 \set SHOW_CONTEXT never
 CREATE TABLE owner (id int PRIMARY KEY);
 CREATE TABLE pet (id int PRIMARY KEY, owner int REFERENCES owner ON UPDATE CASCADE ON DELETE SET NULL, CHECK (owner <> 13));

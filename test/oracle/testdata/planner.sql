@@ -1,4 +1,4 @@
--- What rewriting a query must not change: the rows, and whether there is an error.
+-- Query rewrites must change neither the rows nor whether an error occurs.
 CREATE TABLE a (x int, z int);
 INSERT INTO a VALUES (1, 1), (1, 2), (2, NULL);
 CREATE TABLE b (k int PRIMARY KEY, z int, v text);
@@ -18,7 +18,7 @@ SELECT count(*) AS c FROM (SELECT v, v::text AS t FROM n) s GROUP BY v, t ORDER 
 SELECT * FROM (SELECT v FROM n WHERE id = 1 EXCEPT SELECT v FROM n WHERE id = 2) s WHERE v::text = '1.0';
 SELECT * FROM (SELECT v FROM n WHERE id = 1 EXCEPT ALL SELECT v FROM n WHERE id = 2) s WHERE scale(v) = 1;
 
--- What a partial index has.
+-- The rows that a partial index contains.
 CREATE TABLE p (id int PRIMARY KEY, x int, y int, s text);
 INSERT INTO p SELECT i, CASE WHEN i % 3 = 0 THEN NULL ELSE i END, i % 7, 's' || i FROM generate_series(1, 2000) i;
 CREATE INDEX p_x ON p (y) WHERE x IS NOT NULL;
@@ -33,7 +33,7 @@ SELECT count(*) FROM p WHERE y = 3 AND (x = 1 OR y = 3) = true;
 SELECT count(*) FROM p WHERE y = 3 AND (x = 1 AND y = 2) IS NOT TRUE;
 SELECT count(*) FROM p WHERE y = 3 AND x > 5;
 
--- What a condition guards.
+-- Expressions that a condition guards.
 CREATE TABLE g (id int PRIMARY KEY, k int, d int, s text);
 INSERT INTO g VALUES (1, 1, 1, '1'), (2, 1, 2, '2'), (3, 2, 0, 'x');
 CREATE TABLE o (id int PRIMARY KEY, k int);
@@ -52,7 +52,7 @@ SELECT o.id FROM o WHERE o.k = 1 OR (SELECT sum(10 / d) FROM g WHERE g.k = o.k -
 SELECT o.id, s.q FROM o LEFT JOIN LATERAL (SELECT 10 / d AS q FROM g WHERE g.id = o.id) s ON true ORDER BY 1;
 SELECT o.id, s.q FROM o, LATERAL (SELECT sum(10 / d) AS q FROM g WHERE g.k = o.k) s ORDER BY 1;
 
--- What a join drops is not computed.
+-- Expressions are not evaluated for rows that a join discards.
 SELECT s.id, s.q FROM (SELECT id, 10 / d AS q FROM g) s JOIN o ON o.id = s.id ORDER BY 1;
 SELECT s.id, s.q, o.k FROM (SELECT id, k, 10 / d AS q FROM g) s LEFT JOIN o ON o.id = s.id WHERE s.k = 1 ORDER BY 1;
 SELECT s.q FROM (SELECT id, 10 / d AS q FROM g) s WHERE EXISTS (SELECT 1 FROM o WHERE o.id = s.id) ORDER BY 1;
@@ -64,7 +64,7 @@ WITH s AS (SELECT id, 10 / d AS q FROM g) SELECT s.q, t.s::int FROM s JOIN o USI
 SELECT count(*), max(s.q) FROM (SELECT g.id, 10 / d AS q FROM g JOIN o ON g.k <= o.k) s JOIN o ON o.id = s.id;
 SELECT o.id, s.q FROM o LEFT JOIN (SELECT id + 1 AS id, 1 AS one, d AS q FROM g) s ON s.id = o.id ORDER BY 1;
 
--- Aggregates over nothing.
+-- Aggregates over empty input.
 SELECT o.id, (SELECT count(*) FROM g WHERE g.k = o.k), (SELECT count(*) + 1 FROM g WHERE g.k > o.k), (SELECT coalesce(sum(d), -1) FROM g WHERE g.k = o.k) FROM o ORDER BY 1;
 SELECT o.id, (SELECT regr_count(d, k) FROM g WHERE g.k = o.k) FROM o ORDER BY 1;
 SELECT o.id, (SELECT 7 FROM g WHERE g.k = o.k HAVING count(*) = 0) FROM o ORDER BY 1;
@@ -95,7 +95,7 @@ SELECT * FROM l WHERE v <> ALL (SELECT v FROM r WHERE w = 3) ORDER BY 1;
 SELECT * FROM l WHERE (v IN (SELECT v FROM r)) IS NULL ORDER BY 1;
 SELECT v, v IN (SELECT v FROM r), v NOT IN (SELECT v FROM r) FROM l ORDER BY 1;
 
--- A key is one only where it can't be broken.
+-- The planner may rely on a key only where the key is enforced.
 CREATE TABLE u (id int PRIMARY KEY, k int UNIQUE, d int UNIQUE DEFERRABLE INITIALLY DEFERRED, q int NOT NULL, f boolean);
 CREATE UNIQUE INDEX u_q ON u (q) WHERE f;
 INSERT INTO u VALUES (1, NULL, 1, 5, true), (2, NULL, 2, 5, false), (3, 3, 3, 5, false);
@@ -135,14 +135,14 @@ SELECT * FROM l WHERE EXISTS (SELECT 1 FROM r WHERE r.w = l.v AND EXISTS (SELECT
 SELECT * FROM l WHERE EXISTS (SELECT 1 FROM r WHERE NOT EXISTS (SELECT 1 FROM b WHERE b.k = l.v AND b.z = r.w)) ORDER BY 1;
 SELECT l.v, (SELECT count(*) FROM r WHERE EXISTS (SELECT 1 FROM b WHERE b.k = l.v AND b.z = r.w)) FROM l ORDER BY 1;
 
--- Padding doesn't count.
+-- Trailing spaces are insignificant.
 CREATE TABLE c (v char(5) PRIMARY KEY, t text);
 INSERT INTO c VALUES ('a', 'a'), ('b', 'b ');
 SELECT * FROM c WHERE v = 'a  ';
 SELECT * FROM c x JOIN c y ON x.v = y.t ORDER BY 1;
 SELECT * FROM c WHERE v IN (SELECT t FROM c) ORDER BY 1;
 
--- Zeros and what is no number.
+-- Signed zeros and NaN.
 CREATE TABLE f (v float8);
 INSERT INTO f VALUES ('0'), ('-0'), ('NaN'), ('NaN'), (NULL);
 CREATE INDEX ON f (v);
@@ -152,20 +152,20 @@ SELECT count(*) FROM f x JOIN f y ON x.v = y.v;
 SELECT count(*) FROM (SELECT DISTINCT v FROM f) s;
 SELECT min(v), max(v) FROM f WHERE v < 0;
 
--- Grouping sets and what is above them.
+-- Grouping sets and the operators above them.
 SELECT x, z, count(*) FROM a GROUP BY GROUPING SETS ((x), (z), ()) HAVING x = 1 ORDER BY 1, 2, 3;
 SELECT * FROM (SELECT x, z, count(*) AS c FROM a GROUP BY ROLLUP (x, z)) s WHERE x = 1 ORDER BY 1, 2, 3;
 SELECT * FROM (SELECT x, count(*) AS c FROM a GROUP BY GROUPING SETS ((x), ())) s WHERE x IS NULL;
 SELECT DISTINCT x FROM (SELECT x FROM a GROUP BY GROUPING SETS ((x), (x))) s ORDER BY 1;
 
--- What follows from each arm of an OR holds for its table.
+-- A condition that every arm of an OR implies can be pushed down to its table.
 SELECT a.x, r.w FROM a, r WHERE a.x = 1 AND r.w = 1 OR a.x = 2 AND r.w = 2 ORDER BY 1, 2;
 SELECT a.x, r.w FROM a LEFT JOIN r ON a.x = 1 AND r.w = 1 OR a.x = 2 AND r.w = 3 ORDER BY 1, 2;
 SELECT a.x, r.w FROM a LEFT JOIN r ON a.x = r.w WHERE a.x = 1 AND r.v IS NULL OR a.z = 2 AND r.v = 1 ORDER BY 1, 2;
 SELECT a.x FROM a WHERE NOT EXISTS (SELECT 1 FROM r WHERE a.x = 1 AND r.w = 1 OR a.x = 2 AND r.w = 7) ORDER BY 1;
 SELECT o.id, g.id FROM o, g WHERE o.k = 1 AND g.d <> 0 AND 10 / g.d > 1 OR o.k = 3 AND g.d = 2 ORDER BY 1, 2;
 
--- One value that most rows have, columns that depend on each other, long lists, a star.
+-- Skewed values, correlated columns, long lists and a star join.
 CREATE TABLE facts (id int PRIMARY KEY, k int, c int, d int, v numeric(8, 2));
 INSERT INTO facts SELECT i, CASE WHEN i % 10 < 9 THEN 1 ELSE i END, i % 50, i % 50 * 2, i / 8.0 FROM generate_series(1, 5000) i;
 CREATE INDEX ON facts (k);

@@ -1,4 +1,4 @@
--- Who may do what: GRANT and REVOKE, and what they hold users to.
+-- GRANT, REVOKE and the enforcement of privileges.
 CREATE ROLE priv_ada;
 CREATE ROLE priv_bob;
 CREATE ROLE priv_clerks;
@@ -60,7 +60,7 @@ INSERT INTO letters VALUES (5, 'five');
 UPDATE letters SET body = 'vier';
 RESET ROLE;
 
--- Views read with their owners' rights.
+-- Views use their owners' privileges.
 GRANT SELECT ON bodies TO priv_bob;
 SET ROLE priv_bob;
 SELECT * FROM bodies ORDER BY 1;
@@ -112,14 +112,14 @@ RESET ROLE;
 GRANT SELECT ON ALL TABLES IN SCHEMA office TO priv_ada;
 \dp office.*
 
--- What is known of them.
+-- Privileges in the catalogs.
 SELECT has_table_privilege('priv_ada', 'letters', 'SELECT'), has_table_privilege('priv_ada', 'letters', 'DELETE'), has_table_privilege('priv_ada', 'letters', 'SELECT, DELETE'),
     has_table_privilege('priv_ada', 'letters', 'UPDATE WITH GRANT OPTION'), has_schema_privilege('priv_ada', 'office', 'USAGE'), has_schema_privilege('priv_bob', 'office', 'CREATE'),
     has_sequence_privilege('priv_bob', 'numbers', 'USAGE'), has_sequence_privilege('priv_bob', 'numbers', 'UPDATE');
 SELECT has_table_privilege('priv_nobody', 'letters', 'SELECT');
 SELECT has_table_privilege('priv_ada', 'letters', 'FLY');
 
--- Mistakes.
+-- Errors.
 GRANT USAGE ON letters TO priv_ada;
 GRANT FLY ON letters TO priv_ada;
 GRANT SELECT ON nothing TO priv_ada;
@@ -128,7 +128,7 @@ GRANT SELECT ON SCHEMA office TO priv_ada;
 GRANT SELECT ON letters TO PUBLIC WITH GRANT OPTION;
 GRANT USAGE ON SEQUENCE letters TO priv_ada;
 
--- Ways around.
+-- Attempts to bypass privileges.
 CREATE TABLE ledger (id int PRIMARY KEY, v int);
 CREATE TABLE entries (ledger int REFERENCES ledger);
 GRANT UPDATE, TRUNCATE ON ledger TO priv_ada;
@@ -162,7 +162,7 @@ DROP SCHEMA studio;
 RESET ROLE;
 REVOKE CREATE ON DATABASE :here FROM priv_ada;
 DROP TABLE entries, ledger;
--- Members who don't inherit have a group's rights only while they are it.
+-- A NOINHERIT member has a group's privileges only after SET ROLE.
 CREATE ROLE priv_temp NOINHERIT;
 GRANT priv_clerks TO priv_temp;
 CREATE TABLE joint (a int);
@@ -175,7 +175,7 @@ RESET SESSION AUTHORIZATION;
 DROP TABLE joint;
 DROP ROLE priv_temp;
 
--- They are rolled back like everything.
+-- Grants are transactional.
 BEGIN;
 GRANT DELETE ON letters TO priv_ada;
 SELECT has_table_privilege('priv_ada', 'letters', 'DELETE');

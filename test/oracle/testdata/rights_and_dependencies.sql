@@ -1,6 +1,6 @@
--- Ways around privileges, and objects whose use of others is easily missed.
+-- Attempts to bypass privileges, and dependencies that are easy to miss.
 
--- Who may make roles can't make superusers of them.
+-- CREATEROLE does not allow creating superusers.
 CREATE ROLE rad_maker CREATEROLE;
 CREATE ROLE rad_boss SUPERUSER;
 CREATE ROLE rad_ada;
@@ -16,12 +16,12 @@ CREATE ROLE rad_fine IN ROLE rad_ada;
 DROP ROLE rad_fine;
 RESET ROLE;
 
--- Who has become somebody else has that one's roles only.
+-- After switching users, a session has only the new user's memberships.
 SET SESSION AUTHORIZATION rad_bob;
 SET ROLE rad_ada;
 RESET SESSION AUTHORIZATION;
 
--- A materialized view reads what its owner may read, whoever refreshes it.
+-- A materialized view is refreshed with its owner's privileges.
 CREATE TABLE hidden (a int);
 INSERT INTO hidden VALUES (42);
 GRANT CREATE ON SCHEMA public TO rad_ada;
@@ -34,7 +34,7 @@ REFRESH MATERIALIZED VIEW peep;
 SELECT * FROM peep;
 SELECT current_user;
 
--- Names in a schema that the user may not look into lead nowhere.
+-- Names in a schema cannot be resolved without USAGE on the schema.
 CREATE SCHEMA cellar;
 CREATE TABLE cellar.wine (a int);
 CREATE TYPE cellar.grape AS ENUM ('riesling');
@@ -60,7 +60,7 @@ SELECT * FROM wine;
 RESET search_path;
 RESET ROLE;
 
--- Materialized views aren't tables that anything can be done to.
+-- Materialized views do not support all operations on tables.
 CREATE MATERIALIZED VIEW one AS SELECT 1 AS a;
 CREATE UNIQUE INDEX ON one (a);
 ALTER TABLE one ADD b int;
@@ -71,7 +71,7 @@ CREATE TABLE points (a int REFERENCES one (a));
 MERGE INTO one USING (VALUES (1)) v (x) ON true WHEN MATCHED THEN DELETE;
 COPY one TO STDOUT;
 
--- Queries of materialized views and expressions of indexes hold on to types.
+-- The queries of materialized views and the expressions of indexes depend on types.
 CREATE TYPE mood AS ENUM ('sad', 'ok');
 CREATE TABLE people (m mood, t text DEFAULT 'ok'::mood::text);
 INSERT INTO people VALUES ('sad');
@@ -90,7 +90,7 @@ DROP DOMAIN positive;
 DROP DOMAIN positive CASCADE;
 INSERT INTO measured VALUES (1);
 
--- So do defaults and views to sequences, whatever else is computed with them.
+-- Defaults and views depend on the sequences that they name, also inside larger expressions.
 CREATE SEQUENCE counter;
 CREATE TABLE labelled (a text DEFAULT 'x' || nextval('counter'), b numeric DEFAULT nextval('counter'));
 CREATE VIEW next AS SELECT nextval('counter') AS n;

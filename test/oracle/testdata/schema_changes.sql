@@ -1,4 +1,4 @@
--- Schema changes: what they refuse, what they cascade to, what stays after them.
+-- Schema changes: their errors, their cascades and the state that they leave.
 CREATE TABLE users(id SERIAL PRIMARY KEY, name VARCHAR(100) NOT NULL, email VARCHAR(100) UNIQUE NOT NULL, created_at TIMESTAMP DEFAULT CURRENT_TIMESTAMP);
 CREATE TABLE orders(id SERIAL PRIMARY KEY, user_id INTEGER REFERENCES users(id), amount DECIMAL(10,2), status VARCHAR(20) DEFAULT 'pending');
 INSERT INTO users(name,email) VALUES ('a','a@x'),('b','b@x');
@@ -110,7 +110,7 @@ create table d(a int default (1+2), b text default upper('x'), d date default '2
 create table e(a int check (a > 'x')); create table e(a int check (a));  create table e(a int default 'x'); create table e(a varchar(0)); create table e(a int, constraint e unique(a)); create table e(a json primary key);
 alter table d add constraint x foreign key (a) references d(a); alter table d add column a int; alter table d add column if not exists a int; alter table d rename a to b; alter table d rename to m; alter table nosuch add column x int; alter table if exists nosuch add column x int; alter table d alter a type text; select a from d; alter table d drop column nosuch; alter table d drop column if exists nosuch; 
 
--- What a change only looks at can be used afterwards.
+-- Objects that a schema change only reads remain usable.
 CREATE TABLE looked_at (id int PRIMARY KEY);
 INSERT INTO looked_at VALUES (1);
 CREATE TABLE looking (id int);

@@ -1,4 +1,4 @@
--- Changes that store rows anew: in chunks, in the transaction, and undone.
+-- Schema changes that rewrite rows: in chunks, inside the transaction, and rolled back.
 create table l(a int, b text, c numeric(10,2) default 1.5);
 insert into l select g, 'text '||g, g/7.0 from generate_series(1,5000) g;
 alter table l add primary key (a);
@@ -43,7 +43,8 @@ create table fkc(x int, y int, foreign key (y,x) references fkp(b,a)); \d fkc
 insert into fkc values (1,2); insert into fkc values (2,1); delete from fkp where a = 1; delete from fkp where a=3; update fkp set a = 7;
 create table fkd(x int, y bigint); insert into fkd values (2,1),(1,2); alter table fkd add foreign key (y,x) references fkp(b,a); delete from fkd where x=2; alter table fkd add foreign key (y,x) references fkp(b,a) on update cascade; update fkp set a = 7 where a = 1; alter table fkc drop constraint fkc_y_x_fkey; update fkp set a = 7 where a = 1; select * from fkd;
 
--- An empty default of a new column is no NULL; a primary key is replaced in one statement.
+-- An empty string as the default of a new column is not NULL. A primary key is replaced in one
+-- statement.
 CREATE TABLE rekeyed (a int PRIMARY KEY, b int NOT NULL);
 INSERT INTO rekeyed VALUES (1, 2);
 ALTER TABLE rekeyed ADD s text NOT NULL DEFAULT '', ADD y bytea DEFAULT '';

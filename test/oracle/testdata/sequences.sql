@@ -1,4 +1,4 @@
--- What a sequence gives out, and what it says of that.
+-- The values that a sequence returns and the state that it reports.
 CREATE SEQUENCE numbers;
 SELECT last_value, is_called FROM numbers;
 SELECT nextval('numbers');

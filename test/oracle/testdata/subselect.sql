@@ -59,7 +59,7 @@ SELECT * FROM s1 a WHERE f2 = (SELECT max(f2) FROM s1 b WHERE b.f1 = a.f1) ORDER
 SELECT x FROM (SELECT generate_series(1, 3) x) q WHERE x > 1;
 SELECT a.f1 FROM s1 a WHERE a.f1 NOT IN (SELECT b.f1 FROM s1 b WHERE b.f2 > a.f2) ORDER BY 1;
 
--- Subqueries in GROUP BY, DISTINCT and ORDER BY are found again by how they are written
+-- Subqueries in GROUP BY, DISTINCT and ORDER BY are matched by their text.
 CREATE TABLE publisher (id int PRIMARY KEY, name text, n int);
 CREATE TABLE book (id int PRIMARY KEY, publisher int, title text);
 INSERT INTO publisher VALUES (1, 'a', 1), (2, 'b', 2), (3, 'a', 3);
@@ -78,7 +78,7 @@ SELECT (SELECT count(*) FROM publisher u WHERE u.name = 'a' OR u.id = p.id) + 1 
 SELECT exists(SELECT 1 FROM book WHERE publisher = p.id), count(*) FROM publisher p
   GROUP BY exists(SELECT 1 FROM book WHERE publisher = p.id) HAVING exists(SELECT 1 FROM book WHERE publisher = p.id);
 SELECT p.id IN (SELECT publisher FROM book), count(*) FROM publisher p GROUP BY p.id IN (SELECT publisher FROM book) ORDER BY 1;
--- What a column's default needs
+-- Dependencies of a column default.
 CREATE TABLE numbered (id serial PRIMARY KEY, n int DEFAULT 3);
 CREATE VIEW of_numbered AS SELECT id FROM numbered;
 SELECT pg_get_serial_sequence('numbered', 'id'), pg_get_serial_sequence('numbered', 'n'), pg_get_serial_sequence('of_numbered', 'id');
@@ -86,13 +86,13 @@ SELECT pg_get_serial_sequence('nothing', 'id');
 SELECT s.relname, a.attname, d.deptype FROM pg_depend d JOIN pg_class s ON s.oid = d.refobjid JOIN pg_attrdef f ON f.oid = d.objid
   JOIN pg_attribute a ON a.attrelid = f.adrelid AND a.attnum = f.adnum
   WHERE d.classid = 'pg_attrdef'::regclass AND d.refclassid = 'pg_class'::regclass AND f.adrelid = 'numbered'::regclass ORDER BY 1, 2, 3;
--- Constants of any type are found again in GROUP BY
+-- Constants of any type are matched in GROUP BY.
 CREATE TABLE documents (id int, body jsonb, tags text[]);
 INSERT INTO documents VALUES (1, '{"d": [1]}', '{a}'), (2, '{"d": [1, 2]}', '{a,b}'), (3, '{}', NULL);
 SELECT body #> ARRAY['d', '0'] AS k, count(*) FROM documents GROUP BY body #> ARRAY['d', '0'] ORDER BY 1;
 SELECT tags || '{c}'::text[], count(*) FROM documents GROUP BY tags || '{c}'::text[] ORDER BY 1;
 SELECT body || '{"x": 1}'::jsonb, count(*) FROM documents GROUP BY body || '{"x": 1}'::jsonb ORDER BY 1;
--- Defaults are told as they were written
+-- Defaults are displayed as they were written.
 CREATE TABLE defaults (a numeric(10,2) DEFAULT '0', b numeric(10,2) DEFAULT 0, c numeric DEFAULT 1.5, d varchar(5) DEFAULT 'x', e int DEFAULT '5', f float DEFAULT 1,
   g date DEFAULT '2020-01-01', h int[] DEFAULT '{}', i boolean DEFAULT 'true', j numeric(5,1) DEFAULT '1.25', k bigint DEFAULT 0, l smallint DEFAULT 3, m char(4) DEFAULT 'ab', n timestamp(0) DEFAULT '2020-01-01 10:00:00.7');
 SELECT column_name, column_default FROM information_schema.columns WHERE table_name = 'defaults' ORDER BY ordinal_position;

@@ -1,10 +1,11 @@
--- Subqueries that search tables without an index become joins, and answer as row by row.
+-- Subqueries on tables without an index become joins, with the same results as row-by-row
+-- evaluation.
 CREATE TABLE shelf (id int PRIMARY KEY, room int, label text, extra json);
 CREATE TABLE book (title text, shelf int, pages int);
 INSERT INTO shelf VALUES (1, 30, 'c', '{}'), (2, 20, NULL, '[]'), (3, NULL, 'a', NULL), (4, 10, 'b', '1'), (5, 0, NULL, '2');
 INSERT INTO book VALUES ('p', 1, 30), ('q', 1, 10), ('r', 1, 50), ('s', 1, 30), ('t', 2, 20), ('u', 3, NULL), ('v', 3, 5), ('w', NULL, 7), ('x', 9, 0), ('y', 9, 1);
 
--- One row at most, for those that ask.
+-- A scalar subquery may return at most one row, but only for the outer rows that evaluate it.
 SELECT id, (SELECT title FROM book WHERE shelf = id) FROM shelf ORDER BY id;
 SELECT id, (SELECT title FROM book WHERE shelf = id) FROM shelf WHERE id IN (2, 4) ORDER BY id;
 SELECT id, CASE WHEN id % 2 = 0 THEN (SELECT title FROM book WHERE shelf = id) END FROM shelf ORDER BY id;
@@ -15,7 +16,7 @@ SELECT id, (SELECT title FROM book WHERE shelf = id) FROM shelf ORDER BY room LI
 SELECT id, CASE WHEN room <> 0 THEN (SELECT count(*) FROM book WHERE shelf = 30 / room) END FROM shelf ORDER BY id;
 SELECT id, CASE WHEN room < 5 THEN (SELECT count(*) FROM book WHERE pages = room * 1000000000) END FROM shelf ORDER BY id;
 
--- LIMIT counts for each outer row, and aggregates see the order.
+-- LIMIT applies per outer row, and aggregates see the rows in order.
 SELECT id, x.* FROM shelf, LATERAL (SELECT title FROM book WHERE shelf = id ORDER BY pages DESC, title LIMIT 2 OFFSET 1) x ORDER BY 1, 2;
 SELECT id, x.* FROM shelf LEFT JOIN LATERAL (SELECT pages FROM book WHERE shelf = id ORDER BY pages FETCH FIRST 2 ROWS WITH TIES) x ON true ORDER BY 1, 2;
 SELECT id, (SELECT json_agg(title) FROM (SELECT title FROM book WHERE shelf = id ORDER BY pages DESC, title LIMIT 3) x) FROM shelf ORDER BY id;

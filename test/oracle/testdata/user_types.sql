@@ -166,7 +166,7 @@ CREATE TABLE s.t (m s.mood);
 SELECT 'ok'::mood;
 SELECT 'ok'::s.mood;
 DROP SCHEMA s CASCADE;
--- Labels of an enum count when they are committed.
+-- New enum labels become usable after commit.
 CREATE TYPE phase AS ENUM ('new', 'old');
 BEGIN;
 ALTER TYPE phase ADD VALUE 'older';
@@ -176,7 +176,7 @@ ROLLBACK;
 ALTER TYPE phase ADD VALUE 'older';
 SELECT 'older'::phase;
 
--- What information_schema says of columns of such types
+-- Columns of these types in information_schema.
 CREATE SCHEMA kinds;
 CREATE TYPE kinds.shade AS ENUM ('light', 'dark');
 CREATE DOMAIN kinds.short AS varchar(5);

@@ -1,4 +1,4 @@
--- The type xml, what makes its values, and XPath.
+-- The xml type, its constructors and XPath.
 CREATE TABLE pages (id int PRIMARY KEY, body xml);
 INSERT INTO pages VALUES (1, '<?xml version="1.0" encoding="UTF-8"?><list kind="a&amp;b"><item n="1">one</item><!--x--><item n="2">t<b>w</b>o &lt;</item><?go now?></list>'),
     (2, 'text <and/> more'), (3, NULL), (4, '<?xml version="1.0" standalone="yes"?><e/>');

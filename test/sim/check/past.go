@@ -66,11 +66,11 @@ func Past(writes []PastWrite, reads []PastRead) *Anomaly {
 			case got != 0 && w.Outcome == Unknown:
 				unknown[k] = sighting{got, r.At}
 			case got != last.Value:
-				return found("wrong historical value", "client %d read %d in key %d as of %s: %d was committed at %s", r.Client,
-					got, k, r.At, last.Value, last.At)
+				return found("wrong historical value", "client %d read %d in key %d as of %s: %d was committed at %s",
+					r.Client, got, k, r.At, last.Value, last.At)
 			case last.At.Less(unknown[k].at):
-				return found("wrong historical value", "client %d read %d in key %d as of %s: %d was there at %s", r.Client, got,
-					k, r.At, unknown[k].value, unknown[k].at)
+				return found("wrong historical value", "client %d read %d in key %d as of %s: %d was there at %s",
+					r.Client, got, k, r.At, unknown[k].value, unknown[k].at)
 			}
 		}
 	}

@@ -37,7 +37,8 @@ func TestPast(t *testing.T) {
 		{"from the future", []PastRead{{At: at(15), Values: []int64{2, 1}}}, "wrong historical value"},
 		{
 			"an unknown one is gone again",
-			[]PastRead{{At: at(15), Values: []int64{4, 1}}, {At: at(16), Values: []int64{1, 1}}}, "wrong historical value",
+			[]PastRead{{At: at(15), Values: []int64{4, 1}}, {At: at(16), Values: []int64{1, 1}}},
+			"wrong historical value",
 		},
 		{"rolled back", []PastRead{{At: at(15), Values: []int64{5, 1}}}, "undone write"},
 		{"another key's", []PastRead{{At: at(25), Values: []int64{3, 3}}}, "out of thin air"},

@@ -16,7 +16,8 @@ func TestPage(t *testing.T) {
 		}
 		return path
 	}
-	statistics := write("s", `{"scenario":"a","seed":1,"virtualSeconds":3600,"realSeconds":60,"operations":{"bank":5},"faults":{"kill one":2}}
+	statistics := write("s", `{"scenario":"a","seed":1,"virtualSeconds":3600,"realSeconds":60,`+
+		`"operations":{"bank":5},"faults":{"kill one":2}}
 {"failover":"kill","seed":1,"seconds":2.5}
 {"failover":"kill","seed":2,"seconds":3.5}
 {"processes":"three processes","seed":1,"realSeconds":90,"operations":{"set":7},"faults":{"kill one":2,"disk full":1}}

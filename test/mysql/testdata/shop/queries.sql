@@ -1,4 +1,4 @@
--- What the application says, page by page.
+-- The application's statements, grouped by the page that issues them.
 SHOW FULL TABLES
 SELECT id, displayName, status, flags FROM users WHERE email = 'user7@EXAMPLE.com' AND password_hash = UNHEX(MD5(7)) LIMIT 1
 SELECT r.name, r.rights & 4 > 0 AS may_edit FROM roles r INNER JOIN role_user ru ON ru.role_id = r.id WHERE ru.user_id = '7'

@@ -1,4 +1,5 @@
--- A shop with a blog, as its migrations and seeds make it. TestApplication runs this on MariaDB only.
+-- The migrations and seed data of a shop with a blog. TestApplication runs this file on MariaDB
+-- only.
 CREATE TABLE countries (code CHAR(2) NOT NULL PRIMARY KEY, name VARCHAR(80) NOT NULL, in_eu TINYINT(1) NOT NULL DEFAULT 0) ENGINE=InnoDB
 CREATE TABLE users (id BIGINT UNSIGNED NOT NULL AUTO_INCREMENT PRIMARY KEY, email VARCHAR(191) NOT NULL, displayName VARCHAR(100) NOT NULL DEFAULT '', password_hash BINARY(16) NOT NULL, status ENUM('pending','active','banned') NOT NULL DEFAULT 'pending', flags SET('newsletter','beta','staff') NOT NULL DEFAULT '', born YEAR, created_at TIMESTAMP NOT NULL DEFAULT CURRENT_TIMESTAMP, updated_at TIMESTAMP NULL DEFAULT NULL ON UPDATE CURRENT_TIMESTAMP, UNIQUE KEY users_email_unique (email), KEY (status, created_at)) COMMENT='Who may log in'
 CREATE TABLE roles (id SMALLINT UNSIGNED AUTO_INCREMENT PRIMARY KEY, name VARCHAR(40) NOT NULL UNIQUE, rights BIT(8) NOT NULL DEFAULT b'1')

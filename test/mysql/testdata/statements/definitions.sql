@@ -1,4 +1,4 @@
--- DDL, and what SHOW says of it.
+-- DDL and the output of SHOW.
 CREATE TABLE `Order` (`Id` BIGINT UNSIGNED NOT NULL AUTO_INCREMENT, `key` VARCHAR(20) NOT NULL DEFAULT 'a''b' COMMENT 'what', total DECIMAL(10,2) DEFAULT '1.5', note TEXT, PRIMARY KEY (`Id`), UNIQUE KEY `key` (`key`), KEY two (total, `key`), KEY (note(10))) ENGINE=InnoDB AUTO_INCREMENT=100 DEFAULT CHARSET=utf8mb4 COMMENT='orders'
 INSERT INTO `order` () VALUES ()
 SELECT * FROM `order`

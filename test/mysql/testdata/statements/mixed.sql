@@ -1,4 +1,4 @@
--- Features where they meet each other.
+-- Combinations of features.
 CREATE TABLE c (id INT UNSIGNED NOT NULL AUTO_INCREMENT PRIMARY KEY, name VARCHAR(20) NOT NULL UNIQUE, n INT NOT NULL DEFAULT 0)
 INSERT INTO c (name) VALUES «('a') ¦ ('A') ¦ ('b')»
 INSERT IGNORE INTO c (name) VALUES ('b')

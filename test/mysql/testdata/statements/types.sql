@@ -1,4 +1,4 @@
--- What columns of each type take, and give back.
+-- Input and output of each column type.
 CREATE TABLE n (id INT AUTO_INCREMENT PRIMARY KEY, t TINYINT, tu TINYINT UNSIGNED, bo BOOLEAN, s SMALLINT, su SMALLINT UNSIGNED, m MEDIUMINT, i INT(11), iu INT UNSIGNED, b BIGINT, bu BIGINT UNSIGNED, d DECIMAL(5,2), du DECIMAL(5,2) UNSIGNED, f FLOAT, db DOUBLE, y YEAR)
 INSERT INTO n («t ¦ tu ¦ bo ¦ s ¦ su ¦ m ¦ i ¦ iu ¦ b ¦ bu ¦ d ¦ du ¦ f ¦ db») VALUES («127 ¦ 128 ¦ -1 ¦ 256 ¦ 2.5 ¦ '12' ¦ ' 7' ¦ '1.6' ¦ 65536 ¦ 8388608 ¦ 4294967295 ¦ 18446744073709551615 ¦ 'abc' ¦ '12abc' ¦ '' ¦ TRUE ¦ 1e2»)
 INSERT INTO n (y) VALUES («1901 ¦ 2155 ¦ 1900 ¦ 69 ¦ 70 ¦ '2020' ¦ '0'»)

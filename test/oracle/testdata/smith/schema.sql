@@ -1,4 +1,4 @@
--- What sqlsmith finds beside the catalogs: all kinds of types, keys, indexes and views.
+-- The user objects that sqlsmith can use: many kinds of types, keys, indexes and views.
 CREATE TYPE mood AS ENUM ('sad', 'calm', 'glad');
 CREATE TYPE pair AS (x int, y text);
 CREATE DOMAIN positive AS int CHECK (VALUE > 0);
