@@ -16,7 +16,7 @@ func (s *Session) auditDDL(p *prepared, err error) {
 		s.tx.audited++
 	}
 	s.server.config.Audit.Info("definition", "pid", s.pid, "user", s.request.User, "role", s.CurrentUser(),
-		"database", s.request.Database, "statement", p.dialect.redact(p.statement.Text), "outcome", outcome)
+		"database", s.request.Database, "statement", p.syntax.redact(p.statement.Text), "outcome", outcome)
 }
 
 // auditUndo records a rollback to a savepoint. kept is the number of audited statements that remain in effect.

@@ -1,8 +1,6 @@
 package sql
 
-import (
-	"sync"
-)
+import "sync"
 
 // cache is a map that all sessions of a node share, bounded by the number and the total size of its entries. When it is
 // full, it evicts entries that were not used recently (second-chance eviction). It is safe for concurrent use.

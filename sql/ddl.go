@@ -60,7 +60,7 @@ func (s *Session) runDDL(ctx context.Context, p *prepared) (string, error) {
 	if t, ok := n.(*parser.CreateTable); ok && (t.OnCommit == "delete" || t.OnCommit == "drop") {
 		s.temporary.onCommit = true
 	}
-	s.mysql.setStrict(true)
+	s.dialect.setStrict(true)
 	var tag string
 	err := s.withLockYield(ctx, func() (err error) {
 		tag, err = schemachange.Execute(txn.OnBehalfOf(ctx, s.tx.kv), s.schemaEnv(p.text), n)
@@ -108,7 +108,7 @@ func (s *Session) schemaEnv(text string) *schemachange.Env {
 		Txn: s.tx.kv, Catalog: s.tx.catalog, Manager: s.server.config.Catalog, DB: s.server.config.DB,
 		Jobs: s.server.config.Jobs, Types: &s.types, Text: text, AutoCommit: s.tx.autoCommits(),
 		User: s.CurrentUser(), SessionUser: s.SessionUser(), Notice: s.notice,
-		SkipForeignKeyChecks: s.mysql.skipsForeignKeyChecks(),
+		SkipForeignKeyChecks: s.dialect.skipsForeignKeyChecks(),
 		Session: schemachange.Session{
 			Internal: s.internalQuery, InternalAs: s.internalQueryAs, ChangeSettings: s.changeDefaults,
 			BeginTemporary: s.beginTemporary, VacateDatabase: s.vacateDatabase,

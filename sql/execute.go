@@ -71,7 +71,7 @@ func (s *Session) runExecutable(ctx context.Context, p *portal) error {
 		return err
 	}
 	s.tx.statements++
-	s.mysql.beforeRun(p.prepared.cached.plan)
+	s.dialect.beforeRun(p.prepared.cached.plan)
 	p.command = CommandTag{Name: tagNames[p.prepared.cached.plan.Tag], Counted: true}
 	if p.prepared.cached.plan.Tag == plan.TagInsert {
 		p.command.Name = "INSERT 0"
@@ -154,7 +154,7 @@ func (s *Session) runPortal(ctx context.Context, p *portal, limit int64) (suspen
 			p.next = 0
 			if p.batch == nil {
 				p.done, p.affected = true, p.query.RowsAffected()
-				if err := s.mysql.afterRun(ctx, p); err != nil {
+				if err := s.dialect.afterRun(ctx, p); err != nil {
 					return false, err
 				}
 				if !p.prepared.cached.plan.ReadOnly {
@@ -220,7 +220,7 @@ func (s *Session) fillEnv(e *exec.Env) {
 	e.Memory, e.Disk, e.DiskLimit = s.memory, config.Disk, current.TempFileLimit
 	e.RangeSpans, e.SplitKeys = config.RangeSpans, config.SplitKeys
 	e.BindExpression, e.Changed, e.ActAs = s.callbacks.bindExpression, s.callbacks.countChanges, s.callbacks.actAs
-	e.SkipForeignKeyChecks, e.NotInserted = s.mysql.skipsForeignKeyChecks(), s.mysql.notInserted
+	s.dialect.configureExecutor(e)
 }
 
 // boundExpression binds a default, a check constraint or a generated column for the executor.
@@ -263,7 +263,7 @@ func (s *Session) collect(
 	ctx context.Context, plan *plan.Plan, parameters []types.Datum,
 ) (rows [][]types.Datum, affected int64, err error) {
 	s.tx.kv.Step()
-	s.mysql.setStrict(plan.Strict)
+	s.dialect.setStrict(plan.Strict)
 	env := &exec.Env{Parameters: parameters}
 	s.fillEnv(env)
 	q, err := exec.Build(ctx, env, plan)

@@ -33,7 +33,7 @@ func (s *Session) Parse(name, text string, parameters []types.OID) error {
 		if name == "" {
 			s.prepared.remove("")
 		}
-		p := &prepared{name: name, text: text, dialect: s.mysql.dialect()}
+		p := &prepared{name: name, text: text, syntax: s.dialect.syntax()}
 		for _, oid := range parameters {
 			if oid == 0 || oid == types.UnknownOID {
 				p.declared = append(p.declared, nil)
@@ -54,7 +54,7 @@ func (s *Session) Parse(name, text string, parameters []types.OID) error {
 			}
 			p.declared = append(p.declared, t)
 		}
-		list, err := s.server.parsed.parse(p.dialect.keyPrefix(), text, s.parse)
+		list, err := s.server.parsed.parse(p.syntax.keyPrefix(), text, s.parse)
 		if err != nil {
 			return err
 		}
@@ -386,13 +386,13 @@ func (s *Session) execute(ctx context.Context, p *portal, limit int64, last bool
 	if err := p.checkRunnable(); err != nil {
 		return err
 	}
-	mysqlMode := s.mysql.active()
-	if mysqlMode && !p.started && p.cursor == nil {
+	hooks := s.dialect.rules().statementHooks
+	if hooks && !p.started && p.cursor == nil {
 		if !p.prepared.planned() { // The statement may commit before or while it runs, which must not close its portal.
 			p.held = true
 			defer func() { p.held = false }()
 		}
-		if err := s.mysql.beforeStatement(ctx, p.prepared); err != nil {
+		if err := s.dialect.beforeStatement(ctx, p.prepared); err != nil {
 			return err
 		}
 		if d, ok := p.prepared.statement.AST.(*parser.DDLBatch); ok && !d.Temporary {
@@ -434,8 +434,8 @@ func (s *Session) execute(ctx context.Context, p *portal, limit int64, last bool
 		s.tx.pipelined = true
 		s.tx.pipeline.remember(p, mark, s.client.Mark(), !suspended && limit == 0)
 	}
-	if err == nil && mysqlMode {
-		s.mysql.afterStatement(statement)
+	if err == nil && hooks {
+		s.dialect.afterStatement(statement)
 	}
 	return err
 }
@@ -446,7 +446,7 @@ func (s *Session) executeOnce(ctx context.Context, p *portal, limit int64) (susp
 		if err := s.statementAsOf(ctx, p.prepared); err != nil {
 			return false, err
 		}
-		s.mysql.markStatement(p.prepared)
+		s.dialect.markStatement(p.prepared)
 	}
 	if !p.done && !p.prepared.planned() {
 		limited := limit > 0 && p.columns != nil

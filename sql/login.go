@@ -41,7 +41,7 @@ func (s *Session) login() error {
 			}
 		}
 		if g := settings.Builtin("standard_conforming_strings"); s.settings.current.BackslashEscapes &&
-			!s.mysql.active() {
+			!s.dialect.rules().backslashEscapes {
 			_, err := g.Canonical("off")
 			return err
 		}

@@ -5,6 +5,7 @@ import (
 	"context"
 	"slices"
 
+	"github.com/cairndb/cairn/sql/exec"
 	"github.com/cairndb/cairn/sql/parser"
 	"github.com/cairndb/cairn/sql/parser/mysql"
 	"github.com/cairndb/cairn/sql/pgerror"
@@ -13,8 +14,8 @@ import (
 	"github.com/cairndb/cairn/sql/types/mysqltypes"
 )
 
-// mysqlSession holds the state that only MySQL mode needs, and the hooks through which the rest of the package applies
-// its rules. The hooks drive the session's transaction, so this part refers back to the session.
+// mysqlSession holds the state that only MySQL mode needs, and implements dialectHooks. The hooks drive the
+// session's transaction, so this part refers back to the session.
 //
 // The dialect determines two things. First, it selects the parser; a prepared statement keeps the dialect in which it
 // was parsed. Second, the session's current dialect determines where transactions begin and end. In MySQL mode:
@@ -39,18 +40,24 @@ type mysqlSession struct {
 	lockedTables bool
 }
 
-// mysqlFunctions is the interface through which MySQL's built-in functions reach the session.
-type mysqlFunctions = mysqltypes.Session
-
-var _ mysqltypes.Session = (*sessionFunctions)(nil)
-
-func (m *mysqlSession) init(s *Session) {
-	m.session, m.notInserted = s, m.inserts.notInserted
-	s.types.Warn = m.diagnostics.warn
-}
-
 // active reports whether the session is in MySQL mode.
 func (m *mysqlSession) active() bool { return m.session.settings.current.MySQL }
+
+// rules returns the rules of the session's current dialect.
+func (m *mysqlSession) rules() dialectRules {
+	if !m.active() {
+		return dialectRules{}
+	}
+	return dialectRules{
+		separateStatements: true, statementHooks: true, blockSurvivesErrors: true, numberedErrors: true, quietEnd: true,
+		backslashEscapes: true,
+	}
+}
+
+// configureExecutor passes foreign_key_checks to the executor, and lets it report unused AUTO_INCREMENT values.
+func (m *mysqlSession) configureExecutor(e *exec.Env) {
+	e.SkipForeignKeyChecks, e.NotInserted = m.skipsForeignKeyChecks(), m.notInserted
+}
 
 // discard resets the variables and LAST_INSERT_ID(), for DISCARD ALL.
 func (m *mysqlSession) discard() {

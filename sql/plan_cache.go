@@ -112,9 +112,9 @@ func (s *Session) planContext(
 	}
 	return &bind.Context{
 		Ctx: ctx, Resolver: resolver, Types: &s.types, ParameterTypes: parameters, Text: text,
-		StoredGrammar: postgres.StoredGrammar, BodyGrammar: postgres.Grammar, MySQLGrammar: mysqlGrammar(),
+		StoredGrammar: postgres.StoredGrammar, BodyGrammar: bodyGrammar,
 		ParseExpression: s.parseExpression, Rights: s.rightsOf, Disabled: s.settings.current.Disabled,
-		CurrentKey: s.portals.currentKey, Variable: s.mysql.variable, List: s.mysql.list,
+		CurrentKey: s.portals.currentKey, Variable: s.dialect.variable, List: s.dialect.list,
 	}
 }
 
@@ -259,7 +259,7 @@ func (s *Session) ensurePlan(ctx context.Context, p *prepared) error {
 			return err
 		}
 	}
-	key := planKey{text: p.cacheText(), dialect: p.dialect, names: s.settings.names, types: typesKey(p.declared)}
+	key := planKey{text: p.cacheText(), dialect: p.syntax, names: s.settings.names, types: typesKey(p.declared)}
 	if c := s.server.plans.get(key); c != nil && s.planIsValid(c) {
 		if ok, err := s.tx.catalog.Use(ctx, c.tables, c.uses); err != nil {
 			return err
@@ -385,7 +385,7 @@ func typesKey(list []*types.T) string {
 // planKey is the key of the node's plan cache.
 type planKey struct {
 	text    string
-	dialect dialect
+	dialect syntax
 	names   planNames
 	types   string
 }

@@ -20,7 +20,7 @@ type prepared struct {
 	name       string
 	text       string // the query string to which the statement's positions refer
 	statement  parser.Statement
-	dialect    dialect    // the dialect in which it was parsed
+	syntax     syntax     // the dialect in which it was parsed
 	created    int64      // a timestamptz
 	fromSQL    bool       // created by PREPARE
 	declared   []*types.T // the parameter types that the client gave
@@ -72,7 +72,7 @@ func (p *prepared) sourceBytes() int64 {
 	if len(p.text) <= maxCachedText {
 		return cachedTreeBytes(p.statement.Text) + int64(len(p.text))
 	}
-	return statementBytes + p.dialect.grammar().TreeBytes(p.statement.Text) + int64(len(p.text)-len(p.statement.Text))
+	return statementBytes + p.syntax.grammar().TreeBytes(p.statement.Text) + int64(len(p.text)-len(p.statement.Text))
 }
 
 // preparedStatements holds a session's prepared statements and its cache of simple queries, and accounts for their
@@ -259,7 +259,7 @@ func (s *Session) runPrepare(ctx context.Context, p *prepared, n *parser.Prepare
 		return pgerror.Unsupported("PREPARE of this statement")
 	}
 	q := &prepared{
-		name: n.Name, text: p.text, dialect: p.dialect,
+		name: n.Name, text: p.text, syntax: p.syntax,
 		statement: parser.Statement{AST: n.Query, Text: p.statement.Text},
 	}
 	for _, name := range n.Types {
@@ -337,7 +337,7 @@ func (s *Session) runExecute(ctx context.Context, n *parser.Execute, out *output
 // evaluate computes an argument of EXECUTE as a value of type t.
 func (s *Session) evaluate(ctx context.Context, e parser.Expression, t *types.T) (types.Datum, error) {
 	if v, ok := e.(*parser.Variable); ok { // A user variable has no static type, so it is converted through text.
-		d, from, err := s.mysql.variable(v)
+		d, from, err := s.dialect.variable(v)
 		if err != nil || d.Null {
 			return d, err
 		}

@@ -12,17 +12,15 @@ import (
 
 	"github.com/cairndb/cairn/kv/kvpb"
 	"github.com/cairndb/cairn/sql/catalog"
+	_ "github.com/cairndb/cairn/sql/catalog/informationschema"
+	_ "github.com/cairndb/cairn/sql/catalog/pgcatalog"
 	"github.com/cairndb/cairn/sql/exec"
 	"github.com/cairndb/cairn/sql/jobs"
 	"github.com/cairndb/cairn/sql/pgerror"
 	"github.com/cairndb/cairn/sql/settings"
+	_ "github.com/cairndb/cairn/sql/types/functions"
 	"github.com/cairndb/cairn/txn"
 	"github.com/cairndb/cairn/txn/hlc"
-
-	// These packages register the system catalogs and the built-in functions.
-	_ "github.com/cairndb/cairn/sql/catalog/informationschema"
-	_ "github.com/cairndb/cairn/sql/catalog/pgcatalog"
-	_ "github.com/cairndb/cairn/sql/types/functions"
 )
 
 // PostgresVersion is the version of PostgreSQL that sessions report and emulate.

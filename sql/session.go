@@ -39,7 +39,7 @@ type Session struct {
 	advisory   advisoryLocks
 	temporary  temporary
 	sequences  *catalog.SequenceState
-	mysql      mysqlSession
+	dialect    dialectHooks
 	activity   activity // the only part that other goroutines use
 
 	// memory is the session's budget. Running queries draw from it directly, and the session's own objects through
@@ -68,10 +68,10 @@ func newSession(server *Server, r ConnectRequest, client Client) *Session {
 	s.identities.ids = map[string]catalog.ID{}
 	s.advisory = advisoryLocks{account: &s.account, activity: &s.activity}
 	s.sequences = catalog.NewSequenceState(config.DB.NonTransactional(), config.DB.CanAllocateSequences)
-	s.mysql.init(s)
 	s.activity.init(server.now())
 
-	s.functions = sessionFunctions{s, introspect.New(inspectedSession{s}), &s.mysql}
+	s.functions = sessionFunctions{Session: s, Inspector: introspect.New(inspectedSession{s})}
+	s.dialect, s.functions.dialectFunctions = newDialect(s)
 	s.callbacks = execCallbacks{s.boundExpression, s.tx.countChanges, s.actAs}
 	s.types.SetSession(&s.functions)
 	s.types.Now, s.types.Ctx, s.types.Budget = server.now, s.activity.ctx, s.memory
@@ -160,7 +160,7 @@ func (s *Session) catchPanic(fn func() error) (err error) {
 	defer func() {
 		if r := recover(); r != nil {
 			s.server.config.Logger.Error("statement panicked", "panic", fmt.Sprint(r),
-				"statement", s.mysql.dialect().redact(s.frame.query), "stack", string(debug.Stack()))
+				"statement", s.dialect.syntax().redact(s.frame.query), "stack", string(debug.Stack()))
 			e := pgerror.Newf(pgerror.Internal, "internal error: %v", r).
 				WithHint("The session is terminated. Please report this error with the statement that caused it.")
 			s.Terminate(e)
@@ -190,21 +190,21 @@ func (s *Session) statementError(ctx context.Context, err error) *pgerror.Error 
 // Fail reports a protocol error to the session. It fails the transaction, unless the dialect lets a transaction block
 // continue after errors.
 func (s *Session) Fail() {
-	if !s.mysql.active() || s.tx.state != inBlock {
+	if !s.dialect.rules().blockSurvivesErrors || s.tx.state != inBlock {
 		s.failTransaction()
 	}
 }
 
 // failStatement ends a statement with an error, and returns the error in the form that the client sees.
 func (s *Session) failStatement(e *pgerror.Error) error {
-	numbered := s.mysql.active()
-	if !s.mysql.undoStatement(e) {
+	numbered := s.dialect.rules().numberedErrors
+	if !s.dialect.undoStatement(e) {
 		s.failTransaction()
 	}
 	if !numbered {
 		return e
 	}
-	return s.mysql.recordError(e)
+	return s.dialect.recordError(e)
 }
 
 // notice sends a notice to the client, unless client_min_messages suppresses it.

@@ -20,7 +20,7 @@ import (
 type sessionFunctions struct {
 	*Session
 	*introspect.Inspector
-	mysqlFunctions
+	dialectFunctions
 }
 
 var (

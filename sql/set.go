@@ -74,7 +74,7 @@ func (s *Session) runSet(n *parser.Set) (tag string, err error) {
 
 func (s *Session) runSetModes(ctx context.Context, n *parser.Set) error {
 	if !n.Session {
-		if s.mysql.deferModes(n.Modes) {
+		if s.dialect.deferModes(n.Modes) {
 			return nil
 		}
 		if s.tx.state != inBlock && !s.tx.multiStatement {
@@ -120,7 +120,7 @@ func (s *Session) assign(g *settings.Parameter, text string, local bool) (string
 		s.ensureTxn()
 		return text, s.setRole(s.types.Ctx, s.tx.catalog, g, text, local)
 	case "standard_conforming_strings":
-		if asksForBackslashes(g, text) && s.mysql.active() {
+		if asksForBackslashes(g, text) && s.dialect.rules().backslashEscapes {
 			s.put(g, "off", local)
 			return "off", nil
 		}
@@ -251,7 +251,7 @@ func (s *Session) show(g *settings.Parameter) string {
 		}
 		return settings.OnOff(s.settings.current.Deferrable)
 	case "standard_conforming_strings":
-		return settings.OnOff(s.mysql.dialect().standardStrings())
+		return settings.OnOff(s.dialect.syntax().standardStrings())
 	case "server_version":
 		return PostgresVersion
 	case "port":
@@ -304,7 +304,7 @@ func (s *Session) runDiscard(ctx context.Context, target string) (string, error)
 		}
 		s.settings.resetAll()
 		s.applySettings()
-		s.mysql.discard()
+		s.dialect.discard()
 		s.prepared.removeNamed()
 		clear(s.prepared.simple)
 		s.sequences.Discard()

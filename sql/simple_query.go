@@ -67,15 +67,15 @@ func (s *Session) runInDialect(ctx context.Context, text string) (end int, _ err
 		if begin > 0 {
 			s.activity.restartTimeout(s.settings.current.StatementTimeout)
 		}
-		if begin > 0 && s.mysql.active() {
+		if begin > 0 && s.dialect.rules().separateStatements {
 			if s.types.StatementTime = s.server.now(); s.tx.state == idle {
 				s.types.TransactionTime = s.types.StatementTime
 			}
 		}
-		if list[begin].dialect != s.mysql.dialect() {
+		if list[begin].syntax != s.dialect.syntax() {
 			return list[begin].statement.Offset, nil
 		}
-		n, err := s.runRetryUnit(ctx, list[begin:], len(list) > 1 && !s.mysql.active())
+		n, err := s.runRetryUnit(ctx, list[begin:], len(list) > 1 && !s.dialect.rules().separateStatements)
 		if err != nil {
 			return 0, err
 		}
@@ -88,9 +88,12 @@ func (s *Session) runInDialect(ctx context.Context, text string) (end int, _ err
 // transaction, or one statement of a transaction block. It returns their number. several says whether their query
 // string has more than one statement.
 func (s *Session) runRetryUnit(ctx context.Context, list []*prepared, several bool) (n int, err error) {
-	if s.mysql.active() {
+	rules := s.dialect.rules()
+	if rules.separateStatements {
 		list = list[:1]
-		if err := s.mysql.beforeStatement(ctx, list[0]); err != nil {
+	}
+	if rules.statementHooks {
+		if err := s.dialect.beforeStatement(ctx, list[0]); err != nil {
 			return 0, err
 		}
 	}
@@ -110,7 +113,7 @@ func (s *Session) runRetryUnit(ctx context.Context, list []*prepared, several bo
 			}
 			n++
 			// The last statement is complete only when its transaction has committed.
-			if s.tx.state == implicit && (n == len(list) || s.mysql.active()) {
+			if s.tx.state == implicit && (n == len(list) || s.dialect.rules().separateStatements) {
 				if err := s.commit(ctx); err != nil {
 					return err
 				}
@@ -122,8 +125,8 @@ func (s *Session) runRetryUnit(ctx context.Context, list []*prepared, several bo
 			}
 		}
 	})
-	if err == nil && list[0].dialect.mysql {
-		s.mysql.afterStatement(list[0])
+	if err == nil && rules.statementHooks {
+		s.dialect.afterStatement(list[0])
 	}
 	return n, err
 }
@@ -138,7 +141,7 @@ func (s *Session) runSimple(ctx context.Context, p *prepared, several bool) (Com
 	if err := s.statementAsOf(ctx, p); err != nil {
 		return CommandTag{}, err
 	}
-	s.mysql.markStatement(p)
+	s.dialect.markStatement(p)
 	if !p.planned() {
 		return s.runUtility(ctx, p, nil, &output{session: s, describe: true})
 	}

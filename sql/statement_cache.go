@@ -203,7 +203,7 @@ func (s *Session) newPrepared(text string, statements []parser.Statement, e *sta
 		if st.AST == nil {
 			continue
 		}
-		p := &prepared{text: text, statement: st, dialect: s.mysql.dialect()}
+		p := &prepared{text: text, statement: st, syntax: s.dialect.syntax()}
 		if e != nil && e.open != nil {
 			p.template = e
 		}

@@ -74,7 +74,7 @@ type transaction struct {
 // previous one.
 func (s *Session) initTransaction() {
 	s.tx.init(s.settings.snapshot())
-	s.mysql.applyNextModes(&s.tx)
+	s.dialect.applyNextModes(&s.tx)
 }
 
 // beginImplicit starts an implicit transaction, unless the session is already in a transaction. It does not begin the
@@ -209,7 +209,7 @@ func (s *Session) finishTransaction() {
 	if s.tx.kv != nil {
 		s.activity.setTransaction(nil)
 	}
-	s.mysql.afterTransaction(&s.tx)
+	s.dialect.afterTransaction(&s.tx)
 	s.tx.state, s.tx.kv, s.tx.catalog = idle, nil, nil
 	s.tx.truncateSavepoints(0)
 	s.tx.statements, s.tx.undoErr = 0, nil
@@ -294,7 +294,7 @@ func (s *Session) runEnd(ctx context.Context, t *parser.Transaction) (string, er
 			return "", pgerror.Newf(pgerror.NoActiveSQLTransaction,
 				"%s AND CHAIN can only be used in transaction blocks", tag)
 		}
-		if !s.mysql.active() {
+		if !s.dialect.rules().quietEnd {
 			s.notice("WARNING", pgerror.New(pgerror.NoActiveSQLTransaction, "there is no transaction in progress"))
 		}
 	}

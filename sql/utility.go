@@ -25,11 +25,11 @@ func (s *Session) runUtility(
 	case *parser.Set:
 		return named(s.runSet(n))
 	case *parser.SetVariables:
-		return named("SET", s.mysql.runSetVariables(ctx, n, p, parameters))
+		return named("SET", s.dialect.runSetVariables(ctx, n, p, parameters))
 	case *parser.Use:
-		return named("USE", s.mysql.runUse(ctx, n))
+		return named("USE", s.dialect.runUse(ctx, n))
 	case *parser.LockTables:
-		return named(s.mysql.runLockTables(ctx, n))
+		return named(s.dialect.runLockTables(ctx, n))
 	case *parser.Show:
 		return named("SHOW", s.runShow(n, out))
 	case *parser.Explain:

@@ -53,7 +53,7 @@ type binder struct {
 	// viewDepth is the nesting depth of the views and SQL functions that are being expanded.
 	viewDepth int
 	// opaqueViews prevents the expansion of views, which can take time exponential in their depth. It is set if a query
-	// is only printed or stored, unless its result types depend on the views' definitions (see isMySQLQuery).
+	// is only printed or stored, unless its result types depend on the views' definitions (see hasDeclaredTypes).
 	opaqueViews bool
 	// stored is set while SQL from the catalog is being bound. role is the role whose privileges apply to its
 	// references, or "" for the current user.

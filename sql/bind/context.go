@@ -48,8 +48,8 @@ type Context struct {
 	// are nil in DDL statements.
 	Variable func(*parser.Variable) (types.Datum, *types.T, error)
 	List     func(context.Context, *parser.Listing) ([]types.Field, [][]types.Datum, error)
-	// BodyGrammar and MySQLGrammar parse function bodies, which are stored as written, in the two dialects.
-	BodyGrammar, MySQLGrammar parser.Grammar
+	// BodyGrammar returns the parser for the body of a function, which is stored as it was written.
+	BodyGrammar func(*catalog.Function) parser.Grammar
 	// Definition is true if the query defines a view or a new table, so that no client sees its result.
 	Definition bool
 }

@@ -50,7 +50,7 @@ func deparseQuery(c *Context, query parser.Query, d *deparser, columns []string)
 func (b *binder) deparseQuery(query parser.Query, d *deparser, columns []string) (string, error) {
 	b.asWritten = true
 	b.trace = newTrace()
-	b.opaqueViews = !d.qualify || !isMySQLQuery(query)
+	b.opaqueViews = !d.qualify || !hasDeclaredTypes(query)
 	if _, err := b.query(&scope{clause: clauseSelect, top: true}, query, queryOptions{}); err != nil {
 		return "", err
 	}

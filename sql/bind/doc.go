@@ -48,7 +48,7 @@
 //	assign_part.go                        assignments to array elements and fields
 //	copy_from.go                          COPY FROM
 //
-// The deparser is in deparse*.go. MySQL's rules are in mysql_*.go, and apply to the syntax nodes that the MySQL parser
-// has marked. The other files reach them mainly through coerceComparison, arithmetic, alternatives, callArguments and
-// store.
+// The deparser is in deparse*.go. dialect.go lists the rules for statements that differ in MySQL's dialect, and
+// mysql_*.go implement them. MySQL's coercions apply to the syntax nodes that have LooseCoercion set, and are reached
+// through coerceComparison, arithmetic, alternatives, callArguments and store.
 package bind

@@ -41,9 +41,9 @@ func (q *selectBinder) bindGroups() error {
 		}
 		lists = append(lists, [][]int{set})
 	}
-	q.grouped = len(q.e.GroupBy) > 0 || q.having != nil && !q.e.MySQLSemantics || len(q.s.aggregates) > 0 ||
+	q.grouped = len(q.e.GroupBy) > 0 || q.having != nil && !q.rules().ungroupedHaving || len(q.s.aggregates) > 0 ||
 		len(q.s.groupings) > 0
-	// In MySQL mode, HAVING without grouping is a WHERE clause that can refer to the select list.
+	// Under ungroupedHaving, HAVING without grouping is a WHERE clause that can refer to the select list.
 	if !q.grouped && q.having != nil {
 		q.where, q.having = q.b.fold(&plan.And{
 			Arguments: plan.Conjuncts(q.having, plan.Conjuncts(cmp.Or(q.where, plan.BoolConstant(true)), nil)),
@@ -371,7 +371,7 @@ func (q *selectBinder) checkGrouped(node *plan.Aggregate, ids []plan.ColumnID) e
 				}
 				return v
 			}
-			if q.e.MySQLSemantics && failure == nil && (q.e.AnyValues || determined().Has(v.ID)) {
+			if q.rules().looseGrouping && failure == nil && (q.e.AnyValues || determined().Has(v.ID)) {
 				x, failure = q.anyValue(node, v)
 				return cmp.Or(x, plan.Scalar(v))
 			}
@@ -401,7 +401,7 @@ func (q *selectBinder) checkGrouped(node *plan.Aggregate, ids []plan.ColumnID) e
 // checkDiscarded applies the rules of grouping to the columns that constant folding has removed, such as x in
 // coalesce(0, x). The expressions around them are gone, so it accepts every column that a grouping key mentions.
 func (q *selectBinder) checkDiscarded(dependent []*relation) error {
-	if q.e.MySQLSemantics || len(q.discardedAbove) == 0 {
+	if q.rules().looseGrouping || len(q.discardedAbove) == 0 {
 		return nil
 	}
 	grouped := plan.ColumnsOf(slices.Concat(q.groups, q.discardedInKeys)...)

@@ -119,7 +119,7 @@ func (x *insertBinder) countColumns(n int, at func(int) parser.Position) error {
 	case n > len(x.columns):
 		err := b.fail(at(len(x.columns)), pgerror.Syntax, "INSERT has more expressions than target columns")
 		return err
-	case n < len(x.columns) && x.e.MySQLSemantics && (n > 0 || len(x.e.Columns) > 0):
+	case n < len(x.columns) && x.rules().fullRows && (n > 0 || len(x.e.Columns) > 0):
 		return b.fail(parser.NoPosition, pgerror.Syntax, "INSERT has more target columns than expressions")
 	case n < len(x.columns) && len(x.e.Columns) > 0:
 		return b.fail(x.e.Columns[n].Position, pgerror.Syntax, "INSERT has more target columns than expressions")
@@ -245,7 +245,7 @@ func (x *insertBinder) omitted(c *catalog.Column) (plan.Scalar, error) {
 
 func (x *insertBinder) defaultValue(c *catalog.Column) (plan.Scalar, error) {
 	isShown := func(base *catalog.Column) bool { return base != nil && base.ID == c.ID }
-	if x.view != nil && !x.e.MySQLSemantics && c.Type.Domain != 0 && slices.ContainsFunc(x.view.base, isShown) {
+	if x.view != nil && !x.rules().tableDefaults && c.Type.Domain != 0 && slices.ContainsFunc(x.view.base, isShown) {
 		// The default of the view's column, which is that of its domain, takes precedence over the table's.
 		ofView := *c
 		ofView.Default = ""
@@ -259,7 +259,7 @@ func (x *insertBinder) defaultValue(c *catalog.Column) (plan.Scalar, error) {
 	case c.Default != "" || c.Type.HasDomain():
 	case x.e.Tolerant:
 		return x.b.store(x.storeMode(), &plan.Constant{Value: types.DNull, T: c.Type}, c, parser.NoPosition)
-	case x.e.MySQLSemantics && c.NotNull:
+	case x.rules().requiredColumns && c.NotNull:
 		return nil, errNoDefault(c)
 	}
 	return x.b.defaultValue(x.table, c)
@@ -473,7 +473,7 @@ func (x *insertBinder) completeRow() error {
 		}
 		x.row = append(x.row, plan.TableColumn{ID: id, Column: c.ID})
 	}
-	if values != nil && len(values.Rows) == 1 && !x.e.MySQLSemantics {
+	if values != nil && len(values.Rows) == 1 && !x.rules().writtenOrder {
 		x.inColumnOrder(values)
 	}
 	x.node = p.Finish()

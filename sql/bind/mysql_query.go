@@ -89,20 +89,6 @@ func (b *binder) presentResult(q *query) (err error) {
 	return nil
 }
 
-// isMySQLQuery reports whether a query was written in MySQL's dialect. The types of such a query depend on the table
-// columns behind the views that it reads.
-func isMySQLQuery(q parser.Query) bool {
-	switch e := q.(type) {
-	case *parser.Select:
-		return e.MySQLSemantics
-	case *parser.SetOperation:
-		return e.LooseCoercion
-	case *parser.Values:
-		return e.LooseCoercion
-	}
-	return false
-}
-
 // widenedType returns the type of a recursive CTE's column in MySQL mode, given its value x in the non-recursive term.
 func widenedType(x plan.Scalar) *types.T {
 	switch t := x.Type(); {

@@ -126,7 +126,7 @@ func (q *selectBinder) bindTargets() error {
 		}
 	}
 	q.visible = len(q.targets)
-	for i := 0; q.e.MySQLSemantics && !q.options.keepUnknown && i < q.visible; i++ {
+	for i := 0; q.rules().caseInsensitiveTargets && !q.options.keepUnknown && i < q.visible; i++ {
 		var err error
 		if q.targets[i].value, err = q.b.caseInsensitive(q.targets[i].value); err != nil {
 			return err
@@ -196,7 +196,7 @@ func (q *selectBinder) bindWhere() error {
 }
 
 func (q *selectBinder) bindHaving() error {
-	if q.e.MySQLSemantics { // In MySQL mode, this clause and the later ones can use the select list's aliases.
+	if q.rules().aliasesInClauses { // This also applies to the clauses that are bound later.
 		q.s.targets = q.targets[:q.visible:q.visible]
 	}
 	if q.e.Having == nil {
@@ -213,7 +213,7 @@ func (q *selectBinder) bindHaving() error {
 		q.having, err = q.b.boolean(q.s, q.e.Having, "HAVING")
 		isWindow := func(id plan.ColumnID) bool { return q.b.label(id).window && q.b.label(id).scope == q.s }
 		// HAVING can reach a window function through an alias.
-		if err == nil && q.e.MySQLSemantics && slices.ContainsFunc(plan.ColumnsOf(q.having).IDs(), isWindow) {
+		if err == nil && q.rules().aliasesInClauses && slices.ContainsFunc(plan.ColumnsOf(q.having).IDs(), isWindow) {
 			err = q.b.fail(leftmost(q.e.Having), pgerror.WindowingError, "window functions are not allowed in HAVING")
 		}
 		return err
@@ -310,7 +310,7 @@ func (q *selectBinder) bindOrder() error {
 		if err != nil {
 			return err
 		}
-		if q.e.MySQLSemantics {
+		if q.rules().enumsByPosition {
 			v, err := q.b.memberNumber(q.targets[i].value)
 			if err != nil {
 				return err
@@ -361,7 +361,7 @@ func (q *selectBinder) bindDistinct() error {
 	if q.e.Distinct {
 		for _, k := range q.order {
 			if k.target >= q.visible &&
-				!(q.e.MySQLSemantics && (q.e.AnyValues || q.usesOnlySelectList(q.targets[k.target].value))) {
+				!(q.rules().looseGrouping && (q.e.AnyValues || q.usesOnlySelectList(q.targets[k.target].value))) {
 				return q.b.fail(q.targets[k.target].position, pgerror.InvalidColumnReference,
 					"for SELECT DISTINCT, ORDER BY expressions must appear in select list")
 			}
@@ -515,7 +515,7 @@ func (q *selectBinder) finish() (*query, error) {
 // functions then run in the order of the result, and neither they nor subqueries run for rows beyond a LIMIT.
 func (q *selectBinder) postponedTargets() []bool {
 	late := make([]bool, len(q.targets))
-	if len(q.order) == 0 || q.e.Distinct || q.e.MySQLSemantics || q.b.trace != nil {
+	if len(q.order) == 0 || q.e.Distinct || q.rules().eagerTargets || q.b.trace != nil {
 		return late
 	}
 	for i, t := range q.targets {

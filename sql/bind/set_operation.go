@@ -227,16 +227,7 @@ func (b *binder) valuesQuery(s *scope, e *parser.Values, o queryOptions) (*query
 	}
 	// ORDER BY may contain expressions, so bind this as SELECT * FROM (VALUES …).
 	if b.trace == nil && len(e.OrderBy) > 0 {
-		rows := &parser.SubqueryReference{
-			Query: &parser.Values{Position: e.Position, Rows: e.Rows, LooseCoercion: e.LooseCoercion},
-		}
-		all := parser.Target{Expression: &parser.ColumnReference{Position: e.Position, Star: true}}
-		return b.selectQuery(s,
-			&parser.Select{
-				Targets: []parser.Target{all}, From: []parser.TableExpression{rows}, Tail: e.Tail,
-				MySQLSemantics: e.LooseCoercion,
-			},
-			o)
+		return b.selectQuery(s, selectFromValues(e), o)
 	}
 	rows, at, err := b.valueRows(s, e)
 	if err != nil {

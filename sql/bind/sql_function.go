@@ -152,7 +152,8 @@ func (b *binder) body(c *sqlCall) (*query, error) {
 	text, arguments := b.text, b.arguments
 	b.text, b.arguments = "", append([]plan.Scalar{}, c.arguments...)
 	caller := b.volatile.function
-	if f.Volatility == 'v' && !f.MySQL {
+	rules := bodyRulesOf(f)
+	if f.Volatility == 'v' && rules.ownSnapshot {
 		b.volatile.function = f
 	}
 	b.viewDepth++
@@ -162,7 +163,7 @@ func (b *binder) body(c *sqlCall) (*query, error) {
 	if err != nil {
 		return nil, err
 	}
-	if f.MySQL {
+	if rules.storesResult {
 		return q, b.storeColumns(q, []*types.T{c.bound.Return})
 	}
 	return q, b.returnColumns(c, q)
@@ -211,11 +212,7 @@ func (b *binder) checkVolatileReads(tag plan.Tag) error {
 
 // parseBody parses the body of a function, which must be a single query.
 func (b *binder) parseBody(f *catalog.Function) (parser.Query, error) {
-	grammar := b.c.BodyGrammar
-	if f.MySQL {
-		grammar = b.c.MySQLGrammar
-	}
-	statements, err := b.parse(grammar, f.Body)
+	statements, err := b.parse(b.c.BodyGrammar(f), f.Body)
 	if err != nil {
 		return nil, err
 	}

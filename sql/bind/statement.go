@@ -91,9 +91,9 @@ func (b *binder) statement(statement parser.Node) (plan.Logical, error) {
 		p.Tag = plan.TagMerge
 		q, err = b.merge(s)
 	case parser.Query:
-		b.opaqueViews = b.c.Definition && b.c.DescribeOnly && !isMySQLQuery(s)
+		b.opaqueViews = b.c.Definition && b.c.DescribeOnly && !hasDeclaredTypes(s)
 		q, err = b.query(&scope{clause: clauseSelect, top: true}, s, queryOptions{})
-		if err == nil && isMySQLQuery(s) && !b.c.Definition {
+		if err == nil && hasDeclaredTypes(s) && !b.c.Definition {
 			err = b.presentResult(q)
 		}
 	default:

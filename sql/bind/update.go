@@ -37,11 +37,11 @@ func (b *binder) update(s *scope, e *parser.Update) (*query, error) {
 			return nil, err
 		}
 		s.clause = clauseUpdate
-		assigned, err := view.assignments(b, e.Set, plan.TagUpdate, e.MySQLSemantics)
+		assigned, err := view.assignments(b, e.Set, plan.TagUpdate, updateRules(e).tableDefaults)
 		if err != nil {
 			return nil, err
 		}
-		set, err := b.assignments(s, t, scan.Columns, assigned, storeMode{mysql: e.MySQLSemantics})
+		set, err := b.assignments(s, t, scan.Columns, assigned, updateRules(e).store)
 		if err != nil {
 			return nil, err
 		}
@@ -160,7 +160,7 @@ func (b *binder) showNewRow(s *scope, scan *plan.Scan, row []plan.TableColumn) {
 func (b *binder) assignments(
 	s *scope, t *catalog.Table, old []plan.TableColumn, list []parser.Assignment, how storeMode,
 ) ([]plan.ColumnValue, error) {
-	if how.mysql {
+	if how.assignsInOrder() {
 		return b.assignInOrder(s, t, old, list, how)
 	}
 	var out []plan.ColumnValue

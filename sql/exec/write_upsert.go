@@ -14,7 +14,7 @@ import (
 	"github.com/cairndb/cairn/txn"
 )
 
-// upsert executes INSERT … ON CONFLICT and its variants in mysql.go.
+// upsert executes INSERT … ON CONFLICT and its variants.
 //
 // Each proposed row sees the effects of the rows before it. To avoid a round trip per row, upsert first reads the
 // arbiter index entries of a whole batch, and the rows that they point to, into a cache. It then handles the rows one

@@ -39,7 +39,7 @@ func (a *alteration) addPendingConstraints(ctx context.Context) error {
 		if err != nil {
 			return err
 		}
-		if f := &t.ForeignKeys[i]; !f.NotValid && !a.env.mysql.ignoresKey(f) {
+		if f := &t.ForeignKeys[i]; !f.NotValid && !a.env.dialect.ignoresKey(f) {
 			a.keysToValidate = append(a.keysToValidate, f.OID)
 		}
 	}

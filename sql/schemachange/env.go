@@ -74,7 +74,7 @@ type Env struct {
 	binder  binder
 	deps    dependencies
 	cleanup cleanup
-	mysql   mysqlState
+	dialect dialectState
 }
 
 // NewEnv returns the environment for one statement.
@@ -90,7 +90,7 @@ func NewEnv(c Config) *Env {
 		binder:  binder{catalog: c.Catalog, types: c.Types, text: c.Text},
 		deps:    dependencies{catalog: c.Catalog},
 		cleanup: cleanup{jobs: c.Jobs, catalog: c.Catalog, db: c.DB, manager: c.Manager},
-		mysql:   mysqlState{skipForeignKeyChecks: c.SkipForeignKeyChecks},
+		dialect: dialectState{skipForeignKeyChecks: c.SkipForeignKeyChecks},
 	}
 }
 

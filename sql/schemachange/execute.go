@@ -55,7 +55,7 @@ func withOwnTag[S any](run func(*Env, context.Context, S) (string, error), s S) 
 func handlerOf(statement parser.Node) handler {
 	switch s := statement.(type) {
 	case *parser.DDLBatch:
-		return withOwnTag((*Env).runMySQLDDL, s)
+		return withOwnTag((*Env).runBatch, s)
 	case *parser.CreateTable:
 		return withOwnTag((*Env).createTable, s)
 	case *parser.CreateIndex:

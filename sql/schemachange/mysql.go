@@ -10,14 +10,15 @@ import (
 	"github.com/cairndb/cairn/sql/catalog"
 	"github.com/cairndb/cairn/sql/parser"
 	"github.com/cairndb/cairn/sql/parser/mysql"
+	"github.com/cairndb/cairn/sql/parser/postgres"
 	"github.com/cairndb/cairn/sql/pgerror"
 )
 
 // The mysql*.go files implement the DDL that only MySQL's dialect has. The parser translates one MySQL statement into a
 // parser.DDLBatch of ordinary statements, some of which use MySQL-only kinds of parser.AlterCommand.
 
-// mysqlState is the part of Env for MySQL's dialect.
-type mysqlState struct {
+// dialectState is the part of Env for MySQL's dialect.
+type dialectState struct {
 	// skipForeignKeyChecks is set if foreign_key_checks is 0.
 	skipForeignKeyChecks bool
 	// orphans are the views that the statement has marked as Orphaned.
@@ -25,12 +26,17 @@ type mysqlState struct {
 }
 
 // ignoresKey reports whether the statement may violate a foreign key, or drop the table that it references.
-func (m *mysqlState) ignoresKey(f *catalog.ForeignKey) bool {
+func (m *dialectState) ignoresKey(f *catalog.ForeignKey) bool {
 	return f.ChecksOptional && m.skipForeignKeyChecks
 }
 
-// mysqlGrammar returns the grammar for the bodies of functions that were created in MySQL's dialect.
-func mysqlGrammar() parser.Grammar { return mysql.Grammar(0) }
+// bodyGrammar returns the parser for the dialect in which a function's body was written.
+func bodyGrammar(f *catalog.Function) parser.Grammar {
+	if f.MySQL {
+		return mysql.Grammar(0)
+	}
+	return postgres.Grammar
+}
 
 func (env *Env) requireMySQLDialect() error {
 	if !env.tx.db.Version().Active(version.MySQLDialect) {
@@ -39,9 +45,9 @@ func (env *Env) requireMySQLDialect() error {
 	return nil
 }
 
-// runMySQLDDL runs the list of statements into which the parser has translated one MySQL DDL statement. Afterwards it
+// runBatch runs the list of statements into which the parser has translated one MySQL DDL statement. Afterwards it
 // resolves the foreign keys and views that were waiting for a table.
-func (env *Env) runMySQLDDL(ctx context.Context, s *parser.DDLBatch) (string, error) {
+func (env *Env) runBatch(ctx context.Context, s *parser.DDLBatch) (string, error) {
 	if err := env.requireMySQLDialect(); err != nil {
 		return "", err
 	}
@@ -74,7 +80,7 @@ func (env *Env) runMySQLDDL(ctx context.Context, s *parser.DDLBatch) (string, er
 // recordUnresolvedKey records a foreign key whose referenced table does not exist, if foreign_key_checks is off. It
 // reports whether it has done so.
 func (a *alteration) recordUnresolvedKey(ctx context.Context, k *parser.Constraint) (bool, error) {
-	if !k.Waivable || !a.env.mysql.skipForeignKeyChecks {
+	if !k.Waivable || !a.env.dialect.skipForeignKeyChecks {
 		return false, nil
 	}
 	if r, err := a.env.catalog.Relation(ctx, nameOf(*k.References)); r != nil || err != nil {
@@ -110,7 +116,7 @@ func (env *Env) unresolveForeignKey(ctx context.Context, f catalog.ForeignKey) e
 
 // orphanView keeps a view although a relation that it reads is being dropped, and marks it as Orphaned.
 func (env *Env) orphanView(ctx context.Context, v *catalog.View, dropped catalog.ID) error {
-	env.mysql.orphans = append(env.mysql.orphans, v.ID)
+	env.dialect.orphans = append(env.dialect.orphans, v.ID)
 	n := catalog.Clone(v)
 	n.Orphaned, n.DependsOn = true, slices.DeleteFunc(slices.Clone(n.DependsOn),
 		func(id catalog.ID) bool { return id == dropped })
@@ -143,7 +149,7 @@ func (env *Env) rebindOrphanedView(ctx context.Context, id catalog.ID) error {
 	bound, err := env.bindView(ctx, &parser.CreateView{Query: query})
 	if code := pgerror.Code(err); err != nil && slices.Contains([]string{"0A", "3F", "42", "54"}, code[:2]) ||
 		err == nil && len(bound.Columns) != len(v.Columns) {
-		if slices.Contains(env.mysql.orphans, id) {
+		if slices.Contains(env.dialect.orphans, id) {
 			env.report.notice(pgerror.SuccessfulCompletion,
 				"view %q cannot be used until the tables and columns that it reads exist again, or it is replaced",
 				v.Name)

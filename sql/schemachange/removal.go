@@ -150,7 +150,7 @@ func (r *removal) follow(ctx context.Context, o catalog.Relation) error {
 			if err != nil {
 				return err
 			}
-			if !env.mysql.ignoresKey(&f) {
+			if !env.dialect.ignoresKey(&f) {
 				r.depends("constraint "+quote(f.Name)+" on "+env.objects.describe(ctx, t), on)
 			}
 			r.keys = append(r.keys, f)
@@ -404,7 +404,7 @@ func (r *removal) detach(ctx context.Context, now catalog.Relation, clear *clear
 func (r *removal) dropKeysAndDefaults(ctx context.Context) error {
 	env := r.env
 	for _, f := range r.keys {
-		if env.mysql.ignoresKey(&f) && !r.in[f.Table] {
+		if env.dialect.ignoresKey(&f) && !r.in[f.Table] {
 			if err := env.unresolveForeignKey(ctx, f); err != nil {
 				return err
 			}

@@ -30,7 +30,7 @@ func (env *Env) truncate(ctx context.Context, s *parser.Truncate) error {
 	for i := 0; i < len(tables); i++ {
 		t := tables[i]
 		for _, f := range t.ReferencedBy {
-			if in[f.Table] || env.mysql.ignoresKey(&f) {
+			if in[f.Table] || env.dialect.ignoresKey(&f) {
 				continue
 			}
 			other, err := env.catalog.TableByID(ctx, f.Table)

@@ -4,6 +4,7 @@ import (
 	"regexp"
 	"strings"
 
+	"github.com/cairndb/cairn/sql/catalog"
 	"github.com/cairndb/cairn/sql/parser"
 	"github.com/cairndb/cairn/sql/parser/mysql"
 	"github.com/cairndb/cairn/sql/parser/postgres"
@@ -11,17 +12,17 @@ import (
 	"github.com/cairndb/cairn/sql/types/mysqltypes"
 )
 
-// dialect says how SQL text is parsed. The zero value is PostgreSQL's dialect.
-type dialect struct {
+// syntax says how SQL text is parsed. The zero value is PostgreSQL's dialect.
+type syntax struct {
 	mysql bool
 	mode  mysqltypes.Mode
 }
 
-// dialect returns the dialect in which the session currently parses statements.
-func (m *mysqlSession) dialect() dialect {
+// syntax returns the syntax in which the session currently parses statements.
+func (m *mysqlSession) syntax() syntax {
 	v := m.session.settings.current
 	if !v.MySQL {
-		return dialect{}
+		return syntax{}
 	}
 	mode := m.variables.mode
 	// Drivers reject a server that reports standard_conforming_strings = off. It is therefore reported only to clients
@@ -29,7 +30,7 @@ func (m *mysqlSession) dialect() dialect {
 	if mode&mysqltypes.NoBackslashEscapes == 0 && (v.BackslashEscapes || v.ApplicationName == "psql") {
 		mode |= mysqltypes.EscapesKnown
 	}
-	return dialect{true, mode}
+	return syntax{true, mode}
 }
 
 // asksForBackslashes reports whether an assignment turns standard_conforming_strings off, which only MySQL mode allows.
@@ -40,7 +41,7 @@ func asksForBackslashes(g *settings.Parameter, text string) bool {
 
 // keyPrefix returns the prefix of the dialect's keys in the statement cache. No query string or fingerprint begins with
 // such a prefix.
-func (d dialect) keyPrefix() string {
+func (d syntax) keyPrefix() string {
 	if !d.mysql {
 		return ""
 	}
@@ -48,7 +49,7 @@ func (d dialect) keyPrefix() string {
 }
 
 // grammar returns the dialect's parser.
-func (d dialect) grammar() parser.Grammar {
+func (d syntax) grammar() parser.Grammar {
 	if d.mysql {
 		return mysql.Grammar(d.mode)
 	}
@@ -58,12 +59,9 @@ func (d dialect) grammar() parser.Grammar {
 // parse parses a query string in the session's dialect. The syntax trees of a large one are charged to the session
 // until the end of the protocol message.
 func (s *Session) parse(text string) ([]parser.Statement, error) {
-	d := s.mysql.dialect()
+	d := s.dialect.syntax()
 	if len(text) <= parser.SmallText {
-		if d.mysql {
-			return s.mysql.parser.Parse(text, d.mode) // Creating a parser takes longer than running it.
-		}
-		return postgres.Parse(text)
+		return s.dialect.parseSmall(text, d)
 	}
 	list, err := d.grammar().ParseWithin(s.types.Ctx, s.memory, text)
 	if err != nil {
@@ -72,9 +70,17 @@ func (s *Session) parse(text string) ([]parser.Statement, error) {
 	return list, s.account.Resize(&s.frame.queryBytes, d.grammar().TreeBytes(text)+int64(len(list))*statementBytes)
 }
 
+// parseSmall parses a query string that is too short to need memory accounting.
+func (m *mysqlSession) parseSmall(text string, d syntax) ([]parser.Statement, error) {
+	if d.mysql {
+		return m.parser.Parse(text, d.mode) // The parser is reused, because creating one takes longer than running it.
+	}
+	return postgres.Parse(text)
+}
+
 // scan computes the fingerprint of a query string and finds its literals.
 func (s *Session) scan(text string) {
-	if d := s.mysql.dialect(); d.mysql {
+	if d := s.dialect.syntax(); d.mysql {
 		mysql.Scan(&s.frame.literals, d.keyPrefix(), text, d.mode)
 		return
 	}
@@ -97,7 +103,7 @@ func dialectSwitch(text string) int {
 }
 
 // redact returns a statement in a form that is safe to log.
-func (d dialect) redact(text string) string {
+func (d syntax) redact(text string) string {
 	if d.mysql {
 		return postgres.BeforeQuotes(text)
 	}
@@ -105,7 +111,12 @@ func (d dialect) redact(text string) string {
 }
 
 // standardStrings returns the value of standard_conforming_strings that is reported to the client.
-func (d dialect) standardStrings() bool { return d.mode&mysqltypes.EscapesKnown == 0 }
+func (d syntax) standardStrings() bool { return d.mode&mysqltypes.EscapesKnown == 0 }
 
-// mysqlGrammar returns the parser for stored SQL that was written in MySQL's dialect.
-func mysqlGrammar() parser.Grammar { return mysql.Grammar(0) }
+// bodyGrammar returns the parser for the dialect in which a function's body was written.
+func bodyGrammar(f *catalog.Function) parser.Grammar {
+	if f.MySQL {
+		return mysql.Grammar(0)
+	}
+	return postgres.Grammar
+}
