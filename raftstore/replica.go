@@ -32,8 +32,9 @@ type Replica struct {
 	// replayTo is the last index of the log when the replica was loaded. The entries up to it predate the restart.
 	replayTo uint64
 
-	// Serving is reserved for the store's Observer, which keeps its own state for the replica there and guards it.
-	Serving any
+	// ObserverState is reserved for the store's Observer, which keeps its own state for the replica there and guards
+	// it.
+	ObserverState any
 
 	raftMu applyState
 	mu     raftState

@@ -120,7 +120,7 @@ func (s *Session) assignAtLogin(ctx context.Context, x *catalog.Transaction, nam
 		}
 	}
 	value := "off" // Whether this value is allowed depends on the dialect, which may be set later.
-	if !asksForBackslashes(g, text) {
+	if !disablesStandardStrings(g, text) {
 		if value, err = g.Canonical(text); err != nil {
 			return err
 		}

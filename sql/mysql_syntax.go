@@ -33,8 +33,9 @@ func (m *mysqlSession) syntax() syntax {
 	return syntax{true, mode}
 }
 
-// asksForBackslashes reports whether an assignment turns standard_conforming_strings off, which only MySQL mode allows.
-func asksForBackslashes(g *settings.Parameter, text string) bool {
+// disablesStandardStrings reports whether an assignment turns standard_conforming_strings off, which only MySQL mode
+// allows.
+func disablesStandardStrings(g *settings.Parameter, text string) bool {
 	on, ok := settings.ParseBool(text)
 	return g.Name == "standard_conforming_strings" && ok && !on
 }

@@ -120,7 +120,7 @@ func (s *Session) assign(g *settings.Parameter, text string, local bool) (string
 		s.ensureTxn()
 		return text, s.setRole(s.types.Ctx, s.tx.catalog, g, text, local)
 	case "standard_conforming_strings":
-		if asksForBackslashes(g, text) && s.dialect.rules().backslashEscapes {
+		if disablesStandardStrings(g, text) && s.dialect.rules().backslashEscapes {
 			s.put(g, "off", local)
 			return "off", nil
 		}

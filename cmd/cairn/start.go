@@ -33,7 +33,8 @@ belongs to a cluster, and then joins it. To create a new cluster, start its node
 and run "cairn init" once. On later starts, the node uses --join only to find the
 other nodes.
 
-To run three nodes on one machine, start each in its own terminal:
+To run three nodes on one machine, open three terminals. In each one, set J and
+start one node:
 
   J=127.0.0.1:26357,127.0.0.1:26358,127.0.0.1:26359
   cairn start --insecure --store=n1 --listen=127.0.0.1:26257 --rpc=127.0.0.1:26357 --http=127.0.0.1:8080 --join=$J
@@ -204,7 +205,7 @@ func run(ctx context.Context, config node.Config) error {
 		os.Exit(1)
 	case <-time.After(drainTimeout + 500*time.Millisecond):
 		// The store is crash-safe, so exiting now loses nothing.
-		slog.Warn("drain timed out; exiting")
+		logger.Warn("drain timed out; exiting")
 		os.Exit(1)
 	}
 	return nil

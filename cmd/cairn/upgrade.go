@@ -16,12 +16,16 @@ func upgradeCommand() *cobra.Command {
 and wait until it is ready. Old and new binaries can run together, and any node
 can be downgraded during that time. A few seconds after the last node has been
 upgraded, the upgrade is finalized automatically and older binaries are rejected.
+A single node is also the last node, so its upgrade is finalized right away.
 
-To evaluate the new release before finalizing it, hold the upgrade before you
-upgrade the last node:
+To evaluate the new release before finalizing it, hold the upgrade while at least
+one node still runs the old binary:
 
   cairn setting set hold_version on --host=…
-  cairn upgrade status --host=…
+
+Then upgrade the remaining nodes, and finalize when you are satisfied. This turns
+hold_version off again:
+
   cairn upgrade finalize --host=…`,
 	}
 	cmd.AddCommand(upgradeStatusCommand(), upgradeFinalizeCommand())

@@ -170,9 +170,9 @@ func (s *State) PlanDecommission(
 	}
 	if left < factor {
 		return nil, refused(
-			fmt.Sprintf("of %d live nodes %d would be left, but the replication factor is %d", before,
-				left, factor),
-			fmt.Sprintf("start %d more first (cairn start --join=…), then decommission again", factor-left),
+			fmt.Sprintf("only %d of %d live nodes would remain, but the replication factor is %d",
+				left, before, factor),
+			fmt.Sprintf("add nodes with cairn start --join=… (at least %d), and then try again", factor-left),
 		)
 	}
 	return next, nil
@@ -306,7 +306,7 @@ func (s *Settings) Set(name, value string) error {
 		case "off", "false":
 			s.HoldVersion = false
 		default:
-			return refused(fmt.Sprintf("hold_version can't be %q", value), "use on or off")
+			return refused(fmt.Sprintf("hold_version cannot be %q", value), "use on or off")
 		}
 	default:
 		return refused(fmt.Sprintf("there is no setting %q", name),

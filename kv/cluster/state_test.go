@@ -30,8 +30,8 @@ func TestPlanDecommission(t *testing.T) {
 		noChange bool
 	}{
 		{"one of four", nil, nil, nodes(1, 2, 3, 4), []kvpb.NodeID{4}, "", false},
-		{"one of three", nil, nil, nodes(1, 2, 3), []kvpb.NodeID{3}, "of 3 live nodes 2 would be left", false},
-		{"the only one", nil, nil, nodes(1), []kvpb.NodeID{1}, "of 1 live nodes 0 would be left", false},
+		{"one of three", nil, nil, nodes(1, 2, 3), []kvpb.NodeID{3}, "only 2 of 3 live nodes would remain", false},
+		{"the only one", nil, nil, nodes(1), []kvpb.NodeID{1}, "only 0 of 1 live nodes would remain", false},
 		{"nobody", nil, nil, nodes(1, 2, 3, 4), nil, "no node is named", false},
 		{"one that never was", nil, nil, nodes(1, 2, 3, 4), []kvpb.NodeID{7}, "there is no node 7", false},
 		{"zero", nil, nil, nodes(1, 2, 3, 4), []kvpb.NodeID{0}, "there is no node 0", false},
@@ -39,13 +39,13 @@ func TestPlanDecommission(t *testing.T) {
 		{"one that is gone", nil, []kvpb.NodeID{4}, nodes(1, 2, 3), []kvpb.NodeID{4}, "", true},
 		{
 			"another while one leaves", []kvpb.NodeID{4}, nil, nodes(1, 2, 3, 4), []kvpb.NodeID{3},
-			"of 3 live nodes 2 would be left", false,
+			"only 2 of 3 live nodes would remain", false,
 		},
 		{"a dead one", nil, nil, nodes(1, 2, 3, -4), []kvpb.NodeID{4}, "", false},
 		{"a dead one of three", nil, nil, nodes(1, 2, -3), []kvpb.NodeID{3}, "", false},
 		{
 			"a live one of three beside a dead one", nil, nil, nodes(1, 2, 3, -4), []kvpb.NodeID{3, 4},
-			"of 3 live nodes 2 would be left", false,
+			"only 2 of 3 live nodes would remain", false,
 		},
 		{"one that was never heard of", nil, nil, nodes(1, 2, 3), []kvpb.NodeID{6}, "", false},
 	} {

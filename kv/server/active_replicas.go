@@ -29,13 +29,13 @@ func (s *Server) acquire(raft *raftstore.Replica) *replica {
 	}
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	r, _ := raft.Serving.(*replica)
+	r, _ := raft.ObserverState.(*replica)
 	if r == nil {
 		if old := s.replicas[raft.Range()]; old != nil {
 			s.dropLocked(old)
 		}
 		r = newReplica(s, raft, &s.evicted)
-		s.replicas[raft.Range()], raft.Serving = r, r
+		s.replicas[raft.Range()], raft.ObserverState = r, r
 	}
 	r.users.Add(1)
 	return r
@@ -45,7 +45,7 @@ func (s *Server) acquire(raft *raftstore.Replica) *replica {
 func (s *Server) acquireIfActive(raft *raftstore.Replica) *replica {
 	s.mu.RLock()
 	defer s.mu.RUnlock()
-	r, _ := raft.Serving.(*replica)
+	r, _ := raft.ObserverState.(*replica)
 	if r != nil {
 		r.users.Add(1)
 	}
@@ -54,7 +54,7 @@ func (s *Server) acquireIfActive(raft *raftstore.Replica) *replica {
 
 func (s *Server) dropLocked(r *replica) {
 	delete(s.replicas, r.raft.Range())
-	r.raft.Serving = nil
+	r.raft.ObserverState = nil
 }
 
 // release ends a use that acquire has begun.
@@ -98,7 +98,7 @@ func (s *Server) evict(r *replica) (gone bool) {
 // forgetReplica drops the in-memory state of a removed replica and redirects the requests that wait for its locks.
 func (s *Server) forgetReplica(raft *raftstore.Replica) {
 	s.mu.Lock()
-	r, _ := raft.Serving.(*replica)
+	r, _ := raft.ObserverState.(*replica)
 	if r != nil {
 		s.dropLocked(r)
 	}

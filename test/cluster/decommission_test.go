@@ -101,7 +101,7 @@ func TestDecommission(t *testing.T) {
 	first.expect(t, false, []string{"there is no node 9", "cairn node ls"}, "node", "decommission", "9")
 	first.expect(t, false, []string{`invalid node ID "x"`}, "node", "decommission", "x")
 	first.expect(t, false, []string{"--wait=some"}, "node", "decommission", "4", "--wait=some")
-	first.expect(t, false, []string{"of 5 live nodes 2 would be left", "start 1 more first"}, "node",
+	first.expect(t, false, []string{"only 2 of 5 live nodes would remain", "(at least 1)"}, "node",
 		"decommission", "3,4,5")
 	first.expect(t, false, []string{"there is no node 7"}, "node", "recommission", "7")
 	first.expect(t, true, []string{"node 4: active"}, "node", "recommission", "4")
@@ -144,7 +144,7 @@ func TestDecommission(t *testing.T) {
 	w.waitFor(t, 50)
 	w.verify(t, first)
 	countPieces(t, c.Nodes[2])
-	first.expect(t, false, []string{"of 3 live nodes 2 would be left"}, "node", "decommission", "2")
+	first.expect(t, false, []string{"only 2 of 3 live nodes would remain"}, "node", "decommission", "2")
 }
 
 // TestReplicasOfADeadNodeAreReplaced checks that a dead node's ranges are re-replicated automatically after

@@ -261,7 +261,7 @@ func compareCatalogs(t *testing.T, ctx context.Context, servers [2]*pgconn.PgCon
 	for _, q := range catalogQueries {
 		first, _, _ := strings.Cut(strings.TrimPrefix(q.sql, "SELECT "), ", ")
 		_, table, _ := strings.Cut(q.sql, " FROM ")
-		table, _, _ = strings.Cut(table, " ")
+		table = strings.Fields(table)[0]
 		there, c := known("SELECT "+first+" FROM "+table), &ledgerChapter{title: q.title}
 		for _, r := range query(0, q.sql) {
 			c.count(there[string(r[0])], "`"+string(r[1])+"`")

@@ -78,7 +78,7 @@ var scenarios = []Scenario{
 		Name: "clocks out of bound", Nodes: 3, Workloads: keyValue, Clients: 6, For: 40 * time.Second,
 		Think: 60 * time.Millisecond, MayStop: true, Unchecked: true,
 		Plan: nemesis.Plan{
-			Faults: []nemesis.Fault{nemesis.ClockWild, nemesis.Split, nemesis.Transfer}, Pause: 3 * time.Second,
+			Faults: []nemesis.Fault{nemesis.ClockOutOfBound, nemesis.Split, nemesis.Transfer}, Pause: 3 * time.Second,
 			Last: 5 * time.Second, Operate: 2 * time.Second,
 		},
 	},

@@ -26,23 +26,23 @@ const (
 	Kill    Fault = "kill one" // one node crashes and loses unsynced writes
 	KillAll Fault = "kill all" // all nodes crash at once
 	// slows the disks first, so that the crash can fall between two syncs
-	KillSyncing Fault = "kill all during syncs"
-	KillAgain   Fault = "kill during startup"
-	KillVoter   Fault = "kill after a vote" // a node restarts right after it votes, and the candidate is cut off
-	Stop        Fault = "suspend one"       // a node is unresponsive but keeps its connections
-	Partition   Fault = "partition"         // one node is cut off from the others
-	OneWay      Fault = "one-way partition" // a node can send but not receive, or the reverse
-	Bridge      Fault = "bridge"            // two nodes cannot reach each other, but a third reaches both
-	SlowLinks   Fault = "slow, lossy links" // segments are delayed, lost and retransmitted
-	BadMessages Fault = "messages lost, duplicated, reordered"
-	ClockJump   Fault = "clock jump"         // within the maximum offset
-	ClockWild   Fault = "clock out of bound" // only for scenarios in which nodes may stop
-	SlowDisk    Fault = "slow disk"
-	StalledDisk Fault = "stalled disk"
-	SyncError   Fault = "sync failure"     // the node must stop before it acknowledges
-	ScarceDisk  Fault = "disk nearly full" // the node rejects writes
-	FullDisk    Fault = "disk full"
-	FlippedBit  Fault = "flipped bit" // in an SSTable block that the node reads
+	KillSyncing     Fault = "kill all during syncs"
+	KillAgain       Fault = "kill during startup"
+	KillVoter       Fault = "kill after a vote" // a node restarts right after it votes, and the candidate is cut off
+	Stop            Fault = "suspend one"       // a node is unresponsive but keeps its connections
+	Partition       Fault = "partition"         // one node is cut off from the others
+	OneWay          Fault = "one-way partition" // a node can send but not receive, or the reverse
+	Bridge          Fault = "bridge"            // two nodes cannot reach each other, but a third reaches both
+	SlowLinks       Fault = "slow, lossy links" // segments are delayed, lost and retransmitted
+	BadMessages     Fault = "messages lost, duplicated, reordered"
+	ClockJump       Fault = "clock jump"         // within the maximum offset
+	ClockOutOfBound Fault = "clock out of bound" // only for scenarios in which nodes may stop
+	SlowDisk        Fault = "slow disk"
+	StalledDisk     Fault = "stalled disk"
+	SyncError       Fault = "sync failure"     // the node must stop before it acknowledges
+	NearlyFullDisk  Fault = "disk nearly full" // the node rejects writes
+	FullDisk        Fault = "disk full"
+	FlippedBit      Fault = "flipped bit" // in an SSTable block that the node reads
 	// DamagedStore is for clusters of three nodes. The next fault waits until the store has been rebuilt.
 	DamagedStore Fault = "damaged store"
 )
@@ -59,7 +59,7 @@ const (
 // Hardware lists the faults that every cluster must tolerate.
 var Hardware = []Fault{
 	Kill, KillAll, KillSyncing, KillAgain, KillVoter, Stop, Partition, OneWay, Bridge, SlowLinks, BadMessages,
-	ClockJump, SlowDisk, StalledDisk, SyncError, ScarceDisk, FullDisk, FlippedBit,
+	ClockJump, SlowDisk, StalledDisk, SyncError, NearlyFullDisk, FullDisk, FlippedBit,
 }
 
 // Operator lists the administrative operations that work on any cluster.
@@ -201,7 +201,7 @@ func (n *Nemesis) inject(f Fault) {
 	case ClockJump:
 		m := n.victim()
 		m.Clock().Jump(time.Duration(c.IntN(int(cluster.MaxOffset) * 9 / 10)))
-	case ClockWild:
+	case ClockOutOfBound:
 		m := n.victim()
 		m.Clock().Jump(time.Duration(c.IntN(int(20*cluster.MaxOffset))) - 10*cluster.MaxOffset)
 		n.last()
@@ -212,7 +212,7 @@ func (n *Nemesis) inject(f Fault) {
 		m.Disk().SetSyncTime(time.Duration(1+c.IntN(80)) * time.Millisecond)
 		n.last()
 		m.Disk().Heal()
-	case StalledDisk, SyncError, ScarceDisk, FullDisk, FlippedBit:
+	case StalledDisk, SyncError, NearlyFullDisk, FullDisk, FlippedBit:
 		n.failDisk(f)
 	case DamagedStore:
 		n.damageStore()
@@ -259,7 +259,7 @@ func (n *Nemesis) failDisk(f Fault) {
 		m.Disk().Stall()
 	case SyncError:
 		m.Disk().FailSyncs()
-	case ScarceDisk:
+	case NearlyFullDisk:
 		m.Disk().Fill()
 	case FullDisk:
 		m.Disk().FillUp(n.cluster.IntN(2) == 0)
