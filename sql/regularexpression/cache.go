@@ -11,7 +11,9 @@ type Cache[K comparable, V any] struct {
 	size    int
 }
 
-// maxCacheSize allows for some tens of megabytes. Each entry counts as entrySize more than its own size.
+// maxCacheSize is the total size at which the cache is cleared. Sizes are in the units of Put (pattern bytes plus
+// instructions), and the limit corresponds to some tens of megabytes of memory. entrySize is a fixed overhead that is
+// added to the size of every entry.
 const maxCacheSize, entrySize = 1 << 17, 256
 
 // Get returns the value of a key, if it has one.

@@ -5,8 +5,8 @@ import (
 	"strings"
 )
 
-// division is a subproblem of assigning captures: a repetition that has completed some rounds and must still match
-// text[begin:end].
+// division is the state of assigning capture groups within a repetition such as (a|b)*: the repetition has completed
+// some rounds (iterations), and its remaining rounds must match text[begin:end].
 type division struct {
 	repetition         *node
 	rounds, begin, end int
@@ -36,7 +36,8 @@ func (m *matcher) captures(begin, end int) []int {
 	return nil
 }
 
-// preferred returns the offsets at which a subexpression can end, in its order of preference.
+// preferred returns the offsets, up to limit, at which a match of n that starts at begin can end. The longest match
+// comes first, unless n is non-greedy.
 func (m *matcher) preferred(n *node, begin, limit int) []int {
 	ends := m.ends(n, begin, limit)
 	if n.prefers != shorter {
@@ -47,7 +48,8 @@ func (m *matcher) preferred(n *node, begin, limit int) []int {
 
 // attempt calls f, and restores the capture groups if it fails.
 func (m *matcher) attempt(f func() bool) bool {
-	// The stack counts too, and is bounded even without a budget, because its overflow would end the process.
+	// Each nested attempt is charged frameBytes for its Go stack frames. maximumHeld limits the total even if the
+	// limiter has no memory budget, because a stack overflow would crash the process.
 	const frameBytes, maximumHeld = 1024, 256 << 20
 	defer m.returnTo(m.held)
 	if m.steps += len(m.groups) / 16; m.held > maximumHeld && m.err == nil {
@@ -120,8 +122,9 @@ func (m *matcher) divideSequence(n *node, i, begin, end int) bool {
 	})
 }
 
-// divideDirectly divides an unbounded repetition if each round can end at its preferred offset. That is the first
-// division that divideRepetition would try, and a loop finds it without a stack frame per round.
+// divideDirectly is a fast path for an unbounded repetition over a long text. It ends each round at the round's
+// preferred offset, and returns false if that does not lead to a solution. divideRepetition would try the same division
+// first, but recursively, with a stack frame per round.
 func (m *matcher) divideDirectly(d division) bool {
 	for held := m.held; d.begin < d.end; d.rounds++ {
 		ends := m.preferred(d.repetition.parts[0], d.begin, d.end)
@@ -135,7 +138,8 @@ func (m *matcher) divideDirectly(d division) bool {
 	return m.divideRepetition(d)
 }
 
-// divideRound divides the next round of a repetition, which ends at middle.
+// divideRound assigns the capture groups of one round of a repetition, which matches text[d.begin:middle]. It first
+// clears the groups that the previous round set.
 func (m *matcher) divideRound(d division, middle int) bool {
 	for i := 2 * d.repetition.groupsBefore; i < 2*d.repetition.groupsAfter; i++ {
 		m.groups[i] = -1
@@ -143,14 +147,16 @@ func (m *matcher) divideRound(d division, middle int) bool {
 	return m.divide(d.repetition.parts[0], d.begin, middle)
 }
 
-// divideRepetition chooses the next round of a repetition. The capture groups are those of the last round.
+// divideRepetition splits the remaining text into rounds of a repetition, backtracking over the offsets at which each
+// round can end, and reports whether it succeeded. Afterwards the capture groups hold what the last round matched.
 func (m *matcher) divideRepetition(d division) bool {
 	n, part := d.repetition, d.repetition.parts[0]
 	if d.begin == d.end {
 		if d.rounds > 0 && d.rounds >= n.least {
 			return true
 		}
-		// An empty round still sets its capture groups.
+		// No text remains. If the repeated part can match the empty string, run one empty round so that its capture
+		// groups are set.
 		return m.fits(part, d.begin, d.end) && m.divide(part, d.begin, d.end) || d.rounds >= n.least
 	}
 	if n.most != unbounded && d.rounds == n.most {

@@ -20,12 +20,12 @@ import (
 // Options are the flags of a regular expression. Embedded options at the start of a pattern, such as (?i), override
 // them.
 type Options struct {
-	IgnoreCase bool // i
+	IgnoreCase bool // flag i
 	// DotExcludesNewline keeps . and [^…] from matching a newline (p, n). LineAnchors lets ^ and $ match at newlines
 	// (w, n).
 	DotExcludesNewline, LineAnchors bool
 	Expanded                        bool // x: ignore white space and comments
-	Literal                         bool // q
+	Literal                         bool // flag q: the pattern is a literal string
 }
 
 // Expression is a compiled pattern. It is safe for concurrent use.
@@ -94,7 +94,8 @@ type key struct {
 
 var cache Cache[key, *Expression]
 
-// compileBytes is the memory that compiling takes for each byte of a pattern, up to maximumProgram of them.
+// compileBytes is the estimated memory that compiling needs per byte of the pattern. At most maximumProgram bytes are
+// charged at this rate, because the program cannot have more instructions than that.
 const compileBytes = 768
 
 // Compile compiles a pattern, or returns 2201B if it is malformed. Results are cached.
@@ -102,7 +103,9 @@ func Compile(limiter limit.Limiter, pattern string, options Options) (*Expressio
 	if e, ok := cache.Get(key{pattern, options}); ok {
 		return e, nil
 	}
-	const classBytes = 32 // A bracket expression can be longer than that.
+	// Every byte of the pattern is also charged classBytes, without a cap, because a bracket expression compiles to one
+	// instruction and so can be longer than maximumProgram.
+	const classBytes = 32
 	if err := limiter.Reserve(
 		int64(compileBytes*min(len(pattern), maximumProgram) + classBytes*len(pattern)),
 	); err != nil {
@@ -134,7 +137,8 @@ func compile(pattern string, options Options) (*Expression, *pgerror.Error) {
 	return e, nil
 }
 
-// maximumGoRegexp bounds the patterns that are also given to Go's package, whose compiler cannot be interrupted.
+// maximumGoRegexp is the largest size (pattern bytes plus instructions) of a pattern that is also compiled with Go's
+// regexp package. The limit exists because that compiler cannot be interrupted.
 const maximumGoRegexp = 30000
 
 func errTooComplex() *pgerror.Error { return invalid("regular expression is too complex") }

@@ -10,9 +10,9 @@ import (
 	"github.com/cairndb/cairn/sql/limit"
 )
 
-// uninterruptedSteps limits the product of text length and program size that Go's regexp package may search without
-// cancellation checks, which is a few hundredths of a second at worst. Searching a string is faster than searching a
-// reader.
+// uninterruptedSteps is the largest search, measured as text length times program size, that Go's regexp package may
+// run without checking for cancellation. Such a search takes a few hundredths of a second at worst. Larger searches
+// read the text through an interruptibleReader, which is slower than searching a string.
 const uninterruptedSteps = 1 << 22
 
 // ReaderIfLong returns a reader of the text if searching it with a program of the given size can take long, and else
@@ -24,7 +24,7 @@ func ReaderIfLong(limiter limit.Limiter, text string, programSize int) io.RuneRe
 	return &interruptibleReader{limiter, text}
 }
 
-// interruptibleReader reads a text, which ends early if the statement is canceled.
+// interruptibleReader is an io.RuneReader over a string that returns io.EOF early if the statement is canceled.
 type interruptibleReader struct {
 	limiter limit.Limiter
 	rest    string

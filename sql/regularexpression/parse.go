@@ -33,7 +33,7 @@ const (
 	shorter
 )
 
-// unbounded is the maximum of * and +.
+// unbounded is the value of node.most for a repetition without an upper bound, such as * and +.
 const unbounded = -1
 
 // node is a node of a pattern's syntax tree.
@@ -44,12 +44,14 @@ type node struct {
 	parts   []*node // for all kinds except characters, reference and constraint
 	// least and most are the bounds of a repetition. number identifies the group of a group or back reference.
 	least, most, number int
-	// groupsBefore and groupsAfter count the groups that open before the start and before the end of a repetition.
+	// groupsBefore and groupsAfter are set for a repetition. They count the capture groups that open before its start
+	// and before its end, so the groups inside it are those numbered groupsBefore+1 to groupsAfter.
 	groupsBefore, groupsAfter int
 	condition                 condition
 	// behind and negated distinguish the four kinds of lookaround.
 	behind, negated bool
-	// captures is set if the node contains groups or back references, so that its match must be divided.
+	// captures is set if the node contains capture groups or back references. matcher.divide must then work out which
+	// text each of its parts matched.
 	captures bool
 	// begin and end delimit the node's instructions in the program.
 	begin, end int
@@ -111,7 +113,8 @@ type parser struct {
 	references bool
 	// plain is the nesting depth of lookaround constraints, within which parentheses do not capture.
 	plain int
-	// parts counts atoms and branches, each of which becomes an instruction or more.
+	// parts counts the atoms and branches parsed so far, so that a pattern that would exceed maximumProgram
+	// instructions is rejected before its whole tree is built.
 	parts int
 }
 
@@ -321,7 +324,9 @@ func (p *parser) quantified(atom *node, groupsBefore int) (*node, *pgerror.Error
 		p.at++
 	}
 	if fixed {
-		out.prefers = atom.prefers // {m} inherits the atom's preference, unlike {m,m}, which SIMILAR TO uses.
+		// A fixed count {m} has the greediness of its atom. The form {m,m}, which the translation of SIMILAR TO uses,
+		// has its own greediness.
+		out.prefers = atom.prefers
 	}
 	if p.at < len(p.text) && (strings.IndexByte("*+?", p.text[p.at]) >= 0 || p.text[p.at] == '{' && p.digitAt(p.at+1)) {
 		return nil, invalid("quantifier operand invalid")
@@ -643,7 +648,8 @@ func (p *parser) bracketItem(c *class, first bool) *pgerror.Error {
 	return nil
 }
 
-// bracketCharacter reads one character, also as an escape, [.x.] or [=x=].
+// bracketCharacter reads one character within brackets. It may be written literally, as a backslash escape, as a
+// collating element [.x.] or as an equivalence class [=x=].
 func (p *parser) bracketCharacter() (rune, *pgerror.Error) {
 	rest := p.text[p.at:]
 	switch {

@@ -20,18 +20,20 @@ type instruction struct {
 // maximumProgram limits the number of instructions, because nested repetitions multiply.
 const maximumProgram = 100000
 
-// compiler emits each node's instructions contiguously, from its begin to its end, so that a node can be run on its
-// own. It has matched when a thread reaches end.
+// compiler translates a syntax tree into NFA instructions. The instructions of each node n are contiguous,
+// program[n.begin:n.end], so that a subexpression can be run on its own: it has matched when a thread reaches n.end.
 type compiler struct {
 	program []instruction
 	groups  []*node
-	// copies is the nesting depth of the copies that are being emitted for repetitions and back references. A node
-	// records only the position of its first copy.
+	// copies is positive while a node is being emitted for a second or later time, as in a{3} or for a back reference
+	// to its group. Only the first copy sets the node's begin and end.
 	copies int
-	// references counts the back references that the part is being copied for. Such a copy omits the group's
-	// constraints, because they apply where the group matched and not where its text is repeated.
+	// references is positive while a group is being emitted again in place of a back reference. That copy omits the
+	// group's constraints and lookarounds, because they apply only where the group itself matched. For example, in
+	// (^a)\1 the second "a" need not be at the start.
 	references int
-	// emitted counts the calls of emit, because repetitions of an empty part take time but add no instructions.
+	// emitted counts the calls of emit, to limit compile time. The limit on instructions is not enough, because nested
+	// repetitions of an empty part, such as ((?:){255}){255}, take time but add no instructions.
 	emitted int
 }
 
@@ -82,14 +84,16 @@ func (c *compiler) emit(n *node) bool {
 	case repetition:
 		return c.repeat(n)
 	case reference:
-		// Accept any text that the group could match. divide compares the actual text later.
+		// An NFA cannot match a back reference exactly, so emit a copy of the referenced group, which accepts any text
+		// that the group could match. matcher.divide later checks that the two texts are equal.
 		c.copies, c.references = c.copies+1, c.references+1
 		defer func() { c.copies, c.references = c.copies-1, c.references-1 }()
 		return c.emit(c.groups[n.number-1].parts[0])
 	case constraint:
 		c.add(instruction{operation: hold, node: n})
 	case lookAround:
-		// The inner expression is emitted here, but threads jump over it.
+		// The lookaround's subexpression is emitted right after the look instruction. It is run separately (see
+		// looksAround), and the threads of the main search jump over it.
 		at := c.add(instruction{operation: look, node: n})
 		inner := *n.parts[0]
 		outer := c.copies

@@ -21,7 +21,8 @@ type matcher struct {
 	steps int
 	// nextCheck is the number of steps at which the limiter and maximumSteps are checked again.
 	nextCheck int
-	// held is the memory of the choices that a division may backtrack to, and kept is the memory of behind and failed.
+	// held and kept are the bytes that are reserved from the limiter. held covers the backtracking state of capture
+	// assignment, and shrinks as the recursion unwinds. kept covers the caches behind and failed, and only grows.
 	held, kept int64
 	// err says why the search was given up. Its results are then meaningless.
 	err error
@@ -33,7 +34,8 @@ const maximumSteps = 300_000_000
 // stepsPerCheck is the work between two checks for cancellation, about a millisecond.
 const stepsPerCheck = 100_000
 
-// givesUp reports whether the search must end.
+// givesUp reports whether the search must stop, because the statement was canceled or maximumSteps was exceeded. It
+// sets m.err if so, and otherwise schedules the next check.
 func (m *matcher) givesUp() bool {
 	if m.err = m.limiter.Interrupted(); m.err == nil && m.steps > maximumSteps {
 		m.err = errTooLong()
@@ -44,7 +46,8 @@ func (m *matcher) givesUp() bool {
 	return m.err != nil
 }
 
-// take adds bytes to held or kept, and reports whether the search may go on.
+// take adds bytes to counter, which is &m.held or &m.kept, and reserves the new total from the limiter. It returns
+// false if the reservation fails or the search has already failed.
 func (m *matcher) take(counter *int64, bytes int) bool {
 	if *counter += int64(bytes); m.err == nil {
 		m.err = m.limiter.Reserve(m.held + m.kept)
@@ -52,13 +55,14 @@ func (m *matcher) take(counter *int64, bytes int) bool {
 	return m.err == nil
 }
 
-// returnTo sets held to an earlier value.
+// returnTo resets m.held to a value saved earlier, which stops counting the backtracking memory taken since then.
 func (m *matcher) returnTo(held int64) { m.held = held }
 
 // thread is an NFA state that the input so far can reach. begin is the offset at which its match started.
 type thread struct{ at, begin int }
 
-// threads is a set of threads with at most one per instruction. The first to arrive wins.
+// threads is a set of threads with at most one per instruction. If two threads reach the same instruction, the one that
+// was added first is kept.
 type threads struct {
 	list []thread
 	seen []int // the generation in which each instruction was last added
@@ -90,10 +94,10 @@ func (m *matcher) search(n *node, from int) (begin, shortest, longest int) {
 	return begin, shortest, longest
 }
 
-// ends returns, in ascending order, the offsets at which a node's match from begin can end. It adds their memory to
-// held.
+// ends returns, in ascending order, the offsets up to limit at which a match of n that starts at begin can end. The
+// memory of the result is charged to m.held.
 func (m *matcher) ends(n *node, begin, limit int) []int {
-	const endBytes = 16 // The slice may have twice the capacity that it needs.
+	const endBytes = 16 // Each offset takes 8 bytes, and append may allocate twice the capacity needed.
 	var out []int
 	m.run(n, begin, limit, false, func(_ thread, at int) bool {
 		out = append(out, at)
@@ -128,7 +132,9 @@ func (m *matcher) run(n *node, from, limit int, anywhere bool, matched func(t th
 				if !matched(t, at) {
 					return
 				}
-				break // The remaining threads started later.
+				// Report only the first thread that matched. The list is ordered by start offset, so that is the
+				// leftmost match.
+				break
 			}
 		}
 		if at >= limit || len(current.list) == 0 && (found || !anywhere) {
@@ -213,7 +219,8 @@ func (m *matcher) holds(c condition, at int) bool {
 	return m.wordBefore(at) == m.wordAfter(at)
 }
 
-// looksAround reports whether the subexpression of a lookahead begins, or that of a lookbehind ends, at an offset.
+// looksAround reports whether the subexpression of the lookaround n matches at the offset at, ignoring negation. For a
+// lookahead the match must begin there, and for a lookbehind it must end there.
 func (m *matcher) looksAround(n *node, at int) bool {
 	part := n.parts[0]
 	if !n.behind {

@@ -54,8 +54,9 @@ type Configuration struct {
 	ascii, words, other *Dictionary
 }
 
-// languages lists the languages that have a stemmer. oid is PostgreSQL's OID of the dictionary, and the configuration
-// has the next OID. If foreign is set, ASCII words are stemmed as English.
+// languages lists the languages that have a stemmer. oid is PostgreSQL's OID of the language's dictionary, and its
+// configuration has OID oid+1. If foreign is set, the configuration stems words of ASCII letters as English, as
+// PostgreSQL's Russian configuration does.
 var languages = []struct {
 	oid     uint32
 	name    string
@@ -80,7 +81,8 @@ var missingLanguages = strings.Fields(
 // IsMissing reports whether a configuration exists in PostgreSQL but not in Cairn.
 func IsMissing(configuration string) bool { return slices.Contains(missingLanguages, configuration) }
 
-// Dictionaries and Configurations list all that exist. Users cannot add to them.
+// Dictionaries and Configurations list all text search dictionaries and configurations. They are built in, and users
+// cannot create more.
 var (
 	Dictionaries   = makeDictionaries()
 	Configurations = makeConfigurations()
@@ -159,7 +161,8 @@ func (c *Configuration) Dictionary(t TokenType) *Dictionary {
 type Document struct {
 	words []documentWord
 	at    int
-	// atLast holds the lexemes at the maximum position, which all later words share.
+	// atLast is the set of lexemes already recorded at maxPosition. In a long document all further words get that
+	// position, so each lexeme is recorded there only once.
 	atLast map[string]bool
 	// TooLong is set if any word was skipped because of its length.
 	TooLong bool

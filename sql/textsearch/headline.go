@@ -118,8 +118,8 @@ func splitOptions(text string) ([][2]string, error) {
 	}
 }
 
-// headlineToken is a token of the document. If several query words match it, a copy with repeated set follows for each
-// additional word.
+// headlineToken is a token of the document. A token that matches several words of the query appears once per matching
+// word, and all entries after the first have repeated set.
 type headlineToken struct {
 	Token
 	at       int
@@ -233,8 +233,9 @@ func (h *headline) nextFound(i int) int {
 	return -1
 }
 
-// cover returns the first span of tokens at or after from that satisfies the query and is not too long. It finds none
-// if the statement is canceled.
+// cover returns the first cover that starts at or after the token from. A cover is a span of tokens that satisfies the
+// query on its own. Spans far longer than MaxWords are not considered. ok is false if there is no cover or the
+// statement is canceled.
 func (h *headline) cover(from int) (first, last int, ok bool) {
 	if h.query == nil {
 		return 0, 0, false
@@ -256,7 +257,8 @@ func (h *headline) cover(from int) (first, last int, ok bool) {
 	return 0, 0, false
 }
 
-// isBadEnd reports whether a headline should not end at a token.
+// isBadEnd reports whether token i is a poor place for an excerpt to begin or end, for example a number, a blank or a
+// word of at most ShortWord bytes. A token that matches the query never is.
 func (h *headline) isBadEnd(i int) bool {
 	t := &h.tokens[i]
 	if t.isFound() {
@@ -281,7 +283,9 @@ func (n *wordCount) add(t *headlineToken, by int) {
 	}
 }
 
-// best returns the excerpt with the most query words, preferring one that contains a whole cover.
+// best returns the first and last token of the best excerpt. An excerpt that contains a whole cover (a span that
+// satisfies the query) beats one that does not, and after that the one with more query words wins. If there is no
+// cover, the excerpt is the beginning of the document.
 func (h *headline) best() (first, last int) {
 	bestFound, bestCovers := -1, false
 	for from := 0; ; {
@@ -315,7 +319,8 @@ func (h *headline) beginning() int {
 	return last
 }
 
-// around extends or shortens a cover to fit minWords and maxWords.
+// around turns the cover (a span that satisfies the query) from token begin to token end into an excerpt, by extending
+// or shortening it to between MinWords and MaxWords words. It returns the excerpt's bounds and word counts.
 func (h *headline) around(begin, end int) (first, last int, n wordCount) {
 	first, last = begin, begin
 	i := begin
@@ -355,14 +360,16 @@ func (h *headline) choose(first, last int) {
 	}
 }
 
-// fragment is a cover, or a piece of a cover that is too long.
+// fragment is a candidate excerpt for the MaxFragments option: a cover (a span of tokens that satisfies the query), or
+// a piece of a cover that has more than MaxWords words.
 type fragment struct {
 	first, last int
 	wordCount
 	gone bool // already chosen, or overlaps a chosen fragment
 }
 
-// fragments returns the covers, split into pieces that begin and end with a query word.
+// fragments returns all candidate fragments. It splits each span that satisfies the query into pieces of about MaxWords
+// words at most, which begin and end with a query word.
 func (h *headline) fragments() []fragment {
 	var all []fragment
 	for from := 0; ; from++ {
@@ -463,7 +470,9 @@ func (h *headline) String() string {
 		case !shows:
 		case t.Type == Tag && !h.all:
 			b.WriteByte(' ')
-		case !t.countsAsWord() && t.Type != Blank && t.Type != Tag: // Its parts follow.
+		// A compound token, such as a URL or a hyphenated word, is not printed, because its parts follow as separate
+		// tokens.
+		case !t.countsAsWord() && t.Type != Blank && t.Type != Tag:
 		case t.word != nil:
 			b.WriteString(h.start + t.Text + h.stop)
 		default:

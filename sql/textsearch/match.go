@@ -7,7 +7,8 @@ import (
 	"github.com/cairndb/cairn/sql/limit"
 )
 
-// answer is the three-valued result of a match. It is unknown whether lexemes without positions form a phrase.
+// answer is the three-valued result of a match. The result is unknown if a phrase operator needs the positions of a
+// lexeme that has none, as in a stripped vector.
 type answer uint8
 
 const (
@@ -16,8 +17,8 @@ const (
 	unknown
 )
 
-// places lists, in order, the positions at which a subexpression of a phrase ends. If except is set, it matches at all
-// other positions instead.
+// places is the set of document positions at which a match of a subexpression of a phrase ends. at is sorted. If except
+// is set, the set is inverted: the subexpression (for example !a) matches everywhere except at those positions.
 type places struct {
 	at     []int
 	except bool
@@ -25,7 +26,8 @@ type places struct {
 	width int
 }
 
-// lookup reports whether a query word occurs in the document. If wanted is set, it also returns the positions.
+// lookup is a function that reports whether a query word occurs in the document. If its argument wanted is true, it
+// also returns the word's positions, which only phrase matching needs.
 type lookup func(word *Node, wanted bool) (answer, []int)
 
 // Matches implements the @@ operator. An empty query matches nothing.
@@ -74,7 +76,9 @@ func (v Vector) lookup(word *Node, wanted bool) (answer, []int) {
 	}
 	if len(lexemes) > 1 {
 		slices.Sort(at)
-		at = slices.Clone(slices.Compact(at)) // A deep phrase keeps many such lists.
+		// Clone to release the capacity that the duplicates used, because a deeply nested phrase holds many of these
+		// lists at once.
+		at = slices.Clone(slices.Compact(at))
 	}
 	return found, at
 }
@@ -112,7 +116,8 @@ func (n *Node) matches(find lookup) answer {
 	return found
 }
 
-// phrase evaluates a query within a phrase. If the answer is yes, the result has positions or has except set.
+// phrase evaluates a phrase operator or one of its operands, and returns the positions at which it matches. If the
+// answer is yes, that set is not empty: it either lists positions or is inverted (places.except).
 func (n *Node) phrase(find lookup) (answer, places) {
 	switch n.Operator {
 	case NoOperator:
@@ -142,7 +147,9 @@ func (n *Node) phrase(find lookup) (answer, places) {
 	case foundLeft == unknown || foundRight == unknown:
 		return unknown, places{}
 	}
-	// Align both operands with the end of the wider one.
+	// A match is identified by the position at which it ends. For AND and OR, shift the positions of the narrower
+	// operand so that both operands are compared as if they had the same width. For a phrase, shift the left operand's
+	// positions to where the right operand must end.
 	width := max(left.width, right.width)
 	moveLeft, moveRight := width-left.width, width-right.width
 	if n.Operator == Phrase {
@@ -157,7 +164,8 @@ func (n *Node) phrase(find lookup) (answer, places) {
 	return yes, result
 }
 
-// combine shifts two sets of positions, and returns their union if either is set and their intersection otherwise.
+// combine adds moveA to the positions in a and moveB to those in b. It returns the union of the two sets if the
+// parameter either is true, and their intersection otherwise.
 func combine(a, b places, moveA, moveB int, either bool) places {
 	in := func(inA, inB bool) bool {
 		if either {
@@ -165,7 +173,7 @@ func combine(a, b places, moveA, moveB int, either bool) places {
 		}
 		return inA && inB
 	}
-	// The result for positions in neither list determines whether the result is negated.
+	// The result is an inverted set if it contains the positions that neither a.at nor b.at lists.
 	result := places{except: in(a.except, b.except)}
 	i, j := 0, 0
 	for i < len(a.at) || j < len(b.at) {

@@ -119,8 +119,9 @@ func (n *Node) String() string {
 	return b.String()
 }
 
-// write formats the query as an operand of an operator with the precedence outer. behindPhrase is set for the right
-// operand of a phrase.
+// write formats n as an operand of an operator whose precedence is outer, adding parentheses if needed. behindPhrase is
+// true if n is the right operand of a phrase operator, where a nested phrase needs parentheses, as in a <-> ( b <-> c
+// ).
 func (n *Node) write(b *strings.Builder, outer int, behindPhrase bool) {
 	if n.Operator == NoOperator {
 		writeQuoted(b, n.Word)
@@ -244,7 +245,7 @@ func (r *queryReader) node(depth int) (*Node, error) {
 	switch r.rest = r.rest[2:]; kind {
 	case wordWire:
 		end := strings.IndexByte(r.rest, 0)
-		if end == 0 { // The first zero is the prefix flag.
+		if end == 0 { // That zero byte is the prefix flag (false), not the word's terminator, so search again after it.
 			end = strings.IndexByte(r.rest[1:], 0) + 1
 		}
 		switch {
@@ -289,9 +290,12 @@ func (r *queryReader) operator(operator Operator, depth int) (*Node, error) {
 	return newNode(operator, left, right, distance)
 }
 
-// simplify removes stop words. Phrases keep the distance that the removed words occupied: before and behind are the
-// amounts that the phrase operators on either side must add. If nothing remains, simple is nil, and before and behind
-// are equal and count only once.
+// simplify removes the stop word placeholders from a query, and widens phrase distances to make up for them. For
+// example, 'cat <-> the <-> rat' becomes 'cat <2> rat'.
+//
+// before and behind are the distances that were removed at the left and right edges of n, which an enclosing phrase
+// operator must add to its own. If n consists only of stop words, simple is nil, and before and behind both hold the
+// width of n, which the caller must add only once.
 func (n *Node) simplify() (simple *Node, before, behind int) {
 	switch n.Operator {
 	case NoOperator:

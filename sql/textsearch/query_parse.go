@@ -70,7 +70,8 @@ type queryParser struct {
 	limiter       limit.Limiter
 	r             wordReader
 	configuration *Configuration
-	// joinedBy is the operator that joins the lexemes of an operand that yields several.
+	// joinedBy is the operator, And or Phrase, that joins the lexemes when one operand of the input is normalized to
+	// several, as a hyphenated word is.
 	joinedBy Operator
 	stopped  bool // there are stop words to be removed
 	size     int
@@ -261,8 +262,8 @@ func (p *queryParser) operand(text string, weights uint8, prefix bool) (*Node, e
 	return n, nil
 }
 
-// web parses the web search syntax: words, "quoted phrases", the operator "or", and - for negation. No input is a
-// syntax error.
+// web parses the web search syntax: words, "quoted phrases", the operator "or", and - for negation. It accepts any
+// input, and never reports a syntax error.
 func (p *queryParser) web() (*Node, error) {
 	r := &p.r
 	var stack []pending

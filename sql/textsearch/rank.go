@@ -41,7 +41,8 @@ func distinctWords(q Query) []*Node {
 	return slices.CompactFunc(words, func(a, b *Node) bool { return a.Word == b.Word })
 }
 
-// nearness returns the weight of two words at the given distance.
+// nearness returns the factor by which ts_rank scores two words that are distance positions apart. It is almost 1 for
+// adjacent words, and falls toward 0 as the distance grows.
 func nearness(distance int) float32 {
 	if distance > 100 {
 		return 1e-30
@@ -84,7 +85,8 @@ func (v Vector) Rank(limiter limit.Limiter, weights Weights, q Query, normalizat
 	return rank, limiter.Interrupted()
 }
 
-// rankByFrequency sums each word's weights, dividing the nth occurrence by n².
+// rankByFrequency scores each query word by summing the weights of its occurrences, and returns the average over the
+// words. The weight of the nth occurrence is divided by n², so repetitions of a word add less and less.
 func (v Vector) rankByFrequency(weights Weights, words []*Node) float32 {
 	rank := float32(0)
 	for _, word := range words {
@@ -100,7 +102,9 @@ func (v Vector) rankByFrequency(weights Weights, words []*Node) float32 {
 					best, at = w, i
 				}
 			}
-			// The heaviest occurrence counts as the first. The series converges to π²/6.
+			// The occurrence with the highest weight counts in full, as if it came first: its discounted term in sum is
+			// replaced by best. The total is divided by π²/6 = 1.6449..., the limit of 1 + 1/4 + 1/9 + ..., to
+			// normalize it.
 			rank = float32(float64(rank) + float64(best+sum-best/float32((at+1)*(at+1)))/1.64493406685)
 		}
 	}
@@ -264,7 +268,9 @@ func (v Vector) RankCovers(limiter limit.Limiter, weights Weights, q Query, norm
 		}
 		begin, end := o[first].position.At(), o[last].position.At()
 		noise := end - begin - (last - first)
-		if noise < 0 { // This can happen because positions are clamped to maxPosition.
+		// noise, the number of other words within the cover, can come out negative because all words beyond maxPosition
+		// share that position.
+		if noise < 0 {
 			noise = (last - first) / 2
 		}
 		rank += float64(last-first+1) / inverse / float64(1+noise)

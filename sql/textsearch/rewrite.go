@@ -93,7 +93,8 @@ func (f *flat) sort() {
 	}
 }
 
-// compareFlat orders queries as SortKey does, without their sizes.
+// compareFlat compares two flattened queries in the order of SortKey, except that it does not first compare their node
+// counts and total word lengths.
 func compareFlat(a, b *flat) int {
 	aWord, bWord := a.node.Operator == NoOperator, b.node.Operator == NoOperator
 	switch {
@@ -125,7 +126,8 @@ func (f *flat) query() (*Node, error) {
 	if f.node.Operator == Not {
 		return newNode(Not, nil, right, 0)
 	}
-	// Join the first two operands, move the last into the second position, and repeat.
+	// Build the tree by repeatedly joining the result so far with one more operand. Operands are taken in the order
+	// first, second, and then from the last one backward.
 	rest := slices.Clone(f.operands[1:])
 	for {
 		left, err := rest[0].query()
@@ -156,7 +158,8 @@ func Rewrite(limiter limit.Limiter, q, target, substitute Query) (Query, error) 
 	return f.query()
 }
 
-// A rewriter replaces target with by, until the limiter gives it an error.
+// rewriter holds the state of one call of Rewrite: target is the subquery to find, and by is its replacement. bytes is
+// the memory reserved for copies of the replacement, and err is the limiter's first error, which stops the rewrite.
 type rewriter struct {
 	limiter limit.Limiter
 	target  *flat
@@ -165,7 +168,8 @@ type rewriter struct {
 	err     error
 }
 
-// substitute returns a new copy of by.
+// substitute returns a new copy of the replacement query w.by, and reserves memory for it. A failed reservation sets
+// w.err.
 func (w *rewriter) substitute() *flat {
 	const nodeBytes = 192
 	for _, word := range w.by.words(nil) {

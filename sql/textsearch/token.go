@@ -66,8 +66,9 @@ type Tokenizer struct {
 	pending []Token
 	// hidden is set within a <script> or <style> element.
 	hidden bool
-	// hostless is the offset before which no further host name or address begins, and openComment is set if no comment
-	// terminator remains. They prevent quadratic time on adversarial input.
+	// hostless and openComment remember failed scans, so that adversarial input cannot cause quadratic time by making
+	// the tokenizer repeat them. A scan has shown that no host name or email address begins before the offset hostless.
+	// openComment is set once the rest of the input is known to contain no "-->".
 	hostless    int
 	openComment bool
 }
@@ -281,7 +282,9 @@ func (z *Tokenizer) hyphenated(kind TokenType, p int) (TokenType, int) {
 	for z.byteAt(p) == '-' {
 		next := p + 1
 		class, _ := z.character(next)
-		if class == digit { // A number is only a part if letters follow it.
+		// After a hyphen, digits continue the word only if letters follow them: "a-1b" is a hyphenated word, but "a-1"
+		// is not.
+		if class == digit {
 			next = z.digits(next)
 			if class, _ = z.character(next); class == noWord {
 				break
@@ -380,7 +383,8 @@ func (z *Tokenizer) number(start int) (TokenType, int) {
 	return UnsignedInteger, p
 }
 
-// signed scans a signed number from its first digit. A sign before a version number is a blank.
+// signed scans a number that follows a + or - sign. start is the offset of its first digit. If the digits turn out to
+// be a version number, as in "-1.2.3", only the sign is consumed, as a Blank token.
 func (z *Tokenizer) signed(start int) (TokenType, int) {
 	p := z.digits(start)
 	kind := SignedInteger

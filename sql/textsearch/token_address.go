@@ -2,15 +2,16 @@ package textsearch
 
 import "strings"
 
-// hostState is the state of the scanner for host names.
+// hostState is the state of the scanner for host names. A label is one of the dot-separated parts of a name. A name can
+// end only in a label that follows a dot and consists of two or more letters, such as "com".
 type hostState uint8
 
 const (
-	inLabel      hostState = iota // in a label that cannot be the last
-	afterHyphen                   // a letter or digit must follow
-	afterDot                      // a new label begins
-	domainBegins                  // after the first letter of a label
-	inDomain                      // after two or more letters of a label, where the name may end
+	inLabel      hostState = iota // in a label that cannot end the name: the first label, or one with a digit or hyphen
+	afterHyphen                   // just after - or _, where a letter or digit must follow
+	afterDot                      // just after a dot, where a new label must begin
+	domainBegins                  // after a dot and one letter, as in "example.c"
+	inDomain                      // after a dot and two or more letters, as in "example.co", where the name may end
 )
 
 // hostAfter checks whether the word or number that ends at p is the start of a host name, URL or email address. It
@@ -55,8 +56,9 @@ func (z *Tokenizer) address(p int) int {
 	return end
 }
 
-// host scans the longest possible host name and, unless onlyHost is set, the rest of a URL or email address. In a URL,
-// the result host is the end of the host name. end is 0 if there is no match.
+// host continues scanning a host name at p, in the given state, and takes the longest possible name. Unless onlyHost is
+// true, it also accepts a URL or an email address that begins with the name. end is the end of the token, or 0 if there
+// is none. For a URL, the result named host is the offset at which the host name ends and the path begins.
 func (z *Tokenizer) host(p int, state hostState, onlyHost bool) (kind TokenType, host, end int) {
 	longest := 0 // the last offset at which the name could have ended
 	for ; ; p++ {
@@ -105,7 +107,9 @@ func (z *Tokenizer) host(p int, state hostState, onlyHost bool) (kind TokenType,
 	}
 }
 
-// hostAt returns the host name that ends at longest, if there is one. Otherwise it records that none begins before p.
+// hostAt returns the result of a scan by host that could not continue at p. If a valid host name ended earlier, at the
+// offset longest, that name is the token. If longest is 0 there is no token, and unless onlyHost is true, p is saved in
+// z.hostless so that the same text is not scanned again.
 func (z *Tokenizer) hostAt(longest, p int, onlyHost bool) (TokenType, int, int) {
 	if longest > 0 {
 		return Host, longest, longest
@@ -131,15 +135,16 @@ func (z *Tokenizer) urlPath(p int) int {
 	return end
 }
 
-// fileState is the state of the scanner for file names.
+// fileState is the state of the scanner for file names. Each state describes the text that was just read.
 type fileState uint8
 
 const (
-	directory     fileState = iota // after a slash
-	homeDirectory                  // after ~
-	leadingDot                     // after a dot that begins the name
-	dotInPath                      // after a dot that follows a slash
-	parent                         // after two dots
+	directory     fileState = iota // just read a slash, as in "usr/", so a path component begins
+	homeDirectory                  // just read a ~ that begins the name or a path component
+	leadingDot                     // just read a dot at the start of the name, as in "./a" or "../a"
+	// just read "/.", which may continue as "/./", "/.." or a hidden file such as "/.profile"
+	dotInPath
+	parent // just read "..", the parent directory
 	inFile
 )
 

@@ -9,8 +9,9 @@ import (
 	"github.com/cairndb/cairn/sql/limit"
 )
 
-// Trigram is three consecutive characters of a word that is padded with two leading spaces and one trailing space. If
-// they take more than three bytes, it is their checksum.
+// Trigram is three consecutive characters of a word, after the word has been padded with two leading spaces and one
+// trailing space. If the characters take more than three bytes in UTF-8, the Trigram holds three bytes of their
+// checksum instead, as in pg_trgm.
 type Trigram [3]byte
 
 func newTrigram(characters string) Trigram {
@@ -91,8 +92,8 @@ type extent struct {
 
 func (e *extent) similarity() float32 { return jaccard(e.common, len(e.wanted), e.distinct) }
 
-// shorten advances the start of the span to the allowed position that maximizes similarity, and returns that
-// similarity.
+// shorten moves the start of the span forward to the index that gives the highest similarity, and returns that
+// similarity. It considers the indexes up to and including to for which mayBegin returns true.
 func (e *extent) shorten(to int, mayBegin func(i int) bool) float32 {
 	best, shortest := e.similarity(), *e
 	shorter := *e

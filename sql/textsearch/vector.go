@@ -46,7 +46,9 @@ func NewVector(lexemes []Lexeme) (Vector, error) {
 			v[n-1].Positions = append(v[n-1].Positions, l.Positions...)
 			continue
 		}
-		l.Positions = slices.Clip(l.Positions) // They may share their array with others.
+		// The positions of several lexemes may share one backing array. Clip the slice so that the append above cannot
+		// overwrite those of another lexeme.
+		l.Positions = slices.Clip(l.Positions)
 		v = append(v, l)
 	}
 	for i := range v {
@@ -287,7 +289,8 @@ func (v Vector) Concatenate(w Vector) (Vector, error) {
 		if i, ok := v.find(l.Word); ok && len(l.Positions) > 0 {
 			positions = slices.Clone(v[i].Positions)
 		}
-		for _, p := range l.Positions { // Of the positions beyond the maximum, only the first is kept.
+		// Shifted positions are clamped to maxPosition, so stop after the first one that reaches it.
+		for _, p := range l.Positions {
 			if n := len(positions); n > 0 && positions[n-1].At() == maxPosition {
 				break
 			}

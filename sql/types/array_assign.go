@@ -77,7 +77,9 @@ func AssignSlice(ctx *Context, array Datum, elem *T, bounds [][2]*Datum, source 
 	return ArrayOf(out), nil
 }
 
-// assignedSlice arranges the leading elements in the shape of the given slice of old.
+// assignedSlice builds the new value of the slice in an assignment such as a[2:3] = source. It returns an array with
+// the slice's bounds, filled with as many of the given elements as it needs. An omitted bound is taken from old, the
+// array being updated.
 func assignedSlice(old *Array, bounds [][2]*Datum, elements []Datum) (*Array, error) {
 	if len(old.Dims) > 0 && len(bounds) > len(old.Dims) {
 		return nil, pgerror.New(pgerror.ArraySubscriptError, "wrong number of array subscripts")

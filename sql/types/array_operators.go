@@ -44,7 +44,8 @@ func LowerBoundTooLarge(bound int32) error {
 	return pgerror.Newf(pgerror.ProgramLimitExceeded, "array lower bound is too large: %d", bound)
 }
 
-// lengthened returns an array whose first dimension has grown, or 54000 if its upper bound no longer fits.
+// lengthened wraps a as a datum after its first dimension has been extended. It returns 54000 if the upper bound of
+// that dimension no longer fits in an int32.
 func lengthened(a *Array) (Datum, error) {
 	if int64(a.Bounds[0])+int64(a.Dims[0]) > math.MaxInt32 {
 		return DNull, LowerBoundTooLarge(a.Bounds[0])
@@ -107,8 +108,8 @@ func sameInts(a, b []int32) bool {
 	return true
 }
 
-// containsElement reports whether an element that is not NULL is in the array. It gives up if the statement is
-// canceled, which the caller must check.
+// containsElement reports whether a contains e, which must not be NULL. It returns false early if the statement is
+// canceled, so the caller must check ctx.Interrupted.
 func containsElement(ctx *Context, a *Array, e Datum) bool {
 	for _, mine := range a.Elems {
 		if ctx.Interrupted() != nil {

@@ -70,7 +70,9 @@ func parseArray(ctx *Context, t *T, text string) (Datum, error) {
 
 // convert replaces the text of each element with its value.
 func (p *arrayParser) convert(ctx *Context) (_ []Datum, err error) {
-	if cap(p.elements) > 2*len(p.elements) { // Most delimiters were within quotes.
+	// The slice was sized by counting delimiters in the text. Most of them were inside quoted elements, so release the
+	// unused capacity.
+	if cap(p.elements) > 2*len(p.elements) {
 		p.elements = slices.Clone(p.elements)
 	}
 	converted := int64(0)
@@ -148,8 +150,8 @@ func TooManyDimensions(n int) error {
 		"number of array dimensions (%d) exceeds the maximum allowed (%d)", n, MaxDimensions)
 }
 
-// unexpected returns the error for the character at p.at. It names braces and backslashes, and uses the general message
-// for other characters.
+// unexpected returns the error for the unexpected character at p.at. The error's detail quotes the character if it is a
+// brace or a backslash, and is the string general otherwise.
 func (p *arrayParser) unexpected(general string) error {
 	if c := p.text[p.at]; strings.IndexByte(`{}\`, c) >= 0 {
 		return malformedArray(p.text, "Unexpected \""+string(rune(c))+"\" character.")
@@ -353,8 +355,9 @@ func quoteElement(b []byte, start int, delimiter byte) []byte {
 	return append(b[:start], quotedText(string(text), escapes, true)...)
 }
 
-// quotedText encloses text in double quotes. It escapes " and \ with a backslash if backslash is set, and doubles them
-// otherwise.
+// quotedText encloses text in double quotes. If the parameter backslash is true, it escapes " and \ with a backslash,
+// as in an array literal. Otherwise it doubles them, as in a row literal. escapes is the number of such characters, and
+// only sizes the buffer.
 func quotedText(text string, escapes int, backslash bool) []byte {
 	q := make([]byte, 0, len(text)+escapes+2)
 	q = append(q, '"')

@@ -17,7 +17,8 @@ var checkFunction = &Overload{
 	Return:      Record,
 	ReturnNames: []string{"relation", "object", "kind", "key", "detail"},
 	ReturnTypes: CheckColumnTypes,
-	// A strict function would return no rows for NULL, which would read as "consistent".
+	// The function is not strict, because a strict one would return no rows for a NULL relation, and an empty result
+	// means that no inconsistency was found.
 	CalledOnNull: true,
 	Rows: func(ctx *Context, args []Datum) (RowSource, error) {
 		if args[0].Null {

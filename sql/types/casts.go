@@ -184,8 +184,9 @@ func FindCast(from, to *T, context CastContext) (*BoundCast, bool) {
 	return c, true
 }
 
-// addGuard protects the node from casts of large values. A cast that only parses a string relies on the guard of the
-// input function.
+// addGuard wraps the cast's function in a guard (see guard.go), which limits its memory and lets it be canceled when
+// the value is large. A cast that only parses a string is not wrapped, because the input function that it calls has its
+// own guard.
 func (c *BoundCast) addGuard() {
 	if c.eval == nil || c.Procedure == "" && c.From.keepsText() {
 		return
@@ -235,8 +236,9 @@ func makeCast(from, to *T, context CastContext) *BoundCast {
 	return c
 }
 
-// relabelEval returns the conversion for binary-coercible types that Cairn represents differently, or nil if none is
-// needed.
+// relabelEval handles a cast that is binary-coercible in PostgreSQL but changes the datum in Cairn. That is the case
+// between int4 and the OID types, which hold the same 32 bits as a signed and as an unsigned number. It returns nil if
+// the datum needs no conversion.
 func relabelEval(from, to *T) func(*Context, Datum) (Datum, error) {
 	if from.Family == IntFamily && to.Family == IntFamily && from.OID != to.OID {
 		switch {
@@ -348,7 +350,8 @@ func rowCast(from, to *T, context CastContext) func(*Context, Datum) (Datum, err
 	}
 }
 
-// rowCastVolatility is the highest volatility of the casts of a row's fields. It is stable if their types are unknown.
+// rowCastVolatility returns the volatility of a cast between row types, which is that of the most volatile cast of a
+// field. If the types of the source's fields are not known, as for an anonymous record, it assumes stable.
 func rowCastVolatility(from, to *T, context CastContext) byte {
 	if len(from.Fields) < len(to.Fields) {
 		return 's'

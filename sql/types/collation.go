@@ -26,8 +26,8 @@ type Collation struct {
 	Language *language.Tag
 
 	collators sync.Pool // of *collator
-	// conflicting is set for the indeterminate collation of an expression whose inputs have these two different
-	// collations.
+	// conflicting is set only in the placeholder for an indeterminate collation, which an expression gets when its
+	// inputs have different implicit collations. It holds those two collations, for the error message.
 	conflicting []*Collation
 }
 
@@ -38,7 +38,8 @@ const (
 	firstCollationOID   OID = 12600
 )
 
-// furtherLocales are locales that the collate package does not list, because they share the rules of one that it does.
+// furtherLocales are locales for which Cairn offers collations although collate.Supported omits them. That list leaves
+// out locales that sort by the same rules as a listed one.
 const furtherLocales = `de de-AT de-CH en-AU en-CA en-GB en-IE en-IN en-NZ en-ZA es-AR es-CL es-CO es-MX es-US
 	fr fr-BE fr-CH ga id it it-CH ms nl nl-BE pt pt-PT sv-FI sw zh-HK zh-TW`
 
@@ -127,8 +128,8 @@ func (c *Collation) sortKey(text string) string {
 	if c != Insensitive {
 		return c.weights(text) + "\x00" + text
 	}
-	// The library takes microseconds per string. ASCII has a fast path, because no ASCII character affects the weight
-	// of its neighbor.
+	// The collation library takes microseconds per string, so the key of an ASCII string is assembled from precomputed
+	// per-character weights. That gives the same key, because no ASCII character affects the weight of its neighbor.
 	key, ascii := make([]byte, 0, 128), asciiWeights()
 	for i := range len(text) {
 		if text[i] >= utf8.RuneSelf {

@@ -89,7 +89,9 @@ func compareNullable(t *T, a, b Datum) int {
 func compareArrays(t *T, a, b *Array) int {
 	vector, element := t.OID == OIDVectorOID, a.Elem
 	if t.IsCollatable() {
-		element = t.Elem // Casts do not update the collation in the value's own element type.
+		// Use the element type of t, because it has the current collation. A cast or COLLATE does not update a.Elem,
+		// the element type stored in the value.
+		element = t.Elem
 	}
 	if vector && len(a.Elems) != len(b.Elems) {
 		return len(a.Elems) - len(b.Elems)
@@ -122,7 +124,9 @@ func compareRows(a, b *Tuple) int {
 	for i := range min(len(a.Elems), len(b.Elems)) {
 		if x, y := a.Types[i], b.Types[i]; x.OID != y.OID && !a.Elems[i].Null && !b.Elems[i].Null &&
 			(max(x.Family, y.Family) > BytesFamily || !x.IsEqualByBytes() || !y.IsEqualByBytes()) {
-			return cmp.Compare(x.OID, y.OID) // records of different shapes
+			// The two records have different types in this field, so the values cannot be compared. Order them by type
+			// OID.
+			return cmp.Compare(x.OID, y.OID)
 		}
 		if c := compareNullable(a.Types[i], a.Elems[i], b.Elems[i]); c != 0 {
 			return c
@@ -143,7 +147,7 @@ type comparison struct {
 	holds            func(c int) bool
 }
 
-// ordered reports whether the operator needs more than equality.
+// ordered reports whether the operator is <, <=, > or >=, which need a type with a sort order, as opposed to = and <>.
 func (c comparison) ordered() bool { return c.holds(-1) != c.holds(1) }
 
 // comparisons lists the six comparison operators with the suffixes of their function names.
@@ -222,8 +226,9 @@ func defineComparisons() {
 	defineMixedDateComparisons()
 }
 
-// HasEquality reports whether values of the type can be grouped. Compare works for every type, but SQL must refuse
-// those for which PostgreSQL has no operator class. The fields of an anonymous record are checked with its values.
+// HasEquality reports whether the type has an equality operator, which GROUP BY and DISTINCT require. Compare works for
+// every type, but SQL must reject the types for which PostgreSQL has no operator class, such as json. An anonymous
+// record always passes, because its field types are only checked when values are compared (see checkComparable).
 func (t *T) HasEquality() bool { return t.hasOperators(false) }
 
 // HasOrder reports whether values of the type can be sorted. See HasEquality.
@@ -263,7 +268,9 @@ func (t *T) requireOperators(ordered bool) error {
 	return pgerror.Newf(pgerror.UndefinedFunction, "could not identify %s for type %s", missing, t.WithTypmod(-1))
 }
 
-// checkComparable returns the error, if any, that comparing two arrays or rows meets before it finds a difference.
+// checkComparable returns an error if comparing the arrays or rows a and b would reach an element or field whose type
+// cannot be compared. Like PostgreSQL, it stops at the first difference, so later fields cause no error. If ordered is
+// true, the types need a sort order, and otherwise only equality.
 func checkComparable(t *T, a, b Datum, ordered bool) error {
 	switch {
 	case a.Null || b.Null:

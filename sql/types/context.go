@@ -27,10 +27,13 @@ type Context struct {
 	// ByteaEscape is set if bytea_output is escape rather than hex.
 	ByteaEscape bool
 	Random      *rand.Rand // nil for the process-wide source
-	// session is read through Session. background is set in the copy that a background call uses.
+	// session gives functions access to the SQL session. Read it through Session, because a call that runs in the
+	// background must attach to the session first. background identifies such a call (see guard.go), and is set only in
+	// that call's own copy of the Context.
 	session    SessionFunctions
 	background *backgroundCall
-	// Abandoned tracks the calls that a canceled statement leaves running. If it is nil, no call is abandoned.
+	// Abandoned tracks function calls that were still running in a background goroutine when their statement was
+	// canceled (see guard.go). If it is nil, a canceled statement always waits for its calls to return.
 	Abandoned *AbandonedCalls
 	// Budget limits the memory of large values. Nil means no limit. See Reserve.
 	Budget Budget
@@ -38,9 +41,9 @@ type Context struct {
 	Reservation *Reservation
 	// Call is updated before each function call.
 	Call Call
-	// Warn reports a problem with a value for which a function can continue with a substitute. It returns the error if
-	// the statement must fail instead, which is also the behavior if Warn is nil. It must be safe for concurrent use,
-	// because copies of the Context share it.
+	// Warn is called when a function meets a bad value but could continue with a substitute. It returns nil if the
+	// function should continue, or the error if the statement must fail. If Warn is nil, the statement fails. Warn must
+	// be safe for concurrent use, because copies of the Context share it.
 	Warn func(*pgerror.Error) error
 }
 
@@ -99,8 +102,12 @@ func (c *Context) Interrupted() error {
 // SetSession sets the value that Session returns.
 func (c *Context) SetSession(s SessionFunctions) { c.session = s }
 
-// Session returns the running session, or nil if there is none. A call that has asked for the session is no longer
-// abandoned when its statement is canceled, so it must call Interrupted if it goes on to work for long.
+// Session returns the running session, or nil if there is none.
+//
+// A slow function may run in a background goroutine, which a canceled statement abandons instead of waiting for it (see
+// guard.go). Calling Session disables that for the current call, because the call could otherwise use the session after
+// its statement has ended. A function that does long work after calling Session must therefore check Interrupted
+// itself.
 func (c *Context) Session() SessionFunctions {
 	if c == nil || c.session == nil || c.background != nil && !c.background.attach() {
 		return nil

@@ -98,10 +98,11 @@ func (d *datetimeDecoder) zoneField(text string) error {
 	return err
 }
 
-// dateField decodes a date. After the date, the same kind of field is a time zone name, or a time without colons
-// followed by a zone offset.
+// dateField decodes a token that the tokenizer classified as a date because it contains punctuation, such as
+// 1999-01-08. If the date has already been decoded, such a token is instead a time zone name (America/New_York), or a
+// time without colons followed by an offset (040506-08).
 func (d *datetimeDecoder) dateField(text string, first bool) error {
-	if d.julian { // j2451187-08
+	if d.julian { // a Julian day followed by a zone offset, as in j2451187-08
 		d.julian = false
 		n := spanOf(text, isDigit)
 		if err := d.setJulian(text[:n], ""); err != nil {
@@ -146,7 +147,7 @@ func (d *datetimeDecoder) date(text string) error {
 	parts := strings.FieldsFunc(text, func(r rune) bool { return !isDigit(byte(r)) && !isAlpha(byte(r)) })
 	var numbers []string
 	var pieces []string
-	for _, p := range parts { // 08jan1999 has no punctuation
+	for _, p := range parts { // Split each part where digits meet letters, as in 08jan1999.
 		for p != "" {
 			n := spanOf(p, isDigit)
 			if n == 0 {
@@ -214,7 +215,9 @@ func (d *datetimeDecoder) number(text string) error {
 			part = haveYear
 		}
 	case haveYear | haveMonth:
-		if d.textMonth && len(text) >= 3 && d.twoDigitYear { // 08-Jan-1999, where 08 was taken for the year
+		// In 08-Jan-1999, 08 was first taken for a two-digit year. This longer number is the real year, so 08 becomes
+		// the day.
+		if d.textMonth && len(text) >= 3 && d.twoDigitYear {
 			d.day, d.year, d.twoDigitYear = d.year, v, false
 			return d.claim(haveDay)
 		}
@@ -353,7 +356,7 @@ func (d *datetimeDecoder) word(text string) error {
 	}
 	switch w.kind {
 	case monthWord:
-		// In "8 Jan 1999", the number already seen was the day.
+		// In "8 Jan 1999", the 8 was first taken for the month. Now that a month name follows, it becomes the day.
 		if d.have&haveMonth != 0 && !d.textMonth && d.have&haveDay == 0 && d.month >= 1 && d.month <= 31 {
 			d.day = d.month
 			d.have |= haveDay

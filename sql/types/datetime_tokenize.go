@@ -189,7 +189,7 @@ const (
 	eraWord
 	specialWord // now, today …
 	ignoredWord
-	timeMarkWord // t
+	timeMarkWord // the T between the date and the time in ISO 8601
 	julianWord
 	daylightWord
 )

@@ -21,8 +21,9 @@ type EnumLabel struct {
 // Enum holds the labels of an enum type, as one version of the catalog defines them. It is immutable.
 type Enum struct {
 	Labels []EnumLabel // in order
-	// LateLabel finds the name of a label that was added after this version. A row with such a label can become visible
-	// just before the node learns of the ALTER TYPE. It may be nil.
+	// LateLabel returns the name of the label with a given rank, if that label was added after this version of the
+	// catalog and so is missing from Labels. A row with such a label can become visible just before this node learns of
+	// the ALTER TYPE. LateLabel may be nil.
 	LateLabel func(rank int64) (string, bool)
 }
 

@@ -289,7 +289,9 @@ func arrayToVector(ctx *Context, a *Array, toFloat *BoundCast) (Datum, error) {
 		if e.Null {
 			return DNull, pgerror.New(pgerror.NullValueNotAllowed, "array must not contain nulls")
 		}
-		// A float8 is not cast, so that overflow is rejected as infinity and underflow becomes 0.
+		// Elements of other types are cast to float4. A float8 is narrowed directly, because the cast would raise its
+		// own range errors. This way a value that is too large becomes infinity, which NewVectorValue rejects, and one
+		// that is too small becomes 0.
 		if a.Elem.OID != Float8OID {
 			var err error
 			if e, err = toFloat.Eval(ctx, e); err != nil {

@@ -95,7 +95,7 @@ func appendFloat(b []byte, ctx *Context, f float64, bits int) []byte {
 	case math.IsInf(f, -1):
 		return append(b, "-Infinity"...)
 	}
-	digits, limit := 15, 15 // DBL_DIG
+	digits, limit := 15, 15 // C's DBL_DIG, the decimal digits that a float8 always preserves
 	if bits == 32 {
 		digits, limit = 6, 6
 	}
@@ -211,7 +211,8 @@ func underflow() error {
 	return pgerror.New(pgerror.NumericValueOutOfRange, "value out of range: underflow")
 }
 
-// floatArithmetic implements checked arithmetic. single rounds results to 32 bits, for two float4 operands.
+// floatArithmetic implements float arithmetic with PostgreSQL's overflow and underflow errors. If single is true, which
+// is the case when both operands are float4, results are rounded to float4 precision.
 type floatArithmetic struct{ single bool }
 
 func (f floatArithmetic) round(v float64) float64 {

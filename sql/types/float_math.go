@@ -45,7 +45,7 @@ func (a doubled) over(b doubled) doubled {
 	return sumOf(q, q2).plus(doubled{rest.high / b.high, 0})
 }
 
-// exponential returns e^x as a number times a power of two.
+// exponential returns m and k such that e^a = m × 2^k.
 func (a doubled) exponential() (doubled, int) {
 	const halvings = 7
 	k := math.RoundToEven(a.high / doubledLn2.high)
@@ -56,7 +56,8 @@ func (a doubled) exponential() (doubled, int) {
 		term = term.times(r).over(doubled{n, 0})
 		sum = sum.plus(term)
 	}
-	for range halvings { // (1+s)² - 1 = s² + 2s
+	// Undo each halving of r by squaring e^r. sum holds s = e^r - 1, so the new value is (1+s)² - 1 = s² + 2s.
+	for range halvings {
 		sum = sum.times(sum).plus(doubled{2 * sum.high, 2 * sum.low})
 	}
 	return sum.plus(doubled{1, 0}), int(k)

@@ -24,13 +24,15 @@ import (
 // unguardedBytes is the total argument size up to which a function is called directly.
 const unguardedBytes = 512
 
-// slowNumericBytes is the size from which a call with numerics can take long, although it needs little memory.
+// slowNumericBytes is the total argument size above which a call with a numeric argument counts as large, and so can be
+// abandoned. Arithmetic on numerics of that size can take long even though it needs little memory.
 const slowNumericBytes = 2 << 10
 
-// A guard holds the costs of the arguments of a call.
+// A guard wraps the calls of one bound function, as described at the top of this file. costs has the memory estimate
+// for each argument.
 type guard struct {
 	costs []cost
-	// volatile functions are never abandoned, because they have effects.
+	// volatile is set if the call must never be abandoned, because it has side effects.
 	volatile bool
 	// slow is set if an argument is a numeric, for which time grows much faster than size.
 	slow bool
@@ -88,7 +90,8 @@ func (g *guard) cast(eval func(*Context, Datum) (Datum, error)) func(*Context, D
 	}
 }
 
-// rows is eval for a set-returning function, whose working memory stays reserved while its rows are read.
+// rows wraps a set-returning function in the guard, as eval does for a scalar function. The function's working memory
+// stays reserved while its rows are read.
 func (g *guard) rows(rows RowsFunc) RowsFunc {
 	start := func(ctx *Context, args []Datum) (*guardedRows, error) {
 		source, err := rows(ctx, args)
@@ -108,8 +111,9 @@ func (g *guard) rows(rows RowsFunc) RowsFunc {
 	}
 }
 
-// guardedRows keeps the context that a set-returning function has captured up to date, because a cursor outlives the
-// statement that opened it.
+// guardedRows is the RowSource of a guarded set-returning function. The function has captured inner, a copy of the
+// caller's Context outer. Next refreshes that copy before each row, because a cursor can be read by later statements
+// than the one that opened it.
 type guardedRows struct {
 	RowSource
 	inner, outer *Context
@@ -122,8 +126,9 @@ func (r *guardedRows) Next() ([]Datum, bool, error) {
 	return r.RowSource.Next()
 }
 
-// accumulators guards the Add method of an aggregate, which is never abandoned, because it changes the state. A Merger
-// has a state of a fixed size and needs no guard.
+// accumulators wraps an aggregate's constructor so that each call of Add goes through the guard. Add is never
+// abandoned, because it modifies the aggregate's state. Aggregates that implement Merger have a state of fixed size,
+// and are not wrapped.
 func (g *guard) accumulators(newState func() Accumulator) func() Accumulator {
 	if _, merges := newState().(Merger); merges {
 		return newState
@@ -148,8 +153,9 @@ func (a *guardedAccumulator) Add(ctx *Context, args []Datum) error {
 	return err
 }
 
-// runGuarded calls f with arguments of size bytes. It also returns the most memory that was reserved for the call,
-// which has been released.
+// runGuarded calls f(ctx, args) under the guard g. size is the total size of the arguments in bytes. If the call is
+// large, runGuarded reserves its estimated working memory first and, where possible, runs it in a goroutine that can be
+// abandoned. The result reserved is the peak reservation of the call, all of which has been released on return.
 func runGuarded[R any](ctx *Context, g *guard, size int64, args []Datum, f func(*Context, []Datum) (R, error)) (
 	result R, reserved int64, err error,
 ) {
@@ -165,7 +171,7 @@ func runGuarded[R any](ctx *Context, g *guard, size int64, args []Datum, f func(
 		if err := inner.reserve(memory); err != nil {
 			return result, 0, err
 		}
-		own.kept = own.held // The function's own reservations are added to this.
+		own.kept = own.held // Keep the estimate reserved, so that whatever f reserves itself comes on top of it.
 	}
 	if large && !g.volatile && ctx.Abandoned != nil {
 		return runAbandonable(&inner, slices.Clone(args), f)
@@ -207,22 +213,26 @@ func runAbandonable[R any](ctx *Context, args []Datum, f func(*Context, []Datum)
 		<-call.done
 	}
 	if outcome.panicked != "" {
-		panic(outcome.panicked) // The session handles it like a panic in its own goroutine.
+		// Raise the panic again in the statement's goroutine, where the session recovers from panics.
+		panic(outcome.panicked)
 	}
-	// A function that cannot return an error, such as an output function, cuts its work short when it is canceled.
+	// Cancellation takes precedence over a result. A function that cannot return an error, such as an output function,
+	// stops early when it is canceled, so its result may be incomplete.
 	return outcome.result, outcome.reserved, cmp.Or(statement.Err(), outcome.err)
 }
 
 // A backgroundCall is a call that runs in its own goroutine while the statement waits for it.
 type backgroundCall struct {
 	done chan struct{}
-	// mu guards the flags, of which at most one is ever set. A call is attached once it has asked for the session: the
-	// statement must then wait for it. A call that has been abandoned no longer reaches the session.
+	// mu guards attached and abandoned, at most one of which is ever set. attached means that the call has obtained the
+	// session through Context.Session, so a canceled statement must wait for it. abandoned means that the statement has
+	// stopped waiting, so the call can no longer obtain the session.
 	mu                  sync.Mutex
 	attached, abandoned bool
 }
 
-// newBackgroundCall makes ctx, which is a copy, the context of a background call. Calls within it run in place.
+// newBackgroundCall creates a background call and makes ctx, which must be a private copy, its Context. It clears
+// ctx.Abandoned, so that nested calls run in the same goroutine instead of starting further ones.
 func newBackgroundCall(ctx *Context) *backgroundCall {
 	call := &backgroundCall{done: make(chan struct{})}
 	ctx.background, ctx.Abandoned = call, nil
@@ -236,7 +246,8 @@ func newBackgroundCall(ctx *Context) *backgroundCall {
 	return call
 }
 
-// unlessAbandoned runs f, during which the call cannot be abandoned. A nil call is one that runs in place.
+// unlessAbandoned runs f unless the call has been abandoned, and prevents it from being abandoned while f runs. b is
+// nil for a call that does not run in the background, in which case f always runs.
 func (b *backgroundCall) unlessAbandoned(f func()) {
 	if b == nil {
 		f()
@@ -249,7 +260,8 @@ func (b *backgroundCall) unlessAbandoned(f func()) {
 	}
 }
 
-// attach reports whether the call may use the session from now on.
+// attach marks the call as using the session, so that it can no longer be abandoned. It returns false if the call has
+// already been abandoned.
 func (b *backgroundCall) attach() bool {
 	b.mu.Lock()
 	defer b.mu.Unlock()
@@ -257,7 +269,8 @@ func (b *backgroundCall) attach() bool {
 	return b.attached
 }
 
-// abandon reports whether the statement may end without waiting for the call.
+// abandon marks the call as abandoned, so that the statement can end without waiting for it. It returns false if the
+// call is using the session, in which case the statement must wait.
 func (b *backgroundCall) abandon() bool {
 	b.mu.Lock()
 	defer b.mu.Unlock()
@@ -265,9 +278,10 @@ func (b *backgroundCall) abandon() bool {
 	return b.abandoned
 }
 
-// AbandonedCalls lists the calls that the canceled statements of a session have left running. The session waits for
-// them before it reserves memory for another large value, so it cannot pile them up, and before it ends. The zero
-// value is empty. It is safe for concurrent use.
+// AbandonedCalls lists the function calls that are still running in the background after their statements were
+// canceled. The session waits for them before it reserves memory for another large value, so that a client cannot pile
+// up such calls by canceling repeatedly. It also waits for them before it closes. The zero value is empty. It is safe
+// for concurrent use.
 type AbandonedCalls struct {
 	mu   sync.Mutex
 	done []chan struct{}

@@ -6,8 +6,9 @@ import "strings"
 // need not be exact: `make each-function` reports the calls that use much more than they reserve.
 type cost struct {
 	perByte int64
-	// A function that parses a string into a tree or list needs perItem bytes for each item. items, which may be nil,
-	// returns an upper bound on their number.
+	// items and perItem are set for a function that parses a string into a tree or list. items returns an upper bound
+	// on the number of nodes that the string yields, and perItem is the bytes per node. items is nil for other
+	// functions.
 	items   func(text string) int
 	perItem int64
 }
@@ -52,7 +53,8 @@ func jsonCountOf(marks string) func(string) int {
 	}
 }
 
-// xmlNodes bounds the number of tags and attributes. An attribute has an equals sign and two quotes.
+// xmlNodes returns an upper bound on the number of tags and attributes in an XML text. Each tag needs a <, and each
+// attribute needs an equals sign and two quotes.
 func xmlNodes(text string) int {
 	return strings.Count(text, "<") + min(strings.Count(text, "="), countOf(`"'`)(text)/2)
 }
@@ -79,7 +81,8 @@ var typeCosts = map[OID]cost{
 // functionCosts overrides typeCosts for all arguments of a function. An operator or cast is listed under the name of
 // its function, and a name that ends in _* matches every function with that prefix.
 var functionCosts = byName(map[string]cost{
-	// These return a number or a part of an argument, or they reserve their result themselves.
+	// These functions need no estimate. They either return a number or a part of an argument, or call Context.Reserve
+	// for their result themselves.
 	`length char_length character_length textlen bit_length ascii substring substr left right position strpos
 	starts_with split_part btrim ltrim rtrim get_byte get_bit bit_count texteq textne text_lt text_le text_gt text_ge
 	byteaeq byteane bytealt byteale byteagt byteage textlike textnlike bytealike byteanlike textregexeq textregexne
@@ -106,8 +109,8 @@ var functionCosts = byName(map[string]cost{
 	`xml texttoxml xmlparse xml_is_*`: xmlTree,
 })
 
-// ignoresSize lists the functions that at most compare their arguments. They have no guard, because measuring an
-// array can take longer than they do.
+// ignoresSize lists the functions that neither copy nor decode their arguments, and at most compare them. They have no
+// guard, because computing the size of an array argument could take longer than the call itself.
 var ignoresSize = byName(map[string]bool{
 	`octet_length cardinality array_length array_lower array_upper array_ndims array_dims generate_subscripts pg_typeof
 	num_nulls num_nonnulls count min max array_agg`: true,
@@ -167,7 +170,8 @@ func inputCost(t *T) cost {
 	return copies
 }
 
-// receiveCost returns the cost of reading the binary form of a type. Arrays and multiranges reserve their elements.
+// receiveCost returns the cost of parsing the binary form of a type. It does not cover the elements of arrays and
+// multiranges, because their parsers reserve that memory themselves.
 func receiveCost(t *T) cost {
 	c := copies
 	switch t.OID {

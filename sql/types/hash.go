@@ -113,7 +113,9 @@ func hashNumeric(h uint64, d *apd.Decimal) uint64 {
 		digits = digits[:len(digits)-1]
 		exponent++
 	}
-	if len(digits) <= 19 { // An equal value with fewer zeros takes the uint64 path above.
+	// Without its trailing zeros, the coefficient fits in a uint64. Hash it as the fast path above does, because an
+	// equal value with fewer zeros takes that path.
+	if len(digits) <= 19 {
 		c := uint64(0)
 		for _, digit := range digits {
 			c = c*10 + uint64(digit-'0')

@@ -93,7 +93,8 @@ func roundHalf(f float64) int64 {
 	return int64(whole)
 }
 
-// addDays adds v + fraction periods of unit days each. A fractional day carries into the time part.
+// addDays adds (v + fraction) × unit days, where unit is the length in days of the unit being added, for example 7 for
+// weeks. A fraction of a day is added to the time part.
 func (s *intervalSum) addDays(unit float64, v int64, fraction float64) error {
 	days := fraction * unit
 	whole := math.Trunc(days)
@@ -227,7 +228,8 @@ func decodeInterval(ctx *Context, text string, rangeFields int32) (IntervalValue
 				return IntervalValue{}, err
 			}
 			if u == secondUnit && strings.Contains(strings.TrimRight(f.text, "0."), ".") {
-				// A fraction of a second includes the smaller units.
+				// Seconds with a fraction, as in '1.5 seconds', also count as giving the milliseconds and microseconds,
+				// so those units may not appear separately.
 				if err := cmp.Or(claim(millisecondUnit), claim(microsecondUnit)); err != nil {
 					return IntervalValue{}, err
 				}
@@ -285,7 +287,8 @@ func (s *intervalSum) addClock(text string, rangeFields int32, negative bool) er
 	return s.addMicros(1, total, 0)
 }
 
-// addNumber adds a number of a unit, or years-months, and returns the unit.
+// addNumber adds one numeric field of an interval literal: either a number in the given unit, or years and months in
+// the form "1-2". It returns the unit that it used, which is monthUnit for the second form.
 func (s *intervalSum) addNumber(text string, unit intervalUnit, negative bool) (intervalUnit, error) {
 	digits := text
 	if text[0] == '-' || text[0] == '+' {

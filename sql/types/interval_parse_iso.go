@@ -11,7 +11,8 @@ import (
 type isoPart struct {
 	// designators maps the letters of the form 1Y2M to their units.
 	designators map[byte]intervalUnit
-	// units are the fields of the alternative form, which either has separator between them or has basicWidth digits.
+	// units lists the three fields of ISO 8601's alternative format, which has no designator letters. The fields are
+	// either joined by separator, as in 0001-02-10, or run together as basicWidth digits, as in 00010210.
 	units      [3]intervalUnit
 	separator  byte
 	basicWidth int
@@ -74,7 +75,8 @@ func (p *isoPart) addTo(sum *intervalSum, text string) error {
 	return nil
 }
 
-// addBasic adds YYYYMMDD or HHMMSS. As in PostgreSQL, a fraction of the latter counts in microseconds.
+// addBasic adds a number of the form YYYYMMDD or HHMMSS to sum. As in PostgreSQL, a fraction after YYYYMMDD is a
+// fraction of a day, and one after HHMMSS is a fraction of a microsecond.
 func (p *isoPart) addBasic(sum *intervalSum, digits int64, fraction float64) error {
 	for i, v := range [3]int64{digits / 10000, digits / 100 % 100, digits % 100} {
 		if err := sum.add(p.units[i], v, 0); err != nil {

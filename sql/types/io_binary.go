@@ -226,7 +226,8 @@ func ParseBinary(ctx *Context, t *T, b []byte) (Datum, error) {
 	if len(b) <= unguardedBytes || t.Category == 'S' || t.OID == ByteaOID {
 		return receive(ctx, t, b)
 	}
-	// The function gets a copy, because the caller may reuse b while an abandoned call is still running.
+	// Pass a copy of b. If the statement is canceled, parsing may continue in the background (see guard.go) while the
+	// caller reuses b.
 	parse := func(ctx *Context, a []Datum) (Datum, error) { return receive(ctx, t, []byte(a[0].S)) }
 	d, _, err := runGuarded(ctx, &guard{costs: []cost{receiveCost(t)}}, int64(len(b)),
 		[]Datum{String(string(b))}, parse)
@@ -374,7 +375,7 @@ func parseBinaryBase(ctx *Context, t *T, b []byte) (Datum, error) {
 	if err := validText(b); err != nil {
 		return DNull, err
 	}
-	if t.OID == XMLOID { // The binary form does not depend on xmloption.
+	if t.OID == XMLOID { // Without a Context, the xmloption setting is ignored. It does not apply to binary input.
 		ctx = nil
 	}
 	return parseBase(ctx, t, string(b))

@@ -111,7 +111,7 @@ func defineJSONBTests() {
 // jsonbHasKey reports whether key is a field of the object, a string in the array, or the string itself.
 func jsonbHasKey(ctx *Context, text, key string) bool {
 	if text[0] == '{' {
-		value, _ := jsonField(text, key, true) // The escapes of jsonb are valid.
+		value, _ := jsonField(text, key, true) // The error can be ignored, because stored jsonb has only valid escapes.
 		return value != ""
 	}
 	quoted := string(AppendJSONString(nil, key))
@@ -233,7 +233,8 @@ func (v *JSONValue) withoutPath(path []Datum, position int) (*JSONValue, error) 
 			index += int64(len(v.Items))
 		}
 	}
-	// keep returns what remains of an element on the path.
+	// keep returns the replacement for the element x that path[0] selects: nil if x is the element to delete, and
+	// otherwise x with the rest of the path deleted from it.
 	keep := func(x *JSONValue) (*JSONValue, error) {
 		if len(path) == 1 {
 			return nil, nil

@@ -68,7 +68,7 @@ type jsonParser struct {
 	binary bool // parsing jsonb
 	build  bool // build a tree instead of only validating
 	decode bool // check that Unicode escapes are valid characters, even without build
-	// normal receives the parts as they are read. It may be nil.
+	// normal, if not nil, is given each token as it is parsed, and writes the document in jsonb's normal form.
 	normal *jsonbWriter
 	depth  int
 }

@@ -45,8 +45,9 @@ func nextJSON(s string) (value, rest string) {
 	return trimSpace(s[1 : len(s)-len(rest)]), rest
 }
 
-// jsonField returns the text of an object's field, or "" if there is none. Unless unique promises unique keys, it
-// returns the last match.
+// jsonField returns the text of the value that the JSON object s has for key, or "" if there is none. If the key occurs
+// more than once, the last value wins. The caller sets unique for jsonb, which has no duplicate keys, so that the
+// search can stop at the first match.
 func jsonField(s, key string, unique bool) (found string, err error) {
 	if !strings.HasPrefix(s, "{") {
 		return "", nil
@@ -130,8 +131,9 @@ func jsonAsText(s string) (Datum, error) {
 	return String(v.String), nil
 }
 
-// jsonbContains implements @> on jsonb text, without the special case for top-level scalars. It can take quadratic
-// time, so it gives up when the statement is canceled, which the caller must check.
+// jsonbContains reports whether s @> part, for two jsonb values in text form. The caller handles the special case that
+// a top-level array contains a bare scalar. The check can take quadratic time, so it returns false early if the
+// statement is canceled, and the caller must check ctx.Interrupted.
 func jsonbContains(ctx *Context, s, part string) bool {
 	switch {
 	case s == part:
@@ -151,7 +153,7 @@ func jsonbContains(ctx *Context, s, part string) bool {
 			}
 			continue
 		}
-		key, _ := jsonAsText(wanted) // jsonb's escapes are valid
+		key, _ := jsonAsText(wanted) // cannot fail, because stored jsonb has only valid escapes
 		mine, _ := jsonField(s, key.S, true)
 		if wanted, rest = nextJSON(rest); mine == "" || !jsonbContains(ctx, mine, wanted) {
 			return false

@@ -5,8 +5,9 @@ import (
 	"strings"
 )
 
-// Values of jsonb are compared and hashed in their normal form, in linear time and without a tree, because sorts and
-// joins do so outside of any guard.
+// jsonb values are compared and hashed directly on their stored text (the normal form), in linear time and without
+// building a tree. Sorts and joins call this code without a guard (see guard.go), so nothing would account for a tree's
+// memory or interrupt a slow comparison.
 
 // JSONKindOf returns the kind of the value that a valid text begins with.
 func JSONKindOf(text string) JSONKind {
@@ -35,7 +36,8 @@ func compareJSONTexts(a, b string) int {
 	switch {
 	case a == b || a == "" || b == "":
 		return strings.Compare(a, b)
-	// At the top a scalar counts as an array of one element, so the empty array comes before it.
+	// PostgreSQL stores a top-level scalar as an array of one element, so the empty array sorts before scalars,
+	// although all other arrays sort after them.
 	case a == "[]" && JSONKindOf(b) < JSONArray:
 		return -1
 	case b == "[]" && JSONKindOf(a) < JSONArray:
@@ -62,7 +64,9 @@ func compareJSONValues(a, b string) (c int, restA, restB string) {
 	case kind == JSONNumber:
 		return compareJSONNumbers(a, b), restA, restB
 	}
-	x, _ := jsonAsText(a) // The escapes of jsonb are valid. "false" is less than "true" as a text too.
+	// Compare strings and booleans by their text, which also puts false before true. jsonAsText cannot fail, because
+	// stored jsonb has only valid escapes.
+	x, _ := jsonAsText(a)
 	y, _ := jsonAsText(b)
 	return strings.Compare(x.S, y.S), restA, restB
 }

@@ -21,7 +21,8 @@ type jsonbWriter struct {
 	out []byte
 	// members holds the members of the open objects, starting with the outermost.
 	members []jsonbMember
-	// expansion is the length of the numbers that had an exponent, which the guard cannot foresee.
+	// expansion is the number of bytes by which numbers have grown when written without an exponent, as 1e1000 does.
+	// The writer reserves that memory itself, because the guard's estimate is based on the length of the input.
 	expansion int64
 }
 
@@ -37,7 +38,8 @@ func (w *jsonbWriter) punctuation(s string) {
 	}
 }
 
-// value writes a scalar. An array or an object has been written while it was read.
+// value writes v if it is a scalar. It does nothing for an array or object, whose contents were already written piece
+// by piece as the parser read them.
 func (w *jsonbWriter) value(v *JSONValue) (err error) {
 	if w == nil || !v.isScalar() {
 		return nil
@@ -55,7 +57,8 @@ func (w *jsonbWriter) value(v *JSONValue) (err error) {
 	return w.ctx.Interrupted()
 }
 
-// beginObject returns the value that endObject needs.
+// beginObject writes the opening brace. It returns the index in w.members at which the object's members start, which
+// the caller must pass to endObject.
 func (w *jsonbWriter) beginObject() (firstMember int) {
 	if w == nil {
 		return 0

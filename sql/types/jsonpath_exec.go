@@ -59,7 +59,7 @@ func JSONPathExists(ctx *Context, useZone bool, target, path, vars string, silen
 	if err != nil {
 		return DNull, err
 	}
-	// In lax mode the first value decides, and later failures do not count.
+	// In lax mode, the path exists as soon as it yields one value, and an error after that is ignored.
 	r := &pathRun{ctx: ctx, useZone: useZone, path: p, onlyExistence: p.lax}
 	found, failed, err := runJSONPath(r, target, vars, silent)
 	if err != nil || failed {
@@ -119,8 +119,9 @@ type pathRun struct {
 	ctx                 *Context
 	useZone             bool
 	root, current, vars *JSONValue
-	// lax suppresses structural errors. It is also set below ** in strict mode, whereas path.lax alone controls the
-	// wrapping and unwrapping of arrays.
+	// lax is set while structural errors, such as a missing key, are ignored. That is the case in lax mode, and also in
+	// strict mode for the accessors that follow .**. Automatic wrapping and unwrapping of arrays depends on path.lax
+	// instead, which never changes.
 	lax bool
 	// onlyExistence is set if the caller only asks whether there is a value.
 	onlyExistence bool
@@ -141,7 +142,9 @@ func (r *pathRun) step(next *pathItem, v *JSONValue, unwrap bool, found *[]*JSON
 		const valueBytes, pairBytes = 128, 512
 		if r.foundBytes += valueBytes; v.isScalar() {
 			r.foundBytes += int64(len(v.Raw))
-		} else if v.Raw == "" { // Only keyvalue() makes objects.
+		} else if v.Raw == "" {
+			// A container without source text is a new {key, value, id} object from keyvalue(), so count its memory
+			// too.
 			r.foundBytes += pairBytes
 		}
 		return r.ctx.Reserve(r.foundBytes)
@@ -149,7 +152,8 @@ func (r *pathRun) step(next *pathItem, v *JSONValue, unwrap bool, found *[]*JSON
 	return r.run(next, v, unwrap, found)
 }
 
-// dropOperands returns to an earlier value of foundBytes.
+// dropOperands resets r.foundBytes to a value saved earlier, so that the operands evaluated since then no longer count
+// toward the reserved memory.
 func (r *pathRun) dropOperands(foundBytes int64) { r.foundBytes = foundBytes }
 
 // structural returns a structural error, or nil in lax mode.
@@ -352,7 +356,7 @@ func (r *pathRun) sequence(p *pathItem, v *JSONValue) ([]*JSONValue, error) {
 			flat = append(flat, e)
 			continue
 		}
-		const pointerBytes = 16 // The slice may have twice the capacity that it needs.
+		const pointerBytes = 16 // Each pointer takes 8 bytes, and append may allocate twice the capacity needed.
 		r.foundBytes += pointerBytes * int64(len(e.Items))
 		if err := r.ctx.Reserve(r.foundBytes); err != nil {
 			return nil, err

@@ -27,7 +27,7 @@ const (
 	pathKey      // .name
 	pathAnyKey   // .*
 	pathDeep     // .**{first to last}
-	pathIndexes  // [from to to, …]
+	pathIndexes  // a list of subscripts and ranges, as in [1, 3 to 5]
 	pathAnyIndex // [*]
 	pathFilter   // ?(left)
 	pathMethod   // .text()
@@ -365,7 +365,8 @@ func (p *pathParser) item(i pathItem) *pathItem {
 	if p.items++; p.items > maxPathItems {
 		p.fail(pgerror.New(pgerror.StatementTooComplex, "stack depth limit exceeded"))
 	}
-	// The recursion takes most of the memory, and a number can be much longer than it is written.
+	// itemBytes is far more than a pathItem takes, because it also covers the stack frames of the recursive parser. The
+	// text is counted separately, because a number such as 1e1000 is stored in expanded form.
 	const itemBytes = 2048
 	p.bytes += itemBytes + 3*int64(len(i.text))
 	if err := p.ctx.Reserve(p.bytes); err != nil {

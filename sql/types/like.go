@@ -10,7 +10,8 @@ import (
 
 var errLikeEscape = pgerror.New(pgerror.InvalidEscapeSequence, "LIKE pattern must not end with escape character")
 
-// longText is the length in bytes above which a match, whose time can be quadratic, checks for cancellation.
+// longText is the length in bytes above which LIKE checks for cancellation while it backtracks. Matching can take
+// quadratic time, but shorter strings always finish quickly.
 const longText = 256
 
 // Like matches a string against a LIKE pattern whose escape character is a backslash. If bytewise is set, _ matches one

@@ -33,7 +33,9 @@ func parseMacaddr(text string) (Datum, error) {
 	return DNull, invalidInput(Macaddr, text)
 }
 
-// scanMac parses six hexadecimal bytes. Each has at most two digits unless all are separated.
+// scanMac parses six hexadecimal bytes, with a separator after every group of bytes. The parameter together is the size
+// of a group. Within a group of several bytes, each byte has at most two digits. If every byte is separated, it may
+// have any number of digits, and the caller checks its range.
 func scanMac(s string, separator byte, together int) (values [6]uint64, ok bool) {
 	for i := range values {
 		if i > 0 && i%together == 0 {

@@ -19,7 +19,7 @@ type Budget interface {
 // contend for it.
 const SmallValueBytes = 256 << 10
 
-// DatumBytes is the size of a Datum, and so the least that an element of an array takes.
+// DatumBytes is the size of the Datum struct, which is the minimum memory per array element.
 const DatumBytes = int64(unsafe.Sizeof(Datum{}))
 
 // Size estimates the memory to which a datum refers. Memory that the elements of an array share counts for each
@@ -31,8 +31,9 @@ func (d Datum) Size() int64 {
 	return RefSize(d.Ref)
 }
 
-// RefSize estimates the memory of a numeric, interval, range, array or record. It is not much less than the length of
-// the value's text form, so a value that has been charged to a budget can be printed.
+// RefSize estimates the memory of the value in Datum.Ref: a numeric, interval, range, array or record. The estimate is
+// never much less than the length of the value's text form, so that charging a value to a budget also covers printing
+// it.
 func RefSize(ref any) int64 { return refSize(ref, 0) }
 
 // refSize is RefSize for a value that lies within depth arrays and records.
@@ -61,7 +62,9 @@ func refSize(ref any, depth int) int64 {
 }
 
 func elementsSize(elems []Datum, depth int) int64 {
-	// Each level of the text form doubles the quotes and backslashes of the levels within it.
+	// The text form of a nested value doubles the quotes and backslashes within it at each level of nesting, so it
+	// grows exponentially with depth. That growth is counted for values nested more than shallow levels deep. deepest
+	// and tooLarge keep the arithmetic from overflowing.
 	const shallow, deepest, tooLarge = 2, 30, 1 << 50
 	bytes := DatumBytes * int64(len(elems))
 	for i := range elems {
@@ -98,7 +101,8 @@ func (c *Context) Reserve(n int64) error {
 	return c.reserve(n)
 }
 
-// step is Reserve for a loop whose steps can be slow even if they take little memory.
+// step is like Reserve, but checks for cancellation even if n is small. It is for loops whose iterations can be slow
+// although they use little memory.
 func (c *Context) step(n int64) error {
 	if err := c.Interrupted(); err != nil {
 		return err
@@ -106,8 +110,9 @@ func (c *Context) step(n int64) error {
 	return c.Reserve(n)
 }
 
-// ReserveFor adds the size of a field to *total and reserves that. A row is built this way, because a short input can
-// become a large value: char(n) is padded, and a numeric may have an exponent.
+// ReserveFor adds the size of field to the running total *total, and reserves the new total. Code that builds a row
+// from text calls it for each field, because a short input can become a large value: char(n) is padded, and a numeric's
+// exponent is expanded.
 func (c *Context) ReserveFor(field Datum, total *int64) error {
 	*total += field.Size()
 	return c.Reserve(*total)

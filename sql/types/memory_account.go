@@ -1,8 +1,8 @@
 package types
 
-// Account tracks memory of which only the part beyond an allowance is taken from a Budget. Small amounts therefore cost
-// no synchronization, and are available even when other sessions have exhausted the node's budget. It is not safe for
-// concurrent use.
+// Account tracks the memory of one consumer. The first Allowance bytes are free, and only the excess is taken from the
+// shared Budget. Small amounts therefore need no synchronization, and are available even when other sessions have
+// exhausted the node's budget. It is not safe for concurrent use.
 type Account struct {
 	// Budget may be nil, which means that there is no limit.
 	Budget Budget
@@ -34,7 +34,8 @@ func (a *Account) Shrink(n int64) {
 	a.used -= n
 }
 
-// Resize changes one holder's share of the account from *part to n bytes. If it fails, nothing changes.
+// Resize changes the size of one of the allocations that the account covers. part points to the caller's record of that
+// allocation's size in bytes, which Resize sets to n. If it fails, nothing changes.
 func (a *Account) Resize(part *int64, n int64) error {
 	if n > *part {
 		if err := a.Grow(n - *part); err != nil {
@@ -46,7 +47,7 @@ func (a *Account) Resize(part *int64, n int64) error {
 	return nil
 }
 
-// Trim reduces one holder's share of the account to at most n bytes.
+// Trim is like Resize, but only shrinks: it does nothing if *part is already at most n.
 func (a *Account) Trim(part *int64, n int64) {
 	if n < *part {
 		a.Shrink(*part - n)
@@ -54,7 +55,7 @@ func (a *Account) Trim(part *int64, n int64) {
 	}
 }
 
-// Release removes one holder's share of the account, and sets *part to zero.
+// Release removes the allocation of *part bytes from the account, and sets *part to zero.
 func (a *Account) Release(part *int64) { a.Trim(part, 0) }
 
 // Clear empties the account.

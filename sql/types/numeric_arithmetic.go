@@ -244,7 +244,8 @@ func PowerNumeric(ctx *Context, a, b *apd.Decimal) (*apd.Decimal, error) {
 	if signA == 0 {
 		return &apd.Decimal{Exponent: -numericMinSignificant}, nil
 	}
-	const maxLogarithm = 2000 * 3.01 // as in PostgreSQL, whose results have up to about 2,600 digits
+	// PostgreSQL's limit on the natural logarithm of the result, which allows about 2,600 decimal digits
+	const maxLogarithm = 2000 * 3.01
 	logarithm := estimateLogarithm(a, b)
 	if math.Abs(logarithm) > maxLogarithm {
 		if logarithm > 0 {
@@ -306,7 +307,7 @@ func powerOfInteger(ctx *Context, a *apd.Decimal, exponent, scale int64) (*apd.D
 	return checkedNumeric(rescale(result, scale))
 }
 
-// leadingFraction returns the number's digits as d.ddd….
+// leadingFraction returns the significand that |d| has in scientific notation, for example 1.234 for 1234.
 func leadingFraction(d *apd.Decimal) float64 {
 	text := d.Coeff.Append(nil, 10)
 	if len(text) > 18 {

@@ -29,10 +29,11 @@ func estimateLogarithm(a, b *apd.Decimal) float64 {
 // powerToScale returns a^b rounded to a scale. The result has about weight digits before its decimal point. If a is
 // negative, b must be an integer.
 func powerToScale(a, b *apd.Decimal, scale, weight int64) *apd.Decimal {
-	// An error in the logarithm is multiplied by b.
+	// The power is computed as exp(b × ln a), which multiplies any error in ln a by b. So add one digit of precision
+	// for each integer digit of b.
 	precision := bitsFor(max(scale+weight, 0) + max(b.NumDigits()+int64(b.Exponent), 0))
 	if CompareNumeric(new(apd.Decimal).Abs(a), apd.New(1, 0)) == 0 {
-		precision = bitsFor(scale) // The logarithm is exact, however large b is.
+		precision = bitsFor(scale) // |a| is 1, so ln |a| is exactly 0 and needs no extra precision, however large b is.
 	}
 	x := binaryLogarithm(binaryOf(new(apd.Decimal).Abs(a), precision))
 	x = binaryExponential(x.Mul(x, binaryOf(b, precision)))
@@ -51,7 +52,8 @@ func ExponentialToScale(x *apd.Decimal, scale, weight int64) *apd.Decimal {
 	return decimalOf(binaryExponential(binaryOf(x, bitsFor(scale+max(weight, 0)))), scale)
 }
 
-// bitsFor returns the precision with which a result of so many decimal digits is computed.
+// bitsFor returns the binary precision to use for computing a result with the given number of decimal digits. It
+// includes guard digits to absorb rounding errors.
 func bitsFor(digits int64) uint {
 	const guardDigits = 30
 	return uint(float64(digits+guardDigits) * math.Log2(10))
@@ -102,7 +104,7 @@ func binaryLogarithm(x *big.Float) *big.Float {
 }
 
 // binaryExponential returns e^x with the precision of x. It halves x until the Taylor series converges quickly, and
-// squares the sum as often.
+// then squares the result once for each halving.
 func binaryExponential(x *big.Float) *big.Float {
 	halvings := max(x.MantExp(nil)+int(math.Sqrt(float64(x.Prec()))), 0)
 	precision := x.Prec() + uint(halvings) + 32

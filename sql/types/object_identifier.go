@@ -14,7 +14,8 @@ import (
 	"github.com/cairndb/cairn/sql/pgerror"
 )
 
-// maxObjectNameBytes bounds the work of a lookup, which cannot be canceled. It is enough for any function's signature.
+// maxObjectNameBytes is the longest input that the reg* types accept. The limit exists because parsing and looking up a
+// name cannot be canceled. It is enough for any function's signature.
 const maxObjectNameBytes = 64 << 10
 
 // parseReg is the input function of the reg* types. It accepts an object's name or OID.
@@ -203,7 +204,9 @@ func appendReg(b []byte, ctx *Context, t *T, d Datum) []byte {
 			return appendSignature(append(b, o.Name...), o, t.OID == RegoperatorOID, true)
 		}
 	}
-	if ctx.Session() != nil && ctx.Interrupted() == nil { // An array may need many of these lookups.
+	// Skip the catalog lookup once the statement is canceled, because printing an array of OIDs does one lookup per
+	// element.
+	if ctx.Session() != nil && ctx.Interrupted() == nil {
 		if name, ok, err := ctx.Session().ObjectName(ctx.Statement(), t, oid); err == nil && ok {
 			return append(b, name...)
 		}

@@ -269,7 +269,8 @@ func subtractRanges(subtype *T, a, b []*Range) []*Range {
 	for _, x := range a {
 		parts := []*Range{x}
 		for ; len(b) > 0; b = b[1:] {
-			if last := len(parts) - 1; last >= 0 { // Only the last part can overlap a later range.
+			// The ranges of b are sorted, so b[0] can only overlap the last of the parts of x that remain.
+			if last := len(parts) - 1; last >= 0 {
 				parts = append(parts[:last], subtractRange(subtype, parts[last], b[0])...)
 			}
 			if compareBounds(subtype, b[0].Upper, x.Upper) >= 0 {

@@ -61,7 +61,8 @@ func bind(c *candidate, args []*T, variadicArray bool) (*Bound, error) {
 	return b, nil
 }
 
-// addGuard protects the node from calls with large arguments.
+// addGuard wraps the call's implementation in a guard (see guard.go), which limits its memory and lets it be canceled
+// when the arguments are large.
 func (b *Bound) addGuard() {
 	g := guardOf(cmp.Or(b.Procedure, b.Name), b.Volatility, b.Args)
 	if g != nil && b.Eval != nil {

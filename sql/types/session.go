@@ -29,8 +29,8 @@ type SequenceFunctions interface {
 	// CurrentValue returns the last value that NextValue returned for the sequence in this session, or 55000 if there
 	// is none.
 	CurrentValue(ctx context.Context, sequence OID) (int64, error)
-	// SetValue sets the sequence's value. If called is set, the next value comes after it. It returns 22003 if the
-	// value is out of bounds.
+	// SetValue implements setval. If called (setval's is_called) is true, the next nextval returns the number after
+	// value, and otherwise value itself. It returns 22003 if value is out of bounds.
 	SetValue(ctx context.Context, sequence OID, value int64, called bool) error
 	// LastValue returns the last value that NextValue returned for any sequence in this session, or 55000 if there is
 	// none.
@@ -65,8 +65,9 @@ type ConnectionFunctions interface {
 	CurrentUser() string
 	SessionUser() string
 	CurrentDatabase() string
-	// SearchPath returns the schemas of the search path that exist, in order. If implicit is set, it includes
-	// implicitly searched schemas such as pg_catalog. current_schema() is the first schema without implicit.
+	// SearchPath returns the schemas of the search path that exist, in order. If the parameter implicit is true, it
+	// includes schemas that are searched without being listed, such as pg_catalog. current_schema() is the first
+	// element of the result when implicit is false.
 	SearchPath(ctx context.Context, implicit bool) ([]string, error)
 	// BackendPID returns the process ID that the session sent in BackendKeyData.
 	BackendPID() int32
@@ -174,7 +175,7 @@ type PrivilegeCheck struct {
 	// the column instead, in which case an unknown column causes 42703.
 	Column     int32
 	ColumnName string
-	// Sequence says that the object must be a sequence; any other relation is 42809.
+	// Sequence is set if the object must be a sequence. Any other relation then causes error 42809.
 	Sequence bool
 	// Privileges are in upper case, such as "SELECT", and any one of them suffices. WithGrant[i] also requires the
 	// grant option for Privileges[i].

@@ -66,8 +66,9 @@ func unknownZone(name string) *pgerror.Error {
 	return pgerror.Newf(pgerror.InvalidParameterValue, "time zone \"%s\" not recognized", name)
 }
 
-// LookupZone finds the time zone of AT TIME ZONE and of functions that take one. As in PostgreSQL, an abbreviation
-// comes before a zone of the same name, so CET is a fixed offset here and observes summer time in SET TIME ZONE.
+// LookupZone finds a time zone for AT TIME ZONE and for functions that take a zone name. As in PostgreSQL, an
+// abbreviation takes precedence over a zone of the same name. For example, CET is a fixed offset here, whereas in SET
+// TIME ZONE it names the zone that observes summer time.
 func LookupZone(name string) (*time.Location, error) {
 	if history := changingAbbreviation(name); history != nil {
 		return history, nil
@@ -216,8 +217,9 @@ func offsetAt(location *time.Location, timestamp int64) int {
 }
 
 // offsetOfLocal returns a zone's offset at a local timestamp. For a time that a daylight saving transition skips, it
-// returns the offset before the transition, and for a time that occurs twice, the offset after it. An abbreviation such
-// as MSK has its new meaning in both cases.
+// returns the offset before the transition, and for a time that occurs twice, the offset after it. If location stands
+// for an abbreviation whose offset has changed, such as MSK (see changingAbbreviation), it returns the offset after the
+// change in both cases.
 func offsetOfLocal(location *time.Location, local int64) int {
 	if location == time.UTC {
 		return 0

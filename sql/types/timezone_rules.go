@@ -15,8 +15,9 @@ type zonePeriod struct {
 	offset int
 }
 
-// makeLocation returns a zone that goes through some periods and then follows a POSIX rule, unless that is empty.
-// Package time accepts such zones only in the TZif format of RFC 8536.
+// makeLocation builds a time.Location from a list of periods with fixed offsets. If rule is not empty, it is a POSIX
+// time zone specification that applies from the last period on. Package time has no constructor for such zones, so
+// makeLocation encodes them in the TZif format (RFC 8536) and loads that.
 func makeLocation(name, abbreviation string, periods []zonePeriod, rule string) (*time.Location, error) {
 	header := func(b []byte, transitions, kinds, characters int) []byte {
 		b = append(append(b, "TZif2"...), make([]byte, 15+3*4)...)
@@ -53,7 +54,8 @@ var changingZones = sync.OnceValue(func() map[string]func() *time.Location {
 	return zones
 })
 
-// changingAbbreviation returns the history of an abbreviation such as MSK, or nil if its offset is fixed.
+// changingAbbreviation looks up a time zone abbreviation whose UTC offset has changed over the years, such as MSK. It
+// returns a zone that has the abbreviation's offset at each point in time, or nil if name is not such an abbreviation.
 func changingAbbreviation(name string) *time.Location {
 	if history := changingZones()[strings.ToLower(name)]; history != nil {
 		return history()
@@ -70,7 +72,7 @@ func historyOf(abbreviation, zone string) *time.Location {
 		return nil
 	}
 	var periods []zonePeriod
-	const lastYear = 2037 // Later changes follow a yearly rule.
+	const lastYear = 2037 // Stop here, because later transitions only repeat a yearly rule.
 	for at := time.Unix(dawnOfTime, 0).In(location); !at.IsZero() && at.Year() <= lastYear; _, at = at.ZoneBounds() {
 		name, offset := at.Zone()
 		if name == abbreviation && (len(periods) == 0 || periods[len(periods)-1].offset != offset) {

@@ -372,7 +372,9 @@ func splitQualifiedName(text string) (names []string, quoted bool, err error) {
 		if s == "" {
 			return names, quoted, nil
 		}
-		const maxNames = 100 // No valid name has more than three parts, and a short list of them gets a better error.
+		// No valid name has more than three parts. The limit is higher so that a name with a few parts too many gets a
+		// more specific error from the caller.
+		const maxNames = 100
 		if s[0] != '.' || len(names) == maxNames {
 			return nil, false, invalid
 		}

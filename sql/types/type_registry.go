@@ -127,7 +127,8 @@ func All() []*T { return typeOrder }
 // IsPseudo reports whether t is a pseudo-type, which no column can have.
 func (t *T) IsPseudo() bool { return t.Category == 'P' || t.OID == UnknownOID }
 
-// IsNamedRow reports whether t is a composite type, or the record of a relation that a cast names.
+// IsNamedRow reports whether t is a row type with a name, as opposed to the anonymous type record. That is a composite
+// type, or the row type of a table or view that a cast refers to.
 func (t *T) IsNamedRow() bool { return t.Family == TupleFamily && t.Name != "record" }
 
 // FieldType returns the type of field i of a row of type t. For an anonymous record, it takes the type from the row.

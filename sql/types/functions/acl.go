@@ -7,8 +7,8 @@ import (
 	"github.com/cairndb/cairn/sql/types"
 )
 
-// defaultPrivileges are the privileges that the owner and PUBLIC have on a new object, by the letter that acldefault
-// takes for its kind (table 5.2 of PostgreSQL's manual).
+// defaultPrivileges lists the privileges that the owner and PUBLIC have on a new object (table 5.2 of PostgreSQL's
+// manual). The key is the letter that identifies the kind of object in a call of acldefault.
 var defaultPrivileges = map[string]struct{ owner, public string }{
 	"c": {},              // column
 	"r": {"arwdDxt", ""}, // table or view

@@ -112,7 +112,8 @@ func (s *integerSum) Merge(_ *types.Context, o types.Accumulator) error {
 	return nil
 }
 
-// decimalSum sums numerics and integers exactly. Integers accumulate in small until it would overflow.
+// decimalSum implements sum and avg exactly, for numeric and integer inputs. For speed, integers are added to the int64
+// field small, which is moved into the decimal field sum whenever it would overflow.
 type decimalSum struct {
 	integers, average bool
 	n                 int64

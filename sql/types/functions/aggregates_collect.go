@@ -64,7 +64,9 @@ func (c *arrayCollection) Add(_ *types.Context, a []types.Datum) error {
 	if a[0].Null {
 		return pgerror.New(pgerror.NullValueNotAllowed, "cannot accumulate null arrays")
 	}
-	if c.nested.IsVector() { // The result has the same type, which cannot have a second dimension.
+	// Aggregating int2vector or oidvector values would give a two-dimensional value of the same type, which these types
+	// do not allow.
+	if c.nested.IsVector() {
 		return types.InvalidVector(c.nested)
 	}
 	array := a[0].Array()

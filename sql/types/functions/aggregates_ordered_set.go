@@ -60,7 +60,8 @@ type hypothetical struct {
 	args   []*types.T
 	order  []types.Direction
 	result func(*hypothetical) types.Datum
-	// before counts the rows that sort earlier, and groups counts their peer groups.
+	// rows counts all input rows. before counts those that sort before the hypothetical row, and peers those that sort
+	// equal to it. groups counts the distinct sort keys among the rows before it, for dense_rank.
 	rows, before, peers, groups int64
 	last                        []types.Datum
 }

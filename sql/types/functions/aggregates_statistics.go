@@ -9,7 +9,8 @@ import (
 	"github.com/cairndb/cairn/sql/types"
 )
 
-// deviation selects the sample or population statistic, and the variance or the standard deviation (root).
+// deviation selects one of the variance and standard deviation aggregates. sample chooses the sample statistic over the
+// population statistic, and root chooses the standard deviation over the variance.
 type deviation struct{ sample, root bool }
 
 var deviations = map[string]deviation{

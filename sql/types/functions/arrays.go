@@ -227,8 +227,9 @@ func (d definitions) search(signature string, bind func(args []*types.T, ret *ty
 	})
 }
 
-// notDistinct implements IS NOT DISTINCT FROM. One comparison can be slow, so it returns false once the statement is
-// canceled.
+// notDistinct implements IS NOT DISTINCT FROM for the functions that search arrays. Comparing large values can be slow,
+// so once the statement is canceled it skips the comparison and returns false. The wrapper in definitions.search then
+// reports the cancellation.
 func notDistinct(ctx *types.Context, t *types.T, a, b types.Datum) bool {
 	if a.Null || b.Null {
 		return a.Null && b.Null
@@ -288,7 +289,8 @@ func defineArraySearch(d definitions) {
 	})
 }
 
-// splitText splits s at a separator, or into characters if that is NULL. Parts that equal null become NULL.
+// splitText splits s at each occurrence of separator, or into single characters if separator is NULL. Parts that equal
+// the parameter null (the null_string argument of string_to_array) become NULL.
 func splitText(ctx *types.Context, s string, separator, null types.Datum) ([]types.Datum, error) {
 	count := 1
 	switch {

@@ -102,7 +102,8 @@ func defineTypeFunctions(d definitions) {
 			if err != nil {
 				return types.DNull, err
 			}
-			// A stored numeric has a two-byte header, whereas the binary form has eight bytes.
+			// PostgreSQL stores a numeric with 6 bytes of overhead (a 4-byte length and a 2-byte header), whereas the
+			// binary form in b has an 8-byte header.
 			if t.OID == types.NumericOID {
 				return types.Int(int64(len(b)) - 2), nil
 			}
@@ -236,7 +237,8 @@ func keywordRows(*types.Context, []types.Datum) (types.RowSource, error) {
 	return rows, nil
 }
 
-// defineFunctionDefinitions implements the pg_get_function_* functions. The session describes user-defined functions.
+// defineFunctionDefinitions implements the pg_get_function_* functions. Built-in functions are described from the
+// registry, and user-defined functions by asking the session.
 func defineFunctionDefinitions(d definitions) {
 	describe := func(kind types.DefinitionKind, f func(o *types.Overload) string) types.EvalFunc {
 		return func(ctx *types.Context, a []types.Datum) (types.Datum, error) {

@@ -50,7 +50,8 @@ func defineCitext(d definitions) {
 	})
 }
 
-// withoutCase adds the flag "i" to argument n, unless the flags ask for a case-sensitive match.
+// withoutCase returns the arguments of a regexp_* call with "i" (ignore case) added to the flags, which are argument n
+// and may be omitted. Flags that contain "c" (case-sensitive) are left unchanged.
 func withoutCase(a []types.Datum, n int) []types.Datum {
 	flags := optional(a, n, "")
 	if !strings.Contains(flags, "c") {

@@ -56,7 +56,8 @@ func parseJSON(text string) (*jsonValue, error) {
 	return v, nil
 }
 
-// decodeJSON is parseJSON for the functions that convert the value's strings to text.
+// decodeJSON is like parseJSON, but first rejects Unicode escapes that cannot be converted to text, such as \u0000. It
+// is for functions that return the strings within a JSON value as text.
 func decodeJSON(text string) (*jsonValue, error) {
 	if err := types.CheckJSONEscapes(text); err != nil {
 		return nil, err
@@ -346,7 +347,8 @@ func (v *jsonValue) appendCompact(b []byte) []byte {
 	return v.appendJSONB(b)
 }
 
-// indentation returns the number of spaces that appendPretty indents the value with.
+// indentation returns the total number of spaces that appendPretty writes to indent v and everything within it, so that
+// the caller can reserve memory first.
 func (v *jsonValue) indentation(level int64) int64 {
 	spaces := 4 * level
 	if v.kind == jsonArray || v.kind == jsonObject {

@@ -25,7 +25,8 @@ func defineJSONPaths(d definitions) {
 					return nil, err
 				}
 				values[i] = types.String(string(b))
-				bytes += datumBytes + 2*int64(len(b)) // An array of the values copies them once more.
+				// Count the text twice, because jsonb_path_query_array copies it into its result.
+				bytes += datumBytes + 2*int64(len(b))
 				if err := ctx.Reserve(bytes); err != nil {
 					return nil, err
 				}

@@ -62,7 +62,7 @@ func defineMath(d definitions) {
 			case x < 0:
 				return -1
 			}
-			return 0 // for NaN as well
+			return 0 // The sign of NaN is also 0.
 		},
 	} {
 		d.scalar(name+"(float8)", float1(f))
@@ -384,7 +384,8 @@ func defineIntegers(d definitions) {
 	})
 }
 
-// gcd returns the greatest common divisor. It is negative only if it is the smallest int64.
+// gcd returns the greatest common divisor of a and b. The result is non-negative, except when it would be 2^63, which
+// overflows to math.MinInt64.
 func gcd(a, b int64) int64 {
 	for b != 0 {
 		if b == -1 {
@@ -411,7 +412,8 @@ func defineBuckets(d definitions) {
 		case low == high:
 			return types.DNull, pgerror.New(invalidWidthBucket, "lower bound cannot equal upper bound")
 		}
-		if low > high { // Mirror a descending histogram.
+		// The bounds are in descending order. Negate all three values to reduce this to the ascending case.
+		if low > high {
 			x, low, high = -x, -low, -high
 		}
 		switch {

@@ -139,14 +139,15 @@ func divideTruncated(a, b *apd.Decimal) *apd.Decimal {
 	return fixZero(out)
 }
 
-// leading returns the weight of the first digit in base 10000 and that digit.
+// leading returns the first digit of d in base 10000, which is how PostgreSQL stores numerics, and that digit's weight
+// (its power of 10000). For example, 123456 has the digit 12 and the weight 1.
 func leading(d *apd.Decimal) (weight int, digit int) {
 	if d.IsZero() {
 		return 0, 0
 	}
 	adjusted := int(d.NumDigits()) + int(d.Exponent) - 1
 	weight = floorQuotient(adjusted, 4)
-	// The first digit has adjusted-4·weight+1 decimal digits.
+	// want is the number of decimal digits, from 1 to 4, that make up the first base-10000 digit.
 	want := adjusted - 4*weight + 1
 	digits := d.Coeff.String()
 	for i := range want {
@@ -166,7 +167,8 @@ func floorQuotient(a, b int) int {
 	return q
 }
 
-// limitScale raises a result's scale to that of the inputs, and clamps it to PostgreSQL's limit.
+// limitScale returns the scale for a function's result: the proposed scale or the largest scale of the inputs,
+// whichever is greater, but at most numericMaximumScale.
 func limitScale(scale int, inputs ...*apd.Decimal) int32 {
 	for _, d := range inputs {
 		scale = max(scale, int(scaleOf(d)))
@@ -174,7 +176,7 @@ func limitScale(scale int, inputs ...*apd.Decimal) int32 {
 	return int32(min(max(scale, 0), numericMaximumScale))
 }
 
-// adjusted returns the exponent of the first decimal digit.
+// adjusted returns the exponent that d has in scientific notation, for example 2 for 123.4.
 func adjusted(d *apd.Decimal) int { return int(d.NumDigits()) + int(d.Exponent) - 1 }
 
 func numericSquareRoot(d *apd.Decimal, scale int32) *apd.Decimal {
@@ -187,12 +189,14 @@ func numericSquareRoot(d *apd.Decimal, scale int32) *apd.Decimal {
 
 func squareRootScale(d *apd.Decimal) int32 {
 	weight, _ := leading(d)
-	// The result has half the weight in decimal digits, as in numeric_sqrt.
+	// Estimate the decimal exponent of the square root, which has about half as many digits as d (2 for each base-10000
+	// digit), as PostgreSQL's numeric_sqrt does.
 	decimal := (weight+1)*2 - 1
 	return limitScale(numericMinimumDigits-decimal, d)
 }
 
-// logarithmWeight estimates the decimal weight of ln(d).
+// logarithmWeight estimates the exponent of ln(d) in scientific notation. Callers use it to choose a result scale that
+// gives enough significant digits.
 func logarithmWeight(d *apd.Decimal) int {
 	if d.Negative || d.IsZero() {
 		return 0
@@ -207,7 +211,7 @@ func logarithmWeight(d *apd.Decimal) int {
 	}
 	digits := d.Coeff.String()
 	weight, _ := leading(d)
-	// The first two digits in base 10000.
+	// Approximate d by its first two base-10000 digits, which make up the first want decimal digits.
 	want := adjusted(d) - 4*weight + 1 + 4
 	value := 0.0
 	for i := range want {

@@ -26,8 +26,8 @@ type numberFormat struct {
 	signAfter            bool
 	signAt               int
 	decimal, fill, zero  bool
-	sign, bracket        bool // S, PR
-	minus, plus          bool // MI, PL
+	sign, bracket        bool // the format contains S or PR, respectively
+	minus, plus          bool // the format contains MI or PL, respectively (SG sets both)
 	roman, multiply      bool
 	exponent             bool
 }
@@ -58,7 +58,8 @@ func parseNumberFormat(format string) (f numberFormat, _ error) {
 	return f, nil
 }
 
-// take validates a pattern and updates the format's summary.
+// take records one template pattern, such as "9" or "MI", in the counts and flags of f. It returns an error if the
+// pattern conflicts with an earlier one.
 func (f *numberFormat) take(pattern string) error {
 	if f.exponent && pattern != "EEEE" {
 		return errNumberFormat("\"EEEE\" must be the last pattern used")
@@ -302,9 +303,10 @@ type numberWriter struct {
 	leading  int
 	position int // the index among the format's digit and decimal point patterns
 	count    int // the number of positions to write
-	// lastRelevant is the offset after which FM omits trailing zeros, or -1.
+	// lastRelevant is the offset in number of the last character to print in fill mode (FM), which omits trailing zeros
+	// after the decimal point. It is -1 if nothing is omitted.
 	lastRelevant int
-	sign         byte // '+', '-', 0
+	sign         byte // '+' or '-', or 0 for Roman numerals
 	signWritten  bool
 	inNumber     bool
 	roman        string

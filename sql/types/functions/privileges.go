@@ -65,7 +65,9 @@ func definePrivileges(d definitions) {
 	}
 }
 
-// roleArgument returns the role to check, which defaults to the current user, and the remaining arguments.
+// roleArgument splits off the optional first argument of a has_*_privilege call, which is the role to check, and
+// returns that role and the remaining arguments. kind is that argument's part of the signature: "oid,", "name,", or ""
+// if it is omitted and the current user is checked.
 func roleArgument(
 	ctx *types.Context, s types.SessionFunctions, kind string, a []types.Datum,
 ) (types.OID, []types.Datum, error) {

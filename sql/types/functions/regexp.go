@@ -35,7 +35,8 @@ func compilePattern(ctx *types.Context, text, flags string) (*pattern, error) {
 	return p, err
 }
 
-// compileSingle is compilePattern for functions without the global option.
+// compileSingle is like compilePattern, but rejects the "g" (global) flag. function is the name of the SQL function,
+// for the error message.
 func compileSingle(ctx *types.Context, function, text, flags string) (*pattern, error) {
 	if strings.Contains(flags, "g") {
 		e := pgerror.Newf(pgerror.InvalidParameterValue, "%s does not support the \"global\" option", function)
@@ -74,7 +75,8 @@ func (p *pattern) all(ctx *types.Context, s string, from, limit int) ([][]int, e
 	return found, nil
 }
 
-// matchesBytes estimates the memory of the matches, assuming that the given number of datums is created for each.
+// matchesBytes estimates the memory of the match offsets in found, plus that of the result that the caller builds from
+// them. The parameter datums is the number of datums that the caller creates per match.
 func matchesBytes(found [][]int, datums int) int64 {
 	if len(found) == 0 {
 		return 0
@@ -158,7 +160,7 @@ func defineRegularExpressions(d definitions) {
 					return nil, err
 				}
 				if len(found) > 0 {
-					const arrayDatums = 3 // An array takes about this much, without its elements.
+					const arrayDatums = 3 // An array's own overhead is about the size of three datums.
 					if err := ctx.Reserve(matchesBytes(found, arrayDatums+len(found[0])/2)); err != nil {
 						return nil, err
 					}
@@ -391,8 +393,9 @@ func definePositions(d definitions) {
 	})
 }
 
-// nthMatch returns the span of the nth match or of one of its groups, or nil if there is none. Arguments 2 and 3 are
-// start and n, and subexpression is the index of the argument that selects the group.
+// nthMatch implements the search of regexp_instr and regexp_substr. It returns the start and end byte offsets of the
+// nth match, or of one of its capture groups, or nil if there is none. a holds the SQL arguments: the string, the
+// pattern, and optionally the start position and n. a[subexpression], if present, is the number of the group.
 func nthMatch(ctx *types.Context, function string, a []types.Datum, flags string, subexpression int) ([]int, error) {
 	start, err := parameter(a, 2, "start", 1, 1)
 	if err != nil {

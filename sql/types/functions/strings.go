@@ -146,8 +146,9 @@ func text2(f func(a, b string) string) types.EvalFunc {
 	}
 }
 
-// trimming returns a function that removes a set of characters. It looks the characters up in a map if the set is long,
-// because searching it for each of them would take quadratic time.
+// trimming returns the implementation of btrim, ltrim or rtrim with a set of characters. A short set is passed to bySet
+// (such as strings.Trim). A long set is put in a map and used through byTest (such as strings.TrimFunc), because
+// scanning it for each trimmed character would take quadratic time.
 func trimming(bySet func(s, set string) string, byTest func(string, func(rune) bool) string) types.EvalFunc {
 	const longSet = 64
 	return text2(func(s, set string) string {
@@ -199,8 +200,7 @@ func reverse(s string) string {
 	return string(out)
 }
 
-// substring returns the characters from start to end, both from 0; end may lie
-// beyond the text.
+// substring returns the characters of s at the zero-based positions [start, end). end may lie beyond the end of s.
 func substring(s string, start, end int64) string {
 	if start >= end {
 		return ""
@@ -242,7 +242,8 @@ func substringFor(_ *types.Context, a []types.Datum) (types.Datum, error) {
 	return types.String(substring(a[0].S, start, end)), nil
 }
 
-// overlay replaces length units of a[0], starting at position a[2], with a[1]. slice determines whether the units are
+// overlay implements the SQL function overlay. It replaces the part of a[0] that starts at the one-based position a[2]
+// and has the given length with a[1]. The function slice (substring or subbytes) determines whether positions count
 // characters or bytes.
 func overlay(a []types.Datum, length int64, slice func(string, int64, int64) string) (types.Datum, error) {
 	if a[2].I <= 0 {
@@ -270,7 +271,7 @@ func pad(ctx *types.Context, s string, length int64, fill string, left bool) (ty
 	}
 	per := int64(utf8.RuneCountInString(fill))
 	missing := length - have
-	// The padding is built first and then copied into the result.
+	// Reserve twice the size of the padding, because it is built first and then copied into the result.
 	if err := ctx.Reserve(int64(len(s)) + 2*(missing/per+1)*int64(len(fill))); err != nil {
 		return types.DNull, err
 	}

@@ -78,7 +78,8 @@ func defineTextSearch(d definitions) {
 	defineTokens(d)
 }
 
-// searchedKeys is the flag bit for object keys. The lower bits are for the kinds of values.
+// searchedKeys is the bit that selects object keys in the mask of what json_to_tsvector indexes. Each lower bit,
+// 1<<kind, selects the values of one jsonKind.
 const searchedKeys = 1 << (jsonObject + 1)
 
 // searchedKinds reads the flags of json_to_tsvector: a string or an array of strings.

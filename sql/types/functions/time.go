@@ -87,8 +87,8 @@ func defineAges(d definitions) {
 	})
 }
 
-// calendarAge is a - b in years, months, days and time, borrowing days from the
-// months of the earlier or later date as timestamp_age does.
+// calendarAge returns a - b in years, months, days and time, as PostgreSQL's age() does. If the difference in days is
+// negative, it borrows a month, whose length is that of the month of the earlier timestamp.
 func calendarAge(a, b int64) types.IntervalValue {
 	x, y := civilOf(a), civilOf(b)
 	sign := 1
@@ -196,7 +196,9 @@ func truncateTimestamp(unitName string, timestamp int64, t *types.T, location *t
 	switch {
 	case location == nil:
 	case unit == "microsecond" || unit == "millisecond" || unit == "second" || unit == "minute" || unit == "hour":
-		truncated = timestamp - (local - truncated) // Keep the same UTC offset.
+		// For units below a day, keep the original UTC offset instead of looking it up again, because the truncated
+		// local time may be ambiguous at a daylight saving transition.
+		truncated = timestamp - (local - truncated)
 	default:
 		truncated = fromLocal(location, truncated)
 	}
@@ -363,7 +365,9 @@ func defineTimeConstructors(d definitions) {
 		})
 }
 
-// carry moves whole multiples of size from low to high, such that the two do not have opposite signs.
+// carry normalizes a quantity that is split into a large unit (high) and a small unit (low), where one large unit
+// equals size small ones, such as days and microseconds. It moves whole large units from low to high, and then borrows
+// one back if the two have opposite signs.
 func carry(high, low, size int64) (int64, int64) {
 	high, low = high+low/size, low%size
 	if sign := int64(cmp.Compare(high, 0)); sign*low < 0 {
@@ -383,8 +387,8 @@ func sumOfMicros(units, size, micros int64) (int64, error) {
 }
 
 func defineJustification(d definitions) {
-	// justify carries whole days out of the time, or whole months out of the days, or both, and gives the remainders
-	// the sign of the larger unit.
+	// justify returns one of the justify_* functions. If toDays is true, each 24 hours of the time become a day. If
+	// toMonths is true, each 30 days become a month. The remainders get the sign of the larger unit.
 	justify := func(toDays, toMonths bool) types.EvalFunc {
 		return func(_ *types.Context, a []types.Datum) (types.Datum, error) {
 			v := a[0].Interval()
@@ -469,7 +473,8 @@ func defineOverlaps(d definitions) {
 	}
 }
 
-// periodsOverlap uses three-valued logic: the endpoints that are not NULL may suffice to decide the result.
+// periodsOverlap implements (start1, end1) OVERLAPS (start2, end2). If an endpoint is NULL, the result is NULL unless
+// the other endpoints suffice to decide it.
 func periodsOverlap(t *types.T, start1, end1, start2, end2 types.Datum) types.Datum {
 	order := func(start, end types.Datum) (types.Datum, types.Datum, bool) {
 		if start.Null {
@@ -554,7 +559,7 @@ func defineTimeZones(d definitions) {
 			}
 			micros, old := types.TimeTZParts(a[1].I)
 			offset := offsetAt(location, ctx.TransactionTime)
-			if max(offset, -offset) >= secondsPerDay { // A timetz could not represent it.
+			if max(offset, -offset) >= secondsPerDay { // A timetz cannot represent an offset of a day or more.
 				return types.DNull, pgerror.New(pgerror.InvalidTimeZoneDisplacement,
 					"time zone displacement out of range")
 			}
@@ -564,7 +569,7 @@ func defineTimeZones(d definitions) {
 	}
 }
 
-// sleep waits until the deadline or the end of the statement.
+// sleep waits for the duration. It returns early, with an error, if the statement is canceled.
 func sleep(ctx *types.Context, duration time.Duration) error {
 	statement := ctx.Ctx
 	if statement == nil {

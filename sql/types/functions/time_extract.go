@@ -103,7 +103,8 @@ func defineExtract(d definitions) {
 			}
 			if (t == types.Timestamp || t == types.TimestampTZ) && v.Form == apd.Finite &&
 				timeUnits[unitSpelling(a[0].S)] == "epoch" {
-				// Use floating point throughout, so that the microseconds are rounded first.
+				// Convert the microseconds to a float before dividing, instead of converting the exact decimal v. The
+				// two orders can round differently.
 				const epoch = postgresEpoch * microsPerSecond
 				if a[1].I > math.MaxInt64-epoch {
 					return types.Float((float64(a[1].I) + epoch) / microsPerSecond), nil
@@ -199,7 +200,7 @@ func partOfOffset(unit string, offset int) *apd.Decimal {
 func partOfCalendar(unit string, c civil) *apd.Decimal {
 	days := c.days()
 	year := int64(c.year)
-	// There is no year 0.
+	// shown converts an internal year, in which 0 is 1 BC, to the year that extract reports, in which 1 BC is -1.
 	shown := func(y int64) *apd.Decimal {
 		if y <= 0 {
 			y--

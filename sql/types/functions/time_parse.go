@@ -118,8 +118,9 @@ func (r *timeReader) skipBlanks() int {
 	return n
 }
 
-// read parses the input according to the format. After extra input has been skipped, the same number of literal
-// characters in the format consume no input.
+// read parses the input according to the format's nodes. Outside FX mode it skips extra white space in the input, and
+// counts it in r.skipped. A literal character of the format normally consumes one input character, but while r.skipped
+// is positive it is matched against the skipped input instead.
 func (r *timeReader) read(nodes []formatNode) error {
 	for i, n := range nodes {
 		if r.rest == "" && r.strict {
@@ -173,8 +174,9 @@ func (r *timeReader) read(nodes []formatNode) error {
 	return nil
 }
 
-// endsNumber reports whether the next format node cannot begin with a digit. In that case the current field consumes
-// all available digits.
+// endsNumber reports whether the numeric field n may consume all available digits instead of a fixed number. That is
+// the case if n has the FM prefix, or if the next node of the format cannot begin with a digit. For example, YYYY takes
+// any number of digits in "YYYY-MM", but exactly four in "YYYYMM".
 func endsNumber(n formatNode, next *formatNode) bool {
 	if n.fill || next == nil {
 		return true
@@ -343,7 +345,7 @@ func (r *timeReader) zoneField(n formatNode, next *formatNode, p string) error {
 		}
 		r.rest = r.rest[1:]
 	} else if read := r.input[:len(r.input)-len(r.rest)]; r.skipped > 0 && strings.HasSuffix(read, "-") {
-		f.offsetSign = -1 // The minus sign was taken for a separator.
+		f.offsetSign = -1 // The offset's minus sign was already consumed as a separator, so apply it here.
 	}
 	f.hasZone = true
 	v, _, err := r.integer(n, next, 2)

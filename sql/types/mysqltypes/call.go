@@ -182,8 +182,9 @@ var (
 	aJSON     = always(types.JSONB)
 )
 
-// aString is the result type rule for a string built from the arguments. The result is binary if any argument is, and
-// otherwise has the collation of their columns.
+// aString computes the result type of a function that builds a string from its arguments. The result is bytea if any
+// argument is binary. Otherwise it is text, with the collation of the string arguments, or with MySQL's default
+// collation if those are all untyped literals.
 func aString(arguments []*types.T) *types.T {
 	t := Text
 	for _, a := range arguments {
@@ -191,7 +192,7 @@ func aString(arguments []*types.T) *types.T {
 		case c == Binary || c == Bits:
 			return types.Bytea
 		case c == String && a.OID != types.UnknownOID:
-			t = types.Text // types.Bound adds their collation.
+			t = types.Text // The collation of the arguments is added later, when sql/types binds the call.
 		}
 	}
 	return t

@@ -155,7 +155,8 @@ var unquoting = strings.NewReplacer(`\\`, `\`, "''", "'", `\0`, "\x00", `\n`, "\
 // Unquote undoes Quote.
 func Unquote(s string) string { return unquoting.Replace(s[1 : len(s)-1]) }
 
-// IsNarrower reports whether the storage type has values that the column must reject.
+// IsNarrower reports whether the MySQL type allows fewer values than the type in which it is stored, so that values
+// need an additional check. For example, TINYINT is stored as int2.
 func (t *ColumnType) IsNarrower() bool {
 	switch t.Name {
 	case "smallint", "int", "bigint", "decimal":
@@ -168,8 +169,8 @@ func (t *ColumnType) IsNarrower() bool {
 	return true
 }
 
-// TakesAsCast reports whether the assignment cast from a type to the storage type agrees with Store for all values that
-// the column accepts.
+// TakesAsCast reports whether an ordinary assignment cast from the type from to the storage type can be used in place
+// of Store. That requires the cast to give the same result as Store for every value that the column accepts.
 func (t *ColumnType) TakesAsCast(from, storage *types.T) bool {
 	class, to := ClassOf(from), ClassOf(storage)
 	switch {
@@ -278,7 +279,8 @@ func (s *storing) convert(c *call) types.Datum {
 	return s.string(c)
 }
 
-// number converts the value to a number. For a string, that includes any fractional part.
+// number converts the value being stored to a decimal. A string is converted by its numeric prefix, including any
+// fraction and exponent, with a warning if it has no such prefix or has trailing text.
 func (s *storing) number(c *call) *apd.Decimal {
 	if class := c.class(0); class != String && class != Binary {
 		return c.decimal(0)
@@ -437,7 +439,8 @@ func (s *storing) string(c *call) types.Datum {
 	return types.String(kept)
 }
 
-// members converts member names, or their number, to an ENUM or SET value.
+// members converts the value being stored to an ENUM or SET value. The input may give members by name or as a number,
+// which is a one-based index for ENUM and a bit mask for SET.
 func (s *storing) members(c *call) types.Datum {
 	number, known := uint64(0), false
 	if !c.class(0).IsNumber() {

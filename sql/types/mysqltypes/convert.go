@@ -213,8 +213,9 @@ func parseDecimal(number string) *apd.Decimal {
 	return types.RoundNumeric(d, int64(min(max(-d.Exponent, 0), farBeyond)))
 }
 
-// shortened drops the digits of a number that cannot matter to a DECIMAL, because reading them takes quadratic time.
-// f is the number's approximate value.
+// shortened cuts a very long numeric literal down to at most about 1,000 digits, because parsing takes time quadratic
+// in the length and no DECIMAL can hold more. f is the literal's value as a float, which replaces a long literal that
+// has an exponent.
 func shortened(number string, f float64) string {
 	const most = 1000
 	switch {
@@ -245,7 +246,7 @@ func (c *call) integer(i int) int64 {
 	return math.MaxInt64
 }
 
-// optionalInteger is like integer, and returns standard if the argument was omitted.
+// optionalInteger is like integer, but returns the default value given as standard if argument i was omitted.
 func (c *call) optionalInteger(i int, standard int64) int64 {
 	if c.has(i) {
 		return c.integer(i)
@@ -371,9 +372,10 @@ func asYear(c *call) types.Datum {
 	return types.Int(year)
 }
 
-// Exactly returns a cast from a string literal to the type of the value that it is compared with, so that the
-// comparison can use an index. The cast fails unless that gives the same result as MySQL's comparison. Exactly returns
-// nil for types for which it never does.
+// Exactly returns a cast that converts a string literal to the type to, for a comparison such as int_column = '42'.
+// MySQL would convert both sides to a common type, whereas casting only the literal lets the comparison use an index.
+// The cast fails for a literal for which the result could differ from MySQL's, such as '4.5' for an integer. Exactly
+// returns nil if there is no such cast for the type.
 func Exactly(to *types.T) *types.BoundCast { return exactCasts[to.OID] }
 
 var exactCasts = map[types.OID]*types.BoundCast{

@@ -28,8 +28,9 @@ const (
 	timeSpecifiers = "fHhIiklprSsT"
 )
 
-// formatted formats a datetime with the format in the second argument. For TIME_FORMAT, duration is set and m holds its
-// time of day.
+// formatted implements DATE_FORMAT and TIME_FORMAT: it formats m with the format string in the call's second argument.
+// The parameter duration is nil for DATE_FORMAT. For TIME_FORMAT it is the TIME value, which supplies the sign and the
+// hours (possibly more than 23), and m supplies the minutes and seconds.
 func (c *call) formatted(m time.Time, duration *time.Duration) types.Datum {
 	format, hours := c.text(1), m.Hour()
 	var b []byte
@@ -140,7 +141,8 @@ func (r *formatReader) name(count int, short bool, nameOf func(int) string) int 
 	return 0
 }
 
-// numberSpecifiers maps each specifier of up to two digits to its index in formatReader.parts.
+// numberSpecifiers lists the format specifiers that read a number of one or two digits, such as %m and %d. It maps each
+// to the index in formatReader.parts that receives the number.
 var numberSpecifiers = map[byte]int{
 	'c': 1, 'm': 1, 'd': 2, 'e': 2, 'D': 2, 'H': 3, 'k': 3, 'h': 3, 'I': 3, 'l': 3, 'i': 4, 'S': 5, 's': 5,
 }

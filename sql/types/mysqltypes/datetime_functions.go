@@ -172,13 +172,16 @@ func (c *call) temporalResult(m time.Time) types.Datum {
 	return datetimeDatum(m)
 }
 
-// seconds returns an argument as a number of seconds, clamped to ±most.
+// seconds converts argument i, a number of seconds, to a duration. The parameter most is the largest magnitude in
+// seconds, to which the value is clamped.
 func (c *call) seconds(i int, most float64) time.Duration {
 	whole, part := math.Modf(max(min(c.double(i), most), -most))
 	return time.Duration(whole)*time.Second + time.Duration(math.Round(part*1e6))*time.Microsecond
 }
 
-// shifted returns the result type rule for adding to a temporal value. A DATE argument yields the given class.
+// shifted returns the function that computes the result type of DATE_ADD, ADDTIME and similar functions from the type
+// of the first argument. The parameter date is the class of the result if that argument is a DATE: Date when adding
+// whole days, and Datetime otherwise.
 func shifted(date Class) func([]*types.T) *types.T {
 	return func(a []*types.T) *types.T {
 		switch class := ClassOf(a[0]); {
@@ -220,7 +223,8 @@ func (c *call) units(i int) []unit {
 
 // interval returns the interval whose amount is the second argument and whose unit is the third (section 11.5).
 func (c *call) interval() (months, micros int64) {
-	const most = 1e17 // in microseconds; more than the distance between any two datetimes
+	// a bound in microseconds that prevents overflow; 4*most exceeds the distance between any two datetimes
+	const most = 1e17
 	in := c.units(2)
 	if u := in[0]; len(in) == 1 {
 		if u.name == "SECOND" {
@@ -363,7 +367,9 @@ func extract(c *call) types.Datum {
 const (
 	weeksFromMonday = 1 << iota
 	weeksFromOne    // days before the first week belong to the previous year's last week, not to week 0
-	weeksOtherRule  // inverts the rule for week 1: the first with four days (Sunday) or the first full week (Monday)
+	// swaps the definition of week 1, which is otherwise the first full week if weeks start on Sunday, and the first
+	// week with four days in the year if they start on Monday
+	weeksOtherRule
 )
 
 // weekOf returns the week number of a day, and the year that the week belongs to.
@@ -371,7 +377,7 @@ func weekOf(m time.Time, mode int64) (year, week int) {
 	monday := mode&weeksFromMonday != 0
 	firstDay := func(year int) int64 {
 		january := time.Date(year, 1, 1, 0, 0, 0, 0, time.UTC)
-		before := int64(january.Weekday()) // the days of its week that lie in the previous year
+		before := int64(january.Weekday()) // how many days of the week of January 1 lie in the previous year
 		if monday {
 			before = (before + 6) % 7
 		}
@@ -437,7 +443,9 @@ func Zone(name string) (*time.Location, bool) {
 		return time.UTC, true
 	}
 	if strings.IndexAny(name, "+-0123456789") == 0 {
-		return nil, false // LoadLocation would read it as an offset to the west.
+		// Reject a malformed offset here, because types.LoadLocation would accept it as a POSIX zone, in which the sign
+		// is reversed.
+		return nil, false
 	}
 	zone, err := types.LoadLocation(name)
 	return zone, err == nil

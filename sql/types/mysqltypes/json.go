@@ -70,7 +70,8 @@ var jsonFunctions = []function{
 // document is a parsed JSON value that belongs to one call, which may modify it.
 type document = types.JSONValue
 
-// partBytes is the memory of a document in a slice that grows.
+// partBytes is the estimated memory per array element or object member of a document, including the spare capacity of
+// the slice that holds it.
 const partBytes = 256
 
 func jsonString(s string) *document { return &document{Kind: types.JSONString, String: s} }
@@ -91,7 +92,8 @@ func (c *call) document(i int) *document {
 		text = normal.S
 	}
 	var v *document
-	if err == nil && c.reserve(3*int64(len(text))) { // Numbers may have become longer.
+	// Reserve for the normalized text, which can be longer than the argument because exponents have been expanded.
+	if err == nil && c.reserve(3*int64(len(text))) {
 		v, err = types.ParseJSON(types.JSONB, text)
 	}
 	if v == nil {
@@ -230,8 +232,9 @@ func (c *call) member(i int) types.JSONMember {
 	return types.JSONMember{Key: c.optionalText(i, ""), Value: *c.jsonOf(i + 1)}
 }
 
-// jsonAt adapts an implementation that works on the first argument or, if the argument with index place is present, on
-// the value at that path.
+// jsonAt builds the implementation of a function such as JSON_LENGTH(doc[, path]). The parameter place is the index of
+// the path argument. compute receives the value at that path, or the whole document if the path is omitted. The result
+// is NULL if the path selects nothing.
 func jsonAt(place int, compute func(*call, *document) types.Datum) func(*call) types.Datum {
 	return func(c *call) types.Datum {
 		v := c.document(0)

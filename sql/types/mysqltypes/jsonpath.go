@@ -101,7 +101,7 @@ func parsePath(text string) (p path, ok bool) {
 }
 
 func (c *call) path(i int) path {
-	const stepBytes = 64 // for each byte of the path
+	const stepBytes = 64 // the estimated memory of the parsed path, per byte of its text
 	if !c.reserve(stepBytes * int64(len(c.values[i].S))) {
 		return nil
 	}
@@ -168,7 +168,8 @@ func (s step) follow(v *document, visit func(*document)) {
 			visit(&v.Items[i])
 		}
 	case s.kind == elementStep && s.from.n == 0:
-		visit(v) // Any other value counts as an array that contains only itself.
+		// A value that is not an array acts as an array of one element, so [0] and [last] select the value itself.
+		visit(v)
 	}
 }
 
@@ -179,7 +180,8 @@ func (p path) first(c *call, root *document) *document {
 	return nil
 }
 
-// parent returns the value that the last step applies to, or nil if it does not exist, and that step.
+// parent splits off the path's last step. It returns the value that the preceding steps select (nil if there is none),
+// and the last step.
 func (p path) parent(c *call, root *document) (*document, step) {
 	if len(p) == 0 {
 		return nil, step{}

@@ -72,7 +72,8 @@ func (in characters) like(c *call, s, pattern, escape string) bool {
 func LikeBounds(pattern string) (low, high string, ok bool) {
 	for i := 0; i < len(pattern) && pattern[i] >= ' ' && pattern[i] <= '~' &&
 		!strings.ContainsRune(`%_\`, rune(pattern[i])); i++ {
-		// These characters have the same successor in both orders.
+		// The upper bound is the prefix with its last character incremented. That is only valid for a-y, A-Y and 0-8,
+		// whose successor is the same in bytewise and in case-insensitive order.
 		if c := pattern[i]; c|0x20 >= 'a' && c|0x20 < 'z' || c >= '0' && c < '9' {
 			low, high, ok = pattern[:i+1], pattern[:i]+string(rune(c+1)), true
 		}
@@ -117,8 +118,9 @@ func (c *call) regexp(matchType int) *pattern {
 	return matchesNothing
 }
 
-// matches returns the offsets of the matches in the first argument, with their groups. place is the index of the
-// argument with the start position. The next argument selects an occurrence, where 0 means all.
+// matches searches the call's first argument for p, and returns the byte offsets of the selected matches and their
+// groups. The parameter place is the index of the SQL argument that gives the start position. The SQL argument after it
+// selects the nth match, or all matches if it is 0. standardOccurrence is that argument's default and minimum.
 func (c *call) matches(p *pattern, place int, standardOccurrence int64) [][]int {
 	s, from, in := c.text(0), c.optionalInteger(place, 1), c.characters(0)
 	if from < 1 || from > in.count(s)+1 {
@@ -158,7 +160,8 @@ func regexpReplace(c *call) types.Datum {
 	var out []byte
 	done := 0
 	for _, groups := range c.matches(p, 3, 0) {
-		// No group is longer than the match.
+		// most is an upper bound on the length of the output after this replacement. Each $n expands to a group, which
+		// is no longer than the whole match.
 		most := len(out) + groups[0] - done + len(with) + strings.Count(with, "$")*(groups[1]-groups[0])
 		if c.stops() || !c.reserve(2*int64(most)) {
 			break

@@ -13,8 +13,9 @@ import (
 // A pattern is a compiled regular expression whose searches can be interrupted.
 type pattern struct {
 	*regexp.Regexp
-	// afterOne matches one character followed by the pattern as its first group. It is used to search from the middle
-	// of a string, where ^ and \b depend on the preceding character.
+	// afterOne is the regular expression (?s:.)(pattern): any one character, followed by the pattern as group 1. Go's
+	// regexp package cannot start a search in the middle of a string, and slicing the string would hide the preceding
+	// character from ^ and \b. So find starts one character early and uses afterOne.
 	afterOne *regexp.Regexp
 	// size is about the number of instructions.
 	size int
@@ -23,7 +24,8 @@ type pattern struct {
 const (
 	// maxPatternSize bounds the length of a pattern and the number of its instructions.
 	maxPatternSize = 50000
-	// A class such as \pL takes classBytes for each of its bytes, and an instruction takes instructionBytes.
+	// classBytes is the memory reserved per byte of a pattern before parsing it. It is large because a short class such
+	// as \pL expands to a large table. instructionBytes is the memory reserved per instruction before compiling.
 	classBytes, instructionBytes = 4096, 512
 )
 
@@ -57,7 +59,8 @@ func compilePattern(limiter limit.Limiter, text string) (*pattern, error) {
 	if p.Regexp, err = regexp.Compile(text); err != nil {
 		return nil, err
 	}
-	if p.afterOne, err = regexp.Compile(`(?s:.)(` + text + `)`); err != nil { // The pattern ends within \Q.
+	// The pattern ends in an unterminated \Q, which quoted the closing parenthesis. Terminate it with \E.
+	if p.afterOne, err = regexp.Compile(`(?s:.)(` + text + `)`); err != nil {
 		if p.afterOne, err = regexp.Compile(`(?s:.)(` + text + `\E)`); err != nil {
 			return nil, err
 		}
@@ -84,7 +87,7 @@ func patternSize(tree *syntax.Regexp) int {
 
 // find returns the bounds of the first match at or after a byte offset and of its groups, or nil.
 func (p *pattern) find(limiter limit.Limiter, s string, from int) ([]int, error) {
-	// Each thread of a search has the bounds of all groups.
+	// Go's matcher runs up to one thread per instruction, and each thread stores the offsets of all groups.
 	const groupBytes = 32
 	if err := limiter.Reserve(groupBytes * int64(p.size) * int64(p.NumSubexp())); err != nil {
 		return nil, err

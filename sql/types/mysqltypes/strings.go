@@ -92,7 +92,9 @@ type characters struct {
 	insensitive bool // see types.Insensitive
 }
 
-// characters returns the common rules of the arguments with the given indexes.
+// characters returns the rules for counting and comparing characters that apply to the arguments at the given indexes
+// together. They are treated as bytes if any of them is binary, and otherwise their collation determines whether case
+// and accents matter.
 func (c *call) characters(places ...int) characters {
 	ts := make([]*types.T, 0, 3)
 	for _, i := range places {
@@ -167,7 +169,7 @@ func (in characters) hasPrefix(s, prefix string) bool {
 	return true
 }
 
-// optionalText is like text, and returns standard if the argument was omitted or is NULL.
+// optionalText is like text, but returns the default value given as standard if argument i was omitted or is NULL.
 func (c *call) optionalText(i int, standard string) string {
 	if c.has(i) && !c.values[i].Null {
 		return c.text(i)
@@ -217,7 +219,8 @@ func decoded(b []byte, err error) types.Datum { return types.Datum{S: string(b),
 
 func inBase(base int) func(*call) types.Datum {
 	return func(c *call) types.Datum {
-		// The fractional part is dropped, as for a string.
+		// BIN and OCT truncate a fractional number, as they do a string, whereas castInteger would round it. So
+		// truncate it first.
 		if class := c.class(0); class == Decimal || class == Double {
 			c = &call{
 				ctx: c.ctx, values: []types.Datum{types.Decimal(roundDecimal(c.decimal(0), 0, apd.RoundDown))},

@@ -56,7 +56,9 @@ func ParseMode(text string) (mode Mode, _ error) {
 			mode |= Lax
 		}
 	}
-	return mode ^ AnyValues ^ Lax, nil // These two flags represent the absence of a mode.
+	// The loop set AnyValues for ONLY_FULL_GROUP_BY and Lax for the strict modes. Both flags mean that those modes are
+	// absent, so invert them.
+	return mode ^ AnyValues ^ Lax, nil
 }
 
 // WrongValue returns the error for an invalid value of a system variable.
