@@ -18,7 +18,7 @@ func less(a, b float64) bool { return a+tolerance < b }
 
 func lessOrSame(a, b float64) bool { return a <= b+tolerance }
 
-// before implements the order of float8, in which NaN comes last.
+// before reports whether a < b in PostgreSQL's order of float8, in which NaN is greater than every number.
 func before(a, b float64) bool { return a < b || b != b && a == a }
 
 func minimum(a, b float64) float64 {
@@ -58,7 +58,9 @@ func (c *arithmetic) fail(code, message string) {
 	}
 }
 
-// checked returns v, and records an error if it is infinite or zero unless the corresponding flag allows that.
+// checked returns the result v of an operation. It records an overflow error if v is infinite and the parameter
+// infinite is false, and an underflow error if v is zero and the parameter zero is false. Callers set these parameters
+// when the operands justify such a result.
 func (c *arithmetic) checked(v float64, infinite, zero bool) float64 {
 	switch {
 	case math.IsInf(v, 0) && !infinite:

@@ -118,8 +118,8 @@ func (c *arithmetic) segmentsMeet(s, t Segment) (Point, bool) {
 	return p, ok && c.isOnSegment(p, t)
 }
 
-// nearest is the point of one shape that is closest to another, and its distance. The distance is NaN if it is
-// undefined.
+// nearest is the result of a closest-point search between two shapes: the point on the first that is closest to the
+// second, and the distance between the shapes. The distance is NaN if it is undefined.
 type nearest struct {
 	point    Point
 	distance float64
@@ -308,8 +308,9 @@ func sign(v float64) float64 {
 	return v
 }
 
-// turn returns an edge's contribution to a polygon's winding number around the origin: ±2 if it crosses the positive
-// x-axis, with + for upward, and ±1 if it only begins or ends there. on is set if the edge passes through the origin.
+// turn returns how much the polygon edge from previous to p adds to the polygon's winding number around the origin, in
+// half crossings of the positive x-axis. That is ±2 if the edge crosses that half-axis, ±1 if it only begins or ends on
+// it, and 0 otherwise. Upward is positive. The result on is true if the edge passes through the origin.
 func (c *arithmetic) turn(p, previous Point) (turns int, on bool) {
 	x, y, px, py := sign(p.X), sign(p.Y), sign(previous.X), sign(previous.Y)
 	direction := func(up bool) int {
@@ -411,8 +412,9 @@ func (c *arithmetic) isSegmentInside(p, q Point, edges []Segment, from int, poly
 	return crossed || c.isInside(c.middle(p, q), polygon)
 }
 
-// isTouchingInside handles a segment that begins on an edge. If it runs along the edge, the part beyond the edge's end
-// must be inside the polygon.
+// isTouchingInside is the case of isSegmentInside in which the segment's endpoint named on lies on an edge of the
+// polygon. If the segment runs along that edge and past its corner, the part from the corner to end must lie inside the
+// polygon. Otherwise this edge does not rule the segment out, and the result is true.
 func (c *arithmetic) isTouchingInside(on, end Point, edge Segment, edges []Segment, from int, polygon Polygon) bool {
 	s := Segment{on, end}
 	for i, corner := range edge {

@@ -114,7 +114,8 @@ func makeProcedures() map[string]Procedure {
 	return all
 }
 
-// comparisons compares two sizes, with tolerance.
+// comparisons maps the suffixes of the comparison procedures, such as "lt" in box_lt, to functions that compare two
+// lengths, areas or counts within the tolerance.
 var comparisons = map[string]func(a, b float64) bool{
 	"eq": same, "ne": func(a, b float64) bool { return math.Abs(a-b) > tolerance },
 	"lt": less, "le": lessOrSame,
@@ -563,7 +564,7 @@ func addConversions(all map[string]Procedure) {
 		case corners > 1<<26:
 			c.fail(pgerror.ProgramLimitExceeded, "too many points requested")
 		default:
-			const cornerBytes = 64 // in the polygon, and in its encoded form
+			const cornerBytes = 64 // the memory per vertex, in the Polygon and again in its binary form
 			c.err = c.limiter.Reserve(cornerBytes * int64(corners))
 		}
 		if c.err != nil {

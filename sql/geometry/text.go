@@ -110,8 +110,8 @@ func (r *reader) count() int {
 	return (commas + 1) / 2
 }
 
-// Parse converts the text form of the SQL type named kind to its binary form. It returns 22P02 for bad syntax, or the
-// error of float.
+// Parse converts the text form of a shape to its binary form. kind is the SQL type name, such as "box", and the
+// function float parses each coordinate. Parse returns 22P02 for bad syntax, and passes on any other error from float.
 func Parse(kind, text string, float ReadFloat) (string, error) {
 	r := &reader{kind: kind, text: text, rest: text, float: float}
 	var s any

@@ -2,7 +2,7 @@ package parser
 
 import "github.com/cairndb/cairn/sql/types/mysqltypes"
 
-// CreateTable is CREATE TABLE, also AS query.
+// CreateTable is CREATE TABLE or CREATE TABLE ... AS query.
 type CreateTable struct {
 	Name        TableName
 	IfNotExists bool
@@ -146,8 +146,8 @@ type CreateIndex struct {
 	Where            Expression
 	Options          []Option
 	Tablespace       string
-	// TableScopedName is set if Name needs to be unique only within the table. It then defaults to the name of the
-	// first column.
+	// TableScopedName is set if Name needs to be unique only within the table, as in MySQL, rather than within the
+	// schema. An empty Name then defaults to the name of the first column.
 	TableScopedName bool
 	// IfNotCovered creates the index only if no existing index begins with the same columns.
 	IfNotCovered bool
@@ -197,7 +197,8 @@ type CreateView struct {
 	Tablespace   string
 	IfNotExists  bool
 	WithNoData   bool
-	// AnyColumns allows Replace to change the view's columns, provided that no other view depends on it.
+	// AnyColumns allows CREATE OR REPLACE VIEW to change the view's columns in any way, as in MySQL, provided that no
+	// other view depends on it.
 	AnyColumns bool
 }
 
@@ -233,7 +234,8 @@ type AlterEnum struct {
 	Name TableName
 	Old  *string // nil for ADD VALUE
 	New  string
-	// Neighbor, if it is not nil, is the label that the new one precedes or, with After, follows.
+	// Neighbor is the existing label in ADD VALUE ... BEFORE or AFTER, or nil if there is no such clause. The field
+	// After says which of the two was written.
 	Neighbor    *string
 	After       bool
 	IfNotExists bool
@@ -357,8 +359,9 @@ type Drop struct {
 	What string
 	// Parameters has the parameter types of each function in Names, or nil where the statement omits them.
 	Parameters [][]*TypeName
-	// KeepDependentViews leaves views that depend on the relation in place. They fail until a relation of the same name
-	// exists again. With IfExists, a relation of another kind is treated as missing.
+	// KeepDependentViews selects MySQL's behavior: views that depend on the dropped relation remain, and queries on
+	// them fail until a relation of the same name exists again. Also, if IfExists is set, a relation of the wrong kind
+	// (such as a view in DROP TABLE) is treated as missing.
 	KeepDependentViews bool
 }
 
@@ -417,13 +420,14 @@ const (
 	ResetStorageOptions
 	SetLogged
 	SetUnlogged
-	ClusterOn            // CLUSTER ON Name, or SET WITHOUT CLUSTER if Name is empty
-	ModifyColumn         // redefines column Name as Column, keeping its name and keys
-	MoveColumn           // moves column Name after column NewName, or to the front
-	DropKey              // drops the index that the table's KeyNamed finds for Name
-	RenameKey            // renames that index to NewName
-	RestartAutoIncrement // restarts at Next, or above the column's largest value
-	OtherAlter           // an unsupported subcommand, which What names
+	ClusterOn    // CLUSTER ON Name, or SET WITHOUT CLUSTER if Name is empty
+	ModifyColumn // redefines column Name as Column, keeping its name and keys
+	MoveColumn   // moves column Name to just after column NewName, or to the front if NewName is empty
+	DropKey      // drops the index with the MySQL key name Name, such as PRIMARY (see the table's KeyNamed method)
+	RenameKey    // renames the index with the MySQL key name Name to NewName
+	// AUTO_INCREMENT = Next; the counter restarts no lower than just above the column's largest value
+	RestartAutoIncrement
+	OtherAlter // an unsupported subcommand, which What names
 )
 
 // AlterCommand is one subcommand of ALTER TABLE.
@@ -438,7 +442,7 @@ type AlterCommand struct {
 	Default    Expression
 	Constraint *Constraint
 	Owner      string
-	IfExists   bool // also IF NOT EXISTS of ADD COLUMN
+	IfExists   bool // IF EXISTS, or IF NOT EXISTS for ADD COLUMN
 	Cascade    bool
 	Options    []Option
 	Sequence   []SequenceOption
@@ -522,7 +526,7 @@ type Grant struct {
 	Privileges []Privilege
 	Kind       ObjectKind
 	Names      []TableName
-	// Parameters are as in Drop.
+	// Parameters has the parameter types of each function in Names, or nil where the statement omits them.
 	Parameters  [][]*TypeName
 	AllInSchema bool
 	Roles       []string

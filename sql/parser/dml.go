@@ -41,15 +41,17 @@ const (
 // OnConflict is ON CONFLICT.
 type OnConflict struct {
 	Position Position
-	// The arbiter is named by Elements, by Constraint, or not at all.
+	// The arbiter, which is the unique index whose conflicts the clause handles, is given by Elements (ON CONFLICT
+	// (columns)), by Constraint (ON CONSTRAINT name), or not at all.
 	Elements   []IndexElement
 	Predicate  Expression // WHERE of a partial index
 	Constraint string
 	Update     bool // DO UPDATE; else DO NOTHING
 	Set        []Assignment
 	Where      Expression
-	// InOrder makes every unique index an arbiter, and lets each row see the effects of the rows before it. Replace
-	// additionally deletes the conflicting rows.
+	// InOrder is set for MySQL's INSERT IGNORE, ON DUPLICATE KEY UPDATE and REPLACE. A conflict on any unique index
+	// counts, and each row sees the effects of the rows before it. Replace is also set for REPLACE, which deletes the
+	// conflicting rows.
 	InOrder, Replace bool
 }
 

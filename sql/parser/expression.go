@@ -70,7 +70,8 @@ type Binary struct {
 	Left          Expression
 	Right         Expression
 	LooseCoercion bool
-	// Signed allows a negative result although an operand is unsigned. It applies only with LooseCoercion.
+	// Signed allows the result to be negative even if an operand is unsigned, as MySQL's NO_UNSIGNED_SUBTRACTION mode
+	// does. It applies only if LooseCoercion is set (see mysql_nodes.go).
 	Signed bool
 }
 
@@ -108,7 +109,8 @@ const (
 	IsTrue
 	IsFalse
 	IsUnknown
-	// IsNonZero converts a value of any type to a condition. It yields NULL for NULL.
+	// IsNonZero is how MySQL mode uses a value of any type as a condition, as in WHERE 1. It is true if the value is
+	// not zero, and NULL if the value is NULL.
 	IsNonZero
 )
 

@@ -34,9 +34,11 @@ func (g Grammar) TreeBytes(text string) int64 {
 	return int64(g.Nodes(text))*treeBytesPerNode + int64(len(text))*treeBytesPerByte
 }
 
-// ParseWithin parses a query string with working memory from a budget, which may be nil. It fails with 53200 if the
-// budget is too small, and returns ctx's error as soon as ctx ends. The parser then finishes in the background and
-// keeps its memory until it does, which bounds the number of such parsers.
+// ParseWithin parses a query string, and charges the parser's working memory to budget, which may be nil. It fails with
+// 53200 if the budget is too small.
+//
+// If ctx ends first, ParseWithin returns ctx's error immediately. The parser cannot be interrupted, so it finishes in
+// the background. Its memory stays charged until then, so the budget also limits how many such parsers can run.
 func (g Grammar) ParseWithin(ctx context.Context, budget types.Budget, text string) ([]Statement, error) {
 	if len(text) <= SmallText {
 		return g.Parse(text)

@@ -17,12 +17,13 @@ import (
 // maxPath bounds the length of an expression, because the library recurses over its steps.
 const maxPath = 16 << 10
 
-// A query is one evaluation. The library cannot be given an error, so the navigator stops it by a panic, which Query
-// recovers from.
+// A query is the state of one XPath evaluation. The XPath library has no way for a navigator to return an error, so
+// step stops the evaluation with a panic, which Query recovers.
 type query struct {
 	limiter limit.Limiter
 	root    *Node
-	// arguments bounds the number of string values that the expression can hold at a time.
+	// arguments is the number of commas in the XPath expression plus one. It is an upper bound on how many string
+	// values the evaluation holds at once, as function arguments, and scales the memory estimate.
 	arguments int64
 	// results is the memory of the results so far.
 	results int64
@@ -101,8 +102,8 @@ func (q *query) value(n *Node, namespaces []xml.Attr) string {
 	return Element(qualified(n.name), attributes.String(), content...)
 }
 
-// namespace returns the declaration that applies to a node's prefix. It searches the node and its ancestors up to, but
-// excluding, below, which may be nil.
+// namespace returns the xmlns declaration that binds the prefix of n's name. It searches n and then its ancestors, and
+// stops before the ancestor given as below. If below is nil, it searches up to the root.
 func (n *Node) namespace(below *Node) (xml.Attr, bool) {
 	for at := n; at != below && (n.kind == xpath.ElementNode || n.name.Space != ""); at = at.parent {
 		if uri, ok := at.declared[declaring(n.name.Space)]; ok {
@@ -126,7 +127,9 @@ func (n *Node) HasValidNamespaces() bool {
 	return !slices.ContainsFunc(n.attributes, invalid) && !slices.ContainsFunc(n.children, invalid)
 }
 
-// inherited appends the namespace declarations above top that n or its descendants use.
+// inherited collects the namespace declarations that must be repeated when the subtree top is serialized on its own:
+// those that top's ancestors make and that n or its descendants use. It appends them to list, and uses listed to skip
+// duplicates.
 func (q *query) inherited(n, top *Node, listed map[xml.Attr]bool, list []xml.Attr) []xml.Attr {
 	q.step(0)
 	_, within := n.namespace(top.parent)

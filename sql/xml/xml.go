@@ -198,7 +198,8 @@ func Concatenate(values []string) string {
 		if d.Version != all.Version {
 			all.Version = ""
 		}
-		// An absent field takes precedence over "no", and "no" over "yes".
+		// The result is standalone="yes" only if all values are, and has no standalone field if any value lacks it. min
+		// computes that, because "" < "no" < "yes".
 		all.Standalone = min(all.Standalone, d.Standalone)
 	}
 	return all.String() + b.String()

@@ -130,7 +130,8 @@ type tableDefinition struct {
 	name          parser.TableName
 	collationName string                     // the default for columns without COLLATE
 	generated     map[string]generatedColumn // the generated columns seen so far
-	// constraints holds the primary key and the checks. Everything else becomes a separate statement.
+	// constraints holds the primary key and the checks, which are part of the main CREATE TABLE or ALTER TABLE.
+	// Indexes, foreign keys and other clauses become separate statements that run after it.
 	constraints                  []*parser.Constraint
 	indexes, foreignKeys, others []parser.Node
 }
@@ -283,7 +284,9 @@ func (t *tableDefinition) index(k *ast.Constraint, unique bool) {
 		switch {
 		case p.Expr != nil:
 			e.Expression = t.expression(p.Expr)
-		case p.Length > 0 && unique: // A non-unique index can simply cover the whole column.
+		// A prefix key such as c(10) becomes an index on left(c, 10) only if it is unique. Otherwise indexing the whole
+		// column gives the same results.
+		case p.Length > 0 && unique:
 			e.Expression = call("left", noPosition, t.lowering.column(p.Column, noPosition), integerConstant(p.Length))
 		default:
 			e.Column = name(p.Column.Name)

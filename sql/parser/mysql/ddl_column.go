@@ -16,8 +16,8 @@ import (
 	"github.com/cairndb/cairn/sql/types/mysqltypes"
 )
 
-// typeNames maps the grammar's type codes to type names. binaryNames converts a name to its variant for the binary
-// character set.
+// typeNames maps the grammar's type codes to type names. binaryNames turns a name into that of the corresponding binary
+// type, for example varchar into varbinary and text into blob.
 var (
 	typeNames = map[byte]string{
 		tidbmysql.TypeTiny: "tinyint", tidbmysql.TypeShort: "smallint", tidbmysql.TypeInt24: "mediumint",
@@ -227,8 +227,8 @@ func (t *tableDefinition) generation(column string, g generatedColumn) parser.Ex
 	return e
 }
 
-// inline expands a generated column that another generated column refers to, because Cairn does not allow such
-// references.
+// inline returns the expression of the generated column g, for use in place of a reference to g in another generated
+// column. MySQL allows such references, but Cairn, like PostgreSQL, does not.
 func (l *lowering) inline(g generatedColumn) parser.Expression {
 	const most = 1000
 	if l.inlined++; l.inlined > most {
@@ -237,7 +237,8 @@ func (l *lowering) inline(g generatedColumn) parser.Expression {
 	return castTo(g.storage, converted(l.expression(g.expression), g.storage))
 }
 
-// isDefault reports whether a CHECK expression is really a DEFAULT (…) that rewritten disguised for the grammar.
+// isDefault reports whether e, which the grammar parsed as a column's CHECK (e), was written as DEFAULT (e). The method
+// rewritten replaces that keyword before parsing, because the grammar accepts few expressions as defaults.
 func (l *lowering) isDefault(e ast.ExprNode) bool {
 	at := int(l.at(e))
 	return slices.ContainsFunc(l.defaults, func(parentheses [2]int) bool {
@@ -258,8 +259,8 @@ func formatNode(n interface {
 	return b.String()
 }
 
-// converted wraps e in MySQL's conversion to the class of a type, so that PostgreSQL's assignment cast can finish the
-// job.
+// converted wraps e in the MySQL conversion function for the class of the type to, for example as_decimal for an
+// integer type. An ordinary assignment cast can then convert the result to that exact type.
 func converted(e parser.Expression, to *types.T) parser.Expression {
 	class := mysqltypes.ClassOf(to)
 	switch class {
@@ -288,7 +289,8 @@ func (l *lowering) defaultValue(c *parser.ColumnDefinition, storage *types.T, wr
 		return null
 	}
 	plain := &types.Context{}
-	// The literal is interpreted in the time zone of the session that runs the DDL.
+	// Validate a TIMESTAMP default as a plain local time, because no time zone is known here. It is interpreted later,
+	// in the time zone of the session that runs the DDL.
 	if storage.OID == types.TimestampTZOID {
 		storage = types.Timestamp
 	}

@@ -75,7 +75,7 @@ func (l *lowering) createFunction() parser.Node {
 		l.unsupported("a stored function whose body is more than RETURN and an expression")
 		return nil
 	}
-	// Parameters and the result are read as the columns of a table.
+	// To have the grammar parse the types, write the result and the parameters as the columns of a dummy CREATE TABLE.
 	columns := "`the result` " + l.text[l.tokens[closed+1].end:l.tokens[typeEnd].begin]
 	if closed > open+1 {
 		columns += ", " + l.source(open+1, closed-1)
@@ -105,7 +105,9 @@ func (l *lowering) createFunction() parser.Node {
 				out.Options[2].List[0] = fmt.Sprintf("SELECT CAST(%s AS DECIMAL(%d, %d))",
 					l.source(body+1, len(l.tokens)-1), mysqltypes.MaxPrecision, t.Scale)
 			}
-		} else { // Any value of the type's class may be passed.
+		} else {
+			// Declare the parameter with the widest type of its class, such as int8 for any integer type, so that any
+			// value of that class can be passed.
 			out.Parameters = append(out.Parameters, parser.FunctionParameter{
 				Name: name(c.Name.Name), Type: typeName(mysqltypes.ClassOf(t.Storage()).Type()),
 			})

@@ -223,7 +223,8 @@ func (l *lowering) subquery(
 	proposed := l.proposed
 	defer func() { l.proposed = proposed }()
 	if proposed != nil {
-		l.proposed = func(*ast.ColumnName) string { return "" } // Names in a subquery never mean the new row.
+		// Within a subquery of ON DUPLICATE KEY UPDATE, column names never refer to the row being inserted.
+		l.proposed = func(*ast.ColumnName) string { return "" }
 	}
 	out.Query = l.query(query)
 	return out
@@ -341,8 +342,9 @@ func (l *lowering) binary(x *ast.BinaryOperationExpr) parser.Expression {
 	return null
 }
 
-// operand lowers an operand of arithmetic. The scale of a decimal literal determines the scale of the result, so the
-// literal must not be auto-parameterized. Removing its position prevents that.
+// operand lowers an operand of +, -, * or /. The number of digits in a decimal literal such as 1.50 determines the
+// scale of the result, so the statement cache must not replace the literal with a parameter. The cache finds literals
+// by their position, so operand removes it.
 func (l *lowering) operand(e ast.ExprNode) parser.Expression {
 	out := l.expression(e)
 	if k, ok := out.(*parser.Constant); ok && k.Kind == parser.NumberConstant && strings.Contains(k.Text, ".") {

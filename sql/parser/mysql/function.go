@@ -76,7 +76,8 @@ func (l *lowering) function(x *ast.FuncCallExpr) parser.Expression {
 	return null
 }
 
-// withDigits casts a call such as NOW(3) to the type with that many fractional digits.
+// withDigits wraps a call such as NOW(3) in a cast, so that its result type has the requested number of fractional
+// digits. It returns other calls unchanged.
 func withDigits(c *parser.Call) parser.Expression {
 	if len(c.Arguments) != 1 {
 		return c
@@ -244,7 +245,8 @@ var sharedAggregates = map[string]string{
 	"lag": "lag", "lead": "lead", "first_value": "first_value", "last_value": "last_value", "nth_value": "nth_value",
 }
 
-// maxAverages limits how deeply AVG can nest through subqueries, because each level binds its argument twice.
+// maxAverages limits how deeply calls of AVG can be nested through subqueries. AVG(x) is lowered to SUM(x) / COUNT(x),
+// so each level doubles the work of binding x.
 const maxAverages = 4
 
 // aggregate lowers a call of an aggregate or, if over is set, of any window function.
@@ -284,8 +286,8 @@ func (l *lowering) aggregate(
 	return out
 }
 
-// counting lowers COUNT. A constant argument counts all rows, and several arguments count the rows in which none is
-// NULL.
+// counting lowers COUNT. With a non-NULL constant argument, as in COUNT(1), it becomes COUNT(*). With several
+// arguments, as in COUNT(DISTINCT a, b), it counts the row (a, b), and skips rows in which any argument is NULL.
 func counting(c *parser.Call) parser.Expression {
 	if k, ok := c.Arguments[0].(*parser.Constant); ok && k.Kind != parser.NullConstant && !c.Distinct {
 		c.Arguments, c.Star = nil, true

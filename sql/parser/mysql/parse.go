@@ -37,8 +37,9 @@ func Grammar(mode mysqltypes.Mode) parser.Grammar {
 	}
 }
 
-// paddingPerNode is the number of padding bytes that count as one node. Each statement that goes to PostgreSQL's
-// grammar is padded with spaces up to its offset, so the work for many such statements is quadratic.
+// paddingPerNode converts padding to nodes in the cost estimate: this many bytes count as one node. A statement that is
+// passed to PostgreSQL's grammar is preceded by spaces up to its offset in the query string, to keep positions correct.
+// The total work for many such statements is therefore quadratic, and must be counted.
 const paddingPerNode = 4 << 10
 
 // nodes implements parser.Grammar.Nodes.
@@ -49,7 +50,8 @@ func nodes(query string, mode mysqltypes.Mode) (n int) {
 		for ; t.kind != endOfText && query[t.begin] != ';'; t = s.next() {
 			count++
 		}
-		// PostgreSQL's grammar may find tokens in what is a string or a comment here.
+		// Use PostgreSQL's count if it is higher, because its grammar may find many tokens in text that MySQL's rules
+		// treat as one string or comment.
 		if count > maxChain || start.reachesPostgres() {
 			count = max(count, postgres.Nodes(query[start.position:t.begin])) + start.position/paddingPerNode
 		}
@@ -121,7 +123,8 @@ func (p *Parser) statement(l *lowering) (parser.Statement, error) {
 	return parser.Statement{AST: node, Parameters: l.parameters, Notices: l.notices, Diagnostic: l.diagnostic}, l.err
 }
 
-// wrapping parses PostgreSQL's PREPARE or DECLARE around a MySQL statement, which begins at the token with index at.
+// wrapping parses a PREPARE ... AS or DECLARE ... FOR statement. The outer part is in PostgreSQL's syntax, and the
+// inner statement, which begins at the token with index at, is in MySQL's.
 func (p *Parser) wrapping(l *lowering, at int) (parser.Statement, error) {
 	begin := l.tokens[at].begin
 	outer, err := postgres.Parse(blanked(l.text[:l.begin]) + l.text[l.begin:begin] + " SELECT")
@@ -155,8 +158,9 @@ var grammarModes = map[mysqltypes.Mode]tidbmysql.SQLMode{
 	mysqltypes.RealAsFloat:        tidbmysql.ModeRealAsFloat,
 }
 
-// parse runs the grammar on one statement, whose offsets must match those of l. The grammar reuses its result slice in
-// the next call, but not the tree.
+// parse runs pingcap's grammar on the text of one statement. Tokens must have the same offsets in text as in l's
+// statement, so that positions are correct. The returned tree stays valid after later calls, although the grammar
+// reuses the slice that held it.
 func (p *Parser) parse(l *lowering, text string) ast.StmtNode {
 	if p.grammar == nil {
 		p.grammar = tidb.New()
@@ -237,8 +241,9 @@ type lowering struct {
 	tokens     []token
 	parse      func(*lowering, string) ast.StmtNode
 
-	// The results of rewriting: parameter numbers by offset, the offsets of the parentheses around defaults, and the
-	// alias that an INSERT gives its new row.
+	// These fields are set by the method rewritten (rewrite.go). numbers maps the offset of each parameter to its
+	// number. defaults has the offsets of the parentheses of each DEFAULT (...). newRow is the row alias in INSERT ...
+	// VALUES (...) AS alias.
 	numbers  map[int]int
 	defaults [][2]int
 	newRow   *parser.Alias

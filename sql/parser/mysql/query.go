@@ -224,7 +224,8 @@ func withoutParentheses(e ast.ExprNode) ast.ExprNode {
 	}
 }
 
-// key lowers an item of ORDER BY or GROUP BY, in which only a bare number is a position in the select list.
+// key lowers an item of ORDER BY or GROUP BY. In MySQL only a bare number refers to a position in the select list. Any
+// other constant is wrapped in COALESCE, so that the binder treats it as an expression.
 func (l *lowering) key(e ast.ExprNode) parser.Expression {
 	out := l.expression(e)
 	if _, isPlace := e.(*ast.PositionExpr); !isPlace {
@@ -318,7 +319,8 @@ func (l *lowering) lock(q *parser.Select, info *ast.SelectLockInfo, aggregates b
 		q.Locks = []parser.Lock{lock}
 		return
 	}
-	// Rows are locked before they are aggregated.
+	// MySQL allows a locking clause in a query with aggregates or DISTINCT, and PostgreSQL does not. Move the scan and
+	// the lock into a subquery, so that rows are locked before they are aggregated.
 	rows := &parser.Select{
 		Position: noPosition, Targets: star, From: q.From, Where: q.Where,
 		Tail:           parser.Tail{Locks: []parser.Lock{lock}},

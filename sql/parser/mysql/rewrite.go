@@ -89,7 +89,7 @@ func (r rewriter) driverLiteral(i int) {
 func (r rewriter) rowAlias(last int) {
 	for i, t := range r.tokens[:last+1] {
 		if t.depth == 0 && r.is(i, "SELECT|TABLE") {
-			return // The alias belongs to a relation.
+			return // In INSERT ... SELECT, a trailing alias names a table of the query, not the new row.
 		}
 	}
 	alias, at := &parser.Alias{}, last

@@ -14,7 +14,8 @@ import (
 const postgresMark = "/*postgres*/"
 
 const (
-	// postgresStatements are the statements that MySQL either lacks or spells identically.
+	// postgresStatements are the first words of the statements that always go to PostgreSQL's grammar, because MySQL
+	// either lacks them or spells them identically.
 	postgresStatements = "ABORT|BEGIN|CHECKPOINT|CLOSE|COPY|DEALLOCATE|DECLARE|DISCARD|END|FETCH|LISTEN|MOVE|" +
 		"NOTIFY|RESET|UNLISTEN|VACUUM"
 	// sharedStatements differ between the dialects only in how names are quoted.

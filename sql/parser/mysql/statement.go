@@ -63,7 +63,9 @@ const (
 // transaction lowers a transaction control or locking statement. It returns nil for any other statement.
 func (l *lowering) transaction(n ast.StmtNode) parser.Node {
 	switch x := n.(type) {
-	case *ast.BeginStmt: // WITH CONSISTENT SNAPSHOT, which every transaction has anyway
+	// This is START TRANSACTION WITH CONSISTENT SNAPSHOT. The clause needs no action, because every transaction reads
+	// from a consistent snapshot.
+	case *ast.BeginStmt:
 		l.refuseIf(x.CausalConsistencyOnly, "WITH CAUSAL CONSISTENCY ONLY")
 		return &parser.Transaction{Kind: parser.Begin, Start: true}
 	case *ast.CommitStmt:

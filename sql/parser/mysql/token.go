@@ -166,8 +166,9 @@ func (s *scanner) statement() (tokens []token, end int) {
 	}
 }
 
-// Scan is postgres.Literals.Scan for MySQL's dialect. The fingerprint begins with mark. Strings that contain a
-// backslash stay in the fingerprint, and a query string with parameters is its own fingerprint.
+// Scan computes the literals and the fingerprint of a query string in MySQL's dialect, as postgres.Literals.Scan does
+// for PostgreSQL's. The fingerprint begins with the prefix mark. A string that contains a backslash is not extracted as
+// a literal, and if the query has parameters, no literals are extracted at all.
 func Scan(l *postgres.Literals, mark, query string, mode mysqltypes.Mode) {
 	l.Begin(mark)
 	s := scanner{text: query, mode: mode}
@@ -185,9 +186,10 @@ func Scan(l *postgres.Literals, mark, query string, mode mysqltypes.Mode) {
 	l.End(query)
 }
 
-// refuseAmbiguousQuotes guards against SQL injection. It rejects a query string that is also well-formed if a backslash
-// is an ordinary character, but whose string literals then end elsewhere. A driver that interpolates values may assume
-// those rules, and a value that contains \' would then break out of its literal.
+// refuseAmbiguousQuotes guards against SQL injection. A PostgreSQL driver that interpolates values into the query may
+// assume that a backslash is an ordinary character, whereas in MySQL's dialect it is an escape. A value that contains
+// \' could then break out of its string literal. So a query string is rejected if it is also well-formed under the
+// driver's rules, but its literals end at different places.
 func refuseAmbiguousQuotes(query string, mode mysqltypes.Mode) error {
 	if mode&(mysqltypes.NoBackslashEscapes|mysqltypes.EscapesKnown) != 0 || !strings.Contains(query, `\'`) {
 		return nil
@@ -210,7 +212,8 @@ func refuseAmbiguousQuotes(query string, mode mysqltypes.Mode) error {
 		}
 		escaping := scanner{text: query, position: t.begin}
 		escaping.skipQuoted(true)
-		// A driver did not interpolate this string, or did so with backslash escapes.
+		// This string is not ambiguous. Drivers never interpolate values in double quotes, and E'...' means that the
+		// driver used backslash escapes.
 		if query[t.begin] == '"' || t.begin > 0 && query[t.begin-1] == 'E' {
 			plain.position = escaping.position
 			continue
@@ -277,14 +280,15 @@ func (l *lowering) identifier(i int) string {
 	return folded(s)
 }
 
-// maxChain limits the number of tokens on the path from a statement to any of its parts. The grammar walks its tree
-// recursively, and Go cannot recover from a stack overflow.
+// maxChain limits the depth of a statement's syntax tree, as estimated from its tokens: every token may add a level,
+// until a comma starts a new list item. The limit is checked before parsing, because the grammar walks its tree
+// recursively and Go cannot recover from a stack overflow.
 const maxChain = 200_000
 
 func (l *lowering) guard() error {
 	type level struct {
 		outer, chain int
-		joins        bool // commas make the tree deeper
+		joins        bool // commas do not reset chain, because in a list such as FROM a, b, c each item adds a level
 	}
 	levels := []level{{}}
 	for i, t := range l.tokens {

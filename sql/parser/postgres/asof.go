@@ -60,7 +60,7 @@ func lexemes(text string) []lexeme {
 	}
 }
 
-// afterAsOf are the words that end the operand.
+// afterAsOf lists the keywords that can follow AS OF SYSTEM TIME's timestamp expression, and so mark its end.
 var afterAsOf = []string{
 	"WHERE", "GROUP", "HAVING", "WINDOW", "ORDER", "LIMIT", "OFFSET", "FETCH", "FOR", "UNION", "INTERSECT", "EXCEPT",
 	"READ", "ISOLATION", "NOT", "DEFERRABLE",
@@ -70,7 +70,7 @@ var afterAsOf = []string{
 type asOfClause struct {
 	begin, end int // including the operand
 	operand    parser.Expression
-	modes      bool // the clause is a transaction mode
+	modes      bool // the clause is in BEGIN, START TRANSACTION or SET TRANSACTION, rather than in a query
 }
 
 // parseAsOf parses a query string that contains AS OF SYSTEM TIME. It returns false if there is no such clause.

@@ -332,7 +332,7 @@ func (c *converter) grant(s *pg.GrantStmt) *parser.Grant {
 	}
 	kind := s.Objtype
 	if kind == pg.ObjectType_OBJECT_ROUTINE {
-		kind = pg.ObjectType_OBJECT_FUNCTION // There are no procedures.
+		kind = pg.ObjectType_OBJECT_FUNCTION // Cairn has no procedures, so ROUTINE always means a function.
 	}
 	var what string
 	if out.Kind, what = c.objectKind(kind); what != "" {

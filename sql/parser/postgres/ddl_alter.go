@@ -158,7 +158,8 @@ func (c *converter) alterDomain(s *pg.AlterDomainStmt) parser.Node {
 func (c *converter) alterEnum(s *pg.AlterEnumStmt) *parser.AlterEnum {
 	out := &parser.AlterEnum{Name: c.qualified(names(s.TypeName), -1), New: s.NewVal, After: s.NewValIsAfter,
 		IfNotExists: s.SkipIfNewValExists}
-	// The tree does not distinguish an empty label from a missing one, but the keyword after the first label does.
+	// libpg_query's tree has "" both for an omitted label and for the valid label ''. To tell them apart, scan the
+	// statement for TO, BEFORE or AFTER following the first string.
 	scanned, err := pg.Scan(c.statementText)
 	if err != nil {
 		c.fail(err)

@@ -70,7 +70,8 @@ func guard(text string) error {
 		case tokenOperator:
 			top.operators++
 		case tokenCombiner:
-			// No CASE contains one directly, so the open ones were column labels, as in "SELECT 1 case UNION ...".
+			// CASE can also be a column label, as in "SELECT 1 case UNION ...". A real CASE cannot directly contain
+			// JOIN or a set operator, so any that are still open here were labels. Close them.
 			levels = closeCases(levels)
 			levels[len(levels)-1].endOperand()
 			levels[len(levels)-1].combiners++
@@ -86,7 +87,8 @@ type level struct {
 	isCase bool
 	// inBetween is set if the next AND belongs to a BETWEEN.
 	inBetween bool
-	// combiners counts the joins and set operations. Each makes the tree higher, even if commas lie between them.
+	// combiners counts the joins and set operations in this level. Each adds one to the height of the tree. Unlike
+	// operators, the count is not reset at a comma.
 	combiners int
 	// operators counts the operators in the current operand, and nested is the height of the highest level within it.
 	operators, nested int
@@ -101,7 +103,9 @@ func (l *level) endOperand() {
 	l.finished, l.operators, l.nested = max(l.finished, l.operators+l.nested), 0, 0
 }
 
-// closeLevel handles END or a closing parenthesis or bracket. An END without a CASE is a label or a statement.
+// closeLevel pops the level that the current token closes. The token is END if isEnd is true, and otherwise a closing
+// parenthesis or bracket. An END without an open CASE is ignored, because it is then a column label or the END
+// statement.
 func closeLevel(levels []level, isEnd bool) []level {
 	if !isEnd {
 		levels = closeCases(levels)
@@ -134,7 +138,7 @@ func Nodes(text string) (nodes int) {
 		case t == tokenClose || text[s.at] == ',':
 		case t == tokenOpen || text[s.at] == '\'' || text[s.at] == '$' || text[s.at] >= '0' && text[s.at] <= '9':
 			nodes++
-		default: // Names and operators have a list of strings below them.
+		default: // A name or an operator counts twice, because its node has a child list that holds the name's strings.
 			nodes += 2
 		}
 	}
@@ -288,8 +292,10 @@ func (s *scanner) quoted(quote byte, backslash bool) {
 	}
 }
 
-// continues moves past the opening quote of a string that continues the one that has just ended, if there is one.
-// Backslashes keep their meaning in it. Two strings without a line break between them are a syntax error anyway.
+// continues is called at the end of an E'...' string. If only white space separates it from another opening quote, SQL
+// treats the two parts as one string, in which backslashes are still escapes. continues then moves past that quote and
+// returns true. It does not check for the required line break between the parts, because the grammar rejects the
+// statement if that is missing.
 func (s *scanner) continues() bool {
 	ahead := *s
 	if ahead.skipSpace(); ahead.peek(0) != '\'' {

@@ -184,7 +184,8 @@ func numberAt(text string, i int) (LiteralKind, int) {
 	case points == 1:
 		return DecimalLiteral, i
 	}
-	// Exclude the magnitudes of the smallest int4 and int8, because their type depends on the sign before them.
+	// Do not treat 2^31 and 2^63 as plain literals, because their type depends on a preceding minus sign. For example,
+	// 2147483648 is an int8, but -2147483648 is an int4.
 	n, err := strconv.ParseInt(text[begin:i], 10, 64)
 	switch {
 	case err != nil || n == 1<<31:

@@ -33,7 +33,9 @@ func Parse(text string) ([]parser.Statement, error) {
 		return nil, pgerror.New(pgerror.CharacterNotInRepertoire, `invalid byte sequence for encoding "UTF8": 0x00`)
 	}
 	statements, err := parseGrammar(text)
-	if pgerror.Code(err) != pgerror.Syntax { // Cairn's own syntax is a syntax error to the grammar.
+	// Cairn's extensions (AS OF SYSTEM TIME and SPLIT AT) are syntax errors to PostgreSQL's grammar, so they are only
+	// tried after one.
+	if pgerror.Code(err) != pgerror.Syntax {
 		return statements, err
 	}
 	if s, ok, err := parseAsOf(text); ok || err != nil {

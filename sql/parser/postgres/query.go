@@ -144,7 +144,7 @@ func (c *converter) functionReference(f *pg.RangeFunction) parser.TableExpressio
 		Lateral: f.Lateral, Columns: c.columnItems(f.Coldeflist),
 	}
 	for _, n := range f.Functions {
-		// Each is a pair: the call, and its column definitions.
+		// Each entry is a list of two items: the function call and its column definition list.
 		pair := n.GetList().GetItems()
 		item := parser.FunctionItem{Call: c.expression(pair[0])}
 		if len(pair) > 1 {

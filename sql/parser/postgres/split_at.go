@@ -32,7 +32,9 @@ func parseExtension(text string) ([]parser.Statement, bool, error) {
 				return nil, false, err
 			}
 			for _, s := range own {
-				s.Text = text[s.Offset:][:len(s.Text)] // Otherwise each statement would keep its own padded copy.
+				// Point Text into the original query string. Otherwise each statement would keep alive the padded copy
+				// that parsePiece made.
+				s.Text = text[s.Offset:][:len(s.Text)]
 				statements = append(statements, s)
 			}
 			continue

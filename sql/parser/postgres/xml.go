@@ -50,7 +50,8 @@ func (c *converter) xmlExpression(e *pg.XmlExpr) parser.Expression {
 	case pg.XmlExprOp_IS_XMLROOT:
 		return xmlCall("xmlroot", e.Location, arguments...)
 	}
-	// IS DOCUMENT is wrapped in a condition, so that its result column gets no name.
+	// The remaining case is IS DOCUMENT. Wrap the call in a one-argument AND, so that the result column is not named
+	// after the internal function.
 	return &parser.Logical{
 		Position: position(e.Location), Operator: parser.And,
 		Arguments: []parser.Expression{xmlCall("xml_is_document", e.Location, arguments...)},
