@@ -69,7 +69,8 @@ func (a *activity) beginStatement(text string, now int64, timeout time.Duration)
 	return a.ctx
 }
 
-// beginCommit is like beginStatement for the commit at a Sync, which pg_stat_activity does not show as a statement.
+// beginCommit is like beginStatement, but for the commit that a Sync message of the extended query protocol causes.
+// That commit can be canceled and can time out, but pg_stat_activity does not show it as a statement.
 func (a *activity) beginCommit(timeout time.Duration) context.Context {
 	a.mu.Lock()
 	defer a.mu.Unlock()
@@ -121,7 +122,9 @@ func (a *activity) setTimeoutLocked(after time.Duration) {
 	timer = time.AfterFunc(after, func() {
 		a.mu.Lock()
 		defer a.mu.Unlock()
-		if a.timeout == timer { // Stop does not wait for a timer that has already fired.
+		// The timer may have been replaced while it was firing, because Stop does not wait for a timer that has already
+		// fired. It must not cancel a later statement.
+		if a.timeout == timer {
 			a.cancel(statementTimeout)
 		}
 	})
@@ -257,8 +260,9 @@ const noTime = -1 << 63
 // hiddenQuery replaces the statements of sessions that the current user may not inspect.
 const hiddenQuery = "<insufficient privilege>"
 
-// hideActivity clears all fields of a session except its identity, unless the observer has the privileges of the
-// session's role or of pg_read_all_stats.
+// hideActivity clears all fields of a pg_stat_activity row except those that identify the session. It does nothing if
+// rights, which are those of the user who reads the view, include the privileges of the session's role or of
+// pg_read_all_stats.
 func hideActivity(rights *catalog.Rights, a *catalog.Activity) {
 	if rights != nil && (rights.Has(a.User) || rights.Has(catalog.ReadAllStats)) {
 		return

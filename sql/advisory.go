@@ -82,7 +82,9 @@ func (s *sessionFunctions) AdvisoryLock(ctx context.Context, request types.Advis
 			return false, e
 		}
 		a.kvLocks.Accompany(s.tx.kv)
-		// The previous holder of the lock may have committed after this transaction began.
+		// The previous holder of the advisory lock may have committed after this transaction began. Renew moves the
+		// snapshot to the present if nothing has been read at it yet, so that this transaction sees that holder's
+		// writes.
 		s.tx.kv.Renew()
 	}
 	a.serial++
@@ -168,8 +170,9 @@ func (a *advisoryLocks) releaseIf(ctx context.Context, which func(advisoryHold) 
 	}
 }
 
-// releaseSince releases the transaction-level acquisitions with a serial number greater than since. If all is set, it
-// also releases the session-level ones, which is needed before a statement is retried.
+// releaseSince releases the transaction-level advisory locks that were acquired after the acquisition with the serial
+// number since. If all is set, it also releases the session-level locks acquired after it. That is needed before a
+// statement is retried, because the retry acquires them again.
 func (a *advisoryLocks) releaseSince(since int64, all bool) {
 	if len(a.holds) > 0 {
 		a.releaseIf(context.Background(), func(t advisoryHold) bool {

@@ -46,8 +46,9 @@ func (s *Session) runVacuum(ctx context.Context, n *parser.Vacuum) (string, erro
 	return tag, nil
 }
 
-// lockForMaintenance takes a ShareUpdateExclusive lock on the table of a request, and updates the request to the
-// table's descriptor at that point. It returns false if the table must be skipped.
+// lockForMaintenance takes a ShareUpdateExclusive lock on the table that r analyzes or vacuums. It then updates r to
+// the table's current descriptor, because the table may have changed before the lock was granted. It returns false if
+// the table must be skipped, because it was dropped or because SKIP_LOCKED found it locked.
 func (s *Session) lockForMaintenance(ctx context.Context, n *parser.Vacuum, r *analyze.Request) (bool, error) {
 	x := s.tx.catalog
 	if n.SkipLocked {
@@ -158,7 +159,8 @@ func (s *Session) analyze(ctx context.Context, r *analyze.Request) error {
 	}
 	r.Target, r.DB = target, c.DB
 	if !s.tx.catalog.Owns(r.Table.ID) {
-		// Earlier changes must not count toward the next automatic analysis.
+		// Store this node's pending row modification counts first. This ANALYZE sees those changes, so they must not
+		// count toward the next automatic one.
 		if err := s.server.changes.flush(ctx, r.Table.ID); err != nil {
 			return err
 		}

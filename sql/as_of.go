@@ -43,7 +43,7 @@ func (s *Session) statementAsOf(ctx context.Context, p *prepared) error {
 	}
 	if s.tx.state != inBlock && s.tx.statements == 0 {
 		if !s.tx.asOf.IsEmpty() {
-			return nil // Parse has already set the timestamp.
+			return nil // The timestamp was already set when the query was prepared by a Parse message.
 		}
 		s.beginImplicit()
 		s.rollbackKV() // Planning may have begun a KV transaction at the current time.
@@ -78,7 +78,8 @@ func (s *Session) evalAsOf(ctx context.Context, e parser.Expression) (at hlc.Tim
 	// Use a separate transaction, because the session's cannot begin until its timestamp is known.
 	err = s.server.read(ctx, s.names(), func(x *catalog.Transaction) error {
 		planning := s.planContext(ctx, x, s.frame.query, nil)
-		// The expression reads no relations, and looking up rights would begin the session's transaction.
+		// Disable privilege checks. The expression reads no relations, and looking up the user's privileges would begin
+		// the session's transaction.
 		planning.Rights = nil
 		scalar, _, err := bind.TableExpression(planning, nil, e, nil, "AS OF SYSTEM TIME")
 		if err != nil {
@@ -203,7 +204,8 @@ func wallTime(micros int64) (hlc.Timestamp, error) {
 func decimalTimestamp(text string) (at hlc.Timestamp, ok bool) {
 	whole, fraction, _ := strings.Cut(text, ".")
 	wall, err := strconv.ParseInt(whole, 10, 64)
-	// A number within the first minute of 1970 is more likely a year or a mistake.
+	// Reject a number of nanoseconds that falls within the first minute of 1970. A small number such as '2024' is more
+	// likely a year or a mistake.
 	if err != nil || wall < int64(time.Minute) || len(fraction) > 10 {
 		return at, false
 	}

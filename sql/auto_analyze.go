@@ -59,17 +59,20 @@ func (t *changeCounter) add(changes []catalog.RowChanges) {
 		}
 		known.Add(c)
 		left := max(t.left[c.Table], minUrgentChanges)
-		// A small table is constantly due because of small transactions, which rarely change its statistics. Only a
-		// large transaction or strong growth therefore causes an early flush.
+		// Flush early only if this one transaction changed more rows than the table has left before it is due for
+		// analysis, or if the pending inserts are several times that number. Otherwise a small table with a steady
+		// stream of small transactions would be analyzed constantly, although its statistics hardly change.
 		due = due || c.Rows() > left || known.Inserted > urgentGrowth*left
 	}
 	t.schedule(due)
 }
 
-// minUrgentChanges is the smallest threshold of changed rows for an early flush.
+// minUrgentChanges is the number of changed rows up to which a transaction never causes an early flush, however close
+// its table is to being due for analysis.
 const minUrgentChanges = 50
 
-// urgentGrowth is the multiple of its threshold by which a table must grow to cause an early flush.
+// urgentGrowth decides when accumulated inserts cause an early flush: they must exceed urgentGrowth times the number of
+// changes that the table has left before it is due for analysis.
 const urgentGrowth = 5
 
 // schedule starts the flush timer, or shortens it if a table is due. The caller must hold mu.
@@ -97,8 +100,9 @@ func (t *changeCounter) run() {
 	}
 }
 
-// flush stores the pending counts and creates jobs for the tables that are due. It creates none for the table analyzed,
-// which the caller is about to analyze.
+// flush stores the pending row modification counts in the catalog, and creates an ANALYZE job for each table that has
+// become due. The parameter analyzed is a table that the caller is about to analyze itself and that therefore gets no
+// job, or 0.
 func (t *changeCounter) flush(ctx context.Context, analyzed catalog.ID) error {
 	t.mu.Lock()
 	pending := make([]*catalog.RowChanges, 0, len(t.pending))

@@ -67,14 +67,16 @@ func (s *sessionFunctions) CheckConsistency(
 	return problems, nil
 }
 
-// checkAsOwner checks a table as its owner, because the check evaluates the table's constraints.
+// checkAsOwner checks a table with the privileges of its owner instead of the current user's, because the check
+// evaluates the expressions in the table's constraints, which the owner wrote.
 func (s *sessionFunctions) checkAsOwner(ctx context.Context, checker *consistency.Checker, t *catalog.Table) error {
 	defer s.actAs(t.Owner)()
 	return checker.Table(ctx, t)
 }
 
-// tablesToCheck returns the table with the given ID, or all tables of the database if it is 0. The user must be allowed
-// to read each of them, because problems show their values and a skipped table would look consistent.
+// tablesToCheck returns the table with the given ID, or all tables of the database if the ID is 0. It fails if the user
+// may not read one of them. Checking such a table would reveal its values in the reported problems, and silently
+// skipping it would make it look consistent.
 func (s *sessionFunctions) tablesToCheck(ctx context.Context, id catalog.ID) (tables []*catalog.Table, err error) {
 	ids := []catalog.ID{id}
 	if id == 0 {

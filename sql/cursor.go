@@ -15,8 +15,8 @@ import (
 	"github.com/cairndb/cairn/sql/vector"
 )
 
-// cursor is the state that FETCH and MOVE need in addition to a portal's. It has the position and, if the cursor can
-// scroll backward or outlive its transaction, the rows read so far.
+// cursor is the state that FETCH and MOVE need in addition to that of the portal. It has the current position and, if
+// the cursor can scroll backward or is declared WITH HOLD, the rows read so far.
 type cursor struct {
 	hold     bool
 	binary   bool
@@ -24,7 +24,8 @@ type cursor struct {
 	noScroll bool // the cursor never moves backward
 	keep     retention
 	rows     *exec.RowList // the retained rows, starting with the first; nil if there are none
-	// newRows creates rows. It may be nil if keep is keepNone or the query has ended.
+	// newRows allocates the list in the rows field when the first row is retained. It may be nil if no more rows will
+	// be retained, because keep is keepNone or the query has ended.
 	newRows func([]*types.T) *exec.RowList
 	// position is the number of the current row, counted from 1. It is 0 before the first row, and the row count plus
 	// one after the last.
@@ -313,7 +314,8 @@ func (s *Session) runFetch(ctx context.Context, n *parser.Fetch, out *output) (C
 	if err := s.makeCursor(ctx, p); err != nil {
 		return tag, err
 	}
-	// In the extended protocol the Bind of the FETCH chooses the formats, even for a BINARY cursor.
+	// Only the simple query protocol describes the columns here, and only there does DECLARE BINARY select the binary
+	// format. In the extended protocol, the Bind message for the FETCH chooses the formats.
 	describe := !n.Move && out.describe
 	if describe && p.cursor.binary {
 		out.formats = []int16{1}

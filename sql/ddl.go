@@ -129,7 +129,8 @@ func (s *Session) refuseTablesInUse(ctx context.Context, n parser.Node) error {
 		}
 	}
 	if s.tx.deferred.IsEmpty() && len(read) == 0 {
-		// Resolving the names would count as a use of the tables before the schema change has queued for them.
+		// Nothing can be in use, so return before resolving the table names. Resolving them would register this
+		// transaction as a user of the tables before the schema change has queued for its locks on them.
 		return nil
 	}
 	var tables []parser.TableName
@@ -220,7 +221,8 @@ func readsIndex(n plan.Node, t *catalog.Table, ix *catalog.Index) bool {
 		slices.ContainsFunc(n.Inputs(), func(input plan.Node) bool { return readsIndex(input, t, ix) })
 }
 
-// referencedByDroppedKeys returns the tables referenced by those foreign keys of r that a statement drops by name.
+// referencedByDroppedKeys handles the case that n is an ALTER TABLE … DROP CONSTRAINT that drops foreign keys of r. It
+// returns the tables that those foreign keys reference, and nil for any other statement.
 func (tx *transaction) referencedByDroppedKeys(
 	ctx context.Context, r catalog.Relation, n parser.Node,
 ) (referenced []catalog.Relation, _ error) {

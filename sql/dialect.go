@@ -24,7 +24,7 @@ type dialectRules struct {
 	statementHooks bool
 	// blockSurvivesErrors lets a transaction block continue after a failed statement.
 	blockSurvivesErrors bool
-	// numberedErrors is set if errors must pass through recordError.
+	// numberedErrors is set if errors must pass through dialectHooks.recordError, which adds MySQL's error numbers.
 	numberedErrors bool
 	// quietEnd omits the warning for COMMIT or ROLLBACK outside a transaction block.
 	quietEnd bool
@@ -46,7 +46,7 @@ type dialectHooks interface {
 	variable(*parser.Variable) (types.Datum, *types.T, error)
 	list(context.Context, *parser.Listing) ([]types.Field, [][]types.Datum, error)
 
-	// The life of a statement, in order.
+	// The steps of running a statement, in the order in which they are called.
 	beforeStatement(context.Context, *prepared) error
 	markStatement(*prepared)
 	configureExecutor(*exec.Env)
@@ -56,7 +56,7 @@ type dialectHooks interface {
 	afterRun(context.Context, *portal) error
 	afterStatement(*prepared)
 
-	// A failed statement.
+	// The handling of a failed statement.
 	undoStatement(*pgerror.Error) bool
 	recordError(*pgerror.Error) *pgerror.Error
 

@@ -58,7 +58,8 @@ func clientError(err error) *pgerror.Error {
 	return pgerror.New(pgerror.Internal, err.Error())
 }
 
-// These errors end a statement or a session from outside. Those for statements are the causes of canceled contexts.
+// These errors report that a statement or a session was ended by a timeout or a cancel request. The first two are
+// passed as the cause when the statement's context is canceled.
 var (
 	statementTimeout = pgerror.New(pgerror.QueryCanceled, "canceling statement due to statement timeout")
 	userRequest      = pgerror.New(pgerror.QueryCanceled, "canceling statement due to user request")

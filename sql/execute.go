@@ -86,9 +86,10 @@ func (s *Session) runExecutable(ctx context.Context, p *portal) error {
 	return nil
 }
 
-// startBoundQueries takes the snapshots of the queries that have been bound but not executed yet, except for one portal
-// that is about to run. PostgreSQL does so in Bind. Cairn waits until something else happens in the transaction,
-// because a query that starts in Execute can still be retried.
+// startBoundQueries starts the queries whose portals have been created by Bind but not yet executed, so that they take
+// their snapshots now. It skips the portal except, which is about to run anyway. PostgreSQL takes a query's snapshot in
+// Bind. Cairn postpones that until something else is about to happen in the transaction, because a query that starts
+// only in Execute can still be retried.
 func (s *Session) startBoundQueries(ctx context.Context, except *portal) {
 	if s.tx.state == failedBlock {
 		return
@@ -109,8 +110,9 @@ func (s *Session) startBoundQueries(ctx context.Context, except *portal) {
 	}
 }
 
-// startAnnounced starts a portal and passes its columns to announce. As in PostgreSQL, a statement that writes
-// announces them only after it has succeeded.
+// startAnnounced starts a portal and, if it returns rows, calls the callback announce to describe its columns to the
+// client. As in PostgreSQL, a statement that writes, such as INSERT … RETURNING, runs first, so that its columns are
+// not described if it fails.
 func (s *Session) startAnnounced(ctx context.Context, p *portal, announce func([]plan.ResultColumn)) (err error) {
 	if err := s.startPortal(ctx, p); err != nil || p.columns == nil {
 		return err
@@ -162,7 +164,8 @@ func (s *Session) runPortal(ctx context.Context, p *portal, limit int64) (suspen
 						return false, err
 					}
 				}
-				// The statement may have canceled or terminated itself in its last row.
+				// Evaluating the last row may have canceled this session, as in SELECT
+				// pg_cancel_backend(pg_backend_pid()).
 				if err := ctx.Err(); err != nil {
 					return false, err
 				}
@@ -199,8 +202,9 @@ func (s *Session) runPortal(ctx context.Context, p *portal, limit int64) (suspen
 	return false, nil
 }
 
-// maxReadAhead is the size of the rows that a READ COMMITTED query locks before it returns the first one. Until it
-// returns a row, the query can be retried with a new snapshot if it meets a concurrently updated row.
+// maxReadAhead is how many bytes of rows a locking query (SELECT … FOR UPDATE) at READ COMMITTED reads and locks before
+// it sends the first row to the client. As long as it has sent none, it can be retried with a new snapshot if it meets
+// a concurrently updated row.
 const maxReadAhead = 16 << 20
 
 // execCallbacks holds the method values that fillEnv passes to the executor. They are created once per session, because

@@ -99,7 +99,9 @@ func (s *Session) importSnapshot(ctx context.Context, id string) error {
 	} else {
 		s.tx.imported = snapshot.Timestamp
 	}
-	s.tx.statements++ // A retry of the next statement must not restart the transaction with another snapshot.
+	// Count this as a statement of the transaction. Otherwise the next statement would count as the first, and retrying
+	// it could restart the transaction with a different snapshot.
+	s.tx.statements++
 	return s.openSchema(ctx)
 }
 

@@ -90,7 +90,8 @@ func (s *Session) describePrepared(ctx context.Context, p *prepared) (err error)
 	if !p.planned() {
 		p.columns, p.parameters, err = s.describeUtility(ctx, p)
 	} else if err = s.ensurePlan(ctx, p); err != nil && isStatementError(err) {
-		// A planning error, such as that of 1/0, is reported by Bind, which plans the statement again.
+		// Planning failed, for example on 1/0. Parse must not report such an error, so only describe the statement
+		// here. Bind plans it again and reports the error, as in PostgreSQL.
 		p.columns, p.parameters, err = s.describe(ctx, p.statement.AST, p.text, p.declared)
 	}
 	p.described = err == nil
@@ -230,8 +231,9 @@ func (s *Session) Bind(portalName, statementName []byte, a *BindArguments) error
 	return err
 }
 
-// bindInterruptibly calls bind subject to statement_timeout and cancel requests. Short parameters are read without a
-// timer, because that cannot take long. An error fails the transaction.
+// bindInterruptibly calls bindPortal so that statement_timeout and cancel requests can interrupt the parsing of
+// parameter values. If the values are short, it skips the cost of that setup, because parsing them cannot take long. An
+// error fails the transaction.
 func (s *Session) bindInterruptibly(portalName []byte, p *prepared, a *BindArguments) error {
 	const shortBytes = 1024
 	bytes := 0
@@ -247,15 +249,18 @@ func (s *Session) bindInterruptibly(portalName []byte, p *prepared, a *BindArgum
 	return nil
 }
 
-// checkLockingQuery refuses a query that locks rows in a read-only block. PostgreSQL starts queries in Bind, so it
-// reports this error there, and that of other statements in Execute.
+// checkLockingQuery rejects SELECT … FOR UPDATE and the other locking clauses in a read-only transaction block. It is
+// called for Bind, because PostgreSQL starts a SELECT there and therefore reports the error there. For INSERT, UPDATE
+// and DELETE the error comes from Execute.
 func (s *Session) checkLockingQuery(p *prepared) error {
 	query, ok := p.statement.AST.(*parser.Select)
 	if !ok || s.tx.state != inBlock || query.With != nil || p.cached == nil || p.cached.plan.ReadOnly {
 		return nil
 	}
 	if s.temporary.schema != "" {
-		return nil // The rows may belong to temporary tables, which Execute checks.
+		// The locked rows may belong to temporary tables, which a read-only transaction may lock. Leave the check to
+		// Execute.
+		return nil
 	}
 	return s.tx.checkWritable(writingName(query, p.cached.plan))
 }
@@ -381,14 +386,17 @@ func (s *Session) Execute(name []byte, limit int64) error {
 	})
 }
 
-// execute runs a portal, with transaction retries. last says that it is the last statement of an implicit transaction.
+// execute runs a portal, and retries its transaction if necessary. The parameter last is true if this is the last
+// statement of an implicit transaction, which execute then commits.
 func (s *Session) execute(ctx context.Context, p *portal, limit int64, last bool) error {
 	if err := p.checkRunnable(); err != nil {
 		return err
 	}
 	hooks := s.dialect.rules().statementHooks
 	if hooks && !p.started && p.cursor == nil {
-		if !p.prepared.planned() { // The statement may commit before or while it runs, which must not close its portal.
+		// In MySQL mode, a utility statement can commit the transaction before or while it runs. Mark its portal as
+		// held, like a WITH HOLD cursor, so that the commit does not close it.
+		if !p.prepared.planned() {
 			p.held = true
 			defer func() { p.held = false }()
 		}
@@ -413,8 +421,9 @@ func (s *Session) execute(ctx context.Context, p *portal, limit int64, last bool
 			s.tx.state != implicit {
 			return err
 		}
-		// As in PostgreSQL, a deferred constraint fails after CommandComplete. If the commit itself fails, the answer
-		// is withdrawn, because some drivers report success as soon as they read CommandComplete.
+		// As in PostgreSQL, a violated deferred constraint is reported after CommandComplete. If the commit itself
+		// fails, however, the statement's buffered output is discarded, because some drivers report success as soon as
+		// they read CommandComplete.
 		if s.tx.kv != nil {
 			if err := s.checkDeferred(ctx, true); err != nil {
 				return err

@@ -43,7 +43,8 @@ func (f *statementFrame) finish(account *types.Account) {
 	f.rows = Rows{}
 }
 
-// readLiterals sets the portal's parameters from the open literals of the running query.
+// readLiterals sets the portal's parameter values for an auto-parameterized statement. They come from the literals in
+// the running query string that the cached plan has replaced by parameters.
 func (f *statementFrame) readLiterals(ctx *types.Context, p *portal) error {
 	open := p.prepared.cached.plan.AutoParameters
 	p.parameters = p.parameters[:0]

@@ -104,8 +104,10 @@ func (s *Session) checkConnectionLimits(ctx context.Context, role *catalog.Role,
 	return nil
 }
 
-// assignAtLogin applies one setting of the startup packet, or a default of the role or database if stored is set. The
-// privilege to change a stored default was checked when it was stored, but a role's memberships are checked now.
+// assignAtLogin applies one setting to a new session. If the parameter stored is true, the setting is a default from
+// ALTER ROLE or ALTER DATABASE … SET, and otherwise it comes from the client's startup packet. A stored default needs
+// no privilege check, because that was done when it was stored. The exception is a setting that names a role, for which
+// the user's membership is always checked now.
 func (s *Session) assignAtLogin(ctx context.Context, x *catalog.Transaction, name, text string, stored bool) error {
 	g, err := settings.FindForAssignment(name)
 	if err != nil {
@@ -119,7 +121,9 @@ func (s *Session) assignAtLogin(ctx context.Context, x *catalog.Transaction, nam
 			return err
 		}
 	}
-	value := "off" // Whether this value is allowed depends on the dialect, which may be set later.
+	// standard_conforming_strings = off is accepted here without validation. It is allowed only in MySQL mode, and a
+	// later startup setting may still select that dialect, so login checks it after all settings have been applied.
+	value := "off"
 	if !disablesStandardStrings(g, text) {
 		if value, err = g.Canonical(text); err != nil {
 			return err
@@ -163,8 +167,9 @@ func (s *Session) changeDefaults(ctx context.Context, old catalog.Settings, n *p
 	return old.With(g.Name, text), err
 }
 
-// authorizeDefault is authorizeSetting for a stored default. As in PostgreSQL, only a superuser may store one for a
-// custom parameter.
+// authorizeDefault checks that the current user may store a default for the setting g with ALTER ROLE or ALTER DATABASE
+// … SET. That needs the same privilege as SET, except that, as in PostgreSQL, only a superuser may store a default for
+// a custom setting such as myapp.option.
 func (s *Session) authorizeDefault(ctx context.Context, g *settings.Parameter) error {
 	if _, err := settings.Find(g.Name); err != nil {
 		g = &settings.Parameter{Name: g.Name, Context: "superuser"}

@@ -29,7 +29,7 @@ type mysqlSession struct {
 	variables   variables
 	diagnostics diagnostics
 	inserts     inserts
-	// notInserted is inserts.notInserted as a function value, so that statements need not allocate it.
+	// notInserted caches the method value inserts.notInserted, which would otherwise be allocated for every statement.
 	notInserted func(int64)
 
 	// savepoint is the state to which the transaction returns if the running statement fails. It is valid if marked is
@@ -87,8 +87,9 @@ func (m *mysqlSession) applyNextModes(tx *transaction) {
 	}
 }
 
-// afterTransaction is called when a transaction has committed or rolled back, before its state is cleared. The saved
-// modes survive a transaction that did nothing, such as that of the SET TRANSACTION itself.
+// afterTransaction is called when a transaction has committed or rolled back, before its state is cleared. It discards
+// the modes that SET TRANSACTION saved for the next transaction, unless this transaction was implicit and ran no
+// queries. Otherwise the transaction of the SET TRANSACTION itself would discard them.
 func (m *mysqlSession) afterTransaction(tx *transaction) {
 	if tx.statements > 0 || tx.state == inBlock {
 		m.variables.next = nil

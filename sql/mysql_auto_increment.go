@@ -20,8 +20,9 @@ type inserts struct {
 	// needed a generated value.
 	left       int
 	generating bool
-	// skipping is a sequence that must still be advanced past largest, the largest explicit value inserted so far.
-	// Advancing it is a synced write, so that is done once per batch.
+	// skipping is an AUTO_INCREMENT sequence that must still be advanced past largest, the largest value that the
+	// INSERT has explicitly supplied for the column so far. It is nil if there is none. Advancing a sequence is a
+	// synced write, so it is done once per batch instead of once per row.
 	skipping *catalog.Sequence
 	largest  int64
 }

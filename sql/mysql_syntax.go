@@ -25,8 +25,9 @@ func (m *mysqlSession) syntax() syntax {
 		return syntax{}
 	}
 	mode := m.variables.mode
-	// Drivers reject a server that reports standard_conforming_strings = off. It is therefore reported only to clients
-	// that ask for it, and to psql, which needs it to find the end of a statement.
+	// MySQL's backslash escapes imply standard_conforming_strings = off, but PostgreSQL drivers reject a server that
+	// reports that value. It is therefore reported only to clients that have set it themselves, and to psql, which
+	// needs it to find the end of a statement.
 	if mode&mysqltypes.NoBackslashEscapes == 0 && (v.BackslashEscapes || v.ApplicationName == "psql") {
 		mode |= mysqltypes.EscapesKnown
 	}
@@ -40,8 +41,9 @@ func disablesStandardStrings(g *settings.Parameter, text string) bool {
 	return g.Name == "standard_conforming_strings" && ok && !on
 }
 
-// keyPrefix returns the prefix of the dialect's keys in the statement cache. No query string or fingerprint begins with
-// such a prefix.
+// keyPrefix returns the prefix that keeps the statement cache's entries for MySQL's dialect, in each sql_mode, apart
+// from those for PostgreSQL's, whose prefix is empty. It begins with a NUL byte, so it cannot be confused with the
+// start of a query string or fingerprint.
 func (d syntax) keyPrefix() string {
 	if !d.mysql {
 		return ""

@@ -146,7 +146,8 @@ func (m *mysqlSession) setVariable(ctx context.Context, which parser.Variable, t
 		if err := m.session.account.Resize(&m.variables.bytes, m.variables.bytes+size); err != nil {
 			return err
 		}
-		to.value.S = strings.Clone(to.value.S) // It may be a small part of a large string.
+		// Copy the string, because it may be a substring that would keep a much larger string in memory.
+		to.value.S = strings.Clone(to.value.S)
 		m.variables.user[strings.Clone(which.Name)] = to
 		return nil
 	}

@@ -30,8 +30,9 @@ type PeerRequest struct {
 	Schema bool `json:"schema,omitempty"`
 	// Snapshot asks for the snapshot with this identifier that the session with process ID PID has exported.
 	Snapshot string `json:"snapshot,omitempty"`
-	// Signal is signalCancel or signalTerminate, for the session with process ID PID. It is delivered if Secret is the
-	// session's secret key. If By is set, it is instead delivered if By is the session's user or Superuser is set.
+	// Signal is signalCancel or signalTerminate, for the session with process ID PID. For a client's CancelRequest, By
+	// is empty and Secret must be the session's secret key. For pg_cancel_backend and pg_terminate_backend, By is set,
+	// and it must be the session's user unless Superuser is set.
 	Signal    string `json:"signal,omitempty"`
 	PID       int32  `json:"pid,omitempty"`
 	Secret    int32  `json:"secret,omitempty"`
@@ -77,7 +78,8 @@ const (
 	signalTerminate = "terminate"
 )
 
-// These limit the requests that nodes send each other about sessions.
+// These are the timeouts of the requests that nodes send each other about sessions, and the maximum number of locks
+// that a node reports.
 const (
 	peerTimeout     = 2 * time.Second        // for information that the client has asked for
 	blockerTimeout  = 250 * time.Millisecond // for the detail of an error

@@ -38,8 +38,9 @@ type pipeline struct {
 	broken bool
 }
 
-// remember records a portal that has been executed, and whose output lies between the marks begin and end. whole says
-// that it ran to completion without a row limit.
+// remember records an executed portal as a step that a retry can replay. Its output lies between the Client.Mark
+// positions begin and end. The parameter whole is true if the portal ran to completion without a row limit. If it did
+// not, or the statement cannot be replayed for another reason, the pipeline is marked as broken.
 func (l *pipeline) remember(p *portal, begin, end int64, whole bool) {
 	if l.broken {
 		return
@@ -62,8 +63,9 @@ func (l *pipeline) remember(p *portal, begin, end int64, whole bool) {
 	l.steps = append(l.steps, step)
 }
 
-// retryPipeline retries an implicit transaction that has failed with err. It replays the recorded statements and then
-// calls rest, whose output began at mark. It returns err if a retry is not possible.
+// retryPipeline retries an implicit transaction of several pipelined statements that has failed with err. It replays
+// the statements that had completed, and then calls the callback rest to redo the statement or commit that failed. mark
+// is the Client.Mark position at which the output of that failed work began. It returns err if a retry is not possible.
 func (s *Session) retryPipeline(ctx context.Context, err error, mark int64, rest func() error) error {
 	steps := s.tx.pipeline.steps
 	if s.tx.state != implicit || s.tx.pipeline.broken || len(steps) == 0 {

@@ -36,7 +36,9 @@ type cachedPlan struct {
 	// statisticsEpoch is the latest Manager.StatisticsEpoch at which the statistics of tables were known to be
 	// unchanged.
 	statisticsEpoch atomic.Uint64
-	// streams is set once a result of the plan has outgrown the connection's buffer. See secureSnapshot.
+	// streams is set once a result of this plan has outgrown the connection's buffer, so that rows had to be sent
+	// before the statement ended. Later executions then remove clock uncertainty first instead of relying on a retry.
+	// See secureSnapshot.
 	streams atomic.Bool
 	// needsLiterals is set for an auto-parameterized plan if planning with the actual literals may give a better one.
 	needsLiterals bool
@@ -143,8 +145,9 @@ func (s *Session) refuseParameters(ctx context.Context, n parser.Node, text stri
 	return pgerror.New(pgerror.UndefinedParameter, "there is no parameter $1")
 }
 
-// buildParameterizedPlan plans a statement in which the constants in open are treated as parameters. values holds the
-// parameter values for a custom plan, and is nil for a generic plan.
+// buildParameterizedPlan plans a statement and takes the table locks that it needs. The parameter open lists the
+// literals to be auto-parameterized, and may be nil. values holds the parameter values for a custom plan, and is nil
+// for a generic plan.
 func (s *Session) buildParameterizedPlan(
 	ctx context.Context, n parser.Node, text string, parameters []*types.T, open map[*parser.Constant]int,
 	values []types.Datum,
@@ -167,7 +170,8 @@ func (s *Session) buildParameterizedPlan(
 	}
 	c := &cachedPlan{plan: built, tables: r.tables, uses: uses, names: s.planNames()}
 	c.statisticsEpoch.Store(analyzed)
-	// Whether a partial index or an expression index applies can depend on the literals.
+	// An auto-parameterized plan cannot use a partial index or an expression index whose match depends on a literal, as
+	// with WHERE status = 'open'. Queries on tables with such indexes are therefore planned with their actual literals.
 	c.needsLiterals = built.DependsOnLiterals ||
 		len(open) > 0 && built.Tag != plan.TagInsert &&
 			slices.ContainsFunc(r.tables, func(t *catalog.Table) bool { return len(t.ComputedColumns()) > 0 })
@@ -272,7 +276,8 @@ func (s *Session) ensurePlan(ctx context.Context, p *prepared) error {
 		return err
 	}
 	if c.plan.Epoch != 0 && len(p.statement.Text) <= maxCachedText {
-		// The key keeps the whole query string alive.
+		// The size includes the whole query string, because the statement's text in the key is a substring that keeps
+		// it in memory.
 		s.server.plans.put(key, c, c.plan.Bytes+int64(len(p.text)+len(key.names.searchPath)+len(key.types)))
 	}
 	return s.prepared.setPlan(p, c)
@@ -324,8 +329,10 @@ func (s *Session) samePlan(ctx context.Context, a, b *plan.Plan) bool {
 	return err == nil && slices.Equal(first, second)
 }
 
-// planAsCursor returns operators for a portal that locks rows and is fetched in parts. Like a cursor, it cannot be
-// retried when it meets a concurrently updated row, so it needs a cursor's plan, which rechecks such a row.
+// planAsCursor returns the operators for a SELECT … FOR UPDATE at READ COMMITTED whose rows the client fetches in
+// parts, with a row limit in Execute. Once it has returned rows, it cannot be retried when it meets a concurrently
+// updated row. It is therefore planned like a cursor, which re-evaluates the query for just that row (see
+// plan.LockRows.Recheck).
 func (s *Session) planAsCursor(ctx context.Context, p *portal) (*exec.Prepared, error) {
 	query, ok := p.prepared.statement.AST.(*parser.Select)
 	if !ok || len(query.Locks) == 0 || p.prepared.template != nil {
@@ -333,8 +340,8 @@ func (s *Session) planAsCursor(ctx context.Context, p *portal) (*exec.Prepared, 
 	}
 	c := p.prepared.cursorPlan
 	if !s.planIsValid(c) {
-		// Drivers also set a row limit to fetch a single row, so the plan is cached unless it depends on the
-		// parameters.
+		// This path is common, because drivers also set a row limit just to fetch a single row. The cursor plan is
+		// therefore cached, unless the best plan depends on the parameter values.
 		var values []types.Datum
 		if p.prepared.cached.plan.ParameterSensitive {
 			values = p.parameters

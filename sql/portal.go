@@ -22,30 +22,37 @@ type portal struct {
 	columns    []plan.ResultColumn
 
 	executable *exec.Prepared
-	shared     bool // executable belongs to prepared
-	env        exec.Env
-	query      *exec.Query
-	started    bool // the portal has taken its snapshot
-	opened     bool // query.Open has been called
-	done       bool
-	batch      *vector.Batch // its rows from next on have not been sent yet
-	next       int
-	count      int64 // rows returned by the last run
-	sent       int64 // rows returned by all runs
-	affected   int64
-	command    CommandTag // without the row count
+	// shared is true if executable is the one cached in the prepared statement, which stays busy until this portal
+	// stops.
+	shared  bool
+	env     exec.Env
+	query   *exec.Query
+	started bool // the portal has taken its snapshot
+	opened  bool // query.Open has been called
+	done    bool
+	// batch is the current batch of results. Its rows from the index next onward have not been sent yet.
+	batch    *vector.Batch
+	next     int
+	count    int64 // rows returned by the last run
+	sent     int64 // rows returned by all runs
+	affected int64
+	command  CommandTag // without the row count
 	// running is set while the portal's utility statement runs, and failed once a run has ended in an error.
 	running, failed bool
 
-	// limited is set if the client fetches the rows in parts. See secureSnapshot for optimistic.
+	// limited is set if the client fetches the rows in parts, with a row limit in Execute. optimistic is set if the
+	// statement runs without first removing clock uncertainty, and relies on a retry instead (see secureSnapshot).
 	limited, optimistic bool
 
 	simple bool    // belongs to the simple protocol, which has no parameters
 	cursor *cursor // set for a cursor
-	held   bool    // the portal survives the end of a transaction
+	// held is set if the portal survives the end of the current transaction. That is true of a cursor declared WITH
+	// HOLD once the transaction that declared it has committed. In MySQL mode, it is also set while the portal runs a
+	// utility statement, which may commit.
+	held bool
 
-	// statementBytes is the size of prepared. bytes is the memory charged for the portal, and inherited is the charge
-	// that it took over from a statement that was removed.
+	// statementBytes is the memory size of the portal's prepared statement. bytes is the memory charged for the portal.
+	// inherited is the charge for a prepared statement that was closed or replaced while this portal still used it.
 	statementBytes, bytes, inherited int64
 }
 
@@ -182,8 +189,9 @@ func (ps *portalSet) closeIf(which func(*portal) bool) {
 	}
 }
 
-// fail stops the transaction's portals whose serial number is greater than after. As in PostgreSQL, they keep their
-// names until the client rolls back.
+// fail stops the portals of a failed transaction or subtransaction and marks them as failed. It affects only portals
+// whose serial number is greater than the parameter after, that is, those created since a savepoint. As in PostgreSQL,
+// they keep their names until the client rolls back.
 func (ps *portalSet) fail(after int64) {
 	for _, p := range ps.byName {
 		if !p.held && p.serial > after {

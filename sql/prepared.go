@@ -38,11 +38,14 @@ type prepared struct {
 	cached     *cachedPlan
 	executable *exec.Prepared // the operators of cached
 	busy       bool           // a portal is using executable
-	cursorPlan *cachedPlan    // see planAsCursor
+	// cursorPlan caches the plan for fetching the rows of a locking query in parts; see planAsCursor.
+	cursorPlan *cachedPlan
 
-	// kept is set while preparedStatements refers to the statement. treeBytes is the size of a prepared statement
-	// without its plan, and 0 for a statement of a simple query. bytes is the amount charged to the session's account,
-	// and idleBytes the statement's share of preparedStatements.idleBytes.
+	// kept is set while preparedStatements holds the statement, either by name or in its cache of simple queries.
+	//
+	// The other fields are for memory accounting. treeBytes is the size of a prepared statement without its plan, and
+	// is 0 for a statement of a simple query. bytes is the amount charged to the session's account. idleBytes is the
+	// statement's share of preparedStatements.idleBytes.
 	kept                        bool
 	treeBytes, bytes, idleBytes int64
 }
@@ -118,7 +121,8 @@ func (ps *preparedStatements) remove(name string) {
 		return
 	}
 	delete(ps.byName, name)
-	// Named portals are already charged for their statement. The unnamed portal inherits the charge.
+	// A portal keeps its statement in memory even after the statement is removed. A named portal is already charged for
+	// that, but the unnamed portal is not, so it takes over the statement's charge.
 	if portal := ps.portals.byName[""]; portal != nil && portal.prepared == p {
 		portal.inherited, p.bytes = p.bytes, 0
 	}
@@ -167,8 +171,8 @@ func (ps *preparedStatements) charge(p *prepared, c *cachedPlan) error {
 	return ps.account.Resize(&p.bytes, bytes)
 }
 
-// noteIdle records the size of a statement whose operators have finished and are cached for its next execution. They
-// still refer to the parameters of the last execution.
+// noteIdle updates idleBytes after an execution of p has finished, because its operators stay cached for the next
+// execution. The size includes the parameter values of the finished execution, which the operators still refer to.
 func (ps *preparedStatements) noteIdle(p *prepared, parameters []types.Datum) {
 	if !p.kept {
 		return
@@ -206,7 +210,8 @@ func (ps *preparedStatements) discardPlans() {
 	clear(ps.simple)
 }
 
-// findSimple returns the cached statements for a simple query with the given literals, unless one of them is in use.
+// findSimple looks up a simple query in the session's cache, by the fingerprint and literals in l. It returns false if
+// the query is not cached or if a portal is still using one of its statements.
 func (ps *preparedStatements) findSimple(text string, l *postgres.Literals) ([]*prepared, bool) {
 	known, ok := ps.simple[string(l.Fingerprint)]
 	if ok && known.list == nil {

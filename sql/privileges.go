@@ -95,10 +95,10 @@ func (s *sessionFunctions) RowSecurityActive(ctx context.Context, table types.OI
 	return ok && rights.Restricted(t), err
 }
 
-// actAs makes role the current user while the session evaluates expressions that role has written, on behalf of another
-// user. PostgreSQL calls this a security-restricted operation. The caller must call restore afterwards, which also
-// restores the settings, because the expressions could otherwise change search_path and capture the user's later
-// statements.
+// actAs makes role the current user until the caller calls restore. It is used to evaluate expressions that this role
+// has defined, such as a table owner's constraints, on behalf of another user. PostgreSQL calls this a
+// security-restricted operation. restore also undoes any changes to settings, because an expression could otherwise
+// change search_path and so redirect the user's later statements to its own objects.
 func (s *Session) actAs(role string) (restore func()) {
 	acting, before := s.frame.acting, s.settings.snapshot()
 	s.frame.acting = role

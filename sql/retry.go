@@ -16,8 +16,9 @@ const (
 	maxBackoff   = 50 * time.Millisecond
 )
 
-// withTransactionRetry calls fn, and restarts the transaction and calls fn again after a retryable error. It retries
-// only if fn has done all of the transaction's work so far and none of its output has been sent.
+// withTransactionRetry calls fn. After a retryable error, it restarts the transaction and calls fn again. It retries
+// only if the transaction had done no work before fn, because earlier work would be lost, and only if none of the
+// output of fn has been sent to the client.
 func (s *Session) withTransactionRetry(ctx context.Context, fn func() error) error {
 	alone := s.tx.statements == 0 && s.tx.state != failedBlock && len(s.tx.savepoints) == 0 &&
 		!(s.tx.state == implicit && s.tx.pipelined)

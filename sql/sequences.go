@@ -8,6 +8,7 @@ import (
 	"github.com/cairndb/cairn/sql/types"
 )
 
+// sequence returns the sequence with the given OID, without locking it.
 func (s *sessionFunctions) sequence(ctx context.Context, id types.OID) (*catalog.Sequence, error) {
 	s.ensureTxn()
 	r, err := s.tx.catalog.Unlocked().RelationByID(ctx, catalog.ID(id))
@@ -31,7 +32,8 @@ func (s *sessionFunctions) lockSequence(ctx context.Context, id types.OID) (*cat
 		return nil, err
 	}
 	if q, err = s.tx.catalog.UseSequence(ctx, q); err == nil && q == nil {
-		return s.sequence(ctx, id) // The sequence was dropped, so this returns an error.
+		// The sequence was dropped in the meantime. Look it up again to get the "does not exist" error.
+		return s.sequence(ctx, id)
 	}
 	return q, err
 }

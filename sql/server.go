@@ -70,7 +70,7 @@ type Server struct {
 	started    int64            // a timestamptz
 	statements atomic.Int64
 	xids       atomic.Uint64 // the counter behind txid_current
-	notifying  atomic.Bool   // see notifyPeers
+	notifying  atomic.Bool   // notifying is set while notifyPeers has requests in flight.
 	notifiers  sync.WaitGroup
 	changes    changeCounter
 

@@ -47,7 +47,8 @@ type Session struct {
 	memory  *exec.Memory
 	account types.Account
 
-	// types is the context in which expressions are evaluated. They call back into functions and callbacks.
+	// types is the context in which expressions are evaluated. Built-in functions reach the session through the field
+	// functions, and the executor reaches it through callbacks.
 	types     types.Context
 	functions sessionFunctions
 	callbacks execCallbacks

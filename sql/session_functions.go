@@ -44,8 +44,6 @@ func (i inspectedSession) ParseExpression(text string) (parser.Expression, error
 	return i.s.parseExpression(text)
 }
 
-// sequence returns the sequence with the given OID, without locking it.
-
 // Setting implements types.SessionFunctions.
 func (s *sessionFunctions) Setting(_ context.Context, name string) (string, bool) {
 	g, err := s.settings.find(name)

@@ -80,7 +80,8 @@ func (s *Session) runSetModes(ctx context.Context, n *parser.Set) error {
 		if s.tx.state != inBlock && !s.tx.multiStatement {
 			s.notice("WARNING",
 				pgerror.New(pgerror.NoActiveSQLTransaction, "SET TRANSACTION can only be used in transaction blocks"))
-			// It nevertheless applies to the statements that follow before the next Sync.
+			// Despite the warning, the modes apply to the rest of the implicit transaction, that is, to any statements
+			// before the next Sync.
 		}
 		return s.setModes(ctx, n.Modes)
 	}
@@ -142,7 +143,8 @@ func (s *Session) assign(g *settings.Parameter, text string, local bool) (string
 	if err := s.settings.reserve(s.types.Ctx, g, text); err != nil {
 		return "", err
 	}
-	value, err := g.Canonical(strings.Clone(text)) // The text may be a small part of a large string.
+	// The text is copied because it may be a substring that would keep a much larger string in memory.
+	value, err := g.Canonical(strings.Clone(text))
 	if err != nil {
 		return "", err
 	}
@@ -150,8 +152,8 @@ func (s *Session) assign(g *settings.Parameter, text string, local bool) (string
 	return value, nil
 }
 
-// setRole runs SET ROLE and SET SESSION AUTHORIZATION. The session user decides which roles are allowed for the first,
-// and the user that logged in for the second.
+// setRole runs SET ROLE and SET SESSION AUTHORIZATION. SET ROLE is allowed if the session user is a member of the role
+// or a superuser. SET SESSION AUTHORIZATION is allowed if the user that logged in is that role or a superuser.
 func (s *Session) setRole(
 	ctx context.Context, x *catalog.Transaction, g *settings.Parameter, name string, local bool,
 ) error {

@@ -36,7 +36,8 @@ type sessionSettings struct {
 	applied *settings.Values
 	// names is the current name resolution context, which cached plans are compared with.
 	names planNames
-	// reported holds the values last sent in ParameterStatus messages, when current was reportedFor.
+	// reported holds the values that were last sent to the client in ParameterStatus messages. reportedFor is the value
+	// that the field current had at that time, so that Changed can return at once if no setting has changed.
 	reported    map[string]string
 	reportedFor *settings.Values
 

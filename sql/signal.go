@@ -32,8 +32,9 @@ func (s *sessionFunctions) AwaitTermination(ctx context.Context, pid int32, time
 	return ended, err
 }
 
-// signalBackend sends a signal to a session on any node, and reports whether it was delivered. superuserAction and
-// whose complete the two "permission denied" messages.
+// signalBackend sends a cancel or terminate signal to a session on any node, and reports whether it was delivered. The
+// parameters superuserAction and whose are phrases for PostgreSQL's two permission errors, "must be a superuser to …"
+// and "must be a member of the role whose …".
 func (s *sessionFunctions) signalBackend(
 	ctx context.Context, pid int32, signal, superuserAction, whose string,
 ) (bool, error) {

@@ -41,7 +41,8 @@ func (s *Session) runQueryString(ctx context.Context, text string) error {
 		if err := ctx.Err(); err != nil {
 			return err
 		}
-		// The padding keeps error positions relative to the original string.
+		// Replace the statements that have run by spaces instead of removing them, so that error positions still refer
+		// to the string that the client sent.
 		text = strings.Repeat(" ", utf8.RuneCountInString(text[:end])) + text[end:]
 		s.frame.query = text
 		s.activity.restartTimeout(s.settings.current.StatementTimeout)
@@ -84,9 +85,9 @@ func (s *Session) runInDialect(ctx context.Context, text string) (end int, _ err
 	return len(text), nil
 }
 
-// runRetryUnit runs the leading statements of list that fail and are retried together: all up to the end of an implicit
-// transaction, or one statement of a transaction block. It returns their number. several says whether their query
-// string has more than one statement.
+// runRetryUnit runs a prefix of list and returns its length. The prefix consists of the statements that must be retried
+// together after a retryable error: either all statements up to the end of the implicit transaction, or a single
+// statement in a transaction block. The parameter several is true if the query string has more than one statement.
 func (s *Session) runRetryUnit(ctx context.Context, list []*prepared, several bool) (n int, err error) {
 	rules := s.dialect.rules()
 	if rules.separateStatements {
@@ -112,7 +113,8 @@ func (s *Session) runRetryUnit(ctx context.Context, list []*prepared, several bo
 				return err
 			}
 			n++
-			// The last statement is complete only when its transaction has committed.
+			// Commit the implicit transaction before sending CommandComplete for its last statement, so that the client
+			// sees an error instead if the commit fails.
 			if s.tx.state == implicit && (n == len(list) || s.dialect.rules().separateStatements) {
 				if err := s.commit(ctx); err != nil {
 					return err
@@ -145,12 +147,16 @@ func (s *Session) runSimple(ctx context.Context, p *prepared, several bool) (Com
 	if !p.planned() {
 		return s.runUtility(ctx, p, nil, &output{session: s, describe: true})
 	}
-	p.described = false // The client has not been told the columns yet, so they may change.
+	// The simple protocol describes the columns in every execution, so a cached statement may be replanned with
+	// different result columns.
+	p.described = false
 	portal := s.portals.create("", p, nil, nil)
 	portal.simple = true
 	defer func() {
 		s.portals.close(portal)
-		if !p.kept { // A query string may have any number of statements, so their plans must not accumulate.
+		// Drop the plan of a statement that is not cached. A query string may contain any number of statements, and
+		// their plans must not accumulate.
+		if !p.kept {
 			p.cached, p.executable = nil, nil
 		}
 	}()

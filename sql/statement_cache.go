@@ -38,8 +38,9 @@ func cachedTreeBytes(text string) int64 { return statementBytes + 40*int64(len(t
 // immutable.
 type statementEntry struct {
 	key string
-	// fixed holds the indexes of the fixed literals, whose text follows the fingerprint in the key. If there are any,
-	// the entry for the bare fingerprint has no list, and only says how to build the full key.
+	// fixed holds the indexes of the literals that are not auto-parameterized, and whose text is therefore appended to
+	// the fingerprint in the cache key. If there are any, a lookup takes two steps: the entry under the bare
+	// fingerprint has no list and only supplies these indexes, and the entry under the full key has the statements.
 	fixed []int
 	list  []parser.Statement
 	// open maps each auto-parameterized constant in the tree to its index in sources.
@@ -75,8 +76,9 @@ func (c *statementCache) parse(prefix, text string, parse parseFunc) ([]parser.S
 	return list, nil
 }
 
-// lookupFingerprint returns the entry for the fingerprint and fixed literals of a query string, and creates it if
-// necessary. again is set if the entry already existed.
+// lookupFingerprint returns the cache entry for a query string, and parses the string to create the entry if necessary.
+// The key is the string's fingerprint followed by the text of the literals that are not auto-parameterized. The result
+// again is true if the entry already existed.
 func (c *statementCache) lookupFingerprint(
 	text string, l *postgres.Literals, parse parseFunc,
 ) (e *statementEntry, again bool, err error) {
@@ -103,11 +105,12 @@ func (c *statementCache) lookupFingerprint(
 	return e, false, nil
 }
 
-// findOpen classifies the literals of a query string as open or fixed.
+// findOpen decides which literals of a query string become parameters, and records them in e.open and e.sources. It
+// records the others, which become part of the cache key, in e.fixed.
 func (e *statementEntry) findOpen(text string, l *postgres.Literals) {
 	isOpen := make([]bool, len(l.List))
-	// All literals of a multi-statement query are fixed, because positions in later statements depend on the lengths of
-	// earlier literals.
+	// A query string with several statements is not auto-parameterized, because the error positions in its later
+	// statements depend on the lengths of the earlier literals.
 	if len(e.list) == 1 {
 		for _, k := range bind.ParameterizableConstants(e.list[0].AST) {
 			index, negative := l.Find(text, k)
@@ -129,7 +132,8 @@ func (e *statementEntry) findOpen(text string, l *postgres.Literals) {
 	}
 }
 
-// appendFixed appends the text of the fixed literals to a cache key.
+// appendFixed appends to a cache key the text of the literals that are not auto-parameterized. The parameter fixed
+// holds their indexes in l.
 func appendFixed(key []byte, text string, l *postgres.Literals, fixed []int) []byte {
 	for _, i := range fixed {
 		key = append(append(key, 0, 0), text[l.List[i].Begin:l.List[i].End]...)
@@ -224,15 +228,16 @@ func (s *Session) planPortal(ctx context.Context, p *portal) error {
 		s.checkConstants(ctx, p) == nil {
 		return nil
 	}
-	// Plan the query's own text instead, so that the plan fits its literals and an error has the right wording and
-	// position.
+	// The shared auto-parameterized plan failed, or it does not suit these literals. Parse and plan the query's own
+	// text instead, so that the plan fits its literals and any error has the right wording and position.
 	list, wrong := s.parse(s.frame.query)
 	if wrong != nil {
 		return wrong
 	}
 	p.prepared, p.parameters = s.newPrepared(s.frame.query, list, nil)[0], p.parameters[:0]
 	if wrong = s.ensurePlan(ctx, p.prepared); wrong == nil && err != nil {
-		// The error came from the query that created the cache entry, so evict the entry.
+		// This query is valid, so the planning error came from the literals of the earlier query whose syntax tree is
+		// in the cache entry. Evict that entry.
 		s.server.parsed.statements.forget(shape.key, shape)
 		delete(s.prepared.simple, shape.key)
 	}
@@ -249,8 +254,9 @@ func isStatementError(err error) bool {
 	return true
 }
 
-// checkConstants evaluates the expressions that depend only on open literals, to find the errors that constant folding
-// would have raised.
+// checkConstants evaluates the expressions that consist only of auto-parameterized literals and other constants, such
+// as 1 / 0. Constant folding would have raised their errors during planning if the literals had not been replaced by
+// parameters.
 func (s *Session) checkConstants(ctx context.Context, p *portal) error {
 	constants := p.prepared.cached.plan.ConstantExpressions
 	if len(constants) == 0 {

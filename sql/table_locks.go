@@ -98,7 +98,8 @@ func (u *tableUses) visit(n plan.Node) (err error) {
 
 func anyColumn(catalog.ColumnID) bool { return true }
 
-// writes adds a table in which the assigned columns get new values, and the tables that these columns reference.
+// writes records the table locks for writing new values to t: RowExclusive on t itself, and RowShare on each table that
+// a foreign key of t must check. The callback assigned reports whether the statement writes a column.
 func (u *tableUses) writes(t *catalog.Table, assigned func(catalog.ColumnID) bool) {
 	u.add(t.ID, catalog.RowExclusive)
 	for i := range t.ForeignKeys {
@@ -108,7 +109,10 @@ func (u *tableUses) writes(t *catalog.Table, assigned func(catalog.ColumnID) boo
 	}
 }
 
-// removesKeys adds the tables that reference the assigned columns of t, whose rows are deleted or updated.
+// removesKeys records the table locks that foreign keys referencing t need when rows of t are updated or, if the
+// parameter deletes is set, deleted. The callback assigned reports whether the statement changes a column. A
+// referencing table gets RowShare if it is only checked. If an action such as CASCADE modifies it, it gets
+// RowExclusive, and its own foreign keys are followed in turn.
 func (u *tableUses) removesKeys(t *catalog.Table, deletes bool, assigned func(catalog.ColumnID) bool) error {
 	for i := range t.ReferencedBy {
 		f := &t.ReferencedBy[i]
@@ -146,9 +150,10 @@ func (u *tableUses) removesKeys(t *catalog.Table, deletes bool, assigned func(ca
 	return nil
 }
 
-// withLockYield runs a statement that takes strong table locks. Other sessions queue behind such a request while it
-// waits, which can close a cycle of waits. The statement is then undone and retried behind them, so that, as in
-// PostgreSQL, no transaction fails merely because of the order of a queue.
+// withLockYield runs a statement that takes strong table locks, such as ALTER TABLE or LOCK TABLE. While its lock
+// request waits, other sessions queue behind it, and that alone can complete a cycle of waits. In that case the
+// statement is undone and retried, which puts it behind them in the queue. PostgreSQL reorders the queue instead, with
+// the same effect: no transaction fails merely because of the order of a lock queue.
 func (s *Session) withLockYield(ctx context.Context, run func() error) error {
 	before, output := s.savepoint(""), s.client.Mark()
 	for attempt := 0; ; attempt++ {
@@ -162,8 +167,9 @@ func (s *Session) withLockYield(ctx context.Context, run func() error) error {
 		if s.tx.state = state; failed != nil {
 			return err
 		}
-		// If the transaction already held a lock on the table, the cycle may be a real deadlock, which its youngest
-		// member must break.
+		// If the transaction already held a lock on the table before this statement, leaving the queue may not break
+		// the cycle, so this can be a real deadlock. Report it if this is the youngest transaction in the cycle, or if
+		// it has yielded once already.
 		table, _, _, _ := keys.DecodeIndex(deadlock.Cycle[0].Wait.Key)
 		younger := func(e kvpb.WaitEdge) bool {
 			return deadlock.Cycle[0].Waiter.MinTimestamp.Less(e.Waiter.MinTimestamp)

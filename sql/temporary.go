@@ -6,8 +6,9 @@ import (
 	"github.com/cairndb/cairn/txn"
 )
 
-// temporary tracks a session's temporary relations. schema is created together with the first of them. Each of the jobs
-// drops such a schema once the session releases the job.
+// temporary tracks a session's temporary relations. The field schema is the name of the session's temporary schema,
+// which is created together with its first temporary relation. jobs are the IDs of cleanup jobs, each of which drops
+// such a schema once the session releases the job, normally when it ends.
 type temporary struct {
 	schema string
 	jobs   []int64

@@ -141,7 +141,8 @@ func (s *Session) commit(ctx context.Context) error {
 		if err := s.commitTemporary(ctx); err != nil {
 			return err
 		}
-		// These portals are stopped but not closed, because a retry runs them again if the commit fails.
+		// Stop the portals that end with the transaction, but do not close them yet, because a retry must run them
+		// again if the commit fails.
 		for _, p := range s.portals.byName {
 			if ended(p) {
 				_ = s.portals.stop(p)
@@ -153,7 +154,8 @@ func (s *Session) commit(ctx context.Context) error {
 		if err := ctx.Err(); err != nil {
 			return err
 		}
-		// The commit may wait for locks, so it must be interruptible. Commit then determines whether it took effect.
+		// The commit may wait for locks, so it honors lock_timeout and cancellation. If it is interrupted, Txn.Commit
+		// finds out whether it took effect.
 		s.tx.kv.SetLockTimeout(s.settings.current.LockTimeout)
 		if err := s.tx.kv.Commit(ctx); err != nil {
 			if isAmbiguous(err) {
@@ -333,8 +335,9 @@ func (tx *transaction) requireBlock(what string) error {
 	return nil
 }
 
-// forbidBlock returns error 25001 for a statement that cannot share its transaction with others, unless it is alone.
-// The statement then commits as soon as it ends, even if no Sync follows it.
+// forbidBlock returns error 25001 if a statement that needs a transaction of its own, such as VACUUM, is in a
+// transaction block, in a query string with several statements, or later in a pipeline. what names the statement.
+// Otherwise it arranges for the statement to commit as soon as it ends, even if no Sync follows it.
 func (tx *transaction) forbidBlock(what string) error {
 	switch {
 	case tx.state == inBlock || tx.multiStatement:
@@ -354,8 +357,9 @@ func (tx *transaction) checkWritable(what string) error {
 	return nil
 }
 
-// checkWritableIn is checkWritable for a write to a relation in a schema. Temporary relations may be written, except by
-// a transaction that reads at a fixed timestamp.
+// checkWritableIn returns error 25006 if a READ ONLY transaction writes to a relation in the given schema. As in
+// PostgreSQL, writes to temporary relations are allowed, unless the KV transaction itself is read-only, as it is when
+// it reads at a fixed timestamp. what names the statement.
 func (tx *transaction) checkWritableIn(ctx context.Context, schema catalog.ID, what string) error {
 	if tx.readOnly && !tx.kv.Options().ReadOnly {
 		if d, err := tx.catalog.SchemaByID(ctx, schema); err != nil || d != nil && d.IsTemporary() {
@@ -426,8 +430,8 @@ func (s *Session) failTransaction() {
 		recoverable := s.abortSubtransaction()
 		s.tx.state, s.tx.failedAt = failedBlock, s.portals.serial
 		if !recoverable {
-			// The settings are restored at once, so that ROLLBACK is not subject to a statement_timeout that it would
-			// undo.
+			// Restore the settings now instead of at ROLLBACK. Otherwise a short statement_timeout that was set in this
+			// block would apply to the ROLLBACK itself.
 			s.settings.restore(s.tx.settingsBefore)
 			s.applySettings()
 			s.portals.fail(0)

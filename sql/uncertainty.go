@@ -22,13 +22,17 @@ import (
 // maxOptimisticRows is the largest estimated result for which a statement runs optimistically.
 const maxOptimisticRows = 1000
 
-// secureSnapshot decides whether a portal that is about to start runs optimistically or takes the clock barrier.
+// secureSnapshot ensures that clock uncertainty cannot fail the read-only statement in a portal that is about to start.
+// If the statement can be retried and its result is expected to fit in the connection's buffer, it runs optimistically,
+// and is retried if it meets an uncertain value. Otherwise secureSnapshot first removes the uncertainty, at the cost of
+// a round trip to the other nodes.
 func (tx *transaction) secureSnapshot(ctx context.Context, p *portal) error {
 	c := p.prepared.cached
 	p.optimistic = false
 	if !c.plan.ReadOnly {
-		// A read-only transaction writes only temporary tables. A locking query that is fetched in parts cannot be
-		// retried once it has returned rows.
+		// A statement that writes or locks rows normally keeps its uncertainty interval. There are two exceptions. In a
+		// READ ONLY transaction it can write only temporary tables, so it is protected like a read. A locking query
+		// that is fetched in parts cannot be retried once it has returned rows.
 		if tx.readOnly || c.plan.Tag == plan.TagSelect && (p.cursor != nil || p.limited) {
 			return tx.takeCertainSnapshot(ctx)
 		}
@@ -46,7 +50,9 @@ func (tx *transaction) secureSnapshot(ctx context.Context, p *portal) error {
 	return tx.takeCertainSnapshot(ctx)
 }
 
-// takeCertainSnapshot takes the snapshot behind the clock barrier, unless an earlier statement has used it.
+// takeCertainSnapshot gives the transaction a snapshot without an uncertainty interval, which costs a round trip to the
+// other nodes (see txn.Txn.RemoveUncertainty). It does nothing if the snapshot can no longer be changed because an
+// earlier statement has used it.
 func (tx *transaction) takeCertainSnapshot(ctx context.Context) error {
 	if !tx.kv.CanTakeSnapshot() {
 		return nil
@@ -54,9 +60,10 @@ func (tx *transaction) takeCertainSnapshot(ctx context.Context) error {
 	return tx.kv.RemoveUncertainty(ctx)
 }
 
-// keepReadOnlySafe is called after a statement that could have written. If that was the first statement of a longer
-// transaction and changed nothing, the transaction may still turn out to be read-only. This is its last chance to take
-// the clock barrier, because the statement can still be retried.
+// keepReadOnlySafe is called after a statement that could have written, such as an UPDATE. If it was the first
+// statement of a longer transaction and affected no rows, the transaction may turn out to be read-only, and must then
+// not fail because of clock uncertainty. The uncertainty is therefore removed now, while this statement can still be
+// retried.
 func (tx *transaction) keepReadOnlySafe(ctx context.Context, p *portal) error {
 	if p.affected > 0 || p.sent > 0 || tx.statements > 1 || tx.autoCommits() || len(tx.savepoints) > 0 ||
 		tx.kv.Options().Isolation == kvpb.ReadCommitted || tx.kv.HasWrites() {
@@ -65,8 +72,9 @@ func (tx *transaction) keepReadOnlySafe(ctx context.Context, p *portal) error {
 	return tx.kv.RemoveUncertainty(ctx)
 }
 
-// releaseOutput is called before rows of the running statement are sent while more may follow. It returns a retryable
-// error if the statement runs optimistically and could still fail.
+// releaseOutput is called before rows of an unfinished statement are sent to the client, after which the statement
+// cannot be retried. If a clock uncertainty error could still fail the statement, it returns a retryable error instead.
+// The retry then removes the uncertainty before it starts (see secureSnapshot).
 func (tx *transaction) releaseOutput(p *portal) error {
 	if p.optimistic = p.optimistic && !tx.kv.Certain() && !tx.kv.RemoveUncertaintyIfAlone(); !p.optimistic {
 		return nil

@@ -105,7 +105,9 @@ func (b *binder) aggregateParts(s *scope, name string, e *parser.Call, agg *aggr
 	sets := len(s.sets)
 	outer := s.insideAggregate
 	s.insideAggregate = true
-	discarded := len(b.discarded) // The arguments of an aggregate may use any column.
+	// The arguments of an aggregate may use ungrouped columns, so operands that constant folding drops from them are
+	// forgotten and not checked against GROUP BY.
+	discarded := len(b.discarded)
 	defer func() { s.insideAggregate, b.discarded = outer, b.discarded[:discarded] }()
 	if e.Star && len(e.Arguments) == 0 {
 		bound, err := types.ResolveFunction(name, nil, nil, false)
@@ -163,7 +165,8 @@ func (b *binder) aggregateArguments(s *scope, name string, e *parser.Call, agg *
 		order = append(order, sortKey{value: v, descending: o.Descending, nullsFirst: o.NullsFirst})
 	}
 	if e.WithinGroup {
-		// The aggregated arguments follow the direct ones.
+		// Resolve the function over the direct arguments followed by the ORDER BY expressions. For example,
+		// percentile_cont(0.5) WITHIN GROUP (ORDER BY x) has the arguments (0.5, x).
 		direct := len(values)
 		for i, k := range order {
 			values = append(values, k.value)

@@ -19,8 +19,9 @@ func hypotheticalSet(name string) *types.Overload {
 	return nil
 }
 
-// matchHypothetical coerces each direct argument and the corresponding ordering column to a common type. values has the
-// direct arguments, whose number is direct, followed by the ORDER BY expressions.
+// matchHypothetical coerces each direct argument of a hypothetical-set aggregate and the corresponding ORDER BY
+// expression to a common type, for example 1 and x in rank(1) WITHIN GROUP (ORDER BY x). values[:direct] are the direct
+// arguments, and values[direct:] are the ORDER BY expressions.
 func (b *binder) matchHypothetical(
 	name string, e *parser.Call, values []plan.Scalar, direct int, at []parser.Position,
 ) error {

@@ -10,17 +10,19 @@ import (
 	"github.com/cairndb/cairn/sql/types"
 )
 
-// assignPart binds an assignment to an element or field, such as column[…].field = value. It returns the column's
-// complete new value, computed from old. at is the position of value. The caller checks the column's domain after the
-// last part has been assigned.
+// assignPart binds an assignment to an array element or a field of a column, as in SET a[1].f = value. old is the
+// column's value before the assignment, and the result is its complete new value. at is the position of value in the
+// query string. If the column has a domain type, the caller adds the domain checks after the last such assignment to
+// the column.
 func (b *binder) assignPart(
 	s *scope, old plan.Scalar, target parser.InsertColumn, c *catalog.Column, value plan.Scalar, at parser.Position,
 ) (plan.Scalar, error) {
 	return b.withPart(s, old, c.Type, target, target.Steps, c.Name, value, at)
 }
 
-// withPart returns old, of type t, with the part that steps select replaced by value. name is the enclosing column or
-// field, for errors.
+// withPart returns an expression for a copy of old, which has the type t, in which one element or field is replaced by
+// value. steps are the subscripts and field names that lead to it, such as [1] and .f in a[1].f. name is the column or
+// field that holds old, for error messages.
 func (b *binder) withPart(
 	s *scope, old plan.Scalar, t *types.T, target parser.InsertColumn, steps []parser.IndirectionStep, name string,
 	value plan.Scalar, at parser.Position,
@@ -189,7 +191,9 @@ func (b *binder) assignElements(
 	elem := t.Elem
 	var eval types.EvalFunc
 	if part.Slice {
-		var given []int // for each bound that is given, 2 * dimension, plus 1 for an upper bound
+		// given says which slice bound each argument after the first two is: 2*d for the lower bound of dimension d,
+		// and 2*d+1 for its upper bound. Omitted bounds, as in a[:3], have no argument.
+		var given []int
 		for d, i := range part.Indexes {
 			for end, bound := range []plan.Scalar{i.Low, i.High} {
 				if bound != nil {

@@ -31,7 +31,8 @@ func (b *binder) autoParameterAs(
 		return nil, err
 	}
 	if cacheable {
-		// Even a literal such as 'now' allows caching, because it is parsed again for each execution.
+		// Parsing a literal such as 'now' marks the plan as uncacheable. Undo that, because an auto-parameterized
+		// literal is parsed again for each execution.
 		b.uncacheable = false
 	}
 	o, t := plan.NewAutoParameter(to, context), k.Type()
@@ -176,8 +177,9 @@ func (w *literalCollector) condition(e parser.Expression) {
 	}
 }
 
-// operand walks one operand of an operator, and collects it if it is a literal and parameterize is set. A comparison of
-// constants keeps its literals, because folding it can eliminate other conditions.
+// operand walks e, an operand of an arithmetic or comparison operator. If e is a literal, it is collected only if
+// parameterize is set. The caller leaves that unset for a comparison of two constants, such as 1 = 0, because folding
+// the comparison can eliminate other conditions.
 func (w *literalCollector) operand(e parser.Expression, parameterize bool) {
 	_, query := e.(*parser.Subquery)
 	if parameterize && w.literal(e) {
@@ -188,8 +190,8 @@ func (w *literalCollector) operand(e parser.Expression, parameterize bool) {
 	}
 }
 
-// isPlainOperator reports whether name is an arithmetic or comparison operator. Some other operators inspect a constant
-// operand before execution.
+// isPlainOperator reports whether name is an arithmetic or comparison operator. Only the operands of these are
+// auto-parameterized, because some other operators need to see a constant operand before execution.
 func isPlainOperator(name string) bool {
 	switch name {
 	case "=", "<>", "!=", "<", "<=", ">", ">=", "+", "-", "*", "/", "%":
@@ -213,14 +215,15 @@ func readsColumn(e parser.Expression) bool {
 	return false
 }
 
-// constantExpressions appends the expressions that fold would have evaluated if their literals had not been
-// auto-parameterized.
+// constantExpressions appends to found the expressions in the plan n that consist only of constants and parameters,
+// such as the auto-parameterized form of 1 / 0. Constant folding would have evaluated them if their literals had not
+// been replaced by parameters.
 func constantExpressions(n plan.Node, found []plan.Scalar) []plan.Scalar {
 	var visit func(plan.Scalar)
 	visit = func(s plan.Scalar) {
 		switch e := s.(type) {
 		case *plan.Case, *plan.Coalesce, *plan.Subquery, *plan.Let:
-			return // These evaluate their operands only conditionally.
+			return // Skip these expressions, because they may never evaluate some of their operands.
 		case *plan.Cast:
 			if !e.Cast.Relabel && e.Cast.Volatility != 's' && e.Cast.Volatility != 'v' &&
 				isParameterizedConstant(e.Input) {

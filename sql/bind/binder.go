@@ -22,16 +22,21 @@ type binder struct {
 	types *types.Context
 	// text is the query string that positions refer to. It is empty while SQL from the catalog is being bound.
 	text string
-	// aliasedRows maps the whole row of a relation with column aliases to the same row under those aliases.
+	// aliasedRows maps a whole-row value with the relation's original field names to the same row with the column
+	// aliases as field names. For example, in FROM t AS x(a, b), the row x keeps the column names of t, but (x).a must
+	// resolve.
 	aliasedRows map[plan.Scalar]plan.Scalar
-	// labels is parallel to Metadata, but may be shorter. Access it through label.
+	// labels holds a columnLabel for each column, at the same index as in Metadata. It grows on demand, so access it
+	// through the label method.
 	labels []columnLabel
 	// parameters are the types of $1, $2, …. An entry is nil until its type is known.
 	parameters []*types.T
-	// autoParameters is parallel to parameters if literals are auto-parameterized.
+	// autoParameters describes, at the same index as in parameters, the literal that each parameter replaces. It is
+	// empty unless literals are auto-parameterized.
 	autoParameters []plan.AutoParameter
 	settings       []string
-	// uncacheable is true if the plan is valid only now, or only in this transaction.
+	// uncacheable is true if the plan must not be cached, for example because it contains the value of 'now' or uses a
+	// descriptor that this transaction has not committed.
 	uncacheable bool
 	// writes is true if the statement modifies or locks rows.
 	writes bool
@@ -40,7 +45,8 @@ type binder struct {
 	volatile        volatileReads
 	// asWritten disables constant folding and other simplifications, so that the result can be deparsed.
 	asWritten bool
-	// nesting counts the constructs that enclose the current position.
+	// nesting counts the subqueries, outer joins, INTERSECTs and EXCEPTs around the node that is being bound, to detect
+	// illegal references to a recursive CTE.
 	nesting nesting
 	// subqueryAt is the position of the most recently bound subquery expression, for errors.
 	subqueryAt parser.Position
@@ -63,20 +69,24 @@ type binder struct {
 	uses []*relationUse
 	// policyTables are the tables whose policies are being bound, the outermost first.
 	policyTables       []catalog.ID
-	hasBarriersInScans bool // see plan.Limit.InScan
+	hasBarriersInScans bool // hasBarriersInScans is true if a row-level security barrier has plan.Limit.InScan set.
 	// tables are the tables that the statement scans.
 	tables map[catalog.ID]*catalog.Table
 	// foldErrors maps the constant expressions that failed during folding to their errors.
 	foldErrors map[plan.Scalar]error
-	// discarded are the expressions from which constant folding has dropped operands. See checkDiscarded.
+	// discarded are the expressions from which constant folding has dropped operands, such as coalesce(0, x). They are
+	// kept so that checkDiscarded can still report x as missing from GROUP BY.
 	discarded []plan.Scalar
 	// trace, if not nil, records the binding results that DeparseQuery needs.
 	trace *trace
-	// unconverted holds the original arguments of the calls that are being bound. See callArguments.
+	// unconverted holds the arguments of the MySQL-mode calls that are being bound, as they were before MySQL's
+	// implicit conversions. scaleResult derives the scale of a decimal result from them.
 	unconverted map[*parser.Call][]plan.Scalar
-	// targetPositions becomes plan.Logical.TargetPositions.
+	// targetPositions maps the columns of select lists to their positions. It is passed to the optimizer as
+	// plan.Logical.TargetPositions.
 	targetPositions map[plan.ColumnID]int
-	// dependsOnLiterals becomes plan.Plan.DependsOnLiterals.
+	// dependsOnLiterals is true if the value of an auto-parameterized literal has affected binding, so that the plan is
+	// not valid for other values. It is copied to plan.Plan.DependsOnLiterals.
 	dependsOnLiterals bool
 }
 
@@ -187,7 +197,7 @@ type query struct {
 // queryColumn is a result column of a query.
 type queryColumn struct {
 	name  string
-	label string // see parser.Target
+	label string // label is the name that a MySQL client sees for the column; see parser.Target.
 	id    plan.ColumnID
 	// value is the projected expression, or nil. The enclosing construct uses it to give an untyped literal a type.
 	value plan.Scalar

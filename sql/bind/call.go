@@ -18,8 +18,9 @@ type setCall struct {
 	position parser.Position
 }
 
-// rejectSetFunctions returns an error if set-returning functions were bound since len(s.sets) was before. what names
-// the conditional construct, such as CASE, that cannot contain them.
+// rejectSetFunctions returns an error if the operands of a conditional construct, such as CASE or COALESCE, contain a
+// set-returning function. The parameter before is the value of len(s.sets) before the operands were bound, and what
+// names the construct in the error.
 func (b *binder) rejectSetFunctions(s *scope, before int, what string) error {
 	if len(s.sets) == before {
 		return nil
@@ -49,7 +50,8 @@ func (b *binder) anyCall(s *scope, e *parser.Call) (plan.Scalar, error) {
 	name := e.Names[len(e.Names)-1]
 	isAggregate, isWindow := functionKinds(e)
 	if e.Over == nil && isAggregate && !isWindow {
-		// If a user-defined function has the same name, the argument types decide.
+		// The name is that of a built-in aggregate. If a user-defined function has the same name, overload resolution
+		// below chooses between them by the argument types.
 		if defined, _, err := b.sqlFunctions(e); err != nil {
 			return nil, err
 		} else if len(defined) == 0 || e.Star || e.WithinGroup {
@@ -65,7 +67,9 @@ func (b *binder) anyCall(s *scope, e *parser.Call) (plan.Scalar, error) {
 	}
 	arguments, bound, err := b.resolveCall(name, e, values, at)
 	if err != nil {
-		if len(values) == 1 && !e.LooseCoercion { // f(row) can mean row.f, and type('text') can mean a cast.
+		// No function matches, so try the other meanings of a call with one argument: f(row) can mean row.f, and
+		// type('text') can mean a cast.
+		if len(values) == 1 && !e.LooseCoercion {
 			if field, missing := b.field(values[0], name, e.Position); missing == nil {
 				return field, nil
 			}
@@ -214,7 +218,7 @@ func (b *binder) resolveCall(
 		if arguments[i], err = b.mustCoerce(values[from], t, types.ImplicitCast, at[from]); err != nil {
 			return nil, nil, err
 		}
-		// An untyped parameter becomes text if the function accepts any type.
+		// A parameter such as $1 is still untyped here if the function accepts any type. It becomes text.
 		if p, ok := arguments[i].(*plan.Parameter); ok && p.T.OID == types.UnknownOID {
 			if arguments[i], err = b.parameterAs(p, types.Text, at[from]); err != nil {
 				return nil, nil, err

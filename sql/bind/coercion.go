@@ -82,7 +82,9 @@ func (b *binder) coerce(
 		if from.OID == types.UnknownOID {
 			read := to
 			if b.asWritten && context == types.AssignmentCast {
-				// DEFAULT '0' of a numeric(5, 2) column is stored as '0', and becomes 0.00 only in the rows.
+				// When an expression is bound to be stored, parse the literal without the type modifier. For example,
+				// DEFAULT '0' of a numeric(5, 2) column is stored in the catalog as '0', and becomes 0.00 only when a
+				// row is inserted.
 				read = to.WithTypmod(-1)
 			}
 			k, err := b.literal(x, read, context, at)
@@ -203,9 +205,10 @@ func (b *binder) literal(
 			return nil, err
 		}
 	}
-	b.Charge(max(d.Size()-int64(len(k.Value.S)), 0)) // The text has been charged with the statement.
+	// Charge only the growth from parsing, because the memory for the literal's text was charged with the statement.
+	b.Charge(max(d.Size()-int64(len(k.Value.S)), 0))
 	if context != types.ExplicitCast {
-		to = to.WithTypmod(-1) // The query did not specify the type modifier.
+		to = to.WithTypmod(-1) // Only an explicit cast, such as '1'::numeric(5, 2), gives the constant a type modifier.
 	}
 	return &plan.Constant{Value: d, T: to, Position: k.Position}, nil
 }
@@ -305,7 +308,8 @@ func (b *binder) unify(what string, list []plan.Scalar, at []parser.Position) ([
 	return out, t, err
 }
 
-// mismatch returns the position of the first type whose category differs from that of the first known type.
+// mismatch returns the position for the error about expressions that have no common type. That is the position of the
+// first expression whose type category, such as numeric or string, differs from that of the first typed expression.
 func (b *binder) mismatch(ts []*types.T, at []parser.Position) parser.Position {
 	var first *types.T
 	for i, t := range ts {
@@ -404,8 +408,9 @@ func (b *binder) typeName(t *parser.TypeName) (*types.T, error) {
 	return r, nil
 }
 
-// castType is like typeName for the target of a cast, which may also be the row type of a table or view. That becomes a
-// record with the relation's columns. Stored SQL cannot use such a type.
+// castType is like typeName, but for the target type of a cast, which may also be the row type of a table or view, as
+// in ROW(1, 'a')::mytable. The result is then a record type with the relation's columns. SQL that is stored in the
+// catalog cannot use such a type.
 func (b *binder) castType(n *parser.TypeName) (*types.T, error) {
 	t, err := b.typeName(n)
 	if pgerror.Code(err) != pgerror.FeatureNotSupported || b.asWritten || n.ArrayDepth+len(n.Modifiers) > 0 {

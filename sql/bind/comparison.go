@@ -75,7 +75,8 @@ func (b *binder) compareRows(operator string, l, r []plan.Scalar, at parser.Posi
 	if err != nil {
 		return nil, err
 	}
-	// Build a < c OR (a = c AND (b < d OR …)). Only the last field uses the original, possibly inclusive, operator.
+	// Expand (a, b) <= (c, d) to a < c OR (a = c AND b <= d), and likewise for more fields. Only the last field is
+	// compared with the original operator, and the others with its strict form.
 	result := last[len(l)-1]
 	for i := len(l) - 2; i >= 0; i-- {
 		result = b.fold(&plan.Or{
@@ -143,7 +144,8 @@ func (b *binder) nullIf(s *scope, e *parser.NullIf) (plan.Scalar, error) {
 	return shared.finish(b.nullIfOf(shared.operand(value), right, e))
 }
 
-// nullIfOf binds NULLIF over bound operands. The result may use value twice if the comparison converts it.
+// nullIfOf binds NULLIF(value, right) for operands that are already bound. If the comparison has to convert value, the
+// returned expression contains value twice: once in the comparison and once as the result.
 func (b *binder) nullIfOf(value, right plan.Scalar, e *parser.NullIf) (plan.Scalar, error) {
 	left, right, err := b.coerceComparison(e.LooseCoercion, value, right)
 	if err != nil {
@@ -153,7 +155,8 @@ func (b *binder) nullIfOf(value, right plan.Scalar, e *parser.NullIf) (plan.Scal
 	if err != nil {
 		return nil, err
 	}
-	// The result is the value before its conversion.
+	// In MySQL mode, NULLIF returns its first argument with its original type, not converted for the comparison. That
+	// needs a CASE.
 	if e.LooseCoercion && !isTypeless(value) && c.Arguments[0].Type() != value.Type() {
 		if value, err = b.caseInsensitive(value); err != nil {
 			return nil, err
@@ -245,8 +248,9 @@ func (b *binder) in(s *scope, e *parser.In) (plan.Scalar, error) {
 		b.asWritten && (len(items) == 1 || !slices.ContainsFunc(items, hasColumns)) {
 		return shared.finish(b.inValues(shared.operand(left), items, e, at))
 	}
-	// PostgreSQL evaluates a volatile operand once for all items without columns, and again for each other item. It
-	// also prints the list in that form.
+	// Split the list as PostgreSQL does: x IN (1, 2, a) becomes x IN (1, 2) OR x = a, with one test for all items
+	// without columns and one for each other item. The split determines how often a volatile x is evaluated, and how a
+	// stored expression is printed.
 	_, isRow := plan.RowConstructor(shared.repeated(left))
 	together, apart := plan.Partition(items, func(x plan.Scalar) bool { return !isRow && !hasColumns(x) })
 	groups := slices.Collect(slices.Chunk(items, 1))
@@ -265,7 +269,8 @@ func (b *binder) in(s *scope, e *parser.In) (plan.Scalar, error) {
 	return shared.finish(b.fold(&plan.Or{Arguments: tests}), nil)
 }
 
-// inValues binds IN over a list of bound items. The result may use left several times.
+// inValues binds "left IN (items)" for operands that are already bound. The returned expression may contain left
+// several times, as in left = 1 OR left = 2.
 func (b *binder) inValues(
 	left plan.Scalar, items []plan.Scalar, e *parser.In, at []parser.Position,
 ) (_ plan.Scalar, err error) {

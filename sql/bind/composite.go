@@ -103,8 +103,8 @@ func (b *binder) row(s *scope, e *parser.Row) (plan.Scalar, error) {
 	}
 	fields := make([]types.Field, len(values))
 	for i, v := range values {
-		// An untyped field stays untyped, so that comparing or casting the row can give it a type. The row type says
-		// text.
+		// An untyped literal, as in ROW('1'), stays untyped so that a comparison or cast of the row can still give it a
+		// type. Until then, the row's type lists the field as text.
 		if fields[i] = (types.Field{Name: "f" + strconv.Itoa(i+1), Type: v.Type()}); isUnknown(v) {
 			fields[i].Type = types.Text
 		}

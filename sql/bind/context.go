@@ -24,7 +24,8 @@ type Context struct {
 	// AutoParameters maps the literals to be replaced by parameters to their plan.AutoParameter.Number. If it is set,
 	// the statement must have no parameters of its own. See ParameterizableConstants.
 	AutoParameters map[*parser.Constant]int
-	// Values is passed to the optimizer as opt.Options.Values. The binder does not use it.
+	// Values are parameter values for the optimizer, which receives them as opt.Options.Values. The binder does not use
+	// them.
 	Values []types.Datum
 	// DescribeOnly stops after binding, so that constant expressions cannot fail. The plan then has only its Tag,
 	// Columns and Parameters.
@@ -39,9 +40,12 @@ type Context struct {
 	// LockPrivileges, if set, are required on every relation in place of those that the query needs. Any one of them is
 	// enough. LOCK TABLE of a view uses it.
 	LockPrivileges catalog.Privileges
-	// Disabled is passed to the optimizer as opt.Options.Disabled. The binder adds to it for a FORCE INDEX hint.
+	// Disabled are the plan methods, such as sequential scans, that the optimizer should avoid. It receives them as
+	// opt.Options.Disabled. The binder adds sequential scans for a FORCE INDEX hint.
 	Disabled plan.Methods
-	// Cursor is true if the query belongs to a cursor; see plan.Plan.RowKeys. CurrentKey implements WHERE CURRENT OF.
+	// Cursor is true if the query belongs to a cursor, whose rows then carry the primary keys of their source rows (see
+	// plan.Plan.RowKeys). CurrentKey returns that key for a cursor's current row, which UPDATE and DELETE need for
+	// WHERE CURRENT OF.
 	Cursor     bool
 	CurrentKey CurrentKey
 	// Variable returns the value of a session variable, and List returns the columns and rows of a SHOW statement. Both

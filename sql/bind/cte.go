@@ -29,7 +29,9 @@ type boundCTE struct {
 	// writes is true for a data-modifying CTE, which runs exactly once and to completion.
 	writes     bool
 	references int
-	// work, recursive and referenced describe the self-reference while the query of a recursive CTE is being bound.
+	// These fields are used while the query of a recursive CTE is being bound. work is the working table that a
+	// self-reference reads, recursive says which part of the query is being bound, and referenced is true once a
+	// self-reference has been seen.
 	work       *plan.WorkTable
 	recursive  recursiveState
 	referenced bool
@@ -48,7 +50,8 @@ func (t *boundCTE) beginRecursiveTerm(columns []queryColumn, at nesting) {
 // nesting counts the enclosing constructs within which a recursive reference is not allowed.
 type nesting struct{ subqueries, nullableSides, intersections, differences int }
 
-// since names a construct that was entered after before was recorded, or returns "" if there is none.
+// since returns the name, for an error message, of a construct that is counted in s but not in the earlier state
+// before. It returns "" if no subquery, outer join, INTERSECT or EXCEPT has been entered since then.
 func (s nesting) since(before nesting) string {
 	switch {
 	case s.subqueries > before.subqueries:
@@ -269,7 +272,9 @@ func (b *binder) recursiveTerms(s *scope, union *parser.SetOperation, bound *bou
 		if ts[i].OID == types.UnknownOID {
 			ts[i] = types.Text
 		}
-		if union.LooseCoercion { // The values of the recursive term will be converted to these types.
+		// MySQL converts the values of the recursive term to the types of the non-recursive term, so widen those types,
+		// for example from integer to bigint.
+		if union.LooseCoercion {
 			ts[i] = widenedType(b.valueOfColumn(&left.columns[i]))
 		}
 	}

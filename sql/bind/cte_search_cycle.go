@@ -38,8 +38,8 @@ func (b *binder) checkTracks(t *parser.CTE, recursive bool) error {
 	return nil
 }
 
-// tracksOf checks the SEARCH and CYCLE clauses of a CTE whose own columns are names, and returns the columns that they
-// add.
+// tracksOf checks the SEARCH and CYCLE clauses of the CTE t, and returns the columns that they add to it. The parameter
+// names lists the CTE's own columns.
 func (b *binder) tracksOf(t *parser.CTE, names []string) ([]track, error) {
 	var tracks []track
 	if s := t.Search; s != nil {
@@ -57,7 +57,8 @@ func (b *binder) tracksOf(t *parser.CTE, names []string) ([]track, error) {
 		if err := b.checkCycle(t, names); err != nil {
 			return nil, err
 		}
-		// Both terms use a CASE, so that the mark has the common type of its two values.
+		// The cycle mark is CASE WHEN seen THEN value ELSE default END. The non-recursive term also uses this CASE,
+		// with seen = false, so that the mark has the same type in both terms.
 		mark := func(seen parser.Expression) parser.Expression {
 			return &parser.Case{
 				Position: parser.NoPosition, Whens: []parser.When{{Condition: seen, Result: c.Value}}, Else: c.Default,
@@ -72,7 +73,8 @@ func (b *binder) tracksOf(t *parser.CTE, names []string) ([]track, error) {
 	return tracks, nil
 }
 
-// checkCycle checks the mark values and the column names in the CYCLE clause of a CTE whose own columns are names.
+// checkCycle checks the TO and DEFAULT values and the column names in the CYCLE clause of the CTE t. The parameter
+// names lists the CTE's own columns.
 func (b *binder) checkCycle(t *parser.CTE, names []string) error {
 	c := t.Cycle
 	marks, at, err := b.scalars(&scope{clause: clauseSelect}, []parser.Expression{c.Value, c.Default})
@@ -107,7 +109,8 @@ func (b *binder) checkCycle(t *parser.CTE, names []string) error {
 	return nil
 }
 
-// checkListed checks that the columns of a SEARCH or CYCLE clause are distinct and are among names.
+// checkListed checks that the columns listed in a SEARCH or CYCLE clause are distinct and exist in the CTE. The
+// parameter names lists the CTE's columns, and what is "search" or "cycle".
 func (b *binder) checkListed(names []string, what string, columns []string, at parser.Position) error {
 	for i, c := range columns {
 		if !slices.Contains(names, c) {
@@ -120,7 +123,8 @@ func (b *binder) checkListed(names []string, what string, columns []string, at p
 	return nil
 }
 
-// checkUnused checks that the name of a column that SEARCH or CYCLE adds is not among names.
+// checkUnused checks that a column which SEARCH or CYCLE adds does not have the same name as a column of the CTE. The
+// parameter names lists the CTE's columns.
 func (b *binder) checkUnused(names []string, what, name string, at parser.Position) error {
 	if slices.Contains(names, name) {
 		return b.fail(at, pgerror.Syntax, "%s column name %q already used in WITH query column list", what, name)
@@ -128,7 +132,8 @@ func (b *binder) checkUnused(names []string, what, name string, at parser.Positi
 	return nil
 }
 
-// pathTrack returns a column that holds the array of the rows visited so far.
+// pathTrack returns the column that SEARCH DEPTH FIRST adds, which is also the path column of CYCLE. It is an array
+// with one ROW(columns…) for each row on the path from the non-recursive term to the current row.
 func pathTrack(name string, columns []string) track {
 	return track{
 		name:  name,
@@ -139,7 +144,8 @@ func pathTrack(name string, columns []string) track {
 	}
 }
 
-// depthTrack returns the column of SEARCH BREADTH FIRST: a row of the recursion depth followed by columns.
+// depthTrack returns the column that SEARCH BREADTH FIRST adds. Its value is ROW(depth, columns…), where depth is 0 in
+// the non-recursive term and grows by 1 in each iteration.
 func depthTrack(name string, columns []string) track {
 	number := func(text string) parser.Expression {
 		return &parser.Cast{
@@ -219,7 +225,8 @@ func (b *binder) startTracks(
 	return &tracked, nil
 }
 
-// referenceTo returns the name under which a FROM item refers to the CTE table, or "" if it does not.
+// referenceTo looks in the FROM item e for a reference to the CTE whose name is the parameter table. It returns the
+// alias of that reference, or the CTE's name if it has no alias, or "" if there is no reference.
 func referenceTo(table string, e parser.TableExpression) string {
 	switch x := e.(type) {
 	case *parser.TableReference:
@@ -263,7 +270,9 @@ func (b *binder) continueTracks(s *scope, bound *boundCTE, right *query) error {
 	return b.addTracks(s, bound, right, columns, func(k track) parser.Expression { return k.next })
 }
 
-// addTracks adds the columns of SEARCH and CYCLE to a query, computing them from columns.
+// addTracks appends the columns that SEARCH and CYCLE add to the result of q, one term of a recursive CTE. The function
+// value returns each column's expression for that term, and the parameter columns lists the columns that those
+// expressions can refer to.
 func (b *binder) addTracks(
 	s *scope, bound *boundCTE, q *query, columns []queryColumn, value func(track) parser.Expression,
 ) error {
@@ -283,7 +292,7 @@ func (b *binder) addTracks(
 	return nil
 }
 
-// scopeOf returns a scope that has columns as a relation with the given name.
+// scopeOf returns a scope with a single relation, which has the given name and columns.
 func (b *binder) scopeOf(s *scope, name string, columns []queryColumn) *scope {
 	inner := &scope{parent: s.parent, ctes: s.ctes, clause: clauseSelect}
 	r := &relation{name: name, nameVisible: true, columnsVisible: true}

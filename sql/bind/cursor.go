@@ -21,7 +21,9 @@ func primaryKeyOf(scan *plan.Scan) (key []plan.ColumnID) {
 	return key
 }
 
-// sources returns the scans that contribute exactly one row to each row of a cursor's SELECT.
+// sources returns the table scans that WHERE CURRENT OF can refer to if this SELECT is the query of a cursor. Each
+// result row must come from exactly one row of such a scan, so there are none if the query has grouping, DISTINCT or
+// window functions. In a join, only tables that appear once and have a locking clause qualify.
 func (q *selectBinder) sources() (scans []*plan.Scan) {
 	if !q.b.c.Cursor || !q.s.top || q.grouped || len(q.s.aggregates)+len(q.s.windows)+len(q.on) > 0 || q.e.Distinct {
 		return nil
@@ -37,7 +39,9 @@ func (q *selectBinder) sources() (scans []*plan.Scan) {
 	return scans
 }
 
-// addRecheck sets LockRows.Recheck for a cursor that locks the rows of one table. targets are the query's columns.
+// addRecheck sets LockRows.Recheck if this SELECT is a cursor's query that reads and locks a single table. The recheck
+// is the same SELECT, bound again and restricted to the primary key of the locked row. targets are the query's result
+// columns.
 func (q *selectBinder) addRecheck(targets []plan.ColumnID) error {
 	b := q.b
 	node, locks := q.node.(*plan.LockRows)

@@ -70,8 +70,9 @@ const (
 	indentColumn = 4
 )
 
-// keyword prints a word, on a new line if lines is set. before and after change the indentation level before and after
-// the word. plus indents only this line.
+// keyword prints word, on a new line if d.lines is set. The parameters before and after are added to the indentation
+// level before and after the word is printed, and plus is extra indentation for this line only. It corresponds to
+// appendContextKeyword in ruleutils.c.
 func (d *deparser) keyword(word string, before, after, plus int) {
 	if !d.lines {
 		d.text(word)
@@ -336,7 +337,8 @@ func (d *deparser) domainValue(x *plan.DomainValue) {
 		}
 	}
 	if x.T.Domain == 0 && input.Type().DeclaredOID() == x.T.DeclaredOID() {
-		// Only elements or fields have domain types, so the input is printed with its own type.
+		// The target type is not itself a domain, but an array or row type that contains domains, and the input already
+		// has that type. A constant or a cast prints its own "::type", so a second cast would be redundant.
 		switch in := input.(type) {
 		case *plan.Constant:
 			d.expression(in, false)
@@ -497,8 +499,9 @@ func (d *deparser) castInput(x *plan.Cast) {
 	d.expression(x.Input, false)
 }
 
-// let prints a Let. In stored expressions, a Let always holds the operand of a simple CASE. The other form appears only
-// in EXPLAIN.
+// let prints a plan.Let, which evaluates a value once for several uses. In a stored expression, a Let always holds the
+// x of CASE x WHEN …, and is printed as that CASE. Any other Let is printed as (LET name = value IN body), which is not
+// SQL and appears only in EXPLAIN.
 func (d *deparser) let(x *plan.Let) {
 	if c, ok := x.Body.(*plan.Case); ok && c.Operand != nil {
 		d.caseOf(&plan.Case{Whens: c.Whens, Else: c.Else, T: c.T, Operand: x.Value})
@@ -552,7 +555,8 @@ func (d *deparser) inList(x *plan.InList) {
 	}
 	left := x.Left
 	if c, ok := left.(*plan.Cast); ok && c.Implicit {
-		// An operator for two types, such as smallint = integer, needs no cast.
+		// Omit the implicit cast of the left operand if there is an operator for the two different types, such as
+		// smallint = integer, because PostgreSQL would not have cast it.
 		equal, err := types.ResolveOperator("=", c.Input.Type(), left.Type())
 		if err == nil && equal.Args[0].OID == c.Input.Type().OID && c.Input.Type().OID != left.Type().OID {
 			left = c.Input

@@ -8,7 +8,8 @@ import (
 	"github.com/cairndb/cairn/sql/types"
 )
 
-// traced prints the function call that computes a column, and reports whether there is one.
+// traced prints the aggregate, window, GROUPING or set-returning call whose result is the column id. It returns false,
+// and prints nothing, if the column is not the result of such a call.
 func (d *deparser) traced(id plan.ColumnID) bool {
 	if a := d.trace.aggregates[id]; a != nil {
 		d.aggregate(a)

@@ -71,8 +71,8 @@ func (d *deparser) arguments(x *plan.Call) {
 	}
 }
 
-// withVariadicArray collects the arguments for a variadic parameter of an array type in an array, as PostgreSQL prints
-// such a call.
+// withVariadicArray rewrites a call such as f(1, 2), whose variadic parameter has an array type, to f(VARIADIC ARRAY[1,
+// 2]), because PostgreSQL prints it that way.
 func (d *deparser) withVariadicArray(x *plan.Call) *plan.Call {
 	f, last := *x.Function, len(x.Function.Overload.Args)-1
 	if d.session == nil || !f.Variadic || f.VariadicArray || x.Syntax == nil || last >= len(x.Arguments) ||
@@ -108,7 +108,8 @@ func (d *deparser) argument(a plan.Scalar, f *types.Bound, i int) plan.Scalar {
 	return &plan.Cast{Input: a, Cast: &types.BoundCast{To: a.Type().AsDomain(nil).WithTypmod(-1)}}
 }
 
-// extensionQualifier returns the schema and dot that the name of a function or operator needs, if any.
+// extensionQualifier returns the prefix "schema." if f is a function or operator of an extension and its name must be
+// qualified in this session. Otherwise it returns "".
 func (d *deparser) extensionQualifier(f *types.Bound) string {
 	if d.session == nil {
 		return ""
@@ -158,8 +159,9 @@ func (d *deparser) jsonSubscript(x *plan.Call) bool {
 	return true
 }
 
-// sqlSyntaxForms are the special forms of functions, by name and number of arguments. In a form, $n is argument n, %n
-// is that argument as an operand, and #n is the keyword that it holds as a string.
+// sqlSyntaxForms holds templates for the functions that have special SQL syntax, keyed by "name/number of arguments".
+// In a template, $n prints argument n, %n prints it as the operand of an operator (in parentheses if necessary), and #n
+// prints a string constant as a bare keyword, such as year in EXTRACT(year FROM x).
 var sqlSyntaxForms = map[string]string{
 	"timezone/2":         "(%2 AT TIME ZONE %1)",
 	"overlaps/4":         "(($1, $2) OVERLAPS ($3, $4))",
@@ -227,8 +229,9 @@ func (d *deparser) form(form string, x *plan.Call) bool {
 	return true
 }
 
-// xmlSyntax prints a call that the parser made from XMLELEMENT or a related construct in the original syntax, and
-// reports whether x is such a call. Stored SQL keeps the calls, because they preserve the escaped names exactly.
+// xmlSyntax prints a call such as xmlelement(…) in the special syntax that the parser translated it from, such as
+// XMLELEMENT(NAME …). It returns false if x is not such a call. It is used only for display: SQL that is stored in the
+// catalog keeps the plain calls, because they preserve the escaped XML names exactly.
 func (d *deparser) xmlSyntax(x *plan.Call) bool {
 	a, start := x.Arguments, len(d.b)
 	ok := true

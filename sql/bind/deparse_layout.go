@@ -24,7 +24,8 @@ type outputColumn struct{ name string }
 // outputs are the columns of a FROM item before and after the change.
 type outputs struct{ before, after []*outputColumn }
 
-// followLayout adjusts the column aliases of a traced query to Renaming.Layout.
+// followLayout rewrites the column aliases in the query so that it keeps its meaning after a relation's columns have
+// been added, moved or dropped, as Renaming.Layout describes.
 func (p *queryPrinter) followLayout() {
 	done := map[parser.TableExpression]outputs{}
 	for reference, traced := range p.trace.referencesTo(p.renaming.ColumnOf) {
@@ -35,7 +36,9 @@ func (p *queryPrinter) followLayout() {
 	}
 }
 
-// changedOutputs adjusts the aliases of a reference to the changed relation, whose columns had the given names.
+// changedOutputs rewrites the column aliases of one FROM item that refers to the relation whose columns change, and
+// returns the item's columns before and after the change. The parameter columns lists the relation's column names
+// before the change.
 func (p *queryPrinter) changedOutputs(reference *parser.TableReference, columns []string) outputs {
 	o := outputs{before: newOutputColumns(columns)}
 	var own []string
@@ -67,7 +70,8 @@ func (p *queryPrinter) nameForAdded(reference *parser.TableReference, name strin
 	}
 }
 
-// mentions reports whether any column in the query has a name, or the query uses that name without a qualifier.
+// mentions reports whether name is already in use in the query: as a column of a FROM item, as a column alias of a
+// join, or as an unqualified reference.
 func (t *trace) mentions(name string) bool {
 	for _, columns := range t.outputs {
 		if slices.Contains(columns, name) {
@@ -109,8 +113,9 @@ func (p *queryPrinter) outputsOf(e parser.TableExpression, done map[parser.Table
 	return o
 }
 
-// applyAliases renames the columns according to the old aliases, and returns the aliases that give them the same names
-// after the change. own are their names after the change without any aliases.
+// applyAliases returns the column alias list that a FROM item needs after the change, so that its columns keep the
+// names that the old list, aliases, gave them. It returns nil if no list is needed. The parameter own lists the names
+// that the columns would have after the change without any aliases.
 func (o outputs) applyAliases(aliases, own []string) []string {
 	for i, name := range aliases {
 		o.before[i].name = name

@@ -40,7 +40,8 @@ func (p *queryPrinter) chooseAliases(from ...parser.TableExpression) {
 		if r == nil {
 			continue
 		}
-		// A whole row may be written as the bare name, so a column with the item's new name would hide it.
+		// If the query uses the item's whole row, as in to_jsonb(t), the item must not be printed under a name that a
+		// column also has, because the bare name would then resolve to the column.
 		usedWhole := slices.Contains(p.trace.wholeRows, r.name)
 		base := r.name
 		if t, ok := e.(*parser.TableReference); ok && t.Alias == nil && !usedWhole {
@@ -112,7 +113,8 @@ func (p *queryPrinter) columnOf(s plan.Scalar) (string, bool) {
 	return "", false
 }
 
-// nameOf returns the name of a reference to a column through the alias of a join. t may be nil.
+// nameOf returns the name to print for a column that the query refers to through the alias of a join, such as j.x in
+// FROM (a JOIN b ON …) AS j. It returns false for any other column. t may be nil.
 func (t *trace) nameOf(v *plan.Variable) (columnName, bool) {
 	if t == nil {
 		return columnName{}, false

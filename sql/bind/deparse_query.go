@@ -348,7 +348,9 @@ func (p *queryPrinter) targets(s *tracedSelect, names []string, visible bool) {
 		}
 		if column, ok := p.columnOf(value); ok {
 			own = column
-		} else if visible || p.qualify && printsAsCast(value) { // A cast would give the column the name of its type.
+		} else if visible || p.qualify && printsAsCast(value) {
+			// Always print the alias. Without one, a constant such as 'a'::text would get the column name "text" when
+			// the query is parsed again.
 			own = ""
 		}
 		if name != own {
@@ -617,7 +619,8 @@ func (d *deparser) sublink(x *plan.Subquery) {
 	}
 }
 
-// comparedWith returns the left side of ANY or ALL with the casts that its comparison applies, and the operator's name.
+// comparedWith returns the operands and the operator name to print for "left operator ANY (subquery)" or the same with
+// ALL. The operands include the implicit casts that the comparison applies to them.
 func (d *deparser) comparedWith(x *plan.Subquery, operator string) (left []plan.Scalar, name string) {
 	left, name = slices.Clone(x.Left), operator
 	comparisons := []plan.Scalar{x.Comparison}

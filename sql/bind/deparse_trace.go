@@ -38,7 +38,8 @@ type trace struct {
 	unqualified []string
 	// wholeRows are the names of the FROM items whose whole row is used.
 	wholeRows []string
-	// rowTypes are the types of those rows. Every value that is derived from a row shares the Fields of its type.
+	// rowTypes are the types of the whole-row references to each FROM item. Every value that is derived from such a row
+	// shares the Fields slice of its type, so renaming a field there affects all its uses.
 	rowTypes map[*relation][]*types.T
 	// groupedByKey are the tables with a column that may be selected only because their primary key is in GROUP BY.
 	groupedByKey []catalog.ID
@@ -161,7 +162,7 @@ func (t *trace) record(q *selectBinder) error {
 	return nil
 }
 
-// isCall reports whether a column is the result of a call. t may be nil.
+// isCall reports whether a column is the result of an aggregate, window, GROUPING or set-returning call. t may be nil.
 func (t *trace) isCall(id plan.ColumnID) bool {
 	if t == nil {
 		return false

@@ -60,8 +60,9 @@ func updateRules(e *parser.Update) *dialectRules { return rulesOf(e.MySQLSemanti
 // assignsInOrder reports whether each assignment of a SET clause sees the results of the earlier ones.
 func (m storeMode) assignsInOrder() bool { return m.mysql }
 
-// hasDeclaredTypes reports whether the result types of a query depend on how the table columns behind it were declared,
-// as they do in MySQL's dialect. The views that such a query reads must always be expanded.
+// hasDeclaredTypes reports whether the result types of a query depend on the declared types, such as INT UNSIGNED, of
+// the table columns that it reads. That is true in MySQL's dialect. The views that such a query reads must always be
+// expanded, so that the binder can see those table columns.
 func hasDeclaredTypes(q parser.Query) bool {
 	switch e := q.(type) {
 	case *parser.Select:

@@ -138,8 +138,9 @@ func (b *binder) foldCall(e *plan.Call) plan.Scalar {
 	return &plan.Constant{Value: d, T: f.Return}
 }
 
-// noteOutputSettings records the setting on which a folded conversion to a string depends even though it is declared
-// immutable. That is necessary because sessions share cached plans.
+// noteOutputSettings records the session setting that affects a constant-folded conversion to a string. For example,
+// 0.1::float8::text depends on extra_float_digits although the cast is declared immutable. Without the record, a
+// session with a different setting could reuse the cached plan.
 func (b *binder) noteOutputSettings(from, to *types.T) {
 	if from.Family == types.ArrayFamily && to.Family == types.ArrayFamily {
 		from, to = from.Elem, to.Elem
@@ -156,8 +157,9 @@ func (b *binder) noteOutputSettings(from, to *types.T) {
 // errWarns prevents the folding of a call that raises a warning, because every execution must raise it.
 var errWarns = errors.New("the call has a warning")
 
-// errTooLargeToFold leaves a call that needs much memory to the executor, which charges it to the session. A constant
-// would stay in the plan cache, where its size is not accounted for.
+// errTooLargeToFold stops the constant folding of a call that needs a lot of memory, such as repeat('x', 100000000).
+// The executor evaluates the call instead and charges the memory to the session. A folded constant would stay in the
+// plan cache, where its size is not accounted for.
 var errTooLargeToFold = errors.New("the call needs too much memory to be folded")
 
 // foldingBudget is a types.Budget that refuses every large value.

@@ -19,7 +19,8 @@ func (b *binder) from(s *scope, list []parser.TableExpression) (plan.Node, error
 	var node plan.Node
 	defer func(depth int) { b.Depth = depth }(b.Depth)
 	for _, item := range list {
-		b.Descend(0) // The items become a chain of joins.
+		// Each item adds a join on top of the earlier ones, so it counts toward the limit on the plan's depth.
+		b.Descend(0)
 		n, relations, err := b.tableExpression(s, item)
 		if err != nil {
 			return nil, err
@@ -245,7 +246,8 @@ func (b *binder) queryRelation(s *scope, name string, q *query) *relation {
 	}
 	var seen plan.ColumnSet
 	for _, c := range q.columns {
-		// A repeated column needs its own ID, because GROUP BY may name only one copy.
+		// If the subquery returns one column twice, as in (SELECT a AS x, a AS y …), the second copy needs its own ID,
+		// because GROUP BY x must not make y count as grouped.
 		if first := b.Variable(c.id); seen.Has(c.id) {
 			c.id = b.NewColumn(c.name, first.T)
 			q.node = &plan.Project{
@@ -259,7 +261,8 @@ func (b *binder) queryRelation(s *scope, name string, q *query) *relation {
 	return r
 }
 
-// aliasStoredColumns is aliasColumns for a table, view or sequence, whose whole row keeps the original names.
+// aliasStoredColumns is like aliasColumns, but for a table, view or sequence. It also saves the original column names,
+// because a whole-row value of such a relation keeps them as its field names.
 func (b *binder) aliasStoredColumns(r *relation, alias *parser.Alias) error {
 	if len(columnAliases(alias)) > 0 {
 		for _, c := range r.columns {
@@ -296,7 +299,8 @@ func (b *binder) aliasColumns(r *relation, alias *parser.Alias) error {
 	return nil
 }
 
-// view expands a view, and applies locks to the tables in its query.
+// view expands the view v by binding its query. locks are the locking clauses, such as FOR UPDATE, that apply to the
+// view and therefore to the tables in its query.
 func (b *binder) view(v *catalog.View, locks []parser.Lock) (*query, error) {
 	if b.opaqueViews {
 		return b.viewColumns(v), nil

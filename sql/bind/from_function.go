@@ -195,7 +195,8 @@ func (b *binder) mayReturnRows(call *parser.Call) bool {
 	})
 }
 
-// rejectNestedSetFunctions returns an error if set-returning functions were bound since len(s.sets) was before.
+// rejectNestedSetFunctions returns an error if the arguments of a function in FROM contain a set-returning function.
+// The parameter before is the value of len(s.sets) before the arguments were bound.
 func (b *binder) rejectNestedSetFunctions(s *scope, before int) error {
 	if len(s.sets) == before {
 		return nil

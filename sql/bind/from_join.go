@@ -77,7 +77,8 @@ func (b *binder) join(s *scope, e *parser.Join) (plan.Node, []*relation, error) 
 	return node, relations, err
 }
 
-// markNullable marks the relations on the nullable side of an outer join.
+// markNullable marks the relations on the nullable side of an outer join. It also gives each a presence column, created
+// on first use, which is NULL exactly in the rows where the join found no match for the relation.
 func (b *binder) markNullable(s *scope, side *plan.Node, relations []*relation) {
 	nested := map[*relation]bool{}
 	for _, r := range relations {
@@ -89,7 +90,8 @@ func (b *binder) markNullable(s *scope, side *plan.Node, relations []*relation) 
 				return primaryKeyOf(r.scan)[0]
 			}
 			id := b.newColumn("present", types.Boolean, columnLabel{scope: s, relation: r.name, column: "*"})
-			// Create the presence columns of inner outer joins first, so that this projection passes them through.
+			// If this side contains another outer join, create the presence columns of its relations first, so that the
+			// projection below passes them through.
 			for _, inner := range relations {
 				if nested[inner] {
 					inner.presence()
@@ -194,7 +196,8 @@ func (b *binder) joinUsing(
 		value := lc
 		switch kind {
 		case plan.Inner:
-			// Prefer the side that needs no cast, which preserves its form: 1.0 instead of 1.
+			// Both sides are equal in an inner join, so take the merged column from the side that needs no cast. For
+			// example, joining integer 1 with numeric 1.0 then returns 1.0, as in PostgreSQL.
 			if lc != l && rc == r && !e.LooseCoercion {
 				value = rc
 			}

@@ -43,7 +43,8 @@ func (q *selectBinder) bindGroups() error {
 	}
 	q.grouped = len(q.e.GroupBy) > 0 || q.having != nil && !q.rules().ungroupedHaving || len(q.s.aggregates) > 0 ||
 		len(q.s.groupings) > 0
-	// Under ungroupedHaving, HAVING without grouping is a WHERE clause that can refer to the select list.
+	// In MySQL's dialect, HAVING in a query without grouping or aggregates is an ordinary filter, so merge it into
+	// WHERE.
 	if !q.grouped && q.having != nil {
 		q.where, q.having = q.b.fold(&plan.And{
 			Arguments: plan.Conjuncts(q.having, plan.Conjuncts(cmp.Or(q.where, plan.BoolConstant(true)), nil)),
@@ -123,7 +124,8 @@ func (q *selectBinder) groupItems(e parser.Expression) ([]int, error) {
 		return []int{j}, nil
 	}
 	if j := slices.IndexFunc(q.groups, func(g plan.Scalar) bool { return plan.EqualScalars(g, t.value) }); j >= 0 {
-		// Two output columns with the same value are separate keys if a grouping set can contain one without the other.
+		// Another select-list item with the same expression is already a key, as in SELECT a AS x, a AS y … GROUP BY x,
+		// y. The two can share that key unless there are grouping sets, where a set may contain x without y.
 		if !slices.ContainsFunc(q.e.GroupBy, isGroupingSet) {
 			return []int{j}, nil
 		}
@@ -189,7 +191,8 @@ func (q *selectBinder) groupingSets(g *parser.GroupingSet) ([][]int, error) {
 		if len(items) >= maxGroupingSets {
 			return nil, errTooManyGroupingSets()
 		}
-		// The sets share this array, because their total size would otherwise be quadratic.
+		// The grouping sets of ROLLUP are prefixes of one list, so they share this array. Separate copies would take
+		// memory quadratic in the number of items.
 		prefix := slices.Concat(items...)
 		for n, size := len(items), len(prefix); n >= 0; n-- {
 			all = append(all, prefix[:size:size])
@@ -251,7 +254,9 @@ func (q *selectBinder) group() error {
 			if j := slices.IndexFunc(a.arguments, func(x plan.Scalar) bool {
 				return plan.EqualScalars(x, k.value)
 			}); j >= 0 {
-				key.ID = item.Arguments[j] // A volatile argument is evaluated once.
+				// The sort key is also an argument, so share its column. A volatile expression is then evaluated only
+				// once.
+				key.ID = item.Arguments[j]
 			} else {
 				key.ID = p.Guarded(k.value, guards[i])
 			}
@@ -283,8 +288,9 @@ func (q *selectBinder) group() error {
 	return q.checkGrouped(node, ids)
 }
 
-// projectFilters computes the FILTER conditions of aggregates before the arguments that they guard. It returns a column
-// for each condition, or 0 where the condition is nil.
+// projectFilters adds a projection that computes the FILTER conditions of aggregates. They are computed first so that
+// an argument is evaluated only for the rows that pass its filter, as in sum(1 / x) FILTER (WHERE x <> 0). It returns a
+// column for each condition, or 0 where the condition is nil.
 func (q *selectBinder) projectFilters(filters []plan.Scalar) []plan.ColumnID {
 	p := q.b.NewProjector(q.node)
 	guards := make([]plan.ColumnID, len(filters))
@@ -315,9 +321,10 @@ func (q *selectBinder) projectGroupedSets() {
 	q.node, q.s.sets = projectSets(q.node, grouped), rest
 }
 
-// separateGroups gives the grouping columns their own IDs, because grouping sets may set them to NULL while the same
-// input column must keep its value as an aggregate's argument. A key that repeats an earlier key's expression also gets
-// its own column, which only its own target refers to.
+// separateGroups copies the grouping keys into new columns for a query with grouping sets. In SELECT a, sum(a) … GROUP
+// BY ROLLUP (a), the key a becomes NULL in the total row, while the argument of sum must keep its value, so they cannot
+// be the same column. If two select-list items with the same expression are both keys, the second also gets its own
+// column.
 func (q *selectBinder) separateGroups(p *plan.Projector, node *plan.Aggregate, ids []plan.ColumnID) {
 	for i, id := range ids {
 		repeated := slices.ContainsFunc(q.groups[:i], func(g plan.Scalar) bool {
@@ -398,8 +405,9 @@ func (q *selectBinder) checkGrouped(node *plan.Aggregate, ids []plan.ColumnID) e
 	return nil
 }
 
-// checkDiscarded applies the rules of grouping to the columns that constant folding has removed, such as x in
-// coalesce(0, x). The expressions around them are gone, so it accepts every column that a grouping key mentions.
+// checkDiscarded reports ungrouped columns that constant folding has removed from the query, such as x in SELECT
+// coalesce(0, x) … GROUP BY y, which PostgreSQL rejects. It cannot match whole expressions against the grouping keys
+// any more, so it accepts every column that occurs anywhere in a key.
 func (q *selectBinder) checkDiscarded(dependent []*relation) error {
 	if q.rules().looseGrouping || len(q.discardedAbove) == 0 {
 		return nil

@@ -22,8 +22,9 @@ type insertBinder struct {
 	view    *targetView       // nil unless the statement inserts through a view
 	columns []*catalog.Column // the target columns, in the order given
 	merges  bool              // part of a MERGE, which never returns the new row
-	// node yields the rows to insert. values has its column for each target column, or 0 for the default. row has its
-	// column for each stored column, once completeRow has run.
+	// node produces the rows to insert. values[i] is the output column of node that holds the value for columns[i], or
+	// 0 if the default applies. row maps every stored column of the table to an output column of node, and is set by
+	// completeRow.
 	node   plan.Node
 	values []plan.ColumnID
 	row    []plan.TableColumn
@@ -131,8 +132,8 @@ func (x *insertBinder) countColumns(n int, at func(int) parser.Position) error {
 	return nil
 }
 
-// hintRelation returns the target table as a relation that is used only for hints in errors, because the values cannot
-// refer to it.
+// hintRelation returns the target table as a relation that names cannot resolve to. An expression in VALUES cannot
+// refer to the table, but if it tries to, this relation lets the error hint that the table has such a column.
 func (x *insertBinder) hintRelation() *relation {
 	r := &relation{name: x.table.Name, table: x.table}
 	if x.e.Alias != "" {
@@ -246,7 +247,9 @@ func (x *insertBinder) omitted(c *catalog.Column) (plan.Scalar, error) {
 func (x *insertBinder) defaultValue(c *catalog.Column) (plan.Scalar, error) {
 	isShown := func(base *catalog.Column) bool { return base != nil && base.ID == c.ID }
 	if x.view != nil && !x.rules().tableDefaults && c.Type.Domain != 0 && slices.ContainsFunc(x.view.base, isShown) {
-		// The default of the view's column, which is that of its domain, takes precedence over the table's.
+		// When inserting through a view, a column of a domain type gets the domain's default, if there is one, instead
+		// of the table column's default. That is because the domain's default counts as the default of the view's
+		// column.
 		ofView := *c
 		ofView.Default = ""
 		if text, err := catalog.DefaultOf(x.b.ctx, x.b.c.Resolver, &ofView); err != nil {
@@ -423,7 +426,8 @@ func (x *insertBinder) finish() (*query, error) {
 	return q, x.secure(node)
 }
 
-// relationOver presents a row of the table as the table or view that the statement names.
+// relationOver returns a relation through which RETURNING or ON CONFLICT can refer to row, a row of the table. It has
+// the view's columns if the statement inserts through a view, and otherwise the table's.
 func (x *insertBinder) relationOver(s *scope, name string, row []plan.TableColumn) *relation {
 	r := x.b.rowRelation(s, x.table, name, row)
 	if x.view != nil {
@@ -461,7 +465,9 @@ func (x *insertBinder) completeRow() error {
 			}
 			id = b.NewColumn(c.Name, c.Type)
 			if _, constant := v.(*plan.Constant); values != nil && (constant || len(values.Rows) == 1) {
-				// Append the default to the rows of VALUES, unless it is better computed for a batch of rows at once.
+				// If the default is a constant or there is only one row, append it to the rows of VALUES, which saves a
+				// projection. Any other default, such as nextval(…) for many rows, goes into the projection, which
+				// evaluates it for a whole batch of rows at once.
 				for i := range values.Rows {
 					values.Rows[i] = append(slices.Clone(values.Rows[i]), v)
 				}
@@ -495,8 +501,9 @@ func (x *insertBinder) inColumnOrder(values *plan.Values) {
 	}
 }
 
-// generate adds a projection above node that computes the generated columns, and updates row. If changed is not nil, it
-// computes only those for whose expression changed returns true.
+// generate adds a projection above *node that computes the generated columns of t, and makes row refer to the new
+// values. If the callback changed is not nil, it is called with each generation expression, and the column is
+// recomputed only if it returns true.
 func (b *binder) generate(
 	t *catalog.Table, row []plan.TableColumn, node *plan.Node, changed func(plan.Scalar) bool,
 ) error {

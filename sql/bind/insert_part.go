@@ -57,7 +57,8 @@ func (x *insertBinder) setPart(row []plan.Scalar, i int, v plan.Scalar, at parse
 	return err
 }
 
-// joinParts removes the targets whose values have been merged into the first part of their column.
+// joinParts leaves one target for each column. In INSERT INTO t (a[1], a[2]), setPart has combined both values in the
+// position of a[1], so joinParts removes the position of a[2] from x.columns and from each row.
 func (x *insertBinder) joinParts(rows [][]plan.Scalar) {
 	for i := len(x.columns) - 1; i > 0; i-- {
 		if !x.isPart(i) || x.firstPart(i) == i {

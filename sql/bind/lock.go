@@ -130,8 +130,8 @@ func (q *selectBinder) lockRelation(node *plan.LockRows, r *relation, l parser.L
 	return nil
 }
 
-// addLockedTable adds a table to n. If the table is already there, the stronger lock and the wait policy that waits
-// less apply.
+// addLockedTable adds a table to the LockRows node n. If several locking clauses name the same table, it gets the
+// strongest of their locks. Likewise, any NOWAIT or SKIP LOCKED takes precedence over waiting.
 func addLockedTable(n *plan.LockRows, locked plan.LockedTable) {
 	for i := range n.Tables {
 		if t := &n.Tables[i]; t.Table == locked.Table && t.Keys[0] == locked.Keys[0] {
@@ -143,7 +143,8 @@ func addLockedTable(n *plan.LockRows, locked plan.LockedTable) {
 	n.Tables = append(n.Tables, locked)
 }
 
-// keyIDs returns the IDs in columns of the primary key of t.
+// keyIDs returns the plan's column IDs for the primary key of t. The parameter columns maps the table's columns to
+// those IDs.
 func keyIDs(t *catalog.Table, columns []plan.TableColumn) []plan.ColumnID {
 	ids := make([]plan.ColumnID, len(t.Primary.Columns))
 	for i, k := range t.Primary.Columns {

@@ -136,7 +136,9 @@ func (b *binder) isUnsigned(x plan.Scalar) bool {
 	return x.Type().Equal(mysqltypes.Unsigned)
 }
 
-// mayLeaveUnsigned reports whether an operation is unsigned and may have a negative result, which is an error.
+// mayLeaveUnsigned reports whether an integer operation has an unsigned operand and might produce a negative result, as
+// u - 1 does for an unsigned column u. MySQL raises an out-of-range error for such a result, so the caller adds a
+// check.
 func (b *binder) mayLeaveUnsigned(operator string, operands ...plan.Scalar) bool {
 	unsigned, negative := false, operator == "-"
 	for _, x := range operands {
@@ -156,8 +158,9 @@ func (b *binder) mayLeaveUnsigned(operator string, operands ...plan.Scalar) bool
 	return unsigned && negative && operator != "/"
 }
 
-// convertOperands converts the operands of an arithmetic operator to a common class, in place. exact is true if none of
-// them has more digits than it displays.
+// convertOperands converts the operands of an arithmetic operator, in place, to a common type class: integer, decimal
+// or double. The result exact is false if an operand has more fractional digits than MySQL displays for it, as the
+// result of a division does.
 func (b *binder) convertOperands(
 	operator string, operands []plan.Scalar,
 ) (class mysqltypes.Class, exact bool, err error) {
@@ -165,7 +168,9 @@ func (b *binder) convertOperands(
 		if _, parameter := x.(*plan.Parameter); !isTypeless(x) {
 			class = max(class, mysqltypes.NumberClass(x.Type()))
 		} else if parameter && operator == "*" {
-			class = max(class, mysqltypes.Decimal) // A parameter that is a factor is seldom an integer.
+			// Treat an untyped parameter in a multiplication, as in price * ?, as a decimal, because clients often pass
+			// a fraction there.
+			class = max(class, mysqltypes.Decimal)
 		}
 	}
 	if operator == "/" {
@@ -178,7 +183,8 @@ func (b *binder) convertOperands(
 			return class, exact, err
 		}
 	}
-	// One 64-bit operand makes the result 64 bits wide.
+	// MySQL computes with 64-bit integers and doubles. Casting the last operand to that type is enough to select an
+	// operator with a 64-bit result.
 	if last := len(operands) - 1; class == mysqltypes.Integer && operands[0].Type().OID != types.Int8OID ||
 		operands[last].Type().OID == types.Float4OID {
 		operands[last], err = b.mustCoerce(operands[last], class.Type(), types.ExplicitCast, parser.NoPosition)

@@ -39,7 +39,8 @@ func isTypeless(x plan.Scalar) bool {
 	return false
 }
 
-// asTypedSince returns a parameter with the type that another use has given it since x was bound.
+// asTypedSince returns x with its current type if x is a parameter that was untyped when it was bound and whose type
+// another use has inferred since then. It returns any other expression unchanged.
 func (b *binder) asTypedSince(x plan.Scalar) plan.Scalar {
 	if p, ok := x.(*plan.Parameter); ok && isTypeless(x) && b.parameters[p.Index-1] != nil {
 		return &plan.Parameter{Index: p.Index, T: b.parameters[p.Index-1]}
@@ -182,7 +183,8 @@ func (b *binder) coerceComparisons(left, right []plan.Scalar) (l, r []plan.Scala
 	return l, r, err
 }
 
-// coerceComparedValues is coerceComparison for two non-row operands, of which x is untyped only if value is too.
+// coerceComparedValues implements coerceComparison for two operands that are not rows. If only one operand is untyped,
+// the caller must pass it as value and not as x.
 func (b *binder) coerceComparedValues(x, value plan.Scalar) (_, _ plan.Scalar, err error) {
 	if x, err = b.caseInsensitive(x); err != nil {
 		return nil, nil, err
@@ -225,8 +227,9 @@ func (b *binder) reconcileCollations(x, y plan.Scalar) (_, _ plan.Scalar, err er
 	return x, y, err
 }
 
-// parseExactly converts a string literal without loss to a value that can be compared with the type with. It returns
-// nil if that is not possible.
+// parseExactly parses a string literal for a comparison with a value of the type given as the parameter with. For
+// example, in id = '5' it turns '5' into the integer 5, so that an index on id can be used. It returns nil if the
+// string cannot be converted without loss.
 func (b *binder) parseExactly(literal plan.Scalar, with *types.T) plan.Scalar {
 	read := mysqltypes.Exactly(with)
 	k, _ := literal.(*plan.Constant)
@@ -310,7 +313,9 @@ func (b *binder) convertAll(list []plan.Scalar, class mysqltypes.Class) (_ []pla
 	return list, nil
 }
 
-// withCommonScale rounds x, the result of choosing among a, to the scale with which it is displayed.
+// withCommonScale rounds x, the result of a CASE, COALESCE or similar construct with the branches a, to the largest
+// scale among those branches, as MySQL displays it. It returns x unchanged unless the branches are decimals of known
+// scale.
 func (b *binder) withCommonScale(a alternatives, x plan.Scalar) (plan.Scalar, error) {
 	if !a.scaled {
 		return x, nil

@@ -100,8 +100,8 @@ func (b *binder) declaredTypeChecks(t *catalog.Table, row []plan.TableColumn) (c
 	return checks
 }
 
-// autoIncrement returns the value of an AUTO_INCREMENT column for which an INSERT gives the value given, which may be
-// NULL.
+// autoIncrement returns the expression for the value that an INSERT stores in the AUTO_INCREMENT column c. The
+// parameter given is the value that the statement supplies, which is NULL if it supplies none.
 func (b *binder) autoIncrement(c *catalog.Column, given plan.Scalar) (_ plan.Scalar, err error) {
 	if given, err = b.mustCoerce(given, types.Int8, types.AssignmentCast, parser.NoPosition); err != nil {
 		return nil, err

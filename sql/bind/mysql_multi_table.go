@@ -33,8 +33,9 @@ func (b *binder) joinedRows(
 	return j, err
 }
 
-// changeJoined calls change to bind the modification of each target. first has the rows for the first target, and again
-// binds them again for each of the others.
+// changeJoined binds a multi-table UPDATE or DELETE by calling change once for each table in targets. Each target needs
+// its own plan for the joined rows: the first target uses the parameter first, and the callback again binds FROM and
+// WHERE once more for each of the others.
 func (b *binder) changeJoined(first joinedRows, again func() (joinedRows, error), targets []parser.TableName,
 	need catalog.Privileges,
 	change func(j joinedRows, r *relation) (plan.Node, error)) (*query, error) {

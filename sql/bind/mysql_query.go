@@ -183,7 +183,8 @@ func (q *selectBinder) usesOnlySelectList(v plan.Scalar) bool {
 func (b *binder) convertAlternatives(what string, sides ...*query) error {
 	projectors := []*plan.Projector{b.NewProjector(sides[0].node), b.NewProjector(sides[1].node)}
 	value := func(c *queryColumn) plan.Scalar {
-		// A decimal constant determines its own scale.
+		// Use a decimal constant itself instead of its column, because its scale, such as 2 for 1.50, comes from its
+		// value and not from its type.
 		if k, ok := c.value.(*plan.Constant); ok && k.T.Family == types.DecimalFamily {
 			return k
 		}

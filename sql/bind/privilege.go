@@ -35,7 +35,8 @@ func (b *binder) use(r catalog.Relation, need catalog.Privileges) (*relationUse,
 	return u, b.secure(u)
 }
 
-// attach makes references to the columns of r, which must not have aliases yet, count as reads of u.
+// attach links the columns of r to u, so that each reference to one of them is recorded as a read that needs the SELECT
+// privilege. It must be called before column aliases are applied to r, because it finds the table's columns by name.
 func (u *relationUse) attach(r *relation) {
 	r.use = u
 	for i := range r.columns {
@@ -62,8 +63,8 @@ func (u *relationUse) read(column catalog.ColumnID) {
 	}
 }
 
-// add records that the statement reads or writes a column of the table, in u and in the uses below it. kind is
-// MaySelect, MayInsert or MayUpdate.
+// add records that the statement reads or writes a column of the modified table. If u is the use of an updatable view,
+// it records the corresponding column in each view down to the table. kind is MaySelect, MayInsert or MayUpdate.
 func (u *relationUse) add(kind catalog.Privileges, column catalog.ColumnID) {
 	for ; u != nil; u = u.below {
 		list := &u.selected
@@ -89,8 +90,9 @@ func (u *relationUse) assign(set []plan.ColumnValue) {
 	}
 }
 
-// needs returns the privileges that the use requires. The relation below an updatable view needs the same as the view,
-// so the view's own references to it require SELECT only if the statement reads the view.
+// needs returns the privileges that this reference requires. When a statement writes through an updatable view, the
+// underlying relation requires the same privileges as the view. For example, DELETE FROM v does not require SELECT on
+// the table merely because the view's query reads it.
 func (u *relationUse) needs() catalog.Privileges {
 	for u.above != nil {
 		u = u.above
@@ -98,7 +100,7 @@ func (u *relationUse) needs() catalog.Privileges {
 	return u.need
 }
 
-// bottom returns the use of the table that a statement changes through u.
+// bottom follows u through any updatable views and returns the use of the underlying table.
 func (u *relationUse) bottom() *relationUse {
 	for u.below != nil {
 		u = u.below

@@ -24,8 +24,9 @@ type rowSecurity struct {
 	table    *catalog.Table
 	role     string
 	policies []catalog.Policy
-	// barrier is the node above scan, if the use has a scan. Its conditions are added later, because they depend on
-	// whether the statement turns out to read the rows that it modifies.
+	// barrier is the security barrier above scan. Both are nil if the use reads no existing rows, as in INSERT.
+	// filterRows adds the policy conditions below the barrier later, because whether the SELECT policies also apply to
+	// an UPDATE or DELETE is known only after all its clauses have been bound.
 	barrier *plan.Limit
 	scan    *plan.Scan
 }
@@ -64,8 +65,9 @@ func (b *binder) secure(u *relationUse) error {
 	return nil
 }
 
-// visibleRows returns the node through which a statement reads a scan of the use's table. If rows are restricted, it
-// yields none until filterRows has been called.
+// visibleRows returns the node from which the statement must read the rows of scan: a security barrier if row-level
+// security applies, and otherwise scan itself. The barrier returns no rows until filterRows has installed the policy
+// conditions.
 func (u *relationUse) visibleRows(scan *plan.Scan) plan.Node {
 	if u.security == nil {
 		return scan
@@ -84,7 +86,8 @@ func (u *relationUse) commandsOf(command catalog.PolicyCommand) []catalog.Policy
 	return []catalog.PolicyCommand{command}
 }
 
-// filterRows limits visibleRows to the rows that the policies let a command use.
+// filterRows installs the USING conditions of the policies for command below the security barrier that visibleRows
+// returned.
 func (b *binder) filterRows(u *relationUse, command catalog.PolicyCommand) error {
 	s := u.bottom().security
 	if s == nil {
@@ -119,9 +122,9 @@ func (b *binder) checkNewRows(
 	return s.enforce(conditions, "new row violates row-level security policy%s for table %q"), err
 }
 
-// checkTargetRows returns calls that raise error 42501 for an existing row that a command may not use, because MERGE
-// and ON CONFLICT cannot skip such a row. subject names the row in the error. If unless is not nil, a row for which it
-// is true always passes.
+// checkTargetRows returns calls that raise error 42501 if an existing row fails the USING conditions of the policies
+// for command. MERGE and ON CONFLICT report such a row instead of skipping it. subject names the row in the error. The
+// parameter unless is an optional condition that exempts a row from the check.
 func (b *binder) checkTargetRows(
 	u *relationUse, command catalog.PolicyCommand, row []plan.TableColumn, subject string, unless plan.Scalar,
 ) ([]plan.Scalar, error) {
@@ -262,8 +265,8 @@ func (x *insertBinder) secure(insert *plan.Insert) error {
 	if insert.Input = plan.WithFilter(insert.Input, checks); err != nil || c == nil || !c.Update {
 		return err
 	}
-	// PostgreSQL evaluates WHERE first, even for a row that the user may not see. Cairn does so only if the condition
-	// is leakproof.
+	// PostgreSQL evaluates the WHERE clause of DO UPDATE before the policies, so an existing row that it rejects causes
+	// no error even if the user may not see that row. Cairn does the same only if the condition is leakproof.
 	var skipped plan.Scalar
 	if c.Where != nil && plan.IsLeakproof(c.Where) {
 		skipped = &plan.IsTruth{Argument: c.Where, Value: plan.True, Negated: true}

@@ -155,7 +155,8 @@ func (b *binder) constant(k *parser.Constant) (plan.Scalar, error) {
 		if v, err := strconv.ParseInt(text, 10, 64); err == nil {
 			out.T, out.Value = types.Int8, types.Int(v)
 			if v == int64(int32(v)) {
-				out.T = types.Int4 // The grammar delivers the smallest integer as a number constant.
+				// -2147483648 fits in an integer, although the parser returns it as a NumberConstant.
+				out.T = types.Int4
 			}
 			break
 		}
@@ -284,7 +285,8 @@ func (b *binder) logical(s *scope, e *parser.Logical) (plan.Scalar, error) {
 	return b.negate(list[0]), nil
 }
 
-// negate returns NOT x, absorbed into x where a negated form exists.
+// negate returns an expression for NOT x. Where x has a negated form, it uses that instead of a Not node: for example,
+// NOT (a IS NULL) becomes a IS NOT NULL.
 func (b *binder) negate(x plan.Scalar) plan.Scalar {
 	if !b.asWritten {
 		switch e := x.(type) {
@@ -388,7 +390,9 @@ func (b *binder) cast(s *scope, e *parser.Cast) (plan.Scalar, error) {
 			return nil, err
 		}
 		if array, ok := x.(*plan.ArrayOf); ok && b.text == "" {
-			array.CastAsWhole = true // Stored SQL has this form only for an array that was cast implicitly.
+			// The deparser prints ARRAY[…]::type[] for an array whose elements were all cast implicitly. When such
+			// stored SQL is bound again, remember the form so that it is printed the same way.
+			array.CastAsWhole = true
 		}
 	} else if x, err = b.scalar(s, e.Argument); err != nil {
 		return nil, err
@@ -433,7 +437,8 @@ func (b *binder) collate(s *scope, e *parser.Collate) (plan.Scalar, error) {
 	}
 	t = t.WithCollation(t.Collation, true)
 	if v, ok := x.(*plan.Variable); ok && !b.asWritten && !b.c.Definition && t.CollatesLike(v.T) {
-		// Omitting the cast keeps the column's indexes usable.
+		// The COLLATE clause does not change how the column sorts, so return the column itself without a cast. That
+		// keeps its indexes usable.
 		return &plan.Variable{ID: v.ID, T: t, Position: v.Position}, nil
 	}
 	cast, _ := types.FindCast(x.Type(), t, types.ImplicitCast)

@@ -66,10 +66,12 @@ type scope struct {
 	locks []parser.Lock
 	// lateralActive is set while binding a LATERAL item, which can see the lateralOnly relations.
 	lateralActive bool
-	// writable is true if the statement may modify the tables in FROM.
+	// writable is true if the statement may modify the tables in FROM, as MySQL's multi-table UPDATE and DELETE do.
+	// Their scans then also read the columns that a schema change has made visible only to writes.
 	writable bool
-	// targets is the select list, if the dialect lets later clauses refer to its aliases. A column takes precedence
-	// over an alias unless preferred returns true for the name. See scope.target.
+	// targets is the select list, if the dialect lets HAVING, GROUP BY and ORDER BY expressions refer to its aliases,
+	// as MySQL does. If a name matches both an alias and a column in FROM, the column wins unless the callback
+	// preferred returns true for that name. See scope.target.
 	targets   []target
 	preferred func(name string) bool
 }
@@ -83,8 +85,9 @@ type relation struct {
 	columns []relationColumn
 	// nameVisible allows qualified references, and columnsVisible allows unqualified ones.
 	nameVisible, columnsVisible bool
-	// lateralOnly hides the relation from all but LATERAL items. Even for those, a reference is an error unless
-	// lateralAllowed is set.
+	// lateralOnly is set while later items of the same FROM clause are being bound, and hides the relation from all but
+	// the LATERAL ones. If lateralAllowed is false, even a LATERAL reference is an error, as it is from the right side
+	// of a RIGHT JOIN to the left side.
 	lateralOnly, lateralAllowed bool
 	// scalar is true for a function with a non-composite result. Its whole row is that single value.
 	scalar bool
@@ -92,7 +95,8 @@ type relation struct {
 	// the NULL-extended rows.
 	nullable bool
 	presence func() plan.ColumnID
-	// scan reads the table. It is nil if the relation has no rows of its own to lock.
+	// scan is the plan node that reads the table. It is nil if the relation is not a stored table, for example if it is
+	// a subquery or a function.
 	scan *plan.Scan
 	// query is true for a subquery or view. locked are its tables whose rows the enclosing query must lock.
 	query  bool
@@ -101,7 +105,7 @@ type relation struct {
 	isCTE, sequence bool
 	// fields are the original names of a stored relation's visible columns, if FROM gives them aliases.
 	fields []string
-	// use is set for a table or view.
+	// use records the privileges that this reference to a table or view requires. It is nil for other relations.
 	use *relationUse
 	// recursive is true for the self-reference of a recursive CTE.
 	recursive bool
@@ -112,9 +116,9 @@ type relationColumn struct {
 	name   string
 	value  plan.Scalar
 	hidden bool   // omitted from *
-	label  string // see parser.Target
-	// use and id identify a column of a table or view. A reference must get value by calling read, which records it for
-	// the privilege check.
+	label  string // label is the name that a MySQL client sees for the column; see parser.Target.
+	// For a column of a table or view, use and id say where a reference to it is recorded for the privilege check. Code
+	// that binds such a reference must call the read method instead of using the value field directly.
 	use *relationUse
 	id  catalog.ColumnID
 }
@@ -303,7 +307,7 @@ func (b *binder) qualifiedColumn(
 	if column == table && r.scalar {
 		return b.wholeRow(r, false), nil
 	}
-	// relation.f can mean f(relation).
+	// The relation has no such column, so try PostgreSQL's attribute notation, in which t.f means the call f(t).
 	if call, err := b.callNamed(column, b.wholeRow(r, true)); err == nil &&
 		call.(*plan.Call).Function.Kind == types.ScalarFunction && call.(*plan.Call).Function.Eval != nil {
 		return call, nil
@@ -390,7 +394,8 @@ func (b *binder) wholeRow(r *relation, star bool) plan.Scalar {
 	return row
 }
 
-// rowOperand binds the operand of (e).field or (e).*. If it names a FROM item, the fields have their column aliases.
+// rowOperand binds the e in (e).field or (e).*. If e names a FROM item with column aliases, such as x in FROM t AS x(a,
+// b), the row's fields are named after those aliases, so that (x).a resolves.
 func (b *binder) rowOperand(s *scope, e parser.Expression) (plan.Scalar, error) {
 	x, err := b.scalar(s, e)
 	if _, named := e.(*parser.ColumnReference); named && err == nil && b.aliasedRows[x] != nil {

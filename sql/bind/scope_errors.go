@@ -85,7 +85,9 @@ func (b *binder) unknownColumn(s *scope, table, column string, at parser.Positio
 					first, second, bestDistance = qualified, "", d
 				case d > bestDistance:
 				case second != "":
-					first, second, bestDistance = "", "", d-1 // There are too many candidates at this distance.
+					// Three columns are equally close to the misspelled name. Suggest none of them, and accept only
+					// closer ones from now on.
+					first, second, bestDistance = "", "", d-1
 				case first != "":
 					second = qualified
 				default:

@@ -43,8 +43,9 @@ type selectBinder struct {
 	grouped      bool
 	order        []orderKey
 	on           []int // DISTINCT ON, as indexes into targets
-	// discardedAbove and discardedInKeys are the parts of binder.discarded that belong to the clauses which are
-	// evaluated after grouping, and to GROUP BY.
+	// These hold the expressions from which constant folding has dropped operands, such as coalesce(0, x), for
+	// checkDiscarded. discardedAbove has those in the clauses that are evaluated after grouping (the select list,
+	// HAVING, ORDER BY and DISTINCT ON), and discardedInKeys has those in GROUP BY.
 	discardedAbove, discardedInKeys []plan.Scalar
 }
 
@@ -52,7 +53,8 @@ type selectBinder struct {
 type target struct {
 	queryColumn
 	expression parser.Expression
-	discarded  []plan.Scalar // its part of binder.discarded
+	// discarded lists the subexpressions of this item from which constant folding has dropped operands.
+	discarded []plan.Scalar
 }
 
 // orderKey is an ORDER BY key. target is an index into selectBinder.targets.
@@ -196,7 +198,8 @@ func (q *selectBinder) bindWhere() error {
 }
 
 func (q *selectBinder) bindHaving() error {
-	if q.rules().aliasesInClauses { // This also applies to the clauses that are bound later.
+	// From here on, HAVING, ORDER BY and GROUP BY can all refer to the aliases of the select list.
+	if q.rules().aliasesInClauses {
 		q.s.targets = q.targets[:q.visible:q.visible]
 	}
 	if q.e.Having == nil {
@@ -212,7 +215,8 @@ func (q *selectBinder) bindHaving() error {
 	return q.s.within(clauseHaving, func() (err error) {
 		q.having, err = q.b.boolean(q.s, q.e.Having, "HAVING")
 		isWindow := func(id plan.ColumnID) bool { return q.b.label(id).window && q.b.label(id).scope == q.s }
-		// HAVING can reach a window function through an alias.
+		// In MySQL's dialect, HAVING can name a select-list alias that stands for a window function. Reject that like a
+		// direct call.
 		if err == nil && q.rules().aliasesInClauses && slices.ContainsFunc(plan.ColumnsOf(q.having).IDs(), isWindow) {
 			err = q.b.fail(leftmost(q.e.Having), pgerror.WindowingError, "window functions are not allowed in HAVING")
 		}
@@ -483,7 +487,9 @@ func (q *selectBinder) finish() (*query, error) {
 			b.targetPositions = map[plan.ColumnID]int{}
 		}
 		for i, id := range ids {
-			if b.targetPositions[id] == 0 { // Otherwise a subquery or an earlier target has computed it.
+			// If the column already has a position, a subquery or an earlier select-list item computes it, so keep that
+			// position.
+			if b.targetPositions[id] == 0 {
 				b.targetPositions[id] = i + 1
 			}
 		}
@@ -511,8 +517,9 @@ func (q *selectBinder) finish() (*query, error) {
 	return out, nil
 }
 
-// postponedTargets reports for each target whether it is computed after ORDER BY, as in PostgreSQL: volatile
-// functions then run in the order of the result, and neither they nor subqueries run for rows beyond a LIMIT.
+// postponedTargets reports for each select-list item whether it is computed after the sort for ORDER BY instead of
+// before it. As in PostgreSQL, that applies to volatile items, and to subqueries if there is a LIMIT. For example,
+// SELECT nextval('s') FROM t ORDER BY a LIMIT 10 calls nextval ten times, in the order of the result.
 func (q *selectBinder) postponedTargets() []bool {
 	late := make([]bool, len(q.targets))
 	if len(q.order) == 0 || q.e.Distinct || q.rules().eagerTargets || q.b.trace != nil {
@@ -526,7 +533,8 @@ func (q *selectBinder) postponedTargets() []bool {
 	return late
 }
 
-// project computes the wanted targets and stores their columns in ids.
+// project adds a projection that computes each q.targets[i] for which the callback wanted(i) returns true, and stores
+// its column in ids[i].
 func (q *selectBinder) project(ids []plan.ColumnID, wanted func(target int) bool) {
 	p := q.b.NewProjector(q.node)
 	for i, t := range q.targets {

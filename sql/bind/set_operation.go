@@ -179,8 +179,9 @@ func (b *binder) combine(e *parser.SetOperation, left, right *query) (*query, er
 	return out, nil
 }
 
-// operandType returns the type of a column in an operand of a set operation, where a COLLATE clause still counts as
-// explicit.
+// operandType returns the type of a column in one operand of a set operation. If the column is written with a COLLATE
+// clause, as in SELECT a COLLATE "C" UNION …, the type's collation is marked as explicit, so that it takes precedence
+// over the other operand's.
 func (b *binder) operandType(c *queryColumn) *types.T {
 	t := b.TypeOf(c.id)
 	if c.value != nil && c.value.Type().ExplicitCollation {
@@ -207,8 +208,9 @@ func (b *binder) convertColumns(q *query, ts []*types.T) error {
 	return nil
 }
 
-// valueOfColumn returns the expression to coerce for a query's column. For an untyped literal or parameter, that is the
-// literal itself, so that it takes the target type directly.
+// valueOfColumn returns the expression to use when a query's result column is coerced to another type. That is normally
+// a reference to the column. For an untyped literal or parameter, as in INSERT INTO t SELECT '1', it is the literal or
+// parameter itself, so that it takes the target type directly.
 func (b *binder) valueOfColumn(c *queryColumn) plan.Scalar {
 	switch c.value.(type) {
 	case *plan.Constant, *plan.Parameter:

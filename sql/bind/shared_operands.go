@@ -13,32 +13,39 @@ import (
 // double the size of the tree with each level of nesting.
 
 const (
-	// maxCopiedNodes is the size of the largest operand that is copied where a Let could be used.
+	// maxCopiedNodes is the size, in expression nodes, up to which an operand that is used several times is copied. A
+	// larger one is evaluated once by a plan.Let.
 	maxCopiedNodes = 32
-	// maxRepeatedNodes is the size of the largest operand that is copied where a Let cannot be used.
+	// maxRepeatedNodes limits the size, in expression nodes, of an operand that must be copied because a plan.Let
+	// cannot be used, as in an expression that will be deparsed. A larger operand is an error.
 	maxRepeatedNodes = 100_000
 )
 
 // sharedOperands collects the operands of one construct that are evaluated only once.
 type sharedOperands struct {
 	b    *binder
-	lets []plan.Let // without their bodies
+	lets []plan.Let // lets has one plan.Let for each shared operand. finish fills in their bodies.
 	err  error
 }
 
-// operand returns an expression with the value of x that may be used any number of times. The construct must be
-// passed to finish.
+// operand returns an expression with the value of x that the caller may use any number of times: either x itself or a
+// variable that a plan.Let will define. The caller must pass the expression that it builds to finish, which adds those
+// Lets.
 func (h *sharedOperands) operand(x plan.Scalar) plan.Scalar {
-	if row, ok := plan.RowConstructor(x); ok { // Row constructors are compared field by field.
+	// Share each field separately and keep the ROW(…), because row constructors are compared field by field.
+	if row, ok := plan.RowConstructor(x); ok {
 		return plan.MapChildren(row, h.operand, nil)
 	}
-	if h.b.asWritten { // The deparsed text has the copies.
+	// The expression will be printed as SQL, which has no syntax for a Let, so the operand must be copied.
+	if h.b.asWritten {
 		return h.repeated(x)
 	}
 	return h.value(x)
 }
 
-// value is like operand for a construct that can be deparsed with its Let.
+// value returns x if it is small and can safely be evaluated several times. Otherwise it returns a variable that a
+// plan.Let will define. Unlike operand, it does so even for an expression that will be deparsed, which suits CASE x
+// WHEN …, because the deparser can print that Let.
 func (h *sharedOperands) value(x plan.Scalar) plan.Scalar {
 	if plan.SizeOf(x, maxCopiedNodes) <= maxCopiedNodes && !plan.IsVolatile(x) && !plan.HasSubquery(x) {
 		return x
@@ -48,7 +55,8 @@ func (h *sharedOperands) value(x plan.Scalar) plan.Scalar {
 	return &plan.Variable{ID: id, T: x.Type()}
 }
 
-// repeated returns x for a construct that must copy it, and makes finish fail if it is too large for that.
+// repeated returns x unchanged, for a caller that will copy it instead of sharing it through a plan.Let. If x is larger
+// than maxRepeatedNodes, it records an error, which finish returns.
 func (h *sharedOperands) repeated(x plan.Scalar) plan.Scalar {
 	if plan.SizeOf(x, maxRepeatedNodes) > maxRepeatedNodes {
 		h.err = pgerror.New(pgerror.StatementTooComplex, "expression is too deeply nested").
@@ -57,7 +65,9 @@ func (h *sharedOperands) repeated(x plan.Scalar) plan.Scalar {
 	return x
 }
 
-// finish wraps the construct in the Lets that it needs. It passes on the error of binding the construct.
+// finish wraps body, the expression that was built from the shared operands, in the plan.Let nodes that define them. An
+// operand that turns out to be used at most once is normally substituted instead. If err is not nil, finish just
+// returns it, so that a binding call can be passed directly as its arguments.
 func (h *sharedOperands) finish(body plan.Scalar, err error) (plan.Scalar, error) {
 	if err != nil {
 		return nil, err

@@ -18,8 +18,9 @@ import (
 //	SELECT twice(a) FROM t    with twice(x) AS 'SELECT x * 2'    →  SELECT a * 2 FROM t
 //	… FROM t, children(t.a)   →  … FROM t, LATERAL (the function's query)
 
-// sqlFunctions returns the user-defined functions with the name of a call, and the overloads that the name has outside
-// pg_catalog.
+// sqlFunctions returns the user-defined functions that have the name in the call e. The second result has their
+// overloads for overload resolution, followed by those of any built-in functions of that name which live outside
+// pg_catalog, such as the functions of extensions.
 func (b *binder) sqlFunctions(e *parser.Call) ([]*catalog.Function, []*types.Overload, error) {
 	if e.BuiltIn {
 		return nil, nil, nil
@@ -66,7 +67,9 @@ func (b *binder) inPathOrder(
 	if err != nil {
 		return nil, err
 	}
-	before := 0 // defined is already in search path order.
+	// before counts the user-defined functions whose schemas precede pg_catalog on the search path. They form a prefix
+	// of the slice defined, which is already in search path order.
+	before := 0
 	for _, s := range path {
 		if s.Name == catalog.PgCatalogSchemaName {
 			break
@@ -175,8 +178,8 @@ type volatileReads struct {
 	// function is the VOLATILE function whose body is being bound, if any.
 	function *catalog.Function
 	reads    []volatileRead
-	// input produces the rows of the last INSERT, UPDATE or DELETE that was bound. beforeWrite is the number of reads
-	// that precede its RETURNING clause.
+	// input is the plan node that produces the rows to be written by the most recently bound INSERT, UPDATE or DELETE.
+	// reads[:beforeWrite] were recorded before its RETURNING clause was bound, so they happen before the write.
 	input       plan.Node
 	beforeWrite int
 }
@@ -192,8 +195,10 @@ func (v *volatileReads) note(t *catalog.Table) {
 	}
 }
 
-// checkVolatileReads rejects a statement in which a VOLATILE function could have seen the statement's own changes. That
-// cannot happen while computing the values of a single row, as in INSERT INTO t VALUES (next_free_id()).
+// checkVolatileReads rejects a statement that calls a VOLATILE SQL function which reads a table that the statement
+// modifies. In PostgreSQL the function would see the rows written so far, but the inlined function would not. A
+// statement that writes at most one row is allowed, as in INSERT INTO t VALUES (next_free_id()), because the function
+// runs before that write, unless it is called in RETURNING.
 func (b *binder) checkVolatileReads(tag plan.Tag) error {
 	reads := b.volatile.reads
 	if len(reads) > 0 && tag != plan.TagSelect && len(b.changed) == 1 && b.volatile.input != nil &&
@@ -289,7 +294,8 @@ func (b *binder) inline(e *parser.Call, c *sqlCall) (plan.Scalar, error) {
 	outerNesting := b.nesting
 	b.nesting.subqueries++
 	defer func() { b.nesting = outerNesting }()
-	// The body need not use the arguments, but the rules of GROUP BY still apply to them.
+	// Inlining drops an argument that the function's body does not use. Record all arguments, so that an ungrouped
+	// column in one of them is still reported under GROUP BY.
 	b.discarded = append(b.discarded, c.arguments...)
 	shared := sharedOperands{b: b}
 	replaceEach(c.arguments, shared.value)
@@ -352,7 +358,8 @@ func valueOfQuery(b *binder, q *query) (plan.Scalar, bool) {
 		for _, item := range p.Items {
 			values[item.ID] = shared.value(item.Value)
 		}
-		value, _ = shared.finish(plan.Substitute(value, values), nil) // Only repeated operands can fail.
+		// finish cannot fail here, because only sharedOperands.repeated records an error, and it is not called.
+		value, _ = shared.finish(plan.Substitute(value, values), nil)
 		node = p.Input
 	}
 	row, ok := node.(*plan.Values)

@@ -60,7 +60,8 @@ func (b Binder) Finish(p *plan.Plan) { b.b.finish(p) }
 func (b *binder) finish(p *plan.Plan) {
 	p.DependsOnLiterals = b.dependsOnLiterals
 	p.Parameters, p.AutoParameters = b.parameters, b.autoParameters
-	if len(p.AutoParameters) > 0 && p.Tag != plan.TagInsert { // An INSERT evaluates its constant expressions anyway.
+	// An INSERT needs no such list, because it always evaluates its constant expressions when it runs.
+	if len(p.AutoParameters) > 0 && p.Tag != plan.TagInsert {
 		p.ConstantExpressions = constantExpressions(p.Root, nil)
 	}
 	p.Metadata, p.Bytes = b.Metadata, b.Charged()

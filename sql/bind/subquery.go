@@ -29,7 +29,8 @@ func (b *binder) subquery(s *scope, e *parser.Subquery) (plan.Scalar, error) {
 	case parser.ExistsSubquery:
 		out.Kind, out.Columns = plan.Exists, nil
 		if p, ok := q.node.(*plan.Project); ok && !b.asWritten {
-			out.Query = p.Input // The select list is not evaluated, even if it is volatile.
+			// EXISTS ignores the subquery's select list, so drop its projection, even if it calls volatile functions.
+			out.Query = p.Input
 		}
 	case parser.ScalarSubquery, parser.ArraySubquery:
 		if len(q.columns) != 1 {

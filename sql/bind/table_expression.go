@@ -79,7 +79,8 @@ func (b *binder) bindTableExpression(
 		r := &relation{name: table.Name, table: table, nameVisible: true, columnsVisible: true}
 		for i := range table.Columns {
 			column := &table.Columns[i]
-			// In a new binder, the plan's column IDs come out equal to the catalog's.
+			// The binder is new and allocates IDs from 1 in the order of table.Columns, so each plan.ColumnID equals
+			// the column's catalog.ColumnID.
 			id := b.newColumn(column.Name, column.Type, columnLabel{
 				scope: s, relation: table.Name, column: column.Name,
 			})

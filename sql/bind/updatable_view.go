@@ -169,8 +169,9 @@ func (v *targetView) bindFrom(
 	return r, columns, b.aliasColumns(r, from.Alias)
 }
 
-// bindColumns binds the view's select list in s, and sets v.relation and v.base. The only relation of s and
-// fromColumns are the results of bindFrom.
+// bindColumns binds the view's select list, given as targets, and sets v.relation and v.base. The scope s holds only
+// the relation in the view's FROM clause. fromColumns maps each column of that relation to its table column, or to nil,
+// as bindFrom returns it.
 func (v *targetView) bindColumns(
 	b *binder, s *scope, targets []parser.Target, fromColumns []*catalog.Column, tag plan.Tag,
 ) error {
@@ -290,8 +291,9 @@ func (v *targetView) assignments(
 	return out, nil
 }
 
-// useViewDefault replaces DEFAULT as the value of an assignment's k-th column, which is a view's column of type t. Such
-// a column has no default other than that of its domain.
+// useViewDefault handles SET c = DEFAULT through a view, where c is the k-th column of the assignment a and has the
+// type t. It replaces DEFAULT by the default of that type if it is a domain with a default, and otherwise by NULL,
+// because a view's column does not inherit the default of the table's column.
 func (b *binder) useViewDefault(a *parser.Assignment, k int, t *types.T) error {
 	value := &a.Value
 	if row, ok := a.Value.(*parser.Row); ok && a.Multiple && len(row.Elements) == len(a.Columns) {

@@ -110,7 +110,8 @@ func (w *windowCall) equals(o *windowCall) bool {
 		same(w.frame.Start, o.frame.Start) && same(w.frame.End, o.frame.End)
 }
 
-// namedWindow is windowDefinition for an entry of the WINDOW clause.
+// namedWindow sets the partitioning, order and frame of the call w from d, an entry of the WINDOW clause. It binds each
+// entry only once and caches the result in the scope.
 func (b *binder) namedWindow(s *scope, d *parser.Window, w *windowCall, seen map[string]bool) error {
 	bound := s.boundWindows[d]
 	if bound == nil {

@@ -56,8 +56,9 @@ type explainer struct {
 	// values maps projected columns to their expressions. names maps table columns to their names.
 	values map[plan.ColumnID]plan.Scalar
 	names  map[plan.ColumnID]string
-	// relations maps table columns to the aliases of their tables. Columns are qualified if the plan reads several
-	// relations, except for the local columns of the scan that is being printed.
+	// relations maps table columns to the aliases of their tables. several is true if the plan reads more than one
+	// relation, in which case columns are printed with those aliases, as in t.a. The columns in local, which belong to
+	// the scan whose filter is being printed, are never qualified.
 	relations map[plan.ColumnID]string
 	several   bool
 	local     plan.ColumnSet

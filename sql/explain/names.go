@@ -95,7 +95,8 @@ func (e *explainer) column(id plan.ColumnID) string {
 }
 
 func (e *explainer) scalar(s plan.Scalar) string {
-	// The columns in s are printed as the expressions that they stand for, so the heights add up.
+	// Each projected column in s is printed as the expression that defines it, by a recursive call of this method. Add
+	// the height of s to the current depth, so that the nesting limit covers the fully expanded expression.
 	depth := e.limits.Depth
 	e.limits.Depth += plan.HeightOf(s) - 1
 	e.limits.Descend(0)

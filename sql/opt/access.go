@@ -128,8 +128,9 @@ func extendSpans(spans []plan.Span, c *constraint) []plan.Span {
 	return out
 }
 
-// addRange sets the bounds of the spans from the range constraints on a column, and reports whether there are any. If a
-// side has several bounds, it uses the first and leaves the others to the filter.
+// addRange sets the lower and upper bounds of the spans from the range constraints on the column id, and reports
+// whether there are any. If there are several lower or several upper bounds, as in a > 1 AND a > $1, it uses the first
+// and leaves the others to the scan's filter.
 func addRange(spans []plan.Span, constraints []*constraint, id plan.ColumnID, used []bool) bool {
 	var low, high *plan.Bound
 	for i, c := range constraints {
@@ -154,8 +155,8 @@ func addRange(spans []plan.Span, constraints []*constraint, id plan.ColumnID, us
 	return true
 }
 
-// pathOfOr returns a path with the spans of all disjuncts of an OR condition, or nil if no OR constrains the index in
-// every disjunct.
+// pathOfOr returns an access path for a condition such as a = 1 OR a > 5, with the spans of all its disjuncts. It
+// returns nil unless one of the conditions is an OR in which every disjunct constrains the index.
 func (o *optimizer) pathOfOr(scan *plan.Scan, ix *catalog.Index, conditions []plan.Scalar) *path {
 	for i, c := range conditions {
 		or, ok := c.(*plan.Or)
@@ -266,7 +267,8 @@ func covers(scan *plan.Scan, ix *catalog.Index) bool {
 	})
 }
 
-// fewRows is the table size below which the choice of index hardly affects the cost of a full scan.
+// fewRows is the table size below which a full scan prefers the primary index to a covering secondary index, because
+// the narrower index would save very little.
 const fewRows = 1000
 
 // scanBy builds the scan for a path. It adds an IndexJoin if the index does not cover the query.
@@ -298,7 +300,8 @@ func (o *optimizer) scanBy(g *group, scan *plan.Scan, p *path, reverse bool, r *
 	case p.index.Encoding != catalog.PrimaryEncoding:
 		width, method = 0.8, plan.IndexOnlyScans
 		if p.spans == nil && len(r.order) == 0 && fetched < fewRows {
-			// Prefer the primary index, because the saving does not justify returning the rows in another order.
+			// Make this index slightly more expensive than the primary index. For a small table, the saving does not
+			// justify returning the rows in an order other than that of the primary key.
 			width = 1.01
 		}
 	case p.spans == nil:
@@ -312,9 +315,10 @@ func (o *optimizer) scanBy(g *group, scan *plan.Scan, p *path, reverse bool, r *
 	return s
 }
 
-// splitFetched divides conditions into those to check on the index entry and those to check after fetching the row. A
-// condition waits for the row if it needs a missing column, or if it may fail and an earlier waiting condition could be
-// guarding it.
+// splitFetched divides the conditions of a scan through a non-covering index into those that are checked on the index
+// entry and those that are checked after the row has been fetched. The parameter missing holds the columns that the
+// index lacks. A condition is checked on the row if it uses such a column, or if it may raise an error and follows
+// another condition on the row, which could be its guard (as d <> 0 is for 1 / d > 0).
 func splitFetched(conditions []plan.Scalar, missing plan.ColumnSet) (entry, row []plan.Scalar) {
 	for _, c := range conditions {
 		if plan.ColumnsOf(c).Intersects(missing) || len(row) > 0 && mayFail(c) {

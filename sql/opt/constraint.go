@@ -20,7 +20,8 @@ type constraint struct {
 	exact bool
 }
 
-// constrain derives a constraint on one of the columns own from a condition. It returns nil if there is none.
+// constrain derives from the condition c a constraint on a column of the scanned table, such as a range for a > 5. The
+// parameter own is the set of that table's columns. It returns nil if c implies no such constraint.
 func (o *optimizer) constrain(c plan.Scalar, own plan.ColumnSet) *constraint {
 	o.Poll()
 	switch x := c.(type) {
@@ -31,7 +32,8 @@ func (o *optimizer) constrain(c plan.Scalar, own plan.ColumnSet) *constraint {
 	case *plan.AnyAll:
 		return o.constrainArray(x, own)
 	case *plan.IsNull:
-		// Rows are excluded because IS NULL is also true for a non-NULL row whose fields are all NULL.
+		// A column of a composite type is excluded, because IS NULL is also true for a non-NULL value whose fields are
+		// all NULL, which a span for NULL would miss.
 		if v, ok := x.Argument.(*plan.Variable); ok && !x.Negated && own.Has(v.ID) && v.T.Family != types.TupleFamily {
 			return &constraint{column: v.ID, null: true, exact: true}
 		}
@@ -54,8 +56,8 @@ func (o *optimizer) constrain(c plan.Scalar, own plan.ColumnSet) *constraint {
 	return nil
 }
 
-// indexedColumn returns s if it is one of the columns own, looking through casts that preserve the index order.
-// Otherwise it returns nil.
+// indexedColumn returns the column that s refers to, if it is in own, the set of the scanned table's columns. It looks
+// through casts that preserve the index order, such as integer to bigint. It returns nil for any other expression.
 func indexedColumn(s plan.Scalar, own plan.ColumnSet) *plan.Variable {
 	switch x := s.(type) {
 	case *plan.Variable:
@@ -78,7 +80,8 @@ func indexedColumn(s plan.Scalar, own plan.ColumnSet) *plan.Variable {
 	return nil
 }
 
-// usableValue reports whether s keeps the same value during a scan of the table with the columns own.
+// usableValue reports whether s keeps the same value throughout a scan, so that it can be a bound of a span. That
+// requires that s is not volatile and uses none of the scanned table's columns, which are given in own.
 func (o *optimizer) usableValue(s plan.Scalar, own plan.ColumnSet) bool {
 	o.Poll()
 	return !plan.ColumnsOf(s).Intersects(own) && !plan.IsVolatile(s)
@@ -264,8 +267,9 @@ func isRegType(t *types.T) bool {
 	return false
 }
 
-// adaptBound is like adapt for the bound of a range. It clamps a value to the range of t. The result is then not exact,
-// so the original condition must still be checked.
+// adaptBound is like adapt, but for the bound of a range. An integer outside the range of the column's type t is
+// clamped instead of becoming NULL: for a smallint column, a < 100000 gets the bound 32767. The second result is false
+// if the value may have been clamped, in which case the original condition must still be checked.
 func (o *optimizer) adaptBound(value plan.Scalar, t *types.T) (plan.Scalar, bool) {
 	from := value.Type()
 	if !plan.IsInteger(from) || !plan.IsInteger(t) || from.Size <= t.Size {

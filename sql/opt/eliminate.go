@@ -17,7 +17,9 @@ func (o *optimizer) addsNothing(x *plan.Join, needed plan.ColumnSet) bool {
 	return o.IsUnique(x.Right, plan.WithEqualColumns(plan.ColumnSetOf(x.Left.Output()...), x.On))
 }
 
-// neededGroups returns the grouping columns without those that are unused and functionally dependent on the others.
+// neededGroups returns the GROUP BY columns of x that must be kept. A column is dropped if it is not in the set needed
+// and the other grouping columns determine it. For example, GROUP BY id, name becomes GROUP BY id if id is the primary
+// key and nothing above uses name.
 func (o *optimizer) neededGroups(x *plan.Aggregate, needed plan.ColumnSet) []plan.ColumnID {
 	groups := slices.Clone(x.GroupBy)
 	for i := len(groups) - 1; i >= 0 && len(groups) > 1; i-- {
@@ -32,9 +34,10 @@ func (o *optimizer) neededGroups(x *plan.Aggregate, needed plan.ColumnSet) []pla
 	return groups
 }
 
-// withoutReferenced eliminates a table from a group if it is joined only on a foreign key that references it and none
-// of its columns is needed. The constraint guarantees that the referenced row exists. It returns g itself if there is
-// no such table.
+// withoutReferenced removes from the inner joins g a table that is joined only along a foreign key that references it,
+// if none of its columns is needed. For example, SELECT o.* FROM orders o JOIN customers c ON c.id = o.customer_id need
+// not read customers, because the constraint guarantees that the row exists. It returns g itself if there is no such
+// table.
 func (o *optimizer) withoutReferenced(g *plan.JoinGroup, needed plan.ColumnSet) *plan.JoinGroup {
 	if len(g.Links) > 0 {
 		return g
@@ -78,8 +81,9 @@ func columnsOfScan(scan *plan.Scan, c plan.Scalar) []plan.ColumnID {
 	return slices.DeleteFunc(used.IDs(), func(id plan.ColumnID) bool { return !plan.ContainsColumn(scan.Columns, id) })
 }
 
-// refersTo reports whether the conditions on are exactly the equalities between the columns of an enforced foreign key
-// in from and the columns that it references in to.
+// refersTo reports whether the table of the scan from has an enforced foreign key that references the table of the scan
+// to, and the join conditions in the parameter on are exactly the equalities between that key's columns and the
+// referenced columns.
 func refersTo(from, to *plan.Scan, on []plan.Scalar) bool {
 	pairs := map[catalog.ColumnID]catalog.ColumnID{}
 	for _, c := range on {

@@ -201,9 +201,9 @@ func addRestriction(list []*restriction, r *restriction) []*restriction {
 	return append(list, r)
 }
 
-// restrictionsSelectivity estimates the combined selectivity of restrictions on different columns. It corrects for
-// correlated columns, which have fewer combinations of values than independent columns would, and thus more rows per
-// combination.
+// restrictionsSelectivity estimates the combined selectivity of restrictions on different columns. It multiplies their
+// selectivities and then corrects for correlation. For example, city = … AND zip = … matches more rows than the product
+// suggests, because the two columns have far fewer combinations of values than independent columns would.
 func (o *optimizer) restrictionsSelectivity(list []*restriction) float64 {
 	o.noteParameterSensitivity(list)
 	selectivity, list := o.multiColumnSelectivity(list)
@@ -266,9 +266,10 @@ func (o *optimizer) isPredictable(r *restriction) bool {
 		!slices.ContainsFunc(r.high, bound)
 }
 
-// combinationsSelectivity adds up the frequencies of the most common combinations that satisfy the restrictions. For
-// the remaining rows it uses the estimate for independent columns, less the part of that estimate which falls on those
-// combinations.
+// combinationsSelectivity estimates the selectivity of restrictions on several columns from g, their multi-column list
+// of most common values (MCVs). It adds up the frequencies of the MCVs that satisfy the restrictions. For the rows
+// outside the list, it adds the estimate that assumes independent columns, minus what that same assumption predicts for
+// the matching MCVs, so that they are not counted twice.
 func (o *optimizer) combinationsSelectivity(g *statistics.Group, list []*restriction) float64 {
 	independent := 1.0
 	for _, r := range list {
@@ -294,7 +295,8 @@ func (o *optimizer) combinationsSelectivity(g *statistics.Group, list []*restric
 	return math.Min(1, met+math.Min(math.Max(0, independent-metApart), math.Max(0, 1-common)))
 }
 
-// admits reports whether a value satisfies a restriction, which must be predictable.
+// admits reports whether the column value v, of type t, satisfies the restriction r. All values in r must be known
+// during planning (see isPredictable).
 func (o *optimizer) admits(r *restriction, t *types.T, v types.Datum) bool {
 	if v.Null || r.null {
 		return v.Null && r.null
@@ -323,8 +325,8 @@ func (o *optimizer) admits(r *restriction, t *types.T, v types.Datum) bool {
 	return true
 }
 
-// customPlanRows is the number of matching rows, for the worst parameter values, above which a custom plan is worth
-// trying.
+// customPlanRows decides whether a generic plan is parameter-sensitive. If some parameter values could make its
+// conditions match more than this many rows, it is worth making custom plans for the actual values.
 const customPlanRows = 1000
 
 // noteParameterSensitivity marks a generic plan as parameter-sensitive if the restrictions may select few rows or many,
@@ -450,7 +452,8 @@ func (o *optimizer) columnSelectivity(r *restriction) float64 {
 	return math.Min(1, selectivity)
 }
 
-// valueSelectivity estimates the selectivity of column = value. known may be nil.
+// valueSelectivity estimates the selectivity of the condition column = value, for the column id. The parameter known
+// holds the column's statistics, or is nil if there are none.
 func (o *optimizer) valueSelectivity(id plan.ColumnID, known *statistics.Column, value plan.Scalar) float64 {
 	if known == nil {
 		return 1 / math.Max(defaultDistinct, o.distinctOf(id))
@@ -466,7 +469,8 @@ func (o *optimizer) valueSelectivity(id plan.ColumnID, known *statistics.Column,
 	return known.EqualUnknown()
 }
 
-// rangeSelectivity estimates the fraction of rows whose value lies within all bounds. known may be nil.
+// rangeSelectivity estimates the fraction of rows whose value in a column lies within all the lower and upper bounds.
+// The parameter known holds the column's statistics, or is nil if there are none.
 func (o *optimizer) rangeSelectivity(known *statistics.Column, low, high []*plan.Bound) float64 {
 	if known == nil {
 		switch {

@@ -198,9 +198,10 @@ func definitionOf(n plan.Node, id plan.ColumnID) plan.Scalar {
 	return nil
 }
 
-// sampledDistinct estimates the number of distinct values of an expression over one column, by evaluating it for the
-// values in the column's statistics. It returns false if most of those give different results, because the sample then
-// says little about the total.
+// sampledDistinct estimates the number of distinct values of an expression over one column, such as extract(year FROM
+// day). It evaluates the expression for the column's most common values and histogram bounds, and counts the different
+// results. It returns false if there are more than half as many results as inputs, because the sample then says little
+// about the total.
 func (o *optimizer) sampledDistinct(s plan.Scalar, columns []plan.ColumnID) (float64, bool) {
 	if _, plain := s.(*plan.Variable); plain || len(columns) != 1 || plan.HasSubquery(s) || plan.IsVolatile(s) {
 		return 0, len(columns) == 0

@@ -57,9 +57,10 @@ func isZero(k *plan.Constant) bool {
 // queryMayFail reports whether mayFail is true for any expression in a tree.
 func queryMayFail(n plan.Node) bool { return plan.AnyNodeScalar(n, mayFail) }
 
-// guardedKey wraps a join key that may fail, so that it is computed only for rows that satisfy the join's conditions on
-// the key's own side. For other rows it is NULL, which matches nothing. For example, d <> 0 guards the key 10 / d in a
-// LEFT JOIN b ON a.d <> 0 AND b.id = 10 / a.d.
+// guardedKey wraps a join key that may raise an error in a CASE, so that it is computed only for rows that satisfy
+// those join conditions which use only the key's own input. The parameter side holds that input's columns. For other
+// rows the key is NULL, which matches nothing. For example, in a LEFT JOIN b ON a.d <> 0 AND b.id = 10 / a.d, the key
+// 10 / a.d is computed only where a.d <> 0.
 func guardedKey(key plan.Scalar, conditions []plan.Scalar, side plan.ColumnSet) plan.Scalar {
 	guards, _ := plan.Partition(conditions, func(c plan.Scalar) bool {
 		return plan.ColumnsOf(c).SubsetOf(side) && notVolatile(c)

@@ -43,7 +43,8 @@ type joinEdge struct {
 	rules    []conflictRule
 }
 
-// conflictRule requires that a set of joined relations which intersects any also contains all.
+// conflictRule restricts the join orders in which an edge can be applied. If the relations being joined include at
+// least one of the set any, they must include the whole set all.
 type conflictRule struct{ any, all relationSet }
 
 // joinCondition is a condition of a join.
@@ -73,8 +74,9 @@ func relationsIn(n plan.Node, limit int) int {
 	return 1
 }
 
-// add adds a tree to the graph as at most room relations, and returns them. A subtree that does not fit becomes a
-// single relation, which is planned separately.
+// add adds the join tree n to the graph and returns the set of its relations. The parameter room is the maximum number
+// of relations that it may add. A subtree with too many relations becomes a single relation, whose join order is
+// planned separately.
 func (g *joinGraph) add(o *optimizer, n plan.Node, room int) relationSet {
 	fits := relationsIn(n, room+1) <= room
 	switch x := n.(type) {
@@ -224,8 +226,9 @@ func (g *joinGraph) classesOf(o *optimizer, on []plan.Scalar) []int {
 	return numbers
 }
 
-// nextInput returns an unplaced member of x that a condition or link connects with the placed members, or else the
-// first unplaced member.
+// nextInput chooses the member of x that addInner joins next, and returns its index. Among the members that have not
+// been joined yet (placed[i] is false), it prefers one that a condition or an entry of x.Links connects with those that
+// have, which avoids a cross join. Otherwise it takes the first.
 func (g *joinGraph) nextInput(x *plan.JoinGroup, sets, uses []relationSet, placed []bool, done relationSet) int {
 	for i, set := range sets {
 		if placed[i] {
@@ -248,7 +251,8 @@ func (g *joinGraph) connect(e joinEdge) {
 	for _, c := range e.conditions {
 		e.eligible |= g.relationsOf(c.value) & (e.left | e.right)
 	}
-	// If the conditions refer to no relation of one side, that whole side must be joined first.
+	// If the conditions mention no relation of one side, as in a cross join, the edge can be applied only after all
+	// relations of that side have been joined.
 	if e.eligible&e.left == 0 {
 		e.eligible |= e.left
 	}
@@ -274,7 +278,8 @@ func (g *joinGraph) connect(e joinEdge) {
 			}
 		}
 	}
-	// A rule that the eligibility set always triggers is absorbed into that set.
+	// Every join that applies this edge includes the relations in e.eligible. If those already trigger a rule, the
+	// relations that the rule requires are always needed too, so add them to e.eligible and drop the rule.
 	for changed := true; changed; {
 		changed = false
 		for _, r := range e.rules {

@@ -36,8 +36,8 @@ func (o *optimizer) addLookupJoinsFrom(c *candidates, g *group, p *joinPair, lef
 	}
 }
 
-// lookupBy builds a lookup join into one index, with the row estimate rows. It returns nil if no leading key column is
-// equated with the left input.
+// lookupBy builds a lookup join from the input left into the index ix, and gives it the estimated row count rows. It
+// returns nil unless the conditions equate a leading key column of the index with a value from the left input.
 func (o *optimizer) lookupBy(
 	kind plan.JoinKind, left plan.Node, scan *plan.Scan, ix *catalog.Index, on []plan.Scalar, rows float64,
 ) plan.Node {
@@ -126,8 +126,8 @@ func (o *optimizer) finishLookup(j *plan.LookupJoin, scan *plan.Scan, rest []pla
 	return costed(fetch, rows, startup+startCost, total+startCost+found*lookupCost)
 }
 
-// primaryKey returns the IDs of a table's primary key columns. It appends those that are missing to read, and returns
-// that too.
+// primaryKey returns the plan's column IDs for the primary key of t. The parameter read lists the columns that a scan
+// already reads. The second result is that list with any missing key columns appended.
 func (o *optimizer) primaryKey(t *catalog.Table, read []plan.TableColumn) ([]plan.ColumnID, []plan.TableColumn) {
 	var key []plan.ColumnID
 	for _, k := range t.Primary.Columns {

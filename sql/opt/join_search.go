@@ -41,8 +41,9 @@ func (o *optimizer) joinedGroup(n plan.Node) *group {
 	return top
 }
 
-// pair adds the join of the sets a and b to the group to, which it creates if to is nil, and returns that group. If the
-// sets cannot be joined, it returns to unchanged.
+// pair records one way to compute a set of relations: joining the groups left and right, which contain the relations a
+// and b. It adds that alternative to the memo group in the parameter to, which it creates if it is nil, and returns
+// that group. If joining a and b would be invalid, it returns the parameter unchanged.
 func (g *joinGraph) pair(o *optimizer, to, left, right *group, a, b relationSet) *group {
 	edges, swapped, ok := g.crossing(a, b)
 	if !ok {
@@ -85,9 +86,10 @@ func (g *joinGraph) join(o *optimizer, to, left, right *group, a, b relationSet,
 	return to
 }
 
-// isImplied reports whether another edge makes edges[k] redundant. For example, a = c implies b = c if one input has
-// already applied a = b. The edge that is kept is between the relations with the most edges, so that the columns of a
-// composite key are estimated together.
+// isImplied reports whether edges[k], one of the equalities that connect the two inputs of a join, is made redundant by
+// another in the same equivalence class. For example, if one input has already applied a = b, the join needs only one
+// of a = c and b = c. The one that is kept belongs to the pair of relations with the most edges between them, so that
+// the columns of a composite key are estimated together.
 func isImplied(edges []*joinEdge, k int) bool {
 	e := edges[k]
 	if e.class == 0 || len(edges) == 1 {

@@ -6,8 +6,8 @@ import (
 	"github.com/cairndb/cairn/sql/plan"
 )
 
-// maxParameterizedRows is the number of left rows up to which the simpler parameterized join is preferred to a
-// semi-join reduction.
+// maxParameterizedRows is the number of left rows up to which addSemiJoinReduction adds no candidate. For so few rows,
+// it is simpler to run the right input once per left row (see addParameterizedJoin).
 const maxParameterizedRows = 32
 
 // addSemiJoinReduction is an alternative to addParameterizedJoin for many left rows. It runs the right input once,
@@ -26,7 +26,9 @@ func (o *optimizer) addSemiJoinReduction(c *candidates, g *group, p *joinPair, l
 	for _, id := range outer.Columns {
 		m := o.Metadata[id-1]
 		again := o.NewColumn(m.Name, m.Type)
-		o.Metadata[again-1] = m // The copy keeps the source table, for its statistics.
+		// Copy all metadata, including the source table, so that the new column has the same statistics as the
+		// original.
+		o.Metadata[again-1] = m
 		keys.Columns, copies[id] = append(keys.Columns, again), o.Variable(again)
 	}
 	var on []plan.Scalar
@@ -51,8 +53,9 @@ func (o *optimizer) addSemiJoinReduction(c *candidates, g *group, p *joinPair, l
 	c.add(costed(&plan.With{CTEs: []*plan.CTE{outer}, Input: joined.plan}, e.Rows, l.Cost+e.Startup, l.Cost+e.Cost))
 }
 
-// atSource returns the tree n with change applied to the scan that produces columns. It returns nil if there is no such
-// scan, or if filtering on those columns at the scan is not equivalent to filtering above n.
+// atSource finds the scan in the tree n that produces all the given columns, and returns a copy of the tree with that
+// scan replaced by change(scan). It returns nil if there is no such scan, or if filtering on those columns at the scan
+// would not be equivalent to filtering above n, as with a LIMIT in between.
 func atSource(n plan.Node, columns plan.ColumnSet, change func(plan.Node) plan.Node) plan.Node {
 	switch x := n.(type) {
 	case *plan.Scan:

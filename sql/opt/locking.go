@@ -27,15 +27,17 @@ func lockAbove(x *plan.LockRows, in plan.Node) plan.Node {
 	return costed(&n, e.Rows, e.Startup, e.Cost+e.Rows*lookupCost)
 }
 
-// locksWanted reports whether a plan that locks rows while reading them will, after limitScan, lock only the rows that
-// the limit returns.
+// locksWanted reports whether n, a plan that locks rows while reading them, will lock only the rows that a LIMIT above
+// it returns, once limitScan has pushed that limit into the scan. If not, the caller must lock the rows in a separate
+// LockRows node.
 func locksWanted(n plan.Node) bool {
 	switch x := n.(type) {
 	case *plan.Scan:
 		return true
 	case *plan.IndexJoin:
 		_, plain := x.Input.(*plan.Scan)
-		// With SKIP LOCKED, the scan must supply more rows to replace the skipped ones.
+		// With SKIP LOCKED, the index join drops rows that are locked, so the scan below it must supply more rows than
+		// the limit.
 		return plain && x.Lock.Wait != kvpb.WaitSkip
 	case *plan.Project:
 		return locksWanted(x.Input)
@@ -83,8 +85,9 @@ func fetchesAny(x *plan.IndexJoin, ids []plan.ColumnID) bool {
 	})
 }
 
-// scanLock returns the lock that an UPDATE can acquire while it reads its rows, or LockNone if the strength depends on
-// the row.
+// scanLock returns the lock that an UPDATE can acquire while it reads its rows. That is normally FOR NO KEY UPDATE. It
+// returns LockNone if the UPDATE assigns a column of a unique key, because the required strength then depends on
+// whether each row's key really changes.
 func scanLock(x *plan.Update) kvpb.LockStrength {
 	if len(x.AssignedKeys()) > 0 {
 		return kvpb.LockNone

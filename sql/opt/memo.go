@@ -24,7 +24,8 @@ type group struct {
 	// orders are the orders that the group can provide without sorting. They are valid if ordersKnown is set.
 	orders      [][]plan.OrderKey
 	ordersKnown bool
-	// Most groups have one input and one winner. These arrays back the slices, to save allocations.
+	// Most groups have one input and one winner. These arrays are the initial storage of the slices inputs and winners,
+	// which saves two allocations per group.
 	firstInput  [1]*group
 	firstWinner [1]winner
 }

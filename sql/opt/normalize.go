@@ -99,7 +99,8 @@ func (o *optimizer) normalizeJoin(x *plan.Join) plan.Node {
 		case kind == plan.Inner:
 			above = append(above, c)
 		case kind == plan.Left && notVolatile(c) && !plan.ColumnsOf(c).Intersects(plan.ColumnSetOf(left.Output()...)):
-			// In a filter, the subquery can become a join.
+			// This ON condition of a left join does not use the left input. Move it to a Filter on the right input,
+			// where its subquery can be turned into a join.
 			right = &plan.Filter{Input: right, Conditions: []plan.Scalar{c}}
 		default:
 			on = append(on, c)

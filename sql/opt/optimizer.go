@@ -38,7 +38,8 @@ func Optimize(logical plan.Logical, binder Binder, options Options) error {
 	if err := o.readStatistics(); err != nil {
 		return err
 	}
-	// The copy omits the errors of expressions that the rewrites themselves put together.
+	// Copy the map now, so that only errors in expressions that the user wrote can fail the statement. The rewrites
+	// fold new expressions of their own, and the binder records those errors in the original map.
 	foldErrors := maps.Clone(logical.FoldErrors)
 	if logical.HasBarriersInScans {
 		o.exposed = exposureOf(logical.Root)
@@ -74,9 +75,11 @@ type optimizer struct {
 	equals  equalColumns
 	exposed *exposure
 	// statistics has an entry for each scanned table that has statistics.
-	statistics         map[catalog.ID]*statistics.Table
-	parameterSensitive bool // see plan.Plan.ParameterSensitive
-	replanning         int  // see maxReplanning
+	statistics map[catalog.ID]*statistics.Table
+	// parameterSensitive is set if a custom plan may be much better than this one; see plan.Plan.ParameterSensitive.
+	parameterSensitive bool
+	// replanning is the current nesting depth of addParameterizedJoin, which maxReplanning limits.
+	replanning int
 	// derivedSelectivity maps an OR over several tables to the selectivity of the single-table conditions that were
 	// derived from it, so that it is not counted twice. See deriveFromOr.
 	derivedSelectivity map[*plan.Or]float64

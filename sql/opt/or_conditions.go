@@ -39,7 +39,8 @@ func (o *optimizer) factorOr(c plan.Scalar) []plan.Scalar {
 // maxDerivedSelectivity is the highest selectivity at which a condition derived from an OR is worth checking.
 const maxDerivedSelectivity = 0.9
 
-// deriveFromOr returns conditions on the columns own of one table that an OR over several tables implies:
+// deriveFromOr returns conditions on one table that are implied by an OR over several tables, so that they can be
+// pushed into that table's scan. The parameter own holds the table's columns. For example:
 //
 //	(a.x = 1 AND b.y = 2) OR (a.x = 3 AND b.y = 4)   implies   a.x = 1 OR a.x = 3
 //
@@ -66,8 +67,9 @@ func (o *optimizer) deriveFromOr(or *plan.Or, own plan.ColumnSet) []plan.Scalar 
 	return list
 }
 
-// aboutOnly returns a condition that c implies and that uses only the columns own, or nil if there is none. It omits
-// expressions that may fail, because other conditions may be guarding them.
+// aboutOnly returns a condition that c implies and that uses only columns in the set own, or nil if there is none. It
+// omits expressions that may raise an error, such as 1 / a.d > 0, because a condition that it drops could be their
+// guard.
 func aboutOnly(c plan.Scalar, own plan.ColumnSet) plan.Scalar {
 	or, ok := c.(*plan.Or)
 	if used := plan.ColumnsOf(c); used.SubsetOf(own) {

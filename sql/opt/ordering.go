@@ -18,7 +18,8 @@ func (o *optimizer) provided(n plan.Node) ([]plan.OrderKey, plan.ColumnSet) {
 	case *plan.LookupJoin:
 		return o.provided(x.Input)
 	case *plan.Join:
-		// The other joins lose the order if they spill to disk.
+		// Only lateral joins and merge joins keep the order of the left input. Hash joins and other nested loops lose
+		// it if they spill to disk.
 		if x.Lateral || x.Method == plan.Merge && x.Kind != plan.Right && x.Kind != plan.Full {
 			return o.provided(x.Left)
 		}
@@ -121,7 +122,8 @@ func (o *optimizer) ordered(
 			i++
 		}
 		if i == len(provided) || !o.equals.same(provided[i].ID, want.ID) {
-			// Once the preceding columns contain a key, no ties remain for the other columns to break.
+			// The provided order lacks this sort column. That does not matter if the columns matched so far contain the
+			// primary key, because no ties remain: rows in the order of id also satisfy ORDER BY id, name.
 			return keyIsCovered(n, seen, constants)
 		}
 		have := provided[i]
@@ -136,7 +138,8 @@ func (o *optimizer) ordered(
 	return true
 }
 
-// keyIsCovered reports whether n reads a single table whose primary key is contained in seen and constants.
+// keyIsCovered reports whether n reads a single table and each column of its primary key is in one of two sets: seen,
+// the sort columns matched so far, or constants, the columns that have the same value in all rows.
 func keyIsCovered(n plan.Node, seen, constants plan.ColumnSet) bool {
 	scan := scanBelow(n)
 	if scan == nil {

@@ -145,9 +145,10 @@ func (o *optimizer) addProject(c *candidates, g *group, x *plan.Project) {
 	c.add(costed(p, e.Rows, e.Startup, e.Cost+e.Rows*0.05*float64(len(x.Items))))
 }
 
-// rejoinTargets merges the two projections of a select list whose volatile targets were postponed until after a sort,
-// if the sort turned out to be unnecessary. The targets are then evaluated from left to right, so that current_setting
-// sees an earlier set_config in the same row, as in PostgreSQL. It returns any other projection unchanged.
+// rejoinTargets undoes the split of a select list into two projections. The binder computes volatile items after ORDER
+// BY, in the projection late, and the others before it. If the sort turned out to be unnecessary, the two projections
+// are adjacent, and merging them restores left-to-right evaluation. For example, current_setting then sees a set_config
+// earlier in the same row, as in PostgreSQL. Any other projection is returned unchanged.
 func (o *optimizer) rejoinTargets(late *plan.Project) *plan.Project {
 	early, ok := late.Input.(*plan.Project)
 	isPostponed := func(i plan.Item) bool { return o.logical.TargetPositions[i.ID] > 0 && plan.IsVolatile(i.Value) }
@@ -218,7 +219,8 @@ func (o *optimizer) addAggregates(c *candidates, g *group, x *plan.Aggregate) {
 	}
 }
 
-// addDistinct is like addAggregates for DISTINCT. For an ordered DISTINCT ON, the input already contains the sort.
+// addDistinct adds candidates that remove duplicates by hashing or by streaming over sorted input. If x.Ordered is set,
+// as for DISTINCT ON, the binder has already put the required sort below x, so only streaming applies.
 func (o *optimizer) addDistinct(c *candidates, g *group, x *plan.DistinctRows) {
 	addOver := func(in plan.Node, ordered bool) {
 		n := *x

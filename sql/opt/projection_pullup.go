@@ -16,7 +16,9 @@ func (o *optimizer) pullUpProjections(j *plan.Join) plan.Node {
 	case plan.Inner:
 		right = o.takeItems(j, &j.Right, top, anything)
 	case plan.Left:
-		// Only a plain column of the right input is certain to be NULL in a NULL-extended row.
+		// From the right side of a left join, only a plain column reference can move up. Any other expression, such as
+		// the constant 1 or coalesce(b.x, 0), might not be NULL for a left row without a match if it were computed
+		// above the join.
 		var own plan.ColumnSet
 		plan.AddProducedColumns(j.Right, &own)
 		right = o.takeItems(j, &j.Right, top, func(s plan.Scalar) bool {
@@ -35,8 +37,9 @@ func (o *optimizer) pullUpProjections(j *plan.Join) plan.Node {
 	return top
 }
 
-// takeItems moves those projection items of one input to top that may be computed there. It returns the input's other
-// output columns.
+// takeItems pulls up the projection at *side, which is one input of the join j. It moves to the projection top those
+// items that can be computed above the join and for which the callback may returns true. It returns the output columns
+// that *side must still supply.
 func (o *optimizer) takeItems(
 	j *plan.Join, side *plan.Node, top *plan.Project, may func(plan.Scalar) bool,
 ) plan.ColumnSet {
@@ -66,7 +69,9 @@ func (o *optimizer) takeItems(
 			needed.Union(plan.ColumnsOf(c))
 		}
 	}
-	used := plan.ColumnsOf(j.On...) // columns whose expressions would be copied by substitution
+	// used holds the columns that the join conditions or the items of top refer to. Moving such an item up copies its
+	// expression into them.
+	used := plan.ColumnsOf(j.On...)
 	for _, i := range top.Items {
 		plan.AddColumns(&used, i.Value)
 	}
@@ -90,7 +95,8 @@ func (o *optimizer) takeItems(
 	}
 	moved := func(s plan.Scalar) plan.Scalar { return o.refold(plan.Substitute(s, values)) }
 	j.On, _ = plan.MapList(j.On, moved)
-	top.Items, _ = plan.MapItems(top.Items, moved) // The items of a lateral input can refer to the other input.
+	// If the right input is lateral, the items already taken from it can refer to the items that are being moved now.
+	top.Items, _ = plan.MapItems(top.Items, moved)
 	for _, i := range p.Items {
 		if values[i.ID] != nil {
 			top.Items = append(top.Items, i)
@@ -113,8 +119,9 @@ func (o *optimizer) filterBelow(n plan.Node, conditions []plan.Scalar) plan.Node
 	return plan.WithFilter(&plan.Project{Input: o.filterBelow(p.Input, below), Keep: p.Keep, Items: p.Items}, above)
 }
 
-// translate rewrites conditions on a projection's output as conditions on its input. It returns in above those that
-// cannot be rewritten, for example because they are volatile or use an item that must be computed only once.
+// translate rewrites conditions on the output of the projection x as conditions on its input, and returns them in the
+// result below. For example, y > 0 over the item y = a + 1 becomes a + 1 > 0. The result above has the conditions that
+// must stay above the projection, for example because they are volatile or use an item that must be computed only once.
 func (o *optimizer) translate(x *plan.Project, conditions []plan.Scalar) (below, above []plan.Scalar) {
 	values := map[plan.ColumnID]plan.Scalar{}
 	var opaque plan.ColumnSet
@@ -137,8 +144,9 @@ func (o *optimizer) translate(x *plan.Project, conditions []plan.Scalar) (below,
 // maxSubstitutionGrowth bounds the nodes that a rewrite may add by copying the expressions of a projection.
 const maxSubstitutionGrowth = 1000
 
-// growsTooMuch reports whether substituting values in s would copy so much that repeated substitution, as through
-// nested subqueries in FROM, could take exponential time.
+// growsTooMuch reports whether replacing the columns in s by their expressions in the map values would make s too large
+// or too deep. An expression is copied for each reference to its column, so nested subqueries such as SELECT x + x AS x
+// FROM (SELECT x + x AS x FROM …) would otherwise grow exponentially.
 func growsTooMuch(s plan.Scalar, values map[plan.ColumnID]plan.Scalar) bool {
 	var seen plan.ColumnSet
 	growth := 0

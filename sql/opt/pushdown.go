@@ -112,7 +112,7 @@ func (o *optimizer) push(n plan.Node, conditions []plan.Scalar) plan.Node {
 
 func notVolatile(c plan.Scalar) bool { return !plan.IsVolatile(c) }
 
-// outputsBut returns the output columns of n that are not in but.
+// outputsBut returns the output columns of n, except those in the given set.
 func outputsBut(n plan.Node, but plan.ColumnSet) plan.ColumnSet {
 	out := plan.ColumnSetOf(n.Output()...)
 	out.Subtract(but)
@@ -149,8 +149,9 @@ func (o *optimizer) pushSetOperation(x *plan.SetOperation, conditions []plan.Sca
 	}
 	right := below
 	if x.Operator == plan.Except {
-		// A condition may be true for 1.0 on the left but false for the equal 1.00 on the right, which must still
-		// cancel it.
+		// Push a condition into the right side of EXCEPT only if it cannot distinguish equal values. For example,
+		// x::text = '1.0' keeps the numeric 1.0 on the left but would discard the equal 1.00 on the right, which must
+		// still remove the left row.
 		right, _ = plan.Partition(below, func(c plan.Scalar) bool {
 			used := plan.ColumnsOf(c)
 			return !slices.ContainsFunc(used.IDs(), func(id plan.ColumnID) bool {
@@ -273,7 +274,8 @@ func (o *optimizer) pushInner(x *plan.Join, conditions []plan.Scalar) plan.Node 
 		}
 		switch list := touched(c); len(list) {
 		case 0:
-			// The condition has the same value for all rows, so check it as early as possible.
+			// The condition uses no column of any input, so it has the same value for all rows. Check it as early as
+			// possible, in the first input.
 			pushed[0] = append(pushed[0], c)
 		case 1:
 			pushed[list[0]] = append(pushed[list[0]], c)

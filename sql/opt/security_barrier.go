@@ -13,13 +13,16 @@ import (
 // A barrier is a Limit without a count, because no rewrite moves work across that. Only leakproof conditions are pushed
 // below it, so that they can still use indexes.
 
-// exposure is the set of columns that a statement passes to expressions that are not leakproof.
+// exposure is the set of columns that a statement passes to expressions that are not leakproof. Such an expression
+// could reveal values from a row that row-level security hides.
 //
-// A barrier prevents lookup joins into its table. It can be removed if its conditions end up in the scan, which applies
-// them before any join, and if none of its columns is exposed.
+// The optimizer uses it to remove unnecessary security barriers, which is worthwhile because a barrier prevents lookup
+// joins into its table. A barrier can be removed if none of its columns is exposed and its conditions end up in the
+// scan, which applies them before any join.
 type exposure struct {
 	columns plan.ColumnSet
-	// stored are the output columns of scans. Any other column may have been computed from any table.
+	// stored are the columns that come directly from table scans. If any other column is exposed, it could have been
+	// computed from any table, so the field all is set, and every barrier stays.
 	stored plan.ColumnSet
 	all    bool
 }
@@ -32,8 +35,9 @@ func exposureOf(root plan.Node) *exposure {
 	return e
 }
 
-// add records the exposed columns of a tree. final is true if n is above all conditions and joins, so that it sees only
-// rows of the result.
+// add records the columns that the tree n passes to expressions that are not leakproof. The parameter final is true if
+// n is above all conditions and joins. Its expressions are then harmless, because they see only rows that have passed
+// the row-level security policies.
 func (e *exposure) add(n plan.Node, final bool) {
 	switch x := n.(type) {
 	case *plan.Scan:
@@ -72,7 +76,8 @@ func (e *exposure) addSubqueries(s plan.Scalar) {
 	plan.VisitChildren(s, e.addSubqueries)
 }
 
-// needs reports whether a barrier must stay. e may be nil if no barrier has InScan set.
+// needs reports whether a security barrier must stay in the plan. The receiver is nil if the statement has no removable
+// barriers (those with plan.Limit.InScan set), and every barrier then stays.
 func (e *exposure) needs(barrier *plan.Limit) bool {
 	return !barrier.InScan || e == nil || e.all || e.columns.Intersects(plan.ColumnSetOf(barrier.Output()...))
 }

@@ -46,7 +46,9 @@ func (o *optimizer) pullUp(n plan.Node, e exactness) (plan.Node, []plan.Scalar, 
 		}
 		return p, on, true
 	case *plan.Sort:
-		if e != allRows { // With allRows, an aggregate above may depend on the order.
+		// The order does not matter here, so drop the sort. It must stay under allRows, because an aggregate above,
+		// such as array_agg, may depend on it.
+		if e != allRows {
 			return o.pullUp(x.Input, e)
 		}
 	case *plan.DistinctRows:
@@ -97,9 +99,10 @@ func (o *optimizer) pullUp(n plan.Node, e exactness) (plan.Node, []plan.Scalar, 
 	return nil, nil, false
 }
 
-// pullUpEqualities is pullUp for the input of a node that processes groups of rows. If all correlated conditions are
-// equalities, that node can serve all outer rows at once by also grouping on the compared values. See
-// groupByCorrelation.
+// pullUpEqualities is pullUp for n, the input of an aggregation, a DISTINCT or a window function in a correlated
+// subquery. It succeeds only if all correlated conditions are equalities, such as t.k = outer.k. The node above n can
+// then compute the results for all outer rows at once by also grouping on t.k. The returned Aggregate is only a
+// carrier: its Input is the decorrelated n, and its GroupBy lists those extra columns.
 func (o *optimizer) pullUpEqualities(n plan.Node) (*plan.Aggregate, []plan.Scalar, bool) {
 	inner, on, ok := o.pullUp(n, allRows)
 	if !ok {
@@ -108,11 +111,13 @@ func (o *optimizer) pullUpEqualities(n plan.Node) (*plan.Aggregate, []plan.Scala
 	return o.groupByCorrelation(inner, on)
 }
 
-// pullUpUnindexed is like pullUpEqualities, but succeeds only if no index contains a compared column, so that a subplan
-// would scan all rows for each outer row.
+// pullUpUnindexed is like pullUpEqualities, but succeeds only if none of the subquery's columns in the correlated
+// equalities is a key column of an index. With an index, running the subquery for each outer row is cheap. Without one,
+// each run would scan the whole table, so a join is better.
 func (o *optimizer) pullUpUnindexed(n plan.Node) (*plan.Aggregate, []plan.Scalar, bool) {
 	grouped, on, ok := o.pullUpEqualities(n)
-	if !ok || len(on) == 0 || queryMayFail(n) { // The join would evaluate n for rows that no outer row asks for.
+	// As a join, n would also be evaluated for rows that match no outer row, so it must not be able to raise an error.
+	if !ok || len(on) == 0 || queryMayFail(n) {
 		return nil, nil, false
 	}
 	compared := plan.ColumnSetOf(grouped.GroupBy...)
@@ -126,8 +131,9 @@ func (o *optimizer) pullUpUnindexed(n plan.Node) (*plan.Aggregate, []plan.Scalar
 	return grouped, on, !isIndexed(n, compared)
 }
 
-// pullUpLimit is pullUp for a LIMIT whose offset and count add up to last. It numbers the rows separately for each
-// value of the compared columns. It declines if an index could find those few rows without reading the others.
+// pullUpLimit is pullUp for a correlated subquery with LIMIT, such as SELECT … WHERE t.k = outer.k ORDER BY a LIMIT 3.
+// It numbers the rows with row_number() OVER (PARTITION BY t.k ORDER BY a) and filters on that number. The parameter
+// last is OFFSET plus LIMIT. It returns false if an index could find the first rows without reading the others.
 func (o *optimizer) pullUpLimit(x *plan.Limit, last int64) (plan.Node, []plan.Scalar, bool) {
 	input, order := x.Input, []plan.OrderKey(nil)
 	if sorted, ok := input.(*plan.Sort); ok {
@@ -160,7 +166,8 @@ func (o *optimizer) pullUpLimit(x *plan.Limit, last int64) (plan.Node, []plan.Sc
 	return rows, on, free.Empty()
 }
 
-// firstOfEach returns the plan of DISTINCT ON (on) with ORDER BY on, order.
+// firstOfEach returns a plan that groups the rows of n by the given columns and keeps the first row of each group in
+// the given order, as SELECT DISTINCT ON … ORDER BY does.
 func firstOfEach(n plan.Node, on []plan.ColumnID, order []plan.OrderKey) plan.Node {
 	var keys []plan.OrderKey
 	for _, id := range on {
@@ -195,8 +202,9 @@ func builtIn(f *types.Bound, err error) *types.Bound {
 	return f
 }
 
-// pullUpSetOperation is pullUp for a set operation whose inputs both compare their columns with the same outer values.
-// The compared columns become additional columns of the set operation.
+// pullUpSetOperation is pullUp for a UNION, INTERSECT or EXCEPT whose two inputs are correlated with the same outer
+// values, as in SELECT x FROM a WHERE a.k = outer.k UNION SELECT y FROM b WHERE b.k = outer.k. The columns a.k and b.k
+// become an additional column of the set operation, which the join then compares with outer.k.
 func (o *optimizer) pullUpSetOperation(x *plan.SetOperation) (plan.Node, []plan.Scalar, bool) {
 	left, leftOn, leftOK := o.pullUpUnindexed(x.Left)
 	right, rightOn, rightOK := o.pullUpUnindexed(x.Right)
@@ -242,11 +250,14 @@ func isIndexed(n plan.Node, columns plan.ColumnSet) bool {
 
 func (o *optimizer) pullUpFilter(x *plan.Filter, e exactness) (plan.Node, []plan.Scalar, bool) {
 	if e == anyRow {
-		e = anyCopies // The conditions need the actual rows.
+		// The filter examines the values of its input rows, so it is not enough to preserve whether there is any row.
+		e = anyCopies
 	}
 	if j, ok := x.Input.(*plan.Join); ok && (j.Kind == plan.Semi || j.Kind == plan.Anti || j.Kind == plan.Left) &&
 		!j.Lateral {
-		// Move conditions to the left input, where they may equate an outer column with a local one for pullUpJoin.
+		// Push the conditions that do not use the right input into the left input. If one of them equates an outer
+		// column with a local column, pullUpJoin can then use the local column in place of the outer one in the join's
+		// conditions.
 		right := plan.ColumnSetOf(j.Right.Output()...)
 		below, above := plan.Partition(x.Conditions, func(c plan.Scalar) bool {
 			return !plan.HasSubquery(c) && !plan.ColumnsOf(c).Intersects(right)
@@ -285,7 +296,9 @@ func (o *optimizer) pullUpJoin(x *plan.Join, e exactness) (plan.Node, []plan.Sca
 	}
 	sideRows := e
 	if e == anyRow {
-		sideRows = anyCopies // The join needs the actual rows of each input.
+		// The join examines the values of its input rows, so it is not enough to preserve whether each input has any
+		// row.
+		sideRows = anyCopies
 	}
 	left, on, ok := o.pullUp(x.Left, sideRows)
 	if !ok {
@@ -331,14 +344,16 @@ func (o *optimizer) pullUpJoin(x *plan.Join, e exactness) (plan.Node, []plan.Sca
 		if x.Kind != plan.Semi || e == allRows {
 			return nil, nil, false
 		}
-		// An inner join differs from a semi join only by duplicates, which are allowed here.
+		// Conditions that move above the join need the right input's columns, which a semi join does not output. Use an
+		// inner join, which differs only by producing duplicates, and the caller allows those.
 		j.Kind = plan.Inner
 	}
 	return j, append(on, outer...), true
 }
 
-// correlated maps each outer column that the conditions equate with one of the columns own, of the same type, to that
-// column.
+// correlated finds the conditions of the form local column = outer column, where the parameter own holds the subquery's
+// local columns. It returns a map from each such outer column to the local column that can replace it. Both columns
+// must have the same type, whose equal values must be indistinguishable.
 func correlated(on []plan.Scalar, own plan.ColumnSet) map[plan.ColumnID]plan.Scalar {
 	known := map[plan.ColumnID]plan.Scalar{}
 	for _, c := range on {

@@ -34,7 +34,9 @@ func (o *optimizer) unnest(c plan.Scalar, input plan.Node) (*plan.Join, bool) {
 		return nil, false
 	}
 	if sub.Kind != plan.Exists && len(sub.Outer) > 0 && queryMayFail(sub.Query) {
-		return nil, false // The join would evaluate the query for rows that no outer row asks for.
+		// As a join, the subquery would also be evaluated for rows that match no outer row, and could raise an error
+		// for one of them.
+		return nil, false
 	}
 	j := &plan.Join{Kind: plan.Semi, Method: plan.NestedLoop, Left: input}
 	if sub.Kind == plan.Any && negated || sub.Kind == plan.All && !negated {
@@ -87,8 +89,9 @@ func inlinedComparison(e *plan.Subquery) plan.Scalar {
 	})
 }
 
-// compareAll adds the comparison of [NOT] ALL or NOT ANY to a join. In an anti join, a row for which the comparison is
-// unknown also counts as a match, unless the operands cannot be NULL.
+// compareAll adds to the join j the condition for x op ALL (subquery), for its negation, or for NOT (x op ANY
+// (subquery)). In an anti join, a subquery row for which the comparison is NULL also counts as a match, because it
+// keeps the original condition from being true. That test is omitted for NOT IN if the operands cannot be NULL.
 func (o *optimizer) compareAll(j *plan.Join, sub *plan.Subquery) bool {
 	compared := inlinedComparison(sub)
 	if sub.Kind == plan.All {
@@ -99,7 +102,8 @@ func (o *optimizer) compareAll(j *plan.Join, sub *plan.Subquery) bool {
 				return o.compareNotIn(j, sub, &plan.Call{Function: equal, Arguments: call.Arguments, Operator: "="})
 			}
 		}
-		// ALL fails on a row for which the comparison is not true. NOT ALL succeeds on a row for which it is false.
+		// For x op ALL (…), the anti join drops the outer row if the comparison is not true for some subquery row. For
+		// NOT (x op ALL (…)), the semi join keeps the outer row if the comparison is false for some subquery row.
 		j.On = append(j.On, &plan.IsTruth{Argument: compared, Value: plan.True, Negated: true})
 		if j.Kind == plan.Semi {
 			j.On[len(j.On)-1] = &plan.IsTruth{Argument: compared, Value: plan.False}
@@ -247,8 +251,10 @@ func (d *decorrelation) subquery(e *plan.Subquery, guarded bool) plan.Scalar {
 	return r
 }
 
-// searchesAll reports whether a subquery compares plain outer columns with unindexed columns. A join then costs no more
-// than running the subquery once, and evaluates no expression for the outer rows that do not need the result.
+// searchesAll reports whether each run of the correlated subquery e would scan all its rows, because it equates plain
+// outer columns with columns that have no index. Such a subquery is turned into a join even in a branch of CASE that
+// may rarely be taken. The join costs no more than one run of the subquery, and since the outer operands are plain
+// columns, it evaluates nothing that could fail for rows which do not take the branch.
 func (o *optimizer) searchesAll(e *plan.Subquery) bool {
 	rows := o.normalizedQuery(e)
 	if p, ok := rows.(*plan.Project); ok {
@@ -299,7 +305,8 @@ func (o *optimizer) joinSubquery(e *plan.Subquery, input plan.Node) (plan.Scalar
 		!plan.HasSubquery(value) {
 		return o.joinAggregate(agg, value, input)
 	}
-	// At most one row matches if the compared columns of the subquery contain a key.
+	// A plain left join gives the same result as the scalar subquery if at most one row can match. That holds if the
+	// subquery's columns in the correlated equalities contain a unique key.
 	inner, on, ok := o.pullUp(query, allRows)
 	if !ok || queryMayFail(query) || !slices.Contains(inner.Output(), e.Columns[0]) {
 		return nil, nil, false
@@ -334,7 +341,8 @@ func (o *optimizer) joinArray(e *plan.Subquery, query, input plan.Node) (plan.Sc
 	}
 	element := o.TypeOf(e.Columns[0])
 	collect, err := types.ResolveFunction("array_agg", []*types.T{element}, nil, false)
-	// Aggregating arrays can fail if their dimensions differ.
+	// Decline if the elements are themselves arrays, because array_agg fails if their dimensions differ. Also decline
+	// if the query has a sort whose order was not found above.
 	if err != nil || element.Elem != nil || order == nil && hasSort(query) {
 		return nil, nil, false
 	}
@@ -353,8 +361,10 @@ func hasSort(n plan.Node) bool {
 	return ok || slices.ContainsFunc(n.Inputs(), hasSort)
 }
 
-// joinOnlyRow decorrelates a scalar subquery that may yield several rows. That must be an error only for the outer rows
-// that use such a result. Those rows evaluate a constant subquery of two rows, which raises the error.
+// joinOnlyRow decorrelates a scalar subquery that may yield several rows. It left-joins the input with one row from
+// each group of matches and the size of that group. Several matches must be an error only for outer rows that use the
+// value, so the returned expression is CASE WHEN count > 1 THEN (a subquery with two rows) ELSE value END, whose
+// subquery raises the usual error 21000.
 func (o *optimizer) joinOnlyRow(e *plan.Subquery, query, input plan.Node) (plan.Scalar, plan.Node, bool) {
 	grouped, on, ok := o.pullUpUnindexed(query)
 	if !ok {
@@ -376,8 +386,10 @@ func (o *optimizer) joinOnlyRow(e *plan.Subquery, query, input plan.Node) (plan.
 	}, true
 }
 
-// joinQuantified decorrelates ANY and ALL. For each input row, it counts the comparisons that decide the result and
-// those that are unknown.
+// joinQuantified decorrelates x op ANY (subquery) or x op ALL (subquery) where its value is needed, for example in a
+// select list. For each input row it computes two counts over the subquery's rows: the comparisons that decide the
+// result (true for ANY, false for ALL), and those that are NULL. The returned CASE derives true, false or NULL from the
+// counts.
 func (o *optimizer) joinQuantified(e *plan.Subquery, query, input plan.Node) (plan.Scalar, plan.Node, bool) {
 	compared := inlinedComparison(e)
 	grouped, on, ok := o.pullUpUnindexed(query)
@@ -410,10 +422,10 @@ func (o *optimizer) joinQuantified(e *plan.Subquery, query, input plan.Node) (pl
 	return value, out, true
 }
 
-// joinAggregate decorrelates a scalar aggregation agg and the expression value over its results. If all correlated
-// conditions are equalities, it groups the subquery by the compared columns and then joins. Otherwise it joins first:
-//
-//	aggregate of (input LEFT JOIN rows), grouped by the rows of input
+// joinAggregate decorrelates a subquery with aggregates but no GROUP BY, such as (SELECT max(a) + 1 FROM t WHERE t.k =
+// outer.k). agg is its aggregation, and value is its select-list expression. If all correlated conditions are
+// equalities, it groups the subquery by the compared columns (t.k) and left-joins the input with the groups. Otherwise
+// it left-joins the input with the subquery's rows first, and then aggregates with one group for each input row.
 func (o *optimizer) joinAggregate(
 	agg *plan.Aggregate, value plan.Scalar, input plan.Node,
 ) (plan.Scalar, plan.Node, bool) {
@@ -437,15 +449,18 @@ func (o *optimizer) joinAggregate(
 	return value, out, true
 }
 
-// needsOwnGroup reports whether an aggregate cannot be computed for all outer rows at once, because its direct
-// arguments may refer to the outer row, or because its result for no rows is one that zeroCounts does not supply.
+// needsOwnGroup reports whether an aggregate in a correlated subquery must be computed separately for each outer row,
+// which prevents decorrelation. That is so if its direct arguments use columns, which may be outer ones, as in
+// percentile_cont(outer.p) WITHIN GROUP (…). It is also so for a hypothetical-set aggregate such as rank(…) WITHIN
+// GROUP, whose result for no rows is not the NULL that a left join would supply.
 func needsOwnGroup(a plan.AggregateItem) bool {
 	return a.Function.Hypothetical != nil || !plan.ColumnsOf(a.Direct...).Empty()
 }
 
-// groupByRow returns an Aggregate without aggregates that has one group per input row, consisting of the row's matches
-// in inner. ok is false unless the input rows are distinct. An input row without a match yields one NULL-extended row,
-// which aggregates must skip by filtering on the column matched.
+// groupByRow left-joins input with the subquery's rows in inner, and groups the result by all columns of input, so that
+// there is one group per input row. The caller adds the aggregate functions to the returned node. An input row without
+// a match still yields one NULL-extended row, so each function must use the result matched, a boolean column, as its
+// FILTER. ok is false unless the input rows are known to be distinct.
 func (o *optimizer) groupByRow(
 	input, inner plan.Node, on []plan.Scalar,
 ) (_ *plan.Aggregate, matched plan.ColumnID, ok bool) {
@@ -482,8 +497,9 @@ func zeroCounts(value plan.Scalar, aggregates []plan.AggregateItem) plan.Scalar 
 	})
 }
 
-// correlation recognizes an equality between an expression over a subquery's own columns (mine) and one over outer
-// columns (outer). swapped is true if mine is the right operand. mine is nil for any other condition.
+// correlation recognizes a correlated equality such as t.k = outer.k, where the parameter own holds the subquery's
+// columns. It returns the operand over those columns as mine, and the operand that uses none of them as outer. swapped
+// is true if mine is the right operand. For any other condition, mine is nil.
 func (o *optimizer) correlation(c plan.Scalar, own plan.ColumnSet) (mine, outer plan.Scalar, swapped bool) {
 	call, ok := c.(*plan.Call)
 	if !ok || call.Function.Name != "=" || len(call.Arguments) != 2 || !call.Function.IsOperator() ||
@@ -500,9 +516,10 @@ func (o *optimizer) correlation(c plan.Scalar, own plan.ColumnSet) (mine, outer 
 	return mine, outer, swapped
 }
 
-// groupByCorrelation returns an Aggregate without aggregates that groups inner by the expressions which the conditions
-// equate with outer values, and the conditions rewritten over its grouping columns. It returns false if a condition is
-// not such an equality.
+// groupByCorrelation prepares a decorrelated subquery for grouping by its correlation keys. Each of the conditions must
+// be an equality between an expression over inner and an outer value, such as t.k + 1 = outer.k, and otherwise the last
+// result is false. It returns an Aggregate, without aggregate functions yet, that groups inner by those expressions,
+// and the conditions rewritten to use its grouping columns.
 func (o *optimizer) groupByCorrelation(inner plan.Node, on []plan.Scalar) (*plan.Aggregate, []plan.Scalar, bool) {
 	own := plan.ColumnSetOf(inner.Output()...)
 	p := o.NewProjector(inner)

@@ -28,9 +28,10 @@ func (o *AutoParameter) Value(c *types.Context, d types.Datum) (types.Datum, err
 	return d, nil
 }
 
-// NewAutoParameter returns the conversion of an untyped literal to a type. The coercion to the type modifier is a
-// separate step, whose errors have no position. Intervals are the exception, because their modifier determines how the
-// string is parsed.
+// NewAutoParameter returns the steps that convert an untyped literal to the type in the parameter to. For varchar(10),
+// for example, Read parses the string as varchar, and Fit then enforces the length. The steps are separate because only
+// errors from parsing have a position. An interval is parsed with its modifier in one step, because a modifier such as
+// YEAR determines how the string is read.
 func NewAutoParameter(to *types.T, context types.CastContext) (o AutoParameter) {
 	base := to
 	if to.OID != types.IntervalOID {

@@ -41,9 +41,11 @@ type Logical struct {
 	// FoldErrors maps the constant expressions that failed during constant folding to their errors. The statement fails
 	// if the rewrites do not remove such an expression.
 	FoldErrors map[Scalar]error
-	// TargetPositions maps columns to their positions in their select lists, starting at 1, for the queries that
-	// evaluate some targets after sorting. It keeps volatile targets in their written order.
+	// TargetPositions maps the columns of select lists to their positions, starting at 1. It covers only queries that
+	// compute some select-list items after the sort for ORDER BY. If the optimizer finds that sort unnecessary, it uses
+	// the positions to evaluate the items from left to right again.
 	TargetPositions map[ColumnID]int
-	// HasBarriersInScans reports whether any Limit has InScan set.
+	// HasBarriersInScans is true if any security barrier has Limit.InScan set, so that the optimizer should check
+	// whether it can be removed.
 	HasBarriersInScans bool
 }

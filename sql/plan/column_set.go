@@ -32,7 +32,9 @@ func (s ColumnSet) word(w int) uint64 {
 
 // cover extends the stored words to include the positions [begin, end).
 func (s *ColumnSet) cover(begin, end int) {
-	begin &^= 3 // With this rounding, the sets of most queries begin at zero and never have to be shifted.
+	// Round down to a multiple of four words (256 columns). The sets of most queries then begin at word 0 and never
+	// have to be extended at the front.
+	begin &^= 3
 	if len(s.words) == 0 {
 		s.first = begin
 	} else if begin < s.first {

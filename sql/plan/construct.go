@@ -55,9 +55,10 @@ func NewJoin(kind JoinKind, left, right Node, on []Scalar) *Join {
 // NewBarrier puts a security barrier above a node.
 func NewBarrier(n Node) *Limit { return &Limit{Input: n, Barrier: true} }
 
-// GuardByPredicates makes the key expressions of a partial index NULL for rows that are not in the index, because they
-// may fail for those rows. computed has the table's index expressions and predicates, each of which belongs to one
-// index. It is modified in place.
+// GuardByPredicates wraps each key expression of a partial index in CASE WHEN predicate THEN expression END, so that it
+// is not evaluated for rows outside the index. For example, the key of an index on (1 / a) WHERE a <> 0 would otherwise
+// fail for a = 0. The parameter computed lists the table's index expressions and predicates, each of which belongs to
+// one index, and is modified in place.
 func GuardByPredicates(t *catalog.Table, computed []ColumnValue) {
 	for i := range t.Indexes {
 		ix := &t.Indexes[i]

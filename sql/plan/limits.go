@@ -62,12 +62,15 @@ func (l *Limits) End(err *error) {
 	}
 }
 
-// Nest makes l, which has not been charged yet, continue within the remaining memory and depth of outer.
+// Nest makes l share the limits of outer, for work that is part of the same statement, such as binding a check
+// constraint with a separate binder. l continues from the depth of outer and draws its memory from the account of
+// outer. It must not have been charged yet, and the caller must call Unnest afterwards.
 func (l *Limits) Nest(outer *Limits) {
 	l.Depth, l.memory = outer.Depth, types.Account{Budget: &outer.memory}
 }
 
-// Unnest moves the charges of l to outer, which was passed to Nest.
+// Unnest ends the sharing that Nest began. It moves the memory charged to l over to outer, so that the charge remains
+// after l has ended.
 func (l *Limits) Unnest(outer *Limits) {
 	used := l.memory.Used()
 	l.memory.Clear()

@@ -285,7 +285,9 @@ type Limit struct {
 	Keys          []OrderKey
 	// Barrier marks a security barrier, which has neither Count nor Offset.
 	Barrier bool
-	// InScan is true if the barrier is above a single scan that can evaluate all of the barrier's conditions itself.
+	// InScan is true for a row-level security barrier whose input is a single scan that can evaluate all the policy
+	// conditions itself, because none is volatile or has a subquery. The optimizer may remove such a barrier if no
+	// expression could leak the table's columns.
 	InScan bool
 }
 
@@ -457,8 +459,10 @@ type LockRows struct {
 	Estimate
 	Input  Node
 	Tables []LockedTable
-	// Recheck, if set, is a subquery that evaluates the query again for the row of the one locked table. It returns the
-	// new values of the columns Rechecked as a record, or NULL if the row no longer qualifies.
+	// Recheck is set for a cursor that locks the rows of a single table, and handles a row that another transaction has
+	// updated, as EvalPlanQual does in PostgreSQL. It is a subquery that evaluates the cursor's query again for that
+	// row. It returns a record with new values for the columns listed in Rechecked, or NULL if the row no longer
+	// qualifies.
 	Recheck   Scalar
 	Rechecked []ColumnID
 }
@@ -475,7 +479,8 @@ type JoinGroup struct {
 	Estimate
 	Members []Node
 	On      []Scalar
-	// Links are pairs of indexes into Members whose join condition was removed because both of its columns equal the
-	// same constant. The join search still treats them as connected.
+	// Links are pairs of indexes into Members whose join condition was removed as redundant. For example, a.x = b.x AND
+	// a.x = 1 becomes a.x = 1 in one scan and b.x = 1 in the other. The join search still treats a and b as connected,
+	// although no condition remains between them.
 	Links [][2]int
 }

@@ -76,8 +76,10 @@ func comparedWithConstant(conditions []Scalar, id ColumnID) bool {
 	return WithConstantColumns(ColumnSet{}, conditions).Has(id)
 }
 
-// joinsUniquely is IsUnique for inner joins. If the known columns contain a key of one input, they determine all
-// columns of that input and all columns equated with those. It repeats this step until every input is determined.
+// joinsUniquely is IsUnique for the inner join of inputs under the conditions in the parameter on. It starts with the
+// given columns as known. If the known columns contain a key of one input, they determine that input's row, so all its
+// columns become known, as do the columns that the conditions equate with them. The given columns are a key of the join
+// if repeating this step determines every input.
 func (b *Builder) joinsUniquely(inputs []Node, on []Scalar, columns ColumnSet) bool {
 	known := WithEqualColumns(columns, on)
 	left := slices.Clone(inputs)
@@ -157,7 +159,8 @@ func (b *Builder) Determines(n Node, columns ColumnSet, id ColumnID) bool {
 	return false
 }
 
-// hasRow reports whether columns distinguish a real row of n from the row of NULLs that an outer join substitutes.
+// hasRow reports whether the given columns include an output column of n that is never NULL. Such a column
+// distinguishes a real row of n from the row of NULLs that an outer join supplies in its place.
 func hasRow(n Node, columns ColumnSet) bool {
 	return slices.ContainsFunc(n.Output(), func(id ColumnID) bool { return columns.Has(id) && ColumnNeverNull(n, id) })
 }

@@ -28,7 +28,8 @@ type Insert struct {
 	IndexExpressions []ColumnValue // see bind.IndexExpressions
 	Checks           []Check
 	OnConflict       *OnConflict
-	// Supplied are the columns whose values the statement supplies. An error may show them to any user.
+	// Supplied are the columns whose values the statement itself supplies. The detail of a constraint violation may
+	// show these values even to a user who lacks the SELECT privilege on the columns.
 	Supplied []catalog.ColumnID
 }
 
@@ -43,11 +44,13 @@ type OnConflict struct {
 	Existing []TableColumn
 	Set      []ColumnValue
 	Where    Scalar // nil to update unconditionally
-	// Visible are the conditions of the views through which the statement inserts, innermost first, over Existing. A
-	// conflicting row that fails one of them causes error 55000.
+	// Visible holds the conditions that the existing row must satisfy before DO UPDATE may change it, over the columns
+	// of Existing. They are the checks of row-level security, followed by the WHERE clauses of the views through which
+	// the statement inserts, innermost first. A conflicting row that a view hides causes error 55000.
 	Visible []Check
-	// InOrder makes all unique indexes arbiters, and lets each row see the effects of the rows before it. Replace
-	// deletes the conflicting rows. With either, the Insert has no output.
+	// InOrder is set for MySQL's ON DUPLICATE KEY UPDATE, INSERT IGNORE and REPLACE. It makes all unique indexes
+	// arbiters, and lets each row see the effects of the rows before it. Replace, for REPLACE, deletes the conflicting
+	// rows. With either, the Insert has no output.
 	InOrder, Replace bool
 	// SkipViolations, which requires InOrder, skips a new row that violates a check constraint or a foreign key, and
 	// raises a warning instead of an error.

@@ -7,8 +7,9 @@ type Projector struct {
 	// Available are the columns that need no item, initially those of Input.
 	Available ColumnSet
 	Items     []Item
-	// AfterVolatile is the index of the first of Items that follows the last volatile target. Stable items before it
-	// are not shared with later targets, because that target may have changed their value, as set_config does.
+	// AfterVolatile is the number of Items up to and including the last volatile select-list item. A later expression
+	// does not reuse one of those items unless it is immutable, because the volatile call may have changed its value.
+	// For example, current_setting('x') must be evaluated again after set_config('x', …).
 	AfterVolatile int
 }
 

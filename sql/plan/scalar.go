@@ -183,8 +183,8 @@ type ArrayOf struct {
 	Elements []Scalar
 	T        *types.T
 	Nested   bool // the elements are arrays, which form an array with one more dimension
-	// CastAsWhole is true if the casts of the elements come from a cast of the whole array, and must be deparsed as
-	// that.
+	// CastAsWhole makes the deparser print the casts of the elements as one cast of the whole array, as in
+	// (ARRAY['a'::varchar])::text[].
 	CastAsWhole bool
 }
 

@@ -45,8 +45,9 @@ func ownVolatility(s Scalar) byte {
 	return 'i'
 }
 
-// callVolatility returns the volatility of a called function. Some are declared stable only because they cast arguments
-// of any type to text. PostgreSQL inlines these, so that name || id is immutable for an integer id.
+// callVolatility returns the volatility of a call. A few functions, such as text || anynonarray and quote_literal, are
+// declared stable only because they cast an argument of any type to text. PostgreSQL inlines them, so their real
+// volatility is that of the cast. For example, name || id is immutable for an integer id.
 func callVolatility(e *Call) byte {
 	switch cmp.Or(e.Function.Procedure, e.Function.Name) {
 	case "textanycat", "anytextcat", "quote_literal", "quote_nullable":
@@ -124,8 +125,8 @@ func HeightOf(s Scalar) (height int) {
 	return height + 1
 }
 
-// TooHighToSubstitute reports whether a value is too high to be substituted in another expression. Repeated
-// substitution could otherwise make a tree of any height.
+// TooHighToSubstitute reports whether the expression tree s is too deeply nested to be substituted into another
+// expression. Without this limit, repeated substitution could build a tree deep enough to overflow the stack.
 func TooHighToSubstitute(s Scalar) bool { return HeightOf(s) > maxSubstitutedHeight }
 
 // subqueryEvaluationCost is the cost of a subquery in EvaluationCost.

@@ -269,7 +269,7 @@ func OuterColumns(query Node, comparison Scalar, placeholders []ColumnID) []Colu
 	return used.IDs()
 }
 
-// AddColumns adds the columns that s refers to to set.
+// AddColumns adds to the given set all columns that the expression s refers to.
 func AddColumns(set *ColumnSet, s Scalar) {
 	switch e := s.(type) {
 	case nil:

@@ -76,7 +76,9 @@ func (r renaming) samePointer(a, b reflect.Value) bool {
 			return EqualScalars(x, b.Interface().(*Constant))
 		case *RowOf:
 			if x.WholeRowOf != nil {
-				return false // The binder's FROM items cannot be compared here.
+				// Treat whole-row references as different, because WholeRowOf points into the binder's state, which
+				// this package cannot compare.
+				return false
 			}
 		case *types.T:
 			return x.Equal(b.Interface().(*types.T))
