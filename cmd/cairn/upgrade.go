@@ -51,7 +51,7 @@ func showUpgrade(cmd *cobra.Command, connection node.Connection) error {
 		return err
 	}
 	out := cmd.OutOrStdout()
-	fmt.Fprintf(out, "The cluster has version %d, the node's binary %d.\n", s.Version, s.Binary.Own)
+	fmt.Fprintf(out, "The cluster is at version %d. This node's binary supports version %d.\n", s.Version, s.Binary.Own)
 	switch {
 	case s.Version >= s.Binary.Own:
 		fmt.Fprintln(out, "There is no upgrade to finalize.")

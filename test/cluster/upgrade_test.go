@@ -113,8 +113,8 @@ func TestRollingUpgrade(t *testing.T) {
 		if i < len(c.Nodes)-1 {
 			n.expect(t, true,
 				[]string{
-					fmt.Sprint("The cluster has version 1, the node's binary ", version.This.Own),
-					"The upgrade waits: node",
+					fmt.Sprint("The cluster is at version 1. This node's binary supports version ", version.This.Own),
+					"The upgrade cannot be finalized yet: node",
 				},
 				"upgrade", "status")
 			n.expect(t, false, []string{"requires a finalized cluster upgrade"}, "node", "decommission", "2")
@@ -128,7 +128,7 @@ func TestRollingUpgrade(t *testing.T) {
 		})
 	}
 	c.Nodes[0].expect(t, true,
-		[]string{fmt.Sprint("The cluster has version ", version.This.Own), "no upgrade to finalize"}, "upgrade",
+		[]string{fmt.Sprint("The cluster is at version ", version.This.Own), "no upgrade to finalize"}, "upgrade",
 		"status")
 	w.waitFor(t, 100)
 
