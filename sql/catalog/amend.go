@@ -44,7 +44,7 @@ func (x *Transaction) Amend(ctx context.Context, id ID, change func(*Table) erro
 	return nil
 }
 
-// amended returns a clone of a table with those amendments applied that belong to it.
+// amended returns a clone of the table stored, after applying the amendments in all that are for this table.
 func amended(stored *Table, all []amendment) (*Table, error) {
 	n := Clone(stored)
 	for _, a := range all {
@@ -63,8 +63,9 @@ func (x *Transaction) amends(id ID) bool {
 	return slices.ContainsFunc(x.changes.amendments, func(a amendment) bool { return a.table == id })
 }
 
-// readCommittedTable reads the newest committed version of a table. It uses a separate transaction, because a read by x
-// itself would conflict with the later write of a fence.
+// readCommittedTable reads the newest committed version of a table's descriptor. It uses a separate transaction,
+// because if x read the descriptor itself, that read would conflict with the write that Lock may later make to it from
+// another transaction (see Fence).
 func (x *Transaction) readCommittedTable(ctx context.Context, id ID) (t *Table, err error) {
 	if x.txn.Options().ReadOnly {
 		return nil, errReadOnly

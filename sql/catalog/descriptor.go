@@ -94,19 +94,23 @@ type Header struct {
 	// table takes its lock in the KV lock table, not only in memory. See table_lock.go.
 	Guarded bool `json:"guarded,omitempty"`
 
-	// types is the set that the descriptor's user-defined types were resolved in, or nil if it has none.
+	// types is the TypeSet in which the OIDs of the descriptor's user-defined types were looked up. It is nil if the
+	// descriptor uses no such types.
 	types *TypeSet
 }
 
-// Fence is stored in the descriptor of a relation that a schema change has locked, and makes other transactions wait
-// before they use the relation. It remains valid as long as the catalog lease of the node that runs the change.
+// Fence is a lock that is stored in a relation's descriptor. A schema change writes it before it alters the relation,
+// and removes it when it commits or rolls back. Every node sees the fence through its schema cache, and makes
+// statements wait before they use the relation. A fence stays valid as long as the catalog lease of the node that runs
+// the change, so a crashed node cannot block a table forever.
 type Fence struct {
 	Node        int32  `json:"node"`
 	Incarnation string `json:"incarnation"` // identifies the node's process
 	Transaction uint64 `json:"transaction"` // unique within the process
-	// Shared is set if the fence excludes only writers. Readers then take their locks in the KV lock table, as for a
-	// Guarded table, so that the owner can exclude them later without storing another fence. An older node that does
-	// not know this field excludes readers as well.
+	// Shared is set if the fence blocks only writers, as for CREATE INDEX. Readers may continue, but must take their
+	// table locks in the KV lock table, as for a Guarded table. The fence's owner can then block them later by
+	// upgrading its lock, without storing another fence. A node of an older release, which does not know this field,
+	// blocks readers as well.
 	Shared bool `json:"shared,omitempty"`
 }
 
@@ -169,7 +173,7 @@ type View struct {
 	DependsOn []ID `json:"dependsOn,omitempty"`
 	// Check is the CHECK OPTION: "", local or cascaded.
 	Check string `json:"check,omitempty"`
-	// Parameters are the options of WITH other than check_option, as in Table.
+	// Parameters are the view's WITH options other than check_option, each as "name=value".
 	Parameters []string `json:"parameters,omitempty"`
 	// Orphaned is set if a relation that Query reads has been dropped. That relation is no longer in DependsOn.
 	Orphaned bool `json:"orphaned,omitempty"`
@@ -188,8 +192,10 @@ type Sequence struct {
 	Max        int64      `json:"max"`
 	Cache      int64      `json:"cache"`
 	Cycle      bool       `json:"cycle,omitempty"`
-	// The sequence's value is Base plus its counter. The counter is absent, which means 0, until the first nextval.
-	// RESTART switches to a new counter with a new Base, so that it is undone if its transaction rolls back.
+	// The sequence's value is Base plus the value of a counter key in KV, and Counter is the number that identifies
+	// that key (see Key). The key is absent, which counts as 0, until the first nextval. Counter keys are not
+	// transactional, so RESTART does not overwrite the key. It switches the descriptor to a new key and a new Base,
+	// which is undone if its transaction rolls back.
 	Base    int64  `json:"base"`
 	Counter uint32 `json:"counter"`
 	// OwnerTable and OwnerColumn record OWNED BY. The sequence is dropped together with that column.
@@ -198,10 +204,12 @@ type Sequence struct {
 	// Identity is set if the sequence belongs to an identity column. Unlike a sequence that is merely OWNED BY a
 	// column, it has an internal dependency in pg_depend and cannot be dropped by itself.
 	Identity bool `json:"identity,omitempty"`
-	// Unlogged is only recorded, as in Table.
+	// Unlogged records CREATE UNLOGGED SEQUENCE for the system catalogs. It has no effect on how the sequence is
+	// stored.
 	Unlogged bool `json:"unlogged,omitempty"`
 
-	// draft is set only within the transaction that has altered the sequence.
+	// draft holds the sequence's uncommitted position after ALTER SEQUENCE. It is set only in the altering
+	// transaction's copy of the descriptor.
 	draft *sequenceDraft
 }
 
@@ -276,7 +284,8 @@ func (v *View) SecurityBarrier() bool { return isOn(v.Parameters, "security_barr
 // SecurityInvoker reports whether the view has the option security_invoker.
 func (v *View) SecurityInvoker() bool { return isOn(v.Parameters, "security_invoker", false) }
 
-// isOn returns the value of a Boolean storage parameter, or standard if it is not set.
+// isOn returns the value of the named Boolean storage parameter. If the parameter is not set, it returns the default
+// value, standard.
 func isOn(parameters []string, name string, standard bool) bool {
 	for _, setting := range parameters {
 		if value, found := strings.CutPrefix(setting, name+"="); found {

@@ -11,8 +11,9 @@ import (
 	"github.com/cairndb/cairn/txn"
 )
 
-// suspectedDeadlock bounds a wait for another transaction that is not an edge in the deadlock graph. Such waits are
-// rare. They occur only if a lock was lost when its range's lease moved, or if a node predates table locks.
+// suspectedDeadlock is the timeout for the few waits that the deadlock detector cannot see, because the awaited
+// transaction holds no lock in the KV lock table. That happens only if its lock was lost when a range's lease moved, or
+// if its node runs a release without table locks. A wait that lasts this long is reported as a deadlock.
 const suspectedDeadlock = 15 * time.Second
 
 // minNodeWait is the least time that a lock request waits for the other nodes to answer, however small its lock
@@ -26,7 +27,8 @@ var (
 	errLockTimeout = &kvpb.LockNotAvailableError{Timeout: minNodeWait}
 )
 
-// Lock is LockIn for PostgreSQL's ACCESS EXCLUSIVE mode.
+// Lock locks tables for a schema change in ACCESS EXCLUSIVE mode, which blocks both readers and writers until the
+// transaction ends. See LockIn.
 func (x *Transaction) Lock(ctx context.Context, relations ...Relation) error {
 	return x.LockIn(ctx, AccessExclusive, relations...)
 }
@@ -36,14 +38,19 @@ func (x *Transaction) Lock(ctx context.Context, relations ...Relation) error {
 // such mode excludes writers, and only AccessExclusive excludes readers. A sequence can be locked in the modes below
 // AccessExclusive, which block nextval and setval. Other relations, and those that x has created, are not locked.
 //
-//	x.txn:                 locks the table's lock names (table_lock.go)
-//	separate transaction:  writes version v+1 with a Fence; waits until no node uses a version ≤ v
-//	x.txn:                 reads v+1, later writes v+2 without the Fence, and commits
+// A table is locked in two ways. The first is a set of KV locks on special keys of the table, called its lock names
+// (see table_lock.go). The second is a Fence: a mark in the table's descriptor that tells every node that a schema
+// change has locked the table. For a table whose descriptor has version v:
 //
-// All waiting happens on the lock names, so that deadlocks are detected and lock_timeout applies. The fence excludes
-// other transactions even if those locks are lost.
+//  1. x's transaction locks the keys on which schema changes of the table queue up.
+//  2. A separate transaction commits version v+1, which has the Fence, so that other nodes can see it at once.
+//  3. x waits for the table's conflicting users, until none of them uses version v or an older one.
+//  4. x reads version v+1. It later writes v+2, without the Fence, so that its commit also unlocks the table.
 //
-// The caller must resolve the relations again before it clones them.
+// Transactions wait for each other on the KV locks, so that deadlocks are detected and lock_timeout applies. The Fence
+// keeps other transactions out even if those locks are lost.
+//
+// The caller must resolve the relations again before it clones them, because their versions have changed.
 func (x *Transaction) LockIn(ctx context.Context, mode TableMode, relations ...Relation) error {
 	if x.txn.Options().ReadOnly {
 		return errReadOnly
@@ -89,7 +96,8 @@ func (x *Transaction) LockIn(ctx context.Context, mode TableMode, relations ...R
 	return x.takeFenced(ctx, unfenced, shared)
 }
 
-// putFences stores x's fence in the tables, and returns when all nodes have seen it.
+// putFences stores x's Fence in the descriptors of the tables, and returns when all nodes have seen it. If another
+// transaction has fenced one of the tables, putFences first waits for that fence to be removed.
 func (x *Transaction) putFences(ctx context.Context, ids []ID, shared bool) error {
 	if len(ids) == 0 {
 		return nil
@@ -109,7 +117,8 @@ func (x *Transaction) putFences(ctx context.Context, ids []ID, shared bool) erro
 		if !m.locksTables() && x.copyHold(blocker).first != 0 {
 			return errDeadlock // the owner of the fence is waiting for x to end
 		}
-		// The owner has released its locks and is about to remove the fence, or its node is dead.
+		// x got the table's KV locks, so the other fence's owner no longer holds them. Either it has ended and is about
+		// to remove its fence, or its node is dead.
 		if err := x.pollFence(ctx, blocker, fence); err != nil {
 			return err
 		}
@@ -120,8 +129,8 @@ func (x *Transaction) putFences(ctx context.Context, ids []ID, shared bool) erro
 	return x.awaitNodes(ctx, m.settleMarks)
 }
 
-// takeFenced waits until the transactions that x's new fences exclude have ended, and then adds the fenced versions to
-// x's changes.
+// takeFenced is the last step of LockIn. It waits until no conflicting transaction uses a version of the tables from
+// before x's Fence. It then reads the fenced descriptors, and makes them the versions that x sees and may change.
 func (x *Transaction) takeFenced(ctx context.Context, ids []ID, shared bool) error {
 	if len(ids) == 0 {
 		return nil
@@ -134,8 +143,9 @@ func (x *Transaction) takeFenced(ctx context.Context, ids []ID, shared bool) err
 			return err
 		}
 	}
-	// The previous users of the tables may have written at timestamps after the fence, and x must read above those
-	// writes. Storing the fence again moves x past them.
+	// The transactions that x has just waited for may have written rows at timestamps later than the fence's, and x
+	// must see those rows. So store the fence again, which gives the descriptors a later timestamp. Reading them below
+	// then moves x's timestamp past those writes.
 	if _, _, err := x.fence(ctx, ids, shared); err != nil {
 		return err
 	}
@@ -158,9 +168,10 @@ func (x *Transaction) takeFenced(ctx context.Context, ids []ID, shared bool) err
 	return nil
 }
 
-// awaitNodes runs a wait for the schema leases of the nodes. It is normally short, because the transactions that the
-// leases cover were waited for through their locks, and because the lease of a dead node expires. The lock timeout
-// applies, and suspectedDeadlock bounds it in any case.
+// awaitNodes calls the function wait, which waits for other nodes to catch up with a schema change, under a timeout.
+// The timeout is the transaction's lock timeout or suspectedDeadlock, whichever is shorter. The wait is normally brief,
+// because x has already waited for the nodes' conflicting transactions through their locks, and because the catalog
+// lease of a dead node expires.
 func (x *Transaction) awaitNodes(ctx context.Context, wait func(context.Context) error) error {
 	limit, cause := suspectedDeadlock, error(errDeadlock)
 	if x.lockTimeout > 0 && x.lockTimeout < limit {
@@ -266,8 +277,9 @@ func (m *Manager) countFences(n int) {
 	m.resumePoll()
 }
 
-// waitForFence waits until another transaction's fence, which excludes u.Mode, has been removed from a table. When it
-// returns, x holds a lock on the table's "fence" name.
+// waitForFence waits until another transaction's Fence f, which blocks the lock mode u.Mode, has been removed from a
+// table. It queues on the table's "fence" lock key (see table_lock.go), and still holds that lock when it returns, so
+// that the next schema change cannot overtake x.
 func (x *Transaction) waitForFence(ctx context.Context, u TableUse, f *Fence) error {
 	if x.manager.locksTables() {
 		if err := x.lockNames(ctx, u, u.Mode.fenceLock(u.ID)); err != nil {
@@ -327,8 +339,9 @@ func (m *Manager) ownerIsDead(ctx context.Context, f *Fence) (bool, error) {
 	}), err
 }
 
-// liftFence removes x's fence from a table while x keeps running. It returns false if x still has the descriptor
-// locked, which happens if its write has become an intent. The fence then stays until x ends.
+// liftFence removes x's Fence from a table while x keeps running, as after ROLLBACK TO. A separate transaction removes
+// the fence. That is impossible if x's own write of the descriptor has already been flushed as an intent, which blocks
+// the separate transaction. liftFence then returns false, and the fence stays until x ends.
 func (x *Transaction) liftFence(ctx context.Context, id ID) (bool, error) {
 	x.txn.SetLockTimeout(0)
 	err := x.awaitNodes(txn.OnBehalfOf(ctx, x.txn), func(ctx context.Context) error {
@@ -392,9 +405,9 @@ func (m *Manager) dropFences(ctx context.Context, ids []ID, f *Fence) error {
 	})
 }
 
-// Reload reads and locks the newest version of a table, moves x past its commit, and makes it the version that x sees
-// and may change. An online schema change calls it after separate transactions have taken steps on x's behalf. It
-// returns nil if the table has been dropped.
+// Reload reads and locks the newest version of a table's descriptor, advances x's timestamp past that version's commit,
+// and makes it the version that x sees and may change. An online schema change calls it after separate transactions
+// have changed the descriptor on x's behalf. It returns nil if the table has been dropped.
 func (x *Transaction) Reload(ctx context.Context, id ID) (*Table, error) {
 	d, err := x.readLocked(ctx, id)
 	t, ok := d.(*Table)
@@ -414,8 +427,9 @@ func (x *Transaction) adopt(d Descriptor) {
 	x.changes.descriptors[d.Head().ID] = d
 }
 
-// WaitForWriters returns when no other transaction writes a table in a version below v, for a step of an online index
-// change. It waits for their locks, so that a deadlock ends the wait.
+// WaitForWriters waits until no other transaction that writes to a table uses a version of its descriptor below v. An
+// online index build or drop calls it between its steps. It waits on locks that those transactions hold, so that the
+// deadlock detector can see the wait.
 func (x *Transaction) WaitForWriters(ctx context.Context, id ID, v Version) error {
 	return x.waitForUsers(ctx, id, v, true)
 }

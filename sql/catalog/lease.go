@@ -123,8 +123,8 @@ func (m *Manager) inUse() (used bool) {
 	return used
 }
 
-// usesOlder reports whether a running transaction of this node, other than exclude, uses the table in a version below
-// v. If writers is set, only writing counts.
+// usesOlder reports whether a running transaction of this node, other than exclude, uses a version of the table below
+// v. If the writers parameter is true, it ignores transactions that only read the table.
 func (m *Manager) usesOlder(id ID, v Version, writers bool, exclude *Transaction) (found bool) {
 	m.eachHold(func(x *Transaction, h *tableHold) {
 		found = found || x != exclude && h.id == id && h.usesOlder(v, writers)
@@ -138,8 +138,8 @@ func (m *Manager) WaitForVersion(ctx context.Context, id ID, v Version) error {
 	return m.drain(ctx, id, v, false, nil)
 }
 
-// drain returns when no transaction other than exclude uses the table in a version below v. If writers is set, only
-// writing counts.
+// drain waits until no transaction on any node, other than exclude, uses a version of the table below v. If the writers
+// parameter is true, it ignores transactions that only read the table.
 func (m *Manager) drain(ctx context.Context, id ID, v Version, writers bool, exclude *Transaction) error {
 	if s := m.current.Load(); s.byID != nil {
 		if d := s.byID[id]; d != nil && d.Head().Version < v {
@@ -163,8 +163,9 @@ func (m *Manager) drain(ctx context.Context, id ID, v Version, writers bool, exc
 			return ctx.Err()
 		}
 	}
-	// Now wait for the other nodes. Every lease that predates v, or that lists an older version as in use, must be
-	// renewed or expire. This node's epoch includes v.
+	// Now wait for the other nodes. A node may still use an older version if its lease records an earlier schema epoch
+	// than this node's, which already includes v, or if the lease lists such a version as in use. Each such lease must
+	// be renewed or expire.
 	epoch := m.current.Load().epoch
 	pause := 5 * time.Millisecond
 	for {

@@ -115,8 +115,9 @@ func list[D Descriptor](ctx context.Context, x *Transaction, accept func(Descrip
 	return found, nil
 }
 
-// Freeze returns the schema as x lists it now, unaffected by what x or other transactions change later. A cursor reads
-// the system catalogs through it. It takes no locks and is valid until x ends.
+// Freeze returns a Resolver for a fixed copy of the schema as x sees it now, which later changes by x or other
+// transactions do not affect. A cursor uses it to read the system catalogs as of its DECLARE. The Resolver takes no
+// locks and is valid until x ends.
 func (x *Transaction) Freeze(ctx context.Context) (Resolver, error) {
 	s, err := x.schemaAtSnapshot(ctx)
 	if err != nil {
@@ -135,9 +136,9 @@ type Lister interface {
 	EveryDescriptor(context.Context) ([]Descriptor, error)
 }
 
-// Newest returns lists that show the newest committed schema with x's changes, however old x's snapshot is. A schema
-// change needs them, because it must not overlook an object that was created after the snapshot. The result is valid
-// until x's next change.
+// Newest returns a Lister for the newest committed schema plus x's own changes. x's own list methods, in contrast, show
+// the schema at x's snapshot. A schema change uses Newest because it must not overlook an object that was created after
+// its snapshot. The result is valid until x's next change.
 func (x *Transaction) Newest() Lister {
 	x.TypeSet() // The lists share x's types.
 	return &Transaction{

@@ -34,8 +34,8 @@ type Config struct {
 
 // Manager holds a node's cache of the schema and its catalog lease. It is safe for concurrent use.
 //
-// The lock order is refreshing, mu, activeMu, Transaction.mu. Only refreshing is held across I/O; it allows one refresh
-// at a time.
+// Its locks are acquired in this order: the refreshing channel, mu, activeMu, Transaction.mu. Only refreshing, which
+// allows one refresh of the cache at a time, is held across I/O.
 type Manager struct {
 	config      Config
 	incarnation string
@@ -49,7 +49,7 @@ type Manager struct {
 	// a gap, that is, after the previous one had expired.
 	expiration atomic.Int64
 	term       atomic.Int64
-	leased     atomic.Uint64 // the epoch in the stored lease
+	leased     atomic.Uint64 // the schema epoch that this node's stored lease records
 	// used is set if the cache has been used since poll last checked.
 	used atomic.Bool
 
@@ -203,7 +203,8 @@ func (m *Manager) end(x *Transaction) {
 	m.wakeDrainsLocked()
 }
 
-// wakeDrains wakes the goroutines in drain after a transaction has released tables.
+// wakeDrains wakes the goroutines that wait in Manager.drain for old table versions to fall out of use. It is called
+// after a transaction has released table locks.
 func (m *Manager) wakeDrains() {
 	m.activeMu.Lock()
 	defer m.activeMu.Unlock()
@@ -341,7 +342,8 @@ func (m *Manager) poll() {
 		}
 		err := m.refresh(m.ctx)
 		using := m.using()
-		// While the lease is valid, schema changes wait until it records the new epoch and the current uses.
+		// As long as this node's lease is valid, other nodes' schema changes wait for it to record the new epoch, and
+		// to stop listing old versions that are no longer in use. So rewrite the lease as soon as either has changed.
 		behind := m.current.Load().epoch != m.leased.Load() || !slices.Equal(using, published)
 		if err == nil && (behind || idle <= idlePolls && left < m.config.LeaseDuration/2) {
 			published = using

@@ -62,7 +62,8 @@ func (r *Rights) Policies(t *Table) []Policy {
 	})
 }
 
-// currentTable returns the version of a table whose policies apply.
+// currentTable returns the version of a table whose row-level security policies must be enforced. That is t itself,
+// except in a historical (AS OF SYSTEM TIME) transaction, where the table's present policies apply.
 func (r *Rights) currentTable(t *Table) *Table {
 	if now, ok := r.current(t).(*Table); ok {
 		return now

@@ -183,9 +183,9 @@ func (a ACL) find(grantee, grantor string) int {
 	return slices.IndexFunc(a, func(g Grant) bool { return g.Grantee == grantee && g.Grantor == grantor })
 }
 
-// Revoke returns a new list without the privileges and the grant options of g. If the grantee loses a grant option that
-// it has used, those grants are revoked as well if cascade is set, and the result is error 2BP01 otherwise. The owner
-// of the object never loses its grant options.
+// Revoke returns a new list without the privileges and the grant options of g. The grantee may have used a grant option
+// that it now loses to pass the privilege on to other roles. If cascade is set, those dependent grants are revoked as
+// well. Otherwise Revoke fails with 2BP01. The owner of the object never loses its grant options.
 func (a ACL) Revoke(g Grant, owner string, cascade bool) (ACL, error) {
 	i := a.find(g.Grantee, g.Grantor)
 	if i < 0 {
@@ -298,7 +298,7 @@ type DefaultPrivileges struct {
 	// Schema is 0 for an entry that applies in the whole database and replaces the built-in default. An entry for one
 	// schema adds to that.
 	Schema ID `json:"schema,omitempty"`
-	// Class is the result of ClassOf.
+	// Class is the kind of object that the entry applies to, as ClassOf returns it, for example 'r' for relations.
 	Class  byte `json:"class"`
 	Grants ACL  `json:"grants"`
 }
@@ -310,8 +310,9 @@ func ClassOf(d Descriptor) byte {
 	}[d.Kind()]
 }
 
-// FixGrants records a schema's current privileges in its descriptor if renaming it would otherwise change them. Only
-// the schema that a database is created with grants USAGE to PUBLIC; one that is renamed to public does not.
+// FixGrants must be called before a schema is renamed to newName. A schema without an explicit ACL gets its default
+// privileges by name: PUBLIC has USAGE only on the schema named public. If the rename is to or from that name,
+// FixGrants therefore stores the current privileges explicitly, so that the rename does not change them.
 func (s *Schema) FixGrants(newName string) {
 	if s.Name == PublicSchemaName || newName == PublicSchemaName {
 		s.Grants, s.Granted = GrantsOf(s), true

@@ -26,9 +26,12 @@ func (x *Transaction) named(k nameKey) ID {
 	return x.base().names[k]
 }
 
-// refreshAfterMiss is called when a name or ID was not found. It brings the node's cache up to date, and reports
-// whether to repeat the lookup. That is needed even if the refresh has found nothing new, because another goroutine may
-// have published a version between the caller's lookup and this call.
+// refreshAfterMiss is called when a name or ID was not found in the node's schema cache, which may be stale. It
+// refreshes the cache and returns true, so that the caller repeats the lookup. It returns false if the cache is
+// unchanged since x last refreshed it, in which case the object does not exist.
+//
+// The lookup must be repeated even if the refresh itself finds nothing new, because another goroutine may have updated
+// the cache between the caller's lookup and this call.
 func (x *Transaction) refreshAfterMiss(ctx context.Context) (again bool, err error) {
 	if x.private != nil {
 		return false, nil
@@ -52,7 +55,9 @@ func (x *Transaction) get(ctx context.Context, id ID) (Descriptor, error) {
 	return withCurrentTypes(x, d), err
 }
 
-// getVersion is get, except that the descriptor's types may be those of an older version of the catalog.
+// getVersion returns the descriptor with the given ID as x sees it, or nil, and locks a table in AccessShare mode.
+// Unlike get, it does not bring the descriptor's user-defined types up to date, so it may miss a new enum label, for
+// example.
 func (x *Transaction) getVersion(ctx context.Context, id ID) (Descriptor, error) {
 	if x.private != nil || x.changed(id) || virtualByID[id] != nil {
 		return x.peek(id), nil
@@ -409,7 +414,8 @@ func (x *Transaction) RoleNamed(ctx context.Context, name string) (*Role, error)
 	})
 }
 
-// find calls look until it returns a result or the cached schema is known to be the newest.
+// find calls the function look, which searches the node's schema cache. If look returns nil, find refreshes the cache
+// and calls it again. It returns nil only if the object is missing from an up-to-date cache.
 func find[D any](ctx context.Context, x *Transaction, look func() *D) (*D, error) {
 	for {
 		if x.private == nil {

@@ -21,8 +21,8 @@ type Rights struct {
 	roles []*Role
 	// temporary is the name of the session's temporary schema, which it may use under any role.
 	temporary string
-	// present is the schema that the privileges come from. past is the older schema of a historical transaction, or
-	// nil.
+	// present is the current schema, from which the privileges are taken. past is the older schema that a historical
+	// (AS OF SYSTEM TIME) transaction reads, and is nil in other transactions.
 	present, past *snapshot
 }
 
@@ -110,7 +110,9 @@ func (r *Rights) inherits(role string) bool {
 	return role == "" || slices.ContainsFunc(r.roles, func(own *Role) bool { return own.Name == role })
 }
 
-// current returns the version of a descriptor whose privileges apply, or nil if only its owner may use it.
+// current returns the version of a descriptor whose privileges must be checked. That is d itself, except in a
+// historical (AS OF SYSTEM TIME) transaction, where it is the object's present version. The result is nil if the object
+// has since been dropped or changed too much (see protectsAlike). Only its owner may then use it.
 func (r *Rights) current(d Descriptor) Descriptor {
 	if r.past == nil || virtualByID[d.Head().ID] != nil {
 		return d
@@ -122,7 +124,9 @@ func (r *Rights) current(d Descriptor) Descriptor {
 	return now
 }
 
-// protectsAlike reports whether the present privileges and policies of an object mean the same for its old version.
+// protectsAlike reports whether the privileges and policies of an object's present version, now, can safely be applied
+// to its older version, old. They cannot if, for example, a view has since been redefined, because a role that may read
+// the new view could then read what the old one exposed.
 func protectsAlike(old, now Descriptor) bool {
 	switch now := now.(type) {
 	case *View:
@@ -131,7 +135,8 @@ func protectsAlike(old, now Descriptor) bool {
 			now.SecurityInvoker() == old.SecurityInvoker() && now.SecurityBarrier() == old.SecurityBarrier()
 	case *Table:
 		old := old.(*Table)
-		// Policies refer to columns by name.
+		// Policies refer to columns by name, so they do not fit the old version if a name now belongs to another
+		// column.
 		return now.Schema == old.Schema && !(now.RowSecurity && slices.ContainsFunc(old.Columns, func(c Column) bool {
 			return !c.Dropped && slices.ContainsFunc(now.Columns, func(n Column) bool {
 				return !n.Dropped && n.Name == c.Name && n.ID != c.ID
@@ -141,8 +146,9 @@ func protectsAlike(old, now Descriptor) bool {
 	return true
 }
 
-// RequireUnchanged returns error 42501 if d is an old version that only its owner may read, and the role is not its
-// owner. The current user must pass this check even for a relation that it reads with the rights of a view's owner.
+// RequireUnchanged is a check for historical (AS OF SYSTEM TIME) reads. It returns error 42501 if the object d has
+// since been dropped or changed so much that its present privileges do not apply, unless the role owns d. The current
+// user must pass this check even for a relation that it reads through a view, with the rights of the view's owner.
 func (r *Rights) RequireUnchanged(d Descriptor) error {
 	if r.current(d) == nil && !r.Owns(d) {
 		return Denied(d)
@@ -262,9 +268,11 @@ func (r *Rights) MaySee(t *Table, columns ...ColumnID) bool {
 	return !r.Restricted(t) && r.RequireColumns(t, MaySelect, columns) == nil
 }
 
-// Grantor returns the role in whose name this one grants or revokes privileges on an object whose ACL is given, and
-// the subset of wanted that it can grant. As in PostgreSQL's select_best_grantor, that is the owner if the role has its
-// privileges, and otherwise the nearest role that holds the most of the grant options.
+// Grantor chooses the role that is recorded as the grantor when this role runs GRANT or REVOKE on the object d, whose
+// ACL is acl. It also returns the subset of the wanted privileges that this grantor may grant. As in PostgreSQL's
+// select_best_grantor, the grantor is the object's owner if this role has the owner's privileges. Otherwise it is the
+// role, among this one and those that it inherits from, that holds the most of the wanted grant options. Ties go to the
+// nearest.
 func (r *Rights) Grantor(d Descriptor, acl ACL, wanted Privileges) (grantor string, grantable Privileges) {
 	if r.Owns(d) {
 		return d.Head().Owner, wanted

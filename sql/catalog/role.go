@@ -96,8 +96,9 @@ func IsAdmin(ctx context.Context, r Resolver, role, of string) (bool, error) {
 	return slices.ContainsFunc(roles, func(m *Role) bool { return slices.Contains(m.AdminOf, of) }), err
 }
 
-// memberships returns a role and all that it is a member of, the nearest first, or nothing if it does not exist. If
-// inherited is set, the memberships of NOINHERIT roles are not followed.
+// memberships returns the named role and all roles that it is a direct or indirect member of, nearest first. The result
+// is empty if the role does not exist. If the inherited parameter is true, it includes only the roles whose privileges
+// are inherited, so it does not follow the memberships of a NOINHERIT role.
 func memberships(ctx context.Context, r Resolver, name string, inherited bool) (roles []*Role, _ error) {
 	database := r.CurrentDatabase()
 	for pending := []string{name}; len(pending) > 0; pending = pending[1:] {
@@ -168,9 +169,11 @@ func ReplaceRole(d Descriptor, from, to string) {
 	}
 }
 
-// checkRoles returns a retryable error if x has stored a reference to a role that a concurrent transaction has dropped
-// or renamed, or the reverse. A later role of the same name would otherwise inherit the privilege. latest is the schema
-// at the epoch that x has locked.
+// checkRoles detects, at commit, a conflict over role names. It returns a retryable error if x has stored a reference
+// to a role that a concurrent transaction has dropped or renamed, or if x drops or renames a role to which a concurrent
+// transaction has added a reference. Descriptors refer to roles by name, so a role created later under that name would
+// otherwise get the old role's privileges. latest is the newest committed schema, which cannot change because x has
+// locked the schema epoch.
 func (x *Transaction) checkRoles(latest *snapshot) error {
 	exists := func(role string) bool {
 		key := nameKey{0, roleNames, role}

@@ -109,8 +109,12 @@ func (x *Transaction) CountTruncation(ctx context.Context, id ID) error {
 	})
 }
 
-// changeCounters changes a table's row counters, if it has any. The lock protects the read, which is not tracked: once
-// ROLLBACK TO has undone the change, a background update of the counters must not make the user's transaction fail.
+// changeCounters applies the function change to a table's row counters within transaction x. It does nothing if the
+// table has no counters.
+//
+// The read takes a lock, which keeps the counters from changing, and is not added to x's read set. Otherwise, after
+// ROLLBACK TO had undone the change and released the lock, a background update of the counters could make the user's
+// transaction fail.
 func changeCounters(ctx context.Context, x *txn.Txn, id ID, change func(*RowCounters)) error {
 	responses, err := x.Send(ctx, &txn.Batch{Untracked: true,
 		Requests: []kvpb.Request{{Kind: kvpb.Get, Key: countersKey(id), Lock: kvpb.LockUpdate}}})
@@ -166,7 +170,8 @@ func (m *Manager) CountChanges(
 				}
 			}
 			if left[c.Table] = counters.left(); counters.Job != 0 {
-				left[c.Table] = (&RowCounters{Rows: float64(counters.Live)}).left() // the value after the job has run
+				// the threshold as it will be once the pending job has analyzed the table
+				left[c.Table] = (&RowCounters{Rows: float64(counters.Live)}).left()
 			}
 			value, err := json.Marshal(counters)
 			if err != nil {

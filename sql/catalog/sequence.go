@@ -17,8 +17,9 @@ import (
 // Key returns the key of the sequence's counter.
 func (q *Sequence) Key() []byte { return keys.Index(uint32(q.ID), q.Counter) }
 
-// markKey returns the key that stores the counter value at which is_called is false. If the key is absent, that value
-// is 0. If it holds alwaysCalled, is_called is true at every value.
+// markKey returns the key of the mark from which PostgreSQL's is_called flag is derived. The mark holds the one counter
+// value at which is_called is false, so that the first nextval turns the flag true without writing the mark. An absent
+// mark stands for the counter value 0. The special mark alwaysCalled means that is_called is true at every value.
 func (q *Sequence) markKey() []byte { return append(q.Key(), 'm') }
 
 // RestartAt makes value the next value of the sequence, once q is stored. It moves to an unused counter, which is
@@ -27,8 +28,9 @@ func (q *Sequence) RestartAt(value int64) {
 	q.Counter, q.Base, q.draft = rand.Uint32()|1<<31, value-q.Increment, nil
 }
 
-// position is the state of a sequence. The next value is always Base + counter + Increment. If called is false,
-// PostgreSQL shows that value as last_value, and otherwise Base + counter.
+// position is the state of a sequence: the value of its counter key, and PostgreSQL's is_called flag. The next value of
+// the sequence is always Base + counter + Increment. PostgreSQL's last_value is that next value if called is false, and
+// Base + counter if it is true.
 type position struct {
 	counter int64
 	called  bool
@@ -72,7 +74,8 @@ type SequenceState struct {
 	last        ID // the sequence of the last call to Next
 }
 
-// reserved holds the values of a sequence that a session has reserved: left values, starting with next.
+// reserved is a session's state for one sequence. The session has reserved a block of values, of which next is the
+// first unused one and left is the number that remain. current is the value that currval returns.
 type reserved struct {
 	version Version // the sequence's version; a new version invalidates the values
 	next    int64
@@ -125,7 +128,9 @@ func (s *SequenceState) reserve(ctx context.Context, q *Sequence, r *reserved, r
 	args := kvpb.AllocateArgs{
 		Count: count, Step: q.Increment, Limit: q.counterOf(end), Cycle: q.Cycle, First: q.counterOf(first),
 	}
-	// If the counter cannot represent an end of the sequence, cycling would happen too early or at the wrong value.
+	// The counter is the distance from Base, which may not fit in an int64 for the sequence's minimum or maximum.
+	// counterOf has then clamped the bound, and KV must not cycle by itself, because it would do so too early or
+	// restart at the wrong value.
 	exact := q.Base+args.Limit == end && q.Base+args.First == first
 	args.Cycle = q.Cycle && exact
 	last, taken, err := s.take(ctx, q, &args)
@@ -147,7 +152,9 @@ func (s *SequenceState) reserve(ctx context.Context, q *Sequence, r *reserved, r
 	return nil
 }
 
-// take allocates values from the sequence's private or shared counter.
+// take allocates sequence values, and returns the last counter value and the number of values taken. It normally uses
+// the counter in KV that all sessions share. If the transaction has altered the sequence, it uses the private counter
+// of the sequenceDraft instead.
 func (s *SequenceState) take(ctx context.Context, q *Sequence, a *kvpb.AllocateArgs) (last, taken int64, err error) {
 	switch {
 	case q.draft != nil:
@@ -313,8 +320,8 @@ func (s *SequenceState) AdvancePast(ctx context.Context, q *Sequence, value int6
 	return err
 }
 
-// Stored returns the sequence's last_value and is_called: the value that any session has taken last and true, or else
-// the next value and false.
+// Stored returns the sequence's last_value and is_called, as SELECT from the sequence shows them. If called is true,
+// value is the last value that any session has taken. Otherwise it is the value that the next nextval will return.
 func (s *SequenceState) Stored(ctx context.Context, q *Sequence) (value int64, called bool, err error) {
 	at, err := s.position(ctx, q)
 	if value = q.Base + at.counter; !at.called {
@@ -342,7 +349,7 @@ func (s *SequenceState) position(ctx context.Context, q *Sequence) (position, er
 	return position{counter, bytes.Equal(mark.Value, alwaysCalled) || counter != decodeCounter(mark.Value)}, err
 }
 
-// alwaysCalled is the mark of a sequence whose is_called is true at every counter.
+// alwaysCalled is the value stored at Sequence.markKey to say that is_called is true whatever the counter's value is.
 var alwaysCalled = []byte{0}
 
 // store sets the shared position of a sequence.

@@ -36,7 +36,9 @@ func (d *sequenceDraft) take(a *kvpb.AllocateArgs) (last, taken int64) {
 	return d.counter, 1
 }
 
-// DraftSequence gives q, which is a changed clone of old that x is about to write, a private position until x commits.
+// DraftSequence must be called by ALTER SEQUENCE before it writes q, the changed clone of the descriptor old. It
+// attaches a sequenceDraft to q, so that x takes values from a private counter, and arranges for the shared counter to
+// be updated when x commits.
 func (x *Transaction) DraftSequence(ctx context.Context, s *SequenceState, old, q *Sequence) error {
 	if x.Created(q.ID) || !s.canAllocate() {
 		return nil
@@ -80,7 +82,8 @@ func (x *Transaction) publishDraft(ctx context.Context, s *SequenceState, q *Seq
 		}
 		return s.storeMark(ctx, q, d.position)
 	}
-	// Moving back repeats values, so it must wait until the commit is certain.
+	// Moving the shared counter backward makes the sequence repeat values, so do it only after the commit has
+	// succeeded.
 	x.OnCommit(func(ctx context.Context) {
 		if err := s.store(ctx, q, d.position); err != nil {
 			x.manager.config.Logger.Warn("could not move an altered sequence back; set it with setval",

@@ -32,8 +32,9 @@ type snapshot struct {
 	sorted []Descriptor
 }
 
-// readSnapshot reads the whole schema through t. The reads are not tracked, so they do not keep t from moving past
-// later schema changes. The scan is repeated if t's timestamp moves during it.
+// readSnapshot reads the whole schema through the transaction t. The reads are not added to t's read set, so a later
+// schema change does not prevent t from refreshing to a higher timestamp. The scan is repeated if t's timestamp moves
+// during it, because its pages could then be inconsistent.
 func (m *Manager) readSnapshot(ctx context.Context, t *txn.Txn) (*snapshot, error) {
 	for {
 		at := t.ReadTimestamp()
@@ -142,7 +143,8 @@ func (s *snapshot) with(changes map[ID]Descriptor, epoch uint64, at hlc.Timestam
 	}
 	for _, d := range changes {
 		if !n.types.isAttached(d) {
-			d, _ = n.types.attach(d) // This cannot fail, because d keeps any type that the set lacks.
+			// attach cannot fail here, because d's types were resolved before, and it keeps any that the new set lacks.
+			d, _ = n.types.attach(d)
 		}
 		if d != nil {
 			n.put(d)

@@ -55,8 +55,9 @@ type statisticsCache struct {
 	mu sync.Mutex // guards the fields below
 	// known holds the cached statistics. A nil entry means that the table has none.
 	known map[ID]*statistics.Table
-	// changed holds the epoch of each table's last analysis, if that is above floor. Any table may have been analyzed
-	// at or below floor.
+	// changed maps a table to the statistics epoch of its last analysis. It is complete only for epochs above floor,
+	// because the node may have missed earlier log entries. Any table must be assumed to have been analyzed as late as
+	// floor.
 	changed map[ID]uint64
 	floor   uint64
 }

@@ -8,14 +8,16 @@ import (
 	"github.com/cairndb/cairn/sql/types"
 )
 
-// Descriptors store SQL as text with qualified names, and a rename rewrites the texts that its transaction can see. A
-// text that another transaction stores meanwhile would keep the old name. Locks prevent that for the names of
-// relations, columns and types, because a statement that names such an object writes its descriptor.
+// Descriptors store SQL, such as view queries and defaults, as text with qualified names. A rename rewrites the texts
+// that its transaction can see, so a text that a concurrent transaction stores would keep the old name. For the names
+// of relations, columns and types, locks prevent this race, because a statement that stores such a name also writes the
+// named object's descriptor.
 //
-// A text can also name a schema, an attribute, or a label inside a composite constant without touching the descriptor
-// that has the name. Those conflicts are found at commit, while the schema epoch is locked: whichever of the two
-// transactions commits second fails with a retryable error. The test searches the new texts for fragments such as
-// "sales.", so it can report a conflict where there is none, but only during a concurrent rename.
+// A text can also contain the name of a schema, of a composite type's attribute, or of an enum label inside a composite
+// constant. Storing it does not touch the descriptor that defines the name. This file detects those conflicts at
+// commit, while the schema epoch is locked: whichever of the two transactions commits second fails with a retryable
+// error. The test searches the new texts for substrings, such as "sales." when the schema sales is renamed. It can
+// report a conflict where there is none, but only during a concurrent rename.
 
 // StoredSQL is one SQL text of a descriptor.
 type StoredSQL struct {
@@ -60,19 +62,24 @@ func StoredSQLOf(d Descriptor) []StoredSQL {
 	return slices.DeleteFunc(all, func(s StoredSQL) bool { return *s.Text == "" })
 }
 
-// nameChange records the SQL texts that a write of a descriptor added, and the names that it retired.
+// nameChange records how one write of a descriptor can conflict with a concurrent rename: the SQL texts that it added,
+// and the names that it made invalid ("retired"), for example by renaming a schema.
 type nameChange struct {
 	id ID
-	// texts are the new texts, and retired the fragments of SQL that no longer mean what they did.
+	// texts are the SQL texts that the write added. retired are substrings that must not occur in other transactions'
+	// new texts, such as "sales." after the schema sales was renamed.
 	texts, retired []string
-	// first and last are the committed schema when the statement began and when it wrote the descriptor.
+	// first is the committed schema at the time when the statement began, and last is that at the time when it wrote
+	// the descriptor.
 	first, last *snapshot
 }
 
-// RunChange runs a statement that changes the schema, and records the names that it stores or retires.
+// RunChange calls the function statement, which executes a DDL statement. It records the SQL texts that the statement
+// stores and the names that it makes invalid, so that the commit can detect a conflict with a concurrent rename.
 //
-// A statement does not lock the views and sequences that it resolves until it registers a dependency on them. The error
-// is therefore retryable if it has stored the name of one that was renamed or dropped while it ran.
+// A statement does not lock the views and sequences that it resolves until it registers a dependency on them. RunChange
+// therefore returns a retryable error if the statement has stored the name of a view or sequence that was renamed or
+// dropped while it ran.
 func (x *Transaction) RunChange(ctx context.Context, statement func() error) error {
 	if err := x.ensureLease(ctx); err != nil {
 		return err
@@ -94,8 +101,9 @@ func (x *Transaction) RunChange(ctx context.Context, statement func() error) err
 	return nil
 }
 
-// relationsRetiredSince returns the qualified names that views and sequences of a database had in an older schema, if
-// they have been dropped, renamed or moved since, or have had a column renamed.
+// relationsRetiredSince compares s with an older schema. It returns the old qualified names of the database's views and
+// sequences that have been dropped, renamed or moved to another schema in between, and of the views in which a column
+// has been renamed.
 func (s *snapshot) relationsRetiredSince(older *snapshot, database ID) (names []string) {
 	for id, old := range older.byID {
 		if old.Kind() != ViewKind && old.Kind() != SequenceKind {
@@ -113,7 +121,8 @@ func (s *snapshot) relationsRetiredSince(older *snapshot, database ID) (names []
 	return names
 }
 
-// noteNames records a write for checkNames. old is nil for a new descriptor.
+// noteNames records the SQL texts that writing descriptor d adds and the names that it makes invalid, so that
+// checkNames can test them at commit. old is the version that d replaces, or nil for a new descriptor.
 func (x *Transaction) noteNames(old, d Descriptor) {
 	if x.changeBegan == nil {
 		return
@@ -125,8 +134,10 @@ func (x *Transaction) noteNames(old, d Descriptor) {
 	}
 }
 
-// checkNames fails if x has stored a name that a concurrent transaction has renamed, or the reverse. latest is the
-// schema at the epoch that x has locked.
+// checkNames detects, at commit, a conflict between stored SQL and a rename. It returns a retryable error if x has
+// stored SQL with a name that a concurrent transaction has renamed, or if x has renamed something that a concurrent
+// transaction's new SQL mentions. latest is the newest committed schema, which cannot change because x has locked the
+// schema epoch.
 func (x *Transaction) checkNames(latest *snapshot) error {
 	since := map[*snapshot]nameChange{latest: {}}
 	for _, own := range x.changes.nameChanges {
@@ -160,8 +171,9 @@ func (s *snapshot) nameChangesSince(older *snapshot, database ID) (c nameChange)
 	return c
 }
 
-// addedTexts returns the texts of d that an older version, which may be nil, does not have. A type stores the name of
-// its schema, so its qualified name counts as a text.
+// addedTexts returns the SQL texts of d that its older version old, which may be nil, does not have. A type's qualified
+// name counts as one of its texts, because its descriptor stores the name of its schema, which a concurrent rename of
+// the schema would miss.
 func addedTexts(old, d Descriptor) []string {
 	textsOf := func(d Descriptor) (texts []string) {
 		for _, s := range StoredSQLOf(d) {
@@ -176,13 +188,16 @@ func addedTexts(old, d Descriptor) []string {
 	return slices.DeleteFunc(textsOf(d), func(text string) bool { return slices.Contains(before, text) })
 }
 
-// retiredNames returns the fragments of stored SQL whose meaning differs between two versions of a descriptor.
+// retiredNames returns substrings that identify the stored SQL that becomes invalid when the descriptor old is replaced
+// by d. For example, renaming the schema sales yields "sales.", and renaming a composite type's attribute x yields
+// ").x".
 func retiredNames(old, d Descriptor, byID func(ID) Descriptor) (fragments []string) {
 	switch old := old.(type) {
 	case *Schema:
 		if old.Name != d.Head().Name {
 			prefix := types.QuoteIdentifier(old.Name) + "."
-			return []string{prefix, strings.ReplaceAll(prefix, "'", "''")} // The second is in a regclass constant.
+			// The second form, with doubled quotes, occurs inside regclass constants.
+			return []string{prefix, strings.ReplaceAll(prefix, "'", "''")}
 		}
 	case *Type:
 		t := d.(*Type)
@@ -198,7 +213,8 @@ func retiredNames(old, d Descriptor, byID func(ID) Descriptor) (fragments []stri
 	return fragments
 }
 
-// castsToContainers returns the casts to the types that depend on t, directly or through other types.
+// castsToContainers returns the text of a cast, such as "::public.address", for each type that depends on t, directly
+// or through other types. A constant of such a type can contain values of t.
 func castsToContainers(t *Type, byID func(ID) Descriptor) (casts []string) {
 	for found := []*Type{t}; len(found) > 0; found = found[1:] {
 		for _, id := range found[0].Dependents {

@@ -100,8 +100,9 @@ type IndexColumn struct {
 	// NullsFirst is true by default for a descending column, which is the order that the key encoding produces. Other
 	// combinations of Descending and NullsFirst are rejected.
 	NullsFirst bool `json:"nullsFirst,omitempty"`
-	// Class is an operator class other than the default, and Collation a collation that sorts as the column's own does.
-	// They are only recorded, so that the index reads back as it was written.
+	// Class is the operator class, if it is not the default one. Collation is an explicit collation, which must sort
+	// like the column's own. Neither affects the index. They are stored only so that its definition is shown as it was
+	// written.
 	Class     string `json:"class,omitempty"`
 	Collation string `json:"collation,omitempty"`
 }
@@ -160,16 +161,17 @@ type Index struct {
 	InitiallyDeferred bool `json:"initiallyDeferred,omitempty"`
 	// Predicate is the computed column that holds the predicate of a partial index, or 0 if the index has all rows.
 	Predicate ColumnID `json:"predicate,omitempty"`
-	// AfterSnapshot says that the index was built after the snapshot of the transaction that got this descriptor. The
-	// transaction maintains the index and checks constraints with it, but its queries must not read it.
+	// AfterSnapshot is set, in one transaction's private copy of the descriptor, if the index was built after that
+	// transaction's snapshot. The transaction maintains the index and checks constraints with it, but its queries must
+	// not read it, because the entries are not visible at its snapshot.
 	AfterSnapshot bool `json:"-"`
 	// Job is the ID of the job that is building or dropping the index online, or 0.
 	Job int64 `json:"job,omitempty"`
 	// Comment is the comment on the index, and ConstraintComment the comment on its constraint.
 	Comment           string `json:"comment,omitempty"`
 	ConstraintComment string `json:"constraintComment,omitempty"`
-	// Label is the index's name within its table if that differs from Name, which is unique in the schema. See
-	// KeyNamed.
+	// Label is the index's name in MySQL's dialect, where names need to be unique only within a table. It is empty if
+	// that name equals Name, which is unique in the schema. See KeyName.
 	Label string `json:"label,omitempty"`
 	// Parameters are the storage parameters, as in Table. Clustered marks the index that CLUSTER uses by default.
 	Parameters []string `json:"parameters,omitempty"`
@@ -256,7 +258,7 @@ type Table struct {
 
 	// Parameters are the storage parameters, each as "name=value". The slice is replaced, never changed in place.
 	Parameters []string `json:"parameters,omitempty"`
-	// Unlogged is only recorded: such a table is stored as durably as any other.
+	// Unlogged records CREATE UNLOGGED TABLE for the system catalogs. Such a table is stored as durably as any other.
 	Unlogged bool `json:"unlogged,omitempty"`
 
 	// RowSecurity says that the Policies are enforced, and ForceRowSecurity that they apply to the owner as well.

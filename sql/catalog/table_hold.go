@@ -8,21 +8,25 @@ import (
 	"github.com/cairndb/cairn/txn"
 )
 
-// tableHold records a transaction's use of one table or sequence. It is guarded by Transaction.mu.
+// tableHold records, in memory, a transaction's use of one table or sequence. It is guarded by Transaction.mu.
 //
-// Registering a weak mode here acquires the lock. A schema change publishes its fence and then inspects the holds,
-// while a statement registers its mode and then looks for a fence. At least one of them therefore sees the other.
+// A statement acquires a weak table lock (AccessShare, RowShare or RowExclusive) just by recording the mode here,
+// without a KV request. That is safe because of the order of steps. A schema change first publishes its Fence and then
+// inspects the holds, while a statement first records its mode and then looks for a Fence. At least one of them
+// therefore sees the other.
 type tableHold struct {
 	id    ID
 	modes modeSet
-	// first is the table's version when the transaction began to use it, and written the version when it began to
-	// write it. They are 0 before that. A schema change waits for the holds that are older than its step.
+	// first is the descriptor's version when the transaction began to use the table, and written is its version when
+	// the transaction began to write to it. Each is 0 until then. A schema change that has committed version v waits
+	// for the transactions whose versions here are below v.
 	first, written Version
 	// table is the version in the node's cache that the transaction saw last.
 	table Descriptor
 
-	// named is set if the transaction may hold locks on the table's lock names (see table_lock.go). locked is the weak
-	// mode that those locks cover, and outdated is the strength of the lock on the "outdated" name.
+	// named is set if the transaction may hold KV locks on the table's special lock keys (see table_lock.go). locked is
+	// the strongest weak mode for which it holds those KV locks. outdated is the strength of its lock on the "outdated"
+	// key, on which online index changes wait for the users of old versions.
 	named    bool
 	locked   TableMode
 	outdated kvpb.LockStrength
@@ -39,12 +43,15 @@ func (h *tableHold) restrict(kept modeSet) {
 	}
 }
 
-// usesOlder reports whether the hold is older than version v. If writers is set, only writing counts.
+// usesOlder reports whether the transaction uses a version of the table below v. If the writers parameter is true, it
+// reports only whether the transaction writes with such a version.
 func (h *tableHold) usesOlder(v Version, writers bool) bool {
 	return h.written != 0 && h.written < v || !writers && h.first != 0 && h.first < v
 }
 
-// outdatedLock returns the lock on the "outdated" name that the hold needs while the table has version v.
+// outdatedLock returns the strength of the lock that the transaction must hold on the table's "outdated" lock key, now
+// that the current version is v. It is Share for a writer of an older version, KeyShare for a reader of one, and none
+// otherwise. An online index change can thus wait for the writers alone or for both.
 func (h *tableHold) outdatedLock(v Version) kvpb.LockStrength {
 	switch {
 	case h.usesOlder(v, true):
@@ -100,9 +107,10 @@ func (m *Manager) eachHold(visit func(*Transaction, *tableHold)) {
 	}
 }
 
-// Use locks the tables of a statement that is about to run: tables for reading, and those of uses in stronger weak
-// modes. It returns false if one of tables is no longer the version that x sees, for example because a schema change
-// committed while Use waited for it. The statement must then be planned again.
+// Use takes the table locks for a statement that is about to run. It locks each of tables in AccessShare mode, and each
+// entry of uses in the mode given there, such as RowExclusive for the target of an UPDATE. It returns false if a
+// descriptor in tables is no longer the version that x sees, for example because a schema change committed while Use
+// waited for it. The statement must then be planned again.
 func (x *Transaction) Use(ctx context.Context, tables []*Table, uses []TableUse) (bool, error) {
 	for _, u := range uses {
 		if err := x.lockForStatement(ctx, u); err != nil {
@@ -118,8 +126,10 @@ func (x *Transaction) Use(ctx context.Context, tables []*Table, uses []TableUse)
 	return true, nil
 }
 
-// lockForStatement takes a weak lock. A statement that writes or locks rows works on their newest versions, so it
-// cannot use a table whose rows were moved after its snapshot.
+// lockForStatement locks a table in one of the weak modes that queries and DML use. A statement that writes or locks
+// rows must work on their newest versions. It therefore gets a retryable error if TRUNCATE or a table rewrite has
+// replaced the table's primary index since the transaction's snapshot. At SERIALIZABLE, the transaction tries to
+// advance its snapshot instead.
 func (x *Transaction) lockForStatement(ctx context.Context, u TableUse) error {
 	if virtualByID[u.ID] != nil || x.Created(u.ID) || x.private != nil {
 		return nil
@@ -180,7 +190,7 @@ func (x *Transaction) UseSequence(ctx context.Context, q *Sequence) (*Sequence, 
 // holdRelation takes a weak lock on a table or sequence and returns its newest version in the node's cache, or nil if
 // it does not exist. It waits for schema changes and strong locks that conflict with the mode.
 func (x *Transaction) holdRelation(ctx context.Context, u TableUse) (Descriptor, error) {
-	queued := false // x is queued on the table's "fence" name
+	queued := false // x has a lock on the table's "fence" lock key, from waiting for a Fence
 	leaveQueue := func() {
 		if _, own := x.fenced[u.ID]; queued && !own {
 			x.txn.DowngradeNames(context.WithoutCancel(ctx), []txn.NameLock{nameLock(u.ID, fencePart, kvpb.LockNone)})
@@ -207,9 +217,12 @@ func (x *Transaction) holdRelation(ctx context.Context, u TableUse) (Descriptor,
 		fence, held := x.foreignFence(t), h.modes.weak()
 		switch {
 		case held != 0 && fence.excludes(held), held >= u.Mode:
-			// The owner of the fence is waiting for x, so x may continue in any weak mode.
+			// No need to wait. Either x already holds the table in this mode or a stronger one, or it holds a mode that
+			// conflicts with the fence. In the latter case the fence's owner is waiting for x to end, so x may take any
+			// weak mode.
 		case fence.excludes(u.Mode):
-			x.trimNames(ctx, u.ID) // otherwise the owner would wait for a lock on a table that x does not use
+			// Release unneeded locks first, or the fence's owner would wait for x while x waits for it.
+			x.trimNames(ctx, u.ID)
 			queued = true
 			if err := x.waitForFence(ctx, u, fence); err != nil {
 				return nil, err
@@ -249,8 +262,9 @@ func (x *Transaction) register(d Descriptor, mode TableMode) bool {
 	return true
 }
 
-// lockWeakly takes a weak lock on the lock names of a marked table. If the statement has read nothing yet, it will then
-// see the transactions that committed while it waited.
+// lockWeakly takes the KV locks for a weak lock mode. They are needed only if the table is Guarded or has a Fence,
+// which means that another transaction may want a strong lock (see table_lock.go). If the statement has read nothing
+// yet, its snapshot is then renewed, so that it sees the transactions that committed while it waited.
 func (x *Transaction) lockWeakly(ctx context.Context, u TableUse, fenced bool) error {
 	if err := x.lockNames(ctx, u, u.Mode.locks(u.ID, 0)...); err != nil {
 		return err
@@ -260,7 +274,8 @@ func (x *Transaction) lockWeakly(ctx context.Context, u TableUse, fenced bool) e
 	h.locked = max(h.locked, u.Mode)
 	x.mu.Unlock()
 	if fenced {
-		// The owner of a shared fence may have excluded readers since, and committed.
+		// While x waited, the owner of the shared fence may have upgraded its lock, changed the table and committed.
+		// Refresh the cache to see that change.
 		if err := x.manager.refresh(ctx); err != nil {
 			return err
 		}
@@ -269,12 +284,13 @@ func (x *Transaction) lockWeakly(ctx context.Context, u TableUse, fenced bool) e
 	return nil
 }
 
-// atSnapshot returns the newest version of a table in the form in which x can use it at its read timestamp.
+// atSnapshot adapts t, the newest version of a table's descriptor, to x's read timestamp, which may be older than t.
 //
 // As in PostgreSQL, a statement sees the newest schema whatever its snapshot is, so that every constraint is enforced.
-// The rows of an older snapshot, however, are not in newer indexes and need not satisfy newer constraints. The
-// result says so, which keeps the planner from relying on either. If the rows were moved to another primary index, by
-// TRUNCATE or a table rewrite, the result is the version of the snapshot, which can only be read.
+// But the rows in an older snapshot are missing from newer indexes, and need not satisfy newer constraints. atSnapshot
+// therefore returns a copy in which those indexes are marked AfterSnapshot and those constraints are marked as not
+// validated, so that the planner relies on neither. If TRUNCATE or a table rewrite has replaced the primary index since
+// the snapshot, it returns the descriptor as of the snapshot instead, which can only be used for reading.
 func (x *Transaction) atSnapshot(ctx context.Context, t *Table) (*Table, error) {
 	if !x.txn.ReadTimestamp().Less(t.ModificationTime) {
 		return t, nil
@@ -292,7 +308,8 @@ func (x *Transaction) atSnapshot(ctx context.Context, t *Table) (*Table, error) 
 	}
 	old, err := x.readTable(ctx, t.ID, false)
 	if err == nil && old != nil && old.Primary.ID != t.Primary.ID {
-		// This read keeps the transaction from moving past the change while it reads the old rows.
+		// Read the descriptor again, this time adding it to the read set. That keeps the transaction from refreshing
+		// its timestamp past the rewrite after it has read rows from the old primary index.
 		old, err = x.readTable(ctx, t.ID, true)
 	}
 	if err != nil {

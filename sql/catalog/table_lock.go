@@ -84,8 +84,9 @@ func nameLock(id ID, part byte, s kvpb.LockStrength) txn.NameLock {
 	return txn.NameLock{Key: keys.TableLock(uint32(id), part), Strength: s}
 }
 
-// fenceLock returns the lock on the table's "fence" name. For a strong mode it is the lock of the fence's owner, and
-// for a weak mode that of a statement that waits for the fence.
+// fenceLock returns the lock that mode m takes on the table's "fence" lock key, which is the queue for the table's
+// Fence. A schema change (strong mode) holds this lock while its Fence is stored. A statement (weak mode) requests it
+// in order to wait for that schema change. The strengths conflict exactly if the Fence blocks the statement.
 func (m TableMode) fenceLock(id ID) txn.NameLock {
 	switch {
 	case m == AccessExclusive:
@@ -99,7 +100,8 @@ func (m TableMode) fenceLock(id ID) txn.NameLock {
 	}
 }
 
-// queueLock returns the lock on the "strong" name, which a strong mode takes before the table is marked.
+// queueLock returns the lock that the strong mode m takes on the table's "strong" lock key, where requests for strong
+// modes queue behind each other. It is taken first, before the table is marked with a Fence or as Guarded.
 func (m TableMode) queueLock(id ID) txn.NameLock {
 	if m == Share {
 		return nameLock(id, strongPart, kvpb.LockShare)
@@ -116,8 +118,10 @@ func (m TableMode) changeLocks(id ID) []txn.NameLock {
 	return []txn.NameLock{m.queueLock(id), m.fenceLock(id)}
 }
 
-// locks returns the locks to take once the table is marked. part selects one of the "writers" names. A weak mode
-// includes the locks of the weaker modes, so that it can be downgraded to them.
+// locks returns the KV locks that implement mode m on the table's "users" and "writers" lock keys, according to the
+// table at the top of this file. They are taken once the table has a Fence or is Guarded. For Share and
+// ShareRowExclusive, the part parameter selects which of the "writers" keys is locked. A weak mode includes the locks
+// of the weaker modes, so that it can be downgraded to them.
 func (m TableMode) locks(id ID, part int) []txn.NameLock {
 	switch m {
 	case AccessShare:
@@ -171,8 +175,8 @@ func (x *Transaction) SetLockWait(wait kvpb.WaitPolicy, timeout time.Duration) {
 	x.wait, x.lockTimeout = wait, timeout
 }
 
-// lockNames takes locks on a table's lock names under the transaction's wait policy. pg_locks shows u as the requested
-// lock while it waits.
+// lockNames acquires KV locks on a table's special lock keys, using the transaction's wait policy and lock timeout.
+// While it waits, pg_locks shows u as the requested table lock.
 func (x *Transaction) lockNames(ctx context.Context, u TableUse, locks ...txn.NameLock) error {
 	x.mu.Lock()
 	x.wanted = u
@@ -256,7 +260,8 @@ func (x *Transaction) ReleaseLocks(ctx context.Context, mark LockMark) error {
 	return nil
 }
 
-// trimNames releases the locks on a table's names that none of the modes in which x holds the table needs.
+// trimNames releases or downgrades x's KV locks on a table's special lock keys, and keeps only those that the modes in
+// which x still holds the table require.
 func (x *Transaction) trimNames(ctx context.Context, id ID) {
 	x.mu.Lock()
 	h := x.hold(id)
@@ -324,11 +329,13 @@ func (x *Transaction) LockTable(ctx context.Context, u TableUse) error {
 	return nil
 }
 
-// lockMarked takes the second part of a strong lock, once all nodes have seen the
-// table's mark.
+// lockMarked completes a strong table lock by locking the table's "users" or "writers" lock key, which is where x waits
+// for conflicting queries and DML. The table must already have a Fence or be Guarded, and all nodes must have seen
+// that, so that their transactions hold KV locks to wait for.
 func (x *Transaction) lockMarked(ctx context.Context, u TableUse) error {
 	if u.Mode == Share {
-		// Any one of the "writers" names is enough, so look for a free one.
+		// Share needs only one of the "writers" lock keys, because writers lock all of them. Look for a key that no
+		// other Share holder has taken.
 		for part := range writerParts {
 			err := x.txn.LockNames(ctx, u.Mode.locks(u.ID, part), txn.NameOptions{Wait: kvpb.WaitError})
 			if err == nil {
@@ -353,7 +360,8 @@ func isLockNotAvailable(err error) bool { return errors.As(err, new(*kvpb.LockNo
 // locksTables reports whether the cluster version supports table locks.
 func (m *Manager) locksTables() bool { return m.config.DB.Version().Active(version.TableLocks) }
 
-// guard marks a table for LOCK TABLE. The caller holds the lock on the "strong" name, which keeps the mark in place.
+// guard sets a table's Guarded flag for LOCK TABLE, which makes all of the table's users take KV locks. The caller must
+// hold a lock on the table's "strong" lock key, which keeps unguard from clearing the flag.
 func (m *Manager) guard(ctx context.Context, id ID) error {
 	if err := m.refresh(ctx); err != nil {
 		return err
@@ -388,8 +396,9 @@ func (m *Manager) setGuarded(
 	})
 }
 
-// settleMarks waits until every node has taken, on behalf of its running transactions, the locks on the tables that are
-// marked in the current schema.
+// settleMarks waits until every node with a valid lease has seen the current schema, including any Fence or Guarded
+// flag that was just stored. By then each node has turned the in-memory locks of its running transactions on those
+// tables into KV locks (see lockUses), so a strong lock request can wait for them.
 func (m *Manager) settleMarks(ctx context.Context) error {
 	m.lockUses(ctx)
 	epoch := m.current.Load().epoch
@@ -410,11 +419,12 @@ func (m *Manager) settleMarks(ctx context.Context) error {
 }
 
 // QueueForChange waits until no other transaction is changing the named tables or holds a conflicting strong lock on
-// them, and blocks such transactions until x ends. A statement that is going to lock tables calls it before it resolves
-// them. Resolving takes a weak lock, and the running schema change would then deadlock with x.
+// them, and blocks such transactions until x ends. A DDL statement calls it before it resolves the names. Resolving a
+// table takes a weak lock on it, so x would otherwise deadlock with a running schema change: that change would wait for
+// x's weak lock, and x for the change.
 //
-// A name may be that of an index, and unknown names are ignored. If related is set, the tables connected to the named
-// ones by foreign keys are included.
+// A name may be that of an index, and unknown names are ignored. If the related parameter is true, the tables connected
+// to the named ones by foreign keys are included.
 func (x *Transaction) QueueForChange(ctx context.Context, mode TableMode, related bool, names ...Name) error {
 	if !x.manager.locksTables() || x.txn.Options().ReadOnly {
 		return nil
@@ -504,8 +514,10 @@ func (x *Transaction) peekTable(ctx context.Context, name Name) (*Table, error) 
 // lockUsesConcurrency is the number of transactions for which lockUses takes locks in parallel.
 const lockUsesConcurrency = 16
 
-// lockUses takes the KV locks that the node's running transactions need on tables that are marked, or that they use in
-// an outdated version. No conflicting lock can exist yet, because its holder would have waited for this call.
+// lockUses turns the in-memory table locks of this node's running transactions into KV locks, where another transaction
+// may need to wait for them. That is the case if the table has a Fence or is Guarded, or if a transaction uses an old
+// version of it during an online index change. The locks are granted at once, because a transaction that wants a
+// conflicting lock first waits for every node to make this call.
 func (m *Manager) lockUses(ctx context.Context) {
 	current := m.current.Load()
 	type missing struct {
@@ -568,13 +580,14 @@ func (s *snapshot) changesIndexes(t *Table) bool {
 	})
 }
 
-// marked reports whether the users of a table must lock its lock names. A Guarded flag proves that the cluster version
-// supports table locks, even if this node has not learned of that version yet.
+// marked reports whether a table's users must take KV locks instead of only recording their locks in memory, because
+// the table is Guarded or has a Fence. A Fence counts only if the cluster version supports table locks. A Guarded flag
+// proves that it does, even if this node has not learned of that version yet.
 func (m *Manager) marked(h *Header) bool { return h.Guarded || h.Fence != nil && m.locksTables() }
 
 // unguard clears the Guarded flag of tables that were marked more than GuardDuration ago and are not locked in a strong
-// mode, so that their weak locks become free again. Node 1 normally does this. The other nodes wait longer and take
-// over if it is gone.
+// mode, so that queries and DML on them need no KV lock requests again. Node 1 normally does this. The other nodes wait
+// longer and take over if it is gone.
 func (m *Manager) unguard(ctx context.Context) {
 	after := m.config.GuardDuration
 	if m.config.Node != 1 {

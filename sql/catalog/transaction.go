@@ -51,7 +51,9 @@ type Transaction struct {
 	// listed is the schema at timestamp listedAt. Lists use it if the cache is newer than the transaction's snapshot.
 	listed   *snapshot
 	listedAt hlc.Timestamp
-	// deadline is the lease expiration that was last given to txn, and term is the term of that lease.
+	// deadline is the expiration of the node's catalog lease as it was last set as the KV transaction's commit
+	// deadline. term is the value of Manager.term under which the transaction's tables are known to be current. If
+	// Manager.term differs, the lease has lapsed since.
 	deadline, term int64
 	checked        *snapshot // the cached schema after the last refresh for a missing name
 
@@ -62,16 +64,17 @@ type Transaction struct {
 	stored map[ID]Version
 	fenced map[ID]Version // the fenced tables, and the versions that carry the fence
 	number uint64         // identifies the transaction in fences
-	// shared is set if the transaction has changed an object that is not temporary. quiet is set if Committed need not
-	// wait for other nodes even then. epoch is the one that BeforeCommit wrote, and 0 before that.
+	// shared is set if the transaction has changed an object that is not temporary, so that Committed must wait for the
+	// other nodes to see the change. quiet suppresses that wait, for the internal transactions of Manager.Run. epoch is
+	// the new schema epoch that BeforeCommit wrote, and is 0 until then.
 	shared     bool
 	quiet      bool
 	epoch      uint64
 	onCommit   []func(context.Context)
 	onRollback []func(context.Context)
 	onEnd      []func(context.Context)
-	// beforeCommit holds the hooks of OnBeforeCommit. The first changes.beforeCommit of them are in effect, and the
-	// first beforeCommitDone have already run.
+	// beforeCommit holds the hooks that OnBeforeCommit registered. changes.beforeCommit is the number of them that are
+	// in effect, which ROLLBACK TO can lower. beforeCommitDone is the number that have already run.
 	beforeCommit     []func(context.Context) error
 	beforeCommitDone int
 

@@ -35,9 +35,10 @@ func (x *Transaction) BeforeCommit(ctx context.Context) error {
 	return x.checkTerm()
 }
 
-// checkTerm validates the tables that the transaction uses after a gap between two leases. Schema changes did not wait
-// for this node during the gap, so a writer can commit only if none of its tables has changed. The results of a
-// read-only transaction remain valid.
+// checkTerm handles the case that the node's catalog lease expired and was acquired again while the transaction was
+// running. Schema changes did not wait for this node in between, so a transaction that has written rows gets a
+// retryable error if any table that it uses has changed. A read-only transaction needs no check, because its results
+// remain valid.
 func (x *Transaction) checkTerm() error {
 	term := x.manager.term.Load()
 	if term == x.term || !x.txn.HasWrites() {
@@ -104,9 +105,10 @@ func (x *Transaction) writeEpoch(ctx context.Context) error {
 	return nil
 }
 
-// checkParents returns a retryable error if x and a concurrent transaction together would leave an object in a dropped
-// schema or database. Their writes do not overlap, so KV finds no conflict. latest is the schema at the epoch that x
-// has locked.
+// checkParents returns a retryable error if committing x would leave an object in a dropped schema or database, for
+// example because x creates a table in a schema that a concurrent transaction has dropped. The two transactions write
+// different keys, so KV detects no conflict. latest is the newest committed schema, which cannot change because x has
+// locked the schema epoch.
 func (x *Transaction) checkParents(latest *snapshot) error {
 	changes, drops := x.changes.descriptors, false
 	for _, d := range changes {

@@ -38,8 +38,9 @@ type Type struct {
 	StoredBase StoredType `json:"base"`
 	NotNull    bool       `json:"notNull,omitempty"`
 	Default    string     `json:"default,omitempty"` // SQL text, or ""
-	// OwnDefault is set if Default is authoritative, because the default of Base was copied when the domain was
-	// created. Domains from earlier releases use the current default of Base if they have none.
+	// OwnDefault is set if Default is the domain's complete default, even when it is empty, because any default of the
+	// base domain was copied into it by CREATE DOMAIN. It is unset in domains from earlier releases, which fall back to
+	// the base domain's current default if Default is empty.
 	OwnDefault bool `json:"ownDefault,omitempty"`
 	// Checks are the constraints of a domain. They refer to a single column named value.
 	Checks []Check `json:"checks,omitempty"`
@@ -183,7 +184,8 @@ func TypeNamed(ctx context.Context, r Resolver, names []string, modifiers []int3
 // and much code visits all of them.
 const maxNestedFields = 20_000
 
-// fieldsLeft subtracts the attributes of t at all levels from allowed. It stops counting once the result is negative.
+// fieldsLeft counts the attributes of t, including those of nested composite types, and returns allowed minus that
+// count. It stops counting as soon as the result is negative, which means that the type has too many.
 func fieldsLeft(t *types.T, allowed int) int {
 	if t.Elem != nil {
 		return fieldsLeft(t.Elem, allowed)
@@ -194,8 +196,9 @@ func fieldsLeft(t *types.T, allowed int) int {
 	return allowed
 }
 
-// ReadableSQL returns stored SQL as the system catalogs show it, without the schema public in casts. The stored text
-// has that schema so that no other type on the search path can take the name.
+// ReadableSQL returns stored SQL as the system catalogs show it, which means that a cast such as "::public.mood"
+// becomes "::mood". The stored text keeps the schema so that a type of the same name earlier in the search path cannot
+// change its meaning.
 func ReadableSQL(stored string) string {
 	const qualifier = "::" + PublicSchemaName + "."
 	if !strings.Contains(stored, qualifier) {

@@ -24,7 +24,8 @@ type TypeSet struct {
 	lateLabel lateLabelFunc
 }
 
-// lateLabelFunc is types.Enum.LateLabel for any enum.
+// lateLabelFunc returns the name of the label with the given rank in an enum. It is used for a label that was added
+// after a TypeSet was built, and that the set therefore lacks. See types.Enum.LateLabel.
 type lateLabelFunc func(enum ID, rank int64) (string, bool)
 
 func newTypeSet(descriptors map[ID]*Type, lateLabel lateLabelFunc) *TypeSet {
@@ -58,7 +59,7 @@ func (s *TypeSet) define(oid types.OID, pending map[types.OID]*Type) {
 	}
 	attached, err := s.attach(d)
 	if err != nil {
-		return // Whatever uses the type reports that it is missing.
+		return // Leave the type out of the set. Loading a descriptor that uses it then reports it as missing.
 	}
 	t := attached.(*Type).T()
 	s.byOID[types.OID(d.ID)] = t
@@ -183,7 +184,8 @@ func columnsOf(d Descriptor) []Column {
 	return nil
 }
 
-// attach returns a copy of d whose types are those of the set.
+// attach returns a copy of d in which the stored type OIDs, such as those of its columns, have been resolved to this
+// set's types.
 func (s *TypeSet) attach(d Descriptor) (_ Descriptor, err error) {
 	uncommitted := d.Head().Uncommitted
 	d = Clone(d)
@@ -191,7 +193,8 @@ func (s *TypeSet) attach(d Descriptor) (_ Descriptor, err error) {
 	return d, s.attachInPlace(d)
 }
 
-// attachInPlace is attach for a descriptor that is not shared yet.
+// attachInPlace resolves d's stored type OIDs to this set's types, like attach, but modifies d itself. No other
+// goroutine may have access to d yet.
 func (s *TypeSet) attachInPlace(d Descriptor) error {
 	d.Head().types = nil
 	if d.Kind() == TypeKind || slices.ContainsFunc(storedTypesOf(d), StoredType.isUserDefined) {
@@ -228,9 +231,10 @@ func (s *TypeSet) attachInPlace(d Descriptor) error {
 	return nil
 }
 
-// substituteMissing gives a freshly decoded descriptor's columns a type where the set lacks theirs and no stored value
-// can be misread: the base type for a missing domain, and text in a view. Earlier versions could leave such a
-// descriptor behind when DROP TYPE raced with CREATE. It must not make the rest of the catalog unreadable.
+// substituteMissing repairs a freshly decoded descriptor whose columns refer to types that no longer exist. Earlier
+// releases could leave such a descriptor behind when DROP TYPE raced with CREATE, and it must not make the whole
+// catalog unreadable. A substitute is used only where no stored value can be misread: a missing domain is replaced by
+// its base type, and any missing type in a view by text.
 func (s *TypeSet) substituteMissing(d Descriptor) {
 	columns := columnsOf(d)
 	for i := range columns {
@@ -244,15 +248,18 @@ func (s *TypeSet) substituteMissing(d Descriptor) {
 	}
 }
 
-// isAttached reports whether d can be used as it is with the set. d may be nil.
+// isAttached reports whether d needs no call of attach, because it uses no user-defined types or they were resolved in
+// this set. It returns true for a nil d.
 func (s *TypeSet) isAttached(d Descriptor) bool {
 	return d == nil || d.Head().types == nil || d.Head().types == s
 }
 
-// transactionTypes caches what a transaction derives from the types of its base snapshot and its own changes.
+// transactionTypes caches a transaction's view of the user-defined types. base is the TypeSet of the committed schema,
+// and set is the result of applying the transaction's own changes to it.
 type transactionTypes struct {
 	base, set *TypeSet
-	// attached maps descriptors of other sets to their copies for set.
+	// attached maps a descriptor whose types were resolved in another TypeSet to a copy whose types are resolved in the
+	// field set.
 	attached map[Descriptor]Descriptor
 }
 
@@ -271,7 +278,7 @@ func withCurrentTypes[D Descriptor](x *Transaction, d D) D {
 	}
 	attached := x.types.attached[d]
 	if attached == nil {
-		// This cannot fail, because d keeps any type that the set lacks.
+		// attach cannot fail here, because d's types were resolved before, and it keeps any that the new set lacks.
 		attached, _ = x.types.set.attach(d)
 		if x.types.attached == nil {
 			x.types.attached = map[Descriptor]Descriptor{}
@@ -300,12 +307,14 @@ func (x *Transaction) decode(id ID, value []byte, at hlc.Timestamp) (Descriptor,
 	return d, nil
 }
 
-// LockTypeNames keeps other transactions from renaming or dropping the types that a statement names in SQL that it is
-// about to store. seen is the set from before the statement resolved any name, and named selects among its types. The
-// error is retryable if one of them has been dropped since, or it or one of its labels or attributes has been renamed.
+// LockTypeNames keeps other transactions from renaming or dropping the types that a statement mentions in SQL that it
+// is about to store, such as a cast in a view. The parameter seen is the TypeSet from before the statement resolved any
+// name, and the function named reports whether the SQL mentions one of its types. The error is retryable if such a type
+// has been dropped since, or if it or one of its labels or attributes has been renamed.
 //
-// The types are written, not only locked. A rename or drop that has waited for the lock then finds a new version and
-// starts again, because it has looked at the stored SQL of the type's dependents before it waited.
+// The type descriptors are rewritten and not just locked. A concurrent rename or drop examines the stored SQL of the
+// type's dependents before it waits for the lock, so it would miss the new SQL. Finding a new version of the descriptor
+// forces it to start again.
 func (x *Transaction) LockTypeNames(ctx context.Context, seen *TypeSet, named func(*Type) bool) error {
 	for _, id := range slices.Sorted(maps.Keys(seen.descriptors)) {
 		old := seen.descriptors[id]
@@ -353,7 +362,9 @@ func (t *Type) keepsAttribute(old Column) bool {
 // lateLabelTimeout bounds the schema read of lateLabel.
 const lateLabelTimeout = 10 * time.Second
 
-// lateLabel finds an enum label in the newest version of the catalog, which it reads if necessary.
+// lateLabel returns the name of the enum label with the given rank, for a statement that has read a value whose label
+// was added after its types were resolved. It looks in the node's schema cache, and refreshes the cache if the label is
+// not there.
 func (m *Manager) lateLabel(enum ID, rank int64) (string, bool) {
 	find := func() (string, bool) {
 		if t, ok := m.current.Load().byID[enum].(*Type); ok {

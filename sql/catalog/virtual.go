@@ -51,7 +51,8 @@ type SessionState interface {
 	Expression(ctx context.Context, stored string, relation types.OID, pretty bool) (string, bool, error)
 	// IsUpdatable reports whether a view is automatically updatable.
 	IsUpdatable(context.Context, *View) (bool, error)
-	// PrimaryKeysUsed returns the tables whose primary keys make the GROUP BY of a stored query valid.
+	// PrimaryKeysUsed returns the tables on whose primary keys a stored query depends, because it groups by such a key
+	// and selects other columns of the table without aggregating them.
 	PrimaryKeysUsed(ctx context.Context, query string) ([]ID, error)
 }
 

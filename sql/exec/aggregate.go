@@ -30,7 +30,8 @@ type aggregate struct {
 	keys    []*vector.Vector
 	groups  []int32
 	nulls   []*vector.Vector // values for the columns that a grouping set omits
-	// complete is the number of finished groups of ordered input that are being emitted before more input is read.
+	// complete is used only for input that is sorted by the grouping columns. It is the number of groups that can
+	// receive no more rows, and that Next must return before it reads more input.
 	complete int
 	known    []int32 // rows of a batch whose groups are in memory
 	overflow overflowRows
@@ -120,7 +121,9 @@ func (b *builder) aggregate(n *plan.Aggregate) (Operator, schema, error) {
 	return a, out, nil
 }
 
-// withAbsentKeys returns a copy of an aggregate whose direct arguments see NULL for the keys that a grouping set omits.
+// withAbsentKeys returns a copy of an aggregate call for one grouping set. absent lists the positions in keys of the
+// GROUP BY columns that the set omits. In the copy, the direct arguments (such as the x of rank(x) WITHIN GROUP (…))
+// see NULL for those columns.
 func withAbsentKeys(item plan.AggregateItem, keys schema, absent []int) *plan.AggregateItem {
 	item.Direct = slices.Clone(item.Direct)
 	for i := range item.Direct {
@@ -135,8 +138,9 @@ func withAbsentKeys(item plan.AggregateItem, keys schema, absent []int) *plan.Ag
 // sortsRows reports whether an aggregate has ORDER BY or DISTINCT.
 func sortsRows(n *plan.AggregateItem) bool { return len(n.OrderBy) > 0 || n.Distinct }
 
-// aggregateItem compiles an aggregate over the groups in a store. hashed says that many groups may be in memory at
-// once.
+// aggregateItem compiles one aggregate call, whose groups are the rows of the store groups. The hashed parameter is set
+// for hash aggregation, in which the states of many groups are in memory at once. A function with a large state, such
+// as array_agg, then gets a sortedAggregator, which can spill.
 func (b *builder) aggregateItem(
 	n *plan.AggregateItem, s schema, groups *rowStore, hashed bool,
 ) (*aggregateItem, error) {
@@ -411,7 +415,8 @@ func (a *aggregate) add(g *grouping, b *vector.Batch) (fits bool, err error) {
 		}
 	}
 	if len(g.columns) == 0 || g.spill.active || a.ordered && g.store.length == 1 {
-		// No group can be emitted or spilled to free memory, so the states must fit.
+		// There is a single group, or new groups are already being spilled. The memory of the existing aggregate states
+		// cannot be freed in either case, so the query fails if they exceed the budget.
 		return true, g.store.charge()
 	}
 	fits, err = g.store.fits()
@@ -451,7 +456,8 @@ func (a *aggregate) addOrdered(g *grouping, keys []*vector.Vector, r rows, group
 	}
 }
 
-// addFiltered is add for the rows that pass FILTER.
+// addFiltered passes to the aggregator only those rows of r that satisfy the aggregate's FILTER clause, or all rows if
+// it has none.
 func (item *aggregateItem) addFiltered(b *vector.Batch, r rows, groups []int32) error {
 	if item.filter < 0 {
 		return item.add(b, r, groups)
@@ -519,7 +525,8 @@ func (a *aggregate) Close() error {
 	return a.input.Close()
 }
 
-// keepLast makes the last group group 0 and discards the others.
+// keepLast discards all groups but the last, which becomes group 0. With sorted input it is called after the finished
+// groups have been returned, because the last group may continue in the next batch.
 func (g *grouping) keepLast() error {
 	row := make([]types.Datum, len(g.store.columns))
 	for c := range row {

@@ -17,7 +17,8 @@ type aggregator interface {
 	finish() error
 	// result stores a group's result at position to of v. The caller requests each group once, in order.
 	result(group int, v *vector.Vector, to int) error
-	// keepLast makes the last group group 0 and discards the others.
+	// keepLast discards the states of all groups but the last, which becomes group 0. It is used for sorted input,
+	// where only the last group can receive more rows.
 	keepLast()
 	reset()
 }
@@ -374,7 +375,8 @@ func (a *generalAggregator) add(b *vector.Batch, r rows, groups []int32) error {
 	return nil
 }
 
-// merge supports functions of one argument whose partial results can be accumulated like input values.
+// merge adds partial results from other nodes as if they were input values. That is correct for functions such as
+// bool_and and bit_or, whose result over partial results equals their result over all rows.
 func (a *generalAggregator) merge(columns []*vector.Vector, r rows, groups []int32) error {
 	for n := range r.n {
 		a.datums = append(a.datums[:0], columns[0].Datum(r.at(n)))
@@ -401,7 +403,8 @@ func (a *generalAggregator) addRow(g int) error {
 	if bytes := s.MemoryBytes(); bytes != a.bytes[g] {
 		a.store.uncharged += bytes - a.bytes[g]
 		a.bytes[g] = bytes
-		// States are normally charged after the batch, which is too late if its rows repeat a large value.
+		// The memory of the states is normally charged once per batch. Charge it now if it has grown a lot, because a
+		// batch that repeats one large value in each row could otherwise exhaust the node's memory first.
 		if a.store.uncharged > vector.MaxBytes {
 			return a.store.charge()
 		}

@@ -14,7 +14,8 @@ type numericSum struct {
 	groups            []numericTotal
 }
 
-// numericTotal is the sum of a group: a 128-bit coefficient with a scale, plus rest.
+// numericTotal is the running sum of one group. Most values are added to a 128-bit integer (high and low) that has
+// scale decimal places. Values that do not fit there are summed in rest, and the result is the sum of both parts.
 type numericTotal struct {
 	count int64
 	high  int64
@@ -81,7 +82,8 @@ func (t *numericTotal) addCoefficient(v int64) {
 	t.high += v>>63 + int64(carry)
 }
 
-// add adds a value that has a different scale or is Large.
+// add adds value i of v on the slow path, where the value's scale differs from the total's, or the value has no 64-bit
+// form (vector.Large).
 func (t *numericTotal) add(v *vector.Vector, i int) error {
 	if d := v.Decimals[i]; d.Scale >= 0 {
 		if d.Scale < t.scale {

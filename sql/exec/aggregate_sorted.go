@@ -24,7 +24,8 @@ type sortedAggregator struct {
 	anyOrder bool
 	length   int  // number of groups
 	added    bool // the rows have been added to general's states
-	// While results are read, batch and at give the next sorted row, and previous has the last row's arguments.
+	// These fields are used while result reads the sorted rows. The next row is row number at of batch. previous holds
+	// the arguments of the row before it, so that DISTINCT can skip duplicates.
 	batch    *vector.Batch
 	at       int
 	previous []types.Datum
@@ -206,7 +207,8 @@ func (a *sortedAggregator) result(g int, v *vector.Vector, to int) error {
 	return nil
 }
 
-func (a *sortedAggregator) keepLast() {} // not used for ordered input
+// never called, because aggregation of sorted input does not use a sortedAggregator
+func (a *sortedAggregator) keepLast() {}
 
 func (a *sortedAggregator) resetRows() {
 	a.sorter.reset()

@@ -17,24 +17,30 @@ type builder struct {
 	// frames is a stack with one entry for each nested plan being built. An entry lists the outer columns that the plan
 	// uses.
 	frames [][]plan.ColumnID
-	// ctes and work resolve the sources of CTEScan and WorkScan nodes.
+	// ctes and work map each CTE and each work table of a recursive query to the buffer that holds its rows, so that
+	// the CTEScan and WorkScan nodes can find it.
 	ctes  map[*plan.CTE]*materializedCTE
 	work  map[*plan.WorkTable]*workTable
 	stats map[plan.Node]*measured
 	// writes is set once a data-modifying node has been built, and volatile once a volatile call has been compiled.
 	writes, volatile bool
-	// depth is the number of enclosing CTEs. Rows that a CTE modifies do not count as affected rows.
+	// depth is the number of CTEs that enclose the node being built. Only rows that are modified at depth 0 count
+	// toward the statement's number of affected rows.
 	depth int
-	// demand is the demand on the node that is built next.
+	// demand tells the node that is built next how many of its rows its consumer is certain to read. See demand.go.
 	demand  demand
 	effects effects
-	// bounded is set while expressions are compiled that may fail with errBatchTooLarge.
+	// bounded is set while compiling the expressions of an operator that can retry a batch one row at a time. Such
+	// expressions fail with errBatchTooLarge when their results for a whole batch take too much memory.
 	bounded bool
-	// These fields count the vectors allocated so far. See memory_operators.go.
+	// operations, singles and columns count the vectors that the plan needs so far: for computed expressions, for
+	// constants and parameters, and for operators' output columns. Vectors beyond a free allowance are charged to the
+	// session (see memory_operators.go).
 	operations, singles, columns int
 }
 
-// noteOuter records a reference to a column that the input does not have.
+// noteOuter records that the plan being built refers to a column that its own input does not produce, and that must
+// therefore come from an outer query.
 func (b *builder) noteOuter(id plan.ColumnID) {
 	if len(b.frames) == 0 {
 		b.frames = append(b.frames, nil)
@@ -65,7 +71,8 @@ func (b *builder) inner(build func() error) ([]plan.ColumnID, error) {
 	return uses, err
 }
 
-// use locates a column that an inner plan refers to, either in s or in an enclosing query.
+// use locates a column that a correlated subquery or the right side of a lateral join refers to. If the input schema s
+// does not have the column, it comes from a query further out, and the result's position is -1.
 func (b *builder) use(id plan.ColumnID, s schema) outerUse {
 	i := s.find(id)
 	if i < 0 {
@@ -172,8 +179,9 @@ func (b *builder) node(n plan.Node) (Operator, schema, error) {
 	return nil, nil, internalf("unknown node %T", n)
 }
 
-// measured wraps each operator. It holds back a laterError, splits oversized batches, and counts the operator's rows if
-// the execution asks for statistics.
+// measured wraps each operator and does three things for it. If the operator returns rows together with an error
+// (laterError), it passes on the rows and reports the error in the next call. It splits batches whose values are too
+// large. And it counts rows and time for EXPLAIN ANALYZE.
 type measured struct {
 	plan.ActualStats
 	rt        *runtime
@@ -182,10 +190,11 @@ type measured struct {
 	opened    time.Time
 	started   bool
 	failure   error // reported after the rows that were returned last
-	// meteredColumns is the number of columns whose memory is charged to the vectors field.
+	// meteredColumns is the number of the operator's output columns that exceed the plan's free allowance
+	// (freeColumns). The memory of their vectors is charged to the session through the vectors field.
 	meteredColumns int
 	vectors        valueMemory
-	repeats        bool      // see repeatsValues
+	repeats        bool      // the operator can repeat one large value in many rows; see repeatsValues
 	split          *splitter // splits the last batch, if it was oversized
 }
 

@@ -18,7 +18,7 @@ type materializedCTE struct {
 	opened  bool
 	done    bool
 	writes  bool   // the CTE modifies rows, so it always runs to completion
-	demand  demand // of the reader that is asking for rows
+	demand  demand // how many rows the CTE scan that is currently reading is certain to need
 	// eager is set for the parts of a MERGE or a multi-table statement, which run in order before the main query.
 	eager bool
 }

@@ -31,7 +31,9 @@ func (d demand) rows() int {
 // nextRowOnly is the demand of a consumer that can stop after any row, such as EXISTS.
 func nextRowOnly() int { return 1 }
 
-// allOrNext is the demand on the input of an operator that can produce many rows from one input row.
+// allOrNext derives the demand on the input of an operator that can produce many rows from one input row, such as a
+// join. If the consumer reads all output rows, all input rows are needed. Otherwise only the next input row is certain
+// to be needed, because it alone might satisfy the consumer.
 func (d demand) allOrNext() demand {
 	if d == nil {
 		return nil
@@ -76,7 +78,8 @@ func (b *builder) buildFor(d demand, n plan.Node) (Operator, schema, error) {
 
 // effects summarizes the volatile calls and row locks that a builder has compiled so far.
 type effects struct {
-	// calls counts the volatile calls. lasting counts the row locks and the calls that change state.
+	// calls counts the calls of volatile functions. lasting counts the operations whose effect outlasts the row: row
+	// locks, and volatile calls that change state, such as nextval but not random.
 	calls, lasting int
 	// sequences are the sequences that the calls advance. Zero stands for one that is not known before execution.
 	sequences []types.OID
@@ -127,11 +130,14 @@ func (e *effects) noteCall(f *types.Bound, arguments []plan.Scalar) {
 type pace struct {
 	rt     *runtime
 	demand demand
-	// volatile is set if the operator calls a volatile function, lasting if it locks rows or changes state.
+	// volatile is set if the operator calls a volatile function. lasting is set if it locks rows or calls a function
+	// that changes state, which it must not do for rows that its consumer never reads.
 	volatile, lasting bool
 }
 
-// paceSince returns the pace of an operator whose expressions were compiled after b.effects was copied to before.
+// paceSince returns the pace for an operator. The caller saves b.effects, compiles the operator's expressions, and
+// passes the saved value as before. The difference shows whether these expressions have volatile calls or lasting
+// effects.
 func (b *builder) paceSince(before effects) pace {
 	return pace{
 		rt:       b.rt,
@@ -158,13 +164,16 @@ func (p *pace) rows() int {
 	return allRows
 }
 
-// paced passes on the rows of an operator in batches that are no longer than a pace allows.
+// paced wraps the input of an operator that has side effects. It cuts the input's batches into smaller ones where
+// necessary, so that the operator never processes more rows in one step than its pace allows.
 type paced struct {
 	Operator
 	pace pace
-	// unrepeatable is set if the consumer must not see a row twice, see retrySingly.
+	// unrepeatable is set if the consumer's expressions have side effects, such as nextval, so that retrySingly must
+	// not hand it the same rows a second time.
 	unrepeatable bool
-	// batch is the input's last batch. Next has returned its rows up to end, and last time those from begin on.
+	// batch is the last batch that was read from the input. Next has returned its rows before number end, and the
+	// latest call returned the rows [begin, end).
 	batch      *vector.Batch
 	begin, end int
 	singly     bool // The rest of batch is returned one row at a time.

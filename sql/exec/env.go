@@ -99,27 +99,30 @@ type runtime struct {
 	// writers are the table writers of the plan's nodes. modifyingCTEs is set if a CTE updates or deletes rows.
 	writers       []*tableWriter
 	modifyingCTEs bool
-	// execution numbers the executions. Values that depend only on parameters are cached until it changes.
+	// execution is incremented each time the plan is started. Expressions that depend only on parameters cache their
+	// value together with this number, and recompute it when the number changes.
 	execution uint64
 	// outer holds, by column ID, the values of the outer columns for the inner plans of lateral joins and subqueries.
 	// outerVersion is incremented on each change.
 	outer        []types.Datum
 	outerVersion uint64
 
-	// rowByRow is set if the plan's volatile calls can observe each other, see effects.
+	// rowByRow is set if one volatile call of the plan could observe another, as currval observes nextval. Operators
+	// with volatile calls then process one row at a time, to keep PostgreSQL's order of evaluation.
 	rowByRow bool
 	// skipDomainChecks is set while index entries are computed for an existing row.
 	skipDomainChecks bool
-	// expected is the demand of the query's caller, see Query.Expect.
+	// expected is the number of further rows that the query's caller has promised to read. See Query.Expect.
 	expected int
 
-	// largeValues is nil if the runtime is not a Query's. Nothing closes it then, so values are charged only while
-	// they are computed.
+	// largeValues lists the memory reservations for large function results, which Query.Close releases. It is nil if
+	// the runtime does not belong to a Query, as in an Evaluator. Since no Close follows in that case, a large value is
+	// charged only while it is being computed.
 	largeValues *largeValues
 	footprint   footprint
 
 	writes    bool      // the plan modifies rows
-	calls     uint64    // number of completed calls for rows; see endCall
+	calls     uint64    // number of times that endCall has run, normally once per Query.Next
 	reading   []pauser  // operators that may have started background reads in this call
 	memory    account   // memory that belongs to no particular operator
 	temporary *tempFile // nil until the execution spills
@@ -147,8 +150,8 @@ func (rt *runtime) closeTemporary() {
 // pauser is an operator that runs background goroutines, which pause stops.
 type pauser interface{ pause() }
 
-// endCall stops all read-ahead. A query must be idle between calls of Next, because the caller may then write through
-// the same transaction.
+// endCall stops the background reads of all operators before Query.Next returns. A query must be idle between calls of
+// Next, because the caller may then write through the same transaction.
 func (rt *runtime) endCall() {
 	for _, s := range rt.reading {
 		s.pause()

@@ -17,7 +17,7 @@ type scalar interface {
 // over these.
 type single interface {
 	scalar
-	// value returns that value. It may be called only if isSingle is true.
+	// value returns the value that the expression has for all rows. It may be called only if isSingle is true.
 	value() (types.Datum, error)
 	isSingle() bool
 }

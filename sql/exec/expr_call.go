@@ -12,7 +12,7 @@ import (
 // perRow evaluates an expression one row at a time, on datums. It is used for functions without a kernel, and for array
 // and row constructors.
 type perRow struct {
-	peak      int64 // see footprint.values
+	peak      int64 // largest total size of one evaluation's results, in bytes; see footprint.values
 	rt        *runtime
 	t         *types.T
 	arguments []scalar
@@ -20,11 +20,13 @@ type perRow struct {
 	strict bool
 	// volatile is set if each call may return a different value.
 	volatile bool
-	// bounded is set if the evaluation of several rows may fail with errBatchTooLarge.
+	// bounded is set if the operator can retry a batch one row at a time. An evaluation of several rows then fails with
+	// errBatchTooLarge when its results take too much memory.
 	bounded bool
 	compute types.EvalFunc
-	// sessionless is set if the function needs only the session's settings. contextCopy may then hold a copy of them
-	// that is valid in execution copyExecution. See prepareConcurrent.
+	// sessionless is set if the function reads nothing from the session but its settings, so that a scan's background
+	// goroutine may evaluate it. prepareConcurrent then stores a private copy of the settings in contextCopy, which is
+	// valid only while runtime.execution equals copyExecution.
 	sessionless   bool
 	contextCopy   *types.Context
 	copyExecution uint64
@@ -90,7 +92,8 @@ func (p *perRow) value() (types.Datum, error) {
 	return d, nil
 }
 
-// keep charges the given bytes for the results computed so far in an evaluation of n rows.
+// keep charges the session for the results computed so far, whose total size is bytes. n is the number of rows being
+// evaluated. If the results are too large and the operator can retry row by row, keep returns errBatchTooLarge.
 func (p *perRow) keep(env *types.Context, bytes int64, n int) error {
 	err := p.memory.Keep(env.Budget, bytes)
 	if p.bounded && n > 1 && (err != nil || bytes > vector.MaxBytes) {
@@ -99,7 +102,8 @@ func (p *perRow) keep(env *types.Context, bytes int64, n int) error {
 	return err
 }
 
-// endCalls ends an evaluation. Only its results stay charged.
+// endCalls is called after the function has been evaluated for all rows of a batch. It releases the temporary memory
+// that the calls reserved, so that only their results stay charged.
 func (p *perRow) endCalls(env *types.Context) {
 	p.memory.Trim()
 	p.memory.end(p.rt, env)
@@ -107,7 +111,8 @@ func (p *perRow) endCalls(env *types.Context) {
 
 func (p *perRow) eval(b *vector.Batch, r rows) (*vector.Vector, error) {
 	if !p.memory.IsEmpty() {
-		p.out = vector.Vector{} // The new results may not overwrite all of the large old ones.
+		// Drop the old vector, which could otherwise keep large results of the last batch alive.
+		p.out = vector.Vector{}
 		p.memory.Release()
 	}
 	p.vectors = p.vectors[:0]
@@ -192,7 +197,8 @@ func hasLongNumerics(v *vector.Vector) bool {
 // evalRowByRow runs the kernel for one row at a time, because an operation on long numerics takes milliseconds and its
 // result must be charged.
 func (c *binaryCall) evalRowByRow(left, right *vector.Vector, r rows) error {
-	var env types.Context // The session's may be in use by another goroutine, and the kernel reserves nothing.
+	// A private context suffices because kernels reserve no memory. Another goroutine may be using the session's.
+	var env types.Context
 	c.memory.begin(&env)
 	defer c.memory.end(c.rt, &env)
 	one, bytes := rows{selection: []int32{0}, n: 1}, int64(0)
@@ -258,7 +264,8 @@ func (b *builder) call(f *types.Bound, arguments []plan.Scalar, s schema) (scala
 	return b.apply(f, compiled, arguments), nil
 }
 
-// apply is call for arguments that are already compiled.
+// apply builds the evaluator for a call of f whose arguments are already compiled. It uses a vectorized kernel if there
+// is one for the function and its argument types, and otherwise calls the function once per row.
 func (b *builder) apply(f *types.Bound, compiled []scalar, arguments []plan.Scalar) scalar {
 	name := procedureName(f)
 	b.volatile = b.volatile || f.Volatility == 'v'

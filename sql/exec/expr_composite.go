@@ -132,7 +132,9 @@ func (b *builder) subscript(e *plan.Subscript, s schema) (scalar, error) {
 	return &perRow{rt: b.rt, t: e.T, arguments: compiled, strict: true, bounded: b.bounded, compute: compute}, nil
 }
 
-// elementOf returns an array element. Each subscript is in whichever of its two bounds is present.
+// elementOf returns an array element, or NULL if the subscripts are out of range. bounds has a lower and an upper slot
+// for each dimension, and has says which slots are set. For an element, only one slot of each pair is set, and it holds
+// the subscript.
 func elementOf(a *types.Array, bounds []int64, has []bool) types.Datum {
 	if len(a.Dims) != len(has)/2 {
 		return types.DNull

@@ -68,7 +68,8 @@ func (b *builder) domainValue(e *plan.DomainValue, s schema) (scalar, error) {
 			continue
 		}
 		bounded := b.bounded
-		b.bounded = false // The elements of one array cannot be retried separately.
+		// A batch of one array's elements cannot be retried row by row, so it must not fail with errBatchTooLarge.
+		b.bounded = false
 		check, err := b.scalar(part, schema{{plan.DomainColumn, part.Type()}})
 		b.bounded = bounded
 		if err != nil {

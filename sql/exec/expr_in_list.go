@@ -76,7 +76,8 @@ func (s *valueSet) add(d types.Datum) {
 	}
 }
 
-// contains sets out at r to whether v's values are in the set, using three-valued logic.
+// contains evaluates "v IN (set)", or NOT IN if negated is set, for the rows r, and stores the results in out. As in
+// SQL, a value that is not found yields NULL if the set contains a NULL.
 func (s *valueSet) contains(out, v *vector.Vector, r rows, negated bool) {
 	flip := bit(negated)
 	if hashedOnly(s.t) {
@@ -182,7 +183,8 @@ func (b *builder) inList(e *plan.InList, s schema) (scalar, error) {
 	return &sharedLeft{left: left, shared: shared, body: any, negated: e.Negated}, nil
 }
 
-// sharedLeft evaluates left once for all comparisons of body.
+// sharedLeft evaluates "x IN (a, b, …)" as "x = a OR x = b OR …", which is body. It evaluates x (left) only once, and
+// passes the result to all comparisons through shared.
 type sharedLeft struct {
 	left    scalar
 	shared  *fixedVector

@@ -16,7 +16,8 @@ type binaryKernel func(out, a, b *vector.Vector, r rows) error
 // unaryKernel is like binaryKernel for one argument.
 type unaryKernel func(out, a *vector.Vector, r rows) error
 
-// These maps hold the kernels by the name of PostgreSQL's function, with the storage kind of the arguments.
+// binaryKernels and unaryKernels map the name of a PostgreSQL function, such as int4pl, to its vectorized
+// implementation and to the storage kind that its arguments must have.
 var (
 	binaryKernels = map[string]struct {
 		run  binaryKernel

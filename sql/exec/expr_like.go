@@ -30,7 +30,8 @@ func (l *like) splitPattern(pattern string) {
 	}
 }
 
-// matches is types.Like for the pattern that was last passed to splitPattern.
+// matches reports whether s matches the pattern that was last passed to splitPattern. It falls back to types.Like if
+// the pattern could not be split.
 func (l *like) matches(s string) (bool, error) {
 	if l.parts == nil {
 		return types.Like(l.rt.ctx, s, l.last, false, false)

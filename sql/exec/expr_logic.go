@@ -129,7 +129,8 @@ func (e *isNull) eval(b *vector.Batch, r rows) (*vector.Vector, error) {
 	return &e.out, nil
 }
 
-// tupleNulls reports whether all fields are NULL if null is set, and otherwise whether none is.
+// tupleNulls implements IS NULL and IS NOT NULL for a row value. If the null parameter is true, it reports whether
+// every field is NULL. Otherwise it reports whether no field is NULL.
 func tupleNulls(t *types.Tuple, null bool) bool {
 	for _, e := range t.Elems {
 		if e.Null != null {

@@ -51,8 +51,8 @@ var tenTo = func() (powers [19]int64) {
 	return powers
 }()
 
-// coefficientAt rescales a Decimal that is not Large to a scale at least as large as its own. It returns the
-// coefficient and whether that fits in 64 bits.
+// coefficientAt returns the coefficient that d has at a scale at least as large as its own, and whether that
+// coefficient fits in 64 bits. For example, 1.5 has the coefficient 1500 at scale 3. d must not be marked vector.Large.
 func coefficientAt(d vector.Decimal, scale int32) (int64, bool) {
 	switch by := int(scale - d.Scale); {
 	case by == 0:
@@ -100,7 +100,8 @@ func negateDecimal(d vector.Decimal) (vector.Decimal, bool) {
 		(negative != d.Coefficient || negative == 0)
 }
 
-// compareDecimals compares two Decimals. It returns false if one is Large or if rescaling overflows.
+// compareDecimals compares two numerics in their 64-bit form. ok is false if one has no such form (vector.Large), or if
+// bringing them to the same scale overflows. The caller must then use types.CompareNumeric.
 func compareDecimals(a, b vector.Decimal) (order int, ok bool) {
 	if a.Scale == b.Scale {
 		return cmp.Compare(a.Coefficient, b.Coefficient), a.Scale >= 0
@@ -167,7 +168,8 @@ func hashDecimal(d vector.Decimal) uint64 {
 	return mix(uint64(d.Scale), uint64(d.Coefficient))
 }
 
-// hashNumeric is hashDecimal for any numeric.
+// hashNumeric hashes an arbitrary-precision numeric. If the value also has a 64-bit form, the hash equals that of
+// hashDecimal.
 func hashNumeric(n *apd.Decimal) uint64 {
 	if n.Form != apd.Finite {
 		return uint64(types.CompareNumeric(n, new(apd.Decimal)))

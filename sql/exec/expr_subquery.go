@@ -28,8 +28,8 @@ type subquery struct {
 	kind   plan.SubqueryKind
 	t      *types.T
 	query  Operator
-	column int  // result column, for One and Rows
-	nested bool // that column has the array type t itself
+	column int  // position of the result column, for a scalar subquery or ARRAY(SELECT …)
+	nested bool // the result column is itself an array, so ARRAY(SELECT …) adds a dimension
 	outer  []outerUse
 	// volatile disables the cache of results for correlated subqueries.
 	volatile bool
@@ -49,8 +49,9 @@ type subquery struct {
 	result    types.Datum
 	cache     map[string]types.Datum
 	key       []byte
-	// failure is the error of the last run, for the outer values failedKey. Without it, retrying a failed batch
-	// row by row would take exponential time in nested subqueries.
+	// failure is the error of the last run, and failedKey encodes the outer values of that run. The error is returned
+	// again for the same values without running the query. Otherwise nested subqueries would take exponential time,
+	// because each level retries a failed batch row by row.
 	failure   error
 	failedKey string
 	out       vector.Vector
@@ -312,8 +313,8 @@ func (q *subquery) run() (types.Datum, error) {
 	return types.Bool(q.kind == plan.All), nil
 }
 
-// rowsArray makes ARRAY(SELECT …) of the rows. If nested is set, they are arrays, and become one array with
-// one more dimension.
+// rowsArray builds the result of ARRAY(SELECT …) from the subquery's values, elems. If nested is set, these values are
+// arrays themselves, and the result has one more dimension than they have.
 func rowsArray(t *types.T, nested bool, elems []types.Datum) (types.Datum, error) {
 	array := &types.Array{Elem: t.Elem}
 	if len(elems) == 0 {

@@ -47,7 +47,9 @@ func (k *keyChecks) runActions(ctx context.Context, l *keyList) (*keyList, error
 		}
 		if part.action == catalog.SetDefault ||
 			part.action == catalog.Cascade && part.list == &changed && !sameTypes(m) {
-			// The default, or the new key once it is rounded to the referencing type, may equal the removed key.
+			// Check these keys again at the end of the statement, because rows may still reference them after the
+			// action: the column's default may equal the removed key, and so may a cascaded key after it has been
+			// rounded to the referencing column's type.
 			rest.keys = append(rest.keys, part.list.keys...)
 		}
 		if err != nil {
@@ -125,13 +127,15 @@ type cascade struct {
 	table  *catalog.Table
 	fk     *catalog.ForeignKey
 	action catalog.Action
-	// casts convert the referenced values to the referencing columns' types. defaults is evaluated for each row.
+	// casts is used for ON UPDATE CASCADE, and converts the new referenced values to the types of the referencing
+	// columns. defaults is used for SET DEFAULT, and is evaluated again for each row.
 	casts     []*types.BoundCast
 	defaults  *Evaluator
 	generated []catalog.ColumnID
 	checks    []string
-	domains   int        // number of the constraint's columns that have a domain type
-	evaluator *Evaluator // generated columns, checks, then columns with domains
+	domains   int // number of the constraint's columns that have a domain type
+	// evaluates, in order, the generated columns, the checks, and the constraint's domain-typed columns
+	evaluator *Evaluator
 	row       []types.Datum
 }
 

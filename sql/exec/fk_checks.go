@@ -106,7 +106,8 @@ func (k *keyChecks) add(l *keyList, row []types.Datum, columns []catalog.ColumnI
 func (k *keyChecks) addRemoved(t *catalog.Table, fk *catalog.ForeignKey, old, row []types.Datum) error {
 	l := k.list(t, fk, true)
 	if _, ok := l.seen[string(k.image(t, old, fk.ReferencedColumns))]; ok {
-		// The actions for the keys of one list run together, but this one must see the effect of an earlier one.
+		// The statement has already removed this key, or assigned it to another row. The referential actions for one
+		// list run together, but the action for this key must see the effect of the earlier one, so start a new list.
 		delete(k.index, keyListID{fk: fk, removed: true})
 		l = k.list(t, fk, true)
 	}
@@ -142,8 +143,8 @@ func sameIn(t *catalog.Table, a, b []types.Datum, columns []catalog.ColumnID) bo
 	return true
 }
 
-// identicalIn is sameIn, except that values must also have the same representation: 1.0 differs from 1.00. PostgreSQL
-// cascades such a change of a referenced key.
+// identicalIn reports whether two rows have identical values in the given columns. Unlike sameIn it compares
+// representations, so that 1.0 differs from 1.00, because PostgreSQL cascades even such a change of a referenced key.
 func identicalIn(t *catalog.Table, a, b []types.Datum, columns []catalog.ColumnID) bool {
 	return !slices.ContainsFunc(columns, func(c catalog.ColumnID) bool {
 		return !identical(t.Columns[c-1].Type, a[c-1], b[c-1])
@@ -204,7 +205,8 @@ func (k *keyChecks) removed(_ context.Context, t *catalog.Table, old, row []type
 	return nil
 }
 
-// replaced calls added and removed for an updated row.
+// replaced queues the foreign key work for an update of old to row: the checks of the keys that the row now references,
+// and the actions for the referenced keys that it no longer has.
 func (k *keyChecks) replaced(ctx context.Context, t *catalog.Table, old, row []types.Datum) error {
 	if len(t.ForeignKeys) > 0 {
 		if err := k.added(ctx, t, old, row); err != nil {
@@ -270,12 +272,14 @@ func (k *keyChecks) mapper(ctx context.Context, fk *catalog.ForeignKey) (*KeyMap
 	return NewKeyMapper(k.rt.env.Types, referencing, referenced, fk)
 }
 
-// foundKey receives the position and the value of a key. The value is nil if the key does not exist.
+// foundKey is the callback of keyChecks.get. It receives a key's index i in the list that was looked up, and the KV
+// value stored under the key, which is nil if the key does not exist.
 type foundKey func(i int, value []byte) error
 
 func ignoreKey(int, []byte) error { return nil }
 
-// get looks up keys of a table's index and passes them to each, in order. A nil key does not exist.
+// get looks up KV keys in one of a table's indexes, locks them with the given strength, and calls the callback each for
+// every key, in order. A nil key is not looked up and is reported as missing.
 func (k *keyChecks) get(
 	ctx context.Context, t *catalog.Table, keys [][]byte, lock kvpb.LockStrength, each foundKey,
 ) error {
@@ -307,8 +311,9 @@ func (k *keyChecks) get(
 	return nil
 }
 
-// lockRemoved locks the removed keys, so that no new row can reference them after the search for referencing rows, and
-// makes that search see everything committed by then.
+// lockRemoved locks the keys that were removed from a referenced table, so that no other transaction can add a
+// reference to them after the search for referencing rows. It then advances the read view, so that this search sees all
+// references committed before the locks were granted.
 func (k *keyChecks) lockRemoved(ctx context.Context, l *keyList) error {
 	m, err := k.mapper(ctx, l.fk)
 	if err != nil {
@@ -325,8 +330,9 @@ func (k *keyChecks) lockRemoved(ctx context.Context, l *keyList) error {
 	return nil
 }
 
-// lockReferenced is get for keys of the referenced index, and locks their rows FOR KEY SHARE. If that index is a
-// secondary one, it locks the rows before the entries, because a writer takes them in that order too.
+// lockReferenced looks up keys in the index that a foreign key references, calls the callback each for every key, and
+// locks the rows FOR KEY SHARE. For a secondary index it locks the primary rows before the index entries. Writers lock
+// in the same order, which avoids deadlocks.
 func (k *keyChecks) lockReferenced(ctx context.Context, m *KeyMapper, keys [][]byte, each foundKey) error {
 	if t := m.referenced; m.layout.Index.ID != t.Primary.ID {
 		primary, rows := rowenc.NewLayout(t, &t.Primary), make([][]byte, len(keys))

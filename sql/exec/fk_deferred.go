@@ -23,7 +23,8 @@ type Deferred struct {
 	memory *Memory
 }
 
-// modes are the settings of SET CONSTRAINTS: one for all constraints, and later ones for single constraints.
+// modes holds the effect of SET CONSTRAINTS. all is the mode from the last SET CONSTRAINTS ALL, and single has the
+// modes set for individual constraints since then, which override it.
 type modes struct {
 	all    mode
 	single map[catalog.ID]mode
@@ -242,9 +243,12 @@ func (k *keyChecks) addUnique(t *catalog.Table, l *rowenc.Layout, row []types.Da
 	return k.add(list, row, list.columns())
 }
 
-// checkUnique fails if the index has two entries for one of the keys. Below SERIALIZABLE it first locks the key's
-// prefix, under which nothing is stored, so that any other transaction that checks the same key has either ended or
-// must wait.
+// checkUnique checks a deferrable unique constraint, and fails with 23505 if its index has two entries for one of the
+// keys.
+//
+// Entries with equal values have different KV keys with a common prefix. Below SERIALIZABLE, checkUnique first locks
+// that prefix as if it were a key, although no value is stored there. Two transactions that check the same values
+// therefore run one after the other, and the second sees the first one's entry.
 func (k *keyChecks) checkUnique(ctx context.Context, l *keyList) error {
 	layout := rowenc.NewLayout(l.table, l.unique)
 	prefixes := make([][]byte, len(l.keys))

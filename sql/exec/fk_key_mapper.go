@@ -30,8 +30,9 @@ type KeyMapper struct {
 type keyConversion struct {
 	referencing, referenced *types.T
 	forward                 *types.BoundCast // to the referenced type
-	backward                *types.BoundCast // nil also if there is no such cast
-	// narrows is set if forward may round or truncate, so that its result counts only if backward restores the value.
+	backward                *types.BoundCast // to the referencing type; also nil if no such cast exists
+	// narrows is set if the forward cast may round or truncate. A referencing value then matches the resulting key only
+	// if the backward cast restores the original value.
 	narrows bool
 	// invertible is set if all referencing values that match one key are equal to each other.
 	invertible bool
@@ -167,7 +168,8 @@ func (m *KeyMapper) ReferencedKey(values []types.Datum) ([]byte, error) {
 	return key, err
 }
 
-// ownKey is like ReferencedKey for values of the referenced columns.
+// ownKey returns the key of the referenced index entry for values of the referenced columns, in the constraint's order.
+// Unlike ReferencedKey, it needs no type conversion.
 func (m *KeyMapper) ownKey(values []types.Datum) ([]byte, error) {
 	for i, at := range m.order {
 		m.scratch[i] = values[at]
@@ -176,7 +178,9 @@ func (m *KeyMapper) ownKey(values []types.Datum) ([]byte, error) {
 	return key, err
 }
 
-// invertible reports whether referencingValues can be used, and so an index of the referencing table.
+// invertible reports whether each referenced key corresponds to at most one set of referencing values, which
+// referencingValues computes. Only then can an index of the referencing table be used to find the rows that reference a
+// key.
 func (m *KeyMapper) invertible() bool {
 	return !slices.ContainsFunc(m.columns, func(c keyConversion) bool { return !c.invertible })
 }

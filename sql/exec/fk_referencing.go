@@ -68,13 +68,15 @@ func keyOrder(ix *catalog.Index, columns []catalog.ColumnID) []int {
 	return order
 }
 
-// foundRow is called with a row and the position of the values that it was found by. The row is valid during the call.
+// foundRow is the callback of a search for referencing rows. It receives a matching row, and as key the index of the
+// matched entry in the list of wanted keys. The row is valid only during the call.
 type foundRow func(key int, row []types.Datum) error
 
 var errFirstFound = errors.New("a row was found for the first key")
 
-// firstFound runs a search and returns the lowest position for which it finds a row, or -1. Errors name that key, as in
-// PostgreSQL, which checks keys in the order in which the statement has written them.
+// firstFound runs a search for the rows that match a list of keys, and returns the index of the first key that has a
+// match, or -1 if none has. A foreign key violation reports that key, because PostgreSQL checks keys in the order in
+// which the statement wrote them.
 func firstFound(search func(foundRow) error) (int, error) {
 	first := -1
 	err := search(func(key int, _ []types.Datum) error {
@@ -121,7 +123,8 @@ func (r *referencing) findEqual(
 		return r.findInAll(ctx, wanted, r.encode, r.encode, lock, each)
 	}
 	isPrimary := r.layout.Index.ID == r.table.Primary.ID
-	// Rows committed after the snapshot count too. If the rows are to be modified, locking them detects such rows.
+	// Rows that were committed after the snapshot must be found too, so read the latest data. The exception is a
+	// locking read of the primary index, where taking the locks already detects such rows.
 	f := fetcher{rt: r.rt, table: r.table, account: account{rt: r.rt}, latest: lock == kvpb.LockNone || !isPrimary}
 	defer f.close()
 	if isPrimary {
@@ -218,8 +221,9 @@ func (r *referencing) encode(values []types.Datum) (key []byte, err error) {
 	return key, nil
 }
 
-// findInAll searches the whole table. A row matches if rowKey of its values equals wantedKey of one of wanted. Only the
-// matching rows are locked.
+// findInAll scans the whole referencing table, for the case that no index can be used. It encodes each entry of wanted
+// with the function wantedKey, and each row's foreign key columns with the function rowKey. A row matches if the
+// encodings are equal. Only the matching rows are locked.
 func (r *referencing) findInAll(ctx context.Context, wanted [][]types.Datum,
 	wantedKey, rowKey func([]types.Datum) ([]byte, error),
 	lock kvpb.LockStrength, each foundRow) error {

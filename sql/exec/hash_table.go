@@ -83,7 +83,7 @@ func hashDatum(t *types.T, d types.Datum, scratch []byte) (uint64, []byte) {
 			return hashText(d.S), scratch
 		}
 	}
-	// Their key encoding would have to parse the document.
+	// Hash jsonb values directly, because computing their key encoding would require parsing the document.
 	if t.OID == oidJSONB || t.Elem != nil && t.Elem.OID == oidJSONB {
 		return types.HashTo(0, t, d), scratch
 	}
@@ -212,8 +212,8 @@ type hashTable struct {
 	keys    []int // columns of store
 	buckets []int32
 	hashes  []uint64 // by row
-	next    []int32  // by row: the next row of the bucket + 1
-	last    []int32  // by bucket: the last row of its chain + 1
+	next    []int32  // by row: 1 + the number of the next row in the same bucket; 0 at the end, -1 for a skipped row
+	last    []int32  // by bucket: 1 + the number of the last row in its chain, or 0 if it is empty
 	scratch []byte
 	batch   [vector.Size]uint64
 }
@@ -255,7 +255,8 @@ func (h *hashTable) insert(hash uint64) {
 	h.link(row, hash)
 }
 
-// skip adds the store's next row without making it findable.
+// skip reserves the hash table's slot for the store's next row, but links the row into no bucket, so that lookups never
+// find it. A hash join uses it for rows with a NULL key.
 func (h *hashTable) skip() {
 	h.hashes = append(h.hashes, 0)
 	h.next = append(h.next, -1)

@@ -77,7 +77,8 @@ func (b *builder) join(n *plan.Join) (Operator, schema, error) {
 	return j, out, nil
 }
 
-// demandOnRight returns the demand on the right side of a join, given the demand on its left side.
+// demandOnRight returns how many rows of a join's right input are certain to be read (see demand), given the same for
+// its left input.
 func demandOnRight(n *plan.Join, left demand) demand {
 	switch {
 	case n.Lateral && (n.Kind == plan.Semi || n.Kind == plan.Anti):

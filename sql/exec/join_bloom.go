@@ -22,7 +22,7 @@ type bloomFilter struct {
 }
 
 const (
-	// minBloomFilterRows is the estimated number of rows from which a scan gets Bloom filters.
+	// minBloomFilterRows is the smallest estimated row count of a scan for which Bloom filters are built.
 	minBloomFilterRows = 2 * vector.Size
 	// maxBloomFilterKeys keeps a Bloom filter within the processor's caches, at one to two bytes per key.
 	maxBloomFilterKeys = 1 << 20
@@ -82,8 +82,9 @@ func (b *builder) bloomColumns(n *plan.Join, j *hashJoin) (all []bloomColumn) {
 	return all
 }
 
-// sourceOf returns the scan that produces a column of n, provided that dropping the scan's rows with some value only
-// removes the rows of n that have this value. Otherwise it returns nil.
+// sourceOf returns the scan below n that produces column id, if it is safe to apply a Bloom filter on that column
+// there, and otherwise nil. It is safe if dropping the scan's rows with some value removes exactly the output rows of n
+// with that value. For example, it is not safe below a LIMIT, which would then return other rows.
 func sourceOf(n plan.Node, id plan.ColumnID) *plan.Scan {
 	if !slices.Contains(n.Output(), id) {
 		return nil

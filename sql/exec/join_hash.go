@@ -17,7 +17,7 @@ type hashJoin struct {
 	storedJoin
 	rt            *runtime
 	store         *rowStore
-	table         *hashTable // nil if all pairs are candidates
+	table         *hashTable // nil if the join has no equality columns, so that every pair of rows is a candidate
 	built         bool
 	nullRows      []int32 // right rows with a NULL key, in a null-aware join
 	input         *vector.Batch
@@ -28,7 +28,8 @@ type hashJoin struct {
 	nullAt        int
 	nextUnmatched int // next right row to examine for being unmatched
 	drained       bool
-	// firstDecides is set if one candidate is enough to know that the row has a match.
+	// firstDecides is set for a semi or anti join without a residual condition. The first candidate then proves that
+	// the left row has a match, and further candidates are skipped.
 	firstDecides bool
 	spill        *partitions
 	blocks       blocks

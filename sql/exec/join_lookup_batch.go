@@ -32,14 +32,17 @@ type lookupReader struct {
 	locker   *rowLocker // set for locking lookups in a secondary index
 	anyOrder bool       // see allowAnyOrder
 
-	taken int    // input rows read since Open
-	ended bool   // the input is exhausted
-	call  uint64 // runtime.calls + 1 when last added to runtime.reading
-	// gathered buffers the input rows. They are returned through out, in the sequence given by order.
+	taken int  // input rows read since Open
+	ended bool // the input is exhausted
+	// runtime.calls + 1 at the time when the reader was last added to runtime.reading, to add it only once per call
+	call uint64
+	// gathered buffers input rows so that they can be looked up in index order. order lists their row numbers sorted by
+	// lookup key, and out is the batch in which they are returned in that order.
 	gathered *rowStore
 	order    []int32
 	out      vector.Batch
-	// [first, end) are the rows of the current batch, numbered like the fetcher's origins.
+	// The current batch consists of the rows [first, end) of those passed to the fetcher, which tags each index entry
+	// with the number of its row (fetcher.origin).
 	first, end int
 	page       []kvpb.KeyValue
 	at         int
@@ -126,8 +129,9 @@ func (l *lookupReader) gather(ctx context.Context) error {
 	return nil
 }
 
-// sort orders the rows approximately, by the first bytes in which their keys differ. These bytes and the row number fit
-// in one integer, which is fast to sort.
+// sort sets l.order to the buffered rows in approximate key order. It skips the prefix that all keys share, packs the
+// next few bytes of each key and the row number into one uint64, and sorts these integers, which is much faster than
+// comparing whole keys.
 func (l *lookupReader) sort() {
 	var shared []byte
 	for _, w := range l.wanted {

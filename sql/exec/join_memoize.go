@@ -20,7 +20,8 @@ type memoized struct {
 	account account
 
 	key []byte
-	// rows is the result for key. It is being collected if recording is set, and has yet to be returned if hit is.
+	// rows is the result for the current outer values, which key encodes. On a cache miss, recording is set while rows
+	// is collected from the input. On a cache hit, hit is set and Next returns rows without running the input.
 	rows           [][]types.Datum
 	recording, hit bool
 	out            vector.Batch

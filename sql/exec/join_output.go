@@ -30,15 +30,17 @@ type joinOutput struct {
 	out           vector.Batch
 	row           vector.Batch // one candidate, see testInTurn
 	n, allocated  int
-	// pace determines capacity, the number of slots between flushes.
+	// capacity is the number of slots that can be filled between flushes. It is vector.Size, or 1 if pace limits the
+	// rows per step because the join has side effects.
 	pace     pace
 	capacity int
 	// source holds the left rows of all slots, and store their right rows. If store is nil, the caller that adds a
 	// candidate sets the right columns itself.
 	source *vector.Batch
 	store  *rowStore
-	// For each slot, leftRow is the left row's position in source, and isEnd says whether the slot ends that row.
-	// rightRow is the number of a candidate's right row, or, in an end slot, the left row's number in its batch.
+	// These slices have one element per slot. leftRow is the position of the slot's left row in source. isEnd is set if
+	// the slot is not a candidate but marks the end of that left row's candidates. For a candidate, rightRow is the
+	// number of the right row. For an end slot, it holds the left row's number within its batch instead.
 	leftRow  []int32
 	isEnd    []bool
 	rightRow []int32
@@ -123,13 +125,14 @@ func (p *joinOutput) ensure(columns []*vector.Vector) {
 	}
 }
 
-// add adds a candidate of the left row at position i of b, and returns the
-// position at which the caller sets the right row.
+// add adds a candidate pair whose left row is at position i of b. It returns the position in the vectors p.right at
+// which the caller must store the right row's values.
 func (p *joinOutput) add(b *vector.Batch, i int) int {
 	return p.addSlot(b, i, false, -1)
 }
 
-// addCopied adds a candidate whose right row is copied from a store. number identifies that row in marks.
+// addCopied adds a candidate pair of the left row at position i of b and the given row of the store s, whose values it
+// copies at once. The number parameter is the right row's bit in p.marks, the bitmap of matched right rows.
 func (p *joinOutput) addCopied(b *vector.Batch, i int, s *rowStore, row, number int) {
 	at := p.addSlot(b, i, false, int32(number))
 	for c := range p.right {
@@ -156,8 +159,8 @@ func (p *joinOutput) end(b *vector.Batch, i, n int) {
 	}
 }
 
-// fill copies, for the slots r, the columns that the condition uses if compared is set, and otherwise the other
-// columns.
+// fill copies column values from the left and right rows into the slots r. If the compared parameter is true, it copies
+// only the columns that the join condition uses. Otherwise it copies only the remaining columns.
 func (p *joinOutput) fill(r rows, compared bool) {
 	for c, v := range p.left {
 		if p.compared[c] == compared {
@@ -216,7 +219,9 @@ func (p *joinOutput) hasMatched(n int) bool {
 	return p.leftMarks[row>>6]&(1<<(row&63)) != 0
 }
 
-// flushBefore is flush for candidates whose collection has ended with an error, which may be nil.
+// flushBefore flushes the candidates that were added before the caller met the error failure, which may be nil. It
+// returns their rows together with the error, so that the consumer gets the rows first. An error that is not caused by
+// a row, such as a cancellation, is returned without rows.
 func (p *joinOutput) flushBefore(failure error) (*vector.Batch, error) {
 	if failure != nil && !dependsOnRows(failure) {
 		return nil, failure
@@ -225,8 +230,9 @@ func (p *joinOutput) flushBefore(failure error) (*vector.Batch, error) {
 	return out, cmp.Or(err, failure)
 }
 
-// flush tests the candidates and returns the rows that the join yields for
-// them, nil if there are none. With an error it returns the rows before the failing candidate.
+// flush tests the join condition on the buffered candidates and returns the resulting rows, or nil if there are none.
+// If the condition fails with an error for one candidate, flush returns the rows before that candidate together with
+// the error.
 func (p *joinOutput) flush() (*vector.Batch, error) {
 	if p.n == 0 {
 		return nil, nil

@@ -54,7 +54,8 @@ func (b *builder) limit(n *plan.Limit) (Operator, schema, error) {
 	return l, s, nil
 }
 
-// demandOnInput implements demand.
+// demandOnInput returns how many more input rows are certain to be read: the rest of the OFFSET, plus the rest of the
+// LIMIT or the consumer's demand, whichever is smaller.
 func (l *limit) demandOnInput() int {
 	rows := int64(l.demand.rows())
 	if l.left >= 0 {
@@ -63,7 +64,8 @@ func (l *limit) demandOnInput() int {
 	return int(max(min(rows, allRows-l.skip)+l.skip, 1))
 }
 
-// countedInput returns the operator whose rows correspond one to one to those of op, skipping projections.
+// countedInput returns the first operator at or below op that is neither a projection nor a measured wrapper. Since
+// those do not change the number of rows, a LIMIT on op also limits the rows of that operator.
 func countedInput(op Operator) Operator {
 	for {
 		switch o := op.(type) {
@@ -145,7 +147,9 @@ func (l *limit) Next(ctx context.Context) (*vector.Batch, error) {
 	return nil, nil
 }
 
-// withTies extends the n rows starting at first by the peers of the last row, and returns the new count.
+// withTies implements FETCH … WITH TIES once the limit has been reached. The n rows of b that start at row first are
+// within the limit. withTies returns n plus the number of following rows of b whose sort keys equal those of the last
+// row within the limit.
 func (l *limit) withTies(b *vector.Batch, first, n int) int {
 	if l.ties.length == 0 {
 		if n == 0 {

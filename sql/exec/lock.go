@@ -66,8 +66,10 @@ func (k *rowLocker) lockRows(ctx context.Context, keys [][]byte) ([][]byte, erro
 	})
 }
 
-// passesUpdates reports whether a lock is compatible with every update that was committed after the snapshot. That is
-// so for FOR KEY SHARE if the only key is the primary key, whose change deletes the stored row.
+// passesUpdates reports whether a row lock of the given strength can ignore updates that were committed after the
+// snapshot. FOR KEY SHARE conflicts only with deletions and key changes. If the table has no unique secondary index,
+// the only key is the primary key, and changing that deletes the stored row. Any update that left the row in place is
+// then harmless.
 func passesUpdates(t *catalog.Table, strength kvpb.LockStrength) bool {
 	return strength == kvpb.LockKeyShare &&
 		!slices.ContainsFunc(t.Indexes, func(ix catalog.Index) bool { return ix.Unique })
@@ -124,10 +126,13 @@ func (k *rowLocker) primaryKeyOf(l *rowenc.Layout, key, value []byte) ([]byte, e
 // statement thus waits for other writers itself, as in PostgreSQL, and does not leave that to the commit.
 type targetLocks struct {
 	locker *rowLocker
-	// scanned and filtered describe the input: its scan has a lock, and that scan has a filter. See fetcher.filtered.
+	// scanned is set if the scan that produces the rows was planned with a row lock, and filtered if that scan has a
+	// filter. Below SERIALIZABLE a filtered scan takes no locks after all (see fetcher.filtered), so the rows must be
+	// locked here.
 	scanned, filtered bool
-	// keyColumns are the key columns that an UPDATE assigns, and changed reads its new rows. A row in which one of
-	// them changes is locked FOR UPDATE, and any other row as strongly as strength says.
+	// keyColumns lists the key columns that an UPDATE assigns to, and changed reads the new version of each row. A row
+	// in which one of these columns really changes is locked FOR UPDATE. All other rows get the lock in the strength
+	// field.
 	keyColumns []catalog.ColumnID
 	changed    *rowReader
 	strength   kvpb.LockStrength

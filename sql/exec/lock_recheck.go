@@ -20,8 +20,8 @@ type recheckingLock struct {
 	// reader reads the rows as of the cursor's view, to tell which have changed.
 	reader    *rowLocker
 	recheck   scalar
-	positions []int            // of the recheck's fields in the batch
-	columns   []*vector.Vector // replace those at positions if a row has changed
+	positions []int            // batch positions of the columns that recheck recomputes, in the order of its fields
+	columns   []*vector.Vector // copies of those columns, which hold the recomputed values of changed rows
 }
 
 func (b *builder) recheckingLock(n *plan.LockRows, l *lockRows, s schema) (Operator, schema, error) {
@@ -100,7 +100,7 @@ func (r *recheckingLock) lock(ctx context.Context, b *vector.Batch) (changed []i
 // replace evaluates the query again for the changed rows. It puts their new values into out, and deselects those that
 // no longer meet the query's condition.
 func (r *recheckingLock) replace(b *vector.Batch, changed []int32) error {
-	r.rt.endCall() // Nothing may read in the background while the view is exchanged.
+	r.rt.endCall() // Stop background reads, because they use the read view that is replaced below.
 	view := r.rt.view
 	r.rt.step()
 	r.rt.view.Sequence = view.Sequence

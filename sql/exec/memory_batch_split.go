@@ -20,8 +20,9 @@ func repeatsValues(n plan.Node) bool {
 	return false
 }
 
-// maxRepeatedBytes is the size of a batch, counting every repetition of a value, from which it is split. It is larger
-// than vector.MaxBytes so that the batches of producers that count for themselves are left alone.
+// maxRepeatedBytes is the size above which a batch is split, where a repeated value counts once for each occurrence. It
+// is larger than vector.MaxBytes, so that batches that an operator has already limited to about that size are not split
+// again.
 const maxRepeatedBytes = 2 * vector.MaxBytes
 
 // isOversized reports whether the values of a batch exceed maxRepeatedBytes.
@@ -52,8 +53,9 @@ type splitter struct {
 	part   vector.Batch
 }
 
-// nextPart moves the rows to the front of its own vectors, for the reason given at isolateRow. It fails with 53200 if
-// the repetitions within a single row exceed the session's memory budget.
+// nextPart returns the next part of the batch. It copies the rows to the first positions of new vectors, so that the
+// values that consumers compute for one part overwrite those of the previous part and do not accumulate. It fails with
+// 53200 if the repetitions within a single row exceed the session's memory budget.
 func (s *splitter) nextPart(c *types.Context) (*vector.Batch, error) {
 	b := s.whole
 	s.source = s.source[:0]
@@ -78,7 +80,8 @@ func (s *splitter) nextPart(c *types.Context) (*vector.Batch, error) {
 	return &s.part, nil
 }
 
-// rowBytes returns the ValueBytes of the row at position i, and those of its largest value.
+// rowBytes returns the total size of the variable-length values in the row at position i, and the size of the largest
+// one.
 func rowBytes(columns []*vector.Vector, i int) (total, largest int64) {
 	for c := range columns {
 		bytes := ValueBytes(columns[c:c+1], i)

@@ -58,8 +58,9 @@ func (m *Memory) Grow(n int64) error {
 	return nil
 }
 
-// take reserves n bytes if that leaves at least 1/reserve of each budget free, or if it stays within the limits when
-// reserve is 0. Otherwise it reserves nothing and returns the budget that is full.
+// take reserves n bytes from m and from all its ancestors, and returns nil on success. The reserve parameter sets the
+// headroom that must remain in each budget: 4 means a quarter of its limit, and 0 means none. If a budget lacks the
+// room, take reserves nothing and returns that budget.
 func (m *Memory) take(n, reserve int64) *Memory {
 	for at := m; at != nil; at = at.parent {
 		used := at.used.Add(n)
@@ -81,7 +82,8 @@ func (m *Memory) take(n, reserve int64) *Memory {
 	return nil
 }
 
-// fits reports whether an operator that holds own bytes stays within its share if it reserves n more.
+// fits reports whether an operator stays within its share of every budget if it reserves n more bytes. The own
+// parameter is the number of bytes that it already holds. The share is described at Memory.
 func (m *Memory) fits(own, n int64) bool {
 	for ; m != nil; m = m.parent {
 		used := m.used.Load()
@@ -100,7 +102,7 @@ func (m *Memory) Shrink(n int64) {
 	}
 }
 
-// available returns the number of bytes that can still be reserved, capped at most.
+// available returns the number of bytes that can still be reserved, but no more than the argument most.
 func (m *Memory) available(most int64) int64 {
 	for ; m != nil; m = m.parent {
 		if m.limit > 0 {
@@ -146,9 +148,12 @@ func (a *account) take(n int64) error {
 	return nil
 }
 
-// fits charges n bytes for rows that are already in memory and could be spilled. It returns false if the account
-// exceeds its share, and the caller should then spill at once. The bytes are charged either way, unless the budget is
-// exhausted, in which case at most one batch is unaccounted. A query without a Disk gets error 53200 instead of false.
+// fits charges n bytes for rows that are already in memory and could be spilled. It returns false if the operator now
+// exceeds its share of the budget, and the caller should then spill at once.
+//
+// The bytes are charged even if the result is false, unless the budget is completely exhausted. In that case at most
+// one batch goes unaccounted until it is spilled. If the query has no Disk to spill to, fits never returns false, and
+// fails with 53200 when the budget is exhausted.
 func (a *account) fits(n int64) (bool, error) {
 	if a.used+n <= a.held {
 		a.used += n

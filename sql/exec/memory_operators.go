@@ -12,9 +12,10 @@ import (
 // small values. Ordinary plans stay within the allowances below and are not charged. Beyond them, a vector is charged
 // to the session when it is first used for a full batch, and the operators are discarded when the query is closed.
 const (
-	freeOperations = 64 // and as many constants and parameters
+	freeOperations = 64 // computed expressions; constants and parameters have a separate allowance of the same size
 	freeColumns    = 512
-	// freeValueBytes bounds the sum of the function results that are each too small to be charged.
+	// freeValueBytes is the allowance for function results that are individually too small to be charged. Once their
+	// total over the whole plan exceeds it, they are charged too.
 	freeValueBytes = 2 << 20
 	// freePlanBytes is the size of the largest plan whose operators are not charged.
 	freePlanBytes = 1 << 20
@@ -30,14 +31,19 @@ const (
 // footprint tracks what the operators of a plan keep alive, also between executions. The counters are atomic because a
 // scan evaluates expressions in several goroutines.
 type footprint struct {
-	// vectors is the number of expressions and columns, and full is set once a batch was not short.
+	// vectors is the number of vectors in the plan, one for each computed expression and output column. full is set
+	// once any batch has had more than shortBatch rows, from which point the vectors are assumed to have their full
+	// size.
 	vectors int64
 	full    atomic.Bool
-	// values and pages are the sums of the peaks of all calls and of all fetchers, in bytes.
+	// values is the sum, over all function calls in the plan, of the largest results that each has held. pages is the
+	// same sum over the pages of all fetchers. Both are in bytes.
 	values, pages atomic.Int64
 }
 
-// raise records that one contributor to a sum, whose peak is *peak, now uses the given bytes.
+// raise maintains *sum as the total of the peak sizes of several users of memory. One of them, whose peak so far is
+// *peak, now uses the given bytes. If that is a new peak and not negligible, raise updates *peak and adds the increase
+// to *sum.
 func raise(sum *atomic.Int64, peak *int64, bytes int64) {
 	if bytes > negligibleBytes && bytes > *peak {
 		sum.Add(bytes - *peak)
@@ -77,13 +83,15 @@ func (m *valueMemory) chargeUntilClose(rt *runtime, bytes int64) error {
 	return err
 }
 
-// vectorMeter charges for the vector of one expression. The zero value, for one within the allowances, does nothing.
+// vectorMeter charges the session for the result vector of one expression. Expressions within the plan's free allowance
+// (freeOperations) get the zero value, which charges nothing.
 type vectorMeter struct {
 	rt     *runtime
 	memory *valueMemory
 }
 
-// meter counts an expression in *count, and returns its meter.
+// meter increments *count, the number of expressions of one kind in the plan, and returns the vectorMeter for the new
+// expression. The meter charges nothing for the first freeOperations expressions.
 func (b *builder) meter(count *int) vectorMeter {
 	if *count++; *count <= freeOperations {
 		return vectorMeter{}
@@ -91,7 +99,8 @@ func (b *builder) meter(count *int) vectorMeter {
 	return vectorMeter{rt: b.rt}
 }
 
-// charge must be called before the vector is filled for some rows.
+// charge charges the session for a full vector, the first time that the rows r need more than a short one. It must be
+// called before the vector is filled.
 func (m *vectorMeter) charge(r rows) error {
 	if m.rt == nil || r.end() <= shortBatch {
 		return nil
@@ -102,13 +111,15 @@ func (m *vectorMeter) charge(r rows) error {
 	return cmp.Or(m.rt.ctx.Err(), m.memory.chargeUntilClose(m.rt, fullVectorBytes))
 }
 
-// meteredScalar is an operation beyond freeOperations.
+// meteredScalar wraps an expression that exceeds the plan's free allowance (freeOperations), and charges the session
+// for its result vector.
 type meteredScalar struct {
 	scalar
 	meter vectorMeter
 }
 
-// metered wraps a compiled operation if it has to be charged. An AND stays as it is, because selectTrue looks for it.
+// metered wraps a compiled expression in a meteredScalar if the plan has used up its free allowance of vectors. An AND
+// is never wrapped, because selectTrue recognizes it by its Go type.
 func (b *builder) metered(s scalar) scalar {
 	if l, ok := s.(*logic); ok && !l.or || isSingle(s) {
 		return s

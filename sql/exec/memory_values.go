@@ -10,19 +10,22 @@ import (
 // the expression is evaluated again or the query is closed.
 type valueMemory struct {
 	types.Reservation
-	// outer is the reservation that begin has replaced.
+	// outer is the reservation that the types.Context had before begin, and that end restores.
 	outer *types.Reservation
-	// listedIn is the last execution in whose largeValues the reservation was listed.
+	// listedIn is the number of the last execution in which the reservation was added to runtime.largeValues. It
+	// prevents adding the reservation twice in one execution.
 	listedIn uint64
 }
 
-// begin releases the previous results and directs the reservations of calls under c to m, until end is called.
+// begin starts an evaluation. It releases the memory of the previous results, and makes m the reservation to which
+// functions that are called with c charge their memory, until end is called.
 func (m *valueMemory) begin(c *types.Context) {
 	m.Release()
 	m.outer, c.Reservation = c.Reservation, &m.Reservation
 }
 
-// end undoes begin, and arranges for the release of the memory that m still holds.
+// end restores the reservation that c had before begin. If m still holds memory, end registers it for release when the
+// query is closed, or releases it at once if the runtime has no Query.
 func (m *valueMemory) end(rt *runtime, c *types.Context) {
 	c.Reservation = m.outer
 	switch {

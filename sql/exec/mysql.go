@@ -61,8 +61,9 @@ func (u *upsert) notInserted(row []types.Datum) {
 	}
 }
 
-// checkReferencesNow checks the foreign keys of a new row at once under INSERT IGNORE, which leaves out a row that
-// violates one. own are the row's own arbiter keys, to which it may refer.
+// checkReferencesNow checks the foreign keys of a new row before it is written, because INSERT IGNORE must skip a
+// violating row instead of failing at the end of the statement. It does nothing for other statements. The own parameter
+// holds the row's keys in the table's unique indexes, so that a row may reference itself.
 func (u *upsert) checkReferencesNow(ctx context.Context, row []types.Datum, own [][]byte) error {
 	k := &u.rt.keyChecks
 	for i := 0; u.conflict.SkipViolations && i < len(u.table.ForeignKeys); i++ {

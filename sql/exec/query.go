@@ -76,8 +76,8 @@ func (p *Prepared) Start(ctx context.Context, env *Env) (*Query, error) {
 	}
 	rt.keyChecks.reset()
 	for _, w := range rt.writers {
-		// A writer that this execution has not opened yet must not hold writes of a failed one, or a peer would send
-		// them.
+		// Discard writes that a failed execution left pending. Otherwise another writer of the same table could flush
+		// them before this writer is opened and reset.
 		w.discard()
 	}
 	p.query = Query{prepared: p, Columns: p.positions}
@@ -105,8 +105,8 @@ type Query struct {
 	buffered *spool
 	out      *vector.Batch
 	emitted  int
-	// ahead holds the rows that ReadAhead has buffered, of which passed have been returned. drained is set if ReadAhead
-	// reached the end of the query.
+	// ahead holds the rows that ReadAhead has buffered, and passed is the number of those that Next has already
+	// returned. drained is set if ReadAhead reached the end of the query.
 	ahead   *spool
 	passed  int
 	drained bool

@@ -17,7 +17,9 @@ import (
 func (rt *runtime) send(ctx context.Context, b *txn.Batch) ([]kvpb.Response, error) {
 	b.View = &rt.view
 	responses, err := rt.env.Txn.Send(ctx, b)
-	// A statement with a single writer does not come back to the rows that it has modified.
+	// Only a locking read must skip the rows that the transaction has modified since the read view was taken. A
+	// statement that writes without data-modifying CTEs needs no such check, because it never reads a row again after
+	// modifying it.
 	if err != nil || rt.writes && !rt.modifyingCTEs || b.AllWrites || len(b.Requests) == 0 ||
 		!isLockingRead(&b.Requests[0]) {
 		return responses, err
@@ -78,7 +80,7 @@ func (rt *runtime) dropModified(ctx context.Context, requests []kvpb.Request, re
 // changes computed from it would corrupt the indexes.
 type unmodifiedRows struct {
 	writer *tableWriter
-	reader *rowReader // of the rows as they were read
+	reader *rowReader // extracts the old version of each row from the input
 	// repeats is set if the node's own input can yield a row more than once.
 	repeats bool
 	// merge makes a second modification an error instead of skipping it.

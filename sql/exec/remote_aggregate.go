@@ -136,8 +136,10 @@ func (d *remoteAggregate) begin(ctx context.Context) error {
 	return nil
 }
 
-// runWorker sends the fragment for each span that it takes from the queue. After an error or a response with plain
-// rows, it passes all further spans to the scan, which meets any error itself.
+// runWorker takes spans from the queue, sends the encoded fragment to each span's leaseholder, and delivers the
+// results. If a request fails, or the leaseholder returns plain rows instead of running the fragment, the worker gives
+// up on pushdown. It then hands this span and all its later ones back to the gateway's scan, which runs into any
+// lasting error itself and reports it.
 func (d *remoteAggregate) runWorker(ctx context.Context, encoded []byte, spans <-chan keySpan) {
 	rt := d.scan.rt
 	f := fetcher{

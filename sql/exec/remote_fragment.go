@@ -24,15 +24,16 @@ type fragment struct {
 	Reads        []plan.TableColumn `json:"reads"`
 	Filter       []*expression      `json:"filter,omitempty"`
 	BloomFilters []bloomFilter      `json:"sieves,omitempty"`
-	// If Aggregated is set, the scan's rows pass through Operators and then an Aggregate of GroupBy and Partials.
+	// If Aggregated is set, the scan's rows pass through Operators in order, and are then grouped by the columns
+	// GroupBy to compute the partial aggregates in Partials.
 	Operators  []fragmentOperator `json:"stages,omitempty"`
 	Aggregated bool               `json:"aggregated,omitempty"`
 	GroupBy    []plan.ColumnID    `json:"groupBy,omitempty"`
 	Partials   []partial          `json:"partials,omitempty"`
 }
 
-// partial is the wire form of a plan.AggregateItem. Its column ID is -1 minus its position, which cannot collide with
-// the IDs of a plan.
+// partial is the wire form of one partial aggregate (a plan.AggregateItem). It carries no column ID. The leaseholder
+// numbers the partial aggregates -1, -2 and so on, which cannot collide with the plan's positive IDs.
 type partial struct {
 	Function  *overload       `json:"function"`
 	Arguments []plan.ColumnID `json:"arguments,omitempty"`
@@ -49,7 +50,8 @@ type expression struct {
 	Null      bool                `json:"null,omitempty"`
 	Function  *overload           `json:"function,omitempty"`
 	Truth     plan.Truth          `json:"truth,omitempty"`
-	// Flag is the Scalar's boolean field: Negated, Least or All.
+	// Flag holds the one boolean field that some expression types have: Negated (as in IS NOT NULL), Least (LEAST
+	// instead of GREATEST) or All (ALL instead of ANY).
 	Flag bool `json:"flag,omitempty"`
 }
 

@@ -142,7 +142,9 @@ func (p *fragmentBuilder) expression(e plan.Scalar) *expression {
 	if isExecutionConstant(e) {
 		return p.value(e)
 	}
-	// The leaseholder has the default settings, on which the immutable output of floats and bytea depends.
+	// The text output of floats and bytea counts as immutable, but depends on extra_float_digits and bytea_output, and
+	// the leaseholder uses their defaults. If this session's values would change the output, do not push down calls and
+	// casts that may produce such text.
 	if settings := p.b.rt.env.Types; settings.ExtraFloatDigits < 0 || settings.ByteaEscape {
 		switch e.(type) {
 		case *plan.Cast, *plan.Call:

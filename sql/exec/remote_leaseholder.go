@@ -79,8 +79,9 @@ func replaceRows(ctx context.Context, encoded []byte, a *kvpb.Response) bool {
 	return true
 }
 
-// foundRows is the Transaction of a fragment. It answers the first scan with the rows that were already read,
-// regardless of the span.
+// foundRows is the fake Transaction under which a leaseholder runs a fragment. It holds the rows that the KV read has
+// already returned. It answers the fragment's first scan request with all of them, whatever the span, and later
+// requests with none.
 type foundRows []kvpb.KeyValue
 
 func (f *foundRows) Step() {}
@@ -95,8 +96,9 @@ func (f *foundRows) Send(context.Context, *txn.Batch) ([]kvpb.Response, error) {
 	return []kvpb.Response{{Rows: rows}}, nil
 }
 
-// runFragment runs a fragment over rows and returns the encoded result: the number of row counts, the row counts of the
-// scan and of each operator, and the output rows as chunks.
+// runFragment runs the encoded fragment raw over the rows in found. The result begins with a list of row counts for
+// EXPLAIN ANALYZE, as uvarints: the length of the list, then the rows produced by the scan and by each operator. The
+// output rows follow as chunks (see spill_chunk.go).
 func runFragment(ctx context.Context, raw []byte, found foundRows) ([]byte, error) {
 	p, err := readFragment(raw)
 	if err != nil {

@@ -51,7 +51,9 @@ const (
 	maxBroadcastRows  = 16 * vector.Size
 )
 
-// canPushDown reports whether a node can process each part of its first input independently.
+// canPushDown reports whether a plan node can run on the leaseholders. That requires that it gives the same rows when
+// it is applied separately to each range's part of its first input. A right or full join does not, because it must see
+// all left rows to know which right rows are unmatched.
 func canPushDown(n plan.Node) bool {
 	switch n := n.(type) {
 	case *plan.Project, *plan.Filter:

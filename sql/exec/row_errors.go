@@ -35,8 +35,9 @@ func dependsOnRows(err error) bool {
 // (measured) passes the rows on and reports the error in the next call.
 type laterError struct{ error }
 
-// rowsThenError is the result of Next for an operator that has produced b, which may be nil or empty, before it
-// met err, which may be nil.
+// rowsThenError builds the return values of Next for an operator that produced the rows b and then met err. Either may
+// be nil. If there are rows and the error was caused by a later row, it returns both and wraps the error in a
+// laterError, so that the consumer sees the rows first. Any other error is returned without rows.
 func rowsThenError(b *vector.Batch, err error) (*vector.Batch, error) {
 	switch {
 	case b == nil || b.Length == 0:
@@ -67,8 +68,9 @@ func (b *builder) conditions(es []plan.Scalar, s schema) ([]scalar, error) {
 	return compiled, err
 }
 
-// selectUntilError is selectTrue, except that it returns, together with an error, the rows that passed before the
-// failing one. dst must not share memory with r.
+// selectUntilError narrows r to the rows for which all conditions are true, like selectTrue. If a condition raises an
+// error for some row, it returns the rows that passed before that row together with the error. The result may use the
+// memory of dst, which must not overlap r.
 func selectUntilError(conditions []scalar, b *vector.Batch, r rows, dst []int32) (rows, []int32, error) {
 	kept, dst, err := selectTrue(conditions, b, r, dst)
 	if err == nil {

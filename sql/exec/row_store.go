@@ -44,7 +44,7 @@ type storedColumn struct {
 	floats   []float64
 	strings  []string
 	decimals []vector.Decimal
-	refs     []any // for decimals, extends only to the last Large value
+	refs     []any // for numerics, holds only those too large for decimals, and ends after the last of them
 }
 
 func (c *storedColumn) null(i int) bool {
@@ -59,8 +59,8 @@ func (c *storedColumn) setNull(i int) {
 	c.nulls[i>>6] |= 1 << (i & 63)
 }
 
-// append appends value i of v. at must be the column's current length. It returns the bytes that the value uses outside
-// its slot.
+// append appends value i of v. at must be the column's current length. It returns the size of the value's
+// variable-length data, such as a string's bytes, which rowStore.slot does not include.
 func (c *storedColumn) append(v *vector.Vector, i, at int) int64 {
 	null := v.Null(i)
 	if null {
@@ -103,7 +103,8 @@ func (c *storedColumn) setLarge(at int, ref any) int64 {
 	return types.RefSize(ref)
 }
 
-// setNumeric stores a numeric at an existing position, and returns the bytes that it uses outside its slot.
+// setNumeric stores a numeric at an existing position. It returns the extra bytes that the value needs if it is too
+// large for the 64-bit form, and otherwise 0.
 func (c *storedColumn) setNumeric(at int, d *apd.Decimal) int64 {
 	var ok bool
 	if c.decimals[at], ok = vector.DecimalOf(d); !ok {
@@ -128,7 +129,8 @@ func (c *storedColumn) ownLast(texts *vector.StringArena) {
 	}
 }
 
-// appendDatum is append for a datum.
+// appendDatum appends d. at must be the column's current length. It returns the size of the value's variable-length
+// data.
 func (c *storedColumn) appendDatum(d types.Datum, at int) int64 {
 	if d.Null {
 		c.setNull(at)
@@ -239,8 +241,8 @@ func (c *storedColumn) reset() {
 		c.decimals[:0], c.refs[:0]
 }
 
-// keep compacts the column to the given rows, which must be in ascending order. It returns the bytes that their values
-// use outside their slots.
+// keep compacts the column to the given rows, which must be in ascending order. It returns the total size of their
+// variable-length data.
 func (c *storedColumn) keep(rows []int32, texts *vector.StringArena) (bytes int64) {
 	nulls := c.nulls
 	c.nulls = nil
@@ -316,8 +318,8 @@ func newRowStore(rt *runtime, ts []*types.T) *rowStore {
 	return s
 }
 
-// appendRow adds the row at position i of some vectors. It copies strings, because callers keep only few of a batch's
-// rows.
+// appendRow adds the row at position i of some vectors. It copies strings, because its callers keep only a few rows of
+// each batch, and a shared string would keep the batch's whole buffer alive.
 func (s *rowStore) appendRow(columns []*vector.Vector, i int) {
 	s.uncharged += s.slot
 	for c := range s.columns {

@@ -39,7 +39,8 @@ type scan struct {
 	anyOrder     bool          // see allowAnyOrder
 	bloomFilters []bloomFilter // added by hash joins above, between Open and the first Next
 	begun        bool          // Next was called since Open
-	failure      error         // the filter's error for the row after those returned
+	// error that the filter raised for a row; reported after the rows before it have been returned
+	failure error
 	// For EXPLAIN, remoteAggregate is the aggregate that may be pushed down with this scan, grouped says whether it
 	// was, and readers is the number of parallel readers.
 	remoteAggregate *remoteAggregate
@@ -159,7 +160,7 @@ func (s *scan) Open(ctx context.Context) error {
 	if s.left > 0 && len(s.filter) == 0 {
 		first = s.left
 	} else if l := s.limit; l != nil && l.left > 0 && len(s.filter) == 0 {
-		// may come from parameters, which the planner did not know
+		// Size the first page by the LIMIT above. The planner could not do so if the limit is a parameter.
 		first = min(l.skip, lastPageRows) + min(l.left, lastPageRows)
 	}
 	s.pushDown = s.shouldPushDown(ctx)
@@ -195,8 +196,9 @@ func (s *scan) decode(out *scanned, n int) error {
 	return nil
 }
 
-// decodeSelected decodes each column only for the entries that have passed the conditions and Bloom filters before its
-// first use.
+// decodeSelected filters the index entries r and decodes their columns lazily. It decodes a column just before the
+// first condition or Bloom filter that needs it, and only for the entries that have passed so far. The remaining
+// columns are decoded last, for the entries that passed everything.
 func (s *scan) decodeSelected(out *scanned, r rows) (rows, error) {
 	if err := s.entries.Locate(s.page[:r.n]); err != nil {
 		return r, err

@@ -36,16 +36,21 @@ type fetcher struct {
 	// latest makes the fetcher read the latest committed data instead of the snapshot.
 	latest bool
 	lock   plan.Locking
-	// Below SERIALIZABLE a statement locks only the rows that it returns or changes. If statementRows is set, the
-	// fetcher therefore ignores the keys that are not in the snapshot. If filtered is set as well, a filter may still
-	// reject rows, so the fetcher locks none and leaves that to targetLocks.
+	// statementRows is set if the fetcher reads the rows that the statement itself returns or changes, as opposed to
+	// the rows of a constraint check. Below SERIALIZABLE only those rows may be locked, so the fetcher then ignores
+	// keys that are not in the snapshot.
+	//
+	// filtered is set if a filter may still reject some of the fetched rows. In that case the fetcher takes no locks
+	// below SERIALIZABLE, and targetLocks later locks the rows that passed.
 	statementRows, filtered bool
-	// pace bounds the rows of a page if they are going to be locked.
+	// pace limits the size of a page in a locking read, so that the fetcher does not lock rows that the query's
+	// consumer may never read.
 	pace pace
 	// most is the row limit of the next page. It grows from page to page.
 	most int64
-	// doublings is how often maxGets and maxScans have been doubled. Batches grow while lookups return little data,
-	// because waking other processors costs as much as dozens of lookups.
+	// doublings is the number of times that the limits on requests per batch, maxGets and maxScans, have been doubled.
+	// They grow while the lookups return little data, because each batch has a fixed cost: waking other processors
+	// takes as long as dozens of lookups.
 	doublings int
 	spans     []keySpan // spans left to read, in reading order
 	origins   []int32   // optional: a caller-defined tag for each span
@@ -55,7 +60,7 @@ type fetcher struct {
 	// borrowed is set if page is the slice of a response and not a copy.
 	borrowed bool
 	account  account
-	peak     int64 // see footprint.pages
+	peak     int64 // size of the largest page so far, in bytes; see footprint.pages
 	// buffers alternate as the memory of pages: one is consumed while the other is filled.
 	buffers [2]kvpb.Buffer
 	turn    int
@@ -114,8 +119,9 @@ func (f *fetcher) next(ctx context.Context) ([]kvpb.KeyValue, error) {
 	return f.page, nil
 }
 
-// fetch reads the first remaining spans. A batch has either point lookups or scans but not both, because a limit could
-// otherwise let a later span overtake an earlier one.
+// fetch sends one request batch for the next spans and collects its rows. A batch has either point lookups or scans but
+// not both. In a mixed batch, a scan could stop at the row limit while a later lookup still returned its row, which
+// would put the rows out of order.
 func (f *fetcher) fetch(ctx context.Context) error {
 	if f.ahead != nil {
 		select {
@@ -244,8 +250,8 @@ func (f *fetcher) prepare() {
 	if points {
 		f.batch.GetBytes = f.batch.TargetBytes
 	} else {
-		// Full-sized fragment requests have no row limit, because their results are small and every request has to
-		// carry the fragment.
+		// Once pages have grown to their full size, a request with a fragment is limited only by bytes and not by rows.
+		// Its result is small, and fewer requests mean that the fragment is sent less often.
 		if f.fragment == nil || f.most < lastPageRows {
 			f.batch.MaxKeys = min(f.most, int64(wanted))
 		}

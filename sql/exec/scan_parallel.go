@@ -80,8 +80,9 @@ func (s *scan) parallelize(ctx context.Context) error {
 	return nil
 }
 
-// A scan of at least minSubdivideRows rows subdivides its ranges if it has fewer than spansPerReader for each
-// processor. Otherwise some readers would finish long before the others.
+// A parallel scan that is expected to read at least minSubdivideRows rows splits its ranges into smaller spans, unless
+// it already has spansPerReader spans for each processor. With only a few large spans, some readers would finish long
+// before the others.
 const (
 	minSubdivideRows = 100 * vector.Size
 	spansPerReader   = 4
@@ -114,7 +115,8 @@ func queueOf(spans []keySpan) <-chan keySpan {
 	return queue
 }
 
-// readParts is like read, but continues with the next span from parts, unless parts is nil.
+// readParts fills out with the next batch, like read. When the scan's current span is exhausted, it takes another from
+// the queue parts, which the readers of a parallel scan share. parts is nil if the scan is not parallel.
 func (s *scan) readParts(ctx context.Context, out *scanned, parts <-chan keySpan) (more bool, err error) {
 	for {
 		if more, err = s.read(ctx, out); more || err != nil || parts == nil {

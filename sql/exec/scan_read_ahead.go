@@ -16,8 +16,9 @@ import (
 // While a goroutine runs, it has exclusive use of its scan. It stops before the query returns rows to the caller, which
 // may then write. Batches that remain in full are returned first afterwards.
 type scanAhead struct {
-	call   uint64 // runtime.calls + 1 when last added to runtime.reading
-	read   int    // number of batches read in this call
+	// runtime.calls + 1 at the time when the scan was last added to runtime.reading, to add it only once per call
+	call   uint64
+	read   int // number of batches read during the current call of Query.Next
 	free   chan *scanned
 	full   chan scanResult
 	lent   *scanned // the batch that Next returned last
@@ -35,7 +36,8 @@ type scanResult struct {
 }
 
 const (
-	// aheadAfter is the number of batches in one call after which a scan starts to read ahead.
+	// aheadAfter is the number of batches that a scan must read within one call of Query.Next before it starts to read
+	// ahead.
 	aheadAfter = 8
 	// aheadBatches is the number of batches that are buffered for each reader.
 	aheadBatches = 4
@@ -162,7 +164,8 @@ func (a *scanAhead) readInto(ctx context.Context, reader *scan, batch *scanned) 
 		}
 	}()
 	if more, err = reader.readParts(ctx, batch, a.parts); more && err == nil {
-		// After a failure computed is empty, and the projection evaluates the batch itself.
+		// Evaluate the projection above the scan in this goroutine too. An error is ignored here: computed stays empty,
+		// so the project operator evaluates the batch itself and reports the error at the right row.
 		batch.computed, _ = appendValues(batch.computed[:0], batch.items, &batch.Batch)
 	}
 	return more, err

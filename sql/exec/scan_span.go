@@ -73,7 +73,9 @@ func (x *indexSpan) keySpan(l *rowenc.Layout, scratch []types.Datum) (keySpan, b
 	return s, ok, values, err
 }
 
-// ranged returns the span under prefix in which key column number at lies within the bounds.
+// ranged returns the key span for a range condition such as "a = 1 AND b > 5". prefix encodes the values of the
+// equality columns, and the parameter at is the index of the next key column, to which x.low and x.high apply. The
+// boolean result is false if the span is empty.
 func (x *indexSpan) ranged(l *rowenc.Layout, prefix []byte, at int) (keySpan, bool, error) {
 	t, descending := l.KeyColumn(at)
 	// first and last are the bounds in key order, which is reversed for a descending column.

@@ -16,8 +16,8 @@ type sorter struct {
 	left   int64 // rows remaining under the limit, or -1 if there is none
 	filled bool  // the rowSorter has rows to return
 	end    bool  // the input is exhausted
-	// For an incremental sort, presorted lists the prefix columns, and groupKey has their values in the current group.
-	// batch and at give the next input row.
+	// These fields are used for an incremental sort. presorted lists the columns by which the input is already sorted,
+	// and groupKey holds their values for the current group. The next input row is row number at of batch.
 	presorted []int
 	groupKey  *rowStore
 	batch     *vector.Batch

@@ -48,7 +48,8 @@ func compareFloats(a, b float64) int {
 	return 0
 }
 
-// compareNulls orders two values of which at least one is NULL.
+// compareNulls orders two values of which at least one is NULL. a and b say whether the first and the second value is
+// NULL.
 func compareNulls(a, b, nullsFirst bool) int {
 	switch {
 	case a == b:

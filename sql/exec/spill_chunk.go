@@ -56,7 +56,8 @@ func (r *run) write(s *rowStore, rows []int32) error {
 			bytes += s.rowBytes(int(rows[n]))
 			n++
 		}
-		// The columns of a row may share one large value, which the chunk repeats for each of them.
+		// Check that the budget has room for the encoded chunk. It can be much larger than the rows are in memory,
+		// because several columns of a row may share one large value, which the chunk stores once for each column.
 		if bytes > vector.MaxBytes {
 			chunk := account{rt: s.account.rt}
 			if err := chunk.grow(bytes); err != nil {

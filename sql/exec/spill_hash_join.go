@@ -7,7 +7,9 @@ import (
 	"github.com/cairndb/cairn/sql/vector"
 )
 
-// blocks is the state of the block nested loop.
+// blocks is the state of a hash join that has fallen back to a block nested loop. The right input is loaded one
+// memory-sized block at a time, and the left input, which is saved on disk in the run left, is read again for each
+// block.
 type blocks struct {
 	active bool
 	// ahead is the first batch of the next block, or nil if the current block is the last.
@@ -48,8 +50,9 @@ func (j *hashJoin) partitionInputs(ctx context.Context) error {
 	return err
 }
 
-// endBlock ends a block of the right side. If another block follows, it saves the left side so that it can be read
-// again.
+// endBlock is called when the right rows in memory have filled a block of the block nested loop. It reads one batch
+// ahead to learn whether another block follows. If so, it saves the left input to disk, unless that was done for an
+// earlier block, so that it can be read once per block.
 func (j *hashJoin) endBlock(ctx context.Context) error {
 	ahead, err := j.nextRight(ctx)
 	if err != nil {

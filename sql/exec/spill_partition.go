@@ -184,7 +184,8 @@ func (p *partitions) next() (bool, error) {
 	return true, nil
 }
 
-// close finishes the runs of the current level and queues them as partitions.
+// close ends the spilling of the current input or partition. It flushes the buffered rows, and adds the new partitions
+// to p.waiting.
 func (p *partitions) close() error {
 	total := int64(0)
 	for _, s := range p.sides {

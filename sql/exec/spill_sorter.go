@@ -24,7 +24,8 @@ type rowSorter struct {
 	runs    []*run
 	merge   *merger
 	out     *vector.Batch
-	// For EXPLAIN, peak is the peak memory and disk the size of the initial runs, in bytes.
+	// peak is the largest amount of memory that the sorter has used, and disk is the total size of the runs that it has
+	// spilled, not counting merge passes. Both are in bytes, for EXPLAIN ANALYZE.
 	peak, disk int64
 }
 
@@ -74,7 +75,8 @@ func (s *rowSorter) add(columns []*vector.Vector, r rows) error {
 	return err
 }
 
-// sort sets order for the rows in store.
+// sort sorts the rows in memory. It sets s.order to their row numbers in sorted order, cut off at s.limit if there is a
+// limit.
 func (s *rowSorter) sort() {
 	s.peak = max(s.peak, s.store.account.used)
 	s.order = s.store.sorted(s.keys, s.order)
@@ -83,7 +85,8 @@ func (s *rowSorter) sort() {
 	}
 }
 
-// prune keeps only the limit smallest rows of store, in their insertion order.
+// prune discards the rows in memory that cannot be part of a top-N result. It keeps the s.limit smallest rows, in their
+// insertion order, so that the sort stays stable.
 func (s *rowSorter) prune() error {
 	s.sort()
 	slices.Sort(s.order)
@@ -110,7 +113,8 @@ func (s *rowSorter) spill() error {
 	return nil
 }
 
-// finish ends the input. It sorts the rows in memory, or merges runs until one pass can merge the rest.
+// finish is called after the last row has been added. If nothing was spilled, it sorts the rows in memory. Otherwise it
+// merges the spilled runs into longer ones, until few enough remain for next to merge them all at once.
 func (s *rowSorter) finish(ctx context.Context) error {
 	s.emitted = 0
 	if len(s.runs) == 0 {
@@ -135,7 +139,10 @@ func (s *rowSorter) finish(ctx context.Context) error {
 	}
 }
 
-// mergePass reduces the number of runs by merging adjacent ones, as many at a time as first merges.
+// mergePass makes one pass of the external merge sort: it merges each group of adjacent runs into one longer run, and
+// returns the new list of runs. The parameter first is the merger that the caller has already opened for the first
+// group. It holds as many runs as fit in memory, and later groups are limited to the same number. For example, with
+// groups of 4, 10 runs become 3.
 func (s *rowSorter) mergePass(ctx context.Context, first *merger) ([]*run, error) {
 	var merged []*run
 	width, left := len(first.readers), s.runs

@@ -12,7 +12,7 @@ import (
 type spool struct {
 	rt    *runtime
 	types []*types.T
-	rows  *rowStore // the rows from number first on
+	rows  *rowStore // the rows in memory; the earlier ones, numbered below first, are on disk
 	first int
 	run   *run // nil while all rows are in memory
 	order []int32
@@ -23,7 +23,8 @@ type spool struct {
 	bytes   int64   // in-memory size of all rows, including spilled ones
 }
 
-// spoolPages is the number of cached chunks, and thus of positions that can be read alternately without I/O.
+// spoolPages is the number of spilled chunks that a spool caches. A reader can alternate between that many places in
+// the spool, such as the current row and the edges of its window frame, without reading from disk each time.
 const spoolPages = 4
 
 type spoolPage struct {

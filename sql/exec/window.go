@@ -18,13 +18,14 @@ type window struct {
 	items     []*windowItem
 	sorter    *rowSorter
 	sorted    bool
-	// The working set consists of one or more whole partitions. If the sort did not spill, it is [begin, end) of the
-	// sorter's rows. Otherwise it is in rows, and batch and at give the next sorted row.
+	// These fields hold the working set, which consists of the whole partitions whose results are currently being
+	// computed or returned. If the sort did not spill, the working set is the rows [begin, end) of the sorter's sorted
+	// order. Otherwise it is copied into the spool rows, and the next sorted row is row number at of batch.
 	begin, end int
 	rows       *spool
 	batch      *vector.Batch
 	at         int
-	key        *rowStore // the current partition's values of the columns in keyed
+	key        *rowStore // the current partition's PARTITION BY values; keyed lists the positions of those columns
 	keyed      []int
 	keys       []*vector.Vector
 

@@ -118,7 +118,9 @@ func (f *frame) bounds(p *partitionRows, row int) (start, end int, err error) {
 	return start, max(start, end), err
 }
 
-// edge returns the first row of the frame if first is set, and otherwise the row after its last.
+// edge returns the row number at which the frame bound b lies for the given row. If the first parameter is true, b is
+// the frame's start and the result is the frame's first row. Otherwise b is the frame's end and the result is the row
+// after its last.
 func (f *frame) edge(p *partitionRows, row int, b *frameBound, first bool) (int, error) {
 	n := p.length
 	switch b.kind {
@@ -149,7 +151,8 @@ func (f *frame) edge(p *partitionRows, row int, b *frameBound, first bool) (int,
 	}
 }
 
-// applyOffset moves position at by the bound's offset. The result is -1 before the first position, and at most n.
+// applyOffset computes "offset PRECEDING" or "offset FOLLOWING" from the row or peer group numbered at, out of n. The
+// result is clamped to -1 if it lies before the first one, and to n if it lies after the last.
 func applyOffset(at, n int, b *frameBound) int {
 	if b.kind == plan.Preceding {
 		if b.value.I > int64(at) {
@@ -216,7 +219,8 @@ func (f *frame) rangeEdge(p *partitionRows, row int, b *frameBound, first bool) 
 		// The limit lies beyond all finite values of the type.
 		position = func(v types.Datum) int { return cmp.Or(infiniteSign(f.sumType, v), -beyond) }
 	case isNaN(f.sumType, limit) && !isNaN(f.sumType, value):
-		// The difference of two infinities admits every value but NaN.
+		// The limit is NaN because it was computed as infinity minus infinity. Every value but NaN then lies within
+		// this bound.
 		position = func(v types.Datum) int {
 			if isNaN(f.sumType, v) {
 				return 1

@@ -19,7 +19,9 @@ type partitionRows struct {
 // interval is the range of rows [start, end).
 type interval struct{ start, end int }
 
-// findPeers fills the window's groups and starts. It charges their memory only for each full batch of entries.
+// findPeers divides the partition into peer groups, which are runs of rows with equal ORDER BY values. It records each
+// row's group in window.groups, and each group's first row in window.starts. To save time, it charges their memory only
+// once per vector.Size entries.
 func (p *partitionRows) findPeers() error {
 	groups, starts := p.window.groups, p.window.starts
 	groups.reset()
@@ -59,7 +61,7 @@ func (p *partitionRows) findPeers() error {
 	return add(starts, p.length)
 }
 
-// number returns entry i of groups or starts.
+// number returns entry i of a spool of integers, which is window.groups or window.starts.
 func (p *partitionRows) number(of *spool, i int) int {
 	rows, at, err := of.at(i)
 	if err != nil {
@@ -110,7 +112,8 @@ func (p *partitionRows) nonNullRows(column int) interval {
 type windowView struct {
 	*partitionRows
 	item *windowItem
-	// runs is the frame of row frameRow. EXCLUDE can split it into up to three intervals, in order.
+	// runs caches the window frame of the row numbered frameRow. A frame is normally one interval of rows, but EXCLUDE
+	// can split it into up to three, which are stored in order.
 	frameRow int
 	runs     [3]interval
 	// For an aggregate, state has accumulated the rows in covered, and result is its value.

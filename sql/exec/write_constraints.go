@@ -18,7 +18,7 @@ type constraints struct {
 	notNull []int // ordinals
 	checks  []scalar
 	sources []plan.Check       // the definition of each of checks
-	given   []catalog.ColumnID // see plan.Insert
+	given   []catalog.ColumnID // columns whose values the statement supplied, which an error message may therefore show
 }
 
 func (b *builder) constraints(
@@ -40,7 +40,8 @@ func (b *builder) constraints(
 	return c, nil
 }
 
-// take moves some of c's checks to the result.
+// take removes the checks for which the function which returns true from c, and returns them as a separate constraints
+// value. An upsert uses it to test some checks at a different time than the others.
 func (c *constraints) take(which func(*plan.Check) bool) *constraints {
 	taken := &constraints{rt: c.rt, table: c.table, reader: c.reader, given: c.given}
 	own := *c
@@ -114,7 +115,9 @@ func (c *constraints) violation(ctx context.Context, k *plan.Check, row []types.
 	return e
 }
 
-// earlier returns the first violation of a check after number k by a row before number n, which takes precedence.
+// earlier is called when row n of the batch has failed check number k. Checks are evaluated for the whole batch one
+// after the other, so an earlier row may still violate a later check. earlier returns the first such violation, or nil.
+// It takes precedence, because PostgreSQL checks row by row.
 func (c *constraints) earlier(ctx context.Context, b *vector.Batch, k, n int) error {
 	for m := range n {
 		i := b.Row(m)

@@ -18,7 +18,8 @@ type IndexEvaluator struct {
 	used      []catalog.ColumnID
 	evaluator *Evaluator
 	table     *catalog.Table
-	// session holds the settings of the statement. The evaluator runs in env, whose Types is settings.
+	// session is the statement's evaluation context. The expressions do not use it directly. They run in env, whose
+	// Types field points to settings, a copy of session in which load resets the settings that affect text output.
 	session  *types.Context
 	env      Env
 	settings types.Context
@@ -55,7 +56,8 @@ func NewIndexEvaluator(
 	return d, err
 }
 
-// use adopts the environment of an execution. It is nil while a plan is prepared.
+// use makes the evaluator run in a copy of an execution's environment. It does nothing if env is nil, which is the case
+// while a plan is being prepared.
 func (d *IndexEvaluator) use(env *Env) {
 	if env == nil {
 		return
@@ -72,8 +74,12 @@ func (d *IndexEvaluator) renew(rt *runtime) {
 	own.execution++
 }
 
-// load makes a row the evaluator's input. PostgreSQL calls the output of floats and bytea immutable although it depends
-// on settings. An index uses their defaults, because a row's entry is found by computing it again in another session.
+// load makes a row the evaluator's input. The stored parameter says that the row already exists in the table, which
+// suppresses warnings and domain checks.
+//
+// load also resets extra_float_digits and bytea_output to their defaults. PostgreSQL treats the text output of floats
+// and bytea as immutable although it depends on these settings, but every session must compute the same index entry for
+// a row in order to find it again.
 func (d *IndexEvaluator) load(row []types.Datum, stored bool) {
 	d.settings = *d.session
 	d.settings.ExtraFloatDigits, d.settings.ByteaEscape = 0, false

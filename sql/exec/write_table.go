@@ -372,8 +372,9 @@ func (w *tableWriter) updateEntry(l *rowenc.Layout, old, row []types.Datum) erro
 	return w.add(l, bytes.Clone(w.newKey), row)
 }
 
-// updatePartialEntry is updateEntry for the case that the index lacks an entry for the old row (was is false), the new
-// row (is is false), or both.
+// updatePartialEntry updates an index that has no entry for the old row, the new row, or both, as happens with a
+// partial index. The parameter was says whether the old row has an entry, which is deleted. The parameter is says
+// whether the new row needs one, which is added.
 func (w *tableWriter) updatePartialEntry(l *rowenc.Layout, old, row []types.Datum, was, is bool) error {
 	if was {
 		key, err := l.AppendKey(nil, old)

@@ -48,7 +48,8 @@ type upsert struct {
 // conflictEntry is the current state of one key.
 type conflictEntry struct {
 	value []byte // nil if there is no entry
-	// modified is set if this statement has written the key. For keys that were read it is known only of primary keys.
+	// modified is set if this statement has written the key. For writes that happened before the cache was filled, it
+	// is set only on primary keys (see readOwners).
 	modified bool
 }
 
@@ -57,12 +58,15 @@ type conflictUpdate struct {
 	decoder  *rowenc.Decoder
 	ordinals []int // of the existing row's columns in the table
 	existing []*vector.Vector
-	// combined has the proposed row's columns followed by existing; visible, where and set are evaluated over it.
+	// combined is a batch with the proposed row's columns, followed by those of the existing row. The expressions of DO
+	// UPDATE are evaluated over it: the conditions for being visible through a view (visible), the WHERE clause (where)
+	// and the assignments (set).
 	combined vector.Batch
 	visible  []scalar
 	where    scalar // nil: always true
 	set      []setColumn
-	// final has, by ordinal, the values of the rows that the statement returns.
+	// final has one vector for each column of the table, indexed by ordinal. It holds the values that the rows end up
+	// with after the insert or update, which RETURNING sees.
 	final  []*vector.Vector
 	values []types.Datum // decoded by decoder
 	old    []types.Datum
@@ -205,8 +209,9 @@ func (u *upsert) Close() error {
 	return u.insert.Close()
 }
 
-// beginOutput makes out an empty selection of b's rows. If rows can be updated, their columns are copies, which the
-// updates overwrite.
+// beginOutput prepares u.out, the output batch for the proposed rows b, with no rows selected yet. If the statement can
+// update rows, the table's columns in u.out are copies of those in b, so that DO UPDATE can overwrite them with the
+// updated values.
 func (u *upsert) beginOutput(b *vector.Batch) {
 	u.out = vector.Batch{Columns: append(u.out.Columns[:0], b.Columns...), Selection: u.out.Selection[:0]}
 	up := u.update
@@ -228,7 +233,8 @@ func (u *upsert) beginOutput(b *vector.Batch) {
 	}
 }
 
-// readConflicts fills keys and entries for a batch of proposed rows.
+// readConflicts prepares the conflict checks for a batch of proposed rows. It computes each row's key in each arbiter
+// index (u.keys), and reads the existing entries for these keys into the cache u.entries, taking the necessary locks.
 func (u *upsert) readConflicts(ctx context.Context, b *vector.Batch) error {
 	if err := u.writer.flush(ctx); err != nil {
 		return err
@@ -270,11 +276,13 @@ func (u *upsert) readConflicts(ctx context.Context, b *vector.Batch) error {
 	return u.read(ctx, free, u.strength)
 }
 
-// peersHaveWritten reports whether entries is stale. That happens if a subquery of DO UPDATE reads, and thereby runs, a
-// CTE that modifies the same table.
+// peersHaveWritten reports whether another part of the statement has written to the table since the cache u.entries was
+// filled, which makes the cache stale. That happens if a subquery of DO UPDATE reads, and thereby runs, a CTE that
+// modifies the same table.
 func (u *upsert) peersHaveWritten() bool { return u.writer.peerRequests() != u.peerRequests }
 
-// modifiedByPeer reports whether such a CTE has modified the row with a primary key since entries was read.
+// modifiedByPeer reports whether a data-modifying CTE of the same statement has modified the row with the given primary
+// key. It checks only if such a CTE has written to the table since the cache u.entries was filled.
 func (u *upsert) modifiedByPeer(ctx context.Context, key []byte) (bool, error) {
 	if !u.peersHaveWritten() {
 		return false, nil
@@ -329,7 +337,7 @@ func (u *upsert) readOwners(ctx context.Context) error {
 		return err
 	}
 	if u.conflict.InOrder || len(owners) == 0 {
-		return nil // With InOrder, a row may be updated any number of times.
+		return nil // In MySQL's upserts (InOrder), one statement may update a row any number of times.
 	}
 	modified, err := u.rt.env.Txn.Modified(ctx, u.rt.view, owners)
 	for i := range modified {
@@ -423,8 +431,8 @@ func (u *upsert) existingRow(key []byte) ([]types.Datum, error) {
 	return up.old, nil
 }
 
-// updateConflicting runs DO UPDATE on the row with the primary key owner, for the one proposed row that at selects. It
-// reports whether the row was updated.
+// updateConflicting runs DO UPDATE on the existing row whose primary key is owner. The parameter at is a selection with
+// one element, the batch position of the proposed row. The result reports whether the row was updated.
 func (u *upsert) updateConflicting(ctx context.Context, owner []byte, at []int32) (bool, error) {
 	if u.entries[string(owner)].modified && !u.conflict.InOrder {
 		return false, pgerror.New(pgerror.CardinalityViolation,

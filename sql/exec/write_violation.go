@@ -92,8 +92,9 @@ func (rt *runtime) maySee(ctx context.Context, t *catalog.Table, columns ...cata
 	return err == nil && rights.MaySee(t, columns...)
 }
 
-// failingRow is the detail that shows a row. As in PostgreSQL, a user who may not read the whole table sees the columns
-// that it may read and those whose values the statement has given.
+// failingRow returns the error detail "Failing row contains (…)". As in PostgreSQL, a user who may not read the whole
+// table sees only the columns on which they have the SELECT privilege, and the columns in given, whose values the
+// statement itself supplied.
 func failingRow(
 	ctx context.Context, rt *runtime, t *catalog.Table, row []types.Datum, given []catalog.ColumnID,
 ) string {
@@ -139,7 +140,8 @@ func shownValue(rt *runtime, t *types.T, d types.Datum) string {
 	return string(text[:end]) + "..."
 }
 
-// keyOf is "Key (a, b)=(1, 2)" for a detail, or "Key" if the user may not see the columns.
+// keyOf formats a key for an error detail, as in "Key (a, b)=(1, 2)". It returns just "Key" if the user may not see the
+// columns.
 func keyOf(
 	ctx context.Context, rt *runtime, t *catalog.Table, columns []catalog.ColumnID, values []types.Datum,
 ) string {

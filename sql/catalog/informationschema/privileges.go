@@ -58,8 +58,9 @@ type grantRow struct {
 	grantable                   bool
 }
 
-// grantRows appends the privileges of an ACL that are in among and that the user has granted or received. Privileges of
-// PUBLIC are included if the user has granted them or if public is set.
+// grantRows appends to rows one row for each privilege in acl that the current user has granted or received. Only the
+// privileges in the mask among are considered. Grants to PUBLIC are included if the user made them, or if the public
+// parameter is true.
 func (r *reader) grantRows(
 	rows []grantRow, acl catalog.ACL, owner string, among catalog.Privileges, public bool,
 ) []grantRow {
@@ -90,7 +91,8 @@ func (r *reader) grantedRelations() []catalog.Relation {
 	})
 }
 
-// tableGrants defines table_privileges if public is set, and role_table_grants otherwise.
+// tableGrants returns the definition of the view table_privileges if the public parameter is true, and otherwise that
+// of role_table_grants, which omits the privileges that the user has only through PUBLIC.
 func tableGrants(public bool) systemtable.Definition {
 	return systemtable.Definition{Columns: tableGrantColumns, Rows: func(s *systemtable.Scan) error {
 		r, err := read(s)
@@ -108,7 +110,8 @@ func tableGrants(public bool) systemtable.Definition {
 	}}
 }
 
-// columnGrants defines column_privileges if public is set, and role_column_grants otherwise.
+// columnGrants returns the definition of the view column_privileges if the public parameter is true, and otherwise that
+// of role_column_grants, which omits the privileges that the user has only through PUBLIC.
 func columnGrants(public bool) systemtable.Definition {
 	return systemtable.Definition{Columns: columnGrantColumns, Rows: func(s *systemtable.Scan) error {
 		r, err := read(s)

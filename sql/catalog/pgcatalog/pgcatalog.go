@@ -87,7 +87,9 @@ func defaultOID(t *catalog.Table, c *catalog.Column) catalog.ID {
 // ruleOID returns the OID of the rule that stands for the query of a view or materialized view.
 func ruleOID(view catalog.ID) catalog.ID { return derivedOID('r', view, 0) }
 
-// relations returns the relations that a scan asks for. Lookup column n holds their OID.
+// relations returns the relations for which a catalog scan must generate rows. n is the index, in Definition.Lookups,
+// of the column that holds the relation's OID. If the query restricts that column to certain OIDs, only those relations
+// are returned, and otherwise all.
 func relations(s *systemtable.Scan, n int) ([]catalog.Relation, error) {
 	values, restricted := s.Wanted(n)
 	if !restricted {

@@ -165,8 +165,9 @@ func userTypeRows(s *systemtable.Scan) error {
 	return nil
 }
 
-// domainDefault returns the SQL text of a domain's default. That is an explicit NULL if the domain has none although
-// its base domain does, because a restored domain would inherit that one.
+// domainDefault returns the SQL text of a domain's default. If the domain has no default although its base domain has
+// one, the result is an explicit NULL. Otherwise, restoring a dump would make the domain inherit the base domain's
+// default.
 func domainDefault(s *systemtable.Scan, d *catalog.Type) (string, error) {
 	if d.Default != "" || !d.OwnDefault {
 		return d.Default, nil
@@ -363,7 +364,8 @@ func installedExtensions(s *systemtable.Scan) (installed []types.Extension) {
 	return installed
 }
 
-// extensionOID returns the OID of an installed extension. pg_dump omits an extension whose OID is a built-in one.
+// extensionOID returns the OID that pg_extension shows for an installed extension. It lies outside the range of
+// built-in OIDs, because pg_dump would otherwise take the extension for a built-in one and omit it.
 func extensionOID(e types.Extension) catalog.ID { return derivedOID('e', catalog.ID(e.OID), 0) }
 
 func extensionRows(s *systemtable.Scan) error {
