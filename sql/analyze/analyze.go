@@ -47,7 +47,7 @@ type Request struct {
 	DB *txn.DB
 	// Live is the estimated number of rows.
 	Live int64
-	// Yield is passed to statistics.Options.
+	// Yield, if set, is called after every few microseconds of work, and may sleep to throttle the analysis.
 	Yield func()
 }
 

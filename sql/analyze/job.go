@@ -94,8 +94,8 @@ func Paced(ctx context.Context) func() {
 	rested := time.Now()
 	return func() {
 		if worked := time.Since(rested); worked >= workSlice {
-			// Time far beyond a slice was spent waiting, so it is not counted. If ctx is canceled, the next read
-			// reports that.
+			// Count at most four slices as work, because a longer interval was mostly spent waiting, for example for a
+			// read. Sleep's error is ignored, because the next read also reports a canceled ctx.
 			_ = jobs.Sleep(ctx, sleepRatio*min(worked, 4*workSlice))
 			rested = time.Now()
 		}

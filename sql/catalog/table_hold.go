@@ -10,7 +10,7 @@ import (
 
 // tableHold records, in memory, a transaction's use of one table or sequence. It is guarded by Transaction.mu.
 //
-// A statement acquires a weak table lock (AccessShare, RowShare or RowExclusive) just by recording the mode here,
+// A statement normally takes a weak table lock (AccessShare, RowShare or RowExclusive) just by recording the mode here,
 // without a KV request. That is safe because of the order of steps. A schema change first publishes its Fence and then
 // inspects the holds, while a statement first records its mode and then looks for a Fence. At least one of them
 // therefore sees the other.

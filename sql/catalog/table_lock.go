@@ -182,8 +182,9 @@ func (x *Transaction) lockNames(ctx context.Context, u TableUse, locks ...txn.Na
 	x.wanted = u
 	x.hold(u.ID).named = true
 	x.mu.Unlock()
-	// A strong request that already holds the "strong" name waits for the table's users, and blocks later requests
-	// meanwhile.
+	// A strong request that is past the "strong" lock key waits for the table's users, and blocks later requests
+	// meanwhile. Mark it as able to give up its place in the queue and ask again, which makes it the first choice for
+	// breaking a deadlock (see kvpb.Header.Yields).
 	part := locks[0].Key[len(locks[0].Key)-1]
 	yields := u.Mode >= Share && part != strongPart
 	return x.txn.LockNames(ctx, locks, txn.NameOptions{Wait: x.wait, Timeout: x.lockTimeout, Yields: yields})

@@ -151,8 +151,9 @@ func (r *Registry) Create(ctx context.Context, t *txn.Txn, kind string, payload 
 	return r.create(ctx, t, kind, payload, false)
 }
 
-// CreateHeld stores a job that this process claims but does not run. The job runs only if Release is called or the
-// process dies. If the job becomes unnecessary, the caller calls Finish in the transaction that makes it so.
+// CreateHeld stores a held job: one that this process claims but does not run. It serves as cleanup in case an
+// operation fails, because it runs only if Release is called or the process dies. If the operation succeeds, the caller
+// deletes the job by calling Finish in the transaction that completes the operation.
 func (r *Registry) CreateHeld(ctx context.Context, t *txn.Txn, kind string, payload any) (int64, error) {
 	return r.create(ctx, t, kind, payload, true)
 }

@@ -13,8 +13,9 @@ import (
 	"github.com/cairndb/cairn/sql/vector"
 )
 
-// needsValueCopy reports whether the key encoding fails to preserve the representation of d, as for the numeric 1.00. d
-// must not be NULL, and keyIsLossy must be true for its type.
+// needsValueCopy reports whether a key column's datum d must also be stored in the entry's value, because decoding the
+// key would not restore it exactly. For example, the numeric 1.00 decodes from a key as 1. d must not be NULL, and
+// keyIsLossy must be true for its type.
 func needsValueCopy(t *types.T, d types.Datum) bool {
 	switch t.Family {
 	case types.FloatFamily:
@@ -56,13 +57,15 @@ type Decoder struct {
 	typs     []*types.T
 	missing  []types.Datum
 	someMiss bool
-	// keyUpTo is the number of key and suffix columns that must be decoded. fromPrimary says whether the primary key in
-	// the entry's value must be decoded.
+	// keyUpTo is the number of leading columns of an entry's key that must be read to reach all wanted ones.
+	// fromPrimary is set if a wanted column must be read from the primary key that a unique index stores in the entry's
+	// value.
 	keyUpTo     int
 	fromPrimary bool
 	wantsValue  bool
 
-	// For DecodeTo, seen[i] equals row if the current entry had column i.
+	// DecodeTo uses these fields to find the wanted columns that an entry lacks. It increments row for each entry, and
+	// sets seen[i] to that number when it decodes wanted column i. That avoids clearing seen for each entry.
 	seen []uint32
 	row  uint32
 	// texts allocates the decoded strings.
@@ -170,8 +173,9 @@ func (d *Decoder) decodeKey(key []byte, set func(slot int32, v types.Datum)) err
 	return nil
 }
 
-// eachColumn visits the wanted columns of an entry's value. It calls set for the primary key columns in a unique
-// index's entry, and raw for the others.
+// eachColumn visits the wanted columns in an entry's value, and passes each one's output position (slot) to a callback.
+// The callback set receives the decoded primary key columns that a unique index stores. The callback raw receives the
+// encoded bytes of every other column, which are nil for an explicit NULL.
 func (d *Decoder) eachColumn(
 	value []byte, set func(slot int32, v types.Datum), raw func(slot int32, raw []byte) error,
 ) error {

@@ -23,9 +23,11 @@ type valueColumn struct {
 	ordinal int
 	column  catalog.ColumnID
 	typ     *types.T
-	// alsoInKey is set for a key column, which is written only if the key loses its representation.
+	// alsoInKey is set if the column is part of the key too. It is then written to the value only if the key does not
+	// preserve it exactly, as for the numeric 1.00 (see needsValueCopy).
 	alsoInKey bool
-	// hasMissing is set if NULL must be written explicitly, because absence stands for the column's Missing value.
+	// hasMissing is set if the column has a value for rows that are older than the column (catalog.Column.Missing). An
+	// absent column then means that value, so a NULL must be written explicitly.
 	hasMissing bool
 }
 
@@ -130,7 +132,9 @@ func (l *Layout) AppendKey(b []byte, row []types.Datum) ([]byte, error) {
 	return b, nil
 }
 
-// keyIsUnique reports whether the key columns alone identify an entry, given whether one of them is NULL.
+// keyIsUnique reports whether the index's key columns alone identify an entry, so that the primary key need not be
+// appended. The null parameter says whether one of the entry's key columns is NULL, in which case a unique index
+// normally allows duplicates.
 func (l *Layout) keyIsUnique(null bool) bool {
 	return l.Index.Encoding == catalog.PrimaryEncoding ||
 		l.Index.Unique && (!null || l.Index.NullsNotDistinct)

@@ -209,8 +209,9 @@ func (c *pageColumn) text(d *Decoder, raw []byte) string {
 	return *recent
 }
 
-// decodeAbsent sets a column that is absent from the entry's value. It is either part of a key, NULL, or newer than the
-// row.
+// decodeAbsent sets wanted column i of an entry whose value does not contain that column. The column is decoded from
+// the index key or the stored primary key if it is part of one. Otherwise it is NULL or, if the row is older than the
+// column, has the column's Missing value.
 func (p *Page) decodeAbsent(i int, v *vector.Vector, row int) error {
 	c, l := &p.columns[i], p.decoder.layout
 	switch {

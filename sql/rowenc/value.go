@@ -112,7 +112,8 @@ func appendPayload(b []byte, t *types.T, d types.Datum) []byte {
 		}
 		b = binary.AppendUvarint(b, uint64(len(a.Elems)))
 		for _, e := range a.Elems {
-			// A header of delta 0 is NULL.
+			// A NULL element is a single zero byte. Other elements are written with a column ID delta of 1, so their
+			// header is never zero.
 			if e.Null {
 				b = append(b, 0)
 			} else {

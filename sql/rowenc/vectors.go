@@ -18,7 +18,7 @@ func (d *Decoder) DecodeTo(key, value []byte, columns []*vector.Vector, row int)
 		d.seen = make([]uint32, len(d.wanted))
 	}
 	d.row++
-	if d.row == 0 { // wrapped around: the old marks would look new
+	if d.row == 0 { // The counter has wrapped around, so old entries of seen could match it again.
 		clear(d.seen)
 		d.row = 1
 	}

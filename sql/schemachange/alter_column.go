@@ -89,7 +89,7 @@ func (a *alteration) setIdentity(ctx context.Context, column *catalog.Column, c 
 		q := a.sequences[i]
 		first, counter := q.Base+q.Increment, q.Counter
 		err := a.env.changeSequence(ctx, q, c.Sequence, false)
-		if q.Counter == counter { // It was not restarted.
+		if q.Counter == counter { // RESTART was not specified, so keep the first value even if INCREMENT has changed.
 			q.Base = first - q.Increment
 		}
 		return err
@@ -210,7 +210,8 @@ func (a *alteration) fillColumn(ctx context.Context, id catalog.ColumnID) error 
 	case column.Default != "":
 		if column.OwnedSequence != 0 &&
 			slices.ContainsFunc(a.sequences, func(q *catalog.Sequence) bool { return q.ID == column.OwnedSequence }) {
-			// The default cannot be bound, because its sequence has not been stored yet.
+			// The default calls nextval on a sequence that has not been stored yet, so it cannot be bound. A nil value
+			// makes the rewrite take numbers from that sequence directly.
 			a.rewrite = true
 			a.set = append(a.set, columnValue{id, nil, false})
 			return nil

@@ -64,8 +64,9 @@ func (a *alteration) alterType(ctx context.Context, c *parser.AlterCommand) erro
 	return a.retype(ctx, column, to, value, c.Type)
 }
 
-// retype changes a column's type to the one that was written as name, and rebinds the expressions that use the column.
-// If value is not nil, a rewrite computes the column's new values from it.
+// retype changes a column's type to the type to, and rebinds the default, checks and index expressions that use the
+// column. The parameter name is that type as the statement wrote it. If value is not nil, it is the expression with
+// which a table rewrite computes the column's new values.
 func (a *alteration) retype(
 	ctx context.Context, column *catalog.Column, to *types.T, value plan.Scalar, name *parser.TypeName,
 ) error {
@@ -223,8 +224,9 @@ func (a *alteration) retypeDefault(ctx context.Context, column *catalog.Column, 
 	return nil
 }
 
-// noteRetypedKeys records the foreign keys that have a column on either side. Their types are checked when all
-// subcommands have run, because one statement may change both sides. If the column's values change, the keys are also
+// noteRetypedKeys records the foreign keys in which a column whose type is changing takes part, as a referencing or a
+// referenced column. Their types are checked only when all subcommands have run, because one statement may change both
+// sides. If the rewritten parameter is true, the column's values change too, so the keys' existing rows are also
 // validated again.
 func (a *alteration) noteRetypedKeys(column catalog.ColumnID, rewritten bool) {
 	t := a.table

@@ -147,11 +147,13 @@ func (a *alteration) addKey(ctx context.Context, k *keySpec) error {
 	for _, c := range nullable {
 		a.notNullToValidate = append(a.notNullToValidate, c.ID)
 	}
-	// The rewrite moves the rows from the hidden row ID to the new key.
+	// The table had no primary key, so its rows were keyed by the hidden row ID. Drop that column, because the rewrite
+	// stores the rows under the new key.
 	for _, column := range t.Primary.Columns {
 		if c := t.Column(column.Column); c != nil && c.Hidden {
 			c.Dropped = true
-			// The same statement may have added the row ID by dropping the old primary key.
+			// If this statement has also dropped the old primary key, it has just added this row ID column. Cancel the
+			// plan to fill it.
 			a.set = slices.DeleteFunc(a.set, func(v columnValue) bool { return v.column == c.ID })
 		}
 	}
@@ -208,7 +210,8 @@ func (a *alteration) alterConstraint(ctx context.Context, k *parser.Constraint) 
 			change(t.ReferencedBy, f.OID)
 			return nil
 		}
-		// Only the writers of the referenced table depend on when the key is checked.
+		// The referenced table stores a copy of the key. Only its writers care whether the key is deferred, so the lock
+		// need not block its readers.
 		return a.changeOther(ctx, catalog.ShareRowExclusive, f.ReferencedTable, func(o *catalog.Table) {
 			change(o.ReferencedBy, f.OID)
 		})

@@ -19,7 +19,8 @@ type alteration struct {
 	// online is set for VALIDATE CONSTRAINT on its own, which does not block writers.
 	online bool
 
-	// rewrite is set if the table must be rewritten. set says how new column values are computed.
+	// rewrite is set if the table must be rewritten. The set field lists the columns that get new values in the
+	// rewrite, with their expressions.
 	rewrite bool
 	set     []columnValue
 	// built lists the new indexes. The next three fields list the constraints to validate against existing rows.
@@ -35,15 +36,17 @@ type alteration struct {
 	reservedEnd       catalog.IndexID
 }
 
-// columnValue says how a rewrite computes a column. value refers to the old columns, or to the new ones if after is
-// set. A nil value takes the next number of a new sequence or a new row ID.
+// columnValue says how a table rewrite computes a column. The expression in value is evaluated over the old row. If
+// after is set, as for a generated column, it is evaluated over the new row instead, once the other columns have their
+// new values. If value is nil, the column gets the next value of its new sequence, or a new row ID.
 type columnValue struct {
 	column catalog.ColumnID
 	value  plan.Scalar
 	after  bool
 }
 
-// pass returns the rank of a subcommand in the order in which PostgreSQL runs them.
+// pass returns the phase in which a subcommand of ALTER TABLE runs. As in PostgreSQL, subcommands run by phase and not
+// in the order written, so that, for example, columns are dropped before others are added.
 func pass(k parser.AlterCommandKind) int {
 	switch k {
 	case parser.DropColumn, parser.DropConstraint, parser.DropKey:

@@ -83,8 +83,9 @@ func (a *alteration) rewriteViews(ctx context.Context) ([]rewrittenSQL, error) {
 		[]catalog.Relation{a.table})
 }
 
-// followRenumbering updates the statement's copies of other tables, which are written last, with the new IDs of the
-// indexes that their foreign keys reference.
+// followRenumbering is called after a rewrite has given the table's indexes new IDs. Foreign keys refer to the
+// referenced index by ID, so it updates the keys in the clones of other tables that the statement holds (a.referenced).
+// Those clones are written last, and would otherwise restore the old IDs.
 func (a *alteration) followRenumbering() {
 	for _, f := range a.table.ReferencedBy {
 		if other := a.referenced[f.Table]; other != nil {
@@ -97,7 +98,8 @@ func (a *alteration) followRenumbering() {
 	}
 }
 
-// useReservation gives the new indexes their reserved IDs.
+// useReservation replaces the IDs of the statement's new indexes with IDs from the block that beginAlteration reserved,
+// if there is one. Only under reserved IDs may separate transactions write the entries (see reservation).
 func (a *alteration) useReservation() {
 	if a.reserved == nil {
 		return
@@ -135,7 +137,7 @@ func (a *alteration) rewriteRows(ctx context.Context, separate bool) error {
 		return err
 	}
 	for i := range t.Columns {
-		// The rewrite stores every value in the rows.
+		// The rewrite stores every column's value in every row, so no column needs a value for older rows any more.
 		if t.Columns[i].Missing != nil {
 			t.Columns[i].Missing = nil
 		}
@@ -285,7 +287,9 @@ func (a *alteration) validate(ctx context.Context, separate bool) error {
 	return nil
 }
 
-// validateKey checks the types and the rows of a foreign key from or to the table, as far as the statement requires it.
+// validateKey checks a foreign key from or to the altered table. If the statement has changed the type of one of its
+// columns, it checks that the types can still be compared. If the key is in a.keysToValidate, it also checks the
+// existing rows. Other keys are left alone.
 func (a *alteration) validateKey(ctx context.Context, f *catalog.ForeignKey, separate bool) error {
 	checkRows := slices.Contains(a.keysToValidate, f.OID)
 	if !checkRows && !slices.Contains(a.retypedKeys, f.OID) {
@@ -310,13 +314,16 @@ func (a *alteration) validateKey(ctx context.Context, f *catalog.ForeignKey, sep
 		return nil
 	}
 	for _, other := range []*catalog.Table{referencing, referenced} {
-		// The other table's rows may be uncommitted even if this one's are not.
+		// Separate transactions cannot be used if the other table was created in this transaction, because they would
+		// not see it.
 		separate = separate && (other.ID == a.table.ID || a.env.tx.canUseSeparateTxns(other))
 	}
 	return a.env.checkForeignKey(ctx, referencing, separate, referenced, f)
 }
 
-// keyTable returns one of the two tables of a foreign key, locked, as the statement has left it.
+// keyTable returns the table with the given ID, which is at one end of a foreign key that is being validated. It
+// returns the statement's modified clone if there is one, and otherwise locks the table and returns its current
+// descriptor.
 func (a *alteration) keyTable(ctx context.Context, id catalog.ID) (*catalog.Table, error) {
 	if id == a.table.ID {
 		return a.table, nil

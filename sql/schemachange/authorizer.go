@@ -80,8 +80,8 @@ func (auth *authorizer) requireTypeUsage(ctx context.Context, t *types.T) error 
 	return auth.rights.Require(d, catalog.MayUse)
 }
 
-// checkNewOwner returns error 42501 if giving an object to another role would let it have an object that it could not
-// have created.
+// checkNewOwner returns error 42501 if changing an object's owner would bypass the privilege to create such an object.
+// For example, a table's new owner needs CREATE on the table's schema. A superuser is exempt.
 func (auth *authorizer) checkNewOwner(ctx context.Context, d catalog.Descriptor, owner string) error {
 	if auth.rights.Superuser() || owner == d.Head().Owner {
 		return nil
@@ -146,7 +146,8 @@ func (auth *authorizer) roleToAlter(ctx context.Context, name string) (*catalog.
 	return auth.roleNamed(ctx, name)
 }
 
-// ownerOf returns the role that is to own an object, which is the user if name is empty. The user must be a member.
+// ownerOf resolves the name of the role that is to own an object. An empty name means the current user. The error is
+// 42501 unless the current user is a member of that role or a superuser.
 func (auth *authorizer) ownerOf(ctx context.Context, name string) (string, error) {
 	r, err := auth.roleNamed(ctx, cmp.Or(name, auth.user))
 	if err != nil {

@@ -38,7 +38,8 @@ type indexBuild struct {
 	// ingest is set if the entries are ingested as SSTables, outside any transaction. No transaction may read the
 	// indexes. Other transactions may write them only if concurrent is set, and then the indexes must not be unique.
 	ingest bool
-	// inserts is set if the rows are new to the table. A duplicate key is then reported as for INSERT.
+	// inserts is set if the build copies rows that the user is adding to the table, as in a bulk load. A duplicate key
+	// is then reported with INSERT's error message instead of CREATE INDEX's.
 	inserts bool
 }
 
@@ -366,8 +367,8 @@ func (b *indexBuild) validateUnique(ctx context.Context, ix *catalog.Index) erro
 	var last []byte
 	row, values := make([]types.Datum, len(b.target.Columns)), make([]types.Datum, len(columns))
 	for span.Key != nil {
-		// Entries that were written outside the transaction are newer than its snapshot, which does not move below
-		// SERIALIZABLE.
+		// Read the latest data, because entries that separate transactions or ingestion have written are newer than the
+		// statement's snapshot, and below SERIALIZABLE that snapshot does not advance.
 		responses, err := b.env.tx.kv.Send(ctx, &txn.Batch{
 			Requests: []kvpb.Request{{Kind: kvpb.Scan, Key: span.Key, EndKey: span.EndKey}},
 			MaxKeys:  chunkRows, TargetBytes: chunkBytes, Latest: true,

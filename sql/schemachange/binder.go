@@ -67,7 +67,8 @@ func (bn *binder) bindWith(
 		return bound{}, err
 	}
 	if (what == "check constraints" || strings.HasPrefix(what, "index ")) && plan.UsesWholeRow(s) {
-		// The stored text would list today's columns, without their names.
+		// The stored text would expand the reference into a list of the table's current columns, and lose their field
+		// names.
 		return bound{}, pgerror.Unsupported("a reference to the whole row in " + what).
 			WithHint("Name the columns instead.")
 	}
@@ -120,7 +121,8 @@ func (bn *binder) describeIndexExpressions(ctx context.Context, d catalog.Relati
 	return nil
 }
 
-// printSQL binds a stored text of d and prints it with new names.
+// printSQL binds s, which is one of the stored SQL texts of the descriptor d, and returns it as SQL text again, with
+// the renaming r applied.
 func (bn *binder) printSQL(
 	ctx context.Context, d catalog.Relation, s catalog.StoredSQL, r bind.Renaming,
 ) (string, error) {
@@ -152,10 +154,11 @@ func (bn *binder) printSQL(
 	}, r), nil
 }
 
-// rewriteSQL returns the texts of d that a renaming changes, with their new forms.
+// rewriteSQL applies the renaming r to the stored SQL of the descriptor d. It returns a map from old text to new text
+// that has only the texts that change.
 func (bn *binder) rewriteSQL(ctx context.Context, d catalog.Relation, r bind.Renaming) (map[string]string, error) {
 	if v, ok := d.(*catalog.View); ok && v.Orphaned {
-		return nil, nil // It cannot be bound.
+		return nil, nil // A relation that the view reads has been dropped, so its query cannot be bound.
 	}
 	if r.Layout != nil {
 		if depends, err := dependsOnLayout(d); err != nil || !depends {

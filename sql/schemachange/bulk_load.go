@@ -44,7 +44,8 @@ func (env *Env) BeginLoad(ctx context.Context, t *catalog.Table) (*Load, error) 
 	// A Loader detects duplicates by equal keys, which the index of a deferrable constraint never has.
 	loadable := func(ix catalog.Index) bool { return ix.State == catalog.Public && !ix.Deferrable }
 	exclusive := env.catalog.Exclusive(t.ID)
-	// Below SERIALIZABLE, the transaction cannot read the rows that others write during the load.
+	// Loading a table that others may use requires a statement that is alone in a SERIALIZABLE transaction. At weaker
+	// levels it could not read, and so could not copy, the rows that others write during the load.
 	alone := env.tx.autoCommit && !env.tx.kv.Options().Isolation.IsWeak()
 	if !exclusive && !alone || !env.tx.canLoad() || len(t.ReferencedBy) > 0 ||
 		slices.ContainsFunc(t.Indexes, func(ix catalog.Index) bool { return !loadable(ix) }) {

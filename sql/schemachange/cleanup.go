@@ -33,7 +33,8 @@ func (cl *cleanup) clearLater(ctx context.Context, p clearPayload) error {
 	return nil
 }
 
-// holdClear creates a held job, in a separate transaction, that deletes the spans once it is released.
+// holdClear creates, in a separate transaction, a job that deletes the data in p's spans. The job is held (see
+// jobs.Registry.CreateHeld), so it runs only after it is released or this node dies.
 func (cl *cleanup) holdClear(ctx context.Context, p clearPayload) (job int64, err error) {
 	err = cl.db.Run(ctx, txn.Options{Name: "begin load"}, func(ctx context.Context, t *txn.Txn) error {
 		if job != 0 {
@@ -48,14 +49,18 @@ func (cl *cleanup) holdClear(ctx context.Context, p clearPayload) (job int64, er
 	return job, err
 }
 
-// reservation is a block of index IDs under which separate transactions write for a statement. Its job deletes that
-// data unless the statement's transaction commits.
+// reservation is a block of a table's index IDs, starting at first, that is set aside for one statement. Separate
+// transactions write index entries under these IDs, so a rollback of the statement does not remove the entries. The
+// held cleanup job deletes them in that case. If the statement commits, it deletes the job instead (see
+// keepReservation).
 type reservation struct {
 	first catalog.IndexID
 	job   int64
 }
 
-// reserve permanently allocates n index IDs of a table. The transaction must not have locked the table yet.
+// reserve sets aside n index IDs of a table, and creates the job that deletes their data if the statement fails. It
+// commits both in a separate transaction, so that the IDs are not reused after a rollback. The statement's transaction
+// must not have locked the table yet.
 func (cl *cleanup) reserve(ctx context.Context, t *catalog.Table, n int) (*reservation, error) {
 	r := &reservation{}
 	held := int64(0)
@@ -105,8 +110,9 @@ func (cl *cleanup) keepReservation(ctx context.Context, r *reservation) error {
 	return cl.jobs.Finish(ctx, cl.catalog.Txn(), r.job)
 }
 
-// loadedIndexes allocates count unused index IDs for t. The data under them is deleted when the transaction ends,
-// unless keep has been called and the transaction commits without having rolled back to a savepoint before that call.
+// loadedIndexes allocates count unused index IDs under which data for table t can be bulk-loaded. By default, a job
+// deletes that data when the transaction ends. To retain the data, the caller calls the returned function keep. That
+// takes effect only if the transaction commits, and a rollback to an earlier savepoint undoes it.
 func (cl *cleanup) loadedIndexes(
 	ctx context.Context, t *catalog.Table, count int,
 ) (ids []catalog.IndexID, keep func(), err error) {
@@ -129,8 +135,9 @@ func (cl *cleanup) loadedIndexes(
 	}, nil
 }
 
-// holdRetirement stores, in x, the job that retires an index unless it is public. The job runs when the statement's
-// transaction has ended.
+// holdRetirement creates, in the separate transaction x, a job that removes the index in p unless it is public by then
+// (see retireIndex). The job is held until the statement's transaction ends, so that it cleans up after a REINDEX
+// CONCURRENTLY that fails.
 func (cl *cleanup) holdRetirement(ctx context.Context, x *catalog.Transaction, p undoPayload) (int64, error) {
 	job, err := cl.jobs.CreateHeld(ctx, x.Txn(), retireJob, p)
 	if err == nil {
@@ -139,6 +146,7 @@ func (cl *cleanup) holdRetirement(ctx context.Context, x *catalog.Transaction, p
 	return job, err
 }
 
-// loadedIndex is set in the IDs of bulk-loaded indexes. These IDs come from the descriptor ID allocator, which never
-// repeats an ID. A table's own index IDs would not do, because they are reused after a rollback.
+// loadedIndex is a bit that is set in the IDs of bulk-loaded indexes. The other bits come from the descriptor ID
+// allocator, which never repeats an ID. A table's own index IDs cannot be used, because they are handed out again after
+// a rollback, while the ingested data would still be there.
 const loadedIndex = 1 << 31

@@ -97,10 +97,12 @@ func (env *Env) alterComposite(ctx context.Context, s *parser.AlterTable) error 
 	return env.deps.registerUses(ctx, n)
 }
 
-// requireNoStoredUse returns error 0A000 if stored SQL would lose its meaning when a composite type gains an attribute,
-// or when the given attribute is dropped or changed. Stored SQL lists the fields of a value by position, so only a NULL
-// of the type can stay, and only if the attribute is new. within is the composite type itself or a type that contains
-// it.
+// requireNoStoredUse returns error 0A000 if a change to the type composite would break stored SQL, such as a view or
+// default. The parameter attribute is the attribute that is being dropped or changed, or nil if one is being added.
+//
+// Stored SQL lists the fields of a composite value by position, so any mention of the type would break. The one
+// exception is a NULL of the type when an attribute is added. The parameter within is the type whose dependents are
+// searched. Callers pass composite itself, and the function recurses into the types that contain it.
 func (env *Env) requireNoStoredUse(
 	ctx context.Context, composite, within *catalog.Type, attribute *catalog.Column,
 ) error {
@@ -131,7 +133,8 @@ func (env *Env) requireNoStoredUse(
 	return nil
 }
 
-// requireNoValues returns error 0A000 if a table or index has a column of the type, or of a type that contains it.
+// requireNoValues returns error 0A000 if a table or index has a column of type t, or of a type that contains t. The
+// parameter name is the name of the type being altered, for the message.
 func (env *Env) requireNoValues(ctx context.Context, t *catalog.Type, name string) error {
 	for _, id := range t.Dependents {
 		r, err := env.catalog.RelationByID(ctx, id)

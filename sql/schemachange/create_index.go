@@ -251,7 +251,8 @@ func (c *tableChange) predicate(ctx context.Context, e parser.Expression) (*cata
 	return c.computedColumn(b), nil
 }
 
-// requireIndexExpression verifies that e, which is bound as b, can be an index's "expression" or "predicate".
+// requireIndexExpression verifies that the expression e, whose bound form is b, may be used in an index: it must be
+// immutable and use no system columns. The parameter part is "expression" or "predicate", for the error message.
 func requireIndexExpression(e parser.Expression, b bound, part string) error {
 	err := requireImmutable(b, part)
 	visit(reflect.ValueOf(e), func(n any) {

@@ -72,9 +72,10 @@ func (env *Env) createIndexOnline(ctx context.Context, s *parser.CreateIndex, t 
 	return env.cleanup.jobs.Finish(ctx, env.tx.kv, job)
 }
 
-// registerIndexUses is registerUses for the expressions of an index that is about to be built online. Writers evaluate
-// them from the first step on, so the types that they name must keep their names from before that step. The table's
-// other types are left alone, because the locks are held for as long as the build takes.
+// registerIndexUses is called before an index is built online. It records the table as a dependent of the types that
+// the index's expressions and predicate use, and locks those types against renames and drops. That must happen before
+// the build's first step, because writers evaluate the expressions from then on. The table's other types are not
+// locked, because the locks are held for as long as the build takes.
 func (env *Env) registerIndexUses(ctx context.Context, s *parser.CreateIndex, table catalog.ID) error {
 	t, err := env.objects.cloneTable(ctx, table)
 	if err != nil {
@@ -97,8 +98,9 @@ func (env *Env) registerIndexUses(ctx context.Context, s *parser.CreateIndex, ta
 	return env.deps.lockNestedTypes(ctx, expressions)
 }
 
-// backfillOnline takes an index that the given version of its table has added as DeleteOnly to WriteOnly, and writes
-// the entries of the existing rows.
+// backfillOnline performs the middle steps of an online index build. The index ix was added as DeleteOnly in the given
+// version of its table. backfillOnline waits until all writers use that version, makes the index WriteOnly, waits for
+// the writers again, and then writes the entries of the existing rows.
 func (env *Env) backfillOnline(ctx context.Context, id catalog.ID, ix *catalog.Index, version catalog.Version) error {
 	if err := env.catalog.WaitForWriters(ctx, id, version); err != nil {
 		return err

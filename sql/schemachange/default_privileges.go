@@ -89,8 +89,9 @@ func (env *Env) alterDefaultPrivileges(ctx context.Context, s *parser.AlterDefau
 	return env.catalog.Write(ctx, database)
 }
 
-// changeDefaults applies a GRANT or REVOKE to one entry of a database's default privileges. An entry that has no effect
-// is not kept.
+// changeDefaults applies the GRANT or REVOKE of ALTER DEFAULT PRIVILEGES to the entry in d.DefaultPrivileges for the
+// given role, schema and kind of object. If the entry then grants nothing beyond the built-in defaults and revokes none
+// of them, it is removed.
 func (env *Env) changeDefaults(
 	ctx context.Context, d *catalog.Database, role string, schema catalog.ID, s *parser.Grant, grantees []string,
 ) error {

@@ -13,7 +13,8 @@ import (
 // a statement uses from being renamed or dropped concurrently.
 type dependencies struct {
 	catalog *catalog.Transaction
-	// typesAtStart are the types from before the statement resolved any name or waited for any lock.
+	// typesAtStart holds the user-defined types as they were when the statement began, before it resolved any name or
+	// waited for any lock. Comparing against it reveals a concurrent rename.
 	typesAtStart *catalog.TypeSet
 }
 
@@ -82,8 +83,10 @@ func (deps *dependencies) lockTypeNames(ctx context.Context, r catalog.Relation)
 	})
 }
 
-// lockNestedTypes extends lockTypeNames to the types inside those that r uses, whose labels can appear in a composite
-// constant. Other schema changes find such a conflict when they commit, which is too late for an online build.
+// lockNestedTypes locks, against renames and drops, the types that are nested in the types that r uses, such as an enum
+// within a composite type. Their labels can appear in a composite constant in r's stored SQL. Other schema changes
+// detect such a conflict when they commit, but that is too late for an online index build, whose expressions writers
+// already evaluate before then.
 func (deps *dependencies) lockNestedTypes(ctx context.Context, r catalog.Relation) error {
 	all, err := deps.catalog.Newest().Types(ctx)
 	if err != nil || deps.typesAtStart == nil {
@@ -128,7 +131,8 @@ func (deps *dependencies) addDependentsOf(ctx context.Context, view catalog.ID, 
 	return nil
 }
 
-// addDependent records that one object depends on another. The error is retryable if that has been dropped meanwhile.
+// addDependent adds the ID dependent to the list of dependents of another object, whose ID is the parameter "of". The
+// error is retryable if a concurrent transaction has dropped that object.
 func (deps *dependencies) addDependent(ctx context.Context, of, dependent catalog.ID) error {
 	if d, err := deps.catalog.RelationByID(ctx, of); err != nil {
 		return err
@@ -143,7 +147,8 @@ func (deps *dependencies) addDependent(ctx context.Context, of, dependent catalo
 	})
 }
 
-// changeDependents changes the list of the objects that depend on another, unless that is built in or has been dropped.
+// changeDependents applies the function change to the list of dependents of the object whose ID is the parameter "of".
+// It does nothing if that object is built in or has been dropped.
 func (deps *dependencies) changeDependents(
 	ctx context.Context, of catalog.ID, change func([]catalog.ID) []catalog.ID,
 ) error {

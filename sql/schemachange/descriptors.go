@@ -104,7 +104,8 @@ func (ds *descriptors) statisticsNamed(
 	return nil, nil, nil
 }
 
-// reachableObjects returns the databases and the objects of the current database.
+// reachableObjects returns the objects that REASSIGN OWNED and DROP OWNED consider: all databases, and the objects
+// within the current database.
 func (ds *descriptors) reachableObjects(ctx context.Context) ([]catalog.Descriptor, error) {
 	all, err := ds.catalog.Newest().EveryDescriptor(ctx)
 	current := ds.catalog.CurrentDatabase().ID

@@ -146,8 +146,9 @@ func (d *dependents) addViews(ctx context.Context, env *Env, views []*catalog.Vi
 	return nil
 }
 
-// dropGroupedViews drops the views that group by the table's primary key and select other columns, because they are
-// invalid without that key. It is error 2BP01 if there are any and cascade is not set. what describes the key.
+// dropGroupedViews is called when the table's primary key is dropped. It drops the views that group by that key and
+// select other columns without aggregating them, because such a query is valid only with the key. The error is 2BP01 if
+// there are such views and cascade is not set. The parameter what describes the key in messages.
 func (a *alteration) dropGroupedViews(ctx context.Context, what string, cascade bool) error {
 	views, err := a.env.binder.viewsWhere(ctx, a.table, func(c *bind.Context, query parser.Query) (bool, error) {
 		tables, err := bind.PrimaryKeysUsed(c, query)

@@ -138,7 +138,8 @@ func (env *Env) functionOptions(f *catalog.Function, options []parser.Option) er
 	return nil
 }
 
-// recordPlannerHint records PARALLEL, COST or ROWS, so that a dump has them. The planner inlines functions instead.
+// recordPlannerHint stores the option PARALLEL, COST or ROWS in the function's descriptor, so that pg_dump can
+// reproduce it. The planner ignores these options, because it inlines SQL functions.
 func recordPlannerHint(f *catalog.Function, o parser.Option) error {
 	if o.Name == "parallel" {
 		if o.Value != "safe" && o.Value != "restricted" && o.Value != "unsafe" {
@@ -300,7 +301,9 @@ func (env *Env) writtenTypes(ctx context.Context, parameters []*parser.TypeName)
 	return strings.Join(names, ",")
 }
 
-// functionToAlter is findFunction for a change that PostgreSQL also allows for built-in functions.
+// functionToAlter finds the user-defined function that a statement changes, like findFunction. If the name is that of a
+// built-in function, which PostgreSQL would allow to be changed, it reports an unsupported feature instead of a missing
+// function.
 func (env *Env) functionToAlter(
 	ctx context.Context, name parser.TableName, parameters []*parser.TypeName,
 ) (*catalog.Function, error) {

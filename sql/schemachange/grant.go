@@ -139,7 +139,8 @@ func modelOfClass(class byte) catalog.Descriptor {
 	return &catalog.Table{}
 }
 
-// privilegeFor returns the privilege with a name, or an error if it is not one of valid. what names the kind of object.
+// privilegeFor returns the privilege with the given name. It fails if the name is unknown or the privilege is not in
+// the set valid. The parameter what names the kind of object in the error message.
 func privilegeFor(name string, valid catalog.Privileges, what string) (catalog.Privileges, error) {
 	p := catalog.PrivilegeNamed(strings.ToUpper(name))
 	if p == 0 {
@@ -276,8 +277,9 @@ func (env *Env) grantOn(ctx context.Context, s *parser.Grant, d catalog.Descript
 	})
 }
 
-// grantable returns the grantor and the subset of wanted that the user may grant or revoke, and warns if that is less
-// than the statement asks for. all says that it asks for ALL PRIVILEGES.
+// grantable returns the grantor to record, and the subset of the wanted privileges that the user may grant or revoke.
+// As in PostgreSQL, it warns if that subset is empty. It also warns if the subset is incomplete, unless the parameter
+// all says that the statement asked for ALL PRIVILEGES. The parameter what names the object in the warning.
 func (env *Env) grantable(
 	s *parser.Grant, d catalog.Descriptor, acl catalog.ACL, wanted catalog.Privileges, what string, all bool,
 ) catalog.Grant {
@@ -318,8 +320,8 @@ func changeACL(
 	return acl, nil
 }
 
-// checkCircularity refuses to give grant options to a role from which the grantor has them. They could otherwise keep
-// each other's options alive after the owner has revoked them.
+// checkCircularity refuses a grant WITH GRANT OPTION if the grantor got that option from the grantee, directly or
+// indirectly. The two roles could otherwise keep each other's grant options alive after the owner has revoked them.
 func checkCircularity(acl catalog.ACL, g catalog.Grant, owner string) error {
 	if g.Grantable == 0 || g.Grantor == owner {
 		return nil

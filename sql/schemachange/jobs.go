@@ -141,8 +141,9 @@ func clearSpans(ctx context.Context, db *txn.DB, j *jobs.Job, p clearPayload) er
 	return nil
 }
 
-// clearSome purges or deletes the start of a span. It returns the key at which to resume, and how long to wait before
-// that.
+// clearSome performs one step of clearing a span. If purge is set, it asks KV to remove the data outright, which KV may
+// postpone while historical reads from before the timestamp since are still possible. Otherwise it deletes up to
+// clearRows keys with MVCC deletions. It returns the key at which to resume, and how long to wait before that.
 func clearSome(
 	ctx context.Context, db *txn.DB, s clearSpan, since hlc.Timestamp, purge bool,
 ) (next []byte, wait time.Duration, err error) {
@@ -179,8 +180,9 @@ func undoIndex(ctx context.Context, db *txn.DB, m *catalog.Manager, j *jobs.Job,
 	return clearIndex(ctx, db, m, j, p, version, true)
 }
 
-// clearIndex deletes the entries of an index that the given version of its table no longer has. For neverVisible, see
-// clearPayload.
+// clearIndex deletes the entries of an index that was removed from its table in the given version. It first waits until
+// no node uses an older version, unless version is 0, which means that the table has been dropped. neverVisible says
+// that the index was never public, so that historical reads do not need its entries.
 func clearIndex(
 	ctx context.Context, db *txn.DB, m *catalog.Manager, j *jobs.Job, p undoPayload, version catalog.Version,
 	neverVisible bool,

@@ -10,7 +10,9 @@ import (
 // The lock modes of schema changes follow section 13.3.1 of PostgreSQL's manual. docs/reference/isolation.md lists
 // them.
 
-// queue enters the lock queues of the tables that a statement names, before the statement resolves them.
+// queue waits for concurrent schema changes of the tables that a statement names, and keeps later ones out. It must run
+// before the statement resolves the names, which could otherwise deadlock with such a change (see
+// catalog.Transaction.QueueForChange).
 func (env *Env) queue(ctx context.Context, statement parser.Node) error {
 	in := func(mode catalog.TableMode, related bool, tables ...parser.TableName) error {
 		names := make([]catalog.Name, len(tables))

@@ -154,8 +154,9 @@ func (env *Env) refresh(ctx context.Context, s *parser.RefreshView) error {
 			return err
 		}
 	}
-	// The view holds the result of its query at one snapshot, so later writes to its base tables are not a conflict. If
-	// they were, a view that is being read could never be refreshed under a steady stream of writes.
+	// The view should hold the result of its query at one snapshot, so later writes to its base tables need not count
+	// as conflicts. If they did, a refresh whose commit timestamp is pushed, for example by readers of the view, could
+	// never succeed while the base tables are written steadily.
 	return env.tx.kv.WithSnapshotReads(func() error {
 		_, err := env.populateView(ctx, n.ID, query, dependsOn, !s.WithNoData)
 		return err

@@ -13,8 +13,10 @@ import (
 	"github.com/cairndb/cairn/sql/types/mysqltypes"
 )
 
-// skipsIndex reports whether an index with a table-local name need not be created, either because of IF NOT EXISTS or
-// because an existing index already serves the foreign key that implies it. A duplicate name is an error.
+// skipsIndex reports whether the creation of an index with a MySQL-style name, which is unique only within its table,
+// can be skipped. That is so if the name exists and the statement has IF NOT EXISTS, or if the index is implied by a
+// foreign key (IfNotCovered) and an existing index already begins with the same columns. Any other duplicate name is an
+// error.
 func (env *Env) skipsIndex(t *catalog.Table, s *parser.CreateIndex) (bool, error) {
 	serves := func(ix *catalog.Index) bool {
 		return ix.Predicate == 0 && len(ix.Columns) >= len(s.Elements) &&

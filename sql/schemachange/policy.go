@@ -79,7 +79,8 @@ func (env *Env) alterPolicy(ctx context.Context, s *parser.AlterPolicy) error {
 	return env.storePolicy(ctx, t, p, &s.Policy)
 }
 
-// storePolicy gives p, a policy of the locked table t, the clauses that a statement has, and writes the table.
+// storePolicy applies the TO, USING and WITH CHECK clauses of the statement s to p, which is a policy of the locked
+// table t. It then writes the table and registers the policy's dependencies.
 func (env *Env) storePolicy(ctx context.Context, t *catalog.Table, p *catalog.Policy, s *parser.Policy) (err error) {
 	if s.Using != nil && p.Command == catalog.InsertCommand {
 		return pgerror.New(pgerror.Syntax, "only WITH CHECK expression allowed for INSERT")

@@ -309,9 +309,10 @@ func moveReferencesOnline(
 	return nil
 }
 
-// retireIndex removes an index that is not public from its table, without blocking the table's users. It first waits
-// until no transaction reads the index, and then until none adds entries to it. Its results are those of
-// removeUnfinishedIndex.
+// retireIndex removes an index that is not public from its table, without blocking the table's users. It waits until no
+// transaction reads the index, makes it DeleteOnly, waits until no transaction adds entries to it, and then removes it.
+// It returns the table's new version, or 0 if the table has been dropped. If the index is public, it is left alone and
+// the result public is true.
 func retireIndex(
 	ctx context.Context, m *catalog.Manager, p undoPayload,
 	waitForVersion func(context.Context, catalog.ID, catalog.Version) error,

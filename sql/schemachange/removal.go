@@ -27,7 +27,9 @@ type removal struct {
 	keys       []catalog.ForeignKey
 	defaults   []columnName
 	policies   []policyName
-	// changes and indexes are the parts of remaining tables that use a dropped type or sequence.
+	// changes and indexes list the parts that must be removed from tables that are not dropped themselves, because
+	// these parts use a dropped type or sequence. changes holds, for each table, the ALTER TABLE subcommands that drop
+	// its columns, defaults and constraints.
 	changes map[catalog.ID][]parser.AlterCommand
 	indexes []indexName
 	// attributes are the attributes of composite types that have a dropped type.
@@ -173,7 +175,8 @@ func (r *removal) follow(ctx context.Context, o catalog.Relation) error {
 }
 
 // followDependent records what happens to d, which is listed as a dependent of the dropped object o: either d is
-// dropped as a whole, or it loses the parts that use o. on describes o.
+// dropped as a whole, or it loses the parts that use o. The parameter on describes o in messages, for example "table
+// t".
 func (r *removal) followDependent(ctx context.Context, d, o catalog.Relation, on string) error {
 	dropWhole := func() error {
 		r.depends(r.env.objects.describe(ctx, d), on)
@@ -369,8 +372,9 @@ func (r *removal) remove(ctx context.Context) error {
 	return env.cleanup.clearLater(ctx, clear)
 }
 
-// detach removes the references to a dropped object from the remaining objects, and adds its data to clear. now is the
-// object's current descriptor, and may be nil.
+// detach removes the references to a dropped object from the objects that remain, and adds the object's key span to
+// clear, the list of data to delete. The parameter now is the object's current descriptor, or nil if it no longer
+// exists.
 func (r *removal) detach(ctx context.Context, now catalog.Relation, clear *clearPayload) error {
 	switch now := now.(type) {
 	case *catalog.Table:
@@ -428,9 +432,10 @@ func (r *removal) dropKeysAndDefaults(ctx context.Context) error {
 	return nil
 }
 
-// gainedDependents reports whether an object has dependents that it did not have in the version whose dependents were
-// followed. A concurrent transaction can add them until the object is locked. Any new version of a type counts, because
-// it can stand for a new default, constraint or index of a table that was a dependent already.
+// gainedDependents reports whether a concurrent transaction has added dependents to an object that is being dropped,
+// which it can do until the object is locked. The parameter followed is the version whose dependents were collected,
+// and now is the current one. For a type, any new version counts, because a table that was already a dependent may have
+// gained another default, constraint or index that uses the type.
 func gainedDependents(followed, now catalog.Relation) bool {
 	if now.Kind() == catalog.TypeKind {
 		return committedVersion(now) != committedVersion(followed)

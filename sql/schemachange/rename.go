@@ -103,7 +103,8 @@ func (env *Env) move(ctx context.Context, r catalog.Relation, name string, schem
 	})
 }
 
-// moveDefaults replaces the text from with to in the stored SQL that uses a renamed sequence.
+// moveDefaults updates the defaults, and other stored SQL, that use the sequence q after the sequence or its schema has
+// been renamed. The parameters from and to are the old and the new text of the nextval call.
 func (env *Env) moveDefaults(ctx context.Context, q *catalog.Sequence, from, to string) error {
 	ids := slices.Clone(q.Dependents)
 	if q.OwnerTable != 0 && !slices.Contains(ids, q.OwnerTable) {
@@ -318,7 +319,8 @@ func (env *Env) renameSchema(ctx context.Context, s *parser.Rename) error {
 	})
 }
 
-// storeRenamedSchema renames a schema. contents are its relations, and clones of its types that have the new name.
+// storeRenamedSchema renames a schema and updates the descriptors that contain its name. contents lists the schema's
+// relations, and clones of its types whose SchemaName is already the new name.
 func (env *Env) storeRenamedSchema(
 	ctx context.Context, schema *catalog.Schema, name string, contents []catalog.Relation,
 ) error {
@@ -330,7 +332,8 @@ func (env *Env) storeRenamedSchema(
 			err = env.catalog.Write(ctx, t)
 		}
 	}
-	// This comes second because the clones of the domains still have their old defaults.
+	// Update the defaults that call nextval only now. The clones of domains that were written above still have their
+	// old defaults, and would have overwritten the update.
 	for _, r := range contents {
 		if q, ok := r.(*catalog.Sequence); ok && err == nil {
 			err = env.moveDefaults(ctx, q, DefaultSequenceText(schema, q), DefaultSequenceText(n, q))

@@ -311,7 +311,8 @@ func (env *Env) alterSequenceOf(ctx context.Context, q *catalog.Sequence, option
 	}
 	if q.Counter == old.Counter {
 		if !called {
-			// The next value is still the first one.
+			// No value has been taken yet. Adjust Base so that nextval returns the same first value as before, even if
+			// the increment has changed.
 			q.Base = old.Base + old.Increment - q.Increment
 		}
 		if value > q.Max {

@@ -29,8 +29,8 @@ func (env *Env) withRenaming(
 	return env.storeRewritten(ctx, rewritten)
 }
 
-// rewrittenSQL maps the old texts of one descriptor to their new forms. If there are none, the descriptor is only
-// verified.
+// rewrittenSQL holds the changes to the stored SQL of one descriptor, as a map from old text to new text. If the map is
+// empty, storeRewritten only checks that the descriptor's SQL can still be bound.
 type rewrittenSQL struct {
 	id    catalog.ID
 	texts map[string]string
@@ -76,7 +76,8 @@ func (env *Env) rewriteDependents(
 		if err != nil {
 			return nil, err
 		}
-		// A view can reach a renamed column in ways that printing does not follow, so it is verified in any case.
+		// A view can refer to a renamed column in ways that the rewrite does not detect. So list it even if its text is
+		// unchanged, to have storeRewritten check that it can still be bound.
 		if v := asView(d); len(texts) > 0 || r.NewColumn != "" && v != nil && !v.Orphaned {
 			rewritten = append(rewritten, rewrittenSQL{ids[i], texts})
 		}
@@ -84,8 +85,10 @@ func (env *Env) rewriteDependents(
 	return rewritten, nil
 }
 
-// dependsOnLayout reports whether d has a query whose meaning can change when its relations gain or lose columns that
-// it does not use. Most do not, and then ALTER TABLE need not bind them, which would lock the other tables they read.
+// dependsOnLayout reports whether d is a view whose stored query could change its meaning when a table that it reads
+// gains, loses or reorders other columns. An example is a query with positional column aliases, as in "FROM t AS x (a,
+// b)". Most views are not affected. ALTER TABLE need not bind those, which avoids locking the other tables that they
+// read.
 func dependsOnLayout(d catalog.Relation) (depends bool, _ error) {
 	v := asView(d)
 	if v == nil {

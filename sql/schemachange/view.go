@@ -76,7 +76,8 @@ func (env *Env) createView(ctx context.Context, s *parser.CreateView) error {
 	return env.deps.addDependents(ctx, n, previous.DependsOn)
 }
 
-// storeReplaced stores the new version of a view. If it has more columns, the views that read it are adjusted.
+// storeReplaced stores the new version of a view for CREATE OR REPLACE VIEW. If its number of columns has changed, it
+// also rewrites the stored queries of the views that read it, so that they keep their meaning.
 func (env *Env) storeReplaced(ctx context.Context, old, v *catalog.View) error {
 	write := func() error { return env.catalog.Write(ctx, v) }
 	if len(v.Columns) == len(old.Columns) {

@@ -64,8 +64,9 @@ type Collector struct {
 	hashes   []uint64 // hashes of the current row's values
 	columns  []columnCounter
 	groups   []groupCounter
-	// sample is the reservoir. It has the rows with the lowest ranks, plus a surplus that thin removes. Rows with a
-	// rank of limit or more are not added.
+	// sample is the reservoir of sampled rows. Each row gets a random rank, and the sample consists of the rows with
+	// the lowest ranks. It may exceed its capacity until the next call of thin. limit is the highest rank that survived
+	// the last such call, so a row whose rank is at least that high need not be added.
 	sample []sampledRow
 	limit  float64
 	steps  int // see step
@@ -117,8 +118,8 @@ func (c *Collector) step() {
 	}
 }
 
-// BeginPart starts another sampled part of the table, in which each row represents weight rows. Parts must be added in
-// table order.
+// BeginPart is used when only some key spans ("parts") of a large table are read. It announces that the following rows
+// come from the next part, and that each of them stands for weight rows of the table. Parts must be added in key order.
 func (c *Collector) BeginPart(weight float64) {
 	c.part++
 	c.weight = weight
@@ -195,8 +196,8 @@ func (c *Collector) thin() {
 	c.limit = c.sample[c.capacity-1].rank
 }
 
-// Finish returns the statistics of a table with the given number of rows. share is the fraction of the table that was
-// added, from 0 to 1. No rows may be added afterwards.
+// Finish computes the statistics from the rows that were added. The parameter rows is the estimated number of rows in
+// the whole table, and share is the fraction of the table that was added, from 0 to 1. No rows may be added afterwards.
 func (c *Collector) Finish(rows, share float64) *Table {
 	c.thin()
 	slices.SortFunc(c.sample, func(a, b sampledRow) int { c.step(); return cmp.Compare(a.number, b.number) })
@@ -330,8 +331,10 @@ func correlation(values []sampledValue) float64 {
 	return (n*products - sum*sum) / (n*squares - sum*sum)
 }
 
-// commonRuns selects the most common values, most frequent first. It takes all values if there are few, and otherwise
-// those that are significantly more frequent than the rest.
+// commonRuns selects a column's most common values, most frequent first, and at most target of them. Each run stands
+// for one distinct value in the sample. If the sample appears to contain all of the column's values, each more than
+// once, all are selected. Otherwise only those are that occur significantly more often than the rest. sampled is the
+// number of rows in the sample, and rows the number in the table.
 func commonRuns(runs []run, target int, s *Column, sampled int, rows float64) []run {
 	byCount := func(a, b run) int {
 		if a.count != b.count {

@@ -3,11 +3,13 @@ package statistics
 // maxKept bounds how many hashes a distinct counter keeps.
 const maxKept = 8192
 
-// distinct estimates the number of distinct values, from the whole table or from sampled parts of it.
+// distinct estimates the number of distinct values in a column, from either the whole table or some randomly chosen key
+// spans of it, called parts.
 //
-// It keeps the hashes that end in a number of zero bits, and raises that number as more values arrive. This samples the
-// distinct values and not the rows (Gibbons, "Distinct Sampling", VLDB 2001). For each hash it counts the parts in
-// which it occurred, because parts and not rows were drawn at random, and adjacent rows are often similar.
+// It keeps only the hashes whose lowest bits are zero. The zeros field is the number of those bits, and is incremented
+// whenever more than maxKept hashes are kept. This samples the distinct values and not the rows (Gibbons, "Distinct
+// Sampling", VLDB 2001). For each kept hash it counts the parts in which the value occurred, and not the rows, because
+// the parts were drawn at random while adjacent rows are often similar.
 type distinct struct {
 	zeros uint
 	seen  map[uint64]presence

@@ -113,8 +113,9 @@ func decimalOf(d types.Datum) float64 {
 	return f
 }
 
-// fraction interprets the bytes of s, starting at from, as the digits of a number below 1. Only the characters from
-// space to 'z' count as distinct digits, because most strings use no others.
+// fraction maps a string to a number between 0 and 1, for interpolating within a histogram bucket. It skips the first
+// from bytes, and reads up to eight further bytes as the digits of a fraction. Bytes outside the range from space to
+// 'z' are clamped to that range, because most strings use no others.
 func fraction(s string, from int) float64 {
 	const first, last = ' ', 'z'
 	value, digit := 0.0, 1.0
@@ -158,8 +159,9 @@ func EqualPairs(a, b *Column) float64 {
 	return min(oneWay(a, b, matchedA, matchedB), oneWay(b, a, matchedB, matchedA))
 }
 
-// MatchedShare returns the selectivity of a semi join: the fraction of a's rows that have a match among the given
-// number of distinct values of b.
+// MatchedShare returns the selectivity of a semi join on a = b, which is the fraction of a's rows that have a match.
+// The parameter distinct is the number of distinct values of b among the rows that reach the join, which is less than
+// b.Distinct if they are filtered.
 func MatchedShare(a, b *Column, distinct float64) float64 {
 	if distinct >= b.Distinct && len(a.Common) > 0 && len(b.Common) > 0 && float64(len(b.Common)) >= b.Distinct {
 		// All of b's values are known.
@@ -175,8 +177,9 @@ func MatchedShare(a, b *Column, distinct float64) float64 {
 	return (1 - a.NullShare) * min(1, distinct/max(1, a.Distinct))
 }
 
-// DistinctAmong returns the expected number of distinct values among picked rows, drawn at random from a table with the
-// given numbers of distinct values and rows.
+// DistinctAmong estimates how many distinct values remain after a filter. The table has the given number of rows, and
+// the column the given number of distinct values. picked is the number of rows that the filter keeps, which are assumed
+// to be chosen at random.
 func DistinctAmong(distinct, rows, picked float64) float64 {
 	if rows <= 0 || distinct <= 0 || picked >= rows {
 		return max(0, min(distinct, max(picked, 1)))

@@ -86,7 +86,10 @@ func (t *Table) Group(columns []uint32) *Group {
 	return nil
 }
 
-// Over returns t, completed by the columns and groups of an earlier analysis that t lacks.
+// Over merges the result of an analysis, t, with the table's earlier statistics, which may be nil. The result has all
+// of t, plus the earlier statistics of the columns and column groups that t does not cover, scaled to t's row count.
+// For example, ANALYZE t (a) replaces the statistics of column a and keeps those of the other columns. Neither argument
+// is modified.
 func (t *Table) Over(earlier *Table) *Table {
 	if earlier == nil {
 		return t
@@ -136,8 +139,9 @@ func (t *Table) WithRows(rows float64) *Table {
 	return &n
 }
 
-// growingShare is the ratio of distinct values to rows from which the distinct count is assumed to grow with the table,
-// as in PostgreSQL.
+// growingShare is a threshold on the ratio of a column's distinct values to the table's rows. At or above it, the
+// number of distinct values is assumed to grow in proportion to the table, as in PostgreSQL. Below it, the number is
+// assumed to be fixed.
 const growingShare = 0.1
 
 // storedColumn is a Column as it is persisted.
@@ -266,7 +270,9 @@ func storeValues(t *types.T, values []types.Datum) [][]byte {
 		case types.BytesFamily:
 			stored[i] = []byte(v.S)
 		default:
-			stored[i] = types.AppendText([]byte{}, nil, t, v) // An empty text, as of an oidvector, is not NULL.
+			// Start from a non-nil slice, because nil means NULL and some values, such as an empty oidvector, have an
+			// empty text.
+			stored[i] = types.AppendText([]byte{}, nil, t, v)
 		}
 	}
 	return stored

@@ -42,7 +42,7 @@ func New(t *types.T) *Vector {
 	return v
 }
 
-// Reset is Prepare for Size values.
+// Reset gives the vector type t and capacity for a full batch of Size values, and clears its NULLs.
 func (v *Vector) Reset(t *types.T) { v.Prepare(t, Size) }
 
 // Prepare gives the vector type t and capacity for at least n values, and clears its NULLs. n must not exceed Size. The
