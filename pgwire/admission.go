@@ -38,7 +38,8 @@ type login struct {
 	waited, waitingSince atomic.Int64
 }
 
-// Read implements net.Conn. TLS keeps calling it after the login.
+// Read implements net.Conn, and enforces the input limit until the client has logged in. A TLS connection wraps the
+// login, so it keeps reading through this method afterwards.
 func (l *login) Read(p []byte) (int, error) {
 	if l.budget == unlimited {
 		return l.Conn.Read(p)

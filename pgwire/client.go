@@ -35,8 +35,9 @@ func (c *connection) Notice(severity string, e *pgerror.Error) {
 	c.chargeOutput()
 }
 
-// chargeOutput ends the session if there is no memory for the messages that a statement has produced so far. They
-// cannot be sent early, because the rows among them may still have to be withdrawn.
+// chargeOutput charges the buffered output to the session's memory account, and terminates the session if that fails.
+// Flushing the buffer instead is not an option, because the statement may still be retried, which discards the rows
+// that it has buffered.
 func (c *connection) chargeOutput() {
 	if e, ok := errors.AsType[*pgerror.Error](c.writer.charge(0)); ok {
 		c.session.Terminate(e)

@@ -245,7 +245,8 @@ func (c *connection) failed(extended bool, err error) {
 	c.session.Fail()
 	c.writer.dropUnfinished()
 	c.aborted = c.session.Terminated() != nil
-	// The FATAL error replaces the statement's own, unless it would hide that a commit may have succeeded.
+	// If the session was terminated, the client gets only the FATAL error and not the statement's own. The exception is
+	// 40003, because the client must learn that its commit may have succeeded.
 	if !c.aborted || e.Code == pgerror.StatementCompletionUnknown {
 		c.writer.failure("ERROR", e)
 	}
@@ -363,7 +364,9 @@ func (c *connection) parse(f *fields) error {
 func (c *connection) bindPortal(f *fields) error {
 	portal, statement := f.text(), f.text()
 	a := &c.bind
-	defer func() { clear(a.Parameters) }() // The parameters would keep the buffer of a large message alive.
+	// The parameters point into the read buffer. Clear them so that they do not keep the buffer of a large message
+	// alive.
+	defer func() { clear(a.Parameters) }()
 	a.ParameterFormats, a.Parameters, a.ResultFormats = a.ParameterFormats[:0], a.Parameters[:0], a.ResultFormats[:0]
 	for range f.uint16() {
 		a.ParameterFormats = append(a.ParameterFormats, int16(f.uint16()))

@@ -16,8 +16,9 @@ import (
 func (c *connection) CopyIn(columns int, binary bool) error {
 	overall, codes := copyFormats(columns, binary)
 	c.writer.send(&pgproto3.CopyInResponse{OverallFormat: overall, ColumnFormatCodes: codes})
-	// A client that has sent Sync together with Execute sends another after the data. The first one is discarded now,
-	// because it would get a ReadyForQuery of its own if the statement were canceled before it reads any data.
+	// In the extended protocol, a client may send Sync right after Execute, before it knows that the statement is a
+	// COPY, and then sends another Sync after the data. Discard the first one now. Otherwise, if the statement were
+	// canceled before it read any data, that Sync would get an extra ReadyForQuery.
 	for c.reader.buffered() && (c.reader.peek() == 'S' || c.reader.peek() == 'H') {
 		if _, _, err := c.reader.next(); err != nil {
 			return c.lostInCopy(err)

@@ -63,8 +63,9 @@ func (c *connection) chooseMechanism(credentials scram.StoredCredentials) (*scra
 	offered := []string{scramMechanism}
 	var binding scram.ChannelBinding
 	if c.serverCertificate != nil {
-		// The library hashes the peer's certificate, as a client would. It fails for a signature algorithm that has no
-		// hash function, such as Ed25519.
+		// The library's function is meant for clients and hashes the peer's certificate, so pass it the server's own
+		// certificate as the peer's. It fails for a signature algorithm that has no hash function, such as Ed25519, and
+		// channel binding is then not offered.
 		view := &tls.ConnectionState{PeerCertificates: []*x509.Certificate{c.serverCertificate}}
 		if b, err := scram.NewTLSServerEndpointBinding(view); err == nil {
 			offered, binding = []string{scramPlusMechanism, scramMechanism}, b

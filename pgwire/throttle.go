@@ -24,13 +24,15 @@ const (
 type throttle struct {
 	seed maphash.Seed
 	mu   sync.Mutex
-	// forgiven holds, for each hash value, the time at which its failures no longer count.
+	// forgiven is indexed by a hash of the host and role. Each entry is the time at which that pair's past failures
+	// stop counting. Every failure moves it failureInterval later.
 	forgiven [1 << 16]time.Duration
 }
 
 // attempt records the outcome of a password check at the time now, which is measured from any fixed origin. It returns
-// how long to delay the response, or false if the outcome must be withheld. Neither depends on the outcome, so a client
-// learns nothing by giving up early.
+// how long to delay the response, or allowed = false if the attempt must be refused without revealing whether the
+// password was right. Neither result depends on this attempt's outcome, so a client cannot infer it from the delay and
+// disconnect early.
 func (t *throttle) attempt(c hba.Client, succeeded bool, now time.Duration) (delay time.Duration, allowed bool) {
 	key := struct {
 		host netip.Prefix

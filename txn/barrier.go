@@ -111,7 +111,8 @@ func (db *DB) readClocks() bool {
 	answers := make(chan bool, len(peers))
 	for _, peer := range peers {
 		db.barrier.rounds.Go(func() {
-			// Every release answers an empty batch with its clock.
+			// An empty batch serves as the request, because a node of any software version answers it with its clock
+			// reading.
 			response, err := peer.Send(ctx, &kvpb.BatchRequest{Header: kvpb.Header{Gateway: db.config.Node}})
 			answers <- err == nil && db.config.Clock.UpdateAndCheck(response.Now) == nil
 		})
@@ -156,8 +157,9 @@ func (t *Txn) RemoveUncertainty(ctx context.Context) error {
 	return nil
 }
 
-// RemoveUncertaintyIfAlone is RemoveUncertainty on a cluster of one node, and returns false on any other. It leaves the
-// snapshot where it is, so reads may be in progress.
+// RemoveUncertaintyIfAlone removes the uncertainty interval if this node is the only one in the cluster, where no other
+// clock exists, and returns false otherwise. Unlike RemoveUncertainty it does not move the snapshot, so reads may be in
+// progress.
 func (t *Txn) RemoveUncertaintyIfAlone() bool {
 	if !t.db.alone() {
 		return false

@@ -55,8 +55,9 @@ func (b *writeBuffer) get(key []byte) *bufferedKey {
 	return k
 }
 
-// put buffers a write. It overwrites the previous write of the key if that is after keepUpTo, because no read view or
-// savepoint can need it. weak marks a non-key update.
+// put buffers a write of key. If the key's previous write has a sequence number above keepUpTo, no read view or
+// savepoint can need it, so it is replaced instead of kept as an older version. weak is true for a non-key update
+// (LockNoKeyUpdate).
 func (b *writeBuffer) put(key, value []byte, sequence, keepUpTo int32, weak bool) {
 	if b.keys == nil {
 		b.keys = btree.NewBTreeGOptions(func(a, b *bufferedKey) bool { return bytes.Compare(a.key, b.key) < 0 },
@@ -140,7 +141,7 @@ func (b *writeBuffer) appendRequests(requests []kvpb.Request) []kvpb.Request {
 	if b.empty() {
 		return requests
 	}
-	requests = slices.Grow(requests, b.keys.Len()+1) // EndTxn follows
+	requests = slices.Grow(requests, b.keys.Len()+1) // one extra slot for the EndTxn that the caller appends
 	b.keys.Scan(func(k *bufferedKey) bool {
 		requests = k.appendWrites(requests, k.versions[len(k.versions)-1:])
 		return true
@@ -148,8 +149,9 @@ func (b *writeBuffer) appendRequests(requests []kvpb.Request) []kvpb.Request {
 	return requests
 }
 
-// part returns the requests for all writes of some keys, starting at from (nil for the first key), and the key at which
-// to continue, or nil. The result is within the limits of a flush batch unless a single key exceeds them.
+// part returns the next batch of a flush: the requests for all buffered versions of consecutive keys, starting at the
+// key from (nil for the first key). next is the key at which the following batch starts, or nil at the end. A batch
+// stays within maxFlushWrites and maxFlushBatch unless a single key exceeds them.
 func (b *writeBuffer) part(from []byte) (requests []kvpb.Request, next []byte) {
 	size := 0
 	b.keys.Ascend(&bufferedKey{key: from}, func(k *bufferedKey) bool {

@@ -64,7 +64,9 @@ func (t *Txn) commitWith(ctx context.Context, b *Batch) ([]kvpb.Response, error)
 				t.locks.add(kvpb.Span{Key: requests[i].Key})
 			}
 		}
-		t.hasIntents = hadIntents // No new intents exist yet, which lets exchange allow a server-side refresh.
+		// beginIntentsLocked has set hasIntents, but the commit's writes have not been sent yet. Restore it, so that
+		// exchange can still let the server move the read timestamp (a server-side refresh).
+		t.hasIntents = hadIntents
 	}
 	end := kvpb.Request{Kind: kvpb.EndTxn, Key: t.txn.Key, Sequence: t.sequence, EndTxn: &kvpb.EndTxnArgs{
 		Commit: true, LockSpans: mergeSpans(t.locks.spans), Deadline: t.deadline,
@@ -141,9 +143,10 @@ func (t *Txn) commitLarge(ctx context.Context, b *Batch) ([]kvpb.Response, error
 // maxLinear is the largest batch in which duplicate keys are found by comparing all pairs.
 const maxLinear = 16
 
-// gatherLocked returns the batch's writes to keys that are not in the buffer, which can be sent unchanged, and their
-// indexes in the batch (nil if that is all of them). It buffers the other writes. ok is false if two writes have the
-// same key or a condition on a buffered key fails.
+// gatherLocked prepares a batch of writes for sending with the commit. Writes to keys that are already in the write
+// buffer are applied to the buffer. The others can be sent unchanged and are returned as direct, with their indexes in
+// the batch in places (nil if all writes are direct). ok is false if two writes have the same key or a condition on a
+// buffered key fails.
 func (t *Txn) gatherLocked(b *Batch, responses []kvpb.Response) (direct []kvpb.Request, places []int, ok bool) {
 	if len(b.Requests) == 0 {
 		return nil, nil, true
@@ -252,8 +255,9 @@ func (t *Txn) refreshWrites(ctx context.Context) error {
 	return t.refreshTo(ctx, to)
 }
 
-// commitReads commits a transaction without writes, whose reads are all valid at its read timestamp. No record shows
-// that it has ended, so it releases its locks before it returns. It is called with t.mu held and unlocks it.
+// commitReads commits a transaction that has no writes. Its reads are all valid at its read timestamp, so no EndTxn is
+// needed. Because no transaction record tells waiters that it has ended, it waits briefly for its locks to be released
+// before it returns. It is called with t.mu held and unlocks it.
 func (t *Txn) commitReads(ctx context.Context) error {
 	if !t.deadline.IsEmpty() && t.deadline.Less(t.txn.ReadTimestamp) {
 		at := t.txn.ReadTimestamp
@@ -291,9 +295,12 @@ type commitFailure struct {
 	places               []int
 }
 
-// mayHaveCommitted reports whether the transaction may have committed or may still commit. That is the case if the
-// response was lost, or if the record is staged and a write failed for a transient reason. A write that was too old can
-// never succeed at the staging timestamp. A write whose condition failed was not sent twice, and no later write has its
+// mayHaveCommitted reports whether the transaction may have committed despite the error, or may still commit. That is
+// the case if the response was lost, or if the record of a parallel commit is STAGING and a write failed for a
+// transient reason, because that write may yet be applied.
+//
+// Two kinds of failed write rule a commit out. A write that was too old can never succeed at the staging timestamp. A
+// write whose condition failed can never appear either, because it was not sent twice and no later write reuses its
 // sequence number.
 func (f *commitFailure) mayHaveCommitted() bool {
 	e, replied := errors.AsType[*kvpb.Error](f.err)
@@ -385,13 +392,16 @@ func (t *Txn) settle(ctx context.Context, f *commitFailure) error {
 // caller. It is called with t.mu held and unlocks it.
 func (t *Txn) commitFailed(ctx context.Context, f *commitFailure) error {
 	t.committing = false
-	// Ignore the batch's writes if the transaction continues. Earlier buffered writes will be sent again.
+	// The transaction may continue after this error, so roll back the writes of the failed batch, some of which may
+	// have become intents. Writes that were buffered before the batch stay in the buffer and are sent again by the next
+	// commit.
 	t.lastIntentSeq = max(f.lastIntentSeq, t.sequence)
 	t.undoLocked(f.start)
 	readAt := t.txn.ReadTimestamp
 	t.mu.Unlock()
 	if condition, ok := errors.AsType[*kvpb.ConditionFailedError](f.err); ok {
-		// A failed condition is a read. The range may have forwarded its timestamp.
+		// A failed condition has revealed the key's value, so record it as a read. Use the read timestamp in the error,
+		// because the range may have moved it forward.
 		if e, ok := errors.AsType[*kvpb.Error](f.err); ok && e.Txn != nil {
 			readAt = readAt.Max(e.Txn.ReadTimestamp)
 		}

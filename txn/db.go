@@ -132,7 +132,8 @@ func OnBehalfOf(ctx context.Context, parent *Txn) context.Context {
 	return context.WithValue(ctx, parentKey{}, parent)
 }
 
-// follow gives t the lock timeout of parent, and makes parent and its companions the companions of t.
+// follow makes t act on behalf of parent (see OnBehalfOf). t gets parent's lock timeout. Parent and its companions
+// become t's companions, which are the transactions that deadlock detection treats as waiting whenever t waits.
 func (t *Txn) follow(parent *Txn) {
 	parent.mu.Lock()
 	timeout, companions := parent.lockTimeout, parent.txn.Companions

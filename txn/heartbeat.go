@@ -100,7 +100,9 @@ func (h *heartbeats) add(t *Txn) {
 	}
 	h.first = t
 	if h.paused != nil {
-		s.due-- // The restarted ticker waits a whole tick first.
+		// Restarting the paused ticker delays its first tick by a whole period, so make the heartbeat due one tick
+		// earlier.
+		s.due--
 		close(h.paused)
 		h.paused = nil
 	}

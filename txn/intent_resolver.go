@@ -38,7 +38,7 @@ type recordUpdate uint8
 const (
 	endNothing recordUpdate = iota
 	endAborted
-	endCommitted // the record is staged
+	endCommitted // the record of a parallel commit is STAGING and must become COMMITTED
 )
 
 // release is the cleanup of one finished transaction.

@@ -24,11 +24,13 @@ import (
 //	locking read ─→ held ─┬─ key is written ─→ Put with RefreshFrom
 //	                      └─ otherwise ──────→ Refresh ─→ EndTxn with HoldUntil
 
-// heldRead is a read that must still be valid at commit.
+// heldRead is a read of a transaction below Serializable that must still be valid at commit. It is usually a locking
+// read, such as that of a row to be updated.
 type heldRead struct {
 	span kvpb.Span // a single key, except for reads of system keys
 	at   hlc.Timestamp
-	// existence is set if only the existence of the key must be preserved.
+	// existence is set if only the key's existence must be preserved and its value may change, as for a FOR KEY SHARE
+	// lock.
 	existence bool
 	// system marks a non-locking read of the catalog. It is validated only if the transaction changes the catalog.
 	system bool
@@ -39,14 +41,16 @@ type heldRead struct {
 // transaction's write between them also fails the commit.
 const maxHeldBytes = 8 << 20
 
-// held holds the reads of a weak transaction that must be validated, in the order in which they were made.
+// held lists the reads that a transaction below Serializable must validate at commit (see heldRead), in the order in
+// which they were made.
 type held struct {
 	reads     []heldRead
 	sizeBytes int
 	condensed spanSet
 	at        hlc.Timestamp // the earliest read timestamp in condensed
 	mark      int32         // counts savepoints
-	// until is the timestamp up to which the unwritten keys are known to be unchanged. It is zero if there are none.
+	// until is the timestamp up to which the held keys that the transaction does not write are known to be unchanged.
+	// It is zero if there are no such keys.
 	until hlc.Timestamp
 }
 
@@ -88,7 +92,8 @@ func (h *held) checks() lockChecks {
 	return sorted
 }
 
-// stamp sets RefreshFrom in each write whose key was read under a lock.
+// stamp sets RefreshFrom in each write whose key was read under a lock, to the timestamp of that read. The range then
+// fails the write if the key has changed since, which can only happen if the lock was lost.
 func (c lockChecks) stamp(requests []kvpb.Request) {
 	if len(c) == 0 {
 		return
@@ -110,7 +115,8 @@ func (c lockChecks) stamp(requests []kvpb.Request) {
 	}
 }
 
-// forget drops the keys that are being flushed as intents, which protect them from now on.
+// forget drops the held reads of the keys in written, a buffer that is being flushed. Those writes validate the reads,
+// and their intents protect the keys from then on. Existence checks and catalog reads are kept.
 func (h *held) forget(written *writeBuffer) {
 	kept := h.reads[:0]
 	h.sizeBytes = 0
@@ -180,7 +186,8 @@ func (t *Txn) holdLocked(requests []kvpb.Request, responses []kvpb.Response, loc
 // maxHeldRequests limits the size of one refresh batch.
 const maxHeldRequests = 4096
 
-// holdTo validates the held reads up to a timestamp and moves the write timestamp there.
+// holdTo is the refresh of a transaction below Serializable. It checks that the keys of its locking reads have not
+// changed up to the timestamp to, and moves the write timestamp there. The read timestamp stays where it is.
 func (t *Txn) holdTo(ctx context.Context, to hlc.Timestamp) error {
 	t.mu.Lock()
 	requests, least := t.held.unwritten(&t.buffer)
@@ -240,8 +247,9 @@ func (t *Txn) move(ctx context.Context, e *kvpb.Error, to hlc.Timestamp) error {
 	return err
 }
 
-// followsSchema reports whether a Snapshot transaction that wants to lock key may refresh its snapshot. A schema change
-// may, because its steps run in separate transactions whose results it must see.
+// followsSchema reports whether a transaction at Snapshot isolation may refresh its snapshot after a write conflict on
+// key, instead of failing. It may if key is a system key or the transaction has written one, that is, if it is a schema
+// change. The steps of a schema change run in separate transactions, whose results it must see.
 func (t *Txn) followsSchema(key []byte) bool {
 	if bytes.Compare(key, keys.TableMin) < 0 {
 		return true
@@ -312,8 +320,9 @@ func (t *Txn) resetUncertainty(c *kvpb.Transaction, now hlc.Timestamp) {
 	}
 }
 
-// BeginStatement is Step for a client's statement. It takes a new snapshot at ReadCommitted, and the transaction's only
-// snapshot for the first statement at Snapshot.
+// BeginStatement is like Step, but marks the start of a client's statement. At ReadCommitted it takes a new snapshot
+// for every statement. At Snapshot isolation it takes one only for the first statement, which the whole transaction
+// then uses.
 func (t *Txn) BeginStatement() {
 	t.mu.Lock()
 	defer t.mu.Unlock()

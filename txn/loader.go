@@ -35,8 +35,8 @@ type Loader struct {
 	spare     []byte     // the second buffer, for double buffering
 	pending   chan error // the result of the request in flight, or nil
 
-	// at is the timestamp of a backfill's versions, or zero. since is the timestamp at which the first of pairs was
-	// read.
+	// at and since are used only by a backfill. at is the timestamp given to NewBackfiller, at which the loaded
+	// versions are written. since is the timestamp at which the first of the buffered pairs was read (see ReadAt).
 	at, since hlc.Timestamp
 }
 
@@ -215,7 +215,9 @@ func (l *Loader) send(ctx context.Context, pairs []byte) error {
 			return err
 		}
 	}
-	// Earlier requests are below the clock, so a range can distinguish a retry of this request from a duplicate key.
+	// Give the request a new timestamp, which is above those of all earlier requests. A range that finds one of the
+	// keys already present can then tell from its timestamp whether this request is being retried or the key is a
+	// duplicate.
 	now := l.db.config.Clock.Now()
 	b := &kvpb.BatchRequest{
 		Header: kvpb.Header{Timestamp: now, Gateway: l.db.config.Node},

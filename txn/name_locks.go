@@ -23,7 +23,8 @@ type NameOptions struct {
 	Timeout time.Duration   // 0 for no timeout
 	// Await waits until the locks are available, without taking them.
 	Await bool
-	// Yields says that the caller can ask again after a deadlock. See kvpb.Header.
+	// Yields is set if the caller can give up its place in the lock queue and ask again, which makes this wait the
+	// first choice for breaking a deadlock. See kvpb.Header.
 	Yields bool
 }
 
@@ -45,7 +46,8 @@ func (t *Txn) LockNames(ctx context.Context, locks []NameLock, o NameOptions) er
 	requests := make([]kvpb.Request, len(locks))
 	spans := make([]kvpb.Span, len(locks))
 	for i, l := range locks {
-		// A range releases locks by sequence number. With the strength as the number, it releases them by strength.
+		// Use the lock's strength as the request's sequence number. A range can release a transaction's locks by a
+		// range of sequence numbers, so DowngradeNames can then release just those above a given strength.
 		requests[i] = kvpb.Request{Kind: kvpb.Get, Key: l.Key, Lock: l.Strength, Sequence: int32(l.Strength)}
 		spans[i] = kvpb.Span{Key: l.Key}
 		if o.Await {
@@ -95,11 +97,11 @@ func (t *Txn) noteNameLocked(l NameLock) {
 	}
 }
 
-// DowngradeNames releases the transaction's locks on each name that are stronger than the given strength, which may be
-// LockNone. A weaker lock stays only if LockNames has taken it in that strength. Names that were never locked more
-// strongly cost nothing.
+// DowngradeNames weakens the transaction's name locks. For each entry of kept, it releases the locks on that key that
+// are stronger than the entry's strength; LockNone releases all of them. It takes no new lock, so a weaker lock remains
+// only if LockNames took one earlier. No request is sent for a key that was never locked more strongly.
 func (t *Txn) DowngradeNames(ctx context.Context, kept []NameLock) {
-	var spans [kvpb.LockUpdate][]kvpb.Span // by the strength that stays
+	var spans [kvpb.LockUpdate][]kvpb.Span // the keys to downgrade, indexed by the strongest lock that remains
 	t.mu.Lock()
 	for _, l := range kept {
 		if t.names[string(l.Key)] > l.Strength {
@@ -114,7 +116,8 @@ func (t *Txn) DowngradeNames(ctx context.Context, kept []NameLock) {
 	}
 }
 
-// releaseLateNames releases, once the transaction has ended, the names that its commit request did not list.
+// releaseLateNames releases the name locks that were requested while the commit was running, and that its EndTxn
+// therefore did not list. It does nothing unless the transaction has ended.
 func (t *Txn) releaseLateNames() {
 	t.mu.Lock()
 	spans := t.lateNames

@@ -101,7 +101,9 @@ func (t *Txn) flushFailed(id kvpb.TxnID, epoch int32, err error) {
 	if t.failed == nil && !t.ended {
 		t.failed = err
 	}
-	if t.victim { // The lost writes may predate every savepoint.
+	// A deadlock victim can normally recover by rolling back to a savepoint. That is impossible here, because the
+	// writes of the failed flush may predate every savepoint, so abort the transaction.
+	if t.victim {
 		t.victim = false
 		t.abandon()
 		t.mu.Lock()

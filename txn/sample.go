@@ -20,9 +20,9 @@ type Part struct {
 // CanSample reports whether the cluster version supports Sample requests.
 func (db *DB) CanSample() bool { return db.config.Version.Active(version.Sampling) }
 
-// Sample returns the size of a span on disk in bytes, and one small part of it for every space bytes. It returns no
-// parts if space is 0. A part is chosen with a probability proportional to its size, and the choice is repeatable while
-// the data is unchanged. Sample reads no rows.
+// Sample returns the size of a span on disk in bytes, and a sample of small parts of the span. The parameter space is
+// the sampling interval: one part is chosen per that many bytes, and none if it is 0. A part is chosen with a
+// probability proportional to its size, and the choice is repeatable while the data is unchanged. Sample reads no rows.
 func (db *DB) Sample(ctx context.Context, span kvpb.Span, space int64) (parts []Part, size int64, err error) {
 	for key := span.Key; bytes.Compare(key, span.EndKey) < 0; {
 		response, err := db.config.Sender.Send(ctx, &kvpb.BatchRequest{
@@ -50,7 +50,8 @@ func (db *DB) Sample(ctx context.Context, span kvpb.Span, space int64) (parts []
 			p := Part{
 				Span: kvpb.Span{Key: row.Key, EndKey: row.Value[8:]}, Bytes: int64(binary.BigEndian.Uint64(row.Value)),
 			}
-			p.Weight = float64(space) / float64(max(p.Bytes, 1)) // Large parts are chosen more often.
+			// A part is chosen with a probability proportional to its size, so weight it by the inverse.
+			p.Weight = float64(space) / float64(max(p.Bytes, 1))
 			if n := len(parts); n > 0 && bytes.Equal(parts[n-1].Key, p.Key) {
 				parts[n-1].Weight += p.Weight
 				continue

@@ -31,10 +31,12 @@ type Batch struct {
 	// Untracked keeps the batch's reads from being validated when the transaction moves to a later timestamp. The
 	// caller must read again what it relies on, or be able to tolerate a stale value. The batch must not write.
 	Untracked bool
-	// Coarse marks one of very many batches of lookups in one index. Until the transaction writes or locks, it is
-	// tracked as a scan from its first to its last key. See kvpb.Header.
+	// Coarse marks a batch of lookups in one index that is one of very many. To save memory, its reads are tracked as
+	// one span from its first to its last key instead of key by key. It has no effect once the transaction has written
+	// or locked anything. See kvpb.Header.
 	Coarse bool
-	// VisibleOnly restricts locking reads to the keys that the snapshot shows. For both, see kvpb.Header.
+	// VisibleOnly restricts locking reads to the keys that are visible in the snapshot. It and IgnoreUpdates are passed
+	// on in kvpb.Header, which describes them.
 	VisibleOnly, IgnoreUpdates bool
 	// MaxKeys and TargetBytes limit the results of scans, as in kvpb.Header.
 	MaxKeys, TargetBytes int64
@@ -339,7 +341,9 @@ func (t *Txn) sendBuffered(ctx context.Context, b *Batch) ([]kvpb.Response, erro
 		if err != nil {
 			retry, ok := errors.AsType[*kvpb.TransactionRetryError](err)
 			if ok && !weak && !kinds.locks && retry.Reason == kvpb.RetryUpdated {
-				// No row was updated. A key that was read as unused has been inserted.
+				// The batch has no locking reads, so the conflict comes from a conditional write: another transaction
+				// inserted a key that this one had read as absent. Report a failed refresh rather than a concurrent
+				// update of a row.
 				retry.Reason = kvpb.RetryRefreshFailed
 			}
 			return nil, t.fail(p.mapIndex(err))
@@ -376,7 +380,9 @@ func (t *Txn) sendBuffered(ctx context.Context, b *Batch) ([]kvpb.Response, erro
 	return b.inOrder(responses), err
 }
 
-// inOrder postpones all Gets after the first that was postponed. Other ranges and the buffer may have answered them.
+// inOrder ensures that the Gets that GetBytes left unanswered (those with a Resume span) are a suffix of the batch. It
+// discards any answers after the first unanswered Get, which other ranges or the write buffer may have supplied, and
+// marks those Gets for resumption too.
 func (b *Batch) inOrder(responses []kvpb.Response) []kvpb.Response {
 	if b.GetBytes == 0 {
 		return responses
@@ -488,7 +494,9 @@ func (t *Txn) overlayLocked(q *kvpb.Request, a *kvpb.Response, visible int32, bo
 		return 0
 	}
 	if a.FragmentResult != nil {
-		return left - a.NumKeys // The buffer has no keys in the span.
+		// The range ran the pushed-down fragment, which is only sent if the write buffer has no keys in the span, so
+		// there is nothing to merge.
+		return left - a.NumKeys
 	}
 	a.Rows = t.buffer.merge(a.Rows, scanned(q, a), reverse, visible)
 	if bounded && int64(len(a.Rows)) > left {
@@ -633,7 +641,7 @@ func (t *Txn) flush(ctx context.Context) error {
 func (t *Txn) beginIntentsLocked(first []byte) {
 	if t.txn.Key == nil || t.txn.Sequence != t.sequence {
 		t.changeLocked().Sequence = t.sequence
-		if t.txn.Key == nil { // t.txn is a private copy here.
+		if t.txn.Key == nil { // changeLocked has just made t.txn a private copy, so it can be modified.
 			t.txn.Key, t.txn.Anchored = first, t.db.config.Clock.Now()
 		}
 	}

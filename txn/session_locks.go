@@ -111,7 +111,7 @@ func (c *SessionLocks) Acquire(ctx context.Context, name []byte, o SessionLockOp
 		&kvpb.BatchRequest{Header: kvpb.Header{Wait: o.Wait, LockTimeout: o.Timeout}, Requests: requests}, maxRefreshes)
 	if err != nil {
 		if _, refused := errors.AsType[*kvpb.LockNotAvailableError](err); !refused && !c.holds(name) {
-			// The intent may have been written, or may still arrive.
+			// The request failed, but its intent may have been written or may still be in flight, so remove it.
 			c.giveUp(context.WithoutCancel(ctx), t, []kvpb.Span{{Key: name}, {Key: own}})
 		}
 		c.endWhenIdle()
@@ -271,7 +271,9 @@ func (t *Txn) SetCompanion(other *Txn) {
 	}
 }
 
-// Accompany makes the transaction that holds the session's locks the companion of t.
+// Accompany tells deadlock detection that t and the transaction that holds the session's locks belong to the same
+// client (see SetCompanion), so that the lock holder counts as waiting whenever t waits. If the session holds no locks,
+// it clears t's companion.
 func (c *SessionLocks) Accompany(t *Txn) {
 	c.mu.Lock()
 	holder := c.t

@@ -45,13 +45,13 @@ func (s *spanSet) add(span kvpb.Span) {
 	}
 }
 
-// joinedKeys is the number of adjacent keys that addBuffer joins for a large buffer. The set would be condensed anyway,
-// and repeated sorting costs more.
+// joinedKeys is the number of consecutive keys of a large buffer that addBuffer covers with one span. Adding them
+// individually would exceed the set's limit anyway, and condensing it repeatedly would cost more.
 const joinedKeys = 32
 
-// isLarge reports whether the key of a value must be listed as a span of its own. Resolving an intent rewrites its
-// value, and a range bounds the bytes of a batch of resolutions only for spans. Hundreds of single keys are resolved in
-// one Raft command.
+// isLarge reports whether a value is so large that its key must be listed as a span rather than as a single key.
+// Resolving an intent rewrites its value. A range resolves hundreds of single keys in one Raft command regardless of
+// their size, and limits the bytes per command only for spans.
 func isLarge(v bufferedValue) bool { return len(v.value) > 8<<10 }
 
 // addBuffer adds the keys of a buffer that is being flushed.

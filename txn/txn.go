@@ -38,8 +38,8 @@ type Txn struct {
 	txn    *kvpb.Transaction
 	status kvpb.TxnStatus
 	failed error // if set, only Restart and Rollback are allowed
-	// victim says that failed is a deadlock in which the transaction gave up its wait, but not its locks. It has a
-	// savepoint, and RollbackTo recovers from the error.
+	// victim is set if failed is a deadlock error from which RollbackTo can recover. The transaction has given up its
+	// lock wait but keeps its locks, because it has a savepoint (see MarkLocks).
 	victim bool
 	ended  bool
 	// committing is set while the commit is running or its outcome is unknown.
@@ -85,7 +85,8 @@ type Txn struct {
 
 	heartbeat heartbeatState // guarded by db.heartbeats.mu
 
-	// These fields let Begin avoid allocations.
+	// initial and observed are inline storage for the first value of txn and its observed timestamp, so that Begin
+	// needs no further allocations.
 	initial  kvpb.Transaction
 	observed [1]kvpb.ObservedTimestamp
 }
@@ -101,7 +102,9 @@ func (db *DB) Begin(o Options) *Txn {
 	t.start(t.observed[:])
 	if at := o.Snapshot; !at.IsEmpty() {
 		t.txn.ReadTimestamp, t.txn.UncertaintyLimit, t.pinned = at, at, true
-		t.begun = 1 // Only a first statement may still move the snapshot, and that was the other transaction's.
+		// At Snapshot isolation, the first statement takes a new snapshot. Count the exporting transaction's statement
+		// as the first, so that the shared snapshot is kept.
+		t.begun = 1
 		t.txn.WriteTimestamp = t.txn.WriteTimestamp.Max(at)
 	}
 	return t

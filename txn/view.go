@@ -36,7 +36,8 @@ type snapshot struct {
 func (t *Txn) View() View {
 	t.mu.Lock()
 	defer t.mu.Unlock()
-	// The write buffer keeps the versions up to readSequence, also before the first Step.
+	// Raise readSequence even if Step has not been called yet, because the write buffer keeps old versions of a key
+	// only up to that sequence number.
 	t.readSequence = t.visibleLocked()
 	if t.options.Isolation == kvpb.ReadCommitted && t.snapshot == nil {
 		t.snapshot = &snapshot{}
@@ -58,7 +59,9 @@ func (t *Txn) nextSnapshotLocked(least hlc.Timestamp) {
 	if s := t.snapshot; s != nil {
 		*s = snapshot{t.txn.ReadTimestamp, t.txn.UncertaintyLimit, t.txn.ObservedTimestamps, t.reads}
 		t.snapshot = nil
-		t.sent = true // so that renewLocked does not modify the observed timestamps in place
+		// The old snapshot now shares the observed timestamps. Setting sent makes renewLocked copy them instead of
+		// modifying them in place.
+		t.sent = true
 	}
 	t.pinned = false
 	t.renewLocked(least)
@@ -109,8 +112,9 @@ func (t *Txn) exchangeAt(
 	}
 }
 
-// recordAt adds the spans that a batch has read as c to the snapshot. It returns false if another goroutine has moved
-// the snapshot in the meantime, in which case the batch must be sent again.
+// recordAt adds the spans that batch b has read to the snapshot s. c is the transaction state with which b was sent. It
+// returns false if another goroutine has moved the snapshot in the meantime, in which case the batch must be sent
+// again.
 func (t *Txn) recordAt(s *snapshot, c *kvpb.Transaction, b *kvpb.BatchRequest, response *kvpb.BatchResponse) bool {
 	t.mu.Lock()
 	defer t.mu.Unlock()

@@ -231,7 +231,8 @@ func (r *Rule) parseMethod(name string, options []string) error {
 	switch r.Method = Method(name); r.Method {
 	case Trust, Reject, Password, Certificate, CertificateOrPassword:
 	case "md5":
-		// PostgreSQL also runs SCRAM for this method if the password is stored in that form, as it always is here.
+		// Treat md5 as SCRAM. PostgreSQL does the same if the password is stored as a SCRAM verifier, which it always
+		// is in Cairn.
 		r.Method = Password
 	default:
 		return fmt.Errorf("the method %q is not supported; use scram-sha-256, cert, cert-or-password, trust or reject",

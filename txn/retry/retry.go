@@ -214,7 +214,9 @@ func once[T transaction](ctx context.Context, begin func(context.Context) (T, er
 		return err
 	}
 	if err := ctx.Err(); err != nil {
-		return err // Any context error below then comes from the COMMIT itself.
+		// Check the context before COMMIT, when it is still certain that nothing was committed. A context error from
+		// the COMMIT itself is ambiguous.
+		return err
 	}
 	if tx.lost() {
 		return errLost
