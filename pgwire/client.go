@@ -24,10 +24,10 @@ func (c *connection) Rows(r *sql.Rows) error { return c.writer.rows(c.session.St
 func (c *connection) Complete(tag sql.CommandTag) { c.writer.complete(tag) }
 
 // Empty implements sql.Client.
-func (c *connection) Empty() { c.writer.bare('I') }
+func (c *connection) Empty() { c.writer.emptyMessage('I') }
 
 // Suspended implements sql.Client.
-func (c *connection) Suspended() { c.writer.bare('s') }
+func (c *connection) Suspended() { c.writer.emptyMessage('s') }
 
 // Notice implements sql.Client.
 func (c *connection) Notice(severity string, e *pgerror.Error) {

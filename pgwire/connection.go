@@ -336,7 +336,7 @@ func (c *connection) extended(kind byte, body []byte) error {
 		default:
 			return pgerror.Newf(pgerror.ProtocolViolation, "invalid CLOSE message subtype %d", what)
 		}
-		c.writer.bare('3')
+		c.writer.emptyMessage('3')
 		return nil
 	default:
 		return pgerror.Newf(pgerror.ProtocolViolation, "unexpected message type 0x%02X", kind)
@@ -357,7 +357,7 @@ func (c *connection) parse(f *fields) error {
 	if err := c.session.Parse(statement, query, oids); err != nil {
 		return err
 	}
-	c.writer.bare('1')
+	c.writer.emptyMessage('1')
 	return nil
 }
 
@@ -395,7 +395,7 @@ func (c *connection) bindPortal(f *fields) error {
 	if err := c.session.Bind(portal, statement, a); err != nil {
 		return err
 	}
-	c.writer.bare('2')
+	c.writer.emptyMessage('2')
 	return nil
 }
 
@@ -430,7 +430,7 @@ func (c *connection) describe(f *fields) error {
 		return err
 	}
 	if d.Columns == nil {
-		c.writer.bare('n')
+		c.writer.emptyMessage('n')
 		return nil
 	}
 	c.writer.columns(d.Columns, d.Formats)

@@ -117,4 +117,4 @@ func (c *connection) CopyOutData(row []byte) error {
 }
 
 // CopyOutDone implements sql.Client.
-func (c *connection) CopyOutDone() { c.writer.bare('c') }
+func (c *connection) CopyOutDone() { c.writer.emptyMessage('c') }

@@ -175,8 +175,8 @@ func (w *writer) dropUnfinished() {
 	}
 }
 
-// bare appends a message without a body.
-func (w *writer) bare(kind byte) { w.out = append(w.out, kind, 0, 0, 0, 4) }
+// emptyMessage appends a message without a body.
+func (w *writer) emptyMessage(kind byte) { w.out = append(w.out, kind, 0, 0, 0, 4) }
 
 func (w *writer) ready(status byte) { w.out = append(w.out, 'Z', 0, 0, 0, 5, status) }
 

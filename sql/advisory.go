@@ -64,7 +64,7 @@ func (s *sessionFunctions) AdvisoryLock(ctx context.Context, request types.Advis
 			a.kvLocks = s.server.config.DB.NewSessionLocks()
 			a.activity.setKVLocks(a.kvLocks)
 		}
-		o := txn.SessionLockOptions{Shared: lock.Shared, Timeout: s.settings.current.LockTimeout, Companion: s.tx.kv}
+		o := txn.SessionLockOptions{Shared: lock.Shared, Timeout: s.settings.current.LockTimeout, ClientTxn: s.tx.kv}
 		if request.Try {
 			o.Wait, o.Timeout = kvpb.WaitError, 0
 		}
@@ -81,7 +81,7 @@ func (s *sessionFunctions) AdvisoryLock(ctx context.Context, request types.Advis
 			s.describeBlockers(ctx, err, e)
 			return false, e
 		}
-		a.kvLocks.Accompany(s.tx.kv)
+		a.kvLocks.LinkForDeadlockDetection(s.tx.kv)
 		// The previous holder of the advisory lock may have committed after this transaction began. Renew moves the
 		// snapshot to the present if nothing has been read at it yet, so that this transaction sees that holder's
 		// writes.

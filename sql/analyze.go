@@ -158,7 +158,7 @@ func (s *Session) analyze(ctx context.Context, r *analyze.Request) error {
 		return err
 	}
 	r.Target, r.DB = target, c.DB
-	if !s.tx.catalog.Owns(r.Table.ID) {
+	if !s.tx.catalog.HasSchemaLock(r.Table.ID) {
 		// Store this node's pending row modification counts first. This ANALYZE sees those changes, so they must not
 		// count toward the next automatic one.
 		if err := s.server.changes.flush(ctx, r.Table.ID); err != nil {

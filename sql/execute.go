@@ -67,7 +67,7 @@ func (s *Session) startPortal(ctx context.Context, p *portal) error {
 
 // runExecutable starts p.executable as a statement of the transaction.
 func (s *Session) runExecutable(ctx context.Context, p *portal) error {
-	if err := s.tx.secureSnapshot(ctx, p); err != nil {
+	if err := s.tx.guardAgainstUncertainty(ctx, p); err != nil {
 		return err
 	}
 	s.tx.statements++
@@ -160,7 +160,7 @@ func (s *Session) runPortal(ctx context.Context, p *portal, limit int64) (suspen
 					return false, err
 				}
 				if !p.prepared.cached.plan.ReadOnly {
-					if err := s.tx.keepReadOnlySafe(ctx, p); err != nil {
+					if err := s.tx.removeUncertaintyIfNoWrites(ctx, p); err != nil {
 						return false, err
 					}
 				}

@@ -38,7 +38,7 @@ type cachedPlan struct {
 	statisticsEpoch atomic.Uint64
 	// streams is set once a result of this plan has outgrown the connection's buffer, so that rows had to be sent
 	// before the statement ended. Later executions then remove clock uncertainty first instead of relying on a retry.
-	// See secureSnapshot.
+	// See guardAgainstUncertainty.
 	streams atomic.Bool
 	// needsLiterals is set for an auto-parameterized plan if planning with the actual literals may give a better one.
 	needsLiterals bool
@@ -259,13 +259,13 @@ func (s *Session) ensurePlan(ctx context.Context, p *prepared) error {
 		return err
 	}
 	if s.planIsValid(p.cached) {
-		if ok, err := s.tx.catalog.Use(ctx, p.cached.tables, p.cached.uses); ok || err != nil {
+		if ok, err := s.tx.catalog.LockStatementTables(ctx, p.cached.tables, p.cached.uses); ok || err != nil {
 			return err
 		}
 	}
 	key := planKey{text: p.cacheText(), dialect: p.syntax, names: s.settings.names, types: typesKey(p.declared)}
 	if c := s.server.plans.get(key); c != nil && s.planIsValid(c) {
-		if ok, err := s.tx.catalog.Use(ctx, c.tables, c.uses); err != nil {
+		if ok, err := s.tx.catalog.LockStatementTables(ctx, c.tables, c.uses); err != nil {
 			return err
 		} else if ok {
 			return s.prepared.setPlan(p, c)
@@ -288,7 +288,7 @@ func (s *Session) planStatement(ctx context.Context, p *prepared, values []types
 	types, open := p.declared, map[*parser.Constant]int(nil)
 	switch {
 	case p.template != nil:
-		open = p.template.open
+		open = p.template.parameterized
 	case p.described:
 		types = p.parameters
 	}

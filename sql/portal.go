@@ -41,7 +41,8 @@ type portal struct {
 	running, failed bool
 
 	// limited is set if the client fetches the rows in parts, with a row limit in Execute. optimistic is set if the
-	// statement runs without first removing clock uncertainty, and relies on a retry instead (see secureSnapshot).
+	// statement runs without first removing clock uncertainty, and relies on a retry instead (see
+	// guardAgainstUncertainty).
 	limited, optimistic bool
 
 	simple bool    // belongs to the simple protocol, which has no parameters

@@ -92,7 +92,7 @@ func (s *sessionFunctions) RowSecurityActive(ctx context.Context, table types.OI
 	}
 	r, err := s.tx.catalog.Unlocked().RelationByID(ctx, catalog.ID(table))
 	t, ok := r.(*catalog.Table)
-	return ok && rights.Restricted(t), err
+	return ok && rights.SubjectToRowSecurity(t), err
 }
 
 // actAs makes role the current user until the caller calls restore. It is used to evaluate expressions that this role

@@ -43,9 +43,9 @@ type statementEntry struct {
 	// fingerprint has no list and only supplies these indexes, and the entry under the full key has the statements.
 	fixed []int
 	list  []parser.Statement
-	// open maps each auto-parameterized constant in the tree to its index in sources.
-	open    map[*parser.Constant]int
-	sources []literalSource
+	// parameterized maps each auto-parameterized constant in the tree to its index in sources.
+	parameterized map[*parser.Constant]int
+	sources       []literalSource
 }
 
 // literalSource identifies a literal of a query string. negative is set if the parser folded a minus sign into the
@@ -94,7 +94,7 @@ func (c *statementCache) lookupFingerprint(
 		return nil, false, err
 	}
 	e = &statementEntry{key: shape, list: list}
-	e.findOpen(text, l)
+	e.classifyLiterals(text, l)
 	if len(e.fixed) == 0 {
 		c.statements.put(e.key, e, cachedTreeBytes(text))
 		return e, false, nil
@@ -105,9 +105,9 @@ func (c *statementCache) lookupFingerprint(
 	return e, false, nil
 }
 
-// findOpen decides which literals of a query string become parameters, and records them in e.open and e.sources. It
-// records the others, which become part of the cache key, in e.fixed.
-func (e *statementEntry) findOpen(text string, l *postgres.Literals) {
+// classifyLiterals decides which literals of a query string become parameters, and records them in e.parameterized and
+// e.sources. It records the others, which become part of the cache key, in e.fixed.
+func (e *statementEntry) classifyLiterals(text string, l *postgres.Literals) {
 	isOpen := make([]bool, len(l.List))
 	// A query string with several statements is not auto-parameterized, because the error positions in its later
 	// statements depend on the lengths of the earlier literals.
@@ -117,11 +117,11 @@ func (e *statementEntry) findOpen(text string, l *postgres.Literals) {
 			if index < 0 || isOpen[index] {
 				continue
 			}
-			if e.open == nil {
-				e.open = make(map[*parser.Constant]int)
+			if e.parameterized == nil {
+				e.parameterized = make(map[*parser.Constant]int)
 			}
 			isOpen[index] = true
-			e.open[k] = len(e.sources)
+			e.parameterized[k] = len(e.sources)
 			e.sources = append(e.sources, literalSource{index, negative})
 		}
 	}
@@ -208,7 +208,7 @@ func (s *Session) newPrepared(text string, statements []parser.Statement, e *sta
 			continue
 		}
 		p := &prepared{text: text, statement: st, syntax: s.dialect.syntax()}
-		if e != nil && e.open != nil {
+		if e != nil && e.parameterized != nil {
 			p.template = e
 		}
 		list = append(list, p)

@@ -29,7 +29,7 @@ func (tx *transaction) planAndLock(
 		if err := u.visit(plan.Root); err != nil {
 			return nil, nil, nil, err
 		}
-		if current, err := tx.catalog.Use(ctx, r.tables, u.uses); err != nil || current {
+		if current, err := tx.catalog.LockStatementTables(ctx, r.tables, u.uses); err != nil || current {
 			return plan, r, u.uses, err
 		}
 	}
@@ -69,16 +69,16 @@ func (u *tableUses) visit(n plan.Node) (err error) {
 	case *plan.Insert:
 		u.writes(n.Table, anyColumn)
 		if n.OnConflict != nil && len(n.OnConflict.Set) > 0 {
-			err = u.removesKeys(n.Table, false, func(id catalog.ColumnID) bool {
+			err = u.addReferencingTables(n.Table, false, func(id catalog.ColumnID) bool {
 				return slices.ContainsFunc(n.OnConflict.Set, func(v plan.ColumnValue) bool { return v.Column == id })
 			})
 		}
 	case *plan.Update:
 		u.writes(n.Table, n.Assigns)
-		err = u.removesKeys(n.Table, false, n.Assigns)
+		err = u.addReferencingTables(n.Table, false, n.Assigns)
 	case *plan.Delete:
 		u.add(n.Table.ID, catalog.RowExclusive)
-		err = u.removesKeys(n.Table, true, anyColumn)
+		err = u.addReferencingTables(n.Table, true, anyColumn)
 	case *plan.Scan:
 		locks(n.Table, n.Lock)
 	case *plan.IndexJoin:
@@ -109,11 +109,11 @@ func (u *tableUses) writes(t *catalog.Table, assigned func(catalog.ColumnID) boo
 	}
 }
 
-// removesKeys records the table locks that foreign keys referencing t need when rows of t are updated or, if the
-// parameter deletes is set, deleted. The callback assigned reports whether the statement changes a column. A
+// addReferencingTables records the table locks that foreign keys referencing t need when rows of t are updated or, if
+// the parameter deletes is set, deleted. The callback assigned reports whether the statement changes a column. A
 // referencing table gets RowShare if it is only checked. If an action such as CASCADE modifies it, it gets
 // RowExclusive, and its own foreign keys are followed in turn.
-func (u *tableUses) removesKeys(t *catalog.Table, deletes bool, assigned func(catalog.ColumnID) bool) error {
+func (u *tableUses) addReferencingTables(t *catalog.Table, deletes bool, assigned func(catalog.ColumnID) bool) error {
 	for i := range t.ReferencedBy {
 		f := &t.ReferencedBy[i]
 		if !slices.ContainsFunc(f.ReferencedColumns, assigned) ||
@@ -135,13 +135,13 @@ func (u *tableUses) removesKeys(t *catalog.Table, deletes bool, assigned func(ca
 		}
 		if deletes && action == catalog.Cascade {
 			u.add(f.Table, catalog.RowExclusive)
-			err = u.removesKeys(referencing, true, anyColumn)
+			err = u.addReferencingTables(referencing, true, anyColumn)
 		} else {
 			changed := func(id catalog.ColumnID) bool {
 				return slices.Contains(f.Columns, id) || referencing.Column(id).Generated != ""
 			}
 			u.writes(referencing, changed)
-			err = u.removesKeys(referencing, false, changed)
+			err = u.addReferencingTables(referencing, false, changed)
 		}
 		if err != nil {
 			return err

@@ -123,7 +123,7 @@ func (s *Session) ensureTxn() {
 func (s *Session) publishLocks() {
 	s.activity.catalog.Store(s.tx.catalog)
 	if s.advisory.kvLocks != nil {
-		s.advisory.kvLocks.Accompany(s.tx.kv)
+		s.advisory.kvLocks.LinkForDeadlockDetection(s.tx.kv)
 	}
 }
 

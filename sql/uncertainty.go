@@ -22,11 +22,11 @@ import (
 // maxOptimisticRows is the largest estimated result for which a statement runs optimistically.
 const maxOptimisticRows = 1000
 
-// secureSnapshot ensures that clock uncertainty cannot fail the read-only statement in a portal that is about to start.
-// If the statement can be retried and its result is expected to fit in the connection's buffer, it runs optimistically,
-// and is retried if it meets an uncertain value. Otherwise secureSnapshot first removes the uncertainty, at the cost of
-// a round trip to the other nodes.
-func (tx *transaction) secureSnapshot(ctx context.Context, p *portal) error {
+// guardAgainstUncertainty ensures that clock uncertainty cannot fail the read-only statement in a portal that is about
+// to start. If the statement can be retried and its result is expected to fit in the connection's buffer, it runs
+// optimistically, and is retried if it meets an uncertain value. Otherwise guardAgainstUncertainty first removes the
+// uncertainty, at the cost of a round trip to the other nodes.
+func (tx *transaction) guardAgainstUncertainty(ctx context.Context, p *portal) error {
 	c := p.prepared.cached
 	p.optimistic = false
 	if !c.plan.ReadOnly {
@@ -60,11 +60,11 @@ func (tx *transaction) takeCertainSnapshot(ctx context.Context) error {
 	return tx.kv.RemoveUncertainty(ctx)
 }
 
-// keepReadOnlySafe is called after a statement that could have written, such as an UPDATE. If it was the first
-// statement of a longer transaction and affected no rows, the transaction may turn out to be read-only, and must then
-// not fail because of clock uncertainty. The uncertainty is therefore removed now, while this statement can still be
-// retried.
-func (tx *transaction) keepReadOnlySafe(ctx context.Context, p *portal) error {
+// removeUncertaintyIfNoWrites is called after a statement that could have written, such as an UPDATE. If it was the
+// first statement of a longer transaction and affected no rows, the transaction may turn out to be read-only, and must
+// then not fail because of clock uncertainty. The uncertainty is therefore removed now, while this statement can still
+// be retried.
+func (tx *transaction) removeUncertaintyIfNoWrites(ctx context.Context, p *portal) error {
 	if p.affected > 0 || p.sent > 0 || tx.statements > 1 || tx.autoCommits() || len(tx.savepoints) > 0 ||
 		tx.kv.Options().Isolation == kvpb.ReadCommitted || tx.kv.HasWrites() {
 		return nil
@@ -74,9 +74,9 @@ func (tx *transaction) keepReadOnlySafe(ctx context.Context, p *portal) error {
 
 // releaseOutput is called before rows of an unfinished statement are sent to the client, after which the statement
 // cannot be retried. If a clock uncertainty error could still fail the statement, it returns a retryable error instead.
-// The retry then removes the uncertainty before it starts (see secureSnapshot).
+// The retry then removes the uncertainty before it starts (see guardAgainstUncertainty).
 func (tx *transaction) releaseOutput(p *portal) error {
-	if p.optimistic = p.optimistic && !tx.kv.Certain() && !tx.kv.RemoveUncertaintyIfAlone(); !p.optimistic {
+	if p.optimistic = p.optimistic && !tx.kv.HasNoUncertainty() && !tx.kv.RemoveUncertaintyIfAlone(); !p.optimistic {
 		return nil
 	}
 	p.prepared.cached.streams.Store(true)

@@ -123,8 +123,8 @@ func (db *DB) readClocks() bool {
 	return complete
 }
 
-// Certain reports whether the current snapshot has no uncertainty interval.
-func (t *Txn) Certain() bool {
+// HasNoUncertainty reports whether the current snapshot has no uncertainty interval.
+func (t *Txn) HasNoUncertainty() bool {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	return t.txn.UncertaintyLimit.LessEq(t.txn.ReadTimestamp)
@@ -144,7 +144,7 @@ func (t *Txn) CanTakeSnapshot() bool {
 // transaction has read at the snapshot already, those reads are refreshed, which can fail with a retryable error. No
 // read may be in progress.
 func (t *Txn) RemoveUncertainty(ctx context.Context) error {
-	if t.Certain() || t.RemoveUncertaintyIfAlone() {
+	if t.HasNoUncertainty() || t.RemoveUncertaintyIfAlone() {
 		return nil
 	}
 	if err := t.db.passBarrier(ctx); err != nil {

@@ -52,8 +52,9 @@ func TestClockBarrier(t *testing.T) {
 				if err := x.RemoveUncertainty(t.Context()); err != nil {
 					t.Fatal(err)
 				}
-				if at := x.ReadTimestamp(); !x.Certain() || at.Less(acknowledged) {
-					t.Errorf("the snapshot at %s (certain: %t) misses a commit at %s", at, x.Certain(), acknowledged)
+				if at := x.ReadTimestamp(); !x.HasNoUncertainty() || at.Less(acknowledged) {
+					t.Errorf("the snapshot at %s (certain: %t) misses a commit at %s", at,
+						x.HasNoUncertainty(), acknowledged)
 				}
 				if waited := time.Since(began); waited != c.wait {
 					t.Errorf("it waited %s, want %s", waited, c.wait)

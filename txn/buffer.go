@@ -149,10 +149,10 @@ func (b *writeBuffer) appendRequests(requests []kvpb.Request) []kvpb.Request {
 	return requests
 }
 
-// part returns the next batch of a flush: the requests for all buffered versions of consecutive keys, starting at the
-// key from (nil for the first key). next is the key at which the following batch starts, or nil at the end. A batch
-// stays within maxFlushWrites and maxFlushBatch unless a single key exceeds them.
-func (b *writeBuffer) part(from []byte) (requests []kvpb.Request, next []byte) {
+// nextFlushBatch returns the next batch of a flush: the requests for all buffered versions of consecutive keys,
+// starting at the key from (nil for the first key). next is the key at which the following batch starts, or nil at the
+// end. A batch stays within maxFlushWrites and maxFlushBatch unless a single key exceeds them.
+func (b *writeBuffer) nextFlushBatch(from []byte) (requests []kvpb.Request, next []byte) {
 	size := 0
 	b.keys.Ascend(&bufferedKey{key: from}, func(k *bufferedKey) bool {
 		more := 0

@@ -114,7 +114,7 @@ func TestBufferKeepsWhatCanStillBeSeen(t *testing.T) {
 	b.put([]byte("k"), []byte("3"), 3, 2, false) // a savepoint at 2
 	b.put([]byte("k"), nil, 4, 2, false)
 	var got []string
-	history, _ := b.part(nil)
+	history, _ := b.nextFlushBatch(nil)
 	for _, q := range history {
 		got = append(got, fmt.Sprintf("%d:%s", q.Sequence, q.Value))
 	}

@@ -87,7 +87,7 @@ func (t *Txn) commitWith(ctx context.Context, b *Batch) ([]kvpb.Response, error)
 			return nil, t.commitFailed(ctx, &failure)
 		}
 		t.mu.Unlock()
-		if err := t.settle(ctx, &failure); err != nil {
+		if err := t.resolveAmbiguousCommit(ctx, &failure); err != nil {
 			return nil, err
 		}
 		return responses, nil
@@ -204,7 +204,7 @@ func (t *Txn) finish(
 		return nil, nil, err
 	}
 	whole := append(requests, end)
-	response, _, err := t.exchange(ctx, &kvpb.BatchRequest{Header: header, Requests: whole}, 1)
+	response, _, err := t.sendWithRefresh(ctx, &kvpb.BatchRequest{Header: header, Requests: whole}, 1)
 	var got []kvpb.Response
 	if err == nil {
 		ended := endedTxn(response)
@@ -219,7 +219,7 @@ func (t *Txn) finish(
 		if !t.extendEndDeadline(ctx, &end, at) {
 			return nil, nil, err
 		}
-	} else if _, movable := movesTo(e); !movable {
+	} else if _, movable := retryTimestamp(e); !movable {
 		return nil, nil, err
 	}
 	end.EndTxn.Parallel = false
@@ -227,7 +227,7 @@ func (t *Txn) finish(
 	t.hasIntents = t.hasIntents || len(requests) > 0
 	t.mu.Unlock()
 	if len(requests) > 0 && got == nil {
-		written, _, err := t.exchange(ctx, &kvpb.BatchRequest{Header: header, Requests: requests}, maxRefreshes)
+		written, _, err := t.sendWithRefresh(ctx, &kvpb.BatchRequest{Header: header, Requests: requests}, maxRefreshes)
 		if err != nil {
 			return nil, nil, err
 		}
@@ -250,7 +250,7 @@ func (t *Txn) refreshWrites(ctx context.Context) error {
 	to := t.txn.WriteTimestamp
 	t.mu.Unlock()
 	if t.options.Isolation.IsWeak() {
-		return t.holdTo(ctx, to)
+		return t.validateLockedReads(ctx, to)
 	}
 	return t.refreshTo(ctx, to)
 }
@@ -338,9 +338,9 @@ func (f *commitFailure) mapped() error {
 // It is long enough for another replica to take over the lease and report the outcome.
 const settleTimeout = 6 * time.Second
 
-// settle determines the outcome of an ambiguous commit, and aborts the transaction if it has not committed. It returns
-// nil if it has, and *kvpb.AmbiguousResultError if the outcome cannot be determined.
-func (t *Txn) settle(ctx context.Context, f *commitFailure) error {
+// resolveAmbiguousCommit determines the outcome of an ambiguous commit, and aborts the transaction if it has not
+// committed. It returns nil if it has, and *kvpb.AmbiguousResultError if the outcome cannot be determined.
+func (t *Txn) resolveAmbiguousCommit(ctx context.Context, f *commitFailure) error {
 	t.mu.Lock()
 	present, spans := t.txn, mergeSpans(t.locks.spans)
 	t.mu.Unlock()

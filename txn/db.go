@@ -95,7 +95,7 @@ func (db *DB) Run(ctx context.Context, o Options, fn func(context.Context, *Txn)
 	parent, _ := ctx.Value(parentKey{}).(*Txn)
 	for {
 		if parent != nil {
-			t.follow(parent)
+			t.actOnBehalfOf(parent)
 		}
 		err := fn(ctx, t)
 		if err == nil && !t.isEnded() {
@@ -132,9 +132,10 @@ func OnBehalfOf(ctx context.Context, parent *Txn) context.Context {
 	return context.WithValue(ctx, parentKey{}, parent)
 }
 
-// follow makes t act on behalf of parent (see OnBehalfOf). t gets parent's lock timeout. Parent and its companions
-// become t's companions, which are the transactions that deadlock detection treats as waiting whenever t waits.
-func (t *Txn) follow(parent *Txn) {
+// actOnBehalfOf makes t act on behalf of parent (see OnBehalfOf). t gets parent's lock timeout. Parent and its
+// companions become t's companions, which are the transactions that deadlock detection treats as waiting whenever t
+// waits.
+func (t *Txn) actOnBehalfOf(parent *Txn) {
 	parent.mu.Lock()
 	timeout, companions := parent.lockTimeout, parent.txn.Companions
 	if len(parent.txn.Key) > 0 && !parent.ended {

@@ -64,12 +64,12 @@ func (t *Txn) end(ctx context.Context, end *kvpb.Request) (*kvpb.Transaction, er
 		if err := t.refreshWrites(ctx); err != nil {
 			return nil, err
 		}
-		response, _, err := t.exchange(ctx, &kvpb.BatchRequest{Requests: []kvpb.Request{*end}}, refreshes)
+		response, _, err := t.sendWithRefresh(ctx, &kvpb.BatchRequest{Requests: []kvpb.Request{*end}}, refreshes)
 		if err == nil {
 			return endedTxn(response), nil
 		}
 		if e, ok := errors.AsType[*kvpb.Error](err); ok && refreshes == 0 {
-			if _, pushed := movesTo(e); pushed {
+			if _, pushed := retryTimestamp(e); pushed {
 				if err := t.resistPushes(ctx); err != nil {
 					return nil, err
 				}

@@ -186,9 +186,9 @@ func (t *Txn) holdLocked(requests []kvpb.Request, responses []kvpb.Response, loc
 // maxHeldRequests limits the size of one refresh batch.
 const maxHeldRequests = 4096
 
-// holdTo is the refresh of a transaction below Serializable. It checks that the keys of its locking reads have not
-// changed up to the timestamp to, and moves the write timestamp there. The read timestamp stays where it is.
-func (t *Txn) holdTo(ctx context.Context, to hlc.Timestamp) error {
+// validateLockedReads is the refresh of a transaction below Serializable. It checks that the keys of its locking reads
+// have not changed up to the timestamp to, and moves the write timestamp there. The read timestamp stays where it is.
+func (t *Txn) validateLockedReads(ctx context.Context, to hlc.Timestamp) error {
 	t.mu.Lock()
 	requests, least := t.held.unwritten(&t.buffer)
 	t.held.until = least
@@ -232,10 +232,10 @@ func (t *Txn) move(ctx context.Context, e *kvpb.Error, to hlc.Timestamp) error {
 	old, tooOld := e.Detail.(*kvpb.WriteTooOldError)
 	switch {
 	case !t.options.Isolation.IsWeak():
-	case tooOld && t.options.Isolation == kvpb.Snapshot && !t.followsSchema(old.Key):
+	case tooOld && t.options.Isolation == kvpb.Snapshot && !t.isSchemaChange(old.Key):
 		return e // A Snapshot transaction cannot move its snapshot.
 	case !tooOld && !errors.As(e.Detail, new(*kvpb.UncertaintyError)):
-		return t.holdTo(ctx, to)
+		return t.validateLockedReads(ctx, to)
 	}
 	err := t.refreshTo(ctx, to)
 	if retry, ok := errors.AsType[*kvpb.TransactionRetryError](err); ok && tooOld {
@@ -247,10 +247,10 @@ func (t *Txn) move(ctx context.Context, e *kvpb.Error, to hlc.Timestamp) error {
 	return err
 }
 
-// followsSchema reports whether a transaction at Snapshot isolation may refresh its snapshot after a write conflict on
+// isSchemaChange reports whether a transaction at Snapshot isolation may refresh its snapshot after a write conflict on
 // key, instead of failing. It may if key is a system key or the transaction has written one, that is, if it is a schema
 // change. The steps of a schema change run in separate transactions, whose results it must see.
-func (t *Txn) followsSchema(key []byte) bool {
+func (t *Txn) isSchemaChange(key []byte) bool {
 	if bytes.Compare(key, keys.TableMin) < 0 {
 		return true
 	}
@@ -305,7 +305,7 @@ func (t *Txn) exchangeLatest(ctx context.Context, b *kvpb.BatchRequest) (*kvpb.B
 			return nil, hlc.Timestamp{}, err
 		}
 		var movable bool
-		if to, movable = movesTo(e); !movable || attempt == maxRefreshes {
+		if to, movable = retryTimestamp(e); !movable || attempt == maxRefreshes {
 			return nil, hlc.Timestamp{}, err
 		}
 	}

@@ -74,16 +74,16 @@ func (t *Txn) startFlush(ctx context.Context) error {
 
 // sendFlush sends a buffer's writes in batches of limited size.
 func (t *Txn) sendFlush(ctx context.Context, b *writeBuffer, checks lockChecks) error {
-	requests, next := b.part(nil)
+	requests, next := b.nextFlushBatch(nil)
 	for {
 		checks.stamp(requests)
-		if _, _, err := t.exchange(ctx, &kvpb.BatchRequest{Requests: requests}, maxRefreshes); err != nil {
+		if _, _, err := t.sendWithRefresh(ctx, &kvpb.BatchRequest{Requests: requests}, maxRefreshes); err != nil {
 			return unambiguous(err)
 		}
 		if next == nil {
 			return nil
 		}
-		requests, next = b.part(next)
+		requests, next = b.nextFlushBatch(next)
 	}
 }
 

@@ -13,9 +13,9 @@ import (
 // maxRefreshes limits how often one batch is retried after a refresh.
 const maxRefreshes = 8
 
-// movesTo returns the timestamp to which the transaction must move before the request that failed with e can be
+// retryTimestamp returns the timestamp to which the transaction must move before the request that failed with e can be
 // retried.
-func movesTo(e *kvpb.Error) (hlc.Timestamp, bool) {
+func retryTimestamp(e *kvpb.Error) (hlc.Timestamp, bool) {
 	switch d := e.Detail.(type) {
 	case *kvpb.UncertaintyError:
 		return d.Existing.Max(d.Local), true
@@ -35,10 +35,10 @@ func movesTo(e *kvpb.Error) (hlc.Timestamp, bool) {
 	}
 }
 
-// exchange sends a batch with the transaction's current state. After a timestamp conflict it refreshes and retries, at
-// most refreshes times. It returns the response and the timestamp of its reads. It returns the ranges' errors
-// unchanged, and a TransactionRetryError if a refresh fails.
-func (t *Txn) exchange(
+// sendWithRefresh sends a batch with the transaction's current state. After a timestamp conflict it refreshes and
+// retries, at most refreshes times. It returns the response and the timestamp of its reads. It returns the ranges'
+// errors unchanged, and a TransactionRetryError if a refresh fails.
+func (t *Txn) sendWithRefresh(
 	ctx context.Context, b *kvpb.BatchRequest, refreshes int,
 ) (*kvpb.BatchResponse, hlc.Timestamp, error) {
 	for {
@@ -79,7 +79,7 @@ func (t *Txn) exchange(
 			t.adoptLocked(e.Txn)
 		}
 		t.mu.Unlock()
-		to, movable := movesTo(e)
+		to, movable := retryTimestamp(e)
 		if !movable || refreshes == 0 {
 			return nil, hlc.Timestamp{}, err
 		}

@@ -104,7 +104,8 @@ func (t *Txn) readOnce(ctx context.Context, b *Batch) (responses []kvpb.Response
 		b.Requests[i].Sequence = t.sequence
 	}
 	t.mu.Unlock()
-	response, readAt, err := t.exchange(ctx, &kvpb.BatchRequest{Header: b.header(), Requests: b.Requests}, maxRefreshes)
+	response, readAt, err := t.sendWithRefresh(ctx,
+		&kvpb.BatchRequest{Header: b.header(), Requests: b.Requests}, maxRefreshes)
 	if err != nil {
 		return nil, true, t.fail(err)
 	}
@@ -327,7 +328,7 @@ func (t *Txn) sendBuffered(ctx context.Context, b *Batch) ([]kvpb.Response, erro
 		case earlier != nil:
 			response, readAt, err = t.exchangeAt(ctx, request, earlier)
 		default:
-			response, readAt, err = t.exchange(ctx, request, maxRefreshes)
+			response, readAt, err = t.sendWithRefresh(ctx, request, maxRefreshes)
 		}
 		if locking {
 			t.mu.Lock()
@@ -619,7 +620,8 @@ func (t *Txn) deleteRange(ctx context.Context, b *Batch) ([]kvpb.Response, error
 
 // deletePart sends one DeleteRange request, which may return a resume span.
 func (t *Txn) deletePart(ctx context.Context, b *Batch) (*kvpb.Response, error) {
-	response, readAt, err := t.exchange(ctx, &kvpb.BatchRequest{Header: b.header(), Requests: b.Requests}, maxRefreshes)
+	response, readAt, err := t.sendWithRefresh(ctx,
+		&kvpb.BatchRequest{Header: b.header(), Requests: b.Requests}, maxRefreshes)
 	if err != nil {
 		return nil, err
 	}

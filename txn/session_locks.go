@@ -47,9 +47,9 @@ type SessionLockOptions struct {
 	Shared  bool
 	Wait    kvpb.WaitPolicy // WaitBlock or WaitError
 	Timeout time.Duration   // 0 for no timeout
-	// Companion is the client's open transaction, or nil. Other transactions may be waiting for it, which matters for
+	// ClientTxn is the client's open transaction, or nil. Other transactions may be waiting for it, which matters for
 	// deadlock detection.
-	Companion *Txn
+	ClientTxn *Txn
 }
 
 // NewSessionLocks returns an empty set of locks for one client.
@@ -105,9 +105,9 @@ func (c *SessionLocks) Acquire(ctx context.Context, name []byte, o SessionLockOp
 	t.locks.add(kvpb.Span{Key: name})
 	t.locks.add(kvpb.Span{Key: own})
 	t.mu.Unlock()
-	t.SetCompanion(o.Companion)
+	t.SetCompanion(o.ClientTxn)
 	defer t.SetCompanion(nil)
-	_, _, err = t.exchange(ctx,
+	_, _, err = t.sendWithRefresh(ctx,
 		&kvpb.BatchRequest{Header: kvpb.Header{Wait: o.Wait, LockTimeout: o.Timeout}, Requests: requests}, maxRefreshes)
 	if err != nil {
 		if _, refused := errors.AsType[*kvpb.LockNotAvailableError](err); !refused && !c.holds(name) {
@@ -151,7 +151,7 @@ func (c *SessionLocks) holder(ctx context.Context, name []byte) (*Txn, error) {
 		return nil, ErrSessionLocksLost
 	}
 	for {
-		t = c.db.Begin(Options{Name: "claims"})
+		t = c.db.Begin(Options{Name: "session locks"})
 		t.mu.Lock()
 		t.anchorLocked(name)
 		t.mu.Unlock()
@@ -271,10 +271,10 @@ func (t *Txn) SetCompanion(other *Txn) {
 	}
 }
 
-// Accompany tells deadlock detection that t and the transaction that holds the session's locks belong to the same
-// client (see SetCompanion), so that the lock holder counts as waiting whenever t waits. If the session holds no locks,
-// it clears t's companion.
-func (c *SessionLocks) Accompany(t *Txn) {
+// LinkForDeadlockDetection tells deadlock detection that t and the transaction that holds the session's locks belong to
+// the same client (see SetCompanion), so that the lock holder counts as waiting whenever t waits. If the session holds
+// no locks, it clears t's companion.
+func (c *SessionLocks) LinkForDeadlockDetection(t *Txn) {
 	c.mu.Lock()
 	holder := c.t
 	if len(c.held) == 0 {

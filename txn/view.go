@@ -98,7 +98,7 @@ func (t *Txn) exchangeAt(
 		if !ok {
 			return nil, hlc.Timestamp{}, err
 		}
-		to, movable := movesTo(e)
+		to, movable := retryTimestamp(e)
 		if !movable || refreshes == maxRefreshes {
 			return nil, hlc.Timestamp{}, err
 		}

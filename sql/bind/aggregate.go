@@ -107,8 +107,8 @@ func (b *binder) aggregateParts(s *scope, name string, e *parser.Call, agg *aggr
 	s.insideAggregate = true
 	// The arguments of an aggregate may use ungrouped columns, so operands that constant folding drops from them are
 	// forgotten and not checked against GROUP BY.
-	discarded := len(b.discarded)
-	defer func() { s.insideAggregate, b.discarded = outer, b.discarded[:discarded] }()
+	discarded := len(b.foldedAwayOperands)
+	defer func() { s.insideAggregate, b.foldedAwayOperands = outer, b.foldedAwayOperands[:discarded] }()
 	if e.Star && len(e.Arguments) == 0 {
 		bound, err := types.ResolveFunction(name, nil, nil, false)
 		if err != nil {

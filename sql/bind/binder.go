@@ -74,9 +74,9 @@ type binder struct {
 	tables map[catalog.ID]*catalog.Table
 	// foldErrors maps the constant expressions that failed during folding to their errors.
 	foldErrors map[plan.Scalar]error
-	// discarded are the expressions from which constant folding has dropped operands, such as coalesce(0, x). They are
-	// kept so that checkDiscarded can still report x as missing from GROUP BY.
-	discarded []plan.Scalar
+	// foldedAwayOperands are the expressions from which constant folding has dropped operands, such as coalesce(0, x).
+	// They are kept so that checkDiscarded can still report x as missing from GROUP BY.
+	foldedAwayOperands []plan.Scalar
 	// trace, if not nil, records the binding results that DeparseQuery needs.
 	trace *trace
 	// unconverted holds the arguments of the MySQL-mode calls that are being bound, as they were before MySQL's

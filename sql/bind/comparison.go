@@ -180,7 +180,7 @@ func (b *binder) between(s *scope, e *parser.Between) (plan.Scalar, error) {
 	// PostgreSQL defines BETWEEN by its expansion, and calls a volatile operand once for each comparison.
 	reused := func(x plan.Scalar) plan.Scalar {
 		if plan.IsVolatile(x) {
-			return shared.repeated(x)
+			return shared.mustCopy(x)
 		}
 		return shared.operand(x)
 	}
@@ -251,7 +251,7 @@ func (b *binder) in(s *scope, e *parser.In) (plan.Scalar, error) {
 	// Split the list as PostgreSQL does: x IN (1, 2, a) becomes x IN (1, 2) OR x = a, with one test for all items
 	// without columns and one for each other item. The split determines how often a volatile x is evaluated, and how a
 	// stored expression is printed.
-	_, isRow := plan.RowConstructor(shared.repeated(left))
+	_, isRow := plan.RowConstructor(shared.mustCopy(left))
 	together, apart := plan.Partition(items, func(x plan.Scalar) bool { return !isRow && !hasColumns(x) })
 	groups := slices.Collect(slices.Chunk(items, 1))
 	if len(together) > 1 {

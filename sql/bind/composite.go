@@ -180,7 +180,7 @@ func (b *binder) subscript(
 		return b.subscriptJSON(s, x, steps, at)
 	}
 	if component := t.Component(); component != nil {
-		return b.subscriptShape(s, x, component, steps, at)
+		return b.subscriptFixedLength(s, x, component, steps, at)
 	}
 	if t.Elem == nil {
 		return nil, b.fail(at, pgerror.DatatypeMismatch,
@@ -278,9 +278,9 @@ func (b *binder) subscriptJSON(
 // shapeSubscript is the name of the internal function for x[n], where x is a geometric value or a name.
 const shapeSubscript = "[]"
 
-// subscriptShape binds a subscript of a fixed-length type: a coordinate of a point, a point of a segment or box, or a
-// byte of a name.
-func (b *binder) subscriptShape(
+// subscriptFixedLength binds a subscript of a fixed-length type: a coordinate of a point, a point of a segment or box,
+// or a byte of a name.
+func (b *binder) subscriptFixedLength(
 	s *scope, x plan.Scalar, component *types.T, steps []parser.IndirectionStep, at parser.Position,
 ) (plan.Scalar, error) {
 	for _, step := range steps {

@@ -37,7 +37,7 @@ type boundCTE struct {
 	referenced bool
 	// tracks are the columns that SEARCH and CYCLE add at the end of columns. They are hidden from * in the CTE's own
 	// query.
-	tracks []track
+	tracks []searchCycleColumn
 	// nesting is the value of binder.nesting at the start of the recursive term.
 	nesting nesting
 }

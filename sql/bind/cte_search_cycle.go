@@ -9,10 +9,10 @@ import (
 	"github.com/cairndb/cairn/sql/plan"
 )
 
-// track is a column that SEARCH or CYCLE adds to a recursive CTE. Both clauses are shorthand for columns that the query
-// could compute itself. first is the column's expression over the non-recursive term. next is its expression over the
-// recursive term, in which the column's own name refers to its value in the previous row.
-type track struct {
+// searchCycleColumn is a column that SEARCH or CYCLE adds to a recursive CTE. Both clauses are shorthand for columns
+// that the query could compute itself. first is the column's expression over the non-recursive term. next is its
+// expression over the recursive term, in which the column's own name refers to its value in the previous row.
+type searchCycleColumn struct {
 	name        string
 	first, next parser.Expression
 }
@@ -38,10 +38,10 @@ func (b *binder) checkTracks(t *parser.CTE, recursive bool) error {
 	return nil
 }
 
-// tracksOf checks the SEARCH and CYCLE clauses of the CTE t, and returns the columns that they add to it. The parameter
-// names lists the CTE's own columns.
-func (b *binder) tracksOf(t *parser.CTE, names []string) ([]track, error) {
-	var tracks []track
+// searchCycleColumnsOf checks the SEARCH and CYCLE clauses of the CTE t, and returns the columns that they add to it.
+// The parameter names lists the CTE's own columns.
+func (b *binder) searchCycleColumnsOf(t *parser.CTE, names []string) ([]searchCycleColumn, error) {
+	var tracks []searchCycleColumn
 	if s := t.Search; s != nil {
 		if err := cmp.Or(b.checkListed(names, "search", s.Columns, s.Position),
 			b.checkUnused(names, "search sequence", s.Sequence, s.Position)); err != nil {
@@ -68,7 +68,7 @@ func (b *binder) tracksOf(t *parser.CTE, names []string) ([]track, error) {
 		inPath := &parser.AnyAll{
 			Position: parser.NoPosition, Operator: "=", Left: rowOfColumns(c.Columns), Array: namedColumn(c.Path),
 		}
-		tracks = append(tracks, track{c.Mark, mark(never), mark(inPath)}, pathTrack(c.Path, c.Columns))
+		tracks = append(tracks, searchCycleColumn{c.Mark, mark(never), mark(inPath)}, pathTrack(c.Path, c.Columns))
 	}
 	return tracks, nil
 }
@@ -134,8 +134,8 @@ func (b *binder) checkUnused(names []string, what, name string, at parser.Positi
 
 // pathTrack returns the column that SEARCH DEPTH FIRST adds, which is also the path column of CYCLE. It is an array
 // with one ROW(columns…) for each row on the path from the non-recursive term to the current row.
-func pathTrack(name string, columns []string) track {
-	return track{
+func pathTrack(name string, columns []string) searchCycleColumn {
+	return searchCycleColumn{
 		name:  name,
 		first: &parser.Array{Position: parser.NoPosition, Elements: []parser.Expression{rowOfColumns(columns)}},
 		next: &parser.Binary{
@@ -146,7 +146,7 @@ func pathTrack(name string, columns []string) track {
 
 // depthTrack returns the column that SEARCH BREADTH FIRST adds. Its value is ROW(depth, columns…), where depth is 0 in
 // the non-recursive term and grows by 1 in each iteration.
-func depthTrack(name string, columns []string) track {
+func depthTrack(name string, columns []string) searchCycleColumn {
 	number := func(text string) parser.Expression {
 		return &parser.Cast{
 			Position: parser.NoPosition,
@@ -158,7 +158,7 @@ func depthTrack(name string, columns []string) track {
 		Position: parser.NoPosition, Argument: namedColumn(name), Steps: []parser.IndirectionStep{{Field: "f1"}},
 	}
 	deeper := &parser.Binary{Position: parser.NoPosition, Operator: "+", Left: depth, Right: number("1")}
-	return track{name: name, first: rowOfColumns(columns, number("0")), next: rowOfColumns(columns, deeper)}
+	return searchCycleColumn{name: name, first: rowOfColumns(columns, number("0")), next: rowOfColumns(columns, deeper)}
 }
 
 // rowOfColumns returns ROW(before…, columns…).
@@ -185,11 +185,13 @@ func (b *binder) startTracks(
 		names[i] = c.name
 	}
 	var err error
-	if bound.tracks, err = b.tracksOf(t, names); err != nil {
+	if bound.tracks, err = b.searchCycleColumnsOf(t, names); err != nil {
 		return nil, err
 	}
 	own := slices.Clone(left.columns)
-	if err := b.addTracks(s, bound, left, own, func(k track) parser.Expression { return k.first }); err != nil {
+	if err := b.addTracks(
+		s, bound, left, own, func(k searchCycleColumn) parser.Expression { return k.first },
+	); err != nil {
 		return nil, err
 	}
 	step, ok := union.Right.(*parser.Select)
@@ -267,14 +269,14 @@ func (b *binder) continueTracks(s *scope, bound *boundCTE, right *query) error {
 		}
 		right.node = &plan.Filter{Input: right.node, Conditions: plan.Conjuncts(notCycle, nil)}
 	}
-	return b.addTracks(s, bound, right, columns, func(k track) parser.Expression { return k.next })
+	return b.addTracks(s, bound, right, columns, func(k searchCycleColumn) parser.Expression { return k.next })
 }
 
 // addTracks appends the columns that SEARCH and CYCLE add to the result of q, one term of a recursive CTE. The function
 // value returns each column's expression for that term, and the parameter columns lists the columns that those
 // expressions can refer to.
 func (b *binder) addTracks(
-	s *scope, bound *boundCTE, q *query, columns []queryColumn, value func(track) parser.Expression,
+	s *scope, bound *boundCTE, q *query, columns []queryColumn, value func(searchCycleColumn) parser.Expression,
 ) error {
 	inner := b.scopeOf(s, bound.parsed.Name, columns)
 	p := b.NewProjector(q.node)

@@ -36,7 +36,7 @@ func (b *binder) fold(s plan.Scalar) plan.Scalar {
 		b.Charge(k.Value.Size())
 	}
 	if folded != s && dropsOperands(s, folded) {
-		b.discarded = append(b.discarded, s)
+		b.foldedAwayOperands = append(b.foldedAwayOperands, s)
 	}
 	return folded
 }

@@ -222,7 +222,7 @@ func (x *insertBinder) value(c *catalog.Column, e parser.Expression, dflt *plan.
 		}
 		return *dflt, nil
 	}
-	if err := x.mayBeGiven(c); err != nil {
+	if err := x.checkExplicitValue(c); err != nil {
 		return nil, err
 	}
 	v, err := b.scalar(x.s, e)
@@ -260,7 +260,7 @@ func (x *insertBinder) defaultValue(c *catalog.Column) (plan.Scalar, error) {
 	}
 	switch {
 	case c.Default != "" || c.Type.HasDomain():
-	case x.e.Tolerant:
+	case x.e.IgnoreErrors:
 		return x.b.store(x.storeMode(), &plan.Constant{Value: types.DNull, T: c.Type}, c, parser.NoPosition)
 	case x.rules().requiredColumns && c.NotNull:
 		return nil, errNoDefault(c)
@@ -273,8 +273,8 @@ func (x *insertBinder) ignoresValue(c *catalog.Column) bool {
 	return x.e.Overriding == parser.OverridingUser && c.Identity != catalog.NoIdentity
 }
 
-// mayBeGiven rejects an explicit value for a generated column or a GENERATED ALWAYS identity column.
-func (x *insertBinder) mayBeGiven(c *catalog.Column) error {
+// checkExplicitValue rejects an explicit value for a generated column or a GENERATED ALWAYS identity column.
+func (x *insertBinder) checkExplicitValue(c *catalog.Column) error {
 	switch {
 	case c.Generated != "":
 		return pgerror.Newf(pgerror.GeneratedAlways, "cannot insert a non-DEFAULT value into column %q", c.Name).
@@ -320,7 +320,7 @@ func (x *insertBinder) querySource() error {
 		if x.ignoresValue(c) {
 			continue
 		}
-		if err := x.mayBeGiven(c); err != nil {
+		if err := x.checkExplicitValue(c); err != nil {
 			return err
 		}
 		value := b.valueOfColumn(&k)
@@ -417,7 +417,7 @@ func (x *insertBinder) finish() (*query, error) {
 			return nil, err
 		}
 	}
-	node.Supplied = slices.Concat(x.use.bottom().inserted, x.use.bottom().updated)
+	node.Supplied = slices.Concat(x.use.baseTableUse().inserted, x.use.baseTableUse().updated)
 	x.s.relations = []*relation{r}
 	q, err := b.returning(x.s, node, x.e.Returning)
 	if err != nil {

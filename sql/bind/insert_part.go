@@ -33,7 +33,7 @@ func (x *insertBinder) partValue(row []plan.Scalar, i int, e parser.Expression) 
 		}
 		return b.fail(x.e.Columns[i].Position, pgerror.FeatureNotSupported, "cannot set %s to DEFAULT", what)
 	}
-	if err := x.mayBeGiven(x.columns[i]); err != nil {
+	if err := x.checkExplicitValue(x.columns[i]); err != nil {
 		return err
 	}
 	v, err := b.scalar(x.s, e)

@@ -136,10 +136,10 @@ func (b *binder) isUnsigned(x plan.Scalar) bool {
 	return x.Type().Equal(mysqltypes.Unsigned)
 }
 
-// mayLeaveUnsigned reports whether an integer operation has an unsigned operand and might produce a negative result, as
-// u - 1 does for an unsigned column u. MySQL raises an out-of-range error for such a result, so the caller adds a
-// check.
-func (b *binder) mayLeaveUnsigned(operator string, operands ...plan.Scalar) bool {
+// mayUnderflowUnsigned reports whether an integer operation has an unsigned operand and might produce a negative
+// result, as u - 1 does for an unsigned column u. MySQL raises an out-of-range error for such a result, so the caller
+// adds a check.
+func (b *binder) mayUnderflowUnsigned(operator string, operands ...plan.Scalar) bool {
 	unsigned, negative := false, operator == "-"
 	for _, x := range operands {
 		k, _ := x.(*plan.Constant)

@@ -39,9 +39,9 @@ func isTypeless(x plan.Scalar) bool {
 	return false
 }
 
-// asTypedSince returns x with its current type if x is a parameter that was untyped when it was bound and whose type
-// another use has inferred since then. It returns any other expression unchanged.
-func (b *binder) asTypedSince(x plan.Scalar) plan.Scalar {
+// withInferredType returns x with its current type if x is a parameter that was untyped when it was bound and whose
+// type another use has inferred since then. It returns any other expression unchanged.
+func (b *binder) withInferredType(x plan.Scalar) plan.Scalar {
 	if p, ok := x.(*plan.Parameter); ok && isTypeless(x) && b.parameters[p.Index-1] != nil {
 		return &plan.Parameter{Index: p.Index, T: b.parameters[p.Index-1]}
 	}
@@ -73,7 +73,7 @@ func (b *binder) typeAutoParameter(x plan.Scalar) (plan.Scalar, error) {
 // convert converts x to a type class. If x is already in that class, it keeps its type, provided that the operators
 // accept it.
 func (b *binder) convert(x plan.Scalar, to mysqltypes.Class) (_ plan.Scalar, err error) {
-	if x = b.asTypedSince(x); to.IsNumber() {
+	if x = b.withInferredType(x); to.IsNumber() {
 		if x, err = b.memberNumber(x); err != nil {
 			return nil, err
 		}
@@ -158,7 +158,7 @@ func (b *binder) coerceComparison(mysql bool, left, right plan.Scalar) (l, r pla
 	if !mysql {
 		return left, right, nil
 	}
-	left, right = b.asTypedSince(left), b.asTypedSince(right)
+	left, right = b.withInferredType(left), b.withInferredType(right)
 	leftRow, leftIsRow := plan.RowConstructor(left)
 	rightRow, rightIsRow := plan.RowConstructor(right)
 	switch {
@@ -231,7 +231,7 @@ func (b *binder) reconcileCollations(x, y plan.Scalar) (_, _ plan.Scalar, err er
 // example, in id = '5' it turns '5' into the integer 5, so that an index on id can be used. It returns nil if the
 // string cannot be converted without loss.
 func (b *binder) parseExactly(literal plan.Scalar, with *types.T) plan.Scalar {
-	read := mysqltypes.Exactly(with)
+	read := mysqltypes.IndexableLiteralCast(with)
 	k, _ := literal.(*plan.Constant)
 	parameter, isParameter := literal.(*plan.Parameter)
 	if isParameter {

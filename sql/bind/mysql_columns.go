@@ -51,7 +51,7 @@ func (b *binder) store(how storeMode, v plan.Scalar, c *catalog.Column, at parse
 	if err != nil {
 		return nil, err
 	}
-	if t == nil || !how.tolerant && t.TakesAsCast(v.Type(), c.Type) {
+	if t == nil || !how.tolerant && t.CanUseAssignmentCast(v.Type(), c.Type) {
 		return b.assign(v, c, at)
 	}
 	if v, err = b.typeAutoParameter(v); err != nil {
@@ -241,7 +241,7 @@ func withoutLastInsertID(x plan.Scalar) plan.Scalar {
 	return x
 }
 
-func (x *insertBinder) storeMode() storeMode { return storeMode{x.e.MySQLSemantics, x.e.Tolerant} }
+func (x *insertBinder) storeMode() storeMode { return storeMode{x.e.MySQLSemantics, x.e.IgnoreErrors} }
 
 // usesAutoIncrement reports whether autoIncrement computes the value of a column.
 func (x *insertBinder) usesAutoIncrement(c *catalog.Column) bool {

@@ -12,7 +12,7 @@ import (
 // onConflict binds ON CONFLICT. Its expressions refer to the existing row as name or schema.name.
 func (x *insertBinder) onConflict(node *plan.Insert, schema, name string) error {
 	b, e := x.b, x.e.OnConflict
-	out := &plan.OnConflict{Update: e.Update, InOrder: e.InOrder, Replace: e.Replace, SkipViolations: x.e.Tolerant}
+	out := &plan.OnConflict{Update: e.Update, InOrder: e.InOrder, Replace: e.Replace, SkipViolations: x.e.IgnoreErrors}
 	arbiters, err := x.arbiters(e)
 	if err != nil {
 		return err

@@ -100,8 +100,8 @@ func (u *relationUse) needs() catalog.Privileges {
 	return u.need
 }
 
-// bottom follows u through any updatable views and returns the use of the underlying table.
-func (u *relationUse) bottom() *relationUse {
+// baseTableUse follows u through any updatable views and returns the use of the underlying table.
+func (u *relationUse) baseTableUse() *relationUse {
 	for u.below != nil {
 		u = u.below
 	}

@@ -38,7 +38,7 @@ func (b *binder) secure(u *relationUse) error {
 		return nil
 	}
 	rights, err := b.c.Rights(b.ctx, u.role)
-	if err != nil || !rights.Restricted(t) {
+	if err != nil || !rights.SubjectToRowSecurity(t) {
 		return err
 	}
 	b.dependOnSetting("row_security")
@@ -89,7 +89,7 @@ func (u *relationUse) commandsOf(command catalog.PolicyCommand) []catalog.Policy
 // filterRows installs the USING conditions of the policies for command below the security barrier that visibleRows
 // returned.
 func (b *binder) filterRows(u *relationUse, command catalog.PolicyCommand) error {
-	s := u.bottom().security
+	s := u.baseTableUse().security
 	if s == nil {
 		return nil
 	}
@@ -114,7 +114,7 @@ func (b *binder) filterRows(u *relationUse, command catalog.PolicyCommand) error
 func (b *binder) checkNewRows(
 	u *relationUse, command catalog.PolicyCommand, row []plan.TableColumn,
 ) ([]plan.Scalar, error) {
-	s := u.bottom().security
+	s := u.baseTableUse().security
 	if s == nil {
 		return nil, nil
 	}
@@ -128,7 +128,7 @@ func (b *binder) checkNewRows(
 func (b *binder) checkTargetRows(
 	u *relationUse, command catalog.PolicyCommand, row []plan.TableColumn, subject string, unless plan.Scalar,
 ) ([]plan.Scalar, error) {
-	s := u.bottom().security
+	s := u.baseTableUse().security
 	if s == nil {
 		return nil, nil
 	}
@@ -258,7 +258,7 @@ func (x *insertBinder) secure(insert *plan.Insert) error {
 	if x.merges {
 		u = &relationUse{need: catalog.MayInsert, security: u.security}
 	}
-	if u.bottom().security != nil && c != nil && (c.Replace || c.InOrder && c.Update) {
+	if u.baseTableUse().security != nil && c != nil && (c.Replace || c.InOrder && c.Update) {
 		return pgerror.Unsupported("REPLACE or ON DUPLICATE KEY UPDATE with row-level security")
 	}
 	checks, err := b.checkNewRows(u, catalog.InsertCommand, insert.Row)

@@ -240,7 +240,7 @@ func (b *binder) binary(s *scope, e *parser.Binary) (plan.Scalar, error) {
 func (b *binder) binaryOf(operator string, left, right plan.Scalar, e *parser.Binary) (plan.Scalar, error) {
 	if e.LooseCoercion && strings.Contains("+-*/", operator) {
 		result, err := b.arithmetic(operator, left, right, e.Position)
-		if err != nil || e.Signed || !b.mayLeaveUnsigned(operator, left, right) {
+		if err != nil || e.Signed || !b.mayUnderflowUnsigned(operator, left, right) {
 			return result, err
 		}
 		return b.callFolded(checkedUnsigned, result)

@@ -72,12 +72,12 @@ func (b *binder) selectQuery(s *scope, e *parser.Select, o queryOptions) (*query
 		{q.bindFrom, nil}, {q.bindTargets, &q.discardedAbove}, {q.bindWhere, nil}, {q.bindHaving, &q.discardedAbove},
 		{q.bindOrder, &q.discardedAbove}, {q.bindGroups, &q.discardedInKeys}, {q.bindDistinct, &q.discardedAbove},
 	} {
-		before := len(b.discarded)
+		before := len(b.foldedAwayOperands)
 		if err := step.bind(); err != nil {
 			return nil, err
 		}
 		if step.discarded != nil {
-			*step.discarded = append(*step.discarded, b.discarded[before:]...)
+			*step.discarded = append(*step.discarded, b.foldedAwayOperands[before:]...)
 		}
 	}
 	if err := q.checkWindows(); err != nil {
@@ -114,12 +114,12 @@ func (q *selectBinder) bindTargets() error {
 	q.s.clause = clauseSelect
 	for i := range q.e.Targets {
 		t := &q.e.Targets[i]
-		before := len(q.b.discarded)
+		before := len(q.b.foldedAwayOperands)
 		columns, err := q.b.targetColumns(q.s, t)
 		if err != nil {
 			return err
 		}
-		discarded := slices.Clone(q.b.discarded[before:])
+		discarded := slices.Clone(q.b.foldedAwayOperands[before:])
 		for _, c := range columns {
 			q.targets = append(q.targets, target{queryColumn: c, expression: t.Expression, discarded: discarded})
 		}

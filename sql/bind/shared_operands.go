@@ -38,7 +38,7 @@ func (h *sharedOperands) operand(x plan.Scalar) plan.Scalar {
 	}
 	// The expression will be printed as SQL, which has no syntax for a Let, so the operand must be copied.
 	if h.b.asWritten {
-		return h.repeated(x)
+		return h.mustCopy(x)
 	}
 	return h.value(x)
 }
@@ -55,9 +55,9 @@ func (h *sharedOperands) value(x plan.Scalar) plan.Scalar {
 	return &plan.Variable{ID: id, T: x.Type()}
 }
 
-// repeated returns x unchanged, for a caller that will copy it instead of sharing it through a plan.Let. If x is larger
+// mustCopy returns x unchanged, for a caller that will copy it instead of sharing it through a plan.Let. If x is larger
 // than maxRepeatedNodes, it records an error, which finish returns.
-func (h *sharedOperands) repeated(x plan.Scalar) plan.Scalar {
+func (h *sharedOperands) mustCopy(x plan.Scalar) plan.Scalar {
 	if plan.SizeOf(x, maxRepeatedNodes) > maxRepeatedNodes {
 		h.err = pgerror.New(pgerror.StatementTooComplex, "expression is too deeply nested").
 			WithDetail("An operand that is evaluated several times has more than %d parts.", maxRepeatedNodes)

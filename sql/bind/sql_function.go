@@ -296,7 +296,7 @@ func (b *binder) inline(e *parser.Call, c *sqlCall) (plan.Scalar, error) {
 	defer func() { b.nesting = outerNesting }()
 	// Inlining drops an argument that the function's body does not use. Record all arguments, so that an ungrouped
 	// column in one of them is still reported under GROUP BY.
-	b.discarded = append(b.discarded, c.arguments...)
+	b.foldedAwayOperands = append(b.foldedAwayOperands, c.arguments...)
 	shared := sharedOperands{b: b}
 	replaceEach(c.arguments, shared.value)
 	q, err := b.body(c)
@@ -358,7 +358,7 @@ func valueOfQuery(b *binder, q *query) (plan.Scalar, bool) {
 		for _, item := range p.Items {
 			values[item.ID] = shared.value(item.Value)
 		}
-		// finish cannot fail here, because only sharedOperands.repeated records an error, and it is not called.
+		// finish cannot fail here, because only sharedOperands.mustCopy records an error, and it is not called.
 		value, _ = shared.finish(plan.Substitute(value, values), nil)
 		node = p.Input
 	}

@@ -107,7 +107,7 @@ func (b *binder) statement(statement parser.Node) (plan.Logical, error) {
 		return plan.Logical{}, err
 	}
 	insert, isInsert := statement.(*parser.Insert)
-	p.Strict = p.Tag != plan.TagSelect && !(isInsert && insert.Tolerant)
+	p.Strict = p.Tag != plan.TagSelect && !(isInsert && insert.IgnoreErrors)
 	for _, k := range q.columns {
 		column := plan.ResultColumn{ID: k.id, Name: k.name, Label: k.label, Type: b.TypeOf(k.id)}
 		if m := b.Metadata[k.id-1]; m.Table != 0 {

@@ -65,8 +65,8 @@ func (b *binder) updateOf(
 	use *relationUse, node plan.Node, old []plan.TableColumn, set []plan.ColumnValue,
 ) (*plan.Update, error) {
 	use.assign(set)
-	t := use.bottom().relation.(*catalog.Table)
-	out := &plan.Update{Table: t, Old: old, New: slices.Clone(old), Supplied: use.bottom().updated}
+	t := use.baseTableUse().relation.(*catalog.Table)
+	out := &plan.Update{Table: t, Old: old, New: slices.Clone(old), Supplied: use.baseTableUse().updated}
 	var err error
 	if out.IndexExpressions, err = IndexExpressions(b.c, t); err != nil {
 		return nil, err

@@ -71,7 +71,7 @@ func (x *Transaction) readCommittedTable(ctx context.Context, id ID) (t *Table, 
 		return nil, errReadOnly
 	}
 	err = x.manager.Run(ctx, "read table", x.names, func(ctx context.Context, side *Transaction) error {
-		t, err = side.Peek(ctx, id)
+		t, err = side.ReadTableUnlocked(ctx, id)
 		return err
 	})
 	if err == nil && t == nil {

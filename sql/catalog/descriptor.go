@@ -88,7 +88,7 @@ type Header struct {
 	Grants  ACL  `json:"grants,omitempty"`
 	Granted bool `json:"granted,omitempty"`
 	// Fence identifies the schema change that has locked the relation, and is nil if there is none. See
-	// Transaction.LockIn.
+	// Transaction.LockForSchemaChange.
 	Fence *Fence `json:"fence,omitempty"`
 	// Guarded marks a table that LOCK TABLE has recently locked in a strong mode. Every statement that uses a guarded
 	// table takes its lock in the KV lock table, not only in memory. See table_lock.go.

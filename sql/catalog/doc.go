@@ -28,11 +28,11 @@
 // Tables have PostgreSQL's lock modes. A weak lock needs no KV request unless another transaction locks the table in a
 // strong mode; see table_lock.go.
 //
-// A change that is incompatible with running transactions locks the table (Transaction.LockIn). A separate transaction
-// stores a Fence in the descriptor, and the change waits until no node uses an earlier version. A statement that the
-// fence excludes waits until the fence is gone. A shared fence excludes only writers. The changing transaction stores
-// the new version without the fence, so it commits and unlocks atomically. Any node may remove the fence of a node
-// whose lease has expired.
+// A change that is incompatible with running transactions locks the table (Transaction.LockForSchemaChange). A separate
+// transaction stores a Fence in the descriptor, and the change waits until no node uses an earlier version. A statement
+// that the fence excludes waits until the fence is gone. A shared fence excludes only writers. The changing transaction
+// stores the new version without the fence, so it commits and unlocks atomically. Any node may remove the fence of a
+// node whose lease has expired.
 //
 // # Snapshots
 //

@@ -28,15 +28,15 @@ var (
 )
 
 // Lock locks tables for a schema change in ACCESS EXCLUSIVE mode, which blocks both readers and writers until the
-// transaction ends. See LockIn.
+// transaction ends. See LockForSchemaChange.
 func (x *Transaction) Lock(ctx context.Context, relations ...Relation) error {
-	return x.LockIn(ctx, AccessExclusive, relations...)
+	return x.LockForSchemaChange(ctx, AccessExclusive, relations...)
 }
 
-// LockIn locks existing tables for a schema change until the transaction ends, in Share mode or a stronger one. It
-// waits for the transactions on all nodes that use the tables in a conflicting mode, and makes later ones wait. Every
-// such mode excludes writers, and only AccessExclusive excludes readers. A sequence can be locked in the modes below
-// AccessExclusive, which block nextval and setval. Other relations, and those that x has created, are not locked.
+// LockForSchemaChange locks existing tables for a schema change until the transaction ends, in Share mode or a stronger
+// one. It waits for the transactions on all nodes that use the tables in a conflicting mode, and makes later ones wait.
+// Every such mode excludes writers, and only AccessExclusive excludes readers. A sequence can be locked in the modes
+// below AccessExclusive, which block nextval and setval. Other relations, and those that x has created, are not locked.
 //
 // A table is locked in two ways. The first is a set of KV locks on special keys of the table, called its lock names
 // (see table_lock.go). The second is a Fence: a mark in the table's descriptor that tells every node that a schema
@@ -51,7 +51,7 @@ func (x *Transaction) Lock(ctx context.Context, relations ...Relation) error {
 // keeps other transactions out even if those locks are lost.
 //
 // The caller must resolve the relations again before it clones them, because their versions have changed.
-func (x *Transaction) LockIn(ctx context.Context, mode TableMode, relations ...Relation) error {
+func (x *Transaction) LockForSchemaChange(ctx context.Context, mode TableMode, relations ...Relation) error {
 	if x.txn.Options().ReadOnly {
 		return errReadOnly
 	}
@@ -93,7 +93,7 @@ func (x *Transaction) LockIn(ctx context.Context, mode TableMode, relations ...R
 			return err
 		}
 	}
-	return x.takeFenced(ctx, unfenced, shared)
+	return x.awaitUsersAndAdopt(ctx, unfenced, shared)
 }
 
 // putFences stores x's Fence in the descriptors of the tables, and returns when all nodes have seen it. If another
@@ -126,18 +126,19 @@ func (x *Transaction) putFences(ctx context.Context, ids []ID, shared bool) erro
 	if !m.locksTables() {
 		return nil
 	}
-	return x.awaitNodes(ctx, m.settleMarks)
+	return x.awaitNodes(ctx, m.waitForNodesToLock)
 }
 
-// takeFenced is the last step of LockIn. It waits until no conflicting transaction uses a version of the tables from
-// before x's Fence. It then reads the fenced descriptors, and makes them the versions that x sees and may change.
-func (x *Transaction) takeFenced(ctx context.Context, ids []ID, shared bool) error {
+// awaitUsersAndAdopt is the last step of LockForSchemaChange. It waits until no conflicting transaction uses a version
+// of the tables from before x's Fence. It then reads the fenced descriptors, and makes them the versions that x sees
+// and may change.
+func (x *Transaction) awaitUsersAndAdopt(ctx context.Context, ids []ID, shared bool) error {
 	if len(ids) == 0 {
 		return nil
 	}
 	for _, id := range ids {
 		err := x.awaitNodes(ctx, func(ctx context.Context) error {
-			return x.manager.drain(ctx, id, x.fenced[id], shared, x)
+			return x.manager.waitForOldVersionUsers(ctx, id, x.fenced[id], shared, x)
 		})
 		if err != nil {
 			return err
@@ -155,7 +156,7 @@ func (x *Transaction) takeFenced(ctx context.Context, ids []ID, shared bool) err
 			return err
 		}
 		if d == nil || d.Head().Fence == nil || !x.owns(d.Head().Fence) {
-			return x.Stale(id)
+			return x.StaleDescriptorError(id)
 		}
 		if err := x.touch(id, d.Head().Version); err != nil {
 			return err
@@ -213,7 +214,7 @@ func (x *Transaction) fence(ctx context.Context, ids []ID, shared bool) (blocker
 				return err
 			}
 			if d == nil {
-				return x.Stale(id)
+				return x.StaleDescriptorError(id)
 			}
 			if f := d.Head().Fence; f != nil && !x.owns(f) {
 				blocker, other = id, f
@@ -445,7 +446,7 @@ func (x *Transaction) waitForUsers(ctx context.Context, id ID, v Version, writer
 		if err := m.refresh(ctx); err != nil {
 			return err
 		}
-		if err := x.awaitNodes(ctx, m.settleMarks); err != nil {
+		if err := x.awaitNodes(ctx, m.waitForNodesToLock); err != nil {
 			return err
 		}
 		lock := nameLock(id, outdatedPart, kvpb.LockUpdate)
@@ -457,11 +458,13 @@ func (x *Transaction) waitForUsers(ctx context.Context, id ID, v Version, writer
 			return err
 		}
 	}
-	return x.awaitNodes(ctx, func(ctx context.Context) error { return m.drain(ctx, id, v, writers, x) })
+	return x.awaitNodes(ctx, func(ctx context.Context) error {
+		return m.waitForOldVersionUsers(ctx, id, v, writers, x)
+	})
 }
 
-// Peek reads the stored descriptor of a table through x's transaction, without waiting for a fence or taking a table
-// lock. It returns nil if there is none.
-func (x *Transaction) Peek(ctx context.Context, id ID) (*Table, error) {
+// ReadTableUnlocked reads the stored descriptor of a table through x's transaction, without waiting for a fence or
+// taking a table lock. It returns nil if there is none.
+func (x *Transaction) ReadTableUnlocked(ctx context.Context, id ID) (*Table, error) {
 	return x.readTable(ctx, id, true)
 }

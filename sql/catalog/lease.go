@@ -135,12 +135,14 @@ func (m *Manager) usesOlder(id ID, v Version, writers bool, exclude *Transaction
 // WaitForVersion waits until no node can use a version of the table below v, whether through a plan, a running
 // transaction or its lease. Version v must have been committed. For a dropped table, pass its last version plus one.
 func (m *Manager) WaitForVersion(ctx context.Context, id ID, v Version) error {
-	return m.drain(ctx, id, v, false, nil)
+	return m.waitForOldVersionUsers(ctx, id, v, false, nil)
 }
 
-// drain waits until no transaction on any node, other than exclude, uses a version of the table below v. If the writers
-// parameter is true, it ignores transactions that only read the table.
-func (m *Manager) drain(ctx context.Context, id ID, v Version, writers bool, exclude *Transaction) error {
+// waitForOldVersionUsers waits until no transaction on any node, other than exclude, uses a version of the table below
+// v. If the writers parameter is true, it ignores transactions that only read the table.
+func (m *Manager) waitForOldVersionUsers(
+	ctx context.Context, id ID, v Version, writers bool, exclude *Transaction,
+) error {
 	if s := m.current.Load(); s.byID != nil {
 		if d := s.byID[id]; d != nil && d.Head().Version < v {
 			if err := m.refresh(ctx); err != nil {

@@ -203,8 +203,8 @@ func (m *Manager) end(x *Transaction) {
 	m.wakeDrainsLocked()
 }
 
-// wakeDrains wakes the goroutines that wait in Manager.drain for old table versions to fall out of use. It is called
-// after a transaction has released table locks.
+// wakeDrains wakes the goroutines that wait in Manager.waitForOldVersionUsers for old table versions to fall out of
+// use. It is called after a transaction has released table locks.
 func (m *Manager) wakeDrains() {
 	m.activeMu.Lock()
 	defer m.activeMu.Unlock()

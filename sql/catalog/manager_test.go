@@ -396,7 +396,7 @@ func TestCachedPlansAreDroppedWhenTheirTableChanges(t *testing.T) {
 	valid := func() (ok bool) {
 		n.run(func(x *catalog.Transaction) {
 			var err error
-			if ok, err = x.Use(t.Context(), plan, nil); err != nil {
+			if ok, err = x.LockStatementTables(t.Context(), plan, nil); err != nil {
 				t.Fatal(err)
 			}
 		})

@@ -49,8 +49,8 @@ func (t *Table) RemovePolicy(name string) {
 	t.Policies = slices.DeleteFunc(t.Policies, func(p Policy) bool { return p.Name == name })
 }
 
-// Restricted reports whether row-level security limits the rows of a table that the role may use.
-func (r *Rights) Restricted(t *Table) bool {
+// SubjectToRowSecurity reports whether row-level security limits the rows of a table that the role may use.
+func (r *Rights) SubjectToRowSecurity(t *Table) bool {
 	t = r.currentTable(t)
 	return t.RowSecurity && !r.Superuser() && !r.attributes().BypassRLS && (t.ForceRowSecurity || !r.Owns(t))
 }

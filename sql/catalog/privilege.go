@@ -310,10 +310,10 @@ func ClassOf(d Descriptor) byte {
 	}[d.Kind()]
 }
 
-// FixGrants must be called before a schema is renamed to newName. A schema without an explicit ACL gets its default
-// privileges by name: PUBLIC has USAGE only on the schema named public. If the rename is to or from that name,
-// FixGrants therefore stores the current privileges explicitly, so that the rename does not change them.
-func (s *Schema) FixGrants(newName string) {
+// PinDefaultGrants must be called before a schema is renamed to newName. A schema without an explicit ACL gets its
+// default privileges by name: PUBLIC has USAGE only on the schema named public. If the rename is to or from that name,
+// PinDefaultGrants therefore stores the current privileges explicitly, so that the rename does not change them.
+func (s *Schema) PinDefaultGrants(newName string) {
 	if s.Name == PublicSchemaName || newName == PublicSchemaName {
 		s.Grants, s.Granted = GrantsOf(s), true
 	}

@@ -112,22 +112,22 @@ func (r *Rights) inherits(role string) bool {
 
 // current returns the version of a descriptor whose privileges must be checked. That is d itself, except in a
 // historical (AS OF SYSTEM TIME) transaction, where it is the object's present version. The result is nil if the object
-// has since been dropped or changed too much (see protectsAlike). Only its owner may then use it.
+// has since been dropped or changed too much (see privilegesStillApply). Only its owner may then use it.
 func (r *Rights) current(d Descriptor) Descriptor {
 	if r.past == nil || virtualByID[d.Head().ID] != nil {
 		return d
 	}
 	now := r.present.byID[d.Head().ID]
-	if now == nil || !protectsAlike(d, now) {
+	if now == nil || !privilegesStillApply(d, now) {
 		return nil
 	}
 	return now
 }
 
-// protectsAlike reports whether the privileges and policies of an object's present version, now, can safely be applied
-// to its older version, old. They cannot if, for example, a view has since been redefined, because a role that may read
-// the new view could then read what the old one exposed.
-func protectsAlike(old, now Descriptor) bool {
+// privilegesStillApply reports whether the privileges and policies of an object's present version, now, can safely be
+// applied to its older version, old. They cannot if, for example, a view has since been redefined, because a role that
+// may read the new view could then read what the old one exposed.
+func privilegesStillApply(old, now Descriptor) bool {
 	switch now := now.(type) {
 	case *View:
 		old := old.(*View)
@@ -265,7 +265,7 @@ func (r *Rights) RequireColumns(d Descriptor, need Privileges, columns []ColumnI
 
 // MaySee reports whether error messages and statistics may show the role the values of some columns of a table.
 func (r *Rights) MaySee(t *Table, columns ...ColumnID) bool {
-	return !r.Restricted(t) && r.RequireColumns(t, MaySelect, columns) == nil
+	return !r.SubjectToRowSecurity(t) && r.RequireColumns(t, MaySelect, columns) == nil
 }
 
 // Grantor chooses the role that is recorded as the grantor when this role runs GRANT or REVOKE on the object d, whose

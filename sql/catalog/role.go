@@ -187,7 +187,7 @@ func (x *Transaction) checkRoles(latest *snapshot) error {
 		for _, name := range roleReferences(d) {
 			// A reference that was dangling before must not keep the descriptor from being changed.
 			if old := latest.byID[id]; !exists(*name) && (old == nil || !NamesRole(old, *name)) {
-				return x.Stale(id)
+				return x.StaleDescriptorError(id)
 			}
 		}
 	}
@@ -197,7 +197,7 @@ func (x *Transaction) checkRoles(latest *snapshot) error {
 		}
 		for other, d := range latest.byID {
 			if _, changed := x.changes.descriptors[other]; !changed && NamesRole(d, key.name) {
-				return x.Stale(other)
+				return x.StaleDescriptorError(other)
 			}
 		}
 	}

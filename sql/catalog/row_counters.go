@@ -89,7 +89,7 @@ func (m *Manager) ReadRowCounters(ctx context.Context, id ID) (t RowCounters, er
 
 // ReadRowCounters is like Manager.ReadRowCounters, but includes x's own changes if x owns the table.
 func (x *Transaction) ReadRowCounters(ctx context.Context, id ID) (t RowCounters, err error) {
-	if !x.Owns(id) {
+	if !x.HasSchemaLock(id) {
 		return x.manager.ReadRowCounters(ctx, id)
 	}
 	responses, err := x.txn.Send(ctx, &txn.Batch{Untracked: true,

@@ -219,7 +219,7 @@ type Analysis struct {
 // StoreStatistics is like Manager.StoreStatistics for a table that x sees. If x owns the table, other transactions do
 // not see the statistics until x commits.
 func (x *Transaction) StoreStatistics(ctx context.Context, id ID, a *Analysis) error {
-	if !x.Owns(id) {
+	if !x.HasSchemaLock(id) {
 		return x.manager.StoreStatistics(ctx, id, a)
 	}
 	content, err := storeAnalysis(ctx, x.txn, id, a, x.manager.now())
@@ -300,7 +300,7 @@ func storeAnalysis(ctx context.Context, t *txn.Txn, id ID, a *Analysis, now int6
 	if err != nil {
 		return nil, err
 	}
-	content := a.Content.Over(before)
+	content := a.Content.MergeWithEarlier(before)
 	body, err := json.Marshal(content)
 	if err != nil {
 		return nil, err

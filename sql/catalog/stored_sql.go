@@ -94,7 +94,7 @@ func (x *Transaction) RunChange(ctx context.Context, statement func() error) err
 		retired := now.relationsRetiredSince(began, x.databaseID())
 		for _, own := range x.changes.nameChanges[earlier:] {
 			if containsAny(own.texts, retired) {
-				return x.Stale(own.id)
+				return x.StaleDescriptorError(own.id)
 			}
 		}
 	}
@@ -148,7 +148,7 @@ func (x *Transaction) checkNames(latest *snapshot) error {
 				since[seen] = others
 			}
 			if containsAny(own.texts, others.retired) || containsAny(others.texts, own.retired) {
-				return x.Stale(own.id)
+				return x.StaleDescriptorError(own.id)
 			}
 		}
 	}

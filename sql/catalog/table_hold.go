@@ -92,7 +92,7 @@ func (x *Transaction) copyHolds() []tableHold {
 func (x *Transaction) holdsIn(id ID, mode TableMode) bool { return x.copyHold(id).modes.has(mode) }
 
 // Wrote reports whether the transaction may have written rows of a table.
-func (x *Transaction) Wrote(id ID) bool { return x.Owns(id) || x.holdsIn(id, RowExclusive) }
+func (x *Transaction) Wrote(id ID) bool { return x.HasSchemaLock(id) || x.holdsIn(id, RowExclusive) }
 
 // eachHold calls visit with every hold of the node's running transactions. The transaction's mutex is locked meanwhile.
 func (m *Manager) eachHold(visit func(*Transaction, *tableHold)) {
@@ -107,11 +107,11 @@ func (m *Manager) eachHold(visit func(*Transaction, *tableHold)) {
 	}
 }
 
-// Use takes the table locks for a statement that is about to run. It locks each of tables in AccessShare mode, and each
-// entry of uses in the mode given there, such as RowExclusive for the target of an UPDATE. It returns false if a
-// descriptor in tables is no longer the version that x sees, for example because a schema change committed while Use
-// waited for it. The statement must then be planned again.
-func (x *Transaction) Use(ctx context.Context, tables []*Table, uses []TableUse) (bool, error) {
+// LockStatementTables takes the table locks for a statement that is about to run. It locks each of tables in
+// AccessShare mode, and each entry of uses in the mode given there, such as RowExclusive for the target of an UPDATE.
+// It returns false if a descriptor in tables is no longer the version that x sees, for example because a schema change
+// committed during the wait. The statement must then be planned again.
+func (x *Transaction) LockStatementTables(ctx context.Context, tables []*Table, uses []TableUse) (bool, error) {
 	for _, u := range uses {
 		if err := x.lockForStatement(ctx, u); err != nil {
 			return false, err
@@ -149,7 +149,7 @@ func (x *Transaction) lockForStatement(ctx context.Context, u TableUse) error {
 		return x.txn.MoveToPresent(ctx)
 	}
 	if moved {
-		return x.Stale(u.ID)
+		return x.StaleDescriptorError(u.ID)
 	}
 	return nil
 }
@@ -171,7 +171,7 @@ func (x *Transaction) RequireCurrentStorage(ctx context.Context, id ID) error {
 	}
 	seen, err := x.atSnapshot(ctx, t)
 	if err == nil && (seen.Primary.ID != t.Primary.ID || seen.hasIndexAfterSnapshot()) {
-		return x.Stale(id)
+		return x.StaleDescriptorError(id)
 	}
 	return err
 }

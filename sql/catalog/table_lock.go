@@ -319,7 +319,7 @@ func (x *Transaction) LockTable(ctx context.Context, u TableUse) error {
 		if err := x.manager.guard(txn.OnBehalfOf(ctx, x.txn), u.ID); err != nil {
 			return err
 		}
-		if err := x.awaitNodes(ctx, x.manager.settleMarks); err != nil {
+		if err := x.awaitNodes(ctx, x.manager.waitForNodesToLock); err != nil {
 			return err
 		}
 	}
@@ -397,10 +397,10 @@ func (m *Manager) setGuarded(
 	})
 }
 
-// settleMarks waits until every node with a valid lease has seen the current schema, including any Fence or Guarded
-// flag that was just stored. By then each node has turned the in-memory locks of its running transactions on those
-// tables into KV locks (see lockUses), so a strong lock request can wait for them.
-func (m *Manager) settleMarks(ctx context.Context) error {
+// waitForNodesToLock waits until every node with a valid lease has seen the current schema, including any Fence or
+// Guarded flag that was just stored. By then each node has turned the in-memory locks of its running transactions on
+// those tables into KV locks (see lockUses), so a strong lock request can wait for them.
+func (m *Manager) waitForNodesToLock(ctx context.Context) error {
 	m.lockUses(ctx)
 	epoch := m.current.Load().epoch
 	for pause := 5 * time.Millisecond; ; pause = min(2*pause, 50*time.Millisecond) {

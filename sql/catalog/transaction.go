@@ -23,7 +23,7 @@ import (
 //   - Committed or RolledBack exactly once at the end, even if the transaction is going to be retried, in which case
 //     the retry gets a new Transaction;
 //   - Savepoint and MarkLocks at SAVEPOINT, and RollbackTo and ReleaseLocks at ROLLBACK TO;
-//   - Use, with the plan's tables, before it runs a plan.
+//   - LockStatementTables, with the plan's tables, before it runs a plan.
 //
 // A Transaction belongs to one session and is not safe for concurrent use.
 type Transaction struct {
@@ -145,16 +145,16 @@ func (x *Transaction) Created(id ID) bool {
 	return ok && v == 0
 }
 
-// Owns reports whether other transactions are unable to write a relation until x ends, because x has created it or
-// locked it with LockIn.
-func (x *Transaction) Owns(id ID) bool {
+// HasSchemaLock reports whether other transactions are unable to write a relation until x ends, because x has created
+// it or locked it with LockForSchemaChange.
+func (x *Transaction) HasSchemaLock(id ID) bool {
 	_, fenced := x.fenced[id]
 	return fenced || x.Created(id)
 }
 
 // Exclusive reports whether x owns a relation and other transactions cannot read it either.
 func (x *Transaction) Exclusive(id ID) bool {
-	return x.Created(id) || x.Owns(id) && x.holdsIn(id, AccessExclusive)
+	return x.Created(id) || x.HasSchemaLock(id) && x.holdsIn(id, AccessExclusive)
 }
 
 // changed reports whether the transaction has stored its own version of a descriptor.

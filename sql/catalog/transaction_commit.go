@@ -46,8 +46,9 @@ func (x *Transaction) checkTerm() error {
 	}
 	current := x.manager.current.Load()
 	for _, h := range x.copyHolds() {
-		if d := current.byID[h.id]; h.first != 0 && !x.Owns(h.id) && (d == nil || d.Head().Version != h.first) {
-			return x.Stale(h.id)
+		if d := current.byID[h.id]; h.first != 0 && !x.HasSchemaLock(h.id) &&
+			(d == nil || d.Head().Version != h.first) {
+			return x.StaleDescriptorError(h.id)
 		}
 	}
 	x.term = term
@@ -65,7 +66,7 @@ func (x *Transaction) writeEpoch(ctx context.Context) error {
 			return err
 		}
 		if d == nil || d.Head().Fence == nil || !x.owns(d.Head().Fence) {
-			return x.Stale(id)
+			return x.StaleDescriptorError(id)
 		}
 		if err := x.Write(ctx, Clone(d)); err != nil {
 			return err
@@ -116,7 +117,7 @@ func (x *Transaction) checkParents(latest *snapshot) error {
 			drops = true
 		} else if parent := parentOf(d); parent != 0 && virtualByID[parent] == nil && changes[parent] == nil &&
 			latest.byID[parent] == nil {
-			return x.Stale(parent)
+			return x.StaleDescriptorError(parent)
 		}
 	}
 	if !drops {
@@ -125,7 +126,7 @@ func (x *Transaction) checkParents(latest *snapshot) error {
 	for id, d := range latest.byID {
 		_, changed := changes[id]
 		if parent, touched := changes[parentOf(d)]; touched && parent == nil && !changed {
-			return x.Stale(id)
+			return x.StaleDescriptorError(id)
 		}
 	}
 	return nil

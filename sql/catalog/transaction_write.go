@@ -150,13 +150,14 @@ func (x *Transaction) acquire(ctx context.Context, d Descriptor) (Descriptor, er
 		return nil, err
 	}
 	if v, ok := x.stored[id]; old == nil || old.Head().Version != d.Head().Version && (!ok || v != old.Head().Version) {
-		return nil, x.Stale(id)
+		return nil, x.StaleDescriptorError(id)
 	}
 	return old, x.touch(id, old.Head().Version)
 }
 
-// Stale returns the retryable error of a transaction that has relied on an outdated version of a descriptor.
-func (x *Transaction) Stale(id ID) error {
+// StaleDescriptorError returns the retryable error of a transaction that has relied on an outdated version of a
+// descriptor.
+func (x *Transaction) StaleDescriptorError(id ID) error {
 	return &kvpb.TransactionRetryError{
 		Reason: kvpb.RetryDeadline, Key: descriptorKey(id), At: x.manager.config.DB.Clock().Now(),
 	}

@@ -302,7 +302,7 @@ func (x *Transaction) decode(id ID, value []byte, at hlc.Timestamp) (Descriptor,
 		return nil, err
 	}
 	if x.manager.current.Load().types.attachInPlace(d) != nil {
-		return nil, x.Stale(id)
+		return nil, x.StaleDescriptorError(id)
 	}
 	return d, nil
 }
@@ -326,7 +326,7 @@ func (x *Transaction) LockTypeNames(ctx context.Context, seen *TypeSet, named fu
 			return err
 		}
 		if t, exists := d.(*Type); !exists || !t.keepsNamesOf(old) {
-			return x.Stale(id)
+			return x.StaleDescriptorError(id)
 		}
 		if err := x.Write(ctx, Clone(d)); err != nil {
 			return err

@@ -42,7 +42,7 @@ func (c *tableCheck) newIndexCheck(ctx context.Context, ix *catalog.Index) (*ind
 
 // keyOf fills in the row's index expressions and returns the key of its entry, or nil if a partial index omits it.
 func (x *indexCheck) keyOf(row []types.Datum) ([]byte, error) {
-	if err := x.indexExprs.StoredRow(row); err != nil || !x.layout.Holds(row) {
+	if err := x.indexExprs.StoredRow(row); err != nil || !x.layout.HasEntryFor(row) {
 		return nil, err
 	}
 	return x.layout.AppendKey(nil, row)

@@ -231,7 +231,7 @@ func (a *aggregate) Next(ctx context.Context) (*vector.Batch, error) {
 		b, err := a.nextInput(ctx)
 		if err != nil {
 			a.remote.stop()
-			if g := a.sets[0]; a.ordered && g.store.length > 1 && dependsOnRows(err) {
+			if g := a.sets[0]; a.ordered && g.store.length > 1 && isRowError(err) {
 				out, failure := a.emit(g, 0, g.store.length-1) // the complete groups
 				return rowsThenError(out, cmp.Or(failure, err))
 			}

@@ -30,9 +30,9 @@ type builder struct {
 	// demand tells the node that is built next how many of its rows its consumer is certain to read. See demand.go.
 	demand  demand
 	effects effects
-	// bounded is set while compiling the expressions of an operator that can retry a batch one row at a time. Such
-	// expressions fail with errBatchTooLarge when their results for a whole batch take too much memory.
-	bounded bool
+	// canRetryRowByRow is set while compiling the expressions of an operator that can retry a batch one row at a time.
+	// Such expressions fail with errBatchTooLarge when their results for a whole batch take too much memory.
+	canRetryRowByRow bool
 	// operations, singles and columns count the vectors that the plan needs so far: for computed expressions, for
 	// constants and parameters, and for operators' output columns. Vectors beyond a free allowance are charged to the
 	// session (see memory_operators.go).
@@ -100,10 +100,10 @@ func (b *builder) schemaOf(ids []plan.ColumnID) schema {
 
 // build compiles a node and its inputs into operators.
 func (b *builder) build(n plan.Node) (Operator, schema, error) {
-	demand, bounded := b.demand, b.bounded
-	b.demand, b.bounded = demandOnInputs(n, demand), false
+	demand, bounded := b.demand, b.canRetryRowByRow
+	b.demand, b.canRetryRowByRow = demandOnInputs(n, demand), false
 	op, s, err := b.node(n)
-	b.demand, b.bounded = demand, bounded
+	b.demand, b.canRetryRowByRow = demand, bounded
 	if err != nil {
 		return nil, nil, err
 	}

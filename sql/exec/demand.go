@@ -219,7 +219,7 @@ func (p *paced) Next(ctx context.Context) (*vector.Batch, error) {
 // retrySingly is called when expressions have failed on the last batch. It reports whether the rows before the
 // failing one can be recovered; if so, Next returns the rows of that batch again, one at a time.
 func (p *paced) retrySingly(err error) bool {
-	if p.end-p.begin == 1 || p.unrepeatable || !dependsOnRows(err) {
+	if p.end-p.begin == 1 || p.unrepeatable || !isRowError(err) {
 		return false
 	}
 	p.end, p.singly = p.begin, true

@@ -301,13 +301,15 @@ func (b *builder) operation(e plan.Scalar, s schema) (scalar, error) {
 		return b.anyAll(e, s)
 	case *plan.ArrayOf:
 		elements, err := b.scalars(e.Elements, s)
-		return &perRow{rt: b.rt, t: e.T, arguments: elements, bounded: b.bounded, compute: arrayOf(e)}, err
+		return &perRow{rt: b.rt, t: e.T, arguments: elements, bounded: b.canRetryRowByRow, compute: arrayOf(e)}, err
 	case *plan.RowOf:
 		fields, err := b.scalars(e.Fields, s)
-		return &perRow{rt: b.rt, t: e.T, arguments: fields, bounded: b.bounded, compute: rowOf(e)}, err
+		return &perRow{rt: b.rt, t: e.T, arguments: fields, bounded: b.canRetryRowByRow, compute: rowOf(e)}, err
 	case *plan.Field:
 		row, err := b.scalar(e.Row, s)
-		return &perRow{rt: b.rt, t: e.T, arguments: []scalar{row}, bounded: b.bounded, compute: fieldOf(e)}, err
+		return &perRow{
+			rt: b.rt, t: e.T, arguments: []scalar{row}, bounded: b.canRetryRowByRow, compute: fieldOf(e),
+		}, err
 	case *plan.Subscript:
 		return b.subscript(e, s)
 	case *plan.DomainValue:

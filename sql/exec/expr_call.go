@@ -285,7 +285,7 @@ func (b *builder) apply(f *types.Bound, compiled []scalar, arguments []plan.Scal
 		}
 	}
 	return &perRow{rt: b.rt, t: f.Return, arguments: compiled, strict: !f.CalledOnNull, volatile: f.Volatility == 'v',
-		bounded: b.bounded, sessionless: isSessionless(f), compute: f.Eval}
+		bounded: b.canRetryRowByRow, sessionless: isSessionless(f), compute: f.Eval}
 }
 
 // procedureName returns the name of a function, or of the function that implements an operator.
@@ -310,7 +310,7 @@ func (b *builder) cast(e *plan.Cast, s schema) (scalar, error) {
 	}
 	c := e.Cast
 	return &perRow{
-		rt: b.rt, t: to, arguments: []scalar{input}, strict: true, bounded: b.bounded,
+		rt: b.rt, t: to, arguments: []scalar{input}, strict: true, bounded: b.canRetryRowByRow,
 		sessionless: c.Volatility == 'i' || from.Category == 'D' || from.Category == 'T',
 		compute:     func(ctx *types.Context, args []types.Datum) (types.Datum, error) { return c.Eval(ctx, args[0]) },
 	}, nil

@@ -129,7 +129,9 @@ func (b *builder) subscript(e *plan.Subscript, s schema) (scalar, error) {
 		}
 		return elementOf(array, bounds, has), nil
 	}
-	return &perRow{rt: b.rt, t: e.T, arguments: compiled, strict: true, bounded: b.bounded, compute: compute}, nil
+	return &perRow{
+		rt: b.rt, t: e.T, arguments: compiled, strict: true, bounded: b.canRetryRowByRow, compute: compute,
+	}, nil
 }
 
 // elementOf returns an array element, or NULL if the subscripts are out of range. bounds has a lower and an upper slot

@@ -67,11 +67,11 @@ func (b *builder) domainValue(e *plan.DomainValue, s schema) (scalar, error) {
 		if part == nil {
 			continue
 		}
-		bounded := b.bounded
+		bounded := b.canRetryRowByRow
 		// A batch of one array's elements cannot be retried row by row, so it must not fail with errBatchTooLarge.
-		b.bounded = false
+		b.canRetryRowByRow = false
 		check, err := b.scalar(part, schema{{plan.DomainColumn, part.Type()}})
-		b.bounded = bounded
+		b.canRetryRowByRow = bounded
 		if err != nil {
 			return nil, err
 		}

@@ -77,10 +77,10 @@ func (b *builder) subquery(e *plan.Subquery, s schema) (scalar, error) {
 			q.query = b.materialized(q.query, inner)
 		}
 		if e.Comparison != nil {
-			bounded := b.bounded
-			b.bounded = false
+			bounded := b.canRetryRowByRow
+			b.canRetryRowByRow = false
 			q.comparison, err = b.scalar(e.Comparison, inner)
-			b.bounded = bounded
+			b.canRetryRowByRow = bounded
 		}
 		return err
 	})
@@ -195,12 +195,12 @@ func (q *subquery) forRow(b *vector.Batch, i int) (types.Datum, error) {
 			d = b.Columns[u.position].Datum(i)
 			q.rt.setOuter(u.id, d)
 		}
-		q.key = appendImage(q.key, u.t, d)
+		q.key = appendExactEncoding(q.key, u.t, d)
 	}
 	for k, v := range q.leftRows {
 		d := v.Datum(i)
 		q.rt.setOuter(q.placeholders[k], d)
-		q.key = appendImage(q.key, v.Type, d)
+		q.key = appendExactEncoding(q.key, v.Type, d)
 	}
 	if d, ok := q.cache[string(q.key)]; ok && !q.volatile {
 		return d, nil
@@ -211,7 +211,7 @@ func (q *subquery) forRow(b *vector.Batch, i int) (types.Datum, error) {
 	}
 	d, err := q.run()
 	if err != nil {
-		if dependsOnRows(err) && !q.volatile {
+		if isRowError(err) && !q.volatile {
 			q.failure, q.failedKey = err, key
 		}
 		return d, err
@@ -229,16 +229,16 @@ func (q *subquery) forRow(b *vector.Batch, i int) (types.Datum, error) {
 	return d, nil
 }
 
-// appendImage appends an encoding of a value that also distinguishes equal values with different representations, such
-// as 1.0 and 1.00.
-func appendImage(b []byte, t *types.T, d types.Datum) []byte {
+// appendExactEncoding appends an encoding of a value that also distinguishes equal values with different
+// representations, such as 1.0 and 1.00.
+func appendExactEncoding(b []byte, t *types.T, d types.Datum) []byte {
 	if d.Null {
 		return append(b, 0)
 	}
 	if t.Family == types.TupleFamily {
 		b = append(b, 2)
 		for i, e := range d.Tuple().Elems {
-			b = appendImage(b, d.Tuple().Types[i], e)
+			b = appendExactEncoding(b, d.Tuple().Types[i], e)
 		}
 		return b
 	}

@@ -83,7 +83,7 @@ func (k *keyChecks) list(t *catalog.Table, fk *catalog.ForeignKey, removed bool)
 func (k *keyChecks) image(t *catalog.Table, row []types.Datum, columns []catalog.ColumnID) []byte {
 	k.scratch = k.scratch[:0]
 	for _, c := range columns {
-		k.scratch = appendImage(k.scratch, t.Columns[c-1].Type, row[c-1])
+		k.scratch = appendExactEncoding(k.scratch, t.Columns[c-1].Type, row[c-1])
 	}
 	return k.scratch
 }
@@ -159,7 +159,7 @@ func identical(t *types.T, a, b types.Datum) bool {
 	case a.Ref == nil && b.Ref == nil:
 		return a.I == b.I && a.S == b.S
 	}
-	return bytes.Equal(appendImage(nil, t, a), appendImage(nil, t, b))
+	return bytes.Equal(appendExactEncoding(nil, t, a), appendExactEncoding(nil, t, b))
 }
 
 // added queues the checks of the keys that a new row of t references. old is the row that it replaces, or nil.

@@ -45,7 +45,7 @@ func (j *lateralJoin) Next(ctx context.Context) (*vector.Batch, error) {
 		}
 		done, err := j.add(ctx)
 		out, err := j.output.flushBefore(err)
-		if j.open && j.output.decided() && (err == nil || dependsOnRows(err)) {
+		if j.open && j.output.decided() && (err == nil || isRowError(err)) {
 			j.enough, err = true, nil
 		}
 		if err != nil {

@@ -42,7 +42,7 @@ func (m *memoized) forget() {
 func (m *memoized) Open(ctx context.Context) error {
 	m.key = m.key[:0]
 	for _, u := range m.outer {
-		m.key = appendImage(m.key, u.t, m.rt.outerValue(u.id))
+		m.key = appendExactEncoding(m.key, u.t, m.rt.outerValue(u.id))
 	}
 	if m.rows, m.hit = m.results[string(m.key)]; m.hit {
 		return nil

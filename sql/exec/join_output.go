@@ -223,7 +223,7 @@ func (p *joinOutput) hasMatched(n int) bool {
 // returns their rows together with the error, so that the consumer gets the rows first. An error that is not caused by
 // a row, such as a cancellation, is returned without rows.
 func (p *joinOutput) flushBefore(failure error) (*vector.Batch, error) {
-	if failure != nil && !dependsOnRows(failure) {
+	if failure != nil && !isRowError(failure) {
 		return nil, failure
 	}
 	out, err := p.flush()
@@ -248,7 +248,7 @@ func (p *joinOutput) flush() (*vector.Batch, error) {
 		return &p.out, nil
 	}
 	passed, err := p.test()
-	if err != nil && !dependsOnRows(err) {
+	if err != nil && !isRowError(err) {
 		return nil, err
 	}
 	p.choose(passed)
@@ -277,7 +277,7 @@ func (p *joinOutput) test() (rows, error) {
 	}
 	p.fill(passed, true)
 	if p.capacity > 1 {
-		if passed, err := p.testTogether(passed); err == nil || !dependsOnRows(err) {
+		if passed, err := p.testTogether(passed); err == nil || !isRowError(err) {
 			return passed, err
 		}
 	}

@@ -38,7 +38,7 @@ func (k *rowLocker) send(ctx context.Context, keys [][]byte, visit func(i int, v
 		k.batch.Requests = append(k.batch.Requests, kvpb.Request{Kind: kvpb.Get, Lock: k.lock.Strength, Key: key})
 	}
 	k.batch.Wait, k.batch.LockTimeout = k.lock.Wait, k.rt.env.LockTimeout
-	k.batch.IgnoreUpdates = passesUpdates(k.table, k.lock.Strength)
+	k.batch.IgnoreUpdates = lockIgnoresUpdates(k.table, k.lock.Strength)
 	k.batch.VisibleOnly = k.batch.IgnoreUpdates
 	err := k.rt.getEach(ctx, &k.batch, func(i int, r *kvpb.Response) error {
 		if r.Value == nil {
@@ -66,11 +66,11 @@ func (k *rowLocker) lockRows(ctx context.Context, keys [][]byte) ([][]byte, erro
 	})
 }
 
-// passesUpdates reports whether a row lock of the given strength can ignore updates that were committed after the
+// lockIgnoresUpdates reports whether a row lock of the given strength can ignore updates that were committed after the
 // snapshot. FOR KEY SHARE conflicts only with deletions and key changes. If the table has no unique secondary index,
 // the only key is the primary key, and changing that deletes the stored row. Any update that left the row in place is
 // then harmless.
-func passesUpdates(t *catalog.Table, strength kvpb.LockStrength) bool {
+func lockIgnoresUpdates(t *catalog.Table, strength kvpb.LockStrength) bool {
 	return strength == kvpb.LockKeyShare &&
 		!slices.ContainsFunc(t.Indexes, func(ix catalog.Index) bool { return ix.Unique })
 }

@@ -17,9 +17,9 @@ import (
 // errBatchTooLarge interrupts an expression whose values for one batch exceed vector.MaxBytes.
 var errBatchTooLarge = errors.New("the values of a batch are too large")
 
-// dependsOnRows reports whether an error is caused by the rows being processed, rather than by the state of the
+// isRowError reports whether an error is caused by the rows being processed, rather than by the state of the
 // transaction or the node.
-func dependsOnRows(err error) bool {
+func isRowError(err error) bool {
 	e, ok := errors.AsType[*pgerror.Error](err)
 	if !ok {
 		return err == errBatchTooLarge
@@ -44,7 +44,7 @@ func rowsThenError(b *vector.Batch, err error) (*vector.Batch, error) {
 		return nil, err
 	case err == nil:
 		return b, nil
-	case dependsOnRows(err):
+	case isRowError(err):
 		return b, laterError{err}
 	}
 	return nil, err
@@ -53,9 +53,9 @@ func rowsThenError(b *vector.Batch, err error) (*vector.Batch, error) {
 // retryable compiles expressions for an operator that evaluates them again row by row after a failure. They may
 // fail with errBatchTooLarge.
 func (b *builder) retryable(es []plan.Scalar, s schema) ([]scalar, error) {
-	outer := b.bounded
-	defer func() { b.bounded = outer }()
-	b.bounded = true
+	outer := b.canRetryRowByRow
+	defer func() { b.canRetryRowByRow = outer }()
+	b.canRetryRowByRow = true
 	return b.scalars(es, s)
 }
 
@@ -76,7 +76,7 @@ func selectUntilError(conditions []scalar, b *vector.Batch, r rows, dst []int32)
 	if err == nil {
 		return kept, dst, nil
 	}
-	if r.n == 1 || !dependsOnRows(err) {
+	if r.n == 1 || !isRowError(err) {
 		return rows{}, dst, err
 	}
 	var row vector.Batch

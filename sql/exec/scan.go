@@ -179,7 +179,7 @@ func (s *scan) decode(out *scanned, n int) error {
 	out.Batch = vector.Batch{Columns: out.columns, Length: n}
 	if n > fewEntries {
 		r, err := s.decodeSelected(out, rows{n: n})
-		if err == nil || !dependsOnRows(err) {
+		if err == nil || !isRowError(err) {
 			out.Length, out.Selection = r.n, r.selection
 			return err
 		}

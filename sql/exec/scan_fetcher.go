@@ -219,7 +219,7 @@ func (f *fetcher) prepare() {
 		limit = 1 // fragment results and pages must not be mixed
 	}
 	strength := f.lock.Strength
-	f.batch.IgnoreUpdates = f.statementRows && passesUpdates(f.table, strength)
+	f.batch.IgnoreUpdates = f.statementRows && lockIgnoresUpdates(f.table, strength)
 	f.batch.VisibleOnly = f.batch.IgnoreUpdates ||
 		strength != kvpb.LockNone && f.statementRows && f.rt.env.Isolation.IsWeak()
 	if f.batch.VisibleOnly && f.filtered {

@@ -182,7 +182,7 @@ func (s *scan) compileProjection() (items []scalar) {
 		if plan.HasSubquery(item.Value) {
 			return nil
 		}
-		compiled, err := (&builder{rt: s.rt, bounded: true}).scalar(item.Value, columns)
+		compiled, err := (&builder{rt: s.rt, canRetryRowByRow: true}).scalar(item.Value, columns)
 		if err != nil || !prepareConcurrent(compiled) {
 			return nil
 		}

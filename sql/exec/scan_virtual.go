@@ -68,7 +68,7 @@ func (v *virtualScan) Open(ctx context.Context) error {
 			if err != nil {
 				return err
 			}
-			v.scratch = appendImage(v.scratch, t, d)
+			v.scratch = appendExactEncoding(v.scratch, t, d)
 			if !d.Null { // NULL equals nothing
 				out.Values = append(out.Values, d)
 			}

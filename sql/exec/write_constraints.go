@@ -90,7 +90,7 @@ func (c *constraints) test(ctx context.Context, b *vector.Batch) error {
 		}
 		for n := range failed {
 			if i := b.Row(n); !v.Null(i) && v.Ints[i] == 0 {
-				if err := c.earlier(ctx, b, k, n); err != nil {
+				if err := c.earlierRowViolation(ctx, b, k, n); err != nil {
 					return err
 				}
 				return c.violation(ctx, &c.sources[k], c.reader.read(b.Columns, i))
@@ -115,10 +115,10 @@ func (c *constraints) violation(ctx context.Context, k *plan.Check, row []types.
 	return e
 }
 
-// earlier is called when row n of the batch has failed check number k. Checks are evaluated for the whole batch one
-// after the other, so an earlier row may still violate a later check. earlier returns the first such violation, or nil.
-// It takes precedence, because PostgreSQL checks row by row.
-func (c *constraints) earlier(ctx context.Context, b *vector.Batch, k, n int) error {
+// earlierRowViolation is called when row n of the batch has failed check number k. Checks are evaluated for the whole
+// batch one after the other, so an earlier row may still violate a later check. earlier returns the first such
+// violation, or nil. It takes precedence, because PostgreSQL checks row by row.
+func (c *constraints) earlierRowViolation(ctx context.Context, b *vector.Batch, k, n int) error {
 	for m := range n {
 		i := b.Row(m)
 		for k2 := k + 1; k2 < len(c.checks); k2++ {

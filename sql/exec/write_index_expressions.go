@@ -131,7 +131,7 @@ func (d *IndexEvaluator) StoredRow(row []types.Datum) error {
 		if err == nil {
 			continue
 		}
-		if !dependsOnRows(err) {
+		if !isRowError(err) {
 			return err
 		}
 		row[id-1] = types.DNull
@@ -155,5 +155,5 @@ func (d *IndexEvaluator) StoredRow(row []types.Datum) error {
 // hasEntry reports whether an index can have an entry for the row that was last passed to StoredRow.
 func (d *IndexEvaluator) hasEntry(l *rowenc.Layout, row []types.Datum) bool {
 	isIndex := func(ix *catalog.Index) bool { return ix.ID == l.Index.ID }
-	return l.Holds(row) && (d == nil || !slices.ContainsFunc(d.absent, isIndex))
+	return l.HasEntryFor(row) && (d == nil || !slices.ContainsFunc(d.absent, isIndex))
 }

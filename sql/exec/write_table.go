@@ -156,7 +156,7 @@ func (w *tableWriter) load(ctx context.Context, row []types.Datum) error {
 	for i, loader := range w.loaders {
 		l := w.primary
 		if i > 0 {
-			if l = w.secondary[i-1]; !l.Holds(row) {
+			if l = w.secondary[i-1]; !l.HasEntryFor(row) {
 				continue
 			}
 		}
@@ -272,7 +272,7 @@ func (w *tableWriter) insert(ctx context.Context, row []types.Datum) error {
 		return err
 	}
 	for _, l := range w.secondary {
-		if !receivesNewEntries(l.Index) || !l.Holds(row) {
+		if !receivesNewEntries(l.Index) || !l.HasEntryFor(row) {
 			continue
 		}
 		if key, err = l.AppendKey(make([]byte, 0, 48), row); err != nil {
@@ -332,7 +332,7 @@ func (w *tableWriter) update(ctx context.Context, old, row []types.Datum) error 
 
 func (w *tableWriter) updateEntry(l *rowenc.Layout, old, row []types.Datum) error {
 	var err error
-	if was, is := w.indexExprs.hasEntry(l, old), l.Holds(row); !was || !is {
+	if was, is := w.indexExprs.hasEntry(l, old), l.HasEntryFor(row); !was || !is {
 		return w.updatePartialEntry(l, old, row, was, is)
 	}
 	if w.oldKey, err = l.AppendKey(w.oldKey[:0], old); err != nil {

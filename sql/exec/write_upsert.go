@@ -183,7 +183,7 @@ func (u *upsert) Next(ctx context.Context) (*vector.Batch, error) {
 				}
 			}
 			i := b.Row(n)
-			written, err := u.place(ctx, b, i, u.keys[n*width:(n+1)*width])
+			written, err := u.insertOrResolveConflict(ctx, b, i, u.keys[n*width:(n+1)*width])
 			if err != nil {
 				err = u.tolerate(err, u.reader.read(b.Columns, i))
 			}
@@ -367,9 +367,9 @@ func (u *upsert) noteWrite(r *kvpb.Request) {
 	u.entries[string(r.Key)] = conflictEntry{value: r.Value, modified: true}
 }
 
-// place handles the proposed row at position i of b, whose arbiter keys are keys. It reports whether a row was inserted
-// or updated.
-func (u *upsert) place(ctx context.Context, b *vector.Batch, i int, keys [][]byte) (bool, error) {
+// insertOrResolveConflict handles the proposed row at position i of b, whose arbiter keys are keys. It reports whether
+// a row was inserted or updated.
+func (u *upsert) insertOrResolveConflict(ctx context.Context, b *vector.Batch, i int, keys [][]byte) (bool, error) {
 	proposed := vector.Batch{Columns: b.Columns, Length: 1, Selection: []int32{int32(i)}}
 	if err := u.constraints.test(ctx, &proposed); err != nil {
 		return false, err

@@ -101,7 +101,7 @@ func failingRow(
 	var rights *catalog.Rights
 	if rt.env.Session != nil {
 		var err error
-		if rights, err = rt.env.Session.Rights(ctx); err != nil || rights.Restricted(t) {
+		if rights, err = rt.env.Session.Rights(ctx); err != nil || rights.SubjectToRowSecurity(t) {
 			return ""
 		}
 	}

@@ -441,8 +441,8 @@ func (c *arithmetic) polygonContains(outer, inner Polygon) bool {
 	return true
 }
 
-// isSameRound reports whether two polygons have the same vertices, starting at any vertex and in either direction.
-func (c *arithmetic) isSameRound(a, b Polygon) bool {
+// sameVertices reports whether two polygons have the same vertices, starting at any vertex and in either direction.
+func (c *arithmetic) sameVertices(a, b Polygon) bool {
 	n := len(a)
 	if n != len(b) {
 		return false

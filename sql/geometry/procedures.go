@@ -354,7 +354,7 @@ func (c *arithmetic) shortest(a, b []Segment) any {
 
 func addPolygons(all map[string]Procedure) {
 	all["poly_npoints"] = of1(func(_ *arithmetic, a Polygon) any { return len(a) })
-	all["poly_same"] = of2(func(c *arithmetic, a, b Polygon) any { return c.isSameRound(a, b) })
+	all["poly_same"] = of2(func(c *arithmetic, a, b Polygon) any { return c.sameVertices(a, b) })
 	all["poly_contain"] = of2(func(c *arithmetic, a, b Polygon) any { return c.polygonContains(a, b) })
 	all["poly_contained"] = swapped(all["poly_contain"])
 	all["poly_contain_pt"] = of2(func(c *arithmetic, a Polygon, b Point) any { return c.isInside(b, a) })

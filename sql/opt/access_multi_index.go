@@ -43,7 +43,7 @@ func (o *optimizer) keyScan(scan *plan.Scan, conditions []plan.Scalar) (plan.Nod
 	keys := &plan.Scan{Table: scan.Table, Filter: conditions, IgnoredIndexes: scan.IgnoredIndexes}
 	var key []plan.ColumnID
 	key, keys.Columns = o.primaryKey(scan.Table, columns)
-	return o.best(o.groupOf(keys), everything), key
+	return o.best(o.groupOf(keys), allRowsAnyOrder), key
 }
 
 // addIndexUnion adds a candidate that uses a separate index scan for each disjunct of the OR at scan.Filter[at].

@@ -110,7 +110,7 @@ func (o *optimizer) constrainCall(x *plan.Call, own plan.ColumnSet) *constraint 
 	}
 	switch name {
 	case "=":
-		v, exact := o.adapt(value, column.T)
+		v, exact := o.convertToKeyType(value, column.T)
 		if v == nil {
 			return nil
 		}
@@ -180,7 +180,7 @@ func (o *optimizer) constrainIn(x *plan.InList, own plan.ColumnSet) *constraint 
 		if !o.usableValue(i, own) {
 			return nil
 		}
-		v, exact := o.adapt(i, column.T)
+		v, exact := o.convertToKeyType(i, column.T)
 		if v == nil {
 			return nil
 		}
@@ -223,10 +223,10 @@ var integerLimits = map[types.OID][2]int64{
 	types.Int8OID: {math.MinInt64, math.MaxInt64},
 }
 
-// adapt converts a value that is compared with a column to the column's type t, and reports whether the conversion is
-// exact. A value outside the range of t becomes NULL, which matches no key. It returns nil if it cannot convert the
-// value.
-func (o *optimizer) adapt(value plan.Scalar, t *types.T) (plan.Scalar, bool) {
+// convertToKeyType converts a value that is compared with a column to the column's type t, and reports whether the
+// conversion is exact. A value outside the range of t becomes NULL, which matches no key. It returns nil if it cannot
+// convert the value.
+func (o *optimizer) convertToKeyType(value plan.Scalar, t *types.T) (plan.Scalar, bool) {
 	o.Poll()
 	from, plain := value.Type(), t.WithTypmod(-1)
 	switch {
@@ -267,13 +267,13 @@ func isRegType(t *types.T) bool {
 	return false
 }
 
-// adaptBound is like adapt, but for the bound of a range. An integer outside the range of the column's type t is
-// clamped instead of becoming NULL: for a smallint column, a < 100000 gets the bound 32767. The second result is false
-// if the value may have been clamped, in which case the original condition must still be checked.
+// adaptBound is like convertToKeyType, but for the bound of a range. An integer outside the range of the column's type
+// t is clamped instead of becoming NULL: for a smallint column, a < 100000 gets the bound 32767. The second result is
+// false if the value may have been clamped, in which case the original condition must still be checked.
 func (o *optimizer) adaptBound(value plan.Scalar, t *types.T) (plan.Scalar, bool) {
 	from := value.Type()
 	if !plan.IsInteger(from) || !plan.IsInteger(t) || from.Size <= t.Size {
-		return o.adapt(value, t)
+		return o.convertToKeyType(value, t)
 	}
 	plain := t.WithTypmod(-1)
 	limits := integerLimits[t.OID]

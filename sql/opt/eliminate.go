@@ -7,9 +7,9 @@ import (
 	"github.com/cairndb/cairn/sql/plan"
 )
 
-// addsNothing reports whether a left join can be eliminated, because each left row has at most one match and no right
-// column is needed.
-func (o *optimizer) addsNothing(x *plan.Join, needed plan.ColumnSet) bool {
+// canEliminateLeftJoin reports whether a left join can be eliminated, because each left row has at most one match and
+// no right column is needed.
+func (o *optimizer) canEliminateLeftJoin(x *plan.Join, needed plan.ColumnSet) bool {
 	if x.Kind != plan.Left || x.Lateral || plan.ColumnSetOf(x.Right.Output()...).Intersects(needed) ||
 		slices.ContainsFunc(x.On, plan.IsVolatile) || plan.NodeIsVolatile(x.Right) {
 		return false
@@ -34,11 +34,11 @@ func (o *optimizer) neededGroups(x *plan.Aggregate, needed plan.ColumnSet) []pla
 	return groups
 }
 
-// withoutReferenced removes from the inner joins g a table that is joined only along a foreign key that references it,
-// if none of its columns is needed. For example, SELECT o.* FROM orders o JOIN customers c ON c.id = o.customer_id need
-// not read customers, because the constraint guarantees that the row exists. It returns g itself if there is no such
-// table.
-func (o *optimizer) withoutReferenced(g *plan.JoinGroup, needed plan.ColumnSet) *plan.JoinGroup {
+// eliminateForeignKeyJoin removes from the inner joins g a table that is joined only along a foreign key that
+// references it, if none of its columns is needed. For example, SELECT o.* FROM orders o JOIN customers c ON c.id =
+// o.customer_id need not read customers, because the constraint guarantees that the row exists. It returns g itself if
+// there is no such table.
+func (o *optimizer) eliminateForeignKeyJoin(g *plan.JoinGroup, needed plan.ColumnSet) *plan.JoinGroup {
 	if len(g.Links) > 0 {
 		return g
 	}

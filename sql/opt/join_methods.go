@@ -58,7 +58,7 @@ func (o *optimizer) addHashJoin(c *candidates, g *group, p *joinPair, kind plan.
 	if len(p.equalLeft) == 0 || p.nullAware && (len(p.rest) > 0 || len(p.equalLeft) != 1) {
 		return
 	}
-	left, right := o.best(p.left, required{fraction: c.fraction}), o.best(p.right, everything)
+	left, right := o.best(p.left, required{fraction: c.fraction}), o.best(p.right, allRowsAnyOrder)
 	l, r := left.Estimated(), right.Estimated()
 	penalty := o.penalty(plan.HashJoins)
 	startup := penalty + l.Startup + r.Cost + r.Rows*hashCost
@@ -182,7 +182,7 @@ func (o *optimizer) addNestedLoop(c *candidates, g *group, p *joinPair) {
 	if len(p.equalLeft) > 0 && o.options.Disabled&plan.HashJoins == 0 && !p.nullAware {
 		return
 	}
-	left, right := o.best(p.left, required{fraction: c.fraction}), o.best(p.right, everything)
+	left, right := o.best(p.left, required{fraction: c.fraction}), o.best(p.right, allRowsAnyOrder)
 	kind := p.kind
 	if l, r := left.Estimated(), right.Estimated(); kind == plan.Inner && l.Rows < r.Rows && c.fraction == 1 {
 		left, right = right, left
@@ -212,7 +212,7 @@ func (o *optimizer) addSemiJoinAsLookup(c *candidates, g *group, p *joinPair) {
 		}
 		keys = append(keys, id)
 	}
-	right := o.best(p.right, everything)
+	right := o.best(p.right, allRowsAnyOrder)
 	e := right.Estimated()
 	rows := o.distinctAmong(keys, right, e.Rows)
 	if c.cannotWin(e.Startup, e.Cost+rows*lookupCost) {
@@ -243,7 +243,7 @@ func (o *optimizer) addParameterizedJoin(c *candidates, g *group, p *joinPair) {
 	defer func() { o.replanning-- }()
 	o.addSemiJoinReduction(c, g, p, left)
 	matching := o.groupOf(o.push(p.right.node, p.on))
-	need := everything
+	need := allRowsAnyOrder
 	if p.kind == plan.Semi || p.kind == plan.Anti {
 		need.fraction = fractionOf(1, o.rowsOf(matching))
 	}

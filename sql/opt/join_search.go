@@ -150,7 +150,7 @@ func (g *joinGraph) searchGreedily(o *optimizer) *group {
 		parts = append(parts, component{1 << i, r})
 	}
 	joined := map[relationSet]*group{}
-	costOf := func(g *group) float64 { return o.best(g, everything).Estimated().Cost }
+	costOf := func(g *group) float64 { return o.best(g, allRowsAnyOrder).Estimated().Cost }
 	price := map[relationSet]float64{}
 	for len(parts) > 1 {
 		first, second, least := -1, -1, math.Inf(1)

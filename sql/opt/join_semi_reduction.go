@@ -40,23 +40,23 @@ func (o *optimizer) addSemiJoinReduction(c *candidates, g *group, p *joinPair, l
 			compared.AddAll(slices.DeleteFunc(used.IDs(), func(id plan.ColumnID) bool { return copies[id] != nil }))
 		}
 	}
-	reduced := atSource(p.right.node, compared, func(table plan.Node) plan.Node {
+	reduced := rewriteSourceScan(p.right.node, compared, func(table plan.Node) plan.Node {
 		return &plan.Join{Kind: plan.Semi, Method: plan.NestedLoop, Left: table, Right: keys, On: on}
 	})
 	if reduced == nil || compared.Empty() {
 		return
 	}
-	pair, joined := *p, candidates{o: o, required: everything}
+	pair, joined := *p, candidates{o: o, required: allRowsAnyOrder}
 	pair.left, pair.right = o.groupOf(&plan.CTEScan{CTE: outer, Columns: outer.Columns}), o.groupOf(reduced)
 	o.addHashJoin(&joined, g, &pair, p.kind)
 	e := joined.plan.Estimated()
 	c.add(costed(&plan.With{CTEs: []*plan.CTE{outer}, Input: joined.plan}, e.Rows, l.Cost+e.Startup, l.Cost+e.Cost))
 }
 
-// atSource finds the scan in the tree n that produces all the given columns, and returns a copy of the tree with that
-// scan replaced by change(scan). It returns nil if there is no such scan, or if filtering on those columns at the scan
-// would not be equivalent to filtering above n, as with a LIMIT in between.
-func atSource(n plan.Node, columns plan.ColumnSet, change func(plan.Node) plan.Node) plan.Node {
+// rewriteSourceScan finds the scan in the tree n that produces all the given columns, and returns a copy of the tree
+// with that scan replaced by change(scan). It returns nil if there is no such scan, or if filtering on those columns at
+// the scan would not be equivalent to filtering above n, as with a LIMIT in between.
+func rewriteSourceScan(n plan.Node, columns plan.ColumnSet, change func(plan.Node) plan.Node) plan.Node {
 	switch x := n.(type) {
 	case *plan.Scan:
 		if columns.SubsetOf(plan.ColumnSetOf(x.Output()...)) {
@@ -73,7 +73,7 @@ func atSource(n plan.Node, columns plan.ColumnSet, change func(plan.Node) plan.N
 	}
 	found := false
 	changed := plan.MapNode(n, func(in plan.Node) plan.Node {
-		if below := atSource(in, columns, change); below != nil {
+		if below := rewriteSourceScan(in, columns, change); below != nil {
 			found, in = true, below
 		}
 		return in

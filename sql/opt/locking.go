@@ -27,10 +27,10 @@ func lockAbove(x *plan.LockRows, in plan.Node) plan.Node {
 	return costed(&n, e.Rows, e.Startup, e.Cost+e.Rows*lookupCost)
 }
 
-// locksWanted reports whether n, a plan that locks rows while reading them, will lock only the rows that a LIMIT above
-// it returns, once limitScan has pushed that limit into the scan. If not, the caller must lock the rows in a separate
-// LockRows node.
-func locksWanted(n plan.Node) bool {
+// locksOnlyLimitedRows reports whether n, a plan that locks rows while reading them, will lock only the rows that a
+// LIMIT above it returns, once limitScan has pushed that limit into the scan. If not, the caller must lock the rows in
+// a separate LockRows node.
+func locksOnlyLimitedRows(n plan.Node) bool {
 	switch x := n.(type) {
 	case *plan.Scan:
 		return true
@@ -40,7 +40,7 @@ func locksWanted(n plan.Node) bool {
 		// the limit.
 		return plain && x.Lock.Wait != kvpb.WaitSkip
 	case *plan.Project:
-		return locksWanted(x.Input)
+		return locksOnlyLimitedRows(x.Input)
 	}
 	return false
 }
@@ -97,7 +97,7 @@ func scanLock(x *plan.Update) kvpb.LockStrength {
 
 // planChange plans an Update or Delete. old are the columns of the existing row.
 func (o *optimizer) planChange(g *group, old []plan.TableColumn, strength kvpb.LockStrength) plan.Node {
-	in := lockTarget(o.best(g.inputs[0], everything), plan.TableColumnIDs(old), strength)
+	in := lockTarget(o.best(g.inputs[0], allRowsAnyOrder), plan.TableColumnIDs(old), strength)
 	n := plan.MapNode(g.node, func(plan.Node) plan.Node { return in }, keepScalar)
 	e := in.Estimated()
 	return costed(n, e.Rows, e.Startup, e.Cost+e.Rows*lookupCost)

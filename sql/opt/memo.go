@@ -43,8 +43,8 @@ type required struct {
 	fraction float64
 }
 
-// everything asks for all rows in any order.
-var everything = required{fraction: 1}
+// allRowsAnyOrder asks for all rows in any order.
+var allRowsAnyOrder = required{fraction: 1}
 
 // fractionOf returns rows as a fraction of all, for required.fraction.
 func fractionOf(rows, all float64) float64 {
@@ -69,7 +69,7 @@ func (o *optimizer) groupOf(n plan.Node) *group {
 	case *plan.With:
 		// Plan the CTEs first, because the estimates of their scans need their row counts.
 		for _, t := range x.CTEs {
-			t.Query = o.best(o.groupOf(t.Query), everything)
+			t.Query = o.best(o.groupOf(t.Query), allRowsAnyOrder)
 		}
 		return &group{node: x, inputs: []*group{o.groupOf(x.Input)}, rows: -1}
 	}

@@ -54,7 +54,7 @@ func Optimize(logical plan.Logical, binder Binder, options Options) error {
 	if err := foldErrorIn(root, foldErrors); err != nil {
 		return err
 	}
-	logical.Plan.Root = o.best(o.groupOf(root), everything)
+	logical.Plan.Root = o.best(o.groupOf(root), allRowsAnyOrder)
 	logical.Plan.ParameterSensitive = o.parameterSensitive
 	return nil
 }

@@ -48,7 +48,7 @@ const maxDerivedSelectivity = 0.9
 // already removed.
 func (o *optimizer) deriveFromOr(or *plan.Or, own plan.ColumnSet) []plan.Scalar {
 	o.Poll()
-	about := aboutOnly(or, own)
+	about := impliedConditionOn(or, own)
 	if about == nil {
 		return nil
 	}
@@ -67,10 +67,10 @@ func (o *optimizer) deriveFromOr(or *plan.Or, own plan.ColumnSet) []plan.Scalar 
 	return list
 }
 
-// aboutOnly returns a condition that c implies and that uses only columns in the set own, or nil if there is none. It
-// omits expressions that may raise an error, such as 1 / a.d > 0, because a condition that it drops could be their
-// guard.
-func aboutOnly(c plan.Scalar, own plan.ColumnSet) plan.Scalar {
+// impliedConditionOn returns a condition that c implies and that uses only columns in the set own, or nil if there is
+// none. It omits expressions that may raise an error, such as 1 / a.d > 0, because a condition that it drops could be
+// their guard.
+func impliedConditionOn(c plan.Scalar, own plan.ColumnSet) plan.Scalar {
 	or, ok := c.(*plan.Or)
 	if used := plan.ColumnsOf(c); used.SubsetOf(own) {
 		if used.Empty() || plan.IsVolatile(c) || plan.HasSubquery(c) || mayFail(c) {
@@ -85,7 +85,7 @@ func aboutOnly(c plan.Scalar, own plan.ColumnSet) plan.Scalar {
 	for _, arm := range or.Arguments {
 		var parts []plan.Scalar
 		for _, part := range plan.Conjuncts(arm, nil) {
-			if about := aboutOnly(part, own); about != nil {
+			if about := impliedConditionOn(part, own); about != nil {
 				parts = append(parts, about)
 			}
 		}

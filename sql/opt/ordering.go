@@ -227,7 +227,7 @@ func (o *optimizer) findOrders(g *group) [][]plan.OrderKey {
 		return renamedOrders(o.naturalOrders(g.inputs[0]), x)
 	case *plan.Aggregate, *plan.DistinctRows:
 		// A streaming aggregation preserves the order of its input.
-		if keys, _ := o.provided(o.best(g, everything)); len(keys) > 0 {
+		if keys, _ := o.provided(o.best(g, allRowsAnyOrder)); len(keys) > 0 {
 			return [][]plan.OrderKey{keys}
 		}
 	}

@@ -42,7 +42,7 @@ func (o *optimizer) addImplementations(c *candidates, g *group) {
 	case *plan.Delete:
 		c.add(o.planChange(g, x.Old, kvpb.LockUpdate))
 	case *plan.Window:
-		in := o.best(g.inputs[0], everything)
+		in := o.best(g.inputs[0], allRowsAnyOrder)
 		n := *x
 		n.Input = in
 		e := in.Estimated()
@@ -63,7 +63,8 @@ func (o *optimizer) addImplementations(c *candidates, g *group) {
 // withBest returns the node of a group with the cheapest plans of its inputs as children.
 func (o *optimizer) withBest(g *group) plan.Node {
 	i := -1
-	return plan.MapNode(g.node, func(plan.Node) plan.Node { i++; return o.best(g.inputs[i], everything) }, keepScalar)
+	return plan.MapNode(g.node,
+		func(plan.Node) plan.Node { i++; return o.best(g.inputs[i], allRowsAnyOrder) }, keepScalar)
 }
 
 // planOther plans a node that has only one implementation.
@@ -112,7 +113,7 @@ func (o *optimizer) planSubquery(e *plan.Subquery) plan.Node {
 	}
 	q := o.prune(o.push(o.normalizedQuery(e), nil), plan.ColumnSetOf(wanted...))
 	g := o.groupOf(q)
-	need := everything
+	need := allRowsAnyOrder
 	if e.Kind == plan.Exists {
 		need.fraction = fractionOf(1, o.rowsOf(g))
 	}
@@ -179,7 +180,7 @@ func (o *optimizer) addLateralJoin(c *candidates, g *group, x *plan.Join) {
 		below.order = c.order
 	}
 	n := *x
-	n.Method, n.Left, n.Right = plan.NestedLoop, o.best(g.inputs[0], below), o.best(g.inputs[1], everything)
+	n.Method, n.Left, n.Right = plan.NestedLoop, o.best(g.inputs[0], below), o.best(g.inputs[1], allRowsAnyOrder)
 	l, r := n.Left.Estimated(), n.Right.Estimated()
 	c.add(costed(&n, o.rowsOf(g), l.Startup+r.Startup, l.Cost+math.Max(1, l.Rows)*r.Cost))
 }
@@ -211,7 +212,7 @@ func (o *optimizer) addAggregates(c *candidates, g *group, x *plan.Aggregate) {
 		}
 		c.add(costed(&n, rows, startup, startup+rows*0.1))
 	}
-	addOver(o.best(g.inputs[0], everything))
+	addOver(o.best(g.inputs[0], allRowsAnyOrder))
 	if grouped {
 		for _, order := range o.groupingOrders(g.inputs[0], x.GroupBy, c.order) {
 			addOver(o.best(g.inputs[0], required{order: order, fraction: c.fraction}))
@@ -234,10 +235,10 @@ func (o *optimizer) addDistinct(c *candidates, g *group, x *plan.DistinctRows) {
 		c.add(costed(&n, rows, penalty+e.Startup, penalty+e.Cost+e.Rows*aggregateCost))
 	}
 	if x.Ordered {
-		addOver(o.best(g.inputs[0], everything), true)
+		addOver(o.best(g.inputs[0], allRowsAnyOrder), true)
 		return
 	}
-	in := o.best(g.inputs[0], everything)
+	in := o.best(g.inputs[0], allRowsAnyOrder)
 	addOver(in, o.groupedTogether(in, x.On))
 	for _, order := range o.groupingOrders(g.inputs[0], x.On, c.order) {
 		addOver(o.best(g.inputs[0], required{order: order, fraction: c.fraction}), true)
@@ -364,14 +365,14 @@ func limitOf(x *plan.Limit) float64 {
 }
 
 func (o *optimizer) planLimit(g *group, x *plan.Limit) plan.Node {
-	need := everything
+	need := allRowsAnyOrder
 	if x.Count != nil {
 		need.fraction = fractionOf(limitOf(x), o.rowsOf(g.inputs[0]))
 	}
 	in := o.best(g.inputs[0], need)
 	n, known := plan.ConstantLimit(x)
 	known = known && !x.WithTies
-	if l, ok := g.inputs[0].node.(*plan.LockRows); ok && x.Count != nil && (!known || !locksWanted(in)) {
+	if l, ok := g.inputs[0].node.(*plan.LockRows); ok && x.Count != nil && (!known || !locksOnlyLimitedRows(in)) {
 		in = lockAbove(l, o.best(g.inputs[0].inputs[0], need))
 	}
 	if known && n > 0 {

@@ -25,7 +25,7 @@ func (o *optimizer) prune(n plan.Node, needed plan.ColumnSet) plan.Node {
 	case *plan.Project:
 		return o.pruneProject(x, needed)
 	case *plan.Join:
-		if o.addsNothing(x, needed) {
+		if o.canEliminateLeftJoin(x, needed) {
 			return o.prune(x.Left, needed)
 		}
 		need := withScalars(needed, x.On)
@@ -39,7 +39,7 @@ func (o *optimizer) prune(n plan.Node, needed plan.ColumnSet) plan.Node {
 		c.Left, c.Right = o.prune(x.Left, need), o.prune(x.Right, need)
 		return &c
 	case *plan.JoinGroup:
-		if fewer := o.withoutReferenced(x, needed); fewer != x {
+		if fewer := o.eliminateForeignKeyJoin(x, needed); fewer != x {
 			return o.prune(fewer, needed)
 		}
 		need := withScalars(needed, x.On)

@@ -237,7 +237,7 @@ func (d *decorrelation) subquery(e *plan.Subquery, guarded bool) plan.Scalar {
 		}
 		return e
 	}
-	if guarded && !o.searchesAll(e) {
+	if guarded && !o.needsFullScanPerRow(e) {
 		return e
 	}
 	r, joined, ok := o.joinSubquery(e, d.input)
@@ -251,11 +251,11 @@ func (d *decorrelation) subquery(e *plan.Subquery, guarded bool) plan.Scalar {
 	return r
 }
 
-// searchesAll reports whether each run of the correlated subquery e would scan all its rows, because it equates plain
-// outer columns with columns that have no index. Such a subquery is turned into a join even in a branch of CASE that
-// may rarely be taken. The join costs no more than one run of the subquery, and since the outer operands are plain
+// needsFullScanPerRow reports whether each run of the correlated subquery e would scan all its rows, because it equates
+// plain outer columns with columns that have no index. Such a subquery is turned into a join even in a branch of CASE
+// that may rarely be taken. The join costs no more than one run of the subquery, and since the outer operands are plain
 // columns, it evaluates nothing that could fail for rows which do not take the branch.
-func (o *optimizer) searchesAll(e *plan.Subquery) bool {
+func (o *optimizer) needsFullScanPerRow(e *plan.Subquery) bool {
 	rows := o.normalizedQuery(e)
 	if p, ok := rows.(*plan.Project); ok {
 		rows = p.Input

@@ -92,8 +92,8 @@ type Constraint struct {
 
 	Deferrable, InitiallyDeferred bool
 	NotValid, NoInherit           bool
-	// Waivable marks a foreign key that a session can disable with foreign_key_checks = 0.
-	Waivable bool
+	// ObeysForeignKeyChecks marks a foreign key that a session can disable with foreign_key_checks = 0.
+	ObeysForeignKeyChecks bool
 	// Written is the text of a Check as the user wrote it, for SHOW CREATE TABLE.
 	Written string
 }

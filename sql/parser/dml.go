@@ -12,9 +12,9 @@ type Insert struct {
 	Returning  []Target
 	// MySQLSemantics selects MySQL's rules for INSERT; see mysql_nodes.go.
 	MySQLSemantics bool
-	// Tolerant is set for INSERT IGNORE. A value that does not fit its column raises a warning, and the nearest value
-	// that fits is stored.
-	Tolerant bool
+	// IgnoreErrors is set for INSERT IGNORE. A value that does not fit its column raises a warning, and the nearest
+	// value that fits is stored.
+	IgnoreErrors bool
 	// Recomputed allows VALUES to supply values for generated columns, as MariaDB's dumps do. They are treated as
 	// DEFAULT.
 	Recomputed bool

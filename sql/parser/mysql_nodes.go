@@ -16,10 +16,11 @@ package parser
 // The other MySQL-only fields each select one behavior, and are described where they are declared:
 //
 //	queries  Select.AnyValues, Target.Label, OrderItem.EnumOrder, TableReference.Hints, Binary.Signed, IsNonZero
-//	writes   Insert.Tolerant and Recomputed, OnConflict.InOrder and Replace, Update.Joined, Delete.Targets
-//	DDL      ColumnDefinition.Declared and AutoIncrement, Constraint.Waivable and Written, CreateFunction.MySQL,
-//	         CreateIndex.TableScopedName and IfNotCovered, CreateView.AnyColumns, Drop.KeepDependentViews,
-//	         AlterCommand.NarrowIndexes, and the subcommands from ModifyColumn to RestartAutoIncrement
+//	writes   Insert.IgnoreErrors and Recomputed, OnConflict.InOrder and Replace, Update.Joined, Delete.Targets
+//	DDL      ColumnDefinition.Declared and AutoIncrement, Constraint.ObeysForeignKeyChecks and Written,
+//	         CreateFunction.MySQL, CreateIndex.TableScopedName and IfNotCovered, CreateView.AnyColumns,
+//	         Drop.KeepDependentViews, AlterCommand.NarrowIndexes, and the subcommands from ModifyColumn to
+//	         RestartAutoIncrement
 //	session  Statement.Notices and Diagnostic, Prepare.Replace
 
 // DDLBatch is a list of DDL statements that the client wrote as one statement, and that therefore has one command tag.

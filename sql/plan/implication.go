@@ -62,7 +62,7 @@ func (r prover) impliedBy(predicate, c Scalar) bool {
 	}
 	switch p := predicate.(type) {
 	case *IsNull:
-		return p.Negated && p.Argument.Type().Family != types.TupleFamily && needsValue(c, p.Argument)
+		return p.Negated && p.Argument.Type().Family != types.TupleFamily && impliesNotNull(c, p.Argument)
 	case *InList:
 		// x = 1 implies x IN (1, 2).
 		return !p.Negated && slices.ContainsFunc(p.Items, func(item Scalar) bool {
@@ -73,9 +73,9 @@ func (r prover) impliedBy(predicate, c Scalar) bool {
 	return r.comparisonImplied(predicate, c)
 }
 
-// needsValue reports whether the condition c implies that value is not NULL.
-func needsValue(c, value Scalar) bool {
-	needs := func(s Scalar) bool { return needsValue(s, value) }
+// impliesNotNull reports whether the condition c implies that value is not NULL.
+func impliesNotNull(c, value Scalar) bool {
+	needs := func(s Scalar) bool { return impliesNotNull(s, value) }
 	switch x := c.(type) {
 	case *And:
 		return slices.ContainsFunc(x.Arguments, needs)

@@ -151,17 +151,19 @@ func (b *Builder) Determines(n Node, columns ColumnSet, id ColumnID) bool {
 		}
 		return b.Determines(x.Input, below, id)
 	case *Join:
-		return b.Determines(x.Left, columns, id) && (x.Kind != Right && x.Kind != Full || hasRow(x.Left, columns)) ||
-			b.Determines(x.Right, columns, id) && (x.Kind != Left && x.Kind != Full || hasRow(x.Right, columns))
+		return b.Determines(x.Left, columns, id) &&
+			(x.Kind != Right && x.Kind != Full || hasNonNullColumn(x.Left, columns)) ||
+			b.Determines(x.Right, columns, id) &&
+				(x.Kind != Left && x.Kind != Full || hasNonNullColumn(x.Right, columns))
 	case *Filter, *Sort, *Limit, *LockRows, *JoinGroup:
 		return slices.ContainsFunc(n.Inputs(), func(in Node) bool { return b.Determines(in, columns, id) })
 	}
 	return false
 }
 
-// hasRow reports whether the given columns include an output column of n that is never NULL. Such a column
+// hasNonNullColumn reports whether the given columns include an output column of n that is never NULL. Such a column
 // distinguishes a real row of n from the row of NULLs that an outer join supplies in its place.
-func hasRow(n Node, columns ColumnSet) bool {
+func hasNonNullColumn(n Node, columns ColumnSet) bool {
 	return slices.ContainsFunc(n.Output(), func(id ColumnID) bool { return columns.Has(id) && ColumnNeverNull(n, id) })
 }
 

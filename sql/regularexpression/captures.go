@@ -29,7 +29,7 @@ func (m *matcher) captures(begin, end int) []int {
 		for i := range m.groups {
 			m.groups[i] = -1
 		}
-		if m.divide(e.root, begin, end) {
+		if m.assignCaptures(e.root, begin, end) {
 			return append([]int{begin, end}, m.groups...)
 		}
 	}
@@ -66,14 +66,14 @@ func (m *matcher) attempt(f func() bool) bool {
 	return false
 }
 
-// divide assigns the capture groups within a subexpression that is known to match text[begin:end].
-func (m *matcher) divide(n *node, begin, end int) bool {
+// assignCaptures assigns the capture groups within a subexpression that is known to match text[begin:end].
+func (m *matcher) assignCaptures(n *node, begin, end int) bool {
 	if !n.captures {
 		return true
 	}
 	switch n.kind {
 	case group:
-		if !m.divide(n.parts[0], begin, end) {
+		if !m.assignCaptures(n.parts[0], begin, end) {
 			return false
 		}
 		m.groups[2*n.number-2], m.groups[2*n.number-1] = begin, end
@@ -90,7 +90,7 @@ func (m *matcher) divide(n *node, begin, end int) bool {
 		return m.divideSequence(n, 0, begin, end)
 	case alternatives:
 		return slices.ContainsFunc(n.parts, func(part *node) bool {
-			return m.fits(part, begin, end) && m.attempt(func() bool { return m.divide(part, begin, end) })
+			return m.fits(part, begin, end) && m.attempt(func() bool { return m.assignCaptures(part, begin, end) })
 		})
 	case repetition:
 		const manyRounds = 256
@@ -111,13 +111,13 @@ func (m *matcher) divideSequence(n *node, i, begin, end int) bool {
 	}
 	part := n.parts[i]
 	if i+1 == len(n.parts) {
-		return m.divide(part, begin, end)
+		return m.assignCaptures(part, begin, end)
 	}
 	rest := &node{begin: n.parts[i+1].begin, end: n.end}
 	defer m.returnTo(m.held)
 	return slices.ContainsFunc(m.preferred(part, begin, end), func(middle int) bool {
 		return m.fits(rest, middle, end) && m.attempt(func() bool {
-			return m.divide(part, begin, middle) && m.divideSequence(n, i+1, middle, end)
+			return m.assignCaptures(part, begin, middle) && m.divideSequence(n, i+1, middle, end)
 		})
 	})
 }
@@ -144,7 +144,7 @@ func (m *matcher) divideRound(d division, middle int) bool {
 	for i := 2 * d.repetition.groupsBefore; i < 2*d.repetition.groupsAfter; i++ {
 		m.groups[i] = -1
 	}
-	return m.divide(d.repetition.parts[0], d.begin, middle)
+	return m.assignCaptures(d.repetition.parts[0], d.begin, middle)
 }
 
 // divideRepetition splits the remaining text into rounds of a repetition, backtracking over the offsets at which each
@@ -157,7 +157,7 @@ func (m *matcher) divideRepetition(d division) bool {
 		}
 		// No text remains. If the repeated part can match the empty string, run one empty round so that its capture
 		// groups are set.
-		return m.fits(part, d.begin, d.end) && m.divide(part, d.begin, d.end) || d.rounds >= n.least
+		return m.fits(part, d.begin, d.end) && m.assignCaptures(part, d.begin, d.end) || d.rounds >= n.least
 	}
 	if n.most != unbounded && d.rounds == n.most {
 		return false

@@ -50,8 +50,8 @@ type node struct {
 	condition                 condition
 	// behind and negated distinguish the four kinds of lookaround.
 	behind, negated bool
-	// captures is set if the node contains capture groups or back references. matcher.divide must then work out which
-	// text each of its parts matched.
+	// captures is set if the node contains capture groups or back references. matcher.assignCaptures must then work out
+	// which text each of its parts matched.
 	captures bool
 	// begin and end delimit the node's instructions in the program.
 	begin, end int
@@ -111,8 +111,8 @@ type parser struct {
 	groups     []*node
 	closed     []bool
 	references bool
-	// plain is the nesting depth of lookaround constraints, within which parentheses do not capture.
-	plain int
+	// lookaroundDepth is the nesting depth of lookaround constraints, within which parentheses do not capture.
+	lookaroundDepth int
 	// parts counts the atoms and branches parsed so far, so that a pattern that would exceed maximumProgram
 	// instructions is rejected before its whole tree is built.
 	parts int
@@ -416,13 +416,13 @@ func (p *parser) parenthesis() (*node, *pgerror.Error) {
 	for _, l := range lookArounds {
 		if strings.HasPrefix(rest, l.text) {
 			p.at += len(l.text)
-			p.plain++
+			p.lookaroundDepth++
 			inner, err := p.enclosed()
-			p.plain--
+			p.lookaroundDepth--
 			return &node{kind: lookAround, behind: l.behind, negated: l.negated, parts: []*node{inner}}, err
 		}
 	}
-	if strings.HasPrefix(rest, "(?:") || p.plain > 0 && !strings.HasPrefix(rest, "(?") {
+	if strings.HasPrefix(rest, "(?:") || p.lookaroundDepth > 0 && !strings.HasPrefix(rest, "(?") {
 		if p.at++; rest[1:2] == "?" {
 			p.at += 2
 		}
@@ -495,7 +495,7 @@ func (p *parser) escape() (*node, *pgerror.Error) {
 }
 
 func (p *parser) reference(number int) (*node, *pgerror.Error) {
-	if number > len(p.groups) || !p.closed[number-1] || p.plain > 0 {
+	if number > len(p.groups) || !p.closed[number-1] || p.lookaroundDepth > 0 {
 		return nil, invalid("invalid backreference number")
 	}
 	p.references = true

@@ -85,7 +85,7 @@ func (c *compiler) emit(n *node) bool {
 		return c.repeat(n)
 	case reference:
 		// An NFA cannot match a back reference exactly, so emit a copy of the referenced group, which accepts any text
-		// that the group could match. matcher.divide later checks that the two texts are equal.
+		// that the group could match. matcher.assignCaptures later checks that the two texts are equal.
 		c.copies, c.references = c.copies+1, c.references+1
 		defer func() { c.copies, c.references = c.copies-1, c.references-1 }()
 		return c.emit(c.groups[n.number-1].parts[0])

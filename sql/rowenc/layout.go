@@ -140,8 +140,9 @@ func (l *Layout) keyIsUnique(null bool) bool {
 		l.Index.Unique && (!null || l.Index.NullsNotDistinct)
 }
 
-// Holds reports whether the index has an entry for a row. That is false if the row fails a partial index's predicate.
-func (l *Layout) Holds(row []types.Datum) bool {
+// HasEntryFor reports whether the index has an entry for a row. That is false if the row fails a partial index's
+// predicate.
+func (l *Layout) HasEntryFor(row []types.Datum) bool {
 	p := l.Index.Predicate
 	return p == 0 || !row[p-1].Null && row[p-1].Bool()
 }
@@ -152,7 +153,7 @@ func (l *Layout) MustBeUnique(row []types.Datum) bool {
 	if l.Index.Encoding == catalog.PrimaryEncoding {
 		return true
 	}
-	if !l.Index.Unique || !l.Holds(row) {
+	if !l.Index.Unique || !l.HasEntryFor(row) {
 		return false
 	}
 	for i := range l.key {

@@ -226,7 +226,9 @@ func (a *alteration) alterConstraint(ctx context.Context, k *parser.Constraint) 
 // validateOnline implements VALIDATE CONSTRAINT. Writers have enforced the constraint since it was added, so it is
 // enough to check the rows of any later snapshot.
 func (env *Env) validateOnline(ctx context.Context, id catalog.ID, name string) error {
-	if _, err := env.catalog.Use(ctx, nil, []catalog.TableUse{{ID: id, Mode: catalog.RowShare}}); err != nil {
+	if _, err := env.catalog.LockStatementTables(ctx, nil, []catalog.TableUse{
+		{ID: id, Mode: catalog.RowShare},
+	}); err != nil {
 		return err
 	}
 	t, err := env.objects.cloneTable(ctx, id)
@@ -260,7 +262,7 @@ func (env *Env) validateOnline(ctx context.Context, id catalog.ID, name string) 
 		err = a.validate(ctx, false)
 	default:
 		// The check must see both the transaction's own writes and the current rows, which requires blocking writers.
-		if err = env.catalog.LockIn(ctx, catalog.Share, t); err == nil {
+		if err = env.catalog.LockForSchemaChange(ctx, catalog.Share, t); err == nil {
 			err = a.validate(ctx, false)
 		}
 	}

@@ -45,9 +45,9 @@ type columnValue struct {
 	after  bool
 }
 
-// pass returns the phase in which a subcommand of ALTER TABLE runs. As in PostgreSQL, subcommands run by phase and not
-// in the order written, so that, for example, columns are dropped before others are added.
-func pass(k parser.AlterCommandKind) int {
+// subcommandPhase returns the phase in which a subcommand of ALTER TABLE runs. As in PostgreSQL, subcommands run by
+// phase and not in the order written, so that, for example, columns are dropped before others are added.
+func subcommandPhase(k parser.AlterCommandKind) int {
 	switch k {
 	case parser.DropColumn, parser.DropConstraint, parser.DropKey:
 		return 0
@@ -88,7 +88,9 @@ func (env *Env) alterTable(ctx context.Context, s *parser.AlterTable) error {
 			parser.ObjectMaterializedView: "a materialized view"}[s.Kind])
 	}
 	commands := slices.Clone(s.Commands)
-	slices.SortStableFunc(commands, func(a, b parser.AlterCommand) int { return pass(a.Kind) - pass(b.Kind) })
+	slices.SortStableFunc(commands, func(a, b parser.AlterCommand) int {
+		return subcommandPhase(a.Kind) - subcommandPhase(b.Kind)
+	})
 	if t.Query != "" {
 		if i := slices.IndexFunc(commands, func(c parser.AlterCommand) bool {
 			return actionNames[c.Kind] != ""

@@ -23,7 +23,7 @@ func (a *alteration) finishAlteration(ctx context.Context) error {
 	separate := false
 	switch {
 	case a.rewrite:
-		if err := env.renumber(ctx, t, a.reserved); err != nil {
+		if err := env.assignNewIndexIDs(ctx, t, a.reserved); err != nil {
 			return err
 		}
 		a.followRenumbering()
@@ -336,7 +336,7 @@ func (a *alteration) keyTable(ctx context.Context, id catalog.ID) (*catalog.Tabl
 		return nil, err
 	}
 	if a.online {
-		_, err = a.env.catalog.Use(ctx, nil, []catalog.TableUse{{ID: id, Mode: catalog.RowShare}})
+		_, err = a.env.catalog.LockStatementTables(ctx, nil, []catalog.TableUse{{ID: id, Mode: catalog.RowShare}})
 	} else {
 		err = a.env.catalog.Lock(ctx, t)
 	}

@@ -55,7 +55,7 @@ func (b *indexBuild) run(ctx context.Context) error {
 		})
 	}) {
 		var err error
-		if b.derived, err = b.env.derivation(ctx, b.target); err != nil {
+		if b.derived, err = b.env.indexEvaluator(ctx, b.target); err != nil {
 			return err
 		}
 	}
@@ -120,8 +120,8 @@ func (b *indexBuild) convert(row []types.Datum) error {
 	return b.derived.Row(row)
 }
 
-// derivation returns an evaluator for a table's index expressions and partial index predicates.
-func (env *Env) derivation(ctx context.Context, t *catalog.Table) (*exec.IndexEvaluator, error) {
+// indexEvaluator returns an evaluator for a table's index expressions and partial index predicates.
+func (env *Env) indexEvaluator(ctx context.Context, t *catalog.Table) (*exec.IndexEvaluator, error) {
 	computed, err := bind.IndexExpressions(env.binder.storedContext(ctx), t)
 	if err != nil {
 		return nil, err
@@ -164,7 +164,7 @@ func (b *indexBuild) load(ctx context.Context, s *rowScanner, layouts []*rowenc.
 				return err
 			}
 			for j, l := range layouts {
-				if !l.Holds(row) {
+				if !l.HasEntryFor(row) {
 					continue
 				}
 				var err error
@@ -293,7 +293,7 @@ func (b *indexBuild) write(ctx context.Context, t *txn.Txn, layouts []*rowenc.La
 			return err
 		}
 		for _, l := range layouts {
-			if !l.Holds(row) {
+			if !l.HasEntryFor(row) {
 				continue
 			}
 			key, value, err := l.Entry(row)
@@ -411,7 +411,7 @@ func (b *indexBuild) duplicate(l *rowenc.Layout, row []types.Datum) error {
 	}
 	e := pgerror.Newf(pgerror.UniqueViolation, text, l.Index.Name).
 		WithDetail(detail, b.env.keyText(l.Table, columnsOf(l.Index), row, true))
-	if !b.inserts && b.env.auth.rights.Restricted(l.Table) {
+	if !b.inserts && b.env.auth.rights.SubjectToRowSecurity(l.Table) {
 		e.Detail = "Duplicate keys exist."
 	}
 	e.Schema, e.Table, e.Constraint = b.env.objects.schemaName(l.Table.Schema), l.Table.Name, l.Index.Name

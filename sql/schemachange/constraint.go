@@ -152,7 +152,8 @@ func (c *tableChange) makeForeignKey(ctx context.Context, k *parser.Constraint) 
 	f := catalog.ForeignKey{
 		Name: k.Name, Table: t.ID, ReferencedTable: referenced.ID, OnDelete: actions[k.OnDelete],
 		OnUpdate: actions[k.OnUpdate], MatchFull: k.Match == parser.MatchFull, Deferrable: k.Deferrable,
-		InitiallyDeferred: k.InitiallyDeferred, NotValid: k.NotValid && !c.isNew, ChecksOptional: k.Waivable,
+		InitiallyDeferred: k.InitiallyDeferred, NotValid: k.NotValid && !c.isNew,
+		ChecksOptional: k.ObeysForeignKeyChecks,
 	}
 	for i, name := range k.Columns {
 		column := t.ColumnNamed(name)

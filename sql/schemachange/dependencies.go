@@ -137,7 +137,7 @@ func (deps *dependencies) addDependent(ctx context.Context, of, dependent catalo
 	if d, err := deps.catalog.RelationByID(ctx, of); err != nil {
 		return err
 	} else if d == nil && of >= catalog.FirstUserID {
-		return deps.catalog.Stale(of)
+		return deps.catalog.StaleDescriptorError(of)
 	}
 	return deps.changeDependents(ctx, of, func(ids []catalog.ID) []catalog.ID {
 		if slices.Contains(ids, dependent) {

@@ -182,7 +182,7 @@ func (ds *descriptors) lockTable(ctx context.Context, t *catalog.Table) (*catalo
 func (ds *descriptors) lockTableIn(
 	ctx context.Context, mode catalog.TableMode, t *catalog.Table,
 ) (*catalog.Table, error) {
-	if err := ds.catalog.LockIn(ctx, mode, t); err != nil {
+	if err := ds.catalog.LockForSchemaChange(ctx, mode, t); err != nil {
 		return nil, err
 	}
 	return ds.cloneTable(ctx, t.ID)

@@ -140,7 +140,7 @@ func (env *Env) refresh(ctx context.Context, s *parser.RefreshView) error {
 	query, dependsOn := n.Query, n.DependsOn
 	n.Query = ""
 	if !s.Concurrently {
-		if err := env.renumber(ctx, n, nil); err != nil {
+		if err := env.assignNewIndexIDs(ctx, n, nil); err != nil {
 			return err
 		}
 	}

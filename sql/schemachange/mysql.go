@@ -80,7 +80,7 @@ func (env *Env) runBatch(ctx context.Context, s *parser.DDLBatch) (string, error
 // recordUnresolvedKey records a foreign key whose referenced table does not exist, if foreign_key_checks is off. It
 // reports whether it has done so.
 func (a *alteration) recordUnresolvedKey(ctx context.Context, k *parser.Constraint) (bool, error) {
-	if !k.Waivable || !a.env.dialect.skipForeignKeyChecks {
+	if !k.ObeysForeignKeyChecks || !a.env.dialect.skipForeignKeyChecks {
 		return false, nil
 	}
 	if r, err := a.env.catalog.Relation(ctx, nameOf(*k.References)); r != nil || err != nil {
@@ -221,7 +221,7 @@ func (env *Env) resolveForeignKey(ctx context.Context, t *catalog.Table, k catal
 	}
 	key := &parser.Constraint{
 		Position: parser.NoPosition, Kind: parser.ForeignKey, Name: k.Name, Columns: k.Columns,
-		ReferencedColumns: k.ReferencedColumns, Waivable: true,
+		ReferencedColumns: k.ReferencedColumns, ObeysForeignKeyChecks: true,
 		References: &parser.TableName{Position: parser.NoPosition, Schema: k.Schema, Name: k.Table},
 	}
 	for written, action := range actions {

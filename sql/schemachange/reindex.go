@@ -320,14 +320,14 @@ func retireIndex(
 	versions := map[catalog.ID]catalog.Version{}
 	err = m.Run(ctx, "retire index", catalog.Names{}, func(ctx context.Context, x *catalog.Transaction) error {
 		clear(versions)
-		t, err := x.Peek(ctx, p.Table)
+		t, err := x.ReadTableUnlocked(ctx, p.Table)
 		if err != nil || t == nil || t.Index(p.Index) == nil || t.Index(p.Index).State == catalog.Public {
 			return err
 		}
 		versions[t.ID] = t.Version
 		// Writers of a referencing table read the index when they check their foreign key.
 		for _, key := range t.ReferencedBy {
-			child, err := x.Peek(ctx, key.Table)
+			child, err := x.ReadTableUnlocked(ctx, key.Table)
 			if err != nil {
 				return err
 			}

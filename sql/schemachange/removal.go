@@ -347,7 +347,7 @@ func (r *removal) remove(ctx context.Context) error {
 			continue
 		}
 		if r.followed[o.Head().ID] && gainedDependents(o, now) {
-			return env.catalog.Stale(o.Head().ID)
+			return env.catalog.StaleDescriptorError(o.Head().ID)
 		}
 		if err := env.catalog.Drop(ctx, now); err != nil {
 			return err

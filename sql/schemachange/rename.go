@@ -325,7 +325,7 @@ func (env *Env) storeRenamedSchema(
 	ctx context.Context, schema *catalog.Schema, name string, contents []catalog.Relation,
 ) error {
 	n := catalog.Clone(schema)
-	n.FixGrants(name)
+	n.PinDefaultGrants(name)
 	err := env.catalog.Rename(ctx, n, name, 0)
 	for _, r := range contents {
 		if t, ok := r.(*catalog.Type); ok && err == nil {

@@ -8,10 +8,10 @@ import (
 	"github.com/cairndb/cairn/sql/types"
 )
 
-// renumber gives all indexes of a table new IDs, and schedules the deletion of the data under the old ones. That leaves
-// the table empty, for TRUNCATE or for a rewrite to fill. The IDs come from the reservation r unless it is nil. Indexes
-// that are not public are removed, which makes their builds start again.
-func (env *Env) renumber(ctx context.Context, t *catalog.Table, r *reservation) error {
+// assignNewIndexIDs gives all indexes of a table new IDs, and schedules the deletion of the data under the old ones.
+// That leaves the table empty, for TRUNCATE or for a rewrite to fill. The IDs come from the reservation r unless it is
+// nil. Indexes that are not public are removed, which makes their builds start again.
+func (env *Env) assignNewIndexIDs(ctx context.Context, t *catalog.Table, r *reservation) error {
 	next := t.NextIndex
 	if r != nil {
 		next = r.first

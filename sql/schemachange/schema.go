@@ -39,7 +39,7 @@ func (env *Env) createSchema(ctx context.Context, s *parser.CreateSchema) error 
 		return pgerror.Newf(pgerror.DuplicateSchema, "schema %q already exists", s.Name)
 	}
 	schema := &catalog.Schema{Header: catalog.Header{Owner: owner}, Database: database.ID}
-	schema.FixGrants(s.Name)
+	schema.PinDefaultGrants(s.Name)
 	schema.Name = s.Name
 	if err := env.create(ctx, schema); err != nil {
 		return err

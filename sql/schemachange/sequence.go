@@ -286,7 +286,7 @@ func (env *Env) alterSequence(ctx context.Context, s *parser.AlterSequence) erro
 	if !ok {
 		return pgerror.Newf(pgerror.WrongObjectType, "%q is not a sequence", r.Head().Name)
 	}
-	if err := env.catalog.LockIn(ctx, catalog.ShareRowExclusive, q); err != nil {
+	if err := env.catalog.LockForSchemaChange(ctx, catalog.ShareRowExclusive, q); err != nil {
 		return err
 	}
 	if r, err = env.catalog.RelationByID(ctx, q.ID); err != nil {

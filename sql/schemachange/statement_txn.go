@@ -108,7 +108,7 @@ func (tx *statementTxn) stepOnline(
 func (tx *statementTxn) committedTable(ctx context.Context, id catalog.ID) (t *catalog.Table, err error) {
 	err = tx.manager.Run(ctx, "read table", tx.catalog.Names(),
 		func(ctx context.Context, x *catalog.Transaction) error {
-			t, err = x.Peek(ctx, id)
+			t, err = x.ReadTableUnlocked(ctx, id)
 			if err == nil && t == nil {
 				err = pgerror.New(pgerror.UndefinedTable, "the table was dropped")
 			}

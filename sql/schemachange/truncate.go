@@ -63,7 +63,7 @@ func (env *Env) truncate(ctx context.Context, s *parser.Truncate) error {
 		if err != nil {
 			return err
 		}
-		if err := env.renumber(ctx, n, nil); err != nil {
+		if err := env.assignNewIndexIDs(ctx, n, nil); err != nil {
 			return err
 		}
 		for i := range n.Columns {

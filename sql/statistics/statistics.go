@@ -86,11 +86,11 @@ func (t *Table) Group(columns []uint32) *Group {
 	return nil
 }
 
-// Over merges the result of an analysis, t, with the table's earlier statistics, which may be nil. The result has all
-// of t, plus the earlier statistics of the columns and column groups that t does not cover, scaled to t's row count.
-// For example, ANALYZE t (a) replaces the statistics of column a and keeps those of the other columns. Neither argument
-// is modified.
-func (t *Table) Over(earlier *Table) *Table {
+// MergeWithEarlier merges the result of an analysis, t, with the table's earlier statistics, which may be nil. The
+// result has all of t, plus the earlier statistics of the columns and column groups that t does not cover, scaled to
+// t's row count. For example, ANALYZE t (a) replaces the statistics of column a and keeps those of the other columns.
+// Neither argument is modified.
+func (t *Table) MergeWithEarlier(earlier *Table) *Table {
 	if earlier == nil {
 		return t
 	}

@@ -17,9 +17,9 @@ const (
 	unknown
 )
 
-// places is the set of document positions at which a match of a subexpression of a phrase ends. at is sorted. If except
-// is set, the set is inverted: the subexpression (for example !a) matches everywhere except at those positions.
-type places struct {
+// positionSet is the set of document positions at which a match of a subexpression of a phrase ends. at is sorted. If
+// except is set, the set is inverted: the subexpression (for example !a) matches everywhere except at those positions.
+type positionSet struct {
 	at     []int
 	except bool
 	// width is the distance in lexemes from the start of the subexpression's match to its end.
@@ -118,34 +118,34 @@ func (n *Node) matches(find lookup) answer {
 
 // phrase evaluates a phrase operator or one of its operands, and returns the positions at which it matches. If the
 // answer is yes, that set is not empty: it either lists positions or is inverted (places.except).
-func (n *Node) phrase(find lookup) (answer, places) {
+func (n *Node) phrase(find lookup) (answer, positionSet) {
 	switch n.Operator {
 	case NoOperator:
 		found, at := find(n, true)
-		return found, places{at: at}
+		return found, positionSet{at: at}
 	case Not:
 		found, p := n.Right.phrase(find)
 		switch {
 		case found == unknown:
-			return unknown, places{}
+			return unknown, positionSet{}
 		case found == no:
-			return yes, places{except: true}
+			return yes, positionSet{except: true}
 		case p.except && len(p.at) == 0:
-			return no, places{}
+			return no, positionSet{}
 		}
 		p.except = !p.except
 		return yes, p
 	}
 	foundLeft, left := n.Left.phrase(find)
 	if foundLeft == no && n.Operator != Or {
-		return no, places{}
+		return no, positionSet{}
 	}
 	foundRight, right := n.Right.phrase(find)
 	switch {
 	case foundRight == no && (n.Operator != Or || foundLeft == no):
-		return no, places{}
+		return no, positionSet{}
 	case foundLeft == unknown || foundRight == unknown:
-		return unknown, places{}
+		return unknown, positionSet{}
 	}
 	// A match is identified by the position at which it ends. For AND and OR, shift the positions of the narrower
 	// operand so that both operands are compared as if they had the same width. For a phrase, shift the left operand's
@@ -159,14 +159,14 @@ func (n *Node) phrase(find lookup) (answer, places) {
 	result := combine(left, right, moveLeft, moveRight, n.Operator == Or)
 	result.width = width
 	if len(result.at) == 0 && !result.except {
-		return no, places{}
+		return no, positionSet{}
 	}
 	return yes, result
 }
 
 // combine adds moveA to the positions in a and moveB to those in b. It returns the union of the two sets if the
 // parameter either is true, and their intersection otherwise.
-func combine(a, b places, moveA, moveB int, either bool) places {
+func combine(a, b positionSet, moveA, moveB int, either bool) positionSet {
 	in := func(inA, inB bool) bool {
 		if either {
 			return inA || inB
@@ -174,12 +174,12 @@ func combine(a, b places, moveA, moveB int, either bool) places {
 		return inA && inB
 	}
 	// The result is an inverted set if it contains the positions that neither a.at nor b.at lists.
-	result := places{except: in(a.except, b.except)}
+	result := positionSet{except: in(a.except, b.except)}
 	i, j := 0, 0
 	for i < len(a.at) || j < len(b.at) {
 		var at int
 		inA, inB := a.except, b.except
-		next := func(p places, i, move int) int {
+		next := func(p positionSet, i, move int) int {
 			if i < len(p.at) {
 				return p.at[i] + move
 			}

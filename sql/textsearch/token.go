@@ -66,11 +66,11 @@ type Tokenizer struct {
 	pending []Token
 	// hidden is set within a <script> or <style> element.
 	hidden bool
-	// hostless and openComment remember failed scans, so that adversarial input cannot cause quadratic time by making
-	// the tokenizer repeat them. A scan has shown that no host name or email address begins before the offset hostless.
-	// openComment is set once the rest of the input is known to contain no "-->".
-	hostless    int
-	openComment bool
+	// noHostBefore and openComment remember failed scans, so that adversarial input cannot cause quadratic time by
+	// making the tokenizer repeat them. A scan has shown that no host name or email address begins before the offset
+	// hostless. openComment is set once the rest of the input is known to contain no "-->".
+	noHostBefore int
+	openComment  bool
 }
 
 // NewTokenizer returns a Tokenizer for a string.

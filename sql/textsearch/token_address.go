@@ -31,7 +31,7 @@ func (z *Tokenizer) hostAfter(p int) (TokenType, int) {
 	case !isHostCharacter(c):
 		return 0, 0
 	}
-	if p < z.hostless {
+	if p < z.noHostBefore {
 		return 0, 0
 	}
 	kind, host, end := z.host(p+1, state, false)
@@ -109,13 +109,13 @@ func (z *Tokenizer) host(p int, state hostState, onlyHost bool) (kind TokenType,
 
 // hostAt returns the result of a scan by host that could not continue at p. If a valid host name ended earlier, at the
 // offset longest, that name is the token. If longest is 0 there is no token, and unless onlyHost is true, p is saved in
-// z.hostless so that the same text is not scanned again.
+// z.noHostBefore so that the same text is not scanned again.
 func (z *Tokenizer) hostAt(longest, p int, onlyHost bool) (TokenType, int, int) {
 	if longest > 0 {
 		return Host, longest, longest
 	}
 	if !onlyHost {
-		z.hostless = p
+		z.noHostBefore = p
 	}
 	return 0, 0, 0
 }

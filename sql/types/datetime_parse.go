@@ -343,7 +343,7 @@ func (d *datetimeDecoder) word(text string) error {
 			if err := d.claim(haveZone); err != nil {
 				return err
 			}
-			d.offset, d.location = offset, changingAbbreviation(text)
+			d.offset, d.location = offset, abbreviationHistory(text)
 			return nil
 		}
 		if _, names := zoneTables(); names[text] != "" {

@@ -70,7 +70,7 @@ func unknownZone(name string) *pgerror.Error {
 // abbreviation takes precedence over a zone of the same name. For example, CET is a fixed offset here, whereas in SET
 // TIME ZONE it names the zone that observes summer time.
 func LookupZone(name string) (*time.Location, error) {
-	if history := changingAbbreviation(name); history != nil {
+	if history := abbreviationHistory(name); history != nil {
 		return history, nil
 	}
 	if offset, ok := zoneAbbreviation(name); ok {
@@ -218,7 +218,7 @@ func offsetAt(location *time.Location, timestamp int64) int {
 
 // offsetOfLocal returns a zone's offset at a local timestamp. For a time that a daylight saving transition skips, it
 // returns the offset before the transition, and for a time that occurs twice, the offset after it. If location stands
-// for an abbreviation whose offset has changed, such as MSK (see changingAbbreviation), it returns the offset after the
+// for an abbreviation whose offset has changed, such as MSK (see abbreviationHistory), it returns the offset after the
 // change in both cases.
 func offsetOfLocal(location *time.Location, local int64) int {
 	if location == time.UTC {
@@ -245,7 +245,7 @@ func offsetOfLocal(location *time.Location, local int64) int {
 		return first
 	case asBefore >= boundary && asAfter >= boundary:
 		return second
-	case asBefore > asAfter && changingAbbreviation(location.String()) != location:
+	case asBefore > asAfter && abbreviationHistory(location.String()) != location:
 		return first
 	}
 	return second

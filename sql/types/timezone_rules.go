@@ -54,9 +54,9 @@ var changingZones = sync.OnceValue(func() map[string]func() *time.Location {
 	return zones
 })
 
-// changingAbbreviation looks up a time zone abbreviation whose UTC offset has changed over the years, such as MSK. It
+// abbreviationHistory looks up a time zone abbreviation whose UTC offset has changed over the years, such as MSK. It
 // returns a zone that has the abbreviation's offset at each point in time, or nil if name is not such an abbreviation.
-func changingAbbreviation(name string) *time.Location {
+func abbreviationHistory(name string) *time.Location {
 	if history := changingZones()[strings.ToLower(name)]; history != nil {
 		return history()
 	}

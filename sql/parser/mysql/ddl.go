@@ -313,7 +313,7 @@ func (t *tableDefinition) foreignKey(k *ast.Constraint) {
 		Position: noPosition, Kind: parser.ForeignKey, Name: folded(k.Name), Columns: t.keyColumns(k.Keys),
 		References: &referenced, ReferencedColumns: t.keyColumns(k.Refer.IndexPartSpecifications),
 		OnDelete: referentialActions[k.Refer.OnDelete.ReferOpt],
-		OnUpdate: referentialActions[k.Refer.OnUpdate.ReferOpt], Waivable: true,
+		OnUpdate: referentialActions[k.Refer.OnUpdate.ReferOpt], ObeysForeignKeyChecks: true,
 	}
 	index := &parser.CreateIndex{
 		Position: noPosition, Name: k.Name, Table: t.name, Method: "btree", TableScopedName: true, IfNotCovered: true,

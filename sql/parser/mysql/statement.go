@@ -110,7 +110,7 @@ func (l *lowering) insert(x *ast.InsertStmt) parser.Node {
 		return nil
 	}
 	out := &parser.Insert{
-		Table: table.TableName, Overriding: parser.OverridingSystem, MySQLSemantics: true, Tolerant: x.IgnoreErr,
+		Table: table.TableName, Overriding: parser.OverridingSystem, MySQLSemantics: true, IgnoreErrors: x.IgnoreErr,
 		Recomputed: l.mode&mysqltypes.Lax != 0,
 	}
 	for _, c := range x.Columns {

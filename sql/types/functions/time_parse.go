@@ -211,7 +211,7 @@ func (r *timeReader) integer(n formatNode, next *formatNode, width int) (value, 
 	for end < limit && s[end] >= '0' && s[end] <= '9' {
 		end++
 	}
-	invalid := errFormat("invalid value \"%s\" for \"%s\"", firstWord(s, width, slurp), n.pattern)
+	invalid := errFormat("invalid value \"%s\" for \"%s\"", s[:min(width, len(s))], n.pattern)
 	if end == 0 || end == 1 && (s[0] == '-' || s[0] == '+') {
 		return 0, 0, invalid.WithDetail("Value must be an integer.")
 	}
@@ -227,11 +227,6 @@ func (r *timeReader) integer(n formatNode, next *formatNode, width int) (value, 
 	}
 	r.rest = s[end:]
 	return int(v), end, nil
-}
-
-// firstWord returns the part of the input that an error message quotes.
-func firstWord(s string, width int, slurp bool) string {
-	return s[:min(width, len(s))]
 }
 
 // name consumes one of the given names and returns its index.

@@ -60,8 +60,8 @@ func (c *call) warn(e *pgerror.Error) {
 	}
 }
 
-// refuse raises a warning and makes the result NULL.
-func (c *call) refuse(e *pgerror.Error) types.Datum {
+// warnAndReturnNull raises a warning and makes the result NULL.
+func (c *call) warnAndReturnNull(e *pgerror.Error) types.Datum {
 	c.warn(e)
 	c.null = true
 	return types.DNull

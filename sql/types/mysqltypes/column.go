@@ -169,9 +169,9 @@ func (t *ColumnType) IsNarrower() bool {
 	return true
 }
 
-// TakesAsCast reports whether an ordinary assignment cast from the type from to the storage type can be used in place
-// of Store. That requires the cast to give the same result as Store for every value that the column accepts.
-func (t *ColumnType) TakesAsCast(from, storage *types.T) bool {
+// CanUseAssignmentCast reports whether an ordinary assignment cast from the type from to the storage type can be used
+// in place of Store. That requires the cast to give the same result as Store for every value that the column accepts.
+func (t *ColumnType) CanUseAssignmentCast(from, storage *types.T) bool {
 	class, to := ClassOf(from), ClassOf(storage)
 	switch {
 	case from.OID == types.BooleanOID || storage.OID == types.BooleanOID:

@@ -73,7 +73,7 @@ func (c *call) text(i int) string {
 // string returns a string result. Unless the result type is binary, invalid UTF-8 makes it NULL with a warning.
 func (c *call) string(s string) types.Datum {
 	if c.result.OID != types.ByteaOID && (!utf8.ValidString(s) || strings.IndexByte(s, 0) >= 0) {
-		return c.refuse(
+		return c.warnAndReturnNull(
 			Error(1300, pgerror.CharacterNotInRepertoire, "Invalid utf8mb4 character string: '%X'",
 				s[:min(len(s), 32)]),
 		)
@@ -344,7 +344,7 @@ const MaxString = 64 << 20
 // NULL with a warning.
 func (c *call) canAllocate(sizeBytes int64) bool {
 	if sizeBytes > MaxString {
-		c.refuse(
+		c.warnAndReturnNull(
 			Error(1301, pgerror.ProgramLimitExceeded,
 				"Result of a function was larger than max_allowed_packet (%d)", MaxString),
 		)
@@ -367,16 +367,17 @@ func (c *call) year(i int) (int64, bool) {
 func asYear(c *call) types.Datum {
 	year, ok := c.year(0)
 	if !ok {
-		return c.refuse(Error(1292, pgerror.NumericValueOutOfRange, "Incorrect YEAR value: '%s'", clipped(c.text(0))))
+		return c.warnAndReturnNull(
+			Error(1292, pgerror.NumericValueOutOfRange, "Incorrect YEAR value: '%s'", clipped(c.text(0))))
 	}
 	return types.Int(year)
 }
 
-// Exactly returns a cast that converts a string literal to the type to, for a comparison such as int_column = '42'.
-// MySQL would convert both sides to a common type, whereas casting only the literal lets the comparison use an index.
-// The cast fails for a literal for which the result could differ from MySQL's, such as '4.5' for an integer. Exactly
-// returns nil if there is no such cast for the type.
-func Exactly(to *types.T) *types.BoundCast { return exactCasts[to.OID] }
+// IndexableLiteralCast returns a cast that converts a string literal to the type to, for a comparison such as
+// int_column = '42'. MySQL would convert both sides to a common type, whereas casting only the literal lets the
+// comparison use an index. The cast fails for a literal for which the result could differ from MySQL's, such as '4.5'
+// for an integer. IndexableLiteralCast returns nil if there is no such cast for the type.
+func IndexableLiteralCast(to *types.T) *types.BoundCast { return exactCasts[to.OID] }
 
 var exactCasts = map[types.OID]*types.BoundCast{
 	types.Int2OID: exactInteger, types.Int4OID: exactInteger, types.Int8OID: exactInteger,

@@ -96,7 +96,7 @@ func (c *call) datetimeWithClass(i int) (m time.Time, class Class) {
 		}
 	}
 	if !ok || m.Year() < 0 || m.Year() > maxYear {
-		c.refuse(
+		c.warnAndReturnNull(
 			Error(1292, pgerror.InvalidDatetimeFormat, "Incorrect datetime value: '%s'",
 				clipped(c.types[i].Text(c.ctx, d))),
 		)
@@ -227,7 +227,8 @@ func (c *call) duration(i int) time.Duration {
 	text := strings.Trim(c.text(i), `"`)
 	d, ok := parseDuration(text)
 	if !ok {
-		c.refuse(Error(1292, pgerror.InvalidDatetimeFormat, "Truncated incorrect time value: '%s'", clipped(text)))
+		c.warnAndReturnNull(
+			Error(1292, pgerror.InvalidDatetimeFormat, "Truncated incorrect time value: '%s'", clipped(text)))
 	}
 	return time.Duration(c.durationDatum(d).Interval().Micros) * time.Microsecond
 }

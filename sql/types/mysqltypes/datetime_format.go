@@ -223,7 +223,7 @@ func readFormatted(c *call) types.Datum {
 	}
 	m, ok := datetimeOf(r.parts)
 	if !ok || r.failed || r.parts[0] == 0 {
-		return c.refuse(
+		return c.warnAndReturnNull(
 			Error(1411, pgerror.InvalidDatetimeFormat, "Incorrect datetime value: '%s' for function str_to_date",
 				clipped(c.text(0))),
 		)

@@ -161,7 +161,8 @@ func currentTime(read func(*call) time.Time) func(*call) types.Datum {
 // to 9999.
 func (c *call) temporalResult(m time.Time) types.Datum {
 	if m.Year() < 1 || m.Year() > maxYear {
-		return c.refuse(Error(1441, pgerror.DatetimeFieldOverflow, "Datetime function: datetime field overflow"))
+		return c.warnAndReturnNull(
+			Error(1441, pgerror.DatetimeFieldOverflow, "Datetime function: datetime field overflow"))
 	}
 	switch ClassOf(c.result) {
 	case Date:

@@ -138,7 +138,7 @@ func (c *call) number(d *apd.Decimal) types.Datum {
 }
 
 func (c *call) dividedByZero() types.Datum {
-	return c.refuse(Error(1365, pgerror.DivisionByZero, "Division by 0"))
+	return c.warnAndReturnNull(Error(1365, pgerror.DivisionByZero, "Division by 0"))
 }
 
 func scaleOf(d *apd.Decimal) int64 { return int64(max(-d.Exponent, 0)) }
@@ -236,7 +236,8 @@ func logarithm(log func(float64) float64) func(*call) types.Datum {
 			divisor = log(c.double(0))
 		}
 		if x <= 0 || divisor == 0 || math.IsInf(divisor, 0) {
-			return c.refuse(Error(3020, pgerror.InvalidArgumentForLogarithm, "Invalid argument for logarithm"))
+			return c.warnAndReturnNull(
+				Error(3020, pgerror.InvalidArgumentForLogarithm, "Invalid argument for logarithm"))
 		}
 		return c.finite(log(x) / divisor)
 	}
