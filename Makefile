@@ -210,6 +210,8 @@ bench-analysis: ## measure client latency during ANALYZE
 bench-dialects: build ## compare the speed of the MySQL and PostgreSQL dialects
 	CAIRN_BINARY=$(CURDIR)/bin/cairn $(GO) test -run '^$$' -bench Dialects ./test/mysql
 
+# Build the node with -trimpath, so that the profile does not contain the paths of your machine. Load it with pgbench and
+# TPC-H during the minute that the recording takes.
 profile: ## record a new PGO profile from a node that is under load (HTTP=host:port)
 	$(GO) tool pprof -proto -seconds 60 -output cmd/cairn/default.pgo http://$(HTTP)/debug/pprof/profile
 
