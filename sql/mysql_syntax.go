@@ -4,7 +4,6 @@ import (
 	"regexp"
 	"strings"
 
-	"github.com/cairndb/cairn/sql/catalog"
 	"github.com/cairndb/cairn/sql/parser"
 	"github.com/cairndb/cairn/sql/parser/mysql"
 	"github.com/cairndb/cairn/sql/parser/postgres"
@@ -115,11 +114,3 @@ func (d syntax) redact(text string) string {
 
 // standardStrings returns the value of standard_conforming_strings that is reported to the client.
 func (d syntax) standardStrings() bool { return d.mode&mysqltypes.EscapesKnown == 0 }
-
-// bodyGrammar returns the parser for the dialect in which a function's body was written.
-func bodyGrammar(f *catalog.Function) parser.Grammar {
-	if f.MySQL {
-		return mysql.Grammar(0)
-	}
-	return postgres.Grammar
-}

@@ -16,6 +16,7 @@ import (
 	"github.com/cairndb/cairn/sql/pgerror"
 	"github.com/cairndb/cairn/sql/plan"
 	"github.com/cairndb/cairn/sql/planner"
+	"github.com/cairndb/cairn/sql/schemachange"
 	"github.com/cairndb/cairn/sql/settings"
 	"github.com/cairndb/cairn/sql/types"
 )
@@ -114,7 +115,7 @@ func (s *Session) planContext(
 	}
 	return &bind.Context{
 		Ctx: ctx, Resolver: resolver, Types: &s.types, ParameterTypes: parameters, Text: text,
-		StoredGrammar: postgres.StoredGrammar, BodyGrammar: bodyGrammar,
+		StoredGrammar: postgres.StoredGrammar, BodyGrammar: schemachange.BodyGrammar,
 		ParseExpression: s.parseExpression, Rights: s.rightsOf, Disabled: s.settings.current.Disabled,
 		CurrentKey: s.portals.currentKey, Variable: s.dialect.variable, List: s.dialect.list,
 	}

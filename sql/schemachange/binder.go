@@ -29,7 +29,7 @@ func (bn *binder) planContext(ctx context.Context) *bind.Context {
 		Ctx: ctx, Resolver: bn.catalog, Types: bn.types, Text: bn.text,
 		StoredGrammar:   postgres.StoredGrammar,
 		ParseExpression: ParseExpression,
-		BodyGrammar:     bodyGrammar,
+		BodyGrammar:     BodyGrammar,
 		Definition:      true,
 	}
 }

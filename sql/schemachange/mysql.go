@@ -30,8 +30,8 @@ func (m *dialectState) ignoresKey(f *catalog.ForeignKey) bool {
 	return f.ChecksOptional && m.skipForeignKeyChecks
 }
 
-// bodyGrammar returns the parser for the dialect in which a function's body was written.
-func bodyGrammar(f *catalog.Function) parser.Grammar {
+// BodyGrammar returns the parser for the dialect in which a function's body was written.
+func BodyGrammar(f *catalog.Function) parser.Grammar {
 	if f.MySQL {
 		return mysql.Grammar(0)
 	}

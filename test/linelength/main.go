@@ -1,5 +1,5 @@
-// Linelength reports the lines of Go and protobuf source files that are longer than 120 columns, and exits with status
-// 1 if there are any. `make lint` runs it.
+// Command linelength reports the lines of Go and protobuf source files that are longer than 120 columns, and exits with
+// status 1 if there are any. `make lint` runs it.
 //
 // Usage:
 //
