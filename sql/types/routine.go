@@ -1,0 +1,47 @@
+package types
+
+import "context"
+
+// RoutineFunctions runs user-defined routines in the session's transaction. A routine can run statements of its own,
+// so these methods must be called on the session's goroutine, with no read of the calling query in progress and with
+// none of its writes pending. Errors are those of the routine's body, and 54001 if calls are nested too deeply.
+type RoutineFunctions interface {
+	// CallFunction calls a function that returns one value. The result has the type call.Return.
+	CallFunction(ctx context.Context, call *RoutineCall, args []Datum) (Datum, error)
+	// CallSetFunction calls a set-returning function. Each row has one value for each of call.Columns, or a single
+	// value of the type call.Return if there are no Columns.
+	CallSetFunction(ctx context.Context, call *RoutineCall, args []Datum) (RowSource, error)
+	// CallTrigger calls a trigger function. The result is NULL or a row of the type event.RowType.
+	CallTrigger(ctx context.Context, function OID, event *TriggerEvent) (Datum, error)
+}
+
+// RoutineCall describes one place in a plan that calls a user-defined function. It is immutable.
+type RoutineCall struct {
+	// Function is the function's OID in pg_proc.
+	Function OID
+	// Args are the types of the input parameters, with polymorphic types resolved. The arguments of a variadic
+	// parameter have been collected into one array.
+	Args []*T
+	// Return is the type of the result or of each row, with polymorphic types resolved.
+	Return *T
+	// Columns are the result's columns if they come from several output parameters or from a column definition list.
+	// Otherwise they are nil.
+	Columns []Field
+}
+
+// TriggerEvent tells a trigger function why it was called. PL/pgSQL shows it as NEW, OLD and the TG_ variables.
+type TriggerEvent struct {
+	// Name is the trigger's name, and Arguments are the strings that CREATE TRIGGER passes to the function.
+	Name      string
+	Arguments []string
+	// When is "BEFORE", "AFTER" or "INSTEAD OF". Operation is "INSERT", "UPDATE", "DELETE" or "TRUNCATE".
+	When, Operation string
+	// ForEachRow is false for a statement-level trigger.
+	ForEachRow bool
+
+	Table                  OID
+	TableSchema, TableName string
+	// RowType is the row type of the table. Old and New are rows of that type, or NULL if the event has no such row.
+	RowType  *T
+	Old, New Datum
+}
