@@ -276,7 +276,7 @@ func (b *binder) setInList(
 			fields = append(fields, types.Field{Name: bound.ReturnNames[i], Type: t})
 			values = append(values, b.Variable(id))
 		}
-		return &plan.RowOf{Fields: values, T: rowType(fields)}, nil
+		return &plan.RowOf{Fields: values, T: types.RecordOf(fields)}, nil
 	}
 	t := bound.Return
 	if len(bound.ReturnTypes) == 1 {

@@ -66,7 +66,7 @@ func (b *binder) coerce(
 	s plan.Scalar, to *types.T, context types.CastContext, at parser.Position,
 ) (result plan.Scalar, ok bool, err error) {
 	from := s.Type()
-	if row, ok := s.(*plan.RowOf); ok && to.IsNamedRow() && from.Name != to.Name {
+	if row, ok := s.(*plan.RowOf); ok && to.IsNamedRow() && !from.IsNamedRow() {
 		if s, err = b.typeFields(row, to, context, at); err != nil {
 			return nil, false, err
 		}
@@ -113,7 +113,7 @@ func (b *binder) coerce(
 			}
 		}
 	}
-	if to.OID == types.RecordOID && !to.IsNamedRow() && from.Family == types.TupleFamily {
+	if to.OID == types.RecordOID && from.Family == types.TupleFamily {
 		return s, true, nil
 	}
 	cast, found := types.FindCast(from, to, context)
@@ -166,8 +166,7 @@ func (b *binder) coerceArray(
 // sameType reports whether a value of type from can be used as type to without a conversion.
 func sameType(from, to *types.T) bool {
 	return from == to ||
-		from.OID == to.OID && (to.Typmod == -1 || from.Typmod == to.Typmod) && from.CollatesLike(to) &&
-			(from.Name == to.Name || !to.IsNamedRow())
+		from.OID == to.OID && (to.Typmod == -1 || from.Typmod == to.Typmod) && from.CollatesLike(to)
 }
 
 // literal gives an untyped literal a type. It runs the type's input function now, so that invalid input is an error
@@ -406,34 +405,6 @@ func (b *binder) typeName(t *parser.TypeName) (*types.T, error) {
 		return nil, b.positioned(err, t.Position)
 	}
 	return r, nil
-}
-
-// castType is like typeName, but for the target type of a cast, which may also be the row type of a table or view, as
-// in ROW(1, 'a')::mytable. The result is then a record type with the relation's columns. SQL that is stored in the
-// catalog cannot use such a type.
-func (b *binder) castType(n *parser.TypeName) (*types.T, error) {
-	t, err := b.typeName(n)
-	if pgerror.Code(err) != pgerror.FeatureNotSupported || b.asWritten || n.ArrayDepth+len(n.Modifiers) > 0 {
-		return t, err
-	}
-	name := parser.TableName{Name: n.Names[len(n.Names)-1], Schema: strings.Join(n.Names[:len(n.Names)-1], ".")}
-	var columns []catalog.Column
-	switch r, _ := b.resolve(name); r := r.(type) {
-	case *catalog.Table:
-		columns = r.Columns
-	case *catalog.View:
-		columns = r.Columns
-	default:
-		return nil, err
-	}
-	t = rowType(nil)
-	t.Name, t.SQLName = name.Name, types.QuoteIdentifier(name.Name)
-	for _, c := range columns {
-		if !c.Dropped && !c.Hidden && c.State == catalog.Public {
-			t.Fields = append(t.Fields, types.Field{Name: c.Name, Type: c.Type})
-		}
-	}
-	return t, nil
 }
 
 // ambiguousParameter is SQLSTATE 42P08.

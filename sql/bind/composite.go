@@ -109,7 +109,7 @@ func (b *binder) row(s *scope, e *parser.Row) (plan.Scalar, error) {
 			fields[i].Type = types.Text
 		}
 	}
-	return &plan.RowOf{Fields: values, T: rowType(fields)}, nil
+	return &plan.RowOf{Fields: values, T: types.RecordOf(fields)}, nil
 }
 
 func (b *binder) indirection(s *scope, e *parser.Indirection) (plan.Scalar, error) {

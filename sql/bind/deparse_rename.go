@@ -52,10 +52,10 @@ func (d *deparser) typeName(t *types.T) string {
 		return catalog.ShownTypeName(d.session.Ctx, d.session.Resolver, t)
 	}
 	t = d.current(t)
-	if name := t.Declared(); !d.qualify || t.UserSchema() != catalog.PublicSchemaName {
-		return name
+	if !d.qualify {
+		return t.Declared()
 	}
-	return catalog.PublicSchemaName + "." + t.Declared()
+	return catalog.QualifiedTypeName(t)
 }
 
 // currentValue returns v with the types inside its arrays and rows replaced by their renamed versions.

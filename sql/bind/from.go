@@ -124,7 +124,7 @@ func (b *binder) tableReference(s *scope, e *parser.TableReference) (plan.Node, 
 		if e.Alias == nil {
 			r.schema = b.schemaName(d, e.Schema)
 		}
-		if err := b.aliasStoredColumns(r, e.Alias); err != nil {
+		if err := b.aliasColumns(r, e.Alias); err != nil {
 			return nil, nil, err
 		}
 		return node, []*relation{r}, nil
@@ -134,12 +134,13 @@ func (b *binder) tableReference(s *scope, e *parser.TableReference) (plan.Node, 
 			return nil, nil, err
 		}
 		r := b.queryRelation(s, name, q)
+		r.view = d
 		use.attach(r)
 		b.trace.recordColumns(e, r)
 		if e.Alias == nil {
 			r.schema = b.schemaName(d, e.Schema)
 		}
-		return q.node, []*relation{r}, b.aliasStoredColumns(r, e.Alias)
+		return q.node, []*relation{r}, b.aliasColumns(r, e.Alias)
 	case *catalog.Sequence:
 		q, err := b.sequence(d)
 		if err != nil {
@@ -147,7 +148,7 @@ func (b *binder) tableReference(s *scope, e *parser.TableReference) (plan.Node, 
 		}
 		r := b.queryRelation(s, name, q)
 		r.sequence = true
-		return q.node, []*relation{r}, b.aliasStoredColumns(r, e.Alias)
+		return q.node, []*relation{r}, b.aliasColumns(r, e.Alias)
 	}
 	return nil, nil, b.fail(e.Position, pgerror.WrongObjectType, "cannot open relation %q", e.Name)
 }
@@ -259,19 +260,6 @@ func (b *binder) queryRelation(s *scope, name string, q *query) *relation {
 		r.columns = append(r.columns, relationColumn{name: c.name, label: c.label, value: b.Variable(c.id)})
 	}
 	return r
-}
-
-// aliasStoredColumns is like aliasColumns, but for a table, view or sequence. It also saves the original column names,
-// because a whole-row value of such a relation keeps them as its field names.
-func (b *binder) aliasStoredColumns(r *relation, alias *parser.Alias) error {
-	if len(columnAliases(alias)) > 0 {
-		for _, c := range r.columns {
-			if !c.hidden {
-				r.fields = append(r.fields, c.name)
-			}
-		}
-	}
-	return b.aliasColumns(r, alias)
 }
 
 // aliasColumns applies column aliases to a relation.

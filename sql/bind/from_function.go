@@ -233,7 +233,7 @@ func (b *binder) defineColumns(
 		}
 	}
 	bound := *out.SetItem.Function
-	bound.SetReturn(rowType(fields))
+	bound.SetReturn(types.RecordOf(fields))
 	out.SetItem.Function = &bound
 	if bound.Kind == types.ScalarFunction {
 		out.Scalar = &plan.Call{Function: &bound, Arguments: out.Arguments}

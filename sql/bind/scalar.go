@@ -380,7 +380,7 @@ func (b *binder) keyword(e *parser.Keyword) (plan.Scalar, error) {
 }
 
 func (b *binder) cast(s *scope, e *parser.Cast) (plan.Scalar, error) {
-	t, err := b.castType(e.Type)
+	t, err := b.typeName(e.Type)
 	if err != nil {
 		return nil, err
 	}

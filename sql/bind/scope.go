@@ -103,8 +103,9 @@ type relation struct {
 	locked []plan.LockedTable
 	// isCTE and sequence identify the other kinds of relations.
 	isCTE, sequence bool
-	// fields are the original names of a stored relation's visible columns, if FROM gives them aliases.
-	fields []string
+	// view is set for a view, and returned for a function with a named row type as its result.
+	view     *catalog.View
+	returned *types.T
 	// use records the privileges that this reference to a table or view requires. It is nil for other relations.
 	use *relationUse
 	// recursive is true for the self-reference of a recursive CTE.
@@ -376,22 +377,40 @@ func (b *binder) wholeRow(r *relation, star bool) plan.Scalar {
 	if r.scalar && len(values) == 1 {
 		return values[0]
 	}
-	aliased := b.ifPresent(r, &plan.RowOf{Fields: values, T: rowType(fields), WholeRowOf: r, Star: star})
-	if r.fields == nil {
-		b.trace.recordWholeRow(r, aliased.Type())
-		return aliased
+	t := b.namedRowType(r)
+	if t == nil || len(t.Fields) != len(fields) {
+		t = types.RecordOf(fields)
 	}
-	fields = slices.Clone(fields)
-	for i, name := range r.fields {
-		fields[i].Name = name
+	row := b.ifPresent(r, &plan.RowOf{Fields: values, T: t, WholeRowOf: r, Star: star})
+	b.trace.recordWholeRow(r, t)
+	if slices.EqualFunc(t.Fields, fields, func(f, g types.Field) bool { return f.Name == g.Name }) {
+		return row
 	}
-	row := b.ifPresent(r, &plan.RowOf{Fields: slices.Clone(values), T: rowType(fields), WholeRowOf: r, Star: star})
-	b.trace.recordWholeRow(r, row.Type())
+	aliased := b.ifPresent(r, &plan.RowOf{
+		Fields: slices.Clone(values), T: types.RecordOf(fields), WholeRowOf: r, Star: star,
+	})
 	if b.aliasedRows == nil {
 		b.aliasedRows = map[plan.Scalar]plan.Scalar{}
 	}
 	b.aliasedRows[row] = aliased
 	return row
+}
+
+// namedRowType returns the row type of a table or view, or the named row type that a function returns. It returns nil
+// for other relations, whose rows are anonymous records.
+func (b *binder) namedRowType(r *relation) *types.T {
+	var stored catalog.Relation
+	switch {
+	case r.view != nil:
+		stored = r.view
+	case r.table != nil:
+		stored = r.table
+	default:
+		return r.returned
+	}
+	// The lookup of the schema fails only if that has been dropped or the statement is canceled, which ends it anyway.
+	t, _ := catalog.RowTypeOf(b.ctx, b.c.Resolver, stored)
+	return t
 }
 
 // rowOperand binds the e in (e).field or (e).*. If e names a FROM item with column aliases, such as x in FROM t AS x(a,
@@ -413,13 +432,6 @@ func (b *binder) ifPresent(r *relation, value plan.Scalar) plan.Scalar {
 		Whens: []plan.When{{Condition: &plan.IsNull{Argument: b.Variable(r.presence()), Negated: true}, Result: value}},
 		T:     value.Type(),
 	}
-}
-
-// rowType returns an anonymous record type with the given fields.
-func rowType(fields []types.Field) *types.T {
-	t := *types.Record
-	t.Fields = fields
-	return &t
 }
 
 // addRelations adds relations to a scope. A duplicate name is an error.

@@ -154,7 +154,7 @@ func (b *binder) rowOfQuery(q *query) *plan.Subquery {
 		fields = append(fields, types.Field{Name: c.name, Type: b.TypeOf(c.id)})
 		values = append(values, b.Variable(c.id))
 	}
-	t := rowType(fields)
+	t := types.RecordOf(fields)
 	id := b.NewColumn("row", t)
 	out := &plan.Subquery{
 		Query:   &plan.Project{Input: q.node, Items: []plan.Item{{ID: id, Value: &plan.RowOf{Fields: values, T: t}}}},

@@ -39,7 +39,7 @@ func (x *Transaction) Amend(ctx context.Context, id ID, change func(*Table) erro
 	if x.changes.descriptors == nil {
 		x.changes.descriptors, x.changes.names = map[ID]Descriptor{}, map[nameKey]ID{}
 	}
-	x.changes.descriptors[id], x.path = n, nil
+	x.setDescriptor(id, n)
 	x.changes.amendments = amendments
 	return nil
 }

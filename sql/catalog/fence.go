@@ -425,7 +425,7 @@ func (x *Transaction) Reload(ctx context.Context, id ID) (*Table, error) {
 // adopt adds an unmodified descriptor to x's changes, so that x sees that version.
 func (x *Transaction) adopt(d Descriptor) {
 	d.Head().Uncommitted = true
-	x.changes.descriptors[d.Head().ID] = d
+	x.setDescriptor(d.Head().ID, d)
 }
 
 // WaitForWriters waits until no other transaction that writes to a table uses a version of its descriptor below v. An

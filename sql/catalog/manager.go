@@ -111,7 +111,7 @@ func NewManager(c Config) *Manager {
 		random[i] = byte(rand.Uint32())
 	}
 	m.incarnation = hex.EncodeToString(random[:])
-	m.current.Store(&snapshot{types: newTypeSet(nil, m.lateLabel)})
+	m.current.Store(&snapshot{types: newTypeSet(nil, nil, nil, m.lateLabel)})
 	setRowIDNode(c.Node)
 	m.ctx, m.cancel = context.WithCancel(context.Background())
 	return m
@@ -405,6 +405,9 @@ func (m *Manager) newID(ctx context.Context) (ID, error) {
 			kvpb.Request{Kind: kvpb.Increment, Key: keys.DescriptorIDAllocator, Delta: block})
 		if err != nil {
 			return 0, err
+		}
+		if response.Int > int64(maxID-FirstUserID) {
+			return 0, pgerror.New(pgerror.ProgramLimitExceeded, "the cluster has run out of object identifiers")
 		}
 		end := FirstUserID + ID(response.Int)
 		m.mu.Lock()

@@ -30,6 +30,14 @@ func ShownTypeName(ctx context.Context, r Resolver, t *types.T) string {
 	return qualifier + name
 }
 
+// QualifiedTypeName returns a type as stored SQL writes it, which is with its schema unless it is built in.
+func QualifiedTypeName(t *types.T) string {
+	if schema := t.UserSchema(); omitsSchema(schema) {
+		return schema + "." + t.Declared()
+	}
+	return t.Declared()
+}
+
 func isTypeVisible(ctx context.Context, r Resolver, id ID) bool {
 	d, err := r.RelationByID(ctx, id)
 	if err != nil || d == nil {

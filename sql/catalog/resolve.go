@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"github.com/cairndb/cairn/sql/pgerror"
+	"github.com/cairndb/cairn/sql/types"
 )
 
 // base returns the committed schema on top of which x's own changes apply.
@@ -288,11 +289,35 @@ func (x *Transaction) index(ctx context.Context, name Name, get getter) (*Table,
 
 // Type implements Resolver.
 func (x *Transaction) Type(ctx context.Context, name Name) (*Type, error) {
-	d, _, err := x.lookUp(ctx, typeNames, name, x.get, func(Descriptor, string) bool { return true })
-	if err != nil || d == nil {
+	if err := x.requireOwnDatabase(name); err != nil {
 		return nil, err
 	}
-	return d.(*Type), nil
+	for {
+		schemas, err := x.schemasFor(ctx, name)
+		if err != nil {
+			return nil, err
+		}
+		for _, s := range schemas {
+			if t, ok := x.peek(x.named(nameKey{s.ID, typeNames, name.Object})).(*Type); ok {
+				return withCurrentTypes(x, t), nil
+			}
+			// The name can also be that of one of the relation's indexes.
+			if t := x.rowType(x.named(nameKey{s.ID, relationNames, name.Object})); t != nil && t.Name == name.Object {
+				return t, nil
+			}
+		}
+		if again, err := x.refreshAfterMiss(ctx); err != nil || !again {
+			return nil, err
+		}
+	}
+}
+
+func (x *Transaction) requireOwnDatabase(name Name) error {
+	if name.Database != "" && name.Database != x.names.Database {
+		return pgerror.Newf(pgerror.FeatureNotSupported, "cross-database references are not implemented: %q",
+			name.String())
+	}
+	return nil
 }
 
 // lookUp returns the first descriptor that owns a name and satisfies accept. It searches the name's schema, or the
@@ -300,9 +325,8 @@ func (x *Transaction) Type(ctx context.Context, name Name) (*Type, error) {
 func (x *Transaction) lookUp(
 	ctx context.Context, space nameSpace, name Name, get getter, accept func(d Descriptor, object string) bool,
 ) (Descriptor, *Schema, error) {
-	if name.Database != "" && name.Database != x.names.Database {
-		return nil, nil, pgerror.Newf(pgerror.FeatureNotSupported, "cross-database references are not implemented: %q",
-			name.String())
+	if err := x.requireOwnDatabase(name); err != nil {
+		return nil, nil, err
 	}
 search:
 	for {
@@ -363,6 +387,9 @@ func (x *Transaction) relationByID(ctx context.Context, id ID, get getter) (Rela
 		}
 		if r, ok := d.(Relation); ok {
 			return r, nil
+		}
+		if t := x.rowType(RelationOfRowType(types.OID(id))); t != nil && t.ID == id {
+			return t, nil
 		}
 		if again, err := x.refreshAfterMiss(ctx); err != nil || !again {
 			return nil, err

@@ -40,12 +40,13 @@ type Resolver interface {
 	Relation(ctx context.Context, name Name) (Relation, error)
 	// Index finds an index by name, and also returns its table.
 	Index(ctx context.Context, name Name) (*Table, *Index, error)
-	// Type finds a user-defined type by name. Built-in types take precedence, so callers look for those first.
+	// Type finds a user-defined type or the row type of a relation by name. Built-in types take precedence, so callers
+	// look for those first.
 	Type(ctx context.Context, name Name) (*Type, error)
 	// Functions finds the user-defined functions with a name, in search path order. A miss does not refresh the cache
 	// if a built-in function has the same name, so a new overload of a built-in function may be found late.
 	Functions(ctx context.Context, name Name) ([]*Function, error)
-	// RelationByID finds a table, view, sequence, type or function by ID.
+	// RelationByID finds a table, view, sequence, type, row type or function by ID.
 	RelationByID(ctx context.Context, id ID) (Relation, error)
 	// TableByID is RelationByID for a table that must exist.
 	TableByID(ctx context.Context, id ID) (*Table, error)

@@ -78,12 +78,14 @@ func (m *Manager) scanSchema(ctx context.Context, t *txn.Txn) (*snapshot, error)
 // fill adds freshly decoded descriptors to an empty snapshot.
 func (s *snapshot) fill(descriptors []Descriptor, lateLabel lateLabelFunc) error {
 	userTypes := map[ID]*Type{}
+	var rowTypes []ID
 	for _, d := range descriptors {
 		if t, ok := d.(*Type); ok {
 			userTypes[t.ID] = t
 		}
+		s.byID[d.Head().ID], rowTypes = d, append(rowTypes, rowTypesUsedBy(d)...)
 	}
-	s.types = newTypeSet(userTypes, lateLabel)
+	s.types = newTypeSet(userTypes, rowTypes, s.finder(), lateLabel)
 	for _, d := range descriptors {
 		err := s.types.attachInPlace(d)
 		if err != nil {
@@ -97,6 +99,9 @@ func (s *snapshot) fill(descriptors []Descriptor, lateLabel lateLabelFunc) error
 	}
 	return nil
 }
+
+// finder returns a finder for the snapshot's descriptors and the virtual ones.
+func (s *snapshot) finder() finder { return finder(findVirtual).with(s.byID) }
 
 // put adds d to a snapshot under construction.
 func (s *snapshot) put(d Descriptor) {
@@ -118,7 +123,7 @@ func (s *snapshot) with(changes map[ID]Descriptor, epoch uint64, at hlc.Timestam
 		epoch: epoch, asOf: s.asOf, byID: maps.Clone(s.byID), names: maps.Clone(s.names),
 		functions: maps.Clone(s.functions),
 	}
-	if n.types = s.types.With(changes); n.types != s.types {
+	if n.types = s.types.with(changes, s.finder().with(changes)); n.types != s.types {
 		// Every descriptor with a user-defined type is replaced by a copy that has the new types.
 		all := make(map[ID]Descriptor, len(changes))
 		for id, d := range s.byID {

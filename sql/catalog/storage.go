@@ -207,3 +207,10 @@ func decode(kv kvpb.KeyValue) (Descriptor, error) {
 }
 
 func encodeID(id ID) []byte { return binary.BigEndian.AppendUint32(nil, uint32(id)) }
+
+func decodeID(value []byte) (ID, error) {
+	if len(value) != 4 {
+		return 0, pgerror.Newf(pgerror.DataCorrupted, "the stored ID of a name is damaged: %x", value)
+	}
+	return ID(binary.BigEndian.Uint32(value)), nil
+}

@@ -4,8 +4,6 @@ import (
 	"regexp"
 	"strconv"
 	"strings"
-
-	"github.com/cairndb/cairn/sql/types"
 )
 
 // IndexOfName returns the index of the first occurrence of name in text, at or after from, that is not followed by more
@@ -32,8 +30,21 @@ func isNamePart(c byte) bool {
 // MentionsType reports whether stored SQL has a cast to a type. Earlier releases stored the types of the schema public
 // without the schema name.
 func MentionsType(text string, t *Type) bool {
-	return IndexOfName(text, "::"+types.QuoteIdentifier(t.SchemaName)+"."+types.QuoteIdentifier(t.Name), 0) >= 0 ||
-		IndexOfName(text, "::"+t.SQLName(), 0) >= 0
+	return IndexOfName(text, "::"+t.qualifiedName(), 0) >= 0 ||
+		t.Form != RowForm && IndexOfName(text, "::"+t.SQLName(), 0) >= 0
+}
+
+// qualifiedCast matches a cast to a type with a qualified name in stored SQL.
+var qualifiedCast = regexp.MustCompile(`::((?:[\w$]+|(?:"[^"]*")+)\.(?:[\w$]+|(?:"[^"]*")+))`)
+
+// qualifiedCastsIn returns the qualified names of the types to which stored SQL casts.
+func qualifiedCastsIn(text string) (names []Name) {
+	for _, found := range qualifiedCast.FindAllStringSubmatch(text, -1) {
+		if parts := SplitIdentifier(found[1]); len(parts) == 2 {
+			names = append(names, Name{Schema: parts[0], Object: parts[1]})
+		}
+	}
+	return names
 }
 
 // relationConstant matches a regclass constant in stored SQL.

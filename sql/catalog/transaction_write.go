@@ -84,11 +84,7 @@ func (x *Transaction) Drop(ctx context.Context, d Descriptor) error {
 		x.changes.names[n] = 0
 	}
 	x.shared = x.shared || !x.isTemporary(d)
-	x.changes.descriptors[d.Head().ID] = nil
-	if d.Kind() == TypeKind {
-		x.types = transactionTypes{}
-	}
-	x.path = nil
+	x.setDescriptor(d.Head().ID, nil)
 	return nil
 }
 
@@ -136,6 +132,9 @@ func (x *Transaction) touch(id ID, v Version) error {
 // with the transaction's earlier changes applied.
 func (x *Transaction) acquire(ctx context.Context, d Descriptor) (Descriptor, error) {
 	id := d.Head().ID
+	if t, ok := d.(*Type); ok && t.Form == RowForm {
+		return nil, pgerror.Unsupported("this command on the row type of a table or view")
+	}
 	if err := x.storeAmendments(ctx, id); err != nil {
 		return nil, err
 	}
@@ -199,7 +198,7 @@ func (x *Transaction) store(ctx context.Context, d, old Descriptor, fence *Fence
 			freed = append(freed, n)
 		}
 	}
-	if err := x.requireFree(ctx, taken); err != nil {
+	if err := x.requireFree(ctx, d, taken); err != nil {
 		return err
 	}
 	value, err := encode(d)
@@ -231,11 +230,7 @@ func (x *Transaction) store(ctx context.Context, d, old Descriptor, fence *Fence
 	x.shared = x.shared || !x.isTemporary(d)
 	h.Uncommitted = true
 	err = x.TypeSet().attachInPlace(d)
-	x.changes.descriptors[h.ID] = d
-	x.path = nil
-	if d.Kind() == TypeKind {
-		x.types = transactionTypes{}
-	}
+	x.setDescriptor(h.ID, d)
 	return err
 }
 
@@ -249,31 +244,51 @@ func (x *Transaction) isTemporary(d Descriptor) bool {
 	return ok && schema.IsTemporary()
 }
 
-// requireFree locks the names, and fails if one of them is in use.
-func (x *Transaction) requireFree(ctx context.Context, names []nameKey) error {
-	batch := &txn.Batch{}
-	var asked []nameKey
+// requireFree locks the names that d is about to get, and fails if one of them is in use. It also locks each name of a
+// relation among the types and the other way around, because the two namespaces overlap.
+func (x *Transaction) requireFree(ctx context.Context, d Descriptor, names []nameKey) error {
+	all := slices.Clone(names)
 	for _, n := range names {
-		if id, own := x.changes.names[n]; own {
-			if id != 0 {
-				return nameTaken(n)
-			}
-			continue
+		switch n.space {
+		case relationNames:
+			all = append(all, nameKey{n.parent, typeNames, n.name})
+		case typeNames:
+			all = append(all, nameKey{n.parent, relationNames, n.name})
 		}
-		asked = append(asked, n)
-		batch.Requests = append(batch.Requests, kvpb.Request{Kind: kvpb.Get, Key: n.key(), Lock: kvpb.LockUpdate})
+	}
+	owners, err := x.ownersOf(ctx, all)
+	for i := 0; err == nil && i < len(all); i++ {
+		switch {
+		case owners[i] == 0:
+		case i < len(names):
+			err = nameTaken(all[i])
+		default:
+			err = x.checkNamesake(ctx, d, all[i], owners[i])
+		}
+	}
+	return err
+}
+
+// ownersOf locks names and returns the ID of the owner of each, or 0 for a free name.
+func (x *Transaction) ownersOf(ctx context.Context, names []nameKey) ([]ID, error) {
+	batch := &txn.Batch{}
+	owners := make([]ID, len(names))
+	var asked []int
+	for i, n := range names {
+		var own bool
+		if owners[i], own = x.changes.names[n]; !own {
+			asked = append(asked, i)
+			batch.Requests = append(batch.Requests, kvpb.Request{Kind: kvpb.Get, Key: n.key(), Lock: kvpb.LockUpdate})
+		}
 	}
 	if len(asked) == 0 {
-		return nil
+		return owners, nil
 	}
 	responses, err := x.txn.Send(ctx, batch)
-	if err != nil {
-		return err
-	}
-	for i := range responses {
-		if responses[i].Value != nil {
-			return nameTaken(asked[i])
+	for i := 0; err == nil && i < len(responses); i++ {
+		if value := responses[i].Value; value != nil {
+			owners[asked[i]], err = decodeID(value)
 		}
 	}
-	return nil
+	return owners, err
 }

@@ -17,9 +17,11 @@ const (
 	EnumForm TypeForm = iota + 1
 	DomainForm
 	CompositeForm
+	// RowForm is the row type of a table or view. Such a descriptor is never stored; see row_type.go.
+	RowForm
 )
 
-// Type is the descriptor of a user-defined type: an enum, a domain or a composite type.
+// Type is the descriptor of a user-defined type: an enum, a domain, a composite type or a row type.
 type Type struct {
 	Header
 	Schema   ID       `json:"schema"`
@@ -77,15 +79,15 @@ func (t *Type) T() *types.T {
 	d.Family, d.Category, d.Size = types.TupleFamily, 'C', -1
 	for i := range t.Columns {
 		if c := &t.Columns[i]; !c.Dropped {
-			d.Fields = append(d.Fields, types.Field{Name: c.Name, Type: c.Type})
+			d.Fields = append(d.Fields, types.Field{Name: c.Name, Type: c.Type, ID: uint32(c.ID)})
 		}
 	}
 	return d
 }
 
-// SQLName returns the type's quoted name, qualified by its schema unless that is public.
+// SQLName returns the type's quoted name, qualified by its schema unless that is public, pg_catalog or temporary.
 func (t *Type) SQLName() string {
-	if t.SchemaName == PublicSchemaName {
+	if omitsSchema(t.SchemaName) {
 		return types.QuoteIdentifier(t.Name)
 	}
 	return types.QuoteIdentifier(t.SchemaName) + "." + types.QuoteIdentifier(t.Name)
@@ -131,7 +133,7 @@ func DefaultOf(ctx context.Context, r Resolver, c *Column) (string, error) {
 	return text, nil
 }
 
-// TypeNamed resolves a type name like types.FromName, but also finds user-defined types.
+// TypeNamed resolves a type name like types.FromName, but also finds user-defined types and row types.
 func TypeNamed(ctx context.Context, r Resolver, names []string, modifiers []int32, arrayDepth int) (*types.T, error) {
 	t, err := types.FromName(names, modifiers, arrayDepth)
 	if pgerror.Code(err) != pgerror.UndefinedObject || len(names) > 2 {
@@ -146,9 +148,11 @@ func TypeNamed(ctx context.Context, r Resolver, names []string, modifiers []int3
 		return nil, failed
 	}
 	if found == nil && name.Schema == "" {
-		// Expressions stored by earlier releases omit the schema of types in public.
+		// Expressions stored by earlier releases omit the schema of types in public. They have no row types.
 		if found, failed = r.Type(ctx, Name{Schema: PublicSchemaName, Object: name.Object}); failed != nil {
 			return nil, failed
+		} else if found != nil && found.Form == RowForm {
+			found = nil
 		}
 	}
 	if element, isArray := strings.CutPrefix(name.Object, "_"); found == nil && isArray && element != "" {
@@ -160,9 +164,6 @@ func TypeNamed(ctx context.Context, r Resolver, names []string, modifiers []int3
 	}
 	switch {
 	case found == nil:
-		if relation, _ := r.Relation(ctx, name); relation != nil {
-			err = pgerror.Unsupported("the row type of a table in this place")
-		}
 		return nil, err
 	case len(modifiers) > 0:
 		return nil, pgerror.Newf(pgerror.Syntax, "type modifier is not allowed for type %q", found.Name)

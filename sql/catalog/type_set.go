@@ -16,37 +16,57 @@ import (
 // schema snapshot has one, and so does a transaction that has changed a type. A descriptor stores only the OIDs of its
 // types; attach resolves them before anyone sees the descriptor.
 //
+// Of the row types, a set holds only those that descriptors use, so its size does not grow with the number of tables.
+// The set that a transaction hands out derives the others from their relations on demand.
+//
 // A TypeSet is immutable. ByOID and Load treat a nil *TypeSet as having only the built-in types.
 type TypeSet struct {
 	descriptors map[ID]*Type
+	// rowTypes has the IDs of the relations whose row types the set holds.
+	rowTypes map[ID]bool
 	// byOID has the types and their array types. A domain's entry is its base type, marked as the domain.
 	byOID     map[types.OID]*types.T
 	lateLabel lateLabelFunc
+
+	// find, if set, finds the relations for the other row types. shared is the same set without find. Descriptors refer
+	// to that one, because they outlive transactions and must not keep old versions of the whole catalog in memory.
+	find   finder
+	shared *TypeSet
 }
 
 // lateLabelFunc returns the name of the label with the given rank in an enum. It is used for a label that was added
 // after a TypeSet was built, and that the set therefore lacks. See types.Enum.LateLabel.
 type lateLabelFunc func(enum ID, rank int64) (string, bool)
 
-func newTypeSet(descriptors map[ID]*Type, lateLabel lateLabelFunc) *TypeSet {
+// newTypeSet returns the set of some types and of the row types of some relations, which find provides. It adds the row
+// types that these are made of.
+func newTypeSet(descriptors map[ID]*Type, relations []ID, find finder, lateLabel lateLabelFunc) *TypeSet {
 	s := &TypeSet{
-		descriptors: descriptors, byOID: make(map[types.OID]*types.T, 2*len(descriptors)), lateLabel: lateLabel,
+		descriptors: descriptors, rowTypes: map[ID]bool{}, byOID: make(map[types.OID]*types.T, 2*len(descriptors)),
+		lateLabel: lateLabel,
 	}
+	s.shared = s
 	owners := make(map[types.OID]*Type, 2*len(descriptors))
 	for _, d := range descriptors {
 		owners[types.OID(d.ID)], owners[types.OID(d.ArrayID)] = d, d
 	}
 	delete(owners, 0)
 	for _, d := range descriptors {
-		s.define(types.OID(d.ID), owners)
+		s.define(types.OID(d.ID), owners, find)
+	}
+	for _, id := range relations {
+		s.define(types.OID(RowTypeID(id)), owners, find)
 	}
 	return s
 }
 
 // define adds the type with an OID to a set under construction, after the types that it is made of. pending has the
 // descriptors of the types that have not been added yet.
-func (s *TypeSet) define(oid types.OID, pending map[types.OID]*Type) {
+func (s *TypeSet) define(oid types.OID, pending map[types.OID]*Type, find finder) {
 	d := pending[oid]
+	if relation := RelationOfRowType(oid); relation != 0 && !s.rowTypes[relation] {
+		s.rowTypes[relation], d = true, find.rowType(relation)
+	}
 	if d == nil {
 		return
 	}
@@ -54,7 +74,7 @@ func (s *TypeSet) define(oid types.OID, pending map[types.OID]*Type) {
 	delete(pending, types.OID(d.ArrayID))
 	for _, part := range storedTypesOf(d) {
 		for _, oid := range []types.OID{part.OID, part.Domain, part.ElementDomain} {
-			s.define(oid, pending)
+			s.define(oid, pending, find)
 		}
 	}
 	attached, err := s.attach(d)
@@ -68,36 +88,87 @@ func (s *TypeSet) define(oid types.OID, pending map[types.OID]*Type) {
 	}
 }
 
-// With returns the set that results from changing some descriptors. A nil descriptor is a dropped one, and descriptors
-// other than types are ignored. If no type changes, With returns s itself.
+// rowTypesUsedBy returns the IDs of the relations whose row types are among the stored types of d.
+func rowTypesUsedBy(d Descriptor) (relations []ID) {
+	for _, stored := range storedTypesOf(d) {
+		if id := RelationOfRowType(stored.OID); id != 0 {
+			relations = append(relations, id)
+		}
+	}
+	return relations
+}
+
+// isChangedBy reports whether the set must be rebuilt when the descriptor with an ID becomes d, or is dropped if d is
+// nil.
+func (s *TypeSet) isChangedBy(id ID, d Descriptor) bool {
+	if s.descriptors[id] != nil || s.rowTypes[id] {
+		return true
+	}
+	return d != nil && (d.Kind() == TypeKind || d.Kind() == SchemaKind && len(s.rowTypes) > 0 ||
+		slices.ContainsFunc(rowTypesUsedBy(d), func(relation ID) bool { return !s.rowTypes[relation] }))
+}
+
+// With returns the set that results from changing some descriptors, where a nil descriptor is a dropped one. s must
+// come from Transaction.TypeSet.
 func (s *TypeSet) With(changes map[ID]Descriptor) *TypeSet {
+	find := s.find.with(changes)
+	return s.shared.with(changes, find).finding(find)
+}
+
+// with is With for a shared set. find sees the catalog after the changes. If no type of the set changes, the result is
+// s itself.
+func (s *TypeSet) with(changes map[ID]Descriptor, find finder) *TypeSet {
 	var descriptors map[ID]*Type
+	var relations []ID
 	for id, d := range changes {
-		t, isType := d.(*Type)
-		if !isType && s.descriptors[id] == nil {
+		if !s.isChangedBy(id, d) {
 			continue
 		}
 		if descriptors == nil {
 			descriptors = make(map[ID]*Type, len(s.descriptors)+1)
 			maps.Copy(descriptors, s.descriptors)
+			relations = slices.Collect(maps.Keys(s.rowTypes))
 		}
-		if delete(descriptors, id); isType {
+		delete(descriptors, id)
+		if t, ok := d.(*Type); ok {
 			descriptors[id] = t
 		}
+		relations = append(relations, rowTypesUsedBy(d)...)
 	}
 	if descriptors == nil {
 		return s
 	}
-	return newTypeSet(descriptors, s.lateLabel)
+	relations = slices.DeleteFunc(relations, func(id ID) bool { return find(id) == nil })
+	return newTypeSet(descriptors, relations, find, s.lateLabel)
 }
 
-// ByOID returns a built-in or user-defined type.
+// finding returns a set that also has the row types of all relations that find provides.
+func (s *TypeSet) finding(find finder) *TypeSet {
+	c := *s
+	c.find = find
+	return &c
+}
+
+// ByOID returns a built-in type, a user-defined type or a row type.
 func (s *TypeSet) ByOID(oid types.OID) (*types.T, bool) {
-	t, ok := types.ByOID(oid)
-	if !ok && s != nil {
-		t, ok = s.byOID[oid]
+	if t, ok := types.ByOID(oid); ok || s == nil {
+		return t, ok
 	}
-	return t, ok
+	if t, ok := s.byOID[oid]; ok || s.find == nil {
+		return t, ok
+	}
+	d := s.find.rowType(RelationOfRowType(oid))
+	if d == nil {
+		return nil, false
+	}
+	attached, err := s.shared.attach(d)
+	if err != nil {
+		return nil, false
+	}
+	if ID(oid) == d.ArrayID {
+		return types.ArrayTypeOf(attached.(*Type).T()), true
+	}
+	return attached.(*Type).T(), true
 }
 
 // Load returns the type that a descriptor has stored. It is error XX001 if the set does not have it.
@@ -144,7 +215,7 @@ func (s *TypeSet) Current(t *types.T) *types.T {
 	return current
 }
 
-// IsUserDefined reports whether t is an enum, a composite type, a domain, or an array of one of them.
+// IsUserDefined reports whether t is an enum, a composite or row type, a domain, or an array of one of them.
 func IsUserDefined(t *types.T) bool {
 	return ID(t.OID) >= FirstUserID || t.Domain != 0 || t.Elem != nil && t.Elem.Domain != 0
 }
@@ -198,7 +269,7 @@ func (s *TypeSet) attach(d Descriptor) (_ Descriptor, err error) {
 func (s *TypeSet) attachInPlace(d Descriptor) error {
 	d.Head().types = nil
 	if d.Kind() == TypeKind || slices.ContainsFunc(storedTypesOf(d), StoredType.isUserDefined) {
-		d.Head().types = s
+		d.Head().types = s.shared
 	}
 	// A type that the set lacks stays as it was resolved before. That happens while DROP TYPE … CASCADE removes its
 	// uses.
@@ -251,7 +322,7 @@ func (s *TypeSet) substituteMissing(d Descriptor) {
 // isAttached reports whether d needs no call of attach, because it uses no user-defined types or they were resolved in
 // this set. It returns true for a nil d.
 func (s *TypeSet) isAttached(d Descriptor) bool {
-	return d == nil || d.Head().types == nil || d.Head().types == s
+	return d == nil || d.Head().types == nil || d.Head().types == s.shared
 }
 
 // transactionTypes caches a transaction's view of the user-defined types. base is the TypeSet of the committed schema,
@@ -266,9 +337,17 @@ type transactionTypes struct {
 // TypeSet returns the user-defined types as the transaction sees them now, including its own changes.
 func (x *Transaction) TypeSet() *TypeSet {
 	if base := x.base().types; x.types.set == nil || x.types.base != base {
-		x.types = transactionTypes{base: base, set: base.With(x.changes.descriptors)}
+		x.types = transactionTypes{base: base, set: base.with(x.changes.descriptors, x.peek).finding(x.peek)}
 	}
 	return x.types.set
+}
+
+// setDescriptor records the transaction's own version of a descriptor, or that it has dropped it if d is nil.
+func (x *Transaction) setDescriptor(id ID, d Descriptor) {
+	x.changes.descriptors[id], x.path = d, nil
+	if set := x.types.set; set != nil && set.isChangedBy(id, d) {
+		x.types = transactionTypes{}
+	}
 }
 
 // withCurrentTypes returns d, or a copy of it if its types have changed since it was read. d may be nil.

@@ -80,16 +80,17 @@ func rowOf(e *plan.RowOf) types.EvalFunc {
 		ts[i] = f.Type()
 	}
 	return func(_ *types.Context, args []types.Datum) (types.Datum, error) {
-		return types.TupleOf(&types.Tuple{Types: ts, Elems: slices.Clone(args)}), nil
+		return types.TupleOf(&types.Tuple{Type: e.T, Types: ts, Elems: slices.Clone(args)}), nil
 	}
 }
 
 func fieldOf(e *plan.Field) types.EvalFunc {
+	rowType := e.Row.Type()
 	return func(_ *types.Context, args []types.Datum) (types.Datum, error) {
 		if args[0].Null {
 			return types.DNull, nil
 		}
-		t := args[0].Tuple()
+		t := rowType.Conform(args[0].Tuple())
 		if e.Index >= len(t.Elems) {
 			return types.Datum{}, internalf("field %d of a row of %d", e.Index, len(t.Elems))
 		}

@@ -369,6 +369,7 @@ func (f *tempFile) appendRef(b []byte, t *types.T, d types.Datum) []byte {
 	case t.Family == types.TupleFamily:
 		tuple := d.Tuple()
 		b = binary.AppendUvarint(b, uint64(len(tuple.Elems)))
+		b = binary.AppendUvarint(b, uint64(f.numberOf(tuple.Type)))
 		for i, e := range tuple.Elems {
 			b = binary.AppendUvarint(b, uint64(f.numberOf(tuple.Types[i])))
 			b = f.appendElement(b, tuple.Types[i], e)
@@ -432,7 +433,7 @@ func (f *tempFile) readRef(b []byte, t *types.T) (d types.Datum, rest []byte, er
 	switch {
 	case t.Family == types.TupleFamily:
 		n := count()
-		tuple := &types.Tuple{Types: make([]*types.T, n), Elems: make([]types.Datum, n)}
+		tuple := &types.Tuple{Type: f.tuples[count()], Types: make([]*types.T, n), Elems: make([]types.Datum, n)}
 		for i := range n {
 			tuple.Types[i] = f.tuples[count()]
 			if tuple.Elems[i], err = element(tuple.Types[i]); err != nil {

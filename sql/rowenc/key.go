@@ -52,7 +52,7 @@ func damaged(what string) error {
 // CanBeKey returns an error with SQLSTATE 42704 if type t has no ordering, as is the case for json.
 func CanBeKey(t *types.T) error {
 	switch {
-	case t.Family == types.TupleFamily && len(t.Fields) > 0 && t.OID != types.RecordOID:
+	case t.IsNamedRow():
 		for _, f := range t.Fields {
 			if err := CanBeKey(f.Type); err != nil {
 				return err
@@ -138,9 +138,10 @@ func AppendKey(b []byte, t *types.T, d types.Datum, descending bool) ([]byte, er
 		return complementIf(descending, b, func(b []byte) ([]byte, error) {
 			// The marker distinguishes a row whose first field is NULL from a NULL row.
 			b = append(b, arrayMarker)
-			for i, e := range d.Tuple().Elems {
+			row := t.Conform(d.Tuple())
+			for i, e := range row.Elems {
 				var err error
-				if b, err = AppendKey(b, t.FieldType(d.Tuple(), i), e, false); err != nil {
+				if b, err = AppendKey(b, t.FieldType(row, i), e, false); err != nil {
 					return nil, err
 				}
 			}

@@ -122,13 +122,13 @@ func appendPayload(b []byte, t *types.T, d types.Datum) []byte {
 		}
 		return b
 	case types.TupleFamily:
-		row := d.Tuple()
+		row := t.Conform(d.Tuple())
 		b = binary.AppendUvarint(b, uint64(len(row.Elems)))
 		for i, e := range row.Elems {
 			if e.Null {
 				b = append(b, 0)
 			} else {
-				b = appendColumn(b, 1, t.FieldType(d.Tuple(), i), e)
+				b = appendColumn(b, 1, t.FieldType(row, i), e)
 			}
 		}
 		return b
@@ -301,14 +301,15 @@ func decodeArray(b []byte, t *types.T) (types.Datum, error) {
 	return types.ArrayOf(a), nil
 }
 
-// decodeTuple decodes a value of a composite type. The type's fields cannot change while stored rows use it.
+// decodeTuple decodes a value of a composite type. A schema change that adds or drops a field of the type rewrites
+// the tables that store its values.
 func decodeTuple(b []byte, t *types.T) (types.Datum, error) {
 	count, n := binary.Uvarint(b)
 	if n <= 0 || count != uint64(len(t.Fields)) {
 		return types.Datum{}, damaged("malformed row of type " + t.Name)
 	}
 	b = b[n:]
-	row := &types.Tuple{}
+	row := &types.Tuple{Type: t}
 	for _, f := range t.Fields {
 		d := types.DNull
 		if len(b) > 0 && b[0] == 0 {

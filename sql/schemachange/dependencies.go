@@ -38,6 +38,9 @@ func (deps *dependencies) registerUses(ctx context.Context, r catalog.Relation) 
 			return err
 		}
 	}
+	if err := deps.registerRowTypeUses(ctx, r); err != nil {
+		return err
+	}
 	if r.Kind() == catalog.ViewKind {
 		return nil // a view's dependencies are registered from its DependsOn
 	}
@@ -62,6 +65,24 @@ func (deps *dependencies) registerUses(ctx context.Context, r catalog.Relation) 
 			if err := deps.addDependent(ctx, named, id); err != nil {
 				return err
 			}
+		}
+	}
+	return nil
+}
+
+// registerRowTypeUses records r as a dependent of the tables and views whose row types it uses.
+func (deps *dependencies) registerRowTypeUses(ctx context.Context, r catalog.Relation) error {
+	relations, err := catalog.RowTypesIn(ctx, deps.catalog, r)
+	if err != nil {
+		return err
+	}
+	slices.Sort(relations)
+	for _, id := range slices.Compact(relations) {
+		if id == r.Head().ID {
+			continue
+		}
+		if err := deps.addDependent(ctx, id, r.Head().ID); err != nil {
+			return err
 		}
 	}
 	return nil

@@ -89,7 +89,7 @@ func InvalidVector(t *T) error { return mismatch("array is not a valid %s", t.Na
 
 // findPathway determines how to cast between two types in a context, ignoring type modifiers.
 func findPathway(from, to *T, context CastContext) (pathway, castEntry) {
-	if from.OID == to.OID && (to.OID != RecordOID || !to.IsNamedRow()) {
+	if from.OID == to.OID {
 		return relabelPathway, castEntry{}
 	}
 	if entry, ok := casts[typePair{from.OID, to.OID}]; ok {
@@ -320,7 +320,7 @@ func arrayCast(c *BoundCast, from, to *T, context CastContext) *BoundCast {
 
 // rowCast converts a row to a composite type, field by field. A cast to an anonymous record leaves the row unchanged.
 func rowCast(from, to *T, context CastContext) func(*Context, Datum) (Datum, error) {
-	if len(to.Fields) == 0 {
+	if len(to.Fields) == 0 && !to.IsNamedRow() {
 		return nil
 	}
 	return func(ctx *Context, d Datum) (Datum, error) {
@@ -329,7 +329,7 @@ func rowCast(from, to *T, context CastContext) func(*Context, Datum) (Datum, err
 			return DNull, cannotCast(from, to).
 				WithDetail("Input has %s columns.", tooManyOrFew(len(row.Elems) > len(to.Fields)))
 		}
-		r := &Tuple{Types: make([]*T, len(to.Fields)), Elems: make([]Datum, len(to.Fields))}
+		r := &Tuple{Type: to, Types: make([]*T, len(to.Fields)), Elems: make([]Datum, len(to.Fields))}
 		var bytes int64
 		for i, f := range to.Fields {
 			r.Types[i] = f.Type

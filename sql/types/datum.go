@@ -83,12 +83,6 @@ type Array struct {
 	Elems  []Datum
 }
 
-// Tuple is a row value.
-type Tuple struct {
-	Types []*T
-	Elems []Datum
-}
-
 // NewArray returns a one-dimensional array, or the empty array if there are no elements. It takes ownership of the
 // slice.
 func NewArray(element *T, elements []Datum) *Array {

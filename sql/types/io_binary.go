@@ -190,7 +190,7 @@ func appendRowBinary(b []byte, row *Tuple) ([]byte, error) {
 	b = order.AppendUint32(b, uint32(len(row.Elems)))
 	var err error
 	for i, e := range row.Elems {
-		b = order.AppendUint32(b, uint32(row.Types[i].OID))
+		b = order.AppendUint32(b, uint32(row.Types[i].DeclaredOID()))
 		if b, err = appendSized(b, row.Types[i], e); err != nil {
 			return nil, err
 		}
@@ -594,16 +594,16 @@ func expectedElement(t *T) string {
 func parseRowBinary(ctx *Context, t *T, b []byte) (Datum, error) {
 	r := &binaryReader{ctx: ctx, b: b}
 	n := int(r.int32())
-	if len(t.Fields) == 0 {
+	if len(t.Fields) == 0 && !t.IsNamedRow() {
 		return DNull, pgerror.New(pgerror.FeatureNotSupported, "input of anonymous composite types is not implemented")
 	}
 	if n != len(t.Fields) {
 		return DNull, pgerror.Newf(pgerror.DatatypeMismatch, "wrong number of columns: %d, expected %d", n,
 			len(t.Fields))
 	}
-	row := &Tuple{}
+	row := &Tuple{Type: t}
 	for i, f := range t.Fields {
-		if oid := OID(r.int32()); oid != f.Type.OID {
+		if oid := OID(r.int32()); oid != f.Type.OID && oid != f.Type.DeclaredOID() {
 			return DNull, pgerror.Newf(pgerror.DatatypeMismatch,
 				"binary data has type %d (%s) instead of expected %d (%s) in record column %d", oid, typeNameOf(oid),
 				f.Type.OID, f.Type.SQLName, i+1)

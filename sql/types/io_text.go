@@ -117,7 +117,7 @@ func parseBase(ctx *Context, t *T, text string) (Datum, error) {
 	switch {
 	case t.IsEnum():
 		return parseEnum(t, text)
-	case t.IsPseudo() && !t.IsNamedRow():
+	case t.IsPseudo():
 		if t.Family == TupleFamily {
 			return DNull, pgerror.New(pgerror.FeatureNotSupported,
 				"input of anonymous composite types is not implemented")

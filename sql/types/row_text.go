@@ -18,7 +18,7 @@ func parseRow(ctx *Context, t *T, text string) (Datum, error) {
 	if !strings.HasPrefix(s, "(") {
 		return DNull, malformedRow(text, "Missing left parenthesis.")
 	}
-	row, bytes := &Tuple{}, int64(0)
+	row, bytes := &Tuple{Type: t}, int64(0)
 	i := 1
 	for n, f := range t.Fields {
 		if n > 0 {

@@ -77,6 +77,8 @@ type T struct {
 type Field struct {
 	Name string
 	Type *T
+	// ID identifies the field in all versions of a named row type. It is 0 in an anonymous record.
+	ID uint32
 }
 
 // DomainName identifies a domain. Values never have a domain as their type, only its base type.

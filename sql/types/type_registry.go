@@ -127,18 +127,6 @@ func All() []*T { return typeOrder }
 // IsPseudo reports whether t is a pseudo-type, which no column can have.
 func (t *T) IsPseudo() bool { return t.Category == 'P' || t.OID == UnknownOID }
 
-// IsNamedRow reports whether t is a row type with a name, as opposed to the anonymous type record. That is a composite
-// type, or the row type of a table or view that a cast refers to.
-func (t *T) IsNamedRow() bool { return t.Family == TupleFamily && t.Name != "record" }
-
-// FieldType returns the type of field i of a row of type t. For an anonymous record, it takes the type from the row.
-func (t *T) FieldType(row *Tuple, i int) *T {
-	if t.OID == RecordOID {
-		return row.Types[i]
-	}
-	return t.Fields[i].Type
-}
-
 // Delimiter returns the character that separates values of t in the text form of an array.
 func (t *T) Delimiter() byte {
 	if t.OID == BoxOID {

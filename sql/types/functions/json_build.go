@@ -134,22 +134,14 @@ func appendJSONArray(b []byte, ctx *types.Context, a *types.Array, lines bool) [
 
 // fieldOf returns the name and type of a row's field.
 func fieldOf(t *types.T, tuple *types.Tuple, i int) (string, *types.T) {
-	name := "f" + strconv.Itoa(i+1)
-	var fieldType *types.T
-	if i < len(tuple.Types) {
-		fieldType = tuple.Types[i]
-	}
 	if i < len(t.Fields) {
-		name = t.Fields[i].Name
-		if fieldType == nil {
-			fieldType = t.Fields[i].Type
-		}
+		return t.Fields[i].Name, tuple.Types[i]
 	}
-	return name, fieldType
+	return tuple.FieldName(i), tuple.Types[i]
 }
 
 func appendJSONRow(b []byte, ctx *types.Context, t *types.T, tuple *types.Tuple, lines bool) []byte {
-	b = append(b, '{')
+	b, tuple = append(b, '{'), t.Conform(tuple)
 	for i, v := range tuple.Elems {
 		if i > 0 {
 			b = append(b, ',')

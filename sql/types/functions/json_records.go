@@ -45,12 +45,21 @@ func defineJSONRecords(d definitions) {
 	}
 }
 
+// populatedType returns the type of the rows that a call builds. If its result type t is a record with unknown columns,
+// that is the type of the base row.
+func populatedType(t *types.T, base types.Datum) *types.T {
+	if row, ok := base.Ref.(*types.Tuple); ok && t.OID == types.RecordOID && len(t.Fields) == 0 {
+		return row.RowType()
+	}
+	return t
+}
+
 // checkRecordType returns an error unless t is a row type with known columns.
 func checkRecordType(function string, t *types.T) error {
 	switch {
 	case t.Family != types.TupleFamily:
 		return pgerror.Newf(pgerror.DatatypeMismatch, "first argument of %s must be a row type", function)
-	case len(t.Fields) == 0:
+	case len(t.Fields) == 0 && !t.IsNamedRow():
 		return pgerror.Newf(pgerror.FeatureNotSupported, "could not determine row type for result of %s", function).
 			WithHint(
 				"Provide a non-null record argument, or call the function in the FROM clause using a column " +
@@ -61,6 +70,7 @@ func checkRecordType(function string, t *types.T) error {
 }
 
 func recordOf(ctx *types.Context, function string, t *types.T, base types.Datum, text string) (types.Datum, error) {
+	t = populatedType(t, base)
 	if err := checkRecordType(function, t); err != nil {
 		return types.DNull, err
 	}
@@ -83,16 +93,13 @@ func rowOfObject(ctx *types.Context, t *types.T, base types.Datum, v *jsonValue)
 	if err != nil {
 		return types.DNull, err
 	}
-	tuple := &types.Tuple{Elems: fields}
-	for _, f := range t.Fields {
-		tuple.Types = append(tuple.Types, f.Type)
-	}
-	return types.TupleOf(tuple), nil
+	return types.NewRow(t, fields), nil
 }
 
 func recordsOf(
 	ctx *types.Context, function string, t *types.T, base types.Datum, text string,
 ) (types.RowSource, error) {
+	t = populatedType(t, base)
 	if err := checkRecordType(function, t); err != nil {
 		return nil, err
 	}

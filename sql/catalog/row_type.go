@@ -1,0 +1,188 @@
+package catalog
+
+import (
+	"context"
+	"strings"
+
+	"github.com/cairndb/cairn/sql/pgerror"
+	"github.com/cairndb/cairn/sql/types"
+)
+
+// Every table, view and materialized view has a composite type of the same name, its row type, and an array type of
+// that. Neither is stored. A row type is a Type of RowForm that is derived from the relation's descriptor when it is
+// needed, and the objects that use it are listed in the relation's Dependents.
+//
+// The OIDs of the two types are the relation's ID with high bits set, so relations from earlier releases have them too.
+// They stay below 2^31, because some drivers keep OIDs in signed integers.
+const (
+	rowTypeBit  ID = 1 << 30
+	rowArrayBit ID = 1 << 29
+	// maxID is the highest ID that a descriptor can have.
+	maxID = rowArrayBit - 1
+)
+
+// RowTypeID returns the OID of the row type of the table or view with the given ID.
+func RowTypeID(relation ID) ID { return relation | rowTypeBit }
+
+// RelationOfRowType returns the ID of the relation whose row type, or array of it, has the given OID. It returns 0 for
+// the OID of any other type. The relation need not exist.
+func RelationOfRowType(oid types.OID) ID {
+	if id := ID(oid); id&^(rowArrayBit|maxID) == rowTypeBit {
+		return id & maxID
+	}
+	return 0
+}
+
+// HasRowType reports whether d, which may be nil, is a table or a view.
+func HasRowType(d Descriptor) bool {
+	return d != nil && (d.Kind() == TableKind || d.Kind() == ViewKind)
+}
+
+// RowTypeOf returns the row type of a table or view in the version that the caller has. Its Fields are the columns of
+// SELECT *. The result is a new value for each call.
+func RowTypeOf(ctx context.Context, r Resolver, relation Relation) (*types.T, error) {
+	t, err := RowTypeDescriptor(ctx, r, relation)
+	if err != nil {
+		return nil, err
+	}
+	return t.T(), nil
+}
+
+// RowTypeDescriptor is like RowTypeOf, but returns the type as a descriptor, which cannot be written.
+func RowTypeDescriptor(ctx context.Context, r Resolver, relation Relation) (*Type, error) {
+	schema, err := r.SchemaByID(ctx, relation.SchemaOf())
+	if err != nil {
+		return nil, err
+	}
+	if schema == nil {
+		return nil, UndefinedTable(Name{Object: relation.Head().Name})
+	}
+	return schema.RowType(relation), nil
+}
+
+// RowType returns the descriptor of the row type of a table or view in the schema.
+func (s *Schema) RowType(relation Relation) *Type {
+	h := relation.Head()
+	t := &Type{
+		Header: Header{
+			ID: RowTypeID(h.ID), Name: h.Name, Version: h.Version, Owner: h.Owner, Dependents: h.Dependents,
+			Uncommitted: h.Uncommitted,
+		},
+		Schema: s.ID, SchemaName: s.Name, Database: DatabaseOf(relation), Form: RowForm,
+		ArrayID: RowTypeID(h.ID) | rowArrayBit, RelationID: h.ID,
+	}
+	switch relation := relation.(type) {
+	case *Table:
+		visible := relation.VisibleColumns()
+		t.Columns = make([]Column, len(visible))
+		for i, c := range visible {
+			t.Columns[i] = *c
+		}
+	case *View:
+		t.Columns = relation.Columns
+	}
+	return t
+}
+
+// finder returns the descriptor with an ID in some version of the catalog, or nil.
+type finder func(ID) Descriptor
+
+// with returns a finder for the result of some changes, in which a nil descriptor is a dropped one.
+func (find finder) with(changes map[ID]Descriptor) finder {
+	return func(id ID) Descriptor {
+		if d, changed := changes[id]; changed {
+			return d
+		}
+		return find(id)
+	}
+}
+
+// findVirtual is the finder of the catalog that has only the system's schemas and relations.
+func findVirtual(id ID) Descriptor { return virtualByID[id] }
+
+// rowType returns the row type of the relation with an ID, or nil if that is not a table or view.
+func (find finder) rowType(relation ID) *Type {
+	if d := find(relation); HasRowType(d) {
+		if schema, ok := find(parentOf(d)).(*Schema); ok {
+			return schema.RowType(d.(Relation))
+		}
+	}
+	return nil
+}
+
+// rowType returns the row type of the relation with an ID as x sees it, or nil. As in PostgreSQL, using a row type does
+// not lock its relation.
+func (x *Transaction) rowType(relation ID) *Type {
+	return finder(func(id ID) Descriptor { return withCurrentTypes(x, x.peek(id)) }).rowType(relation)
+}
+
+// RowTypesIn returns the IDs of the relations whose row types a descriptor uses, for a column, attribute, parameter or
+// result, as the base of a domain, or in a cast in its stored SQL. An ID may occur more than once.
+func RowTypesIn(ctx context.Context, r Resolver, d Descriptor) (relations []ID, _ error) {
+	var used []StoredType
+	for _, c := range columnsOf(d) {
+		if !c.Dropped {
+			used = append(used, StoredTypeOf(c.Type))
+		}
+	}
+	if t, ok := d.(*Type); ok && t.Base != nil {
+		used = append(used, StoredTypeOf(t.Base))
+	} else if d.Kind() == FunctionKind {
+		used = storedTypesOf(d)
+	}
+	for _, t := range used {
+		if id := RelationOfRowType(t.OID); id != 0 {
+			relations = append(relations, id)
+		}
+	}
+	for _, s := range StoredSQLOf(d) {
+		for _, name := range qualifiedCastsIn(*s.Text) {
+			t, err := r.Type(ctx, name)
+			if err != nil {
+				return nil, err
+			}
+			if t != nil && t.Form == RowForm {
+				relations = append(relations, t.RelationID)
+			}
+		}
+	}
+	return relations, nil
+}
+
+// checkNamesake returns an error if d cannot get a name that the descriptor owner has in the other of the namespaces of
+// types and relations, where its key is taken. A table, a view and a composite type are each both a relation and a
+// type, whereas an enum and an index, for example, can have the same name.
+func (x *Transaction) checkNamesake(ctx context.Context, d Descriptor, taken nameKey, owner ID) error {
+	namesake, err := x.Unlocked().RelationByID(ctx, owner)
+	if err != nil {
+		return err
+	}
+	if namesake == nil {
+		return x.StaleDescriptorError(owner)
+	}
+	isComposite := func(d Descriptor) bool {
+		t, ok := d.(*Type)
+		return ok && t.Form == CompositeForm
+	}
+	isNew := !x.changed(d.Head().ID) && x.Created(d.Head().ID)
+	switch {
+	case isComposite(d) && !(isNew && HasRowType(namesake)), isComposite(namesake):
+		return nameTaken(nameKey{taken.parent, relationNames, taken.name})
+	case d.Head().Name != taken.name || namesake.Head().Name != taken.name: // One of the two is an index.
+		return nil
+	case isNew && d.Kind() != TypeKind:
+		return pgerror.Newf(pgerror.DuplicateObject, "type %q already exists", taken.name).
+			WithHint("A relation has an associated type of the same name, so you must use a name that doesn't " +
+				"conflict with any existing type.")
+	case HasRowType(d) || HasRowType(namesake):
+		return nameTaken(nameKey{taken.parent, typeNames, taken.name})
+	}
+	return nil
+}
+
+// omitsSchema reports whether messages show the types of a schema without its name, because it is normally in the
+// search path.
+func omitsSchema(schema string) bool {
+	return schema == PublicSchemaName || schema == PgCatalogSchemaName ||
+		strings.HasPrefix(schema, TemporarySchemaPrefix)
+}

@@ -1,0 +1,90 @@
+package types
+
+import (
+	"slices"
+	"strconv"
+)
+
+// Tuple is a row value.
+type Tuple struct {
+	// Type is the row type with which the value was built: a named one, or a record type with Fields. It gives the
+	// fields their names where the type of the expression is only record. It is nil if the fields have no names.
+	Type *T
+	// Types has the type of each element.
+	Types []*T
+	Elems []Datum
+}
+
+// RecordOf returns the anonymous record type with the given fields.
+func RecordOf(fields []Field) *T {
+	t := *Record
+	t.Fields = fields
+	return &t
+}
+
+// NewRow returns a row of the type t, which must have one field for each element. It takes ownership of the slice.
+func NewRow(t *T, elements []Datum) Datum {
+	row := &Tuple{Type: t, Types: make([]*T, len(t.Fields)), Elems: elements}
+	for i, f := range t.Fields {
+		row.Types[i] = f.Type
+	}
+	return TupleOf(row)
+}
+
+// FieldName returns the name of field i. Fields without names are called f1, f2 and so on, as in ROW(…).
+func (r *Tuple) FieldName(i int) string {
+	if r.Type != nil && i < len(r.Type.Fields) {
+		return r.Type.Fields[i].Name
+	}
+	return "f" + strconv.Itoa(i+1)
+}
+
+// RowType returns the type of the value, which has one field for each element.
+func (r *Tuple) RowType() *T {
+	if r.Type != nil && len(r.Type.Fields) == len(r.Elems) {
+		return r.Type
+	}
+	fields := make([]Field, len(r.Elems))
+	for i := range fields {
+		fields[i] = Field{Name: r.FieldName(i), Type: r.Types[i]}
+	}
+	return RecordOf(fields)
+}
+
+// IsNamedRow reports whether t is a composite type or the row type of a table or view, as opposed to the anonymous type
+// record.
+func (t *T) IsNamedRow() bool { return t.Family == TupleFamily && t.OID != RecordOID }
+
+// FieldType returns the type of field i of a row of type t. For an anonymous record, it takes the type from the row.
+func (t *T) FieldType(row *Tuple, i int) *T {
+	if t.OID == RecordOID {
+		return row.Types[i]
+	}
+	return t.Fields[i].Type
+}
+
+// HasFieldsOf reports whether two versions of a named row type have the same fields in the same order, apart from their
+// names. It does not compare the fields of nested row types.
+func (t *T) HasFieldsOf(u *T) bool {
+	return t == u || slices.EqualFunc(t.Fields, u.Fields, Field.isVersionOf)
+}
+
+func (f Field) isVersionOf(g Field) bool { return f.ID == g.ID && f.Type.OID == g.Type.OID }
+
+// Conform returns a row with the fields of t. It is the row itself unless that was built with another version of the
+// same named type, from before ALTER TYPE or ALTER TABLE. Then the fields that have been dropped are left out, and new
+// ones are NULL.
+func (t *T) Conform(row *Tuple) *Tuple {
+	old := row.Type
+	if old == t || old == nil || old.OID != t.OID || !t.IsNamedRow() || t.HasFieldsOf(old) {
+		return row
+	}
+	elements := make([]Datum, len(t.Fields))
+	for i, f := range t.Fields {
+		elements[i] = DNull
+		if at := slices.IndexFunc(old.Fields, f.isVersionOf); at >= 0 {
+			elements[i] = row.Elems[at]
+		}
+	}
+	return NewRow(t, elements).Tuple()
+}
