@@ -224,6 +224,7 @@ func (s *Session) fillEnv(e *exec.Env) {
 	e.Memory, e.Disk, e.DiskLimit = s.memory, config.Disk, current.TempFileLimit
 	e.RangeSpans, e.SplitKeys = config.RangeSpans, config.SplitKeys
 	e.BindExpression, e.Changed, e.ActAs = s.callbacks.bindExpression, s.callbacks.countChanges, s.callbacks.actAs
+	e.Callers = &s.callers
 	s.dialect.configureExecutor(e)
 }
 

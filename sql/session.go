@@ -52,6 +52,8 @@ type Session struct {
 	types     types.Context
 	functions sessionFunctions
 	callbacks execCallbacks
+	// callers are the running statements. A routine must call callers.Suspend before it uses the transaction.
+	callers exec.Callers
 }
 
 func newSession(server *Server, r ConnectRequest, client Client) *Session {

@@ -59,6 +59,8 @@ type Env struct {
 	// Deferred collects the pending checks of deferred constraints. If it is nil, all constraints are checked at the
 	// end of the statement.
 	Deferred *Deferred
+	// Callers is the session's stack of running executions. It is nil if there is no session.
+	Callers *Callers
 	// Statistics enables the per-node measurements of EXPLAIN ANALYZE.
 	Statistics bool
 	// RangeSpans splits a span at range boundaries and names each range's leaseholder, according to this node's
@@ -99,6 +101,10 @@ type runtime struct {
 	// writers are the table writers of the plan's nodes. modifyingCTEs is set if a CTE updates or deletes rows.
 	writers       []*tableWriter
 	modifyingCTEs bool
+	// suspensions counts the calls of suspend. If it has changed, nested statements may have modified any row. failure
+	// is the error of the writes that were sent for the sake of such a statement.
+	suspensions int
+	failure     error
 	// execution is incremented each time the plan is started. Expressions that depend only on parameters cache their
 	// value together with this number, and recompute it when the number changes.
 	execution uint64

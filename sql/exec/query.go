@@ -70,7 +70,7 @@ func (p *Prepared) Start(ctx context.Context, env *Env) (*Query, error) {
 	rt.env, rt.ctx, rt.view = env, ctx, env.Txn.View()
 	rt.execution++
 	rt.outerVersion++
-	rt.affected, rt.expected = 0, 1
+	rt.affected, rt.expected, rt.suspensions, rt.failure = 0, 1, 0, nil
 	if p.writes {
 		rt.expected = allRows
 	}
@@ -126,7 +126,10 @@ func (q *Query) Open(ctx context.Context) error {
 			return err
 		}
 	}
-	return q.prepared.root.Open(ctx)
+	rt := q.prepared.rt
+	rt.env.Callers.enter(q.prepared)
+	defer rt.env.Callers.leave()
+	return rt.outcome(q.prepared.root.Open(ctx))
 }
 
 // Expect promises that the caller will read the given number of further rows, or all rows if it is 0. The query
@@ -147,7 +150,7 @@ func (q *Query) Next(ctx context.Context) (*vector.Batch, error) {
 		return q.next(ctx)
 	}
 	if !q.finished {
-		if err := q.runToEnd(ctx); err != nil {
+		if err := p.rt.outcome(q.runToEnd(ctx)); err != nil {
 			return nil, err
 		}
 		q.finished = true
@@ -177,6 +180,8 @@ func (q *Query) next(ctx context.Context) (*vector.Batch, error) {
 	if q.drained {
 		return nil, nil
 	}
+	p.rt.env.Callers.enter(p)
+	defer p.rt.env.Callers.leave()
 	b, err := p.root.Next(ctx)
 	p.rt.endCall()
 	if err != nil {
@@ -229,6 +234,8 @@ func lockedRowGone(err error) error {
 
 func (q *Query) runToEnd(ctx context.Context) error {
 	p := q.prepared
+	p.rt.env.Callers.enter(p)
+	defer p.rt.env.Callers.leave()
 	if len(p.positions) > 0 {
 		q.buffered = newSpool(p.rt, p.types)
 	}
