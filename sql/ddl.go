@@ -112,6 +112,7 @@ func (s *Session) schemaEnv(text string) *schemachange.Env {
 		Session: schemachange.Session{
 			Internal: s.internalQuery, InternalAs: s.internalQueryAs, ChangeSettings: s.changeDefaults,
 			BeginTemporary: s.beginTemporary, VacateDatabase: s.vacateDatabase,
+			CheckFunctionBody: s.checkFunctionBody, ChangeRoutineSettings: s.changeRoutineSettings,
 			SkipFunctionBodies: s.settings.current.Get(settings.Builtin("check_function_bodies")) == "off",
 		},
 	})

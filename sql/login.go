@@ -167,6 +167,20 @@ func (s *Session) changeDefaults(ctx context.Context, old catalog.Settings, n *p
 	return old.With(g.Name, text), err
 }
 
+// changeRoutineSettings applies a SET or RESET clause of CREATE FUNCTION or ALTER FUNCTION to a routine's settings.
+func (s *Session) changeRoutineSettings(
+	ctx context.Context, old catalog.Settings, n parser.RoutineSetting,
+) (catalog.Settings, error) {
+	if !n.FromCurrent {
+		return s.changeDefaults(ctx, old, n.Set)
+	}
+	g, err := s.settings.find(n.Name)
+	if err != nil {
+		return nil, err
+	}
+	return old.With(g.Name, s.show(g)), s.authorizeDefault(ctx, g)
+}
+
 // authorizeDefault checks that the current user may store a default for the setting g with ALTER ROLE or ALTER DATABASE
 // … SET. That needs the same privilege as SET, except that, as in PostgreSQL, only a superuser may store a default for
 // a custom setting such as myapp.option.

@@ -43,6 +43,8 @@ const (
 	Fourth Version = 4
 	// Fifth encodes Raft commands, messages between stores and replica state as Protocol Buffers.
 	Fifth Version = 5
+	// Sixth adds server-side programming.
+	Sixth Version = 6
 )
 
 // The features. The value of each is the version that introduced it.
@@ -75,8 +77,6 @@ const (
 	SSTableIngestion = Second
 	// Sampling enables kvpb.Sample, which picks spans of a range for table statistics.
 	Sampling = Second
-	// Functions enables descriptors of user-defined functions.
-	Functions = Second
 	// SequenceAllocation enables kvpb.AllocateSequence, which stores a counter ahead of the allocated values.
 	SequenceAllocation = Second
 	// Purges enables kvpb.Purge, which removes the data of dropped tables and indexes span by span.
@@ -94,6 +94,9 @@ const (
 	Watermarks = Fourth
 	// ProtobufRecords replaces the positional encodings in the files named legacy_encoding.go with Protocol Buffers.
 	ProtobufRecords = Fifth
+	// Routines enables procedures, and functions that must be called because they cannot be inlined. An older node would
+	// take the body of each for a query.
+	Routines = Sixth
 )
 
 // Binary is the range of cluster versions that a binary supports.
@@ -105,7 +108,7 @@ type Binary struct {
 }
 
 // This describes the running binary.
-var This = Binary{Own: Fifth, Oldest: First}
+var This = Binary{Own: Sixth, Oldest: First}
 
 // OrFirst returns b, or the first release if b is zero because the binary reported no version.
 func (b Binary) OrFirst() Binary {

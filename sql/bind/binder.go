@@ -42,7 +42,7 @@ type binder struct {
 	writes bool
 	// changed are the tables whose rows the statement modifies, and locked are those whose rows it only locks.
 	changed, locked []*catalog.Table
-	volatile        volatileReads
+	routines        routineCalls
 	// asWritten disables constant folding and other simplifications, so that the result can be deparsed.
 	asWritten bool
 	// nesting counts the subqueries, outer joins, INTERSECTs and EXCEPTs around the node that is being bound, to detect
@@ -52,11 +52,11 @@ type binder struct {
 	subqueryAt parser.Position
 	// currentCTE is the CTE that is being bound, or nil.
 	currentCTE *boundCTE
-	// arguments are the values of $1, $2, … while the body of a SQL function is being bound, and nil otherwise.
-	arguments []plan.Scalar
+	// body is the SQL routine whose body is being bound, or nil.
+	body *routineBody
 	// laterCTEs are the CTEs that are not yet in scope, for the hint about forward references.
 	laterCTEs []*parser.CTE
-	// viewDepth is the nesting depth of the views and SQL functions that are being expanded.
+	// viewDepth is the nesting depth of the views and default arguments that are being expanded.
 	viewDepth int
 	// opaqueViews prevents the expansion of views, which can take time exponential in their depth. It is set if a query
 	// is only printed or stored, unless its result types depend on the views' definitions (see hasDeclaredTypes).
@@ -114,6 +114,7 @@ func newBinder(c *Context) *binder {
 			b.parameters[i] = nil
 		}
 	}
+	b.body = bodyOverParameters(c.Routine, c.ParameterTypes)
 	return b
 }
 

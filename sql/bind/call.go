@@ -52,7 +52,7 @@ func (b *binder) anyCall(s *scope, e *parser.Call) (plan.Scalar, error) {
 	if e.Over == nil && isAggregate && !isWindow {
 		// The name is that of a built-in aggregate. If a user-defined function has the same name, overload resolution
 		// below chooses between them by the argument types.
-		if defined, _, err := b.sqlFunctions(e); err != nil {
+		if defined, err := b.definedFunctions(e); err != nil {
 			return nil, err
 		} else if len(defined) == 0 || e.Star || e.WithinGroup {
 			return b.aggregate(s, name, e)
@@ -103,10 +103,8 @@ func (b *binder) anyCall(s *scope, e *parser.Call) (plan.Scalar, error) {
 		return nil, b.fail(e.Position, pgerror.WrongObjectType,
 			"FILTER specified, but %s is not an aggregate function", name)
 	}
-	if f, err := b.sqlFunctionOf(e, bound); err != nil {
-		return nil, err
-	} else if f != nil {
-		return b.inline(e, &sqlCall{f, bound, arguments})
+	if bound.Routine != nil && bound.Kind == types.ScalarFunction {
+		return b.scalarRoutine(e, bound, arguments)
 	}
 	if bound.Kind == types.SetFunction {
 		value, err := b.setInList(s, name, e, bound, arguments)
@@ -125,7 +123,7 @@ func (b *binder) anyCall(s *scope, e *parser.Call) (plan.Scalar, error) {
 // checkPopulated adds domain checks to the result of json_populate_record and related functions. Other functions only
 // return values that have already been checked.
 func (b *binder) checkPopulated(f *types.Bound, value plan.Scalar) (plan.Scalar, error) {
-	if f == nil || b.asWritten || !strings.Contains(f.Name, "_populate_record") || !value.Type().HasDomain() {
+	if f == nil || f.Routine != nil || b.asWritten || !strings.Contains(f.Name, "_populate_record") || !value.Type().HasDomain() {
 		return value, nil
 	}
 	return b.domainValue(value, value.Type())
@@ -167,32 +165,15 @@ func (b *binder) bindCall(s *scope, name string, e *parser.Call) ([]plan.Scalar,
 func (b *binder) resolveCall(
 	name string, e *parser.Call, values []plan.Scalar, at []parser.Position,
 ) ([]plan.Scalar, *types.Bound, error) {
-	ts := make([]*types.T, len(values))
-	for i, v := range values {
-		ts[i] = v.Type()
-	}
-	for i := 1; i < len(e.ArgumentNames); i++ {
-		if e.ArgumentNames[i] == "" && e.ArgumentNames[i-1] != "" {
-			return nil, nil, b.fail(at[i], pgerror.Syntax, "positional argument cannot follow named argument")
-		}
-	}
-	defined, overloads, err := b.sqlFunctions(e)
+	bound, err := b.resolveAmong(e, (*catalog.Function).Overload, values, at)
 	if err != nil {
 		return nil, nil, err
 	}
-	functions, written := types.Functions(name), name
-	if inUserSchema(e) {
-		functions, written = overloads, e.Names[len(e.Names)-2]+"."+name
-	} else if len(overloads) > 0 {
-		if functions, err = b.inPathOrder(functions, defined, overloads); err != nil {
-			return nil, nil, err
-		}
+	if bound.Routine != nil {
+		arguments, err := b.functionArguments(e, bound, values, at)
+		return arguments, bound, err
 	}
-	bound, err := types.ResolveAmong(functions, written, ts, e.ArgumentNames, e.Variadic)
-	if err != nil {
-		return nil, nil, b.unresolved(err, name, e)
-	}
-	if last := len(ts) - 1; e.Variadic && ts[last].Elem == nil &&
+	if last := len(values) - 1; e.Variadic && values[last].Type().Elem == nil &&
 		bound.Overload.Args[len(bound.Overload.Args)-1].OID == types.AnyOID {
 		return nil, nil, b.fail(at[last], pgerror.DatatypeMismatch, "VARIADIC argument must be an array")
 	}
@@ -204,11 +185,6 @@ func (b *binder) resolveCall(
 		}
 		if from < 0 {
 			arguments[i] = &plan.Constant{Value: bound.Default[i], T: t}
-			if f := functionWithOID(defined, bound.OID); f != nil {
-				if arguments[i], err = b.defaultArgument(f, i, t); err != nil {
-					return nil, nil, err
-				}
-			}
 			continue
 		}
 		if from >= len(values) {
@@ -226,6 +202,35 @@ func (b *binder) resolveCall(
 		}
 	}
 	return arguments, bound, nil
+}
+
+// resolveAmong chooses the overload for a call with the given arguments. describe is as for overloadsOf.
+func (b *binder) resolveAmong(
+	e *parser.Call, describe func(*catalog.Function) (*types.Overload, error), values []plan.Scalar,
+	at []parser.Position,
+) (*types.Bound, error) {
+	for i := 1; i < len(e.ArgumentNames); i++ {
+		switch name := e.ArgumentNames[i]; {
+		case name == "" && e.ArgumentNames[i-1] != "":
+			return nil, b.fail(at[i], pgerror.Syntax, "positional argument cannot follow named argument")
+		case name != "" && slices.Contains(e.ArgumentNames[:i], name):
+			return nil, b.fail(at[i], pgerror.Syntax, "argument name %q used more than once", name)
+		}
+	}
+	functions, err := b.overloadsOf(e, describe)
+	if err != nil {
+		return nil, err
+	}
+	name := e.Names[len(e.Names)-1]
+	written := name
+	if inUserSchema(e) {
+		written = e.Names[len(e.Names)-2] + "." + name
+	}
+	bound, err := types.ResolveAmong(functions, written, typesOfScalars(values), e.ArgumentNames, e.Variadic)
+	if err != nil {
+		return nil, b.unresolved(err, written, e)
+	}
+	return bound, nil
 }
 
 // unresolved adjusts the error of a failed overload resolution. It shows the function's name as written, and adds a
@@ -259,6 +264,7 @@ func (b *binder) setInList(
 			}
 		}
 	}
+	b.routines.note(bound)
 	call := &setCall{item: plan.SetItem{Function: bound, Arguments: arguments}, position: e.Position}
 	used := plan.ColumnsOf(arguments...)
 	for _, o := range s.sets {

@@ -112,7 +112,8 @@ func (b *binder) foldCall(e *plan.Call) plan.Scalar {
 			}
 		}
 	}
-	if !plan.AllConstant(e.Arguments) {
+	// A user-defined function needs a running statement, so the executor calls it.
+	if !plan.AllConstant(e.Arguments) || f.Routine != nil {
 		return e
 	}
 	args := make([]types.Datum, len(e.Arguments))

@@ -215,7 +215,6 @@ func (b *binder) tableRelation(s *scope, t *catalog.Table, name string, stored b
 		b.tables = map[catalog.ID]*catalog.Table{}
 	}
 	b.tables[t.ID] = t
-	b.volatile.note(t)
 	if t.IsVirtual() {
 		return &plan.VirtualScan{Table: t, Columns: columns}, r
 	}

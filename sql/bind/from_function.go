@@ -4,6 +4,7 @@ import (
 	"slices"
 	"strconv"
 
+	"github.com/cairndb/cairn/sql/catalog"
 	"github.com/cairndb/cairn/sql/parser"
 	"github.com/cairndb/cairn/sql/pgerror"
 	"github.com/cairndb/cairn/sql/plan"
@@ -12,9 +13,6 @@ import (
 
 // functionReference binds a function call or ROWS FROM in a FROM clause.
 func (b *binder) functionReference(s *scope, e *parser.FunctionReference) (plan.Node, []*relation, error) {
-	if node, relations, err := b.sqlFunctionReference(s, e); err != nil || node != nil {
-		return node, relations, err
-	}
 	r := &relation{nameVisible: true, columnsVisible: true}
 	node := &plan.FunctionScan{}
 	if e.Alias != nil {
@@ -36,10 +34,20 @@ func (b *binder) functionReference(s *scope, e *parser.FunctionReference) (plan.
 		if len(functions) == 1 {
 			r.scalar = len(columns) == 1 && len(set.Function.returnTypes()) == 0 && len(definitions) == 0
 		}
-		if f := set.Function.Bound; f != nil && f.OutName != "" && r.scalar {
-			columns[0] = f.OutName
+		if set.outName != "" && len(columns) == 1 && len(set.Function.returnTypes()) == 0 {
+			columns[0] = set.outName
 		} else if e.Alias != nil && len(functions) == 1 && r.scalar {
 			columns[0] = e.Alias.Name
+		}
+		if f := set.SetItem.Function; f != nil && f.Routine != nil {
+			if len(functions) == 1 && !e.Ordinality {
+				if q, err := b.inlineSet(f, set.Arguments); err != nil {
+					return nil, nil, err
+				} else if q != nil {
+					return b.inlinedReference(s, e, r, q, columns)
+				}
+			}
+			b.routines.note(f)
 		}
 		for j, id := range set.Columns {
 			*b.label(id) = columnLabel{scope: s, relation: r.name, column: columns[j]}
@@ -69,6 +77,18 @@ func (b *binder) functionReference(s *scope, e *parser.FunctionReference) (plan.
 	return node, []*relation{r}, err
 }
 
+// inlinedReference returns the FROM item for the query q, which replaces the function of the relation r.
+func (b *binder) inlinedReference(
+	s *scope, e *parser.FunctionReference, r *relation, q *query, names []string,
+) (plan.Node, []*relation, error) {
+	for i, name := range names {
+		q.columns[i].name = name
+	}
+	inlined := b.queryRelation(s, r.name, q)
+	inlined.scalar = r.scalar
+	return q.node, []*relation{inlined}, b.aliasColumns(inlined, e.Alias)
+}
+
 // expandUnnest rewrites unnest(a, b, …) as one call per array, as in ROWS FROM.
 func expandUnnest(e *parser.FunctionReference) []parser.FunctionItem {
 	var out []parser.FunctionItem
@@ -92,6 +112,7 @@ func expandUnnest(e *parser.FunctionReference) []parser.FunctionItem {
 type boundSet struct {
 	plan.SetItem
 	Function boundFunction
+	outName  string // the name of the function's only OUT parameter, if it has one
 }
 
 type boundFunction struct{ *types.Bound }
@@ -134,6 +155,7 @@ func (b *binder) functionItem(
 	if err != nil {
 		return nil, nil, "", err
 	}
+	out.outName = bound.OutName
 	switch bound.Kind {
 	case types.SetFunction:
 	case types.ScalarFunction:
@@ -144,7 +166,14 @@ func (b *binder) functionItem(
 			return nil, nil, "", b.fail(call.Position, pgerror.Syntax,
 				"a column definition list is required for functions returning \"record\"")
 		}
-		return b.scalarItem(s, e, name, out)
+		if bound.Routine == nil {
+			return b.scalarItem(s, e, name, out)
+		}
+		value, err := b.scalarRoutine(call, bound, arguments)
+		if err != nil {
+			return nil, nil, "", err
+		}
+		return out, b.oneRowItem(value, name, out), name, nil
 	case types.WindowFunction:
 		return nil, nil, "", b.fail(call.Position, pgerror.WrongObjectType,
 			"window function %s requires an OVER clause", name)
@@ -158,9 +187,8 @@ func (b *binder) functionItem(
 	names := append([]string(nil), bound.ReturnNames...)
 	switch {
 	case len(definitions) > 0:
-		if len(returned) > 0 || bound.Return.OID != types.RecordOID {
-			return nil, nil, "", b.fail(definitions[0].Position, pgerror.Syntax,
-				"a column definition list is only allowed for functions returning \"record\"")
+		if message := definitionsRefused(bound); message != "" {
+			return nil, nil, "", b.fail(definitions[0].Position, pgerror.Syntax, "%s", message)
 		}
 		if names, returned, err = b.defineColumns(out, definitions); err != nil {
 			return nil, nil, "", err
@@ -186,12 +214,24 @@ func (b *binder) functionItem(
 	return out, names, name, nil
 }
 
-// mayReturnRows reports whether any function with the name of a call may return a set or a record.
+// definitionsRefused returns the reason why a function cannot have a column definition list, or "" if it can.
+func definitionsRefused(f *types.Bound) string {
+	switch {
+	case len(f.ReturnTypes) > 0:
+		return "a column definition list is redundant for a function with OUT parameters"
+	case f.Return.IsNamedRow():
+		return "a column definition list is redundant for a function returning a named composite type"
+	case f.Return.OID != types.RecordOID:
+		return "a column definition list is only allowed for functions returning \"record\""
+	}
+	return ""
+}
+
+// mayReturnRows reports whether any function with the name of a call is user-defined or may return a set or a record.
 func (b *binder) mayReturnRows(call *parser.Call) bool {
-	_, defined, err := b.sqlFunctions(call)
-	overloads := slices.Concat(types.Functions(call.Names[len(call.Names)-1]), defined)
+	overloads, err := b.overloadsOf(call, (*catalog.Function).Overload)
 	return err != nil || len(overloads) == 0 || slices.ContainsFunc(overloads, func(o *types.Overload) bool {
-		return o.Kind != types.ScalarFunction || o.Return.OID == types.RecordOID || o.Return.IsPolymorphic()
+		return o.UserDefined || o.Kind != types.ScalarFunction || o.Return.OID == types.RecordOID || o.Return.IsPolymorphic()
 	})
 }
 
@@ -218,13 +258,13 @@ func (b *binder) defineColumns(
 		if slices.Contains(names, d.Name) {
 			return nil, nil, pgerror.Newf(pgerror.DuplicateColumn, "column name %q specified more than once", d.Name)
 		}
-		if t.HasDomain() {
+		if t.HasDomain() && out.SetItem.Function.Routine == nil {
 			return nil, nil, b.unsupported(d.Position, "a domain in a column definition list")
 		}
 		names, returned = append(names, d.Name), append(returned, t)
 		fields = append(fields, types.Field{Name: d.Name, Type: t})
 	}
-	if len(out.Arguments) > 0 {
+	if len(out.Arguments) > 0 && out.SetItem.Function.Routine == nil {
 		// The first argument of json_populate_record provides the missing fields, so it must have the same types.
 		if base := out.Arguments[0].Type().Fields; len(base) > 0 && !slices.EqualFunc(base, fields,
 			func(x, y types.Field) bool { return x.Type.OID == y.Type.OID }) {
@@ -236,6 +276,7 @@ func (b *binder) defineColumns(
 	bound.SetReturn(types.RecordOf(fields))
 	out.SetItem.Function = &bound
 	if bound.Kind == types.ScalarFunction {
+		b.routines.note(&bound)
 		out.Scalar = &plan.Call{Function: &bound, Arguments: out.Arguments}
 		out.SetItem.Function, out.Arguments = nil, nil
 	}
@@ -257,6 +298,11 @@ func (b *binder) scalarItem(
 	if value, err = b.textIfUnknown(value, e.At()); err != nil {
 		return nil, nil, "", err
 	}
+	return out, b.oneRowItem(value, name, out), name, nil
+}
+
+// oneRowItem makes out a table whose only row is value. It returns the names of the columns.
+func (b *binder) oneRowItem(value plan.Scalar, name string, out *boundSet) []string {
 	out.Scalar = value
 	t := value.Type()
 	if t.Family == types.TupleFamily && len(t.Fields) > 0 {
@@ -267,8 +313,8 @@ func (b *binder) scalarItem(
 			names, returned = append(names, f.Name), append(returned, f.Type)
 		}
 		out.Function = boundFunction{&types.Bound{Overload: &types.Overload{ReturnTypes: returned}}}
-		return out, names, name, nil
+		return names
 	}
 	out.Columns = []plan.ColumnID{b.NewColumn(name, t)}
-	return out, []string{name}, name, nil
+	return []string{name}
 }

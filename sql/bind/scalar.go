@@ -30,7 +30,7 @@ func (b *binder) scalarNode(s *scope, e parser.Expression) (plan.Scalar, error) 
 	case *parser.Constant:
 		return b.constant(x)
 	case *parser.ColumnReference:
-		return b.columnReference(s, x)
+		return b.columnOrParameter(s, x)
 	case *parser.Parameter:
 		return b.parameter(x)
 	case *parser.Binary:
@@ -181,10 +181,10 @@ func (b *binder) constant(k *parser.Constant) (plan.Scalar, error) {
 }
 
 func (b *binder) parameter(p *parser.Parameter) (plan.Scalar, error) {
-	if b.arguments != nil && p.Number >= 1 && p.Number <= len(b.arguments) {
-		return b.arguments[p.Number-1], nil
+	if b.body != nil && p.Number >= 1 && p.Number <= len(b.body.arguments) {
+		return b.body.arguments[p.Number-1], nil
 	}
-	if p.Number < 1 || p.Number > 65535 || b.c.NoParameters || b.arguments != nil {
+	if p.Number < 1 || p.Number > 65535 || b.c.NoParameters || b.body != nil {
 		return nil, b.fail(p.Position, pgerror.UndefinedParameter, "there is no parameter $%d", p.Number)
 	}
 	for len(b.parameters) < p.Number {

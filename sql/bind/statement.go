@@ -67,6 +67,7 @@ func (b *binder) finish(p *plan.Plan) {
 	p.Metadata, p.Bytes = b.Metadata, b.Charged()
 	p.ReadOnly, p.Volatile = !b.writes, plan.AnyNodeScalar(p.Root, plan.IsVolatile)
 	p.Written = slices.Concat(b.changed, b.locked)
+	p.CallsRoutines, p.CallsVolatileRoutines = b.routines.any, b.routines.volatile
 	p.Settings = b.settings
 	if !b.uncacheable {
 		p.Epoch = b.c.Resolver.Epoch()
@@ -99,9 +100,6 @@ func (b *binder) statement(statement parser.Node) (plan.Logical, error) {
 		}
 	default:
 		return plan.Logical{}, pgerror.Unsupported("planning this kind of statement")
-	}
-	if err == nil {
-		err = b.checkVolatileReads(p.Tag)
 	}
 	if err != nil {
 		return plan.Logical{}, err

@@ -64,6 +64,9 @@ func (b *binder) bindCondition(
 		inner.Nest(&b.Limits)
 		s, _, err := inner.bindTableExpression(table, e, types.Boolean, what)
 		inner.Unnest(&b.Limits)
+		if err == nil {
+			b.routines.noteIn(s)
+		}
 		return s, err
 	})
 }

@@ -137,7 +137,6 @@ func (b *binder) orderAndLimit(s *scope, node plan.Node, tail *parser.Tail) (pla
 // returning adds RETURNING above a node that modifies rows.
 func (b *binder) returning(s *scope, node plan.Node, targets []parser.Target) (*query, error) {
 	out := &query{node: node}
-	b.volatile.input, b.volatile.beforeWrite = node.Inputs()[0], len(b.volatile.reads)
 	if len(targets) == 0 {
 		return out, nil
 	}

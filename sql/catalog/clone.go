@@ -37,6 +37,9 @@ func Clone[D Descriptor](d D) D {
 	case *Function:
 		n := *d
 		n.Parameters = slices.Clone(d.Parameters)
+		if s := d.Standard; s != nil {
+			n.Standard = &StandardBody{slices.Clone(s.Statements), s.Return, slices.Clone(s.DependsOn)}
+		}
 		c = &n
 	case *Table:
 		c = cloneTable(d)

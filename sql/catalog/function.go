@@ -1,7 +1,9 @@
 package catalog
 
 import (
+	"cmp"
 	"context"
+	"slices"
 	"strconv"
 	"strings"
 
@@ -9,21 +11,32 @@ import (
 	"github.com/cairndb/cairn/sql/types"
 )
 
-// Function is the descriptor of a user-defined SQL function. Functions with different parameters can share a name.
+// Function is the descriptor of a user-defined function or procedure. Routines with different input parameters can
+// share a name.
 type Function struct {
 	Header
 	Schema     ID          `json:"schema"`
 	Database   ID          `json:"database"`
+	Form       RoutineForm `json:"form,omitempty"`
+	Language   Language    `json:"language,omitempty"`
 	Parameters []Parameter `json:"parameters,omitempty"`
-	// Return is the type of the value or, with ReturnsSet, of each row.
+	// Return is the type of the value or, with ReturnsSet, of each row. A procedure returns record if it has output
+	// parameters, and void otherwise.
 	Return     StoredType `json:"return"`
 	ReturnsSet bool       `json:"returnsSet,omitempty"`
-	// Body is a single query, as written. Its names are resolved at each call, with the caller's search path.
-	Body string `json:"body"`
+	// Body is the string that follows AS, as written. Its names are resolved at each call, with the caller's search
+	// path. It is empty if the routine has a Standard body.
+	Body     string        `json:"body"`
+	Standard *StandardBody `json:"standard,omitempty"`
 	// Volatility is 'i'mmutable, 's'table or 'v'olatile.
 	Volatility byte `json:"volatility"`
 	// Strict is set if the function returns NULL without being called when any argument is NULL.
 	Strict bool `json:"strict,omitempty"`
+	// SecurityDefiner is set if the routine runs with the privileges of its owner.
+	SecurityDefiner bool `json:"securityDefiner,omitempty"`
+	Leakproof       bool `json:"leakproof,omitempty"`
+	// Settings are the routine's SET clauses, which apply for the duration of a call.
+	Settings Settings `json:"settings,omitempty"`
 	// MySQL is set if Body is written in MySQL's dialect.
 	MySQL bool `json:"mysql,omitempty"`
 	// Cost, Rows and Parallel are only recorded, for pg_proc. Their zero values stand for PostgreSQL's defaults.
@@ -32,25 +45,70 @@ type Function struct {
 	Parallel byte    `json:"parallel,omitempty"`
 }
 
-// Parameter is a parameter of a function.
+// RoutineForm distinguishes functions from procedures, like pg_proc.prokind.
+type RoutineForm uint8
+
+// The forms of routines. The values are stored.
+const (
+	FunctionForm RoutineForm = iota
+	ProcedureForm
+)
+
+// String returns the word for the form in messages.
+func (f RoutineForm) String() string { return [...]string{"function", "procedure"}[f] }
+
+// Language is the language of a routine's body.
+type Language uint8
+
+// The languages. The values are stored.
+const (
+	LanguageSQL Language = iota
+	LanguagePLpgSQL
+	// LanguageInternal means that the body is the name of a built-in function.
+	LanguageInternal
+)
+
+// String returns the name of the language in pg_language.
+func (l Language) String() string { return [...]string{"sql", "plpgsql", "internal"}[l] }
+
+// StandardBody is the body of a SQL routine that was written as RETURN or BEGIN ATOMIC. Like the query of a view, it is
+// bound when the routine is created, and stored with qualified names.
+type StandardBody struct {
+	// Statements are the statements in order. They refer to parameters by number. RETURN x is stored as SELECT x.
+	Statements []string `json:"statements,omitempty"`
+	// Return is set if the body is a single RETURN, without BEGIN ATOMIC.
+	Return bool `json:"return,omitempty"`
+	// DependsOn lists the relations that the statements name.
+	DependsOn []ID `json:"dependsOn,omitempty"`
+}
+
+// Parameter is a parameter of a routine.
 type Parameter struct {
 	Name string     `json:"name,omitempty"`
 	Mode Mode       `json:"mode"`
 	Type StoredType `json:"type"`
-	// Default is the SQL text of the default value, or "".
-	Default string `json:"default,omitempty"`
+	// Default is the SQL text of the default value, or "". DefaultType is its type if the parameter is polymorphic.
+	Default     string      `json:"default,omitempty"`
+	DefaultType *StoredType `json:"defaultType,omitempty"`
 }
 
 // Mode is the mode of a parameter, as in pg_proc.proargmodes.
 type Mode byte
 
-// The parameter modes: IN, OUT, INOUT, and a column of RETURNS TABLE.
+// The parameter modes: IN, OUT, INOUT, VARIADIC, and a column of RETURNS TABLE.
 const (
 	In          Mode = 'i'
 	Out         Mode = 'o'
 	InOut       Mode = 'b'
+	Variadic    Mode = 'v'
 	TableColumn Mode = 't'
 )
+
+// IsInput reports whether a parameter of this mode passes a value to the routine.
+func (m Mode) IsInput() bool { return m == In || m == InOut || m == Variadic }
+
+// IsOutput reports whether a parameter of this mode is a column of the result.
+func (m Mode) IsOutput() bool { return m != In && m != Variadic }
 
 // Kind returns FunctionKind.
 func (*Function) Kind() Kind { return FunctionKind }
@@ -62,12 +120,12 @@ var _ Relation = (*Function)(nil)
 
 // Inputs returns the parameters for which a call passes arguments.
 func (f *Function) Inputs() []Parameter {
-	return f.parameters(func(m Mode) bool { return m == In || m == InOut })
+	return f.parameters(Mode.IsInput)
 }
 
 // Outputs returns the parameters that form the columns of the result.
 func (f *Function) Outputs() []Parameter {
-	return f.parameters(func(m Mode) bool { return m != In })
+	return f.parameters(Mode.IsOutput)
 }
 
 func (f *Function) parameters(wanted func(Mode) bool) []Parameter {
@@ -80,54 +138,72 @@ func (f *Function) parameters(wanted func(Mode) bool) []Parameter {
 	return found
 }
 
+// HasSignatureOf reports whether both routines have the same name and input types, so that one schema cannot hold both.
+func (f *Function) HasSignatureOf(other *Function) bool { return f.signature() == other.signature() }
+
 // signature returns a string that distinguishes the function from its overloads.
 func (f *Function) signature() string {
 	var b strings.Builder
 	b.WriteString(f.Name)
 	for _, p := range f.Inputs() {
 		b.WriteString(" " + strconv.FormatUint(uint64(p.Type.OID), 10))
+		if domain := cmp.Or(p.Type.Domain, p.Type.ElementDomain); domain != 0 {
+			b.WriteString(":" + strconv.FormatUint(uint64(domain), 10))
+		}
 	}
 	return b.String()
 }
 
-// Overload describes the function for overload resolution. The result cannot be evaluated; the binder replaces a call
-// with the function's body.
-func (f *Function) Overload() (*types.Overload, error) {
+// Overload describes the routine for the resolution of a call that passes its input parameters.
+func (f *Function) Overload() (*types.Overload, error) { return f.overload(f.Inputs()) }
+
+// OverloadInCall describes the routine for the resolution of a CALL statement, which also has an argument for each
+// output parameter.
+func (f *Function) OverloadInCall() (*types.Overload, error) { return f.overload(f.Parameters) }
+
+func (f *Function) overload(passed []Parameter) (*types.Overload, error) {
 	o := &types.Overload{
 		OID: types.OID(f.ID), Name: f.Name, Volatility: f.Volatility, CalledOnNull: !f.Strict, OrderedSetArgs: -1,
+		UserDefined: true,
 	}
 	if f.ReturnsSet {
 		o.Kind = types.SetFunction
 	}
-	var err error
-	for _, p := range f.Inputs() {
-		t, err := f.types.Load(p.Type)
-		if err != nil {
-			return nil, err
-		}
-		o.Args, o.ArgNames = append(o.Args, t), append(o.ArgNames, p.Name)
+	var failed error
+	load := func(s StoredType) *types.T {
+		t, err := f.types.Load(s)
+		failed = cmp.Or(failed, err)
+		return t
+	}
+	for _, p := range passed {
+		o.Args, o.ArgNames = append(o.Args, load(p.Type)), append(o.ArgNames, p.Name)
+		o.Variadic = p.Mode == Variadic
 		if p.Default != "" {
-			o.Defaults = append(o.Defaults, types.DNull) // a placeholder, because each call binds the default
+			o.Defaults = append(o.Defaults, types.DNull)
+			o.DefaultTypes = append(o.DefaultTypes, load(*cmp.Or(p.DefaultType, &p.Type)))
 		}
 	}
-	if o.Return, err = f.types.Load(f.Return); err != nil {
-		return nil, err
-	}
+	o.Return = load(f.Return)
 	outputs := f.Outputs()
-	if len(outputs) < 2 {
-		if len(outputs) == 1 {
-			o.OutName = outputs[0].Name
-		}
-		return o, nil
+	if len(outputs) == 1 && f.Form == FunctionForm {
+		o.OutName = outputs[0].Name
+		return o, failed
 	}
-	for _, p := range outputs {
-		t, err := f.types.Load(p.Type)
-		if err != nil {
-			return nil, err
-		}
-		o.ReturnNames, o.ReturnTypes = append(o.ReturnNames, p.Name), append(o.ReturnTypes, t)
+	for i, p := range outputs {
+		o.ReturnNames = append(o.ReturnNames, cmp.Or(p.Name, "column"+strconv.Itoa(i+1)))
+		o.ReturnTypes = append(o.ReturnTypes, load(p.Type))
 	}
-	return o, nil
+	return o, failed
+}
+
+// FunctionByOID returns the descriptor of a user-defined routine. The error is 42883 if it has been dropped.
+func FunctionByOID(ctx context.Context, r Resolver, oid types.OID) (*Function, error) {
+	d, err := r.RelationByID(ctx, ID(oid))
+	f, ok := d.(*Function)
+	if err == nil && !ok {
+		err = pgerror.Newf(pgerror.UndefinedFunction, "function with OID %d does not exist", oid)
+	}
+	return f, err
 }
 
 // Functions implements Resolver.
@@ -143,7 +219,7 @@ func (x *Transaction) Functions(ctx context.Context, name Name) ([]*Function, er
 				continue // As in PostgreSQL, a temporary function must not shadow the one that a query means.
 			}
 			for _, f := range x.functionsNamed(name.Object) {
-				if f.Schema == s.ID && !hasSignature(found, f) {
+				if f.Schema == s.ID && !slices.ContainsFunc(found, f.HasSignatureOf) {
 					found = append(found, f)
 				}
 			}
@@ -155,15 +231,6 @@ func (x *Transaction) Functions(ctx context.Context, name Name) ([]*Function, er
 			return nil, err
 		}
 	}
-}
-
-func hasSignature(list []*Function, f *Function) bool {
-	for _, o := range list {
-		if o.signature() == f.signature() {
-			return true
-		}
-	}
-	return false
 }
 
 // functionsNamed returns the functions with the given name in all schemas.
@@ -193,8 +260,8 @@ func (x *Transaction) AllFunctions(ctx context.Context) ([]*Function, error) {
 
 // UsesType reports whether a parameter or the result has the type with the given ID.
 func (f *Function) UsesType(id ID) bool {
-	for _, s := range append(f.parameters(func(Mode) bool { return true }), Parameter{Type: f.Return}) {
-		if t, err := f.types.Load(s.Type); err == nil && usesType(t, types.OID(id)) {
+	for _, s := range storedTypesOf(f) {
+		if t, err := f.types.Load(s); err == nil && usesType(t, types.OID(id)) {
 			return true
 		}
 	}
@@ -249,7 +316,7 @@ func (f *Function) TypeName(s StoredType) string {
 	if err != nil {
 		return "???"
 	}
-	return t.String()
+	return t.SignatureName()
 }
 
 // UndefinedFunction returns error 42883 for a function that does not exist.

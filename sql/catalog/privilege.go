@@ -159,7 +159,7 @@ func KindName(d Descriptor) string {
 	case *Database:
 		return "database"
 	case *Function:
-		return "function"
+		return d.Form.String()
 	case *Type:
 		return "type"
 	}

@@ -236,7 +236,9 @@ func storedTypesOf(d Descriptor) (stored []StoredType) {
 		}
 	case *Function:
 		for _, p := range d.Parameters {
-			stored = append(stored, p.Type)
+			if stored = append(stored, p.Type); p.DefaultType != nil {
+				stored = append(stored, *p.DefaultType)
+			}
 		}
 		stored = append(stored, d.Return)
 	}

@@ -247,16 +247,50 @@ type AlterDomain struct {
 	Command AlterCommand
 }
 
-// CreateFunction is CREATE FUNCTION.
+// CreateFunction is CREATE FUNCTION or CREATE PROCEDURE.
 type CreateFunction struct {
 	Name       TableName
 	Replace    bool
+	Procedure  bool
 	Parameters []FunctionParameter
 	Returns    *TypeName // nil if the output parameters determine the result
-	// Options uses PostgreSQL's option names. The body is the option "as".
-	Options []Option
+	RoutineOptions
+	// Standard is the body if it is written as RETURN or BEGIN ATOMIC.
+	Standard *StandardBody
 	// MySQL is set if the body is written in MySQL's dialect.
 	MySQL bool
+}
+
+// RoutineOptions are the options of CREATE FUNCTION and ALTER FUNCTION.
+type RoutineOptions struct {
+	// Options uses PostgreSQL's option names. A body that is written as a string is the option "as".
+	Options []Option
+	// Settings are the SET and RESET clauses in order.
+	Settings []RoutineSetting
+}
+
+// RoutineSetting is a SET or RESET clause of a routine.
+type RoutineSetting struct {
+	*Set
+	// FromCurrent is set for SET name FROM CURRENT.
+	FromCurrent bool
+}
+
+// StandardBody is the body of a SQL routine in the syntax of the SQL standard.
+type StandardBody struct {
+	// Statements are the statements of BEGIN ATOMIC. RETURN x is represented as SELECT x.
+	Statements []Node
+	// Return is set if the body is a single RETURN, without BEGIN ATOMIC.
+	Return bool
+}
+
+// AlterFunction is ALTER FUNCTION, PROCEDURE or ROUTINE with a list of options.
+type AlterFunction struct {
+	Kind ObjectKind
+	Name TableName
+	// Parameters are the types of the routine's parameters, or nil if the statement does not give them.
+	Parameters []*TypeName
+	RoutineOptions
 }
 
 // FunctionParameter is a parameter of CREATE FUNCTION.
@@ -339,6 +373,8 @@ const (
 	ObjectRole
 	ObjectType
 	ObjectFunction
+	ObjectProcedure
+	ObjectRoutine // a function or a procedure
 	ObjectMaterializedView
 	ObjectExtension
 	ObjectDomain
@@ -347,6 +383,11 @@ const (
 	ObjectDomainConstraint
 	ObjectOther
 )
+
+// IsRoutine reports whether an object of this kind is identified by a name and parameter types.
+func (k ObjectKind) IsRoutine() bool {
+	return k == ObjectFunction || k == ObjectProcedure || k == ObjectRoutine
+}
 
 // Drop is DROP for any kind of object that is identified by a name.
 type Drop struct {
@@ -464,6 +505,8 @@ type Rename struct {
 	IfExists bool
 	// RelationKind is the kind of Table for ObjectColumn and ObjectConstraint.
 	RelationKind ObjectKind
+	// Parameters are the types of a routine's parameters, or nil if the statement does not give them.
+	Parameters []*TypeName
 }
 
 // SetSchema is ALTER … SET SCHEMA.
@@ -472,6 +515,8 @@ type SetSchema struct {
 	Table    TableName
 	Schema   string
 	IfExists bool
+	// Parameters are the types of a routine's parameters, or nil if the statement does not give them.
+	Parameters []*TypeName
 }
 
 // AlterOwner is ALTER … OWNER TO for an object other than a relation.
@@ -645,6 +690,7 @@ func (*RefreshView) statement()            {}
 func (*CreateEnum) statement()             {}
 func (*CreateComposite) statement()        {}
 func (*CreateDomain) statement()           {}
+func (*AlterFunction) statement()          {}
 func (*CreateFunction) statement()         {}
 func (*AlterEnum) statement()              {}
 func (*AlterDomain) statement()            {}

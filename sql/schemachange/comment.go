@@ -46,8 +46,8 @@ func (env *Env) comment(ctx context.Context, s *parser.Comment) error {
 		return env.commentOn(ctx, t, s.Text)
 	case parser.ObjectDomainConstraint:
 		return env.commentInType(ctx, s)
-	case parser.ObjectFunction:
-		f, err := env.functionToAlter(ctx, s.Table, s.Parameters)
+	case parser.ObjectFunction, parser.ObjectProcedure, parser.ObjectRoutine:
+		f, err := env.ownedFunction(ctx, routineName{s.Kind, s.Table, s.Parameters})
 		if err != nil {
 			return err
 		}

@@ -3,6 +3,7 @@ package schemachange
 import (
 	"context"
 	"slices"
+	"strings"
 
 	"github.com/cairndb/cairn/sql/catalog"
 	"github.com/cairndb/cairn/sql/parser"
@@ -62,7 +63,7 @@ func (ds *descriptors) readsTemporary(ctx context.Context, ids []catalog.ID) (bo
 func (ds *descriptors) functionLike(ctx context.Context, f *catalog.Function) (*catalog.Function, error) {
 	all, err := ds.catalog.Newest().AllFunctions(ctx)
 	for _, o := range all {
-		if o.Schema == f.Schema && o.Display() == f.Display() {
+		if o.Schema == f.Schema && o.HasSignatureOf(f) {
 			return o, err
 		}
 	}
@@ -137,11 +138,7 @@ func (ds *descriptors) describe(ctx context.Context, d catalog.Descriptor) strin
 	case *catalog.Type:
 		return "type " + d.SQLName()
 	case *catalog.Function:
-		if found, err := ds.catalog.Functions(ctx, catalog.Name{Object: d.Name}); err != nil ||
-			!slices.ContainsFunc(found, func(f *catalog.Function) bool { return f.ID == d.ID }) {
-			return "function " + quote(ds.schemaName(d.Schema)) + "." + d.Display()
-		}
-		return "function " + d.Display()
+		return "function " + ds.functionSignature(ctx, d)
 	}
 	r, ok := d.(catalog.Relation)
 	if !ok {
@@ -154,6 +151,16 @@ func (ds *descriptors) describe(ctx context.Context, d catalog.Descriptor) strin
 		}
 	}
 	return catalog.KindName(d) + " " + quote(name)
+}
+
+// functionSignature formats a routine as regprocedure does, for example "sales.f(integer,text)".
+func (ds *descriptors) functionSignature(ctx context.Context, f *catalog.Function) string {
+	signature := quote(f.Name) + "(" + strings.ReplaceAll(f.Signature(), ", ", ",") + ")"
+	if found, err := ds.catalog.Functions(ctx, catalog.Name{Object: f.Name}); err != nil ||
+		!slices.ContainsFunc(found, func(visible *catalog.Function) bool { return visible.ID == f.ID }) {
+		return quote(ds.schemaName(f.Schema)) + "." + signature
+	}
+	return signature
 }
 
 func (ds *descriptors) describePolicy(ctx context.Context, p policyName) string {

@@ -26,7 +26,7 @@ func (env *Env) drop(ctx context.Context, s *parser.Drop) (string, error) {
 		return tag, env.dropTypes(ctx, s)
 	case parser.ObjectExtension:
 		return tag, env.dropExtensions(ctx, s)
-	case parser.ObjectFunction:
+	case parser.ObjectFunction, parser.ObjectProcedure, parser.ObjectRoutine:
 		return tag, env.dropFunctions(ctx, s)
 	}
 	return "", pgerror.Unsupported(tag)

@@ -47,12 +47,17 @@ type Session struct {
 	InternalAs func(ctx context.Context, role string, statement parser.Node) (affected int64, err error)
 	// ChangeSettings applies SET or RESET to the defaults of a role or database, with the checks of a session's SET.
 	ChangeSettings func(context.Context, catalog.Settings, *parser.Set) (catalog.Settings, error)
+	// ChangeRoutineSettings does the same for the SET clauses of a routine.
+	ChangeRoutineSettings func(context.Context, catalog.Settings, parser.RoutineSetting) (catalog.Settings, error)
 	// BeginTemporary gives the session the name of its new temporary schema, and the job that it must release when it
 	// ends.
 	BeginTemporary func(schema string, job int64)
 	// VacateDatabase waits for the other sessions of a database to end, and returns 55006 if they do not. If force is
 	// set, it terminates them.
 	VacateDatabase func(ctx context.Context, name string, force bool) error
+	// CheckFunctionBody validates the Body of a routine that the transaction has just stored. The Position of an error
+	// counts characters in that body, and CREATE FUNCTION translates it into a position in its own text.
+	CheckFunctionBody func(ctx context.Context, f *catalog.Function) error
 	// SkipFunctionBodies is set if check_function_bodies is off.
 	SkipFunctionBodies bool
 }

@@ -90,7 +90,9 @@ func handlerOf(statement parser.Node) handler {
 	case *parser.CreateDomain:
 		return withTag("CREATE DOMAIN", (*Env).createDomain, s)
 	case *parser.CreateFunction:
-		return withTag("CREATE FUNCTION", (*Env).createFunction, s)
+		return withTag(createFunctionTag(s), (*Env).createFunction, s)
+	case *parser.AlterFunction:
+		return withTag("ALTER "+kindName(s.Kind), (*Env).alterFunction, s)
 	case *parser.AlterEnum:
 		return withTag("ALTER TYPE", (*Env).alterEnum, s)
 	case *parser.AlterDomain:
@@ -162,6 +164,10 @@ func kindName(k parser.ObjectKind) string {
 		return "TYPE"
 	case parser.ObjectFunction:
 		return "FUNCTION"
+	case parser.ObjectProcedure:
+		return "PROCEDURE"
+	case parser.ObjectRoutine:
+		return "ROUTINE"
 	case parser.ObjectMaterializedView:
 		return "MATERIALIZED VIEW"
 	case parser.ObjectExtension:
@@ -215,7 +221,9 @@ func readOnlyName(statement parser.Node) string {
 	case *parser.CreateDomain:
 		return "CREATE DOMAIN"
 	case *parser.CreateFunction:
-		return "CREATE FUNCTION"
+		return createFunctionTag(s)
+	case *parser.AlterFunction:
+		return "ALTER " + kindName(s.Kind)
 	case *parser.AlterEnum:
 		return "ALTER TYPE"
 	case *parser.AlterDomain:

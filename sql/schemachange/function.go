@@ -2,144 +2,153 @@ package schemachange
 
 import (
 	"context"
+	"errors"
+	"fmt"
 	"slices"
 	"strconv"
 	"strings"
+	"unicode/utf8"
 
 	"github.com/cairndb/cairn/kv/version"
-	"github.com/cairndb/cairn/sql/bind"
 	"github.com/cairndb/cairn/sql/catalog"
 	"github.com/cairndb/cairn/sql/parser"
 	"github.com/cairndb/cairn/sql/pgerror"
 	"github.com/cairndb/cairn/sql/types"
 )
 
-// createFunction implements CREATE FUNCTION ... LANGUAGE SQL.
+// createFunction implements CREATE FUNCTION and CREATE PROCEDURE.
 func (env *Env) createFunction(ctx context.Context, s *parser.CreateFunction) error {
-	if !env.tx.db.Version().Active(version.Functions) {
-		return pgerror.Unsupported("CREATE FUNCTION before all nodes are upgraded")
+	if err := env.requireRoutines(createFunctionTag(s)); err != nil {
+		return err
 	}
-	schema, err := env.creationSchema(ctx, s.Name)
+	f, err := env.defineFunction(ctx, s)
 	if err != nil {
 		return err
+	}
+	old, err := env.objects.functionLike(ctx, f)
+	switch {
+	case err != nil:
+		return err
+	case old == nil:
+		err = env.create(ctx, f)
+	case !s.Replace:
+		return pgerror.Newf(pgerror.DuplicateFunction, "function %q already exists with same argument types", f.Name)
+	default:
+		err = env.replaceFunction(ctx, old, f)
+	}
+	if err != nil {
+		return err
+	}
+	if err := env.deps.registerUses(ctx, f); err != nil {
+		return err
+	}
+	// The body is checked last, because it may call the routine itself.
+	return env.checkBody(ctx, f)
+}
+
+func createFunctionTag(s *parser.CreateFunction) string {
+	if s.Procedure {
+		return "CREATE PROCEDURE"
+	}
+	return "CREATE FUNCTION"
+}
+
+// requireRoutines refuses a statement while a node of the cluster could still misread a routine's descriptor.
+func (env *Env) requireRoutines(statement string) error {
+	if !env.tx.db.Version().Active(version.Routines) {
+		return pgerror.Unsupported(statement + " before all nodes are upgraded")
+	}
+	return nil
+}
+
+// defineFunction returns the descriptor that a statement defines. It has no ID yet.
+func (env *Env) defineFunction(ctx context.Context, s *parser.CreateFunction) (*catalog.Function, error) {
+	schema, err := env.creationSchema(ctx, s.Name)
+	if err != nil {
+		return nil, err
 	}
 	f := &catalog.Function{
 		Header: catalog.Header{Name: s.Name.Name, Owner: env.auth.user}, Schema: schema.ID,
 		Database: env.catalog.CurrentDatabase().ID, Volatility: 'v', MySQL: s.MySQL,
 	}
-	f.ResolveTypesIn(env.catalog.TypeSet())
-	if err := env.functionOptions(f, s.Options); err != nil {
-		return err
+	if s.Procedure {
+		f.Form = catalog.ProcedureForm
+	}
+	if err := env.applyOptions(ctx, f, s.RoutineOptions); err != nil {
+		return nil, err
+	}
+	if err := env.setLanguage(f, s); err != nil {
+		return nil, err
 	}
 	for _, p := range s.Parameters {
 		if err := env.addParameter(ctx, f, p); err != nil {
-			return err
+			return nil, err
 		}
 	}
-	if err := env.returnType(ctx, f, s.Returns); err != nil {
-		return err
+	if err := env.setResult(ctx, f, s.Returns); err != nil {
+		return nil, err
 	}
+	f.ResolveTypesIn(env.catalog.TypeSet()) // Resolving the names may have read a newer schema.
+	if err := env.setBody(ctx, f, s); err != nil {
+		return nil, err
+	}
+	if err := checkRows(f); err != nil {
+		return nil, err
+	}
+	return f, checkSignature(f)
+}
+
+func invalidDefinition(format string, args ...any) *pgerror.Error {
+	return pgerror.Newf(pgerror.InvalidFunctionDefinition, format, args...)
+}
+
+func checkRows(f *catalog.Function) error {
 	if f.Rows != 0 && !f.ReturnsSet {
 		return pgerror.New(pgerror.InvalidParameterValue, "ROWS is not applicable when function does not return a set")
 	}
-	f.ResolveTypesIn(env.catalog.TypeSet()) // Resolving the names may have read a newer schema.
-	old, err := env.objects.functionLike(ctx, f)
-	if err != nil {
-		return err
-	}
-	if old == nil {
-		if err := env.checkBody(ctx, f); err != nil {
-			return err
-		}
-		if err := env.create(ctx, f); err != nil {
-			return err
-		}
-		return env.deps.registerUses(ctx, f)
-	}
-	if !s.Replace {
-		return pgerror.Newf(pgerror.DuplicateFunction, "function %q already exists with same argument types", f.Name)
-	}
-	if err := env.auth.requireOwner(old); err != nil {
-		return err
-	}
-	if old.Result((*types.T).String) != f.Result((*types.T).String) || len(old.Outputs()) != len(f.Outputs()) {
-		return pgerror.New(pgerror.InvalidFunctionDefinition, "cannot change return type of existing function").
-			WithHint("Use DROP FUNCTION %s first.", old.Display())
-	}
-	for i, p := range old.Inputs() {
-		if now := f.Inputs()[i]; p.Name != "" && p.Name != now.Name {
-			return pgerror.Newf(pgerror.InvalidFunctionDefinition, "cannot change name of input parameter %q", p.Name).
-				WithHint("Use DROP FUNCTION %s first.", old.Display())
-		}
-	}
-	if err := env.checkBody(ctx, f); err != nil {
-		return err
-	}
-	n := catalog.Clone(old)
-	n.Parameters, n.Body, n.Volatility, n.Strict, n.MySQL = f.Parameters, f.Body, f.Volatility, f.Strict, f.MySQL
-	n.Cost, n.Rows, n.Parallel = f.Cost, f.Rows, f.Parallel
-	if err := env.catalog.Write(ctx, n); err != nil {
-		return err
-	}
-	return env.deps.registerUses(ctx, n)
+	return nil
 }
 
-// checkBody binds a new function's query, unless check_function_bodies is off. Dumps turn it off because they create
-// functions before the tables that those read.
-func (env *Env) checkBody(ctx context.Context, f *catalog.Function) error {
-	if env.session.SkipFunctionBodies {
-		return nil
-	}
-	return bind.CheckFunction(env.binder.storedContext(ctx), f)
-}
-
-func (env *Env) functionOptions(f *catalog.Function, options []parser.Option) error {
-	language, body := "", false
-	for i, o := range options {
-		if slices.ContainsFunc(options[:i], func(earlier parser.Option) bool { return earlier.Name == o.Name }) {
+// applyOptions applies the options that CREATE FUNCTION and ALTER FUNCTION have in common.
+func (env *Env) applyOptions(ctx context.Context, f *catalog.Function, s parser.RoutineOptions) (err error) {
+	for i, o := range s.Options {
+		if f.Form == catalog.ProcedureForm && !slices.Contains([]string{"language", "as", "security", "transform"}, o.Name) {
+			return env.report.at(invalidDefinition("invalid attribute in procedure definition"), o.Position)
+		}
+		if slices.ContainsFunc(s.Options[:i], func(earlier parser.Option) bool { return earlier.Name == o.Name }) {
 			return env.report.at(pgerror.New(pgerror.Syntax, "conflicting or redundant options"), o.Position)
 		}
 		switch o.Name {
-		case "language":
-			language = strings.ToLower(o.Value)
-		case "as":
-			if len(o.List) != 1 {
-				return pgerror.New(pgerror.InvalidFunctionDefinition, "only one AS item needed for language \"sql\"")
-			}
-			f.Body, body = o.List[0], true
+		case "language", "as":
 		case "volatility":
 			f.Volatility = o.Value[0]
 		case "strict":
 			f.Strict = o.Value == "true"
 		case "security":
-			if o.Value == "true" {
-				return env.report.at(pgerror.Unsupported("SECURITY DEFINER"), o.Position)
-			}
+			f.SecurityDefiner = o.Value == "true"
 		case "parallel", "cost", "rows":
-			if err := recordPlannerHint(f, o); err != nil {
-				return err
-			}
+			err = recordPlannerHint(f, o)
 		case "leakproof":
-			if o.Value == "true" {
-				return env.report.at(pgerror.Unsupported("LEAKPROOF"), o.Position)
+			if f.Leakproof = o.Value == "true"; f.Leakproof && !env.auth.rights.Superuser() {
+				err = notPermitted("only superuser can define a leakproof function")
 			}
 		default:
-			return env.report.at(pgerror.Unsupported("CREATE FUNCTION … "+strings.ToUpper(o.Name)), o.Position)
+			err = env.report.at(pgerror.Unsupported("the option "+strings.ToUpper(o.Name)+" of a function"), o.Position)
+		}
+		if err != nil {
+			return err
 		}
 	}
-	switch {
-	case language == "":
-		return pgerror.New(pgerror.InvalidFunctionDefinition, "no language specified")
-	case language != "sql":
-		return pgerror.Unsupported("CREATE FUNCTION … LANGUAGE " + language)
-	case !body:
-		return pgerror.New(pgerror.InvalidFunctionDefinition, "no function body specified")
+	for _, set := range s.Settings {
+		if f.Settings, err = env.session.ChangeRoutineSettings(ctx, f.Settings, set); err != nil {
+			return err
+		}
 	}
 	return nil
 }
 
 // recordPlannerHint stores the option PARALLEL, COST or ROWS in the function's descriptor, so that pg_dump can
-// reproduce it. The planner ignores these options, because it inlines SQL functions.
+// reproduce it. The planner ignores these options.
 func recordPlannerHint(f *catalog.Function, o parser.Option) error {
 	if o.Name == "parallel" {
 		if o.Value != "safe" && o.Value != "restricted" && o.Value != "unsafe" {
@@ -160,191 +169,146 @@ func recordPlannerHint(f *catalog.Function, o parser.Option) error {
 	return nil
 }
 
-var parameterModes = map[parser.ParameterMode]catalog.Mode{
-	parser.ParameterIn: catalog.In, parser.ParameterOut: catalog.Out, parser.ParameterInOut: catalog.InOut,
-	parser.ParameterTable: catalog.TableColumn,
+func optionNamed(options []parser.Option, name string) *parser.Option {
+	if i := slices.IndexFunc(options, func(o parser.Option) bool { return o.Name == name }); i >= 0 {
+		return &options[i]
+	}
+	return nil
 }
 
-func (env *Env) addParameter(ctx context.Context, f *catalog.Function, p parser.FunctionParameter) error {
-	mode, ok := parameterModes[p.Mode]
-	if !ok {
-		return pgerror.Unsupported("a VARIADIC parameter")
+func (env *Env) setLanguage(f *catalog.Function, s *parser.CreateFunction) error {
+	o := optionNamed(s.Options, "language")
+	switch {
+	case o == nil && s.Standard == nil:
+		return invalidDefinition("no language specified")
+	case o == nil || o.Value == "sql":
+		f.Language = catalog.LanguageSQL
+	case o.Value == "plpgsql":
+		f.Language = catalog.LanguagePLpgSQL
+	case o.Value != "internal" && o.Value != "c":
+		return pgerror.Newf(pgerror.UndefinedObject, "language %q does not exist", o.Value)
+	case !env.auth.rights.Superuser():
+		return notPermitted("permission denied for language %s", o.Value)
+	case o.Value == "c" || s.Procedure:
+		return pgerror.Unsupported(createFunctionTag(s) + " … LANGUAGE " + o.Value)
+	default:
+		f.Language = catalog.LanguageInternal
 	}
-	t, err := env.usableFunctionType(ctx, p.Type)
-	if err != nil {
-		return err
+	return nil
+}
+
+func (env *Env) setBody(ctx context.Context, f *catalog.Function, s *parser.CreateFunction) error {
+	as := optionNamed(s.Options, "as")
+	switch {
+	case as == nil && s.Standard == nil:
+		return invalidDefinition("no function body specified")
+	case as != nil && s.Standard != nil:
+		return invalidDefinition("duplicate function body specified")
+	case as == nil && f.Language != catalog.LanguageSQL:
+		return invalidDefinition("inline SQL function body only valid for language SQL")
+	case as == nil:
+		return env.setStandardBody(ctx, f, s.Standard)
+	case len(as.List) != 1:
+		return invalidDefinition("only one AS item needed for language %q", f.Language.String())
 	}
-	for _, o := range f.Parameters {
-		// An input and an output may share a name, unless the output is a column of RETURNS TABLE.
-		if p.Name != "" && o.Name == p.Name &&
-			(o.Mode == mode || mode == catalog.TableColumn || o.Mode == catalog.InOut || mode == catalog.InOut) {
-			return pgerror.Newf(pgerror.InvalidFunctionDefinition, "parameter name %q used more than once", p.Name)
-		}
+	if f.Body = as.List[0]; f.Body == "" && f.Language == catalog.LanguageInternal {
+		f.Body = f.Name
 	}
-	parameter := catalog.Parameter{Name: p.Name, Mode: mode, Type: catalog.StoredTypeOf(t.WithTypmod(-1))}
+	return nil
+}
+
+func (env *Env) setStandardBody(context.Context, *catalog.Function, *parser.StandardBody) error {
+	return pgerror.Unsupported("CREATE FUNCTION with a SQL-standard body")
+}
+
+// replaceFunction stores f as the new version of the routine old, for CREATE OR REPLACE.
+func (env *Env) replaceFunction(ctx context.Context, old, f *catalog.Function) error {
+	if !env.auth.rights.Owns(old) {
+		return notPermitted("must be owner of function %s", old.Name)
+	}
+	if old.Form != f.Form {
+		return pgerror.New(pgerror.WrongObjectType, "cannot change routine kind").
+			WithDetail("%q is a %s.", old.Name, old.Form)
+	}
+	if e := incompatibleChange(old, f); e != nil {
+		return e.WithHint("Use DROP %s %s first.", strings.ToUpper(old.Form.String()),
+			env.objects.functionSignature(ctx, old))
+	}
+	f.Header = catalog.Clone(old).Header
+	return env.catalog.Write(ctx, f)
+}
+
+// incompatibleChange returns the reason why existing calls of the routine old could not call f, or nil.
+func incompatibleChange(old, f *catalog.Function) *pgerror.Error {
+	sameColumn := func(a, b catalog.Parameter) bool { return a.Name == b.Name && a.Type == b.Type }
+	switch changed := old.Return != f.Return || old.ReturnsSet != f.ReturnsSet; {
+	case changed && f.Form == catalog.ProcedureForm:
+		return invalidDefinition("cannot change whether a procedure has output parameters")
+	case changed:
+		return invalidDefinition("cannot change return type of existing function")
+	case f.Return.OID == types.RecordOID && !slices.EqualFunc(old.Outputs(), f.Outputs(), sameColumn):
+		return invalidDefinition("cannot change return type of existing function").
+			WithDetail("Row type defined by OUT parameters is different.")
+	}
 	inputs := f.Inputs()
-	switch {
-	case mode == catalog.Out || mode == catalog.TableColumn:
-		if p.Default != nil {
-			return pgerror.New(pgerror.InvalidFunctionDefinition, "only input parameters can have default values")
+	for i, p := range old.Inputs() {
+		switch now := inputs[i]; {
+		case p.Name != "" && p.Name != now.Name:
+			return invalidDefinition("cannot change name of input parameter %q", p.Name)
+		case p.Default != "" && now.Default == "":
+			return invalidDefinition("cannot remove parameter defaults from existing function")
+		case p.DefaultType != nil && *p.DefaultType != *now.DefaultType:
+			return invalidDefinition("cannot change data type of existing parameter default value")
 		}
-	case p.Default != nil:
-		b, err := env.binder.bindWith(env.binder.planContext(ctx), nil, p.Default, t, "DEFAULT expressions")
-		if err != nil {
-			return err
-		}
-		parameter.Default = b.text
-	case len(inputs) > 0 && inputs[len(inputs)-1].Default != "":
-		return pgerror.New(pgerror.InvalidFunctionDefinition,
-			"input parameters after one with a default value must also have defaults")
 	}
-	f.Parameters = append(f.Parameters, parameter)
 	return nil
 }
 
-// functionType resolves the type of a parameter or result.
-func (env *Env) functionType(ctx context.Context, n *parser.TypeName) (*types.T, error) {
-	if n.Percent {
-		return nil, env.report.at(pgerror.Unsupported("%TYPE"), n.Position)
-	}
-	t, err := catalog.TypeNamed(ctx, env.catalog, n.Names, integersOf(n.Modifiers), n.ArrayDepth)
-	switch {
-	case err != nil:
-		return nil, env.report.at(err, n.Position)
-	case t.HasDomain():
-		return nil, env.report.at(pgerror.Unsupported("a domain as a function's type"), n.Position)
-	case t.IsPseudo() && t.OID != types.RecordOID:
-		return nil, env.report.at(pgerror.Unsupported("a function written in SQL with the type "+t.String()),
-			n.Position)
-	}
-	return t, nil
-}
-
-// usableFunctionType is functionType for a new function, whose owner needs the USAGE privilege on the type.
-func (env *Env) usableFunctionType(ctx context.Context, n *parser.TypeName) (*types.T, error) {
-	t, err := env.functionType(ctx, n)
-	if err != nil {
-		return nil, err
-	}
-	return t, env.auth.requireTypeUsage(ctx, t)
-}
-
-// returnType sets a function's result type, and checks it against the output parameters.
-func (env *Env) returnType(ctx context.Context, f *catalog.Function, n *parser.TypeName) error {
-	outputs := f.Outputs()
-	implied := catalog.StoredTypeOf(types.Record)
-	if len(outputs) == 1 {
-		implied = outputs[0].Type
-	}
-	if n == nil {
-		if len(outputs) == 0 {
-			return pgerror.New(pgerror.InvalidFunctionDefinition, "function result type must be specified")
+// checkBody validates the body of a routine that has been stored, unless check_function_bodies is off. Dumps turn it
+// off because they create functions before the tables that those read.
+func (env *Env) checkBody(ctx context.Context, f *catalog.Function) error {
+	if f.Language == catalog.LanguageInternal {
+		o, err := f.Overload()
+		if err == nil {
+			_, err = types.InternalFunction(f.Body, o.Args, o.Return, f.ReturnsSet)
 		}
-		f.Return = implied
-		return nil
-	}
-	f.ReturnsSet = n.SetOf
-	if len(outputs) > 0 && outputs[len(outputs)-1].Mode == catalog.TableColumn {
-		f.Return = implied // for RETURNS TABLE, the columns determine the type
-		return nil
-	}
-	t, err := env.usableFunctionType(ctx, n)
-	if err != nil {
 		return err
 	}
-	f.Return = catalog.StoredTypeOf(t.WithTypmod(-1))
-	switch {
-	case len(outputs) > 0 && f.Return != implied:
-		return pgerror.Newf(pgerror.InvalidFunctionDefinition,
-			"function result type must be %s because of OUT parameters", f.TypeName(implied))
-	case len(outputs) == 0 && t.OID == types.RecordOID:
-		return env.report.at(pgerror.Unsupported("a function written in SQL that returns record"), n.Position)
+	if env.session.SkipFunctionBodies {
+		return nil
 	}
-	return nil
+	err := env.session.CheckFunctionBody(ctx, f)
+	e, ok := errors.AsType[*pgerror.Error](err)
+	if !ok {
+		return err
+	}
+	inStatement := *e
+	if inStatement.Position = positionInLiteral(env.report.text, f.Body, e.Position); e.Position == 0 &&
+		f.Language == catalog.LanguageSQL {
+		inStatement.Where = fmt.Sprintf("SQL function %q", f.Name)
+	}
+	return &inStatement
 }
 
-func (env *Env) dropFunctions(ctx context.Context, s *parser.Drop) error {
-	r := env.newRemoval()
-	r.cascade = s.Cascade
-	for i, name := range s.Names {
-		f, err := env.findFunction(ctx, name, s.Parameters[i])
-		if pgerror.Code(err) == pgerror.UndefinedFunction && s.IfExists {
-			signature := display(name) + "()"
-			if s.Parameters[i] != nil {
-				signature = display(name) + "(" + env.writtenTypes(ctx, s.Parameters[i]) + ")"
+// positionInLiteral translates a position in body into a position in text, which contains body as a string constant.
+// Both count characters from 1. The result is 0 if position is 0, or if the constant cannot be identified.
+func positionInLiteral(text, body string, position int32) int32 {
+	if position <= 0 {
+		return 0
+	}
+	before := []rune(body)
+	before = before[:min(int(position)-1, len(before))]
+	for _, delimiter := range []string{"$", "'"} {
+		written := func(s string) string {
+			if delimiter == "'" {
+				return strings.ReplaceAll(s, "'", "''")
 			}
-			env.report.notice(pgerror.SuccessfulCompletion, "function %s does not exist, skipping", signature)
-			continue
+			return s
 		}
-		if err != nil {
-			return err
-		}
-		if err := env.auth.requireMayDrop(ctx, f); pgerror.Code(err) == pgerror.InsufficientPrivilege {
-			return notPermitted("must be owner of function %s", display(name))
-		} else if err != nil {
-			return err
-		}
-		r.add(f)
-	}
-	return r.run(ctx, len(s.Names) > 1)
-}
-
-// writtenTypes formats a list of parameter types for a message.
-func (env *Env) writtenTypes(ctx context.Context, parameters []*parser.TypeName) string {
-	names := make([]string, len(parameters))
-	for i, n := range parameters {
-		names[i] = strings.Join(n.Names, ".")
-		if t, err := env.functionType(ctx, n); err == nil {
-			names[i] = t.SQLName
+		literal := delimiter + written(body) + delimiter
+		if i := strings.Index(text, literal); i >= 0 && strings.Count(text, literal) == 1 {
+			return int32(utf8.RuneCountInString(text[:i]+delimiter+written(string(before)))) + 1
 		}
 	}
-	return strings.Join(names, ",")
-}
-
-// functionToAlter finds the user-defined function that a statement changes, like findFunction. If the name is that of a
-// built-in function, which PostgreSQL would allow to be changed, it reports an unsupported feature instead of a missing
-// function.
-func (env *Env) functionToAlter(
-	ctx context.Context, name parser.TableName, parameters []*parser.TypeName,
-) (*catalog.Function, error) {
-	f, err := env.findFunction(ctx, name, parameters)
-	if pgerror.Code(err) == pgerror.UndefinedFunction && len(types.Functions(name.Name)) > 0 &&
-		(name.Schema == "" || name.Schema == catalog.PgCatalogSchemaName) {
-		err = pgerror.Unsupported("changing a built-in function")
-	}
-	return f, err
-}
-
-// findFunction finds a function by name and parameter types, or by name alone if parameters is nil.
-func (env *Env) findFunction(
-	ctx context.Context, name parser.TableName, parameters []*parser.TypeName,
-) (*catalog.Function, error) {
-	found, err := env.catalog.Functions(ctx, nameOf(name))
-	if err != nil {
-		return nil, err
-	}
-	if parameters == nil {
-		switch {
-		case len(found) == 1:
-			return found[0], nil
-		case len(found) > 1:
-			return nil, pgerror.Newf(pgerror.AmbiguousFunction, "function name %q is not unique", display(name)).
-				WithHint("Specify the argument list to select the function unambiguously.")
-		}
-		return nil, pgerror.Newf(pgerror.UndefinedFunction, "could not find a function named %q", display(name))
-	}
-	wanted := make([]string, len(parameters))
-	for i, n := range parameters {
-		t, err := env.functionType(ctx, n)
-		if err != nil {
-			return nil, err
-		}
-		wanted[i] = t.SQLName
-	}
-	for _, f := range found {
-		if f.Signature() == strings.Join(wanted, ", ") {
-			return f, nil
-		}
-	}
-	return nil, catalog.UndefinedFunction(display(name) + "(" + strings.Join(wanted, ", ") + ")")
+	return 0
 }

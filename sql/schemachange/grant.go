@@ -11,7 +11,6 @@ import (
 	"github.com/cairndb/cairn/sql/catalog"
 	"github.com/cairndb/cairn/sql/parser"
 	"github.com/cairndb/cairn/sql/pgerror"
-	"github.com/cairndb/cairn/sql/types"
 )
 
 // grant runs GRANT and REVOKE on objects.
@@ -21,7 +20,7 @@ func (env *Env) grant(ctx context.Context, s *parser.Grant) (string, error) {
 	} else if other {
 		return "", pgerror.New(pgerror.FeatureNotSupported, "grantor must be current user")
 	}
-	if s.AllInSchema && s.Kind == parser.ObjectFunction { // The privileges are checked even if there is no function.
+	if s.AllInSchema && s.Kind.IsRoutine() { // The privileges are checked even if there is no function.
 		if _, _, err := env.wantedPrivileges(s, &catalog.Function{}); err != nil {
 			return "", err
 		}
@@ -67,12 +66,8 @@ func (env *Env) grantedObjects(ctx context.Context, s *parser.Grant, i int) ([]c
 		return one(env.objects.schemaNamed(ctx, name.Name))
 	case parser.ObjectDatabase:
 		return one(env.objects.databaseNamed(ctx, name.Name))
-	case parser.ObjectFunction:
-		f, err := env.findFunction(ctx, name, s.Parameters[i])
-		if err != nil && len(types.Functions(name.Name)) > 0 {
-			err = pgerror.Unsupported("changing the privileges of a built-in function")
-		}
-		return one(f, err)
+	case parser.ObjectFunction, parser.ObjectProcedure, parser.ObjectRoutine:
+		return one(env.findFunction(ctx, routineName{s.Kind, name, s.Parameters[i]}))
 	case parser.ObjectTable, parser.ObjectSequence:
 		r, err := env.catalog.Relation(ctx, nameOf(name))
 		if err == nil && r == nil {
@@ -108,6 +103,9 @@ func (env *Env) allInSchema(ctx context.Context, name string, kind parser.Object
 	model, _ := modelOf(kind)
 	all, err := env.catalog.Newest().EveryDescriptor(ctx)
 	return slices.DeleteFunc(all, func(d catalog.Descriptor) bool {
+		if f, ok := d.(*catalog.Function); ok && !isOfKind(f, kind) {
+			return true
+		}
 		r, ok := d.(catalog.Relation)
 		return !ok || r.SchemaOf() != schema.ID || catalog.ClassOf(d) != catalog.ClassOf(model)
 	}), err
@@ -117,6 +115,7 @@ func (env *Env) allInSchema(ctx context.Context, name string, kind parser.Object
 func modelOf(kind parser.ObjectKind) (catalog.Descriptor, string) {
 	model := modelOfClass(map[parser.ObjectKind]byte{
 		parser.ObjectSequence: 'S', parser.ObjectFunction: 'f', parser.ObjectType: 'T', parser.ObjectSchema: 'n',
+		parser.ObjectProcedure: 'f', parser.ObjectRoutine: 'f',
 	}[kind])
 	if kind == parser.ObjectTable {
 		return model, "relation"

@@ -215,8 +215,8 @@ func (env *Env) changeOwnerOf(ctx context.Context, s *parser.AlterOwner) error {
 			return err
 		}
 		d = t
-	case parser.ObjectFunction:
-		if d, err = env.functionToAlter(ctx, s.Name, s.Parameters); err != nil {
+	case parser.ObjectFunction, parser.ObjectProcedure, parser.ObjectRoutine:
+		if d, err = env.findFunction(ctx, routineName{s.Kind, s.Name, s.Parameters}); err != nil {
 			return err
 		}
 	case parser.ObjectStatistics:

@@ -86,6 +86,10 @@ const (
 	AnyMultirangeOID         OID = 4537
 	AnyCompatibleArrayOID    OID = 5078
 	AnyCompatibleNonArrayOID OID = 5079
+	AnyCompatibleRangeOID    OID = 5080
+	EventTriggerOID          OID = 3838
+
+	AnyCompatibleMultirangeOID OID = 4538
 )
 
 // The built-in types, without modifiers. Their names, sizes and categories come from pgdata/types.tsv.
@@ -174,6 +178,10 @@ var (
 	AnyCompatible         = builtin(AnyCompatibleOID, BytesFamily)
 	AnyCompatibleArray    = builtin(AnyCompatibleArrayOID, ArrayFamily)
 	AnyCompatibleNonArray = builtin(AnyCompatibleNonArrayOID, BytesFamily)
+	AnyCompatibleRange    = builtin(AnyCompatibleRangeOID, RangeFamily)
+	EventTrigger          = builtin(EventTriggerOID, BytesFamily)
+
+	AnyCompatibleMultirange = builtin(AnyCompatibleMultirangeOID, MultirangeFamily)
 )
 
 // The range types, each with its subtype and the OID of its multirange type.

@@ -93,6 +93,14 @@ type Overload struct {
 	// an aggregate skips the row.
 	CalledOnNull bool
 
+	// UserDefined is set for a function that CREATE FUNCTION has defined. It has no implementation of its own, and its
+	// Defaults are placeholders, because the binder supplies their expressions. DefaultTypes are their types.
+	UserDefined  bool
+	DefaultTypes []*T
+	// PathPosition is the position of the function's schema in the search path, relative to pg_catalog. Of two
+	// functions that take the same arguments, a call resolves to the one with the lower position.
+	PathPosition int
+
 	// One of these fields implements the overload. Those that take types are called once at bind time, with the actual
 	// argument and result types.
 	Eval       EvalFunc
@@ -145,6 +153,10 @@ type Bound struct {
 	CalledOnNull bool
 	// VariadicArray is set if the call passed an array with the VARIADIC keyword.
 	VariadicArray bool
+	// Routine is set if Eval or Rows runs a user-defined function in the session. Args then has one entry for each
+	// parameter, and Collected is the number of trailing arguments of the call that form the variadic parameter's array.
+	Routine   *RoutineCall
+	Collected int
 
 	Eval           EvalFunc
 	Rows           RowsFunc

@@ -30,6 +30,8 @@ type candidate struct {
 	order    []int
 	defaults int // the number of trailing parameters that take their defaults
 	expanded bool
+	// ambiguous is set if another user-defined function takes the same arguments and neither is preferred.
+	ambiguous bool
 }
 
 // ResolveFunction resolves a function call. args are the argument types, with Unknown for untyped literals and
@@ -44,36 +46,60 @@ func ResolveFunction(name string, args []*T, argNames []string, variadic bool) (
 // ResolveAmong is like ResolveFunction, but chooses among the given overloads instead of the built-in ones.
 func ResolveAmong(functions []*Overload, name string, args []*T, argNames []string, variadic bool) (*Bound, error) {
 	candidates := functionCandidates(functions, args, argNames, variadic)
-	for _, c := range candidates { // An exact match wins.
-		if sameTypes(c.args, args) {
-			return bind(c, args, variadic)
+	var matching []*candidate
+	if exact := exactCandidate(candidates, args); exact != nil {
+		matching = []*candidate{exact}
+	} else {
+		if len(args) == 1 && !variadic && !hasNames(argNames) {
+			if b := castAsFunction(name, args[0]); b != nil {
+				return b, nil
+			}
 		}
+		matching = matchingCandidates(candidates, args)
 	}
-	if len(args) == 1 && !variadic && !hasNames(argNames) {
-		if b := castAsFunction(name, args[0]); b != nil {
-			return b, nil
-		}
-	}
-	matching := matchingCandidates(candidates, args)
 	if len(matching) > 1 {
 		if best := selectCandidate(matching, args); best != nil {
 			matching = []*candidate{best}
 		}
 	}
 	signature := func() string { return name + "(" + ArgumentList(args, argNames) + ")" }
-	switch len(matching) {
-	case 0:
+	switch {
+	case len(matching) == 0:
 		if len(functions) == 0 && typesByName[name] == nil && strings.Contains(functionNames, "\n"+name+"\n") {
 			return nil, pgerror.Unsupported("function " + name)
 		}
 		return nil, pgerror.Newf(pgerror.UndefinedFunction, "function %s does not exist", signature()).
 			WithHint(
 				"No function matches the given name and argument types. You might need to add explicit type casts.")
-	case 1:
+	case len(matching) > 1 || matching[0].ambiguous:
+	case matching[0].overload.UserDefined:
+		return bindRoutine(matching[0], args, variadic)
+	default:
 		return bind(matching[0], args, variadic)
 	}
 	return nil, pgerror.Newf(pgerror.AmbiguousFunction, "function %s is not unique", signature()).
 		WithHint("Could not choose a best candidate function. You might need to add explicit type casts.")
+}
+
+// exactCandidate returns the candidate whose parameters have the types of the arguments, or nil. A parameter of an
+// argument's domain is preferred to one of the domain's base type.
+func exactCandidate(candidates []*candidate, args []*T) (onBaseTypes *candidate) {
+	for _, c := range candidates {
+		switch {
+		case !sameTypes(c.args, args):
+		case sameDeclaredTypes(c.args, args):
+			return c
+		case onBaseTypes == nil && !slices.ContainsFunc(c.args, isDomain):
+			onBaseTypes = c
+		}
+	}
+	return onBaseTypes
+}
+
+func isDomain(t *T) bool { return t.DeclaredOID() != t.OID }
+
+func sameDeclaredTypes(a, b []*T) bool {
+	return slices.EqualFunc(a, b, func(x, y *T) bool { return x.DeclaredOID() == y.DeclaredOID() })
 }
 
 func hasNames(argNames []string) bool {
@@ -90,13 +116,14 @@ func ArgumentList(args []*T, argNames []string) string {
 		if i < len(argNames) && argNames[i] != "" {
 			b.WriteString(argNames[i] + " => ")
 		}
-		b.WriteString(t.SQLName)
+		b.WriteString(t.SignatureName())
 	}
 	return b.String()
 }
 
 // functionCandidates returns the overloads that accept the call's number of arguments. Of two with the same argument
-// types, it prefers the one that is not variadic, and then the one that uses fewer defaults.
+// types, it prefers the one that comes first in the search path, and then the one that is not variadic. Among built-in
+// functions, it finally prefers the one that uses fewer defaults.
 func functionCandidates(functions []*Overload, args []*T, argNames []string, variadic bool) []*candidate {
 	var found []*candidate
 	for _, o := range functions {
@@ -104,11 +131,25 @@ func functionCandidates(functions []*Overload, args []*T, argNames []string, var
 		if c == nil {
 			continue
 		}
-		duplicate := slices.IndexFunc(found, func(other *candidate) bool { return sameTypes(other.args, c.args) })
+		duplicate := slices.IndexFunc(found, func(other *candidate) bool {
+			return sameDeclaredTypes(other.args, c.args)
+		})
 		if duplicate < 0 {
 			found = append(found, c)
-		} else if old := found[duplicate]; old.expanded && !c.expanded ||
-			old.expanded == c.expanded && old.defaults > c.defaults {
+			continue
+		}
+		switch old := found[duplicate]; {
+		case old.overload.PathPosition != o.PathPosition:
+			if o.PathPosition < old.overload.PathPosition {
+				found[duplicate] = c
+			}
+		case old.expanded != c.expanded:
+			if old.expanded {
+				found[duplicate] = c
+			}
+		case old.overload.UserDefined && o.UserDefined:
+			old.ambiguous = true
+		case old.defaults > c.defaults:
 			found[duplicate] = c
 		}
 	}
@@ -117,11 +158,14 @@ func functionCandidates(functions []*Overload, args []*T, argNames []string, var
 
 func layOut(o *Overload, n int, argNames []string, variadic bool) *candidate {
 	if hasNames(argNames) {
+		if o.UserDefined && o.Variadic && !variadic {
+			return nil // Named notation cannot spread the arguments of a variadic parameter.
+		}
 		return layOutNamed(o, n, argNames)
 	}
 	parameters := len(o.Args)
 	if variadic {
-		if !o.Variadic || n != parameters {
+		if !o.Variadic && !o.UserDefined || n != parameters {
 			return nil
 		}
 		return &candidate{overload: o, args: o.Args}
@@ -201,21 +245,23 @@ func candidateMatches(c *candidate, args []*T) bool {
 	}
 	if polymorphic {
 		_, err := resolvePolymorphic(c.args, args, nil)
-		return err == nil || err == errUnknownPolymorphic
+		return err == nil || isUndetermined(err)
 	}
 	return true
 }
 
 // selectCandidate corresponds to PostgreSQL's func_select_candidate. It returns nil if the call is ambiguous.
 func selectCandidate(candidates []*candidate, args []*T) *candidate {
-	exact := func(c *candidate, i int) bool { return args[i].OID != UnknownOID && c.args[i].OID == args[i].OID }
+	exact := func(c *candidate, i int) bool {
+		return args[i].OID != UnknownOID && c.args[i].DeclaredOID() == args[i].OID
+	}
 	candidates = withMostMatches(candidates, args, exact)
 	if len(candidates) == 1 {
 		return candidates[0]
 	}
 	candidates = withMostMatches(candidates, args, func(c *candidate, i int) bool {
 		return args[i].OID != UnknownOID &&
-			(exact(c, i) || c.args[i].Preferred && c.args[i].Category == args[i].Category)
+			(exact(c, i) || c.args[i].Preferred && !isDomain(c.args[i]) && c.args[i].Category == args[i].Category)
 	})
 	if len(candidates) == 1 {
 		return candidates[0]

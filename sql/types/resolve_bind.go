@@ -79,6 +79,12 @@ func (b *Bound) addGuard() {
 // SetReturn gives a function that returns records the row type of a column definition list.
 func (b *Bound) SetReturn(t *T) {
 	b.Return = t
+	if b.Routine != nil {
+		call := *b.Routine
+		call.Return, call.Columns = t, t.Fields
+		b.callRoutine(&call)
+		return
+	}
 	if b.Bind == nil && b.BindRows == nil {
 		return
 	}

@@ -1,6 +1,9 @@
 package types
 
 import (
+	"errors"
+	"strings"
+
 	"github.com/cairndb/cairn/sql/pgerror"
 )
 
@@ -8,7 +11,7 @@ import (
 func (t *T) IsPolymorphic() bool {
 	switch t.OID {
 	case AnyRangeOID, AnyMultirangeOID, AnyElementOID, AnyArrayOID, AnyNonArrayOID, AnyEnumOID, AnyCompatibleOID,
-		AnyCompatibleArrayOID, AnyCompatibleNonArrayOID:
+		AnyCompatibleArrayOID, AnyCompatibleNonArrayOID, AnyCompatibleRangeOID, AnyCompatibleMultirangeOID:
 		return true
 	}
 	return false
@@ -22,11 +25,18 @@ func mismatch(format string, args ...any) *pgerror.Error {
 // function still counts as a match during overload resolution.
 var errUnknownPolymorphic = mismatch("could not determine polymorphic type because input has type unknown")
 
+// isUndetermined reports whether err says that a call does not determine a polymorphic type.
+func isUndetermined(err error) bool {
+	e, ok := errors.AsType[*pgerror.Error](err)
+	return ok && strings.HasPrefix(e.Message, "could not ")
+}
+
 // polymorphism holds the concrete types that a signature's polymorphic types have in one call.
 type polymorphism struct {
 	element, compatible *T
 	array               *T // the type of anyarray, if an argument determines it
 	ranges              *T // the type of anyrange, if an argument determines it
+	compatibleRange     *T // the type of anycompatiblerange, if an argument determines it
 }
 
 // resolve returns the concrete type for a declared type, or nil if the call does not determine it.
@@ -46,6 +56,13 @@ func (p polymorphism) resolve(declared *T) *T {
 			return nil
 		}
 		return p.ranges.Multirange
+	case AnyCompatibleRangeOID:
+		return p.compatibleRange
+	case AnyCompatibleMultirangeOID:
+		if p.compatibleRange == nil {
+			return nil
+		}
+		return p.compatibleRange.Multirange
 	case AnyArrayOID:
 		if p.array != nil {
 			return p.array
@@ -57,6 +74,21 @@ func (p polymorphism) resolve(declared *T) *T {
 		return nil
 	}
 	return arrayOfElement(element)
+}
+
+// undetermined returns the error for a declared type for which resolve has returned nil.
+func (p polymorphism) undetermined(declared *T) error {
+	element := p.element
+	if declared.IsCompatibleFamily() {
+		element = p.compatible
+	}
+	switch {
+	case declared.Family == RangeFamily || declared.Family == MultirangeFamily:
+		return mismatch("could not determine polymorphic type %s because input has type unknown", declared.SQLName)
+	case declared.Family == ArrayFamily && element != nil:
+		return pgerror.Newf(pgerror.UndefinedObject, "could not find array type for data type %s", element.SQLName)
+	}
+	return errUnknownPolymorphic
 }
 
 // arrayOfElement returns the array type with the given element type. Unlike ArrayTypeOf, it returns nil for an element
@@ -80,7 +112,7 @@ func resolvePolymorphic(declared, actual []*T, ret *T) (concrete []*T, err error
 	for i, d := range declared {
 		concrete[i] = p.resolve(d)
 		if concrete[i] == nil {
-			return nil, errUnknownPolymorphic
+			return nil, p.undetermined(d)
 		}
 		if d.IsPolymorphic() && concrete[i].OID == actual[i].OID {
 			concrete[i] = actual[i]
@@ -89,142 +121,150 @@ func resolvePolymorphic(declared, actual []*T, ret *T) (concrete []*T, err error
 	if ret != nil {
 		r := p.resolve(ret)
 		if r == nil {
-			return nil, errUnknownPolymorphic
+			return nil, p.undetermined(ret)
 		}
 		concrete = append(concrete, r)
 	}
 	return concrete, nil
 }
 
-func inferPolymorphism(declared, actual []*T) (polymorphism, error) {
-	var p polymorphism
-	var array *T
-	var compatible []*T
-	simple, compatibles, nonArray := false, false, false
-	for i, d := range declared {
-		a := actual[i]
-		unknown := a.OID == UnknownOID
-		switch d.OID {
-		case AnyElementOID, AnyNonArrayOID, AnyEnumOID:
-			simple = true
-			nonArray = nonArray || d.OID == AnyNonArrayOID
-			if unknown {
-				continue
-			}
-			if d.OID == AnyEnumOID && !a.IsEnum() {
-				return p, mismatch("type matched to anyenum is not an enum type: %s", a.SQLName)
-			}
-			if p.element != nil && p.element.OID != a.OID {
-				return p, mismatch("arguments declared \"%s\" are not all alike", "anyelement").
-					WithDetail("%s versus %s", p.element.SQLName, a.SQLName)
-			}
-			p.element = a.WithTypmod(-1)
-		case AnyArrayOID:
-			simple = true
-			if unknown {
-				continue
-			}
-			if array != nil && array.OID != a.OID {
-				return p, mismatch("arguments declared \"%s\" are not all alike", "anyarray").
-					WithDetail("%s versus %s", array.SQLName, a.SQLName)
-			}
-			array = a
-		case AnyRangeOID, AnyMultirangeOID:
-			if simple = true; unknown {
-				continue
-			}
-			if err := p.inferRange(d, a); err != nil {
-				return p, err
-			}
-		case AnyCompatibleOID, AnyCompatibleNonArrayOID:
-			compatibles = true
-			if !unknown {
-				compatible = append(compatible, a)
-			}
-			if d.OID == AnyCompatibleNonArrayOID && isTrueArray(a) {
-				return p, mismatch("type matched to anycompatiblenonarray is an array type: %s", a.SQLName)
-			}
-		case AnyCompatibleArrayOID:
-			compatibles = true
-			if unknown {
-				continue
-			}
-			if !isTrueArray(a) {
-				return p, mismatch("argument declared %s is not an array but type %s", "anycompatiblearray", a.SQLName)
-			}
-			compatible = append(compatible, a.Elem)
-		}
+func inferPolymorphism(declared, actual []*T) (p polymorphism, err error) {
+	if err := p.inferCompatible(declared, actual); err != nil {
+		return p, err
 	}
-	if simple {
-		if array != nil {
-			if !isTrueArray(array) {
-				return p, mismatch("argument declared %s is not an array but type %s", "anyarray", array.SQLName)
-			}
-			if p.element != nil && p.element.OID != array.Elem.OID {
-				return p, mismatch("argument declared %s is not consistent with argument declared %s", "anyarray",
-					"anyelement").
-					WithDetail("%s versus %s", array.SQLName, p.element.SQLName)
-			}
-			p.element, p.array = array.Elem.WithTypmod(-1), array.WithTypmod(-1)
-		}
-		if p.ranges != nil {
-			if p.element != nil && p.element.OID != p.ranges.Subtype.OID {
-				return p, mismatch("argument declared %s is not consistent with argument declared %s", "anyrange",
-					"anyelement").
-					WithDetail("%s versus %s", p.ranges.SQLName, p.element.SQLName)
-			}
-			p.element = p.ranges.Subtype
-		}
-		if p.element == nil {
-			return p, errUnknownPolymorphic
-		}
-		if nonArray && isTrueArray(p.element) {
-			return p, mismatch("type matched to anynonarray is an array type: %s", p.element.SQLName)
-		}
-	}
-	if compatibles {
-		if len(compatible) == 0 {
-			p.compatible = Text
-			return p, nil
-		}
-		t, err := UnifyTypes("", compatible)
-		if err != nil {
-			return p, err
-		}
-		p.compatible = t.WithTypmod(-1)
-		for i, d := range declared {
-			if a := actual[i]; a.OID != UnknownOID && d.IsPolymorphic() {
-				if concrete := p.resolve(d); concrete == nil ||
-					!canCoerce(a, concrete, ImplicitCast) && isCompatible(d) {
-					return p, mismatch("arguments of anycompatible family cannot be cast to a common type")
-				}
-			}
-		}
-	}
-	return p, nil
+	return p, p.inferSimple(declared, actual)
 }
 
-// inferRange processes an argument that is declared as anyrange or anymultirange.
-func (p *polymorphism) inferRange(declared, actual *T) error {
-	r := actual
-	switch {
-	case actual.Family != declared.Family:
-		kind := "range"
-		if declared.OID == AnyMultirangeOID {
-			kind = "multirange"
+// inferSimple processes the arguments of the family of anyelement, which must agree exactly.
+func (p *polymorphism) inferSimple(declared, actual []*T) error {
+	present, nonArray := false, false
+	for i, d := range declared {
+		if !d.IsPolymorphic() || d.IsCompatibleFamily() {
+			continue
 		}
-		return mismatch("argument declared %s is not a %s type but type %s", declared.SQLName, kind, actual.SQLName)
-	case declared.OID == AnyMultirangeOID:
-		r = actual.Subtype
+		a := actual[i]
+		present, nonArray = true, nonArray || d.OID == AnyNonArrayOID
+		switch {
+		case a.OID == UnknownOID:
+		case d.OID == AnyArrayOID:
+			if p.array != nil && p.array.OID != a.OID {
+				return notAlike(d, p.array, a)
+			}
+			p.array = a.AsDomain(nil).WithTypmod(-1)
+		case d.OID == AnyRangeOID || d.OID == AnyMultirangeOID:
+			if err := inferRange(&p.ranges, d, a); err != nil {
+				return err
+			}
+		case d.OID == AnyEnumOID && !a.IsEnum():
+			return mismatch("type matched to anyenum is not an enum type: %s", a.SQLName)
+		case p.element != nil && p.element.OID != a.OID:
+			return notAlike(AnyElement, p.element, a)
+		default:
+			p.element = a.WithTypmod(-1)
+		}
 	}
-	if p.ranges != nil && p.ranges.OID != r.OID {
-		return mismatch("arguments declared \"%s\" are not all alike", declared.SQLName).
-			WithDetail("%s versus %s", p.ranges.SQLName, r.SQLName)
+	inconsistent := func(declared string, t *T) error {
+		return mismatch("argument declared %s is not consistent with argument declared %s", declared, "anyelement").
+			WithDetail("%s versus %s", t.SQLName, p.element.SQLName)
 	}
-	p.ranges = r
+	if p.array != nil {
+		if !isTrueArray(p.array) {
+			return mismatch("argument declared %s is not an array but type %s", "anyarray", p.array.SQLName)
+		}
+		if p.element != nil && p.element.OID != p.array.Elem.OID {
+			return inconsistent("anyarray", p.array)
+		}
+		p.element = p.array.Elem.WithTypmod(-1)
+	}
+	if p.ranges != nil {
+		if p.element != nil && p.element.OID != p.ranges.Subtype.OID {
+			return inconsistent("anyrange", p.ranges)
+		}
+		p.element = p.ranges.Subtype
+	}
+	switch {
+	case present && p.element == nil:
+		return errUnknownPolymorphic
+	case nonArray && isTrueArray(p.element):
+		return mismatch("type matched to anynonarray is an array type: %s", p.element.SQLName)
+	}
 	return nil
 }
 
-func isCompatible(t *T) bool {
-	return t.OID == AnyCompatibleOID || t.OID == AnyCompatibleArrayOID || t.OID == AnyCompatibleNonArrayOID
+// inferCompatible processes the arguments of the family of anycompatible, which are converted to a common type.
+func (p *polymorphism) inferCompatible(declared, actual []*T) error {
+	var elements []*T
+	for i, d := range declared {
+		if !d.IsCompatibleFamily() {
+			continue
+		}
+		p.compatible = Text
+		switch a := actual[i]; {
+		case a.OID == UnknownOID:
+		case d.OID == AnyCompatibleArrayOID && !isTrueArray(a):
+			return mismatch("argument declared %s is not an array but type %s", "anycompatiblearray", a.SQLName)
+		case d.OID == AnyCompatibleArrayOID:
+			elements = append(elements, a.Elem)
+		case d.OID == AnyCompatibleRangeOID || d.OID == AnyCompatibleMultirangeOID:
+			if err := inferRange(&p.compatibleRange, d, a); err != nil {
+				return err
+			}
+			elements = append(elements, p.compatibleRange.Subtype)
+		case d.OID == AnyCompatibleNonArrayOID && isTrueArray(a):
+			return mismatch("type matched to anycompatiblenonarray is an array type: %s", a.SQLName)
+		default:
+			elements = append(elements, a)
+		}
+	}
+	if len(elements) == 0 {
+		return nil
+	}
+	t, err := UnifyTypes("", elements)
+	if err != nil {
+		return err
+	}
+	p.compatible = t.WithTypmod(-1)
+	if r := p.compatibleRange; r != nil && r.Subtype.OID != t.OID {
+		return mismatch("anycompatiblerange type %s does not match anycompatible type %s", r.SQLName, t.SQLName)
+	}
+	for i, d := range declared {
+		if a := actual[i]; a.OID != UnknownOID && d.IsCompatibleFamily() {
+			if concrete := p.resolve(d); concrete == nil || !canCoerce(a, concrete, ImplicitCast) {
+				return mismatch("arguments of anycompatible family cannot be cast to a common type")
+			}
+		}
+	}
+	return nil
+}
+
+func notAlike(declared, first, second *T) error {
+	return mismatch("arguments declared \"%s\" are not all alike", declared.SQLName).
+		WithDetail("%s versus %s", first.SQLName, second.SQLName)
+}
+
+// inferRange processes an argument that is declared as a polymorphic range or multirange. inferred holds the range type
+// of the argument's family, or nil if no earlier argument has determined it.
+func inferRange(inferred **T, declared, actual *T) error {
+	r, kind := actual.AsDomain(nil), "range"
+	if declared.Family == MultirangeFamily {
+		r, kind = actual.Subtype, "multirange"
+	}
+	if actual.Family != declared.Family {
+		return mismatch("argument declared %s is not a %s type but type %s", declared.SQLName, kind, actual.SQLName)
+	}
+	if *inferred != nil && (*inferred).OID != r.OID {
+		return notAlike(declared, *inferred, r)
+	}
+	*inferred = r
+	return nil
+}
+
+// IsCompatibleFamily reports whether t is anycompatible or one of the polymorphic types that are derived from it.
+func (t *T) IsCompatibleFamily() bool {
+	switch t.OID {
+	case AnyCompatibleOID, AnyCompatibleArrayOID, AnyCompatibleNonArrayOID, AnyCompatibleRangeOID,
+		AnyCompatibleMultirangeOID:
+		return true
+	}
+	return false
 }

@@ -14,6 +14,7 @@ type SessionFunctions interface {
 	SettingFunctions
 	ConnectionFunctions
 	ObjectFunctions
+	RoutineFunctions
 }
 
 // SequenceFunctions implements nextval and related functions. Sequences are identified by OID. A relation that is not a

@@ -239,6 +239,23 @@ func (t *T) DeclaredOID() OID {
 	return cmp.Or(t.Domain, t.OID)
 }
 
+// WithoutModifier returns t as the parameter or result of a routine has it, which is without a type modifier. A domain
+// keeps the modifier of its base type.
+func (t *T) WithoutModifier() *T {
+	if isDomain(t) {
+		return t
+	}
+	return t.WithTypmod(-1)
+}
+
+// SignatureName returns the name of the type in the signature of a routine.
+func (t *T) SignatureName() string {
+	if isDomain(t) {
+		return t.String()
+	}
+	return t.SQLName
+}
+
 // String returns the SQL name of the type with its modifiers, like format_type.
 func (t *T) String() string {
 	if t.Domain != 0 {

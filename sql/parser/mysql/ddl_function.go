@@ -88,10 +88,10 @@ func (l *lowering) createFunction() parser.Node {
 		"a stored function in an sql_mode that changes how it is read")
 	out := &parser.CreateFunction{
 		Name: function, MySQL: true,
-		Options: []parser.Option{
+		RoutineOptions: parser.RoutineOptions{Options: []parser.Option{
 			{Name: "language", Value: "sql"}, {Name: "volatility", Value: "volatile"},
 			{Name: "as", List: []string{"SELECT " + l.source(body+1, len(l.tokens)-1)}},
-		},
+		}},
 	}
 	if said := strings.ToUpper(l.source(typeEnd, body)); strings.Contains(said, "DETERMINISTIC") &&
 		!strings.Contains(said, "NOT") {

@@ -49,6 +49,8 @@ func (c *converter) ddl(n *pg.Node) parser.Node {
 		return c.alterDomain(v.AlterDomainStmt)
 	case *pg.Node_CreateFunctionStmt:
 		return c.createFunction(v.CreateFunctionStmt)
+	case *pg.Node_AlterFunctionStmt:
+		return c.alterFunction(v.AlterFunctionStmt)
 	case *pg.Node_CreateSeqStmt:
 		return &parser.CreateSequence{
 			Name: c.tableName(v.CreateSeqStmt.Sequence), IfNotExists: v.CreateSeqStmt.IfNotExists,
@@ -104,6 +106,7 @@ func (c *converter) ddl(n *pg.Node) parser.Node {
 		kind, _ := c.objectKind(s.ObjectType)
 		return &parser.SetSchema{
 			Kind: kind, Table: c.object(s.Relation, s.Object), Schema: s.Newschema, IfExists: s.MissingOk,
+			Parameters: c.parameterTypes(s.Object),
 		}
 	case *pg.Node_AlterOwnerStmt:
 		s := v.AlterOwnerStmt
@@ -220,6 +223,7 @@ func (c *converter) objectKind(t pg.ObjectType) (parser.ObjectKind, string) {
 		pg.ObjectType_OBJECT_COLUMN: parser.ObjectColumn, pg.ObjectType_OBJECT_TABCONSTRAINT: parser.ObjectConstraint,
 		pg.ObjectType_OBJECT_ROLE: parser.ObjectRole, pg.ObjectType_OBJECT_TYPE: parser.ObjectType,
 		pg.ObjectType_OBJECT_FUNCTION:  parser.ObjectFunction,
+		pg.ObjectType_OBJECT_PROCEDURE: parser.ObjectProcedure, pg.ObjectType_OBJECT_ROUTINE: parser.ObjectRoutine,
 		pg.ObjectType_OBJECT_MATVIEW:   parser.ObjectMaterializedView,
 		pg.ObjectType_OBJECT_EXTENSION: parser.ObjectExtension, pg.ObjectType_OBJECT_DOMAIN: parser.ObjectDomain,
 		pg.ObjectType_OBJECT_STATISTIC_EXT: parser.ObjectStatistics,
@@ -287,7 +291,7 @@ func (c *converter) drop(s *pg.DropStmt) parser.Node {
 	out.Kind, out.What = c.objectKind(s.RemoveType)
 	for _, n := range s.Objects {
 		out.Names = append(out.Names, c.object(nil, n))
-		if out.Kind == parser.ObjectFunction {
+		if out.Kind.IsRoutine() {
 			out.Parameters = append(out.Parameters, c.parameterTypes(n))
 		}
 	}
@@ -330,17 +334,13 @@ func (c *converter) grant(s *pg.GrantStmt) *parser.Grant {
 		Roles: roleNames(s.Grantees), GrantOption: s.GrantOption, Cascade: s.Behavior == pg.DropBehavior_DROP_CASCADE,
 		Grantor: roleName(s.Grantor),
 	}
-	kind := s.Objtype
-	if kind == pg.ObjectType_OBJECT_ROUTINE {
-		kind = pg.ObjectType_OBJECT_FUNCTION // Cairn has no procedures, so ROUTINE always means a function.
-	}
 	var what string
-	if out.Kind, what = c.objectKind(kind); what != "" {
+	if out.Kind, what = c.objectKind(s.Objtype); what != "" {
 		c.unsupported("GRANT ON "+what, -1)
 	}
 	for _, n := range s.Objects {
 		out.Names = append(out.Names, c.object(n.GetRangeVar(), n))
-		if out.Kind == parser.ObjectFunction && !out.AllInSchema {
+		if out.Kind.IsRoutine() && !out.AllInSchema {
 			out.Parameters = append(out.Parameters, c.parameterTypes(n))
 		}
 	}

@@ -112,6 +112,7 @@ func (c *converter) rename(s *pg.RenameStmt) parser.Node {
 	}
 	out := &parser.Rename{
 		Table: c.object(s.Relation, s.Object), Name: s.Subname, NewName: s.Newname, IfExists: s.MissingOk,
+		Parameters: c.parameterTypes(s.Object),
 	}
 	var what string
 	if out.Kind, what = c.objectKind(s.RenameType); what != "" {

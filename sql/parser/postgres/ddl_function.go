@@ -1,6 +1,8 @@
 package postgres
 
 import (
+	"strings"
+
 	pg "github.com/pganalyze/pg_query_go/v6"
 
 	"github.com/cairndb/cairn/sql/parser"
@@ -14,16 +16,9 @@ var parameterModes = map[pg.FunctionParameterMode]parser.ParameterMode{
 }
 
 func (c *converter) createFunction(s *pg.CreateFunctionStmt) parser.Node {
-	if s.IsProcedure {
-		c.unsupported("CREATE PROCEDURE", -1)
-		return nil
-	}
-	if s.SqlBody != nil {
-		c.unsupported("CREATE FUNCTION with a SQL-standard body", -1)
-		return nil
-	}
 	out := &parser.CreateFunction{
 		Name: c.qualified(names(s.Funcname), -1), Replace: s.Replace, Returns: c.typeName(s.ReturnType),
+		Procedure: s.IsProcedure, RoutineOptions: c.routineOptions(s.Options),
 	}
 	for _, n := range s.Parameters {
 		p := n.GetFunctionParameter()
@@ -32,11 +27,60 @@ func (c *converter) createFunction(s *pg.CreateFunctionStmt) parser.Node {
 			Default: c.expression(p.GetDefexpr()),
 		})
 	}
-	for _, n := range s.Options {
-		if d := n.GetDefElem(); d.GetDefname() == "set" {
-			c.unsupported("CREATE FUNCTION … SET", d.Location)
+	if s.SqlBody != nil {
+		out.Standard = c.standardBody(s.SqlBody)
+	}
+	return out
+}
+
+func (c *converter) standardBody(n *pg.Node) *parser.StandardBody {
+	// The parameters in the body are those of the routine, and not of the CREATE statement.
+	outer := c.parameters
+	defer func() { c.parameters = outer }()
+	statement := func(n *pg.Node) parser.Node {
+		r := n.GetReturnStmt()
+		if r == nil {
+			return c.statement(n)
+		}
+		target := pg.MakeResTargetNodeWithVal(r.Returnval, -1)
+		return c.statement(&pg.Node{Node: &pg.Node_SelectStmt{SelectStmt: &pg.SelectStmt{
+			TargetList: []*pg.Node{target}, Op: pg.SetOperation_SETOP_NONE,
+			LimitOption: pg.LimitOption_LIMIT_OPTION_DEFAULT,
+		}}})
+	}
+	if n.GetReturnStmt() != nil {
+		return &parser.StandardBody{Statements: []parser.Node{statement(n)}, Return: true}
+	}
+	out := &parser.StandardBody{}
+	for _, block := range n.GetList().GetItems() {
+		for _, s := range block.GetList().GetItems() {
+			out.Statements = append(out.Statements, statement(s))
 		}
 	}
-	out.Options = c.options(s.Options)
 	return out
+}
+
+func (c *converter) routineOptions(list []*pg.Node) (out parser.RoutineOptions) {
+	for _, n := range list {
+		d := n.GetDefElem()
+		switch s := d.GetArg().GetVariableSetStmt(); {
+		case s == nil:
+			out.Options = append(out.Options, c.option(d))
+		case s.Kind == pg.VariableSetKind_VAR_SET_CURRENT:
+			set := &parser.Set{Name: strings.ToLower(s.Name)}
+			out.Settings = append(out.Settings, parser.RoutineSetting{Set: set, FromCurrent: true})
+		default:
+			out.Settings = append(out.Settings, parser.RoutineSetting{Set: c.set(s)})
+		}
+	}
+	return out
+}
+
+func (c *converter) alterFunction(s *pg.AlterFunctionStmt) parser.Node {
+	kind, _ := c.objectKind(s.Objtype)
+	function := &pg.Node{Node: &pg.Node_ObjectWithArgs{ObjectWithArgs: s.Func}}
+	return &parser.AlterFunction{
+		Kind: kind, Name: c.object(nil, function), Parameters: c.parameterTypes(function),
+		RoutineOptions: c.routineOptions(s.Actions),
+	}
 }

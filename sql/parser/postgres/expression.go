@@ -2,12 +2,14 @@ package postgres
 
 import (
 	"regexp"
+	"strconv"
 	"strings"
 
 	pg "github.com/pganalyze/pg_query_go/v6"
 
 	"github.com/cairndb/cairn/sql/parser"
 	"github.com/cairndb/cairn/sql/pgerror"
+	"github.com/cairndb/cairn/sql/types"
 )
 
 func (c *converter) expressions(list []*pg.Node) []parser.Expression {
@@ -259,6 +261,10 @@ func (c *converter) call(f *pg.FuncCall) *parser.Call {
 		SQLSyntax: f.Funcformat == pg.CoercionForm_COERCE_SQL_SYNTAX,
 	}
 	out.BuiltIn = c.stored && len(out.Names) == 1
+	if c.stored && len(out.Names) == 2 && out.Names[0] == parser.StoredFunctions {
+		oid, _ := strconv.ParseUint(out.Names[1], 10, 32)
+		out.Function = types.OID(oid)
+	}
 	for i, a := range f.Args {
 		if named := a.GetNamedArgExpr(); named != nil {
 			if out.ArgumentNames == nil {
