@@ -125,17 +125,30 @@ func (b *binder) coerce(
 	}), true, nil
 }
 
-// typeFields gives the untyped fields of a row the types that they are about to be cast to.
+// typeFields gives the untyped fields of a row the types that they are about to be cast to, and checks that the other
+// fields can be cast.
 func (b *binder) typeFields(
 	row *plan.RowOf, to *types.T, context types.CastContext, at parser.Position,
 ) (_ plan.Scalar, err error) {
+	cannotCast := func() *pgerror.Error {
+		return b.fail(at, pgerror.CannotCoerce, "cannot cast type record to %s", to.SQLName)
+	}
+	if len(row.Fields) < len(to.Fields) {
+		return nil, cannotCast().WithDetail("Input has too few columns.")
+	} else if len(row.Fields) > len(to.Fields) {
+		return nil, cannotCast().WithDetail("Input has too many columns.")
+	}
 	typed := *row
 	typed.Fields = slices.Clone(row.Fields)
-	for i, f := range row.Fields[:min(len(row.Fields), len(to.Fields))] {
-		if isUnknown(f) {
-			if typed.Fields[i], err = b.mustCoerce(f, to.Fields[i].Type, context, at); err != nil {
+	for i, f := range row.Fields {
+		want := to.Fields[i].Type
+		if _, nested := plan.RowConstructor(f); isUnknown(f) || nested && want.IsNamedRow() {
+			if typed.Fields[i], err = b.mustCoerce(f, want, context, at); err != nil {
 				return nil, err
 			}
+		} else if _, ok := types.FindCast(f.Type(), want, context); !ok {
+			return nil, cannotCast().
+				WithDetail("Cannot cast type %s to %s in column %d.", f.Type().SQLName, want.SQLName, i+1)
 		}
 	}
 	return &typed, nil

@@ -291,7 +291,7 @@ func (b *binder) inValues(
 		for _, x := range items {
 			ts = append(ts, x.Type())
 		}
-		if t, err := types.UnifyTypes("IN", ts); err == nil && t.Family != types.TupleFamily {
+		if t, err := types.UnifyTypes("IN", ts); err == nil && t.OID != types.RecordOID {
 			if r, err := b.inList(left, items, t, e, at); r != nil || err != nil {
 				return r, err
 			}

@@ -360,9 +360,15 @@ func not(negated bool) string {
 }
 
 func (d *deparser) fieldName(x *plan.Field) string {
-	if t := d.current(x.Row.Type()); x.Index < len(t.Fields) {
-		d.printedFields = append(d.printedFields, &t.Fields[x.Index])
-		return types.QuoteIdentifier(t.Fields[x.Index].Name)
+	if t := x.Row.Type(); x.Index < len(t.Fields) {
+		field := &t.Fields[x.Index]
+		d.printedFields = append(d.printedFields, field)
+		if now := d.current(t); t.IsNamedRow() {
+			if i := slices.IndexFunc(now.Fields, func(f types.Field) bool { return f.ID == field.ID }); i >= 0 {
+				field = &now.Fields[i]
+			}
+		}
+		return types.QuoteIdentifier(field.Name)
 	}
 	return "f" + strconv.Itoa(x.Index+1)
 }
@@ -455,7 +461,7 @@ func (d *deparser) cast(x *plan.Cast, implicit bool) {
 	if k, ok := x.Input.(*plan.Constant); ok && k.T.OID == t.OID && k.T.Typmod == -1 {
 		d.constant(k, false)
 	} else if row, ok := x.Input.(*plan.RowOf); ok && row.WholeRowOf == nil && t.IsNamedRow() {
-		d.expression(d.withFieldCasts(row, t), false)
+		d.expression(d.withCurrentFields(d.withFieldCasts(row, t), t), false)
 	} else {
 		d.open()
 		d.castInput(x)

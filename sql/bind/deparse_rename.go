@@ -13,8 +13,8 @@ import (
 // Renaming describes the names that objects are about to get. To update stored SQL for a rename, the caller binds it
 // against the catalog from before the rename and prints it with a Renaming. The zero value renames nothing.
 type Renaming struct {
-	// Types has the user-defined types after the rename, with their labels and attributes. It is nil if they do not
-	// change.
+	// Types has the user-defined types and row types after the change, with their labels and attributes, which may also
+	// have been added or dropped. It is nil if they do not change.
 	Types *catalog.TypeSet
 	// Relations maps relations to their new schema and name.
 	Relations map[catalog.ID]catalog.Name
@@ -76,6 +76,9 @@ func (d *deparser) currentValue(v types.Datum) types.Datum {
 		a.Elem, a.Elems = d.current(x.Elem), elements(x.Elems)
 		return types.ArrayOf(&a)
 	case *types.Tuple:
+		if x.Type != nil {
+			x = d.current(x.Type).Conform(x)
+		}
 		row := *x
 		row.Types, row.Elems = slices.Clone(x.Types), elements(x.Elems)
 		for i, t := range row.Types {
@@ -84,6 +87,24 @@ func (d *deparser) currentValue(v types.Datum) types.Datum {
 		return types.TupleOf(&row)
 	}
 	return v
+}
+
+// withCurrentFields returns a row constructor that is cast to the named row type t with the fields that t is about to
+// have. New fields are NULL.
+func (d *deparser) withCurrentFields(row *plan.RowOf, t *types.T) *plan.RowOf {
+	now := d.current(t)
+	if now.HasFieldsOf(t) || len(row.Fields) != len(t.Fields) {
+		return row
+	}
+	fields := make([]plan.Scalar, len(now.Fields))
+	for i, f := range now.Fields {
+		// An untyped NULL adds no dependency on the field's type.
+		fields[i] = &plan.Constant{Value: types.DNull, T: types.Unknown}
+		if at := slices.IndexFunc(t.Fields, func(old types.Field) bool { return old.ID == f.ID }); at >= 0 {
+			fields[i] = row.Fields[at]
+		}
+	}
+	return &plan.RowOf{Fields: fields, T: now}
 }
 
 // QueryUsesColumn reports whether a query refers to a column of a relation, other than as part of its whole row.

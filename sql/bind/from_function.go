@@ -33,6 +33,7 @@ func (b *binder) functionReference(s *scope, e *parser.FunctionReference) (plan.
 		}
 		if len(functions) == 1 {
 			r.scalar = len(columns) == 1 && len(set.Function.returnTypes()) == 0 && len(definitions) == 0
+			r.returned = set.rowType
 		}
 		if set.outName != "" && len(columns) == 1 && len(set.Function.returnTypes()) == 0 {
 			columns[0] = set.outName
@@ -60,7 +61,7 @@ func (b *binder) functionReference(s *scope, e *parser.FunctionReference) (plan.
 		node.Sets = append(node.Sets, set.SetItem)
 	}
 	if e.Ordinality {
-		r.scalar = false
+		r.scalar, r.returned = false, nil
 		node.Ordinality = b.newColumn("ordinality", types.Int8, columnLabel{
 			scope: s, relation: r.name, column: "ordinality",
 		})
@@ -113,6 +114,8 @@ type boundSet struct {
 	plan.SetItem
 	Function boundFunction
 	outName  string // the name of the function's only OUT parameter, if it has one
+	// rowType is the row type whose fields are the result columns, or nil if the function does not return one.
+	rowType *types.T
 }
 
 type boundFunction struct{ *types.Bound }
@@ -198,6 +201,7 @@ func (b *binder) functionItem(
 		return nil, nil, "", b.fail(call.Position, pgerror.Syntax,
 			"a column definition list is required for functions returning \"record\"")
 	case bound.Return.Family == types.TupleFamily:
+		out.rowType = bound.Return
 		for _, f := range bound.Return.Fields {
 			names, returned = append(names, f.Name), append(returned, f.Type)
 		}
@@ -308,6 +312,7 @@ func (b *binder) oneRowItem(value plan.Scalar, name string, out *boundSet) []str
 	if t.Family == types.TupleFamily && len(t.Fields) > 0 {
 		var names []string
 		var returned []*types.T
+		out.rowType = t
 		for _, f := range t.Fields {
 			out.Columns = append(out.Columns, b.NewColumn(f.Name, f.Type))
 			names, returned = append(names, f.Name), append(returned, f.Type)

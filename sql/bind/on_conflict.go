@@ -40,7 +40,10 @@ func (x *insertBinder) onConflict(node *plan.Insert, schema, name string) error 
 	}
 	s := &scope{parent: x.s.parent, ctes: x.s.ctes, clause: clauseUpdate}
 	existing := x.relationOver(s, name, out.Existing)
-	excluded := &relation{name: "excluded", nameVisible: true, columns: x.relationOver(s, "excluded", x.row).columns}
+	excluded := &relation{
+		name: "excluded", nameVisible: true, columns: x.relationOver(s, "excluded", x.row).columns,
+		returned: b.namedRowType(existing),
+	}
 	if x.view != nil {
 		for _, k := range x.view.conditions {
 			visible := &plan.IsTruth{Argument: x.view.over(b, k.Expr, out.Existing), Value: plan.True}

@@ -416,6 +416,11 @@ func (b *binder) explicitCast(x plan.Scalar, t *types.T, at parser.Position) (pl
 		return nil, b.fail(at, pgerror.CannotCoerce, "cannot cast type %s to %s", x.Type().WithTypmod(-1).String(),
 			t.WithTypmod(-1).String())
 	}
+	// A row constructor that is cast to record is compared as a composite value, and not field by field.
+	if _, isConstructor := plan.RowConstructor(r); isConstructor && t.OID == types.RecordOID {
+		cast, _ := types.FindCast(r.Type(), r.Type(), types.ExplicitCast)
+		return &plan.Cast{Input: r, Cast: cast}, nil
+	}
 	if r.Type().Domain != 0 && t.Domain == 0 {
 		cast, _ := types.FindCast(r.Type(), t, types.ExplicitCast)
 		r = &plan.Cast{Input: r, Cast: cast}

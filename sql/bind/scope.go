@@ -103,7 +103,7 @@ type relation struct {
 	locked []plan.LockedTable
 	// isCTE and sequence identify the other kinds of relations.
 	isCTE, sequence bool
-	// view is set for a view, and returned for a function with a named row type as its result.
+	// view is set for a view, and returned to the type of the rows of a function or of EXCLUDED.
 	view     *catalog.View
 	returned *types.T
 	// use records the privileges that this reference to a table or view requires. It is nil for other relations.
@@ -405,8 +405,10 @@ func (b *binder) namedRowType(r *relation) *types.T {
 		stored = r.view
 	case r.table != nil:
 		stored = r.table
-	default:
+	case r.returned != nil && r.returned.IsNamedRow():
 		return r.returned
+	default:
+		return nil
 	}
 	// The lookup of the schema fails only if that has been dropped or the statement is canceled, which ends it anyway.
 	t, _ := catalog.RowTypeOf(b.ctx, b.c.Resolver, stored)

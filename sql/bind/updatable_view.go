@@ -176,7 +176,7 @@ func (v *targetView) bindColumns(
 	b *binder, s *scope, targets []parser.Target, fromColumns []*catalog.Column, tag plan.Tag,
 ) error {
 	refuse := func(reason string) error { return errNotUpdatable(v.view, tag, reason) }
-	v.relation = &relation{name: v.view.Name, nameVisible: true, columnsVisible: true, scan: v.scan}
+	v.relation = &relation{name: v.view.Name, view: v.view, nameVisible: true, columnsVisible: true, scan: v.scan}
 	for i := range targets {
 		columns, err := b.targetColumns(s, &targets[i])
 		if err != nil {

@@ -56,5 +56,6 @@
 //	statistics.go, row_counters.go                   planner statistics and the counters for auto-analyze
 //	sequence*.go, rowid.go                           sequences and hidden row IDs
 //	stored_sql*.go, type_set.go                      SQL text and user-defined types in descriptors
+//	row_type.go                                      the row types of tables and views
 //	virtual.go                                       the interface of pg_catalog and information_schema
 package catalog

@@ -24,6 +24,9 @@ const (
 // RowTypeID returns the OID of the row type of the table or view with the given ID.
 func RowTypeID(relation ID) ID { return relation | rowTypeBit }
 
+// RowArrayID returns the OID of the array type of that row type.
+func RowArrayID(relation ID) ID { return relation | rowTypeBit | rowArrayBit }
+
 // RelationOfRowType returns the ID of the relation whose row type, or array of it, has the given OID. It returns 0 for
 // the OID of any other type. The relation need not exist.
 func RelationOfRowType(oid types.OID) ID {
@@ -69,7 +72,7 @@ func (s *Schema) RowType(relation Relation) *Type {
 			Uncommitted: h.Uncommitted,
 		},
 		Schema: s.ID, SchemaName: s.Name, Database: DatabaseOf(relation), Form: RowForm,
-		ArrayID: RowTypeID(h.ID) | rowArrayBit, RelationID: h.ID,
+		ArrayID: RowArrayID(h.ID), RelationID: h.ID,
 	}
 	switch relation := relation.(type) {
 	case *Table:
@@ -116,6 +119,24 @@ func (x *Transaction) rowType(relation ID) *Type {
 	return finder(func(id ID) Descriptor { return withCurrentTypes(x, x.peek(id)) }).rowType(relation)
 }
 
+// useSnapshotRowTypes is for the version of a table from before a rewrite, which x reads because of its snapshot. It
+// gives the columns that hold composite values the types of that snapshot, because the rewrite may have been caused by
+// a change of their fields.
+func (x *Transaction) useSnapshotRowTypes(ctx context.Context, t *Table) error {
+	for i := range t.Columns {
+		c := &t.Columns[i]
+		if !c.Type.HasNamedRows() {
+			continue
+		}
+		s, err := x.schemaAtSnapshot(ctx)
+		if err != nil {
+			return err
+		}
+		c.Type, t.types = s.types.Current(c.Type), nil // Without a TypeSet, the types are never brought up to date.
+	}
+	return nil
+}
+
 // RowTypesIn returns the IDs of the relations whose row types a descriptor uses, for a column, attribute, parameter or
 // result, as the base of a domain, or in a cast in its stored SQL. An ID may occur more than once.
 func RowTypesIn(ctx context.Context, r Resolver, d Descriptor) (relations []ID, _ error) {
@@ -136,7 +157,7 @@ func RowTypesIn(ctx context.Context, r Resolver, d Descriptor) (relations []ID, 
 		}
 	}
 	for _, s := range StoredSQLOf(d) {
-		for _, name := range qualifiedCastsIn(*s.Text) {
+		for _, name := range QualifiedCastsIn(*s.Text) {
 			t, err := r.Type(ctx, name)
 			if err != nil {
 				return nil, err
@@ -166,7 +187,7 @@ func (x *Transaction) checkNamesake(ctx context.Context, d Descriptor, taken nam
 	}
 	isNew := !x.changed(d.Head().ID) && x.Created(d.Head().ID)
 	switch {
-	case isComposite(d) && !(isNew && HasRowType(namesake)), isComposite(namesake):
+	case isComposite(d) || isComposite(namesake):
 		return nameTaken(nameKey{taken.parent, relationNames, taken.name})
 	case d.Head().Name != taken.name || namesake.Head().Name != taken.name: // One of the two is an index.
 		return nil

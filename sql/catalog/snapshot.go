@@ -83,7 +83,7 @@ func (s *snapshot) fill(descriptors []Descriptor, lateLabel lateLabelFunc) error
 		if t, ok := d.(*Type); ok {
 			userTypes[t.ID] = t
 		}
-		s.byID[d.Head().ID], rowTypes = d, append(rowTypes, rowTypesUsedBy(d)...)
+		s.byID[d.Head().ID], rowTypes = d, append(rowTypes, RowTypesUsedBy(d)...)
 	}
 	s.types = newTypeSet(userTypes, rowTypes, s.finder(), lateLabel)
 	for _, d := range descriptors {

@@ -103,9 +103,16 @@ func (x *Transaction) RunChange(ctx context.Context, statement func() error) err
 
 // relationsRetiredSince compares s with an older schema. It returns the old qualified names of the database's views and
 // sequences that have been dropped, renamed or moved to another schema in between, and of the views in which a column
-// has been renamed.
+// has been renamed. For a table whose row type has changed, it returns the text of a cast to that type.
 func (s *snapshot) relationsRetiredSince(older *snapshot, database ID) (names []string) {
 	for id, old := range older.byID {
+		if t, ok := old.(*Table); ok && t.Database == database &&
+			(s.byID[id] == nil || s.byID[id].Head().Version != t.Version) {
+			was, now := older.finder().rowType(id), s.finder().rowType(id)
+			if was != nil && (now == nil || !now.keepsNamesOf(was)) {
+				names = append(names, "::"+was.qualifiedName())
+			}
+		}
 		if old.Kind() != ViewKind && old.Kind() != SequenceKind {
 			continue
 		}

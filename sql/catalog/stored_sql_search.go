@@ -37,8 +37,8 @@ func MentionsType(text string, t *Type) bool {
 // qualifiedCast matches a cast to a type with a qualified name in stored SQL.
 var qualifiedCast = regexp.MustCompile(`::((?:[\w$]+|(?:"[^"]*")+)\.(?:[\w$]+|(?:"[^"]*")+))`)
 
-// qualifiedCastsIn returns the qualified names of the types to which stored SQL casts.
-func qualifiedCastsIn(text string) (names []Name) {
+// QualifiedCastsIn returns the qualified names of the types to which stored SQL casts.
+func QualifiedCastsIn(text string) (names []Name) {
 	for _, found := range qualifiedCast.FindAllStringSubmatch(text, -1) {
 		if parts := SplitIdentifier(found[1]); len(parts) == 2 {
 			names = append(names, Name{Schema: parts[0], Object: parts[1]})

@@ -316,6 +316,11 @@ func (x *Transaction) atSnapshot(ctx context.Context, t *Table) (*Table, error) 
 		return nil, err
 	}
 	n := adaptTable(t, old)
+	if n.Primary.ID != t.Primary.ID {
+		if err := x.useSnapshotRowTypes(ctx, n); err != nil {
+			return nil, err
+		}
+	}
 	x.mu.Lock()
 	defer x.mu.Unlock()
 	if x.adapted == nil {

@@ -91,6 +91,12 @@ func (x *Transaction) Drop(ctx context.Context, d Descriptor) error {
 // Rename gives d, which must be a clone, a new name and parent, and stores it. newParent is a schema or database, or 0
 // to keep the current one.
 func (x *Transaction) Rename(ctx context.Context, d Descriptor, newName string, newParent ID) error {
+	SetName(d, newName, newParent)
+	return x.Write(ctx, d)
+}
+
+// SetName is like Rename, but does not store d.
+func SetName(d Descriptor, newName string, newParent ID) {
 	d.Head().Name = newName
 	if newParent != 0 {
 		switch d := d.(type) {
@@ -108,7 +114,6 @@ func (x *Transaction) Rename(ctx context.Context, d Descriptor, newName string, 
 			d.Database = newParent
 		}
 	}
-	return x.Write(ctx, d)
 }
 
 var errReadOnly = pgerror.New(pgerror.ReadOnlySQLTransaction, "cannot change the schema in a read-only transaction")

@@ -110,6 +110,23 @@ func usesType(t *types.T, oid types.OID) bool {
 	return t != nil && (t.OID == oid || t.Domain == oid || usesType(t.Elem, oid))
 }
 
+// Contains reports whether the type with the given ID, or an array of it, is the base type of t or the type of one of
+// its attributes.
+func (t *Type) Contains(id ID) bool {
+	return usesType(t.Base, types.OID(id)) ||
+		slices.ContainsFunc(t.Columns, func(c Column) bool { return !c.Dropped && c.UsesType(id) })
+}
+
+// ContainsItself reports whether an attribute of t contains t at any depth, which a schema change must not allow.
+func (t *Type) ContainsItself() bool {
+	var contains func(part *types.T) bool
+	contains = func(part *types.T) bool {
+		return part.OID == types.OID(t.ID) || part.Elem != nil && contains(part.Elem) ||
+			slices.ContainsFunc(part.Fields, func(f types.Field) bool { return contains(f.Type) })
+	}
+	return slices.ContainsFunc(t.T().Fields, func(f types.Field) bool { return contains(f.Type) })
+}
+
 // ValueTable returns the table against which a domain's checks are bound. Its only column is named value.
 func (t *Type) ValueTable() *Table {
 	return &Table{Columns: []Column{{ID: 1, Name: "value", Type: t.Base}}}

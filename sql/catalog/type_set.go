@@ -88,8 +88,8 @@ func (s *TypeSet) define(oid types.OID, pending map[types.OID]*Type, find finder
 	}
 }
 
-// rowTypesUsedBy returns the IDs of the relations whose row types are among the stored types of d.
-func rowTypesUsedBy(d Descriptor) (relations []ID) {
+// RowTypesUsedBy returns the IDs of the relations whose row types are among the stored types of d.
+func RowTypesUsedBy(d Descriptor) (relations []ID) {
 	for _, stored := range storedTypesOf(d) {
 		if id := RelationOfRowType(stored.OID); id != 0 {
 			relations = append(relations, id)
@@ -105,7 +105,7 @@ func (s *TypeSet) isChangedBy(id ID, d Descriptor) bool {
 		return true
 	}
 	return d != nil && (d.Kind() == TypeKind || d.Kind() == SchemaKind && len(s.rowTypes) > 0 ||
-		slices.ContainsFunc(rowTypesUsedBy(d), func(relation ID) bool { return !s.rowTypes[relation] }))
+		slices.ContainsFunc(RowTypesUsedBy(d), func(relation ID) bool { return !s.rowTypes[relation] }))
 }
 
 // With returns the set that results from changing some descriptors, where a nil descriptor is a dropped one. s must
@@ -133,7 +133,7 @@ func (s *TypeSet) with(changes map[ID]Descriptor, find finder) *TypeSet {
 		if t, ok := d.(*Type); ok {
 			descriptors[id] = t
 		}
-		relations = append(relations, rowTypesUsedBy(d)...)
+		relations = append(relations, RowTypesUsedBy(d)...)
 	}
 	if descriptors == nil {
 		return s
@@ -227,7 +227,9 @@ func (s StoredType) isUserDefined() bool {
 // storedTypesOf returns the types of a descriptor's columns, base type or parameters.
 func storedTypesOf(d Descriptor) (stored []StoredType) {
 	for _, c := range columnsOf(d) {
-		stored = append(stored, c.StoredType)
+		if !c.Dropped {
+			stored = append(stored, c.StoredType)
+		}
 	}
 	switch d := d.(type) {
 	case *Type:
@@ -432,7 +434,7 @@ func (t *Type) keepsLabelsOf(old *Type) bool {
 
 func (t *Type) keepsShapeOf(old *Type) bool {
 	return slices.EqualFunc(t.Columns, old.Columns, func(a, b Column) bool {
-		return a.Dropped == b.Dropped && (a.Dropped || a.Type.OID == b.Type.OID)
+		return a.ID == b.ID && a.Dropped == b.Dropped && (a.Dropped || a.Type.OID == b.Type.OID)
 	})
 }
 

@@ -263,6 +263,15 @@ func (in *Inspector) userFunction(ctx context.Context, oid types.OID) (*catalog.
 // typeVisible reports whether a user-defined type is visible in the search path.
 func (in *Inspector) typeVisible(ctx context.Context, oid types.OID) (visible, exists bool, err error) {
 	x := in.session.Catalog()
+	if id := catalog.RelationOfRowType(oid); id != 0 {
+		r, err := x.Unlocked().RelationByID(ctx, id)
+		if err != nil || !catalog.HasRowType(r) {
+			return false, false, err
+		}
+		_, hidden := types.ByName(r.Head().Name)
+		found, err := x.Type(ctx, catalog.Name{Object: r.Head().Name})
+		return !hidden && found != nil && found.RelationID == id, true, err
+	}
 	all, err := x.Types(ctx)
 	if err != nil {
 		return false, false, err

@@ -1,6 +1,10 @@
 package plan
 
-import "github.com/cairndb/cairn/sql/types"
+import (
+	"slices"
+
+	"github.com/cairndb/cairn/sql/types"
+)
 
 // EqualScalars reports whether two expressions are equal except for their positions in the query string.
 func EqualScalars(a, b Scalar) bool {
@@ -72,8 +76,10 @@ func EqualScalars(a, b Scalar) bool {
 		y, ok := b.(*ArrayOf)
 		return ok && x.Nested == y.Nested && x.T.Equal(y.T) && EqualLists(x.Elements, y.Elements)
 	case *RowOf:
+		// The type and the names of the fields are part of the value, as to_json shows.
 		y, ok := b.(*RowOf)
-		return ok && EqualLists(x.Fields, y.Fields)
+		return ok && x.T.OID == y.T.OID && EqualLists(x.Fields, y.Fields) &&
+			slices.EqualFunc(x.T.Fields, y.T.Fields, func(f, g types.Field) bool { return f.Name == g.Name })
 	case *Field:
 		y, ok := b.(*Field)
 		return ok && x.Index == y.Index && EqualScalars(x.Row, y.Row)

@@ -10,16 +10,27 @@ import (
 	"github.com/cairndb/cairn/sql/types"
 )
 
-// finishAlteration writes rows and indexes, validates the new constraints, and stores the descriptors.
+// finishAlteration completes the change of the table, and adapts the views that read it and the users of its row type.
 func (a *alteration) finishAlteration(ctx context.Context) error {
-	t, env := a.table, a.env
 	if err := a.removeBackReferences(ctx); err != nil {
 		return err
 	}
-	views, err := a.rewriteViews(ctx)
-	if err != nil {
-		return err
+	// Both versions have the current dependents, without those that CASCADE has dropped.
+	old := catalog.Clone(a.old)
+	old.Dependents = a.table.Dependents
+	change := fieldChange{old: old, changed: a.table, renaming: bind.Renaming{ColumnOf: a.table.ID}}
+	for _, c := range a.table.VisibleColumns() {
+		added := a.old.Column(c.ID) == nil
+		change.renaming.Layout = append(change.renaming.Layout, bind.LayoutColumn{Name: c.Name, Added: added})
+		change.fillsNew = change.fillsNew || added &&
+			(c.Missing != nil || slices.ContainsFunc(a.set, func(s columnValue) bool { return s.column == c.ID }))
 	}
+	return a.env.changeFields(ctx, change, func() error { return a.store(ctx) })
+}
+
+// store writes rows and indexes, validates the new constraints, and stores the descriptors.
+func (a *alteration) store(ctx context.Context) error {
+	t, env := a.table, a.env
 	separate := false
 	switch {
 	case a.rewrite:
@@ -57,30 +68,10 @@ func (a *alteration) finishAlteration(ctx context.Context) error {
 	if err := env.catalog.Write(ctx, t); err != nil {
 		return err
 	}
-	if err := env.deps.registerUses(ctx, t); err != nil {
-		return err
-	}
-	if err := a.writeReferenced(ctx); err != nil {
-		return err
-	}
-	if err := env.storeRewritten(ctx, views); err != nil {
+	if err := a.linkToOthers(ctx); err != nil {
 		return err
 	}
 	return env.cleanup.clearLater(ctx, a.clear)
-}
-
-// rewriteViews computes the new texts of the views that read the table, if columns are added, moved or dropped.
-func (a *alteration) rewriteViews(ctx context.Context) ([]rewrittenSQL, error) {
-	before, after := a.old.VisibleColumns(), a.table.VisibleColumns()
-	if slices.EqualFunc(before, after, func(b, c *catalog.Column) bool { return b.ID == c.ID }) {
-		return nil, nil
-	}
-	layout := make([]bind.LayoutColumn, len(after))
-	for i, c := range after {
-		layout[i] = bind.LayoutColumn{Name: c.Name, Added: a.old.Column(c.ID) == nil}
-	}
-	return a.env.rewriteDependents(ctx, bind.Renaming{ColumnOf: a.table.ID, Layout: layout},
-		[]catalog.Relation{a.table})
 }
 
 // followRenumbering is called after a rewrite has given the table's indexes new IDs. Foreign keys refer to the

@@ -160,7 +160,7 @@ func (bn *binder) rewriteSQL(ctx context.Context, d catalog.Relation, r bind.Ren
 	if v, ok := d.(*catalog.View); ok && v.Orphaned {
 		return nil, nil // A relation that the view reads has been dropped, so its query cannot be bound.
 	}
-	if r.Layout != nil {
+	if r.Layout != nil && r.Types == nil {
 		if depends, err := dependsOnLayout(d); err != nil || !depends {
 			return nil, err
 		}

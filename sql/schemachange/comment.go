@@ -39,7 +39,7 @@ func (env *Env) comment(ctx context.Context, s *parser.Comment) error {
 		}
 		return env.objects.amend(ctx, r, func(d catalog.Descriptor) error { return commentConstraint(d, s) })
 	case parser.ObjectType, parser.ObjectDomain:
-		t, err := env.typeToChange(ctx, s.Table)
+		t, err := env.ownedType(ctx, s.Table)
 		if err != nil {
 			return err
 		}
@@ -129,7 +129,7 @@ func (env *Env) commentOn(ctx context.Context, d catalog.Descriptor, text string
 
 // commentInType sets the comment of an attribute of a composite type or of a constraint of a domain.
 func (env *Env) commentInType(ctx context.Context, s *parser.Comment) error {
-	t, err := env.typeToChange(ctx, s.Table)
+	t, err := env.ownedType(ctx, s.Table)
 	if err != nil {
 		return err
 	}

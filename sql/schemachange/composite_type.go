@@ -2,13 +2,10 @@ package schemachange
 
 import (
 	"context"
-	"slices"
-	"strings"
 
 	"github.com/cairndb/cairn/sql/catalog"
 	"github.com/cairndb/cairn/sql/parser"
 	"github.com/cairndb/cairn/sql/pgerror"
-	"github.com/cairndb/cairn/sql/types"
 )
 
 func (env *Env) createComposite(ctx context.Context, s *parser.CreateComposite) error {
@@ -44,15 +41,18 @@ func (env *Env) addAttribute(ctx context.Context, t *catalog.Type, a *parser.Col
 
 // alterComposite implements the subcommands of ALTER TYPE that change a composite type.
 func (env *Env) alterComposite(ctx context.Context, s *parser.AlterTable) error {
-	t, err := env.typeToChange(ctx, s.Table)
+	t, err := env.ownedType(ctx, s.Table)
 	if err != nil {
 		return err
 	}
+	if t.Form == catalog.RowForm && s.Commands[0].Kind == parser.ChangeOwner {
+		return isRowType(t)
+	}
+	if t.Form == catalog.RowForm {
+		return pgerror.Newf(pgerror.WrongObjectType, "%q is not a composite type", t.Name)
+	}
 	if t.Form != catalog.CompositeForm {
 		return pgerror.Newf(pgerror.WrongObjectType, "%s is not a composite type", t.SQLName())
-	}
-	if err := env.requireNoValues(ctx, t, t.Name); err != nil {
-		return err
 	}
 	n := catalog.Clone(t)
 	for i := range s.Commands {
@@ -85,94 +85,27 @@ func (env *Env) alterComposite(ctx context.Context, s *parser.AlterTable) error 
 		if err != nil {
 			return err
 		}
-		if c.Kind != parser.ChangeOwner && (c.Kind == parser.AddColumn || t.Attribute(c.Name) != nil) {
-			if err := env.requireNoStoredUse(ctx, t, t, t.Attribute(c.Name)); err != nil {
-				return err
-			}
-		}
 	}
-	if err := env.catalog.Write(ctx, n); err != nil {
-		return err
-	}
-	return env.deps.registerUses(ctx, n)
+	return env.storeComposite(ctx, t, n)
 }
 
-// requireNoStoredUse returns error 0A000 if a change to the type composite would break stored SQL, such as a view or
-// default. The parameter attribute is the attribute that is being dropped or changed, or nil if one is being added.
-//
-// Stored SQL lists the fields of a composite value by position, so any mention of the type would break. The one
-// exception is a NULL of the type when an attribute is added. The parameter within is the type whose dependents are
-// searched. Callers pass composite itself, and the function recurses into the types that contain it.
-func (env *Env) requireNoStoredUse(
-	ctx context.Context, composite, within *catalog.Type, attribute *catalog.Column,
-) error {
-	breaks := func(s catalog.StoredSQL) bool {
-		if attribute == nil {
-			return catalog.MentionsType(strings.ReplaceAll(*s.Text, "NULL::", "NULL "), within)
-		}
-		return catalog.MentionsType(*s.Text, within) ||
-			catalog.IndexOfName(*s.Text, ")."+types.QuoteIdentifier(attribute.Name), 0) >= 0
-	}
-	for _, id := range within.Dependents {
-		d, err := env.catalog.RelationByID(ctx, id)
-		if err != nil {
+// storeComposite stores a clone of the composite type old whose attributes may have changed.
+func (env *Env) storeComposite(ctx context.Context, old, changed *catalog.Type) error {
+	return env.changeFields(ctx, fieldChange{old: old, changed: changed}, func() error {
+		if err := env.catalog.Write(ctx, changed); err != nil {
 			return err
 		}
-		if slices.ContainsFunc(catalog.StoredSQLOf(d), breaks) {
-			return pgerror.Newf(pgerror.FeatureNotSupported,
-				"cannot alter type %q because the definition of %s uses it", composite.Name,
-				env.objects.describe(ctx, d)).
-				WithHint("Drop the view, default or constraint, and create it again after the change.")
-		}
-		if outer, ok := d.(*catalog.Type); ok {
-			if err := env.requireNoStoredUse(ctx, composite, outer, attribute); err != nil {
-				return err
-			}
-		}
-	}
-	return nil
-}
-
-// requireNoValues returns error 0A000 if a table or index has a column of type t, or of a type that contains t. The
-// parameter name is the name of the type being altered, for the message.
-func (env *Env) requireNoValues(ctx context.Context, t *catalog.Type, name string) error {
-	for _, id := range t.Dependents {
-		r, err := env.catalog.RelationByID(ctx, id)
-		if err != nil {
-			return err
-		}
-		switch r := r.(type) {
-		case *catalog.Type:
-			if err := env.requireNoValues(ctx, r, name); err != nil {
-				return err
-			}
-		case *catalog.Table:
-			for _, c := range r.StoredColumns() {
-				if c.UsesType(t.ID) {
-					return typeInUse(name, r.Name, c.Name)
-				}
-			}
-			for _, ix := range r.Indexes {
-				for _, key := range ix.Columns {
-					if r.Column(key.Column).UsesType(t.ID) {
-						return typeInUse(name, ix.Name, key.Name)
-					}
-				}
-			}
-		}
-	}
-	return nil
-}
-
-func typeInUse(name, relation, column string) error {
-	return pgerror.Newf(pgerror.FeatureNotSupported, "cannot alter type %q because column \"%s.%s\" uses it",
-		name, relation, column)
+		return env.deps.registerUses(ctx, changed)
+	})
 }
 
 func (env *Env) renameAttribute(ctx context.Context, s *parser.Rename) error {
-	t, err := env.typeToChange(ctx, s.Table)
+	t, err := env.ownedType(ctx, s.Table)
 	if err != nil {
 		return err
+	}
+	if t.Form == catalog.RowForm {
+		return env.renameColumn(ctx, s)
 	}
 	n := catalog.Clone(t)
 	a := n.Attribute(s.Name)

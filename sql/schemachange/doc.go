@@ -37,5 +37,6 @@
 //	bulk_load.go                          SSTable ingestion for COPY
 //	removal.go                            DROP and its CASCADE
 //	stored_sql.go                         rewriting of stored SQL after a rename
+//	row_type.go                           adapting the users of a composite or row type whose fields change
 //	jobs.go, services.go                  the background jobs
 package schemachange

@@ -112,7 +112,7 @@ func (env *Env) addDomainCheck(ctx context.Context, t *catalog.Type, k *parser.C
 
 func (env *Env) alterDomain(ctx context.Context, s *parser.AlterDomain) error {
 	env = env.withoutPositions()
-	t, err := env.typeToChange(ctx, s.Name)
+	t, err := env.ownedType(ctx, s.Name)
 	if err != nil {
 		return err
 	}
@@ -201,7 +201,7 @@ func (env *Env) checkDomainColumns(
 		case *catalog.Type:
 			if r.Form == catalog.DomainForm && r.Base.Domain == types.OID(t.ID) {
 				above = append(above, r)
-			} else if err := env.requireNoValues(ctx, r, t.Name); err != nil && usesType(r, t) {
+			} else if err := env.requireNoValues(ctx, r, t); err != nil && usesType(r, t) {
 				return err
 			}
 		case *catalog.Table:
@@ -210,11 +210,16 @@ func (env *Env) checkDomainColumns(
 				if c.Type.Domain == types.OID(t.ID) {
 					columns = append(columns, c.ID)
 				} else if c.UsesType(t.ID) {
-					return typeInUse(t.Name, r.Name, c.Name)
+					return typeInUse(t, r.Name, c.Name)
 				}
 			}
 			if len(columns) == 0 {
 				continue
+			}
+			if row, err := env.typeOf(ctx, r); err != nil {
+				return err
+			} else if err := env.requireNoValues(ctx, row, t); err != nil {
+				return err
 			}
 			separate := env.tx.canUseSeparateTxns(r)
 			table, err := env.objects.lockTableIn(ctx, catalog.Share, r)
@@ -248,7 +253,7 @@ func (env *Env) checkDomainColumns(
 }
 
 func (env *Env) renameDomainCheck(ctx context.Context, s *parser.Rename) error {
-	t, err := env.typeToChange(ctx, s.Table)
+	t, err := env.ownedType(ctx, s.Table)
 	if err != nil {
 		return err
 	}

@@ -47,7 +47,7 @@ func checkLabel(label string) error {
 }
 
 func (env *Env) alterEnum(ctx context.Context, s *parser.AlterEnum) error {
-	t, err := env.typeToChange(ctx, s.Name)
+	t, err := env.ownedType(ctx, s.Name)
 	if err != nil {
 		return err
 	}

@@ -141,6 +141,9 @@ func (r *removal) follow(ctx context.Context, o catalog.Relation) error {
 		if err := r.followDependent(ctx, d, o, on); err != nil {
 			return err
 		}
+		if err := r.followRowType(ctx, d, o); err != nil {
+			return err
+		}
 	}
 	switch o := o.(type) {
 	case *catalog.Table:
@@ -187,7 +190,10 @@ func (r *removal) followDependent(ctx context.Context, d, o catalog.Relation, on
 	q, isSequence := o.(*catalog.Sequence)
 	switch d := d.(type) {
 	case *catalog.View:
-		if r.orphan {
+		if catalog.HasRowType(o) && !slices.Contains(d.DependsOn, o.Head().ID) {
+			return nil // It does not read the relation, but may use its row type.
+		}
+		if r.orphan && !isType {
 			return r.env.orphanView(ctx, d, o.Head().ID)
 		}
 		return dropWhole()
@@ -214,6 +220,18 @@ func (r *removal) followDependent(ctx context.Context, d, o catalog.Relation, on
 		}
 	}
 	return nil
+}
+
+// followRowType is followDependent for the row type of o, if o has one and d uses it.
+func (r *removal) followRowType(ctx context.Context, d, o catalog.Relation) error {
+	if d == nil || r.in[d.Head().ID] || !catalog.HasRowType(o) {
+		return nil
+	}
+	t, err := r.env.typeOf(ctx, o)
+	if err != nil || !usesType(d, t) {
+		return err
+	}
+	return r.followDependent(ctx, d, t, r.env.objects.describe(ctx, t))
 }
 
 // addOwned adds the sequences that a table owns.
@@ -322,6 +340,9 @@ func (r *removal) remove(ctx context.Context) error {
 	if err := r.dropTypeUses(ctx); err != nil {
 		return err
 	}
+	if err := r.dropAttributes(ctx); err != nil {
+		return err
+	}
 	if err := r.lock(ctx); err != nil {
 		return err
 	}
@@ -352,9 +373,6 @@ func (r *removal) remove(ctx context.Context) error {
 		if err := env.catalog.Drop(ctx, now); err != nil {
 			return err
 		}
-	}
-	if err := r.dropAttributes(ctx); err != nil {
-		return err
 	}
 	if err := r.dropDomainChecks(ctx); err != nil {
 		return err
@@ -586,9 +604,13 @@ func (r *removal) addTypeUses(ctx context.Context, t *catalog.Type, table *catal
 				"default value for column "+quote(c.Name)+of)
 		}
 	}
+	// An index or constraint on a column that is dropped goes with that column, and is not reported.
+	isDropped := func(id catalog.ColumnID) bool { return table.Column(id).UsesType(t.ID) }
 	for i := range table.Indexes {
 		ix := &table.Indexes[i]
-		if slices.ContainsFunc(table.ComputedColumns(), func(c *catalog.Column) bool {
+		if !slices.ContainsFunc(table.StoredColumns(), func(c *catalog.Column) bool {
+			return isDropped(c.ID) && table.UsesColumn(ix, c.ID)
+		}) && slices.ContainsFunc(table.ComputedColumns(), func(c *catalog.Column) bool {
 			return (ix.Predicate == c.ID || ix.IsKeyColumn(c.ID)) && catalog.MentionsType(c.Computed, t)
 		}) {
 			r.depends("index "+quote(ix.Name), on)
@@ -596,7 +618,7 @@ func (r *removal) addTypeUses(ctx context.Context, t *catalog.Type, table *catal
 		}
 	}
 	for _, k := range table.Checks {
-		if catalog.MentionsType(k.Expr, t) {
+		if catalog.MentionsType(k.Expr, t) && !slices.ContainsFunc(k.Columns, isDropped) {
 			change(parser.AlterCommand{Kind: parser.DropConstraint, Name: k.Name},
 				"constraint "+quote(k.Name)+" on "+env.objects.describe(ctx, table))
 		}
@@ -614,8 +636,7 @@ func (r *removal) addAttributes(dropped, composite *catalog.Type, on string) {
 	}
 }
 
-// dropAttributes drops the attributes that addAttributes has noted. It is error 0A000 if a remaining table stores
-// values of their composite type.
+// dropAttributes drops the attributes that addAttributes has noted, from the composite types that remain.
 func (r *removal) dropAttributes(ctx context.Context) error {
 	for _, a := range r.attributes {
 		d, err := r.env.catalog.RelationByID(ctx, a.table)
@@ -623,18 +644,12 @@ func (r *removal) dropAttributes(ctx context.Context) error {
 			return err
 		}
 		t, ok := d.(*catalog.Type)
-		if !ok {
+		if !ok || r.in[t.ID] {
 			continue
 		}
-		if err := r.env.requireNoValues(ctx, t, t.Name); err != nil {
-			return err
-		}
-		if err := r.env.requireNoStoredUse(ctx, t, t, &t.Columns[a.column-1]); err != nil {
-			return err
-		}
-		t = catalog.Clone(t)
-		t.Columns[a.column-1].Dropped = true
-		if err := r.env.catalog.Write(ctx, t); err != nil {
+		n := catalog.Clone(t)
+		n.Columns[a.column-1].Dropped = true
+		if err := r.env.storeComposite(ctx, t, n); err != nil {
 			return err
 		}
 	}

@@ -92,9 +92,15 @@ func (env *Env) move(ctx context.Context, r catalog.Relation, name string, schem
 		}
 	}
 	renaming := bind.Renaming{Relations: map[catalog.ID]catalog.Name{r.Head().ID: {Schema: to.Name, Object: name}}}
+	n := catalog.Clone(r)
+	catalog.SetName(n, name, schema)
+	if used, err := env.isRowTypeUsed(ctx, r); err != nil {
+		return err
+	} else if used {
+		renaming.Types = env.typesWith(n)
+	}
 	return env.withRenaming(ctx, renaming, []catalog.Relation{r}, func() error {
-		n := catalog.Clone[catalog.Descriptor](r)
-		if err := env.catalog.Rename(ctx, n, name, schema); err != nil {
+		if err := env.catalog.Write(ctx, n); err != nil {
 			return err
 		}
 		if q, ok := r.(*catalog.Sequence); ok {
@@ -210,6 +216,11 @@ func (env *Env) renameColumn(ctx context.Context, s *parser.Rename) error {
 // column.
 func (env *Env) storeRenamedColumn(ctx context.Context, n catalog.Relation, s *parser.Rename) error {
 	r := bind.Renaming{ColumnOf: n.Head().ID, Column: s.Name, NewColumn: s.NewName}
+	if used, err := env.isRowTypeUsed(ctx, n); err != nil {
+		return err
+	} else if used {
+		r.Types = env.typesWith(n)
+	}
 	return env.withRenaming(ctx, r, []catalog.Relation{n}, func() error { return env.catalog.Write(ctx, n) })
 }
 
@@ -302,10 +313,16 @@ func (env *Env) renameSchema(ctx context.Context, s *parser.Rename) error {
 		return err
 	}
 	renaming := bind.Renaming{Relations: map[catalog.ID]catalog.Name{}}
+	moved := map[catalog.ID]catalog.Descriptor{}
 	for _, r := range relations {
 		renaming.Relations[r.Head().ID] = catalog.Name{Schema: s.NewName, Object: r.Head().Name}
+		if used, err := env.isRowTypeUsed(ctx, r); err != nil {
+			return err
+		} else if used { // A row type takes the name of its schema from the schema's descriptor.
+			n := catalog.Clone(schema)
+			n.Name, moved[n.ID] = s.NewName, n
+		}
 	}
-	moved := map[catalog.ID]catalog.Descriptor{}
 	for _, t := range allTypes {
 		if t.Schema == schema.ID {
 			n := catalog.Clone(t)

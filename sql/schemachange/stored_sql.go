@@ -78,7 +78,7 @@ func (env *Env) rewriteDependents(
 		}
 		// A view can refer to a renamed column in ways that the rewrite does not detect. So list it even if its text is
 		// unchanged, to have storeRewritten check that it can still be bound.
-		if v := asView(d); len(texts) > 0 || r.NewColumn != "" && v != nil && !v.Orphaned {
+		if v := asView(d); len(texts) > 0 || (r.NewColumn != "" || r.Types != nil) && v != nil && !v.Orphaned {
 			rewritten = append(rewritten, rewrittenSQL{ids[i], texts})
 		}
 	}
@@ -147,7 +147,7 @@ func (env *Env) storeRewritten(ctx context.Context, rewritten []rewrittenSQL) er
 	for _, d := range verify {
 		for _, s := range catalog.StoredSQLOf(d) {
 			if _, err := env.binder.printSQL(ctx, d, s, bind.Renaming{}); err != nil && pgerror.Code(err)[:2] == "42" {
-				return pgerror.Newf(pgerror.FeatureNotSupported, "cannot adapt %s to the new name",
+				return pgerror.Newf(pgerror.FeatureNotSupported, "cannot adapt %s to the change",
 					env.objects.describe(ctx, d)).
 					WithDetail("Its definition could no longer be read: %v.", err).
 					WithHint("Drop it, and create it again after the change.")

@@ -3,6 +3,7 @@ package schemachange
 import (
 	"context"
 	"encoding/json"
+	"slices"
 	"strconv"
 
 	"github.com/cairndb/cairn/sql/catalog"
@@ -75,12 +76,16 @@ func (s *Services) dropTemporary(ctx context.Context, db *txn.DB, j *jobs.Job) e
 		for _, d := range all {
 			if schema, ok := d.(*catalog.Schema); ok && schema.ID == p.Schema {
 				r.schemas = append(r.schemas, schema)
+				i := slices.IndexFunc(all, func(d catalog.Descriptor) bool { return d.Head().ID == schema.Database })
+				x.SetNames(catalog.Names{Database: all[i].Head().Name, Temporary: schema.Name})
 			}
 			if relation, ok := d.(catalog.Relation); ok && relation.SchemaOf() == p.Schema {
 				r.add(relation)
 			}
 		}
-		return r.remove(ctx)
+		// Permanent objects can depend on temporary ones, for example a column on the row type of a temporary table.
+		r.cascade = true
+		return r.run(ctx, false)
 	})
 }
 

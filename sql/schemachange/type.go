@@ -15,19 +15,9 @@ func (env *Env) newType(ctx context.Context, name parser.TableName, form catalog
 	if err != nil {
 		return nil, err
 	}
-	full := catalog.Name{Schema: schema.Name, Object: name.Name}
-	old, err := env.catalog.Type(ctx, full)
-	if err != nil {
+	if old, err := env.catalog.Type(ctx, catalog.Name{Schema: schema.Name, Object: name.Name}); err != nil {
 		return nil, err
-	}
-	relation, err := env.catalog.Relation(ctx, full)
-	if err != nil {
-		return nil, err
-	}
-	switch {
-	case relation != nil && form == catalog.CompositeForm:
-		return nil, pgerror.Newf(pgerror.DuplicateTable, "relation %q already exists", name.Name)
-	case old != nil, relation != nil:
+	} else if old != nil {
 		return nil, pgerror.Newf(pgerror.DuplicateObject, "type %q already exists", name.Name)
 	}
 	t := &catalog.Type{
@@ -67,8 +57,22 @@ func (env *Env) setTypeSchema(ctx context.Context, s *parser.SetSchema) error {
 	return env.moveType(ctx, t, t.Name, schema)
 }
 
-// typeToChange finds a type and checks that the user owns it.
+// typeToChange is like ownedType, but rejects a row type, which changes only with its relation.
 func (env *Env) typeToChange(ctx context.Context, name parser.TableName) (*catalog.Type, error) {
+	t, err := env.ownedType(ctx, name)
+	if err == nil && t.Form == catalog.RowForm {
+		return nil, isRowType(t)
+	}
+	return t, err
+}
+
+func isRowType(t *catalog.Type) error {
+	return pgerror.Newf(pgerror.WrongObjectType, "%s is a table's row type", t.SQLName()).
+		WithHint("Use ALTER TABLE instead.")
+}
+
+// ownedType finds a type and checks that the user owns it.
+func (env *Env) ownedType(ctx context.Context, name parser.TableName) (*catalog.Type, error) {
 	t, err := env.catalog.Type(ctx, nameOf(name))
 	if err != nil {
 		return nil, err
@@ -100,9 +104,25 @@ func (env *Env) dropTypes(ctx context.Context, s *parser.Drop) error {
 		if err := env.auth.requireMayDrop(ctx, t); err != nil {
 			return err
 		}
+		if t.Form == catalog.RowForm {
+			return env.cannotDropRowType(ctx, t)
+		}
 		r.add(t)
 	}
 	return r.run(ctx, len(s.Names) > 1)
+}
+
+func (env *Env) cannotDropRowType(ctx context.Context, t *catalog.Type) error {
+	r, err := env.catalog.Unlocked().RelationByID(ctx, t.RelationID)
+	if err != nil {
+		return err
+	}
+	if r == nil {
+		return env.catalog.StaleDescriptorError(t.RelationID)
+	}
+	owner := env.objects.describe(ctx, r)
+	return pgerror.Newf(pgerror.DependentObjectsStillExist, "cannot drop type %s because %s requires it",
+		t.SQLName(), owner).WithHint("You can drop %s instead.", owner)
 }
 
 // moveType changes the name or schema of a type, and rewrites the stored SQL that refers to it.
@@ -118,6 +138,6 @@ func (env *Env) moveType(ctx context.Context, t *catalog.Type, name string, sche
 // renameInType stores a clone of a type that has another name, schema, label or attribute name, and rewrites the stored
 // SQL that uses the type.
 func (env *Env) renameInType(ctx context.Context, t *catalog.Type) error {
-	r := bind.Renaming{Types: env.catalog.TypeSet().With(map[catalog.ID]catalog.Descriptor{t.ID: t})}
+	r := bind.Renaming{Types: env.typesWith(t)}
 	return env.withRenaming(ctx, r, []catalog.Relation{t}, func() error { return env.catalog.Write(ctx, t) })
 }

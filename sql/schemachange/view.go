@@ -70,24 +70,22 @@ func (env *Env) createView(ctx context.Context, s *parser.CreateView) error {
 	if err := env.storeReplaced(ctx, previous, n); err != nil {
 		return err
 	}
-	if err := env.deps.registerUses(ctx, n); err != nil {
+	// The view may still use the row type of a relation that it no longer reads, so its uses are registered last.
+	if err := env.deps.addDependents(ctx, n, previous.DependsOn); err != nil {
 		return err
 	}
-	return env.deps.addDependents(ctx, n, previous.DependsOn)
+	return env.deps.registerUses(ctx, n)
 }
 
 // storeReplaced stores the new version of a view for CREATE OR REPLACE VIEW. If its number of columns has changed, it
-// also rewrites the stored queries of the views that read it, so that they keep their meaning.
+// also adapts the views that read it and the users of its row type.
 func (env *Env) storeReplaced(ctx context.Context, old, v *catalog.View) error {
-	write := func() error { return env.catalog.Write(ctx, v) }
-	if len(v.Columns) == len(old.Columns) {
-		return write()
-	}
 	layout := make([]bind.LayoutColumn, len(v.Columns))
 	for i, c := range v.Columns {
 		layout[i] = bind.LayoutColumn{Name: c.Name, Added: i >= len(old.Columns)}
 	}
-	return env.withRenaming(ctx, bind.Renaming{ColumnOf: v.ID, Layout: layout}, []catalog.Relation{v}, write)
+	change := fieldChange{old: old, changed: v, renaming: bind.Renaming{ColumnOf: v.ID, Layout: layout}}
+	return env.changeFields(ctx, change, func() error { return env.catalog.Write(ctx, v) })
 }
 
 // bindView binds a view's query and returns its columns, text and dependencies.

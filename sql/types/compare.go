@@ -135,6 +135,28 @@ func compareRows(a, b *Tuple) int {
 	return len(a.Elems) - len(b.Elems)
 }
 
+// compareImages orders two rows with the same field types by the representation of their values, for the operators *=,
+// *< and so on. As in PostgreSQL, fixed-size values compare as unsigned integers, so negative numbers sort last.
+func compareImages(a, b *Tuple) int {
+	for i, t := range a.Types {
+		x, y, order := a.Elems[i], b.Elems[i], 0
+		switch {
+		case x.Null || y.Null:
+			order = cmp.Compare(bit(x.Null), bit(y.Null))
+		case t.Family == BoolFamily || t.Family == IntFamily || t.Family == FloatFamily:
+			order = cmp.Compare(uint64(x.I), uint64(y.I))
+		case t.Family == BytesFamily:
+			order = cmp.Compare(x.S, y.S)
+		default:
+			order = cmp.Or(Compare(t, x, y), bytes.Compare(AppendText(nil, nil, t, x), AppendText(nil, nil, t, y)))
+		}
+		if order != 0 {
+			return order
+		}
+	}
+	return 0
+}
+
 func bit(b bool) uint64 {
 	if b {
 		return 1
@@ -211,8 +233,7 @@ func defineComparisons() {
 			if err := comparableRows(x, y); err != nil {
 				return DNull, err
 			}
-			return Bool(
-				c.holds(cmp.Or(compareRows(x, y), bytes.Compare(appendRow(nil, nil, x), appendRow(nil, nil, y))))), nil
+			return Bool(c.holds(compareImages(x, y))), nil
 		})
 	}
 	for _, c := range comparisons {

@@ -29,7 +29,7 @@ func bind(c *candidate, args []*T, variadicArray bool) (*Bound, error) {
 		switch {
 		case t.OID == AnyOID:
 			b.Args[i] = args[i]
-		case t.Family == TupleFamily && args[i].Family == TupleFamily:
+		case t.OID == RecordOID && args[i].Family == TupleFamily:
 			b.Args[i] = args[i]
 		case t.OID == args[i].OID: // Keep the argument's modifiers, so that no cast is needed.
 			b.Args[i] = args[i]

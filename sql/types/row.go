@@ -88,3 +88,27 @@ func (t *T) Conform(row *Tuple) *Tuple {
 	}
 	return NewRow(t, elements).Tuple()
 }
+
+// ConformValue is like Conform for a value of any type. It also converts the rows inside arrays and other rows.
+func (t *T) ConformValue(d Datum) Datum {
+	switch {
+	case d.Null:
+	case t.IsNamedRow():
+		elements := slices.Clone(t.Conform(d.Tuple()).Elems)
+		for i, f := range t.Fields {
+			elements[i] = f.Type.ConformValue(elements[i])
+		}
+		return NewRow(t, elements)
+	case t.Elem != nil && t.Elem.IsNamedRow():
+		array := *d.Array()
+		array.Elem, array.Elems = t.Elem, slices.Clone(array.Elems)
+		for i, e := range array.Elems {
+			array.Elems[i] = t.Elem.ConformValue(e)
+		}
+		return ArrayOf(&array)
+	}
+	return d
+}
+
+// HasNamedRows reports whether t is a named row type or an array of one.
+func (t *T) HasNamedRows() bool { return t.IsNamedRow() || t.Elem != nil && t.Elem.IsNamedRow() }

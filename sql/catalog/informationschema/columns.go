@@ -1,6 +1,7 @@
 package informationschema
 
 import (
+	"cmp"
 	"strconv"
 
 	"github.com/cairndb/cairn/sql/catalog"
@@ -86,6 +87,8 @@ func (r *reader) dataType(t *types.T) (name string, schema types.Datum) {
 	name, schema = t.SQLName, types.String(catalog.PgCatalogSchemaName)
 	if made := r.userTypes[t.OID]; made != nil {
 		name, schema = "USER-DEFINED", r.schemas[made.Schema]
+	} else if catalog.RelationOfRowType(t.OID) != 0 {
+		name, schema = "USER-DEFINED", types.String(cmp.Or(t.Elem, t).Schema)
 	}
 	if t.Elem != nil && t.Category == 'A' {
 		name = "ARRAY"

@@ -109,6 +109,11 @@ func (d *dependencies) onNamesIn(object address, text string) {
 			d.add(object, typeAddress(t.ID), normalDependency)
 		}
 	}
+	for _, name := range slices.Compact(catalog.QualifiedCastsIn(text)) {
+		if id := d.named[name]; catalog.HasRowType(d.relations[id]) {
+			d.add(object, typeAddress(catalog.RowTypeID(id)), normalDependency)
+		}
+	}
 	ids, names := catalog.RelationsIn(text)
 	for _, name := range names {
 		ids = append(ids, d.named[name])
@@ -124,6 +129,11 @@ func (d *dependencies) onNamesIn(object address, text string) {
 func (d *dependencies) ofRelation(r catalog.Relation) error {
 	self := relationAddress(r.Head().ID)
 	d.onSchema(self, r.SchemaOf())
+	if catalog.HasRowType(r) {
+		row := typeAddress(catalog.RowTypeID(self.id))
+		d.add(row, self, internalDependency)
+		d.add(typeAddress(catalog.RowArrayID(self.id)), row, internalDependency)
+	}
 	switch r := r.(type) {
 	case *catalog.Sequence:
 		if t, ok := d.relations[r.OwnerTable].(*catalog.Table); ok {
@@ -265,6 +275,9 @@ func (d *dependencies) ofType(t *catalog.Type) {
 func (d *dependencies) ofFunction(f *catalog.Function) {
 	self := address{class: pgProcOID, id: f.ID}
 	d.onSchema(self, f.Schema)
+	for _, id := range slices.Compact(slices.Sorted(slices.Values(catalog.RowTypesUsedBy(f)))) {
+		d.add(self, typeAddress(catalog.RowTypeID(id)), normalDependency)
+	}
 	for _, t := range d.types {
 		if f.UsesType(t.ID) {
 			d.add(self, typeAddress(t.ID), normalDependency)

@@ -109,6 +109,9 @@ func (c *class) emit(s *systemtable.Scan, owners map[string]catalog.ID, temporar
 func appendClasses(rows []class, r catalog.Relation, counters *catalog.RowCounters) []class {
 	h := r.Head()
 	c := class{id: h.ID, name: h.Name, schema: r.SchemaOf(), owner: h.Owner, acl: grantsOf(r)}
+	if catalog.HasRowType(r) {
+		c.rowType = catalog.RowTypeID(h.ID)
+	}
 	var indexes []*catalog.Index
 	switch r := r.(type) {
 	case *catalog.Table:

@@ -53,8 +53,8 @@ func alignment(t *types.T) byte {
 		return 'c'
 	case t.Size == 2:
 		return 's'
-	case t.Size == 8 || t.Size >= 16, t.Category == 'G', t.OID == types.TimeTZOID,
-		t.Elem != nil && (t.Elem.Size == 8 || t.Elem.Category == 'G'):
+	case t.Size == 8 || t.Size >= 16, t.Category == 'G', t.OID == types.TimeTZOID, t.Family == types.TupleFamily,
+		t.Elem != nil && (t.Elem.Size == 8 || t.Elem.Category == 'G' || t.Elem.Family == types.TupleFamily):
 		return 'd'
 	default:
 		return 'i'
@@ -115,9 +115,9 @@ func inputOutput(t *types.T) [6]types.Datum {
 	}
 }
 
-// userTypeRows emits the rows of pg_type for user-defined types and their array types.
+// userTypeRows emits the rows of pg_type for user-defined types, row types and their array types.
 func userTypeRows(s *systemtable.Scan) error {
-	all, err := s.Resolver.Types(s.Ctx)
+	all, arrayNames, err := wantedTypes(s)
 	if err != nil {
 		return err
 	}
@@ -160,7 +160,7 @@ func userTypeRows(s *systemtable.Scan) error {
 		default:
 			row(d.ID, d.Name, t, 'c', 'C', 0, d.ArrayID, d.RelationID, false, 0, "")
 		}
-		row(d.ArrayID, "_"+d.Name, types.ArrayTypeOf(t), 'b', 'A', d.ID, 0, 0, false, 0, "")
+		row(d.ArrayID, arrayNames[d.ID], types.ArrayTypeOf(t), 'b', 'A', d.ID, 0, 0, false, 0, "")
 	}
 	return nil
 }
