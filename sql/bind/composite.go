@@ -123,9 +123,13 @@ func (b *binder) indirection(s *scope, e *parser.Indirection) (plan.Scalar, erro
 		case step.Star:
 			return nil, b.fail(e.Position, pgerror.FeatureNotSupported, "row expansion via \"*\" is not supported here")
 		case step.Field != "":
-			if r, ok := e.Argument.(*parser.ColumnReference); ok && i == 0 && len(r.Names) == 1 &&
-				x.Type().Family == types.TupleFamily {
-				if !slices.ContainsFunc(x.Type().Fields, func(f types.Field) bool { return f.Name == step.Field }) {
+			i++
+			if !slices.ContainsFunc(x.Type().Fields, func(f types.Field) bool { return f.Name == step.Field }) {
+				if call := b.attributeCall(step.Field, x); call != nil {
+					x = call
+					continue
+				}
+				if r, ok := e.Argument.(*parser.ColumnReference); ok && i == 1 && len(r.Names) == 1 && isWholeRow(x) {
 					return nil, b.fail(e.Position, pgerror.UndefinedColumn, "column %s.%s does not exist",
 						r.Names[0], step.Field)
 				}
@@ -133,7 +137,6 @@ func (b *binder) indirection(s *scope, e *parser.Indirection) (plan.Scalar, erro
 			if x, err = b.field(x, step.Field, e.Position); err != nil {
 				return nil, err
 			}
-			i++
 		default:
 			n := i
 			for n < len(e.Steps) && e.Steps[n].Field == "" && !e.Steps[n].Star {
@@ -146,6 +149,28 @@ func (b *binder) indirection(s *scope, e *parser.Indirection) (plan.Scalar, erro
 		}
 	}
 	return x, nil
+}
+
+// isWholeRow reports whether x is a result of wholeRow, which is conditional on the nullable side of an outer join.
+func isWholeRow(x plan.Scalar) bool {
+	if c, ok := x.(*plan.Case); ok && len(c.Whens) == 1 {
+		x = c.Whens[0].Result
+	}
+	row, ok := x.(*plan.RowOf)
+	return ok && row.WholeRowOf != nil
+}
+
+// attributeCall binds PostgreSQL's attribute notation, in which x.f means the call f(x) if x has no field f. It returns
+// nil if there is no such scalar function.
+func (b *binder) attributeCall(name string, x plan.Scalar) plan.Scalar {
+	call, err := b.callNamed(name, x)
+	if err != nil {
+		return nil
+	}
+	if f := call.(*plan.Call).Function; f.Kind != types.ScalarFunction || f.Eval == nil {
+		return nil
+	}
+	return call
 }
 
 // field selects a field of a row value by its name.

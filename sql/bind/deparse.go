@@ -304,7 +304,12 @@ func (d *deparser) expression(s plan.Scalar, implicit bool) {
 			break
 		}
 		d.text("ROW(")
-		d.list(x.Fields, true)
+		for i, field := range x.Fields {
+			if i > 0 {
+				d.text(", ")
+			}
+			d.listItem(field)
+		}
 		d.text(")")
 	case *plan.Field:
 		switch x.Row.(type) {
@@ -468,6 +473,17 @@ func (d *deparser) cast(x *plan.Cast, implicit bool) {
 		d.close()
 	}
 	d.text("::" + d.typeName(t))
+}
+
+// listItem prints an item of a select list or row constructor, where t.* would be expanded into columns. A whole row
+// that is printed in that form therefore gets a cast to its own type, as in PostgreSQL.
+func (d *deparser) listItem(s plan.Scalar) {
+	row, ok := s.(*plan.RowOf)
+	if !ok || row.WholeRowOf == nil || d.trace == nil || !row.Star && d.session == nil {
+		d.expression(s, true)
+		return
+	}
+	d.text(types.QuoteIdentifier(d.printer.aliasOf(row.WholeRowOf.(*relation))) + ".*::" + d.typeName(row.T))
 }
 
 // withFieldCasts returns a row with the casts that PostgreSQL shows when it converts the fields to a composite type.

@@ -341,7 +341,7 @@ func (p *queryPrinter) targets(s *tracedSelect, names []string, visible bool) {
 		}
 		printed := p.deparser.b
 		p.deparser.b = nil
-		p.expression(value, true)
+		p.listItem(value)
 		name, own := t.name, noName
 		if i < len(names) {
 			name = names[i]

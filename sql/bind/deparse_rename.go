@@ -98,8 +98,7 @@ func (d *deparser) withCurrentFields(row *plan.RowOf, t *types.T) *plan.RowOf {
 	}
 	fields := make([]plan.Scalar, len(now.Fields))
 	for i, f := range now.Fields {
-		// An untyped NULL adds no dependency on the field's type.
-		fields[i] = &plan.Constant{Value: types.DNull, T: types.Unknown}
+		fields[i] = &plan.Constant{Value: types.DNull, T: f.Type.AsDomain(nil).WithTypmod(-1)}
 		if at := slices.IndexFunc(t.Fields, func(old types.Field) bool { return old.ID == f.ID }); at >= 0 {
 			fields[i] = row.Fields[at]
 		}

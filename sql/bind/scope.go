@@ -308,9 +308,7 @@ func (b *binder) qualifiedColumn(
 	if column == table && r.scalar {
 		return b.wholeRow(r, false), nil
 	}
-	// The relation has no such column, so try PostgreSQL's attribute notation, in which t.f means the call f(t).
-	if call, err := b.callNamed(column, b.wholeRow(r, true)); err == nil &&
-		call.(*plan.Call).Function.Kind == types.ScalarFunction && call.(*plan.Call).Function.Eval != nil {
+	if call := b.attributeCall(column, b.wholeRow(r, true)); call != nil {
 		return call, nil
 	}
 	return nil, b.unknownColumn(s, table, column, e.Position)

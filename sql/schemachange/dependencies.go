@@ -5,14 +5,18 @@ import (
 	"reflect"
 	"slices"
 
+	"github.com/cairndb/cairn/kv/version"
 	"github.com/cairndb/cairn/sql/catalog"
 	"github.com/cairndb/cairn/sql/parser"
+	"github.com/cairndb/cairn/sql/pgerror"
+	"github.com/cairndb/cairn/txn"
 )
 
 // dependencies maintains the lists of dependents in descriptors (catalog.Header.Dependents), and keeps the types that
 // a statement uses from being renamed or dropped concurrently.
 type dependencies struct {
 	catalog *catalog.Transaction
+	db      *txn.DB
 	// typesAtStart holds the user-defined types as they were when the statement began, before it resolved any name or
 	// waited for any lock. Comparing against it reveals a concurrent rename.
 	typesAtStart *catalog.TypeSet
@@ -75,6 +79,10 @@ func (deps *dependencies) registerRowTypeUses(ctx context.Context, r catalog.Rel
 	relations, err := catalog.RowTypesIn(ctx, deps.catalog, r)
 	if err != nil {
 		return err
+	}
+	if len(relations) > 0 && !deps.db.Version().Active(version.Routines) {
+		// A node of an older release could not load a descriptor that refers to a row type.
+		return pgerror.Unsupported("the row type of a table before all nodes are upgraded")
 	}
 	slices.Sort(relations)
 	for _, id := range slices.Compact(relations) {

@@ -93,7 +93,7 @@ func NewEnv(c Config) *Env {
 		auth:    authorizer{catalog: c.Catalog, user: c.User, sessionUser: c.SessionUser},
 		objects: descriptors{catalog: c.Catalog},
 		binder:  binder{catalog: c.Catalog, types: c.Types, text: c.Text},
-		deps:    dependencies{catalog: c.Catalog},
+		deps:    dependencies{catalog: c.Catalog, db: c.DB},
 		cleanup: cleanup{jobs: c.Jobs, catalog: c.Catalog, db: c.DB, manager: c.Manager},
 		dialect: dialectState{skipForeignKeyChecks: c.SkipForeignKeyChecks},
 	}

@@ -106,3 +106,12 @@ ALTER TABLE note ADD extra int;
 SELECT '(a,1)'::note;
 ROLLBACK;
 SELECT '(a,1)'::note;
+-- A whole row in a list is not expanded when a view is stored or shown.
+CREATE VIEW wrapped AS SELECT b, b.*::book AS starred, ROW(b.*::book, 1)::text AS nested FROM book b;
+SELECT pg_get_viewdef('wrapped'), * FROM wrapped ORDER BY b;
+-- Attribute notation calls a function.
+CREATE FUNCTION shout(book) RETURNS text LANGUAGE sql AS 'SELECT upper(($1).title)';
+SELECT (b).row_to_json, (title).length FROM book b ORDER BY id;
+SELECT (b).missing FROM book b;
+SELECT (best).missing FROM shelf;
+SELECT b.shout, (b).shout FROM book b ORDER BY id;
