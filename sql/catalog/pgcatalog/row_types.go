@@ -29,8 +29,8 @@ func wantedTypes(s *systemtable.Scan) (wanted []*catalog.Type, arrayNames map[ca
 	taken := map[typeName]bool{}
 	var contested []*catalog.Type
 	add := func(t catalog.Type) {
-		isWanted := s.WantsID(0, t.ID) || s.WantsID(0, t.ArrayID)
 		mayCollide := strings.HasPrefix(t.Name, "_") || len(t.Name) >= catalog.MaxNameLengthBytes-1
+		isWanted := (s.WantsID(0, t.ID) || s.WantsID(0, t.ArrayID)) && wantsTypeOrArrayNamed(s, t.Name)
 		if !isWanted && !mayCollide {
 			return
 		}
@@ -54,6 +54,15 @@ func wantedTypes(s *systemtable.Scan) (wanted []*catalog.Type, arrayNames map[ca
 		}
 	}
 	return wanted, nameArrays(slices.Concat(contested, wanted), taken), nil
+}
+
+// wantsTypeOrArrayNamed reports whether the scan's constraint on typname may admit the name of a type or of its array.
+func wantsTypeOrArrayNamed(s *systemtable.Scan, name string) bool {
+	names, restricted := s.Wanted(1)
+	return !restricted || slices.ContainsFunc(names, func(wanted types.Datum) bool {
+		return wanted.S == name || strings.HasPrefix(wanted.S, "_") &&
+			strings.HasPrefix(strings.TrimLeft(name, "_"), strings.TrimLeft(wanted.S, "_"))
+	})
 }
 
 // typeName is the name of a type in its schema.

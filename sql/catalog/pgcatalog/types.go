@@ -16,7 +16,7 @@ var typeTables = map[string]systemtable.Definition{
 		Columns: `oid typname typnamespace typowner typlen typbyval typtype typcategory typispreferred typisdefined
 			typdelim typelem typarray typinput typoutput typreceive typsend typmodin typmodout typalign typstorage
 			typtypmod typcollation typrelid typnotnull typbasetype typdefault typdefaultbin typacl`,
-		Lookups: "oid", Rows: typeRows,
+		Lookups: "oid typname", Rows: typeRows,
 	},
 	"pg_enum": {Columns: "oid enumtypid enumsortorder enumlabel", Rows: enumRows},
 	"pg_proc": {
