@@ -17,6 +17,9 @@ type spanSet struct {
 	version   int // counts changes
 	// bound limits sizeBytes. The default is maxSpanSetBytes.
 	bound int
+	// condensedBytes is sizeBytes after the last call of condense. It can exceed the bound, because spans of system keys
+	// are never joined.
+	condensedBytes int
 }
 
 // The limit on lock spans keeps transaction records and EndTxn requests small. Read spans stay on the gateway, so they
@@ -40,8 +43,10 @@ func (s *spanSet) add(span kvpb.Span) {
 	s.version++
 	s.spans = append(s.spans, span)
 	s.sizeBytes += spanSize(&span)
-	if s.sizeBytes > s.maxBytes() {
+	// A set that could not be condensed enough must grow before the next attempt, or each call would sort all of it.
+	if s.sizeBytes > max(s.maxBytes(), s.condensedBytes+s.maxBytes()/2) {
 		s.condense()
+		s.condensedBytes = s.sizeBytes
 	}
 }
 
