@@ -8,7 +8,7 @@ CREATE DOMAIN known AS stock.widget CHECK ((VALUE).id > 0);
 CREATE TYPE delivery AS (contents stock.widget[], day date);
 CREATE TABLE bin (
     top stock.widget PRIMARY KEY, spare stock.widget DEFAULT '(0,none)', k known, d delivery, n named,
-    CHECK (top <> ROW(9, 'x')::stock.widget));
+    CHECK (top <> '(9,x)'::stock.widget));
 INSERT INTO bin (top, k, d, n) SELECT w, w, ROW(ARRAY[w], '2024-01-02')::delivery, '(3,c)' FROM stock.widget w;
 CREATE VIEW all_widgets AS SELECT w, (w).label FROM stock.widget w;
 CREATE VIEW a_mention AS SELECT (NULL::bin).k IS NULL AS unknown;
