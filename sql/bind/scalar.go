@@ -405,6 +405,9 @@ func (b *binder) cast(s *scope, e *parser.Cast) (plan.Scalar, error) {
 }
 
 func (b *binder) explicitCast(x plan.Scalar, t *types.T, at parser.Position) (plan.Scalar, error) {
+	if isWholeRow(x) && t.DeclaredOID() == x.Type().OID {
+		return x, nil // The domains of its columns need no check.
+	}
 	if t.Collation == nil {
 		t = t.CollatedAs(x.Type())
 	}
