@@ -94,6 +94,9 @@ func (tx *transaction) findDeferrable(ctx context.Context, name parser.TableName
 			for _, f := range t.ForeignKeys {
 				note(f.Name, f.OID, f.Deferrable)
 			}
+			if g := t.Triggers.ConstraintNamed(name.Name); g != nil {
+				note(name.Name, g.Constraint.OID, g.Constraint.Deferrable)
+			}
 			for _, k := range t.Checks {
 				note(k.Name, k.OID, false)
 			}

@@ -117,6 +117,13 @@ func (s *Session) copyTarget(ctx context.Context, name *parser.TableName, r cata
 	if err != nil {
 		return nil, err
 	}
+	if v, ok := relation.(*catalog.View); ok {
+		if !v.Triggers.HasRowTrigger(catalog.InsteadOf, catalog.OnInsert) {
+			return nil, pgerror.Newf(pgerror.WrongObjectType, "cannot copy to view \"%s\"", v.Name).
+				WithHint("To enable copying to a view, provide an INSTEAD OF INSERT trigger.")
+		}
+		return v.AsTable(), nil
+	}
 	table, ok := relation.(*catalog.Table)
 	if !ok || table.Query != "" {
 		return nil, pgerror.Newf(pgerror.WrongObjectType, "cannot copy to %s \"%s\"",
@@ -141,7 +148,9 @@ func (s *Session) runCopyInsert(
 	env := &exec.Env{Input: in.Next}
 	s.fillEnv(env)
 	var load *schemachange.Load
-	if in.ReadAhead(ctx) && !s.tx.readOnly {
+	// Triggers and volatile routines must see the rows so far, but those of a bulk load appear only at its end.
+	observed := table.Triggers.MayFire(catalog.OnInsert) || insert.CallsVolatileRoutines
+	if in.ReadAhead(ctx) && !s.tx.readOnly && !observed {
 		var err error
 		if load, err = s.schemaEnv("").BeginLoad(ctx, table); err != nil {
 			return 0, err

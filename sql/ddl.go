@@ -74,6 +74,12 @@ func ddlName(n parser.Node) string {
 	if d, ok := n.(*parser.DDLBatch); ok {
 		return d.Tag
 	}
+	switch n.(type) {
+	case *parser.RenameTrigger:
+		return "ALTER TRIGGER"
+	case *parser.CommentOnTrigger:
+		return "COMMENT"
+	}
 	name := strings.TrimPrefix(fmt.Sprintf("%T", n), "*parser.")
 	var b strings.Builder
 	for i, c := range name {
@@ -111,7 +117,8 @@ func (s *Session) schemaEnv(text string) *schemachange.Env {
 		SkipForeignKeyChecks: s.dialect.skipsForeignKeyChecks(),
 		Session: schemachange.Session{
 			Internal: s.internalQuery, InternalAs: s.internalQueryAs, ChangeSettings: s.changeDefaults,
-			BeginTemporary: s.beginTemporary, VacateDatabase: s.vacateDatabase,
+			FireTruncateTriggers: s.fireTruncateTriggers,
+			BeginTemporary:       s.beginTemporary, VacateDatabase: s.vacateDatabase,
 			CheckFunctionBody: s.checkFunctionBody, ChangeRoutineSettings: s.changeRoutineSettings,
 			SkipFunctionBodies: s.settings.current.Get(settings.Builtin("check_function_bodies")) == "off",
 		},

@@ -191,6 +191,6 @@ func (s *Session) runWithStatistics(
 	if _, err := q.Run(ctx); err != nil {
 		return nil, err
 	}
-	o.Execution = time.Since(began)
+	o.Execution, o.Triggers = time.Since(began), q.Triggers()
 	return q.Actual, nil
 }

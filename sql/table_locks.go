@@ -70,7 +70,8 @@ func (u *tableUses) visit(n plan.Node) (err error) {
 		u.writes(n.Table, anyColumn)
 		if n.OnConflict != nil && len(n.OnConflict.Set) > 0 {
 			err = u.addReferencingTables(n.Table, false, func(id catalog.ColumnID) bool {
-				return slices.ContainsFunc(n.OnConflict.Set, func(v plan.ColumnValue) bool { return v.Column == id })
+				return n.Table.Triggers.HasRowTrigger(catalog.Before, catalog.OnUpdate) ||
+					slices.ContainsFunc(n.OnConflict.Set, func(v plan.ColumnValue) bool { return v.Column == id })
 			})
 		}
 	case *plan.Update:
@@ -138,7 +139,8 @@ func (u *tableUses) addReferencingTables(t *catalog.Table, deletes bool, assigne
 			err = u.addReferencingTables(referencing, true, anyColumn)
 		} else {
 			changed := func(id catalog.ColumnID) bool {
-				return slices.Contains(f.Columns, id) || referencing.Column(id).Generated != ""
+				return slices.Contains(f.Columns, id) || referencing.Column(id).Generated != "" ||
+					referencing.Triggers.HasRowTrigger(catalog.Before, catalog.OnUpdate)
 			}
 			u.writes(referencing, changed)
 			err = u.addReferencingTables(referencing, false, changed)

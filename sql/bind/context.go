@@ -57,6 +57,8 @@ type Context struct {
 	List     func(context.Context, *parser.Listing) ([]types.Field, [][]types.Datum, error)
 	// BodyGrammar returns the parser for the body of a function, which is stored as it was written.
 	BodyGrammar func(*catalog.Function) parser.Grammar
+	// Trigger is set for a statement of a trigger function, which can read the event's transition tables.
+	Trigger *types.TriggerEvent
 	// Definition is true if the query defines a view or a new table, so that no client sees its result.
 	Definition bool
 }

@@ -15,7 +15,11 @@ func (b *binder) copyFrom(
 	b.text = ""
 	b.writes, b.changed = true, []*catalog.Table{table}
 	b.dependOnDescriptor(table)
-	use, err := b.use(table, catalog.MayInsert)
+	var named catalog.Relation = table
+	if table.View != nil {
+		named = table.View
+	}
+	use, err := b.use(named, catalog.MayInsert)
 	if err != nil {
 		return plan.Logical{}, err
 	}
@@ -26,6 +30,7 @@ func (b *binder) copyFrom(
 	}
 	x := &insertBinder{
 		b: b, s: &scope{}, e: &parser.Insert{Overriding: parser.OverridingSystem}, table: table, use: use,
+		where: where,
 	}
 	input := &plan.Input{}
 	if len(columns) == 0 {
@@ -59,28 +64,23 @@ func (b *binder) copyFrom(
 	if err != nil {
 		return plan.Logical{}, err
 	}
-	if where != nil {
-		if err := b.copyWhere(q.node.(*plan.Insert), where); err != nil {
-			return plan.Logical{}, err
-		}
-	}
 	return b.logicalPlan(&plan.Plan{Tag: plan.TagInsert}, q.node)
 }
 
-// copyWhere applies the WHERE clause of COPY FROM, which sees each row with its defaults filled in.
-func (b *binder) copyWhere(insert *plan.Insert, where parser.Expression) error {
+// copyWhere applies the WHERE clause of COPY FROM, which sees each row with its defaults filled in, to *node.
+func (b *binder) copyWhere(t *catalog.Table, row []plan.TableColumn, node *plan.Node, where parser.Expression) error {
 	const what = "COPY FROM WHERE conditions"
 	// The condition is subject to the same restrictions as a check constraint.
-	if _, err := b.bindCondition(b.c, insert.Table, where, what); err != nil {
+	if _, err := b.bindCondition(b.c, t, where, what); err != nil {
 		return err
 	}
 	s := &scope{clause: clause{name: what}}
-	s.relations = []*relation{b.rowRelation(s, insert.Table, insert.Table.Name, insert.Row)}
+	s.relations = []*relation{b.rowRelation(s, t, t.Name, row)}
 	condition, err := b.boolean(s, where, "WHERE")
 	if err != nil {
 		return err
 	}
-	insert.Input = &plan.Filter{Input: insert.Input, Conditions: []plan.Scalar{condition}}
+	*node = &plan.Filter{Input: *node, Conditions: []plan.Scalar{condition}}
 	return nil
 }
 

@@ -84,7 +84,7 @@ func (b *binder) currentOf(cursor string, node plan.Node, scan *plan.Scan, view 
 	if cursor == "" {
 		return node, nil
 	}
-	if view != nil {
+	if view != nil || scan.Table.View != nil {
 		return nil, pgerror.New(pgerror.FeatureNotSupported, "WHERE CURRENT OF on a view is not implemented")
 	}
 	current, f := b.c.CurrentKey, &plan.Filter{Input: node}

@@ -31,17 +31,29 @@ func (b *binder) delete(s *scope, e *parser.Delete) (*query, error) {
 		if err != nil {
 			return nil, err
 		}
-		indexExpressions, err := IndexExpressions(b.c, t)
+		if e.SkipTriggers {
+			t = catalog.Clone(t)
+			t.Triggers = nil
+		}
+		out, err := b.deleteOf(&plan.Delete{Input: node, Table: t, Old: scan.Columns, Dedupe: len(e.Using) > 0})
 		if err != nil {
 			return nil, err
 		}
-		out := &plan.Delete{
-			Input: node, Table: t, Old: scan.Columns, IndexExpressions: indexExpressions, Dedupe: len(e.Using) > 0,
-		}
-		q, err := b.returning(s, out, e.Returning)
+		q, err := b.returning(s, triggered(out), e.Returning)
 		if err != nil {
 			return nil, err
 		}
 		return q, b.filterRows(target.use, catalog.DeleteCommand)
 	})
+}
+
+// deleteOf completes a Delete, of which the caller has set Input, Table, Old, Dedupe and Merge.
+func (b *binder) deleteOf(out *plan.Delete) (_ *plan.Delete, err error) {
+	if triggers := b.rowTriggers(plan.RowTriggers{
+		Input: out.Input, Table: out.Table, Event: catalog.OnDelete, Old: out.Old, Dedupe: out.Dedupe, Merge: out.Merge,
+	}, nil); triggers != nil {
+		out.Input = triggers
+	}
+	out.IndexExpressions, err = IndexExpressions(b.c, out.Table)
+	return out, err
 }

@@ -32,8 +32,8 @@ func DeparseQuery(c *Context, query parser.Query, style QueryStyle, columns ...s
 	return deparseQuery(c, query, &deparser{pretty: style == PrettyQuery, session: c}, columns)
 }
 
-// DeparsePolicy prints a policy condition, given in the stored form of catalog.Policy.Using, as pg_get_expr does.
-func DeparsePolicy(c *Context, stored string, pretty bool) (string, error) {
+// DeparseCondition prints a condition that has the stored form of catalog.Policy.Using or catalog.Trigger.When.
+func DeparseCondition(c *Context, stored string, pretty bool) (string, error) {
 	statements, err := c.StoredGrammar.Parse(stored)
 	if err != nil {
 		return "", err
@@ -61,7 +61,7 @@ func (b *binder) deparseQuery(query parser.Query, d *deparser, columns []string)
 	d.lines, d.trace = true, b.trace
 	p := &queryPrinter{deparser: d, binder: b, aliases: map[*relation]string{}}
 	d.names = func(id plan.ColumnID) string {
-		if d.onlyCondition && d.inSubquery == 0 {
+		if d.onlyCondition && d.inSubquery == 0 && len(query.(*parser.Select).From) == 1 {
 			return types.QuoteIdentifier(b.label(id).column)
 		}
 		return p.columnName(columnName{b.trace.owners[id], b.label(id).column})
@@ -79,8 +79,14 @@ func (b *binder) deparseQuery(query parser.Query, d *deparser, columns []string)
 	}
 	if d.onlyCondition {
 		e := query.(*parser.Select)
-		table := e.From[0].(*parser.TableReference)
-		p.aliases[b.trace.items[table]], p.inScope = table.Name, []string{table.Name}
+		for _, item := range e.From {
+			table := item.(*parser.TableReference)
+			name := table.Name
+			if len(e.From) > 1 {
+				name = table.Alias.Name
+			}
+			p.aliases[b.trace.items[table]], p.inScope = name, append(p.inScope, name)
+		}
 		p.expression(b.trace.selects[e].where, false)
 		return string(d.b), p.err
 	}

@@ -87,6 +87,9 @@ func (b *binder) tableReference(s *scope, e *parser.TableReference) (plan.Node, 
 			return b.cteReference(s, table, e, name)
 		}
 	}
+	if node, relations, err := b.transitionTable(s, e, name); node != nil || err != nil {
+		return node, relations, err
+	}
 	found, err := b.resolve(e.TableName)
 	if err != nil {
 		return nil, nil, err

@@ -28,6 +28,8 @@ type insertBinder struct {
 	node   plan.Node
 	values []plan.ColumnID
 	row    []plan.TableColumn
+	// where is the condition of COPY FROM, or nil.
+	where parser.Expression
 }
 
 // insert binds INSERT. s is nil for a top-level statement.
@@ -389,7 +391,7 @@ func (x *insertBinder) finish() (*query, error) {
 	for _, c := range x.columns {
 		x.use.add(catalog.MayInsert, c.ID)
 	}
-	if x.e.OnConflict != nil {
+	if x.e.OnConflict != nil && x.table.View == nil {
 		x.separateColumns()
 	}
 	node := &plan.Insert{Input: x.node, Table: x.table, Row: x.row}
@@ -419,7 +421,11 @@ func (x *insertBinder) finish() (*query, error) {
 	}
 	node.Supplied = slices.Concat(x.use.baseTableUse().inserted, x.use.baseTableUse().updated)
 	x.s.relations = []*relation{r}
-	q, err := b.returning(x.s, node, x.e.Returning)
+	var statement plan.Node = node
+	if !x.merges {
+		statement = triggered(node)
+	}
+	q, err := b.returning(x.s, statement, x.e.Returning)
 	if err != nil {
 		return nil, err
 	}
@@ -483,7 +489,24 @@ func (x *insertBinder) completeRow() error {
 		x.inColumnOrder(values)
 	}
 	x.node = p.Finish()
-	return x.b.generate(x.table, x.row, &x.node, nil)
+	return x.fireAndGenerate()
+}
+
+// fireAndGenerate applies the BEFORE ROW triggers to the rows, and then computes their generated columns. The condition
+// of COPY FROM comes before the triggers.
+func (x *insertBinder) fireAndGenerate() error {
+	b := x.b
+	triggers := b.rowTriggers(plan.RowTriggers{Input: x.node, Table: x.table, Event: catalog.OnInsert}, x.row)
+	if triggers != nil {
+		x.node = triggers
+	}
+	if err := b.generate(x.table, x.row, &x.node, nil); err != nil || x.where == nil {
+		return err
+	}
+	if triggers != nil {
+		return b.copyWhere(x.table, triggers.New, &triggers.Input, x.where)
+	}
+	return b.copyWhere(x.table, x.row, &x.node, x.where)
 }
 
 // inColumnOrder sorts a single row of VALUES into the order of the table's columns, in which PostgreSQL evaluates it.

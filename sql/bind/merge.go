@@ -17,15 +17,16 @@ import (
 //	                                              ├→ action = 2 → Insert
 //	                                              └→ …
 type mergeBinder struct {
-	b      *binder
-	e      *parser.Merge
-	table  *catalog.Table
-	use    *relationUse
-	scan   *plan.Scan
-	whole  *scope // has both the source and the target
-	source *scope
-	joined *plan.CTE
-	action plan.ColumnID
+	b       *binder
+	e       *parser.Merge
+	table   *catalog.Table
+	use     *relationUse
+	scan    *plan.Scan
+	whole   *scope // has both the source and the target
+	source  *scope
+	joined  *plan.CTE
+	action  plan.ColumnID
+	updates []*plan.Update
 }
 
 var mergePrivileges = map[parser.MergeKind]catalog.Privileges{
@@ -68,8 +69,29 @@ func (b *binder) merge(e *parser.Merge) (*query, error) {
 		// Deletions and updates run first, because they may free unique keys that inserted rows need.
 		out.CTEs = slices.Concat(out.CTEs, byKind[parser.MergeDelete], byKind[parser.MergeUpdate],
 			byKind[parser.MergeInsert])
-		return &query{node: out}, nil
+		return &query{node: m.withTriggers(out, need)}, nil
 	})
+}
+
+// withTriggers adds the table's triggers to the statement. The privileges in need tell which actions it has.
+func (m *mergeBinder) withTriggers(statement plan.Node, need catalog.Privileges) plan.Node {
+	if slices.ContainsFunc(m.table.Triggers, func(t catalog.Trigger) bool { return t.ForEachRow }) {
+		m.joined.Dispatch = m.action
+	}
+	n := plan.StatementTriggers{Input: statement, Table: m.table}
+	if need&catalog.MayInsert != 0 {
+		n.Events = append(n.Events, catalog.OnInsert)
+	}
+	if need&catalog.MayUpdate != 0 {
+		n.Events = append(n.Events, catalog.OnUpdate)
+	}
+	if need&catalog.MayDelete != 0 {
+		n.Events = append(n.Events, catalog.OnDelete)
+	}
+	for _, u := range m.updates {
+		n.Assigned = append(n.Assigned, u.Assigned...)
+	}
+	return statementTriggers(n)
 }
 
 func (b *binder) mergeTarget(n parser.TableName, need catalog.Privileges) (*writeTarget, error) {
@@ -223,8 +245,7 @@ func (m *mergeBinder) clause(c *parser.MergeClause, number int) (plan.Node, erro
 	}
 	switch c.Kind {
 	case parser.MergeDelete:
-		indexExpressions, err := IndexExpressions(b.c, m.table)
-		return &plan.Delete{Input: node, Table: m.table, Old: old, IndexExpressions: indexExpressions, Merge: true}, err
+		return b.deleteOf(&plan.Delete{Input: node, Table: m.table, Old: old, Merge: true})
 	case parser.MergeUpdate:
 		m.whole.clause = clauseUpdate
 		set, err := b.assignments(m.whole, m.table, nil, c.Set, storeMode{})
@@ -234,11 +255,11 @@ func (m *mergeBinder) clause(c *parser.MergeClause, number int) (plan.Node, erro
 		for i := range set {
 			set[i].Value = here(set[i].Value)
 		}
-		out, err := b.updateOf(m.use, node, old, set)
+		out, err := b.updateOf(m.use, &plan.Update{Input: node, Table: m.table, Old: old, Merge: true}, set)
 		if err != nil {
 			return nil, err
 		}
-		out.Merge = true
+		m.updates = append(m.updates, out)
 		return out, b.secureUpdate(m.use, out)
 	}
 	return m.insert(c, node, here)

@@ -75,8 +75,11 @@ func (b *binder) changeJoined(first joinedRows, again func() (joinedRows, error)
 			}
 		}
 		node, err := change(j, r)
-		if err != nil || len(targets) == 1 {
-			return &query{node: node}, err
+		if err != nil {
+			return nil, err
+		}
+		if node = triggered(node); len(targets) == 1 {
+			return &query{node: node}, nil
 		}
 		all.CTEs = append(all.CTEs, &plan.CTE{Name: name.Name, Query: node, SetsRowCount: true})
 	}
@@ -107,12 +110,8 @@ func (b *binder) updateJoined(s *scope, e *parser.Update) (*query, error) {
 		if err != nil {
 			return nil, err
 		}
-		out, err := b.updateOf(r.use, j.node, r.scan.Columns, set)
-		if err != nil {
-			return nil, err
-		}
-		out.Dedupe = len(j.s.mentioned) > 1
-		return out, nil
+		return b.updateOf(r.use,
+			&plan.Update{Input: j.node, Table: r.table, Old: r.scan.Columns, Dedupe: len(j.s.mentioned) > 1}, set)
 	})
 }
 
@@ -142,10 +141,7 @@ func (b *binder) deleteJoined(s *scope, e *parser.Delete) (*query, error) {
 	}
 	return b.changeJoined(first, rows, e.Targets, catalog.MayDelete,
 		func(j joinedRows, r *relation) (plan.Node, error) {
-			indexExpressions, err := IndexExpressions(b.c, r.table)
-			return &plan.Delete{
-				Input: j.node, Table: r.table, Old: r.scan.Columns, IndexExpressions: indexExpressions,
-				Dedupe: len(j.s.mentioned) > 1,
-			}, err
+			return b.deleteOf(
+				&plan.Delete{Input: j.node, Table: r.table, Old: r.scan.Columns, Dedupe: len(j.s.mentioned) > 1})
 		})
 }

@@ -20,6 +20,9 @@ func (x *insertBinder) onConflict(node *plan.Insert, schema, name string) error 
 	out.Arbiters = arbiters
 	x.readArbiters(arbiters)
 	node.OnConflict = out
+	if x.table.View != nil && e.InOrder {
+		return pgerror.Unsupported("this form of INSERT into a view with an INSTEAD OF trigger")
+	}
 	if !e.Update && !e.Replace {
 		return nil
 	}
@@ -64,6 +67,9 @@ func (x *insertBinder) onConflict(node *plan.Insert, schema, name string) error 
 	if out.Set, err = b.addOnUpdateColumns(x.table, out.Existing, set); err != nil {
 		return err
 	}
+	if out.Assigned, err = b.assignedColumns(x.table, out.Existing, out.Set); err != nil {
+		return err
+	}
 	if e.Where != nil {
 		s.clause = clauseWhere
 		if out.Where, err = b.boolean(s, e.Where, "WHERE"); err != nil {
@@ -90,8 +96,12 @@ func (x *insertBinder) conflictGenerated(out *plan.OnConflict) error {
 	b := x.b
 	row := slices.Clone(out.Existing)
 	values := map[plan.ColumnID]plan.Scalar{}
+	afterTriggers := len(x.table.Triggers.Matching(catalog.Before, true, catalog.OnUpdate, out.Assigned)) > 0
 	for _, v := range out.Set {
 		values[plan.FindColumn(row, v.Column)] = v.Value
+	}
+	if afterTriggers {
+		row = x.row
 	}
 	for _, c := range x.table.StoredColumns() {
 		if c.Generated == "" {
@@ -103,6 +113,10 @@ func (x *insertBinder) conflictGenerated(out *plan.OnConflict) error {
 		}
 		if g, err = b.assign(g, c, parser.NoPosition); err != nil {
 			return err
+		}
+		if afterTriggers {
+			out.Generated = append(out.Generated, plan.ColumnValue{Column: c.ID, Value: g})
+			continue
 		}
 		g = plan.MapScalar(g, func(s plan.Scalar) plan.Scalar {
 			if v, ok := s.(*plan.Variable); ok {

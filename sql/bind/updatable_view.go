@@ -151,6 +151,15 @@ func (v *targetView) bindFrom(
 			columns = append(columns, d.Column(c.id))
 		}
 	case *catalog.View:
+		if changesThroughTrigger(d, tag) {
+			v.table = d.AsTable()
+			if v.rows, r, err = b.triggerViewRows(s, v.table, name, tag); err != nil {
+				return nil, nil, err
+			}
+			use.below.attach(r)
+			v.scan, columns = r.scan, v.table.VisibleColumns()
+			break
+		}
 		inner, err := b.updatable(s, use.below, tag)
 		if err != nil {
 			return nil, nil, err

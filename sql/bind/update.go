@@ -45,14 +45,14 @@ func (b *binder) update(s *scope, e *parser.Update) (*query, error) {
 		if err != nil {
 			return nil, err
 		}
-		out, err := b.updateOf(target.use, node, scan.Columns, set)
+		out, err := b.updateOf(target.use,
+			&plan.Update{Input: node, Table: t, Old: scan.Columns, Dedupe: len(e.From) > 0}, set)
 		if err != nil {
 			return nil, err
 		}
-		out.Dedupe = len(e.From) > 0
 		out.Checks = append(out.Checks, view.checksOf(b, out.New)...)
 		b.showNewRow(s, scan, out.New)
-		q, err := b.returning(s, out, e.Returning)
+		q, err := b.returning(s, triggered(out), e.Returning)
 		if err != nil {
 			return nil, err
 		}
@@ -60,13 +60,12 @@ func (b *binder) update(s *scope, e *parser.Update) (*query, error) {
 	})
 }
 
-// updateOf builds the Update for the rows of node. old has their current values, and set has the assignments.
-func (b *binder) updateOf(
-	use *relationUse, node plan.Node, old []plan.TableColumn, set []plan.ColumnValue,
-) (*plan.Update, error) {
+// updateOf completes an Update, of which the caller has set Input, Table, Old, Dedupe and Merge, with the assignments
+// in set.
+func (b *binder) updateOf(use *relationUse, out *plan.Update, set []plan.ColumnValue) (*plan.Update, error) {
 	use.assign(set)
-	t := use.baseTableUse().relation.(*catalog.Table)
-	out := &plan.Update{Table: t, Old: old, New: slices.Clone(old), Supplied: use.baseTableUse().updated}
+	t, node, old := out.Table, out.Input, out.Old
+	out.New, out.Supplied = slices.Clone(old), use.baseTableUse().updated
 	var err error
 	if out.IndexExpressions, err = IndexExpressions(b.c, t); err != nil {
 		return nil, err
@@ -84,6 +83,15 @@ func (b *binder) updateOf(
 		out.New[i].ID = id
 	}
 	out.Input = p.Finish()
+	if out.Assigned, err = b.assignedColumns(t, old, set); err != nil {
+		return nil, err
+	}
+	if triggers := b.rowTriggers(plan.RowTriggers{
+		Input: out.Input, Table: t, Event: catalog.OnUpdate, Assigned: out.Assigned, Old: old, Dedupe: out.Dedupe,
+		Merge: out.Merge,
+	}, out.New); triggers != nil {
+		out.Input = triggers
+	}
 	var changed plan.ColumnSet
 	for i := range out.New {
 		if out.New[i].ID != out.Old[i].ID {

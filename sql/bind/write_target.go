@@ -9,7 +9,8 @@ import (
 
 // writeTarget is the relation that INSERT, UPDATE, DELETE or MERGE names.
 type writeTarget struct {
-	// table is the table that is modified. view is set if the statement names a view of it.
+	// table is the table that is modified, or the view whose INSTEAD OF triggers make the change (see
+	// catalog.View.AsTable). view is set if the statement names an automatically updatable view of it.
 	table *catalog.Table
 	view  *targetView
 	use   *relationUse
@@ -17,6 +18,10 @@ type writeTarget struct {
 
 // target resolves the relation that a statement modifies.
 func (b *binder) target(s *scope, n parser.TableName, need catalog.Privileges, tag plan.Tag) (*writeTarget, error) {
+	if b.isTransitionTable(n) {
+		return nil, pgerror.Newf(pgerror.FeatureNotSupported,
+			"relation %q cannot be the target of a modifying statement", n.Name)
+	}
 	found, err := b.resolve(n)
 	if err != nil {
 		return nil, err
@@ -40,6 +45,11 @@ func (b *binder) target(s *scope, n parser.TableName, need catalog.Privileges, t
 		b.changed = append(b.changed, d)
 		return &writeTarget{table: d, use: use}, nil
 	case *catalog.View:
+		if changesThroughTrigger(d, tag) {
+			t := d.AsTable()
+			b.changed = append(b.changed, t)
+			return &writeTarget{table: t, use: use}, nil
+		}
 		v, err := b.updatable(s, use, tag)
 		if err != nil {
 			return nil, err
@@ -68,6 +78,12 @@ func (b *binder) changedRows(
 		r = view.relation
 		r.name = visible
 		node = view.rows
+	} else if t.View != nil {
+		var err error
+		if node, r, err = b.triggerViewRows(s, t, visible, plan.TagUpdate); err != nil {
+			return nil, nil, err
+		}
+		target.use.attach(r)
 	} else {
 		_, r = b.tableRelation(s, t, visible, true)
 		target.use.attach(r)

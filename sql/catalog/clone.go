@@ -51,6 +51,9 @@ func Clone[D Descriptor](d D) D {
 	for _, acl := range ACLsOf(c) {
 		*acl = slices.Clone(*acl)
 	}
+	if triggers := TriggersOf(c); triggers != nil {
+		*triggers = slices.Clone(*triggers)
+	}
 	h.Uncommitted = false
 	return c.(D)
 }

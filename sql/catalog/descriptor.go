@@ -176,7 +176,8 @@ type View struct {
 	// Parameters are the view's WITH options other than check_option, each as "name=value".
 	Parameters []string `json:"parameters,omitempty"`
 	// Orphaned is set if a relation that Query reads has been dropped. That relation is no longer in DependsOn.
-	Orphaned bool `json:"orphaned,omitempty"`
+	Orphaned bool     `json:"orphaned,omitempty"`
+	Triggers Triggers `json:"triggers,omitempty"`
 }
 
 // Sequence is the descriptor of a sequence. The sequence's current value is stored separately, in the counter at Key.

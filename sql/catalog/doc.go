@@ -47,6 +47,7 @@
 // # Files
 //
 //	descriptor.go, table.go, type.go, function.go, role.go, policy.go   descriptor types
+//	trigger*.go                                      triggers, and the internal ones of foreign keys
 //	storage.go, bootstrap.go                         stored form, initial catalog
 //	manager.go, snapshot.go, lease.go                the node's cache and its lease
 //	transaction*.go, amend.go                        a transaction's view, its changes and its commit

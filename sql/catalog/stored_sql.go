@@ -59,6 +59,11 @@ func StoredSQLOf(d Descriptor) []StoredSQL {
 			all = append(all, StoredSQL{Text: &d.Parameters[i].Default})
 		}
 	}
+	table, _ := d.(*Table)
+	triggers := TriggersOf(d).All()
+	for i := range triggers {
+		all = append(all, StoredSQL{Text: &triggers[i].When, Over: table, IsQuery: true})
+	}
 	return slices.DeleteFunc(all, func(s StoredSQL) bool { return *s.Text == "" })
 }
 

@@ -224,9 +224,10 @@ type ForeignKey struct {
 	State             State      `json:"state,omitempty"`
 	NotValid          bool       `json:"notValid,omitempty"`
 	Comment           string     `json:"comment,omitempty"`
-	// ChecksOptional is set if a session can turn off the checks of this key with foreign_key_checks = 0. The planner
-	// must not assume that such a key holds.
+	// ChecksOptional is set if a session can turn off the checks of this key with foreign_key_checks = 0.
 	ChecksOptional bool `json:"waivable,omitempty"`
+	// Firing says when the key is enforced on the table that has this copy of it.
+	Firing KeyFiring `json:"firing,omitzero"`
 }
 
 // Table is the descriptor of a base table, a materialized view, or a virtual table of pg_catalog or information_schema.
@@ -265,6 +266,10 @@ type Table struct {
 	RowSecurity      bool     `json:"rowSecurity,omitempty"`
 	ForceRowSecurity bool     `json:"forceRowSecurity,omitempty"`
 	Policies         []Policy `json:"policies,omitempty"`
+
+	Triggers Triggers `json:"triggers,omitempty"`
+	// View is set in the result of View.AsTable.
+	View *View `json:"-"`
 
 	// Virtual generates the rows of a virtual table. It is nil for a stored table.
 	Virtual *VirtualTable `json:"-"`

@@ -49,6 +49,8 @@ type SessionState interface {
 	ShownSequenceValue(context.Context, *Sequence) (types.Datum, error)
 	// Expression implements pg_get_expr.
 	Expression(ctx context.Context, stored string, relation types.OID, pretty bool) (string, bool, error)
+	// TriggerClauses returns a trigger's WHEN condition, which may be empty, and its EXECUTE FUNCTION clause.
+	TriggerClauses(context.Context, *Trigger) (condition, action string, err error)
 	// IsUpdatable reports whether a view is automatically updatable.
 	IsUpdatable(context.Context, *View) (bool, error)
 	// PrimaryKeysUsed returns the tables on whose primary keys a stored query depends, because it groups by such a key

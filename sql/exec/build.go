@@ -24,6 +24,8 @@ type builder struct {
 	stats map[plan.Node]*measured
 	// writes is set once a data-modifying node has been built, and volatile once a volatile call has been compiled.
 	writes, volatile bool
+	// triggers is set once a node has been built that can fire triggers.
+	triggers bool
 	// depth is the number of CTEs that enclose the node being built. Only rows that are modified at depth 0 count
 	// toward the statement's number of affected rows.
 	depth int
@@ -136,6 +138,9 @@ func (b *builder) node(n plan.Node) (Operator, schema, error) {
 		for i, id := range n.Columns {
 			s[i] = column{id, n.Types[i]}
 		}
+		if n.Name != "" {
+			return &transitionScan{rt: b.rt, name: n.Name, out: &vector.Batch{Columns: newVectors(n.Types)}}, s, nil
+		}
 		return &input{rt: b.rt}, s, nil
 	case *plan.Filter:
 		return b.filter(n)
@@ -175,6 +180,10 @@ func (b *builder) node(n plan.Node) (Operator, schema, error) {
 		return b.update(n)
 	case *plan.Delete:
 		return b.delete(n)
+	case *plan.RowTriggers:
+		return b.rowTriggers(n)
+	case *plan.StatementTriggers:
+		return b.statementTriggers(n)
 	}
 	return nil, nil, internalf("unknown node %T", n)
 }

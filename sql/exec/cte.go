@@ -21,6 +21,10 @@ type materializedCTE struct {
 	demand  demand // how many rows the CTE scan that is currently reading is certain to need
 	// eager is set for the parts of a MERGE or a multi-table statement, which run in order before the main query.
 	eager bool
+	// dispatch is the position of plan.CTE.Dispatch in rows, or -1. If it is set, scans read only the rows from first to
+	// end.
+	dispatch   int
+	first, end int
 }
 
 // more reads another batch into the spool.
@@ -72,7 +76,7 @@ func (b *builder) with(n *plan.With) (Operator, schema, error) {
 		if !t.SetsRowCount {
 			b.depth++
 		}
-		c := &materializedCTE{}
+		c := &materializedCTE{dispatch: slices.Index(t.Columns, t.Dispatch)}
 		query, s, err := b.buildFor(func() int { return c.demand.rows() }, t.Query)
 		if !t.SetsRowCount {
 			b.depth--
@@ -104,6 +108,11 @@ func (w *with) Open(ctx context.Context) error {
 		t.opened, t.done, t.demand = false, false, nil
 		t.rows.reset()
 	}
+	if len(w.tables) > 0 && w.tables[0].dispatch >= 0 {
+		if err := w.takeTurns(ctx, w.tables[0], w.tables[1:]); err != nil {
+			return err
+		}
+	}
 	for _, t := range w.tables {
 		if t.eager {
 			if err := t.finish(ctx); err != nil {
@@ -112,6 +121,36 @@ func (w *with) Open(ctx context.Context) error {
 		}
 	}
 	return w.Operator.Open(ctx)
+}
+
+// takeTurns runs the actions of a MERGE once for each run of consecutive rows of source that have the same action.
+func (w *with) takeTurns(ctx context.Context, source *materializedCTE, actions []*materializedCTE) error {
+	source.first, source.end = 0, 0
+	for !source.done || source.end < source.rows.length() {
+		if source.end == source.rows.length() {
+			if err := source.more(ctx); err != nil {
+				return err
+			}
+			continue
+		}
+		rows, i, err := source.rows.at(source.end)
+		if err != nil {
+			return err
+		}
+		numbers, end := &rows.columns[source.dispatch], i+1
+		for end < rows.length && numbers.datum(end).I == numbers.datum(i).I {
+			end++
+		}
+		source.first, source.end = source.end, source.end+end-i
+		for _, t := range actions {
+			t.opened, t.done = false, false
+			t.rows.reset()
+			if err := t.finish(ctx); err != nil {
+				return err
+			}
+		}
+	}
+	return nil
 }
 
 func (w *with) Next(ctx context.Context) (*vector.Batch, error) {
@@ -162,11 +201,20 @@ func (b *builder) cteScan(n *plan.CTEScan) (Operator, schema, error) {
 }
 
 func (c *cteScan) Open(context.Context) error {
-	c.next = 0
+	c.next = c.table.first
 	return nil
 }
 
 func (c *cteScan) Next(ctx context.Context) (*vector.Batch, error) {
+	if t := c.table; t.dispatch >= 0 {
+		if c.next >= t.end {
+			return nil, nil
+		}
+		n, err := t.rows.emit(c.out, c.next)
+		c.out.Length = min(n, t.end-c.next)
+		c.next += n
+		return c.out, err
+	}
 	for c.next == c.table.rows.length() {
 		if c.table.done {
 			return nil, nil
@@ -186,7 +234,7 @@ func (c *cteScan) Close() error { return nil }
 // materialized keeps the rows of an uncorrelated subquery, so that its volatile functions are not called again for
 // each outer row.
 func (b *builder) materialized(query Operator, s schema) Operator {
-	t := &materializedCTE{query: query, columns: firstNumbers(len(s)), rows: newSpool(b.rt, s.types())}
+	t := &materializedCTE{query: query, columns: firstNumbers(len(s)), rows: newSpool(b.rt, s.types()), dispatch: -1}
 	b.rt.atEnd = append(b.rt.atEnd, func() {
 		_ = t.query.Close() // The execution is over.
 		t.opened, t.done = false, false

@@ -153,10 +153,20 @@ func (b *builder) lockingPace() pace {
 	return pace{rt: b.rt, demand: b.demand, lasting: true}
 }
 
+// pacedWrite wraps the input of a node that changes rows. If the plan calls a volatile routine, for example in a check
+// constraint or in RETURNING, the routine must see the changes to the earlier rows and not those to the later ones. The
+// same holds if singly is set.
+func (b *builder) pacedWrite(input Operator, singly bool) Operator {
+	if !singly && !b.plan.CallsVolatileRoutines {
+		return input
+	}
+	return &paced{Operator: input, pace: pace{rt: b.rt, demand: nextRowOnly, lasting: true}}
+}
+
 // rows returns the largest number of rows that the next step may process. It can exceed vector.Size.
 func (p *pace) rows() int {
 	switch {
-	case p.volatile && p.rt.rowByRow:
+	case p.volatile && (p.rt.rowByRow || p.lasting && p.rt.interleavesWithTriggers()):
 		return 1
 	case p.lasting:
 		return p.demand.rows()

@@ -51,6 +51,12 @@ type Env struct {
 	// bind.TableExpression does: Variables have the IDs of the table's columns. Referential actions need it for tables
 	// that the plan does not mention.
 	BindExpression func(ctx context.Context, table *catalog.Table, text string, want *types.T) (plan.Scalar, error)
+	// BindTriggerCondition binds a catalog.Trigger.When, as bind.StoredTriggerCondition does.
+	BindTriggerCondition func(ctx context.Context, table *catalog.Table, stored string) (plan.Scalar, error)
+	// TransitionTables are those of the trigger whose function runs the statement.
+	TransitionTables []types.TransitionTable
+	// Replica is set if session_replication_role is replica, which selects the triggers and foreign keys that fire.
+	Replica bool
 	// ActAs makes a role the current user until restore is called. Referential actions use it to evaluate a table's
 	// expressions as its owner. It is nil if there is no session.
 	ActAs func(role string) (restore func())
@@ -105,6 +111,10 @@ type runtime struct {
 	// is the error of the writes that were sent for the sake of such a statement.
 	suspensions int
 	failure     error
+	// ownRows holds the primary keys of the rows that the statement has modified and may come upon again. It is kept
+	// only if tracksOwnRows is set, because nested statements can modify rows too and must be told apart.
+	ownRows       map[string]struct{}
+	tracksOwnRows bool
 	// execution is incremented each time the plan is started. Expressions that depend only on parameters cache their
 	// value together with this number, and recompute it when the number changes.
 	execution uint64
@@ -115,7 +125,8 @@ type runtime struct {
 
 	// rowByRow is set if one volatile call of the plan could observe another, as currval observes nextval. Operators
 	// with volatile calls then process one row at a time, to keep PostgreSQL's order of evaluation.
-	rowByRow bool
+	rowByRow     bool
+	interleaving interleaving
 	// skipDomainChecks is set while index entries are computed for an existing row.
 	skipDomainChecks bool
 	// expected is the number of further rows that the query's caller has promised to read. See Query.Expect.
@@ -135,6 +146,7 @@ type runtime struct {
 	atEnd     []func()  // run by Query.Close, for state that outlives an operator's Close
 	affected  int64
 	keyChecks keyChecks
+	after     afterQueue
 }
 
 // newRun returns an empty run in the execution's temporary file.

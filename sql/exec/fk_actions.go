@@ -1,6 +1,7 @@
 package exec
 
 import (
+	"cmp"
 	"context"
 	"slices"
 
@@ -71,53 +72,152 @@ func sameTypes(m *KeyMapper) bool {
 
 // propagate deletes or updates the rows that reference the list's keys.
 func (k *keyChecks) propagate(ctx context.Context, l *keyList, m *KeyMapper, action catalog.Action) error {
-	t, replacements := m.referencing, l.replacements
-	r, err := newReferencing(k.rt, m)
+	rt, t := k.rt, m.referencing
+	r, err := newReferencing(rt, m)
 	if err != nil {
 		return err
 	}
-	computed, err := k.computedColumns(ctx, t)
+	p, err := k.beginPropagation(ctx, m, action, action == catalog.Cascade && l.replacements[0] == nil)
 	if err != nil {
 		return err
 	}
-	w, err := newTableWriter(k.rt, t, computed)
-	if err != nil {
-		return err
-	}
-	var c *cascade
+	// A trigger's statements must see this writer's changes too.
+	rt.writers = append(rt.writers, p.writer)
+	defer func() { rt.writers = slices.Delete(rt.writers, len(rt.writers)-1, len(rt.writers)) }()
 	lock := kvpb.LockNoKeyUpdate
-	if action == catalog.Cascade && replacements[0] == nil || assignsKey(t, l.fk.Columns) {
+	if p.deletes || plan.AssignsKey(t, l.fk.Columns) {
 		lock = kvpb.LockUpdate
 	}
 	err = r.findReferencing(ctx, l.keys, lock, func(key int, old []types.Datum) error {
-		if action == catalog.Cascade && replacements[key] == nil {
-			if err := k.removed(ctx, t, old, nil); err != nil {
-				return err
-			}
-			return w.delete(ctx, old)
-		}
-		if c == nil {
-			if c, err = k.newCascade(ctx, m, action); err != nil {
-				return err
-			}
-		}
-		row, err := c.change(ctx, old, replacements[key])
-		if err != nil {
-			return err
-		}
-		if err := k.replaced(ctx, t, old, row); err != nil {
-			return err
-		}
-		return w.update(ctx, old, row)
+		return p.change(ctx, old, l.replacements[key])
 	})
 	if err != nil {
 		return err
 	}
-	if err := w.send(ctx); err != nil {
+	if err := p.writer.send(ctx); err != nil {
 		return err
 	}
-	k.rt.step()
-	return nil
+	rt.step()
+	if p.triggers == nil {
+		return nil
+	}
+	return p.triggers.endStatement(ctx)
+}
+
+// propagation is one referential action on the rows of a table. For the table's triggers it is a statement.
+type propagation struct {
+	checks     *keyChecks
+	mapper     *KeyMapper
+	action     catalog.Action
+	deletes    bool
+	writer     *tableWriter
+	triggers   *triggerSet // may be nil
+	unmodified *unmodifiedRows
+	cascade    *cascade // nil until a row is updated
+}
+
+func (k *keyChecks) beginPropagation(
+	ctx context.Context, m *KeyMapper, action catalog.Action, deletes bool,
+) (*propagation, error) {
+	rt, t := k.rt, m.referencing
+	p := &propagation{checks: k, mapper: m, action: action, deletes: deletes}
+	computed, err := k.computedColumns(ctx, t)
+	if err != nil {
+		return nil, err
+	}
+	if p.writer, err = newTableWriter(rt, t, computed); err != nil {
+		return nil, err
+	}
+	event := catalog.OnUpdate
+	if deletes {
+		event = catalog.OnDelete
+	}
+	if t.Triggers.MayFire(event) {
+		assigned, err := k.assignedColumns(ctx, t, m.fk)
+		if err != nil {
+			return nil, err
+		}
+		p.triggers = rt.after.ofCascade(rt, t, m.fk, event, assigned)
+		if err := p.beginStatement(ctx); err != nil {
+			return nil, err
+		}
+	}
+	p.unmodified = newUnmodifiedRows(rt, t, nil, event, false)
+	p.unmodified.suspensions = rt.suspensions
+	return p, nil
+}
+
+// assignedColumns returns plan.Update.Assigned for an action that sets the columns of a foreign key of t.
+func (k *keyChecks) assignedColumns(
+	ctx context.Context, t *catalog.Table, fk *catalog.ForeignKey,
+) ([]catalog.ColumnID, error) {
+	assigned := slices.Clone(fk.Columns)
+	for _, c := range t.StoredColumns() {
+		if c.Generated == "" {
+			continue
+		}
+		e, err := k.bind(ctx, t, c.Generated, nil)
+		if err != nil {
+			return nil, err
+		}
+		used := plan.ColumnsOf(e)
+		if t.Triggers.HasRowTrigger(catalog.Before, catalog.OnUpdate) ||
+			slices.ContainsFunc(fk.Columns, func(id catalog.ColumnID) bool { return used.Has(plan.ColumnID(id)) }) {
+			assigned = append(assigned, c.ID)
+		}
+	}
+	return assigned, nil
+}
+
+// beginStatement fires the BEFORE STATEMENT triggers. As in PostgreSQL, BEFORE triggers run as the table's owner.
+func (p *propagation) beginStatement(ctx context.Context) error {
+	rt := p.checks.rt
+	defer rt.asOwner(p.writer.table)()
+	suspensions := rt.suspensions
+	err := p.triggers.beginStatement(ctx)
+	if err == nil && suspensions != rt.suspensions {
+		rt.step()
+	}
+	return err
+}
+
+// change deletes or updates a row whose referenced key was updated to replacement, or deleted if that is nil.
+func (p *propagation) change(ctx context.Context, old, replacement []types.Datum) (err error) {
+	var row []types.Datum
+	if !p.deletes {
+		if p.cascade == nil {
+			if p.cascade, err = p.checks.newCascade(ctx, p.mapper, p.action); err != nil {
+				return err
+			}
+		}
+		row = p.cascade.row
+		copy(row, old)
+		if err := p.cascade.assign(replacement); err != nil {
+			return err
+		}
+	}
+	if p.triggers.hasBefore() {
+		if passed, err := p.fireBefore(ctx, old, row); err != nil || !passed {
+			return err
+		}
+	}
+	if !p.deletes {
+		if err := p.cascade.complete(ctx, old); err != nil {
+			return err
+		}
+	}
+	if err := p.unmodified.confirm(ctx, old); err != nil {
+		return err
+	}
+	return p.writer.change(ctx, p.triggers, old, row)
+}
+
+func (p *propagation) fireBefore(ctx context.Context, old, row []types.Datum) (bool, error) {
+	if err := p.unmodified.confirm(ctx, old); err != nil {
+		return false, err
+	}
+	defer p.checks.rt.asOwner(p.writer.table)()
+	return p.triggers.fireBefore(ctx, old, row)
 }
 
 // cascade computes the rows that a referential action writes. It sets the constraint's columns, recomputes the
@@ -183,15 +283,27 @@ func (k *keyChecks) newCascade(ctx context.Context, m *KeyMapper, action catalog
 	if len(expressions) == 0 {
 		return c, nil
 	}
-	ids, ts := make([]plan.ColumnID, len(t.Columns)), make([]*types.T, len(t.Columns))
-	for i := range t.Columns {
-		if ids[i], ts[i] = plan.ColumnID(i+1), t.Columns[i].Type; ts[i] == nil {
-			ts[i] = types.Unknown // a dropped column
-		}
-	}
 	var err error
-	c.evaluator, err = NewEvaluator(ctx, k.rt.env, ids, ts, expressions)
+	c.evaluator, err = NewEvaluator(ctx, k.rt.env, firstColumnIDs(len(t.Columns)), columnTypes(t), expressions)
 	return c, err
+}
+
+// firstColumnIDs returns the IDs from 1 to n.
+func firstColumnIDs(n int) []plan.ColumnID {
+	ids := make([]plan.ColumnID, n)
+	for i := range ids {
+		ids[i] = plan.ColumnID(i + 1)
+	}
+	return ids
+}
+
+// columnTypes returns the types of all columns of a table, including the dropped ones.
+func columnTypes(t *catalog.Table) []*types.T {
+	ts := make([]*types.T, len(t.Columns))
+	for i := range t.Columns {
+		ts[i] = cmp.Or(t.Columns[i].Type, types.Unknown)
+	}
+	return ts
 }
 
 // prepareValues sets up how a cascade computes the new values of the constraint's columns.
@@ -249,39 +361,34 @@ func (k *keyChecks) computedColumns(ctx context.Context, t *catalog.Table) ([]pl
 	return computed, nil
 }
 
-// change returns the new version of a row whose referenced key was updated to replacement, or deleted if replacement is
-// nil. The result is valid until the next call.
-func (c *cascade) change(ctx context.Context, old, replacement []types.Datum) ([]types.Datum, error) {
-	copy(c.row, old)
-	if err := c.assign(replacement); err != nil {
-		return nil, err
-	}
+// complete computes the generated columns of c.row, which replaces old, and checks its constraints.
+func (c *cascade) complete(ctx context.Context, old []types.Datum) error {
 	if c.evaluator != nil {
 		// One pass is enough, because generated columns cannot refer to each other.
 		out, err := c.evaluate(c.evaluator, c.row)
 		if err != nil {
-			return nil, err
+			return err
 		}
 		if len(c.generated) > 0 {
 			for i, id := range c.generated {
 				c.row[id-1] = out[i]
 			}
 			if out, err = c.evaluate(c.evaluator, c.row); err != nil {
-				return nil, err
+				return err
 			}
 		}
 		for i, name := range c.checks {
 			if d := out[len(c.generated)+i]; !d.Null && !d.Bool() {
-				return nil, checkViolation(ctx, c.rt, c.table, name, failingRow(ctx, c.rt, c.table, c.row, nil))
+				return checkViolation(ctx, c.rt, c.table, name, failingRow(ctx, c.rt, c.table, c.row, nil))
 			}
 		}
 	}
 	for i := range c.table.Columns {
 		if column := &c.table.Columns[i]; refusesNull(column) && c.row[i].Null && !old[i].Null {
-			return nil, notNullViolation(ctx, c.rt, c.table, column, failingRow(ctx, c.rt, c.table, c.row, nil))
+			return notNullViolation(ctx, c.rt, c.table, column, failingRow(ctx, c.rt, c.table, c.row, nil))
 		}
 	}
-	return c.row, nil
+	return nil
 }
 
 // evaluate evaluates expressions of the referencing table with the privileges of its owner, who defined them.

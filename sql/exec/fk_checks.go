@@ -56,8 +56,13 @@ func (k *keyChecks) reset() {
 	}
 }
 
-func (k *keyChecks) enforced(fk *catalog.ForeignKey) bool {
-	return (fk.State == catalog.Public || fk.State == catalog.WriteOnly) &&
+// enforced reports whether a foreign key applies to an update or, otherwise, to an insertion or deletion.
+func (k *keyChecks) enforced(fk *catalog.ForeignKey, update bool) bool {
+	firing := fk.Firing.Rows
+	if update {
+		firing = fk.Firing.Updates
+	}
+	return firing.Fires(k.rt.env.Replica) && (fk.State == catalog.Public || fk.State == catalog.WriteOnly) &&
 		!(fk.ChecksOptional && k.rt.env.SkipForeignKeyChecks)
 }
 
@@ -166,7 +171,7 @@ func identical(t *types.T, a, b types.Datum) bool {
 func (k *keyChecks) added(ctx context.Context, t *catalog.Table, old, row []types.Datum) error {
 	for i := range t.ForeignKeys {
 		fk := &t.ForeignKeys[i]
-		if !k.enforced(fk) || old != nil && sameIn(t, old, row, fk.Columns) {
+		if !k.enforced(fk, old != nil) || old != nil && sameIn(t, old, row, fk.Columns) {
 			continue
 		}
 		nulls := 0
@@ -192,7 +197,7 @@ func (k *keyChecks) added(ctx context.Context, t *catalog.Table, old, row []type
 func (k *keyChecks) removed(_ context.Context, t *catalog.Table, old, row []types.Datum) error {
 	for i := range t.ReferencedBy {
 		fk := &t.ReferencedBy[i]
-		if !k.enforced(fk) || row != nil && identicalIn(t, old, row, fk.ReferencedColumns) {
+		if !k.enforced(fk, row != nil) || row != nil && identicalIn(t, old, row, fk.ReferencedColumns) {
 			continue
 		}
 		if slices.ContainsFunc(fk.ReferencedColumns, func(c catalog.ColumnID) bool { return old[c-1].Null }) {
@@ -205,15 +210,25 @@ func (k *keyChecks) removed(_ context.Context, t *catalog.Table, old, row []type
 	return nil
 }
 
-// replaced queues the foreign key work for an update of old to row: the checks of the keys that the row now references,
-// and the actions for the referenced keys that it no longer has.
-func (k *keyChecks) replaced(ctx context.Context, t *catalog.Table, old, row []types.Datum) error {
-	if len(t.ForeignKeys) > 0 {
+// removesKey reports whether the change of old to row, either of which may be nil, can remove a referenced key.
+func removesKey(t *catalog.Table, old, row []types.Datum) bool {
+	for i := 0; old != nil && i < len(t.ReferencedBy); i++ {
+		if row == nil || !identicalIn(t, old, row, t.ReferencedBy[i].ReferencedColumns) {
+			return true
+		}
+	}
+	return false
+}
+
+// changed queues the foreign key work for a change of old to row: the checks of the keys that the row now references,
+// and the actions for the referenced keys that it no longer has. old is nil for an insertion, and row for a deletion.
+func (k *keyChecks) changed(ctx context.Context, t *catalog.Table, old, row []types.Datum) error {
+	if row != nil && len(t.ForeignKeys) > 0 {
 		if err := k.added(ctx, t, old, row); err != nil {
 			return err
 		}
 	}
-	if len(t.ReferencedBy) > 0 {
+	if old != nil && len(t.ReferencedBy) > 0 {
 		return k.removed(ctx, t, old, row)
 	}
 	return nil

@@ -13,14 +13,39 @@ import (
 	"github.com/cairndb/cairn/txn"
 )
 
-// Deferred holds a transaction's pending checks of deferred constraints, as lists of keys. Each key is looked up again
-// when it is checked, so later changes to the rows need not be tracked. The zero value has no pending checks. A
-// Deferred belongs to one session and is not safe for concurrent use.
+// Deferred holds a transaction's pending checks of deferred constraints, as lists of keys and calls of constraint
+// triggers. Each key is looked up again when it is checked, so later changes to the rows need not be tracked. The zero
+// value has no pending checks. A Deferred belongs to one session and is not safe for concurrent use.
 type Deferred struct {
-	modes  modes
-	lists  []*keyList
-	bytes  int64 // charged to memory
-	memory *Memory
+	modes   modes
+	pending []pendingCheck
+	rows    map[deferredRowsID]*deferredRows
+	bytes   int64 // charged to memory
+	memory  *Memory
+}
+
+// pendingCheck is a list of keys or, if keys is nil, a call of a constraint trigger for one of the rows.
+type pendingCheck struct {
+	keys    *keyList
+	trigger *catalog.Trigger
+	rows    *deferredRows
+	row     int
+}
+
+// constraint returns the OID of the check's constraint and how it was declared.
+func (p pendingCheck) constraint() (id catalog.ID, deferrable, initially bool) {
+	if p.keys != nil {
+		return p.keys.constraint()
+	}
+	c := &p.trigger.Constraint
+	return c.OID, c.Deferrable, c.InitiallyDeferred
+}
+
+func (p pendingCheck) table() *catalog.Table {
+	if p.keys != nil {
+		return p.keys.table
+	}
+	return p.rows.table
 }
 
 // modes holds the effect of SET CONSTRAINTS. all is the mode from the last SET CONSTRAINTS ALL, and single has the
@@ -40,21 +65,21 @@ const (
 
 // DeferredSavepoint is the state of a Deferred at some point of the transaction.
 type DeferredSavepoint struct {
-	modes modes
-	lists []*keyList
-	bytes int64
+	modes   modes
+	pending []pendingCheck
+	bytes   int64
 }
 
 // Savepoint returns the current state, for RollbackTo.
 func (d *Deferred) Savepoint() DeferredSavepoint {
-	return DeferredSavepoint{d.modes, slices.Clip(d.lists), d.bytes}
+	return DeferredSavepoint{d.modes, d.pending, d.bytes}
 }
 
 // RollbackTo restores an earlier state. Checks that were queued since then are dropped. Checks that SET CONSTRAINTS has
 // run since then are pending again, because they may have passed only thanks to writes that are now rolled back.
 func (d *Deferred) RollbackTo(s DeferredSavepoint) {
 	d.memory.Shrink(d.bytes - s.bytes)
-	d.modes, d.lists, d.bytes = s.modes, s.lists, s.bytes
+	d.modes, d.pending, d.bytes = s.modes, s.pending, s.bytes
 }
 
 // Set executes SET CONSTRAINTS for the constraints with the given OIDs, or for all constraints if the list is nil.
@@ -76,9 +101,8 @@ func (d *Deferred) Set(constraints []catalog.ID, isDeferred bool) {
 	}
 }
 
-// defers reports whether a list's constraint is currently deferred to the end of the transaction.
-func (d *Deferred) defers(l *keyList) bool {
-	id, deferrable, initially := l.constraint()
+// defers reports whether a constraint is currently deferred to the end of the transaction.
+func (d *Deferred) defers(id catalog.ID, deferrable, initially bool) bool {
 	if d == nil || !deferrable {
 		return false
 	}
@@ -89,62 +113,76 @@ func (d *Deferred) defers(l *keyList) bool {
 	return m == deferred || m == asDeclared && initially
 }
 
-// add queues a list of keys to be checked at the end of the transaction.
-func (d *Deferred) add(m *Memory, l *keyList) error {
-	bytes := int64(len(l.keys)) * int64(64+len(l.columns())*32)
+// add queues a check for the end of the transaction, and charges the given number of bytes for it.
+func (d *Deferred) add(m *Memory, p pendingCheck, bytes int64) error {
 	if err := m.Grow(bytes); err != nil {
 		return err
 	}
 	d.memory, d.bytes = m, d.bytes+bytes
-	l.seen = nil
-	d.lists = append(d.lists, l)
+	d.pending = append(d.pending, p)
 	return nil
 }
 
 // IsEmpty reports whether no checks are pending.
-func (d *Deferred) IsEmpty() bool { return len(d.lists) == 0 }
+func (d *Deferred) IsEmpty() bool { return len(d.pending) == 0 }
 
 // HasPending reports whether writes to a table have left checks pending.
 func (d *Deferred) HasPending(table catalog.ID) bool {
-	return slices.ContainsFunc(d.lists, func(l *keyList) bool { return l.table.ID == table })
+	return slices.ContainsFunc(d.pending, func(p pendingCheck) bool { return p.table().ID == table })
 }
 
 // Reset discards the pending checks and undoes SET CONSTRAINTS.
 func (d *Deferred) Reset() {
 	d.memory.Shrink(d.bytes)
+	for _, rows := range d.rows {
+		rows.list.Close()
+	}
 	*d = Deferred{}
 }
 
-// Check runs the pending checks of the constraints that are no longer deferred, or all pending checks if all is set. It
-// reports a violation as a statement would, with SQLSTATE 23503 or 23505.
+// Check runs the pending checks of the constraints that are no longer deferred, or all pending checks if all is set.
+// That includes the checks which the statements of constraint triggers add meanwhile. It reports a violation as a
+// statement would, with SQLSTATE 23503 or 23505, or with the error of a trigger.
 func (d *Deferred) Check(ctx context.Context, env *Env, all bool) error {
-	if len(d.lists) == 0 {
-		return nil
-	}
 	rt := &runtime{env: env, ctx: ctx, execution: 1}
 	rt.memory.rt = rt
 	defer rt.memory.release()
-	k := &keyChecks{rt: rt}
-	rt.step()
-	var rest []*keyList
-	for _, l := range d.lists {
-		if !all && d.defers(l) {
-			rest = append(rest, l)
-			continue
+	k, calls := &keyChecks{rt: rt}, &deferredCalls{rt: rt, sets: map[*deferredRows]*triggerSet{}}
+	for {
+		var due, rest []pendingCheck
+		for _, p := range d.pending {
+			if !all && d.defers(p.constraint()) {
+				rest = append(rest, p)
+			} else {
+				due = append(due, p)
+			}
 		}
-		current, err := l.renew(ctx, env.Resolver)
-		if err != nil {
-			return err
+		if len(due) == 0 {
+			return nil
 		}
-		if current == nil {
-			continue
-		}
-		if err := k.check(ctx, current); err != nil {
-			return err
+		d.pending = rest
+		for _, p := range due {
+			var err error
+			if p.keys == nil {
+				err = calls.fire(ctx, p)
+			} else {
+				err = k.checkDeferred(ctx, p.keys)
+			}
+			if err != nil {
+				return err
+			}
 		}
 	}
-	d.lists = rest
-	return nil
+}
+
+// checkDeferred checks a list of keys that an earlier statement has queued, unless its constraint has been dropped.
+func (k *keyChecks) checkDeferred(ctx context.Context, l *keyList) error {
+	current, err := l.renew(ctx, k.rt.env.Resolver)
+	if err != nil || current == nil {
+		return err
+	}
+	k.rt.step()
+	return k.check(ctx, current)
 }
 
 // renew returns a copy of the list that refers to the current descriptors, or nil if the constraint has been dropped.
@@ -217,8 +255,9 @@ func (k *keyChecks) check(ctx context.Context, l *keyList) error {
 
 // checkOrDefer checks a list of keys, or queues it if its constraint is deferred.
 func (k *keyChecks) checkOrDefer(ctx context.Context, l *keyList) error {
-	if d := k.rt.env.Deferred; d.defers(l) {
-		return d.add(k.rt.env.Memory, l)
+	if d := k.rt.env.Deferred; d.defers(l.constraint()) {
+		l.seen = nil
+		return d.add(k.rt.env.Memory, pendingCheck{keys: l}, int64(len(l.keys))*int64(64+len(l.columns())*32))
 	}
 	return k.check(ctx, l)
 }

@@ -130,6 +130,8 @@ type targetLocks struct {
 	// filter. Below SERIALIZABLE a filtered scan takes no locks after all (see fetcher.filtered), so the rows must be
 	// locked here.
 	scanned, filtered bool
+	// held is set if a rowTriggers has locked the rows.
+	held bool
 	// keyColumns lists the key columns that an UPDATE assigns to, and changed reads the new version of each row. A row
 	// in which one of these columns really changes is locked FOR UPDATE. All other rows get the lock in the strength
 	// field.
@@ -147,7 +149,7 @@ func newTargetLocks(rt *runtime, t *catalog.Table, input plan.Node, strength kvp
 
 // take locks the rows of a batch. It fails if one of them has changed since the snapshot.
 func (l *targetLocks) take(ctx context.Context, r *rowReader, b *vector.Batch) error {
-	if l.scanned && !(l.filtered && l.locker.rt.env.Isolation.IsWeak()) {
+	if l.held || l.scanned && !(l.filtered && l.locker.rt.env.Isolation.IsWeak()) {
 		return nil
 	}
 	l.keys = l.keys[:0]

@@ -69,7 +69,7 @@ func (u *upsert) checkReferencesNow(ctx context.Context, row []types.Datum, own 
 	for i := 0; u.conflict.SkipViolations && i < len(u.table.ForeignKeys); i++ {
 		fk := &u.table.ForeignKeys[i]
 		values := valuesOf(row, fk.Columns)
-		if !k.enforced(fk) || slices.ContainsFunc(values, func(d types.Datum) bool { return d.Null }) {
+		if !k.enforced(fk, false) || slices.ContainsFunc(values, func(d types.Datum) bool { return d.Null }) {
 			continue
 		}
 		m, err := k.mapper(ctx, fk)
@@ -103,11 +103,17 @@ func (u *upsert) removeConflicting(ctx context.Context, key []byte) error {
 	if err != nil {
 		return err
 	}
-	if err := u.rt.keyChecks.removed(ctx, u.table, row, nil); err != nil {
+	if u.onConflict.hasBefore() {
+		// If a trigger keeps the row, the new row violates the unique index.
+		if passed, err := u.onConflict.fireBefore(ctx, row, nil); err != nil || !passed {
+			return err
+		}
+	}
+	if err := u.confirmCached(ctx, key); err != nil {
 		return err
 	}
 	u.count(1)
-	return u.writer.delete(ctx, row)
+	return u.writer.change(ctx, u.onConflict, row, nil)
 }
 
 // affectedByUpdate returns how many affected rows MySQL counts for replacing old with row: 2, or 0 if nothing changes.

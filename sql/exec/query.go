@@ -3,6 +3,7 @@ package exec
 import (
 	"context"
 	"errors"
+	"slices"
 
 	"github.com/cairndb/cairn/kv/kvpb"
 	"github.com/cairndb/cairn/sql/plan"
@@ -37,6 +38,7 @@ func Prepare(p *plan.Plan) (*Prepared, error) {
 		return nil, err
 	}
 	rt.keyChecks.rt, rt.writes, rt.rowByRow = rt, b.writes, b.effects.ordered
+	rt.tracksOwnRows = (b.triggers || p.CallsVolatileRoutines) && slices.ContainsFunc(rt.writers, (*tableWriter).revisits)
 	for _, c := range p.Columns {
 		i := s.find(c.ID)
 		if i < 0 {
@@ -75,6 +77,7 @@ func (p *Prepared) Start(ctx context.Context, env *Env) (*Query, error) {
 		rt.expected = allRows
 	}
 	rt.keyChecks.reset()
+	rt.after.stats, rt.interleaving.rows = nil, 0
 	for _, w := range rt.writers {
 		// Discard writes that a failed execution left pending. Otherwise another writer of the same table could flush
 		// them before this writer is opened and reset.
@@ -253,7 +256,7 @@ func (q *Query) runToEnd(ctx context.Context) error {
 			}
 		}
 	}
-	return p.rt.keyChecks.run(ctx)
+	return p.rt.finishStatement(ctx)
 }
 
 // Close ends the execution.
@@ -273,6 +276,8 @@ func (q *Query) Close() error {
 	}
 	rt := q.prepared.rt
 	rt.keyChecks.reset()
+	rt.after.reset()
+	rt.ownRows = nil
 	for _, release := range rt.atEnd {
 		release()
 	}

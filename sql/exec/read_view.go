@@ -5,8 +5,6 @@ import (
 	"slices"
 
 	"github.com/cairndb/cairn/kv/kvpb"
-	"github.com/cairndb/cairn/sql/pgerror"
-	"github.com/cairndb/cairn/sql/vector"
 	"github.com/cairndb/cairn/txn"
 )
 
@@ -73,59 +71,4 @@ func (rt *runtime) dropModified(ctx context.Context, requests []kvpb.Request, re
 		r.Rows = slices.DeleteFunc(r.Rows, next)
 	}
 	return nil
-}
-
-// unmodifiedRows keeps UPDATE and DELETE from modifying a row that the statement has already modified, either in
-// another CTE or because a join yields the row several times. The input's copy of such a row is stale, and index
-// changes computed from it would corrupt the indexes.
-type unmodifiedRows struct {
-	writer *tableWriter
-	reader *rowReader // extracts the old version of each row from the input
-	// repeats is set if the node's own input can yield a row more than once.
-	repeats bool
-	// merge makes a second modification an error instead of skipping it.
-	merge bool
-
-	keys      [][]byte
-	selection []int32
-	out       vector.Batch
-}
-
-// filter returns the rows of b that may be modified, which can be none. For MERGE it returns error 21000 instead of
-// removing a row.
-func (u *unmodifiedRows) filter(ctx context.Context, b *vector.Batch) (*vector.Batch, error) {
-	w := u.writer
-	if !u.repeats && !w.contested {
-		return b, w.flushPeers(ctx)
-	}
-	if err := w.flush(ctx); err != nil {
-		return nil, err
-	}
-	u.keys = u.keys[:0]
-	for n := range b.Length {
-		key, err := w.primary.AppendKey(nil, u.reader.read(b.Columns, b.Row(n)))
-		if err != nil {
-			return nil, err
-		}
-		u.keys = append(u.keys, key)
-	}
-	modified, err := w.rt.env.Txn.Modified(ctx, w.rt.view, u.keys)
-	if err != nil {
-		return nil, lockError(err, w.table)
-	}
-	inBatch := make(map[string]struct{}, b.Length)
-	u.selection = u.selection[:0]
-	for n, key := range u.keys {
-		if _, again := inBatch[string(key)]; again || modified != nil && modified[n] {
-			if u.merge {
-				return nil, pgerror.New(pgerror.CardinalityViolation, "MERGE command cannot affect row a second time").
-					WithHint("Ensure that not more than one source row matches any one target row.")
-			}
-			continue
-		}
-		inBatch[string(key)] = struct{}{}
-		u.selection = append(u.selection, int32(b.Row(n)))
-	}
-	u.out = vector.Batch{Columns: b.Columns, Length: len(u.selection), Selection: u.selection}
-	return &u.out, nil
 }

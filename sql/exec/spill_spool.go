@@ -57,6 +57,25 @@ func (s *spool) add(columns []*vector.Vector, r rows) error {
 	return s.chargeOrSpill()
 }
 
+// addRow appends one row.
+func (s *spool) addRow(row []types.Datum) error {
+	s.rows.appendDatums(row)
+	return s.chargeOrSpill()
+}
+
+// row returns a copy of row n.
+func (s *spool) row(n int) ([]types.Datum, error) {
+	rows, i, err := s.at(n)
+	if err != nil {
+		return nil, err
+	}
+	row := make([]types.Datum, len(rows.columns))
+	for c := range row {
+		row[c] = rows.columns[c].datum(i)
+	}
+	return row, nil
+}
+
 // chargeOrSpill charges the rows that were appended to s.rows, and spills them if they do not fit.
 func (s *spool) chargeOrSpill() error {
 	s.bytes += s.rows.uncharged
@@ -133,23 +152,10 @@ func NewRowList(env *Env, ts []*types.T) *RowList {
 }
 
 // Append adds a row.
-func (l *RowList) Append(row []types.Datum) error {
-	l.spool.rows.appendDatums(row)
-	return l.spool.chargeOrSpill()
-}
+func (l *RowList) Append(row []types.Datum) error { return l.spool.addRow(row) }
 
 // Row returns row n, counting from 0.
-func (l *RowList) Row(n int) ([]types.Datum, error) {
-	rows, i, err := l.spool.at(n)
-	if err != nil {
-		return nil, err
-	}
-	row := make([]types.Datum, len(rows.columns))
-	for c := range row {
-		row[c] = rows.columns[c].datum(i)
-	}
-	return row, nil
-}
+func (l *RowList) Row(n int) ([]types.Datum, error) { return l.spool.row(n) }
 
 // Bytes returns the in-memory size of all rows, including those that were spilled.
 func (l *RowList) Bytes() int64 { return l.spool.bytes }

@@ -50,6 +50,7 @@ type insert struct {
 	writer      *tableWriter
 	reader      *rowReader
 	constraints *constraints
+	triggers    *triggerSet
 	counts      bool
 }
 
@@ -59,7 +60,10 @@ func (b *builder) insert(n *plan.Insert) (Operator, schema, error) {
 		return nil, nil, err
 	}
 	b.writes = true
-	i := &insert{Operator: op, rt: b.rt, table: n.Table, counts: b.depth == 0}
+	i := &insert{
+		Operator: b.pacedWrite(op, false), rt: b.rt, table: n.Table, counts: b.depth == 0,
+		triggers: b.triggerSet(n.Table, catalog.OnInsert, nil),
+	}
 	if i.writer, err = b.tableWriter(
 		n.Table, n.IndexExpressions, n.OnConflict != nil && n.OnConflict.Update,
 	); err != nil {
@@ -97,11 +101,7 @@ func (i *insert) Next(ctx context.Context) (*vector.Batch, error) {
 		return nil, err
 	}
 	for n := range b.Length {
-		row := i.reader.read(b.Columns, b.Row(n))
-		if err := i.rt.keyChecks.added(ctx, i.table, nil, row); err != nil {
-			return nil, err
-		}
-		if err := i.writer.insert(ctx, row); err != nil {
+		if err := i.insertRow(ctx, i.reader.read(b.Columns, b.Row(n))); err != nil {
 			return nil, err
 		}
 	}
@@ -109,6 +109,13 @@ func (i *insert) Next(ctx context.Context) (*vector.Batch, error) {
 		i.rt.affected += int64(b.Length)
 	}
 	return b, nil
+}
+
+func (i *insert) insertRow(ctx context.Context, row []types.Datum) error {
+	if err := i.writer.insert(ctx, row); err != nil {
+		return err
+	}
+	return i.rt.rowChanged(ctx, i.table, i.triggers, nil, row)
 }
 
 // update executes plan.Update.
@@ -119,7 +126,8 @@ type update struct {
 	writer      *tableWriter
 	old, new    *rowReader
 	constraints *constraints
-	unmodified  unmodifiedRows
+	triggers    *triggerSet
+	unmodified  *unmodifiedRows
 	locks       *targetLocks
 	counts      bool
 }
@@ -130,7 +138,10 @@ func (b *builder) update(n *plan.Update) (Operator, schema, error) {
 		return nil, nil, err
 	}
 	b.writes = true
-	u := &update{Operator: op, rt: b.rt, table: n.Table, counts: b.depth == 0}
+	u := &update{
+		Operator: b.pacedWrite(op, false), rt: b.rt, table: n.Table, counts: b.depth == 0,
+		triggers: b.triggerSet(n.Table, catalog.OnUpdate, n.Assigned),
+	}
 	if u.writer, err = b.tableWriter(n.Table, n.IndexExpressions, true); err != nil {
 		return nil, nil, err
 	}
@@ -153,7 +164,9 @@ func (b *builder) update(n *plan.Update) (Operator, schema, error) {
 	u.constraints.notNull = changed
 	u.locks = newTargetLocks(b.rt, n.Table, n.Input, kvpb.LockNoKeyUpdate)
 	u.locks.keyColumns, u.locks.changed = n.AssignedKeys(), u.new
-	u.unmodified = unmodifiedRows{writer: u.writer, reader: u.old, repeats: n.Dedupe || n.Merge, merge: n.Merge}
+	u.locks.held = u.triggers.hasBefore()
+	u.unmodified = newUnmodifiedRows(b.rt, n.Table, u.old, catalog.OnUpdate, n.Merge)
+	u.unmodified.writer, u.writer.repeats = u.writer, n.Dedupe || n.Merge
 	return u, s, nil
 }
 
@@ -186,10 +199,10 @@ func (u *update) Next(ctx context.Context) (*vector.Batch, error) {
 		for n := range b.Length {
 			i := b.Row(n)
 			old, row := u.old.read(b.Columns, i), u.new.read(b.Columns, i)
-			if err := u.rt.keyChecks.replaced(ctx, u.table, old, row); err != nil {
+			if err := u.unmodified.confirm(ctx, old); err != nil {
 				return nil, err
 			}
-			if err := u.writer.update(ctx, old, row); err != nil {
+			if err := u.writer.change(ctx, u.triggers, old, row); err != nil {
 				return nil, err
 			}
 		}
@@ -207,7 +220,8 @@ type remove struct {
 	table      *catalog.Table
 	writer     *tableWriter
 	old        *rowReader
-	unmodified unmodifiedRows
+	triggers   *triggerSet
+	unmodified *unmodifiedRows
 	locks      *targetLocks
 	counts     bool
 }
@@ -218,7 +232,10 @@ func (b *builder) delete(n *plan.Delete) (Operator, schema, error) {
 		return nil, nil, err
 	}
 	b.writes = true
-	d := &remove{Operator: op, rt: b.rt, table: n.Table, counts: b.depth == 0}
+	d := &remove{
+		Operator: b.pacedWrite(op, false), rt: b.rt, table: n.Table, counts: b.depth == 0,
+		triggers: b.triggerSet(n.Table, catalog.OnDelete, nil),
+	}
 	if d.writer, err = b.tableWriter(n.Table, n.IndexExpressions, true); err != nil {
 		return nil, nil, err
 	}
@@ -226,7 +243,9 @@ func (b *builder) delete(n *plan.Delete) (Operator, schema, error) {
 		return nil, nil, err
 	}
 	d.locks = newTargetLocks(b.rt, n.Table, n.Input, kvpb.LockUpdate)
-	d.unmodified = unmodifiedRows{writer: d.writer, reader: d.old, repeats: n.Dedupe || n.Merge, merge: n.Merge}
+	d.locks.held = d.triggers.hasBefore()
+	d.unmodified = newUnmodifiedRows(b.rt, n.Table, d.old, catalog.OnDelete, n.Merge)
+	d.unmodified.writer, d.writer.repeats = d.writer, n.Dedupe || n.Merge
 	return d, s, nil
 }
 
@@ -255,10 +274,10 @@ func (d *remove) Next(ctx context.Context) (*vector.Batch, error) {
 		}
 		for n := range b.Length {
 			row := d.old.read(b.Columns, b.Row(n))
-			if err := d.rt.keyChecks.removed(ctx, d.table, row, nil); err != nil {
+			if err := d.unmodified.confirm(ctx, row); err != nil {
 				return nil, err
 			}
-			if err := d.writer.delete(ctx, row); err != nil {
+			if err := d.writer.change(ctx, d.triggers, row, nil); err != nil {
 				return nil, err
 			}
 		}

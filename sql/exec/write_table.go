@@ -48,6 +48,8 @@ type tableWriter struct {
 	peers     []*tableWriter
 	modifies  bool
 	contested bool
+	// repeats is set if the input of the writer's own node can yield a row more than once.
+	repeats bool
 	// requests counts the writes that have been queued.
 	requests int
 	// observe, if set, is called with each write before it is queued, and may change it.
@@ -285,9 +287,26 @@ func (w *tableWriter) insert(ctx context.Context, row []types.Datum) error {
 	return w.sendIfFull(ctx)
 }
 
+// change updates the row old to row, or deletes it if row is nil, and queues the work that follows from that. triggers
+// may be nil.
+func (w *tableWriter) change(ctx context.Context, triggers *triggerSet, old, row []types.Datum) (err error) {
+	if row == nil {
+		err = w.delete(ctx, old)
+	} else if err = triggers.lockIfKeyChanged(ctx, old, row); err == nil {
+		err = w.update(ctx, old, row)
+	}
+	if err != nil {
+		return err
+	}
+	return w.rt.rowChanged(ctx, w.table, triggers, old, row)
+}
+
 // delete removes a row.
 func (w *tableWriter) delete(ctx context.Context, row []types.Datum) error {
 	w.changes.Deleted++
+	if err := w.noteOwnRow(row); err != nil {
+		return err
+	}
 	if err := w.indexExprs.StoredRow(row); err != nil {
 		return err
 	}
@@ -311,6 +330,9 @@ func (w *tableWriter) delete(ctx context.Context, row []types.Datum) error {
 // update replaces a row.
 func (w *tableWriter) update(ctx context.Context, old, row []types.Datum) error {
 	w.changes.Updated++
+	if err := w.noteOwnRow(old); err != nil {
+		return err
+	}
 	if w.indexExprs != nil {
 		if err := w.indexExprs.StoredRow(old); err != nil {
 			return err

@@ -1,6 +1,7 @@
 package exec
 
 import (
+	"bytes"
 	"context"
 	"slices"
 
@@ -33,16 +34,19 @@ type upsert struct {
 	// policies are the checks of row-level security on updated rows.
 	policies *constraints
 	update   *conflictUpdate // nil if conflicting rows are only skipped
+	// onConflict has the triggers for updating or, in REPLACE, deleting a conflicting row. It may be nil.
+	onConflict *triggerSet
 
 	// keys has len(arbiters) keys for each row of the batch; a key is nil if the row cannot conflict in that index.
 	keys [][]byte
 	// entries caches the batch's keys, their rows' primary keys, and everything written since the batch was read.
 	entries map[string]conflictEntry
 	cached  account
-	// peerRequests is the value of tableWriter.peerRequests when entries was read.
-	peerRequests int
-	batch        txn.Batch
-	out          vector.Batch
+	// peerRequests and suspensions are the values of tableWriter.peerRequests and runtime.suspensions when entries was
+	// read.
+	peerRequests, suspensions int
+	batch                     txn.Batch
+	out                       vector.Batch
 }
 
 // conflictEntry is the current state of one key.
@@ -65,6 +69,8 @@ type conflictUpdate struct {
 	visible  []scalar
 	where    scalar // nil: always true
 	set      []setColumn
+	// generated is plan.OnConflict.Generated.
+	generated []setColumn
 	// final has one vector for each column of the table, indexed by ordinal. It holds the values that the rows end up
 	// with after the insert or update, which RETURNING sees.
 	final  []*vector.Vector
@@ -97,6 +103,14 @@ func (b *builder) upsert(n *plan.Insert, i *insert, s schema) (Operator, schema,
 	}
 	var err error
 	if c.Update || c.Replace {
+		event := catalog.OnUpdate
+		if c.Replace {
+			event = catalog.OnDelete
+		}
+		// Each nested statement invalidates the cache, so it must not hold a whole batch.
+		if u.onConflict = b.triggerSet(t, event, c.Assigned); u.onConflict.hasBefore() {
+			i.Operator = b.pacedWrite(i.Operator, true)
+		}
 		u.update, err = b.conflictUpdate(n, i, s)
 	}
 	return u, s, err
@@ -108,17 +122,10 @@ func conflictLock(t *catalog.Table, c *plan.OnConflict) kvpb.LockStrength {
 	for _, v := range c.Set {
 		assigned = append(assigned, v.Column)
 	}
-	if c.Replace || assignsKey(t, assigned) {
+	if c.Replace || plan.AssignsKey(t, assigned) {
 		return kvpb.LockUpdate
 	}
 	return kvpb.LockNoKeyUpdate
-}
-
-// assignsKey reports whether one of the columns is part of a key that a foreign key could reference.
-func assignsKey(t *catalog.Table, columns []catalog.ColumnID) bool {
-	return slices.ContainsFunc(t.Keys(), func(ix *catalog.Index) bool {
-		return ix.Unique && ix.Predicate == 0 && slices.ContainsFunc(columns, ix.IsKeyColumn)
-	})
 }
 
 func (b *builder) conflictUpdate(n *plan.Insert, i *insert, s schema) (*conflictUpdate, error) {
@@ -156,6 +163,13 @@ func (b *builder) conflictUpdate(n *plan.Insert, i *insert, s schema) (*conflict
 		}
 		u.set = append(u.set, setColumn{int(set.Column) - 1, value})
 	}
+	for _, g := range c.Generated {
+		value, err := b.scalar(g.Value, s)
+		if err != nil {
+			return nil, err
+		}
+		u.generated = append(u.generated, setColumn{int(g.Column) - 1, value})
+	}
 	if c.Where != nil {
 		u.where, err = b.scalar(c.Where, both)
 	}
@@ -177,14 +191,14 @@ func (u *upsert) Next(ctx context.Context) (*vector.Batch, error) {
 		u.beginOutput(b)
 		width := len(u.arbiters)
 		for n := range b.Length {
-			if u.peersHaveWritten() {
+			if u.isStale() {
 				if err := u.readConflicts(ctx, b); err != nil {
 					return nil, err
 				}
 			}
 			i := b.Row(n)
 			written, err := u.insertOrResolveConflict(ctx, b, i, u.keys[n*width:(n+1)*width])
-			if err != nil {
+			if err != nil && u.suspensions == u.rt.suspensions { // A nested statement's error cannot be ignored.
 				err = u.tolerate(err, u.reader.read(b.Columns, i))
 			}
 			if err != nil {
@@ -258,6 +272,7 @@ func (u *upsert) readConflicts(ctx context.Context, b *vector.Batch) error {
 			u.keys = append(u.keys, key)
 		}
 	}
+	u.suspensions = u.rt.suspensions
 	if u.update != nil {
 		if err := u.read(ctx, u.keys, u.strength); err != nil {
 			return err
@@ -280,6 +295,28 @@ func (u *upsert) readConflicts(ctx context.Context, b *vector.Batch) error {
 // filled, which makes the cache stale. That happens if a subquery of DO UPDATE reads, and thereby runs, a CTE that
 // modifies the same table.
 func (u *upsert) peersHaveWritten() bool { return u.writer.peerRequests() != u.peerRequests }
+
+// isStale reports whether another part of the statement or a nested statement may have written to the table since the
+// cache u.entries was filled.
+func (u *upsert) isStale() bool { return u.suspensions != u.rt.suspensions || u.peersHaveWritten() }
+
+// confirmCached returns error 27000 if a nested statement has changed the cached row with the given primary key.
+func (u *upsert) confirmCached(ctx context.Context, key []byte) error {
+	if u.suspensions == u.rt.suspensions {
+		return nil
+	}
+	if err := u.writer.flush(ctx); err != nil {
+		return err
+	}
+	cached := u.entries[string(key)]
+	if err := u.read(ctx, [][]byte{key}, u.strength); err != nil {
+		return err
+	}
+	if !bytes.Equal(cached.value, u.entries[string(key)].value) {
+		return errModifiedByNestedStatement("updated")
+	}
+	return nil
+}
 
 // modifiedByPeer reports whether a data-modifying CTE of the same statement has modified the row with the given primary
 // key. It checks only if such a CTE has written to the table since the cache u.entries was filled.
@@ -361,7 +398,7 @@ func (u *upsert) owner(arbiter *rowenc.Layout, key []byte) ([]byte, error) {
 // noteWrite applies a write to the cache. A key that is cached as absent has been locked, so its uniqueness need not
 // be checked again.
 func (u *upsert) noteWrite(r *kvpb.Request) {
-	if e, known := u.entries[string(r.Key)]; r.Kind == kvpb.ConditionalPut && known && e.value == nil {
+	if e, known := u.entries[string(r.Key)]; r.Kind == kvpb.ConditionalPut && known && e.value == nil && !u.isStale() {
 		r.Kind = kvpb.Put
 	}
 	u.entries[string(r.Key)] = conflictEntry{value: r.Value, modified: true}
@@ -398,11 +435,8 @@ func (u *upsert) insertOrResolveConflict(ctx context.Context, b *vector.Batch, i
 	if err := u.checkReferencesNow(ctx, row, keys); err != nil {
 		return false, err
 	}
-	if err := u.rt.keyChecks.added(ctx, u.table, nil, row); err != nil {
-		return false, err
-	}
 	u.count(1)
-	return true, u.writer.insert(ctx, row)
+	return true, u.insertRow(ctx, row)
 }
 
 func (u *upsert) count(rows int64) {
@@ -451,6 +485,11 @@ func (u *upsert) updateConflicting(ctx context.Context, owner []byte, at []int32
 		return false, err // The first modification wins.
 	}
 	updated := vector.Batch{Columns: u.out.Columns, Length: 1, Selection: at}
+	if u.onConflict.hasBefore() {
+		if passed, err := u.fireBeforeUpdate(ctx, old, &updated); err != nil || !passed {
+			return false, err
+		}
+	}
 	affected := int64(1)
 	if u.conflict.InOrder {
 		if affected = u.affectedByUpdate(old, u.reader.read(updated.Columns, int(at[0]))); affected == 0 {
@@ -463,11 +502,34 @@ func (u *upsert) updateConflicting(ctx context.Context, owner []byte, at []int32
 		}
 	}
 	row := u.reader.read(updated.Columns, int(at[0]))
-	if err := u.rt.keyChecks.replaced(ctx, u.table, old, row); err != nil {
+	if err := u.confirmCached(ctx, owner); err != nil {
 		return false, err
 	}
 	u.count(affected)
-	return true, u.writer.update(ctx, old, row)
+	return true, u.writer.change(ctx, u.onConflict, old, row)
+}
+
+// fireBeforeUpdate passes the one row of updated through the BEFORE UPDATE triggers, and computes its generated
+// columns. It reports false if a trigger skips the update.
+func (u *upsert) fireBeforeUpdate(ctx context.Context, old []types.Datum, updated *vector.Batch) (bool, error) {
+	up, i := u.update, updated.Row(0)
+	row := u.reader.read(updated.Columns, i)
+	if passed, err := u.onConflict.fireBefore(ctx, old, row); err != nil || !passed {
+		return false, err
+	}
+	for o, v := range up.final {
+		if v != nil {
+			v.Set(i, row[o])
+		}
+	}
+	for _, g := range up.generated {
+		v, err := g.value.eval(updated, rowsOf(updated))
+		if err != nil {
+			return false, err
+		}
+		up.final[g.ordinal].Copy(i, v, i)
+	}
+	return true, nil
 }
 
 // evaluateUpdate computes the new version of the row old into the output. It returns false if the WHERE clause rejects

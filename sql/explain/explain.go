@@ -15,6 +15,8 @@ type Options struct {
 	Format                                            Format
 	// Planning and Execution are printed if Summary is set and they are not zero.
 	Planning, Execution time.Duration
+	// Triggers are the triggers that EXPLAIN ANALYZE has fired.
+	Triggers []plan.TriggerStats
 	// If DistSQL is set, Distribution is called for additional properties of each node, as pairs of name and value.
 	DistSQL      bool
 	Distribution func(plan.Node) [][2]string
@@ -91,6 +93,7 @@ func (e *explainer) print() []string {
 	}
 	var lines []string
 	e.text(root, 0, &lines)
+	lines = append(lines, e.triggerLines()...)
 	if o.Summary {
 		if o.Planning > 0 {
 			lines = append(lines, "Planning Time: "+milliseconds(o.Planning)+" ms")

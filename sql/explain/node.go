@@ -39,6 +39,12 @@ func (e *explainer) node(n plan.Node) *explained {
 		return e.indexJoinNode(v)
 	case *plan.With:
 		return e.withNode(v)
+	case *plan.StatementTriggers:
+		return e.node(v.Input)
+	case *plan.RowTriggers:
+		if v.Table.View == nil {
+			return e.node(v.Input)
+		}
 	}
 	e.describe(x, n)
 	for _, in := range n.Inputs() {
@@ -112,8 +118,13 @@ func (e *explainer) describe(x *explained, n plan.Node) {
 		x.setModified("Update", v.Table)
 	case *plan.Delete:
 		x.setModified("Delete", v.Table)
+	case *plan.RowTriggers:
+		operation := v.Event.String()
+		x.setModified(operation[:1]+strings.ToLower(operation[1:]), v.Table)
 	case *plan.Input:
-		x.kind, x.title = "Result", "Input"
+		if x.kind, x.title = "Result", "Input"; v.Name != "" {
+			x.setKind("Named Tuplestore Scan")
+		}
 	default: // ProjectSet and LockRows have the same names in PostgreSQL.
 		x.setKind(strings.TrimPrefix(fmt.Sprintf("%T", n), "*plan."))
 	}

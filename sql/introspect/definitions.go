@@ -13,12 +13,13 @@ import (
 	"github.com/cairndb/cairn/sql/types"
 )
 
-// constraint is a constraint that was found by its OID. Exactly one of index, check and foreign is set.
+// constraint is a constraint that was found by its OID. Exactly one of index, check, foreign and trigger is set.
 type constraint struct {
 	table   *catalog.Table
 	index   *catalog.Index
 	check   *catalog.Check
 	foreign *catalog.ForeignKey
+	trigger *catalog.TriggerConstraint
 }
 
 func (c constraint) comment() string {
@@ -27,6 +28,8 @@ func (c constraint) comment() string {
 		return c.check.Comment
 	case c.foreign != nil:
 		return c.foreign.Comment
+	case c.trigger != nil:
+		return c.trigger.Comment
 	case c.index != nil:
 		return c.index.ConstraintComment
 	}
@@ -58,6 +61,11 @@ func (in *Inspector) constraint(ctx context.Context, oid types.OID) (c constrain
 		}
 		if i := slices.IndexFunc(t.Checks, func(x catalog.Check) bool { return x.OID == id }); i >= 0 {
 			c.check = &t.Checks[i]
+			return c, true, nil
+		}
+		if i := slices.IndexFunc(t.Triggers, func(g catalog.Trigger) bool { return g.Constraint.OID == id }); i >= 0 &&
+			id != 0 {
+			c.trigger = &t.Triggers[i].Constraint
 			return c, true, nil
 		}
 		if i := slices.IndexFunc(t.ForeignKeys, func(x catalog.ForeignKey) bool { return x.OID == id }); i >= 0 {
@@ -111,6 +119,8 @@ func (in *Inspector) Definition(ctx context.Context, request types.DefinitionReq
 		}
 		text, err := in.constraintDefinition(ctx, c, request.Pretty)
 		return text, err == nil, err
+	case types.TriggerDefinition:
+		return in.triggerDefinition(ctx, request.Object, request.Pretty)
 	case types.StatisticsDefinition, types.StatisticsColumnsDefinition:
 		return in.statisticsDefinition(ctx, request)
 	case types.FunctionArguments, types.FunctionIdentity, types.FunctionResult:
@@ -284,6 +294,8 @@ func (in *Inspector) constraintDefinition(ctx context.Context, c constraint, pre
 		return text, nil
 	case c.foreign != nil:
 		return in.foreignKeyDefinition(ctx, c)
+	case c.trigger != nil:
+		return "TRIGGER" + whenChecked(c.trigger.Deferrable, c.trigger.InitiallyDeferred), nil
 	}
 	return "", nil
 }

@@ -29,7 +29,7 @@ func (in *Inspector) Expression(
 	}
 	isStored := func(p catalog.Policy) bool { return stored != "" && (p.Using == stored || p.Check == stored) }
 	if table != nil && slices.ContainsFunc(table.Policies, isStored) {
-		text, err := bind.DeparsePolicy(in.session.BindContext(ctx, x), stored, pretty)
+		text, err := bind.DeparseCondition(in.session.BindContext(ctx, x), stored, pretty)
 		return text, err == nil, err
 	}
 	text, err := in.deparsed(ctx, stored, table, pretty)

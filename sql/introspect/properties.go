@@ -14,7 +14,7 @@ func (in *Inspector) Comment(ctx context.Context, system string, object types.OI
 	x := in.session.Catalog()
 	text := ""
 	if system == "" {
-		for _, system := range []string{"pg_class", "pg_namespace", "pg_constraint", "pg_proc", "pg_operator"} {
+		for _, system := range []string{"pg_class", "pg_namespace", "pg_constraint", "pg_proc", "pg_operator", "pg_trigger"} {
 			if text, ok, err := in.Comment(ctx, system, object, 0); ok || err != nil {
 				return text, ok, err
 			}
@@ -53,6 +53,12 @@ func (in *Inspector) Comment(ctx context.Context, system string, object types.OI
 			return "", false, err
 		}
 		text = c.comment()
+	case "pg_trigger":
+		g, err := in.trigger(ctx, object)
+		if err != nil || g.Trigger == nil {
+			return "", false, err
+		}
+		text = g.Comment
 	case "pg_type":
 		r, err := x.Unlocked().RelationByID(ctx, catalog.ID(object))
 		if err != nil {

@@ -95,9 +95,12 @@ func scanLock(x *plan.Update) kvpb.LockStrength {
 	return kvpb.LockNoKeyUpdate
 }
 
-// planChange plans an Update or Delete. old are the columns of the existing row.
+// planChange plans an Update, a Delete or their RowTriggers. old are the columns of the existing row.
 func (o *optimizer) planChange(g *group, old []plan.TableColumn, strength kvpb.LockStrength) plan.Node {
-	in := lockTarget(o.best(g.inputs[0], allRowsAnyOrder), plan.TableColumnIDs(old), strength)
+	in := o.best(g.inputs[0], allRowsAnyOrder)
+	if strength != kvpb.LockNone {
+		in = lockTarget(in, plan.TableColumnIDs(old), strength)
+	}
 	n := plan.MapNode(g.node, func(plan.Node) plan.Node { return in }, keepScalar)
 	e := in.Estimated()
 	return costed(n, e.Rows, e.Startup, e.Cost+e.Rows*lookupCost)

@@ -41,6 +41,8 @@ func (o *optimizer) addImplementations(c *candidates, g *group) {
 		c.add(o.planChange(g, x.Old, scanLock(x)))
 	case *plan.Delete:
 		c.add(o.planChange(g, x.Old, kvpb.LockUpdate))
+	case *plan.RowTriggers:
+		c.add(o.planChange(g, x.Old, x.LockStrength()))
 	case *plan.Window:
 		in := o.best(g.inputs[0], allRowsAnyOrder)
 		n := *x

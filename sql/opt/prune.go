@@ -39,9 +39,6 @@ func (o *optimizer) prune(n plan.Node, needed plan.ColumnSet) plan.Node {
 		c.Left, c.Right = o.prune(x.Left, need), o.prune(x.Right, need)
 		return &c
 	case *plan.JoinGroup:
-		if fewer := o.eliminateForeignKeyJoin(x, needed); fewer != x {
-			return o.prune(fewer, needed)
-		}
 		need := withScalars(needed, x.On)
 		c := &plan.JoinGroup{On: x.On, Links: x.Links}
 		for _, in := range x.Members {
@@ -101,13 +98,13 @@ func (o *optimizer) prune(n plan.Node, needed plan.ColumnSet) plan.Node {
 		c := *x
 		c.Input = o.prune(x.Input, need)
 		return &c
-	case *plan.Insert, *plan.Update, *plan.Delete:
+	case *plan.Insert, *plan.Update, *plan.Delete, *plan.RowTriggers, *plan.StatementTriggers:
 		return o.pruneChange(n, needed)
 	}
 	return n
 }
 
-// pruneChange prunes the input of an Insert, Update or Delete.
+// pruneChange prunes the input of a node that changes rows or fires triggers.
 func (o *optimizer) pruneChange(n plan.Node, needed plan.ColumnSet) plan.Node {
 	need := needed.Clone()
 	switch x := n.(type) {
@@ -122,6 +119,16 @@ func (o *optimizer) pruneChange(n plan.Node, needed plan.ColumnSet) plan.Node {
 	case *plan.Update:
 		need.AddAll(plan.TableColumnIDs(x.Old))
 		need.AddAll(plan.TableColumnIDs(x.New))
+		c := *x
+		c.Input = o.prune(x.Input, need)
+		return &c
+	case *plan.RowTriggers:
+		need.AddAll(plan.TableColumnIDs(x.Old))
+		need.AddAll(plan.TableColumnIDs(x.New))
+		c := *x
+		c.Input = o.prune(x.Input, need)
+		return &c
+	case *plan.StatementTriggers:
 		c := *x
 		c.Input = o.prune(x.Input, need)
 		return &c

@@ -53,7 +53,7 @@ func (e *exposure) add(n plan.Node, final bool) {
 			return !ok || call.Function.Name != plan.RowSecurityCheck
 		})
 	case *plan.Project, *plan.Sort, *plan.Aggregate, *plan.Window, *plan.DistinctRows, *plan.LockRows, *plan.Insert,
-		*plan.Update, *plan.Delete:
+		*plan.Update, *plan.Delete, *plan.RowTriggers, *plan.StatementTriggers:
 	default:
 		final = false
 	}

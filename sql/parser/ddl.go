@@ -455,6 +455,11 @@ const (
 	DisableRowSecurity
 	ForceRowSecurity
 	NoForceRowSecurity
+	// The next four subcommands apply to the trigger Name or, if that is empty, to ALL or USER (see UserTriggers).
+	EnableTrigger
+	DisableTrigger
+	EnableReplicaTrigger
+	EnableAlwaysTrigger
 	AlterNothing // a no-op, such as SET WITHOUT OIDS
 	SetStatistics
 	SetStorageOptions
@@ -494,6 +499,8 @@ type AlterCommand struct {
 	// NarrowIndexes makes DropColumn remove the column from multi-column indexes instead of dropping them. Dependent
 	// views are treated as with Drop.KeepDependentViews.
 	NarrowIndexes bool
+	// UserTriggers is set for ENABLE TRIGGER USER and DISABLE TRIGGER USER.
+	UserTriggers bool
 }
 
 // Rename is ALTER … RENAME.

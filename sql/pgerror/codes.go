@@ -110,6 +110,8 @@ const (
 	InvalidColumnDefinition      = "42611"
 	InvalidSchemaDefinition      = "42P15"
 	InvalidTableDefinition       = "42P16"
+	TriggeredDataChangeViolation = "27000"
+	TriggerProtocolViolated      = "39P01"
 	InvalidObjectDefinition      = "42P17"
 	InvalidFunctionDefinition    = "42P13"
 	WithCheckOptionViolation     = "44000"

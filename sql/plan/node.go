@@ -143,9 +143,11 @@ type Values struct {
 	Rows    [][]Scalar
 }
 
-// Input yields rows that the executor's caller supplies, for COPY FROM.
+// Input yields rows that the executor's caller supplies, for COPY FROM or from a trigger's transition table.
 type Input struct {
 	Estimate
+	// Name is the name of the transition table. It is empty for COPY FROM.
+	Name    string
 	Columns []ColumnID
 	Types   []*types.T
 }
@@ -413,6 +415,10 @@ type CTE struct {
 	// SetsRowCount is true if the rows that Query modifies count toward the statement's command tag. MERGE and
 	// multi-table writes are planned as such CTEs.
 	SetsRowCount bool
+	// Dispatch, if not 0, is the column with the number of the WHEN clause of MERGE that applies to a row. The CTEs
+	// that follow this one and have SetsRowCount then take turns, so that they change the rows in the order of this
+	// CTE, which row-level triggers can observe.
+	Dispatch ColumnID
 	// The binder sets Inline if the optimizer should substitute Query for the CTEScan, and Unused if it should drop the
 	// CTE.
 	Inline, Unused bool

@@ -173,6 +173,14 @@ func MapNode(n Node, input func(Node) Node, f func(Scalar) Scalar) Node {
 			c.Input, c.Checks = in, checks
 			return &c
 		}
+	case *RowTriggers:
+		in := input(x.Input)
+		checks, ok := mapChecks(x.Checks, f)
+		if ok || in != x.Input {
+			c := *x
+			c.Input, c.Checks = in, checks
+			return &c
+		}
 	default:
 		return mapInputs(n, input)
 	}
@@ -301,6 +309,12 @@ func mapInputs(n Node, input func(Node) Node) Node {
 			c.Input = in
 			return &c
 		}
+	case *StatementTriggers:
+		if in := input(x.Input); in != x.Input {
+			c := *x
+			c.Input = in
+			return &c
+		}
 	case *Delete:
 		if in := input(x.Input); in != x.Input {
 			c := *x
@@ -336,10 +350,12 @@ func mapInsert(x *Insert, input func(Node) Node, f func(Scalar) Scalar) Node {
 		c := *conflict
 		var ok bool
 		c.Visible, ok = mapChecks(conflict.Visible, f)
-		c.Set = make([]ColumnValue, len(conflict.Set))
-		for i, v := range conflict.Set {
-			c.Set[i] = ColumnValue{Column: v.Column, Value: f(v.Value)}
-			ok = ok || c.Set[i].Value != v.Value
+		for _, values := range []*[]ColumnValue{&c.Set, &c.Generated} {
+			*values = slices.Clone(*values)
+			for i, v := range *values {
+				(*values)[i].Value = f(v.Value)
+				ok = ok || (*values)[i].Value != v.Value
+			}
 		}
 		if conflict.Where != nil {
 			c.Where = f(conflict.Where)
@@ -361,7 +377,9 @@ func mapInsert(x *Insert, input func(Node) Node, f func(Scalar) Scalar) Node {
 // expressions.
 func producedHere(n Node, set *ColumnSet) {
 	switch x := n.(type) {
-	case *Filter, *Join, *DistinctRows, *Sort, *Limit, *LockRows, *Update, *Delete, *With:
+	case *Filter, *Join, *DistinctRows, *Sort, *Limit, *LockRows, *Update, *Delete, *With, *StatementTriggers:
+	case *RowTriggers:
+		set.AddAll(TableColumnIDs(x.Result))
 	case *Insert:
 		if x.OnConflict != nil {
 			for _, c := range x.OnConflict.Existing {

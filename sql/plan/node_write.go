@@ -44,6 +44,10 @@ type OnConflict struct {
 	Existing []TableColumn
 	Set      []ColumnValue
 	Where    Scalar // nil to update unconditionally
+	// Generated is set if the table has BEFORE UPDATE triggers. It computes the generated columns, which Set then
+	// omits, from the row that the triggers return. That row has the IDs of Insert.Row.
+	Generated []ColumnValue
+	Assigned  []catalog.ColumnID // as in Update
 	// Visible holds the conditions that the existing row must satisfy before DO UPDATE may change it, over the columns
 	// of Existing. They are the checks of row-level security, followed by the WHERE clauses of the views through which
 	// the statement inserts, innermost first. A conflicting row that a view hides causes error 55000.
@@ -74,6 +78,9 @@ type Update struct {
 	IndexExpressions []ColumnValue // see bind.IndexExpressions
 	Checks           []Check
 	Supplied         []catalog.ColumnID // as in Insert
+	// Assigned are the columns for which UPDATE OF triggers fire: the targets of SET, and the generated columns that
+	// must be computed again.
+	Assigned []catalog.ColumnID
 	// Dedupe is set if a join may yield a target row several times. Only the first occurrence takes effect.
 	Dedupe bool
 	// Merge is set for a WHEN clause of MERGE, where modifying a row a second time is error 21000.

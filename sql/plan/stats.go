@@ -21,3 +21,11 @@ type ReadStats struct {
 	// Remote describes the work that was pushed down to the leaseholders, or is "" if there was none.
 	Remote string
 }
+
+// TriggerStats are the measurements of one trigger for EXPLAIN ANALYZE. Constraint is empty unless it is a constraint
+// trigger.
+type TriggerStats struct {
+	Name, Constraint, Relation string
+	Calls                      int64
+	Time                       time.Duration
+}

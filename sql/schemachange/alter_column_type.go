@@ -179,6 +179,12 @@ func (a *alteration) refuseAlterType(ctx context.Context, column *catalog.Column
 		return pgerror.New(pgerror.FeatureNotSupported, "cannot alter type of a column used in a policy definition").
 			WithDetail("%s depends on column %q", env.objects.describePolicy(ctx, policies[0]), column.Name)
 	}
+	if triggers, err := env.binder.triggersUsing(ctx, t, column); err != nil {
+		return err
+	} else if len(triggers) > 0 {
+		return pgerror.New(pgerror.FeatureNotSupported, "cannot alter type of a column used in a trigger definition").
+			WithDetail("%s depends on column %q", env.objects.describeTrigger(ctx, t, triggers[0].Name), column.Name)
+	}
 	indexed := t.Primary.IsKeyColumn(column.ID) ||
 		slices.ContainsFunc(t.Indexes, func(ix catalog.Index) bool { return ix.IsKeyColumn(column.ID) })
 	if indexed {

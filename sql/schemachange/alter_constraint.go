@@ -290,6 +290,10 @@ func (a *alteration) dropConstraint(ctx context.Context, c *parser.AlterCommand)
 		t.UnresolvedKeys = slices.Delete(t.UnresolvedKeys, i, i+1)
 		return nil
 	}
+	if g := t.Triggers.ConstraintNamed(c.Name); g != nil {
+		return requiredBy("constraint "+quote(c.Name)+" on "+env.objects.describe(ctx, t),
+			env.objects.describeTrigger(ctx, t, g.Name))
+	}
 	var ix *catalog.Index
 	if t.HasPrimaryKey() && t.Primary.Name == c.Name {
 		ix = &t.Primary

@@ -1,6 +1,7 @@
 package schemachange
 
 import (
+	"cmp"
 	"context"
 	"slices"
 	"strings"
@@ -125,12 +126,14 @@ var actionNames = map[parser.AlterCommandKind]string{
 	parser.DropConstraint: "DROP CONSTRAINT", parser.ValidateConstraint: "VALIDATE CONSTRAINT",
 	parser.AlterConstraint: "ALTER CONSTRAINT", parser.EnableRowSecurity: "ENABLE ROW SECURITY",
 	parser.DisableRowSecurity: "DISABLE ROW SECURITY", parser.ForceRowSecurity: "FORCE ROW SECURITY",
-	parser.NoForceRowSecurity: "NO FORCE ROW SECURITY",
+	parser.NoForceRowSecurity: "NO FORCE ROW SECURITY", parser.EnableTrigger: "ENABLE TRIGGER",
+	parser.DisableTrigger: "DISABLE TRIGGER", parser.EnableReplicaTrigger: "ENABLE REPLICA TRIGGER",
+	parser.EnableAlwaysTrigger: "ENABLE ALWAYS TRIGGER",
 }
 
 func cannotPerform(c *parser.AlterCommand, r catalog.Relation) error {
 	return pgerror.Newf(pgerror.WrongObjectType, "ALTER action %s cannot be performed on relation %q",
-		actionNames[c.Kind], r.Head().Name).
+		cmp.Or(c.What, actionNames[c.Kind]), r.Head().Name).
 		WithDetail("This operation is not supported for %ss.", catalog.KindName(r))
 }
 
@@ -242,6 +245,8 @@ func (a *alteration) command(ctx context.Context, c *parser.AlterCommand) error 
 		return a.restartAutoIncrement(ctx, c.Next)
 	case parser.EnableRowSecurity, parser.DisableRowSecurity, parser.ForceRowSecurity, parser.NoForceRowSecurity:
 		return a.setRowSecurity(c.Kind)
+	case parser.EnableTrigger, parser.DisableTrigger, parser.EnableReplicaTrigger, parser.EnableAlwaysTrigger:
+		return a.setFiring(c)
 	case parser.AlterNothing:
 		return nil
 	case parser.SetStatistics:

@@ -176,6 +176,10 @@ func commentColumn(d catalog.Descriptor, s *parser.Comment) error {
 
 func commentConstraint(d catalog.Descriptor, s *parser.Comment) error {
 	if t, ok := d.(*catalog.Table); ok {
+		if g := t.Triggers.ConstraintNamed(s.Name); g != nil {
+			g.Constraint.Comment = s.Text
+			return nil
+		}
 		for i := range t.Checks {
 			if t.Checks[i].Name == s.Name {
 				t.Checks[i].Comment = s.Text

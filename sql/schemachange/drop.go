@@ -91,9 +91,7 @@ func (env *Env) dropRelations(ctx context.Context, s *parser.Drop) error {
 				return err
 			}
 			column := "column " + t.Column(q.OwnerColumn).Name + " of " + env.objects.describe(ctx, t)
-			return pgerror.Newf(pgerror.DependentObjectsStillExist, "cannot drop %s because %s requires it",
-				env.objects.describe(ctx, q), column).
-				WithHint("You can drop %s instead.", column)
+			return requiredBy(env.objects.describe(ctx, q), column)
 		}
 		r.add(relation)
 	}

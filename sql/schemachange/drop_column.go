@@ -72,6 +72,7 @@ type dependents struct {
 	keys      []catalog.ForeignKey
 	generated []catalog.ColumnID
 	policies  []policyName
+	triggers  []catalog.Trigger
 }
 
 func (d *dependents) add(what, on string) {
@@ -79,8 +80,8 @@ func (d *dependents) add(what, on string) {
 	d.cascaded = append(d.cascaded, what)
 }
 
-// columnDependents finds the views, policies, generated columns and foreign keys of other tables that depend on a
-// column.
+// columnDependents finds the views, policies, triggers, generated columns and foreign keys of other tables that depend
+// on a column.
 func (a *alteration) columnDependents(ctx context.Context, column *catalog.Column, what string) (dependents, error) {
 	t, env := a.table, a.env
 	var d dependents
@@ -115,6 +116,12 @@ func (a *alteration) columnDependents(ctx context.Context, column *catalog.Colum
 	}
 	for _, p := range d.policies {
 		d.add(env.objects.describePolicy(ctx, p), what)
+	}
+	if d.triggers, err = env.binder.triggersUsing(ctx, t, column); err != nil {
+		return d, err
+	}
+	for _, g := range d.triggers {
+		d.add(env.objects.describeTrigger(ctx, t, g.Name), what)
 	}
 	views, err := env.binder.viewsUsing(ctx, t, column.ID)
 	if err != nil {
@@ -196,12 +203,22 @@ func (a *alteration) dropDependents(ctx context.Context, d dependents) error {
 			return err
 		}
 	}
+	for _, g := range d.triggers {
+		a.table.Triggers.Remove(g.OID)
+	}
 	for _, f := range d.keys {
 		if err := a.dropReferencingKey(ctx, f); err != nil {
 			return err
 		}
 	}
 	for _, id := range d.generated {
+		triggers, err := env.binder.triggersUsing(ctx, a.table, a.table.Column(id))
+		if err != nil {
+			return err
+		}
+		for _, g := range triggers {
+			a.table.Triggers.Remove(g.OID)
+		}
 		a.dropElements(id)
 		c := a.table.Column(id)
 		c.Dropped, c.NotNull, c.Generated = true, false, ""

@@ -45,6 +45,8 @@ type Session struct {
 	Internal func(ctx context.Context, statement parser.Node) (rows [][]types.Datum, affected int64, err error)
 	// InternalAs is like Internal, but runs the statement with the privileges of a role.
 	InternalAs func(ctx context.Context, role string, statement parser.Node) (affected int64, err error)
+	// FireTruncateTriggers calls the BEFORE or the AFTER triggers of a table for TRUNCATE.
+	FireTruncateTriggers func(context.Context, *catalog.Table, catalog.TriggerTiming) error
 	// ChangeSettings applies SET or RESET to the defaults of a role or database, with the checks of a session's SET.
 	ChangeSettings func(context.Context, catalog.Settings, *parser.Set) (catalog.Settings, error)
 	// ChangeRoutineSettings does the same for the SET clauses of a routine.

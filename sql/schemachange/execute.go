@@ -121,6 +121,14 @@ func handlerOf(statement parser.Node) handler {
 		return withTag("ALTER ROLE", (*Env).alterRole, s)
 	case *parser.DropRole:
 		return withTag("DROP ROLE", (*Env).dropRoles, s)
+	case *parser.CreateTrigger:
+		return withTag("CREATE TRIGGER", (*Env).createTrigger, s)
+	case *parser.RenameTrigger:
+		return withTag("ALTER TRIGGER", (*Env).renameTrigger, s)
+	case *parser.DropTrigger:
+		return withTag("DROP TRIGGER", (*Env).dropTrigger, s)
+	case *parser.CommentOnTrigger:
+		return withTag("COMMENT", (*Env).commentOnTrigger, s)
 	case *parser.CreatePolicy:
 		return withTag("CREATE POLICY", (*Env).createPolicy, s)
 	case *parser.AlterPolicy:

@@ -43,6 +43,12 @@ func (env *Env) queue(ctx context.Context, statement parser.Node) error {
 		if isRelationKind(s.Kind) && s.Kind != parser.ObjectIndex {
 			return in(catalog.ShareUpdateExclusive, false, s.Table)
 		}
+	case *parser.CreateTrigger:
+		return in(catalog.ShareRowExclusive, false, s.Table)
+	case *parser.RenameTrigger:
+		return in(catalog.AccessExclusive, false, s.Table)
+	case *parser.DropTrigger:
+		return in(catalog.AccessExclusive, false, s.Table)
 	case *parser.CreatePolicy:
 		return in(catalog.AccessExclusive, false, s.Table)
 	case *parser.AlterPolicy:
@@ -122,10 +128,10 @@ func referencedTables(
 func alterMode(commands []parser.AlterCommand) catalog.TableMode {
 	mode := catalog.ShareUpdateExclusive
 	for _, c := range commands {
-		switch {
+		switch _, setsFiring := firings[c.Kind]; {
 		case c.Kind == parser.ValidateConstraint, c.Kind == parser.SetStatistics:
 		case c.Kind == parser.SetStorageOptions, c.Kind == parser.ResetStorageOptions, c.Kind == parser.ClusterOn:
-		case c.Kind == parser.AddConstraint && c.Constraint.Kind == parser.ForeignKey:
+		case c.Kind == parser.AddConstraint && c.Constraint.Kind == parser.ForeignKey, setsFiring:
 			mode = catalog.ShareRowExclusive
 		default:
 			return catalog.AccessExclusive

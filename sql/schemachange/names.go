@@ -107,6 +107,11 @@ func constraintNames(t *catalog.Table) map[string]bool {
 	for i := range t.ForeignKeys {
 		names[t.ForeignKeys[i].Name] = true
 	}
+	for _, g := range t.Triggers {
+		if g.Constraint.OID != 0 {
+			names[g.Constraint.Name] = true
+		}
+	}
 	return names
 }
 

@@ -27,6 +27,7 @@ type removal struct {
 	keys       []catalog.ForeignKey
 	defaults   []columnName
 	policies   []policyName
+	triggers   []triggerID
 	// changes and indexes list the parts that must be removed from tables that are not dropped themselves, because
 	// these parts use a dropped type or sequence. changes holds, for each table, the ALTER TABLE subcommands that drop
 	// its columns, defaults and constraints.
@@ -186,6 +187,7 @@ func (r *removal) followDependent(ctx context.Context, d, o catalog.Relation, on
 		r.add(d)
 		return r.follow(ctx, d)
 	}
+	r.addTriggers(ctx, d, o, on)
 	t, isType := o.(*catalog.Type)
 	q, isSequence := o.(*catalog.Sequence)
 	switch d := d.(type) {
@@ -333,6 +335,13 @@ func (r *removal) remove(ctx context.Context) error {
 	for _, p := range r.policies {
 		if !r.in[p.table.ID] {
 			if err := env.objects.removePolicy(ctx, p); err != nil {
+				return err
+			}
+		}
+	}
+	for _, id := range r.triggers {
+		if !r.in[id.relation] {
+			if err := env.objects.removeTrigger(ctx, id); err != nil {
 				return err
 			}
 		}

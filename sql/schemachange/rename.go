@@ -239,6 +239,10 @@ func (env *Env) renameConstraint(ctx context.Context, s *parser.Rename) error {
 	if constraintNames(n)[s.NewName] {
 		return pgerror.Newf(pgerror.DuplicateObject, "constraint %q for relation %q already exists", s.NewName, n.Name)
 	}
+	if g := n.Triggers.ConstraintNamed(s.Name); g != nil {
+		g.Constraint.Name = s.NewName
+		return env.catalog.Write(ctx, n)
+	}
 	for i := range n.Checks {
 		if n.Checks[i].Name == s.Name {
 			n.Checks[i].Name = s.NewName

@@ -51,9 +51,9 @@ func (env *Env) createSchema(ctx context.Context, s *parser.CreateSchema) error 
 }
 
 // createSchemaElements runs the statements within CREATE SCHEMA, as the owner of the new schema. They run in the order
-// sequences, tables, views, indexes and grants, so that they can be written in any order.
+// sequences, tables, views, indexes, triggers and grants, so that they can be written in any order.
 func (env *Env) createSchemaElements(ctx context.Context, s *parser.CreateSchema, owner string) error {
-	var sequences, tables, views, indexes, others []parser.Node
+	var sequences, tables, views, indexes, triggers, others []parser.Node
 	for _, element := range s.Elements {
 		var name *parser.TableName
 		switch e := element.(type) {
@@ -69,6 +69,9 @@ func (env *Env) createSchemaElements(ctx context.Context, s *parser.CreateSchema
 		case *parser.CreateIndex:
 			n := *e
 			indexes, name = append(indexes, &n), &n.Table
+		case *parser.CreateTrigger:
+			n := *e
+			triggers, name = append(triggers, &n), &n.Table
 		default:
 			others = append(others, e)
 			continue
@@ -86,7 +89,7 @@ func (env *Env) createSchemaElements(ctx context.Context, s *parser.CreateSchema
 	defer env.catalog.SetNames(names)
 	asOwner := *env
 	asOwner.auth.user = owner
-	for _, e := range slices.Concat(sequences, tables, views, indexes, others) {
+	for _, e := range slices.Concat(sequences, tables, views, indexes, triggers, others) {
 		if _, err := Execute(ctx, &asOwner, e); err != nil {
 			return err
 		}

@@ -161,7 +161,7 @@ func (env *Env) emptyOnCommit(ctx context.Context, schema *catalog.Schema, table
 			}
 		}
 		name := parser.TableName{Position: parser.NoPosition, Schema: schema.Name, Name: t.Name}
-		deletes = append(deletes, &parser.CTE{Name: t.Name, Query: &parser.Delete{Table: name}})
+		deletes = append(deletes, &parser.CTE{Name: t.Name, Query: &parser.Delete{Table: name, SkipTriggers: true}})
 	}
 	if len(deletes) == 0 {
 		return nil

@@ -58,6 +58,30 @@ func (env *Env) truncate(ctx context.Context, s *parser.Truncate) error {
 	if err := env.catalog.Lock(ctx, relations...); err != nil {
 		return err
 	}
+	if err := env.fireTruncateTriggers(ctx, tables, catalog.Before); err != nil {
+		return err
+	}
+	if err := env.emptyTables(ctx, tables, s.RestartIdentity); err != nil {
+		return err
+	}
+	return env.fireTruncateTriggers(ctx, tables, catalog.After)
+}
+
+func (env *Env) fireTruncateTriggers(ctx context.Context, tables []*catalog.Table, timing catalog.TriggerTiming) error {
+	for _, t := range tables {
+		t, err := env.catalog.TableByID(ctx, t.ID) // A trigger may have been added before the table was locked.
+		if err == nil && t.Triggers.MayFire(catalog.OnTruncate) {
+			err = env.session.FireTruncateTriggers(ctx, t, timing)
+		}
+		if err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// emptyTables truncates tables that are locked.
+func (env *Env) emptyTables(ctx context.Context, tables []*catalog.Table, restartIdentity bool) error {
 	for _, t := range tables {
 		n, err := env.objects.cloneTable(ctx, t.ID)
 		if err != nil {
@@ -75,7 +99,7 @@ func (env *Env) truncate(ctx context.Context, s *parser.Truncate) error {
 		if err := env.catalog.CountTruncation(ctx, n.ID); err != nil {
 			return err
 		}
-		if s.RestartIdentity {
+		if restartIdentity {
 			if err := env.restartSequences(ctx, n); err != nil {
 				return err
 			}

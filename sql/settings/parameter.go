@@ -67,7 +67,6 @@ var onlyValues = map[string][]string{
 	"default_table_access_method": {"heap"},
 	"default_tablespace":          {"", "pg_default"},
 	"temp_tablespaces":            {"", "pg_default"},
-	"session_replication_role":    {"origin", "local"},
 	"allow_system_table_mods":     {"off"},
 	"password_encryption":         {"scram-sha-256"},
 	"lc_monetary":                 {"C", "POSIX"},

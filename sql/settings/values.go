@@ -39,6 +39,8 @@ type Values struct {
 	// MySQL is set if the dialect is MySQL's. BackslashEscapes is set if the client has turned
 	// standard_conforming_strings off, which only that dialect allows.
 	MySQL, BackslashEscapes bool
+	// Replica is set if session_replication_role is replica.
+	Replica bool
 	// Disabled holds the planner methods that the enable_* parameters turn off.
 	Disabled plan.Methods
 }
@@ -151,6 +153,7 @@ func installHooks() {
 			}
 		})
 	}
+	apply("session_replication_role", func(v *Values, value string) { v.Replica = value == "replica" })
 	apply("application_name", func(v *Values, value string) { v.ApplicationName = value })
 	apply(catalog.DialectSetting, func(v *Values, value string) { v.MySQL = value == "mysql" })
 	apply("standard_conforming_strings", func(v *Values, value string) { v.BackslashEscapes = value == "off" })

@@ -39,6 +39,8 @@ type Context struct {
 	Budget Budget
 	// Reservation holds the memory that the running call reserves. It may be nil.
 	Reservation *Reservation
+	// TriggerDepth is the number of trigger functions that are running, for pg_trigger_depth().
+	TriggerDepth int
 	// Call is updated before each function call.
 	Call Call
 	// Warn is called when a function meets a bad value but could continue with a substitute. It returns nil if the

@@ -44,4 +44,15 @@ type TriggerEvent struct {
 	// RowType is the row type of the table. Old and New are rows of that type, or NULL if the event has no such row.
 	RowType  *T
 	Old, New Datum
+	// TransitionTables are the relations of the trigger's REFERENCING clause. They are visible to the statements of the
+	// trigger function itself, but not to those of the routines that it calls.
+	TransitionTables []TransitionTable
+}
+
+// TransitionTable holds the old or the new versions of all rows that a statement has changed in a table. Its columns are
+// the fields of TriggerEvent.RowType.
+type TransitionTable struct {
+	Name string
+	// Rows belongs to the executor, and is empty once the statement that fired the trigger has ended.
+	Rows any
 }

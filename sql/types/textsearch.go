@@ -71,6 +71,21 @@ func TextSearchConfigurationOf(d Datum) (*textsearch.Configuration, error) {
 	return nil, pgerror.Newf(pgerror.UndefinedObject, "text search configuration %d does not exist", d.I)
 }
 
+// VectorOfTexts returns the tsvector of the concatenation of several texts, in the configuration that a regconfig names.
+func VectorOfTexts(ctx *Context, configuration Datum, texts []string) (Datum, error) {
+	c, err := TextSearchConfigurationOf(configuration)
+	if err != nil {
+		return DNull, err
+	}
+	var document textsearch.Document
+	for _, text := range texts {
+		if err := document.Add(ctx, c, text); err != nil {
+			return DNull, err
+		}
+	}
+	return DocumentVector(ctx, &document)
+}
+
 // textSearchNames returns the names of the configurations or dictionaries, keyed by OID.
 func textSearchNames(t *T) map[int64]string {
 	names := make(map[int64]string)

@@ -65,13 +65,15 @@ func init() {
 		"check_constraints": {
 			Columns: "constraint_catalog constraint_schema constraint_name check_clause", Rows: checkConstraintsRows,
 		},
-		"enabled_roles":      {Columns: "role_name", Rows: enabledRolesRows},
-		"table_privileges":   tableGrants(true),
-		"role_table_grants":  tableGrants(false),
-		"column_privileges":  columnGrants(true),
-		"role_column_grants": columnGrants(false),
-		"routines":           {Columns: routineColumns, Rows: routinesRows},
-		"parameters":         {Columns: parameterColumns, Rows: parametersRows},
+		"triggers":                 {Columns: triggerColumns, Rows: triggersRows},
+		"triggered_update_columns": {Columns: updateColumnColumns, Rows: updateColumnsRows},
+		"enabled_roles":            {Columns: "role_name", Rows: enabledRolesRows},
+		"table_privileges":         tableGrants(true),
+		"role_table_grants":        tableGrants(false),
+		"column_privileges":        columnGrants(true),
+		"role_column_grants":       columnGrants(false),
+		"routines":                 {Columns: routineColumns, Rows: routinesRows},
+		"parameters":               {Columns: parameterColumns, Rows: parametersRows},
 	})
 }
 
@@ -187,8 +189,10 @@ func viewsRows(s *systemtable.Scan) error {
 	}
 	for _, x := range r.all {
 		if v, ok := x.(*catalog.View); ok {
-			no := yesOrNo(false)
-			updatable := no
+			instead := func(e catalog.TriggerEvents) types.Datum {
+				return yesOrNo(v.Triggers.HasRowTrigger(catalog.InsteadOf, e))
+			}
+			updatable := yesOrNo(false)
 			if s.Session != nil {
 				is, err := s.Session.IsUpdatable(s.Ctx, v)
 				if err != nil {
@@ -198,7 +202,8 @@ func viewsRows(s *systemtable.Scan) error {
 			}
 			definition := r.forOwner(v, catalog.ReadableSQL(v.Query)+";")
 			s.Emit(r.database, r.schemas[v.Schema], types.String(v.Name), definition,
-				types.String(strings.ToUpper(cmp.Or(v.Check, "none"))), updatable, updatable, no, no, no)
+				types.String(strings.ToUpper(cmp.Or(v.Check, "none"))), updatable, updatable, instead(catalog.OnUpdate),
+				instead(catalog.OnDelete), instead(catalog.OnInsert))
 		}
 	}
 	return nil

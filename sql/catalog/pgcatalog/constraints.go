@@ -23,10 +23,14 @@ func constraintRows(s *systemtable.Scan) error {
 			if otherKey != nil {
 				from = systemtable.Integers(smallints, otherKey)
 			}
+			own := systemtable.Integers(smallints, t.AttributeNumbers(key))
+			if kind == 't' {
+				own = types.DNull
+			}
 			return s.Emit(systemtable.ID(oid), types.String(name), systemtable.ID(t.Schema), char(kind),
 				types.Bool(deferrable), types.Bool(deferred), types.Bool(valid), systemtable.ID(t.ID),
 				systemtable.ID(index), systemtable.ID(other), char(update), char(remove), char(match), types.Bool(true),
-				types.Bool(kind != 'c'), systemtable.Integers(smallints, t.AttributeNumbers(key)), from,
+				types.Bool(kind != 'c'), own, from,
 				systemtable.TextOrNull(expression), types.Int(0))
 		}
 		for _, ix := range indexesOf(t) {
@@ -43,6 +47,11 @@ func constraintRows(s *systemtable.Scan) error {
 		for _, c := range t.Checks {
 			if !row(c.OID, c.Name, 'c', false, false, !c.NotValid, 0, 0, ' ', ' ', ' ', c.Columns, nil, c.Expr) {
 				return nil
+			}
+		}
+		for _, g := range t.Triggers {
+			if c := g.Constraint; c.OID != 0 {
+				row(c.OID, c.Name, 't', c.Deferrable, c.InitiallyDeferred, true, 0, 0, ' ', ' ', ' ', nil, nil, "")
 			}
 		}
 		for i := range t.ForeignKeys {

@@ -129,6 +129,9 @@ func (d *dependencies) onNamesIn(object address, text string) {
 func (d *dependencies) ofRelation(r catalog.Relation) error {
 	self := relationAddress(r.Head().ID)
 	d.onSchema(self, r.SchemaOf())
+	if t := catalog.TriggerTable(r); t != nil {
+		d.ofTriggers(t)
+	}
 	if catalog.HasRowType(r) {
 		row := typeAddress(catalog.RowTypeID(self.id))
 		d.add(row, self, internalDependency)

@@ -50,6 +50,10 @@ func descriptionRows(s *systemtable.Scan) error {
 	}
 	for _, r := range all {
 		row(r.Head().ID, pgClassOID, 0, r.Head().Comment)
+		for _, g := range catalog.TriggersOf(r).All() {
+			row(g.OID, pgTriggerOID, 0, g.Comment)
+			row(g.Constraint.OID, pgConstraintOID, 0, g.Constraint.Comment)
+		}
 		if v, ok := r.(*catalog.View); ok {
 			for i, c := range v.Columns {
 				row(v.ID, pgClassOID, i+1, c.Comment)

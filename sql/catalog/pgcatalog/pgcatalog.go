@@ -13,6 +13,7 @@
 //	statistics.go    pg_stats, pg_stat_user_tables, ...
 //	cluster.go       pg_database, pg_roles, pg_settings, pg_stat_activity, ...
 //	security.go      pg_default_acl, pg_db_role_setting, pg_policy, ...
+//	triggers.go      pg_trigger
 //	textsearch.go    pg_ts_config, pg_ts_dict, ...
 //
 // The OID of an object is the ID of its descriptor. An object without a descriptor, such as a column default, gets an
@@ -38,7 +39,7 @@ func register() map[string]*catalog.Table {
 	definitions := map[string]systemtable.Definition{}
 	for _, group := range []map[string]systemtable.Definition{
 		relationTables, typeTables, operatorClassTables, clusterTables, statisticsTables,
-		textSearchTables, securityTables,
+		textSearchTables, securityTables, triggerTables,
 	} {
 		for name, d := range group {
 			definitions[name] = d
@@ -56,6 +57,7 @@ const (
 	pgNamespaceOID    catalog.ID = 2615
 	pgDatabaseOID     catalog.ID = 1262
 	pgPolicyOID       catalog.ID = 3256
+	pgTriggerOID      catalog.ID = 2620
 	pgAuthidOID       catalog.ID = 1260
 	pgProcOID         catalog.ID = 1255
 	pgRewriteOID      catalog.ID = 2618

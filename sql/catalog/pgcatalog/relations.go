@@ -122,11 +122,12 @@ func appendClasses(rows []class, r catalog.Relation, counters *catalog.RowCounte
 		}
 		c.pages, c.tuples = sizeOf(counters)
 		c.attributes, c.checks = len(r.Attributes()), len(r.Checks)
-		c.hasIndex, c.hasTriggers = len(indexes) > 0, len(r.ForeignKeys)+len(r.ReferencedBy) > 0
+		c.hasIndex, c.hasTriggers = len(indexes) > 0, hasTriggers(r)
 		c.unlogged, c.unpopulated, c.parameters = r.Unlogged, r.Unpopulated, r.Parameters
 		c.rowSecurity, c.forceRowSecurity = r.RowSecurity, r.ForceRowSecurity
 	case *catalog.View:
 		c.kind, c.attributes, c.hasRules, c.parameters = 'v', len(r.Columns), true, r.Parameters
+		c.hasTriggers = len(r.Triggers) > 0
 		if r.Check != "" {
 			c.parameters = append(slices.Clip(c.parameters), "check_option="+r.Check)
 		}
@@ -425,7 +426,7 @@ func tablesRows(s *systemtable.Scan) error {
 		if t, ok := r.(*catalog.Table); ok && t.Query == "" {
 			s.Emit(types.String(names[t.Schema]), types.String(t.Name), types.String(t.Owner),
 				types.Bool(len(indexesOf(t)) > 0), types.Bool(false),
-				types.Bool(len(t.ForeignKeys)+len(t.ReferencedBy) > 0), types.Bool(t.RowSecurity))
+				types.Bool(hasTriggers(t)), types.Bool(t.RowSecurity))
 		}
 	}
 	return nil

@@ -136,6 +136,8 @@ func (c *converter) ddl(n *pg.Node) parser.Node {
 		return c.grant(v.GrantStmt)
 	case *pg.Node_AlterDefaultPrivilegesStmt:
 		return c.alterDefaultPrivileges(v.AlterDefaultPrivilegesStmt)
+	case *pg.Node_CreateTrigStmt:
+		return c.createTrigger(v.CreateTrigStmt)
 	case *pg.Node_CreatePolicyStmt:
 		s := v.CreatePolicyStmt
 		return &parser.CreatePolicy{
@@ -285,6 +287,10 @@ func (c *converter) drop(s *pg.DropStmt) parser.Node {
 			Name: last(parts), Table: c.qualified(parts[:len(parts)-1], -1), IfExists: s.MissingOk,
 		}
 	}
+	if s.RemoveType == pg.ObjectType_OBJECT_TRIGGER {
+		table, name := c.triggerName(s.Objects[0])
+		return &parser.DropTrigger{Name: name, Table: table, IfExists: s.MissingOk}
+	}
 	out := &parser.Drop{
 		IfExists: s.MissingOk, Cascade: s.Behavior == pg.DropBehavior_DROP_CASCADE, Concurrently: s.Concurrent,
 	}
@@ -299,6 +305,10 @@ func (c *converter) drop(s *pg.DropStmt) parser.Node {
 }
 
 func (c *converter) comment(s *pg.CommentStmt) parser.Node {
+	if s.Objtype == pg.ObjectType_OBJECT_TRIGGER {
+		table, name := c.triggerName(s.Object)
+		return &parser.CommentOnTrigger{Name: name, Table: table, Text: s.Comment}
+	}
 	out := &parser.Comment{Text: s.Comment, Null: s.Comment == ""}
 	var what string
 	if out.Kind, what = c.objectKind(s.Objtype); what != "" {

@@ -101,7 +101,12 @@ func (c *converter) alterCommand(a *pg.AlterTableCmd) parser.AlterCommand {
 	case pg.AlterTableType_AT_ResetRelOptions:
 		out.Kind, out.Options = parser.ResetStorageOptions, c.options(a.Def.GetList().GetItems())
 	default:
-		out.Kind, out.What = parser.OtherAlter, alterName(a.Subtype)
+		var ok bool
+		if out.Kind, ok = triggerSubcommands[a.Subtype]; !ok {
+			out.Kind = parser.OtherAlter
+		}
+		out.What = alterName(a.Subtype)
+		out.UserTriggers = strings.HasSuffix(out.What, "TRIGGER USER")
 	}
 	return out
 }
@@ -109,6 +114,9 @@ func (c *converter) alterCommand(a *pg.AlterTableCmd) parser.AlterCommand {
 func (c *converter) rename(s *pg.RenameStmt) parser.Node {
 	if s.RenameType == pg.ObjectType_OBJECT_POLICY {
 		return &parser.AlterPolicy{Policy: c.policy(s.Subname, s.Relation, nil, nil, nil), NewName: s.Newname}
+	}
+	if s.RenameType == pg.ObjectType_OBJECT_TRIGGER {
+		return &parser.RenameTrigger{Name: s.Subname, NewName: s.Newname, Table: c.tableName(s.Relation)}
 	}
 	out := &parser.Rename{
 		Table: c.object(s.Relation, s.Object), Name: s.Subname, NewName: s.Newname, IfExists: s.MissingOk,

@@ -97,15 +97,15 @@ func (c *converter) statement(n *pg.Node) parser.Node {
 	return nil
 }
 
-// statementName guesses the SQL name of an unsupported statement from its node type, for example "CREATE TRIGGER" for
-// CreateTrigStmt.
+// statementName guesses the SQL name of an unsupported statement from its node type, for example "CREATE LANGUAGE" for
+// CreatePLangStmt.
 func statementName(n *pg.Node) string {
 	if d := n.GetDefineStmt(); d != nil {
 		return "CREATE " + objectName(d.Kind)
 	}
 	name := strings.TrimSuffix(nodeName(n), "Stmt")
 	known := map[string]string{
-		"CreateTrig": "CREATE TRIGGER", "CreateFunction": "CREATE FUNCTION", "Rule": "CREATE RULE",
+		"CreateFunction": "CREATE FUNCTION", "Rule": "CREATE RULE",
 		"CreateRange": "CREATE TYPE … AS RANGE", "CreateAm": "CREATE ACCESS METHOD",
 		"AlterOpFamily": "ALTER OPERATOR FAMILY", "CreateOpFamily": "CREATE OPERATOR FAMILY",
 		"AlterTsconfiguration": "ALTER TEXT SEARCH CONFIGURATION", "AlterTsdictionary": "ALTER TEXT SEARCH DICTIONARY",

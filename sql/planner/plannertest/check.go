@@ -40,7 +40,7 @@ func checkNode(n plan.Node, outer plan.ColumnSet) error {
 		}
 	case *plan.LookupJoin:
 		available.AddAll(plan.TableColumnIDs(x.Columns))
-	case *plan.IndexJoin, *plan.VirtualScan, *plan.Window:
+	case *plan.IndexJoin, *plan.VirtualScan, *plan.Window, *plan.RowTriggers:
 		available.AddAll(n.Output())
 	case *plan.Insert:
 		if x.OnConflict != nil {

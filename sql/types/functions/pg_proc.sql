@@ -24,5 +24,5 @@ from pg_proc p join pg_type r on r.oid=p.prorettype left join pg_aggregate a on 
     left join pg_description d on d.objoid=p.oid and d.classoid='pg_proc'::regclass
 where (pronamespace='pg_catalog'::regnamespace or proname='_pg_expandarray') and prokind in ('f','a','w')
 and not ('internal'::regtype = any(proargtypes::oid[]))
-    and prorettype not in ('internal'::regtype,'trigger'::regtype,'event_trigger'::regtype)
+    and prorettype not in ('internal'::regtype,'event_trigger'::regtype)
 order by proname, p.oid) to stdout

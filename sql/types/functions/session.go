@@ -349,12 +349,11 @@ func isOtherTemporarySchema(ctx *types.Context, s types.SessionFunctions, a []ty
 func defineServer(d definitions) {
 	no := func(*types.Context, []types.Datum) (types.Datum, error) { return types.Bool(false), nil }
 	null := func(*types.Context, []types.Datum) (types.Datum, error) { return types.DNull, nil }
-	zero := func(*types.Context, []types.Datum) (types.Datum, error) { return types.Int(0), nil }
 	d.scalar("pg_is_in_recovery()", no)
 	d.scalar("pg_jit_available()", no)
 	d.session("pg_is_other_temp_schema(oid)", isOtherTemporarySchema)
 	d.session("pg_my_temp_schema()", ownTemporarySchema)
-	d.scalar("pg_trigger_depth()", zero)
+	defineTriggers(d)
 	d.scalar("pg_last_xact_replay_timestamp()", null)
 	d.scalar("pg_current_logfile()", null)
 	d.scalar("pg_notification_queue_usage()",

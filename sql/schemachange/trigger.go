@@ -1,0 +1,240 @@
+package schemachange
+
+import (
+	"context"
+	"slices"
+
+	"github.com/cairndb/cairn/sql/bind"
+	"github.com/cairndb/cairn/sql/catalog"
+	"github.com/cairndb/cairn/sql/parser"
+	"github.com/cairndb/cairn/sql/pgerror"
+)
+
+// This file changes and drops existing triggers. create_trigger.go creates them.
+
+func duplicateTrigger(r catalog.Relation, name string) error {
+	return pgerror.Newf(pgerror.DuplicateObject, "trigger %q for relation %q already exists", name, r.Head().Name)
+}
+
+func undefinedTrigger(r catalog.Relation, name string) error {
+	return pgerror.Newf(pgerror.UndefinedObject, "trigger %q for table %q does not exist", name, r.Head().Name)
+}
+
+// existingRelation is like findRelation, but checks no privilege.
+func (env *Env) existingRelation(ctx context.Context, name parser.TableName) (catalog.Relation, error) {
+	r, err := env.catalog.Relation(ctx, nameOf(name))
+	if err != nil || r != nil {
+		return r, err
+	}
+	return env.findRelation(ctx, name, false)
+}
+
+// lockForTriggers locks a table, and returns a clone of it or of a view, whose triggers the caller can change.
+func (ds *descriptors) lockForTriggers(
+	ctx context.Context, mode catalog.TableMode, r catalog.Relation,
+) (catalog.Relation, error) {
+	if t, ok := r.(*catalog.Table); ok {
+		return ds.lockTableIn(ctx, mode, t)
+	}
+	return catalog.Clone(r), nil
+}
+
+// keyTriggerNamed returns the internal trigger of a foreign key that has a name, or nil.
+func keyTriggerNamed(r catalog.Relation, name string) *catalog.KeyTrigger {
+	if t, ok := r.(*catalog.Table); ok {
+		for _, k := range t.KeyTriggers() {
+			if k.Name == name {
+				return &k
+			}
+		}
+	}
+	return nil
+}
+
+// renameTrigger runs ALTER TRIGGER … RENAME TO.
+func (env *Env) renameTrigger(ctx context.Context, s *parser.RenameTrigger) error {
+	r, err := env.findRelation(ctx, s.Table, false)
+	if err != nil {
+		return err
+	}
+	if kind := kindOf(r); kind != parser.ObjectTable && kind != parser.ObjectView {
+		return cannotHaveTriggers(r)
+	}
+	if r, err = env.objects.lockForTriggers(ctx, catalog.AccessExclusive, r); err != nil {
+		return err
+	}
+	triggers := catalog.TriggersOf(r)
+	g := triggers.Named(s.Name)
+	switch {
+	case keyTriggerNamed(r, s.Name) != nil:
+		return pgerror.Unsupported("renaming the trigger of a foreign key")
+	case g == nil:
+		return undefinedTrigger(r, s.Name)
+	case s.NewName != s.Name && triggers.Named(s.NewName) != nil:
+		return duplicateTrigger(r, s.NewName)
+	}
+	g.Name = s.NewName
+	triggers.Put(*g)
+	return env.catalog.Write(ctx, r)
+}
+
+// dropTrigger runs DROP TRIGGER.
+func (env *Env) dropTrigger(ctx context.Context, s *parser.DropTrigger) error {
+	r, err := env.existingRelation(ctx, s.Table)
+	switch code := pgerror.Code(err); {
+	case s.IfExists && code == pgerror.InvalidSchemaName:
+		env.report.notice(pgerror.SuccessfulCompletion, "schema %q does not exist, skipping", s.Table.Schema)
+		return nil
+	case s.IfExists && code == pgerror.UndefinedTable:
+		env.report.notice(pgerror.SuccessfulCompletion, "relation %q does not exist, skipping", display(s.Table))
+		return nil
+	case err != nil:
+		return err
+	}
+	if k := keyTriggerNamed(r, s.Name); k != nil {
+		referencing, err := env.catalog.TableByID(ctx, k.Key.Table)
+		if err != nil {
+			return err
+		}
+		return requiredBy(env.objects.describeTrigger(ctx, r, s.Name),
+			"constraint "+quote(k.Key.Name)+" on "+env.objects.describe(ctx, referencing))
+	}
+	g := catalog.TriggersOf(r).All().Named(s.Name)
+	switch {
+	case g == nil && s.IfExists:
+		env.report.notice(pgerror.SuccessfulCompletion, "trigger %q for relation %q does not exist, skipping", s.Name,
+			display(s.Table))
+		return nil
+	case g == nil:
+		return undefinedTrigger(r, s.Name)
+	}
+	if err := env.requireTriggerOwner(r); err != nil {
+		return err
+	}
+	return env.objects.removeTrigger(ctx, triggerID{r.Head().ID, g.OID})
+}
+
+// requiredBy returns the error for dropping an object that is a part of another.
+func requiredBy(part, whole string) error {
+	return pgerror.Newf(pgerror.DependentObjectsStillExist, "cannot drop %s because %s requires it", part, whole).
+		WithHint("You can drop %s instead.", whole)
+}
+
+func (env *Env) requireTriggerOwner(r catalog.Relation) error {
+	if !env.auth.rights.Owns(r) {
+		return pgerror.Newf(pgerror.InsufficientPrivilege, "must be owner of relation %s", r.Head().Name)
+	}
+	return nil
+}
+
+// commentOnTrigger runs COMMENT ON TRIGGER.
+func (env *Env) commentOnTrigger(ctx context.Context, s *parser.CommentOnTrigger) error {
+	r, err := env.existingRelation(ctx, s.Table)
+	if err != nil {
+		return err
+	}
+	if catalog.TriggersOf(r).All().Named(s.Name) == nil {
+		return undefinedTrigger(r, s.Name)
+	}
+	if err := env.requireTriggerOwner(r); err != nil {
+		return err
+	}
+	return env.objects.amend(ctx, r, func(d catalog.Descriptor) error {
+		g := catalog.TriggersOf(d).Named(s.Name)
+		if g == nil {
+			return undefinedTrigger(r, s.Name)
+		}
+		g.Comment = s.Text
+		return nil
+	})
+}
+
+// firings maps the subcommands of ALTER TABLE that enable and disable triggers to the states that they set.
+var firings = map[parser.AlterCommandKind]catalog.Firing{
+	parser.EnableTrigger: catalog.FiresOnOrigin, parser.DisableTrigger: catalog.FiresNever,
+	parser.EnableReplicaTrigger: catalog.FiresOnReplica, parser.EnableAlwaysTrigger: catalog.FiresAlways,
+}
+
+// setFiring runs one of the subcommands in firings. Only a superuser may change the triggers of foreign keys.
+func (a *alteration) setFiring(c *parser.AlterCommand) error {
+	t, found := a.table, false
+	for _, k := range t.KeyTriggers() {
+		if c.UserTriggers || c.Name != "" && c.Name != k.Name {
+			continue
+		}
+		if !a.env.auth.rights.Superuser() {
+			return pgerror.Newf(pgerror.InsufficientPrivilege, "permission denied: %q is a system trigger", k.Name)
+		}
+		*k.Firing, found = firings[c.Kind], true
+	}
+	for i := range t.Triggers {
+		if g := &t.Triggers[i]; c.Name == "" || c.Name == g.Name {
+			g.Firing, found = firings[c.Kind], true
+		}
+	}
+	if !found && c.Name != "" {
+		return undefinedTrigger(t, c.Name)
+	}
+	return a.env.requireTriggers()
+}
+
+// triggerID identifies a trigger.
+type triggerID struct{ relation, oid catalog.ID }
+
+func (ds *descriptors) describeTrigger(ctx context.Context, r catalog.Relation, name string) string {
+	return "trigger " + name + " on " + ds.describe(ctx, r)
+}
+
+// removeTrigger drops a trigger, unless it or its relation has been dropped already.
+func (ds *descriptors) removeTrigger(ctx context.Context, id triggerID) error {
+	r, err := ds.catalog.RelationByID(ctx, id.relation)
+	if err != nil || r == nil {
+		return err
+	}
+	if r, err = ds.lockForTriggers(ctx, catalog.AccessExclusive, r); err != nil {
+		return err
+	}
+	catalog.TriggersOf(r).Remove(id.oid)
+	return ds.catalog.Write(ctx, r)
+}
+
+// addTriggers notes the triggers of the relation d that depend on the object o, which is being dropped. on describes o.
+func (r *removal) addTriggers(ctx context.Context, d, o catalog.Relation, on string) {
+	dropped, isType := o.(*catalog.Type)
+	for _, g := range catalog.TriggersOf(d).All() {
+		id := triggerID{d.Head().ID, g.OID}
+		named, _ := catalog.RelationsIn(g.When)
+		switch {
+		case slices.Contains(r.triggers, id):
+		case g.Constraint.From == o.Head().ID: // It goes with that table, even without CASCADE.
+			r.triggers = append(r.triggers, id)
+		case g.Function == o.Head().ID, isType && catalog.MentionsType(g.When, dropped),
+			slices.Contains(named, o.Head().ID):
+			r.depends(r.env.objects.describeTrigger(ctx, d, g.Name), on)
+			r.triggers = append(r.triggers, id)
+		}
+	}
+}
+
+// triggersUsing returns the triggers of t that name a column in UPDATE OF or in their conditions, the oldest first.
+func (bn *binder) triggersUsing(
+	ctx context.Context, t *catalog.Table, column *catalog.Column,
+) (found []catalog.Trigger, _ error) {
+	for _, g := range t.Triggers {
+		uses := slices.Contains(g.Columns, column.ID)
+		if !uses && g.When != "" {
+			query, err := parseStoredQuery(g.When)
+			if err != nil {
+				return nil, err
+			}
+			if uses, err = bind.QueryUsesColumn(bn.storedContext(ctx), query, t.ID, column.Name); err != nil {
+				return nil, err
+			}
+		}
+		if uses {
+			found = append(found, g)
+		}
+	}
+	slices.SortFunc(found, func(a, b catalog.Trigger) int { return int(a.OID) - int(b.OID) })
+	return found, nil
+}

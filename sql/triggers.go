@@ -1,0 +1,22 @@
+package sql
+
+import (
+	"context"
+
+	"github.com/cairndb/cairn/sql/bind"
+	"github.com/cairndb/cairn/sql/catalog"
+	"github.com/cairndb/cairn/sql/exec"
+	"github.com/cairndb/cairn/sql/plan"
+)
+
+// boundTriggerCondition binds the WHEN condition of a trigger for the executor.
+func (s *Session) boundTriggerCondition(ctx context.Context, t *catalog.Table, stored string) (plan.Scalar, error) {
+	return bind.StoredTriggerCondition(s.planContext(ctx, s.tx.catalog, "", nil), t, stored)
+}
+
+// fireTruncateTriggers calls the BEFORE or the AFTER triggers of a table for TRUNCATE.
+func (s *Session) fireTruncateTriggers(ctx context.Context, t *catalog.Table, timing catalog.TriggerTiming) error {
+	var env exec.Env
+	s.fillEnv(&env)
+	return exec.FireTruncateTriggers(ctx, &env, t, timing)
+}
