@@ -128,7 +128,7 @@ func (s *Session) schemaEnv(text string) *schemachange.Env {
 // refuseTablesInUse returns error 55006 if a schema change would alter a table that an open cursor or portal of the
 // session reads, or that has pending constraint checks.
 func (s *Session) refuseTablesInUse(ctx context.Context, n parser.Node) error {
-	var read []*catalog.Table
+	read := s.callers.TriggerTables()
 	var plans []*plan.Plan
 	for _, p := range s.portals.byName {
 		// As in PostgreSQL, a query's portal uses its tables until it is closed, even after its last row.

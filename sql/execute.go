@@ -210,10 +210,10 @@ const maxReadAhead = 16 << 20
 // execCallbacks holds the method values that fillEnv passes to the executor. They are created once per session, because
 // each one is an allocation.
 type execCallbacks struct {
-	bindExpression       func(ctx context.Context, table *catalog.Table, text string, want *types.T) (plan.Scalar, error)
-	bindTriggerCondition func(ctx context.Context, table *catalog.Table, stored string) (plan.Scalar, error)
-	countChanges         func(*catalog.RowChanges)
-	actAs                func(role string) (restore func())
+	bindExpression func(ctx context.Context, table *catalog.Table, text string, want *types.T) (plan.Scalar, error)
+	bindCondition  func(ctx context.Context, table *catalog.Table, stored string) (plan.Scalar, error)
+	countChanges   func(*catalog.RowChanges)
+	actAs          func(role string) (restore func())
 }
 
 // fillEnv gives the executor the session's transaction, settings and callbacks. It does not allocate.
@@ -225,7 +225,7 @@ func (s *Session) fillEnv(e *exec.Env) {
 	e.Memory, e.Disk, e.DiskLimit = s.memory, config.Disk, current.TempFileLimit
 	e.RangeSpans, e.SplitKeys = config.RangeSpans, config.SplitKeys
 	e.BindExpression, e.Changed, e.ActAs = s.callbacks.bindExpression, s.callbacks.countChanges, s.callbacks.actAs
-	e.Callers, e.Replica, e.BindTriggerCondition = &s.callers, current.Replica, s.callbacks.bindTriggerCondition
+	e.Callers, e.Replica, e.BindTriggerCondition = &s.callers, current.Replica, s.callbacks.bindCondition
 	s.dialect.configureExecutor(e)
 }
 

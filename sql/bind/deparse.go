@@ -298,7 +298,7 @@ func (d *deparser) expression(s plan.Scalar, implicit bool) {
 	case *plan.RowOf:
 		if x.WholeRowOf != nil && d.trace != nil {
 			d.text(types.QuoteIdentifier(d.printer.aliasOf(x.WholeRowOf.(*relation))))
-			if x.Star {
+			if x.Star || d.onlyCondition {
 				d.text(".*")
 			}
 			break

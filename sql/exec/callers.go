@@ -1,8 +1,10 @@
 package exec
 
 import (
+	"slices"
 	"context"
 
+	"github.com/cairndb/cairn/sql/catalog"
 	"github.com/cairndb/cairn/sql/plan"
 )
 
@@ -12,7 +14,11 @@ import (
 //
 // An execution buffers its writes and reads ahead, and calls routines without ending either, because most calls run no
 // SQL statement and must not cost a round trip. The session calls Suspend when a routine does use the transaction.
-type Callers struct{ stack []*Prepared }
+type Callers struct {
+	stack []*Prepared
+	// firing are the tables whose triggers are running.
+	firing []*catalog.Table
+}
 
 // Suspend stops the background reads of the waiting executions and sends their pending writes. The session must call it
 // before a routine starts or resumes a statement, and also before a routine sets a savepoint, because a rollback to
@@ -37,6 +43,21 @@ func (c *Callers) Plans() []*plan.Plan {
 		plans[i] = p.plan
 	}
 	return plans
+}
+
+// TriggerTables returns the tables whose triggers are running or queued, and those that a referential action is
+// changing. They are in use like the tables of Plans, which need not include them.
+func (c *Callers) TriggerTables() []*catalog.Table {
+	tables := slices.Clone(c.firing)
+	for _, p := range c.stack {
+		for _, w := range p.rt.writers {
+			tables = append(tables, w.table)
+		}
+		for _, s := range p.rt.after.cascades {
+			tables = append(tables, s.table)
+		}
+	}
+	return tables
 }
 
 // enter pushes an execution, and leave pops it. The receiver is nil if there is no session.

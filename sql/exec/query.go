@@ -38,7 +38,8 @@ func Prepare(p *plan.Plan) (*Prepared, error) {
 		return nil, err
 	}
 	rt.keyChecks.rt, rt.writes, rt.rowByRow = rt, b.writes, b.effects.ordered
-	rt.tracksOwnRows = (b.triggers || p.CallsVolatileRoutines) && slices.ContainsFunc(rt.writers, (*tableWriter).revisits)
+	rt.tracksOwnRows = (b.triggers || p.CallsVolatileRoutines) &&
+		slices.ContainsFunc(rt.writers, (*tableWriter).revisits)
 	for _, c := range p.Columns {
 		i := s.find(c.ID)
 		if i < 0 {

@@ -232,8 +232,12 @@ func (s *triggerSet) call(
 	if env.Statistics {
 		defer s.rt.after.measure(s.table, t.Trigger, time.Now())
 	}
-	env.Types.TriggerDepth++
-	defer func() { env.Types.TriggerDepth, t.event = env.Types.TriggerDepth-1, types.TriggerEvent{} }()
+	callers, depth := env.Callers, len(env.Callers.firing)
+	callers.firing, env.Types.TriggerDepth = append(callers.firing, s.table), depth+1
+	defer func() {
+		callers.firing, env.Types.TriggerDepth = slices.Delete(callers.firing, depth, depth+1), depth
+		t.event = types.TriggerEvent{}
+	}()
 	var result types.Datum
 	var err error
 	if t.Function < catalog.FirstUserID {

@@ -14,7 +14,9 @@ func (in *Inspector) Comment(ctx context.Context, system string, object types.OI
 	x := in.session.Catalog()
 	text := ""
 	if system == "" {
-		for _, system := range []string{"pg_class", "pg_namespace", "pg_constraint", "pg_proc", "pg_operator", "pg_trigger"} {
+		for _, system := range []string{
+			"pg_class", "pg_namespace", "pg_constraint", "pg_proc", "pg_operator", "pg_trigger",
+		} {
 			if text, ok, err := in.Comment(ctx, system, object, 0); ok || err != nil {
 				return text, ok, err
 			}

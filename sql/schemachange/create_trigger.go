@@ -259,7 +259,8 @@ func (env *Env) setTriggerOID(
 	case !s.Replace:
 		err = duplicateTrigger(t, s.Name)
 	case old.Constraint.OID != 0:
-		err = pgerror.Newf(pgerror.DuplicateObject, "trigger %q for relation %q is a constraint trigger", s.Name, t.Name)
+		err = pgerror.Newf(pgerror.DuplicateObject, "trigger %q for relation %q is a constraint trigger",
+			s.Name, t.Name)
 	default:
 		g.OID, g.Comment = old.OID, old.Comment
 	}

@@ -49,8 +49,8 @@ type TriggerEvent struct {
 	TransitionTables []TransitionTable
 }
 
-// TransitionTable holds the old or the new versions of all rows that a statement has changed in a table. Its columns are
-// the fields of TriggerEvent.RowType.
+// TransitionTable holds the old or the new versions of all rows that a statement has changed in a table. Its columns
+// are the fields of TriggerEvent.RowType.
 type TransitionTable struct {
 	Name string
 	// Rows belongs to the executor, and is empty once the statement that fired the trigger has ended.
