@@ -148,8 +148,8 @@ func (s *Session) runCopyInsert(
 	env := &exec.Env{Input: in.Next}
 	s.fillEnv(env)
 	var load *schemachange.Load
-	// Triggers and volatile routines must see the rows so far, but those of a bulk load appear only at its end.
-	observed := table.Triggers.MayFire(catalog.OnInsert) || insert.CallsVolatileRoutines
+	// Triggers and routines must see the rows so far, but those of a bulk load appear only at its end.
+	observed := table.Triggers.MayFire(catalog.OnInsert) || insert.CallsRoutines
 	if in.ReadAhead(ctx) && !s.tx.readOnly && !observed {
 		var err error
 		if load, err = s.schemaEnv("").BeginLoad(ctx, table); err != nil {

@@ -118,7 +118,7 @@ func (s *Session) schemaEnv(text string) *schemachange.Env {
 		Session: schemachange.Session{
 			Internal: s.internalQuery, InternalAs: s.internalQueryAs, ChangeSettings: s.changeDefaults,
 			FireTruncateTriggers: s.fireTruncateTriggers,
-			BeginTemporary:       s.beginTemporary, VacateDatabase: s.vacateDatabase,
+			BeginTemporary:       s.beginTemporary, VacateDatabase: s.vacateDatabase, ActAs: s.actAs,
 			CheckFunctionBody: s.checkFunctionBody, ChangeRoutineSettings: s.changeRoutineSettings,
 			SkipFunctionBodies: s.settings.current.Get(settings.Builtin("check_function_bodies")) == "off",
 		},

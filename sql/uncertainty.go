@@ -39,8 +39,12 @@ func (tx *transaction) guardAgainstUncertainty(ctx context.Context, p *portal) e
 		return nil
 	}
 	ownSnapshot := tx.kv.Options().Isolation == kvpb.ReadCommitted || tx.autoCommits()
-	if ownSnapshot && len(c.tables) == 0 {
+	if ownSnapshot && len(c.tables) == 0 && !c.plan.CallsRoutines {
 		return nil
+	}
+	if ownSnapshot && c.plan.CallsVolatileRoutines && !tx.readOnly && !tx.retried && p.cursor == nil && !p.limited &&
+		c.plan.Root.Estimated().Rows <= maxOptimisticRows {
+		return nil // The functions probably write, so the query keeps its uncertainty interval like other writers.
 	}
 	retryable := ownSnapshot && p.cursor == nil && !p.limited && !c.plan.Volatile && !tx.consumedInput
 	if retryable && !tx.retried && !c.streams.Load() && c.plan.Root.Estimated().Rows <= maxOptimisticRows {

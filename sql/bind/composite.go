@@ -163,6 +163,9 @@ func isWholeRow(x plan.Scalar) bool {
 // attributeCall binds PostgreSQL's attribute notation, in which x.f means the call f(x) if x has no field f. It returns
 // nil if there is no such scalar function.
 func (b *binder) attributeCall(name string, x plan.Scalar) plan.Scalar {
+	if call := b.attributeRoutine(name, x); call != nil {
+		return call
+	}
 	call, err := b.callNamed(name, x)
 	if err != nil {
 		return nil

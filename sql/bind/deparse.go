@@ -56,6 +56,9 @@ type deparser struct {
 	// onlyCondition prints only the WHERE clause of a query. inSubquery is the nesting depth of subqueries.
 	onlyCondition bool
 	inSubquery    int
+	// print, if set, prints a query in place of queryPrinter.query. keepUnknown is as in queryOptions.
+	print       func(*queryPrinter)
+	keepUnknown bool
 	// printed collects the columns that have been printed, and printedFields the fields that were selected from rows.
 	printed       plan.ColumnSet
 	printedFields []*types.Field
@@ -223,7 +226,7 @@ func (d *deparser) expression(s plan.Scalar, implicit bool) {
 			d.text(d.names(x.ID))
 		}
 	case *plan.Parameter:
-		d.text("$" + strconv.Itoa(x.Index))
+		d.parameter(x)
 	case *plan.Call:
 		if x.Function.Name == shapeSubscript {
 			d.subscript(&plan.Subscript{Array: x.Arguments[0], Indexes: []plan.SubscriptIndex{{High: x.Arguments[1]}}})

@@ -18,6 +18,8 @@ func (d *deparser) function(x *plan.Call) {
 		return
 	}
 	switch {
+	case x.Function.Routine != nil:
+		d.routineCall(x)
 	case x.WrittenAsSubscript && d.jsonSubscript(x):
 	case isOperatorCall(x):
 		d.operator(x)
@@ -29,6 +31,48 @@ func (d *deparser) function(x *plan.Call) {
 		d.arguments(x)
 		d.text(")")
 	}
+}
+
+// routineCall prints the call of a user-defined function. If the call's syntax is known, the arguments keep their
+// written order and names, and defaults are omitted.
+func (d *deparser) routineCall(x *plan.Call) {
+	f := x.Function
+	switch {
+	case d.qualify:
+		d.text(f.Name)
+	case d.session != nil:
+		d.text(catalog.ShownFunctionName(d.session.Ctx, d.session.Resolver, f.OID))
+	default:
+		d.text(types.QuoteIdentifier(f.RoutineName))
+	}
+	d.text("(")
+	for position := range x.Arguments {
+		i := position
+		if x.Syntax != nil {
+			if i = slices.Index(f.Order, position); i < 0 {
+				break
+			}
+		}
+		if position > 0 {
+			d.text(", ")
+		}
+		if f.Variadic && i == len(x.Arguments)-1 {
+			d.text("VARIADIC ")
+		}
+		if w := x.Syntax; w != nil && position < len(w.ArgumentNames) && w.ArgumentNames[position] != "" {
+			d.text(types.QuoteIdentifier(w.ArgumentNames[position]) + " => ")
+		}
+		d.expression(d.routineArgument(x.Arguments[i], f, i), true)
+	}
+	d.text(")")
+}
+
+// routineArgument is like argument for a user-defined function, whose parameter may itself have the domain.
+func (d *deparser) routineArgument(a plan.Scalar, f *types.Bound, i int) plan.Scalar {
+	if f.Overload.Args[i].Domain != 0 {
+		return a
+	}
+	return d.argument(a, f, i)
 }
 
 func (d *deparser) operator(x *plan.Call) {

@@ -51,10 +51,12 @@ func (b *binder) deparseQuery(query parser.Query, d *deparser, columns []string)
 	b.asWritten = true
 	b.trace = newTrace()
 	b.opaqueViews = !d.qualify || !hasDeclaredTypes(query)
-	if _, err := b.query(&scope{clause: clauseSelect, top: true}, query, queryOptions{}); err != nil {
+	q, err := b.query(&scope{clause: clauseSelect, top: true}, query, queryOptions{keepUnknown: d.keepUnknown})
+	if err != nil {
 		return "", err
 	}
-	if len(b.parameters) > 0 {
+	b.trace.width = len(q.columns)
+	if len(b.parameters) > 0 && b.body == nil {
 		return "", pgerror.New(pgerror.UndefinedParameter, "there is no parameter $1")
 	}
 	b.trace.rename(query, columns)
@@ -77,6 +79,10 @@ func (b *binder) deparseQuery(query parser.Query, d *deparser, columns []string)
 	if p.err != nil {
 		return "", p.err
 	}
+	if d.print != nil {
+		d.print(p)
+		return string(d.b), p.err
+	}
 	if d.onlyCondition {
 		e := query.(*parser.Select)
 		for _, item := range e.From {
@@ -94,7 +100,7 @@ func (b *binder) deparseQuery(query parser.Query, d *deparser, columns []string)
 	if _, ok := query.(*parser.SetOperation); ok {
 		names = p.outputNames(query)
 	}
-	err := p.query(query, names, true)
+	err = p.query(query, names, true)
 	return string(d.b), err
 }
 
@@ -127,7 +133,7 @@ func (p *queryPrinter) query(q parser.Node, names []string, visible bool) error 
 		p.values(x)
 		p.setTail(&x.Tail)
 	default:
-		p.err = pgerror.Unsupported("this kind of query in a view")
+		p.err = pgerror.Unsupported("a data-modifying query in WITH in a view or in the body of a routine")
 	}
 	p.level, p.inScope = level, inScope
 	return p.err
@@ -248,10 +254,7 @@ func (p *queryPrinter) selectQuery(e *parser.Select, names []string, visible boo
 	}
 	p.targets(s, names, visible)
 	p.from(e.From)
-	if s.where != nil {
-		p.keyword(" WHERE ", -indentClause, indentClause, 1)
-		p.expression(s.where, false)
-	}
+	p.condition(s.where)
 	p.groups(e, s)
 	if s.having != nil {
 		p.keyword(" HAVING ", -indentClause, indentClause, 0)

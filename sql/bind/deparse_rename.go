@@ -112,6 +112,11 @@ func QueryUsesColumn(c *Context, query parser.Query, relation catalog.ID, column
 	if _, err := deparseQuery(c, query, d, nil); err != nil {
 		return false, err
 	}
+	return d.usesColumn(relation, column), nil
+}
+
+// usesColumn is QueryUsesColumn for the query that d has printed.
+func (d *deparser) usesColumn(relation catalog.ID, column string) bool {
 	for reference, traced := range d.trace.referencesTo(relation) {
 		at := slices.Index(traced.columns, column)
 		if at < 0 {
@@ -122,15 +127,15 @@ func QueryUsesColumn(c *Context, query parser.Query, relation catalog.ID, column
 			name = a.Columns[at]
 		}
 		if d.printed.Has(traced.variables[at]) || d.trace.joinsOn(reference, name) {
-			return true, nil
+			return true
 		}
 		for _, row := range d.trace.rowTypes[traced.item] {
 			if slices.Contains(d.printedFields, &row.Fields[at]) {
-				return true, nil
+				return true
 			}
 		}
 	}
-	return false, nil
+	return false
 }
 
 // PrimaryKeysUsed returns the tables on whose primary keys a query depends, because it groups by the key and selects

@@ -30,6 +30,8 @@ type trace struct {
 	rows map[*parser.Values][][]plan.Scalar
 	// positions maps the ORDER BY keys of set operations to column numbers, starting at 1.
 	positions map[parser.Expression]int
+	// width is the number of the query's result columns.
+	width int
 	// joins are all joins of the query.
 	joins []*parser.Join
 	// outputs are the column names of each FROM item other than a join, with aliases applied.

@@ -113,7 +113,8 @@ func expandUnnest(e *parser.FunctionReference) []parser.FunctionItem {
 type boundSet struct {
 	plan.SetItem
 	Function boundFunction
-	outName  string // the name of the function's only OUT parameter, if it has one
+	outName  string       // the name of the function's only OUT parameter, if it has one
+	syntax   *parser.Call // the call as written, if the function is user-defined
 	// rowType is the row type whose fields are the result columns, or nil if the function does not return one.
 	rowType *types.T
 }
@@ -158,7 +159,9 @@ func (b *binder) functionItem(
 	if err != nil {
 		return nil, nil, "", err
 	}
-	out.outName = bound.OutName
+	if out.outName = bound.OutName; bound.Routine != nil {
+		out.syntax = call
+	}
 	switch bound.Kind {
 	case types.SetFunction:
 	case types.ScalarFunction:
@@ -281,7 +284,7 @@ func (b *binder) defineColumns(
 	out.SetItem.Function = &bound
 	if bound.Kind == types.ScalarFunction {
 		b.routines.note(&bound)
-		out.Scalar = &plan.Call{Function: &bound, Arguments: out.Arguments}
+		out.Scalar = &plan.Call{Function: &bound, Arguments: out.Arguments, Syntax: out.syntax}
 		out.SetItem.Function, out.Arguments = nil, nil
 	}
 	return names, returned, nil

@@ -71,6 +71,14 @@ func (b *binder) columnOrParameter(s *scope, e *parser.ColumnReference) (plan.Sc
 	}
 }
 
+// InRoutine returns a copy of c for binding the statements of the SQL routine f over its declared parameter types.
+func (c *Context) InRoutine(f *catalog.Function) (*Context, error) {
+	o, err := f.Overload()
+	inside := *c
+	inside.Routine, inside.ParameterTypes, inside.DescribeOnly = f, o.Args, true
+	return &inside, err
+}
+
 // ParseBody returns the statements of a SQL routine, with the text to which the positions in each refer.
 func ParseBody(c *Context, f *catalog.Function) (statements []parser.Node, texts []string, _ error) {
 	grammar, sources := c.BodyGrammar(f), []string{f.Body}
@@ -169,15 +177,18 @@ func CheckRoutine(c *Context, f *catalog.Function) error {
 	if err != nil {
 		return err
 	}
-	inside := *c
-	inside.Text, inside.Routine, inside.ParameterTypes, inside.DescribeOnly = f.Body, f, o.Args, true
+	inside, err := c.InRoutine(f)
+	if err != nil {
+		return err
+	}
+	inside.Text = f.Body
 	var columns []*types.T
 	returnsRows := false
 	for _, s := range statements {
 		if columns, returnsRows = nil, false; !IsPlanned(s) {
 			continue
 		}
-		p, err := withBinder(&inside, func(b *binder) (plan.Logical, error) { return b.statement(s) })
+		p, err := withBinder(inside, func(b *binder) (plan.Logical, error) { return b.statement(s) })
 		if err != nil {
 			return err
 		}

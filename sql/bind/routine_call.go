@@ -182,8 +182,6 @@ func (b *binder) functionArguments(
 	switch {
 	case err != nil:
 		return nil, err
-	case b.asWritten || b.trace != nil:
-		return nil, b.unsupported(e.Position, "a user-defined function in a view, index, default or constraint")
 	case f.Form == catalog.ProcedureForm:
 		return nil, b.fail(e.Position, pgerror.WrongObjectType, "%s is a procedure", callSignature(e, values)).
 			WithHint("To call a procedure, use CALL.")
@@ -209,6 +207,18 @@ func (b *binder) scalarRoutine(e *parser.Call, bound *types.Bound, arguments []p
 		call.Syntax = e
 	}
 	return b.fold(call), nil
+}
+
+// attributeRoutine binds x.name as the call name(x) of a user-defined function. It returns nil if there is none that
+// takes x and returns one value.
+func (b *binder) attributeRoutine(name string, x plan.Scalar) plan.Scalar {
+	e := &parser.Call{Position: parser.NoPosition, Names: []string{name}, Arguments: make([]parser.Expression, 1)}
+	arguments, bound, err := b.resolveCall(name, e, []plan.Scalar{x}, []parser.Position{parser.NoPosition})
+	if err != nil || bound.Routine == nil || bound.Kind != types.ScalarFunction {
+		return nil
+	}
+	value, _ := b.scalarRoutine(e, bound, arguments) // It returns nil with an error.
+	return value
 }
 
 // ProcedureCall is a bound CALL statement.

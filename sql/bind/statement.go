@@ -50,6 +50,11 @@ func (b Binder) HasEquality(t *types.T) bool { return b.b.comparable(t, 0) == ni
 func (b Binder) IndexExpression(
 	t *catalog.Table, column *catalog.Column, scanned []plan.TableColumn,
 ) (plan.Scalar, error) {
+	// The statement does not call the expression's functions, so it needs no privileges on them.
+	c, routines := b.b.c, b.b.routines
+	unchecked := *c
+	unchecked.Rights, b.b.c = nil, &unchecked
+	defer func() { b.b.c, b.b.routines = c, routines }()
 	return b.b.expressionOver(t, column.Computed, scanned, "index expressions")
 }
 
@@ -65,7 +70,7 @@ func (b *binder) finish(p *plan.Plan) {
 		p.ConstantExpressions = constantExpressions(p.Root, nil)
 	}
 	p.Metadata, p.Bytes = b.Metadata, b.Charged()
-	p.ReadOnly, p.Volatile = !b.writes, plan.AnyNodeScalar(p.Root, plan.IsVolatile)
+	p.ReadOnly, p.Volatile = !b.writes, b.routines.volatile || plan.AnyNodeScalar(p.Root, plan.IsVolatile)
 	p.Written = slices.Concat(b.changed, b.locked)
 	p.CallsRoutines, p.CallsVolatileRoutines = b.routines.any, b.routines.volatile
 	p.Settings = b.settings

@@ -74,7 +74,7 @@ func (b *binder) bindCondition(
 func (b *binder) bindTableExpression(
 	table *catalog.Table, e parser.Expression, want *types.T, what string,
 ) (plan.Scalar, []catalog.ColumnID, error) {
-	b.asWritten = true
+	b.asWritten, b.body = true, nil
 	s := &scope{clause: clause{name: what}}
 	used := &plan.ColumnSet{}
 	if table != nil && what != "DEFAULT expressions" {

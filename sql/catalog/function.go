@@ -71,6 +71,17 @@ const (
 // String returns the name of the language in pg_language.
 func (l Language) String() string { return [...]string{"sql", "plpgsql", "internal"}[l] }
 
+// DefaultCost returns the estimated cost of a call of a function in this language that does not declare its COST.
+func (l Language) DefaultCost() float32 {
+	if l == LanguageInternal {
+		return 1
+	}
+	return 100
+}
+
+// DefaultRows is the estimated number of rows of a set-returning function that does not declare its ROWS.
+const DefaultRows = 1000
+
 // StandardBody is the body of a SQL routine that was written as RETURN or BEGIN ATOMIC. Like the query of a view, it is
 // bound when the routine is created, and stored with qualified names.
 type StandardBody struct {
@@ -118,6 +129,14 @@ func (f *Function) SchemaOf() ID { return f.Schema }
 
 var _ Relation = (*Function)(nil)
 
+// Reads returns the relations that the routine's Standard body names, and that the routine therefore depends on.
+func (f *Function) Reads() []ID {
+	if f.Standard == nil {
+		return nil
+	}
+	return f.Standard.DependsOn
+}
+
 // Inputs returns the parameters for which a call passes arguments.
 func (f *Function) Inputs() []Parameter {
 	return f.parameters(Mode.IsInput)
@@ -164,7 +183,7 @@ func (f *Function) OverloadInCall() (*types.Overload, error) { return f.overload
 func (f *Function) overload(passed []Parameter) (*types.Overload, error) {
 	o := &types.Overload{
 		OID: types.OID(f.ID), Name: f.Name, Volatility: f.Volatility, CalledOnNull: !f.Strict, OrderedSetArgs: -1,
-		UserDefined: true,
+		UserDefined: true, Leakproof: f.Leakproof,
 	}
 	if f.ReturnsSet {
 		o.Kind = types.SetFunction
@@ -280,30 +299,6 @@ func (f *Function) Signature() string {
 	return strings.Join(parts, ", ")
 }
 
-// Result returns the function's result type as pg_get_function_result prints it. typeName formats a type.
-func (f *Function) Result(typeName func(*types.T) string) string {
-	name := func(s StoredType) string {
-		t, err := f.types.Load(s)
-		if err != nil {
-			return "???"
-		}
-		return typeName(t)
-	}
-	var columns []string
-	for _, p := range f.Parameters {
-		if p.Mode == TableColumn {
-			columns = append(columns, types.QuoteIdentifier(p.Name)+" "+name(p.Type))
-		}
-	}
-	switch {
-	case columns != nil:
-		return "TABLE(" + strings.Join(columns, ", ") + ")"
-	case f.ReturnsSet:
-		return "SETOF " + name(f.Return)
-	}
-	return name(f.Return)
-}
-
 // ResolveTypesIn sets the TypeSet in which a function that has not been stored yet resolves its types.
 func (f *Function) ResolveTypesIn(s *TypeSet) { f.types = s }
 
@@ -317,9 +312,4 @@ func (f *Function) TypeName(s StoredType) string {
 		return "???"
 	}
 	return t.SignatureName()
-}
-
-// UndefinedFunction returns error 42883 for a function that does not exist.
-func UndefinedFunction(signature string) *pgerror.Error {
-	return pgerror.Newf(pgerror.UndefinedFunction, "function %s does not exist", signature)
 }

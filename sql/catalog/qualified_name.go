@@ -3,6 +3,7 @@ package catalog
 import (
 	"context"
 	"slices"
+	"strconv"
 	"strings"
 
 	"github.com/cairndb/cairn/sql/types"
@@ -28,6 +29,71 @@ func ShownTypeName(ctx context.Context, r Resolver, t *types.T) string {
 		return name
 	}
 	return qualifier + name
+}
+
+// ShownFunctionName returns the name of a user-defined routine as a call has to write it under the resolver's search
+// path. It returns the OID if there is no such routine.
+func ShownFunctionName(ctx context.Context, r Resolver, oid types.OID) string {
+	f, err := FunctionByOID(ctx, r, oid)
+	if err != nil {
+		return strconv.FormatUint(uint64(oid), 10)
+	}
+	if IsFunctionVisible(ctx, r, f) {
+		return types.QuoteIdentifier(f.Name)
+	}
+	return QualifiedFunctionName(ctx, r, f)
+}
+
+// ShownSignature formats a routine as regprocedure does, for example "sales.f(integer,text)".
+func ShownSignature(ctx context.Context, r Resolver, f *Function) string {
+	name := types.QuoteIdentifier(f.Name)
+	if !IsFunctionVisible(ctx, r, f) {
+		name = QualifiedFunctionName(ctx, r, f)
+	}
+	var parameters []string
+	for _, p := range f.Inputs() {
+		parameters = append(parameters, f.ShownTypeName(ctx, r, p.Type))
+	}
+	return name + "(" + strings.Join(parameters, ",") + ")"
+}
+
+// ShownTypeName returns the name of the type of a parameter or of the result under the resolver's search path.
+func (f *Function) ShownTypeName(ctx context.Context, r Resolver, s StoredType) string {
+	if t, err := f.Type(s); err == nil && (t.UserSchema() != "" || t.OID.IsOfExtension()) {
+		return ShownTypeName(ctx, r, t)
+	}
+	return f.TypeName(s)
+}
+
+// QualifiedFunctionName returns the quoted name of a routine with its schema.
+func QualifiedFunctionName(ctx context.Context, r Resolver, f *Function) string {
+	switch schema, _ := r.SchemaByID(ctx, f.Schema); {
+	case schema == nil:
+		return types.QuoteIdentifier(f.Name)
+	case schema.IsTemporary():
+		return "pg_temp." + types.QuoteIdentifier(f.Name)
+	default:
+		return types.QuoteIdentifier(schema.Name) + "." + types.QuoteIdentifier(f.Name)
+	}
+}
+
+// IsFunctionVisible reports whether a routine's unqualified name and its parameter types identify it under the
+// resolver's search path.
+func IsFunctionVisible(ctx context.Context, r Resolver, f *Function) bool {
+	found, _ := r.Functions(ctx, Name{Object: f.Name})
+	if !slices.ContainsFunc(found, func(visible *Function) bool { return visible.ID == f.ID }) {
+		return false
+	}
+	if !slices.ContainsFunc(types.Functions(f.Name), func(builtIn *types.Overload) bool {
+		return slices.EqualFunc(builtIn.Args, f.Inputs(), func(t *types.T, p Parameter) bool {
+			return StoredTypeOf(t) == p.Type
+		})
+	}) {
+		return true
+	}
+	path, _ := r.SearchPath(ctx)
+	i := slices.IndexFunc(path, func(s *Schema) bool { return s.ID == f.Schema || s.ID == PgCatalogSchemaID })
+	return i >= 0 && path[i].ID == f.Schema
 }
 
 // QualifiedTypeName returns a type as stored SQL writes it, which is with its schema unless it is built in.

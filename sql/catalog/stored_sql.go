@@ -58,6 +58,9 @@ func StoredSQLOf(d Descriptor) []StoredSQL {
 		for i := range d.Parameters {
 			all = append(all, StoredSQL{Text: &d.Parameters[i].Default})
 		}
+		for i := 0; d.Standard != nil && i < len(d.Standard.Statements); i++ {
+			all = append(all, StoredSQL{Text: &d.Standard.Statements[i], IsQuery: true})
+		}
 	}
 	table, _ := d.(*Table)
 	triggers := TriggersOf(d).All()

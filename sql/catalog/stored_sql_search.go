@@ -2,8 +2,11 @@ package catalog
 
 import (
 	"regexp"
+	"slices"
 	"strconv"
 	"strings"
+
+	"github.com/cairndb/cairn/sql/types"
 )
 
 // IndexOfName returns the index of the first occurrence of name in text, at or after from, that is not followed by more
@@ -63,6 +66,43 @@ func RelationsIn(text string) (ids []ID, names []Name) {
 		}
 	}
 	return ids, names
+}
+
+// FunctionsIn returns the user-defined functions that stored SQL calls, each once.
+func FunctionsIn(text string) (ids []ID) {
+	replaceFunctions(text, func(id ID) string {
+		if !slices.Contains(ids, id) {
+			ids = append(ids, id)
+		}
+		return ""
+	})
+	return ids
+}
+
+// Mentions reports whether stored SQL has a cast to d, if that is a type, or calls d, if it is a function.
+func Mentions(text string, d Descriptor) bool {
+	if t, ok := d.(*Type); ok {
+		return MentionsType(text, t)
+	}
+	return slices.Contains(FunctionsIn(text), d.Head().ID)
+}
+
+// quotedOrFunction matches a string constant, a quoted identifier, or the beginning of a call of a user-defined function
+// in stored SQL. Only the last has a submatch.
+var quotedOrFunction = regexp.MustCompile(`'[^']*'|"[^"]*"|\b` + types.StoredFunctions + `\."(\d+)"\(`)
+
+// replaceFunctions returns stored SQL with the name of each user-defined function replaced by the result of name.
+func replaceFunctions(text string, name func(ID) string) string {
+	if !strings.Contains(text, types.StoredFunctions) {
+		return text
+	}
+	return quotedOrFunction.ReplaceAllStringFunc(text, func(found string) string {
+		id, err := strconv.ParseUint(quotedOrFunction.FindStringSubmatch(found)[1], 10, 32)
+		if err != nil {
+			return found
+		}
+		return name(ID(id)) + "("
+	})
 }
 
 // SplitIdentifier splits a possibly quoted and qualified name.

@@ -217,7 +217,10 @@ func fieldsLeft(t *types.T, allowed int) int {
 // ReadableSQL returns stored SQL as the system catalogs show it, which means that a cast such as "::public.mood"
 // becomes "::mood". The stored text keeps the schema so that a type of the same name earlier in the search path cannot
 // change its meaning.
-func ReadableSQL(stored string) string {
+//
+// User-defined functions get the names that they have under the resolver's search path.
+func ReadableSQL(ctx context.Context, r Resolver, stored string) string {
+	stored = replaceFunctions(stored, func(id ID) string { return ShownFunctionName(ctx, r, types.OID(id)) })
 	const qualifier = "::" + PublicSchemaName + "."
 	if !strings.Contains(stored, qualifier) {
 		return stored

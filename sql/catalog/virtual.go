@@ -56,6 +56,8 @@ type SessionState interface {
 	// PrimaryKeysUsed returns the tables on whose primary keys a stored query depends, because it groups by such a key
 	// and selects other columns of the table without aggregating them.
 	PrimaryKeysUsed(ctx context.Context, query string) ([]ID, error)
+	// RoutineUsesColumn reports whether the SQL-standard body of a routine refers to a column of a relation.
+	RoutineUsesColumn(ctx context.Context, f *Function, relation ID, column string) (bool, error)
 }
 
 // Cursor is an open cursor or a portal that the client has bound.

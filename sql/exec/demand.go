@@ -94,10 +94,10 @@ var statelessFunctions = append([]string{
 }, dialectStatelessFunctions...)
 
 // hasEffects reports whether an expression advances a sequence or changes other state, so that it must not be
-// evaluated twice for a row.
+// evaluated twice for a row. A user-defined function of any volatility can at least send a notice.
 func hasEffects(e plan.Scalar) bool {
 	return plan.AnyCall(e, func(f *types.Bound) bool {
-		return f.Volatility == 'v' && !slices.Contains(statelessFunctions, f.Name)
+		return f.Routine != nil || f.Volatility == 'v' && !slices.Contains(statelessFunctions, f.Name)
 	})
 }
 
@@ -105,6 +105,9 @@ func hasEffects(e plan.Scalar) bool {
 // a bulk INSERT can allocate the values of its serial columns for a whole batch.
 func (e *effects) noteCall(f *types.Bound, arguments []plan.Scalar) {
 	if f.Volatility != 'v' {
+		if f.Routine != nil {
+			e.lasting++ // The call is expensive, and its notices would reveal the rows that it was made for in vain.
+		}
 		return
 	}
 	e.calls++

@@ -48,6 +48,9 @@ func (p *perRow) context() *types.Context {
 // isSessionless reports whether a function depends on nothing in the session but its settings. Stable date/time
 // functions and to_char qualify, because they depend only on the time zone and the output styles.
 func isSessionless(f *types.Bound) bool {
+	if f.Routine != nil {
+		return false
+	}
 	ofTimes := slices.ContainsFunc(f.Overload.Args, func(t *types.T) bool { return t.Category == 'D' })
 	// Functions that return tsquery are excluded because they can raise notices.
 	return f.Volatility == 'i' && f.Return.OID != types.TSQueryOID ||

@@ -1,6 +1,7 @@
 package explain
 
 import (
+	"cmp"
 	"fmt"
 	"strings"
 
@@ -73,7 +74,7 @@ func (e *explainer) describe(x *explained, n plan.Node) {
 	case *plan.FunctionScan:
 		x.setKind("Function Scan")
 		if len(v.Sets) == 1 && v.Sets[0].Function != nil {
-			x.title += " on " + v.Sets[0].Function.Name
+			x.title += " on " + cmp.Or(v.Sets[0].Function.RoutineName, v.Sets[0].Function.Name)
 		}
 	case *plan.Filter:
 		x.setKind("Result")

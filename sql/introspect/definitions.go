@@ -123,16 +123,9 @@ func (in *Inspector) Definition(ctx context.Context, request types.DefinitionReq
 		return in.triggerDefinition(ctx, request.Object, request.Pretty)
 	case types.StatisticsDefinition, types.StatisticsColumnsDefinition:
 		return in.statisticsDefinition(ctx, request)
-	case types.FunctionArguments, types.FunctionIdentity, types.FunctionResult:
-		f, err := in.userFunction(ctx, request.Object)
-		if err != nil || f == nil {
-			return "", false, err
-		}
-		if request.Kind == types.FunctionResult {
-			return f.Result(func(t *types.T) string { return in.parameterTypeName(ctx, t) }), true, nil
-		}
-		text, err := in.functionArguments(ctx, f, request.Kind == types.FunctionIdentity)
-		return text, err == nil, err
+	case types.FunctionDefinition, types.FunctionArguments, types.FunctionIdentity, types.FunctionResult,
+		types.FunctionArgumentDefault, types.FunctionBody:
+		return in.routineDefinition(ctx, request)
 	}
 	return "", false, nil
 }

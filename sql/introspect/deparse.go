@@ -32,6 +32,9 @@ func (in *Inspector) Expression(
 		text, err := bind.DeparseCondition(in.session.BindContext(ctx, x), stored, pretty)
 		return text, err == nil, err
 	}
+	if relation == 0 {
+		return in.expressionList(ctx, stored, pretty)
+	}
 	text, err := in.deparsed(ctx, stored, table, pretty)
 	return text, err == nil, err
 }
@@ -115,43 +118,6 @@ func (in *Inspector) PrimaryKeysUsed(ctx context.Context, query string) ([]catal
 		return nil, err
 	}
 	return bind.PrimaryKeysUsed(in.describingContext(ctx, frozen), q)
-}
-
-// functionArguments prints the parameters of a function as pg_get_function_arguments does. If identity is set, it omits
-// their defaults.
-func (in *Inspector) functionArguments(ctx context.Context, f *catalog.Function, identity bool) (string, error) {
-	var parts []string
-	for _, p := range f.Parameters {
-		if p.Mode == catalog.TableColumn {
-			continue
-		}
-		t, err := f.Type(p.Type)
-		if err != nil {
-			return "", err
-		}
-		text := map[catalog.Mode]string{catalog.Out: "OUT ", catalog.InOut: "INOUT "}[p.Mode]
-		if p.Name != "" {
-			text += types.QuoteIdentifier(p.Name) + " "
-		}
-		text += in.parameterTypeName(ctx, t)
-		if p.Default != "" && !identity {
-			value, err := in.deparsed(ctx, p.Default, nil, false)
-			if err != nil {
-				return "", err
-			}
-			text += " DEFAULT " + value
-		}
-		parts = append(parts, text)
-	}
-	return strings.Join(parts, ", "), nil
-}
-
-// parameterTypeName returns the name of the type of a parameter or result, which has no modifiers.
-func (in *Inspector) parameterTypeName(ctx context.Context, t *types.T) string {
-	if t.UserSchema() == "" && !t.OID.IsOfExtension() {
-		return t.String()
-	}
-	return catalog.ShownTypeName(ctx, in.session.Catalog(), t)
 }
 
 // IsUpdatable implements catalog.SessionState.

@@ -151,7 +151,7 @@ func indexOf(t *catalog.Table, oid catalog.ID) *catalog.Index {
 	return nil
 }
 
-// ObjectName implements the output functions of regclass, regtype, regnamespace and regrole.
+// ObjectName implements the output functions of regclass, regtype, regproc, regprocedure, regnamespace and regrole.
 func (in *Inspector) ObjectName(ctx context.Context, reg *types.T, object types.OID) (string, bool, error) {
 	x := in.session.Catalog()
 	switch reg.OID {
@@ -171,6 +171,8 @@ func (in *Inspector) ObjectName(ctx context.Context, reg *types.T, object types.
 			return "", false, err
 		}
 		return catalog.ShownTypeName(ctx, x, t), true, nil
+	case types.RegprocOID, types.RegprocedureOID:
+		return in.routineName(ctx, object, reg.OID == types.RegprocedureOID)
 	case types.RegnamespaceOID:
 		d, err := x.SchemaByID(ctx, catalog.ID(object))
 		if err != nil || d == nil {
@@ -242,8 +244,7 @@ func (in *Inspector) ObjectVisible(
 		if err != nil || f == nil {
 			return false, false, err
 		}
-		found, err := in.session.Catalog().Functions(ctx, catalog.Name{Object: f.Name})
-		return slices.Contains(found, f), true, err
+		return catalog.IsFunctionVisible(ctx, in.session.Catalog(), f), true, nil
 	case "pg_operator":
 		_, ok := types.OperatorByOID(object)
 		return ok, ok, nil

@@ -218,15 +218,11 @@ type Call struct {
 	SQLSyntax bool
 	// BuiltIn is set if an unqualified name can only mean a built-in function, whatever the search path is.
 	BuiltIn bool
-	// Function is the OID of the user-defined function that a call in stored SQL refers to, or 0. See StoredFunctions.
+	// Function is the OID of the user-defined function that a call in stored SQL refers to, or 0. See
+	// types.StoredFunctions.
 	Function      types.OID
 	LooseCoercion bool
 }
-
-// StoredFunctions is the qualifier with which the SQL in the catalog refers to a user-defined function by OID, as in
-// pg_function."16384"(x). The reference is therefore independent of renames, search paths and later overloads. No
-// schema can have this name.
-const StoredFunctions = "pg_function"
 
 // Window is a window's definition, or a reference to one by name.
 type Window struct {

@@ -259,7 +259,9 @@ func IndexContains(t *catalog.Table, ix *catalog.Index, column catalog.ColumnID)
 }
 
 // NodeIsVolatile reports whether a tree calls a volatile function or locks rows.
-func NodeIsVolatile(n Node) bool { return AnyNodeScalar(n, IsVolatile) || locksRows(n) }
+func NodeIsVolatile(n Node) bool {
+	return AnyNodeScalar(n, IsVolatile) || anySetFunction(n, isVolatileFunction) || locksRows(n)
+}
 
 func locksRows(n Node) bool {
 	if _, ok := n.(*LockRows); ok {

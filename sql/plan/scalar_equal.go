@@ -110,7 +110,10 @@ func EqualLists(a, b []Scalar) bool {
 
 // SameFunction reports whether a and b are the same overload with the same result type.
 func SameFunction(a, b *types.Bound) bool {
-	return a == b || a != nil && b != nil && a.Overload == b.Overload && a.Return.Equal(b.Return)
+	if a == nil || b == nil {
+		return a == b
+	}
+	return (a.Overload == b.Overload || a.Routine != nil && a.OID == b.OID) && a.Return.Equal(b.Return)
 }
 
 func equalCase(x *Case, b Scalar) bool {

@@ -62,17 +62,34 @@ func callVolatility(e *Call) byte {
 }
 
 // IsVolatile reports whether s calls a volatile function, so that the number of its evaluations must not change.
-func IsVolatile(s Scalar) bool {
-	return AnyCall(s, func(f *types.Bound) bool { return f.Volatility == 'v' })
-}
+func IsVolatile(s Scalar) bool { return AnyCall(s, isVolatileFunction) }
 
 // AnyCall reports whether s, or a subquery in it, calls a function for which test is true.
 func AnyCall(s Scalar, test func(*types.Bound) bool) bool {
 	return AnyScalar(s, func(x Scalar) bool {
+		if q, ok := x.(*Subquery); ok {
+			return anySetFunction(q.Query, test)
+		}
 		c, ok := x.(*Call)
 		return ok && test(c.Function)
 	})
 }
+
+// anySetFunction reports whether a tree, not counting its subqueries, calls a set-returning function for which test is
+// true.
+func anySetFunction(n Node, test func(*types.Bound) bool) bool {
+	var sets []SetItem
+	switch n := n.(type) {
+	case *FunctionScan:
+		sets = n.Sets
+	case *ProjectSet:
+		sets = n.Sets
+	}
+	return slices.ContainsFunc(sets, func(s SetItem) bool { return s.Function != nil && test(s.Function) }) ||
+		slices.ContainsFunc(n.Inputs(), func(input Node) bool { return anySetFunction(input, test) })
+}
+
+func isVolatileFunction(f *types.Bound) bool { return f.Volatility == 'v' }
 
 // HasSubquery reports whether s contains a subquery.
 func HasSubquery(s Scalar) bool {
@@ -129,14 +146,21 @@ func HeightOf(s Scalar) (height int) {
 // expression. Without this limit, repeated substitution could build a tree deep enough to overflow the stack.
 func TooHighToSubstitute(s Scalar) bool { return HeightOf(s) > maxSubstitutedHeight }
 
-// subqueryEvaluationCost is the cost of a subquery in EvaluationCost.
-const subqueryEvaluationCost = 1000
+// The costs of a subquery and of a user-defined function in EvaluationCost.
+const (
+	subqueryEvaluationCost = 1000
+	routineEvaluationCost  = 100
+)
 
 // EvaluationCost roughly estimates the cost of evaluating s once, as a number of function calls.
 func EvaluationCost(s Scalar) int {
 	n := 0
 	switch x := s.(type) {
-	case *Call, *Distinct, *NullIf:
+	case *Call:
+		if n = 1; x.Function.Routine != nil {
+			n = routineEvaluationCost
+		}
+	case *Distinct, *NullIf:
 		n = 1
 	case *Cast:
 		if !x.Cast.Relabel {
@@ -183,7 +207,7 @@ func IsLeakproof(s Scalar) bool {
 			from.Category == 'N' && to.Category == 'N'
 		return (e.Cast.Relabel && to.Typmod < 0 || widens) && all(e.Input)
 	case *Call:
-		return comparesSafely(e.Function) && all(e.Arguments...)
+		return (e.Function.Leakproof || comparesSafely(e.Function)) && all(e.Arguments...)
 	case *InList:
 		return comparesSafely(e.Equal) && all(e.Left) && all(e.Items...)
 	case *AnyAll:

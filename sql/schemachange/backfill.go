@@ -58,6 +58,8 @@ func (b *indexBuild) run(ctx context.Context) error {
 		if b.derived, err = b.env.indexEvaluator(ctx, b.target); err != nil {
 			return err
 		}
+		// The table's owner has chosen the expressions, so they must not run with the privileges of another user.
+		defer b.env.session.ActAs(b.target.Owner)()
 	}
 	var wanted func(catalog.ColumnID) bool
 	if b.transform == nil {
@@ -214,7 +216,13 @@ func (p *pages) close() {
 func (b *indexBuild) readAhead(ctx context.Context, s *rowScanner) *pages {
 	ctx, cancel := context.WithCancel(ctx)
 	// Three buffers let one page be read and one be queued while the third is processed.
-	p := &pages{read: make(chan page, 1), free: make(chan *kvpb.Buffer, 3), cancel: cancel}
+	buffers := 3
+	if !b.separateTxns && (b.derived != nil || b.transform != nil) {
+		// An expression may call a function that uses the statement's transaction. With one buffer, the reader leaves
+		// the transaction alone while a page is processed.
+		buffers = 1
+	}
+	p := &pages{read: make(chan page, 1), free: make(chan *kvpb.Buffer, buffers), cancel: cancel}
 	for range cap(p.free) {
 		p.free <- new(kvpb.Buffer)
 	}

@@ -127,6 +127,16 @@ func (bn *binder) printSQL(
 	ctx context.Context, d catalog.Relation, s catalog.StoredSQL, r bind.Renaming,
 ) (string, error) {
 	c := bn.storedContext(ctx)
+	if f, ok := d.(*catalog.Function); ok && s.IsQuery {
+		statements, err := postgres.ParseStored(*s.Text)
+		if err == nil {
+			c, err = c.InRoutine(f)
+		}
+		if err != nil {
+			return "", err
+		}
+		return bind.StoreRoutineStatement(c, statements[0].AST, r)
+	}
 	if s.IsQuery {
 		query, err := parseStoredQuery(*s.Text)
 		if err != nil {
@@ -193,6 +203,32 @@ func (bn *binder) viewsUsing(ctx context.Context, t *catalog.Table, column catal
 	return bn.viewsWhere(ctx, t, func(c *bind.Context, query parser.Query) (bool, error) {
 		return bind.QueryUsesColumn(c, query, t.ID, t.Column(column).Name)
 	})
+}
+
+// routinesUsing returns the routines whose SQL-standard bodies use a column of a table.
+func (bn *binder) routinesUsing(
+	ctx context.Context, t *catalog.Table, column string,
+) (found []*catalog.Function, _ error) {
+	for _, id := range t.Dependents {
+		r, err := bn.catalog.RelationByID(ctx, id)
+		if err != nil {
+			return nil, err
+		}
+		f, ok := r.(*catalog.Function)
+		if !ok || !slices.Contains(f.Reads(), t.ID) {
+			continue
+		}
+		c, err := bn.storedContext(ctx).InRoutine(f)
+		if err != nil {
+			return nil, err
+		}
+		if uses, err := bind.RoutineUsesColumn(c, t.ID, column); err != nil {
+			return nil, err
+		} else if uses {
+			found = append(found, f)
+		}
+	}
+	return found, nil
 }
 
 // viewsWhere returns the views that read a table and whose queries satisfy test.

@@ -45,6 +45,9 @@ func (deps *dependencies) registerUses(ctx context.Context, r catalog.Relation) 
 	if err := deps.registerRowTypeUses(ctx, r); err != nil {
 		return err
 	}
+	if err := deps.registerCalls(ctx, r); err != nil {
+		return err
+	}
 	if r.Kind() == catalog.ViewKind {
 		return nil // a view's dependencies are registered from its DependsOn
 	}
@@ -72,6 +75,32 @@ func (deps *dependencies) registerUses(ctx context.Context, r catalog.Relation) 
 		}
 	}
 	return nil
+}
+
+// registerCalls records r as a dependent of the functions that its stored SQL calls. A function is written even if it
+// already lists r, so that a concurrent DROP FUNCTION conflicts.
+func (deps *dependencies) registerCalls(ctx context.Context, r catalog.Relation) error {
+	for _, id := range calledFunctions(r) {
+		if !deps.db.Version().Active(version.Routines) {
+			return pgerror.Unsupported("a user-defined function in a definition before all nodes are upgraded")
+		}
+		if id == r.Head().ID {
+			continue
+		}
+		if err := deps.addDependent(ctx, id, r.Head().ID); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// calledFunctions returns the user-defined functions that the stored SQL of r calls, in the order of their IDs.
+func calledFunctions(r catalog.Relation) (ids []catalog.ID) {
+	for _, s := range catalog.StoredSQLOf(r) {
+		ids = append(ids, catalog.FunctionsIn(*s.Text)...)
+	}
+	slices.Sort(ids)
+	return slices.Compact(ids)
 }
 
 // registerRowTypeUses records r as a dependent of the tables and views whose row types it uses.
@@ -206,6 +235,12 @@ func (deps *dependencies) relationsOf(ctx context.Context, query parser.Node) (i
 			common[n.Name] = true
 		case *parser.TableReference:
 			references = append(references, n)
+		case *parser.Insert:
+			references = append(references, &parser.TableReference{TableName: n.Table})
+		case *parser.Update:
+			references = append(references, &parser.TableReference{TableName: n.Table})
+		case *parser.Delete:
+			references = append(references, &parser.TableReference{TableName: n.Table})
 		}
 	})
 	for _, t := range references {

@@ -3,7 +3,6 @@ package schemachange
 import (
 	"context"
 	"slices"
-	"strings"
 
 	"github.com/cairndb/cairn/sql/catalog"
 	"github.com/cairndb/cairn/sql/parser"
@@ -138,7 +137,7 @@ func (ds *descriptors) describe(ctx context.Context, d catalog.Descriptor) strin
 	case *catalog.Type:
 		return "type " + d.SQLName()
 	case *catalog.Function:
-		return "function " + ds.functionSignature(ctx, d)
+		return "function " + catalog.ShownSignature(ctx, ds.catalog, d)
 	}
 	r, ok := d.(catalog.Relation)
 	if !ok {
@@ -151,16 +150,6 @@ func (ds *descriptors) describe(ctx context.Context, d catalog.Descriptor) strin
 		}
 	}
 	return catalog.KindName(d) + " " + quote(name)
-}
-
-// functionSignature formats a routine as regprocedure does, for example "sales.f(integer,text)".
-func (ds *descriptors) functionSignature(ctx context.Context, f *catalog.Function) string {
-	signature := quote(f.Name) + "(" + strings.ReplaceAll(f.Signature(), ", ", ",") + ")"
-	if found, err := ds.catalog.Functions(ctx, catalog.Name{Object: f.Name}); err != nil ||
-		!slices.ContainsFunc(found, func(visible *catalog.Function) bool { return visible.ID == f.ID }) {
-		return quote(ds.schemaName(f.Schema)) + "." + signature
-	}
-	return signature
 }
 
 func (ds *descriptors) describePolicy(ctx context.Context, p policyName) string {

@@ -69,6 +69,7 @@ type dependents struct {
 	described []string // for example "view v depends on column a of table t"
 	cascaded  []string
 	views     []*catalog.View
+	routines  []*catalog.Function
 	keys      []catalog.ForeignKey
 	generated []catalog.ColumnID
 	policies  []policyName
@@ -122,6 +123,12 @@ func (a *alteration) columnDependents(ctx context.Context, column *catalog.Colum
 	}
 	for _, g := range d.triggers {
 		d.add(env.objects.describeTrigger(ctx, t, g.Name), what)
+	}
+	if d.routines, err = env.binder.routinesUsing(ctx, t, column.Name); err != nil {
+		return d, err
+	}
+	for _, f := range d.routines {
+		d.add(env.objects.describe(ctx, f), what)
 	}
 	views, err := env.binder.viewsUsing(ctx, t, column.ID)
 	if err != nil {
@@ -181,17 +188,18 @@ func (a *alteration) dropGroupedViews(ctx context.Context, what string, cascade 
 // dropDependents drops the dependents, as CASCADE requires.
 func (a *alteration) dropDependents(ctx context.Context, d dependents) error {
 	env := a.env
-	if len(d.views) > 0 {
+	if len(d.views)+len(d.routines) > 0 {
 		r := env.newRemoval()
 		r.cascade = true
 		for _, v := range d.views {
 			r.add(v)
 		}
-		// The statement stores its own copy of the table at the end, so the views must be removed from that copy as
-		// well.
-		for _, v := range d.views {
-			a.table.Dependents = slices.DeleteFunc(a.table.Dependents, func(id catalog.ID) bool { return id == v.ID })
+		for _, f := range d.routines {
+			r.add(f)
 		}
+		// The statement stores its own copy of the table at the end, so the dependents must be removed from that copy
+		// as well.
+		a.table.Dependents = slices.DeleteFunc(a.table.Dependents, func(id catalog.ID) bool { return r.in[id] })
 		if err := r.run(ctx, false); err != nil {
 			return err
 		}

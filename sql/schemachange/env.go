@@ -47,6 +47,8 @@ type Session struct {
 	InternalAs func(ctx context.Context, role string, statement parser.Node) (affected int64, err error)
 	// FireTruncateTriggers calls the BEFORE or the AFTER triggers of a table for TRUNCATE.
 	FireTruncateTriggers func(context.Context, *catalog.Table, catalog.TriggerTiming) error
+	// ActAs makes a role the current user for the functions that expressions call, until restore is called.
+	ActAs func(role string) (restore func())
 	// ChangeSettings applies SET or RESET to the defaults of a role or database, with the checks of a session's SET.
 	ChangeSettings func(context.Context, catalog.Settings, *parser.Set) (catalog.Settings, error)
 	// ChangeRoutineSettings does the same for the SET clauses of a routine.

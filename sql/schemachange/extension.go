@@ -13,19 +13,22 @@ import (
 // extensionTypes are the types that come with an extension.
 var extensionTypes = map[string]*types.T{"citext": types.Citext, "vector": types.VectorType}
 
+// plpgsqlExtension is installed in every database.
+const plpgsqlExtension = "plpgsql"
+
 // createExtension records an extension in the database's descriptor. Nothing else is needed, because the types and
 // functions of the supported extensions are built in.
 func (env *Env) createExtension(ctx context.Context, s *parser.CreateExtension) error {
 	database := env.catalog.CurrentDatabase()
-	if err := env.auth.rights.Require(database, catalog.MayCreate); err != nil {
-		return err
-	}
-	if slices.Contains(database.Extensions, s.Name) {
+	if slices.Contains(database.Extensions, s.Name) || s.Name == plpgsqlExtension {
 		if s.IfNotExists {
 			env.report.notice(pgerror.DuplicateObject, "extension %q already exists, skipping", s.Name)
 			return nil
 		}
 		return pgerror.Newf(pgerror.DuplicateObject, "extension %q already exists", s.Name)
+	}
+	if err := env.auth.rights.Require(database, catalog.MayCreate); err != nil {
+		return err
 	}
 	i := slices.IndexFunc(types.Extensions, func(e types.Extension) bool { return e.Name == s.Name })
 	if i < 0 {
@@ -47,10 +50,7 @@ func (env *Env) createExtension(ctx context.Context, s *parser.CreateExtension) 
 
 func (env *Env) commentOnExtension(ctx context.Context, name, text string) error {
 	d := catalog.Clone(env.catalog.CurrentDatabase())
-	if name == "plpgsql" { // PostgreSQL has it in every database.
-		return pgerror.Unsupported("COMMENT ON EXTENSION plpgsql")
-	}
-	if !slices.Contains(d.Extensions, name) {
+	if !slices.Contains(d.Extensions, name) && name != plpgsqlExtension {
 		return pgerror.Newf(pgerror.UndefinedObject, "extension %q does not exist", name)
 	}
 	// Any role that may create an extension may restore its comment, which follows it in a dump.
@@ -67,6 +67,9 @@ func (env *Env) commentOnExtension(ctx context.Context, name, text string) error
 func (env *Env) dropExtensions(ctx context.Context, s *parser.Drop) error {
 	d := catalog.Clone(env.catalog.CurrentDatabase())
 	for _, name := range s.Names {
+		if name.Name == plpgsqlExtension {
+			return pgerror.Unsupported("DROP EXTENSION plpgsql")
+		}
 		i := slices.Index(d.Extensions, name.Name)
 		if i < 0 {
 			if !s.IfExists {

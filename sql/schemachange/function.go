@@ -10,9 +10,11 @@ import (
 	"unicode/utf8"
 
 	"github.com/cairndb/cairn/kv/version"
+	"github.com/cairndb/cairn/sql/bind"
 	"github.com/cairndb/cairn/sql/catalog"
 	"github.com/cairndb/cairn/sql/parser"
 	"github.com/cairndb/cairn/sql/pgerror"
+	"github.com/cairndb/cairn/sql/planner"
 	"github.com/cairndb/cairn/sql/types"
 )
 
@@ -37,6 +39,13 @@ func (env *Env) createFunction(ctx context.Context, s *parser.CreateFunction) er
 		err = env.replaceFunction(ctx, old, f)
 	}
 	if err != nil {
+		return err
+	}
+	var before []catalog.ID
+	if old != nil {
+		before = old.Reads()
+	}
+	if err := env.deps.addDependentsOf(ctx, f.ID, f.Reads(), before); err != nil {
 		return err
 	}
 	if err := env.deps.registerUses(ctx, f); err != nil {
@@ -217,8 +226,46 @@ func (env *Env) setBody(ctx context.Context, f *catalog.Function, s *parser.Crea
 	return nil
 }
 
-func (env *Env) setStandardBody(context.Context, *catalog.Function, *parser.StandardBody) error {
-	return pgerror.Unsupported("CREATE FUNCTION with a SQL-standard body")
+// setStandardBody binds the statements of RETURN or BEGIN ATOMIC, and stores them with their names resolved.
+func (env *Env) setStandardBody(ctx context.Context, f *catalog.Function, body *parser.StandardBody) error {
+	c, err := env.binder.planContext(ctx).InRoutine(f)
+	if err != nil {
+		return err
+	}
+	if slices.ContainsFunc(c.ParameterTypes, (*types.T).IsPolymorphic) {
+		return invalidDefinition("SQL function with unquoted function body cannot have polymorphic arguments")
+	}
+	f.Standard = &catalog.StandardBody{Return: body.Return}
+	for _, s := range body.Statements {
+		if !bind.IsPlanned(s) {
+			return pgerror.Newf(pgerror.FeatureNotSupported, "%s is not yet supported in unquoted SQL function body",
+				utilityName(s))
+		}
+		if _, err := planner.Build(c, s); err != nil {
+			return err
+		}
+		read, err := env.deps.relationsOf(ctx, s)
+		if err != nil {
+			return err
+		}
+		text, err := bind.StoreRoutineStatement(c, s, bind.Renaming{})
+		if err != nil {
+			return err
+		}
+		f.Standard.Statements = append(f.Standard.Statements, text)
+		f.Standard.DependsOn = append(f.Standard.DependsOn, read...)
+	}
+	slices.Sort(f.Standard.DependsOn)
+	f.Standard.DependsOn = slices.Compact(f.Standard.DependsOn)
+	return nil
+}
+
+// utilityName names a statement that is not planned, for a message.
+func utilityName(s parser.Node) string {
+	if Handles(s) {
+		return readOnlyName(s)
+	}
+	return strings.ToUpper(strings.TrimPrefix(fmt.Sprintf("%T", s), "*parser."))
 }
 
 // replaceFunction stores f as the new version of the routine old, for CREATE OR REPLACE.
@@ -232,7 +279,7 @@ func (env *Env) replaceFunction(ctx context.Context, old, f *catalog.Function) e
 	}
 	if e := incompatibleChange(old, f); e != nil {
 		return e.WithHint("Use DROP %s %s first.", strings.ToUpper(old.Form.String()),
-			env.objects.functionSignature(ctx, old))
+			catalog.ShownSignature(ctx, env.catalog, old))
 	}
 	f.Header = catalog.Clone(old).Header
 	return env.catalog.Write(ctx, f)

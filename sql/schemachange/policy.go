@@ -167,11 +167,9 @@ type policyName struct {
 
 // addPolicies notes the policies of a table that depend on an object that is being dropped.
 func (r *removal) addPolicies(ctx context.Context, t *catalog.Table, on catalog.Relation) {
-	dropped, isType := on.(*catalog.Type)
 	for _, p := range t.Policies {
 		name := policyName{t, p.Name}
-		uses := slices.Contains(p.DependsOn, on.Head().ID) ||
-			isType && catalog.MentionsType(p.Using+" "+p.Check, dropped)
+		uses := slices.Contains(p.DependsOn, on.Head().ID) || catalog.Mentions(p.Using+" "+p.Check, on)
 		if uses &&
 			!slices.ContainsFunc(r.policies, func(o policyName) bool {
 				return o.table.ID == t.ID && o.name == p.Name

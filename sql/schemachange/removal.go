@@ -190,8 +190,16 @@ func (r *removal) followDependent(ctx context.Context, d, o catalog.Relation, on
 	r.addTriggers(ctx, d, o, on)
 	t, isType := o.(*catalog.Type)
 	q, isSequence := o.(*catalog.Sequence)
+	isFunction := o.Kind() == catalog.FunctionKind
+	called := isFunction && d != nil && slices.Contains(calledFunctions(d), o.Head().ID)
+	if f, ok := d.(*catalog.Function); ok && (called || slices.Contains(f.Reads(), o.Head().ID)) {
+		return dropWhole()
+	}
 	switch d := d.(type) {
 	case *catalog.View:
+		if isFunction && !catalog.Mentions(d.Query, o) {
+			return nil // Only a trigger, or an earlier definition of the view, calls the function.
+		}
 		if catalog.HasRowType(o) && !slices.Contains(d.DependsOn, o.Head().ID) {
 			return nil // It does not read the relation, but may use its row type.
 		}
@@ -200,21 +208,24 @@ func (r *removal) followDependent(ctx context.Context, d, o catalog.Relation, on
 		}
 		return dropWhole()
 	case *catalog.Table:
-		if d.Query != "" && (slices.Contains(d.DependsOn, o.Head().ID) || isType && usesType(d, t)) {
+		if d.Query != "" && (slices.Contains(d.DependsOn, o.Head().ID) || isType && usesType(d, t) ||
+			catalog.Mentions(d.Query, o)) {
 			return dropWhole()
 		}
 		r.addPolicies(ctx, d, o)
 		if isSequence {
 			return r.addSequenceUses(ctx, q, d)
 		}
-		if isType {
-			r.addTypeUses(ctx, t, d)
+		if isType || isFunction {
+			r.addTableParts(ctx, o, d)
 		}
 	case *catalog.Type, *catalog.Function:
 		composite, ok := d.(*catalog.Type)
 		switch {
 		case isSequence:
 			return r.addSequenceUses(ctx, q, d)
+		case called:
+			return r.addExpressions(ctx, o, d, func(text string) bool { return catalog.Mentions(text, o) })
 		case isType && ok && composite.Form == catalog.CompositeForm:
 			r.addAttributes(t, composite, on)
 		case isType && usesType(d, t):
@@ -275,7 +286,12 @@ func (r *removal) addSequenceUses(ctx context.Context, q *catalog.Sequence, user
 		ids, names := catalog.RelationsIn(text)
 		return slices.Contains(ids, q.ID) || slices.Contains(names, catalog.Name{Schema: schema.Name, Object: q.Name})
 	}
-	what, on, whole := r.env.objects.describe(ctx, user), r.env.objects.describe(ctx, q), false
+	return r.addExpressions(ctx, q, user, uses)
+}
+
+// addExpressions notes the defaults and constraints of user whose text uses the dropped object.
+func (r *removal) addExpressions(ctx context.Context, dropped, user catalog.Relation, uses func(string) bool) error {
+	what, on, whole := r.env.objects.describe(ctx, user), r.env.objects.describe(ctx, dropped), false
 	switch d := user.(type) {
 	case *catalog.Table:
 		for i := range d.Columns {
@@ -300,7 +316,7 @@ func (r *removal) addSequenceUses(ctx context.Context, q *catalog.Sequence, user
 			}
 		}
 	case *catalog.Function:
-		whole = slices.ContainsFunc(d.Parameters, func(p catalog.Parameter) bool { return uses(p.Default) })
+		whole = slices.ContainsFunc(catalog.StoredSQLOf(d), func(s catalog.StoredSQL) bool { return uses(*s.Text) })
 	}
 	if !whole {
 		return nil
@@ -420,6 +436,12 @@ func (r *removal) detach(ctx context.Context, now catalog.Relation, clear *clear
 				return err
 			}
 		}
+	case *catalog.Function:
+		for _, id := range now.Reads() {
+			if err := r.removeDependent(ctx, id, now.ID); err != nil {
+				return err
+			}
+		}
 	case *catalog.Sequence:
 		if now.OwnerTable != 0 && !r.in[now.OwnerTable] {
 			if err := r.env.objects.setOwnedSequence(ctx, now.OwnerTable, now.OwnerColumn, now.ID, 0); err != nil {
@@ -461,10 +483,10 @@ func (r *removal) dropKeysAndDefaults(ctx context.Context) error {
 
 // gainedDependents reports whether a concurrent transaction has added dependents to an object that is being dropped,
 // which it can do until the object is locked. The parameter followed is the version whose dependents were collected,
-// and now is the current one. For a type, any new version counts, because a table that was already a dependent may have
-// gained another default, constraint or index that uses the type.
+// and now is the current one. For a type or function, any new version counts, because a table that was already a
+// dependent may have gained another default, constraint or index that uses it.
 func gainedDependents(followed, now catalog.Relation) bool {
-	if now.Kind() == catalog.TypeKind {
+	if now.Kind() == catalog.TypeKind || now.Kind() == catalog.FunctionKind {
 		return committedVersion(now) != committedVersion(followed)
 	}
 	isNew := func(id catalog.ID) bool { return !slices.Contains(followed.Head().Dependents, id) }
@@ -584,10 +606,11 @@ func (r *removal) addSchema(ctx context.Context, schema *catalog.Schema) error {
 	return err
 }
 
-// addTypeUses records the columns, defaults, indexes and constraints of a table that use a dropped type.
-func (r *removal) addTypeUses(ctx context.Context, t *catalog.Type, table *catalog.Table) {
-	env := r.env
-	on, of := env.objects.describe(ctx, t), " of "+env.objects.describe(ctx, table)
+// addTableParts records the columns, defaults, indexes and constraints of a table that use a dropped type or
+// function.
+func (r *removal) addTableParts(ctx context.Context, dropped catalog.Relation, table *catalog.Table) {
+	env, droppedID := r.env, dropped.Head().ID
+	on, of := env.objects.describe(ctx, dropped), " of "+env.objects.describe(ctx, table)
 	change := func(c parser.AlterCommand, what string) {
 		if slices.ContainsFunc(r.changes[table.ID], func(o parser.AlterCommand) bool {
 			return o.Kind == c.Kind && o.Name == c.Name
@@ -603,31 +626,31 @@ func (r *removal) addTypeUses(ctx context.Context, t *catalog.Type, table *catal
 		c := &table.Columns[i]
 		switch {
 		case c.Dropped || c.Hidden:
-		case c.UsesType(t.ID), catalog.MentionsType(c.Generated, t):
+		case c.UsesType(droppedID), catalog.Mentions(c.Generated, dropped):
 			change(parser.AlterCommand{Kind: parser.DropColumn, Name: c.Name}, "column "+quote(c.Name)+of)
 		}
 	}
 	for i := range table.Columns {
-		if c := &table.Columns[i]; !c.Dropped && !c.UsesType(t.ID) && catalog.MentionsType(c.Default, t) {
+		if c := &table.Columns[i]; !c.Dropped && !c.UsesType(droppedID) && catalog.Mentions(c.Default, dropped) {
 			change(parser.AlterCommand{Kind: parser.DropColumnDefault, Name: c.Name},
 				"default value for column "+quote(c.Name)+of)
 		}
 	}
 	// An index or constraint on a column that is dropped goes with that column, and is not reported.
-	isDropped := func(id catalog.ColumnID) bool { return table.Column(id).UsesType(t.ID) }
+	isDropped := func(id catalog.ColumnID) bool { return table.Column(id).UsesType(droppedID) }
 	for i := range table.Indexes {
 		ix := &table.Indexes[i]
 		if !slices.ContainsFunc(table.StoredColumns(), func(c *catalog.Column) bool {
 			return isDropped(c.ID) && table.UsesColumn(ix, c.ID)
 		}) && slices.ContainsFunc(table.ComputedColumns(), func(c *catalog.Column) bool {
-			return (ix.Predicate == c.ID || ix.IsKeyColumn(c.ID)) && catalog.MentionsType(c.Computed, t)
+			return (ix.Predicate == c.ID || ix.IsKeyColumn(c.ID)) && catalog.Mentions(c.Computed, dropped)
 		}) {
 			r.depends("index "+quote(ix.Name), on)
 			r.indexes = append(r.indexes, indexName{table.ID, ix.Name})
 		}
 	}
 	for _, k := range table.Checks {
-		if catalog.MentionsType(k.Expr, t) && !slices.ContainsFunc(k.Columns, isDropped) {
+		if catalog.Mentions(k.Expr, dropped) && !slices.ContainsFunc(k.Columns, isDropped) {
 			change(parser.AlterCommand{Kind: parser.DropConstraint, Name: k.Name},
 				"constraint "+quote(k.Name)+" on "+env.objects.describe(ctx, table))
 		}

@@ -200,7 +200,6 @@ func (ds *descriptors) removeTrigger(ctx context.Context, id triggerID) error {
 
 // addTriggers notes the triggers of the relation d that depend on the object o, which is being dropped. on describes o.
 func (r *removal) addTriggers(ctx context.Context, d, o catalog.Relation, on string) {
-	dropped, isType := o.(*catalog.Type)
 	for _, g := range catalog.TriggersOf(d).All() {
 		id := triggerID{d.Head().ID, g.OID}
 		named, _ := catalog.RelationsIn(g.When)
@@ -208,8 +207,7 @@ func (r *removal) addTriggers(ctx context.Context, d, o catalog.Relation, on str
 		case slices.Contains(r.triggers, id):
 		case g.Constraint.From == o.Head().ID: // It goes with that table, even without CASCADE.
 			r.triggers = append(r.triggers, id)
-		case g.Function == o.Head().ID, isType && catalog.MentionsType(g.When, dropped),
-			slices.Contains(named, o.Head().ID):
+		case g.Function == o.Head().ID, catalog.Mentions(g.When, o), slices.Contains(named, o.Head().ID):
 			r.depends(r.env.objects.describeTrigger(ctx, d, g.Name), on)
 			r.triggers = append(r.triggers, id)
 		}

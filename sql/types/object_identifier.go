@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"fmt"
 	"math"
+	"slices"
 	"strconv"
 	"strings"
 	"sync"
@@ -43,9 +44,9 @@ func parseReg(ctx *Context, t *T, text string) (Datum, error) {
 		}
 		return Int(int64(named.OID)), nil
 	case RegprocOID, RegprocedureOID:
-		return parseRegproc(t, text)
+		return parseRegproc(ctx, t, text)
 	case RegoperOID, RegoperatorOID:
-		return parseRegoper(t, text)
+		return parseRegoper(ctx, t, text)
 	case RegcollationOID:
 		names, _, err := splitQualifiedName(text)
 		if err != nil {
@@ -98,52 +99,99 @@ func builtinName(text string) (string, bool, error) {
 	return names[len(names)-1], len(names) == 1 || len(names) == 2 && names[0] == "pg_catalog", nil
 }
 
-// splitSignature parses "name(type, type)".
-func splitSignature(text string) (name string, args []*T, err error) {
-	open := strings.IndexByte(text, '(')
+// indexOutsideQuotes returns the index of the first c in text that is not inside double quotes or parentheses, or -1.
+func indexOutsideQuotes(text string, c byte) int {
+	quoted, depth := false, 0
+	for i := range len(text) {
+		switch {
+		case text[i] == '"':
+			quoted = !quoted
+		case quoted:
+		case text[i] == c && depth == 0:
+			return i
+		case text[i] == '(':
+			depth++
+		case text[i] == ')':
+			depth--
+		}
+	}
+	return -1
+}
+
+// splitSignature parses "name(type, type)". It returns the OIDs of the types.
+func splitSignature(ctx *Context, text string) (name string, args []OID, err error) {
+	open := indexOutsideQuotes(text, '(')
 	if open < 0 {
 		return "", nil, pgerror.New(pgerror.InvalidTextRepresentation, "expected a left parenthesis")
 	}
 	if !strings.HasSuffix(trimSpace(text), ")") {
 		return "", nil, pgerror.New(pgerror.InvalidTextRepresentation, "expected a right parenthesis")
 	}
-	body := trimSpace(text)
-	body = trimSpace(body[open+1 : len(body)-1])
-	if body != "" {
-		for part := range strings.SplitSeq(body, ",") {
-			if part = trimSpace(part); strings.EqualFold(part, "none") {
-				continue
-			}
-			t, err := ParseTypeName(part)
-			if err != nil {
-				return "", nil, err
-			}
-			args = append(args, t)
+	body := trimSpace(text[open+1:])
+	for rest := trimSpace(body[:len(body)-1]); rest != ""; {
+		part := rest
+		if comma := indexOutsideQuotes(rest, ','); comma < 0 {
+			rest = ""
+		} else if part, rest = rest[:comma], trimSpace(rest[comma+1:]); rest == "" {
+			return "", nil, pgerror.New(pgerror.InvalidTextRepresentation, "expected a type name")
 		}
+		if part = trimSpace(part); strings.EqualFold(part, "none") {
+			continue
+		}
+		t, err := parseReg(ctx, Regtype, part)
+		if err != nil {
+			return "", nil, err
+		}
+		args = append(args, OID(t.I))
 	}
 	return text[:open], args, nil
 }
 
-func parseRegproc(t *T, text string) (Datum, error) {
-	name, args := text, []*T(nil)
+// takes reports whether the overload's parameters have the types with the given OIDs.
+func (o *Overload) takes(args []OID) bool {
+	return slices.EqualFunc(o.Args, args, func(t *T, oid OID) bool { return t.DeclaredOID() == oid })
+}
+
+// functionsNamed returns the built-in and user-defined functions with a possibly qualified name.
+func functionsNamed(ctx *Context, name string) (found []*Overload, _ error) {
+	names, _, err := splitQualifiedName(name)
+	if err != nil {
+		return nil, err
+	}
+	schema, plain := "", names[len(names)-1]
+	if len(names) > 1 {
+		schema = names[len(names)-2]
+	}
+	for _, o := range functionsByName[plain] {
+		if schema == "" || schema == "pg_catalog" || o.OID.IsInSchema(schema) {
+			found = append(found, o)
+		}
+	}
+	if ctx.Session() == nil || schema == "pg_catalog" {
+		return found, nil
+	}
+	defined, err := ctx.Session().RoutinesNamed(ctx.Statement(), schema, plain)
+	builtIn := found
+	for i := 0; i < len(defined) && err == nil; i++ {
+		if !slices.ContainsFunc(builtIn, func(o *Overload) bool { return sameDeclaredTypes(o.Args, defined[i].Args) }) {
+			found = append(found, defined[i])
+		}
+	}
+	return found, err
+}
+
+func parseRegproc(ctx *Context, t *T, text string) (_ Datum, err error) {
+	name, args := text, []OID(nil)
 	if t.OID == RegprocedureOID {
-		var err error
-		if name, args, err = splitSignature(text); err != nil {
+		if name, args, err = splitSignature(ctx, text); err != nil {
 			return DNull, err
 		}
 	}
-	plain, ok, err := builtinName(name)
+	found, err := functionsNamed(ctx, name)
 	if err != nil {
 		return DNull, err
 	}
-	var found []*Overload
-	if ok {
-		for _, o := range functionsByName[plain] {
-			if t.OID == RegprocOID || sameTypes(o.Args, args) {
-				found = append(found, o)
-			}
-		}
-	}
+	found = slices.DeleteFunc(found, func(o *Overload) bool { return t.OID == RegprocedureOID && !o.takes(args) })
 	switch {
 	case len(found) == 0:
 		return DNull, pgerror.Newf(pgerror.UndefinedFunction, "function \"%s\" does not exist", text)
@@ -153,18 +201,18 @@ func parseRegproc(t *T, text string) (Datum, error) {
 	return Int(int64(found[0].OID)), nil
 }
 
-func parseRegoper(t *T, text string) (Datum, error) {
-	name, args := text, []*T(nil)
+func parseRegoper(ctx *Context, t *T, text string) (Datum, error) {
+	name, args := text, []OID(nil)
 	if t.OID == RegoperatorOID {
 		var err error
-		if name, args, err = splitSignature(text); err != nil {
+		if name, args, err = splitSignature(ctx, text); err != nil {
 			return DNull, err
 		}
 	}
 	name = strings.TrimPrefix(trimSpace(name), "pg_catalog.")
 	var found []*Overload
 	for _, o := range operatorsByName[name] {
-		if t.OID == RegoperOID || sameTypes(o.Args, args) {
+		if t.OID == RegoperOID || o.takes(args) {
 			found = append(found, o)
 		}
 	}

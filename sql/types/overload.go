@@ -97,6 +97,8 @@ type Overload struct {
 	// Defaults are placeholders, because the binder supplies their expressions. DefaultTypes are their types.
 	UserDefined  bool
 	DefaultTypes []*T
+	// Leakproof is set for a user-defined function that reveals nothing about its arguments but its result.
+	Leakproof bool
 	// PathPosition is the position of the function's schema in the search path, relative to pg_catalog. Of two
 	// functions that take the same arguments, a call resolves to the one with the lower position.
 	PathPosition int
@@ -157,6 +159,9 @@ type Bound struct {
 	// parameter, and Collected is the number of trailing arguments of the call that form the variadic parameter's array.
 	Routine   *RoutineCall
 	Collected int
+	// RoutineName is the name of that function. Name is then its StoredFunctionName, so that the code that recognizes
+	// built-in functions by name cannot mistake it for one.
+	RoutineName string
 
 	Eval           EvalFunc
 	Rows           RowsFunc

@@ -171,16 +171,7 @@ func layOut(o *Overload, n int, argNames []string, variadic bool) *candidate {
 		return &candidate{overload: o, args: o.Args}
 	}
 	if o.Variadic && n >= parameters {
-		last := o.Args[parameters-1]
-		element := last.Elem
-		switch last.OID {
-		case AnyOID:
-			element = last
-		case AnyArrayOID:
-			element = AnyElement
-		case AnyCompatibleArrayOID:
-			element = AnyCompatible
-		}
+		element := VariadicElement(o.Args[parameters-1])
 		args := slices.Clone(o.Args[:parameters-1])
 		for len(args) < n {
 			args = append(args, element)
@@ -194,6 +185,19 @@ func layOut(o *Overload, n int, argNames []string, variadic bool) *candidate {
 		return nil
 	}
 	return &candidate{overload: o, args: o.Args[:n], defaults: parameters - n}
+}
+
+// VariadicElement returns the type of the arguments that a variadic parameter of the given type collects.
+func VariadicElement(parameter *T) *T {
+	switch parameter.OID {
+	case AnyOID:
+		return parameter
+	case AnyArrayOID:
+		return AnyElement
+	case AnyCompatibleArrayOID:
+		return AnyCompatible
+	}
+	return parameter.Elem
 }
 
 // layOutNamed matches arguments to parameters by name. Positional arguments come first.

@@ -2,9 +2,19 @@ package types
 
 import (
 	"slices"
+	"strconv"
 
 	"github.com/cairndb/cairn/sql/pgerror"
 )
+
+// StoredFunctions is the qualifier with which the SQL in the catalog refers to a user-defined function by OID. Such a
+// reference is independent of renames, search paths and later overloads. No schema can have this name.
+const StoredFunctions = "pg_function"
+
+// StoredFunctionName returns the name of a user-defined function in stored SQL, such as pg_function."16384".
+func StoredFunctionName(function OID) string {
+	return StoredFunctions + `."` + strconv.FormatUint(uint64(function), 10) + `"`
+}
 
 // bindRoutine builds the Bound for a call of a user-defined function. args are the types of the call's arguments.
 func bindRoutine(c *candidate, args []*T, variadicArray bool) (*Bound, error) {
@@ -57,6 +67,7 @@ func bindRoutine(c *candidate, args []*T, variadicArray bool) (*Bound, error) {
 		b.Return = &row
 	}
 	call.Return = b.Return
+	b.RoutineName, o.Name = o.Name, StoredFunctionName(o.OID)
 	b.callRoutine(call)
 	if slices.ContainsFunc(args, (*T).hasCollation) {
 		return b, b.collate(args)
@@ -79,7 +90,7 @@ func (p polymorphism) resolveAll(declared []*T) ([]*T, error) {
 // session's goroutine, and because the statements of its body account for their own memory.
 func (b *Bound) callRoutine(call *RoutineCall) {
 	b.Routine = call
-	name := b.Name
+	name := b.RoutineName
 	noSession := func() error {
 		return pgerror.Newf(pgerror.FeatureNotSupported, "function %s cannot be called outside a session", name)
 	}

@@ -130,6 +130,9 @@ type ObjectFunctions interface {
 	// Built-in types and functions are resolved without it. The name may be qualified or quoted, or be a number. It
 	// returns false if the object or its schema does not exist, and 42602 if the name is malformed.
 	ObjectByName(ctx context.Context, reg *T, name string) (OID, bool, error)
+	// RoutinesNamed returns the user-defined routines with a name in a schema or, if schema is empty, those that are
+	// visible in the search path.
+	RoutinesNamed(ctx context.Context, schema, name string) ([]*Overload, error)
 	// ObjectName returns an object's name as its reg* type prints it: quoted if necessary, and qualified if it is not
 	// visible in the search path. It returns false if there is no such object.
 	ObjectName(ctx context.Context, reg *T, object OID) (string, bool, error)
@@ -192,6 +195,7 @@ type DefinitionRequest struct {
 	Kind   DefinitionKind
 	Object OID
 	// Column selects one column of an IndexDefinition, counting from 1. Zero selects the whole CREATE INDEX statement.
+	// It also selects the parameter of a FunctionArgumentDefault.
 	Column int32
 	Pretty bool
 	// Wrap is the line width for a pretty-printed view definition, or -1 for the default.
@@ -204,7 +208,8 @@ type DefinitionKind uint8
 // The kinds correspond, in order, to pg_get_indexdef, pg_get_viewdef, pg_get_constraintdef, pg_get_ruledef,
 // pg_get_triggerdef, pg_get_functiondef, pg_get_partkeydef, pg_get_partition_constraintdef, pg_get_statisticsobjdef and
 // pg_get_statisticsobjdef_columns, and, for user-defined functions, pg_get_function_arguments,
-// pg_get_function_identity_arguments and pg_get_function_result.
+// pg_get_function_identity_arguments, pg_get_function_result, pg_get_function_arg_default and
+// pg_get_function_sqlbody.
 const (
 	IndexDefinition DefinitionKind = iota
 	ViewDefinition
@@ -219,6 +224,8 @@ const (
 	FunctionArguments
 	FunctionIdentity
 	FunctionResult
+	FunctionArgumentDefault
+	FunctionBody
 )
 
 // SizePart says which part of a relation is measured.

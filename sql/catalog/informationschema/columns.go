@@ -50,9 +50,9 @@ func (r *reader) column(schema catalog.ID, relation string, number int, c *catal
 	if k := c.Type.Collation; k != nil {
 		collation = [3]types.Datum{r.database, types.String(catalog.PgCatalogSchemaName), types.String(k.Name)}
 	}
-	value, generated, expression := systemtable.TextOrNull(catalog.ReadableSQL(c.Default)), "NEVER", types.DNull
+	value, generated, expression := systemtable.TextOrNull(r.Readable(c.Default)), "NEVER", types.DNull
 	if c.Generated != "" {
-		value, generated, expression = types.DNull, "ALWAYS", types.String(catalog.ReadableSQL(c.Generated))
+		value, generated, expression = types.DNull, "ALWAYS", types.String(r.Readable(c.Generated))
 	}
 	identity := []types.Datum{types.DNull, types.DNull, types.DNull, types.DNull, types.DNull}
 	cycle := false

@@ -9,6 +9,7 @@ WHERE c.relnamespace = 'information_schema'::regnamespace AND c.relkind = 'v' AN
         'key_column_usage', 'constraint_column_usage', 'constraint_table_usage', 'referential_constraints',
         'check_constraints', 'routines', 'parameters', 'triggers', 'domains', 'element_types', 'character_sets',
         'collations', 'enabled_roles', 'applicable_roles', 'table_privileges', 'column_privileges',
-        'role_table_grants', 'triggered_update_columns'
+        'role_table_grants', 'role_column_grants', 'routine_privileges', 'role_routine_grants', 'routine_routine_usage',
+        'routine_sequence_usage', 'routine_table_usage', 'routine_column_usage', 'triggered_update_columns'
     )
 ORDER BY c.oid, a.attnum;

@@ -201,7 +201,7 @@ func checkConstraintsRows(s *systemtable.Scan) error {
 		}
 		for _, c := range t.Checks {
 			s.Emit(r.database, r.schemas[t.Schema], types.String(c.Name),
-				types.String("("+catalog.ReadableSQL(c.Expr)+")"))
+				types.String("("+r.Readable(c.Expr)+")"))
 		}
 		for _, c := range t.VisibleColumns() {
 			if c.NotNull {

@@ -74,6 +74,16 @@ func init() {
 		"role_column_grants":       columnGrants(false),
 		"routines":                 {Columns: routineColumns, Rows: routinesRows},
 		"parameters":               {Columns: parameterColumns, Rows: parametersRows},
+
+		"routine_privileges":    routineGrants(true),
+		"role_routine_grants":   routineGrants(false),
+		"routine_routine_usage": routineUsage(routineNameColumns, routineRoutineUsage),
+		"routine_sequence_usage": routineUsage(routineNameColumns+"sequence_catalog sequence_schema sequence_name",
+			routineSequenceUsage),
+		"routine_table_usage": routineUsage(routineNameColumns+"table_catalog table_schema table_name",
+			routineTableUsage),
+		"routine_column_usage": routineUsage(routineNameColumns+"table_catalog table_schema table_name column_name",
+			routineColumnUsage),
 	})
 }
 
@@ -200,7 +210,7 @@ func viewsRows(s *systemtable.Scan) error {
 				}
 				updatable = yesOrNo(is)
 			}
-			definition := r.forOwner(v, catalog.ReadableSQL(v.Query)+";")
+			definition := r.forOwner(v, r.Readable(v.Query)+";")
 			s.Emit(r.database, r.schemas[v.Schema], types.String(v.Name), definition,
 				types.String(strings.ToUpper(cmp.Or(v.Check, "none"))), updatable, updatable, instead(catalog.OnUpdate),
 				instead(catalog.OnDelete), instead(catalog.OnInsert))

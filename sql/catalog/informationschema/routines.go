@@ -3,15 +3,19 @@ package informationschema
 import (
 	"fmt"
 	"slices"
+	"strings"
 
 	"github.com/cairndb/cairn/sql/catalog"
 	"github.com/cairndb/cairn/sql/catalog/systemtable"
 	"github.com/cairndb/cairn/sql/types"
 )
 
-// The views routines and parameters list the functions that users have created.
+// The views routines and parameters list the routines that users have created, and the routine_*_usage views list the
+// objects that their defaults and SQL-standard bodies depend on.
 
-const routineColumns = `specific_catalog specific_schema specific_name routine_catalog routine_schema routine_name
+const routineNameColumns = "specific_catalog specific_schema specific_name routine_catalog routine_schema routine_name "
+
+const routineColumns = routineNameColumns + `
 	routine_type data_type type_udt_catalog type_udt_schema type_udt_name dtd_identifier routine_body
 	routine_definition external_language parameter_style is_deterministic sql_data_access is_null_call
 	schema_level_routine max_dynamic_result_sets security_type as_locator is_udt_dependent`
@@ -21,6 +25,7 @@ const parameterColumns = `specific_catalog specific_schema specific_name ordinal
 
 var parameterModes = map[catalog.Mode]string{
 	catalog.In: "IN", catalog.Out: "OUT", catalog.InOut: "INOUT", catalog.TableColumn: "OUT",
+	catalog.Variadic: "IN",
 }
 
 // specificName returns a name that distinguishes a function from its overloads.
@@ -49,11 +54,22 @@ func routinesRows(s *systemtable.Scan) error {
 			return err
 		}
 		dataType, typeSchema := r.dataType(t)
-		schema := r.schemas[f.Schema]
-		s.Emit(r.database, schema, specificName(f), r.database, schema, text(f.Name), text("FUNCTION"), text(dataType),
-			r.database, typeSchema, text(t.Name), text("0"), text("SQL"), r.forOwner(f, f.Body), text("SQL"),
-			text("GENERAL"), yesOrNo(f.Volatility == 'i'), text("MODIFIES"), yesOrNo(f.Strict), yes, types.Int(0),
-			text("INVOKER"), no, no)
+		result := []types.Datum{text(dataType), r.database, typeSchema, text(t.Name), text("0")}
+		nullCall, body, security := yesOrNo(f.Strict), "EXTERNAL", "INVOKER"
+		if f.Form == catalog.ProcedureForm {
+			result, nullCall = slices.Repeat([]types.Datum{types.DNull}, len(result)), types.DNull
+		}
+		if f.Language == catalog.LanguageSQL {
+			body = "SQL"
+		}
+		if f.SecurityDefiner {
+			security = "DEFINER"
+		}
+		s.Emit(slices.Concat(r.routineNames(f), []types.Datum{text(strings.ToUpper(f.Form.String()))}, result,
+			[]types.Datum{
+				text(body), r.forOwner(f, f.Body), text(strings.ToUpper(f.Language.String())), text("GENERAL"),
+				yesOrNo(f.Volatility == 'i'), text("MODIFIES"), nullCall, yes, types.Int(0), text(security), no, no,
+			})...)
 	}
 	return nil
 }
@@ -74,8 +90,119 @@ func parametersRows(s *systemtable.Scan) error {
 			position := int64(i + 1)
 			s.Emit(r.database, r.schemas[f.Schema], specificName(f), types.Int(position), text(parameterModes[p.Mode]),
 				no, no, systemtable.TextOrNull(p.Name), text(dataType), r.database, typeSchema, text(t.Name),
-				number(position), r.forOwner(f, catalog.ReadableSQL(p.Default)))
+				number(position), r.forOwner(f, r.Readable(p.Default)))
 		}
 	}
 	return nil
+}
+
+// routineNames returns the values of routineNameColumns.
+func (r *reader) routineNames(f *catalog.Function) []types.Datum {
+	schema := r.schemas[f.Schema]
+	return []types.Datum{r.database, schema, specificName(f), r.database, schema, types.String(f.Name)}
+}
+
+// routineUsage defines a view with rows for the objects that each routine depends on. emit outputs the rows for one
+// such object, which belongs to an enabled role.
+func routineUsage(
+	columns string, emit func(r *reader, f *catalog.Function, used catalog.Relation) error,
+) systemtable.Definition {
+	return systemtable.Definition{Columns: columns, Rows: func(s *systemtable.Scan) error {
+		r, err := read(s)
+		if err != nil {
+			return err
+		}
+		functions, err := s.Resolver.AllFunctions(s.Ctx)
+		if err != nil {
+			return err
+		}
+		for _, f := range functions {
+			for _, id := range usedBy(f) {
+				used, err := s.Resolver.RelationByID(s.Ctx, id)
+				if err == nil && used != nil && r.rights.Owns(used) {
+					err = emit(r, f, used)
+				}
+				if err != nil {
+					return err
+				}
+			}
+		}
+		return nil
+	}}
+}
+
+// usedBy returns the relations and functions that a routine's stored SQL refers to.
+func usedBy(f *catalog.Function) []catalog.ID {
+	ids := slices.Clone(f.Reads())
+	for _, s := range catalog.StoredSQLOf(f) {
+		relations, _ := catalog.RelationsIn(*s.Text)
+		ids = slices.Concat(ids, relations, catalog.FunctionsIn(*s.Text))
+	}
+	slices.Sort(ids)
+	return slices.Compact(ids)
+}
+
+// emitUse emits the names of a routine and of a relation that it uses, followed by more values.
+func (r *reader) emitUse(f *catalog.Function, used catalog.Relation, more ...types.Datum) {
+	relation := []types.Datum{r.database, r.schemas[used.SchemaOf()], types.String(used.Head().Name)}
+	r.Emit(slices.Concat(r.routineNames(f), relation, more)...)
+}
+
+func routineRoutineUsage(r *reader, f *catalog.Function, used catalog.Relation) error {
+	if called, ok := used.(*catalog.Function); ok {
+		r.Emit(r.database, r.schemas[f.Schema], specificName(f), r.database, r.schemas[called.Schema],
+			specificName(called))
+	}
+	return nil
+}
+
+func routineSequenceUsage(r *reader, f *catalog.Function, used catalog.Relation) error {
+	if used.Kind() == catalog.SequenceKind {
+		r.emitUse(f, used)
+	}
+	return nil
+}
+
+func routineTableUsage(r *reader, f *catalog.Function, used catalog.Relation) error {
+	if used.Kind() == catalog.TableKind || used.Kind() == catalog.ViewKind {
+		r.emitUse(f, used)
+	}
+	return nil
+}
+
+func routineColumnUsage(r *reader, f *catalog.Function, used catalog.Relation) error {
+	if r.Session == nil || !slices.Contains(f.Reads(), used.Head().ID) {
+		return nil
+	}
+	for _, c := range catalog.RelationColumns(used) {
+		if c.Dropped || c.Hidden {
+			continue
+		}
+		if uses, err := r.Session.RoutineUsesColumn(r.Ctx, f, used.Head().ID, c.Name); err != nil {
+			return err
+		} else if uses {
+			r.emitUse(f, used, types.String(c.Name))
+		}
+	}
+	return nil
+}
+
+const routineGrantColumns = "grantor grantee " + routineNameColumns + "privilege_type is_grantable"
+
+// routineGrants defines routine_privileges if withPublic is set, and otherwise role_routine_grants.
+func routineGrants(withPublic bool) systemtable.Definition {
+	return systemtable.Definition{Columns: routineGrantColumns, Rows: func(s *systemtable.Scan) error {
+		r, err := read(s)
+		if err != nil {
+			return err
+		}
+		functions, err := s.Resolver.AllFunctions(s.Ctx)
+		for _, f := range functions {
+			for _, g := range r.grantRows(nil, catalog.GrantsOf(f), f.Owner, catalog.MayExecute, withPublic) {
+				s.Emit(slices.Concat([]types.Datum{types.String(g.grantor), types.String(g.grantee)}, r.routineNames(f),
+					[]types.Datum{types.String(g.privilege), yesOrNo(g.grantable)})...)
+			}
+		}
+		return err
+	}}
 }

@@ -3,6 +3,7 @@ package pgcatalog
 import (
 	"cmp"
 	"slices"
+	"strings"
 
 	"github.com/cairndb/cairn/sql/catalog"
 	"github.com/cairndb/cairn/sql/catalog/systemtable"
@@ -99,7 +100,8 @@ func (d *dependencies) onColumns(object address, t *catalog.Table, columns []cat
 	}
 }
 
-// onNamesIn adds dependencies on the types that stored SQL casts to, and on the relations in its regclass constants.
+// onNamesIn adds dependencies on the types that stored SQL casts to, on the functions that it calls, and on the
+// relations in its regclass constants.
 func (d *dependencies) onNamesIn(object address, text string) {
 	if text == "" {
 		return
@@ -113,6 +115,9 @@ func (d *dependencies) onNamesIn(object address, text string) {
 		if id := d.named[name]; catalog.HasRowType(d.relations[id]) {
 			d.add(object, typeAddress(catalog.RowTypeID(id)), normalDependency)
 		}
+	}
+	for _, id := range catalog.FunctionsIn(text) {
+		d.add(object, address{class: pgProcOID, id: id}, normalDependency)
 	}
 	ids, names := catalog.RelationsIn(text)
 	for _, name := range names {
@@ -286,7 +291,15 @@ func (d *dependencies) ofFunction(f *catalog.Function) {
 			d.add(self, typeAddress(t.ID), normalDependency)
 		}
 	}
-	for _, p := range f.Parameters {
-		d.onNamesIn(self, p.Default)
+	if f.Language == catalog.LanguagePLpgSQL {
+		d.add(self, address{class: pgLanguageOID, id: plpgsqlLanguage}, normalDependency)
+	}
+	var texts []string
+	for _, s := range catalog.StoredSQLOf(f) {
+		texts = append(texts, *s.Text)
+	}
+	d.onNamesIn(self, strings.Join(texts, " "))
+	for _, id := range f.Reads() {
+		d.add(self, relationAddress(id), normalDependency)
 	}
 }

@@ -80,14 +80,14 @@ func indexesRows(s *systemtable.Scan) error {
 	for _, t := range all {
 		for _, ix := range indexesOf(t) {
 			s.Emit(types.String(names[t.Schema]), types.String(t.Name), types.String(ix.Name),
-				types.String(IndexDefinition(t, ix, names[t.Schema])))
+				types.String(IndexDefinition(s, t, ix, names[t.Schema])))
 		}
 	}
 	return nil
 }
 
 // IndexDefinition returns the CREATE INDEX statement for an index, as pg_get_indexdef prints it.
-func IndexDefinition(t *catalog.Table, ix *catalog.Index, schema string) string {
+func IndexDefinition(s *systemtable.Scan, t *catalog.Table, ix *catalog.Index, schema string) string {
 	var b strings.Builder
 	b.WriteString("CREATE ")
 	if ix.Unique || ix.Deferrable {
@@ -101,7 +101,7 @@ func IndexDefinition(t *catalog.Table, ix *catalog.Index, schema string) string 
 		if i > 0 {
 			b.WriteString(", ")
 		}
-		b.WriteString(IndexColumnDefinition(t, k))
+		b.WriteString(IndexColumnDefinition(s, t, k))
 	}
 	b.WriteString(")")
 	for i, id := range ix.Stored {
@@ -119,20 +119,20 @@ func IndexDefinition(t *catalog.Table, ix *catalog.Index, schema string) string 
 		b.WriteString(" NULLS NOT DISTINCT")
 	}
 	if ix.Predicate != 0 {
-		b.WriteString(" WHERE " + catalog.ReadableSQL(t.Column(ix.Predicate).Computed))
+		b.WriteString(" WHERE " + s.Readable(t.Column(ix.Predicate).Computed))
 	}
 	return b.String()
 }
 
 // IndexColumnDefinition returns a key column of an index with its direction.
-func IndexColumnDefinition(t *catalog.Table, k catalog.IndexColumn) string {
+func IndexColumnDefinition(s *systemtable.Scan, t *catalog.Table, k catalog.IndexColumn) string {
 	c := t.Column(k.Column)
 	text := types.QuoteIdentifier(c.Name)
 	switch {
 	case c.Bare:
-		text = catalog.ReadableSQL(c.Computed)
+		text = s.Readable(c.Computed)
 	case c.Computed != "":
-		text = "(" + catalog.ReadableSQL(c.Computed) + ")"
+		text = "(" + s.Readable(c.Computed) + ")"
 	}
 	return text + k.Options()
 }

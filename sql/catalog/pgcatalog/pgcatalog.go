@@ -61,6 +61,7 @@ const (
 	pgAuthidOID       catalog.ID = 1260
 	pgProcOID         catalog.ID = 1255
 	pgRewriteOID      catalog.ID = 2618
+	pgLanguageOID     catalog.ID = 2612
 	pgExtensionOID    catalog.ID = 3079
 	pgStatisticExtOID catalog.ID = 3381
 )

@@ -5,6 +5,7 @@ import (
 	"testing"
 
 	"github.com/cairndb/cairn/sql/catalog"
+	"github.com/cairndb/cairn/sql/catalog/systemtable"
 	"github.com/cairndb/cairn/sql/types"
 )
 
@@ -126,7 +127,7 @@ func TestAllTablesGiveRowsThatFit(t *testing.T) {
 	for name, atLeast := range map[string]int{
 		"pg_class": 4, "pg_attribute": 9, "pg_index": 2, "pg_constraint": 3, "pg_attrdef": 1, "pg_namespace": 1,
 		"pg_sequence": 1, "pg_depend": 3, "pg_description": 1, "pg_tables": 1, "pg_indexes": 2, "pg_sequences": 1,
-		"pg_type": 50, "pg_operator": 300, "pg_am": 2, "pg_collation": 3, "pg_language": 3, "pg_database": 1,
+		"pg_type": 50, "pg_operator": 300, "pg_am": 2, "pg_collation": 3, "pg_language": 4, "pg_database": 1,
 		"pg_authid": 1, "pg_enum": 2, "pg_roles": 1, "pg_user": 1, "pg_shadow": 1, "pg_tablespace": 2,
 	} {
 		if got := len(rows(t, name)); got < atLeast {
@@ -165,7 +166,7 @@ func TestLookupsFindWhatAFullReadFinds(t *testing.T) {
 
 func TestIndexDefinition(t *testing.T) {
 	const want = "CREATE INDEX goods_parent_idx ON public.goods USING btree (parent DESC) INCLUDE (id)"
-	if got := IndexDefinition(goods, &goods.Indexes[0], "public"); got != want {
+	if got := IndexDefinition(&systemtable.Scan{}, goods, &goods.Indexes[0], "public"); got != want {
 		t.Errorf("%s\nwant %s", got, want)
 	}
 }

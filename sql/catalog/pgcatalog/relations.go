@@ -444,7 +444,7 @@ func viewsRows(s *systemtable.Scan) error {
 	for _, r := range all {
 		if v, ok := r.(*catalog.View); ok {
 			s.Emit(types.String(names[v.Schema]), types.String(v.Name), types.String(v.Owner),
-				types.String(catalog.ReadableSQL(v.Query)+";"))
+				types.String(s.Readable(v.Query)+";"))
 		}
 	}
 	return nil
@@ -463,7 +463,7 @@ func materializedRows(s *systemtable.Scan) error {
 		if t.Query != "" {
 			s.Emit(types.String(names[t.Schema]), types.String(t.Name), types.String(t.Owner),
 				types.Bool(len(indexesOf(t)) > 0), types.Bool(!t.Unpopulated),
-				types.String(catalog.ReadableSQL(t.Query)+";"))
+				types.String(s.Readable(t.Query)+";"))
 		}
 	}
 	return nil

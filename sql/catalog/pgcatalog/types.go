@@ -1,7 +1,6 @@
 package pgcatalog
 
 import (
-	"cmp"
 	"slices"
 	"strings"
 
@@ -19,11 +18,7 @@ var typeTables = map[string]systemtable.Definition{
 		Lookups: "oid typname", Rows: typeRows,
 	},
 	"pg_enum": {Columns: "oid enumtypid enumsortorder enumlabel", Rows: enumRows},
-	"pg_proc": {
-		Columns: `oid proname pronamespace proowner prolang procost prorows provariadic prokind proisstrict proretset
-			provolatile proparallel pronargs pronargdefaults prorettype proargtypes proargnames prosrc proacl`,
-		Rows: procedureRows,
-	},
+	"pg_proc": {Columns: procedureColumns, Rows: procedureRows},
 	"pg_operator": {
 		Columns: "oid oprname oprnamespace oprowner oprkind oprcanmerge oprcanhash oprleft oprright oprresult oprcom " +
 			"oprnegate oprcode",
@@ -144,7 +139,7 @@ func userTypeRows(s *systemtable.Scan) error {
 					char(category), types.Bool(false), types.Bool(true), char(','), systemtable.ID(element),
 					systemtable.ID(array), io[0], io[1], io[2], io[3], io[4], io[5], char(alignment(t)),
 					char(storage(t)), types.Int(typmod), systemtable.OID(t.CollationOID()), systemtable.ID(relation),
-					types.Bool(notNull), systemtable.OID(base), systemtable.TextOrNull(catalog.ReadableSQL(dflt)),
+					types.Bool(notNull), systemtable.OID(base), systemtable.TextOrNull(s.Readable(dflt)),
 					systemtable.TextOrNull(dflt), acl)
 			}
 		}
@@ -188,86 +183,6 @@ func enumRows(s *systemtable.Scan) error {
 		for i, l := range t.Labels {
 			s.Emit(systemtable.OID(l.OID), systemtable.ID(t.ID), types.Float(float64(i+1)), types.String(l.Name))
 		}
-	}
-	return nil
-}
-
-var procedureKinds = map[types.Kind]byte{
-	types.ScalarFunction: 'f', types.SetFunction: 'f', types.AggregateFunction: 'a', types.WindowFunction: 'w',
-}
-
-func procedureRows(s *systemtable.Scan) error {
-	for _, f := range types.AllFunctions() {
-		if isDialectFunction(f.Name) {
-			continue
-		}
-		arguments := make([]types.OID, len(f.Args))
-		for i, t := range f.Args {
-			arguments[i] = t.OID
-		}
-		variadic, rows := types.OID(0), 0.0
-		if f.Variadic && len(f.Args) > 0 {
-			last := f.Args[len(f.Args)-1]
-			if variadic = types.AnyOID; last.Elem != nil {
-				variadic = last.Elem.OID
-			}
-		}
-		if f.Kind == types.SetFunction {
-			rows = 1000
-		}
-		names := types.DNull
-		if len(f.ArgNames) > 0 {
-			elements := make([]types.Datum, len(f.ArgNames))
-			for i, n := range f.ArgNames {
-				elements[i] = types.String(n)
-			}
-			names = types.ArrayOf(types.NewArray(types.Text, elements))
-		}
-		s.Emit(systemtable.OID(f.OID), types.String(f.Name), systemtable.ID(catalog.PgCatalogSchemaID),
-			systemtable.ID(catalog.BootstrapSuperuserID), types.Int(internalLanguage), types.Float(1),
-			types.Float(rows), systemtable.OID(variadic), char(procedureKinds[f.Kind]), types.Bool(!f.CalledOnNull),
-			types.Bool(f.Kind == types.SetFunction), char(f.Volatility), char('s'), types.Int(int64(len(f.Args))),
-			types.Int(int64(len(f.Defaults))), systemtable.OID(f.Return.OID),
-			systemtable.Integers(types.OIDVector, arguments), names, types.String(f.Name), types.DNull)
-	}
-	return sqlFunctionRows(s)
-}
-
-// sqlFunctionRows emits the rows of pg_proc for user-defined functions.
-func sqlFunctionRows(s *systemtable.Scan) error {
-	all, err := s.Resolver.AllFunctions(s.Ctx)
-	if err != nil || len(all) == 0 {
-		return err
-	}
-	owners, err := roleIDs(s)
-	if err != nil {
-		return err
-	}
-	for _, f := range all {
-		var arguments []types.OID
-		defaults, rows := 0, 0.0
-		for _, p := range f.Inputs() {
-			if arguments = append(arguments, p.Type.OID); p.Default != "" {
-				defaults++
-			}
-		}
-		names, named := make([]types.Datum, len(f.Parameters)), false
-		for i, p := range f.Parameters {
-			names[i], named = types.String(p.Name), named || p.Name != ""
-		}
-		list := types.DNull
-		if named {
-			list = types.ArrayOf(types.NewArray(types.Text, names))
-		}
-		if f.ReturnsSet {
-			rows = float64(cmp.Or(f.Rows, 1000))
-		}
-		s.Emit(systemtable.ID(f.ID), types.String(f.Name), systemtable.ID(f.Schema), systemtable.ID(owners[f.Owner]),
-			types.Int(sqlLanguage), types.Float(float64(cmp.Or(f.Cost, 100))), types.Float(rows), types.Int(0),
-			char('f'), types.Bool(f.Strict), types.Bool(f.ReturnsSet), char(f.Volatility),
-			char(cmp.Or(f.Parallel, 'u')), types.Int(int64(len(arguments))), types.Int(int64(defaults)),
-			systemtable.OID(f.Return.OID), systemtable.Integers(types.OIDVector, arguments), list, types.String(f.Body),
-			grantsOf(f))
 	}
 	return nil
 }
@@ -336,20 +251,6 @@ func collationRows(s *systemtable.Scan) error {
 	return nil
 }
 
-// internalLanguage is the OID of the language of built-in functions.
-const internalLanguage = 12
-
-// sqlLanguage is the OID of the language of SQL functions.
-const sqlLanguage = 14
-
-func languageRows(s *systemtable.Scan) error {
-	for i, name := range strings.Fields("internal c sql") {
-		s.Emit(types.Int(int64(internalLanguage+i)), types.String(name), systemtable.ID(catalog.BootstrapSuperuserID),
-			types.Bool(false), types.Bool(name == "sql"))
-	}
-	return nil
-}
-
 // installedExtensions returns the extensions of the current database, with the comments that it has for them.
 func installedExtensions(s *systemtable.Scan) (installed []types.Extension) {
 	database := s.Resolver.CurrentDatabase()
@@ -373,6 +274,8 @@ func extensionRows(s *systemtable.Scan) error {
 	if err != nil {
 		return err
 	}
+	s.Emit(systemtable.ID(plpgsqlExtensionOID), types.String("plpgsql"), systemtable.ID(catalog.BootstrapSuperuserID),
+		systemtable.ID(catalog.PgCatalogSchemaID), types.Bool(false), types.String(plpgsqlVersion))
 	for _, e := range installedExtensions(s) {
 		s.Emit(systemtable.ID(extensionOID(e)), types.String(e.Name), systemtable.ID(catalog.BootstrapSuperuserID),
 			systemtable.ID(schema.ID), types.Bool(false), types.String(e.Version))
@@ -381,6 +284,8 @@ func extensionRows(s *systemtable.Scan) error {
 }
 
 func availableExtensionRows(s *systemtable.Scan) error {
+	s.Emit(types.String("plpgsql"), types.String(plpgsqlVersion), types.String(plpgsqlVersion),
+		types.String(plpgsqlComment))
 	for _, e := range types.Extensions {
 		installed := types.DNull
 		if slices.Contains(s.Resolver.CurrentDatabase().Extensions, e.Name) {

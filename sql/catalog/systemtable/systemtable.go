@@ -33,6 +33,9 @@ type Scan struct {
 	err         error
 }
 
+// Readable returns stored SQL as the system catalogs show it. See catalog.ReadableSQL.
+func (s *Scan) Readable(stored string) string { return catalog.ReadableSQL(s.Ctx, s.Resolver, stored) }
+
 // Emit outputs a row. It takes one value for each of Definition.Columns, in that order, and reports whether the caller
 // should continue.
 func (s *Scan) Emit(values ...types.Datum) bool {

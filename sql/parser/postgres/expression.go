@@ -261,7 +261,7 @@ func (c *converter) call(f *pg.FuncCall) *parser.Call {
 		SQLSyntax: f.Funcformat == pg.CoercionForm_COERCE_SQL_SYNTAX,
 	}
 	out.BuiltIn = c.stored && len(out.Names) == 1
-	if c.stored && len(out.Names) == 2 && out.Names[0] == parser.StoredFunctions {
+	if c.stored && len(out.Names) == 2 && out.Names[0] == types.StoredFunctions {
 		oid, _ := strconv.ParseUint(out.Names[1], 10, 32)
 		out.Function = types.OID(oid)
 	}

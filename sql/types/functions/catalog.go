@@ -189,8 +189,9 @@ func defineDefinitions(d definitions) {
 		})
 	defineFunctionDefinitions(d)
 	null := func(*types.Context, []types.Datum) (types.Datum, error) { return types.DNull, nil }
-	d.scalar("pg_get_function_sqlbody(oid)", null)
-	d.scalar("pg_get_function_arg_default(oid,int4)", null)
+	definition("pg_get_function_sqlbody(oid)", types.FunctionBody, nil)
+	definition("pg_get_function_arg_default(oid,int4)", types.FunctionArgumentDefault,
+		func(r *types.DefinitionRequest, a []types.Datum) { r.Column = int32(a[1].I) })
 	d.scalar("pg_get_replica_identity_index(regclass)", null)
 	d.scalar("pg_relation_filepath(regclass)", null)
 	d.scalar("pg_tablespace_location(oid)", func(*types.Context, []types.Datum) (types.Datum, error) {

@@ -1,0 +1,412 @@
+package bind
+
+import (
+	"slices"
+	"strconv"
+
+	"github.com/cairndb/cairn/sql/catalog"
+	"github.com/cairndb/cairn/sql/parser"
+	"github.com/cairndb/cairn/sql/pgerror"
+	"github.com/cairndb/cairn/sql/plan"
+	"github.com/cairndb/cairn/sql/types"
+)
+
+// This file prints the statements of a routine's SQL-standard body. The query printer handles only queries, so the
+// clauses of a statement that writes are bound as queries over the same relations, and printed one after the other:
+//
+//	UPDATE t SET a = x FROM u WHERE c RETURNING r   →   SELECT x FROM t, u WHERE c;  SELECT r FROM t, u
+
+// StoreRoutineStatement returns a statement of the routine c.Routine in the form that the catalog stores, with the
+// renaming r applied. The statement must be valid. The error is 0A000 if it has a form that cannot be stored.
+func StoreRoutineStatement(c *Context, statement parser.Node, r Renaming) (string, error) {
+	p := &routinePrinter{c: c, style: deparser{qualify: true, renaming: r}}
+	p.statement(statement)
+	return string(p.text), p.err
+}
+
+// DeparseRoutineBody prints the SQL-standard body of the routine c.Routine as pg_get_function_sqlbody does.
+func DeparseRoutineBody(c *Context) (string, error) {
+	statements, _, err := ParseBody(c, c.Routine)
+	if err != nil {
+		return "", err
+	}
+	p := &routinePrinter{c: c, style: deparser{session: c}}
+	if c.Routine.Standard.Return {
+		query := statements[0].(*parser.Select)
+		p.part(query, 0, func(q *queryPrinter) {
+			q.lines = false
+			q.text("RETURN ")
+			q.expression(q.trace.selects[query].targets[0].value, false)
+		})
+		return string(p.text), p.err
+	}
+	p.text = []byte("BEGIN ATOMIC\n")
+	for _, s := range statements {
+		p.statement(s)
+		p.text = append(p.text, ";\n"...)
+	}
+	return string(p.text) + "END", p.err
+}
+
+// RoutineUsesColumn reports whether a statement of the SQL-standard body of the routine c.Routine refers to a column of
+// a relation.
+func RoutineUsesColumn(c *Context, relation catalog.ID, column string) (bool, error) {
+	statements, _, err := ParseBody(c, c.Routine)
+	if err != nil {
+		return false, err
+	}
+	uses := false
+	p := &routinePrinter{c: c}
+	p.printed = func(d *deparser) { uses = uses || d.usesColumn(relation, column) }
+	p.assigned = func(r catalog.Relation, name string) { uses = uses || r.Head().ID == relation && name == column }
+	for _, s := range statements {
+		p.statement(s)
+	}
+	return uses, p.err
+}
+
+// parameter prints $n or, for display, the name of a routine's parameter. As in PostgreSQL, the name is qualified
+// wherever a column could hide it.
+func (d *deparser) parameter(x *plan.Parameter) {
+	if d.session == nil || d.session.Routine == nil || d.printer == nil ||
+		d.session.Routine.Inputs()[x.Index-1].Name == "" {
+		d.text("$" + strconv.Itoa(x.Index))
+		return
+	}
+	f := d.session.Routine
+	if len(d.printer.inScope) > 0 {
+		d.text(types.QuoteIdentifier(f.Name) + ".")
+	}
+	d.text(types.QuoteIdentifier(f.Inputs()[x.Index-1].Name))
+}
+
+// routinePrinter prints statements. It records the first failure in err.
+type routinePrinter struct {
+	c     *Context
+	style deparser
+	text  []byte
+	err   error
+	// printed and assigned, if set, observe each query after it has been printed, and each column that is written.
+	printed  func(*deparser)
+	assigned func(r catalog.Relation, column string)
+}
+
+// statementIndent is the indentation level of the statements in BEGIN ATOMIC.
+const statementIndent = 1
+
+// part binds a query, and calls print to append any of its clauses to the text.
+func (p *routinePrinter) part(query parser.Query, level int, print func(*queryPrinter)) {
+	if p.err != nil {
+		return
+	}
+	d := p.style
+	d.b, d.level, d.print = p.text, level, print
+	text, err := deparseQuery(p.c, query, &d, nil)
+	if p.text, p.err = []byte(text), err; err == nil && p.printed != nil {
+		p.printed(&d)
+	}
+}
+
+// clauses is like part for a query that stands for clauses of a statement that writes. Its literals stay untyped.
+func (p *routinePrinter) clauses(query *parser.Select, print func(*queryPrinter, *tracedSelect)) {
+	p.style.keepUnknown = true
+	p.part(query, statementIndent+indentClause, func(q *queryPrinter) {
+		q.chooseAliases(query.From...)
+		print(q, q.trace.selects[query])
+	})
+	p.style.keepUnknown = false
+}
+
+func (p *routinePrinter) refuse(what string) {
+	if p.err == nil {
+		p.err = pgerror.Unsupported(what + " in an unquoted SQL function body").
+			WithHint("Write the body as a string constant after AS.")
+	}
+}
+
+func (p *routinePrinter) statement(statement parser.Node) {
+	switch s := statement.(type) {
+	case parser.Query:
+		p.part(s, statementIndent, func(q *queryPrinter) { _ = q.query(s, nil, false) }) // q.err has the error.
+	case *parser.Insert:
+		p.insert(s)
+	case *parser.Update:
+		set, from := p.singleAssignments(s.Set), withTarget(s.Table, s.Alias, s.From)
+		p.change(&parser.Select{With: s.With, Targets: assignedValues(set), From: from, Where: s.Where}, s.Cursor, set)
+		p.returning(&parser.Select{With: s.With, Targets: s.Returning, From: from})
+	case *parser.Delete:
+		from := withTarget(s.Table, s.Alias, s.Using)
+		p.change(&parser.Select{With: s.With, From: from, Where: s.Where}, s.Cursor, nil)
+		p.returning(&parser.Select{With: s.With, Targets: s.Returning, From: from})
+	default:
+		p.refuse("MERGE")
+	}
+}
+
+func withTarget(table parser.TableName, alias *parser.Alias, others []parser.TableExpression) []parser.TableExpression {
+	return append([]parser.TableExpression{&parser.TableReference{TableName: table, Alias: alias}}, others...)
+}
+
+// singleAssignments rewrites SET (a, b) = (x, y) as SET a = x, b = y.
+func (p *routinePrinter) singleAssignments(list []parser.Assignment) (single []parser.Assignment) {
+	for _, a := range list {
+		row, isRow := a.Value.(*parser.Row)
+		switch {
+		case !a.Multiple:
+			single = append(single, a)
+		case !isRow || len(row.Elements) != len(a.Columns):
+			p.refuse("an assignment of a subquery to several columns")
+		default:
+			for i, value := range row.Elements {
+				single = append(single, parser.Assignment{Columns: a.Columns[i : i+1], Value: value})
+			}
+		}
+	}
+	return single
+}
+
+func isDefault(e parser.Expression) bool {
+	_, ok := e.(*parser.Default)
+	return ok
+}
+
+// assignedValues returns the values of a SET list, other than DEFAULT, as a select list.
+func assignedValues(set []parser.Assignment) (targets []parser.Target) {
+	for _, a := range set {
+		if !isDefault(a.Value) {
+			targets = append(targets, parser.Target{Expression: a.Value})
+		}
+	}
+	return targets
+}
+
+// change prints an UPDATE with the assignments set, or a DELETE if there are none, up to its RETURNING clause.
+func (p *routinePrinter) change(query *parser.Select, cursor string, set []parser.Assignment) {
+	if cursor != "" {
+		p.refuse("WHERE CURRENT OF")
+	}
+	p.clauses(query, func(q *queryPrinter, s *tracedSelect) {
+		q.level -= indentClause
+		q.with(query.With)
+		q.level += indentClause
+		others := " FROM "
+		if set == nil {
+			others = " USING "
+			q.text(" DELETE FROM ")
+			q.table(query.From[0])
+		} else {
+			q.text(" UPDATE ")
+			q.table(query.From[0])
+			p.assignments(q, q.trace.relations[query.From[0]].relation, set, s.targets)
+		}
+		for i, item := range query.From[1:] {
+			if i == 0 {
+				q.keyword(others, -indentClause, indentClause, 2)
+			} else {
+				q.text(", ")
+				q.keyword("", -indentClause, indentClause, indentColumn)
+			}
+			q.table(item)
+		}
+		q.condition(s.where)
+	})
+}
+
+// condition prints a WHERE clause, unless its condition is nil.
+func (p *queryPrinter) condition(where plan.Scalar) {
+	if where != nil {
+		p.keyword(" WHERE ", -indentClause, indentClause, 1)
+		p.expression(where, false)
+	}
+}
+
+func (p *routinePrinter) assignments(q *queryPrinter, r catalog.Relation, set []parser.Assignment, values []target) {
+	separator := " SET "
+	for _, a := range set {
+		q.text(separator + p.columnName(q, r, a.Columns[0]) + " = ")
+		values, separator = q.assignedValue(r, a.Columns[0], a.Value, values), ", "
+	}
+}
+
+// columnName returns the name of a column that a statement writes.
+func (p *routinePrinter) columnName(q *queryPrinter, r catalog.Relation, c parser.InsertColumn) string {
+	if len(c.Steps) > 0 {
+		q.err = pgerror.Unsupported("an assignment to a part of a column in an unquoted SQL function body")
+	}
+	if p.assigned != nil {
+		p.assigned(r, c.Name)
+	}
+	if to := q.renaming; to.ColumnOf == r.Head().ID && to.Column == c.Name && to.NewColumn != "" {
+		return types.QuoteIdentifier(to.NewColumn)
+	}
+	return types.QuoteIdentifier(c.Name)
+}
+
+// assignedValue prints the value e for a column. Unless e is DEFAULT, it takes the bound form from the front of values.
+// It returns the values that remain.
+func (p *queryPrinter) assignedValue(
+	r catalog.Relation, column parser.InsertColumn, e parser.Expression, values []target,
+) []target {
+	if isDefault(e) {
+		p.text("DEFAULT")
+		return values
+	}
+	value := values[0].value
+	for _, c := range catalog.RelationColumns(r) {
+		if c.Name == column.Name && !c.Dropped && isUnknown(value) {
+			t := c.Type.AsDomain(nil).WithTypmod(-1)
+			if typed, err := p.binder.mustCoerce(value, t, types.AssignmentCast, parser.NoPosition); err == nil {
+				value = typed
+			}
+		}
+	}
+	p.expression(value, false)
+	return values[1:]
+}
+
+func (p *routinePrinter) returning(query *parser.Select) {
+	if len(query.Targets) == 0 {
+		return
+	}
+	p.part(query, statementIndent+indentClause, func(q *queryPrinter) {
+		q.chooseAliases(query.From...)
+		q.keyword(" RETURNING", -indentClause, indentClause, 1)
+		q.targets(q.trace.selects[query], nil, false)
+	})
+}
+
+func (p *routinePrinter) insert(s *parser.Insert) {
+	var alias *parser.Alias
+	if s.Alias != "" {
+		alias = &parser.Alias{Name: s.Alias}
+	}
+	values, ok := s.Source.(*parser.Values)
+	switch {
+	case s.With != nil:
+		p.refuse("WITH before INSERT")
+	case s.Source == nil:
+		p.clauses(&parser.Select{}, func(q *queryPrinter, _ *tracedSelect) {
+			p.insertTarget(q, s, 0)
+			q.text("DEFAULT VALUES")
+		})
+	case ok && !hasTail(values) && !slices.ContainsFunc(values.Rows[0], isStar):
+		p.insertValues(s, values.Rows)
+	default:
+		p.style.keepUnknown = true
+		p.part(s.Source, statementIndent+indentClause, func(q *queryPrinter) {
+			p.insertTarget(q, s, q.trace.width)
+			_ = q.query(s.Source, nil, false) // q.err has the error.
+		})
+		p.style.keepUnknown = false
+	}
+	if s.OnConflict != nil {
+		p.onConflict(s.OnConflict, s.Table, alias)
+	}
+	p.returning(&parser.Select{Targets: s.Returning, From: withTarget(s.Table, alias, nil)})
+}
+
+// insertTarget prints the beginning of an INSERT whose rows have the given number of values. It always lists the
+// columns, so that the statement keeps its meaning when the table changes. It returns the table and those columns.
+func (p *routinePrinter) insertTarget(
+	q *queryPrinter, s *parser.Insert, width int,
+) (catalog.Relation, []parser.InsertColumn) {
+	r, err := q.binder.resolve(s.Table)
+	if err != nil {
+		q.err = err
+		return nil, nil
+	}
+	name := q.relationName(r, s.Table.Name)
+	q.text(" INSERT INTO " + name + " ")
+	if q.inScope = append(q.inScope, r.Head().Name); s.Alias != "" {
+		q.text("AS " + types.QuoteIdentifier(s.Alias) + " ")
+	}
+	columns := slices.Clip(s.Columns)
+	for _, c := range catalog.RelationColumns(r) {
+		if len(columns) < width && !c.Dropped && !c.Hidden {
+			columns = append(columns, parser.InsertColumn{Name: c.Name})
+		}
+	}
+	separator := "("
+	for _, c := range columns {
+		q.text(separator + p.columnName(q, r, c))
+		separator = ", "
+	}
+	if len(columns) > 0 {
+		q.text(") ")
+	}
+	q.text([...]string{"", "OVERRIDING USER VALUE ", "OVERRIDING SYSTEM VALUE "}[s.Overriding])
+	return r, columns
+}
+
+func (p *routinePrinter) insertValues(s *parser.Insert, rows [][]parser.Expression) {
+	query := &parser.Select{}
+	for _, e := range slices.DeleteFunc(slices.Concat(rows...), isDefault) {
+		query.Targets = append(query.Targets, parser.Target{Expression: e})
+	}
+	p.clauses(query, func(q *queryPrinter, traced *tracedSelect) {
+		r, columns := p.insertTarget(q, s, len(rows[0]))
+		if r == nil {
+			return
+		}
+		values, separator := traced.targets, ", "
+		if len(rows) == 1 {
+			q.keyword("VALUES ", -indentClause, indentClause, 2)
+		} else {
+			q.text("VALUES ")
+			separator = ","
+		}
+		for i, row := range rows {
+			if i > 0 {
+				q.text(", ")
+			}
+			q.text("(")
+			for j, e := range row {
+				if j > 0 {
+					q.text(separator)
+				}
+				values = q.assignedValue(r, columns[j], e, values)
+			}
+			q.text(")")
+		}
+	})
+}
+
+func (p *routinePrinter) onConflict(c *parser.OnConflict, table parser.TableName, alias *parser.Alias) {
+	arbiter := &parser.Select{From: withTarget(table, alias, nil), Where: c.Predicate}
+	for _, e := range c.Elements {
+		if e.Expression != nil {
+			arbiter.Targets = append(arbiter.Targets, parser.Target{Expression: e.Expression})
+		}
+	}
+	p.clauses(arbiter, func(q *queryPrinter, s *tracedSelect) {
+		q.text(" ON CONFLICT")
+		expressions, separator := s.targets, "("
+		for _, e := range c.Elements {
+			q.text(separator)
+			if separator = ", "; e.Expression == nil {
+				q.text(p.columnName(q, q.trace.relations[arbiter.From[0]].relation, parser.InsertColumn{Name: e.Column}))
+				continue
+			}
+			q.parenthesized(expressions[0].value)
+			expressions = expressions[1:]
+		}
+		if len(c.Elements) > 0 {
+			q.text(")")
+		}
+		if q.condition(s.where); c.Constraint != "" {
+			q.text(" ON CONSTRAINT " + types.QuoteIdentifier(c.Constraint))
+		}
+	})
+	if !c.Update {
+		p.text = append(p.text, " DO NOTHING"...)
+		return
+	}
+	set := p.singleAssignments(c.Set)
+	from := withTarget(table, alias, withTarget(table, &parser.Alias{Name: "excluded"}, nil))
+	p.clauses(&parser.Select{Targets: assignedValues(set), From: from, Where: c.Where},
+		func(q *queryPrinter, s *tracedSelect) {
+			q.text(" DO UPDATE")
+			p.assignments(q, q.trace.relations[from[0]].relation, set, s.targets)
+			q.condition(s.where)
+		})
+}

@@ -1,0 +1,150 @@
+package pgcatalog
+
+import (
+	"cmp"
+	"slices"
+	"strings"
+
+	"github.com/cairndb/cairn/sql/catalog"
+	"github.com/cairndb/cairn/sql/catalog/systemtable"
+	"github.com/cairndb/cairn/sql/types"
+)
+
+// The OIDs of the languages. They are those of built-in objects, which pg_dump leaves out.
+const (
+	internalLanguage catalog.ID = 12
+	cLanguage        catalog.ID = 13
+	sqlLanguage      catalog.ID = 14
+	plpgsqlLanguage  catalog.ID = 13563
+)
+
+// The extension plpgsql, which every database has.
+const (
+	plpgsqlExtensionOID catalog.ID = 13559
+	plpgsqlVersion                 = "1.0"
+	plpgsqlComment                 = "PL/pgSQL procedural language"
+)
+
+var languageOIDs = map[catalog.Language]catalog.ID{
+	catalog.LanguageSQL: sqlLanguage, catalog.LanguagePLpgSQL: plpgsqlLanguage,
+	catalog.LanguageInternal: internalLanguage,
+}
+
+func languageRows(s *systemtable.Scan) error {
+	names := []string{"internal", "c", "sql", "plpgsql"}
+	for i, id := range []catalog.ID{internalLanguage, cLanguage, sqlLanguage, plpgsqlLanguage} {
+		s.Emit(systemtable.ID(id), types.String(names[i]), systemtable.ID(catalog.BootstrapSuperuserID),
+			types.Bool(id == plpgsqlLanguage), types.Bool(id == sqlLanguage || id == plpgsqlLanguage))
+	}
+	return nil
+}
+
+const procedureColumns = `oid proname pronamespace proowner prolang procost prorows provariadic prokind prosecdef
+	proleakproof proisstrict proretset provolatile proparallel pronargs pronargdefaults prorettype proargtypes
+	proallargtypes proargmodes proargnames proargdefaults prosrc prosqlbody proconfig proacl`
+
+var procedureKinds = map[types.Kind]byte{
+	types.ScalarFunction: 'f', types.SetFunction: 'f', types.AggregateFunction: 'a', types.WindowFunction: 'w',
+}
+
+func procedureRows(s *systemtable.Scan) error {
+	no, null := types.Bool(false), types.DNull
+	for _, f := range types.AllFunctions() {
+		if isDialectFunction(f.Name) {
+			continue
+		}
+		rows := 0.0
+		if f.Kind == types.SetFunction {
+			rows = catalog.DefaultRows
+		}
+		s.Emit(systemtable.OID(f.OID), types.String(f.Name), systemtable.ID(catalog.PgCatalogSchemaID),
+			systemtable.ID(catalog.BootstrapSuperuserID), systemtable.ID(internalLanguage), types.Float(1),
+			types.Float(rows), variadicElement(f), char(procedureKinds[f.Kind]), no, no, types.Bool(!f.CalledOnNull),
+			types.Bool(f.Kind == types.SetFunction), char(f.Volatility), char('s'), types.Int(int64(len(f.Args))),
+			types.Int(int64(len(f.Defaults))), systemtable.OID(f.Return.OID), argumentTypes(f), null, null,
+			textArray(f.ArgNames), null, types.String(f.Name), null, null, null)
+	}
+	all, err := s.Resolver.AllFunctions(s.Ctx)
+	if err != nil || len(all) == 0 {
+		return err
+	}
+	owners, err := roleIDs(s)
+	for i := 0; i < len(all) && err == nil; i++ {
+		err = emitRoutine(s, all[i], owners[all[i].Owner])
+	}
+	return err
+}
+
+// emitRoutine emits the row of pg_proc for a user-defined routine.
+func emitRoutine(s *systemtable.Scan, f *catalog.Function, owner catalog.ID) error {
+	o, err := f.Overload()
+	if err != nil {
+		return err
+	}
+	var names, defaults []string
+	var allTypes, modes []types.Datum
+	for _, p := range f.Parameters {
+		t, err := f.Type(p.Type)
+		if err != nil {
+			return err
+		}
+		allTypes, modes = append(allTypes, systemtable.OID(t.DeclaredOID())), append(modes, char(byte(p.Mode)))
+		if names = append(names, p.Name); p.Default != "" {
+			defaults = append(defaults, p.Default)
+		}
+	}
+	if strings.Join(names, "") == "" {
+		names = nil
+	}
+	typeList, modeList, body := types.DNull, types.DNull, types.DNull
+	if slices.ContainsFunc(f.Parameters, func(p catalog.Parameter) bool { return p.Mode != catalog.In }) {
+		typeList = types.ArrayOf(types.NewArray(types.OIDType, allTypes))
+		modeList = types.ArrayOf(types.NewArray(types.CharType, modes))
+	}
+	if f.Standard != nil {
+		body = types.String(strings.Join(f.Standard.Statements, ";"))
+	}
+	kind, rows := byte('f'), 0.0
+	if f.Form == catalog.ProcedureForm {
+		kind = 'p'
+	}
+	if f.ReturnsSet {
+		rows = float64(cmp.Or(f.Rows, catalog.DefaultRows))
+	}
+	s.Emit(systemtable.ID(f.ID), types.String(f.Name), systemtable.ID(f.Schema), systemtable.ID(owner),
+		systemtable.ID(languageOIDs[f.Language]), types.Float(float64(cmp.Or(f.Cost, f.Language.DefaultCost()))),
+		types.Float(rows), variadicElement(o), char(kind), types.Bool(f.SecurityDefiner), types.Bool(f.Leakproof),
+		types.Bool(f.Strict), types.Bool(f.ReturnsSet), char(f.Volatility), char(cmp.Or(f.Parallel, 'u')),
+		types.Int(int64(len(o.Args))), types.Int(int64(len(defaults))), systemtable.OID(o.Return.DeclaredOID()),
+		argumentTypes(o), typeList, modeList, textArray(names), systemtable.TextOrNull(strings.Join(defaults, ", ")),
+		types.String(f.Body), body, textArray(f.Settings), grantsOf(f))
+	return nil
+}
+
+func argumentTypes(f *types.Overload) types.Datum {
+	arguments := make([]types.OID, len(f.Args))
+	for i, t := range f.Args {
+		arguments[i] = t.DeclaredOID()
+	}
+	return systemtable.Integers(types.OIDVector, arguments)
+}
+
+// variadicElement returns pg_proc.provariadic, the type of the arguments that a variadic parameter collects.
+func variadicElement(f *types.Overload) types.Datum {
+	if !f.Variadic || len(f.Args) == 0 {
+		return types.Int(0)
+	}
+	return systemtable.OID(types.VariadicElement(f.Args[len(f.Args)-1]).DeclaredOID())
+}
+
+// textArray returns a text[], or NULL if there are no elements.
+func textArray(list []string) types.Datum {
+	if len(list) == 0 {
+		return types.DNull
+	}
+	elements := make([]types.Datum, len(list))
+	for i, text := range list {
+		elements[i] = types.String(text)
+	}
+	return types.ArrayOf(types.NewArray(types.Text, elements))
+}

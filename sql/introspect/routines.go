@@ -1,0 +1,242 @@
+package introspect
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/cairndb/cairn/sql/bind"
+	"github.com/cairndb/cairn/sql/catalog"
+	"github.com/cairndb/cairn/sql/parser"
+	"github.com/cairndb/cairn/sql/parser/postgres"
+	"github.com/cairndb/cairn/sql/types"
+)
+
+// RoutinesNamed implements types.ObjectFunctions.
+func (in *Inspector) RoutinesNamed(ctx context.Context, schema, name string) ([]*types.Overload, error) {
+	x := in.session.Catalog()
+	found, err := x.Functions(ctx, catalog.Name{Schema: schema, Object: name})
+	overloads := make([]*types.Overload, len(found))
+	for i := 0; i < len(found) && err == nil; i++ {
+		overloads[i], err = found[i].Overload()
+	}
+	return overloads, err
+}
+
+// routineName prints a user-defined routine as regprocedure does if signature is set, and otherwise as regproc does,
+// which qualifies a name that is overloaded.
+func (in *Inspector) routineName(ctx context.Context, oid types.OID, signature bool) (string, bool, error) {
+	x := in.session.Catalog()
+	f, err := in.userFunction(ctx, oid)
+	if err != nil || f == nil {
+		return "", false, err
+	}
+	if signature {
+		return catalog.ShownSignature(ctx, x, f), true, nil
+	}
+	found, err := x.Functions(ctx, catalog.Name{Object: f.Name})
+	if len(found) == 1 && found[0].ID == f.ID && len(types.Functions(f.Name)) == 0 {
+		return types.QuoteIdentifier(f.Name), true, nil
+	}
+	return catalog.QualifiedFunctionName(ctx, x, f), true, err
+}
+
+// routineDefinition implements the pg_get_function* functions for a user-defined routine.
+func (in *Inspector) routineDefinition(ctx context.Context, request types.DefinitionRequest) (string, bool, error) {
+	f, err := in.userFunction(ctx, request.Object)
+	if err != nil || f == nil {
+		return "", false, err
+	}
+	text, n := "", int(request.Column)
+	switch kind := request.Kind; {
+	case kind == types.FunctionDefinition:
+		text, err = in.createRoutine(ctx, f)
+	case kind == types.FunctionArguments, kind == types.FunctionIdentity:
+		text, err = in.routineParameters(ctx, f, kind == types.FunctionArguments)
+	case kind == types.FunctionResult && f.Form == catalog.FunctionForm:
+		text = in.routineResult(ctx, f)
+	case kind == types.FunctionBody && f.Standard != nil:
+		text, err = in.standardBody(ctx, f)
+	case kind == types.FunctionArgumentDefault && n >= 1 && n <= len(f.Parameters) && f.Parameters[n-1].Default != "":
+		text, err = in.deparsed(ctx, f.Parameters[n-1].Default, nil, false)
+	default:
+		return "", false, nil
+	}
+	return text, err == nil, err
+}
+
+// routineParameters prints the parameters of a routine as pg_get_function_arguments does.
+func (in *Inspector) routineParameters(ctx context.Context, f *catalog.Function, withDefaults bool) (string, error) {
+	modes := map[catalog.Mode]string{catalog.Out: "OUT ", catalog.InOut: "INOUT ", catalog.Variadic: "VARIADIC "}
+	if f.Form == catalog.ProcedureForm {
+		modes[catalog.In] = "IN " // Without any mode, DROP PROCEDURE would also match output parameters.
+	}
+	var parts []string
+	for _, p := range f.Parameters {
+		if p.Mode == catalog.TableColumn {
+			continue
+		}
+		text := modes[p.Mode]
+		if p.Name != "" {
+			text += types.QuoteIdentifier(p.Name) + " "
+		}
+		text += f.ShownTypeName(ctx, in.session.Catalog(), p.Type)
+		if p.Default != "" && withDefaults {
+			value, err := in.deparsed(ctx, p.Default, nil, false)
+			if err != nil {
+				return "", err
+			}
+			text += " DEFAULT " + value
+		}
+		parts = append(parts, text)
+	}
+	return strings.Join(parts, ", "), nil
+}
+
+// routineResult prints the result type of a function as pg_get_function_result does.
+func (in *Inspector) routineResult(ctx context.Context, f *catalog.Function) string {
+	x := in.session.Catalog()
+	var columns []string
+	for _, p := range f.Parameters {
+		if p.Mode == catalog.TableColumn {
+			columns = append(columns, types.QuoteIdentifier(p.Name)+" "+f.ShownTypeName(ctx, x, p.Type))
+		}
+	}
+	switch {
+	case columns != nil:
+		return "TABLE(" + strings.Join(columns, ", ") + ")"
+	case f.ReturnsSet:
+		return "SETOF " + f.ShownTypeName(ctx, x, f.Return)
+	}
+	return f.ShownTypeName(ctx, x, f.Return)
+}
+
+func (in *Inspector) standardBody(ctx context.Context, f *catalog.Function) (string, error) {
+	c, err := in.describingContext(ctx, in.session.Catalog()).InRoutine(f)
+	if err != nil {
+		return "", err
+	}
+	return bind.DeparseRoutineBody(c)
+}
+
+// createRoutine prints the CREATE OR REPLACE statement of a routine as pg_get_functiondef does.
+func (in *Inspector) createRoutine(ctx context.Context, f *catalog.Function) (string, error) {
+	parameters, err := in.routineParameters(ctx, f, true)
+	if err != nil {
+		return "", err
+	}
+	var b strings.Builder
+	fmt.Fprintf(&b, "CREATE OR REPLACE %s %s(%s)\n", strings.ToUpper(f.Form.String()),
+		catalog.QualifiedFunctionName(ctx, in.session.Catalog(), f), parameters)
+	if f.Form == catalog.FunctionForm {
+		fmt.Fprintf(&b, " RETURNS %s\n", in.routineResult(ctx, f))
+	}
+	fmt.Fprintf(&b, " LANGUAGE %s\n", f.Language)
+	if attributes := routineAttributes(f); attributes != "" {
+		b.WriteString(attributes + "\n")
+	}
+	for _, setting := range f.Settings {
+		name, value, _ := strings.Cut(setting, "=")
+		fmt.Fprintf(&b, " SET %s TO %s\n", types.QuoteIdentifier(name), settingLiterals(name, value))
+	}
+	if f.Standard != nil {
+		body, err := in.standardBody(ctx, f)
+		return b.String() + body + "\n", err
+	}
+	tag := "$" + f.Form.String()
+	for strings.Contains(f.Body, tag) {
+		tag += "x"
+	}
+	return b.String() + "AS " + tag + "$" + f.Body + tag + "$\n", nil
+}
+
+// routineAttributes prints the attributes that differ from their defaults, each after a space.
+func routineAttributes(f *catalog.Function) string {
+	text := map[byte]string{'i': " IMMUTABLE", 's': " STABLE"}[f.Volatility] +
+		map[byte]string{'s': " PARALLEL SAFE", 'r': " PARALLEL RESTRICTED"}[f.Parallel]
+	if f.Strict {
+		text += " STRICT"
+	}
+	if f.SecurityDefiner {
+		text += " SECURITY DEFINER"
+	}
+	if f.Leakproof {
+		text += " LEAKPROOF"
+	}
+	if usual := f.Language.DefaultCost(); cmp.Or(f.Cost, usual) != usual {
+		text += fmt.Sprintf(" COST %.6g", f.Cost)
+	}
+	if f.Rows != 0 && f.Rows != catalog.DefaultRows {
+		text += fmt.Sprintf(" ROWS %.6g", f.Rows)
+	}
+	return text
+}
+
+// nameListSettings are the settings whose value is a list of identifiers, which SET takes as separate literals.
+var nameListSettings = []string{
+	"search_path", "temp_tablespaces", "local_preload_libraries", "session_preload_libraries",
+}
+
+// settingLiterals prints the value of a setting for a SET clause.
+func settingLiterals(name, value string) string {
+	literal := func(s string) string { return "'" + strings.ReplaceAll(s, "'", "''") + "'" }
+	if !slices.Contains(nameListSettings, name) {
+		return literal(value)
+	}
+	var literals []string
+	quoted, start := false, 0
+	for i := 0; i <= len(value); i++ {
+		if i < len(value) && (value[i] != ',' || quoted) {
+			quoted = quoted != (value[i] == '"')
+			continue
+		}
+		item := strings.TrimSpace(value[start:i])
+		if len(item) >= 2 && item[0] == '"' {
+			item = strings.ReplaceAll(item[1:len(item)-1], `""`, `"`)
+		}
+		literals, start = append(literals, literal(item)), i+1
+	}
+	return strings.Join(literals, ", ")
+}
+
+// expressionList implements pg_get_expr for stored SQL that belongs to no table. That can be a list of expressions, as
+// in pg_proc.proargdefaults.
+func (in *Inspector) expressionList(ctx context.Context, stored string, pretty bool) (string, bool, error) {
+	var targets []parser.Target
+	if statements, err := postgres.ParseStored("SELECT " + stored); err == nil && len(statements) == 1 {
+		if s, ok := statements[0].AST.(*parser.Select); ok {
+			targets = s.Targets
+		}
+	}
+	if len(targets) < 2 {
+		text, err := in.deparsed(ctx, stored, nil, pretty)
+		return text, err == nil, err
+	}
+	c, texts := in.describingContext(ctx, in.session.Catalog()), make([]string, len(targets))
+	for i, t := range targets {
+		value, _, err := bind.TableExpression(c, nil, t.Expression, nil, "expressions")
+		if err != nil {
+			return "", false, err
+		}
+		texts[i] = bind.DeparseFor(c, value, nil, pretty)
+	}
+	return strings.Join(texts, ", "), true, nil
+}
+
+// RoutineUsesColumn implements catalog.SessionState.
+func (in *Inspector) RoutineUsesColumn(
+	ctx context.Context, f *catalog.Function, relation catalog.ID, column string,
+) (bool, error) {
+	// It takes no locks, so listing routines does not wait for schema changes.
+	frozen, err := in.session.Catalog().Freeze(ctx)
+	if err != nil {
+		return false, err
+	}
+	c, err := in.describingContext(ctx, frozen).InRoutine(f)
+	if err != nil {
+		return false, err
+	}
+	return bind.RoutineUsesColumn(c, relation, column)
+}
