@@ -237,8 +237,10 @@ func (p *queryPrinter) selectQuery(e *parser.Select, names []string, visible boo
 		p.err = pgerror.New(pgerror.Internal, "a query was not bound")
 		return
 	}
-	p.level += indentClause
-	p.text(" SELECT")
+	if p.level += indentClause; p.lines {
+		p.text(" ")
+	}
+	p.text("SELECT")
 	if e.Distinct {
 		p.text(" DISTINCT")
 	}

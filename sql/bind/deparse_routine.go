@@ -31,21 +31,32 @@ func DeparseRoutineBody(c *Context) (string, error) {
 		return "", err
 	}
 	p := &routinePrinter{c: c, style: deparser{session: c}}
-	if c.Routine.Standard.Return {
-		query := statements[0].(*parser.Select)
-		p.part(query, 0, func(q *queryPrinter) {
-			q.lines = false
-			q.text("RETURN ")
-			q.expression(q.trace.selects[query].targets[0].value, false)
-		})
+	body := c.Routine.Standard
+	if !body.Atomic {
+		p.returnStatement(statements[0].(*parser.Select), false)
 		return string(p.text), p.err
 	}
 	p.text = []byte("BEGIN ATOMIC\n")
-	for _, s := range statements {
-		p.statement(s)
+	for i, s := range statements {
+		if slices.Contains(body.Returns, i) {
+			p.returnStatement(s.(*parser.Select), true)
+		} else {
+			p.statement(s)
+		}
 		p.text = append(p.text, ";\n"...)
 	}
 	return string(p.text) + "END", p.err
+}
+
+// returnStatement prints the query SELECT x as RETURN x.
+func (p *routinePrinter) returnStatement(query *parser.Select, indented bool) {
+	p.part(query, statementIndent+indentClause, func(q *queryPrinter) {
+		if q.lines = indented; indented {
+			q.text(" ")
+		}
+		q.text("RETURN ")
+		q.expression(q.trace.selects[query].targets[0].value, false)
+	})
 }
 
 // RoutineUsesColumn reports whether a statement of the SQL-standard body of the routine c.Routine refers to a column of

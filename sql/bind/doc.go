@@ -26,7 +26,8 @@
 //	scalar.go, comparison.go              operators, CASE, casts, IN and BETWEEN
 //	composite.go, subquery.go             arrays, rows, subscripts and subqueries
 //	call.go, aggregate*.go, window.go     function calls
-//	sql_function.go                       inlining of functions written in SQL
+//	routine_call.go                       calls of user-defined functions and procedures
+//	routine_body.go, routine_inline.go    the bodies of SQL functions, and their inlining
 //	shared_operands.go                    operands that are used several times but evaluated once
 //	fold.go                               constant folding
 //	auto_parameters.go                    replacing literals by parameters for the plan cache

@@ -149,6 +149,11 @@ func (b *binder) asParameter(v plan.Scalar, t *types.T, at parser.Position) (pla
 	if err != nil || v.Type().DeclaredOID() == t.DeclaredOID() {
 		return converted, err
 	}
+	if converted.Type().Domain != 0 && t.Domain == 0 && b.asWritten {
+		// Show the conversion to the base type, which also keeps it when the text is bound again.
+		cast, _ := types.FindCast(converted.Type(), t, types.ImplicitCast)
+		converted = &plan.Cast{Input: converted, Cast: cast}
+	}
 	return b.asDomain(converted, t)
 }
 

@@ -38,7 +38,7 @@ func Clone[D Descriptor](d D) D {
 		n := *d
 		n.Parameters = slices.Clone(d.Parameters)
 		if s := d.Standard; s != nil {
-			n.Standard = &StandardBody{slices.Clone(s.Statements), s.Return, slices.Clone(s.DependsOn)}
+			n.Standard = &StandardBody{slices.Clone(s.Statements), s.Returns, s.Atomic, slices.Clone(s.DependsOn)}
 		}
 		c = &n
 	case *Table:

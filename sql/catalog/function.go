@@ -85,10 +85,12 @@ const DefaultRows = 1000
 // StandardBody is the body of a SQL routine that was written as RETURN or BEGIN ATOMIC. Like the query of a view, it is
 // bound when the routine is created, and stored with qualified names.
 type StandardBody struct {
-	// Statements are the statements in order. They refer to parameters by number. RETURN x is stored as SELECT x.
+	// Statements are the statements in order. They refer to parameters by number. RETURN x is stored as SELECT x,
+	// and Returns has the indexes of those statements.
 	Statements []string `json:"statements,omitempty"`
-	// Return is set if the body is a single RETURN, without BEGIN ATOMIC.
-	Return bool `json:"return,omitempty"`
+	Returns    []int    `json:"returns,omitempty"`
+	// Atomic is false if the body is a single RETURN, without BEGIN ATOMIC.
+	Atomic bool `json:"atomic,omitempty"`
 	// DependsOn lists the relations that the statements name.
 	DependsOn []ID `json:"dependsOn,omitempty"`
 }
@@ -312,4 +314,9 @@ func (f *Function) TypeName(s StoredType) string {
 		return "???"
 	}
 	return t.SignatureName()
+}
+
+// UndefinedFunction returns error 42883 for a function that does not exist.
+func UndefinedFunction(signature string) *pgerror.Error {
+	return pgerror.Newf(pgerror.UndefinedFunction, "function %s does not exist", signature)
 }

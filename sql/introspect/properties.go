@@ -4,6 +4,7 @@ import (
 	"context"
 
 	"github.com/cairndb/cairn/sql/catalog"
+	"github.com/cairndb/cairn/sql/catalog/pgcatalog"
 	"github.com/cairndb/cairn/sql/pgerror"
 	"github.com/cairndb/cairn/sql/types"
 )
@@ -77,6 +78,8 @@ func (in *Inspector) Comment(ctx context.Context, system string, object types.OI
 		} else if f != nil {
 			text = f.Comment
 		}
+	case "pg_extension":
+		text = pgcatalog.ExtensionComment(x.CurrentDatabase(), catalog.ID(object))
 	case "pg_operator":
 		if f, ok := types.OperatorByOID(object); ok {
 			text = f.Description

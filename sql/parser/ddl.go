@@ -278,10 +278,12 @@ type RoutineSetting struct {
 
 // StandardBody is the body of a SQL routine in the syntax of the SQL standard.
 type StandardBody struct {
-	// Statements are the statements of BEGIN ATOMIC. RETURN x is represented as SELECT x.
+	// Statements are the statements of BEGIN ATOMIC. RETURN x is represented as SELECT x, and Returns has the indexes of
+	// those statements.
 	Statements []Node
-	// Return is set if the body is a single RETURN, without BEGIN ATOMIC.
-	Return bool
+	Returns    []int
+	// Atomic is false if the body is a single RETURN, without BEGIN ATOMIC.
+	Atomic bool
 }
 
 // AlterFunction is ALTER FUNCTION, PROCEDURE or ROUTINE with a list of options.

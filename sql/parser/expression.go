@@ -26,6 +26,8 @@ type TypeName struct {
 	ArrayDepth int
 	SetOf      bool
 	Percent    bool // %TYPE
+	// HasMode is set for a type in the signature of a routine if any of its parameters is marked, such as with IN.
+	HasMode bool
 }
 
 // Constant is a literal.

@@ -235,7 +235,7 @@ func (env *Env) setStandardBody(ctx context.Context, f *catalog.Function, body *
 	if slices.ContainsFunc(c.ParameterTypes, (*types.T).IsPolymorphic) {
 		return invalidDefinition("SQL function with unquoted function body cannot have polymorphic arguments")
 	}
-	f.Standard = &catalog.StandardBody{Return: body.Return}
+	f.Standard = &catalog.StandardBody{Returns: body.Returns, Atomic: body.Atomic}
 	for _, s := range body.Statements {
 		if !bind.IsPlanned(s) {
 			return pgerror.Newf(pgerror.FeatureNotSupported, "%s is not yet supported in unquoted SQL function body",

@@ -70,9 +70,10 @@ func (env *Env) findUserFunction(ctx context.Context, n routineName) (*catalog.F
 	matches := func(list []catalog.Parameter) bool {
 		return slices.EqualFunc(list, wanted, func(p catalog.Parameter, t catalog.StoredType) bool { return p.Type == t })
 	}
-	// A procedure can also be identified by the types of all of its parameters, as in the SQL standard.
+	// If no mode is written, the types of all of its parameters also identify a procedure, as in the SQL standard.
+	byAll := n.kind != parser.ObjectFunction && len(n.parameters) > 0 && !n.parameters[0].HasMode
 	found = slices.DeleteFunc(found, func(f *catalog.Function) bool {
-		return !matches(f.Inputs()) && !(n.kind != parser.ObjectFunction && isOfKind(f, n.kind) && matches(f.Parameters))
+		return !matches(f.Inputs()) && !(byAll && isOfKind(f, n.kind) && matches(f.Parameters))
 	})
 	signature := display(n.name) + "(" + strings.Join(names, ", ") + ")"
 	switch {
@@ -156,7 +157,26 @@ func (env *Env) moveFunction(ctx context.Context, n routineName, name, schemaNam
 	} else if other != nil {
 		return pgerror.Newf(pgerror.DuplicateFunction, "function %s already exists in schema %q", f.Display(), schema.Name)
 	}
-	return env.catalog.Write(ctx, f)
+	if err := env.catalog.Write(ctx, f); err != nil || name == "" {
+		return err
+	}
+	return env.redescribeIndexes(ctx, f)
+}
+
+// redescribeIndexes updates the text by which errors show the index expressions that call a renamed function.
+func (env *Env) redescribeIndexes(ctx context.Context, f *catalog.Function) error {
+	for _, id := range f.Dependents {
+		d, err := env.catalog.RelationByID(ctx, id)
+		if t, ok := d.(*catalog.Table); ok && len(t.ComputedColumns()) > 0 {
+			err = env.catalog.Amend(ctx, id, func(n *catalog.Table) error {
+				return env.binder.describeIndexExpressions(ctx, n)
+			})
+		}
+		if err != nil {
+			return err
+		}
+	}
+	return nil
 }
 
 func (env *Env) dropFunctions(ctx context.Context, s *parser.Drop) error {

@@ -296,7 +296,9 @@ func arrayCast(c *BoundCast, from, to *T, context CastContext) *BoundCast {
 		return nil
 	}
 	c.Volatility, c.Context = element.Volatility, element.Context
-	if c.Relabel = element.Relabel; c.Relabel {
+	// An array records the type of its elements, which decides whether OIDs are printed as numbers or as names.
+	printsAlike := from.Elem.OID == to.Elem.OID || to.Elem.Family != IntFamily
+	if c.Relabel = element.Relabel && printsAlike; c.Relabel {
 		return c
 	}
 	c.eval = func(ctx *Context, d Datum) (Datum, error) {

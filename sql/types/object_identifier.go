@@ -31,6 +31,22 @@ func parseReg(ctx *Context, t *T, text string) (Datum, error) {
 	if len(text) > maxObjectNameBytes {
 		return DNull, pgerror.Newf(pgerror.ProgramLimitExceeded, "name of type %s is too long", t.SQLName)
 	}
+	d, err := objectNamed(ctx, t, text)
+	undefined := []string{pgerror.UndefinedTable, pgerror.UndefinedObject, pgerror.UndefinedFunction}
+	if err == nil || !slices.Contains(undefined, pgerror.Code(err)) {
+		return d, err
+	}
+	// As in PostgreSQL, a missing schema is reported in place of the object.
+	if dot := indexOutsideQuotes(text, '.'); dot > 0 && indexOutsideQuotes(text[dot+1:], '.') < 0 {
+		if _, missing := objectNamed(ctx, Regnamespace, text[:dot]); pgerror.Code(missing) == pgerror.InvalidSchemaName {
+			return DNull, missing
+		}
+	}
+	return DNull, err
+}
+
+// objectNamed resolves the name of an object for the input function of a reg* type.
+func objectNamed(ctx *Context, t *T, text string) (Datum, error) {
 	switch t.OID {
 	case RegtypeOID:
 		named, err := ParseTypeName(text)

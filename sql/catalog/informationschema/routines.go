@@ -53,8 +53,8 @@ func routinesRows(s *systemtable.Scan) error {
 		if err != nil {
 			return err
 		}
-		dataType, typeSchema := r.dataType(t)
-		result := []types.Datum{text(dataType), r.database, typeSchema, text(t.Name), text("0")}
+		dataType, typeSchema, typeName := r.parameterType(t)
+		result := []types.Datum{text(dataType), r.database, typeSchema, text(typeName), text("0")}
 		nullCall, body, security := yesOrNo(f.Strict), "EXTERNAL", "INVOKER"
 		if f.Form == catalog.ProcedureForm {
 			result, nullCall = slices.Repeat([]types.Datum{types.DNull}, len(result)), types.DNull
@@ -86,14 +86,24 @@ func parametersRows(s *systemtable.Scan) error {
 			if err != nil {
 				return err
 			}
-			dataType, typeSchema := r.dataType(t)
+			dataType, typeSchema, typeName := r.parameterType(t)
 			position := int64(i + 1)
 			s.Emit(r.database, r.schemas[f.Schema], specificName(f), types.Int(position), text(parameterModes[p.Mode]),
-				no, no, systemtable.TextOrNull(p.Name), text(dataType), r.database, typeSchema, text(t.Name),
+				no, no, systemtable.TextOrNull(p.Name), text(dataType), r.database, typeSchema, text(typeName),
 				number(position), r.forOwner(f, r.Readable(p.Default)))
 		}
 	}
 	return nil
+}
+
+// parameterType is dataType for a parameter or result, for which a domain is a user-defined type like any other. It also
+// returns the type's own name.
+func (r *reader) parameterType(t *types.T) (dataType string, schema types.Datum, name string) {
+	if domain := r.userTypes[t.Domain]; domain != nil {
+		return "USER-DEFINED", r.schemas[domain.Schema], domain.Name
+	}
+	dataType, schema = r.dataType(t)
+	return dataType, schema, t.Name
 }
 
 // routineNames returns the values of routineNameColumns.

@@ -41,12 +41,8 @@ func descriptionRows(s *systemtable.Scan) error {
 	for _, f := range functions {
 		row(f.ID, pgProcOID, 0, f.Comment)
 	}
-	comment, changed := s.Resolver.CurrentDatabase().ExtensionComments["plpgsql"]
-	if !changed {
-		comment = plpgsqlComment
-	}
-	row(plpgsqlExtensionOID, pgExtensionOID, 0, comment)
-	for _, e := range installedExtensions(s) {
+	row(plpgsqlExtensionOID, pgExtensionOID, 0, ExtensionComment(s.Resolver.CurrentDatabase(), plpgsqlExtensionOID))
+	for _, e := range installedExtensions(s.Resolver.CurrentDatabase()) {
 		row(extensionOID(e), pgExtensionOID, 0, e.Comment)
 	}
 	all, err := s.Resolver.Relations(s.Ctx)

@@ -252,8 +252,7 @@ func collationRows(s *systemtable.Scan) error {
 }
 
 // installedExtensions returns the extensions of the current database, with the comments that it has for them.
-func installedExtensions(s *systemtable.Scan) (installed []types.Extension) {
-	database := s.Resolver.CurrentDatabase()
+func installedExtensions(database *catalog.Database) (installed []types.Extension) {
 	for _, e := range types.Extensions {
 		if comment, ok := database.ExtensionComments[e.Name]; ok {
 			e.Comment = comment
@@ -263,6 +262,22 @@ func installedExtensions(s *systemtable.Scan) (installed []types.Extension) {
 		}
 	}
 	return installed
+}
+
+// ExtensionComment returns the comment on the extension with an OID, or "" if a database does not have that extension.
+func ExtensionComment(database *catalog.Database, oid catalog.ID) string {
+	for _, e := range installedExtensions(database) {
+		if extensionOID(e) == oid {
+			return e.Comment
+		}
+	}
+	if oid != plpgsqlExtensionOID {
+		return ""
+	}
+	if comment, changed := database.ExtensionComments["plpgsql"]; changed {
+		return comment
+	}
+	return plpgsqlComment
 }
 
 // extensionOID returns the OID that pg_extension shows for an installed extension. It lies outside the range of
@@ -276,7 +291,7 @@ func extensionRows(s *systemtable.Scan) error {
 	}
 	s.Emit(systemtable.ID(plpgsqlExtensionOID), types.String("plpgsql"), systemtable.ID(catalog.BootstrapSuperuserID),
 		systemtable.ID(catalog.PgCatalogSchemaID), types.Bool(false), types.String(plpgsqlVersion))
-	for _, e := range installedExtensions(s) {
+	for _, e := range installedExtensions(s.Resolver.CurrentDatabase()) {
 		s.Emit(systemtable.ID(extensionOID(e)), types.String(e.Name), systemtable.ID(catalog.BootstrapSuperuserID),
 			systemtable.ID(schema.ID), types.Bool(false), types.String(e.Version))
 	}

@@ -1,6 +1,7 @@
 package postgres
 
 import (
+	"slices"
 	"strings"
 
 	pg "github.com/pganalyze/pg_query_go/v6"
@@ -335,7 +336,14 @@ func (c *converter) parameterTypes(function *pg.Node) []*parser.TypeName {
 	if f == nil || f.ArgsUnspecified {
 		return nil
 	}
-	return append([]*parser.TypeName{}, c.typeNames(f.GetObjargs())...)
+	hasMode := slices.ContainsFunc(f.Objfuncargs, func(n *pg.Node) bool {
+		return n.GetFunctionParameter().GetMode() != pg.FunctionParameterMode_FUNC_PARAM_DEFAULT
+	})
+	list := append([]*parser.TypeName{}, c.typeNames(f.GetObjargs())...)
+	for _, t := range list {
+		t.HasMode = hasMode
+	}
+	return list
 }
 
 func (c *converter) grant(s *pg.GrantStmt) *parser.Grant {

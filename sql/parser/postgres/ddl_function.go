@@ -37,25 +37,22 @@ func (c *converter) standardBody(n *pg.Node) *parser.StandardBody {
 	// The parameters in the body are those of the routine, and not of the CREATE statement.
 	outer := c.parameters
 	defer func() { c.parameters = outer }()
-	statement := func(n *pg.Node) parser.Node {
-		r := n.GetReturnStmt()
-		if r == nil {
-			return c.statement(n)
+	out, statements := &parser.StandardBody{}, []*pg.Node{n}
+	if blocks := n.GetList(); blocks != nil {
+		out.Atomic, statements = true, nil
+		for _, block := range blocks.Items {
+			statements = append(statements, block.GetList().GetItems()...)
 		}
-		target := pg.MakeResTargetNodeWithVal(r.Returnval, -1)
-		return c.statement(&pg.Node{Node: &pg.Node_SelectStmt{SelectStmt: &pg.SelectStmt{
-			TargetList: []*pg.Node{target}, Op: pg.SetOperation_SETOP_NONE,
-			LimitOption: pg.LimitOption_LIMIT_OPTION_DEFAULT,
-		}}})
 	}
-	if n.GetReturnStmt() != nil {
-		return &parser.StandardBody{Statements: []parser.Node{statement(n)}, Return: true}
-	}
-	out := &parser.StandardBody{}
-	for _, block := range n.GetList().GetItems() {
-		for _, s := range block.GetList().GetItems() {
-			out.Statements = append(out.Statements, statement(s))
+	for i, s := range statements {
+		if r := s.GetReturnStmt(); r != nil {
+			out.Returns = append(out.Returns, i)
+			s = &pg.Node{Node: &pg.Node_SelectStmt{SelectStmt: &pg.SelectStmt{
+				TargetList: []*pg.Node{pg.MakeResTargetNodeWithVal(r.Returnval, -1)},
+				Op:         pg.SetOperation_SETOP_NONE, LimitOption: pg.LimitOption_LIMIT_OPTION_DEFAULT,
+			}}}
 		}
+		out.Statements = append(out.Statements, c.statement(s))
 	}
 	return out
 }

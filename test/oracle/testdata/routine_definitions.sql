@@ -64,7 +64,7 @@ CREATE OR REPLACE PROCEDURAL LANGUAGE plpgsql;
 SELECT extname, extversion, obj_description(oid, 'pg_extension') FROM pg_extension;
 -- Bodies in the syntax of the standard.
 CREATE SEQUENCE numbers;
-CREATE FUNCTION heavy(w numeric, int) RETURNS boolean RETURN w > $2 AND EXISTS (SELECT FROM part WHERE weight = w);
+CREATE FUNCTION heavy(w numeric, bound int) RETURNS boolean RETURN w > $2 AND EXISTS (SELECT FROM part WHERE weight = w);
 CREATE FUNCTION restock(n text) RETURNS SETOF int BEGIN ATOMIC INSERT INTO part VALUES (nextval('numbers'), n, DEFAULT); INSERT INTO part AS p (id, name) VALUES (7, 'a'), (8, 'b') ON CONFLICT (id) DO UPDATE SET name = excluded.name WHERE p.weight > 0; INSERT INTO part SELECT 9 ON CONFLICT DO NOTHING; DELETE FROM part USING part o WHERE part.id = o.id + 100; UPDATE part SET weight = weight + 1, name = 'c' WHERE name = n AND heavy(weight, 0) RETURNING id; END;
 CREATE PROCEDURE idle() BEGIN ATOMIC END;
 SELECT pg_get_function_sqlbody(oid) FROM own WHERE proname IN ('heavy', 'restock', 'idle') ORDER BY proname;

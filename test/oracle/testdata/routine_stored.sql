@@ -16,7 +16,7 @@ ALTER FUNCTION lib.norm RENAME TO "Normal";
 ALTER SCHEMA lib RENAME TO library;
 ALTER FUNCTION small SET SCHEMA library;
 CREATE FUNCTION small(n int) RETURNS boolean LANGUAGE sql AS 'SELECT false';
-SELECT definition FROM pg_views WHERE viewname = 'shown';
+SELECT pg_get_viewdef('shown'), definition LIKE '%library."Normal"(pad%' FROM pg_views WHERE viewname = 'shown';
 SELECT indexdef FROM pg_indexes WHERE indexname = 'word_norm';
 SELECT column_default, generation_expression FROM information_schema.columns WHERE table_name = 'word' ORDER BY ordinal_position;
 SELECT pg_get_constraintdef(oid) FROM pg_constraint WHERE conname IN ('word_id_check', 'little_check') ORDER BY 1;
@@ -24,7 +24,9 @@ SELECT qual FROM pg_policies;
 SELECT classid::regclass::text, count(*) FROM pg_depend WHERE refobjid = 'library.small'::regproc AND refclassid = 'pg_proc'::regclass GROUP BY 1 ORDER BY 1;
 -- Calls.
 INSERT INTO word (id, w, n) VALUES (1, 'One', 5), (2, DEFAULT, 6) RETURNING *;
+SET search_path = public, library;
 INSERT INTO word (id, w) VALUES (3, 'ONE');
+RESET search_path;
 INSERT INTO word (id) VALUES (100);
 INSERT INTO word (id, n) VALUES (4, 100);
 SELECT * FROM shown ORDER BY 1, 3;
