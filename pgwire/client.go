@@ -44,6 +44,9 @@ func (c *connection) chargeOutput() {
 	}
 }
 
+// Full implements sql.Client.
+func (c *connection) Full() bool { return c.writer.full() }
+
 // Flush implements sql.Client.
 func (c *connection) Flush() error { return c.writer.flushDuring(c.session.StatementContext()) }
 

@@ -213,6 +213,7 @@ func response(severity string, e *pgerror.Error) *pgproto3.ErrorResponse {
 		Severity: severity, SeverityUnlocalized: severity, Code: e.Code, Message: e.Message, Detail: e.Detail,
 		Hint: e.Hint, Position: e.Position, Where: e.Where, SchemaName: e.Schema, TableName: e.Table,
 		ColumnName: e.Column, DataTypeName: e.DataType, ConstraintName: e.Constraint,
+		InternalPosition: e.InternalPosition, InternalQuery: e.InternalQuery,
 	}
 	if e.Origin != nil {
 		r.Routine, r.File, r.Line = e.Origin.Routine, e.Origin.File, e.Origin.Line

@@ -23,6 +23,8 @@ type Client interface {
 	// Notice sends a NoticeResponse. severity is WARNING, NOTICE, INFO, LOG or DEBUG.
 	Notice(severity string, e *pgerror.Error)
 
+	// Full reports whether the buffered output has reached results_buffer_size.
+	Full() bool
 	// Flush sends the buffered output in the middle of a statement. The statement cannot be retried afterwards.
 	Flush() error
 

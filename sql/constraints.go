@@ -23,7 +23,7 @@ func (s *Session) checkDeferred(ctx context.Context, atEnd bool) error {
 
 // runSetConstraints runs SET CONSTRAINTS.
 func (s *Session) runSetConstraints(ctx context.Context, n *parser.SetConstraints) error {
-	if s.tx.state != inBlock && !s.tx.multiStatement {
+	if !s.tx.spansStatements() {
 		s.notice("WARNING",
 			pgerror.New(pgerror.NoActiveSQLTransaction, "SET CONSTRAINTS can only be used in transaction blocks"))
 	}

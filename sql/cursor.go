@@ -13,6 +13,7 @@ import (
 	"github.com/cairndb/cairn/sql/plan"
 	"github.com/cairndb/cairn/sql/types"
 	"github.com/cairndb/cairn/sql/vector"
+	"github.com/cairndb/cairn/txn"
 )
 
 // cursor is the state that FETCH and MOVE need in addition to that of the portal. It has the current position and, if
@@ -22,8 +23,11 @@ type cursor struct {
 	binary   bool
 	declared bool // the portal was created by DECLARE, not by Bind
 	noScroll bool // the cursor never moves backward
+	pinned   bool // the cursor belongs to a FOR loop, and CLOSE must not close it
 	keep     retention
-	rows     *exec.RowList // the retained rows, starting with the first; nil if there are none
+	skipped  int64         // the number of rows that were read before retention began
+	rowType  *types.T      // describes the rows for PL/pgSQL; set by its first FETCH
+	rows     *exec.RowList // the retained rows; nil if there are none
 	// newRows allocates the list in the rows field when the first row is retained. It may be nil if no more rows will
 	// be retained, because keep is keepNone or the query has ended.
 	newRows func([]*types.T) *exec.RowList
@@ -79,9 +83,19 @@ func (s *Session) runDeclare(
 	if err != nil {
 		return err
 	}
+	_, err = s.openCursor(ctx, n, p, c, executable, parameters, nil)
+	return err
+}
+
+// openCursor starts a cursor's query and registers its portal. p is the statement that contains the query, and view is
+// the query's read view, or nil for the transaction's current one.
+func (s *Session) openCursor(
+	ctx context.Context, n *parser.DeclareCursor, p *prepared, c *cachedPlan, executable *exec.Prepared,
+	parameters []types.Datum, view *txn.View,
+) (_ *portal, err error) {
 	q := &prepared{text: p.text, statement: parser.Statement{AST: n.Query, Text: p.statement.Text}}
 	if err := s.prepared.setPlan(q, c); err != nil {
-		return err
+		return nil, err
 	}
 	portal := s.portals.create(n.Name, q, parameters, nil)
 	noScroll := n.NoScroll || !n.Scroll && !c.plan.ReadOnly // A cursor that locks rows cannot move backward.
@@ -93,7 +107,7 @@ func (s *Session) runDeclare(
 	case noScroll:
 		portal.cursor.keep = keepNone
 	}
-	portal.executable = executable
+	portal.executable, portal.env.View = executable, view
 	if err = s.runExecutable(ctx, portal); err == nil {
 		portal.env.Resolver, err = s.tx.catalog.Freeze(ctx)
 	}
@@ -103,11 +117,11 @@ func (s *Session) runDeclare(
 	}
 	if err != nil {
 		_ = s.portals.stop(portal)
-		return err
+		return nil, err
 	}
 	s.tx.kv.PinSnapshot()
 	s.portals.byName[n.Name] = portal
-	return nil
+	return portal, nil
 }
 
 // checkCursorOptions refuses options that contradict each other or the query's locking clause.
@@ -191,15 +205,13 @@ func (p *portal) readRow(ctx context.Context) (_ []types.Datum, err error) {
 		return nil, err
 	}
 	if p.batch == nil {
-		b, err := p.query.Next(ctx)
-		if err != nil {
+		if err := p.nextBatch(ctx); err != nil {
 			return nil, err
 		}
-		if b == nil {
+		if p.batch == nil {
 			c.ended = true
 			return nil, nil
 		}
-		p.batch, p.next = b, 0
 	}
 	i := p.batch.Row(p.next)
 	row := make([]types.Datum, len(p.query.Columns))
@@ -249,10 +261,10 @@ func (p *portal) row(ctx context.Context, n int64) ([]types.Datum, error) {
 		return nil, nil
 	}
 	if n <= c.read {
-		if c.keep == keepNone || c.noScroll && n <= c.position {
+		if c.keep == keepNone || n <= c.skipped || c.noScroll && n <= c.position {
 			return nil, errForwardOnly()
 		}
-		return c.rows.Row(int(n - 1))
+		return c.rows.Row(int(n - 1 - c.skipped))
 	}
 	for {
 		row, err := p.readRow(ctx)
@@ -307,11 +319,8 @@ func (s *Session) runFetch(ctx context.Context, n *parser.Fetch, out *output) (C
 	if n.Move {
 		tag.Name = "MOVE"
 	}
-	p := s.portals.byName[n.Cursor]
-	if p == nil {
-		return tag, pgerror.Newf(pgerror.InvalidCursorName, "cursor \"%s\" does not exist", n.Cursor)
-	}
-	if err := s.makeCursor(ctx, p); err != nil {
+	p, err := s.findCursor(ctx, n.Cursor)
+	if err != nil {
 		return tag, err
 	}
 	// Only the simple query protocol describes the columns here, and only there does DECLARE BINARY select the binary
@@ -346,32 +355,40 @@ func (s *Session) runFetch(ctx context.Context, n *parser.Fetch, out *output) (C
 		}
 		return send()
 	}
-	var err error
-	switch n.Direction {
-	case parser.FetchForward:
-		tag.Rows, err = p.fetchRelative(ctx, n.Count, emit)
-	case parser.FetchBackward:
-		count := n.Count
-		if count != 0 {
-			count = -count
-		}
-		tag.Rows, err = p.fetchRelative(ctx, count, emit)
-	case parser.FetchAbsolute:
-		target := n.Count
-		if target < 0 {
-			if err = p.toEnd(ctx); err != nil {
-				return tag, err
-			}
-			target += p.cursor.read + 1
-		}
-		tag.Rows, err = p.fetchAt(ctx, max(target, 0), emit)
-	case parser.FetchRelative:
-		tag.Rows, err = p.fetchAt(ctx, max(p.cursor.position+n.Count, 0), emit)
-	}
-	if err != nil {
+	if tag.Rows, err = p.move(ctx, n, emit); err != nil {
 		return tag, err
 	}
 	return tag, send()
+}
+
+// findCursor returns the portal that FETCH or MOVE names, or error 34000.
+func (s *Session) findCursor(ctx context.Context, name string) (*portal, error) {
+	p := s.portals.byName[name]
+	if p == nil {
+		return nil, pgerror.Newf(pgerror.InvalidCursorName, "cursor \"%s\" does not exist", name)
+	}
+	return p, s.makeCursor(ctx, p)
+}
+
+// move moves a cursor as a FETCH or MOVE says, passes the rows to emit, and returns their number.
+func (p *portal) move(ctx context.Context, n *parser.Fetch, emit func([]types.Datum) error) (int64, error) {
+	switch n.Direction {
+	case parser.FetchForward:
+		return p.fetchRelative(ctx, n.Count, emit)
+	case parser.FetchBackward:
+		return p.fetchRelative(ctx, -n.Count, emit)
+	case parser.FetchAbsolute:
+		target := n.Count
+		if target < 0 {
+			if err := p.toEnd(ctx); err != nil {
+				return 0, err
+			}
+			target += p.cursor.read + 1
+		}
+		return p.fetchAt(ctx, max(target, 0), emit)
+	default:
+		return p.fetchAt(ctx, max(p.cursor.position+n.Count, 0), emit)
+	}
 }
 
 // fetchRelative implements FORWARD and BACKWARD. A count of 0 fetches the current row again.
@@ -423,6 +440,9 @@ func (ps *portalSet) currentKey(name string, table *catalog.Table) ([]types.Datu
 		return nil, pgerror.Unsupported("WHERE CURRENT OF a portal that was not made by DECLARE CURSOR")
 	}
 	c := p.prepared.cached
+	if c == nil {
+		return nil, pgerror.Newf(pgerror.InvalidCursorState, "cursor \"%s\" is not a SELECT query", name)
+	}
 	at := slices.IndexFunc(c.plan.Columns[len(p.columns):], func(c plan.ResultColumn) bool {
 		return c.Table == table.ID
 	})
@@ -458,12 +478,15 @@ func (s *Session) runCursor(ctx context.Context, p *portal, limit int64) (suspen
 // runCloseCursor runs CLOSE.
 func (ps *portalSet) runCloseCursor(n *parser.CloseCursor) (string, error) {
 	if n.Name == "" {
-		ps.closeIf(func(p *portal) bool { return !p.running })
+		ps.closeIf(func(p *portal) bool { return !p.running && (p.cursor == nil || !p.cursor.pinned) })
 		return "CLOSE CURSOR ALL", nil
 	}
 	p := ps.byName[n.Name]
 	if p == nil {
 		return "", pgerror.Newf(pgerror.InvalidCursorName, "cursor \"%s\" does not exist", n.Name)
+	}
+	if p.cursor != nil && p.cursor.pinned {
+		return "", pgerror.Newf(pgerror.InvalidCursorState, "cannot drop pinned portal \"%s\"", n.Name)
 	}
 	if p.running {
 		return "", pgerror.Newf(pgerror.InvalidCursorState, "cannot drop active portal \"%s\"", n.Name)

@@ -114,6 +114,7 @@ func (s *Session) schemaEnv(text string) *schemachange.Env {
 		Txn: s.tx.kv, Catalog: s.tx.catalog, Manager: s.server.config.Catalog, DB: s.server.config.DB,
 		Jobs: s.server.config.Jobs, Types: &s.types, Text: text, AutoCommit: s.tx.autoCommits(),
 		User: s.CurrentUser(), SessionUser: s.SessionUser(), Notice: s.notice,
+		Substitution: s.frame.substitution, Trigger: s.triggerOfStatement(),
 		SkipForeignKeyChecks: s.dialect.skipsForeignKeyChecks(),
 		Session: schemachange.Session{
 			Internal: s.internalQuery, InternalAs: s.internalQueryAs, ChangeSettings: s.changeDefaults,
@@ -125,11 +126,19 @@ func (s *Session) schemaEnv(text string) *schemachange.Env {
 	})
 }
 
-// refuseTablesInUse returns error 55006 if a schema change would alter a table that an open cursor or portal of the
-// session reads, or that has pending constraint checks.
+// refuseTablesInUse returns error 55006 if a schema change would alter a table that a running statement, an open cursor or a portal of the
+// session uses, or that has pending constraint checks.
 func (s *Session) refuseTablesInUse(ctx context.Context, n parser.Node) error {
 	read := s.callers.TriggerTables()
 	var plans []*plan.Plan
+	for _, p := range s.callers.Plans() {
+		for _, column := range p.Metadata {
+			if column.Source != nil && !slices.Contains(read, column.Source) {
+				read = append(read, column.Source)
+			}
+		}
+		read, plans = append(read, p.Written...), append(plans, p)
+	}
 	for _, p := range s.portals.byName {
 		// As in PostgreSQL, a query's portal uses its tables until it is closed, even after its last row.
 		if c := p.prepared.cached; c != nil && (p.query != nil || p.done && !p.held && !p.failed && c.plan.ReadOnly) {

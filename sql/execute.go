@@ -67,11 +67,13 @@ func (s *Session) startPortal(ctx context.Context, p *portal) error {
 
 // runExecutable starts p.executable as a statement of the transaction.
 func (s *Session) runExecutable(ctx context.Context, p *portal) error {
-	if err := s.tx.guardAgainstUncertainty(ctx, p); err != nil {
-		return err
+	if !s.tx.inRoutine {
+		if err := s.tx.guardAgainstUncertainty(ctx, p); err != nil {
+			return err
+		}
+		s.tx.statements++
+		s.dialect.beforeRun(p.prepared.cached.plan)
 	}
-	s.tx.statements++
-	s.dialect.beforeRun(p.prepared.cached.plan)
 	p.command = CommandTag{Name: tagNames[p.prepared.cached.plan.Tag], Counted: true}
 	if p.prepared.cached.plan.Tag == plan.TagInsert {
 		p.command.Name = "INSERT 0"
@@ -121,10 +123,9 @@ func (s *Session) startAnnounced(ctx context.Context, p *portal, announce func([
 		if err := p.open(ctx); err != nil {
 			return err
 		}
-		if p.batch, err = p.query.Next(ctx); err != nil {
+		if err := p.nextBatch(ctx); err != nil {
 			return err
 		}
-		p.next = 0
 	}
 	announce(p.columns)
 	return nil
@@ -144,22 +145,23 @@ func (s *Session) runPortal(ctx context.Context, p *portal, limit int64) (suspen
 		return false, err
 	}
 	if limit == 0 && !p.done && p.batch == nil && s.tx.mayRetryLockingRead(p) {
-		if err := p.query.ReadAhead(ctx, maxReadAhead); err != nil {
+		p.running = true
+		err := p.query.ReadAhead(ctx, maxReadAhead)
+		if p.running = false; err != nil {
 			return false, err
 		}
 	}
 	for !p.done {
 		if p.batch == nil {
-			if p.batch, err = p.query.Next(ctx); err != nil {
+			if err := p.nextBatch(ctx); err != nil {
 				return false, err
 			}
-			p.next = 0
 			if p.batch == nil {
 				p.done, p.affected = true, p.query.RowsAffected()
 				if err := s.dialect.afterRun(ctx, p); err != nil {
 					return false, err
 				}
-				if !p.prepared.cached.plan.ReadOnly {
+				if !p.prepared.cached.plan.ReadOnly && !s.tx.inRoutine {
 					if err := s.tx.removeUncertaintyIfNoWrites(ctx, p); err != nil {
 						return false, err
 					}
@@ -226,6 +228,7 @@ func (s *Session) fillEnv(e *exec.Env) {
 	e.RangeSpans, e.SplitKeys = config.RangeSpans, config.SplitKeys
 	e.BindExpression, e.Changed, e.ActAs = s.callbacks.bindExpression, s.callbacks.countChanges, s.callbacks.actAs
 	e.Callers, e.Replica, e.BindTriggerCondition = &s.callers, current.Replica, s.callbacks.bindCondition
+	e.TransitionTables = s.calls.transitionTables()
 	s.dialect.configureExecutor(e)
 }
 

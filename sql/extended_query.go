@@ -110,6 +110,9 @@ func (s *Session) describeUtility(
 		columns, query = explainColumns(n), n.Statement
 	case *parser.DeclareCursor:
 		query = n.Query
+	case *parser.CallProcedure:
+		err = s.ensurePlan(ctx, p)
+		return p.columns, p.parameters, err
 	default:
 		columns = s.indirectColumns(p)
 	}

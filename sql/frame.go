@@ -4,6 +4,7 @@ import (
 	"strconv"
 	"time"
 
+	"github.com/cairndb/cairn/sql/bind"
 	"github.com/cairndb/cairn/sql/parser/postgres"
 	"github.com/cairndb/cairn/sql/types"
 )
@@ -18,6 +19,10 @@ type statementFrame struct {
 	literals postgres.Literals
 	// acting is the role whose privileges currently apply in place of the user's, or "". See Session.actAs.
 	acting string
+	// definer is set if acting is the owner of a SECURITY DEFINER routine.
+	definer bool
+	// substitution holds the variables of a routine while one of its statements is being bound, and is nil otherwise.
+	substitution *bind.Substitution
 	// preparing is the time that Parse, Bind and Describe have taken since the last Execute or Sync. As in PostgreSQL,
 	// they share one statement_timeout with the Execute that follows.
 	preparing time.Duration

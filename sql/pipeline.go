@@ -86,7 +86,7 @@ func (s *Session) retryPipeline(ctx context.Context, err error, mark int64, rest
 	first := steps[0].begin
 	began := time.Now()
 	for attempt := 0; err != nil && txn.IsRetryable(err) && !isAmbiguous(err) && !s.tx.consumedInput &&
-		ctx.Err() == nil; attempt++ {
+		!s.tx.continued && ctx.Err() == nil; attempt++ {
 		if attempt == maxRetries || time.Since(began) > maxRetryTime || !s.client.Rewind(first) {
 			return err
 		}

@@ -26,6 +26,8 @@ import (
 type cachedPlan struct {
 	plan   *plan.Plan
 	tables []*catalog.Table
+	// call is set for a CALL statement, whose plan computes the procedure's arguments.
+	call *bind.ProcedureCall
 	// uses lists the tables that the plan writes or locks rows in.
 	uses []catalog.TableUse
 	// names is the name resolution context in which the plan was bound, and settings holds the values that the settings
@@ -118,6 +120,7 @@ func (s *Session) planContext(
 		StoredGrammar: postgres.StoredGrammar, BodyGrammar: schemachange.BodyGrammar,
 		ParseExpression: s.parseExpression, Rights: s.rightsOf, Disabled: s.settings.current.Disabled,
 		CurrentKey: s.portals.currentKey, Variable: s.dialect.variable, List: s.dialect.list,
+		Substitution: s.frame.substitution, Trigger: s.triggerOfStatement(),
 	}
 }
 
@@ -161,30 +164,53 @@ func (s *Session) buildParameterizedPlan(
 		n = declared.Query
 	}
 	analyzed := s.server.config.Catalog.StatisticsEpoch()
-	built, r, uses, err := s.tx.planAndLock(ctx, func(r catalog.Resolver) (*plan.Plan, error) {
+	var call *bind.ProcedureCall
+	built, r, uses, err := s.tx.planAndLock(ctx, func(r catalog.Resolver) (built *plan.Plan, err error) {
 		planning := s.planContext(ctx, r, text, parameters)
 		planning.AutoParameters, planning.Values, planning.Cursor = open, values, cursor
+		if statement, ok := n.(*parser.CallProcedure); ok {
+			call, built, err = planner.BuildCall(planning, statement.Call)
+			return built, err
+		}
 		return planner.Build(planning, n)
 	})
 	if err != nil {
 		return nil, err
 	}
-	c := &cachedPlan{plan: built, tables: r.tables, uses: uses, names: s.planNames()}
+	c := s.newCachedPlan(built)
+	c.tables, c.uses, c.call = r.tables, uses, call
 	c.statisticsEpoch.Store(analyzed)
 	// An auto-parameterized plan cannot use a partial index or an expression index whose match depends on a literal, as
 	// with WHERE status = 'open'. Queries on tables with such indexes are therefore planned with their actual literals.
 	c.needsLiterals = built.DependsOnLiterals ||
 		len(open) > 0 && built.Tag != plan.TagInsert &&
 			slices.ContainsFunc(r.tables, func(t *catalog.Table) bool { return len(t.ComputedColumns()) > 0 })
-	for _, name := range built.Settings {
-		c.settings = append(c.settings, s.settings.value(name))
-	}
 	if r.uncommitted {
 		copied := *built
 		copied.Epoch = 0
 		c.plan = &copied
 	}
 	return c, nil
+}
+
+// newCachedPlan records the session state on which a new plan depends.
+func (s *Session) newCachedPlan(built *plan.Plan) *cachedPlan {
+	c := &cachedPlan{plan: built, names: s.planNames()}
+	for _, name := range built.Settings {
+		c.settings = append(c.settings, s.settings.value(name))
+	}
+	return c
+}
+
+// resultColumns returns the columns that the client sees, or nil if the statement returns no rows.
+func (c *cachedPlan) resultColumns() (columns []plan.ResultColumn) {
+	if c.call == nil {
+		return resultColumns(c.plan)
+	}
+	for _, f := range c.call.Routine.Columns {
+		columns = append(columns, plan.ResultColumn{Name: f.Name, Type: f.Type})
+	}
+	return columns
 }
 
 func (s *Session) planNames() planNames {
@@ -259,7 +285,7 @@ func (s *Session) ensurePlan(ctx context.Context, p *prepared) error {
 	if err := s.openSchema(ctx); err != nil {
 		return err
 	}
-	if s.planIsValid(p.cached) {
+	if s.planIsValid(p.cached) && !p.discarded {
 		if ok, err := s.tx.catalog.LockStatementTables(ctx, p.cached.tables, p.cached.uses); ok || err != nil {
 			return err
 		}
@@ -304,19 +330,29 @@ const genericPlanThreshold = 5
 // generic plan is good enough.
 func (s *Session) customPlan(ctx context.Context, p *portal) (*exec.Prepared, error) {
 	c := p.prepared.cached
-	if !c.plan.ParameterSensitive || c.sameAsGeneric.Load() >= genericPlanThreshold {
+	if !c.wantsCustomPlan() {
 		return nil, nil
 	}
 	custom, err := s.planStatement(ctx, p.prepared, p.parameters)
-	if err != nil {
+	if err != nil || !s.differsFromGeneric(ctx, c, custom) {
 		return nil, err
 	}
-	if s.samePlan(ctx, c.plan, custom.plan) {
-		c.sameAsGeneric.Add(1)
-		return nil, nil
-	}
-	c.sameAsGeneric.Store(0)
 	return exec.Prepare(custom.plan)
+}
+
+// wantsCustomPlan reports whether planning for the values of the parameters may still give a better plan than c.
+func (c *cachedPlan) wantsCustomPlan() bool {
+	return c.plan.ParameterSensitive && c.sameAsGeneric.Load() < genericPlanThreshold
+}
+
+// differsFromGeneric compares a custom plan with the generic one, and records the outcome for wantsCustomPlan.
+func (s *Session) differsFromGeneric(ctx context.Context, generic, custom *cachedPlan) bool {
+	if s.samePlan(ctx, generic.plan, custom.plan) {
+		generic.sameAsGeneric.Add(1)
+		return false
+	}
+	generic.sameAsGeneric.Store(0)
+	return true
 }
 
 // samePlan reports whether two plans have the same EXPLAIN output. Plans that are too large to print count as

@@ -24,7 +24,9 @@ type portal struct {
 	executable *exec.Prepared
 	// shared is true if executable is the one cached in the prepared statement, which stays busy until this portal
 	// stops.
-	shared  bool
+	shared bool
+	// release, if set, returns executable to the nested statement that has lent it.
+	release func()
 	env     exec.Env
 	query   *exec.Query
 	started bool // the portal has taken its snapshot
@@ -37,7 +39,7 @@ type portal struct {
 	sent     int64 // rows returned by all runs
 	affected int64
 	command  CommandTag // without the row count
-	// running is set while the portal's utility statement runs, and failed once a run has ended in an error.
+	// running is set while the portal's statement runs, and failed once a run has ended in an error.
 	running, failed bool
 
 	// limited is set if the client fetches the rows in parts, with a row limit in Execute. optimistic is set if the
@@ -62,8 +64,19 @@ func (p *portal) open(ctx context.Context) error {
 	if p.opened || p.done {
 		return nil
 	}
-	p.opened = true
-	return p.query.Open(ctx)
+	p.opened, p.running = true, true
+	err := p.query.Open(ctx)
+	p.running = false
+	return err
+}
+
+// nextBatch reads the next batch of an open portal into p.batch, which is nil at the end. Meanwhile the portal is marked
+// as running, so that a function which the query calls can neither fetch from it nor close it.
+func (p *portal) nextBatch(ctx context.Context) (err error) {
+	p.running = true
+	p.batch, err = p.query.Next(ctx)
+	p.running, p.next = false, 0
+	return err
 }
 
 // tag returns the command tag of the last run. If the statement returns rows, the tag counts those of that run.
@@ -91,6 +104,8 @@ type portalSet struct {
 	byName map[string]*portal // "" is the unnamed portal
 	free   *portal            // the last unnamed portal, kept for reuse
 	serial int64              // the serial number of the latest portal
+	// unnamed is the number in the last name that was generated for a cursor of PL/pgSQL.
+	unnamed int64
 }
 
 // create returns a new portal, which is neither started nor registered under its name.
@@ -146,7 +161,10 @@ func (ps *portalSet) stop(p *portal) error {
 		p.prepared.busy = false
 		ps.statements.noteIdle(p.prepared, p.parameters)
 	}
-	p.shared, p.executable, p.batch = false, nil, nil
+	if p.release != nil {
+		p.release()
+	}
+	p.shared, p.executable, p.batch, p.release = false, nil, nil, nil
 	return err
 }
 

@@ -36,6 +36,7 @@ type prepared struct {
 	template *statementEntry
 
 	cached     *cachedPlan
+	discarded  bool           // DISCARD PLANS has run since cached was set
 	executable *exec.Prepared // the operators of cached
 	busy       bool           // a portal is using executable
 	// cursorPlan caches the plan for fetching the rows of a locking query in parts; see planAsCursor.
@@ -143,7 +144,7 @@ func (ps *preparedStatements) removeNamed() {
 // setPlan makes c the generic plan of p. It returns error 0A000 if the result columns differ from those that the client
 // was told.
 func (ps *preparedStatements) setPlan(p *prepared, c *cachedPlan) error {
-	columns := resultColumns(c.plan)
+	columns := c.resultColumns()
 	if p.described && !sameColumns(p.columns, columns) {
 		return errResultTypeChanged()
 	}
@@ -155,7 +156,7 @@ func (ps *preparedStatements) setPlan(p *prepared, c *cachedPlan) error {
 		p.executable = nil
 		p.busy = false
 	}
-	p.cached = c
+	p.cached, p.discarded = c, false
 	return nil
 }
 
@@ -204,8 +205,10 @@ func (ps *preparedStatements) trimIdle() {
 func (ps *preparedStatements) discardPlans() {
 	for _, p := range ps.byName {
 		if !p.busy {
-			p.cached, p.executable = nil, nil
+			p.executable, p.cursorPlan = nil, nil
 		}
+		// A portal may be running the statement, if DISCARD comes from a function, so its plan is only marked as stale.
+		p.discarded = true
 	}
 	clear(ps.simple)
 }

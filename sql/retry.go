@@ -28,7 +28,7 @@ func (s *Session) withTransactionRetry(ctx context.Context, fn func() error) err
 	for attempt := 0; ; attempt++ {
 		err := fn()
 		if err == nil || !alone || !txn.IsRetryable(err) || isAmbiguous(err) || s.tx.consumedInput ||
-			ctx.Err() != nil || s.deadlockPersists(err) {
+			s.tx.continued || ctx.Err() != nil || s.deadlockPersists(err) {
 			return err
 		}
 		if attempt == 0 {
@@ -95,9 +95,10 @@ func (s *Session) withStatementRetry(ctx context.Context, stop func(), run func(
 	mark, statements, advisory := s.client.Mark(), s.tx.statements, s.advisory.serial
 	before := s.tx.kv.Savepoint()
 	schema, constraints := s.tx.catalog.Savepoint(), s.tx.deferred.Savepoint()
+	settings, portals := s.settings.snapshot(), s.portals.serial
 	for attempt := 0; ; attempt++ {
 		err := run()
-		if err == nil || ctx.Err() != nil || attempt == maxStatementRetries || s.tx.consumedInput || s.tx.kv == nil ||
+		if err == nil || ctx.Err() != nil || attempt == maxStatementRetries || s.tx.kv == nil ||
 			!s.tx.kv.CanRestartStatement(err) || !s.client.Rewind(mark) {
 			return err
 		}
@@ -107,6 +108,10 @@ func (s *Session) withStatementRetry(ctx context.Context, stop func(), run func(
 		}
 		s.advisory.releaseSince(advisory, true)
 		s.tx.statements, s.tx.retried = statements, true
+		// The functions that the statement has called may have opened cursors and changed settings.
+		s.portals.closeIf(func(p *portal) bool { return p.serial > portals })
+		s.settings.restore(settings)
+		s.applySettings()
 		s.tx.kv.RestartStatement(before)
 		s.tx.catalog.RollbackTo(schema)
 		s.tx.deferred.RollbackTo(constraints)

@@ -2,33 +2,200 @@ package sql
 
 import (
 	"context"
+	"strings"
 
 	"github.com/cairndb/cairn/sql/catalog"
+	"github.com/cairndb/cairn/sql/exec"
 	"github.com/cairndb/cairn/sql/pgerror"
+	"github.com/cairndb/cairn/sql/plpgsql"
+	"github.com/cairndb/cairn/sql/settings"
 	"github.com/cairndb/cairn/sql/types"
 )
 
-// CallFunction implements types.RoutineFunctions.
-func (s *sessionFunctions) CallFunction(context.Context, *types.RoutineCall, []types.Datum) (types.Datum, error) {
-	return types.DNull, pgerror.Unsupported("calling a function that cannot be inlined")
+// This file calls user-defined routines. call_stack.go keeps the state of the calls in progress, routine_cache.go
+// compiles bodies, and nested.go runs the statements in them.
+
+// routineBody is the compiled body of a routine, for one combination of argument types.
+type routineBody interface {
+	// Call runs the body inside a routine frame. The result has the type that the call declares.
+	Call(ctx context.Context, in *plpgsql.Invocation) (types.Datum, error)
 }
 
-// CallSetFunction implements types.RoutineFunctions.
-func (s *sessionFunctions) CallSetFunction(
-	context.Context, *types.RoutineCall, []types.Datum,
-) (types.RowSource, error) {
-	return nil, pgerror.Unsupported("calling a function that cannot be inlined")
+// CallFunction implements types.RoutineFunctions.
+func (s *sessionFunctions) CallFunction(
+	ctx context.Context, call *types.RoutineCall, args []types.Datum,
+) (types.Datum, error) {
+	return s.callRoutine(ctx, call, plpgsql.Invocation{Arguments: args}, false)
 }
+
+// CallSetFunction implements types.RoutineFunctions. As in PL/pgSQL, the function runs to its end before the first row
+// is returned.
+func (s *sessionFunctions) CallSetFunction(
+	ctx context.Context, call *types.RoutineCall, args []types.Datum,
+) (types.RowSource, error) {
+	columns := []*types.T{call.Return}
+	if call.Columns != nil {
+		columns = make([]*types.T, len(call.Columns))
+		for i, c := range call.Columns {
+			columns[i] = c.Type
+		}
+	}
+	rows := &storedRows{list: s.newRowList(columns)}
+	one := make([]types.Datum, len(columns))
+	emit := func(d types.Datum) error {
+		rows.count++
+		if call.Columns != nil && !d.Null {
+			return rows.list.Append(d.Tuple().Elems)
+		}
+		for i := range one {
+			one[i] = d
+		}
+		return rows.list.Append(one)
+	}
+	if _, err := s.callRoutine(ctx, call, plpgsql.Invocation{Arguments: args, Emit: emit}, false); err != nil {
+		rows.Close()
+		return nil, err
+	}
+	return rows, nil
+}
+
+// storedRows is a types.RowSource over the rows that a set-returning function has returned.
+type storedRows struct {
+	list        *exec.RowList
+	next, count int
+}
+
+func (r *storedRows) Next() ([]types.Datum, bool, error) {
+	if r.next == r.count {
+		return nil, false, nil
+	}
+	row, err := r.list.Row(r.next)
+	r.next++
+	return row, err == nil, err
+}
+
+// Close implements types.RowCloser.
+func (r *storedRows) Close() { r.list.Close() }
 
 // CallTrigger implements types.RoutineFunctions.
-func (s *sessionFunctions) CallTrigger(context.Context, types.OID, *types.TriggerEvent) (types.Datum, error) {
-	return types.DNull, pgerror.Unsupported("calling a trigger function")
+func (s *sessionFunctions) CallTrigger(
+	ctx context.Context, function types.OID, event *types.TriggerEvent,
+) (types.Datum, error) {
+	call := types.RoutineCall{Function: function, Return: types.Trigger}
+	return s.callRoutine(ctx, &call, plpgsql.Invocation{Trigger: event}, false)
 }
 
-// checkFunctionBody implements schemachange.Session.CheckFunctionBody.
-func (s *Session) checkFunctionBody(ctx context.Context, f *catalog.Function) error {
-	if f.Language == catalog.LanguageSQL {
-		return s.checkSQLBody(ctx, f)
+// callRoutine runs a routine with its privileges and settings. mayCommit allows a procedure to end the transaction.
+func (s *Session) callRoutine(
+	ctx context.Context, call *types.RoutineCall, in plpgsql.Invocation, mayCommit bool,
+) (_ types.Datum, err error) {
+	s.ensureTxn()
+	r, err := s.routines.find(ctx, s, call.Function)
+	if err != nil {
+		return types.DNull, err
+	}
+	f := r.descriptor
+	if err := checkInvocation(f, &in); err != nil {
+		return types.DNull, err
+	}
+	if call.Columns != nil && !r.hasOutputs {
+		in.Expected = types.RecordOf(call.Columns)
+	}
+	if f.SecurityDefiner || len(f.Settings) > 0 {
+		leave, err := s.enterRoutineContext(ctx, f)
+		if err != nil {
+			return types.DNull, err
+		}
+		defer leave()
+		mayCommit = false
+	}
+	body, err := r.body(ctx, s, call, in.Trigger)
+	if err != nil {
+		return types.DNull, err
+	}
+	return s.runBody(ctx, body, routineFrame{readOnly: f.Volatility != 'v', mayCommit: mayCommit, invocation: in})
+}
+
+// checkInvocation refuses a call of a trigger function that does not come from a trigger.
+func checkInvocation(f *catalog.Function, in *plpgsql.Invocation) error {
+	if f.Return.OID == types.TriggerOID && in.Trigger == nil || f.Return.OID == types.EventTriggerOID && in.Event == "" {
+		return pgerror.New(pgerror.FeatureNotSupported, "trigger functions can only be called as triggers")
 	}
 	return nil
+}
+
+// runBody runs a body in a new routine frame.
+func (s *Session) runBody(ctx context.Context, body *compiledBody, frame routineFrame) (types.Datum, error) {
+	if err := s.calls.grow(body.stackBytes); err != nil {
+		return types.DNull, s.trace(err)
+	}
+	// The expression that made the call goes on after it, so its part of the evaluation context is restored.
+	reservation, position, substitution := s.types.Reservation, s.types.Call, s.frame.substitution
+	s.types.Reservation, s.frame.substitution = nil, nil
+	frame.callers = s.callers.Len()
+	top := s.calls.push(frame)
+	s.tx.inRoutine = true
+	result, err := body.Call(ctx, &top.invocation)
+	s.calls.pop()
+	s.tx.inRoutine = s.calls.depth > 0
+	s.types.Reservation, s.types.Call, s.frame.substitution = reservation, position, substitution
+	s.calls.shrink(body.stackBytes)
+	return result, err
+}
+
+// enterRoutineContext applies a routine's SECURITY DEFINER and SET clauses until leave is called.
+func (s *Session) enterRoutineContext(ctx context.Context, f *catalog.Function) (leave func(), _ error) {
+	acting, definer, before := s.frame.acting, s.frame.definer, s.settings.snapshot()
+	if f.SecurityDefiner {
+		s.frame.acting, s.frame.definer = f.Owner, true
+	}
+	var entered settingsSnapshot
+	leave = func() {
+		s.frame.acting, s.frame.definer = acting, definer
+		s.settings.leaveRoutine(f.Settings, before, entered)
+		s.applySettings()
+		s.applyNames()
+		s.refreshEnvironment()
+	}
+	for _, setting := range f.Settings {
+		name, value, _ := strings.Cut(setting, "=")
+		g, err := settings.FindForAssignment(name)
+		if err == nil {
+			_, err = s.assign(g, value, true)
+		}
+		if err == nil {
+			err = ctx.Err()
+		}
+		if err != nil {
+			entered = s.settings.snapshot()
+			leave()
+			return nil, err
+		}
+	}
+	entered = s.settings.snapshot()
+	s.applyNames()
+	s.refreshEnvironment()
+	return leave, nil
+}
+
+// leaveRoutine undoes a routine's SET clauses. The settings were before at the call, and entered once the clauses had
+// been applied. As in PostgreSQL, a plain SET inside the routine persists even if a clause names the same parameter.
+func (st *sessionSettings) leaveRoutine(clauses catalog.Settings, before, entered settingsSnapshot) {
+	if st.settingsSnapshot == entered {
+		st.restore(before)
+		return
+	}
+	for _, clause := range clauses {
+		names := []string{clause[:strings.IndexByte(clause, '=')]}
+		if names[0] == "role" {
+			names = append(names, "is_superuser")
+		}
+		for _, name := range names {
+			if g, err := settings.FindForAssignment(name); err == nil && st.nonLocal.Get(g) == before.nonLocal.Get(g) {
+				st.current = st.current.With(g, before.current.Get(g))
+			} else if err == nil {
+				st.current = st.current.With(g, st.nonLocal.Get(g))
+			}
+		}
+	}
 }

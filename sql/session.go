@@ -54,6 +54,9 @@ type Session struct {
 	callbacks execCallbacks
 	// callers are the running statements. A routine must call callers.Suspend before it uses the transaction.
 	callers exec.Callers
+	// calls are the routine calls in progress, and routines holds the compiled routines.
+	calls    callStack
+	routines routineCache
 }
 
 func newSession(server *Server, r ConnectRequest, client Client) *Session {
@@ -62,7 +65,7 @@ func newSession(server *Server, r ConnectRequest, client Client) *Session {
 	s.memory = exec.NewMemory(config.MaxSQLMemory/2, server.memory)
 	s.account = types.Account{Budget: s.memory, Allowance: sessionAllowance}
 
-	s.tx.account = &s.account
+	s.tx.account, s.calls.account, s.calls.rows.Types = &s.account, &s.account, &s.types
 	s.prepared = preparedStatements{
 		account: &s.account, portals: &s.portals, byName: map[string]*prepared{}, simple: map[string]cachedQuery{},
 	}
@@ -154,6 +157,7 @@ func (s *Session) beginRequest(text string) context.Context {
 func (s *Session) endRequest() {
 	s.frame.finish(&s.account)
 	s.prepared.trimIdle()
+	s.routines.trim()
 	s.types.Ctx = s.activity.endStatement(s.tx.state, s.types.StatementTime)
 }
 
@@ -173,11 +177,19 @@ func (s *Session) catchPanic(fn func() error) (err error) {
 	return fn()
 }
 
-// statementError converts a statement's error to the one that the client sees. If ctx was canceled, its cause says
-// whether that was due to a cancel request, a timeout or termination.
+// statementError converts a statement's error to the one that the client sees.
 func (s *Session) statementError(ctx context.Context, err error) *pgerror.Error {
-	if e, ok := errors.AsType[*pgerror.Error](err); ok && e.Code != pgerror.QueryCanceled {
+	e := causeOfFailure(ctx, err)
+	if e != context.Cause(ctx) {
 		s.describeBlockers(ctx, err, e)
+	}
+	return e
+}
+
+// causeOfFailure gives a statement's error its SQLSTATE. If ctx was canceled, its cause says whether that was due to a
+// cancel request, a timeout or termination.
+func causeOfFailure(ctx context.Context, err error) *pgerror.Error {
+	if e, ok := errors.AsType[*pgerror.Error](err); ok && (e.Code != pgerror.QueryCanceled || e.Traced) {
 		return e
 	}
 	if !isAmbiguous(err) && ctx.Err() != nil {
@@ -185,9 +197,7 @@ func (s *Session) statementError(ctx context.Context, err error) *pgerror.Error 
 			return e
 		}
 	}
-	e := clientError(err)
-	s.describeBlockers(ctx, err, e)
-	return e
+	return clientError(err)
 }
 
 // Fail reports a protocol error to the session. It fails the transaction, unless the dialect lets a transaction block
@@ -212,9 +222,23 @@ func (s *Session) failStatement(e *pgerror.Error) error {
 
 // notice sends a notice to the client, unless client_min_messages suppresses it.
 func (s *Session) notice(severity string, e *pgerror.Error) {
-	level := slices.Index(settings.MessageLevels, strings.ToLower(severity))
-	if severity != "INFO" && level >= 0 && level < s.settings.current.MinMessages {
+	if !s.wantsNotice(severity) {
 		return
 	}
+	if s.tx.inRoutine {
+		traced := *e
+		traced.Position = 0
+		traced.AddContext(s.calls.backtrace())
+		e = &traced
+	}
 	s.client.Notice(severity, e)
+}
+
+// wantsNotice reports whether client_min_messages lets messages of a severity pass.
+func (s *Session) wantsNotice(severity string) bool {
+	if severity == "DEBUG" {
+		severity = "DEBUG1"
+	}
+	level := slices.Index(settings.MessageLevels, strings.ToLower(severity))
+	return severity == "INFO" || level < 0 || level >= s.settings.current.MinMessages
 }

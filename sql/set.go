@@ -57,7 +57,7 @@ func (s *Session) runSet(n *parser.Set) (tag string, err error) {
 	if err != nil {
 		return "", err
 	}
-	if n.Local && s.tx.state != inBlock && !s.tx.multiStatement {
+	if n.Local && !s.tx.spansStatements() {
 		s.notice("WARNING",
 			pgerror.New(pgerror.NoActiveSQLTransaction, "SET LOCAL can only be used in transaction blocks"))
 	}
@@ -77,7 +77,7 @@ func (s *Session) runSetModes(ctx context.Context, n *parser.Set) error {
 		if s.dialect.deferModes(n.Modes) {
 			return nil
 		}
-		if s.tx.state != inBlock && !s.tx.multiStatement {
+		if !s.tx.spansStatements() {
 			s.notice("WARNING",
 				pgerror.New(pgerror.NoActiveSQLTransaction, "SET TRANSACTION can only be used in transaction blocks"))
 			// Despite the warning, the modes apply to the rest of the implicit transaction, that is, to any statements
@@ -157,6 +157,10 @@ func (s *Session) assign(g *settings.Parameter, text string, local bool) (string
 func (s *Session) setRole(
 	ctx context.Context, x *catalog.Transaction, g *settings.Parameter, name string, local bool,
 ) error {
+	if s.frame.definer {
+		return pgerror.Newf(pgerror.InsufficientPrivilege,
+			"cannot set parameter \"%s\" within security-definer function", g.Name)
+	}
 	if s.frame.acting != "" {
 		return pgerror.Newf(pgerror.InsufficientPrivilege,
 			"cannot set parameter \"%s\" within security-restricted operation", g.Name)
@@ -314,6 +318,7 @@ func (s *Session) runDiscard(ctx context.Context, target string) (string, error)
 		return "DISCARD ALL", s.discardTemporary(ctx)
 	case "plans":
 		s.prepared.discardPlans()
+		s.routines.reset()
 		return "DISCARD PLANS", nil
 	case "sequences":
 		s.sequences.Discard()

@@ -44,6 +44,11 @@ type transaction struct {
 	statements int
 	// consumedInput is set once the transaction has read COPY data from the client, which makes a retry impossible.
 	consumedInput bool
+	// continued is set if a procedure has begun the transaction with COMMIT or ROLLBACK. It cannot be retried, because
+	// that would repeat the whole CALL.
+	continued bool
+	// inRoutine is set while a routine runs.
+	inRoutine bool
 	// retried is set if the transaction or one of its statements has been retried.
 	retried bool
 	// ranDDL is set if the transaction has run a schema change.
@@ -92,12 +97,18 @@ func (tx *transaction) init(before settingsSnapshot) {
 	tx.settingsBefore = before
 	tx.statements, tx.consumedInput, tx.ranDDL, tx.multiStatement, tx.xid = 0, false, false, false, 0
 	tx.asOf, tx.pipeline, tx.pipelined, tx.moreFollows = hlc.Timestamp{}, pipeline{}, false, false
-	tx.changed, tx.retried, tx.imported = tx.changed[:0], false, hlc.Timestamp{}
+	tx.changed, tx.retried, tx.imported, tx.continued = tx.changed[:0], false, hlc.Timestamp{}, false
 }
 
 // autoCommits reports whether the running statement is the only one of an implicit transaction.
 func (tx *transaction) autoCommits() bool {
-	return tx.state == implicit && !tx.multiStatement && !tx.pipelined && !tx.moreFollows
+	return tx.state == implicit && !tx.multiStatement && !tx.pipelined && !tx.moreFollows && !tx.inRoutine
+}
+
+// spansStatements reports whether further statements can follow the running one in its transaction, so that a statement
+// such as SET LOCAL makes sense.
+func (tx *transaction) spansStatements() bool {
+	return tx.state == inBlock || tx.multiStatement || tx.inRoutine
 }
 
 // ensureTxn begins the KV transaction and its view of the catalog, unless they exist. Outside a block it starts an
@@ -329,7 +340,7 @@ func (s *Session) runEnd(ctx context.Context, t *parser.Transaction) (string, er
 
 // requireBlock returns error 25P01 outside a transaction block.
 func (tx *transaction) requireBlock(what string) error {
-	if tx.state != inBlock && tx.state != failedBlock && !tx.multiStatement {
+	if !tx.spansStatements() && tx.state != failedBlock {
 		return pgerror.Newf(pgerror.NoActiveSQLTransaction, "%s can only be used in transaction blocks", what)
 	}
 	return nil
@@ -342,6 +353,8 @@ func (tx *transaction) forbidBlock(what string) error {
 	switch {
 	case tx.state == inBlock || tx.multiStatement:
 		return pgerror.Newf(pgerror.ActiveSQLTransaction, "%s cannot run inside a transaction block", what)
+	case tx.inRoutine:
+		return pgerror.Newf(pgerror.ActiveSQLTransaction, "%s cannot be executed from a function", what)
 	case tx.pipelined:
 		return pgerror.Newf(pgerror.ActiveSQLTransaction, "%s cannot be executed within a pipeline", what)
 	}

@@ -70,9 +70,9 @@ func (s *Session) runUtility(
 		}
 		return named("", pgerror.Unsupported(strings.ToUpper(n.Kind)))
 	case *parser.Do:
-		return named("", pgerror.Unsupported("DO"))
+		return named("DO", s.runDo(ctx, n, p))
 	case *parser.CallProcedure:
-		return named("", pgerror.Unsupported("CALL"))
+		return named("CALL", s.runCall(ctx, p, parameters, out))
 	case *parser.SetConstraints:
 		return named("SET CONSTRAINTS", s.runSetConstraints(ctx, n))
 	default:
@@ -166,7 +166,7 @@ func (o *output) reset() {
 
 // columns sends a RowDescription, if the protocol requires one.
 func (o *output) columns(columns []plan.ResultColumn) {
-	if o.describe {
+	if o.storedColumns = columns; o.describe {
 		o.session.client.Columns(columns, nil)
 	}
 }

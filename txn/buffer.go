@@ -38,6 +38,7 @@ func (k *bufferedKey) at(sequence int32) (bufferedValue, bool) {
 type writeBuffer struct {
 	keys      *btree.BTreeG[*bufferedKey] // nil until the first write
 	sizeBytes int
+	newest    int32          // no write has a higher sequence number
 	hint      btree.PathHint // speeds up searches, because a batch's keys are adjacent and ordered
 }
 
@@ -63,6 +64,7 @@ func (b *writeBuffer) put(key, value []byte, sequence, keepUpTo int32, weak bool
 		b.keys = btree.NewBTreeGOptions(func(a, b *bufferedKey) bool { return bytes.Compare(a.key, b.key) < 0 },
 			btree.Options{NoLocks: true, Degree: 16})
 	}
+	b.newest = max(b.newest, sequence)
 	k := b.get(key)
 	if k == nil {
 		k = &bufferedKey{key: key, weak: weak}
@@ -84,9 +86,10 @@ func (b *writeBuffer) put(key, value []byte, sequence, keepUpTo int32, weak bool
 
 // rollback discards all writes after a sequence number.
 func (b *writeBuffer) rollback(sequence int32) {
-	if b.empty() {
+	if b.empty() || b.newest <= sequence {
 		return
 	}
+	b.newest = sequence
 	var gone []*bufferedKey
 	b.keys.Scan(func(k *bufferedKey) bool {
 		n := len(k.versions)

@@ -45,7 +45,9 @@ func (t *Txn) MarkLocks() LockMark {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	t.lockLog.on = true
-	t.sequence++ // Earlier locks must have lower sequence numbers.
+	if t.sequence <= maxSequence {
+		t.sequence++ // Earlier locks must have lower sequence numbers.
+	}
 	return LockMark{sequence: t.sequence, epoch: t.txn.Epoch, id: t.txn.ID}
 }
 

@@ -154,6 +154,8 @@ func (t *Txn) usableLocked() error {
 		return errEnded
 	case t.committing:
 		return errCommitting
+	case t.sequence > maxSequence:
+		return errTooManyWrites
 	default:
 		return nil
 	}
@@ -333,3 +335,8 @@ func IsRetryable(err error) bool {
 	return errors.As(err, new(*kvpb.TransactionRetryError)) || errors.As(err, new(*kvpb.TransactionAbortedError)) ||
 		errors.As(err, new(*kvpb.UncertaintyError)) || errors.As(err, new(*kvpb.WriteTooOldError))
 }
+
+// maxSequence bounds the sequence numbers of a transaction, with room for the batch that passes it.
+const maxSequence = 1<<31 - 1<<26
+
+var errTooManyWrites = &kvpb.RequestError{Message: "a transaction cannot have more than 2 billion writes and savepoints"}

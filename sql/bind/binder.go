@@ -45,6 +45,8 @@ type binder struct {
 	routines        routineCalls
 	// asWritten disables constant folding and other simplifications, so that the result can be deparsed.
 	asWritten bool
+	// castsThroughText is set while the value of a PL/pgSQL assignment is converted. See castThroughText.
+	castsThroughText bool
 	// nesting counts the subqueries, outer joins, INTERSECTs and EXCEPTs around the node that is being bound, to detect
 	// illegal references to a recursive CTE.
 	nesting nesting

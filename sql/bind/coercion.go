@@ -117,6 +117,9 @@ func (b *binder) coerce(
 		return s, true, nil
 	}
 	cast, found := types.FindCast(from, to, context)
+	if !found && b.castsThroughText && context == types.AssignmentCast {
+		return castThroughText(s, to), true, nil
+	}
 	if !found {
 		return nil, false, nil
 	}

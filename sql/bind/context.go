@@ -59,6 +59,8 @@ type Context struct {
 	BodyGrammar func(*catalog.Function) parser.Grammar
 	// Trigger is set for a statement of a trigger function, which can read the event's transition tables.
 	Trigger *types.TriggerEvent
+	// Substitution is set for a statement of a routine, and is nil otherwise.
+	Substitution *Substitution
 	// Definition is true if the query defines a view or a new table, so that no client sees its result.
 	Definition bool
 }

@@ -30,7 +30,7 @@ func (b *binder) scalarNode(s *scope, e parser.Expression) (plan.Scalar, error) 
 	case *parser.Constant:
 		return b.constant(x)
 	case *parser.ColumnReference:
-		return b.columnOrParameter(s, x)
+		return b.columnOrVariable(s, x)
 	case *parser.Parameter:
 		return b.parameter(x)
 	case *parser.Binary:
@@ -181,6 +181,9 @@ func (b *binder) constant(k *parser.Constant) (plan.Scalar, error) {
 }
 
 func (b *binder) parameter(p *parser.Parameter) (plan.Scalar, error) {
+	if sub := b.substitution(); sub != nil {
+		return b.numberedVariable(sub, p)
+	}
 	if b.body != nil && p.Number >= 1 && p.Number <= len(b.body.arguments) {
 		return b.body.arguments[p.Number-1], nil
 	}

@@ -140,7 +140,10 @@ func (q *selectBinder) bindTargets() error {
 // targetColumns binds an item of a select list or RETURNING. A star expands to several columns.
 func (b *binder) targetColumns(s *scope, t *parser.Target) ([]queryColumn, error) {
 	if r, ok := t.Expression.(*parser.ColumnReference); ok && r.Star {
-		columns, _, err := b.star(s, r)
+		columns, isVariable, err := b.starOfVariable(s, r)
+		if !isVariable {
+			columns, _, err = b.star(s, r)
+		}
 		b.Charge(int64(len(columns)) * plan.ScalarBytes)
 		return columns, err
 	}

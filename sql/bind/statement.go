@@ -103,6 +103,9 @@ func (b *binder) statement(statement parser.Node) (plan.Logical, error) {
 		if err == nil && hasDeclaredTypes(s) && !b.c.Definition {
 			err = b.presentResult(q)
 		}
+		if sub := b.c.Substitution; err == nil && sub != nil && sub.Result != nil {
+			err = b.assignedResult(q)
+		}
 	default:
 		return plan.Logical{}, pgerror.Unsupported("planning this kind of statement")
 	}

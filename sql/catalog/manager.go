@@ -37,6 +37,9 @@ type Config struct {
 // Its locks are acquired in this order: the refreshing channel, mu, activeMu, Transaction.mu. Only refreshing, which
 // allows one refresh of the cache at a time, is held across I/O.
 type Manager struct {
+	// changeSerial numbers the uncommitted schema changes of all transactions. See SchemaVersion.
+	changeSerial atomic.Uint64
+
 	config      Config
 	incarnation string
 	ctx         context.Context // canceled by Close

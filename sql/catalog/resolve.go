@@ -137,6 +137,18 @@ func (x *Transaction) Epoch() uint64 {
 	return x.manager.current.Load().epoch
 }
 
+// SchemaVersion identifies the schema that a transaction sees, including its own changes. Two transactions of a node
+// that have equal versions see the same schema.
+type SchemaVersion struct {
+	epoch, change uint64
+	private       bool
+}
+
+// SchemaVersion returns the version of x's schema. Unlike Epoch, it stays useful after x has changed the schema.
+func (x *Transaction) SchemaVersion() SchemaVersion {
+	return SchemaVersion{epoch: x.base().epoch, change: x.changes.serial, private: x.private != nil}
+}
+
 // CurrentDatabase implements Resolver.
 func (x *Transaction) CurrentDatabase() *Database {
 	d, _ := x.peek(x.named(nameKey{0, databaseNames, x.names.Database})).(*Database)

@@ -101,6 +101,8 @@ type Savepoint struct {
 	onCommit, beforeCommit int
 	amendments             []amendment
 	nameChanges            []nameChange
+	// serial identifies the latest change among all that the node has made, or is 0 if there is none.
+	serial uint64
 }
 
 var _ Resolver = (*Transaction)(nil)

@@ -349,6 +349,7 @@ func (x *Transaction) TypeSet() *TypeSet {
 // setDescriptor records the transaction's own version of a descriptor, or that it has dropped it if d is nil.
 func (x *Transaction) setDescriptor(id ID, d Descriptor) {
 	x.changes.descriptors[id], x.path = d, nil
+	x.changes.serial = x.manager.changeSerial.Add(1)
 	if set := x.types.set; set != nil && set.isChangedBy(id, d) {
 		x.types = transactionTypes{}
 	}

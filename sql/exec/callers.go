@@ -1,11 +1,12 @@
 package exec
 
 import (
-	"slices"
 	"context"
+	"slices"
 
 	"github.com/cairndb/cairn/sql/catalog"
 	"github.com/cairndb/cairn/sql/plan"
+	"github.com/cairndb/cairn/txn"
 )
 
 // Callers is the stack of a session's executions that are inside a call of Query.Open or Query.Next. While a routine or
@@ -58,6 +59,17 @@ func (c *Callers) TriggerTables() []*catalog.Table {
 		}
 	}
 	return tables
+}
+
+// Len returns the number of waiting executions.
+func (c *Callers) Len() int { return len(c.stack) }
+
+// View returns the read view of execution i, counted from the outermost.
+func (c *Callers) View(i int) txn.View { return c.stack[i].rt.view }
+
+// Failed reports whether Suspend has failed for one of the executions.
+func (c *Callers) Failed() bool {
+	return slices.ContainsFunc(c.stack, func(p *Prepared) bool { return p.rt.failure != nil })
 }
 
 // enter pushes an execution, and leave pops it. The receiver is nil if there is no session.

@@ -33,6 +33,8 @@ type Env struct {
 	// Isolation is the transaction's isolation level. Below Serializable, constraint checks read the latest committed
 	// data, and rows are locked before they are written.
 	Isolation kvpb.Isolation
+	// View, if set, is the read view of the execution in place of the transaction's current one.
+	View *txn.View
 	// Parameters are the values of $1, $2, …, which must have the plan's parameter types.
 	Parameters []types.Datum
 	// Input supplies the batches of plan.Input. It returns nil at the end.

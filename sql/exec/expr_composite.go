@@ -98,9 +98,18 @@ func fieldOf(e *plan.Field) types.EvalFunc {
 	}
 }
 
-// subscript compiles array[…]. The arguments are the array, followed by the lower bound (for slices) and the upper
-// bound of each subscript.
+// subscript compiles array[…].
 func (b *builder) subscript(e *plan.Subscript, s schema) (scalar, error) {
+	arguments, compute := subscriptOf(e)
+	compiled, err := b.scalars(arguments, s)
+	return &perRow{
+		rt: b.rt, t: e.T, arguments: compiled, strict: true, bounded: b.canRetryRowByRow, compute: compute,
+	}, err
+}
+
+// subscriptOf returns array[…] as a strict function and its arguments. These are the array, followed by the lower bound
+// (for slices) and the upper bound of each subscript.
+func subscriptOf(e *plan.Subscript) ([]plan.Scalar, types.EvalFunc) {
 	arguments := []plan.Scalar{e.Array}
 	var has []bool // whether each bound is present
 	for _, x := range e.Indexes {
@@ -111,13 +120,10 @@ func (b *builder) subscript(e *plan.Subscript, s schema) (scalar, error) {
 			}
 		}
 	}
-	compiled, err := b.scalars(arguments, s)
-	if err != nil {
-		return nil, err
-	}
-	compute := func(_ *types.Context, args []types.Datum) (types.Datum, error) {
+	return arguments, func(_ *types.Context, args []types.Datum) (types.Datum, error) {
 		array := args[0].Array()
-		bounds := make([]int64, len(has))
+		var space [2 * types.MaxDimensions]int64
+		bounds := space[:len(has)]
 		next := 1
 		for i := range has {
 			if has[i] {
@@ -130,9 +136,6 @@ func (b *builder) subscript(e *plan.Subscript, s schema) (scalar, error) {
 		}
 		return elementOf(array, bounds, has), nil
 	}
-	return &perRow{
-		rt: b.rt, t: e.T, arguments: compiled, strict: true, bounded: b.canRetryRowByRow, compute: compute,
-	}, nil
 }
 
 // elementOf returns an array element, or NULL if the subscripts are out of range. bounds has a lower and an upper slot

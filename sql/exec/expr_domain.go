@@ -95,7 +95,7 @@ func (d *domainValue) eval(b *vector.Batch, r rows) (*vector.Vector, error) {
 	if d.notNull {
 		for n := range r.n {
 			if v.Null(r.at(n)) {
-				return nil, pgerror.Newf(pgerror.NotNullViolation, "domain %s does not allow null values", d.t.String())
+				return nil, errNullInDomain(d.t)
 			}
 		}
 	}
@@ -107,12 +107,20 @@ func (d *domainValue) eval(b *vector.Batch, r rows) (*vector.Vector, error) {
 		}
 		for n := range r.n {
 			if i := r.at(n); !holds.Null(i) && holds.Ints[i] == 0 {
-				e := pgerror.Newf(pgerror.CheckViolation, "value for domain %s violates check constraint %q",
-					d.t.String(), d.names[k])
-				e.Constraint = d.names[k]
-				return nil, e
+				return nil, errDomainCheck(d.t, d.names[k])
 			}
 		}
 	}
 	return v, nil
+}
+
+func errNullInDomain(domain *types.T) error {
+	return pgerror.Newf(pgerror.NotNullViolation, "domain %s does not allow null values", domain.String())
+}
+
+func errDomainCheck(domain *types.T, constraint string) error {
+	e := pgerror.Newf(pgerror.CheckViolation, "value for domain %s violates check constraint %q", domain.String(),
+		constraint)
+	e.Constraint = constraint
+	return e
 }

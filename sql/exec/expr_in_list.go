@@ -280,7 +280,7 @@ func (e *anyAll) eval(b *vector.Batch, r rows) (*vector.Vector, error) {
 			e.out.SetNull(i)
 			continue
 		}
-		d, err := e.overArray(args[:], v.Datum(i), arrays.Refs[i].(*types.Array))
+		d, err := compareWithEach(e.rt.env.Types, e.operator, e.all, args[:], v.Datum(i), arrays.Refs[i].(*types.Array).Elems)
 		if err != nil {
 			return nil, err
 		}
@@ -289,22 +289,25 @@ func (e *anyAll) eval(b *vector.Batch, r rows) (*vector.Vector, error) {
 	return &e.out, nil
 }
 
-func (e *anyAll) overArray(args []types.Datum, left types.Datum, array *types.Array) (types.Datum, error) {
+// compareWithEach computes left operator ANY (elements), or ALL if all is set. args is scratch space for two values.
+func compareWithEach(
+	ctx *types.Context, operator *types.Bound, all bool, args []types.Datum, left types.Datum, elements []types.Datum,
+) (types.Datum, error) {
 	null := false
-	for _, elem := range array.Elems {
+	for _, elem := range elements {
 		args[0], args[1] = left, elem
-		d, err := e.operator.Call(e.rt.env.Types, args)
+		d, err := operator.Call(ctx, args)
 		switch {
 		case err != nil:
 			return d, err
 		case d.Null:
 			null = true
-		case d.Bool() != e.all:
-			return types.Bool(!e.all), nil
+		case d.Bool() != all:
+			return types.Bool(!all), nil
 		}
 	}
 	if null {
 		return types.DNull, nil
 	}
-	return types.Bool(e.all), nil
+	return types.Bool(all), nil
 }

@@ -70,7 +70,11 @@ func (p *Prepared) Start(ctx context.Context, env *Env) (*Query, error) {
 		return another.Start(ctx, env)
 	}
 	rt := p.rt
-	rt.env, rt.ctx, rt.view = env, ctx, env.Txn.View()
+	if rt.env, rt.ctx = env, ctx; env.View != nil {
+		rt.view = *env.View
+	} else {
+		rt.view = env.Txn.View()
+	}
 	rt.execution++
 	rt.outerVersion++
 	rt.affected, rt.expected, rt.suspensions, rt.failure = 0, 1, 0, nil

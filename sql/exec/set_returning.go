@@ -53,7 +53,7 @@ func (b *builder) setCalls(items []plan.SetItem, s schema) ([]*setCall, schema, 
 
 // start begins the call for the row at position i of a batch.
 func (c *setCall) start(rt *runtime, batch *vector.Batch, i int) error {
-	c.source, c.one = nil, nil
+	c.stop()
 	at := rows{[]int32{int32(i)}, 1}
 	value := func(s scalar) (types.Datum, error) {
 		if isSingle(s) {
@@ -88,6 +88,14 @@ func (c *setCall) start(rt *runtime, batch *vector.Batch, i int) error {
 	return err
 }
 
+// stop ends the call, if one is in progress.
+func (c *setCall) stop() {
+	if closer, ok := c.source.(types.RowCloser); ok {
+		closer.Close()
+	}
+	c.source, c.one = nil, nil
+}
+
 // next stores the call's next row at position to of columns. If there is none, it stores NULLs and returns false.
 func (c *setCall) next(columns []*vector.Vector, to int) (bool, error) {
 	row := c.one
@@ -98,7 +106,8 @@ func (c *setCall) next(columns []*vector.Vector, to int) (bool, error) {
 			return false, err
 		}
 		if !ok {
-			c.source, row = nil, nil
+			c.stop()
+			row = nil
 		}
 	}
 	c.one = nil
@@ -157,6 +166,13 @@ func (b *builder) projectSet(n *plan.ProjectSet) (Operator, schema, error) {
 func (p *projectSet) Open(ctx context.Context) error {
 	p.input, p.inRow = nil, false
 	return p.Operator.Open(ctx)
+}
+
+func (p *projectSet) Close() error {
+	for _, c := range p.calls {
+		c.stop()
+	}
+	return p.Operator.Close()
 }
 
 func (p *projectSet) Next(ctx context.Context) (*vector.Batch, error) {
@@ -298,7 +314,7 @@ func (f *functionScan) Next(ctx context.Context) (*vector.Batch, error) {
 
 func (f *functionScan) Close() error {
 	for _, c := range f.calls {
-		c.source = nil
+		c.stop()
 	}
 	return nil
 }

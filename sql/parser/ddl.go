@@ -4,6 +4,8 @@ import "github.com/cairndb/cairn/sql/types/mysqltypes"
 
 // CreateTable is CREATE TABLE or CREATE TABLE ... AS query.
 type CreateTable struct {
+	// SelectInto is set if the statement was written as SELECT … INTO.
+	SelectInto  bool
 	Name        TableName
 	IfNotExists bool
 	Temporary   bool

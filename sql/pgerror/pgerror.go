@@ -15,7 +15,13 @@ type Error struct {
 	Detail   string
 	Hint     string
 	Position int32 // the one-based character position in the query string, or 0
-	Where    string
+	// InternalPosition is like Position, but refers to InternalQuery, which is a statement that a routine has run.
+	InternalPosition int32
+	InternalQuery    string
+	// Where has one line for each activity that was in progress, the innermost first. Traced is set once it lists the
+	// routine calls.
+	Where  string
+	Traced bool
 
 	Schema, Table, Column, DataType, Constraint string
 
@@ -100,4 +106,12 @@ func Code(err error) string {
 		return e.Code
 	}
 	return Internal
+}
+
+// AddContext appends a line to Where.
+func (e *Error) AddContext(line string) {
+	if e.Where != "" && line != "" {
+		e.Where += "\n"
+	}
+	e.Where += line
 }

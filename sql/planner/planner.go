@@ -27,6 +27,15 @@ func BuildCopyFrom(
 	return build(c, func(b bind.Binder) (plan.Logical, error) { return b.CopyFrom(table, columns, where) })
 }
 
+// BuildCall plans CALL. The plan returns one row with the procedure's input arguments.
+func BuildCall(c *bind.Context, e *parser.Call) (call *bind.ProcedureCall, p *plan.Plan, err error) {
+	p, err = build(c, func(b bind.Binder) (logical plan.Logical, err error) {
+		call, logical, err = b.Call(e)
+		return logical, err
+	})
+	return call, p, err
+}
+
 // build binds a statement with bindStatement, and then optimizes it unless c.DescribeOnly is set.
 func build(c *bind.Context, bindStatement func(bind.Binder) (plan.Logical, error)) (*plan.Plan, error) {
 	return bind.With(c, func(b bind.Binder) (*plan.Plan, error) {

@@ -21,6 +21,9 @@ type binder struct {
 	types   *types.Context
 	// text is the query string to which the positions of binding errors refer.
 	text string
+	// substitution and trigger are those of the Config.
+	substitution *bind.Substitution
+	trigger      *types.TriggerEvent
 }
 
 // planContext returns the context for binding parts of the statement.
@@ -89,7 +92,7 @@ func (bn *binder) bindWith(
 // views to be populated, because the query may never run.
 func (bn *binder) describeQuery(ctx context.Context, query parser.Query) (*plan.Plan, error) {
 	c := bn.planContext(ctx)
-	c.DescribeOnly = true
+	c.DescribeOnly, c.Substitution, c.Trigger = true, bn.substitution, bn.trigger
 	return planner.Build(c, query)
 }
 

@@ -4,6 +4,7 @@ import (
 	"context"
 
 	"github.com/cairndb/cairn/kv/version"
+	"github.com/cairndb/cairn/sql/bind"
 	"github.com/cairndb/cairn/sql/catalog"
 	"github.com/cairndb/cairn/sql/exec"
 	"github.com/cairndb/cairn/sql/jobs"
@@ -16,12 +17,16 @@ import (
 
 // Config describes the transaction and the session in which a statement runs.
 type Config struct {
-	Txn     *txn.Txn
-	Catalog *catalog.Transaction // must belong to Txn
-	Manager *catalog.Manager
-	DB      *txn.DB
-	Jobs    *jobs.Registry
-	Types   *types.Context
+	// Substitution and Trigger supply the variables and transition tables that the query of CREATE TABLE AS can use
+	// inside a routine. They are nil elsewhere.
+	Substitution *bind.Substitution
+	Trigger      *types.TriggerEvent
+	Txn          *txn.Txn
+	Catalog      *catalog.Transaction // must belong to Txn
+	Manager      *catalog.Manager
+	DB           *txn.DB
+	Jobs         *jobs.Registry
+	Types        *types.Context
 
 	// Text is the query string to which the positions in the syntax tree refer.
 	Text string
@@ -96,7 +101,7 @@ func NewEnv(c Config) *Env {
 		report:  reporter{text: c.Text, send: c.Notice},
 		auth:    authorizer{catalog: c.Catalog, user: c.User, sessionUser: c.SessionUser},
 		objects: descriptors{catalog: c.Catalog},
-		binder:  binder{catalog: c.Catalog, types: c.Types, text: c.Text},
+		binder:  binder{catalog: c.Catalog, types: c.Types, text: c.Text, substitution: c.Substitution, trigger: c.Trigger},
 		deps:    dependencies{catalog: c.Catalog, db: c.DB},
 		cleanup: cleanup{jobs: c.Jobs, catalog: c.Catalog, db: c.DB, manager: c.Manager},
 		dialect: dialectState{skipForeignKeyChecks: c.SkipForeignKeyChecks},

@@ -325,16 +325,27 @@ func (env *Env) checkBody(ctx context.Context, f *catalog.Function) error {
 		return nil
 	}
 	err := env.session.CheckFunctionBody(ctx, f)
+	if e, ok := errors.AsType[*pgerror.Error](err); ok && e.Position == 0 && f.Language == catalog.LanguageSQL {
+		inFunction := *e
+		inFunction.AddContext(fmt.Sprintf("SQL function %q", f.Name))
+		return &inFunction
+	}
+	return LocateInLiteral(err, env.report.text, f.Body)
+}
+
+// LocateInLiteral translates the position of an error, which may be nil, in the body of a routine into a position in
+// text, which contains that body as a string constant. If the constant cannot be identified, the body becomes the
+// error's internal query.
+func LocateInLiteral(err error, text, body string) error {
 	e, ok := errors.AsType[*pgerror.Error](err)
-	if !ok {
+	if !ok || e.Position == 0 {
 		return err
 	}
-	inStatement := *e
-	if inStatement.Position = positionInLiteral(env.report.text, f.Body, e.Position); e.Position == 0 &&
-		f.Language == catalog.LanguageSQL {
-		inStatement.Where = fmt.Sprintf("SQL function %q", f.Name)
+	located := *e
+	if located.Position = positionInLiteral(text, body, e.Position); located.Position == 0 {
+		located.InternalPosition, located.InternalQuery = e.Position, body
 	}
-	return &inStatement
+	return &located
 }
 
 // positionInLiteral translates a position in body into a position in text, which contains body as a string constant.

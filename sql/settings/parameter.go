@@ -164,7 +164,9 @@ func Find(name string) (*Parameter, error) {
 }
 
 // IsCustom reports whether a name is that of a custom parameter, such as "app.user", which has two or more parts.
-func IsCustom(name string) bool { return strings.Contains(name, ".") }
+func IsCustom(name string) bool {
+	return strings.Contains(name, ".") && byName[strings.ToLower(name)] == nil
+}
 
 var customSettingName = regexp.MustCompile(
 	`^([A-Za-z_[:^ascii:]][\w$[:^ascii:]]*\.)+[A-Za-z_[:^ascii:]][\w$[:^ascii:]]*$`)

@@ -124,6 +124,10 @@ func installHooks() {
 			*field(v) = time.Duration(ms * float64(time.Millisecond))
 		})
 	}
+	read("plpgsql.extra_errors", func(text string) (string, error) { return readChecks("plpgsql.extra_errors", text) })
+	read("plpgsql.extra_warnings", func(text string) (string, error) {
+		return readChecks("plpgsql.extra_warnings", text)
+	})
 	duration("statement_timeout", func(v *Values) *time.Duration { return &v.StatementTimeout })
 	duration("lock_timeout", func(v *Values) *time.Duration { return &v.LockTimeout })
 	duration("idle_in_transaction_session_timeout", func(v *Values) *time.Duration {
@@ -348,4 +352,19 @@ func splitIdentifiers(text string) ([]string, bool) {
 			return nil, false
 		}
 	}
+}
+
+// readChecks validates the list of PL/pgSQL's optional checks that is assigned to a parameter.
+func readChecks(name, text string) (string, error) {
+	if text = strings.ToLower(text); text == "all" || text == "none" || text == "" {
+		return text, nil
+	}
+	for check := range strings.SplitSeq(text, ",") {
+		check = strings.TrimSpace(check)
+		if !slices.Contains([]string{"shadowed_variables", "too_many_rows", "strict_multi_assignment"}, check) {
+			return "", pgerror.Newf(pgerror.InvalidParameterValue, "invalid value for parameter \"%s\": \"%s\"", name,
+				text).WithDetail("Unrecognized key word: \"%s\".", check)
+		}
+	}
+	return text, nil
 }

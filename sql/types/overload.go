@@ -21,6 +21,9 @@ type RowSource interface {
 	Next() ([]Datum, bool, error)
 }
 
+// RowCloser is implemented by a RowSource that holds memory or a temporary file. Its reader must call Close once.
+type RowCloser interface{ Close() }
+
 // RowsFunc runs a set-returning function.
 type RowsFunc func(ctx *Context, args []Datum) (RowSource, error)
 

@@ -27,7 +27,8 @@ var allowed = map[string][]string{
 	"sql/introspect": {
 		"sql/bind", "sql/catalog", "sql/parser/...", "sql/plan", "sql/types", "sql/pgerror",
 	},
-	"sql/jobs": {"sql/pgerror", "txn"},
+	"sql/plpgsql": {"sql/bind", "sql/parser/...", "sql/types", "sql/pgerror"},
+	"sql/jobs":    {"sql/pgerror", "txn"},
 	"sql/schemachange": {
 		"sql/analyze", "sql/catalog/...", "sql/rowenc", "sql/parser/...", "sql/jobs", "sql/bind", "sql/plan",
 		"sql/planner", "sql/exec", "sql/types/...", "sql/pgerror", "txn",

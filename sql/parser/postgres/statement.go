@@ -7,6 +7,7 @@ import (
 	pg "github.com/pganalyze/pg_query_go/v6"
 
 	"github.com/cairndb/cairn/sql/parser"
+	"github.com/cairndb/cairn/sql/pgerror"
 )
 
 // statement converts a statement, or rejects it by name as unsupported.
@@ -17,7 +18,9 @@ func (c *converter) statement(n *pg.Node) parser.Node {
 	switch v := n.Node.(type) {
 	case *pg.Node_SelectStmt:
 		if into := takeInto(v.SelectStmt); into != nil {
-			return c.tableOfQuery(into, c.selectStatement(v.SelectStmt))
+			t := c.tableOfQuery(into, c.selectStatement(v.SelectStmt))
+			t.SelectInto = true
+			return t
 		}
 		return c.selectStatement(v.SelectStmt)
 	case *pg.Node_InsertStmt:
@@ -82,7 +85,7 @@ func (c *converter) statement(n *pg.Node) parser.Node {
 			Tables: c.tableNames(v.LockStmt.Relations), Mode: int(v.LockStmt.Mode), NoWait: v.LockStmt.Nowait,
 		}
 	case *pg.Node_DoStmt:
-		return &parser.Do{}
+		return c.do(v.DoStmt)
 	case *pg.Node_CallStmt:
 		return &parser.CallProcedure{Call: c.call(v.CallStmt.Funccall)}
 	case *pg.Node_ConstraintsSetStmt:
@@ -319,4 +322,24 @@ func (c *converter) copy(s *pg.CopyStmt) parser.Node {
 		out.Query = c.statement(s.Query)
 	}
 	return out
+}
+
+func (c *converter) do(s *pg.DoStmt) parser.Node {
+	options := map[string]string{}
+	for _, n := range s.Args {
+		option := n.GetDefElem()
+		if _, again := options[option.Defname]; again {
+			c.fail(pgerror.New(pgerror.Syntax, "conflicting or redundant options").
+				WithPosition(parser.Character(c.text, position(option.Location))))
+		}
+		options[option.Defname] = option.Arg.GetString_().GetSval()
+	}
+	body, ok := options["as"]
+	if !ok {
+		c.fail(pgerror.New(pgerror.Syntax, "no inline code specified"))
+	}
+	if _, ok := options["language"]; !ok {
+		options["language"] = "plpgsql"
+	}
+	return &parser.Do{Language: options["language"], Body: body}
 }

@@ -1,0 +1,167 @@
+package sql
+
+import (
+	"context"
+
+	"github.com/cairndb/cairn/sql/parser"
+	"github.com/cairndb/cairn/sql/pgerror"
+	"github.com/cairndb/cairn/sql/plpgsql"
+	"github.com/cairndb/cairn/sql/schemachange"
+	"github.com/cairndb/cairn/sql/types"
+)
+
+// This file runs DO and CALL, the two statements whose routines can end the transaction.
+
+// beginRoutineStatement begins DO or CALL, and reports whether its routine may end the transaction.
+func (s *Session) beginRoutineStatement(ctx context.Context) (mayCommit bool, _ error) {
+	if s.tx.inRoutine {
+		return s.calls.top().lendsCommit, nil
+	}
+	if err := s.beginStatement(ctx); err != nil {
+		return false, err
+	}
+	s.tx.statements++
+	s.dialect.setStrict(true)
+	if s.tx.readOnly {
+		if err := s.tx.takeCertainSnapshot(ctx); err != nil {
+			return false, err
+		}
+	}
+	return s.tx.state == implicit && !s.tx.multiStatement, nil
+}
+
+// runDo runs DO.
+func (s *Session) runDo(ctx context.Context, n *parser.Do, p *prepared) error {
+	switch n.Language {
+	case "plpgsql":
+	case "sql", "internal", "c":
+		return pgerror.Newf(pgerror.FeatureNotSupported, "language \"%s\" does not support inline code execution",
+			n.Language)
+	default:
+		return pgerror.Newf(pgerror.UndefinedObject, "language \"%s\" does not exist", n.Language)
+	}
+	mayCommit, err := s.beginRoutineStatement(ctx)
+	if err != nil {
+		return err
+	}
+	const name = "inline_code_block"
+	signature := plpgsql.Signature{Kind: plpgsql.Block, Name: name, Display: name, Return: types.Void}
+	body, err := s.compilePLpgSQL(ctx, signature, n.Body, s.settings.value("check_function_bodies") == "on")
+	if err != nil {
+		return schemachange.LocateInLiteral(err, p.text, n.Body)
+	}
+	s.refreshEnvironment()
+	_, err = s.runBody(ctx, body, routineFrame{mayCommit: mayCommit})
+	return err
+}
+
+// runCall runs a client's CALL. It returns the procedure's output parameters as one row.
+func (s *Session) runCall(ctx context.Context, p *prepared, parameters []types.Datum, out *output) error {
+	mayCommit, err := s.beginRoutineStatement(ctx)
+	if err != nil {
+		return err
+	}
+	if out.describe {
+		p.described = false // The simple protocol describes the columns in every execution.
+	}
+	if err := s.ensurePlan(ctx, p); err != nil {
+		return err
+	}
+	if len(p.parameters) > len(parameters) {
+		return pgerror.New(pgerror.UndefinedParameter, "there is no parameter $1")
+	}
+	columns := p.columns
+	row, err := s.callProcedure(ctx, p.cached, parameters, mayCommit)
+	if err != nil || row == nil {
+		return err
+	}
+	out.columns(columns)
+	return out.rows(columns, [][]types.Datum{row})
+}
+
+// callProcedure evaluates the arguments of a CALL and runs the procedure. It returns the values of the output
+// parameters, or nil if there are none.
+func (s *Session) callProcedure(
+	ctx context.Context, c *cachedPlan, parameters []types.Datum, mayCommit bool,
+) ([]types.Datum, error) {
+	rows, _, err := s.collect(ctx, c.plan, parameters)
+	if err != nil {
+		return nil, err
+	}
+	result, err := s.callRoutine(ctx, c.call.Routine, plpgsql.Invocation{Arguments: rows[0]}, mayCommit)
+	switch {
+	case err != nil || c.call.Routine.Columns == nil:
+		return nil, err
+	case result.Null:
+		return nil, pgerror.New(pgerror.Internal, "procedure returned null record")
+	}
+	return result.Tuple().Elems, nil
+}
+
+// endTransactionInRoutine runs COMMIT or ROLLBACK in a procedure or a DO block, and begins the next transaction.
+func (s *Session) endTransactionInRoutine(ctx context.Context, commit, chain bool) error {
+	switch {
+	case !s.calls.top().mayCommit:
+		return pgerror.New(pgerror.InvalidTransactionTermination, "invalid transaction termination")
+	case len(s.calls.subtransactions) > 0 && commit:
+		return pgerror.New(pgerror.InvalidTransactionTermination, "cannot commit while a subtransaction is active")
+	case len(s.calls.subtransactions) > 0:
+		return pgerror.New(pgerror.InvalidTransactionTermination, "cannot roll back while a subtransaction is active")
+	}
+	if err := s.portals.holdLoopCursors(ctx); err != nil {
+		return err
+	}
+	// The portal of the CALL itself and the cursors of the loops around this statement outlive the transaction.
+	var kept []*portal
+	for _, p := range s.portals.byName {
+		if !p.held && (p.running || p.cursor != nil && p.cursor.pinned) {
+			p.held, kept = true, append(kept, p)
+		}
+	}
+	defer func() {
+		for _, p := range kept {
+			p.held = false
+		}
+	}()
+	isolation, readOnly, deferrable, moreFollows := s.tx.isolation, s.tx.readOnly, s.tx.deferrable, s.tx.moreFollows
+	if !commit {
+		s.rollback()
+	} else if err := s.commit(ctx); err != nil {
+		return err
+	}
+	s.types.TransactionTime = s.server.now()
+	s.beginImplicit()
+	if s.tx.continued, s.tx.moreFollows = true, moreFollows; chain {
+		s.tx.isolation, s.tx.readOnly, s.tx.deferrable = isolation, readOnly, deferrable
+	}
+	// The KV transaction begins only when a statement needs it, so that SET TRANSACTION can follow.
+	s.refreshEnvironment()
+	if s.calls.firstNotice.IsZero() {
+		return ctx.Err()
+	}
+	return s.client.Flush()
+}
+
+// holdLoopCursors reads the remaining rows of the cursors of FOR loops, because their transaction is about to end.
+func (ps *portalSet) holdLoopCursors(ctx context.Context) error {
+	for _, p := range ps.byName {
+		c := p.cursor
+		switch {
+		case c == nil || !c.pinned:
+			continue
+		case p.prepared.cached == nil:
+			return pgerror.New(pgerror.ObjectNotInPrerequisiteState,
+				"cannot perform transaction commands inside a cursor loop that is not read-only")
+		case c.keep == keepNone:
+			c.skipped = c.read
+		}
+		c.keep = keepAll
+		if err := p.toEnd(ctx); err != nil {
+			return err
+		}
+		if err := ps.stop(p); err != nil {
+			return err
+		}
+	}
+	return nil
+}

@@ -1,0 +1,264 @@
+package sql
+
+import (
+	"context"
+	"errors"
+	"strings"
+	"time"
+
+	"github.com/cairndb/cairn/kv/kvpb"
+	"github.com/cairndb/cairn/sql/exec"
+	"github.com/cairndb/cairn/sql/pgerror"
+	"github.com/cairndb/cairn/sql/plpgsql"
+	"github.com/cairndb/cairn/sql/types"
+	"github.com/cairndb/cairn/txn"
+)
+
+// callStack is the state of the routine calls that are in progress in a session.
+type callStack struct {
+	// frames[:depth] are the calls, the outermost first. The remaining elements are kept for reuse.
+	frames []*routineFrame
+	depth  int
+	// activities describe the calls and their running statements, for the CONTEXT of errors. An element can be nil.
+	activities []plpgsql.Activity
+	// subtransactions are the blocks with exception handlers that have been entered. The first begun of them have
+	// their savepoints.
+	subtransactions []savepoint
+	begun           int
+
+	// bytes estimates the goroutine's stack, and is charged to account.
+	bytes   int64
+	account *types.Account
+	// rows is the environment of the expressions that need no query.
+	rows exec.RowEnv
+	// firstNotice is the time of the first notice of the outermost call.
+	firstNotice time.Time
+}
+
+// routineFrame is the state of one call.
+type routineFrame struct {
+	invocation plpgsql.Invocation
+	// readOnly is set for a STABLE or IMMUTABLE function. Its statements cannot write, and they all read under view,
+	// which is valid once hasView is set.
+	readOnly, hasView bool
+	view              txn.View
+	// callers is the number of executions that were in progress when the call began.
+	callers int
+	// mayCommit is set if the routine can end the transaction. lendsCommit is set while it runs a CALL or DO that
+	// inherits this right.
+	mayCommit, lendsCommit bool
+	// activity is the index of the routine's own entry in callStack.activities.
+	activity int
+}
+
+// These estimate the stack in bytes that a call needs, that each level of nested blocks adds to it, and that a SQL
+// statement needs at least and at most. Their sum is limited to maxStackBytes, which allows for thousands of calls and
+// is far below the size at which Go ends the process.
+const (
+	routineStackBytes      = 4 << 10
+	nestingStackBytes      = 512
+	statementStackBytes    = 8 << 10
+	maxStatementStackBytes = 2 << 20
+	maxStackBytes          = 32 << 20
+)
+
+// grow reserves stack for a call or a statement. It returns error 54001 if they are nested too deeply.
+func (c *callStack) grow(bytes int64) error {
+	const deep = 100 // From this depth on, recursion is the likely reason if memory runs out.
+	if c.bytes+bytes <= maxStackBytes {
+		if err := c.account.Grow(bytes); err == nil {
+			c.bytes += bytes
+			return nil
+		} else if c.depth < deep {
+			return err
+		}
+	}
+	return pgerror.New(pgerror.StatementTooComplex, "stack depth limit exceeded").
+		WithHint("Check the functions and triggers in the context for a recursion that does not end.")
+}
+
+func (c *callStack) shrink(bytes int64) {
+	c.bytes -= bytes
+	c.account.Shrink(bytes)
+}
+
+func (c *callStack) push(f routineFrame) *routineFrame {
+	if c.depth == len(c.frames) {
+		c.frames = append(c.frames, &routineFrame{})
+	}
+	top := c.frames[c.depth]
+	c.depth++
+	*top = f
+	top.activity = len(c.activities)
+	c.activities = append(c.activities, nil)
+	return top
+}
+
+func (c *callStack) pop() {
+	c.top().invocation = plpgsql.Invocation{}
+	c.endActivity()
+	if c.depth--; c.depth == 0 {
+		c.firstNotice = time.Time{}
+	}
+}
+
+// top returns the innermost call. There must be one.
+func (c *callStack) top() *routineFrame { return c.frames[c.depth-1] }
+
+// transitionTables returns the transition tables that the statements of the innermost call can read.
+func (c *callStack) transitionTables() []types.TransitionTable {
+	if c.depth == 0 || c.top().invocation.Trigger == nil {
+		return nil
+	}
+	return c.top().invocation.Trigger.TransitionTables
+}
+
+// triggerOfStatement returns the event of the trigger function whose statement is being bound, or nil.
+func (s *Session) triggerOfStatement() *types.TriggerEvent {
+	if s.frame.substitution == nil {
+		return nil
+	}
+	return s.calls.top().invocation.Trigger
+}
+
+func (c *callStack) beginActivity(a plpgsql.Activity) { c.activities = append(c.activities, a) }
+
+func (c *callStack) endActivity() {
+	last := len(c.activities) - 1
+	c.activities[last] = nil
+	c.activities = c.activities[:last]
+}
+
+// describe sets the activity that stands for the innermost call.
+func (c *callStack) describe(a plpgsql.Activity) { c.activities[c.top().activity] = a }
+
+// backtrace returns the CONTEXT lines of the calls and statements in progress, the innermost first.
+func (c *callStack) backtrace() string {
+	var lines []string
+	for i := len(c.activities) - 1; i >= 0; i-- {
+		if a := c.activities[i]; a != nil && a.Context() != "" {
+			lines = append(lines, a.Context())
+		}
+	}
+	return strings.Join(lines, "\n")
+}
+
+// trace returns an error with the current backtrace as its CONTEXT, unless it has one already. The original error stays
+// its cause, so that the session can still tell whether to retry.
+func (s *Session) trace(err error) error {
+	if e, ok := err.(*pgerror.Error); ok && e.Traced {
+		return err
+	}
+	traced := *causeOfFailure(s.types.Ctx, err)
+	if !traced.Traced {
+		traced.Position, traced.Traced = 0, true
+		traced.AddContext(s.calls.backtrace())
+	}
+	return traced.WithCause(err)
+}
+
+// useTransaction must be called before a routine does anything that reads or changes the transaction. It suspends the
+// statements that wait for the routine, and sets the savepoints that exception blocks have put off. A routine that only
+// computes therefore costs neither a round trip nor a savepoint.
+func (s *Session) useTransaction(ctx context.Context) error {
+	if err := s.callers.Suspend(ctx); err != nil {
+		return err
+	}
+	for c := &s.calls; c.begun < len(c.subtransactions); c.begun++ {
+		p := &c.subtransactions[c.begun]
+		atEntry := p.settings // A function that has been called since then may have settings of its own.
+		*p = s.savepoint("")
+		p.settings = atEntry
+	}
+	return nil
+}
+
+// subtransaction implements plpgsql.Host.Subtransaction.
+func (s *Session) subtransaction(ctx context.Context, run func() error) (caught *pgerror.Error, fatal error) {
+	c := &s.calls
+	level := len(c.subtransactions)
+	c.subtransactions = append(c.subtransactions, savepoint{settings: s.settings.snapshot()})
+	err := run()
+	start, begun := c.subtransactions[level], c.begun > level
+	c.subtransactions[level] = savepoint{}
+	c.subtransactions, c.begun = c.subtransactions[:level], min(c.begun, level)
+	// After a serialization failure the transaction can only be retried as a whole, whereas a deadlock is resolved by
+	// releasing the block's locks.
+	if err == nil || ctx.Err() != nil || s.callers.Failed() || txn.IsRetryable(err) && !txn.IsDeadlock(err) {
+		return nil, err
+	}
+	if begun {
+		state := s.tx.state
+		failure := s.returnTo(ctx, start)
+		if s.tx.state = state; failure != nil {
+			return nil, err
+		}
+		s.refreshEnvironment()
+	}
+	caught, _ = errors.AsType[*pgerror.Error](s.trace(err))
+	return caught, nil
+}
+
+// nestedView begins a statement of the innermost routine, and returns its read view. It returns nil for the
+// transaction's current view.
+//
+// A statement of a VOLATILE routine sees everything that the transaction has done, and at READ COMMITTED takes a new
+// snapshot. A STABLE or IMMUTABLE function sees what the statement that called it sees.
+func (s *Session) nestedView() *txn.View {
+	if !s.calls.top().readOnly {
+		s.step()
+		return nil
+	}
+	return s.viewOfCall(s.calls.depth - 1)
+}
+
+// viewOfCall returns the read view of the read-only call at the given depth.
+func (s *Session) viewOfCall(i int) *txn.View {
+	f := s.calls.frames[i]
+	if f.hasView {
+		return &f.view
+	}
+	var outer routineFrame
+	if i > 0 {
+		outer = *s.calls.frames[i-1]
+	}
+	switch f.hasView = true; {
+	case f.callers > outer.callers:
+		f.view = s.callers.View(f.callers - 1)
+	case outer.readOnly:
+		f.view = *s.viewOfCall(i - 1)
+	default: // The caller is an expression that runs without a query, and counts as a statement of its own.
+		s.step()
+		f.view = s.tx.kv.View()
+	}
+	return &f.view
+}
+
+// step makes the transaction's writes so far visible, and at READ COMMITTED takes a new snapshot.
+func (s *Session) step() {
+	if s.ensureTxn(); s.tx.kv.Options().Isolation == kvpb.ReadCommitted {
+		s.tx.catalog.NewSnapshot()
+	}
+	s.tx.kv.Step()
+}
+
+// noticeDelay is how long the notices of a routine stay in the connection's buffer. As long as they do, the statement
+// can be retried. Later ones are sent at once, so that a long job shows its progress.
+const noticeDelay = time.Second
+
+// routineNotice sends a notice that a routine has raised.
+func (s *Session) routineNotice(severity string, e *pgerror.Error) error {
+	if severity == "LOG" {
+		s.server.config.Logger.Info("message from a routine", "message", e.Message, "context", s.calls.backtrace())
+	}
+	if !s.wantsNotice(severity) {
+		return nil
+	}
+	if s.notice(severity, e); s.calls.firstNotice.IsZero() {
+		s.calls.firstNotice = time.Now()
+	}
+	if s.client.Full() || s.tx.continued || time.Since(s.calls.firstNotice) > noticeDelay {
+		return s.client.Flush()
+	}
+	return nil
+}

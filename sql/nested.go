@@ -1,0 +1,485 @@
+package sql
+
+import (
+	"context"
+	"slices"
+	"strconv"
+	"strings"
+
+	"github.com/cairndb/cairn/sql/bind"
+	"github.com/cairndb/cairn/sql/exec"
+	"github.com/cairndb/cairn/sql/parser"
+	"github.com/cairndb/cairn/sql/pgerror"
+	"github.com/cairndb/cairn/sql/plan"
+	"github.com/cairndb/cairn/sql/plpgsql"
+	"github.com/cairndb/cairn/sql/types"
+)
+
+// nestedStatement is a statement or an expression of a routine, with its cached plan. It implements plpgsql.Statement,
+// which documents the exported methods, and corresponds to a plan of PostgreSQL's server programming interface (SPI).
+// Its methods must be called inside a routine frame.
+type nestedStatement struct {
+	session *Session
+	source  plpgsql.Source
+	// statements is nil until source.SQL has been parsed, unless the creator sets it. Only a dynamic source can have
+	// more or fewer than one statement.
+	statements []parser.Statement
+	// part is the target of a plpgsql.PartAssignment.
+	part parser.Expression
+	// inSQLRoutine selects the wording of errors for a routine in the language SQL. Such a statement has no CONTEXT line
+	// of its own.
+	inSQLRoutine bool
+	plan         *nestedPlan
+}
+
+// Context implements plpgsql.Activity.
+func (n *nestedStatement) Context() string {
+	switch {
+	case n.inSQLRoutine || n.source.Text == "":
+		return ""
+	case n.source.Kind == plpgsql.Expression:
+		return `SQL expression "` + n.source.Text + `"`
+	case n.source.Kind == plpgsql.Assignment, n.source.Kind == plpgsql.PartAssignment:
+		return `PL/pgSQL assignment "` + n.source.Text + `"`
+	}
+	return `SQL statement "` + n.source.Text + `"`
+}
+
+// begin makes the statement the innermost activity, and parses it if necessary. The caller must call end.
+func (n *nestedStatement) begin(ctx context.Context) error {
+	n.session.calls.beginActivity(n)
+	if n.statements != nil {
+		return nil
+	}
+	statements, err := routineHost{n.session}.Parse(ctx, n.source.SQL)
+	switch {
+	case err != nil:
+		return err
+	case n.source.Kind != plpgsql.Dynamic && len(statements) != 1:
+		return pgerror.New(pgerror.Syntax, "cannot insert multiple commands into a prepared statement")
+	case slices.ContainsFunc(statements, func(s parser.Statement) bool { return s.AsOf != nil }):
+		return pgerror.Unsupported("AS OF SYSTEM TIME in a routine")
+	case n.source.Kind == plpgsql.PartAssignment:
+		q, ok := statements[0].AST.(*parser.Select)
+		if !ok || len(q.Targets) < 2 {
+			return pgerror.New(pgerror.Syntax, "invalid assignment")
+		}
+		value := *q
+		n.part, value.Targets = q.Targets[0].Expression, q.Targets[1:]
+		statements = []parser.Statement{{AST: &value, Text: statements[0].Text}}
+	}
+	n.statements = statements
+	return nil
+}
+
+// end ends the activity that begin began, and gives an error its context. As in PostgreSQL, an error with a position
+// shows the statement as its internal query instead of in a CONTEXT line.
+func (n *nestedStatement) end(err error) error {
+	s := n.session
+	s.refreshEnvironment()
+	if err == nil {
+		s.calls.endActivity()
+		return nil
+	}
+	if located := insideText(err, n.source.Text, n.source.Offset); located != err {
+		s.calls.endActivity()
+		return s.trace(located)
+	}
+	defer s.calls.endActivity()
+	return s.trace(err)
+}
+
+func (n *nestedStatement) Borrows() bool { return n.plan != nil && n.plan.borrows }
+
+func (n *nestedStatement) Evaluate(ctx context.Context, v bind.Variables, want *types.T) (types.Datum, *types.T, error) {
+	p := n.plan
+	if p == nil || p.generation != n.session.routines.generation || p.Result != want || p.simple == nil {
+		return n.planAndEvaluate(ctx, v, want)
+	}
+	d, current, err := n.evaluateSimple(ctx, p, v)
+	if !current && err == nil {
+		return n.planAndEvaluate(ctx, v, want)
+	}
+	return d, p.valueType, err
+}
+
+// evaluateSimple evaluates an expression without a query. It returns false if a variable has changed its type.
+func (n *nestedStatement) evaluateSimple(
+	ctx context.Context, p *nestedPlan, v bind.Variables,
+) (d types.Datum, current bool, err error) {
+	s := n.session
+	env := &s.calls.rows
+	locals := env.Push(p.simple.Locals)
+	if current = p.readVariables(v, locals); current && p.volatile {
+		err = s.useTransaction(ctx)
+	}
+	if current && err == nil {
+		d, err = p.simple.Eval(env, locals)
+	}
+	if env.Pop(locals); p.volatile {
+		s.refreshEnvironment()
+	}
+	return d, current, err
+}
+
+// planAndEvaluate is Evaluate for an expression whose plan must be checked or which needs a query.
+func (n *nestedStatement) planAndEvaluate(
+	ctx context.Context, v bind.Variables, want *types.T,
+) (types.Datum, *types.T, error) {
+	err := n.begin(ctx)
+	if err == nil && !n.plan.isValid(n.session, v, want) {
+		n.plan, err = n.planSimple(ctx, v, want)
+	}
+	if err = n.end(err); err != nil {
+		return types.DNull, nil, err
+	}
+	if p := n.plan; p != nil && p.simple != nil {
+		d, _, err := n.evaluateSimple(ctx, p, v)
+		return d, p.valueType, err
+	}
+	d := types.DNull
+	result, err := n.execute(ctx, v, want, 2, func(_ *types.T, row []types.Datum) error {
+		if len(row) > 0 {
+			d = row[0]
+		}
+		return nil
+	})
+	what := "query"
+	if n.source.Kind != plpgsql.Expression {
+		what = "assignment source"
+	}
+	var e *pgerror.Error
+	switch {
+	case err != nil:
+		return types.DNull, nil, err
+	case result.RowType == nil:
+		e = pgerror.New(pgerror.WrongObjectType, "query did not return data")
+	case len(result.RowType.Fields) != 1:
+		e = pgerror.Newf(pgerror.Syntax, "%s returned %d columns", what, len(result.RowType.Fields))
+	case result.Count > 1:
+		e = pgerror.New(pgerror.CardinalityViolation, "query returned more than one row")
+	case result.Count == 0 && want != nil && want.Domain != 0 && n.part == nil:
+		d, err = routineHost{n.session}.Convert(ctx, d, types.Text, want)
+		return d, want, err
+	default:
+		return d, result.RowType.Fields[0].Type, nil
+	}
+	e.Where = "query: " + n.source.Text
+	return types.DNull, nil, e
+}
+
+func (n *nestedStatement) Execute(
+	ctx context.Context, v bind.Variables, limit int64, emit plpgsql.Emit,
+) (plpgsql.Result, error) {
+	return n.execute(ctx, v, nil, limit, emit)
+}
+
+// execute runs the statement. want is the type to which its only column is converted, or nil.
+func (n *nestedStatement) execute(
+	ctx context.Context, v bind.Variables, want *types.T, limit int64, emit plpgsql.Emit,
+) (result plpgsql.Result, err error) {
+	if err = n.begin(ctx); err == nil {
+		err = n.checkAllowed()
+		if err != nil {
+			n.session.calls.endActivity()
+			return result, err
+		}
+	}
+	for i := 0; i < len(n.statements) && err == nil; i++ {
+		statement, receiver := &n.statements[i], emit
+		if i > 0 {
+			n.plan = nil
+		}
+		if i < len(n.statements)-1 {
+			receiver = nil
+		}
+		if err = n.session.useTransaction(ctx); err != nil {
+			break
+		}
+		switch _, isCall := statement.AST.(*parser.CallProcedure); {
+		case isCall:
+			result, err = n.runCall(ctx, statement, v, receiver)
+		case isPlanned(statement.AST):
+			result, err = n.runPlanned(ctx, statement, v, want, limit, receiver)
+		default:
+			result, err = n.runUtility(ctx, statement, v, limit, receiver)
+		}
+	}
+	return result, n.end(err)
+}
+
+// checkAllowed refuses the statements that no routine can run.
+func (n *nestedStatement) checkAllowed() error {
+	for _, s := range n.statements {
+		message := ""
+		switch ast := s.AST.(type) {
+		case *parser.Transaction:
+			switch message = "unsupported transaction command in PL/pgSQL"; {
+			case n.inSQLRoutine:
+				message = commandName(ast) + " is not allowed in an SQL function"
+			case n.source.Kind == plpgsql.Dynamic:
+				message = "EXECUTE of transaction commands is not implemented"
+			}
+		case *parser.Copy:
+			if message = "cannot COPY to/from client in PL/pgSQL"; n.inSQLRoutine {
+				message = "cannot COPY to/from client in an SQL function"
+			}
+			if ast.File != "" {
+				message = ""
+			}
+		case *parser.CreateTable:
+			if ast.SelectInto && n.source.Kind == plpgsql.Dynamic {
+				return pgerror.New(pgerror.FeatureNotSupported, "EXECUTE of SELECT ... INTO is not implemented").
+					WithHint("You might want to use EXECUTE ... INTO or EXECUTE CREATE TABLE ... AS instead.")
+			}
+		}
+		if message != "" {
+			return pgerror.New(pgerror.FeatureNotSupported, message)
+		}
+	}
+	return nil
+}
+
+// commandName names a utility statement in errors.
+func commandName(n parser.Node) string {
+	switch n := n.(type) {
+	case *parser.Transaction:
+		return [...]string{
+			"BEGIN", "COMMIT", "ROLLBACK", "SAVEPOINT", "RELEASE", "ROLLBACK", "PREPARE TRANSACTION", "COMMIT PREPARED",
+			"ROLLBACK PREPARED",
+		}[n.Kind]
+	case *parser.CallProcedure:
+		return "CALL"
+	}
+	return ddlName(n)
+}
+
+// checkVolatile returns error 0A000 inside a STABLE or IMMUTABLE function. what names a statement that may write.
+func (s *Session) checkVolatile(what string) error {
+	if s.calls.top().readOnly {
+		return pgerror.Newf(pgerror.FeatureNotSupported, "%s is not allowed in a non-volatile function", what)
+	}
+	return nil
+}
+
+// checkNestedWrites refuses a plan that writes or locks rows where that is not allowed.
+func (s *Session) checkNestedWrites(ctx context.Context, n parser.Node, p *plan.Plan) error {
+	if p.ReadOnly {
+		return nil
+	}
+	if err := s.checkVolatile(writingName(n, p)); err != nil || !s.tx.readOnly {
+		return err
+	}
+	return s.tx.checkPlanWritable(ctx, p, writingName(n, p))
+}
+
+// runPlanned runs a query or a DML statement. At READ COMMITTED it retries just this statement after a concurrent
+// update, unless it has already passed on a row.
+func (n *nestedStatement) runPlanned(
+	ctx context.Context, statement *parser.Statement, v bind.Variables, want *types.T, limit int64, emit plpgsql.Emit,
+) (result plpgsql.Result, err error) {
+	s := n.session
+	if s.calls.top().readOnly {
+		return n.runPlannedOnce(ctx, statement, v, want, limit, emit)
+	}
+	var late error
+	err = s.withStatementRetry(ctx, func() {}, func() (err error) {
+		if result, err = n.runPlannedOnce(ctx, statement, v, want, limit, emit); result.Count > 0 && emit != nil {
+			late, err = err, nil
+		}
+		return err
+	})
+	if late != nil {
+		err = late
+	}
+	return result, err
+}
+
+func (n *nestedStatement) runPlannedOnce(
+	ctx context.Context, statement *parser.Statement, v bind.Variables, want *types.T, limit int64, emit plpgsql.Emit,
+) (result plpgsql.Result, err error) {
+	s := n.session
+	view := s.nestedView()
+	p, err := n.ensurePlan(ctx, statement.AST, v, want)
+	if err != nil {
+		return result, err
+	}
+	if err := s.checkNestedWrites(ctx, statement.AST, p.cached.plan); err != nil {
+		return result, err
+	}
+	stack := statementStackBytes + min(p.cached.plan.Bytes, maxStatementStackBytes)
+	if err := s.calls.grow(stack); err != nil {
+		return result, err
+	}
+	defer s.calls.shrink(stack)
+	e, err := p.takeExecution(v)
+	if err != nil {
+		return result, err
+	}
+	defer p.putExecution(e)
+	executable, err := n.customPlan(ctx, statement.AST, p, v, e)
+	if err != nil {
+		return result, err
+	}
+	s.fillEnv(&e.env)
+	e.env.View = view
+	q, err := executable.Start(ctx, &e.env)
+	if err != nil {
+		return result, err
+	}
+	result = plpgsql.Result{RowType: p.rowType, Tag: tagNames[p.cached.plan.Tag]}
+	result.Count, err = e.read(ctx, q, p, limit, emit)
+	if closing := q.Close(); err == nil {
+		err = closing
+	}
+	if err == nil && p.cached.plan.Tag != plan.TagSelect {
+		result.Count = q.RowsAffected()
+	}
+	return result, err
+}
+
+// read runs a query and returns the number of rows that it has passed to emit.
+func (e *execution) read(
+	ctx context.Context, q *exec.Query, p *nestedPlan, limit int64, emit plpgsql.Emit,
+) (count int64, err error) {
+	q.Expect(limit)
+	if err := q.Open(ctx); err != nil {
+		return 0, err
+	}
+	if limit == 0 && emit != nil && !p.cached.plan.ReadOnly && e.env.Isolation.IsWeak() {
+		if err := q.ReadAhead(ctx, maxReadAhead); err != nil {
+			return 0, err
+		}
+	}
+	for limit == 0 || count < limit {
+		b, err := q.Next(ctx)
+		if err != nil || b == nil {
+			return count, err
+		}
+		for i := 0; i < b.Length && (limit == 0 || count < limit); i++ {
+			if count++; emit == nil {
+				continue
+			}
+			for j := range e.row {
+				e.row[j] = b.Columns[q.Columns[j]].Datum(b.Row(i))
+			}
+			if err := emit(p.rowType, e.row); err != nil {
+				return count, err
+			}
+		}
+		if limit > count {
+			q.Expect(limit - count)
+		}
+	}
+	return count, nil
+}
+
+// runCall runs CALL.
+func (n *nestedStatement) runCall(
+	ctx context.Context, statement *parser.Statement, v bind.Variables, emit plpgsql.Emit,
+) (result plpgsql.Result, err error) {
+	s := n.session
+	if err := s.checkVolatile("CALL"); err != nil {
+		return result, err
+	}
+	p, err := n.ensurePlan(ctx, statement.AST, v, nil)
+	if err != nil {
+		return result, err
+	}
+	parameters := make([]types.Datum, len(p.References))
+	p.readVariables(v, parameters)
+	row, err := s.callProcedure(ctx, p.cached, parameters, n.lendsCommit())
+	result = plpgsql.Result{RowType: p.rowType, Tag: "CALL", Utility: true}
+	if err != nil || row == nil {
+		return result, err
+	}
+	if result.Count = 1; emit != nil {
+		err = emit(p.rowType, row)
+	}
+	return result, err
+}
+
+// lendsCommit reports whether a procedure or DO block that this statement calls may end the transaction.
+func (n *nestedStatement) lendsCommit() bool {
+	return n.session.calls.top().mayCommit && n.source.Kind == plpgsql.Static && !n.inSQLRoutine
+}
+
+func (n *nestedStatement) Outputs(ctx context.Context, v bind.Variables) (outputs []plpgsql.Output, err error) {
+	var p *nestedPlan
+	if err = n.begin(ctx); err == nil {
+		p, err = n.ensurePlan(ctx, n.statements[0].AST, v, nil)
+	}
+	if err = n.end(err); err != nil {
+		return nil, err
+	}
+	call := p.cached.call
+	for i, parameter := range call.Procedure.Parameters {
+		if parameter.Mode.IsOutput() {
+			outputs = append(outputs,
+				plpgsql.Output{Name: parameter.Name, Number: i + 1, Argument: call.Outputs[len(outputs)]})
+		}
+	}
+	return outputs, nil
+}
+
+// runUtility runs a statement that does not go through the planner.
+func (n *nestedStatement) runUtility(
+	ctx context.Context, statement *parser.Statement, v bind.Variables, limit int64, emit plpgsql.Emit,
+) (result plpgsql.Result, err error) {
+	s := n.session
+	if err := s.checkVolatile(commandName(statement.AST)); err != nil {
+		return result, err
+	}
+	if err := s.calls.grow(4 * statementStackBytes); err != nil {
+		return result, err
+	}
+	defer s.calls.shrink(4 * statementStackBytes)
+	p := &prepared{text: n.source.SQL, statement: *statement}
+	out := &output{session: s, stores: true, storedColumns: s.indirectColumns(p)}
+	defer out.reset()
+	frame := s.calls.top()
+	if frame.lendsCommit = n.lendsCommit(); takesVariables(statement.AST) {
+		s.frame.substitution = &bind.Substitution{Variables: v, Inline: true}
+	}
+	tag, err := s.runUtility(ctx, p, nil, out)
+	if frame.lendsCommit, s.frame.substitution = false, nil; err != nil {
+		return result, err
+	}
+	result = plpgsql.Result{Count: max(tag.Rows, out.count), Tag: tag.Name, Utility: true}
+	if count, ok := strings.CutPrefix(tag.Name, "SELECT "); ok { // This is the tag of CREATE TABLE AS.
+		result.Count, _ = strconv.ParseInt(count, 10, 64)
+	}
+	if out.storedColumns != nil {
+		result.RowType = rowTypeOf(out.storedColumns)
+	}
+	for i := int64(0); i < out.count && emit != nil && (limit == 0 || i < limit); i++ {
+		row, err := out.stored.Row(int(i))
+		if err == nil {
+			err = emit(result.RowType, row)
+		}
+		if err != nil {
+			return result, err
+		}
+	}
+	return result, nil
+}
+
+// takesVariables reports whether a utility statement contains a query that can refer to the variables of a routine.
+func takesVariables(n parser.Node) bool {
+	switch n := n.(type) {
+	case *parser.Explain, *parser.DeclareCursor:
+		return true
+	case *parser.CreateTable:
+		return n.As != nil
+	}
+	return false
+}
+
+// rowTypeOf returns the record type of a statement's rows.
+func rowTypeOf(columns []plan.ResultColumn) *types.T {
+	fields := make([]types.Field, len(columns))
+	for i, c := range columns {
+		fields[i] = types.Field{Name: c.Name, Type: c.Type}
+	}
+	return types.RecordOf(fields)
+}

@@ -1,0 +1,206 @@
+package plpgsql
+
+import (
+	"fmt"
+	"slices"
+
+	"github.com/cairndb/cairn/sql/parser"
+	"github.com/cairndb/cairn/sql/pgerror"
+	"github.com/cairndb/cairn/sql/types"
+)
+
+// declarations compiles the DECLARE section of a block, and returns the variables that the block must initialize.
+func (c *compiler) declarations() (declared []*variable) {
+	for !c.peek().is("begin") {
+		if c.accept("declare") {
+			continue
+		}
+		if c.peek().is("<<") {
+			c.failAt(c.peek(), pgerror.Syntax, "block label must be placed before DECLARE, not after")
+		}
+		name := c.newName()
+		switch {
+		case c.peek().is("alias") && c.peekAt(1).is("for"):
+			c.alias(name)
+		case c.peek().is("cursor", "scroll", "no"):
+			declared = append(declared, c.cursorDeclaration(name))
+		default:
+			declared = append(declared, c.variableDeclaration(name))
+		}
+		c.expect(";")
+	}
+	return declared
+}
+
+// newName compiles the name of a variable that is being declared.
+func (c *compiler) newName() string {
+	t := c.name()
+	if c.names.local(t.Text) != nil {
+		c.failNear(t, "duplicate declaration")
+	}
+	if shadowed, _ := c.names.find([]string{t.Text}); shadowed == nil || !c.validate || c.routine.Kind == Block {
+		return t.Text
+	}
+	if severity := extraCheck(c.host, "shadowed_variables"); severity != "" {
+		e := c.positioned(t,
+			pgerror.Newf(pgerror.DuplicateAlias, "variable \"%s\" shadows a previously defined variable", t.Text))
+		if severity != "ERROR" {
+			e.Position, e.InternalPosition, e.InternalQuery = 0, e.Position, c.text
+		}
+		c.check(report(c.host, severity, e))
+	}
+	return t.Text
+}
+
+// alias compiles the rest of "name ALIAS FOR variable".
+func (c *compiler) alias(name string) {
+	c.next += 2
+	v, names := c.peekVariable()
+	if names == nil {
+		c.failNear(c.peek(), "syntax error")
+	}
+	if v == nil {
+		c.failAt(c.peek(), pgerror.UndefinedObject, "variable \"%s\" does not exist",
+			c.textOf(span{c.next, c.next + 2*len(names) - 1}))
+	}
+	c.skipNames(names)
+	c.bindName(name, v)
+}
+
+// variableDeclaration compiles the rest of "name [CONSTANT] type [COLLATE name] [NOT NULL] [:= expression]".
+func (c *compiler) variableDeclaration(name string) *variable {
+	constant := c.accept("constant")
+	t := c.dataType()
+	if at := c.peek(); c.accept("collate") {
+		names := c.peekNames()
+		if names == nil {
+			c.failNear(c.peek(), "syntax error")
+		}
+		c.skipNames(names)
+		if !t.IsCollatable() {
+			c.failAt(at, pgerror.DatatypeMismatch, "collations are not supported by type %s", t.WithTypmod(-1))
+		}
+		var err error
+		t, err = c.collate(t, names)
+		c.check(err)
+	}
+	v := c.newVariable(name, c.variableType(name, t))
+	at := c.peek()
+	if v.constant, v.notNull = constant, c.accept("not"); v.notNull {
+		c.expect("null")
+	}
+	if c.accept(":=", "=", "default") {
+		v.initial = c.expressionUntil(";")
+	} else if v.notNull {
+		c.failAt(at, pgerror.NullValueNotAllowed,
+			"variable \"%s\" must have a default value, since it's declared NOT NULL", name)
+	}
+	c.bindName(name, v)
+	return v
+}
+
+// collate returns a type with a collation that, as for a column, is not explicit.
+func (c *compiler) collate(t *types.T, names []string) (*types.T, error) {
+	collated, err := t.Collate(names)
+	if err != nil {
+		return nil, err
+	}
+	return t.WithCollation(collated.Collation, false), nil
+}
+
+// variableType returns t, or fails if a variable cannot have that type.
+func (c *compiler) variableType(name string, t *types.T) *types.T {
+	if t.IsPseudo() && t.OID != types.RecordOID && !(t.Elem != nil && t.Elem.IsNamedRow()) {
+		c.fail(pgerror.Newf(pgerror.FeatureNotSupported, "variable \"%s\" has pseudo-type %s", name, t))
+	}
+	return t
+}
+
+// dataType compiles the name of a type, name%TYPE or name%ROWTYPE.
+func (c *compiler) dataType() *types.T {
+	first := c.peek()
+	if names := c.peekNames(); names != nil && c.peekAt(2*len(names)-1).is("%") {
+		c.skipNames(names)
+		c.take()
+		if c.expect("type", "rowtype").Text == "type" {
+			return c.typeOfName(first, names)
+		}
+		t, err := c.host.RowType(c.ctx, names)
+		c.check(err)
+		return t
+	}
+	s, depth := span{begin: c.next}, 0
+	for ; !c.peek().is(";", "collate", "not", "=", ":=", "default") && (depth > 0 || !c.peek().is(",", ")")); c.next++ {
+		switch t := c.peek(); {
+		case t.isEnd() && depth > 0:
+			c.failNear(t, "mismatched parentheses")
+		case t.isEnd():
+			c.failNear(t, "incomplete data type declaration")
+		case t.is("("):
+			depth++
+		case t.is(")"):
+			depth--
+		}
+	}
+	if s.end = c.next; s.begin == s.end {
+		c.failNear(first, "missing data type declaration")
+	}
+	return c.namedType(first, c.textOf(s))
+}
+
+// namedType resolves the text of a type's name, which begins at the token first.
+func (c *compiler) namedType(first token, text string) *types.T {
+	const prefix = "SELECT CAST(NULL AS "
+	statements, err := c.host.Parse(c.ctx, prefix+text+")")
+	c.check(c.relocate(err, first, int32(len(prefix))))
+	cast, ok := statements[0].AST.(*parser.Select).Targets[0].Expression.(*parser.Cast)
+	if !ok || cast.Type.SetOf {
+		c.failAt(first, pgerror.Syntax, "invalid type name \"%s\"", text)
+	}
+	t, err := c.host.ResolveType(c.ctx, cast.Type)
+	c.check(c.relocate(err, first, 0))
+	return t
+}
+
+// typeOfName resolves name%TYPE, where the name is that of a variable or a column.
+func (c *compiler) typeOfName(first token, names []string) *types.T {
+	v, rest := c.names.find(names)
+	var row *types.T
+	switch {
+	case v != nil && len(rest) == 0:
+		return v.t
+	case v != nil && len(rest) == 1:
+		row = v.t
+	case len(names) > 1:
+		var err error
+		if row, err = c.host.RowType(c.ctx, names[:len(names)-1]); pgerror.Code(err) != pgerror.UndefinedTable {
+			c.check(err)
+		}
+	}
+	if row != nil {
+		column := names[len(names)-1]
+		if i := slices.IndexFunc(row.Fields, func(f types.Field) bool { return f.Name == column }); i >= 0 {
+			return row.Fields[i].Type
+		}
+	}
+	// PostgreSQL 15 goes on to read the text as the name of a type, and so reports a syntax error.
+	e := c.positioned(c.tokens[c.next-2], pgerror.New(pgerror.Syntax, `syntax error at or near "%"`))
+	e.AddContext(fmt.Sprintf("invalid type name \"%s\"", c.text[first.Start:c.tokens[c.next-1].End]))
+	c.fail(e)
+	return nil
+}
+
+// initialize gives a variable its first value, each time that its block is entered.
+func (f *frame) initialize(v *variable) error {
+	s := &f.slots[v.slot]
+	s.value, s.t, s.exclusive = types.DNull, v.t, false
+	switch {
+	case v.cursor != nil:
+		return f.store(v, types.String(v.name), v.t)
+	case v.initial != nil:
+		return f.assignExpression(wholeTarget(v), v.initial)
+	case v.t.Domain != 0:
+		return f.assign(wholeTarget(v), types.DNull, types.Unknown)
+	}
+	return nil
+}

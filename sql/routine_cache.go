@@ -1,0 +1,279 @@
+package sql
+
+import (
+	"context"
+	"errors"
+	"slices"
+
+	"github.com/cairndb/cairn/sql/catalog"
+	"github.com/cairndb/cairn/sql/pgerror"
+	"github.com/cairndb/cairn/sql/plpgsql"
+	"github.com/cairndb/cairn/sql/settings"
+	"github.com/cairndb/cairn/sql/types"
+)
+
+// routineCache holds the routines that a session has compiled, with the plans of their statements. Any schema change
+// empties it, because a compiled body depends on the types that its declarations name. Parsing is the expensive part of
+// compiling, and the node's statement cache saves that.
+type routineCache struct {
+	schema catalog.SchemaVersion
+	byOID  map[types.OID]*cachedRoutine
+	// conversions holds the statements that convert values for PL/pgSQL.
+	conversions map[conversionKey]*nestedStatement
+	// bytes is the estimated size of the cache.
+	bytes int64
+
+	// environment holds everything that the validity of a nested statement's plan depends on. generation changes
+	// whenever it does, so that a statement in a loop checks its plan with one comparison.
+	environment planEnvironment
+	generation  uint64
+}
+
+// planEnvironment is the state of a session that the plans of nested statements depend on.
+type planEnvironment struct {
+	transaction *catalog.Transaction
+	schema      catalog.SchemaVersion
+	settings    *settings.Values
+	// acting is statementFrame.acting, and temporary is the name of the session's temporary schema.
+	acting, temporary string
+	statistics        uint64
+}
+
+// maxRoutineCacheBytes is the size above which the cache is emptied between statements.
+const maxRoutineCacheBytes = 32 << 20
+
+// These estimate the memory of a body per byte of its text, while it is compiled and afterwards.
+const compilingBytesPerByte, compiledBytesPerByte = 200, 50
+
+// cachedRoutine is a routine with the bodies that have been compiled for it.
+type cachedRoutine struct {
+	descriptor  *catalog.Function
+	hasOutputs  bool
+	polymorphic bool
+	bodies      []*compiledBody
+}
+
+// compiledBody is the body of a routine for calls with the given argument types or, for a trigger function, on the
+// given table. Each has its own plans.
+type compiledBody struct {
+	routineBody
+	arguments []*types.T
+	trigger   triggerKey
+	// stackBytes estimates the stack that a call needs apart from its SQL statements.
+	stackBytes int64
+}
+
+// triggerKey identifies the triggers that can share the plans of a function: those on one table, unless they have
+// transition tables, whose names can differ.
+type triggerKey struct {
+	table types.OID
+	name  string
+}
+
+// refreshEnvironment must be called before a routine goes on after anything that may have changed the schema, the
+// settings or the current user.
+func (s *Session) refreshEnvironment() {
+	now := planEnvironment{
+		transaction: s.tx.catalog, settings: s.settings.current, acting: s.frame.acting, temporary: s.temporary.schema,
+		statistics: s.server.config.Catalog.StatisticsEpoch(),
+	}
+	if s.tx.catalog != nil {
+		now.schema = s.tx.catalog.SchemaVersion()
+	}
+	if c := &s.routines; now != c.environment {
+		c.environment = now
+		c.generation++
+	}
+}
+
+// reset empties the cache. Calls that are in progress keep their bodies.
+func (c *routineCache) reset() { c.byOID, c.conversions, c.bytes = nil, nil, 0 }
+
+// trim empties the cache if it has grown too large, and drops its reference to the transaction.
+func (c *routineCache) trim() {
+	if c.environment.transaction = nil; c.bytes > maxRoutineCacheBytes {
+		c.reset()
+	}
+}
+
+// find returns the entry of a routine, or error 42883 if it has been dropped.
+func (c *routineCache) find(ctx context.Context, s *Session, oid types.OID) (*cachedRoutine, error) {
+	if s.refreshEnvironment(); c.schema != c.environment.schema {
+		c.reset()
+		c.schema = c.environment.schema
+	}
+	if r := c.byOID[oid]; r != nil {
+		return r, nil
+	}
+	f, err := catalog.FunctionByOID(ctx, s.tx.catalog, oid)
+	if err != nil {
+		return nil, err
+	}
+	o, err := f.Overload()
+	if err != nil {
+		return nil, err
+	}
+	r := &cachedRoutine{
+		descriptor: f, hasOutputs: len(f.Outputs()) > 0, polymorphic: slices.ContainsFunc(o.Args, (*types.T).IsPolymorphic),
+	}
+	if c.byOID == nil {
+		c.byOID = map[types.OID]*cachedRoutine{}
+	}
+	c.byOID[oid] = r
+	return r, nil
+}
+
+// body returns the body for a call, and compiles it if necessary. trigger may be nil.
+func (r *cachedRoutine) body(
+	ctx context.Context, s *Session, call *types.RoutineCall, trigger *types.TriggerEvent,
+) (*compiledBody, error) {
+	var key triggerKey
+	if trigger != nil {
+		if key.table = trigger.Table; trigger.TransitionTables != nil {
+			key.name = trigger.Name
+		}
+	}
+	for _, b := range r.bodies {
+		if b.trigger == key && (!r.polymorphic || slices.EqualFunc(b.arguments, call.Args, sameVariableType)) {
+			return b, nil
+		}
+	}
+	b, err := s.compileBody(ctx, r.descriptor, call)
+	if err != nil {
+		return nil, s.trace(insideText(err, r.descriptor.Body, 0))
+	}
+	b.arguments, b.trigger = call.Args, key
+	r.bodies = append(r.bodies, b)
+	s.routines.bytes += int64(len(r.descriptor.Body)) * compiledBytesPerByte
+	return b, nil
+}
+
+// compileBody compiles a routine for the types of a call. The Position of an error refers to the routine's Body.
+func (s *Session) compileBody(
+	ctx context.Context, f *catalog.Function, call *types.RoutineCall,
+) (*compiledBody, error) {
+	if f.Language == catalog.LanguageSQL {
+		body, err := s.compileSQL(ctx, f, call)
+		return &compiledBody{routineBody: body, stackBytes: routineStackBytes}, err
+	}
+	signature, err := s.signatureOf(ctx, f, call)
+	if err != nil {
+		return nil, err
+	}
+	return s.compilePLpgSQL(ctx, signature, f.Body, false)
+}
+
+func (s *Session) compilePLpgSQL(
+	ctx context.Context, signature plpgsql.Signature, text string, validate bool,
+) (*compiledBody, error) {
+	var bytes int64
+	if err := s.account.Resize(&bytes, int64(len(text))*compilingBytesPerByte); err != nil {
+		return nil, err
+	}
+	defer s.account.Release(&bytes)
+	r, err := plpgsql.Compile(ctx, routineHost{s}, signature, text, validate)
+	if err != nil {
+		return nil, err
+	}
+	return &compiledBody{routineBody: r, stackBytes: routineStackBytes + int64(r.Height)*nestingStackBytes}, nil
+}
+
+// signatureOf describes a routine for PL/pgSQL. call supplies the polymorphic types. If it is nil, they are replaced by
+// the integer types, which is good enough for checking the syntax.
+func (s *Session) signatureOf(
+	ctx context.Context, f *catalog.Function, call *types.RoutineCall,
+) (signature plpgsql.Signature, err error) {
+	resolve := func(stored catalog.StoredType, actual func() *types.T) *types.T {
+		t, failure := f.Type(stored)
+		switch err = errors.Join(err, failure); {
+		case failure != nil || !t.IsPolymorphic():
+			return t
+		case call == nil:
+			return exampleOf(t)
+		}
+		return actual()
+	}
+	signature = plpgsql.Signature{Name: f.Name, ReturnsSet: f.ReturnsSet}
+	signature.Return = resolve(f.Return, func() *types.T { return call.Return })
+	declared, _ := f.Type(f.Return)
+	inputs, outputs, oneOutput := 0, 0, len(f.Outputs()) == 1 && f.Form == catalog.FunctionForm
+	for _, p := range f.Parameters {
+		t := resolve(p.Type, func() *types.T {
+			if p.Mode.IsInput() {
+				return call.Args[inputs]
+			} else if oneOutput {
+				return call.Return
+			}
+			return call.Columns[outputs].Type
+		})
+		signature.Parameters = append(signature.Parameters,
+			plpgsql.Parameter{Name: p.Name, Type: t, Input: p.Mode.IsInput(), Output: p.Mode.IsOutput()})
+		if p.Mode.IsInput() {
+			inputs++
+		}
+		if p.Mode.IsOutput() {
+			outputs++
+		}
+	}
+	if err != nil {
+		return signature, err
+	}
+	switch signature.Polymorphic = declared.IsPolymorphic() && outputs == 0; {
+	case f.Form == catalog.ProcedureForm:
+		signature.Kind = plpgsql.Procedure
+	case declared.OID == types.TriggerOID:
+		signature.Kind = plpgsql.Trigger
+	case declared.OID == types.EventTriggerOID:
+		signature.Kind = plpgsql.EventTrigger
+	}
+	name, found, err := s.functions.ObjectName(ctx, types.Regprocedure, types.OID(f.ID))
+	if signature.Display = name; !found {
+		signature.Display = f.Display()
+	}
+	return signature, err
+}
+
+// exampleOf returns a type that matches a polymorphic type.
+func exampleOf(polymorphic *types.T) *types.T {
+	switch polymorphic.Family {
+	case types.ArrayFamily:
+		return types.ArrayTypeOf(types.Int4)
+	case types.RangeFamily:
+		return types.Int4Range
+	case types.MultirangeFamily:
+		return types.Int4Range.Multirange
+	}
+	return types.Int4
+}
+
+// checkFunctionBody implements schemachange.Session.CheckFunctionBody.
+func (s *Session) checkFunctionBody(ctx context.Context, f *catalog.Function) error {
+	// The body is checked under the routine's settings, because its search path determines the types that it names.
+	withSettings := *f
+	withSettings.SecurityDefiner = false
+	leave, err := s.enterRoutineContext(ctx, &withSettings)
+	if err != nil {
+		return err
+	}
+	defer leave()
+	if f.Language == catalog.LanguageSQL {
+		return s.checkSQLBody(ctx, f)
+	}
+	signature, err := s.signatureOf(ctx, f, nil)
+	if err == nil {
+		_, err = s.compilePLpgSQL(ctx, signature, f.Body, true)
+	}
+	return err
+}
+
+// insideText turns the position of an error into an internal position in text, a statement that the client has not
+// sent. The position counts offset characters before the text.
+func insideText(err error, text string, offset int32) error {
+	e, ok := errors.AsType[*pgerror.Error](err)
+	if !ok || e.Position == 0 || e.Traced {
+		return err
+	}
+	moved := *e
+	moved.Position, moved.InternalPosition, moved.InternalQuery = 0, max(e.Position-offset, 1), text
+	return &moved
+}

@@ -1,0 +1,129 @@
+package sql
+
+import (
+	"context"
+	"strings"
+
+	"github.com/cairndb/cairn/sql/bind"
+	"github.com/cairndb/cairn/sql/catalog"
+	"github.com/cairndb/cairn/sql/parser"
+	"github.com/cairndb/cairn/sql/parser/postgres"
+	"github.com/cairndb/cairn/sql/pgerror"
+	"github.com/cairndb/cairn/sql/plpgsql"
+	"github.com/cairndb/cairn/sql/types"
+)
+
+// routineHost implements plpgsql.Host, which documents the methods.
+type routineHost struct{ s *Session }
+
+func (h routineHost) Types() *types.Context       { return &h.s.types }
+func (h routineHost) Memory() *types.Account      { return &h.s.account }
+func (h routineHost) Setting(name string) string  { return h.s.settings.value(name) }
+func (h routineHost) Describe(a plpgsql.Activity) { h.s.calls.describe(a) }
+func (h routineHost) Trace(err error) error       { return h.s.trace(err) }
+func (h routineHost) Backtrace() string           { return h.s.calls.backtrace() }
+
+func (h routineHost) Notice(severity string, e *pgerror.Error) error {
+	return h.s.routineNotice(severity, e)
+}
+
+func (h routineHost) Subtransaction(ctx context.Context, run func() error) (*pgerror.Error, error) {
+	return h.s.subtransaction(ctx, run)
+}
+
+func (h routineHost) EndTransaction(ctx context.Context, commit, chain bool) error {
+	return h.s.endTransactionInRoutine(ctx, commit, chain)
+}
+
+// Parse uses PostgreSQL's dialect whatever the session's is.
+func (h routineHost) Parse(ctx context.Context, text string) ([]parser.Statement, error) {
+	return h.s.server.parsed.parse(syntax{}.keyPrefix(), text, func(text string) ([]parser.Statement, error) {
+		return postgres.Grammar.ParseWithin(ctx, h.s.memory, text)
+	})
+}
+
+func (h routineHost) ResolveType(ctx context.Context, name *parser.TypeName) (*types.T, error) {
+	if len(name.Names) == 2 {
+		if err := h.s.requireSchema(ctx, name.Names[0]); err != nil {
+			return nil, err
+		}
+	}
+	return h.s.resolveType(ctx, name)
+}
+
+func (h routineHost) RowType(ctx context.Context, names []string) (*types.T, error) {
+	name := catalog.Name{Object: names[len(names)-1]}
+	if len(names) > 1 {
+		name.Schema = names[len(names)-2]
+	}
+	if err := h.s.requireSchema(ctx, name.Schema); err != nil {
+		return nil, err
+	}
+	r, err := h.s.tx.catalog.Unlocked().Relation(ctx, name)
+	if err != nil {
+		return nil, err
+	}
+	if catalog.HasRowType(r) {
+		return catalog.RowTypeOf(ctx, h.s.tx.catalog, r)
+	}
+	t, err := catalog.TypeNamed(ctx, h.s.tx.catalog, names[max(len(names)-2, 0):], nil, 0)
+	if pgerror.Code(err) == pgerror.UndefinedObject || err == nil && (!t.IsNamedRow() || t.Domain != 0) {
+		return nil, pgerror.Newf(pgerror.UndefinedTable, "relation \"%s\" does not exist", strings.Join(names, "."))
+	}
+	return t, err
+}
+
+func (h routineHost) Prepare(source plpgsql.Source) plpgsql.Statement {
+	return &nestedStatement{session: h.s, source: source}
+}
+
+// conversionKey identifies a conversion between two types.
+type conversionKey struct{ from, to catalog.StoredType }
+
+// conversionSource is the statement that converts a value.
+var conversionSource = plpgsql.Source{Kind: plpgsql.Expression, SQL: "SELECT $1"}
+
+func (h routineHost) Convert(ctx context.Context, d types.Datum, from, to *types.T) (types.Datum, error) {
+	if from.OID == types.UnknownOID {
+		from = types.Text
+	}
+	c, key := &h.s.routines, conversionKey{catalog.StoredTypeOf(from), catalog.StoredTypeOf(to)}
+	n := c.conversions[key]
+	if n == nil {
+		if c.conversions == nil {
+			c.conversions = map[conversionKey]*nestedStatement{}
+		}
+		n = &nestedStatement{session: h.s, source: conversionSource}
+		c.conversions[key] = n
+	}
+	d, _, err := n.Evaluate(ctx, &convertedValue{d, from}, to)
+	return d, err
+}
+
+// convertedValue is the variable $1 of conversionSource.
+type convertedValue struct {
+	value types.Datum
+	t     *types.T
+}
+
+func (*convertedValue) Conflict() bind.Conflict { return bind.UseVariable }
+
+func (*convertedValue) Lookup([]string) (bind.VariableReference, []string, bool) {
+	return bind.VariableReference{}, nil, true
+}
+
+func (v *convertedValue) Read(*bind.VariableReference) (types.Datum, *types.T, error) {
+	return v.value, v.t, nil
+}
+
+func (h routineHost) Fetch(ctx context.Context, f *parser.Fetch, emit plpgsql.Emit) (plpgsql.Result, error) {
+	return h.s.fetchInRoutine(ctx, f, emit)
+}
+
+func (h routineHost) CloseCursor(name string) error {
+	if name == "" { // CLOSE would take this for ALL.
+		return pgerror.New(pgerror.InvalidCursorName, `cursor "" does not exist`)
+	}
+	_, err := h.s.portals.runCloseCursor(&parser.CloseCursor{Name: name})
+	return err
+}
