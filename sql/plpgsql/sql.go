@@ -121,10 +121,11 @@ func (c *compiler) sqlStatement() statement {
 	definesRoutine := first.is("create") && (c.peekAt(1).is("function", "procedure") ||
 		c.peekAt(1).is("or") && c.peekAt(3).is("function", "procedure"))
 	for parentheses, blocks := 0, 0; parentheses > 0 || blocks > 0 || !c.peek().is(";"); {
-		if t, _ := c.peekTarget(); t != nil && c.routine.printStrictParams && !c.tokens[c.next-1].is(".") {
+		previous := c.tokens[c.next-1]
+		if t, _ := c.peekTarget(); t != nil && c.routine.printStrictParams && !previous.is(".") {
 			s.mentioned = append(s.mentioned, t)
 		}
-		switch previous, t := c.tokens[c.next-1], c.take(); {
+		switch t := c.take(); {
 		case t.isEnd():
 			c.failNear(t, "unexpected end of function definition")
 		case t.is("("):
