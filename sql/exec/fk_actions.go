@@ -77,6 +77,9 @@ func (k *keyChecks) propagate(ctx context.Context, l *keyList, m *KeyMapper, act
 	if err != nil {
 		return err
 	}
+	// In PostgreSQL the action is itself a trigger, which pg_trigger_depth counts.
+	rt.env.Types.TriggerDepth++
+	defer func() { rt.env.Types.TriggerDepth-- }()
 	p, err := k.beginPropagation(ctx, m, action, action == catalog.Cascade && l.replacements[0] == nil)
 	if err != nil {
 		return err

@@ -233,10 +233,11 @@ func (s *triggerSet) call(
 		defer s.rt.after.measure(s.table, t.Trigger, time.Now())
 	}
 	callers, depth := env.Callers, len(env.Callers.firing)
-	callers.firing, env.Types.TriggerDepth = append(callers.firing, s.table), depth+1
+	callers.firing = append(callers.firing, s.table)
+	env.Types.TriggerDepth++
 	defer func() {
-		callers.firing, env.Types.TriggerDepth = slices.Delete(callers.firing, depth, depth+1), depth
-		t.event = types.TriggerEvent{}
+		callers.firing, t.event = slices.Delete(callers.firing, depth, depth+1), types.TriggerEvent{}
+		env.Types.TriggerDepth--
 	}()
 	var result types.Datum
 	var err error

@@ -200,7 +200,7 @@ func (ds *descriptors) removeTrigger(ctx context.Context, id triggerID) error {
 
 // addTriggers notes the triggers of the relation d that depend on the object o, which is being dropped. on describes o.
 func (r *removal) addTriggers(ctx context.Context, d, o catalog.Relation, on string) {
-	for _, g := range catalog.TriggersOf(d).All() {
+	for _, g := range oldestFirst(catalog.TriggersOf(d).All()) {
 		id := triggerID{d.Head().ID, g.OID}
 		named, _ := catalog.RelationsIn(g.When)
 		switch {
@@ -218,7 +218,7 @@ func (r *removal) addTriggers(ctx context.Context, d, o catalog.Relation, on str
 func (bn *binder) triggersUsing(
 	ctx context.Context, t *catalog.Table, column *catalog.Column,
 ) (found []catalog.Trigger, _ error) {
-	for _, g := range t.Triggers {
+	for _, g := range oldestFirst(t.Triggers) {
 		uses := slices.Contains(g.Columns, column.ID)
 		if !uses && g.When != "" {
 			query, err := parseStoredQuery(g.When)
@@ -233,6 +233,10 @@ func (bn *binder) triggersUsing(
 			found = append(found, g)
 		}
 	}
-	slices.SortFunc(found, func(a, b catalog.Trigger) int { return int(a.OID) - int(b.OID) })
 	return found, nil
+}
+
+// oldestFirst returns triggers in the order in which messages about dependencies list them.
+func oldestFirst(triggers catalog.Triggers) catalog.Triggers {
+	return slices.SortedFunc(slices.Values(triggers), func(a, b catalog.Trigger) int { return int(a.OID) - int(b.OID) })
 }

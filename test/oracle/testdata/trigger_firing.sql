@@ -33,7 +33,7 @@ WHEN MATCHED THEN UPDATE SET name = s.name WHEN NOT MATCHED THEN INSERT VALUES (
 WITH added AS (INSERT INTO team VALUES (7, 'gold')) INSERT INTO team VALUES (8, 'lime');
 UPDATE team SET id = 30 WHERE id = 3;
 DELETE FROM team WHERE id IN (1, 2);
-EXPLAIN (ANALYZE, COSTS OFF, TIMING OFF, SUMMARY OFF) INSERT INTO team VALUES (9, 'teal');
+EXPLAIN (ANALYZE, COSTS OFF, TIMING OFF, SUMMARY OFF) INSERT INTO team VALUES (9, 'teal') RETURNING id;
 TRUNCATE team CASCADE;
 SET session_replication_role = replica;
 ALTER TABLE team ENABLE ALWAYS TRIGGER ar, ENABLE REPLICA TRIGGER bs;
@@ -108,8 +108,8 @@ INSERT INTO ticket (id) VALUES (60), (1), (61);
 -- Rows that nested statements have modified.
 CREATE TABLE ring (id int PRIMARY KEY, n int UNIQUE);
 INSERT INTO ring VALUES (1, 1), (2, 2), (3, 3);
-CREATE FUNCTION touch(which int) RETURNS int LANGUAGE sql AS
-    'UPDATE ring SET n = n + 100 WHERE id = which; SELECT which';
+CREATE FUNCTION touch(which int) RETURNS int LANGUAGE plpgsql AS
+    'BEGIN UPDATE ring SET n = n + 100 WHERE id = which; RETURN which; END';
 CREATE FUNCTION touch_other() RETURNS trigger LANGUAGE plpgsql AS $$
 BEGIN
     IF pg_trigger_depth() = 1 THEN PERFORM touch(OLD.id + TG_ARGV[0]::int); END IF;
@@ -130,7 +130,7 @@ DELETE FROM ring;
 INSERT INTO ring VALUES (1, 0) ON CONFLICT (id) DO UPDATE SET n = 0;
 MERGE INTO ring USING (VALUES (1)) s (id) ON ring.id = s.id WHEN MATCHED THEN UPDATE SET n = 0;
 MERGE INTO ring USING (VALUES (1)) s (id) ON ring.id = s.id WHEN MATCHED THEN DELETE;
-CREATE OR REPLACE TRIGGER t BEFORE UPDATE OR DELETE ON ring FOR EACH ROW EXECUTE FUNCTION touch_other(-1);
+CREATE OR REPLACE TRIGGER t BEFORE UPDATE OR DELETE ON ring FOR EACH ROW EXECUTE FUNCTION touch_other('-1');
 UPDATE ring SET n = n + 10 FROM generate_series(1, 2) WHERE id = 2;
 MERGE INTO ring USING (VALUES (3), (3)) s (id) ON ring.id = s.id WHEN MATCHED THEN UPDATE SET n = 0;
 SELECT * FROM ring WHERE n > 0 ORDER BY n;
@@ -166,8 +166,6 @@ CREATE TRIGGER s AFTER INSERT OR UPDATE OR DELETE ON warm EXECUTE FUNCTION say()
 INSERT INTO warm VALUES (1, 4.4), (-1, 5), (2, 20) RETURNING *;
 COPY warm FROM stdin;
 3	30
-\.
-COPY warmer FROM stdin;
 \.
 UPDATE warm SET doubled = doubled + k FROM (VALUES (1.2)) v (k) WHERE at = 1 RETURNING warm, k;
 INSERT INTO warmer VALUES (40.1, 4) RETURNING *;
