@@ -26,22 +26,22 @@ func StoreRoutineStatement(c *Context, statement parser.Node, r Renaming) (strin
 
 // DeparseRoutineBody prints the SQL-standard body of the routine c.Routine as pg_get_function_sqlbody does.
 func DeparseRoutineBody(c *Context) (string, error) {
-	statements, _, err := ParseBody(c, c.Routine)
+	statements, err := ParseBody(c, c.Routine)
 	if err != nil {
 		return "", err
 	}
 	p := &routinePrinter{c: c, style: deparser{session: c}}
 	body := c.Routine.Standard
 	if !body.Atomic {
-		p.returnStatement(statements[0].(*parser.Select), false)
+		p.returnStatement(statements[0].AST.(*parser.Select), false)
 		return string(p.text), p.err
 	}
 	p.text = []byte("BEGIN ATOMIC\n")
 	for i, s := range statements {
 		if slices.Contains(body.Returns, i) {
-			p.returnStatement(s.(*parser.Select), true)
+			p.returnStatement(s.AST.(*parser.Select), true)
 		} else {
-			p.statement(s)
+			p.statement(s.AST)
 		}
 		p.text = append(p.text, ";\n"...)
 	}
@@ -62,7 +62,7 @@ func (p *routinePrinter) returnStatement(query *parser.Select, indented bool) {
 // RoutineUsesColumn reports whether a statement of the SQL-standard body of the routine c.Routine refers to a column of
 // a relation.
 func RoutineUsesColumn(c *Context, relation catalog.ID, column string) (bool, error) {
-	statements, _, err := ParseBody(c, c.Routine)
+	statements, err := ParseBody(c, c.Routine)
 	if err != nil {
 		return false, err
 	}
@@ -71,7 +71,7 @@ func RoutineUsesColumn(c *Context, relation catalog.ID, column string) (bool, er
 	p.printed = func(d *deparser) { uses = uses || d.usesColumn(relation, column) }
 	p.assigned = func(r catalog.Relation, name string) { uses = uses || r.Head().ID == relation && name == column }
 	for _, s := range statements {
-		p.statement(s)
+		p.statement(s.AST)
 	}
 	return uses, p.err
 }

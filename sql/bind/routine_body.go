@@ -32,26 +32,28 @@ func bodyOverParameters(f *catalog.Function, parameters []*types.T) *routineBody
 	return body
 }
 
-// named returns the argument of the parameter with a name, or nil.
-func (r *routineBody) named(name string) plan.Scalar {
-	if i := slices.IndexFunc(r.function.Inputs(), func(p catalog.Parameter) bool { return p.Name == name }); i >= 0 {
-		return r.arguments[i]
+// ParameterNamed resolves a dotted name that begins with one of the inputs of a SQL routine, which may be qualified with
+// the name of the routine. It returns the parameter's index, or -1, and the names that follow the parameter.
+func ParameterNamed(routine string, inputs []catalog.Parameter, names []string) (int, []string) {
+	index := func(name string) int {
+		return slices.IndexFunc(inputs, func(p catalog.Parameter) bool { return p.Name == name })
 	}
-	return nil
+	if len(names) > 1 && names[0] == routine && index(names[1]) >= 0 {
+		return index(names[1]), names[2:]
+	}
+	return index(names[0]), names[1:]
 }
 
-// find resolves a dotted name that begins with a parameter, which may be qualified with the name of the routine. It
-// returns the parameter's argument, or nil, and the names that follow the parameter.
+// find is ParameterNamed for a body, which may be nil. It returns the parameter's argument, or nil.
 func (r *routineBody) find(names []string) (plan.Scalar, []string) {
 	if r == nil || len(names) == 0 {
 		return nil, nil
 	}
-	if len(names) > 1 && names[0] == r.function.Name {
-		if v := r.named(names[1]); v != nil {
-			return v, names[2:]
-		}
+	i, rest := ParameterNamed(r.function.Name, r.function.Inputs(), names)
+	if i < 0 {
+		return nil, nil
 	}
-	return r.named(names[0]), names[1:]
+	return r.arguments[i], rest
 }
 
 // columnOrParameter binds a name as a column or, if there is no such column, as a parameter of the SQL routine whose
@@ -79,22 +81,21 @@ func (c *Context) InRoutine(f *catalog.Function) (*Context, error) {
 	return &inside, err
 }
 
-// ParseBody returns the statements of a SQL routine, with the text to which the positions in each refer.
-func ParseBody(c *Context, f *catalog.Function) (statements []parser.Node, texts []string, _ error) {
-	grammar, sources := c.BodyGrammar(f), []string{f.Body}
+// ParseBody returns the statements of a SQL routine. Their positions refer to f.Body, unless the routine has a Standard
+// body.
+func ParseBody(c *Context, f *catalog.Function) (statements []parser.Statement, _ error) {
+	grammar, texts := c.BodyGrammar(f), []string{f.Body}
 	if f.Standard != nil {
-		grammar, sources = c.StoredGrammar, f.Standard.Statements
+		grammar, texts = c.StoredGrammar, f.Standard.Statements
 	}
-	for _, text := range sources {
+	for _, text := range texts {
 		parsed, err := grammar.ParseWithin(c.Ctx, c.Types.Budget, text)
 		if err != nil {
-			return nil, nil, err
+			return nil, err
 		}
-		for _, s := range parsed {
-			statements, texts = append(statements, s.AST), append(texts, text)
-		}
+		statements = append(statements, parsed...)
 	}
-	return statements, texts, nil
+	return statements, nil
 }
 
 // ResultTypes returns the type to which each column of the last statement of a SQL routine must be converted. columns
@@ -153,6 +154,12 @@ func NoResult(result *types.T) error {
 	return ResultMismatch(result, "Function's final statement must be SELECT or INSERT/UPDATE/DELETE RETURNING.")
 }
 
+// CallWithOutputs returns error 0A000 for a CALL in a SQL routine that would return a row.
+func CallWithOutputs() error {
+	return pgerror.New(pgerror.FeatureNotSupported,
+		"calling procedures with output arguments is not supported in SQL functions")
+}
+
 // IsPlanned reports whether a statement is one that Binder.Statement accepts.
 func IsPlanned(statement parser.Node) bool {
 	switch statement.(type) {
@@ -165,7 +172,7 @@ func IsPlanned(statement parser.Node) bool {
 // CheckRoutine validates the body of a SQL routine for CREATE FUNCTION. It binds the statements, unless the types of
 // the parameters depend on the call, and checks the result. The position of an error refers to f.Body.
 func CheckRoutine(c *Context, f *catalog.Function) error {
-	statements, _, err := ParseBody(c, f)
+	statements, err := ParseBody(c, f)
 	if err != nil {
 		return err
 	}
@@ -185,10 +192,10 @@ func CheckRoutine(c *Context, f *catalog.Function) error {
 	var columns []*types.T
 	returnsRows := false
 	for _, s := range statements {
-		if columns, returnsRows = nil, false; !IsPlanned(s) {
+		if columns, returnsRows = nil, false; !IsPlanned(s.AST) {
 			continue
 		}
-		p, err := withBinder(inside, func(b *binder) (plan.Logical, error) { return b.statement(s) })
+		p, err := withBinder(inside, func(b *binder) (plan.Logical, error) { return b.statement(s.AST) })
 		if err != nil {
 			return err
 		}

@@ -24,13 +24,16 @@ const maxInlineDepth = 16
 
 // inlinable returns the descriptor and the query of a function that is a candidate for inlining, or nil.
 func (b *binder) inlinable(bound *types.Bound) (*catalog.Function, parser.Query, error) {
-	if b.asWritten || b.trace != nil || b.c.DescribeOnly || bound.Return.OID == types.VoidOID ||
+	if b.asWritten || b.trace != nil || bound.Return.OID == types.VoidOID ||
 		bound.Return.OID == types.RecordOID && len(bound.Return.Fields) == 0 {
 		return nil, nil, nil
 	}
 	f, err := catalog.FunctionByOID(b.ctx, b.c.Resolver, bound.OID)
 	if err != nil || f.Language != catalog.LanguageSQL || f.SecurityDefiner || len(f.Settings) > 0 {
 		return nil, nil, err
+	}
+	if b.c.DescribeOnly && !bodyRulesOf(f).storesResult {
+		return nil, nil, nil // The declared result type describes the call.
 	}
 	if f.Strict && slices.ContainsFunc(bound.Args, func(t *types.T) bool { return t.Family == types.TupleFamily }) {
 		return nil, nil, nil // IS NULL is also true for a row of NULLs, which a strict function does receive.
@@ -42,12 +45,12 @@ func (b *binder) inlinable(bound *types.Bound) (*catalog.Function, parser.Query,
 	}
 	c := *b.c
 	c.Ctx, c.Types = b.ctx, b.types
-	statements, texts, err := ParseBody(&c, f)
+	statements, err := ParseBody(&c, f)
 	if err != nil || len(statements) != 1 {
 		return nil, nil, b.ctx.Err()
 	}
-	b.Charge(int64(len(texts[0])))
-	if q, ok := statements[0].(parser.Query); ok {
+	b.Charge(int64(len(statements[0].Text)))
+	if q, ok := statements[0].AST.(parser.Query); ok {
 		return f, q, nil
 	}
 	return nil, nil, nil
@@ -96,19 +99,24 @@ func (b *binder) returnColumns(f *catalog.Function, result *types.T, q *query) (
 	}
 	p := b.NewProjector(q.node)
 	for i, t := range targets {
-		if sameType(columns[i], t) && columns[i].DeclaredOID() == t.DeclaredOID() && t.OID != types.RecordOID {
+		k := &q.columns[i]
+		if t.OID == types.RecordOID {
+			return false, pgerror.Unsupported("inlining a function that returns a row as a record")
+		}
+		if columns[i].DeclaredOID() == t.DeclaredOID() && columns[i].Equal(t) {
 			continue
 		}
-		k := &q.columns[i]
 		v, err := b.mustCoerce(b.Variable(k.id), t, types.AssignmentCast, parser.NoPosition)
-		if err == nil {
-			v, err = b.asDomain(v, t)
-		}
 		if err != nil {
 			return false, err
 		}
-		if got := v.Type(); got.DeclaredOID() != t.DeclaredOID() || t.OID == types.RecordOID {
-			return false, pgerror.Unsupported("inlining a function whose result must be relabeled")
+		if got := v.Type(); got.Typmod != t.Typmod || got.Domain != 0 && t.Domain == 0 {
+			// The call has the declared type, without the modifier or the domain of the column.
+			cast, _ := types.FindCast(got, t, types.AssignmentCast)
+			v = &plan.Cast{Input: v, Cast: cast, Implicit: true}
+		}
+		if v, err = b.asDomain(v, t); err != nil {
+			return false, err
 		}
 		k.value, k.id = v, p.Named(v, k.name)
 	}

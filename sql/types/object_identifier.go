@@ -33,7 +33,7 @@ func parseReg(ctx *Context, t *T, text string) (Datum, error) {
 	}
 	d, err := objectNamed(ctx, t, text)
 	undefined := []string{pgerror.UndefinedTable, pgerror.UndefinedObject, pgerror.UndefinedFunction}
-	if err == nil || !slices.Contains(undefined, pgerror.Code(err)) {
+	if err == nil || t.OID == RegoperatorOID || !slices.Contains(undefined, pgerror.Code(err)) {
 		return d, err
 	}
 	// As in PostgreSQL, a missing schema is reported in place of the object.
