@@ -234,9 +234,9 @@ func (b *binder) resolveAmong(
 }
 
 // unresolved adjusts the error of a failed overload resolution. It shows the function's name as written, and adds a
-// position unless the error is a datatype mismatch.
+// position unless the error concerns polymorphic types.
 func (b *binder) unresolved(err error, name string, e *parser.Call) error {
-	if pgerror.Code(err) == pgerror.DatatypeMismatch {
+	if code := pgerror.Code(err); code == pgerror.DatatypeMismatch || code == pgerror.UndefinedObject {
 		return err
 	}
 	if c, ok := err.(*pgerror.Error); ok && len(e.Names) > 1 {

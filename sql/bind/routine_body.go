@@ -73,6 +73,19 @@ func (b *binder) columnOrParameter(s *scope, e *parser.ColumnReference) (plan.Sc
 	}
 }
 
+// starOfRelationOrParameter expands name.* for a relation or, if there is no such relation, for a parameter of the SQL
+// routine whose body is being bound.
+func (b *binder) starOfRelationOrParameter(s *scope, e *parser.ColumnReference) ([]queryColumn, error) {
+	columns, _, err := b.star(s, e)
+	if v, _ := b.body.find(e.Names); v == nil || pgerror.Code(err) != pgerror.UndefinedTable {
+		return columns, err
+	}
+	row := &parser.ColumnReference{Position: e.Position, Names: e.Names}
+	return b.starOfRow(s, &parser.Indirection{
+		Position: e.Position, Argument: row, Steps: []parser.IndirectionStep{{Star: true}},
+	})
+}
+
 // InRoutine returns a copy of c for binding the statements of the SQL routine f over its declared parameter types.
 func (c *Context) InRoutine(f *catalog.Function) (*Context, error) {
 	o, err := f.Overload()
@@ -190,26 +203,45 @@ func CheckRoutine(c *Context, f *catalog.Function) error {
 	}
 	inside.Text = f.Body
 	var columns []*types.T
-	returnsRows := false
 	for _, s := range statements {
-		if columns, returnsRows = nil, false; !IsPlanned(s.AST) {
-			continue
-		}
-		p, err := withBinder(inside, func(b *binder) (plan.Logical, error) { return b.statement(s.AST) })
-		if err != nil {
+		if columns, err = resultOfStatement(inside, s.AST); err != nil {
 			return err
 		}
-		for _, k := range p.Plan.Columns {
-			columns = append(columns, k.Type)
-		}
-		returnsRows = len(columns) > 0 || p.Plan.Tag == plan.TagSelect
 	}
 	switch {
 	case bound.Return.OID == types.VoidOID || f.MySQL:
-	case !returnsRows:
+	case columns == nil:
 		err = NoResult(bound.Return)
 	default:
 		_, _, err = ResultTypes(f, bound.Return, columns)
 	}
 	return err
+}
+
+// resultOfStatement binds a statement of a SQL routine, and returns the types of its columns. They are nil if the
+// statement returns no rows, or if it is a utility statement.
+func resultOfStatement(c *Context, statement parser.Node) ([]*types.T, error) {
+	return withBinder(c, func(b *binder) (columns []*types.T, _ error) {
+		if s, ok := statement.(*parser.CallProcedure); ok {
+			call, _, err := b.procedureCall(s.Call)
+			if err == nil && call.Outputs != nil {
+				err = CallWithOutputs()
+			}
+			return nil, err
+		}
+		if !IsPlanned(statement) {
+			return nil, nil
+		}
+		p, err := b.statement(statement)
+		if err != nil {
+			return nil, err
+		}
+		if p.Plan.Tag == plan.TagSelect {
+			columns = []*types.T{}
+		}
+		for _, k := range p.Plan.Columns {
+			columns = append(columns, k.Type)
+		}
+		return columns, nil
+	})
 }

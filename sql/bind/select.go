@@ -142,7 +142,7 @@ func (b *binder) targetColumns(s *scope, t *parser.Target) ([]queryColumn, error
 	if r, ok := t.Expression.(*parser.ColumnReference); ok && r.Star {
 		columns, isVariable, err := b.starOfVariable(s, r)
 		if !isVariable {
-			columns, _, err = b.star(s, r)
+			columns, err = b.starOfRelationOrParameter(s, r)
 		}
 		b.Charge(int64(len(columns)) * plan.ScalarBytes)
 		return columns, err

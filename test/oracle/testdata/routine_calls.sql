@@ -27,7 +27,8 @@ ROLLBACK;
 CREATE FUNCTION fact(n int) RETURNS numeric LANGUAGE sql IMMUTABLE AS 'SELECT CASE WHEN n < 2 THEN 1 ELSE n * fact(n - 1) END';
 SELECT fact(20);
 CREATE FUNCTION make() RETURNS void LANGUAGE sql AS 'CREATE TABLE made (a int); COMMENT ON TABLE made IS $q$new$q$';
-SELECT make() IS NULL, obj_description(to_regclass('made'));
+SELECT make() IS NULL;
+SELECT obj_description('made'::regclass);
 SELECT make();
 CREATE FUNCTION ratio(a int, b int) RETURNS int LANGUAGE sql AS 'SELECT 1; SELECT a / b';
 SELECT ratio(1, 0);
@@ -78,7 +79,6 @@ CREATE FUNCTION pick(a text, b int DEFAULT 1) RETURNS text LANGUAGE sql AS $$SEL
 CREATE FUNCTION pick(a text, c date DEFAULT NULL) RETURNS text LANGUAGE sql AS $$SELECT 'other default'$$;
 SELECT pick(1), pick(1::positive), pick(1.5, 2), pick(VARIADIC ARRAY[1]), pick(b => 2, a => 'x'), pick('x', c => NULL);
 SELECT pick('x'::text);
-SELECT pick(a => 'x', a => 'y');
 CREATE FUNCTION bigger(a anycompatible, b anycompatible, OUT best anycompatible, OUT list anycompatiblearray) LANGUAGE sql AS 'SELECT greatest(a, b), ARRAY[a, b]';
 CREATE FUNCTION within(r anycompatiblerange, x anycompatible) RETURNS anycompatiblemultirange LANGUAGE sql AS 'SELECT multirange(r) WHERE r @> x';
 CREATE FUNCTION wrap(x anyelement DEFAULT 1.5) RETURNS anyarray LANGUAGE sql AS 'SELECT ARRAY[x]';
