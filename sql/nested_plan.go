@@ -130,7 +130,7 @@ func (n *nestedStatement) planSimple(ctx context.Context, v bind.Variables, want
 	}
 	before := s.tx.catalog.SchemaVersion()
 	binding := s.planContext(ctx, s.tx.catalog, n.source.SQL, nil)
-	binding.Substitution = &p.Substitution
+	binding.Substitution, binding.Trigger = &p.Substitution, s.calls.top().invocation.Trigger
 	value, bound, err := bind.SimpleExpression(binding, n.statements[0].AST)
 	if err != nil || value == nil {
 		return nil, err

@@ -70,7 +70,8 @@ func (u *tableUses) visit(n plan.Node) (err error) {
 		u.writes(n.Table, anyColumn)
 		if n.OnConflict != nil && len(n.OnConflict.Set) > 0 {
 			err = u.addReferencingTables(n.Table, false, func(id catalog.ColumnID) bool {
-				return n.Table.Triggers.HasRowTrigger(catalog.Before, catalog.OnUpdate) ||
+				return n.Table.Column(id).Generated != "" ||
+					n.Table.Triggers.HasRowTrigger(catalog.Before, catalog.OnUpdate) ||
 					slices.ContainsFunc(n.OnConflict.Set, func(v plan.ColumnValue) bool { return v.Column == id })
 			})
 		}

@@ -91,40 +91,21 @@ func (x *insertBinder) readArbiters(arbiters []*catalog.Index) {
 	}
 }
 
-// conflictGenerated adds assignments to DO UPDATE that recompute the generated columns from the new values.
+// conflictGenerated makes DO UPDATE recompute the generated columns from the new row.
 func (x *insertBinder) conflictGenerated(out *plan.OnConflict) error {
 	b := x.b
-	row := slices.Clone(out.Existing)
-	values := map[plan.ColumnID]plan.Scalar{}
-	afterTriggers := len(x.table.Triggers.Matching(catalog.Before, true, catalog.OnUpdate, out.Assigned)) > 0
-	for _, v := range out.Set {
-		values[plan.FindColumn(row, v.Column)] = v.Value
-	}
-	if afterTriggers {
-		row = x.row
-	}
 	for _, c := range x.table.StoredColumns() {
 		if c.Generated == "" {
 			continue
 		}
-		g, err := b.expressionOver(x.table, c.Generated, row, "column generation expressions")
+		g, err := b.expressionOver(x.table, c.Generated, x.row, "column generation expressions")
 		if err != nil {
 			return err
 		}
 		if g, err = b.assign(g, c, parser.NoPosition); err != nil {
 			return err
 		}
-		if afterTriggers {
-			out.Generated = append(out.Generated, plan.ColumnValue{Column: c.ID, Value: g})
-			continue
-		}
-		g = plan.MapScalar(g, func(s plan.Scalar) plan.Scalar {
-			if v, ok := s.(*plan.Variable); ok {
-				return values[v.ID]
-			}
-			return nil
-		})
-		out.Set = append(out.Set, plan.ColumnValue{Column: c.ID, Value: g})
+		out.Generated = append(out.Generated, plan.ColumnValue{Column: c.ID, Value: g})
 	}
 	return nil
 }

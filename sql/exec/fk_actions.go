@@ -44,7 +44,7 @@ func (k *keyChecks) runActions(ctx context.Context, l *keyList) (*keyList, error
 		if part.action == catalog.Restrict {
 			err = k.checkUnreferenced(ctx, m, part.list.keys)
 		} else {
-			err = k.propagate(ctx, part.list, m, part.action)
+			err = k.propagateAll(ctx, part.list, m, part.action)
 		}
 		if part.action == catalog.SetDefault ||
 			part.action == catalog.Cascade && part.list == &changed && !sameTypes(m) {
@@ -70,8 +70,29 @@ func sameTypes(m *KeyMapper) bool {
 	})
 }
 
+// propagateAll runs an action for the list's keys. If the referencing table has BEFORE ROW triggers, it does so for one
+// key at a time, because the action for a key must see the changes that the triggers made for the earlier ones.
+func (k *keyChecks) propagateAll(ctx context.Context, l *keyList, m *KeyMapper, action catalog.Action) error {
+	event := catalog.OnUpdate
+	if action == catalog.Cascade && l.replacements[0] == nil {
+		event = catalog.OnDelete
+	}
+	if !m.referencing.Triggers.HasRowTrigger(catalog.Before, event) {
+		return k.propagate(ctx, l, m, action, event)
+	}
+	for i := range l.keys {
+		one := keyList{table: l.table, fk: l.fk, keys: l.keys[i : i+1], replacements: l.replacements[i : i+1]}
+		if err := k.propagate(ctx, &one, m, action, event); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
 // propagate deletes or updates the rows that reference the list's keys.
-func (k *keyChecks) propagate(ctx context.Context, l *keyList, m *KeyMapper, action catalog.Action) error {
+func (k *keyChecks) propagate(
+	ctx context.Context, l *keyList, m *KeyMapper, action catalog.Action, event catalog.TriggerEvents,
+) error {
 	rt, t := k.rt, m.referencing
 	r, err := newReferencing(rt, m)
 	if err != nil {
@@ -80,7 +101,7 @@ func (k *keyChecks) propagate(ctx context.Context, l *keyList, m *KeyMapper, act
 	// In PostgreSQL the action is itself a trigger, which pg_trigger_depth counts.
 	rt.env.Types.TriggerDepth++
 	defer func() { rt.env.Types.TriggerDepth-- }()
-	p, err := k.beginPropagation(ctx, m, action, action == catalog.Cascade && l.replacements[0] == nil)
+	p, err := k.beginPropagation(ctx, m, action, event)
 	if err != nil {
 		return err
 	}
@@ -120,20 +141,16 @@ type propagation struct {
 }
 
 func (k *keyChecks) beginPropagation(
-	ctx context.Context, m *KeyMapper, action catalog.Action, deletes bool,
+	ctx context.Context, m *KeyMapper, action catalog.Action, event catalog.TriggerEvents,
 ) (*propagation, error) {
 	rt, t := k.rt, m.referencing
-	p := &propagation{checks: k, mapper: m, action: action, deletes: deletes}
+	p := &propagation{checks: k, mapper: m, action: action, deletes: event == catalog.OnDelete}
 	computed, err := k.computedColumns(ctx, t)
 	if err != nil {
 		return nil, err
 	}
 	if p.writer, err = newTableWriter(rt, t, computed); err != nil {
 		return nil, err
-	}
-	event := catalog.OnUpdate
-	if deletes {
-		event = catalog.OnDelete
 	}
 	if t.Triggers.MayFire(event) {
 		assigned, err := k.assignedColumns(ctx, t, m.fk)

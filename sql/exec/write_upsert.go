@@ -119,7 +119,7 @@ func (b *builder) upsert(n *plan.Insert, i *insert, s schema) (Operator, schema,
 // conflictLock returns the strength with which a conflicting row is locked before it is updated or replaced.
 func conflictLock(t *catalog.Table, c *plan.OnConflict) kvpb.LockStrength {
 	var assigned []catalog.ColumnID
-	for _, v := range c.Set {
+	for _, v := range slices.Concat(c.Set, c.Generated) {
 		assigned = append(assigned, v.Column)
 	}
 	if c.Replace || plan.AssignsKey(t, assigned) {
@@ -485,10 +485,8 @@ func (u *upsert) updateConflicting(ctx context.Context, owner []byte, at []int32
 		return false, err // The first modification wins.
 	}
 	updated := vector.Batch{Columns: u.out.Columns, Length: 1, Selection: at}
-	if u.onConflict.hasBefore() {
-		if passed, err := u.fireBeforeUpdate(ctx, old, &updated); err != nil || !passed {
-			return false, err
-		}
+	if passed, err := u.completeUpdate(ctx, old, &updated); err != nil || !passed {
+		return false, err
 	}
 	affected := int64(1)
 	if u.conflict.InOrder {
@@ -509,17 +507,19 @@ func (u *upsert) updateConflicting(ctx context.Context, owner []byte, at []int32
 	return true, u.writer.change(ctx, u.onConflict, old, row)
 }
 
-// fireBeforeUpdate passes the one row of updated through the BEFORE UPDATE triggers, and computes its generated
-// columns. It reports false if a trigger skips the update.
-func (u *upsert) fireBeforeUpdate(ctx context.Context, old []types.Datum, updated *vector.Batch) (bool, error) {
+// completeUpdate passes the one row of updated through the BEFORE UPDATE triggers, and computes its generated columns.
+// It reports false if a trigger skips the update.
+func (u *upsert) completeUpdate(ctx context.Context, old []types.Datum, updated *vector.Batch) (bool, error) {
 	up, i := u.update, updated.Row(0)
-	row := u.reader.read(updated.Columns, i)
-	if passed, err := u.onConflict.fireBefore(ctx, old, row); err != nil || !passed {
-		return false, err
-	}
-	for o, v := range up.final {
-		if v != nil {
-			v.Set(i, row[o])
+	if u.onConflict.hasBefore() {
+		row := u.reader.read(updated.Columns, i)
+		if passed, err := u.onConflict.fireBefore(ctx, old, row); err != nil || !passed {
+			return false, err
+		}
+		for o, v := range up.final {
+			if v != nil {
+				v.Set(i, row[o])
+			}
 		}
 	}
 	for _, g := range up.generated {

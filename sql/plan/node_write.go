@@ -44,8 +44,8 @@ type OnConflict struct {
 	Existing []TableColumn
 	Set      []ColumnValue
 	Where    Scalar // nil to update unconditionally
-	// Generated is set if the table has BEFORE UPDATE triggers. It computes the generated columns, which Set then
-	// omits, from the row that the triggers return. That row has the IDs of Insert.Row.
+	// Generated computes the generated columns from the row that results from Set and the BEFORE UPDATE triggers. That
+	// row has the IDs of Insert.Row.
 	Generated []ColumnValue
 	Assigned  []catalog.ColumnID // as in Update
 	// Visible holds the conditions that the existing row must satisfy before DO UPDATE may change it, over the columns

@@ -184,6 +184,8 @@ DECLARE listed text;
 BEGIN
     IF TG_OP = 'UPDATE' THEN
         SELECT string_agg(o.n || '>' || fresh.n, ' ' ORDER BY id) INTO listed FROM stale o JOIN fresh USING (id);
+    ELSIF TG_OP = 'INSERT' THEN
+        listed := (SELECT count(*) FROM changed);
     ELSE
         EXECUTE 'SELECT string_agg(r::text, '' '' ORDER BY id) FROM changed r' INTO listed;
     END IF;
