@@ -104,7 +104,7 @@ func (b *binder) anyCall(s *scope, e *parser.Call) (plan.Scalar, error) {
 			"FILTER specified, but %s is not an aggregate function", name)
 	}
 	if bound.Routine != nil && bound.Kind == types.ScalarFunction {
-		return b.scalarRoutine(e, bound, arguments)
+		return b.scalarRoutine(s.clause, e, bound, arguments)
 	}
 	if bound.Kind == types.SetFunction {
 		value, err := b.setInList(s, name, e, bound, arguments)

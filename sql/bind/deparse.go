@@ -6,6 +6,7 @@ import (
 	"strconv"
 	"strings"
 
+	"github.com/cairndb/cairn/sql/parser"
 	"github.com/cairndb/cairn/sql/plan"
 	"github.com/cairndb/cairn/sql/types"
 )
@@ -59,6 +60,10 @@ type deparser struct {
 	// print, if set, prints a query in place of queryPrinter.query. keepUnknown is as in queryOptions.
 	print       func(*queryPrinter)
 	keepUnknown bool
+	// inherited is a WITH clause that is bound but not printed, and modifying prints the CTEs that stand for statements
+	// that write. See deparse_routine.go.
+	inherited *parser.With
+	modifying map[*parser.CTE]func(*queryPrinter)
 	// printed collects the columns that have been printed, and printedFields the fields that were selected from rows.
 	printed       plan.ColumnSet
 	printedFields []*types.Field

@@ -141,7 +141,7 @@ func (d *deparser) argument(a plan.Scalar, f *types.Bound, i int) plan.Scalar {
 		if d.trace.isCall(x.ID) {
 			return a
 		}
-	case *plan.Field, *plan.Subscript, *plan.DomainValue:
+	case *plan.Field, *plan.Subscript, *plan.DomainValue, *plan.Parameter:
 	default:
 		return a
 	}

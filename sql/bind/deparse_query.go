@@ -133,14 +133,14 @@ func (p *queryPrinter) query(q parser.Node, names []string, visible bool) error 
 		p.values(x)
 		p.setTail(&x.Tail)
 	default:
-		p.err = pgerror.Unsupported("a data-modifying query in WITH in a view or in the body of a routine")
+		p.err = pgerror.Unsupported("this kind of query in a view")
 	}
 	p.level, p.inScope = level, inScope
 	return p.err
 }
 
 func (p *queryPrinter) with(w *parser.With) {
-	if w == nil {
+	if w == nil || w == p.inherited {
 		return
 	}
 	p.level += indentClause
@@ -164,7 +164,9 @@ func (p *queryPrinter) with(w *parser.With) {
 		}
 		p.text("(")
 		p.keyword("", 0, 0, 0)
-		if err := p.query(t.Query, nil, true); err != nil {
+		if print := p.modifying[t]; print != nil {
+			print(p)
+		} else if err := p.query(t.Query, nil, true); err != nil {
 			return
 		}
 		p.keyword("", 0, 0, 0)

@@ -1,8 +1,10 @@
 package bind
 
 import (
+	"cmp"
 	"slices"
 	"strconv"
+	"strings"
 
 	"github.com/cairndb/cairn/sql/catalog"
 	"github.com/cairndb/cairn/sql/parser"
@@ -15,11 +17,13 @@ import (
 // clauses of a statement that writes are bound as queries over the same relations, and printed one after the other:
 //
 //	UPDATE t SET a = x FROM u WHERE c RETURNING r   →   SELECT x FROM t, u WHERE c;  SELECT r FROM t, u
+//
+// Each of those queries gets the statement's CTEs, among which one that writes is replaced by its RETURNING query.
 
 // StoreRoutineStatement returns a statement of the routine c.Routine in the form that the catalog stores, with the
 // renaming r applied. The statement must be valid. The error is 0A000 if it has a form that cannot be stored.
 func StoreRoutineStatement(c *Context, statement parser.Node, r Renaming) (string, error) {
-	p := &routinePrinter{c: c, style: deparser{qualify: true, renaming: r}}
+	p := &routinePrinter{c: c, style: deparser{qualify: true, renaming: r}, level: statementIndent}
 	p.statement(statement)
 	return string(p.text), p.err
 }
@@ -30,7 +34,7 @@ func DeparseRoutineBody(c *Context) (string, error) {
 	if err != nil {
 		return "", err
 	}
-	p := &routinePrinter{c: c, style: deparser{session: c}}
+	p := &routinePrinter{c: c, style: deparser{session: c}, level: statementIndent}
 	body := c.Routine.Standard
 	if !body.Atomic {
 		p.returnStatement(statements[0].AST.(*parser.Select), false)
@@ -50,7 +54,7 @@ func DeparseRoutineBody(c *Context) (string, error) {
 
 // returnStatement prints the query SELECT x as RETURN x.
 func (p *routinePrinter) returnStatement(query *parser.Select, indented bool) {
-	p.part(query, statementIndent+indentClause, func(q *queryPrinter) {
+	p.part(query, p.level+indentClause, func(q *queryPrinter) {
 		if q.lines = indented; indented {
 			q.text(" ")
 		}
@@ -97,6 +101,9 @@ type routinePrinter struct {
 	style deparser
 	text  []byte
 	err   error
+	// level is the indentation of the statement, and ctes are the CTEs that are in scope but have been printed.
+	level int
+	ctes  *parser.With
 	// printed and assigned, if set, observe each query after it has been printed, and each column that is written.
 	printed  func(*deparser)
 	assigned func(r catalog.Relation, column string)
@@ -111,7 +118,14 @@ func (p *routinePrinter) part(query parser.Query, level int, print func(*queryPr
 		return
 	}
 	d := p.style
-	d.b, d.level, d.print = p.text, level, print
+	d.b, d.level, d.print, d.inherited = p.text, level, print, p.ctes
+	if with := withOf(query); p.ctes != nil && *with == nil {
+		*with = p.ctes
+		defer func() { *with = nil }()
+	} else if p.ctes != nil && *with != p.ctes {
+		p.refuse("WITH both before and inside INSERT or a data-modifying WITH query")
+		return
+	}
 	text, err := deparseQuery(p.c, query, &d, nil)
 	if p.text, p.err = []byte(text), err; err == nil && p.printed != nil {
 		p.printed(&d)
@@ -121,7 +135,7 @@ func (p *routinePrinter) part(query parser.Query, level int, print func(*queryPr
 // clauses is like part for a query that stands for clauses of a statement that writes. Its literals stay untyped.
 func (p *routinePrinter) clauses(query *parser.Select, print func(*queryPrinter, *tracedSelect)) {
 	p.style.keepUnknown = true
-	p.part(query, statementIndent+indentClause, func(q *queryPrinter) {
+	p.part(query, p.level+indentClause, func(q *queryPrinter) {
 		q.chooseAliases(query.From...)
 		print(q, q.trace.selects[query])
 	})
@@ -135,42 +149,129 @@ func (p *routinePrinter) refuse(what string) {
 	}
 }
 
-func (p *routinePrinter) statement(statement parser.Node) {
+// withOf returns the address of a statement's WITH clause.
+func withOf(statement parser.Node) **parser.With {
 	switch s := statement.(type) {
-	case parser.Query:
-		p.part(s, statementIndent, func(q *queryPrinter) { _ = q.query(s, nil, false) }) // q.err has the error.
+	case *parser.Select:
+		return &s.With
+	case *parser.SetOperation:
+		return &s.With
+	case *parser.Values:
+		return &s.With
+	case *parser.Insert:
+		return &s.With
+	case *parser.Update:
+		return &s.With
+	case *parser.Delete:
+		return &s.With
+	}
+	return &statement.(*parser.Merge).With
+}
+
+func (p *routinePrinter) statement(statement parser.Node) {
+	query, isQuery := statement.(parser.Query)
+	own := withOf(statement)
+	if with := *own; with != nil && (!isQuery || slices.ContainsFunc(with.CTEs, isModifying)) {
+		outer := p.ctes
+		p.with(with)
+		*own = nil
+		defer func() { *own, p.ctes = with, outer }()
+	}
+	switch s := statement.(type) {
 	case *parser.Insert:
 		p.insert(s)
 	case *parser.Update:
-		set, from := p.singleAssignments(s.Set), withTarget(s.Table, s.Alias, s.From)
-		p.change(&parser.Select{With: s.With, Targets: assignedValues(set), From: from, Where: s.Where}, s.Cursor, set)
-		p.returning(&parser.Select{With: s.With, Targets: s.Returning, From: from})
+		set := singleAssignments(s.Set)
+		p.change(&parser.Select{Targets: assignedValues(set), From: returningOf(s).From, Where: s.Where}, s.Cursor, set)
 	case *parser.Delete:
-		from := withTarget(s.Table, s.Alias, s.Using)
-		p.change(&parser.Select{With: s.With, From: from, Where: s.Where}, s.Cursor, nil)
-		p.returning(&parser.Select{With: s.With, Targets: s.Returning, From: from})
+		p.change(&parser.Select{From: returningOf(s).From, Where: s.Where}, s.Cursor, nil)
+	case *parser.Merge:
+		p.merge(s)
 	default:
-		p.refuse("MERGE")
+		p.part(query, p.level, func(q *queryPrinter) { _ = q.query(s, nil, false) }) // q.err has the error.
 	}
+	if returning := returningOf(statement); returning != nil && len(returning.Targets) > 0 {
+		p.part(returning, p.level+indentClause, func(q *queryPrinter) {
+			q.chooseAliases(returning.From...)
+			q.keyword(" RETURNING", -indentClause, indentClause, 1)
+			// The names of the columns matter only in a CTE.
+			q.targets(q.trace.selects[returning], nil, p.level > statementIndent)
+		})
+	}
+}
+
+func isModifying(t *parser.CTE) bool { return returningOf(t.Query) != nil }
+
+// returningOf returns the query that stands for the RETURNING clause of an INSERT, UPDATE or DELETE, and nil for any
+// other statement.
+func returningOf(statement parser.Node) *parser.Select {
+	switch s := statement.(type) {
+	case *parser.Insert:
+		return &parser.Select{With: s.With, Targets: s.Returning, From: withTarget(s.Table, insertAlias(s), nil)}
+	case *parser.Update:
+		return &parser.Select{With: s.With, Targets: s.Returning, From: withTarget(s.Table, s.Alias, s.From)}
+	case *parser.Delete:
+		return &parser.Select{With: s.With, Targets: s.Returning, From: withTarget(s.Table, s.Alias, s.Using)}
+	}
+	return nil
+}
+
+func insertAlias(s *parser.Insert) *parser.Alias {
+	if s.Alias == "" {
+		return nil
+	}
+	return &parser.Alias{Name: s.Alias}
+}
+
+// with prints a WITH clause, and brings its CTEs into scope for the parts that follow.
+func (p *routinePrinter) with(written *parser.With) {
+	if p.ctes != nil {
+		p.refuse("WITH inside a data-modifying WITH query")
+		return
+	}
+	with := &parser.With{Recursive: written.Recursive, CTEs: slices.Clone(written.CTEs)}
+	p.style.modifying = map[*parser.CTE]func(*queryPrinter){}
+	for i, t := range written.CTEs {
+		if !isModifying(t) {
+			continue
+		}
+		reading := *t
+		reading.Query, with.CTEs[i] = returningOf(t.Query), &reading
+		p.style.modifying[&reading] = func(q *queryPrinter) {
+			inner := *p
+			inner.text, inner.level, inner.ctes = q.b, q.level, with
+			if !with.Recursive {
+				inner.ctes = &parser.With{CTEs: with.CTEs[:i]}
+			}
+			inner.statement(t.Query)
+			q.b, q.err = inner.text, cmp.Or(q.err, inner.err)
+		}
+	}
+	p.part(&parser.Select{With: with}, p.level, func(q *queryPrinter) {
+		q.inScope = []string{""} // The statement's own relations are in scope, so parameters are qualified.
+		q.with(with)
+	})
+	p.ctes = with
 }
 
 func withTarget(table parser.TableName, alias *parser.Alias, others []parser.TableExpression) []parser.TableExpression {
 	return append([]parser.TableExpression{&parser.TableReference{TableName: table, Alias: alias}}, others...)
 }
 
-// singleAssignments rewrites SET (a, b) = (x, y) as SET a = x, b = y.
-func (p *routinePrinter) singleAssignments(list []parser.Assignment) (single []parser.Assignment) {
+// singleAssignments rewrites SET (a, b) = (x, y) as SET a = x, b = y. In SET (a, b) = (SELECT …) it makes the subquery
+// an EXISTS, which may have several columns.
+func singleAssignments(list []parser.Assignment) (single []parser.Assignment) {
 	for _, a := range list {
 		row, isRow := a.Value.(*parser.Row)
-		switch {
-		case !a.Multiple:
+		if subquery, ok := a.Value.(*parser.Subquery); ok && a.Multiple {
+			a.Value = &parser.Subquery{Kind: parser.ExistsSubquery, Query: subquery.Query}
+		}
+		if !a.Multiple || !isRow || len(row.Elements) != len(a.Columns) {
 			single = append(single, a)
-		case !isRow || len(row.Elements) != len(a.Columns):
-			p.refuse("an assignment of a subquery to several columns")
-		default:
-			for i, value := range row.Elements {
-				single = append(single, parser.Assignment{Columns: a.Columns[i : i+1], Value: value})
-			}
+			continue
+		}
+		for i, value := range row.Elements {
+			single = append(single, parser.Assignment{Columns: a.Columns[i : i+1], Value: value})
 		}
 	}
 	return single
@@ -197,9 +298,6 @@ func (p *routinePrinter) change(query *parser.Select, cursor string, set []parse
 		p.refuse("WHERE CURRENT OF")
 	}
 	p.clauses(query, func(q *queryPrinter, s *tracedSelect) {
-		q.level -= indentClause
-		q.with(query.With)
-		q.level += indentClause
 		others := " FROM "
 		if set == nil {
 			others = " USING "
@@ -234,9 +332,31 @@ func (p *queryPrinter) condition(where plan.Scalar) {
 func (p *routinePrinter) assignments(q *queryPrinter, r catalog.Relation, set []parser.Assignment, values []target) {
 	separator := " SET "
 	for _, a := range set {
-		q.text(separator + p.columnName(q, r, a.Columns[0]) + " = ")
-		values, separator = q.assignedValue(r, a.Columns[0], a.Value, values), ", "
+		q.text(separator)
+		separator = ", "
+		if !a.Multiple {
+			q.text(p.columnName(q, r, a.Columns[0]) + " = ")
+			values = q.assignedValue(r, a.Columns[0], a.Value, values)
+			continue
+		}
+		subquery, ok := a.Value.(*parser.Subquery)
+		if !ok {
+			q.err = pgerror.Unsupported("this assignment to several columns in an unquoted SQL function body")
+			return
+		}
+		q.text(p.columnList(q, r, a.Columns) + " = (")
+		_ = q.query(subquery.Query, nil, false) // q.err has the error.
+		q.text(")")
+		values = values[1:]
 	}
+}
+
+func (p *routinePrinter) columnList(q *queryPrinter, r catalog.Relation, columns []parser.InsertColumn) string {
+	names := make([]string, len(columns))
+	for i, c := range columns {
+		names[i] = p.columnName(q, r, c)
+	}
+	return "(" + strings.Join(names, ", ") + ")"
 }
 
 // columnName returns the name of a column that a statement writes.
@@ -275,26 +395,9 @@ func (p *queryPrinter) assignedValue(
 	return values[1:]
 }
 
-func (p *routinePrinter) returning(query *parser.Select) {
-	if len(query.Targets) == 0 {
-		return
-	}
-	p.part(query, statementIndent+indentClause, func(q *queryPrinter) {
-		q.chooseAliases(query.From...)
-		q.keyword(" RETURNING", -indentClause, indentClause, 1)
-		q.targets(q.trace.selects[query], nil, false)
-	})
-}
-
 func (p *routinePrinter) insert(s *parser.Insert) {
-	var alias *parser.Alias
-	if s.Alias != "" {
-		alias = &parser.Alias{Name: s.Alias}
-	}
 	values, ok := s.Source.(*parser.Values)
 	switch {
-	case s.With != nil:
-		p.refuse("WITH before INSERT")
 	case s.Source == nil:
 		p.clauses(&parser.Select{}, func(q *queryPrinter, _ *tracedSelect) {
 			p.insertTarget(q, s, 0)
@@ -304,16 +407,15 @@ func (p *routinePrinter) insert(s *parser.Insert) {
 		p.insertValues(s, values.Rows)
 	default:
 		p.style.keepUnknown = true
-		p.part(s.Source, statementIndent+indentClause, func(q *queryPrinter) {
+		p.part(s.Source, p.level+indentClause, func(q *queryPrinter) {
 			p.insertTarget(q, s, q.trace.width)
 			_ = q.query(s.Source, nil, false) // q.err has the error.
 		})
 		p.style.keepUnknown = false
 	}
 	if s.OnConflict != nil {
-		p.onConflict(s.OnConflict, s.Table, alias)
+		p.onConflict(s.OnConflict, s.Table, insertAlias(s))
 	}
-	p.returning(&parser.Select{Targets: s.Returning, From: withTarget(s.Table, alias, nil)})
 }
 
 // insertTarget prints the beginning of an INSERT whose rows have the given number of values. It always lists the
@@ -331,30 +433,54 @@ func (p *routinePrinter) insertTarget(
 	if q.inScope = append(q.inScope, r.Head().Name); s.Alias != "" {
 		q.text("AS " + types.QuoteIdentifier(s.Alias) + " ")
 	}
-	columns := slices.Clip(s.Columns)
+	columns := insertedColumns(r, s.Columns, width)
+	if len(columns) > 0 {
+		q.text(p.columnList(q, r, columns) + " ")
+	}
+	q.text(overridingClauses[s.Overriding])
+	return r, columns
+}
+
+var overridingClauses = [...]string{"", "OVERRIDING USER VALUE ", "OVERRIDING SYSTEM VALUE "}
+
+// insertedColumns returns the columns that an INSERT lists or, if it lists none, the first columns of its table.
+func insertedColumns(r catalog.Relation, listed []parser.InsertColumn, width int) []parser.InsertColumn {
+	columns := slices.Clip(listed)
 	for _, c := range catalog.RelationColumns(r) {
 		if len(columns) < width && !c.Dropped && !c.Hidden {
 			columns = append(columns, parser.InsertColumn{Name: c.Name})
 		}
 	}
-	separator := "("
-	for _, c := range columns {
-		q.text(separator + p.columnName(q, r, c))
-		separator = ", "
+	return columns
+}
+
+// targetsOf returns the values other than DEFAULT as a select list.
+func targetsOf(values []parser.Expression) (targets []parser.Target) {
+	for _, e := range values {
+		if !isDefault(e) {
+			targets = append(targets, parser.Target{Expression: e})
+		}
 	}
-	if len(columns) > 0 {
-		q.text(") ")
+	return targets
+}
+
+// assignedRow prints a row of VALUES in parentheses. values and the result are as for assignedValue.
+func (p *queryPrinter) assignedRow(
+	r catalog.Relation, columns []parser.InsertColumn, row []parser.Expression, values []target, separator string,
+) []target {
+	p.text("(")
+	for i, e := range row {
+		if i > 0 {
+			p.text(separator)
+		}
+		values = p.assignedValue(r, columns[i], e, values)
 	}
-	q.text([...]string{"", "OVERRIDING USER VALUE ", "OVERRIDING SYSTEM VALUE "}[s.Overriding])
-	return r, columns
+	p.text(")")
+	return values
 }
 
 func (p *routinePrinter) insertValues(s *parser.Insert, rows [][]parser.Expression) {
-	query := &parser.Select{}
-	for _, e := range slices.DeleteFunc(slices.Concat(rows...), isDefault) {
-		query.Targets = append(query.Targets, parser.Target{Expression: e})
-	}
-	p.clauses(query, func(q *queryPrinter, traced *tracedSelect) {
+	p.clauses(&parser.Select{Targets: targetsOf(slices.Concat(rows...))}, func(q *queryPrinter, traced *tracedSelect) {
 		r, columns := p.insertTarget(q, s, len(rows[0]))
 		if r == nil {
 			return
@@ -370,14 +496,7 @@ func (p *routinePrinter) insertValues(s *parser.Insert, rows [][]parser.Expressi
 			if i > 0 {
 				q.text(", ")
 			}
-			q.text("(")
-			for j, e := range row {
-				if j > 0 {
-					q.text(separator)
-				}
-				values = q.assignedValue(r, columns[j], e, values)
-			}
-			q.text(")")
+			values = q.assignedRow(r, columns, row, values, separator)
 		}
 	})
 }
@@ -412,7 +531,7 @@ func (p *routinePrinter) onConflict(c *parser.OnConflict, table parser.TableName
 		p.text = append(p.text, " DO NOTHING"...)
 		return
 	}
-	set := p.singleAssignments(c.Set)
+	set := singleAssignments(c.Set)
 	from := withTarget(table, alias, withTarget(table, &parser.Alias{Name: "excluded"}, nil))
 	p.clauses(&parser.Select{Targets: assignedValues(set), From: from, Where: c.Where},
 		func(q *queryPrinter, s *tracedSelect) {
@@ -420,4 +539,43 @@ func (p *routinePrinter) onConflict(c *parser.OnConflict, table parser.TableName
 			p.assignments(q, q.trace.relations[from[0]].relation, set, s.targets)
 			q.condition(s.where)
 		})
+}
+
+func (p *routinePrinter) merge(s *parser.Merge) {
+	both := withTarget(s.Table, s.Alias, []parser.TableExpression{s.Source})
+	var table catalog.Relation
+	p.clauses(&parser.Select{From: both, Where: s.On}, func(q *queryPrinter, traced *tracedSelect) {
+		table = q.trace.relations[both[0]].relation
+		q.text(" MERGE INTO ")
+		q.table(both[0])
+		q.keyword(" USING ", -indentClause, indentClause, 2)
+		q.table(s.Source)
+		q.keyword(" ON ", -indentClause, indentClause, 2)
+		q.expression(traced.where, false)
+	})
+	for _, c := range s.Clauses {
+		set, when := singleAssignments(c.Set), "MATCHED"
+		query := &parser.Select{Targets: assignedValues(set), From: both, Where: c.Condition}
+		if !c.Matched {
+			query.Targets, query.From, when = targetsOf(c.Values), both[1:], "NOT MATCHED"
+		}
+		p.clauses(query, func(q *queryPrinter, traced *tracedSelect) {
+			if q.keyword(" WHEN "+when, -indentClause, indentClause, 2); traced.where != nil {
+				q.keyword(" AND ", -indentClause, indentClause, 3)
+				q.expression(traced.where, false)
+			}
+			q.keyword(" THEN ", -indentClause, indentClause, 3)
+			switch q.text([...]string{"DO NOTHING", "INSERT ", "UPDATE", "DELETE"}[c.Kind]); {
+			case c.Kind == parser.MergeUpdate:
+				p.assignments(q, table, set, traced.targets)
+			case c.Kind == parser.MergeInsert && len(c.Values) == 0:
+				q.text("DEFAULT VALUES")
+			case c.Kind == parser.MergeInsert:
+				columns := insertedColumns(table, c.Columns, len(c.Values))
+				q.text(p.columnList(q, table, columns) + " " + overridingClauses[c.Overriding])
+				q.keyword(" VALUES ", -indentClause, indentClause, 4)
+				q.assignedRow(table, columns, c.Values, traced.targets, ", ")
+			}
+		})
+	}
 }

@@ -175,7 +175,7 @@ func (b *binder) functionItem(
 		if bound.Routine == nil {
 			return b.scalarItem(s, e, name, out)
 		}
-		value, err := b.scalarRoutine(call, bound, arguments)
+		value, err := b.scalarRoutine(clauseFrom, call, bound, arguments)
 		if err != nil {
 			return nil, nil, "", err
 		}

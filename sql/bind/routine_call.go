@@ -202,8 +202,10 @@ func (b *binder) functionArguments(
 }
 
 // scalarRoutine returns the expression for a call of a user-defined function that returns one value.
-func (b *binder) scalarRoutine(e *parser.Call, bound *types.Bound, arguments []plan.Scalar) (plan.Scalar, error) {
-	if value, err := b.inlineScalar(bound, arguments); err != nil || value != nil {
+func (b *binder) scalarRoutine(
+	in clause, e *parser.Call, bound *types.Bound, arguments []plan.Scalar,
+) (plan.Scalar, error) {
+	if value, err := b.inlineScalar(in, bound, arguments); err != nil || value != nil {
 		return value, err
 	}
 	b.routines.note(bound)
@@ -222,7 +224,7 @@ func (b *binder) attributeRoutine(name string, x plan.Scalar) plan.Scalar {
 	if err != nil || bound.Routine == nil || bound.Kind != types.ScalarFunction {
 		return nil
 	}
-	value, _ := b.scalarRoutine(e, bound, arguments) // It returns nil with an error.
+	value, _ := b.scalarRoutine(clause{}, e, bound, arguments) // It returns nil with an error.
 	return value
 }
 

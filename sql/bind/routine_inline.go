@@ -22,6 +22,13 @@ import (
 // maxInlineDepth limits the nesting of inlined functions. Deeper calls remain calls.
 const maxInlineDepth = 16
 
+// queryClauses are the clauses in which a call may become a subquery. Other expressions, such as constraints and the
+// arguments of CALL, are not planned as part of a query.
+var queryClauses = []clause{
+	clauseSelect, clauseOrderBy, clauseDistinct, clauseGroupBy, clauseHaving, clauseWhere, clauseJoin, clauseFrom,
+	clauseValues, clauseUpdate,
+}
+
 // inlinable returns the descriptor and the query of a function that is a candidate for inlining, or nil.
 func (b *binder) inlinable(bound *types.Bound) (*catalog.Function, parser.Query, error) {
 	if b.asWritten || b.trace != nil || bound.Return.OID == types.VoidOID ||
@@ -125,7 +132,7 @@ func (b *binder) returnColumns(f *catalog.Function, result *types.T, q *query) (
 }
 
 // inlineScalar returns the expression that replaces a call of a function that returns one value, or nil.
-func (b *binder) inlineScalar(bound *types.Bound, arguments []plan.Scalar) (plan.Scalar, error) {
+func (b *binder) inlineScalar(in clause, bound *types.Bound, arguments []plan.Scalar) (plan.Scalar, error) {
 	f, e, err := b.inlinable(bound)
 	// The body may use a parameter conditionally or not at all, but a call always evaluates its arguments.
 	if f == nil || slices.ContainsFunc(arguments, plan.IsVolatile) && bodyRulesOf(f).ownSnapshot {
@@ -134,7 +141,7 @@ func (b *binder) inlineScalar(bound *types.Bound, arguments []plan.Scalar) (plan
 	shared, values := sharedOperands{b: b}, slices.Clone(arguments)
 	replaceEach(values, shared.value)
 	// A VOLATILE function reads a new snapshot for each call, which a subquery cannot do.
-	mayRead := f.Volatility != 'v' || !bodyRulesOf(f).ownSnapshot
+	mayRead := f.Volatility != 'v' && slices.Contains(queryClauses, in) || !bodyRulesOf(f).ownSnapshot
 	var value plan.Scalar
 	simple := false
 	q, spread, err := b.tryInlining(f, e, bound, values, func(q *query) bool {

@@ -239,6 +239,8 @@ func (deps *dependencies) relationsOf(ctx context.Context, query parser.Node) (i
 			references = append(references, &parser.TableReference{TableName: n.Table})
 		case *parser.Update:
 			references = append(references, &parser.TableReference{TableName: n.Table})
+		case *parser.Merge:
+			references = append(references, &parser.TableReference{TableName: n.Table})
 		case *parser.Delete:
 			references = append(references, &parser.TableReference{TableName: n.Table})
 		}

@@ -97,3 +97,11 @@ CALL outer_one('p');
 SELECT note FROM log ORDER BY id;
 CALL record_twice('q');
 CREATE PROCEDURE bad(INOUT n int) LANGUAGE sql AS $$CALL record_twice('r', n)$$;
+-- A function that could be inlined as a subquery, in places where there is no query.
+CREATE FUNCTION latest() RETURNS int LANGUAGE sql STABLE AS 'SELECT a FROM later';
+CREATE TABLE bounded (n int DEFAULT latest() CHECK (n <= latest()));
+CALL quiet(latest()::text);
+PREPARE adding (int) AS INSERT INTO bounded VALUES ($1), (DEFAULT) RETURNING n, latest();
+EXECUTE adding (latest());
+EXECUTE adding (latest() + 1);
+SELECT * FROM generate_series(1, 9) LIMIT latest();

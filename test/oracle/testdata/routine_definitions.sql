@@ -80,6 +80,17 @@ DROP SEQUENCE numbers;
 DROP FUNCTION weighty;
 DROP FUNCTION tuned;
 DROP TABLE piece CASCADE;
+CREATE TABLE stock (id int PRIMARY KEY, n int);
+CREATE FUNCTION shuffle(k int) RETURNS bigint BEGIN ATOMIC
+  WITH v AS (SELECT k AS id UNION SELECT k + 1) INSERT INTO stock SELECT id, 1 FROM v;
+  UPDATE stock SET (id, n) = (SELECT id + 10, k) WHERE id = k;
+  MERGE INTO stock s USING (VALUES (k + 1), (k + 2)) v (id) ON s.id = v.id WHEN MATCHED AND n > 5 THEN DELETE WHEN MATCHED THEN UPDATE SET n = n + k WHEN NOT MATCHED THEN INSERT VALUES (id, DEFAULT);
+  WITH gone AS (DELETE FROM stock WHERE id > 10 RETURNING n + 1 AS m), back AS (INSERT INTO stock SELECT 0, m FROM gone RETURNING *) SELECT sum(n) FROM back;
+END;
+ALTER TABLE stock RENAME n TO amount;
+SELECT pg_get_function_sqlbody('shuffle'::regproc);
+SELECT shuffle(3);
+SELECT * FROM stock ORDER BY id;
 CREATE FUNCTION bad(anyelement) RETURNS int RETURN 1;
 CREATE FUNCTION bad() RETURNS int BEGIN ATOMIC CREATE TABLE t (); END;
 CREATE FUNCTION bad() RETURNS int RETURN now();
