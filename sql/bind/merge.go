@@ -75,7 +75,8 @@ func (b *binder) merge(e *parser.Merge) (*query, error) {
 
 // withTriggers adds the table's triggers to the statement. The privileges in need tell which actions it has.
 func (m *mergeBinder) withTriggers(statement plan.Node, need catalog.Privileges) plan.Node {
-	if slices.ContainsFunc(m.table.Triggers, func(t catalog.Trigger) bool { return t.ForEachRow }) {
+	if m.b.routines.volatile ||
+		slices.ContainsFunc(m.table.Triggers, func(t catalog.Trigger) bool { return t.ForEachRow }) {
 		m.joined.Dispatch = m.action
 	}
 	n := plan.StatementTriggers{Input: statement, Table: m.table}

@@ -417,7 +417,7 @@ type CTE struct {
 	SetsRowCount bool
 	// Dispatch, if not 0, is the column with the number of the WHEN clause of MERGE that applies to a row. The CTEs
 	// that follow this one and have SetsRowCount then take turns, so that they change the rows in the order of this
-	// CTE, which row-level triggers can observe.
+	// CTE, which row-level triggers and volatile routines can observe.
 	Dispatch ColumnID
 	// The binder sets Inline if the optimizer should substitute Query for the CTEScan, and Unused if it should drop the
 	// CTE.
