@@ -51,7 +51,7 @@ func (s *Session) runDo(ctx context.Context, n *parser.Do, p *prepared) error {
 		return schemachange.LocateInLiteral(err, p.text, n.Body)
 	}
 	s.refreshEnvironment()
-	_, err = s.runBody(ctx, body, routineFrame{mayCommit: mayCommit})
+	_, err = s.runBody(ctx, body, &plpgsql.Invocation{}, false, mayCommit)
 	return err
 }
 
@@ -88,7 +88,7 @@ func (s *Session) callProcedure(
 	if err != nil {
 		return nil, err
 	}
-	result, err := s.callRoutine(ctx, c.call.Routine, plpgsql.Invocation{Arguments: rows[0]}, mayCommit)
+	result, err := s.callRoutine(ctx, c.call.Routine, &plpgsql.Invocation{Arguments: rows[0]}, mayCommit)
 	switch {
 	case err != nil || c.call.Routine.Columns == nil:
 		return nil, err

@@ -10,6 +10,7 @@ import (
 	"github.com/cairndb/cairn/sql/exec"
 	"github.com/cairndb/cairn/sql/pgerror"
 	"github.com/cairndb/cairn/sql/plpgsql"
+	"github.com/cairndb/cairn/sql/schemachange"
 	"github.com/cairndb/cairn/sql/types"
 	"github.com/cairndb/cairn/txn"
 )
@@ -82,20 +83,19 @@ func (c *callStack) shrink(bytes int64) {
 	c.account.Shrink(bytes)
 }
 
-func (c *callStack) push(f routineFrame) *routineFrame {
+func (c *callStack) push() *routineFrame {
 	if c.depth == len(c.frames) {
 		c.frames = append(c.frames, &routineFrame{})
 	}
 	top := c.frames[c.depth]
 	c.depth++
-	*top = f
 	top.activity = len(c.activities)
 	c.activities = append(c.activities, nil)
 	return top
 }
 
 func (c *callStack) pop() {
-	c.top().invocation = plpgsql.Invocation{}
+	*c.top() = routineFrame{}
 	c.endActivity()
 	if c.depth--; c.depth == 0 {
 		c.firstNotice = time.Time{}
@@ -252,6 +252,12 @@ func (s *Session) routineNotice(severity string, e *pgerror.Error) error {
 		s.server.config.Logger.Info("message from a routine", "message", e.Message, "context", s.calls.backtrace())
 	}
 	if !s.wantsNotice(severity) {
+		return nil
+	}
+	if !s.tx.inRoutine { // This is a warning about the body in a CREATE FUNCTION.
+		body := e.InternalQuery
+		e.Position, e.InternalPosition, e.InternalQuery = e.InternalPosition, 0, ""
+		s.notice(severity, clientError(schemachange.LocateInLiteral(e, s.frame.query, body)))
 		return nil
 	}
 	if s.notice(severity, e); s.calls.firstNotice.IsZero() {

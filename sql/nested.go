@@ -91,22 +91,34 @@ func (n *nestedStatement) end(err error) error {
 
 func (n *nestedStatement) Borrows() bool { return n.plan != nil && n.plan.borrows }
 
-func (n *nestedStatement) Evaluate(ctx context.Context, v bind.Variables, want *types.T) (types.Datum, *types.T, error) {
-	p := n.plan
-	if p == nil || p.generation != n.session.routines.generation || p.Result != want || p.simple == nil {
-		return n.planAndEvaluate(ctx, v, want)
+func (n *nestedStatement) Evaluate(
+	ctx context.Context, v bind.Variables, want *types.T, result *types.Datum,
+) (*types.T, error) {
+	if p := n.plan; p != nil && p.generation == n.session.routines.generation && p.Result == want && p.simple != nil {
+		if current, err := n.evaluateSimple(ctx, p, v, result); current {
+			return p.valueType, err
+		}
 	}
-	d, current, err := n.evaluateSimple(ctx, p, v)
-	if !current && err == nil {
-		return n.planAndEvaluate(ctx, v, want)
+	err := n.begin(ctx)
+	if err == nil && !n.plan.isValid(n.session, v, want) {
+		n.plan, err = n.planSimple(ctx, v, want)
 	}
-	return d, p.valueType, err
+	if err = n.end(err); err != nil {
+		return nil, err
+	}
+	if p := n.plan; p != nil && p.simple != nil {
+		_, err := n.evaluateSimple(ctx, p, v, result)
+		return p.valueType, err
+	}
+	d, t, err := n.evaluateQuery(ctx, v, want)
+	*result = d
+	return t, err
 }
 
 // evaluateSimple evaluates an expression without a query. It returns false if a variable has changed its type.
 func (n *nestedStatement) evaluateSimple(
-	ctx context.Context, p *nestedPlan, v bind.Variables,
-) (d types.Datum, current bool, err error) {
+	ctx context.Context, p *nestedPlan, v bind.Variables, result *types.Datum,
+) (current bool, err error) {
 	s := n.session
 	env := &s.calls.rows
 	locals := env.Push(p.simple.Locals)
@@ -114,29 +126,18 @@ func (n *nestedStatement) evaluateSimple(
 		err = s.useTransaction(ctx)
 	}
 	if current && err == nil {
-		d, err = p.simple.Eval(env, locals)
+		err = p.simple.Eval(env, locals, result)
 	}
 	if env.Pop(locals); p.volatile {
 		s.refreshEnvironment()
 	}
-	return d, current, err
+	return current, err
 }
 
-// planAndEvaluate is Evaluate for an expression whose plan must be checked or which needs a query.
-func (n *nestedStatement) planAndEvaluate(
+// evaluateQuery evaluates an expression that needs a query.
+func (n *nestedStatement) evaluateQuery(
 	ctx context.Context, v bind.Variables, want *types.T,
 ) (types.Datum, *types.T, error) {
-	err := n.begin(ctx)
-	if err == nil && !n.plan.isValid(n.session, v, want) {
-		n.plan, err = n.planSimple(ctx, v, want)
-	}
-	if err = n.end(err); err != nil {
-		return types.DNull, nil, err
-	}
-	if p := n.plan; p != nil && p.simple != nil {
-		d, _, err := n.evaluateSimple(ctx, p, v)
-		return d, p.valueType, err
-	}
 	d := types.DNull
 	result, err := n.execute(ctx, v, want, 2, func(_ *types.T, row []types.Datum) error {
 		if len(row) > 0 {
@@ -164,7 +165,9 @@ func (n *nestedStatement) planAndEvaluate(
 	default:
 		return d, result.RowType.Fields[0].Type, nil
 	}
-	e.Where = "query: " + n.source.Text
+	if e.Where = "query: " + n.source.Text; n.source.Kind != plpgsql.Expression && e.Code == pgerror.Syntax {
+		e.Where = n.Context()
+	}
 	return types.DNull, nil, e
 }
 
@@ -448,6 +451,7 @@ func (n *nestedStatement) runUtility(
 	result = plpgsql.Result{Count: max(tag.Rows, out.count), Tag: tag.Name, Utility: true}
 	if count, ok := strings.CutPrefix(tag.Name, "SELECT "); ok { // This is the tag of CREATE TABLE AS.
 		result.Count, _ = strconv.ParseInt(count, 10, 64)
+		result.Tag = "CREATE TABLE AS"
 	}
 	if out.storedColumns != nil {
 		result.RowType = rowTypeOf(out.storedColumns)

@@ -94,7 +94,9 @@ func (p *nestedPlan) readVariables(v bind.Variables, values []types.Datum) bool 
 		if err != nil || t != p.Types[i] && !sameVariableType(t, p.Types[i]) {
 			return false
 		}
-		values[i], p.Types[i] = d, t
+		if values[i].Set(d); t != p.Types[i] {
+			p.Types[i] = t
+		}
 	}
 	return true
 }
@@ -129,8 +131,9 @@ func (n *nestedStatement) planSimple(ctx context.Context, v bind.Variables, want
 		return nil, err
 	}
 	before := s.tx.catalog.SchemaVersion()
+	s.frame.substitution = &p.Substitution
 	binding := s.planContext(ctx, s.tx.catalog, n.source.SQL, nil)
-	binding.Substitution, binding.Trigger = &p.Substitution, s.calls.top().invocation.Trigger
+	s.frame.substitution = nil
 	value, bound, err := bind.SimpleExpression(binding, n.statements[0].AST)
 	if err != nil || value == nil {
 		return nil, err

@@ -25,7 +25,7 @@ type routineBody interface {
 func (s *sessionFunctions) CallFunction(
 	ctx context.Context, call *types.RoutineCall, args []types.Datum,
 ) (types.Datum, error) {
-	return s.callRoutine(ctx, call, plpgsql.Invocation{Arguments: args}, false)
+	return s.callRoutine(ctx, call, &plpgsql.Invocation{Arguments: args}, false)
 }
 
 // CallSetFunction implements types.RoutineFunctions. As in PL/pgSQL, the function runs to its end before the first row
@@ -52,7 +52,7 @@ func (s *sessionFunctions) CallSetFunction(
 		}
 		return rows.list.Append(one)
 	}
-	if _, err := s.callRoutine(ctx, call, plpgsql.Invocation{Arguments: args, Emit: emit}, false); err != nil {
+	if _, err := s.callRoutine(ctx, call, &plpgsql.Invocation{Arguments: args, Emit: emit}, false); err != nil {
 		rows.Close()
 		return nil, err
 	}
@@ -82,12 +82,12 @@ func (s *sessionFunctions) CallTrigger(
 	ctx context.Context, function types.OID, event *types.TriggerEvent,
 ) (types.Datum, error) {
 	call := types.RoutineCall{Function: function, Return: types.Trigger}
-	return s.callRoutine(ctx, &call, plpgsql.Invocation{Trigger: event}, false)
+	return s.callRoutine(ctx, &call, &plpgsql.Invocation{Trigger: event}, false)
 }
 
 // callRoutine runs a routine with its privileges and settings. mayCommit allows a procedure to end the transaction.
 func (s *Session) callRoutine(
-	ctx context.Context, call *types.RoutineCall, in plpgsql.Invocation, mayCommit bool,
+	ctx context.Context, call *types.RoutineCall, in *plpgsql.Invocation, mayCommit bool,
 ) (_ types.Datum, err error) {
 	s.ensureTxn()
 	r, err := s.routines.find(ctx, s, call.Function)
@@ -95,7 +95,7 @@ func (s *Session) callRoutine(
 		return types.DNull, err
 	}
 	f := r.descriptor
-	if err := checkInvocation(f, &in); err != nil {
+	if err := checkInvocation(f, in); err != nil {
 		return types.DNull, err
 	}
 	if call.Columns != nil && !r.hasOutputs {
@@ -113,7 +113,7 @@ func (s *Session) callRoutine(
 	if err != nil {
 		return types.DNull, err
 	}
-	return s.runBody(ctx, body, routineFrame{readOnly: f.Volatility != 'v', mayCommit: mayCommit, invocation: in})
+	return s.runBody(ctx, body, in, f.Volatility != 'v', mayCommit)
 }
 
 // checkInvocation refuses a call of a trigger function that does not come from a trigger.
@@ -124,16 +124,18 @@ func checkInvocation(f *catalog.Function, in *plpgsql.Invocation) error {
 	return nil
 }
 
-// runBody runs a body in a new routine frame.
-func (s *Session) runBody(ctx context.Context, body *compiledBody, frame routineFrame) (types.Datum, error) {
+// runBody runs a body in a new routine frame. See routineFrame for readOnly and mayCommit.
+func (s *Session) runBody(
+	ctx context.Context, body *compiledBody, in *plpgsql.Invocation, readOnly, mayCommit bool,
+) (types.Datum, error) {
 	if err := s.calls.grow(body.stackBytes); err != nil {
 		return types.DNull, s.trace(err)
 	}
 	// The expression that made the call goes on after it, so its part of the evaluation context is restored.
 	reservation, position, substitution := s.types.Reservation, s.types.Call, s.frame.substitution
 	s.types.Reservation, s.frame.substitution = nil, nil
-	frame.callers = s.callers.Len()
-	top := s.calls.push(frame)
+	top := s.calls.push()
+	top.invocation, top.readOnly, top.mayCommit, top.callers = *in, readOnly, mayCommit, s.callers.Len()
 	s.tx.inRoutine = true
 	result, err := body.Call(ctx, &top.invocation)
 	s.calls.pop()

@@ -96,14 +96,15 @@ func (h routineHost) Convert(ctx context.Context, d types.Datum, from, to *types
 		n = &nestedStatement{session: h.s, source: conversionSource}
 		c.conversions[key] = n
 	}
-	d, _, err := n.Evaluate(ctx, &convertedValue{d, from}, to)
-	return d, err
+	v := &convertedValue{value: d, t: from}
+	_, err := n.Evaluate(ctx, v, to, &v.result)
+	return v.result, err
 }
 
 // convertedValue is the variable $1 of conversionSource.
 type convertedValue struct {
-	value types.Datum
-	t     *types.T
+	value, result types.Datum
+	t             *types.T
 }
 
 func (*convertedValue) Conflict() bind.Conflict { return bind.UseVariable }
@@ -112,8 +113,8 @@ func (*convertedValue) Lookup([]string) (bind.VariableReference, []string, bool)
 	return bind.VariableReference{}, nil, true
 }
 
-func (v *convertedValue) Read(*bind.VariableReference) (types.Datum, *types.T, error) {
-	return v.value, v.t, nil
+func (v *convertedValue) Read(*bind.VariableReference) (*types.Datum, *types.T, error) {
+	return &v.value, v.t, nil
 }
 
 func (h routineHost) Fetch(ctx context.Context, f *parser.Fetch, emit plpgsql.Emit) (plpgsql.Result, error) {

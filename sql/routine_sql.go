@@ -243,6 +243,6 @@ func (c *sqlCall) Lookup(names []string) (bind.VariableReference, []string, bool
 }
 
 // Read implements bind.Variables.
-func (c *sqlCall) Read(r *bind.VariableReference) (types.Datum, *types.T, error) {
-	return c.Arguments[r.Slot], c.arguments[r.Slot], nil
+func (c *sqlCall) Read(r *bind.VariableReference) (*types.Datum, *types.T, error) {
+	return &c.Arguments[r.Slot], c.arguments[r.Slot], nil
 }

@@ -92,10 +92,14 @@ func (b *binder) currentOf(cursor string, node plan.Node, scan *plan.Scan, view 
 		return nil, pgerror.Unsupported("WHERE CURRENT OF in this context")
 	}
 	b.uncacheable = true // The plan calls back into this session.
+	name, err := b.cursorName(cursor)
+	if err != nil {
+		return nil, err
+	}
 	for i, id := range primaryKeyOf(scan) {
-		value := plan.InternalCall("current_of", 's', b.TypeOf(id), nil,
-			func(*types.Context, []types.Datum) (types.Datum, error) {
-				key, err := current(cursor, scan.Table)
+		value := plan.InternalCall("current_of", 's', b.TypeOf(id), []plan.Scalar{name},
+			func(_ *types.Context, arguments []types.Datum) (types.Datum, error) {
+				key, err := current(arguments[0].S, scan.Table)
 				if err != nil {
 					return types.DNull, err
 				}

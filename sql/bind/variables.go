@@ -17,9 +17,9 @@ type Variables interface {
 	// Lookup resolves a name such as x, block.x or record.field. The parameter $1 has the name "$1". Any trailing names
 	// that are not part of the reference are returned as rest, and select fields of its value.
 	Lookup(names []string) (r VariableReference, rest []string, ok bool)
-	// Read returns the current value and type of a reference. It fails if the reference names a field that the
-	// variable does not have at present.
-	Read(r *VariableReference) (types.Datum, *types.T, error)
+	// Read returns the current value and type of a reference. The caller must copy the value before the routine goes
+	// on. Read fails if the reference names a field that the variable does not have at present.
+	Read(r *VariableReference) (*types.Datum, *types.T, error)
 	// Conflict says how a name is resolved that is both a variable and a column.
 	Conflict() Conflict
 }
@@ -75,7 +75,7 @@ func (b *binder) variable(r VariableReference, rest []string, at parser.Position
 	if err != nil {
 		return nil, err
 	}
-	var x plan.Scalar = &plan.Constant{Value: d, T: t}
+	var x plan.Scalar = &plan.Constant{Value: *d, T: t}
 	if !sub.Inline {
 		i := slices.IndexFunc(sub.References, func(known VariableReference) bool {
 			return known.Slot == r.Slot && known.Field == r.Field
@@ -312,4 +312,16 @@ func (b *binder) simpleExpression(e parser.Expression) (plan.Scalar, error) {
 		}
 	})
 	return value, err
+}
+
+// cursorName binds the name in WHERE CURRENT OF. In a routine it can be a variable that holds the name.
+func (b *binder) cursorName(name string) (plan.Scalar, error) {
+	if sub := b.substitution(); sub != nil {
+		if r, _, ok := sub.Variables.Lookup([]string{name}); ok {
+			if _, t, err := sub.Variables.Read(&r); err == nil && t.OID == types.RefcursorOID {
+				return b.variable(r, nil, parser.NoPosition)
+			}
+		}
+	}
+	return &plan.Constant{Value: types.String(name), T: types.Refcursor}, nil
 }

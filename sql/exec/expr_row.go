@@ -14,12 +14,12 @@ import (
 // A RowExpression has no state of its own, so a function that it calls can evaluate the same expression recursively.
 type RowExpression struct {
 	eval rowFunc
-	// Locals is the number of values that Eval needs: the parameters, followed by the shared operands.
+	// Locals is the number of values that Eval needs: the parameters, followed by intermediate values.
 	Locals int
 }
 
-// rowFunc computes one node of a RowExpression.
-type rowFunc func(env *RowEnv, locals []types.Datum) (types.Datum, error)
+// rowFunc computes one node of a RowExpression into out, which it may also use for intermediate values.
+type rowFunc func(env *RowEnv, locals []types.Datum, out *types.Datum) error
 
 // RowEnv is the environment in which a session evaluates RowExpressions. It is not safe for concurrent use.
 type RowEnv struct {
@@ -47,9 +47,10 @@ func (e *RowEnv) Pop(values []types.Datum) {
 	e.top -= len(values)
 }
 
-// Eval computes the expression. locals must have the length Locals, and begin with the values of the parameters.
-func (x *RowExpression) Eval(env *RowEnv, locals []types.Datum) (types.Datum, error) {
-	return x.eval(env, locals)
+// Eval computes the expression into result. locals must have the length Locals, and begin with the values of the
+// parameters.
+func (x *RowExpression) Eval(env *RowEnv, locals []types.Datum, result *types.Datum) error {
+	return x.eval(env, locals, result)
 }
 
 // maxRowExpressionHeight bounds the stack that a RowExpression uses, which adds up in recursive routines.
@@ -80,7 +81,10 @@ type rowCompiler struct {
 func (c *rowCompiler) compile(e plan.Scalar) rowFunc {
 	switch e := e.(type) {
 	case *plan.Constant:
-		return func(*RowEnv, []types.Datum) (types.Datum, error) { return e.Value, nil }
+		return func(_ *RowEnv, _ []types.Datum, out *types.Datum) error {
+			out.Set(&e.Value)
+			return nil
+		}
 	case *plan.Parameter:
 		return localValue(e.Index - 1)
 	case *plan.Variable:
@@ -88,6 +92,14 @@ func (c *rowCompiler) compile(e plan.Scalar) rowFunc {
 			return localValue(i)
 		}
 	case *plan.Call:
+		if operation := integerOperation(e); operation != "" {
+			compute := c.integerCall(e, operation)
+			return func(env *RowEnv, locals []types.Datum, out *types.Datum) (err error) {
+				out.S, out.Ref = "", nil
+				out.I, out.Null, err = compute(env, locals)
+				return err
+			}
+		}
 		return c.call(e.Function.Eval, !e.Function.CalledOnNull, e.Arguments...)
 	case *plan.Cast:
 		return c.unary(e.Input, e.Cast.Eval)
@@ -138,7 +150,16 @@ func (c *rowCompiler) compile(e plan.Scalar) rowFunc {
 }
 
 func localValue(i int) rowFunc {
-	return func(_ *RowEnv, locals []types.Datum) (types.Datum, error) { return locals[i], nil }
+	return func(_ *RowEnv, locals []types.Datum, out *types.Datum) error {
+		out.Set(&locals[i])
+		return nil
+	}
+}
+
+// newLocal returns the index of a new local.
+func (c *rowCompiler) newLocal() int {
+	c.locals++
+	return c.locals - 1
 }
 
 func (c *rowCompiler) compileAll(list []plan.Scalar) []rowFunc {
@@ -152,51 +173,46 @@ func (c *rowCompiler) compileAll(list []plan.Scalar) []rowFunc {
 // call evaluates all arguments and passes them to compute. If strict is set, a NULL argument makes the result NULL.
 func (c *rowCompiler) call(compute types.EvalFunc, strict bool, arguments ...plan.Scalar) rowFunc {
 	compiled := c.compileAll(arguments)
-	return func(env *RowEnv, locals []types.Datum) (result types.Datum, err error) {
+	return func(env *RowEnv, locals []types.Datum, out *types.Datum) (err error) {
 		values, null := env.Push(len(compiled)), false
-		for i, argument := range compiled {
-			if values[i], err = argument(env, locals); err != nil {
-				env.Pop(values)
-				return types.DNull, err
-			}
+		for i := 0; i < len(compiled) && err == nil; i++ {
+			err = compiled[i](env, locals, &values[i])
 			null = null || values[i].Null
 		}
-		if result = types.DNull; !null || !strict {
+		if err != nil || null && strict {
+			out.Set(&types.DNull)
+		} else {
 			env.Types.Call = types.Call{First: true, Rows: 1}
-			result, err = compute(env.Types, values)
+			*out, err = compute(env.Types, values)
 		}
 		env.Pop(values)
-		return result, err
+		return err
 	}
 }
 
 func (c *rowCompiler) unary(e plan.Scalar, compute func(*types.Context, types.Datum) (types.Datum, error)) rowFunc {
 	argument := c.compile(e)
-	return func(env *RowEnv, locals []types.Datum) (types.Datum, error) {
-		d, err := argument(env, locals)
-		if err != nil {
-			return types.DNull, err
+	return func(env *RowEnv, locals []types.Datum, out *types.Datum) (err error) {
+		if err = argument(env, locals, out); err == nil {
+			*out, err = compute(env.Types, *out)
 		}
-		return compute(env.Types, d)
+		return err
 	}
 }
 
 // logic compiles AND or OR. Evaluation stops at the first argument that has the value decisive.
 func (c *rowCompiler) logic(arguments []plan.Scalar, decisive bool) rowFunc {
 	compiled := c.compileAll(arguments)
-	return func(env *RowEnv, locals []types.Datum) (types.Datum, error) {
-		result := types.Bool(!decisive)
+	return func(env *RowEnv, locals []types.Datum, out *types.Datum) error {
+		null := false
 		for _, argument := range compiled {
-			switch d, err := argument(env, locals); {
-			case err != nil:
-				return types.DNull, err
-			case d.Null:
-				result = types.DNull
-			case d.Bool() == decisive:
-				return d, nil
+			if err := argument(env, locals, out); err != nil || !out.Null && out.I != 0 == decisive {
+				return err
 			}
+			null = null || out.Null
 		}
-		return result, nil
+		out.I, out.Null = bit(!decisive), null
+		return nil
 	}
 }
 
@@ -222,19 +238,18 @@ func (c *rowCompiler) isTruth(e *plan.IsTruth) rowFunc {
 
 // let stores a value in a new local, to which the expression that body compiles refers as the column id.
 func (c *rowCompiler) let(id plan.ColumnID, value plan.Scalar, body func() rowFunc) rowFunc {
-	compute, slot := c.compile(value), c.locals
-	c.locals++
+	compute, slot := c.compile(value), c.newLocal()
 	outer, shadows := c.columns[id]
 	c.columns[id] = slot
 	rest := body()
 	if delete(c.columns, id); shadows {
 		c.columns[id] = outer
 	}
-	return func(env *RowEnv, locals []types.Datum) (_ types.Datum, err error) {
-		if locals[slot], err = compute(env, locals); err != nil {
-			return types.DNull, err
+	return func(env *RowEnv, locals []types.Datum, out *types.Datum) error {
+		if err := compute(env, locals, &locals[slot]); err != nil {
+			return err
 		}
-		return rest(env, locals)
+		return rest(env, locals, out)
 	}
 }
 
@@ -248,27 +263,28 @@ func (c *rowCompiler) caseOf(e *plan.Case) rowFunc {
 		last = &plan.Constant{Value: types.DNull, T: e.T}
 	}
 	otherwise := c.compile(last)
-	return func(env *RowEnv, locals []types.Datum) (types.Datum, error) {
+	return func(env *RowEnv, locals []types.Datum, out *types.Datum) error {
 		for i, condition := range conditions {
-			if d, err := condition(env, locals); err != nil {
-				return types.DNull, err
-			} else if !d.Null && d.Bool() {
-				return results[i](env, locals)
+			if err := condition(env, locals, out); err != nil {
+				return err
+			}
+			if !out.Null && out.I != 0 {
+				return results[i](env, locals, out)
 			}
 		}
-		return otherwise(env, locals)
+		return otherwise(env, locals, out)
 	}
 }
 
 func (c *rowCompiler) coalesce(e *plan.Coalesce) rowFunc {
 	compiled := c.compileAll(e.Arguments)
-	return func(env *RowEnv, locals []types.Datum) (types.Datum, error) {
+	return func(env *RowEnv, locals []types.Datum, out *types.Datum) error {
 		for _, argument := range compiled {
-			if d, err := argument(env, locals); err != nil || !d.Null {
-				return d, err
+			if err := argument(env, locals, out); err != nil || !out.Null {
+				return err
 			}
 		}
-		return types.DNull, nil
+		return nil
 	}
 }
 
@@ -278,18 +294,20 @@ func (c *rowCompiler) domainChecks(e *plan.DomainValue) rowFunc {
 	for i, k := range e.Checks {
 		checks[i] = c.compile(k.Expr)
 	}
-	return func(env *RowEnv, locals []types.Datum) (types.Datum, error) {
+	return func(env *RowEnv, locals []types.Datum, out *types.Datum) error {
 		if e.NotNull && locals[slot].Null {
-			return types.DNull, errNullInDomain(e.T)
+			return errNullInDomain(e.T)
 		}
 		for i, check := range checks {
-			if d, err := check(env, locals); err != nil {
-				return types.DNull, err
-			} else if !d.Null && !d.Bool() {
-				return types.DNull, errDomainCheck(e.T, e.Checks[i].Name)
+			if err := check(env, locals, out); err != nil {
+				return err
+			}
+			if !out.Null && out.I == 0 {
+				return errDomainCheck(e.T, e.Checks[i].Name)
 			}
 		}
-		return locals[slot], nil
+		out.Set(&locals[slot])
+		return nil
 	}
 }
 

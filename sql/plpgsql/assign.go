@@ -164,11 +164,13 @@ func (f *frame) assignExpression(t *target, e *expression) error {
 		}
 		return f.assign(t, d, from)
 	}
-	d, _, err := f.evaluate(e, want)
-	if err != nil {
+	if _, err := f.compute(e, want); err != nil {
 		return err
 	}
-	return f.assignConverted(t, d)
+	if t.reference.Field == "" {
+		return f.storeFrom(t.variable, &f.value, want)
+	}
+	return f.assignConverted(t, f.value)
 }
 
 // assignRow stores a row, which the caller must not use afterwards. If values is nil, it stores a row of NULLs.

@@ -17,8 +17,6 @@ type block struct {
 	handlers []handler
 	// sqlstate and sqlerrm are the variables of the handlers.
 	sqlstate, sqlerrm *variable
-	// initializing and entering describe the phases of the block outside its statements.
-	initializing, entering location
 }
 
 // handler is WHEN conditions THEN statements.
@@ -38,8 +36,6 @@ func (c *compiler) block(label string) *block {
 		b.declared = c.declarations()
 	}
 	b.location = c.at(c.expect("begin"), "statement block")
-	b.initializing = location{b.line, "during statement block local variable initialization"}
-	b.entering = location{b.line, "during statement block entry"}
 	b.body = c.statements()
 	if c.accept("exception") {
 		b.sqlstate, b.sqlerrm = c.declare("sqlstate", types.Text), c.declare("sqlerrm", types.Text)
@@ -83,8 +79,8 @@ func (h *handler) matches(code string) bool {
 }
 
 func (b *block) run(f *frame) (next flow, err error) {
-	f.at = &b.initializing
 	for _, v := range b.declared {
+		f.at = &v.initializing
 		if err := f.initialize(v); err != nil {
 			return proceed, err
 		}
@@ -103,7 +99,7 @@ func (b *block) run(f *frame) (next flow, err error) {
 // runWithHandlers runs the body in a subtransaction. After an error, the variables keep the values that they had at
 // that moment, whereas the changes to the database are undone.
 func (b *block) runWithHandlers(f *frame) (next flow, err error) {
-	f.at = &b.entering
+	f.at = &b.location
 	caught, err := f.host.Subtransaction(f.ctx, func() (err error) {
 		next, err = f.run(b.body)
 		return err

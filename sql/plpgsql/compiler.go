@@ -79,18 +79,14 @@ func (c *compiler) failNear(t token, message string) {
 	c.failAt(t, pgerror.Syntax, "%s at or near \"%s\"", message, c.text[t.Start:t.End])
 }
 
-// describe adds the line of the last token to an error, unless its position will be shown in the client's statement.
+// describe adds the line of the last statement to an error, unless its position will be shown in the client's statement.
 func (c *compiler) describe(err error) error {
 	e, ok := errors.AsType[*pgerror.Error](err)
 	if !ok || c.validate && e.Position > 0 {
 		return err
 	}
-	line := 1
-	if c.next > 0 {
-		line = c.lineOf(c.tokens[min(c.next, len(c.tokens))-1])
-	}
 	described := *e
-	described.AddContext(fmt.Sprintf("compilation of PL/pgSQL function \"%s\" near line %d", c.routine.Name, line))
+	described.AddContext(fmt.Sprintf("compilation of PL/pgSQL function \"%s\" near line %d", c.routine.Name, c.line))
 	return &described
 }
 
@@ -216,7 +212,9 @@ func (c *compiler) skipUntil(what string, terminators ...string) span {
 			}
 		case (t.isEnd() || t.is(";")) && depth > 0:
 			c.failNear(t, "mismatched parentheses")
-		case t.isEnd() || t.is(";"):
+		case t.isEnd():
+			c.failNear(t, "syntax error")
+		case t.is(";"):
 			c.failAt(t, pgerror.Syntax, "missing \"%s\" at end of SQL %s",
 				strings.ToUpper(strings.Join(terminators, " or ")), what)
 		}
@@ -388,7 +386,7 @@ func (c *compiler) statements() (list []statement) {
 
 // statement compiles one statement with its semicolon. It returns nil for NULL.
 func (c *compiler) statement() statement {
-	if c.atAssignment() {
+	if c.lineOf(c.peek()); c.atAssignment() {
 		return c.assignment()
 	}
 	label := c.optionalLabel()

@@ -18,16 +18,20 @@ func (c *compiler) declarations() (declared []*variable) {
 		if c.peek().is("<<") {
 			c.failAt(c.peek(), pgerror.Syntax, "block label must be placed before DECLARE, not after")
 		}
-		name := c.newName()
-		switch {
+		line := c.lineOf(c.peek())
+		var v *variable
+		switch name := c.newName(); {
 		case c.peek().is("alias") && c.peekAt(1).is("for"):
 			c.alias(name)
 		case c.peek().is("cursor", "scroll", "no"):
-			declared = append(declared, c.cursorDeclaration(name))
+			v = c.cursorDeclaration(name)
 		default:
-			declared = append(declared, c.variableDeclaration(name))
+			v = c.variableDeclaration(name)
 		}
-		c.expect(";")
+		if c.expect(";"); v != nil {
+			v.initializing = location{line, "during statement block local variable initialization"}
+			declared = append(declared, v)
+		}
 	}
 	return declared
 }

@@ -14,7 +14,7 @@ type frame struct {
 	routine *Routine
 	host    Host
 	ctx     context.Context
-	in      Invocation
+	in      *Invocation
 	slots   []slot
 
 	// at is the statement that is running, and names is the namespace of the expression that is being evaluated.
@@ -22,8 +22,8 @@ type frame struct {
 	names *namespace
 	// target is the block or loop that the last EXIT or CONTINUE named.
 	target *construct
-	// result and resultType are the value of RETURN, before it is converted.
-	result     types.Datum
+	// value receives the value of each expression. After RETURN it is the result, which has the type resultType.
+	value      types.Datum
 	resultType *types.T
 	// rowCount is the value of GET DIAGNOSTICS ROW_COUNT.
 	rowCount int64
@@ -67,13 +67,15 @@ func (r *Routine) newFrame(ctx context.Context, in *Invocation) *frame {
 		f = &frame{routine: r, host: r.host, slots: make([]slot, len(r.variables))}
 		f.clear()
 	}
-	f.ctx, f.in = ctx, *in
+	f.ctx, f.in = ctx, in
 	return f
 }
 
 func (f *frame) clear() {
 	for i, v := range f.routine.variables {
-		f.slots[i] = slot{value: types.DNull, t: v.t}
+		s := &f.slots[i]
+		s.value.Set(&types.DNull)
+		s.t, s.bytes, s.exclusive = v.t, 0, false
 	}
 }
 
@@ -88,7 +90,7 @@ func (f *frame) release() {
 	}
 	if r := f.routine; len(r.idle) < maxIdleFrames {
 		f.clear()
-		f.ctx, f.in, f.result, f.rowCount = nil, Invocation{}, types.DNull, 0
+		f.ctx, f.in, f.value, f.rowCount = nil, nil, types.DNull, 0
 		r.idle = append(r.idle, f)
 	}
 }
@@ -109,22 +111,22 @@ func (f *frame) run(list []statement) (flow, error) {
 }
 
 // Read implements bind.Variables.
-func (f *frame) Read(r *bind.VariableReference) (types.Datum, *types.T, error) {
+func (f *frame) Read(r *bind.VariableReference) (*types.Datum, *types.T, error) {
 	s := &f.slots[r.Slot]
 	if r.Field == "" {
 		if s.exclusive {
 			s.exclusive, f.lent = false, append(f.lent, s)
 		}
-		return s.value, s.t, nil
+		return &s.value, s.t, nil
 	}
 	if err := f.findField(r); err != nil {
-		return types.DNull, nil, err
+		return nil, nil, err
 	}
 	t := s.t.Fields[r.Index].Type
 	if s.value.Null {
-		return types.DNull, t, nil
+		return &s.value, t, nil
 	}
-	return s.value.Tuple().Elems[r.Index], t, nil
+	return &s.value.Tuple().Elems[r.Index], t, nil
 }
 
 // findField sets r.Index to the position of the field that r names.
@@ -160,16 +162,22 @@ func (f *frame) variables(e *expression) bind.Variables {
 	return f
 }
 
-// evaluate computes an expression. If want is not nil, it converts the value to that type, which must not be a row
-// type.
-func (f *frame) evaluate(e *expression, want *types.T) (types.Datum, *types.T, error) {
-	d, t, err := e.statement.Evaluate(f.ctx, f.variables(e), want)
+// compute computes an expression into f.value, and returns its type. If want is not nil, it converts the value to that
+// type, which must not be a row type.
+func (f *frame) compute(e *expression, want *types.T) (*types.T, error) {
+	t, err := e.statement.Evaluate(f.ctx, f.variables(e), want, &f.value)
 	if len(f.lent) > 0 && err == nil && e.statement.Borrows() {
 		for _, s := range f.lent {
 			s.exclusive = true
 		}
 	}
-	return d, t, err
+	return t, err
+}
+
+// evaluate is like compute, but returns the value.
+func (f *frame) evaluate(e *expression, want *types.T) (types.Datum, *types.T, error) {
+	t, err := f.compute(e, want)
+	return f.value, t, err
 }
 
 // evaluateAs computes an expression as a value of a type that is not a row type.
@@ -180,8 +188,8 @@ func (f *frame) evaluateAs(e *expression, t *types.T) (types.Datum, error) {
 
 // isTrue evaluates a condition. NULL counts as false.
 func (f *frame) isTrue(e *expression) (bool, error) {
-	d, _, err := f.evaluate(e, types.Boolean)
-	return !d.Null && d.Bool(), err
+	_, err := f.compute(e, types.Boolean)
+	return !f.value.Null && f.value.I != 0, err
 }
 
 // evaluateText computes an expression and returns its text form, or false if it is NULL.
@@ -196,10 +204,17 @@ func (f *frame) evaluateText(e *expression) (text string, ok bool, err error) {
 	return t.Text(f.host.Types(), d), true, nil
 }
 
-func (f *frame) setFound(found bool) { f.slots[f.routine.found.slot].value = types.Bool(found) }
+func (f *frame) setFound(found bool) {
+	d := &f.slots[f.routine.found.slot].value
+	if d.I, d.Null = 0, false; found {
+		d.I = 1
+	}
+}
 
 // store sets a variable to a value that needs no conversion.
-func (f *frame) store(v *variable, d types.Datum, t *types.T) error {
+func (f *frame) store(v *variable, d types.Datum, t *types.T) error { return f.storeFrom(v, &d, t) }
+
+func (f *frame) storeFrom(v *variable, d *types.Datum, t *types.T) error {
 	s := &f.slots[v.slot]
 	if d.Null && v.notNull {
 		return pgerror.Newf(pgerror.NullValueNotAllowed,
@@ -210,7 +225,8 @@ func (f *frame) store(v *variable, d types.Datum, t *types.T) error {
 			return err
 		}
 	}
-	s.value, s.t, s.exclusive = d, t, false
+	s.value.Set(d)
+	s.t, s.exclusive = t, false
 	return nil
 }
 

@@ -87,9 +87,9 @@ const (
 
 // Statement is a prepared expression or SQL statement. Its methods can be called recursively.
 type Statement interface {
-	// Evaluate computes an expression and returns its value and type. If want is not nil, the value is converted as by
-	// Host.Convert.
-	Evaluate(ctx context.Context, v bind.Variables, want *types.T) (types.Datum, *types.T, error)
+	// Evaluate computes an expression into result, and returns its type. If want is not nil, the value is converted as
+	// by Host.Convert.
+	Evaluate(ctx context.Context, v bind.Variables, want *types.T, result *types.Datum) (*types.T, error)
 	// Borrows reports whether the last Evaluate has certainly kept no reference to an array that it read from a
 	// variable, not even in its result.
 	Borrows() bool

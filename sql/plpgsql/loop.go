@@ -181,7 +181,8 @@ func (s *integerLoop) run(f *frame) (next flow, err error) {
 		step = -step
 	}
 	for more := found; more && count >= 0; count, i = count-1, i+step {
-		f.slots[s.counter.slot].value = types.Int(i)
+		counter := &f.slots[s.counter.slot].value
+		counter.I, counter.Null = i, false
 		if more, next, err = s.iterate(f); err != nil {
 			return proceed, err
 		}

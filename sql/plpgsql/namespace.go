@@ -14,6 +14,8 @@ type variable struct {
 	constant, notNull bool
 	initial           *expression // nil for NULL
 	cursor            *boundCursor
+	// initializing is the place of the declaration, for errors in the initial value.
+	initializing location
 }
 
 func (v *variable) isRow() bool    { return v.t.Family == types.TupleFamily }

@@ -85,22 +85,25 @@ func (c *compiler) returnRows(first token) statement {
 }
 
 func (s *returnStatement) run(f *frame) (_ flow, err error) {
-	var d types.Datum
 	var t *types.T
 	switch {
 	case s.variable != nil:
-		d, t = f.valueOf(s.variable)
+		f.value, t = f.valueOf(s.variable)
 	case s.value != nil:
-		if d, t, err = f.evaluate(s.value, nil); err != nil {
+		if t, err = f.compute(s.value, nil); err != nil {
 			return proceed, err
 		}
 	default:
-		d, t = f.outputValue()
+		f.value, t = f.outputValue()
 	}
 	if !s.next {
-		f.result, f.resultType = d, t
+		if f.resultType = t; !f.value.Null && t.Family != types.TupleFamily && !f.routine.ReturnsSet &&
+			f.wantedType().Family == types.TupleFamily {
+			return proceed, errNotComposite()
+		}
 		return returned, nil
 	}
+	d := f.value
 	want, err := f.rowOfSet()
 	switch {
 	case err != nil:
@@ -165,17 +168,17 @@ func (f *frame) rowOfSet() (*types.T, error) {
 
 // finalResult converts the value of RETURN to the routine's result type.
 func (f *frame) finalResult() (types.Datum, error) {
-	r, d, t := f.routine, f.result, f.resultType
-	want := f.wantedType()
+	r, t, want := f.routine, f.resultType, f.wantedType()
+	if t == want && t.Domain == 0 {
+		return f.value, nil
+	}
+	d := f.value
 	f.at = &castingResult
 	switch {
 	case r.ReturnsSet || r.Kind == EventTrigger:
 		return types.DNull, nil
 	case r.Kind == Trigger:
-		if f.at = &functionExit; d.Null || !f.in.Trigger.ForEachRow {
-			return types.DNull, nil
-		}
-		if f.in.Trigger.When == "AFTER" {
+		if f.at = &functionExit; d.Null || !f.in.Trigger.ForEachRow || f.in.Trigger.When == "AFTER" {
 			return types.DNull, nil
 		}
 		return f.matchRow(d, t, f.in.Trigger.RowType,
@@ -193,8 +196,7 @@ func (f *frame) matchRow(d types.Datum, t, want *types.T, message string) (types
 	case t == want:
 		return d, nil
 	case t.Family != types.TupleFamily:
-		return types.DNull, pgerror.New(pgerror.DatatypeMismatch,
-			"cannot return non-composite value from function returning composite type")
+		return types.DNull, errNotComposite()
 	}
 	t = typeOfRow(d, t)
 	if want.OID == types.RecordOID && want.Fields == nil {
@@ -207,6 +209,11 @@ func (f *frame) matchRow(d types.Datum, t, want *types.T, message string) (types
 		}
 	}
 	return f.convert(d, t, want)
+}
+
+func errNotComposite() error {
+	return pgerror.New(pgerror.DatatypeMismatch,
+		"cannot return non-composite value from function returning composite type")
 }
 
 func matchFields(got, want []types.Field, message string) error {

@@ -195,11 +195,11 @@ func (f *frame) call() (types.Datum, error) {
 	r := f.routine
 	f.at = &storingArguments
 	for i, v := range r.inputs {
-		d, t := f.in.Arguments[i], v.t
+		d, t := &f.in.Arguments[i], v.t
 		if v.isRecord() && !d.Null {
 			t = d.Tuple().RowType()
 		}
-		if err := f.store(v, d, t); err != nil {
+		if err := f.storeFrom(v, d, t); err != nil {
 			return types.DNull, err
 		}
 	}
@@ -216,7 +216,7 @@ func (f *frame) call() (types.Datum, error) {
 		return types.DNull, err
 	case next == returned:
 	case len(r.outputs) > 0 || r.ReturnsSet || r.Kind == EventTrigger || r.Return.OID == types.VoidOID:
-		f.result, f.resultType = f.outputValue()
+		f.value, f.resultType = f.outputValue()
 	case r.Kind == Trigger:
 		f.at = &nowhere
 		return types.DNull, pgerror.New(noReturnStatement, "control reached end of trigger procedure without RETURN")

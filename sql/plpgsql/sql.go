@@ -89,8 +89,8 @@ func (u usingList) Lookup(names []string) (r bind.VariableReference, rest []stri
 	return bind.VariableReference{Slot: n - 1}, names[1:], numbered && err == nil && n >= 1 && n <= len(u)
 }
 
-func (u usingList) Read(r *bind.VariableReference) (types.Datum, *types.T, error) {
-	return u[r.Slot].value, u[r.Slot].t, nil
+func (u usingList) Read(r *bind.VariableReference) (*types.Datum, *types.T, error) {
+	return &u[r.Slot].value, u[r.Slot].t, nil
 }
 
 func (usingList) Conflict() bind.Conflict { return bind.UseColumn }
@@ -257,7 +257,7 @@ func (s *sqlStatement) describeParameters(f *frame, variables bind.Variables) st
 	bySlot := func(a, b *target) int { return a.variable.slot - b.variable.slot }
 	for _, one := range slices.SortedStableFunc(slices.Values(s.mentioned), bySlot) {
 		if d, t, err := f.Read(&one.reference); err == nil {
-			add(strings.TrimSuffix(one.variable.name+"."+one.reference.Field, "."), d, t)
+			add(strings.TrimSuffix(one.variable.name+"."+one.reference.Field, "."), *d, t)
 		}
 	}
 	if items == nil {

@@ -2,6 +2,7 @@ package types
 
 import (
 	"math"
+	"sync/atomic"
 
 	"github.com/cairndb/cairn/sql/pgerror"
 )
@@ -13,16 +14,16 @@ func incompatibleArrays(detail string) error {
 }
 
 // AppendElement returns the array with an element added at the end. It treats a NULL array as empty.
-func AppendElement(element *T, array, e Datum) (Datum, error) {
-	return addElement(element, array, e, false)
+func AppendElement(ctx *Context, element *T, array, e Datum) (Datum, error) {
+	return addElement(ctx, element, array, e, false)
 }
 
 // PrependElement returns the array with an element added at the front. The lower bound does not change.
 func PrependElement(element *T, e, array Datum) (Datum, error) {
-	return addElement(element, array, e, true)
+	return addElement(nil, element, array, e, true)
 }
 
-func addElement(element *T, array, e Datum, front bool) (Datum, error) {
+func addElement(ctx *Context, element *T, array, e Datum, front bool) (Datum, error) {
 	if array.Null || len(array.Array().Elems) == 0 {
 		return ArrayOf(NewArray(element, []Datum{e})), nil
 	}
@@ -30,13 +31,61 @@ func addElement(element *T, array, e Datum, front bool) (Datum, error) {
 	if len(a.Dims) != 1 {
 		return DNull, pgerror.New(pgerror.DataException, "argument must be empty or one-dimensional array")
 	}
-	r := &Array{Elem: element, Dims: []int32{a.Dims[0] + 1}, Bounds: a.Bounds, Elems: make([]Datum, 0, len(a.Elems)+1)}
-	if front {
+	r := &Array{Elem: element, Dims: []int32{a.Dims[0] + 1}, Bounds: a.Bounds}
+	if !front && len(a.Elems) >= minGrowingArray {
+		if err := r.setAppended(ctx, a, e); err != nil {
+			return DNull, err
+		}
+		return lengthened(r)
+	}
+	if r.Elems = make([]Datum, 0, len(a.Elems)+1); front {
 		r.Elems = append(append(r.Elems, e), a.Elems...)
 	} else {
 		r.Elems = append(append(r.Elems, a.Elems...), e)
 	}
 	return lengthened(r)
+}
+
+// arrayGrowth is a buffer that several arrays share, each of which is a prefix of the next. It makes building an array
+// by appending take linear time, as in a loop with "a := a || x", although arrays are immutable.
+type arrayGrowth struct {
+	buffer []Datum
+	// used is the length of the longest array. Only that one can be extended in place. It is atomic because sessions
+	// share the constants in plans.
+	used atomic.Int64
+}
+
+// minGrowingArray is the length from which appending leaves room for further elements.
+const minGrowingArray = 32
+
+// covers reports whether an array still has the elements with which setAppended made it. g may be nil.
+func (g *arrayGrowth) covers(a *Array) bool {
+	return g != nil && len(a.Elems) > 0 && len(a.Elems) == cap(a.Elems) && &a.Elems[0] == &g.buffer[0]
+}
+
+// setAppended sets the elements of r to those of a, followed by e.
+func (r *Array) setAppended(ctx *Context, a *Array, e Datum) error {
+	n, g := len(a.Elems), a.growth
+	if !g.covers(a) || n == len(g.buffer) || !g.used.CompareAndSwap(int64(n), int64(n+1)) {
+		if err := ctx.Reserve(int64(n+n/4) * DatumBytes); err != nil {
+			return err
+		}
+		g = &arrayGrowth{buffer: make([]Datum, n+n/4)}
+		g.used.Store(int64(n + 1))
+		copy(g.buffer, a.Elems)
+	}
+	g.buffer[n] = e
+	r.Elems, r.growth = g.buffer[:n+1:n+1], g
+	r.elementBytes = a.sizeOfElements() + elementsSize(r.Elems[n:], 1)
+	return nil
+}
+
+// sizeOfElements returns the memory of the elements of an array that is not part of another value.
+func (a *Array) sizeOfElements() int64 {
+	if a.growth.covers(a) {
+		return a.elementBytes
+	}
+	return elementsSize(a.Elems, 1)
 }
 
 // LowerBoundTooLarge is the error for a dimension whose lower bound plus its length does not fit in an integer.
@@ -146,7 +195,7 @@ func overlap(ctx *Context, a, b *Array) (bool, error) {
 func defineArrays() {
 	defineBind("array_append", func(args []*T, _ *T) EvalFunc {
 		element := args[0].Elem
-		return func(_ *Context, a []Datum) (Datum, error) { return AppendElement(element, a[0], a[1]) }
+		return func(ctx *Context, a []Datum) (Datum, error) { return AppendElement(ctx, element, a[0], a[1]) }
 	})
 	defineBind("array_prepend", func(args []*T, _ *T) EvalFunc {
 		element := args[1].Elem

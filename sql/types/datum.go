@@ -18,6 +18,10 @@ type Datum struct {
 // DNull is the NULL value of every type.
 var DNull = Datum{Null: true}
 
+// Set copies a datum field by field. That is faster than an assignment if the fields of from have just been written,
+// because the processor cannot serve the wide loads of an assignment from narrower stores that are still pending.
+func (d *Datum) Set(from *Datum) { d.I, d.S, d.Ref, d.Null = from.I, from.S, from.Ref, from.Null }
+
 // Bool returns a boolean datum.
 func Bool(b bool) Datum {
 	if b {
@@ -81,6 +85,11 @@ type Array struct {
 	Dims   []int32
 	Bounds []int32
 	Elems  []Datum
+
+	// growth is set if the array results from appending. See setAppended.
+	growth *arrayGrowth
+	// elementBytes is the size of the elements, if growth.covers the array.
+	elementBytes int64
 }
 
 // NewArray returns a one-dimensional array, or the empty array if there are no elements. It takes ownership of the

@@ -92,7 +92,7 @@ var functionCosts = byName(map[string]cost{
 	jsonb_object_field jsonb_array_element jsonb_extract_path jsonb_typeof json_typeof jsonb_array_length
 	json_array_length mysql_length mysql_octet_length mysql_char_length mysql_like mysql_repeat mysql_concat`: {},
 	// These copy an argument once.
-	`md5 sha224 sha256 sha384 sha512 varchar bpchar text array_append array_prepend array_to_string
+	`md5 sha224 sha256 sha384 sha512 varchar bpchar text array_prepend array_to_string
 	jsonb_object_field_text jsonb_array_element_text jsonb_extract_path_text`: {perByte: 1},
 	`lower upper reverse string_agg xmlagg concat concat_ws overlay`: {perByte: 2},
 	// These copy a JSON value without parsing it.
@@ -113,7 +113,7 @@ var functionCosts = byName(map[string]cost{
 // guard, because computing the size of an array argument could take longer than the call itself.
 var ignoresSize = byName(map[string]bool{
 	`octet_length cardinality array_length array_lower array_upper array_ndims array_dims generate_subscripts pg_typeof
-	num_nulls num_nonnulls count min max array_agg`: true,
+	num_nulls num_nonnulls count min max array_agg array_append`: true,
 })
 
 // byName expands a map whose keys are space-separated lists of names into a map with one key per name.

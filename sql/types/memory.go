@@ -46,6 +46,9 @@ func refSize(ref any, depth int) int64 {
 		const shortDigits, bitsPerDigit = 40, 3
 		return header + max(int64(v.Coeff.BitLen()/bitsPerDigit)-shortDigits, -int64(v.Exponent)-shortDigits, 0)
 	case *Array:
+		if depth == 0 {
+			return header + v.sizeOfElements()
+		}
 		return header + elementsSize(v.Elems, depth+1)
 	case *Tuple:
 		return header + elementsSize(v.Elems, depth+1)
