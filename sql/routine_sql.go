@@ -204,8 +204,8 @@ func checkRecord(d types.Datum, expected *types.T) error {
 	}
 	for i, f := range expected.Fields {
 		if got[i].DeclaredOID() != f.Type.DeclaredOID() {
-			return e.WithDetail("Returned type %s at ordinal position %d, but query expects %s.", got[i].SignatureName(),
-				i+1, f.Type.SignatureName())
+			return e.WithDetail("Returned type %s at ordinal position %d, but query expects %s.",
+				got[i].SignatureName(), i+1, f.Type.SignatureName())
 		}
 	}
 	return nil

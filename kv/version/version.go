@@ -94,8 +94,8 @@ const (
 	Watermarks = Fourth
 	// ProtobufRecords replaces the positional encodings in the files named legacy_encoding.go with Protocol Buffers.
 	ProtobufRecords = Fifth
-	// Routines enables procedures, and functions that must be called because they cannot be inlined. An older node would
-	// take the body of each for a query.
+	// Routines enables procedures, and functions that must be called because they cannot be inlined. An older node
+	// would take the body of each for a query.
 	Routines = Sixth
 )
 

@@ -123,7 +123,7 @@ func (b *binder) anyCall(s *scope, e *parser.Call) (plan.Scalar, error) {
 // checkPopulated adds domain checks to the result of json_populate_record and related functions. Other functions only
 // return values that have already been checked.
 func (b *binder) checkPopulated(f *types.Bound, value plan.Scalar) (plan.Scalar, error) {
-	if f == nil || f.Routine != nil || b.asWritten || !strings.Contains(f.Name, "_populate_record") || !value.Type().HasDomain() {
+	if f == nil || b.asWritten || !strings.Contains(f.Name, "_populate_record") || !value.Type().HasDomain() {
 		return value, nil
 	}
 	return b.domainValue(value, value.Type())

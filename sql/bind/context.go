@@ -21,8 +21,8 @@ type Context struct {
 	ParseExpression func(text string) (parser.Expression, error)
 	// ParameterTypes are the declared types of the parameters. Types that are nil or missing are inferred.
 	ParameterTypes []*types.T
-	// Routine is the SQL routine that the statement belongs to, or nil. The statement can then refer to the routine's
-	// input parameters, whose types are ParameterTypes, by name.
+	// Routine is the SQL routine whose statement is being checked or printed, or nil. The statement can then refer to
+	// the routine's input parameters, whose types are ParameterTypes, by name. See InRoutine.
 	Routine *catalog.Function
 	// AutoParameters maps the literals to be replaced by parameters to their plan.AutoParameter.Number. If it is set,
 	// the statement must have no parameters of its own. See ParameterizableConstants.

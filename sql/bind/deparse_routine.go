@@ -514,7 +514,8 @@ func (p *routinePrinter) onConflict(c *parser.OnConflict, table parser.TableName
 		for _, e := range c.Elements {
 			q.text(separator)
 			if separator = ", "; e.Expression == nil {
-				q.text(p.columnName(q, q.trace.relations[arbiter.From[0]].relation, parser.InsertColumn{Name: e.Column}))
+				r := q.trace.relations[arbiter.From[0]].relation
+				q.text(p.columnName(q, r, parser.InsertColumn{Name: e.Column}))
 				continue
 			}
 			q.parenthesized(expressions[0].value)

@@ -238,7 +238,8 @@ func definitionsRefused(f *types.Bound) string {
 func (b *binder) mayReturnRows(call *parser.Call) bool {
 	overloads, err := b.overloadsOf(call, (*catalog.Function).Overload)
 	return err != nil || len(overloads) == 0 || slices.ContainsFunc(overloads, func(o *types.Overload) bool {
-		return o.UserDefined || o.Kind != types.ScalarFunction || o.Return.OID == types.RecordOID || o.Return.IsPolymorphic()
+		return o.UserDefined || o.Kind != types.ScalarFunction || o.Return.OID == types.RecordOID ||
+			o.Return.IsPolymorphic()
 	})
 }
 

@@ -192,7 +192,8 @@ func (x *insertBinder) arbiters(e *parser.OnConflict) (found []*catalog.Index, e
 			found = append(found, ix)
 		}
 	}
-	if len(found) == 0 {
+	// CREATE FUNCTION does not need the index yet, because a dump creates indexes after functions.
+	if len(found) == 0 && b.c.Routine == nil {
 		return nil, pgerror.New(pgerror.InvalidColumnReference,
 			"there is no unique or exclusion constraint matching the ON CONFLICT specification")
 	}

@@ -32,8 +32,8 @@ func bodyOverParameters(f *catalog.Function, parameters []*types.T) *routineBody
 	return body
 }
 
-// ParameterNamed resolves a dotted name that begins with one of the inputs of a SQL routine, which may be qualified with
-// the name of the routine. It returns the parameter's index, or -1, and the names that follow the parameter.
+// ParameterNamed resolves a dotted name that begins with one of the inputs of a SQL routine, which may be qualified
+// with the name of the routine. It returns the parameter's index, or -1, and the names that follow the parameter.
 func ParameterNamed(routine string, inputs []catalog.Parameter, names []string) (int, []string) {
 	index := func(name string) int {
 		return slices.IndexFunc(inputs, func(p catalog.Parameter) bool { return p.Name == name })

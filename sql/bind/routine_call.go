@@ -11,9 +11,9 @@ import (
 	"github.com/cairndb/cairn/sql/types"
 )
 
-// A call of a user-defined function is an ordinary plan.Call or plan.SetItem whose types.Bound has a Routine. It has one
-// argument for each input parameter: the binder has put named arguments in order, supplied the defaults, collected the
-// variadic arguments in an array, and added the checks of domains. routine_inline.go replaces some calls with the
+// A call of a user-defined function is an ordinary plan.Call or plan.SetItem whose types.Bound has a Routine. It has
+// one argument for each input parameter: the binder has put named arguments in order, supplied the defaults, collected
+// the variadic arguments in an array, and added the checks of domains. routine_inline.go replaces some calls with the
 // function's body.
 
 // routineCalls records which kinds of user-defined functions a statement calls. See plan.Plan.CallsRoutines.

@@ -87,8 +87,8 @@ func Mentions(text string, d Descriptor) bool {
 	return slices.Contains(FunctionsIn(text), d.Head().ID)
 }
 
-// quotedOrFunction matches a string constant, a quoted identifier, or the beginning of a call of a user-defined function
-// in stored SQL. Only the last has a submatch.
+// quotedOrFunction matches a string constant, a quoted identifier, or the beginning of a call of a user-defined
+// function in stored SQL. Only the last has a submatch.
 var quotedOrFunction = regexp.MustCompile(`'[^']*'|"[^"]*"|\b` + types.StoredFunctions + `\."(\d+)"\(`)
 
 // replaceFunctions returns stored SQL with the name of each user-defined function replaced by the result of name.

@@ -280,8 +280,8 @@ type RoutineSetting struct {
 
 // StandardBody is the body of a SQL routine in the syntax of the SQL standard.
 type StandardBody struct {
-	// Statements are the statements of BEGIN ATOMIC. RETURN x is represented as SELECT x, and Returns has the indexes of
-	// those statements.
+	// Statements are the statements of BEGIN ATOMIC. RETURN x is represented as SELECT x, and Returns has the indexes
+	// of those statements.
 	Statements []Node
 	Returns    []int
 	// Atomic is false if the body is a single RETURN, without BEGIN ATOMIC.

@@ -33,8 +33,8 @@ type Plan struct {
 	// Volatile is true if the statement calls a volatile function, so that a retry could have visible effects.
 	Volatile bool
 	// CallsRoutines is true if the statement calls a user-defined function that was not inlined. Such a function can
-	// run statements of its own, and any of them can write, whatever ReadOnly says. CallsVolatileRoutines is true if one
-	// of the functions is VOLATILE, so that it sees the rows that the statement has written so far.
+	// run statements of its own, and any of them can write, whatever ReadOnly says. CallsVolatileRoutines is true if
+	// one of the functions is VOLATILE, so that it sees the rows that the statement has written so far.
 	CallsRoutines, CallsVolatileRoutines bool
 	// ParameterSensitive is true if a custom plan for particular parameter values may be much better than this generic
 	// plan. See opt.Options.Values.

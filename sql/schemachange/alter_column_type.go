@@ -176,7 +176,8 @@ func (a *alteration) refuseAlterType(ctx context.Context, column *catalog.Column
 	if routines, err := env.binder.routinesUsing(ctx, t, column.Name); err != nil {
 		return err
 	} else if len(routines) > 0 {
-		return pgerror.New(pgerror.FeatureNotSupported, "cannot alter type of a column used by a function or procedure").
+		return pgerror.New(pgerror.FeatureNotSupported,
+			"cannot alter type of a column used by a function or procedure").
 			WithDetail("%s depends on column %q", env.objects.describe(ctx, routines[0]), column.Name)
 	}
 	if policies, err := env.binder.policiesUsing(ctx, t, column.Name); err != nil {

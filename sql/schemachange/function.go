@@ -118,10 +118,13 @@ func checkRows(f *catalog.Function) error {
 	return nil
 }
 
+// procedureOptions are the options that apply to procedures as well as to functions.
+var procedureOptions = []string{"language", "as", "security", "transform"}
+
 // applyOptions applies the options that CREATE FUNCTION and ALTER FUNCTION have in common.
 func (env *Env) applyOptions(ctx context.Context, f *catalog.Function, s parser.RoutineOptions) (err error) {
 	for i, o := range s.Options {
-		if f.Form == catalog.ProcedureForm && !slices.Contains([]string{"language", "as", "security", "transform"}, o.Name) {
+		if f.Form == catalog.ProcedureForm && !slices.Contains(procedureOptions, o.Name) {
 			return env.report.at(invalidDefinition("invalid attribute in procedure definition"), o.Position)
 		}
 		if slices.ContainsFunc(s.Options[:i], func(earlier parser.Option) bool { return earlier.Name == o.Name }) {

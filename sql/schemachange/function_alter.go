@@ -31,8 +31,8 @@ func isOfKind(f *catalog.Function, kind parser.ObjectKind) bool {
 	return kind == parser.ObjectRoutine || (kind == parser.ObjectProcedure) == (f.Form == catalog.ProcedureForm)
 }
 
-// findFunction finds a user-defined routine. If the name is that of a built-in function, which PostgreSQL would allow to
-// be changed, it reports an unsupported feature instead of a missing function.
+// findFunction finds a user-defined routine. If the name is that of a built-in function, which PostgreSQL would allow
+// to be changed, it reports an unsupported feature instead of a missing function.
 func (env *Env) findFunction(ctx context.Context, n routineName) (*catalog.Function, error) {
 	f, err := env.findUserFunction(ctx, n)
 	if pgerror.Code(err) == pgerror.UndefinedFunction && len(types.Functions(n.name.Name)) > 0 &&
@@ -55,7 +55,8 @@ func (env *Env) findUserFunction(ctx context.Context, n routineName) (*catalog.F
 	if n.parameters == nil {
 		found = slices.DeleteFunc(found, func(f *catalog.Function) bool { return !isOfKind(f, n.kind) })
 		if len(found) == 0 {
-			return nil, pgerror.Newf(pgerror.UndefinedFunction, "could not find a %s named %q", n.word(), display(n.name))
+			return nil, pgerror.Newf(pgerror.UndefinedFunction, "could not find a %s named %q", n.word(),
+				display(n.name))
 		}
 		return onlyRoutine(found, n)
 	}
@@ -68,7 +69,9 @@ func (env *Env) findUserFunction(ctx context.Context, n routineName) (*catalog.F
 		wanted[i], names[i] = catalog.StoredTypeOf(t), t.SignatureName()
 	}
 	matches := func(list []catalog.Parameter) bool {
-		return slices.EqualFunc(list, wanted, func(p catalog.Parameter, t catalog.StoredType) bool { return p.Type == t })
+		return slices.EqualFunc(list, wanted, func(p catalog.Parameter, t catalog.StoredType) bool {
+			return p.Type == t
+		})
 	}
 	// If no mode is written, the types of all of its parameters also identify a procedure, as in the SQL standard.
 	byAll := n.kind != parser.ObjectFunction && len(n.parameters) > 0 && !n.parameters[0].HasMode
@@ -155,7 +158,8 @@ func (env *Env) moveFunction(ctx context.Context, n routineName, name, schemaNam
 	if other, err := env.objects.functionLike(ctx, f); err != nil {
 		return err
 	} else if other != nil {
-		return pgerror.Newf(pgerror.DuplicateFunction, "function %s already exists in schema %q", f.Display(), schema.Name)
+		return pgerror.Newf(pgerror.DuplicateFunction, "function %s already exists in schema %q", f.Display(),
+			schema.Name)
 	}
 	if err := env.catalog.Write(ctx, f); err != nil || name == "" {
 		return err

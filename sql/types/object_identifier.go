@@ -38,7 +38,8 @@ func parseReg(ctx *Context, t *T, text string) (Datum, error) {
 	}
 	// As in PostgreSQL, a missing schema is reported in place of the object.
 	if dot := indexOutsideQuotes(text, '.'); dot > 0 && indexOutsideQuotes(text[dot+1:], '.') < 0 {
-		if _, missing := objectNamed(ctx, Regnamespace, text[:dot]); pgerror.Code(missing) == pgerror.InvalidSchemaName {
+		_, missing := objectNamed(ctx, Regnamespace, text[:dot])
+		if pgerror.Code(missing) == pgerror.InvalidSchemaName {
 			return DNull, missing
 		}
 	}

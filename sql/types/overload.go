@@ -159,7 +159,8 @@ type Bound struct {
 	// VariadicArray is set if the call passed an array with the VARIADIC keyword.
 	VariadicArray bool
 	// Routine is set if Eval or Rows runs a user-defined function in the session. Args then has one entry for each
-	// parameter, and Collected is the number of trailing arguments of the call that form the variadic parameter's array.
+	// parameter, and Collected is the number of trailing arguments of the call that form the variadic parameter's
+	// array.
 	Routine   *RoutineCall
 	Collected int
 	// RoutineName is the name of that function. Name is then its StoredFunctionName, so that the code that recognizes

@@ -96,8 +96,8 @@ func parametersRows(s *systemtable.Scan) error {
 	return nil
 }
 
-// parameterType is dataType for a parameter or result, for which a domain is a user-defined type like any other. It also
-// returns the type's own name.
+// parameterType is dataType for a parameter or result, for which a domain is a user-defined type like any other. It
+// also returns the type's own name.
 func (r *reader) parameterType(t *types.T) (dataType string, schema types.Datum, name string) {
 	if domain := r.userTypes[t.Domain]; domain != nil {
 		return "USER-DEFINED", r.schemas[domain.Schema], domain.Name

@@ -298,8 +298,16 @@ func (d *dependencies) ofFunction(f *catalog.Function) {
 	for _, s := range catalog.StoredSQLOf(f) {
 		texts = append(texts, *s.Text)
 	}
-	d.onNamesIn(self, strings.Join(texts, " "))
+	text := strings.Join(texts, " ")
+	d.onNamesIn(self, text)
 	for _, id := range f.Reads() {
 		d.add(self, relationAddress(id), normalDependency)
+		if t, ok := d.relations[id].(*catalog.Table); ok {
+			for _, ix := range indexesOf(t) {
+				if ix.Constraint && strings.Contains(text, " ON CONSTRAINT "+types.QuoteIdentifier(ix.Name)+" ") {
+					d.add(self, constraintAddress(ix.ConstraintOID), normalDependency)
+				}
+			}
+		}
 	}
 }

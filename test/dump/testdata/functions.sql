@@ -36,3 +36,7 @@ BEGIN ATOMIC
 END;
 COMMENT ON PROCEDURE tools.add_half IS 'a procedure';
 REVOKE EXECUTE ON PROCEDURE tools.add_half FROM PUBLIC;
+CREATE PROCEDURE tools.keep_half(value int)
+BEGIN ATOMIC
+    INSERT INTO halves VALUES (value) ON CONFLICT ON CONSTRAINT halves_pkey DO NOTHING;
+END;
