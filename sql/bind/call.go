@@ -227,6 +227,14 @@ func (b *binder) resolveAmong(
 		written = e.Names[len(e.Names)-2] + "." + name
 	}
 	bound, err := types.ResolveAmong(functions, written, typesOfScalars(values), e.ArgumentNames, e.Variadic)
+	if err != nil && e.Function != 0 {
+		// The type of a column has changed, so that the stored call needs another function of the same name.
+		byName, err := b.callByName(e)
+		if err != nil {
+			return nil, err
+		}
+		return b.resolveAmong(byName, describe, values, at)
+	}
 	if err != nil {
 		return nil, b.unresolved(err, written, e)
 	}

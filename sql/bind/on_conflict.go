@@ -26,7 +26,7 @@ func (x *insertBinder) onConflict(node *plan.Insert, schema, name string) error 
 	if !e.Update && !e.Replace {
 		return nil
 	}
-	if len(arbiters) == 0 && !e.InOrder {
+	if len(e.Elements) == 0 && e.Constraint == "" && !e.InOrder {
 		return b.fail(e.Position, pgerror.Syntax,
 			"ON CONFLICT DO UPDATE requires inference specification or constraint name").
 			WithHint("For example, ON CONFLICT (column_name).")

@@ -56,6 +56,20 @@ func (b *binder) definedFunctions(e *parser.Call) ([]*catalog.Function, error) {
 	return found, b.positioned(err, e.Position)
 }
 
+// callByName returns a call in stored SQL as a statement would write it.
+func (b *binder) callByName(e *parser.Call) (*parser.Call, error) {
+	f, err := catalog.FunctionByOID(b.ctx, b.c.Resolver, e.Function)
+	if err != nil {
+		return nil, err
+	}
+	named := *e
+	named.Function, named.Names = 0, []string{f.Name}
+	if !catalog.IsFunctionVisible(b.ctx, b.c.Resolver, f) {
+		named.Names = []string{b.schemaName(f, ""), f.Name}
+	}
+	return &named, nil
+}
+
 // builtInFunctions returns the built-in functions that the call e can mean. Those outside pg_catalog belong to Cairn's
 // own schema or to extensions.
 func builtInFunctions(e *parser.Call) []*types.Overload {

@@ -41,6 +41,13 @@ UPDATE word SET id = id + 10;
 REFRESH MATERIALIZED VIEW kept;
 SELECT * FROM kept ORDER BY 1;
 SELECT * FROM word ORDER BY id;
+-- A change of a column's type resolves the calls again.
+CREATE TABLE retyped (n int CHECK (small(n) IS NOT NULL));
+ALTER TABLE retyped ALTER n TYPE bigint;
+CREATE FUNCTION small(n bigint) RETURNS boolean RETURN true;
+ALTER TABLE retyped ALTER n TYPE bigint;
+DROP FUNCTION small(int);
+DROP FUNCTION small(bigint);
 -- Dependencies.
 DROP FUNCTION upto;
 DROP FUNCTION library."Normal";
