@@ -22,7 +22,7 @@ STATICCHECK := honnef.co/go/tools/cmd/staticcheck@v0.8.2
 
 .PHONY: random-protocol random-transactions random-queries random-concurrency random-functions each-function
 .PHONY: generate background-checks long-test broken-rules damage-test statement-limits
-.PHONY: help build run demo test deps unit race simulation sim reliability cluster-test slt lint bench bench-record bench-check bench-oltp bench-tpch bench-expressions smith fuzz bench-idle bench-splits bench-fourth-node bench-analysis bench-dialects profile clean allocator-sim
+.PHONY: help build run demo test deps unit race simulation sim reliability cluster-test slt lint bench bench-record bench-check bench-oltp bench-tpch bench-expressions smith fuzz bench-idle bench-splits bench-fourth-node bench-notifications bench-analysis bench-dialects profile clean allocator-sim
 
 help: ## show this list
 	@awk -F ':.*## ' '/^[a-z-]+:.*## / {printf "  make %-20s %s\n", $$1, $$2}' $(MAKEFILE_LIST)
@@ -203,6 +203,9 @@ bench-splits: ## measure client latency during splits (CAIRN_BENCH_SPLITS=10000)
 
 bench-fourth-node: ## measure rebalancing to a new node (CAIRN_BENCH_MIB=1024)
 	$(GO) test -run '^$$' -bench FourthNode -benchtime 1x -timeout 2h ./test/cluster
+
+bench-notifications: ## measure the time from a commit to a listener on another node
+	$(GO) test -run '^$$' -bench NotificationLatency -benchtime 2000x ./test/cluster
 
 bench-analysis: ## measure client latency during ANALYZE
 	$(GO) test -run '^$$' -bench LatencyDuringAnalyze -benchtime 1x -v ./sql

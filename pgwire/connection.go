@@ -16,6 +16,7 @@ import (
 	"github.com/jackc/pgproto3/v2"
 
 	"github.com/cairndb/cairn/sql"
+	"github.com/cairndb/cairn/sql/notify"
 	"github.com/cairndb/cairn/sql/pgerror"
 	"github.com/cairndb/cairn/sql/types"
 )
@@ -40,6 +41,10 @@ type session interface {
 	Fail()
 	Changed(report func(name, value string))
 	IdleTimeout() (time.Duration, *pgerror.Error)
+	Listening() bool
+	AwaitNotifications()
+	WaitingNotifications() int
+	NextNotification() (notify.Notification, bool)
 	ResultsBuffer() int
 	Memory() *types.Account
 	StatementContext() context.Context
@@ -61,6 +66,7 @@ type connection struct {
 	// session is nil until the client has logged in. Other goroutines must use shared instead.
 	session session
 	shared  atomic.Pointer[session]
+	wakeup  wakeup
 
 	bind     sql.BindArguments
 	skipping bool // messages are discarded until the next Sync, after an error
@@ -157,9 +163,10 @@ func (c *connection) read() (byte, []byte, error) {
 		if c.afterReady {
 			limit, _ = c.session.IdleTimeout()
 		}
-		c.idleUntil = time.Time{}
 		if limit > 0 {
-			c.idleUntil = time.Now().Add(limit)
+			if c.idleUntil.IsZero() {
+				c.idleUntil = time.Now().Add(limit)
+			}
 			_ = c.conn.SetReadDeadline(c.idleUntil)
 			c.hasLimit = true
 		} else if c.hasLimit {
@@ -171,6 +178,9 @@ func (c *connection) read() (byte, []byte, error) {
 		}
 		if c.server.draining.Load() && c.idle() {
 			return 0, nil, errDraining
+		}
+		if c.afterReady && c.session.Listening() {
+			return c.readListening()
 		}
 	}
 	return c.reader.next()
@@ -211,7 +221,7 @@ func (c *connection) readFailed(err error) (ends bool, reason *pgerror.Error) {
 			_, reason = c.session.IdleTimeout()
 			return true, reason
 		}
-		// Drain has woken the connection. The next read decides whether it may continue.
+		// Drain or a notification has woken the connection. The next read decides whether it may continue.
 		c.hasLimit = true
 		return false, nil
 	case errors.Is(err, io.EOF) && c.session.Status() == 'I':
@@ -227,11 +237,15 @@ func (c *connection) ready() {
 	if c.aborted {
 		return
 	}
+	if c.session.Listening() {
+		c.session.AwaitNotifications()
+		c.appendNotifications()
+	}
 	c.session.Changed(c.writer.parameterStatus)
 	c.writer.ready(c.session.Status())
 	_ = c.writer.flush()
 	c.writer.bufferBytes = c.session.ResultsBuffer()
-	c.afterReady = true
+	c.afterReady, c.idleUntil = true, time.Time{}
 }
 
 // failed responds with an error. In the extended protocol the error is flushed at once, because the messages up to the
@@ -257,7 +271,7 @@ func (c *connection) failed(extended bool, err error) {
 
 // dispatch handles one message. It returns false if the connection must end.
 func (c *connection) dispatch(kind byte, body []byte) bool {
-	c.afterReady = false
+	c.afterReady, c.idleUntil = false, time.Time{}
 	switch kind {
 	case 'X':
 		return false

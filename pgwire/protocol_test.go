@@ -19,6 +19,7 @@ import (
 	"github.com/cairndb/cairn/pgwire/hba"
 	"github.com/cairndb/cairn/sql"
 	"github.com/cairndb/cairn/sql/catalog"
+	"github.com/cairndb/cairn/sql/notify"
 	"github.com/cairndb/cairn/sql/pgerror"
 	"github.com/cairndb/cairn/sql/plan"
 	"github.com/cairndb/cairn/sql/types"
@@ -224,6 +225,14 @@ func (s *fakeSession) Changed(report func(name, value string)) {
 }
 
 func (s *fakeSession) ResultsBuffer() int { return 0 }
+
+func (s *fakeSession) Listening() bool           { return false }
+func (s *fakeSession) AwaitNotifications()       {}
+func (s *fakeSession) WaitingNotifications() int { return 0 }
+
+func (s *fakeSession) NextNotification() (notify.Notification, bool) {
+	return notify.Notification{}, false
+}
 
 func (s *fakeSession) IdleTimeout() (time.Duration, *pgerror.Error) {
 	return s.idle, pgerror.New(pgerror.IdleSessionTimeout, "terminating connection due to idle-session timeout")

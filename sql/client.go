@@ -43,6 +43,9 @@ type Client interface {
 	// Interrupt wakes the connection if it is blocked on a read or write, so that it checks Session.Terminated. It is
 	// safe for concurrent use.
 	Interrupt()
+	// Wake tells the connection that notifications are waiting (see Session.NextNotification). It does not block, and
+	// is safe for concurrent use.
+	Wake()
 
 	// CopyIn asks the client for the data of COPY FROM STDIN. CopyInData returns the next piece, which is valid until
 	// the next call. It returns io.EOF at the end of the data, and a *pgerror.Error if the client aborts.

@@ -50,6 +50,7 @@
 //   - settings.go: the values of run-time parameters, which package settings defines.
 //   - activity.go: cancellation, timeouts and everything else that other goroutines see.
 //   - advisory.go, temporary.go, privileges.go and memory.go: advisory locks, temporary tables, roles and memory.
+//   - notifications.go: LISTEN and NOTIFY. Package notify carries the notifications between sessions.
 //   - dialect.go: the only way in which the other files reach MySQL mode, which mysql*.go implement.
 //
 // Statements that do not go through the planner:

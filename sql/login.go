@@ -25,6 +25,7 @@ func (s *Session) login() error {
 		if err != nil {
 			return err
 		}
+		s.notifications.database = uint32(database.ID)
 		s.settings.restore(settingsSnapshot{s.server.defaults, s.server.defaults})
 		s.become(settings.Builtin("session_authorization"), role, false)
 		// Later settings override earlier ones.

@@ -23,6 +23,7 @@ const (
 	portalBytes       = 1024
 	savepointBytes    = 512
 	advisoryLockBytes = 1024
+	channelBytes      = 512 // including the name
 )
 
 // Memory returns the account to which the connection charges its buffers. Only the session's goroutine may use it.

@@ -7,6 +7,7 @@ import (
 
 	"github.com/cairndb/cairn/kv/kvpb"
 	"github.com/cairndb/cairn/sql/catalog"
+	"github.com/cairndb/cairn/sql/notify"
 )
 
 // Peers sends requests to the SQL layers of the cluster's other nodes. It is safe for concurrent use.
@@ -30,6 +31,10 @@ type PeerRequest struct {
 	Schema bool `json:"schema,omitempty"`
 	// Snapshot asks for the snapshot with this identifier that the session with process ID PID has exported.
 	Snapshot string `json:"snapshot,omitempty"`
+	// Progress asks the node to answer once its progress in committing notifications differs from this.
+	Progress *notify.Progress `json:"progress,omitempty"`
+	// QueueUsage asks for the fraction of its queue that the node's slowest listener has filled.
+	QueueUsage bool `json:"queueUsage,omitempty"`
 	// Signal is signalCancel or signalTerminate, for the session with process ID PID. For a client's CancelRequest, By
 	// is empty and Secret must be the session's secret key. For pg_cancel_backend and pg_terminate_backend, By is set,
 	// and it must be the session's user unless Superuser is set.
@@ -42,9 +47,11 @@ type PeerRequest struct {
 
 // PeerAnswer is the response to a PeerRequest.
 type PeerAnswer struct {
-	Sessions []catalog.Activity `json:"sessions,omitempty"`
-	Locks    []LockedKey        `json:"locks,omitempty"`
-	Snapshot *ExportedSnapshot  `json:"snapshot,omitempty"`
+	Sessions   []catalog.Activity `json:"sessions,omitempty"`
+	Locks      []LockedKey        `json:"locks,omitempty"`
+	Snapshot   *ExportedSnapshot  `json:"snapshot,omitempty"`
+	Progress   *notify.Progress   `json:"progress,omitempty"`
+	QueueUsage float64            `json:"queueUsage,omitempty"`
 	// Found is set if the target of a signal exists, and Refused if the sender may not signal it.
 	Found   bool `json:"found,omitempty"`
 	Refused bool `json:"refused,omitempty"`
@@ -88,7 +95,7 @@ const (
 )
 
 // Answer serves a request from another node. It is safe for concurrent use.
-func (s *Server) Answer(r *PeerRequest) *PeerAnswer {
+func (s *Server) Answer(ctx context.Context, r *PeerRequest) *PeerAnswer {
 	a := &PeerAnswer{}
 	if r.Sessions || r.Transaction != "" {
 		for _, session := range s.allSessions() {
@@ -108,6 +115,14 @@ func (s *Server) Answer(r *PeerRequest) *PeerAnswer {
 	}
 	if r.Snapshot != "" {
 		a.Snapshot = s.exportedSnapshot(r.PID, r.Snapshot)
+	}
+	if r.Progress != nil {
+		a.Progress = new(s.queue.Await(ctx, *r.Progress))
+	}
+	if r.QueueUsage {
+		ctx, cancel := context.WithTimeout(ctx, catchUpTimeout)
+		defer cancel()
+		a.QueueUsage = s.queue.Usage(ctx)
 	}
 	if r.Signal != "" {
 		s.signal(r, a)
@@ -133,15 +148,15 @@ func nodeOf(pid int32) kvpb.NodeID { return kvpb.NodeID(pid >> 20 & 0x7ff) }
 // ask sends a request to one node. A request to the local node needs no RPC.
 func (s *Server) ask(ctx context.Context, node kvpb.NodeID, r *PeerRequest) (*PeerAnswer, error) {
 	if node == s.config.Node || s.config.Peers == nil {
-		return s.Answer(r), nil
+		return s.Answer(ctx, r), nil
 	}
 	return s.config.Peers.Ask(ctx, node, r)
 }
 
-// askAll sends a request to all nodes concurrently, and merges the sessions and locks in their answers. Nodes that do
-// not answer in time are omitted.
+// askAll sends a request to all nodes concurrently, and merges their answers. Nodes that do not answer in time are
+// omitted.
 func (s *Server) askAll(ctx context.Context, r *PeerRequest) *PeerAnswer {
-	all := s.Answer(r)
+	all := s.Answer(ctx, r)
 	if s.config.Peers == nil {
 		return all
 	}
@@ -159,6 +174,7 @@ func (s *Server) askAll(ctx context.Context, r *PeerRequest) *PeerAnswer {
 			mu.Lock()
 			defer mu.Unlock()
 			all.Sessions, all.Locks = append(all.Sessions, a.Sessions...), append(all.Locks, a.Locks...)
+			all.QueueUsage = max(all.QueueUsage, a.QueueUsage)
 		})
 	}
 	asked.Wait()

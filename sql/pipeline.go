@@ -93,6 +93,7 @@ func (s *Session) retryPipeline(ctx context.Context, err error, mark int64, rest
 		if err := backoff(ctx, attempt); err != nil {
 			return err
 		}
+		s.notifications.rollbackTo(notificationMark{})
 		s.restartTransaction(implicit)
 		if err = s.replaySteps(ctx, steps, between); err == nil {
 			err = rest()

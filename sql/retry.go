@@ -24,6 +24,7 @@ func (s *Session) withTransactionRetry(ctx context.Context, fn func() error) err
 		!(s.tx.state == implicit && s.tx.pipelined)
 	state := s.tx.state
 	mark, advisory, constraints := s.client.Mark(), s.advisory.serial, s.tx.deferred.Savepoint()
+	notifications := s.notifications.mark()
 	var began time.Time
 	for attempt := 0; ; attempt++ {
 		err := fn()
@@ -41,6 +42,7 @@ func (s *Session) withTransactionRetry(ctx context.Context, fn func() error) err
 			return err
 		}
 		s.advisory.releaseSince(advisory, true)
+		s.notifications.rollbackTo(notifications)
 		s.restartTransaction(state)
 		s.tx.deferred.RollbackTo(constraints)
 	}
@@ -93,7 +95,7 @@ func (s *Session) withStatementRetry(ctx context.Context, stop func(), run func(
 	}
 	s.ensureTxn()
 	mark, statements, advisory := s.client.Mark(), s.tx.statements, s.advisory.serial
-	before := s.tx.kv.Savepoint()
+	before, notifications := s.tx.kv.Savepoint(), s.notifications.mark()
 	schema, constraints := s.tx.catalog.Savepoint(), s.tx.deferred.Savepoint()
 	settings, portals := s.settings.snapshot(), s.portals.serial
 	for attempt := 0; ; attempt++ {
@@ -114,6 +116,7 @@ func (s *Session) withStatementRetry(ctx context.Context, stop func(), run func(
 		s.applySettings()
 		s.tx.kv.RestartStatement(before)
 		s.tx.catalog.RollbackTo(schema)
+		s.notifications.rollbackTo(notifications)
 		s.tx.deferred.RollbackTo(constraints)
 	}
 }

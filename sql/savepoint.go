@@ -12,18 +12,19 @@ import (
 // savepoint is the state that ROLLBACK TO restores. Of two savepoints with the same name, the later one hides the
 // earlier.
 type savepoint struct {
-	bytes       int64 // the memory charged for the savepoint
-	name        string
-	kv          txn.Savepoint
-	locks       txn.LockMark
-	catalog     catalog.Savepoint
-	tableLocks  catalog.LockMark
-	settings    settingsSnapshot
-	readOnly    bool
-	portals     int64 // the serial number of the last portal created before it
-	advisory    int64 // the serial number of the last advisory lock acquired before it
-	constraints exec.DeferredSavepoint
-	audited     int
+	bytes         int64 // the memory charged for the savepoint
+	name          string
+	kv            txn.Savepoint
+	locks         txn.LockMark
+	catalog       catalog.Savepoint
+	tableLocks    catalog.LockMark
+	settings      settingsSnapshot
+	readOnly      bool
+	portals       int64 // the serial number of the last portal created before it
+	advisory      int64 // the serial number of the last advisory lock acquired before it
+	constraints   exec.DeferredSavepoint
+	audited       int
+	notifications notificationMark
 }
 
 func (s *Session) runSavepoint(name string) error {
@@ -44,7 +45,7 @@ func (s *Session) savepoint(name string) savepoint {
 		name: name, kv: s.tx.kv.Savepoint(), locks: s.tx.kv.MarkLocks(), catalog: s.tx.catalog.Savepoint(),
 		settings: s.settings.snapshot(), portals: s.portals.serial, readOnly: s.tx.readOnly,
 		tableLocks: s.tx.catalog.MarkLocks(), advisory: s.advisory.serial, constraints: s.tx.deferred.Savepoint(),
-		audited: s.tx.audited,
+		audited: s.tx.audited, notifications: s.notifications.mark(),
 	}
 }
 
@@ -144,6 +145,7 @@ func (s *Session) undoTo(ctx context.Context, to savepoint) error {
 	s.advisory.releaseSince(to.advisory, false)
 	s.tx.catalog.RollbackTo(to.catalog)
 	s.tx.deferred.RollbackTo(to.constraints)
+	s.notifications.rollbackTo(to.notifications)
 	if err := s.tx.catalog.ReleaseLocks(ctx, to.tableLocks); err != nil {
 		return err
 	}

@@ -16,6 +16,7 @@ import (
 	_ "github.com/cairndb/cairn/sql/catalog/pgcatalog"
 	"github.com/cairndb/cairn/sql/exec"
 	"github.com/cairndb/cairn/sql/jobs"
+	"github.com/cairndb/cairn/sql/notify"
 	"github.com/cairndb/cairn/sql/pgerror"
 	"github.com/cairndb/cairn/sql/settings"
 	_ "github.com/cairndb/cairn/sql/types/functions"
@@ -73,6 +74,7 @@ type Server struct {
 	notifying  atomic.Bool   // notifying is set while notifyPeers has requests in flight.
 	notifiers  sync.WaitGroup
 	changes    changeCounter
+	queue      *notify.Queue
 
 	mu       sync.Mutex // guards the fields below
 	sessions map[int32]*Session
@@ -89,6 +91,11 @@ func NewServer(c Config) (*Server, error) {
 	s.defaults = settings.Defaults().With(settings.Builtin("ssl"), settings.OnOff(c.TLS))
 	s.changes.server = s
 	s.started = s.now()
+	queue := notify.Config{DB: c.DB, Node: c.Node, Logger: c.Logger}
+	if c.Peers != nil {
+		queue.Peers = queuePeers{c.Peers}
+	}
+	s.queue = notify.NewQueue(queue)
 	c.Catalog.OnWaiting(s.notifyPeers)
 	return s, nil
 }
@@ -128,6 +135,7 @@ func (s *Server) Close() {
 		session.Terminate(pgerror.New(pgerror.AdminShutdown, "terminating connection due to administrator command"))
 	}
 	s.notifiers.Wait()
+	s.queue.Close()
 	s.changes.close()
 }
 

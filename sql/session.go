@@ -30,17 +30,18 @@ type Session struct {
 	pid     int32
 	secret  int32
 
-	tx         transaction
-	frame      statementFrame
-	prepared   preparedStatements
-	portals    portalSet
-	settings   sessionSettings
-	identities identities
-	advisory   advisoryLocks
-	temporary  temporary
-	sequences  *catalog.SequenceState
-	dialect    dialectHooks
-	activity   activity // the only part that other goroutines use
+	tx            transaction
+	frame         statementFrame
+	prepared      preparedStatements
+	portals       portalSet
+	settings      sessionSettings
+	identities    identities
+	advisory      advisoryLocks
+	temporary     temporary
+	notifications notifications
+	sequences     *catalog.SequenceState
+	dialect       dialectHooks
+	activity      activity // the only part that other goroutines use
 
 	// memory is the session's budget. Running queries draw from it directly, and the session's own objects through
 	// account. See memory.go.
@@ -73,6 +74,7 @@ func newSession(server *Server, r ConnectRequest, client Client) *Session {
 	s.settings = newSessionSettings(server.defaults, &s.account)
 	s.identities.ids = map[string]catalog.ID{}
 	s.advisory = advisoryLocks{account: &s.account, activity: &s.activity}
+	s.notifications.account = &s.account
 	s.sequences = catalog.NewSequenceState(config.DB.NonTransactional(), config.DB.CanAllocateSequences)
 	s.activity.init(server.now())
 
@@ -122,6 +124,7 @@ func (s *Session) Close() {
 	s.portals.closeIf(func(*portal) bool { return true })
 	s.rollback()
 	s.advisory.close()
+	s.notifications.close()
 	s.endTemporary()
 	s.types.Abandoned.Wait()
 	s.server.remove(s)

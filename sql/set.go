@@ -313,6 +313,9 @@ func (s *Session) runDiscard(ctx context.Context, target string) (string, error)
 		s.dialect.discard()
 		s.prepared.removeNamed()
 		clear(s.prepared.simple)
+		if err := s.notifications.unlistenAll(); err != nil {
+			return "", err
+		}
 		s.sequences.Discard()
 		s.functions.AdvisoryUnlockAll(context.Background())
 		return "DISCARD ALL", s.discardTemporary(ctx)

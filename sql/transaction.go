@@ -168,12 +168,14 @@ func (s *Session) commit(ctx context.Context) error {
 		// The commit may wait for locks, so it honors lock_timeout and cancellation. If it is interrupted, Txn.Commit
 		// finds out whether it took effect.
 		s.tx.kv.SetLockTimeout(s.settings.current.LockTimeout)
-		if err := s.tx.kv.Commit(ctx); err != nil {
-			if isAmbiguous(err) {
-				s.auditEnd("unknown")
-			}
-			return err
+	}
+	if err := s.commitWithNotifications(ctx); err != nil {
+		if isAmbiguous(err) {
+			s.auditEnd("unknown")
 		}
+		return err
+	}
+	if s.tx.kv != nil {
 		s.auditEnd("committed")
 		s.tx.catalog.Committed(ctx)
 		if len(s.tx.changed) > 0 {
@@ -218,6 +220,7 @@ func (s *Session) rollbackKV() {
 
 // finishTransaction returns the session to the idle state after a commit or a rollback.
 func (s *Session) finishTransaction() {
+	s.notifications.rollbackTo(notificationMark{})
 	s.tx.deferred.Reset()
 	if s.tx.kv != nil {
 		s.activity.setTransaction(nil)

@@ -2,12 +2,10 @@ package sql
 
 import (
 	"context"
-	"strings"
 
 	"github.com/cairndb/cairn/sql/catalog"
 	"github.com/cairndb/cairn/sql/exec"
 	"github.com/cairndb/cairn/sql/parser"
-	"github.com/cairndb/cairn/sql/pgerror"
 	"github.com/cairndb/cairn/sql/plan"
 	"github.com/cairndb/cairn/sql/types"
 	"github.com/cairndb/cairn/sql/vector"
@@ -64,11 +62,7 @@ func (s *Session) runUtility(
 	case *parser.LockTable:
 		return named("LOCK TABLE", s.runLock(ctx, n))
 	case *parser.Listen:
-		if n.Kind == "unlisten" {
-			// LISTEN is not supported, but connection pools send UNLISTEN to reset a session.
-			return named("UNLISTEN", nil)
-		}
-		return named("", pgerror.Unsupported(strings.ToUpper(n.Kind)))
+		return named(s.runListen(n))
 	case *parser.Do:
 		return named("DO", s.runDo(ctx, n, p))
 	case *parser.CallProcedure:

@@ -45,9 +45,9 @@ func (db *DB) alone() bool {
 	return complete && len(peers) == 0
 }
 
-// passBarrier returns when the node's clock is above the timestamps of all commits that were acknowledged before the
+// PassBarrier returns when the node's clock is above the timestamps of all commits that were acknowledged before the
 // call. That takes one round trip to the other nodes, and at most the maximum clock offset.
-func (db *DB) passBarrier(ctx context.Context) error {
+func (db *DB) PassBarrier(ctx context.Context) error {
 	clock := db.config.Clock
 	limit := clock.PhysicalNow() + int64(clock.MaxOffset())
 	round := db.joinRound()
@@ -147,7 +147,7 @@ func (t *Txn) RemoveUncertainty(ctx context.Context) error {
 	if t.HasNoUncertainty() || t.RemoveUncertaintyIfAlone() {
 		return nil
 	}
-	if err := t.db.passBarrier(ctx); err != nil {
+	if err := t.db.PassBarrier(ctx); err != nil {
 		return err
 	}
 	if err := t.refreshTo(ctx, t.db.config.Clock.Now()); err != nil {

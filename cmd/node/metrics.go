@@ -102,6 +102,21 @@ func (n *Node) registerMetrics(r *prometheus.Registry) {
 			}
 			return float64(n.sqlDisk.Used())
 		})
+	counter("cairn_sql_notifications_sent_total", "Notifications committed by this node's sessions.", func() float64 {
+		if !n.ready.Load() {
+			return 0
+		}
+		sent, _ := n.sql.Notifications()
+		return float64(sent)
+	})
+	counter("cairn_sql_notifications_delivered_total", "Notifications that reached this node's listeners.",
+		func() float64 {
+			if !n.ready.Load() {
+				return 0
+			}
+			_, delivered := n.sql.Notifications()
+			return float64(delivered)
+		})
 	counter("cairn_sql_statements_total", "SQL statements executed.", func() float64 {
 		if !n.ready.Load() {
 			return 0

@@ -43,11 +43,11 @@ func (p peers) Ask(ctx context.Context, node kvpb.NodeID, r *sql.PeerRequest) (*
 var errNoSQL = errors.New("this node does not serve clients yet")
 
 // handleSessions serves a request from another node's SQL layer.
-func (n *Node) handleSessions(_ context.Context, r *sql.PeerRequest) (*sql.PeerAnswer, error) {
+func (n *Node) handleSessions(ctx context.Context, r *sql.PeerRequest) (*sql.PeerAnswer, error) {
 	if !n.ready.Load() {
 		return nil, errNoSQL
 	}
-	return n.sql.Answer(r), nil
+	return n.sql.Answer(ctx, r), nil
 }
 
 // lockedKeys returns up to limit entries of this node's lock tables, for pg_locks.

@@ -6,6 +6,7 @@ import (
 	"sync"
 	"time"
 
+	"github.com/cairndb/cairn/kv/keys"
 	"github.com/cairndb/cairn/kv/kvpb"
 	"github.com/cairndb/cairn/txn/hlc"
 )
@@ -118,6 +119,10 @@ func (m *Manager) waitForLock(ctx context.Context, g *Guard, limits *waitLimits)
 	}
 }
 
+// notificationPushDelay is how long a reader of the notification queue waits before it pushes. The intents there belong
+// to transactions that are already committing, however old their timestamps are, and a push could make them fail.
+const notificationPushDelay = 100 * time.Millisecond
+
 // pushDelay is how long the request waits before it pushes.
 func (m *Manager) pushDelay(g *Guard, s waitState) time.Duration {
 	if s.strength != kvpb.LockNone && g.request.Wait == kvpb.WaitError {
@@ -125,6 +130,9 @@ func (m *Manager) pushDelay(g *Guard, s waitState) time.Duration {
 	}
 	if g.request.Txn != nil && g.request.Txn.Priority > s.blocker.txn.Priority {
 		return 0
+	}
+	if s.strength == kvpb.LockNone && keys.IsNotification(s.key) {
+		return notificationPushDelay
 	}
 	if s.strength == kvpb.LockNone && s.blocker.txn.Isolation.IsWeak() {
 		return 0 // A push does not make a transaction with weak isolation fail.

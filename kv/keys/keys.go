@@ -90,6 +90,15 @@ func Table(tableID uint32) []byte {
 	return EncodeUvarintAscending([]byte{TablePrefix}, uint64(tableID))
 }
 
+// NotificationTable is the table ID under which sql/notify keeps its queue. No relation has this ID.
+const NotificationTable = 1
+
+var notificationPrefix = Table(NotificationTable)
+
+// IsNotification reports whether a key belongs to the notification queue. Reads of such keys are not recorded in the
+// timestamp cache. They therefore never push a writer, and are not repeatable.
+func IsNotification(key []byte) bool { return bytes.HasPrefix(key, notificationPrefix) }
+
 // TableLock returns one of the keys that are locked to lock a whole table. These keys sort before the table's rows and
 // never have values.
 func TableLock(tableID uint32, part byte) []byte {

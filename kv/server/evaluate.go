@@ -11,6 +11,7 @@ import (
 
 	"github.com/cairndb/cairn/kv/concurrency"
 	"github.com/cairndb/cairn/kv/faultinject"
+	"github.com/cairndb/cairn/kv/keys"
 	"github.com/cairndb/cairn/kv/kvpb"
 	"github.com/cairndb/cairn/kv/mvcc"
 	"github.com/cairndb/cairn/raftstore"
@@ -334,6 +335,11 @@ func (x *execution) scan(r *kvpb.Request, a *kvpb.Response) error {
 	return nil
 }
 
+// readsNotifications reports whether a span lies within the notification queue, whose readers must not push writers.
+func readsNotifications(span kvpb.Span) bool {
+	return keys.IsNotification(span.Key) && keys.IsNotification(span.EndKey)
+}
+
 // noteReads adds the batch's reads to the timestamp cache. A successful conditional write needs no entry, because it
 // leaves an intent or a version.
 func (x *execution) noteReads() {
@@ -366,6 +372,9 @@ func (x *execution) noteReads() {
 		}
 		if len(r.EndKey) > 0 && string(span.Key) >= string(span.EndKey) {
 			continue // Nothing was scanned.
+		}
+		if readsNotifications(span) {
+			continue
 		}
 		x.replica.reads.add(span, x.readAt, x.id)
 	}

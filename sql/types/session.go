@@ -15,6 +15,17 @@ type SessionFunctions interface {
 	ConnectionFunctions
 	ObjectFunctions
 	RoutineFunctions
+	NotificationFunctions
+}
+
+// NotificationFunctions implements the functions that accompany LISTEN and NOTIFY.
+type NotificationFunctions interface {
+	// Notify sends a notification when the transaction commits. It returns 22023 for an invalid channel or payload.
+	Notify(channel, payload string) error
+	// ListeningChannels returns the channels on which the session listens, without the changes of the open transaction.
+	ListeningChannels() []string
+	// NotificationQueueUsage returns the largest fraction of its queue that any listener of the cluster has filled.
+	NotificationQueueUsage(ctx context.Context) float64
 }
 
 // SequenceFunctions implements nextval and related functions. Sequences are identified by OID. A relation that is not a

@@ -2,6 +2,7 @@
 
 import datetime
 import decimal
+import select
 import sys
 
 import psycopg2
@@ -51,4 +52,16 @@ named = connection.cursor("server_side")
 named.execute("SELECT name FROM items ORDER BY name")
 assert [row[0] for row in named] == ["a", "b", "c", "lamp"]
 connection.commit()
+
+# An idle connection is woken by a notification.
+cursor.execute("LISTEN items")
+connection.commit()
+sender = psycopg2.connect(sys.argv[1])
+sender.cursor().execute("SELECT pg_notify(%s, %s)", ("items", "sold"))
+sender.commit()
+while not connection.notifies:
+    assert select.select([connection], [], [], 60)[0], "no notification arrived"
+    connection.poll()
+assert connection.notifies == [psycopg2.extensions.Notify(sender.get_backend_pid(), "items", "sold")]
+sender.close()
 connection.close()

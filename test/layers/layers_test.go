@@ -28,6 +28,7 @@ var allowed = map[string][]string{
 		"sql/bind", "sql/catalog", "sql/parser/...", "sql/plan", "sql/types", "sql/pgerror",
 	},
 	"sql/plpgsql": {"sql/bind", "sql/parser/...", "sql/types", "sql/pgerror"},
+	"sql/notify":  {"sql/types", "sql/pgerror", "txn"},
 	"sql/jobs":    {"sql/pgerror", "txn"},
 	"sql/schemachange": {
 		"sql/analyze", "sql/catalog/...", "sql/rowenc", "sql/parser/...", "sql/jobs", "sql/bind", "sql/plan",

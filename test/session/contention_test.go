@@ -40,7 +40,7 @@ func TestContention(t *testing.T) {
 			indexBuildsDontDeadlock, plansShowWaits, newObjectsAreKnownOnAllNodes, lockingCursorsFollowUpdates,
 			refreshesDoNotConflictWithWriters, transactionModesApplyInPipelines, historicalReadsUseCurrentPrivileges,
 			demotedSuperuserLosesPowers, reusedRoleNameGainsNothing, connectionLimitsCountAllNodes,
-			lockErrorsHideKeys, extensionStatementsDoNotEscalate,
+			lockErrorsHideKeys, extensionStatementsDoNotEscalate, notificationsFollowTransactions, retriesNotifyOnce,
 		} {
 			name := runtime.FuncForPC(reflect.ValueOf(part).Pointer()).Name()
 			t.Run(name[strings.LastIndexByte(name, '.')+1:], func(t *testing.T) { part(t, d) })

@@ -106,7 +106,13 @@ var scenarios = []Scenario{
 		Name: "schema changes, everything", Nodes: 3, Workloads: schemaChanges, Clients: 8, For: 25 * time.Second,
 		Think: 30 * time.Millisecond, Plan: everything,
 	},
+	{
+		Name: "notifications, everything", Nodes: 3, Workloads: notifications, Clients: 6, For: 25 * time.Second,
+		Think: 400 * time.Millisecond, Plan: everything,
+	},
 }
+
+func notifications() []workload.Workload { return []workload.Workload{&workload.Notifications{}} }
 
 func mixedLevels() []workload.Workload {
 	return append(keyValue(), &workload.SQLBank{Level: "READ COMMITTED"})

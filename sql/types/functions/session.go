@@ -214,8 +214,6 @@ func defineConnection(d definitions) {
 			return arrayOf(types.Int4, list), err
 		})
 	d.scalar("pg_safe_snapshot_blocking_pids(int4)", none)
-	d.rows("pg_listening_channels()",
-		func(*types.Context, []types.Datum) (types.RowSource, error) { return &valueRows{}, nil })
 }
 
 func backendAnswer(s types.SessionFunctions, pid int64, found bool, err error) (types.Datum, error) {
@@ -251,9 +249,7 @@ func defineTransactions(d definitions) {
 		})
 	defineSnapshots(d)
 	defineAdvisoryLocks(d)
-	d.scalar("pg_notify(text,text)", func(*types.Context, []types.Datum) (types.Datum, error) {
-		return types.DNull, pgerror.Unsupported("function pg_notify")
-	})
+	defineNotifications(d)
 }
 
 // defineSnapshots defines the functions on pg_snapshot and txid_snapshot. The current snapshot is not available,
@@ -356,8 +352,6 @@ func defineServer(d definitions) {
 	defineTriggers(d)
 	d.scalar("pg_last_xact_replay_timestamp()", null)
 	d.scalar("pg_current_logfile()", null)
-	d.scalar("pg_notification_queue_usage()",
-		func(*types.Context, []types.Datum) (types.Datum, error) { return types.Float(0), nil })
 	d.session("pg_postmaster_start_time()",
 		func(_ *types.Context, s types.SessionFunctions, _ []types.Datum) (types.Datum, error) {
 			return types.Int(s.ServerStartTime()), nil

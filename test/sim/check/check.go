@@ -10,6 +10,8 @@
 //	Past       a historical read returns the last value committed before its timestamp
 //	LongFork   no two readers see two writes in opposite orders
 //
+// Notifications checks that listeners receive exactly the committed notifications, in order.
+//
 // An operation with an unknown outcome may or may not have taken effect. It counts as committed if another operation
 // has seen its effect.
 package check
