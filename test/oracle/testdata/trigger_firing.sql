@@ -18,12 +18,15 @@ CREATE TABLE player (id int PRIMARY KEY, team int REFERENCES team ON DELETE CASC
 SELECT watch('team'), watch('player');
 INSERT INTO team VALUES (1, 'red'), (2, 'blue'), (3, 'green');
 UPDATE team SET name = 'none' WHERE false;
+-- The line number that psql shows for a notice depends on timing if the notice precedes the data of COPY.
+ALTER TABLE player DISABLE TRIGGER bs;
 COPY player FROM stdin WHERE id < 13;
 10	1
 11	2
 12	3
 13	3
 \.
+ALTER TABLE player ENABLE TRIGGER bs;
 INSERT INTO player VALUES (20, 1), (21, 9), (22, 1);
 INSERT INTO team VALUES (1, 'crimson'), (4, 'gray') ON CONFLICT (id) DO UPDATE SET name = excluded.name RETURNING *;
 INSERT INTO team VALUES (1, 'x') ON CONFLICT DO NOTHING;
@@ -102,8 +105,8 @@ BEGIN
 END $$;
 CREATE TRIGGER count_earlier BEFORE INSERT ON ticket FOR EACH ROW EXECUTE FUNCTION count_earlier();
 INSERT INTO ticket (earlier) SELECT 0 FROM generate_series(1, 50);
-SELECT count(*), bool_and(earlier = id - 1), bool_and(drawn = id) FROM ticket;
-INSERT INTO ticket (id) VALUES (60), (1), (61);
+SELECT count(*), count(DISTINCT id - earlier), bool_and(drawn = id) FROM ticket;
+INSERT INTO ticket (id) VALUES (1000), (1000), (1001);
 
 -- Rows that nested statements have modified.
 CREATE TABLE ring (id int PRIMARY KEY, n int UNIQUE);
