@@ -336,7 +336,7 @@ func (m *Manager) ownerIsDead(ctx context.Context, f *Fence) (bool, error) {
 	}
 	rows, err := m.leases(ctx)
 	return !slices.ContainsFunc(rows, func(l lease) bool {
-		return l.Node == f.Node && l.Incarnation == f.Incarnation && m.valid(l)
+		return l.Node == f.Node && l.Incarnation == f.Incarnation
 	}), err
 }
 

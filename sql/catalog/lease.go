@@ -10,8 +10,10 @@ import (
 
 	"github.com/cairndb/cairn/kv/keys"
 	"github.com/cairndb/cairn/kv/kvpb"
+	"github.com/cairndb/cairn/kv/version"
 	"github.com/cairndb/cairn/sql/pgerror"
 	"github.com/cairndb/cairn/txn"
+	"github.com/cairndb/cairn/txn/hlc"
 )
 
 // lease is a node's catalog lease, which is stored under keys.LeasePrefix.
@@ -53,7 +55,7 @@ func (m *Manager) renew(ctx context.Context, force bool) error {
 	var expiration int64
 	var leased uint64
 	err := m.config.DB.Run(ctx, txn.Options{Name: "schema lease"}, func(ctx context.Context, t *txn.Txn) error {
-		epoch, err := m.refreshThrough(ctx, t)
+		epoch, err := m.refreshForLease(ctx, t)
 		if err != nil {
 			return err
 		}
@@ -87,6 +89,27 @@ func (m *Manager) renew(ctx context.Context, force bool) error {
 		m.resumePoll()
 	}
 	return nil
+}
+
+// refreshForLease is refreshThrough for the transaction that writes the node's lease.
+//
+// A node without a lease must commit at a timestamp at which the epoch is still current, because a schema change in
+// between would not have waited for it. A node that commits before its lease expires need not, because such a change
+// sees one of the two leases and keeps waiting. Requiring it anyway would starve the renewal: the waiting changes push
+// it whenever they read the leases, and it would then fail for as long as any other change advances the epoch.
+func (m *Manager) refreshForLease(ctx context.Context, t *txn.Txn) (epoch uint64, err error) {
+	expiration := hlc.Timestamp{WallTime: m.expiration.Load()}
+	// An older node may judge a lease by a time after its read, and so overlook the next one.
+	if !t.ReadTimestamp().Less(expiration) || !m.config.DB.Version().Active(version.Routines) {
+		t.SetDeadline(hlc.Timestamp{}, nil)
+		return m.refreshThrough(ctx, t)
+	}
+	t.SetDeadline(expiration, nil)
+	err = t.WithSnapshotReads(func() error {
+		epoch, err = m.refreshThrough(ctx, t)
+		return err
+	})
+	return epoch, err
 }
 
 // using returns the older versions that running transactions use.
@@ -177,8 +200,7 @@ func (m *Manager) waitForOldVersionUsers(
 		}
 		older := func(u use) bool { return u.ID == id && u.Version < v && !(writers && u.Reads) }
 		blocked := slices.ContainsFunc(rows, func(l lease) bool {
-			return l.Node != int32(m.config.Node) && m.valid(l) &&
-				(l.Epoch < epoch || slices.ContainsFunc(l.Using, older))
+			return l.Node != int32(m.config.Node) && (l.Epoch < epoch || slices.ContainsFunc(l.Using, older))
 		})
 		if !blocked {
 			return nil
@@ -200,7 +222,7 @@ func (m *Manager) waitForEpoch(ctx context.Context, epoch uint64) {
 		if err != nil {
 			return
 		}
-		behind := func(l lease) bool { return l.Node != int32(m.config.Node) && m.valid(l) && l.Epoch < epoch }
+		behind := func(l lease) bool { return l.Node != int32(m.config.Node) && l.Epoch < epoch }
 		if !slices.ContainsFunc(rows, behind) {
 			return
 		}
@@ -211,12 +233,8 @@ func (m *Manager) waitForEpoch(ctx context.Context, epoch uint64) {
 	}
 }
 
-// valid reports whether a lease may still be in use, allowing for its node's clock being behind.
-func (m *Manager) valid(l lease) bool {
-	return l.Expiration+int64(m.config.DB.Clock().MaxOffset()) > m.now()
-}
-
-// leases reads the leases of all nodes.
+// leases returns the leases that may still be in use, allowing for their nodes' clocks being behind. It omits a lease
+// only if that had expired at the timestamp of the read, which keeps the node from extending it (see refreshForLease).
 func (m *Manager) leases(ctx context.Context) (rows []lease, err error) {
 	err = m.config.DB.Run(ctx, txn.Options{Name: "schema leases", ReadOnly: true},
 		func(ctx context.Context, t *txn.Txn) error {
@@ -229,12 +247,15 @@ func (m *Manager) leases(ctx context.Context) (rows []lease, err error) {
 			if err != nil {
 				return err
 			}
+			expired := min(m.now(), t.ReadTimestamp().WallTime) - int64(m.config.DB.Clock().MaxOffset())
 			for _, kv := range responses[0].Rows {
 				var l lease
 				if err := json.Unmarshal(kv.Value, &l); err != nil {
 					return pgerror.Newf(pgerror.DataCorrupted, "the schema lease at %x is damaged: %v", kv.Key, err)
 				}
-				rows = append(rows, l)
+				if l.Expiration > expired {
+					rows = append(rows, l)
+				}
 			}
 			return nil
 		})

@@ -408,7 +408,7 @@ func (m *Manager) waitForNodesToLock(ctx context.Context) error {
 		if err != nil {
 			return err
 		}
-		behind := func(l lease) bool { return l.Node != int32(m.config.Node) && m.valid(l) && l.Epoch < epoch }
+		behind := func(l lease) bool { return l.Node != int32(m.config.Node) && l.Epoch < epoch }
 		if !slices.ContainsFunc(rows, behind) {
 			return nil
 		}
