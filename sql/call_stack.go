@@ -115,7 +115,7 @@ func (c *callStack) transitionTables() []types.TransitionTable {
 
 // triggerOfStatement returns the event of the trigger function whose statement is being bound, or nil.
 func (s *Session) triggerOfStatement() *types.TriggerEvent {
-	if s.frame.substitution == nil {
+	if s.frame.substitution == nil || !s.tx.inRoutine {
 		return nil
 	}
 	return s.calls.top().invocation.Trigger

@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/cairndb/cairn/sql/bind"
 	"github.com/cairndb/cairn/sql/catalog"
 	"github.com/cairndb/cairn/sql/parser"
 	"github.com/cairndb/cairn/sql/pgerror"
@@ -61,9 +62,22 @@ func (s *Session) runDDL(ctx context.Context, p *prepared) (string, error) {
 		s.temporary.onCommit = true
 	}
 	s.dialect.setStrict(true)
+	text := p.text
+	if t, ok := n.(*parser.CreateTable); ok {
+		if execute, ok := t.As.(*parser.Execute); ok {
+			source, arguments, err := s.bindExecute(ctx, execute)
+			if err != nil {
+				return "", err
+			}
+			resolved, outer := *t, s.frame.substitution
+			resolved.As, n, text = source.statement.AST, &resolved, ""
+			s.frame.substitution = &bind.Substitution{Variables: arguments, Inline: true}
+			defer func() { s.frame.substitution = outer }()
+		}
+	}
 	var tag string
 	err := s.withLockYield(ctx, func() (err error) {
-		tag, err = schemachange.Execute(txn.OnBehalfOf(ctx, s.tx.kv), s.schemaEnv(p.text), n)
+		tag, err = schemachange.Execute(txn.OnBehalfOf(ctx, s.tx.kv), s.schemaEnv(text), n)
 		return err
 	})
 	return tag, err

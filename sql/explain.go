@@ -104,21 +104,12 @@ func (s *Session) runExplain(
 	statement := n.Statement
 	declared := p.declared
 	if e, ok := statement.(*parser.Execute); ok {
-		q := s.prepared.byName[e.Name]
-		if q == nil {
-			return undefinedStatement(e.Name)
+		q, arguments, err := s.bindExecute(ctx, e)
+		if err != nil {
+			return err
 		}
-		statement, declared, parameters = q.statement.AST, q.parameters, nil
-		if len(e.Arguments) != len(q.parameters) {
-			return pgerror.Newf(pgerror.Syntax, "wrong number of parameters for prepared statement \"%s\"", e.Name)
-		}
-		for i, a := range e.Arguments {
-			d, err := s.evaluate(ctx, a, q.parameters[i])
-			if err != nil {
-				return err
-			}
-			parameters = append(parameters, d)
-		}
+		statement, declared, parameters = q.statement.AST, q.parameters, arguments.Values
+		s.frame.substitution = nil // The variables of a routine are not visible to a prepared statement.
 	}
 	if c, ok := statement.(*parser.DeclareCursor); ok {
 		statement = c.Query

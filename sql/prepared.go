@@ -303,33 +303,43 @@ func (s *Session) resolveType(ctx context.Context, n *parser.TypeName) (*types.T
 	return catalog.TypeNamed(ctx, s.tx.catalog, n.Names, modifiers, n.ArrayDepth)
 }
 
-// runExecute runs EXECUTE.
-func (s *Session) runExecute(ctx context.Context, n *parser.Execute, out *output) (CommandTag, error) {
+// bindExecute returns the prepared statement that an EXECUTE names, and the values of its arguments.
+func (s *Session) bindExecute(ctx context.Context, n *parser.Execute) (*prepared, *bind.Arguments, error) {
 	p := s.prepared.byName[n.Name]
 	if p == nil || n.Name == "" {
-		return CommandTag{}, undefinedStatement(n.Name)
+		return nil, nil, undefinedStatement(n.Name)
 	}
 	if p.statement.AST == nil || !p.planned() {
-		return CommandTag{}, pgerror.Unsupported("EXECUTE of this statement")
+		return nil, nil, pgerror.Unsupported("EXECUTE of this statement")
 	}
 	if len(n.Arguments) != len(p.parameters) {
-		return CommandTag{}, pgerror.Newf(pgerror.Syntax,
+		return nil, nil, pgerror.Newf(pgerror.Syntax,
 			"wrong number of parameters for prepared statement \"%s\"", n.Name).
 			WithDetail("Expected %d parameters but got %d.", len(p.parameters), len(n.Arguments))
 	}
-	portal := s.portals.create("", p, nil, out.formats)
-	defer s.portals.close(portal)
+	arguments := &bind.Arguments{}
 	for i, a := range n.Arguments {
-		d, err := s.evaluate(ctx, a, s.currentType(p.parameters[i]))
+		t := s.currentType(p.parameters[i])
+		d, err := s.evaluate(ctx, a, t)
 		if err != nil {
-			return CommandTag{}, err
+			return nil, nil, err
 		}
-		portal.parameters = append(portal.parameters, d)
+		arguments.Add(d, t)
 	}
+	return p, arguments, nil
+}
+
+// runExecute runs EXECUTE.
+func (s *Session) runExecute(ctx context.Context, n *parser.Execute, out *output) (CommandTag, error) {
+	p, arguments, err := s.bindExecute(ctx, n)
+	if err != nil {
+		return CommandTag{}, err
+	}
+	portal := s.portals.create("", p, arguments.Values, out.formats)
+	defer s.portals.close(portal)
 	if err := s.startAnnounced(ctx, portal, out.columns); err != nil {
 		return CommandTag{}, err
 	}
-	var err error
 	if out.stores && portal.columns != nil {
 		if err = s.makeCursor(ctx, portal); err == nil {
 			portal.count, err = portal.fetch(ctx, math.MaxInt64, func(row []types.Datum) error {

@@ -96,25 +96,18 @@ func (h routineHost) Convert(ctx context.Context, d types.Datum, from, to *types
 		n = &nestedStatement{session: h.s, source: conversionSource}
 		c.conversions[key] = n
 	}
-	v := &convertedValue{value: d, t: from}
-	_, err := n.Evaluate(ctx, v, to, &v.result)
+	v := &conversion{value: [1]types.Datum{d}, t: [1]*types.T{from}}
+	v.arguments = bind.Arguments{Values: v.value[:], Types: v.t[:]}
+	_, err := n.Evaluate(ctx, &v.arguments, to, &v.result)
 	return v.result, err
 }
 
-// convertedValue is the variable $1 of conversionSource.
-type convertedValue struct {
-	value, result types.Datum
-	t             *types.T
-}
-
-func (*convertedValue) Conflict() bind.Conflict { return bind.UseVariable }
-
-func (*convertedValue) Lookup([]string) (bind.VariableReference, []string, bool) {
-	return bind.VariableReference{}, nil, true
-}
-
-func (v *convertedValue) Read(*bind.VariableReference) (*types.Datum, *types.T, error) {
-	return &v.value, v.t, nil
+// conversion holds the argument and the result of conversionSource in one allocation.
+type conversion struct {
+	arguments bind.Arguments
+	value     [1]types.Datum
+	t         [1]*types.T
+	result    types.Datum
 }
 
 func (h routineHost) Fetch(ctx context.Context, f *parser.Fetch, emit plpgsql.Emit) (plpgsql.Result, error) {

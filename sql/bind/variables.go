@@ -32,6 +32,32 @@ type VariableReference struct {
 	Index int
 }
 
+// Arguments are Variables that have only the names $1, $2 and so on, such as the USING list of an EXECUTE.
+type Arguments struct {
+	Values []types.Datum
+	Types  []*types.T
+}
+
+// Add appends an argument.
+func (a *Arguments) Add(d types.Datum, t *types.T) {
+	a.Values, a.Types = append(a.Values, d), append(a.Types, t)
+}
+
+// Lookup implements Variables.
+func (a *Arguments) Lookup(names []string) (r VariableReference, rest []string, ok bool) {
+	digits, numbered := strings.CutPrefix(names[0], "$")
+	n, err := strconv.Atoi(digits)
+	return VariableReference{Slot: n - 1}, names[1:], numbered && err == nil && n >= 1 && n <= len(a.Values)
+}
+
+// Read implements Variables.
+func (a *Arguments) Read(r *VariableReference) (*types.Datum, *types.T, error) {
+	return &a.Values[r.Slot], a.Types[r.Slot], nil
+}
+
+// Conflict implements Variables.
+func (*Arguments) Conflict() Conflict { return UseColumn }
+
 // Conflict is a value of the setting plpgsql.variable_conflict.
 type Conflict uint8
 

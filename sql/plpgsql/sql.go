@@ -60,14 +60,16 @@ func (q *dynamicQuery) prepare(f *frame) (Statement, bind.Variables, error) {
 	if !ok {
 		return nil, nil, pgerror.New(pgerror.NullValueNotAllowed, "query string argument of EXECUTE is null")
 	}
-	arguments := make(usingList, len(q.arguments))
-	for i, e := range q.arguments {
-		if arguments[i].value, arguments[i].t, err = f.evaluate(e, nil); err != nil {
+	arguments := &bind.Arguments{}
+	for _, e := range q.arguments {
+		d, t, err := f.evaluate(e, nil)
+		if err != nil {
 			return nil, nil, err
 		}
-		if arguments[i].t.Family == types.TupleFamily {
-			arguments[i].t = typeOfRow(arguments[i].value, arguments[i].t)
+		if t.Family == types.TupleFamily {
+			t = typeOfRow(d, t)
 		}
+		arguments.Add(d, t)
 	}
 	return f.host.Prepare(Source{Kind: Dynamic, Text: text, SQL: text}), arguments, nil
 }
@@ -79,21 +81,6 @@ func (q *dynamicQuery) open(f *frame, o CursorOptions) (Cursor, error) {
 	}
 	return statement.Open(f.ctx, arguments, o)
 }
-
-// usingList holds the values of $1, $2, … in a dynamic statement. It implements bind.Variables.
-type usingList []slot
-
-func (u usingList) Lookup(names []string) (r bind.VariableReference, rest []string, ok bool) {
-	digits, numbered := strings.CutPrefix(names[0], "$")
-	n, err := strconv.Atoi(digits)
-	return bind.VariableReference{Slot: n - 1}, names[1:], numbered && err == nil && n >= 1 && n <= len(u)
-}
-
-func (u usingList) Read(r *bind.VariableReference) (*types.Datum, *types.T, error) {
-	return &u[r.Slot].value, u[r.Slot].t, nil
-}
-
-func (usingList) Conflict() bind.Conflict { return bind.UseColumn }
 
 // sqlStatement is a SQL statement or an EXECUTE, with an optional INTO clause.
 type sqlStatement struct {
@@ -249,9 +236,9 @@ func (s *sqlStatement) describeParameters(f *frame, variables bind.Variables) st
 			items = append(items, item)
 		}
 	}
-	if using, ok := variables.(usingList); ok {
-		for i, a := range using {
-			add("$"+strconv.Itoa(i+1), a.value, a.t)
+	if using, ok := variables.(*bind.Arguments); ok {
+		for i, d := range using.Values {
+			add("$"+strconv.Itoa(i+1), d, using.Types[i])
 		}
 	}
 	bySlot := func(a, b *target) int { return a.variable.slot - b.variable.slot }

@@ -393,7 +393,7 @@ func (c *tableChange) assignIDs(ctx context.Context, ix *catalog.Index) (err err
 func (env *Env) createTableAs(ctx context.Context, s *parser.CreateTable, schema *catalog.Schema) (string, error) {
 	query, ok := s.As.(parser.Query)
 	if !ok {
-		return "", env.report.at(pgerror.Unsupported("CREATE TABLE AS EXECUTE"), s.Name.Position)
+		return "", pgerror.New(pgerror.WrongObjectType, "prepared statement is not a SELECT")
 	}
 	plan, err := env.binder.describeQuery(ctx, query)
 	if err != nil {

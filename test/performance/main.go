@@ -1,6 +1,6 @@
 // Command performance compares Cairn with PostgreSQL 15. It starts its own servers, runs the same workloads on them
-// alternately, and writes the results to docs/benchmarks. The make targets bench-oltp, bench-tpch and bench-expressions
-// run it.
+// alternately, and writes the results to docs/benchmarks. The make targets bench-oltp, bench-tpch,
+// bench-expressions and bench-routines run it.
 //
 //	workload families → start and load servers → alternate runs → results → page and chart
 //
@@ -65,6 +65,8 @@ func main() {
 	limit := flag.Duration("limit", time.Minute, "with -tpch: how long a query may take")
 	evaluate := flag.Bool("expressions", false,
 		"measure expressions over a million rows instead, into docs/benchmarks/expressions.md")
+	procedural := flag.Bool("routines", false,
+		"measure PL/pgSQL functions and triggers instead, into docs/benchmarks/routines.md")
 	flag.Parse()
 	if *scale > 0 {
 		numbers, err := workload.TPCHNumbers(*queries)
@@ -77,6 +79,9 @@ func main() {
 	}
 	if *evaluate {
 		m.ofQueries(expressions(*limit), expressionsIntroduction(), "docs/benchmarks/expressions.md")
+	}
+	if *procedural {
+		m.ofQueries(routines(*limit), routinesIntroduction(), "docs/benchmarks/routines.md")
 	}
 	if *list {
 		for _, f := range m.families {

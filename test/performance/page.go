@@ -17,6 +17,8 @@ var (
 	tpchIntroduction string
 	//go:embed introductions/expressions.md
 	expressionsText string
+	//go:embed introductions/routines.md
+	routinesText string
 )
 
 // page returns docs/benchmarks/oltp.md.

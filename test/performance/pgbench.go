@@ -26,7 +26,7 @@ func loadPgbench(ctx context.Context, s *server) error {
 		return err
 	}
 	return s.execute(ctx, "CREATE TABLE hot (id INT PRIMARY KEY, value BIGINT NOT NULL)",
-		"INSERT INTO hot VALUES (1, 0)")
+		"INSERT INTO hot VALUES (1, 0)", tpcbProcedure)
 }
 
 func pgbenchJobs() []job {
@@ -42,6 +42,7 @@ func pgbenchJobs() []job {
 		}
 	}
 	return append(all,
+		job{name: "TPC-B, one CALL", unit: perSecond, run: pgbenchScript(tpcbCall)},
 		job{
 			name: "hot row", unit: perSecond, clients: []int{32},
 			run: pgbenchScript("UPDATE hot SET value = value + 1 WHERE id = 1;"),
@@ -100,7 +101,7 @@ func pgbenchScript(text string) func(context.Context, *server, int, time.Duratio
 		if err := errors.Join(err, f.Close()); err != nil {
 			return sample{}, err
 		}
-		return pgbench("-f", f.Name(), "-M", "prepared")(ctx, s, clients, d)
+		return pgbench("-f", f.Name(), "-M", "prepared", "-s", strconv.Itoa(pgbenchScale))(ctx, s, clients, d)
 	}
 }
 

@@ -99,6 +99,10 @@ var scenarios = []Scenario{
 		Think: 30 * time.Millisecond, Plan: everything,
 	},
 	{
+		Name: "triggers, everything", Nodes: 3, Workloads: triggers, Clients: 6, For: 25 * time.Second,
+		Think: 40 * time.Millisecond, Plan: everything,
+	},
+	{
 		Name: "schema changes", Nodes: 1, Workloads: schemaChanges, Clients: 6, For: 10 * time.Second,
 		Think: 20 * time.Millisecond,
 	},
@@ -119,6 +123,8 @@ func mixedLevels() []workload.Workload {
 }
 
 func thePast() []workload.Workload { return []workload.Workload{&workload.Past{}} }
+
+func triggers() []workload.Workload { return []workload.Workload{&workload.Triggers{}} }
 
 func schemaChanges() []workload.Workload { return []workload.Workload{&workload.Schema{}} }
 

@@ -162,6 +162,9 @@ func (f privilegeFamily) object(
 		}
 		return oid, err
 	}
+	if f.reg == types.Regnamespace { // A schema is given by its plain name, not as an identifier.
+		v.S = types.QuoteIdentifier(v.S)
+	}
 	oid, err := types.Parse(ctx, f.reg, v.S)
 	return types.OID(oid.I), err
 }

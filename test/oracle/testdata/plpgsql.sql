@@ -311,3 +311,10 @@ BEGIN
     RETURN 1; END LOOP;
 END$$;
 SELECT broken();
+
+-- Test frameworks turn the name of a prepared statement into a table.
+PREPARE named(int) AS SELECT id, $1 AS given FROM fruit WHERE id <= $1;
+PREPARE writing AS DELETE FROM fruit;
+DO $$BEGIN EXECUTE 'CREATE TEMP TABLE result AS EXECUTE named(1 + 1)'; END$$;
+SELECT * FROM result ORDER BY id;
+CREATE TABLE nothing AS EXECUTE writing;

@@ -1,0 +1,162 @@
+package sql_test
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"runtime"
+	"strings"
+	"sync"
+	"testing"
+
+	"github.com/jackc/pgx/v5"
+	"github.com/jackc/pgx/v5/pgconn"
+
+	"github.com/cairndb/cairn/test/sqltest"
+)
+
+// TestRunawayRoutines checks that no routine can run on after its timeout or overflow the stack, even if it has a
+// handler for every error.
+func TestRunawayRoutines(t *testing.T) {
+	c := startNode(t).Connect(t, "")
+	deep := strings.Repeat("BEGIN ", 400) + "PERFORM blocks();" + strings.Repeat(" END;", 400)
+	sqltest.Script(t, c, `
+		CREATE TABLE t (n int) -> CREATE TABLE
+		CREATE FUNCTION self(n int) RETURNS int LANGUAGE plpgsql AS 'BEGIN RETURN self(n + 1); END' -> CREATE FUNCTION
+		SELECT self(1) -> 54001
+		CREATE FUNCTION blocks() RETURNS void LANGUAGE plpgsql AS '`+deep+`' -> CREATE FUNCTION
+		SELECT blocks() -> 54001
+		CREATE PROCEDURE again() LANGUAGE plpgsql AS 'BEGIN EXECUTE ''DO $$BEGIN CALL again(); END$$''; END' -> CREATE PROCEDURE
+		CALL again() -> 54001
+		CREATE FUNCTION more() RETURNS trigger LANGUAGE plpgsql AS 'BEGIN INSERT INTO t VALUES (1); END' -> CREATE FUNCTION
+		CREATE TRIGGER more AFTER INSERT ON t EXECUTE FUNCTION more() -> CREATE TRIGGER
+		INSERT INTO t VALUES (1) -> 54001
+		DO 'BEGIN PERFORM self(1); EXCEPTION WHEN statement_too_complex THEN NULL; END' -> DO
+		DO '`+strings.Repeat("BEGIN ", 100000)+`' -> 54001
+		SET statement_timeout = '50ms' -> SET
+		DO 'BEGIN LOOP END LOOP; END' -> 57014
+		DO 'BEGIN FOR i IN 1..2e9 LOOP CONTINUE; END LOOP; END' -> 57014
+		DO 'BEGIN LOOP BEGIN PERFORM pg_sleep(1); EXCEPTION WHEN query_canceled THEN END; END LOOP; END' -> 57014
+		DO 'BEGIN LOOP COMMIT; END LOOP; END' -> 57014
+		RESET statement_timeout -> RESET
+		SELECT count(*) FROM t -> (0)`)
+}
+
+// connectWithNotices returns a connection that appends the messages of its notices to *notices.
+func connectWithNotices(t *testing.T, n *sqltest.Node, notices *[]string) *pgx.Conn {
+	config := n.Connect(t, "").Config()
+	config.OnNotice = func(_ *pgconn.PgConn, notice *pgconn.Notice) { *notices = append(*notices, notice.Message) }
+	c, err := pgx.ConnectConfig(t.Context(), config)
+	if err != nil {
+		t.Fatal(err)
+	}
+	t.Cleanup(func() { _ = c.Close(context.Background()) })
+	return c
+}
+
+// interfere runs a statement on c whose routine reads the table t, advances the sequence arrived, waits for advisory
+// lock 1 and then writes. Meanwhile it updates t, so that the routine's transaction cannot commit. It returns the statement's outcome.
+func interfere(t *testing.T, n *sqltest.Node, c *pgx.Conn, statement string) (outcome string) {
+	other := n.Connect(t, "")
+	sqltest.Script(t, other, "SELECT count(pg_advisory_lock(1)) -> (1)")
+	var done sync.WaitGroup
+	done.Go(func() { outcome = sqltest.Run(t, c, statement) })
+	for sqltest.Rows(t, other, "SELECT is_called::text FROM arrived") == "false" {
+		runtime.Gosched()
+	}
+	sqltest.Script(t, other, `
+		UPDATE t SET n = n + 100 -> UPDATE 1
+		SELECT count(pg_advisory_unlock(1)) -> (1)`)
+	done.Wait()
+	return outcome
+}
+
+// TestRoutineRetries checks that a retry repeats no notice, that no handler sees a serialization failure, and that
+// neither a procedure's committed work nor the earlier statements of a READ COMMITTED routine are repeated.
+func TestRoutineRetries(t *testing.T) {
+	const conflict = `
+		SELECT n INTO seen FROM t;
+		RAISE NOTICE 'saw %', seen;
+		BEGIN
+			UPDATE t SET n = n + 1
+			WHERE id = (SELECT length(pg_advisory_xact_lock(sign(nextval('arrived'))::int)::text));
+		EXCEPTION WHEN OTHERS THEN RAISE NOTICE 'caught %', SQLSTATE;
+		END;`
+	for _, test := range []struct{ name, isolation, before, want string }{
+		{"serializable", "serializable", "", "DO [saw 100] 101 1"},
+		{"repeatable read", "repeatable read", "", "DO [saw 100] 101 1"},
+		{"read committed", "read committed", "", "DO [saw 0] 101 1"},
+		{"after a commit", "serializable", "COMMIT;", "40001 [saw 0] 100 1"},
+		{"read committed after a commit", "read committed", "COMMIT;", "DO [saw 0] 101 1"},
+	} {
+		t.Run(test.name, func(t *testing.T) {
+			n := startNode(t)
+			var notices []string
+			c := connectWithNotices(t, n, &notices)
+			sqltest.Script(t, c, `
+				CREATE TABLE t (id int PRIMARY KEY, n int); INSERT INTO t VALUES (0, 0) -> INSERT 0 1
+				CREATE SEQUENCE arrived -> CREATE SEQUENCE
+				CREATE TABLE calls () -> CREATE TABLE
+				SET default_transaction_isolation = '`+test.isolation+`' -> SET`)
+			outcome := interfere(t, n, c,
+				"DO $$DECLARE seen int; BEGIN INSERT INTO calls DEFAULT VALUES; "+test.before+conflict+"END$$")
+			got := fmt.Sprint(outcome, " ", notices, " ", sqltest.Rows(t, c, "SELECT n FROM t"), " ",
+				sqltest.Rows(t, c, "SELECT count(*) FROM calls"))
+			if got != test.want {
+				t.Errorf("got %q, want %q", got, test.want)
+			}
+		})
+	}
+}
+
+// TestManyNotices checks that notices are sent as they accumulate, instead of filling the session's memory.
+func TestManyNotices(t *testing.T) {
+	n := startNode(t)
+	ctx, cancel := context.WithCancel(t.Context())
+	config := n.Connect(t, "").Config()
+	config.OnNotice = func(*pgconn.PgConn, *pgconn.Notice) { cancel() }
+	c, err := pgx.ConnectConfig(t.Context(), config)
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer c.Close(context.Background())
+	if _, err := c.Exec(ctx, "DO 'BEGIN LOOP RAISE NOTICE ''again''; END LOOP; END'"); !errors.Is(err, context.Canceled) {
+		t.Errorf("the endless loop ended with %v before a notice arrived", err)
+	}
+}
+
+// TestCallWithParameters calls a procedure that commits through the extended protocol.
+func TestCallWithParameters(t *testing.T) {
+	c := startNode(t).Connect(t, "")
+	sqltest.Run(t, c, `CREATE TABLE t (n int);
+		CREATE PROCEDURE add(step int, OUT total bigint, INOUT label text) LANGUAGE plpgsql AS $$
+		BEGIN INSERT INTO t VALUES (step); COMMIT; total := sum(n) FROM t; label := label || '!'; END$$`)
+	for i, mode := range []pgx.QueryExecMode{
+		pgx.QueryExecModeCacheStatement, pgx.QueryExecModeCacheStatement, pgx.QueryExecModeDescribeExec,
+	} {
+		var total int
+		var label string
+		err := c.QueryRow(t.Context(), "CALL add($1, NULL, $2)", mode, 10, "a").Scan(&total, &label)
+		if err != nil || total != 10*(i+1) || label != "a!" {
+			t.Errorf("call %d returned %d, %q, %v", i, total, label, err)
+		}
+	}
+}
+
+// TestFunctionCannotDisturbItsPortal checks that a function can neither close nor fetch from the portal that calls it.
+func TestFunctionCannotDisturbItsPortal(t *testing.T) {
+	c := startNode(t).Connect(t, "")
+	sqltest.Script(t, c, `
+		CREATE FUNCTION run(q text) RETURNS int LANGUAGE plpgsql AS 'BEGIN EXECUTE q; RETURN 1; END' -> CREATE FUNCTION
+		BEGIN; DECLARE c CURSOR FOR SELECT run('CLOSE c'); FETCH c -> 24000
+		ROLLBACK; BEGIN; DECLARE c CURSOR FOR SELECT run('MOVE c'); FETCH c -> 55000
+		ROLLBACK -> ROLLBACK`)
+	for _, q := range []string{"CLOSE ALL", "DEALLOCATE ALL", "DISCARD PLANS", "DISCARD TEMP", "DROP FUNCTION run"} {
+		var sum int
+		err := c.QueryRow(t.Context(), "SELECT sum(run($1)) FROM generate_series(1, 1)", pgx.QueryExecModeExec, q).
+			Scan(&sum)
+		if err != nil || sum != 1 {
+			t.Errorf("%s: %d, %v", q, sum, err)
+		}
+	}
+}
