@@ -25,7 +25,7 @@ var allowed = map[string][]string{
 	"sql/settings": {"sql/catalog", "sql/parser", "sql/plan", "sql/types", "sql/pgerror"},
 	"sql/copyio":   {"sql/catalog", "sql/parser", "sql/settings", "sql/vector", "sql/types/...", "sql/pgerror"},
 	"sql/introspect": {
-		"sql/bind", "sql/catalog", "sql/parser/...", "sql/plan", "sql/types", "sql/pgerror",
+		"sql/bind", "sql/catalog/...", "sql/parser/...", "sql/plan", "sql/types", "sql/pgerror",
 	},
 	"sql/plpgsql": {"sql/bind", "sql/parser/...", "sql/types", "sql/pgerror"},
 	"sql/notify":  {"sql/types", "sql/pgerror", "txn"},
