@@ -21,7 +21,7 @@ RACE_LONG := $(RACE_LONG)|TestQuiescedRangesKeep|TestPowerFailureWhileRanges|Tes
 STATICCHECK := honnef.co/go/tools/cmd/staticcheck@v0.8.2
 
 .PHONY: random-protocol random-transactions random-queries random-concurrency random-functions each-function
-.PHONY: bench-routines generate background-checks long-test broken-rules damage-test statement-limits
+.PHONY: queues bench-routines generate background-checks long-test broken-rules damage-test statement-limits
 .PHONY: help build run demo test deps unit race simulation sim reliability cluster-test slt lint bench bench-record bench-check bench-oltp bench-tpch bench-expressions smith fuzz bench-idle bench-splits bench-fourth-node bench-notifications bench-analysis bench-dialects profile clean allocator-sim
 
 help: ## show this list
@@ -102,6 +102,9 @@ damage-test: build ## corrupt every kind of store file, in simulation and with r
 
 statement-limits: build ## check memory and time limits with pathological statements
 	CAIRN_BINARY=$(CURDIR)/bin/cairn $(GO) test -count=1 -timeout 0 -v -run 'AllShapes|LargeStatements' ./test/security -all-shapes
+
+queues: build ## run a real job queue on three nodes while one is killed (JOBS=10000; needs npm)
+	CAIRN_BINARY=$(CURDIR)/bin/cairn $(NODE_TEST) -count=1 -v ./test/queues -jobs $(or $(JOBS),10000)
 
 broken-rules: ## disable safety rules one at a time and check that the simulation detects each
 	$(TEST) -count=1 -tags brokenrules -run 'BrokenRules' ./test/sim

@@ -24,7 +24,7 @@
 //   - A READ COMMITTED statement is retried with a new snapshot if a row that it needs has changed.
 //   - A statement that requests a strong table lock is retried if its place in the lock queue caused a deadlock.
 //
-// A commit with an unknown outcome (SQLSTATE 40003) is never retried.
+// A commit with an unknown outcome (SQLSTATE 40003) is never retried, and neither is a CALL that has committed.
 //
 // # Concurrency
 //
@@ -52,6 +52,12 @@
 //   - advisory.go, temporary.go, privileges.go and memory.go: advisory locks, temporary tables, roles and memory.
 //   - notifications.go: LISTEN and NOTIFY. Package notify carries the notifications between sessions.
 //   - dialect.go: the only way in which the other files reach MySQL mode, which mysql*.go implement.
+//
+// Routines:
+//
+//   - routine.go calls functions and triggers, and call.go runs DO and CALL. call_stack.go holds the calls in progress.
+//   - routine_cache.go compiles bodies, with routine_sql.go for SQL and routine_host.go for package plpgsql.
+//   - nested.go, nested_plan.go and nested_cursor.go plan and run the statements in a body.
 //
 // Statements that do not go through the planner:
 //

@@ -121,11 +121,11 @@ func (g *generator) expand(template string) string {
 	return template
 }
 
-// statements expands a template of statements that end with semicolons.
+// statements expands a template of statements that end with semicolons. "¦" stands for a semicolon in a body.
 func (g *generator) statements(template string) (list []string) {
 	for sql := range strings.SplitSeq(g.expand(template), ";") {
 		if sql = strings.Join(strings.Fields(sql), " "); sql != "" {
-			list = append(list, sql)
+			list = append(list, strings.ReplaceAll(sql, "¦", ";"))
 		}
 	}
 	return list
@@ -156,7 +156,7 @@ func (g *generator) setup() []string {
 		INSERT INTO parent SELECT g, g, g % 5, 'low', {pad}, {parent key of g} FROM generate_series(1, {rows}) g;
 		INSERT INTO child SELECT g, g, g % 4, 'low', {pad}, g, {child key of g} FROM generate_series(1, {rows}) g;
 		INSERT INTO tree SELECT g, g, g % 3, 'high', {pad}, nullif(g / 3, 0) FROM generate_series(1, {rows}) g;
-		{ANALYZE parent, child, tree|}`)
+		{ANALYZE parent, child, tree|};` + routines)
 }
 
 // finish returns the statements that end the script and show what it has left.
@@ -164,7 +164,8 @@ func (g *generator) finish() []string {
 	return g.statements(`COMMIT; SET enable_seqscan = on;
 		SELECT id, code, v, mood, length(pad), k FROM parent;
 		SELECT id, code, v, mood, length(pad), k, place FROM child;
-		SELECT id, code, v, mood, length(pad), up FROM tree`)
+		SELECT id, code, v, mood, length(pad), up FROM tree;
+		SELECT what, id, v, count(*) FROM history GROUP BY what, id, v`)
 }
 
 // next returns the next statements, of which those after a failure are skipped. status is that of ReadyForQuery.
@@ -199,6 +200,12 @@ func (g *generator) next(status byte) []string {
 		return g.schemaChange(status)
 	case n < 65:
 		return g.statements(g.pick(reads...))
+	case n < 69:
+		// Triggers come and go. PostgreSQL refuses to disable one while any has pending events.
+		return g.statements("SET CONSTRAINTS ALL IMMEDIATE; CLOSE ALL;" + g.pick(triggerChanges...))
+	case n < 77:
+		write := func() string { return "$q$" + g.pick(writes...) + "$q$" }
+		return g.statements(strings.NewReplacer("<first>", write(), "<second>", write()).Replace(g.pick(calls...)))
 	}
 	return g.statements(g.pick(writes...))
 }
@@ -221,6 +228,49 @@ func (g *generator) schemaChange(status byte) []string {
 		before = "SET CONSTRAINTS ALL IMMEDIATE; {CLOSE ALL|CLOSE ALL|CLOSE ALL|};"
 	}
 	return g.statements(before + g.pick(schemaChanges...))
+}
+
+// routines creates the functions that triggerChanges and calls use. Their effects do not depend on the order of rows.
+const routines = `
+	CREATE TABLE history (what text, id int, v int);
+	CREATE FUNCTION record_row() RETURNS trigger LANGUAGE plpgsql AS $$BEGIN
+		INSERT INTO history VALUES (TG_TABLE_NAME || TG_OP, coalesce(NEW.id, OLD.id), NEW.code)¦ RETURN NULL¦ END$$;
+	CREATE FUNCTION record_rows() RETURNS trigger LANGUAGE plpgsql AS $$BEGIN
+		INSERT INTO history SELECT TG_OP, id, code FROM changed¦ RETURN NULL¦ END$$;
+	CREATE FUNCTION adjust_row() RETURNS trigger LANGUAGE plpgsql AS $$BEGIN
+		IF NEW.code % 5 = TG_ARGV[0]::int THEN NEW.code := NEW.code + 10000¦ NEW.mood := enum_last(NEW.mood)¦ END IF¦
+		PERFORM FROM history WHERE false¦
+		RETURN NEW¦ END$$;
+	CREATE FUNCTION attempt(q text, undo bool) RETURNS bigint LANGUAGE plpgsql AS $$DECLARE n bigint¦ BEGIN
+		EXECUTE q¦ GET DIAGNOSTICS n = ROW_COUNT¦
+		IF undo THEN RAISE 'undone'¦ END IF¦
+		RETURN n¦
+	EXCEPTION WHEN raise_exception THEN RETURN -n¦
+		WHEN integrity_constraint_violation OR data_exception OR cardinality_violation THEN RETURN NULL¦ END$$;
+	CREATE FUNCTION rows_of(t regclass) RETURNS bigint LANGUAGE plpgsql {STABLE|VOLATILE} AS $$DECLARE n bigint¦ BEGIN
+		EXECUTE 'SELECT count(*) FROM ' || t INTO n¦ RETURN n¦ END$$`
+
+var triggerChanges = []string{
+	"CREATE OR REPLACE TRIGGER after_row AFTER {INSERT OR UPDATE OR DELETE|UPDATE OF code|DELETE} ON {t} " +
+		"FOR EACH ROW EXECUTE FUNCTION record_row()",
+	"CREATE OR REPLACE TRIGGER before_row BEFORE {INSERT|UPDATE|INSERT OR UPDATE} ON {t} " +
+		"FOR EACH ROW {|WHEN (NEW.id % 2 = 0)} EXECUTE FUNCTION adjust_row({v})",
+	"CREATE OR REPLACE TRIGGER after_all AFTER {INSERT ON {t} REFERENCING NEW|DELETE ON {t} REFERENCING OLD} " +
+		"TABLE AS changed EXECUTE FUNCTION record_rows()",
+	"CREATE CONSTRAINT TRIGGER later AFTER INSERT OR DELETE ON {t} INITIALLY DEFERRED " +
+		"FOR EACH ROW EXECUTE FUNCTION record_row()",
+	"DROP TRIGGER IF EXISTS {after_row|before_row|after_all|later} ON {t}",
+	"ALTER TABLE {t} {DISABLE|ENABLE|ENABLE} TRIGGER USER",
+}
+
+// calls run two writes, <first> and <second>, inside routines.
+var calls = []string{
+	"SELECT attempt(<first>, {true|false}), attempt(<second>, false), rows_of('{t}')",
+	"INSERT INTO history SELECT 'call', g, attempt(<first>, g = 2) FROM generate_series(1, 3) g RETURNING id, v",
+	"DO $$BEGIN EXECUTE <first>¦ PERFORM attempt(<second>, {true|false})¦ END$$",
+	`DO $$DECLARE r record¦ BEGIN FOR r IN SELECT id FROM {t} WHERE id < 5 ORDER BY id LOOP
+		INSERT INTO history VALUES ('loop', r.id, attempt(<first>, r.id = 2))¦
+		UPDATE {t} t SET code = NULL WHERE t.id = r.id + 1¦ END LOOP¦ END$$`,
 }
 
 var reads = []string{
