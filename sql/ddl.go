@@ -140,8 +140,8 @@ func (s *Session) schemaEnv(text string) *schemachange.Env {
 	})
 }
 
-// refuseTablesInUse returns error 55006 if a schema change would alter a table that a running statement, an open cursor or a portal of the
-// session uses, or that has pending constraint checks.
+// refuseTablesInUse returns error 55006 if a schema change would alter a table that a running statement, an open cursor
+// or a portal of the session uses, or that has pending constraint checks.
 func (s *Session) refuseTablesInUse(ctx context.Context, n parser.Node) error {
 	read := s.callers.TriggerTables()
 	var plans []*plan.Plan

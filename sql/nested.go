@@ -26,8 +26,8 @@ type nestedStatement struct {
 	statements []parser.Statement
 	// part is the target of a plpgsql.PartAssignment.
 	part parser.Expression
-	// inSQLRoutine selects the wording of errors for a routine in the language SQL. Such a statement has no CONTEXT line
-	// of its own.
+	// inSQLRoutine selects the wording of errors for a routine in the language SQL. Such a statement has no CONTEXT
+	// line of its own.
 	inSQLRoutine bool
 	plan         *nestedPlan
 }

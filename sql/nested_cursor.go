@@ -178,7 +178,9 @@ func (n *nestedStatement) openStored(
 	p := s.portals.create(o.Name, &prepared{text: n.source.SQL, statement: n.statements[0]}, nil, nil)
 	p.columns, _ = columnsOf(result.RowType)
 	p.started, p.done, p.created = true, true, s.activity.queryStart
-	p.cursor = &cursor{declared: true, noScroll: o.NoScroll, keep: keepAll, rows: out.stored, read: out.count, ended: true}
+	p.cursor = &cursor{
+		declared: true, noScroll: o.NoScroll, keep: keepAll, rows: out.stored, read: out.count, ended: true,
+	}
 	if err := s.portals.charge(p); err != nil {
 		s.portals.close(p)
 		return nil, err

@@ -67,7 +67,8 @@ func (p *nestedPlan) isValid(s *Session, v bind.Variables, want *types.T) bool {
 func (p *nestedPlan) suits(s *Session) bool {
 	c, made, now := p.cached, &p.environment, &s.routines.environment
 	// A plan without an epoch depends on something that only lasts for its transaction, such as the value of 'now'.
-	if made.schema != now.schema || made.acting != now.acting || c.plan.Epoch == 0 && made.transaction != now.transaction {
+	if made.schema != now.schema || made.acting != now.acting ||
+		c.plan.Epoch == 0 && made.transaction != now.transaction {
 		return false
 	}
 	for i, name := range c.plan.Settings {

@@ -70,8 +70,8 @@ func (p *portal) open(ctx context.Context) error {
 	return err
 }
 
-// nextBatch reads the next batch of an open portal into p.batch, which is nil at the end. Meanwhile the portal is marked
-// as running, so that a function which the query calls can neither fetch from it nor close it.
+// nextBatch reads the next batch of an open portal into p.batch, which is nil at the end. Meanwhile the portal is
+// marked as running, so that a function which the query calls can neither fetch from it nor close it.
 func (p *portal) nextBatch(ctx context.Context) (err error) {
 	p.running = true
 	p.batch, err = p.query.Next(ctx)

@@ -118,7 +118,8 @@ func (s *Session) callRoutine(
 
 // checkInvocation refuses a call of a trigger function that does not come from a trigger.
 func checkInvocation(f *catalog.Function, in *plpgsql.Invocation) error {
-	if f.Return.OID == types.TriggerOID && in.Trigger == nil || f.Return.OID == types.EventTriggerOID && in.Event == "" {
+	if f.Return.OID == types.TriggerOID && in.Trigger == nil ||
+		f.Return.OID == types.EventTriggerOID && in.Event == "" {
 		return pgerror.New(pgerror.FeatureNotSupported, "trigger functions can only be called as triggers")
 	}
 	return nil

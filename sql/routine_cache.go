@@ -114,7 +114,8 @@ func (c *routineCache) find(ctx context.Context, s *Session, oid types.OID) (*ca
 		return nil, err
 	}
 	r := &cachedRoutine{
-		descriptor: f, hasOutputs: len(f.Outputs()) > 0, polymorphic: slices.ContainsFunc(o.Args, (*types.T).IsPolymorphic),
+		descriptor: f, hasOutputs: len(f.Outputs()) > 0,
+		polymorphic: slices.ContainsFunc(o.Args, (*types.T).IsPolymorphic),
 	}
 	if c.byOID == nil {
 		c.byOID = map[types.OID]*cachedRoutine{}

@@ -26,10 +26,10 @@ func TestRunawayRoutines(t *testing.T) {
 		SELECT self(1) -> 54001
 		CREATE FUNCTION blocks() RETURNS void LANGUAGE plpgsql AS '`+deep+`' -> CREATE FUNCTION
 		SELECT blocks() -> 54001
-		CREATE PROCEDURE again() LANGUAGE plpgsql AS 'BEGIN EXECUTE ''DO $$BEGIN CALL again(); END$$''; END' -> CREATE PROCEDURE
-		CALL again() -> 54001
-		CREATE FUNCTION more() RETURNS trigger LANGUAGE plpgsql AS 'BEGIN INSERT INTO t VALUES (1); END' -> CREATE FUNCTION
-		CREATE TRIGGER more AFTER INSERT ON t EXECUTE FUNCTION more() -> CREATE TRIGGER
+		CREATE PROCEDURE p() LANGUAGE plpgsql AS 'BEGIN DO $$BEGIN CALL p(); END$$; END' -> CREATE PROCEDURE
+		CALL p() -> 54001
+		CREATE FUNCTION f() RETURNS trigger LANGUAGE plpgsql AS 'BEGIN INSERT INTO t SELECT; END' -> CREATE FUNCTION
+		CREATE TRIGGER more AFTER INSERT ON t EXECUTE FUNCTION f() -> CREATE TRIGGER
 		INSERT INTO t VALUES (1) -> 54001
 		DO 'BEGIN PERFORM self(1); EXCEPTION WHEN statement_too_complex THEN NULL; END' -> DO
 		DO '`+strings.Repeat("BEGIN ", 100000)+`' -> 54001
@@ -55,7 +55,8 @@ func connectWithNotices(t *testing.T, n *sqltest.Node, notices *[]string) *pgx.C
 }
 
 // interfere runs a statement on c whose routine reads the table t, advances the sequence arrived, waits for advisory
-// lock 1 and then writes. Meanwhile it updates t, so that the routine's transaction cannot commit. It returns the statement's outcome.
+// lock 1 and then writes. Meanwhile it updates t, so that the routine's transaction cannot commit. It returns the
+// statement's outcome.
 func interfere(t *testing.T, n *sqltest.Node, c *pgx.Conn, statement string) (outcome string) {
 	other := n.Connect(t, "")
 	sqltest.Script(t, other, "SELECT count(pg_advisory_lock(1)) -> (1)")
@@ -120,7 +121,8 @@ func TestManyNotices(t *testing.T) {
 		t.Fatal(err)
 	}
 	defer c.Close(context.Background())
-	if _, err := c.Exec(ctx, "DO 'BEGIN LOOP RAISE NOTICE ''again''; END LOOP; END'"); !errors.Is(err, context.Canceled) {
+	_, err = c.Exec(ctx, "DO 'BEGIN LOOP RAISE NOTICE ''again''; END LOOP; END'")
+	if !errors.Is(err, context.Canceled) {
 		t.Errorf("the endless loop ended with %v before a notice arrived", err)
 	}
 }

@@ -17,8 +17,8 @@ type spanSet struct {
 	version   int // counts changes
 	// bound limits sizeBytes. The default is maxSpanSetBytes.
 	bound int
-	// condensedBytes is sizeBytes after the last call of condense. It can exceed the bound, because spans of system keys
-	// are never joined.
+	// condensedBytes is sizeBytes after the last call of condense. It can exceed the bound, because spans of system
+	// keys are never joined.
 	condensedBytes int
 }
 

@@ -339,4 +339,6 @@ func IsRetryable(err error) bool {
 // maxSequence bounds the sequence numbers of a transaction, with room for the batch that passes it.
 const maxSequence = 1<<31 - 1<<26
 
-var errTooManyWrites = &kvpb.RequestError{Message: "a transaction cannot have more than 2 billion writes and savepoints"}
+var errTooManyWrites = &kvpb.RequestError{
+	Message: "a transaction cannot have more than 2 billion writes and savepoints",
+}

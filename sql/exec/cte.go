@@ -21,8 +21,8 @@ type materializedCTE struct {
 	demand  demand // how many rows the CTE scan that is currently reading is certain to need
 	// eager is set for the parts of a MERGE or a multi-table statement, which run in order before the main query.
 	eager bool
-	// dispatch is the position of plan.CTE.Dispatch in rows, or -1. If it is set, scans read only the rows from first to
-	// end.
+	// dispatch is the position of plan.CTE.Dispatch in rows, or -1. If it is set, scans read only the rows from first
+	// to end.
 	dispatch   int
 	first, end int
 }

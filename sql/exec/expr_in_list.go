@@ -280,7 +280,8 @@ func (e *anyAll) eval(b *vector.Batch, r rows) (*vector.Vector, error) {
 			e.out.SetNull(i)
 			continue
 		}
-		d, err := compareWithEach(e.rt.env.Types, e.operator, e.all, args[:], v.Datum(i), arrays.Refs[i].(*types.Array).Elems)
+		elements := arrays.Refs[i].(*types.Array).Elems
+		d, err := compareWithEach(e.rt.env.Types, e.operator, e.all, args[:], v.Datum(i), elements)
 		if err != nil {
 			return nil, err
 		}

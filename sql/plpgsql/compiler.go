@@ -79,7 +79,8 @@ func (c *compiler) failNear(t token, message string) {
 	c.failAt(t, pgerror.Syntax, "%s at or near \"%s\"", message, c.text[t.Start:t.End])
 }
 
-// describe adds the line of the last statement to an error, unless its position will be shown in the client's statement.
+// describe adds the line of the last statement to an error, unless its position will be shown in the client's
+// statement.
 func (c *compiler) describe(err error) error {
 	e, ok := errors.AsType[*pgerror.Error](err)
 	if !ok || c.validate && e.Position > 0 {

@@ -101,7 +101,9 @@ func NewEnv(c Config) *Env {
 		report:  reporter{text: c.Text, send: c.Notice},
 		auth:    authorizer{catalog: c.Catalog, user: c.User, sessionUser: c.SessionUser},
 		objects: descriptors{catalog: c.Catalog},
-		binder:  binder{catalog: c.Catalog, types: c.Types, text: c.Text, substitution: c.Substitution, trigger: c.Trigger},
+		binder: binder{
+			catalog: c.Catalog, types: c.Types, text: c.Text, substitution: c.Substitution, trigger: c.Trigger,
+		},
 		deps:    dependencies{catalog: c.Catalog, db: c.DB},
 		cleanup: cleanup{jobs: c.Jobs, catalog: c.Catalog, db: c.DB, manager: c.Manager},
 		dialect: dialectState{skipForeignKeyChecks: c.SkipForeignKeyChecks},

@@ -71,7 +71,8 @@ func TextSearchConfigurationOf(d Datum) (*textsearch.Configuration, error) {
 	return nil, pgerror.Newf(pgerror.UndefinedObject, "text search configuration %d does not exist", d.I)
 }
 
-// VectorOfTexts returns the tsvector of the concatenation of several texts, in the configuration that a regconfig names.
+// VectorOfTexts returns the tsvector of the concatenation of several texts, in the configuration that a regconfig
+// names.
 func VectorOfTexts(ctx *Context, configuration Datum, texts []string) (Datum, error) {
 	c, err := TextSearchConfigurationOf(configuration)
 	if err != nil {

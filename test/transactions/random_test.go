@@ -1,8 +1,9 @@
 // Package transactions_test runs random transaction scripts on Cairn and on PostgreSQL 15 and compares every result.
 //
 // A script creates a small schema with foreign keys, deferrable constraints and several kinds of index. It then mixes
-// DML (writable CTEs, upserts, MERGE, cascades), cursors, savepoints, SET CONSTRAINTS, DDL, triggers and PL/pgSQL routines, and ends with a comparison of all tables and with cairn.check(). The generator writes only statements whose outcome does not depend
-// on the order in which a server visits rows.
+// DML (writable CTEs, upserts, MERGE, cascades), cursors, savepoints, SET CONSTRAINTS, DDL, triggers and PL/pgSQL
+// routines, and ends with a comparison of all tables and with cairn.check(). The generator writes only statements whose
+// outcome does not depend on the order in which a server visits rows.
 package transactions_test
 
 import (

@@ -39,7 +39,8 @@ func (*Triggers) Setup(ctx context.Context, e *Env) error {
 		`CREATE OR REPLACE FUNCTION audit_item() RETURNS trigger LANGUAGE plpgsql AS $$
 		BEGIN
 			INSERT INTO item_audit (item, rows, delta) VALUES (coalesce(NEW.id, OLD.id),
-				(NEW.id IS NOT NULL)::int - (OLD.id IS NOT NULL)::int, coalesce(NEW.amount, 0) - coalesce(OLD.amount, 0));
+				(NEW.id IS NOT NULL)::int - (OLD.id IS NOT NULL)::int,
+				coalesce(NEW.amount, 0) - coalesce(OLD.amount, 0));
 			RETURN NULL;
 		END $$`,
 		`CREATE OR REPLACE FUNCTION count_item() RETURNS trigger LANGUAGE plpgsql AS $$
