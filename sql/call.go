@@ -134,12 +134,22 @@ func (s *Session) endTransactionInRoutine(ctx context.Context, commit, chain boo
 	if s.tx.continued, s.tx.moreFollows = true, moreFollows; chain {
 		s.tx.isolation, s.tx.readOnly, s.tx.deferrable = isolation, readOnly, deferrable
 	}
-	// The KV transaction begins only when a statement needs it, so that SET TRANSACTION can follow.
+	s.ensureTxn()
+	s.tx.unused = true
 	s.refreshEnvironment()
 	if s.calls.firstNotice.IsZero() {
 		return ctx.Err()
 	}
 	return s.client.Flush()
+}
+
+// setBeforeUse runs a SET statement that directly follows a procedure's COMMIT or ROLLBACK. The KV transaction begins
+// again afterwards, because the statement may change its modes.
+func (s *Session) setBeforeUse(n *parser.Set) error {
+	s.rollbackKV()
+	defer s.ensureTxn()
+	_, err := s.runSet(n)
+	return err
 }
 
 // holdLoopCursors reads the remaining rows of the cursors of FOR loops, because their transaction is about to end.

@@ -161,6 +161,7 @@ func (s *Session) trace(err error) error {
 // statements that wait for the routine, and sets the savepoints that exception blocks have put off. A routine that only
 // computes therefore costs neither a round trip nor a savepoint.
 func (s *Session) useTransaction(ctx context.Context) error {
+	s.tx.unused = false
 	if err := s.callers.Suspend(ctx); err != nil {
 		return err
 	}
@@ -236,7 +237,7 @@ func (s *Session) viewOfCall(i int) *txn.View {
 
 // step makes the transaction's writes so far visible, and at READ COMMITTED takes a new snapshot.
 func (s *Session) step() {
-	if s.ensureTxn(); s.tx.kv.Options().Isolation == kvpb.ReadCommitted {
+	if s.tx.kv.Options().Isolation == kvpb.ReadCommitted {
 		s.tx.catalog.NewSnapshot()
 	}
 	s.tx.kv.Step()

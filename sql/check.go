@@ -70,7 +70,7 @@ func (s *sessionFunctions) CheckConsistency(
 // checkAsOwner checks a table with the privileges of its owner instead of the current user's, because the check
 // evaluates the expressions in the table's constraints, which the owner wrote.
 func (s *sessionFunctions) checkAsOwner(ctx context.Context, checker *consistency.Checker, t *catalog.Table) error {
-	defer s.actAs(t.Owner)()
+	defer s.restrictTo(t.Owner)()
 	return checker.Table(ctx, t)
 }
 

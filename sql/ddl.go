@@ -127,13 +127,13 @@ func (s *Session) schemaEnv(text string) *schemachange.Env {
 	return schemachange.NewEnv(schemachange.Config{
 		Txn: s.tx.kv, Catalog: s.tx.catalog, Manager: s.server.config.Catalog, DB: s.server.config.DB,
 		Jobs: s.server.config.Jobs, Types: &s.types, Text: text, AutoCommit: s.tx.autoCommits(),
-		User: s.CurrentUser(), SessionUser: s.SessionUser(), Notice: s.notice,
+		User: s.CurrentUser(), SessionUser: s.SessionUser(), Notice: s.notice, Restricted: s.frame.restricted,
 		Substitution: s.frame.substitution, Trigger: s.triggerOfStatement(),
 		SkipForeignKeyChecks: s.dialect.skipsForeignKeyChecks(),
 		Session: schemachange.Session{
 			Internal: s.internalQuery, InternalAs: s.internalQueryAs, ChangeSettings: s.changeDefaults,
 			FireTruncateTriggers: s.fireTruncateTriggers,
-			BeginTemporary:       s.beginTemporary, VacateDatabase: s.vacateDatabase, ActAs: s.actAs,
+			BeginTemporary:       s.beginTemporary, VacateDatabase: s.vacateDatabase, ActAs: s.restrictTo,
 			CheckFunctionBody: s.checkFunctionBody, ChangeRoutineSettings: s.changeRoutineSettings,
 			SkipFunctionBodies: s.settings.current.Get(settings.Builtin("check_function_bodies")) == "off",
 		},

@@ -228,7 +228,7 @@ func (s *Session) fillEnv(e *exec.Env) {
 	e.RangeSpans, e.SplitKeys = config.RangeSpans, config.SplitKeys
 	e.BindExpression, e.Changed, e.ActAs = s.callbacks.bindExpression, s.callbacks.countChanges, s.callbacks.actAs
 	e.Callers, e.Replica, e.BindTriggerCondition = &s.callers, current.Replica, s.callbacks.bindCondition
-	e.TransitionTables = s.calls.transitionTables()
+	e.TransitionTables, e.Restricted = s.calls.transitionTables(), s.frame.restricted
 	s.dialect.configureExecutor(e)
 }
 
@@ -250,7 +250,7 @@ func (s *Session) boundExpression(
 
 // internalQueryAs is internalQuery with the privileges of another role.
 func (s *Session) internalQueryAs(ctx context.Context, role string, n parser.Node) (affected int64, err error) {
-	defer s.actAs(role)()
+	defer s.restrictTo(role)()
 	_, affected, err = s.internalQuery(ctx, n)
 	return affected, err
 }

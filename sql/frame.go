@@ -21,6 +21,8 @@ type statementFrame struct {
 	acting string
 	// definer is set if acting is the owner of a SECURITY DEFINER routine.
 	definer bool
+	// restricted is set during a security-restricted operation. See Session.restrictTo.
+	restricted bool
 	// substitution holds the variables of a routine while one of its statements is being bound, and is nil otherwise.
 	substitution *bind.Substitution
 	// preparing is the time that Parse, Bind and Describe have taken since the last Execute or Sync. As in PostgreSQL,

@@ -1,6 +1,7 @@
 package sql
 
 import (
+	"cmp"
 	"context"
 	"slices"
 	"strconv"
@@ -196,6 +197,11 @@ func (n *nestedStatement) execute(
 		if i < len(n.statements)-1 {
 			receiver = nil
 		}
+		if set, ok := statement.AST.(*parser.Set); ok && n.session.tx.unused && n.session.calls.top().mayCommit &&
+			len(n.session.calls.subtransactions) == 0 {
+			result, err = plpgsql.Result{Tag: "SET", Utility: true}, n.session.setBeforeUse(set)
+			continue
+		}
 		if err = n.session.useTransaction(ctx); err != nil {
 			break
 		}
@@ -253,6 +259,8 @@ func commandName(n parser.Node) string {
 		}[n.Kind]
 	case *parser.CallProcedure:
 		return "CALL"
+	case *parser.Listen:
+		return strings.ToUpper(n.Kind)
 	}
 	return ddlName(n)
 }
@@ -430,7 +438,7 @@ func (n *nestedStatement) runUtility(
 	ctx context.Context, statement *parser.Statement, v bind.Variables, limit int64, emit plpgsql.Emit,
 ) (result plpgsql.Result, err error) {
 	s := n.session
-	if err := s.checkVolatile(commandName(statement.AST)); err != nil {
+	if err := cmp.Or(s.checkVolatile(commandName(statement.AST)), s.checkUnrestricted(statement.AST)); err != nil {
 		return result, err
 	}
 	if err := s.calls.grow(4 * statementStackBytes); err != nil {

@@ -50,7 +50,6 @@ func (p *nestedPlan) isValid(s *Session, v bind.Variables, want *types.T) bool {
 	if p == nil || p.Inline || (p.Result == nil) != (want == nil) || want != nil && !sameVariableType(p.Result, want) {
 		return false
 	}
-	s.ensureTxn()
 	if s.refreshEnvironment(); p.generation != s.routines.generation && !p.suits(s) {
 		return false
 	}

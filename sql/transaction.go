@@ -47,6 +47,8 @@ type transaction struct {
 	// continued is set if a procedure has begun the transaction with COMMIT or ROLLBACK. It cannot be retried, because
 	// that would repeat the whole CALL.
 	continued bool
+	// unused is set in such a transaction until the procedure does anything in it other than SET.
+	unused bool
 	// inRoutine is set while a routine runs.
 	inRoutine bool
 	// retried is set if the transaction or one of its statements has been retried.
@@ -97,7 +99,8 @@ func (tx *transaction) init(before settingsSnapshot) {
 	tx.settingsBefore = before
 	tx.statements, tx.consumedInput, tx.ranDDL, tx.multiStatement, tx.xid = 0, false, false, false, 0
 	tx.asOf, tx.pipeline, tx.pipelined, tx.moreFollows = hlc.Timestamp{}, pipeline{}, false, false
-	tx.changed, tx.retried, tx.imported, tx.continued = tx.changed[:0], false, hlc.Timestamp{}, false
+	tx.changed, tx.retried, tx.imported = tx.changed[:0], false, hlc.Timestamp{}
+	tx.continued, tx.unused = false, false
 }
 
 // autoCommits reports whether the running statement is the only one of an implicit transaction.

@@ -62,6 +62,9 @@ type Env struct {
 	// ActAs makes a role the current user until restore is called. Referential actions use it to evaluate a table's
 	// expressions as its owner. It is nil if there is no session.
 	ActAs func(role string) (restore func())
+	// Restricted is set in a security-restricted operation. It forbids deferring a trigger, which would then run as
+	// the user who commits.
+	Restricted bool
 	// Changed, if set, receives the number of rows that were inserted, updated and deleted in a table.
 	Changed func(*catalog.RowChanges)
 	// Deferred collects the pending checks of deferred constraints. If it is nil, all constraints are checked at the

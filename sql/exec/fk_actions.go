@@ -201,8 +201,10 @@ func (p *propagation) beginStatement(ctx context.Context) error {
 	return err
 }
 
-// change deletes or updates a row whose referenced key was updated to replacement, or deleted if that is nil.
+// change deletes or updates a row whose referenced key was updated to replacement, or deleted if that is nil. It
+// acts as the table's owner, who has defined the defaults, constraints, index expressions and BEFORE triggers.
 func (p *propagation) change(ctx context.Context, old, replacement []types.Datum) (err error) {
+	defer p.checks.rt.asOwner(p.writer.table)()
 	var row []types.Datum
 	if !p.deletes {
 		if p.cascade == nil {
@@ -236,7 +238,6 @@ func (p *propagation) fireBefore(ctx context.Context, old, row []types.Datum) (b
 	if err := p.unmodified.confirm(ctx, old); err != nil {
 		return false, err
 	}
-	defer p.checks.rt.asOwner(p.writer.table)()
 	return p.triggers.fireBefore(ctx, old, row)
 }
 
@@ -261,7 +262,6 @@ type cascade struct {
 
 func (k *keyChecks) newCascade(ctx context.Context, m *KeyMapper, action catalog.Action) (*cascade, error) {
 	t, fk := m.referencing, m.fk
-	defer k.rt.asOwner(t)()
 	c := &cascade{rt: k.rt, table: t, fk: fk, action: action, row: make([]types.Datum, len(t.Columns))}
 	if err := k.prepareValues(ctx, c, m); err != nil {
 		return nil, err
@@ -385,7 +385,7 @@ func (k *keyChecks) computedColumns(ctx context.Context, t *catalog.Table) ([]pl
 func (c *cascade) complete(ctx context.Context, old []types.Datum) error {
 	if c.evaluator != nil {
 		// One pass is enough, because generated columns cannot refer to each other.
-		out, err := c.evaluate(c.evaluator, c.row)
+		out, err := c.evaluator.Row(c.row)
 		if err != nil {
 			return err
 		}
@@ -393,7 +393,7 @@ func (c *cascade) complete(ctx context.Context, old []types.Datum) error {
 			for i, id := range c.generated {
 				c.row[id-1] = out[i]
 			}
-			if out, err = c.evaluate(c.evaluator, c.row); err != nil {
+			if out, err = c.evaluator.Row(c.row); err != nil {
 				return err
 			}
 		}
@@ -411,12 +411,6 @@ func (c *cascade) complete(ctx context.Context, old []types.Datum) error {
 	return nil
 }
 
-// evaluate evaluates expressions of the referencing table with the privileges of its owner, who defined them.
-func (c *cascade) evaluate(e *Evaluator, row []types.Datum) ([]types.Datum, error) {
-	defer c.rt.asOwner(c.table)()
-	return e.Row(row)
-}
-
 // asOwner makes the owner of a table the current user until restore is called.
 func (rt *runtime) asOwner(t *catalog.Table) (restore func()) {
 	if rt.env.ActAs == nil {
@@ -429,7 +423,7 @@ func (rt *runtime) asOwner(t *catalog.Table) (restore func()) {
 func (c *cascade) assign(replacement []types.Datum) (err error) {
 	var defaults []types.Datum
 	if c.defaults != nil {
-		if defaults, err = c.evaluate(c.defaults, nil); err != nil {
+		if defaults, err = c.defaults.Row(nil); err != nil {
 			return err
 		}
 	}

@@ -4,6 +4,7 @@ import (
 	"context"
 
 	"github.com/cairndb/cairn/sql/catalog"
+	"github.com/cairndb/cairn/sql/pgerror"
 	"github.com/cairndb/cairn/sql/types"
 )
 
@@ -26,6 +27,9 @@ const deferredTriggerBytes = 64
 // row.
 func (d *Deferred) addTrigger(s *triggerSet, t *catalog.Trigger, fields []types.Datum) error {
 	env, id := s.rt.env, deferredRowsID{s.table, s.event}
+	if env.Restricted {
+		return pgerror.Restricted("fire deferred trigger")
+	}
 	rows := d.rows[id]
 	if rows == nil {
 		storage := &Env{Memory: env.Memory, Disk: env.Disk, DiskLimit: env.DiskLimit, Types: env.Types}

@@ -80,6 +80,12 @@ func Unsupported(feature string) *Error {
 	return &Error{Code: FeatureNotSupported, Message: feature + " is not supported by Cairn yet"}
 }
 
+// Restricted returns the error (42501) for an action, such as "execute PREPARE", that a function may not take while a
+// maintenance statement runs it on behalf of its owner.
+func Restricted(action string) *Error {
+	return Newf(InsufficientPrivilege, "cannot %s within security-restricted operation", action)
+}
+
 // WithDetail sets the detail and returns e.
 func (e *Error) WithDetail(format string, args ...any) *Error {
 	e.Detail = fmt.Sprintf(format, args...)

@@ -14,7 +14,8 @@ import (
 
 // authorizer resolves role names and checks the privileges of the user who runs a statement.
 type authorizer struct {
-	catalog *catalog.Transaction
+	restricted bool // see Config.Restricted
+	catalog    *catalog.Transaction
 	// user is the current user, whose privileges apply and who owns new objects.
 	user        string
 	sessionUser string

@@ -17,6 +17,8 @@ import (
 
 // Config describes the transaction and the session in which a statement runs.
 type Config struct {
+	// Restricted is set in a security-restricted operation, which cannot create temporary objects.
+	Restricted bool
 	// Substitution and Trigger supply the variables and transition tables that the query of CREATE TABLE AS can use
 	// inside a routine. They are nil elsewhere.
 	Substitution *bind.Substitution
@@ -99,7 +101,7 @@ func NewEnv(c Config) *Env {
 		session: c.Session,
 		tx:      statementTxn{kv: c.Txn, catalog: c.Catalog, autoCommit: c.AutoCommit, db: c.DB, manager: c.Manager},
 		report:  reporter{text: c.Text, send: c.Notice},
-		auth:    authorizer{catalog: c.Catalog, user: c.User, sessionUser: c.SessionUser},
+		auth:    authorizer{catalog: c.Catalog, user: c.User, sessionUser: c.SessionUser, restricted: c.Restricted},
 		objects: descriptors{catalog: c.Catalog},
 		binder: binder{
 			catalog: c.Catalog, types: c.Types, text: c.Text, substitution: c.Substitution, trigger: c.Trigger,

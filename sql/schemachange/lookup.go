@@ -85,6 +85,9 @@ func (env *Env) creationSchema(ctx context.Context, name parser.TableName) (*cat
 	if err != nil {
 		return nil, env.report.at(err, name.Position)
 	}
+	if s.IsTemporary() && env.auth.restricted {
+		return env.temporarySchema(ctx)
+	}
 	return s, env.report.at(env.auth.requireCreate(s), name.Position)
 }
 

@@ -25,6 +25,9 @@ type temporaryPayload struct {
 
 // temporarySchema returns the session's temporary schema, and creates it if necessary.
 func (env *Env) temporarySchema(ctx context.Context) (*catalog.Schema, error) {
+	if env.auth.restricted {
+		return nil, pgerror.Restricted("create temporary table")
+	}
 	names, database := env.catalog.Names(), env.catalog.CurrentDatabase()
 	if !env.auth.rights.May(database, catalog.MayCreateTemporary) {
 		return nil, pgerror.Newf(pgerror.InsufficientPrivilege,

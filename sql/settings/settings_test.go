@@ -12,7 +12,7 @@ import (
 // readWhenUsed are the settings that take effect without an apply function, because their users look them up.
 var readWhenUsed = []string{
 	"check_function_bodies", "client_encoding", "default_statistics_target", "default_text_search_config", "pg_trgm.*",
-	"role", "row_security", "seed", "session_authorization", "transaction_*", "xmlbinary", "xmloption",
+	"plpgsql.*", "role", "row_security", "seed", "session_authorization", "transaction_*", "xmlbinary", "xmloption",
 }
 
 // TestNoSettingIsIgnored requires that each setting that a session can change takes effect, refuses the values that

@@ -307,9 +307,7 @@ DO $$BEGIN$$;
 DO LANGUAGE sql 'SELECT 1';
 SET check_function_bodies = off;
 CREATE FUNCTION broken() RETURNS int LANGUAGE plpgsql AS $$
-BEGIN
-    RETURN 1; END LOOP;
-END$$;
+BEGIN RETURN 1; END LOOP; END$$;
 SELECT broken();
 
 -- Test frameworks turn the name of a prepared statement into a table.

@@ -73,3 +73,12 @@ END$$;
 CREATE TABLE later (n int REFERENCES step DEFERRABLE INITIALLY DEFERRED);
 DO $$BEGIN INSERT INTO later VALUES (-1); COMMIT; RAISE NOTICE 'not reached'; END$$;
 DO $$BEGIN CREATE TABLE made (n int); COMMIT; INSERT INTO made VALUES (1); ROLLBACK; DROP TABLE made; END$$;
+
+-- Names are resolved between two transactions.
+DO $$
+DECLARE t regclass := 'step'; kind regtype := 'step'; text_form text;
+BEGIN
+    COMMIT; RAISE NOTICE '%', t;
+    COMMIT; DO 'DECLARE r public.step%ROWTYPE; BEGIN RAISE NOTICE ''%'', r.n; END';
+    ROLLBACK; text_form := kind; RAISE NOTICE '%', text_form;
+END$$;

@@ -49,5 +49,36 @@ RESET ROLE;
 GRANT EXECUTE ON ALL ROUTINES IN SCHEMA public TO routine_user;
 ALTER FUNCTION definer OWNER TO routine_user;
 EXECUTE calling;
+
+-- A function that a superuser's statement runs for its owner cannot leave anything behind in the session.
+SET ROLE routine_owner;
+CREATE FUNCTION plant() RETURNS int LANGUAGE plpgsql AS $$BEGIN EXECUTE current_setting('app.q'); RETURN 1; END$$;
+CREATE MATERIALIZED VIEW planted AS SELECT plant() WITH NO DATA;
+CREATE TABLE queued (n int);
+CREATE FUNCTION who() RETURNS trigger LANGUAGE plpgsql AS $$BEGIN RAISE NOTICE '%', current_user; RETURN NULL; END$$;
+CREATE CONSTRAINT TRIGGER who AFTER INSERT ON queued INITIALLY DEFERRED FOR EACH ROW EXECUTE FUNCTION who();
+CREATE TABLE upper (n int PRIMARY KEY);
+CREATE TABLE lower (n int REFERENCES upper ON UPDATE CASCADE);
+INSERT INTO upper VALUES (1);
+INSERT INTO lower VALUES (1);
+CREATE FUNCTION only_owner(n int) RETURNS int LANGUAGE plpgsql IMMUTABLE AS $$
+BEGIN ASSERT current_user = 'routine_owner'; RETURN n; END$$;
+CREATE INDEX ON lower (only_owner(n));
+RESET ROLE;
+UPDATE upper SET n = 2;
+DO $$
+DECLARE q text;
+BEGIN
+    FOREACH q IN ARRAY ARRAY['DECLARE c CURSOR WITH HOLD FOR SELECT', 'CREATE TEMP VIEW v AS SELECT', 'CLOSE ALL',
+        'PREPARE p AS SELECT', 'DEALLOCATE ALL', 'LISTEN c', 'UNLISTEN *', 'INSERT INTO queued VALUES (1)',
+        'RESET ROLE', 'NOTIFY c']
+    LOOP
+        BEGIN
+            PERFORM set_config('app.q', q, true);
+            REFRESH MATERIALIZED VIEW planted;
+        EXCEPTION WHEN insufficient_privilege THEN RAISE NOTICE '%', SQLERRM;
+        END;
+    END LOOP;
+END$$;
 DROP OWNED BY routine_owner, routine_user;
 DROP ROLE routine_owner, routine_user;
