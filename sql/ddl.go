@@ -50,6 +50,10 @@ func (s *Session) runDDL(ctx context.Context, p *prepared) (string, error) {
 			}
 		}
 	}
+	if s.frame.changingSchema {
+		return "", pgerror.Newf(pgerror.ObjectInUse, "cannot run %s while another schema change is calling a function",
+			ddlName(n))
+	}
 	if err := s.beginStatement(ctx); err != nil {
 		return "", err
 	}
@@ -77,10 +81,33 @@ func (s *Session) runDDL(ctx context.Context, p *prepared) (string, error) {
 	}
 	var tag string
 	err := s.withLockYield(ctx, func() (err error) {
+		defer s.frame.setChangingSchema(true)()
 		tag, err = schemachange.Execute(txn.OnBehalfOf(ctx, s.tx.kv), s.schemaEnv(text), n)
 		return err
 	})
+	if err == nil {
+		err = s.checkWritersUnaffected(ctx, n)
+	}
 	return tag, err
+}
+
+// checkWritersUnaffected returns error 55006 if a schema change in a routine has changed how a table is stored while a
+// statement that waits for the routine is writing to it. refuseTablesInUse catches the statements that name the table.
+// This catches the others, such as DROP … CASCADE, REINDEX SCHEMA, and ALTER TYPE of a column's type.
+func (s *Session) checkWritersUnaffected(ctx context.Context, n parser.Node) error {
+	for _, used := range s.callers.TriggerTables() {
+		r, err := s.tx.catalog.Unlocked().RelationByID(ctx, used.ID)
+		if err != nil {
+			return err
+		}
+		sameIndex := func(a, b catalog.Index) bool { return a.ID == b.ID }
+		if t, ok := r.(*catalog.Table); !ok || t.Primary.ID != used.Primary.ID ||
+			!slices.EqualFunc(t.Indexes, used.Indexes, sameIndex) {
+			return pgerror.Newf(pgerror.ObjectInUse,
+				"cannot %s because %q is being used by active queries in this session", ddlName(n), used.Name)
+		}
+	}
+	return nil
 }
 
 // ddlName derives an approximate command name, such as "CREATE TABLE", from the type of a DDL statement.
@@ -131,9 +158,10 @@ func (s *Session) schemaEnv(text string) *schemachange.Env {
 		Substitution: s.frame.substitution, Trigger: s.triggerOfStatement(),
 		SkipForeignKeyChecks: s.dialect.skipsForeignKeyChecks(),
 		Session: schemachange.Session{
-			Internal: s.internalQuery, InternalAs: s.internalQueryAs, ChangeSettings: s.changeDefaults,
+			Internal: s.fillNewTable, InternalAs: s.internalQueryAs, ChangeSettings: s.changeDefaults,
 			FireTruncateTriggers: s.fireTruncateTriggers,
 			BeginTemporary:       s.beginTemporary, VacateDatabase: s.vacateDatabase, ActAs: s.restrictTo,
+			Scanning:          s.frame.beginScan,
 			CheckFunctionBody: s.checkFunctionBody, ChangeRoutineSettings: s.changeRoutineSettings,
 			SkipFunctionBodies: s.settings.current.Get(settings.Builtin("check_function_bodies")) == "off",
 		},

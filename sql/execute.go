@@ -21,6 +21,9 @@ func (s *Session) startPortal(ctx context.Context, p *portal) error {
 	if err := s.planPortal(ctx, p); err != nil {
 		return err
 	}
+	if err := s.frame.checkNotScanned(p.prepared.cached.uses); err != nil {
+		return err
+	}
 	plan := p.prepared.cached.plan
 	if p.simple && p.prepared.template == nil && len(plan.Parameters) > 0 {
 		return s.refuseParameters(ctx, p.prepared.statement.AST, p.prepared.text)
@@ -253,6 +256,13 @@ func (s *Session) internalQueryAs(ctx context.Context, role string, n parser.Nod
 	defer s.restrictTo(role)()
 	_, affected, err = s.internalQuery(ctx, n)
 	return affected, err
+}
+
+// fillNewTable is internalQuery for CREATE TABLE AS. The table is complete by then, so the query's functions may change
+// the schema.
+func (s *Session) fillNewTable(ctx context.Context, n parser.Node) ([][]types.Datum, int64, error) {
+	defer s.frame.setChangingSchema(false)()
+	return s.internalQuery(ctx, n)
 }
 
 // internalQuery runs a statement in the session's transaction on behalf of a schema change, and returns its rows.

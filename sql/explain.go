@@ -126,6 +126,9 @@ func (s *Session) runExplain(
 		return err
 	}
 	options.Planning = time.Since(began)
+	if err := s.frame.checkNotScanned(c.uses); err != nil {
+		return err
+	}
 	var stats func(plan.Node) *plan.ActualStats
 	if options.Analyze {
 		if stats, err = s.runWithStatistics(ctx, c.plan, parameters, &options); err != nil {

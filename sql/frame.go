@@ -1,11 +1,14 @@
 package sql
 
 import (
+	"slices"
 	"strconv"
 	"time"
 
 	"github.com/cairndb/cairn/sql/bind"
+	"github.com/cairndb/cairn/sql/catalog"
 	"github.com/cairndb/cairn/sql/parser/postgres"
+	"github.com/cairndb/cairn/sql/pgerror"
 	"github.com/cairndb/cairn/sql/types"
 )
 
@@ -23,6 +26,10 @@ type statementFrame struct {
 	definer bool
 	// restricted is set during a security-restricted operation. See Session.restrictTo.
 	restricted bool
+	// changingSchema is set while a schema change is between two consistent states, so that a function which it calls
+	// must not start another. scanned is the table whose rows it is reading, or nil.
+	changingSchema bool
+	scanned        *catalog.Table
 	// substitution holds the variables of a routine while one of its statements is being bound, and is nil otherwise.
 	substitution *bind.Substitution
 	// preparing is the time that Parse, Bind and Describe have taken since the last Execute or Sync. As in PostgreSQL,
@@ -30,6 +37,27 @@ type statementFrame struct {
 	preparing time.Duration
 	// rows is reused as the argument of Client.Rows.
 	rows Rows
+}
+
+// setChangingSchema sets changingSchema until restore is called.
+func (f *statementFrame) setChangingSchema(changing bool) (restore func()) {
+	before := f.changingSchema
+	f.changingSchema = changing
+	return func() { f.changingSchema = before }
+}
+
+// beginScan implements schemachange.Session.Scanning.
+func (f *statementFrame) beginScan(t *catalog.Table) (done func()) {
+	f.scanned = t
+	return func() { f.scanned = nil }
+}
+
+// checkNotScanned returns error 55006 if a plan writes to the table that a schema change is reading.
+func (f *statementFrame) checkNotScanned(uses []catalog.TableUse) error {
+	if f.scanned != nil && slices.Contains(uses, catalog.TableUse{ID: f.scanned.ID, Mode: catalog.RowExclusive}) {
+		return pgerror.Newf(pgerror.ObjectInUse, "cannot modify %q while a schema change is reading it", f.scanned.Name)
+	}
+	return nil
 }
 
 // remainingTimeout returns the part of a statement timeout that Parse, Bind and Describe have not used, or 0 if there

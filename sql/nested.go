@@ -274,11 +274,12 @@ func (s *Session) checkVolatile(what string) error {
 }
 
 // checkNestedWrites refuses a plan that writes or locks rows where that is not allowed.
-func (s *Session) checkNestedWrites(ctx context.Context, n parser.Node, p *plan.Plan) error {
+func (s *Session) checkNestedWrites(ctx context.Context, n parser.Node, c *cachedPlan) error {
+	p := c.plan
 	if p.ReadOnly {
 		return nil
 	}
-	if err := s.checkVolatile(writingName(n, p)); err != nil || !s.tx.readOnly {
+	if err := cmp.Or(s.checkVolatile(writingName(n, p)), s.frame.checkNotScanned(c.uses)); err != nil || !s.tx.readOnly {
 		return err
 	}
 	return s.tx.checkPlanWritable(ctx, p, writingName(n, p))
@@ -315,7 +316,7 @@ func (n *nestedStatement) runPlannedOnce(
 	if err != nil {
 		return result, err
 	}
-	if err := s.checkNestedWrites(ctx, statement.AST, p.cached.plan); err != nil {
+	if err := s.checkNestedWrites(ctx, statement.AST, p.cached); err != nil {
 		return result, err
 	}
 	stack := statementStackBytes + min(p.cached.plan.Bytes, maxStatementStackBytes)

@@ -162,3 +162,29 @@ func TestFunctionCannotDisturbItsPortal(t *testing.T) {
 		}
 	}
 }
+
+// TestRoutinesCannotUndermineStatements checks that a routine cannot change the table under a running schema change or
+// under a statement that is writing to it, and that replacing a function keeps its indexes correct.
+func TestRoutinesCannotUndermineStatements(t *testing.T) {
+	c := startNode(t).Connect(t, "")
+	sqltest.Script(t, c, `
+		CREATE FUNCTION run(q text) RETURNS int LANGUAGE plpgsql AS 'BEGIN EXECUTE q; RETURN 1; END' -> CREATE FUNCTION
+		CREATE FUNCTION hide(q text, n int) RETURNS int IMMUTABLE LANGUAGE sql AS 'SELECT run(q) + n' -> CREATE FUNCTION
+		CREATE TYPE pair AS (a int); CREATE TABLE log (n int) -> CREATE TABLE
+		CREATE TABLE t (id int PRIMARY KEY, v int UNIQUE, p pair); INSERT INTO t VALUES (1, 1), (2, 2) -> INSERT 0 2
+		ALTER TABLE t ADD z int DEFAULT run('ALTER TABLE t ADD q int') -> 55006
+		ALTER TABLE t ADD z int DEFAULT hide('DROP TABLE t', 1) -> 55006
+		ALTER TABLE t ALTER v TYPE text USING v + run('INSERT INTO t VALUES (9, 9)') -> 55006
+		ALTER TABLE t ADD CHECK (hide('UPDATE t SET v = -v', v) > 0) -> 55006
+		CREATE INDEX ON t (hide('DELETE FROM t', v)) -> 55006
+		INSERT INTO t VALUES (3, run('ALTER TYPE pair ADD ATTRIBUTE b int') + 2) -> 55006
+		INSERT INTO t VALUES (3, run('REINDEX TABLE t') + 2) -> 55006
+		UPDATE t SET v = v * run('DROP SCHEMA IF EXISTS public CASCADE') -> 55006
+		ALTER TABLE t ADD z int DEFAULT run('INSERT INTO log SELECT count(*) FROM t') -> ALTER TABLE
+		SELECT n FROM log -> (2;2)
+		CREATE TABLE made AS SELECT run('CREATE TABLE other ()') -> SELECT 1
+		CREATE FUNCTION f(n int) RETURNS int IMMUTABLE RETURN n * 2; CREATE INDEX ON t (f(v)) -> CREATE INDEX
+		CREATE OR REPLACE FUNCTION f(n int) RETURNS int IMMUTABLE RETURN n * 3 -> CREATE FUNCTION
+		DELETE FROM t WHERE id = 1 -> DELETE 1
+		SELECT count(*) FROM cairn.check() -> (0)`)
+}

@@ -16,6 +16,7 @@ func (s *Session) boundTriggerCondition(ctx context.Context, t *catalog.Table, s
 
 // fireTruncateTriggers calls the BEFORE or the AFTER triggers of a table for TRUNCATE.
 func (s *Session) fireTruncateTriggers(ctx context.Context, t *catalog.Table, timing catalog.TriggerTiming) error {
+	defer s.frame.setChangingSchema(false)()
 	var env exec.Env
 	s.fillEnv(&env)
 	return exec.FireTruncateTriggers(ctx, &env, t, timing)

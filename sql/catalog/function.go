@@ -162,6 +162,14 @@ func (f *Function) parameters(wanted func(Mode) bool) []Parameter {
 // HasSignatureOf reports whether both routines have the same name and input types, so that one schema cannot hold both.
 func (f *Function) HasSignatureOf(other *Function) bool { return f.signature() == other.signature() }
 
+// ComputesLike reports whether another version of the routine is certain to return the same results.
+func (f *Function) ComputesLike(other *Function) bool {
+	sameStandard := f.Standard == other.Standard ||
+		f.Standard != nil && other.Standard != nil && slices.Equal(f.Standard.Statements, other.Standard.Statements)
+	return f.Body == other.Body && sameStandard && f.Language == other.Language && f.Strict == other.Strict &&
+		slices.Equal(f.Settings, other.Settings)
+}
+
 // signature returns a string that distinguishes the function from its overloads.
 func (f *Function) signature() string {
 	var b strings.Builder

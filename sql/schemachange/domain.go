@@ -226,7 +226,7 @@ func (env *Env) checkDomainColumns(
 			if err != nil {
 				return err
 			}
-			if err := env.tx.eachRow(ctx, table, separate, nil, func(rows [][]types.Datum, _ *txn.Txn) error {
+			if err := env.eachRow(ctx, table, separate, nil, func(rows [][]types.Datum, _ *txn.Txn) error {
 				for _, row := range rows {
 					for _, id := range columns {
 						if err := check(table, table.Column(id), row[id-1]); err != nil {

@@ -56,6 +56,8 @@ type Session struct {
 	FireTruncateTriggers func(context.Context, *catalog.Table, catalog.TriggerTiming) error
 	// ActAs makes a role the current user for the functions that expressions call, until restore is called.
 	ActAs func(role string) (restore func())
+	// Scanning forbids writes to a table by the statements of functions, until done is called.
+	Scanning func(*catalog.Table) (done func())
 	// ChangeSettings applies SET or RESET to the defaults of a role or database, with the checks of a session's SET.
 	ChangeSettings func(context.Context, catalog.Settings, *parser.Set) (catalog.Settings, error)
 	// ChangeRoutineSettings does the same for the SET clauses of a routine.

@@ -52,7 +52,34 @@ func (env *Env) createFunction(ctx context.Context, s *parser.CreateFunction) er
 		return err
 	}
 	// The body is checked last, because it may call the routine itself.
-	return env.checkBody(ctx, f)
+	if err := env.checkBody(ctx, f); err != nil || old == nil || old.ComputesLike(f) {
+		return err
+	}
+	return env.rebuildIndexesCalling(ctx, f)
+}
+
+// rebuildIndexesCalling rebuilds the indexes whose expressions call a function that has been replaced. PostgreSQL
+// leaves that to the user. In Cairn it is necessary, because deleting a row finds its index entries by computing them
+// again.
+func (env *Env) rebuildIndexesCalling(ctx context.Context, f *catalog.Function) error {
+	tables, err := env.catalog.StoredTables(ctx)
+	if err != nil {
+		return err
+	}
+	for _, t := range tables {
+		for _, ix := range t.PublicIndexes() {
+			if !slices.ContainsFunc(t.ComputedColumns(), func(c *catalog.Column) bool {
+				return (ix.Predicate == c.ID || ix.IsKeyColumn(c.ID)) &&
+					slices.Contains(catalog.FunctionsIn(c.Computed), f.ID)
+			}) {
+				continue
+			}
+			if _, err := env.rebuildLocked(ctx, t.ID, ix.OID); err != nil {
+				return err
+			}
+		}
+	}
+	return nil
 }
 
 func createFunctionTag(s *parser.CreateFunction) string {

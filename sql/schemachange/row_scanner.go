@@ -120,3 +120,47 @@ func hasFewRows(ctx context.Context, x *txn.Txn, t *catalog.Table) (bool, error)
 	}
 	return responses[0].Resume == nil, nil
 }
+
+// eachRow calls f for all rows of a table, chunk by chunk. The transaction must have locked or created the table. If
+// separate is set, each chunk is read in its own transaction, so the statement's transaction must not have written any
+// of the rows. Only the given columns are decoded, or all if columns is nil.
+func (env *Env) eachRow(
+	ctx context.Context, t *catalog.Table, separate bool, columns []catalog.ColumnID,
+	f func(rows [][]types.Datum, t *txn.Txn) error,
+) error {
+	s, err := newRowScanner(t, func(id catalog.ColumnID) bool { return columns == nil || slices.Contains(columns, id) })
+	if err != nil {
+		return err
+	}
+	defer env.scanning(t)()
+	for !s.done() {
+		var next []byte
+		work := func(ctx context.Context, t *txn.Txn) error {
+			rows, n, err := s.chunk(ctx, t)
+			if err != nil {
+				return err
+			}
+			next = n
+			return f(rows, t)
+		}
+		if separate {
+			err = env.tx.db.Run(ctx, txn.Options{Name: "check rows", ReadOnly: true}, work)
+		} else {
+			err = work(ctx, env.tx.kv)
+		}
+		if err != nil {
+			return err
+		}
+		s.advance(next)
+	}
+	return nil
+}
+
+// scanning keeps the functions that expressions call from writing to a table until done is called. The scan would miss
+// their rows.
+func (env *Env) scanning(t *catalog.Table) (done func()) {
+	if env.session.Scanning == nil {
+		return func() {}
+	}
+	return env.session.Scanning(t)
+}

@@ -2,12 +2,10 @@ package schemachange
 
 import (
 	"context"
-	"slices"
 
 	"github.com/cairndb/cairn/kv/kvpb"
 	"github.com/cairndb/cairn/sql/catalog"
 	"github.com/cairndb/cairn/sql/pgerror"
-	"github.com/cairndb/cairn/sql/types"
 	"github.com/cairndb/cairn/txn"
 )
 
@@ -43,40 +41,6 @@ func (tx *statementTxn) isSmall(ctx context.Context, t *catalog.Table) (small bo
 			return err
 		})
 	return small, err
-}
-
-// eachRow calls f for all rows of a table, chunk by chunk. The transaction must have locked or created the table. If
-// separate is set, each chunk is read in its own transaction, so the statement's transaction must not have written any
-// of the rows. Only the given columns are decoded, or all if columns is nil.
-func (tx *statementTxn) eachRow(
-	ctx context.Context, t *catalog.Table, separate bool, columns []catalog.ColumnID,
-	f func(rows [][]types.Datum, t *txn.Txn) error,
-) error {
-	s, err := newRowScanner(t, func(id catalog.ColumnID) bool { return columns == nil || slices.Contains(columns, id) })
-	if err != nil {
-		return err
-	}
-	for !s.done() {
-		var next []byte
-		work := func(ctx context.Context, t *txn.Txn) error {
-			rows, n, err := s.chunk(ctx, t)
-			if err != nil {
-				return err
-			}
-			next = n
-			return f(rows, t)
-		}
-		if separate {
-			err = tx.db.Run(ctx, txn.Options{Name: "check rows", ReadOnly: true}, work)
-		} else {
-			err = work(ctx, tx.kv)
-		}
-		if err != nil {
-			return err
-		}
-		s.advance(next)
-	}
-	return nil
 }
 
 // stepOnline changes a table in a separate transaction and returns the new version.

@@ -21,7 +21,7 @@ func (env *Env) containsNull(t *catalog.Table, c *catalog.Column) error {
 
 // checkNotNull verifies that the columns of a locked table contain no NULLs.
 func (env *Env) checkNotNull(ctx context.Context, t *catalog.Table, separate bool, columns ...*catalog.Column) error {
-	return env.tx.eachRow(ctx, t, separate, nil, func(rows [][]types.Datum, _ *txn.Txn) error {
+	return env.eachRow(ctx, t, separate, nil, func(rows [][]types.Datum, _ *txn.Txn) error {
 		for _, row := range rows {
 			for _, c := range columns {
 				if row[c.ID-1].Null {
@@ -53,7 +53,7 @@ func (env *Env) checkRows(ctx context.Context, t *catalog.Table, separate bool, 
 	if err != nil {
 		return err
 	}
-	return env.tx.eachRow(ctx, t, separate, nil, func(rows [][]types.Datum, _ *txn.Txn) error {
+	return env.eachRow(ctx, t, separate, nil, func(rows [][]types.Datum, _ *txn.Txn) error {
 		for _, row := range rows {
 			out, err := e.Row(row)
 			if err != nil {
@@ -91,7 +91,7 @@ func (env *Env) checkForeignKey(
 		return e
 	}
 	found := foundKeys{}
-	return env.tx.eachRow(ctx, t, separate, f.Columns, func(rows [][]types.Datum, x *txn.Txn) error {
+	return env.eachRow(ctx, t, separate, f.Columns, func(rows [][]types.Datum, x *txn.Txn) error {
 		batch := &txn.Batch{TargetBytes: chunkBytes, Coarse: true}
 		var asking [][]types.Datum
 		values := make([]types.Datum, len(f.Columns))
