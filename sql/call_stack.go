@@ -11,6 +11,7 @@ import (
 	"github.com/cairndb/cairn/sql/pgerror"
 	"github.com/cairndb/cairn/sql/plpgsql"
 	"github.com/cairndb/cairn/sql/schemachange"
+	"github.com/cairndb/cairn/sql/settings"
 	"github.com/cairndb/cairn/sql/types"
 	"github.com/cairndb/cairn/txn"
 )
@@ -45,6 +46,9 @@ type routineFrame struct {
 	view              txn.View
 	// callers is the number of executions that were in progress when the call began.
 	callers int
+	// height is the height of callStack.rows, and settings are the values in effect, when the call began.
+	height   int
+	settings *settings.Values
 	// mayCommit is set if the routine can end the transaction. lendsCommit is set while it runs a CALL or DO that
 	// inherits this right.
 	mayCommit, lendsCommit bool
@@ -81,6 +85,22 @@ func (c *callStack) grow(bytes int64) error {
 func (c *callStack) shrink(bytes int64) {
 	c.bytes -= bytes
 	c.account.Shrink(bytes)
+}
+
+// heldByCaller estimates the memory that the innermost call has acquired and not charged, and that it keeps while it
+// makes another call: intermediate results, and settings that it will restore. Every statement may have a little of
+// this, but recursion multiplies it. The first few levels are exempt, which keeps ordinary calls fast.
+func (s *Session) heldByCaller() int64 {
+	const exempt = 4
+	if s.calls.depth < exempt {
+		return 0
+	}
+	caller := s.calls.top()
+	bytes := s.calls.rows.BytesAbove(caller.height) + s.callers.BytesFrom(min(caller.callers, s.callers.Len()))
+	if s.settings.current != caller.settings {
+		bytes += caller.settings.Bytes() + s.settings.current.Bytes()
+	}
+	return bytes
 }
 
 func (c *callStack) push() *routineFrame {

@@ -182,6 +182,13 @@ func (n *nestedStatement) Execute(
 func (n *nestedStatement) execute(
 	ctx context.Context, v bind.Variables, want *types.T, limit int64, emit plpgsql.Emit,
 ) (result plpgsql.Result, err error) {
+	if arguments, ok := v.(*bind.Arguments); ok && n.source.Kind == plpgsql.Dynamic {
+		bytes := int64(len(n.source.SQL)) + parameterBytes(arguments.Values)
+		if err := n.session.calls.account.Grow(bytes); err != nil {
+			return result, err
+		}
+		defer n.session.calls.account.Shrink(bytes)
+	}
 	if err = n.begin(ctx); err == nil {
 		err = n.checkAllowed()
 		if err != nil {

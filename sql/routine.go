@@ -129,6 +129,12 @@ func checkInvocation(f *catalog.Function, in *plpgsql.Invocation) error {
 func (s *Session) runBody(
 	ctx context.Context, body *compiledBody, in *plpgsql.Invocation, readOnly, mayCommit bool,
 ) (types.Datum, error) {
+	if held := s.heldByCaller(); held > 0 {
+		if err := s.calls.account.Grow(held); err != nil {
+			return types.DNull, s.trace(err)
+		}
+		defer s.calls.account.Shrink(held)
+	}
 	if err := s.calls.grow(body.stackBytes); err != nil {
 		return types.DNull, s.trace(err)
 	}
@@ -137,6 +143,7 @@ func (s *Session) runBody(
 	s.types.Reservation, s.frame.substitution = nil, nil
 	top := s.calls.push()
 	top.invocation, top.readOnly, top.mayCommit, top.callers = *in, readOnly, mayCommit, s.callers.Len()
+	top.height, top.settings = s.calls.rows.Height(), s.settings.current
 	s.tx.inRoutine = true
 	result, err := body.Call(ctx, &top.invocation)
 	s.calls.pop()
@@ -149,11 +156,19 @@ func (s *Session) runBody(
 // enterRoutineContext applies a routine's SECURITY DEFINER and SET clauses until leave is called.
 func (s *Session) enterRoutineContext(ctx context.Context, f *catalog.Function) (leave func(), _ error) {
 	acting, definer, before := s.frame.acting, s.frame.definer, s.settings.snapshot()
+	var entered settingsSnapshot
+	var saved int64 // the memory of the values that leave restores
+	if len(f.Settings) > 0 {
+		saved = before.current.Bytes()
+	}
+	if err := s.calls.account.Grow(saved); err != nil {
+		return nil, err
+	}
 	if f.SecurityDefiner {
 		s.frame.acting, s.frame.definer = f.Owner, true
 	}
-	var entered settingsSnapshot
 	leave = func() {
+		s.calls.account.Shrink(saved)
 		s.frame.acting, s.frame.definer = acting, definer
 		s.settings.leaveRoutine(f.Settings, before, entered)
 		s.applySettings()

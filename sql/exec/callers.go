@@ -67,6 +67,14 @@ func (c *Callers) Len() int { return len(c.stack) }
 // View returns the read view of execution i, counted from the outermost.
 func (c *Callers) View(i int) txn.View { return c.stack[i].rt.view }
 
+// BytesFrom estimates the memory that execution i and the executions inside it hold without having charged it.
+func (c *Callers) BytesFrom(i int) (bytes int64) {
+	for _, p := range c.stack[i:] {
+		bytes += p.Bytes() - p.plan.Bytes
+	}
+	return bytes
+}
+
 // Failed reports whether Suspend has failed for one of the executions.
 func (c *Callers) Failed() bool {
 	return slices.ContainsFunc(c.stack, func(p *Prepared) bool { return p.rt.failure != nil })

@@ -47,6 +47,17 @@ func (e *RowEnv) Pop(values []types.Datum) {
 	e.top -= len(values)
 }
 
+// Height returns the number of values that have been pushed and not popped.
+func (e *RowEnv) Height() int { return e.top }
+
+// BytesAbove estimates the memory of the values that have been pushed since the stack had the given height.
+func (e *RowEnv) BytesAbove(height int) (bytes int64) {
+	for i := height; i < e.top; i++ {
+		bytes += e.stack[i].Size()
+	}
+	return bytes
+}
+
 // Eval computes the expression into result. locals must have the length Locals, and begin with the values of the
 // parameters.
 func (x *RowExpression) Eval(env *RowEnv, locals []types.Datum, result *types.Datum) error {

@@ -56,6 +56,11 @@ func TestStatementLimits(t *testing.T) {
 		{"cursors", 300, pgerror.OutOfMemory},
 		{"savepoints", 100, pgerror.OutOfMemory},
 		{"settings", 200, pgerror.OutOfMemory},
+		{"recursive arguments", 90, pgerror.OutOfMemory},
+		{"recursive settings", 90, pgerror.OutOfMemory},
+		{"recursive operands", 10, ""},
+		{"recursive operands", 90, pgerror.OutOfMemory},
+		{"recursive columns", 90, pgerror.OutOfMemory},
 		{"MySQL variables", 20, pgerror.OutOfMemory},
 	} {
 		t.Run(fmt.Sprint(c.shape, " ", c.size), func(t *testing.T) {

@@ -47,6 +47,18 @@ func nested(name string, largest int, statement, before, core, after string) sha
 	}}
 }
 
+// recursing is a PL/pgSQL function that calls itself n times with the given statements. The placeholder "%s" in them
+// is a value of 200 kB.
+func recursing(name, clauses, statements string) shape {
+	body := strings.ReplaceAll(statements, "%s", "(repeat('x', 200000) || n)")
+	return shape{name: name, largest: 10_000,
+		setup: func(int) []string {
+			return []string{"CREATE OR REPLACE FUNCTION again(n int) RETURNS text LANGUAGE plpgsql " + clauses +
+				" AS $$BEGIN IF n = 0 THEN RETURN ''; END IF; " + body + "; RETURN ''; END$$"}
+		},
+		text: func(n int) string { return "SELECT again(" + strconv.Itoa(n) + ")" }}
+}
+
 // sized is a statement with n in place of "#".
 func sized(name string, largest int, statement string) shape {
 	return shape{name: name, largest: largest, text: func(n int) string { return numbered(statement, n) }}
@@ -199,6 +211,10 @@ var sessionShapes = []shape{
 	flat("descriptions", 40_000, "%s", "SELECT * FROM wide", ";"),
 	sized("settings", 1_000_000,
 		"SELECT count(set_config('x.y' || g, repeat('x', 100000), false)) FROM generate_series(1, #) g"),
+	recursing("recursive arguments", "", "EXECUTE 'SELECT again($1)' USING n - 1, %s"),
+	recursing("recursive settings", "SET x.y = 'a'", "PERFORM set_config('x.y', %s, true), again(n - 1)"),
+	recursing("recursive operands", "", "n := strpos(%s, again(n - 1))"),
+	recursing("recursive columns", "", "PERFORM strpos(%s || g, again(n - g)) FROM generate_series(1, 1) g"),
 	sized("advisory locks", 100_000_000, "SELECT count(pg_advisory_lock_shared(g)) FROM generate_series(1, #) g"),
 	sized("notices", 1_000_000_000, "SELECT count(pg_advisory_unlock(g)) FROM generate_series(1, #) g"),
 	sized("writes", 1_000_000, "BEGIN; INSERT INTO sink SELECT g, repeat('x', 100000) FROM generate_series(1, #) g"),
