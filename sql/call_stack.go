@@ -199,13 +199,21 @@ func (s *Session) subtransaction(ctx context.Context, run func() error) (caught 
 	c := &s.calls
 	level := len(c.subtransactions)
 	c.subtransactions = append(c.subtransactions, savepoint{settings: s.settings.snapshot()})
+	readOnly := s.tx.readOnly
 	err := run()
+	s.tx.readOnly = readOnly // SET TRANSACTION READ ONLY ends with the block, as it does with a savepoint.
 	start, begun := c.subtransactions[level], c.begun > level
 	c.subtransactions[level] = savepoint{}
 	c.subtransactions, c.begun = c.subtransactions[:level], min(c.begun, level)
+	if err != nil && ctx.Err() != nil {
+		if e := causeOfFailure(ctx, err); e.Code == pgerror.QueryCanceled || isAmbiguous(err) {
+			return nil, err
+		}
+		return nil, ctx.Err() // The handler might have dealt with err, so the statement fails because it was canceled.
+	}
 	// After a serialization failure the transaction can only be retried as a whole, whereas a deadlock is resolved by
 	// releasing the block's locks.
-	if err == nil || ctx.Err() != nil || s.callers.Failed() || txn.IsRetryable(err) && !txn.IsDeadlock(err) {
+	if err == nil || s.callers.Failed() || txn.IsRetryable(err) && !txn.IsDeadlock(err) {
 		return nil, err
 	}
 	if begun {

@@ -168,11 +168,9 @@ func (s *Session) schemaEnv(text string) *schemachange.Env {
 	})
 }
 
-// refuseTablesInUse returns error 55006 if a schema change would alter a table that a running statement, an open cursor
-// or a portal of the session uses, or that has pending constraint checks.
-func (s *Session) refuseTablesInUse(ctx context.Context, n parser.Node) error {
-	read := s.callers.TriggerTables()
-	var plans []*plan.Plan
+// tablesInUse returns the tables and the plans of the running statements, open cursors and portals of the session.
+func (s *Session) tablesInUse() (read []*catalog.Table, plans []*plan.Plan) {
+	read = s.callers.TriggerTables()
 	for _, p := range s.callers.Plans() {
 		for _, column := range p.Metadata {
 			if column.Source != nil && !slices.Contains(read, column.Source) {
@@ -187,6 +185,13 @@ func (s *Session) refuseTablesInUse(ctx context.Context, n parser.Node) error {
 			read, plans = append(read, c.tables...), append(plans, c.plan)
 		}
 	}
+	return read, plans
+}
+
+// refuseTablesInUse returns error 55006 if a schema change would alter a table that a running statement, an open cursor
+// or a portal of the session uses, or that has pending constraint checks.
+func (s *Session) refuseTablesInUse(ctx context.Context, n parser.Node) error {
+	read, plans := s.tablesInUse()
 	if s.tx.deferred.IsEmpty() && len(read) == 0 {
 		// Nothing can be in use, so return before resolving the table names. Resolving them would register this
 		// transaction as a user of the tables before the schema change has queued for its locks on them.

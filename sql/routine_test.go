@@ -20,6 +20,7 @@ import (
 func TestRunawayRoutines(t *testing.T) {
 	c := startNode(t).Connect(t, "")
 	deep := strings.Repeat("BEGIN ", 400) + "PERFORM blocks();" + strings.Repeat(" END;", 400)
+	const twice = "BEGIN RETURN twice(); EXCEPTION WHEN OTHERS THEN RETURN twice(); END"
 	sqltest.Script(t, c, `
 		CREATE TABLE t (n int) -> CREATE TABLE
 		CREATE FUNCTION self(n int) RETURNS int LANGUAGE plpgsql AS 'BEGIN RETURN self(n + 1); END' -> CREATE FUNCTION
@@ -33,7 +34,9 @@ func TestRunawayRoutines(t *testing.T) {
 		INSERT INTO t VALUES (1) -> 54001
 		DO 'BEGIN PERFORM self(1); EXCEPTION WHEN statement_too_complex THEN NULL; END' -> DO
 		DO '`+strings.Repeat("BEGIN ", 100000)+`' -> 54001
+		CREATE FUNCTION twice() RETURNS int LANGUAGE plpgsql AS '`+twice+`' -> CREATE FUNCTION
 		SET statement_timeout = '50ms' -> SET
+		SELECT twice() -> 57014
 		DO 'BEGIN LOOP END LOOP; END' -> 57014
 		DO 'BEGIN FOR i IN 1..2e9 LOOP CONTINUE; END LOOP; END' -> 57014
 		DO 'BEGIN LOOP BEGIN PERFORM pg_sleep(1); EXCEPTION WHEN query_canceled THEN END; END LOOP; END' -> 57014
@@ -182,6 +185,8 @@ func TestRoutinesCannotUndermineStatements(t *testing.T) {
 		UPDATE t SET v = v * run('DROP SCHEMA IF EXISTS public CASCADE') -> 55006
 		ALTER TABLE t ADD z int DEFAULT run('INSERT INTO log SELECT count(*) FROM t') -> ALTER TABLE
 		SELECT n FROM log -> (2;2)
+		CREATE TEMP TABLE scratch AS SELECT 1 -> SELECT 1
+		SELECT run('DISCARD TEMP') FROM scratch -> 55006
 		CREATE TABLE made AS SELECT run('CREATE TABLE other ()') -> SELECT 1
 		CREATE FUNCTION f(n int) RETURNS int IMMUTABLE RETURN n * 2; CREATE INDEX ON t (f(v)) -> CREATE INDEX
 		CREATE OR REPLACE FUNCTION f(n int) RETURNS int IMMUTABLE RETURN n * 3 -> CREATE FUNCTION

@@ -3,6 +3,7 @@ package sql
 import (
 	"context"
 
+	"github.com/cairndb/cairn/sql/pgerror"
 	"github.com/cairndb/cairn/txn"
 )
 
@@ -33,6 +34,13 @@ func (s *Session) commitTemporary(ctx context.Context) error {
 func (s *Session) discardTemporary(ctx context.Context) error {
 	if s.temporary.schema == "" {
 		return nil
+	}
+	inUse, _ := s.tablesInUse()
+	for _, t := range inUse {
+		if s.tx.catalog != nil && s.tx.catalog.IsTemporary(t) {
+			return pgerror.Newf(pgerror.ObjectInUse,
+				"cannot DROP TABLE %q because it is being used by active queries in this session", t.Name)
+		}
 	}
 	if s.tx.readOnly {
 		// A read-only transaction cannot write descriptors, so a job drops the relations.

@@ -83,7 +83,7 @@ func (x *Transaction) Drop(ctx context.Context, d Descriptor) error {
 	for _, n := range namesOf(old) {
 		x.changes.names[n] = 0
 	}
-	x.shared = x.shared || !x.isTemporary(d)
+	x.shared = x.shared || !x.IsTemporary(d)
 	x.setDescriptor(d.Head().ID, nil)
 	return nil
 }
@@ -232,16 +232,16 @@ func (x *Transaction) store(ctx context.Context, d, old Descriptor, fence *Fence
 		x.changes.names[n] = h.ID
 	}
 	x.noteNames(old, d)
-	x.shared = x.shared || !x.isTemporary(d)
+	x.shared = x.shared || !x.IsTemporary(d)
 	h.Uncommitted = true
 	err = x.TypeSet().attachInPlace(d)
 	x.setDescriptor(h.ID, d)
 	return err
 }
 
-// isTemporary reports whether an object is a temporary schema or is in one. Only one session uses it, so other nodes
+// IsTemporary reports whether an object is a temporary schema or is in one. Only one session uses it, so other nodes
 // need not learn of it at once.
-func (x *Transaction) isTemporary(d Descriptor) bool {
+func (x *Transaction) IsTemporary(d Descriptor) bool {
 	if r, ok := d.(Relation); ok {
 		d = x.peek(r.SchemaOf())
 	}

@@ -351,7 +351,7 @@ func (env *Env) checkBody(ctx context.Context, f *catalog.Function) error {
 		}
 		return err
 	}
-	if env.session.SkipFunctionBodies {
+	if env.session.SkipFunctionBodies || slices.Contains(f.Settings, "check_function_bodies=off") {
 		return nil
 	}
 	err := env.session.CheckFunctionBody(ctx, f)

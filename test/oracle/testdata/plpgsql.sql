@@ -316,3 +316,8 @@ PREPARE writing AS DELETE FROM fruit;
 DO $$BEGIN EXECUTE 'CREATE TEMP TABLE result AS EXECUTE named(1 + 1)'; END$$;
 SELECT * FROM result ORDER BY id;
 CREATE TABLE nothing AS EXECUTE writing;
+
+-- SET TRANSACTION READ ONLY ends with its block, and a function can turn off the check of its own body.
+CREATE TABLE written (a int);
+DO $$BEGIN BEGIN SET TRANSACTION READ ONLY; EXCEPTION WHEN OTHERS THEN END; INSERT INTO written VALUES (1); END$$;
+CREATE FUNCTION unchecked() RETURNS int LANGUAGE sql SET check_function_bodies = false AS 'SELECT a FROM missing';
