@@ -118,7 +118,9 @@ func ddlName(n parser.Node) string {
 	switch n.(type) {
 	case *parser.RenameTrigger:
 		return "ALTER TRIGGER"
-	case *parser.CommentOnTrigger:
+	case *parser.RenameRule:
+		return "ALTER RULE"
+	case *parser.CommentOnTrigger, *parser.CommentOnRule:
 		return "COMMENT"
 	}
 	name := strings.TrimPrefix(fmt.Sprintf("%T", n), "*parser.")

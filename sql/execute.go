@@ -218,6 +218,7 @@ type execCallbacks struct {
 	bindExpression func(ctx context.Context, table *catalog.Table, text string, want *types.T) (plan.Scalar, error)
 	bindCondition  func(ctx context.Context, table *catalog.Table, stored string) (plan.Scalar, error)
 	countChanges   func(*catalog.RowChanges)
+	runAction      func(context.Context, *exec.ReferentialAction) error
 	actAs          func(role string) (restore func())
 }
 
@@ -232,6 +233,7 @@ func (s *Session) fillEnv(e *exec.Env) {
 	e.BindExpression, e.Changed, e.ActAs = s.callbacks.bindExpression, s.callbacks.countChanges, s.callbacks.actAs
 	e.Callers, e.Replica, e.BindTriggerCondition = &s.callers, current.Replica, s.callbacks.bindCondition
 	e.TransitionTables, e.Restricted = s.calls.transitionTables(), s.frame.restricted
+	e.RunReferentialAction = s.callbacks.runAction
 	s.dialect.configureExecutor(e)
 }
 

@@ -108,7 +108,8 @@ func (n *nestedStatement) openQuery(
 	if err != nil {
 		return nil, err
 	}
-	if err := s.checkNestedWrites(ctx, query, p.cached); err != nil || modifiesRows(p.cached.plan.Root) {
+	if err := s.checkNestedWrites(ctx, query, p.cached); err != nil ||
+		p.cached.plan.Rewritten != nil || modifiesRows(p.cached.plan.Root) {
 		return nil, err
 	}
 	e, err := p.takeExecution(v)

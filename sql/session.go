@@ -80,7 +80,9 @@ func newSession(server *Server, r ConnectRequest, client Client) *Session {
 
 	s.functions = sessionFunctions{Session: s, Inspector: introspect.New(inspectedSession{s})}
 	s.dialect, s.functions.dialectFunctions = newDialect(s)
-	s.callbacks = execCallbacks{s.boundExpression, s.boundTriggerCondition, s.tx.countChanges, s.actAs}
+	s.callbacks = execCallbacks{
+		s.boundExpression, s.boundTriggerCondition, s.tx.countChanges, s.runReferentialAction, s.actAs,
+	}
 	s.types.SetSession(&s.functions)
 	s.types.Now, s.types.Ctx, s.types.Budget = server.now, s.activity.ctx, s.memory
 	s.types.Abandoned = &types.AbandonedCalls{}

@@ -26,8 +26,10 @@ func (tx *transaction) planAndLock(
 			return nil, nil, nil, err
 		}
 		u := tableUses{ctx: ctx, resolver: r}
-		if err := u.visit(plan.Root); err != nil {
-			return nil, nil, nil, err
+		for _, step := range plan.Statements() {
+			if err := u.visit(step.Root); err != nil {
+				return nil, nil, nil, err
+			}
 		}
 		if current, err := tx.catalog.LockStatementTables(ctx, r.tables, u.uses); err != nil || current {
 			return plan, r, u.uses, err

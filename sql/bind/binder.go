@@ -43,6 +43,7 @@ type binder struct {
 	// changed are the tables whose rows the statement modifies, and locked are those whose rows it only locks.
 	changed, locked []*catalog.Table
 	routines        routineCalls
+	rules           ruleState
 	// asWritten disables constant folding and other simplifications, so that the result can be deparsed.
 	asWritten bool
 	// castsThroughText is set while the value of a PL/pgSQL assignment is converted. See castThroughText.
@@ -103,7 +104,7 @@ type columnLabel struct {
 }
 
 func newBinder(c *Context) *binder {
-	b := &binder{c: c, ctx: c.Ctx, types: c.Types, text: c.Text}
+	b := &binder{c: c, ctx: c.Ctx, types: c.Types, text: c.Text, rules: ruleState{path: c.RulePath}}
 	if b.ctx == nil {
 		b.ctx = context.Background()
 	}

@@ -63,4 +63,6 @@ type Context struct {
 	Substitution *Substitution
 	// Definition is true if the query defines a view or a new table, so that no client sees its result.
 	Definition bool
+	// RulePath selects an action of a rule, which is bound in place of the statement. See Rewriting.
+	RulePath []RuleStep
 }

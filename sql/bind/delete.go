@@ -20,6 +20,13 @@ func (b *binder) delete(s *scope, e *parser.Delete) (*query, error) {
 		if err != nil {
 			return nil, err
 		}
+		var rules appliedRules
+		if !e.SkipTriggers {
+			clauses := ruleClauses{returning: len(e.Returning) > 0, cursor: e.Cursor}
+			if rules, err = b.applyRules(target, plan.TagDelete, clauses); err != nil {
+				return nil, err
+			}
+		}
 		t, view := target.table, target.view
 		node, scan, err := b.changedRows(s, target, e.Table, e.Alias, e.Using, e.Where)
 		if err == nil {
@@ -30,6 +37,15 @@ func (b *binder) delete(s *scope, e *parser.Delete) (*query, error) {
 		}
 		if err != nil {
 			return nil, err
+		}
+		if rules.any() {
+			rows := b.changedRuleRows(target, node, scan, plan.TagDelete, nil)
+			if rules.substitutes() {
+				return b.substituteChange(s, &rules, target, scan, rows, e.Returning)
+			}
+			if node, err = b.divert(&rules, node, rows); err != nil {
+				return nil, err
+			}
 		}
 		if e.SkipTriggers {
 			t = catalog.Clone(t)

@@ -37,6 +37,8 @@ func DeparseFor(session *Context, s plan.Scalar, names func(plan.ColumnID) strin
 
 // deparser prints expressions as SQL. It prints the same casts and parentheses as PostgreSQL's ruleutils.c.
 type deparser struct {
+	// rule is set while a part of a rule is printed.
+	rule  *printedRule
 	b     []byte
 	names func(plan.ColumnID) string
 	// session is the session that the text is shown to. If it is nil, constants of the reg* types are printed as OIDs.

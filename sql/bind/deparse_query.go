@@ -51,7 +51,11 @@ func (b *binder) deparseQuery(query parser.Query, d *deparser, columns []string)
 	b.asWritten = true
 	b.trace = newTrace()
 	b.opaqueViews = !d.qualify || !hasDeclaredTypes(query)
-	q, err := b.query(&scope{clause: clauseSelect, top: true}, query, queryOptions{keepUnknown: d.keepUnknown})
+	s := &scope{clause: clauseSelect, top: true}
+	if d.rule != nil {
+		b.enterRule(s, d.rule, d.renaming)
+	}
+	q, err := b.query(s, query, queryOptions{keepUnknown: d.keepUnknown})
 	if err != nil {
 		return "", err
 	}

@@ -143,7 +143,9 @@ func (p *routinePrinter) clauses(query *parser.Select, print func(*queryPrinter,
 }
 
 func (p *routinePrinter) refuse(what string) {
-	if p.err == nil {
+	if p.err == nil && p.style.rule != nil {
+		p.err = pgerror.Unsupported(what + " in a rule")
+	} else if p.err == nil {
 		p.err = pgerror.Unsupported(what + " in an unquoted SQL function body").
 			WithHint("Write the body as a string constant after AS.")
 	}
@@ -194,8 +196,8 @@ func (p *routinePrinter) statement(statement parser.Node) {
 		p.part(returning, p.level+indentClause, func(q *queryPrinter) {
 			q.chooseAliases(returning.From...)
 			q.keyword(" RETURNING", -indentClause, indentClause, 1)
-			// The names of the columns matter only in a CTE.
-			q.targets(q.trace.selects[returning], nil, p.level > statementIndent)
+			// The names of the columns matter only in a CTE, but PostgreSQL also prints them in a rule.
+			q.targets(q.trace.selects[returning], nil, p.level > statementIndent || q.rule != nil)
 		})
 	}
 }
@@ -341,7 +343,7 @@ func (p *routinePrinter) assignments(q *queryPrinter, r catalog.Relation, set []
 		}
 		subquery, ok := a.Value.(*parser.Subquery)
 		if !ok {
-			q.err = pgerror.Unsupported("this assignment to several columns in an unquoted SQL function body")
+			q.err = pgerror.Unsupported("this assignment to several columns in a rule or an unquoted SQL function body")
 			return
 		}
 		q.text(p.columnList(q, r, a.Columns) + " = (")
@@ -362,7 +364,7 @@ func (p *routinePrinter) columnList(q *queryPrinter, r catalog.Relation, columns
 // columnName returns the name of a column that a statement writes.
 func (p *routinePrinter) columnName(q *queryPrinter, r catalog.Relation, c parser.InsertColumn) string {
 	if len(c.Steps) > 0 {
-		q.err = pgerror.Unsupported("an assignment to a part of a column in an unquoted SQL function body")
+		q.err = pgerror.Unsupported("an assignment to a part of a column in a rule or an unquoted SQL function body")
 	}
 	if p.assigned != nil {
 		p.assigned(r, c.Name)

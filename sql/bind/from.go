@@ -64,6 +64,8 @@ func (b *binder) tableExpression(s *scope, e parser.TableExpression) (plan.Node,
 		node, relations, err = b.functionReference(s, x)
 	case *parser.Listing:
 		node, relations, err = b.listing(s, x)
+	case *ruleRows:
+		return b.joinRuleRows(s, x), nil, nil
 	case *parser.Join:
 		return b.join(s, x)
 	default:

@@ -33,7 +33,10 @@ type insertBinder struct {
 }
 
 // insert binds INSERT. s is nil for a top-level statement.
-func (b *binder) insert(s *scope, e *parser.Insert) (*query, error) {
+func (b *binder) insert(s *scope, e *parser.Insert) (*query, error) { return b.insertOver(s, e, nil) }
+
+// insertOver is insert for a statement that is joined with the rows of a rule, unless those are nil.
+func (b *binder) insertOver(s *scope, e *parser.Insert, rows *ruleRows) (*query, error) {
 	if s == nil {
 		s = &scope{top: true}
 	}
@@ -54,7 +57,23 @@ func (b *binder) insert(s *scope, e *parser.Insert) (*query, error) {
 		if err := x.targetColumns(); err != nil {
 			return nil, err
 		}
-		if err := x.source(); err != nil {
+		rules, err := b.applyRules(target, plan.TagInsert,
+			ruleClauses{returning: len(e.Returning) > 0, onConflict: e.OnConflict != nil})
+		if err != nil {
+			return nil, err
+		}
+		if rows != nil {
+			err = x.sourceOver(rows)
+		} else {
+			err = x.source()
+		}
+		if err != nil {
+			return nil, err
+		}
+		if rules.substitutes() {
+			return x.substitute(&rules)
+		}
+		if err := x.divert(&rules); err != nil {
 			return nil, err
 		}
 		return x.finish()
@@ -108,11 +127,19 @@ func (x *insertBinder) source() error {
 		x.node = plan.EmptyRow()
 		return nil
 	}
-	if v, ok := x.e.Source.(*parser.Values); ok && v.With == nil && len(v.OrderBy) == 0 && v.Limit == nil &&
-		v.Offset == nil && !slices.ContainsFunc(v.Rows[0], isStar) {
+	if v := x.plainValues(); v != nil {
 		return x.valuesSource(v)
 	}
 	return x.querySource()
+}
+
+// plainValues returns the source if it is a list of rows that can contain DEFAULT, and otherwise nil.
+func (x *insertBinder) plainValues() *parser.Values {
+	if v, ok := x.e.Source.(*parser.Values); ok && v.With == nil && len(v.OrderBy) == 0 && v.Limit == nil &&
+		v.Offset == nil && !slices.ContainsFunc(v.Rows[0], isStar) {
+		return v
+	}
+	return nil
 }
 
 // countColumns checks the number of values against the number of target columns.

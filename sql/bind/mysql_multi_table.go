@@ -67,6 +67,9 @@ func (b *binder) changeJoined(first joinedRows, again func() (joinedRows, error)
 			return nil, b.unsupported(name.Position, "this form of UPDATE or DELETE with row-level security")
 		}
 		r.use.need |= need
+		if len(r.table.Rules) > 0 {
+			return nil, pgerror.Unsupported("a multi-table UPDATE or DELETE of a table with rules")
+		}
 		b.changed = append(b.changed, r.table)
 		if changed = append(changed, r.table.ID); r.nullable {
 			j.node = &plan.Filter{

@@ -151,7 +151,9 @@ func (v *targetView) bindFrom(
 			columns = append(columns, d.Column(c.id))
 		}
 	case *catalog.View:
-		if changesThroughTrigger(d, tag) {
+		if ends, err := b.endsAtView(d, tag); err != nil {
+			return nil, nil, err
+		} else if ends {
 			v.table = d.AsTable()
 			if v.rows, r, err = b.triggerViewRows(s, v.table, name, tag); err != nil {
 				return nil, nil, err

@@ -25,6 +25,10 @@ func (b *binder) update(s *scope, e *parser.Update) (*query, error) {
 		if err != nil {
 			return nil, err
 		}
+		rules, err := b.applyRules(target, plan.TagUpdate, ruleClauses{returning: len(e.Returning) > 0, cursor: e.Cursor})
+		if err != nil {
+			return nil, err
+		}
 		t, view := target.table, target.view
 		node, scan, err := b.changedRows(s, target, e.Table, e.Alias, e.From, e.Where)
 		if err == nil {
@@ -44,6 +48,16 @@ func (b *binder) update(s *scope, e *parser.Update) (*query, error) {
 		set, err := b.assignments(s, t, scan.Columns, assigned, updateRules(e).store)
 		if err != nil {
 			return nil, err
+		}
+		if rules.any() {
+			rows := b.changedRuleRows(target, node, scan, plan.TagUpdate, set)
+			if rules.substitutes() {
+				target.use.assign(set)
+				return b.substituteChange(s, &rules, target, scan, rows, e.Returning)
+			}
+			if node, err = b.divert(&rules, node, rows); err != nil {
+				return nil, err
+			}
 		}
 		out, err := b.updateOf(target.use,
 			&plan.Update{Input: node, Table: t, Old: scan.Columns, Dedupe: len(e.From) > 0}, set)

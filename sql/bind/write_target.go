@@ -9,7 +9,7 @@ import (
 
 // writeTarget is the relation that INSERT, UPDATE, DELETE or MERGE names.
 type writeTarget struct {
-	// table is the table that is modified, or the view whose INSTEAD OF triggers make the change (see
+	// table is the table that is modified, or the view whose INSTEAD OF triggers or rules make the change (see
 	// catalog.View.AsTable). view is set if the statement names an automatically updatable view of it.
 	table *catalog.Table
 	view  *targetView
@@ -30,6 +30,10 @@ func (b *binder) target(s *scope, n parser.TableName, need catalog.Privileges, t
 	if err != nil {
 		return nil, err
 	}
+	if tag == plan.TagMerge && found.Kind() == catalog.TableKind && len(catalog.RulesOf(found).All()) > 0 {
+		return nil, pgerror.Newf(pgerror.FeatureNotSupported, "cannot execute MERGE on relation %q", n.Name).
+			WithDetail("MERGE is not supported for relations with rules.")
+	}
 	switch d := found.(type) {
 	case *catalog.Table:
 		if d.IsVirtual() {
@@ -45,7 +49,9 @@ func (b *binder) target(s *scope, n parser.TableName, need catalog.Privileges, t
 		b.changed = append(b.changed, d)
 		return &writeTarget{table: d, use: use}, nil
 	case *catalog.View:
-		if changesThroughTrigger(d, tag) {
+		if ends, err := b.endsAtView(d, tag); err != nil {
+			return nil, err
+		} else if ends {
 			t := d.AsTable()
 			b.changed = append(b.changed, t)
 			return &writeTarget{table: t, use: use}, nil

@@ -54,6 +54,9 @@ func Clone[D Descriptor](d D) D {
 	if triggers := TriggersOf(c); triggers != nil {
 		*triggers = slices.Clone(*triggers)
 	}
+	if rules := RulesOf(c); rules != nil {
+		*rules = rules.clone()
+	}
 	h.Uncommitted = false
 	return c.(D)
 }

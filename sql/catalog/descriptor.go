@@ -178,6 +178,7 @@ type View struct {
 	// Orphaned is set if a relation that Query reads has been dropped. That relation is no longer in DependsOn.
 	Orphaned bool     `json:"orphaned,omitempty"`
 	Triggers Triggers `json:"triggers,omitempty"`
+	Rules    Rules    `json:"rules,omitempty"`
 }
 
 // Sequence is the descriptor of a sequence. The sequence's current value is stored separately, in the counter at Key.

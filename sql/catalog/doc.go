@@ -47,6 +47,7 @@
 // # Files
 //
 //	descriptor.go, table.go, type.go, function.go, role.go, policy.go   descriptor types
+//	rule.go                                          rewrite rules
 //	trigger*.go                                      triggers, and the internal ones of foreign keys
 //	storage.go, bootstrap.go                         stored form, initial catalog
 //	manager.go, snapshot.go, lease.go                the node's cache and its lease

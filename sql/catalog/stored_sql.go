@@ -25,6 +25,8 @@ type StoredSQL struct {
 	// Over is the table whose columns an expression or a policy may use, if any.
 	Over    *Table
 	IsQuery bool
+	// Rule is the rule to which the text belongs, if any.
+	Rule *Rule
 }
 
 // StoredSQLOf returns the SQL texts of a descriptor, which may be nil. They may be changed if it is a clone.
@@ -66,6 +68,12 @@ func StoredSQLOf(d Descriptor) []StoredSQL {
 	triggers := TriggersOf(d).All()
 	for i := range triggers {
 		all = append(all, StoredSQL{Text: &triggers[i].When, Over: table, IsQuery: true})
+	}
+	rules := RulesOf(d).All()
+	for i := range rules {
+		for _, text := range rules[i].Texts() {
+			all = append(all, StoredSQL{Text: text, Over: table, IsQuery: true, Rule: &rules[i]})
+		}
 	}
 	return slices.DeleteFunc(all, func(s StoredSQL) bool { return *s.Text == "" })
 }

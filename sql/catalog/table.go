@@ -268,6 +268,7 @@ type Table struct {
 	Policies         []Policy `json:"policies,omitempty"`
 
 	Triggers Triggers `json:"triggers,omitempty"`
+	Rules    Rules    `json:"rules,omitempty"`
 	// View is set in the result of View.AsTable.
 	View *View `json:"-"`
 

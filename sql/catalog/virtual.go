@@ -51,6 +51,8 @@ type SessionState interface {
 	Expression(ctx context.Context, stored string, relation types.OID, pretty bool) (string, bool, error)
 	// TriggerClauses returns a trigger's WHEN condition, which may be empty, and its EXECUTE FUNCTION clause.
 	TriggerClauses(context.Context, *Trigger) (condition, action string, err error)
+	// RuleDefinition returns the CREATE RULE statement of a rule.
+	RuleDefinition(context.Context, Relation, *Rule) (string, error)
 	// IsUpdatable reports whether a view is automatically updatable.
 	IsUpdatable(context.Context, *View) (bool, error)
 	// PrimaryKeysUsed returns the tables on whose primary keys a stored query depends, because it groups by such a key

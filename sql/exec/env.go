@@ -55,6 +55,8 @@ type Env struct {
 	BindExpression func(ctx context.Context, table *catalog.Table, text string, want *types.T) (plan.Scalar, error)
 	// BindTriggerCondition binds a catalog.Trigger.When, as bind.StoredTriggerCondition does.
 	BindTriggerCondition func(ctx context.Context, table *catalog.Table, stored string) (plan.Scalar, error)
+	// RunReferentialAction runs the action of a foreign key as a statement, with the current privileges.
+	RunReferentialAction func(context.Context, *ReferentialAction) error
 	// TransitionTables are those of the trigger whose function runs the statement.
 	TransitionTables []types.TransitionTable
 	// Replica is set if session_replication_role is replica, which selects the triggers and foreign keys that fire.

@@ -22,6 +22,8 @@ type Prepared struct {
 	positions []int
 	types     []*types.T
 	writes    bool // the plan modifies rows
+	// steps are the compiled statements of plan.Rewritten.
+	steps []*Prepared
 }
 
 // Prepare compiles a plan. The plan is not changed and may be shared.
@@ -49,6 +51,9 @@ func Prepare(p *plan.Plan) (*Prepared, error) {
 	}
 	prepared.types = s.types()
 	rt.footprint.vectors = int64(b.operations + b.columns)
+	if p.Rewritten != nil {
+		return prepared, prepared.prepareRewritten()
+	}
 	return prepared, nil
 }
 
@@ -242,6 +247,9 @@ func lockedRowGone(err error) error {
 
 func (q *Query) runToEnd(ctx context.Context) error {
 	p := q.prepared
+	if p.plan.Rewritten != nil {
+		return q.runRewritten(ctx)
+	}
 	p.rt.env.Callers.enter(p)
 	defer p.rt.env.Callers.leave()
 	if len(p.positions) > 0 {
@@ -332,6 +340,9 @@ func (q *Query) RowsAffected() int64 { return q.prepared.rt.affected }
 // Actual returns the measurements of a node if Env.Statistics is set. It returns nil if the node never ran.
 func (q *Query) Actual(n plan.Node) *plan.ActualStats {
 	m := q.prepared.stats[n]
+	for i := 0; m == nil && i < len(q.prepared.steps); i++ {
+		m = q.prepared.steps[i].stats[n]
+	}
 	if m == nil || m.Loops == 0 {
 		return nil
 	}

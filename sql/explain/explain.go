@@ -3,6 +3,7 @@ package explain
 import (
 	"context"
 	"fmt"
+	"strings"
 	"time"
 
 	"github.com/cairndb/cairn/sql/plan"
@@ -39,6 +40,9 @@ const (
 func Print(
 	ctx context.Context, budget types.Budget, p *plan.Plan, o Options, stats func(plan.Node) *plan.ActualStats,
 ) (_ []string, err error) {
+	if p.Rewritten != nil {
+		return printRewritten(ctx, budget, p.Rewritten.Steps, o, stats)
+	}
 	e := &explainer{
 		p: p, o: o, stats: stats, values: map[plan.ColumnID]plan.Scalar{}, names: map[plan.ColumnID]string{},
 		relations: map[plan.ColumnID]string{},
@@ -46,6 +50,40 @@ func Print(
 	e.limits.Begin(ctx, budget)
 	defer e.limits.End(&err)
 	return e.print(), nil
+}
+
+// printRewritten prints the statements into which rules have turned a statement. In the text format, a blank line
+// separates them. In the other formats, they are the elements of one list.
+func printRewritten(
+	ctx context.Context, budget types.Budget, steps []*plan.Plan, o Options, stats func(plan.Node) *plan.ActualStats,
+) (all []string, _ error) {
+	frame, structured := documentFrames[o.Format]
+	for _, step := range steps {
+		lines, err := Print(ctx, budget, step, o, stats)
+		if err != nil {
+			return nil, err
+		}
+		if structured {
+			lines = []string{strings.TrimSuffix(strings.TrimPrefix(lines[0], frame.begin), frame.end)}
+		} else if len(all) > 0 {
+			all = append(all, "")
+		}
+		all = append(all, lines...)
+	}
+	switch {
+	case structured:
+		return []string{frame.begin + strings.Join(all, frame.separator) + frame.end}, nil
+	case len(all) == 0:
+		return []string{"Query rewrites to nothing"}, nil
+	}
+	return all, nil
+}
+
+// documentFrames has the text around and between the plans in each structured format.
+var documentFrames = map[Format]struct{ begin, separator, end string }{
+	JSONFormat: {"[\n", ",\n", "\n]"},
+	YAMLFormat: {"", "\n", ""},
+	XMLFormat:  {`<explain xmlns="http://www.postgresql.org/2009/explain">` + "\n", "\n", "\n</explain>"},
 }
 
 // explainer prints a plan.

@@ -119,6 +119,8 @@ func (in *Inspector) Definition(ctx context.Context, request types.DefinitionReq
 		}
 		text, err := in.constraintDefinition(ctx, c, request.Pretty)
 		return text, err == nil, err
+	case types.RuleDefinition:
+		return in.ruleDefinition(ctx, request.Object, request.Pretty)
 	case types.TriggerDefinition:
 		return in.triggerDefinition(ctx, request.Object, request.Pretty)
 	case types.StatisticsDefinition, types.StatisticsColumnsDefinition:

@@ -56,6 +56,12 @@ func (in *Inspector) Comment(ctx context.Context, system string, object types.OI
 			return "", false, err
 		}
 		text = c.comment()
+	case "pg_rewrite":
+		_, rule, err := in.rule(ctx, object)
+		if err != nil || rule == nil {
+			return "", false, err
+		}
+		text = rule.Comment
 	case "pg_trigger":
 		g, err := in.trigger(ctx, object)
 		if err != nil || g.Trigger == nil {

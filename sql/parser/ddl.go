@@ -464,6 +464,11 @@ const (
 	DisableTrigger
 	EnableReplicaTrigger
 	EnableAlwaysTrigger
+	// The next four subcommands apply to the rule Name.
+	EnableRule
+	DisableRule
+	EnableReplicaRule
+	EnableAlwaysRule
 	AlterNothing // a no-op, such as SET WITHOUT OIDS
 	SetStatistics
 	SetStorageOptions

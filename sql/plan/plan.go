@@ -10,6 +10,9 @@ type Plan struct {
 	// Bytes is the estimated memory size of the plan.
 	Bytes int64
 	Root  Node
+	// Rewritten is set if rules have turned the statement into others. Root then has no rows, and only describes the
+	// result.
+	Rewritten *Rewritten
 	// Columns are the result columns in order. A statement that returns no rows has none.
 	Columns []ResultColumn
 	// RowKeys is the number of trailing Columns that a cursor hides from the client. They hold the primary keys of the
@@ -49,6 +52,23 @@ type Plan struct {
 	DependsOnLiterals bool
 	// Strict is true if a warning about a value must be raised as an error. See types.Context.Warn.
 	Strict bool
+}
+
+// Rewritten holds the statements into which rules have turned a statement.
+type Rewritten struct {
+	// Steps run one after the other, with the same parameters.
+	Steps []*Plan
+	// Counted is the index of the step whose row count is reported, and Returning is that of the step whose rows are
+	// returned. Each is -1 if there is none.
+	Counted, Returning int
+}
+
+// Statements returns the plans that run: p itself, or those into which rules have turned it.
+func (p *Plan) Statements() []*Plan {
+	if p.Rewritten != nil {
+		return p.Rewritten.Steps
+	}
+	return []*Plan{p}
 }
 
 // Tag identifies the kind of statement in the command tag that the client receives.

@@ -16,7 +16,22 @@ import (
 // Build plans a parser.Query, *parser.Insert, *parser.Update, *parser.Delete or *parser.Merge. Except for those of the
 // Resolver and the context, errors are *pgerror.Error values with PostgreSQL's wording and a position.
 func Build(c *bind.Context, statement parser.Node) (*plan.Plan, error) {
-	return build(c, func(b bind.Binder) (plan.Logical, error) { return b.Statement(statement) })
+	rewritten := false
+	p, err := bind.With(c, func(b bind.Binder) (*plan.Plan, error) {
+		logical, err := b.Statement(statement)
+		if err != nil {
+			return nil, err
+		}
+		if found := b.Rewriting(); !c.DescribeOnly && (found.Replaced || len(found.Steps) > 0) {
+			rewritten = true
+			return logical.Plan, nil
+		}
+		return optimize(c, b, logical)
+	})
+	if err != nil || !rewritten {
+		return p, err
+	}
+	return buildRewritten(c, statement, p)
 }
 
 // BuildCopyFrom plans COPY table (columns) FROM as an Insert over an Input that has the columns in the given order, or
@@ -43,15 +58,20 @@ func build(c *bind.Context, bindStatement func(bind.Binder) (plan.Logical, error
 		if err != nil {
 			return nil, err
 		}
-		if c.DescribeOnly {
-			return logical.Plan, nil
-		}
-		// Binding may have added to c.Disabled, so the options are read only now.
-		options := opt.Options{Resolver: c.Resolver, Disabled: c.Disabled, Values: c.Values}
-		if err := opt.Optimize(logical, b, options); err != nil {
-			return nil, err
-		}
-		b.Finish(logical.Plan)
-		return logical.Plan, nil
+		return optimize(c, b, logical)
 	})
+}
+
+// optimize completes the plan of a bound statement, unless c.DescribeOnly is set.
+func optimize(c *bind.Context, b bind.Binder, logical plan.Logical) (*plan.Plan, error) {
+	if c.DescribeOnly {
+		return logical.Plan, nil
+	}
+	// Binding may have added to c.Disabled, so the options are read only now.
+	options := opt.Options{Resolver: c.Resolver, Disabled: c.Disabled, Values: c.Values}
+	if err := opt.Optimize(logical, b, options); err != nil {
+		return nil, err
+	}
+	b.Finish(logical.Plan)
+	return logical.Plan, nil
 }

@@ -180,6 +180,12 @@ func (a *alteration) refuseAlterType(ctx context.Context, column *catalog.Column
 			"cannot alter type of a column used by a function or procedure").
 			WithDetail("%s depends on column %q", env.objects.describe(ctx, routines[0]), column.Name)
 	}
+	if rules, err := env.rulesUsing(ctx, t, column.Name); err != nil {
+		return err
+	} else if len(rules) > 0 {
+		return pgerror.New(pgerror.FeatureNotSupported, "cannot alter type of a column used by a view or rule").
+			WithDetail("%s depends on column %q", rules[0].description, column.Name)
+	}
 	if policies, err := env.binder.policiesUsing(ctx, t, column.Name); err != nil {
 		return err
 	} else if len(policies) > 0 {

@@ -129,6 +129,8 @@ var actionNames = map[parser.AlterCommandKind]string{
 	parser.NoForceRowSecurity: "NO FORCE ROW SECURITY", parser.EnableTrigger: "ENABLE TRIGGER",
 	parser.DisableTrigger: "DISABLE TRIGGER", parser.EnableReplicaTrigger: "ENABLE REPLICA TRIGGER",
 	parser.EnableAlwaysTrigger: "ENABLE ALWAYS TRIGGER",
+	parser.EnableRule:          "ENABLE RULE", parser.DisableRule: "DISABLE RULE",
+	parser.EnableReplicaRule: "ENABLE REPLICA RULE", parser.EnableAlwaysRule: "ENABLE ALWAYS RULE",
 }
 
 func cannotPerform(c *parser.AlterCommand, r catalog.Relation) error {
@@ -247,6 +249,8 @@ func (a *alteration) command(ctx context.Context, c *parser.AlterCommand) error 
 		return a.setRowSecurity(c.Kind)
 	case parser.EnableTrigger, parser.DisableTrigger, parser.EnableReplicaTrigger, parser.EnableAlwaysTrigger:
 		return a.setFiring(c)
+	case parser.EnableRule, parser.DisableRule, parser.EnableReplicaRule, parser.EnableAlwaysRule:
+		return a.setRuleFiring(c)
 	case parser.AlterNothing:
 		return nil
 	case parser.SetStatistics:

@@ -130,6 +130,9 @@ func (bn *binder) printSQL(
 	ctx context.Context, d catalog.Relation, s catalog.StoredSQL, r bind.Renaming,
 ) (string, error) {
 	c := bn.storedContext(ctx)
+	if s.Rule != nil {
+		return bind.RenameInRule(c, d, s.Rule, *s.Text, r)
+	}
 	if f, ok := d.(*catalog.Function); ok && s.IsQuery {
 		statements, err := postgres.ParseStored(*s.Text)
 		if err == nil {
@@ -180,7 +183,7 @@ func (bn *binder) rewriteSQL(ctx context.Context, d catalog.Relation, r bind.Ren
 	}
 	texts := map[string]string{}
 	for _, s := range catalog.StoredSQLOf(d) {
-		if s.IsQuery && s.Over == nil && d.Head().ID == r.ColumnOf {
+		if s.IsQuery && s.Over == nil && s.Rule == nil && d.Head().ID == r.ColumnOf {
 			continue // The names of a view's columns are not part of its query.
 		}
 		if !s.IsQuery && r.Types == nil && (s.Over == nil || s.Over.ID != r.ColumnOf || r.NewColumn == "") {

@@ -165,6 +165,11 @@ func (deps *dependencies) lockNestedTypes(ctx context.Context, r catalog.Relatio
 // addDependents registers a view as a dependent of the relations that it reads. before lists the relations that its
 // previous version read.
 func (deps *dependencies) addDependents(ctx context.Context, v *catalog.View, before []catalog.ID) error {
+	for _, rule := range v.Rules { // The view remains a dependent of the relations that its rules use.
+		before = slices.DeleteFunc(slices.Clone(before), func(id catalog.ID) bool {
+			return slices.Contains(rule.DependsOn, id)
+		})
+	}
 	return deps.addDependentsOf(ctx, v.ID, v.DependsOn, before)
 }
 

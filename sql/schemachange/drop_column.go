@@ -74,6 +74,7 @@ type dependents struct {
 	generated []catalog.ColumnID
 	policies  []policyName
 	triggers  []catalog.Trigger
+	rules     []dependentRule
 }
 
 func (d *dependents) add(what, on string) {
@@ -124,6 +125,12 @@ func (a *alteration) columnDependents(ctx context.Context, column *catalog.Colum
 	for _, g := range d.triggers {
 		d.add(env.objects.describeTrigger(ctx, t, g.Name), what)
 	}
+	if d.rules, err = env.rulesUsing(ctx, t, column.Name); err != nil {
+		return d, err
+	}
+	for _, rule := range d.rules {
+		d.add(rule.description, what)
+	}
 	if d.routines, err = env.binder.routinesUsing(ctx, t, column.Name); err != nil {
 		return d, err
 	}
@@ -150,7 +157,7 @@ func (d *dependents) addViews(ctx context.Context, env *Env, views []*catalog.Vi
 			if err != nil {
 				return err
 			}
-			if o, ok := r.(*catalog.View); ok &&
+			if o, ok := r.(*catalog.View); ok && (len(o.Rules) == 0 || slices.Contains(o.DependsOn, v.ID)) &&
 				!slices.ContainsFunc(d.views, func(e *catalog.View) bool { return e.ID == o.ID }) {
 				d.add(env.objects.describe(ctx, o), env.objects.describe(ctx, v))
 				d.views = append(d.views, o)
@@ -208,6 +215,13 @@ func (a *alteration) dropDependents(ctx context.Context, d dependents) error {
 		if p.table.ID == a.table.ID {
 			a.table.RemovePolicy(p.name)
 		} else if err := env.objects.removePolicy(ctx, p); err != nil {
+			return err
+		}
+	}
+	for _, rule := range d.rules {
+		if rule.relation == a.table.ID {
+			a.table.Rules.Remove(rule.oid)
+		} else if err := env.objects.removeRule(ctx, rule.ruleID); err != nil {
 			return err
 		}
 	}

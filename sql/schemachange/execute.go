@@ -129,6 +129,14 @@ func handlerOf(statement parser.Node) handler {
 		return withTag("DROP TRIGGER", (*Env).dropTrigger, s)
 	case *parser.CommentOnTrigger:
 		return withTag("COMMENT", (*Env).commentOnTrigger, s)
+	case *parser.CreateRule:
+		return withTag("CREATE RULE", (*Env).createRule, s)
+	case *parser.RenameRule:
+		return withTag("ALTER RULE", (*Env).renameRule, s)
+	case *parser.DropRule:
+		return withTag("DROP RULE", (*Env).dropRule, s)
+	case *parser.CommentOnRule:
+		return withTag("COMMENT", (*Env).commentOnRule, s)
 	case *parser.CreatePolicy:
 		return withTag("CREATE POLICY", (*Env).createPolicy, s)
 	case *parser.AlterPolicy:

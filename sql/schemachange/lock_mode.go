@@ -49,6 +49,12 @@ func (env *Env) queue(ctx context.Context, statement parser.Node) error {
 		return in(catalog.AccessExclusive, false, s.Table)
 	case *parser.DropTrigger:
 		return in(catalog.AccessExclusive, false, s.Table)
+	case *parser.CreateRule:
+		return in(catalog.AccessExclusive, false, s.Table)
+	case *parser.RenameRule:
+		return in(catalog.AccessExclusive, false, s.Table)
+	case *parser.DropRule:
+		return in(catalog.AccessExclusive, false, s.Table)
 	case *parser.CreatePolicy:
 		return in(catalog.AccessExclusive, false, s.Table)
 	case *parser.AlterPolicy:

@@ -28,6 +28,7 @@ type removal struct {
 	defaults   []columnName
 	policies   []policyName
 	triggers   []triggerID
+	rules      []ruleID
 	// changes and indexes list the parts that must be removed from tables that are not dropped themselves, because
 	// these parts use a dropped type or sequence. changes holds, for each table, the ALTER TABLE subcommands that drop
 	// its columns, defaults and constraints.
@@ -188,6 +189,7 @@ func (r *removal) followDependent(ctx context.Context, d, o catalog.Relation, on
 		return r.follow(ctx, d)
 	}
 	r.addTriggers(ctx, d, o, on)
+	r.addRules(ctx, d, o, on)
 	t, isType := o.(*catalog.Type)
 	q, isSequence := o.(*catalog.Sequence)
 	isFunction := o.Kind() == catalog.FunctionKind
@@ -202,6 +204,10 @@ func (r *removal) followDependent(ctx context.Context, d, o catalog.Relation, on
 		}
 		if catalog.HasRowType(o) && !slices.Contains(d.DependsOn, o.Head().ID) {
 			return nil // It does not read the relation, but may use its row type.
+		}
+		if isSequence && !slices.Contains(d.DependsOn, q.ID) ||
+			isType && !usesType(&catalog.View{Query: d.Query, Columns: d.Columns}, t) {
+			return nil // Only a rule or a trigger uses it.
 		}
 		if r.orphan && !isType {
 			return r.env.orphanView(ctx, d, o.Head().ID)
@@ -358,6 +364,13 @@ func (r *removal) remove(ctx context.Context) error {
 	for _, id := range r.triggers {
 		if !r.in[id.relation] {
 			if err := env.objects.removeTrigger(ctx, id); err != nil {
+				return err
+			}
+		}
+	}
+	for _, id := range r.rules {
+		if !r.in[id.relation] {
+			if err := env.objects.removeRule(ctx, id); err != nil {
 				return err
 			}
 		}

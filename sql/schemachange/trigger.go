@@ -78,17 +78,26 @@ func (env *Env) renameTrigger(ctx context.Context, s *parser.RenameTrigger) erro
 	return env.catalog.Write(ctx, r)
 }
 
+// relationOfDroppedPart finds the relation of DROP TRIGGER or DROP RULE. It returns nil if IF EXISTS applies.
+func (env *Env) relationOfDroppedPart(
+	ctx context.Context, name parser.TableName, ifExists bool,
+) (catalog.Relation, error) {
+	r, err := env.existingRelation(ctx, name)
+	switch code := pgerror.Code(err); {
+	case ifExists && code == pgerror.InvalidSchemaName:
+		env.report.notice(pgerror.SuccessfulCompletion, "schema %q does not exist, skipping", name.Schema)
+		return nil, nil
+	case ifExists && code == pgerror.UndefinedTable:
+		env.report.notice(pgerror.SuccessfulCompletion, "relation %q does not exist, skipping", display(name))
+		return nil, nil
+	}
+	return r, err
+}
+
 // dropTrigger runs DROP TRIGGER.
 func (env *Env) dropTrigger(ctx context.Context, s *parser.DropTrigger) error {
-	r, err := env.existingRelation(ctx, s.Table)
-	switch code := pgerror.Code(err); {
-	case s.IfExists && code == pgerror.InvalidSchemaName:
-		env.report.notice(pgerror.SuccessfulCompletion, "schema %q does not exist, skipping", s.Table.Schema)
-		return nil
-	case s.IfExists && code == pgerror.UndefinedTable:
-		env.report.notice(pgerror.SuccessfulCompletion, "relation %q does not exist, skipping", display(s.Table))
-		return nil
-	case err != nil:
+	r, err := env.relationOfDroppedPart(ctx, s.Table, s.IfExists)
+	if err != nil || r == nil {
 		return err
 	}
 	if k := keyTriggerNamed(r, s.Name); k != nil {

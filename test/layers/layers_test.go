@@ -41,7 +41,7 @@ var allowed = map[string][]string{
 	"sql/exec": {"sql/plan", "sql/rowenc", "sql/catalog", "sql/vector", "sql/types", "sql/pgerror",
 		"sql/parser", "txn"},
 	"sql/statistics": {"sql/types"},
-	"sql/planner":    {"sql/bind", "sql/opt", "sql/plan", "sql/catalog", "sql/parser"},
+	"sql/planner":    {"sql/bind", "sql/opt", "sql/plan", "sql/catalog", "sql/parser", "sql/pgerror"},
 	"sql/planner/plannertest": {
 		"sql/planner", "sql/bind", "sql/explain", "sql/plan", "sql/catalog", "sql/statistics", "sql/parser/...",
 		"sql/types/...", "sql/pgerror",

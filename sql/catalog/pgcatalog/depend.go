@@ -136,6 +136,7 @@ func (d *dependencies) ofRelation(r catalog.Relation) error {
 	d.onSchema(self, r.SchemaOf())
 	if t := catalog.TriggerTable(r); t != nil {
 		d.ofTriggers(t)
+		d.ofRules(r)
 	}
 	if catalog.HasRowType(r) {
 		row := typeAddress(catalog.RowTypeID(self.id))
@@ -176,7 +177,7 @@ func (d *dependencies) ofRelation(r catalog.Relation) error {
 
 // ofQuery adds the dependencies of the rule of a view or materialized view.
 func (d *dependencies) ofQuery(view catalog.ID, query string, reads []catalog.ID) error {
-	rule := address{class: pgRewriteOID, id: ruleOID(view)}
+	rule := address{class: pgRewriteOID, id: ViewRuleOID(view)}
 	d.add(rule, relationAddress(view), internalDependency)
 	for _, id := range reads {
 		d.add(rule, relationAddress(id), normalDependency)

@@ -51,6 +51,9 @@ func descriptionRows(s *systemtable.Scan) error {
 	}
 	for _, r := range all {
 		row(r.Head().ID, pgClassOID, 0, r.Head().Comment)
+		for _, rule := range catalog.RulesOf(r).All() {
+			row(rule.OID, pgRewriteOID, 0, rule.Comment)
+		}
 		for _, g := range catalog.TriggersOf(r).All() {
 			row(g.OID, pgTriggerOID, 0, g.Comment)
 			row(g.Constraint.OID, pgConstraintOID, 0, g.Constraint.Comment)

@@ -14,6 +14,7 @@
 //	cluster.go       pg_database, pg_roles, pg_settings, pg_stat_activity, ...
 //	security.go      pg_default_acl, pg_db_role_setting, pg_policy, ...
 //	triggers.go      pg_trigger
+//	rules.go         pg_rewrite, pg_rules
 //	textsearch.go    pg_ts_config, pg_ts_dict, ...
 //
 // The OID of an object is the ID of its descriptor. An object without a descriptor, such as a column default, gets an
@@ -39,7 +40,7 @@ func register() map[string]*catalog.Table {
 	definitions := map[string]systemtable.Definition{}
 	for _, group := range []map[string]systemtable.Definition{
 		relationTables, typeTables, operatorClassTables, clusterTables, statisticsTables,
-		textSearchTables, securityTables, triggerTables,
+		textSearchTables, securityTables, triggerTables, ruleTables,
 	} {
 		for name, d := range group {
 			definitions[name] = d
@@ -87,8 +88,8 @@ func defaultOID(t *catalog.Table, c *catalog.Column) catalog.ID {
 	return derivedOID('d', t.ID, int64(c.ID))
 }
 
-// ruleOID returns the OID of the rule that stands for the query of a view or materialized view.
-func ruleOID(view catalog.ID) catalog.ID { return derivedOID('r', view, 0) }
+// ViewRuleOID returns the OID of the rule that stands for the query of a view or materialized view.
+func ViewRuleOID(view catalog.ID) catalog.ID { return derivedOID('r', view, 0) }
 
 // relations returns the relations for which a catalog scan must generate rows. n is the index, in Definition.Lookups,
 // of the column that holds the relation's OID. If the query restricts that column to certain OIDs, only those relations

@@ -56,9 +56,6 @@ var relationTables = map[string]systemtable.Definition{
 			"cache_size last_value",
 		Rows: sequencesRows,
 	},
-	"pg_rewrite": {
-		Columns: "oid rulename ev_class ev_type ev_enabled is_instead", Lookups: "ev_class", Rows: rewriteRows,
-	},
 }
 
 func char(c byte) types.Datum { return types.String(string(c)) }
@@ -117,6 +114,7 @@ func appendClasses(rows []class, r catalog.Relation, counters *catalog.RowCounte
 	case *catalog.Table:
 		indexes = indexesOf(r)
 		c.kind, c.method = 'r', heapMethod
+		c.hasRules = len(r.Rules) > 0
 		if r.Query != "" {
 			c.kind, c.hasRules = 'm', true
 		}
@@ -425,7 +423,7 @@ func tablesRows(s *systemtable.Scan) error {
 	for _, r := range all {
 		if t, ok := r.(*catalog.Table); ok && t.Query == "" {
 			s.Emit(types.String(names[t.Schema]), types.String(t.Name), types.String(t.Owner),
-				types.Bool(len(indexesOf(t)) > 0), types.Bool(false),
+				types.Bool(len(indexesOf(t)) > 0), types.Bool(len(t.Rules) > 0),
 				types.Bool(hasTriggers(t)), types.Bool(t.RowSecurity))
 		}
 	}
@@ -464,21 +462,6 @@ func materializedRows(s *systemtable.Scan) error {
 			s.Emit(types.String(names[t.Schema]), types.String(t.Name), types.String(t.Owner),
 				types.Bool(len(indexesOf(t)) > 0), types.Bool(!t.Unpopulated),
 				types.String(s.Readable(t.Query)+";"))
-		}
-	}
-	return nil
-}
-
-func rewriteRows(s *systemtable.Scan) error {
-	all, err := relations(s, 0)
-	if err != nil {
-		return err
-	}
-	for _, r := range all {
-		if t, ok := r.(*catalog.Table); ok && t.Query != "" || r.Kind() == catalog.ViewKind {
-			id := r.Head().ID
-			s.Emit(systemtable.ID(ruleOID(id)), types.String("_RETURN"), systemtable.ID(id), char('1'), char('O'),
-				types.Bool(true))
 		}
 	}
 	return nil

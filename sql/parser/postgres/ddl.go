@@ -137,6 +137,8 @@ func (c *converter) ddl(n *pg.Node) parser.Node {
 		return c.grant(v.GrantStmt)
 	case *pg.Node_AlterDefaultPrivilegesStmt:
 		return c.alterDefaultPrivileges(v.AlterDefaultPrivilegesStmt)
+	case *pg.Node_RuleStmt:
+		return c.createRule(v.RuleStmt)
 	case *pg.Node_CreateTrigStmt:
 		return c.createTrigger(v.CreateTrigStmt)
 	case *pg.Node_CreatePolicyStmt:
@@ -288,6 +290,10 @@ func (c *converter) drop(s *pg.DropStmt) parser.Node {
 			Name: last(parts), Table: c.qualified(parts[:len(parts)-1], -1), IfExists: s.MissingOk,
 		}
 	}
+	if s.RemoveType == pg.ObjectType_OBJECT_RULE {
+		table, name := c.triggerName(s.Objects[0])
+		return &parser.DropRule{Name: name, Table: table, IfExists: s.MissingOk}
+	}
 	if s.RemoveType == pg.ObjectType_OBJECT_TRIGGER {
 		table, name := c.triggerName(s.Objects[0])
 		return &parser.DropTrigger{Name: name, Table: table, IfExists: s.MissingOk}
@@ -306,6 +312,10 @@ func (c *converter) drop(s *pg.DropStmt) parser.Node {
 }
 
 func (c *converter) comment(s *pg.CommentStmt) parser.Node {
+	if s.Objtype == pg.ObjectType_OBJECT_RULE {
+		table, name := c.triggerName(s.Object)
+		return &parser.CommentOnRule{Name: name, Table: table, Text: s.Comment}
+	}
 	if s.Objtype == pg.ObjectType_OBJECT_TRIGGER {
 		table, name := c.triggerName(s.Object)
 		return &parser.CommentOnTrigger{Name: name, Table: table, Text: s.Comment}

@@ -101,8 +101,9 @@ func (c *converter) alterCommand(a *pg.AlterTableCmd) parser.AlterCommand {
 	case pg.AlterTableType_AT_ResetRelOptions:
 		out.Kind, out.Options = parser.ResetStorageOptions, c.options(a.Def.GetList().GetItems())
 	default:
-		var ok bool
-		if out.Kind, ok = triggerSubcommands[a.Subtype]; !ok {
+		if kind, ok := ruleSubcommands[a.Subtype]; ok {
+			out.Kind = kind
+		} else if out.Kind, ok = triggerSubcommands[a.Subtype]; !ok {
 			out.Kind = parser.OtherAlter
 		}
 		out.What = alterName(a.Subtype)
@@ -114,6 +115,9 @@ func (c *converter) alterCommand(a *pg.AlterTableCmd) parser.AlterCommand {
 func (c *converter) rename(s *pg.RenameStmt) parser.Node {
 	if s.RenameType == pg.ObjectType_OBJECT_POLICY {
 		return &parser.AlterPolicy{Policy: c.policy(s.Subname, s.Relation, nil, nil, nil), NewName: s.Newname}
+	}
+	if s.RenameType == pg.ObjectType_OBJECT_RULE {
+		return &parser.RenameRule{Name: s.Subname, NewName: s.Newname, Table: c.tableName(s.Relation)}
 	}
 	if s.RenameType == pg.ObjectType_OBJECT_TRIGGER {
 		return &parser.RenameTrigger{Name: s.Subname, NewName: s.Newname, Table: c.tableName(s.Relation)}

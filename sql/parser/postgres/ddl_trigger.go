@@ -25,7 +25,7 @@ func (c *converter) createTrigger(s *pg.CreateTrigStmt) parser.Node {
 	return out
 }
 
-// triggerName splits the name of a trigger in DROP or COMMENT into those of its table and of the trigger itself.
+// triggerName splits the name of a trigger or rule in DROP or COMMENT into that of its table and its own.
 func (c *converter) triggerName(n *pg.Node) (parser.TableName, string) {
 	parts := names(n.GetList().GetItems())
 	if len(parts) < 2 {

@@ -1,0 +1,313 @@
+package bind
+
+import (
+	"bytes"
+	"cmp"
+	"slices"
+	"strings"
+
+	"github.com/cairndb/cairn/sql/catalog"
+	"github.com/cairndb/cairn/sql/parser"
+	"github.com/cairndb/cairn/sql/pgerror"
+	"github.com/cairndb/cairn/sql/plan"
+	"github.com/cairndb/cairn/sql/types"
+)
+
+// This file validates the condition and the actions of a rule, and prints them.
+
+// placeholderRows returns rows of the relation t for binding a rule without a statement.
+func (b *binder) placeholderRows(t *catalog.Table, owner *scope, hasOld, hasNew bool) *ruleRows {
+	node := &plan.Values{}
+	row := func(name string, exists bool) map[catalog.ColumnID]plan.Scalar {
+		if !exists {
+			return nil
+		}
+		values := map[catalog.ColumnID]plan.Scalar{}
+		for _, c := range t.VisibleColumns() {
+			id := b.newColumn(c.Name, c.Type, columnLabel{scope: owner, relation: name, column: c.Name})
+			node.Columns, values[c.ID] = append(node.Columns, id), b.Variable(id)
+		}
+		return values
+	}
+	return &ruleRows{table: t, node: node, old: row("old", hasOld), new: row("new", hasNew)}
+}
+
+// DefineRule validates the condition and the actions of s, and sets their stored forms in rule, whose Event must be
+// set. t is the rule's table, or its view as a table.
+func DefineRule(c *Context, t *catalog.Table, s *parser.CreateRule, rule *catalog.Rule) (err error) {
+	if s.Where != nil {
+		if rule.Condition, err = defineRuleStatement(c, t, s, rule.Event, nil); err != nil {
+			return err
+		}
+	}
+	returns := false
+	for _, action := range s.Actions {
+		_, notifies := action.(*parser.Listen)
+		switch {
+		case notifies && s.Where != nil:
+			return pgerror.New(pgerror.InvalidObjectDefinition,
+				"rules with WHERE conditions can only have SELECT, INSERT, UPDATE, or DELETE actions")
+		case !hasReturning(action):
+		case returns:
+			return pgerror.New(pgerror.FeatureNotSupported, "cannot have multiple RETURNING lists in a rule")
+		case s.Where != nil:
+			return pgerror.New(pgerror.FeatureNotSupported, "RETURNING lists are not supported in conditional rules")
+		case !s.Instead:
+			return pgerror.New(pgerror.FeatureNotSupported, "RETURNING lists are not supported in non-INSTEAD rules")
+		}
+		returns = returns || hasReturning(action)
+		stored, err := defineRuleStatement(c, t, s, rule.Event, withExpandedRows(t, action))
+		if err != nil {
+			return err
+		}
+		rule.Actions = append(rule.Actions, stored)
+	}
+	return nil
+}
+
+// defineRuleStatement returns the stored form of an action of s or, if action is nil, of its condition.
+func defineRuleStatement(
+	c *Context, t *catalog.Table, s *parser.CreateRule, event catalog.TriggerEvents, action parser.Node,
+) (stored catalog.RuleStatement, err error) {
+	checking := *c
+	checking.DescribeOnly, checking.NoParameters = true, true
+	stored.UsesRow, err = withBinder(&checking, func(b *binder) (bool, error) {
+		b.rules.checking = true
+		if action == nil {
+			return b.checkRuleCondition(t, event, s.Where)
+		}
+		return b.checkRuleAction(t, event, action, s.Where != nil)
+	})
+	if err != nil {
+		return stored, err
+	}
+	p := &routinePrinter{c: c, style: deparser{qualify: true, rule: &printedRule{table: t, event: event}}}
+	if p.style.rule.isCondition = action == nil; action == nil {
+		action = &parser.Select{Position: parser.NoPosition, Where: s.Where}
+	}
+	p.ruleStatement(action)
+	stored.Text = string(p.text)
+	return stored, p.err
+}
+
+// watchRows records which of the relations of a scope are referred to, and returns a function that tells by name.
+func watchRows(s *scope) (used func(name string) bool) {
+	for _, r := range s.relations {
+		new(relationUse).attach(r)
+	}
+	return func(name string) bool {
+		return slices.ContainsFunc(s.relations, func(r *relation) bool { return r.name == name && r.use.need != 0 })
+	}
+}
+
+func (b *binder) checkRuleCondition(
+	t *catalog.Table, event catalog.TriggerEvents, where parser.Expression,
+) (usesRow bool, _ error) {
+	s := b.placeholderRows(t, nil, event != catalog.OnInsert, event != catalog.OnDelete).scope(true)
+	for _, r := range s.relations {
+		for _, c := range r.columns {
+			b.label(c.value.(*plan.Variable).ID).scope = s
+		}
+	}
+	used := watchRows(s)
+	_, err := b.boolean(s, where, "WHERE")
+	return used("old") || used("new"), err
+}
+
+func (b *binder) checkRuleAction(
+	t *catalog.Table, event catalog.TriggerEvents, action parser.Node, conditional bool,
+) (usesRow bool, _ error) {
+	r, source := b.placeholderRows(t, nil, true, true), action
+	if insert, ok := action.(*parser.Insert); ok {
+		source = insert.Source
+	}
+	_, isSetOperation := source.(*parser.SetOperation)
+	if isSetOperation && !conditional {
+		r.node = plan.EmptyRow()
+	}
+	outer := r.scope(false)
+	used := watchRows(outer)
+	q, err := b.ruleAction(action, r, outer)
+	switch usesRow = used("old") || used("new"); {
+	case err != nil:
+		return false, err
+	case event == catalog.OnInsert && used("old"):
+		return false, pgerror.New(pgerror.InvalidObjectDefinition, "ON INSERT rule cannot use OLD")
+	case event == catalog.OnDelete && used("new"):
+		return false, pgerror.New(pgerror.InvalidObjectDefinition, "ON DELETE rule cannot use NEW")
+	case isSetOperation && usesRow:
+		return false, pgerror.New(pgerror.InvalidColumnReference,
+			"UNION/INTERSECT/EXCEPT member statement cannot refer to other relations of same query level")
+	case hasReturning(action):
+		return usesRow, b.checkRuleReturning(t, q)
+	}
+	return usesRow, nil
+}
+
+// checkRuleReturning returns error 42P17 unless an action returns a row of the rule's relation.
+func (b *binder) checkRuleReturning(t *catalog.Table, q *query) error {
+	columns := t.VisibleColumns()
+	for i, k := range q.columns {
+		if i >= len(columns) {
+			return pgerror.New(pgerror.InvalidObjectDefinition, "RETURNING list has too many entries")
+		}
+		got, want, difference := b.TypeOf(k.id), columns[i].Type, "size"
+		if got.DeclaredOID() != want.DeclaredOID() {
+			got, want, difference = got.WithTypmod(-1), want.WithTypmod(-1), "type"
+		} else if got.Typmod == want.Typmod || got.Typmod == -1 || want.Typmod == -1 {
+			continue
+		}
+		return pgerror.Newf(pgerror.InvalidObjectDefinition,
+			"RETURNING list's entry %d has different %s from column %q", i+1, difference, columns[i].Name).
+			WithDetail("RETURNING list entry has type %s, but column has type %s.", got.String(), want.String())
+	}
+	if len(q.columns) < len(columns) {
+		return pgerror.New(pgerror.InvalidObjectDefinition, "RETURNING list has too few entries")
+	}
+	return nil
+}
+
+// printedRule tells a deparser that it prints a part of a rule.
+type printedRule struct {
+	table       *catalog.Table
+	event       catalog.TriggerEvents
+	isCondition bool
+	// rows are the relations old and new of the query that is being printed.
+	rows []*relation
+}
+
+// enterRule makes the relations old and new visible to the traced query level s.
+func (b *binder) enterRule(s *scope, rule *printedRule, to Renaming) {
+	hasOld, hasNew := rule.event != catalog.OnInsert, rule.event != catalog.OnDelete
+	s.parent = b.placeholderRows(rule.table, s, hasOld, hasNew).scope(rule.isCondition)
+	rule.rows = s.parent.relations
+	for _, r := range rule.rows {
+		for _, c := range r.columns {
+			id := c.value.(*plan.Variable).ID
+			if b.trace.owners[id] = r; to.ColumnOf == rule.table.ID && to.Column == c.name && to.NewColumn != "" {
+				b.label(id).column = to.NewColumn
+			}
+		}
+	}
+}
+
+// usesColumn reports whether the query that d has printed refers to a column of old or new.
+func (rule *printedRule) usesColumn(d *deparser, column string) bool {
+	return slices.ContainsFunc(rule.rows, func(r *relation) bool {
+		v, n := r.column(column)
+		return n > 0 && d.printed.Has(v.(*plan.Variable).ID)
+	})
+}
+
+// ruleStatement prints an action of a rule, or the query that stands for its condition.
+func (p *routinePrinter) ruleStatement(statement parser.Node) {
+	s, ok := statement.(*parser.Listen)
+	if !ok {
+		p.statement(statement)
+		return
+	}
+	p.text = append(bytes.TrimRight(p.text, " "), "\n NOTIFY "+types.QuoteIdentifier(s.Channel)...)
+	if s.Payload != "" {
+		p.text = append(p.text, ", '"+strings.ReplaceAll(s.Payload, "'", "''")+"'"...)
+	}
+}
+
+// withExpandedRows returns an action in whose VALUES list old.* and new.* are replaced by the columns of t.
+func withExpandedRows(t *catalog.Table, action parser.Node) parser.Node {
+	switch s := action.(type) {
+	case *parser.Insert:
+		insert := *s
+		insert.Source, _ = withExpandedRows(t, s.Source).(parser.Query)
+		return &insert
+	case *parser.Values:
+		values := *s
+		values.Rows = nil
+		for _, row := range s.Rows {
+			values.Rows = append(values.Rows, expandRuleRows(t, row))
+		}
+		return &values
+	}
+	return action
+}
+
+// expandRuleRows replaces old.* and new.* in a row of VALUES by the columns of t.
+func expandRuleRows(t *catalog.Table, row []parser.Expression) (expanded []parser.Expression) {
+	for _, e := range row {
+		star, ok := e.(*parser.ColumnReference)
+		if !ok || !star.Star || len(star.Names) != 1 || !slices.Contains(ruleRowNames, star.Names[0]) {
+			expanded = append(expanded, e)
+			continue
+		}
+		for _, c := range t.VisibleColumns() {
+			expanded = append(expanded,
+				&parser.ColumnReference{Position: star.Position, Names: []string{star.Names[0], c.Name}})
+		}
+	}
+	return expanded
+}
+
+// printStored prints one of the Texts of the printer's rule.
+func (p *routinePrinter) printStored(rule *catalog.Rule, text string) {
+	statements, err := p.c.StoredGrammar.Parse(text)
+	if p.err = cmp.Or(p.err, err); p.err == nil {
+		p.style.rule.isCondition = text == rule.Condition.Text
+		p.ruleStatement(statements[0].AST)
+	}
+}
+
+func newRulePrinter(c *Context, r catalog.Relation, rule *catalog.Rule, style deparser) *routinePrinter {
+	style.rule = &printedRule{table: catalog.TriggerTable(r), event: rule.Event}
+	return &routinePrinter{c: c, style: style}
+}
+
+// RenameInRule returns text, which is one of the Texts of a rule of r, with a renaming applied.
+func RenameInRule(c *Context, r catalog.Relation, rule *catalog.Rule, text string, to Renaming) (string, error) {
+	p := newRulePrinter(c, r, rule, deparser{qualify: true, renaming: to})
+	p.printStored(rule, text)
+	return string(p.text), p.err
+}
+
+// RuleUsesColumn reports whether a rule of r refers to a column of a relation.
+func RuleUsesColumn(c *Context, r catalog.Relation, rule *catalog.Rule, of catalog.ID, column string) (bool, error) {
+	uses := false
+	p := newRulePrinter(c, r, rule, deparser{})
+	p.printed = func(d *deparser) {
+		uses = uses || d.usesColumn(of, column) || r.Head().ID == of && d.rule.usesColumn(d, column)
+	}
+	p.assigned = func(r catalog.Relation, name string) { uses = uses || r.Head().ID == of && name == column }
+	for _, text := range rule.Texts() {
+		p.printStored(rule, *text)
+	}
+	return uses, p.err
+}
+
+// DeparseRule prints the part of CREATE RULE that follows the name of the relation r, as pg_get_ruledef does.
+func DeparseRule(c *Context, r catalog.Relation, rule *catalog.Rule, pretty bool) (string, error) {
+	p := newRulePrinter(c, r, rule, deparser{session: c, pretty: pretty})
+	if rule.Condition.Text != "" {
+		statements, err := c.StoredGrammar.Parse(rule.Condition.Text)
+		if err != nil {
+			return "", err
+		}
+		query := statements[0].AST.(*parser.Select)
+		p.text, p.style.rule.isCondition = []byte("\n   WHERE "), true
+		p.part(query, indentClause, func(q *queryPrinter) { q.expression(q.trace.selects[query].where, false) })
+	}
+	if p.text = append(p.text, " DO "...); rule.Instead {
+		p.text = append(p.text, "INSTEAD "...)
+	}
+	switch len(rule.Actions) {
+	case 0:
+		p.text = append(p.text, "NOTHING"...)
+	case 1:
+		p.printStored(rule, rule.Actions[0].Text)
+	default:
+		p.text = append(p.text, '(')
+		for _, action := range rule.Actions {
+			p.printStored(rule, action.Text)
+			p.text = append(p.text, ";\n"...)
+		}
+		p.text = append(p.text, ')')
+	}
+	return string(p.text) + ";", p.err
+}

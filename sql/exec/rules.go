@@ -1,0 +1,100 @@
+package exec
+
+import (
+	"cmp"
+	"context"
+
+	"github.com/cairndb/cairn/sql/catalog"
+	"github.com/cairndb/cairn/sql/types"
+	"github.com/cairndb/cairn/sql/vector"
+)
+
+// runRewritten runs the statements into which rules have turned a statement. Each sees the changes of the earlier ones,
+// and checks its constraints and fires its triggers before the next one starts.
+func (q *Query) runRewritten(ctx context.Context) error {
+	p := q.prepared
+	if len(p.positions) > 0 {
+		q.buffered = newSpool(p.rt, p.types)
+	}
+	for i, step := range p.steps {
+		env := *p.rt.env
+		if i > 0 {
+			env.Txn.Step()
+			env.View = nil
+		}
+		running, err := step.Start(ctx, &env)
+		if err != nil {
+			return err
+		}
+		err = q.readStep(ctx, running, i == p.plan.Rewritten.Returning)
+		if err := cmp.Or(err, running.Close()); err != nil {
+			return err
+		}
+		if i == p.plan.Rewritten.Counted {
+			p.rt.affected = running.RowsAffected()
+		}
+	}
+	return nil
+}
+
+// readStep runs one statement to its end. If keep is set, its rows become the result of q.
+func (q *Query) readStep(ctx context.Context, step *Query, keep bool) error {
+	step.Expect(0)
+	if err := step.Open(ctx); err != nil {
+		return err
+	}
+	var picked []*vector.Vector
+	for {
+		b, err := step.Next(ctx)
+		if err != nil || b == nil {
+			return err
+		}
+		if keep {
+			picked = pick(picked, b, step.Columns)
+			if err := q.buffered.add(picked, rowsOf(b)); err != nil {
+				return err
+			}
+		}
+	}
+}
+
+// prepareRewritten compiles the statements of a plan that has Rewritten set.
+func (p *Prepared) prepareRewritten() error {
+	p.writes = true
+	for _, step := range p.plan.Rewritten.Steps {
+		prepared, err := Prepare(step)
+		if err != nil {
+			return err
+		}
+		p.steps = append(p.steps, prepared)
+	}
+	return nil
+}
+
+// ReferentialAction is the action of a foreign key for one key, on a table that has rules for it.
+type ReferentialAction struct {
+	Referencing, Referenced *catalog.Table
+	ForeignKey              *catalog.ForeignKey
+	Action                  catalog.Action
+	// Key has the old values of the referenced columns, and Replacement has the new ones. It is nil for a deleted row.
+	Key, Replacement []types.Datum
+}
+
+// propagateThroughRules runs an action as one statement for each key, so that the table's rules apply to it.
+func (k *keyChecks) propagateThroughRules(ctx context.Context, l *keyList, m *KeyMapper, action catalog.Action) error {
+	rt := k.rt
+	defer rt.asOwner(m.referencing)()
+	rt.env.Types.TriggerDepth++
+	defer func() { rt.env.Types.TriggerDepth-- }()
+	for i, key := range l.keys {
+		err := rt.env.RunReferentialAction(ctx, &ReferentialAction{
+			Referencing: m.referencing, Referenced: l.table, ForeignKey: l.fk, Action: action, Key: key,
+			Replacement: l.replacements[i],
+		})
+		if err != nil {
+			return err
+		}
+	}
+	rt.step()
+	return nil
+}

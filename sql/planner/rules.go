@@ -1,0 +1,114 @@
+package planner
+
+import (
+	"slices"
+
+	"github.com/cairndb/cairn/sql/bind"
+	"github.com/cairndb/cairn/sql/parser"
+	"github.com/cairndb/cairn/sql/pgerror"
+	"github.com/cairndb/cairn/sql/plan"
+)
+
+// rewriter plans the statements into which rules turn one statement. See sql/bind/rule.go.
+type rewriter struct {
+	c         bind.Context
+	statement parser.Node
+	// whole collects the plans as its Steps.
+	whole *plan.Plan
+	// queries counts the steps other than NOTIFY.
+	queries int
+	// original is true if the statement itself is among the steps.
+	original bool
+}
+
+// buildRewritten plans a statement to which rules apply. described is the result of binding the statement alone.
+func buildRewritten(c *bind.Context, statement parser.Node, described *plan.Plan) (*plan.Plan, error) {
+	r := &rewriter{c: *c, statement: statement, whole: &plan.Plan{
+		Root: &plan.Values{}, Tag: described.Tag, Strict: described.Strict, Epoch: c.Resolver.Epoch(),
+		Rewritten: &plan.Rewritten{Counted: -1, Returning: -1},
+	}}
+	if len(c.AutoParameters) > 0 {
+		// The steps would not agree on the parameters, because each uses different parts of the statement.
+		r.c.AutoParameters, r.whole.DependsOnLiterals = nil, true
+	} else {
+		r.c.ParameterTypes, r.whole.Parameters = described.Parameters, described.Parameters
+	}
+	if err := r.expand(nil); err != nil {
+		return nil, err
+	}
+	if r.queries > 1 && bind.HasWith(statement) {
+		return nil, pgerror.New(pgerror.FeatureNotSupported,
+			"WITH cannot be used in a query that is rewritten by rules into multiple queries")
+	}
+	return r.whole, nil
+}
+
+// expand plans the statement at the end of a path, and the actions of the rules that apply to it.
+func (r *rewriter) expand(path []bind.RuleStep) error {
+	c := r.c
+	c.RulePath = path
+	var found bind.Rewriting
+	own, err := bind.With(&c, func(b bind.Binder) (*plan.Plan, error) {
+		logical, err := b.Statement(r.statement)
+		if err != nil {
+			return nil, err
+		}
+		if found = b.Rewriting(); found.Replaced {
+			logical.Plan.Root = &plan.Values{}
+			b.Finish(logical.Plan)
+			return logical.Plan, nil
+		}
+		return optimize(&c, b, logical)
+	})
+	if err != nil {
+		return err
+	}
+	r.dependOn(own)
+	if !found.Replaced && found.Tag == plan.TagInsert {
+		r.add(own, path, found)
+	}
+	for _, step := range found.Steps {
+		if err := r.expand(append(slices.Clip(path), step)); err != nil {
+			return err
+		}
+	}
+	if !found.Replaced && found.Tag != plan.TagInsert {
+		r.add(own, path, found)
+	}
+	return nil
+}
+
+// dependOn gives the whole plan the properties and dependencies of one of its statements.
+func (r *rewriter) dependOn(p *plan.Plan) {
+	w := r.whole
+	w.Bytes += p.Bytes
+	w.Written, w.Settings = append(w.Written, p.Written...), append(w.Settings, p.Settings...)
+	w.Volatile = w.Volatile || p.Volatile
+	w.CallsRoutines = w.CallsRoutines || p.CallsRoutines
+	w.CallsVolatileRoutines = w.CallsVolatileRoutines || p.CallsVolatileRoutines
+	w.ParameterSensitive = w.ParameterSensitive || p.ParameterSensitive
+	if p.Epoch != w.Epoch {
+		w.Epoch = 0
+	}
+}
+
+// add appends a step. The row count is that of the original statement or else of the last action of an INSTEAD rule
+// that is the same kind of statement; see "Rules and Command Status" in the PostgreSQL manual.
+func (r *rewriter) add(p *plan.Plan, path []bind.RuleStep, found bind.Rewriting) {
+	w, steps := r.whole, r.whole.Rewritten
+	if len(path) == 0 || !r.original && found.Tag == w.Tag && path[len(path)-1].Instead() {
+		steps.Counted, r.original = len(steps.Steps), len(path) == 0
+	}
+	if len(p.Columns) > 0 {
+		steps.Returning, w.Columns, w.Metadata = len(steps.Steps), p.Columns, p.Metadata
+		result := &plan.Values{}
+		for _, c := range p.Columns {
+			result.Columns = append(result.Columns, c.ID)
+		}
+		w.Root = result
+	}
+	if !found.Notifies {
+		r.queries++
+	}
+	p.Tag, steps.Steps = found.Tag, append(steps.Steps, p)
+}

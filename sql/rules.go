@@ -1,0 +1,57 @@
+package sql
+
+import (
+	"context"
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/cairndb/cairn/sql/catalog"
+	"github.com/cairndb/cairn/sql/exec"
+	"github.com/cairndb/cairn/sql/parser/postgres"
+	"github.com/cairndb/cairn/sql/types"
+)
+
+// runReferentialAction runs the action of a foreign key as a DELETE or UPDATE statement, to which rules apply.
+func (s *Session) runReferentialAction(ctx context.Context, a *exec.ReferentialAction) error {
+	schema, err := s.tx.catalog.SchemaByID(ctx, a.Referencing.Schema)
+	if err != nil {
+		return err
+	}
+	var conditions, assignments []string
+	var declared []*types.T
+	width := len(a.ForeignKey.Columns)
+	for i, id := range a.ForeignKey.Columns {
+		name := types.QuoteIdentifier(a.Referencing.Column(id).Name)
+		declared = append(declared, a.Referenced.Column(a.ForeignKey.ReferencedColumns[i]).Type)
+		conditions = append(conditions, fmt.Sprintf("$%d = %s", i+1, name))
+		switch {
+		case a.Action == catalog.Cascade:
+			assignments = append(assignments, fmt.Sprintf("%s = $%d", name, width+i+1))
+		case a.Action == catalog.SetNull:
+			assignments = append(assignments, name+" = NULL")
+		default:
+			assignments = append(assignments, name+" = DEFAULT")
+		}
+	}
+	table := types.QuoteIdentifier(schema.Name) + "." + types.QuoteIdentifier(a.Referencing.Name)
+	text, values := "UPDATE "+table+" SET "+strings.Join(assignments, ", "), a.Key
+	if a.Action == catalog.Cascade && a.Replacement == nil {
+		text = "DELETE FROM " + table
+	} else if a.Action == catalog.Cascade {
+		declared, values = slices.Concat(declared, declared), slices.Concat(a.Key, a.Replacement)
+	}
+	statements, err := postgres.ParseStored(text + " WHERE " + strings.Join(conditions, " AND "))
+	if err != nil {
+		return err
+	}
+	if err := s.calls.grow(4 * statementStackBytes); err != nil {
+		return err
+	}
+	defer s.calls.shrink(4 * statementStackBytes)
+	c, err := s.buildPlan(ctx, statements[0].AST, "", declared, values)
+	if err == nil {
+		_, _, err = s.collect(ctx, c.plan, values)
+	}
+	return err
+}

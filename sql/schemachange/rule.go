@@ -1,0 +1,307 @@
+package schemachange
+
+import (
+	"context"
+	"slices"
+	"strings"
+
+	"github.com/cairndb/cairn/kv/version"
+	"github.com/cairndb/cairn/sql/bind"
+	"github.com/cairndb/cairn/sql/catalog"
+	"github.com/cairndb/cairn/sql/parser"
+	"github.com/cairndb/cairn/sql/parser/postgres"
+	"github.com/cairndb/cairn/sql/pgerror"
+)
+
+var ruleEvents = map[string]catalog.TriggerEvents{
+	"INSERT": catalog.OnInsert, "UPDATE": catalog.OnUpdate, "DELETE": catalog.OnDelete,
+}
+
+func duplicateRule(r catalog.Relation, name string) error {
+	return pgerror.Newf(pgerror.DuplicateObject, "rule %q for relation %q already exists", name, r.Head().Name)
+}
+
+func undefinedRule(r catalog.Relation, name string) error {
+	return pgerror.Newf(pgerror.UndefinedObject, "rule %q for relation %q does not exist", name, r.Head().Name)
+}
+
+// isViewRule reports whether name is that of the rule that stands for the query of r.
+func isViewRule(r catalog.Relation, name string) bool {
+	return name == catalog.ViewRuleName && asView(r) != nil
+}
+
+// lockForRules finds and locks the relation of CREATE RULE or ALTER RULE, and returns a clone.
+func (env *Env) lockForRules(ctx context.Context, name parser.TableName) (catalog.Relation, error) {
+	r, err := env.findRelation(ctx, name, false)
+	if err != nil {
+		return nil, err
+	}
+	switch kindOf(r) {
+	case parser.ObjectMaterializedView:
+		return nil, pgerror.New(pgerror.FeatureNotSupported, "rules on materialized views are not supported")
+	case parser.ObjectSequence:
+		return nil, pgerror.Newf(pgerror.WrongObjectType, "relation %q cannot have rules", r.Head().Name).
+			WithDetail("This operation is not supported for sequences.")
+	}
+	return env.objects.lockForTriggers(ctx, catalog.AccessExclusive, r)
+}
+
+// createRule runs CREATE RULE.
+func (env *Env) createRule(ctx context.Context, s *parser.CreateRule) error {
+	if !env.tx.db.Version().Active(version.Routines) {
+		return pgerror.Unsupported("a rule before all nodes are upgraded")
+	}
+	r, err := env.lockForRules(ctx, s.Table)
+	if err != nil {
+		return err
+	}
+	if s.Event == "SELECT" {
+		return env.replaceViewRule(ctx, r, s)
+	}
+	rule := catalog.Rule{Name: s.Name, Event: ruleEvents[s.Event], Instead: s.Instead}
+	if err := bind.DefineRule(env.binder.planContext(ctx), catalog.TriggerTable(r), s, &rule); err != nil {
+		return err
+	}
+	rules := catalog.RulesOf(r)
+	switch old := rules.Named(s.Name); {
+	case s.Name == catalog.ViewRuleName:
+		return pgerror.Newf(pgerror.InvalidObjectDefinition, "non-view rule for %q must not be named %q",
+			r.Head().Name, s.Name)
+	case old != nil && !s.Replace:
+		return duplicateRule(r, s.Name)
+	case old != nil:
+		rule.OID, rule.Firing, rule.Comment = old.OID, old.Firing, old.Comment
+	default:
+		if rule.OID, err = env.catalog.NewID(ctx); err != nil {
+			return err
+		}
+	}
+	if err := env.findRuleDependencies(ctx, r, &rule); err != nil {
+		return err
+	}
+	rules.Put(rule)
+	if err := env.catalog.Write(ctx, r); err != nil {
+		return err
+	}
+	if err := env.deps.addDependentsOf(ctx, r.Head().ID, rule.DependsOn, nil); err != nil {
+		return err
+	}
+	return env.deps.registerUses(ctx, r)
+}
+
+// findRuleDependencies sets DependsOn for a new rule of r, and checks that its stored form can be read back.
+func (env *Env) findRuleDependencies(ctx context.Context, r catalog.Relation, rule *catalog.Rule) error {
+	for _, text := range rule.Texts() {
+		if _, err := bind.RenameInRule(env.binder.storedContext(ctx), r, rule, *text, bind.Renaming{}); err != nil {
+			if !strings.HasPrefix(pgerror.Code(err), "42") {
+				return err
+			}
+			return pgerror.Unsupported("this statement in a rule").
+				WithDetail("The stored form of the statement could not be read back: %v.", err)
+		}
+		statements, err := postgres.ParseStored(*text)
+		if err != nil {
+			return err
+		}
+		ids, err := env.deps.relationsOf(ctx, statements[0].AST)
+		if err != nil {
+			return err
+		}
+		named, _ := catalog.RelationsIn(*text)
+		for _, id := range append(ids, named...) {
+			d, err := env.catalog.RelationByID(ctx, id)
+			if err != nil {
+				return err
+			}
+			if d != nil && id != r.Head().ID && !slices.Contains(rule.DependsOn, id) {
+				rule.DependsOn = append(rule.DependsOn, id)
+			}
+		}
+	}
+	return nil
+}
+
+// replaceViewRule runs CREATE RULE … ON SELECT, which can only replace the query of a view.
+func (env *Env) replaceViewRule(ctx context.Context, r catalog.Relation, s *parser.CreateRule) error {
+	if len(s.Actions) == 0 {
+		return pgerror.New(pgerror.FeatureNotSupported, "INSTEAD NOTHING rules on SELECT are not implemented").
+			WithHint("Use views instead.")
+	}
+	query, isQuery := s.Actions[0].(parser.Query)
+	v, isView := r.(*catalog.View)
+	switch {
+	case len(s.Actions) > 1:
+		return pgerror.New(pgerror.FeatureNotSupported, "multiple actions for rules on SELECT are not implemented")
+	case !s.Instead || !isQuery:
+		return pgerror.New(pgerror.FeatureNotSupported, "rules on SELECT must have action INSTEAD SELECT")
+	case s.Where != nil:
+		return pgerror.New(pgerror.FeatureNotSupported, "event qualifications are not implemented for rules on SELECT")
+	case isView && !s.Replace:
+		return pgerror.Newf(pgerror.ObjectNotInPrerequisiteState, "%q is already a view", v.Name)
+	case s.Name != catalog.ViewRuleName:
+		return pgerror.Newf(pgerror.InvalidObjectDefinition, "view rule for %q must be named %q", r.Head().Name,
+			catalog.ViewRuleName)
+	case !isView:
+		return pgerror.Unsupported("converting a table to a view").WithHint("Use CREATE VIEW.")
+	}
+	described, err := env.binder.describeQuery(ctx, query)
+	switch {
+	case err != nil:
+		return err
+	case len(described.Columns) > len(v.Columns):
+		return pgerror.New(pgerror.InvalidObjectDefinition, "SELECT rule's target list has too many entries")
+	case len(described.Columns) < len(v.Columns):
+		return pgerror.New(pgerror.InvalidObjectDefinition, "SELECT rule's target list has too few entries")
+	}
+	view := &parser.CreateView{Name: s.Table, Query: query, Replace: true, Check: v.Check}
+	view.Name.Schema = env.objects.schemaName(v.Schema)
+	for _, setting := range v.Parameters {
+		name, value, _ := strings.Cut(setting, "=")
+		view.Options = append(view.Options, parser.Option{Name: name, Value: value, HasValue: true})
+	}
+	return env.createView(ctx, view)
+}
+
+// renameRule runs ALTER RULE … RENAME TO.
+func (env *Env) renameRule(ctx context.Context, s *parser.RenameRule) error {
+	r, err := env.lockForRules(ctx, s.Table)
+	if err != nil {
+		return err
+	}
+	rules := catalog.RulesOf(r)
+	rule := rules.Named(s.Name)
+	switch {
+	case rule == nil && !isViewRule(r, s.Name):
+		return undefinedRule(r, s.Name)
+	case rules.Named(s.NewName) != nil || isViewRule(r, s.NewName):
+		return duplicateRule(r, s.NewName)
+	case rule == nil:
+		return pgerror.New(pgerror.InvalidObjectDefinition, "renaming an ON SELECT rule is not allowed")
+	}
+	rule.Name = s.NewName
+	rules.Put(*rule)
+	return env.catalog.Write(ctx, r)
+}
+
+// dropRule runs DROP RULE.
+func (env *Env) dropRule(ctx context.Context, s *parser.DropRule) error {
+	r, err := env.relationOfDroppedPart(ctx, s.Table, s.IfExists)
+	if err != nil || r == nil {
+		return err
+	}
+	rule := catalog.RulesOf(r).All().Named(s.Name)
+	switch {
+	case isViewRule(r, s.Name):
+		return requiredBy(env.objects.describeRule(ctx, r, s.Name), env.objects.describe(ctx, r))
+	case rule == nil && s.IfExists:
+		env.report.notice(pgerror.SuccessfulCompletion, "rule %q for relation %q does not exist, skipping", s.Name,
+			display(s.Table))
+		return nil
+	case rule == nil:
+		return undefinedRule(r, s.Name)
+	}
+	if err := env.requireTriggerOwner(r); err != nil {
+		return err
+	}
+	return env.objects.removeRule(ctx, ruleID{r.Head().ID, rule.OID})
+}
+
+// commentOnRule runs COMMENT ON RULE.
+func (env *Env) commentOnRule(ctx context.Context, s *parser.CommentOnRule) error {
+	r, err := env.existingRelation(ctx, s.Table)
+	switch {
+	case err != nil:
+		return err
+	case isViewRule(r, s.Name):
+		return pgerror.Unsupported("a comment on the rule of a view")
+	case catalog.RulesOf(r).All().Named(s.Name) == nil:
+		return undefinedRule(r, s.Name)
+	}
+	if err := env.requireTriggerOwner(r); err != nil {
+		return err
+	}
+	return env.objects.amend(ctx, r, func(d catalog.Descriptor) error {
+		rule := catalog.RulesOf(d).Named(s.Name)
+		if rule == nil {
+			return undefinedRule(r, s.Name)
+		}
+		rule.Comment = s.Text
+		return nil
+	})
+}
+
+// ruleFirings maps the subcommands of ALTER TABLE that enable and disable rules to the states that they set.
+var ruleFirings = map[parser.AlterCommandKind]catalog.Firing{
+	parser.EnableRule: catalog.FiresOnOrigin, parser.DisableRule: catalog.FiresNever,
+	parser.EnableReplicaRule: catalog.FiresOnReplica, parser.EnableAlwaysRule: catalog.FiresAlways,
+}
+
+// setRuleFiring runs one of the subcommands in ruleFirings.
+func (a *alteration) setRuleFiring(c *parser.AlterCommand) error {
+	rule := a.table.Rules.Named(c.Name)
+	if rule == nil {
+		return undefinedRule(a.table, c.Name)
+	}
+	rule.Firing = ruleFirings[c.Kind]
+	return nil
+}
+
+// ruleID identifies a rule.
+type ruleID struct{ relation, oid catalog.ID }
+
+func (ds *descriptors) describeRule(ctx context.Context, r catalog.Relation, name string) string {
+	return "rule " + name + " on " + ds.describe(ctx, r)
+}
+
+// removeRule drops a rule, unless it or its relation has been dropped already.
+func (ds *descriptors) removeRule(ctx context.Context, id ruleID) error {
+	r, err := ds.catalog.RelationByID(ctx, id.relation)
+	if err != nil || r == nil {
+		return err
+	}
+	if r, err = ds.lockForTriggers(ctx, catalog.AccessExclusive, r); err != nil {
+		return err
+	}
+	catalog.RulesOf(r).Remove(id.oid)
+	return ds.catalog.Write(ctx, r)
+}
+
+// addRules notes the rules of the relation d that depend on the object o, which is being dropped. on describes o.
+func (r *removal) addRules(ctx context.Context, d, o catalog.Relation, on string) {
+	mentions := func(text *string) bool { return catalog.Mentions(*text, o) }
+	for _, rule := range catalog.RulesOf(d).All() {
+		id := ruleID{d.Head().ID, rule.OID}
+		uses := slices.Contains(rule.DependsOn, o.Head().ID) || slices.ContainsFunc(rule.Texts(), mentions)
+		if uses && !slices.Contains(r.rules, id) {
+			r.depends(r.env.objects.describeRule(ctx, d, rule.Name), on)
+			r.rules = append(r.rules, id)
+		}
+	}
+}
+
+// dependentRule is a rule that uses a column.
+type dependentRule struct {
+	ruleID
+	description string
+}
+
+// rulesUsing returns the rules, of t and of other relations, that use a column of t.
+func (env *Env) rulesUsing(ctx context.Context, t *catalog.Table, column string) (found []dependentRule, _ error) {
+	for _, id := range append([]catalog.ID{t.ID}, t.Dependents...) {
+		r, err := env.catalog.RelationByID(ctx, id)
+		if err != nil {
+			return nil, err
+		}
+		for _, rule := range catalog.RulesOf(r).All() {
+			if id == t.ID && t.Rules.Named(rule.Name) == nil || id != t.ID && !slices.Contains(rule.DependsOn, t.ID) {
+				continue
+			}
+			if uses, err := bind.RuleUsesColumn(env.binder.storedContext(ctx), r, &rule, t.ID, column); err != nil {
+				return nil, err
+			} else if uses {
+				found = append(found, dependentRule{ruleID{id, rule.OID}, env.objects.describeRule(ctx, r, rule.Name)})
+			}
+		}
+	}
+	return found, nil
+}
