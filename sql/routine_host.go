@@ -51,6 +51,10 @@ func (h routineHost) ResolveType(ctx context.Context, name *parser.TypeName) (*t
 	return h.s.resolveType(ctx, name)
 }
 
+func (h routineHost) Collate(ctx context.Context, t *types.T, names []string) (*types.T, error) {
+	return catalog.Collate(ctx, h.s.tx.catalog, t, names)
+}
+
 func (h routineHost) RowType(ctx context.Context, names []string) (*types.T, error) {
 	name := catalog.Name{Object: names[len(names)-1]}
 	if len(names) > 1 {

@@ -110,8 +110,10 @@ func (b *binder) aggregateParts(s *scope, name string, e *parser.Call, agg *aggr
 	discarded := len(b.foldedAwayOperands)
 	defer func() { s.insideAggregate, b.foldedAwayOperands = outer, b.foldedAwayOperands[:discarded] }()
 	if e.Star && len(e.Arguments) == 0 {
-		bound, err := types.ResolveFunction(name, nil, nil, false)
-		if err != nil {
+		_, bound, err := b.resolveCall(name, e, nil, nil)
+		if err != nil && pgerror.Code(err) != pgerror.UndefinedFunction {
+			return err
+		} else if err != nil {
 			return b.fail(e.Position, pgerror.UndefinedFunction, "function %s() does not exist", name).
 				WithHint(
 					"No function matches the given name and argument types. You might need to add explicit type casts.")
@@ -172,8 +174,11 @@ func (b *binder) aggregateArguments(s *scope, name string, e *parser.Call, agg *
 			values = append(values, k.value)
 			at = append(at, leftmost(e.OrderBy[i].Expression))
 		}
-		hypothetical := hypotheticalSet(name)
-		if hypothetical != nil {
+		hypothetical, err := b.isHypothetical(name, e)
+		if err != nil {
+			return err
+		}
+		if hypothetical {
 			if err := b.matchHypothetical(name, e, values, direct, at); err != nil {
 				return err
 			}
@@ -182,12 +187,18 @@ func (b *binder) aggregateArguments(s *scope, name string, e *parser.Call, agg *
 		if err != nil {
 			return err
 		}
-		if hypothetical != nil {
+		if hypothetical {
 			bound = accumulatingHypothetical(bound, direct, order)
 		}
 		if bound.OrderedSetArgs < 0 {
 			return b.fail(e.Position, pgerror.WrongObjectType,
 				"%s is not an ordered-set aggregate, so it cannot have WITHIN GROUP", name)
+		}
+		if bound.Routine != nil && !hypothetical && direct != bound.OrderedSetArgs {
+			return b.fail(e.Position, pgerror.UndefinedFunction, "function %s does not exist",
+				callSignature(e, values)).
+				WithHint("There is an ordered-set aggregate %s, but it requires %d direct arguments, not %d.", name,
+					bound.OrderedSetArgs, direct)
 		}
 		direct = min(direct, len(arguments))
 		agg.function, agg.direct, agg.arguments = bound, arguments[:direct], arguments[direct:]

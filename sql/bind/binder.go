@@ -13,6 +13,8 @@ import (
 
 // binder resolves the names and types of one statement.
 type binder struct {
+	// builtInCastsOnly is set while a cast in stored SQL is applied.
+	builtInCastsOnly bool
 	plan.Builder
 	// validatedOnly omits the domain constraints that are NOT VALID.
 	validatedOnly bool

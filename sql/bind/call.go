@@ -61,6 +61,11 @@ func (b *binder) anyCall(s *scope, e *parser.Call) (plan.Scalar, error) {
 	if e.Over != nil {
 		return b.window(s, name, e)
 	}
+	if is, err := b.callsUserAggregate(e); err != nil {
+		return nil, err
+	} else if is {
+		return b.aggregate(s, name, e)
+	}
 	values, at, err := b.callArguments(s, e)
 	if err != nil {
 		return nil, err
@@ -226,7 +231,11 @@ func (b *binder) resolveAmong(
 	if inUserSchema(e) {
 		written = e.Names[len(e.Names)-2] + "." + name
 	}
-	bound, err := types.ResolveAmong(functions, written, typesOfScalars(values), e.ArgumentNames, e.Variadic)
+	var casts types.UserCasts
+	if !e.BuiltIn {
+		casts = b.implicitCasts()
+	}
+	bound, err := casts.ResolveAmong(functions, written, typesOfScalars(values), e.ArgumentNames, e.Variadic)
 	if err != nil && e.Function != 0 {
 		// The type of a column has changed, so that the stored call needs another function of the same name.
 		byName, err := b.callByName(e)

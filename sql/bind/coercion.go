@@ -116,9 +116,16 @@ func (b *binder) coerce(
 	if to.OID == types.RecordOID && from.Family == types.TupleFamily {
 		return s, true, nil
 	}
+	if f := b.definedCast(from, to); f != nil && f.Cast.Context <= context {
+		result, err = b.userCast(f, s, to, context, at)
+		return result, err == nil, err
+	}
 	cast, found := types.FindCast(from, to, context)
 	if !found && b.castsThroughText && context == types.AssignmentCast {
 		return castThroughText(s, to), true, nil
+	}
+	if !found && !b.builtInCastsOnly && b.refreshed() {
+		return b.coerce(s, to, context, at)
 	}
 	if !found {
 		return nil, false, nil
@@ -315,7 +322,7 @@ func (b *binder) unify(what string, list []plan.Scalar, at []parser.Position) ([
 	for i, s := range list {
 		ts[i] = s.Type()
 	}
-	t, err := types.UnifyTypes(what, ts)
+	t, err := b.implicitCasts().UnifyTypes(what, ts)
 	if err != nil {
 		return nil, nil, b.positioned(err, b.mismatch(ts, at))
 	}
@@ -369,17 +376,27 @@ func (b *binder) asBoolean(x plan.Scalar, what string, at parser.Position) (plan
 	return r, nil
 }
 
-// operator binds a binary operator, or a prefix operator if left is nil. positions, if given, are those of the
+// operator binds a built-in binary operator, or a prefix operator if left is nil. positions, if given, are those of the
 // operands.
 func (b *binder) operator(
 	name string, left, right plan.Scalar, at parser.Position, positions ...parser.Position,
+) (*plan.Call, error) {
+	return b.operatorIn(catalog.PgCatalogSchemaName, name, left, right, at, positions...)
+}
+
+// operatorIn is like operator for one that the statement names, which may be user-defined. schema is as in
+// parser.Binary.
+func (b *binder) operatorIn(
+	schema, name string, left, right plan.Scalar, at parser.Position, positions ...parser.Position,
 ) (*plan.Call, error) {
 	var lt *types.T
 	if left != nil {
 		lt = left.Type()
 	}
-	bound, err := types.ResolveOperator(name, lt, right.Type())
-	if err != nil {
+	bound, err := b.resolveOperator(schema, name, lt, right.Type())
+	if pgerror.Code(err) == pgerror.FeatureNotSupported {
+		return nil, err // PostgreSQL finds an unsuitable collation only at execution, where it has no position.
+	} else if err != nil {
 		return nil, b.positioned(err, at)
 	}
 	arguments := []plan.Scalar{right}
@@ -391,7 +408,12 @@ func (b *binder) operator(
 		if i < len(positions) {
 			p = positions[i]
 		}
-		if arguments[i], err = b.mustCoerce(arguments[i], bound.Args[i], types.ImplicitCast, p); err != nil {
+		if bound.Routine != nil {
+			arguments[i], err = b.asParameter(arguments[i], bound.Args[i], p)
+		} else {
+			arguments[i], err = b.mustCoerce(arguments[i], bound.Args[i], types.ImplicitCast, p)
+		}
+		if err != nil {
 			return nil, err
 		}
 	}

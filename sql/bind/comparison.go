@@ -12,7 +12,7 @@ import (
 
 // compareRows compares two rows field by field. The operators = and <> consider all fields, and the ordering operators
 // consider the first field that differs.
-func (b *binder) compareRows(operator string, l, r []plan.Scalar, at parser.Position) (plan.Scalar, error) {
+func (b *binder) compareRows(schema, operator string, l, r []plan.Scalar, at parser.Position) (plan.Scalar, error) {
 	if len(l) != len(r) {
 		return nil, b.fail(at, pgerror.Syntax, "unequal number of entries in row expressions")
 	}
@@ -22,9 +22,12 @@ func (b *binder) compareRows(operator string, l, r []plan.Scalar, at parser.Posi
 	each := func(operator string) ([]plan.Scalar, error) {
 		out := make([]plan.Scalar, len(l))
 		for i := range l {
-			c, err := b.operator(operator, l[i], r[i], at)
+			c, err := b.operatorIn(schema, operator, l[i], r[i], at)
 			if err != nil {
 				return out, err
+			}
+			if c.Function.Routine != nil && b.asWritten {
+				return out, b.unsupported(at, "a row comparison with a user-defined operator in a stored expression")
 			}
 			if c.Type().OID != types.BooleanOID {
 				return out, b.fail(at, pgerror.DatatypeMismatch,
@@ -125,9 +128,12 @@ func (b *binder) distinctOf(left, right plan.Scalar, not bool, e *parser.Distinc
 	if k, ok := left.(*plan.Constant); ok && k.Value.Null && right.Type().Family != types.TupleFamily {
 		return b.fold(&plan.IsNull{Argument: right, Negated: !not}), nil
 	}
-	c, err := b.operator("=", left, right, e.Position, leftmost(e.Left), leftmost(e.Right))
+	c, err := b.operatorIn(e.Schema, "=", left, right, e.Position, leftmost(e.Left), leftmost(e.Right))
 	if err != nil {
 		return nil, err
+	}
+	if isUserOperator(c) {
+		return b.userDistinct(c, not)
 	}
 	return &plan.Distinct{Left: c.Arguments[0], Right: c.Arguments[1], Equal: c.Function, Negated: not}, nil
 }
@@ -151,9 +157,12 @@ func (b *binder) nullIfOf(value, right plan.Scalar, e *parser.NullIf) (plan.Scal
 	if err != nil {
 		return nil, err
 	}
-	c, err := b.operator("=", left, right, e.Position, leftmost(e.Left), leftmost(e.Right))
+	c, err := b.operatorIn(e.Schema, "=", left, right, e.Position, leftmost(e.Left), leftmost(e.Right))
 	if err != nil {
 		return nil, err
+	}
+	if isUserOperator(c) {
+		return b.userNullIf(c)
 	}
 	// In MySQL mode, NULLIF returns its first argument with its original type, not converted for the comparison. That
 	// needs a CASE.
@@ -194,7 +203,7 @@ func (b *binder) between(s *scope, e *parser.Between) (plan.Scalar, error) {
 		}
 		compare := func(operator string, bound plan.Scalar, at parser.Expression) (plan.Scalar, error) {
 			return b.binaryOf(operator, x, bound, &parser.Binary{
-				Position: e.Position, Left: e.Argument, Right: at, LooseCoercion: e.LooseCoercion,
+				Position: e.Position, Left: e.Argument, Right: at, LooseCoercion: e.LooseCoercion, Schema: e.Schema,
 			})
 		}
 		l, err := compare(lower, low, e.Low)
@@ -230,7 +239,9 @@ func (b *binder) like(s *scope, e *parser.Like) (plan.Scalar, error) {
 	if e.Not {
 		operator = "!" + operator
 	}
-	return b.binaryOf(operator, left, right, &parser.Binary{Position: e.Position, Left: e.Left, Right: e.Right})
+	return b.binaryOf(operator, left, right, &parser.Binary{
+		Position: e.Position, Left: e.Left, Right: e.Right, Schema: e.Schema,
+	})
 }
 
 func (b *binder) in(s *scope, e *parser.In) (plan.Scalar, error) {
@@ -303,7 +314,7 @@ func (b *binder) inValues(
 	}
 	for i, x := range items {
 		if list[i], err = b.binaryOf(operator, left, x, &parser.Binary{
-			Position: e.Position, Left: e.Left, Right: e.List[i], LooseCoercion: !alike,
+			Position: e.Position, Left: e.Left, Right: e.List[i], LooseCoercion: !alike, Schema: e.Schema,
 		}); err != nil {
 			return nil, err
 		}
@@ -317,11 +328,14 @@ func (b *binder) inValues(
 	return b.fold(&plan.Or{Arguments: list}), nil
 }
 
-// inList binds IN for items that have the common type t with the left operand. It returns nil if t has no equality
-// operator.
+// inList binds IN for items that have the common type t with the left operand. It returns nil if t has no built-in
+// equality operator.
 func (b *binder) inList(
 	left plan.Scalar, items []plan.Scalar, t *types.T, e *parser.In, at []parser.Position,
 ) (plan.Scalar, error) {
+	if b.mayBeUserOperator(e.Schema, map[bool]string{false: "=", true: "<>"}[e.Not], left.Type(), t) {
+		return nil, nil
+	}
 	equal, err := types.ResolveOperator("=", t, t)
 	if err != nil {
 		return nil, nil //nolint:nilerr // The caller falls back to ORs, which report the error.
@@ -355,7 +369,7 @@ func (b *binder) anyAll(s *scope, e *parser.AnyAll) (plan.Scalar, error) {
 		elem := left.Type()
 		if elem.OID == types.UnknownOID {
 			elem = types.Text
-		} else if bound, err := types.ResolveOperator(e.Operator, elem, types.Unknown); err == nil {
+		} else if bound, err := b.resolveOperator(e.Schema, e.Operator, elem, types.Unknown); err == nil {
 			elem = bound.Args[1]
 		}
 		t := types.ArrayTypeOf(elem.WithTypmod(-1))
@@ -371,7 +385,7 @@ func (b *binder) anyAll(s *scope, e *parser.AnyAll) (plan.Scalar, error) {
 	if at.Elem == nil {
 		return nil, b.fail(e.Position, pgerror.WrongObjectType, "op ANY/ALL (array) requires array on right side")
 	}
-	bound, err := types.ResolveOperator(e.Operator, left.Type(), at.Elem)
+	bound, err := b.resolveOperator(e.Schema, e.Operator, left.Type(), at.Elem)
 	if err != nil {
 		return nil, b.positioned(err, e.Position)
 	}
@@ -390,6 +404,9 @@ func (b *binder) anyAll(s *scope, e *parser.AnyAll) (plan.Scalar, error) {
 		if array, err = b.mustCoerce(array, t, types.ImplicitCast, leftmost(e.Array)); err != nil {
 			return nil, err
 		}
+	}
+	if bound.Routine != nil {
+		return userAnyAll(bound, left, array, e), nil
 	}
 	return &plan.AnyAll{Left: left, Array: array, Operator: bound, Written: e.Operator, All: e.All}, nil
 }

@@ -457,7 +457,7 @@ func (d *deparser) cast(x *plan.Cast, implicit bool) {
 	if x.Collate {
 		d.open()
 		d.operand(x.Input, x, implicit, true)
-		d.text(" COLLATE " + types.QuoteIdentifier(x.Cast.To.Collation.String()))
+		d.text(" COLLATE " + d.collationName(x.Cast.To.Collation))
 		d.close()
 		return
 	}

@@ -18,7 +18,7 @@ func (d *deparser) function(x *plan.Call) {
 		return
 	}
 	switch {
-	case x.Function.Routine != nil:
+	case x.Function.Routine != nil && !isOperatorCall(x):
 		d.routineCall(x)
 	case x.WrittenAsSubscript && d.jsonSubscript(x):
 	case isOperatorCall(x):
@@ -37,14 +37,7 @@ func (d *deparser) function(x *plan.Call) {
 // written order and names, and defaults are omitted.
 func (d *deparser) routineCall(x *plan.Call) {
 	f := x.Function
-	switch {
-	case d.qualify:
-		d.text(f.Name)
-	case d.session != nil:
-		d.text(catalog.ShownFunctionName(d.session.Ctx, d.session.Resolver, f.OID))
-	default:
-		d.text(types.QuoteIdentifier(f.RoutineName))
-	}
+	d.text(d.functionName(f))
 	d.text("(")
 	for position := range x.Arguments {
 		i := position
@@ -62,17 +55,9 @@ func (d *deparser) routineCall(x *plan.Call) {
 		if w := x.Syntax; w != nil && position < len(w.ArgumentNames) && w.ArgumentNames[position] != "" {
 			d.text(types.QuoteIdentifier(w.ArgumentNames[position]) + " => ")
 		}
-		d.expression(d.routineArgument(x.Arguments[i], f, i), true)
+		d.expression(d.argument(x.Arguments[i], f, i), true)
 	}
 	d.text(")")
-}
-
-// routineArgument is like argument for a user-defined function, whose parameter may itself have the domain.
-func (d *deparser) routineArgument(a plan.Scalar, f *types.Bound, i int) plan.Scalar {
-	if f.Overload.Args[i].Domain != 0 {
-		return a
-	}
-	return d.argument(a, f, i)
 }
 
 func (d *deparser) operator(x *plan.Call) {
@@ -83,6 +68,10 @@ func (d *deparser) operator(x *plan.Call) {
 		d.text(" ")
 	}
 	d.text(d.operatorName(x.Operator, x.Function) + " ")
+	if quantifier := x.Function.Quantifier; quantifier != "" {
+		d.text(quantifier + " (")
+		defer d.text(")")
+	}
 	d.operand(d.argument(x.Arguments[last], x.Function, last), x, true, false)
 	d.close()
 }
@@ -146,6 +135,9 @@ func (d *deparser) argument(a plan.Scalar, f *types.Bound, i int) plan.Scalar {
 		return a
 	}
 	declared := f.Overload.Args
+	if i < len(declared) && declared[i].Domain != 0 {
+		return a // The parameter of a user-defined function has the domain itself.
+	}
 	if d.session == nil || a.Type().Domain == 0 || i >= len(declared) || declared[i].IsPseudo() {
 		return a
 	}
@@ -162,10 +154,35 @@ func (d *deparser) extensionQualifier(f *types.Bound) string {
 }
 
 func (d *deparser) functionName(f *types.Bound) string {
+	if f.Routine != nil {
+		return d.userObjectName(f.OID, f.Name, types.QuoteIdentifier(f.RoutineName))
+	}
 	return d.extensionQualifier(f) + types.QuoteIdentifier(f.Name)
 }
 
+// userObjectName returns the name of a user-defined function, operator or collation: stored in SQL for the catalog, the
+// name under the search path in a session, and otherwise plain.
+func (d *deparser) userObjectName(oid types.OID, stored, plain string) string {
+	switch {
+	case d.qualify:
+		return stored
+	case d.session != nil:
+		return catalog.ShownFunctionName(d.session.Ctx, d.session.Resolver, oid)
+	}
+	return plain
+}
+
+func (d *deparser) collationName(c *types.Collation) string {
+	if c.IsUserDefined() {
+		return d.userObjectName(c.OID, types.StoredFunctionName(c.OID), types.QuoteIdentifier(c.Name))
+	}
+	return types.QuoteIdentifier(c.String())
+}
+
 func (d *deparser) operatorName(name string, f *types.Bound) string {
+	if f.Routine != nil {
+		return d.userObjectName(f.OID, "OPERATOR("+f.Name+"."+f.RoutineName+")", f.RoutineName)
+	}
 	if qualifier := d.extensionQualifier(f); qualifier != "" {
 		return "OPERATOR(" + qualifier + name + ")"
 	}
@@ -399,7 +416,7 @@ func isFunctionCall(s plan.Scalar) bool {
 func DeparseIndexKey(session *Context, s plan.Scalar, names func(plan.ColumnID) string, pretty bool) string {
 	collation := ""
 	if c, ok := s.(*plan.Cast); ok && c.Collate {
-		s, collation = c.Input, " COLLATE "+types.QuoteIdentifier(c.Cast.To.Collation.String())
+		s, collation = c.Input, " COLLATE "+(&deparser{session: session}).collationName(c.Cast.To.Collation)
 	}
 	text := DeparseFor(session, s, names, pretty)
 	if _, isColumn := s.(*plan.Variable); !isColumn && !IsBareCall(s) {

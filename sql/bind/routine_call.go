@@ -97,8 +97,16 @@ func (b *binder) overloadsOf(
 	if err != nil || len(defined) == 0 {
 		return builtInFunctions(e), err
 	}
+	overloads, err := b.inPathOrder(defined, len(e.Names) == 1, describe)
+	return append(overloads, builtInFunctions(e)...), err
+}
+
+// inPathOrder describes user-defined functions or operators. If their name is unqualified, it sets their PathPosition.
+func (b *binder) inPathOrder(
+	defined []*catalog.Function, unqualified bool, describe func(*catalog.Function) (*types.Overload, error),
+) (_ []*types.Overload, err error) {
 	var path []*catalog.Schema
-	if len(e.Names) == 1 {
+	if unqualified {
 		if path, err = b.c.Resolver.SearchPath(b.ctx); err != nil {
 			return nil, err
 		}
@@ -112,7 +120,7 @@ func (b *binder) overloadsOf(
 		overloads[i].PathPosition =
 			slices.IndexFunc(path, func(s *catalog.Schema) bool { return s.ID == f.Schema }) - builtIn
 	}
-	return append(overloads, builtInFunctions(e)...), nil
+	return overloads, nil
 }
 
 // routineOf returns the descriptor of the user-defined routine that a call was resolved to, and checks that the current
@@ -204,13 +212,11 @@ func (b *binder) functionArguments(
 	case f.Form == catalog.ProcedureForm:
 		return nil, b.fail(e.Position, pgerror.WrongObjectType, "%s is a procedure", callSignature(e, values)).
 			WithHint("To call a procedure, use CALL.")
-	case f.Language == catalog.LanguageInternal:
-		builtIn, err := types.InternalFunction(f.Body, bound.Args, bound.Return, f.ReturnsSet)
-		if err != nil {
-			return nil, err
-		}
-		bound.Eval, bound.Rows = builtIn.Eval, builtIn.Rows
-		bound.CalledOnNull = bound.CalledOnNull && builtIn.CalledOnNull
+	case f.Form == catalog.AggregateForm:
+		return b.userAggregate(f, bound, values, at)
+	}
+	if err := linkInternal(f, bound); err != nil {
+		return nil, err
 	}
 	return b.routineArguments(f.Inputs(), bound, values, at)
 }

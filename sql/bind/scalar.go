@@ -4,6 +4,7 @@ import (
 	"strconv"
 	"strings"
 
+	"github.com/cairndb/cairn/sql/catalog"
 	"github.com/cairndb/cairn/sql/parser"
 	"github.com/cairndb/cairn/sql/pgerror"
 	"github.com/cairndb/cairn/sql/plan"
@@ -208,10 +209,6 @@ func (b *binder) parameter(p *parser.Parameter) (plan.Scalar, error) {
 }
 
 func (b *binder) binary(s *scope, e *parser.Binary) (plan.Scalar, error) {
-	if e.Schema != "" && !types.HasOperator(e.Schema, e.Operator) {
-		return nil, b.fail(e.Position, pgerror.UndefinedFunction, "operator does not exist: %s.%s",
-			e.Schema, e.Operator)
-	}
 	if e.Left == nil {
 		right, err := b.scalar(s, e.Right)
 		if err != nil {
@@ -220,7 +217,7 @@ func (b *binder) binary(s *scope, e *parser.Binary) (plan.Scalar, error) {
 		if e.LooseCoercion {
 			return b.arithmetic(e.Operator, nil, right, e.Position)
 		}
-		call, err := b.operator(e.Operator, nil, right, e.Position, leftmost(e.Right))
+		call, err := b.operatorIn(e.Schema, e.Operator, nil, right, e.Position, leftmost(e.Right))
 		if err != nil {
 			return nil, err
 		}
@@ -254,10 +251,10 @@ func (b *binder) binaryOf(operator string, left, right plan.Scalar, e *parser.Bi
 	}
 	if l, ok := plan.RowConstructor(left); ok {
 		if r, ok := plan.RowConstructor(right); ok {
-			return b.compareRows(operator, l.Fields, r.Fields, e.Position)
+			return b.compareRows(e.Schema, operator, l.Fields, r.Fields, e.Position)
 		}
 	}
-	call, err := b.operator(operator, left, right, e.Position, leftmost(e.Left), leftmost(e.Right))
+	call, err := b.operatorIn(e.Schema, operator, left, right, e.Position, leftmost(e.Left), leftmost(e.Right))
 	if err != nil {
 		return nil, err
 	}
@@ -404,6 +401,8 @@ func (b *binder) cast(s *scope, e *parser.Cast) (plan.Scalar, error) {
 	if at == parser.NoPosition {
 		at = e.Type.Position
 	}
+	b.builtInCastsOnly = e.BuiltIn
+	defer func() { b.builtInCastsOnly = false }()
 	return b.explicitCast(x, t, at)
 }
 
@@ -442,7 +441,7 @@ func (b *binder) collate(s *scope, e *parser.Collate) (plan.Scalar, error) {
 	if x, err = b.textIfUnknown(x, leftmost(e.Argument)); err != nil {
 		return nil, err
 	}
-	t, err := x.Type().Collate(e.Names)
+	t, err := catalog.Collate(b.ctx, b.c.Resolver, x.Type(), e.Names)
 	if err != nil {
 		return nil, b.positioned(err, e.Position)
 	}
@@ -489,7 +488,14 @@ func (b *binder) caseOf(s *scope, e *parser.Case) (plan.Scalar, error) {
 		} else if condition, err = b.scalar(s, w.Condition); err == nil {
 			condition, err = b.binaryOf("=", argument, condition, &parser.Binary{
 				Position: w.Position, Left: e.Argument, Right: w.Condition, LooseCoercion: e.LooseCoercion,
+				Schema: e.Schema,
 			})
+			if err == nil && isUserOperator(condition) {
+				condition, err = b.asBoolean(condition, "CASE/WHEN", w.Position)
+				if b.asWritten {
+					err = b.unsupported(w.Position, "a simple CASE with a user-defined operator in a stored expression")
+				}
+			}
 		}
 		if err != nil {
 			return nil, err

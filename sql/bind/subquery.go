@@ -105,10 +105,10 @@ func (b *binder) compareSubquery(out *plan.Subquery, left plan.Scalar, e *parser
 	}
 	var err error
 	if isRow {
-		out.Comparison, err = b.compareRows(operator, placeholders, right, at)
+		out.Comparison, err = b.compareRows(e.Schema, operator, placeholders, right, at)
 		return err
 	}
-	c, err := b.operator(operator, placeholders[0], right[0], at)
+	c, err := b.operatorIn(e.Schema, operator, placeholders[0], right[0], at)
 	if err != nil {
 		return err
 	}

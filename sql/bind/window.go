@@ -48,12 +48,7 @@ func (b *binder) window(s *scope, name string, e *parser.Call) (plan.Scalar, err
 	defer func() { s.insideWindow = false }()
 	sets := len(s.sets)
 	var err error
-	if e.Star && len(e.Arguments) == 0 {
-		w.function, err = types.ResolveFunction(name, nil, nil, false)
-		err = b.positioned(err, e.Position)
-	} else {
-		w.arguments, w.function, err = b.bindCall(s, name, e)
-	}
+	w.arguments, w.function, err = b.bindCall(s, name, e)
 	switch {
 	case err != nil:
 		return nil, err

@@ -223,6 +223,8 @@ type StoredType struct {
 	// ElementDomain is the domain of an array's elements.
 	ElementDomain types.OID `json:"elementDomain,omitempty"`
 	Collation     string    `json:"collation,omitempty"`
+	// UserCollation takes the place of Collation, which names a built-in one.
+	UserCollation types.CollationDefinition `json:"userCollation,omitzero"`
 }
 
 // Kind returns DatabaseKind.

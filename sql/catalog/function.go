@@ -3,6 +3,7 @@ package catalog
 import (
 	"cmp"
 	"context"
+	"fmt"
 	"slices"
 	"strconv"
 	"strings"
@@ -12,7 +13,7 @@ import (
 )
 
 // Function is the descriptor of a user-defined function or procedure. Routines with different input parameters can
-// share a name.
+// share a name. It also describes an aggregate, operator, cast or collation; see definition.go.
 type Function struct {
 	Header
 	Schema     ID          `json:"schema"`
@@ -43,6 +44,13 @@ type Function struct {
 	Cost     float32 `json:"cost,omitempty"`
 	Rows     float32 `json:"rows,omitempty"`
 	Parallel byte    `json:"parallel,omitempty"`
+	// At most one of these definitions is set, according to Form.
+	Aggregate *Aggregate                 `json:"aggregate,omitempty"`
+	Operator  *Operator                  `json:"operator,omitempty"`
+	Cast      *Cast                      `json:"cast,omitempty"`
+	Collation *types.CollationDefinition `json:"collation,omitempty"`
+	// PartOf is the range or multirange type with which a constructor or cast was created, and is dropped.
+	PartOf ID `json:"partOf,omitempty"`
 }
 
 // RoutineForm distinguishes functions from procedures, like pg_proc.prokind.
@@ -52,10 +60,16 @@ type RoutineForm uint8
 const (
 	FunctionForm RoutineForm = iota
 	ProcedureForm
+	AggregateForm
+	OperatorForm
+	CastForm
+	CollationForm
 )
 
 // String returns the word for the form in messages.
-func (f RoutineForm) String() string { return [...]string{"function", "procedure"}[f] }
+func (f RoutineForm) String() string {
+	return [...]string{"function", "procedure", "aggregate", "operator", "cast", "collation"}[f]
+}
 
 // Language is the language of a routine's body.
 type Language uint8
@@ -173,6 +187,12 @@ func (f *Function) ComputesLike(other *Function) bool {
 // signature returns a string that distinguishes the function from its overloads.
 func (f *Function) signature() string {
 	var b strings.Builder
+	if !f.Form.IsRoutine() {
+		b.WriteString("\x00" + f.Form.String() + " ") // No routine's name has a zero byte.
+	}
+	if f.Form == CastForm {
+		fmt.Fprint(&b, f.Database, f.Return.OID, f.Return.Domain, f.Return.ElementDomain)
+	}
 	b.WriteString(f.Name)
 	for _, p := range f.Inputs() {
 		b.WriteString(" " + strconv.FormatUint(uint64(p.Type.OID), 10))
@@ -197,6 +217,11 @@ func (f *Function) overload(passed []Parameter) (*types.Overload, error) {
 	}
 	if f.ReturnsSet {
 		o.Kind = types.SetFunction
+	}
+	if a := f.Aggregate; a != nil {
+		if o.Kind = types.AggregateFunction; a.Kind != 'n' {
+			o.WithinGroup, o.OrderedSetArgs = true, a.Direct
+		}
 	}
 	var failed error
 	load := func(s StoredType) *types.T {
@@ -242,17 +267,8 @@ func (x *Transaction) Functions(ctx context.Context, name Name) ([]*Function, er
 		if err != nil {
 			return nil, err
 		}
-		var found []*Function
-		for _, s := range schemas {
-			if name.Schema == "" && s.IsTemporary() {
-				continue // As in PostgreSQL, a temporary function must not shadow the one that a query means.
-			}
-			for _, f := range x.functionsNamed(name.Object) {
-				if f.Schema == s.ID && !slices.ContainsFunc(found, f.HasSignatureOf) {
-					found = append(found, f)
-				}
-			}
-		}
+		named := slices.DeleteFunc(x.functionsNamed(name.Object), func(f *Function) bool { return !f.Form.IsRoutine() })
+		found := visibleIn(schemas, name, named)
 		if len(found) > 0 || name.Schema == "" && len(types.Functions(name.Object)) > 0 {
 			return found, nil
 		}
@@ -283,7 +299,7 @@ func (x *Transaction) AllFunctions(ctx context.Context) ([]*Function, error) {
 	database := x.databaseID()
 	return list(ctx, x, func(d Descriptor) (*Function, bool) {
 		f, ok := d.(*Function)
-		return f, ok && f.Database == database
+		return f, ok && f.Database == database && f.Form.IsRoutine()
 	})
 }
 

@@ -39,18 +39,24 @@ func ShownFunctionName(ctx context.Context, r Resolver, oid types.OID) string {
 		return strconv.FormatUint(uint64(oid), 10)
 	}
 	if IsFunctionVisible(ctx, r, f) {
-		return types.QuoteIdentifier(f.Name)
+		return f.quotedName()
+	}
+	if f.Form == OperatorForm {
+		return "OPERATOR(" + QualifiedFunctionName(ctx, r, f) + ")"
 	}
 	return QualifiedFunctionName(ctx, r, f)
 }
 
 // ShownSignature formats a routine as regprocedure does, for example "sales.f(integer,text)".
 func ShownSignature(ctx context.Context, r Resolver, f *Function) string {
-	name := types.QuoteIdentifier(f.Name)
+	name := f.quotedName()
 	if !IsFunctionVisible(ctx, r, f) {
 		name = QualifiedFunctionName(ctx, r, f)
 	}
 	var parameters []string
+	if f.Form == OperatorForm && len(f.Parameters) == 1 {
+		parameters = []string{"NONE"}
+	}
 	for _, p := range f.Inputs() {
 		parameters = append(parameters, f.ShownTypeName(ctx, r, p.Type))
 	}
@@ -69,22 +75,34 @@ func (f *Function) ShownTypeName(ctx context.Context, r Resolver, s StoredType) 
 func QualifiedFunctionName(ctx context.Context, r Resolver, f *Function) string {
 	switch schema, _ := r.SchemaByID(ctx, f.Schema); {
 	case schema == nil:
-		return types.QuoteIdentifier(f.Name)
+		return f.quotedName()
 	case schema.IsTemporary():
-		return "pg_temp." + types.QuoteIdentifier(f.Name)
+		return "pg_temp." + f.quotedName()
 	default:
-		return types.QuoteIdentifier(schema.Name) + "." + types.QuoteIdentifier(f.Name)
+		return types.QuoteIdentifier(schema.Name) + "." + f.quotedName()
 	}
 }
 
 // IsFunctionVisible reports whether a routine's unqualified name and its parameter types identify it under the
 // resolver's search path.
 func IsFunctionVisible(ctx context.Context, r Resolver, f *Function) bool {
-	found, _ := r.Functions(ctx, Name{Object: f.Name})
+	var found []*Function
+	builtIns := types.Functions(f.Name)
+	if f.Form.IsRoutine() {
+		found, _ = r.Functions(ctx, Name{Object: f.Name})
+	} else {
+		found, _ = r.Definitions(ctx, f.Form, Name{Object: f.Name})
+		builtIns = types.Operators(f.Name)
+	}
+	if f.Form == CollationForm {
+		if _, missing := types.CollationNamed(f.Name); missing == nil {
+			return false
+		}
+	}
 	if !slices.ContainsFunc(found, func(visible *Function) bool { return visible.ID == f.ID }) {
 		return false
 	}
-	if !slices.ContainsFunc(types.Functions(f.Name), func(builtIn *types.Overload) bool {
+	if !slices.ContainsFunc(builtIns, func(builtIn *types.Overload) bool {
 		return slices.EqualFunc(builtIn.Args, f.Inputs(), func(t *types.T, p Parameter) bool {
 			return StoredTypeOf(t) == p.Type
 		})
@@ -140,4 +158,11 @@ func ExtensionQualifier(ctx context.Context, r Resolver, object types.OID) strin
 		return ""
 	}
 	return s.Name + "."
+}
+
+func (f *Function) quotedName() string {
+	if f.Form == OperatorForm {
+		return f.Name
+	}
+	return types.QuoteIdentifier(f.Name)
 }

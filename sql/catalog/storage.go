@@ -157,7 +157,9 @@ func StoredTypeOf(t *types.T) StoredType {
 	if t.Elem != nil {
 		s.ElementDomain = t.Elem.Domain
 	}
-	if t.Collation != nil {
+	if t.Collation.IsUserDefined() {
+		s.UserCollation = t.Collation.Definition
+	} else if t.Collation != nil {
 		s.Collation = t.Collation.Name
 	}
 	return s

@@ -1,6 +1,7 @@
 package catalog
 
 import (
+	"cmp"
 	"regexp"
 	"slices"
 	"strconv"
@@ -87,9 +88,12 @@ func Mentions(text string, d Descriptor) bool {
 	return slices.Contains(FunctionsIn(text), d.Head().ID)
 }
 
-// quotedOrFunction matches a string constant, a quoted identifier, or the beginning of a call of a user-defined
-// function in stored SQL. Only the last has a submatch.
-var quotedOrFunction = regexp.MustCompile(`'[^']*'|"[^"]*"|\b` + types.StoredFunctions + `\."(\d+)"\(`)
+// quotedOrFunction matches a string constant, a quoted identifier, or a reference to a user-defined operator, function
+// or collation in stored SQL. A reference has the ID in one of two submatches.
+var quotedOrFunction = regexp.MustCompile(`'[^']*'|"[^"]*"|OPERATOR\(` + storedReference + `\.[^)]+\)|\b` +
+	storedReference)
+
+const storedReference = types.StoredFunctions + `\."(\d+)"`
 
 // replaceFunctions returns stored SQL with the name of each user-defined function replaced by the result of name.
 func replaceFunctions(text string, name func(ID) string) string {
@@ -97,11 +101,11 @@ func replaceFunctions(text string, name func(ID) string) string {
 		return text
 	}
 	return quotedOrFunction.ReplaceAllStringFunc(text, func(found string) string {
-		id, err := strconv.ParseUint(quotedOrFunction.FindStringSubmatch(found)[1], 10, 32)
+		id, err := strconv.ParseUint(cmp.Or(quotedOrFunction.FindStringSubmatch(found)[1:]...), 10, 32)
 		if err != nil {
 			return found
 		}
-		return name(ID(id)) + "("
+		return name(ID(id))
 	})
 }
 

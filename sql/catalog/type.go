@@ -19,9 +19,11 @@ const (
 	CompositeForm
 	// RowForm is the row type of a table or view. Such a descriptor is never stored; see row_type.go.
 	RowForm
+	RangeForm
+	MultirangeForm
 )
 
-// Type is the descriptor of a user-defined type: an enum, a domain, a composite type or a row type.
+// Type is the descriptor of a user-defined type: an enum, a domain, a composite, row, range or multirange type.
 type Type struct {
 	Header
 	Schema   ID       `json:"schema"`
@@ -35,7 +37,7 @@ type Type struct {
 	// Labels are the labels of an enum, in sort order.
 	Labels []types.EnumLabel `json:"labels,omitempty"`
 
-	// Base is the underlying type of a domain, which may itself be a domain.
+	// Base is the underlying type of a domain, which may itself be a domain. See also Range.
 	Base       *types.T   `json:"-"`
 	StoredBase StoredType `json:"base"`
 	NotNull    bool       `json:"notNull,omitempty"`
@@ -51,6 +53,7 @@ type Type struct {
 	// OID in pg_class.
 	Columns    []Column `json:"columns,omitempty"`
 	RelationID ID       `json:"relationID,omitempty"`
+	Range      *Range   `json:"range,omitempty"`
 }
 
 // Kind returns TypeKind.
@@ -69,7 +72,12 @@ func (t *Type) T() *types.T {
 	}
 	d := &types.T{OID: types.OID(t.ID), Name: t.Name, SQLName: t.SQLName(), Schema: t.SchemaName, Typmod: -1,
 		ArrayOID: types.OID(t.ArrayID)}
-	if t.Form == EnumForm {
+	switch t.Form {
+	case RangeForm:
+		return t.rangeType(d)
+	case MultirangeForm:
+		return t.Base.Multirange
+	case EnumForm:
 		d.Family, d.Category, d.Size, d.Enum = types.IntFamily, 'E', 4, &types.Enum{Labels: t.Labels}
 		if s := t.types; s != nil && s.lateLabel != nil {
 			d.Enum.LateLabel = func(rank int64) (string, bool) { return s.lateLabel(t.ID, rank) }
@@ -103,11 +111,12 @@ func (t *Type) Attribute(name string) *Column {
 	return nil
 }
 
-// UsesType reports whether a column has the type with the given ID, or an array of it.
+// UsesType reports whether a column has the type or collation with the given ID, or an array of it.
 func (c *Column) UsesType(id ID) bool { return usesType(c.Type, types.OID(id)) }
 
 func usesType(t *types.T, oid types.OID) bool {
-	return t != nil && (t.OID == oid || t.Domain == oid || usesType(t.Elem, oid))
+	return t != nil && (t.OID == oid || t.Domain == oid || usesType(t.Elem, oid) ||
+		t.Collation != nil && t.Collation.OID == oid)
 }
 
 // Contains reports whether the type with the given ID, or an array of it, is the base type of t or the type of one of
@@ -242,4 +251,8 @@ func ReadableSQL(ctx context.Context, r Resolver, stored string) string {
 		b.WriteByte(c)
 	}
 	return b.String()
+}
+
+func (t *Type) hasBase() bool {
+	return t.Form == DomainForm || t.Form == RangeForm || t.Form == MultirangeForm
 }

@@ -196,6 +196,10 @@ func (s *TypeSet) Load(stored StoredType) (*types.T, error) {
 		}
 		t = t.AsDomain(domain.DomainName)
 	}
+	if stored.UserCollation.OID != 0 {
+		c, err := stored.UserCollation.Collation()
+		return t.WithCollation(c, false), err
+	}
 	if stored.Collation != "" {
 		return t.Collate([]string{stored.Collation})
 	}
@@ -233,7 +237,7 @@ func storedTypesOf(d Descriptor) (stored []StoredType) {
 	}
 	switch d := d.(type) {
 	case *Type:
-		if d.Form == DomainForm {
+		if d.hasBase() {
 			stored = append(stored, d.StoredBase)
 		}
 	case *Function:
@@ -242,7 +246,14 @@ func storedTypesOf(d Descriptor) (stored []StoredType) {
 				stored = append(stored, *p.DefaultType)
 			}
 		}
-		stored = append(stored, d.Return)
+		if d.Form != CollationForm {
+			stored = append(stored, d.Return)
+		}
+		if a := d.Aggregate; a != nil {
+			if stored = append(stored, a.Plain.State); a.Moving != nil {
+				stored = append(stored, a.Moving.State)
+			}
+		}
 	}
 	return stored
 }
@@ -299,7 +310,7 @@ func (s *TypeSet) attachInPlace(d Descriptor) error {
 	case *Sequence:
 		return load(&d.Type, d.StoredType)
 	case *Type:
-		if d.Form == DomainForm {
+		if d.hasBase() {
 			return load(&d.Base, d.StoredBase)
 		}
 	}

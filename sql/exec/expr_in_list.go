@@ -41,7 +41,7 @@ func hashable(e *types.Bound, t *types.T) bool {
 
 // hashedOnly reports whether equal values of a type can have different representations, such as 1.0 and 1.00.
 func hashedOnly(t *types.T) bool {
-	return kindOf(t) == decimalKind || t.OID == oidBPChar || t.Collation == types.Insensitive
+	return kindOf(t) == decimalKind || t.OID == oidBPChar || t.Collation.IsNondeterministic()
 }
 
 func (s *valueSet) reset(t *types.T) {

@@ -76,7 +76,8 @@ var exactGroups = [][]*types.T{
 
 func newKeyConversion(from, to *types.T) (keyConversion, bool) {
 	c := keyConversion{referencing: from, referenced: to}
-	sameEquality := (from.Collation == types.Insensitive) == (to.Collation == types.Insensitive)
+	sameEquality := from.Collation == to.Collation ||
+		!from.Collation.IsNondeterministic() && !to.Collation.IsNondeterministic()
 	if from.OID == to.OID {
 		c.invertible = sameEquality
 		return c, true

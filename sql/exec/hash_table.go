@@ -77,7 +77,7 @@ func hashDatum(t *types.T, d types.Datum, scratch []byte) (uint64, []byte) {
 	case types.IntervalFamily, types.ArrayFamily, types.RangeFamily, types.MultirangeFamily:
 	default:
 		switch {
-		case t.OID == oidBPChar:
+		case t.OID == oidBPChar && !t.Collation.IsNondeterministic():
 			return hashText(unpadded(d.S)), scratch
 		case t.IsEqualByBytes():
 			return hashText(d.S), scratch
@@ -111,7 +111,7 @@ func hashColumn(v *vector.Vector, r rows, hashes []uint64, scratch []byte) []byt
 			hashes[n] = mix(hashes[n], h)
 		}
 	case k == stringKind &&
-		(v.Type.IsEqualByBytes() || v.Type.OID == oidBPChar && v.Type.Collation != types.Insensitive):
+		(v.Type.IsEqualByBytes() || v.Type.OID == oidBPChar && !v.Type.Collation.IsNondeterministic()):
 		padded := v.Type.OID == oidBPChar
 		for n := range r.n {
 			i := r.at(n)
@@ -181,7 +181,7 @@ func equalStored(v *vector.Vector, i int, c *storedColumn, j int) bool {
 		if v.Strings[i] == c.strings[j] {
 			return true
 		}
-		if c.t.OID == oidBPChar {
+		if c.t.OID == oidBPChar && !c.t.Collation.IsNondeterministic() {
 			return unpadded(v.Strings[i]) == unpadded(c.strings[j])
 		}
 		if c.t.IsEqualByBytes() {

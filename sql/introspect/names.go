@@ -56,6 +56,9 @@ func (in *Inspector) ObjectByName(ctx context.Context, reg *types.T, name string
 		return types.OID(d.ID), true, nil
 	case types.RegroleOID:
 		return in.RoleByName(ctx, parts[0])
+	case types.RegcollationOID:
+		c, err := catalog.CollationNamed(ctx, x, parts)
+		return types.Text.WithCollation(c, false).CollationOID(), err == nil, err
 	}
 	return 0, false, nil
 }
@@ -171,8 +174,8 @@ func (in *Inspector) ObjectName(ctx context.Context, reg *types.T, object types.
 			return "", false, err
 		}
 		return catalog.ShownTypeName(ctx, x, t), true, nil
-	case types.RegprocOID, types.RegprocedureOID:
-		return in.routineName(ctx, object, reg.OID == types.RegprocedureOID)
+	case types.RegprocOID, types.RegprocedureOID, types.RegoperOID, types.RegoperatorOID, types.RegcollationOID:
+		return in.routineName(ctx, object, reg.OID == types.RegprocedureOID || reg.OID == types.RegoperatorOID)
 	case types.RegnamespaceOID:
 		d, err := x.SchemaByID(ctx, catalog.ID(object))
 		if err != nil || d == nil {
@@ -236,8 +239,11 @@ func (in *Inspector) ObjectVisible(
 			return ok, ok, nil
 		}
 		return in.typeVisible(ctx, object)
-	case "pg_proc":
-		if _, ok := types.FunctionByOID(object); ok {
+	case "pg_proc", "pg_operator", "pg_collation":
+		_, isFunction := types.FunctionByOID(object)
+		_, isOperator := types.OperatorByOID(object)
+		if isFunction && system == "pg_proc" || isOperator && system == "pg_operator" ||
+			system == "pg_collation" && object < types.OID(catalog.FirstUserID) {
 			return true, true, nil
 		}
 		f, err := in.userFunction(ctx, object)
@@ -245,9 +251,7 @@ func (in *Inspector) ObjectVisible(
 			return false, false, err
 		}
 		return catalog.IsFunctionVisible(ctx, in.session.Catalog(), f), true, nil
-	case "pg_operator":
-		_, ok := types.OperatorByOID(object)
-		return ok, ok, nil
+
 	}
 	// Objects of all other kinds are in pg_catalog, which is always searched.
 	return true, true, nil

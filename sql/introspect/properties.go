@@ -86,9 +86,13 @@ func (in *Inspector) Comment(ctx context.Context, system string, object types.OI
 		}
 	case "pg_extension":
 		text = pgcatalog.ExtensionComment(x.CurrentDatabase(), catalog.ID(object))
-	case "pg_operator":
-		if f, ok := types.OperatorByOID(object); ok {
+	case "pg_operator", "pg_cast", "pg_collation":
+		if f, ok := types.OperatorByOID(object); ok && system == "pg_operator" {
 			text = f.Description
+		} else if f, err := in.userFunction(ctx, object); err != nil {
+			return "", false, err
+		} else if f != nil {
+			text = f.Comment
 		}
 	}
 	return text, text != "", nil

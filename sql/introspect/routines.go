@@ -11,13 +11,23 @@ import (
 	"github.com/cairndb/cairn/sql/catalog"
 	"github.com/cairndb/cairn/sql/parser"
 	"github.com/cairndb/cairn/sql/parser/postgres"
+	"github.com/cairndb/cairn/sql/pgerror"
 	"github.com/cairndb/cairn/sql/types"
 )
 
 // RoutinesNamed implements types.ObjectFunctions.
 func (in *Inspector) RoutinesNamed(ctx context.Context, schema, name string) ([]*types.Overload, error) {
 	x := in.session.Catalog()
-	found, err := x.Functions(ctx, catalog.Name{Schema: schema, Object: name})
+	return overloadsOf(x.Functions(ctx, catalog.Name{Schema: schema, Object: name}))
+}
+
+// OperatorsNamed implements types.ObjectFunctions.
+func (in *Inspector) OperatorsNamed(ctx context.Context, schema, name string) ([]*types.Overload, error) {
+	x := in.session.Catalog()
+	return overloadsOf(x.Definitions(ctx, catalog.OperatorForm, catalog.Name{Schema: schema, Object: name}))
+}
+
+func overloadsOf(found []*catalog.Function, err error) ([]*types.Overload, error) {
 	overloads := make([]*types.Overload, len(found))
 	for i := 0; i < len(found) && err == nil; i++ {
 		overloads[i], err = found[i].Overload()
@@ -36,6 +46,10 @@ func (in *Inspector) routineName(ctx context.Context, oid types.OID, signature b
 	if signature {
 		return catalog.ShownSignature(ctx, x, f), true, nil
 	}
+	if !f.Form.IsRoutine() {
+		name := strings.TrimPrefix(catalog.ShownFunctionName(ctx, x, oid), "OPERATOR(")
+		return strings.TrimSuffix(name, ")"), true, nil
+	}
 	found, err := x.Functions(ctx, catalog.Name{Object: f.Name})
 	if len(found) == 1 && found[0].ID == f.ID && len(types.Functions(f.Name)) == 0 {
 		return types.QuoteIdentifier(f.Name), true, nil
@@ -51,11 +65,15 @@ func (in *Inspector) routineDefinition(ctx context.Context, request types.Defini
 	}
 	text, n := "", int(request.Column)
 	switch kind := request.Kind; {
+	case !f.Form.IsRoutine():
+		return "", false, nil
+	case kind == types.FunctionDefinition && f.Form == catalog.AggregateForm:
+		err = pgerror.Newf(pgerror.WrongObjectType, "%q is an aggregate function", f.Name)
 	case kind == types.FunctionDefinition:
 		text, err = in.createRoutine(ctx, f)
 	case kind == types.FunctionArguments, kind == types.FunctionIdentity:
 		text, err = in.routineParameters(ctx, f, kind == types.FunctionArguments)
-	case kind == types.FunctionResult && f.Form == catalog.FunctionForm:
+	case kind == types.FunctionResult && f.Form != catalog.ProcedureForm:
 		text = in.routineResult(ctx, f)
 	case kind == types.FunctionBody && f.Standard != nil:
 		text, err = in.standardBody(ctx, f)
@@ -91,6 +109,11 @@ func (in *Inspector) routineParameters(ctx context.Context, f *catalog.Function,
 			text += " DEFAULT " + value
 		}
 		parts = append(parts, text)
+	}
+	if a := f.Aggregate; a != nil && a.Kind != 'n' {
+		aggregated := parts[min(a.Direct, len(parts)-1):] // VARIADIC "any" can be both direct and aggregated.
+		direct := strings.Join(parts[:a.Direct], ", ")
+		return strings.TrimSpace(direct + " ORDER BY " + strings.Join(aggregated, ", ")), nil
 	}
 	return strings.Join(parts, ", "), nil
 }

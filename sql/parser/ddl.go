@@ -385,12 +385,16 @@ const (
 	ObjectStatistics
 	ObjectAttribute
 	ObjectDomainConstraint
+	ObjectAggregate
+	ObjectOperator
+	ObjectCast // identified by its source and target types, which take the place of parameters
+	ObjectCollation
 	ObjectOther
 )
 
 // IsRoutine reports whether an object of this kind is identified by a name and parameter types.
 func (k ObjectKind) IsRoutine() bool {
-	return k == ObjectFunction || k == ObjectProcedure || k == ObjectRoutine
+	return k == ObjectFunction || k == ObjectProcedure || k == ObjectRoutine || k == ObjectAggregate
 }
 
 // Drop is DROP for any kind of object that is identified by a name.

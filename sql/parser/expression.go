@@ -68,8 +68,10 @@ type Parameter struct {
 
 // Binary is Left Operator Right; for prefix operators Left is nil.
 type Binary struct {
-	Position      Position // the operator's position
-	Schema        string   // set only by OPERATOR(schema.+)
+	Position Position // the operator's position
+	// Schema is set by OPERATOR(schema.+). In stored SQL it is pg_catalog, or the types.StoredFunctionName of a
+	// user-defined operator.
+	Schema        string
 	Operator      string
 	Left          Expression
 	Right         Expression
@@ -120,6 +122,7 @@ const (
 
 // Distinct is Left IS [NOT] DISTINCT FROM Right.
 type Distinct struct {
+	Schema        string // of the operator =, as in Binary
 	Position      Position
 	Left, Right   Expression
 	Not           bool
@@ -128,6 +131,7 @@ type Distinct struct {
 
 // NullIf is NULLIF(Left, Right).
 type NullIf struct {
+	Schema        string // of the operator =, as in Binary
 	Position      Position
 	Left, Right   Expression
 	LooseCoercion bool
@@ -135,6 +139,7 @@ type NullIf struct {
 
 // Between is Argument [NOT] BETWEEN [SYMMETRIC] Low AND High.
 type Between struct {
+	Schema              string // of the operators, as in Binary
 	Position            Position
 	Argument, Low, High Expression
 	Not, Symmetric      bool
@@ -144,6 +149,7 @@ type Between struct {
 // Like is Left [NOT] LIKE, ILIKE or SIMILAR TO Right. An ESCAPE clause becomes a function call in Right, as in
 // PostgreSQL's own tree.
 type Like struct {
+	Schema      string // of the operators, as in Binary
 	Position    Position
 	Kind        LikeKind
 	Left, Right Expression
@@ -162,6 +168,7 @@ const (
 
 // In is Left [NOT] IN (List…).
 type In struct {
+	Schema        string // of the operators, as in Binary
 	Position      Position
 	Left          Expression
 	List          []Expression
@@ -171,6 +178,7 @@ type In struct {
 
 // AnyAll is Left Operator ANY|ALL (Array).
 type AnyAll struct {
+	Schema   string // as in Binary
 	Position Position
 	Operator string
 	Left     Expression
@@ -180,6 +188,7 @@ type AnyAll struct {
 
 // Subquery is a SELECT within an expression.
 type Subquery struct {
+	Schema   string // of Operator, as in Binary
 	Position Position
 	Kind     SubqueryKind
 	// Left and Operator are set for IN (operator "="), ANY and ALL.
@@ -294,6 +303,7 @@ type Keyword struct {
 
 // Cast is CAST(Argument AS Type) or Argument::Type.
 type Cast struct {
+	BuiltIn  bool // set in stored SQL, to which user-defined casts do not apply
 	Position Position
 	Argument Expression
 	Type     *TypeName
@@ -308,6 +318,7 @@ type Collate struct {
 
 // Case is CASE [Argument] WHEN … THEN … [ELSE …] END.
 type Case struct {
+	Schema        string // of the operator =, as in Binary
 	Position      Position
 	Argument      Expression // nil for a searched CASE
 	Whens         []When

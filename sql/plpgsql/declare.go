@@ -105,7 +105,7 @@ func (c *compiler) variableDeclaration(name string) *variable {
 
 // collate returns a type with a collation that, as for a column, is not explicit.
 func (c *compiler) collate(t *types.T, names []string) (*types.T, error) {
-	collated, err := t.Collate(names)
+	collated, err := c.host.Collate(c.ctx, t, names)
 	if err != nil {
 		return nil, err
 	}

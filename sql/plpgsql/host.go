@@ -24,6 +24,8 @@ type Host interface {
 	Parse(ctx context.Context, text string) ([]parser.Statement, error)
 	// ResolveType resolves the name of a type.
 	ResolveType(ctx context.Context, name *parser.TypeName) (*types.T, error)
+	// Collate returns a type with the named collation.
+	Collate(ctx context.Context, t *types.T, names []string) (*types.T, error)
 	// RowType returns the row type of a table, a view or a composite type, or error 42P01.
 	RowType(ctx context.Context, names []string) (*types.T, error)
 

@@ -29,8 +29,14 @@ func (a *alteration) alterType(ctx context.Context, c *parser.AlterCommand) erro
 	}
 	from := column.Type
 	var value plan.Scalar
-	if c.Using != nil {
-		b, err := env.binder.bindExpression(ctx, a.old, c.Using, to, "transform expressions")
+	using := c.Using
+	if defined, err := env.hasAssignmentCast(ctx, from, to); err != nil {
+		return err
+	} else if defined && using == nil {
+		using = &parser.ColumnReference{Position: parser.NoPosition, Names: []string{column.Name}}
+	}
+	if using != nil {
+		b, err := env.binder.bindExpression(ctx, a.old, using, to, "transform expressions")
 		if err != nil {
 			if pgerror.Code(err) == pgerror.DatatypeMismatch {
 				return pgerror.Newf(pgerror.DatatypeMismatch,

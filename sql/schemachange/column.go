@@ -71,7 +71,7 @@ func (c *tableChange) addColumn(ctx context.Context, d *parser.ColumnDefinition)
 		return env.report.at(pgerror.New(pgerror.FeatureNotSupported, "array of serial is not implemented"),
 			d.Type.Position)
 	}
-	t, err := collated(t, d.Collation)
+	t, err := c.env.collated(ctx, t, d.Collation)
 	if err != nil {
 		return env.report.at(err, d.CollationPosition)
 	}

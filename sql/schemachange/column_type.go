@@ -45,7 +45,7 @@ func (env *Env) collatedType(
 ) (*types.T, error) {
 	t, err := env.columnType(ctx, name, column)
 	if err == nil {
-		t, err = collated(t, collation)
+		t, err = env.collated(ctx, t, collation)
 	}
 	if err != nil {
 		return nil, err
@@ -70,11 +70,11 @@ func serialOf(t *parser.TypeName) *types.T {
 }
 
 // collated returns t with the named collation, or t itself if names is empty.
-func collated(t *types.T, names []string) (*types.T, error) {
+func (env *Env) collated(ctx context.Context, t *types.T, names []string) (*types.T, error) {
 	if len(names) == 0 {
 		return t, nil
 	}
-	return t.Collate(names)
+	return catalog.Collate(ctx, env.catalog, t, names)
 }
 
 // requireStorable returns an error if a column's collation is indeterminate or cannot be stored yet.

@@ -46,12 +46,13 @@ func (env *Env) comment(ctx context.Context, s *parser.Comment) error {
 		return env.commentOn(ctx, t, s.Text)
 	case parser.ObjectDomainConstraint:
 		return env.commentInType(ctx, s)
-	case parser.ObjectFunction, parser.ObjectProcedure, parser.ObjectRoutine:
+	case parser.ObjectFunction, parser.ObjectProcedure, parser.ObjectRoutine, parser.ObjectAggregate,
+		parser.ObjectOperator, parser.ObjectCollation, parser.ObjectCast:
 		f, err := env.ownedFunction(ctx, routineName{s.Kind, s.Table, s.Parameters})
 		if err != nil {
 			return err
 		}
-		return env.commentOn(ctx, f, s.Text)
+		return env.objects.amend(ctx, f, func(d catalog.Descriptor) error { d.Head().Comment = s.Text; return nil })
 	case parser.ObjectExtension:
 		return env.commentOnExtension(ctx, s.Table.Name, s.Text)
 	case parser.ObjectStatistics:

@@ -166,7 +166,8 @@ func (env *Env) newIndex(ctx context.Context, t *catalog.Table, s *parser.Create
 		key := catalog.IndexColumn{Column: column.ID, Descending: e.Descending, NullsFirst: e.NullsFirst}
 		if column.Computed != "" {
 			key.Name = names[len(names)-1]
-		} else if t, _ := collated(column.Type, e.Collation); t != nil && t.Collation != column.Type.Collation {
+		} else if t, _ := c.env.collated(ctx, column.Type, e.Collation); t != nil &&
+			t.Collation != column.Type.Collation {
 			key.Collation = t.Collation.String()
 		}
 		if len(e.Class) > 0 && strings.HasSuffix(e.Class[len(e.Class)-1], "_pattern_ops") {
@@ -213,7 +214,8 @@ func (c *tableChange) indexColumn(ctx context.Context, e *parser.IndexElement) (
 		if column == nil || column.Hidden {
 			return nil, pgerror.Newf(pgerror.UndefinedColumn, "column %q does not exist", e.Column)
 		}
-		if t, err := collated(column.Type, e.Collation); err != nil || t.CollatesLike(column.Type) {
+		if t, err := c.env.collated(ctx, column.Type, e.Collation); err != nil ||
+			t.Collation == column.Type.Collation || t.CollatesLike(column.Type) && !t.Collation.IsUserDefined() {
 			return column, err
 		}
 		e.Expression = &parser.ColumnReference{Position: parser.NoPosition, Names: []string{e.Column}}

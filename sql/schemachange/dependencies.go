@@ -95,7 +95,9 @@ func (deps *dependencies) registerCalls(ctx context.Context, r catalog.Relation)
 }
 
 // calledFunctions returns the user-defined functions that the stored SQL of r calls, in the order of their IDs.
-func calledFunctions(r catalog.Relation) (ids []catalog.ID) {
+// It includes the operators and collations in that SQL, and catalog.References.
+func calledFunctions(r catalog.Relation) []catalog.ID {
+	ids := catalog.References(r)
 	for _, s := range catalog.StoredSQLOf(r) {
 		ids = append(ids, catalog.FunctionsIn(*s.Text)...)
 	}

@@ -60,7 +60,11 @@ func (ds *descriptors) readsTemporary(ctx context.Context, ids []catalog.ID) (bo
 
 // functionLike finds the function with the name, schema and parameters of f.
 func (ds *descriptors) functionLike(ctx context.Context, f *catalog.Function) (*catalog.Function, error) {
-	all, err := ds.catalog.Newest().AllFunctions(ctx)
+	list := ds.catalog.Newest().AllFunctions
+	if !f.Form.IsRoutine() {
+		list = ds.catalog.Newest().AllDefinitions
+	}
+	all, err := list(ctx)
 	for _, o := range all {
 		if o.Schema == f.Schema && o.HasSignatureOf(f) {
 			return o, err
@@ -137,7 +141,7 @@ func (ds *descriptors) describe(ctx context.Context, d catalog.Descriptor) strin
 	case *catalog.Type:
 		return "type " + d.SQLName()
 	case *catalog.Function:
-		return "function " + catalog.ShownSignature(ctx, ds.catalog, d)
+		return d.Describe(ctx, ds.catalog)
 	}
 	r, ok := d.(catalog.Relation)
 	if !ok {

@@ -32,7 +32,7 @@ func (env *Env) createDomain(ctx context.Context, s *parser.CreateDomain) error 
 	if err := env.auth.requireTypeUsage(ctx, t.Base); err != nil {
 		return err
 	}
-	if t.Base, err = collated(t.Base, s.Collation); err != nil {
+	if t.Base, err = env.collated(ctx, t.Base, s.Collation); err != nil {
 		return err
 	}
 	t.OwnDefault = true

@@ -26,7 +26,8 @@ func (env *Env) drop(ctx context.Context, s *parser.Drop) (string, error) {
 		return tag, env.dropTypes(ctx, s)
 	case parser.ObjectExtension:
 		return tag, env.dropExtensions(ctx, s)
-	case parser.ObjectFunction, parser.ObjectProcedure, parser.ObjectRoutine:
+	case parser.ObjectFunction, parser.ObjectProcedure, parser.ObjectRoutine, parser.ObjectAggregate,
+		parser.ObjectOperator, parser.ObjectCollation, parser.ObjectCast:
 		return tag, env.dropFunctions(ctx, s)
 	}
 	return "", pgerror.Unsupported(tag)

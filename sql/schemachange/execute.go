@@ -2,6 +2,7 @@ package schemachange
 
 import (
 	"context"
+	"strings"
 
 	"github.com/cairndb/cairn/sql/parser"
 	"github.com/cairndb/cairn/sql/pgerror"
@@ -93,6 +94,12 @@ func handlerOf(statement parser.Node) handler {
 		return withTag(createFunctionTag(s), (*Env).createFunction, s)
 	case *parser.AlterFunction:
 		return withTag("ALTER "+kindName(s.Kind), (*Env).alterFunction, s)
+	case *parser.Define:
+		return withTag(defineTag(s), (*Env).define, s)
+	case *parser.CreateCast:
+		return withTag("CREATE CAST", (*Env).createCast, s)
+	case *parser.AlterOperator:
+		return withTag("ALTER OPERATOR", (*Env).alterOperator, s)
 	case *parser.AlterEnum:
 		return withTag("ALTER TYPE", (*Env).alterEnum, s)
 	case *parser.AlterDomain:
@@ -184,6 +191,8 @@ func kindName(k parser.ObjectKind) string {
 		return "PROCEDURE"
 	case parser.ObjectRoutine:
 		return "ROUTINE"
+	case parser.ObjectAggregate, parser.ObjectOperator, parser.ObjectCast, parser.ObjectCollation:
+		return strings.ToUpper(definitionForms[k].String())
 	case parser.ObjectMaterializedView:
 		return "MATERIALIZED VIEW"
 	case parser.ObjectExtension:
@@ -238,6 +247,12 @@ func readOnlyName(statement parser.Node) string {
 		return "CREATE DOMAIN"
 	case *parser.CreateFunction:
 		return createFunctionTag(s)
+	case *parser.Define:
+		return defineTag(s)
+	case *parser.CreateCast:
+		return "CREATE CAST"
+	case *parser.AlterOperator:
+		return "ALTER OPERATOR"
 	case *parser.AlterFunction:
 		return "ALTER " + kindName(s.Kind)
 	case *parser.AlterEnum:

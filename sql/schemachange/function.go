@@ -303,7 +303,10 @@ func (env *Env) replaceFunction(ctx context.Context, old, f *catalog.Function) e
 	if !env.auth.rights.Owns(old) {
 		return notPermitted("must be owner of function %s", old.Name)
 	}
-	if old.Form != f.Form {
+	if old.Form == catalog.AggregateForm && f.Form != old.Form {
+		return pgerror.New(pgerror.WrongObjectType, "cannot change routine kind").
+			WithDetail("%q is an aggregate function.", old.Name)
+	} else if old.Form != f.Form {
 		return pgerror.New(pgerror.WrongObjectType, "cannot change routine kind").
 			WithDetail("%q is a %s.", old.Name, old.Form)
 	}

@@ -20,14 +20,17 @@ type routineName struct {
 
 // word returns the word for the kind of routine in the message about one that does not exist.
 func (n routineName) word() string {
-	if n.kind == parser.ObjectProcedure {
-		return "procedure"
+	if n.kind == parser.ObjectProcedure || n.kind == parser.ObjectAggregate {
+		return strings.ToLower(kindName(n.kind))
 	}
 	return "function"
 }
 
 // isOfKind reports whether a statement about a FUNCTION, PROCEDURE or ROUTINE applies to f.
 func isOfKind(f *catalog.Function, kind parser.ObjectKind) bool {
+	if kind == parser.ObjectAggregate {
+		return f.Form == catalog.AggregateForm
+	}
 	return kind == parser.ObjectRoutine || (kind == parser.ObjectProcedure) == (f.Form == catalog.ProcedureForm)
 }
 
@@ -47,6 +50,9 @@ func (env *Env) findUserFunction(ctx context.Context, n routineName) (*catalog.F
 		if _, err := env.objects.schemaNamed(ctx, n.name.Schema); err != nil {
 			return nil, err
 		}
+	}
+	if n.kind.IsDefinition() {
+		return env.findDefinition(ctx, n)
 	}
 	found, err := env.catalog.Functions(ctx, nameOf(n.name))
 	if err != nil {
@@ -80,8 +86,12 @@ func (env *Env) findUserFunction(ctx context.Context, n routineName) (*catalog.F
 	})
 	signature := display(n.name) + "(" + strings.Join(names, ", ") + ")"
 	switch {
+	case len(found) == 0 && n.kind == parser.ObjectAggregate && len(names) == 0:
+		return nil, pgerror.Newf(pgerror.UndefinedFunction, "aggregate %s(*) does not exist", display(n.name))
 	case len(found) == 0:
 		return nil, pgerror.Newf(pgerror.UndefinedFunction, "%s %s does not exist", n.word(), signature)
+	case n.kind == parser.ObjectAggregate && !isOfKind(found[0], n.kind):
+		return nil, pgerror.Newf(pgerror.WrongObjectType, "function %s is not an aggregate", signature)
 	case len(found) == 1 && !isOfKind(found[0], n.kind):
 		return nil, pgerror.Newf(pgerror.WrongObjectType, "%s is not a %s", signature, n.word())
 	}
@@ -103,6 +113,9 @@ func onlyRoutine(found []*catalog.Function, n routineName) (*catalog.Function, e
 // ownedFunction is findFunction for a statement that only the routine's owner may run.
 func (env *Env) ownedFunction(ctx context.Context, n routineName) (*catalog.Function, error) {
 	f, err := env.findFunction(ctx, n)
+	if err == nil && f.Form == catalog.CastForm {
+		return f, env.requireOwnerOfCast(ctx, f)
+	}
 	if err == nil && !env.auth.rights.Owns(f) {
 		err = notPermitted("must be owner of %s %s", strings.ToLower(kindName(n.kind)), display(n.name))
 	}
@@ -117,6 +130,9 @@ func (env *Env) alterFunction(ctx context.Context, s *parser.AlterFunction) erro
 	f, err := env.ownedFunction(ctx, routineName{s.Kind, s.Name, s.Parameters})
 	if err != nil {
 		return err
+	}
+	if f.Form == catalog.AggregateForm {
+		return isAggregate(s.Name)
 	}
 	f = catalog.Clone(f)
 	if err := env.applyOptions(ctx, f, s.RoutineOptions); err != nil {
@@ -157,6 +173,8 @@ func (env *Env) moveFunction(ctx context.Context, n routineName, name, schemaNam
 	f.Schema = schema.ID
 	if other, err := env.objects.functionLike(ctx, f); err != nil {
 		return err
+	} else if other != nil && !f.Form.IsRoutine() {
+		return pgerror.Newf(pgerror.DuplicateObject, "%s %q already exists in schema %q", f.Form, f.Name, schema.Name)
 	} else if other != nil {
 		return pgerror.Newf(pgerror.DuplicateFunction, "function %s already exists in schema %q", f.Display(),
 			schema.Name)
@@ -195,7 +213,16 @@ func (env *Env) dropFunctions(ctx context.Context, s *parser.Drop) error {
 		if err != nil {
 			return err
 		}
-		if err := env.auth.requireMayDrop(ctx, f); pgerror.Code(err) == pgerror.InsufficientPrivilege {
+		if f.Form == catalog.AggregateForm && s.Kind == parser.ObjectFunction {
+			return isAggregate(name).WithHint("Use DROP AGGREGATE to drop aggregate functions.")
+		} else if f.PartOf != 0 {
+			return env.requiredByType(ctx, f, f.PartOf)
+		}
+		if f.Form == catalog.CastForm {
+			if err := env.requireOwnerOfCast(ctx, f); err != nil {
+				return err
+			}
+		} else if err := env.auth.requireMayDrop(ctx, f); pgerror.Code(err) == pgerror.InsufficientPrivilege {
 			return notPermitted("must be owner of %s %s", strings.ToLower(kindName(s.Kind)), display(name))
 		} else if err != nil {
 			return err
@@ -210,6 +237,10 @@ func (env *Env) dropFunctions(ctx context.Context, s *parser.Drop) error {
 func (env *Env) skipMissingRoutine(n routineName, err error) bool {
 	e, ok := err.(*pgerror.Error)
 	switch {
+	case ok && n.kind == parser.ObjectCollation && e.Code == pgerror.UndefinedObject:
+		env.report.notice(pgerror.SuccessfulCompletion, "collation %q does not exist, skipping", display(n.name))
+	case ok && n.kind == parser.ObjectOperator && e.Code == pgerror.UndefinedFunction:
+		env.report.notice(pgerror.SuccessfulCompletion, "operator %s does not exist, skipping", display(n.name))
 	case ok && (e.Code == pgerror.InvalidSchemaName || e.Code == pgerror.UndefinedObject):
 		env.report.notice(pgerror.SuccessfulCompletion, "%s, skipping", e.Message)
 	case ok && e.Code == pgerror.UndefinedFunction:
@@ -223,4 +254,8 @@ func (env *Env) skipMissingRoutine(n routineName, err error) bool {
 		return false
 	}
 	return true
+}
+
+func isAggregate(name parser.TableName) *pgerror.Error {
+	return pgerror.Newf(pgerror.WrongObjectType, "%q is an aggregate function", display(name))
 }

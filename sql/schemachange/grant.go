@@ -103,7 +103,7 @@ func (env *Env) allInSchema(ctx context.Context, name string, kind parser.Object
 	model, _ := modelOf(kind)
 	all, err := env.catalog.Newest().EveryDescriptor(ctx)
 	return slices.DeleteFunc(all, func(d catalog.Descriptor) bool {
-		if f, ok := d.(*catalog.Function); ok && !isOfKind(f, kind) {
+		if f, ok := d.(*catalog.Function); ok && (!f.Form.IsRoutine() || !isOfKind(f, kind)) {
 			return true
 		}
 		r, ok := d.(catalog.Relation)

@@ -70,7 +70,7 @@ func (env *Env) dropOwned(ctx context.Context, s *parser.DropOwned) error {
 		}
 		if schema, ok := d.(*catalog.Schema); ok && !schema.IsTemporary() {
 			schemas = append(schemas, schema)
-		} else if relation, ok := d.(catalog.Relation); ok {
+		} else if relation, ok := d.(catalog.Relation); ok && !isPartOfRange(relation) {
 			r.add(relation)
 		}
 	}
@@ -215,7 +215,8 @@ func (env *Env) changeOwnerOf(ctx context.Context, s *parser.AlterOwner) error {
 			return err
 		}
 		d = t
-	case parser.ObjectFunction, parser.ObjectProcedure, parser.ObjectRoutine:
+	case parser.ObjectFunction, parser.ObjectProcedure, parser.ObjectRoutine, parser.ObjectAggregate,
+		parser.ObjectOperator, parser.ObjectCollation:
 		if d, err = env.findFunction(ctx, routineName{s.Kind, s.Name, s.Parameters}); err != nil {
 			return err
 		}

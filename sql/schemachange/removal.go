@@ -188,6 +188,10 @@ func (r *removal) followDependent(ctx context.Context, d, o catalog.Relation, on
 		r.add(d)
 		return r.follow(ctx, d)
 	}
+	if isPartOfRange(d) {
+		r.add(d) // It depends on nothing but its range type and the subtype, whose drop takes that type along.
+		return r.follow(ctx, d)
+	}
 	r.addTriggers(ctx, d, o, on)
 	r.addRules(ctx, d, o, on)
 	t, isType := o.(*catalog.Type)
@@ -230,6 +234,10 @@ func (r *removal) followDependent(ctx context.Context, d, o catalog.Relation, on
 		switch {
 		case isSequence:
 			return r.addSequenceUses(ctx, q, d)
+		case called && ok && composite.Form == catalog.CompositeForm:
+			r.addAttributes(o, composite, on)
+		case called && slices.Contains(catalog.References(d), o.Head().ID):
+			return dropWhole()
 		case called:
 			return r.addExpressions(ctx, o, d, func(text string) bool { return catalog.Mentions(text, o) })
 		case isType && ok && composite.Form == catalog.CompositeForm:
@@ -611,7 +619,7 @@ func (r *removal) addSchema(ctx context.Context, schema *catalog.Schema) error {
 		if !ok || o.SchemaOf() != schema.ID || r.in[o.Head().ID] {
 			continue
 		}
-		if q, ok := o.(*catalog.Sequence); !ok || q.OwnerTable == 0 {
+		if q, ok := o.(*catalog.Sequence); (!ok || q.OwnerTable == 0) && !isPartOfRange(o) {
 			r.depends(r.env.objects.describe(ctx, o), "schema "+schema.Name)
 		}
 		r.add(o)
@@ -671,9 +679,9 @@ func (r *removal) addTableParts(ctx context.Context, dropped catalog.Relation, t
 }
 
 // addAttributes notes the attributes of a composite type that have a dropped type.
-func (r *removal) addAttributes(dropped, composite *catalog.Type, on string) {
+func (r *removal) addAttributes(dropped catalog.Relation, composite *catalog.Type, on string) {
 	for _, c := range composite.Columns {
-		if name := (columnName{composite.ID, c.ID}); !c.Dropped && c.UsesType(dropped.ID) &&
+		if name := (columnName{composite.ID, c.ID}); !c.Dropped && c.UsesType(dropped.Head().ID) &&
 			!slices.Contains(r.attributes, name) {
 			r.depends("column "+quote(c.Name)+" of composite type "+composite.SQLName(), on)
 			r.attributes = append(r.attributes, name)

@@ -26,7 +26,8 @@ func (env *Env) rename(ctx context.Context, s *parser.Rename) error {
 			return err
 		}
 		return env.moveType(ctx, t, s.NewName, nil)
-	case parser.ObjectFunction, parser.ObjectProcedure, parser.ObjectRoutine:
+	case parser.ObjectFunction, parser.ObjectProcedure, parser.ObjectRoutine, parser.ObjectAggregate,
+		parser.ObjectOperator, parser.ObjectCollation:
 		return env.moveFunction(ctx, routineName{s.Kind, s.Table, s.Parameters}, s.NewName, "")
 	case parser.ObjectAttribute:
 		return env.renameAttribute(ctx, s)
@@ -396,7 +397,8 @@ func (env *Env) setSchema(ctx context.Context, s *parser.SetSchema) error {
 	case parser.ObjectTable, parser.ObjectView, parser.ObjectSequence:
 	case parser.ObjectType, parser.ObjectDomain:
 		return env.setTypeSchema(ctx, s)
-	case parser.ObjectFunction, parser.ObjectProcedure, parser.ObjectRoutine:
+	case parser.ObjectFunction, parser.ObjectProcedure, parser.ObjectRoutine, parser.ObjectAggregate,
+		parser.ObjectOperator, parser.ObjectCollation:
 		return env.moveFunction(ctx, routineName{s.Kind, s.Table, s.Parameters}, "", s.Schema)
 	default:
 		return pgerror.Unsupported("ALTER " + kindName(s.Kind) + " SET SCHEMA")

@@ -207,6 +207,11 @@ func (env *Env) requireAdaptable(ctx context.Context, t *catalog.Type, uses []ty
 		})
 	}
 	for _, u := range uses {
+		if r, ok := u.user.(*catalog.Type); ok && r.Form == catalog.RangeForm {
+			// A rewrite does not reach the bounds of a range.
+			return pgerror.Newf(pgerror.FeatureNotSupported, "cannot alter type %q because range type %s uses it",
+				t.Name, r.SQLName())
+		}
 		if u.of == t && !usesType(u.user, t) {
 			continue // It only reads the table, so it depends on single columns.
 		}

@@ -106,6 +106,8 @@ func (env *Env) dropTypes(ctx context.Context, s *parser.Drop) error {
 		}
 		if t.Form == catalog.RowForm {
 			return env.cannotDropRowType(ctx, t)
+		} else if t.Form == catalog.MultirangeForm {
+			return env.requiredByType(ctx, t, catalog.ID(t.Base.OID))
 		}
 		r.add(t)
 	}
@@ -127,6 +129,9 @@ func (env *Env) cannotDropRowType(ctx context.Context, t *catalog.Type) error {
 
 // moveType changes the name or schema of a type, and rewrites the stored SQL that refers to it.
 func (env *Env) moveType(ctx context.Context, t *catalog.Type, name string, schema *catalog.Schema) error {
+	if t.Form == catalog.MultirangeForm || t.Form == catalog.RangeForm && schema != nil {
+		return pgerror.Unsupported("renaming a multirange type, or moving a range or multirange type to another schema")
+	}
 	n := catalog.Clone(t)
 	n.Name = name
 	if schema != nil {

@@ -13,7 +13,7 @@ import (
 )
 
 // Collation is a sort order for strings: either bytewise, or the Unicode Collation Algorithm (UTS #10) with the rules
-// of a language. All collations except Insensitive are deterministic, which means that strings are equal only if their
+// of a language. Most collations are deterministic, which means that strings are equal only if their
 // bytes are. A collation is part of a type (T.Collation), where nil is the database default, which is bytewise.
 // Collations are immutable and are compared by pointer.
 type Collation struct {
@@ -24,8 +24,11 @@ type Collation struct {
 	// Language selects the rules for ordering and case conversion. If it is nil, ordering is bytewise and only ASCII
 	// letters have case.
 	Language *language.Tag
+	// Definition is the zero value for a built-in collation.
+	Definition CollationDefinition
 
 	collators sync.Pool // of *collator
+	numeric   bool      // digits are compared as numbers
 	// conflicting is set only in the placeholder for an indeterminate collation, which an expression gets when its
 	// inputs have different implicit collations. It holds those two collations, for the error message.
 	conflicting []*Collation
@@ -122,9 +125,12 @@ type collator struct {
 	buffer collate.Buffer
 }
 
-// sortKey returns a key whose bytewise order is the collation's order. Except in Insensitive, the string's own bytes
+// sortKey returns a key whose bytewise order is the collation's order. If it is deterministic, the string's own bytes
 // break ties. Indexes store these keys, so TestSortKeysAreStable fails if a new version of the library changes them.
 func (c *Collation) sortKey(text string) string {
+	if c.Definition.Nondeterministic {
+		return c.weights(text)
+	}
 	if c != Insensitive {
 		return c.weights(text) + "\x00" + text
 	}
@@ -156,6 +162,9 @@ func (c *Collation) weights(text string) string {
 	}
 	defer c.collators.Put(with)
 	with.buffer.Reset()
+	if c.numeric {
+		text = withoutZeros(text)
+	}
 	return string(with.KeyFromString(&with.buffer, text))
 }
 
@@ -254,7 +263,7 @@ func (b *Bound) collate(actual []*T) error {
 		b.Args[i] = t.CollatedAs(common)
 	}
 	b.Return = b.Return.CollatedAs(common)
-	return nil
+	return b.refuseNondeterministic(common.Collation)
 }
 
 // comparison returns the predicate that maps the result of Compare to the operator's result, or nil if the operator is
@@ -271,5 +280,5 @@ func (b *Bound) comparison() func(order int) bool {
 // ComparesByCollation reports whether the call is a string comparison whose result depends on a collation.
 func (b *Bound) ComparesByCollation() bool {
 	return len(b.Args) == 2 && b.Args[0].hasCollation() &&
-		(b.Name != "=" && b.Name != "<>" || b.Args[0].Collation == Insensitive) && b.comparison() != nil
+		(b.Name != "=" && b.Name != "<>" || b.Args[0].Collation.IsNondeterministic()) && b.comparison() != nil
 }

@@ -12,8 +12,11 @@ import (
 //
 // context names the construct in errors, as in 42804 "UNION types integer and text cannot be matched" and 42846 "UNION
 // could not convert type uuid to json".
-func UnifyTypes(context string, ts []*T) (*T, error) {
-	t, err := commonType(context, ts)
+func UnifyTypes(context string, ts []*T) (*T, error) { return UserCasts(nil).UnifyTypes(context, ts) }
+
+// UnifyTypes returns the common type of alternatives.
+func (u UserCasts) UnifyTypes(context string, ts []*T) (*T, error) {
+	t, err := u.commonType(context, ts)
 	if err != nil {
 		return nil, err
 	}
@@ -37,7 +40,7 @@ func sameShape(t, u *T) bool {
 	})
 }
 
-func commonType(context string, ts []*T) (*T, error) {
+func (u UserCasts) commonType(context string, ts []*T) (*T, error) {
 	if len(ts) == 0 {
 		return Text, nil
 	}
@@ -59,7 +62,7 @@ func commonType(context string, ts []*T) (*T, error) {
 				return nil, mismatch("arguments of anycompatible family cannot be cast to a common type")
 			}
 			return nil, mismatch("%s types %s and %s cannot be matched", context, result.SQLName, t.SQLName)
-		case !result.Preferred && canCoerce(result, t, ImplicitCast) && !canCoerce(t, result, ImplicitCast):
+		case !result.Preferred && u.coerces(result, t) && !u.coerces(t, result):
 			result = t
 		}
 	}
@@ -67,7 +70,7 @@ func commonType(context string, ts []*T) (*T, error) {
 		return Text, nil
 	}
 	for _, t := range ts {
-		if !canCoerce(t, result, ImplicitCast) {
+		if !u.coerces(t, result) {
 			if context == "" {
 				return nil, mismatch("arguments of anycompatible family cannot be cast to a common type")
 			}

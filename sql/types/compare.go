@@ -54,7 +54,7 @@ func (t *T) IsOrderedByBytes() bool {
 
 // IsEqualByBytes reports whether two values of the bytes family are equal exactly if their bytes are.
 func (t *T) IsEqualByBytes() bool {
-	return (t.OID == TextOID || t.OID == VarcharOID || t.OID == NameOID) && t.Collation != Insensitive ||
+	return (t.OID == TextOID || t.OID == VarcharOID || t.OID == NameOID) && !t.Collation.IsNondeterministic() ||
 		t.IsOrderedByBytes()
 }
 

@@ -44,7 +44,7 @@ var (
 // implementation.
 func registerProcedures() {
 	procedureByOID := make(map[OID]Overload)
-	for _, r := range tsvRows(procedureData + extensionProcedures) {
+	for _, r := range tsvRows(procedureData + extensionProcedures + supportFunctionData) {
 		impl, ok := procedures[r[2]]
 		if !ok {
 			continue
@@ -106,6 +106,7 @@ func init() {
 	defineTrigrams()
 	defineVectors()
 	defineXML()
+	defineSupportFunctions()
 	registerInputOutput()
 	registerProcedures()
 }

@@ -80,7 +80,7 @@ func HashTo(h uint64, t *T, d Datum) uint64 {
 		return h
 	}
 	switch {
-	case t.OID == BPCharOID && t.Collation != Insensitive:
+	case t.OID == BPCharOID && !t.Collation.IsNondeterministic():
 		return hashString(h, trimBPChar(d.S))
 	case t.OID == JSONBOID:
 		return hashJSON(h, d.S)

@@ -108,6 +108,10 @@ func (t *T) InputOutput() InputOutput {
 		form = "array"
 	case t.Family == TupleFamily:
 		form = "record"
+	case t.Family == RangeFamily:
+		form = "range"
+	case t.Family == MultirangeFamily:
+		form = "multirange"
 	}
 	if form != "" {
 		own = InputOutput{

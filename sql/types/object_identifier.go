@@ -70,6 +70,10 @@ func objectNamed(ctx *Context, t *T, text string) (Datum, error) {
 			return DNull, err
 		}
 		c, err := CollationNamed(names...)
+		if err != nil && ctx.Session() != nil {
+			oid, _, err := ctx.Session().ObjectByName(ctx.Statement(), t, text)
+			return Int(int64(oid)), err
+		}
 		return Int(int64(Text.WithCollation(c, false).CollationOID())), err
 	case RegconfigOID, RegdictionaryOID:
 		return parseTextSearch(t, text)
@@ -226,9 +230,27 @@ func parseRegoper(ctx *Context, t *T, text string) (Datum, error) {
 			return DNull, err
 		}
 	}
-	name = strings.TrimPrefix(trimSpace(name), "pg_catalog.")
 	var found []*Overload
-	for _, o := range operatorsByName[name] {
+	var schema string
+	name = trimSpace(name)
+	if dot := strings.LastIndexByte(name, '.'); dot >= 0 {
+		names, _, err := splitQualifiedName(name[:dot])
+		if err != nil {
+			return DNull, err
+		}
+		schema, name = names[len(names)-1], name[dot+1:]
+	}
+	var operators []*Overload
+	if ctx.Session() != nil {
+		var err error
+		if operators, err = ctx.Session().OperatorsNamed(ctx.Statement(), schema, name); err != nil {
+			return DNull, err
+		}
+	}
+	if schema == "" || HasOperator(schema, name) {
+		operators = append(operators, operatorsByName[name]...)
+	}
+	for _, o := range operators {
 		if t.OID == RegoperOID || o.takes(args) {
 			found = append(found, o)
 		}
@@ -243,7 +265,7 @@ func parseRegoper(ctx *Context, t *T, text string) (Datum, error) {
 }
 
 func appendReg(b []byte, ctx *Context, t *T, d Datum) []byte {
-	if d.I == 0 {
+	if d.I == 0 && t.OID != RegoperOID && t.OID != RegoperatorOID {
 		return append(b, '-')
 	}
 	oid := OID(d.I)

@@ -166,6 +166,8 @@ type Bound struct {
 	// RoutineName is the name of that function. Name is then its StoredFunctionName, so that the code that recognizes
 	// built-in functions by name cannot mistake it for one.
 	RoutineName string
+	// Quantifier is "ANY" or "ALL" if Eval applies a user-defined operator to each element of the second argument.
+	Quantifier string
 
 	Eval           EvalFunc
 	Rows           RowsFunc

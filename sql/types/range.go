@@ -121,7 +121,7 @@ func NewRange(t *T, lower, upper RangeBound) (*Range, error) {
 	if c == 0 && !(lower.Inclusive && upper.Inclusive) {
 		return &Range{Empty: true}, nil
 	}
-	if !isDiscrete(t.Subtype) {
+	if !isDiscrete(t.Subtype) || t.Schema != "" { // A user-defined range type has no canonical form.
 		return &Range{Lower: lower, Upper: upper}, nil
 	}
 	var err error

@@ -32,6 +32,8 @@ type candidate struct {
 	expanded bool
 	// ambiguous is set if another user-defined function takes the same arguments and neither is preferred.
 	ambiguous bool
+	// casts are the user-defined casts that may convert the arguments.
+	casts UserCasts
 }
 
 // ResolveFunction resolves a function call. args are the argument types, with Unknown for untyped literals and
@@ -45,7 +47,14 @@ func ResolveFunction(name string, args []*T, argNames []string, variadic bool) (
 
 // ResolveAmong is like ResolveFunction, but chooses among the given overloads instead of the built-in ones.
 func ResolveAmong(functions []*Overload, name string, args []*T, argNames []string, variadic bool) (*Bound, error) {
-	candidates := functionCandidates(functions, args, argNames, variadic)
+	return UserCasts(nil).ResolveAmong(functions, name, args, argNames, variadic)
+}
+
+// ResolveAmong resolves a function call.
+func (u UserCasts) ResolveAmong(
+	functions []*Overload, name string, args []*T, argNames []string, variadic bool,
+) (*Bound, error) {
+	candidates := u.candidates(functions, args, argNames, variadic)
 	var matching []*candidate
 	if exact := exactCandidate(candidates, args); exact != nil {
 		matching = []*candidate{exact}
@@ -121,16 +130,17 @@ func ArgumentList(args []*T, argNames []string) string {
 	return b.String()
 }
 
-// functionCandidates returns the overloads that accept the call's number of arguments. Of two with the same argument
+// candidates returns the overloads that accept the call's number of arguments. Of two with the same argument
 // types, it prefers the one that comes first in the search path, and then the one that is not variadic. Among built-in
 // functions, it finally prefers the one that uses fewer defaults.
-func functionCandidates(functions []*Overload, args []*T, argNames []string, variadic bool) []*candidate {
+func (u UserCasts) candidates(functions []*Overload, args []*T, argNames []string, variadic bool) []*candidate {
 	var found []*candidate
 	for _, o := range functions {
 		c := layOut(o, len(args), argNames, variadic)
 		if c == nil {
 			continue
 		}
+		c.casts = u
 		duplicate := slices.IndexFunc(found, func(other *candidate) bool {
 			return sameDeclaredTypes(other.args, c.args)
 		})
@@ -242,7 +252,7 @@ func matchingCandidates(candidates []*candidate, args []*T) []*candidate {
 func candidateMatches(c *candidate, args []*T) bool {
 	polymorphic := false
 	for i, t := range args {
-		if !canCoerce(t, c.args[i], ImplicitCast) {
+		if !c.casts.coerces(t, c.args[i]) {
 			return false
 		}
 		polymorphic = polymorphic || c.args[i].IsPolymorphic()
@@ -403,7 +413,7 @@ func ResolveOperator(name string, left, right *T) (*Bound, error) {
 	if b, ok := operatorCache.Load(key); ok && plain {
 		return b.(*Bound), nil
 	}
-	b, err := resolveOperator(name, args)
+	b, err := UserCasts(nil).resolveOperator(operatorsByName[name], name, args)
 	if err != nil {
 		return nil, err
 	}
@@ -413,12 +423,21 @@ func ResolveOperator(name string, left, right *T) (*Bound, error) {
 	return b, nil
 }
 
-func resolveOperator(name string, args []*T) (*Bound, error) {
+func (u UserCasts) resolveOperator(operators []*Overload, name string, args []*T) (*Bound, error) {
 	var candidates []*candidate
-	for _, o := range operatorsByName[name] {
+	if len(operators) > 0 && operators[0].UserDefined {
+		candidates, operators = u.candidates(operators, args, nil, false), nil // Some of them may hide others.
+	}
+	for _, o := range operators {
 		if len(o.Args) == len(args) {
-			candidates = append(candidates, &candidate{overload: o, args: o.Args})
+			candidates = append(candidates, &candidate{overload: o, args: o.Args, casts: u})
 		}
+	}
+	choose := func(c *candidate) (*Bound, error) {
+		if c.overload.UserDefined {
+			return bindRoutine(c, args, false)
+		}
+		return bind(c, args, false)
 	}
 	exact := args
 	if len(args) == 2 { // An untyped literal is first assumed to have the other operand's type.
@@ -429,10 +448,8 @@ func resolveOperator(name string, args []*T) (*Bound, error) {
 			exact = []*T{args[0], args[0]}
 		}
 	}
-	for _, c := range candidates {
-		if sameTypes(c.args, exact) {
-			return bind(c, args, false)
-		}
+	if c := exactCandidate(candidates, exact); c != nil {
+		return choose(c)
 	}
 	matching := matchingCandidates(candidates, args)
 	if len(matching) > 1 {
@@ -441,7 +458,7 @@ func resolveOperator(name string, args []*T) (*Bound, error) {
 		}
 	}
 	if len(matching) == 1 {
-		return bind(matching[0], args, false)
+		return choose(matching[0])
 	}
 	signature, arguments, cast := name+" "+args[0].SQLName, "type", "an explicit type cast"
 	if len(args) == 2 {

@@ -47,7 +47,7 @@ func bindRoutine(c *candidate, args []*T, variadicArray bool) (*Bound, error) {
 		return nil, err
 	}
 	for i, from := range b.Order {
-		if from >= 0 && b.Args[i].OID == RecordOID && args[from].Family == TupleFamily {
+		if from >= 0 && (b.Args[i].OID == AnyOID || b.Args[i].OID == RecordOID && args[from].Family == TupleFamily) {
 			b.Args[i] = args[from]
 		}
 	}
@@ -115,6 +115,9 @@ func (b *Bound) callRoutine(call *RoutineCall) {
 // name in PostgreSQL's source, such as "int4pl". The error is 42883 if there is no such function, and 0A000 if it takes
 // or returns other types, because it would misread the values.
 func InternalFunction(name string, args []*T, result *T, returnsSet bool) (*Bound, error) {
+	if b := rangeConstructor(name, args, result); b != nil && !returnsSet {
+		return b, nil
+	}
 	overloads := functionsByName[name]
 	if len(overloads) == 0 {
 		return nil, pgerror.Newf(pgerror.UndefinedFunction, "there is no built-in function named %q", name)

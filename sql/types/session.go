@@ -144,6 +144,8 @@ type ObjectFunctions interface {
 	// RoutinesNamed returns the user-defined routines with a name in a schema or, if schema is empty, those that are
 	// visible in the search path.
 	RoutinesNamed(ctx context.Context, schema, name string) ([]*Overload, error)
+	// OperatorsNamed is like RoutinesNamed for user-defined operators.
+	OperatorsNamed(ctx context.Context, schema, name string) ([]*Overload, error)
 	// ObjectName returns an object's name as its reg* type prints it: quoted if necessary, and qualified if it is not
 	// visible in the search path. It returns false if there is no such object.
 	ObjectName(ctx context.Context, reg *T, object OID) (string, bool, error)

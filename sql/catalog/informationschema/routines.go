@@ -65,7 +65,11 @@ func routinesRows(s *systemtable.Scan) error {
 		if f.SecurityDefiner {
 			security = "DEFINER"
 		}
-		s.Emit(slices.Concat(r.routineNames(f), []types.Datum{text(strings.ToUpper(f.Form.String()))}, result,
+		form := text(strings.ToUpper(f.Form.String()))
+		if f.Form == catalog.AggregateForm {
+			form = types.DNull
+		}
+		s.Emit(slices.Concat(r.routineNames(f), []types.Datum{form}, result,
 			[]types.Datum{
 				text(body), r.forOwner(f, f.Body), text(strings.ToUpper(f.Language.String())), text("GENERAL"),
 				yesOrNo(f.Volatility == 'i'), text("MODIFIES"), nullCall, yes, types.Int(0), text(security), no, no,

@@ -37,6 +37,8 @@ type dependencies struct {
 	relations map[catalog.ID]catalog.Relation
 	named     map[catalog.Name]catalog.ID // the relations by schema and name
 	types     []*catalog.Type
+	// definitions has the addresses of the operators, casts and collations.
+	definitions map[catalog.ID]address
 }
 
 func dependRows(s *systemtable.Scan) error {
@@ -55,6 +57,14 @@ func dependRows(s *systemtable.Scan) error {
 	d := &dependencies{Scan: s, relations: map[catalog.ID]catalog.Relation{}, named: map[catalog.Name]catalog.ID{}}
 	if d.types, err = s.Resolver.Types(s.Ctx); err != nil {
 		return err
+	}
+	definitions, err := s.Resolver.AllDefinitions(s.Ctx)
+	if err != nil {
+		return err
+	}
+	d.definitions = map[catalog.ID]address{}
+	for _, f := range definitions {
+		d.definitions[f.ID], functions = addressOf(f), append(functions, f)
 	}
 	relations = slices.DeleteFunc(relations, func(r catalog.Relation) bool { return r.Head().ID < catalog.FirstUserID })
 	for _, r := range relations {
@@ -84,8 +94,16 @@ func (d *dependencies) onSchema(object address, schema catalog.ID) {
 	d.add(object, address{class: pgNamespaceOID, id: schema}, normalDependency)
 }
 
-// onType adds a dependency on a type unless it is built in.
+// onFunction adds a dependency on a user-defined function, operator or collation.
+func (d *dependencies) onFunction(object address, id catalog.ID) {
+	d.add(object, cmp.Or(d.definitions[id], address{class: pgProcOID, id: id}), normalDependency)
+}
+
+// onType adds dependencies on a type and its collation unless they are built in.
 func (d *dependencies) onType(object address, t *types.T) {
+	if t.Collation.IsUserDefined() {
+		d.onFunction(object, catalog.ID(t.Collation.OID))
+	}
 	if id := catalog.ID(t.DeclaredOID()); id >= catalog.FirstUserID {
 		d.add(object, typeAddress(id), normalDependency)
 	}
@@ -117,7 +135,7 @@ func (d *dependencies) onNamesIn(object address, text string) {
 		}
 	}
 	for _, id := range catalog.FunctionsIn(text) {
-		d.add(object, address{class: pgProcOID, id: id}, normalDependency)
+		d.onFunction(object, id)
 	}
 	ids, names := catalog.RelationsIn(text)
 	for _, name := range names {
@@ -271,6 +289,12 @@ func (d *dependencies) ofType(t *catalog.Type) {
 			d.add(constraintAddress(c.OID), self, automaticDependency)
 			d.onNamesIn(constraintAddress(c.OID), c.Expr)
 		}
+	case catalog.RangeForm:
+		if d.onType(self, t.Base); catalog.ID(t.Range.Difference) >= catalog.FirstUserID {
+			d.onFunction(self, catalog.ID(t.Range.Difference))
+		}
+	case catalog.MultirangeForm:
+		d.add(self, typeAddress(catalog.ID(t.Base.OID)), internalDependency)
 	case catalog.CompositeForm:
 		d.add(relationAddress(t.RelationID), self, internalDependency)
 		for i, c := range t.Columns {
@@ -282,8 +306,16 @@ func (d *dependencies) ofType(t *catalog.Type) {
 }
 
 func (d *dependencies) ofFunction(f *catalog.Function) {
-	self := address{class: pgProcOID, id: f.ID}
-	d.onSchema(self, f.Schema)
+	self := addressOf(f)
+	if f.Form != catalog.CastForm {
+		d.onSchema(self, f.Schema)
+	}
+	if f.PartOf != 0 {
+		d.add(self, typeAddress(f.PartOf), internalDependency)
+	}
+	for _, id := range slices.Compact(slices.Sorted(slices.Values(catalog.References(f)))) {
+		d.onFunction(self, id)
+	}
 	for _, id := range slices.Compact(slices.Sorted(slices.Values(catalog.RowTypesUsedBy(f)))) {
 		d.add(self, typeAddress(catalog.RowTypeID(id)), normalDependency)
 	}

@@ -38,8 +38,12 @@ func descriptionRows(s *systemtable.Scan) error {
 	if err != nil {
 		return err
 	}
-	for _, f := range functions {
-		row(f.ID, pgProcOID, 0, f.Comment)
+	definitions, err := s.Resolver.AllDefinitions(s.Ctx)
+	if err != nil {
+		return err
+	}
+	for _, f := range append(functions, definitions...) {
+		row(f.ID, addressOf(f).class, 0, f.Comment)
 	}
 	row(plpgsqlExtensionOID, pgExtensionOID, 0, ExtensionComment(s.Resolver.CurrentDatabase(), plpgsqlExtensionOID))
 	for _, e := range installedExtensions(s.Resolver.CurrentDatabase()) {

@@ -108,16 +108,20 @@ func emitRoutine(s *systemtable.Scan, f *catalog.Function, owner catalog.ID) err
 	if f.Form == catalog.ProcedureForm {
 		kind = 'p'
 	}
+	language, source := f.Language, f.Body
+	if f.Form == catalog.AggregateForm {
+		kind, language, source = 'a', catalog.LanguageInternal, "aggregate_dummy"
+	}
 	if f.ReturnsSet {
 		rows = float64(cmp.Or(f.Rows, catalog.DefaultRows))
 	}
 	s.Emit(systemtable.ID(f.ID), types.String(f.Name), systemtable.ID(f.Schema), systemtable.ID(owner),
-		systemtable.ID(languageOIDs[f.Language]), types.Float(float64(cmp.Or(f.Cost, f.Language.DefaultCost()))),
+		systemtable.ID(languageOIDs[language]), types.Float(float64(cmp.Or(f.Cost, language.DefaultCost()))),
 		types.Float(rows), variadicElement(o), char(kind), types.Bool(f.SecurityDefiner), types.Bool(f.Leakproof),
 		types.Bool(f.Strict), types.Bool(f.ReturnsSet), char(f.Volatility), char(cmp.Or(f.Parallel, 'u')),
 		types.Int(int64(len(o.Args))), types.Int(int64(len(defaults))), systemtable.OID(o.Return.DeclaredOID()),
 		argumentTypes(o), typeList, modeList, textArray(names), systemtable.TextOrNull(strings.Join(defaults, ", ")),
-		types.String(f.Body), body, textArray(f.Settings), grantsOf(f))
+		types.String(source), body, textArray(f.Settings), grantsOf(f))
 	return nil
 }
 

@@ -17,11 +17,12 @@ var typeTables = map[string]systemtable.Definition{
 			typtypmod typcollation typrelid typnotnull typbasetype typdefault typdefaultbin typacl`,
 		Lookups: "oid typname", Rows: typeRows,
 	},
-	"pg_enum": {Columns: "oid enumtypid enumsortorder enumlabel", Rows: enumRows},
-	"pg_proc": {Columns: procedureColumns, Rows: procedureRows},
+	"pg_enum":      {Columns: "oid enumtypid enumsortorder enumlabel", Rows: enumRows},
+	"pg_aggregate": {Columns: aggregateColumns, Rows: aggregateRows},
+	"pg_proc":      {Columns: procedureColumns, Rows: procedureRows},
 	"pg_operator": {
 		Columns: "oid oprname oprnamespace oprowner oprkind oprcanmerge oprcanhash oprleft oprright oprresult oprcom " +
-			"oprnegate oprcode",
+			"oprnegate oprcode oprrest oprjoin",
 		Rows: operatorRows,
 	},
 	"pg_extension": {Columns: "oid extname extowner extnamespace extrelocatable extversion", Rows: extensionRows},
@@ -29,7 +30,7 @@ var typeTables = map[string]systemtable.Definition{
 		Columns: "name default_version installed_version comment", Rows: availableExtensionRows,
 	},
 	"pg_cast":  {Columns: "oid castsource casttarget castfunc castcontext castmethod", Rows: castRows},
-	"pg_range": {Columns: "rngtypid rngsubtype rngmultitypid", Rows: rangeRows},
+	"pg_range": {Columns: "rngtypid rngsubtype rngmultitypid rngcollation rngsubopc rngsubdiff", Rows: rangeRows},
 	"pg_am":    {Columns: "oid amname amhandler amtype", Rows: methodRows},
 	"pg_collation": {
 		Columns: "oid collname collnamespace collowner collprovider collisdeterministic collencoding collcollate " +
@@ -150,6 +151,10 @@ func userTypeRows(s *systemtable.Scan) error {
 				return err
 			}
 			row(d.ID, d.Name, t, 'd', t.Category, 0, d.ArrayID, 0, d.NotNull, d.Base.DeclaredOID(), value)
+		case catalog.RangeForm:
+			row(d.ID, d.Name, t, 'r', 'R', 0, d.ArrayID, 0, false, 0, "")
+		case catalog.MultirangeForm:
+			row(d.ID, d.Name, t, 'm', 'R', 0, d.ArrayID, 0, false, 0, "")
 		case catalog.EnumForm:
 			row(d.ID, d.Name, t, 'e', 'E', 0, d.ArrayID, 0, false, 0, "")
 		default:
@@ -198,9 +203,9 @@ func operatorRows(s *systemtable.Scan) error {
 		s.Emit(systemtable.OID(o.OID), types.String(o.Name), systemtable.ID(catalog.PgCatalogSchemaID),
 			systemtable.ID(catalog.BootstrapSuperuserID), char(kind), types.Bool(o.Mergeable), types.Bool(o.Hashable),
 			systemtable.OID(left), systemtable.OID(right), systemtable.OID(o.Return.OID), systemtable.OID(o.Commutator),
-			systemtable.OID(o.Negator), systemtable.OID(o.ProcedureOID))
+			systemtable.OID(o.Negator), systemtable.OID(o.ProcedureOID), types.Int(0), types.Int(0))
 	}
-	return nil
+	return userOperatorRows(s)
 }
 
 // firstCastOID is low enough that the OIDs of all casts stay below catalog.FirstUserID. Otherwise pg_dump would treat
@@ -208,21 +213,26 @@ func operatorRows(s *systemtable.Scan) error {
 const firstCastOID = 10000
 
 func castRows(s *systemtable.Scan) error {
-	contexts := map[types.CastContext]byte{types.ImplicitCast: 'i', types.AssignmentCast: 'a', types.ExplicitCast: 'e'}
 	for i, c := range types.AllCasts() {
 		s.Emit(types.Int(int64(firstCastOID+i)), systemtable.OID(c.From), systemtable.OID(c.To),
-			systemtable.OID(c.Function), char(contexts[c.Context]), char(c.Method))
+			systemtable.OID(c.Function), char(castContexts[c.Context]), char(c.Method))
 	}
-	return nil
+	return userCastRows(s)
 }
 
 func rangeRows(s *systemtable.Scan) error {
 	for _, t := range types.All() {
 		if t.Multirange != nil {
-			s.Emit(systemtable.OID(t.OID), systemtable.OID(t.Subtype.OID), systemtable.OID(t.Multirange.OID))
+			emitRange(s, t, 0)
 		}
 	}
-	return nil
+	defined, err := s.Resolver.Types(s.Ctx)
+	for _, t := range defined {
+		if t.Range != nil {
+			emitRange(s, t.T(), t.Range.Difference)
+		}
+	}
+	return err
 }
 
 func methodRows(s *systemtable.Scan) error {
@@ -248,7 +258,7 @@ func collationRows(s *systemtable.Scan) error {
 				types.Int(-1), library, library, icu)
 		}
 	}
-	return nil
+	return userCollationRows(s)
 }
 
 // installedExtensions returns the extensions of the current database, with the comments that it has for them.

@@ -169,7 +169,7 @@ func (c *converter) ddl(n *pg.Node) parser.Node {
 		}
 		return out
 	default:
-		return nil
+		return c.definition(n)
 	}
 }
 
@@ -234,6 +234,9 @@ func (c *converter) objectKind(t pg.ObjectType) (parser.ObjectKind, string) {
 		pg.ObjectType_OBJECT_STATISTIC_EXT: parser.ObjectStatistics,
 		pg.ObjectType_OBJECT_ATTRIBUTE:     parser.ObjectAttribute,
 		pg.ObjectType_OBJECT_DOMCONSTRAINT: parser.ObjectDomainConstraint,
+		pg.ObjectType_OBJECT_AGGREGATE:     parser.ObjectAggregate,
+		pg.ObjectType_OBJECT_OPERATOR:      parser.ObjectOperator,
+		pg.ObjectType_OBJECT_CAST:          parser.ObjectCast, pg.ObjectType_OBJECT_COLLATION: parser.ObjectCollation,
 	}
 	if k, ok := kinds[t]; ok {
 		return k, ""
@@ -264,6 +267,9 @@ func (c *converter) object(r *pg.RangeVar, n *pg.Node) parser.TableName {
 	}
 	switch v := n.GetNode().(type) {
 	case *pg.Node_List:
+		if c.parameterTypes(n) != nil {
+			return parser.TableName{Position: parser.NoPosition} // A cast has no name.
+		}
 		return c.qualified(names(v.List.Items), -1)
 	case *pg.Node_String_:
 		return parser.TableName{Position: parser.NoPosition, Name: v.String_.Sval}
@@ -304,7 +310,7 @@ func (c *converter) drop(s *pg.DropStmt) parser.Node {
 	out.Kind, out.What = c.objectKind(s.RemoveType)
 	for _, n := range s.Objects {
 		out.Names = append(out.Names, c.object(nil, n))
-		if out.Kind.IsRoutine() {
+		if out.Kind.IsRoutine() || out.Kind.IsDefinition() {
 			out.Parameters = append(out.Parameters, c.parameterTypes(n))
 		}
 	}
@@ -342,6 +348,9 @@ func (c *converter) comment(s *pg.CommentStmt) parser.Node {
 // parameterTypes returns the types that identify a function, or nil if only its name is given or if the object is not a
 // function.
 func (c *converter) parameterTypes(function *pg.Node) []*parser.TypeName {
+	if cast := function.GetList().GetItems(); len(cast) == 2 && cast[1].GetTypeName() != nil {
+		return c.typeNames(cast)
+	}
 	f := function.GetObjectWithArgs()
 	if f == nil || f.ArgsUnspecified {
 		return nil
@@ -349,7 +358,14 @@ func (c *converter) parameterTypes(function *pg.Node) []*parser.TypeName {
 	hasMode := slices.ContainsFunc(f.Objfuncargs, func(n *pg.Node) bool {
 		return n.GetFunctionParameter().GetMode() != pg.FunctionParameterMode_FUNC_PARAM_DEFAULT
 	})
-	list := append([]*parser.TypeName{}, c.typeNames(f.GetObjargs())...)
+	args := f.GetObjargs()
+	if len(args) == 2 && args[1].GetTypeName() == nil {
+		c.fail(pgerror.New(pgerror.Syntax, "postfix operators are not supported"))
+		return nil
+	} else if len(args) == 2 && args[0].GetTypeName() == nil {
+		args = args[1:] // The left operand of a prefix operator is NONE.
+	}
+	list := append([]*parser.TypeName{}, c.typeNames(args)...)
 	for _, t := range list {
 		t.HasMode = hasMode
 	}

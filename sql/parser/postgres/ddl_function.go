@@ -20,13 +20,7 @@ func (c *converter) createFunction(s *pg.CreateFunctionStmt) parser.Node {
 		Name: c.qualified(names(s.Funcname), -1), Replace: s.Replace, Returns: c.typeName(s.ReturnType),
 		Procedure: s.IsProcedure, RoutineOptions: c.routineOptions(s.Options),
 	}
-	for _, n := range s.Parameters {
-		p := n.GetFunctionParameter()
-		out.Parameters = append(out.Parameters, parser.FunctionParameter{
-			Name: p.GetName(), Mode: parameterModes[p.GetMode()], Type: c.typeName(p.GetArgType()),
-			Default: c.expression(p.GetDefexpr()),
-		})
-	}
+	out.Parameters = c.functionParameters(s.Parameters)
 	if s.SqlBody != nil {
 		out.Standard = c.standardBody(s.SqlBody)
 	}
@@ -80,4 +74,15 @@ func (c *converter) alterFunction(s *pg.AlterFunctionStmt) parser.Node {
 		Kind: kind, Name: c.object(nil, function), Parameters: c.parameterTypes(function),
 		RoutineOptions: c.routineOptions(s.Actions),
 	}
+}
+
+func (c *converter) functionParameters(list []*pg.Node) (out []parser.FunctionParameter) {
+	for _, n := range list {
+		p := n.GetFunctionParameter()
+		out = append(out, parser.FunctionParameter{
+			Name: p.GetName(), Mode: parameterModes[p.GetMode()], Type: c.typeName(p.GetArgType()),
+			Default: c.expression(p.GetDefexpr()),
+		})
+	}
+	return out
 }

@@ -60,7 +60,7 @@ func (c *converter) expression(n *pg.Node) parser.Expression {
 	case *pg.Node_SqlvalueFunction:
 		return c.keyword(v.SqlvalueFunction)
 	case *pg.Node_TypeCast:
-		return &parser.Cast{
+		return &parser.Cast{BuiltIn: c.stored,
 			Position: position(v.TypeCast.Location), Argument: c.expression(v.TypeCast.Arg),
 			Type: c.typeName(v.TypeCast.TypeName),
 		}
@@ -70,7 +70,7 @@ func (c *converter) expression(n *pg.Node) parser.Expression {
 			Names: names(v.CollateClause.Collname),
 		}
 	case *pg.Node_CaseExpr:
-		e := &parser.Case{
+		e := &parser.Case{Schema: c.operatorSchema(nil),
 			Position: position(v.CaseExpr.Location), Argument: c.expression(v.CaseExpr.Arg),
 			Else: c.expression(v.CaseExpr.Defresult),
 		}
@@ -188,33 +188,36 @@ func (c *converter) operator(e *pg.A_Expr) parser.Expression {
 	name := names(e.Name)
 	switch e.Kind {
 	case pg.A_Expr_Kind_AEXPR_OP:
-		b := &parser.Binary{
+		return &parser.Binary{
+			Schema:   c.operatorSchema(name),
 			Position: at, Operator: last(name), Left: c.expression(e.Lexpr), Right: c.expression(e.Rexpr),
 		}
-		if len(name) > 1 {
-			b.Schema = name[len(name)-2]
-		}
-		return b
+
 	case pg.A_Expr_Kind_AEXPR_OP_ANY, pg.A_Expr_Kind_AEXPR_OP_ALL:
 		return &parser.AnyAll{
+			Schema:   c.operatorSchema(name),
 			Position: at, Operator: last(name), Left: c.expression(e.Lexpr), Array: c.expression(e.Rexpr),
 			All: e.Kind == pg.A_Expr_Kind_AEXPR_OP_ALL,
 		}
 	case pg.A_Expr_Kind_AEXPR_DISTINCT, pg.A_Expr_Kind_AEXPR_NOT_DISTINCT:
 		return &parser.Distinct{
 			Position: at, Left: c.expression(e.Lexpr), Right: c.expression(e.Rexpr),
-			Not: e.Kind == pg.A_Expr_Kind_AEXPR_NOT_DISTINCT,
+			Not: e.Kind == pg.A_Expr_Kind_AEXPR_NOT_DISTINCT, Schema: c.operatorSchema(nil),
 		}
 	case pg.A_Expr_Kind_AEXPR_NULLIF:
-		return &parser.NullIf{Position: at, Left: c.expression(e.Lexpr), Right: c.expression(e.Rexpr)}
+		return &parser.NullIf{
+			Position: at, Left: c.expression(e.Lexpr), Right: c.expression(e.Rexpr), Schema: c.operatorSchema(nil),
+		}
 	case pg.A_Expr_Kind_AEXPR_IN:
 		return &parser.In{
+			Schema:   c.operatorSchema(nil),
 			Position: at, Left: c.expression(e.Lexpr), List: c.expressions(e.Rexpr.GetList().GetItems()),
 			Not: last(name) == "<>",
 		}
 	case pg.A_Expr_Kind_AEXPR_LIKE, pg.A_Expr_Kind_AEXPR_ILIKE, pg.A_Expr_Kind_AEXPR_SIMILAR:
 		kind := parser.LikeMatch + parser.LikeKind(e.Kind-pg.A_Expr_Kind_AEXPR_LIKE)
 		return &parser.Like{
+			Schema:   c.operatorSchema(nil),
 			Position: at, Kind: kind, Left: c.expression(e.Lexpr), Right: c.expression(e.Rexpr),
 			Not: strings.HasPrefix(last(name), "!"),
 		}
@@ -226,6 +229,7 @@ func (c *converter) operator(e *pg.A_Expr) parser.Expression {
 			return nil
 		}
 		return &parser.Between{
+			Schema:   c.operatorSchema(nil),
 			Position: at, Argument: c.expression(e.Lexpr), Low: c.expression(bounds[0]), High: c.expression(bounds[1]),
 			Not:       e.Kind == pg.A_Expr_Kind_AEXPR_NOT_BETWEEN || e.Kind == pg.A_Expr_Kind_AEXPR_NOT_BETWEEN_SYM,
 			Symmetric: e.Kind == pg.A_Expr_Kind_AEXPR_BETWEEN_SYM || e.Kind == pg.A_Expr_Kind_AEXPR_NOT_BETWEEN_SYM,
@@ -428,7 +432,7 @@ func (c *converter) steps(list []*pg.Node) []parser.IndirectionStep {
 func (c *converter) subLink(s *pg.SubLink) parser.Expression {
 	out := &parser.Subquery{
 		Position: position(s.Location), Left: c.expression(s.Testexpr), Operator: last(names(s.OperName)),
-		Query: c.query(s.Subselect),
+		Query: c.query(s.Subselect), Schema: c.operatorSchema(names(s.OperName)),
 	}
 	switch s.SubLinkType {
 	case pg.SubLinkType_EXISTS_SUBLINK:

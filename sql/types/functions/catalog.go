@@ -112,12 +112,12 @@ func defineTypeFunctions(d definitions) {
 	})
 	d.bind("pg_collation_for(any)", func(args []*types.T, _ *types.T) types.EvalFunc {
 		t := args[0]
-		return func(_ *types.Context, a []types.Datum) (types.Datum, error) {
+		return func(ctx *types.Context, a []types.Datum) (types.Datum, error) {
 			switch {
 			case t.OID == types.UnknownOID || t.Collation.Conflict() != nil:
 				return types.DNull, nil
 			case t.IsCollatable():
-				return types.String(types.Regcollation.Text(nil, types.Int(int64(t.CollationOID())))), nil
+				return types.String(types.Regcollation.Text(ctx, types.Int(int64(t.CollationOID())))), nil
 			}
 			return types.DNull, pgerror.Newf(pgerror.DatatypeMismatch,
 				"collations are not supported by type %s", t.SQLName)

@@ -34,3 +34,12 @@ dump changing_zones.tsv "select m[1], m[2] from pg_config,
 dump zone_names.tsv "select name from pg_timezone_names where name not like 'posix%'
     and name not in ('localtime', 'Factory') order by 1"
 psql -X -d template1 -A -t -F "$(printf '\t')" -f io_functions.sql >io_functions.tsv
+# The functions that definitions of aggregates, operators and range types can name, in the format of procedures.tsv.
+dump support_functions.tsv "select p.oid, proname, proname, proargtypes, prorettype, provolatile, proisstrict,
+    coalesce(obj_description(p.oid, 'pg_proc'), '')
+  from pg_proc p
+  where p.oid < 10000 and p.oid not in (select oprcode from pg_operator union select castfunc from pg_cast)
+    and p.oid in (select unnest(array[aggtransfn, aggfinalfn, aggcombinefn, aggserialfn, aggdeserialfn, aggmtransfn,
+        aggminvtransfn, aggmfinalfn]) from pg_aggregate
+      union select unnest(array[oprrest, oprjoin]) from pg_operator union select rngsubdiff from pg_range)
+  order by p.oid"

@@ -1,0 +1,145 @@
+package bind
+
+import (
+	"cmp"
+	"slices"
+
+	"github.com/cairndb/cairn/sql/catalog"
+	"github.com/cairndb/cairn/sql/parser"
+	"github.com/cairndb/cairn/sql/plan"
+	"github.com/cairndb/cairn/sql/types"
+)
+
+// A user-defined cast is bound as what it stands for: a call of its function, or built-in casts through text. Stored
+// SQL therefore depends on the function and not on the cast, as in PostgreSQL, and never needs a user-defined cast.
+
+// definedCasts returns the user-defined casts that may apply. As in PostgreSQL, those from or to a domain never do.
+func (b *binder) definedCasts() []*catalog.Function {
+	if b.builtInCastsOnly || b.c.Resolver == nil {
+		return nil
+	}
+	// The lookup of casts reads only the cache, and cannot fail.
+	all, _ := b.c.Resolver.Definitions(b.ctx, catalog.CastForm, catalog.Name{Object: catalog.CastName})
+	return slices.DeleteFunc(all, func(f *catalog.Function) bool {
+		from, to := f.Parameters[0].Type, f.Return
+		return cmp.Or(from.Domain, from.ElementDomain, to.Domain, to.ElementDomain) != 0
+	})
+}
+
+func (b *binder) implicitCasts() (casts types.UserCasts) {
+	for _, f := range b.definedCasts() {
+		if f.Cast.Context == types.ImplicitCast {
+			casts = append(casts, [2]types.OID{f.Parameters[0].Type.OID, f.Return.OID})
+		}
+	}
+	return casts
+}
+
+// definedCast returns the user-defined cast between two types or, failing that, between their elements, or nil.
+func (b *binder) definedCast(from, to *types.T) *catalog.Function {
+	for _, f := range b.definedCasts() {
+		if f.Parameters[0].Type.OID == from.OID && f.Return.OID == to.OID {
+			return f
+		}
+	}
+	if from.Elem != nil && to.Elem != nil && !to.IsVector() {
+		return b.definedCast(from.Elem, to.Elem)
+	}
+	return nil
+}
+
+// userCast applies the result of definedCast.
+func (b *binder) userCast(
+	f *catalog.Function, s plan.Scalar, to *types.T, context types.CastContext, at parser.Position,
+) (result plan.Scalar, err error) {
+	b.dependOnDescriptor(f)
+	switch base := to.AsDomain(nil).WithTypmod(-1); {
+	case f.Cast.Function == 0:
+		result, err = b.inOutCast(s, base, at)
+	case f.Return.OID != to.OID:
+		result, err = b.elementCast(f, s, to, context, at)
+	default:
+		result, err = b.functionCast(f, s, to, context)
+	}
+	if err != nil {
+		return nil, err
+	}
+	return b.mustCoerce(result, to, context, at)
+}
+
+func (b *binder) inOutCast(s plan.Scalar, to *types.T, at parser.Position) (plan.Scalar, error) {
+	from := s.Type()
+	steps := []*types.T{types.Text, to}
+	switch {
+	case from.Category == 'S' || to.Category == 'S':
+		steps = steps[1:]
+	case from.Elem != nil && to.Elem != nil && from.Elem.Delimiter() != to.Elem.Delimiter():
+		return nil, b.unsupported(at, "a user-defined cast between these array types")
+	case !types.HasCast(from.OID, types.TextOID) && !types.HasCast(types.TextOID, to.OID):
+	case b.asWritten:
+		return nil, b.unsupported(at, "this user-defined cast in a stored expression")
+	default:
+		return castThroughText(s, to), nil
+	}
+	for _, t := range steps {
+		// Every type has a cast to and from each string type.
+		cast, _ := types.FindCast(s.Type(), t, types.ExplicitCast)
+		s = b.fold(&plan.Cast{Input: s, Cast: cast, Position: b.at(at)})
+	}
+	return s, nil
+}
+
+// functionCast calls the function of a cast, which may also take the target's modifier and whether the cast is
+// explicit.
+func (b *binder) functionCast(
+	f *catalog.Function, s plan.Scalar, to *types.T, context types.CastContext,
+) (*plan.Call, error) {
+	declared, _, err := catalog.OverloadByOID(b.ctx, b.c.Resolver, f.Cast.Function)
+	if err != nil {
+		return nil, err
+	}
+	arguments := []plan.Scalar{s, integer4(int64(to.Typmod)), plan.BoolConstant(context == types.ExplicitCast)}
+	arguments = arguments[:len(declared.Args)]
+	bound, err := b.supportFunction(f.Cast.Function, typesOfScalars(arguments), true)
+	if err != nil {
+		return nil, err
+	}
+	b.routines.note(bound)
+	arguments[0], err = b.mustCoerce(s, bound.Args[0], types.ImplicitCast, parser.NoPosition)
+	return &plan.Call{Function: bound, Arguments: arguments}, err
+}
+
+// elementCast applies the function of a cast to each element of an array.
+func (b *binder) elementCast(
+	f *catalog.Function, s plan.Scalar, to *types.T, context types.CastContext, at parser.Position,
+) (plan.Scalar, error) {
+	if b.asWritten {
+		return nil, b.unsupported(at, "a user-defined cast of the elements of an array in a stored expression")
+	}
+	element, err := b.functionCast(f, &plan.Constant{Value: types.DNull, T: s.Type().Elem}, to.Elem, context)
+	if err != nil {
+		return nil, err
+	}
+	function, t := element.Function, to.AsDomain(nil).WithTypmod(-1)
+	convert := func(ctx *types.Context, args []types.Datum) (_ types.Datum, err error) {
+		if args[0].Null {
+			return types.DNull, nil
+		}
+		array, bytes := *args[0].Array(), int64(0)
+		array.Elem, array.Elems = t.Elem, slices.Clone(array.Elems)
+		for i, d := range array.Elems {
+			if array.Elems[i], err = function.Call(ctx, append([]types.Datum{d}, args[1:]...)); err != nil {
+				return types.DNull, err
+			}
+			if err := cmp.Or(ctx.Interrupted(), ctx.ReserveFor(array.Elems[i], &bytes)); err != nil {
+				return types.DNull, err
+			}
+		}
+		return types.ArrayOf(&array), nil
+	}
+	element.Arguments[0] = s
+	call := plan.InternalCall("array_cast", function.Volatility, t, element.Arguments, convert)
+	call.Function.OID, call.Function.RoutineName = types.OID(f.ID), call.Function.Name
+	call.Function.Routine = &types.RoutineCall{Function: f.Cast.Function}
+	return call, nil
+}

@@ -1,0 +1,50 @@
+package parser
+
+// Define is CREATE AGGREGATE, CREATE OPERATOR, CREATE COLLATION or, with the kind ObjectType, CREATE TYPE … AS RANGE.
+type Define struct {
+	Kind                 ObjectKind
+	Name                 TableName
+	Replace, IfNotExists bool
+	Options              []DefineOption
+	// Parameters are those of an aggregate, unless OldStyle is set and the option basetype gives them. Direct is the
+	// number of them before ORDER BY, or -1 if the aggregate is not an ordered-set aggregate.
+	Parameters []FunctionParameter
+	Direct     int
+	OldStyle   bool
+}
+
+// DefineOption is an option whose value may be a literal, or the name of a type, function, operator or collation.
+type DefineOption struct {
+	Position Position
+	Name     string
+	// Value is the value as text. Type is the same value read as a name, and is nil if the option has no value.
+	Value string
+	Type  *TypeName
+}
+
+// AlterOperator is ALTER OPERATOR … SET (…).
+type AlterOperator struct {
+	Name       TableName
+	Parameters []*TypeName
+	Options    []DefineOption
+}
+
+// CreateCast is CREATE CAST.
+type CreateCast struct {
+	Source, Target *TypeName
+	// Function has no name for WITH INOUT and WITHOUT FUNCTION. Parameters is nil if the statement omits them.
+	Function   TableName
+	Parameters []*TypeName
+	InOut      bool
+	// Implicit and Assignment are set by AS IMPLICIT and AS ASSIGNMENT.
+	Implicit, Assignment bool
+}
+
+// IsDefinition reports whether the kind is that of an operator, a cast or a collation.
+func (k ObjectKind) IsDefinition() bool {
+	return k == ObjectOperator || k == ObjectCast || k == ObjectCollation
+}
+
+func (*Define) statement()        {}
+func (*AlterOperator) statement() {}
+func (*CreateCast) statement()    {}

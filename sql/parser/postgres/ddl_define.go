@@ -1,0 +1,93 @@
+package postgres
+
+import (
+	"strconv"
+	"strings"
+
+	pg "github.com/pganalyze/pg_query_go/v6"
+
+	"github.com/cairndb/cairn/sql/parser"
+	"github.com/cairndb/cairn/sql/types"
+)
+
+// definition converts the statements that define aggregates, operators, casts, collations and range types. It returns
+// nil for other statements.
+func (c *converter) definition(n *pg.Node) parser.Node {
+	switch v := n.Node.(type) {
+	case *pg.Node_DefineStmt:
+		return c.define(v.DefineStmt)
+	case *pg.Node_CreateRangeStmt:
+		s := v.CreateRangeStmt
+		return &parser.Define{
+			Kind: parser.ObjectType, Name: c.qualified(names(s.TypeName), -1), Options: c.defineOptions(s.Params),
+		}
+	case *pg.Node_AlterOperatorStmt:
+		s := v.AlterOperatorStmt
+		operator := &pg.Node{Node: &pg.Node_ObjectWithArgs{ObjectWithArgs: s.Opername}}
+		return &parser.AlterOperator{
+			Name: c.object(nil, operator), Parameters: c.parameterTypes(operator), Options: c.defineOptions(s.Options),
+		}
+	case *pg.Node_CreateCastStmt:
+		s := v.CreateCastStmt
+		out := &parser.CreateCast{
+			Source: c.typeName(s.Sourcetype), Target: c.typeName(s.Targettype), InOut: s.Inout,
+			Implicit:   s.Context == pg.CoercionContext_COERCION_IMPLICIT,
+			Assignment: s.Context == pg.CoercionContext_COERCION_ASSIGNMENT,
+		}
+		if s.Func != nil {
+			function := &pg.Node{Node: &pg.Node_ObjectWithArgs{ObjectWithArgs: s.Func}}
+			out.Function, out.Parameters = c.object(nil, function), c.parameterTypes(function)
+		}
+		return out
+	}
+	return nil
+}
+
+func (c *converter) define(s *pg.DefineStmt) parser.Node {
+	kind, _ := c.objectKind(s.Kind)
+	if kind != parser.ObjectAggregate && kind != parser.ObjectOperator && kind != parser.ObjectCollation {
+		return nil
+	}
+	out := &parser.Define{
+		Kind: kind, Name: c.qualified(names(s.Defnames), -1), Replace: s.Replace, IfNotExists: s.IfNotExists,
+		Options: c.defineOptions(s.Definition), OldStyle: s.Oldstyle, Direct: -1,
+	}
+	if len(s.Args) == 2 {
+		out.Parameters = c.functionParameters(s.Args[0].GetList().GetItems())
+		out.Direct = int(s.Args[1].GetInteger().GetIval())
+	}
+	return out
+}
+
+func (c *converter) defineOptions(list []*pg.Node) (out []parser.DefineOption) {
+	for _, n := range list {
+		d := n.GetDefElem()
+		o := parser.DefineOption{Position: position(d.Location), Name: d.Defname, Value: c.scalarText(d.Arg)}
+		switch v := d.GetArg().GetNode().(type) {
+		case nil:
+		case *pg.Node_TypeName:
+			o.Type = c.typeName(v.TypeName)
+		case *pg.Node_List:
+			o.Type = &parser.TypeName{Position: parser.NoPosition, Names: names(v.List.Items)}
+			o.Value = strings.Join(o.Type.Names, ".")
+		default:
+			o.Type = &parser.TypeName{Position: parser.NoPosition, Names: []string{o.Value}}
+		}
+		out = append(out, o)
+	}
+	return out
+}
+
+// operatorSchema returns the qualifier of an operator's name, as in parser.Binary.Schema.
+func (c *converter) operatorSchema(name []string) string {
+	switch {
+	case c.stored && len(name) == 3 && name[0] == types.StoredFunctions:
+		oid, _ := strconv.ParseUint(name[1], 10, 32)
+		return types.StoredFunctionName(types.OID(oid))
+	case len(name) > 1:
+		return name[len(name)-2]
+	case c.stored:
+		return "pg_catalog"
+	}
+	return ""
+}

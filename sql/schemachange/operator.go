@@ -1,0 +1,264 @@
+package schemachange
+
+import (
+	"cmp"
+	"context"
+	"slices"
+	"strings"
+
+	"github.com/cairndb/cairn/sql/catalog"
+	"github.com/cairndb/cairn/sql/parser"
+	"github.com/cairndb/cairn/sql/pgerror"
+	"github.com/cairndb/cairn/sql/types"
+)
+
+const operatorOptions = `leftarg rightarg function procedure commutator negator restrict join hashes merges sort1 sort2
+	ltcmp gtcmp`
+
+// obsoleteMergeOptions imply MERGES. Their values are ignored.
+var obsoleteMergeOptions = []string{"sort1", "sort2", "ltcmp", "gtcmp"}
+
+func (env *Env) createOperator(ctx context.Context, f *catalog.Function, s *parser.Define) error {
+	options, err := env.readOptions(s.Options, operatorOptions, false, env.warnOfOption("operator"))
+	if err != nil {
+		return err
+	}
+	options.alias("function", "procedure")
+	operands, err := env.operands(ctx, options)
+	if err != nil {
+		return err
+	}
+	function, err := env.exactFunction(ctx, options.objectName("function"), operands...)
+	if err != nil {
+		return err
+	}
+	if function.Kind != types.ScalarFunction || function.ReturnTypes != nil {
+		return pgerror.Unsupported("an operator whose function is an aggregate or returns a set or several columns")
+	}
+	f.Parameters, f.Return = parametersOf(operands...), catalog.StoredTypeOf(function.Return)
+	f.Operator = &catalog.Operator{
+		Function: function.OID, Hashes: options.flag("hashes"),
+		Merges: options.flag("merges") || slices.ContainsFunc(obsoleteMergeOptions, options.has),
+	}
+	if err := cmp.Or(env.auth.requireTypeUsage(ctx, function.Return), env.setEstimators(ctx, f, options),
+		checkOperator(f, options)); err != nil {
+		return err
+	}
+	old, err := env.objects.functionLike(ctx, f)
+	switch {
+	case err != nil:
+		return err
+	case old == nil:
+		f.ID, err = env.catalog.NewID(ctx)
+	case old.Operator.Function != 0:
+		return pgerror.Newf(pgerror.DuplicateFunction, "operator %s already exists", f.Name)
+	default:
+		f.Header, err = catalog.Clone(old).Header, env.auth.requireOwner(old)
+	}
+	if err != nil {
+		return err
+	}
+	if err := env.linkOperators(ctx, f, options, operands); err != nil {
+		return err
+	}
+	if old == nil {
+		return env.createDefinition(ctx, f)
+	}
+	return env.rewriteOperator(ctx, f)
+}
+
+func (env *Env) rewriteOperator(ctx context.Context, f *catalog.Function) error {
+	f.ResolveTypesIn(env.catalog.TypeSet())
+	if err := env.catalog.Write(ctx, f); err != nil {
+		return err
+	}
+	return env.deps.registerUses(ctx, f)
+}
+
+// operands returns the types of a new operator's one or two operands.
+func (env *Env) operands(ctx context.Context, options defineOptions) (operands []*types.T, _ error) {
+	for _, side := range []string{"leftarg", "rightarg"} {
+		if n := options[side].Type; n != nil && n.SetOf {
+			return nil, invalidDefinition("SETOF type not allowed for operator argument")
+		} else if n != nil {
+			t, err := env.usableFunctionType(ctx, n)
+			if err != nil {
+				return nil, err
+			}
+			operands = append(operands, t)
+		}
+	}
+	switch {
+	case !options.has("function"):
+		return nil, invalidDefinition("operator function must be specified")
+	case len(operands) == 0:
+		return nil, invalidDefinition("operator argument types must be specified")
+	case !options.has("rightarg"):
+		return nil, invalidDefinition("operator right argument type must be specified").
+			WithDetail("Postfix operators are not supported.")
+	}
+	return operands, nil
+}
+
+// checkOperator checks that the operator's signature permits its options.
+func checkOperator(f *catalog.Function, options defineOptions) error {
+	o := f.Operator
+	for _, rule := range []struct {
+		given, binary, boolean bool
+		what                   string
+	}{
+		{options.has("commutator"), true, false, "have commutators"},
+		{options.has("negator"), false, true, "have negators"},
+		{o.Restrict != 0, false, true, "have restriction selectivity"},
+		{o.Join != 0, true, true, "have join selectivity"}, {o.Merges, true, true, "merge join"},
+		{o.Hashes, true, true, "hash"},
+	} {
+		if rule.given && rule.binary && len(f.Parameters) != 2 {
+			return invalidDefinition("only binary operators can %s", rule.what)
+		} else if rule.given && rule.boolean && f.Return.OID != types.BooleanOID {
+			return invalidDefinition("only boolean operators can %s", rule.what)
+		}
+	}
+	return nil
+}
+
+// setEstimators applies the options RESTRICT and JOIN. One without a value removes the estimator.
+func (env *Env) setEstimators(ctx context.Context, f *catalog.Function, options defineOptions) error {
+	internal, _ := types.ByOID(types.InternalOID)
+	for _, e := range []struct {
+		option string
+		oid    *types.OID
+		args   []*types.T
+	}{
+		{"restrict", &f.Operator.Restrict, []*types.T{internal, types.OIDType, internal, types.Int4}},
+		{"join", &f.Operator.Join, []*types.T{internal, types.OIDType, internal, types.Int2, internal}},
+	} {
+		if options[e.option].Type != nil {
+			o, err := env.exactFunction(ctx, options.objectName(e.option), e.args...)
+			if err != nil {
+				return err
+			}
+			*e.oid = o.OID
+		} else if options.has(e.option) {
+			*e.oid = 0
+		}
+	}
+	return nil
+}
+
+// linkOperators sets the commutator and the negator of a new operator, and links them back to it.
+func (env *Env) linkOperators(
+	ctx context.Context, f *catalog.Function, options defineOptions, operands []*types.T,
+) (err error) {
+	if options.has("commutator") {
+		swapped := []*types.T{operands[1], operands[0]}
+		link := func(o *catalog.Operator) *types.OID { return &o.Commutator }
+		f.Operator.Commutator, err = env.linkOperator(ctx, f, options.objectName("commutator"), swapped, link)
+		if err != nil {
+			return err
+		}
+	}
+	if options.has("negator") {
+		link := func(o *catalog.Operator) *types.OID { return &o.Negator }
+		f.Operator.Negator, err = env.linkOperator(ctx, f, options.objectName("negator"), operands, link)
+		if f.Operator.Negator == types.OID(f.ID) {
+			return invalidDefinition("operator cannot be its own negator or sort operator")
+		}
+	}
+	return err
+}
+
+// linkOperator returns the OID of another operator, and makes its field link refer to f unless that is set already.
+// If there is no such operator, it creates a shell.
+func (env *Env) linkOperator(
+	ctx context.Context, f *catalog.Function, name parser.TableName, operands []*types.T,
+	link func(*catalog.Operator) *types.OID,
+) (types.OID, error) {
+	other, err := env.definitionTaking(ctx, catalog.OperatorForm, name, operands)
+	if err != nil {
+		return 0, err
+	}
+	if other != nil {
+		if other.ID == f.ID {
+			return types.OID(f.ID), nil
+		}
+		linked, o := catalog.Clone(other), *other.Operator
+		if present, err := env.catalog.RelationByID(ctx, catalog.ID(*link(&o))); err != nil {
+			return 0, err
+		} else if _, builtIn := types.OperatorByOID(*link(&o)); present == nil && !builtIn {
+			*link(&o) = types.OID(f.ID)
+		}
+		linked.Operator = &o
+		return types.OID(other.ID), cmp.Or(env.auth.requireOwner(other), env.catalog.Write(ctx, linked))
+	}
+	if o := builtInOperator(name, operands); o != nil {
+		return o.OID, nil
+	}
+	schema, err := env.creationSchema(ctx, name)
+	if err != nil {
+		return 0, err
+	}
+	shell := &catalog.Function{
+		Header: catalog.Header{Name: name.Name, Owner: env.auth.user}, Schema: schema.ID, Database: f.Database,
+		Form: catalog.OperatorForm, Volatility: 'i', Parameters: parametersOf(operands...),
+		Return: catalog.StoredTypeOf(types.Void), Operator: &catalog.Operator{},
+	}
+	if shell.Schema == f.Schema && shell.HasSignatureOf(f) {
+		return types.OID(f.ID), nil
+	}
+	*link(shell.Operator) = types.OID(f.ID)
+	err = env.createDefinition(ctx, shell)
+	return types.OID(shell.ID), err
+}
+
+func builtInOperator(name parser.TableName, operands []*types.T) *types.Overload {
+	for _, o := range types.Operators(name.Name) {
+		if slices.EqualFunc(o.Args, operands, sameDeclaredType) &&
+			(name.Schema == "" || types.HasOperator(name.Schema, name.Name)) {
+			return o
+		}
+	}
+	return nil
+}
+
+// operatorOID returns the OID of a built-in or user-defined operator, or 0.
+func (env *Env) operatorOID(ctx context.Context, name parser.TableName, operands []*types.T) (types.OID, error) {
+	if o := builtInOperator(name, operands); o != nil {
+		return o.OID, nil
+	}
+	f, err := env.definitionTaking(ctx, catalog.OperatorForm, name, operands)
+	if f == nil {
+		return 0, err
+	}
+	return types.OID(f.ID), nil
+}
+
+func undefinedOperator(name parser.TableName, operands []*types.T) error {
+	signature := display(name) + " " + operands[len(operands)-1].SignatureName()
+	if len(operands) == 2 {
+		signature = operands[0].SignatureName() + " " + signature
+	}
+	return pgerror.Newf(pgerror.UndefinedFunction, "operator does not exist: %s", signature)
+}
+
+func (env *Env) alterOperator(ctx context.Context, s *parser.AlterOperator) error {
+	options := defineOptions{}
+	for _, o := range s.Options {
+		if !slices.Contains(strings.Fields(operatorOptions), o.Name) {
+			return pgerror.Newf(pgerror.Syntax, "operator attribute %q not recognized", o.Name)
+		} else if o.Name != "restrict" && o.Name != "join" {
+			return pgerror.Newf(pgerror.Syntax, "operator attribute %q cannot be changed", o.Name)
+		}
+		options[o.Name] = o
+	}
+	old, err := env.ownedFunction(ctx, routineName{parser.ObjectOperator, s.Name, s.Parameters})
+	if err != nil {
+		return err
+	}
+	f, operator := catalog.Clone(old), *old.Operator
+	f.Operator = &operator
+	if err := cmp.Or(env.setEstimators(ctx, f, options), checkOperator(f, options)); err != nil {
+		return err
+	}
+	return env.rewriteOperator(ctx, f)
+}

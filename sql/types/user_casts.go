@@ -1,0 +1,37 @@
+package types
+
+import "slices"
+
+// UserCasts lists the implicit casts that CREATE CAST has defined, as the OIDs of their source and target types. Its
+// methods are like the functions of the same names, but also consider these casts. It may be nil.
+type UserCasts [][2]OID
+
+// coerces reports whether a value of type from converts to type to implicitly.
+func (u UserCasts) coerces(from, to *T) bool {
+	if canCoerce(from, to, ImplicitCast) || slices.Contains(u, [2]OID{from.OID, to.OID}) {
+		return true
+	}
+	return isTrueArray(from) && isTrueArray(to) && slices.Contains(u, [2]OID{from.Elem.OID, to.Elem.OID})
+}
+
+// ResolveOperator chooses among user-defined operators and, if builtIn is set, the built-in ones. The Bound for a
+// user-defined operator has a Routine, but the caller must supply its implementation.
+func (u UserCasts) ResolveOperator(defined []*Overload, builtIn bool, name string, left, right *T) (*Bound, error) {
+	if len(u) == 0 && len(defined) == 0 && builtIn {
+		return ResolveOperator(name, left, right)
+	}
+	args := []*T{left, right}
+	if left == nil {
+		args = args[1:]
+	}
+	if builtIn {
+		defined = slices.Concat(defined, operatorsByName[name])
+	}
+	return u.resolveOperator(defined, name, args)
+}
+
+// HasCast reports whether pg_cast has a built-in cast between two types.
+func HasCast(from, to OID) bool {
+	_, ok := casts[typePair{from, to}]
+	return ok
+}

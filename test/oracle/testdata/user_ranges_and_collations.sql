@@ -1,0 +1,41 @@
+-- User-defined range types and collations.
+CREATE TYPE weightrange AS RANGE (SUBTYPE = float8, SUBTYPE_DIFF = float8mi);
+CREATE TYPE span AS RANGE (SUBTYPE = int, MULTIRANGE_TYPE_NAME = spans);
+CREATE TYPE words AS RANGE (SUBTYPE = text, COLLATION = "C");
+CREATE TABLE class (w weightrange PRIMARY KEY, s spans, list span[]);
+INSERT INTO class VALUES (weightrange(1.5, 3), spans(span(1, 2, '[]'), span(2, 5)), '{"(1,2]"}'), ('(,1]', '{}', NULL);
+SELECT w, w @> 2::float8, upper(w), w * '[0,2]', s, s - spans(span(2, 3)), list, w::weightmultirange FROM class ORDER BY w;
+SELECT range_agg(w), spans(), words('a', 'c') @> 'b'::text, words_multirange(words('a', NULL)) FROM class;
+SELECT rngtypid::regtype::text, rngsubtype::regtype, rngmultitypid::regtype, rngcollation, rngsubdiff::text
+    FROM pg_range WHERE rngtypid >= 16384 ORDER BY 1;
+ALTER TABLE class DROP list;
+DROP TYPE spans;
+DROP FUNCTION span(int, int);
+DROP TYPE span;
+DROP TYPE span CASCADE;
+DROP TYPE words;
+SELECT count(*) FROM pg_proc WHERE proname IN ('span', 'spans', 'words');
+TABLE class ORDER BY 1;
+
+CREATE COLLATION caseless (PROVIDER = icu, LOCALE = 'und-u-ks-level2', DETERMINISTIC = false);
+CREATE COLLATION numbers (PROVIDER = icu, LOCALE = '@colCaseFirst=lower;colNumeric=yes');
+CREATE COLLATION bytes FROM "C";
+CREATE COLLATION IF NOT EXISTS numbers (PROVIDER = icu, LOCALE = 'de');
+CREATE TABLE person (name text COLLATE caseless UNIQUE, room text);
+INSERT INTO person VALUES ('Ann', 'r10'), ('bob', 'r9'), ('Änn', 'R9');
+INSERT INTO person VALUES ('ANN', 'r1');
+CREATE INDEX by_room ON person (room COLLATE numbers);
+SELECT name FROM person WHERE name = 'BOB' OR name IN ('ann', 'x') ORDER BY name;
+SELECT count(DISTINCT x COLLATE caseless) FROM unnest('{a,A,b}'::text[]) x;
+SELECT count(DISTINCT x::char(3) COLLATE caseless) FROM unnest('{a,A,b}'::text[]) x;
+SELECT x FROM unnest('{a10,a2,a0b,a0,a1b,a01}'::text[]) x ORDER BY x COLLATE numbers;
+SELECT name FROM person WHERE name LIKE 'a%';
+CREATE VIEW rooms AS SELECT room FROM person ORDER BY room COLLATE numbers;
+ALTER COLLATION numbers RENAME TO natural_order;
+TABLE rooms;
+SELECT pg_get_viewdef('rooms'), pg_get_indexdef('by_room'::regclass), collation for (name) FROM person LIMIT 1;
+DROP COLLATION caseless;
+DROP COLLATION natural_order CASCADE;
+DROP COLLATION caseless, bytes CASCADE;
+DROP COLLATION IF EXISTS caseless;
+TABLE person ORDER BY 1;
