@@ -166,6 +166,12 @@ func (c *fakeCatalog) Functions(context.Context, catalog.Name) ([]*catalog.Funct
 	return nil, nil
 }
 
+func (c *fakeCatalog) Definitions(context.Context, catalog.RoutineForm, catalog.Name) ([]*catalog.Function, error) {
+	return nil, nil
+}
+
+func (c *fakeCatalog) RefreshAfterMiss(context.Context) (bool, error) { return false, nil }
+
 func (c *fakeCatalog) SchemaByID(context.Context, catalog.ID) (*catalog.Schema, error) {
 	return &catalog.Schema{Header: catalog.Header{ID: catalog.PublicSchemaID, Name: "public"}}, nil
 }

@@ -86,6 +86,8 @@ func (shop) CurrentDatabase() *catalog.Database { return &catalog.Database{} }
 
 func (shop) AllFunctions(context.Context) ([]*catalog.Function, error) { return nil, nil }
 
+func (shop) AllDefinitions(context.Context) ([]*catalog.Function, error) { return nil, nil }
+
 func (shop) Types(context.Context) ([]*catalog.Type, error) {
 	return []*catalog.Type{{
 		Header: catalog.Header{ID: 20010, Name: "size", Owner: "postgres"}, Schema: catalog.PublicSchemaID,
