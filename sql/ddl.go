@@ -82,7 +82,7 @@ func (s *Session) runDDL(ctx context.Context, p *prepared) (string, error) {
 	var tag string
 	err := s.withLockYield(ctx, func() (err error) {
 		defer s.frame.setChangingSchema(true)()
-		tag, err = schemachange.Execute(txn.OnBehalfOf(ctx, s.tx.kv), s.schemaEnv(text), n)
+		tag, err = schemachange.ExecuteWithEvents(txn.OnBehalfOf(ctx, s.tx.kv), s.schemaEnv(text), n)
 		return err
 	})
 	if err == nil {
@@ -120,7 +120,7 @@ func ddlName(n parser.Node) string {
 		return "ALTER TRIGGER"
 	case *parser.RenameRule:
 		return "ALTER RULE"
-	case *parser.CommentOnTrigger, *parser.CommentOnRule:
+	case *parser.CommentOnTrigger, *parser.CommentOnRule, *parser.CommentOnEventTrigger:
 		return "COMMENT"
 	}
 	name := strings.TrimPrefix(fmt.Sprintf("%T", n), "*parser.")
@@ -162,7 +162,8 @@ func (s *Session) schemaEnv(text string) *schemachange.Env {
 		Session: schemachange.Session{
 			Internal: s.fillNewTable, InternalAs: s.internalQueryAs, ChangeSettings: s.changeDefaults,
 			FireTruncateTriggers: s.fireTruncateTriggers,
-			BeginTemporary:       s.beginTemporary, VacateDatabase: s.vacateDatabase, ActAs: s.restrictTo,
+			CallEventTrigger:     s.callEventTrigger, Replica: s.settings.current.Replica,
+			BeginTemporary: s.beginTemporary, VacateDatabase: s.vacateDatabase, ActAs: s.restrictTo,
 			Scanning:          s.frame.beginScan,
 			CheckFunctionBody: s.checkFunctionBody, ChangeRoutineSettings: s.changeRoutineSettings,
 			SkipFunctionBodies: s.settings.current.Get(settings.Builtin("check_function_bodies")) == "off",

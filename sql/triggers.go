@@ -7,6 +7,8 @@ import (
 	"github.com/cairndb/cairn/sql/catalog"
 	"github.com/cairndb/cairn/sql/exec"
 	"github.com/cairndb/cairn/sql/plan"
+	"github.com/cairndb/cairn/sql/plpgsql"
+	"github.com/cairndb/cairn/sql/types"
 )
 
 // boundTriggerCondition binds the WHEN condition of a trigger for the executor.
@@ -20,4 +22,13 @@ func (s *Session) fireTruncateTriggers(ctx context.Context, t *catalog.Table, ti
 	var env exec.Env
 	s.fillEnv(&env)
 	return exec.FireTruncateTriggers(ctx, &env, t, timing)
+}
+
+// callEventTrigger calls the function of an event trigger.
+func (s *Session) callEventTrigger(ctx context.Context, function catalog.ID, e *types.DDLEvent) error {
+	// Only table_rewrite fires in the middle of a schema change.
+	defer s.frame.setChangingSchema(e.Name == catalog.TableRewrite)()
+	call := types.RoutineCall{Function: types.OID(function), Return: types.EventTrigger}
+	_, err := s.callRoutine(ctx, &call, &plpgsql.Invocation{Event: e.Name, Tag: e.Tag}, false)
+	return err
 }

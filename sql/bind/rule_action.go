@@ -102,6 +102,38 @@ func (x *insertBinder) ruleRows() (_ *ruleRows, err error) {
 	return r, err
 }
 
+// generateNew makes the generated columns of NEW follow its other columns.
+func (b *binder) generateNew(r *ruleRows) error {
+	if r.new == nil {
+		return nil
+	}
+	var row []plan.TableColumn
+	values := map[plan.ColumnID]plan.Scalar{}
+	for _, c := range r.table.VisibleColumns() {
+		id := b.NewColumn(c.Name, c.Type)
+		row, values[id] = append(row, plan.TableColumn{ID: id, Column: c.ID}), r.new[c.ID]
+	}
+	for _, c := range r.table.VisibleColumns() {
+		if c.Generated == "" {
+			continue
+		}
+		v, err := b.expressionOver(r.table, c.Generated, row, "column generation expressions")
+		if err == nil {
+			v, err = b.assign(v, c, parser.NoPosition)
+		}
+		if err != nil {
+			return err
+		}
+		r.new[c.ID] = plan.MapScalar(v, func(s plan.Scalar) plan.Scalar {
+			if column, ok := s.(*plan.Variable); ok {
+				return values[column.ID]
+			}
+			return nil
+		})
+	}
+	return nil
+}
+
 // ruleCondition binds the condition of a rule with the privileges of the relation's owner.
 func (b *binder) ruleCondition(rule *catalog.Rule, r *ruleRows) (plan.Scalar, error) {
 	query, err := b.parseRuleStatement(rule.Condition)
@@ -114,6 +146,9 @@ func (b *binder) ruleCondition(rule *catalog.Rule, r *ruleRows) (plan.Scalar, er
 
 // divert returns node without the rows that the conditional INSTEAD rules take over.
 func (b *binder) divert(a *appliedRules, node plan.Node, r *ruleRows) (plan.Node, error) {
+	if err := b.generateNew(r); err != nil {
+		return nil, err
+	}
 	var kept []plan.Scalar
 	for _, rule := range a.diverting {
 		condition, err := b.ruleCondition(rule, r)
@@ -214,6 +249,9 @@ func (b *binder) followStep(step *RuleStep, r *ruleRows, returning bool) (*query
 	}
 	if b.currentCTE != nil && returningOf(action) == nil {
 		return nil, errRuleInCTE("DO INSTEAD NOTIFY and SELECT")
+	}
+	if err := b.generateNew(r); err != nil {
+		return nil, err
 	}
 	if r.withoutTarget != nil && !rule.Condition.UsesRow && !rule.Actions[step.action].UsesRow {
 		r.node = r.withoutTarget

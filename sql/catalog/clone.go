@@ -13,7 +13,7 @@ func Clone[D Descriptor](d D) D {
 	case *Database:
 		n := *d
 		n.Extensions, n.DefaultPrivileges = slices.Clone(d.Extensions), slices.Clone(d.DefaultPrivileges)
-		n.ExtensionComments = maps.Clone(d.ExtensionComments)
+		n.ExtensionComments, n.EventTriggers = maps.Clone(d.ExtensionComments), slices.Clone(d.EventTriggers)
 		c = &n
 	case *Schema:
 		n := *d

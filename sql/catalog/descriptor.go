@@ -140,6 +140,7 @@ type Database struct {
 	// ConnLimit is how many sessions the database may have in the whole cluster, or nil for any number.
 	ConnLimit         *int32              `json:"connLimit,omitempty"`
 	DefaultPrivileges []DefaultPrivileges `json:"defaultPrivileges,omitempty"`
+	EventTriggers     []EventTrigger      `json:"eventTriggers,omitempty"`
 }
 
 // Schema is a namespace of relations within a database.

@@ -47,6 +47,7 @@
 // # Files
 //
 //	descriptor.go, table.go, type.go, function.go, role.go, policy.go   descriptor types
+//	event_trigger.go                                 event triggers, and the changes that they report
 //	rule.go                                          rewrite rules
 //	trigger*.go                                      triggers, and the internal ones of foreign keys
 //	storage.go, bootstrap.go                         stored form, initial catalog

@@ -141,6 +141,9 @@ func roleReferences(d Descriptor) []*string {
 		add(d.MemberOf)
 		add(d.AdminOf)
 	case *Database:
+		for i := range d.EventTriggers {
+			names = append(names, &d.EventTriggers[i].Owner)
+		}
 		for i := range d.DefaultPrivileges {
 			names = append(names, &d.DefaultPrivileges[i].Role)
 		}

@@ -56,6 +56,12 @@ func (in *Inspector) Comment(ctx context.Context, system string, object types.OI
 			return "", false, err
 		}
 		text = c.comment()
+	case "pg_event_trigger":
+		for _, g := range x.CurrentDatabase().EventTriggers {
+			if g.OID == catalog.ID(object) {
+				text = g.Comment
+			}
+		}
 	case "pg_rewrite":
 		_, rule, err := in.rule(ctx, object)
 		if err != nil || rule == nil {

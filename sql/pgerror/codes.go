@@ -113,6 +113,7 @@ const (
 	InvalidTableDefinition        = "42P16"
 	TriggeredDataChangeViolation  = "27000"
 	TriggerProtocolViolated       = "39P01"
+	EventTriggerProtocolViolated  = "39P03"
 	InvalidObjectDefinition       = "42P17"
 	InvalidFunctionDefinition     = "42P13"
 	WithCheckOptionViolation      = "44000"

@@ -195,7 +195,7 @@ func (a *alteration) fillColumn(ctx context.Context, id catalog.ColumnID) error 
 		if err != nil {
 			return err
 		}
-		a.rewrite = true
+		a.rewrite, a.rewriteReason = true, a.rewriteReason|rewriteForDefault
 		a.set = append(a.set, columnValue{id, value, false})
 		return nil
 	}
@@ -205,14 +205,14 @@ func (a *alteration) fillColumn(ctx context.Context, id catalog.ColumnID) error 
 		if err != nil {
 			return err
 		}
-		a.rewrite = true
+		a.rewrite, a.rewriteReason = true, a.rewriteReason|rewriteForDefault
 		a.set = append(a.set, columnValue{id, b.scalar, true})
 	case column.Default != "":
 		if column.OwnedSequence != 0 &&
 			slices.ContainsFunc(a.sequences, func(q *catalog.Sequence) bool { return q.ID == column.OwnedSequence }) {
 			// The default calls nextval on a sequence that has not been stored yet, so it cannot be bound. A nil value
 			// makes the rewrite take numbers from that sequence directly.
-			a.rewrite = true
+			a.rewrite, a.rewriteReason = true, a.rewriteReason|rewriteForDefault
 			a.set = append(a.set, columnValue{id, nil, false})
 			return nil
 		}
@@ -221,7 +221,7 @@ func (a *alteration) fillColumn(ctx context.Context, id catalog.ColumnID) error 
 			return err
 		}
 		if plan.Volatility(b.scalar) == 'v' {
-			a.rewrite = true
+			a.rewrite, a.rewriteReason = true, a.rewriteReason|rewriteForDefault
 			a.set = append(a.set, columnValue{id, b.scalar, false})
 			return nil
 		}

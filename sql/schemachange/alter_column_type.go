@@ -78,7 +78,7 @@ func (a *alteration) retype(
 ) error {
 	t, env := a.table, a.env
 	if value != nil {
-		a.rewrite = true
+		a.rewrite, a.rewriteReason = true, a.rewriteReason|rewriteForType
 		a.set = append(a.set, columnValue{column.ID, value, false})
 	}
 	column.Type, column.StoredType = to, catalog.StoredTypeOf(to)

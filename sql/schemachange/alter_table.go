@@ -15,6 +15,8 @@ import (
 // alteration is an ALTER TABLE in progress. Its subcommands change the descriptor and record the work that the rows
 // need. finishAlteration does that work once, at the end.
 type alteration struct {
+	// rewriteReason combines the reasons, such as rewriteForType, for which PostgreSQL would rewrite the table.
+	rewriteReason int
 	*tableChange
 	old *catalog.Table // the table when it was locked
 	// online is set for VALIDATE CONSTRAINT on its own, which does not block writers.

@@ -30,6 +30,9 @@ func (a *alteration) finishAlteration(ctx context.Context) error {
 
 // store writes rows and indexes, validates the new constraints, and stores the descriptors.
 func (a *alteration) store(ctx context.Context) error {
+	if err := a.fireRewrite(ctx); err != nil {
+		return err
+	}
 	t, env := a.table, a.env
 	separate := false
 	switch {

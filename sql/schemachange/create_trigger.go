@@ -218,35 +218,40 @@ func checkConditionColumn(t *catalog.Table, g *catalog.Trigger, names []string) 
 // setTriggerFunction finds the trigger's function, which has no parameters.
 func (env *Env) setTriggerFunction(
 	ctx context.Context, s *parser.CreateTrigger, _ *catalog.Table, g *catalog.Trigger,
-) error {
-	returns := func(id catalog.ID, result types.OID) error {
-		if g.Function = id; result != types.TriggerOID {
-			return pgerror.Newf(pgerror.InvalidObjectDefinition, "function %s must return type trigger",
-				display(s.Function))
+) (err error) {
+	g.Function, err = env.triggerFunction(ctx, s.Function, types.Trigger)
+	return err
+}
+
+// triggerFunction finds the function of a trigger or an event trigger, which has no parameters and returns want.
+func (env *Env) triggerFunction(ctx context.Context, name parser.TableName, want *types.T) (catalog.ID, error) {
+	returns := func(result types.OID) error {
+		if result != want.OID {
+			return pgerror.Newf(pgerror.InvalidObjectDefinition, "function %s must return type %s", display(name), want)
 		}
 		return nil
 	}
-	if schema := s.Function.Schema; schema == "" || schema == catalog.PgCatalogSchemaName {
-		for _, f := range types.Functions(s.Function.Name) {
+	if schema := name.Schema; schema == "" || schema == catalog.PgCatalogSchemaName {
+		for _, f := range types.Functions(name.Name) {
 			if len(f.Args) == 0 {
-				return returns(catalog.ID(f.OID), f.Return.OID)
+				return catalog.ID(f.OID), returns(f.Return.OID)
 			}
 		}
 	} else if schema != catalog.TemporarySchemaAlias {
 		if _, err := env.objects.schemaNamed(ctx, schema); err != nil {
-			return err
+			return 0, err
 		}
 	}
-	functions, err := env.catalog.Functions(ctx, nameOf(s.Function))
+	functions, err := env.catalog.Functions(ctx, nameOf(name))
 	if err != nil {
-		return err
+		return 0, err
 	}
 	for _, f := range functions {
 		if len(f.Inputs()) == 0 {
-			return cmp.Or(env.auth.rights.Require(f, catalog.MayExecute), returns(f.ID, f.Return.OID))
+			return f.ID, cmp.Or(env.auth.rights.Require(f, catalog.MayExecute), returns(f.Return.OID))
 		}
 	}
-	return catalog.UndefinedFunction(display(s.Function) + "()")
+	return 0, catalog.UndefinedFunction(display(name) + "()")
 }
 
 // setTriggerOID gives g a new OID or, for OR REPLACE, that of the trigger with its name.

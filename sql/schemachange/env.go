@@ -54,6 +54,9 @@ type Session struct {
 	InternalAs func(ctx context.Context, role string, statement parser.Node) (affected int64, err error)
 	// FireTruncateTriggers calls the BEFORE or the AFTER triggers of a table for TRUNCATE.
 	FireTruncateTriggers func(context.Context, *catalog.Table, catalog.TriggerTiming) error
+	// CallEventTrigger calls the function of an event trigger. Replica is set if session_replication_role is replica.
+	CallEventTrigger func(ctx context.Context, function catalog.ID, e *types.DDLEvent) error
+	Replica          bool
 	// ActAs makes a role the current user for the functions that expressions call, until restore is called.
 	ActAs func(role string) (restore func())
 	// Scanning forbids writes to a table by the statements of functions, until done is called.
@@ -93,6 +96,8 @@ type Env struct {
 	deps    dependencies
 	cleanup cleanup
 	dialect dialectState
+	// eventTag is the tag under which the statement fires event triggers, or "" if it fires none.
+	eventTag string
 }
 
 // NewEnv returns the environment for one statement.

@@ -33,27 +33,31 @@ func Execute(ctx context.Context, env *Env, statement parser.Node) (tag string, 
 		return "", err
 	}
 	err = env.catalog.RunChange(ctx, func() (err error) {
-		tag, err = f(ctx, env)
+		tag, err = f.run(ctx, env)
 		return err
 	})
 	return tag, err
 }
 
-// handler runs a statement and returns its command tag.
-type handler func(context.Context, *Env) (tag string, err error)
+// handler runs a statement.
+type handler struct {
+	// tag is the command tag if it is known in advance. run returns it in any case.
+	tag string
+	run func(context.Context, *Env) (tag string, err error)
+}
 
 // withTag returns the handler for a statement whose command tag is known in advance.
-func withTag[S any](tag string, run func(*Env, context.Context, S) error, s S) handler {
-	return func(ctx context.Context, env *Env) (string, error) { return tag, run(env, ctx, s) }
+func withTag[S any](tag string, run func(*Env, context.Context, S) error, s S) *handler {
+	return &handler{tag, func(ctx context.Context, env *Env) (string, error) { return tag, run(env, ctx, s) }}
 }
 
 // withOwnTag returns the handler for a statement that computes its command tag.
-func withOwnTag[S any](run func(*Env, context.Context, S) (string, error), s S) handler {
-	return func(ctx context.Context, env *Env) (string, error) { return run(env, ctx, s) }
+func withOwnTag[S any](run func(*Env, context.Context, S) (string, error), s S) *handler {
+	return &handler{run: func(ctx context.Context, env *Env) (string, error) { return run(env, ctx, s) }}
 }
 
 // handlerOf returns the function that runs a statement, or nil if the statement is not DDL.
-func handlerOf(statement parser.Node) handler {
+func handlerOf(statement parser.Node) *handler {
 	switch s := statement.(type) {
 	case *parser.DDLBatch:
 		return withOwnTag((*Env).runBatch, s)
@@ -136,6 +140,14 @@ func handlerOf(statement parser.Node) handler {
 		return withTag("DROP TRIGGER", (*Env).dropTrigger, s)
 	case *parser.CommentOnTrigger:
 		return withTag("COMMENT", (*Env).commentOnTrigger, s)
+	case *parser.CreateEventTrigger:
+		return withTag("CREATE EVENT TRIGGER", (*Env).createEventTrigger, s)
+	case *parser.AlterEventTrigger:
+		return withTag("ALTER EVENT TRIGGER", (*Env).alterEventTrigger, s)
+	case *parser.DropEventTrigger:
+		return withTag("DROP EVENT TRIGGER", (*Env).dropEventTriggers, s)
+	case *parser.CommentOnEventTrigger:
+		return withTag("COMMENT", (*Env).commentOnEventTrigger, s)
 	case *parser.CreateRule:
 		return withTag("CREATE RULE", (*Env).createRule, s)
 	case *parser.RenameRule:

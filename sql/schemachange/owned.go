@@ -22,6 +22,9 @@ func (env *Env) reassignOwned(ctx context.Context, s *parser.ReassignOwned) erro
 	if !env.auth.rights.Has(to.Name) {
 		return notPermitted("permission denied to reassign objects")
 	}
+	if err := env.reassignEventTriggers(ctx, owners, to.Name); err != nil {
+		return err
+	}
 	objects, err := env.objects.reachableObjects(ctx)
 	if err != nil {
 		return err
@@ -55,6 +58,10 @@ func (env *Env) reassignOwned(ctx context.Context, s *parser.ReassignOwned) erro
 func (env *Env) dropOwned(ctx context.Context, s *parser.DropOwned) error {
 	owners, err := env.auth.ownersToActFor(ctx, s.Roles, "drop")
 	if err != nil {
+		return err
+	}
+	isOwned := func(g catalog.EventTrigger) bool { return slices.Contains(owners, g.Owner) }
+	if err := env.objects.removeEventTriggers(ctx, isOwned); err != nil {
 		return err
 	}
 	objects, err := env.objects.reachableObjects(ctx)
@@ -172,6 +179,11 @@ func (env *Env) dependenciesOnRole(ctx context.Context, role string) (lines []st
 			}
 		}
 		if database, ok := d.(*catalog.Database); ok {
+			for _, g := range database.EventTriggers {
+				if g.Owner == role {
+					lines = append(lines, "owner of event trigger "+g.Name)
+				}
+			}
 			for _, p := range database.DefaultPrivileges {
 				if p.Role == role {
 					lines = append(lines, "owner of "+env.objects.describeDefaults(p))

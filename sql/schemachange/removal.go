@@ -148,6 +148,8 @@ func (r *removal) follow(ctx context.Context, o catalog.Relation) error {
 		}
 	}
 	switch o := o.(type) {
+	case *catalog.Function:
+		r.addEventTriggers(o, on)
 	case *catalog.Table:
 		for _, f := range o.ReferencedBy {
 			if r.in[f.Table] {
@@ -375,6 +377,10 @@ func (r *removal) remove(ctx context.Context) error {
 				return err
 			}
 		}
+	}
+	err := env.objects.removeEventTriggers(ctx, func(g catalog.EventTrigger) bool { return r.in[g.Function] })
+	if err != nil {
+		return err
 	}
 	for _, id := range r.rules {
 		if !r.in[id.relation] {

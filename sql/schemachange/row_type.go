@@ -296,6 +296,6 @@ func (env *Env) rewriteValues(ctx context.Context, t *catalog.Table, oldTypes *c
 			func(_ *types.Context, row []types.Datum) (types.Datum, error) { return to.ConformValue(row[0]), nil })
 		a.set = append(a.set, columnValue{column: c.ID, value: value})
 	}
-	a.rewrite = true
+	a.rewrite, a.rewriteReason = true, a.rewriteReason|rewriteForType
 	return a.finishAlteration(ctx)
 }

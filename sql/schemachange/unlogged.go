@@ -68,6 +68,7 @@ func (a *alteration) setUnlogged(ctx context.Context, unlogged bool) error {
 				"could not change table %q to %s because it references %s table %q", t.Name, to, from, other.Name)
 		}
 	}
+	a.rewriteReason |= rewriteForPersistence
 	t.Unlogged = unlogged
 	for _, q := range a.sequences {
 		q.Unlogged = unlogged

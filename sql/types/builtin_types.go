@@ -19,6 +19,7 @@ const (
 	XidOID                   OID = 28
 	CidOID                   OID = 29
 	OIDVectorOID             OID = 30
+	DDLCommandOID            OID = 32
 	JSONOID                  OID = 114
 	XMLOID                   OID = 142
 	PgNodeTreeOID            OID = 194
@@ -180,6 +181,7 @@ var (
 	AnyCompatibleNonArray = builtin(AnyCompatibleNonArrayOID, BytesFamily)
 	AnyCompatibleRange    = builtin(AnyCompatibleRangeOID, RangeFamily)
 	EventTrigger          = builtin(EventTriggerOID, BytesFamily)
+	DDLCommand            = builtin(DDLCommandOID, BytesFamily)
 
 	AnyCompatibleMultirange = builtin(AnyCompatibleMultirangeOID, MultirangeFamily)
 )

@@ -41,6 +41,8 @@ type Context struct {
 	Reservation *Reservation
 	// TriggerDepth is the number of trigger functions that are running, for pg_trigger_depth().
 	TriggerDepth int
+	// DDLEvent is the event of the innermost event trigger that is running, or nil.
+	DDLEvent *DDLEvent
 	// Call is updated before each function call.
 	Call Call
 	// Warn is called when a function meets a bad value but could continue with a substitute. It returns nil if the

@@ -79,6 +79,9 @@ func dependRows(s *systemtable.Scan) error {
 	for _, t := range d.types {
 		d.ofType(t)
 	}
+	for _, g := range eventTriggers(s) {
+		d.add(address{class: pgEventTriggerOID, id: g.OID}, address{class: pgProcOID, id: g.Function}, normalDependency)
+	}
 	for _, f := range functions {
 		d.ofFunction(f)
 	}

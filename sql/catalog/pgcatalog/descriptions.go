@@ -45,6 +45,9 @@ func descriptionRows(s *systemtable.Scan) error {
 	for _, f := range append(functions, definitions...) {
 		row(f.ID, addressOf(f).class, 0, f.Comment)
 	}
+	for _, g := range eventTriggers(s) {
+		row(g.OID, pgEventTriggerOID, 0, g.Comment)
+	}
 	row(plpgsqlExtensionOID, pgExtensionOID, 0, ExtensionComment(s.Resolver.CurrentDatabase(), plpgsqlExtensionOID))
 	for _, e := range installedExtensions(s.Resolver.CurrentDatabase()) {
 		row(extensionOID(e), pgExtensionOID, 0, e.Comment)

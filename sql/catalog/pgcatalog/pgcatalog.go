@@ -14,6 +14,8 @@
 //	cluster.go       pg_database, pg_roles, pg_settings, pg_stat_activity, ...
 //	security.go      pg_default_acl, pg_db_role_setting, pg_policy, ...
 //	triggers.go      pg_trigger
+//	event_triggers.go pg_event_trigger
+//	objects.go       the types and identities of objects, for event triggers
 //	rules.go         pg_rewrite, pg_rules
 //	textsearch.go    pg_ts_config, pg_ts_dict, ...
 //
@@ -40,7 +42,7 @@ func register() map[string]*catalog.Table {
 	definitions := map[string]systemtable.Definition{}
 	for _, group := range []map[string]systemtable.Definition{
 		relationTables, typeTables, operatorClassTables, clusterTables, statisticsTables,
-		textSearchTables, securityTables, triggerTables, ruleTables,
+		textSearchTables, securityTables, triggerTables, ruleTables, eventTriggerTables,
 	} {
 		for name, d := range group {
 			definitions[name] = d
@@ -58,6 +60,7 @@ const (
 	pgNamespaceOID    catalog.ID = 2615
 	pgDatabaseOID     catalog.ID = 1262
 	pgPolicyOID       catalog.ID = 3256
+	pgEventTriggerOID catalog.ID = 3466
 	pgTriggerOID      catalog.ID = 2620
 	pgAuthidOID       catalog.ID = 1260
 	pgProcOID         catalog.ID = 1255

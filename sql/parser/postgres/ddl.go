@@ -12,6 +12,9 @@ import (
 
 // ddl converts a DDL statement. It returns nil for any statement that it does not know.
 func (c *converter) ddl(n *pg.Node) parser.Node {
+	if s := c.eventTrigger(n); s != nil {
+		return s
+	}
 	switch v := n.Node.(type) {
 	case *pg.Node_CreateStmt:
 		return c.createTable(v.CreateStmt)

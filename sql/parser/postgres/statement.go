@@ -113,7 +113,6 @@ func statementName(n *pg.Node) string {
 		"AlterTsconfiguration": "ALTER TEXT SEARCH CONFIGURATION", "AlterTsdictionary": "ALTER TEXT SEARCH DICTIONARY",
 		"AlterStats": "ALTER STATISTICS", "AlterFdw": "ALTER FOREIGN DATA WRAPPER",
 		"AlterExtensionContents": "ALTER EXTENSION … ADD", "AlterTableMoveAll": "ALTER … ALL IN TABLESPACE",
-		"CreateEventTrig": "CREATE EVENT TRIGGER", "AlterEventTrig": "ALTER EVENT TRIGGER",
 		"CreatePlang": "CREATE LANGUAGE", "CreateOpClass": "CREATE OPERATOR CLASS",
 		"CreateFdw": "CREATE FOREIGN DATA WRAPPER", "CreateStats": "CREATE STATISTICS",
 		"CreateTableSpace": "CREATE TABLESPACE", "Rename": "RENAME", "ImportForeignSchema": "IMPORT FOREIGN SCHEMA",

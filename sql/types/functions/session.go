@@ -250,6 +250,7 @@ func defineTransactions(d definitions) {
 	defineSnapshots(d)
 	defineAdvisoryLocks(d)
 	defineNotifications(d)
+	defineEventTriggers(d)
 }
 
 // defineSnapshots defines the functions on pg_snapshot and txid_snapshot. The current snapshot is not available,

@@ -12,3 +12,8 @@ CREATE RULE "Keep All" AS ON DELETE TO audit.entry DO INSTEAD NOTHING;
 ALTER TABLE audit.entry DISABLE RULE "Keep All";
 ALTER TABLE account ENABLE ALWAYS RULE track;
 COMMENT ON RULE track ON account IS 'Records each change.';
+-- An event trigger, which a dump creates last.
+CREATE FUNCTION audit.ignore_ddl() RETURNS event_trigger LANGUAGE plpgsql AS 'BEGIN END';
+CREATE EVENT TRIGGER "On Drop" ON sql_drop WHEN TAG IN ('drop table', 'DROP VIEW') EXECUTE FUNCTION audit.ignore_ddl();
+ALTER EVENT TRIGGER "On Drop" ENABLE ALWAYS;
+COMMENT ON EVENT TRIGGER "On Drop" IS 'Does nothing.';

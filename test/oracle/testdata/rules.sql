@@ -73,6 +73,14 @@ CREATE OR REPLACE RULE "_RETURN" AS ON SELECT TO outer_shout DO INSTEAD SELECT v
 SELECT pg_get_ruledef(oid, true) FROM pg_rewrite WHERE ev_class = 'outer_shout'::regclass;
 DROP RULE "_RETURN" ON shout;
 
+-- NEW has the values of generated columns.
+CREATE TABLE doubled (a int, b int GENERATED ALWAYS AS (a * 2) STORED);
+CREATE RULE i AS ON INSERT TO doubled DO INSERT INTO history VALUES ('doubled', new.a, new.b);
+CREATE RULE u AS ON UPDATE TO doubled WHERE new.b > old.b DO INSERT INTO history VALUES ('doubled', old.b, new.b);
+INSERT INTO doubled VALUES (1);
+UPDATE doubled SET a = 5;
+SELECT * FROM history WHERE what = 'doubled' ORDER BY 2;
+
 -- Refusals.
 CREATE RULE bad AS ON INSERT TO base DO DELETE FROM history WHERE id = old.k;
 CREATE RULE bad AS ON DELETE TO base DO DELETE FROM history WHERE id = new.k;

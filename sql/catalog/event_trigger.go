@@ -1,0 +1,63 @@
+package catalog
+
+import (
+	"cmp"
+	"slices"
+)
+
+// EventTrigger is an event trigger of a database; see CREATE EVENT TRIGGER in the PostgreSQL manual.
+type EventTrigger struct {
+	OID   ID     `json:"oid"`
+	Name  string `json:"name"`
+	Owner string `json:"owner"`
+	// Event is one of the constants below.
+	Event    string `json:"event"`
+	Function ID     `json:"function"`
+	// Tags are the command tags for which the trigger fires, or empty for all. The slice is never changed in place.
+	Tags    []string `json:"tags,omitempty"`
+	Firing  Firing   `json:"firing,omitempty"`
+	Comment string   `json:"comment,omitempty"`
+}
+
+// The events of event triggers.
+const (
+	DDLCommandStart = "ddl_command_start"
+	DDLCommandEnd   = "ddl_command_end"
+	SQLDrop         = "sql_drop"
+	TableRewrite    = "table_rewrite"
+)
+
+// EventTriggerNamed returns the event trigger with a name, or nil.
+func (d *Database) EventTriggerNamed(name string) *EventTrigger {
+	if i := slices.IndexFunc(d.EventTriggers, func(g EventTrigger) bool { return g.Name == name }); i >= 0 {
+		return &d.EventTriggers[i]
+	}
+	return nil
+}
+
+// Changes compares the schema at a savepoint of a transaction with its present schema.
+type Changes struct {
+	// IDs are the descriptors that the transaction has created, written or dropped in between, in ascending order.
+	IDs []ID
+	// Before and After return a descriptor as it was at either point, or nil if it did not exist. They are valid until
+	// the transaction's next change.
+	Before, After func(ID) Descriptor
+}
+
+// ChangesSince returns the changes that x has made since a savepoint.
+func (x *Transaction) ChangesSince(s Savepoint) Changes {
+	committed := x.base()
+	c := Changes{After: x.peek, Before: func(id ID) Descriptor {
+		if d, own := s.descriptors[id]; own {
+			return d
+		}
+		return cmp.Or(Descriptor(virtualByID[id]), committed.byID[id])
+	}}
+	for id, d := range x.changes.descriptors {
+		if old, own := s.descriptors[id]; !own || old != d {
+			c.IDs = append(c.IDs, id)
+		}
+	}
+	slices.Sort(c.IDs)
+	return c
+}
