@@ -274,17 +274,13 @@ func (x *insertBinder) omitted(c *catalog.Column) (plan.Scalar, error) {
 }
 
 func (x *insertBinder) defaultValue(c *catalog.Column) (plan.Scalar, error) {
-	isShown := func(base *catalog.Column) bool { return base != nil && base.ID == c.ID }
-	if x.view != nil && !x.rules().tableDefaults && c.Type.Domain != 0 && slices.ContainsFunc(x.view.base, isShown) {
-		// When inserting through a view, a column of a domain type gets the domain's default, if there is one, instead
-		// of the table column's default. That is because the domain's default counts as the default of the view's
-		// column.
-		ofView := *c
-		ofView.Default = ""
-		if text, err := catalog.DefaultOf(x.b.ctx, x.b.c.Resolver, &ofView); err != nil {
+	if !x.rules().tableDefaults {
+		text, err := x.view.defaultFor(x.b, c)
+		if err != nil {
 			return nil, err
-		} else if text != "" {
-			c = &ofView
+		}
+		if text != "" {
+			c = &catalog.Column{ID: c.ID, Name: c.Name, Type: c.Type, Default: text}
 		}
 	}
 	switch {

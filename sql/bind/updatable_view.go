@@ -8,7 +8,6 @@ import (
 	"github.com/cairndb/cairn/sql/parser"
 	"github.com/cairndb/cairn/sql/pgerror"
 	"github.com/cairndb/cairn/sql/plan"
-	"github.com/cairndb/cairn/sql/types"
 )
 
 // targetView is an automatically updatable view that a statement modifies. The changes apply to its base table.
@@ -22,6 +21,8 @@ type targetView struct {
 	// nil if it is not a plain column.
 	relation *relation
 	base     []*catalog.Column
+	// below is the view in the FROM clause, or nil if that has the table.
+	below *targetView
 	// conditions are the WHERE clauses of the view and of the views below it, each named after its view. checks are
 	// those that new rows must satisfy because of WITH CHECK OPTION.
 	conditions, checks []plan.Check
@@ -166,7 +167,7 @@ func (v *targetView) bindFrom(
 		if err != nil {
 			return nil, nil, err
 		}
-		v.table, v.scan, v.rows = inner.table, inner.scan, inner.rows
+		v.table, v.scan, v.rows, v.below = inner.table, inner.scan, inner.rows, inner
 		v.conditions, v.checks = inner.conditions, inner.checks
 		r, columns = inner.relation, inner.base
 		r.name = name
@@ -294,7 +295,7 @@ func (v *targetView) assignments(
 			if tableDefaults {
 				continue
 			}
-			if err := b.useViewDefault(&out[i], k, column.Type); err != nil {
+			if err := b.useViewDefault(&out[i], k, v.view.AsTable().ColumnNamed(c.Name)); err != nil {
 				return nil, err
 			}
 		}
@@ -302,10 +303,10 @@ func (v *targetView) assignments(
 	return out, nil
 }
 
-// useViewDefault handles SET c = DEFAULT through a view, where c is the k-th column of the assignment a and has the
-// type t. It replaces DEFAULT by the default of that type if it is a domain with a default, and otherwise by NULL,
-// because a view's column does not inherit the default of the table's column.
-func (b *binder) useViewDefault(a *parser.Assignment, k int, t *types.T) error {
+// useViewDefault handles SET c = DEFAULT through a view, where c is the k-th column of the assignment a. It replaces
+// DEFAULT by the default of that column or of its domain, and otherwise by NULL, because a view's column does not
+// inherit the default of the table's column.
+func (b *binder) useViewDefault(a *parser.Assignment, k int, c *catalog.Column) error {
 	value := &a.Value
 	if row, ok := a.Value.(*parser.Row); ok && a.Multiple && len(row.Elements) == len(a.Columns) {
 		own := *row
@@ -317,11 +318,27 @@ func (b *binder) useViewDefault(a *parser.Assignment, k int, t *types.T) error {
 	if _, isDefault := (*value).(*parser.Default); !isDefault {
 		return nil
 	}
-	text, err := catalog.DefaultOf(b.ctx, b.c.Resolver, &catalog.Column{Type: t})
+	text, err := catalog.DefaultOf(b.ctx, b.c.Resolver, c)
 	if err == nil {
 		*value, err = b.c.ParseExpression(cmp.Or(text, "NULL"))
 	}
 	return err
+}
+
+// defaultFor returns the default for a column of the table that the outermost view with one has, or "". The default of
+// a domain counts as the default of a view's column. v may be nil.
+func (v *targetView) defaultFor(b *binder, c *catalog.Column) (string, error) {
+	for ; v != nil; v = v.below {
+		for i, base := range v.base {
+			if base == nil || base.ID != c.ID {
+				continue
+			}
+			if text, err := catalog.DefaultOf(b.ctx, b.c.Resolver, &v.view.Columns[i]); err != nil || text != "" {
+				return text, err
+			}
+		}
+	}
+	return "", nil
 }
 
 // over rewrites an expression over the scan's columns to one over the columns of row.

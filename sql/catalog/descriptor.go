@@ -168,7 +168,7 @@ type View struct {
 	Database ID `json:"database"`
 	// Query is the deparsed SQL of the query. All names are qualified as they were resolved when the view was created.
 	Query string `json:"query"`
-	// Columns are the view's output columns. Only their IDs, names and types are set.
+	// Columns are the view's output columns. They have no constraints and no storage.
 	Columns []Column `json:"columns"`
 	// DependsOn are the relations that Query reads.
 	DependsOn []ID `json:"dependsOn,omitempty"`

@@ -51,6 +51,9 @@ func StoredSQLOf(d Descriptor) []StoredSQL {
 		}
 	case *View:
 		all = append(all, StoredSQL{Text: &d.Query, IsQuery: true})
+		for i := range d.Columns {
+			all = append(all, StoredSQL{Text: &d.Columns[i].Default})
+		}
 	case *Type:
 		all = append(all, StoredSQL{Text: &d.Default})
 		for i := range d.Checks {

@@ -335,8 +335,13 @@ func (env *Env) alterOther(ctx context.Context, s *parser.AlterTable, r catalog.
 			}
 			continue
 		}
-		if actionNames[c.Kind] == "" ||
-			got == parser.ObjectView && (c.Kind == parser.SetColumnDefault || c.Kind == parser.DropColumnDefault) {
+		if got == parser.ObjectView && (c.Kind == parser.SetColumnDefault || c.Kind == parser.DropColumnDefault) {
+			if err := env.setViewDefault(ctx, r.Head().ID, c); err != nil {
+				return err
+			}
+			continue
+		}
+		if actionNames[c.Kind] == "" {
 			return env.report.at(pgerror.Unsupported("this subcommand of ALTER "+kindName(got)), c.Position)
 		}
 		return cannotPerform(c, r)

@@ -205,15 +205,15 @@ func (r *removal) followDependent(ctx context.Context, d, o catalog.Relation, on
 	}
 	switch d := d.(type) {
 	case *catalog.View:
-		if isFunction && !catalog.Mentions(d.Query, o) {
-			return nil // Only a trigger, or an earlier definition of the view, calls the function.
-		}
 		if catalog.HasRowType(o) && !slices.Contains(d.DependsOn, o.Head().ID) {
 			return nil // It does not read the relation, but may use its row type.
 		}
-		if isSequence && !slices.Contains(d.DependsOn, q.ID) ||
-			isType && !usesType(&catalog.View{Query: d.Query, Columns: d.Columns}, t) {
-			return nil // Only a rule or a trigger uses it.
+		// If the query does not use the object, then a default, a rule, a trigger or an earlier query does.
+		if isSequence && !slices.Contains(d.DependsOn, q.ID) {
+			return r.addSequenceUses(ctx, q, d)
+		}
+		if isFunction && !catalog.Mentions(d.Query, o) || isType && !usesType(queryOfView(d), t) {
+			return r.addExpressions(ctx, o, d, func(text string) bool { return catalog.Mentions(text, o) })
 		}
 		if r.orphan && !isType {
 			return r.env.orphanView(ctx, d, o.Head().ID)
@@ -249,6 +249,15 @@ func (r *removal) followDependent(ctx context.Context, d, o catalog.Relation, on
 		}
 	}
 	return nil
+}
+
+// queryOfView returns a view that has only the query of v and the types of its columns.
+func queryOfView(v *catalog.View) *catalog.View {
+	bare := &catalog.View{Query: v.Query}
+	for _, c := range v.Columns {
+		bare.Columns = append(bare.Columns, catalog.Column{Type: c.Type})
+	}
+	return bare
 }
 
 // followRowType is followDependent for the row type of o, if o has one and d uses it.
@@ -308,6 +317,9 @@ func (r *removal) addSequenceUses(ctx context.Context, q *catalog.Sequence, user
 // addExpressions notes the defaults and constraints of user whose text uses the dropped object.
 func (r *removal) addExpressions(ctx context.Context, dropped, user catalog.Relation, uses func(string) bool) error {
 	what, on, whole := r.env.objects.describe(ctx, user), r.env.objects.describe(ctx, dropped), false
+	if v, ok := user.(*catalog.View); ok {
+		user = v.AsTable()
+	}
 	switch d := user.(type) {
 	case *catalog.Table:
 		for i := range d.Columns {
@@ -494,14 +506,21 @@ func (r *removal) dropKeysAndDefaults(ctx context.Context) error {
 		}
 	}
 	for _, d := range r.defaults {
-		t, err := env.objects.cloneTable(ctx, d.table)
+		owner, err := env.catalog.RelationByID(ctx, d.table)
 		if err != nil {
 			return err
 		}
-		if t.Column(d.column).Identity == catalog.NoIdentity {
-			t.Column(d.column).Default = ""
+		if owner == nil {
+			continue
 		}
-		if err := env.catalog.Write(ctx, t); err != nil {
+		n := catalog.Clone[catalog.Descriptor](owner)
+		columns := catalog.RelationColumns(n)
+		for i := range columns {
+			if c := &columns[i]; c.ID == d.column && c.Identity == catalog.NoIdentity {
+				c.Default = ""
+			}
+		}
+		if err := env.catalog.Write(ctx, n); err != nil {
 			return err
 		}
 	}

@@ -62,6 +62,9 @@ func (env *Env) createView(ctx context.Context, s *parser.CreateView) error {
 	for i, old := range previous.Columns {
 		if i < len(v.Columns) && v.Columns[i].Name == old.Name {
 			v.Columns[i].Grants, v.Columns[i].Comment = old.Grants, old.Comment
+			if v.Columns[i].Type.OID == old.Type.OID {
+				v.Columns[i].Default = old.Default
+			}
 		}
 	}
 	n := catalog.Clone(previous)
@@ -75,6 +78,29 @@ func (env *Env) createView(ctx context.Context, s *parser.CreateView) error {
 		return err
 	}
 	return env.deps.registerUses(ctx, n)
+}
+
+// setViewDefault implements ALTER VIEW … ALTER COLUMN … SET DEFAULT and DROP DEFAULT.
+func (env *Env) setViewDefault(ctx context.Context, id catalog.ID, c *parser.AlterCommand) error {
+	r, err := env.catalog.RelationByID(ctx, id)
+	if err != nil {
+		return err
+	}
+	v := catalog.Clone(r.(*catalog.View))
+	table := v.AsTable()
+	column := table.ColumnNamed(c.Name)
+	if column == nil {
+		return pgerror.Newf(pgerror.UndefinedColumn, "column %q of relation %q does not exist", c.Name, v.Name)
+	}
+	if column.Default = ""; c.Kind == parser.SetColumnDefault {
+		if column.Default, err = env.bindDefault(ctx, table, column, c.Default); err != nil {
+			return err
+		}
+	}
+	if err := env.catalog.Write(ctx, v); err != nil {
+		return err
+	}
+	return env.deps.registerUses(ctx, v)
 }
 
 // storeReplaced stores the new version of a view for CREATE OR REPLACE VIEW. If its number of columns has changed, it

@@ -174,9 +174,7 @@ func (d *dependencies) ofRelation(r catalog.Relation) error {
 			d.onColumns(self, t, []catalog.ColumnID{r.OwnerColumn}, kind)
 		}
 	case *catalog.View:
-		for i, c := range r.Columns {
-			d.onType(address{pgClassOID, r.ID, i + 1}, c.Type)
-		}
+		d.ofColumns(r.AsTable())
 		if !r.Orphaned {
 			return d.ofQuery(r.ID, r.Query, r.DependsOn)
 		}

@@ -344,11 +344,17 @@ func indexAttributes(s *systemtable.Scan, t *catalog.Table, ix *catalog.Index) b
 }
 
 func defaultRows(s *systemtable.Scan) error {
-	all, err := tables(s, 0)
+	all, err := relations(s, 0)
 	if err != nil {
 		return err
 	}
-	for _, t := range all {
+	withColumns := baseTables(all)
+	for _, r := range all {
+		if v, ok := r.(*catalog.View); ok {
+			withColumns = append(withColumns, v.AsTable())
+		}
+	}
+	for _, t := range withColumns {
 		for i, c := range t.Attributes() {
 			if !hasDefault(c) {
 				continue
