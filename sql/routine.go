@@ -98,6 +98,18 @@ func (s *Session) callRoutine(
 	if err := checkInvocation(f, in); err != nil {
 		return types.DNull, err
 	}
+	// The binder checks the functions that a statement names. This check covers stored expressions too, such as those
+	// of indexes and domains, which are bound without a user. Triggers are checked when they are created.
+	if in.Trigger == nil && in.Event == "" && !call.Exempt && r.allowedIn != s.routines.generation {
+		rights, err := s.rightsOf(ctx, "")
+		if err == nil {
+			err = rights.Require(f, catalog.MayExecute)
+		}
+		if err != nil {
+			return types.DNull, err
+		}
+		r.allowedIn = s.routines.generation
+	}
 	if call.Columns != nil && !r.hasOutputs {
 		in.Expected = types.RecordOf(call.Columns)
 	}

@@ -51,6 +51,8 @@ type cachedRoutine struct {
 	hasOutputs  bool
 	polymorphic bool
 	bodies      []*compiledBody
+	// allowedIn is the last generation in which the current user was found to have the privilege EXECUTE.
+	allowedIn uint64
 }
 
 // compiledBody is the body of a routine for calls with the given argument types or, for a trigger function, on the

@@ -25,6 +25,8 @@ func (b *binder) supportFunction(oid types.OID, args []*types.T, check bool) (*t
 		if _, err := b.routineOf(bound); err != nil {
 			return nil, err
 		}
+	} else if bound.Routine != nil {
+		bound.Routine.Exempt = true
 	}
 	return bound, linkInternal(f, bound)
 }

@@ -225,13 +225,13 @@ func fieldsLeft(t *types.T, allowed int) int {
 
 // ReadableSQL returns stored SQL as the system catalogs show it, which means that a cast such as "::public.mood"
 // becomes "::mood". The stored text keeps the schema so that a type of the same name earlier in the search path cannot
-// change its meaning.
+// change its meaning. The same applies to the sequence of a call of nextval.
 //
 // User-defined functions get the names that they have under the resolver's search path.
 func ReadableSQL(ctx context.Context, r Resolver, stored string) string {
 	stored = replaceFunctions(stored, func(id ID) string { return ShownFunctionName(ctx, r, types.OID(id)) })
-	const qualifier = "::" + PublicSchemaName + "."
-	if !strings.Contains(stored, qualifier) {
+	const qualifier, sequence = "::" + PublicSchemaName + ".", "nextval('" + PublicSchemaName + "."
+	if !strings.Contains(stored, PublicSchemaName+".") {
 		return stored
 	}
 	var b strings.Builder
@@ -247,6 +247,9 @@ func ReadableSQL(ctx context.Context, r Resolver, stored string) string {
 		case strings.HasPrefix(stored[i:], qualifier):
 			b.WriteByte(':')
 			i += len(qualifier) - 1
+		case strings.HasPrefix(stored[i:], sequence):
+			b.WriteString("nextval(")
+			i, c, quote = i+len(sequence)-1, '\'', '\''
 		}
 		b.WriteByte(c)
 	}

@@ -27,6 +27,8 @@ type RoutineCall struct {
 	// Columns are the result's columns if they come from several output parameters or from a column definition list.
 	// Otherwise they are nil.
 	Columns []Field
+	// Exempt is set if the caller needs no privilege on the function, as for the support functions of an aggregate.
+	Exempt bool
 }
 
 // TriggerEvent tells a trigger function why it was called. PL/pgSQL shows it as NEW, OLD and the TG_ variables.

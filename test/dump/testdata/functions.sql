@@ -40,3 +40,4 @@ CREATE PROCEDURE tools.keep_half(value int)
 BEGIN ATOMIC
     INSERT INTO halves VALUES (value) ON CONFLICT ON CONSTRAINT halves_pkey DO NOTHING;
 END;
+ALTER VIEW sized ALTER twice SET DEFAULT twice('b');

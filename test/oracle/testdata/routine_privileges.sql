@@ -76,9 +76,30 @@ BEGIN
         BEGIN
             PERFORM set_config('app.q', q, true);
             REFRESH MATERIALIZED VIEW planted;
-        EXCEPTION WHEN insufficient_privilege THEN RAISE NOTICE '%', SQLERRM;
+        EXCEPTION WHEN insufficient_privilege OR object_in_use THEN RAISE NOTICE 'refused: %', q;
         END;
     END LOOP;
 END$$;
+
+-- Stored expressions and schema changes cannot call a function that the user may not execute.
+CREATE FUNCTION withheld(int) RETURNS int IMMUTABLE SECURITY DEFINER LANGUAGE sql AS 'SELECT 42';
+CREATE FUNCTION withheld(int, int) RETURNS int SECURITY DEFINER LANGUAGE sql AS 'SELECT 42';
+CREATE AGGREGATE through(int) (SFUNC = withheld, STYPE = int);
+CREATE OPERATOR ### (FUNCTION = withheld, RIGHTARG = int);
+REVOKE ALL ON FUNCTION withheld(int), withheld(int, int) FROM PUBLIC;
+GRANT CREATE ON SCHEMA public TO routine_user;
+SET ROLE routine_user;
+CREATE TABLE probe AS SELECT 1 AS a;
+ALTER TABLE probe ADD b int DEFAULT withheld(1);
+ALTER TABLE probe ADD b int GENERATED ALWAYS AS (withheld(a)) STORED;
+ALTER TABLE probe ALTER a TYPE bigint USING withheld(a);
+ALTER TABLE probe ADD CHECK (### a > 0);
+CREATE INDEX ON probe (withheld(a));
+CREATE INDEX ON probe (a) WHERE withheld(a) > 0;
+CREATE DOMAIN probing AS int CHECK (withheld(VALUE) > 0);
+SELECT 1::probing;
+CREATE AGGREGATE own(int) (SFUNC = withheld, STYPE = int);
+SELECT through(a) FROM probe;
+RESET ROLE;
 DROP OWNED BY routine_owner, routine_user;
 DROP ROLE routine_owner, routine_user;
