@@ -394,8 +394,8 @@ func (b *binder) operatorIn(
 		lt = left.Type()
 	}
 	bound, err := b.resolveOperator(schema, name, lt, right.Type())
-	if pgerror.Code(err) == pgerror.FeatureNotSupported {
-		return nil, err // PostgreSQL finds an unsuitable collation only at execution, where it has no position.
+	if code := pgerror.Code(err); code == pgerror.FeatureNotSupported || code == pgerror.InsufficientPrivilege {
+		return nil, err // PostgreSQL checks collations and privileges at execution, where it has no position.
 	} else if err != nil {
 		return nil, b.positioned(err, at)
 	}

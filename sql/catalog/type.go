@@ -131,6 +131,7 @@ func (t *Type) ContainsItself() bool {
 	var contains func(part *types.T) bool
 	contains = func(part *types.T) bool {
 		return part.OID == types.OID(t.ID) || part.Elem != nil && contains(part.Elem) ||
+			part.Subtype != nil && contains(part.Subtype) ||
 			slices.ContainsFunc(part.Fields, func(f types.Field) bool { return contains(f.Type) })
 	}
 	return slices.ContainsFunc(t.T().Fields, func(f types.Field) bool { return contains(f.Type) })
