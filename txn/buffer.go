@@ -194,7 +194,10 @@ func (k *bufferedKey) appendWrites(requests []kvpb.Request, versions []bufferedV
 }
 
 // merge overlays the buffered writes up to a sequence number on the rows of a scan of span. The rows are in scan order.
-func (b *writeBuffer) merge(rows []kvpb.KeyValue, span kvpb.Span, reverse bool, sequence int32) []kvpb.KeyValue {
+// Once the result has more than limit rows, merge may leave out the rest.
+func (b *writeBuffer) merge(
+	rows []kvpb.KeyValue, span kvpb.Span, reverse bool, sequence int32, limit int64,
+) []kvpb.KeyValue {
 	if !b.touches(span) {
 		return rows
 	}
@@ -221,7 +224,10 @@ func (b *writeBuffer) merge(rows []kvpb.KeyValue, span kvpb.Span, reverse bool, 
 		if v.value != nil {
 			merged = append(merged, kvpb.KeyValue{Key: k.key, Value: v.value})
 		}
-		return true
+		return int64(len(merged)) <= limit
 	})
+	if int64(len(merged)) > limit {
+		return merged
+	}
 	return append(merged, rows[next:]...)
 }

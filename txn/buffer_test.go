@@ -102,8 +102,11 @@ func checkMerge(t *testing.T, seed uint64, b *writeBuffer, m model, random *rand
 		slices.Reverse(below)
 		slices.Reverse(want)
 	}
-	if got := b.merge(below, span, reverse, visible); pairs(got) != pairs(want) {
-		t.Fatalf("seed %d: merged %s, want %s", seed, pairs(got), pairs(want))
+	for limit := range len(want) + 1 {
+		got := b.merge(below, span, reverse, visible, int64(limit))
+		if len(got) < min(limit+1, len(want)) || len(got) > len(want) || pairs(got) != pairs(want[:len(got)]) {
+			t.Fatalf("seed %d: merged %s with the limit %d, want %s", seed, pairs(got), limit, pairs(want))
+		}
 	}
 }
 

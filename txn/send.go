@@ -499,8 +499,12 @@ func (t *Txn) overlayLocked(q *kvpb.Request, a *kvpb.Response, visible int32, bo
 		// there is nothing to merge.
 		return left - a.NumKeys
 	}
-	a.Rows = t.buffer.merge(a.Rows, scanned(q, a), reverse, visible)
-	if bounded && int64(len(a.Rows)) > left {
+	limit := int64(math.MaxInt64)
+	if bounded {
+		limit = left
+	}
+	a.Rows = t.buffer.merge(a.Rows, scanned(q, a), reverse, visible, limit)
+	if int64(len(a.Rows)) > limit {
 		first := a.Rows[left].Key // the first row beyond the limit
 		a.Resume = &kvpb.Span{Key: q.Key, EndKey: q.EndKey}
 		if reverse {
