@@ -158,7 +158,12 @@ func (x *insertBinder) countColumns(n int, at func(int) parser.Position) error {
 	if i := slices.Index(x.columns, nil); i >= 0 {
 		return x.view.notUpdatableColumn(x.view.relation.columns[i].name, plan.TagInsert)
 	}
-	return nil
+	for i := 0; x.view != nil && len(x.e.Columns) == 0 && i < n; i++ {
+		if c := x.columns[i]; slices.Contains(x.columns[:i], c) {
+			return pgerror.Newf(pgerror.Syntax, "multiple assignments to same column %q", c.Name)
+		}
+	}
+	return x.view.checkDefaults()
 }
 
 // hintRelation returns the target table as a relation that names cannot resolve to. An expression in VALUES cannot

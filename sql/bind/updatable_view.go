@@ -45,6 +45,40 @@ func NotUpdatable(c *Context, v *catalog.View) string {
 	return ""
 }
 
+// Updatability reports which changes a view allows automatically or through rules. Triggers do not count.
+func Updatability(c *Context, v *catalog.View) catalog.Updatability {
+	_, inserts := changeable(c, v, plan.TagInsert)
+	_, deletes := changeable(c, v, plan.TagDelete)
+	columns, updates := changeable(c, v, plan.TagUpdate)
+	if !deletes || !updates {
+		return catalog.Updatability{Insertable: inserts, Columns: make([]bool, len(v.Columns))}
+	}
+	return catalog.Updatability{Insertable: inserts, Updatable: true, Columns: columns}
+}
+
+// changeable reports whether a kind of statement can change a view without triggers, and which columns it can set.
+func changeable(c *Context, v *catalog.View, tag plan.Tag) (columns []bool, ok bool) {
+	replaces := func(r catalog.Rule) bool { return r.Event == eventOfTag[tag] && r.Replaces() }
+	if slices.ContainsFunc(catalog.RulesOf(v).All(), replaces) {
+		return slices.Repeat([]bool{true}, len(v.Columns)), true
+	}
+	target, err := withBinder(c, func(b *binder) (*targetView, error) {
+		return b.updatable(&scope{}, &relationUse{relation: v}, tag)
+	})
+	if err != nil {
+		return nil, false
+	}
+	if below := target.table.View; below != nil {
+		if _, ok := changeable(c, below, tag); !ok {
+			return nil, false
+		}
+	}
+	for _, base := range target.base {
+		columns = append(columns, base != nil)
+	}
+	return columns, true
+}
+
 // notUpdatable returns the reason why the syntax of a view's query rules out automatic updates, or "" if it does not.
 func notUpdatable(q parser.Query) string {
 	e, ok := q.(*parser.Select)
@@ -323,6 +357,18 @@ func (b *binder) useViewDefault(a *parser.Assignment, k int, c *catalog.Column) 
 		*value, err = b.c.ParseExpression(cmp.Or(text, "NULL"))
 	}
 	return err
+}
+
+// checkDefaults refuses an INSERT if a column that cannot be written has a default. v may be nil.
+func (v *targetView) checkDefaults() error {
+	for ; v != nil; v = v.below {
+		for i, base := range v.base {
+			if c := &v.view.Columns[i]; base == nil && c.Default != "" {
+				return v.notUpdatableColumn(c.Name, plan.TagInsert)
+			}
+		}
+	}
+	return nil
 }
 
 // defaultFor returns the default for a column of the table that the outermost view with one has, or "". The default of

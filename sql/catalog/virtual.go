@@ -53,8 +53,8 @@ type SessionState interface {
 	TriggerClauses(context.Context, *Trigger) (condition, action string, err error)
 	// RuleDefinition returns the CREATE RULE statement of a rule.
 	RuleDefinition(context.Context, Relation, *Rule) (string, error)
-	// IsUpdatable reports whether a view is automatically updatable.
-	IsUpdatable(context.Context, *View) (bool, error)
+	// Updatability reports which changes a view allows.
+	Updatability(context.Context, *View) (Updatability, error)
 	// PrimaryKeysUsed returns the tables on whose primary keys a stored query depends, because it groups by such a key
 	// and selects other columns of the table without aggregating them.
 	PrimaryKeysUsed(ctx context.Context, query string) ([]ID, error)
@@ -142,4 +142,12 @@ func TransactionNumber(name string) int64 {
 		return 3 // PostgreSQL's FirstNormalTransactionId
 	}
 	return int64(n)
+}
+
+// Updatability describes the changes that a view allows automatically or through rules.
+type Updatability struct {
+	// Updatable means that both UPDATE and DELETE are allowed.
+	Insertable, Updatable bool
+	// Columns has an element for each column of the view, which is true if the view and the column are updatable.
+	Columns []bool
 }

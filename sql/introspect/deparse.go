@@ -120,12 +120,12 @@ func (in *Inspector) PrimaryKeysUsed(ctx context.Context, query string) ([]catal
 	return bind.PrimaryKeysUsed(in.describingContext(ctx, frozen), q)
 }
 
-// IsUpdatable implements catalog.SessionState.
-func (in *Inspector) IsUpdatable(ctx context.Context, v *catalog.View) (bool, error) {
+// Updatability implements catalog.SessionState.
+func (in *Inspector) Updatability(ctx context.Context, v *catalog.View) (catalog.Updatability, error) {
 	// It takes no locks, so listing views does not wait for schema changes.
 	frozen, err := in.session.Catalog().Freeze(ctx)
 	if err != nil {
-		return false, err
+		return catalog.Updatability{}, err
 	}
-	return bind.NotUpdatable(in.describingContext(ctx, frozen), v) == "", nil
+	return bind.Updatability(in.describingContext(ctx, frozen), v), nil
 }

@@ -25,11 +25,15 @@ func columnsRows(s *systemtable.Scan) error {
 				}
 			}
 		case *catalog.View:
+			allows, err := r.updatability(t)
+			if err != nil {
+				return err
+			}
 			for i := range t.Columns {
 				if !r.hasColumn(t, t.Columns[i].ID) {
 					continue
 				}
-				if err := r.column(t.Schema, t.Name, i+1, &t.Columns[i], false); err != nil {
+				if err := r.column(t.Schema, t.Name, i+1, &t.Columns[i], allows.Columns[i]); err != nil {
 					return err
 				}
 			}

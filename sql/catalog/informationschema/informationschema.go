@@ -185,11 +185,22 @@ func tablesRows(s *systemtable.Scan) error {
 			s.Emit(r.database, r.schemas[t.Schema], types.String(t.Name), types.String(kind), yesOrNo(!t.IsVirtual()),
 				yesOrNo(false))
 		case *catalog.View:
-			s.Emit(r.database, r.schemas[t.Schema], types.String(t.Name), types.String("VIEW"), yesOrNo(false),
-				yesOrNo(false))
+			allows, err := r.updatability(t)
+			if err != nil {
+				return err
+			}
+			s.Emit(r.database, r.schemas[t.Schema], types.String(t.Name), types.String("VIEW"),
+				yesOrNo(allows.Insertable), yesOrNo(false))
 		}
 	}
 	return nil
+}
+
+func (r *reader) updatability(v *catalog.View) (catalog.Updatability, error) {
+	if r.Session == nil {
+		return catalog.Updatability{Columns: make([]bool, len(v.Columns))}, nil
+	}
+	return r.Session.Updatability(r.Ctx, v)
 }
 
 func viewsRows(s *systemtable.Scan) error {
@@ -202,18 +213,15 @@ func viewsRows(s *systemtable.Scan) error {
 			instead := func(e catalog.TriggerEvents) types.Datum {
 				return yesOrNo(v.Triggers.HasRowTrigger(catalog.InsteadOf, e))
 			}
-			updatable := yesOrNo(false)
-			if s.Session != nil {
-				is, err := s.Session.IsUpdatable(s.Ctx, v)
-				if err != nil {
-					return err
-				}
-				updatable = yesOrNo(is)
+			allows, err := r.updatability(v)
+			if err != nil {
+				return err
 			}
 			definition := r.forOwner(v, r.Readable(v.Query)+";")
 			s.Emit(r.database, r.schemas[v.Schema], types.String(v.Name), definition,
-				types.String(strings.ToUpper(cmp.Or(v.Check, "none"))), updatable, updatable, instead(catalog.OnUpdate),
-				instead(catalog.OnDelete), instead(catalog.OnInsert))
+				types.String(strings.ToUpper(cmp.Or(v.Check, "none"))), yesOrNo(allows.Updatable),
+				yesOrNo(allows.Insertable), instead(catalog.OnUpdate), instead(catalog.OnDelete),
+				instead(catalog.OnInsert))
 		}
 	}
 	return nil

@@ -43,3 +43,13 @@ UPDATE constants SET a = DEFAULT, b = DEFAULT RETURNING *;
 CREATE RULE store AS ON INSERT TO constants DO INSTEAD INSERT INTO base (id, a) VALUES (NEW.a, NEW.b);
 INSERT INTO constants VALUES (100);
 SELECT * FROM base WHERE id = 100;
+
+-- A column that cannot be written must not have a default, and the information schema knows what can be written.
+CREATE VIEW computed AS SELECT id, upper(b), id AS again FROM base;
+CREATE VIEW over_constants AS SELECT * FROM constants;
+INSERT INTO computed (id) VALUES (200);
+ALTER VIEW computed ALTER upper SET DEFAULT 'X';
+INSERT INTO computed (id) VALUES (200);
+SELECT table_name, is_updatable, is_insertable_into FROM information_schema.views WHERE table_schema = 'public' ORDER BY 1;
+SELECT table_name, is_insertable_into FROM information_schema.tables WHERE table_schema = 'public' ORDER BY 1;
+SELECT table_name, column_name, is_updatable FROM information_schema.columns WHERE table_schema = 'public' ORDER BY 1, 2;
