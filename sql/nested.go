@@ -286,7 +286,8 @@ func (s *Session) checkNestedWrites(ctx context.Context, n parser.Node, c *cache
 	if p.ReadOnly {
 		return nil
 	}
-	if err := cmp.Or(s.checkVolatile(writingName(n, p)), s.frame.checkNotScanned(c.uses)); err != nil || !s.tx.readOnly {
+	err := cmp.Or(s.checkVolatile(writingName(n, p)), s.frame.checkNotScanned(c.uses))
+	if err != nil || !s.tx.readOnly {
 		return err
 	}
 	return s.tx.checkPlanWritable(ctx, p, writingName(n, p))

@@ -79,10 +79,12 @@ func (p *portal) nextBatch(ctx context.Context) (err error) {
 	return err
 }
 
-// tag returns the command tag of the last run. If the statement returns rows, the tag counts those of that run.
+// tag returns the command tag of the last run. If the statement returns rows, the tag counts those of that run,
+// unless rules have rewritten it.
 func (p *portal) tag() CommandTag {
 	tag := p.command
-	if tag.Rows = p.affected; p.columns != nil {
+	rewritten := p.prepared.cached != nil && p.prepared.cached.plan.Rewritten != nil
+	if tag.Rows = p.affected; p.columns != nil && !rewritten {
 		tag.Rows = p.count
 	}
 	return tag

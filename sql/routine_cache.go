@@ -60,6 +60,7 @@ type cachedRoutine struct {
 type compiledBody struct {
 	routineBody
 	arguments []*types.T
+	collation *types.Collation
 	trigger   triggerKey
 	// stackBytes estimates the stack that a call needs apart from its SQL statements.
 	stackBytes int64
@@ -126,6 +127,16 @@ func (c *routineCache) find(ctx context.Context, s *Session, oid types.OID) (*ca
 	return r, nil
 }
 
+// collationOf returns the collation that a call's parameters take from its arguments, or nil for the default.
+func collationOf(call *types.RoutineCall) *types.Collation {
+	for _, t := range call.Args {
+		if t.Collation != nil {
+			return t.Collation
+		}
+	}
+	return nil
+}
+
 // body returns the body for a call, and compiles it if necessary. trigger may be nil.
 func (r *cachedRoutine) body(
 	ctx context.Context, s *Session, call *types.RoutineCall, trigger *types.TriggerEvent,
@@ -136,8 +147,10 @@ func (r *cachedRoutine) body(
 			key.name = trigger.Name
 		}
 	}
+	collation := collationOf(call)
 	for _, b := range r.bodies {
-		if b.trigger == key && (!r.polymorphic || slices.EqualFunc(b.arguments, call.Args, sameVariableType)) {
+		if b.trigger == key && b.collation == collation &&
+			(!r.polymorphic || slices.EqualFunc(b.arguments, call.Args, sameVariableType)) {
 			return b, nil
 		}
 	}
@@ -145,7 +158,7 @@ func (r *cachedRoutine) body(
 	if err != nil {
 		return nil, s.trace(insideText(err, r.descriptor.Body, 0))
 	}
-	b.arguments, b.trigger = call.Args, key
+	b.arguments, b.collation, b.trigger = call.Args, collation, key
 	r.bodies = append(r.bodies, b)
 	s.routines.bytes += int64(len(r.descriptor.Body)) * compiledBytesPerByte
 	return b, nil
@@ -209,6 +222,9 @@ func (s *Session) signatureOf(
 			}
 			return call.Columns[outputs].Type
 		})
+		if call != nil && t != nil && t.Collation == nil && collationOf(call) != nil {
+			t = t.WithCollation(collationOf(call), false)
+		}
 		signature.Parameters = append(signature.Parameters,
 			plpgsql.Parameter{Name: p.Name, Type: t, Input: p.Mode.IsInput(), Output: p.Mode.IsOutput()})
 		if p.Mode.IsInput() {

@@ -9,6 +9,7 @@ import (
 	"github.com/cairndb/cairn/sql/catalog"
 	"github.com/cairndb/cairn/sql/exec"
 	"github.com/cairndb/cairn/sql/parser/postgres"
+	"github.com/cairndb/cairn/sql/pgerror"
 	"github.com/cairndb/cairn/sql/types"
 )
 
@@ -50,8 +51,16 @@ func (s *Session) runReferentialAction(ctx context.Context, a *exec.ReferentialA
 	}
 	defer s.calls.shrink(4 * statementStackBytes)
 	c, err := s.buildPlan(ctx, statements[0].AST, "", declared, values)
-	if err == nil {
-		_, _, err = s.collect(ctx, c.plan, values)
+	if err != nil {
+		return err
 	}
+	if r := c.plan.Rewritten; r != nil && r.Counted < 0 {
+		// A rule has replaced the action by another kind of statement, which would leave the referencing rows behind.
+		return pgerror.Newf(pgerror.Internal,
+			"referential integrity query on %q from constraint %q on %q gave unexpected result", a.Referenced.Name,
+			a.ForeignKey.Name, a.Referencing.Name).
+			WithHint("This is most likely due to a rule having rewritten the query.")
+	}
+	_, _, err = s.collect(ctx, c.plan, values)
 	return err
 }

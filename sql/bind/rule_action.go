@@ -213,7 +213,12 @@ func (b *binder) substitute(
 	for _, c := range r.table.StoredColumns() {
 		var value plan.Scalar = &plan.Constant{Value: types.DNull, T: c.Type}
 		if i := slices.IndexFunc(visible, func(v *catalog.Column) bool { return v.ID == c.ID }); i >= len(q.columns) {
-			return nil, pgerror.Newf(pgerror.InvalidObjectDefinition, "RETURNING list has too few entries")
+			// The column is newer than the rule. That matters only if the statement returns it.
+			value = plan.InternalCall("missing_column", 's', c.Type, []plan.Scalar{b.Variable(q.columns[0].id)},
+				func(*types.Context, []types.Datum) (types.Datum, error) {
+					return types.DNull, pgerror.Newf(pgerror.InvalidObjectDefinition,
+						"the RETURNING list of the rule has no entry for column %q", c.Name)
+				})
 		} else if i >= 0 {
 			if value, err = b.assign(b.Variable(q.columns[i].id), c, parser.NoPosition); err != nil {
 				return nil, err

@@ -25,7 +25,8 @@ func (b *binder) update(s *scope, e *parser.Update) (*query, error) {
 		if err != nil {
 			return nil, err
 		}
-		rules, err := b.applyRules(target, plan.TagUpdate, ruleClauses{returning: len(e.Returning) > 0, cursor: e.Cursor})
+		rules, err := b.applyRules(target, plan.TagUpdate,
+			ruleClauses{returning: len(e.Returning) > 0, cursor: e.Cursor})
 		if err != nil {
 			return nil, err
 		}

@@ -11,8 +11,9 @@ import (
 )
 
 // supportFunction resolves a call of the function that implements an aggregate, an operator or a cast. The array of a
-// variadic function is passed as one argument. If check is set, the current user must be allowed to execute it.
-func (b *binder) supportFunction(oid types.OID, args []*types.T, check bool) (*types.Bound, error) {
+// variadic function is passed as one argument. The given role must be allowed to execute it, or the
+// current user if role is empty.
+func (b *binder) supportFunction(oid types.OID, args []*types.T, role string) (*types.Bound, error) {
 	declared, f, err := catalog.OverloadByOID(b.ctx, b.c.Resolver, oid)
 	if err != nil {
 		return nil, err
@@ -21,12 +22,17 @@ func (b *binder) supportFunction(oid types.OID, args []*types.T, check bool) (*t
 	if err != nil || f == nil {
 		return bound, err
 	}
-	if b.dependOnDescriptor(f); check {
-		if _, err := b.routineOf(bound); err != nil {
+	if b.dependOnDescriptor(f); b.c.Rights != nil && !b.c.DescribeOnly {
+		rights, err := b.c.Rights(b.ctx, role)
+		if err == nil {
+			err = rights.Require(f, catalog.MayExecute)
+		}
+		if err != nil {
 			return nil, err
 		}
-	} else if bound.Routine != nil {
-		bound.Routine.Exempt = true
+	}
+	if bound.Routine != nil {
+		bound.Routine.Exempt = role != ""
 	}
 	return bound, linkInternal(f, bound)
 }
@@ -66,16 +72,16 @@ func (b *binder) userAggregate(
 	if err != nil {
 		return nil, err
 	}
-	// As in PostgreSQL, the caller needs no privilege on the support functions.
+	// As in PostgreSQL, the aggregate's owner needs the privilege on the support functions, and the caller does not.
 	args := append([]*types.T{u.State}, bound.Args...)
-	if u.Transition, err = b.supportFunction(mode.Transition, args, false); err != nil {
+	if u.Transition, err = b.supportFunction(mode.Transition, args, f.Owner); err != nil {
 		return nil, err
 	}
 	if bound.Volatility = u.Transition.Volatility; mode.Final != 0 {
 		if !mode.FinalExtra {
 			args = args[:1]
 		}
-		if u.Final, err = b.supportFunction(mode.Final, args, false); err != nil {
+		if u.Final, err = b.supportFunction(mode.Final, args, f.Owner); err != nil {
 			return nil, err
 		}
 		bound.Volatility = max(bound.Volatility, u.Final.Volatility)

@@ -100,7 +100,7 @@ func (b *binder) functionCast(
 	}
 	arguments := []plan.Scalar{s, integer4(int64(to.Typmod)), plan.BoolConstant(context == types.ExplicitCast)}
 	arguments = arguments[:len(declared.Args)]
-	bound, err := b.supportFunction(f.Cast.Function, typesOfScalars(arguments), true)
+	bound, err := b.supportFunction(f.Cast.Function, typesOfScalars(arguments), "")
 	if err != nil {
 		return nil, err
 	}

@@ -64,7 +64,7 @@ func (b *binder) resolveOperator(schema, name string, left, right *types.T) (*ty
 		}
 		return nil, pgerror.New(pgerror.UndefinedFunction, "operator is only a shell:"+operands)
 	}
-	function, err := b.supportFunction(f.Operator.Function, bound.Args, true)
+	function, err := b.supportFunction(f.Operator.Function, bound.Args, "")
 	if err != nil {
 		return nil, err
 	}

@@ -115,6 +115,9 @@ func nameTaken(k nameKey) error {
 		return pgerror.Newf(pgerror.DuplicateObject, "type %q already exists", k.name)
 	case functionNames:
 		name, _, _ := strings.Cut(k.name, " ")
+		if form, ok := strings.CutPrefix(name, "\x00"); ok { // See Function.signature.
+			return pgerror.Newf(pgerror.DuplicateObject, "%s already exists", form)
+		}
 		return pgerror.Newf(pgerror.DuplicateFunction, "function %q already exists with same argument types", name)
 	default:
 		return pgerror.Newf(pgerror.DuplicateTable, "relation %q already exists", k.name)

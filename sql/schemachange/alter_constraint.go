@@ -312,10 +312,8 @@ func (a *alteration) dropConstraint(ctx context.Context, c *parser.AlterCommand)
 		return pgerror.Newf(pgerror.UndefinedObject, "constraint %q of relation %q does not exist", c.Name, t.Name)
 	}
 	what := "constraint " + quote(c.Name) + " on " + env.objects.describe(ctx, t)
-	if ix.Primary {
-		if err := a.dropGroupedViews(ctx, what, c.Cascade); err != nil {
-			return err
-		}
+	if err := a.dropUsersOfKey(ctx, ix, what, c.Cascade); err != nil {
+		return err
 	}
 	keys, err := env.keysReferencing(ctx, t, ix, what, c.Cascade)
 	if err != nil {

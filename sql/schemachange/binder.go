@@ -129,7 +129,11 @@ func (bn *binder) describeIndexExpressions(ctx context.Context, d catalog.Relati
 func (bn *binder) printSQL(
 	ctx context.Context, d catalog.Relation, s catalog.StoredSQL, r bind.Renaming,
 ) (string, error) {
-	c := bn.storedContext(ctx)
+	return printSQLIn(bn.storedContext(ctx), d, s, r)
+}
+
+// printSQLIn is printSQL in a given context.
+func printSQLIn(c *bind.Context, d catalog.Relation, s catalog.StoredSQL, r bind.Renaming) (string, error) {
 	if s.Rule != nil {
 		return bind.RenameInRule(c, d, s.Rule, *s.Text, r)
 	}

@@ -48,9 +48,6 @@ func (deps *dependencies) registerUses(ctx context.Context, r catalog.Relation) 
 	if err := deps.registerCalls(ctx, r); err != nil {
 		return err
 	}
-	if r.Kind() == catalog.ViewKind {
-		return nil // a view's dependencies are registered from its DependsOn
-	}
 	for _, s := range catalog.StoredSQLOf(r) {
 		ids, names := catalog.RelationsIn(*s.Text)
 		for _, name := range names {

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"slices"
+	"strings"
 
 	"github.com/cairndb/cairn/sql/bind"
 	"github.com/cairndb/cairn/sql/catalog"
@@ -167,19 +168,25 @@ func (d *dependents) addViews(ctx context.Context, env *Env, views []*catalog.Vi
 	return nil
 }
 
-// dropGroupedViews is called when the table's primary key is dropped. It drops the views that group by that key and
-// select other columns without aggregating them, because such a query is valid only with the key. The error is 2BP01 if
-// there are such views and cascade is not set. The parameter what describes the key in messages.
-func (a *alteration) dropGroupedViews(ctx context.Context, what string, cascade bool) error {
-	views, err := a.env.binder.viewsWhere(ctx, a.table, func(c *bind.Context, query parser.Query) (bool, error) {
-		tables, err := bind.PrimaryKeysUsed(c, query)
-		return slices.Contains(tables, a.table.ID), err
-	})
-	if err != nil || len(views) == 0 {
-		return err
-	}
+// dropUsersOfKey is called when a primary key or unique constraint is dropped. It drops the views, rules and routines
+// that are valid only with the key, because they name it in ON CONFLICT, or because they group by the primary key and
+// select other columns without aggregating them. The error is 2BP01 if there are such objects and cascade is not set.
+// The parameter what describes the key in messages.
+func (a *alteration) dropUsersOfKey(ctx context.Context, ix *catalog.Index, what string, cascade bool) error {
 	var d dependents
-	if err := d.addViews(ctx, a.env, views, what); err != nil {
+	if ix.Primary {
+		views, err := a.env.binder.viewsWhere(ctx, a.table, func(c *bind.Context, query parser.Query) (bool, error) {
+			tables, err := bind.PrimaryKeysUsed(c, query)
+			return slices.Contains(tables, a.table.ID), err
+		})
+		if err == nil {
+			err = d.addViews(ctx, a.env, views, what)
+		}
+		if err != nil {
+			return err
+		}
+	}
+	if err := a.addStatementsNeeding(ctx, &d, ix, what); err != nil || len(d.described) == 0 {
 		return err
 	}
 	if !cascade {
@@ -190,6 +197,60 @@ func (a *alteration) dropGroupedViews(ctx context.Context, what string, cascade 
 	}
 	a.env.report.cascadeNotice(d.cascaded)
 	return a.dropDependents(ctx, d)
+}
+
+// addStatementsNeeding adds the rules and SQL-standard routines that cannot be bound without a key of the table.
+func (a *alteration) addStatementsNeeding(ctx context.Context, d *dependents, ix *catalog.Index, what string) error {
+	env, without := a.env, catalog.Clone(a.old)
+	if without.RemoveIndexes(func(o *catalog.Index) bool { return o.ID == ix.ID }); ix.Primary {
+		without.Primary.Name, without.Primary.Primary, without.Primary.Constraint = "", false, false
+	}
+	c := env.binder.storedContext(ctx)
+	c.Resolver = replacedTable{c.Resolver, without}
+	for _, id := range append([]catalog.ID{a.table.ID}, a.table.Dependents...) {
+		r, err := env.catalog.RelationByID(ctx, id)
+		if err != nil {
+			return err
+		}
+		f, _ := r.(*catalog.Function)
+		for _, s := range catalog.StoredSQLOf(r) {
+			if s.Rule == nil && (f == nil || !s.IsQuery) {
+				continue
+			}
+			if catalog.IndexOfName(*s.Text, "ON CONSTRAINT "+quote(ix.Name), 0) < 0 {
+				if _, err := printSQLIn(c, r, s, bind.Renaming{}); err == nil {
+					continue
+				} else if !strings.HasPrefix(pgerror.Code(err), "42") {
+					return err
+				}
+			}
+			if f != nil {
+				d.add(env.objects.describe(ctx, f), what)
+				d.routines = append(d.routines, f)
+				break
+			}
+			rule := dependentRule{ruleID{id, s.Rule.OID}, env.objects.describeRule(ctx, r, s.Rule.Name)}
+			if !slices.Contains(d.rules, rule) {
+				d.add(rule.description, what)
+				d.rules = append(d.rules, rule)
+			}
+		}
+	}
+	return nil
+}
+
+// replacedTable resolves names as its Resolver does, but to another version of one table.
+type replacedTable struct {
+	catalog.Resolver
+	table *catalog.Table
+}
+
+func (r replacedTable) Relation(ctx context.Context, name catalog.Name) (catalog.Relation, error) {
+	found, err := r.Resolver.Relation(ctx, name)
+	if found != nil && found.Head().ID == r.table.ID {
+		return r.table, err
+	}
+	return found, err
 }
 
 // dropDependents drops the dependents, as CASCADE requires.

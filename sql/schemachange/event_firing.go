@@ -52,8 +52,12 @@ func (env *Env) shareTransaction(statement parser.Node) parser.Node {
 		locking := *s
 		locking.Concurrently, statement = false, &locking
 	case *parser.Drop:
-		if s.Concurrently {
+		if !fires(catalog.DDLCommandStart) && !fires(catalog.SQLDrop) && s.Concurrently {
 			return s
+		}
+		if s.Concurrently && len(s.Names) == 1 && !s.Cascade { // A trigger must be able to prevent the drop.
+			locking := *s
+			locking.Concurrently, statement = false, &locking
 		}
 	}
 	env.tx.autoCommit = env.tx.autoCommit && !slices.ContainsFunc(eventNames, fires)

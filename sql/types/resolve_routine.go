@@ -70,7 +70,9 @@ func bindRoutine(c *candidate, args []*T, variadicArray bool) (*Bound, error) {
 	b.RoutineName, o.Name = o.Name, StoredFunctionName(o.OID)
 	b.callRoutine(call)
 	if slices.ContainsFunc(args, (*T).hasCollation) {
-		return b, b.collate(args)
+		err = b.collate(args)
+		call.Args = slices.Clone(b.Args)
+		return b, err
 	}
 	return b, nil
 }

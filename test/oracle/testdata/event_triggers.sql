@@ -106,3 +106,11 @@ DROP FUNCTION refuse();
 DROP FUNCTION refuse() CASCADE;
 DROP EVENT TRIGGER IF EXISTS sentry, e, d, r;
 SELECT count(*) FROM pg_event_trigger;
+
+-- A trigger can prevent DROP INDEX CONCURRENTLY.
+CREATE INDEX guarded ON allowed (a);
+CREATE FUNCTION keep_all() RETURNS event_trigger LANGUAGE plpgsql AS $$BEGIN RAISE 'kept'; END$$;
+CREATE EVENT TRIGGER keep_all ON sql_drop EXECUTE FUNCTION keep_all();
+DROP INDEX CONCURRENTLY guarded;
+DROP EVENT TRIGGER keep_all;
+SELECT 'guarded'::regclass::text;

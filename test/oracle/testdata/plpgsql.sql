@@ -321,3 +321,7 @@ CREATE TABLE nothing AS EXECUTE writing;
 CREATE TABLE written (a int);
 DO $$BEGIN BEGIN SET TRANSACTION READ ONLY; EXCEPTION WHEN OTHERS THEN END; INSERT INTO written VALUES (1); END$$;
 CREATE FUNCTION unchecked() RETURNS int LANGUAGE sql SET check_function_bodies = false AS 'SELECT a FROM missing';
+
+-- Parameters have the collation of the arguments.
+CREATE FUNCTION before(a text, b text) RETURNS bool LANGUAGE plpgsql AS 'BEGIN RETURN a < b; END';
+SELECT before('a', 'B'), before('a' COLLATE "de-x-icu", 'B'), before('a', 'B');

@@ -101,5 +101,7 @@ SELECT 1::probing;
 CREATE AGGREGATE own(int) (SFUNC = withheld, STYPE = int);
 SELECT through(a) FROM probe;
 RESET ROLE;
+ALTER AGGREGATE through(int) OWNER TO routine_user;
+SELECT through(a) FROM probe;
 DROP OWNED BY routine_owner, routine_user;
 DROP ROLE routine_owner, routine_user;

@@ -107,3 +107,20 @@ RESET ROLE;
 SELECT * FROM history WHERE what = 'child' ORDER BY 2, 3;
 DROP OWNED BY rule_user;
 DROP ROLE rule_user;
+
+-- A rule cannot swallow the action of a foreign key, and it keeps the constraints that it needs.
+CREATE TABLE owners (id int PRIMARY KEY, name text CONSTRAINT one_name UNIQUE);
+CREATE TABLE pets (owner int REFERENCES owners ON DELETE CASCADE, gone bool);
+INSERT INTO owners VALUES (1, 'a');
+INSERT INTO pets VALUES (1);
+CREATE RULE soft AS ON DELETE TO pets DO INSTEAD UPDATE pets SET gone = true WHERE owner = OLD.owner RETURNING *;
+DO $$BEGIN DELETE FROM owners; EXCEPTION WHEN internal_error THEN RAISE NOTICE '%', SQLERRM; END$$;
+ALTER TABLE pets ADD newer int;
+DELETE FROM pets RETURNING owner, gone;
+ALTER TABLE pets DROP CONSTRAINT pets_owner_fkey;
+CREATE RULE named AS ON INSERT TO pets DO INSERT INTO owners VALUES (2, 'a') ON CONFLICT ON CONSTRAINT one_name DO NOTHING;
+CREATE FUNCTION names() RETURNS SETOF text BEGIN ATOMIC SELECT name FROM owners GROUP BY id; END;
+ALTER TABLE owners DROP CONSTRAINT one_name;
+ALTER TABLE owners DROP CONSTRAINT owners_pkey;
+ALTER TABLE owners DROP CONSTRAINT one_name CASCADE, DROP CONSTRAINT owners_pkey CASCADE;
+INSERT INTO pets VALUES (1);

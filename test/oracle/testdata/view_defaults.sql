@@ -24,6 +24,12 @@ CREATE OR REPLACE VIEW outer_view AS SELECT id, a AS x, b AS y, c FROM inner_vie
 ALTER SEQUENCE numbers RENAME TO counter;
 ALTER FUNCTION word RENAME TO term;
 INSERT INTO outer_view DEFAULT VALUES RETURNING *;
+ALTER VIEW outer_view ALTER id SET DEFAULT 1;
+CREATE SEQUENCE other;
+ALTER VIEW outer_view ALTER x SET DEFAULT nextval('other') + 100;
+DROP SEQUENCE other;
+DROP SEQUENCE other CASCADE;
+ALTER VIEW outer_view ALTER id SET DEFAULT nextval('counter');
 DROP SEQUENCE counter;
 DROP FUNCTION term;
 DROP TYPE mood;
