@@ -167,7 +167,7 @@ func (l *Listener) disconnectLocked(reason *pgerror.Error) {
 
 // lost returns the FATAL error for a listener that cannot be given all of its notifications.
 func lost(code, detail string) *pgerror.Error {
-	return pgerror.New(code, "terminating connection because it would miss notifications").WithDetail(detail).
+	return pgerror.New(code, "terminating connection because it would miss notifications").WithDetail("%s", detail).
 		WithHint("Connect again, repeat LISTEN, and read the current state from the tables.")
 }
 
