@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 
+	"github.com/cairndb/cairn/sql/bind"
 	"github.com/cairndb/cairn/sql/catalog"
 	"github.com/cairndb/cairn/sql/copyio"
 	"github.com/cairndb/cairn/sql/exec"
@@ -226,7 +227,7 @@ func (s *Session) copyTo(ctx context.Context, n *parser.Copy, format *copyio.For
 // copyQuery returns the query of a COPY TO. For a table it builds a SELECT, and also returns the column names.
 func (s *Session) copyQuery(ctx context.Context, n *parser.Copy, format *copyio.Format) (parser.Node, []string, error) {
 	if n.Table == nil {
-		if !isPlanned(n.Query) {
+		if !bind.IsPlanned(n.Query) {
 			return nil, nil, pgerror.Unsupported("COPY of this statement")
 		}
 		if len(resultless(n.Query)) > 0 {

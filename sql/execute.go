@@ -269,7 +269,7 @@ func (s *Session) fillNewTable(ctx context.Context, n parser.Node) ([][]types.Da
 
 // internalQuery runs a statement in the session's transaction on behalf of a schema change, and returns its rows.
 func (s *Session) internalQuery(ctx context.Context, n parser.Node) (rows [][]types.Datum, affected int64, err error) {
-	if !isPlanned(n) {
+	if !bind.IsPlanned(n) {
 		return nil, 0, pgerror.New(pgerror.Internal, "an internal statement that is not a query")
 	}
 	c, err := s.buildPlan(ctx, n, "", nil, nil)

@@ -5,6 +5,7 @@ import (
 	"strings"
 	"time"
 
+	"github.com/cairndb/cairn/sql/bind"
 	"github.com/cairndb/cairn/sql/exec"
 	"github.com/cairndb/cairn/sql/explain"
 	"github.com/cairndb/cairn/sql/parser"
@@ -117,7 +118,7 @@ func (s *Session) runExplain(
 	if c, ok := statement.(*parser.CreateTable); ok && c.As != nil && !options.Analyze {
 		statement = c.As
 	}
-	if !isPlanned(statement) {
+	if !bind.IsPlanned(statement) {
 		return pgerror.Unsupported("EXPLAIN of this statement")
 	}
 	began := time.Now()

@@ -6,6 +6,7 @@ import (
 	"strconv"
 	"time"
 
+	"github.com/cairndb/cairn/sql/bind"
 	"github.com/cairndb/cairn/sql/parser"
 	"github.com/cairndb/cairn/sql/pgerror"
 	"github.com/cairndb/cairn/sql/plan"
@@ -116,7 +117,7 @@ func (s *Session) describeUtility(
 	default:
 		columns = s.indirectColumns(p)
 	}
-	if isPlanned(query) {
+	if bind.IsPlanned(query) {
 		_, parameters, err = s.describe(ctx, query, p.text, p.declared)
 		return columns, parameters, err
 	}

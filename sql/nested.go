@@ -215,7 +215,7 @@ func (n *nestedStatement) execute(
 		switch _, isCall := statement.AST.(*parser.CallProcedure); {
 		case isCall:
 			result, err = n.runCall(ctx, statement, v, receiver)
-		case isPlanned(statement.AST):
+		case bind.IsPlanned(statement.AST):
 			result, err = n.runPlanned(ctx, statement, v, want, limit, receiver)
 		default:
 			result, err = n.runUtility(ctx, statement, v, limit, receiver)

@@ -52,16 +52,7 @@ type prepared struct {
 }
 
 // planned reports whether the statement goes through the planner, as opposed to being a utility statement.
-func (p *prepared) planned() bool { return isPlanned(p.statement.AST) }
-
-func isPlanned(n parser.Node) bool {
-	switch n.(type) {
-	case *parser.Select, *parser.SetOperation, *parser.Values, *parser.Insert, *parser.Update, *parser.Delete,
-		*parser.Merge:
-		return true
-	}
-	return false
-}
+func (p *prepared) planned() bool { return bind.IsPlanned(p.statement.AST) }
 
 // cacheText returns the text by which the plan cache identifies the statement.
 func (p *prepared) cacheText() string {
@@ -263,7 +254,7 @@ func undefinedStatement(name string) error {
 
 // runPrepare runs PREPARE.
 func (s *Session) runPrepare(ctx context.Context, p *prepared, n *parser.Prepare) error {
-	if !isPlanned(n.Query) {
+	if !bind.IsPlanned(n.Query) {
 		return pgerror.Unsupported("PREPARE of this statement")
 	}
 	q := &prepared{

@@ -26,12 +26,8 @@ func (b *binder) matchHypothetical(
 	name string, e *parser.Call, values []plan.Scalar, direct int, at []parser.Position,
 ) error {
 	if direct != len(values)-direct {
-		ts := make([]*types.T, len(values))
-		for i, v := range values {
-			ts[i] = v.Type()
-		}
 		return b.fail(e.Position, pgerror.UndefinedFunction, "function %s(%s) does not exist", name,
-			types.ArgumentList(ts, nil)).
+			types.ArgumentList(typesOfScalars(values), nil)).
 			WithHint(
 				"To use the hypothetical-set aggregate %s, the number of hypothetical direct arguments (here %d) "+
 					"must match the number of ordering columns (here %d).",

@@ -318,10 +318,7 @@ func (b *binder) coerceList(list []plan.Scalar, to *types.T, at []parser.Positio
 
 // unify finds the common type of expressions and converts them to it.
 func (b *binder) unify(what string, list []plan.Scalar, at []parser.Position) ([]plan.Scalar, *types.T, error) {
-	ts := make([]*types.T, len(list))
-	for i, s := range list {
-		ts[i] = s.Type()
-	}
+	ts := typesOfScalars(list)
 	t, err := b.implicitCasts().UnifyTypes(what, ts)
 	if err != nil {
 		return nil, nil, b.positioned(err, b.mismatch(ts, at))

@@ -124,12 +124,7 @@ func (b *binder) generateNew(r *ruleRows) error {
 		if err != nil {
 			return err
 		}
-		r.new[c.ID] = plan.MapScalar(v, func(s plan.Scalar) plan.Scalar {
-			if column, ok := s.(*plan.Variable); ok {
-				return values[column.ID]
-			}
-			return nil
-		})
+		r.new[c.ID] = plan.Substitute(v, values)
 	}
 	return nil
 }

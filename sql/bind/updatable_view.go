@@ -48,12 +48,12 @@ func NotUpdatable(c *Context, v *catalog.View) string {
 // Updatability reports which changes a view allows automatically or through rules. Triggers do not count.
 func Updatability(c *Context, v *catalog.View) catalog.Updatability {
 	_, inserts := changeable(c, v, plan.TagInsert)
-	_, deletes := changeable(c, v, plan.TagDelete)
-	columns, updates := changeable(c, v, plan.TagUpdate)
-	if !deletes || !updates {
-		return catalog.Updatability{Insertable: inserts, Columns: make([]bool, len(v.Columns))}
+	if _, deletes := changeable(c, v, plan.TagDelete); deletes {
+		if columns, updates := changeable(c, v, plan.TagUpdate); updates {
+			return catalog.Updatability{Insertable: inserts, Updatable: true, Columns: columns}
+		}
 	}
-	return catalog.Updatability{Insertable: inserts, Updatable: true, Columns: columns}
+	return catalog.Updatability{Insertable: inserts, Columns: make([]bool, len(v.Columns))}
 }
 
 // changeable reports whether a kind of statement can change a view without triggers, and which columns it can set.

@@ -98,7 +98,7 @@ func (b *binder) functionCast(
 	if err != nil {
 		return nil, err
 	}
-	arguments := []plan.Scalar{s, integer4(int64(to.Typmod)), plan.BoolConstant(context == types.ExplicitCast)}
+	arguments := []plan.Scalar{s, integer(int64(to.Typmod)), plan.BoolConstant(context == types.ExplicitCast)}
 	arguments = arguments[:len(declared.Args)]
 	bound, err := b.supportFunction(f.Cast.Function, typesOfScalars(arguments), "")
 	if err != nil {

@@ -113,8 +113,8 @@ func (b *binder) userDistinct(c *plan.Call, not bool) (plan.Scalar, error) {
 		// IS NULL would examine the fields of a row, so the NULLs are counted instead.
 		count := builtInCall("num_nulls", equal.Arguments...)
 		var same plan.Scalar = &plan.Case{T: types.Boolean, Else: plan.BoolConstant(false), Whens: []plan.When{
-			{Condition: builtInCall("int4eq", count, integer4(0)), Result: equal},
-			{Condition: builtInCall("int4eq", count, integer4(2)), Result: plan.BoolConstant(true)},
+			{Condition: builtInCall("int4eq", count, integer(0)), Result: equal},
+			{Condition: builtInCall("int4eq", count, integer(2)), Result: plan.BoolConstant(true)},
 		}}
 		if not {
 			return same
@@ -122,8 +122,6 @@ func (b *binder) userDistinct(c *plan.Call, not bool) (plan.Scalar, error) {
 		return &plan.Not{Argument: same}
 	})
 }
-
-func integer4(n int64) plan.Scalar { return &plan.Constant{Value: types.Int(n), T: types.Int4} }
 
 // builtInCall calls a built-in function that is known to take the arguments without casts.
 func builtInCall(name string, arguments ...plan.Scalar) plan.Scalar {

@@ -174,7 +174,9 @@ func (f *Function) parameters(wanted func(Mode) bool) []Parameter {
 }
 
 // HasSignatureOf reports whether both routines have the same name and input types, so that one schema cannot hold both.
-func (f *Function) HasSignatureOf(other *Function) bool { return f.signature() == other.signature() }
+func (f *Function) HasSignatureOf(other *Function) bool {
+	return f.Name == other.Name && f.signature() == other.signature()
+}
 
 // ComputesLike reports whether another version of the routine is certain to return the same results.
 func (f *Function) ComputesLike(other *Function) bool {

@@ -156,16 +156,14 @@ func (k *keyChecks) beginPropagation(
 		return nil, err
 	}
 	if t.Triggers.MayFire(event) {
-		assigned, err := k.assignedColumns(ctx, t, m.fk)
-		if err != nil {
+		if p.triggers, err = k.cascadeTriggers(ctx, t, m.fk, event); err != nil {
 			return nil, err
 		}
-		p.triggers = rt.after.ofCascade(rt, t, m.fk, event, assigned)
 		if err := p.beginStatement(ctx); err != nil {
 			return nil, err
 		}
 	}
-	p.unmodified = newUnmodifiedRows(rt, t, nil, event, false)
+	p.unmodified = newUnmodifiedRows(rt, p.writer.primary, nil, event, false)
 	p.unmodified.suspensions = rt.suspensions
 	return p, nil
 }
@@ -443,4 +441,23 @@ func (c *cascade) assign(replacement []types.Datum) (err error) {
 		}
 	}
 	return nil
+}
+
+// cascadeTriggers returns the triggers that the action of a foreign key fires in the referencing table t. They are
+// prepared once for the statement.
+func (k *keyChecks) cascadeTriggers(
+	ctx context.Context, t *catalog.Table, fk *catalog.ForeignKey, event catalog.TriggerEvents,
+) (*triggerSet, error) {
+	q, id := &k.rt.after, cascadeID{fk.OID, event}
+	if q.cascades[id] == nil {
+		assigned, err := k.assignedColumns(ctx, t, fk)
+		if err != nil {
+			return nil, err
+		}
+		if q.cascades == nil {
+			q.cascades = map[cascadeID]*triggerSet{}
+		}
+		q.cascades[id] = newTriggerSet(k.rt, t, event, assigned)
+	}
+	return q.cascades[id], nil
 }

@@ -247,14 +247,14 @@ func lockedRowGone(err error) error {
 
 func (q *Query) runToEnd(ctx context.Context) error {
 	p := q.prepared
+	if len(p.positions) > 0 {
+		q.buffered = newSpool(p.rt, p.types)
+	}
 	if p.plan.Rewritten != nil {
 		return q.runRewritten(ctx)
 	}
 	p.rt.env.Callers.enter(p)
 	defer p.rt.env.Callers.leave()
-	if len(p.positions) > 0 {
-		q.buffered = newSpool(p.rt, p.types)
-	}
 	for {
 		b, err := p.root.Next(ctx)
 		if err != nil {

@@ -13,9 +13,6 @@ import (
 // and checks its constraints and fires its triggers before the next one starts.
 func (q *Query) runRewritten(ctx context.Context) error {
 	p := q.prepared
-	if len(p.positions) > 0 {
-		q.buffered = newSpool(p.rt, p.types)
-	}
 	for i, step := range p.steps {
 		env := *p.rt.env
 		if i > 0 {

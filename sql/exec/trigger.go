@@ -26,6 +26,8 @@ type triggerSet struct {
 	// before has the BEFORE ROW triggers or, for a view, the INSTEAD OF triggers.
 	before, after, beforeStatement, afterStatement []*trigger
 	visible                                        []*catalog.Column
+	// unassignedKeys are the key columns that only a BEFORE trigger can change.
+	unassignedKeys []*catalog.Column
 	// keepsOld and keepsNew say which transition tables the triggers need.
 	keepsOld, keepsNew bool
 
@@ -66,6 +68,11 @@ func newTriggerSet(
 	s.before = append(matching(catalog.Before, true), matching(catalog.InsteadOf, true)...)
 	s.after, s.afterStatement = matching(catalog.After, true), matching(catalog.After, false)
 	s.beforeStatement = matching(catalog.Before, false)
+	for _, c := range s.visible {
+		if len(s.before) > 0 && !slices.Contains(assigned, c.ID) && plan.AssignsKey(t, []catalog.ColumnID{c.ID}) {
+			s.unassignedKeys = append(s.unassignedKeys, c)
+		}
+	}
 	return s
 }
 
@@ -267,16 +274,8 @@ func (rt *runtime) earlierViolationOr(ctx context.Context, err error) error {
 // lockIfKeyChanged locks a row FOR UPDATE if its new version has another value in a key. A row has only been locked FOR
 // NO KEY UPDATE if the statement assigns no key column, but a BEFORE trigger can change any column.
 func (s *triggerSet) lockIfKeyChanged(ctx context.Context, old, row []types.Datum) error {
-	if !s.hasBefore() {
-		return nil
-	}
-	var changed []catalog.ColumnID
-	for _, c := range s.visible {
-		if !identical(c.Type, old[c.ID-1], row[c.ID-1]) && !slices.Contains(s.assigned, c.ID) {
-			changed = append(changed, c.ID)
-		}
-	}
-	if len(changed) == 0 || !plan.AssignsKey(s.table, changed) {
+	changed := func(c *catalog.Column) bool { return !identical(c.Type, old[c.ID-1], row[c.ID-1]) }
+	if !s.hasBefore() || !slices.ContainsFunc(s.unassignedKeys, changed) {
 		return nil
 	}
 	locker := newRowLocker(s.rt, s.table, plan.Locking{Strength: kvpb.LockUpdate})

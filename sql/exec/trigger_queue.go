@@ -82,20 +82,6 @@ func (q *afterQueue) changesOf(s *triggerSet) *tableChanges {
 	return c
 }
 
-// ofCascade returns the triggers that the action of a foreign key fires in the referencing table t, or nil.
-func (q *afterQueue) ofCascade(
-	rt *runtime, t *catalog.Table, fk *catalog.ForeignKey, event catalog.TriggerEvents, assigned []catalog.ColumnID,
-) *triggerSet {
-	id := cascadeID{fk.OID, event}
-	if q.cascades[id] == nil && t.Triggers.MayFire(event) {
-		if q.cascades == nil {
-			q.cascades = map[cascadeID]*triggerSet{}
-		}
-		q.cascades[id] = newTriggerSet(rt, t, event, assigned)
-	}
-	return q.cascades[id]
-}
-
 func (q *afterQueue) add(e queueEntry) error {
 	q.entries = append(q.entries, e)
 	return e.set.rt.memory.grow(queueEntryBytes)

@@ -165,7 +165,7 @@ func (b *builder) update(n *plan.Update) (Operator, schema, error) {
 	u.locks = newTargetLocks(b.rt, n.Table, n.Input, kvpb.LockNoKeyUpdate)
 	u.locks.keyColumns, u.locks.changed = n.AssignedKeys(), u.new
 	u.locks.held = u.triggers.hasBefore()
-	u.unmodified = newUnmodifiedRows(b.rt, n.Table, u.old, catalog.OnUpdate, n.Merge)
+	u.unmodified = newUnmodifiedRows(b.rt, u.writer.primary, u.old, catalog.OnUpdate, n.Merge)
 	u.unmodified.writer, u.writer.repeats = u.writer, n.Dedupe || n.Merge
 	return u, s, nil
 }
@@ -244,7 +244,7 @@ func (b *builder) delete(n *plan.Delete) (Operator, schema, error) {
 	}
 	d.locks = newTargetLocks(b.rt, n.Table, n.Input, kvpb.LockUpdate)
 	d.locks.held = d.triggers.hasBefore()
-	d.unmodified = newUnmodifiedRows(b.rt, n.Table, d.old, catalog.OnDelete, n.Merge)
+	d.unmodified = newUnmodifiedRows(b.rt, d.writer.primary, d.old, catalog.OnDelete, n.Merge)
 	d.unmodified.writer, d.writer.repeats = d.writer, n.Dedupe || n.Merge
 	return d, s, nil
 }

@@ -18,7 +18,6 @@ import (
 // yields it several times. If a nested statement has, in a trigger or a volatile function, that is error 27000.
 type unmodifiedRows struct {
 	rt      *runtime
-	table   *catalog.Table
 	primary *rowenc.Layout
 	// writer is the writer of the rows. It is nil for the rowTriggers below an operator that has it.
 	writer *tableWriter
@@ -35,11 +34,9 @@ type unmodifiedRows struct {
 }
 
 func newUnmodifiedRows(
-	rt *runtime, t *catalog.Table, reader *rowReader, event catalog.TriggerEvents, merge bool,
+	rt *runtime, primary *rowenc.Layout, reader *rowReader, event catalog.TriggerEvents, merge bool,
 ) *unmodifiedRows {
-	return &unmodifiedRows{
-		rt: rt, table: t, primary: rowenc.NewLayout(t, &t.Primary), reader: reader, event: event, merge: merge,
-	}
+	return &unmodifiedRows{rt: rt, primary: primary, reader: reader, event: event, merge: merge}
 }
 
 // filter returns the rows of b that may be modified, which can be none. For MERGE it returns error 21000 instead of
@@ -73,7 +70,7 @@ func (u *unmodifiedRows) filter(ctx context.Context, b *vector.Batch) (*vector.B
 	if asksForOwn || rt.suspensions > 0 {
 		var err error
 		if modified, err = rt.env.Txn.Modified(ctx, rt.view, u.keys); err != nil {
-			return nil, lockError(err, u.table)
+			return nil, lockError(err, u.primary.Table)
 		}
 	}
 	inBatch := make(map[string]struct{}, b.Length)
@@ -108,7 +105,7 @@ func (u *unmodifiedRows) confirm(ctx context.Context, old []types.Datum) error {
 	}
 	modified, err := u.rt.env.Txn.Modified(ctx, u.rt.view, [][]byte{key})
 	if err != nil || modified == nil || !modified[0] {
-		return lockError(err, u.table)
+		return lockError(err, u.primary.Table)
 	}
 	return u.modifiedByNestedStatement()
 }

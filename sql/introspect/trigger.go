@@ -28,7 +28,8 @@ func (in *Inspector) trigger(ctx context.Context, oid types.OID) (foundTrigger, 
 	for _, r := range relations {
 		if t, ok := r.(*catalog.Table); ok {
 			for _, k := range t.KeyTriggers() {
-				if _, function := k.Function(); k.OID == catalog.ID(oid) {
+				if k.OID == catalog.ID(oid) {
+					_, function := k.Function()
 					return foundTrigger{new(k.Definition()), r, types.QuoteIdentifier(function)}, nil
 				}
 			}

@@ -6,7 +6,6 @@ import (
 	"reflect"
 	"slices"
 
-	"github.com/cairndb/cairn/kv/version"
 	"github.com/cairndb/cairn/sql/bind"
 	"github.com/cairndb/cairn/sql/catalog"
 	"github.com/cairndb/cairn/sql/parser"
@@ -16,7 +15,7 @@ import (
 
 // createTrigger runs CREATE TRIGGER.
 func (env *Env) createTrigger(ctx context.Context, s *parser.CreateTrigger) error {
-	if err := env.requireTriggers(); err != nil {
+	if err := env.requireRoutines("a trigger"); err != nil {
 		return err
 	}
 	r, err := env.existingRelation(ctx, s.Table)
@@ -57,14 +56,6 @@ func (env *Env) createTrigger(ctx context.Context, s *parser.CreateTrigger) erro
 		}
 	}
 	return env.deps.registerUses(ctx, r)
-}
-
-// requireTriggers refuses to store triggers or their states while a node of the cluster could still ignore them.
-func (env *Env) requireTriggers() error {
-	if !env.tx.db.Version().Active(version.Routines) {
-		return pgerror.Unsupported("a trigger before all nodes are upgraded")
-	}
-	return nil
 }
 
 // checkTriggerRelation returns an error unless the relation can have a trigger like g.

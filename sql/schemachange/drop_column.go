@@ -229,7 +229,7 @@ func (a *alteration) addStatementsNeeding(ctx context.Context, d *dependents, ix
 				d.routines = append(d.routines, f)
 				break
 			}
-			rule := dependentRule{ruleID{id, s.Rule.OID}, env.objects.describeRule(ctx, r, s.Rule.Name)}
+			rule := dependentRule{partID{id, s.Rule.OID}, env.objects.describeRule(ctx, r, s.Rule.Name)}
 			if !slices.Contains(d.rules, rule) {
 				d.add(rule.description, what)
 				d.rules = append(d.rules, rule)
@@ -282,7 +282,7 @@ func (a *alteration) dropDependents(ctx context.Context, d dependents) error {
 	for _, rule := range d.rules {
 		if rule.relation == a.table.ID {
 			a.table.Rules.Remove(rule.oid)
-		} else if err := env.objects.removeRule(ctx, rule.ruleID); err != nil {
+		} else if err := env.objects.removePart(ctx, rule.partID); err != nil {
 			return err
 		}
 	}

@@ -8,6 +8,7 @@ import (
 
 	"github.com/cairndb/cairn/sql/catalog"
 	"github.com/cairndb/cairn/sql/catalog/pgcatalog"
+	"github.com/cairndb/cairn/sql/catalog/systemtable"
 	"github.com/cairndb/cairn/sql/parser"
 	"github.com/cairndb/cairn/sql/types"
 )
@@ -180,7 +181,8 @@ func commandRow(o *pgcatalog.Object, tag string) []types.Datum {
 	if o.Type == "trigger" || o.Type == "policy" {
 		schema = "" // PostgreSQL reports their schema only when they are dropped.
 	}
-	return append(addressOf(o), types.String(tag), types.String(o.Type), textOrNull(schema), types.String(o.Identity),
+	return append(addressOf(o), types.String(tag), types.String(o.Type),
+		systemtable.TextOrNull(schema), types.String(o.Identity),
 		types.Bool(false), types.DNull)
 }
 
@@ -205,8 +207,8 @@ func (c *objectChanges) dropped(statement parser.Node) (rows [][]types.Datum) {
 		// A part of a table goes automatically with the column or the constraint that ALTER TABLE drops.
 		automatic := withOwner || alters && o.Owner != 0 && c.Before(o.Owner).Head().Name == subjects[0].name.Name
 		row := append(addressOf(o), types.Bool(original), types.Bool(!original && (!automatic || o.UsesOwner)),
-			types.Bool(o.Temporary), types.String(o.Type), textOrNull(o.Schema),
-			textOrNull(o.Name), types.String(o.Identity), textArray(o.Names), textArray(o.Arguments))
+			types.Bool(o.Temporary), types.String(o.Type), systemtable.TextOrNull(o.Schema),
+			systemtable.TextOrNull(o.Name), types.String(o.Identity), textArray(o.Names), textArray(o.Arguments))
 		if original {
 			rows = append(rows, row)
 		} else {
@@ -218,13 +220,6 @@ func (c *objectChanges) dropped(statement parser.Node) (rows [][]types.Datum) {
 
 func addressOf(o *pgcatalog.Object) []types.Datum {
 	return []types.Datum{types.Int(int64(o.Class)), types.Int(int64(o.ID)), types.Int(int64(o.Column))}
-}
-
-func textOrNull(s string) types.Datum {
-	if s == "" {
-		return types.DNull
-	}
-	return types.String(s)
 }
 
 func textArray(texts []string) types.Datum {

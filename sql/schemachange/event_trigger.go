@@ -17,7 +17,7 @@ var eventNames = []string{catalog.DDLCommandStart, catalog.DDLCommandEnd, catalo
 
 // createEventTrigger runs CREATE EVENT TRIGGER.
 func (env *Env) createEventTrigger(ctx context.Context, s *parser.CreateEventTrigger) (err error) {
-	if err := env.requireTriggers(); err != nil {
+	if err := env.requireRoutines("a trigger"); err != nil {
 		return err
 	}
 	if !env.auth.rights.Superuser() {

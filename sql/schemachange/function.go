@@ -89,7 +89,7 @@ func createFunctionTag(s *parser.CreateFunction) string {
 	return "CREATE FUNCTION"
 }
 
-// requireRoutines refuses a statement while a node of the cluster could still misread a routine's descriptor.
+// requireRoutines refuses a statement while a node of the cluster could still misread routines, triggers or rules.
 func (env *Env) requireRoutines(statement string) error {
 	if !env.tx.db.Version().Active(version.Routines) {
 		return pgerror.Unsupported(statement + " before all nodes are upgraded")

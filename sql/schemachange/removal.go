@@ -27,8 +27,7 @@ type removal struct {
 	keys       []catalog.ForeignKey
 	defaults   []columnName
 	policies   []policyName
-	triggers   []triggerID
-	rules      []ruleID
+	parts      []partID // triggers and rules
 	// changes and indexes list the parts that must be removed from tables that are not dropped themselves, because
 	// these parts use a dropped type or sequence. changes holds, for each table, the ALTER TABLE subcommands that drop
 	// its columns, defaults and constraints.
@@ -383,9 +382,9 @@ func (r *removal) remove(ctx context.Context) error {
 			}
 		}
 	}
-	for _, id := range r.triggers {
+	for _, id := range r.parts {
 		if !r.in[id.relation] {
-			if err := env.objects.removeTrigger(ctx, id); err != nil {
+			if err := env.objects.removePart(ctx, id); err != nil {
 				return err
 			}
 		}
@@ -393,13 +392,6 @@ func (r *removal) remove(ctx context.Context) error {
 	err := env.objects.removeEventTriggers(ctx, func(g catalog.EventTrigger) bool { return r.in[g.Function] })
 	if err != nil {
 		return err
-	}
-	for _, id := range r.rules {
-		if !r.in[id.relation] {
-			if err := env.objects.removeRule(ctx, id); err != nil {
-				return err
-			}
-		}
 	}
 	if err := r.dropTypeUses(ctx); err != nil {
 		return err

@@ -161,11 +161,14 @@ func (env *Env) changeFields(ctx context.Context, c fieldChange, store func() er
 	if err := env.requireAdaptable(ctx, before, uses, diff); err != nil {
 		return err
 	}
+	if !diff.reshaped {
+		return store()
+	}
 	oldTypes := env.catalog.TypeSet()
 	if slices.ContainsFunc(uses, func(u typeUse) bool { return usesType(u.user, u.of) }) {
 		c.renaming.Types = env.typesWith(c.changed)
 	}
-	if !diff.reshaped || c.renaming.Types == nil && c.renaming.Layout == nil {
+	if c.renaming.Types == nil && c.renaming.Layout == nil {
 		return store()
 	}
 	if err := env.withRenaming(ctx, c.renaming, []catalog.Relation{c.changed}, store); err != nil {

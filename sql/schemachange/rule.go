@@ -5,7 +5,6 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/cairndb/cairn/kv/version"
 	"github.com/cairndb/cairn/sql/bind"
 	"github.com/cairndb/cairn/sql/catalog"
 	"github.com/cairndb/cairn/sql/parser"
@@ -48,8 +47,8 @@ func (env *Env) lockForRules(ctx context.Context, name parser.TableName) (catalo
 
 // createRule runs CREATE RULE.
 func (env *Env) createRule(ctx context.Context, s *parser.CreateRule) error {
-	if !env.tx.db.Version().Active(version.Routines) {
-		return pgerror.Unsupported("a rule before all nodes are upgraded")
+	if err := env.requireRoutines("a rule"); err != nil {
+		return err
 	}
 	r, err := env.lockForRules(ctx, s.Table)
 	if err != nil {
@@ -203,7 +202,7 @@ func (env *Env) dropRule(ctx context.Context, s *parser.DropRule) error {
 	if err := env.requireTriggerOwner(r); err != nil {
 		return err
 	}
-	return env.objects.removeRule(ctx, ruleID{r.Head().ID, rule.OID})
+	return env.objects.removePart(ctx, partID{r.Head().ID, rule.OID})
 }
 
 // commentOnRule runs COMMENT ON RULE.
@@ -246,42 +245,26 @@ func (a *alteration) setRuleFiring(c *parser.AlterCommand) error {
 	return nil
 }
 
-// ruleID identifies a rule.
-type ruleID struct{ relation, oid catalog.ID }
-
 func (ds *descriptors) describeRule(ctx context.Context, r catalog.Relation, name string) string {
 	return "rule " + name + " on " + ds.describe(ctx, r)
-}
-
-// removeRule drops a rule, unless it or its relation has been dropped already.
-func (ds *descriptors) removeRule(ctx context.Context, id ruleID) error {
-	r, err := ds.catalog.RelationByID(ctx, id.relation)
-	if err != nil || r == nil {
-		return err
-	}
-	if r, err = ds.lockForTriggers(ctx, catalog.AccessExclusive, r); err != nil {
-		return err
-	}
-	catalog.RulesOf(r).Remove(id.oid)
-	return ds.catalog.Write(ctx, r)
 }
 
 // addRules notes the rules of the relation d that depend on the object o, which is being dropped. on describes o.
 func (r *removal) addRules(ctx context.Context, d, o catalog.Relation, on string) {
 	mentions := func(text *string) bool { return catalog.Mentions(*text, o) }
 	for _, rule := range catalog.RulesOf(d).All() {
-		id := ruleID{d.Head().ID, rule.OID}
+		id := partID{d.Head().ID, rule.OID}
 		uses := slices.Contains(rule.DependsOn, o.Head().ID) || slices.ContainsFunc(rule.Texts(), mentions)
-		if uses && !slices.Contains(r.rules, id) {
+		if uses && !slices.Contains(r.parts, id) {
 			r.depends(r.env.objects.describeRule(ctx, d, rule.Name), on)
-			r.rules = append(r.rules, id)
+			r.parts = append(r.parts, id)
 		}
 	}
 }
 
 // dependentRule is a rule that uses a column.
 type dependentRule struct {
-	ruleID
+	partID
 	description string
 }
 
@@ -299,7 +282,7 @@ func (env *Env) rulesUsing(ctx context.Context, t *catalog.Table, column string)
 			if uses, err := bind.RuleUsesColumn(env.binder.storedContext(ctx), r, &rule, t.ID, column); err != nil {
 				return nil, err
 			} else if uses {
-				found = append(found, dependentRule{ruleID{id, rule.OID}, env.objects.describeRule(ctx, r, rule.Name)})
+				found = append(found, dependentRule{partID{id, rule.OID}, env.objects.describeRule(ctx, r, rule.Name)})
 			}
 		}
 	}

@@ -120,7 +120,7 @@ func (env *Env) dropTrigger(ctx context.Context, s *parser.DropTrigger) error {
 	if err := env.requireTriggerOwner(r); err != nil {
 		return err
 	}
-	return env.objects.removeTrigger(ctx, triggerID{r.Head().ID, g.OID})
+	return env.objects.removePart(ctx, partID{r.Head().ID, g.OID})
 }
 
 // requiredBy returns the error for dropping an object that is a part of another.
@@ -184,18 +184,18 @@ func (a *alteration) setFiring(c *parser.AlterCommand) error {
 	if !found && c.Name != "" {
 		return undefinedTrigger(t, c.Name)
 	}
-	return a.env.requireTriggers()
+	return a.env.requireRoutines("a trigger")
 }
 
-// triggerID identifies a trigger.
-type triggerID struct{ relation, oid catalog.ID }
+// partID identifies a trigger or a rule. Their OIDs come from one counter.
+type partID struct{ relation, oid catalog.ID }
 
 func (ds *descriptors) describeTrigger(ctx context.Context, r catalog.Relation, name string) string {
 	return "trigger " + name + " on " + ds.describe(ctx, r)
 }
 
-// removeTrigger drops a trigger, unless it or its relation has been dropped already.
-func (ds *descriptors) removeTrigger(ctx context.Context, id triggerID) error {
+// removePart drops a trigger or a rule, unless it or its relation has been dropped already.
+func (ds *descriptors) removePart(ctx context.Context, id partID) error {
 	r, err := ds.catalog.RelationByID(ctx, id.relation)
 	if err != nil || r == nil {
 		return err
@@ -204,21 +204,22 @@ func (ds *descriptors) removeTrigger(ctx context.Context, id triggerID) error {
 		return err
 	}
 	catalog.TriggersOf(r).Remove(id.oid)
+	catalog.RulesOf(r).Remove(id.oid)
 	return ds.catalog.Write(ctx, r)
 }
 
 // addTriggers notes the triggers of the relation d that depend on the object o, which is being dropped. on describes o.
 func (r *removal) addTriggers(ctx context.Context, d, o catalog.Relation, on string) {
 	for _, g := range oldestFirst(catalog.TriggersOf(d).All()) {
-		id := triggerID{d.Head().ID, g.OID}
+		id := partID{d.Head().ID, g.OID}
 		named, _ := catalog.RelationsIn(g.When)
 		switch {
-		case slices.Contains(r.triggers, id):
+		case slices.Contains(r.parts, id):
 		case g.Constraint.From == o.Head().ID: // It goes with that table, even without CASCADE.
-			r.triggers = append(r.triggers, id)
+			r.parts = append(r.parts, id)
 		case g.Function == o.Head().ID, catalog.Mentions(g.When, o), slices.Contains(named, o.Head().ID):
 			r.depends(r.env.objects.describeTrigger(ctx, d, g.Name), on)
-			r.triggers = append(r.triggers, id)
+			r.parts = append(r.parts, id)
 		}
 	}
 }

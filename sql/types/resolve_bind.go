@@ -47,9 +47,7 @@ func bind(c *candidate, args []*T, variadicArray bool) (*Bound, error) {
 		for i := range fields {
 			fields[i] = Field{Name: o.ReturnNames[i], Type: o.ReturnTypes[i]}
 		}
-		row := *Record
-		row.Fields = fields
-		b.Return = &row
+		b.Return = RecordOf(fields)
 	}
 	if slices.ContainsFunc(args, (*T).hasCollation) {
 		if err := b.collate(args); err != nil {

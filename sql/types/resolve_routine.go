@@ -62,9 +62,7 @@ func bindRoutine(c *candidate, args []*T, variadicArray bool) (*Bound, error) {
 		call.Columns = append(call.Columns, Field{Name: o.ReturnNames[i], Type: t})
 	}
 	if call.Columns != nil {
-		row := *Record
-		row.Fields = call.Columns
-		b.Return = &row
+		b.Return = RecordOf(call.Columns)
 	}
 	call.Return = b.Return
 	b.RoutineName, o.Name = o.Name, StoredFunctionName(o.OID)

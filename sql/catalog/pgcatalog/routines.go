@@ -62,7 +62,7 @@ func procedureRows(s *systemtable.Scan) error {
 			types.Float(rows), variadicElement(f), char(procedureKinds[f.Kind]), no, no, types.Bool(!f.CalledOnNull),
 			types.Bool(f.Kind == types.SetFunction), char(f.Volatility), char('s'), types.Int(int64(len(f.Args))),
 			types.Int(int64(len(f.Defaults))), systemtable.OID(f.Return.OID), argumentTypes(f), null, null,
-			textArray(f.ArgNames), null, types.String(f.Name), null, null, null)
+			textsOrNull(f.ArgNames), null, types.String(f.Name), null, null, null)
 	}
 	all, err := s.Resolver.AllFunctions(s.Ctx)
 	if err != nil || len(all) == 0 {
@@ -120,8 +120,8 @@ func emitRoutine(s *systemtable.Scan, f *catalog.Function, owner catalog.ID) err
 		types.Float(rows), variadicElement(o), char(kind), types.Bool(f.SecurityDefiner), types.Bool(f.Leakproof),
 		types.Bool(f.Strict), types.Bool(f.ReturnsSet), char(f.Volatility), char(cmp.Or(f.Parallel, 'u')),
 		types.Int(int64(len(o.Args))), types.Int(int64(len(defaults))), systemtable.OID(o.Return.DeclaredOID()),
-		argumentTypes(o), typeList, modeList, textArray(names), systemtable.TextOrNull(strings.Join(defaults, ", ")),
-		types.String(source), body, textArray(f.Settings), grantsOf(f))
+		argumentTypes(o), typeList, modeList, textsOrNull(names), systemtable.TextOrNull(strings.Join(defaults, ", ")),
+		types.String(source), body, textsOrNull(f.Settings), grantsOf(f))
 	return nil
 }
 
@@ -139,16 +139,4 @@ func variadicElement(f *types.Overload) types.Datum {
 		return types.Int(0)
 	}
 	return systemtable.OID(types.VariadicElement(f.Args[len(f.Args)-1]).DeclaredOID())
-}
-
-// textArray returns a text[], or NULL if there are no elements.
-func textArray(list []string) types.Datum {
-	if len(list) == 0 {
-		return types.DNull
-	}
-	elements := make([]types.Datum, len(list))
-	for i, text := range list {
-		elements[i] = types.String(text)
-	}
-	return types.ArrayOf(types.NewArray(types.Text, elements))
 }

@@ -108,7 +108,7 @@ func statementName(n *pg.Node) string {
 	}
 	name := strings.TrimSuffix(nodeName(n), "Stmt")
 	known := map[string]string{
-		"CreateFunction": "CREATE FUNCTION", "CreateAm": "CREATE ACCESS METHOD",
+		"CreateAm":      "CREATE ACCESS METHOD",
 		"AlterOpFamily": "ALTER OPERATOR FAMILY", "CreateOpFamily": "CREATE OPERATOR FAMILY",
 		"AlterTsconfiguration": "ALTER TEXT SEARCH CONFIGURATION", "AlterTsdictionary": "ALTER TEXT SEARCH DICTIONARY",
 		"AlterStats": "ALTER STATISTICS", "AlterFdw": "ALTER FOREIGN DATA WRAPPER",
