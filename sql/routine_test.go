@@ -191,5 +191,25 @@ func TestRoutinesCannotUndermineStatements(t *testing.T) {
 		CREATE FUNCTION f(n int) RETURNS int IMMUTABLE RETURN n * 2; CREATE INDEX ON t (f(v)) -> CREATE INDEX
 		CREATE OR REPLACE FUNCTION f(n int) RETURNS int IMMUTABLE RETURN n * 3 -> CREATE FUNCTION
 		DELETE FROM t WHERE id = 1 -> DELETE 1
+		CREATE FUNCTION g(n int) RETURNS int IMMUTABLE LANGUAGE plpgsql AS 'BEGIN RETURN 0; END' -> CREATE FUNCTION
+		CREATE INDEX ON t (g((p).a)); ALTER FUNCTION g STRICT; DELETE FROM t -> DELETE 1
 		SELECT count(*) FROM cairn.check() -> (0)`)
+}
+
+// TestTemporaryRowTypeInIndexedTable checks that the job that drops a temporary table can rewrite a table that contains
+// its row type and has an expression index, although the job has no session.
+func TestTemporaryRowTypeInIndexedTable(t *testing.T) {
+	n := startNode(t)
+	c, other := n.Connect(t, ""), n.Connect(t, "")
+	sqltest.Script(t, c, `
+		CREATE TEMP TABLE scratch (a int); CREATE TYPE outer_row AS (a int, b scratch) -> CREATE TYPE
+		CREATE TABLE t (x outer_row, n int); CREATE INDEX ON t ((n + 1)) -> CREATE INDEX
+		INSERT INTO t VALUES (ROW(1, NULL), 1) -> INSERT 0 1`)
+	if err := c.Close(t.Context()); err != nil {
+		t.Fatal(err)
+	}
+	for sqltest.Rows(t, other, "SELECT count(*) FROM pg_class WHERE relname = 'scratch'") != "0" {
+		runtime.Gosched()
+	}
+	sqltest.Script(t, other, "SELECT count(*) FROM t WHERE n + 1 = 2 AND x::text = '(1)' -> (1)")
 }

@@ -297,11 +297,8 @@ func (b *binder) ruleAction(action parser.Node, r *ruleRows, outer *scope) (*que
 	switch e := action.(type) {
 	case *parser.Listen:
 		b.rules.found.Notifies = true
-		call, err := b.callNamed("pg_notify", &plan.Constant{Value: types.String(e.Channel), T: types.Text},
+		call := builtInCall("pg_notify", &plan.Constant{Value: types.String(e.Channel), T: types.Text},
 			&plan.Constant{Value: types.String(e.Payload), T: types.Text})
-		if err != nil {
-			return nil, err
-		}
 		p := b.NewProjector(plan.EmptyRow())
 		p.Column(call)
 		return &query{node: p.Finish()}, nil

@@ -108,12 +108,13 @@ func EqualLists(a, b []Scalar) bool {
 	return true
 }
 
-// SameFunction reports whether a and b are the same overload with the same result type.
+// SameFunction reports whether a and b are the same overload with the same quantifier and result type.
 func SameFunction(a, b *types.Bound) bool {
 	if a == nil || b == nil {
 		return a == b
 	}
-	return (a.Overload == b.Overload || a.Routine != nil && a.OID == b.OID) && a.Return.Equal(b.Return)
+	return (a.Overload == b.Overload || a.Routine != nil && a.OID == b.OID) && a.Quantifier == b.Quantifier &&
+		a.Return.Equal(b.Return)
 }
 
 func equalCase(x *Case, b Scalar) bool {

@@ -76,7 +76,7 @@ func (b *indexBuild) run(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	defer b.env.scanning(b.source)()
+	defer b.env.session.Scanning(b.source)()
 	if b.ingest {
 		return b.load(ctx, s, layouts)
 	}

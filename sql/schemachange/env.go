@@ -59,7 +59,8 @@ type Session struct {
 	Replica          bool
 	// ActAs makes a role the current user for the functions that expressions call, until restore is called.
 	ActAs func(role string) (restore func())
-	// Scanning forbids writes to a table by the statements of functions, until done is called.
+	// Scanning forbids writes to a table by the statements of functions, until done is called. The scan would miss
+	// their rows.
 	Scanning func(*catalog.Table) (done func())
 	// ChangeSettings applies SET or RESET to the defaults of a role or database, with the checks of a session's SET.
 	ChangeSettings func(context.Context, catalog.Settings, *parser.Set) (catalog.Settings, error)
@@ -102,6 +103,10 @@ type Env struct {
 
 // NewEnv returns the environment for one statement.
 func NewEnv(c Config) *Env {
+	if c.Session.ActAs == nil { // A job has no session, so its expressions cannot call routines.
+		c.Session.ActAs = func(string) func() { return func() {} }
+		c.Session.Scanning = func(*catalog.Table) func() { return func() {} }
+	}
 	return &Env{
 		catalog: c.Catalog,
 		types:   c.Types,

@@ -1,6 +1,7 @@
 package schemachange
 
 import (
+	"cmp"
 	"context"
 	"strings"
 
@@ -237,64 +238,14 @@ func readOnlyName(statement parser.Node) string {
 			return "CREATE TABLE AS"
 		}
 		return "CREATE TABLE"
-	case *parser.CreateIndex:
-		return "CREATE INDEX"
-	case *parser.CreateStatistics:
-		return "CREATE STATISTICS"
-	case *parser.CreateSchema:
-		return "CREATE SCHEMA"
-	case *parser.CreateExtension:
-		return "CREATE EXTENSION"
-	case *parser.CreateDatabase:
-		return "CREATE DATABASE"
-	case *parser.DropDatabase:
-		return "DROP DATABASE"
-	case *parser.RefreshView:
-		return "REFRESH MATERIALIZED VIEW"
 	case *parser.CreateView:
 		return "CREATE VIEW"
-	case *parser.CreateEnum, *parser.CreateComposite:
-		return "CREATE TYPE"
-	case *parser.CreateDomain:
-		return "CREATE DOMAIN"
-	case *parser.CreateFunction:
-		return createFunctionTag(s)
-	case *parser.Define:
-		return defineTag(s)
-	case *parser.CreateCast:
-		return "CREATE CAST"
-	case *parser.AlterOperator:
-		return "ALTER OPERATOR"
-	case *parser.AlterFunction:
-		return "ALTER " + kindName(s.Kind)
-	case *parser.AlterEnum:
-		return "ALTER TYPE"
-	case *parser.AlterDomain:
-		return "ALTER DOMAIN"
-	case *parser.CreateSequence:
-		return "CREATE SEQUENCE"
-	case *parser.AlterSequence:
-		return "ALTER SEQUENCE"
 	case *parser.Drop:
 		return "DROP " + kindName(s.Kind)
-	case *parser.Truncate:
-		return "TRUNCATE TABLE"
-	case *parser.AlterTable:
-		return "ALTER " + kindName(s.Kind)
-	case *parser.Rename:
-		return "ALTER " + renameTag(s)
-	case *parser.Comment:
-		return "COMMENT"
-	case *parser.CreateRole:
-		return "CREATE ROLE"
-	case *parser.AlterRole:
-		return "ALTER ROLE"
-	case *parser.DropRole:
-		return "DROP ROLE"
 	case *parser.Grant:
 		return "GRANT"
 	case *parser.GrantRole:
 		return "GRANT ROLE"
 	}
-	return "this statement"
+	return cmp.Or(handlerOf(statement).tag, "this statement")
 }

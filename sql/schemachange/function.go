@@ -58,7 +58,7 @@ func (env *Env) createFunction(ctx context.Context, s *parser.CreateFunction) er
 	return env.rebuildIndexesCalling(ctx, f)
 }
 
-// rebuildIndexesCalling rebuilds the indexes whose expressions call a function that has been replaced. PostgreSQL
+// rebuildIndexesCalling rebuilds the indexes whose expressions call a function that has been changed. PostgreSQL
 // leaves that to the user. In Cairn it is necessary, because deleting a row finds its index entries by computing them
 // again.
 func (env *Env) rebuildIndexesCalling(ctx context.Context, f *catalog.Function) error {

@@ -134,6 +134,7 @@ func (env *Env) alterFunction(ctx context.Context, s *parser.AlterFunction) erro
 	if f.Form == catalog.AggregateForm {
 		return isAggregate(s.Name)
 	}
+	old := f
 	f = catalog.Clone(f)
 	if err := env.applyOptions(ctx, f, s.RoutineOptions); err != nil {
 		return err
@@ -141,7 +142,10 @@ func (env *Env) alterFunction(ctx context.Context, s *parser.AlterFunction) erro
 	if err := checkRows(f); err != nil {
 		return err
 	}
-	return env.catalog.Write(ctx, f)
+	if err := env.catalog.Write(ctx, f); err != nil || old.ComputesLike(f) {
+		return err
+	}
+	return env.rebuildIndexesCalling(ctx, f)
 }
 
 // moveFunction implements RENAME TO, if name is not empty, and otherwise SET SCHEMA. Stored SQL refers to functions by

@@ -132,7 +132,7 @@ func (env *Env) eachRow(
 	if err != nil {
 		return err
 	}
-	defer env.scanning(t)()
+	defer env.session.Scanning(t)()
 	for !s.done() {
 		var next []byte
 		work := func(ctx context.Context, t *txn.Txn) error {
@@ -154,13 +154,4 @@ func (env *Env) eachRow(
 		s.advance(next)
 	}
 	return nil
-}
-
-// scanning keeps the functions that expressions call from writing to a table until done is called. The scan would miss
-// their rows.
-func (env *Env) scanning(t *catalog.Table) (done func()) {
-	if env.session.Scanning == nil {
-		return func() {}
-	}
-	return env.session.Scanning(t)
 }

@@ -124,3 +124,10 @@ ALTER TABLE owners DROP CONSTRAINT one_name;
 ALTER TABLE owners DROP CONSTRAINT owners_pkey;
 ALTER TABLE owners DROP CONSTRAINT one_name CASCADE, DROP CONSTRAINT owners_pkey CASCADE;
 INSERT INTO pets VALUES (1);
+
+-- NOTIFY in a rule does not depend on the search path.
+CREATE FUNCTION public.pg_notify(text, text) RETURNS void LANGUAGE plpgsql AS $$BEGIN RAISE 'captured'; END$$;
+CREATE RULE announce AS ON INSERT TO owners DO NOTIFY owners;
+SET search_path = public, pg_catalog;
+INSERT INTO owners VALUES (3, 'c');
+RESET search_path;

@@ -53,3 +53,9 @@ DROP CAST (size AS int);
 DROP CAST (size AS int);
 TABLE measured;
 DROP FUNCTION inches;
+
+-- ANY and ALL over the same operator and operands are different expressions.
+CREATE FUNCTION alike(int, int) RETURNS bool IMMUTABLE LANGUAGE plpgsql AS 'BEGIN RETURN $1 = $2; END';
+CREATE OPERATOR =?= (FUNCTION = alike, LEFTARG = int, RIGHTARG = int);
+SELECT x =?= ANY (a), x =?= ALL (a) FROM (VALUES (1, ARRAY[1, 2]), (2, ARRAY[2])) v (x, a);
+SELECT bool_and(x =?= ANY (a)), bool_and(x =?= ALL (a)) FROM (VALUES (1, ARRAY[1, 2]), (2, ARRAY[2])) v (x, a);
