@@ -156,6 +156,10 @@ func (env *Env) bindView(ctx context.Context, s *parser.CreateView) (*catalog.Vi
 		_, err = bind.DeparseQuery(env.binder.storedContext(ctx), stored, bind.StoredQuery)
 	}
 	if strings.HasPrefix(pgerror.Code(err), "42") {
+		// Another transaction may have just dropped something that the query uses. Then the original fails too.
+		if _, err := bind.DeparseQuery(env.binder.planContext(ctx), s.Query, bind.StoredQuery); err != nil {
+			return nil, err
+		}
 		return nil, pgerror.Unsupported("this query in a view").
 			WithDetail("The stored form of the query could not be read back: %v.", err)
 	} else if err != nil {
