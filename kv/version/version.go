@@ -45,6 +45,8 @@ const (
 	Fifth Version = 5
 	// Sixth adds server-side programming.
 	Sixth Version = 6
+	// Seventh adds index access methods, partitioning, inheritance and extensions as catalog objects.
+	Seventh Version = 7
 )
 
 // The features. The value of each is the version that introduced it.
@@ -97,6 +99,9 @@ const (
 	// Routines enables procedures, and functions that must be called because they cannot be inlined. An older node
 	// would take the body of each for a query.
 	Routines = Sixth
+	// SchemaFeatures enables index access methods, partitioning, inheritance and extensions as catalog objects. An
+	// older node would write the wrong index entries, and would not route rows to partitions.
+	SchemaFeatures = Seventh
 )
 
 // Binary is the range of cluster versions that a binary supports.
@@ -108,7 +113,7 @@ type Binary struct {
 }
 
 // This describes the running binary.
-var This = Binary{Own: Sixth, Oldest: First}
+var This = Binary{Own: Seventh, Oldest: First}
 
 // OrFirst returns b, or the first release if b is zero because the binary reported no version.
 func (b Binary) OrFirst() Binary {

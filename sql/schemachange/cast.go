@@ -5,6 +5,7 @@ import (
 	"context"
 	"slices"
 
+	"github.com/cairndb/cairn/kv/version"
 	"github.com/cairndb/cairn/sql/catalog"
 	"github.com/cairndb/cairn/sql/parser"
 	"github.com/cairndb/cairn/sql/pgerror"
@@ -24,7 +25,7 @@ func (env *Env) newCast(from, to *types.T, cast catalog.Cast) *catalog.Function 
 }
 
 func (env *Env) createCast(ctx context.Context, s *parser.CreateCast) error {
-	if err := env.requireRoutines("CREATE CAST"); err != nil {
+	if err := env.require(version.Routines, "CREATE CAST"); err != nil {
 		return err
 	}
 	var ends [2]*types.T

@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/cairndb/cairn/kv/version"
 	"github.com/cairndb/cairn/sql/catalog"
 	"github.com/cairndb/cairn/sql/parser"
 	"github.com/cairndb/cairn/sql/pgerror"
@@ -19,7 +20,7 @@ import (
 func defineTag(s *parser.Define) string { return "CREATE " + kindName(s.Kind) }
 
 func (env *Env) define(ctx context.Context, s *parser.Define) error {
-	if err := env.requireRoutines(defineTag(s)); err != nil {
+	if err := env.require(version.Routines, defineTag(s)); err != nil {
 		return err
 	}
 	if s.Kind == parser.ObjectType {

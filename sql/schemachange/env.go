@@ -147,3 +147,11 @@ func (env *Env) withoutPositions() *Env {
 	c.report.text, c.binder.text = "", ""
 	return &c
 }
+
+// require refuses a statement while a node of the cluster could still misread the objects that the feature stores.
+func (env *Env) require(feature version.Version, statement string) error {
+	if !env.tx.db.Version().Active(feature) {
+		return pgerror.Unsupported(statement + " before all nodes are upgraded")
+	}
+	return nil
+}

@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/cairndb/cairn/kv/version"
 	"github.com/cairndb/cairn/sql/catalog"
 	"github.com/cairndb/cairn/sql/parser"
 	"github.com/cairndb/cairn/sql/pgerror"
@@ -17,7 +18,7 @@ var eventNames = []string{catalog.DDLCommandStart, catalog.DDLCommandEnd, catalo
 
 // createEventTrigger runs CREATE EVENT TRIGGER.
 func (env *Env) createEventTrigger(ctx context.Context, s *parser.CreateEventTrigger) (err error) {
-	if err := env.requireRoutines("a trigger"); err != nil {
+	if err := env.require(version.Routines, "a trigger"); err != nil {
 		return err
 	}
 	if !env.auth.rights.Superuser() {

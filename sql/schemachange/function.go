@@ -20,7 +20,7 @@ import (
 
 // createFunction implements CREATE FUNCTION and CREATE PROCEDURE.
 func (env *Env) createFunction(ctx context.Context, s *parser.CreateFunction) error {
-	if err := env.requireRoutines(createFunctionTag(s)); err != nil {
+	if err := env.require(version.Routines, createFunctionTag(s)); err != nil {
 		return err
 	}
 	f, err := env.defineFunction(ctx, s)
@@ -87,14 +87,6 @@ func createFunctionTag(s *parser.CreateFunction) string {
 		return "CREATE PROCEDURE"
 	}
 	return "CREATE FUNCTION"
-}
-
-// requireRoutines refuses a statement while a node of the cluster could still misread routines, triggers or rules.
-func (env *Env) requireRoutines(statement string) error {
-	if !env.tx.db.Version().Active(version.Routines) {
-		return pgerror.Unsupported(statement + " before all nodes are upgraded")
-	}
-	return nil
 }
 
 // defineFunction returns the descriptor that a statement defines. It has no ID yet.

@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/cairndb/cairn/kv/version"
 	"github.com/cairndb/cairn/sql/catalog"
 	"github.com/cairndb/cairn/sql/parser"
 	"github.com/cairndb/cairn/sql/pgerror"
@@ -124,7 +125,7 @@ func (env *Env) ownedFunction(ctx context.Context, n routineName) (*catalog.Func
 
 // alterFunction implements ALTER FUNCTION, PROCEDURE and ROUTINE with a list of options.
 func (env *Env) alterFunction(ctx context.Context, s *parser.AlterFunction) error {
-	if err := env.requireRoutines("ALTER " + kindName(s.Kind)); err != nil {
+	if err := env.require(version.Routines, "ALTER "+kindName(s.Kind)); err != nil {
 		return err
 	}
 	f, err := env.ownedFunction(ctx, routineName{s.Kind, s.Name, s.Parameters})

@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/cairndb/cairn/kv/version"
 	"github.com/cairndb/cairn/sql/bind"
 	"github.com/cairndb/cairn/sql/catalog"
 	"github.com/cairndb/cairn/sql/parser"
@@ -47,7 +48,7 @@ func (env *Env) lockForRules(ctx context.Context, name parser.TableName) (catalo
 
 // createRule runs CREATE RULE.
 func (env *Env) createRule(ctx context.Context, s *parser.CreateRule) error {
-	if err := env.requireRoutines("a rule"); err != nil {
+	if err := env.require(version.Routines, "a rule"); err != nil {
 		return err
 	}
 	r, err := env.lockForRules(ctx, s.Table)
