@@ -66,7 +66,7 @@ func (tx *transaction) findDeferrable(ctx context.Context, name parser.TableName
 		}
 		schemas = []*catalog.Schema{schema}
 	}
-	relations, err := x.Relations(ctx)
+	relations, err := x.Find(ctx, catalog.Named(name.Name))
 	if err != nil {
 		return nil, err
 	}

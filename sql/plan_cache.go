@@ -26,6 +26,8 @@ import (
 type cachedPlan struct {
 	plan   *plan.Plan
 	tables []*catalog.Table
+	// footprint keeps the plan valid beyond plan.Epoch while only other relations change. It may be nil.
+	footprint *catalog.Footprint
 	// call is set for a CALL statement, whose plan computes the procedure's arguments.
 	call *bind.ProcedureCall
 	// uses lists the tables that the plan writes or locks rows in.
@@ -165,20 +167,24 @@ func (s *Session) buildParameterizedPlan(
 	}
 	analyzed := s.server.config.Catalog.StatisticsEpoch()
 	var call *bind.ProcedureCall
+	var footprint *catalog.Footprint
 	built, r, uses, err := s.tx.planAndLock(ctx, func(r catalog.Resolver) (built *plan.Plan, err error) {
 		planning := s.planContext(ctx, r, text, parameters)
 		planning.AutoParameters, planning.Values, planning.Cursor = open, values, cursor
-		if statement, ok := n.(*parser.CallProcedure); ok {
-			call, built, err = planner.BuildCall(planning, statement.Call)
-			return built, err
-		}
-		return planner.Build(planning, n)
+		footprint = s.tx.catalog.Record(func() {
+			if statement, ok := n.(*parser.CallProcedure); ok {
+				call, built, err = planner.BuildCall(planning, statement.Call)
+			} else {
+				built, err = planner.Build(planning, n)
+			}
+		})
+		return built, err
 	})
 	if err != nil {
 		return nil, err
 	}
 	c := s.newCachedPlan(built)
-	c.tables, c.uses, c.call = r.tables, uses, call
+	c.tables, c.uses, c.call, c.footprint = r.tables, uses, call, footprint
 	c.statisticsEpoch.Store(analyzed)
 	// An auto-parameterized plan cannot use a partial index or an expression index whose match depends on a literal, as
 	// with WHERE status = 'open'. Queries on tables with such indexes are therefore planned with their actual literals.
@@ -232,7 +238,8 @@ func (s *Session) bindingIsCurrent(c *cachedPlan) bool {
 	if s.tx.catalog != nil {
 		epoch = s.tx.catalog.Epoch()
 	}
-	if c == nil || c.plan.Epoch == 0 || c.plan.Epoch != epoch {
+	if c == nil || c.plan.Epoch == 0 || epoch == 0 ||
+		c.plan.Epoch != epoch && !s.server.config.Catalog.Intact(c.footprint) {
 		return false
 	}
 	for i, name := range c.plan.Settings {

@@ -63,6 +63,8 @@ var (
 	// DescriptorPrefix and NamespacePrefix hold sql/catalog's rows.
 	DescriptorPrefix = []byte("\x03desc/")
 	NamespacePrefix  = []byte("\x03name/")
+	// SchemaLogPrefix holds sql/catalog's log of the descriptors that have changed recently.
+	SchemaLogPrefix = []byte("\x03desc-log/")
 	// LeasePrefix holds sql/catalog's descriptor leases.
 	LeasePrefix = []byte("\x03lease/")
 	// SettingPrefix holds cluster settings by name. JobPrefix holds the records of sql/jobs.

@@ -19,7 +19,7 @@ type amendment struct {
 // called several times, each time on the version that is stored by then, and must not rely on its earlier calls. The
 // error is 42P01 if the table has been dropped.
 func (x *Transaction) Amend(ctx context.Context, id ID, change func(*Table) error) error {
-	if own, ok := x.changes.descriptors[id].(*Table); ok && !x.amends(id) {
+	if own, ok := x.changes.descriptors.get(id).(*Table); ok && !x.amends(id) {
 		n := Clone(own)
 		if err := change(n); err != nil {
 			return err
@@ -36,9 +36,6 @@ func (x *Transaction) Amend(ctx context.Context, id ID, change func(*Table) erro
 		return err
 	}
 	n.Uncommitted = true
-	if x.changes.descriptors == nil {
-		x.changes.descriptors, x.changes.names = map[ID]Descriptor{}, map[nameKey]ID{}
-	}
 	x.setDescriptor(id, n)
 	x.changes.amendments = amendments
 	return nil
@@ -82,7 +79,7 @@ func (x *Transaction) readCommittedTable(ctx context.Context, id ID) (t *Table, 
 
 func (x *Transaction) droppedTableError(id ID) error {
 	name := Name{}
-	if d := x.base().byID[id]; d != nil {
+	if d := x.base().byID.get(id); d != nil {
 		name.Object = d.Head().Name
 	}
 	return UndefinedTable(name)

@@ -79,8 +79,14 @@ var (
 		PgCatalogSchemaID:   virtualSchemas[PgCatalogSchemaName],
 		InformationSchemaID: virtualSchemas[InformationSchemaName],
 	}
-	virtualNames  = map[nameKey]ID{}
-	virtualTables []Relation
+	virtualNames = map[nameKey]ID{}
+	// virtualDescriptors has the same descriptors as virtualByID, for searches.
+	virtualDescriptors = func() (m descriptorMap) {
+		for id, schema := range virtualByID {
+			m.set(id, schema)
+		}
+		return m
+	}()
 )
 
 func isVirtualSchema(id ID) bool { return id == PgCatalogSchemaID || id == InformationSchemaID }
@@ -100,7 +106,7 @@ func RegisterVirtual(schema string, t *Table) {
 	t.NextColumn, t.NextIndex = ColumnID(len(t.Columns)+1), 1
 	virtualByID[t.ID] = t
 	virtualNames[nameKey{s.ID, relationNames, t.Name}] = t.ID
-	virtualTables = append(virtualTables, t)
+	virtualDescriptors.set(t.ID, t)
 }
 
 // RegisterVirtualView is like RegisterVirtual for a view. The caller sets Name, ID, Query and Columns.
@@ -115,5 +121,5 @@ func RegisterVirtualView(schema string, v *View) {
 	}
 	virtualByID[v.ID] = v
 	virtualNames[nameKey{s.ID, relationNames, v.Name}] = v.ID
-	virtualTables = append(virtualTables, v)
+	virtualDescriptors.set(v.ID, v)
 }

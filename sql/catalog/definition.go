@@ -130,10 +130,7 @@ func References(d Descriptor) (ids []ID) {
 
 // Definitions implements Resolver.
 func (x *Transaction) Definitions(ctx context.Context, form RoutineForm, name Name) ([]*Function, error) {
-	database := x.databaseID()
-	named := slices.DeleteFunc(x.functionsNamed(name.Object), func(f *Function) bool {
-		return f.Form != form || f.Database != database
-	})
+	named := slices.DeleteFunc(x.functionsNamed(name.Object), func(f *Function) bool { return f.Form != form })
 	if len(named) == 0 || form == CastForm {
 		return named, nil
 	}
@@ -158,11 +155,8 @@ func visibleIn(schemas []*Schema, name Name, functions []*Function) (found []*Fu
 
 // AllDefinitions implements Resolver.
 func (x *Transaction) AllDefinitions(ctx context.Context) ([]*Function, error) {
-	database := x.databaseID()
-	return list(ctx, x, func(d Descriptor) (*Function, bool) {
-		f, ok := d.(*Function)
-		return f, ok && f.Database == database && !f.Form.IsRoutine()
-	})
+	all, err := Find[*Function](ctx, x, ofClass(functionClass))
+	return slices.DeleteFunc(all, func(f *Function) bool { return f.Form.IsRoutine() }), err
 }
 
 // RefreshAfterMiss implements Resolver.

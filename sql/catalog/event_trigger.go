@@ -48,13 +48,13 @@ type Changes struct {
 func (x *Transaction) ChangesSince(s Savepoint) Changes {
 	committed := x.base()
 	c := Changes{After: x.peek, Before: func(id ID) Descriptor {
-		if d, own := s.descriptors[id]; own {
+		if d, own := s.descriptors.lookUp(id); own {
 			return d
 		}
-		return cmp.Or(Descriptor(virtualByID[id]), committed.byID[id])
+		return cmp.Or(Descriptor(virtualByID[id]), committed.byID.get(id))
 	}}
-	for id, d := range x.changes.descriptors {
-		if old, own := s.descriptors[id]; !own || old != d {
+	for id, d := range x.changes.descriptors.all() {
+		if old, own := s.descriptors.lookUp(id); !own || old != d {
 			c.IDs = append(c.IDs, id)
 		}
 	}

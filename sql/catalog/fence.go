@@ -299,7 +299,7 @@ func (x *Transaction) pollFence(ctx context.Context, id ID, f *Fence) error {
 		if err := m.refresh(ctx); err != nil {
 			return err
 		}
-		if d := m.current.Load().byID[id]; d == nil || !f.sameOwner(d.Head().Fence) {
+		if d := m.current.Load().byID.get(id); d == nil || !f.sameOwner(d.Head().Fence) {
 			return nil
 		}
 		if dead, err := m.ownerIsDead(ctx, f); err != nil {

@@ -280,29 +280,17 @@ func (x *Transaction) Functions(ctx context.Context, name Name) ([]*Function, er
 	}
 }
 
-// functionsNamed returns the functions with the given name in all schemas.
+// functionsNamed returns the functions with the given name in all schemas of the current database.
 func (x *Transaction) functionsNamed(name string) []*Function {
-	var found []*Function
-	for _, f := range x.base().functions[name] {
-		if _, own := x.changes.descriptors[f.ID]; !own {
-			found = append(found, withCurrentTypes(x, f))
-		}
-	}
-	for _, d := range x.changes.descriptors {
-		if f, ok := d.(*Function); ok && f.Name == name {
-			found = append(found, withCurrentTypes(x, f))
-		}
-	}
-	return found
+	s := Named(name)
+	s.database = x.databaseID()
+	return Only[*Function](x.appendFound(nil, x.base(), s))
 }
 
 // AllFunctions implements Resolver.
 func (x *Transaction) AllFunctions(ctx context.Context) ([]*Function, error) {
-	database := x.databaseID()
-	return list(ctx, x, func(d Descriptor) (*Function, bool) {
-		f, ok := d.(*Function)
-		return f, ok && f.Database == database && f.Form.IsRoutine()
-	})
+	all, err := Find[*Function](ctx, x, ofClass(functionClass))
+	return slices.DeleteFunc(all, func(f *Function) bool { return !f.Form.IsRoutine() }), err
 }
 
 // UsesType reports whether a parameter or the result has the type with the given ID.

@@ -49,7 +49,7 @@ func (m *Manager) renew(ctx context.Context, force bool) error {
 		return ctx.Err()
 	}
 	fresh := m.expiration.Load()-m.now() > int64(m.config.LeaseDuration)*3/4
-	if s := m.current.Load(); !force && fresh && s.byID != nil {
+	if s := m.current.Load(); !force && fresh && s.epoch != 0 {
 		return nil // another goroutine renewed the lease while this one waited
 	}
 	var expiration int64
@@ -118,7 +118,7 @@ func (m *Manager) using() []use {
 	var using []use
 	m.eachHold(func(_ *Transaction, h *tableHold) {
 		older := func(v Version) bool {
-			d := current.byID[h.id]
+			d := current.byID.get(h.id)
 			return v != 0 && (d == nil || d.Head().Version != v)
 		}
 		if older(h.written) {
@@ -166,8 +166,8 @@ func (m *Manager) WaitForVersion(ctx context.Context, id ID, v Version) error {
 func (m *Manager) waitForOldVersionUsers(
 	ctx context.Context, id ID, v Version, writers bool, exclude *Transaction,
 ) error {
-	if s := m.current.Load(); s.byID != nil {
-		if d := s.byID[id]; d != nil && d.Head().Version < v {
+	if s := m.current.Load(); s.epoch != 0 {
+		if d := s.byID.get(id); d != nil && d.Head().Version < v {
 			if err := m.refresh(ctx); err != nil {
 				return err
 			}

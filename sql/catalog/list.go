@@ -9,33 +9,12 @@ import (
 
 // Relations implements Resolver.
 func (x *Transaction) Relations(ctx context.Context) ([]Relation, error) {
-	database := x.databaseID()
-	relations, err := list(ctx, x, func(d Descriptor) (Relation, bool) {
-		switch d := d.(type) {
-		case *Table:
-			return d, d.Database == database
-		case *View:
-			return d, d.Database == database
-		case *Sequence:
-			return d, d.Database == database
-		}
-		return nil, false
-	})
-	if err != nil {
-		return nil, err
-	}
-	relations = append(relations, virtualTables...)
-	slices.SortFunc(relations, func(a, b Relation) int { return cmp.Compare(a.Head().ID, b.Head().ID) })
-	return relations, nil
+	return Find[Relation](ctx, x, ofClass(relationClass))
 }
 
 // Types implements Resolver.
 func (x *Transaction) Types(ctx context.Context) ([]*Type, error) {
-	database := x.databaseID()
-	return list(ctx, x, func(d Descriptor) (*Type, bool) {
-		t, ok := d.(*Type)
-		return t, ok && t.Database == database
-	})
+	return Find[*Type](ctx, x, ofClass(typeClass))
 }
 
 // StoredTables returns the database's tables and materialized views, without the temporary tables of other sessions.
@@ -53,66 +32,95 @@ func (x *Transaction) StoredTables(ctx context.Context) (tables []*Table, err er
 
 // Schemas implements Resolver.
 func (x *Transaction) Schemas(ctx context.Context) ([]*Schema, error) {
-	database := x.databaseID()
-	schemas, err := list(ctx, x, func(d Descriptor) (*Schema, bool) {
-		s, ok := d.(*Schema)
-		return s, ok && s.Database == database
-	})
-	for _, s := range virtualSchemas {
-		schemas = append(schemas, s)
-	}
-	slices.SortFunc(schemas, func(a, b *Schema) int { return cmp.Compare(a.ID, b.ID) })
-	return schemas, err
+	return Find[*Schema](ctx, x, ofClass(schemaClass))
 }
 
 // Databases implements Resolver.
 func (x *Transaction) Databases(ctx context.Context) ([]*Database, error) {
-	return list(ctx, x, func(d Descriptor) (*Database, bool) {
-		v, ok := d.(*Database)
-		return v, ok
-	})
+	return Find[*Database](ctx, x, ofClass(databaseClass))
 }
 
 // Roles implements Resolver.
 func (x *Transaction) Roles(ctx context.Context) ([]*Role, error) {
-	roles, err := list(ctx, x, func(d Descriptor) (*Role, bool) {
-		v, ok := d.(*Role)
-		return v, ok
-	})
+	roles, err := Find[*Role](ctx, x, ofClass(roleClass))
 	roles = slices.AppendSeq(roles, maps.Values(predefinedRoles))
 	slices.SortFunc(roles, func(a, b *Role) int { return cmp.Compare(a.ID, b.ID) })
 	return roles, err
 }
 
-// list returns the descriptors that satisfy accept, ordered by ID. It does not lock tables, so the result is suitable
-// for inspection only.
-func list[D Descriptor](ctx context.Context, x *Transaction, accept func(Descriptor) (D, bool)) ([]D, error) {
+// Find implements Resolver. It does not lock tables, so the result is suitable for inspection only.
+func (x *Transaction) Find(ctx context.Context, searches ...Search) (found []Descriptor, _ error) {
 	s, err := x.schemaAtSnapshot(ctx)
 	if err != nil {
 		return nil, err
 	}
-	var found []D
-	for _, d := range s.all() {
-		if _, own := x.changes.descriptors[d.Head().ID]; own {
-			continue
+	x.footprint.unbound()
+	current := x.databaseID()
+	for _, search := range searches {
+		if search.database == 0 {
+			found = x.appendFound(slices.AppendSeq(found, virtualDescriptors.search(search)), s, search)
+			search.database = current
 		}
-		if v, ok := accept(d); ok {
-			found = append(found, withCurrentTypes(x, v))
+		found = x.appendFound(found, s, search)
+	}
+	return sortedByID(found), nil
+}
+
+// appendFound appends the descriptors that a search of one database selects in s with x's changes applied.
+func (x *Transaction) appendFound(found []Descriptor, s *snapshot, search Search) []Descriptor {
+	for d := range s.byID.search(search) {
+		if !x.changes.descriptors.has(d.Head().ID) {
+			found = append(found, withCurrentTypes(x, d))
 		}
 	}
-	before := len(found)
-	for _, d := range x.changes.descriptors {
-		if d == nil {
-			continue
-		}
-		if v, ok := accept(d); ok {
-			found = append(found, withCurrentTypes(x, v))
+	for d := range x.changes.descriptors.search(search) {
+		found = append(found, withCurrentTypes(x, d))
+	}
+	return found
+}
+
+// sortedByID sorts descriptors and removes duplicates.
+func sortedByID(all []Descriptor) []Descriptor {
+	slices.SortFunc(all, func(a, b Descriptor) int { return cmp.Compare(a.Head().ID, b.Head().ID) })
+	return slices.CompactFunc(all, func(a, b Descriptor) bool { return a.Head().ID == b.Head().ID })
+}
+
+// Finder searches a version of the schema.
+type Finder interface {
+	// Find returns the descriptors that any of the searches selects, ordered by ID.
+	Find(context.Context, ...Search) ([]Descriptor, error)
+}
+
+// Find is like Finder.Find, but returns only the descriptors of type D.
+func Find[D Descriptor](ctx context.Context, in Finder, searches ...Search) ([]D, error) {
+	all, err := in.Find(ctx, searches...)
+	return Only[D](all), err
+}
+
+// Only returns the descriptors of type D in a new slice.
+func Only[D, From Descriptor](all []From) (found []D) {
+	for _, d := range all {
+		if v, ok := Descriptor(d).(D); ok {
+			found = append(found, v)
 		}
 	}
-	if len(found) > before {
-		slices.SortFunc(found, func(a, b D) int { return cmp.Compare(a.Head().ID, b.Head().ID) })
-	}
-	return found, nil
+	return found
+}
+
+// ObjectsIn returns the relations, types and functions in a schema, ordered by ID.
+func ObjectsIn(ctx context.Context, in Finder, schema *Schema) ([]Relation, error) {
+	search := Mentioning(schema.ID)
+	search.database = schema.Database
+	all, err := Find[Relation](ctx, in, search)
+	return slices.DeleteFunc(all, func(r Relation) bool { return r.SchemaOf() != schema.ID }), err
+}
+
+// OwnedSequences returns the sequences that the columns of a table own, ordered by ID.
+func OwnedSequences(ctx context.Context, in Finder, t *Table) ([]*Sequence, error) {
+	search := Mentioning(t.ID)
+	search.database = t.Database
+	all, err := Find[*Sequence](ctx, in, search)
+	return slices.DeleteFunc(all, func(q *Sequence) bool { return q.OwnerTable != t.ID }), err
 }
 
 // Freeze returns a Resolver for a fixed copy of the schema as x sees it now, which later changes by x or other
@@ -123,13 +131,15 @@ func (x *Transaction) Freeze(ctx context.Context) (Resolver, error) {
 	if err != nil {
 		return nil, err
 	}
-	changes := Savepoint{descriptors: maps.Clone(x.changes.descriptors), names: maps.Clone(x.changes.names)}
+	saved := x.Savepoint()
+	changes := Savepoint{descriptors: saved.descriptors, names: saved.names}
 	return &Transaction{manager: x.manager, txn: x.txn, names: x.names, private: s, changes: changes,
 		analyzed: x.analyzed}, nil
 }
 
 // Lister lists the objects of the schema.
 type Lister interface {
+	Finder
 	Relations(context.Context) ([]Relation, error)
 	Types(context.Context) ([]*Type, error)
 	AllFunctions(context.Context) ([]*Function, error)
@@ -141,6 +151,7 @@ type Lister interface {
 // the schema at x's snapshot. A schema change uses Newest because it must not overlook an object that was created after
 // its snapshot. The result is valid until x's next change.
 func (x *Transaction) Newest() Lister {
+	x.footprint.unbound()
 	x.TypeSet() // The lists share x's types.
 	return &Transaction{
 		manager: x.manager, txn: x.txn, names: x.names, private: x.base(), changes: x.changes, types: x.types,
@@ -170,6 +181,20 @@ func (x *Transaction) schemaAtSnapshot(ctx context.Context) (*snapshot, error) {
 }
 
 // EveryDescriptor returns the descriptors of all databases, ordered by ID.
-func (x *Transaction) EveryDescriptor(ctx context.Context) ([]Descriptor, error) {
-	return list(ctx, x, func(d Descriptor) (Descriptor, bool) { return d, true })
+func (x *Transaction) EveryDescriptor(ctx context.Context) (all []Descriptor, _ error) {
+	s, err := x.schemaAtSnapshot(ctx)
+	if err != nil {
+		return nil, err
+	}
+	for id, d := range s.byID.all() {
+		if !x.changes.descriptors.has(id) {
+			all = append(all, withCurrentTypes(x, d))
+		}
+	}
+	for _, d := range x.changes.descriptors.all() {
+		if d != nil {
+			all = append(all, withCurrentTypes(x, d))
+		}
+	}
+	return sortedByID(all), nil
 }

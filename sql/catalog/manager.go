@@ -4,6 +4,7 @@ import (
 	"context"
 	"encoding/hex"
 	"log/slog"
+	"maps"
 	"math/rand/v2"
 	"slices"
 	"sync"
@@ -114,7 +115,7 @@ func NewManager(c Config) *Manager {
 		random[i] = byte(rand.Uint32())
 	}
 	m.incarnation = hex.EncodeToString(random[:])
-	m.current.Store(&snapshot{types: newTypeSet(nil, nil, nil, m.lateLabel)})
+	m.current.Store(m.emptySnapshot())
 	setRowIDNode(c.Node)
 	m.ctx, m.cancel = context.WithCancel(context.Background())
 	return m
@@ -152,7 +153,7 @@ func (m *Manager) Close() {
 // Table returns the cached descriptor of a table, or nil. It ignores locks and fences, so the result is suitable only
 // for display.
 func (m *Manager) Table(id ID) *Table {
-	t, _ := m.current.Load().byID[id].(*Table)
+	t, _ := m.current.Load().byID.get(id).(*Table)
 	return t
 }
 
@@ -225,17 +226,17 @@ func (m *Manager) wakeDrainsLocked() {
 func (m *Manager) publish(s *snapshot) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
-	if old := m.current.Load(); old.byID != nil && old.epoch >= s.epoch {
-		return
+	if m.current.Load().epoch < s.epoch {
+		m.current.Store(s)
 	}
-	m.current.Store(s)
 }
 
 // committed applies the changes of a local transaction to the cache. If other transactions have changed the schema in
-// between, it reads the whole schema instead.
-func (m *Manager) committed(ctx context.Context, changes map[ID]Descriptor, epoch uint64, at hlc.Timestamp) {
-	for id, d := range changes {
-		if d == nil {
+// between, it refreshes the cache instead.
+func (m *Manager) committed(ctx context.Context, own descriptorMap, epoch uint64, at hlc.Timestamp) {
+	changes := make(map[ID]Descriptor, own.len())
+	for id, d := range own.all() {
+		if changes[id] = nil; d == nil {
 			continue
 		}
 		d = Clone(d)
@@ -251,8 +252,10 @@ func (m *Manager) committed(ctx context.Context, changes map[ID]Descriptor, epoc
 		changes[id] = d
 	}
 	if s := m.current.Load(); s.epoch+1 == epoch {
-		m.publish(s.with(changes, epoch, at))
-		return
+		if n, err := s.with(changes, epoch, at, [][]ID{slices.Collect(maps.Keys(changes))}); err == nil {
+			m.publish(n)
+			return
+		}
 	}
 	if err := m.refresh(ctx); err != nil {
 		m.config.Logger.Warn("failed to read the schema after a schema change", "error", err)
@@ -278,6 +281,7 @@ func (m *Manager) refresh(ctx context.Context) error {
 // refreshThrough reads the epoch through t, and reads and publishes the schema if the epoch has changed. It also
 // applies the statistics log. It returns the epoch that t sees.
 func (m *Manager) refreshThrough(ctx context.Context, t *txn.Txn) (uint64, error) {
+	at := t.ReadTimestamp()
 	responses, err := t.Send(ctx, &txn.Batch{
 		Requests: []kvpb.Request{{Kind: kvpb.Get, Key: epochKey}, {Kind: kvpb.Get, Key: statisticsLogKey}},
 	})
@@ -287,14 +291,10 @@ func (m *Manager) refreshThrough(ctx context.Context, t *txn.Txn) (uint64, error
 	if err := m.statistics.applyLog(responses[1].Value); err != nil {
 		return 0, err
 	}
-	epoch, err := decodeEpoch(responses[0].Value)
-	if err != nil {
-		return 0, err
+	s, err := m.readSnapshotOf(ctx, t, responses[0])
+	if err == nil && t.ReadTimestamp() != at {
+		s, err = m.readSnapshot(ctx, t)
 	}
-	if s := m.current.Load(); s.byID != nil && s.epoch == epoch {
-		return epoch, nil
-	}
-	s, err := m.readSnapshot(ctx, t)
 	if err != nil {
 		return 0, err
 	}

@@ -18,13 +18,15 @@ func (x *Transaction) base() *snapshot {
 
 // named returns the ID of the descriptor that owns a name, or 0.
 func (x *Transaction) named(k nameKey) ID {
-	if id, own := x.changes.names[k]; own {
+	if id, own := x.changes.names.lookUp(k); own {
 		return id
 	}
 	if isVirtualSchema(k.parent) && k.space == relationNames {
 		return virtualNames[k]
 	}
-	return x.base().names[k]
+	id := x.base().names.get(k)
+	x.footprint.noteName(k, id)
+	return id
 }
 
 // refreshAfterMiss is called when a name or ID was not found in the node's schema cache, which may be stale. It
@@ -63,15 +65,16 @@ func (x *Transaction) getVersion(ctx context.Context, id ID) (Descriptor, error)
 	if x.private != nil || x.changed(id) || virtualByID[id] != nil {
 		return x.peek(id), nil
 	}
-	if d := x.manager.current.Load().byID[id]; d == nil || d.Kind() != TableKind {
+	if d := x.manager.current.Load().byID.get(id); d == nil || d.Kind() != TableKind {
 		if err := x.ensureLease(ctx); err != nil {
 			return nil, err
 		}
-		if d = x.manager.current.Load().byID[id]; d == nil || d.Kind() != TableKind {
+		if d = x.manager.current.Load().byID.get(id); d == nil || d.Kind() != TableKind {
 			return x.peek(id), nil
 		}
 	}
 	d, err := x.holdRelation(ctx, TableUse{id, AccessShare})
+	x.footprint.noteDescriptor(id, d)
 	t, ok := d.(*Table)
 	if err != nil || !ok {
 		return nil, err
@@ -82,7 +85,7 @@ func (x *Transaction) getVersion(ctx context.Context, id ID) (Descriptor, error)
 	if !x.amends(id) {
 		return t, nil
 	}
-	own := x.changes.descriptors[id]
+	own := x.changes.descriptors.get(id)
 	if v := own.Head().Version; v > t.Version || v == t.Version && !t.Uncommitted {
 		return own, nil
 	}
@@ -131,7 +134,7 @@ type getter func(context.Context, ID) (Descriptor, error)
 
 // Epoch implements Resolver.
 func (x *Transaction) Epoch() uint64 {
-	if len(x.changes.descriptors) > 0 || x.private != nil {
+	if x.changes.descriptors.len() > 0 || x.private != nil {
 		return 0
 	}
 	return x.manager.current.Load().epoch
@@ -157,13 +160,15 @@ func (x *Transaction) CurrentDatabase() *Database {
 
 // peek returns a descriptor from x's changes or from the cache. Unlike get, it takes no lock and does no I/O.
 func (x *Transaction) peek(id ID) Descriptor {
-	if d, own := x.changes.descriptors[id]; own {
+	if d, own := x.changes.descriptors.lookUp(id); own {
 		return d
 	}
 	if d := virtualByID[id]; d != nil {
 		return d
 	}
-	return x.base().byID[id]
+	d := x.base().byID.get(id)
+	x.footprint.noteDescriptor(id, d)
+	return d
 }
 
 func (x *Transaction) databaseID() ID {

@@ -63,9 +63,11 @@ type Resolver interface {
 
 	// Statistics returns the planner statistics of a table, or nil if there are none.
 	Statistics(ctx context.Context, t *Table) (*statistics.Table, error)
-	// AllRowCounters returns the row counters of all tables that have them.
-	AllRowCounters(ctx context.Context) (map[ID]*RowCounters, error)
+	// RowCountersOf returns the row counters of those tables that have them, and possibly of others.
+	RowCountersOf(ctx context.Context, tables []*Table) (map[ID]*RowCounters, error)
 
+	// Finder searches the schema that the following lists show. Prefer it to a list, whose cost grows with the schema.
+	Finder
 	// Relations lists the relations of the current database, including virtual ones, ordered by ID. The following
 	// methods list other kinds of objects in the same way.
 	Relations(ctx context.Context) ([]Relation, error)

@@ -30,15 +30,13 @@ func (x *Transaction) SetGCTTL(ctx context.Context, database *Database, seconds 
 	if err := x.Write(ctx, d); err != nil {
 		return err
 	}
-	all, err := x.EveryDescriptor(ctx)
+	all, err := Find[*Table](ctx, x, ContentsOf(d.ID)...)
 	if err != nil {
 		return err
 	}
 	batch := &txn.Batch{}
-	for _, descriptor := range all {
-		if t, ok := descriptor.(*Table); ok && t.Database == d.ID {
-			batch.Requests = append(batch.Requests, retentionOf(t.ID, seconds))
-		}
+	for _, t := range all {
+		batch.Requests = append(batch.Requests, retentionOf(t.ID, seconds))
 	}
 	_, err = x.txn.Send(ctx, batch)
 	return err

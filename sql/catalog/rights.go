@@ -36,7 +36,7 @@ func (x *Transaction) Rights(ctx context.Context, role string) (*Rights, error) 
 	if x.historical {
 		past = x.private
 	}
-	unchanged := len(x.changes.descriptors) == 0
+	unchanged := x.changes.descriptors.len() == 0
 	if last := x.rights; unchanged && last != nil && last.name == role && last.present == now.base() &&
 		last.past == past && last.temporary == x.names.Temporary {
 		return last, nil
@@ -117,7 +117,7 @@ func (r *Rights) current(d Descriptor) Descriptor {
 	if r.past == nil || virtualByID[d.Head().ID] != nil {
 		return d
 	}
-	now := r.present.byID[d.Head().ID]
+	now := r.present.byID.get(d.Head().ID)
 	if now == nil || !privilegesStillApply(d, now) {
 		return nil
 	}
@@ -165,7 +165,7 @@ func (r *Rights) Owns(d Descriptor) bool {
 		return now.Head().Owner != "" && r.inherits(now.Head().Owner)
 	}
 	// The owner's name may have been given to another role since.
-	owner := r.past.names[nameKey{0, roleNames, d.Head().Owner}]
+	owner := r.past.names.get(nameKey{0, roleNames, d.Head().Owner})
 	return slices.ContainsFunc(r.roles, func(own *Role) bool { return own.ID == owner })
 }
 

@@ -180,26 +180,26 @@ func ReplaceRole(d Descriptor, from, to string) {
 func (x *Transaction) checkRoles(latest *snapshot) error {
 	exists := func(role string) bool {
 		key := nameKey{0, roleNames, role}
-		id, own := x.changes.names[key]
-		return role == "" || predefinedRoles[role] != nil || id != 0 || !own && latest.names[key] != 0
+		id, own := x.changes.names.lookUp(key)
+		return role == "" || predefinedRoles[role] != nil || id != 0 || !own && latest.names.get(key) != 0
 	}
-	for id, d := range x.changes.descriptors {
+	for id, d := range x.changes.descriptors.all() {
 		if d == nil {
 			continue
 		}
 		for _, name := range roleReferences(d) {
 			// A reference that was dangling before must not keep the descriptor from being changed.
-			if old := latest.byID[id]; !exists(*name) && (old == nil || !NamesRole(old, *name)) {
+			if old := latest.byID.get(id); !exists(*name) && (old == nil || !NamesRole(old, *name)) {
 				return x.StaleDescriptorError(id)
 			}
 		}
 	}
-	for key, id := range x.changes.names {
+	for key, id := range x.changes.names.all() {
 		if key.space != roleNames || id != 0 {
 			continue
 		}
-		for other, d := range latest.byID {
-			if _, changed := x.changes.descriptors[other]; !changed && NamesRole(d, key.name) {
+		for other, d := range latest.byID.all() {
+			if _, changed := x.changes.descriptors.lookUp(other); !changed && NamesRole(d, key.name) {
 				return x.StaleDescriptorError(other)
 			}
 		}

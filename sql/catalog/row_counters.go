@@ -203,16 +203,32 @@ func (m *Manager) ConfirmDue(ctx context.Context, id ID) (due bool, err error) {
 	return due, err
 }
 
-// AllRowCounters implements Resolver. It reads the newest counters outside the transaction, so that concurrent updates
+// RowCountersOf implements Resolver. It reads the newest counters outside the transaction, so that concurrent updates
 // of the counters cannot make the transaction fail.
-func (x *Transaction) AllRowCounters(ctx context.Context) (map[ID]*RowCounters, error) {
+func (x *Transaction) RowCountersOf(ctx context.Context, tables []*Table) (map[ID]*RowCounters, error) {
+	if len(tables) == 0 {
+		return nil, nil
+	}
 	first := countersKey(0)
-	response, err := x.manager.config.DB.NonTransactional().Send(ctx, &kvpb.BatchRequest{
-		Requests: []kvpb.Request{{Kind: kvpb.Scan, Key: first, EndKey: keys.PrefixEnd(first[:len(first)-4])}}})
+	batch := &kvpb.BatchRequest{}
+	const mostLookups = 64
+	if len(tables) > mostLookups {
+		end := keys.PrefixEnd(first[:len(first)-4])
+		batch.Requests, tables = []kvpb.Request{{Kind: kvpb.Scan, Key: first, EndKey: end}}, nil
+	}
+	for _, t := range tables {
+		batch.Requests = append(batch.Requests, kvpb.Request{Kind: kvpb.Get, Key: countersKey(t.ID)})
+	}
+	response, err := x.manager.config.DB.NonTransactional().Send(ctx, batch)
 	if err != nil {
 		return nil, err
 	}
 	rows := response.Responses[0].Rows
+	for i, t := range tables {
+		if value := response.Responses[i].Value; value != nil {
+			rows = append(rows, kvpb.KeyValue{Key: countersKey(t.ID), Value: value})
+		}
+	}
 	all := make(map[ID]*RowCounters, len(rows)+len(x.analyzed))
 	for id, s := range x.analyzed {
 		all[id] = &RowCounters{Live: int64(s.Rows), Rows: s.Rows, Bytes: s.Rows * s.Width, Analyses: 1}

@@ -100,9 +100,6 @@ func (find finder) with(changes map[ID]Descriptor) finder {
 	}
 }
 
-// findVirtual is the finder of the catalog that has only the system's schemas and relations.
-func findVirtual(id ID) Descriptor { return virtualByID[id] }
-
 // rowType returns the row type of the relation with an ID, or nil if that is not a table or view.
 func (find finder) rowType(relation ID) *Type {
 	if d := find(relation); HasRowType(d) {

@@ -54,7 +54,7 @@ func (x *Transaction) DraftSequence(ctx context.Context, s *SequenceState, old, 
 	q.draft = draft
 	x.OnBeforeCommit(func(ctx context.Context) error {
 		// A later statement may have altered, restarted or dropped the sequence.
-		if final, ok := x.changes.descriptors[q.ID].(*Sequence); ok && final.draft == draft {
+		if final, ok := x.changes.descriptors.get(q.ID).(*Sequence); ok && final.draft == draft {
 			return x.publishDraft(ctx, s, final)
 		}
 		return nil

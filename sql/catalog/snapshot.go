@@ -7,7 +7,6 @@ import (
 	"fmt"
 	"maps"
 	"slices"
-	"sync"
 
 	"github.com/cairndb/cairn/kv/keys"
 	"github.com/cairndb/cairn/kv/kvpb"
@@ -21,154 +20,195 @@ type snapshot struct {
 	epoch uint64
 	// asOf is the commit timestamp of the newest change in the snapshot.
 	asOf  hlc.Timestamp
-	byID  map[ID]Descriptor
-	names map[nameKey]ID
-	// functions maps a name to its overloads.
-	functions map[string][]*Function
-	types     *TypeSet
-
-	lists sync.Once
-	// sorted holds all descriptors, ordered by ID. It is computed once, under lists.
-	sorted []Descriptor
+	byID  descriptorMap
+	names cowMap[nameKey, ID]
+	types *TypeSet
+	// log has the IDs of the descriptors that changed in each of the most recent epochs, without gaps.
+	log cowMap[logEpoch, []ID]
+	// generalEpoch is the last epoch that may have changed something other than a table, view or sequence.
+	generalEpoch uint64
 }
 
-// readSnapshot reads the whole schema through the transaction t. The reads are not added to t's read set, so a later
-// schema change does not prevent t from refreshing to a higher timestamp. The scan is repeated if t's timestamp moves
-// during it, because its pages could then be inconsistent.
+// readSnapshot returns the schema at the read timestamp of t. The reads are not added to t's read set, so a later
+// schema change does not prevent t from refreshing to a higher timestamp. They are repeated if t's timestamp moves
+// between them, because they could then be inconsistent.
 func (m *Manager) readSnapshot(ctx context.Context, t *txn.Txn) (*snapshot, error) {
 	for {
 		at := t.ReadTimestamp()
-		if s, err := m.scanSchema(ctx, t); err != nil || t.ReadTimestamp() == at {
+		responses, err := t.Send(ctx,
+			&txn.Batch{Requests: []kvpb.Request{{Kind: kvpb.Get, Key: epochKey}}, Untracked: true})
+		if err != nil {
+			return nil, err
+		}
+		if s, err := m.readSnapshotOf(ctx, t, responses[0]); t.ReadTimestamp() == at || err != nil {
 			return s, err
 		}
 	}
 }
 
-// scanSchema scans all descriptors. The result is consistent only if t's read timestamp has not moved meanwhile.
-func (m *Manager) scanSchema(ctx context.Context, t *txn.Txn) (*snapshot, error) {
-	s := &snapshot{byID: map[ID]Descriptor{}, names: map[nameKey]ID{}, functions: map[string][]*Function{}}
-	var descriptors []Descriptor
-	span := kvpb.Request{Kind: kvpb.Scan, Key: keys.DescriptorPrefix, EndKey: keys.PrefixEnd(keys.DescriptorPrefix)}
+// readSnapshotOf is one attempt of readSnapshot, for which t has read the epoch key. It derives the result from the
+// node's cache, which may be older or newer, if it can find out which descriptors differ.
+func (m *Manager) readSnapshotOf(ctx context.Context, t *txn.Txn, stored kvpb.Response) (*snapshot, error) {
+	epoch, err := decodeEpoch(stored.Value)
+	if err != nil {
+		return nil, err
+	}
+	base := m.current.Load()
+	if base.epoch == epoch {
+		return base, nil
+	}
+	var log [][]ID
+	ids, known := base.loggedSince(epoch)
+	if base.epoch != 0 && base.epoch < epoch {
+		if log, err = readChangeLog(ctx, t, base.epoch, epoch); err != nil {
+			return nil, err
+		}
+		ids, known = slices.Compact(slices.Sorted(slices.Values(slices.Concat(log...)))), log != nil
+	}
+	var changes map[ID]Descriptor
+	if known {
+		changes, err = readDescriptors(ctx, t, ids)
+	} else {
+		base = m.emptySnapshot()
+		changes, err = scanDescriptors(ctx, t)
+	}
+	if err != nil {
+		return nil, err
+	}
+	return base.with(changes, epoch, stored.Timestamp, log)
+}
+
+func (m *Manager) emptySnapshot() *snapshot {
+	return &snapshot{types: newTypeSet(nil, nil, nil, m.lateLabel)}
+}
+
+// readDescriptors reads some descriptors. Those that do not exist are nil.
+func readDescriptors(ctx context.Context, t *txn.Txn, ids []ID) (map[ID]Descriptor, error) {
+	found := make(map[ID]Descriptor, len(ids))
+	for chunk := range slices.Chunk(ids, 512) {
+		batch := &txn.Batch{Untracked: true}
+		for _, id := range chunk {
+			batch.Requests = append(batch.Requests, kvpb.Request{Kind: kvpb.Get, Key: descriptorKey(id)})
+		}
+		responses, err := t.Send(ctx, batch)
+		if err != nil {
+			return nil, err
+		}
+		for i, id := range chunk {
+			if found[id] = nil; responses[i].Value == nil {
+				continue
+			}
+			row := kvpb.KeyValue{Key: descriptorKey(id), Value: responses[i].Value, Timestamp: responses[i].Timestamp}
+			if found[id], err = decode(row); err != nil {
+				return nil, err
+			}
+		}
+	}
+	return found, nil
+}
+
+// scanDescriptors reads all descriptors.
+func scanDescriptors(ctx context.Context, t *txn.Txn) (map[ID]Descriptor, error) {
+	found := map[ID]Descriptor{}
+	span := kvpb.Request{Kind: kvpb.Scan, Key: descriptorKey(1), EndKey: keys.PrefixEnd(keys.DescriptorPrefix)}
 	for {
 		responses, err := t.Send(ctx, &txn.Batch{Requests: []kvpb.Request{span}, TargetBytes: 4 << 20, Untracked: true})
 		if err != nil {
 			return nil, err
 		}
 		for _, row := range responses[0].Rows {
-			if string(row.Key) == string(epochKey) {
-				if s.epoch, err = decodeEpoch(row.Value); err != nil {
-					return nil, err
-				}
-				s.asOf = s.asOf.Max(row.Timestamp)
-				continue
-			}
 			d, err := decode(row)
 			if err != nil {
 				return nil, err
 			}
-			descriptors = append(descriptors, d)
+			found[d.Head().ID] = d
 		}
 		if responses[0].Resume == nil {
-			return s, s.fill(descriptors, m.lateLabel)
+			return found, nil
 		}
 		span.Key = responses[0].Resume.Key
 	}
 }
 
-// fill adds freshly decoded descriptors to an empty snapshot.
-func (s *snapshot) fill(descriptors []Descriptor, lateLabel lateLabelFunc) error {
-	userTypes := map[ID]*Type{}
-	var rowTypes []ID
-	for _, d := range descriptors {
-		if t, ok := d.(*Type); ok {
-			userTypes[t.ID] = t
-		}
-		s.byID[d.Head().ID], rowTypes = d, append(rowTypes, RowTypesUsedBy(d)...)
+// finder returns a finder for the snapshot's descriptors and the virtual ones.
+func (s *snapshot) finder() finder {
+	return func(id ID) Descriptor { return cmp.Or(s.byID.get(id), virtualByID[id]) }
+}
+
+// with returns the snapshot of another epoch, which was committed at the given timestamp. changes holds the descriptors
+// that differ, with nil for those that do not exist, and with takes ownership of them. log has the entries of the change
+// log between the two epochs, or is nil if the result is older than s or the entries are unknown.
+func (s *snapshot) with(changes map[ID]Descriptor, epoch uint64, at hlc.Timestamp, log [][]ID) (*snapshot, error) {
+	n := &snapshot{
+		epoch: epoch, asOf: at, byID: s.byID.fork(), names: s.names.fork(), generalEpoch: s.generalEpoch,
+		types: s.types.with(maps.All(changes), s.finder().with(changes)),
 	}
-	s.types = newTypeSet(userTypes, rowTypes, s.finder(), lateLabel)
-	for _, d := range descriptors {
-		err := s.types.attachInPlace(d)
-		if err != nil {
-			s.types.substituteMissing(d)
-			err = s.types.attachInPlace(d)
+	if log != nil {
+		n.log = s.log.fork()
+		n.remember(log)
+	}
+	for id, d := range changes {
+		old := s.byID.get(id)
+		if either := cmp.Or(d, old); either != nil && classOf(either) != relationClass && !sameDefinition(old, d) {
+			n.generalEpoch = epoch
 		}
-		if err != nil {
-			return fmt.Errorf("%s %q: %w", KindName(d), d.Head().Name, err)
+		if old != nil {
+			for _, name := range namesOf(old) {
+				n.names.delete(name)
+			}
 		}
-		s.put(d)
+	}
+	for id, d := range changes {
+		if d == nil {
+			n.byID.delete(id)
+		} else if err := n.put(d); err != nil {
+			return nil, fmt.Errorf("%s %q: %w", KindName(d), d.Head().Name, err)
+		}
+	}
+	if n.types.lineage != s.types.lineage {
+		n.generalEpoch = epoch
+		for d := range s.byID.search(ofClass(typedClass)) {
+			if _, changed := changes[d.Head().ID]; !changed {
+				// attach cannot fail here, because d's types were resolved before, and it keeps any that the set lacks.
+				attached, _ := n.types.attach(d)
+				n.byID.cowMap.set(d.Head().ID, attached)
+			}
+		}
+	}
+	return n, nil
+}
+
+// put resolves the types of d and adds it to a snapshot under construction.
+func (s *snapshot) put(d Descriptor) error {
+	if s.types.attachInPlace(d) != nil {
+		s.types.substituteMissing(d)
+		if err := s.types.attachInPlace(d); err != nil {
+			return err
+		}
+	}
+	h := d.Head()
+	s.byID.set(h.ID, d)
+	for _, n := range namesOf(d) {
+		s.names.set(n, h.ID)
 	}
 	return nil
 }
 
-// finder returns a finder for the snapshot's descriptors and the virtual ones.
-func (s *snapshot) finder() finder { return finder(findVirtual).with(s.byID) }
-
-// put adds d to a snapshot under construction.
-func (s *snapshot) put(d Descriptor) {
-	h := d.Head()
-	s.byID[h.ID] = d
-	for _, n := range namesOf(d) {
-		s.names[n] = h.ID
+// sameDefinition reports whether two versions of a descriptor exist and differ at most in their dependents.
+func sameDefinition(a, b Descriptor) bool {
+	if a == nil || b == nil {
+		return false
 	}
-	if f, ok := d.(*Function); ok {
-		s.functions[f.Name] = append(slices.Clip(s.functions[f.Name]), f)
+	definition := func(d Descriptor) string {
+		d = Clone(d)
+		d.Head().Version, d.Head().Dependents = 0, nil
+		value, _ := encode(d) // The descriptor has been encoded before.
+		return string(value)
 	}
-	s.asOf = s.asOf.Max(h.ModificationTime)
-}
-
-// with returns the snapshot that results from applying the changes of a transaction that committed at the given epoch
-// and timestamp. A nil descriptor in changes means that it was dropped.
-func (s *snapshot) with(changes map[ID]Descriptor, epoch uint64, at hlc.Timestamp) *snapshot {
-	n := &snapshot{
-		epoch: epoch, asOf: s.asOf, byID: maps.Clone(s.byID), names: maps.Clone(s.names),
-		functions: maps.Clone(s.functions),
+	if t, ok := a.(*Type); ok && !slices.Equal(t.Labels, b.(*Type).Labels) { // Labels have fields that are not stored.
+		return false
 	}
-	if n.types = s.types.with(changes, s.finder().with(changes)); n.types != s.types {
-		// Every descriptor with a user-defined type is replaced by a copy that has the new types.
-		all := make(map[ID]Descriptor, len(changes))
-		for id, d := range s.byID {
-			if d.Head().types != nil {
-				all[id] = d
-			}
-		}
-		maps.Copy(all, changes)
-		changes = all
-	}
-	for id := range changes {
-		if old := n.byID[id]; old != nil {
-			for _, name := range namesOf(old) {
-				delete(n.names, name)
-			}
-			if f, ok := old.(*Function); ok {
-				n.functions[f.Name] = slices.DeleteFunc(slices.Clone(n.functions[f.Name]),
-					func(o *Function) bool { return o.ID == id })
-			}
-			delete(n.byID, id)
-		}
-	}
-	for _, d := range changes {
-		if !n.types.isAttached(d) {
-			// attach cannot fail here, because d's types were resolved before, and it keeps any that the new set lacks.
-			d, _ = n.types.attach(d)
-		}
-		if d != nil {
-			n.put(d)
-		}
-	}
-	n.asOf = n.asOf.Max(at)
-	return n
-}
-
-// all returns the descriptors, ordered by ID.
-func (s *snapshot) all() []Descriptor {
-	s.lists.Do(func() {
-		s.sorted = make([]Descriptor, 0, len(s.byID))
-		for _, d := range s.byID {
-			s.sorted = append(s.sorted, d)
-		}
-		slices.SortFunc(s.sorted, func(a, b Descriptor) int { return cmp.Compare(a.Head().ID, b.Head().ID) })
-	})
-	return s.sorted
+	return definition(a) == definition(b)
 }
 
 func decodeEpoch(value []byte) (uint64, error) {

@@ -124,9 +124,12 @@ func (x *Transaction) RunChange(ctx context.Context, statement func() error) err
 // sequences that have been dropped, renamed or moved to another schema in between, and of the views in which a column
 // has been renamed. For a table whose row type has changed, it returns the text of a cast to that type.
 func (s *snapshot) relationsRetiredSince(older *snapshot, database ID) (names []string) {
-	for id, old := range older.byID {
-		if t, ok := old.(*Table); ok && t.Database == database &&
-			(s.byID[id] == nil || s.byID[id].Head().Version != t.Version) {
+	for _, id := range s.changedSince(older) {
+		old := older.byID.get(id)
+		if old == nil {
+			continue
+		}
+		if t, ok := old.(*Table); ok && t.Database == database && versionOf(s.byID.get(id)) != t.Version {
 			was, now := older.finder().rowType(id), s.finder().rowType(id)
 			if was != nil && (now == nil || !now.keepsNamesOf(was)) {
 				names = append(names, "::"+was.qualifiedName())
@@ -135,12 +138,12 @@ func (s *snapshot) relationsRetiredSince(older *snapshot, database ID) (names []
 		if old.Kind() != ViewKind && old.Kind() != SequenceKind {
 			continue
 		}
-		d := s.byID[id]
+		d := s.byID.get(id)
 		kept := d != nil && d.Head().Name == old.Head().Name && parentOf(d) == parentOf(old)
 		if v, ok := d.(*View); ok && kept {
 			kept = slices.EqualFunc(v.Columns, old.(*View).Columns, func(a, b Column) bool { return a.Name == b.Name })
 		}
-		if schema, ok := older.byID[parentOf(old)].(*Schema); ok && !kept && schema.Database == database {
+		if schema, ok := older.byID.get(parentOf(old)).(*Schema); ok && !kept && schema.Database == database {
 			names = append(names, types.QuoteIdentifier(schema.Name)+"."+types.QuoteIdentifier(old.Head().Name))
 		}
 	}
@@ -184,14 +187,14 @@ func (x *Transaction) checkNames(latest *snapshot) error {
 // nameChangesSince returns the texts that were added to a database, and the names that were retired in it, between an
 // older schema and s.
 func (s *snapshot) nameChangesSince(older *snapshot, database ID) (c nameChange) {
-	for id, d := range s.byID {
-		old := older.byID[id]
-		if old != nil && old.Head().Version == d.Head().Version {
+	for _, id := range s.changedSince(older) {
+		old, d := older.byID.get(id), s.byID.get(id)
+		if d == nil || versionOf(old) == versionOf(d) {
 			continue
 		}
-		if parent := parentOf(d); parent == database || s.byID[parent] != nil && parentOf(s.byID[parent]) == database {
+		if DatabaseOf(d) == database {
 			c.texts = append(c.texts, addedTexts(old, d)...)
-			c.retired = append(c.retired, retiredNames(old, d, func(id ID) Descriptor { return s.byID[id] })...)
+			c.retired = append(c.retired, retiredNames(old, d, s.byID.get)...)
 		}
 	}
 	return c

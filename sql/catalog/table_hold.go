@@ -200,7 +200,7 @@ func (x *Transaction) holdRelation(ctx context.Context, u TableUse) (Descriptor,
 	defer leaveQueue()
 	for {
 		s := x.manager.current.Load()
-		t, ok := s.byID[u.ID]
+		t, ok := s.byID.lookUp(u.ID)
 		h := x.copyHold(u.ID)
 		if ok && h.table == t && h.modes.has(u.Mode) {
 			return t, nil
@@ -248,7 +248,7 @@ func (x *Transaction) register(d Descriptor, mode TableMode) bool {
 	x.mu.Lock()
 	defer x.mu.Unlock()
 	// lockUses and drain take x.mu after a new version is published, so they see the hold if the check passes.
-	if x.manager.current.Load().byID[t.ID] != d {
+	if x.manager.current.Load().byID.get(t.ID) != d {
 		return false
 	}
 	h := x.hold(t.ID)

@@ -367,7 +367,7 @@ func (m *Manager) guard(ctx context.Context, id ID) error {
 	if err := m.refresh(ctx); err != nil {
 		return err
 	}
-	if t, ok := m.current.Load().byID[id].(*Table); !ok || t.Guarded {
+	if t, ok := m.current.Load().byID.get(id).(*Table); !ok || t.Guarded {
 		return nil
 	}
 	return m.setGuarded(ctx, id, true, nil)
@@ -529,7 +529,7 @@ func (m *Manager) lockUses(ctx context.Context) {
 	}
 	var all []missing
 	m.eachHold(func(x *Transaction, h *tableHold) {
-		d, ok := current.byID[h.id]
+		d, ok := current.byID.lookUp(h.id)
 		if !ok {
 			return
 		}
@@ -576,7 +576,7 @@ func (s *snapshot) changesIndexes(t *Table) bool {
 		return slices.ContainsFunc(t.Indexes, func(ix Index) bool { return ix.State != Public })
 	}
 	return changing(t) || slices.ContainsFunc(t.ForeignKeys, func(f ForeignKey) bool {
-		referenced, ok := s.byID[f.ReferencedTable].(*Table)
+		referenced, ok := s.byID.get(f.ReferencedTable).(*Table)
 		return ok && changing(referenced)
 	})
 }
@@ -594,7 +594,7 @@ func (m *Manager) unguard(ctx context.Context) {
 	if m.config.Node != 1 {
 		after += m.config.GuardDuration * time.Duration(1+m.config.Node%8)
 	}
-	for _, d := range m.current.Load().all() {
+	for d := range m.current.Load().byID.search(ofClass(guardedClass)) {
 		t, ok := d.(*Table)
 		if !ok || !t.Guarded || t.Fence != nil || m.now()-t.ModificationTime.WallTime < int64(after) {
 			continue

@@ -2,7 +2,6 @@ package catalog
 
 import (
 	"context"
-	"maps"
 	"slices"
 	"sync"
 	"time"
@@ -84,6 +83,8 @@ type Transaction struct {
 	path   []*Schema // cached result of SearchPath for pathOf; reset by any change
 	pathOf *snapshot
 	types  transactionTypes
+	// footprint is set during Record.
+	footprint *Footprint
 }
 
 // adaptedTable is a result of atSnapshot, and the read timestamp that it is for.
@@ -96,8 +97,8 @@ type adaptedTable struct {
 type Savepoint struct {
 	// descriptors holds the changed descriptors, with nil for a dropped one. names holds the changed names, with 0 for
 	// a freed one.
-	descriptors            map[ID]Descriptor
-	names                  map[nameKey]ID
+	descriptors            descriptorMap
+	names                  cowMap[nameKey, ID]
 	onCommit, beforeCommit int
 	amendments             []amendment
 	nameChanges            []nameChange
@@ -139,7 +140,7 @@ func (x *Transaction) OnBeforeCommit(f func(context.Context) error) {
 }
 
 // Changed reports whether the transaction has written or fenced any descriptor.
-func (x *Transaction) Changed() bool { return len(x.changes.descriptors) > 0 || len(x.fenced) > 0 }
+func (x *Transaction) Changed() bool { return x.changes.descriptors.len() > 0 || len(x.fenced) > 0 }
 
 // Created reports whether the transaction has created the descriptor.
 func (x *Transaction) Created(id ID) bool {
@@ -161,28 +162,27 @@ func (x *Transaction) Exclusive(id ID) bool {
 
 // changed reports whether the transaction has stored its own version of a descriptor.
 func (x *Transaction) changed(id ID) bool {
-	_, own := x.changes.descriptors[id]
+	own := x.changes.descriptors.has(id)
 	return own && !x.amends(id)
 }
 
 // Savepoint returns a mark for RollbackTo.
 func (x *Transaction) Savepoint() Savepoint {
-	return x.changes.clone()
+	saved := x.changes
+	x.changes = saved.fork()
+	return saved
 }
 
-func (s Savepoint) clone() Savepoint {
-	s.descriptors, s.names, s.nameChanges = maps.Clone(s.descriptors), maps.Clone(s.names), slices.Clip(s.nameChanges)
+// fork returns a copy of s in constant time. Only the copy may be modified afterwards.
+func (s Savepoint) fork() Savepoint {
+	s.descriptors, s.names, s.nameChanges = s.descriptors.fork(), s.names.fork(), slices.Clip(s.nameChanges)
 	return s
 }
 
 // RollbackTo discards the schema changes made since the savepoint. The savepoint remains valid.
 func (x *Transaction) RollbackTo(s Savepoint) {
-	touched := len(x.changes.descriptors) > 0
-	x.changes = s.clone()
+	x.changes = s.fork()
 	x.beforeCommitDone, x.listed = min(x.beforeCommitDone, s.beforeCommit), nil
-	if touched && x.changes.descriptors == nil {
-		x.changes.descriptors, x.changes.names = map[ID]Descriptor{}, map[nameKey]ID{}
-	}
 	x.path, x.types = nil, transactionTypes{}
 }
 

@@ -46,7 +46,7 @@ func (x *Transaction) checkTerm() error {
 	}
 	current := x.manager.current.Load()
 	for _, h := range x.copyHolds() {
-		if d := current.byID[h.id]; h.first != 0 && !x.HasSchemaLock(h.id) &&
+		if d := current.byID.get(h.id); h.first != 0 && !x.HasSchemaLock(h.id) &&
 			(d == nil || d.Head().Version != h.first) {
 			return x.StaleDescriptorError(h.id)
 		}
@@ -58,7 +58,7 @@ func (x *Transaction) checkTerm() error {
 func (x *Transaction) writeEpoch(ctx context.Context) error {
 	// Remove the fence from tables that were locked but not changed.
 	for id := range x.fenced {
-		if d, known := x.changes.descriptors[id]; known && (d == nil || d.Head().Fence == nil) {
+		if d, known := x.changes.descriptors.lookUp(id); known && (d == nil || d.Head().Fence == nil) {
 			continue
 		}
 		d, err := x.readLocked(ctx, id)
@@ -98,7 +98,9 @@ func (x *Transaction) writeEpoch(ctx context.Context) error {
 		return err
 	}
 	if _, err := x.txn.Send(ctx, &txn.Batch{
-		Requests: []kvpb.Request{{Kind: kvpb.Put, Key: epochKey, Value: encodeEpoch(epoch + 1)}},
+		Requests: []kvpb.Request{
+			{Kind: kvpb.Put, Key: epochKey, Value: encodeEpoch(epoch + 1)}, logChanges(epoch+1, x.changes.descriptors),
+		},
 	}); err != nil {
 		return err
 	}
@@ -111,22 +113,26 @@ func (x *Transaction) writeEpoch(ctx context.Context) error {
 // different keys, so KV detects no conflict. latest is the newest committed schema, which cannot change because x has
 // locked the schema epoch.
 func (x *Transaction) checkParents(latest *snapshot) error {
-	changes, drops := x.changes.descriptors, false
-	for _, d := range changes {
-		if d == nil {
-			drops = true
-		} else if parent := parentOf(d); parent != 0 && virtualByID[parent] == nil && changes[parent] == nil &&
-			latest.byID[parent] == nil {
-			return x.StaleDescriptorError(parent)
+	changes := x.changes.descriptors
+	for id, d := range changes.all() {
+		var children Search
+		switch old := latest.byID.get(id); {
+		case d != nil:
+			if parent := parentOf(d); parent != 0 && changes.get(parent) == nil && latest.finder()(parent) == nil {
+				return x.StaleDescriptorError(parent)
+			}
+			continue
+		case old != nil && old.Kind() == DatabaseKind:
+			children = Search{database: id, by: byClass, id: schemaClass}
+		case old != nil && old.Kind() == SchemaKind:
+			children = Search{database: DatabaseOf(old), by: byMention, id: id}
+		default:
+			continue
 		}
-	}
-	if !drops {
-		return nil
-	}
-	for id, d := range latest.byID {
-		_, changed := changes[id]
-		if parent, touched := changes[parentOf(d)]; touched && parent == nil && !changed {
-			return x.StaleDescriptorError(id)
+		for child := range latest.byID.search(children) {
+			if parentOf(child) == id && !changes.has(child.Head().ID) {
+				return x.StaleDescriptorError(child.Head().ID)
+			}
 		}
 	}
 	return nil

@@ -81,7 +81,7 @@ func (x *Transaction) Drop(ctx context.Context, d Descriptor) error {
 		return err
 	}
 	for _, n := range namesOf(old) {
-		x.changes.names[n] = 0
+		x.changes.names.set(n, 0)
 	}
 	x.shared = x.shared || !x.IsTemporary(d)
 	x.setDescriptor(d.Head().ID, nil)
@@ -126,9 +126,6 @@ func (x *Transaction) touch(id ID, v Version) error {
 	if x.stored == nil {
 		x.stored = map[ID]Version{}
 	}
-	if x.changes.descriptors == nil {
-		x.changes.descriptors, x.changes.names = map[ID]Descriptor{}, map[nameKey]ID{}
-	}
 	x.stored[id] = v
 	return nil
 }
@@ -143,7 +140,7 @@ func (x *Transaction) acquire(ctx context.Context, d Descriptor) (Descriptor, er
 	if err := x.storeAmendments(ctx, id); err != nil {
 		return nil, err
 	}
-	if own, ok := x.changes.descriptors[id]; ok {
+	if own, ok := x.changes.descriptors.lookUp(id); ok {
 		if own == nil {
 			return nil, pgerror.Newf(pgerror.Internal, "descriptor %d was dropped", id)
 		}
@@ -226,10 +223,10 @@ func (x *Transaction) store(ctx context.Context, d, old Descriptor, fence *Fence
 		return err
 	}
 	for _, n := range freed {
-		x.changes.names[n] = 0
+		x.changes.names.set(n, 0)
 	}
 	for _, n := range taken {
-		x.changes.names[n] = h.ID
+		x.changes.names.set(n, h.ID)
 	}
 	x.noteNames(old, d)
 	x.shared = x.shared || !x.IsTemporary(d)
@@ -281,7 +278,7 @@ func (x *Transaction) ownersOf(ctx context.Context, names []nameKey) ([]ID, erro
 	var asked []int
 	for i, n := range names {
 		var own bool
-		if owners[i], own = x.changes.names[n]; !own {
+		if owners[i], own = x.changes.names.lookUp(n); !own {
 			asked = append(asked, i)
 			batch.Requests = append(batch.Requests, kvpb.Request{Kind: kvpb.Get, Key: n.key(), Lock: kvpb.LockUpdate})
 		}

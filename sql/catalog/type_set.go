@@ -2,6 +2,7 @@ package catalog
 
 import (
 	"context"
+	"iter"
 	"maps"
 	"slices"
 	"time"
@@ -21,12 +22,15 @@ import (
 //
 // A TypeSet is immutable. ByOID and Load treat a nil *TypeSet as having only the built-in types.
 type TypeSet struct {
-	descriptors map[ID]*Type
+	descriptors cowMap[ID, *Type]
 	// rowTypes has the IDs of the relations whose row types the set holds.
-	rowTypes map[ID]bool
+	rowTypes cowMap[ID, bool]
 	// byOID has the types and their array types. A domain's entry is its base type, marked as the domain.
-	byOID     map[types.OID]*types.T
+	byOID     cowMap[ID, *types.T]
 	lateLabel lateLabelFunc
+	// lineage is shared by the sets that differ only by added types. A descriptor whose types were resolved in one of
+	// them need not be resolved again in another.
+	lineage *byte
 
 	// find, if set, finds the relations for the other row types. shared is the same set without find. Descriptors refer
 	// to that one, because they outlive transactions and must not keep old versions of the whole catalog in memory.
@@ -41,13 +45,19 @@ type lateLabelFunc func(enum ID, rank int64) (string, bool)
 // newTypeSet returns the set of some types and of the row types of some relations, which find provides. It adds the row
 // types that these are made of.
 func newTypeSet(descriptors map[ID]*Type, relations []ID, find finder, lateLabel lateLabelFunc) *TypeSet {
-	s := &TypeSet{
-		descriptors: descriptors, rowTypes: map[ID]bool{}, byOID: make(map[types.OID]*types.T, 2*len(descriptors)),
-		lateLabel: lateLabel,
+	return (&TypeSet{lateLabel: lateLabel, lineage: new(byte)}).extended(descriptors, relations, find)
+}
+
+// extended is like newTypeSet, but the result also has the types of s.
+func (s *TypeSet) extended(descriptors map[ID]*Type, relations []ID, find finder) *TypeSet {
+	s = &TypeSet{
+		descriptors: s.descriptors.fork(), rowTypes: s.rowTypes.fork(), byOID: s.byOID.fork(), lateLabel: s.lateLabel,
+		lineage: s.lineage,
 	}
 	s.shared = s
 	owners := make(map[types.OID]*Type, 2*len(descriptors))
 	for _, d := range descriptors {
+		s.descriptors.set(d.ID, d)
 		owners[types.OID(d.ID)], owners[types.OID(d.ArrayID)] = d, d
 	}
 	delete(owners, 0)
@@ -64,8 +74,9 @@ func newTypeSet(descriptors map[ID]*Type, relations []ID, find finder, lateLabel
 // descriptors of the types that have not been added yet.
 func (s *TypeSet) define(oid types.OID, pending map[types.OID]*Type, find finder) {
 	d := pending[oid]
-	if relation := RelationOfRowType(oid); relation != 0 && !s.rowTypes[relation] {
-		s.rowTypes[relation], d = true, find.rowType(relation)
+	if relation := RelationOfRowType(oid); relation != 0 && !s.rowTypes.has(relation) {
+		s.rowTypes.set(relation, true)
+		d = find.rowType(relation)
 	}
 	if d == nil {
 		return
@@ -82,9 +93,9 @@ func (s *TypeSet) define(oid types.OID, pending map[types.OID]*Type, find finder
 		return // Leave the type out of the set. Loading a descriptor that uses it then reports it as missing.
 	}
 	t := attached.(*Type).T()
-	s.byOID[types.OID(d.ID)] = t
+	s.byOID.set(d.ID, t)
 	if array := types.ArrayTypeOf(t); array != nil && d.ArrayID != 0 {
-		s.byOID[types.OID(d.ArrayID)] = array
+		s.byOID.set(d.ArrayID, array)
 	}
 }
 
@@ -98,48 +109,60 @@ func RowTypesUsedBy(d Descriptor) (relations []ID) {
 	return relations
 }
 
-// isChangedBy reports whether the set must be rebuilt when the descriptor with an ID becomes d, or is dropped if d is
-// nil.
+// isChangedBy reports whether the set changes when the descriptor with an ID becomes d, or is dropped if d is nil.
 func (s *TypeSet) isChangedBy(id ID, d Descriptor) bool {
-	if s.descriptors[id] != nil || s.rowTypes[id] {
-		return true
+	return s.isInvalidatedBy(id, d) || d != nil && (d.Kind() == TypeKind && !s.descriptors.has(id) ||
+		slices.ContainsFunc(RowTypesUsedBy(d), func(relation ID) bool { return !s.rowTypes.has(relation) }))
+}
+
+// isInvalidatedBy is like isChangedBy, but ignores changes that only add types.
+func (s *TypeSet) isInvalidatedBy(id ID, d Descriptor) bool {
+	if old := s.descriptors.get(id); old != nil {
+		return !sameDefinition(old, d)
 	}
-	return d != nil && (d.Kind() == TypeKind || d.Kind() == SchemaKind && len(s.rowTypes) > 0 ||
-		slices.ContainsFunc(RowTypesUsedBy(d), func(relation ID) bool { return !s.rowTypes[relation] }))
+	return s.rowTypes.has(id) || d != nil && d.Kind() == SchemaKind && s.rowTypes.len() > 0
 }
 
 // With returns the set that results from changing some descriptors, where a nil descriptor is a dropped one. s must
 // come from Transaction.TypeSet.
 func (s *TypeSet) With(changes map[ID]Descriptor) *TypeSet {
 	find := s.find.with(changes)
-	return s.shared.with(changes, find).finding(find)
+	return s.shared.with(maps.All(changes), find).finding(find)
 }
 
 // with is With for a shared set. find sees the catalog after the changes. If no type of the set changes, the result is
 // s itself.
-func (s *TypeSet) with(changes map[ID]Descriptor, find finder) *TypeSet {
-	var descriptors map[ID]*Type
+func (s *TypeSet) with(changes iter.Seq2[ID, Descriptor], find finder) *TypeSet {
+	descriptors, changed, rebuild := map[ID]*Type{}, map[ID]bool{}, false
 	var relations []ID
 	for id, d := range changes {
 		if !s.isChangedBy(id, d) {
 			continue
 		}
-		if descriptors == nil {
-			descriptors = make(map[ID]*Type, len(s.descriptors)+1)
-			maps.Copy(descriptors, s.descriptors)
-			relations = slices.Collect(maps.Keys(s.rowTypes))
-		}
-		delete(descriptors, id)
+		changed[id], rebuild = true, rebuild || s.isInvalidatedBy(id, d)
 		if t, ok := d.(*Type); ok {
 			descriptors[id] = t
 		}
 		relations = append(relations, RowTypesUsedBy(d)...)
 	}
-	if descriptors == nil {
+	if len(changed) == 0 {
 		return s
 	}
+	if rebuild {
+		for id, t := range s.descriptors.all() {
+			if !changed[id] {
+				descriptors[id] = t
+			}
+		}
+		for id := range s.rowTypes.all() {
+			relations = append(relations, id)
+		}
+	}
 	relations = slices.DeleteFunc(relations, func(id ID) bool { return find(id) == nil })
-	return newTypeSet(descriptors, relations, find, s.lateLabel)
+	if rebuild {
+		return newTypeSet(descriptors, relations, find, s.lateLabel)
+	}
+	return s.extended(descriptors, relations, find)
 }
 
 // finding returns a set that also has the row types of all relations that find provides.
@@ -154,7 +177,7 @@ func (s *TypeSet) ByOID(oid types.OID) (*types.T, bool) {
 	if t, ok := types.ByOID(oid); ok || s == nil {
 		return t, ok
 	}
-	if t, ok := s.byOID[oid]; ok || s.find == nil {
+	if t, ok := s.byOID.lookUp(ID(oid)); ok || s.find == nil {
 		return t, ok
 	}
 	d := s.find.rowType(RelationOfRowType(oid))
@@ -335,9 +358,9 @@ func (s *TypeSet) substituteMissing(d Descriptor) {
 }
 
 // isAttached reports whether d needs no call of attach, because it uses no user-defined types or they were resolved in
-// this set. It returns true for a nil d.
+// a set of this lineage. It returns true for a nil d.
 func (s *TypeSet) isAttached(d Descriptor) bool {
-	return d == nil || d.Head().types == nil || d.Head().types == s.shared
+	return d == nil || d.Head().types == nil || d.Head().types.lineage == s.lineage
 }
 
 // transactionTypes caches a transaction's view of the user-defined types. base is the TypeSet of the committed schema,
@@ -352,14 +375,15 @@ type transactionTypes struct {
 // TypeSet returns the user-defined types as the transaction sees them now, including its own changes.
 func (x *Transaction) TypeSet() *TypeSet {
 	if base := x.base().types; x.types.set == nil || x.types.base != base {
-		x.types = transactionTypes{base: base, set: base.with(x.changes.descriptors, x.peek).finding(x.peek)}
+		x.types = transactionTypes{base: base, set: base.with(x.changes.descriptors.all(), x.peek).finding(x.peek)}
 	}
 	return x.types.set
 }
 
 // setDescriptor records the transaction's own version of a descriptor, or that it has dropped it if d is nil.
 func (x *Transaction) setDescriptor(id ID, d Descriptor) {
-	x.changes.descriptors[id], x.path = d, nil
+	x.changes.descriptors.set(id, d)
+	x.path = nil
 	x.changes.serial = x.manager.changeSerial.Add(1)
 	if set := x.types.set; set != nil && set.isChangedBy(id, d) {
 		x.types = transactionTypes{}
@@ -411,9 +435,9 @@ func (x *Transaction) decode(id ID, value []byte, at hlc.Timestamp) (Descriptor,
 // type's dependents before it waits for the lock, so it would miss the new SQL. Finding a new version of the descriptor
 // forces it to start again.
 func (x *Transaction) LockTypeNames(ctx context.Context, seen *TypeSet, named func(*Type) bool) error {
-	for _, id := range slices.Sorted(maps.Keys(seen.descriptors)) {
-		old := seen.descriptors[id]
-		if _, own := x.changes.descriptors[id]; own || old.Database != x.databaseID() || !named(old) {
+	database := x.databaseID()
+	for id, old := range seen.descriptors.all() {
+		if old.Database != database || x.changes.descriptors.has(id) || !named(old) {
 			continue
 		}
 		d, err := x.readLocked(ctx, id)
@@ -462,7 +486,7 @@ const lateLabelTimeout = 10 * time.Second
 // not there.
 func (m *Manager) lateLabel(enum ID, rank int64) (string, bool) {
 	find := func() (string, bool) {
-		if t, ok := m.current.Load().byID[enum].(*Type); ok {
+		if t, ok := m.current.Load().byID.get(enum).(*Type); ok {
 			if i := slices.IndexFunc(t.Labels, func(l types.EnumLabel) bool { return l.Rank == rank }); i >= 0 {
 				return t.Labels[i].Name, true
 			}

@@ -12,6 +12,9 @@ type VirtualTable struct {
 	// Lookups are the columns by which Rows can find rows without generating all of them. The executor passes equality
 	// constraints on these columns.
 	Lookups []ColumnID
+	// Schema is the column with the name or OID of the schema, or 0. A constraint on it is passed as well, but only
+	// narrows a lookup by name.
+	Schema ColumnID
 	// Rows calls emit for each row, with one datum per column. emit must not retain the slice. Rows may also emit rows
 	// that do not satisfy the constraints, because the caller filters them again.
 	Rows func(ctx context.Context, env *VirtualEnv, constraints []VirtualConstraint,
@@ -29,6 +32,8 @@ type VirtualEnv struct {
 	Resolver Resolver
 	// Session provides information about sessions and settings. It is nil in tests.
 	Session SessionState
+	// Columns are the columns that the query uses, or nil for all. The others may be given any value.
+	Columns []ColumnID
 }
 
 // SessionState gives virtual tables access to the state of the running server. Package sql implements it.

@@ -14,7 +14,7 @@ import (
 type virtualScan struct {
 	rt          *runtime
 	table       *catalog.Table
-	ordinals    []int
+	columns     []catalog.ColumnID
 	constraints []virtualConstraint
 	filter      []scalar
 	store       *rowStore
@@ -31,21 +31,20 @@ type virtualScan struct {
 type virtualConstraint struct {
 	column catalog.ColumnID
 	values []scalar
+	array  bool
 }
 
 func (b *builder) virtualScan(n *plan.VirtualScan) (Operator, schema, error) {
 	s, ids := tableSchema(n.Table, n.Columns)
 	v := &virtualScan{rt: b.rt, table: n.Table, store: newRowStore(b.rt, s.types()), row: make([]types.Datum, len(s)),
 		out: &vector.Batch{Columns: newVectors(s.types())}}
-	for _, id := range ids {
-		v.ordinals = append(v.ordinals, int(id)-1)
-	}
+	v.columns = append([]catalog.ColumnID{}, ids...) // A nil list would stand for all columns.
 	for _, c := range n.Constraints {
 		values, err := b.scalars(c.Values, nil)
 		if err != nil {
 			return nil, nil, err
 		}
-		v.constraints = append(v.constraints, virtualConstraint{c.Column, values})
+		v.constraints = append(v.constraints, virtualConstraint{c.Column, values, c.Array})
 	}
 	var err error
 	v.filter, err = b.conditions(n.Filter, s)
@@ -68,9 +67,14 @@ func (v *virtualScan) Open(ctx context.Context) error {
 			if err != nil {
 				return err
 			}
-			v.scratch = appendExactEncoding(v.scratch, t, d)
-			if !d.Null { // NULL equals nothing
-				out.Values = append(out.Values, d)
+			values := []types.Datum{d}
+			if c.array && !d.Null {
+				values = d.Array().Elems
+			}
+			for _, d := range values {
+				if v.scratch = appendExactEncoding(v.scratch, t, d); !d.Null { // NULL equals nothing
+					out.Values = append(out.Values, d)
+				}
 			}
 		}
 		v.scratch = append(v.scratch, 0xff)
@@ -81,10 +85,10 @@ func (v *virtualScan) Open(ctx context.Context) error {
 	}
 	v.store.reset()
 	v.execution = 0
-	env := &catalog.VirtualEnv{Resolver: v.rt.env.Resolver, Session: v.rt.env.Session}
+	env := &catalog.VirtualEnv{Resolver: v.rt.env.Resolver, Session: v.rt.env.Session, Columns: v.columns}
 	err := v.table.Virtual.Rows(ctx, env, constraints, func(row []types.Datum) error {
-		for i, o := range v.ordinals {
-			v.row[i] = row[o]
+		for i, id := range v.columns {
+			v.row[i] = row[id-1]
 		}
 		v.store.appendDatums(v.row)
 		return v.store.charge()

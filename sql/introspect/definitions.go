@@ -38,7 +38,7 @@ func (c constraint) comment() string {
 
 func (in *Inspector) constraint(ctx context.Context, oid types.OID) (c constraint, ok bool, err error) {
 	x := in.session.Catalog()
-	relations, err := x.Relations(ctx)
+	relations, err := catalog.Find[catalog.Relation](ctx, x, catalog.WithOID(catalog.ID(oid)))
 	if err != nil {
 		return c, false, err
 	}
@@ -73,7 +73,7 @@ func (in *Inspector) constraint(ctx context.Context, oid types.OID) (c constrain
 			return c, true, nil
 		}
 	}
-	all, err := x.Types(ctx)
+	all, err := catalog.Find[*catalog.Type](ctx, x, catalog.WithOID(catalog.ID(oid)))
 	if err != nil {
 		return c, false, err
 	}
@@ -135,7 +135,7 @@ func (in *Inspector) Definition(ctx context.Context, request types.DefinitionReq
 // statisticsDefinition prints the CREATE STATISTICS statement of a statistics object, or only its columns.
 func (in *Inspector) statisticsDefinition(ctx context.Context, request types.DefinitionRequest) (string, bool, error) {
 	x := in.session.Catalog()
-	relations, err := x.Relations(ctx)
+	relations, err := catalog.Find[catalog.Relation](ctx, x, catalog.WithOID(catalog.ID(request.Object)))
 	if err != nil {
 		return "", false, err
 	}

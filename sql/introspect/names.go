@@ -91,7 +91,7 @@ func (in *Inspector) relationOID(ctx context.Context, n catalog.Name) (types.OID
 
 // compositeName returns the name of the composite type with the given pg_class OID, as regclass prints it.
 func (in *Inspector) compositeName(ctx context.Context, relation types.OID) (string, bool, error) {
-	all, err := in.session.Catalog().Types(ctx)
+	all, err := catalog.Find[*catalog.Type](ctx, in.session.Catalog(), catalog.WithOID(catalog.ID(relation)))
 	i := slices.IndexFunc(all, func(t *catalog.Type) bool {
 		return t.Form == catalog.CompositeForm && types.OID(t.RelationID) == relation
 	})
@@ -122,24 +122,18 @@ func (f classObject) name() string {
 // object finds a relation or an index by its OID.
 func (in *Inspector) object(ctx context.Context, oid types.OID) (f classObject, ok bool, err error) {
 	x := in.session.Catalog()
-	r, err := x.Unlocked().RelationByID(ctx, catalog.ID(oid))
-	if err != nil || r != nil {
-		return classObject{relation: r}, r != nil, err
-	}
-	relations, err := x.Relations(ctx)
+	// Indexes come first, because RelationByID asks the store before it reports that there is no relation.
+	tables, err := catalog.Find[*catalog.Table](ctx, x, catalog.WithOID(catalog.ID(oid)))
 	if err != nil {
 		return f, false, err
 	}
-	for _, r := range relations {
-		t, ok := r.(*catalog.Table)
-		if !ok || t.IsVirtual() {
-			continue
-		}
+	for _, t := range tables {
 		if i := indexOf(t, catalog.ID(oid)); i != nil {
 			return classObject{relation: t, index: i}, true, nil
 		}
 	}
-	return f, false, nil
+	r, err := x.Unlocked().RelationByID(ctx, catalog.ID(oid))
+	return classObject{relation: r}, r != nil, err
 }
 
 func indexOf(t *catalog.Table, oid catalog.ID) *catalog.Index {
@@ -277,7 +271,7 @@ func (in *Inspector) typeVisible(ctx context.Context, oid types.OID) (visible, e
 		found, err := x.Type(ctx, catalog.Name{Object: r.Head().Name})
 		return !hidden && found != nil && found.RelationID == id, true, err
 	}
-	all, err := x.Types(ctx)
+	all, err := catalog.Find[*catalog.Type](ctx, x, catalog.WithOID(catalog.ID(oid)))
 	if err != nil {
 		return false, false, err
 	}

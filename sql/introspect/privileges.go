@@ -27,7 +27,7 @@ func (in *Inspector) HasPrivilege(ctx context.Context, check types.PrivilegeChec
 			return false, false, err
 		}
 	case "pg_type":
-		all, err := x.Types(ctx)
+		all, err := catalog.Find[*catalog.Type](ctx, x, catalog.WithOID(catalog.ID(check.Object)))
 		if err != nil {
 			return false, false, err
 		}

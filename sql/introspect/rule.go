@@ -6,20 +6,19 @@ import (
 
 	"github.com/cairndb/cairn/sql/bind"
 	"github.com/cairndb/cairn/sql/catalog"
-	"github.com/cairndb/cairn/sql/catalog/pgcatalog"
 	"github.com/cairndb/cairn/sql/types"
 )
 
 // rule finds a rule and its relation by the rule's OID. For the rule that stands for the query of a view, it returns
 // only the relation.
 func (in *Inspector) rule(ctx context.Context, oid types.OID) (catalog.Relation, *catalog.Rule, error) {
-	relations, err := in.session.Catalog().Relations(ctx)
+	relations, err := catalog.Find[catalog.Relation](ctx, in.session.Catalog(), catalog.WithOID(catalog.ID(oid)))
 	for _, r := range relations {
 		rules := catalog.RulesOf(r).All()
 		if i := slices.IndexFunc(rules, func(rule catalog.Rule) bool { return rule.OID == catalog.ID(oid) }); i >= 0 {
 			return r, &rules[i], nil
 		}
-		if pgcatalog.ViewRuleOID(r.Head().ID) == catalog.ID(oid) {
+		if catalog.ViewRuleOID(r.Head().ID) == catalog.ID(oid) {
 			return r, nil, nil
 		}
 	}

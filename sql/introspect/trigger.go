@@ -19,7 +19,7 @@ type foundTrigger struct {
 
 // trigger finds a trigger by its OID. The Trigger of the result is nil if there is none.
 func (in *Inspector) trigger(ctx context.Context, oid types.OID) (foundTrigger, error) {
-	relations, err := in.session.Catalog().Relations(ctx)
+	relations, err := catalog.Find[catalog.Relation](ctx, in.session.Catalog(), catalog.WithOID(catalog.ID(oid)))
 	for _, r := range relations {
 		if g := catalog.TriggersOf(r).All().WithOID(catalog.ID(oid)); g != nil {
 			return foundTrigger{Trigger: g, relation: r}, nil

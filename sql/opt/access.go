@@ -390,26 +390,3 @@ func (o *optimizer) addArrayLookups(c *candidates, g *group, scan *plan.Scan) {
 		}
 	}
 }
-
-// virtualRows is the assumed number of rows in a virtual table.
-const virtualRows = 100.0
-
-// planVirtual plans the scan of a virtual table, and passes it the equality conditions on its lookup columns.
-func (o *optimizer) planVirtual(g *group, x *plan.VirtualScan) plan.Node {
-	c := *x
-	own := plan.ColumnSetOf(plan.TableColumnIDs(x.Columns)...)
-	rows := virtualRows
-	for _, f := range x.Filter {
-		k := o.constrain(f, own)
-		if k == nil || len(k.equal) == 0 || k.null {
-			continue
-		}
-		for _, column := range x.Columns {
-			if column.ID == k.column && slices.Contains(x.Table.Virtual.Lookups, column.Column) {
-				c.Constraints = append(c.Constraints, plan.VirtualConstraint{Column: column.Column, Values: k.equal})
-				rows = float64(len(k.equal))
-			}
-		}
-	}
-	return costed(&c, o.rowsOf(g), startCost, startCost+rows)
-}

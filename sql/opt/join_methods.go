@@ -12,10 +12,12 @@ import (
 func (o *optimizer) addJoins(c *candidates, g *group) {
 	for _, p := range g.pairs {
 		o.addLookupJoins(c, g, p)
+		o.addVirtualLookupJoin(c, g, p)
 		o.addHashJoin(c, g, p, p.kind)
 		switch p.kind {
 		case plan.Inner:
 			o.addLookupJoins(c, g, p.swapped())
+			o.addVirtualLookupJoin(c, g, p.swapped())
 			o.addHashJoin(c, g, p.swapped(), plan.Inner)
 		case plan.Left:
 			o.addHashJoin(c, g, p.swapped(), plan.Right)
@@ -201,12 +203,16 @@ func (o *optimizer) addNestedLoop(c *candidates, g *group, p *joinPair) {
 // addSemiJoinAsLookup adds a semi join that removes duplicates from the right input and looks up each remaining row in
 // an index of the left table. That is cheap if the right input is small.
 func (o *optimizer) addSemiJoinAsLookup(c *candidates, g *group, p *joinPair) {
-	if _, ok := p.left.node.(*plan.Scan); !ok || len(p.rest) > 0 || len(p.equalRight) == 0 {
+	_, isVirtual := p.left.node.(*plan.VirtualScan)
+	if _, ok := p.left.node.(*plan.Scan); !ok && !isVirtual || len(p.rest) > 0 || len(p.equalRight) == 0 {
 		return
 	}
 	var keys []plan.ColumnID
 	for _, s := range p.equalRight {
 		id := comparedColumn(s)
+		if v := lookupColumn(s); isVirtual && v != nil {
+			id = v.ID
+		}
 		if id == 0 {
 			return
 		}
@@ -221,7 +227,11 @@ func (o *optimizer) addSemiJoinAsLookup(c *candidates, g *group, p *joinPair) {
 	distinct := costed(&plan.DistinctRows{Input: right, On: plan.UniqueIDs(keys)}, rows, e.Startup,
 		e.Cost+e.Rows*aggregateCost)
 	x := &joinPair{kind: plan.Inner, left: p.right, right: p.left, on: p.on}
-	o.addLookupJoinsFrom(c, g, x, distinct)
+	if isVirtual {
+		o.addVirtualLookupJoinFrom(c, g, x, distinct)
+	} else {
+		o.addLookupJoinsFrom(c, g, x, distinct)
+	}
 }
 
 // addParameterizedJoin adds a nested loop that runs the right input once per left row, with the join conditions pushed

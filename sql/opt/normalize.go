@@ -152,6 +152,11 @@ func (o *optimizer) neverNull(n plan.Node, s plan.Scalar) bool {
 // indexBeginsWith reports whether a column comes from a scan in n and is the first key column of an index of that
 // table.
 func indexBeginsWith(n plan.Node, id plan.ColumnID) bool {
+	if s, ok := n.(*plan.VirtualScan); ok {
+		return slices.ContainsFunc(s.Columns, func(c plan.TableColumn) bool {
+			return c.ID == id && slices.Contains(s.Table.Virtual.Lookups, c.Column)
+		})
+	}
 	if s, ok := n.(*plan.Scan); ok {
 		for _, c := range s.Columns {
 			if c.ID == id {

@@ -15,7 +15,7 @@ func (o *optimizer) addImplementations(c *candidates, g *group) {
 	case *plan.Scan:
 		o.addScans(c, g, x)
 	case *plan.VirtualScan:
-		c.add(o.planVirtual(g, x))
+		c.add(o.planVirtual(x, o.rowsOf(g), nil))
 	case *plan.Filter:
 		in := o.best(g.inputs[0], c.required)
 		e := in.Estimated()

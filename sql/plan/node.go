@@ -134,6 +134,8 @@ type VirtualScan struct {
 type VirtualConstraint struct {
 	Column catalog.ColumnID
 	Values []Scalar
+	// Array is set if Values holds one array, whose elements are the values.
+	Array bool
 }
 
 // Values yields rows of expressions. It may have no columns, as EmptyRow does.

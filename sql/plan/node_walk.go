@@ -192,7 +192,7 @@ func mapVirtualScan(x *VirtualScan, f func(Scalar) Scalar) Node {
 	constraints := make([]VirtualConstraint, len(x.Constraints))
 	for i, k := range x.Constraints {
 		list, ok := MapList(k.Values, f)
-		constraints[i] = VirtualConstraint{Column: k.Column, Values: list}
+		constraints[i] = VirtualConstraint{Column: k.Column, Values: list, Array: k.Array}
 		changed = changed || ok
 	}
 	filter, ok := MapList(x.Filter, f)

@@ -274,17 +274,15 @@ func (a *alteration) changeOwner(ctx context.Context, owner string) error {
 		return err
 	}
 	catalog.ChangeOwner(a.table, owner)
-	relations, err := a.env.catalog.Newest().Relations(ctx)
+	owned, err := catalog.OwnedSequences(ctx, a.env.catalog.Newest(), a.table)
 	if err != nil {
 		return err
 	}
-	for _, r := range relations {
-		if q, ok := r.(*catalog.Sequence); ok && q.OwnerTable == a.table.ID {
-			n := catalog.Clone(q)
-			catalog.ChangeOwner(n, owner)
-			if err := a.env.catalog.Write(ctx, n); err != nil {
-				return err
-			}
+	for _, q := range owned {
+		n := catalog.Clone(q)
+		catalog.ChangeOwner(n, owner)
+		if err := a.env.catalog.Write(ctx, n); err != nil {
+			return err
 		}
 	}
 	return nil

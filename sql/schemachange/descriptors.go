@@ -52,19 +52,15 @@ func (ds *descriptors) readsTemporary(ctx context.Context, ids []catalog.ID) (bo
 	if err != nil || schema == nil {
 		return false, err
 	}
-	relations, err := ds.catalog.Relations(ctx)
+	relations, err := catalog.ObjectsIn(ctx, ds.catalog, schema)
 	return slices.ContainsFunc(relations, func(r catalog.Relation) bool {
-		return r.SchemaOf() == schema.ID && slices.Contains(ids, r.Head().ID)
+		return slices.Contains(ids, r.Head().ID)
 	}), err
 }
 
 // functionLike finds the function with the name, schema and parameters of f.
 func (ds *descriptors) functionLike(ctx context.Context, f *catalog.Function) (*catalog.Function, error) {
-	list := ds.catalog.Newest().AllFunctions
-	if !f.Form.IsRoutine() {
-		list = ds.catalog.Newest().AllDefinitions
-	}
-	all, err := list(ctx)
+	all, err := catalog.Find[*catalog.Function](ctx, ds.catalog.Newest(), catalog.NamedIn(f.Schema, f.Name))
 	for _, o := range all {
 		if o.Schema == f.Schema && o.HasSignatureOf(f) {
 			return o, err
@@ -77,7 +73,7 @@ func (ds *descriptors) functionLike(ctx context.Context, f *catalog.Function) (*
 func (ds *descriptors) statisticsNamed(
 	ctx context.Context, name parser.TableName,
 ) (*catalog.Table, *catalog.StatisticsObject, error) {
-	relations, err := ds.catalog.Newest().Relations(ctx)
+	relations, err := ds.catalog.Newest().Find(ctx, catalog.Named(name.Name))
 	if err != nil {
 		return nil, nil, err
 	}
@@ -111,11 +107,7 @@ func (ds *descriptors) statisticsNamed(
 // reachableObjects returns the objects that REASSIGN OWNED and DROP OWNED consider: all databases, and the objects
 // within the current database.
 func (ds *descriptors) reachableObjects(ctx context.Context) ([]catalog.Descriptor, error) {
-	all, err := ds.catalog.Newest().EveryDescriptor(ctx)
-	current := ds.catalog.CurrentDatabase().ID
-	return slices.DeleteFunc(all, func(d catalog.Descriptor) bool {
-		return d.Kind() != catalog.DatabaseKind && catalog.DatabaseOf(d) != current
-	}), err
+	return ds.catalog.Newest().Find(ctx, append(catalog.ContentsOf(ds.catalog.CurrentDatabase().ID), catalog.Databases())...)
 }
 
 func (ds *descriptors) schemaName(id catalog.ID) string {

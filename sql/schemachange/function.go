@@ -62,11 +62,15 @@ func (env *Env) createFunction(ctx context.Context, s *parser.CreateFunction) er
 // leaves that to the user. In Cairn it is necessary, because deleting a row finds its index entries by computing them
 // again.
 func (env *Env) rebuildIndexesCalling(ctx context.Context, f *catalog.Function) error {
-	tables, err := env.catalog.StoredTables(ctx)
-	if err != nil {
-		return err
-	}
-	for _, t := range tables {
+	for _, id := range f.Dependents {
+		r, err := env.catalog.Unlocked().RelationByID(ctx, id)
+		if err != nil {
+			return err
+		}
+		t, ok := r.(*catalog.Table)
+		if !ok || env.catalog.IsTemporary(t) && env.objects.schemaName(t.Schema) != env.catalog.Names().Temporary {
+			continue
+		}
 		for _, ix := range t.PublicIndexes() {
 			if !slices.ContainsFunc(t.ComputedColumns(), func(c *catalog.Column) bool {
 				return (ix.Predicate == c.ID || ix.IsKeyColumn(c.ID)) &&

@@ -171,7 +171,7 @@ func (env *Env) rebindOrphanedView(ctx context.Context, id catalog.ID) error {
 
 // resolveDangling connects the user's unresolved foreign keys and orphaned views to the relations that now exist.
 func (env *Env) resolveDangling(ctx context.Context) error {
-	relations, err := env.catalog.Newest().Relations(ctx)
+	relations, err := env.catalog.Newest().Find(ctx, catalog.Dangling())
 	if err != nil {
 		return err
 	}

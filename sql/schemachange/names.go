@@ -2,6 +2,7 @@ package schemachange
 
 import (
 	"context"
+	"slices"
 	"strconv"
 	"strings"
 	"unicode/utf8"
@@ -56,7 +57,6 @@ type namer struct {
 	relations   map[string]bool
 	constraints map[string]bool
 	freed       map[string]bool // names of indexes that the statement has dropped
-	loaded      bool            // constraints includes the stored constraint names
 }
 
 func (env *Env) newNamer(schema catalog.ID) *namer {
@@ -71,23 +71,11 @@ func (n *namer) relationTaken(name string) bool {
 }
 
 func (n *namer) constraintTaken(ctx context.Context, name string) (bool, error) {
-	if !n.loaded {
-		relations, err := n.env.catalog.Newest().Relations(ctx)
-		if err != nil {
-			return false, err
-		}
-		for _, r := range relations {
-			t, ok := r.(*catalog.Table)
-			if !ok || t.Schema != n.schema || t.IsVirtual() {
-				continue
-			}
-			for c := range constraintNames(t) {
-				n.constraints[c] = n.constraints[c] || !n.freed[c]
-			}
-		}
-		n.loaded = true
+	if n.constraints[name] || n.freed[name] {
+		return n.constraints[name], nil
 	}
-	return n.constraints[name], nil
+	tables, err := catalog.Find[*catalog.Table](ctx, n.env.catalog.Newest(), catalog.NamedIn(n.schema, name))
+	return slices.ContainsFunc(tables, func(t *catalog.Table) bool { return constraintNames(t)[name] }), err
 }
 
 // constraintNames returns the names of a table's constraints.

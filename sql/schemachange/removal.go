@@ -287,16 +287,11 @@ func (r *removal) addOwned(ctx context.Context, t *catalog.Table) error {
 		}
 	}
 	// A column records only one sequence, but OWNED BY can link more to it.
-	relations, err := r.env.catalog.Newest().Relations(ctx)
-	if err != nil {
-		return err
+	owned, err := catalog.OwnedSequences(ctx, r.env.catalog.Newest(), t)
+	for _, q := range owned {
+		r.add(q)
 	}
-	for _, d := range relations {
-		if q, ok := d.(*catalog.Sequence); ok && q.OwnerTable == t.ID {
-			r.add(q)
-		}
-	}
-	return nil
+	return err
 }
 
 // addSequenceUses notes the defaults and constraints of a table, domain or function that use a sequence. As in
@@ -603,7 +598,17 @@ func (r *removal) detachTable(ctx context.Context, t *catalog.Table) error {
 	}) {
 		return nil
 	}
-	relations, err := env.catalog.Newest().Relations(ctx)
+	var searches []catalog.Search
+	for _, s := range catalog.StoredSQLOf(t) {
+		ids, names := catalog.RelationsIn(*s.Text)
+		for _, id := range ids {
+			searches = append(searches, catalog.WithOID(id))
+		}
+		for _, name := range names {
+			searches = append(searches, catalog.Named(name.Object))
+		}
+	}
+	relations, err := env.catalog.Newest().Find(ctx, searches...)
 	if err != nil {
 		return err
 	}
@@ -630,10 +635,9 @@ func (r *removal) removeDependent(ctx context.Context, of, dependent catalog.ID)
 // addSchema adds a schema, and as its dependents the objects in it that have not been added before.
 func (r *removal) addSchema(ctx context.Context, schema *catalog.Schema) error {
 	r.schemas = append(r.schemas, schema)
-	all, err := r.env.catalog.Newest().EveryDescriptor(ctx)
-	for _, d := range all {
-		o, ok := d.(catalog.Relation)
-		if !ok || o.SchemaOf() != schema.ID || r.in[o.Head().ID] {
+	all, err := catalog.ObjectsIn(ctx, r.env.catalog.Newest(), schema)
+	for _, o := range all {
+		if r.in[o.Head().ID] {
 			continue
 		}
 		if q, ok := o.(*catalog.Sequence); (!ok || q.OwnerTable == 0) && !isPartOfRange(o) {

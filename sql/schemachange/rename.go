@@ -308,15 +308,14 @@ func (env *Env) renameSchema(ctx context.Context, s *parser.Rename) error {
 		return pgerror.Newf(pgerror.ReservedName, "unacceptable schema name %q", s.NewName).
 			WithDetail("The prefix \"pg_\" is reserved for system schemas.")
 	}
-	relations, err := env.catalog.Newest().Relations(ctx)
+	relations, err := catalog.ObjectsIn(ctx, env.catalog.Newest(), schema)
 	if err != nil {
 		return err
 	}
-	relations = slices.DeleteFunc(relations, func(r catalog.Relation) bool { return r.SchemaOf() != schema.ID })
-	allTypes, err := env.catalog.Newest().Types(ctx)
-	if err != nil {
-		return err
-	}
+	allTypes := catalog.Only[*catalog.Type](relations)
+	relations = slices.DeleteFunc(relations, func(r catalog.Relation) bool {
+		return r.Kind() == catalog.TypeKind || r.Kind() == catalog.FunctionKind
+	})
 	renaming := bind.Renaming{Relations: map[catalog.ID]catalog.Name{}}
 	moved := map[catalog.ID]catalog.Descriptor{}
 	for _, r := range relations {
@@ -441,15 +440,13 @@ func (env *Env) setSchema(ctx context.Context, s *parser.SetSchema) error {
 		return nil
 	}
 	// The table's owned sequences move with it.
-	relations, err := env.catalog.Newest().Relations(ctx)
+	owned, err := catalog.OwnedSequences(ctx, env.catalog.Newest(), t)
 	if err != nil {
 		return err
 	}
-	for _, o := range relations {
-		if q, ok := o.(*catalog.Sequence); ok && q.OwnerTable == t.ID {
-			if err := env.move(ctx, q, q.Name, schema.ID); err != nil {
-				return err
-			}
+	for _, q := range owned {
+		if err := env.move(ctx, q, q.Name, schema.ID); err != nil {
+			return err
 		}
 	}
 	return nil

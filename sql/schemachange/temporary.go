@@ -3,7 +3,6 @@ package schemachange
 import (
 	"context"
 	"encoding/json"
-	"slices"
 	"strconv"
 
 	"github.com/cairndb/cairn/sql/catalog"
@@ -71,20 +70,23 @@ func (s *Services) dropTemporary(ctx context.Context, db *txn.DB, j *jobs.Job) e
 			Txn: x.Txn(), Catalog: x, Manager: s.Catalog, DB: db, Jobs: s.Jobs, Types: &types.Context{Ctx: ctx},
 		})
 		env.auth.rights = catalog.SuperuserRights()
-		all, err := x.EveryDescriptor(ctx)
+		schema, err := x.SchemaByID(ctx, p.Schema)
+		if err != nil || schema == nil {
+			return err
+		}
+		databases, err := catalog.Find[*catalog.Database](ctx, x.Newest(), catalog.WithOID(schema.Database))
+		if err != nil || len(databases) == 0 {
+			return err
+		}
+		x.SetNames(catalog.Names{Database: databases[0].Name, Temporary: schema.Name})
+		all, err := catalog.ObjectsIn(ctx, x.Newest(), schema)
 		if err != nil {
 			return err
 		}
 		r := env.newRemoval()
-		for _, d := range all {
-			if schema, ok := d.(*catalog.Schema); ok && schema.ID == p.Schema {
-				r.schemas = append(r.schemas, schema)
-				i := slices.IndexFunc(all, func(d catalog.Descriptor) bool { return d.Head().ID == schema.Database })
-				x.SetNames(catalog.Names{Database: all[i].Head().Name, Temporary: schema.Name})
-			}
-			if relation, ok := d.(catalog.Relation); ok && relation.SchemaOf() == p.Schema {
-				r.add(relation)
-			}
+		r.schemas = append(r.schemas, schema)
+		for _, o := range all {
+			r.add(o)
 		}
 		// Permanent objects can depend on temporary ones, for example a column on the row type of a temporary table.
 		r.cascade = true
@@ -98,7 +100,7 @@ func (env *Env) DiscardTemporary(ctx context.Context) error {
 	if err != nil || schema == nil {
 		return err
 	}
-	all, err := env.catalog.EveryDescriptor(ctx)
+	all, err := catalog.ObjectsIn(ctx, env.catalog, schema)
 	if err != nil {
 		return err
 	}
@@ -106,10 +108,8 @@ func (env *Env) DiscardTemporary(ctx context.Context) error {
 	quiet.report.send, quiet.auth.rights = nil, catalog.SuperuserRights()
 	dropped := quiet.newRemoval()
 	dropped.cascade = true
-	for _, d := range all {
-		if r, ok := d.(catalog.Relation); ok && r.SchemaOf() == schema.ID {
-			dropped.add(r)
-		}
+	for _, r := range all {
+		dropped.add(r)
 	}
 	return dropped.run(ctx, false)
 }
@@ -121,7 +121,7 @@ func (env *Env) EndTemporary(ctx context.Context) error {
 	if err != nil || schema == nil {
 		return err
 	}
-	relations, err := env.catalog.Relations(ctx)
+	relations, err := catalog.ObjectsIn(ctx, env.catalog, schema)
 	if err != nil {
 		return err
 	}
@@ -131,7 +131,7 @@ func (env *Env) EndTemporary(ctx context.Context) error {
 	var emptied []*catalog.Table
 	for _, r := range relations {
 		t, ok := r.(*catalog.Table)
-		if !ok || t.Schema != schema.ID {
+		if !ok {
 			continue
 		}
 		switch t.OnCommit {

@@ -122,14 +122,12 @@ func (env *Env) tableToTruncate(ctx context.Context, name parser.TableName) (*ca
 
 // restartSequences restarts the sequences that a table's columns own.
 func (env *Env) restartSequences(ctx context.Context, t *catalog.Table) error {
-	relations, err := env.catalog.Newest().Relations(ctx)
+	owned, err := catalog.OwnedSequences(ctx, env.catalog.Newest(), t)
 	if err != nil {
 		return err
 	}
-	for _, r := range relations {
-		q, ok := r.(*catalog.Sequence)
-		if !ok || q.OwnerTable != t.ID ||
-			slices.ContainsFunc(t.Columns, func(c catalog.Column) bool { return c.ID == q.OwnerColumn && c.Dropped }) {
+	for _, q := range owned {
+		if slices.ContainsFunc(t.Columns, func(c catalog.Column) bool { return c.ID == q.OwnerColumn && c.Dropped }) {
 			continue
 		}
 		n := catalog.Clone(q)

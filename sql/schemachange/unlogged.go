@@ -73,15 +73,13 @@ func (a *alteration) setUnlogged(ctx context.Context, unlogged bool) error {
 	for _, q := range a.sequences {
 		q.Unlogged = unlogged
 	}
-	relations, err := env.catalog.Newest().Relations(ctx)
+	owned, err := catalog.OwnedSequences(ctx, env.catalog.Newest(), t)
 	if err != nil {
 		return err
 	}
-	for _, r := range relations {
-		if q, ok := r.(*catalog.Sequence); ok && q.OwnerTable == t.ID {
-			if err := env.setSequenceUnlogged(ctx, q, unlogged); err != nil {
-				return err
-			}
+	for _, q := range owned {
+		if err := env.setSequenceUnlogged(ctx, q, unlogged); err != nil {
+			return err
 		}
 	}
 	return nil

@@ -25,7 +25,7 @@ func columnsRows(s *systemtable.Scan) error {
 				}
 			}
 		case *catalog.View:
-			allows, err := r.updatability(t)
+			allows, err := r.updatability(t, "is_updatable")
 			if err != nil {
 				return err
 			}
@@ -47,8 +47,8 @@ func (r *reader) column(schema catalog.ID, relation string, number int, c *catal
 	precision, radix, scale := numericPrecision(c.Type)
 	dataType, typeSchema := r.dataType(c.Type)
 	domainCatalog, domainSchema, domainName := types.DNull, types.DNull, types.DNull
-	if t := r.userTypes[c.Type.Domain]; t != nil {
-		domainCatalog, domainSchema, domainName = r.database, r.schemas[t.Schema], types.String(t.Name)
+	if t := r.userType(c.Type.Domain); t != nil {
+		domainCatalog, domainSchema, domainName = r.database, r.SchemaName(t.Schema), types.String(t.Name)
 	}
 	collation := [3]types.Datum{types.DNull, types.DNull, types.DNull}
 	if k := c.Type.Collation; k != nil {
@@ -77,7 +77,7 @@ func (r *reader) column(schema catalog.ID, relation string, number int, c *catal
 			}
 		}
 	}
-	r.Emit(r.database, r.schemas[schema], types.String(relation), types.String(c.Name), types.Int(int64(number)), value,
+	r.Emit(r.database, r.SchemaName(schema), types.String(relation), types.String(c.Name), types.Int(int64(number)), value,
 		yesOrNo(!c.NotNull), types.String(dataType), length, octets, precision, radix, scale, datetimePrecision(c.Type),
 		collation[0], collation[1], collation[2], domainCatalog, domainSchema, domainName, r.database, typeSchema,
 		types.String(c.Type.Name), types.String(strconv.Itoa(number)), yesOrNo(false),
@@ -89,8 +89,8 @@ func (r *reader) column(schema catalog.ID, relation string, number int, c *catal
 // dataType returns the value of data_type for a type, and the name of the type's schema.
 func (r *reader) dataType(t *types.T) (name string, schema types.Datum) {
 	name, schema = t.SQLName, types.String(catalog.PgCatalogSchemaName)
-	if made := r.userTypes[t.OID]; made != nil {
-		name, schema = "USER-DEFINED", r.schemas[made.Schema]
+	if made := r.userType(t.OID); made != nil {
+		name, schema = "USER-DEFINED", r.SchemaName(made.Schema)
 	} else if catalog.RelationOfRowType(t.OID) != 0 {
 		name, schema = "USER-DEFINED", types.String(cmp.Or(t.Elem, t).Schema)
 	}

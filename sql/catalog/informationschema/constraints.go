@@ -2,6 +2,7 @@ package informationschema
 
 import (
 	"fmt"
+	"strings"
 
 	"github.com/cairndb/cairn/sql/catalog"
 	"github.com/cairndb/cairn/sql/catalog/systemtable"
@@ -49,6 +50,18 @@ func notNullName(t *catalog.Table, c *catalog.Column) string {
 	return fmt.Sprintf("%d_%d_%d_not_null", t.Schema, t.ID, t.AttributeNumber(c.ID))
 }
 
+// tableOfNotNull returns the search for the table from which notNullName has derived a name, if it has.
+func tableOfNotNull(name string) []catalog.Search {
+	var schema, table, column catalog.ID
+	if !strings.HasSuffix(name, "_not_null") {
+		return nil
+	}
+	if _, err := fmt.Sscanf(name, "%d_%d_%d_not_null", &schema, &table, &column); err != nil {
+		return nil
+	}
+	return []catalog.Search{catalog.WithOID(table)}
+}
+
 func tableConstraintsRows(s *systemtable.Scan) error {
 	r, err := read(s)
 	if err != nil {
@@ -58,7 +71,7 @@ func tableConstraintsRows(s *systemtable.Scan) error {
 		if !r.has(t, ^catalog.MaySelect) {
 			continue
 		}
-		schema := r.schemas[t.Schema]
+		schema := r.SchemaName(t.Schema)
 		row := func(name, kind string, deferrable, deferred bool, distinct types.Datum) {
 			s.Emit(r.database, schema, types.String(name), r.database, schema, types.String(t.Name), types.String(kind),
 				yesOrNo(deferrable), yesOrNo(deferred), yesOrNo(true), distinct)
@@ -87,7 +100,7 @@ func keyColumnUsageRows(s *systemtable.Scan) error {
 		return err
 	}
 	for _, t := range r.baseTables() {
-		schema := r.schemas[t.Schema]
+		schema := r.SchemaName(t.Schema)
 		for _, c := range constraintsOf(t) {
 			for i, id := range c.key {
 				if !r.hasColumn(t, id) {
@@ -128,7 +141,7 @@ func constraintColumnUsageRows(s *systemtable.Scan) error {
 	if err != nil {
 		return err
 	}
-	if r.all, err = s.Resolver.Relations(s.Ctx); err != nil { // Visibility depends on the referenced table.
+	if r.all, err = s.Relations(); err != nil { // Visibility depends on the referenced table.
 		return err
 	}
 	for _, t := range r.baseTables() {
@@ -147,8 +160,8 @@ func constraintColumnUsageRows(s *systemtable.Scan) error {
 				continue
 			}
 			for _, id := range used {
-				s.Emit(r.database, r.schemas[of.Schema], types.String(of.Name), types.String(of.Column(id).Name),
-					r.database, r.schemas[t.Schema], types.String(c.name))
+				s.Emit(r.database, r.SchemaName(of.Schema), types.String(of.Name), types.String(of.Column(id).Name),
+					r.database, r.SchemaName(t.Schema), types.String(c.name))
 			}
 		}
 	}
@@ -177,13 +190,13 @@ func referentialConstraintsRows(s *systemtable.Scan) error {
 			}
 			uniqueDatabase, uniqueSchema, unique := types.DNull, types.DNull, types.DNull
 			if ix := referenced.Index(f.ReferencedIndex); ix != nil && ix.Constraint {
-				uniqueDatabase, uniqueSchema, unique = r.database, r.schemas[referenced.Schema], types.String(ix.Name)
+				uniqueDatabase, uniqueSchema, unique = r.database, r.SchemaName(referenced.Schema), types.String(ix.Name)
 			}
 			match := "NONE"
 			if f.MatchFull {
 				match = "FULL"
 			}
-			s.Emit(r.database, r.schemas[t.Schema], types.String(f.Name), uniqueDatabase, uniqueSchema, unique,
+			s.Emit(r.database, r.SchemaName(t.Schema), types.String(f.Name), uniqueDatabase, uniqueSchema, unique,
 				types.String(match), types.String(actionNames[f.OnUpdate]), types.String(actionNames[f.OnDelete]))
 		}
 	}
@@ -200,12 +213,12 @@ func checkConstraintsRows(s *systemtable.Scan) error {
 			continue
 		}
 		for _, c := range t.Checks {
-			s.Emit(r.database, r.schemas[t.Schema], types.String(c.Name),
+			s.Emit(r.database, r.SchemaName(t.Schema), types.String(c.Name),
 				types.String("("+r.Readable(c.Expr)+")"))
 		}
 		for _, c := range t.VisibleColumns() {
 			if c.NotNull {
-				s.Emit(r.database, r.schemas[t.Schema], types.String(notNullName(t, c)),
+				s.Emit(r.database, r.SchemaName(t.Schema), types.String(notNullName(t, c)),
 					types.String(c.Name+" IS NOT NULL"))
 			}
 		}

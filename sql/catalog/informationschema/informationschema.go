@@ -22,7 +22,7 @@ func init() {
 		"information_schema_catalog_name": {Columns: "catalog_name", Rows: catalogNameRows},
 		"schemata":                        {Columns: "catalog_name schema_name schema_owner", Rows: schemataRows},
 		"tables": {Columns: "table_catalog table_schema table_name table_type is_insertable_into is_typed",
-			Rows: tablesRows},
+			Lookups: "table_name", Schema: "table_schema", Rows: tablesRows},
 		"columns": {
 			Columns: `table_catalog table_schema table_name column_name ordinal_position column_default is_nullable
 				data_type character_maximum_length character_octet_length numeric_precision numeric_precision_radix
@@ -30,49 +30,51 @@ func init() {
 				domain_schema domain_name udt_catalog udt_schema udt_name dtd_identifier is_self_referencing
 				is_identity identity_generation identity_start identity_increment identity_maximum identity_minimum
 				identity_cycle is_generated generation_expression is_updatable`,
-			Rows: columnsRows,
+			Lookups: "table_name", Schema: "table_schema", Rows: columnsRows,
 		},
 		"views": {
 			Columns: `table_catalog table_schema table_name view_definition check_option is_updatable
 				is_insertable_into is_trigger_updatable is_trigger_deletable is_trigger_insertable_into`,
-			Rows: viewsRows,
+			Lookups: "table_name", Schema: "table_schema", Rows: viewsRows,
 		},
 		"sequences": {
 			Columns: `sequence_catalog sequence_schema sequence_name data_type numeric_precision
 				numeric_precision_radix numeric_scale start_value minimum_value maximum_value increment cycle_option`,
-			Rows: sequencesRows,
+			Lookups: "sequence_name", Schema: "sequence_schema", Rows: sequencesRows,
 		},
 		"table_constraints": {
 			Columns: `constraint_catalog constraint_schema constraint_name table_catalog table_schema table_name
 				constraint_type is_deferrable initially_deferred enforced nulls_distinct`,
+			Lookups: "table_name constraint_name", Schema: "table_schema", Derived: tableOfNotNull,
 			Rows: tableConstraintsRows,
 		},
 		"key_column_usage": {
 			Columns: `constraint_catalog constraint_schema constraint_name table_catalog table_schema table_name
 				column_name ordinal_position position_in_unique_constraint`,
-			Rows: keyColumnUsageRows,
+			Lookups: "table_name constraint_name", Schema: "table_schema", Rows: keyColumnUsageRows,
 		},
 		"constraint_column_usage": {
 			Columns: "table_catalog table_schema table_name column_name constraint_catalog constraint_schema " +
 				"constraint_name",
-			Rows: constraintColumnUsageRows,
+			Lookups: "constraint_name", Schema: "constraint_schema", Rows: constraintColumnUsageRows,
 		},
 		"referential_constraints": {
 			Columns: `constraint_catalog constraint_schema constraint_name unique_constraint_catalog
 			unique_constraint_schema unique_constraint_name match_option update_rule delete_rule`,
-			Rows: referentialConstraintsRows,
+			Lookups: "constraint_name", Schema: "constraint_schema", Rows: referentialConstraintsRows,
 		},
 		"check_constraints": {
-			Columns: "constraint_catalog constraint_schema constraint_name check_clause", Rows: checkConstraintsRows,
+			Columns: "constraint_catalog constraint_schema constraint_name check_clause",
+			Lookups: "constraint_name", Schema: "constraint_schema", Derived: tableOfNotNull, Rows: checkConstraintsRows,
 		},
-		"triggers":                 {Columns: triggerColumns, Rows: triggersRows},
+		"triggers":                 {Columns: triggerColumns, Lookups: "event_object_table trigger_name", Rows: triggersRows},
 		"triggered_update_columns": {Columns: updateColumnColumns, Rows: updateColumnsRows},
 		"enabled_roles":            {Columns: "role_name", Rows: enabledRolesRows},
 		"table_privileges":         tableGrants(true),
 		"role_table_grants":        tableGrants(false),
 		"column_privileges":        columnGrants(true),
 		"role_column_grants":       columnGrants(false),
-		"routines":                 {Columns: routineColumns, Rows: routinesRows},
+		"routines":                 {Columns: routineColumns, Lookups: "routine_name", Rows: routinesRows},
 		"parameters":               {Columns: parameterColumns, Rows: parametersRows},
 
 		"routine_privileges":    routineGrants(true),
@@ -90,42 +92,36 @@ func init() {
 // reader is a scan together with the catalog data that most of the views need.
 type reader struct {
 	*systemtable.Scan
-	rights    *catalog.Rights
-	database  types.Datum
-	schemas   map[catalog.ID]types.Datum
-	all       []catalog.Relation
-	userTypes map[types.OID]*catalog.Type // user-defined types, by their own OID and by their array OID
+	rights   *catalog.Rights
+	database types.Datum
+	all      []catalog.Relation
 }
 
 // read prepares a scan over the relations that the user owns or has any privilege on.
 func read(s *systemtable.Scan) (*reader, error) {
-	r := &reader{
-		Scan: s, database: types.String(s.Resolver.CurrentDatabase().Name), schemas: map[catalog.ID]types.Datum{},
-		userTypes: map[types.OID]*catalog.Type{},
-	}
-	schemas, err := s.Resolver.Schemas(s.Ctx)
+	r, err := newReader(s)
 	if err != nil {
 		return nil, err
 	}
-	for _, x := range schemas {
-		r.schemas[x.ID] = types.String(x.Name)
-	}
-	userTypes, err := s.Resolver.Types(s.Ctx)
-	if err != nil {
-		return nil, err
-	}
-	for _, t := range userTypes {
-		r.userTypes[types.OID(t.ID)] = t
-		if t.ArrayID != 0 {
-			r.userTypes[types.OID(t.ArrayID)] = t
-		}
-	}
-	if r.rights, err = s.Rights(); err != nil {
-		return nil, err
-	}
-	r.all, err = s.Resolver.Relations(s.Ctx)
+	r.all, err = s.Relations()
 	r.all = slices.DeleteFunc(r.all, func(d catalog.Relation) bool { return !r.has(d, anyPrivilege) })
 	return r, err
+}
+
+// newReader prepares a scan that needs no relations.
+func newReader(s *systemtable.Scan) (*reader, error) {
+	rights, err := s.Rights()
+	return &reader{Scan: s, rights: rights, database: types.String(s.Resolver.CurrentDatabase().Name)}, err
+}
+
+// userType returns the user-defined type that has an OID or whose array type has it, or nil.
+func (r *reader) userType(oid types.OID) *catalog.Type {
+	if id := catalog.ID(oid); id >= catalog.FirstUserID {
+		for _, t := range catalog.Only[*catalog.Type](r.Find(catalog.WithOID(id))) {
+			return t
+		}
+	}
+	return nil
 }
 
 // baseTables returns the tables that have storage.
@@ -152,7 +148,7 @@ func catalogNameRows(s *systemtable.Scan) error {
 }
 
 func schemataRows(s *systemtable.Scan) error {
-	r, err := read(s)
+	r, err := newReader(s)
 	if err != nil {
 		return err
 	}
@@ -177,27 +173,28 @@ func tablesRows(s *systemtable.Scan) error {
 				continue // The standard has no materialized views.
 			}
 			kind := "BASE TABLE"
-			if strings.HasPrefix(r.schemas[t.Schema].S, catalog.TemporarySchemaPrefix) {
+			if strings.HasPrefix(r.SchemaName(t.Schema).S, catalog.TemporarySchemaPrefix) {
 				kind = "LOCAL TEMPORARY"
 			} else if t.IsVirtual() && t.Schema == catalog.InformationSchemaID {
 				kind = "VIEW"
 			}
-			s.Emit(r.database, r.schemas[t.Schema], types.String(t.Name), types.String(kind), yesOrNo(!t.IsVirtual()),
+			s.Emit(r.database, r.SchemaName(t.Schema), types.String(t.Name), types.String(kind), yesOrNo(!t.IsVirtual()),
 				yesOrNo(false))
 		case *catalog.View:
-			allows, err := r.updatability(t)
+			allows, err := r.updatability(t, "is_insertable_into")
 			if err != nil {
 				return err
 			}
-			s.Emit(r.database, r.schemas[t.Schema], types.String(t.Name), types.String("VIEW"),
+			s.Emit(r.database, r.SchemaName(t.Schema), types.String(t.Name), types.String("VIEW"),
 				yesOrNo(allows.Insertable), yesOrNo(false))
 		}
 	}
 	return nil
 }
 
-func (r *reader) updatability(v *catalog.View) (catalog.Updatability, error) {
-	if r.Session == nil {
+// updatability binds a view to find out which changes it allows, unless the query uses none of the named columns.
+func (r *reader) updatability(v *catalog.View, columns ...string) (catalog.Updatability, error) {
+	if r.Session == nil || !r.Uses(columns...) {
 		return catalog.Updatability{Columns: make([]bool, len(v.Columns))}, nil
 	}
 	return r.Session.Updatability(r.Ctx, v)
@@ -213,12 +210,12 @@ func viewsRows(s *systemtable.Scan) error {
 			instead := func(e catalog.TriggerEvents) types.Datum {
 				return yesOrNo(v.Triggers.HasRowTrigger(catalog.InsteadOf, e))
 			}
-			allows, err := r.updatability(v)
+			allows, err := r.updatability(v, "is_updatable", "is_insertable_into")
 			if err != nil {
 				return err
 			}
 			definition := r.forOwner(v, r.Readable(v.Query)+";")
-			s.Emit(r.database, r.schemas[v.Schema], types.String(v.Name), definition,
+			s.Emit(r.database, r.SchemaName(v.Schema), types.String(v.Name), definition,
 				types.String(strings.ToUpper(cmp.Or(v.Check, "none"))), yesOrNo(allows.Updatable),
 				yesOrNo(allows.Insertable), instead(catalog.OnUpdate), instead(catalog.OnDelete),
 				instead(catalog.OnInsert))
@@ -238,7 +235,7 @@ func sequencesRows(s *systemtable.Scan) error {
 			continue
 		}
 		precision, radix, scale := numericPrecision(q.Type)
-		s.Emit(r.database, r.schemas[q.Schema], types.String(q.Name), types.String(q.Type.SQLName), precision, radix,
+		s.Emit(r.database, r.SchemaName(q.Schema), types.String(q.Name), types.String(q.Type.SQLName), precision, radix,
 			scale, number(q.Start), number(q.Min), number(q.Max), number(q.Increment), yesOrNo(q.Cycle))
 	}
 	return nil

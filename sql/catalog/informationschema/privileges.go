@@ -33,7 +33,7 @@ func (r *reader) forOwner(d catalog.Descriptor, text string) types.Datum {
 const anyPrivilege = ^catalog.Privileges(0)
 
 func enabledRolesRows(s *systemtable.Scan) error {
-	r, err := read(s)
+	r, err := newReader(s)
 	if err != nil {
 		return err
 	}
@@ -94,26 +94,27 @@ func (r *reader) grantedRelations() []catalog.Relation {
 // tableGrants returns the definition of the view table_privileges if the public parameter is true, and otherwise that
 // of role_table_grants, which omits the privileges that the user has only through PUBLIC.
 func tableGrants(public bool) systemtable.Definition {
-	return systemtable.Definition{Columns: tableGrantColumns, Rows: func(s *systemtable.Scan) error {
+	rows := func(s *systemtable.Scan) error {
 		r, err := read(s)
 		if err != nil {
 			return err
 		}
 		for _, d := range r.grantedRelations() {
 			for _, g := range r.grantRows(nil, catalog.GrantsOf(d), d.Head().Owner, anyPrivilege, public) {
-				s.Emit(types.String(g.grantor), types.String(g.grantee), r.database, r.schemas[d.SchemaOf()],
+				s.Emit(types.String(g.grantor), types.String(g.grantee), r.database, r.SchemaName(d.SchemaOf()),
 					types.String(d.Head().Name), types.String(g.privilege), yesOrNo(g.grantable),
 					yesOrNo(g.privilege == "SELECT"))
 			}
 		}
 		return nil
-	}}
+	}
+	return systemtable.Definition{Columns: tableGrantColumns, Lookups: "table_name", Rows: rows}
 }
 
 // columnGrants returns the definition of the view column_privileges if the public parameter is true, and otherwise that
 // of role_column_grants, which omits the privileges that the user has only through PUBLIC.
 func columnGrants(public bool) systemtable.Definition {
-	return systemtable.Definition{Columns: columnGrantColumns, Rows: func(s *systemtable.Scan) error {
+	rows := func(s *systemtable.Scan) error {
 		r, err := read(s)
 		if err != nil {
 			return err
@@ -126,12 +127,13 @@ func columnGrants(public bool) systemtable.Definition {
 					continue
 				}
 				for _, g := range r.grantRows(whole, c.Grants, owner, catalog.ColumnPrivileges, public) {
-					s.Emit(types.String(g.grantor), types.String(g.grantee), r.database, r.schemas[d.SchemaOf()],
+					s.Emit(types.String(g.grantor), types.String(g.grantee), r.database, r.SchemaName(d.SchemaOf()),
 						types.String(d.Head().Name), types.String(c.Name), types.String(g.privilege),
 						yesOrNo(g.grantable))
 				}
 			}
 		}
 		return nil
-	}}
+	}
+	return systemtable.Definition{Columns: columnGrantColumns, Lookups: "table_name", Rows: rows}
 }

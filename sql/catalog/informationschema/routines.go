@@ -34,11 +34,11 @@ func specificName(f *catalog.Function) types.Datum {
 }
 
 func readFunctions(s *systemtable.Scan) (*reader, []*catalog.Function, error) {
-	r, err := read(s)
+	r, err := newReader(s)
 	if err != nil {
 		return nil, nil, err
 	}
-	functions, err := s.Resolver.AllFunctions(s.Ctx)
+	functions, err := s.Functions()
 	return r, slices.DeleteFunc(functions, func(f *catalog.Function) bool { return !r.has(f, catalog.MayExecute) }), err
 }
 
@@ -92,7 +92,7 @@ func parametersRows(s *systemtable.Scan) error {
 			}
 			dataType, typeSchema, typeName := r.parameterType(t)
 			position := int64(i + 1)
-			s.Emit(r.database, r.schemas[f.Schema], specificName(f), types.Int(position), text(parameterModes[p.Mode]),
+			s.Emit(r.database, r.SchemaName(f.Schema), specificName(f), types.Int(position), text(parameterModes[p.Mode]),
 				no, no, systemtable.TextOrNull(p.Name), text(dataType), r.database, typeSchema, text(typeName),
 				number(position), r.forOwner(f, r.Readable(p.Default)))
 		}
@@ -103,8 +103,8 @@ func parametersRows(s *systemtable.Scan) error {
 // parameterType is dataType for a parameter or result, for which a domain is a user-defined type like any other. It
 // also returns the type's own name.
 func (r *reader) parameterType(t *types.T) (dataType string, schema types.Datum, name string) {
-	if domain := r.userTypes[t.Domain]; domain != nil {
-		return "USER-DEFINED", r.schemas[domain.Schema], domain.Name
+	if domain := r.userType(t.Domain); domain != nil {
+		return "USER-DEFINED", r.SchemaName(domain.Schema), domain.Name
 	}
 	dataType, schema = r.dataType(t)
 	return dataType, schema, t.Name
@@ -112,7 +112,7 @@ func (r *reader) parameterType(t *types.T) (dataType string, schema types.Datum,
 
 // routineNames returns the values of routineNameColumns.
 func (r *reader) routineNames(f *catalog.Function) []types.Datum {
-	schema := r.schemas[f.Schema]
+	schema := r.SchemaName(f.Schema)
 	return []types.Datum{r.database, schema, specificName(f), r.database, schema, types.String(f.Name)}
 }
 
@@ -122,7 +122,7 @@ func routineUsage(
 	columns string, emit func(r *reader, f *catalog.Function, used catalog.Relation) error,
 ) systemtable.Definition {
 	return systemtable.Definition{Columns: columns, Rows: func(s *systemtable.Scan) error {
-		r, err := read(s)
+		r, err := newReader(s)
 		if err != nil {
 			return err
 		}
@@ -158,13 +158,13 @@ func usedBy(f *catalog.Function) []catalog.ID {
 
 // emitUse emits the names of a routine and of a relation that it uses, followed by more values.
 func (r *reader) emitUse(f *catalog.Function, used catalog.Relation, more ...types.Datum) {
-	relation := []types.Datum{r.database, r.schemas[used.SchemaOf()], types.String(used.Head().Name)}
+	relation := []types.Datum{r.database, r.SchemaName(used.SchemaOf()), types.String(used.Head().Name)}
 	r.Emit(slices.Concat(r.routineNames(f), relation, more)...)
 }
 
 func routineRoutineUsage(r *reader, f *catalog.Function, used catalog.Relation) error {
 	if called, ok := used.(*catalog.Function); ok {
-		r.Emit(r.database, r.schemas[f.Schema], specificName(f), r.database, r.schemas[called.Schema],
+		r.Emit(r.database, r.SchemaName(f.Schema), specificName(f), r.database, r.SchemaName(called.Schema),
 			specificName(called))
 	}
 	return nil
@@ -206,7 +206,7 @@ const routineGrantColumns = "grantor grantee " + routineNameColumns + "privilege
 // routineGrants defines routine_privileges if withPublic is set, and otherwise role_routine_grants.
 func routineGrants(withPublic bool) systemtable.Definition {
 	return systemtable.Definition{Columns: routineGrantColumns, Rows: func(s *systemtable.Scan) error {
-		r, err := read(s)
+		r, err := newReader(s)
 		if err != nil {
 			return err
 		}

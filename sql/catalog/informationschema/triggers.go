@@ -53,8 +53,8 @@ func triggersRows(s *systemtable.Scan) error {
 			for _, event := range (g.Events &^ catalog.OnTruncate).List() {
 				c := class{event, g.Timing, g.ForEachRow}
 				order[c]++
-				s.Emit(r.database, r.schemas[t.Schema], types.String(g.Name), types.String(event.String()), r.database,
-					r.schemas[t.Schema], types.String(t.Name), types.Int(order[c]), when, types.String(action),
+				s.Emit(r.database, r.SchemaName(t.Schema), types.String(g.Name), types.String(event.String()), r.database,
+					r.SchemaName(t.Schema), types.String(t.Name), types.Int(order[c]), when, types.String(action),
 					types.String(level), types.String(g.Timing.String()), systemtable.TextOrNull(g.OldTable),
 					systemtable.TextOrNull(g.NewTable))
 			}
@@ -71,7 +71,7 @@ func updateColumnsRows(s *systemtable.Scan) error {
 	for _, t := range r.triggerTables() {
 		for _, g := range t.Triggers {
 			for _, name := range t.ColumnNames(g.Columns) {
-				s.Emit(r.database, r.schemas[t.Schema], types.String(g.Name), r.database, r.schemas[t.Schema],
+				s.Emit(r.database, r.SchemaName(t.Schema), types.String(g.Name), r.database, r.SchemaName(t.Schema),
 					types.String(t.Name), types.String(name))
 			}
 		}

@@ -11,7 +11,7 @@ var actionCodes = map[catalog.Action]byte{
 }
 
 func constraintRows(s *systemtable.Scan) error {
-	all, err := tables(s, 0)
+	all, err := s.Tables()
 	if err != nil {
 		return err
 	}
@@ -80,8 +80,14 @@ func constraintRows(s *systemtable.Scan) error {
 
 // domainConstraintRows emits the rows of pg_constraint for the check constraints of domains.
 func domainConstraintRows(s *systemtable.Scan) error {
-	all, err := s.Resolver.Types(s.Ctx)
-	if err != nil || !s.WantsID(0, 0) {
+	if !s.WantsID(0, 0) {
+		return nil
+	}
+	all, err := s.Types()
+	if _, byTable := s.Wanted(0); byTable { // The search by conrelid has found no domains.
+		all, err = s.Resolver.Types(s.Ctx)
+	}
+	if err != nil {
 		return err
 	}
 	for _, t := range all {

@@ -34,7 +34,7 @@ func declaredOID(f *catalog.Function, stored catalog.StoredType) types.Datum {
 }
 
 func aggregateRows(s *systemtable.Scan) error {
-	all, err := s.Resolver.AllFunctions(s.Ctx)
+	all, err := s.Functions()
 	text := func(value *string) types.Datum {
 		if value == nil {
 			return types.DNull

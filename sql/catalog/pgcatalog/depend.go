@@ -34,58 +34,50 @@ const (
 // dependencies emits the rows of pg_depend.
 type dependencies struct {
 	*systemtable.Scan
-	relations map[catalog.ID]catalog.Relation
-	named     map[catalog.Name]catalog.ID // the relations by schema and name
-	types     []*catalog.Type
-	// definitions has the addresses of the operators, casts and collations.
-	definitions map[catalog.ID]address
+	types []*catalog.Type
 }
 
 func dependRows(s *systemtable.Scan) error {
-	relations, err := s.Resolver.Relations(s.Ctx)
-	if err != nil {
+	allTypes, typesErr := s.Resolver.Types(s.Ctx)
+	relations, relationsErr := s.Relations()
+	userTypes, userTypesErr := s.Types()
+	functions, functionsErr := s.Functions()
+	definitions, definitionsErr := s.Definitions()
+	if err := cmp.Or(typesErr, relationsErr, userTypesErr, functionsErr, definitionsErr); err != nil {
 		return err
 	}
-	functions, err := s.Resolver.AllFunctions(s.Ctx)
-	if err != nil {
-		return err
-	}
-	schemas, err := schemaNames(s)
-	if err != nil {
-		return err
-	}
-	d := &dependencies{Scan: s, relations: map[catalog.ID]catalog.Relation{}, named: map[catalog.Name]catalog.ID{}}
-	if d.types, err = s.Resolver.Types(s.Ctx); err != nil {
-		return err
-	}
-	definitions, err := s.Resolver.AllDefinitions(s.Ctx)
-	if err != nil {
-		return err
-	}
-	d.definitions = map[catalog.ID]address{}
-	for _, f := range definitions {
-		d.definitions[f.ID], functions = addressOf(f), append(functions, f)
-	}
-	relations = slices.DeleteFunc(relations, func(r catalog.Relation) bool { return r.Head().ID < catalog.FirstUserID })
+	d := &dependencies{Scan: s, types: allTypes}
 	for _, r := range relations {
-		h := r.Head()
-		d.relations[h.ID], d.named[catalog.Name{Schema: schemas[r.SchemaOf()], Object: h.Name}] = r, h.ID
-	}
-	for _, r := range relations {
+		if r.Head().ID < catalog.FirstUserID {
+			continue
+		}
 		if err := d.ofRelation(r); err != nil {
 			return err
 		}
 	}
-	for _, t := range d.types {
+	for _, t := range userTypes {
 		d.ofType(t)
 	}
 	for _, g := range eventTriggers(s) {
 		d.add(address{class: pgEventTriggerOID, id: g.OID}, address{class: pgProcOID, id: g.Function}, normalDependency)
 	}
-	for _, f := range functions {
+	for _, f := range append(functions, definitions...) {
 		d.ofFunction(f)
 	}
 	return nil
+}
+
+// relationNamed returns the ID of the user's relation with a qualified name, or 0.
+func (d *dependencies) relationNamed(name catalog.Name) catalog.ID {
+	for _, schema := range catalog.Only[*catalog.Schema](d.Find(catalog.Named(name.Schema))) {
+		for _, r := range d.Find(catalog.NamedIn(schema.ID, name.Object)) {
+			if isRelation := catalog.HasRowType(r) || r.Kind() == catalog.SequenceKind; isRelation && !schema.Virtual &&
+				r.Head().Name == name.Object {
+				return r.Head().ID
+			}
+		}
+	}
+	return 0
 }
 
 func (d *dependencies) add(object, on address, kind byte) {
@@ -99,7 +91,11 @@ func (d *dependencies) onSchema(object address, schema catalog.ID) {
 
 // onFunction adds a dependency on a user-defined function, operator or collation.
 func (d *dependencies) onFunction(object address, id catalog.ID) {
-	d.add(object, cmp.Or(d.definitions[id], address{class: pgProcOID, id: id}), normalDependency)
+	on := address{class: pgProcOID, id: id}
+	if f, ok := d.Descriptor(id).(*catalog.Function); ok {
+		on = addressOf(f)
+	}
+	d.add(object, on, normalDependency)
 }
 
 // onType adds dependencies on a type and its collation unless they are built in.
@@ -133,7 +129,7 @@ func (d *dependencies) onNamesIn(object address, text string) {
 		}
 	}
 	for _, name := range slices.Compact(catalog.QualifiedCastsIn(text)) {
-		if id := d.named[name]; catalog.HasRowType(d.relations[id]) {
+		if id := d.relationNamed(name); catalog.HasRowType(d.Descriptor(id)) {
 			d.add(object, typeAddress(catalog.RowTypeID(id)), normalDependency)
 		}
 	}
@@ -142,11 +138,11 @@ func (d *dependencies) onNamesIn(object address, text string) {
 	}
 	ids, names := catalog.RelationsIn(text)
 	for _, name := range names {
-		ids = append(ids, d.named[name])
+		ids = append(ids, d.relationNamed(name))
 	}
 	slices.Sort(ids)
 	for _, id := range slices.Compact(ids) {
-		if d.relations[id] != nil {
+		if d.Descriptor(id) != nil {
 			d.add(object, relationAddress(id), normalDependency)
 		}
 	}
@@ -166,7 +162,7 @@ func (d *dependencies) ofRelation(r catalog.Relation) error {
 	}
 	switch r := r.(type) {
 	case *catalog.Sequence:
-		if t, ok := d.relations[r.OwnerTable].(*catalog.Table); ok {
+		if t, ok := d.Descriptor(r.OwnerTable).(*catalog.Table); ok {
 			kind := byte(automaticDependency)
 			if r.Identity {
 				kind = internalDependency
@@ -196,7 +192,7 @@ func (d *dependencies) ofRelation(r catalog.Relation) error {
 
 // ofQuery adds the dependencies of the rule of a view or materialized view.
 func (d *dependencies) ofQuery(view catalog.ID, query string, reads []catalog.ID) error {
-	rule := address{class: pgRewriteOID, id: ViewRuleOID(view)}
+	rule := address{class: pgRewriteOID, id: catalog.ViewRuleOID(view)}
 	d.add(rule, relationAddress(view), internalDependency)
 	for _, id := range reads {
 		d.add(rule, relationAddress(id), normalDependency)
@@ -207,7 +203,7 @@ func (d *dependencies) ofQuery(view catalog.ID, query string, reads []catalog.ID
 	}
 	tables, err := d.Session.PrimaryKeysUsed(d.Ctx, query)
 	for _, id := range tables {
-		if t, ok := d.relations[id].(*catalog.Table); ok {
+		if t, ok := d.Descriptor(id).(*catalog.Table); ok {
 			d.add(rule, constraintAddress(t.Primary.ConstraintOID), normalDependency)
 		}
 	}
@@ -224,7 +220,7 @@ func (d *dependencies) ofColumns(t *catalog.Table) {
 		if !hasDefault(c) {
 			continue
 		}
-		value, kind := address{class: pgAttrdefOID, id: defaultOID(t, c)}, byte(automaticDependency)
+		value, kind := address{class: pgAttrdefOID, id: catalog.DefaultOID(t.ID, c.ID)}, byte(automaticDependency)
 		if c.Generated != "" {
 			kind = internalDependency
 		}
@@ -267,7 +263,7 @@ func (d *dependencies) ofConstraints(t *catalog.Table) {
 	for _, f := range t.ForeignKeys {
 		object := constraintAddress(f.OID)
 		d.onColumns(object, t, f.Columns, automaticDependency)
-		if referenced, ok := d.relations[f.ReferencedTable].(*catalog.Table); ok {
+		if referenced, ok := d.Descriptor(f.ReferencedTable).(*catalog.Table); ok {
 			d.onColumns(object, referenced, f.ReferencedColumns, normalDependency)
 			if ix := referenced.Index(f.ReferencedIndex); ix != nil {
 				d.add(object, relationAddress(ix.OID), normalDependency)
@@ -336,7 +332,7 @@ func (d *dependencies) ofFunction(f *catalog.Function) {
 	d.onNamesIn(self, text)
 	for _, id := range f.Reads() {
 		d.add(self, relationAddress(id), normalDependency)
-		if t, ok := d.relations[id].(*catalog.Table); ok {
+		if t, ok := d.Descriptor(id).(*catalog.Table); ok {
 			for _, ix := range indexesOf(t) {
 				if ix.Constraint && strings.Contains(text, " ON CONSTRAINT "+types.QuoteIdentifier(ix.Name)+" ") {
 					d.add(self, constraintAddress(ix.ConstraintOID), normalDependency)

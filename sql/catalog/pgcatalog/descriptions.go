@@ -12,14 +12,14 @@ func descriptionRows(s *systemtable.Scan) error {
 			s.Emit(systemtable.ID(object), systemtable.ID(class), types.Int(int64(column)), types.String(text))
 		}
 	}
-	schemas, err := s.Resolver.Schemas(s.Ctx)
+	schemas, err := s.Schemas()
 	if err != nil {
 		return err
 	}
 	for _, x := range schemas {
 		row(x.ID, pgNamespaceOID, 0, x.Comment)
 	}
-	userTypes, err := s.Resolver.Types(s.Ctx)
+	userTypes, err := s.Types()
 	if err != nil {
 		return err
 	}
@@ -34,11 +34,11 @@ func descriptionRows(s *systemtable.Scan) error {
 			row(c.OID, pgConstraintOID, 0, c.Comment)
 		}
 	}
-	functions, err := s.Resolver.AllFunctions(s.Ctx)
+	functions, err := s.Functions()
 	if err != nil {
 		return err
 	}
-	definitions, err := s.Resolver.AllDefinitions(s.Ctx)
+	definitions, err := s.Definitions()
 	if err != nil {
 		return err
 	}
@@ -52,7 +52,7 @@ func descriptionRows(s *systemtable.Scan) error {
 	for _, e := range installedExtensions(s.Resolver.CurrentDatabase()) {
 		row(extensionOID(e), pgExtensionOID, 0, e.Comment)
 	}
-	all, err := s.Resolver.Relations(s.Ctx)
+	all, err := s.Relations()
 	if err != nil {
 		return err
 	}

@@ -18,7 +18,7 @@ func indexColumns(ix *catalog.Index) []catalog.ColumnID {
 }
 
 func indexRows(s *systemtable.Scan) error {
-	all, err := tables(s, 0)
+	all, err := s.Tables()
 	if err != nil {
 		return err
 	}
@@ -69,18 +69,14 @@ func indexRows(s *systemtable.Scan) error {
 }
 
 func indexesRows(s *systemtable.Scan) error {
-	names, err := schemaNames(s)
-	if err != nil {
-		return err
-	}
-	all, err := allTables(s)
+	all, err := s.Tables()
 	if err != nil {
 		return err
 	}
 	for _, t := range all {
 		for _, ix := range indexesOf(t) {
-			s.Emit(types.String(names[t.Schema]), types.String(t.Name), types.String(ix.Name),
-				types.String(IndexDefinition(s, t, ix, names[t.Schema])))
+			s.Emit(s.SchemaName(t.Schema), types.String(t.Name), types.String(ix.Name),
+				types.String(IndexDefinition(s, t, ix, s.SchemaName(t.Schema).S)))
 		}
 	}
 	return nil

@@ -140,13 +140,13 @@ func (l *objectList) relation(r catalog.Relation, t *catalog.Table) {
 	l.columns(t.ID, catalog.KindName(r), t.Attributes())
 	for _, c := range t.Attributes() {
 		if hasDefault(c) {
-			o := l.part(pgAttrdefOID, defaultOID(t, c), "default value", c.Name)
+			o := l.part(pgAttrdefOID, catalog.DefaultOID(t.ID, c.ID), "default value", c.Name)
 			o.Identity, o.Implicit = "for "+l.qualified(t.Name)+"."+types.QuoteIdentifier(c.Name), true
 			o.UsesOwner = c.OwnedSequence != 0
 		}
 	}
 	if hasViewRule(r) {
-		l.part(pgRewriteOID, ViewRuleOID(t.ID), "rule", catalog.ViewRuleName).Implicit = true
+		l.part(pgRewriteOID, catalog.ViewRuleOID(t.ID), "rule", catalog.ViewRuleName).Implicit = true
 	}
 	for _, rule := range catalog.RulesOf(r).All() {
 		l.part(pgRewriteOID, rule.OID, "rule", rule.Name)

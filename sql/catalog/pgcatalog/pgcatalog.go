@@ -25,8 +25,6 @@ package pgcatalog
 
 import (
 	_ "embed"
-	"hash/fnv"
-	"slices"
 
 	"github.com/cairndb/cairn/sql/catalog"
 	"github.com/cairndb/cairn/sql/catalog/systemtable"
@@ -78,68 +76,6 @@ const (
 	globalTablespace  = 1664
 )
 
-// derivedOID returns an OID for an object that has no descriptor, by hashing its kind, its owner and its number within
-// the owner. The top bit is set, so that the result does not collide with a descriptor ID.
-func derivedOID(kind byte, owner catalog.ID, n int64) catalog.ID {
-	h := fnv.New32a()
-	h.Write([]byte{kind, byte(owner), byte(owner >> 8), byte(owner >> 16), byte(owner >> 24), byte(n), byte(n >> 8)})
-	return catalog.ID(h.Sum32() | 1<<31)
-}
-
-// defaultOID returns the OID of a column's row in pg_attrdef.
-func defaultOID(t *catalog.Table, c *catalog.Column) catalog.ID {
-	return derivedOID('d', t.ID, int64(c.ID))
-}
-
-// ViewRuleOID returns the OID of the rule that stands for the query of a view or materialized view.
-func ViewRuleOID(view catalog.ID) catalog.ID { return derivedOID('r', view, 0) }
-
-// relations returns the relations for which a catalog scan must generate rows. n is the index, in Definition.Lookups,
-// of the column that holds the relation's OID. If the query restricts that column to certain OIDs, only those relations
-// are returned, and otherwise all.
-func relations(s *systemtable.Scan, n int) ([]catalog.Relation, error) {
-	values, restricted := s.Wanted(n)
-	if !restricted {
-		return s.Resolver.Relations(s.Ctx)
-	}
-	var found []catalog.Relation
-	for _, v := range values {
-		if v.Null || slices.ContainsFunc(found, func(r catalog.Relation) bool { return int64(r.Head().ID) == v.I }) {
-			continue
-		}
-		r, err := s.Resolver.RelationByID(s.Ctx, catalog.ID(v.I))
-		if err != nil {
-			return nil, err
-		}
-		if r != nil {
-			found = append(found, r)
-		}
-	}
-	return found, nil
-}
-
-// tables is like relations, but returns only the stored tables.
-func tables(s *systemtable.Scan, n int) ([]*catalog.Table, error) {
-	all, err := relations(s, n)
-	return baseTables(all), err
-}
-
-// allTables returns the base tables of the database.
-func allTables(s *systemtable.Scan) ([]*catalog.Table, error) {
-	all, err := s.Resolver.Relations(s.Ctx)
-	return baseTables(all), err
-}
-
-func baseTables(all []catalog.Relation) []*catalog.Table {
-	var found []*catalog.Table
-	for _, r := range all {
-		if t, ok := r.(*catalog.Table); ok && !t.IsVirtual() {
-			found = append(found, t)
-		}
-	}
-	return found
-}
-
 // roleIDs returns the OIDs of roles by name.
 func roleIDs(s *systemtable.Scan) (map[string]catalog.ID, error) {
 	roles, err := s.Resolver.Roles(s.Ctx)
@@ -152,19 +88,6 @@ func roleIDs(s *systemtable.Scan) (map[string]catalog.ID, error) {
 	}
 	ids[""] = catalog.BootstrapSuperuserID
 	return ids, nil
-}
-
-// schemaNames returns the names of schemas by OID.
-func schemaNames(s *systemtable.Scan) (map[catalog.ID]string, error) {
-	schemas, err := s.Resolver.Schemas(s.Ctx)
-	if err != nil {
-		return nil, err
-	}
-	names := make(map[catalog.ID]string, len(schemas))
-	for _, x := range schemas {
-		names[x.ID] = x.Name
-	}
-	return names, nil
 }
 
 // indexesOf returns the indexes that clients see. That excludes the primary index of a table without a PRIMARY KEY.

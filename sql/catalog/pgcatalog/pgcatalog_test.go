@@ -52,7 +52,7 @@ func (shop) Relations(context.Context) ([]catalog.Relation, error) {
 	return []catalog.Relation{goods, numbers}, nil
 }
 
-func (shop) AllRowCounters(context.Context) (map[catalog.ID]*catalog.RowCounters, error) {
+func (shop) RowCountersOf(context.Context, []*catalog.Table) (map[catalog.ID]*catalog.RowCounters, error) {
 	return nil, nil
 }
 
@@ -64,6 +64,13 @@ func (shop) RelationByID(_ context.Context, id catalog.ID) (catalog.Relation, er
 		return numbers, nil
 	}
 	return nil, nil
+}
+
+// Find returns all descriptors, which the system tables must tolerate.
+func (s shop) Find(ctx context.Context, _ ...catalog.Search) ([]catalog.Descriptor, error) {
+	schemas, _ := s.Schemas(ctx)
+	userTypes, _ := s.Types(ctx)
+	return []catalog.Descriptor{schemas[0], goods, numbers, userTypes[0]}, nil
 }
 
 func (shop) TableByID(context.Context, catalog.ID) (*catalog.Table, error) { return goods, nil }

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"math"
 	"slices"
+	"strings"
 
 	"github.com/cairndb/cairn/sql/catalog"
 	"github.com/cairndb/cairn/sql/catalog/systemtable"
@@ -16,7 +17,7 @@ var relationTables = map[string]systemtable.Definition{
 		Columns: `oid relname relnamespace relowner relam relfilenode relpages reltuples relhasindex relpersistence
 			relkind relnatts relchecks relhasrules relhastriggers relispopulated relreplident relacl reloptions
 			relrowsecurity relforcerowsecurity reltype`,
-		Lookups: "oid", Rows: classRows,
+		Lookups: "oid relname", References: "reltype", Schema: "relnamespace", Rows: classRows,
 	},
 	"pg_attribute": {
 		Columns: `attrelid attname atttypid attstattarget attlen attnum attndims attcacheoff atttypmod attbyval
@@ -27,34 +28,45 @@ var relationTables = map[string]systemtable.Definition{
 	"pg_index": {
 		Columns: `indexrelid indrelid indnatts indnkeyatts indisunique indnullsnotdistinct indisprimary indimmediate
 			indisvalid indisready indislive indkey indcollation indclass indoption indexprs indpred indisclustered`,
-		Lookups: "indrelid", Rows: indexRows,
+		Lookups: "indrelid indexrelid", Rows: indexRows,
 	},
 	"pg_constraint": {
 		Columns: `oid conname connamespace contype condeferrable condeferred convalidated conrelid conindid confrelid
 			confupdtype confdeltype confmatchtype conislocal connoinherit conkey confkey conbin contypid`,
-		Lookups: "conrelid", Rows: constraintRows,
+		Lookups: "conrelid oid conname", References: "confrelid contypid conindid", Schema: "connamespace",
+		Rows: constraintRows,
 	},
-	"pg_attrdef":   {Columns: "oid adrelid adnum adbin", Lookups: "adrelid", Rows: defaultRows},
-	"pg_namespace": {Columns: "oid nspname nspowner nspacl", Rows: namespaceRows},
+	"pg_attrdef":   {Columns: "oid adrelid adnum adbin", Lookups: "adrelid oid", Rows: defaultRows},
+	"pg_namespace": {Columns: "oid nspname nspowner nspacl", Lookups: "oid nspname", Rows: namespaceRows},
 	"pg_sequence": {
 		Columns: "seqrelid seqtypid seqstart seqincrement seqmax seqmin seqcache seqcycle", Lookups: "seqrelid",
 		Rows: sequenceRows,
 	},
-	"pg_depend":      {Columns: "classid objid objsubid refclassid refobjid refobjsubid deptype", Rows: dependRows},
+	"pg_depend": {
+		Columns: "classid objid objsubid refclassid refobjid refobjsubid deptype", Lookups: "objid",
+		References: "refobjid", Rows: dependRows,
+	},
 	"pg_init_privs":  {Columns: "objoid classoid objsubid privtype initprivs", Rows: initialPrivilegeRows},
-	"pg_description": {Columns: "objoid classoid objsubid description", Rows: descriptionRows},
+	"pg_description": {Columns: "objoid classoid objsubid description", Lookups: "objoid", Rows: descriptionRows},
 	"pg_tables": {
-		Columns: "schemaname tablename tableowner hasindexes hasrules hastriggers rowsecurity", Rows: tablesRows,
+		Columns: "schemaname tablename tableowner hasindexes hasrules hastriggers rowsecurity",
+		Lookups: "tablename", Schema: "schemaname", Rows: tablesRows,
 	},
-	"pg_views": {Columns: "schemaname viewname viewowner definition", Rows: viewsRows},
+	"pg_views": {
+		Columns: "schemaname viewname viewowner definition", Lookups: "viewname", Schema: "schemaname", Rows: viewsRows,
+	},
 	"pg_matviews": {
-		Columns: "schemaname matviewname matviewowner hasindexes ispopulated definition", Rows: materializedRows,
+		Columns: "schemaname matviewname matviewowner hasindexes ispopulated definition",
+		Lookups: "matviewname", Schema: "schemaname", Rows: materializedRows,
 	},
-	"pg_indexes": {Columns: "schemaname tablename indexname indexdef", Rows: indexesRows},
+	"pg_indexes": {
+		Columns: "schemaname tablename indexname indexdef", Lookups: "tablename indexname", Schema: "schemaname",
+		Rows: indexesRows,
+	},
 	"pg_sequences": {
 		Columns: "schemaname sequencename sequenceowner data_type start_value min_value max_value increment_by cycle " +
 			"cache_size last_value",
-		Rows: sequencesRows,
+		Lookups: "sequencename", Schema: "schemaname", Rows: sequencesRows,
 	},
 }
 
@@ -76,12 +88,12 @@ type class struct {
 }
 
 // emit emits the row if the scan wants it, and reports whether to continue.
-func (c *class) emit(s *systemtable.Scan, owners map[string]catalog.ID, temporary map[catalog.ID]bool) bool {
+func (c *class) emit(s *systemtable.Scan, owners map[string]catalog.ID) bool {
 	if !s.WantsID(0, c.id) {
 		return true
 	}
 	persistence := byte('p')
-	if temporary[c.schema] {
+	if strings.HasPrefix(s.SchemaName(c.schema).S, catalog.TemporarySchemaPrefix) {
 		persistence = 't'
 	} else if c.unlogged {
 		persistence = 'u'
@@ -148,33 +160,26 @@ func classRows(s *systemtable.Scan) error {
 	if err != nil {
 		return err
 	}
-	schemas, err := s.Resolver.Schemas(s.Ctx)
+	all, err := s.Relations()
 	if err != nil {
 		return err
 	}
-	temporary := map[catalog.ID]bool{}
-	for _, x := range schemas {
-		temporary[x.ID] = x.IsTemporary()
-	}
-	// Scan all relations, because the requested OID may be that of an index, which RelationByID does not find.
-	all, err := s.Resolver.Relations(s.Ctx)
-	if err != nil {
-		return err
-	}
-	counters, err := s.Resolver.AllRowCounters(s.Ctx)
-	if err != nil {
-		return err
+	var counters map[catalog.ID]*catalog.RowCounters
+	if s.Uses("relpages", "reltuples") {
+		if counters, err = s.Resolver.RowCountersOf(s.Ctx, catalog.Only[*catalog.Table](all)); err != nil {
+			return err
+		}
 	}
 	var rows []class
 	for _, r := range all {
 		rows = appendClasses(rows[:0], r, counters[r.Head().ID])
 		for i := range rows {
-			if !rows[i].emit(s, owners, temporary) {
+			if !rows[i].emit(s, owners) {
 				return nil
 			}
 		}
 	}
-	userTypes, err := s.Resolver.Types(s.Ctx)
+	userTypes, err := s.Types()
 	if err != nil {
 		return err
 	}
@@ -183,7 +188,7 @@ func classRows(s *systemtable.Scan) error {
 			id: t.RelationID, name: t.Name, schema: t.Schema, owner: t.Owner, kind: 'c', attributes: len(t.Columns),
 			acl: types.DNull, rowType: t.ID,
 		}
-		if t.Form == catalog.CompositeForm && !c.emit(s, owners, temporary) {
+		if t.Form == catalog.CompositeForm && !c.emit(s, owners) {
 			return nil
 		}
 	}
@@ -271,7 +276,7 @@ func declaredTypmod(t *types.T) int64 {
 }
 
 func attributeRows(s *systemtable.Scan) error {
-	all, err := s.Resolver.Relations(s.Ctx)
+	all, err := s.Relations()
 	if err != nil {
 		return err
 	}
@@ -305,7 +310,7 @@ func attributeRows(s *systemtable.Scan) error {
 			}
 		}
 	}
-	composites, err := s.Resolver.Types(s.Ctx)
+	composites, err := s.Types()
 	if err != nil {
 		return err
 	}
@@ -344,11 +349,11 @@ func indexAttributes(s *systemtable.Scan, t *catalog.Table, ix *catalog.Index) b
 }
 
 func defaultRows(s *systemtable.Scan) error {
-	all, err := relations(s, 0)
+	all, err := s.Relations()
 	if err != nil {
 		return err
 	}
-	withColumns := baseTables(all)
+	withColumns := catalog.Only[*catalog.Table](all)
 	for _, r := range all {
 		if v, ok := r.(*catalog.View); ok {
 			withColumns = append(withColumns, v.AsTable())
@@ -360,7 +365,7 @@ func defaultRows(s *systemtable.Scan) error {
 				continue
 			}
 			expression := cmp.Or(c.Generated, c.Default)
-			if !s.Emit(systemtable.ID(defaultOID(t, c)), systemtable.ID(t.ID), types.Int(int64(i+1)),
+			if !s.Emit(systemtable.ID(catalog.DefaultOID(t.ID, c.ID)), systemtable.ID(t.ID), types.Int(int64(i+1)),
 				types.String(expression)) {
 				return nil
 			}
@@ -379,7 +384,7 @@ func namespaceRows(s *systemtable.Scan) error {
 	if err != nil {
 		return err
 	}
-	schemas, err := s.Resolver.Schemas(s.Ctx)
+	schemas, err := s.Schemas()
 	if err != nil {
 		return err
 	}
@@ -391,11 +396,11 @@ func namespaceRows(s *systemtable.Scan) error {
 
 // initialPrivilegeRows lists the privileges that the system's objects come with, so that pg_dump leaves them out.
 func initialPrivilegeRows(s *systemtable.Scan) error {
-	all, err := s.Resolver.Relations(s.Ctx)
+	all, err := s.Relations()
 	if err != nil {
 		return err
 	}
-	schemas, err := s.Resolver.Schemas(s.Ctx)
+	schemas, err := s.Schemas()
 	if err != nil {
 		return err
 	}
@@ -418,17 +423,13 @@ func initialPrivilegeRows(s *systemtable.Scan) error {
 }
 
 func tablesRows(s *systemtable.Scan) error {
-	names, err := schemaNames(s)
-	if err != nil {
-		return err
-	}
-	all, err := s.Resolver.Relations(s.Ctx)
+	all, err := s.Relations()
 	if err != nil {
 		return err
 	}
 	for _, r := range all {
 		if t, ok := r.(*catalog.Table); ok && t.Query == "" {
-			s.Emit(types.String(names[t.Schema]), types.String(t.Name), types.String(t.Owner),
+			s.Emit(s.SchemaName(t.Schema), types.String(t.Name), types.String(t.Owner),
 				types.Bool(len(indexesOf(t)) > 0), types.Bool(len(t.Rules) > 0),
 				types.Bool(hasTriggers(t)), types.Bool(t.RowSecurity))
 		}
@@ -437,17 +438,13 @@ func tablesRows(s *systemtable.Scan) error {
 }
 
 func viewsRows(s *systemtable.Scan) error {
-	names, err := schemaNames(s)
-	if err != nil {
-		return err
-	}
-	all, err := s.Resolver.Relations(s.Ctx)
+	all, err := s.Relations()
 	if err != nil {
 		return err
 	}
 	for _, r := range all {
 		if v, ok := r.(*catalog.View); ok {
-			s.Emit(types.String(names[v.Schema]), types.String(v.Name), types.String(v.Owner),
+			s.Emit(s.SchemaName(v.Schema), types.String(v.Name), types.String(v.Owner),
 				types.String(s.Readable(v.Query)+";"))
 		}
 	}
@@ -455,17 +452,13 @@ func viewsRows(s *systemtable.Scan) error {
 }
 
 func materializedRows(s *systemtable.Scan) error {
-	names, err := schemaNames(s)
-	if err != nil {
-		return err
-	}
-	all, err := allTables(s)
+	all, err := s.Tables()
 	if err != nil {
 		return err
 	}
 	for _, t := range all {
 		if t.Query != "" {
-			s.Emit(types.String(names[t.Schema]), types.String(t.Name), types.String(t.Owner),
+			s.Emit(s.SchemaName(t.Schema), types.String(t.Name), types.String(t.Owner),
 				types.Bool(len(indexesOf(t)) > 0), types.Bool(!t.Unpopulated),
 				types.String(s.Readable(t.Query)+";"))
 		}

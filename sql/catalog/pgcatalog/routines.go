@@ -49,7 +49,7 @@ var procedureKinds = map[types.Kind]byte{
 
 func procedureRows(s *systemtable.Scan) error {
 	no, null := types.Bool(false), types.DNull
-	for _, f := range types.AllFunctions() {
+	for _, f := range wantedBuiltIns(s) {
 		if isDialectFunction(f.Name) {
 			continue
 		}
@@ -64,7 +64,7 @@ func procedureRows(s *systemtable.Scan) error {
 			types.Int(int64(len(f.Defaults))), systemtable.OID(f.Return.OID), argumentTypes(f), null, null,
 			textsOrNull(f.ArgNames), null, types.String(f.Name), null, null, null)
 	}
-	all, err := s.Resolver.AllFunctions(s.Ctx)
+	all, err := s.Functions()
 	if err != nil || len(all) == 0 {
 		return err
 	}
@@ -73,6 +73,23 @@ func procedureRows(s *systemtable.Scan) error {
 		err = emitRoutine(s, all[i], owners[all[i].Owner])
 	}
 	return err
+}
+
+// wantedBuiltIns returns the built-in functions that a scan of pg_proc may want.
+func wantedBuiltIns(s *systemtable.Scan) []*types.Overload {
+	if oids, _ := s.Wanted(0); len(oids) == 1 {
+		if f, ok := types.FunctionByOID(types.OID(oids[0].I)); ok {
+			return []*types.Overload{f}
+		}
+		return nil
+	}
+	all := types.AllFunctions()
+	if names, restricted := s.Wanted(1); restricted {
+		return slices.DeleteFunc(slices.Clone(all), func(f *types.Overload) bool {
+			return !slices.ContainsFunc(names, func(name types.Datum) bool { return name.S == f.Name })
+		})
+	}
+	return all
 }
 
 // emitRoutine emits the row of pg_proc for a user-defined routine.

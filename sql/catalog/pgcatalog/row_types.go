@@ -1,68 +1,85 @@
 package pgcatalog
 
 import (
+	"cmp"
 	"slices"
 	"strings"
+	"unicode/utf8"
 
 	"github.com/cairndb/cairn/sql/catalog"
 	"github.com/cairndb/cairn/sql/catalog/systemtable"
-	"github.com/cairndb/cairn/sql/types"
 )
 
 // wantedTypes returns the user-defined types and the row types for a scan of pg_type, and the names of their array
 // types by the ID of the element type. The row types have no attributes, which pg_type does not show.
 func wantedTypes(s *systemtable.Scan) (wanted []*catalog.Type, arrayNames map[catalog.ID]string, _ error) {
-	if oids, restricted := s.Wanted(0); restricted &&
-		!slices.ContainsFunc(oids, func(oid types.Datum) bool { return oid.I >= int64(catalog.FirstUserID) }) {
-		return nil, nil, nil
-	}
-	defined, err := s.Resolver.Types(s.Ctx)
+	defined, err := s.Types()
 	if err != nil {
 		return nil, nil, err
 	}
-	relations, err := s.Resolver.Relations(s.Ctx)
+	relations, err := s.Relations()
 	if err != nil {
 		return nil, nil, err
 	}
-	// Only a name that starts with an underscore can be in the way of an array type, and only a long one can be cut to
-	// the same array name as another.
+	wanted = append(defined, rowTypesOf(relations)...)
 	taken := map[typeName]bool{}
 	var contested []*catalog.Type
-	add := func(t catalog.Type) {
-		mayCollide := strings.HasPrefix(t.Name, "_") || len(t.Name) >= catalog.MaxNameLengthBytes-1
-		isWanted := (s.WantsID(0, t.ID) || s.WantsID(0, t.ArrayID)) && wantsTypeOrArrayNamed(s, t.Name)
-		if !isWanted && !mayCollide {
-			return
+	for _, t := range wanted {
+		rivals, err := arrayNameRivals(s, t)
+		if err != nil {
+			return nil, nil, err
 		}
-		kept := t
-		if isWanted {
-			wanted = append(wanted, &kept)
-		}
-		if mayCollide {
-			taken[typeName{t.Schema, t.Name}], contested = true, append(contested, &kept)
-		}
+		contested = append(contested, rivals...)
 	}
-	for _, t := range defined {
-		add(*t)
+	slices.SortFunc(contested, func(a, b *catalog.Type) int { return cmp.Compare(a.ID, b.ID) })
+	for _, t := range contested {
+		taken[typeName{t.Schema, t.Name}] = true
 	}
-	for _, r := range relations {
+	return wanted, nameArrays(slices.Concat(contested, wanted), taken), nil
+}
+
+// rowTypesOf returns the row types of the tables and views among some descriptors, without their attributes.
+func rowTypesOf(all []catalog.Relation) (rowTypes []*catalog.Type) {
+	for _, r := range all {
 		if h := r.Head(); catalog.HasRowType(r) {
-			add(catalog.Type{
+			rowTypes = append(rowTypes, &catalog.Type{
 				Header: catalog.Header{ID: catalog.RowTypeID(h.ID), Name: h.Name, Owner: h.Owner},
 				Schema: r.SchemaOf(), Form: catalog.RowForm, ArrayID: catalog.RowArrayID(h.ID), RelationID: h.ID,
 			})
 		}
 	}
-	return wanted, nameArrays(slices.Concat(contested, wanted), taken), nil
+	return rowTypes
 }
 
-// wantsTypeOrArrayNamed reports whether the scan's constraint on typname may admit the name of a type or of its array.
-func wantsTypeOrArrayNamed(s *systemtable.Scan, name string) bool {
-	names, restricted := s.Wanted(1)
-	return !restricted || slices.ContainsFunc(names, func(wanted types.Datum) bool {
-		return wanted.S == name || strings.HasPrefix(wanted.S, "_") &&
-			strings.HasPrefix(strings.TrimLeft(name, "_"), strings.TrimLeft(wanted.S, "_"))
-	})
+// arrayNameRivals returns the types that can be in the way of the array type of t. Only a name that starts with an
+// underscore can be, and only a long one can be cut to the same array name as another.
+func arrayNameRivals(s *systemtable.Scan, t *catalog.Type) ([]*catalog.Type, error) {
+	var searches []catalog.Search
+	stem := strings.TrimLeft(t.Name, "_")
+	for name := "_" + stem; len(name) <= len(t.Name)+maxArrayPrefix; name = "_" + name {
+		if searches = append(searches, catalog.NamedIn(t.Schema, name)); len(name) >= catalog.MaxNameLengthBytes {
+			cut := strings.ToValidUTF8(name[:catalog.MaxNameLengthBytes], "")
+			searches = append(searches, catalog.NamedLike(cut), catalog.NamedLike(cut[1:]))
+		}
+	}
+	found, err := catalog.Find[catalog.Relation](s.Ctx, s.Resolver, searches...)
+	return append(catalog.Only[*catalog.Type](found), rowTypesOf(found)...), err
+}
+
+// maxArrayPrefix is the number of underscores up to which arrayNameRivals looks for names that are in the way.
+const maxArrayPrefix = 4
+
+// elementsOfArrayNamed returns the searches for the types whose array type can have a name.
+func elementsOfArrayNamed(name string) (searches []catalog.Search) {
+	search := catalog.Named
+	if len(name) > catalog.MaxNameLengthBytes-utf8.UTFMax { // The name may have been cut.
+		search = catalog.NamedLike
+	}
+	for strings.HasPrefix(name, "_") {
+		name = name[1:]
+		searches = append(searches, search(name))
+	}
+	return searches
 }
 
 // typeName is the name of a type in its schema.

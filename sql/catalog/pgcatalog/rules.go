@@ -8,9 +8,9 @@ import (
 
 var ruleTables = map[string]systemtable.Definition{
 	"pg_rewrite": {
-		Columns: "oid rulename ev_class ev_type ev_enabled is_instead", Lookups: "ev_class", Rows: rewriteRows,
+		Columns: "oid rulename ev_class ev_type ev_enabled is_instead", Lookups: "ev_class oid", Rows: rewriteRows,
 	},
-	"pg_rules": {Columns: "schemaname tablename rulename definition", Rows: rulesRows},
+	"pg_rules": {Columns: "schemaname tablename rulename definition", Lookups: "tablename", Rows: rulesRows},
 }
 
 // ruleEvents has the values of pg_rewrite.ev_type other than that for SELECT.
@@ -23,11 +23,11 @@ func hasViewRule(r catalog.Descriptor) bool {
 }
 
 func rewriteRows(s *systemtable.Scan) error {
-	all, err := relations(s, 0)
+	all, err := s.Relations()
 	for _, r := range all {
 		id := r.Head().ID
 		if hasViewRule(r) {
-			s.Emit(systemtable.ID(ViewRuleOID(id)), types.String(catalog.ViewRuleName), systemtable.ID(id), char('1'),
+			s.Emit(systemtable.ID(catalog.ViewRuleOID(id)), types.String(catalog.ViewRuleName), systemtable.ID(id), char('1'),
 				char('O'), types.Bool(true))
 		}
 		for _, rule := range catalog.RulesOf(r).All() {
@@ -39,18 +39,17 @@ func rewriteRows(s *systemtable.Scan) error {
 }
 
 func rulesRows(s *systemtable.Scan) error {
-	schemas, err := schemaNames(s)
-	if err != nil || s.Session == nil {
-		return err
+	if s.Session == nil {
+		return nil
 	}
-	all, err := s.Resolver.Relations(s.Ctx)
+	all, err := s.Relations()
 	for _, r := range all {
 		for _, rule := range catalog.RulesOf(r).All() {
 			definition, err := s.Session.RuleDefinition(s.Ctx, r, &rule)
 			if err != nil {
 				return err
 			}
-			s.Emit(types.String(schemas[r.SchemaOf()]), types.String(r.Head().Name), types.String(rule.Name),
+			s.Emit(s.SchemaName(r.SchemaOf()), types.String(r.Head().Name), types.String(rule.Name),
 				types.String(definition))
 		}
 	}

@@ -19,7 +19,8 @@ var securityTables = map[string]systemtable.Definition{
 		Rows: policyRows,
 	},
 	"pg_policies": {
-		Columns: "schemaname tablename policyname permissive roles cmd qual with_check", Rows: policiesRows,
+		Columns: "schemaname tablename policyname permissive roles cmd qual with_check", Lookups: "tablename",
+		Rows: policiesRows,
 	},
 }
 
@@ -69,7 +70,7 @@ func policyRows(s *systemtable.Scan) error {
 		return err
 	}
 	ids[""] = 0
-	all, err := tables(s, 0)
+	all, err := s.Tables()
 	for _, t := range all {
 		for _, p := range t.Policies {
 			var roles []catalog.ID
@@ -85,11 +86,10 @@ func policyRows(s *systemtable.Scan) error {
 }
 
 func policiesRows(s *systemtable.Scan) error {
-	schemas, err := schemaNames(s)
-	if err != nil || s.Session == nil {
-		return err
+	if s.Session == nil {
+		return nil
 	}
-	all, err := allTables(s)
+	all, err := s.Tables()
 	for _, t := range all {
 		for _, p := range t.Policies {
 			var roles []types.Datum
@@ -109,7 +109,7 @@ func policiesRows(s *systemtable.Scan) error {
 			if p.Restrictive {
 				kind = "RESTRICTIVE"
 			}
-			s.Emit(types.String(schemas[t.Schema]), types.String(t.Name), types.String(p.Name), types.String(kind),
+			s.Emit(s.SchemaName(t.Schema), types.String(t.Name), types.String(p.Name), types.String(kind),
 				types.ArrayOf(types.NewArray(types.Name, roles)), types.String(catalog.PolicyCommands[p.Command]),
 				systemtable.TextOrNull(conditions[0]), systemtable.TextOrNull(conditions[1]))
 		}

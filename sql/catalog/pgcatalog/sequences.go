@@ -6,27 +6,12 @@ import (
 	"github.com/cairndb/cairn/sql/types"
 )
 
-// sequences is like relations, but returns only the sequences.
-func sequences(s *systemtable.Scan, n int) ([]*catalog.Sequence, error) {
-	all, err := relations(s, n)
-	if err != nil {
-		return nil, err
-	}
-	var found []*catalog.Sequence
-	for _, r := range all {
-		if q, ok := r.(*catalog.Sequence); ok {
-			found = append(found, q)
-		}
-	}
-	return found, nil
-}
-
 func sequenceRows(s *systemtable.Scan) error {
-	all, err := sequences(s, 0)
+	all, err := s.Relations()
 	if err != nil {
 		return err
 	}
-	for _, q := range all {
+	for _, q := range catalog.Only[*catalog.Sequence](all) {
 		s.Emit(systemtable.ID(q.ID), systemtable.OID(q.StoredType.OID), types.Int(q.Start), types.Int(q.Increment),
 			types.Int(q.Max), types.Int(q.Min), types.Int(q.Cache), types.Bool(q.Cycle))
 	}
@@ -34,11 +19,7 @@ func sequenceRows(s *systemtable.Scan) error {
 }
 
 func sequencesRows(s *systemtable.Scan) error {
-	names, err := schemaNames(s)
-	if err != nil {
-		return err
-	}
-	all, err := s.Resolver.Relations(s.Ctx)
+	all, err := s.Relations()
 	if err != nil {
 		return err
 	}
@@ -50,7 +31,7 @@ func sequencesRows(s *systemtable.Scan) error {
 					return err
 				}
 			}
-			s.Emit(types.String(names[q.Schema]), types.String(q.Name), types.String(q.Owner),
+			s.Emit(s.SchemaName(q.Schema), types.String(q.Name), types.String(q.Owner),
 				systemtable.OID(q.StoredType.OID), types.Int(q.Start), types.Int(q.Min), types.Int(q.Max),
 				types.Int(q.Increment), types.Bool(q.Cycle), types.Int(q.Cache), last)
 		}

@@ -15,7 +15,7 @@ var statisticsTables = map[string]systemtable.Definition{
 	"pg_stats": {
 		Columns: `schemaname tablename attname inherited null_frac avg_width n_distinct most_common_vals
 			most_common_freqs histogram_bounds correlation`,
-		Rows: statsRows,
+		Lookups: "tablename", Schema: "schemaname", Rows: statsRows,
 	},
 	"pg_statistic": {
 		Columns: `starelid staattnum stainherit stanullfrac stawidth stadistinct stakind1 stanumbers1 stavalues1
@@ -23,11 +23,11 @@ var statisticsTables = map[string]systemtable.Definition{
 		Lookups: "starelid", Rows: statisticRows,
 	},
 	"pg_statistic_ext": {
-		Columns: `oid stxrelid stxname stxnamespace stxowner stxstattarget stxkeys stxkind`, Lookups: "stxrelid",
+		Columns: `oid stxrelid stxname stxnamespace stxowner stxstattarget stxkeys stxkind`, Lookups: "stxrelid oid stxname",
 		Rows: statisticsObjectRows,
 	},
-	"pg_stat_all_tables":  {Columns: tableStatColumns, Lookups: "relid", Rows: tableStatRows},
-	"pg_stat_user_tables": {Columns: tableStatColumns, Lookups: "relid", Rows: tableStatRows},
+	"pg_stat_all_tables":  {Columns: tableStatColumns, Lookups: "relid relname", Rows: tableStatRows},
+	"pg_stat_user_tables": {Columns: tableStatColumns, Lookups: "relid relname", Rows: tableStatRows},
 }
 
 const tableStatColumns = `relid schemaname relname n_tup_ins n_tup_upd n_tup_del n_live_tup n_mod_since_analyze
@@ -85,11 +85,7 @@ func numbersOf(numbers []float64) types.Datum {
 }
 
 func statsRows(s *systemtable.Scan) error {
-	names, err := schemaNames(s)
-	if err != nil {
-		return err
-	}
-	all, err := allTables(s)
+	all, err := s.Tables()
 	if err != nil {
 		return err
 	}
@@ -100,7 +96,7 @@ func statsRows(s *systemtable.Scan) error {
 	return eachColumn(s, all,
 		func(t *catalog.Table, c *catalog.Column, known *statistics.Table, k *statistics.Column) bool {
 			return !rights.MaySee(t, c.ID) ||
-				s.Emit(types.String(names[t.Schema]), types.String(t.Name), types.String(c.Name), types.Bool(false),
+				s.Emit(s.SchemaName(t.Schema), types.String(t.Name), types.String(c.Name), types.Bool(false),
 					types.Float(k.NullShare), types.Int(int64(math.Round(k.Width))), distinctShown(known, k),
 					textsOf(k.Type, k.Common), numbersOf(k.Shares), textsOf(k.Type, k.Bounds),
 					types.Float(k.Correlation))
@@ -115,7 +111,7 @@ const (
 )
 
 func statisticRows(s *systemtable.Scan) error {
-	all, err := tables(s, 0)
+	all, err := s.Tables()
 	if err != nil {
 		return err
 	}
@@ -138,15 +134,11 @@ func timeOf(nanoseconds int64) types.Datum {
 }
 
 func tableStatRows(s *systemtable.Scan) error {
-	names, err := schemaNames(s)
+	all, err := s.Tables()
 	if err != nil {
 		return err
 	}
-	all, err := tables(s, 0)
-	if err != nil {
-		return err
-	}
-	counters, err := s.Resolver.AllRowCounters(s.Ctx)
+	counters, err := s.Resolver.RowCountersOf(s.Ctx, all)
 	if err != nil {
 		return err
 	}
@@ -155,7 +147,7 @@ func tableStatRows(s *systemtable.Scan) error {
 		if n == nil {
 			n = &catalog.RowCounters{}
 		}
-		s.Emit(systemtable.ID(t.ID), types.String(names[t.Schema]), types.String(t.Name), types.Int(n.Inserted),
+		s.Emit(systemtable.ID(t.ID), s.SchemaName(t.Schema), types.String(t.Name), types.Int(n.Inserted),
 			types.Int(n.Updated), types.Int(n.Deleted), types.Int(n.Live), types.Int(n.Modified), timeOf(n.Analyzed),
 			timeOf(n.AutoAnalyzed), types.Int(n.Analyses), types.Int(n.AutoAnalyses))
 	}
@@ -167,7 +159,7 @@ func statisticsObjectRows(s *systemtable.Scan) error {
 	if err != nil {
 		return err
 	}
-	all, err := tables(s, 0)
+	all, err := s.Tables()
 	if err != nil {
 		return err
 	}

@@ -12,12 +12,12 @@ var triggerTables = map[string]systemtable.Definition{
 	"pg_trigger": {
 		Columns: `oid tgrelid tgname tgfoid tgtype tgenabled tgisinternal tgconstrrelid tgconstrindid tgconstraint
 			tgdeferrable tginitdeferred tgnargs tgattr tgargs tgqual tgoldtable tgnewtable`,
-		Lookups: "tgrelid", Rows: triggerRows,
+		Lookups: "tgrelid oid tgname", References: "tgconstraint", Rows: triggerRows,
 	},
 }
 
 func triggerRows(s *systemtable.Scan) error {
-	all, err := relations(s, 0)
+	all, err := s.Relations()
 	if err != nil {
 		return err
 	}

@@ -15,11 +15,11 @@ var typeTables = map[string]systemtable.Definition{
 		Columns: `oid typname typnamespace typowner typlen typbyval typtype typcategory typispreferred typisdefined
 			typdelim typelem typarray typinput typoutput typreceive typsend typmodin typmodout typalign typstorage
 			typtypmod typcollation typrelid typnotnull typbasetype typdefault typdefaultbin typacl`,
-		Lookups: "oid typname", Rows: typeRows,
+		Lookups: "oid typname", References: "typrelid", Derived: elementsOfArrayNamed, Rows: typeRows,
 	},
-	"pg_enum":      {Columns: "oid enumtypid enumsortorder enumlabel", Rows: enumRows},
+	"pg_enum":      {Columns: "oid enumtypid enumsortorder enumlabel", Lookups: "enumtypid", Rows: enumRows},
 	"pg_aggregate": {Columns: aggregateColumns, Rows: aggregateRows},
-	"pg_proc":      {Columns: procedureColumns, Rows: procedureRows},
+	"pg_proc":      {Columns: procedureColumns, Lookups: "oid proname", Rows: procedureRows},
 	"pg_operator": {
 		Columns: "oid oprname oprnamespace oprowner oprkind oprcanmerge oprcanhash oprleft oprright oprresult oprcom " +
 			"oprnegate oprcode oprrest oprjoin",
@@ -70,8 +70,9 @@ func storage(t *types.T) byte {
 }
 
 func typeRows(s *systemtable.Scan) error {
+	oids, byOID := s.Wanted(0)
 	for _, t := range types.All() {
-		if !s.WantsID(0, catalog.ID(t.OID)) {
+		if byOID && !slices.ContainsFunc(oids, func(v types.Datum) bool { return v.I == int64(t.OID) }) {
 			continue
 		}
 		kind := byte('b')
@@ -180,7 +181,7 @@ func domainDefault(s *systemtable.Scan, d *catalog.Type) (string, error) {
 }
 
 func enumRows(s *systemtable.Scan) error {
-	all, err := s.Resolver.Types(s.Ctx)
+	all, err := s.Types()
 	if err != nil {
 		return err
 	}
@@ -226,7 +227,7 @@ func rangeRows(s *systemtable.Scan) error {
 			emitRange(s, t, 0)
 		}
 	}
-	defined, err := s.Resolver.Types(s.Ctx)
+	defined, err := s.Types()
 	for _, t := range defined {
 		if t.Range != nil {
 			emitRange(s, t.T(), t.Range.Difference)
@@ -292,7 +293,7 @@ func ExtensionComment(database *catalog.Database, oid catalog.ID) string {
 
 // extensionOID returns the OID that pg_extension shows for an installed extension. It lies outside the range of
 // built-in OIDs, because pg_dump would otherwise take the extension for a built-in one and omit it.
-func extensionOID(e types.Extension) catalog.ID { return derivedOID('e', catalog.ID(e.OID), 0) }
+func extensionOID(e types.Extension) catalog.ID { return catalog.DerivedOID('e', catalog.ID(e.OID), 0) }
 
 func extensionRows(s *systemtable.Scan) error {
 	schema, err := catalog.ExtensionSchema(s.Ctx, s.Resolver)

@@ -24,13 +24,21 @@ type Scan struct {
 	Resolver catalog.Resolver
 	Session  catalog.SessionState // nil in tests
 
-	constraints []catalog.VirtualConstraint
-	defaults    []types.Datum
-	ordinals    []int // position in the table of each column that Emit receives
-	row         []types.Datum
-	emit        func([]types.Datum) error
-	lookups     []catalog.ColumnID
-	err         error
+	table          *catalog.Table
+	definition     *Definition
+	firstReference int // the number of Definition.Lookups
+	constraints    []catalog.VirtualConstraint
+	used           []catalog.ColumnID
+	defaults       []types.Datum
+	ordinals       []int // position in the table of each column that Emit receives
+	row            []types.Datum
+	emit           func([]types.Datum) error
+	err            error
+
+	// found holds the descriptors that the constraints select, once searched and restricted are set.
+	found                []catalog.Descriptor
+	searched, restricted bool
+	last                 catalog.Descriptor // the last result of Descriptor
 }
 
 // Readable returns stored SQL as the system catalogs show it. See catalog.ReadableSQL.
@@ -62,38 +70,20 @@ func (s *Scan) Rights() (*catalog.Rights, error) {
 	return s.Session.Rights(s.Ctx)
 }
 
-// Wanted returns the values to which the query restricts lookup column n, and whether it restricts that column at all.
-// n is an index into Definition.Lookups.
-func (s *Scan) Wanted(n int) ([]types.Datum, bool) {
-	for _, c := range s.constraints {
-		if c.Column == s.lookups[n] {
-			return c.Values, true
-		}
-	}
-	return nil, false
-}
-
-// WantsID reports whether the query's constraint on lookup column n, which holds an OID, admits the given ID.
-func (s *Scan) WantsID(n int, id catalog.ID) bool {
-	values, restricted := s.Wanted(n)
-	if !restricted {
-		return true
-	}
-	for _, v := range values {
-		if !v.Null && v.I == int64(id) {
-			return true
-		}
-	}
-	return false
-}
-
 // Definition describes how the rows of a virtual table are generated.
 type Definition struct {
 	// Columns names the columns for which Rows supplies values, separated by white space. The other columns are NULL,
 	// or zero if they are NOT NULL.
 	Columns string
-	// Lookups names the columns by which Rows can look up rows, separated by white space.
+	// Lookups names the columns by which Scan.Relations and the like find descriptors, best first. In each row, such a
+	// column must hold an OID or name by which catalog.WithOID or catalog.Named finds the descriptor that yields the row.
 	Lookups string
+	// References names further lookup columns. They hold the OID of an object that the descriptor refers to, or 0.
+	References string
+	// Schema names the column with the name or OID of the descriptor's schema, if a lookup column holds names.
+	Schema string
+	// Derived, if set, returns further searches for a name that the table computes and no descriptor stores.
+	Derived func(name string) []catalog.Search
 	// Rows calls Emit for each row. If it is nil, the table is empty.
 	Rows func(*Scan) error
 }
@@ -159,10 +149,14 @@ func define(t *catalog.Table, d Definition) {
 		ordinals = append(ordinals, ordinal(name))
 	}
 	var lookups []catalog.ColumnID
-	for name := range strings.FieldsSeq(d.Lookups) {
+	for name := range strings.FieldsSeq(d.Lookups + " " + d.References) {
 		lookups = append(lookups, catalog.ColumnID(ordinal(name)+1))
 	}
-	t.Virtual = &catalog.VirtualTable{Lookups: lookups,
+	firstReference, schema := len(strings.Fields(d.Lookups)), catalog.ColumnID(0)
+	if d.Schema != "" {
+		schema = catalog.ColumnID(ordinal(d.Schema) + 1)
+	}
+	t.Virtual = &catalog.VirtualTable{Lookups: lookups, Schema: schema,
 		Rows: func(ctx context.Context, env *catalog.VirtualEnv, constraints []catalog.VirtualConstraint,
 			emit func([]types.Datum) error) error {
 			if d.Rows == nil {
@@ -170,7 +164,8 @@ func define(t *catalog.Table, d Definition) {
 			}
 			s := &Scan{
 				Ctx: ctx, Resolver: env.Resolver, Session: env.Session, constraints: constraints, defaults: defaults,
-				ordinals: ordinals, row: make([]types.Datum, len(defaults)), emit: emit, lookups: lookups,
+				ordinals: ordinals, row: make([]types.Datum, len(defaults)), emit: emit, table: t, definition: &d,
+				firstReference: firstReference, used: env.Columns,
 			}
 			if err := d.Rows(s); err != nil {
 				return err

@@ -129,6 +129,11 @@ func (c *Catalog) Databases(context.Context) ([]*catalog.Database, error) { retu
 // Roles implements catalog.Resolver.
 func (c *Catalog) Roles(context.Context) ([]*catalog.Role, error) { return nil, nil }
 
+// Find implements catalog.Resolver.
+func (c *Catalog) Find(context.Context, ...catalog.Search) ([]catalog.Descriptor, error) {
+	return nil, nil
+}
+
 // Epoch implements catalog.Resolver.
 func (c *Catalog) Epoch() uint64 { return 1 }
 
@@ -137,8 +142,8 @@ func (c *Catalog) Statistics(_ context.Context, t *catalog.Table) (*statistics.T
 	return c.analyzed[t.ID], nil
 }
 
-// AllRowCounters implements catalog.Resolver.
-func (c *Catalog) AllRowCounters(context.Context) (map[catalog.ID]*catalog.RowCounters, error) {
+// RowCountersOf implements catalog.Resolver.
+func (c *Catalog) RowCountersOf(context.Context, []*catalog.Table) (map[catalog.ID]*catalog.RowCounters, error) {
 	return nil, nil
 }
 

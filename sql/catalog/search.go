@@ -1,0 +1,293 @@
+package catalog
+
+import (
+	"cmp"
+	"iter"
+	"reflect"
+	"slices"
+	"strings"
+
+	"github.com/cairndb/cairn/sql/types"
+)
+
+// Search selects descriptors through the index of the schema cache, in time that does not depend on the number of other
+// descriptors. It is an argument of Lister.Find. Unless it says otherwise, it covers the current database, the system
+// catalogs, and the databases and roles themselves.
+type Search struct {
+	database ID // 0 stands for the current database in a Search, and for no database in an indexEntry
+	by       searchKind
+	name     string
+	id       ID
+}
+
+type searchKind uint8
+
+const (
+	byOID     searchKind = iota
+	byName               // id is the parent, or 0 in a search of all parents
+	byPrefix             // like byName for all names that start with name; not stored in the index
+	byMention            // id is the mentioned object
+	byClass              // id is one of the following classes
+)
+
+const (
+	relationClass ID = iota // tables, views and sequences
+	typeClass
+	functionClass
+	schemaClass
+	databaseClass
+	roleClass
+	danglingClass
+	guardedClass // tables that are Guarded, in all databases
+	typedClass   // descriptors with user-defined types, in all databases
+)
+
+// WithOID selects the descriptor that has an OID or contains an object with it, such as an index, a constraint, a
+// trigger, a column default, a row type or an array type.
+func WithOID(oid ID) Search {
+	return Search{by: byOID, id: cmp.Or(RelationOfRowType(types.OID(oid)), oid)}
+}
+
+// Named selects the descriptors in all schemas that have a name or contain an index, a constraint, a trigger or a
+// statistics object with it.
+func Named(name string) Search { return Search{by: byName, name: name} }
+
+// NamedIn is like Named for one schema.
+func NamedIn(schema ID, name string) Search { return Search{by: byName, name: name, id: schema} }
+
+// NamedLike is like Named for all names that start with a prefix.
+func NamedLike(prefix string) Search { return Search{by: byPrefix, name: prefix} }
+
+// Mentioning selects the descriptors that refer to another object by its OID. For a table, these include the sequences
+// that it owns, the tables at the other ends of its foreign keys, and the views that read it. For a schema, they
+// include its objects. Header.Dependents does not count.
+func Mentioning(oid ID) Search { return Search{by: byMention, id: oid} }
+
+// Dangling selects the tables with unresolved foreign keys and the orphaned views.
+func Dangling() Search { return ofClass(danglingClass) }
+
+// Databases selects all databases.
+func Databases() Search { return ofClass(databaseClass) }
+
+// ContentsOf returns the searches that together select the schemas of a database and all objects in them.
+func ContentsOf(database ID) []Search {
+	searches := []Search{ofClass(schemaClass), ofClass(relationClass), ofClass(typeClass), ofClass(functionClass)}
+	for i := range searches {
+		searches[i].database = database
+	}
+	return searches
+}
+
+func ofClass(class ID) Search { return Search{by: byClass, id: class} }
+
+// indexEntry records that a Search selects a descriptor.
+type indexEntry struct {
+	Search
+	descriptor ID
+}
+
+func (e indexEntry) compare(o indexEntry) int {
+	switch {
+	case e.database != o.database:
+		return cmp.Compare(e.database, o.database)
+	case e.by != o.by:
+		return cmp.Compare(e.by, o.by)
+	case e.name != o.name:
+		return strings.Compare(e.name, o.name)
+	case e.id != o.id:
+		return cmp.Compare(e.id, o.id)
+	}
+	return cmp.Compare(e.descriptor, o.descriptor)
+}
+
+// descriptorMap holds descriptors by ID, with an index for searches. In the changes of a transaction, a nil descriptor
+// is a dropped one.
+type descriptorMap struct {
+	cowMap[ID, Descriptor]
+	index cowMap[indexEntry, struct{}]
+}
+
+func (m descriptorMap) fork() descriptorMap { return descriptorMap{m.cowMap.fork(), m.index.fork()} }
+
+func (m *descriptorMap) set(id ID, d Descriptor) {
+	before, after := indexEntriesOf(m.get(id)), indexEntriesOf(d)
+	for _, e := range before {
+		if _, kept := slices.BinarySearchFunc(after, e, indexEntry.compare); !kept {
+			m.index.delete(e)
+		}
+	}
+	for _, e := range after {
+		if _, kept := slices.BinarySearchFunc(before, e, indexEntry.compare); !kept {
+			m.index.set(e, struct{}{})
+		}
+	}
+	m.cowMap.set(id, d)
+}
+
+func (m *descriptorMap) delete(id ID) {
+	m.set(id, nil)
+	m.cowMap.delete(id)
+}
+
+// search yields the descriptors that s selects in exactly the database that it names.
+func (m descriptorMap) search(s Search) iter.Seq[Descriptor] {
+	return func(yield func(Descriptor) bool) {
+		s, isPrefix := s, s.by == byPrefix
+		if isPrefix {
+			s.by = byName
+		}
+		for e := range m.index.from(indexEntry{Search: s}) {
+			if isPrefix && strings.HasPrefix(e.name, s.name) {
+				e.name = s.name
+			}
+			if s.by == byName && s.id == 0 {
+				e.id = 0
+			}
+			if e.Search != s || !yield(m.get(e.descriptor)) {
+				return
+			}
+		}
+	}
+}
+
+// indexEntriesOf returns the sorted index entries of a descriptor, which may be nil.
+func indexEntriesOf(d Descriptor) []indexEntry {
+	if d == nil {
+		return nil
+	}
+	h, database, parent := d.Head(), DatabaseOf(d), parentOf(d)
+	entries := make([]indexEntry, 0, 32)
+	add := func(database ID, s Search) {
+		s.database = database
+		entries = append(entries, indexEntry{s, h.ID})
+	}
+	add(database, ofClass(classOf(d)))
+	visitParts(d, func(oid ID, name string) {
+		if oid != 0 {
+			add(database, Search{by: byOID, id: oid})
+		}
+		if name != "" {
+			add(database, NamedIn(parent, name))
+		}
+	})
+	for _, oid := range mentionsOf(d) {
+		if oid != database && !slices.Contains(entries, indexEntry{Search{database, byOID, "", oid}, h.ID}) {
+			add(database, Mentioning(oid))
+		}
+	}
+	if isDangling(d) {
+		add(database, Dangling())
+	}
+	if h.Guarded {
+		add(0, ofClass(guardedClass))
+	}
+	if h.types != nil {
+		add(0, ofClass(typedClass))
+	}
+	slices.SortFunc(entries, indexEntry.compare)
+	return slices.Compact(entries)
+}
+
+func classOf(d Descriptor) ID {
+	switch d.Kind() {
+	case DatabaseKind:
+		return databaseClass
+	case RoleKind:
+		return roleClass
+	case SchemaKind:
+		return schemaClass
+	case TypeKind:
+		return typeClass
+	case FunctionKind:
+		return functionClass
+	}
+	return relationClass
+}
+
+func isDangling(d Descriptor) bool {
+	t, isTable := d.(*Table)
+	v, isView := d.(*View)
+	return isTable && len(t.UnresolvedKeys) > 0 || isView && v.Orphaned
+}
+
+// visitParts calls visit with the OID and the name of a descriptor, and with those of each object that is stored in it.
+// The OID is 0 or the name is empty if the object has none by which it can be searched for.
+func visitParts(d Descriptor, visit func(oid ID, name string)) {
+	id := d.Head().ID
+	visit(id, d.Head().Name)
+	for _, g := range TriggersOf(d).All() {
+		visit(g.OID, g.Name)
+		visit(g.Constraint.OID, g.Constraint.Name)
+	}
+	for _, rule := range RulesOf(d).All() {
+		visit(rule.OID, "")
+	}
+	for _, c := range columnsOf(d) {
+		if c.Default != "" || c.Generated != "" {
+			visit(DefaultOID(id, c.ID), "")
+		}
+	}
+	switch d := d.(type) {
+	case *View:
+		visit(ViewRuleOID(id), "")
+	case *Type:
+		visit(d.ArrayID, "")
+		visit(d.RelationID, "")
+		for _, c := range d.Checks {
+			visit(c.OID, c.Name)
+		}
+		for _, l := range d.Labels {
+			visit(ID(l.OID), "")
+		}
+	case *Table:
+		visitTableParts(d, visit)
+	}
+}
+
+func visitTableParts(t *Table, visit func(oid ID, name string)) {
+	if t.Query != "" {
+		visit(ViewRuleOID(t.ID), "")
+	}
+	for _, ix := range append([]Index{t.Primary}, t.Indexes...) {
+		visit(ix.OID, ix.Name)
+		visit(ix.ConstraintOID, "")
+	}
+	for _, c := range t.Checks {
+		visit(c.OID, c.Name)
+	}
+	for _, f := range t.ForeignKeys {
+		visit(f.OID, f.Name)
+	}
+	for _, k := range t.KeyTriggers() {
+		visit(k.OID, k.Name)
+	}
+	for _, o := range t.Statistics {
+		visit(o.OID, o.Name)
+	}
+	for _, p := range t.Policies {
+		visit(p.OID, "")
+	}
+}
+
+// mentionsOf returns the OIDs in a descriptor, except for its dependents and for built-in types and functions.
+func mentionsOf(d Descriptor) (oids []ID) {
+	v := reflect.ValueOf(d).Elem()
+	for i := range v.NumField() {
+		if v.Field(i).Type() == reflect.TypeFor[Header]() {
+			continue
+		}
+		visitOIDs(v, i, func(oid ID) ID {
+			if oid >= FirstUserID && !slices.Contains(oids, oid) {
+				oids = append(oids, oid)
+			}
+			return oid
+		})
+	}
+	for _, s := range StoredSQLOf(d) {
+		if strings.Contains(*s.Text, "::regclass") {
+			relations, _ := RelationsIn(*s.Text)
+			oids = append(oids, relations...)
+		}
+	}
+	return append(oids, parentOf(d))
+}

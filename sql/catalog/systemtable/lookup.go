@@ -1,0 +1,172 @@
+package systemtable
+
+import (
+	"context"
+	"slices"
+
+	"github.com/cairndb/cairn/sql/catalog"
+	"github.com/cairndb/cairn/sql/types"
+)
+
+// Wanted returns the values to which the query restricts lookup column n, and whether it restricts that column at all.
+// n is an index into Definition.Lookups followed by Definition.References.
+func (s *Scan) Wanted(n int) ([]types.Datum, bool) { return s.valuesOf(s.table.Virtual.Lookups[n]) }
+
+func (s *Scan) valuesOf(column catalog.ColumnID) ([]types.Datum, bool) {
+	for _, c := range s.constraints {
+		if c.Column == column {
+			return c.Values, true
+		}
+	}
+	return nil, false
+}
+
+// WantsID reports whether the query's constraint on lookup column n, which holds an OID, admits the given ID.
+func (s *Scan) WantsID(n int, id catalog.ID) bool {
+	values, restricted := s.Wanted(n)
+	return !restricted || slices.ContainsFunc(values, func(v types.Datum) bool { return v.I == int64(id) })
+}
+
+// Uses reports whether the query uses any of the named columns. The values of unused columns need not be computed.
+func (s *Scan) Uses(columns ...string) bool {
+	return s.used == nil || slices.ContainsFunc(s.used, func(id catalog.ColumnID) bool {
+		return slices.Contains(columns, s.table.Columns[id-1].Name)
+	})
+}
+
+// Relations returns the tables, views and sequences from which the rows that the query wants can come, ordered by ID.
+// It may return others too. Tables, Types, Functions and Schemas do the same for other kinds of descriptors.
+func (s *Scan) Relations() ([]catalog.Relation, error) {
+	all, err := candidates(s, s.Resolver.Relations)
+	return slices.DeleteFunc(all, func(r catalog.Relation) bool {
+		return r.Kind() == catalog.TypeKind || r.Kind() == catalog.FunctionKind
+	}), err
+}
+
+// Tables is like Relations for the tables and materialized views that have storage.
+func (s *Scan) Tables() ([]*catalog.Table, error) {
+	all, err := s.Relations()
+	return slices.DeleteFunc(catalog.Only[*catalog.Table](all), (*catalog.Table).IsVirtual), err
+}
+
+// Types is like Relations for user-defined types.
+func (s *Scan) Types() ([]*catalog.Type, error) { return candidates(s, s.Resolver.Types) }
+
+// Schemas is like Relations for schemas.
+func (s *Scan) Schemas() ([]*catalog.Schema, error) { return candidates(s, s.Resolver.Schemas) }
+
+// Functions is like Relations for routines.
+func (s *Scan) Functions() ([]*catalog.Function, error) {
+	all, err := candidates(s, s.Resolver.AllFunctions)
+	return slices.DeleteFunc(all, func(f *catalog.Function) bool { return !f.Form.IsRoutine() }), err
+}
+
+// Definitions is like Relations for the objects that Resolver.AllDefinitions lists.
+func (s *Scan) Definitions() ([]*catalog.Function, error) {
+	all, err := candidates(s, s.Resolver.AllDefinitions)
+	return slices.DeleteFunc(all, func(f *catalog.Function) bool { return f.Form.IsRoutine() }), err
+}
+
+// Descriptor returns the descriptor with an ID in the schema that the scan shows, or nil. It takes no lock. An error
+// ends the scan.
+func (s *Scan) Descriptor(id catalog.ID) catalog.Descriptor {
+	if s.last != nil && s.last.Head().ID == id {
+		return s.last
+	}
+	for _, d := range s.Find(catalog.WithOID(id)) {
+		if d.Head().ID == id {
+			s.last = d
+			return d
+		}
+	}
+	return nil
+}
+
+// Find is like Resolver.Find, but an error ends the scan.
+func (s *Scan) Find(searches ...catalog.Search) []catalog.Descriptor {
+	found, err := s.Resolver.Find(s.Ctx, searches...)
+	if s.err == nil {
+		s.err = err
+	}
+	return found
+}
+
+// SchemaName returns the name of the schema with an ID.
+func (s *Scan) SchemaName(id catalog.ID) types.Datum {
+	if schema := s.Descriptor(id); schema != nil {
+		return types.String(schema.Head().Name)
+	}
+	return types.String("")
+}
+
+// candidates returns the descriptors of type D that the scan's constraints select, or else those of list.
+func candidates[D catalog.Descriptor](s *Scan, list func(context.Context) ([]D, error)) ([]D, error) {
+	if !s.searched {
+		var searches []catalog.Search
+		if searches, s.restricted = s.searches(); s.restricted {
+			s.found = s.Find(searches...)
+		}
+		s.searched = true
+	}
+	if !s.restricted {
+		return list(s.Ctx)
+	}
+	return catalog.Only[D](s.found), s.err
+}
+
+// searches translates the constraint on the first restricted lookup column.
+func (s *Scan) searches() (searches []catalog.Search, restricted bool) {
+	isZero := func(v types.Datum) bool { return v.I == 0 }
+	for n, column := range s.table.Virtual.Lookups {
+		values, restricted := s.Wanted(n)
+		isReference := n >= s.firstReference
+		if !restricted || isReference && slices.ContainsFunc(values, isZero) {
+			continue
+		}
+		for _, v := range values {
+			switch {
+			case s.table.Columns[column-1].Type.Family != types.IntFamily:
+				searches = s.appendNamed(searches, v.S)
+			case isReference:
+				searches = s.appendRelated(searches, catalog.ID(v.I))
+			default:
+				searches = append(searches, catalog.WithOID(catalog.ID(v.I)))
+			}
+		}
+		return searches, true
+	}
+	return nil, false
+}
+
+// appendNamed appends the searches for a name in the schemas that the query wants.
+func (s *Scan) appendNamed(searches []catalog.Search, name string) []catalog.Search {
+	if s.definition.Derived != nil {
+		searches = append(searches, s.definition.Derived(name)...)
+	}
+	schemas, restricted := s.valuesOf(s.table.Virtual.Schema)
+	if !restricted {
+		return append(searches, catalog.Named(name))
+	}
+	for _, schema := range schemas {
+		if schema.S == "" {
+			searches = append(searches, catalog.NamedIn(catalog.ID(schema.I), name))
+			continue
+		}
+		for _, d := range catalog.Only[*catalog.Schema](s.Find(catalog.Named(schema.S))) {
+			searches = append(searches, catalog.NamedIn(d.ID, name))
+		}
+	}
+	return searches
+}
+
+// appendRelated appends the searches for the descriptor that contains an object, and for all that may refer to it.
+func (s *Scan) appendRelated(searches []catalog.Search, oid catalog.ID) []catalog.Search {
+	searches = append(searches, catalog.WithOID(oid), catalog.Mentioning(oid))
+	for _, owner := range s.Find(catalog.WithOID(oid)) {
+		searches = append(searches, catalog.Mentioning(owner.Head().ID))
+		for _, dependent := range owner.Head().Dependents {
+			searches = append(searches, catalog.WithOID(dependent))
+		}
+	}
+	return searches
+}
