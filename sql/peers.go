@@ -111,7 +111,11 @@ func (s *Server) Answer(ctx context.Context, r *PeerRequest) *PeerAnswer {
 		a.Locks = s.config.Locks(min(r.Locks, maxShownLocks))
 	}
 	if r.Schema {
-		s.config.Catalog.PollNow()
+		select {
+		case <-s.config.Catalog.PollNow():
+		case <-ctx.Done():
+		case <-time.After(catchUpTimeout):
+		}
 	}
 	if r.Snapshot != "" {
 		a.Snapshot = s.exportedSnapshot(r.PID, r.Snapshot)
@@ -130,16 +134,19 @@ func (s *Server) Answer(ctx context.Context, r *PeerRequest) *PeerAnswer {
 	return a
 }
 
-// notifyPeers asks the other nodes, in the background, to refresh their catalog caches. It does nothing if an earlier
-// call is still in progress.
-func (s *Server) notifyPeers() {
+// notifyPeers asks the other nodes, in the background, to refresh their catalog caches. The result is closed when they
+// have answered. It does nothing and returns nil if an earlier call is still in progress.
+func (s *Server) notifyPeers() <-chan struct{} {
 	if s.config.Peers == nil || !s.notifying.CompareAndSwap(false, true) {
-		return
+		return nil
 	}
+	answered := make(chan struct{})
 	s.notifiers.Go(func() {
+		defer close(answered)
 		defer s.notifying.Store(false)
 		s.askAll(context.Background(), &PeerRequest{Schema: true})
 	})
+	return answered
 }
 
 // nodeOf returns the node that is encoded in a session's process ID.
@@ -156,7 +163,9 @@ func (s *Server) ask(ctx context.Context, node kvpb.NodeID, r *PeerRequest) (*Pe
 // askAll sends a request to all nodes concurrently, and merges their answers. Nodes that do not answer in time are
 // omitted.
 func (s *Server) askAll(ctx context.Context, r *PeerRequest) *PeerAnswer {
-	all := s.Answer(ctx, r)
+	local := *r
+	local.Schema = false // This node has made the change.
+	all := s.Answer(ctx, &local)
 	if s.config.Peers == nil {
 		return all
 	}

@@ -63,7 +63,7 @@ func (m cowMap[K, V]) get(key K) V {
 }
 
 func (m cowMap[K, V]) has(key K) bool {
-	found := m.has(key)
+	_, found := m.lookUp(key)
 	return found
 }
 

@@ -112,6 +112,40 @@ func (m *Manager) refreshForLease(ctx context.Context, t *txn.Txn) (epoch uint64
 	return epoch, err
 }
 
+// release gives up the lease of an idle node, so that schema changes on other nodes need not wait for it. It returns
+// false if the node has a running transaction, which may rely on the lease.
+func (m *Manager) release(ctx context.Context) bool {
+	select {
+	case m.refreshing <- struct{}{}:
+		defer func() { <-m.refreshing }()
+	case <-ctx.Done():
+		return false
+	}
+	m.activeMu.Lock()
+	unused := m.active == nil
+	if unused { // A transaction that begins later finds no lease, and acquires one when refreshing is free again.
+		m.expiration.Store(0)
+	}
+	m.activeMu.Unlock()
+	if unused {
+		m.deleteLease(ctx)
+	}
+	return unused
+}
+
+// deleteLease removes the node's stored lease. If that fails, the lease expires.
+func (m *Manager) deleteLease(ctx context.Context) {
+	err := m.config.DB.Run(ctx, txn.Options{Name: "schema lease"}, func(ctx context.Context, t *txn.Txn) error {
+		_, err := t.Send(ctx, &txn.Batch{
+			Requests: []kvpb.Request{{Kind: kvpb.Delete, Key: leaseKey(m.config.Node)}}, Commit: true,
+		})
+		return err
+	})
+	if err != nil {
+		m.config.Logger.Debug("failed to release the catalog lease; it will expire", "error", err)
+	}
+}
+
 // using returns the older versions that running transactions use.
 func (m *Manager) using() []use {
 	current := m.current.Load()
@@ -192,43 +226,35 @@ func (m *Manager) waitForOldVersionUsers(
 	// than this node's, which already includes v, or if the lease lists such a version as in use. Each such lease must
 	// be renewed or expire.
 	epoch := m.current.Load().epoch
-	pause := 5 * time.Millisecond
-	for {
-		rows, err := m.leases(ctx)
-		if err != nil {
-			return err
-		}
-		older := func(u use) bool { return u.ID == id && u.Version < v && !(writers && u.Reads) }
-		blocked := slices.ContainsFunc(rows, func(l lease) bool {
-			return l.Node != int32(m.config.Node) && (l.Epoch < epoch || slices.ContainsFunc(l.Using, older))
-		})
-		if !blocked {
-			return nil
-		}
-		m.notifyOtherNodes()
-		if err := pauseFor(ctx, pause); err != nil {
-			return err
-		}
-		pause = min(2*pause, 100*time.Millisecond)
-	}
+	older := func(u use) bool { return u.ID == id && u.Version < v && !(writers && u.Reads) }
+	return m.awaitLeases(ctx, func(l lease) bool { return l.Epoch < epoch || slices.ContainsFunc(l.Using, older) })
 }
 
-// waitForEpoch waits until all nodes with a valid lease have seen the given epoch, or for at most two lease durations.
-func (m *Manager) waitForEpoch(ctx context.Context, epoch uint64) {
-	ctx, cancel := context.WithTimeout(ctx, 2*m.config.LeaseDuration)
-	defer cancel()
-	for pause := 5 * time.Millisecond; ; pause = min(2*pause, 100*time.Millisecond) {
+// waitForEpoch waits until all nodes with a valid lease have seen the given epoch.
+func (m *Manager) waitForEpoch(ctx context.Context, epoch uint64) error {
+	return m.awaitLeases(ctx, func(l lease) bool { return l.Epoch < epoch })
+}
+
+// awaitLeases waits until no other node has a valid lease for which blocks returns true.
+func (m *Manager) awaitLeases(ctx context.Context, blocks func(lease) bool) error {
+	const firstPause = 10 * time.Millisecond
+	for pause := firstPause; ; pause = min(2*pause, 100*time.Millisecond) {
 		rows, err := m.leases(ctx)
 		if err != nil {
-			return
+			return err
 		}
-		behind := func(l lease) bool { return l.Node != int32(m.config.Node) && l.Epoch < epoch }
-		if !slices.ContainsFunc(rows, behind) {
-			return
+		if !slices.ContainsFunc(rows, func(l lease) bool { return l.Node != int32(m.config.Node) && blocks(l) }) {
+			return nil
 		}
-		m.notifyOtherNodes()
-		if pauseFor(ctx, pause) != nil {
-			return
+		polled := m.notifyOtherNodes()
+		if pause > 2*firstPause {
+			polled = nil // The nodes know the schema by now, so they are waiting for their transactions.
+		}
+		select {
+		case <-polled:
+		case <-time.After(pause):
+		case <-ctx.Done():
+			return ctx.Err()
 		}
 	}
 }

@@ -57,9 +57,9 @@ type Manager struct {
 	// used is set if the cache has been used since poll last checked.
 	used atomic.Bool
 
-	pollNow chan struct{}          // capacity 1; makes poll check for changes now
-	resume  chan struct{}          // capacity 1; wakes poll after an idle period
-	notify  atomic.Pointer[func()] // calls PollNow on the other nodes; may be nil
+	pollNow chan struct{}                          // capacity 1; makes poll check for changes now
+	resume  chan struct{}                          // capacity 1; wakes poll after an idle period
+	notify  atomic.Pointer[func() <-chan struct{}] // see OnWaiting; may be nil
 
 	refreshing chan struct{} // a mutex that can be acquired with a context
 
@@ -68,6 +68,7 @@ type Manager struct {
 	nextID     ID            // guarded by mu; the IDs in [nextID, endID) are reserved
 	endID      ID            // guarded by mu
 	allocating chan struct{} // a mutex for the ID allocator
+	polled     chan struct{} // guarded by mu; closed when the next poll has ended
 
 	activeMu sync.Mutex
 	active   *Transaction  // guarded by activeMu; head of the list of running transactions
@@ -108,6 +109,7 @@ func NewManager(c Config) *Manager {
 		resume:     make(chan struct{}, 1),
 		refreshing: make(chan struct{}, 1),
 		allocating: make(chan struct{}, 1),
+		polled:     make(chan struct{}),
 		ended:      make(chan struct{}),
 	}
 	var random [8]byte
@@ -136,17 +138,8 @@ func (m *Manager) Close() {
 	m.done.Wait()
 	ctx, cancel := context.WithTimeout(context.Background(), time.Second)
 	defer cancel()
-	if m.expiration.Swap(0) == 0 {
-		return
-	}
-	err := m.config.DB.Run(ctx, txn.Options{Name: "schema lease"}, func(ctx context.Context, t *txn.Txn) error {
-		_, err := t.Send(ctx, &txn.Batch{
-			Requests: []kvpb.Request{{Kind: kvpb.Delete, Key: leaseKey(m.config.Node)}}, Commit: true,
-		})
-		return err
-	})
-	if err != nil {
-		m.config.Logger.Debug("failed to release the catalog lease; it will expire", "error", err)
+	if m.expiration.Swap(0) != 0 {
+		m.deleteLease(ctx)
 	}
 }
 
@@ -161,21 +154,37 @@ func (m *Manager) Table(id ID) *Table {
 func (m *Manager) Epoch() uint64 { return m.current.Load().epoch }
 
 // OnWaiting sets the function that is called while this node waits for other nodes to see a schema change. The function
-// should call PollNow on those nodes, and must not block.
-func (m *Manager) OnWaiting(remind func()) { m.notify.Store(&remind) }
+// should call PollNow on those nodes, and must not block. It may return a channel that is closed when they have polled.
+func (m *Manager) OnWaiting(remind func() <-chan struct{}) { m.notify.Store(&remind) }
 
-// PollNow makes the node check for schema changes immediately, because another node is waiting for it.
-func (m *Manager) PollNow() {
+// PollNow makes the node check for schema changes immediately, because another node is waiting for it. The result is
+// closed when the node has done so and has updated its lease.
+func (m *Manager) PollNow() <-chan struct{} {
+	m.mu.Lock()
+	polled := m.polled
+	m.mu.Unlock()
 	select {
 	case m.pollNow <- struct{}{}:
 	default:
 	}
+	return polled
 }
 
-func (m *Manager) notifyOtherNodes() {
+// notifyOtherNodes calls the function of OnWaiting, if there is one.
+func (m *Manager) notifyOtherNodes() <-chan struct{} {
 	if remind := m.notify.Load(); remind != nil {
-		(*remind)()
+		return (*remind)()
 	}
+	return nil
+}
+
+// beginPoll returns the channel that the caller must close when the poll has ended.
+func (m *Manager) beginPoll() chan struct{} {
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	polled := m.polled
+	m.polled = make(chan struct{})
+	return polled
 }
 
 // Begin returns the view of the schema for transaction t. The caller must end it with Committed or RolledBack.
@@ -316,6 +325,7 @@ func (m *Manager) poll() {
 		case <-ticker.C:
 		case <-m.pollNow:
 		}
+		polled := m.beginPoll()
 		m.mu.Lock()
 		fencing := m.fences > 0
 		m.mu.Unlock()
@@ -336,10 +346,13 @@ func (m *Manager) poll() {
 		left := time.Duration(m.expiration.Load() - m.now())
 		if idle > 0 && left <= 0 {
 			// The lease has expired. The next user of the cache acquires a new one.
+			close(polled)
 			select {
 			case <-m.ctx.Done():
 				return
 			case <-m.resume:
+			case <-m.pollNow:
+				m.PollNow()
 			}
 			continue
 		}
@@ -348,10 +361,12 @@ func (m *Manager) poll() {
 		// As long as this node's lease is valid, other nodes' schema changes wait for it to record the new epoch, and
 		// to stop listing old versions that are no longer in use. So rewrite the lease as soon as either has changed.
 		behind := m.current.Load().epoch != m.leased.Load() || !slices.Equal(using, published)
-		if err == nil && (behind || idle <= idlePolls && left < m.config.LeaseDuration/2) {
+		released := behind && idle > idlePolls && m.release(m.ctx)
+		if err == nil && !released && (behind || idle <= idlePolls && left < m.config.LeaseDuration/2) {
 			published = using
 			err = m.renew(m.ctx, true)
 		}
+		close(polled)
 		if idle <= idlePolls {
 			m.unguard(m.ctx)
 		}
@@ -399,7 +414,7 @@ func (m *Manager) newID(ctx context.Context) (ID, error) {
 	case <-ctx.Done():
 		return 0, ctx.Err()
 	}
-	const block = 16
+	const block = 128
 	m.mu.Lock()
 	empty := m.nextID == m.endID
 	m.mu.Unlock()

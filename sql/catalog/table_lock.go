@@ -402,21 +402,7 @@ func (m *Manager) setGuarded(
 // those tables into KV locks (see lockUses), so a strong lock request can wait for them.
 func (m *Manager) waitForNodesToLock(ctx context.Context) error {
 	m.lockUses(ctx)
-	epoch := m.current.Load().epoch
-	for pause := 5 * time.Millisecond; ; pause = min(2*pause, 50*time.Millisecond) {
-		rows, err := m.leases(ctx)
-		if err != nil {
-			return err
-		}
-		behind := func(l lease) bool { return l.Node != int32(m.config.Node) && l.Epoch < epoch }
-		if !slices.ContainsFunc(rows, behind) {
-			return nil
-		}
-		m.notifyOtherNodes()
-		if err := pauseFor(ctx, pause); err != nil {
-			return err
-		}
-	}
+	return m.waitForEpoch(ctx, m.current.Load().epoch)
 }
 
 // QueueForChange waits until no other transaction is changing the named tables or holds a conflicting strong lock on

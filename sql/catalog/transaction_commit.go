@@ -150,7 +150,11 @@ func (x *Transaction) Committed(ctx context.Context) {
 	}
 	m.end(x)
 	if x.epoch != 0 && x.shared && !x.quiet {
-		m.waitForEpoch(ctx, x.epoch)
+		bounded, cancel := context.WithTimeout(ctx, 2*m.config.LeaseDuration)
+		if err := m.waitForEpoch(bounded, x.epoch); err != nil {
+			m.config.Logger.Debug("failed to wait for other nodes to see a schema change", "error", err)
+		}
+		cancel()
 	}
 	for _, f := range x.onCommit[:x.changes.onCommit] {
 		f(ctx)
