@@ -1,6 +1,7 @@
 package bind
 
 import (
+	"cmp"
 	"slices"
 	"strings"
 
@@ -48,7 +49,7 @@ func (b *binder) call(s *scope, e *parser.Call) (plan.Scalar, error) {
 
 func (b *binder) anyCall(s *scope, e *parser.Call) (plan.Scalar, error) {
 	name := e.Names[len(e.Names)-1]
-	isAggregate, isWindow := functionKinds(e)
+	isAggregate, isWindow := b.functionKinds(e)
 	if e.Over == nil && isAggregate && !isWindow {
 		// The name is that of a built-in aggregate. If a user-defined function has the same name, overload resolution
 		// below chooses between them by the argument types.
@@ -69,6 +70,9 @@ func (b *binder) anyCall(s *scope, e *parser.Call) (plan.Scalar, error) {
 	values, at, err := b.callArguments(s, e)
 	if err != nil {
 		return nil, err
+	}
+	if t := b.memberTypeCalled(e, values); t != nil {
+		return b.explicitCast(values[0], t, e.Position)
 	}
 	arguments, bound, err := b.resolveCall(name, e, values, at)
 	if err != nil {
@@ -128,14 +132,14 @@ func (b *binder) anyCall(s *scope, e *parser.Call) (plan.Scalar, error) {
 // checkPopulated adds domain checks to the result of json_populate_record and related functions. Other functions only
 // return values that have already been checked.
 func (b *binder) checkPopulated(f *types.Bound, value plan.Scalar) (plan.Scalar, error) {
-	if f == nil || b.asWritten || !strings.Contains(f.Name, "_populate_record") || !value.Type().HasDomain() {
+	if f == nil || b.asWritten || !strings.Contains(cmp.Or(f.Procedure, f.Name), "populate_record") ||
+		!value.Type().HasDomain() {
 		return value, nil
 	}
 	return b.domainValue(value, value.Type())
 }
 
-// inUserSchema reports whether a call is qualified with a schema other than pg_catalog and information_schema. The only
-// built-in functions in such a schema are those of extensions.
+// inUserSchema reports whether a call is qualified with a schema other than pg_catalog and information_schema.
 func inUserSchema(e *parser.Call) bool {
 	if len(e.Names) < 2 {
 		return false
@@ -145,10 +149,10 @@ func inUserSchema(e *parser.Call) bool {
 }
 
 // functionKinds reports whether the name of a call has aggregate overloads, and whether it has other overloads.
-func functionKinds(e *parser.Call) (aggregate, other bool) {
-	for _, o := range types.Functions(e.Names[len(e.Names)-1]) {
+func (b *binder) functionKinds(e *parser.Call) (aggregate, other bool) {
+	members, _ := b.memberFunctions(e) // The resolution of the call reports any error.
+	for _, o := range append(members, builtInFunctions(e)...) {
 		switch {
-		case inUserSchema(e) && !o.OID.IsInSchema(e.Names[len(e.Names)-2]):
 		case o.Kind == types.AggregateFunction:
 			aggregate = true
 		default:

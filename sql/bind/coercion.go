@@ -378,7 +378,7 @@ func (b *binder) asBoolean(x plan.Scalar, what string, at parser.Position) (plan
 func (b *binder) operator(
 	name string, left, right plan.Scalar, at parser.Position, positions ...parser.Position,
 ) (*plan.Call, error) {
-	return b.operatorIn(catalog.PgCatalogSchemaName, name, left, right, at, positions...)
+	return b.operatorIn(parser.BuiltInOperators, name, left, right, at, positions...)
 }
 
 // operatorIn is like operator for one that the statement names, which may be user-defined. schema is as in

@@ -207,6 +207,9 @@ func (b *binder) subscript(
 	if t.OID == types.JSONBOID {
 		return b.subscriptJSON(s, x, steps, at)
 	}
+	if t.OID == types.HstoreOID {
+		return b.subscriptHstore(s, x, steps, at)
+	}
 	if component := t.Component(); component != nil {
 		return b.subscriptFixedLength(s, x, component, steps, at)
 	}

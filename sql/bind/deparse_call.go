@@ -20,7 +20,7 @@ func (d *deparser) function(x *plan.Call) {
 	switch {
 	case x.Function.Routine != nil && !isOperatorCall(x):
 		d.routineCall(x)
-	case x.WrittenAsSubscript && d.jsonSubscript(x):
+	case x.WrittenAsSubscript && d.writtenSubscript(x):
 	case isOperatorCall(x):
 		d.operator(x)
 	case x.Syntax != nil && x.Syntax.SQLSyntax && d.sqlSyntax(x):
@@ -144,24 +144,18 @@ func (d *deparser) argument(a plan.Scalar, f *types.Bound, i int) plan.Scalar {
 	return &plan.Cast{Input: a, Cast: &types.BoundCast{To: a.Type().AsDomain(nil).WithTypmod(-1)}}
 }
 
-// extensionQualifier returns the prefix "schema." if f is a function or operator of an extension and its name must be
-// qualified in this session. Otherwise it returns "".
-func (d *deparser) extensionQualifier(f *types.Bound) string {
-	if d.session == nil {
-		return ""
-	}
-	return catalog.ExtensionQualifier(d.session.Ctx, d.session.Resolver, f.OID)
-}
-
 func (d *deparser) functionName(f *types.Bound) string {
-	if f.Routine != nil {
+	switch {
+	case f.Routine != nil:
 		return d.userObjectName(f.OID, f.Name, types.QuoteIdentifier(f.RoutineName))
+	case f.OID.IsOfExtension():
+		return d.userObjectName(f.OID, types.StoredFunctionName(f.OID), types.QuoteIdentifier(f.Name))
 	}
-	return d.extensionQualifier(f) + types.QuoteIdentifier(f.Name)
+	return types.QuoteIdentifier(f.Name)
 }
 
-// userObjectName returns the name of a user-defined function, operator or collation: stored in SQL for the catalog, the
-// name under the search path in a session, and otherwise plain.
+// userObjectName returns the name of a function, operator or collation that a user or an extension has defined: stored
+// in SQL for the catalog, the name under the search path in a session, and otherwise plain.
 func (d *deparser) userObjectName(oid types.OID, stored, plain string) string {
 	switch {
 	case d.qualify:
@@ -183,8 +177,13 @@ func (d *deparser) operatorName(name string, f *types.Bound) string {
 	if f.Routine != nil {
 		return d.userObjectName(f.OID, "OPERATOR("+f.Name+"."+f.RoutineName+")", f.RoutineName)
 	}
-	if qualifier := d.extensionQualifier(f); qualifier != "" {
-		return "OPERATOR(" + qualifier + name + ")"
+	if f.OID.IsOfExtension() && name == f.Name {
+		return d.userObjectName(f.OID, "OPERATOR("+types.StoredFunctionName(f.OID)+"."+name+")", name)
+	}
+	if f.OID.IsOfExtension() && d.session != nil { // NOT IN is bound with the operator = and printed with <>.
+		if qualifier := catalog.ExtensionQualifier(d.session.Ctx, d.session.Resolver, f.OID); qualifier != "" {
+			return "OPERATOR(" + qualifier + name + ")"
+		}
 	}
 	return name
 }
@@ -203,8 +202,13 @@ func (d *deparser) rowComparison(fields []plan.Scalar) {
 	d.text("))")
 }
 
-// jsonSubscript prints a call of #> as the subscripts that it was written as, and reports whether that was possible.
-func (d *deparser) jsonSubscript(x *plan.Call) bool {
+// writtenSubscript prints a call of #> for jsonb, or of -> for hstore, as the subscripts that it was written as. It
+// reports whether that was possible.
+func (d *deparser) writtenSubscript(x *plan.Call) bool {
+	if x.Arguments[0].Type().OID == types.HstoreOID {
+		d.subscript(&plan.Subscript{Array: x.Arguments[0], Indexes: []plan.SubscriptIndex{{High: x.Arguments[1]}}})
+		return true
+	}
 	path, ok := x.Arguments[1].(*plan.ArrayOf)
 	if !ok {
 		return false

@@ -144,7 +144,7 @@ func (b *binder) functionItem(
 	}
 	function := call.Names[len(call.Names)-1]
 	name = function
-	if aggregate, other := functionKinds(call); aggregate && !other {
+	if aggregate, other := b.functionKinds(call); aggregate && !other {
 		return nil, nil, "", b.fail(call.Position, pgerror.Grouping,
 			"aggregate functions are not allowed in functions in FROM")
 	}

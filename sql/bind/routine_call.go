@@ -35,6 +35,9 @@ func (r *routineCalls) noteIn(s plan.Scalar) {
 
 // definedFunctions returns the user-defined routines that the call e can mean, in search path order.
 func (b *binder) definedFunctions(e *parser.Call) ([]*catalog.Function, error) {
+	if e.Function.IsOfExtension() {
+		return nil, nil
+	}
 	if e.Function != 0 {
 		f, err := catalog.FunctionByOID(b.ctx, b.c.Resolver, e.Function)
 		return []*catalog.Function{f}, err
@@ -58,11 +61,15 @@ func (b *binder) definedFunctions(e *parser.Call) ([]*catalog.Function, error) {
 
 // callByName returns a call in stored SQL as a statement would write it.
 func (b *binder) callByName(e *parser.Call) (*parser.Call, error) {
+	named := *e
+	if e.Function.IsOfExtension() {
+		named.Function = 0
+		return &named, nil
+	}
 	f, err := catalog.FunctionByOID(b.ctx, b.c.Resolver, e.Function)
 	if err != nil {
 		return nil, err
 	}
-	named := *e
 	named.Function, named.Names = 0, []string{f.Name}
 	if !catalog.IsFunctionVisible(b.ctx, b.c.Resolver, f) {
 		named.Names = []string{b.schemaName(f, ""), f.Name}
@@ -70,20 +77,14 @@ func (b *binder) callByName(e *parser.Call) (*parser.Call, error) {
 	return &named, nil
 }
 
-// builtInFunctions returns the built-in functions that the call e can mean. Those outside pg_catalog belong to Cairn's
-// own schema or to extensions.
+// builtInFunctions returns the functions in pg_catalog or in Cairn's own schema that the call e can mean.
 func builtInFunctions(e *parser.Call) []*types.Overload {
-	name := e.Names[len(e.Names)-1]
-	if !inUserSchema(e) {
+	switch name := e.Names[len(e.Names)-1]; {
+	case e.Function != 0:
+	case !inUserSchema(e):
 		return types.Functions(name)
-	}
-	switch e.Names[len(e.Names)-2] {
-	case types.CairnSchema:
+	case e.Names[len(e.Names)-2] == types.CairnSchema:
 		return types.CairnFunctions(name)
-	case catalog.PublicSchemaName:
-		return slices.DeleteFunc(slices.Clone(types.Functions(name)), func(o *types.Overload) bool {
-			return !o.OID.IsOfExtension()
-		})
 	}
 	return nil
 }
@@ -94,11 +95,15 @@ func (b *binder) overloadsOf(
 	e *parser.Call, describe func(*catalog.Function) (*types.Overload, error),
 ) ([]*types.Overload, error) {
 	defined, err := b.definedFunctions(e)
-	if err != nil || len(defined) == 0 {
+	if err != nil {
+		return nil, err
+	}
+	members, err := b.memberFunctions(e)
+	if err != nil || len(defined)+len(members) == 0 {
 		return builtInFunctions(e), err
 	}
 	overloads, err := b.inPathOrder(defined, len(e.Names) == 1, describe)
-	return append(overloads, builtInFunctions(e)...), err
+	return slices.Concat(overloads, builtInFunctions(e), members), err
 }
 
 // inPathOrder describes user-defined functions or operators. If their name is unqualified, it sets their PathPosition.

@@ -339,7 +339,7 @@ func (q *selectBinder) bindOrder() error {
 
 // hasOrder reports whether values of a type can be sorted.
 func hasOrder(t *types.T) bool {
-	if t.Family == types.TupleFamily || t.Family == types.ArrayFamily {
+	if t.Family == types.TupleFamily || t.Family == types.ArrayFamily || t.OID.IsOfExtension() {
 		return t.HasOrder()
 	}
 	_, err := types.ResolveOperator("<", t, t)

@@ -14,31 +14,43 @@ import (
 // ANY, NULLIF and IS DISTINCT FROM, which the optimizer and the executor know much about, only ever have built-in
 // operators. With a user-defined one, these constructs are bound as their definitions.
 
-// definedOperators returns the user-defined operators that a name can mean, and whether it can mean built-in ones.
-// schema is as in parser.Binary.
-func (b *binder) definedOperators(schema, name string) (defined []*types.Overload, builtIn bool, err error) {
+// definedOperators returns the operators of users and extensions that a name can mean for operands of two types, and
+// whether it can mean those of pg_catalog. schema is as in parser.Binary.
+func (b *binder) definedOperators(
+	schema, name string, left, right *types.T,
+) (defined []*types.Overload, builtIn bool, err error) {
 	var found []*catalog.Function
-	if schema == catalog.PgCatalogSchemaName {
+	var members []*types.Overload
+	switch ids := catalog.FunctionsIn(schema); {
+	case schema == parser.BuiltInOperators:
 		return nil, true, nil
-	} else if ids := catalog.FunctionsIn(schema); len(ids) == 1 {
+	case len(ids) == 1 && types.OID(ids[0]).IsOfExtension():
+		// The other operators are candidates too, because the type of a column may have changed.
+		return membersOf(types.OID(ids[0]).Extension(), types.MemberOperators(name)), true, nil
+	case len(ids) == 1:
 		found = make([]*catalog.Function, 1)
 		found[0], err = catalog.FunctionByOID(b.ctx, b.c.Resolver, types.OID(ids[0]))
-	} else if err = b.requireSchema(schema, parser.NoPosition); err == nil {
-		found, err = b.c.Resolver.Definitions(b.ctx, catalog.OperatorForm, catalog.Name{Schema: schema, Object: name})
+	default:
+		if members, err = b.memberOperators(schema, name, left, right); schema == catalog.PgCatalogSchemaName {
+			return members, true, err
+		}
+		if err = cmp.Or(err, b.requireSchema(schema, parser.NoPosition)); err == nil {
+			found, err = b.c.Resolver.Definitions(b.ctx, catalog.OperatorForm, catalog.Name{Schema: schema, Object: name})
+		}
 	}
-	if builtIn = schema == "" || types.HasOperator(schema, name); err != nil || len(found) == 0 {
-		return nil, builtIn, err
+	if err != nil || len(found) == 0 {
+		return members, schema == "", err
 	}
 	defined, err = b.inPathOrder(found, schema == "", (*catalog.Function).Overload)
-	return defined, builtIn, err
+	return append(defined, members...), schema == "", err
 }
 
 // resolveOperator resolves an operator that the statement names. left is nil for a prefix operator.
 func (b *binder) resolveOperator(schema, name string, left, right *types.T) (*types.Bound, error) {
-	if schema == catalog.PgCatalogSchemaName {
-		return types.ResolveOperator(name, left, right)
+	if schema == parser.BuiltInOperators {
+		return resolveBuiltInOperator(name, left, right)
 	}
-	defined, builtIn, err := b.definedOperators(schema, name)
+	defined, builtIn, err := b.definedOperators(schema, name, left, right)
 	if err != nil {
 		return nil, err
 	}
@@ -88,7 +100,7 @@ func isUserOperator(s plan.Scalar) bool {
 
 // mayBeUserOperator reports whether an operator resolves to a user-defined one for operands of two types.
 func (b *binder) mayBeUserOperator(schema, name string, left, right *types.T) bool {
-	if defined, _, err := b.definedOperators(schema, name); err == nil && len(defined) == 0 {
+	if defined, _, err := b.definedOperators(schema, name, left, right); err == nil && len(defined) == 0 {
 		return false
 	}
 	bound, err := b.resolveOperator(schema, name, left, right)

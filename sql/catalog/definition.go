@@ -86,12 +86,12 @@ func (t *Type) rangeType(d *types.T) *types.T {
 // IsRoutine reports whether objects of the form are listed in pg_proc.
 func (f RoutineForm) IsRoutine() bool { return f <= AggregateForm }
 
-// References returns the user-defined functions, operators and collations that a descriptor uses outside its stored
-// SQL. An ID may occur more than once.
+// References returns the functions, operators and collations of users and extensions that a descriptor uses outside
+// its stored SQL. An ID may occur more than once.
 func References(d Descriptor) (ids []ID) {
 	add := func(oids ...types.OID) {
 		for _, oid := range oids {
-			if ID(oid) >= FirstUserID {
+			if ID(oid) >= FirstUserID || oid.IsOfExtension() {
 				ids = append(ids, ID(oid))
 			}
 		}
@@ -131,7 +131,7 @@ func References(d Descriptor) (ids []ID) {
 // Definitions implements Resolver.
 func (x *Transaction) Definitions(ctx context.Context, form RoutineForm, name Name) ([]*Function, error) {
 	named := slices.DeleteFunc(x.functionsNamed(name.Object), func(f *Function) bool { return f.Form != form })
-	if len(named) == 0 || form == CastForm {
+	if len(named) == 0 || form == CastForm || form == ExtensionForm {
 		return named, nil
 	}
 	schemas, err := x.schemasFor(ctx, name)
@@ -218,8 +218,10 @@ func (f *Function) Describe(ctx context.Context, r Resolver) string {
 	switch f.Form {
 	case CastForm:
 		return "cast from " + f.ShownTypeName(ctx, r, f.Parameters[0].Type) + " to " + f.ShownTypeName(ctx, r, f.Return)
-	case CollationForm:
-		return "collation " + ShownFunctionName(ctx, r, types.OID(f.ID))
+	case ExtensionForm:
+		return "extension " + f.Name
+	case CollationForm, ConfigurationForm, DictionaryForm:
+		return f.Form.String() + " " + ShownFunctionName(ctx, r, types.OID(f.ID))
 	case OperatorForm:
 		return "operator " + ShownSignature(ctx, r, f)
 	}

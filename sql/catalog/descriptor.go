@@ -84,6 +84,8 @@ type Header struct {
 	Uncommitted bool `json:"-"`
 	// Dependents are the views and other relations whose definitions refer to this object.
 	Dependents []ID `json:"dependents,omitempty"`
+	// MemberOf is the extension with which the object was created and is dropped, or 0.
+	MemberOf ID `json:"memberOf,omitempty"`
 	// Grants is the object's ACL if Granted is set. Otherwise the default privileges apply; see GrantsOf.
 	Grants  ACL  `json:"grants,omitempty"`
 	Granted bool `json:"granted,omitempty"`
@@ -131,9 +133,10 @@ type Database struct {
 	Header
 	// GCTTL is the number of seconds for which old row versions are kept, or 0 for the cluster's default.
 	GCTTL int64 `json:"gcTTL,omitempty"`
-	// Extensions are the names of the extensions that have been created in the database.
+	// Extensions are the names of the extensions that earlier releases have created in the database, and that have no
+	// descriptors yet. See ExtensionNamed.
 	Extensions []string `json:"extensions,omitempty"`
-	// ExtensionComments maps the name of an extension to a comment that replaces its built-in one.
+	// ExtensionComments maps the name of such an extension, or plpgsql, to a comment that replaces its built-in one.
 	ExtensionComments map[string]string `json:"extensionComments,omitempty"`
 	// Settings are the defaults for sessions in the database (ALTER DATABASE SET).
 	Settings Settings `json:"settings,omitempty"`

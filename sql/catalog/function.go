@@ -13,7 +13,8 @@ import (
 )
 
 // Function is the descriptor of a user-defined function or procedure. Routines with different input parameters can
-// share a name. It also describes an aggregate, operator, cast or collation; see definition.go.
+// share a name. It also describes an aggregate, operator, cast or collation (see definition.go), an extension (see
+// extension.go), or a text search configuration or dictionary.
 type Function struct {
 	Header
 	Schema     ID          `json:"schema"`
@@ -49,6 +50,7 @@ type Function struct {
 	Operator  *Operator                  `json:"operator,omitempty"`
 	Cast      *Cast                      `json:"cast,omitempty"`
 	Collation *types.CollationDefinition `json:"collation,omitempty"`
+	Extension *Extension                 `json:"extension,omitempty"`
 	// PartOf is the range or multirange type with which a constructor or cast was created, and is dropped.
 	PartOf ID `json:"partOf,omitempty"`
 }
@@ -64,11 +66,17 @@ const (
 	OperatorForm
 	CastForm
 	CollationForm
+	ExtensionForm
+	ConfigurationForm
+	DictionaryForm
 )
 
 // String returns the word for the form in messages.
 func (f RoutineForm) String() string {
-	return [...]string{"function", "procedure", "aggregate", "operator", "cast", "collation"}[f]
+	return [...]string{
+		"function", "procedure", "aggregate", "operator", "cast", "collation", "extension",
+		"text search configuration", "text search dictionary",
+	}[f]
 }
 
 // Language is the language of a routine's body.
@@ -178,6 +186,11 @@ func (f *Function) HasSignatureOf(other *Function) bool {
 	return f.Name == other.Name && f.signature() == other.signature()
 }
 
+// HasInputTypes reports whether the input parameters have exactly the given types.
+func (f *Function) HasInputTypes(inputs []*types.T) bool {
+	return slices.EqualFunc(inputs, f.Inputs(), func(t *types.T, p Parameter) bool { return StoredTypeOf(t) == p.Type })
+}
+
 // ComputesLike reports whether another version of the routine is certain to return the same results.
 func (f *Function) ComputesLike(other *Function) bool {
 	sameStandard := f.Standard == other.Standard ||
@@ -273,6 +286,9 @@ func (x *Transaction) Functions(ctx context.Context, name Name) ([]*Function, er
 		found := visibleIn(schemas, name, named)
 		if len(found) > 0 || name.Schema == "" && len(types.Functions(name.Object)) > 0 {
 			return found, nil
+		}
+		if members, err := VisibleMembers(ctx, x, name.Schema, types.MemberFunctions(name.Object)); len(members) > 0 {
+			return nil, err
 		}
 		if again, err := x.refreshAfterMiss(ctx); err != nil || !again {
 			return nil, err

@@ -34,6 +34,9 @@ func ShownTypeName(ctx context.Context, r Resolver, t *types.T) string {
 // ShownFunctionName returns the name of a user-defined routine as a call has to write it under the resolver's search
 // path. It returns the OID if there is no such routine.
 func ShownFunctionName(ctx context.Context, r Resolver, oid types.OID) string {
+	if member := types.MemberByOID(oid); member != nil {
+		return shownMemberName(ctx, r, member)
+	}
 	f, err := FunctionByOID(ctx, r, oid)
 	if err != nil {
 		return strconv.FormatUint(uint64(oid), 10)
@@ -73,6 +76,9 @@ func (f *Function) ShownTypeName(ctx context.Context, r Resolver, s StoredType) 
 
 // QualifiedFunctionName returns the quoted name of a routine with its schema.
 func QualifiedFunctionName(ctx context.Context, r Resolver, f *Function) string {
+	if e := types.OID(f.ID).Extension(); e != nil { // See MemberStandIn.
+		return types.QuoteIdentifier(ExtensionSchemaName(ctx, r, e)) + "." + f.quotedName()
+	}
 	switch schema, _ := r.SchemaByID(ctx, f.Schema); {
 	case schema == nil:
 		return f.quotedName()
@@ -86,6 +92,9 @@ func QualifiedFunctionName(ctx context.Context, r Resolver, f *Function) string 
 // IsFunctionVisible reports whether a routine's unqualified name and its parameter types identify it under the
 // resolver's search path.
 func IsFunctionVisible(ctx context.Context, r Resolver, f *Function) bool {
+	if types.OID(f.ID).IsOfExtension() { // See MemberStandIn.
+		return IsMemberVisible(ctx, r, types.OID(f.ID))
+	}
 	var found []*Function
 	builtIns := types.Functions(f.Name)
 	if f.Form.IsRoutine() {
@@ -102,11 +111,7 @@ func IsFunctionVisible(ctx context.Context, r Resolver, f *Function) bool {
 	if !slices.ContainsFunc(found, func(visible *Function) bool { return visible.ID == f.ID }) {
 		return false
 	}
-	if !slices.ContainsFunc(builtIns, func(builtIn *types.Overload) bool {
-		return slices.EqualFunc(builtIn.Args, f.Inputs(), func(t *types.T, p Parameter) bool {
-			return StoredTypeOf(t) == p.Type
-		})
-	}) {
+	if !slices.ContainsFunc(builtIns, func(builtIn *types.Overload) bool { return f.HasInputTypes(builtIn.Args) }) {
 		return true
 	}
 	path, _ := r.SearchPath(ctx)
@@ -114,8 +119,11 @@ func IsFunctionVisible(ctx context.Context, r Resolver, f *Function) bool {
 	return i >= 0 && path[i].ID == f.Schema
 }
 
-// QualifiedTypeName returns a type as stored SQL writes it, which is with its schema unless it is built in.
+// QualifiedTypeName returns a type as stored SQL writes it, which is with its schema unless it is in pg_catalog.
 func QualifiedTypeName(t *types.T) string {
+	if t.DeclaredOID().IsOfExtension() {
+		return types.StoredMemberTypes + "." + t.Declared()
+	}
 	if schema := t.UserSchema(); omitsSchema(schema) {
 		return schema + "." + t.Declared()
 	}
@@ -131,33 +139,8 @@ func isTypeVisible(ctx context.Context, r Resolver, id ID) bool {
 		return false
 	}
 	found, err := r.Type(ctx, Name{Object: d.Head().Name})
-	return err == nil && found != nil && found.ID == id
-}
-
-// ExtensionSchema returns the schema that the catalogs show extensions in. It is public, as is usual in PostgreSQL,
-// unless the database has no such schema.
-func ExtensionSchema(ctx context.Context, r Resolver) (*Schema, error) {
-	s, err := r.SchemaNamed(ctx, PublicSchemaName)
-	if s == nil {
-		s = virtualSchemas[PgCatalogSchemaName]
-	}
-	return s, err
-}
-
-// ExtensionQualifier returns the schema and dot that must precede the name of a built-in type, function or operator for
-// PostgreSQL to find it. It is empty unless the object belongs to an extension whose schema is not on the search path.
-func ExtensionQualifier(ctx context.Context, r Resolver, object types.OID) string {
-	if !object.IsOfExtension() {
-		return ""
-	}
-	s, err := ExtensionSchema(ctx, r)
-	if err != nil {
-		return PublicSchemaName + "."
-	}
-	if path, _ := r.SearchPath(ctx); slices.ContainsFunc(path, func(p *Schema) bool { return p.ID == s.ID }) {
-		return ""
-	}
-	return s.Name + "."
+	member, _ := memberTypeNamed(ctx, r, Name{Object: d.Head().Name}, found)
+	return err == nil && found != nil && found.ID == id && member == nil
 }
 
 func (f *Function) quotedName() string {

@@ -310,23 +310,31 @@ func (x *Transaction) Type(ctx context.Context, name Name) (*Type, error) {
 		return nil, err
 	}
 	for {
-		schemas, err := x.schemasFor(ctx, name)
-		if err != nil {
-			return nil, err
+		if t, err := x.cachedType(ctx, name); t != nil || err != nil {
+			return t, err
 		}
-		for _, s := range schemas {
-			if t, ok := x.peek(x.named(nameKey{s.ID, typeNames, name.Object})).(*Type); ok {
-				return withCurrentTypes(x, t), nil
-			}
-			// The name can also be that of one of the relation's indexes.
-			if t := x.rowType(x.named(nameKey{s.ID, relationNames, name.Object})); t != nil && t.Name == name.Object {
-				return t, nil
-			}
+		if member, err := memberTypeNamed(ctx, x, name, nil); member != nil || err != nil {
+			return nil, err // The name is known, so there is no reason to suspect the cache.
 		}
 		if again, err := x.refreshAfterMiss(ctx); err != nil || !again {
 			return nil, err
 		}
 	}
+}
+
+// cachedType is like Type, but does not refresh the cache.
+func (x *Transaction) cachedType(ctx context.Context, name Name) (*Type, error) {
+	schemas, err := x.schemasFor(ctx, name)
+	for _, s := range schemas {
+		if t, ok := x.peek(x.named(nameKey{s.ID, typeNames, name.Object})).(*Type); ok {
+			return withCurrentTypes(x, t), nil
+		}
+		// The name can also be that of one of the relation's indexes.
+		if t := x.rowType(x.named(nameKey{s.ID, relationNames, name.Object})); t != nil && t.Name == name.Object {
+			return t, nil
+		}
+	}
+	return nil, err
 }
 
 func (x *Transaction) requireOwnDatabase(name Name) error {

@@ -70,6 +70,9 @@ func namesOf(d Descriptor) []nameKey {
 	case *Type:
 		return []nameKey{{d.Schema, typeNames, name}}
 	case *Function:
+		if d.Form == ExtensionForm {
+			return []nameKey{{d.Database, functionNames, d.signature()}}
+		}
 		return []nameKey{{d.Schema, functionNames, d.signature()}}
 	case *Table:
 		names := make([]nameKey, 1, 2+len(d.Indexes))

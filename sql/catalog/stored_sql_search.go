@@ -69,7 +69,7 @@ func RelationsIn(text string) (ids []ID, names []Name) {
 	return ids, names
 }
 
-// FunctionsIn returns the user-defined functions that stored SQL calls, each once.
+// FunctionsIn returns the functions of users and extensions that stored SQL calls, each once.
 func FunctionsIn(text string) (ids []ID) {
 	replaceFunctions(text, func(id ID) string {
 		if !slices.Contains(ids, id) {

@@ -160,7 +160,8 @@ func DefaultOf(ctx context.Context, r Resolver, c *Column) (string, error) {
 	return text, nil
 }
 
-// TypeNamed resolves a type name like types.FromName, but also finds user-defined types and row types.
+// TypeNamed resolves a type name like types.FromName, but also finds user-defined types, row types and the types of
+// extensions.
 func TypeNamed(ctx context.Context, r Resolver, names []string, modifiers []int32, arrayDepth int) (*types.T, error) {
 	t, err := types.FromName(names, modifiers, arrayDepth)
 	if pgerror.Code(err) != pgerror.UndefinedObject || len(names) > 2 {
@@ -173,6 +174,11 @@ func TypeNamed(ctx context.Context, r Resolver, names []string, modifiers []int3
 	found, failed := r.Type(ctx, name)
 	if failed != nil {
 		return nil, failed
+	}
+	if member, failed := memberTypeNamed(ctx, r, name, found); failed != nil {
+		return nil, failed
+	} else if member != nil {
+		return types.FromName([]string{types.StoredMemberTypes, member.Name}, modifiers, arrayDepth)
 	}
 	if found == nil && name.Schema == "" {
 		// Expressions stored by earlier releases omit the schema of types in public. They have no row types.
@@ -231,6 +237,10 @@ func fieldsLeft(t *types.T, allowed int) int {
 // User-defined functions get the names that they have under the resolver's search path.
 func ReadableSQL(ctx context.Context, r Resolver, stored string) string {
 	stored = replaceFunctions(stored, func(id ID) string { return ShownFunctionName(ctx, r, types.OID(id)) })
+	for _, member := range MemberTypesIn(stored) {
+		t, _ := types.ByOID(member)
+		stored = strings.ReplaceAll(stored, "::"+QualifiedTypeName(t), "::"+ShownTypeName(ctx, r, t))
+	}
 	const qualifier, sequence = "::" + PublicSchemaName + ".", "nextval('" + PublicSchemaName + "."
 	if !strings.Contains(stored, PublicSchemaName+".") {
 		return stored

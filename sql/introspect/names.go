@@ -216,6 +216,10 @@ func (in *Inspector) visible(ctx context.Context, f classObject) (bool, error) {
 func (in *Inspector) ObjectVisible(
 	ctx context.Context, system string, object types.OID,
 ) (visible, exists bool, err error) {
+	if _, isType := types.ByOID(object); object.IsOfExtension() && (isType && system == "pg_type" ||
+		types.MemberByOID(object) != nil && (system == "pg_proc" || system == "pg_operator")) {
+		return catalog.IsMemberVisible(ctx, in.session.Catalog(), object), true, nil
+	}
 	switch system {
 	case "pg_class":
 		f, ok, err := in.object(ctx, object)

@@ -2,9 +2,9 @@ package introspect
 
 import (
 	"context"
+	"slices"
 
 	"github.com/cairndb/cairn/sql/catalog"
-	"github.com/cairndb/cairn/sql/catalog/pgcatalog"
 	"github.com/cairndb/cairn/sql/pgerror"
 	"github.com/cairndb/cairn/sql/types"
 )
@@ -91,8 +91,13 @@ func (in *Inspector) Comment(ctx context.Context, system string, object types.OI
 			text = f.Comment
 		}
 	case "pg_extension":
-		text = pgcatalog.ExtensionComment(x.CurrentDatabase(), catalog.ID(object))
-	case "pg_operator", "pg_cast", "pg_collation":
+		installed, err := catalog.InstalledExtensions(ctx, x)
+		i := slices.IndexFunc(installed, func(f *catalog.Function) bool { return f.ID == catalog.ID(object) })
+		if i < 0 {
+			return "", false, err
+		}
+		text = installed[i].Comment
+	case "pg_operator", "pg_cast", "pg_collation", "pg_ts_config", "pg_ts_dict":
 		if f, ok := types.OperatorByOID(object); ok && system == "pg_operator" {
 			text = f.Description
 		} else if f, err := in.userFunction(ctx, object); err != nil {

@@ -18,13 +18,17 @@ import (
 // RoutinesNamed implements types.ObjectFunctions.
 func (in *Inspector) RoutinesNamed(ctx context.Context, schema, name string) ([]*types.Overload, error) {
 	x := in.session.Catalog()
-	return overloadsOf(x.Functions(ctx, catalog.Name{Schema: schema, Object: name}))
+	defined, err := overloadsOf(x.Functions(ctx, catalog.Name{Schema: schema, Object: name}))
+	members, failed := catalog.VisibleMembers(ctx, x, schema, types.MemberFunctions(name))
+	return append(defined, members...), cmp.Or(err, failed)
 }
 
 // OperatorsNamed implements types.ObjectFunctions.
 func (in *Inspector) OperatorsNamed(ctx context.Context, schema, name string) ([]*types.Overload, error) {
 	x := in.session.Catalog()
-	return overloadsOf(x.Definitions(ctx, catalog.OperatorForm, catalog.Name{Schema: schema, Object: name}))
+	defined, err := overloadsOf(x.Definitions(ctx, catalog.OperatorForm, catalog.Name{Schema: schema, Object: name}))
+	members, failed := catalog.VisibleMembers(ctx, x, schema, types.MemberOperators(name))
+	return append(defined, members...), cmp.Or(err, failed)
 }
 
 func overloadsOf(found []*catalog.Function, err error) ([]*types.Overload, error) {
@@ -35,12 +39,14 @@ func overloadsOf(found []*catalog.Function, err error) ([]*types.Overload, error
 	return overloads, err
 }
 
-// routineName prints a user-defined routine as regprocedure does if signature is set, and otherwise as regproc does,
+// routineName prints a routine of a user or an extension as regprocedure does if signature is set, and otherwise as regproc does,
 // which qualifies a name that is overloaded.
-func (in *Inspector) routineName(ctx context.Context, oid types.OID, signature bool) (string, bool, error) {
+func (in *Inspector) routineName(ctx context.Context, oid types.OID, signature bool) (_ string, _ bool, err error) {
 	x := in.session.Catalog()
-	f, err := in.userFunction(ctx, oid)
-	if err != nil || f == nil {
+	var f *catalog.Function
+	if types.MemberByOID(oid) != nil {
+		f = catalog.MemberStandIn(oid).(*catalog.Function)
+	} else if f, err = in.userFunction(ctx, oid); err != nil || f == nil {
 		return "", false, err
 	}
 	if signature {
@@ -50,8 +56,8 @@ func (in *Inspector) routineName(ctx context.Context, oid types.OID, signature b
 		name := strings.TrimPrefix(catalog.ShownFunctionName(ctx, x, oid), "OPERATOR(")
 		return strings.TrimSuffix(name, ")"), true, nil
 	}
-	found, err := x.Functions(ctx, catalog.Name{Object: f.Name})
-	if len(found) == 1 && found[0].ID == f.ID && len(types.Functions(f.Name)) == 0 {
+	found, err := in.RoutinesNamed(ctx, "", f.Name)
+	if len(found) == 1 && found[0].OID == oid && len(types.Functions(f.Name)) == 0 {
 		return types.QuoteIdentifier(f.Name), true, nil
 	}
 	return catalog.QualifiedFunctionName(ctx, x, f), true, err

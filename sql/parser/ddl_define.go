@@ -48,3 +48,11 @@ func (k ObjectKind) IsDefinition() bool {
 func (*Define) statement()        {}
 func (*AlterOperator) statement() {}
 func (*CreateCast) statement()    {}
+
+// UpdateExtension is ALTER EXTENSION … UPDATE.
+type UpdateExtension struct {
+	Name    string
+	Options []Option // new_version
+}
+
+func (*UpdateExtension) statement() {}

@@ -69,8 +69,8 @@ type Parameter struct {
 // Binary is Left Operator Right; for prefix operators Left is nil.
 type Binary struct {
 	Position Position // the operator's position
-	// Schema is set by OPERATOR(schema.+). In stored SQL it is pg_catalog, or the types.StoredFunctionName of a
-	// user-defined operator.
+	// Schema is set by OPERATOR(schema.+). In stored SQL it is BuiltInOperators, or the types.StoredFunctionName of an
+	// operator that a user or an extension has defined.
 	Schema        string
 	Operator      string
 	Left          Expression
@@ -80,6 +80,10 @@ type Binary struct {
 	// does. It applies only if LooseCoercion is set (see mysql_nodes.go).
 	Signed bool
 }
+
+// BuiltInOperators is the Binary.Schema of an operator that must not depend on the search path. It selects the
+// operators that types.ResolveOperator considers. No schema can have this name.
+const BuiltInOperators = "pg_builtin"
 
 // Logical is an AND or OR of two or more arguments, or a NOT of one.
 type Logical struct {

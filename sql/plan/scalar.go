@@ -48,7 +48,7 @@ type Call struct {
 	Position  int32 // as in Variable
 	// Operator is the operator as it was written, for example "+", or "" for a function. The deparser needs it.
 	Operator string
-	// Syntax is the function call as it was parsed. WrittenAsSubscript marks a #> operator that was written as a jsonb
+	// Syntax is the function call as it was parsed. WrittenAsSubscript marks an operator that was written as a jsonb
 	// subscript. Both are set only if the expression is bound for deparsing.
 	Syntax             *parser.Call
 	WrittenAsSubscript bool

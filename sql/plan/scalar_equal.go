@@ -113,8 +113,8 @@ func SameFunction(a, b *types.Bound) bool {
 	if a == nil || b == nil {
 		return a == b
 	}
-	return (a.Overload == b.Overload || a.Routine != nil && a.OID == b.OID) && a.Quantifier == b.Quantifier &&
-		a.Return.Equal(b.Return)
+	return (a.Overload == b.Overload || a.OID == b.OID && (a.Routine != nil || a.OID.IsOfExtension())) &&
+		a.Quantifier == b.Quantifier && a.Return.Equal(b.Return)
 }
 
 func equalCase(x *Case, b Scalar) bool {

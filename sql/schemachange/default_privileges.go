@@ -13,9 +13,13 @@ import (
 func (env *Env) create(ctx context.Context, d catalog.Descriptor) error {
 	var schema catalog.ID
 	if r, ok := d.(catalog.Relation); ok {
+		if err := env.requireNoMemberLike(ctx, r); err != nil {
+			return err
+		}
 		schema = r.SchemaOf()
 	}
 	h, database := d.Head(), env.catalog.CurrentDatabase()
+	h.MemberOf = env.extension
 	acl := catalog.GrantsOf(d)
 	builtIn := acl
 	if i := findDefaults(database, h.Owner, 0, catalog.ClassOf(d)); i >= 0 {

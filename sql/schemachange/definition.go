@@ -54,6 +54,10 @@ func (env *Env) createDefinition(ctx context.Context, f *catalog.Function) error
 	if f.Form.IsRoutine() && f.PartOf == 0 {
 		create = env.create
 	}
+	if err := env.requireNoMemberLike(ctx, f); err != nil {
+		return err
+	}
+	f.MemberOf = env.extension
 	f.ResolveTypesIn(env.catalog.TypeSet())
 	if err := create(ctx, f); err != nil {
 		return err
@@ -132,10 +136,12 @@ func (o defineOptions) objectName(option string) parser.TableName {
 
 // functionsNamed returns the user-defined and built-in functions that a name can mean.
 func (env *Env) functionsNamed(ctx context.Context, name parser.TableName) (all []*types.Overload, _ error) {
-	for _, o := range types.Functions(name.Name) {
-		if name.Schema == "" || name.Schema == catalog.PgCatalogSchemaName || o.OID.IsInSchema(name.Schema) {
-			all = append(all, o)
-		}
+	all, err := catalog.VisibleMembers(ctx, env.catalog, name.Schema, types.MemberFunctions(name.Name))
+	if err != nil {
+		return nil, err
+	}
+	if name.Schema == "" || name.Schema == catalog.PgCatalogSchemaName {
+		all = append(all, types.Functions(name.Name)...)
 	}
 	found, err := env.catalog.Functions(ctx, nameOf(name))
 	for i := 0; i < len(found) && err == nil; i++ {
@@ -261,8 +267,9 @@ func parametersOf(args ...*types.T) (parameters []catalog.Parameter) {
 	return parameters
 }
 
-// requiredByType returns error 2BP01 for the drop of an object that is a part of a range or multirange type.
-func (env *Env) requiredByType(ctx context.Context, part catalog.Relation, whole catalog.ID) error {
+// requiredByWhole returns error 2BP01 for the drop of an object that is a part of a range type, a multirange type or an
+// extension.
+func (env *Env) requiredByWhole(ctx context.Context, part catalog.Relation, whole catalog.ID) error {
 	t, err := env.catalog.RelationByID(ctx, whole)
 	if err != nil || t == nil {
 		return cmp.Or(err, env.catalog.StaleDescriptorError(whole))

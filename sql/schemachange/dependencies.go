@@ -9,6 +9,7 @@ import (
 	"github.com/cairndb/cairn/sql/catalog"
 	"github.com/cairndb/cairn/sql/parser"
 	"github.com/cairndb/cairn/sql/pgerror"
+	"github.com/cairndb/cairn/sql/types"
 	"github.com/cairndb/cairn/txn"
 )
 
@@ -45,6 +46,9 @@ func (deps *dependencies) registerUses(ctx context.Context, r catalog.Relation) 
 	if err := deps.registerRowTypeUses(ctx, r); err != nil {
 		return err
 	}
+	if err := deps.lockExtensions(ctx, r); err != nil {
+		return err
+	}
 	if err := deps.registerCalls(ctx, r); err != nil {
 		return err
 	}
@@ -78,6 +82,9 @@ func (deps *dependencies) registerUses(ctx context.Context, r catalog.Relation) 
 // already lists r, so that a concurrent DROP FUNCTION conflicts.
 func (deps *dependencies) registerCalls(ctx context.Context, r catalog.Relation) error {
 	for _, id := range calledFunctions(r) {
+		if types.OID(id).IsOfExtension() {
+			continue
+		}
 		if !deps.db.Version().Active(version.Routines) {
 			return pgerror.Unsupported("a user-defined function in a definition before all nodes are upgraded")
 		}

@@ -7,6 +7,7 @@ import (
 	"github.com/cairndb/cairn/sql/catalog"
 	"github.com/cairndb/cairn/sql/parser"
 	"github.com/cairndb/cairn/sql/pgerror"
+	"github.com/cairndb/cairn/sql/types"
 )
 
 // descriptors looks up, describes, locks and edits the descriptors that a statement works on. It checks no privileges.
@@ -129,6 +130,9 @@ func (ds *descriptors) tableName(ctx context.Context, id catalog.ID) string {
 // describe names an object as messages about dependencies do, for example "view sales.v".
 func (ds *descriptors) describe(ctx context.Context, d catalog.Descriptor) string {
 	name := d.Head().Name
+	if member := types.OID(d.Head().ID); member.IsOfExtension() {
+		return catalog.DescribeMember(ctx, ds.catalog, member)
+	}
 	switch d := d.(type) {
 	case *catalog.Type:
 		return "type " + d.SQLName()

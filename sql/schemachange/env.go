@@ -99,6 +99,8 @@ type Env struct {
 	dialect dialectState
 	// eventTag is the tag under which the statement fires event triggers, or "" if it fires none.
 	eventTag string
+	// extension is the extension whose script is running, or 0. It becomes the MemberOf of the new objects.
+	extension catalog.ID
 }
 
 // NewEnv returns the environment for one statement.

@@ -76,6 +76,8 @@ func handlerOf(statement parser.Node) *handler {
 		return withTag("CREATE SCHEMA", (*Env).createSchema, s)
 	case *parser.CreateExtension:
 		return withTag("CREATE EXTENSION", (*Env).createExtension, s)
+	case *parser.UpdateExtension:
+		return withTag("ALTER EXTENSION", (*Env).updateExtension, s)
 	case *parser.CreateDatabase:
 		return withTag("CREATE DATABASE", (*Env).createDatabase, s)
 	case *parser.DropDatabase:

@@ -1,62 +1,209 @@
 package schemachange
 
 import (
+	"cmp"
 	"context"
 	"slices"
 
+	"github.com/cairndb/cairn/kv/version"
 	"github.com/cairndb/cairn/sql/catalog"
 	"github.com/cairndb/cairn/sql/parser"
 	"github.com/cairndb/cairn/sql/pgerror"
 	"github.com/cairndb/cairn/sql/types"
 )
 
-// extensionTypes are the types that come with an extension.
-var extensionTypes = map[string]*types.T{"citext": types.Citext, "vector": types.VectorType}
-
-// plpgsqlExtension is installed in every database.
-const plpgsqlExtension = "plpgsql"
-
-// createExtension records an extension in the database's descriptor. Nothing else is needed, because the types and
-// functions of the supported extensions are built in.
+// createExtension runs CREATE EXTENSION.
 func (env *Env) createExtension(ctx context.Context, s *parser.CreateExtension) error {
-	database := env.catalog.CurrentDatabase()
-	if slices.Contains(database.Extensions, s.Name) || s.Name == plpgsqlExtension {
-		if s.IfNotExists {
-			env.report.notice(pgerror.DuplicateObject, "extension %q already exists, skipping", s.Name)
-			return nil
-		}
+	if old, err := env.installedExtension(ctx, s.Name); err != nil {
+		return err
+	} else if old != nil && s.IfNotExists {
+		env.report.notice(pgerror.DuplicateObject, "extension %q already exists, skipping", s.Name)
+		return nil
+	} else if old != nil {
 		return pgerror.Newf(pgerror.DuplicateObject, "extension %q already exists", s.Name)
 	}
-	if err := env.auth.rights.Require(database, catalog.MayCreate); err != nil {
+	options, err := env.extensionOptions(s.Options)
+	if err != nil {
 		return err
 	}
-	i := slices.IndexFunc(types.Extensions, func(e types.Extension) bool { return e.Name == s.Name })
-	if i < 0 {
-		return pgerror.Newf(pgerror.FeatureNotSupported, "extension %q is not available", s.Name)
+	e := types.ExtensionNamed(s.Name)
+	if e == nil {
+		return pgerror.Newf(pgerror.FeatureNotSupported, "extension %q is not available", s.Name).
+			WithHint("The view pg_available_extensions lists the extensions that are built into Cairn.")
 	}
-	for _, o := range s.Options {
-		switch {
-		case o.Name == "schema" && o.Value != catalog.PublicSchemaName && o.Value != catalog.PgCatalogSchemaName:
-			return pgerror.Unsupported("CREATE EXTENSION … SCHEMA " + o.Value)
-		case o.Name == "new_version" && o.Value != types.Extensions[i].Version:
-			return pgerror.Newf(pgerror.InvalidParameterValue,
-				"extension %q has no installation script nor update path for version %q", s.Name, o.Value)
+	if err := env.require(version.SchemaFeatures, "CREATE EXTENSION"); err != nil {
+		return err
+	}
+	wanted := cmp.Or(options["new_version"], e.DefaultVersion())
+	if !slices.Contains(e.Versions, wanted) {
+		return pgerror.Newf(pgerror.InvalidParameterValue,
+			"extension %q has no installation script nor update path for version %q", s.Name, wanted)
+	}
+	var schema *catalog.Schema
+	if name, ok := options["schema"]; ok {
+		schema, err = env.objects.schemaNamed(ctx, name)
+	} else {
+		schema, err = env.catalog.CreationSchema(ctx)
+	}
+	if err != nil {
+		return err
+	}
+	_, cascade := options["cascade"]
+	return env.installExtension(ctx, e, wanted, schema, cascade)
+}
+
+func (env *Env) extensionOptions(list []parser.Option) (map[string]string, error) {
+	options := map[string]string{}
+	for _, o := range list {
+		if _, again := options[o.Name]; again {
+			return nil, env.report.at(pgerror.New(pgerror.Syntax, "conflicting or redundant options"), o.Position)
+		}
+		options[o.Name] = o.Value
+	}
+	return options, nil
+}
+
+func (env *Env) installExtension(
+	ctx context.Context, e *types.Extension, version string, schema *catalog.Schema, cascade bool,
+) error {
+	if e.Requires != "" {
+		if err := env.requireExtension(ctx, types.ExtensionNamed(e.Requires), schema, cascade); err != nil {
+			return err
 		}
 	}
-	d := catalog.Clone(database)
-	d.Extensions = append(d.Extensions, s.Name)
-	return env.catalog.Write(ctx, d)
+	database := env.catalog.CurrentDatabase()
+	denied := notPermitted("permission denied to create extension %q", e.Name)
+	switch {
+	case env.auth.rights.Superuser():
+	case e.Untrusted:
+		return denied.WithHint("Must be superuser to create this extension.")
+	case !env.auth.rights.May(database, catalog.MayCreate):
+		return denied.WithHint("Must have CREATE privilege on current database to create this extension.")
+	}
+	if err := env.checkExtensionSchema(ctx, e, schema, false); err != nil {
+		return err
+	}
+	f := &catalog.Function{
+		Header: catalog.Header{Name: e.Name, Owner: env.auth.user, Comment: e.Comment}, Schema: schema.ID,
+		Database: database.ID, Form: catalog.ExtensionForm, Return: catalog.StoredTypeOf(types.Void),
+		Extension: &catalog.Extension{Version: version},
+	}
+	if err := env.catalog.Create(ctx, f); err != nil {
+		return err
+	}
+	return env.createMembers(ctx, f, schema)
+}
+
+// requireExtension makes sure that an extension on which another one depends is installed, and stays so.
+func (env *Env) requireExtension(ctx context.Context, e *types.Extension, schema *catalog.Schema, cascade bool) error {
+	switch f, err := env.installedExtension(ctx, e.Name); {
+	case err != nil:
+		return err
+	case f != nil:
+		return env.deps.lockExtension(ctx, e)
+	case !cascade:
+		return pgerror.Newf(pgerror.UndefinedObject, "required extension %q is not installed", e.Name).
+			WithHint("Use CREATE EXTENSION ... CASCADE to install required extensions too.")
+	}
+	env.report.notice(pgerror.SuccessfulCompletion, "installing required extension %q", e.Name)
+	return env.installExtension(ctx, e, e.DefaultVersion(), schema, cascade)
+}
+
+// installedExtension returns the descriptor of an extension, or nil if the newest schema has none.
+func (env *Env) installedExtension(ctx context.Context, name string) (*catalog.Function, error) {
+	for {
+		f, err := catalog.ExtensionNamed(ctx, env.catalog, name)
+		if f != nil || err != nil {
+			return f, err
+		}
+		if again, err := env.catalog.RefreshAfterMiss(ctx); err != nil || !again {
+			return nil, err
+		}
+	}
+}
+
+// ownedExtension finds an extension and checks that the user owns it. The descriptor is a stored one unless the
+// extension is plpgsql.
+func (env *Env) ownedExtension(ctx context.Context, name string) (*catalog.Function, error) {
+	if err := env.adoptExtensions(ctx); err != nil {
+		return nil, err
+	}
+	f, err := env.installedExtension(ctx, name)
+	switch {
+	case err != nil:
+		return nil, err
+	case f == nil:
+		return nil, pgerror.Newf(pgerror.UndefinedObject, "extension %q does not exist", name)
+	case !env.auth.rights.Superuser() && (f.ID == catalog.PLpgSQLExtensionID || !env.auth.rights.Owns(f)):
+		return nil, notPermitted("must be owner of extension %s", name)
+	}
+	return f, nil
+}
+
+// updateExtension runs ALTER EXTENSION … UPDATE.
+func (env *Env) updateExtension(ctx context.Context, s *parser.UpdateExtension) error {
+	f, err := env.ownedExtension(ctx, s.Name)
+	if err != nil {
+		return err
+	}
+	options, err := env.extensionOptions(s.Options)
+	if err != nil {
+		return err
+	}
+	e := types.ExtensionNamed(s.Name)
+	from, to := f.Extension.Version, cmp.Or(options["new_version"], e.DefaultVersion())
+	if from == to {
+		env.report.notice(pgerror.SuccessfulCompletion, "version %q of extension %q is already installed", to, s.Name)
+		return nil
+	}
+	if slices.Index(e.Versions, to) < slices.Index(e.Versions, from) {
+		return pgerror.Newf(pgerror.InvalidParameterValue,
+			"extension %q has no update path from version %q to version %q", s.Name, from, to)
+	}
+	f = catalog.Clone(f)
+	f.Extension = &catalog.Extension{Version: to}
+	return env.catalog.Write(ctx, f)
+}
+
+// moveExtension runs ALTER EXTENSION … SET SCHEMA.
+func (env *Env) moveExtension(ctx context.Context, s *parser.SetSchema) error {
+	schema, err := env.objects.schemaNamed(ctx, s.Schema)
+	if err != nil {
+		return err
+	}
+	f, err := env.ownedExtension(ctx, s.Table.Name)
+	if err != nil {
+		return err
+	}
+	if !schema.Virtual || !env.auth.rights.Superuser() {
+		if err := env.auth.requireCreate(schema); err != nil {
+			return err
+		}
+	}
+	switch {
+	case schema.ID == f.Schema:
+		return nil
+	case f.ID == catalog.PLpgSQLExtensionID:
+		return pgerror.Newf(pgerror.FeatureNotSupported, "extension %q does not support SET SCHEMA", f.Name)
+	}
+	if err := env.checkExtensionSchema(ctx, types.ExtensionNamed(f.Name), schema, true); err != nil {
+		return err
+	}
+	if err := env.catalog.Rename(ctx, catalog.Clone(f), f.Name, schema.ID); err != nil {
+		return err
+	}
+	return env.moveMembers(ctx, f, schema)
 }
 
 func (env *Env) commentOnExtension(ctx context.Context, name, text string) error {
-	d := catalog.Clone(env.catalog.CurrentDatabase())
-	if !slices.Contains(d.Extensions, name) && name != plpgsqlExtension {
-		return pgerror.Newf(pgerror.UndefinedObject, "extension %q does not exist", name)
-	}
-	// Any role that may create an extension may restore its comment, which follows it in a dump.
-	if err := env.auth.rights.Require(d, catalog.MayCreate); err != nil {
+	f, err := env.ownedExtension(ctx, name)
+	if err != nil {
 		return err
 	}
+	if f.ID != catalog.PLpgSQLExtensionID {
+		return env.commentOn(ctx, f, text)
+	}
+	d := catalog.Clone(env.catalog.CurrentDatabase())
 	if d.ExtensionComments == nil {
 		d.ExtensionComments = map[string]string{}
 	}
@@ -65,62 +212,56 @@ func (env *Env) commentOnExtension(ctx context.Context, name, text string) error
 }
 
 func (env *Env) dropExtensions(ctx context.Context, s *parser.Drop) error {
-	d := catalog.Clone(env.catalog.CurrentDatabase())
+	r := env.newRemoval()
+	r.cascade = s.Cascade
 	for _, name := range s.Names {
-		if name.Name == plpgsqlExtension {
-			return pgerror.Unsupported("DROP EXTENSION plpgsql")
-		}
-		i := slices.Index(d.Extensions, name.Name)
-		if i < 0 {
-			if !s.IfExists {
-				return pgerror.Newf(pgerror.UndefinedObject, "extension %q does not exist", name.Name)
-			}
+		switch f, err := env.ownedExtension(ctx, name.Name); {
+		case s.IfExists && pgerror.Code(err) == pgerror.UndefinedObject:
 			env.report.notice(pgerror.SuccessfulCompletion, "extension %q does not exist, skipping", name.Name)
-			continue
-		}
-		if err := env.auth.requireOwner(d); err != nil {
+		case err != nil:
 			return err
+		case f.ID == catalog.PLpgSQLExtensionID:
+			return pgerror.Unsupported("DROP EXTENSION plpgsql")
+		default:
+			r.add(f)
 		}
-		if err := env.checkExtensionUnused(ctx, name.Name, s.Cascade); err != nil {
-			return err
-		}
-		d.Extensions = slices.Delete(d.Extensions, i, i+1)
-		delete(d.ExtensionComments, name.Name)
 	}
-	return env.catalog.Write(ctx, d)
+	return r.run(ctx, len(s.Names) > 1)
 }
 
-// checkExtensionUnused returns an error if a column has a type of the extension.
-func (env *Env) checkExtensionUnused(ctx context.Context, name string, cascade bool) error {
-	t := extensionTypes[name]
-	if t == nil {
+// adoptExtensions gives descriptors to the extensions that an earlier release has recorded in the database's
+// descriptor. They go to the owner of the database, who could drop them before. It also prints the database's stored
+// SQL again, because that release wrote their members by name, which does not reveal the dependency.
+func (env *Env) adoptExtensions(ctx context.Context) error {
+	database := catalog.Clone(env.catalog.CurrentDatabase())
+	if len(database.Extensions) == 0 {
 		return nil
 	}
-	relations, err := env.catalog.Newest().Relations(ctx)
-	if err != nil {
+	if err := env.require(version.SchemaFeatures, "changing an extension"); err != nil {
 		return err
 	}
-	var dependents []string
-	for _, r := range relations {
-		table, ok := r.(*catalog.Table)
-		if !ok {
-			continue
+	for _, name := range database.Extensions {
+		f, err := catalog.ExtensionNamed(ctx, env.catalog, name)
+		if err != nil {
+			return err
 		}
-		for _, c := range table.Columns {
-			if !c.Dropped && (c.Type.OID == t.OID || c.Type.Elem != nil && c.Type.Elem.OID == t.OID) {
-				dependents = append(dependents,
-					"column "+quote(c.Name)+" of "+env.objects.describe(ctx, table)+" depends on type "+t.Name)
-			}
+		f.ID, f.Owner = 0, database.Owner
+		if err := env.catalog.Create(ctx, f); err != nil {
+			return err
 		}
+		delete(database.ExtensionComments, name)
 	}
-	switch {
-	case len(dependents) == 0:
+	database.Extensions = nil
+	if err := env.catalog.Write(ctx, database); err != nil {
+		return err
+	}
+	return env.markMembersInStoredSQL(ctx)
+}
+
+// adoptExtensionsIn is adoptExtensions before a change of a schema, which may be the one that holds those extensions.
+func (env *Env) adoptExtensionsIn(ctx context.Context, schema *catalog.Schema) error {
+	if schema.Name != catalog.PublicSchemaName {
 		return nil
-	case cascade:
-		return pgerror.Unsupported("DROP EXTENSION … CASCADE with columns of its types")
 	}
-	return pgerror.Newf(pgerror.DependentObjectsStillExist,
-		"cannot drop extension %s because other objects depend on it", name).
-		WithDetail("%s", joinLimited(dependents)).
-		WithHint("Drop them first.")
+	return env.adoptExtensions(ctx)
 }

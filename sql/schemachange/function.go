@@ -31,6 +31,8 @@ func (env *Env) createFunction(ctx context.Context, s *parser.CreateFunction) er
 	switch {
 	case err != nil:
 		return err
+	case old == nil && s.Replace && env.requireNoMemberLike(ctx, f) != nil:
+		return pgerror.Unsupported("replacing a member of an extension")
 	case old == nil:
 		err = env.create(ctx, f)
 	case !s.Replace:

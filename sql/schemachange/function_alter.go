@@ -1,6 +1,7 @@
 package schemachange
 
 import (
+	"cmp"
 	"context"
 	"slices"
 	"strings"
@@ -39,6 +40,9 @@ func isOfKind(f *catalog.Function, kind parser.ObjectKind) bool {
 // to be changed, it reports an unsupported feature instead of a missing function.
 func (env *Env) findFunction(ctx context.Context, n routineName) (*catalog.Function, error) {
 	f, err := env.findUserFunction(ctx, n)
+	if pgerror.Code(err) == pgerror.UndefinedFunction {
+		err = cmp.Or(env.refuseMemberChange(ctx, n), err)
+	}
 	if pgerror.Code(err) == pgerror.UndefinedFunction && len(types.Functions(n.name.Name)) > 0 &&
 		(n.name.Schema == "" || n.name.Schema == catalog.PgCatalogSchemaName) {
 		err = pgerror.Unsupported("changing a built-in function")
@@ -176,6 +180,9 @@ func (env *Env) moveFunction(ctx context.Context, n routineName, name, schemaNam
 		return pgerror.New(pgerror.FeatureNotSupported, "cannot move objects into or out of temporary schemas")
 	}
 	f.Schema = schema.ID
+	if err := env.requireNoMemberLike(ctx, f); err != nil {
+		return err
+	}
 	if other, err := env.objects.functionLike(ctx, f); err != nil {
 		return err
 	} else if other != nil && !f.Form.IsRoutine() {
@@ -212,6 +219,9 @@ func (env *Env) dropFunctions(ctx context.Context, s *parser.Drop) error {
 	for i, name := range s.Names {
 		n := routineName{s.Kind, name, s.Parameters[i]}
 		f, err := env.findUserFunction(ctx, n)
+		if pgerror.Code(err) == pgerror.UndefinedFunction {
+			err = cmp.Or(env.requireNotMember(ctx, n), err)
+		}
 		if s.IfExists && env.skipMissingRoutine(n, err) {
 			continue
 		}
@@ -221,7 +231,7 @@ func (env *Env) dropFunctions(ctx context.Context, s *parser.Drop) error {
 		if f.Form == catalog.AggregateForm && s.Kind == parser.ObjectFunction {
 			return isAggregate(name).WithHint("Use DROP AGGREGATE to drop aggregate functions.")
 		} else if f.PartOf != 0 {
-			return env.requiredByType(ctx, f, f.PartOf)
+			return env.requiredByWhole(ctx, f, f.PartOf)
 		}
 		if f.Form == catalog.CastForm {
 			if err := env.requireOwnerOfCast(ctx, f); err != nil {

@@ -214,7 +214,7 @@ func (env *Env) linkOperator(
 func builtInOperator(name parser.TableName, operands []*types.T) *types.Overload {
 	for _, o := range types.Operators(name.Name) {
 		if slices.EqualFunc(o.Args, operands, sameDeclaredType) &&
-			(name.Schema == "" || types.HasOperator(name.Schema, name.Name)) {
+			(name.Schema == "" || name.Schema == catalog.PgCatalogSchemaName) {
 			return o
 		}
 	}
@@ -223,6 +223,12 @@ func builtInOperator(name parser.TableName, operands []*types.T) *types.Overload
 
 // operatorOID returns the OID of a built-in or user-defined operator, or 0.
 func (env *Env) operatorOID(ctx context.Context, name parser.TableName, operands []*types.T) (types.OID, error) {
+	members, _ := catalog.VisibleMembers(ctx, env.catalog, name.Schema, types.MemberOperators(name.Name))
+	for _, o := range members {
+		if slices.EqualFunc(o.Args, operands, sameDeclaredType) {
+			return o.OID, nil
+		}
+	}
 	if o := builtInOperator(name, operands); o != nil {
 		return o.OID, nil
 	}

@@ -80,6 +80,9 @@ func (r *removal) run(ctx context.Context, several bool) error {
 	if len(r.objects) == 0 && len(r.schemas) == 0 {
 		return nil
 	}
+	if err := r.requireWholeExtensions(ctx); err != nil {
+		return err
+	}
 	described := ""
 	if len(r.objects) > 0 {
 		described = r.env.objects.describe(ctx, r.objects[0])
@@ -148,6 +151,9 @@ func (r *removal) follow(ctx context.Context, o catalog.Relation) error {
 	}
 	switch o := o.(type) {
 	case *catalog.Function:
+		if o.Form == catalog.ExtensionForm {
+			return r.followExtension(ctx, o)
+		}
 		r.addEventTriggers(o, on)
 	case *catalog.Table:
 		for _, f := range o.ReferencedBy {
@@ -634,10 +640,13 @@ func (r *removal) removeDependent(ctx context.Context, of, dependent catalog.ID)
 
 // addSchema adds a schema, and as its dependents the objects in it that have not been added before.
 func (r *removal) addSchema(ctx context.Context, schema *catalog.Schema) error {
+	if err := r.env.adoptExtensionsIn(ctx, schema); err != nil {
+		return err
+	}
 	r.schemas = append(r.schemas, schema)
 	all, err := catalog.ObjectsIn(ctx, r.env.catalog.Newest(), schema)
 	for _, o := range all {
-		if r.in[o.Head().ID] {
+		if r.in[o.Head().ID] || o.Head().MemberOf != 0 {
 			continue
 		}
 		if q, ok := o.(*catalog.Sequence); (!ok || q.OwnerTable == 0) && !isPartOfRange(o) {

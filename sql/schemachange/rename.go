@@ -308,6 +308,9 @@ func (env *Env) renameSchema(ctx context.Context, s *parser.Rename) error {
 		return pgerror.Newf(pgerror.ReservedName, "unacceptable schema name %q", s.NewName).
 			WithDetail("The prefix \"pg_\" is reserved for system schemas.")
 	}
+	if err := env.adoptExtensionsIn(ctx, schema); err != nil {
+		return err
+	}
 	relations, err := catalog.ObjectsIn(ctx, env.catalog.Newest(), schema)
 	if err != nil {
 		return err
@@ -394,6 +397,8 @@ func (env *Env) renameDatabase(ctx context.Context, s *parser.Rename) error {
 func (env *Env) setSchema(ctx context.Context, s *parser.SetSchema) error {
 	switch s.Kind {
 	case parser.ObjectTable, parser.ObjectView, parser.ObjectSequence:
+	case parser.ObjectExtension:
+		return env.moveExtension(ctx, s)
 	case parser.ObjectType, parser.ObjectDomain:
 		return env.setTypeSchema(ctx, s)
 	case parser.ObjectFunction, parser.ObjectProcedure, parser.ObjectRoutine, parser.ObjectAggregate,

@@ -1,6 +1,7 @@
 package schemachange
 
 import (
+	"cmp"
 	"context"
 
 	"github.com/cairndb/cairn/sql/bind"
@@ -78,7 +79,8 @@ func (env *Env) ownedType(ctx context.Context, name parser.TableName) (*catalog.
 		return nil, err
 	}
 	if t == nil {
-		return nil, pgerror.Newf(pgerror.UndefinedObject, "type %q does not exist", display(name))
+		return nil, cmp.Or[error](env.refuseMemberChange(ctx, routineName{kind: parser.ObjectType, name: name}),
+			pgerror.Newf(pgerror.UndefinedObject, "type %q does not exist", display(name)))
 	}
 	return t, env.auth.requireOwner(t)
 }
@@ -92,6 +94,9 @@ func (env *Env) dropTypes(ctx context.Context, s *parser.Drop) error {
 			return err
 		}
 		if t == nil {
+			if err := env.requireNotMember(ctx, routineName{kind: parser.ObjectType, name: name}); err != nil {
+				return err
+			}
 			if !s.IfExists {
 				return pgerror.Newf(pgerror.UndefinedObject, "type %q does not exist", display(name))
 			}
@@ -107,7 +112,7 @@ func (env *Env) dropTypes(ctx context.Context, s *parser.Drop) error {
 		if t.Form == catalog.RowForm {
 			return env.cannotDropRowType(ctx, t)
 		} else if t.Form == catalog.MultirangeForm {
-			return env.requiredByType(ctx, t, catalog.ID(t.Base.OID))
+			return env.requiredByWhole(ctx, t, catalog.ID(t.Base.OID))
 		}
 		r.add(t)
 	}
@@ -136,6 +141,9 @@ func (env *Env) moveType(ctx context.Context, t *catalog.Type, name string, sche
 	n.Name = name
 	if schema != nil {
 		n.SchemaName, n.Schema = schema.Name, schema.ID
+	}
+	if err := env.requireNoMemberLike(ctx, n); err != nil {
+		return err
 	}
 	return env.renameInType(ctx, n)
 }

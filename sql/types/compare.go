@@ -257,7 +257,8 @@ func (t *T) HasOrder() bool { return t.hasOperators(true) }
 
 func (t *T) hasOperators(ordered bool) bool {
 	switch t.OID {
-	case JSONOID, JSONPathOID, XMLOID, RefcursorOID, PgSnapshotOID, TxidSnapshotOID:
+	case JSONOID, JSONPathOID, XMLOID, RefcursorOID, PgSnapshotOID, TxidSnapshotOID, LqueryOID, LtxtqueryOID,
+		QueryIntOID:
 		return false
 	case XidOID, CidOID, ACLItemOID:
 		return !ordered

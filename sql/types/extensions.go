@@ -8,32 +8,7 @@ import (
 	"github.com/cairndb/cairn/sql/textsearch"
 )
 
-// The objects of the supported extensions are always available, and CREATE EXTENSION only records that a database uses
-// them. pgdata/extensions declares their types, functions, operators and casts, under OIDs that PostgreSQL does not
-// assign.
-
-// Extension is a PostgreSQL extension that is built into Cairn.
-type Extension struct {
-	OID                    OID
-	Name, Version, Comment string
-}
-
-// Extensions lists the extensions that CREATE EXTENSION accepts.
-var Extensions = []Extension{
-	{9001, "citext", "1.6", "data type for case-insensitive character strings"},
-	{9002, "pg_trgm", "1.6", "text similarity measurement and index searching based on trigrams"},
-	{9003, "vector", "0.8.0", "vector data type"},
-	{9004, "uuid-ossp", "1.1", "generate universally unique identifiers (UUIDs)"},
-}
-
-// IsInSchema reports whether a built-in object can be qualified with a schema. All are in pg_catalog. Objects of
-// extensions are also in public, because schemas dumped from PostgreSQL expect them there.
-func (oid OID) IsInSchema(schema string) bool {
-	return schema == "pg_catalog" || schema == "public" && oid.IsOfExtension()
-}
-
-// IsOfExtension reports whether a built-in type, function or operator belongs to an extension.
-func (oid OID) IsOfExtension() bool { return oid > 9000 && oid < 10000 }
+// This file implements the operators of citext and pg_trgm.
 
 func lowerCase(s string) string { return strings.Map(unicode.ToLower, s) }
 

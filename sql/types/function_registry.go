@@ -151,7 +151,11 @@ func Register(overloads ...Overload) {
 		if !o.WithinGroup {
 			o.OrderedSetArgs = -1
 		}
-		register(functionsByName, &allFunctions, &o)
+		if o.OID.IsOfExtension() {
+			register(memberFunctions, &allFunctions, &o)
+		} else {
+			register(functionsByName, &allFunctions, &o)
+		}
 		if o.OID != 0 {
 			functionsByOID[o.OID] = &o
 		}
@@ -165,7 +169,11 @@ func RegisterOperator(name string, o Overload) {
 		o.Volatility = 'i'
 	}
 	o.OrderedSetArgs = -1
-	register(operatorsByName, &allOperators, &o)
+	if o.OID.IsOfExtension() {
+		register(memberOperators, &allOperators, &o)
+	} else {
+		register(operatorsByName, &allOperators, &o)
+	}
 	operatorsByOID[o.OID] = &o
 }
 
@@ -185,10 +193,10 @@ func register(byName map[string][]*Overload, all *[]*Overload, o *Overload) {
 	*all = append(*all, o)
 }
 
-// Functions returns the overloads of a function; the slice must not be changed.
+// Functions returns the overloads of a function in pg_catalog; the slice must not be changed.
 func Functions(name string) []*Overload { return functionsByName[name] }
 
-// Operators returns the overloads of an operator, including prefix forms.
+// Operators returns the overloads of an operator in pg_catalog, including prefix forms.
 func Operators(name string) []*Overload { return operatorsByName[name] }
 
 // AllFunctions returns every registered function, for the system catalogs.

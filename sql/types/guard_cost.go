@@ -76,6 +76,8 @@ var typeCosts = map[OID]cost{
 	JSONOID: jsonTree, JSONBOID: jsonTree, XMLOID: xmlTree, TSVectorOID: lexemes, TSQueryOID: lexemes,
 	JSONPathOID: {perByte: 32}, NumericOID: {perByte: 8}, ByteaOID: {perByte: 5}, PathOID: {perByte: 8},
 	PolygonOID: {perByte: 8}, PgSnapshotOID: {perByte: 16}, TxidSnapshotOID: {perByte: 16},
+	HstoreOID: {perByte: 32}, LtreeOID: {perByte: 16}, LqueryOID: {perByte: 64}, LtxtqueryOID: {perByte: 64},
+	QueryIntOID: {perByte: 64},
 }
 
 // functionCosts overrides typeCosts for all arguments of a function. An operator or cast is listed under the name of
@@ -90,7 +92,8 @@ var functionCosts = byName(map[string]cost{
 	array_cat array_fill array_position arraycontains arraycontained arrayoverlap array_eq array_ne unnest
 	jsonb_eq jsonb_ne jsonb_lt jsonb_le jsonb_gt jsonb_ge jsonb_cmp jsonb_contains jsonb_contained jsonb_exists
 	jsonb_object_field jsonb_array_element jsonb_extract_path jsonb_typeof json_typeof jsonb_array_length
-	json_array_length mysql_length mysql_octet_length mysql_char_length mysql_like mysql_repeat mysql_concat`: {},
+	json_array_length mysql_length mysql_octet_length mysql_char_length mysql_like mysql_repeat mysql_concat
+	fetchval exist defined nlevel ltree_isparent ltree_risparent`: {},
 	// These copy an argument once.
 	`md5 sha224 sha256 sha384 sha512 varchar bpchar text array_prepend array_to_string
 	jsonb_object_field_text jsonb_array_element_text jsonb_extract_path_text`: {perByte: 1},
@@ -154,11 +157,13 @@ func inputCost(t *T) cost {
 		return cost{perByte: 3, items: jsonCountOf(":"), perItem: 48}
 	case XMLOID:
 		return xmlTree
-	case TSVectorOID, TSQueryOID:
+	case TSVectorOID, TSQueryOID, LqueryOID, LtxtqueryOID, QueryIntOID:
 		return cost{perByte: 64}
+	case HstoreOID:
+		return cost{perByte: 6, items: countOf(">"), perItem: 128}
 	case Int2VectorOID, OIDVectorOID:
 		return cost{perByte: DatumBytes}
-	case PathOID, PolygonOID, PgSnapshotOID, TxidSnapshotOID, VectorOID:
+	case PathOID, PolygonOID, PgSnapshotOID, TxidSnapshotOID, VectorOID, CubeOID:
 		return cost{perByte: 3, items: countOf(","), perItem: 64}
 	}
 	switch t.Family {
@@ -175,9 +180,9 @@ func inputCost(t *T) cost {
 func receiveCost(t *T) cost {
 	c := copies
 	switch t.OID {
-	case JSONBOID, XMLOID, TSVectorOID, TSQueryOID:
+	case JSONBOID, XMLOID, TSVectorOID, TSQueryOID, LqueryOID, LtxtqueryOID:
 		c = inputCost(t)
-	case BitOID, VarbitOID:
+	case BitOID, VarbitOID, HstoreOID:
 		c.perByte *= 8
 	}
 	c.perByte += 2

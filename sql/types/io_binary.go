@@ -36,7 +36,7 @@ func AppendBinary(b []byte, t *T, d Datum) ([]byte, error) {
 		return order.AppendUint32(b, math.Float32bits(float32(d.Float()))), nil
 	case Float8OID:
 		return order.AppendUint64(b, uint64(d.I)), nil
-	case JSONBOID, JSONPathOID:
+	case JSONBOID, JSONPathOID, LtreeOID, LqueryOID, LtxtqueryOID:
 		return append(append(b, 1), d.S...), nil
 	case CharTypeOID:
 		if d.S == "" {
@@ -47,7 +47,7 @@ func AppendBinary(b []byte, t *T, d Datum) ([]byte, error) {
 		return appendBitsBinary(b, d.S), nil
 	case InetOID, CidrOID:
 		return appendNetworkBinary(b, t, d), nil
-	case ACLItemOID:
+	case ACLItemOID, QueryIntOID:
 		return nil, noBinary(t, "output")
 	}
 	switch t.Family {
@@ -336,7 +336,9 @@ func parseBinaryBase(ctx *Context, t *T, b []byte) (Datum, error) {
 			return DNull, err
 		}
 		return TSQueryOf(q), nil
-	case ACLItemOID:
+	case HstoreOID, CubeOID, LtreeOID, LqueryOID, LtxtqueryOID:
+		return receiveMemberType(t, string(b))
+	case ACLItemOID, QueryIntOID:
 		return DNull, noBinary(t, "input")
 	}
 	switch t.Family {

@@ -106,6 +106,8 @@ func (t *T) InputOutput() InputOutput {
 		form = "enum"
 	case t.Category == 'A':
 		form = "array"
+	case t.OID.IsOfExtension():
+		own = memberInputOutput(t)
 	case t.Family == TupleFamily:
 		form = "record"
 	case t.Family == RangeFamily:

@@ -3,6 +3,7 @@ package types
 import (
 	"strconv"
 
+	"github.com/cairndb/cairn/sql/extension/hstore"
 	"github.com/cairndb/cairn/sql/pgerror"
 	"github.com/cairndb/cairn/sql/textsearch"
 	"github.com/cairndb/cairn/sql/xml"
@@ -98,6 +99,8 @@ func parseBase(ctx *Context, t *T, text string) (Datum, error) {
 		return parseSnapshot(text)
 	case VectorOID:
 		return parseVectorValue(text)
+	case HstoreOID, LtreeOID, LqueryOID, LtxtqueryOID, QueryIntOID, CubeOID:
+		return parseMemberType(t, text)
 	case TSVectorOID:
 		v, err := textsearch.ParseVector(text)
 		if err != nil {
@@ -193,6 +196,10 @@ func AppendText(b []byte, ctx *Context, t *T, d Datum) []byte {
 		return appendSnapshot(b, d.Snapshot())
 	case VectorOID:
 		return appendVectorValue(b, d.S)
+	case HstoreOID:
+		return hstore.Decode(d.S).AppendText(b)
+	case CubeOID:
+		return appendCube(b, ctx, d)
 	case TSVectorOID:
 		return append(b, d.TSVector().String()...)
 	case TSQueryOID:
@@ -224,7 +231,8 @@ func AppendText(b []byte, ctx *Context, t *T, d Datum) []byte {
 func (t *T) keepsText() bool {
 	switch t.OID {
 	case ByteaOID, XMLOID, UUIDOID, CharTypeOID, InetOID, CidrOID, MacaddrOID, Macaddr8OID, TSVectorOID, TSQueryOID,
-		VectorOID, PgSnapshotOID, TxidSnapshotOID, PointOID, LsegOID, PathOID, BoxOID, PolygonOID, LineOID, CircleOID:
+		VectorOID, PgSnapshotOID, TxidSnapshotOID, PointOID, LsegOID, PathOID, BoxOID, PolygonOID, LineOID, CircleOID,
+		HstoreOID, CubeOID:
 		return false
 	}
 	return t.Family == BytesFamily || t.Family == UnknownFamily

@@ -183,12 +183,10 @@ func functionsNamed(ctx *Context, name string) (found []*Overload, _ error) {
 	if len(names) > 1 {
 		schema = names[len(names)-2]
 	}
-	for _, o := range functionsByName[plain] {
-		if schema == "" || schema == "pg_catalog" || o.OID.IsInSchema(schema) {
-			found = append(found, o)
-		}
+	if schema == "" || schema == "pg_catalog" {
+		found = slices.Clone(functionsByName[plain])
 	}
-	if ctx.Session() == nil || schema == "pg_catalog" {
+	if ctx.Session() == nil || schema == "pg_catalog" && len(memberFunctions[plain]) == 0 {
 		return found, nil
 	}
 	defined, err := ctx.Session().RoutinesNamed(ctx.Statement(), schema, plain)
@@ -247,7 +245,7 @@ func parseRegoper(ctx *Context, t *T, text string) (Datum, error) {
 			return DNull, err
 		}
 	}
-	if schema == "" || HasOperator(schema, name) {
+	if schema == "" || schema == "pg_catalog" {
 		operators = append(operators, operatorsByName[name]...)
 	}
 	for _, o := range operators {
@@ -269,13 +267,14 @@ func appendReg(b []byte, ctx *Context, t *T, d Datum) []byte {
 		return append(b, '-')
 	}
 	oid := OID(d.I)
+	needsSchema := oid.IsOfExtension() && ctx.Session() != nil
 	switch t.OID {
 	case RegtypeOID:
-		if named, ok := builtins[oid]; ok && (!oid.IsOfExtension() || ctx.Session() == nil) {
+		if named, ok := builtins[oid]; ok && !needsSchema {
 			return append(b, named.SQLName...)
 		}
 	case RegprocOID, RegprocedureOID:
-		if o, ok := functionsByOID[oid]; ok {
+		if o, ok := functionsByOID[oid]; ok && !needsSchema {
 			return appendSignature(append(b, QuoteIdentifier(o.Name)...), o, t.OID == RegprocedureOID, false)
 		}
 	case RegcollationOID:
@@ -287,7 +286,7 @@ func appendReg(b []byte, ctx *Context, t *T, d Datum) []byte {
 			return append(b, name...)
 		}
 	case RegoperOID, RegoperatorOID:
-		if o, ok := operatorsByOID[oid]; ok {
+		if o, ok := operatorsByOID[oid]; ok && !needsSchema {
 			return appendSignature(append(b, o.Name...), o, t.OID == RegoperatorOID, true)
 		}
 	}

@@ -391,16 +391,12 @@ type operatorKey struct {
 	left, right OID
 }
 
-// HasOperator reports whether a built-in operator's name can be qualified with a schema.
-func HasOperator(schema, name string) bool {
-	return schema == "pg_catalog" ||
-		slices.ContainsFunc(operatorsByName[name], func(o *Overload) bool { return o.OID.IsInSchema(schema) })
-}
-
 var operatorCache sync.Map // operatorKey → *Bound
 
 // ResolveOperator resolves the expression "left name right". left is nil for a prefix operator, and untyped literals
 // have the type Unknown. It returns 42883 if there is no such operator and 42725 if it is ambiguous.
+//
+// It considers the operators of pg_catalog, and those of the extensions to which the types of the operands belong.
 func ResolveOperator(name string, left, right *T) (*Bound, error) {
 	args := []*T{left, right}
 	key := operatorKey{name: name, right: right.OID}
@@ -413,7 +409,13 @@ func ResolveOperator(name string, left, right *T) (*Bound, error) {
 	if b, ok := operatorCache.Load(key); ok && plain {
 		return b.(*Bound), nil
 	}
-	b, err := UserCasts(nil).resolveOperator(operatorsByName[name], name, args)
+	operators := slices.Clip(operatorsByName[name])
+	for _, o := range memberOperators[name] {
+		if o.BelongsToOperand(left, right) {
+			operators = append(operators, o)
+		}
+	}
+	b, err := UserCasts(nil).resolveOperator(operators, name, args)
 	if err != nil {
 		return nil, err
 	}

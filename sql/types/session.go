@@ -141,10 +141,10 @@ type ObjectFunctions interface {
 	// Built-in types and functions are resolved without it. The name may be qualified or quoted, or be a number. It
 	// returns false if the object or its schema does not exist, and 42602 if the name is malformed.
 	ObjectByName(ctx context.Context, reg *T, name string) (OID, bool, error)
-	// RoutinesNamed returns the user-defined routines with a name in a schema or, if schema is empty, those that are
+	// RoutinesNamed returns the routines of users and extensions with a name in a schema or, if schema is empty, those that are
 	// visible in the search path.
 	RoutinesNamed(ctx context.Context, schema, name string) ([]*Overload, error)
-	// OperatorsNamed is like RoutinesNamed for user-defined operators.
+	// OperatorsNamed is like RoutinesNamed for operators.
 	OperatorsNamed(ctx context.Context, schema, name string) ([]*Overload, error)
 	// ObjectName returns an object's name as its reg* type prints it: quoted if necessary, and qualified if it is not
 	// visible in the search path. It returns false if there is no such object.

@@ -21,18 +21,20 @@ const (
 
 // FromName resolves a built-in type from its qualified name, modifiers and number of [] suffixes. It returns 42704 if
 // there is no such type, 0A000 for a PostgreSQL type that Cairn lacks, and 22023 for invalid modifiers. It does not
-// know the serial pseudo-types.
+// know the serial pseudo-types, and finds the type of an extension only with the qualifier StoredMemberTypes.
 func FromName(names []string, modifiers []int32, arrayDepth int) (*T, error) {
 	full := strings.Join(names, ".")
 	name := names[len(names)-1]
 	t, ok := typesByName[name]
-	if len(names) > 2 || ok && len(names) == 2 && !t.OID.IsInSchema(names[0]) {
+	if len(names) == 2 && names[0] == StoredMemberTypes {
+		t, ok = memberTypes[name]
+	} else if len(names) > 2 || len(names) == 2 && names[0] != "pg_catalog" {
 		ok = false
 	}
 	if !ok {
 		if len(names) == 1 || names[0] == "pg_catalog" {
 			for _, f := range typeEntries {
-				if f.name == name {
+				if f.name == name && !f.oid.IsOfExtension() {
 					return nil, pgerror.Unsupported("type " + name)
 				}
 			}

@@ -99,7 +99,11 @@ func newBuiltin(f typeEntry, family Family) *T {
 		Preferred: f.preferred, ArrayOID: f.array,
 	}
 	builtins[f.oid] = t
-	typesByName[f.name] = t
+	if f.oid.IsOfExtension() {
+		memberTypes[f.name] = t
+	} else {
+		typesByName[f.name] = t
+	}
 	typeOrder = append(typeOrder, t)
 	return t
 }
@@ -114,7 +118,7 @@ func ByOID(oid OID) (*T, bool) {
 	return t, ok
 }
 
-// ByName returns the built-in type with the given pg_type.typname, such as "int4" or "_int4" for its array.
+// ByName returns the type of pg_catalog with the given pg_type.typname, such as "int4" or "_int4" for its array.
 // ParseTypeName handles SQL spellings such as "integer".
 func ByName(name string) (*T, bool) {
 	t, ok := typesByName[name]

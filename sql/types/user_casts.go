@@ -14,10 +14,12 @@ func (u UserCasts) coerces(from, to *T) bool {
 	return isTrueArray(from) && isTrueArray(to) && slices.Contains(u, [2]OID{from.Elem.OID, to.Elem.OID})
 }
 
-// ResolveOperator chooses among user-defined operators and, if builtIn is set, the built-in ones. The Bound for a
+// ResolveOperator chooses among the operators defined, which users or extensions have defined, and, if builtIn is set,
+// those of pg_catalog. The Bound for a
 // user-defined operator has a Routine, but the caller must supply its implementation.
 func (u UserCasts) ResolveOperator(defined []*Overload, builtIn bool, name string, left, right *T) (*Bound, error) {
-	if len(u) == 0 && len(defined) == 0 && builtIn {
+	if len(u) == 0 && len(defined) == 0 && builtIn && !right.OID.IsOfExtension() &&
+		(left == nil || !left.OID.IsOfExtension()) {
 		return ResolveOperator(name, left, right)
 	}
 	args := []*T{left, right}

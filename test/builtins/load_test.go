@@ -34,8 +34,12 @@ func TestUnderLoad(t *testing.T) {
 		grace = shortRunGrace
 	}
 	node := cluster.StartSingle(t, filepath.Join(t.TempDir(), "store"), "--cache=256MiB", "--max-sql-memory=256MiB")
-	const setup = `CREATE ROLE nobody LOGIN; CREATE EXTENSION citext; CREATE EXTENSION pg_trgm; CREATE EXTENSION vector;
-		CREATE EXTENSION "uuid-ossp"`
+	const setup = `CREATE ROLE nobody LOGIN;
+		DO $$ DECLARE extension name; BEGIN
+			FOR extension IN SELECT name FROM pg_available_extensions LOOP
+				EXECUTE format('CREATE EXTENSION IF NOT EXISTS %I CASCADE', extension);
+			END LOOP;
+		END $$`
 	if _, err := node.Connect(t).Exec(t.Context(), setup); err != nil {
 		t.Fatal(err)
 	}

@@ -59,7 +59,9 @@ var allowed = map[string][]string{
 	"sql/parser/...": {"sql/parser", "sql/parser/postgres", "sql/types/...", "sql/xml", "sql/pgerror"},
 	"sql/types/...": {
 		"sql/types", "sql/limit", "sql/geometry", "sql/regularexpression", "sql/textsearch", "sql/xml", "sql/pgerror",
+		"sql/extension/...",
 	},
+	"sql/extension/...":     {"sql/extension/boolquery", "sql/limit", "sql/pgerror"},
 	"sql/xml":               {"sql/limit", "sql/pgerror"},
 	"sql/regularexpression": {"sql/limit", "sql/pgerror"},
 	"sql/geometry":          {"sql/limit", "sql/pgerror"},

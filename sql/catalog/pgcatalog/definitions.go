@@ -15,9 +15,10 @@ const aggregateColumns = `aggfnoid aggkind aggnumdirectargs aggtransfn aggfinalf
 	aggdeserialfn aggmtransfn aggminvtransfn aggmfinalfn aggfinalextra aggmfinalextra aggfinalmodify aggmfinalmodify
 	aggsortop aggtranstype aggtransspace aggmtranstype aggmtransspace agginitval aggminitval`
 
-// catalogOfForm has the OIDs of pg_operator, pg_cast and pg_collation.
+// catalogOfForm has the OIDs of the catalogs that list the forms other than routines.
 var catalogOfForm = map[catalog.RoutineForm]catalog.ID{
 	catalog.OperatorForm: 2617, catalog.CastForm: 2605, catalog.CollationForm: 3456,
+	catalog.ExtensionForm: pgExtensionOID, catalog.ConfigurationForm: 3602, catalog.DictionaryForm: 3600,
 }
 
 func addressOf(f *catalog.Function) address {

@@ -29,6 +29,7 @@ const (
 	normalDependency    = 'n'
 	automaticDependency = 'a'
 	internalDependency  = 'i'
+	extensionDependency = 'e'
 )
 
 // dependencies emits the rows of pg_depend.
@@ -62,9 +63,11 @@ func dependRows(s *systemtable.Scan) error {
 		d.add(address{class: pgEventTriggerOID, id: g.OID}, address{class: pgProcOID, id: g.Function}, normalDependency)
 	}
 	for _, f := range append(functions, definitions...) {
-		d.ofFunction(f)
+		if f.Form != catalog.ExtensionForm {
+			d.ofFunction(f)
+		}
 	}
-	return nil
+	return d.ofExtensions()
 }
 
 // relationNamed returns the ID of the user's relation with a qualified name, or 0.
@@ -92,7 +95,9 @@ func (d *dependencies) onSchema(object address, schema catalog.ID) {
 // onFunction adds a dependency on a user-defined function, operator or collation.
 func (d *dependencies) onFunction(object address, id catalog.ID) {
 	on := address{class: pgProcOID, id: id}
-	if f, ok := d.Descriptor(id).(*catalog.Function); ok {
+	if member := types.MemberByOID(types.OID(id)); member != nil {
+		on = memberAddress(member)
+	} else if f, ok := d.Descriptor(id).(*catalog.Function); ok {
 		on = addressOf(f)
 	}
 	d.add(object, on, normalDependency)
@@ -103,7 +108,7 @@ func (d *dependencies) onType(object address, t *types.T) {
 	if t.Collation.IsUserDefined() {
 		d.onFunction(object, catalog.ID(t.Collation.OID))
 	}
-	if id := catalog.ID(t.DeclaredOID()); id >= catalog.FirstUserID {
+	if id := catalog.ID(t.DeclaredOID()); id >= catalog.FirstUserID || t.OID.IsOfExtension() {
 		d.add(object, typeAddress(id), normalDependency)
 	}
 }
@@ -127,6 +132,9 @@ func (d *dependencies) onNamesIn(object address, text string) {
 		if catalog.MentionsType(text, t) {
 			d.add(object, typeAddress(t.ID), normalDependency)
 		}
+	}
+	for _, member := range catalog.MemberTypesIn(text) {
+		d.add(object, typeAddress(catalog.ID(member)), normalDependency)
 	}
 	for _, name := range slices.Compact(catalog.QualifiedCastsIn(text)) {
 		if id := d.relationNamed(name); catalog.HasRowType(d.Descriptor(id)) {
@@ -275,6 +283,7 @@ func (d *dependencies) ofConstraints(t *catalog.Table) {
 func (d *dependencies) ofType(t *catalog.Type) {
 	self := typeAddress(t.ID)
 	d.onSchema(self, t.Schema)
+	d.onExtension(self, t)
 	if t.ArrayID != 0 {
 		d.add(typeAddress(t.ArrayID), self, internalDependency)
 	}
@@ -304,6 +313,12 @@ func (d *dependencies) ofType(t *catalog.Type) {
 
 func (d *dependencies) ofFunction(f *catalog.Function) {
 	self := addressOf(f)
+	d.onExtension(self, f)
+	for _, member := range catalog.MembersUsedBy(f) {
+		if f.UsesType(catalog.ID(member)) {
+			d.add(self, typeAddress(catalog.ID(member)), normalDependency)
+		}
+	}
 	if f.Form != catalog.CastForm {
 		d.onSchema(self, f.Schema)
 	}

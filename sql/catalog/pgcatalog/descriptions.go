@@ -48,9 +48,14 @@ func descriptionRows(s *systemtable.Scan) error {
 	for _, g := range eventTriggers(s) {
 		row(g.OID, pgEventTriggerOID, 0, g.Comment)
 	}
-	row(plpgsqlExtensionOID, pgExtensionOID, 0, ExtensionComment(s.Resolver.CurrentDatabase(), plpgsqlExtensionOID))
-	for _, e := range installedExtensions(s.Resolver.CurrentDatabase()) {
-		row(extensionOID(e), pgExtensionOID, 0, e.Comment)
+	extensions, err := catalog.InstalledExtensions(s.Ctx, s.Resolver)
+	if err != nil {
+		return err
+	}
+	for _, f := range extensions {
+		if f.Version == 0 { // The others are among the definitions.
+			row(f.ID, pgExtensionOID, 0, f.Comment)
+		}
 	}
 	all, err := s.Relations()
 	if err != nil {

@@ -50,10 +50,6 @@ func ObjectsOf(d catalog.Descriptor, byID func(catalog.ID) catalog.Descriptor) [
 		}
 	}
 	switch d := d.(type) {
-	case *catalog.Database:
-		for _, e := range installedExtensions(d) {
-			l.named(pgExtensionOID, extensionOID(e), "extension", e.Name)
-		}
 	case *catalog.Schema:
 		if !d.IsTemporary() {
 			l.named(pgNamespaceOID, d.ID, "schema", d.Name)
@@ -204,15 +200,18 @@ func (l *objectList) userType(t *catalog.Type) {
 	}
 }
 
-// function adds a routine, an operator, a cast or a collation.
+// function adds a routine, or one of the other objects that a catalog.Function describes.
 func (l *objectList) function(f *catalog.Function) {
+	if f.Form == catalog.ExtensionForm {
+		l.schema = ""
+	}
 	o := l.named(cmp.Or(catalogOfForm[f.Form], pgProcOID), f.ID, catalog.KindName(f), f.Name)
 	for _, p := range f.Inputs() {
 		o.Arguments = append(o.Arguments, qualifiedType(f, p.Type))
 	}
 	arguments := strings.Join(o.Arguments, ",")
 	switch f.Form {
-	case catalog.CollationForm:
+	case catalog.CollationForm, catalog.ExtensionForm, catalog.ConfigurationForm, catalog.DictionaryForm:
 		return
 	case catalog.CastForm:
 		o.Schema, o.Names, o.Arguments = "", o.Arguments, []string{qualifiedType(f, f.Return)}

@@ -10,6 +10,7 @@
 //	depend.go        pg_depend
 //	opclass.go       pg_opclass, pg_opfamily, pg_amop, pg_amproc
 //	types.go         pg_type, pg_proc, pg_operator, ...
+//	extensions.go    pg_extension, pg_available_extensions, ...
 //	statistics.go    pg_stats, pg_stat_user_tables, ...
 //	cluster.go       pg_database, pg_roles, pg_settings, pg_stat_activity, ...
 //	security.go      pg_default_acl, pg_db_role_setting, pg_policy, ...
@@ -40,7 +41,7 @@ func register() map[string]*catalog.Table {
 	definitions := map[string]systemtable.Definition{}
 	for _, group := range []map[string]systemtable.Definition{
 		relationTables, typeTables, operatorClassTables, clusterTables, statisticsTables,
-		textSearchTables, securityTables, triggerTables, ruleTables, eventTriggerTables,
+		textSearchTables, securityTables, triggerTables, ruleTables, eventTriggerTables, extensionTables,
 	} {
 		for name, d := range group {
 			definitions[name] = d

@@ -18,13 +18,6 @@ const (
 	plpgsqlLanguage  catalog.ID = 13563
 )
 
-// The extension plpgsql, which every database has.
-const (
-	plpgsqlExtensionOID catalog.ID = 13559
-	plpgsqlVersion                 = "1.0"
-	plpgsqlComment                 = "PL/pgSQL procedural language"
-)
-
 var languageOIDs = map[catalog.Language]catalog.ID{
 	catalog.LanguageSQL: sqlLanguage, catalog.LanguagePLpgSQL: plpgsqlLanguage,
 	catalog.LanguageInternal: internalLanguage,
@@ -49,15 +42,20 @@ var procedureKinds = map[types.Kind]byte{
 
 func procedureRows(s *systemtable.Scan) error {
 	no, null := types.Bool(false), types.DNull
+	installed, err := extensionsOf(s)
+	if err != nil {
+		return err
+	}
 	for _, f := range wantedBuiltIns(s) {
-		if isDialectFunction(f.Name) {
+		schema, exists := installed.schemaOf(f.OID)
+		if !exists || isDialectFunction(f.Name) {
 			continue
 		}
 		rows := 0.0
 		if f.Kind == types.SetFunction {
 			rows = catalog.DefaultRows
 		}
-		s.Emit(systemtable.OID(f.OID), types.String(f.Name), systemtable.ID(catalog.PgCatalogSchemaID),
+		s.Emit(systemtable.OID(f.OID), types.String(f.Name), schema,
 			systemtable.ID(catalog.BootstrapSuperuserID), systemtable.ID(internalLanguage), types.Float(1),
 			types.Float(rows), variadicElement(f), char(procedureKinds[f.Kind]), no, no, types.Bool(!f.CalledOnNull),
 			types.Bool(f.Kind == types.SetFunction), char(f.Volatility), char('s'), types.Int(int64(len(f.Args))),

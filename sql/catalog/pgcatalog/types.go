@@ -9,7 +9,7 @@ import (
 	"github.com/cairndb/cairn/sql/types"
 )
 
-// typeTables describe types, functions, operators and extensions.
+// typeTables describe types, functions and operators.
 var typeTables = map[string]systemtable.Definition{
 	"pg_type": {
 		Columns: `oid typname typnamespace typowner typlen typbyval typtype typcategory typispreferred typisdefined
@@ -24,10 +24,6 @@ var typeTables = map[string]systemtable.Definition{
 		Columns: "oid oprname oprnamespace oprowner oprkind oprcanmerge oprcanhash oprleft oprright oprresult oprcom " +
 			"oprnegate oprcode oprrest oprjoin",
 		Rows: operatorRows,
-	},
-	"pg_extension": {Columns: "oid extname extowner extnamespace extrelocatable extversion", Rows: extensionRows},
-	"pg_available_extensions": {
-		Columns: "name default_version installed_version comment", Rows: availableExtensionRows,
 	},
 	"pg_cast":  {Columns: "oid castsource casttarget castfunc castcontext castmethod", Rows: castRows},
 	"pg_range": {Columns: "rngtypid rngsubtype rngmultitypid rngcollation rngsubopc rngsubdiff", Rows: rangeRows},
@@ -70,9 +66,18 @@ func storage(t *types.T) byte {
 }
 
 func typeRows(s *systemtable.Scan) error {
+	installed, err := extensionsOf(s)
+	if err != nil {
+		return err
+	}
 	oids, byOID := s.Wanted(0)
 	for _, t := range types.All() {
 		if byOID && !slices.ContainsFunc(oids, func(v types.Datum) bool { return v.I == int64(t.OID) }) {
+			continue
+		}
+		// A column from an earlier release may have the type of a missing extension, and clients look up its OID.
+		schema, exists := installed.schemaOf(t.OID)
+		if !exists && !(byOID && t.OID.Extension().WasAlwaysAvailable()) {
 			continue
 		}
 		kind := byte('b')
@@ -93,7 +98,7 @@ func typeRows(s *systemtable.Scan) error {
 			element = c.OID
 		}
 		io := inputOutput(t)
-		s.Emit(systemtable.OID(t.OID), types.String(t.Name), systemtable.ID(catalog.PgCatalogSchemaID),
+		s.Emit(systemtable.OID(t.OID), types.String(t.Name), schema,
 			systemtable.ID(catalog.BootstrapSuperuserID), types.Int(int64(t.Size)), types.Bool(byValue(t)), char(kind),
 			char(t.Category), types.Bool(t.Preferred), types.Bool(true), char(t.Delimiter()), systemtable.OID(element),
 			systemtable.OID(t.ArrayOID), io[0], io[1], io[2], io[3], io[4], io[5], char(alignment(t)), char(storage(t)),
@@ -194,14 +199,22 @@ func enumRows(s *systemtable.Scan) error {
 }
 
 func operatorRows(s *systemtable.Scan) error {
+	installed, err := extensionsOf(s)
+	if err != nil {
+		return err
+	}
 	for _, o := range types.AllOperators() {
+		schema, exists := installed.schemaOf(o.OID)
+		if !exists {
+			continue
+		}
 		kind, left, right := byte('b'), types.OID(0), o.Args[len(o.Args)-1].OID
 		if len(o.Args) == 1 {
 			kind = 'l'
 		} else {
 			left = o.Args[0].OID
 		}
-		s.Emit(systemtable.OID(o.OID), types.String(o.Name), systemtable.ID(catalog.PgCatalogSchemaID),
+		s.Emit(systemtable.OID(o.OID), types.String(o.Name), schema,
 			systemtable.ID(catalog.BootstrapSuperuserID), char(kind), types.Bool(o.Mergeable), types.Bool(o.Hashable),
 			systemtable.OID(left), systemtable.OID(right), systemtable.OID(o.Return.OID), systemtable.OID(o.Commutator),
 			systemtable.OID(o.Negator), systemtable.OID(o.ProcedureOID), types.Int(0), types.Int(0))
@@ -214,7 +227,14 @@ func operatorRows(s *systemtable.Scan) error {
 const firstCastOID = 10000
 
 func castRows(s *systemtable.Scan) error {
+	installed, err := extensionsOf(s)
+	if err != nil {
+		return err
+	}
 	for i, c := range types.AllCasts() {
+		if e := castExtension(c); e != nil && installed[e] == nil {
+			continue
+		}
 		s.Emit(types.Int(int64(firstCastOID+i)), systemtable.OID(c.From), systemtable.OID(c.To),
 			systemtable.OID(c.Function), char(castContexts[c.Context]), char(c.Method))
 	}
@@ -260,64 +280,4 @@ func collationRows(s *systemtable.Scan) error {
 		}
 	}
 	return userCollationRows(s)
-}
-
-// installedExtensions returns the extensions of the current database, with the comments that it has for them.
-func installedExtensions(database *catalog.Database) (installed []types.Extension) {
-	for _, e := range types.Extensions {
-		if comment, ok := database.ExtensionComments[e.Name]; ok {
-			e.Comment = comment
-		}
-		if slices.Contains(database.Extensions, e.Name) {
-			installed = append(installed, e)
-		}
-	}
-	return installed
-}
-
-// ExtensionComment returns the comment on the extension with an OID, or "" if a database does not have that extension.
-func ExtensionComment(database *catalog.Database, oid catalog.ID) string {
-	for _, e := range installedExtensions(database) {
-		if extensionOID(e) == oid {
-			return e.Comment
-		}
-	}
-	if oid != plpgsqlExtensionOID {
-		return ""
-	}
-	if comment, changed := database.ExtensionComments["plpgsql"]; changed {
-		return comment
-	}
-	return plpgsqlComment
-}
-
-// extensionOID returns the OID that pg_extension shows for an installed extension. It lies outside the range of
-// built-in OIDs, because pg_dump would otherwise take the extension for a built-in one and omit it.
-func extensionOID(e types.Extension) catalog.ID { return catalog.DerivedOID('e', catalog.ID(e.OID), 0) }
-
-func extensionRows(s *systemtable.Scan) error {
-	schema, err := catalog.ExtensionSchema(s.Ctx, s.Resolver)
-	if err != nil {
-		return err
-	}
-	s.Emit(systemtable.ID(plpgsqlExtensionOID), types.String("plpgsql"), systemtable.ID(catalog.BootstrapSuperuserID),
-		systemtable.ID(catalog.PgCatalogSchemaID), types.Bool(false), types.String(plpgsqlVersion))
-	for _, e := range installedExtensions(s.Resolver.CurrentDatabase()) {
-		s.Emit(systemtable.ID(extensionOID(e)), types.String(e.Name), systemtable.ID(catalog.BootstrapSuperuserID),
-			systemtable.ID(schema.ID), types.Bool(false), types.String(e.Version))
-	}
-	return nil
-}
-
-func availableExtensionRows(s *systemtable.Scan) error {
-	s.Emit(types.String("plpgsql"), types.String(plpgsqlVersion), types.String(plpgsqlVersion),
-		types.String(plpgsqlComment))
-	for _, e := range types.Extensions {
-		installed := types.DNull
-		if slices.Contains(s.Resolver.CurrentDatabase().Extensions, e.Name) {
-			installed = types.String(e.Version)
-		}
-		s.Emit(types.String(e.Name), types.String(e.Version), installed, types.String(e.Comment))
-	}
-	return nil
 }

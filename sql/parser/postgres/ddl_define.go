@@ -16,6 +16,8 @@ func (c *converter) definition(n *pg.Node) parser.Node {
 	switch v := n.Node.(type) {
 	case *pg.Node_DefineStmt:
 		return c.define(v.DefineStmt)
+	case *pg.Node_AlterExtensionStmt:
+		return &parser.UpdateExtension{Name: v.AlterExtensionStmt.Extname, Options: c.options(v.AlterExtensionStmt.Options)}
 	case *pg.Node_CreateRangeStmt:
 		s := v.CreateRangeStmt
 		return &parser.Define{
@@ -87,7 +89,7 @@ func (c *converter) operatorSchema(name []string) string {
 	case len(name) > 1:
 		return name[len(name)-2]
 	case c.stored:
-		return "pg_catalog"
+		return parser.BuiltInOperators
 	}
 	return ""
 }

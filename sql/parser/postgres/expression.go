@@ -268,6 +268,9 @@ func (c *converter) call(f *pg.FuncCall) *parser.Call {
 	if c.stored && len(out.Names) == 2 && out.Names[0] == types.StoredFunctions {
 		oid, _ := strconv.ParseUint(out.Names[1], 10, 32)
 		out.Function = types.OID(oid)
+		if member := types.MemberByOID(out.Function); member != nil {
+			out.Names = []string{member.Name}
+		}
 	}
 	for i, a := range f.Args {
 		if named := a.GetNamedArgExpr(); named != nil {

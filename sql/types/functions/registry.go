@@ -135,6 +135,7 @@ func init() {
 		}
 	}
 	types.Register(append(overloads, xmlSyntax()...)...)
+	registerMembers()
 	types.RegisterPathDatetimeParser(readPathDatetime)
 }
 
@@ -186,6 +187,9 @@ func defaultValue(t *types.T, text string) types.Datum {
 
 func typeNamed(name string) *types.T {
 	t, ok := types.ByName(name)
+	if !ok {
+		t, ok = types.MemberType(name)
+	}
 	if !ok {
 		panic("functions: no type " + name)
 	}

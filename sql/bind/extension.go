@@ -1,0 +1,79 @@
+package bind
+
+import (
+	"slices"
+
+	"github.com/cairndb/cairn/sql/catalog"
+	"github.com/cairndb/cairn/sql/parser"
+	"github.com/cairndb/cairn/sql/pgerror"
+	"github.com/cairndb/cairn/sql/plan"
+	"github.com/cairndb/cairn/sql/types"
+)
+
+// This file finds the built-in members of extensions that a name can mean. See catalog/extension.go.
+
+// membersOf returns those of the functions or operators that belong to an extension.
+func membersOf(e *types.Extension, members []*types.Overload) []*types.Overload {
+	return slices.DeleteFunc(slices.Clone(members), func(o *types.Overload) bool { return o.OID.Extension() != e })
+}
+
+// alwaysAvailable returns those of the functions or operators that earlier releases have stored in SQL by name.
+func alwaysAvailable(members []*types.Overload) []*types.Overload {
+	return slices.DeleteFunc(slices.Clone(members), func(o *types.Overload) bool {
+		return !o.OID.Extension().WasAlwaysAvailable()
+	})
+}
+
+// memberFunctions returns the functions of extensions that the call e can mean.
+func (b *binder) memberFunctions(e *parser.Call) ([]*types.Overload, error) {
+	members, schema := types.MemberFunctions(e.Names[len(e.Names)-1]), ""
+	switch {
+	case len(members) == 0 || b.c.Resolver == nil:
+		return nil, nil
+	case e.Function != 0:
+		return membersOf(e.Function.Extension(), members), nil
+	case e.BuiltIn:
+		return alwaysAvailable(members), nil
+	case len(e.Names) > 1:
+		schema = e.Names[len(e.Names)-2]
+	}
+	return catalog.VisibleMembers(b.ctx, b.c.Resolver, schema, members)
+}
+
+// memberOperators returns the operators of extensions that a name can mean for operands of two types.
+func (b *binder) memberOperators(schema, name string, left, right *types.T) ([]*types.Overload, error) {
+	members := b.implicitCasts().MemberOperatorsFor(name, left, right)
+	visible, err := catalog.VisibleMembers(b.ctx, b.c.Resolver, schema, members)
+	for _, o := range members {
+		// A column from an earlier release may have the type of an extension that was never created.
+		if e := o.OID.Extension(); err == nil && e.WasAlwaysAvailable() && o.BelongsToOperand(left, right) {
+			var installed *catalog.Function
+			if installed, err = catalog.ExtensionNamed(b.ctx, b.c.Resolver, e.Name); installed == nil {
+				visible = append(visible, o)
+			}
+		}
+	}
+	return visible, err
+}
+
+// resolveBuiltInOperator resolves an operator with the qualifier parser.BuiltInOperators.
+func resolveBuiltInOperator(name string, left, right *types.T) (*types.Bound, error) {
+	bound, err := types.ResolveOperator(name, left, right)
+	if pgerror.Code(err) != pgerror.UndefinedFunction {
+		return bound, err
+	}
+	return types.UserCasts(nil).ResolveOperator(alwaysAvailable(types.MemberOperators(name)), true, name, left, right)
+}
+
+// memberTypeCalled returns the type of an extension if the call e stands for a cast to it, as ltree('a.b') does.
+func (b *binder) memberTypeCalled(e *parser.Call, values []plan.Scalar) *types.T {
+	member, ok := types.MemberType(e.Names[len(e.Names)-1])
+	if !ok || len(values) != 1 || e.BuiltIn || e.Function != 0 || e.Variadic || e.ArgumentNames != nil ||
+		!isUnknown(values[0]) && values[0].Type().Category != 'S' {
+		return nil
+	}
+	if t, err := b.typeName(&parser.TypeName{Position: e.Position, Names: e.Names}); err == nil && t == member {
+		return t
+	}
+	return nil
+}

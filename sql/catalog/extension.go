@@ -1,0 +1,244 @@
+package catalog
+
+import (
+	"cmp"
+	"context"
+	"slices"
+	"strings"
+
+	"github.com/cairndb/cairn/sql/types"
+)
+
+// An installed extension is a Function of the ExtensionForm, which records its schema, owner and version. Most of its
+// members are built in (see types.Extension) and have no descriptors. The functions in this file decide whether a name
+// can mean such a member. The remaining members are ordinary descriptors whose Header.MemberOf is the extension.
+//
+// Stored SQL refers to a built-in member without its schema: to a function or operator by OID, as it does to a
+// user-defined one, and to a type with the qualifier types.StoredMemberTypes.
+
+// Extension holds what only the descriptor of an extension has. It is immutable once stored.
+type Extension struct {
+	Version string `json:"version"`
+}
+
+// PLpgSQLExtensionID is the OID of the extension plpgsql, which every database has.
+const PLpgSQLExtensionID ID = 13559
+
+// ExtensionNamed returns the descriptor of an installed extension, or nil. It does not refresh the cache.
+//
+// The descriptor of plpgsql, and of an extension that an earlier release has recorded in Database.Extensions, is not
+// stored. Its Version is 0.
+func ExtensionNamed(ctx context.Context, r Resolver, name string) (*Function, error) {
+	found, err := r.Definitions(ctx, ExtensionForm, Name{Object: name})
+	if err != nil {
+		return nil, err
+	}
+	if len(found) > 0 {
+		return found[0], nil
+	}
+	database, e := r.CurrentDatabase(), types.ExtensionNamed(name)
+	if database == nil || e != types.PLpgSQL && !slices.Contains(database.Extensions, name) {
+		return nil, nil
+	}
+	f := &Function{
+		Header: Header{ID: PLpgSQLExtensionID, Name: name, Comment: e.Comment}, Schema: PgCatalogSchemaID,
+		Database: database.ID, Form: ExtensionForm, Return: StoredTypeOf(types.Void),
+		Extension: &Extension{Version: e.DefaultVersion()},
+	}
+	if comment, changed := database.ExtensionComments[name]; changed {
+		f.Comment = comment
+	}
+	if e == types.PLpgSQL {
+		return f, nil
+	}
+	// The OID is far above those of descriptors. pg_dump would omit an extension with the OID of a built-in object.
+	f.ID = 1<<31 + ID(slices.Index(types.Extensions, e))
+	public, err := r.SchemaNamed(ctx, PublicSchemaName)
+	if public != nil {
+		f.Schema = public.ID
+	}
+	return f, err
+}
+
+// InstalledExtensions returns the descriptors of the current database's extensions, ordered by ID.
+func InstalledExtensions(ctx context.Context, r Resolver) (installed []*Function, _ error) {
+	for _, e := range types.Extensions {
+		if f, err := ExtensionNamed(ctx, r, e.Name); err != nil {
+			return nil, err
+		} else if f != nil {
+			installed = append(installed, f)
+		}
+	}
+	slices.SortFunc(installed, func(a, b *Function) int { return cmp.Compare(a.ID, b.ID) })
+	return installed, nil
+}
+
+// ExtensionPosition reports whether a name that is qualified with schema can mean a member of an extension. If schema
+// is empty, it looks at the search path, and also returns the position as in types.Overload.PathPosition.
+func ExtensionPosition(
+	ctx context.Context, r Resolver, e *types.Extension, schema string,
+) (position int, visible bool, _ error) {
+	f, err := ExtensionNamed(ctx, r, e.Name)
+	if f == nil {
+		return 0, false, err
+	}
+	if schema != "" {
+		s, err := r.SchemaByID(ctx, f.Schema)
+		return 0, s != nil && s.Name == schema, err
+	}
+	path, err := r.SearchPath(ctx)
+	at := slices.IndexFunc(path, func(s *Schema) bool { return s.ID == f.Schema })
+	return at - slices.IndexFunc(path, func(s *Schema) bool { return s.ID == PgCatalogSchemaID }), at >= 0, err
+}
+
+// VisibleMembers returns copies of those functions or operators of extensions that a name with the qualifier schema,
+// which may be empty, can mean. The copies have their PathPosition.
+func VisibleMembers(
+	ctx context.Context, r Resolver, schema string, members []*types.Overload,
+) (found []*types.Overload, _ error) {
+	for _, o := range members {
+		if position, visible, err := ExtensionPosition(ctx, r, o.OID.Extension(), schema); err != nil {
+			return nil, err
+		} else if visible {
+			placed := *o
+			placed.PathPosition, found = position, append(found, &placed)
+		}
+	}
+	return found, nil
+}
+
+// memberTypeNamed returns the type of an extension that a name means, or nil. defined is the user-defined type that
+// the name would otherwise mean, or nil.
+func memberTypeNamed(ctx context.Context, r Resolver, name Name, defined *Type) (*types.T, error) {
+	t, ok := types.MemberType(name.Object)
+	if !ok {
+		return nil, nil
+	}
+	f, err := ExtensionNamed(ctx, r, t.OID.Extension().Name)
+	if _, visible, failed := ExtensionPosition(ctx, r, t.OID.Extension(), name.Schema); !visible {
+		return nil, cmp.Or(err, failed)
+	}
+	if defined == nil {
+		return t, nil
+	}
+	path, err := r.SearchPath(ctx)
+	if i := slices.IndexFunc(path, func(s *Schema) bool { return s.ID == f.Schema || s.ID == defined.Schema }); i < 0 ||
+		path[i].ID == defined.Schema {
+		return nil, err
+	}
+	return t, err
+}
+
+// ExtensionSchemaName returns the name of the schema of an extension. It is public if the database does not have the
+// extension, because earlier releases let databases use some extensions without creating them.
+func ExtensionSchemaName(ctx context.Context, r Resolver, e *types.Extension) string {
+	if f, _ := ExtensionNamed(ctx, r, e.Name); f != nil {
+		if s, _ := r.SchemaByID(ctx, f.Schema); s != nil {
+			return s.Name
+		}
+	}
+	return PublicSchemaName
+}
+
+// IsMemberVisible reports whether the unqualified name of a built-in member of an extension identifies it under the
+// resolver's search path, together with its parameter types if it has any.
+func IsMemberVisible(ctx context.Context, r Resolver, member types.OID) bool {
+	if t, ok := types.ByOID(member); ok {
+		name := Name{Object: t.Name}
+		var defined *Type
+		if x, ok := r.(*Transaction); ok {
+			defined, _ = x.cachedType(ctx, name)
+		}
+		found, _ := memberTypeNamed(ctx, r, name, defined)
+		return found != nil
+	}
+	position, visible, _ := ExtensionPosition(ctx, r, member.Extension(), "")
+	o := types.MemberByOID(member)
+	return visible && (position < 0 || o == nil || o.IsOperator() ||
+		!slices.ContainsFunc(types.Functions(o.Name), func(own *types.Overload) bool {
+			return slices.Equal(own.Args, o.Args)
+		}))
+}
+
+// ExtensionQualifier returns the schema and dot that must precede the name of a built-in type, function or operator
+// under the resolver's search path. It is empty unless the object is a member of an extension and is not visible.
+func ExtensionQualifier(ctx context.Context, r Resolver, object types.OID) string {
+	if !object.IsOfExtension() || IsMemberVisible(ctx, r, object) {
+		return ""
+	}
+	return types.QuoteIdentifier(ExtensionSchemaName(ctx, r, object.Extension())) + "."
+}
+
+// shownMemberName is ShownFunctionName for a function or operator of an extension.
+func shownMemberName(ctx context.Context, r Resolver, o *types.Overload) string {
+	switch qualifier := ExtensionQualifier(ctx, r, o.OID); {
+	case !o.IsOperator():
+		return qualifier + types.QuoteIdentifier(o.Name)
+	case qualifier != "":
+		return "OPERATOR(" + qualifier + o.Name + ")"
+	}
+	return o.Name
+}
+
+// MemberStandIn returns a descriptor that stands for a built-in member of an extension where dependencies are examined
+// or described. It has the member's OID, name and parameters, and must not be stored.
+func MemberStandIn(member types.OID) Relation {
+	if t, ok := types.ByOID(member); ok {
+		return &Type{Header: Header{ID: ID(member), Name: t.Name}, SchemaName: types.StoredMemberTypes}
+	}
+	f := &Function{Header: Header{ID: ID(member)}}
+	if o := types.MemberByOID(member); o != nil {
+		if f.Name = o.Name; o.IsOperator() {
+			f.Form = OperatorForm
+		}
+		for _, t := range o.Args {
+			f.Parameters = append(f.Parameters, Parameter{Mode: In, Type: StoredTypeOf(t)})
+		}
+	}
+	return f
+}
+
+// DescribeMember names a built-in member of an extension as messages about dependencies do.
+func DescribeMember(ctx context.Context, r Resolver, member types.OID) string {
+	if t, ok := types.ByOID(member); ok {
+		return "type " + ShownTypeName(ctx, r, t)
+	}
+	return MemberStandIn(member).(*Function).Describe(ctx, r)
+}
+
+// MemberTypesIn returns the types of extensions to which stored SQL casts.
+func MemberTypesIn(text string) (members []types.OID) {
+	if !strings.Contains(text, types.StoredMemberTypes) {
+		return nil
+	}
+	for _, name := range QualifiedCastsIn(text) {
+		if t, ok := types.MemberType(name.Object); ok && name.Schema == types.StoredMemberTypes &&
+			!slices.Contains(members, t.OID) {
+			members = append(members, t.OID)
+		}
+	}
+	return members
+}
+
+// MembersUsedBy returns the built-in members of extensions that a descriptor uses: first the types, and then the
+// functions and operators, each in the order of their OIDs. An array type counts as its element type.
+func MembersUsedBy(d Descriptor) []types.OID {
+	var used, called []types.OID
+	for _, stored := range storedTypesOf(d) {
+		if t, ok := types.ByOID(stored.OID); ok && stored.OID.IsOfExtension() {
+			used = append(used, cmp.Or(t.Elem, t).OID)
+		}
+	}
+	functions := References(d)
+	for _, s := range StoredSQLOf(d) {
+		used, functions = append(used, MemberTypesIn(*s.Text)...), append(functions, FunctionsIn(*s.Text)...)
+	}
+	for _, id := range functions {
+		if types.OID(id).IsOfExtension() {
+			called = append(called, types.OID(id))
+		}
+	}
+	slices.Sort(used)
+	slices.Sort(called)
+	return slices.Compact(append(used, called...))
+}

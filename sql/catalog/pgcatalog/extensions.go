@@ -1,0 +1,146 @@
+package pgcatalog
+
+import (
+	"github.com/cairndb/cairn/sql/catalog"
+	"github.com/cairndb/cairn/sql/catalog/systemtable"
+	"github.com/cairndb/cairn/sql/types"
+)
+
+// extensionTables describe the installed and the available extensions.
+var extensionTables = map[string]systemtable.Definition{
+	"pg_extension": {Columns: "oid extname extowner extnamespace extrelocatable extversion", Rows: extensionRows},
+	"pg_available_extensions": {
+		Columns: "name default_version installed_version comment", Rows: availableExtensionRows,
+	},
+	"pg_available_extension_versions": {
+		Columns: "name version installed superuser trusted relocatable schema requires comment",
+		Rows:    extensionVersionRows,
+	},
+}
+
+// installedExtensions maps the extensions of the current database to their descriptors.
+type installedExtensions map[*types.Extension]*catalog.Function
+
+func extensionsOf(s *systemtable.Scan) (installedExtensions, error) {
+	all, err := catalog.InstalledExtensions(s.Ctx, s.Resolver)
+	installed := installedExtensions{}
+	for _, f := range all {
+		installed[types.ExtensionNamed(f.Name)] = f
+	}
+	return installed, err
+}
+
+// schemaOf returns the schema of a built-in type, function or operator. It returns false for a member of an extension
+// that the database does not have.
+func (installed installedExtensions) schemaOf(object types.OID) (types.Datum, bool) {
+	e := object.Extension()
+	if f := installed[e]; f != nil {
+		return systemtable.ID(f.Schema), true
+	}
+	return systemtable.ID(catalog.PgCatalogSchemaID), e == nil
+}
+
+func extensionRows(s *systemtable.Scan) error {
+	all, err := catalog.InstalledExtensions(s.Ctx, s.Resolver)
+	if err != nil {
+		return err
+	}
+	owners, err := roleIDs(s)
+	for _, f := range all {
+		s.Emit(systemtable.ID(f.ID), types.String(f.Name), systemtable.ID(owners[f.Owner]), systemtable.ID(f.Schema),
+			types.Bool(f.ID != catalog.PLpgSQLExtensionID), types.String(f.Extension.Version))
+	}
+	return err
+}
+
+func availableExtensionRows(s *systemtable.Scan) error {
+	installed, err := extensionsOf(s)
+	for _, e := range types.Extensions {
+		version := types.DNull
+		if f := installed[e]; f != nil {
+			version = types.String(f.Extension.Version)
+		}
+		s.Emit(types.String(e.Name), types.String(e.DefaultVersion()), version, types.String(e.Comment))
+	}
+	return err
+}
+
+func extensionVersionRows(s *systemtable.Scan) error {
+	installed, err := extensionsOf(s)
+	for _, e := range types.Extensions {
+		schema, requires := types.DNull, types.DNull
+		if e == types.PLpgSQL {
+			schema = types.String(catalog.PgCatalogSchemaName)
+		}
+		if e.Requires != "" {
+			requires = types.ArrayOf(types.NewArray(types.Name, []types.Datum{types.String(e.Requires)}))
+		}
+		for _, version := range e.Versions {
+			s.Emit(types.String(e.Name), types.String(version),
+				types.Bool(installed[e] != nil && installed[e].Extension.Version == version), types.Bool(true),
+				types.Bool(!e.Untrusted), types.Bool(e != types.PLpgSQL), schema, requires, types.String(e.Comment))
+		}
+	}
+	return err
+}
+
+// castExtension returns the extension to which a built-in cast belongs, or nil.
+func castExtension(c types.CatalogCast) *types.Extension {
+	if e := c.From.Extension(); e != nil {
+		return e
+	}
+	return c.To.Extension()
+}
+
+// memberAddress returns the address of a built-in function or operator of an extension.
+func memberAddress(o *types.Overload) address {
+	if o.IsOperator() {
+		return address{class: catalogOfForm[catalog.OperatorForm], id: catalog.ID(o.OID)}
+	}
+	return address{class: pgProcOID, id: catalog.ID(o.OID)}
+}
+
+// ofExtensions adds the dependencies of the installed extensions and of their built-in members.
+func (d *dependencies) ofExtensions() error {
+	installed, err := extensionsOf(d.Scan)
+	member := func(object address, e *types.Extension) {
+		if f := installed[e]; f != nil {
+			d.add(object, addressOf(f), extensionDependency)
+		}
+	}
+	for _, e := range types.Extensions {
+		if f := installed[e]; f != nil && f.Schema != catalog.PgCatalogSchemaID {
+			d.onSchema(addressOf(f), f.Schema)
+		}
+		if f, required := installed[e], installed[types.ExtensionNamed(e.Requires)]; f != nil && required != nil {
+			d.add(addressOf(f), addressOf(required), normalDependency)
+		}
+	}
+	member(address{class: pgLanguageOID, id: plpgsqlLanguage}, types.PLpgSQL)
+	if len(installed) == 1 {
+		return err
+	}
+	for _, t := range types.All() {
+		if e := t.OID.Extension(); t.Elem == nil {
+			member(typeAddress(catalog.ID(t.OID)), e)
+		} else if installed[e] != nil {
+			d.add(typeAddress(catalog.ID(t.OID)), typeAddress(catalog.ID(t.Elem.OID)), internalDependency)
+		}
+	}
+	for _, list := range [][]*types.Overload{types.AllFunctions(), types.AllOperators()} {
+		for _, o := range list {
+			member(memberAddress(o), o.OID.Extension())
+		}
+	}
+	for i, c := range types.AllCasts() {
+		member(address{class: catalogOfForm[catalog.CastForm], id: catalog.ID(firstCastOID + i)}, castExtension(c))
+	}
+	return err
+}
+
+// onExtension adds the dependency of an object on the extension of which its descriptor is a member, if any.
+func (d *dependencies) onExtension(object address, of catalog.Descriptor) {
+	if id := of.Head().MemberOf; id != 0 {
+		d.add(object, address{class: pgExtensionOID, id: id}, extensionDependency)
+	}
+}

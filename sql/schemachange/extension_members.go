@@ -1,0 +1,345 @@
+package schemachange
+
+import (
+	"cmp"
+	"context"
+	"embed"
+	"slices"
+	"strings"
+
+	"github.com/cairndb/cairn/kv/version"
+	"github.com/cairndb/cairn/sql/bind"
+	"github.com/cairndb/cairn/sql/catalog"
+	"github.com/cairndb/cairn/sql/parser"
+	"github.com/cairndb/cairn/sql/parser/postgres"
+	"github.com/cairndb/cairn/sql/pgerror"
+	"github.com/cairndb/cairn/sql/types"
+)
+
+// An extension does not list its dependents, because every table of a large schema may be one. A statement that begins
+// to use a member only writes the extension's descriptor, which makes it conflict with DROP EXTENSION, and DROP
+// EXTENSION searches the database for the dependents.
+
+// extensionScripts define the members of extensions that are not built in, such as domains.
+//
+//go:embed extensions/*.sql
+var extensionScripts embed.FS
+
+// createMembers runs the script of a new extension, if it has one.
+func (env *Env) createMembers(ctx context.Context, f *catalog.Function, schema *catalog.Schema) error {
+	script, err := extensionScripts.ReadFile("extensions/" + f.Name + ".sql")
+	if err != nil {
+		return nil
+	}
+	statements, err := postgres.Parse(string(script))
+	if err != nil {
+		return err
+	}
+	names := env.catalog.Names()
+	inner := names
+	inner.SearchPath = []string{schema.Name}
+	if required := types.ExtensionNamed(f.Name).Requires; required != "" {
+		inner.SearchPath = append(inner.SearchPath,
+			catalog.ExtensionSchemaName(ctx, env.catalog, types.ExtensionNamed(required)))
+	}
+	// As in PostgreSQL, the members belong to a superuser, so that the creator of a trusted extension cannot change
+	// what other users call.
+	asSuperuser := *env
+	asSuperuser.binder.text, asSuperuser.extension = string(script), f.ID
+	if !env.auth.rights.Superuser() {
+		roles, err := env.catalog.Roles(ctx)
+		if err != nil {
+			return err
+		}
+		asSuperuser.auth.user = roles[slices.IndexFunc(roles, func(r *catalog.Role) bool { return r.Superuser })].Name
+		inner.User = asSuperuser.auth.user
+	}
+	env.catalog.SetNames(inner)
+	defer env.catalog.SetNames(names)
+	for _, s := range statements {
+		if _, err := Execute(ctx, &asSuperuser, s.AST); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// objectsOfDatabase returns the newest descriptors of the objects in the schemas of the current database.
+func (ds *descriptors) objectsOfDatabase(ctx context.Context) ([]catalog.Relation, error) {
+	return catalog.Find[catalog.Relation](ctx, ds.catalog.Newest(), catalog.ContentsOf(ds.catalog.CurrentDatabase().ID)...)
+}
+
+// moveMembers moves the members of an extension that have descriptors to another schema.
+func (env *Env) moveMembers(ctx context.Context, f *catalog.Function, schema *catalog.Schema) error {
+	objects, err := env.objects.objectsOfDatabase(ctx)
+	for i := 0; i < len(objects) && err == nil; i++ {
+		if objects[i].Head().MemberOf != f.ID {
+			continue
+		}
+		var member catalog.Relation // Moving a type may have changed the later members.
+		if member, err = env.catalog.RelationByID(ctx, objects[i].Head().ID); err != nil {
+			break
+		}
+		if t, ok := member.(*catalog.Type); ok {
+			err = env.moveType(ctx, t, t.Name, schema)
+		} else {
+			err = env.catalog.Rename(ctx, catalog.Clone(member), member.Head().Name, schema.ID)
+		}
+	}
+	return err
+}
+
+// memberLike returns the built-in member of any extension that has the name and the parameters of d, or 0.
+func memberLike(d catalog.Relation) types.OID {
+	f, ok := d.(*catalog.Function)
+	if !ok {
+		if t, ok := types.MemberType(d.Head().Name); ok && t.Elem == nil && d.Kind() != catalog.SequenceKind {
+			return t.OID
+		}
+		return 0
+	}
+	var members []*types.Overload
+	if f.Form.IsRoutine() {
+		members = types.MemberFunctions(f.Name)
+	} else if f.Form == catalog.OperatorForm {
+		members = types.MemberOperators(f.Name)
+	}
+	for _, o := range members {
+		if f.HasInputTypes(o.Args) {
+			return o.OID
+		}
+	}
+	return 0
+}
+
+// duplicateOf returns the error for an object that would have the name of d in the same schema.
+func duplicateOf(d catalog.Relation) *pgerror.Error {
+	f, ok := d.(*catalog.Function)
+	switch {
+	case !ok:
+		return pgerror.Newf(pgerror.DuplicateObject, "type %q already exists", d.Head().Name)
+	case f.Form == catalog.OperatorForm:
+		return pgerror.Newf(pgerror.DuplicateFunction, "operator %s already exists", f.Name)
+	}
+	return pgerror.Newf(pgerror.DuplicateFunction, "function %q already exists with same argument types", f.Name)
+}
+
+// requireNoMemberLike returns an error if d has the name and parameters of a built-in member in its schema.
+func (env *Env) requireNoMemberLike(ctx context.Context, d catalog.Relation) error {
+	member := memberLike(d)
+	if member == 0 {
+		return nil
+	}
+	f, err := catalog.ExtensionNamed(ctx, env.catalog, member.Extension().Name)
+	if f != nil && f.Schema == d.SchemaOf() {
+		return duplicateOf(d)
+	}
+	return err
+}
+
+// checkExtensionSchema returns an error if the members of an extension cannot be created in a schema or moved there.
+func (env *Env) checkExtensionSchema(
+	ctx context.Context, e *types.Extension, schema *catalog.Schema, moving bool,
+) error {
+	if schema.IsTemporary() || schema.Virtual && schema.ID != catalog.PgCatalogSchemaID {
+		return pgerror.Unsupported("an extension in the schema " + schema.Name)
+	}
+	objects, err := catalog.ObjectsIn(ctx, env.catalog.Newest(), schema)
+	for _, d := range objects {
+		if memberLike(d).Extension() != e {
+			continue
+		}
+		duplicate := duplicateOf(d)
+		if f, ok := d.(*catalog.Function); ok && moving {
+			return pgerror.Newf(duplicate.Code, "%s %s already exists in schema %q", f.Form, f.Display(), schema.Name)
+		} else if moving {
+			return pgerror.Newf(duplicate.Code, "%s in schema %q", duplicate.Message, schema.Name)
+		}
+		return duplicate
+	}
+	return err
+}
+
+// memberNamed returns the built-in member that a statement about a type, a routine or an operator names, or 0.
+func (env *Env) memberNamed(ctx context.Context, n routineName) (types.OID, error) {
+	if n.kind == parser.ObjectType {
+		t, ok := types.MemberType(n.name.Name)
+		if !ok {
+			return 0, nil
+		}
+		if _, visible, err := catalog.ExtensionPosition(ctx, env.catalog, t.OID.Extension(), n.name.Schema); !visible {
+			return 0, err
+		}
+		return t.OID, nil
+	}
+	members := types.MemberFunctions(n.name.Name)
+	if n.kind == parser.ObjectOperator {
+		members = types.MemberOperators(n.name.Name)
+	}
+	members, err := catalog.VisibleMembers(ctx, env.catalog, n.name.Schema, members)
+	for _, o := range members {
+		if n.parameters == nil || slices.EqualFunc(o.Args, n.parameters, func(t *types.T, p *parser.TypeName) bool {
+			named, err := env.functionType(ctx, p)
+			return err == nil && sameDeclaredType(t, named)
+		}) {
+			return o.OID, nil
+		}
+	}
+	return 0, err
+}
+
+// requireNotMember returns error 2BP01 if DROP names a built-in member of an extension.
+func (env *Env) requireNotMember(ctx context.Context, n routineName) error {
+	member, err := env.memberNamed(ctx, n)
+	if member == 0 {
+		return err
+	}
+	return requiredBy(catalog.DescribeMember(ctx, env.catalog, member), "extension "+member.Extension().Name)
+}
+
+// refuseMemberChange returns error 0A000 if a statement would change a built-in member of an extension.
+func (env *Env) refuseMemberChange(ctx context.Context, n routineName) error {
+	member, err := env.memberNamed(ctx, n)
+	if member == 0 {
+		return err
+	}
+	return pgerror.Unsupported("changing a member of the extension " + member.Extension().Name)
+}
+
+// lockExtensions keeps the extensions whose built-in members r uses from being dropped concurrently.
+func (deps *dependencies) lockExtensions(ctx context.Context, r catalog.Relation) error {
+	if err := deps.requireMemberReferences(r); err != nil {
+		return err
+	}
+	for _, member := range catalog.MembersUsedBy(r) {
+		if err := deps.lockExtension(ctx, member.Extension()); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// requireMemberReferences returns 0A000 if the stored SQL of r refers to a member of an extension while a node of an
+// earlier release, which could not read that reference, may be running.
+func (deps *dependencies) requireMemberReferences(r catalog.Relation) error {
+	if !deps.db.Version().Active(version.SchemaFeatures) &&
+		slices.ContainsFunc(catalog.StoredSQLOf(r), func(s catalog.StoredSQL) bool { return namesMembers(*s.Text) }) {
+		return pgerror.Unsupported("an extension in a definition before all nodes are upgraded")
+	}
+	return nil
+}
+
+func namesMembers(stored string) bool {
+	return len(catalog.MemberTypesIn(stored)) > 0 ||
+		slices.ContainsFunc(catalog.FunctionsIn(stored), func(id catalog.ID) bool { return id < catalog.FirstUserID })
+}
+
+func (deps *dependencies) lockExtension(ctx context.Context, e *types.Extension) error {
+	switch f, err := catalog.ExtensionNamed(ctx, deps.catalog, e.Name); {
+	case err != nil:
+		return err
+	case f == nil && !e.WasAlwaysAvailable(): // It has been dropped since the statement resolved the member's name.
+		return deps.catalog.StaleDescriptorError(deps.catalog.CurrentDatabase().ID)
+	case f == nil || f.Version == 0 || f.Uncommitted:
+		return nil
+	default:
+		return deps.catalog.Write(ctx, catalog.Clone(f))
+	}
+}
+
+// markMembersInStoredSQL rewrites the stored SQL in which an earlier release has written members of extensions by name.
+func (env *Env) markMembersInStoredSQL(ctx context.Context) error {
+	objects, err := env.objects.objectsOfDatabase(ctx)
+	if err != nil {
+		return err
+	}
+	var rewritten []rewrittenSQL
+	for _, d := range objects {
+		texts := map[string]string{}
+		for _, s := range catalog.StoredSQLOf(d) {
+			text, err := env.binder.printSQL(ctx, d, s, bind.Renaming{})
+			if err != nil && !strings.HasPrefix(pgerror.Code(err), "42") { // An orphaned view cannot be bound.
+				return err
+			}
+			if err == nil && text != *s.Text && namesMembers(text) {
+				texts[*s.Text] = text
+			}
+		}
+		if len(texts) == 0 {
+			continue
+		}
+		if t, ok := d.(*catalog.Table); ok {
+			if _, err := env.objects.lockTable(ctx, t); err != nil {
+				return err
+			}
+		}
+		rewritten = append(rewritten, rewrittenSQL{d.Head().ID, texts})
+	}
+	return env.storeRewritten(ctx, rewritten)
+}
+
+// followExtension adds the members of a dropped extension, and collects the dependents of all its members.
+func (r *removal) followExtension(ctx context.Context, f *catalog.Function) error {
+	objects, err := r.env.objects.objectsOfDatabase(ctx)
+	if err != nil {
+		return err
+	}
+	e, first := types.ExtensionNamed(f.Name), len(r.dependents)
+	var members []types.OID
+	users := map[types.OID][]catalog.Relation{}
+	for _, d := range objects {
+		if d.Head().MemberOf == f.ID {
+			r.add(d)
+		}
+		if g, ok := d.(*catalog.Function); ok && g.Form == catalog.ExtensionForm && !r.in[g.ID] &&
+			types.ExtensionNamed(g.Name).Requires == f.Name {
+			r.depends("extension "+g.Name, "extension "+f.Name)
+			if r.add(g); err == nil {
+				err = r.follow(ctx, g)
+			}
+		}
+		for _, member := range catalog.MembersUsedBy(d) {
+			if member.Extension() == e {
+				members, users[member] = append(members, member), append(users[member], d)
+			}
+		}
+	}
+	slices.SortFunc(members, func(a, b types.OID) int {
+		return cmp.Or(cmp.Compare(catalog.MemberStandIn(a).Kind(), catalog.MemberStandIn(b).Kind()), cmp.Compare(a, b))
+	})
+	for _, member := range slices.Compact(members) {
+		on := catalog.DescribeMember(ctx, r.env.catalog, member)
+		for _, d := range users[member] {
+			// A member of another extension goes with that extension, which requires this one.
+			if err == nil && !r.in[d.Head().ID] && d.Head().MemberOf == 0 {
+				err = r.followDependent(ctx, d, catalog.MemberStandIn(member), on)
+			}
+		}
+	}
+	r.reportOnce(first)
+	return err
+}
+
+// reportOnce removes the repetitions from the messages about dependents, beginning with the one at index first. An
+// expression is found once for each member that it uses.
+func (r *removal) reportOnce(first int) {
+	seen, n := map[string]bool{}, first
+	for i := first; i < len(r.cascaded); i++ {
+		if !seen[r.cascaded[i]] {
+			seen[r.cascaded[i]] = true
+			r.dependents[n], r.cascaded[n] = r.dependents[i], r.cascaded[i]
+			n++
+		}
+	}
+	r.dependents, r.cascaded = r.dependents[:n], r.cascaded[:n]
+}
+
+// requireWholeExtensions returns error 2BP01 if a member of an extension would be dropped without the extension.
+func (r *removal) requireWholeExtensions(ctx context.Context) error {
+	for _, o := range r.objects {
+		if extension := o.Head().MemberOf; extension != 0 && !r.in[extension] {
+			return r.env.requiredByWhole(ctx, o, extension)
+		}
+	}
+	return nil
+}

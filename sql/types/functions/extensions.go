@@ -1,0 +1,118 @@
+package functions
+
+import (
+	_ "embed"
+	"slices"
+	"strconv"
+	"strings"
+	"sync/atomic"
+
+	"github.com/cairndb/cairn/sql/types"
+)
+
+// extensions.sql generates the declarations of the members of most extensions. The functions of citext, pg_trgm,
+// vector and uuid-ossp are declared with those of pg_catalog.
+
+//go:embed extension_functions.tsv
+var memberFunctionData string
+
+//go:embed extension_operators.tsv
+var memberOperatorData string
+
+// defineMembers returns the implementations of the functions in extension_functions.tsv.
+func defineMembers() definitions {
+	d := definitions{}
+	for _, group := range []func(definitions){
+		defineCrypto, defineHstore, defineLtree, defineIntarray, defineCube, defineDistances,
+	} {
+		group(d)
+	}
+	for _, f := range parseDeclarations(memberFunctionData) {
+		if slices.Contains(f.args, "cstring") || slices.Contains(f.args, "internal") || f.ret == "cstring" ||
+			strings.HasSuffix(f.name, "send") {
+			d.bind(f.signature(), types.InputOutputFunction(f.name))
+		}
+	}
+	return d
+}
+
+// memberCasts are the signatures of the functions that are also explicit casts.
+var memberCasts = []string{"hstore(_text)", "hstore_to_json(hstore)", "hstore_to_jsonb(hstore)"}
+
+// registerMembers registers the functions, casts and operators of extensions.
+func registerMembers() {
+	implementations := defineMembers()
+	for _, f := range parseDeclarations(memberFunctionData) {
+		if o := implementations[f.signature()]; o != nil {
+			f.complete(o)
+			if types.Register(*o); slices.Contains(memberCasts, f.signature()) {
+				types.RegisterCast(o.OID, types.ExplicitCast)
+			}
+		}
+	}
+	oid := func(text string) types.OID {
+		n, _ := strconv.ParseUint(text, 10, 32)
+		return types.OID(n)
+	}
+	for line := range strings.Lines(memberOperatorData) {
+		c := strings.Fields(line)
+		o := *types.MemberByOID(oid(c[2]))
+		o.Procedure, o.ProcedureOID, o.OID = o.Name, o.OID, oid(c[0])
+		o.Commutator, o.Negator, o.Mergeable, o.Hashable = oid(c[3]), oid(c[4]), c[5] == "t", c[6] == "t"
+		types.RegisterOperator(c[1], o)
+	}
+}
+
+// ordering defines the comparison functions of a type, which are named after it: t_cmp, t_eq, t_lt and so on.
+func (d definitions) ordering(t *types.T) {
+	arguments := "(" + t.Name + "," + t.Name + ")"
+	d.scalar(t.Name+"_cmp"+arguments, func(_ *types.Context, a []types.Datum) (types.Datum, error) {
+		return types.Int(int64(types.Compare(t, a[0], a[1]))), nil
+	})
+	for suffix, signs := range map[string][]int{
+		"_eq": {0}, "_ne": {-1, 1}, "_lt": {-1}, "_le": {-1, 0}, "_gt": {1}, "_ge": {0, 1},
+	} {
+		d.scalar(t.Name+suffix+arguments, func(_ *types.Context, a []types.Datum) (types.Datum, error) {
+			return types.Bool(slices.Contains(signs, types.Compare(t, a[0], a[1]))), nil
+		})
+	}
+}
+
+// commuted defines a function of two arguments as the one with the signature of, which takes them in the other order.
+func (d definitions) commuted(signature, of string) {
+	o := d[of]
+	d.bind(signature, func(args []*types.T, ret *types.T) types.EvalFunc {
+		eval := o.Eval
+		if eval == nil {
+			eval = o.Bind([]*types.T{args[1], args[0]}, ret)
+		}
+		return func(ctx *types.Context, a []types.Datum) (types.Datum, error) {
+			return eval(ctx, []types.Datum{a[1], a[0]})
+		}
+	})
+}
+
+// rememberLast returns a function that is like parse, but does not parse the same text twice in a row. It is safe for
+// concurrent use. It keeps only short texts, because its memory is not accounted for.
+func rememberLast[V any](parse func(string) (V, error)) func(string) (V, error) {
+	const longestKept = 1 << 10
+	type entry struct {
+		text  string
+		value V
+	}
+	var last atomic.Pointer[entry]
+	return func(text string) (V, error) {
+		if e := last.Load(); e != nil && e.text == text {
+			return e.value, nil
+		}
+		if len(text) > longestKept {
+			return parse(text)
+		}
+		text = strings.Clone(text) // It may be a part of a large buffer.
+		value, err := parse(text)
+		if err == nil {
+			last.Store(&entry{text, value})
+		}
+		return value, err
+	}
+}
