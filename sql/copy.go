@@ -151,7 +151,7 @@ func (s *Session) runCopyInsert(
 	var load *schemachange.Load
 	// Triggers and routines must see the rows so far, but those of a bulk load appear only at its end.
 	observed := table.Triggers.MayFire(catalog.OnInsert) || insert.CallsRoutines
-	if in.ReadAhead(ctx) && !s.tx.readOnly && !observed {
+	if in.ReadAhead(ctx) && !s.tx.readOnly && !observed && !table.IsPartitioned() {
 		var err error
 		if load, err = s.schemaEnv("").BeginLoad(ctx, table); err != nil {
 			return 0, err
@@ -240,9 +240,12 @@ func (s *Session) copyQuery(ctx context.Context, n *parser.Copy, format *copyio.
 		return nil, nil, err
 	}
 	table, ok := relation.(*catalog.Table)
-	if !ok || table.Query != "" {
-		e := pgerror.Newf(pgerror.WrongObjectType, "cannot copy from %s \"%s\"", catalog.KindName(relation),
-			relation.Head().Name)
+	if !ok || table.Query != "" || table.IsPartitioned() {
+		what := catalog.KindName(relation)
+		if ok && table.IsPartitioned() {
+			what = "partitioned table"
+		}
+		e := pgerror.Newf(pgerror.WrongObjectType, "cannot copy from %s \"%s\"", what, relation.Head().Name)
 		if relation.Kind() != catalog.SequenceKind {
 			e = e.WithHint("Try the COPY (SELECT ...) TO variant.")
 		}
@@ -255,9 +258,9 @@ func (s *Session) copyQuery(ctx context.Context, n *parser.Copy, format *copyio.
 	if err := format.Resolve(table, columns); err != nil {
 		return nil, nil, err
 	}
-	q := &parser.Select{
-		Position: parser.NoPosition, From: []parser.TableExpression{&parser.TableReference{TableName: *n.Table}},
-	}
+	from := &parser.TableReference{TableName: *n.Table}
+	from.Only = true
+	q := &parser.Select{Position: parser.NoPosition, From: []parser.TableExpression{from}}
 	names := make([]string, 0, len(columns))
 	for _, c := range columns {
 		q.Targets = append(q.Targets, parser.Target{

@@ -454,7 +454,7 @@ func (ps *portalSet) currentKey(name string, table *catalog.Table) ([]types.Datu
 			"cursor \"%s\" does not have a FOR UPDATE/SHARE reference to table \"%s\"", name, table.Name)
 	case at < 0, !slices.ContainsFunc(c.tables, func(t *catalog.Table) bool {
 		return t.ID == table.ID && t.Primary.ID == table.Primary.ID
-	}):
+	}), (c.plan.Metadata[c.plan.Columns[len(p.columns)+at].ID-1].Source.Hierarchy == nil) != (table.Hierarchy == nil):
 		return nil, pgerror.Newf(pgerror.InvalidCursorState,
 			"cursor \"%s\" is not a simply updatable scan of table \"%s\"", name, table.Name)
 	case p.cursor.current == nil:

@@ -233,7 +233,7 @@ func (s *Session) fillEnv(e *exec.Env) {
 	e.BindExpression, e.Changed, e.ActAs = s.callbacks.bindExpression, s.callbacks.countChanges, s.callbacks.actAs
 	e.Callers, e.Replica, e.BindTriggerCondition = &s.callers, current.Replica, s.callbacks.bindCondition
 	e.TransitionTables, e.Restricted = s.calls.transitionTables(), s.frame.restricted
-	e.RunReferentialAction = s.callbacks.runAction
+	e.RunReferentialAction, e.Members = s.callbacks.runAction, memberPlanner{s}
 	s.dialect.configureExecutor(e)
 }
 

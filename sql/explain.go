@@ -122,7 +122,7 @@ func (s *Session) runExplain(
 		return pgerror.Unsupported("EXPLAIN of this statement")
 	}
 	began := time.Now()
-	c, err := s.buildPlan(ctx, statement, p.text, declared, parameters)
+	c, err := s.buildPlan(ctx, &parser.Explain{Statement: statement}, p.text, declared, parameters)
 	if err != nil {
 		return err
 	}

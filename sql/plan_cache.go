@@ -122,11 +122,11 @@ func (s *Session) planContext(
 		StoredGrammar: postgres.StoredGrammar, BodyGrammar: schemachange.BodyGrammar,
 		ParseExpression: s.parseExpression, Rights: s.rightsOf, Disabled: s.settings.current.Disabled,
 		CurrentKey: s.portals.currentKey, Variable: s.dialect.variable, List: s.dialect.list,
-		Substitution: s.frame.substitution, Trigger: s.triggerOfStatement(),
+		Substitution: s.frame.substitution, Trigger: s.triggerOfStatement(), Unlocked: s.tx.catalog.Unlocked(),
 	}
 }
 
-// buildPlan plans a statement, or the query of a DECLARE CURSOR, for one execution with the given parameter values. It
+// buildPlan plans a statement, or the one within DECLARE CURSOR or EXPLAIN, for one execution with the given parameter values. It
 // returns error 42P02 if the statement refers to a parameter that has no value.
 func (s *Session) buildPlan(
 	ctx context.Context, n parser.Node, text string, declared []*types.T, values []types.Datum,
@@ -140,6 +140,9 @@ func (s *Session) buildPlan(
 
 // refuseParameters returns error 42P02 with the position of the first parameter in a statement.
 func (s *Session) refuseParameters(ctx context.Context, n parser.Node, text string) error {
+	if explained, ok := n.(*parser.Explain); ok {
+		n = explained.Statement
+	}
 	if cursor, ok := n.(*parser.DeclareCursor); ok {
 		n = cursor.Query
 	}
@@ -161,6 +164,10 @@ func (s *Session) buildParameterizedPlan(
 	if err := s.openSchema(ctx); err != nil {
 		return nil, err
 	}
+	explained, planMembers := n.(*parser.Explain)
+	if planMembers {
+		n = explained.Statement
+	}
 	declared, cursor := n.(*parser.DeclareCursor)
 	if cursor {
 		n = declared.Query
@@ -171,6 +178,7 @@ func (s *Session) buildParameterizedPlan(
 	built, r, uses, err := s.tx.planAndLock(ctx, func(r catalog.Resolver) (built *plan.Plan, err error) {
 		planning := s.planContext(ctx, r, text, parameters)
 		planning.AutoParameters, planning.Values, planning.Cursor = open, values, cursor
+		planning.PlanMembers = planMembers
 		footprint = s.tx.catalog.Record(func() {
 			if statement, ok := n.(*parser.CallProcedure); ok {
 				call, built, err = planner.BuildCall(planning, statement.Call)

@@ -36,6 +36,9 @@ func (s *Session) runReferentialAction(ctx context.Context, a *exec.ReferentialA
 		}
 	}
 	table := types.QuoteIdentifier(schema.Name) + "." + types.QuoteIdentifier(a.Referencing.Name)
+	if !a.Referencing.IsPartitioned() {
+		table = "ONLY " + table
+	}
 	text, values := "UPDATE "+table+" SET "+strings.Join(assignments, ", "), a.Key
 	if a.Action == catalog.Cascade && a.Replacement == nil {
 		text = "DELETE FROM " + table

@@ -107,7 +107,7 @@ func anyColumn(catalog.ColumnID) bool { return true }
 func (u *tableUses) writes(t *catalog.Table, assigned func(catalog.ColumnID) bool) {
 	u.add(t.ID, catalog.RowExclusive)
 	for i := range t.ForeignKeys {
-		if f := &t.ForeignKeys[i]; slices.ContainsFunc(f.Columns, assigned) {
+		if f := &t.ForeignKeys[i]; f.IsChecked() && slices.ContainsFunc(f.Columns, assigned) {
 			u.add(f.ReferencedTable, catalog.RowShare)
 		}
 	}
@@ -120,7 +120,7 @@ func (u *tableUses) writes(t *catalog.Table, assigned func(catalog.ColumnID) boo
 func (u *tableUses) addReferencingTables(t *catalog.Table, deletes bool, assigned func(catalog.ColumnID) bool) error {
 	for i := range t.ReferencedBy {
 		f := &t.ReferencedBy[i]
-		if !slices.ContainsFunc(f.ReferencedColumns, assigned) ||
+		if !f.HasActions() || !slices.ContainsFunc(f.ReferencedColumns, assigned) ||
 			slices.Contains(u.followed, followedKey{f.OID, deletes}) {
 			continue
 		}
@@ -271,7 +271,10 @@ func (s *Session) lockedBy(
 		if r.IsVirtual() {
 			return nil, nil // Statements cannot modify virtual tables.
 		}
-		return []*catalog.Table{r}, nil
+		if name.Only {
+			return []*catalog.Table{r}, nil
+		}
+		return catalog.Family(ctx, s.tx.catalog.Unlocked(), r)
 	case *catalog.View:
 		below := &recorder{Resolver: s.tx.catalog}
 		query := &parser.Select{

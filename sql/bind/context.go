@@ -13,6 +13,9 @@ import (
 type Context struct {
 	Ctx      context.Context
 	Resolver catalog.Resolver
+	// Unlocked and PlanMembers are passed to the optimizer, as in opt.Options. Unlocked may be nil.
+	Unlocked    catalog.IDResolver
+	PlanMembers bool
 	// Types is the context for evaluating constants and parsing literals. nil means the default settings.
 	Types *types.Context
 	// StoredGrammar parses the queries that the catalog stores as text, such as views. ParseExpression parses the

@@ -48,6 +48,7 @@
 //	update.go, delete.go, merge.go        UPDATE, DELETE and MERGE
 //	assign_part.go                        assignments to array elements and fields
 //	copy_from.go                          COPY FROM
+//	hierarchy.go                          writes to partitions and inheriting tables
 //
 // The deparser is in deparse*.go. dialect.go lists the rules for statements that differ in MySQL's dialect, and
 // mysql_*.go implement them. MySQL's coercions apply to the syntax nodes that have LooseCoercion set, and are reached

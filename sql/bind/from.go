@@ -117,7 +117,7 @@ func (b *binder) tableReference(s *scope, e *parser.TableReference) (plan.Node, 
 				"materialized view %q has not been populated", d.Name).
 				WithHint("Use the REFRESH MATERIALIZED VIEW command.")
 		}
-		node, r := b.tableRelation(s, d, name, s.writable)
+		node, r := b.tableRelation(s, withDescendants(d, e.Only || b.asWritten, plan.TagSelect), name, s.writable)
 		use.attach(r)
 		if use.security != nil {
 			node = use.visibleRows(r.scan)
@@ -201,7 +201,7 @@ func (b *binder) tableRelation(s *scope, t *catalog.Table, name string, stored b
 	columns := make([]plan.TableColumn, 0, len(t.Columns))
 	for i := range t.Columns {
 		c := &t.Columns[i]
-		if c.Dropped || c.Computed != "" || c.State != catalog.Public && !stored {
+		if c.Dropped || c.Computed != "" || c.State != catalog.Public && !stored && t.Hierarchy == nil {
 			continue
 		}
 		id := b.newColumn(c.Name, c.Type, columnLabel{scope: s, relation: name, column: c.Name})

@@ -545,11 +545,11 @@ func (q *selectBinder) dependentRelations(node *plan.Aggregate, ids []plan.Colum
 	}
 	var out []*relation
 	for _, r := range q.s.relations {
-		if r.scan == nil || !r.table.HasPrimaryKey() {
+		if r.scan == nil || !r.table.Named().HasPrimaryKey() {
 			continue
 		}
 		all := true
-		for _, k := range r.table.Primary.Columns {
+		for _, k := range r.table.Named().Primary.Columns {
 			id := plan.FindColumn(r.scan.Columns, k.Column)
 			all = all && slices.Contains(always, id)
 		}

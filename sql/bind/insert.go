@@ -419,7 +419,7 @@ func (x *insertBinder) finish() (*query, error) {
 	for _, c := range x.columns {
 		x.use.add(catalog.MayInsert, c.ID)
 	}
-	if x.e.OnConflict != nil && x.table.View == nil {
+	if x.e.OnConflict != nil && x.table.View == nil || x.table.Hierarchy != nil {
 		x.separateColumns()
 	}
 	node := &plan.Insert{Input: x.node, Table: x.table, Row: x.row}

@@ -247,7 +247,7 @@ func (b *binder) policyCondition(
 // secureUpdate makes an UPDATE check its new rows.
 func (b *binder) secureUpdate(u *relationUse, update *plan.Update) error {
 	checks, err := b.checkNewRows(u, catalog.UpdateCommand, update.New)
-	update.Input = plan.WithFilter(update.Input, checks)
+	update.Input = securedInput(update.Table, update.Input, checks, &update.Checks)
 	return err
 }
 
@@ -262,7 +262,8 @@ func (x *insertBinder) secure(insert *plan.Insert) error {
 		return pgerror.Unsupported("REPLACE or ON DUPLICATE KEY UPDATE with row-level security")
 	}
 	checks, err := b.checkNewRows(u, catalog.InsertCommand, insert.Row)
-	if insert.Input = plan.WithFilter(insert.Input, checks); err != nil || c == nil || !c.Update {
+	insert.Input = securedInput(insert.Table, insert.Input, checks, &insert.Checks)
+	if err != nil || c == nil || !c.Update {
 		return err
 	}
 	// PostgreSQL evaluates the WHERE clause of DO UPDATE before the policies, so an existing row that it rejects causes

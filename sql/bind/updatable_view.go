@@ -179,6 +179,7 @@ func (v *targetView) bindFrom(
 		if d.IsVirtual() {
 			return nil, nil, errNotUpdatable(v.view, tag, notFromSingleRelation)
 		}
+		d = withDescendants(d, from.Only, tag)
 		_, r = b.tableRelation(s, d, name, true)
 		use.below.attach(r)
 		v.table, v.scan, v.rows = d, r.scan, use.below.visibleRows(r.scan)

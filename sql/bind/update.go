@@ -117,6 +117,9 @@ func (b *binder) updateOf(use *relationUse, out *plan.Update, set []plan.ColumnV
 	if err := b.generate(t, out.New, &out.Input, depends); err != nil {
 		return nil, err
 	}
+	if out.ChangesPartitionKey, err = b.changesPartitionKey(out); err != nil {
+		return nil, err
+	}
 	if out.Checks, err = b.checks(t, out.New); err != nil {
 		return nil, err
 	}

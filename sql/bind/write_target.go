@@ -47,7 +47,7 @@ func (b *binder) target(s *scope, n parser.TableName, need catalog.Privileges, t
 			return nil, pgerror.Newf(pgerror.WrongObjectType, "cannot change materialized view %q", d.Name)
 		}
 		b.changed = append(b.changed, d)
-		return &writeTarget{table: d, use: use}, nil
+		return &writeTarget{table: withDescendants(d, n.Only, tag), use: use}, nil
 	case *catalog.View:
 		if ends, err := b.endsAtView(d, tag); err != nil {
 			return nil, err

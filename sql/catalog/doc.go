@@ -49,6 +49,7 @@
 //	descriptor.go, table.go, type.go, function.go, role.go, policy.go   descriptor types
 //	event_trigger.go                                 event triggers, and the changes that they report
 //	rule.go                                          rewrite rules
+//	hierarchy.go                                     inheritance and partitioning
 //	trigger*.go                                      triggers, and the internal ones of foreign keys
 //	storage.go, bootstrap.go                         stored form, initial catalog
 //	manager.go, snapshot.go, lease.go                the node's cache and its lease

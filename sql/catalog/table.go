@@ -87,6 +87,7 @@ type Column struct {
 	Grants ACL `json:"grants,omitempty"`
 	// StatisticsTarget is the value of ALTER COLUMN SET STATISTICS, or nil for the default.
 	StatisticsTarget *int32 `json:"statisticsTarget,omitempty"`
+	Inherited
 	// Dialect is set for a column that was defined in another dialect. It applies to sessions of every dialect.
 	Dialect *ColumnDialect `json:"declared,omitempty"`
 }
@@ -176,6 +177,10 @@ type Index struct {
 	// Parameters are the storage parameters, as in Table. Clustered marks the index that CLUSTER uses by default.
 	Parameters []string `json:"parameters,omitempty"`
 	Clustered  bool     `json:"clustered,omitempty"`
+	// Parent is the OID of the partitioned index to which this index of a partition is attached, or 0. Incomplete marks
+	// a partitioned index that some partition lacks, after CREATE INDEX ON ONLY.
+	Parent     ID   `json:"parent,omitempty"`
+	Incomplete bool `json:"incomplete,omitempty"`
 }
 
 // Check is a check constraint.
@@ -190,6 +195,8 @@ type Check struct {
 	Comment  string     `json:"comment,omitempty"`
 	// SourceExpr is the condition as the user wrote it, if that was in another dialect than Expr.
 	SourceExpr string `json:"written,omitempty"`
+	NoInherit  bool   `json:"noInherit,omitempty"`
+	Inherited
 }
 
 // Action is the referential action of a foreign key, which runs when a referenced row is deleted or updated.
@@ -228,6 +235,10 @@ type ForeignKey struct {
 	ChecksOptional bool `json:"waivable,omitempty"`
 	// Firing says when the key is enforced on the table that has this copy of it.
 	Firing KeyFiring `json:"firing,omitzero"`
+	// Parent is the OID of the key from which this one was derived for a partition, or 0. ToPartition is set if that is a
+	// partition of the referenced table, and not of the referencing one.
+	Parent      ID   `json:"parent,omitempty"`
+	ToPartition bool `json:"toPartition,omitempty"`
 }
 
 // Table is the descriptor of a base table, a materialized view, or a virtual table of pg_catalog or information_schema.
@@ -269,6 +280,9 @@ type Table struct {
 
 	Triggers Triggers `json:"triggers,omitempty"`
 	Rules    Rules    `json:"rules,omitempty"`
+	Inheritance
+	// Hierarchy is set in the result of AsHierarchy.
+	Hierarchy *Hierarchy `json:"-"`
 	// View is set in the result of View.AsTable.
 	View *View `json:"-"`
 
@@ -364,7 +378,7 @@ func (t *Table) ComputedColumns() []*Column {
 func (t *Table) RemoveIndexes(remove func(*Index) bool) {
 	t.Indexes = slices.DeleteFunc(t.Indexes, func(ix Index) bool { return remove(&ix) })
 	for _, c := range t.ComputedColumns() {
-		if !slices.ContainsFunc(t.Indexes, func(ix Index) bool {
+		if !t.PartitionKey().IsKeyColumn(c.ID) && !slices.ContainsFunc(t.Indexes, func(ix Index) bool {
 			return ix.IsKeyColumn(c.ID) || ix.Predicate == c.ID
 		}) {
 			c.Dropped, c.Computed, c.Uses = true, "", nil

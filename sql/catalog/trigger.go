@@ -29,6 +29,8 @@ type Trigger struct {
 	Comment  string `json:"comment,omitempty"`
 	// Constraint is set for a constraint trigger. Its OID is 0 otherwise.
 	Constraint TriggerConstraint `json:"constraint,omitzero"`
+	// Parent is the OID of the trigger of a partitioned table of which this one is a copy, or 0.
+	Parent ID `json:"parent,omitempty"`
 }
 
 // TriggerConstraint is the constraint that CREATE CONSTRAINT TRIGGER defines along with its trigger.

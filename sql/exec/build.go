@@ -39,6 +39,8 @@ type builder struct {
 	// constants and parameters, and for operators' output columns. Vectors beyond a free allowance are charged to the
 	// session (see memory_operators.go).
 	operations, singles, columns int
+	// member is set while the plan for one member of a hierarchy is built.
+	member *writeMember
 }
 
 // noteOuter records that the plan being built refers to a column that its own input does not produce, and that must
@@ -123,6 +125,8 @@ func (b *builder) node(n plan.Node) (Operator, schema, error) {
 	switch n := n.(type) {
 	case *plan.Scan:
 		return b.scan(n)
+	case *plan.Append:
+		return b.append(n)
 	case *plan.IndexJoin:
 		return b.indexJoin(n)
 	case *plan.LookupJoin:
@@ -140,6 +144,9 @@ func (b *builder) node(n plan.Node) (Operator, schema, error) {
 		}
 		if n.Name != "" {
 			return &transitionScan{rt: b.rt, name: n.Name, out: &vector.Batch{Columns: newVectors(n.Types)}}, s, nil
+		}
+		if b.member != nil {
+			return &b.member.feed, s, nil
 		}
 		return &input{rt: b.rt}, s, nil
 	case *plan.Filter:

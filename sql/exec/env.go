@@ -57,6 +57,8 @@ type Env struct {
 	BindTriggerCondition func(ctx context.Context, table *catalog.Table, stored string) (plan.Scalar, error)
 	// RunReferentialAction runs the action of a foreign key as a statement, with the current privileges.
 	RunReferentialAction func(context.Context, *ReferentialAction) error
+	// Members is needed for partitions, partitioned tables and tables with children.
+	Members MemberPlanner
 	// TransitionTables are those of the trigger whose function runs the statement.
 	TransitionTables []types.TransitionTable
 	// Replica is set if session_replication_role is replica, which selects the triggers and foreign keys that fire.
@@ -114,6 +116,10 @@ type runtime struct {
 	// writers are the table writers of the plan's nodes. modifyingCTEs is set if a CTE updates or deletes rows.
 	writers       []*tableWriter
 	modifyingCTEs bool
+	// routers counts the nodes that change hierarchies. mayShareMembers is set if one of them may come to write a table
+	// that another node writes, which is not known until the statement runs.
+	routers         int
+	mayShareMembers bool
 	// suspensions counts the calls of suspend. If it has changed, nested statements may have modified any row. failure
 	// is the error of the writes that were sent for the sake of such a statement.
 	suspensions int

@@ -77,8 +77,8 @@ func (k *keyChecks) propagateAll(ctx context.Context, l *keyList, m *KeyMapper, 
 	if action == catalog.Cascade && l.replacements[0] == nil {
 		event = catalog.OnDelete
 	}
-	if m.referencing.Rules.Has(event) {
-		return k.propagateThroughRules(ctx, l, m, action)
+	if t := m.referencing; t.Rules.Has(event) || t.IsPartitioned() || t.IsPartition() && event == catalog.OnUpdate {
+		return k.propagateAsStatements(ctx, l, m, action)
 	}
 	if !m.referencing.Triggers.HasRowTrigger(catalog.Before, event) {
 		return k.propagate(ctx, l, m, action, event)

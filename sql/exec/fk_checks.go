@@ -171,7 +171,7 @@ func identical(t *types.T, a, b types.Datum) bool {
 func (k *keyChecks) added(ctx context.Context, t *catalog.Table, old, row []types.Datum) error {
 	for i := range t.ForeignKeys {
 		fk := &t.ForeignKeys[i]
-		if !k.enforced(fk, old != nil) || old != nil && sameIn(t, old, row, fk.Columns) {
+		if !fk.IsChecked() || !k.enforced(fk, old != nil) || old != nil && sameIn(t, old, row, fk.Columns) {
 			continue
 		}
 		nulls := 0
@@ -196,18 +196,20 @@ func (k *keyChecks) added(ctx context.Context, t *catalog.Table, old, row []type
 // removed queues the referenced keys that disappear when old is deleted, or replaced by row if row is not nil.
 func (k *keyChecks) removed(_ context.Context, t *catalog.Table, old, row []types.Datum) error {
 	for i := range t.ReferencedBy {
-		fk := &t.ReferencedBy[i]
-		if !k.enforced(fk, row != nil) || row != nil && identicalIn(t, old, row, fk.ReferencedColumns) {
-			continue
-		}
-		if slices.ContainsFunc(fk.ReferencedColumns, func(c catalog.ColumnID) bool { return old[c-1].Null }) {
-			continue
-		}
-		if err := k.addRemoved(t, fk, old, row); err != nil {
+		if err := k.removedKey(t, &t.ReferencedBy[i], old, row); err != nil {
 			return err
 		}
 	}
 	return nil
+}
+
+// removedKey is removed for one foreign key.
+func (k *keyChecks) removedKey(t *catalog.Table, fk *catalog.ForeignKey, old, row []types.Datum) error {
+	if !fk.HasActions() || !k.enforced(fk, row != nil) || row != nil && identicalIn(t, old, row, fk.ReferencedColumns) ||
+		slices.ContainsFunc(fk.ReferencedColumns, func(c catalog.ColumnID) bool { return old[c-1].Null }) {
+		return nil
+	}
+	return k.addRemoved(t, fk, old, row)
 }
 
 // removesKey reports whether the change of old to row, either of which may be nil, can remove a referenced key.
@@ -373,18 +375,9 @@ func (k *keyChecks) checkReferenced(ctx context.Context, l *keyList) error {
 	if err != nil {
 		return err
 	}
-	keys, err := mapKeys(m.ReferencedKey, l.keys)
-	if err != nil {
-		return err
-	}
+
 	// A missing key is no violation if the rows that referenced it have been deleted or changed again.
-	var missing [][]types.Datum
-	err = k.lockReferenced(ctx, m, keys, func(i int, value []byte) error {
-		if value == nil {
-			missing = append(missing, l.keys[i])
-		}
-		return nil
-	})
+	missing, err := k.lockReferencedRows(ctx, m, l.keys)
 	if err != nil || len(missing) == 0 {
 		return err
 	}
@@ -423,11 +416,15 @@ func (k *keyChecks) checkRemoved(ctx context.Context, l *keyList) error {
 
 // checkUnreferenced fails if a row references one of the keys, which are values of the referenced columns.
 func (k *keyChecks) checkUnreferenced(ctx context.Context, m *KeyMapper, keys [][]types.Datum) error {
-	r, err := newReferencing(k.rt, m)
-	if err != nil {
-		return err
-	}
-	first, err := firstFound(func(each foundRow) error { return r.findReferencing(ctx, keys, kvpb.LockNone, each) })
+	first, err := firstFound(func(each foundRow) error {
+		return k.eachReferencing(ctx, m, func(m *KeyMapper) error {
+			r, err := newReferencing(k.rt, m)
+			if err != nil {
+				return err
+			}
+			return r.findReferencing(ctx, keys, kvpb.LockNone, each)
+		})
+	})
 	if err != nil || first < 0 {
 		return err
 	}

@@ -24,6 +24,7 @@ type KeyMapper struct {
 	order                   []int          // for each column of that index, its position in the constraint
 	columns                 []keyConversion
 	scratch                 []types.Datum
+	partitions              map[catalog.ID]*KeyMapper // see toPartition
 }
 
 // keyConversion converts between the types of one pair of columns. The casts are nil if the types are the same.

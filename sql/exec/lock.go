@@ -245,6 +245,9 @@ func (l *lockRows) Next(ctx context.Context) (*vector.Batch, error) {
 // lock locks this table's rows for the selected rows of b, and returns those that were not skipped or deleted. Rows
 // that an outer join has NULL-extended are kept.
 func (t *lockedTable) lock(ctx context.Context, b *vector.Batch, selection []int32) ([]int32, error) {
+	if t.locker.table.Hierarchy != nil {
+		return t.lockMembers(ctx, b, selection)
+	}
 	var keys [][]byte
 	var owners []int32
 	kept := make([]bool, vector.Size)

@@ -40,6 +40,11 @@ func Prepare(p *plan.Plan) (*Prepared, error) {
 		return nil, err
 	}
 	rt.keyChecks.rt, rt.writes, rt.rowByRow = rt, b.writes, b.effects.ordered
+	if rt.mayShareMembers = rt.routers > 0 && rt.routers+len(rt.writers) > 1; rt.mayShareMembers {
+		for _, w := range rt.writers {
+			w.contested = true
+		}
+	}
 	rt.tracksOwnRows = (b.triggers || p.CallsVolatileRoutines) &&
 		slices.ContainsFunc(rt.writers, (*tableWriter).revisits)
 	for _, c := range p.Columns {

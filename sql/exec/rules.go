@@ -68,7 +68,7 @@ func (p *Prepared) prepareRewritten() error {
 	return nil
 }
 
-// ReferentialAction is the action of a foreign key for one key, on a table that has rules for it.
+// ReferentialAction is the action of a foreign key for one key, on a table that has rules or partitions.
 type ReferentialAction struct {
 	Referencing, Referenced *catalog.Table
 	ForeignKey              *catalog.ForeignKey
@@ -77,8 +77,9 @@ type ReferentialAction struct {
 	Key, Replacement []types.Datum
 }
 
-// propagateThroughRules runs an action as one statement for each key, so that the table's rules apply to it.
-func (k *keyChecks) propagateThroughRules(ctx context.Context, l *keyList, m *KeyMapper, action catalog.Action) error {
+// propagateAsStatements runs an action as one statement for each key, so that the table's rules and partitioning apply
+// to it.
+func (k *keyChecks) propagateAsStatements(ctx context.Context, l *keyList, m *KeyMapper, action catalog.Action) error {
 	rt := k.rt
 	defer rt.asOwner(m.referencing)()
 	rt.env.Types.TriggerDepth++

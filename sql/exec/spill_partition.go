@@ -97,9 +97,9 @@ type partitions struct {
 	sides []*partitioner
 	// active is set if the operator has started to spill since the last call of next.
 	active  bool
-	waiting []partition
+	waiting []spilledPartition
 	// current is the partition being read. Its depth is 0 while the operator reads its inputs.
-	current partition
+	current spilledPartition
 	readers []*runReader
 	batches []*vector.Batch
 	// count is the number of partitions read, and disk the number of bytes spilled, for EXPLAIN.
@@ -116,8 +116,8 @@ func (p *partitions) hashDetails(peak int64) []string {
 	return []string{line}
 }
 
-// partition is one hash partition. It has a run for each side, which is nil if that side has no rows.
-type partition struct {
+// spilledPartition is one hash partition. It has a run for each side, which is nil if that side has no rows.
+type spilledPartition struct {
 	runs  []*run
 	depth int // number of times its rows have been partitioned
 	// skewed is set if the partition received most of its parent's rows, so that partitioning again would not help.
@@ -200,7 +200,7 @@ func (p *partitions) close() error {
 		}
 	}
 	for i := range fanOut {
-		next := partition{depth: p.current.depth + 1}
+		next := spilledPartition{depth: p.current.depth + 1}
 		some := false
 		for _, s := range p.sides {
 			if r := s.runs[i]; r != nil {
@@ -252,7 +252,7 @@ func (p *partitions) reset() {
 			}
 		}
 	}
-	p.waiting, p.active, p.current, p.count, p.disk = nil, false, partition{}, 0, 0
+	p.waiting, p.active, p.current, p.count, p.disk = nil, false, spilledPartition{}, 0, 0
 }
 
 // overflowRows collects the rows of a batch that must be spilled, with their hashes.

@@ -30,6 +30,12 @@ type triggerSet struct {
 	unassignedKeys []*catalog.Column
 	// keepsOld and keepsNew say which transition tables the triggers need.
 	keepsOld, keepsNew bool
+	// capture, if set, adds a change to the transition tables of the table that the statement names, instead of those of
+	// this member of its hierarchy.
+	capture func(old, row []types.Datum) error
+	// withoutKeys is set for the deletion of a row that moves to another partition, whose foreign keys the caller handles.
+	withoutKeys bool
+	partition   *partitionCheck // see requireSamePartition
 
 	// rowType is the relation's row type, and fieldTypes are the types of its fields. They are looked up for the first
 	// call.
@@ -78,6 +84,11 @@ func newTriggerSet(
 
 // triggerSet is newTriggerSet for a node of the plan.
 func (b *builder) triggerSet(t *catalog.Table, event catalog.TriggerEvents, assigned []catalog.ColumnID) *triggerSet {
+	if m := b.member; m != nil && m.id.moved {
+		return m.triggerSet(t, event, catalog.OnUpdate, assigned)
+	} else if m != nil {
+		return m.triggerSet(t, event, event, assigned)
+	}
 	s := newTriggerSet(b.rt, t, event, assigned)
 	b.triggers = b.triggers || s != nil
 	return s
@@ -159,6 +170,9 @@ func (s *triggerSet) fireBefore(ctx context.Context, old, row []types.Datum) (bo
 			if c.Generated == "" {
 				row[c.ID-1] = returned[i]
 			}
+		}
+		if err := s.requireSamePartition(ctx, t, row); err != nil {
+			return false, err
 		}
 	}
 	return true, nil

@@ -148,7 +148,7 @@ func (s *triggerSet) endStatement(ctx context.Context) error {
 // rowChanged queues the work that follows from a change to a row of t: foreign key checks, referential actions and the
 // AFTER ROW triggers in s, which may be nil. old is nil for an insertion, and row for a deletion.
 func (rt *runtime) rowChanged(ctx context.Context, t *catalog.Table, s *triggerSet, old, row []types.Datum) error {
-	if s != nil && (len(s.after) > 0 || s.keepsOld || s.keepsNew) {
+	if s != nil && (len(s.after) > 0 || s.keepsOld || s.keepsNew || s.capture != nil) {
 		if queued, err := s.queueRow(ctx, old, row); err != nil || queued {
 			return err
 		}
@@ -161,10 +161,7 @@ func (rt *runtime) rowChanged(ctx context.Context, t *catalog.Table, s *triggerS
 func (s *triggerSet) queueRow(ctx context.Context, old, row []types.Datum) (bool, error) {
 	q, queued := &s.rt.after, &s.queued
 	changes := q.changesOf(s)
-	if err := s.keep(s.keepsOld, &changes.old, old); err != nil {
-		return false, err
-	}
-	if err := s.keep(s.keepsNew, &changes.new, row); err != nil {
+	if err := s.keepRows(old, row); err != nil {
 		return false, err
 	}
 	queued.fired = append(queued.fired[:0], make([]byte, len(s.after))...)
@@ -203,6 +200,18 @@ func (s *triggerSet) queueRow(ctx context.Context, old, row []types.Datum) (bool
 		}
 	}
 	return true, q.add(queueEntry{set: s, changes: changes, first: end - 1, end: end})
+}
+
+// keepRows adds a change to the transition tables.
+func (s *triggerSet) keepRows(old, row []types.Datum) error {
+	if s.capture != nil {
+		return s.capture(old, row)
+	}
+	changes := s.rt.after.changesOf(s)
+	if err := s.keep(s.keepsOld && old != nil, &changes.old, old); err != nil {
+		return err
+	}
+	return s.keep(s.keepsNew && row != nil, &changes.new, row)
 }
 
 // keep adds a row to a transition table if that is wanted.
@@ -265,7 +274,7 @@ func (s *triggerSet) fireAfter(ctx context.Context, n int, changes *tableChanges
 		return err
 	}
 	old, row := splitFields(s.event, values[1:])
-	keysPending := len(s.table.ForeignKeys)+len(s.table.ReferencedBy) > 0
+	keysPending := !s.withoutKeys && len(s.table.ForeignKeys)+len(s.table.ReferencedBy) > 0
 	for i, t := range s.after {
 		if keysPending && t.Name > catalog.KeyTriggerPrefix {
 			if keysPending, err = false, s.enforceKeys(ctx, old, row); err != nil {

@@ -55,6 +55,9 @@ type insert struct {
 }
 
 func (b *builder) insert(n *plan.Insert) (Operator, schema, error) {
+	if n.Table.Hierarchy != nil {
+		return b.router(n, n.Table, nil, n.Row, n.Supplied)
+	}
 	op, s, err := b.build(n.Input)
 	if err != nil {
 		return nil, nil, err
@@ -75,6 +78,7 @@ func (b *builder) insert(n *plan.Insert) (Operator, schema, error) {
 	if i.constraints, err = b.constraints(n.Table, i.reader, n.Checks, n.Supplied, s); err != nil {
 		return nil, nil, err
 	}
+	i.constraints.partition = b.insertedRowsCheck(n.Table)
 	if n.OnConflict != nil {
 		return b.upsert(n, i, s)
 	}
@@ -129,10 +133,14 @@ type update struct {
 	triggers    *triggerSet
 	unmodified  *unmodifiedRows
 	locks       *targetLocks
+	movement    *rowMovement // may be nil
 	counts      bool
 }
 
 func (b *builder) update(n *plan.Update) (Operator, schema, error) {
+	if n.Table.Hierarchy != nil {
+		return b.router(n, n.Table, n.Old, n.New, n.Supplied)
+	}
 	op, s, err := b.build(n.Input)
 	if err != nil {
 		return nil, nil, err
@@ -140,7 +148,7 @@ func (b *builder) update(n *plan.Update) (Operator, schema, error) {
 	b.writes = true
 	u := &update{
 		Operator: b.pacedWrite(op, false), rt: b.rt, table: n.Table, counts: b.depth == 0,
-		triggers: b.triggerSet(n.Table, catalog.OnUpdate, n.Assigned),
+		triggers: b.triggerSet(n.Table, catalog.OnUpdate, n.Assigned), movement: b.rowMovement(n),
 	}
 	if u.writer, err = b.tableWriter(n.Table, n.IndexExpressions, true); err != nil {
 		return nil, nil, err
@@ -193,6 +201,13 @@ func (u *update) Next(ctx context.Context) (*vector.Batch, error) {
 		if err := u.locks.take(ctx, u.old, b); err != nil {
 			return nil, err
 		}
+		if left, err := u.leavePartition(ctx, b); err != nil {
+			return nil, err
+		} else if left && u.movement.router.moved {
+			return b, nil
+		} else if left {
+			continue
+		}
 		if err := u.constraints.test(ctx, b); err != nil {
 			return nil, err
 		}
@@ -227,6 +242,9 @@ type remove struct {
 }
 
 func (b *builder) delete(n *plan.Delete) (Operator, schema, error) {
+	if n.Table.Hierarchy != nil {
+		return b.router(n, n.Table, n.Old, nil, nil)
+	}
 	op, s, err := b.build(n.Input)
 	if err != nil {
 		return nil, nil, err

@@ -19,12 +19,18 @@ type constraints struct {
 	checks  []scalar
 	sources []plan.Check       // the definition of each of checks
 	given   []catalog.ColumnID // columns whose values the statement supplied, which an error message may therefore show
+	// partition is the partition constraint for inserted rows, and router is the router that supplies them. Each may be nil.
+	partition *partitionCheck
+	router    *router
 }
 
 func (b *builder) constraints(
 	t *catalog.Table, reader *rowReader, checks []plan.Check, given []catalog.ColumnID, s schema,
 ) (*constraints, error) {
 	c := &constraints{rt: b.rt, table: t, reader: reader, given: given}
+	if b.member != nil {
+		c.router = b.member.router
+	}
 	for i := range t.Columns {
 		if refusesNull(&t.Columns[i]) {
 			c.notNull = append(c.notNull, i)
@@ -43,7 +49,7 @@ func (b *builder) constraints(
 // take removes the checks for which the function which returns true from c, and returns them as a separate constraints
 // value. An upsert uses it to test some checks at a different time than the others.
 func (c *constraints) take(which func(*plan.Check) bool) *constraints {
-	taken := &constraints{rt: c.rt, table: c.table, reader: c.reader, given: c.given}
+	taken := &constraints{rt: c.rt, table: c.table, reader: c.reader, given: c.given, router: c.router}
 	own := *c
 	own.checks, own.sources = nil, nil
 	for i, source := range c.sources {
@@ -98,15 +104,15 @@ func (c *constraints) test(ctx context.Context, b *vector.Batch) error {
 		}
 	}
 	if failed < b.Length {
-		detail := failingRow(ctx, c.rt, c.table, c.reader.read(b.Columns, b.Row(failed)), c.given)
+		detail := c.failingRow(ctx, c.reader.read(b.Columns, b.Row(failed)))
 		return notNullViolation(ctx, c.rt, c.table, &c.table.Columns[column], detail)
 	}
-	return nil
+	return c.testPartition(ctx, c.partition, b)
 }
 
 // violation returns the error for a row that fails a check.
 func (c *constraints) violation(ctx context.Context, k *plan.Check, row []types.Datum) error {
-	detail := failingRow(ctx, c.rt, c.table, row, c.given)
+	detail := c.failingRow(ctx, row)
 	if !k.View {
 		return checkViolation(ctx, c.rt, c.table, k.Name, detail)
 	}

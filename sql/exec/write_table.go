@@ -54,6 +54,8 @@ type tableWriter struct {
 	requests int
 	// observe, if set, is called with each write before it is queued, and may change it.
 	observe func(*kvpb.Request)
+	// member is set if the table is a member of the hierarchy that the statement names.
+	member *writeMember
 }
 
 // uniqueCheck describes a write that fails if its key exists. request and values are positions in the writer's batch
@@ -87,14 +89,24 @@ func (b *builder) tableWriter(t *catalog.Table, computed []plan.ColumnValue, mod
 	}
 	w.modifies = modifies
 	b.rt.modifyingCTEs = b.rt.modifyingCTEs || modifies && b.depth > 0
-	for _, peer := range b.rt.writers {
-		if peer.table.ID == t.ID {
+	if w.member = b.member; w.member != nil {
+		w.member.writers = append(w.member.writers, w) // The router adds it to each execution that uses it.
+	} else {
+		b.rt.addWriter(w)
+	}
+	return w, nil
+}
+
+// addWriter adds the writer of a node to the statement's writers.
+func (rt *runtime) addWriter(w *tableWriter) {
+	w.peers, w.contested = nil, rt.mayShareMembers
+	for _, peer := range rt.writers {
+		if peer.table.ID == w.table.ID {
 			w.peers, peer.peers = append(w.peers, peer), append(peer.peers, w)
-			w.contested, peer.contested = w.contested || peer.modifies, peer.contested || modifies
+			w.contested, peer.contested = w.contested || peer.modifies, peer.contested || w.modifies
 		}
 	}
-	b.rt.writers = append(b.rt.writers, w)
-	return w, nil
+	rt.writers = append(rt.writers, w)
 }
 
 // flushPeers sends the pending writes of the statement's other writers of the table. A node calls it before it writes

@@ -36,6 +36,7 @@ type upsert struct {
 	update   *conflictUpdate // nil if conflicting rows are only skipped
 	// onConflict has the triggers for updating or, in REPLACE, deleting a conflicting row. It may be nil.
 	onConflict *triggerSet
+	partition  *partitionCheck // for updated rows; may be nil
 
 	// keys has len(arbiters) keys for each row of the batch; a key is nil if the row cannot conflict in that index.
 	keys [][]byte
@@ -66,6 +67,9 @@ type conflictUpdate struct {
 	// UPDATE are evaluated over it: the conditions for being visible through a view (visible), the WHERE clause (where)
 	// and the assignments (set).
 	combined vector.Batch
+	// tableOID is the position of tableoid in the proposed row, or -1. The existing row has the same value, which is the
+	// last column of combined.
+	tableOID int
 	visible  []scalar
 	where    scalar // nil: always true
 	set      []setColumn
@@ -89,6 +93,7 @@ func (b *builder) upsert(n *plan.Insert, i *insert, s schema) (Operator, schema,
 		policies: i.constraints.take(func(k *plan.Check) bool { return k.AfterConflict }), strength: conflictLock(t, c),
 		entries: map[string]conflictEntry{}, cached: account{rt: b.rt}}
 	i.writer.observe = u.noteWrite
+	u.partition = b.partitionCheck(t)
 	arbiters := c.Arbiters
 	if arbiters == nil {
 		arbiters = append(arbiters, &t.Primary)
@@ -146,6 +151,9 @@ func (b *builder) conflictUpdate(n *plan.Insert, i *insert, s schema) (*conflict
 		}
 	}
 	both := s.plus(existing)
+	if u.tableOID = s.find(c.TableOID[1]); u.tableOID >= 0 {
+		both = append(both, column{c.TableOID[0], types.OIDType})
+	}
 	for _, check := range c.Visible {
 		visible, err := b.scalar(check.Expr, both)
 		if err != nil {
@@ -234,6 +242,9 @@ func (u *upsert) beginOutput(b *vector.Batch) {
 	}
 	prepareVectors(up.existing, b.End())
 	up.combined.Columns = append(append(up.combined.Columns[:0], b.Columns...), up.existing...)
+	if up.tableOID >= 0 {
+		up.combined.Columns = append(up.combined.Columns, b.Columns[up.tableOID])
+	}
 	for o, p := range u.reader.positions {
 		if p < 0 {
 			continue
@@ -493,6 +504,9 @@ func (u *upsert) updateConflicting(ctx context.Context, owner []byte, at []int32
 		if affected = u.affectedByUpdate(old, u.reader.read(updated.Columns, int(at[0]))); affected == 0 {
 			return false, nil
 		}
+	}
+	if err := u.requireSamePartition(ctx, u.reader.read(updated.Columns, int(at[0]))); err != nil {
+		return false, err
 	}
 	for _, c := range []*constraints{u.policies, u.constraints, u.views} {
 		if err := c.test(ctx, &updated); err != nil {

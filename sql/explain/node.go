@@ -40,6 +40,10 @@ func (e *explainer) node(n plan.Node) *explained {
 		return e.indexJoinNode(v)
 	case *plan.With:
 		return e.withNode(v)
+	case *plan.Append:
+		if len(v.Members) == 1 {
+			return e.node(v.Members[0])
+		}
 	case *plan.StatementTriggers:
 		return e.node(v.Input)
 	case *plan.RowTriggers:
@@ -60,6 +64,17 @@ func (e *explainer) describe(x *explained, n plan.Node) {
 	switch v := n.(type) {
 	case *plan.Scan:
 		e.scanNode(x, v)
+	case *plan.Append:
+		switch {
+		case len(v.Members) == 0:
+			x.setKind("Result")
+			x.add("One-Time Filter", "false")
+		case v.Merge:
+			x.setKind("Merge Append")
+			x.add("Sort Key", e.keys(v.Order))
+		default:
+			x.setKind("Append")
+		}
 	case *plan.VirtualScan:
 		x.kind, x.relation = "Seq Scan", v.Table.Name
 		x.title = "Seq Scan on " + e.table(v.Table, v.Columns)

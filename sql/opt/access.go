@@ -247,6 +247,9 @@ func pathConstants(scan *plan.Scan, p *path) plan.ColumnSet {
 
 // scanRows estimates the number of rows that a scan yields.
 func (o *optimizer) scanRows(scan *plan.Scan) float64 {
+	if scan.Table.Hierarchy != nil {
+		return o.hierarchyRows(scan)
+	}
 	rows := o.tableRows(scan.Table) * o.selectivity(scan.Filter)
 	if len(scan.Filter) > 0 && rows > 1.5 {
 		fixed := plan.WithConstantColumns(plan.ColumnSet{}, scan.Filter)

@@ -34,6 +34,7 @@
 //	physical.go              candidates for projections, aggregations, limits and other nodes
 //	constraint.go            conditions as constraints on columns
 //	access*.go               access paths: index spans, index unions, expression and partial indexes
+//	hierarchy.go             partition pruning, and the plans of a hierarchy's members
 //	join_graph.go            the join hypergraph and the valid reorderings
 //	join_search.go           exhaustive and greedy join enumeration
 //	join_methods.go          hash, merge and nested-loop joins; see also join_lookup.go and join_semi_reduction.go

@@ -46,6 +46,9 @@ func (o *optimizer) readStatistics() error {
 }
 
 func (o *optimizer) tableRows(t *catalog.Table) float64 {
+	if t.Hierarchy != nil {
+		return o.hierarchySize(t)
+	}
 	if s := o.statistics[t.ID]; s != nil && s.Rows > 0 {
 		return s.Rows
 	}

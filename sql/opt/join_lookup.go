@@ -26,7 +26,7 @@ func (o *optimizer) addLookupJoins(c *candidates, g *group, p *joinPair) {
 func (o *optimizer) addLookupJoinsFrom(c *candidates, g *group, p *joinPair, left plan.Node) {
 	scan := p.right.node.(*plan.Scan)
 	l := left.Estimated()
-	if c.cannotWin(l.Startup, l.Cost+startCost+l.Rows*lookupCost) {
+	if scan.Table.Hierarchy != nil || c.cannotWin(l.Startup, l.Cost+startCost+l.Rows*lookupCost) {
 		return
 	}
 	for _, ix := range o.indexesFor(scan, scan.Filter) {

@@ -277,8 +277,11 @@ const maxReplanning = 2
 // worthParameterizing reports whether pushing the join conditions into the right input would let it use an index or
 // sort fewer rows.
 func (o *optimizer) worthParameterizing(p *joinPair) bool {
-	switch p.right.node.(type) {
+	switch x := p.right.node.(type) {
 	case *plan.Scan:
+		if x.Table.Hierarchy != nil { // Its members may have indexes, and the conditions may prune them.
+			return !slices.ContainsFunc(p.on, plan.HasSubquery)
+		}
 		if p.kind == plan.Inner {
 			return false // A lookup join covers this case.
 		}

@@ -23,6 +23,10 @@ type Binder interface {
 type Options struct {
 	// Resolver provides table statistics.
 	Resolver catalog.Resolver
+	// Unlocked finds the members of a hierarchy for estimates, without locking them. PlanMembers makes the plan include
+	// those of the members, for EXPLAIN.
+	Unlocked    catalog.IDResolver
+	PlanMembers bool
 	// Disabled are the methods to avoid wherever there is an alternative.
 	Disabled plan.Methods
 	// Values are the expected values of the parameters, if they are known. They affect only the estimates: the plan is
@@ -76,6 +80,8 @@ type optimizer struct {
 	exposed *exposure
 	// statistics has an entry for each scanned table that has statistics.
 	statistics map[catalog.ID]*statistics.Table
+	// hierarchySizes caches the results of hierarchySize.
+	hierarchySizes map[catalog.ID]float64
 	// parameterSensitive is set if a custom plan may be much better than this one; see plan.Plan.ParameterSensitive.
 	parameterSensitive bool
 	// replanning is the current nesting depth of addParameterizedJoin, which maxReplanning limits.

@@ -13,6 +13,8 @@ func (o *optimizer) provided(n plan.Node) ([]plan.OrderKey, plan.ColumnSet) {
 	case *plan.Scan:
 		p := &path{index: x.Index, equal: equalPrefix(x.Spans)}
 		return o.indexOrder(x, x.Index, x.Reverse), pathConstants(x, p)
+	case *plan.Append:
+		return x.Order, plan.WithConstantColumns(plan.ColumnSet{}, x.Filter)
 	case *plan.IndexJoin:
 		return o.provided(x.Input)
 	case *plan.LookupJoin:

@@ -13,7 +13,11 @@ import (
 func (o *optimizer) addImplementations(c *candidates, g *group) {
 	switch x := g.node.(type) {
 	case *plan.Scan:
-		o.addScans(c, g, x)
+		if x.Table.Hierarchy != nil {
+			o.addAppends(c, g, x)
+		} else {
+			o.addScans(c, g, x)
+		}
 	case *plan.VirtualScan:
 		c.add(o.planVirtual(x, o.rowsOf(g), nil))
 	case *plan.Filter:
@@ -394,6 +398,8 @@ func limitScan(n plan.Node, limit int64) plan.Node {
 		c.Limit = limit
 		c.LimitHint = 0
 		return &c
+	case *plan.Append:
+		return limitAppend(x, limit)
 	case *plan.Sort:
 		c := *x
 		c.Limit = limit

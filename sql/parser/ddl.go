@@ -14,8 +14,9 @@ type CreateTable struct {
 	Constraints []*Constraint
 	Like        []LikeTable
 	Inherits    []TableName
-	PartitionBy string // "" if not partitioned
+	PartitionBy *PartitionKey // nil if not partitioned
 	PartitionOf *TableName
+	Bound       *PartitionBound // set with PartitionOf
 	Options     []Option
 	OnCommit    string // "", preserve, delete, drop
 	Tablespace  string
@@ -486,7 +487,14 @@ const (
 	RenameKey    // renames the index with the MySQL key name Name to NewName
 	// AUTO_INCREMENT = Next; the counter restarts no lower than just above the column's largest value
 	RestartAutoIncrement
-	OtherAlter // an unsupported subcommand, which What names
+	AttachPartition
+	DetachPartition
+	FinalizeDetach // DETACH PARTITION … FINALIZE
+	AddParent      // INHERIT
+	DropParent     // NO INHERIT
+	SetOfType      // OF Type
+	DropOfType     // NOT OF
+	OtherAlter     // an unsupported subcommand, which What names
 )
 
 // AlterCommand is one subcommand of ALTER TABLE.
@@ -514,6 +522,10 @@ type AlterCommand struct {
 	NarrowIndexes bool
 	// UserTriggers is set for ENABLE TRIGGER USER and DISABLE TRIGGER USER.
 	UserTriggers bool
+	// Other is the partition or the parent. Bound is set for AttachPartition of a table, and Concurrently for DetachPartition.
+	Other        TableName
+	Bound        *PartitionBound
+	Concurrently bool
 }
 
 // Rename is ALTER … RENAME.
@@ -523,6 +535,7 @@ type Rename struct {
 	Name     string    // the name of the column or constraint
 	NewName  string
 	IfExists bool
+	Cascade  bool // for an attribute of a type
 	// RelationKind is the kind of Table for ObjectColumn and ObjectConstraint.
 	RelationKind ObjectKind
 	// Parameters are the types of a routine's parameters, or nil if the statement does not give them.

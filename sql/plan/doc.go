@@ -21,6 +21,7 @@
 //	plan.go             Plan, result columns and column metadata
 //	node.go             relational operators, with Output and Inputs in node_methods.go
 //	node_write.go       INSERT, UPDATE and DELETE
+//	node_hierarchy.go   reads and writes of partitioned tables and of tables with children
 //	scalar.go           expressions
 //	column_set.go       sets of column IDs
 //	auto_parameter.go   parameters that replace literals, for the plan cache

@@ -109,3 +109,10 @@ func (l *Limits) Descend(bytes int64) {
 
 // Ascend leaves the level of recursion that Descend entered.
 func (l *Limits) Ascend() { l.Depth-- }
+
+// Check ends planning with err, as exceeding a limit does, unless err is nil.
+func (l *Limits) Check(err error) {
+	if err != nil {
+		panic(limitExceeded{err})
+	}
+}

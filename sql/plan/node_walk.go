@@ -102,6 +102,8 @@ func MapNode(n Node, input func(Node) Node, f func(Scalar) Scalar) Node {
 			c.Input, c.Equal, c.On = in, equal, on
 			return &c
 		}
+	case *Append:
+		return mapAppend(x, f)
 	case *VirtualScan:
 		return mapVirtualScan(x, f)
 	case *Values:

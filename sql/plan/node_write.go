@@ -15,6 +15,8 @@ type Check struct {
 	View bool
 	// AfterConflict says that the check applies only to the rows that ON CONFLICT has updated.
 	AfterConflict bool
+	// Policy marks a check of row-level security in a write to a hierarchy. Expr raises the error itself.
+	Policy bool
 }
 
 // Insert adds the rows of Input to a table, and yields them. With OnConflict, it yields only the rows that were
@@ -48,6 +50,8 @@ type OnConflict struct {
 	// row has the IDs of Insert.Row.
 	Generated []ColumnValue
 	Assigned  []catalog.ColumnID // as in Update
+	// TableOID has the columns tableoid of the existing and the proposed row, if the statement names a partitioned table.
+	TableOID [2]ColumnID
 	// Visible holds the conditions that the existing row must satisfy before DO UPDATE may change it, over the columns
 	// of Existing. They are the checks of row-level security, followed by the WHERE clauses of the views through which
 	// the statement inserts, innermost first. A conflicting row that a view hides causes error 55000.
@@ -85,6 +89,8 @@ type Update struct {
 	Dedupe bool
 	// Merge is set for a WHEN clause of MERGE, where modifying a row a second time is error 21000.
 	Merge bool
+	// ChangesPartitionKey is set if Table is a partition, and the new rows may not belong in it.
+	ChangesPartitionKey bool
 }
 
 // Delete removes the table rows that Input identifies, and yields the rows of Input.

@@ -6,6 +6,8 @@
 package planner
 
 import (
+	"cmp"
+
 	"github.com/cairndb/cairn/sql/bind"
 	"github.com/cairndb/cairn/sql/catalog"
 	"github.com/cairndb/cairn/sql/opt"
@@ -68,10 +70,38 @@ func optimize(c *bind.Context, b bind.Binder, logical plan.Logical) (*plan.Plan,
 		return logical.Plan, nil
 	}
 	// Binding may have added to c.Disabled, so the options are read only now.
-	options := opt.Options{Resolver: c.Resolver, Disabled: c.Disabled, Values: c.Values}
-	if err := opt.Optimize(logical, b, options); err != nil {
+	if err := opt.Optimize(logical, b, optionsOf(c)); err != nil {
 		return nil, err
 	}
 	b.Finish(logical.Plan)
 	return logical.Plan, nil
+}
+
+func optionsOf(c *bind.Context) opt.Options {
+	return opt.Options{
+		Resolver: c.Resolver, Unlocked: cmp.Or[catalog.IDResolver](c.Unlocked, c.Resolver), PlanMembers: c.PlanMembers, Disabled: c.Disabled,
+		Values: c.Values,
+	}
+}
+
+// BuildMemberScan plans the part of an Append in the plan outer that reads one member of a hierarchy.
+func BuildMemberScan(c *bind.Context, outer *plan.Plan, n *plan.Append, member *catalog.Table) (*plan.Plan, error) {
+	return bind.With(c, func(b bind.Binder) (*plan.Plan, error) {
+		logical := b.Extend(outer)
+		opt.OptimizeMember(logical, b, optionsOf(c), n, member)
+		b.Finish(logical.Plan)
+		return logical.Plan, nil
+	})
+}
+
+// BuildMemberWrite plans the changes that a node of the plan outer makes to one member of a hierarchy.
+func BuildMemberWrite(c *bind.Context, outer *plan.Plan, w plan.MemberWrite) (*plan.Plan, error) {
+	return bind.With(c, func(b bind.Binder) (_ *plan.Plan, err error) {
+		p := b.Extend(outer).Plan
+		if p.Root, err = b.MemberWrite(w); err != nil {
+			return nil, err
+		}
+		b.Finish(p)
+		return p, nil
+	})
 }

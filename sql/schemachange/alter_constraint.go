@@ -374,26 +374,26 @@ func (a *alteration) removeBackReferences(ctx context.Context) error {
 	return nil
 }
 
-// changeOther locks the table at the other end of a foreign key and changes it. That table is stored at the end of the
+// changeOther locks a parent, or the table at the other end of a foreign key, and changes it. That table is stored at the end of the
 // statement.
-func (a *alteration) changeOther(
+func (c *tableChange) changeOther(
 	ctx context.Context, mode catalog.TableMode, id catalog.ID, change func(*catalog.Table),
 ) error {
-	if a.referenced[id] == nil {
-		t, err := a.env.catalog.TableByID(ctx, id)
+	if c.referenced[id] == nil {
+		t, err := c.env.catalog.TableByID(ctx, id)
 		if err != nil {
 			return err
 		}
-		n, err := a.env.objects.lockTableIn(ctx, mode, t)
+		n, err := c.env.objects.lockTableIn(ctx, mode, t)
 		if err != nil {
 			return err
 		}
-		if a.referenced == nil {
-			a.referenced = map[catalog.ID]*catalog.Table{}
+		if c.referenced == nil {
+			c.referenced = map[catalog.ID]*catalog.Table{}
 		}
-		a.referenced[id] = n
+		c.referenced[id] = n
 	}
-	change(a.referenced[id])
+	change(c.referenced[id])
 	return nil
 }
 

@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/cairndb/cairn/kv/version"
 	"github.com/cairndb/cairn/sql/catalog"
 	"github.com/cairndb/cairn/sql/parser"
 	"github.com/cairndb/cairn/sql/pgerror"
@@ -18,6 +19,7 @@ type alteration struct {
 	// rewriteReason combines the reasons, such as rewriteForType, for which PostgreSQL would rewrite the table.
 	rewriteReason int
 	*tableChange
+	recursion
 	old *catalog.Table // the table when it was locked
 	// online is set for VALIDATE CONSTRAINT on its own, which does not block writers.
 	online bool
@@ -102,18 +104,30 @@ func (env *Env) alterTable(ctx context.Context, s *parser.AlterTable) error {
 		}
 	}
 	if alterMode(commands) == catalog.ShareUpdateExclusive {
-		return env.alterOnline(ctx, t, commands)
+		return env.alterFamilyOnline(ctx, t, s.Table.Only, commands)
 	}
+	if k := commands[0].Kind; k == parser.AttachPartition || k == parser.DetachPartition || k == parser.FinalizeDetach {
+		return env.alterPartitions(ctx, t, &commands[0])
+	}
+	return env.alterLocked(ctx, t, commands, recursion{only: s.Table.Only})
+}
+
+// alterLocked locks a table and runs subcommands on it and its descendants.
+func (env *Env) alterLocked(ctx context.Context, t *catalog.Table, commands []parser.AlterCommand, r recursion) error {
 	a, err := env.beginAlteration(ctx, t, commands)
 	if err != nil {
 		return err
 	}
+	a.recursion = r
 	for i := range commands {
-		if err := a.command(ctx, &commands[i]); err != nil {
+		if err := a.hierarchyCommand(ctx, &commands[i]); err != nil {
 			return err
 		}
 	}
-	return a.finishAlteration(ctx)
+	if err := a.finishAlteration(ctx); err != nil {
+		return err
+	}
+	return a.alterChildren(ctx, commands)
 }
 
 // actionNames maps the subcommands that apply only to tables to their names in error messages.
@@ -133,6 +147,9 @@ var actionNames = map[parser.AlterCommandKind]string{
 	parser.EnableAlwaysTrigger: "ENABLE ALWAYS TRIGGER",
 	parser.EnableRule:          "ENABLE RULE", parser.DisableRule: "DISABLE RULE",
 	parser.EnableReplicaRule: "ENABLE REPLICA RULE", parser.EnableAlwaysRule: "ENABLE ALWAYS RULE",
+	parser.AttachPartition: "ATTACH PARTITION", parser.DetachPartition: "DETACH PARTITION",
+	parser.FinalizeDetach: "DETACH PARTITION ... FINALIZE", parser.AddParent: "INHERIT", parser.DropParent: "NO INHERIT",
+	parser.SetOfType: "OF", parser.DropOfType: "NOT OF",
 }
 
 func cannotPerform(c *parser.AlterCommand, r catalog.Relation) error {
@@ -152,7 +169,9 @@ func (env *Env) alterOnline(ctx context.Context, t *catalog.Table, commands []pa
 				return env.setTarget(d.(*catalog.Table), &c)
 			})
 		default:
-			err = env.catalog.Amend(ctx, t.ID, func(n *catalog.Table) error { return alterStorage(n, &c) })
+			err = env.catalog.Amend(ctx, t.ID, func(n *catalog.Table) error {
+				return cmp.Or(alterStorage(n, &c), checkPartitionedTable(n))
+			})
 		}
 		if err != nil {
 			return err
@@ -253,6 +272,14 @@ func (a *alteration) command(ctx context.Context, c *parser.AlterCommand) error 
 		return a.setFiring(c)
 	case parser.EnableRule, parser.DisableRule, parser.EnableReplicaRule, parser.EnableAlwaysRule:
 		return a.setRuleFiring(c)
+	case parser.AddParent:
+		return cmp.Or(env.require(version.SchemaFeatures, "inheritance"), a.addParent(ctx, c.Other))
+	case parser.DropParent:
+		return a.dropParent(ctx, c.Other)
+	case parser.SetOfType:
+		return cmp.Or(env.require(version.SchemaFeatures, "a typed table"), a.setOfType(ctx, c.Type))
+	case parser.DropOfType:
+		return a.dropOfType()
 	case parser.AlterNothing:
 		return nil
 	case parser.SetStatistics:
@@ -382,6 +409,8 @@ func (env *Env) alterIndex(ctx context.Context, s *parser.AlterTable) error {
 			if err != nil {
 				return err
 			}
+		case parser.AttachPartition:
+			return env.attachIndex(ctx, t, ix, c.Other)
 		default:
 			return env.report.at(pgerror.Unsupported("this subcommand of ALTER INDEX "+ix.Name), c.Position)
 		}

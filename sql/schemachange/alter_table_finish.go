@@ -1,6 +1,7 @@
 package schemachange
 
 import (
+	"cmp"
 	"context"
 	"slices"
 
@@ -12,7 +13,7 @@ import (
 
 // finishAlteration completes the change of the table, and adapts the views that read it and the users of its row type.
 func (a *alteration) finishAlteration(ctx context.Context) error {
-	if err := a.removeBackReferences(ctx); err != nil {
+	if err := cmp.Or(checkPartitionedTable(a.table), a.removeBackReferences(ctx)); err != nil {
 		return err
 	}
 	// Both versions have the current dependents, without those that CASCADE has dropped.

@@ -23,6 +23,8 @@ func (c *tableChange) newColumn(name string, t *types.T, at parser.Position) (*c
 	if old := table.ColumnNamed(name); old != nil {
 		if old.Hidden {
 			c.renameRowID(old)
+		} else if c.isNew && old.OnlyInherited {
+			return c.mergeColumn(old, t)
 		} else if c.isNew {
 			return nil, pgerror.Newf(pgerror.DuplicateColumn, "column %q specified more than once", name)
 		} else {
@@ -55,7 +57,7 @@ func (c *tableChange) renameRowID(hidden *catalog.Column) {
 func (c *tableChange) addColumn(ctx context.Context, d *parser.ColumnDefinition) error {
 	env := c.env
 	if d.Type == nil {
-		return env.report.at(pgerror.Unsupported("a column without a type"), d.Position)
+		return c.addColumnOptions(ctx, d)
 	}
 	if len(d.Options) > 0 {
 		return env.report.at(pgerror.Unsupported("column options"), d.Position)

@@ -86,7 +86,10 @@ func (env *Env) alterComposite(ctx context.Context, s *parser.AlterTable) error 
 			return err
 		}
 	}
-	return env.storeComposite(ctx, t, n)
+	if err := env.storeComposite(ctx, t, n); err != nil {
+		return err
+	}
+	return env.alterTypedTables(ctx, t, s.Commands)
 }
 
 // storeComposite stores a clone of the composite type old whose attributes may have changed.
@@ -114,6 +117,13 @@ func (env *Env) renameAttribute(ctx context.Context, s *parser.Rename) error {
 		return pgerror.Newf(pgerror.UndefinedColumn, "column %q does not exist", s.Name)
 	case n.Attribute(s.NewName) != nil:
 		return pgerror.Newf(pgerror.DuplicateColumn, "column %q of relation %q already exists", s.NewName, t.Name)
+	}
+	tables, err := env.typedTables(ctx, t, s.Cascade)
+	for i := 0; err == nil && i < len(tables); i++ {
+		err = env.renameTableColumn(ctx, tables[i], s)
+	}
+	if err != nil {
+		return err
 	}
 	a.Name = s.NewName
 	return env.renameInType(ctx, n)

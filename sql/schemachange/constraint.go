@@ -5,6 +5,7 @@ import (
 	"context"
 	"slices"
 
+	"github.com/cairndb/cairn/kv/version"
 	"github.com/cairndb/cairn/sql/catalog"
 	"github.com/cairndb/cairn/sql/exec"
 	"github.com/cairndb/cairn/sql/parser"
@@ -57,7 +58,9 @@ func (c *tableChange) addConstraint(k *parser.Constraint) error {
 
 func refuseCheckClauses(env *Env, k *parser.Constraint) error {
 	if k.NoInherit {
-		return env.report.at(pgerror.Unsupported("NO INHERIT"), k.Position)
+		if err := env.require(version.SchemaFeatures, "NO INHERIT"); err != nil {
+			return err
+		}
 	}
 	if k.Deferrable || k.InitiallyDeferred {
 		return env.report.at(pgerror.New(pgerror.FeatureNotSupported, "CHECK constraints cannot be marked DEFERRABLE"),
@@ -74,16 +77,22 @@ func (c *tableChange) bindCheck(ctx context.Context, p pendingCheck) error {
 	var err error
 	if p.copied != nil {
 		check.Name, check.Comment, check.SourceExpr = p.copied.Name, p.copied.Comment, p.copied.SourceExpr
+		if check.NoInherit = p.copied.NoInherit; p.inherited {
+			check.Inherited, check.NotValid = p.copied.Inherited, p.copied.NotValid && !c.isNew
+		}
 		b, err = env.binder.bindStored(ctx, t, p.copied.Expr, types.Boolean, "check constraints")
 	} else {
 		check.Name, check.SourceExpr = p.constraint.Name, p.constraint.Written
-		check.NotValid = p.constraint.NotValid && !c.isNew
+		check.NotValid, check.NoInherit = p.constraint.NotValid && !c.isNew, p.constraint.NoInherit
 		b, err = env.binder.bindExpression(ctx, t, p.constraint.Expression, types.Boolean, "check constraints")
 	}
 	if err != nil {
 		return err
 	}
 	check.Expr, check.Columns = b.text, inOrderOfUse(b)
+	if merged, err := c.mergeCheck(&check); merged || err != nil {
+		return err
+	}
 	if check.Name == "" {
 		column := ""
 		if len(b.columns) == 1 {
@@ -266,7 +275,7 @@ func matchReferenced(f *catalog.ForeignKey, t *catalog.Table, names []string) er
 	disagree := pgerror.New(pgerror.InvalidForeignKey,
 		"number of referencing and referenced columns for foreign key disagree")
 	if len(names) == 0 {
-		if !t.HasPrimaryKey() {
+		if !t.HasPrimaryKey() || t.Primary.Incomplete {
 			return pgerror.Newf(pgerror.UndefinedObject, "there is no primary key for referenced table %q", t.Name)
 		}
 		if len(t.Primary.Columns) != len(f.Columns) {
@@ -314,7 +323,7 @@ func matchReferenced(f *catalog.ForeignKey, t *catalog.Table, names []string) er
 // key.
 func uniqueIndexOver(t *catalog.Table, columns []catalog.ColumnID) *catalog.Index {
 	fits := func(ix *catalog.Index) bool {
-		return ix.Unique && ix.Predicate == 0 && ix.State == catalog.Public && len(ix.Columns) == len(columns) &&
+		return ix.Unique && !ix.Incomplete && ix.Predicate == 0 && ix.State == catalog.Public && len(ix.Columns) == len(columns) &&
 			!slices.ContainsFunc(columns, func(id catalog.ColumnID) bool { return !ix.IsKeyColumn(id) })
 	}
 	if t.HasPrimaryKey() && fits(&t.Primary) {

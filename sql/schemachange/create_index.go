@@ -27,6 +27,9 @@ func (env *Env) createIndex(ctx context.Context, s *parser.CreateIndex) error {
 	if err != nil {
 		return err
 	}
+	if s.Concurrently && t.IsPartitioned() {
+		return pgerror.Newf(pgerror.FeatureNotSupported, "cannot create index on partitioned table %q concurrently", t.Name)
+	}
 	if s.TableScopedName {
 		if skip, err := env.skipsIndex(t, s); skip || err != nil {
 			return err
@@ -59,13 +62,26 @@ func (env *Env) createIndex(ctx context.Context, s *parser.CreateIndex) error {
 		return err
 	}
 	n.Indexes = append(n.Indexes, ix)
-	if err := env.buildLocked(ctx, n, &n.Indexes[len(n.Indexes)-1]); err != nil {
+	return env.storeNewIndex(ctx, n, s.Table.Only)
+}
+
+// storeNewIndex builds the last index of t, a clone of a locked table, and stores t. Unless only is set, it also
+// indexes the table's partitions.
+func (env *Env) storeNewIndex(ctx context.Context, t *catalog.Table, only bool) error {
+	ix := &t.Indexes[len(t.Indexes)-1]
+	if err := checkPartitionedTable(t); err != nil {
 		return err
 	}
-	if err := env.catalog.Write(ctx, n); err != nil {
+	if err := env.buildLocked(ctx, t, ix); err != nil {
 		return err
 	}
-	return env.deps.registerUses(ctx, n)
+	if err := env.catalog.Write(ctx, t); err != nil {
+		return err
+	}
+	if err := env.deps.registerUses(ctx, t); err != nil || !t.IsPartitioned() {
+		return err
+	}
+	return env.indexPartitions(ctx, t, ix, only)
 }
 
 // buildLocked writes the entries of ix, which is an index of the locked table t with an unused ID. If there are many

@@ -1,6 +1,7 @@
 package schemachange
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"maps"
@@ -16,7 +17,7 @@ import (
 const maxColumns = 1600
 
 func (env *Env) createTable(ctx context.Context, s *parser.CreateTable) (string, error) {
-	if err := env.refuseTableClauses(s); err != nil {
+	if err := checkTablespace(s.Tablespace); err != nil {
 		return "", err
 	}
 	schema, err := env.relationSchema(ctx, s.Name, s.Temporary)
@@ -51,7 +52,7 @@ func (env *Env) createTable(ctx context.Context, s *parser.CreateTable) (string,
 	if err != nil {
 		return "", err
 	}
-	if err := c.setStorage(s); err != nil {
+	if err := cmp.Or(c.setStorage(s), c.startFrom(ctx, s)); err != nil {
 		return "", err
 	}
 	likes := s.Like
@@ -75,26 +76,27 @@ func (env *Env) createTable(ctx context.Context, s *parser.CreateTable) (string,
 			return "", err
 		}
 	}
-	if err := c.finish(ctx); err != nil {
-		return "", err
+	return tag, c.complete(ctx, s)
+}
+
+// complete finishes and stores a new table that has all its columns.
+func (c *tableChange) complete(ctx context.Context, s *parser.CreateTable) error {
+	if err := cmp.Or(c.applyInherited(), c.setPartitionKey(ctx, s)); err != nil {
+		return err
 	}
-	return tag, c.create(ctx)
+	if err := c.finish(ctx); err != nil {
+		return err
+	}
+	if err := checkPartitionedTable(c.table); err != nil {
+		return err
+	}
+	if err := c.create(ctx); err != nil {
+		return err
+	}
+	return c.completeHierarchy(ctx)
 }
 
 var onCommits = map[string]catalog.OnCommit{"delete": catalog.DeleteOnCommit, "drop": catalog.DropOnCommit}
-
-// refuseTableClauses rejects the clauses of CREATE TABLE that Cairn does not support.
-func (env *Env) refuseTableClauses(s *parser.CreateTable) error {
-	switch {
-	case s.PartitionBy != "" || s.PartitionOf != nil:
-		return env.report.at(pgerror.Unsupported("table partitioning"), s.Name.Position)
-	case len(s.Inherits) > 0:
-		return env.report.at(pgerror.Unsupported("table inheritance"), s.Name.Position)
-	case s.OfType != nil:
-		return env.report.at(pgerror.Unsupported("CREATE TABLE OF type"), s.Name.Position)
-	}
-	return checkTablespace(s.Tablespace)
-}
 
 func checkTablespace(name string) error {
 	if name == "" || name == "pg_default" {
@@ -125,7 +127,12 @@ type tableChange struct {
 	copied    []copiedIndex
 	checks    []pendingCheck
 	foreign   []*parser.Constraint
-	// referenced holds clones of the other tables that the statement's foreign keys change.
+	// inherited has the columns that a new table inherits, and withOptions the names of those that it has added
+	// constraints to.
+	inherited   map[catalog.ColumnID]*inheritedColumn
+	withOptions []string
+	// referenced holds clones of the other tables that the statement changes: its parents, and those that its foreign keys
+	// reference.
 	referenced map[catalog.ID]*catalog.Table
 }
 
@@ -138,8 +145,9 @@ type pendingCheck struct {
 	constraint *parser.Constraint
 	// column is the column in whose definition the check was written, or "" for a table constraint.
 	column string
-	// copied is set if LIKE has copied the check from another table.
-	copied *catalog.Check
+	// copied is set if the check is copied from another table: by LIKE or, if inherited is set, from a parent.
+	copied    *catalog.Check
+	inherited bool
 }
 
 // keySpec is a PRIMARY KEY or UNIQUE constraint that is to become an index.

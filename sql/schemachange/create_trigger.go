@@ -38,7 +38,7 @@ func (env *Env) createTrigger(ctx context.Context, s *parser.CreateTrigger) erro
 	}
 	t := catalog.TriggerTable(r)
 	for _, step := range []func(context.Context, *parser.CreateTrigger, *catalog.Table, *catalog.Trigger) error{
-		env.setTransitionTables, env.setTriggerCondition, env.setTriggerFunction, env.setTriggerOID,
+		checkTriggerInHierarchy, env.setTransitionTables, env.setTriggerCondition, env.setTriggerFunction, env.setTriggerOID,
 		env.setTriggerConstraint, env.setTriggerColumns,
 	} {
 		if err := step(ctx, s, t, &g); err != nil {
@@ -49,9 +49,17 @@ func (env *Env) createTrigger(ctx context.Context, s *parser.CreateTrigger) erro
 	if err := env.catalog.Write(ctx, r); err != nil {
 		return err
 	}
+	if err := env.registerTrigger(ctx, r, g); err != nil {
+		return err
+	}
+	return env.triggerPartitions(ctx, t, g, s.Replace)
+}
+
+// registerTrigger records the dependencies of a trigger that has been stored in r.
+func (env *Env) registerTrigger(ctx context.Context, r catalog.Relation, g catalog.Trigger) error {
 	for _, id := range []catalog.ID{g.Function, g.Constraint.From} {
-		if id >= catalog.FirstUserID && id != t.ID {
-			if err := env.deps.addDependent(ctx, id, t.ID); err != nil {
+		if id >= catalog.FirstUserID && id != r.Head().ID {
+			if err := env.deps.addDependent(ctx, id, r.Head().ID); err != nil {
 				return err
 			}
 		}

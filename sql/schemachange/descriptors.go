@@ -119,6 +119,14 @@ func (ds *descriptors) schemaName(id catalog.ID) string {
 	return s.Name
 }
 
+func (ds *descriptors) schemaOfTable(ctx context.Context, id catalog.ID) catalog.ID {
+	t, err := ds.catalog.Unlocked().TableByID(ctx, id)
+	if err != nil {
+		return 0
+	}
+	return t.Schema
+}
+
 func (ds *descriptors) tableName(ctx context.Context, id catalog.ID) string {
 	r, err := ds.catalog.RelationByID(ctx, id)
 	if err != nil || r == nil {
@@ -193,6 +201,33 @@ func (ds *descriptors) cloneTable(ctx context.Context, id catalog.ID) (*catalog.
 	return catalog.Clone(t), nil
 }
 
+// edit locks a table, changes a clone of it and stores that.
+func (ds *descriptors) edit(ctx context.Context, mode catalog.TableMode, id catalog.ID, change func(*catalog.Table) error) error {
+	t, err := ds.catalog.Unlocked().TableByID(ctx, id)
+	if err == nil {
+		t, err = ds.lockTableIn(ctx, mode, t)
+	}
+	if err == nil {
+		err = change(t)
+	}
+	if err != nil {
+		return err
+	}
+	return ds.catalog.Write(ctx, t)
+}
+
+// tables returns the current versions of some tables.
+func (ds *descriptors) tables(ctx context.Context, ids ...catalog.ID) (tables []*catalog.Table, _ error) {
+	for _, id := range ids {
+		t, err := ds.catalog.TableByID(ctx, id)
+		if err != nil {
+			return nil, err
+		}
+		tables = append(tables, t)
+	}
+	return tables, nil
+}
+
 // amend applies a change that running transactions need not wait for, such as a comment or a privilege. It takes no
 // lock, and may call change several times with newer versions of the descriptor.
 func (ds *descriptors) amend(ctx context.Context, r catalog.Descriptor, change func(catalog.Descriptor) error) error {
@@ -217,7 +252,7 @@ func (ds *descriptors) removePolicy(ctx context.Context, p policyName) error {
 	return ds.catalog.Write(ctx, t)
 }
 
-// removeForeignKey removes a foreign key from both its tables, which must be locked.
+// removeForeignKey removes a foreign key from both its tables, which it locks, and its copies for partitions.
 func (ds *descriptors) removeForeignKey(ctx context.Context, f catalog.ForeignKey) error {
 	same := func(o catalog.ForeignKey) bool { return o.OID == f.OID }
 	ids := []catalog.ID{f.Table}
@@ -233,14 +268,17 @@ func (ds *descriptors) removeForeignKey(ctx context.Context, f catalog.ForeignKe
 		if !ok {
 			continue
 		}
-		n := catalog.Clone(t)
+		n, err := ds.lockTable(ctx, t)
+		if err != nil {
+			return err
+		}
 		n.ForeignKeys = slices.DeleteFunc(n.ForeignKeys, same)
 		n.ReferencedBy = slices.DeleteFunc(n.ReferencedBy, same)
 		if err := ds.catalog.Write(ctx, n); err != nil {
 			return err
 		}
 	}
-	return nil
+	return ds.removeDerivedKeys(ctx, f)
 }
 
 // moveReferences updates the foreign keys that reference t's indexes with the new index IDs.

@@ -33,6 +33,7 @@
 // Most other files implement the statements that they are named after. These are shared by several statements:
 //
 //	column.go, constraint.go, names.go    columns, constraints and their generated names
+//	inherit*.go, partition*.go            inheritance and partitioning, and the recursion of ALTER TABLE
 //	backfill.go, rewrite.go, validate.go  index backfills, table rewrites and constraint validation
 //	bulk_load.go                          SSTable ingestion for COPY
 //	removal.go                            DROP and its CASCADE

@@ -103,7 +103,7 @@ func (a *alteration) columnDependents(ctx context.Context, column *catalog.Colum
 		}
 	}
 	for _, f := range t.ReferencedBy {
-		if f.Table == t.ID || !slices.Contains(f.ReferencedColumns, column.ID) {
+		if f.Table == t.ID || !f.HasActions() || !slices.Contains(f.ReferencedColumns, column.ID) {
 			continue
 		}
 		other, err := env.catalog.TableByID(ctx, f.Table)

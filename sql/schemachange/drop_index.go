@@ -40,6 +40,9 @@ func (env *Env) dropIndexes(ctx context.Context, s *parser.Drop) error {
 		if err := env.auth.requireMayDrop(ctx, t); err != nil {
 			return pgerror.Newf(pgerror.InsufficientPrivilege, "must be owner of index %s", ix.Name)
 		}
+		if err := env.checkDropIndex(ctx, t, ix, s.Concurrently); err != nil {
+			return err
+		}
 		if ix.Constraint {
 			return pgerror.Newf(pgerror.DependentObjectsStillExist,
 				"cannot drop index %s because constraint %s on %s requires it", quote(ix.Name), quote(ix.Name),
@@ -121,6 +124,9 @@ func (env *Env) dropIndex(ctx context.Context, t *catalog.Table, id catalog.Inde
 			return err
 		}
 	}
+	if err := env.dropAttachedIndexes(ctx, n, ix.OID); err != nil {
+		return err
+	}
 	if n, err = env.objects.cloneTable(ctx, t.ID); err != nil {
 		return err
 	}
@@ -142,7 +148,7 @@ func (env *Env) keysReferencing(
 	var dependents, cascaded []string
 	var tables []catalog.Relation
 	for _, f := range t.ReferencedBy {
-		if f.ReferencedIndex != ix.ID {
+		if f.ReferencedIndex != ix.ID || !f.HasActions() {
 			continue
 		}
 		other := t

@@ -23,6 +23,14 @@ func (env *Env) queue(ctx context.Context, statement parser.Node) error {
 	}
 	switch s := statement.(type) {
 	case *parser.CreateTable:
+		if s.PartitionOf != nil {
+			if err := in(catalog.AccessExclusive, false, *s.PartitionOf); err != nil {
+				return err
+			}
+		}
+		if err := in(catalog.ShareRowExclusive, false, s.Inherits...); err != nil {
+			return err
+		}
 		return in(catalog.ShareRowExclusive, false, referencedTables(s.Constraints, s.Columns)...)
 	case *parser.CreateIndex:
 		if s.Concurrently {
@@ -137,7 +145,8 @@ func alterMode(commands []parser.AlterCommand) catalog.TableMode {
 		switch _, setsFiring := firings[c.Kind]; {
 		case c.Kind == parser.ValidateConstraint, c.Kind == parser.SetStatistics:
 		case c.Kind == parser.SetStorageOptions, c.Kind == parser.ResetStorageOptions, c.Kind == parser.ClusterOn:
-		case c.Kind == parser.AddConstraint && c.Constraint.Kind == parser.ForeignKey, setsFiring:
+		case c.Kind == parser.AddConstraint && c.Constraint.Kind == parser.ForeignKey, setsFiring,
+			c.Kind == parser.AttachPartition:
 			mode = catalog.ShareRowExclusive
 		default:
 			return catalog.AccessExclusive

@@ -1,6 +1,7 @@
 package schemachange
 
 import (
+	"cmp"
 	"context"
 	"maps"
 	"slices"
@@ -133,6 +134,9 @@ func (r *removal) follow(ctx context.Context, o catalog.Relation) error {
 	}
 	on := env.objects.describe(ctx, o)
 	dependents := slices.Clone(o.Head().Dependents)
+	if t, ok := o.(*catalog.Table); ok {
+		dependents = append(dependents, t.Children...)
+	}
 	slices.Sort(dependents)
 	for _, id := range dependents {
 		if r.in[id] {
@@ -157,7 +161,14 @@ func (r *removal) follow(ctx context.Context, o catalog.Relation) error {
 		r.addEventTriggers(o, on)
 	case *catalog.Table:
 		for _, f := range o.ReferencedBy {
-			if r.in[f.Table] {
+			if r.in[f.Table] || !f.HasActions() {
+				continue
+			}
+			f, err := env.objects.originalKey(ctx, f)
+			if err != nil {
+				return err
+			}
+			if keyWithOID(r.keys, f.OID) != nil || f.ReferencedTable != o.ID && r.in[f.ReferencedTable] {
 				continue
 			}
 			t, err := env.catalog.TableByID(ctx, f.Table)
@@ -194,6 +205,12 @@ func (r *removal) followDependent(ctx context.Context, d, o catalog.Relation, on
 		r.depends(r.env.objects.describe(ctx, d), on)
 		r.add(d)
 		return r.follow(ctx, d)
+	}
+	if t, ok := d.(*catalog.Table); ok && t.IsPartition() && t.Parents[0] == o.Head().ID {
+		r.add(d) // A partition goes with its parent, even without CASCADE.
+		return r.follow(ctx, d)
+	} else if ok && (slices.Contains(t.Parents, o.Head().ID) || t.OfType == o.Head().ID) {
+		return dropWhole()
 	}
 	if isPartOfRange(d) {
 		r.add(d) // It depends on nothing but its range type and the subtype, whose drop takes that type along.
@@ -453,7 +470,7 @@ func (r *removal) remove(ctx context.Context) error {
 func (r *removal) detach(ctx context.Context, now catalog.Relation, clear *clearPayload) error {
 	switch now := now.(type) {
 	case *catalog.Table:
-		if err := r.detachTable(ctx, now); err != nil {
+		if err := cmp.Or(r.detachFromParents(ctx, now), r.detachTable(ctx, now)); err != nil {
 			return err
 		}
 		for _, id := range now.DependsOn {
@@ -533,6 +550,9 @@ func gainedDependents(followed, now catalog.Relation) bool {
 		return true
 	}
 	t, ok := now.(*catalog.Table)
+	if ok && !slices.Equal(t.Children, followed.(*catalog.Table).Children) {
+		return true
+	}
 	return ok && slices.ContainsFunc(t.ReferencedBy, func(f catalog.ForeignKey) bool {
 		isSame := func(old catalog.ForeignKey) bool { return old.OID == f.OID }
 		return !slices.ContainsFunc(followed.(*catalog.Table).ReferencedBy, isSame)
@@ -554,6 +574,9 @@ func (r *removal) lock(ctx context.Context) error {
 		switch o := o.(type) {
 		case *catalog.Table:
 			ids[o.ID] = true
+			for _, id := range o.Parents {
+				ids[id] = true
+			}
 			for _, f := range o.ForeignKeys {
 				ids[f.ReferencedTable] = true
 			}
@@ -649,7 +672,9 @@ func (r *removal) addSchema(ctx context.Context, schema *catalog.Schema) error {
 		if r.in[o.Head().ID] || o.Head().MemberOf != 0 {
 			continue
 		}
-		if q, ok := o.(*catalog.Sequence); (!ok || q.OwnerTable == 0) && !isPartOfRange(o) {
+		t, _ := o.(*catalog.Table)
+		if q, ok := o.(*catalog.Sequence); (!ok || q.OwnerTable == 0) && !isPartOfRange(o) &&
+			(t == nil || !t.IsPartition() || r.env.objects.schemaOfTable(ctx, t.Parents[0]) != schema.ID) {
 			r.depends(r.env.objects.describe(ctx, o), "schema "+schema.Name)
 		}
 		r.add(o)
@@ -661,6 +686,14 @@ func (r *removal) addSchema(ctx context.Context, schema *catalog.Schema) error {
 // function.
 func (r *removal) addTableParts(ctx context.Context, dropped catalog.Relation, table *catalog.Table) {
 	env, droppedID := r.env, dropped.Head().ID
+	if slices.ContainsFunc(table.Columns, func(c catalog.Column) bool {
+		return !c.Dropped && table.UsesColumn(table.PartitionKey(), c.ID) &&
+			(c.UsesType(droppedID) || catalog.Mentions(c.Computed, dropped))
+	}) {
+		r.depends(env.objects.describe(ctx, table), env.objects.describe(ctx, dropped))
+		r.add(table) // A table cannot lose a part of its partition key.
+		return
+	}
 	on, of := env.objects.describe(ctx, dropped), " of "+env.objects.describe(ctx, table)
 	change := func(c parser.AlterCommand, what string) {
 		if slices.ContainsFunc(r.changes[table.ID], func(o parser.AlterCommand) bool {
@@ -752,9 +785,12 @@ func (r *removal) dropTypeUses(ctx context.Context) error {
 		if err != nil {
 			return err
 		}
-		name := parser.TableName{Position: parser.NoPosition, Schema: env.objects.schemaName(t.Schema), Name: t.Name}
-		if err := env.alterTable(ctx, &parser.AlterTable{
-			Kind: parser.ObjectTable, Table: name, Commands: commands,
+		// The table's parents and children lose the same parts, so it is changed on its own.
+		if err := env.alterChild(ctx, t, commands, func(ctx context.Context, a *alteration) (err error) {
+			for i := 0; err == nil && i < len(commands); i++ {
+				err = a.command(ctx, &commands[i])
+			}
+			return err
 		}); err != nil {
 			return err
 		}

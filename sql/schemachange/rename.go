@@ -1,6 +1,7 @@
 package schemachange
 
 import (
+	"cmp"
 	"context"
 	"slices"
 	"strings"
@@ -174,16 +175,15 @@ func (env *Env) renameColumn(ctx context.Context, s *parser.Rename) error {
 	if catalog.IsSystemColumn(s.NewName) {
 		return pgerror.Newf(pgerror.DuplicateColumn, "column name %q conflicts with a system column name", s.NewName)
 	}
-	exists := pgerror.Newf(pgerror.DuplicateColumn, "column %q of relation %q already exists", s.NewName, r.Head().Name)
-	missing := pgerror.Newf(pgerror.UndefinedColumn, "column %q does not exist", s.Name)
+
 	if v, ok := r.(*catalog.View); ok {
 		n := catalog.Clone(v)
 		i := slices.IndexFunc(n.Columns, func(c catalog.Column) bool { return c.Name == s.Name })
 		if i < 0 {
-			return missing
+			return missingColumn(s.Name)
 		}
 		if slices.ContainsFunc(n.Columns, func(c catalog.Column) bool { return c.Name == s.NewName }) {
-			return exists
+			return existingColumn(r, s.NewName)
 		}
 		n.Columns[i].Name = s.NewName
 		return env.storeRenamedColumn(ctx, n, s)
@@ -193,6 +193,29 @@ func (env *Env) renameColumn(ctx context.Context, s *parser.Rename) error {
 		return pgerror.Newf(pgerror.WrongObjectType, "cannot rename columns of relation %q", r.Head().Name).
 			WithDetail("This operation is not supported for sequences.")
 	}
+	if t.OfType != 0 {
+		return wrongObject("cannot rename column of typed table")
+	}
+	return env.renameTableColumn(ctx, t, s)
+}
+
+func missingColumn(name string) error {
+	return pgerror.Newf(pgerror.UndefinedColumn, "column %q does not exist", name)
+}
+
+func existingColumn(r catalog.Relation, name string) error {
+	return pgerror.Newf(pgerror.DuplicateColumn, "column %q of relation %q already exists", name, r.Head().Name)
+}
+
+// renameTableColumn renames a column in a table and its descendants.
+func (env *Env) renameTableColumn(ctx context.Context, t *catalog.Table, s *parser.Rename) error {
+	origin := func(t *catalog.Table) catalog.Inherited {
+		return cmp.Or(t.ColumnNamed(s.Name), &catalog.Column{}).Inherited
+	}
+	return env.renameInFamily(ctx, t, s, "column", origin, func(t *catalog.Table) error { return env.renameOwnColumn(ctx, t, s) })
+}
+
+func (env *Env) renameOwnColumn(ctx context.Context, t *catalog.Table, s *parser.Rename) error {
 	n, err := env.objects.lockTable(ctx, t)
 	if err != nil {
 		return err
@@ -202,10 +225,10 @@ func (env *Env) renameColumn(ctx context.Context, s *parser.Rename) error {
 		return pgerror.Newf(pgerror.FeatureNotSupported, "cannot rename system column %q", s.Name)
 	}
 	if column == nil || column.Hidden {
-		return missing
+		return missingColumn(s.Name)
 	}
 	if other := n.ColumnNamed(s.NewName); other != nil && !other.Hidden {
-		return exists
+		return existingColumn(n, s.NewName)
 	} else if other != nil {
 		(&tableChange{env: env, table: n}).renameRowID(other)
 	}
@@ -230,6 +253,16 @@ func (env *Env) renameConstraint(ctx context.Context, s *parser.Rename) error {
 	if err != nil || t == nil {
 		return err
 	}
+	rename := func(t *catalog.Table) error { return env.renameOwnConstraint(ctx, t, s) }
+	if !isInheritableCheck(t, s.Name) {
+		return rename(t)
+	}
+	return env.renameInFamily(ctx, t, s, "constraint", func(t *catalog.Table) catalog.Inherited {
+		return cmp.Or(checkNamed(t, s.Name), &catalog.Check{}).Inherited
+	}, rename)
+}
+
+func (env *Env) renameOwnConstraint(ctx context.Context, t *catalog.Table, s *parser.Rename) error {
 	n, err := env.objects.lockTable(ctx, t)
 	if err != nil {
 		return err

@@ -1,6 +1,7 @@
 package schemachange
 
 import (
+	"cmp"
 	"context"
 	"slices"
 
@@ -71,8 +72,21 @@ func (env *Env) renameTrigger(ctx context.Context, s *parser.RenameTrigger) erro
 		return pgerror.Unsupported("renaming the trigger of a foreign key")
 	case g == nil:
 		return undefinedTrigger(r, s.Name)
+	case g.Parent != 0:
+		return pgerror.Newf(pgerror.FeatureNotSupported, "cannot rename trigger %q on table %q", s.Name, r.Head().Name).
+			WithHint("Rename the trigger on the partitioned table %q instead.", env.objects.tableName(ctx, r.(*catalog.Table).Parents[0]))
 	case s.NewName != s.Name && triggers.Named(s.NewName) != nil:
 		return duplicateTrigger(r, s.NewName)
+	}
+	if err := env.objects.editTriggerCopies(ctx, r, g.OID, func(t *catalog.Table, copied catalog.Trigger) error {
+		if s.NewName != s.Name && t.Triggers.Named(s.NewName) != nil {
+			return duplicateTrigger(t, s.NewName)
+		}
+		copied.Name = s.NewName
+		t.Triggers.Put(copied)
+		return nil
+	}); err != nil {
+		return err
 	}
 	g.Name = s.NewName
 	triggers.Put(*g)
@@ -118,7 +132,7 @@ func (env *Env) dropTrigger(ctx context.Context, s *parser.DropTrigger) error {
 	case g == nil:
 		return undefinedTrigger(r, s.Name)
 	}
-	if err := env.requireTriggerOwner(r); err != nil {
+	if err := cmp.Or(env.requireTriggerOwner(r), env.requireOwnTrigger(ctx, r, g)); err != nil {
 		return err
 	}
 	return env.objects.removePart(ctx, partID{r.Head().ID, g.OID})
@@ -204,6 +218,12 @@ func (ds *descriptors) removePart(ctx context.Context, id partID) error {
 	if r, err = ds.lockForTriggers(ctx, catalog.AccessExclusive, r); err != nil {
 		return err
 	}
+	if err := ds.editTriggerCopies(ctx, r, id.oid, func(t *catalog.Table, copied catalog.Trigger) error {
+		t.Triggers.Remove(copied.OID)
+		return nil
+	}); err != nil {
+		return err
+	}
 	catalog.TriggersOf(r).Remove(id.oid)
 	catalog.RulesOf(r).Remove(id.oid)
 	return ds.catalog.Write(ctx, r)
@@ -216,6 +236,7 @@ func (r *removal) addTriggers(ctx context.Context, d, o catalog.Relation, on str
 		named, _ := catalog.RelationsIn(g.When)
 		switch {
 		case slices.Contains(r.parts, id):
+		case g.Parent != 0: // It goes with the parent's trigger.
 		case g.Constraint.From == o.Head().ID: // It goes with that table, even without CASCADE.
 			r.parts = append(r.parts, id)
 		case g.Function == o.Head().ID, catalog.Mentions(g.When, o), slices.Contains(named, o.Head().ID):

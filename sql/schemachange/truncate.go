@@ -22,14 +22,30 @@ func (env *Env) truncate(ctx context.Context, s *parser.Truncate) error {
 		if t.Query != "" {
 			return pgerror.Newf(pgerror.WrongObjectType, "%q is not a table", t.Name)
 		}
-		if !in[t.ID] {
-			in[t.ID] = true
-			tables = append(tables, t)
+		if name.Only && t.IsPartitioned() {
+			return wrongObject("cannot truncate only a partitioned table").
+				WithHint("Do not specify the ONLY keyword, or use TRUNCATE ONLY on the partitions directly.")
+		}
+		family := []*catalog.Table{t}
+		if !name.Only {
+			if family, err = catalog.Family(ctx, env.catalog, t); err != nil {
+				return err
+			}
+		}
+		for _, t := range family {
+			if !in[t.ID] {
+				in[t.ID] = true
+				tables = append(tables, t)
+			}
 		}
 	}
 	for i := 0; i < len(tables); i++ {
 		t := tables[i]
-		for _, f := range t.ReferencedBy {
+		keys, err := env.keysIntoRows(ctx, t)
+		if err != nil {
+			return err
+		}
+		for _, f := range keys {
 			if in[f.Table] || env.dialect.ignoresKey(&f) {
 				continue
 			}
@@ -65,6 +81,20 @@ func (env *Env) truncate(ctx context.Context, s *parser.Truncate) error {
 		return err
 	}
 	return env.fireTruncateTriggers(ctx, tables, catalog.After)
+}
+
+// keysIntoRows returns the foreign keys that can reference the rows of t, including those of the partitions of a table
+// that references an ancestor of t.
+func (env *Env) keysIntoRows(ctx context.Context, t *catalog.Table) ([]catalog.ForeignKey, error) {
+	keys := slices.Clone(t.ReferencedBy)
+	if !t.IsPartition() {
+		return keys, nil
+	}
+	ancestors, err := catalog.Ancestors(ctx, env.catalog.Unlocked(), t)
+	for _, a := range ancestors {
+		keys = append(keys, a.ReferencedBy...)
+	}
+	return keys, err
 }
 
 func (env *Env) fireTruncateTriggers(ctx context.Context, tables []*catalog.Table, timing catalog.TriggerTiming) error {

@@ -74,11 +74,7 @@ func (env *Env) checkRows(ctx context.Context, t *catalog.Table, separate bool, 
 func (env *Env) checkForeignKey(
 	ctx context.Context, t *catalog.Table, separate bool, referenced *catalog.Table, f *catalog.ForeignKey,
 ) error {
-	mapper, err := exec.NewKeyMapper(env.types, t, referenced, f)
-	if err != nil {
-		return err
-	}
-	prefix := len(indexSpan(referenced.ID, f.ReferencedIndex).Key)
+
 	violated := func(row []types.Datum) error {
 		key := "Key"
 		if env.auth.rights.MaySee(t, f.Columns...) {
@@ -90,7 +86,29 @@ func (env *Env) checkForeignKey(
 		e.Schema, e.Table, e.Constraint = env.objects.schemaName(t.Schema), t.Name, f.Name
 		return e
 	}
-	found := foundKeys{}
+	return env.findUnmatched(ctx, t, separate, referenced, f, violated)
+}
+
+// findUnmatched is checkForeignKey with the error that violated returns for the first row without a match.
+func (env *Env) findUnmatched(
+	ctx context.Context, t *catalog.Table, separate bool, referenced *catalog.Table, f *catalog.ForeignKey,
+	violated func(row []types.Datum) error,
+) error {
+	root, err := exec.NewKeyMapper(env.types, t, referenced, f)
+	if err != nil {
+		return err
+	}
+	prefix, found := len(indexSpan(referenced.ID, f.ReferencedIndex).Key), foundKeys{}
+	if referenced.IsPartitioned() {
+		family, err := catalog.Family(ctx, env.catalog, referenced)
+		for i := 1; err == nil && i < len(family); i++ {
+			err = env.catalog.LockForSchemaChange(ctx, catalog.ShareRowExclusive, family[i])
+			separate = separate && env.tx.canUseSeparateTxns(family[i])
+		}
+		if prefix = 0; err != nil {
+			return err
+		}
+	}
 	return env.eachRow(ctx, t, separate, f.Columns, func(rows [][]types.Datum, x *txn.Txn) error {
 		batch := &txn.Batch{TargetBytes: chunkBytes, Coarse: true}
 		var asking [][]types.Datum
@@ -112,7 +130,11 @@ func (env *Env) checkForeignKey(
 				}
 				continue
 			}
-			key, err := mapper.ReferencedKey(values)
+			var key []byte
+			mapper, err := root.Referenced(ctx, env.catalog, values)
+			if mapper != nil {
+				key, err = mapper.ReferencedKey(values)
+			}
 			if err != nil {
 				return err
 			}

@@ -25,6 +25,11 @@ func (c *converter) alterCommand(a *pg.AlterTableCmd) parser.AlterCommand {
 		Position: parser.NoPosition, Name: a.Name, IfExists: a.MissingOk,
 		Cascade: a.Behavior == pg.DropBehavior_DROP_CASCADE,
 	}
+	if kind, ok := hierarchySubcommands[a.Subtype]; ok {
+		out.Kind = kind
+		c.hierarchyOperands(&out, a.Def)
+		return out
+	}
 	switch a.Subtype {
 	case pg.AlterTableType_AT_AddColumn:
 		out.Kind, out.Column = parser.AddColumn, c.columnDefinition(a.Def.GetColumnDef())
@@ -124,7 +129,7 @@ func (c *converter) rename(s *pg.RenameStmt) parser.Node {
 	}
 	out := &parser.Rename{
 		Table: c.object(s.Relation, s.Object), Name: s.Subname, NewName: s.Newname, IfExists: s.MissingOk,
-		Parameters: c.parameterTypes(s.Object),
+		Parameters: c.parameterTypes(s.Object), Cascade: s.Behavior == pg.DropBehavior_DROP_CASCADE,
 	}
 	var what string
 	if out.Kind, what = c.objectKind(s.RenameType); what != "" {

@@ -33,9 +33,7 @@ func (c *converter) createTable(s *pg.CreateStmt) parser.Node {
 	for _, n := range s.Constraints {
 		out.Constraints = append(out.Constraints, c.constraint(n.GetConstraint()))
 	}
-	if s.Partspec != nil {
-		out.PartitionBy = s.Partspec.Strategy.String()
-	}
+	out.PartitionBy, out.Bound = c.partitionKey(s.Partspec), c.partitionBound(s.Partbound)
 	if s.Partbound != nil && len(out.Inherits) > 0 {
 		out.PartitionOf, out.Inherits = &out.Inherits[0], nil
 	}

@@ -1,0 +1,287 @@
+package exec
+
+import (
+	"cmp"
+	"container/heap"
+	"context"
+	"slices"
+
+	"github.com/cairndb/cairn/sql/catalog"
+	"github.com/cairndb/cairn/sql/plan"
+	"github.com/cairndb/cairn/sql/types"
+	"github.com/cairndb/cairn/sql/vector"
+)
+
+// MemberPlanner plans and locks the members of a hierarchy when a statement first needs them. outer is the statement's
+// plan. See plan/node_hierarchy.go.
+type MemberPlanner interface {
+	// Scan plans the part of n that reads one member, which the caller has locked.
+	Scan(ctx context.Context, outer *plan.Plan, n *plan.Append, member *catalog.Table) (*plan.Plan, error)
+	// Write plans the changes to one member, and takes the table locks that they need. A later execution must call
+	// relock, and can use the plan only if that reports true.
+	Write(
+		ctx context.Context, outer *plan.Plan, w plan.MemberWrite,
+	) (p *plan.Plan, relock func(context.Context) (bool, error), err error)
+	// Lock locks a member in a weak mode, and returns it.
+	Lock(ctx context.Context, u catalog.TableUse) (*catalog.Table, error)
+	// Unlocked returns a resolver that locks no tables.
+	Unlocked() catalog.IDResolver
+}
+
+// An operator keeps the operators of at most maxKeptMembers members for later executions, and only of those that have
+// handled at most maxKeptRows rows, because the others have large buffers.
+const (
+	maxKeptMembers = 1024
+	maxKeptRows    = 64
+)
+
+// forMembers returns a copy of b that can compile the plans of members while the statement runs.
+func (b *builder) forMembers() builder {
+	if b.stats == nil {
+		b.stats = map[plan.Node]*measured{}
+	}
+	c := *b
+	c.frames, c.operations, c.singles, c.columns = nil, 0, 0, 0
+	return c
+}
+
+// appendScan executes plan.Append. It locks all members that remain after pruning when it is opened, but plans and
+// opens each one only when its turn comes.
+type appendScan struct {
+	builder builder
+	node    *plan.Append
+	values  map[plan.Scalar]scalar // the expressions for pruning
+	members map[catalog.ID]*scanMember
+	// waiting are the members that have not been opened yet. open are those that may have more rows, as a heap if the
+	// rows are merged.
+	waiting []*catalog.Table
+	open    mergeHeap
+	out     vector.Batch
+}
+
+// scanMember reads one member of an appendScan.
+type scanMember struct {
+	Operator
+	table     *catalog.Table
+	positions []int // of the Append's columns in the operator's batches
+	rows      int   // since Open
+	// batch is the current batch of a merge, whose rows before number next have been returned.
+	batch *vector.Batch
+	next  int
+}
+
+func (b *builder) append(n *plan.Append) (Operator, schema, error) {
+	s, _ := tableSchema(n.Table, n.Columns)
+	a := &appendScan{
+		builder: b.forMembers(), node: n, values: map[plan.Scalar]scalar{}, members: map[catalog.ID]*scanMember{},
+	}
+	// Compiling the conditions records the outer columns and the effects that the members' plans will have.
+	_, err := b.conditions(n.Filter, s)
+	for _, e := range n.PruningValues() {
+		if err == nil {
+			a.values[e], err = b.scalar(e, nil)
+		}
+	}
+	if err == nil && n.Merge {
+		a.out.Columns = newVectors(s.types())
+		a.open.keys, err = sortKeys(n.Order, s)
+	}
+	return a, s, err
+}
+
+func (a *appendScan) Open(ctx context.Context) (err error) {
+	if err := a.Close(); err != nil {
+		return err
+	}
+	resolver := a.builder.rt.env.Resolver
+	if !a.node.Table.IsPartitioned() {
+		a.waiting, err = catalog.Family(ctx, resolver, a.node.Table.Named())
+		a.waiting = slices.DeleteFunc(a.waiting, func(t *catalog.Table) bool {
+			return t.Schema != a.node.Table.Schema && a.builder.rt.isOthersTemporary(ctx, t)
+		})
+		return err
+	}
+	// An expression that fails prunes nothing. The members report the error if they have a row that reaches it.
+	ids, err := a.node.Partitions(func(e plan.Scalar) (types.Datum, bool) {
+		d, err := evalOne(a.values[e])
+		return d, err == nil
+	})
+	for i := 0; err == nil && i < len(ids); i++ {
+		var t *catalog.Table
+		t, err = resolver.TableByID(ctx, ids[i])
+		a.waiting = append(a.waiting, t)
+	}
+	return err
+}
+
+// isOthersTemporary reports whether t is a temporary table of another session, whose rows its parent does not show.
+func (rt *runtime) isOthersTemporary(ctx context.Context, t *catalog.Table) bool {
+	s, _ := rt.env.Resolver.SchemaByID(ctx, t.Schema)
+	if s == nil || !s.IsTemporary() {
+		return false
+	}
+	own, _ := rt.env.Resolver.SchemaNamed(ctx, catalog.TemporarySchemaAlias)
+	return own == nil || own.ID != s.ID
+}
+
+// openNext opens the first waiting member.
+func (a *appendScan) openNext(ctx context.Context) (m *scanMember, err error) {
+	t := a.waiting[0]
+	a.waiting = a.waiting[1:]
+	if m = a.members[t.ID]; m == nil || m.table != t {
+		if m, err = a.compile(ctx, t); err != nil {
+			return nil, err
+		}
+		a.members[t.ID] = m
+	}
+	m.rows, m.batch, m.next = 0, nil, 0
+	a.open.members = append(a.open.members, m)
+	return m, m.Open(ctx)
+}
+
+func (a *appendScan) compile(ctx context.Context, t *catalog.Table) (*scanMember, error) {
+	b := a.builder
+	var root plan.Node
+	if i := slices.Index(a.node.MemberIDs, t.ID); i >= 0 {
+		root = a.node.Members[i]
+	} else {
+		p, err := b.rt.env.Members.Scan(ctx, b.plan, a.node, t)
+		if err != nil {
+			return nil, err
+		}
+		root, b.plan, b.stats = p.Root, p, nil
+	}
+	op, s, err := b.build(root)
+	if err != nil {
+		return nil, err
+	}
+	positions, err := s.positions(a.node.Output())
+	return &scanMember{Operator: op, table: t, positions: positions}, err
+}
+
+// closeLast closes the last of the open members.
+func (a *appendScan) closeLast() error {
+	m := a.open.Pop().(*scanMember)
+	if m.batch = nil; m.rows > maxKeptRows || len(a.members) > maxKeptMembers {
+		delete(a.members, m.table.ID)
+	}
+	return m.Close()
+}
+
+func (a *appendScan) Next(ctx context.Context) (*vector.Batch, error) {
+	if a.node.Merge {
+		return a.merge(ctx)
+	}
+	for a.open.Len() > 0 || len(a.waiting) > 0 {
+		if a.open.Len() == 0 {
+			if _, err := a.openNext(ctx); err != nil {
+				return nil, err
+			}
+		}
+		m := a.open.members[0]
+		b, err := m.Next(ctx)
+		if err != nil {
+			return nil, err
+		}
+		if b != nil {
+			m.rows += b.End()
+			a.out = vector.Batch{Columns: pick(a.out.Columns, b, m.positions), Length: b.Length, Selection: b.Selection}
+			return &a.out, nil
+		}
+		if err := a.closeLast(); err != nil {
+			return nil, err
+		}
+	}
+	return nil, nil
+}
+
+// refill reads the next batch of the last open member, and closes the member at its end.
+func (a *appendScan) refill(ctx context.Context) (err error) {
+	last := a.open.Len() - 1
+	m := a.open.members[last]
+	if m.batch, err = m.Next(ctx); err != nil {
+		return err
+	}
+	if m.next = 0; m.batch == nil {
+		return a.closeLast()
+	}
+	m.rows += m.batch.End()
+	heap.Fix(&a.open, last)
+	return nil
+}
+
+// merge returns the next rows in order. A batch ends when that of a member does, so that no member is read further
+// than necessary.
+func (a *appendScan) merge(ctx context.Context) (*vector.Batch, error) {
+	h := &a.open
+	if n := h.Len(); n > 0 && h.members[n-1].next == h.members[n-1].batch.Length {
+		if err := a.refill(ctx); err != nil {
+			return nil, err
+		}
+	}
+	for len(a.waiting) > 0 {
+		if _, err := a.openNext(ctx); err != nil {
+			return nil, err
+		}
+		if err := a.refill(ctx); err != nil {
+			return nil, err
+		}
+	}
+	if h.Len() == 0 {
+		return nil, nil
+	}
+	prepareVectors(a.out.Columns, vector.Size)
+	for a.out.Length = 0; a.out.Length < vector.Size; heap.Fix(h, 0) {
+		m := h.members[0]
+		for i, p := range m.positions {
+			a.out.Columns[i].Copy(a.out.Length, m.batch.Columns[p], m.batch.Row(m.next))
+		}
+		a.out.Length++
+		if m.next++; m.next == m.batch.Length {
+			h.Push(heap.Pop(h)) // It waits behind the heap for the next call.
+			break
+		}
+	}
+	return &a.out, nil
+}
+
+func (a *appendScan) Close() (err error) {
+	for a.waiting = nil; a.open.Len() > 0; {
+		err = cmp.Or(err, a.closeLast())
+	}
+	return err
+}
+
+// mergeHeap orders members by their next rows. It implements heap.Interface.
+type mergeHeap struct {
+	members []*scanMember
+	keys    []sortKey
+}
+
+func (h *mergeHeap) Len() int      { return len(h.members) }
+func (h *mergeHeap) Swap(i, j int) { h.members[i], h.members[j] = h.members[j], h.members[i] }
+func (h *mergeHeap) Push(m any)    { h.members = append(h.members, m.(*scanMember)) }
+
+func (h *mergeHeap) Pop() any {
+	last := h.members[len(h.members)-1]
+	h.members = slices.Delete(h.members, len(h.members)-1, len(h.members))
+	return last
+}
+
+func (h *mergeHeap) Less(i, j int) bool {
+	a, b := h.members[i], h.members[j]
+	m, n := a.batch.Row(a.next), b.batch.Row(b.next)
+	for _, k := range h.keys {
+		x, y := a.batch.Columns[a.positions[k.position]], b.batch.Columns[b.positions[k.position]]
+		if x.Null(m) != y.Null(n) {
+			return x.Null(m) == k.nullsFirst
+		}
+		if x.Null(m) {
+			continue
+		}
+		if c := compareVectors(x, m, y, n); c != 0 {
+			return c < 0 != k.descending
+		}
+	}
+	return a.table.ID < b.table.ID
+}

@@ -1,0 +1,110 @@
+package partition
+
+import (
+	"bytes"
+	"slices"
+	"sort"
+
+	"github.com/cairndb/cairn/kv/keys"
+	"github.com/cairndb/cairn/sql/catalog"
+	"github.com/cairndb/cairn/sql/types"
+)
+
+// Span is a set of partition keys: the leading columns have the values Equal, which may be NULL, and the next column
+// lies between Low and High. The zero value has all keys.
+type Span struct {
+	Equal     []types.Datum
+	Low, High *Limit
+}
+
+// Limit is one end of a Span. Its value is not NULL.
+type Limit struct {
+	Value     types.Datum
+	Inclusive bool
+}
+
+// Prune returns the partitions of t that can have a key in one of the spans. They are in the order of their bounds,
+// and the default partition comes last.
+func Prune(t *catalog.Table, spans []Span) ([]catalog.ID, error) {
+	p := t.Partitioning
+	var runs [][2]int
+	withDefault := false
+	for _, s := range spans {
+		first, end, gaps, err := slotsIn(t, s)
+		if err != nil {
+			return nil, err
+		}
+		runs, withDefault = append(runs, [2]int{first, end}), withDefault || gaps
+	}
+	slices.SortFunc(runs, func(a, b [2]int) int { return a[0] - b[0] })
+	var ids []catalog.ID
+	seen, next := map[catalog.ID]bool{}, 0
+	for _, run := range runs {
+		for next = max(next, run[0]); next < run[1]; next++ {
+			if id := p.Slots[next].Table; !seen[id] {
+				ids, seen[id] = append(ids, id), true
+			}
+		}
+	}
+	if withDefault && p.Default != 0 {
+		ids = append(ids, p.Default)
+	}
+	return ids, nil
+}
+
+// slotsIn returns the positions [first, end) of the slots that overlap a span, and whether the span can have keys that
+// belong to no slot.
+func slotsIn(t *catalog.Table, s Span) (first, end int, gaps bool, err error) {
+	p := t.Partitioning
+	if len(s.Equal) == len(p.Key) {
+		i, err := findSlot(t, s.Equal)
+		return max(i, 0), i + 1, i < 0, err
+	}
+	if p.Strategy == catalog.ByHash || len(s.Equal) == 0 && s.Low == nil && s.High == nil {
+		return 0, len(p.Slots), true, nil
+	}
+	if slices.ContainsFunc(s.Equal, func(d types.Datum) bool { return d.Null }) {
+		return 0, 0, true, nil
+	}
+	from, to, err := encodeSpan(t, s)
+	if err != nil || bytes.Compare(from, to) >= 0 {
+		return 0, 0, false, err
+	}
+	first = sort.Search(len(p.Slots), func(i int) bool {
+		return bytes.Compare(p.Slots[i].From, from) >= 0 || bytes.Compare(p.Slots[i].To, from) > 0
+	})
+	end = sort.Search(len(p.Slots), func(i int) bool { return bytes.Compare(p.Slots[i].From, to) >= 0 })
+	// A key with a NULL in a column that the span leaves open belongs to the default partition.
+	if p.Strategy == catalog.ByList || len(s.Equal)+1 < len(p.Key) || s.Low == nil && s.High == nil {
+		return first, end, true, nil
+	}
+	for _, slot := range p.Slots[first:end] {
+		gaps, from = gaps || bytes.Compare(from, slot.From) < 0, slot.To
+	}
+	return first, end, gaps || bytes.Compare(from, to) < 0, nil
+}
+
+// encodeSpan returns the keys [from, to) of a span.
+func encodeSpan(t *catalog.Table, s Span) (from, to []byte, err error) {
+	with := func(d types.Datum, after bool) ([]byte, error) {
+		key, err := encode(t, append(slices.Clip(s.Equal), d))
+		if err == nil && after {
+			key = keys.PrefixEnd(key)
+		}
+		return key, err
+	}
+	if s.Low != nil {
+		from, err = with(s.Low.Value, !s.Low.Inclusive)
+	} else {
+		from, err = encode(t, s.Equal)
+	}
+	if err != nil {
+		return nil, nil, err
+	}
+	if s.High != nil {
+		to, err = with(s.High.Value, s.High.Inclusive)
+	} else {
+		to, err = with(types.DNull, false) // NULL sorts after all values.
+	}
+	return from, to, err
+}

@@ -1,0 +1,363 @@
+package schemachange
+
+import (
+	"cmp"
+	"context"
+	"slices"
+	"strings"
+
+	"github.com/cairndb/cairn/sql/catalog"
+	"github.com/cairndb/cairn/sql/exec"
+	"github.com/cairndb/cairn/sql/parser"
+	"github.com/cairndb/cairn/sql/partition"
+	"github.com/cairndb/cairn/sql/pgerror"
+	"github.com/cairndb/cairn/sql/plan"
+	"github.com/cairndb/cairn/sql/rowenc"
+	"github.com/cairndb/cairn/sql/types"
+	"github.com/cairndb/cairn/txn"
+)
+
+// This file implements PARTITION BY, PARTITION OF, ATTACH PARTITION and DETACH PARTITION. partition_bound.go binds the
+// bounds, and partition_parts.go gives partitions the indexes, foreign keys and triggers of their parents.
+
+// maxPartitionKeys is the number of columns that a partition key may have, as in PostgreSQL.
+const maxPartitionKeys = 32
+
+// setPartitionKey applies PARTITION BY to a new table that has all its columns.
+func (c *tableChange) setPartitionKey(ctx context.Context, s *parser.CreateTable) error {
+	key := s.PartitionBy
+	if key == nil {
+		return nil
+	}
+	p := &catalog.Partitioning{Strategy: catalog.PartitionStrategy(key.Strategy)}
+	switch {
+	case len(key.Elements) > maxPartitionKeys:
+		return pgerror.Newf(pgerror.TooManyColumns, "cannot partition using more than %d columns", maxPartitionKeys)
+	case p.Strategy == catalog.ByList && len(key.Elements) > 1:
+		return invalidObject(`cannot use "list" partition strategy with more than one column`)
+	}
+	for i, e := range key.Elements {
+		column, err := c.partitionColumn(ctx, i+1, &e)
+		if err != nil {
+			return err
+		}
+		if err := checkPartitionType(p.Strategy, column.Type); err != nil {
+			return err
+		}
+		k, err := c.partitionKeyColumn(ctx, e, column)
+		if err != nil {
+			return err
+		}
+		p.Key = append(p.Key, k)
+	}
+	c.table.Partitioning = p
+	return nil
+}
+
+// partitionKeyColumn records the collation and the operator class of an element of a partition key.
+func (c *tableChange) partitionKeyColumn(
+	ctx context.Context, e parser.IndexElement, column *catalog.Column,
+) (catalog.IndexColumn, error) {
+	k := catalog.IndexColumn{Column: column.ID}
+	if t, _ := c.env.collated(ctx, column.Type, e.Collation); t != nil && t.Collation != column.Type.Collation {
+		k.Collation = t.Collation.String()
+	}
+	if len(e.Class) == 0 {
+		return k, nil
+	}
+	switch name := e.Class[len(e.Class)-1]; {
+	case name == column.Type.Name+"_ops", name == "text_ops" && column.Type.OID == types.Varchar.OID:
+	case strings.HasSuffix(name, "_pattern_ops") && column.Type.IsCollatable(),
+		name == "oid_ops" && column.Type.OID == types.Int4.OID, name == "varchar_ops" && column.Type.OID == types.Text.OID:
+		k.Class = name
+	default:
+		return k, c.env.report.at(pgerror.Unsupported("operator class \""+name+"\" in a partition key"), e.Position)
+	}
+	return k, nil
+}
+
+// partitionColumn returns the column for the element of a partition key with the given number, and adds a computed
+// column if that is an expression.
+func (c *tableChange) partitionColumn(ctx context.Context, number int, e *parser.IndexElement) (*catalog.Column, error) {
+	t, at := c.table, func(err error) error { return c.env.report.at(err, e.Position) }
+	var used []catalog.ColumnID
+	if e.Expression == nil {
+		if catalog.IsSystemColumn(e.Column) {
+			return nil, at(invalidObject("cannot use system column %q in partition key", e.Column))
+		}
+		column := t.ColumnNamed(e.Column)
+		if column == nil {
+			return nil, at(pgerror.Newf(pgerror.UndefinedColumn, "column %q named in partition key does not exist", e.Column))
+		}
+		used = append(used, column.ID)
+	} else {
+		b, err := c.env.withoutPositions().binder.bindExpression(ctx, t, e.Expression, nil, "partition key expressions")
+		switch {
+		case err != nil:
+			return nil, err
+		case b.scalar.Type().IsPseudo():
+			return nil, invalidTable("column \"partition key column %d\" has pseudo-type %s", number, b.scalar.Type())
+		case plan.Volatility(b.scalar) != 'i':
+			return nil, invalidObject("functions in partition key expression must be marked IMMUTABLE")
+		case plan.UsesWholeRow(b.scalar):
+			return nil, pgerror.Unsupported("a reference to the whole row in a partition key")
+		case len(b.columns) == 0:
+			return nil, invalidObject("cannot use constant expression as partition key")
+		}
+		used = b.columns
+	}
+	for _, id := range used {
+		if t.Column(id).Generated != "" || slices.ContainsFunc(c.generated, func(p pendingExpression) bool {
+			return p.column == id
+		}) {
+			return nil, at(invalidObject("cannot use generated column in partition key").
+				WithDetail("Column %q is a generated column.", t.Column(id).Name))
+		}
+	}
+	return c.indexColumn(ctx, e)
+}
+
+func checkPartitionType(strategy catalog.PartitionStrategy, t *types.T) error {
+	if rowenc.CanBeKey(t) != nil {
+		method := "btree"
+		if strategy == catalog.ByHash {
+			method = "hash"
+		}
+		return partition.NoOperatorClass(t, method)
+	}
+	if strategy == catalog.ByHash {
+		return partition.CanHash(t)
+	}
+	return nil
+}
+
+// startPartition makes a new table a partition, with the columns, check constraints and indexes of its parent.
+func (c *tableChange) startPartition(ctx context.Context, s *parser.CreateTable) error {
+	parent, err := c.lockParent(ctx, *s.PartitionOf, catalog.AccessExclusive)
+	if err != nil {
+		return err
+	}
+	if err := c.env.requireSamePersistence(ctx, "create", parent, c.table); err != nil {
+		return err
+	}
+	if !parent.IsPartitioned() {
+		return invalidObject("%q is not partitioned", parent.Name)
+	}
+	if err := c.inheritFrom(parent); err != nil {
+		return err
+	}
+	c.likeIndexes(parent, false)
+	return c.env.addPartition(ctx, parent, c.table, s.Bound)
+}
+
+// requireSamePersistence returns an error if only one of a partitioned table and its partition is temporary.
+func (env *Env) requireSamePersistence(ctx context.Context, verb string, parent, child *catalog.Table) error {
+	temporary, err := env.objects.isTemporary(ctx, parent)
+	if err != nil {
+		return err
+	}
+	switch own, err := env.objects.isTemporary(ctx, child); {
+	case err != nil:
+		return err
+	case own && !temporary:
+		return wrongObject("cannot %s a temporary relation as partition of permanent relation %q", verb, parent.Name)
+	case temporary && parent.Schema != child.Schema:
+		return wrongObject("cannot %s a permanent relation as partition of temporary relation %q", verb, parent.Name)
+	}
+	return nil
+}
+
+// completeHierarchy is called when a new table has been stored. It gives a partition the parts of its parent, and
+// extends the table's foreign keys to the partitions that they reference.
+func (c *tableChange) completeHierarchy(ctx context.Context) error {
+	if c.table.IsPartition() {
+		if err := c.env.completePartition(ctx, c.table.Parents[0], c.table.ID); err != nil {
+			return err
+		}
+	}
+	t, err := c.env.catalog.TableByID(ctx, c.table.ID)
+	if err != nil {
+		return err
+	}
+	for _, f := range t.ForeignKeys {
+		if f.Parent == 0 {
+			if err := c.env.keyToAllPartitions(ctx, f); err != nil {
+				return err
+			}
+		}
+	}
+	return nil
+}
+
+// completePartition is called when the link between a parent and its new partition has been stored.
+func (env *Env) completePartition(ctx context.Context, parentID, id catalog.ID) error {
+	parent, err := env.catalog.TableByID(ctx, parentID)
+	if err != nil {
+		return err
+	}
+	if other := parent.Partitioning.Default; other != 0 && other != id {
+		if err := env.checkPartitionRows(ctx, other,
+			"updated partition constraint for default partition %q would be violated by some row"); err != nil {
+			return err
+		}
+	}
+	return env.inheritParts(ctx, parent, id)
+}
+
+// checkPartitionRows locks a partition and its descendants, and verifies that all their rows belong there. format is
+// the message for a table with a row that does not.
+func (env *Env) checkPartitionRows(ctx context.Context, id catalog.ID, format string) error {
+	t, err := env.catalog.TableByID(ctx, id)
+	if err == nil {
+		t, err = env.objects.lockTable(ctx, t)
+	}
+	if err != nil {
+		return err
+	}
+	if t.IsPartitioned() {
+		for _, child := range t.Children {
+			if err := env.checkPartitionRows(ctx, child, format); err != nil {
+				return err
+			}
+		}
+		return nil
+	}
+	execution := env.execution()
+	execution.BindExpression = func(ctx context.Context, t *catalog.Table, text string, want *types.T) (plan.Scalar, error) {
+		b, err := env.binder.bindStored(ctx, t, text, want, "partition key expressions")
+		return b.scalar, err
+	}
+	constraint, err := exec.NewPartitionConstraint(ctx, execution, env.catalog.Unlocked(), t)
+	if err != nil {
+		return err
+	}
+	return env.eachRow(ctx, t, env.tx.canUseSeparateTxns(t), nil, func(rows [][]types.Datum, _ *txn.Txn) error {
+		for _, row := range rows {
+			if holds, err := constraint.Holds(ctx, execution, row); err != nil {
+				return err
+			} else if !holds {
+				e := pgerror.Newf(pgerror.CheckViolation, format, t.Name)
+				e.Schema, e.Table = env.objects.schemaName(t.Schema), t.Name
+				return e
+			}
+		}
+		return nil
+	})
+}
+
+// alterPartitions implements ATTACH PARTITION and DETACH PARTITION, which are alone in their statements.
+func (env *Env) alterPartitions(ctx context.Context, t *catalog.Table, c *parser.AlterCommand) error {
+	if c.Concurrently && !env.tx.autoCommit {
+		return pgerror.New(pgerror.ActiveSQLTransaction,
+			"ALTER TABLE ... DETACH CONCURRENTLY cannot run inside a transaction block")
+	}
+	if !t.IsPartitioned() {
+		return invalidObject("table %q is not partitioned", t.Name)
+	}
+	parent, err := env.objects.lockTableIn(ctx, alterMode([]parser.AlterCommand{*c}), t)
+	if err != nil {
+		return err
+	}
+	r, err := env.existingRelation(ctx, c.Other)
+	if err != nil {
+		return err
+	}
+	if c.Kind != parser.AttachPartition && !slices.Contains(parent.Children, r.Head().ID) {
+		return pgerror.Newf(pgerror.UndefinedTable, "relation %q is not a partition of relation %q", r.Head().Name, t.Name)
+	}
+	if kindOf(r) != parser.ObjectTable {
+		return cannotPerform(c, r)
+	}
+	if c.Kind == parser.AttachPartition {
+		if _, err := env.findRelation(ctx, c.Other, false); err != nil {
+			return err
+		}
+	}
+	child, err := env.objects.lockTable(ctx, r.(*catalog.Table))
+	switch {
+	case err != nil:
+		return err
+	case c.Kind == parser.AttachPartition:
+		return env.attachPartition(ctx, parent, child, c.Bound)
+	case c.Kind == parser.FinalizeDetach:
+		return pgerror.Newf(pgerror.ObjectNotInPrerequisiteState, "cannot complete detaching partition %q", child.Name).
+			WithDetail("There's no pending concurrent detach.")
+	}
+	return env.detachPartition(ctx, parent, child, c.Concurrently)
+}
+
+// attachPartition makes child a partition of parent. Both are clones of locked tables.
+func (env *Env) attachPartition(ctx context.Context, parent, child *catalog.Table, bound *parser.PartitionBound) error {
+	switch {
+	case child.IsPartition():
+		return wrongObject("%q is already a partition", child.Name)
+	case child.OfType != 0:
+		return wrongObject("cannot attach a typed table as partition")
+	case len(child.Parents) > 0:
+		return wrongObject("cannot attach inheritance child as partition")
+	case len(child.Children) > 0 && !child.IsPartitioned():
+		return wrongObject("cannot attach inheritance parent as partition")
+	}
+	if err := cmp.Or(env.refuseCycle(ctx, parent, child), env.requireSamePersistence(ctx, "attach", parent, child)); err != nil {
+		return err
+	}
+	for _, c := range child.VisibleColumns() {
+		if parent.ColumnLike(child, c.ID) == 0 {
+			return mismatch("table %q contains column %q not found in parent %q", child.Name, c.Name, parent.Name).
+				WithDetail("The new partition may contain only the columns present in parent.")
+		}
+	}
+	if g := transitionRowTrigger(child); g != nil {
+		return pgerror.Newf(pgerror.FeatureNotSupported, "trigger %q prevents table %q from becoming a partition",
+			g.Name, child.Name).WithDetail("ROW triggers with transition tables are not supported on partitions.")
+	}
+	if err := cmp.Or(env.addPartition(ctx, parent, child, bound), adopt(parent, child)); err != nil {
+		return err
+	}
+	if err := cmp.Or(env.catalog.Write(ctx, parent), env.catalog.Write(ctx, child)); err != nil {
+		return err
+	}
+	if err := env.checkPartitionRows(ctx, child.ID, "partition constraint of relation %q is violated by some row"); err != nil {
+		return err
+	}
+	return env.completePartition(ctx, parent.ID, child.ID)
+}
+
+// detachPartition is the inverse of attachPartition. For CONCURRENTLY, the table keeps its bounds as a check constraint.
+func (env *Env) detachPartition(ctx context.Context, parent, child *catalog.Table, concurrently bool) error {
+	if concurrently && parent.Partitioning.Default != 0 {
+		return pgerror.New(pgerror.ObjectNotInPrerequisiteState,
+			"cannot detach partitions concurrently when a default partition exists")
+	}
+	if concurrently && parent.Partitioning.Strategy != catalog.ByHash {
+		if err := env.keepBoundsAsCheck(ctx, child); err != nil {
+			return err
+		}
+		var err error
+		if child, err = env.objects.cloneTable(ctx, child.ID); err != nil {
+			return err
+		}
+	}
+	disown(parent, child)
+	for _, ix := range child.Keys() {
+		ix.Parent = 0
+	}
+	if err := cmp.Or(env.catalog.Write(ctx, parent), env.catalog.Write(ctx, child)); err != nil {
+		return err
+	}
+	return env.releaseParts(ctx, parent, child)
+}
+
+func (env *Env) keepBoundsAsCheck(ctx context.Context, t *catalog.Table) error {
+	text, err := partition.Constraint(ctx, env.catalog, env.types, t)
+	if err != nil || text == "" {
+		return err
+	}
+	e, err := ParseExpression(text)
+	if err != nil {
+		return err
+	}
+	return env.withoutPositions().alterLocked(ctx, t, []parser.AlterCommand{{
+		Kind: parser.AddConstraint, Constraint: &parser.Constraint{Kind: parser.Check, Expression: e},
+	}}, recursion{})
+}

@@ -1,0 +1,265 @@
+package schemachange
+
+import (
+	"cmp"
+	"context"
+	"slices"
+
+	"github.com/cairndb/cairn/sql/catalog"
+	"github.com/cairndb/cairn/sql/partition"
+	"github.com/cairndb/cairn/sql/pgerror"
+	"github.com/cairndb/cairn/sql/types"
+)
+
+// A foreign key from or to a partitioned table has the same copies as in PostgreSQL:
+//
+//   - Each partition of the referencing table has one that references the original's table. Writes to the partition
+//     check it.
+//   - The referencing table has one for each partition of the referenced table, which has ToPartition set. Writes to
+//     that partition run its actions.
+
+func keyWithOID(keys []catalog.ForeignKey, oid catalog.ID) *catalog.ForeignKey {
+	if i := slices.IndexFunc(keys, func(f catalog.ForeignKey) bool { return f.OID == oid }); i >= 0 {
+		return &keys[i]
+	}
+	return nil
+}
+
+func foreignKeyNamed(t *catalog.Table, name string) *catalog.ForeignKey {
+	if i := slices.IndexFunc(t.ForeignKeys, func(f catalog.ForeignKey) bool { return f.Name == name }); i >= 0 {
+		return &t.ForeignKeys[i]
+	}
+	return nil
+}
+
+// editForeignKey changes a foreign key in both its tables. If they do not have it yet, it adds f first.
+func (ds *descriptors) editForeignKey(ctx context.Context, f catalog.ForeignKey, change func(*catalog.ForeignKey)) error {
+	edit := func(keys *[]catalog.ForeignKey) error {
+		if keyWithOID(*keys, f.OID) == nil {
+			*keys = append(*keys, f)
+		}
+		change(keyWithOID(*keys, f.OID))
+		return nil
+	}
+	err := ds.edit(ctx, catalog.ShareRowExclusive, f.Table, func(t *catalog.Table) error { return edit(&t.ForeignKeys) })
+	if err != nil {
+		return err
+	}
+	return ds.edit(ctx, catalog.ShareRowExclusive, f.ReferencedTable, func(t *catalog.Table) error {
+		return edit(&t.ReferencedBy)
+	})
+}
+
+// addDerivedKey stores a copy of a key under a new OID. It keeps the name unless the referencing table t has it.
+func (env *Env) addDerivedKey(ctx context.Context, t *catalog.Table, f *catalog.ForeignKey) (err error) {
+	f.Parent, f.Comment, f.Firing = f.OID, "", catalog.KeyFiring{}
+	if constraintNames(t)[f.Name] {
+		if f.Name, err = env.newNamer(t.Schema).constraint(
+			ctx, t.Name, columnPart(t.ColumnNames(f.Columns)), "fkey",
+		); err != nil {
+			return err
+		}
+	}
+	if f.OID, err = env.catalog.NewID(ctx); err != nil {
+		return err
+	}
+	return env.objects.editForeignKey(ctx, *f, func(*catalog.ForeignKey) {})
+}
+
+// deriveForeignKey creates all copies of a new foreign key of t.
+func (env *Env) deriveForeignKey(ctx context.Context, t *catalog.Table, f catalog.ForeignKey, only bool) error {
+	referenced := env.objects.tableName(ctx, f.ReferencedTable)
+	switch {
+	case t.IsPartitioned() && only:
+		return wrongObject("cannot use ONLY for foreign key on partitioned table %q referencing relation %q",
+			t.Name, referenced)
+	case t.IsPartitioned() && f.NotValid:
+		return wrongObject("cannot add NOT VALID foreign key on partitioned table %q referencing relation %q",
+			t.Name, referenced).WithDetail("This feature is not yet supported on partitioned tables.")
+	}
+	err := env.keyToAllPartitions(ctx, f)
+	for i := 0; err == nil && t.IsPartitioned() && i < len(t.Children); i++ {
+		err = env.inheritForeignKey(ctx, f, t.Children[i])
+	}
+	return err
+}
+
+// keyToAllPartitions creates the copies of f for the partitions of the table that it references, if there are any.
+func (env *Env) keyToAllPartitions(ctx context.Context, f catalog.ForeignKey) error {
+	t, err := env.catalog.TableByID(ctx, f.ReferencedTable)
+	if err != nil || !t.IsPartitioned() {
+		return err
+	}
+	ids, err := partition.Prune(t, []partition.Span{{}})
+	for i := 0; err == nil && i < len(ids); i++ {
+		err = env.keyToPartition(ctx, f, ids[i])
+	}
+	return err
+}
+
+// keyToPartition creates the copies of f for one partition of the table that it references.
+func (env *Env) keyToPartition(ctx context.Context, f catalog.ForeignKey, id catalog.ID) error {
+	tables, err := env.objects.tables(ctx, f.Table, f.ReferencedTable, id)
+	if err != nil {
+		return err
+	}
+	referencing, parent, child := tables[0], tables[1], tables[2]
+	ix, err := catalog.IndexOfPartition(ctx, env.catalog, child, parent.ID, parent.Index(f.ReferencedIndex).OID)
+	if err != nil {
+		return err
+	}
+	f.ToPartition, f.ReferencedTable, f.ReferencedIndex = true, id, ix.ID
+	f.ReferencedColumns = child.ColumnsLike(parent, f.ReferencedColumns)
+	if err := env.addDerivedKey(ctx, referencing, &f); err != nil {
+		return err
+	}
+	return env.keyToAllPartitions(ctx, f)
+}
+
+// inheritForeignKey attaches a foreign key of a partition to the key f of its parent. If none fits, it creates one and
+// checks the partition's rows.
+func (env *Env) inheritForeignKey(ctx context.Context, f catalog.ForeignKey, id catalog.ID) error {
+	tables, err := env.objects.tables(ctx, f.Table, id)
+	if err != nil {
+		return err
+	}
+	t := tables[1]
+	f.Table, f.Columns = id, t.ColumnsLike(tables[0], f.Columns)
+	for _, own := range t.ForeignKeys {
+		if own.Parent != 0 || own.NotValid || !sameForeignKey(&own, &f) {
+			continue
+		}
+		for _, o := range t.ForeignKeys { // From now on, the actions of the parent's key cover this table.
+			if o.Parent == own.OID && err == nil {
+				err = env.objects.removeForeignKey(ctx, o)
+			}
+		}
+		return cmp.Or(err, env.objects.editForeignKey(ctx, own, func(k *catalog.ForeignKey) { k.Parent = f.OID }))
+	}
+	if err := env.addDerivedKey(ctx, t, &f); err != nil {
+		return err
+	}
+	if tables, err = env.objects.tables(ctx, id, f.ReferencedTable); err != nil {
+		return err
+	}
+	if t = tables[0]; !t.IsPartitioned() {
+		return env.checkForeignKey(ctx, t, env.tx.canUseSeparateTxns(t) && env.tx.canUseSeparateTxns(tables[1]), tables[1], &f)
+	}
+	for i := 0; err == nil && i < len(t.Children); i++ {
+		err = env.inheritForeignKey(ctx, f, t.Children[i])
+	}
+	return err
+}
+
+func sameForeignKey(a, b *catalog.ForeignKey) bool {
+	return a.ReferencedTable == b.ReferencedTable && slices.Equal(a.Columns, b.Columns) &&
+		slices.Equal(a.ReferencedColumns, b.ReferencedColumns) && a.OnDelete == b.OnDelete && a.OnUpdate == b.OnUpdate &&
+		a.MatchFull == b.MatchFull && a.Deferrable == b.Deferrable && a.InitiallyDeferred == b.InitiallyDeferred
+}
+
+// derivedKeys returns the direct copies of a foreign key, whose own tables may have been dropped.
+func (ds *descriptors) derivedKeys(ctx context.Context, f catalog.ForeignKey) (keys []catalog.ForeignKey, _ error) {
+	for _, id := range slices.Compact([]catalog.ID{f.Table, f.ReferencedTable}) {
+		r, err := ds.catalog.RelationByID(ctx, id)
+		if err != nil {
+			return nil, err
+		}
+		if t, ok := r.(*catalog.Table); ok {
+			for _, k := range slices.Concat(t.ForeignKeys, t.ReferencedBy) {
+				if k.Parent == f.OID && keyWithOID(keys, k.OID) == nil {
+					keys = append(keys, k)
+				}
+			}
+		}
+	}
+	return keys, nil
+}
+
+// removeDerivedKeys removes all copies of a foreign key.
+func (ds *descriptors) removeDerivedKeys(ctx context.Context, f catalog.ForeignKey) error {
+	keys, err := ds.derivedKeys(ctx, f)
+	for i := 0; err == nil && i < len(keys); i++ {
+		err = ds.removeForeignKey(ctx, keys[i])
+	}
+	return err
+}
+
+// originalKey returns the foreign key from which f was derived for a referenced partition, or else f.
+func (ds *descriptors) originalKey(ctx context.Context, f catalog.ForeignKey) (catalog.ForeignKey, error) {
+	t, err := ds.catalog.TableByID(ctx, f.Table)
+	for err == nil && f.ToPartition {
+		f = *keyWithOID(t.ForeignKeys, f.Parent)
+	}
+	return f, err
+}
+
+// passOnDeferral applies ALTER CONSTRAINT to the copies of a foreign key of t.
+func (env *Env) passOnDeferral(ctx context.Context, t *catalog.Table, f catalog.ForeignKey) error {
+	if t != nil && f.Parent != 0 {
+		return env.cannotAlterDerivedKey(ctx, t, f)
+	}
+	keys, err := env.objects.derivedKeys(ctx, f)
+	for i := 0; err == nil && i < len(keys); i++ {
+		k := &keys[i]
+		k.Deferrable, k.InitiallyDeferred = f.Deferrable, f.InitiallyDeferred
+		err = env.objects.editForeignKey(ctx, *k, func(n *catalog.ForeignKey) {
+			n.Deferrable, n.InitiallyDeferred = f.Deferrable, f.InitiallyDeferred
+		})
+		if err == nil {
+			err = env.passOnDeferral(ctx, nil, *k)
+		}
+	}
+	return err
+}
+
+func (env *Env) cannotAlterDerivedKey(ctx context.Context, t *catalog.Table, f catalog.ForeignKey) error {
+	ancestors, err := catalog.Ancestors(ctx, env.catalog, t)
+	if err != nil {
+		return err
+	}
+	original, owner := &f, t
+	for _, a := range append([]*catalog.Table{t}, ancestors...) {
+		for k := keyWithOID(a.ForeignKeys, original.Parent); k != nil; k = keyWithOID(a.ForeignKeys, original.Parent) {
+			original, owner = k, a
+		}
+	}
+	return pgerror.Newf(pgerror.ObjectNotInPrerequisiteState, "cannot alter constraint %q on relation %q", f.Name, t.Name).
+		WithDetail("Constraint %q is derived from constraint %q of relation %q.", f.Name, original.Name, owner.Name).
+		WithHint("You may alter the constraint it derives from, instead.")
+}
+
+// checkUnreferenced is called when the partition t has been detached. It verifies that no row references t through the
+// key from which f was derived.
+func (env *Env) checkUnreferenced(ctx context.Context, t *catalog.Table, f catalog.ForeignKey) error {
+	original, err := env.objects.originalKey(ctx, f)
+	if err != nil {
+		return err
+	}
+	tables, err := env.objects.tables(ctx, f.Table, original.ReferencedTable)
+	if err != nil {
+		return err
+	}
+	root, storing := tables[0], tables[:1]
+	if root.IsPartitioned() {
+		if storing, err = catalog.Family(ctx, env.catalog, root); err != nil {
+			return err
+		}
+	}
+	for _, referencing := range storing {
+		if referencing, err = env.objects.lockTableIn(ctx, catalog.Share, referencing); err != nil {
+			return err
+		}
+		key := original
+		key.Columns, key.MatchFull = referencing.ColumnsLike(root, key.Columns), false
+		if err := env.findUnmatched(ctx, referencing, false, tables[1], &key, func(row []types.Datum) error {
+			e := pgerror.Newf(pgerror.ForeignKeyViolation, "removing partition %q violates foreign key constraint %q",
+				t.Name, f.Name).
+				WithDetail("Key %s is still referenced from table %q.", env.keyText(referencing, key.Columns, row, false), root.Name)
+			e.Schema, e.Table, e.Constraint = env.objects.schemaName(root.Schema), root.Name, f.Name
+			return e
+		}); err != nil {
+			return err
+		}
+	}
+	return nil
+}
