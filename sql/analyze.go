@@ -106,6 +106,20 @@ func (s *Session) vacuumTargets(ctx context.Context, n *parser.Vacuum) ([]analyz
 			request.Columns = append(request.Columns, c.ID)
 		}
 		requests = append(requests, request)
+		if !t.IsPartitioned() {
+			continue
+		}
+		family, err := catalog.Family(ctx, s.tx.catalog.Unlocked(), t)
+		if err != nil {
+			return nil, err
+		}
+		for _, member := range family[1:] {
+			if owns, err := s.mayMaintain(ctx, member, n); err != nil {
+				return nil, err
+			} else if owns {
+				requests = append(requests, analyze.Request{Table: member, Columns: member.ColumnsLike(t, request.Columns)})
+			}
+		}
 	}
 	if len(n.Tables) > 0 {
 		return requests, nil
@@ -158,6 +172,12 @@ func (s *Session) analyze(ctx context.Context, r *analyze.Request) error {
 		return err
 	}
 	r.Target, r.DB = target, c.DB
+	if r.Table.IsPartitioned() {
+		if r.Partitions, err = catalog.Family(ctx, s.tx.catalog, r.Table); err != nil {
+			return err
+		}
+		r.Partitions = slices.DeleteFunc(r.Partitions, (*catalog.Table).IsPartitioned)
+	}
 	if !s.tx.catalog.HasSchemaLock(r.Table.ID) {
 		// Store this node's pending row modification counts first. This ANALYZE sees those changes, so they must not
 		// count toward the next automatic one.

@@ -38,6 +38,8 @@ type Reader func(context.Context, *txn.Batch) ([]kvpb.Response, error)
 // Request describes the analysis of one table.
 type Request struct {
 	Table *catalog.Table
+	// Partitions are the tables that store the rows of Table, if that is partitioned.
+	Partitions []*catalog.Table
 	// Columns are the columns that ANALYZE names. If it is empty, all are analyzed.
 	Columns []catalog.ColumnID
 	// Target is default_statistics_target.
@@ -55,17 +57,13 @@ type Request struct {
 func Run(ctx context.Context, r *Request) (*statistics.Table, error) {
 	a := &analysis{request: r}
 	options := a.options()
-	layout := rowenc.NewLayout(r.Table, &r.Table.Primary)
-	wanted := make([]catalog.ColumnID, len(options.Columns))
-	for i, c := range options.Columns {
-		wanted[i] = catalog.ColumnID(c.ID)
+	if r.Table.IsPartitioned() {
+		return a.readPartitions(ctx, options)
 	}
-	var err error
-	if a.decoder, err = rowenc.NewDecoder(layout, wanted); err != nil {
+	if err := a.decodeRowsOf(r.Table, options); err != nil {
 		return nil, err
 	}
-	a.row = make([]types.Datum, len(wanted))
-	span := kvpb.Span{Key: layout.Prefix(), EndKey: keys.PrefixEnd(layout.Prefix())}
+	span := rowSpan(r.Table)
 	if samples := r.DB.CanSample(); r.Live <= 2*smallTable || !samples {
 		a.collector = statistics.NewCollector(options)
 		if end, err := a.read(ctx, span, samples); err != nil || end {
@@ -82,22 +80,41 @@ func Run(ctx context.Context, r *Request) (*statistics.Table, error) {
 		return nil, err
 	}
 	a.collector = statistics.NewCollector(options)
-	return a.readParts(ctx, parts, size)
+	rows, read, err := a.readParts(ctx, parts)
+	if err != nil {
+		return nil, err
+	}
+	return a.collector.Finish(math.Round(rows), min(1, read/float64(max(size, 1)))), nil
 }
 
-// readParts reads the sampled spans of a table of size bytes, and extrapolates from them.
-func (a *analysis) readParts(ctx context.Context, parts []txn.Part, size int64) (*statistics.Table, error) {
-	rows, read := 0.0, 0.0
+func rowSpan(t *catalog.Table) kvpb.Span {
+	prefix := rowenc.NewLayout(t, &t.Primary).Prefix()
+	return kvpb.Span{Key: prefix, EndKey: keys.PrefixEnd(prefix)}
+}
+
+// decodeRowsOf prepares for reading the rows of t, which is the analyzed table or one of its partitions.
+func (a *analysis) decodeRowsOf(t *catalog.Table, options statistics.Options) (err error) {
+	wanted := make([]catalog.ColumnID, len(options.Columns))
+	for i, c := range options.Columns {
+		wanted[i] = t.ColumnLike(a.request.Table, catalog.ColumnID(c.ID))
+	}
+	a.row = make([]types.Datum, len(wanted))
+	a.decoder, err = rowenc.NewDecoder(rowenc.NewLayout(t, &t.Primary), wanted)
+	return err
+}
+
+// readParts reads sampled spans. It returns the number of rows for which they stand, and their size in bytes.
+func (a *analysis) readParts(ctx context.Context, parts []txn.Part) (rows, read float64, _ error) {
 	for _, p := range parts {
 		a.collector.BeginPart(p.Weight)
 		before := a.collector.Rows()
 		if _, err := a.read(ctx, p.Span, false); err != nil {
-			return nil, err
+			return 0, 0, err
 		}
 		rows += p.Weight * float64(a.collector.Rows()-before)
 		read += float64(p.Bytes)
 	}
-	return a.collector.Finish(math.Round(rows), min(1, read/float64(max(size, 1)))), nil
+	return rows, read, nil
 }
 
 // analysis is the state of one call of Run.

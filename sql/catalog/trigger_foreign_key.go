@@ -39,13 +39,17 @@ func (t *Table) KeyTriggers() (triggers []KeyTrigger) {
 	}
 	for i := range t.ReferencedBy {
 		f := &t.ReferencedBy[i]
-		add(f, 0, OnDelete, &f.Firing.Rows)
-		add(f, 1, OnUpdate, &f.Firing.Updates)
+		if f.HasActions() {
+			add(f, 0, OnDelete, &f.Firing.Rows)
+			add(f, 1, OnUpdate, &f.Firing.Updates)
+		}
 	}
 	for i := range t.ForeignKeys {
 		f := &t.ForeignKeys[i]
-		add(f, 2, OnInsert, &f.Firing.Rows)
-		add(f, 3, OnUpdate, &f.Firing.Updates)
+		if f.IsChecked() {
+			add(f, 2, OnInsert, &f.Firing.Rows)
+			add(f, 3, OnUpdate, &f.Firing.Updates)
+		}
 	}
 	return triggers
 }

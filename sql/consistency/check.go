@@ -32,6 +32,7 @@ const (
 	Domain        Kind = "domain"
 	Unique        Kind = "unique"
 	ForeignKey    Kind = "foreign_key"
+	Partition     Kind = "partition" // a row lies outside the bounds of its partition
 )
 
 // Problem is one inconsistency in a table.

@@ -13,12 +13,13 @@ import (
 	"github.com/cairndb/cairn/sql/types"
 )
 
-// constraintCheck verifies a table's NOT NULL, CHECK, domain and foreign key constraints.
+// constraintCheck verifies a table's NOT NULL, CHECK, domain, partition and foreign key constraints.
 type constraintCheck struct {
 	*tableCheck
 	required    []*catalog.Column
 	conditions  []condition
 	foreignKeys []*foreignKey
+	partition   *exec.PartitionConstraint // nil unless the table is a partition
 }
 
 // condition is a CHECK constraint, which must not be false, or the constraints of a column's domain, which must not
@@ -32,6 +33,12 @@ type condition struct {
 
 func (c *tableCheck) newConstraintCheck(ctx context.Context) (*constraintCheck, error) {
 	x := &constraintCheck{tableCheck: c}
+	if c.table.IsPartition() {
+		var err error
+		if x.partition, err = exec.NewPartitionConstraint(ctx, c.Env, c.Env.Resolver, c.table); err != nil {
+			return nil, err
+		}
+	}
 	for _, column := range c.table.StoredColumns() {
 		if column.State != catalog.Public {
 			continue
@@ -58,7 +65,7 @@ func (c *tableCheck) newConstraintCheck(ctx context.Context) (*constraintCheck, 
 	}
 	for _, key := range c.table.ForeignKeys {
 		// Sessions may write rows that violate a waivable key, so it guarantees as little as one that is NOT VALID.
-		if key.State == catalog.Public && !key.NotValid && !key.ChecksOptional {
+		if key.IsChecked() && key.State == catalog.Public && !key.NotValid && !key.ChecksOptional {
 			f, err := c.newForeignKey(ctx, &key)
 			if err != nil {
 				return nil, err
@@ -111,6 +118,9 @@ func (x *constraintCheck) checkRows(ctx context.Context, rows [][]types.Datum) e
 				}
 			}
 		}
+		if err := x.checkPartition(ctx, row); err != nil {
+			return err
+		}
 		for i := range x.conditions {
 			if err := x.checkCondition(ctx, &x.conditions[i], row); err != nil {
 				return err
@@ -121,6 +131,21 @@ func (x *constraintCheck) checkRows(ctx context.Context, rows [][]types.Datum) e
 		if err := x.checkReferences(ctx, f, rows); err != nil {
 			return err
 		}
+	}
+	return nil
+}
+
+func (x *constraintCheck) checkPartition(ctx context.Context, row []types.Datum) error {
+	if x.partition == nil {
+		return nil
+	}
+	switch holds, err := x.partition.Holds(ctx, x.Env, row); {
+	case err != nil && ctx.Err() != nil:
+		return ctx.Err()
+	case err != nil:
+		return x.reportRow(x.table.Name, Partition, row, "The partition key cannot be computed: %v.", err)
+	case !holds:
+		return x.reportRow(x.table.Name, Partition, row, "The row is outside the bounds of its partition.")
 	}
 	return nil
 }
@@ -152,6 +177,8 @@ type foreignKey struct {
 	referenced *rowenc.Layout
 	// parts are in the order of the referenced index's columns.
 	parts []keyPart
+	// partitions finds the referenced partition, if the referenced table has partitions.
+	partitions *exec.KeyMapper
 }
 
 // keyPart converts a referencing column to the type of the column that it references.
@@ -172,6 +199,10 @@ func (c *tableCheck) newForeignKey(ctx context.Context, key *catalog.ForeignKey)
 		return nil, damagedKey(key, "references an index that does not exist")
 	}
 	f := &foreignKey{ForeignKey: key, referenced: rowenc.NewLayout(parent, parent.Index(key.ReferencedIndex))}
+	if parent.IsPartitioned() {
+		f.partitions, err = exec.NewKeyMapper(c.Env.Types, c.table, parent, key)
+		return f, err
+	}
 	for _, column := range f.referenced.Index.Columns {
 		i := slices.Index(key.ReferencedColumns, column.Column)
 		if i < 0 {
@@ -234,7 +265,12 @@ func (x *constraintCheck) checkReferences(ctx context.Context, f *foreignKey, ro
 		}
 		var key []byte
 		var err error
-		if len(present) == len(f.Columns) {
+		if len(present) == len(f.Columns) && f.partitions != nil {
+			var own *exec.KeyMapper
+			if own, err = f.partitions.Referenced(ctx, x.Env.Resolver, present); own != nil {
+				key, err = own.ReferencedKey(present)
+			}
+		} else if len(present) == len(f.Columns) {
 			key, err = f.referencedKey(x.Env.Types, row)
 		}
 		if err == nil && key == nil {

@@ -119,6 +119,10 @@ func (in *Inspector) Definition(ctx context.Context, request types.DefinitionReq
 		}
 		text, err := in.constraintDefinition(ctx, c, request.Pretty)
 		return text, err == nil, err
+	case types.PartitionKeyDefinition:
+		return in.partitionKeyDefinition(ctx, request.Object)
+	case types.PartitionConstraintDefinition:
+		return in.partitionConstraint(ctx, request.Object)
 	case types.RuleDefinition:
 		return in.ruleDefinition(ctx, request.Object, request.Pretty)
 	case types.TriggerDefinition:
@@ -207,6 +211,9 @@ func (in *Inspector) indexDefinition(ctx context.Context, f classObject, column 
 	if err != nil {
 		return "", err
 	}
+	if t.IsPartitioned() {
+		table = "ONLY " + table
+	}
 	var b strings.Builder
 	b.WriteString("CREATE ")
 	if x.Unique || x.Deferrable {
@@ -283,6 +290,9 @@ func (in *Inspector) constraintDefinition(ctx context.Context, c constraint, pre
 			return "", err
 		}
 		text := "CHECK (" + expr + ")"
+		if c.check.NoInherit {
+			text += " NO INHERIT"
+		}
 		if c.check.NotValid {
 			text += " NOT VALID"
 		}

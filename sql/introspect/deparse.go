@@ -27,6 +27,9 @@ func (in *Inspector) Expression(
 		}
 		table, _ = r.(*catalog.Table)
 	}
+	if table != nil && table.IsPartition() && (stored == "DEFAULT" || strings.HasPrefix(stored, "FOR VALUES ")) {
+		return in.partitionBound(ctx, table)
+	}
 	isStored := func(p catalog.Policy) bool { return stored != "" && (p.Using == stored || p.Check == stored) }
 	if table != nil && slices.ContainsFunc(table.Policies, isStored) {
 		text, err := bind.DeparseCondition(in.session.BindContext(ctx, x), stored, pretty)

@@ -38,7 +38,7 @@ func (o *optimizer) readStatistics() error {
 		if err != nil {
 			return err
 		}
-		if s != nil {
+		if s != nil && (t.Hierarchy == nil || t.IsPartitioned() && s.Rows > 0) { // A parent's own rows say little.
 			o.statistics[id] = s
 		}
 	}

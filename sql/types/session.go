@@ -167,6 +167,11 @@ type ObjectFunctions interface {
 	// Definition implements pg_get_indexdef, pg_get_viewdef, pg_get_constraintdef and similar functions. It returns
 	// false if there is no such object.
 	Definition(ctx context.Context, request DefinitionRequest) (string, bool, error)
+	// PartitionTreeNode describes a table or an index. It returns nil unless that is partitioned or a partition.
+	PartitionTreeNode(ctx context.Context, relation OID) (*PartitionTreeNode, error)
+	// PartitionHash returns the hash of a key of a hash-partitioned table. The error is 22023 for another kind of
+	// relation, and for values that do not fit the key.
+	PartitionHash(ctx context.Context, table OID, types []*T, values []Datum) (uint64, error)
 	// Expression implements pg_get_expr. stored is the value of a pg_node_tree column of Cairn's system catalogs, such
 	// as pg_attrdef.adbin. relation is the table that it belongs to, or 0.
 	Expression(ctx context.Context, stored string, relation OID, pretty bool) (string, bool, error)
@@ -250,3 +255,10 @@ const (
 	IndexesSize
 	TotalSize
 )
+
+// PartitionTreeNode is the place of a table or an index in a tree of partitions.
+type PartitionTreeNode struct {
+	Parent   OID // 0 for the root
+	Children []OID
+	IsLeaf   bool
+}

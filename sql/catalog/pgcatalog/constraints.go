@@ -10,6 +10,21 @@ var actionCodes = map[catalog.Action]byte{
 	catalog.NoAction: 'a', catalog.Restrict: 'r', catalog.Cascade: 'c', catalog.SetNull: 'n', catalog.SetDefault: 'd',
 }
 
+// origin holds the columns of pg_constraint that concern inheritance.
+type origin struct {
+	catalog.Inherited
+	noInherit bool
+	parent    catalog.ID
+}
+
+// copyOf returns the origin of a constraint that is attached to parent, unless that is 0.
+func copyOf(parent catalog.ID, noInherit bool) origin {
+	if parent == 0 {
+		return origin{noInherit: noInherit}
+	}
+	return origin{Inherited: catalog.Inherited{InheritCount: 1, OnlyInherited: true}, parent: parent}
+}
+
 func constraintRows(s *systemtable.Scan) error {
 	all, err := s.Tables()
 	if err != nil {
@@ -18,10 +33,10 @@ func constraintRows(s *systemtable.Scan) error {
 	smallints := types.ArrayTypeOf(types.Int2)
 	for _, t := range all {
 		row := func(oid catalog.ID, name string, kind byte, deferrable, deferred, valid bool, index, other catalog.ID,
-			update, remove, match byte, key []catalog.ColumnID, otherKey []int, expression string) bool {
-			from := types.DNull
+			update, remove, match byte, key []catalog.ColumnID, otherKey []int, expression string, from origin) bool {
+			referenced := types.DNull
 			if otherKey != nil {
-				from = systemtable.Integers(smallints, otherKey)
+				referenced = systemtable.Integers(smallints, otherKey)
 			}
 			own := systemtable.Integers(smallints, t.AttributeNumbers(key))
 			if kind == 't' {
@@ -29,9 +44,9 @@ func constraintRows(s *systemtable.Scan) error {
 			}
 			return s.Emit(systemtable.ID(oid), types.String(name), systemtable.ID(t.Schema), char(kind),
 				types.Bool(deferrable), types.Bool(deferred), types.Bool(valid), systemtable.ID(t.ID),
-				systemtable.ID(index), systemtable.ID(other), char(update), char(remove), char(match), types.Bool(true),
-				types.Bool(kind != 'c'), own, from,
-				systemtable.TextOrNull(expression), types.Int(0))
+				systemtable.ID(index), systemtable.ID(other), char(update), char(remove), char(match),
+				types.Bool(!from.OnlyInherited), types.Bool(from.noInherit), own, referenced,
+				systemtable.TextOrNull(expression), types.Int(0), types.Int(int64(from.InheritCount)), systemtable.ID(from.parent))
 		}
 		for _, ix := range indexesOf(t) {
 			kind := byte('u')
@@ -40,18 +55,20 @@ func constraintRows(s *systemtable.Scan) error {
 			}
 			key := indexColumns(ix)[:len(ix.Columns)]
 			if ix.Constraint && !row(ix.ConstraintOID, ix.Name, kind, ix.Deferrable, ix.InitiallyDeferred, true, ix.OID,
-				0, ' ', ' ', ' ', key, nil, "") {
+				0, ' ', ' ', ' ', key, nil, "", copyOf(parentConstraint(s, t, ix), true)) {
 				return nil
 			}
 		}
 		for _, c := range t.Checks {
-			if !row(c.OID, c.Name, 'c', false, false, !c.NotValid, 0, 0, ' ', ' ', ' ', c.Columns, nil, c.Expr) {
+			if !row(c.OID, c.Name, 'c', false, false, !c.NotValid, 0, 0, ' ', ' ', ' ', c.Columns, nil, c.Expr,
+				origin{Inherited: c.Inherited, noInherit: c.NoInherit}) {
 				return nil
 			}
 		}
 		for _, g := range t.Triggers {
 			if c := g.Constraint; c.OID != 0 {
-				row(c.OID, c.Name, 't', c.Deferrable, c.InitiallyDeferred, true, 0, 0, ' ', ' ', ' ', nil, nil, "")
+				row(c.OID, c.Name, 't', c.Deferrable, c.InitiallyDeferred, true, 0, 0, ' ', ' ', ' ', nil, nil, "",
+					copyOf(0, true))
 			}
 		}
 		for i := range t.ForeignKeys {
@@ -70,7 +87,7 @@ func constraintRows(s *systemtable.Scan) error {
 			}
 			if !row(f.OID, f.Name, 'f', f.Deferrable, f.InitiallyDeferred, !f.NotValid, index, f.ReferencedTable,
 				actionCodes[f.OnUpdate], actionCodes[f.OnDelete], match, f.Columns,
-				referenced.AttributeNumbers(f.ReferencedColumns), "") {
+				referenced.AttributeNumbers(f.ReferencedColumns), "", copyOf(f.Parent, !t.IsPartitioned())) {
 				return nil
 			}
 		}
@@ -95,7 +112,7 @@ func domainConstraintRows(s *systemtable.Scan) error {
 			s.Emit(systemtable.ID(k.OID), types.String(k.Name), systemtable.ID(t.Schema), char('c'), types.Bool(false),
 				types.Bool(false), types.Bool(!k.NotValid), types.Int(0), types.Int(0), types.Int(0), char(' '),
 				char(' '), char(' '), types.Bool(true), types.Bool(false), types.DNull, types.DNull,
-				types.String(k.Expr), systemtable.ID(t.ID))
+				types.String(k.Expr), systemtable.ID(t.ID), types.Int(0), types.Int(0))
 		}
 	}
 	return nil

@@ -186,6 +186,7 @@ func (d *dependencies) ofRelation(r catalog.Relation) error {
 		d.ofColumns(r)
 		d.ofIndexes(r)
 		d.ofConstraints(r)
+		d.ofHierarchy(r)
 		for _, o := range r.Statistics {
 			object := address{class: pgStatisticExtOID, id: o.OID}
 			d.onSchema(object, r.Schema)

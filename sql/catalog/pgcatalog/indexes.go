@@ -54,7 +54,8 @@ func indexRows(s *systemtable.Scan) error {
 			if !s.Emit(
 				systemtable.ID(ix.OID), systemtable.ID(t.ID), types.Int(int64(len(ix.Columns)+len(ix.Stored))),
 				types.Int(int64(len(ix.Columns))), types.Bool(ix.Unique || ix.Deferrable),
-				types.Bool(ix.NullsNotDistinct), types.Bool(ix.Primary), types.Bool(!ix.Deferrable), types.Bool(public),
+				types.Bool(ix.NullsNotDistinct), types.Bool(ix.Primary), types.Bool(!ix.Deferrable),
+				types.Bool(public && !ix.Incomplete),
 				types.Bool(public), types.Bool(true), systemtable.Integers(types.Int2Vector, attributes),
 				systemtable.Integers(types.OIDVector, collations), systemtable.Integers(types.OIDVector, classes),
 				systemtable.Integers(types.Int2Vector, options),
@@ -84,13 +85,17 @@ func indexesRows(s *systemtable.Scan) error {
 
 // IndexDefinition returns the CREATE INDEX statement for an index, as pg_get_indexdef prints it.
 func IndexDefinition(s *systemtable.Scan, t *catalog.Table, ix *catalog.Index, schema string) string {
+	on := " ON "
+	if t.IsPartitioned() {
+		on = " ON ONLY "
+	}
 	var b strings.Builder
 	b.WriteString("CREATE ")
 	if ix.Unique || ix.Deferrable {
 		b.WriteString("UNIQUE ")
 	}
 	b.WriteString(
-		"INDEX " + types.QuoteIdentifier(ix.Name) + " ON " + types.QuoteIdentifier(schema) + "." +
+		"INDEX " + types.QuoteIdentifier(ix.Name) + on + types.QuoteIdentifier(schema) + "." +
 			types.QuoteIdentifier(t.Name) + " USING btree (",
 	)
 	for i, k := range ix.Columns {

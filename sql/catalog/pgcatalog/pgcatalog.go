@@ -18,6 +18,7 @@
 //	event_triggers.go pg_event_trigger
 //	objects.go       the types and identities of objects, for event triggers
 //	rules.go         pg_rewrite, pg_rules
+//	hierarchy.go     pg_inherits, pg_partitioned_table
 //	textsearch.go    pg_ts_config, pg_ts_dict, ...
 //
 // The OID of an object is the ID of its descriptor. An object without a descriptor, such as a column default, gets an
@@ -42,6 +43,7 @@ func register() map[string]*catalog.Table {
 	for _, group := range []map[string]systemtable.Definition{
 		relationTables, typeTables, operatorClassTables, clusterTables, statisticsTables,
 		textSearchTables, securityTables, triggerTables, ruleTables, eventTriggerTables, extensionTables,
+		hierarchyTables,
 	} {
 		for name, d := range group {
 			definitions[name] = d

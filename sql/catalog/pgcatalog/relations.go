@@ -16,13 +16,13 @@ var relationTables = map[string]systemtable.Definition{
 	"pg_class": {
 		Columns: `oid relname relnamespace relowner relam relfilenode relpages reltuples relhasindex relpersistence
 			relkind relnatts relchecks relhasrules relhastriggers relispopulated relreplident relacl reloptions
-			relrowsecurity relforcerowsecurity reltype`,
+			relrowsecurity relforcerowsecurity reltype reloftype relhassubclass relispartition relpartbound`,
 		Lookups: "oid relname", References: "reltype", Schema: "relnamespace", Rows: classRows,
 	},
 	"pg_attribute": {
 		Columns: `attrelid attname atttypid attstattarget attlen attnum attndims attcacheoff atttypmod attbyval
 			attalign attstorage attnotnull atthasdef attidentity attgenerated attisdropped attislocal attcollation
-			attacl`,
+			attacl attinhcount`,
 		Lookups: "attrelid", Rows: attributeRows,
 	},
 	"pg_index": {
@@ -32,7 +32,8 @@ var relationTables = map[string]systemtable.Definition{
 	},
 	"pg_constraint": {
 		Columns: `oid conname connamespace contype condeferrable condeferred convalidated conrelid conindid confrelid
-			confupdtype confdeltype confmatchtype conislocal connoinherit conkey confkey conbin contypid`,
+			confupdtype confdeltype confmatchtype conislocal connoinherit conkey confkey conbin contypid
+			coninhcount conparentid`,
 		Lookups: "conrelid oid conname", References: "confrelid contypid conindid", Schema: "connamespace",
 		Rows: constraintRows,
 	},
@@ -85,6 +86,10 @@ type class struct {
 	rowSecurity, forceRowSecurity   bool
 	acl                             types.Datum
 	parameters                      []string
+	// table is set for a table, but not for its indexes.
+	table                 *catalog.Table
+	ofType                catalog.ID
+	isParent, isPartition bool
 }
 
 // emit emits the row if the scan wants it, and reports whether to continue.
@@ -99,11 +104,11 @@ func (c *class) emit(s *systemtable.Scan, owners map[string]catalog.ID) bool {
 		persistence = 'u'
 	}
 	file := c.id
-	if c.kind == 'v' {
+	if c.kind == 'v' || c.kind == 'p' || c.kind == 'I' {
 		file = 0
 	}
 	identity := byte('d')
-	if c.kind != 'r' && c.kind != 'm' {
+	if c.kind != 'r' && c.kind != 'm' && c.kind != 'p' {
 		identity = 'n'
 	}
 	return s.Emit(systemtable.ID(c.id), types.String(c.name), systemtable.ID(c.schema), systemtable.ID(owners[c.owner]),
@@ -111,7 +116,8 @@ func (c *class) emit(s *systemtable.Scan, owners map[string]catalog.ID) bool {
 		types.Bool(c.hasIndex), char(persistence), char(c.kind), types.Int(int64(c.attributes)),
 		types.Int(int64(c.checks)), types.Bool(c.hasRules), types.Bool(c.hasTriggers), types.Bool(!c.unpopulated),
 		char(identity), c.acl, textsOrNull(c.parameters), types.Bool(c.rowSecurity), types.Bool(c.forceRowSecurity),
-		systemtable.ID(c.rowType))
+		systemtable.ID(c.rowType), systemtable.ID(c.ofType), types.Bool(c.isParent), types.Bool(c.isPartition),
+		systemtable.TextOrNull(boundOf(s, c.table)))
 }
 
 // appendClasses appends the row of a relation and, for a table, the rows of its indexes. counters may be nil.
@@ -131,6 +137,10 @@ func appendClasses(rows []class, r catalog.Relation, counters *catalog.RowCounte
 			c.kind, c.hasRules = 'm', true
 		}
 		c.pages, c.tuples = sizeOf(counters)
+		c.table, c.ofType, c.isParent, c.isPartition = r, r.OfType, len(r.Children) > 0, r.IsPartition()
+		if r.IsPartitioned() {
+			c.kind, c.method, c.pages = 'p', 0, -min(c.pages, 1)
+		}
 		c.attributes, c.checks = len(r.Attributes()), len(r.Checks)
 		c.hasIndex, c.hasTriggers = len(indexes) > 0, hasTriggers(r)
 		c.unlogged, c.unpopulated, c.parameters = r.Unlogged, r.Unpopulated, r.Parameters
@@ -149,8 +159,11 @@ func appendClasses(rows []class, r catalog.Relation, counters *catalog.RowCounte
 		rows = append(rows, class{
 			id: ix.OID, name: ix.Name, schema: c.schema, owner: c.owner, kind: 'i', method: btreeMethod,
 			pages: c.pages, tuples: c.tuples, attributes: len(ix.Columns) + len(ix.Stored), unlogged: c.unlogged,
-			acl: types.DNull, parameters: ix.Parameters,
+			acl: types.DNull, parameters: ix.Parameters, isPartition: ix.Parent != 0,
 		})
+		if last := &rows[len(rows)-1]; c.kind == 'p' {
+			last.kind, last.isParent, last.pages, last.tuples = 'I', c.isParent, 0, 0
+		}
 	}
 	return rows
 }
@@ -235,7 +248,7 @@ func attribute(s *systemtable.Scan, relation catalog.ID, number int, c *catalog.
 			types.Int(0), types.Int(int64(c.Type.Size)), types.Int(int64(number)), types.Int(0), types.Int(-1),
 			types.Int(-1), types.Bool(byValue(c.Type)), char(alignment(c.Type)), char(storage(c.Type)),
 			types.Bool(false), types.Bool(false), types.String(""), types.String(""), types.Bool(true),
-			types.Bool(true), types.Int(0), types.DNull)
+			types.Bool(true), types.Int(0), types.DNull, types.Int(0))
 	}
 	identity, generated := "", ""
 	switch {
@@ -256,6 +269,10 @@ func attribute(s *systemtable.Scan, relation catalog.ID, number int, c *catalog.
 	if len(c.Grants) > 0 && !ofIndex {
 		acl = aclArray(c.Grants)
 	}
+	origin := c.Inherited
+	if ofIndex {
+		origin = catalog.Inherited{}
+	}
 	dimensions := 0
 	if c.Type.Elem != nil {
 		dimensions = 1
@@ -264,7 +281,8 @@ func attribute(s *systemtable.Scan, relation catalog.ID, number int, c *catalog.
 		types.Int(int64(target)), types.Int(int64(c.Type.Size)), types.Int(int64(number)), types.Int(int64(dimensions)),
 		types.Int(-1), types.Int(declaredTypmod(c.Type)), types.Bool(byValue(c.Type)), char(alignment(c.Type)),
 		char(storage(c.Type)), types.Bool(c.NotNull && !ofIndex), types.Bool(hasDefault), types.String(identity),
-		types.String(generated), types.Bool(false), types.Bool(true), systemtable.OID(c.Type.CollationOID()), acl)
+		types.String(generated), types.Bool(false), types.Bool(!origin.OnlyInherited),
+		systemtable.OID(c.Type.CollationOID()), acl, types.Int(int64(origin.InheritCount)))
 }
 
 // declaredTypmod returns a column's type modifier. It is -1 for a domain, whose modifier is in pg_type.

@@ -11,7 +11,7 @@ import (
 var triggerTables = map[string]systemtable.Definition{
 	"pg_trigger": {
 		Columns: `oid tgrelid tgname tgfoid tgtype tgenabled tgisinternal tgconstrrelid tgconstrindid tgconstraint
-			tgdeferrable tginitdeferred tgnargs tgattr tgargs tgqual tgoldtable tgnewtable`,
+			tgdeferrable tginitdeferred tgnargs tgattr tgargs tgqual tgoldtable tgnewtable tgparentid`,
 		Lookups: "tgrelid oid tgname", References: "tgconstraint", Rows: triggerRows,
 	},
 }
@@ -59,7 +59,7 @@ func emitTrigger(s *systemtable.Scan, t *catalog.Table, g catalog.Trigger, inter
 		systemtable.ID(c.OID), types.Bool(c.Deferrable), types.Bool(c.InitiallyDeferred),
 		types.Int(int64(len(g.Arguments))), systemtable.Integers(types.Int2Vector, t.AttributeNumbers(g.Columns)),
 		types.String(arguments.String()), systemtable.TextOrNull(g.When), systemtable.TextOrNull(g.OldTable),
-		systemtable.TextOrNull(g.NewTable))
+		systemtable.TextOrNull(g.NewTable), systemtable.ID(g.Parent))
 }
 
 // hasTriggers is the value of pg_class.relhastriggers for a table.

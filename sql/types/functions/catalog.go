@@ -215,8 +215,7 @@ func defineDefinitions(d definitions) {
 		}
 		return rows, nil
 	})
-	d.rows("pg_partition_ancestors(regclass)",
-		func(*types.Context, []types.Datum) (types.RowSource, error) { return &valueRows{}, nil })
+	definePartitions(d)
 	for _, signature := range []string{
 		"pg_get_publication_tables(text)", "pg_available_extensions()", "pg_available_extension_versions()",
 		"pg_prepared_xact()",

@@ -1,0 +1,136 @@
+package pgcatalog
+
+import (
+	"strings"
+
+	"github.com/cairndb/cairn/sql/catalog"
+	"github.com/cairndb/cairn/sql/catalog/systemtable"
+	"github.com/cairndb/cairn/sql/partition"
+	"github.com/cairndb/cairn/sql/types"
+)
+
+var hierarchyTables = map[string]systemtable.Definition{
+	"pg_inherits": {
+		Columns: "inhrelid inhparent inhseqno", Lookups: "inhrelid", References: "inhparent", Rows: inheritsRows,
+	},
+	"pg_partitioned_table": {
+		Columns: "partrelid partstrat partnatts partdefid partattrs partclass partcollation partexprs",
+		Lookups: "partrelid", Rows: partitionedRows,
+	},
+}
+
+func inheritsRows(s *systemtable.Scan) error {
+	all, err := s.Tables()
+	for _, t := range all {
+		for i, parent := range t.Parents {
+			s.Emit(systemtable.ID(t.ID), systemtable.ID(parent), types.Int(int64(i+1)))
+		}
+		for _, ix := range t.Keys() {
+			if ix.Parent != 0 {
+				s.Emit(systemtable.ID(ix.OID), systemtable.ID(ix.Parent), types.Int(1))
+			}
+		}
+	}
+	return err
+}
+
+func partitionedRows(s *systemtable.Scan) error {
+	all, err := s.Tables()
+	for _, t := range all {
+		p := t.Partitioning
+		if p == nil {
+			continue
+		}
+		var collations, classes []int64
+		var expressions []string
+		for _, k := range p.Key {
+			c := t.Column(k.Column)
+			collations, classes = append(collations, int64(c.Type.CollationOID())), append(classes, operatorClassOf(c.Type, k.Class))
+			if c.Computed != "" {
+				expressions = append(expressions, c.Computed)
+			}
+		}
+		s.Emit(systemtable.ID(t.ID), char(byte(p.Strategy)), types.Int(int64(len(p.Key))), systemtable.ID(p.Default),
+			systemtable.Integers(types.Int2Vector, t.AttributeNumbers(indexColumns(t.PartitionKey()))),
+			systemtable.Integers(types.OIDVector, classes), systemtable.Integers(types.OIDVector, collations),
+			systemtable.TextOrNull(strings.Join(expressions, ", ")))
+	}
+	return err
+}
+
+// parentOf returns the partitioned table of which t is a partition, or nil.
+func parentOf(s *systemtable.Scan, t *catalog.Table) *catalog.Table {
+	if !t.IsPartition() {
+		return nil
+	}
+	parent, _ := s.Descriptor(t.Parents[0]).(*catalog.Table)
+	return parent
+}
+
+// boundOf returns the value of pg_class.relpartbound, or "" for NULL.
+func boundOf(s *systemtable.Scan, t *catalog.Table) string {
+	if t == nil || !t.IsPartition() || !s.Uses("relpartbound") || parentOf(s, t) == nil {
+		return ""
+	}
+	return partition.BoundText(nil, parentOf(s, t), t.Bound)
+}
+
+// parentConstraint returns the OID of the constraint to which that of an index of t is attached, or 0.
+func parentConstraint(s *systemtable.Scan, t *catalog.Table, ix *catalog.Index) catalog.ID {
+	if parent := parentOf(s, t); parent != nil {
+		for _, other := range parent.Keys() {
+			if other.OID == ix.Parent {
+				return other.ConstraintOID
+			}
+		}
+	}
+	return 0
+}
+
+// The values of pg_depend.deptype for the copies that a partition has of its parent's parts.
+const (
+	originalDependency  = 'P'
+	partitionDependency = 'S'
+)
+
+// ofHierarchy adds the dependencies of a table on its parents, its type and its partition key.
+func (d *dependencies) ofHierarchy(t *catalog.Table) {
+	self, kind := relationAddress(t.ID), byte(normalDependency)
+	if t.IsPartition() {
+		kind = automaticDependency
+	}
+	for _, id := range t.Parents {
+		d.add(self, relationAddress(id), kind)
+	}
+	if t.OfType != 0 {
+		d.add(self, typeAddress(t.OfType), normalDependency)
+	}
+	for _, c := range t.VisibleColumns() {
+		if t.UsesColumn(t.PartitionKey(), c.ID) {
+			d.add(address{pgClassOID, t.ID, t.AttributeNumber(c.ID)}, self, internalDependency)
+		}
+	}
+	for _, k := range t.PartitionKey().Columns {
+		d.onNamesIn(self, t.Column(k.Column).Computed)
+	}
+	copied := func(class, id, original catalog.ID) {
+		if original != 0 {
+			d.add(address{class: class, id: id}, address{class: class, id: original}, originalDependency)
+			d.add(address{class: class, id: id}, self, partitionDependency)
+		}
+	}
+	for _, ix := range t.Keys() {
+		copied(pgClassOID, ix.OID, ix.Parent)
+		copied(pgConstraintOID, ix.ConstraintOID, parentConstraint(d.Scan, t, ix))
+	}
+	for _, g := range t.Triggers {
+		copied(pgTriggerOID, g.OID, g.Parent)
+	}
+	for _, f := range t.ForeignKeys {
+		if f.ToPartition {
+			d.add(constraintAddress(f.OID), constraintAddress(f.Parent), internalDependency)
+		} else {
+			copied(pgConstraintOID, f.OID, f.Parent)
+		}
+	}
+}
