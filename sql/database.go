@@ -12,17 +12,17 @@ import (
 const (
 	// vacateTimeout is how long DROP DATABASE waits for other sessions to disconnect, as in PostgreSQL.
 	vacateTimeout = 5 * time.Second
-	// sessionPollInterval is how often a statement that waits for sessions to end checks whether they have.
+	// sessionPollInterval is the longest pause between two checks of a statement that waits for sessions to end.
 	sessionPollInterval = 20 * time.Millisecond
 )
 
-// vacateDatabase waits until no session on any node uses a database, and terminates such sessions if force is set. It
-// returns error 55006 if some remain.
-func (s *Session) vacateDatabase(ctx context.Context, name string, force bool) error {
+// vacateDatabase waits until no other session on any node uses a database, and terminates such sessions if force is set. It
+// returns error 55006 if some remain. what is the term for the database in that error.
+func (s *Session) vacateDatabase(ctx context.Context, what, name string, force bool) error {
 	var sessions []catalog.Activity
 	vacant, err := poll(ctx, vacateTimeout, func() (bool, error) {
 		all := s.server.askAll(ctx, &PeerRequest{Sessions: true}).Sessions
-		sessions = slices.DeleteFunc(all, func(a catalog.Activity) bool { return a.Database != name })
+		sessions = slices.DeleteFunc(all, func(a catalog.Activity) bool { return a.Database != name || a.PID == s.pid })
 		for i := 0; force && i < len(sessions); i++ {
 			if _, err := s.functions.TerminateBackend(ctx, sessions[i].PID); err != nil {
 				return false, err
@@ -33,7 +33,7 @@ func (s *Session) vacateDatabase(ctx context.Context, name string, force bool) e
 	if err != nil || vacant {
 		return err
 	}
-	e := pgerror.Newf(pgerror.ObjectInUse, "database %q is being accessed by other users", name)
+	e := pgerror.Newf(pgerror.ObjectInUse, "%s %q is being accessed by other users", what, name)
 	if len(sessions) == 1 {
 		return e.WithDetail("There is 1 other session using the database.")
 	}
@@ -42,12 +42,13 @@ func (s *Session) vacateDatabase(ctx context.Context, name string, force bool) e
 
 // poll calls done until it returns true or an error, or until the timeout has passed, and returns its last result.
 func poll(ctx context.Context, timeout time.Duration, done func() (bool, error)) (bool, error) {
-	for deadline := time.Now().Add(timeout); ; {
+	deadline := time.Now().Add(timeout)
+	for pause := time.Millisecond; ; pause = min(2*pause, sessionPollInterval) {
 		if ok, err := done(); ok || err != nil || time.Now().After(deadline) {
 			return ok, err
 		}
 		select {
-		case <-time.After(sessionPollInterval):
+		case <-time.After(pause):
 		case <-ctx.Done():
 			return false, ctx.Err()
 		}

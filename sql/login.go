@@ -70,6 +70,10 @@ func (s *Session) checkLogin(ctx context.Context, x *catalog.Transaction) (*cata
 	if database == nil {
 		return nil, nil, pgerror.Newf(pgerror.InvalidCatalogName, "database \"%s\" does not exist", s.request.Database)
 	}
+	if database.RefusesConnections {
+		return nil, nil, pgerror.Newf(pgerror.ObjectNotInPrerequisiteState,
+			"database %q is not currently accepting connections", database.Name)
+	}
 	rights, err := x.Rights(ctx, role.Name)
 	if err != nil {
 		return nil, nil, err

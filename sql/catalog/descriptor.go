@@ -131,19 +131,28 @@ func (h *Header) Head() *Header { return h }
 // Database is the descriptor of a database.
 type Database struct {
 	Header
-	// GCTTL is the number of seconds for which old row versions are kept, or 0 for the cluster's default.
-	GCTTL int64 `json:"gcTTL,omitempty"`
+	DatabaseOptions
 	// Extensions are the names of the extensions that earlier releases have created in the database, and that have no
 	// descriptors yet. See ExtensionNamed.
 	Extensions []string `json:"extensions,omitempty"`
 	// ExtensionComments maps the name of such an extension, or plpgsql, to a comment that replaces its built-in one.
 	ExtensionComments map[string]string `json:"extensionComments,omitempty"`
+	DefaultPrivileges []DefaultPrivileges `json:"defaultPrivileges,omitempty"`
+	EventTriggers     []EventTrigger      `json:"eventTriggers,omitempty"`
+}
+
+// DatabaseOptions are the properties of a database that its copies do not inherit.
+type DatabaseOptions struct {
+	// GCTTL is the number of seconds for which old row versions are kept, or 0 for the cluster's default.
+	GCTTL int64 `json:"gcTTL,omitempty"`
 	// Settings are the defaults for sessions in the database (ALTER DATABASE SET).
 	Settings Settings `json:"settings,omitempty"`
 	// ConnLimit is how many sessions the database may have in the whole cluster, or nil for any number.
-	ConnLimit         *int32              `json:"connLimit,omitempty"`
-	DefaultPrivileges []DefaultPrivileges `json:"defaultPrivileges,omitempty"`
-	EventTriggers     []EventTrigger      `json:"eventTriggers,omitempty"`
+	ConnLimit *int32 `json:"connLimit,omitempty"`
+	// IsTemplate lets every role with CREATEDB copy the database, and keeps it from being dropped.
+	IsTemplate bool `json:"isTemplate,omitempty"`
+	// RefusesConnections is ALLOW_CONNECTIONS false.
+	RefusesConnections bool `json:"refusesConnections,omitempty"`
 }
 
 // Schema is a namespace of relations within a database.

@@ -69,6 +69,9 @@ func Dangling() Search { return ofClass(danglingClass) }
 // Databases selects all databases.
 func Databases() Search { return ofClass(databaseClass) }
 
+// Roles selects all stored roles.
+func Roles() Search { return ofClass(roleClass) }
+
 // ContentsOf returns the searches that together select the schemas of a database and all objects in them.
 func ContentsOf(database ID) []Search {
 	searches := []Search{ofClass(schemaClass), ofClass(relationClass), ofClass(typeClass), ofClass(functionClass)}

@@ -22,13 +22,12 @@ const (
 // holds further conditions that the caller checks, whose other columns are constant during a scan.
 func (o *optimizer) planVirtual(x *plan.VirtualScan, rows float64, joined []plan.Scalar) *plan.VirtualScan {
 	c := *x
-	own := plan.ColumnSetOf(plan.TableColumnIDs(x.Columns)...)
 	cost := virtualRows
 	if len(x.Table.Virtual.Lookups) > 0 {
 		cost = virtualScanCost
 	}
 	for _, condition := range slices.Concat(x.Filter, joined) {
-		id, k := o.constrainVirtual(condition, own)
+		id, k := o.constrainVirtual(x, condition)
 		at := slices.IndexFunc(x.Columns, func(column plan.TableColumn) bool { return column.ID == id })
 		if at < 0 {
 			continue
@@ -46,10 +45,15 @@ func (o *optimizer) planVirtual(x *plan.VirtualScan, rows float64, joined []plan
 }
 
 // constrainVirtual returns the column that a condition restricts to a list of OIDs or names, or 0, and that list.
-func (o *optimizer) constrainVirtual(condition plan.Scalar, own plan.ColumnSet) (plan.ColumnID, plan.VirtualConstraint) {
+func (o *optimizer) constrainVirtual(
+scan *plan.VirtualScan, condition plan.Scalar,
+) (plan.ColumnID, plan.VirtualConstraint) {
+	own := plan.ColumnSetOf(plan.TableColumnIDs(scan.Columns)...)
 	var column plan.Scalar
 	var k plan.VirtualConstraint
 	switch x := condition.(type) {
+	case *plan.Or:
+		return o.constrainVirtualOr(scan, x)
 	case *plan.InList:
 		if !x.Negated {
 			column, k.Values = x.Left, x.Items
@@ -83,6 +87,42 @@ func (o *optimizer) constrainVirtual(condition plan.Scalar, own plan.ColumnSet) 
 		}
 	}
 	return v.ID, k
+}
+
+// constrainVirtualOr is constrainVirtual for a disjunction whose branches all restrict one column.
+func (o *optimizer) constrainVirtualOr(x *plan.VirtualScan, or *plan.Or) (plan.ColumnID, plan.VirtualConstraint) {
+	var columns []plan.ColumnID
+	values, branches := map[plan.ColumnID][]plan.Scalar{}, map[plan.ColumnID]int{}
+	for i, branch := range or.Arguments {
+		conditions := []plan.Scalar{branch}
+		if and, ok := branch.(*plan.And); ok {
+			conditions = and.Arguments
+		}
+		for _, condition := range conditions {
+			if id, k := o.constrainVirtual(x, condition); looksUp(x, id) && !k.Array && branches[id] == i {
+				columns, values[id], branches[id] = append(columns, id), append(values[id], k.Values...), i+1
+			}
+		}
+	}
+	for _, id := range columns {
+		if branches[id] == len(or.Arguments) {
+			return id, plan.VirtualConstraint{Values: values[id]}
+		}
+	}
+	return 0, plan.VirtualConstraint{}
+}
+
+// looksUp reports whether a column is a lookup column of a virtual table.
+func looksUp(x *plan.VirtualScan, id plan.ColumnID) bool {
+	return slices.ContainsFunc(x.Columns, func(c plan.TableColumn) bool {
+		return c.ID == id && slices.Contains(x.Table.Virtual.Lookups, c.Column)
+	})
+}
+
+// readsVirtual reports whether a tree reads a virtual table.
+func readsVirtual(n plan.Node) bool {
+	_, ok := n.(*plan.VirtualScan)
+	return ok || slices.ContainsFunc(n.Inputs(), readsVirtual)
 }
 
 // lookupClass returns 'o' for the types whose values a virtual table can look up as OIDs, 'n' for names, and otherwise 0.

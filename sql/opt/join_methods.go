@@ -18,6 +18,9 @@ func (o *optimizer) addJoins(c *candidates, g *group) {
 		case plan.Inner:
 			o.addLookupJoins(c, g, p.swapped())
 			o.addVirtualLookupJoin(c, g, p.swapped())
+			if p.left.node != nil && readsVirtual(p.left.node) {
+				o.addParameterizedJoin(c, g, p.swapped())
+			}
 			o.addHashJoin(c, g, p.swapped(), plan.Inner)
 		case plan.Left:
 			o.addHashJoin(c, g, p.swapped(), plan.Right)
@@ -286,6 +289,10 @@ func (o *optimizer) worthParameterizing(p *joinPair) bool {
 			return false // A lookup join covers this case.
 		}
 	case *plan.Aggregate, *plan.DistinctRows, *plan.Project, *plan.Filter, *plan.Window, *plan.SetOperation:
+	case *plan.Join:
+		if !readsVirtual(p.right.node) {
+			return false
+		}
 	default:
 		return false
 	}

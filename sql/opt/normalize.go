@@ -153,9 +153,7 @@ func (o *optimizer) neverNull(n plan.Node, s plan.Scalar) bool {
 // table.
 func indexBeginsWith(n plan.Node, id plan.ColumnID) bool {
 	if s, ok := n.(*plan.VirtualScan); ok {
-		return slices.ContainsFunc(s.Columns, func(c plan.TableColumn) bool {
-			return c.ID == id && slices.Contains(s.Table.Virtual.Lookups, c.Column)
-		})
+		return looksUp(s, id)
 	}
 	if s, ok := n.(*plan.Scan); ok {
 		for _, c := range s.Columns {

@@ -29,8 +29,11 @@ func (o *optimizer) unnest(c plan.Scalar, input plan.Node) (*plan.Join, bool) {
 		}
 		return o.joinValue(c, input)
 	}
+	// An uncorrelated subquery runs once either way. psql restricts system tables by such a one with a volatile function.
+	_, isVirtual := input.(*plan.VirtualScan)
+	runsOnce := isVirtual && len(sub.Outer) == 0 && sub.Kind == plan.Any && !negated
 	if slices.ContainsFunc(sub.Left, func(l plan.Scalar) bool { return plan.HasSubquery(l) || plan.IsVolatile(l) }) ||
-		plan.NodeIsVolatile(sub.Query) {
+		!runsOnce && plan.NodeIsVolatile(sub.Query) {
 		return nil, false
 	}
 	if sub.Kind != plan.Exists && len(sub.Outer) > 0 && queryMayFail(sub.Query) {

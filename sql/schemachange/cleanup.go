@@ -125,12 +125,18 @@ func (cl *cleanup) loadedIndexes(
 		ids = append(ids, loadedIndex|catalog.IndexID(id))
 		spans.addIndex(t.ID, loadedIndex|catalog.IndexID(id))
 	}
+	keep, err = cl.clearUnlessKept(ctx, spans)
+	return ids, keep, err
+}
+
+// clearUnlessKept creates a job that deletes bulk-loaded data when the transaction ends. See loadedIndexes for keep.
+func (cl *cleanup) clearUnlessKept(ctx context.Context, spans clearPayload) (keep func(), err error) {
 	job, err := cl.holdClear(ctx, spans)
 	if err != nil {
-		return nil, nil, err
+		return nil, err
 	}
 	cl.catalog.OnEnd(func(ctx context.Context) { cl.jobs.Release(ctx, job) })
-	return ids, func() {
+	return func() {
 		cl.catalog.OnBeforeCommit(func(ctx context.Context) error { return cl.jobs.Finish(ctx, cl.catalog.Txn(), job) })
 	}, nil
 }

@@ -41,24 +41,62 @@ func (env *Env) alterDatabase(ctx context.Context, s *parser.AlterDatabase) erro
 			return err
 		}
 	}
-	for _, o := range s.Options {
-		if o.Name != "connection_limit" {
-			return env.report.at(pgerror.Unsupported("ALTER DATABASE … "+strings.ToUpper(o.Name)), o.Position)
-		}
-		if err := env.limitConnections(n, o); err != nil {
+	for i, o := range s.Options {
+		if err := env.setDatabaseOption(n, o, s.Options[:i]); err != nil {
 			return err
 		}
+	}
+	if n.RefusesConnections && !d.RefusesConnections && n.Name == env.catalog.Names().Database {
+		return pgerror.New(pgerror.InvalidParameterValue, "cannot disallow connections for current database")
 	}
 	return env.catalog.Write(ctx, n)
 }
 
-// limitConnections applies CONNECTION LIMIT to a database.
-func (env *Env) limitConnections(d *catalog.Database, o parser.Option) error {
-	limit, err := env.connectionLimit(o)
-	if d.ConnLimit = &limit; limit < 0 {
-		d.ConnLimit = nil
+// setDatabaseOption applies an option that CREATE DATABASE and ALTER DATABASE share. earlier are the options before it.
+func (env *Env) setDatabaseOption(d *catalog.Database, o parser.Option, earlier []parser.Option) error {
+	if err := env.refuseRepeated(o, earlier); err != nil {
+		return err
 	}
-	return err
+	switch o.Name {
+	case "connection_limit":
+		if d.ConnLimit = nil; !o.HasValue {
+			return nil
+		}
+		limit, err := env.connectionLimit(o)
+		if limit >= 0 {
+			d.ConnLimit = &limit
+		}
+		return err
+	case "tablespace":
+		return checkTablespace(o.Value)
+	case "is_template", "allow_connections":
+		on := o.Name == "allow_connections"
+		if o.HasValue {
+			known := false
+			if on, known = optionBooleans[strings.ToLower(o.Value)]; !known {
+				return pgerror.Newf(pgerror.Syntax, "%s requires a Boolean value", o.Name)
+			}
+		}
+		if o.Name == "is_template" {
+			d.IsTemplate = on
+		} else {
+			d.RefusesConnections = !on
+		}
+		if d.IsTemplate || d.RefusesConnections {
+			return env.require(version.SchemaFeatures, strings.ToUpper(o.Name))
+		}
+		return nil
+	}
+	return env.report.at(pgerror.Newf(pgerror.Syntax, "option %q not recognized", o.Name), o.Position)
+}
+
+var optionBooleans = map[string]bool{"true": true, "on": true, "1": true, "false": false, "off": false, "0": false}
+
+func (env *Env) refuseRepeated(o parser.Option, earlier []parser.Option) error {
+	if slices.ContainsFunc(earlier, func(e parser.Option) bool { return e.Name == o.Name }) {
+		return env.report.at(pgerror.New(pgerror.Syntax, "conflicting or redundant options"), o.Position)
+	}
+	return nil
 }
 
 // gcTTL parses a value of gc_ttl as PostgreSQL parses a setting whose unit is seconds.
@@ -102,42 +140,18 @@ func (env *Env) createDatabase(ctx context.Context, s *parser.CreateDatabase) er
 		return pgerror.New(pgerror.InsufficientPrivilege, "permission denied to create database")
 	}
 	d := &catalog.Database{Header: catalog.Header{Name: s.Name, Owner: env.auth.user}}
-	var err error
-	for _, o := range s.Options {
-		value := o.Value
-		switch o.Name {
-		case "owner":
-			if d.Owner, err = env.auth.ownerOf(ctx, value); err != nil {
-				return err
-			}
-		case "encoding":
-			if e := strings.ToLower(strings.ReplaceAll(value, "-", "")); e != "utf8" && e != "unicode" && e != "6" &&
-				e != "1" {
-				return env.report.at(pgerror.Unsupported("database encoding "+value), o.Position)
-			}
-		case "template":
-			if value != "template0" && value != "template1" && value != "default" && value != "" {
-				return env.report.at(pgerror.Unsupported("CREATE DATABASE … TEMPLATE "+value), o.Position)
-			}
-		case "lc_collate", "lc_ctype", "locale":
-			if value != "C" && value != "POSIX" && !strings.HasPrefix(value, "C.") {
-				return env.report.at(pgerror.Unsupported("locale \""+value+"\""), o.Position)
-			}
-		case "locale_provider":
-			if !strings.EqualFold(value, "libc") {
-				return env.report.at(pgerror.Unsupported("locale provider "+value), o.Position)
-			}
-		case "connection_limit":
-			if err := env.limitConnections(d, o); err != nil {
-				return err
-			}
-		case "tablespace":
-			if err := checkTablespace(value); err != nil {
-				return err
-			}
-		default:
-			return env.report.at(pgerror.Unsupported("CREATE DATABASE … "+strings.ToUpper(o.Name)), o.Position)
+	templateName := defaultTemplate
+	for i, o := range s.Options {
+		if err := env.setCreationOption(ctx, d, o, s.Options[:i]); err != nil {
+			return err
 		}
+		if o.Name == "template" && o.HasValue {
+			templateName = o.Value
+		}
+	}
+	template, err := env.findTemplate(ctx, templateName)
+	if err != nil {
+		return err
 	}
 	old, err := env.catalog.DatabaseNamed(ctx, s.Name)
 	if err != nil {
@@ -145,6 +159,9 @@ func (env *Env) createDatabase(ctx context.Context, s *parser.CreateDatabase) er
 	}
 	if old != nil {
 		return pgerror.Newf(pgerror.DuplicateDatabase, "database %q already exists", s.Name)
+	}
+	if template != nil {
+		return env.copyDatabase(ctx, template, d)
 	}
 	if err := env.catalog.Create(ctx, d); err != nil {
 		return err
@@ -155,6 +172,51 @@ func (env *Env) createDatabase(ctx context.Context, s *parser.CreateDatabase) er
 		},
 		Database: d.ID,
 	})
+}
+
+// defaultTemplate is the template of CREATE DATABASE if it names none.
+const defaultTemplate = "template1"
+
+// setCreationOption checks and applies an option of CREATE DATABASE. earlier are the options before it.
+func (env *Env) setCreationOption(
+	ctx context.Context, d *catalog.Database, o parser.Option, earlier []parser.Option,
+) (err error) {
+	if err := env.refuseRepeated(o, earlier); err != nil {
+		return err
+	}
+	value, unsupported := strings.ToLower(o.Value), ""
+	switch o.Name {
+	case "template":
+	case "owner":
+		if o.HasValue {
+			d.Owner, err = env.auth.ownerOf(ctx, o.Value)
+		}
+	case "encoding":
+		if !slices.Contains([]string{"", "utf8", "unicode", "6"}, strings.ReplaceAll(value, "-", "")) {
+			unsupported = "database encoding " + o.Value
+		}
+	case "lc_collate", "lc_ctype", "locale":
+		if o.HasValue && o.Value != "C" && o.Value != "POSIX" && !strings.HasPrefix(o.Value, "C.") {
+			unsupported = "locale \"" + o.Value + "\""
+		}
+	case "locale_provider":
+		if o.HasValue && value != "libc" {
+			unsupported = "locale provider " + o.Value
+		}
+	case "strategy":
+		if o.HasValue && value != "wal_log" && value != "file_copy" {
+			err = pgerror.Newf(pgerror.InvalidParameterValue, "invalid create database strategy %q", o.Value).
+				WithHint(`Valid strategies are "wal_log", and "file_copy".`)
+		}
+	case "icu_locale", "collation_version", "oid", "location":
+		unsupported = "CREATE DATABASE … " + strings.ToUpper(o.Name)
+	default:
+		err = env.setDatabaseOption(d, o, nil)
+	}
+	if unsupported != "" {
+		return env.report.at(pgerror.Unsupported(unsupported), o.Position)
+	}
+	return err
 }
 
 func (env *Env) dropDatabase(ctx context.Context, s *parser.DropDatabase) error {
@@ -175,13 +237,16 @@ func (env *Env) dropDatabase(ctx context.Context, s *parser.DropDatabase) error 
 	if err := env.auth.requireOwner(d); err != nil {
 		return err
 	}
+	if d.IsTemplate {
+		return pgerror.New(pgerror.WrongObjectType, "cannot drop a template database")
+	}
 	if d.Name == env.catalog.Names().Database {
 		return pgerror.New(pgerror.ObjectInUse, "cannot drop the currently open database")
 	}
-	if err := env.session.VacateDatabase(ctx, d.Name, s.Force); err != nil {
+	if err := env.session.VacateDatabase(ctx, "database", d.Name, s.Force); err != nil {
 		return err
 	}
-	all, err := env.catalog.Newest().EveryDescriptor(ctx)
+	all, err := env.catalog.Newest().Find(ctx, append(catalog.ContentsOf(d.ID), catalog.Roles())...)
 	if err != nil {
 		return err
 	}
@@ -189,13 +254,9 @@ func (env *Env) dropDatabase(ctx context.Context, s *parser.DropDatabase) error 
 	for _, descriptor := range all {
 		switch o := descriptor.(type) {
 		case *catalog.Schema:
-			if o.Database == d.ID {
-				r.schemas = append(r.schemas, o)
-			}
+			r.schemas = append(r.schemas, o)
 		case catalog.Relation:
-			if catalog.DatabaseOf(o) == d.ID {
-				r.add(o)
-			}
+			r.add(o)
 		case *catalog.Role:
 			if o.Settings[d.ID] != nil {
 				n := catalog.Clone(o)

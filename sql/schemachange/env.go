@@ -70,8 +70,8 @@ type Session struct {
 	// ends.
 	BeginTemporary func(schema string, job int64)
 	// VacateDatabase waits for the other sessions of a database to end, and returns 55006 if they do not. If force is
-	// set, it terminates them.
-	VacateDatabase func(ctx context.Context, name string, force bool) error
+	// set, it terminates them. what is the term for the database in the error.
+	VacateDatabase func(ctx context.Context, what, name string, force bool) error
 	// CheckFunctionBody validates the Body of a routine that the transaction has just stored. The Position of an error
 	// counts characters in that body, and CREATE FUNCTION translates it into a position in its own text.
 	CheckFunctionBody func(ctx context.Context, f *catalog.Function) error

@@ -421,7 +421,7 @@ func (env *Env) renameDatabase(ctx context.Context, s *parser.Rename) error {
 	if d.Name == env.catalog.Names().Database {
 		return pgerror.New(pgerror.FeatureNotSupported, "current database cannot be renamed")
 	}
-	if err := env.session.VacateDatabase(ctx, d.Name, false); err != nil {
+	if err := env.session.VacateDatabase(ctx, "database", d.Name, false); err != nil {
 		return err
 	}
 	return env.catalog.Rename(ctx, catalog.Clone(d), s.NewName, 0)

@@ -76,8 +76,8 @@ func databaseRows(s *systemtable.Scan) error {
 			limit = int64(*d.ConnLimit)
 		}
 		s.Emit(systemtable.ID(d.ID), types.String(d.Name), systemtable.ID(owners[d.Owner]), types.Int(utf8), char('c'),
-			types.Bool(false), types.Bool(true), types.Int(limit), types.Int(defaultTablespace), types.String("C"),
-			types.String("C"), grantsOf(d))
+			types.Bool(d.IsTemplate), types.Bool(!d.RefusesConnections), types.Int(limit), types.Int(defaultTablespace),
+			types.String("C"), types.String("C"), grantsOf(d))
 	}
 	return nil
 }

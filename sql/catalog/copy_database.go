@@ -1,0 +1,255 @@
+package catalog
+
+import (
+	"context"
+	"encoding/json"
+	"maps"
+	"reflect"
+	"regexp"
+	"slices"
+	"strconv"
+	"strings"
+
+	"github.com/cairndb/cairn/kv/kvpb"
+	"github.com/cairndb/cairn/sql/pgerror"
+	"github.com/cairndb/cairn/sql/types"
+	"github.com/cairndb/cairn/txn"
+)
+
+// OIDMap maps the OIDs of a template database to those of its copy. Unlike in PostgreSQL, they differ, because an OID
+// identifies a descriptor in the whole cluster.
+type OIDMap map[ID]ID
+
+// Map returns the OID in the copy. An OID that does not belong to the template stays as it is.
+func (m OIDMap) Map(oid ID) ID {
+	if relation := RelationOfRowType(types.OID(oid)); m[relation] != 0 {
+		return oid&^maxID | m[relation]
+	}
+	if mapped, ok := m[oid]; ok {
+		return mapped
+	}
+	return oid
+}
+
+// TableCopy pairs a table of a template with its copy, whose rows the caller of CopyDatabase must copy.
+type TableCopy struct{ From, To *Table }
+
+// CopyDatabase creates a database with copies of all objects in a template, except for temporary ones, as the
+// transaction reader sees them. It copies the positions of sequences and the statistics, but no rows. own provides the
+// name, owner and options of the new database. The error is 3D000 if the template does not exist for reader.
+func (x *Transaction) CopyDatabase(
+	ctx context.Context, reader *txn.Txn, template, own *Database,
+) ([]TableCopy, OIDMap, error) {
+	s, err := x.manager.readSnapshot(ctx, reader)
+	if err != nil {
+		return nil, nil, err
+	}
+	if !s.byID.has(template.ID) {
+		return nil, nil, UndefinedTemplate(template.Name)
+	}
+	originals := s.permanentContents(template.ID)
+	copies, oids, err := x.renumberedCopies(ctx, s, originals)
+	if err != nil {
+		return nil, nil, err
+	}
+	d := copies[0].(*Database)
+	own.ID = d.ID
+	d.Header, d.DatabaseOptions = own.Header, own.DatabaseOptions
+	if err := x.Create(ctx, d); err != nil {
+		return nil, nil, err
+	}
+	batch := &txn.Batch{}
+	var tables []TableCopy
+	for i, c := range copies {
+		switch c := c.(type) {
+		case *Table:
+			tables = append(tables, TableCopy{originals[i].(*Table), c})
+		case *Sequence:
+			if err := x.copyPosition(ctx, batch, originals[i].(*Sequence), c); err != nil {
+				return nil, nil, err
+			}
+		}
+	}
+	if err := copyStatistics(ctx, reader, batch, tables); err != nil {
+		return nil, nil, err
+	}
+	return tables, oids, x.createAll(ctx, batch, copies[1:])
+}
+
+// UndefinedTemplate returns error 3D000 for a template that does not exist.
+func UndefinedTemplate(name string) error {
+	return pgerror.Newf(pgerror.InvalidCatalogName, "template database %q does not exist", name)
+}
+
+// permanentContents returns a database followed by its schemas and their objects, without the temporary ones.
+func (s *snapshot) permanentContents(database ID) []Descriptor {
+	all := []Descriptor{s.byID.get(database)}
+	for _, search := range ContentsOf(database) {
+		for d := range s.byID.search(search) {
+			schema, ok := d.(*Schema)
+			if !ok {
+				schema, ok = s.byID.get(parentOf(d)).(*Schema)
+			}
+			if !ok || !schema.IsTemporary() {
+				all = append(all, d)
+			}
+		}
+	}
+	return all
+}
+
+// renumberedCopies returns deep copies of descriptors of s, whose types have yet to be resolved. All their OIDs are
+// replaced by new ones in the same order, because the order of OIDs stands for the order of creation.
+func (x *Transaction) renumberedCopies(
+	ctx context.Context, s *snapshot, originals []Descriptor,
+) (copies []Descriptor, oids OIDMap, _ error) {
+	oids = OIDMap{}
+	for _, original := range originals {
+		value, err := encode(Clone(original))
+		if err != nil {
+			return nil, nil, err
+		}
+		d, err := decode(kvpb.KeyValue{Value: value})
+		if err != nil {
+			return nil, nil, err
+		}
+		h := d.Head()
+		h.Version, h.Fence, h.Guarded = 1, nil, false
+		if t, ok := d.(*Table); ok { // No job would finish or remove the copy of an index that is not public.
+			t.RemoveIndexes(func(ix *Index) bool { return ix.State != Public })
+		}
+		copies, oids[h.ID] = append(copies, d), 0
+		visitOIDsIn(reflect.ValueOf(d), func(oid ID) ID {
+			if _, isRole := s.byID.get(oid).(*Role); oid >= FirstUserID && oid <= maxID && !isRole {
+				oids[oid] = 0
+			}
+			return oid
+		})
+	}
+	for _, oid := range slices.Sorted(maps.Keys(oids)) {
+		id, err := x.NewID(ctx)
+		if err != nil {
+			return nil, nil, err
+		}
+		oids[oid] = id
+	}
+	for _, d := range copies {
+		oids.renumber(d)
+	}
+	return copies, oids, nil
+}
+
+// renumber replaces the OIDs in a descriptor, including those in its stored SQL.
+func (m OIDMap) renumber(d Descriptor) {
+	visitOIDsIn(reflect.ValueOf(d), m.Map)
+	for _, s := range StoredSQLOf(d) {
+		*s.Text = quotedOrOIDs.ReplaceAllStringFunc(*s.Text, func(found string) string {
+			if !strings.HasPrefix(found, types.StoredFunctions) && !strings.Contains(found, "'::reg") ||
+				!oidReference.MatchString(found) {
+				return found
+			}
+			return digits.ReplaceAllStringFunc(found, func(number string) string {
+				oid, err := strconv.ParseUint(number, 10, 32)
+				if err != nil {
+					return number
+				}
+				return strconv.FormatUint(uint64(m.Map(ID(oid))), 10)
+			})
+		})
+	}
+}
+
+const (
+	// oidReferencePattern matches a constant of a reg* type or an array of one that holds OIDs, and a reference to a
+	// user-defined function, operator or collation.
+	oidReferencePattern = `'[\d{},NUL]+'::reg[a-z]+|` + storedReference
+	quotedPattern       = `(?:'[^']*')+|"[^"]*"`
+)
+
+var (
+	oidReference = regexp.MustCompile(`^(?:` + oidReferencePattern + `)$`)
+	quotedOrOIDs = regexp.MustCompile(oidReferencePattern + `|` + quotedPattern)
+	digits       = regexp.MustCompile(`\d+`)
+)
+
+// copyPosition makes the new sequence to continue where from stands. It may add a write to batch.
+func (x *Transaction) copyPosition(ctx context.Context, batch *txn.Batch, from, to *Sequence) error {
+	db := x.manager.config.DB
+	at, err := NewSequenceState(db.NonTransactional(), db.CanAllocateSequences).position(ctx, from)
+	if to.Base += at.counter; at.called {
+		batch.Requests = append(batch.Requests, kvpb.Request{Kind: kvpb.Put, Key: to.markKey(), Value: alwaysCalled})
+	}
+	return err
+}
+
+// copyStatistics adds writes of the tables' statistics and row counters to batch. It leaves out the statistics of a
+// table with user-defined types, because they hold the OIDs of these.
+func copyStatistics(ctx context.Context, reader *txn.Txn, batch *txn.Batch, tables []TableCopy) error {
+	for chunk := range slices.Chunk(tables, 256) {
+		reads := &txn.Batch{}
+		for _, t := range chunk {
+			reads.Requests = append(reads.Requests, kvpb.Request{Kind: kvpb.Get, Key: countersKey(t.From.ID)},
+				kvpb.Request{Kind: kvpb.Get, Key: contentKey(t.From.ID)})
+		}
+		responses, err := reader.Send(ctx, reads)
+		if err != nil {
+			return err
+		}
+		for i, t := range chunk {
+			if responses[2*i].Value == nil {
+				continue
+			}
+			old, err := decodeCounters(responses[2*i].Value)
+			if err != nil {
+				return err
+			}
+			counters := RowCounters{Live: old.Live, Modified: old.Live}
+			if content := responses[2*i+1].Value; content != nil && t.From.types == nil {
+				counters, counters.Job = old, 0
+				batch.Requests = append(batch.Requests,
+					kvpb.Request{Kind: kvpb.Put, Key: contentKey(t.To.ID), Value: content})
+			}
+			value, err := json.Marshal(counters)
+			if err != nil {
+				return err
+			}
+			batch.Requests = append(batch.Requests, kvpb.Request{Kind: kvpb.Put, Key: countersKey(t.To.ID), Value: value})
+		}
+	}
+	return nil
+}
+
+// createAll stores the descriptors of a database that x has created, and sends batch along with them. The descriptors
+// may refer to each other in any order. Their names need no locks, because no other transaction knows the database.
+func (x *Transaction) createAll(ctx context.Context, batch *txn.Batch, all []Descriptor) error {
+	for _, d := range all {
+		if err := x.touch(d.Head().ID, 0); err != nil {
+			return err
+		}
+		d.Head().Uncommitted = true
+		x.setDescriptor(d.Head().ID, d)
+	}
+	x.types = transactionTypes{}
+	set := x.TypeSet()
+	for _, d := range all {
+		if err := set.attachInPlace(d); err != nil {
+			return err
+		}
+		value, err := encode(d)
+		if err != nil {
+			return err
+		}
+		id := d.Head().ID
+		batch.Requests = append(batch.Requests, kvpb.Request{Kind: kvpb.Put, Key: descriptorKey(id), Value: value})
+		for _, n := range namesOf(d) {
+			batch.Requests = append(batch.Requests, kvpb.Request{Kind: kvpb.Put, Key: n.key(), Value: encodeID(id)})
+			x.changes.names.set(n, id)
+		}
+	}
+	for requests := range slices.Chunk(batch.Requests, 1024) {
+		if _, err := x.txn.Send(ctx, &txn.Batch{Requests: requests}); err != nil {
+			return err
+		}
+	}
+	return nil
+}
