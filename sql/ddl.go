@@ -120,7 +120,7 @@ func ddlName(n parser.Node) string {
 		return "ALTER TRIGGER"
 	case *parser.RenameRule:
 		return "ALTER RULE"
-	case *parser.CommentOnTrigger, *parser.CommentOnRule, *parser.CommentOnEventTrigger:
+	case *parser.CommentOnTrigger, *parser.CommentOnRule, *parser.CommentOnPolicy, *parser.CommentOnEventTrigger:
 		return "COMMENT"
 	}
 	name := strings.TrimPrefix(fmt.Sprintf("%T", n), "*parser.")

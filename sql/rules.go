@@ -27,6 +27,7 @@ func (s *Session) runReferentialAction(ctx context.Context, a *exec.ReferentialA
 		declared = append(declared, a.Referenced.Column(a.ForeignKey.ReferencedColumns[i]).Type)
 		conditions = append(conditions, fmt.Sprintf("$%d = %s", i+1, name))
 		switch {
+		case !a.ForeignKey.Sets(id, a.Replacement == nil):
 		case a.Action == catalog.Cascade:
 			assignments = append(assignments, fmt.Sprintf("%s = $%d", name, width+i+1))
 		case a.Action == catalog.SetNull:

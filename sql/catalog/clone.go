@@ -79,6 +79,9 @@ func cloneTable(t *Table) *Table {
 	}
 	n.UnresolvedKeys, n.Order = slices.Clone(t.UnresolvedKeys), slices.Clone(t.Order)
 	n.Statistics = slices.Clone(t.Statistics)
+	for i := range n.Statistics {
+		n.Statistics[i].Expressions = slices.Clone(n.Statistics[i].Expressions)
+	}
 	n.Policies = slices.Clone(t.Policies)
 	for i := range n.Policies {
 		n.Policies[i].Roles = slices.Clone(n.Policies[i].Roles)

@@ -136,7 +136,7 @@ type Database struct {
 	// descriptors yet. See ExtensionNamed.
 	Extensions []string `json:"extensions,omitempty"`
 	// ExtensionComments maps the name of such an extension, or plpgsql, to a comment that replaces its built-in one.
-	ExtensionComments map[string]string `json:"extensionComments,omitempty"`
+	ExtensionComments map[string]string   `json:"extensionComments,omitempty"`
 	DefaultPrivileges []DefaultPrivileges `json:"defaultPrivileges,omitempty"`
 	EventTriggers     []EventTrigger      `json:"eventTriggers,omitempty"`
 }

@@ -15,7 +15,8 @@ type Policy struct {
 	Using string `json:"using,omitempty"`
 	Check string `json:"check,omitempty"`
 	// DependsOn are the relations that the conditions' subqueries read, which may include the table itself.
-	DependsOn []ID `json:"dependsOn,omitempty"`
+	DependsOn []ID   `json:"dependsOn,omitempty"`
+	Comment   string `json:"comment,omitempty"`
 }
 
 // PolicyCommand is the kind of statement that a policy applies to, as pg_policy.polcmd has it.

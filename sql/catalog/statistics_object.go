@@ -1,6 +1,7 @@
 package catalog
 
 import (
+	"cmp"
 	"slices"
 	"strings"
 
@@ -18,16 +19,26 @@ const (
 )
 
 // StatisticsObject is an extended statistics object (CREATE STATISTICS), which requests statistics on a group of
-// columns. It belongs to the schema of its table.
+// columns.
 type StatisticsObject struct {
 	OID     ID               `json:"oid"`
 	Name    string           `json:"name"`
 	Columns []ColumnID       `json:"columns"` // in ascending order
 	Kinds   []StatisticsKind `json:"kinds"`
+	// Schema is 0 in objects from earlier releases, which belong to the schema of their table. See SchemaIn.
+	Schema ID `json:"schema,omitempty"`
+	// Expressions are SQL texts, and Uses the columns that they refer to. They are only recorded, as is Target, the value
+	// of SET STATISTICS or nil.
+	Expressions []string   `json:"expressions,omitempty"`
+	Uses        []ColumnID `json:"uses,omitempty"`
+	Target      *int32     `json:"target,omitempty"`
 	// Owner is empty in objects from earlier releases, which belong to the owner of their table.
 	Owner   string `json:"owner,omitempty"`
 	Comment string `json:"comment,omitempty"`
 }
+
+// SchemaIn returns the ID of the schema of a statistics object of the table t.
+func (o *StatisticsObject) SchemaIn(t *Table) ID { return cmp.Or(o.Schema, t.Schema) }
 
 // statisticsKinds pairs each kind with its name in CREATE STATISTICS, in the order in which PostgreSQL shows them.
 var statisticsKinds = []namedStatisticsKind{
@@ -57,7 +68,7 @@ func ParseStatisticsKinds(names []string) (kinds []StatisticsKind, _ error) {
 
 // KindNames returns the object's kinds as CREATE STATISTICS lists them, or "" if it has all kinds.
 func (o *StatisticsObject) KindNames() string {
-	if len(o.Kinds) == len(statisticsKinds) {
+	if len(o.Kinds) == len(statisticsKinds) || len(o.Kinds) == 0 {
 		return ""
 	}
 	var names []string

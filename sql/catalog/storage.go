@@ -86,7 +86,7 @@ func namesOf(d Descriptor) []nameKey {
 			}
 		}
 		for i := range d.Statistics {
-			names = append(names, nameKey{d.Schema, statisticsNames, d.Statistics[i].Name})
+			names = append(names, nameKey{d.Statistics[i].SchemaIn(d), statisticsNames, d.Statistics[i].Name})
 		}
 		return names
 	case Relation:

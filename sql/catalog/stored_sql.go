@@ -44,6 +44,11 @@ func StoredSQLOf(d Descriptor) []StoredSQL {
 		for i := range d.Checks {
 			all = append(all, StoredSQL{Text: &d.Checks[i].Expr, Over: d})
 		}
+		for _, o := range d.Statistics {
+			for i := range o.Expressions {
+				all = append(all, StoredSQL{Text: &o.Expressions[i], Over: d})
+			}
+		}
 		for i := range d.Policies {
 			p := &d.Policies[i]
 			all = append(all, StoredSQL{Text: &p.Using, Over: d, IsQuery: true},

@@ -88,6 +88,11 @@ type Column struct {
 	// StatisticsTarget is the value of ALTER COLUMN SET STATISTICS, or nil for the default.
 	StatisticsTarget *int32 `json:"statisticsTarget,omitempty"`
 	Inherited
+	// Storage and Compression are pg_attribute.attstorage and attcompression, or 0 for the default. Options are the
+	// column's options, each as "name=value"; the slice is never changed in place. All three are only recorded.
+	Storage     byte     `json:"storage,omitempty"`
+	Compression byte     `json:"compression,omitempty"`
+	Options     []string `json:"options,omitempty"`
 	// Dialect is set for a column that was defined in another dialect. It applies to sessions of every dialect.
 	Dialect *ColumnDialect `json:"declared,omitempty"`
 }
@@ -181,6 +186,8 @@ type Index struct {
 	// a partitioned index that some partition lacks, after CREATE INDEX ON ONLY.
 	Parent     ID   `json:"parent,omitempty"`
 	Incomplete bool `json:"incomplete,omitempty"`
+	// ReplicaIdentity marks the index of REPLICA IDENTITY USING INDEX.
+	ReplicaIdentity bool `json:"replicaIdentity,omitempty"`
 }
 
 // Check is a check constraint.
@@ -231,6 +238,8 @@ type ForeignKey struct {
 	State             State      `json:"state,omitempty"`
 	NotValid          bool       `json:"notValid,omitempty"`
 	Comment           string     `json:"comment,omitempty"`
+	// DeleteSets lists the columns that ON DELETE SET NULL or SET DEFAULT sets. It is empty for all of Columns.
+	DeleteSets []ColumnID `json:"deleteSets,omitempty"`
 	// ChecksOptional is set if a session can turn off the checks of this key with foreign_key_checks = 0.
 	ChecksOptional bool `json:"waivable,omitempty"`
 	// Firing says when the key is enforced on the table that has this copy of it.
@@ -239,6 +248,12 @@ type ForeignKey struct {
 	// partition of the referenced table, and not of the referencing one.
 	Parent      ID   `json:"parent,omitempty"`
 	ToPartition bool `json:"toPartition,omitempty"`
+}
+
+// Sets reports whether SET NULL or SET DEFAULT changes one of the key's columns when a referenced row is deleted or, if
+// deleted is false, updated.
+func (f *ForeignKey) Sets(column ColumnID, deleted bool) bool {
+	return !deleted || len(f.DeleteSets) == 0 || slices.Contains(f.DeleteSets, column)
 }
 
 // Table is the descriptor of a base table, a materialized view, or a virtual table of pg_catalog or information_schema.
@@ -272,6 +287,8 @@ type Table struct {
 	Parameters []string `json:"parameters,omitempty"`
 	// Unlogged records CREATE UNLOGGED TABLE for the system catalogs. Such a table is stored as durably as any other.
 	Unlogged bool `json:"unlogged,omitempty"`
+	// ReplicaIdentity is pg_class.relreplident, or 0 for the default. It is only recorded.
+	ReplicaIdentity byte `json:"replicaIdentity,omitempty"`
 
 	// RowSecurity says that the Policies are enforced, and ForceRowSecurity that they apply to the owner as well.
 	RowSecurity      bool     `json:"rowSecurity,omitempty"`

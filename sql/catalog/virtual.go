@@ -54,6 +54,8 @@ type SessionState interface {
 	ShownSequenceValue(context.Context, *Sequence) (types.Datum, error)
 	// Expression implements pg_get_expr.
 	Expression(ctx context.Context, stored string, relation types.OID, pretty bool) (string, bool, error)
+	// Definition implements pg_get_viewdef and the related functions.
+	Definition(context.Context, types.DefinitionRequest) (string, bool, error)
 	// TriggerClauses returns a trigger's WHEN condition, which may be empty, and its EXECUTE FUNCTION clause.
 	TriggerClauses(context.Context, *Trigger) (condition, action string, err error)
 	// RuleDefinition returns the CREATE RULE statement of a rule.

@@ -430,6 +430,7 @@ func (c *cascade) assign(replacement []types.Datum) (err error) {
 	}
 	for i, id := range c.fk.Columns {
 		switch {
+		case !c.fk.Sets(id, replacement == nil):
 		case c.action == catalog.SetDefault:
 			c.row[id-1] = defaults[i]
 		case c.action == catalog.SetNull || replacement[i].Null:

@@ -136,6 +136,26 @@ func (in *Inspector) Definition(ctx context.Context, request types.DefinitionReq
 	return "", false, nil
 }
 
+// statisticsKeys prints the columns and expressions of a statistics object.
+func (in *Inspector) statisticsKeys(ctx context.Context, t *catalog.Table, o *catalog.StatisticsObject) (string, error) {
+	var keys []string
+	if len(o.Columns) > 0 {
+		keys = append(keys, columnNames(t, o.Columns))
+	}
+	for _, stored := range o.Expressions {
+		text, err := in.deparsed(ctx, stored, t, true)
+		if err != nil {
+			return "", err
+		}
+		e, _ := in.session.ParseExpression(stored) // deparsed has parsed it.
+		if _, isCall := e.(*parser.Call); !isCall {
+			text = "(" + text + ")"
+		}
+		keys = append(keys, text)
+	}
+	return strings.Join(keys, ", "), nil
+}
+
 // statisticsDefinition prints the CREATE STATISTICS statement of a statistics object, or only its columns.
 func (in *Inspector) statisticsDefinition(ctx context.Context, request types.DefinitionRequest) (string, bool, error) {
 	x := in.session.Catalog()
@@ -155,7 +175,10 @@ func (in *Inspector) statisticsDefinition(ctx context.Context, request types.Def
 			continue
 		}
 		o := &t.Statistics[i]
-		columns := columnNames(t, o.Columns)
+		columns, err := in.statisticsKeys(ctx, t, o)
+		if err != nil {
+			return "", false, err
+		}
 		if request.Kind == types.StatisticsColumnsDefinition {
 			return columns, true, nil
 		}
@@ -163,8 +186,8 @@ func (in *Inspector) statisticsDefinition(ctx context.Context, request types.Def
 		if err != nil {
 			return "", false, err
 		}
-		schema, err := x.SchemaByID(ctx, t.Schema)
-		if err != nil {
+		schema, err := x.SchemaByID(ctx, o.SchemaIn(t))
+		if err != nil || schema == nil {
 			return "", false, err
 		}
 		kinds := o.KindNames()
@@ -341,6 +364,9 @@ func (in *Inspector) foreignKeyDefinition(ctx context.Context, c constraint) (st
 	}
 	if a := actionNames[k.OnDelete]; a != "" {
 		text += " ON DELETE " + a
+	}
+	if len(k.DeleteSets) > 0 {
+		text += " (" + columnNames(c.table, k.DeleteSets) + ")"
 	}
 	text += whenChecked(k.Deferrable, k.InitiallyDeferred)
 	if k.NotValid {

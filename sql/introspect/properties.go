@@ -74,6 +74,12 @@ func (in *Inspector) Comment(ctx context.Context, system string, object types.OI
 			return "", false, err
 		}
 		text = g.Comment
+	case "pg_policy", "pg_statistic_ext":
+		tables, err := catalog.Find[*catalog.Table](ctx, x, catalog.WithOID(catalog.ID(object)))
+		if err != nil || len(tables) == 0 {
+			return "", false, err
+		}
+		text = partComment(tables[0], catalog.ID(object))
 	case "pg_type":
 		r, err := x.Unlocked().RelationByID(ctx, catalog.ID(object))
 		if err != nil {
@@ -168,4 +174,15 @@ func (in *Inspector) DatabaseSize(ctx context.Context, database types.OID) (int6
 	d, err := in.sharedObject(ctx, database)
 	_, ok := d.(*catalog.Database)
 	return 0, ok, err
+}
+
+// partComment returns the comment on a policy or statistics object of a table.
+func partComment(t *catalog.Table, oid catalog.ID) string {
+	if i := slices.IndexFunc(t.Policies, func(p catalog.Policy) bool { return p.OID == oid }); i >= 0 {
+		return t.Policies[i].Comment
+	}
+	if i := slices.IndexFunc(t.Statistics, func(o catalog.StatisticsObject) bool { return o.OID == oid }); i >= 0 {
+		return t.Statistics[i].Comment
+	}
+	return ""
 }

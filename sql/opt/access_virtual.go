@@ -46,7 +46,7 @@ func (o *optimizer) planVirtual(x *plan.VirtualScan, rows float64, joined []plan
 
 // constrainVirtual returns the column that a condition restricts to a list of OIDs or names, or 0, and that list.
 func (o *optimizer) constrainVirtual(
-scan *plan.VirtualScan, condition plan.Scalar,
+	scan *plan.VirtualScan, condition plan.Scalar,
 ) (plan.ColumnID, plan.VirtualConstraint) {
 	own := plan.ColumnSetOf(plan.TableColumnIDs(scan.Columns)...)
 	var column plan.Scalar

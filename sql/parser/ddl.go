@@ -45,6 +45,8 @@ type ColumnDefinition struct {
 	// Declared holds the type and attributes that the column was declared with in MySQL mode. Type is then its
 	// storage type.
 	Declared *mysqltypes.Declaration
+	// Compression is the method of the clause COMPRESSION, or "".
+	Compression string
 	// AutoIncrement gives the column a sequence, as a serial type does.
 	AutoIncrement bool
 	Comment       string
@@ -421,8 +423,26 @@ type CreateStatistics struct {
 	IfNotExists bool
 	Kinds       []string // empty for all kinds
 	Columns     []string
+	Expressions []Expression
 	Table       TableName
 }
+
+// AlterStatistics is ALTER STATISTICS ... SET STATISTICS.
+type AlterStatistics struct {
+	Name     TableName
+	IfExists bool
+	Target   int32 // -1 for the default
+}
+
+// CommentOnPolicy is COMMENT ON POLICY. An empty Text removes the comment.
+type CommentOnPolicy struct {
+	Name  string
+	Table TableName
+	Text  string
+}
+
+func (*AlterStatistics) statement() {}
+func (*CommentOnPolicy) statement() {}
 
 // Truncate is TRUNCATE.
 type Truncate struct {
@@ -478,6 +498,12 @@ const (
 	SetStatistics
 	SetStorageOptions
 	ResetStorageOptions
+	SetColumnStorage // Value is the mode
+	SetCompression   // Value is the method
+	SetColumnOptions
+	ResetColumnOptions
+	SetTablespace      // Name is the tablespace
+	SetReplicaIdentity // Value is pg_class.relreplident, and Name the index, if any
 	SetLogged
 	SetUnlogged
 	ClusterOn    // CLUSTER ON Name, or SET WITHOUT CLUSTER if Name is empty
@@ -515,8 +541,11 @@ type AlterCommand struct {
 	Sequence   []SequenceOption
 	Target     int32 // the target of SET STATISTICS, or -1 for the default
 	What       string
-	NewName    string
-	Next       int64
+	Value      string
+	// Number is the position of the column if ALTER INDEX identifies it by that.
+	Number  int
+	NewName string
+	Next    int64
 	// NarrowIndexes makes DropColumn remove the column from multi-column indexes instead of dropping them. Dependent
 	// views are treated as with Drop.KeepDependentViews.
 	NarrowIndexes bool

@@ -133,24 +133,58 @@ func (a *alteration) sequenceOf(ctx context.Context, column *catalog.Column) (*c
 const maxTarget = 10_000
 
 // setTarget implements ALTER COLUMN SET STATISTICS.
-func (env *Env) setTarget(t *catalog.Table, c *parser.AlterCommand) error {
+func (env *Env) setTarget(t *catalog.Table, c *parser.AlterCommand) (err error) {
 	column := t.ColumnNamed(c.Name)
-	if column == nil || column.Hidden {
+	switch {
+	case c.Number != 0:
+		return pgerror.New(pgerror.FeatureNotSupported, "cannot refer to non-index column by number")
+	case catalog.IsSystemColumn(c.Name):
+		return pgerror.Newf(pgerror.FeatureNotSupported, "cannot alter system column %q", c.Name)
+	case column == nil || column.Hidden:
 		return catalog.UndefinedColumn(t, c.Name)
 	}
-	switch target := c.Target; {
+	column.StatisticsTarget, err = env.statisticsTarget(c.Target)
+	return err
+}
+
+// setIndexTarget implements ALTER INDEX ... ALTER COLUMN SET STATISTICS, which is only recorded.
+func (env *Env) setIndexTarget(t *catalog.Table, ix *catalog.Index, c *parser.AlterCommand) (err error) {
+	at := c.Number - 1
+	if c.Number == 0 {
+		at = slices.IndexFunc(ix.Columns, func(k catalog.IndexColumn) bool {
+			return cmp.Or(k.Name, t.Column(k.Column).Name) == c.Name
+		})
+	}
+	switch {
+	case at < 0:
+		return pgerror.Newf(pgerror.UndefinedColumn, "column %q of relation %q does not exist", c.Name, ix.Name)
+	case at >= len(ix.Columns)+len(ix.Stored):
+		return pgerror.Newf(pgerror.UndefinedColumn, "column number %d of relation %q does not exist", c.Number, ix.Name)
+	case at >= len(ix.Columns):
+		return pgerror.Newf(pgerror.FeatureNotSupported, "cannot alter statistics on included column %q of index %q",
+			t.Column(ix.Stored[at-len(ix.Columns)]).Name, ix.Name)
+	}
+	column := t.Column(ix.Columns[at].Column)
+	if column.Computed == "" {
+		return pgerror.Newf(pgerror.FeatureNotSupported,
+			"cannot alter statistics on non-expression column %q of index %q", column.Name, ix.Name).
+			WithHint("Alter statistics on table column instead.")
+	}
+	column.StatisticsTarget, err = env.statisticsTarget(c.Target)
+	return err
+}
+
+// statisticsTarget checks the value of SET STATISTICS, and returns nil for the default.
+func (env *Env) statisticsTarget(target int32) (*int32, error) {
+	switch {
 	case target < -1:
-		return pgerror.Newf(pgerror.InvalidParameterValue, "statistics target %d is too low", target)
+		return nil, pgerror.Newf(pgerror.InvalidParameterValue, "statistics target %d is too low", target)
 	case target == -1:
-		column.StatisticsTarget = nil
+		return nil, nil
 	case target > maxTarget:
 		env.report.warning(pgerror.Warning, "lowering statistics target to %d", maxTarget)
-		target = maxTarget
-		fallthrough
-	default:
-		column.StatisticsTarget = &target
 	}
-	return nil
+	return new(min(target, maxTarget)), nil
 }
 
 // existingColumn returns the column that a subcommand names, or an error if it does not exist or is a system column.
@@ -179,10 +213,7 @@ func (a *alteration) addNewColumn(ctx context.Context, c *parser.AlterCommand) e
 	if err := a.bindDefaults(ctx); err != nil {
 		return err
 	}
-	if err := a.fillColumn(ctx, id); err != nil {
-		return err
-	}
-	return a.addPendingConstraints(ctx)
+	return a.fillColumn(ctx, id)
 }
 
 // fillColumn gives existing rows a value for a new column. A constant is stored in the descriptor (Column.Missing), and
@@ -287,6 +318,11 @@ func (a *alteration) dropNotNull(c *parser.AlterCommand) error {
 	}
 	if a.table.HasPrimaryKey() && a.table.Primary.IsKeyColumn(column.ID) {
 		return pgerror.Newf(pgerror.InvalidTableDefinition, "column %q is in a primary key", column.Name)
+	}
+	if slices.ContainsFunc(a.table.Indexes, func(ix catalog.Index) bool {
+		return ix.ReplicaIdentity && ix.IsKeyColumn(column.ID)
+	}) {
+		return pgerror.Newf(pgerror.InvalidTableDefinition, "column %q is in index used as replica identity", column.Name)
 	}
 	column.NotNull = false
 	return nil

@@ -82,6 +82,7 @@ func (a *alteration) retype(
 		a.set = append(a.set, columnValue{column.ID, value, false})
 	}
 	column.Type, column.StoredType = to, catalog.StoredTypeOf(to)
+	column.Storage, column.Compression = 0, 0
 	if err := a.retypeDefault(ctx, column, name); err != nil {
 		return err
 	}

@@ -52,22 +52,31 @@ type columnValue struct {
 
 // subcommandPhase returns the phase in which a subcommand of ALTER TABLE runs. As in PostgreSQL, subcommands run by
 // phase and not in the order written, so that, for example, columns are dropped before others are added.
-func subcommandPhase(k parser.AlterCommandKind) int {
-	switch k {
-	case parser.DropColumn, parser.DropConstraint, parser.DropKey:
+func subcommandPhase(c *parser.AlterCommand) int {
+	switch c.Kind {
+	case parser.DropColumn, parser.DropConstraint, parser.DropKey, parser.DropColumnDefault, parser.DropNotNull,
+		parser.DropIdentity, parser.DropExpression:
 		return 0
 	case parser.AlterColumnType, parser.ModifyColumn:
 		return 1
 	case parser.AddColumn:
-		return 2
-	case parser.SetColumnDefault, parser.DropColumnDefault, parser.SetNotNull, parser.DropNotNull, parser.AddIdentity,
-		parser.SetIdentity, parser.DropIdentity, parser.DropExpression:
+		return addColumnPhase
+	case parser.SetNotNull:
 		return 3
 	case parser.AddConstraint:
-		return 4
+		if c.Constraint.Kind != parser.ForeignKey && c.Constraint.Kind != parser.Check {
+			return 4
+		}
+		return 6
+	case parser.SetColumnDefault, parser.AddIdentity:
+		return 5
 	}
-	return 5
+	return 7
 }
+
+// addColumnPhase is the phase of ADD COLUMN. The constraints in the columns' definitions are added when it has ended,
+// so that they can refer to all new columns.
+const addColumnPhase = 2
 
 func (env *Env) alterTable(ctx context.Context, s *parser.AlterTable) error {
 	if s.Kind == parser.ObjectType {
@@ -79,6 +88,13 @@ func (env *Env) alterTable(ctx context.Context, s *parser.AlterTable) error {
 	}
 	if r == nil && s.Kind == parser.ObjectIndex {
 		return env.alterIndex(ctx, s)
+	}
+	if r == nil && s.Kind == parser.ObjectTable { // As in PostgreSQL, ALTER TABLE also accepts an index.
+		if t, _, err := env.catalog.Index(ctx, nameOf(s.Table)); err != nil {
+			return err
+		} else if t != nil {
+			return env.alterIndex(ctx, s)
+		}
 	}
 	if r, err = env.findRelation(ctx, s.Table, s.IfExists); err != nil || r == nil {
 		return err
@@ -94,7 +110,7 @@ func (env *Env) alterTable(ctx context.Context, s *parser.AlterTable) error {
 	}
 	commands := slices.Clone(s.Commands)
 	slices.SortStableFunc(commands, func(a, b parser.AlterCommand) int {
-		return subcommandPhase(a.Kind) - subcommandPhase(b.Kind)
+		return subcommandPhase(&a) - subcommandPhase(&b)
 	})
 	if t.Query != "" {
 		if i := slices.IndexFunc(commands, func(c parser.AlterCommand) bool {
@@ -122,6 +138,11 @@ func (env *Env) alterLocked(ctx context.Context, t *catalog.Table, commands []pa
 	for i := range commands {
 		if err := a.hierarchyCommand(ctx, &commands[i]); err != nil {
 			return err
+		}
+		if i+1 == len(commands) || subcommandPhase(&commands[i+1]) > addColumnPhase {
+			if err := a.addPendingConstraints(ctx); err != nil {
+				return err
+			}
 		}
 	}
 	if err := a.finishAlteration(ctx); err != nil {
@@ -168,6 +189,8 @@ func (env *Env) alterOnline(ctx context.Context, t *catalog.Table, commands []pa
 			err = env.objects.amend(ctx, t, func(d catalog.Descriptor) error {
 				return env.setTarget(d.(*catalog.Table), &c)
 			})
+		case parser.SetColumnOptions, parser.ResetColumnOptions:
+			err = env.catalog.Amend(ctx, t.ID, func(n *catalog.Table) error { return env.alterHint(n, &c) })
 		default:
 			err = env.catalog.Amend(ctx, t.ID, func(n *catalog.Table) error {
 				return cmp.Or(alterStorage(n, &c), checkPartitionedTable(n))
@@ -286,6 +309,12 @@ func (a *alteration) command(ctx context.Context, c *parser.AlterCommand) error 
 		return env.setTarget(a.table, c)
 	case parser.SetStorageOptions, parser.ResetStorageOptions, parser.ClusterOn:
 		return alterStorage(a.table, c)
+	case parser.SetColumnStorage, parser.SetCompression, parser.SetColumnOptions, parser.ResetColumnOptions:
+		return env.alterHint(a.table, c)
+	case parser.SetTablespace:
+		return checkTablespace(c.Name)
+	case parser.SetReplicaIdentity:
+		return a.setReplicaIdentity(c)
 	case parser.SetLogged, parser.SetUnlogged:
 		return a.setUnlogged(ctx, c.Kind == parser.SetUnlogged)
 	}
@@ -366,7 +395,7 @@ func (env *Env) alterOther(ctx context.Context, s *parser.AlterTable, r catalog.
 			}
 			continue
 		}
-		if actionNames[c.Kind] == "" {
+		if c.Kind == parser.OtherAlter {
 			return env.report.at(pgerror.Unsupported("this subcommand of ALTER "+kindName(got)), c.Position)
 		}
 		return cannotPerform(c, r)
@@ -411,8 +440,29 @@ func (env *Env) alterIndex(ctx context.Context, s *parser.AlterTable) error {
 			}
 		case parser.AttachPartition:
 			return env.attachIndex(ctx, t, ix, c.Other)
+		case parser.SetStatistics:
+			err := env.catalog.Amend(ctx, t.ID, func(n *catalog.Table) error {
+				if changed := n.IndexNamed(ix.Name); changed != nil {
+					return env.setIndexTarget(n, changed, c)
+				}
+				return catalog.UndefinedTable(nameOf(s.Table))
+			})
+			if err != nil {
+				return err
+			}
+		case parser.SetTablespace:
+			if err := checkTablespace(c.Name); err != nil {
+				return err
+			}
+		case parser.ChangeOwner:
+			if owner, err := env.auth.ownerOf(ctx, c.Owner); err != nil {
+				return err
+			} else if owner != t.Owner {
+				env.report.warning(pgerror.WrongObjectType, "cannot change owner of index %q", ix.Name)
+			}
 		default:
-			return env.report.at(pgerror.Unsupported("this subcommand of ALTER INDEX "+ix.Name), c.Position)
+			return pgerror.Newf(pgerror.WrongObjectType, "ALTER action %s cannot be performed on relation %q",
+				cmp.Or(c.What, actionNames[c.Kind]), ix.Name).WithDetail("This operation is not supported for indexes.")
 		}
 	}
 	return nil

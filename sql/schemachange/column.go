@@ -83,6 +83,9 @@ func (c *tableChange) addColumn(ctx context.Context, d *parser.ColumnDefinition)
 	}
 	id := column.ID
 	column.Dialect, column.Comment = d.Declared, d.Comment
+	if err := env.setCompression(column, d.Compression); err != nil {
+		return err
+	}
 	if serial != nil || d.AutoIncrement {
 		column.NotNull = true
 		if err := c.addSequence(ctx, column, nil, false); err != nil {

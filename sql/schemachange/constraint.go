@@ -182,6 +182,9 @@ func (c *tableChange) makeForeignKey(ctx context.Context, k *parser.Constraint) 
 		}
 		f.Columns = append(f.Columns, column.ID)
 	}
+	if f.DeleteSets, err = deleteSets(t, k); err != nil {
+		return 0, err
+	}
 	if err := matchReferenced(&f, referenced, k.ReferencedColumns); err != nil {
 		return 0, err
 	}
@@ -217,12 +220,29 @@ func (c *tableChange) makeForeignKey(ctx context.Context, k *parser.Constraint) 
 	return len(t.ForeignKeys) - 1, nil
 }
 
+// deleteSets resolves the column list of ON DELETE SET NULL or SET DEFAULT.
+func deleteSets(t *catalog.Table, k *parser.Constraint) (ids []catalog.ColumnID, _ error) {
+	for _, name := range k.OnDeleteColumns {
+		switch column := t.ColumnNamed(name); {
+		case column == nil || column.Hidden:
+			return nil, pgerror.Newf(pgerror.UndefinedColumn,
+				"column %q referenced in foreign key constraint does not exist", name)
+		case !slices.Contains(k.Columns, name):
+			return nil, pgerror.Newf(pgerror.InvalidColumnReference,
+				"column %q referenced in ON DELETE SET action must be part of foreign key", name)
+		case !slices.Contains(ids, column.ID):
+			ids = append(ids, column.ID)
+		}
+	}
+	return ids, nil
+}
+
 func (env *Env) refuseForeignKeyClauses(k *parser.Constraint) error {
 	switch {
 	case k.Match == parser.MatchPartial:
 		return pgerror.New(pgerror.FeatureNotSupported, "MATCH PARTIAL not yet implemented")
 	case len(k.OnDeleteColumns) > 0:
-		return pgerror.Unsupported("ON DELETE SET … with a column list")
+		return env.require(version.SchemaFeatures, "ON DELETE SET … with a column list")
 	}
 	return nil
 }

@@ -12,12 +12,14 @@ import (
 // The bits of LIKE ... INCLUDING that have an effect in Cairn.
 const (
 	includeComments    = 1 << 0
+	includeCompression = 1 << 1
 	includeConstraints = 1 << 2
 	includeDefaults    = 1 << 3
 	includeGenerated   = 1 << 4
 	includeIdentity    = 1 << 5
 	includeIndexes     = 1 << 6
 	includeStatistics  = 1 << 7
+	includeStorage     = 1 << 8
 )
 
 // like implements the LIKE clause, which copies another table's columns and optionally its constraints and indexes.
@@ -64,6 +66,12 @@ func (c *tableChange) like(ctx context.Context, l *parser.LikeTable) error {
 		if l.Options&includeComments != 0 {
 			n.Comment = old.Comment
 		}
+		if l.Options&includeStorage != 0 {
+			n.Storage = old.Storage
+		}
+		if l.Options&includeCompression != 0 {
+			n.Compression = old.Compression
+		}
 		if old.Default != "" && old.Identity == catalog.NoIdentity && l.Options&includeDefaults != 0 {
 			n.Default = old.Default
 		}
@@ -93,7 +101,7 @@ func (c *tableChange) like(ctx context.Context, l *parser.LikeTable) error {
 		c.likeIndexes(source, l.Options&includeComments != 0)
 	}
 	if l.Options&includeStatistics != 0 {
-		return c.likeStatistics(ctx, source)
+		return c.likeStatistics(ctx, source, l.Options&includeComments != 0)
 	}
 	return nil
 }
@@ -116,14 +124,23 @@ func (c *tableChange) likeSequence(ctx context.Context, column, old *catalog.Col
 }
 
 // likeStatistics copies another table's statistics objects and gives them new names.
-func (c *tableChange) likeStatistics(ctx context.Context, source *catalog.Table) error {
+func (c *tableChange) likeStatistics(ctx context.Context, source *catalog.Table, withComments bool) error {
 	for _, o := range source.Statistics {
 		columns := source.ColumnNames(o.Columns)
-		copied := catalog.StatisticsObject{Kinds: o.Kinds, Owner: c.env.auth.user}
+		copied := catalog.StatisticsObject{
+			Kinds: o.Kinds, Owner: c.env.auth.user, Schema: c.schema.ID, Expressions: slices.Clone(o.Expressions),
+		}
+		if withComments {
+			copied.Comment = o.Comment
+		}
+		for _, name := range source.ColumnNames(o.Uses) {
+			copied.Uses = append(copied.Uses, c.table.ColumnNamed(name).ID)
+		}
 		for _, name := range columns {
 			copied.Columns = append(copied.Columns, c.table.ColumnNamed(name).ID)
 		}
 		slices.Sort(copied.Columns)
+		columns = append(columns, slices.Repeat([]string{"expr"}, len(o.Expressions))...)
 		for pass, taken := 0, true; taken; pass++ {
 			copied.Name = objectName(c.table.Name, columnPart(columns), numbered("stat", pass))
 			other, _, err := c.env.objects.statisticsNamed(ctx, parser.TableName{

@@ -2,10 +2,12 @@ package schemachange
 
 import (
 	"context"
+	"slices"
 	"strconv"
 	"strings"
 	"time"
 
+	"github.com/cairndb/cairn/kv/version"
 	"github.com/cairndb/cairn/sql/catalog"
 	"github.com/cairndb/cairn/sql/parser"
 	"github.com/cairndb/cairn/sql/pgerror"
@@ -206,7 +208,7 @@ func (env *Env) setCreationOption(
 	case "strategy":
 		if o.HasValue && value != "wal_log" && value != "file_copy" {
 			err = pgerror.Newf(pgerror.InvalidParameterValue, "invalid create database strategy %q", o.Value).
-				WithHint(`Valid strategies are "wal_log", and "file_copy".`)
+				WithHint(`Valid strategies are "wal_log" and "file_copy".`)
 		}
 	case "icu_locale", "collation_version", "oid", "location":
 		unsupported = "CREATE DATABASE … " + strings.ToUpper(o.Name)

@@ -92,11 +92,11 @@ func (ds *descriptors) statisticsNamed(
 	for _, schema := range path {
 		for _, r := range relations {
 			t, ok := r.(*catalog.Table)
-			if !ok || t.Schema != schema.ID {
+			if !ok {
 				continue
 			}
 			if i := slices.IndexFunc(t.Statistics, func(o catalog.StatisticsObject) bool {
-				return o.Name == name.Name
+				return o.Name == name.Name && o.SchemaIn(t) == schema.ID
 			}); i >= 0 {
 				return t, &t.Statistics[i], nil
 			}

@@ -321,7 +321,7 @@ func (a *alteration) dropElements(id catalog.ColumnID) {
 	})
 	t.Checks = slices.DeleteFunc(t.Checks, func(k catalog.Check) bool { return slices.Contains(k.Columns, id) })
 	t.Statistics = slices.DeleteFunc(t.Statistics, func(o catalog.StatisticsObject) bool {
-		return slices.Contains(o.Columns, id)
+		return slices.Contains(o.Columns, id) || slices.Contains(o.Uses, id)
 	})
 	for _, f := range slices.Clone(t.ForeignKeys) {
 		if slices.Contains(f.Columns, id) || f.ReferencedTable == t.ID && slices.Contains(f.ReferencedColumns, id) {

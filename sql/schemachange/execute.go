@@ -72,6 +72,8 @@ func handlerOf(statement parser.Node) *handler {
 		return withTag("REINDEX", (*Env).reindex, s)
 	case *parser.CreateStatistics:
 		return withTag("CREATE STATISTICS", (*Env).createStatistics, s)
+	case *parser.AlterStatistics:
+		return withTag("ALTER STATISTICS", (*Env).alterStatistics, s)
 	case *parser.CreateSchema:
 		return withTag("CREATE SCHEMA", (*Env).createSchema, s)
 	case *parser.CreateExtension:
@@ -163,6 +165,8 @@ func handlerOf(statement parser.Node) *handler {
 		return withTag("CREATE POLICY", (*Env).createPolicy, s)
 	case *parser.AlterPolicy:
 		return withTag("ALTER POLICY", (*Env).alterPolicy, s)
+	case *parser.CommentOnPolicy:
+		return withTag("COMMENT", (*Env).commentOnPolicy, s)
 	case *parser.DropPolicy:
 		return withTag("DROP POLICY", (*Env).dropPolicy, s)
 	case *parser.DropOwned:

@@ -193,3 +193,18 @@ func (a *alteration) setRowSecurity(kind parser.AlterCommandKind) error {
 	}
 	return nil
 }
+
+func (env *Env) commentOnPolicy(ctx context.Context, s *parser.CommentOnPolicy) error {
+	t, err := env.findTable(ctx, s.Table, false)
+	if err != nil {
+		return err
+	}
+	return env.catalog.Amend(ctx, t.ID, func(n *catalog.Table) error {
+		p := n.PolicyNamed(s.Name)
+		if p == nil {
+			return undefinedPolicy(n, s.Name)
+		}
+		p.Comment = s.Text
+		return nil
+	})
+}

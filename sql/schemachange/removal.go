@@ -252,6 +252,9 @@ func (r *removal) followDependent(ctx context.Context, d, o catalog.Relation, on
 		}
 		if isType || isFunction {
 			r.addTableParts(ctx, o, d)
+			return r.addStatistics(ctx, d, r.env.objects.describe(ctx, o), func(s catalog.StatisticsObject) bool {
+				return catalog.Mentions(strings.Join(s.Expressions, " "), o)
+			})
 		}
 	case *catalog.Type, *catalog.Function:
 		composite, ok := d.(*catalog.Type)
@@ -667,6 +670,9 @@ func (r *removal) addSchema(ctx context.Context, schema *catalog.Schema) error {
 		return err
 	}
 	r.schemas = append(r.schemas, schema)
+	if err := r.addStatisticsIn(ctx, schema); err != nil {
+		return err
+	}
 	all, err := catalog.ObjectsIn(ctx, r.env.catalog.Newest(), schema)
 	for _, o := range all {
 		if r.in[o.Head().ID] || o.Head().MemberOf != 0 {

@@ -30,6 +30,8 @@ func (env *Env) rename(ctx context.Context, s *parser.Rename) error {
 	case parser.ObjectFunction, parser.ObjectProcedure, parser.ObjectRoutine, parser.ObjectAggregate,
 		parser.ObjectOperator, parser.ObjectCollation:
 		return env.moveFunction(ctx, routineName{s.Kind, s.Table, s.Parameters}, s.NewName, "")
+	case parser.ObjectStatistics:
+		return env.moveStatistics(ctx, s.Table, s.NewName, "")
 	case parser.ObjectAttribute:
 		return env.renameAttribute(ctx, s)
 	case parser.ObjectDomainConstraint:
@@ -429,7 +431,9 @@ func (env *Env) renameDatabase(ctx context.Context, s *parser.Rename) error {
 
 func (env *Env) setSchema(ctx context.Context, s *parser.SetSchema) error {
 	switch s.Kind {
-	case parser.ObjectTable, parser.ObjectView, parser.ObjectSequence:
+	case parser.ObjectTable, parser.ObjectView, parser.ObjectSequence, parser.ObjectMaterializedView:
+	case parser.ObjectStatistics:
+		return env.moveStatistics(ctx, s.Table, "", s.Schema)
 	case parser.ObjectExtension:
 		return env.moveExtension(ctx, s)
 	case parser.ObjectType, parser.ObjectDomain:
@@ -443,6 +447,9 @@ func (env *Env) setSchema(ctx context.Context, s *parser.SetSchema) error {
 	r, err := env.findRelation(ctx, s.Table, s.IfExists)
 	if err != nil || r == nil {
 		return err
+	}
+	if s.Kind != parser.ObjectTable && s.Kind != kindOf(r) {
+		return pgerror.Newf(pgerror.WrongObjectType, "%q is not a %s", r.Head().Name, strings.ToLower(kindName(s.Kind)))
 	}
 	schema, err := env.catalog.SchemaNamed(ctx, s.Schema)
 	if err != nil {

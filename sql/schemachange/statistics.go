@@ -5,9 +5,11 @@ import (
 	"context"
 	"slices"
 
+	"github.com/cairndb/cairn/kv/version"
 	"github.com/cairndb/cairn/sql/catalog"
 	"github.com/cairndb/cairn/sql/parser"
 	"github.com/cairndb/cairn/sql/pgerror"
+	"github.com/cairndb/cairn/sql/plan"
 )
 
 // maxStatisticsColumns is the maximum number of columns in a statistics object, as in PostgreSQL.
@@ -23,43 +25,151 @@ func (env *Env) createStatistics(ctx context.Context, s *parser.CreateStatistics
 	if err != nil {
 		return err
 	}
-	if schema.ID != t.Schema {
-		return pgerror.Unsupported("CREATE STATISTICS in another schema than the table's")
+	if schema.ID != t.Schema || len(s.Expressions) > 0 {
+		if err := env.require(version.SchemaFeatures, "this form of CREATE STATISTICS"); err != nil {
+			return err
+		}
 	}
-	if found, _, err := env.objects.statisticsNamed(ctx, s.Name); err != nil || found != nil && s.IfNotExists {
+	qualified := parser.TableName{Schema: schema.Name, Name: s.Name.Name}
+	if found, _, err := env.objects.statisticsNamed(ctx, qualified); err != nil || found != nil && s.IfNotExists {
 		if err == nil {
 			env.report.notice(pgerror.DuplicateObject, "statistics object %q already exists, skipping", s.Name.Name)
 		}
 		return err
 	}
-	o := catalog.StatisticsObject{Name: s.Name.Name, Owner: env.auth.user}
-	for _, name := range s.Columns {
-		c := t.ColumnNamed(name)
-		switch {
-		case c == nil || c.Hidden:
-			return pgerror.Newf(pgerror.UndefinedColumn, "column %q does not exist", name)
-		case slices.Contains(o.Columns, c.ID):
-			return pgerror.New(pgerror.DuplicateColumn, "duplicate column name in statistics definition")
-		}
-		o.Columns = append(o.Columns, c.ID)
-	}
-	if len(o.Columns) > maxStatisticsColumns {
-		return pgerror.Newf(pgerror.TooManyColumns, "cannot have more than %d columns in statistics",
-			maxStatisticsColumns)
-	}
-	if len(o.Columns) < 2 {
-		return pgerror.New(pgerror.InvalidObjectDefinition, "extended statistics require at least 2 columns")
-	}
-	slices.Sort(o.Columns)
-	if o.Kinds, err = catalog.ParseStatisticsKinds(s.Kinds); err != nil {
+	o := catalog.StatisticsObject{Name: s.Name.Name, Owner: env.auth.user, Schema: schema.ID}
+	if err := env.defineStatistics(ctx, t, &o, s); err != nil {
 		return err
 	}
 	if o.OID, err = env.catalog.NewID(ctx); err != nil {
 		return err
 	}
-	return env.objects.amend(ctx, t, func(d catalog.Descriptor) error {
-		n := d.(*catalog.Table)
+	err = env.catalog.Amend(ctx, t.ID, func(n *catalog.Table) error {
 		n.Statistics = append(n.Statistics, o)
+		return nil
+	})
+	if err != nil || len(o.Expressions) == 0 {
+		return err
+	}
+	if t, err = env.catalog.TableByID(ctx, t.ID); err != nil {
+		return err
+	}
+	return env.deps.registerUses(ctx, t)
+}
+
+// defineStatistics sets the columns, expressions and kinds of a new statistics object.
+func (env *Env) defineStatistics(
+	ctx context.Context, t *catalog.Table, o *catalog.StatisticsObject, s *parser.CreateStatistics,
+) (err error) {
+	keys := len(s.Columns) + len(s.Expressions)
+	if keys > maxStatisticsColumns {
+		return pgerror.Newf(pgerror.TooManyColumns, "cannot have more than %d columns in statistics",
+			maxStatisticsColumns)
+	}
+	for _, name := range s.Columns {
+		c := t.ColumnNamed(name)
+		switch {
+		case catalog.IsSystemColumn(name):
+			return pgerror.New(pgerror.FeatureNotSupported, "statistics creation on system columns is not supported")
+		case c == nil || c.Hidden:
+			return pgerror.Newf(pgerror.UndefinedColumn, "column %q does not exist", name)
+		}
+		o.Columns = append(o.Columns, c.ID)
+	}
+	for _, e := range s.Expressions {
+		b, err := env.binder.bindExpression(ctx, t, e, nil, "statistics expressions")
+		if err != nil {
+			return err
+		}
+		if v, ok := b.scalar.(*plan.Variable); ok {
+			o.Columns = append(o.Columns, catalog.ColumnID(v.ID))
+		} else if slices.Contains(o.Expressions, b.text) {
+			return pgerror.New(pgerror.DuplicateColumn, "duplicate expression in statistics definition")
+		} else {
+			o.Expressions, o.Uses = append(o.Expressions, b.text), append(o.Uses, b.columns...)
+		}
+	}
+	slices.Sort(o.Columns)
+	switch {
+	case len(slices.Compact(slices.Clone(o.Columns))) < len(o.Columns):
+		return pgerror.New(pgerror.DuplicateColumn, "duplicate column name in statistics definition")
+	case keys > 1:
+		o.Kinds, err = catalog.ParseStatisticsKinds(s.Kinds)
+	case len(o.Expressions) == 0:
+		err = pgerror.New(pgerror.InvalidObjectDefinition, "extended statistics require at least 2 columns")
+	case len(s.Kinds) > 0:
+		err = pgerror.New(pgerror.FeatureNotSupported,
+			"when building statistics on a single expression, statistics kinds may not be specified")
+	}
+	return err
+}
+
+// alterStatistics implements ALTER STATISTICS ... SET STATISTICS.
+func (env *Env) alterStatistics(ctx context.Context, s *parser.AlterStatistics) error {
+	target, err := env.statisticsTarget(s.Target)
+	if err != nil {
+		return err
+	}
+	err = env.changeStatistics(ctx, s.Name, func(o *catalog.StatisticsObject) { o.Target = target })
+	if pgerror.Code(err) == pgerror.UndefinedObject && s.IfExists {
+		env.report.notice(pgerror.SuccessfulCompletion, "statistics object %q does not exist, skipping", display(s.Name))
+		return nil
+	}
+	return err
+}
+
+// moveStatistics gives a statistics object another name or schema. An empty argument keeps the current one.
+func (env *Env) moveStatistics(ctx context.Context, name parser.TableName, newName, newSchema string) error {
+	t, o, err := env.statisticsToChange(ctx, name)
+	if err != nil {
+		return err
+	}
+	if err := env.require(version.SchemaFeatures, "ALTER STATISTICS"); err != nil {
+		return err
+	}
+	to := parser.TableName{Schema: cmp.Or(newSchema, env.objects.schemaName(o.SchemaIn(t))), Name: cmp.Or(newName, o.Name)}
+	schema, err := env.objects.schemaNamed(ctx, to.Schema)
+	if err != nil || newName == "" && schema.ID == o.SchemaIn(t) {
+		return err
+	}
+	if err := env.auth.requireCreate(schema); err != nil {
+		return err
+	}
+	if other, _, err := env.objects.statisticsNamed(ctx, to); err != nil {
+		return err
+	} else if other != nil {
+		return pgerror.Newf(pgerror.DuplicateObject, "statistics object %q already exists in schema %q", to.Name, to.Schema)
+	}
+	return env.changeStatistics(ctx, name, func(o *catalog.StatisticsObject) { o.Name, o.Schema = to.Name, schema.ID })
+}
+
+// addStatisticsIn drops the statistics objects in a dropped schema whose tables are in other schemas. If the statement
+// lacks CASCADE, it fails afterwards.
+func (r *removal) addStatisticsIn(ctx context.Context, schema *catalog.Schema) error {
+	tables, err := catalog.Find[*catalog.Table](ctx, r.env.catalog.Newest(), catalog.Mentioning(schema.ID))
+	for _, t := range tables {
+		if err == nil && t.Schema != schema.ID {
+			err = r.addStatistics(ctx, t, "schema "+schema.Name,
+				func(o catalog.StatisticsObject) bool { return o.Schema == schema.ID })
+		}
+	}
+	return err
+}
+
+// addStatistics drops the statistics objects of a table that depend on a dropped object, which on describes.
+func (r *removal) addStatistics(
+	ctx context.Context, t *catalog.Table, on string, depends func(catalog.StatisticsObject) bool,
+) error {
+	if !slices.ContainsFunc(t.Statistics, depends) {
+		return nil
+	}
+	for _, o := range t.Statistics {
+		if depends(o) {
+			r.depends("statistics object "+quote(o.Name), on)
+		}
+	}
+	return r.env.catalog.Amend(ctx, t.ID, func(n *catalog.Table) error {
+		n.Statistics = slices.DeleteFunc(n.Statistics, depends)
 		return nil
 	})
 }

@@ -42,6 +42,14 @@ func checkDatabase(t *testing.T, postgres, cairn, name string) {
 	requireSameDump(t, "Cairn's dump differs from PostgreSQL's",
 		run(t, "", "pg_dump", inDatabase(t, postgres, name)), plain)
 
+	psql(t, cairn, "CREATE DATABASE copied TEMPLATE "+name)
+	copied := inDatabase(t, cairn, "copied")
+	requireSameDump(t, "a copy of the database differs", plain, run(t, "", "pg_dump", copied))
+	if problems := psql(t, copied, "SELECT * FROM cairn.check()"); problems != "" {
+		t.Errorf("the copy of the database is inconsistent:\n%s", problems)
+	}
+	psql(t, cairn, "DROP DATABASE copied")
+
 	// Even in PostgreSQL, a restored database may dump slightly differently. Compare Cairn with a restored copy.
 	reference, restored := createDatabase(t, postgres, "restored"), createDatabase(t, cairn, "restored")
 	defer psql(t, postgres, "DROP DATABASE restored")

@@ -19,7 +19,7 @@ func columnsRows(s *systemtable.Scan) error {
 		case *catalog.Table:
 			for i, c := range t.Attributes() {
 				if t.Query == "" && !c.Dropped && c.State == catalog.Public && r.hasColumn(t, c.ID) {
-					if err := r.column(t.Schema, t.Name, i+1, c, !t.IsVirtual()); err != nil {
+					if err := r.column(t, i+1, c, !t.IsVirtual()); err != nil {
 						return err
 					}
 				}
@@ -33,7 +33,7 @@ func columnsRows(s *systemtable.Scan) error {
 				if !r.hasColumn(t, t.Columns[i].ID) {
 					continue
 				}
-				if err := r.column(t.Schema, t.Name, i+1, &t.Columns[i], allows.Columns[i]); err != nil {
+				if err := r.column(t, i+1, &t.Columns[i], allows.Columns[i]); err != nil {
 					return err
 				}
 			}
@@ -42,7 +42,7 @@ func columnsRows(s *systemtable.Scan) error {
 	return nil
 }
 
-func (r *reader) column(schema catalog.ID, relation string, number int, c *catalog.Column, updatable bool) error {
+func (r *reader) column(relation catalog.Relation, number int, c *catalog.Column, updatable bool) error {
 	length, octets := characterLengths(c.Type)
 	precision, radix, scale := numericPrecision(c.Type)
 	dataType, typeSchema := r.dataType(c.Type)
@@ -54,9 +54,9 @@ func (r *reader) column(schema catalog.ID, relation string, number int, c *catal
 	if k := c.Type.Collation; k != nil {
 		collation = [3]types.Datum{r.database, types.String(catalog.PgCatalogSchemaName), types.String(k.Name)}
 	}
-	value, generated, expression := systemtable.TextOrNull(r.Readable(c.Default)), "NEVER", types.DNull
+	value, generated, expression := r.Expression("column_default", c.Default, 0), "NEVER", types.DNull
 	if c.Generated != "" {
-		value, generated, expression = types.DNull, "ALWAYS", types.String(r.Readable(c.Generated))
+		value, generated, expression = types.DNull, "ALWAYS", r.Expression("generation_expression", c.Generated, relation.Head().ID)
 	}
 	identity := []types.Datum{types.DNull, types.DNull, types.DNull, types.DNull, types.DNull}
 	cycle := false
@@ -77,7 +77,8 @@ func (r *reader) column(schema catalog.ID, relation string, number int, c *catal
 			}
 		}
 	}
-	r.Emit(r.database, r.SchemaName(schema), types.String(relation), types.String(c.Name), types.Int(int64(number)), value,
+	r.Emit(r.database, r.SchemaName(relation.SchemaOf()), types.String(relation.Head().Name),
+		types.String(c.Name), types.Int(int64(number)), value,
 		yesOrNo(!c.NotNull), types.String(dataType), length, octets, precision, radix, scale, datetimePrecision(c.Type),
 		collation[0], collation[1], collation[2], domainCatalog, domainSchema, domainName, r.database, typeSchema,
 		types.String(c.Type.Name), types.String(strconv.Itoa(number)), yesOrNo(false),

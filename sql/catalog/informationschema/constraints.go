@@ -214,7 +214,7 @@ func checkConstraintsRows(s *systemtable.Scan) error {
 		}
 		for _, c := range t.Checks {
 			s.Emit(r.database, r.SchemaName(t.Schema), types.String(c.Name),
-				types.String("("+r.Readable(c.Expr)+")"))
+				types.String("("+r.Expression("check_clause", c.Expr, t.ID).S+")"))
 		}
 		for _, c := range t.VisibleColumns() {
 			if c.NotNull {

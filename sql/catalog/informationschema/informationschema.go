@@ -67,15 +67,17 @@ func init() {
 			Columns: "constraint_catalog constraint_schema constraint_name check_clause",
 			Lookups: "constraint_name", Schema: "constraint_schema", Derived: tableOfNotNull, Rows: checkConstraintsRows,
 		},
-		"triggers":                 {Columns: triggerColumns, Lookups: "event_object_table trigger_name", Rows: triggersRows},
-		"triggered_update_columns": {Columns: updateColumnColumns, Rows: updateColumnsRows},
-		"enabled_roles":            {Columns: "role_name", Rows: enabledRolesRows},
-		"table_privileges":         tableGrants(true),
-		"role_table_grants":        tableGrants(false),
-		"column_privileges":        columnGrants(true),
-		"role_column_grants":       columnGrants(false),
-		"routines":                 {Columns: routineColumns, Lookups: "routine_name", Rows: routinesRows},
-		"parameters":               {Columns: parameterColumns, Rows: parametersRows},
+		"triggers":                          {Columns: triggerColumns, Lookups: "event_object_table trigger_name", Rows: triggersRows},
+		"triggered_update_columns":          {Columns: updateColumnColumns, Rows: updateColumnsRows},
+		"applicable_roles":                  applicableRoles(false),
+		"administrable_role_authorizations": applicableRoles(true),
+		"enabled_roles":                     {Columns: "role_name", Rows: enabledRolesRows},
+		"table_privileges":                  tableGrants(true),
+		"role_table_grants":                 tableGrants(false),
+		"column_privileges":                 columnGrants(true),
+		"role_column_grants":                columnGrants(false),
+		"routines":                          {Columns: routineColumns, Lookups: "routine_name", Rows: routinesRows},
+		"parameters":                        {Columns: parameterColumns, Rows: parametersRows},
 
 		"routine_privileges":    routineGrants(true),
 		"role_routine_grants":   routineGrants(false),
@@ -214,7 +216,7 @@ func viewsRows(s *systemtable.Scan) error {
 			if err != nil {
 				return err
 			}
-			definition := r.forOwner(v, r.Readable(v.Query)+";")
+			definition := r.forOwner(v, r.ViewDefinition("view_definition", v.ID).S)
 			s.Emit(r.database, r.SchemaName(v.Schema), types.String(v.Name), definition,
 				types.String(strings.ToUpper(cmp.Or(v.Check, "none"))), yesOrNo(allows.Updatable),
 				yesOrNo(allows.Insertable), instead(catalog.OnUpdate), instead(catalog.OnDelete),

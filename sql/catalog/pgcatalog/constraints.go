@@ -32,6 +32,7 @@ func constraintRows(s *systemtable.Scan) error {
 	}
 	smallints := types.ArrayTypeOf(types.Int2)
 	for _, t := range all {
+		deleteSets := types.DNull // of the foreign key that row is called for
 		row := func(oid catalog.ID, name string, kind byte, deferrable, deferred, valid bool, index, other catalog.ID,
 			update, remove, match byte, key []catalog.ColumnID, otherKey []int, expression string, from origin) bool {
 			referenced := types.DNull
@@ -46,7 +47,8 @@ func constraintRows(s *systemtable.Scan) error {
 				types.Bool(deferrable), types.Bool(deferred), types.Bool(valid), systemtable.ID(t.ID),
 				systemtable.ID(index), systemtable.ID(other), char(update), char(remove), char(match),
 				types.Bool(!from.OnlyInherited), types.Bool(from.noInherit), own, referenced,
-				systemtable.TextOrNull(expression), types.Int(0), types.Int(int64(from.InheritCount)), systemtable.ID(from.parent))
+				systemtable.TextOrNull(expression), types.Int(0), types.Int(int64(from.InheritCount)),
+systemtable.ID(from.parent), deleteSets)
 		}
 		for _, ix := range indexesOf(t) {
 			kind := byte('u')
@@ -81,6 +83,9 @@ func constraintRows(s *systemtable.Scan) error {
 			if err != nil {
 				return err
 			}
+			if deleteSets = types.DNull; len(f.DeleteSets) > 0 {
+				deleteSets = systemtable.Integers(smallints, t.AttributeNumbers(f.DeleteSets))
+			}
 			var index catalog.ID
 			if ix := referenced.Index(f.ReferencedIndex); ix != nil {
 				index = ix.OID
@@ -112,7 +117,7 @@ func domainConstraintRows(s *systemtable.Scan) error {
 			s.Emit(systemtable.ID(k.OID), types.String(k.Name), systemtable.ID(t.Schema), char('c'), types.Bool(false),
 				types.Bool(false), types.Bool(!k.NotValid), types.Int(0), types.Int(0), types.Int(0), char(' '),
 				char(' '), char(' '), types.Bool(true), types.Bool(false), types.DNull, types.DNull,
-				types.String(k.Expr), systemtable.ID(t.ID), types.Int(0), types.Int(0))
+				types.String(k.Expr), systemtable.ID(t.ID), types.Int(0), types.Int(0), types.DNull)
 		}
 	}
 	return nil

@@ -189,8 +189,9 @@ func (d *dependencies) ofRelation(r catalog.Relation) error {
 		d.ofHierarchy(r)
 		for _, o := range r.Statistics {
 			object := address{class: pgStatisticExtOID, id: o.OID}
-			d.onSchema(object, r.Schema)
-			d.onColumns(object, r, o.Columns, automaticDependency)
+			d.onSchema(object, o.SchemaIn(r))
+			d.onColumns(object, r, slices.Concat(o.Columns, o.Uses), automaticDependency)
+			d.onNamesIn(object, strings.Join(o.Expressions, " "))
 		}
 		if r.Query != "" {
 			return d.ofQuery(r.ID, r.Query, r.DependsOn)

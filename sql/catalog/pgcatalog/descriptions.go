@@ -84,6 +84,9 @@ func descriptionRows(s *systemtable.Scan) error {
 				row(t.ID, pgClassOID, i+1, c.Comment)
 			}
 		}
+		for _, p := range t.Policies {
+			row(p.OID, pgPolicyOID, 0, p.Comment)
+		}
 		for _, o := range t.Statistics {
 			row(o.OID, pgStatisticExtOID, 0, o.Comment)
 		}

@@ -60,7 +60,7 @@ func indexRows(s *systemtable.Scan) error {
 				systemtable.Integers(types.OIDVector, collations), systemtable.Integers(types.OIDVector, classes),
 				systemtable.Integers(types.Int2Vector, options),
 				systemtable.TextOrNull(strings.Join(expressions, ", ")), systemtable.TextOrNull(predicate),
-				types.Bool(ix.Clustered),
+				types.Bool(ix.Clustered), types.Bool(ix.ReplicaIdentity),
 			) {
 				return nil
 			}

@@ -8,6 +8,7 @@ import (
 
 	"github.com/cairndb/cairn/sql/catalog"
 	"github.com/cairndb/cairn/sql/catalog/systemtable"
+	"github.com/cairndb/cairn/sql/rowenc"
 	"github.com/cairndb/cairn/sql/types"
 )
 
@@ -22,18 +23,19 @@ var relationTables = map[string]systemtable.Definition{
 	"pg_attribute": {
 		Columns: `attrelid attname atttypid attstattarget attlen attnum attndims attcacheoff atttypmod attbyval
 			attalign attstorage attnotnull atthasdef attidentity attgenerated attisdropped attislocal attcollation
-			attacl attinhcount`,
+			attacl attinhcount attcompression attoptions atthasmissing attmissingval`,
 		Lookups: "attrelid", Rows: attributeRows,
 	},
 	"pg_index": {
 		Columns: `indexrelid indrelid indnatts indnkeyatts indisunique indnullsnotdistinct indisprimary indimmediate
-			indisvalid indisready indislive indkey indcollation indclass indoption indexprs indpred indisclustered`,
+			indisvalid indisready indislive indkey indcollation indclass indoption indexprs indpred indisclustered
+			indisreplident`,
 		Lookups: "indrelid indexrelid", Rows: indexRows,
 	},
 	"pg_constraint": {
 		Columns: `oid conname connamespace contype condeferrable condeferred convalidated conrelid conindid confrelid
 			confupdtype confdeltype confmatchtype conislocal connoinherit conkey confkey conbin contypid
-			coninhcount conparentid`,
+			coninhcount conparentid confdelsetcols`,
 		Lookups: "conrelid oid conname", References: "confrelid contypid conindid", Schema: "connamespace",
 		Rows: constraintRows,
 	},
@@ -75,9 +77,9 @@ func char(c byte) types.Datum { return types.String(string(c)) }
 
 // class holds the values of a row of pg_class that differ between relations.
 type class struct {
-	id, schema, rowType             catalog.ID
+	id, schema, rowType, file       catalog.ID
 	name, owner                     string
-	kind                            byte
+	kind, identity                  byte
 	method                          int64
 	pages, tuples                   float64
 	attributes, checks              int
@@ -103,11 +105,11 @@ func (c *class) emit(s *systemtable.Scan, owners map[string]catalog.ID) bool {
 	} else if c.unlogged {
 		persistence = 'u'
 	}
-	file := c.id
+	file := cmp.Or(c.file, c.id)
 	if c.kind == 'v' || c.kind == 'p' || c.kind == 'I' {
 		file = 0
 	}
-	identity := byte('d')
+	identity := cmp.Or(c.identity, 'd')
 	if c.kind != 'r' && c.kind != 'm' && c.kind != 'p' {
 		identity = 'n'
 	}
@@ -132,7 +134,7 @@ func appendClasses(rows []class, r catalog.Relation, counters *catalog.RowCounte
 	case *catalog.Table:
 		indexes = indexesOf(r)
 		c.kind, c.method = 'r', heapMethod
-		c.hasRules = len(r.Rules) > 0
+		c.hasRules, c.identity, c.file = len(r.Rules) > 0, r.ReplicaIdentity, catalog.RelationFile(r)
 		if r.Query != "" {
 			c.kind, c.hasRules = 'm', true
 		}
@@ -246,9 +248,10 @@ func attribute(s *systemtable.Scan, relation catalog.ID, number int, c *catalog.
 	if c.Dropped {
 		return s.Emit(systemtable.ID(relation), types.String(catalog.DroppedColumnName(number)), types.Int(0),
 			types.Int(0), types.Int(int64(c.Type.Size)), types.Int(int64(number)), types.Int(0), types.Int(-1),
-			types.Int(-1), types.Bool(byValue(c.Type)), char(alignment(c.Type)), char(storage(c.Type)),
+			types.Int(-1), types.Bool(byValue(c.Type)), char(alignment(c.Type)), char(catalog.DefaultStorage(c.Type)),
 			types.Bool(false), types.Bool(false), types.String(""), types.String(""), types.Bool(true),
-			types.Bool(true), types.Int(0), types.DNull, types.Int(0))
+			types.Bool(true), types.Int(0), types.DNull, types.Int(0), types.String(""), types.DNull,
+types.Bool(false), types.DNull)
 	}
 	identity, generated := "", ""
 	switch {
@@ -262,7 +265,7 @@ func attribute(s *systemtable.Scan, relation catalog.ID, number int, c *catalog.
 	}
 	hasDefault := !ofIndex && (c.Default != "" && c.Identity == catalog.NoIdentity || c.Generated != "")
 	target := int32(-1)
-	if c.StatisticsTarget != nil && !ofIndex {
+	if c.StatisticsTarget != nil && (!ofIndex || c.Computed != "") {
 		target = *c.StatisticsTarget
 	}
 	acl := types.DNull
@@ -272,6 +275,13 @@ func attribute(s *systemtable.Scan, relation catalog.ID, number int, c *catalog.
 	origin := c.Inherited
 	if ofIndex {
 		origin = catalog.Inherited{}
+}
+	compression, options, missing := types.String(""), types.DNull, types.DNull
+	if c.Compression != 0 {
+		compression = char(c.Compression)
+	}
+	if !ofIndex {
+		options, missing = textsOrNull(c.Options), missingValue(c)
 	}
 	dimensions := 0
 	if c.Type.Elem != nil {
@@ -280,9 +290,23 @@ func attribute(s *systemtable.Scan, relation catalog.ID, number int, c *catalog.
 	return s.Emit(systemtable.ID(relation), types.String(c.Name), systemtable.OID(c.Type.DeclaredOID()),
 		types.Int(int64(target)), types.Int(int64(c.Type.Size)), types.Int(int64(number)), types.Int(int64(dimensions)),
 		types.Int(-1), types.Int(declaredTypmod(c.Type)), types.Bool(byValue(c.Type)), char(alignment(c.Type)),
-		char(storage(c.Type)), types.Bool(c.NotNull && !ofIndex), types.Bool(hasDefault), types.String(identity),
+		char(cmp.Or(c.Storage, catalog.DefaultStorage(c.Type))), types.Bool(c.NotNull && !ofIndex),
+		types.Bool(hasDefault), types.String(identity),
 		types.String(generated), types.Bool(false), types.Bool(!origin.OnlyInherited),
-		systemtable.OID(c.Type.CollationOID()), acl, types.Int(int64(origin.InheritCount)))
+systemtable.OID(c.Type.CollationOID()), acl, types.Int(int64(origin.InheritCount)),
+		compression, options, types.Bool(!missing.Null), missing)
+}
+
+// missingValue returns pg_attribute.attmissingval.
+func missingValue(c *catalog.Column) types.Datum {
+	if c.Missing == nil {
+		return types.DNull
+	}
+	d, err := rowenc.DecodeValue(c.Missing, c.Type)
+	if err != nil { // Reading the table reports it.
+		return types.DNull
+	}
+	return textsOf(c.Type, []types.Datum{d})
 }
 
 // declaredTypmod returns a column's type modifier. It is -1 for a domain, whose modifier is in pg_type.
@@ -463,7 +487,7 @@ func viewsRows(s *systemtable.Scan) error {
 	for _, r := range all {
 		if v, ok := r.(*catalog.View); ok {
 			s.Emit(s.SchemaName(v.Schema), types.String(v.Name), types.String(v.Owner),
-				types.String(s.Readable(v.Query)+";"))
+				s.ViewDefinition("definition", v.ID))
 		}
 	}
 	return nil
@@ -478,7 +502,7 @@ func materializedRows(s *systemtable.Scan) error {
 		if t.Query != "" {
 			s.Emit(s.SchemaName(t.Schema), types.String(t.Name), types.String(t.Owner),
 				types.Bool(len(indexesOf(t)) > 0), types.Bool(!t.Unpopulated),
-				types.String(s.Readable(t.Query)+";"))
+				s.ViewDefinition("definition", t.ID))
 		}
 	}
 	return nil

@@ -3,6 +3,7 @@ package pgcatalog
 import (
 	"cmp"
 	"math"
+	"strings"
 
 	"github.com/cairndb/cairn/sql/catalog"
 	"github.com/cairndb/cairn/sql/catalog/systemtable"
@@ -23,8 +24,9 @@ var statisticsTables = map[string]systemtable.Definition{
 		Lookups: "starelid", Rows: statisticRows,
 	},
 	"pg_statistic_ext": {
-		Columns: `oid stxrelid stxname stxnamespace stxowner stxstattarget stxkeys stxkind`, Lookups: "stxrelid oid stxname",
-		Rows: statisticsObjectRows,
+		Columns: `oid stxrelid stxname stxnamespace stxowner stxstattarget stxkeys stxkind stxexprs`,
+		Lookups: "stxrelid oid stxname",
+		Rows:    statisticsObjectRows,
 	},
 	"pg_stat_all_tables":  {Columns: tableStatColumns, Lookups: "relid relname", Rows: tableStatRows},
 	"pg_stat_user_tables": {Columns: tableStatColumns, Lookups: "relid relname", Rows: tableStatRows},
@@ -169,10 +171,15 @@ func statisticsObjectRows(s *systemtable.Scan) error {
 			for i, k := range o.Kinds {
 				kinds[i] = types.String(string(k))
 			}
-			s.Emit(systemtable.ID(o.OID), systemtable.ID(t.ID), types.String(o.Name), systemtable.ID(t.Schema),
-				systemtable.ID(owners[cmp.Or(o.Owner, t.Owner)]), types.Int(-1),
+			if len(o.Expressions) > 0 {
+				kinds = append(kinds, char('e'))
+			}
+			target := cmp.Or(o.Target, new(int32(-1)))
+			s.Emit(systemtable.ID(o.OID), systemtable.ID(t.ID), types.String(o.Name), systemtable.ID(o.SchemaIn(t)),
+				systemtable.ID(owners[cmp.Or(o.Owner, t.Owner)]), types.Int(int64(*target)),
 				systemtable.Integers(types.Int2Vector, t.AttributeNumbers(o.Columns)),
-				types.ArrayOf(types.NewArray(types.CharType, kinds)))
+				types.ArrayOf(types.NewArray(types.CharType, kinds)),
+				systemtable.TextOrNull(strings.Join(o.Expressions, ", ")))
 		}
 	}
 	return nil

@@ -36,7 +36,7 @@ var typeTables = map[string]systemtable.Definition{
 	"pg_language": {Columns: "oid lanname lanowner lanispl lanpltrusted", Rows: languageRows},
 }
 
-// byValue, alignment and storage return typbyval, typalign and typstorage of pg_type.
+// byValue and alignment return typbyval and typalign of pg_type.
 func byValue(t *types.T) bool { return t.Size == 1 || t.Size == 2 || t.Size == 4 || t.Size == 8 }
 
 func alignment(t *types.T) byte {
@@ -50,18 +50,6 @@ func alignment(t *types.T) byte {
 		return 'd'
 	default:
 		return 'i'
-	}
-}
-
-func storage(t *types.T) byte {
-	switch {
-	case t.Size > 0 || t.Size == -2,
-		t.OID == types.Int2VectorOID, t.OID == types.OIDVectorOID, t.OID == types.TSQueryOID:
-		return 'p'
-	case t.OID == types.NumericOID:
-		return 'm'
-	default:
-		return 'x'
 	}
 }
 
@@ -101,7 +89,7 @@ func typeRows(s *systemtable.Scan) error {
 		s.Emit(systemtable.OID(t.OID), types.String(t.Name), schema,
 			systemtable.ID(catalog.BootstrapSuperuserID), types.Int(int64(t.Size)), types.Bool(byValue(t)), char(kind),
 			char(t.Category), types.Bool(t.Preferred), types.Bool(true), char(t.Delimiter()), systemtable.OID(element),
-			systemtable.OID(t.ArrayOID), io[0], io[1], io[2], io[3], io[4], io[5], char(alignment(t)), char(storage(t)),
+			systemtable.OID(t.ArrayOID), io[0], io[1], io[2], io[3], io[4], io[5], char(alignment(t)), char(catalog.DefaultStorage(t)),
 			types.Int(-1), systemtable.OID(t.CollationOID()), types.Int(0), types.Bool(false), types.Int(0),
 			types.DNull, types.DNull, types.DNull)
 	}
@@ -145,7 +133,7 @@ func userTypeRows(s *systemtable.Scan) error {
 					systemtable.ID(owners[d.Owner]), types.Int(int64(t.Size)), types.Bool(byValue(t)), char(kind),
 					char(category), types.Bool(false), types.Bool(true), char(','), systemtable.ID(element),
 					systemtable.ID(array), io[0], io[1], io[2], io[3], io[4], io[5], char(alignment(t)),
-					char(storage(t)), types.Int(typmod), systemtable.OID(t.CollationOID()), systemtable.ID(relation),
+					char(catalog.DefaultStorage(t)), types.Int(typmod), systemtable.OID(t.CollationOID()), systemtable.ID(relation),
 					types.Bool(notNull), systemtable.OID(base), systemtable.TextOrNull(s.Readable(dflt)),
 					systemtable.TextOrNull(dflt), acl)
 			}

@@ -9,6 +9,7 @@
 package systemtable
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"strconv"
@@ -43,6 +44,32 @@ type Scan struct {
 
 // Readable returns stored SQL as the system catalogs show it. See catalog.ReadableSQL.
 func (s *Scan) Readable(stored string) string { return catalog.ReadableSQL(s.Ctx, s.Resolver, stored) }
+
+// Expression returns an expression that is stored for a relation as pg_get_expr prints it, for the named column of the
+// virtual table. It is NULL if the expression is empty or the query does not use that column. An error ends the scan.
+func (s *Scan) Expression(column, stored string, relation catalog.ID) types.Datum {
+	if stored == "" || !s.Uses(column) {
+		return types.DNull
+	}
+	if s.Session == nil {
+		return types.String(s.Readable(stored))
+	}
+	return s.printed(s.Session.Expression(s.Ctx, stored, types.OID(relation), false))
+}
+
+// ViewDefinition is like Expression for the query of a view or materialized view, as pg_get_viewdef prints it.
+func (s *Scan) ViewDefinition(column string, view catalog.ID) types.Datum {
+	if s.Session == nil || !s.Uses(column) {
+		return types.DNull
+	}
+	request := types.DefinitionRequest{Kind: types.ViewDefinition, Object: types.OID(view)}
+	return s.printed(s.Session.Definition(s.Ctx, request))
+}
+
+func (s *Scan) printed(text string, _ bool, err error) types.Datum {
+	s.err = cmp.Or(s.err, err)
+	return TextOrNull(text)
+}
 
 // Emit outputs a row. It takes one value for each of Definition.Columns, in that order, and reports whether the caller
 // should continue.

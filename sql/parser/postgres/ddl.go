@@ -82,6 +82,13 @@ func (c *converter) ddl(n *pg.Node) parser.Node {
 	case *pg.Node_CreateExtensionStmt:
 		s := v.CreateExtensionStmt
 		return &parser.CreateExtension{Name: s.Extname, IfNotExists: s.IfNotExists, Options: c.options(s.Options)}
+	case *pg.Node_AlterStatsStmt:
+		s := v.AlterStatsStmt
+		out := &parser.AlterStatistics{Name: c.qualified(names(s.Defnames), -1), IfExists: s.MissingOk, Target: -1}
+		if s.Stxstattarget != nil {
+			out.Target = s.Stxstattarget.GetInteger().GetIval()
+		}
+		return out
 	case *pg.Node_CreatedbStmt:
 		return &parser.CreateDatabase{Name: v.CreatedbStmt.Dbname, Options: c.options(v.CreatedbStmt.Options)}
 	case *pg.Node_DropdbStmt:
@@ -196,8 +203,8 @@ func (c *converter) createStatistics(s *pg.CreateStatsStmt) parser.Node {
 	for _, e := range s.Exprs {
 		column := e.GetStatsElem()
 		if column.GetName() == "" {
-			c.unsupported("CREATE STATISTICS on expressions", -1)
-			return nil
+			out.Expressions = append(out.Expressions, c.expression(column.GetExpr()))
+			continue
 		}
 		out.Columns = append(out.Columns, column.Name)
 	}
@@ -321,6 +328,10 @@ func (c *converter) drop(s *pg.DropStmt) parser.Node {
 }
 
 func (c *converter) comment(s *pg.CommentStmt) parser.Node {
+	if s.Objtype == pg.ObjectType_OBJECT_POLICY {
+		table, name := c.triggerName(s.Object)
+		return &parser.CommentOnPolicy{Name: name, Table: table, Text: s.Comment}
+	}
 	if s.Objtype == pg.ObjectType_OBJECT_RULE {
 		table, name := c.triggerName(s.Object)
 		return &parser.CommentOnRule{Name: name, Table: table, Text: s.Comment}

@@ -91,21 +91,10 @@ func (c *converter) alterCommand(a *pg.AlterTableCmd) parser.AlterCommand {
 		out.Kind = parser.ForceRowSecurity
 	case pg.AlterTableType_AT_NoForceRowSecurity:
 		out.Kind = parser.NoForceRowSecurity
-	case pg.AlterTableType_AT_DropOids:
-		out.Kind = parser.AlterNothing
-	case pg.AlterTableType_AT_ClusterOn, pg.AlterTableType_AT_DropCluster:
-		out.Kind = parser.ClusterOn
-	case pg.AlterTableType_AT_SetLogged:
-		out.Kind = parser.SetLogged
-	case pg.AlterTableType_AT_SetUnLogged:
-		out.Kind = parser.SetUnlogged
-	case pg.AlterTableType_AT_SetStatistics:
-		out.Kind, out.Target = parser.SetStatistics, a.Def.GetInteger().GetIval()
-	case pg.AlterTableType_AT_SetRelOptions:
-		out.Kind, out.Options = parser.SetStorageOptions, c.options(a.Def.GetList().GetItems())
-	case pg.AlterTableType_AT_ResetRelOptions:
-		out.Kind, out.Options = parser.ResetStorageOptions, c.options(a.Def.GetList().GetItems())
 	default:
+		if c.storageCommand(a, &out) {
+			break
+		}
 		if kind, ok := ruleSubcommands[a.Subtype]; ok {
 			out.Kind = kind
 		} else if out.Kind, ok = triggerSubcommands[a.Subtype]; !ok {
@@ -115,6 +104,49 @@ func (c *converter) alterCommand(a *pg.AlterTableCmd) parser.AlterCommand {
 		out.UserTriggers = strings.HasSuffix(out.What, "TRIGGER USER")
 	}
 	return out
+}
+
+// storageCommand converts a subcommand about storage or statistics, and reports whether a is one.
+func (c *converter) storageCommand(a *pg.AlterTableCmd, out *parser.AlterCommand) bool {
+	out.Options = c.options(a.Def.GetList().GetItems())
+	switch a.Subtype {
+	case pg.AlterTableType_AT_DropOids:
+		out.Kind, out.What = parser.AlterNothing, "SET WITHOUT OIDS"
+	case pg.AlterTableType_AT_SetAccessMethod:
+		c.checkAccessMethod(a.Name)
+		out.Kind, out.What = parser.AlterNothing, "SET ACCESS METHOD"
+	case pg.AlterTableType_AT_ClusterOn:
+		out.Kind, out.What = parser.ClusterOn, "CLUSTER ON"
+	case pg.AlterTableType_AT_DropCluster:
+		out.Kind, out.What = parser.ClusterOn, "SET WITHOUT CLUSTER"
+	case pg.AlterTableType_AT_SetLogged:
+		out.Kind, out.What = parser.SetLogged, "SET LOGGED"
+	case pg.AlterTableType_AT_SetUnLogged:
+		out.Kind, out.What = parser.SetUnlogged, "SET UNLOGGED"
+	case pg.AlterTableType_AT_SetStatistics:
+		out.Kind, out.What = parser.SetStatistics, "ALTER COLUMN ... SET STATISTICS"
+		out.Target, out.Number = a.Def.GetInteger().GetIval(), int(a.Num)
+	case pg.AlterTableType_AT_SetRelOptions:
+		out.Kind, out.What = parser.SetStorageOptions, "SET"
+	case pg.AlterTableType_AT_ResetRelOptions:
+		out.Kind, out.What = parser.ResetStorageOptions, "RESET"
+	case pg.AlterTableType_AT_SetOptions:
+		out.Kind, out.What = parser.SetColumnOptions, "ALTER COLUMN ... SET"
+	case pg.AlterTableType_AT_ResetOptions:
+		out.Kind, out.What = parser.ResetColumnOptions, "ALTER COLUMN ... RESET"
+	case pg.AlterTableType_AT_SetStorage:
+		out.Kind, out.What, out.Value = parser.SetColumnStorage, "ALTER COLUMN ... SET STORAGE", c.scalarText(a.Def)
+	case pg.AlterTableType_AT_SetCompression:
+		out.Kind, out.What, out.Value = parser.SetCompression, "ALTER COLUMN ... SET COMPRESSION", c.scalarText(a.Def)
+	case pg.AlterTableType_AT_SetTableSpace:
+		out.Kind, out.What = parser.SetTablespace, "SET TABLESPACE"
+	case pg.AlterTableType_AT_ReplicaIdentity:
+		s := a.Def.GetReplicaIdentityStmt()
+		out.Kind, out.What, out.Value, out.Name = parser.SetReplicaIdentity, "REPLICA IDENTITY", s.IdentityType, s.Name
+	default:
+		return false
+	}
+	return true
 }
 
 func (c *converter) rename(s *pg.RenameStmt) parser.Node {

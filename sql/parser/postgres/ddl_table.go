@@ -95,8 +95,8 @@ func (c *converter) columnDefinition(d *pg.ColumnDef) *parser.ColumnDefinition {
 	if d.CollClause != nil {
 		out.Collation, out.CollationPosition = names(d.CollClause.Collname), position(d.CollClause.Location)
 	}
-	if d.Compression != "" || d.StorageName != "" {
-		c.unsupported("storage or compression of a column", d.Location)
+	if out.Compression = d.Compression; d.StorageName != "" { // The clause is newer than PostgreSQL 15.
+		c.unsupported("STORAGE in a column definition", d.Location)
 	}
 	if d.RawDefault != nil {
 		out.Constraints = append(out.Constraints, &parser.Constraint{

@@ -45,6 +45,7 @@ SELECT count(*), sum(id), count(DISTINCT filler) FROM bulk;
 SELECT id FROM bulk WHERE filler = repeat(md5('5999'), 40);
 SELECT reltuples FROM pg_class WHERE relname = 'bulk';
 SELECT defaclnamespace::regnamespace, defaclacl FROM pg_default_acl;
+SET client_min_messages = warning;
 DROP FUNCTION twice(int) CASCADE;
 \c mould
 SELECT * FROM doubled ORDER BY 1;

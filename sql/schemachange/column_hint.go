@@ -1,0 +1,76 @@
+package schemachange
+
+import (
+	"math"
+	"strings"
+
+	"github.com/cairndb/cairn/kv/version"
+	"github.com/cairndb/cairn/sql/catalog"
+	"github.com/cairndb/cairn/sql/parser"
+	"github.com/cairndb/cairn/sql/pgerror"
+)
+
+// The storage mode, compression method and options of a column are validated and recorded, so that a schema reads back
+// as it was written. They have no effect, because the storage engine compresses whole blocks.
+
+var (
+	storageModes       = map[string]byte{"plain": 'p', "external": 'e', "extended": 'x', "main": 'm'}
+	compressionMethods = map[string]byte{"pglz": 'p', "lz4": 'l'}
+	columnOptions      = map[string]storageParameter{
+		"n_distinct":           {kind: "floating point", low: -1, high: math.MaxFloat64},
+		"n_distinct_inherited": {kind: "floating point", low: -1, high: math.MaxFloat64},
+	}
+)
+
+// alterHint runs SET STORAGE, SET COMPRESSION, SET (...) or RESET (...) for a column.
+func (env *Env) alterHint(t *catalog.Table, c *parser.AlterCommand) (err error) {
+	column := t.ColumnNamed(c.Name)
+	switch {
+	case catalog.IsSystemColumn(c.Name):
+		return pgerror.Newf(pgerror.FeatureNotSupported, "cannot alter system column %q", c.Name)
+	case column == nil || column.Hidden:
+		return catalog.UndefinedColumn(t, c.Name)
+	}
+	if err := env.require(version.SchemaFeatures, "ALTER TABLE … "+c.What); err != nil {
+		return err
+	}
+	switch c.Kind {
+	case parser.SetColumnStorage:
+		return setStorageMode(column, c.Value)
+	case parser.SetCompression:
+		return env.setCompression(column, c.Value)
+	case parser.SetColumnOptions:
+		column.Options, err = setParameters(column.Options, c.Options, columnOptions)
+	default:
+		column.Options = resetParameters(column.Options, c.Options)
+	}
+	return err
+}
+
+func setStorageMode(column *catalog.Column, name string) error {
+	mode := storageModes[strings.ToLower(name)]
+	switch {
+	case mode == 0:
+		return pgerror.Newf(pgerror.InvalidParameterValue, "invalid storage type %q", name)
+	case mode != 'p' && catalog.DefaultStorage(column.Type) == 'p':
+		return pgerror.Newf(pgerror.FeatureNotSupported, "column data type %s can only have storage PLAIN",
+			column.Type.WithTypmod(-1))
+	}
+	column.Storage = mode
+	return nil
+}
+
+// setCompression records a compression method. An empty name stands for the default.
+func (env *Env) setCompression(column *catalog.Column, name string) error {
+	if column.Compression = compressionMethods[name]; name == "" || name == "default" {
+		return nil
+	}
+	switch {
+	case catalog.DefaultStorage(column.Type) == 'p':
+		return pgerror.Newf(pgerror.FeatureNotSupported, "column data type %s does not support compression",
+			column.Type.WithTypmod(-1))
+	case column.Compression == 0:
+		return pgerror.Newf(pgerror.InvalidParameterValue, "invalid compression method %q", name)
+	}
+	return env.require(version.SchemaFeatures, "COMPRESSION")
+}
