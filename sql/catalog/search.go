@@ -165,8 +165,10 @@ func indexEntriesOf(d Descriptor) []indexEntry {
 		entries = append(entries, indexEntry{s, h.ID})
 	}
 	add(database, ofClass(classOf(d)))
+	own := map[ID]bool{}
 	visitParts(d, func(oid ID, name string) {
 		if oid != 0 {
+			own[oid] = true
 			add(database, Search{by: byOID, id: oid})
 		}
 		if name != "" {
@@ -174,7 +176,7 @@ func indexEntriesOf(d Descriptor) []indexEntry {
 		}
 	})
 	for _, oid := range mentionsOf(d) {
-		if oid != database && !slices.Contains(entries, indexEntry{Search{database, byOID, "", oid}, h.ID}) {
+		if oid != database && !own[oid] {
 			add(database, Mentioning(oid))
 		}
 	}
@@ -280,7 +282,7 @@ func mentionsOf(d Descriptor) (oids []ID) {
 			continue
 		}
 		visitOIDs(v, i, func(oid ID) ID {
-			if oid >= FirstUserID && !slices.Contains(oids, oid) {
+			if oid >= FirstUserID {
 				oids = append(oids, oid)
 			}
 			return oid

@@ -494,6 +494,8 @@ const (
 	DisableRule
 	EnableReplicaRule
 	EnableAlwaysRule
+	// AddColumnConstraints is not written. It adds the constraints in the definitions of the statement's new columns.
+	AddColumnConstraints
 	AlterNothing // a no-op, such as SET WITHOUT OIDS
 	SetStatistics
 	SetStorageOptions

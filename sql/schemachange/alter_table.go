@@ -60,8 +60,8 @@ func subcommandPhase(c *parser.AlterCommand) int {
 	case parser.AlterColumnType, parser.ModifyColumn:
 		return 1
 	case parser.AddColumn:
-		return addColumnPhase
-	case parser.SetNotNull:
+		return 2
+	case parser.SetNotNull, parser.AddColumnConstraints:
 		return 3
 	case parser.AddConstraint:
 		if c.Constraint.Kind != parser.ForeignKey && c.Constraint.Kind != parser.Check {
@@ -73,10 +73,6 @@ func subcommandPhase(c *parser.AlterCommand) int {
 	}
 	return 7
 }
-
-// addColumnPhase is the phase of ADD COLUMN. The constraints in the columns' definitions are added when it has ended,
-// so that they can refer to all new columns.
-const addColumnPhase = 2
 
 func (env *Env) alterTable(ctx context.Context, s *parser.AlterTable) error {
 	if s.Kind == parser.ObjectType {
@@ -109,6 +105,10 @@ func (env *Env) alterTable(ctx context.Context, s *parser.AlterTable) error {
 			parser.ObjectMaterializedView: "a materialized view"}[s.Kind])
 	}
 	commands := slices.Clone(s.Commands)
+	if slices.ContainsFunc(commands, func(c parser.AlterCommand) bool { return c.Kind == parser.AddColumn }) {
+		// The constraints in a column's definition may refer to the columns that follow it.
+		commands = append(commands, parser.AlterCommand{Kind: parser.AddColumnConstraints})
+	}
 	slices.SortStableFunc(commands, func(a, b parser.AlterCommand) int {
 		return subcommandPhase(&a) - subcommandPhase(&b)
 	})
@@ -138,11 +138,6 @@ func (env *Env) alterLocked(ctx context.Context, t *catalog.Table, commands []pa
 	for i := range commands {
 		if err := a.hierarchyCommand(ctx, &commands[i]); err != nil {
 			return err
-		}
-		if i+1 == len(commands) || subcommandPhase(&commands[i+1]) > addColumnPhase {
-			if err := a.addPendingConstraints(ctx); err != nil {
-				return err
-			}
 		}
 	}
 	if err := a.finishAlteration(ctx); err != nil {
@@ -249,6 +244,8 @@ func (a *alteration) command(ctx context.Context, c *parser.AlterCommand) error 
 	switch c.Kind {
 	case parser.AddColumn:
 		return a.addNewColumn(ctx, c)
+	case parser.AddColumnConstraints:
+		return a.addPendingConstraints(ctx)
 	case parser.DropColumn:
 		return a.dropColumn(ctx, c)
 	case parser.AlterColumnType:

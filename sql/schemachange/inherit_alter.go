@@ -240,6 +240,7 @@ func (a *alteration) inheritColumn(ctx context.Context, from *catalog.Column) er
 		return err
 	}
 	column.NotNull, column.Default, column.Generated = from.NotNull, from.Default, from.Generated
+	column.Compression = from.Compression
 	column.Dialect, column.Inherited = from.Dialect, catalog.Inherited{InheritCount: 1, OnlyInherited: true}
 	if err := a.fillColumn(ctx, column.ID); err != nil {
 		return err
@@ -288,7 +289,7 @@ func (a *alteration) passOn(before *catalog.Table, c *parser.AlterCommand) {
 		})
 	case c.Kind == parser.ValidateConstraint && isInheritableCheck(before, c.Name), c.Kind == parser.SetColumnDefault,
 		c.Kind == parser.DropColumnDefault, c.Kind == parser.DropNotNull, c.Kind == parser.DropExpression,
-		c.Kind == parser.SetStatistics:
+		c.Kind == parser.SetStatistics, c.Kind == parser.SetColumnStorage:
 		a.toChildren(again)
 	case c.Kind == parser.SetNotNull && before.ColumnNamed(c.Name).NotNull && !before.IsPartitioned():
 		a.toChildren(again) // A child may have dropped the constraint.

@@ -164,9 +164,18 @@ func (r *removal) addStatistics(
 		return nil
 	}
 	for _, o := range t.Statistics {
-		if depends(o) {
-			r.depends("statistics object "+quote(o.Name), on)
+		if !depends(o) {
+			continue
 		}
+		name := quote(o.Name)
+		_, visible, err := r.env.objects.statisticsNamed(ctx, parser.TableName{Name: o.Name})
+		if err != nil {
+			return err
+		}
+		if visible == nil || visible.OID != o.OID {
+			name = quote(r.env.objects.schemaName(o.SchemaIn(t))) + "." + name
+		}
+		r.depends("statistics object "+name, on)
 	}
 	return r.env.catalog.Amend(ctx, t.ID, func(n *catalog.Table) error {
 		n.Statistics = slices.DeleteFunc(n.Statistics, depends)

@@ -46,27 +46,24 @@ func enabledRolesRows(s *systemtable.Scan) error {
 	return err
 }
 
-// applicableRoles defines applicable_roles or, if administrable is set, administrable_role_authorizations.
-func applicableRoles(administrable bool) systemtable.Definition {
-	return systemtable.Definition{Columns: "grantee role_name is_grantable", Rows: func(s *systemtable.Scan) error {
-		r, err := newReader(s)
-		if err != nil {
-			return err
-		}
-		roles, err := s.Resolver.Roles(s.Ctx)
-		for _, member := range roles {
-			groups := member.MemberOf
-			if member.Name == s.Resolver.CurrentDatabase().Owner {
-				groups = append(slices.Clip(groups), catalog.DatabaseOwnerRoleName)
-			}
-			for _, group := range groups {
-				if admin := slices.Contains(member.AdminOf, group); r.rights.Has(member.Name) && (admin || !administrable) {
-					s.Emit(types.String(member.Name), types.String(group), yesOrNo(admin))
-				}
-			}
-		}
+func applicableRolesRows(s *systemtable.Scan) error {
+	r, err := newReader(s)
+	if err != nil {
 		return err
-	}}
+	}
+	roles, err := s.Resolver.Roles(s.Ctx)
+	for _, member := range roles {
+		groups := member.MemberOf
+		if member.Name == s.Resolver.CurrentDatabase().Owner {
+			groups = append(slices.Clip(groups), catalog.DatabaseOwnerRoleName)
+		}
+		for _, group := range groups {
+			if r.rights.Has(member.Name) {
+				s.Emit(types.String(member.Name), types.String(group), yesOrNo(slices.Contains(member.AdminOf, group)))
+			}
+		}
+	}
+	return err
 }
 
 const (

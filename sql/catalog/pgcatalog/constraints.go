@@ -48,7 +48,7 @@ func constraintRows(s *systemtable.Scan) error {
 				systemtable.ID(index), systemtable.ID(other), char(update), char(remove), char(match),
 				types.Bool(!from.OnlyInherited), types.Bool(from.noInherit), own, referenced,
 				systemtable.TextOrNull(expression), types.Int(0), types.Int(int64(from.InheritCount)),
-systemtable.ID(from.parent), deleteSets)
+				systemtable.ID(from.parent), deleteSets)
 		}
 		for _, ix := range indexesOf(t) {
 			kind := byte('u')

@@ -251,7 +251,7 @@ func attribute(s *systemtable.Scan, relation catalog.ID, number int, c *catalog.
 			types.Int(-1), types.Bool(byValue(c.Type)), char(alignment(c.Type)), char(catalog.DefaultStorage(c.Type)),
 			types.Bool(false), types.Bool(false), types.String(""), types.String(""), types.Bool(true),
 			types.Bool(true), types.Int(0), types.DNull, types.Int(0), types.String(""), types.DNull,
-types.Bool(false), types.DNull)
+			types.Bool(false), types.DNull)
 	}
 	identity, generated := "", ""
 	switch {
@@ -275,7 +275,7 @@ types.Bool(false), types.DNull)
 	origin := c.Inherited
 	if ofIndex {
 		origin = catalog.Inherited{}
-}
+	}
 	compression, options, missing := types.String(""), types.DNull, types.DNull
 	if c.Compression != 0 {
 		compression = char(c.Compression)
@@ -293,7 +293,7 @@ types.Bool(false), types.DNull)
 		char(cmp.Or(c.Storage, catalog.DefaultStorage(c.Type))), types.Bool(c.NotNull && !ofIndex),
 		types.Bool(hasDefault), types.String(identity),
 		types.String(generated), types.Bool(false), types.Bool(!origin.OnlyInherited),
-systemtable.OID(c.Type.CollationOID()), acl, types.Int(int64(origin.InheritCount)),
+		systemtable.OID(c.Type.CollationOID()), acl, types.Int(int64(origin.InheritCount)),
 		compression, options, types.Bool(!missing.Null), missing)
 }
 
