@@ -138,6 +138,9 @@ func (t *changeCounter) flush(ctx context.Context, analyzed catalog.ID) error {
 	if asked {
 		c.Jobs.Wake()
 	}
+	for _, changes := range pending {
+		t.server.trainer.tableChanged(changes.Table)
+	}
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	if t.left == nil || len(t.left) > maxTrackedTables {

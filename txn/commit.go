@@ -134,7 +134,7 @@ func (t *Txn) commitLarge(ctx context.Context, b *Batch) ([]kvpb.Response, error
 			return nil, err
 		}
 	}
-	if err := t.flush(ctx); err != nil {
+	if err := t.Flush(ctx); err != nil {
 		return nil, err
 	}
 	return responses, t.Commit(ctx)

@@ -26,7 +26,7 @@ type Batch struct {
 	// AllWrites makes the batch's reads see all of the transaction's writes so far, including those after the view.
 	AllWrites bool
 	// Latest makes a read-only batch see all committed data, regardless of the snapshot of a transaction below
-	// Serializable. Constraint checks use it.
+	// Serializable, or of any transaction if Untracked is set too. Constraint checks use it.
 	Latest bool
 	// Untracked keeps the batch's reads from being validated when the transaction moves to a later timestamp. The
 	// caller must read again what it relies on, or be able to tolerate a stale value. The batch must not write.
@@ -318,7 +318,7 @@ func (t *Txn) sendBuffered(ctx context.Context, b *Batch) ([]kvpb.Response, erro
 		request := &kvpb.BatchRequest{Header: b.header(), Requests: p.requests}
 		request.Coarse = coarse
 		weak := t.options.Isolation.IsWeak()
-		latest := weak && (b.Latest || kinds.conditions && !kinds.reads)
+		latest := b.Latest && b.Untracked || weak && (b.Latest || kinds.conditions && !kinds.reads)
 		var response *kvpb.BatchResponse
 		var readAt hlc.Timestamp
 		var err error
@@ -586,7 +586,7 @@ func (t *Txn) deleteRange(ctx context.Context, b *Batch) ([]kvpb.Response, error
 		return nil, err
 	}
 	if overlap {
-		if err := t.flush(ctx); err != nil {
+		if err := t.Flush(ctx); err != nil {
 			return nil, err
 		}
 	}
@@ -635,8 +635,8 @@ func (t *Txn) deletePart(ctx context.Context, b *Batch) (*kvpb.Response, error) 
 	return &response.Responses[0], nil
 }
 
-// flush writes the buffer as intents and waits for them.
-func (t *Txn) flush(ctx context.Context) error {
+// Flush writes the buffer as intents and waits for them. Other transactions that read the keys then wait for this one.
+func (t *Txn) Flush(ctx context.Context) error {
 	if err := t.startFlush(ctx); err != nil {
 		return err
 	}

@@ -118,7 +118,7 @@ func (x *insertBinder) arbiters(e *parser.OnConflict) (found []*catalog.Index, e
 		unique = append(unique, &t.Primary)
 	}
 	for _, ix := range t.PublicIndexes() {
-		if ix.Unique || ix.Deferrable {
+		if ix.DeclaredUnique() || ix.Exclusion != nil && ix.Constraint {
 			unique = append(unique, ix)
 		}
 	}
@@ -134,6 +134,10 @@ func (x *insertBinder) arbiters(e *parser.OnConflict) (found []*catalog.Index, e
 				x.view.view.Name)
 		}
 		for _, ix := range unique {
+			if ix.Name == e.Constraint && ix.Exclusion != nil && e.Update {
+				return nil, pgerror.New(pgerror.WrongObjectType,
+					"ON CONFLICT DO UPDATE not supported with exclusion constraints")
+			}
 			if ix.Name == e.Constraint && (ix.Constraint || ix.Primary) {
 				return []*catalog.Index{ix}, nil
 			}
@@ -188,7 +192,7 @@ func (x *insertBinder) arbiters(e *parser.OnConflict) (found []*catalog.Index, e
 		if err != nil {
 			return nil, err
 		}
-		if covers {
+		if covers && ix.Exclusion == nil {
 			found = append(found, ix)
 		}
 	}

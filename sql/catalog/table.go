@@ -1,6 +1,7 @@
 package catalog
 
 import (
+	"cmp"
 	"slices"
 
 	"github.com/cairndb/cairn/sql/types"
@@ -103,34 +104,15 @@ type IndexColumn struct {
 	// Name is the name that pg_attribute shows for an index expression.
 	Name       string `json:"name,omitempty"`
 	Descending bool   `json:"desc,omitempty"`
-	// NullsFirst is true by default for a descending column, which is the order that the key encoding produces. Other
-	// combinations of Descending and NullsFirst are rejected.
+	// NullsFirst is true by default for a descending column, and false for an ascending one.
 	NullsFirst bool `json:"nullsFirst,omitempty"`
-	// Class is the operator class, if it is not the default one. Collation is an explicit collation, which must sort
-	// like the column's own. Neither affects the index. They are stored only so that its definition is shown as it was
-	// written.
-	Class     string `json:"class,omitempty"`
+	// Class is the operator class, if it is not the default one or has ClassParameters. Those have the form of
+	// Index.Parameters, and no effect.
+	Class           string   `json:"class,omitempty"`
+	ClassParameters []string `json:"classParameters,omitempty"`
+	// Collation is an explicit collation, which must sort like the column's own. It is stored only so that the index's
+	// definition is shown as it was written.
 	Collation string `json:"collation,omitempty"`
-}
-
-// Options returns the clauses that follow the column's name or expression in CREATE INDEX, each after a space.
-func (c IndexColumn) Options() string {
-	text := ""
-	if c.Collation != "" {
-		text += " COLLATE " + types.QuoteIdentifier(c.Collation)
-	}
-	if c.Class != "" {
-		text += " " + c.Class
-	}
-	switch {
-	case c.Descending && c.NullsFirst:
-		text += " DESC"
-	case c.Descending:
-		text += " DESC NULLS LAST"
-	case c.NullsFirst:
-		text += " NULLS FIRST"
-	}
-	return text
 }
 
 // IndexEncoding says what the value of an index entry holds. The constants are stored and must not be renumbered.
@@ -161,8 +143,9 @@ type Index struct {
 	NullsNotDistinct bool          `json:"nullsNotDistinct,omitempty"`
 	Encoding         IndexEncoding `json:"encoding,omitempty"`
 	State            State         `json:"state,omitempty"`
-	// Deferrable marks the index of a deferrable unique constraint. Unique is false for such an index, because it can
-	// hold duplicate keys until they are checked at the end of the statement or at commit.
+	// Deferrable marks the index of a deferrable constraint. Unique is false for such an index, because it can hold
+	// duplicate keys until they are checked at the end of the statement or at commit. A deferrable primary key therefore
+	// is a secondary index of a table with a hidden row ID.
 	Deferrable        bool `json:"deferrable,omitempty"`
 	InitiallyDeferred bool `json:"initiallyDeferred,omitempty"`
 	// Predicate is the computed column that holds the predicate of a partial index, or 0 if the index has all rows.
@@ -188,7 +171,39 @@ type Index struct {
 	Incomplete bool `json:"incomplete,omitempty"`
 	// ReplicaIdentity marks the index of REPLICA IDENTITY USING INDEX.
 	ReplicaIdentity bool `json:"replicaIdentity,omitempty"`
+	// Method is the access method, or "" for a B-tree.
+	Method string `json:"method,omitempty"`
+	// Exclusion is set for the index of an exclusion constraint. It has the operator for each key column, and is replaced,
+	// never changed in place.
+	Exclusion []types.OID `json:"exclusion,omitempty"`
+	// Shards is the number of parts into which a hash of the first key column divides a B-tree, or 0 for none.
+	Shards int `json:"shards,omitempty"`
+	// Centroids is set for a vector index, unless the table had too few vectors when the index was built. TrainedRows is
+	// the number of rows that it had then.
+	Centroids   *Centroids `json:"centroids,omitempty"`
+	TrainedRows int64      `json:"trainedRows,omitempty"`
 }
+
+// Centroids are the centers of the partitions of a vector index. They are immutable.
+type Centroids struct {
+	Mean []float32 `json:"mean"`
+	// Offsets holds the difference between each centroid and Mean, in the compact form that sql/access defines.
+	Offsets []byte `json:"offsets"`
+}
+
+// BTree is the name of the default access method.
+const BTree = "btree"
+
+// MethodName returns the name of the index's access method.
+func (ix *Index) MethodName() string { return cmp.Or(ix.Method, BTree) }
+
+// IsOrdered reports whether the index is stored as a B-tree, with one entry per row in the order of its key columns.
+// All other indexes are inverted, including that of an exclusion constraint whose method is btree. See sql/access.
+func (ix *Index) IsOrdered() bool { return ix.Method == "" && ix.Exclusion == nil }
+
+// DeclaredUnique reports whether the index was declared UNIQUE or PRIMARY KEY. Unless Unique is set too, the
+// constraint is deferrable.
+func (ix *Index) DeclaredUnique() bool { return ix.Unique || ix.Deferrable && ix.Exclusion == nil }
 
 // Check is a check constraint.
 type Check struct {
@@ -440,12 +455,33 @@ func (t *Table) PublicIndexes() []*Index {
 // AnalyzesAutomatically reports whether the storage parameter autovacuum_enabled is on, as it is by default.
 func (t *Table) AnalyzesAutomatically() bool { return isOn(t.Parameters, "autovacuum_enabled", true) }
 
-// HasPrimaryKey reports whether the table has a PRIMARY KEY constraint.
+// HasPrimaryKey reports whether the table's rows are keyed by a PRIMARY KEY constraint. That is false if the constraint
+// is deferrable.
 func (t *Table) HasPrimaryKey() bool { return t.Primary.Primary }
+
+// PrimaryKeyConstraint returns the index of the PRIMARY KEY constraint, even if it is deferrable, or nil.
+func (t *Table) PrimaryKeyConstraint() *Index {
+	if t.Primary.Primary {
+		return &t.Primary
+	}
+	if i := slices.IndexFunc(t.Indexes, func(ix Index) bool { return ix.Primary }); i >= 0 {
+		return &t.Indexes[i]
+	}
+	return nil
+}
 
 // IsKeyColumn reports whether the column is part of an index's key.
 func (ix *Index) IsKeyColumn(id ColumnID) bool {
 	return slices.ContainsFunc(ix.Columns, func(c IndexColumn) bool { return c.Column == id })
+}
+
+// KeyColumnIDs returns the IDs of the index's key columns, in order.
+func (ix *Index) KeyColumnIDs() []ColumnID {
+	ids := make([]ColumnID, len(ix.Columns))
+	for i := range ix.Columns {
+		ids[i] = ix.Columns[i].Column
+	}
+	return ids
 }
 
 // NeverNull reports whether readers can assume that the column has no NULLs.

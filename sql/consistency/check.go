@@ -31,6 +31,7 @@ const (
 	Check         Kind = "check"
 	Domain        Kind = "domain"
 	Unique        Kind = "unique"
+	Exclusion     Kind = "exclusion"
 	ForeignKey    Kind = "foreign_key"
 	Partition     Kind = "partition" // a row lies outside the bounds of its partition
 )
@@ -83,7 +84,7 @@ func (c *Checker) Table(ctx context.Context, t *catalog.Table) (err error) {
 	if err != nil {
 		return err
 	}
-	var indexes []*indexCheck
+	var indexes []indexChecker
 	for _, ix := range t.PublicIndexes() {
 		if index, err := tc.newIndexCheck(ctx, ix); err == nil {
 			indexes = append(indexes, index)
@@ -174,7 +175,7 @@ func (c *tableCheck) decodeRows(pairs []kvpb.KeyValue) ([][]types.Datum, error) 
 }
 
 func (c *tableCheck) reportRow(object string, kind Kind, row []types.Datum, format string, args ...any) error {
-	key := c.describe(row, keyColumns(&c.table.Primary))
+	key := c.describe(row, c.table.Primary.KeyColumnIDs())
 	return c.Report(Problem{Object: object, Kind: kind, Key: key, Detail: fmt.Sprintf(format, args...)})
 }
 
@@ -215,14 +216,6 @@ func (c *tableCheck) text(row []types.Datum, id catalog.ColumnID) string {
 		return "null"
 	}
 	return string(types.AppendText(nil, c.Env.Types, c.table.Column(id).Type, row[id-1]))
-}
-
-func keyColumns(ix *catalog.Index) []catalog.ColumnID {
-	ids := make([]catalog.ColumnID, len(ix.Columns))
-	for i, column := range ix.Columns {
-		ids[i] = column.Column
-	}
-	return ids
 }
 
 // rowDecoder turns the pairs of an index into rows. Columns that the index does not store are NULL.

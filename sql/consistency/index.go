@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"github.com/cairndb/cairn/kv/kvpb"
+	"github.com/cairndb/cairn/sql/access"
 	"github.com/cairndb/cairn/sql/bind"
 	"github.com/cairndb/cairn/sql/catalog"
 	"github.com/cairndb/cairn/sql/exec"
@@ -13,7 +14,15 @@ import (
 	"github.com/cairndb/cairn/sql/types"
 )
 
-// indexCheck compares one secondary index with its table.
+// An indexChecker compares one secondary index with its table.
+type indexChecker interface {
+	// checkRows verifies that each row has its entries.
+	checkRows(ctx context.Context, rows [][]types.Datum) error
+	// checkEntries verifies that each entry belongs to a row. It must follow checkRows for all rows.
+	checkEntries(ctx context.Context) error
+}
+
+// indexCheck is the indexChecker of a B-tree.
 type indexCheck struct {
 	*tableCheck
 	index      *catalog.Index
@@ -24,7 +33,7 @@ type indexCheck struct {
 	matched int
 }
 
-func (c *tableCheck) newIndexCheck(ctx context.Context, ix *catalog.Index) (*indexCheck, error) {
+func (c *tableCheck) newIndexCheck(ctx context.Context, ix *catalog.Index) (indexChecker, error) {
 	// Only this index's expressions are bound, because those of another may be damaged.
 	alone := catalog.Clone(c.table)
 	alone.RemoveIndexes(func(other *catalog.Index) bool { return other.ID != ix.ID })
@@ -35,6 +44,9 @@ func (c *tableCheck) newIndexCheck(ctx context.Context, ix *catalog.Index) (*ind
 	x := &indexCheck{tableCheck: c, index: ix, layout: rowenc.NewLayout(c.table, ix)}
 	if x.indexExprs, err = exec.NewIndexEvaluator(ctx, c.Env, c.table, computed); err != nil {
 		return nil, err
+	}
+	if !ix.IsOrdered() {
+		return &invertedCheck{tableCheck: c, index: access.NewIndex(c.table, ix), computed: computed, indexExprs: x.indexExprs}, nil
 	}
 	x.entries, err = newRowDecoder(x.layout)
 	return x, err
@@ -48,7 +60,6 @@ func (x *indexCheck) keyOf(row []types.Datum) ([]byte, error) {
 	return x.layout.AppendKey(nil, row)
 }
 
-// checkRows verifies that each row has its entry.
 func (x *indexCheck) checkRows(ctx context.Context, rows [][]types.Datum) error {
 	var indexed [][]types.Datum
 	var wanted [][]byte
@@ -119,7 +130,7 @@ func (x *indexCheck) reportDuplicate(row []types.Datum) error {
 }
 
 func (x *indexCheck) describeKey(row []types.Datum) string {
-	return x.describe(row, keyColumns(x.index))
+	return x.describe(row, x.index.KeyColumnIDs())
 }
 
 // reportTaken reports a row whose key in a unique index points to the row with the primary key owner. That is a
@@ -148,7 +159,6 @@ func (x *indexCheck) rowHasKey(rowKey, rowValue, key []byte) bool {
 	return err == nil && bytes.Equal(want, key)
 }
 
-// checkEntries verifies that each entry belongs to a row. It must follow checkRows for all rows.
 func (x *indexCheck) checkEntries(ctx context.Context) error {
 	count := 0
 	var previous []byte

@@ -14,6 +14,7 @@ import (
 
 // instantTxn answers every Get with the same row, and ignores writes.
 type instantTxn struct {
+	Transaction
 	value     []byte
 	responses []kvpb.Response
 	rows      []kvpb.KeyValue // returned by every Scan

@@ -18,6 +18,10 @@ type Transaction interface {
 	Step()
 	View() txn.View
 	Modified(ctx context.Context, since txn.View, keys [][]byte) ([]bool, error)
+	// The following methods are used only to check exclusion constraints.
+	Flush(ctx context.Context) error
+	Savepoint() txn.Savepoint
+	RollbackTo(ctx context.Context, s txn.Savepoint) error
 }
 
 var _ Transaction = (*txn.Txn)(nil)

@@ -19,6 +19,7 @@ import (
 // fakeTxn is a transaction over an ordered map. Reads see what was written
 // before the last Step; conditional writes see everything.
 type fakeTxn struct {
+	Transaction
 	keys     []string // sorted
 	versions map[string][]fakeVersion
 	sequence int32

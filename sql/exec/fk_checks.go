@@ -24,7 +24,7 @@ type keyChecks struct {
 	rt             *runtime
 	referencedKeys []*keyList // in order of first use
 	removedKeys    []*keyList
-	unique         []*keyList // new keys of deferrable unique constraints
+	unique         []*keyList // new keys of deferrable unique constraints, and new rows of exclusion constraints
 	index          map[keyListID]*keyList
 	scratch        []byte
 }
@@ -40,7 +40,8 @@ type keyList struct {
 	table   *catalog.Table // the written table: the referenced one if removed is set, else the referencing one
 	fk      *catalog.ForeignKey
 	removed bool
-	// unique is set for a deferrable unique constraint instead of fk.
+	// unique is set for a deferrable unique constraint or an exclusion constraint instead of fk. The keys of the latter
+	// are the primary keys of the rows to check.
 	unique *catalog.Index
 	// keys are the values of the constraint's columns in table. For removed keys, replacements has the new values of an
 	// updated row, and nil for a deleted row.

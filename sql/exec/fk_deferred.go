@@ -142,7 +142,7 @@ func (d *Deferred) Reset() {
 
 // Check runs the pending checks of the constraints that are no longer deferred, or all pending checks if all is set.
 // That includes the checks which the statements of constraint triggers add meanwhile. It reports a violation as a
-// statement would, with SQLSTATE 23503 or 23505, or with the error of a trigger.
+// statement would, with SQLSTATE 23503, 23505 or 23P01, or with the error of a trigger.
 func (d *Deferred) Check(ctx context.Context, env *Env, all bool) error {
 	rt := &runtime{env: env, ctx: ctx, execution: 1}
 	rt.memory.rt = rt
@@ -230,12 +230,10 @@ func (l *keyList) constraint() (id catalog.ID, deferrable, initially bool) {
 // columns returns the columns of l.table whose values form the list's keys.
 func (l *keyList) columns() []catalog.ColumnID {
 	switch {
+	case l.unique != nil && l.unique.Exclusion != nil:
+		return l.table.Primary.KeyColumnIDs()
 	case l.unique != nil:
-		columns := make([]catalog.ColumnID, len(l.unique.Columns))
-		for i, c := range l.unique.Columns {
-			columns[i] = c.Column
-		}
-		return columns
+		return l.unique.KeyColumnIDs()
 	case l.removed:
 		return l.fk.ReferencedColumns
 	}
@@ -245,6 +243,8 @@ func (l *keyList) columns() []catalog.ColumnID {
 // check checks a list of keys immediately.
 func (k *keyChecks) check(ctx context.Context, l *keyList) error {
 	switch {
+	case l.unique != nil && l.unique.Exclusion != nil:
+		return k.checkExclusion(ctx, l)
 	case l.unique != nil:
 		return k.checkUnique(ctx, l)
 	case l.removed:
@@ -269,10 +269,15 @@ func (k *keyChecks) addUnique(t *catalog.Table, l *rowenc.Layout, row []types.Da
 			return nil
 		}
 	}
-	id := keyListID{unique: l.Index}
+	return k.addToIndexList(t, l.Index, row)
+}
+
+// addToIndexList adds a row to the list of the unique or exclusion constraint whose index is ix.
+func (k *keyChecks) addToIndexList(t *catalog.Table, ix *catalog.Index, row []types.Datum) error {
+	id := keyListID{unique: ix}
 	list := k.index[id]
 	if list == nil {
-		list = &keyList{table: t, unique: l.Index, seen: map[string]struct{}{}}
+		list = &keyList{table: t, unique: ix, seen: map[string]struct{}{}}
 		if k.index == nil {
 			k.index = map[keyListID]*keyList{}
 		}

@@ -39,7 +39,7 @@ func newReferencing(rt *runtime, m *KeyMapper) (*referencing, error) {
 	}
 	ix, order := &t.Primary, keyOrder(&t.Primary, fk.Columns)
 	for i := 0; order == nil && i < len(t.Indexes); i++ {
-		if t.Indexes[i].State == catalog.Public && t.Indexes[i].Predicate == 0 {
+		if t.Indexes[i].State == catalog.Public && t.Indexes[i].Predicate == 0 && t.Indexes[i].IsOrdered() {
 			if order = keyOrder(&t.Indexes[i], fk.Columns); order != nil {
 				ix = &t.Indexes[i]
 			}

@@ -82,7 +82,10 @@ func replaceRows(ctx context.Context, encoded []byte, a *kvpb.Response) bool {
 // foundRows is the fake Transaction under which a leaseholder runs a fragment. It holds the rows that the KV read has
 // already returned. It answers the fragment's first scan request with all of them, whatever the span, and later
 // requests with none.
-type foundRows []kvpb.KeyValue
+type foundRows struct {
+	Transaction // nil, because a fragment does not write
+	rows        []kvpb.KeyValue
+}
 
 func (f *foundRows) Step() {}
 
@@ -91,15 +94,15 @@ func (f *foundRows) View() txn.View { return txn.View{} }
 func (f *foundRows) Modified(context.Context, txn.View, [][]byte) ([]bool, error) { return nil, nil }
 
 func (f *foundRows) Send(context.Context, *txn.Batch) ([]kvpb.Response, error) {
-	rows := *f
-	*f = nil
+	rows := f.rows
+	f.rows = nil
 	return []kvpb.Response{{Rows: rows}}, nil
 }
 
 // runFragment runs the encoded fragment raw over the rows in found. The result begins with a list of row counts for
 // EXPLAIN ANALYZE, as uvarints: the length of the list, then the rows produced by the scan and by each operator. The
 // output rows follow as chunks (see spill_chunk.go).
-func runFragment(ctx context.Context, raw []byte, found foundRows) ([]byte, error) {
+func runFragment(ctx context.Context, raw []byte, found []kvpb.KeyValue) ([]byte, error) {
 	p, err := readFragment(raw)
 	if err != nil {
 		return nil, err
@@ -109,7 +112,7 @@ func runFragment(ctx context.Context, raw []byte, found foundRows) ([]byte, erro
 		return nil, err
 	}
 	memory := NewMemory(fragmentMemory, nil)
-	env := &Env{Txn: &found, Types: &types.Context{Ctx: ctx, Budget: memory}, Memory: memory, Statistics: true}
+	env := &Env{Txn: &foundRows{rows: found}, Types: &types.Context{Ctx: ctx, Budget: memory}, Memory: memory, Statistics: true}
 	q, err := Build(ctx, env, plan)
 	if err != nil {
 		return nil, err

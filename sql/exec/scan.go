@@ -5,7 +5,6 @@ import (
 	"fmt"
 	"slices"
 
-	"github.com/cairndb/cairn/kv/keys"
 	"github.com/cairndb/cairn/kv/kvpb"
 	"github.com/cairndb/cairn/sql/catalog"
 	"github.com/cairndb/cairn/sql/plan"
@@ -50,6 +49,18 @@ type scan struct {
 	ahead           scanAhead
 	// projection is the Project directly above, if there is one. Read-ahead goroutines evaluate its items too.
 	projection *plan.Project
+	// search and nearest are the compiled forms of the node's fields, or nil.
+	search  *searchCondition
+	nearest *nearestSearch
+	// source, if set, supplies the pages of this execution in place of fetcher.
+	source pageSource
+}
+
+// A pageSource supplies the entries of a scan that does not simply read a list of spans in order.
+type pageSource interface {
+	// nextPage returns the next entries, which are valid until the next call. It returns none at the end.
+	nextPage(ctx context.Context) ([]kvpb.KeyValue, error)
+	close()
 }
 
 // scanned is an output batch of a scan, together with its buffers.
@@ -97,6 +108,12 @@ func (b *builder) scan(n *plan.Scan) (Operator, schema, error) {
 		}
 		op.filterOn = append(op.filterOn, on)
 	}
+	if op.search, err = b.searchCondition(n.Table, n.Search); err != nil {
+		return nil, nil, err
+	}
+	if op.nearest, err = b.nearestSearch(op, s); err != nil {
+		return nil, nil, err
+	}
 	op.entries, op.decoded = op.decoder.NewPage(), make([]bool, len(s))
 	op.batch = newScanned(op.types)
 	op.remoteRows.page = newRowStore(b.rt, op.types)
@@ -137,24 +154,9 @@ func (s *scan) Open(ctx context.Context) error {
 	if s.node.Limit > 0 {
 		s.left = s.node.Limit
 	}
-	s.ranges = s.ranges[:0]
-	if s.node.Spans == nil {
-		prefix := s.layout.Prefix()
-		s.ranges = append(s.ranges, keySpan{prefix, keys.PrefixEnd(prefix)})
-	}
-	for i := range s.spans {
-		span, ok, scratch, err := s.spans[i].keySpan(s.layout, s.scratch)
-		s.scratch = scratch
-		if err != nil {
-			return err
-		}
-		if ok {
-			s.ranges = append(s.ranges, span)
-		}
-	}
-	s.ranges = mergeSpans(s.ranges)
-	if s.node.Reverse {
-		slices.Reverse(s.ranges)
+	s.closeSource()
+	if err := s.evaluateSpans(); err != nil {
+		return err
 	}
 	first := s.node.LimitHint
 	if s.left > 0 && len(s.filter) == 0 {
@@ -163,10 +165,60 @@ func (s *scan) Open(ctx context.Context) error {
 		// Size the first page by the LIMIT above. The planner could not do so if the limit is a parameter.
 		first = min(l.skip, lastPageRows) + min(l.left, lastPageRows)
 	}
+	if err := s.chooseSource(first); err != nil {
+		return err
+	}
 	s.pushDown = s.shouldPushDown(ctx)
 	s.bloomFilters, s.begun = nil, false
 	s.fetcher.start(s.ranges, nil, first)
 	return nil
+}
+
+// evaluateSpans sets s.ranges to the keys to read, in reading order.
+func (s *scan) evaluateSpans() (err error) {
+	s.ranges = s.ranges[:0]
+	if s.node.Spans == nil {
+		s.ranges, err = new(indexSpan).appendKeySpans(s.ranges, s.layout, &s.scratch)
+	}
+	for i := 0; i < len(s.spans) && err == nil; i++ {
+		s.ranges, err = s.spans[i].appendKeySpans(s.ranges, s.layout, &s.scratch)
+	}
+	s.ranges = mergeSpans(s.ranges)
+	if s.node.Reverse {
+		slices.Reverse(s.ranges)
+	}
+	return err
+}
+
+// chooseSource sets s.source and empties s.ranges if the scan searches an inverted index or merges shards. first is the
+// expected number of rows, or 0.
+func (s *scan) chooseSource(first int64) (err error) {
+	switch {
+	case s.search != nil:
+		s.source, err = s.beginSearch()
+	case s.nearest != nil:
+		s.source, err = s.nearest.begin()
+	case s.node.Index.Shards > 0 && !s.anyOrder:
+		s.source = s.mergeShards(first)
+	}
+	if s.source != nil {
+		s.ranges = s.ranges[:0]
+	}
+	return err
+}
+
+func (s *scan) closeSource() {
+	if s.source != nil {
+		s.source.close()
+		s.source = nil
+	}
+}
+
+func (s *scan) nextPage(ctx context.Context) ([]kvpb.KeyValue, error) {
+	if s.source != nil {
+		return s.source.nextPage(ctx)
+	}
+	return s.fetcher.next(ctx)
 }
 
 // fewEntries is the number of entries up to which rows are decoded whole, because lazy decoding would not pay off.
@@ -263,7 +315,7 @@ func (s *scan) read(ctx context.Context, out *scanned) (more bool, err error) {
 			return true, s.readFragmentResult(ctx, out)
 		}
 		if len(s.page) == 0 {
-			if s.page, err = s.fetcher.next(ctx); err != nil {
+			if s.page, err = s.nextPage(ctx); err != nil {
 				return false, err
 			}
 			if s.fetcher.fragmentResult != nil {
@@ -283,7 +335,7 @@ func (s *scan) read(ctx context.Context, out *scanned) (more bool, err error) {
 					continue
 				}
 			}
-		} else {
+		} else if s.source == nil {
 			s.fetcher.readAhead(ctx)
 		}
 		n := min(len(s.page), vector.Size)
@@ -296,6 +348,11 @@ func (s *scan) read(ctx context.Context, out *scanned) (more bool, err error) {
 		s.page = s.page[n:]
 		if out.Length == 0 {
 			continue
+		}
+		if s.nearest != nil && s.source != nil {
+			if err := s.nearest.found(&out.Batch); err != nil {
+				return false, err
+			}
 		}
 		if s.left > 0 && int64(out.Length) > s.left { // only with a filter, so there is a selection
 			out.Length = int(s.left)
@@ -347,6 +404,7 @@ func (s *scan) Close() error {
 	s.bloomFilters = nil
 	s.remoteRows.page.reset()
 	s.entries.Release()
+	s.closeSource()
 	s.fetcher.close()
 	return nil
 }

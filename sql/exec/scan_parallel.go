@@ -62,7 +62,7 @@ func (s *scan) parallelize(ctx context.Context) error {
 		return nil
 	}
 	whole := *s.node
-	whole.Spans = nil
+	whole.Spans, whole.Search, whole.Nearest = nil, nil, nil
 	for range readers - 1 {
 		op, _, err := (&builder{rt: s.rt}).scan(&whole)
 		if err != nil {

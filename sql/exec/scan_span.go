@@ -46,31 +46,48 @@ func (b *builder) spans(spans []plan.Span) ([]indexSpan, error) {
 	return out, nil
 }
 
-// keySpan evaluates the span. It returns false if the span is empty.
-func (x *indexSpan) keySpan(l *rowenc.Layout, scratch []types.Datum) (keySpan, bool, []types.Datum, error) {
-	values := scratch[:0]
+// appendKeySpans evaluates the span and appends it to spans, unless it is empty. A range of the first column of a
+// hash-sharded index becomes one span for each shard. scratch is a buffer that is reused between calls.
+func (x *indexSpan) appendKeySpans(spans []keySpan, l *rowenc.Layout, scratch *[]types.Datum) ([]keySpan, error) {
+	values := (*scratch)[:0]
 	for i, e := range x.equal {
 		d, err := evalOne(e)
-		if err != nil {
-			return keySpan{}, false, scratch, err
-		}
-		if d.Null && (x.nullEqual == nil || !x.nullEqual[i]) {
-			return keySpan{}, false, values, nil
+		if err != nil || d.Null && (x.nullEqual == nil || !x.nullEqual[i]) {
+			return spans, err
 		}
 		values = append(values, d)
 	}
-	prefix, exact, err := l.AppendPartialKey(make([]byte, 0, 48), values)
-	if err != nil {
-		return keySpan{}, false, values, err
-	}
-	if x.low == nil && x.high == nil {
-		if exact {
-			return keySpan{start: prefix}, true, values, nil
+	*scratch = values
+	if len(values) == 0 {
+		var err error
+		for _, prefix := range l.ShardPrefixes() {
+			if spans, err = x.appendRange(spans, l, prefix, 0); err != nil {
+				break
+			}
 		}
-		return keySpan{prefix, keys.PrefixEnd(prefix)}, true, values, nil
+		return spans, err
 	}
-	s, ok, err := x.ranged(l, prefix, len(values))
-	return s, ok, values, err
+	prefix, exact, err := l.AppendPartialKey(make([]byte, 0, 48), values)
+	switch {
+	case err != nil:
+		return spans, err
+	case exact:
+		return append(spans, keySpan{start: prefix}), nil
+	}
+	return x.appendRange(spans, l, prefix, len(values))
+}
+
+// appendRange appends the span of the keys with a prefix whose next column, at the given position, is within the
+// bounds.
+func (x *indexSpan) appendRange(spans []keySpan, l *rowenc.Layout, prefix []byte, position int) ([]keySpan, error) {
+	if x.low == nil && x.high == nil {
+		return append(spans, keySpan{prefix, keys.PrefixEnd(prefix)}), nil
+	}
+	s, ok, err := x.ranged(l, prefix, position)
+	if ok {
+		spans = append(spans, s)
+	}
+	return spans, err
 }
 
 // ranged returns the key span for a range condition such as "a = 1 AND b > 5". prefix encodes the values of the
@@ -100,9 +117,8 @@ func (x *indexSpan) ranged(l *rowenc.Layout, prefix []byte, at int) (keySpan, bo
 		if s.start = key; !firstInclusive {
 			s.start = keys.PrefixEnd(key)
 		}
-	} else if s.start = prefix; descending {
-		// Skip the NULLs, which sort first.
-		s.start = keys.PrefixEnd(keys.EncodeNullDescending(slices.Clone(prefix)))
+	} else {
+		s.start = keys.PrefixEnd(rowenc.AppendNullKey(slices.Clone(prefix), true)) // Skip the NULLs if they sort first.
 	}
 	if last != nil {
 		key, ok, err := bound(last)
@@ -112,9 +128,8 @@ func (x *indexSpan) ranged(l *rowenc.Layout, prefix []byte, at int) (keySpan, bo
 		if s.end = key; lastInclusive {
 			s.end = keys.PrefixEnd(key)
 		}
-	} else if s.end = keys.PrefixEnd(prefix); !descending {
-		// Exclude the NULLs, which sort last.
-		s.end = keys.EncodeNullAscending(slices.Clone(prefix))
+	} else {
+		s.end = rowenc.AppendNullKey(slices.Clone(prefix), false) // Exclude the NULLs if they sort last.
 	}
 	return s, bytes.Compare(s.start, s.end) < 0, nil
 }

@@ -7,6 +7,7 @@ import (
 
 	"github.com/cairndb/cairn/kv/faultinject"
 	"github.com/cairndb/cairn/kv/kvpb"
+	"github.com/cairndb/cairn/sql/access"
 	"github.com/cairndb/cairn/sql/catalog"
 	"github.com/cairndb/cairn/sql/plan"
 	"github.com/cairndb/cairn/sql/rowenc"
@@ -27,7 +28,7 @@ type tableWriter struct {
 	rt         *runtime
 	table      *catalog.Table
 	primary    *rowenc.Layout
-	secondary  []*rowenc.Layout
+	secondary  []*access.Index
 	indexExprs *IndexEvaluator // nil if no index has expressions or a predicate
 	batch      txn.Batch
 	bytes      int
@@ -73,7 +74,7 @@ func newTableWriter(rt *runtime, t *catalog.Table, computed []plan.ColumnValue) 
 	}
 	for i := range t.Indexes {
 		if t.Indexes[i].State != catalog.Absent {
-			w.secondary = append(w.secondary, rowenc.NewLayout(t, &t.Indexes[i]))
+			w.secondary = append(w.secondary, access.NewIndex(t, &t.Indexes[i]))
 		}
 	}
 	var err error
@@ -166,23 +167,23 @@ func (w *tableWriter) closeLoaders() {
 }
 
 // load passes a new row's index entries to the loaders.
-func (w *tableWriter) load(ctx context.Context, row []types.Datum) error {
-	for i, loader := range w.loaders {
-		l := w.primary
-		if i > 0 {
-			if l = w.secondary[i-1]; !l.HasEntryFor(row) {
-				continue
-			}
+func (w *tableWriter) load(ctx context.Context, row []types.Datum) (err error) {
+	if w.newKey, err = w.primary.AppendKey(w.newKey[:0], row); err != nil {
+		return err
+	}
+	if w.value, err = w.primary.AppendValue(w.value[:0], row); err != nil {
+		return err
+	}
+	if err := w.loaders[0].Add(ctx, w.newKey, w.value); err != nil {
+		return w.explainLoad(ctx, w.primary, err)
+	}
+	for i, x := range w.secondary {
+		if !x.HasEntryFor(row) {
+			continue
 		}
-		var err error
-		if w.newKey, err = l.AppendKey(w.newKey[:0], row); err != nil {
-			return err
-		}
-		if w.value, err = l.AppendValue(w.value[:0], row); err != nil {
-			return err
-		}
-		if err := loader.Add(ctx, w.newKey, w.value); err != nil {
-			return w.explainLoad(ctx, l, err)
+		add := func(key, value []byte) error { return w.loaders[i+1].Add(ctx, key, value) }
+		if err := x.Entries(w.rt.env.Types, row, add); err != nil {
+			return w.explainLoad(ctx, x.Layout, err)
 		}
 	}
 	return nil
@@ -194,7 +195,7 @@ func (w *tableWriter) finishLoad(ctx context.Context) error {
 		if err := loader.Finish(ctx); err != nil {
 			l := w.primary
 			if i > 0 {
-				l = w.secondary[i-1]
+				l = w.secondary[i-1].Layout
 			}
 			return w.explainLoad(ctx, l, err)
 		}
@@ -208,10 +209,7 @@ func (w *tableWriter) explainLoad(ctx context.Context, l *rowenc.Layout, err err
 	if !ok {
 		return err
 	}
-	var columns []catalog.ColumnID
-	for _, c := range l.Index.Columns {
-		columns = append(columns, c.Column)
-	}
+	columns := l.Index.KeyColumnIDs()
 	values := make([]types.Datum, len(columns))
 	decoder, err := rowenc.NewDecoder(l, columns)
 	if err == nil {
@@ -285,14 +283,18 @@ func (w *tableWriter) insert(ctx context.Context, row []types.Datum) error {
 	if err := w.add(w.primary, key, row); err != nil {
 		return err
 	}
-	for _, l := range w.secondary {
-		if !receivesNewEntries(l.Index) || !l.HasEntryFor(row) {
-			continue
+	return w.changeSecondary(ctx, nil, row)
+}
+
+// changeSecondary updates the secondary indexes for the change of old to row, either of which may be nil.
+func (w *tableWriter) changeSecondary(ctx context.Context, old, row []types.Datum) (err error) {
+	for _, x := range w.secondary {
+		if x.Index.IsOrdered() {
+			err = w.updateEntry(x.Layout, old, row)
+		} else {
+			err = w.updateInverted(x, old, row)
 		}
-		if key, err = l.AppendKey(make([]byte, 0, 48), row); err != nil {
-			return err
-		}
-		if err := w.add(l, key, row); err != nil {
+		if err != nil {
 			return err
 		}
 	}
@@ -327,16 +329,7 @@ func (w *tableWriter) delete(ctx context.Context, row []types.Datum) error {
 		return err
 	}
 	w.request(kvpb.Delete, key, nil)
-	for _, l := range w.secondary {
-		if !w.indexExprs.hasEntry(l, row) {
-			continue
-		}
-		if key, err = l.AppendKey(make([]byte, 0, 48), row); err != nil {
-			return err
-		}
-		w.request(kvpb.Delete, key, nil)
-	}
-	return w.sendIfFull(ctx)
+	return w.changeSecondary(ctx, row, nil)
 }
 
 // update replaces a row.
@@ -356,17 +349,13 @@ func (w *tableWriter) update(ctx context.Context, old, row []types.Datum) error 
 	if err := w.updateEntry(w.primary, old, row); err != nil {
 		return err
 	}
-	for _, l := range w.secondary {
-		if err := w.updateEntry(l, old, row); err != nil {
-			return err
-		}
-	}
-	return w.sendIfFull(ctx)
+	return w.changeSecondary(ctx, old, row)
 }
 
+// updateEntry updates a B-tree for the change of old to row, either of which may be nil.
 func (w *tableWriter) updateEntry(l *rowenc.Layout, old, row []types.Datum) error {
 	var err error
-	if was, is := w.indexExprs.hasEntry(l, old), l.HasEntryFor(row); !was || !is {
+	if was, is := old != nil && w.indexExprs.hasEntry(l, old), row != nil && l.HasEntryFor(row); !was || !is {
 		return w.updatePartialEntry(l, old, row, was, is)
 	}
 	if w.oldKey, err = l.AppendKey(w.oldKey[:0], old); err != nil {
@@ -406,12 +395,12 @@ func (w *tableWriter) updateEntry(l *rowenc.Layout, old, row []types.Datum) erro
 	return w.add(l, bytes.Clone(w.newKey), row)
 }
 
-// updatePartialEntry updates an index that has no entry for the old row, the new row, or both, as happens with a
-// partial index. The parameter was says whether the old row has an entry, which is deleted. The parameter is says
+// updatePartialEntry updates a B-tree that has no entry for the old row, the new row, or both, because it is a partial
+// index or that row does not exist. The parameter was says whether the old row has an entry, which is deleted. The parameter is says
 // whether the new row needs one, which is added.
 func (w *tableWriter) updatePartialEntry(l *rowenc.Layout, old, row []types.Datum, was, is bool) error {
 	if was {
-		key, err := l.AppendKey(nil, old)
+		key, err := l.AppendKey(make([]byte, 0, 48), old)
 		if err != nil {
 			return err
 		}
@@ -420,7 +409,7 @@ func (w *tableWriter) updatePartialEntry(l *rowenc.Layout, old, row []types.Datu
 	if !is || !receivesNewEntries(l.Index) {
 		return nil
 	}
-	key, err := l.AppendKey(nil, row)
+	key, err := l.AppendKey(make([]byte, 0, 48), row)
 	if err != nil {
 		return err
 	}

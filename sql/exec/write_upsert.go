@@ -28,7 +28,10 @@ type upsert struct {
 	*insert
 	conflict *plan.OnConflict
 	arbiters []*rowenc.Layout
-	strength kvpb.LockStrength
+	// exclusions are the arbiters that belong to exclusion constraints, and computed the table's index expressions.
+	exclusions []*catalog.Index
+	computed   []plan.ColumnValue
+	strength   kvpb.LockStrength
 	// views are the check options of views, which apply only to the rows that are written.
 	views *constraints
 	// policies are the checks of row-level security on updated rows.
@@ -98,13 +101,17 @@ func (b *builder) upsert(n *plan.Insert, i *insert, s schema) (Operator, schema,
 	if arbiters == nil {
 		arbiters = append(arbiters, &t.Primary)
 		for _, ix := range t.PublicIndexes() {
-			if ix.Unique {
+			if ix.Unique || ix.Exclusion != nil && ix.Constraint && !c.InOrder {
 				arbiters = append(arbiters, ix)
 			}
 		}
 	}
 	for _, ix := range arbiters {
-		u.arbiters = append(u.arbiters, rowenc.NewLayout(t, ix))
+		if ix.Exclusion != nil {
+			u.exclusions, u.computed = append(u.exclusions, ix), n.IndexExpressions
+		} else {
+			u.arbiters = append(u.arbiters, rowenc.NewLayout(t, ix))
+		}
 	}
 	var err error
 	if c.Update || c.Replace {
@@ -294,7 +301,7 @@ func (u *upsert) readConflicts(ctx context.Context, b *vector.Batch) error {
 		return err
 	}
 	var free [][]byte
-	for keys := range slices.Chunk(u.keys, len(u.arbiters)) {
+	for keys := range slices.Chunk(u.keys, max(len(u.arbiters), 1)) {
 		if !slices.ContainsFunc(keys, func(key []byte) bool { return u.entries[string(key)].value != nil }) {
 			free = append(free, keys...)
 		}
@@ -438,6 +445,9 @@ func (u *upsert) insertOrResolveConflict(ctx context.Context, b *vector.Batch, i
 		default:
 			return false, u.skipped(ctx, u.arbiters[k].Index, u.reader.read(b.Columns, i))
 		}
+	}
+	if found, err := u.conflictsByExclusion(ctx, u.reader.read(b.Columns, i)); found || err != nil {
+		return false, err
 	}
 	if err := u.views.test(ctx, &proposed); err != nil {
 		return false, err

@@ -33,10 +33,7 @@ func withObjectNames(
 func uniqueViolation(
 	ctx context.Context, rt *runtime, t *catalog.Table, ix *catalog.Index, values []types.Datum,
 ) error {
-	var columns []catalog.ColumnID
-	for _, c := range ix.Columns {
-		columns = append(columns, c.Column)
-	}
+	columns := ix.KeyColumnIDs()
 	e := pgerror.Newf(pgerror.UniqueViolation, "duplicate key value violates unique constraint %q", ix.Name)
 	if rt.maySee(ctx, t, columns...) {
 		e.Detail = fmt.Sprintf("Key (%s)=(%s) already exists.", columnNames(t, columns, true),

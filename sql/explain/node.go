@@ -263,6 +263,13 @@ func (e *explainer) scanNode(x *explained, v *plan.Scan) {
 	relation := e.table(v.Table, v.Columns)
 	x.relation = v.Table.Name
 	switch {
+	case v.Search != nil:
+		x.kind, x.title = "Bitmap Heap Scan", "Bitmap Heap Scan on "+relation
+		x.children = append(x.children, e.searchNode(v, v.Search))
+	case v.Nearest != nil:
+		x.kind, x.index = "Index Scan", v.Nearest.Index.Name
+		x.title = "Index Scan using " + types.QuoteIdentifier(x.index) + " on " + relation
+		x.add("Order By", e.indexCondition(v, v.Nearest.IndexCondition, false))
 	case v.Index == &v.Table.Primary && len(v.Spans) == 0 && !v.Reverse:
 		x.kind, x.title = "Seq Scan", "Seq Scan on "+relation
 	default:
@@ -284,6 +291,37 @@ func (e *explainer) scanNode(x *explained, v *plan.Scan) {
 	if v.Lock.Strength != 0 && e.o.Verbose {
 		x.add("Lock", v.Lock.Clause())
 	}
+}
+
+// searchNode describes a search of inverted indexes as PostgreSQL's bitmap scans.
+func (e *explainer) searchNode(scan *plan.Scan, s *plan.Search) *explained {
+	x := &explained{node: scan}
+	switch {
+	case s.Parts == nil:
+		x.kind, x.index = "Bitmap Index Scan", s.Index.Name
+		x.title = "Bitmap Index Scan on " + types.QuoteIdentifier(x.index)
+		x.add("Index Cond", e.indexCondition(scan, s.IndexCondition, s.Any))
+	case s.Any:
+		x.setKind("BitmapOr")
+	default:
+		x.setKind("BitmapAnd")
+	}
+	for _, part := range s.Parts {
+		x.children = append(x.children, e.searchNode(scan, part))
+	}
+	return x
+}
+
+func (e *explainer) indexCondition(scan *plan.Scan, c plan.IndexCondition, anyElement bool) string {
+	column, value := scan.Table.Column(c.Index.Columns[c.Position].Column), e.scalar(c.Value)
+	name := column.Name
+	if column.Computed == "" {
+		name = types.QuoteIdentifier(name)
+	}
+	if anyElement {
+		value = "ANY (" + value + ")"
+	}
+	return "(" + name + " " + c.Operator + " " + value + ")"
 }
 
 // spans returns the spans of a scan as an index condition.

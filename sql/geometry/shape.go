@@ -164,3 +164,23 @@ func Check(kind, s string) (string, error) {
 	}
 	return s, nil
 }
+
+// BoundingBox returns the smallest box that contains a point, box, polygon or circle, which is given in binary form.
+// kind is the name of its type. If a coordinate of the shape is NaN, so is one of the box.
+func BoundingBox(kind, s string) Box {
+	points := []Point{pointAt(s, 0)}
+	switch kind {
+	case "box":
+		points = append(points, pointAt(s, 1))
+	case "polygon":
+		points = pointsOf(s)
+	case "circle":
+		c := decode[Circle](s)
+		points = []Point{{c.Center.X - c.Radius, c.Center.Y - c.Radius}, {c.Center.X + c.Radius, c.Center.Y + c.Radius}}
+	}
+	b := Box{High: Point{math.Inf(-1), math.Inf(-1)}, Low: Point{math.Inf(1), math.Inf(1)}}
+	for _, p := range points {
+		b = Box{High: Point{max(b.High.X, p.X), max(b.High.Y, p.Y)}, Low: Point{min(b.Low.X, p.X), min(b.Low.Y, p.Y)}}
+	}
+	return b
+}

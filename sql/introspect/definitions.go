@@ -1,11 +1,13 @@
 package introspect
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"slices"
 	"strings"
 
+	"github.com/cairndb/cairn/sql/access"
 	"github.com/cairndb/cairn/sql/bind"
 	"github.com/cairndb/cairn/sql/catalog"
 	"github.com/cairndb/cairn/sql/parser"
@@ -210,90 +212,48 @@ func columnNames(t *catalog.Table, ids []catalog.ColumnID) string {
 	return strings.Join(names, ", ")
 }
 
-func keyColumns(x *catalog.Index) []catalog.ColumnID {
-	ids := make([]catalog.ColumnID, len(x.Columns))
-	for i, c := range x.Columns {
-		ids[i] = c.Column
-	}
-	return ids
-}
-
-func (in *Inspector) indexDefinition(ctx context.Context, f classObject, column int, pretty bool) (string, error) {
+func (in *Inspector) indexDefinition(
+	ctx context.Context, f classObject, column int, pretty bool,
+) (text string, err error) {
 	t, x := f.relation.(*catalog.Table), f.index
+	p := in.indexPrinter(ctx, t, x, pretty, &err)
 	if column > 0 {
-		all := append(keyColumns(x), x.Stored...)
-		if column > len(all) {
-			return "", nil
+		if all := append(x.KeyColumnIDs(), x.Stored...); column <= len(all) {
+			text = p.Column(all[column-1])
 		}
-		return in.indexColumn(ctx, t, all[column-1], pretty)
+		return text, err
 	}
 	table, err := in.qualifiedName(ctx, classObject{relation: t})
 	if pretty {
 		table, err = in.relationName(ctx, classObject{relation: t})
 	}
-	if err != nil {
-		return "", err
-	}
-	if t.IsPartitioned() {
-		table = "ONLY " + table
-	}
-	var b strings.Builder
-	b.WriteString("CREATE ")
-	if x.Unique || x.Deferrable {
-		b.WriteString("UNIQUE ")
-	}
-	fmt.Fprintf(&b, "INDEX %s ON %s USING btree (", types.QuoteIdentifier(x.Name), table)
-	for i, c := range x.Columns {
-		if i > 0 {
-			b.WriteString(", ")
-		}
-		text, err := in.indexColumn(ctx, t, c.Column, pretty)
-		if err != nil {
-			return "", err
-		}
-		b.WriteString(text + c.Options())
-	}
-	b.WriteByte(')')
-	if len(x.Stored) > 0 {
-		b.WriteString(" INCLUDE (" + columnNames(t, x.Stored) + ")")
-	}
-	if x.NullsNotDistinct {
-		b.WriteString(" NULLS NOT DISTINCT")
-	}
-	if len(x.Parameters) > 0 {
-		settings := make([]string, len(x.Parameters))
-		for i, setting := range x.Parameters {
-			name, value, _ := strings.Cut(setting, "=")
-			if types.QuoteIdentifier(value) != value {
-				value = "'" + value + "'" // A validated value contains no quotes.
-			}
-			settings[i] = name + "=" + value
-		}
-		b.WriteString(" WITH (" + strings.Join(settings, ", ") + ")")
-	}
-	if x.Predicate != 0 {
-		text, err := in.deparsed(ctx, t.Column(x.Predicate).Computed, t, pretty)
-		if err != nil {
-			return "", err
-		}
-		b.WriteString(" WHERE " + text)
-	}
-	return b.String(), nil
+	text = p.CreateIndex(table)
+	return text, err
 }
 
-// indexColumn prints an index column or expression as it appears in CREATE INDEX.
-func (in *Inspector) indexColumn(
-	ctx context.Context, t *catalog.Table, id catalog.ColumnID, pretty bool,
-) (string, error) {
-	c := t.Column(id)
-	if c.Computed == "" {
-		return types.QuoteIdentifier(c.Name), nil
+// indexPrinter returns a printer for an index. It stores the first error that occurs while printing in failure.
+func (in *Inspector) indexPrinter(
+	ctx context.Context, t *catalog.Table, x *catalog.Index, pretty bool, failure *error,
+) *access.Printer {
+	noted := func(text string, err error) string {
+		*failure = cmp.Or(*failure, err)
+		return text
 	}
-	return in.deparsedBy(ctx, bind.DeparseIndexKey, c.Computed, t, pretty)
+	return &access.Printer{
+		Ctx: ctx, Resolver: in.session.Catalog(), Table: t, Index: x,
+		Key: func(c *catalog.Column) string {
+			return noted(in.deparsedBy(ctx, bind.DeparseIndexKey, c.Computed, t, pretty))
+		},
+		Predicate: func(c *catalog.Column) string { return noted(in.deparsed(ctx, c.Computed, t, pretty)) },
+	}
 }
 
 func (in *Inspector) constraintDefinition(ctx context.Context, c constraint, pretty bool) (string, error) {
 	switch {
+	case c.index != nil && c.index.Exclusion != nil:
+		var err error
+		text := in.indexPrinter(ctx, c.table, c.index, pretty, &err).Exclusion()
+		return text + whenChecked(c.index.Deferrable, c.index.InitiallyDeferred), err
 	case c.index != nil:
 		text := "UNIQUE "
 		if c.index.Primary {
@@ -302,7 +262,7 @@ func (in *Inspector) constraintDefinition(ctx context.Context, c constraint, pre
 		if c.index.NullsNotDistinct {
 			text += "NULLS NOT DISTINCT "
 		}
-		text += "(" + columnNames(c.table, keyColumns(c.index)) + ")"
+		text += "(" + columnNames(c.table, c.index.KeyColumnIDs()) + ")"
 		if len(c.index.Stored) > 0 {
 			text += " INCLUDE (" + columnNames(c.table, c.index.Stored) + ")"
 		}

@@ -28,15 +28,8 @@ func (in *Inspector) partitionKeyDefinition(ctx context.Context, oid types.OID) 
 	if t == nil || !t.IsPartitioned() {
 		return "", false, err
 	}
-	var elements []string
-	for _, k := range t.Partitioning.Key {
-		text, err := in.indexColumn(ctx, t, k.Column, false)
-		if err != nil {
-			return "", false, err
-		}
-		elements = append(elements, text+k.Options())
-	}
-	return strings.ToUpper(t.Partitioning.Strategy.String()) + " (" + strings.Join(elements, ", ") + ")", true, nil
+	keys := in.indexPrinter(ctx, t, t.PartitionKey(), false, &err).Keys()
+	return strings.ToUpper(t.Partitioning.Strategy.String()) + " (" + strings.Join(keys, ", ") + ")", err == nil, err
 }
 
 // partitionConstraint implements pg_get_partition_constraintdef.

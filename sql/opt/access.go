@@ -194,7 +194,7 @@ func (o *optimizer) indexOrder(scan *plan.Scan, ix *catalog.Index, reverse bool)
 			return false
 		}
 		keys = append(keys, plan.OrderKey{
-			ID: id, Descending: c.Descending != reverse, NullsFirst: c.Descending != reverse,
+			ID: id, Descending: c.Descending != reverse, NullsFirst: c.NullsFirst != reverse,
 		})
 		return true
 	}
@@ -230,6 +230,7 @@ func (o *optimizer) addScans(c *candidates, g *group, scan *plan.Scan) {
 			c.add(o.scanBy(g, scan, p, true, &c.required))
 		}
 	}
+	o.addSearch(c, g, scan)
 	o.addArrayLookups(c, g, scan)
 	o.addMultiIndexScans(c, g, scan, constraints)
 }

@@ -61,19 +61,25 @@ func (o *optimizer) matchIndexExpressions(
 	return columns, conditions
 }
 
-// indexesFor returns the indexes that a scan may read, including the partial indexes whose predicates the conditions
+// indexesFor returns the B-trees that a scan may read, including the partial indexes whose predicates the conditions
 // imply.
 func (o *optimizer) indexesFor(scan *plan.Scan, conditions []plan.Scalar) []*catalog.Index {
 	indexes := plan.ReadableIndexes(scan.Table)
 	for _, ix := range scan.Table.PublicIndexes() {
-		if ix.Predicate == 0 || ix.AfterSnapshot {
-			continue
-		}
-		if p := o.indexExpression(scan, ix.Predicate); p != nil && o.Implies(conditions, p, o.binder) {
+		if ix.Predicate != 0 && ix.IsOrdered() && o.hasAllRows(scan, ix, conditions) {
 			indexes = append(indexes, ix)
 		}
 	}
 	return slices.DeleteFunc(indexes, func(ix *catalog.Index) bool {
 		return slices.Contains(scan.IgnoredIndexes, ix.ID)
 	})
+}
+
+// hasAllRows reports whether a public index has entries for all rows of a scan that satisfy the conditions.
+func (o *optimizer) hasAllRows(scan *plan.Scan, ix *catalog.Index, conditions []plan.Scalar) bool {
+	if ix.AfterSnapshot || ix.Predicate == 0 {
+		return !ix.AfterSnapshot
+	}
+	p := o.indexExpression(scan, ix.Predicate)
+	return p != nil && o.Implies(conditions, p, o.binder)
 }

@@ -33,7 +33,7 @@ func (o *optimizer) keyScan(scan *plan.Scan, conditions []plan.Scalar) (plan.Nod
 		first := plan.FindColumn(scan.Columns, ix.Columns[0].Column)
 		return first != 0 &&
 			slices.ContainsFunc(constraints, func(k *constraint) bool { return k != nil && k.column == first })
-	}) {
+	}) && o.searchFor(scan, conditions, conditions) == nil {
 		return nil, nil
 	}
 	used := plan.ColumnsOf(conditions...)

@@ -241,12 +241,17 @@ func (o *optimizer) addSemiJoinAsLookup(c *candidates, g *group, p *joinPair) {
 // into it. That pays off if the right input is more than a plain scan, for example an aggregation, and an index can
 // find the matching rows.
 func (o *optimizer) addParameterizedJoin(c *candidates, g *group, p *joinPair) {
-	if p.kind == plan.Full || p.nullAware || len(p.equalLeft) == 0 || p.right.node == nil {
+	if p.kind == plan.Full || p.nullAware || p.right.node == nil {
+		return
+	}
+	searches := o.joinCanSearch(p)
+	if len(p.equalLeft) == 0 && !searches {
 		return
 	}
 	left := o.best(p.left, required{fraction: c.fraction})
 	l := left.Estimated()
-	if c.cannotWin(l.Startup, l.Cost+math.Max(1, l.Rows)*lookupCost+2*startCost) || !o.worthParameterizing(p) {
+	if c.cannotWin(l.Startup, l.Cost+math.Max(1, l.Rows)*lookupCost+2*startCost) ||
+		!searches && !o.worthParameterizing(p) {
 		return
 	}
 	if o.replanning == maxReplanning {
@@ -254,7 +259,9 @@ func (o *optimizer) addParameterizedJoin(c *candidates, g *group, p *joinPair) {
 	}
 	o.replanning++
 	defer func() { o.replanning-- }()
-	o.addSemiJoinReduction(c, g, p, left)
+	if len(p.equalLeft) > 0 {
+		o.addSemiJoinReduction(c, g, p, left)
+	}
 	matching := o.groupOf(o.push(p.right.node, p.on))
 	need := allRowsAnyOrder
 	if p.kind == plan.Semi || p.kind == plan.Anti {

@@ -51,7 +51,9 @@ func lockScan(n plan.Node, t plan.LockedTable) (plan.Node, bool) {
 	switch x := n.(type) {
 	case *plan.Scan:
 		// Row locks are held on the keys of the primary index.
-		if x.Table == t.Table && len(x.Filter) == 0 && x.Index == &x.Table.Primary && readsAny(x, t.Keys) {
+		// A scan of several shards reads ahead in each, and would lock rows that it does not return.
+		if x.Table == t.Table && len(x.Filter) == 0 && x.Index == &x.Table.Primary && readsAny(x, t.Keys) &&
+			(x.Index.Shards == 0 || equalPrefix(x.Spans) > 0) {
 			c := *x
 			c.Lock = t.Lock
 			return &c, true

@@ -11,6 +11,9 @@ func (o *optimizer) provided(n plan.Node) ([]plan.OrderKey, plan.ColumnSet) {
 	o.Poll()
 	switch x := n.(type) {
 	case *plan.Scan:
+		if x.Nearest != nil || x.Search != nil && x.Index.Shards > 0 {
+			break
+		}
 		p := &path{index: x.Index, equal: equalPrefix(x.Spans)}
 		return o.indexOrder(x, x.Index, x.Reverse), pathConstants(x, p)
 	case *plan.Append:

@@ -384,6 +384,9 @@ func (o *optimizer) planLimit(g *group, x *plan.Limit) plan.Node {
 	if known && n > 0 {
 		in = limitScan(in, n)
 	}
+	if x.Count != nil && !x.WithTies {
+		in = o.useNearestSearch(in, x)
+	}
 	c := *x
 	c.Input = in
 	e := in.Estimated()

@@ -83,6 +83,8 @@ type Constraint struct {
 	// IndexOptions and IndexTablespace apply to PrimaryKey and Unique.
 	IndexOptions    []Option
 	IndexTablespace string
+	// Index describes an Exclusion. Its Table is not set.
+	Index *CreateIndex
 
 	References        *TableName
 	ReferencedColumns []string
@@ -134,6 +136,10 @@ type IndexElement struct {
 	NullsFirst bool
 	Collation  []string
 	Class      []string // operator class
+	// ClassOptions are the parameters of Class.
+	ClassOptions []Option
+	// OrderClause is "ASC/DESC" or "NULLS FIRST/LAST" if such a clause was written.
+	OrderClause string
 }
 
 // CreateIndex is CREATE INDEX.
@@ -151,6 +157,9 @@ type CreateIndex struct {
 	Where            Expression
 	Options          []Option
 	Tablespace       string
+	// Exclusion is set if this describes the index of an exclusion constraint. It has the possibly qualified name of the
+	// operator for each element.
+	Exclusion [][]string
 	// TableScopedName is set if Name needs to be unique only within the table, as in MySQL, rather than within the
 	// schema. An empty Name then defaults to the name of the first column.
 	TableScopedName bool

@@ -55,6 +55,7 @@ const (
 	NotNullViolation              = "23502"
 	ForeignKeyViolation           = "23503"
 	UniqueViolation               = "23505"
+	ExclusionViolation            = "23P01"
 	CheckViolation                = "23514"
 	InvalidCursorState            = "24000"
 	ActiveSQLTransaction          = "25001"

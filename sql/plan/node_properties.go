@@ -220,12 +220,12 @@ func ColumnNeverNull(n Node, id ColumnID) bool {
 	return false
 }
 
-// ReadableIndexes returns the indexes that any query may read: the primary index, and the public indexes that are not
+// ReadableIndexes returns the B-trees that any query may read: the primary index, and the public indexes that are not
 // partial and exist in the transaction's snapshot.
 func ReadableIndexes(t *catalog.Table) []*catalog.Index {
 	indexes := []*catalog.Index{&t.Primary}
 	for _, ix := range t.PublicIndexes() {
-		if ix.Predicate == 0 && !ix.AfterSnapshot {
+		if ix.Predicate == 0 && !ix.AfterSnapshot && ix.IsOrdered() {
 			indexes = append(indexes, ix)
 		}
 	}

@@ -80,9 +80,10 @@ func MapNode(n Node, input func(Node) Node, f func(Scalar) Scalar) Node {
 	case *Scan:
 		spans, a := mapSpans(x.Spans, f)
 		filter, b := MapList(x.Filter, f)
-		if a || b {
+		search, nearest := mapSearch(x.Search, f), mapNearest(x.Nearest, f)
+		if a || b || search != x.Search || nearest != x.Nearest {
 			c := *x
-			c.Spans, c.Filter = spans, filter
+			c.Spans, c.Filter, c.Search, c.Nearest = spans, filter, search, nearest
 			return &c
 		}
 	case *IndexJoin:

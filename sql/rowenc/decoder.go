@@ -1,7 +1,6 @@
 package rowenc
 
 import (
-	"bytes"
 	"encoding/binary"
 	"math"
 	"strings"
@@ -151,14 +150,13 @@ func (d *Decoder) Decode(key, value []byte, out []types.Datum) error {
 // decodeKey calls set for each wanted column in the key.
 func (d *Decoder) decodeKey(key []byte, set func(slot int32, v types.Datum)) error {
 	l := d.layout
-	if !bytes.HasPrefix(key, l.prefix) {
-		return damaged("key belongs to another index")
+	rest, err := l.keyColumnBytes(key)
+	if err != nil {
+		return err
 	}
-	rest := key[len(l.prefix):]
 	for i := 0; i < d.keyUpTo; i++ {
 		c := l.keyColumnAt(i)
 		slot := d.slots[c.column]
-		var err error
 		if slot < 0 {
 			rest, err = SkipKey(rest, c.typ, c.descending)
 		} else {
@@ -231,6 +229,5 @@ func (l *Layout) PrimaryKey(b []byte, primary *Layout, value []byte) ([]byte, er
 	if n <= 0 || length > uint64(len(value)-1-n) {
 		return nil, damaged("invalid primary key in an index entry")
 	}
-	b = append(b, primary.prefix...)
-	return append(b, value[1+n:1+n+int(length)]...), nil
+	return primary.appendEncodedKey(b, value[1+n:1+n+int(length)])
 }

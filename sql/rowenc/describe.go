@@ -1,7 +1,6 @@
 package rowenc
 
 import (
-	"bytes"
 	"strings"
 
 	"github.com/cairndb/cairn/sql/types"
@@ -13,12 +12,12 @@ const maxDescribedBytes = 64
 // Describe formats the columns and values of an entry's key as error details do: "(a, b)=(1, x)". A value that cannot
 // be decoded from a key is shown as "…".
 func Describe(ctx *types.Context, l *Layout, key []byte) (string, error) {
-	if !bytes.HasPrefix(key, l.prefix) {
-		return "", damaged("key belongs to another index")
+	rest, err := l.keyColumnBytes(key)
+	if err != nil {
+		return "", err
 	}
 	var names []string
 	var values []string
-	rest := key[len(l.prefix):]
 	for i := range l.key {
 		if len(rest) == 0 {
 			break // a partial key, such as the start of a span
@@ -26,7 +25,6 @@ func Describe(ctx *types.Context, l *Layout, key []byte) (string, error) {
 		c := &l.key[i]
 		was := rest
 		var d types.Datum
-		var err error
 		if rest, d, err = DecodeKey(rest, c.typ, c.descending); err != nil {
 			return "", err
 		}

@@ -89,10 +89,7 @@ func keyIsLossy(t *types.T) bool {
 // first in descending order.
 func AppendKey(b []byte, t *types.T, d types.Datum, descending bool) ([]byte, error) {
 	if d.Null {
-		if descending {
-			return keys.EncodeNullDescending(b), nil
-		}
-		return keys.EncodeNullAscending(b), nil
+		return AppendNullKey(b, descending), nil
 	}
 	switch t.Family {
 	case types.BoolFamily, types.IntFamily:
@@ -158,6 +155,14 @@ func AppendKey(b []byte, t *types.T, d types.Datum, descending bool) ([]byte, er
 		})
 	}
 	return nil, CanBeKey(t)
+}
+
+// AppendNullKey appends a NULL that sorts before all values if first is set, and otherwise after them.
+func AppendNullKey(b []byte, first bool) []byte {
+	if first {
+		return keys.EncodeNullDescending(b)
+	}
+	return keys.EncodeNullAscending(b)
 }
 
 // AppendTextKey appends the key encoding of a string of bytes.

@@ -16,6 +16,14 @@ type keyColumn struct {
 	column     catalog.ColumnID
 	typ        *types.T
 	descending bool
+	nullsFirst bool
+}
+
+func (c *keyColumn) append(b []byte, d types.Datum) ([]byte, error) {
+	if d.Null {
+		return AppendNullKey(b, c.nullsFirst), nil
+	}
+	return AppendKey(b, c.typ, d, c.descending)
 }
 
 // valueColumn is a column within a pair's value.
@@ -100,6 +108,7 @@ func NewLayout(t *catalog.Table, ix *catalog.Index) *Layout {
 func newKeyColumn(t *catalog.Table, c catalog.IndexColumn) keyColumn {
 	return keyColumn{
 		ordinal: int(c.Column) - 1, column: c.Column, typ: t.Columns[c.Column-1].Type, descending: c.Descending,
+		nullsFirst: c.NullsFirst,
 	}
 }
 
@@ -108,16 +117,15 @@ func (l *Layout) Prefix() []byte { return l.prefix }
 
 // AppendKey appends the key of a row's entry.
 func (l *Layout) AppendKey(b []byte, row []types.Datum) ([]byte, error) {
-	b = append(b, l.prefix...)
-	null := false
-	var err error
-	for i := range l.key {
-		c := &l.key[i]
-		d := row[c.ordinal]
+	b, err := l.appendFirstColumn(b, row[l.key[0].ordinal])
+	null := row[l.key[0].ordinal].Null
+	for i := 1; i < len(l.key) && err == nil; i++ {
+		d := row[l.key[i].ordinal]
 		null = null || d.Null
-		if b, err = AppendKey(b, c.typ, d, c.descending); err != nil {
-			return nil, err
-		}
+		b, err = l.key[i].append(b, d)
+	}
+	if err != nil {
+		return nil, err
 	}
 	if !l.keyIsUnique(null) {
 		if b, err = appendKeyColumns(b, l.suffix, row); err != nil {
@@ -168,7 +176,7 @@ func appendKeyColumns(b []byte, columns []keyColumn, row []types.Datum) ([]byte,
 	var err error
 	for i := range columns {
 		c := &columns[i]
-		if b, err = AppendKey(b, c.typ, row[c.ordinal], c.descending); err != nil {
+		if b, err = c.append(b, row[c.ordinal]); err != nil {
 			return nil, err
 		}
 	}
@@ -179,14 +187,17 @@ func appendKeyColumns(b []byte, columns []keyColumn, row []types.Datum) ([]byte,
 // KeyColumns. The result is the prefix of all entries with these values. exact is true if it is the complete key of the
 // only possible entry.
 func (l *Layout) AppendPartialKey(b []byte, values []types.Datum) (key []byte, exact bool, err error) {
-	b = append(b, l.prefix...)
-	null := false
-	for i, d := range values {
-		c := l.keyColumnAt(i)
-		null = null || d.Null && i < len(l.key)
-		if b, err = AppendKey(b, c.typ, d, c.descending); err != nil {
-			return nil, false, err
-		}
+	if len(values) == 0 {
+		return append(b, l.prefix...), false, nil
+	}
+	b, err = l.appendFirstColumn(b, values[0])
+	null := values[0].Null
+	for i := 1; i < len(values) && err == nil; i++ {
+		null = null || values[i].Null && i < len(l.key)
+		b, err = l.keyColumnAt(i).append(b, values[i])
+	}
+	if err != nil {
+		return nil, false, err
 	}
 	unique := l.keyIsUnique(null)
 	return b, unique && len(values) == len(l.key) || !unique && len(values) == len(l.key)+len(l.suffix), nil
@@ -201,7 +212,7 @@ func (l *Layout) KeyColumns() []catalog.IndexColumn {
 	}
 	for _, c := range l.suffix {
 		columns = append(columns, catalog.IndexColumn{
-			Column: c.column, Descending: c.descending, NullsFirst: c.descending,
+			Column: c.column, Descending: c.descending, NullsFirst: c.nullsFirst,
 		})
 	}
 	return columns

@@ -1,7 +1,6 @@
 package rowenc
 
 import (
-	"bytes"
 	"encoding/binary"
 	"math"
 	"slices"
@@ -216,11 +215,11 @@ func (p *Page) decodeAbsent(i int, v *vector.Vector, row int) error {
 	c, l := &p.columns[i], p.decoder.layout
 	switch {
 	case c.keyPosition >= 0:
-		key := p.entries[row].Key
-		if !bytes.HasPrefix(key, l.prefix) {
-			return damaged("key belongs to another index")
+		columns, err := l.keyColumnBytes(p.entries[row].Key)
+		if err != nil {
+			return err
 		}
-		return keyColumnTo(v, row, key[len(l.prefix):], l.keyColumnAt, c.keyPosition)
+		return keyColumnTo(v, row, columns, l.keyColumnAt, c.keyPosition)
 	case c.primaryPosition >= 0:
 		pk, _, err := l.primaryBytes(p.entries[row].Value)
 		if err != nil {

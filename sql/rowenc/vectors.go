@@ -1,7 +1,6 @@
 package rowenc
 
 import (
-	"bytes"
 	"encoding/binary"
 	"math"
 
@@ -42,14 +41,13 @@ func (d *Decoder) DecodeTo(key, value []byte, columns []*vector.Vector, row int)
 
 func (d *Decoder) keyTo(key []byte, columns []*vector.Vector, row int) error {
 	l := d.layout
-	if !bytes.HasPrefix(key, l.prefix) {
-		return damaged("key belongs to another index")
+	rest, err := l.keyColumnBytes(key)
+	if err != nil {
+		return err
 	}
-	rest := key[len(l.prefix):]
 	for i := 0; i < d.keyUpTo; i++ {
 		c := l.keyColumnAt(i)
 		slot := d.slots[c.column]
-		var err error
 		if slot < 0 {
 			if rest, err = SkipKey(rest, c.typ, c.descending); err != nil {
 				return err

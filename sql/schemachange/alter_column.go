@@ -316,7 +316,7 @@ func (a *alteration) dropNotNull(c *parser.AlterCommand) error {
 	if column.Identity != catalog.NoIdentity {
 		return pgerror.Newf(pgerror.Syntax, "column %q of relation %q is an identity column", column.Name, a.table.Name)
 	}
-	if a.table.HasPrimaryKey() && a.table.Primary.IsKeyColumn(column.ID) {
+	if key := a.table.PrimaryKeyConstraint(); key != nil && key.IsKeyColumn(column.ID) {
 		return pgerror.Newf(pgerror.InvalidTableDefinition, "column %q is in a primary key", column.Name)
 	}
 	if slices.ContainsFunc(a.table.Indexes, func(ix catalog.Index) bool {

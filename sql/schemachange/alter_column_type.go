@@ -9,7 +9,6 @@ import (
 	"github.com/cairndb/cairn/sql/parser"
 	"github.com/cairndb/cairn/sql/pgerror"
 	"github.com/cairndb/cairn/sql/plan"
-	"github.com/cairndb/cairn/sql/rowenc"
 	"github.com/cairndb/cairn/sql/types"
 )
 
@@ -115,7 +114,7 @@ func (a *alteration) retype(
 		if err := requireImmutable(b, part); err != nil {
 			return err
 		}
-		if err := rowenc.CanBeKey(b.scalar.Type()); err != nil {
+		if err := a.retypeIndexes(ctx, k.ID, b.scalar.Type()); err != nil {
 			return err
 		}
 		// If the expression's type has changed, so has the encoding of the index entries.
@@ -205,12 +204,7 @@ func (a *alteration) refuseAlterType(ctx context.Context, column *catalog.Column
 		return pgerror.New(pgerror.FeatureNotSupported, "cannot alter type of a column used in a trigger definition").
 			WithDetail("%s depends on column %q", env.objects.describeTrigger(ctx, t, triggers[0].Name), column.Name)
 	}
-	indexed := t.Primary.IsKeyColumn(column.ID) ||
-		slices.ContainsFunc(t.Indexes, func(ix catalog.Index) bool { return ix.IsKeyColumn(column.ID) })
-	if indexed {
-		return rowenc.CanBeKey(to)
-	}
-	return nil
+	return a.retypeIndexes(ctx, column.ID, to)
 }
 
 // retypeDefault casts a column's default to its new type.

@@ -57,7 +57,7 @@ func (a *alteration) addNewConstraint(ctx context.Context, k *parser.Constraint)
 			k.Name, a.table.Name)
 	}
 	if k.UsingIndex != "" {
-		return a.constraintUsingIndex(k)
+		return a.constraintUsingIndex(ctx, k)
 	}
 	if err := a.addConstraint(k); err != nil {
 		return err
@@ -65,40 +65,82 @@ func (a *alteration) addNewConstraint(ctx context.Context, k *parser.Constraint)
 	return a.addPendingConstraints(ctx)
 }
 
-// constraintUsingIndex turns a unique index into a unique constraint (ADD CONSTRAINT ... USING INDEX).
-func (a *alteration) constraintUsingIndex(k *parser.Constraint) error {
-	if k.Kind != parser.Unique || k.Deferrable {
-		return a.env.report.at(pgerror.Unsupported("PRIMARY KEY USING INDEX"), k.Position)
+// constraintUsingIndex turns a unique index into a primary key or unique constraint (ADD CONSTRAINT ... USING INDEX).
+func (a *alteration) constraintUsingIndex(ctx context.Context, k *parser.Constraint) (err error) {
+	t := a.table
+	ix := t.IndexNamed(k.UsingIndex)
+	switch {
+	case ix == nil && a.names.relationTaken(k.UsingIndex):
+		err = pgerror.Newf(pgerror.ObjectNotInPrerequisiteState, "index %q does not belong to table %q", k.UsingIndex,
+			t.Name)
+	case ix == nil:
+		err = pgerror.Newf(pgerror.UndefinedObject, "index %q does not exist", k.UsingIndex)
+	case ix.Constraint:
+		err = pgerror.Newf(pgerror.ObjectNotInPrerequisiteState, "index %q is already associated with a constraint",
+			ix.Name)
+	default:
+		err = canBackConstraint(t, ix)
 	}
-	for i := range a.table.Indexes {
-		ix := &a.table.Indexes[i]
-		if ix.Name != k.UsingIndex {
-			continue
+	if err != nil {
+		return a.env.report.at(err, k.Position)
+	}
+	if k.Name != "" && k.Name != ix.Name {
+		a.env.report.notice(pgerror.SuccessfulCompletion,
+			"ALTER TABLE / ADD CONSTRAINT USING INDEX will rename index %q to %q", ix.Name, k.Name)
+		if a.names.relationTaken(k.Name) {
+			return pgerror.Newf(pgerror.DuplicateTable, "relation %q already exists", k.Name)
 		}
-		if ix.Constraint {
-			return a.env.report.at(
-				pgerror.Newf(pgerror.ObjectNotInPrerequisiteState,
-					"index %q is already associated with a constraint", ix.Name),
-				k.Position,
-			)
+		ix.Name = k.Name
+	}
+	if k.Kind == parser.PrimaryKey {
+		if t.PrimaryKeyConstraint() != nil {
+			return pgerror.Newf(pgerror.InvalidTableDefinition, "multiple primary keys for table %q are not allowed", t.Name)
 		}
-		if err := canBackConstraint(a.table, ix); err != nil {
-			return a.env.report.at(err, k.Position)
-		}
-		if k.Name != "" && k.Name != ix.Name {
-			a.env.report.notice(pgerror.SuccessfulCompletion,
-				"ALTER TABLE / ADD CONSTRAINT USING INDEX will rename index %q to %q", ix.Name, k.Name)
-			if a.names.relationTaken(k.Name) {
-				return pgerror.Newf(pgerror.DuplicateTable, "relation %q already exists", k.Name)
-			}
-			ix.Name = k.Name
-		}
-		ix.Constraint = true
-		oid, err := a.env.catalog.NewID(context.Background())
-		ix.ConstraintOID = oid
+		ix.Primary = true
+		a.requireKeyNotNull(t.ColumnNames(ix.KeyColumnIDs()))
+	}
+	ix.Constraint = true
+	if ix.ConstraintOID, err = a.env.catalog.NewID(ctx); err != nil {
 		return err
 	}
-	return a.env.report.at(pgerror.Newf(pgerror.UndefinedObject, "index %q does not exist", k.UsingIndex), k.Position)
+	if k.Deferrable {
+		return a.makeDeferrable(ix, k.InitiallyDeferred)
+	}
+	if !ix.Primary {
+		return nil
+	}
+	// The rows move into the index, which keeps its ID until the rewrite so that foreign keys follow it.
+	key := *ix
+	key.Encoding = catalog.PrimaryEncoding
+	t.RemoveIndexes(func(o *catalog.Index) bool { return o.ID == key.ID })
+	a.clear.addIndex(t.ID, t.Primary.ID)
+	a.replacePrimaryIndex(key)
+	return nil
+}
+
+// makeDeferrable makes a unique index that of a deferrable constraint, whose entries have another form.
+func (a *alteration) makeDeferrable(ix *catalog.Index, initiallyDeferred bool) error {
+	t := a.table
+	if slices.ContainsFunc(t.ReferencedBy, func(f catalog.ForeignKey) bool { return f.ReferencedIndex == ix.ID }) {
+		return pgerror.Newf(pgerror.ObjectNotInPrerequisiteState,
+			"cannot use a deferrable unique constraint for referenced table %q", t.Name)
+	}
+	ix.Unique, ix.Deferrable, ix.InitiallyDeferred = false, true, initiallyDeferred
+	a.clear.addIndex(t.ID, ix.ID)
+	ix.ID = t.NextIndex
+	t.NextIndex++
+	a.built = append(a.built, ix.ID)
+	return a.env.requireIndexSupport(ix)
+}
+
+// requireKeyNotNull makes the named columns of a new primary key NOT NULL. It ignores unknown names.
+func (a *alteration) requireKeyNotNull(names []string) {
+	for _, name := range names {
+		if c := a.table.ColumnNamed(name); c != nil && !c.NotNull {
+			c.NotNull = true
+			a.requireNotNull(c)
+		}
+	}
 }
 
 // canBackConstraint fails unless an index is one that a UNIQUE constraint could have created.
@@ -108,7 +150,9 @@ func canBackConstraint(t *catalog.Table, ix *catalog.Index) error {
 			WithDetail("Cannot create a primary key or unique constraint using such an index.")
 	}
 	isComputed := func(c catalog.IndexColumn) bool { return t.Column(c.Column).Computed != "" }
-	descending := slices.IndexFunc(ix.Columns, func(c catalog.IndexColumn) bool { return c.Descending })
+	unusual := slices.IndexFunc(ix.Columns, func(c catalog.IndexColumn) bool {
+		return c.Descending || c.NullsFirst || c.Class != "" || c.Collation != ""
+	})
 	switch {
 	case ix.State != catalog.Public:
 		return pgerror.Newf(pgerror.ObjectNotInPrerequisiteState, "index %q is not valid", ix.Name)
@@ -118,35 +162,35 @@ func canBackConstraint(t *catalog.Table, ix *catalog.Index) error {
 		return unfit("index %q contains expressions", ix.Name)
 	case ix.Predicate != 0:
 		return unfit("%q is a partial index", ix.Name)
-	case descending >= 0:
-		return unfit("index %q column number %d does not have default sorting behavior", ix.Name, descending+1)
+	case unusual >= 0:
+		return unfit("index %q column number %d does not have default sorting behavior", ix.Name, unusual+1)
 	}
 	return nil
 }
 
-// addKey adds a PRIMARY KEY or UNIQUE constraint.
+// addKey adds a PRIMARY KEY, UNIQUE or EXCLUDE constraint.
 func (a *alteration) addKey(ctx context.Context, k *keySpec) error {
 	t := a.table
-	var nullable []*catalog.Column
 	if k.primary {
-		for _, name := range k.columns {
-			if c := t.ColumnNamed(name); c != nil && !c.NotNull {
-				nullable = append(nullable, c)
-			}
-		}
+		a.requireKeyNotNull(k.columns)
 	}
 	ix, err := a.keyIndex(ctx, k)
 	if err != nil {
 		return err
 	}
-	if !k.primary {
+	if ix.Encoding != catalog.PrimaryEncoding {
 		t.Indexes = append(t.Indexes, ix)
 		a.built = append(a.built, ix.ID)
 		return nil
 	}
-	for _, c := range nullable {
-		a.notNullToValidate = append(a.notNullToValidate, c.ID)
-	}
+	ix.ID = t.Primary.ID // The rewrite renumbers all indexes.
+	a.replacePrimaryIndex(ix)
+	return nil
+}
+
+// replacePrimaryIndex schedules a rewrite that stores the rows of a table without a primary key in ix.
+func (a *alteration) replacePrimaryIndex(ix catalog.Index) {
+	t := a.table
 	// The table had no primary key, so its rows were keyed by the hidden row ID. Drop that column, because the rewrite
 	// stores the rows under the new key.
 	for _, column := range t.Primary.Columns {
@@ -157,10 +201,8 @@ func (a *alteration) addKey(ctx context.Context, k *keySpec) error {
 			a.set = slices.DeleteFunc(a.set, func(v columnValue) bool { return v.column == c.ID })
 		}
 	}
-	ix.ID = t.Primary.ID // the rewrite renumbers all indexes
 	t.Primary = ix
 	a.rewrite = true
-	return nil
 }
 
 func (a *alteration) validateConstraint(name string) error {
@@ -324,7 +366,7 @@ func (a *alteration) dropConstraint(ctx context.Context, c *parser.AlterCommand)
 			return err
 		}
 	}
-	if a.names.freed[ix.Name] = true; ix.Primary {
+	if a.names.freed[ix.Name] = true; ix == &t.Primary {
 		a.replacePrimaryKeyWithRowID()
 		return nil
 	}

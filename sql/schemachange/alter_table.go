@@ -422,15 +422,10 @@ func (env *Env) alterIndex(ctx context.Context, s *parser.AlterTable) error {
 		case parser.SetStorageOptions, parser.ResetStorageOptions:
 			err := env.catalog.Amend(ctx, t.ID, func(n *catalog.Table) (err error) {
 				changed := n.IndexNamed(ix.Name)
-				switch {
-				case changed == nil:
-					err = catalog.UndefinedTable(nameOf(s.Table))
-				case c.Kind == parser.SetStorageOptions:
-					changed.Parameters, err = setParameters(changed.Parameters, c.Options, indexParameters)
-				default:
-					changed.Parameters = resetParameters(changed.Parameters, c.Options)
+				if changed == nil {
+					return catalog.UndefinedTable(nameOf(s.Table))
 				}
-				return err
+				return alterIndexParameters(changed, c)
 			})
 			if err != nil {
 				return err

@@ -232,7 +232,7 @@ func (a *alteration) buildIndexes(ctx context.Context, separate bool) error {
 	if err := b.run(ctx); err != nil {
 		return err
 	}
-	if err := b.validateDeferrable(ctx); err != nil {
+	if err := b.validateConstraints(ctx); err != nil {
 		return err
 	}
 	if separate {

@@ -9,6 +9,7 @@ import (
 
 	"github.com/cairndb/cairn/kv/keys"
 	"github.com/cairndb/cairn/kv/kvpb"
+	"github.com/cairndb/cairn/sql/access"
 	"github.com/cairndb/cairn/sql/bind"
 	"github.com/cairndb/cairn/sql/catalog"
 	"github.com/cairndb/cairn/sql/exec"
@@ -45,9 +46,9 @@ type indexBuild struct {
 
 // run writes the index entries of all rows.
 func (b *indexBuild) run(ctx context.Context) error {
-	layouts := make([]*rowenc.Layout, len(b.indexes))
+	indexes := make([]*access.Index, len(b.indexes))
 	for i, ix := range b.indexes {
-		layouts[i] = rowenc.NewLayout(b.target, ix)
+		indexes[i] = access.NewIndex(b.target, ix)
 	}
 	if slices.ContainsFunc(b.indexes, func(ix *catalog.Index) bool {
 		return slices.ContainsFunc(b.target.ComputedColumns(), func(c *catalog.Column) bool {
@@ -68,7 +69,7 @@ func (b *indexBuild) run(ctx context.Context) error {
 			computed = b.target.ComputedColumns()
 		}
 		wanted = func(id catalog.ColumnID) bool {
-			return slices.ContainsFunc(layouts, func(l *rowenc.Layout) bool { return l.Contains(id) }) ||
+			return slices.ContainsFunc(indexes, func(l *access.Index) bool { return l.Contains(id) }) ||
 				slices.ContainsFunc(computed, func(c *catalog.Column) bool { return slices.Contains(c.Uses, id) })
 		}
 	}
@@ -78,7 +79,7 @@ func (b *indexBuild) run(ctx context.Context) error {
 	}
 	defer b.env.session.Scanning(b.source)()
 	if b.ingest {
-		return b.load(ctx, s, layouts)
+		return b.load(ctx, s, indexes)
 	}
 	for !s.done() {
 		var next []byte
@@ -95,7 +96,7 @@ func (b *indexBuild) run(ctx context.Context) error {
 				return err
 			}
 			next = n
-			return b.write(ctx, t, layouts, rows)
+			return b.write(ctx, t, indexes, rows)
 		}
 		if b.separateTxns {
 			err = b.env.tx.db.Run(ctx, txn.Options{Name: "build index"}, work)
@@ -133,8 +134,8 @@ func (env *Env) indexEvaluator(ctx context.Context, t *catalog.Table) (*exec.Ind
 }
 
 // load ingests the index entries of all rows as SSTables.
-func (b *indexBuild) load(ctx context.Context, s *rowScanner, layouts []*rowenc.Layout) error {
-	loaders := make([]*txn.Loader, len(layouts))
+func (b *indexBuild) load(ctx context.Context, s *rowScanner, indexes []*access.Index) error {
+	loaders := make([]*txn.Loader, len(indexes))
 	// From this timestamp on, all writers maintain the indexes.
 	begin := b.env.tx.db.Clock().Now()
 	for i := range loaders {
@@ -146,7 +147,6 @@ func (b *indexBuild) load(ctx context.Context, s *rowScanner, layouts []*rowenc.
 		defer loaders[i].Close()
 	}
 	row := make([]types.Datum, len(b.target.Columns))
-	var key, value []byte
 	pages := b.readAhead(ctx, s)
 	defer pages.close()
 	for page := range pages.read {
@@ -166,19 +166,13 @@ func (b *indexBuild) load(ctx context.Context, s *rowScanner, layouts []*rowenc.
 			if err := b.convert(row); err != nil {
 				return err
 			}
-			for j, l := range layouts {
+			for j, l := range indexes {
 				if !l.HasEntryFor(row) {
 					continue
 				}
-				var err error
-				if key, err = l.AppendKey(key[:0], row); err != nil {
-					return err
-				}
-				if value, err = l.AppendValue(value[:0], row); err != nil {
-					return err
-				}
-				if err := loaders[j].Add(ctx, key, value); err != nil {
-					return b.loadFailed(l, err)
+				add := func(key, value []byte) error { return loaders[j].Add(ctx, key, value) }
+				if err := l.Entries(b.env.types, row, add); err != nil {
+					return b.loadFailed(l.Layout, err)
 				}
 			}
 		}
@@ -186,7 +180,7 @@ func (b *indexBuild) load(ctx context.Context, s *rowScanner, layouts []*rowenc.
 	}
 	for i, l := range loaders {
 		if err := l.Finish(ctx); err != nil {
-			return b.loadFailed(layouts[i], err)
+			return b.loadFailed(indexes[i].Layout, err)
 		}
 	}
 	return b.env.tx.kv.MoveToPresent(ctx)
@@ -267,7 +261,7 @@ func (b *indexBuild) loadFailed(l *rowenc.Layout, err error) error {
 	if !ok {
 		return err
 	}
-	columns := columnsOf(l.Index)
+	columns := l.Index.KeyColumnIDs()
 	decoder, err := rowenc.NewDecoder(l, columns)
 	if err != nil {
 		return err
@@ -283,7 +277,7 @@ func (b *indexBuild) loadFailed(l *rowenc.Layout, err error) error {
 }
 
 // write writes the index entries of the rows through t, and checks unique indexes for duplicates.
-func (b *indexBuild) write(ctx context.Context, t *txn.Txn, layouts []*rowenc.Layout, rows [][]types.Datum) error {
+func (b *indexBuild) write(ctx context.Context, t *txn.Txn, indexes []*access.Index, rows [][]types.Datum) error {
 	batch := &txn.Batch{}
 	check := &txn.Batch{} // reads the keys that must not exist yet
 	type claim struct {
@@ -301,23 +295,27 @@ func (b *indexBuild) write(ctx context.Context, t *txn.Txn, layouts []*rowenc.La
 		if err := b.convert(row); err != nil {
 			return err
 		}
-		for _, l := range layouts {
+		for _, l := range indexes {
 			if !l.HasEntryFor(row) {
 				continue
 			}
-			key, value, err := l.Entry(row)
+			var key, value []byte
+			err := l.Entries(b.env.types, row, func(k, v []byte) error {
+				key, value = bytes.Clone(k), bytes.Clone(v)
+				batch.Requests = append(batch.Requests, kvpb.Request{Kind: kvpb.Put, Key: key, Value: value})
+				return nil
+			})
 			if err != nil {
 				return err
 			}
-			batch.Requests = append(batch.Requests, kvpb.Request{Kind: kvpb.Put, Key: key, Value: value})
 			if !l.MustBeUnique(row) {
 				continue
 			}
 			if seen[string(key)] {
-				return b.duplicate(l, row)
+				return b.duplicate(l.Layout, row)
 			}
 			seen[string(key)] = true
-			claims = append(claims, claim{l, row, value})
+			claims = append(claims, claim{l.Layout, row, value})
 			check.Requests = append(check.Requests, kvpb.Request{Kind: kvpb.Get, Key: key})
 		}
 	}
@@ -352,22 +350,48 @@ func sameRow(l *rowenc.Layout, a, b []byte) bool {
 	return errA == nil && errB == nil && bytes.Equal(ka, kb)
 }
 
-// validateDeferrable checks the indexes of deferrable constraints for duplicates, because they are built as non-unique
-// indexes.
-func (b *indexBuild) validateDeferrable(ctx context.Context) error {
+// validateConstraints checks the deferrable and exclusion constraints among the indexes, because writing their entries
+// detects no violations.
+func (b *indexBuild) validateConstraints(ctx context.Context) (err error) {
 	for _, ix := range b.indexes {
-		if ix.Deferrable {
-			if err := b.validateUnique(ctx, ix); err != nil {
-				return err
-			}
+		if ix.Exclusion != nil {
+			err = b.validateExclusion(ctx, ix)
+		} else if ix.Deferrable {
+			err = b.validateUnique(ctx, ix)
+		}
+		if err != nil {
+			return err
 		}
 	}
 	return nil
 }
 
+func (b *indexBuild) validateExclusion(ctx context.Context, ix *catalog.Index) error {
+	env, t := b.env, b.target
+	computed, err := bind.IndexExpressions(env.binder.storedContext(ctx), t)
+	if err != nil {
+		return err
+	}
+	defer env.session.ActAs(t.Owner)()
+	checker, err := exec.NewExclusionChecker(ctx, env.execution(), t, ix, computed, true)
+	if err != nil {
+		return err
+	}
+	return checker.EachViolation(ctx, func(row, other []types.Datum) error {
+		e := pgerror.Newf(pgerror.ExclusionViolation, "could not create exclusion constraint %q", ix.Name).
+			WithDetail("Key %s conflicts with key %s.", env.keyText(t, ix.KeyColumnIDs(), row, true),
+				env.keyText(t, ix.KeyColumnIDs(), other, true))
+		if env.auth.rights.SubjectToRowSecurity(t) {
+			e.Detail = "Key conflicts exist."
+		}
+		e.Schema, e.Table, e.Constraint = env.objects.schemaName(t.Schema), t.Name, ix.Name
+		return e
+	})
+}
+
 func (b *indexBuild) validateUnique(ctx context.Context, ix *catalog.Index) error {
 	l := rowenc.NewLayout(b.target, ix)
-	columns := columnsOf(ix)
+	columns := ix.KeyColumnIDs()
 	decoder, err := rowenc.NewDecoder(l, columns)
 	if err != nil {
 		return err
@@ -419,20 +443,12 @@ func (b *indexBuild) duplicate(l *rowenc.Layout, row []types.Datum) error {
 		text, detail = "duplicate key value violates unique constraint %q", "Key %s already exists."
 	}
 	e := pgerror.Newf(pgerror.UniqueViolation, text, l.Index.Name).
-		WithDetail(detail, b.env.keyText(l.Table, columnsOf(l.Index), row, true))
+		WithDetail(detail, b.env.keyText(l.Table, l.Index.KeyColumnIDs(), row, true))
 	if !b.inserts && b.env.auth.rights.SubjectToRowSecurity(l.Table) {
 		e.Detail = "Duplicate keys exist."
 	}
 	e.Schema, e.Table, e.Constraint = b.env.objects.schemaName(l.Table.Schema), l.Table.Name, l.Index.Name
 	return e
-}
-
-func columnsOf(ix *catalog.Index) []catalog.ColumnID {
-	ids := make([]catalog.ColumnID, len(ix.Columns))
-	for i := range ix.Columns {
-		ids[i] = ix.Columns[i].Column
-	}
-	return ids
 }
 
 // keyText formats columns and their values for an error detail, for example "(a, b)=(1, x)". If quoted is set, the

@@ -88,6 +88,32 @@ func (bn *binder) bindWith(
 	return bound{s, slices.Compact(columns), text}, nil
 }
 
+// operatorOn resolves the operator with a possibly qualified name for two operands of type t. It fails with 42883 if
+// there is none.
+func (bn *binder) operatorOn(ctx context.Context, name []string, t *types.T) (*types.Bound, error) {
+	value := &parser.ColumnReference{Position: parser.NoPosition, Names: []string{"value"}}
+	e := &parser.Binary{Position: parser.NoPosition, Operator: name[len(name)-1], Left: value, Right: value}
+	if len(name) > 1 {
+		e.Schema = name[len(name)-2]
+	}
+	table := &catalog.Table{Columns: []catalog.Column{{ID: 1, Name: "value", Type: t}}}
+	s, _, err := bind.TableExpression(bn.storedContext(ctx), table, e, nil, "index expressions")
+	if err != nil {
+		return nil, err
+	}
+	call, ok := s.(*plan.Call)
+	if !ok || !call.Function.IsOperator() {
+		return nil, pgerror.Unsupported("operator " + e.Operator + " in an exclusion constraint")
+	}
+	for _, operand := range call.Arguments {
+		if cast, ok := operand.(*plan.Cast); ok && !cast.Cast.Relabel {
+			return nil, pgerror.Newf(pgerror.UndefinedFunction, "operator requires run-time type coercion: %s %s %s",
+				t, e.Operator, t)
+		}
+	}
+	return call.Function, nil
+}
+
 // describeQuery returns the columns of a query. It evaluates nothing and does not require the query's materialized
 // views to be populated, because the query may never run.
 func (bn *binder) describeQuery(ctx context.Context, query parser.Query) (*plan.Plan, error) {

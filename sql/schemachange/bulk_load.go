@@ -41,8 +41,10 @@ const loadLockTimeout = 50 * time.Millisecond
 // BeginLoad starts a bulk load. The table must be empty if the transaction has it exclusively, and small otherwise.
 // BeginLoad returns nil if a bulk load is not possible; the caller must then write the rows through the transaction.
 func (env *Env) BeginLoad(ctx context.Context, t *catalog.Table) (*Load, error) {
-	// A Loader detects duplicates by equal keys, which the index of a deferrable constraint never has.
-	loadable := func(ix catalog.Index) bool { return ix.State == catalog.Public && !ix.Deferrable }
+	// A Loader detects duplicates by equal keys, which the index of a deferrable or exclusion constraint never has.
+	loadable := func(ix catalog.Index) bool {
+		return ix.State == catalog.Public && !ix.Deferrable && ix.Exclusion == nil
+	}
 	exclusive := env.catalog.Exclusive(t.ID)
 	// Loading a table that others may use requires a statement that is alone in a SERIALIZABLE transaction. At weaker
 	// levels it could not read, and so could not copy, the rows that others write during the load.

@@ -7,7 +7,6 @@ import (
 	"github.com/cairndb/cairn/sql/catalog"
 	"github.com/cairndb/cairn/sql/parser"
 	"github.com/cairndb/cairn/sql/pgerror"
-	"github.com/cairndb/cairn/sql/rowenc"
 	"github.com/cairndb/cairn/sql/types"
 )
 
@@ -89,9 +88,6 @@ func (env *Env) requireStorable(column string, t *types.T) error {
 	}
 	return nil
 }
-
-// requireIndexable returns an error if a column's type has no ordering.
-func (env *Env) requireIndexable(column *catalog.Column) error { return rowenc.CanBeKey(column.Type) }
 
 func integersOf(list []parser.Expression) (modifiers []int32) {
 	for _, m := range list {

@@ -19,22 +19,21 @@ func (c *tableChange) addConstraint(k *parser.Constraint) error {
 	env := c.env
 	switch k.Kind {
 	case parser.PrimaryKey, parser.Unique:
-		if k.Deferrable && k.Kind == parser.PrimaryKey {
-			return env.report.at(pgerror.Unsupported("a DEFERRABLE primary key"), k.Position)
-		}
 		if k.UsingIndex != "" {
-			return env.report.at(pgerror.Unsupported("a constraint USING INDEX"), k.Position)
+			return env.report.at(
+				pgerror.New(pgerror.FeatureNotSupported, "cannot use an existing index in CREATE TABLE"), k.Position)
 		}
 		primary := k.Kind == parser.PrimaryKey
 		if primary &&
-			(c.table.HasPrimaryKey() || slices.ContainsFunc(c.keys, func(o *keySpec) bool { return o.primary })) {
+			(c.table.PrimaryKeyConstraint() != nil ||
+				slices.ContainsFunc(c.keys, func(o *keySpec) bool { return o.primary })) {
 			return env.report.at(
 				pgerror.Newf(pgerror.InvalidTableDefinition, "multiple primary keys for table %q are not allowed",
 					c.table.Name),
 				k.Position,
 			)
 		}
-		parameters, err := setParameters(nil, k.IndexOptions, indexParameters)
+		parameters, err := setParameters(nil, k.IndexOptions, indexParameters[catalog.BTree])
 		if err = cmp.Or(err, checkTablespace(k.IndexTablespace)); err != nil {
 			return err
 		}
@@ -49,7 +48,11 @@ func (c *tableChange) addConstraint(k *parser.Constraint) error {
 	case parser.ForeignKey:
 		c.foreign = append(c.foreign, k)
 	case parser.Exclusion:
-		return env.report.at(pgerror.Unsupported("EXCLUDE constraints"), k.Position)
+		c.keys = append(c.keys, &keySpec{
+			position: k.Position, name: k.Name, exclusion: k.Index, deferrable: k.Deferrable,
+			initiallyDeferred: k.InitiallyDeferred,
+		})
+		return checkTablespace(k.Index.Tablespace)
 	default:
 		return env.report.at(pgerror.Unsupported("this table constraint"), k.Position)
 	}
@@ -295,6 +298,10 @@ func matchReferenced(f *catalog.ForeignKey, t *catalog.Table, names []string) er
 	disagree := pgerror.New(pgerror.InvalidForeignKey,
 		"number of referencing and referenced columns for foreign key disagree")
 	if len(names) == 0 {
+		if key := t.PrimaryKeyConstraint(); key != nil && key.Deferrable {
+			return pgerror.Newf(pgerror.ObjectNotInPrerequisiteState,
+				"cannot use a deferrable primary key for referenced table %q", t.Name)
+		}
 		if !t.HasPrimaryKey() || t.Primary.Incomplete {
 			return pgerror.Newf(pgerror.UndefinedObject, "there is no primary key for referenced table %q", t.Name)
 		}
@@ -326,7 +333,7 @@ func matchReferenced(f *catalog.ForeignKey, t *catalog.Table, names []string) er
 	ix := uniqueIndexOver(t, wanted)
 	if ix == nil {
 		if slices.ContainsFunc(t.Indexes, func(ix catalog.Index) bool {
-			return ix.Deferrable && len(ix.Columns) == len(wanted) &&
+			return ix.Deferrable && ix.DeclaredUnique() && len(ix.Columns) == len(wanted) &&
 				!slices.ContainsFunc(wanted, func(id catalog.ColumnID) bool { return !ix.IsKeyColumn(id) })
 		}) {
 			return pgerror.Newf(pgerror.ObjectNotInPrerequisiteState,

@@ -5,8 +5,8 @@ import (
 	"reflect"
 	"slices"
 	"strconv"
-	"strings"
 
+	"github.com/cairndb/cairn/sql/access"
 	"github.com/cairndb/cairn/sql/bind"
 	"github.com/cairndb/cairn/sql/catalog"
 	"github.com/cairndb/cairn/sql/parser"
@@ -16,7 +16,7 @@ import (
 )
 
 func (env *Env) createIndex(ctx context.Context, s *parser.CreateIndex) error {
-	if err := env.refuseIndexClauses(s); err != nil {
+	if err := checkTablespace(s.Tablespace); err != nil {
 		return err
 	}
 	if s.Concurrently && !env.tx.autoCommit {
@@ -87,6 +87,9 @@ func (env *Env) storeNewIndex(ctx context.Context, t *catalog.Table, only bool) 
 // buildLocked writes the entries of ix, which is an index of the locked table t with an unused ID. If there are many
 // rows, it changes the ID to one that can be bulk-loaded.
 func (env *Env) buildLocked(ctx context.Context, t *catalog.Table, ix *catalog.Index) error {
+	if err := env.train(ctx, t, ix, false); err != nil {
+		return err
+	}
 	b := indexBuild{env: env, source: t, target: t, indexes: []*catalog.Index{ix}}
 	if env.tx.canLoad() {
 		few, err := hasFewRows(ctx, env.tx.kv, t)
@@ -105,18 +108,7 @@ func (env *Env) buildLocked(ctx context.Context, t *catalog.Table, ix *catalog.I
 	if err := b.run(ctx); err != nil {
 		return err
 	}
-	return b.validateDeferrable(ctx)
-}
-
-func (env *Env) refuseIndexClauses(s *parser.CreateIndex) error {
-	switch s.Method {
-	case "btree":
-	case "hash", "gin", "gist", "spgist", "brin":
-		return env.report.at(pgerror.Unsupported("index method "+s.Method), s.Position)
-	default:
-		return pgerror.Newf(pgerror.UndefinedObject, "access method %q does not exist", s.Method)
-	}
-	return checkTablespace(s.Tablespace)
+	return b.validateConstraints(ctx)
 }
 
 // findIndexedTable finds the table of CREATE INDEX.
@@ -144,68 +136,84 @@ func (env *Env) newIndex(ctx context.Context, t *catalog.Table, s *parser.Create
 	if err != nil {
 		return catalog.Index{}, err
 	}
-	ix := catalog.Index{Name: s.Name, Unique: s.Unique, NullsNotDistinct: s.NullsNotDistinct}
-	if ix.Parameters, err = setParameters(nil, s.Options, indexParameters); err != nil {
+	ix, names, err := c.defineIndex(ctx, s)
+	switch {
+	case err != nil:
+	case s.TableScopedName:
+		err = c.nameIndexInTable(ctx, &ix, s.Name)
+	case ix.Name == "":
+		ix.Name, err = c.names.relation(ctx, t.Name, columnPart(names), "idx", false)
+	}
+	if err != nil {
 		return ix, err
 	}
-	var names []string
+	return ix, c.assignIDs(ctx, &ix)
+}
+
+// defineIndex returns an index without IDs, and the names of its columns. It adds computed columns to the table.
+func (c *tableChange) defineIndex(
+	ctx context.Context, s *parser.CreateIndex,
+) (ix catalog.Index, names []string, err error) {
+	m, err := c.env.indexMethod(ctx, s)
+	if err != nil {
+		return ix, nil, err
+	}
+	ix = catalog.Index{Name: s.Name, Unique: s.Unique, NullsNotDistinct: s.NullsNotDistinct}
+	if m.Name != catalog.BTree {
+		ix.Method = m.Name
+	}
+	if ix.Parameters, err = setParameters(nil, s.Options, indexParameters[m.Name]); err != nil {
+		return ix, nil, err
+	}
 	if s.Where != nil {
 		column, err := c.predicate(ctx, s.Where)
 		if err != nil {
-			return ix, err
+			return ix, nil, err
 		}
 		ix.Predicate = column.ID
 	}
-	for _, e := range s.Elements {
-		column, err := c.indexColumn(ctx, &e)
+	for i, e := range s.Elements {
+		key, name, err := c.indexKey(ctx, m, e)
 		if err != nil {
-			return ix, err
+			return ix, nil, err
 		}
-		if err := env.requireIndexable(column); err != nil {
-			return ix, err
+		column := c.table.Column(key.Column)
+		if names = append(names, unusedName(names, name)); column.Computed != "" {
+			key.Name = names[i]
 		}
-		if err := env.requireStorable(column.Name, column.Type); err != nil {
-			return ix, err
-		}
-		if err := env.checkOperatorClass(e, column); err != nil {
-			return ix, err
-		}
-		if e.NullsFirst != e.Descending {
-			return ix, env.report.at(
-				pgerror.Unsupported("an index with NULLS FIRST ascending or NULLS LAST descending"), e.Position)
-		}
-		name := column.Name
-		if column.Computed != "" {
-			name = bind.IndexExpressionName(e.Expression)
-		}
-		names = append(names, unusedName(names, name))
-		key := catalog.IndexColumn{Column: column.ID, Descending: e.Descending, NullsFirst: e.NullsFirst}
-		if column.Computed != "" {
-			key.Name = names[len(names)-1]
-		} else if t, _ := c.env.collated(ctx, column.Type, e.Collation); t != nil &&
-			t.Collation != column.Type.Collation {
-			key.Collation = t.Collation.String()
-		}
-		if len(e.Class) > 0 && strings.HasSuffix(e.Class[len(e.Class)-1], "_pattern_ops") {
-			key.Class = e.Class[len(e.Class)-1]
-		}
-		ix.Columns = append(ix.Columns, key)
-	}
-	if ix.Stored, err = c.includedColumns(s.Including); err != nil {
-		return ix, err
-	}
-	if s.TableScopedName {
-		if err := c.nameIndexInTable(ctx, &ix, s.Name); err != nil {
-			return ix, err
-		}
-	} else if ix.Name == "" {
-		if ix.Name, err = c.names.relation(
-			ctx, t.Name, columnPart(append(names, s.Including...)), "idx", false,
-		); err != nil {
-			return ix, err
+		if ix.Columns = append(ix.Columns, key); s.Exclusion != nil {
+			operator, err := c.env.exclusionOperator(ctx, m, key.Class, column.Type, s.Exclusion[i])
+			if err != nil {
+				return ix, nil, err
+			}
+			ix.Exclusion = append(ix.Exclusion, operator)
 		}
 	}
-	return ix, c.assignIDs(ctx, &ix)
+	if ix.Shards = shardsIn(ix.Parameters); ix.Shards > 0 && !ix.IsOrdered() {
+		return ix, nil, pgerror.Unsupported("a hash-sharded exclusion constraint")
+	}
+	ix.Stored, err = c.includedColumns(s.Including)
+	return ix, append(names, s.Including...), err
+}
+
+// indexKey returns the key column for an element of an index, and its name.
+func (c *tableChange) indexKey(
+	ctx context.Context, m *access.Method, e parser.IndexElement,
+) (key catalog.IndexColumn, name string, err error) {
+	column, err := c.indexColumn(ctx, &e)
+	if err != nil {
+		return key, "", err
+	}
+	key = catalog.IndexColumn{Column: column.ID, Descending: e.Descending, NullsFirst: e.NullsFirst}
+	if err := c.env.setOperatorClass(ctx, m, &key, column.Type, &e); err != nil {
+		return key, "", err
+	}
+	if name = column.Name; column.Computed != "" {
+		name = bind.IndexExpressionName(e.Expression)
+	} else if t, _ := c.env.collated(ctx, column.Type, e.Collation); t != nil && t.Collation != column.Type.Collation {
+		key.Collation = t.Collation.String()
+	}
+	return key, name, c.env.requireStorable(column.Name, column.Type)
 }
 
 // unusedName returns a name for an index column that is not in names, like PostgreSQL's ChooseIndexColumnNames.
@@ -297,23 +305,4 @@ func (c *tableChange) computedColumn(b bound) *catalog.Column {
 	column := &t.Columns[len(t.Columns)-1]
 	c.env.binder.describeComputed(t, column, b)
 	return column
-}
-
-// checkOperatorClass accepts a type's default operator class, and the classes that sort the same way in Cairn.
-func (env *Env) checkOperatorClass(e parser.IndexElement, column *catalog.Column) error {
-	if len(e.Class) == 0 {
-		return nil
-	}
-	switch name := e.Class[len(e.Class)-1]; name {
-	case column.Type.Name + "_ops":
-		return nil
-	case "text_pattern_ops", "varchar_pattern_ops", "bpchar_pattern_ops", "varchar_ops", "text_ops":
-		if !types.CanCast(column.Type, types.Text, types.ImplicitCast) && column.Type.OID != types.Citext.OID {
-			return pgerror.Newf(pgerror.DatatypeMismatch, "operator class %q does not accept data type %s",
-				name, column.Type)
-		}
-		return nil
-	default:
-		return env.report.at(pgerror.Unsupported("operator class \""+name+"\""), e.Position)
-	}
 }

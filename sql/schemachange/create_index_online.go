@@ -19,7 +19,8 @@ func (env *Env) createIndexOnline(ctx context.Context, s *parser.CreateIndex, t 
 	if err := env.catalog.DowngradeForOnlineChange(ctx, id); err != nil {
 		return err
 	}
-	if err := env.registerIndexUses(ctx, s, id); err != nil {
+	prepared, err := env.prepareIndex(ctx, s, id)
+	if err != nil {
 		return err
 	}
 	var ix catalog.Index
@@ -44,7 +45,7 @@ func (env *Env) createIndexOnline(ctx context.Context, s *parser.CreateIndex, t 
 			if ix, err = env.newIndex(ctx, n, s); err != nil {
 				return err
 			}
-			ix.State = catalog.DeleteOnly
+			ix.State, ix.Centroids, ix.TrainedRows = catalog.DeleteOnly, prepared.Centroids, prepared.TrainedRows
 			if job, err = env.cleanup.jobs.CreateHeld(ctx, x.Txn(), undoJob, undoPayload{id, ix.ID}); err != nil {
 				return err
 			}
@@ -72,21 +73,31 @@ func (env *Env) createIndexOnline(ctx context.Context, s *parser.CreateIndex, t 
 	return env.cleanup.jobs.Finish(ctx, env.tx.kv, job)
 }
 
-// registerIndexUses is called before an index is built online. It records the table as a dependent of the types that
+// prepareIndex does the work that precedes an online build, and returns a preliminary descriptor of the index.
+func (env *Env) prepareIndex(ctx context.Context, s *parser.CreateIndex, table catalog.ID) (*catalog.Index, error) {
+	t, err := env.objects.cloneTable(ctx, table)
+	if err != nil {
+		return nil, err
+	}
+	before := len(t.Columns)
+	ix, err := env.newIndex(ctx, t, s)
+	if err == nil && len(t.Columns) > before {
+		err = env.registerIndexUses(ctx, t, t.Columns[before:])
+	}
+	if err != nil {
+		return nil, err
+	}
+	t.Indexes = append(t.Indexes, ix)
+	return &ix, env.train(ctx, t, &ix, true)
+}
+
+// registerIndexUses is called before an index with the given computed columns is built online. It records the table as a dependent of the types that
 // the index's expressions and predicate use, and locks those types against renames and drops. That must happen before
 // the build's first step, because writers evaluate the expressions from then on. The table's other types are not
 // locked, because the locks are held for as long as the build takes.
-func (env *Env) registerIndexUses(ctx context.Context, s *parser.CreateIndex, table catalog.ID) error {
-	t, err := env.objects.cloneTable(ctx, table)
-	if err != nil {
-		return err
-	}
-	before := len(t.Columns)
-	if _, err := env.newIndex(ctx, t, s); err != nil || len(t.Columns) == before {
-		return err
-	}
+func (env *Env) registerIndexUses(ctx context.Context, t *catalog.Table, computed []catalog.Column) error {
 	expressions := &catalog.Table{Header: t.Header}
-	for _, c := range t.Columns[before:] {
+	for _, c := range computed {
 		expressions.Columns = append(expressions.Columns, c)
 		for _, id := range c.Uses {
 			expressions.Columns = append(expressions.Columns, catalog.Column{Type: t.Column(id).Type})

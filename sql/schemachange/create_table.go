@@ -10,6 +10,7 @@ import (
 	"github.com/cairndb/cairn/sql/catalog"
 	"github.com/cairndb/cairn/sql/parser"
 	"github.com/cairndb/cairn/sql/pgerror"
+	"github.com/cairndb/cairn/sql/rowenc"
 	"github.com/cairndb/cairn/sql/types"
 )
 
@@ -150,7 +151,7 @@ type pendingCheck struct {
 	inherited bool
 }
 
-// keySpec is a PRIMARY KEY or UNIQUE constraint that is to become an index.
+// keySpec is a PRIMARY KEY, UNIQUE or EXCLUDE constraint that is to become an index.
 type keySpec struct {
 	position          parser.Position
 	name              string
@@ -161,6 +162,8 @@ type keySpec struct {
 	deferrable        bool
 	initiallyDeferred bool
 	parameters        []string
+	// exclusion describes the index of an exclusion constraint, in place of columns, including and parameters.
+	exclusion *parser.CreateIndex
 	// comment and constraintComment are those that LIKE copies.
 	comment, constraintComment string
 }
@@ -288,7 +291,7 @@ func (c *tableChange) makeKeys(ctx context.Context) error {
 	var kept []*keySpec
 	for _, k := range c.keys {
 		same := slices.IndexFunc(kept, func(o *keySpec) bool {
-			return slices.Equal(o.columns, k.columns) && slices.Equal(o.including, k.including) &&
+			return k.exclusion == nil && slices.Equal(o.columns, k.columns) && slices.Equal(o.including, k.including) &&
 				o.nullsNotDistinct == k.nullsNotDistinct && o.deferrable == k.deferrable
 		})
 		if same < 0 {
@@ -302,7 +305,7 @@ func (c *tableChange) makeKeys(ctx context.Context) error {
 		if err != nil {
 			return err
 		}
-		if k.primary {
+		if ix.Encoding == catalog.PrimaryEncoding {
 			c.table.Primary = ix
 		} else {
 			c.table.Indexes = append(c.table.Indexes, ix)
@@ -311,8 +314,11 @@ func (c *tableChange) makeKeys(ctx context.Context) error {
 	return nil
 }
 
-// keyIndex returns the index for a PRIMARY KEY or UNIQUE constraint. It makes the columns of a primary key NOT NULL.
+// keyIndex returns the index for a constraint. It makes the columns of a primary key NOT NULL.
 func (c *tableChange) keyIndex(ctx context.Context, k *keySpec) (catalog.Index, error) {
+	if k.exclusion != nil {
+		return c.exclusionIndex(ctx, k)
+	}
 	t, env := c.table, c.env
 	what := "unique"
 	if k.primary {
@@ -323,7 +329,7 @@ func (c *tableChange) keyIndex(ctx context.Context, k *keySpec) (catalog.Index, 
 		Primary: k.primary, NullsNotDistinct: k.nullsNotDistinct, Name: k.name,
 	}
 	ix.Parameters, ix.Comment, ix.ConstraintComment = k.parameters, k.comment, k.constraintComment
-	if k.primary {
+	if ix.Shards = shardsIn(ix.Parameters); k.primary && !k.deferrable {
 		ix.Encoding = catalog.PrimaryEncoding
 	}
 	for i, name := range k.columns {
@@ -337,7 +343,7 @@ func (c *tableChange) keyIndex(ctx context.Context, k *keySpec) (catalog.Index, 
 				pgerror.Newf(pgerror.DuplicateColumn, "column %q appears twice in %s constraint", name, what),
 				k.position)
 		}
-		if err := env.requireIndexable(column); err != nil {
+		if err := rowenc.CanBeKey(column.Type); err != nil {
 			return ix, err
 		}
 		if k.primary {
@@ -345,31 +351,42 @@ func (c *tableChange) keyIndex(ctx context.Context, k *keySpec) (catalog.Index, 
 		}
 		ix.Columns = append(ix.Columns, catalog.IndexColumn{Column: column.ID})
 	}
-	if k.primary && len(k.including) > 0 {
-		return ix, env.report.at(pgerror.Unsupported("PRIMARY KEY … INCLUDE"), k.position)
-	}
 	stored, err := c.includedColumns(k.including)
 	if err != nil {
 		return ix, env.report.at(err, k.position)
 	}
 	ix.Stored = stored
-	if ix.Name == "" {
-		if k.primary {
-			ix.Name, err = c.names.relation(ctx, t.Name, "", "pkey", true)
-		} else {
-			ix.Name, err = c.names.relation(ctx, t.Name,
-				columnPart(append(slices.Clone(k.columns), k.including...)), "key", true)
+	if k.primary {
+		return ix, c.nameConstraintIndex(ctx, &ix, nil, "pkey")
+	}
+	return ix, c.nameConstraintIndex(ctx, &ix, slices.Concat(k.columns, k.including), "key")
+}
+
+func (c *tableChange) exclusionIndex(ctx context.Context, k *keySpec) (catalog.Index, error) {
+	ix, names, err := c.defineIndex(ctx, k.exclusion)
+	if err != nil {
+		return ix, err
+	}
+	ix.Name, ix.Constraint, ix.Deferrable, ix.InitiallyDeferred = k.name, true, k.deferrable, k.initiallyDeferred
+	return ix, c.nameConstraintIndex(ctx, &ix, names, "excl")
+}
+
+// nameConstraintIndex gives the index of a constraint its IDs, and claims its name. If it has none, it chooses one from
+// the names of its columns and a suffix.
+func (c *tableChange) nameConstraintIndex(
+	ctx context.Context, ix *catalog.Index, columns []string, suffix string,
+) (err error) {
+	switch {
+	case ix.Name == "":
+		if ix.Name, err = c.names.relation(ctx, c.table.Name, columnPart(columns), suffix, true); err != nil {
+			return err
 		}
-		if err != nil {
-			return ix, err
-		}
-	} else {
-		if c.names.relationTaken(ix.Name) {
-			return ix, pgerror.Newf(pgerror.DuplicateTable, "relation %q already exists", ix.Name)
-		}
+	case c.names.relationTaken(ix.Name):
+		return pgerror.Newf(pgerror.DuplicateTable, "relation %q already exists", ix.Name)
+	default:
 		c.names.relations[ix.Name] = true
 	}
-	return ix, c.assignIDs(ctx, &ix)
+	return c.assignIDs(ctx, ix)
 }
 
 // includedColumns finds the columns of INCLUDE.
@@ -386,6 +403,9 @@ func (c *tableChange) includedColumns(names []string) (stored []catalog.ColumnID
 
 // assignIDs gives an index its ID and OIDs.
 func (c *tableChange) assignIDs(ctx context.Context, ix *catalog.Index) (err error) {
+	if err := c.env.requireIndexSupport(ix); err != nil {
+		return err
+	}
 	ix.ID = c.table.NextIndex
 	c.table.NextIndex++
 	if ix.OID, err = c.env.catalog.NewID(ctx); err != nil {

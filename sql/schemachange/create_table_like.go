@@ -175,7 +175,7 @@ func (c *tableChange) likeIndexes(source *catalog.Table, withComments bool) {
 	add := func(ix *catalog.Index) {
 		c.keys = append(c.keys, &keySpec{
 			position: parser.NoPosition, primary: ix.Primary, nullsNotDistinct: ix.NullsNotDistinct,
-			deferrable: ix.Deferrable, initiallyDeferred: ix.InitiallyDeferred, columns: names(columnsOf(ix)),
+			deferrable: ix.Deferrable, initiallyDeferred: ix.InitiallyDeferred, columns: names(ix.KeyColumnIDs()),
 			including: names(ix.Stored), parameters: ix.Parameters, comment: ix.Comment,
 			constraintComment: ix.ConstraintComment,
 		})
@@ -187,15 +187,15 @@ func (c *tableChange) likeIndexes(source *catalog.Table, withComments bool) {
 		ix := &source.Indexes[i]
 		switch {
 		case ix.State != catalog.Public:
-		case ix.Constraint:
+		case ix.Constraint && ix.Exclusion == nil:
 			add(ix)
 		default:
-			c.copied = append(c.copied, copiedIndex{source, ix, names(columnsOf(ix)), names(ix.Stored)})
+			c.copied = append(c.copied, copiedIndex{source, ix, names(ix.KeyColumnIDs()), names(ix.Stored)})
 		}
 	}
 }
 
-// copiedIndex is an index that LIKE copies and that does not belong to a constraint.
+// copiedIndex is an index that LIKE copies and that does not belong to a primary key or unique constraint.
 type copiedIndex struct {
 	table              *catalog.Table
 	index              *catalog.Index
@@ -220,8 +220,13 @@ func (c *tableChange) copiedColumn(
 // makeCopies creates the indexes that likeIndexes has queued.
 func (c *tableChange) makeCopies(ctx context.Context) error {
 	for _, o := range c.copied {
-		ix := catalog.Index{Unique: o.index.Unique, NullsNotDistinct: o.index.NullsNotDistinct, Label: o.index.Label,
-			Parameters: o.index.Parameters, Comment: o.index.Comment}
+		from := o.index
+		ix := catalog.Index{
+			Unique: from.Unique, NullsNotDistinct: from.NullsNotDistinct, Label: from.Label, Parameters: from.Parameters,
+			Comment: from.Comment, Method: from.Method, Shards: from.Shards, Exclusion: from.Exclusion,
+			Constraint: from.Constraint, ConstraintComment: from.ConstraintComment, Deferrable: from.Deferrable,
+			InitiallyDeferred: from.InitiallyDeferred,
+		}
 		names := slices.Clone(o.columns)
 		for i, name := range o.columns {
 			column := o.index.Columns[i]
@@ -244,8 +249,12 @@ func (c *tableChange) makeCopies(ctx context.Context) error {
 		if ix.Stored, err = c.includedColumns(o.including); err != nil {
 			return err
 		}
+		suffix := "idx"
+		if ix.Constraint {
+			suffix = "excl"
+		}
 		if ix.Name, err = c.names.relation(
-			ctx, c.table.Name, columnPart(append(names, o.including...)), "idx", false,
+			ctx, c.table.Name, columnPart(append(names, o.including...)), suffix, ix.Constraint,
 		); err != nil {
 			return err
 		}

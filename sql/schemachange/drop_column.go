@@ -59,7 +59,7 @@ func (a *alteration) dropColumn(ctx context.Context, c *parser.AlterCommand) err
 	a.dropElements(id)
 	column = t.Column(id)
 	column.Dropped, column.NotNull, column.Default, column.Generated, column.OwnedSequence = true, false, "", "", 0
-	if t.Primary.IsKeyColumn(id) {
+	if t.UsesColumn(&t.Primary, id) {
 		a.replacePrimaryKeyWithRowID()
 	}
 	return nil

@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"github.com/cairndb/cairn/kv/version"
+	"github.com/cairndb/cairn/sql/access"
 	"github.com/cairndb/cairn/sql/bind"
 	"github.com/cairndb/cairn/sql/catalog"
 	"github.com/cairndb/cairn/sql/parser"
@@ -316,8 +317,29 @@ func (r *removal) followExtension(ctx context.Context, f *catalog.Function) erro
 			}
 		}
 	}
+	for _, d := range objects {
+		if t, ok := d.(*catalog.Table); ok && !r.in[t.ID] {
+			r.addIndexesOfClasses(ctx, t, e)
+		}
+	}
 	r.reportOnce(first)
 	return err
+}
+
+// addIndexesOfClasses records the indexes and exclusion constraints of a table that have an operator class of a dropped
+// extension, unless they go with a column whose type is of that extension.
+func (r *removal) addIndexesOfClasses(ctx context.Context, t *catalog.Table, e *types.Extension) {
+	for _, ix := range t.PublicIndexes() {
+		classes := access.ExtensionClasses(t, ix)
+		i := slices.IndexFunc(classes, func(c *access.Class) bool { return c.Extension == e.Name })
+		if i < 0 || slices.ContainsFunc(t.StoredColumns(), func(c *catalog.Column) bool {
+			return c.Type.OID.Extension() == e && t.UsesColumn(ix, c.ID)
+		}) {
+			continue
+		}
+		r.addIndex(ctx, t, ix, "operator class "+classes[i].Qualifier(ctx, r.env.catalog)+classes[i].Name+
+			" for access method "+ix.MethodName())
+	}
 }
 
 // reportOnce removes the repetitions from the messages about dependents, beginning with the one at index first. An

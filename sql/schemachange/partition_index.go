@@ -27,7 +27,10 @@ func indexWithOID(t *catalog.Table, oid catalog.ID) *catalog.Index {
 // checkPartitionedIndex returns an error for an index of t whose constraint the partitions could not enforce
 // separately.
 func checkPartitionedIndex(t *catalog.Table, ix *catalog.Index) error {
-	if !ix.Unique && !ix.Deferrable {
+	if ix.Exclusion != nil {
+		return pgerror.New(pgerror.FeatureNotSupported, "exclusion constraints are not supported on partitioned tables")
+	}
+	if !ix.DeclaredUnique() {
 		return nil
 	}
 	what := "UNIQUE"
@@ -78,7 +81,7 @@ func indexShape(t *catalog.Table, ix *catalog.Index) (shape catalog.Index, colum
 	}
 	shape = catalog.Index{
 		Unique: ix.Unique, NullsNotDistinct: ix.NullsNotDistinct, Deferrable: ix.Deferrable,
-		Predicate: min(ix.Predicate, 1),
+		Predicate: min(ix.Predicate, 1), Method: ix.Method, Exclusion: ix.Exclusion,
 	}
 	for _, k := range ix.Columns {
 		name(k.Column)
@@ -139,7 +142,7 @@ func (env *Env) inheritIndex(ctx context.Context, parent *catalog.Table, ix *cat
 		}
 	}
 	source := *parent
-	if source.Indexes = nil; !ix.Primary {
+	if source.Indexes = nil; ix.Encoding != catalog.PrimaryEncoding {
 		source.Primary.Primary, source.Indexes = false, []catalog.Index{*ix}
 	}
 	if ix.Constraint {
@@ -161,7 +164,7 @@ func (env *Env) inheritIndex(ctx context.Context, parent *catalog.Table, ix *cat
 func (env *Env) inheritConstraintIndex(
 	ctx context.Context, source *catalog.Table, ix *catalog.Index, t *catalog.Table,
 ) error {
-	if ix.Primary && t.HasPrimaryKey() {
+	if ix.Primary && t.PrimaryKeyConstraint() != nil {
 		return invalidTable("multiple primary keys for table %q are not allowed", t.Name)
 	}
 	add := []parser.AlterCommand{{Kind: parser.AddConstraint, Constraint: &parser.Constraint{Kind: parser.Unique}}}

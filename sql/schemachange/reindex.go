@@ -207,6 +207,17 @@ func (env *Env) rebuildOnline(ctx context.Context, table, oid catalog.ID) (strin
 	if err := env.catalog.DowngradeForOnlineChange(ctx, table); err != nil {
 		return "", err
 	}
+	current, err := env.objects.cloneTable(ctx, table)
+	if err != nil {
+		return "", err
+	}
+	trained, err := publicIndex(current, oid)
+	if err == nil {
+		err = env.train(ctx, current, trained, true)
+	}
+	if err != nil {
+		return "", err
+	}
 	var added catalog.Index
 	version, err := env.tx.stepOnline(ctx, table,
 		func(ctx context.Context, x *catalog.Transaction, t *catalog.Table) error {
@@ -216,6 +227,7 @@ func (env *Env) rebuildOnline(ctx context.Context, table, oid catalog.ID) (strin
 			}
 			added = withoutIdentity(*ix)
 			added.ID, added.State = t.NextIndex, catalog.DeleteOnly
+			added.Centroids, added.TrainedRows = trained.Centroids, trained.TrainedRows
 			t.NextIndex++
 			if added.Name, err = env.newNamer(t.Schema).relation(ctx, ix.Name, "", "ccnew", false); err != nil {
 				return err
@@ -250,7 +262,7 @@ func (env *Env) rebuildOnline(ctx context.Context, table, oid catalog.ID) (strin
 		old = *ix
 		*built = withoutIdentity(old)
 		built.OID, built.Name, built.State = added.OID, added.Name, catalog.WriteOnly
-		ix.ID = added.ID
+		ix.ID, ix.Centroids, ix.TrainedRows = added.ID, added.Centroids, added.TrainedRows
 		if built.Job, err = env.cleanup.holdRetirement(ctx, x, undoPayload{table, old.ID}); err != nil {
 			return err
 		}
@@ -268,7 +280,7 @@ func (env *Env) rebuildOnline(ctx context.Context, table, oid catalog.ID) (strin
 
 // withoutIdentity returns an index with the same entries as ix, but without its name, comments and constraint.
 func withoutIdentity(ix catalog.Index) catalog.Index {
-	ix.Name, ix.Label, ix.Comment, ix.ConstraintComment = "", "", "", ""
+	ix.Name, ix.Label, ix.Comment, ix.ConstraintComment, ix.Primary = "", "", "", "", false
 	ix.Constraint, ix.ConstraintOID, ix.Deferrable, ix.InitiallyDeferred, ix.Clustered = false, 0, false, false, false
 	return ix
 }

@@ -735,8 +735,7 @@ func (r *removal) addTableParts(ctx context.Context, dropped catalog.Relation, t
 		}) && slices.ContainsFunc(table.ComputedColumns(), func(c *catalog.Column) bool {
 			return (ix.Predicate == c.ID || ix.IsKeyColumn(c.ID)) && catalog.Mentions(c.Computed, dropped)
 		}) {
-			r.depends("index "+quote(ix.Name), on)
-			r.indexes = append(r.indexes, indexName{table.ID, ix.Name})
+			r.addIndex(ctx, table, ix, on)
 		}
 	}
 	for _, k := range table.Checks {
@@ -744,6 +743,20 @@ func (r *removal) addTableParts(ctx context.Context, dropped catalog.Relation, t
 			change(parser.AlterCommand{Kind: parser.DropConstraint, Name: k.Name},
 				"constraint "+quote(k.Name)+" on "+env.objects.describe(ctx, table))
 		}
+	}
+}
+
+// addIndex records that an index, or the exclusion constraint that it belongs to, depends on a dropped object.
+func (r *removal) addIndex(ctx context.Context, table *catalog.Table, ix *catalog.Index, on string) {
+	switch name := (indexName{table.ID, ix.Name}); {
+	case ix.Constraint:
+		r.depends("constraint "+quote(ix.Name)+" on "+r.env.objects.describe(ctx, table), on)
+		r.changes[table.ID] = append(r.changes[table.ID], parser.AlterCommand{
+			Position: parser.NoPosition, Kind: parser.DropConstraint, Name: ix.Name, IfExists: true, Cascade: true,
+		})
+	case !slices.Contains(r.indexes, name):
+		r.depends("index "+quote(ix.Name), on)
+		r.indexes = append(r.indexes, name)
 	}
 }
 

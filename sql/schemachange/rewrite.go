@@ -67,7 +67,7 @@ func (env *Env) rewrite(
 	if err := b.run(ctx); err != nil {
 		return err
 	}
-	if err := b.validateDeferrable(ctx); err != nil {
+	if err := b.validateConstraints(ctx); err != nil {
 		return err
 	}
 	return env.cleanup.keepReservation(ctx, r)

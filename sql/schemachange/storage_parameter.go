@@ -7,14 +7,16 @@ import (
 	"strconv"
 	"strings"
 
+	"github.com/cairndb/cairn/sql/access"
 	"github.com/cairndb/cairn/sql/catalog"
 	"github.com/cairndb/cairn/sql/parser"
 	"github.com/cairndb/cairn/sql/pgerror"
+	"github.com/cairndb/cairn/sql/rowenc"
 	"github.com/cairndb/cairn/sql/types"
 )
 
 // Storage parameters are validated and recorded, so that a schema reads back as it was written. All but
-// autovacuum_enabled tune parts of PostgreSQL that Cairn does not have; docs/reference/sql.md lists them.
+// autovacuum_enabled and shards tune parts of PostgreSQL that Cairn does not have; docs/reference/sql.md lists them.
 
 // storageParameter is the type and range of a storage parameter.
 type storageParameter struct {
@@ -57,12 +59,70 @@ var (
 		"autovacuum_analyze_scale_factor": scaleParameter,
 		"user_catalog_table":              booleanParameter,
 	}
-	indexParameters = map[string]storageParameter{
-		"fillfactor":                        integerParameter(10, 100),
-		"deduplicate_items":                 booleanParameter,
-		"vacuum_cleanup_index_scale_factor": {"floating point", 0, 1e10},
+	// indexParameters has the parameters of each index method.
+	indexParameters = map[string]map[string]storageParameter{
+		catalog.BTree: {
+			"fillfactor":                        integerParameter(10, 100),
+			"deduplicate_items":                 booleanParameter,
+			"vacuum_cleanup_index_scale_factor": {"floating point", 0, 1e10},
+			shardsParameter:                     integerParameter(2, rowenc.MaxShards),
+		},
+		"hash":    {"fillfactor": integerParameter(10, 100)},
+		"gist":    {"fillfactor": integerParameter(10, 100), "buffering": {kind: "enum"}},
+		"spgist":  {"fillfactor": integerParameter(10, 100)},
+		"gin":     {"fastupdate": booleanParameter, "gin_pending_list_limit": integerParameter(64, math.MaxInt32)},
+		"brin":    {"pages_per_range": integerParameter(1, 131072), "autosummarize": booleanParameter},
+		"hnsw":    {"m": integerParameter(2, 100), "ef_construction": integerParameter(4, 1000)},
+		"ivfflat": {"lists": integerParameter(1, 32768)},
 	}
 )
+
+// shardsParameter is Cairn's own parameter of B-trees, which makes them hash-sharded.
+const shardsParameter = "shards"
+
+// shardsIn returns the number of shards that validated parameters of an index ask for, or 0.
+func shardsIn(parameters []string) int {
+	for _, setting := range parameters {
+		if value, found := strings.CutPrefix(setting, shardsParameter+"="); found {
+			n, _ := strconv.ParseFloat(value, 64)
+			return int(math.Round(n))
+		}
+	}
+	return 0
+}
+
+// alterIndexParameters carries out ALTER INDEX SET or RESET.
+func alterIndexParameters(ix *catalog.Index, c *parser.AlterCommand) (err error) {
+	if c.Kind == parser.SetStorageOptions {
+		ix.Parameters, err = setParameters(ix.Parameters, c.Options, indexParameters[ix.MethodName()])
+	} else {
+		ix.Parameters = resetParameters(ix.Parameters, c.Options)
+	}
+	if err == nil && shardsIn(ix.Parameters) != ix.Shards {
+		return pgerror.Unsupported("changing the number of shards of an index").
+			WithHint("Create a new index or primary key, and drop this one.")
+	}
+	return err
+}
+
+// classParameters returns the parameters of an operator class, or nil if it has none.
+func classParameters(c *access.Class) map[string]storageParameter {
+	switch {
+	case strings.HasSuffix(c.Name, "_minmax_multi_ops"):
+		return map[string]storageParameter{"values_per_range": integerParameter(8, 256)}
+	case strings.HasSuffix(c.Name, "_bloom_ops"):
+		return map[string]storageParameter{
+			"n_distinct_per_range": {"floating point", -1, math.MaxInt32},
+			"false_positive_rate":  {"floating point", 0.0001, 0.25},
+		}
+	case c.Name == "gist__int_ops":
+		return map[string]storageParameter{"numranges": integerParameter(1, 252)}
+	case c.Method.Name == "gist" && (c.Input == "tsvector" ||
+		slices.Contains([]string{"pg_trgm", "hstore", "ltree", "intarray"}, c.Extension)):
+		return map[string]storageParameter{"siglen": integerParameter(1, 2024)}
+	}
+	return nil
+}
 
 // check returns an error unless text is a value of the parameter.
 func (p storageParameter) check(name, text string) error {
@@ -160,6 +220,10 @@ func markClustered(t *catalog.Table, name string) error {
 		ix := t.IndexNamed(name)
 		if ix == nil {
 			return pgerror.Newf(pgerror.UndefinedObject, "index %q for table %q does not exist", name, t.Name)
+		}
+		if !access.MethodOf(ix).Clusterable {
+			return pgerror.Newf(pgerror.FeatureNotSupported,
+				"cannot cluster on index %q because access method does not support clustering", name)
 		}
 		if ix.Predicate != 0 {
 			return pgerror.Newf(pgerror.FeatureNotSupported, "cannot cluster on partial index %q", name)

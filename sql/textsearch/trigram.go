@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 	"unicode"
+	"unicode/utf8"
 
 	"github.com/cairndb/cairn/sql/limit"
 )
@@ -47,6 +48,47 @@ func wordTrigrams(limiter limit.Limiter, text string) (trigrams []Trigram, begin
 		}
 	}
 	return trigrams, begins, ends
+}
+
+// EachTrigram calls visit with the trigrams under which an index finds a text, with duplicates. Unlike those of
+// Trigrams, they do not distinguish lowercase letters that have the same uppercase form, such as σ and ς.
+//
+// If atStart or atEnd is false, the text is a fragment of a longer one, so its first or last word may be incomplete and
+// is not padded on that side.
+func EachTrigram(limiter limit.Limiter, text string, atStart, atEnd bool, visit func(Trigram)) error {
+	var window [3]rune
+	known := 0 // the number of characters at the end of window that belong to the current word or its padding
+	push := func(r rune) {
+		window[0], window[1], window[2] = window[1], window[2], r
+		if known++; known < 3 {
+			return
+		}
+		if window[0]|window[1]|window[2] < utf8.RuneSelf {
+			visit(Trigram{byte(window[0]), byte(window[1]), byte(window[2])})
+		} else {
+			visit(newTrigram(string(window[:])))
+		}
+	}
+	inWord := !atStart
+	for i, r := range text {
+		if i%1024 == 0 && limiter.Interrupted() != nil {
+			break
+		}
+		switch isWord := unicode.IsLetter(r) || unicode.IsDigit(r); {
+		case isWord && !inWord:
+			window, known, inWord = [3]rune{' ', ' ', ' '}, 2, true
+			fallthrough
+		case isWord:
+			push(unicode.ToLower(unicode.ToUpper(r)))
+		case inWord:
+			push(' ')
+			inWord = false
+		}
+	}
+	if inWord && atEnd {
+		push(' ')
+	}
+	return limiter.Interrupted()
 }
 
 func compareTrigrams(a, b Trigram) int { return slices.Compare(a[:], b[:]) }

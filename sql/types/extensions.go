@@ -33,7 +33,8 @@ func defineCitext() {
 // similarityThresholds are the settings of pg_trgm with their defaults.
 var similarityThresholds = map[string]float64{"similarity": 0.3, "word_similarity": 0.6, "strict_word_similarity": 0.5}
 
-func similarityThreshold(ctx *Context, name string) float64 {
+// SimilarityThreshold returns the setting of pg_trgm above which strings are similar by the named measure.
+func SimilarityThreshold(ctx *Context, name string) float64 {
 	if text, ok := ctx.Setting("pg_trgm." + name + "_threshold"); ok {
 		if v, err := strconv.ParseFloat(text, 64); err == nil {
 			return v
@@ -70,7 +71,7 @@ func defineTrigrams() {
 		for first, suffix := range []string{"", "commutator_"} {
 			define(name+"_"+suffix+"op", func(ctx *Context, a []Datum) (Datum, error) {
 				similarity, err := trigramSimilarity(ctx, name, a[first].S, a[1-first].S)
-				return Bool(similarity >= float32(similarityThreshold(ctx, name))), err
+				return Bool(similarity >= float32(SimilarityThreshold(ctx, name))), err
 			})
 			define(strings.Replace(distance, "_op", "_"+suffix+"op", 1), func(ctx *Context, a []Datum) (Datum, error) {
 				similarity, err := trigramSimilarity(ctx, name, a[first].S, a[1-first].S)
@@ -93,7 +94,7 @@ func defineTrigrams() {
 		return ArrayOf(NewArray(Text, trigrams)), nil
 	})
 	define("show_limit", func(ctx *Context, _ []Datum) (Datum, error) {
-		return Float(float64(float32(similarityThreshold(ctx, "similarity")))), nil
+		return Float(float64(float32(SimilarityThreshold(ctx, "similarity")))), nil
 	})
 	define("set_limit", func(ctx *Context, a []Datum) (Datum, error) {
 		if ctx.Session() == nil {

@@ -1,6 +1,9 @@
 package types
 
-import "strings"
+import (
+	"iter"
+	"strings"
+)
 
 // Operators that extract one part of a stored JSON value scan its text, without building a tree.
 
@@ -76,6 +79,31 @@ func JSONArrayLength(s string) (n int64) {
 		n++
 	}
 	return n
+}
+
+// JSONMembers yields the keys and values of an object, or the elements of an array with empty keys. s must be valid.
+// The keys and values are in JSON form.
+func JSONMembers(s string) iter.Seq2[string, string] {
+	return func(yield func(key, value string) bool) {
+		for value, rest := nextJSON(s); value != ""; value, rest = nextJSON(rest) {
+			key := ""
+			if s[0] == '{' {
+				key = value
+				value, rest = nextJSON(rest)
+			}
+			if !yield(key, value) {
+				return
+			}
+		}
+	}
+}
+
+// CanonicalJSONScalar returns the same text for all jsonb scalars that are equal, such as 1 and 1.0.
+func CanonicalJSONScalar(s string) string {
+	if isJSONNumber(s) {
+		return withoutTrailingZeros(s)
+	}
+	return s
 }
 
 // jsonElement returns the text of an array element, or "" if there is none. A negative i counts from the end.

@@ -167,6 +167,10 @@ type ObjectFunctions interface {
 	// Definition implements pg_get_indexdef, pg_get_viewdef, pg_get_constraintdef and similar functions. It returns
 	// false if there is no such object.
 	Definition(ctx context.Context, request DefinitionRequest) (string, bool, error)
+	// IndexMethodProperty implements pg_indexam_has_property. If known is false, the function returns NULL.
+	IndexMethodProperty(method OID, property string) (has, known bool)
+	// IndexProperty implements pg_index_has_property if column is 0, and otherwise pg_index_column_has_property.
+	IndexProperty(ctx context.Context, index OID, column int, property string) (has, known bool, err error)
 	// PartitionTreeNode describes a table or an index. It returns nil unless that is partitioned or a partition.
 	PartitionTreeNode(ctx context.Context, relation OID) (*PartitionTreeNode, error)
 	// PartitionHash returns the hash of a key of a hash-partitioned table. The error is 22023 for another kind of

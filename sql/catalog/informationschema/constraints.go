@@ -23,7 +23,7 @@ type constraint struct {
 func constraintsOf(t *catalog.Table) []constraint {
 	var all []constraint
 	for _, ix := range append([]*catalog.Index{&t.Primary}, t.PublicIndexes()...) {
-		if !ix.Constraint {
+		if !ix.Constraint || ix.Exclusion != nil {
 			continue
 		}
 		c := constraint{name: ix.Name, kind: "UNIQUE", index: ix}

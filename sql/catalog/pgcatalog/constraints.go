@@ -33,6 +33,7 @@ func constraintRows(s *systemtable.Scan) error {
 	smallints := types.ArrayTypeOf(types.Int2)
 	for _, t := range all {
 		deleteSets := types.DNull // of the foreign key that row is called for
+		operators := types.DNull  // of the exclusion constraint whose row is being emitted
 		row := func(oid catalog.ID, name string, kind byte, deferrable, deferred, valid bool, index, other catalog.ID,
 			update, remove, match byte, key []catalog.ColumnID, otherKey []int, expression string, from origin) bool {
 			referenced := types.DNull
@@ -48,18 +49,21 @@ func constraintRows(s *systemtable.Scan) error {
 				systemtable.ID(index), systemtable.ID(other), char(update), char(remove), char(match),
 				types.Bool(!from.OnlyInherited), types.Bool(from.noInherit), own, referenced,
 				systemtable.TextOrNull(expression), types.Int(0), types.Int(int64(from.InheritCount)),
-				systemtable.ID(from.parent), deleteSets)
+				systemtable.ID(from.parent), deleteSets, operators)
 		}
 		for _, ix := range indexesOf(t) {
 			kind := byte('u')
 			if ix.Primary {
 				kind = 'p'
+			} else if ix.Exclusion != nil {
+				kind, operators = 'x', systemtable.Integers(types.ArrayTypeOf(types.OIDType), ix.Exclusion)
 			}
 			key := indexColumns(ix)[:len(ix.Columns)]
 			if ix.Constraint && !row(ix.ConstraintOID, ix.Name, kind, ix.Deferrable, ix.InitiallyDeferred, true, ix.OID,
 				0, ' ', ' ', ' ', key, nil, "", copyOf(parentConstraint(s, t, ix), true)) {
 				return nil
 			}
+			operators = types.DNull
 		}
 		for _, c := range t.Checks {
 			if !row(c.OID, c.Name, 'c', false, false, !c.NotValid, 0, 0, ' ', ' ', ' ', c.Columns, nil, c.Expr,

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"slices"
 
+	"github.com/cairndb/cairn/sql/access"
 	"github.com/cairndb/cairn/sql/catalog"
 	"github.com/cairndb/cairn/sql/catalog/systemtable"
 	"github.com/cairndb/cairn/sql/types"
@@ -135,6 +136,6 @@ func userCollationRows(s *systemtable.Scan) error {
 
 func emitRange(s *systemtable.Scan, t *types.T, difference types.OID) {
 	s.Emit(systemtable.OID(t.OID), systemtable.OID(t.Subtype.OID), systemtable.OID(t.Multirange.OID),
-		systemtable.OID(t.Subtype.CollationOID()), types.Int(operatorClassOf(t.Subtype, "")),
+		systemtable.OID(t.Subtype.CollationOID()), types.Int(classOID(access.MethodNamed(catalog.BTree).DefaultClass(t.Subtype))),
 		systemtable.OID(difference))
 }

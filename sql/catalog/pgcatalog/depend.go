@@ -5,6 +5,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/cairndb/cairn/sql/access"
 	"github.com/cairndb/cairn/sql/catalog"
 	"github.com/cairndb/cairn/sql/catalog/systemtable"
 	"github.com/cairndb/cairn/sql/types"
@@ -242,6 +243,9 @@ func (d *dependencies) ofColumns(t *catalog.Table) {
 func (d *dependencies) ofIndexes(t *catalog.Table) {
 	for _, ix := range indexesOf(t) {
 		object, columns := relationAddress(ix.OID), indexColumns(ix)
+		for _, c := range access.ExtensionClasses(t, ix) {
+			d.add(object, address{class: pgOpclassOID, id: catalog.ID(c.OID)}, normalDependency)
+		}
 		if ix.Constraint {
 			d.add(object, constraintAddress(ix.ConstraintOID), internalDependency)
 			object = constraintAddress(ix.ConstraintOID)

@@ -1,6 +1,7 @@
 package pgcatalog
 
 import (
+	"github.com/cairndb/cairn/sql/access"
 	"github.com/cairndb/cairn/sql/catalog"
 	"github.com/cairndb/cairn/sql/catalog/systemtable"
 	"github.com/cairndb/cairn/sql/types"
@@ -130,6 +131,17 @@ func (d *dependencies) ofExtensions() error {
 	for _, list := range [][]*types.Overload{types.AllFunctions(), types.AllOperators()} {
 		for _, o := range list {
 			member(memberAddress(o), o.OID.Extension())
+		}
+	}
+	for _, c := range access.Classes() {
+		if c.Extension != "" {
+			member(address{class: pgOpclassOID, id: catalog.ID(c.OID)}, types.ExtensionNamed(c.Extension))
+			member(address{class: pgOpfamilyOID, id: catalog.ID(c.Family)}, types.ExtensionNamed(c.Extension))
+		}
+	}
+	for _, m := range access.Methods {
+		if m.Extension != "" {
+			member(address{class: pgAmOID, id: catalog.ID(m.OID)}, types.ExtensionNamed(m.Extension))
 		}
 	}
 	for i, c := range types.AllCasts() {

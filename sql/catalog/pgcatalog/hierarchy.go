@@ -3,6 +3,7 @@ package pgcatalog
 import (
 	"strings"
 
+	"github.com/cairndb/cairn/sql/access"
 	"github.com/cairndb/cairn/sql/catalog"
 	"github.com/cairndb/cairn/sql/catalog/systemtable"
 	"github.com/cairndb/cairn/sql/partition"
@@ -43,9 +44,14 @@ func partitionedRows(s *systemtable.Scan) error {
 		}
 		var collations, classes []int64
 		var expressions []string
-		for _, k := range p.Key {
+		key := *t.PartitionKey()
+		if p.Strategy == catalog.ByHash {
+			key.Method = "hash"
+		}
+		for i, k := range p.Key {
 			c := t.Column(k.Column)
-			collations, classes = append(collations, int64(c.Type.CollationOID())), append(classes, operatorClassOf(c.Type, k.Class))
+			collations = append(collations, int64(c.Type.CollationOID()))
+			classes = append(classes, classOID(access.ClassOf(t, &key, i)))
 			if c.Computed != "" {
 				expressions = append(expressions, c.Computed)
 			}

@@ -68,13 +68,15 @@ const (
 	pgRewriteOID      catalog.ID = 2618
 	pgLanguageOID     catalog.ID = 2612
 	pgExtensionOID    catalog.ID = 3079
+	pgAmOID           catalog.ID = 2601
+	pgOpclassOID      catalog.ID = 2616
+	pgOpfamilyOID     catalog.ID = 2753
 	pgStatisticExtOID catalog.ID = 3381
 )
 
 // The OIDs of the access methods and tablespaces.
 const (
 	heapMethod        = 2
-	btreeMethod       = 403
 	defaultTablespace = 1663
 	globalTablespace  = 1664
 )

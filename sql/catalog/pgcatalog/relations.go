@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/cairndb/cairn/sql/access"
 	"github.com/cairndb/cairn/sql/catalog"
 	"github.com/cairndb/cairn/sql/catalog/systemtable"
 	"github.com/cairndb/cairn/sql/rowenc"
@@ -29,13 +30,13 @@ var relationTables = map[string]systemtable.Definition{
 	"pg_index": {
 		Columns: `indexrelid indrelid indnatts indnkeyatts indisunique indnullsnotdistinct indisprimary indimmediate
 			indisvalid indisready indislive indkey indcollation indclass indoption indexprs indpred indisclustered
-			indisreplident`,
+			indisreplident indisexclusion`,
 		Lookups: "indrelid indexrelid", Rows: indexRows,
 	},
 	"pg_constraint": {
 		Columns: `oid conname connamespace contype condeferrable condeferred convalidated conrelid conindid confrelid
 			confupdtype confdeltype confmatchtype conislocal connoinherit conkey confkey conbin contypid
-			coninhcount conparentid confdelsetcols`,
+			coninhcount conparentid confdelsetcols conexclop`,
 		Lookups: "conrelid oid conname", References: "confrelid contypid conindid", Schema: "connamespace",
 		Rows: constraintRows,
 	},
@@ -159,7 +160,7 @@ func appendClasses(rows []class, r catalog.Relation, counters *catalog.RowCounte
 	rows = append(rows, c)
 	for _, ix := range indexes {
 		rows = append(rows, class{
-			id: ix.OID, name: ix.Name, schema: c.schema, owner: c.owner, kind: 'i', method: btreeMethod,
+			id: ix.OID, name: ix.Name, schema: c.schema, owner: c.owner, kind: 'i', method: int64(access.MethodOf(ix).OID),
 			pages: c.pages, tuples: c.tuples, attributes: len(ix.Columns) + len(ix.Stored), unlogged: c.unlogged,
 			acl: types.DNull, parameters: ix.Parameters, isPartition: ix.Parent != 0,
 		})

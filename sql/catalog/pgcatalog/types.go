@@ -4,6 +4,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/cairndb/cairn/sql/access"
 	"github.com/cairndb/cairn/sql/catalog"
 	"github.com/cairndb/cairn/sql/catalog/systemtable"
 	"github.com/cairndb/cairn/sql/types"
@@ -246,7 +247,11 @@ func rangeRows(s *systemtable.Scan) error {
 
 func methodRows(s *systemtable.Scan) error {
 	s.Emit(types.Int(heapMethod), types.String("heap"), types.Int(3), char('t'))
-	s.Emit(types.Int(btreeMethod), types.String("btree"), types.Int(330), char('i'))
+	for _, m := range access.Methods {
+		if _, exists := schemaOfMembers(s, m.Extension); exists {
+			s.Emit(systemtable.OID(m.OID), types.String(m.Name), systemtable.OID(m.Handler), char('i'))
+		}
+	}
 	return nil
 }
 

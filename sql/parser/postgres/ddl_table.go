@@ -1,6 +1,7 @@
 package postgres
 
 import (
+	"cmp"
 	"slices"
 	"strconv"
 	"strings"
@@ -185,7 +186,7 @@ func (c *converter) constraint(k *pg.Constraint) *parser.Constraint {
 	case pg.ConstrType_CONSTR_UNIQUE:
 		out.Kind, out.IndexOptions, out.IndexTablespace = parser.Unique, c.options(k.Options), k.Indexspace
 	case pg.ConstrType_CONSTR_EXCLUSION:
-		out.Kind = parser.Exclusion
+		out.Kind, out.Index = parser.Exclusion, c.exclusionIndex(k)
 	case pg.ConstrType_CONSTR_FOREIGN:
 		t := c.tableName(k.Pktable)
 		out.Kind, out.References, out.ReferencedColumns, out.Columns = parser.ForeignKey, &t, names(
@@ -201,6 +202,20 @@ func (c *converter) constraint(k *pg.Constraint) *parser.Constraint {
 		out.NotValid = k.SkipValidation
 	default:
 		c.unsupported("constraint "+k.Contype.String(), k.Location)
+	}
+	return out
+}
+
+func (c *converter) exclusionIndex(k *pg.Constraint) *parser.CreateIndex {
+	out := &parser.CreateIndex{
+		Position: position(k.Location), Name: k.Conname, Method: cmp.Or(k.AccessMethod, "btree"),
+		Including: names(k.Including), Where: c.expression(k.WhereClause), Options: c.options(k.Options),
+		Tablespace: k.Indexspace,
+	}
+	for _, n := range k.Exclusions {
+		pair := n.GetList().GetItems() // an index element and an operator
+		out.Elements = append(out.Elements, c.indexElements(pair[:1])...)
+		out.Exclusion = append(out.Exclusion, names(pair[1].GetList().GetItems()))
 	}
 	return out
 }
@@ -252,11 +267,7 @@ func (c *converter) indexElements(list []*pg.Node) []parser.IndexElement {
 		item := parser.IndexElement{
 			Position: parser.NoPosition, Column: e.GetName(), Expression: c.expression(e.GetExpr()),
 			Descending: e.GetOrdering() == pg.SortByDir_SORTBY_DESC, Collation: names(e.GetCollation()),
-			Class: names(e.GetOpclass()),
-		}
-		if len(e.GetOpclassopts()) > 0 {
-			c.fail(pgerror.Newf(pgerror.InvalidParameterValue, "operator class %s has no options",
-				strings.Join(item.Class, ".")))
+			Class: names(e.GetOpclass()), ClassOptions: c.options(e.GetOpclassopts()), OrderClause: orderClause(e),
 		}
 		item.NullsFirst = nullsFirst(e.GetNullsOrdering(), item.Descending)
 		out = append(out, item)

@@ -389,21 +389,28 @@ func defineServer(d definitions) {
 		})
 }
 
-// defineIndexProperties defines the functions that report index capabilities. All of Cairn's indexes are ordered.
+// defineIndexProperties defines the functions that report index capabilities.
 func defineIndexProperties(d definitions) {
-	answer := func(properties map[string]bool) types.EvalFunc {
-		return func(_ *types.Context, a []types.Datum) (types.Datum, error) {
-			has, known := properties[strings.ToLower(a[len(a)-1].S)]
-			if !known {
+	answer := func(has, known bool, err error) (types.Datum, error) {
+		if !known {
+			return types.DNull, err
+		}
+		return types.Bool(has), err
+	}
+	d.session("pg_indexam_has_property(oid,text)",
+		func(_ *types.Context, s types.SessionFunctions, a []types.Datum) (types.Datum, error) {
+			has, known := s.IndexMethodProperty(types.OID(a[0].I), a[1].S)
+			return answer(has, known, nil)
+		})
+	d.session("pg_index_has_property(regclass,text)",
+		func(ctx *types.Context, s types.SessionFunctions, a []types.Datum) (types.Datum, error) {
+			return answer(s.IndexProperty(ctx.Ctx, types.OID(a[0].I), 0, a[1].S))
+		})
+	d.session("pg_index_column_has_property(regclass,int4,text)",
+		func(ctx *types.Context, s types.SessionFunctions, a []types.Datum) (types.Datum, error) {
+			if a[1].I <= 0 {
 				return types.DNull, nil
 			}
-			return types.Bool(has), nil
-		}
-	}
-	d.scalar("pg_indexam_has_property(oid,text)", answer(map[string]bool{
-		"can_order": true, "can_unique": true, "can_multi_col": true, "can_exclude": false, "can_include": true,
-	}))
-	d.scalar("pg_index_has_property(regclass,text)", answer(map[string]bool{
-		"clusterable": false, "index_scan": true, "bitmap_scan": false, "backward_scan": true,
-	}))
+			return answer(s.IndexProperty(ctx.Ctx, types.OID(a[0].I), int(a[1].I), a[2].S))
+		})
 }

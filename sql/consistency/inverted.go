@@ -1,0 +1,143 @@
+package consistency
+
+import (
+	"bytes"
+	"context"
+	"slices"
+
+	"github.com/cairndb/cairn/kv/kvpb"
+	"github.com/cairndb/cairn/sql/access"
+	"github.com/cairndb/cairn/sql/exec"
+	"github.com/cairndb/cairn/sql/plan"
+	"github.com/cairndb/cairn/sql/rowenc"
+	"github.com/cairndb/cairn/sql/types"
+)
+
+// invertedCheck is the indexChecker of an inverted index. It also checks the index's exclusion constraint.
+type invertedCheck struct {
+	*tableCheck
+	index      *access.Index
+	computed   []plan.ColumnValue
+	indexExprs *exec.IndexEvaluator
+	// matched counts the entries that rows were found to have.
+	matched int
+}
+
+// entriesOf fills in a row's index expressions, and visits the entries that it should have.
+func (x *invertedCheck) entriesOf(row []types.Datum, visit func(key, value []byte) error) error {
+	if err := x.indexExprs.StoredRow(row); err != nil || !x.index.HasEntryFor(row) {
+		return err
+	}
+	return x.index.Entries(x.Env.Types, row, visit)
+}
+
+func (x *invertedCheck) checkRows(ctx context.Context, rows [][]types.Datum) error {
+	var keys, values [][]byte
+	var owners [][]types.Datum
+	for i, row := range rows {
+		err := x.entriesOf(row, func(key, value []byte) error {
+			keys, values, owners = append(keys, bytes.Clone(key)), append(values, bytes.Clone(value)), append(owners, row)
+			return nil
+		})
+		if err != nil && ctx.Err() == nil {
+			err = x.reportRow(x.index.Index.Name, Unreadable, row, "The row's entries cannot be computed: %v.", err)
+		}
+		if err == nil && (len(keys) >= batchPairs || i == len(rows)-1) {
+			err = x.compareEntries(ctx, keys, values, owners)
+			keys, values, owners = nil, nil, nil
+		}
+		if err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// compareEntries verifies that the index has the given values under the keys. owners has the row of each entry. It
+// reports at most one problem for a row.
+func (x *invertedCheck) compareEntries(ctx context.Context, keys, values [][]byte, owners [][]types.Datum) error {
+	found, err := x.get(ctx, keys...)
+	var reported *types.Datum
+	for i := 0; i < len(found) && err == nil; i++ {
+		kind, detail := MissingEntry, "The index lacks an entry of the row."
+		if found[i].Value != nil {
+			x.matched++
+			kind, detail = WrongEntry, "An entry of the row has the wrong value."
+		}
+		if row := owners[i]; !bytes.Equal(found[i].Value, values[i]) && reported != &row[0] {
+			reported, err = &row[0], x.reportRow(x.index.Index.Name, kind, row, "%s", detail)
+		}
+	}
+	return err
+}
+
+func (x *invertedCheck) checkEntries(ctx context.Context) error {
+	count := 0
+	err := x.scan(ctx, x.index.Layout, func(pairs []kvpb.KeyValue) error {
+		count += len(pairs)
+		return nil
+	})
+	if err == nil && count != x.matched {
+		atOnce := max(batchBytes/max(x.largestRow, 1), 1)
+		err = x.scan(ctx, x.index.Layout, func(pairs []kvpb.KeyValue) error {
+			for some := range slices.Chunk(pairs, atOnce) {
+				if err := x.findDangling(ctx, some); err != nil {
+					return err
+				}
+			}
+			return nil
+		})
+	}
+	if err != nil || x.index.Index.Exclusion == nil {
+		return err
+	}
+	return x.checkExclusion(ctx)
+}
+
+// findDangling looks up the rows of some entries and reports the entries that do not belong to them.
+func (x *invertedCheck) findDangling(ctx context.Context, pairs []kvpb.KeyValue) error {
+	var entryKeys, rowKeys [][]byte
+	for _, pair := range pairs {
+		if rowKey, err := x.index.RowKey(pair.Key); err == nil {
+			entryKeys, rowKeys = append(entryKeys, pair.Key), append(rowKeys, rowKey)
+		} else if err := x.reportUnreadable(x.index.Layout, pair.Key, err); err != nil {
+			return err
+		}
+	}
+	found, err := x.get(ctx, rowKeys...)
+	for i := 0; i < len(found) && err == nil; i++ {
+		detail := "An entry points to a row that does not exist."
+		if found[i].Value != nil {
+			detail = "An entry does not match the row."
+		}
+		if !x.rowHasKey(rowKeys[i], found[i].Value, entryKeys[i]) {
+			key, _ := rowenc.Describe(x.Env.Types, x.primary, rowKeys[i]) // A damaged key is left out.
+			err = x.Report(Problem{Object: x.index.Index.Name, Kind: DanglingEntry, Key: key, Detail: detail})
+		}
+	}
+	return err
+}
+
+// rowHasKey reports whether a stored row exists and should have an entry with the given key.
+func (x *invertedCheck) rowHasKey(rowKey, rowValue, key []byte) (has bool) {
+	if rowValue == nil {
+		return false
+	}
+	row, err := x.rows.decode(rowKey, rowValue)
+	return err == nil && x.entriesOf(row, func(wanted, _ []byte) error {
+		has = has || bytes.Equal(wanted, key)
+		return nil
+	}) == nil && has
+}
+
+func (x *invertedCheck) checkExclusion(ctx context.Context) error {
+	ix := x.index.Index
+	checker, err := exec.NewExclusionChecker(ctx, x.Env, x.table, ix, x.computed, false)
+	if err != nil {
+		return x.reportDefinition(ix.Name, err)
+	}
+	return checker.EachViolation(ctx, func(row, other []types.Datum) error {
+		return x.reportRow(ix.Name, Exclusion, row, "Key %s conflicts with key %s.", x.describe(row, ix.KeyColumnIDs()),
+			x.describe(other, ix.KeyColumnIDs()))
+	})
+}

@@ -1,0 +1,256 @@
+package exec
+
+import (
+	"cmp"
+	"context"
+	"maps"
+	"math"
+	"slices"
+
+	"github.com/cairndb/cairn/kv/keys"
+	"github.com/cairndb/cairn/sql/access"
+	"github.com/cairndb/cairn/sql/plan"
+	"github.com/cairndb/cairn/sql/types"
+	"github.com/cairndb/cairn/sql/vector"
+)
+
+// nearestSearch is a compiled plan.Nearest. It feeds its scan with rows that are farther and farther away, and watches
+// which of them pass the scan's filter. If the index runs out of rows first, the scan reads the rest of the table, so a
+// LIMIT is always filled if the table has enough matching rows.
+type nearestSearch struct {
+	scan                           *scan
+	node                           *plan.Nearest
+	index                          *access.Index
+	value, distance, count, offset scalar
+
+	// The following fields describe one execution.
+	reader *postingReader
+	target types.Datum
+	wanted int
+	// distances has the distances of the rows that have passed the filter.
+	distances []float64
+	// returned has the rows that the scan was given.
+	returned map[string]struct{}
+	// candidates yields more rows, some of which may have been returned already. It reports false if only a scan of the
+	// rest of the table can continue the search.
+	candidates func(context.Context) (rows []string, ok bool, err error)
+	// complete reports whether the rows so far include the wanted ones.
+	complete func() bool
+	done     bool
+}
+
+// maxNearestRows is the number of rows after which a nearest-neighbor search reads the rest of the table instead.
+const maxNearestRows = 100_000
+
+func (b *builder) nearestSearch(op *scan, s schema) (_ *nearestSearch, err error) {
+	n := op.node.Nearest
+	if n == nil {
+		return nil, nil
+	}
+	x := &nearestSearch{scan: op, node: n, index: access.NewIndex(op.node.Table, n.Index)}
+	if x.value, err = b.scalar(n.Value, nil); err != nil {
+		return nil, err
+	}
+	if x.distance, err = b.scalar(n.Distance, s); err != nil {
+		return nil, err
+	}
+	if x.count, err = b.scalar(n.Count, nil); err == nil && n.Offset != nil {
+		x.offset, err = b.scalar(n.Offset, nil)
+	}
+	return x, err
+}
+
+// begin returns the source of the scan's rows, or nil if the scan must read the whole table.
+func (x *nearestSearch) begin() (pageSource, error) {
+	count, err := evalOne(x.count)
+	offset := types.DNull
+	if err == nil && x.offset != nil {
+		offset, err = evalOne(x.offset)
+	}
+	if err == nil {
+		x.target, err = evalOne(x.value)
+	}
+	if err != nil || count.Null || x.target.Null || max(count.I, offset.I) > maxNearestRows {
+		return nil, err
+	}
+	if x.wanted = int(max(count.I, 1)); !offset.Null {
+		x.wanted += int(max(offset.I, 0))
+	}
+	x.reader, x.distances, x.returned, x.done = newPostingReader(&x.scan.fetcher), nil, map[string]struct{}{}, false
+	if access.MethodOf(x.node.Index).IsVector() {
+		v := &vectorSearch{nearestSearch: x}
+		if v.partitions, v.probes, err = x.index.Partitions(x.scan.rt.env.Types, x.target); len(v.partitions) == 0 {
+			return nil, err
+		}
+		x.candidates, x.complete = v.next, func() bool { return len(x.distances) >= x.wanted }
+	} else {
+		r := &radiusSearch{nearestSearch: x}
+		x.candidates, x.complete = r.next, func() bool { return x.farthestWanted() < r.radius }
+	}
+	return &selectedRows{spans: x, fetcher: &x.scan.fetcher, reader: x.reader}, nil
+}
+
+// found records the distances of rows that have passed the scan's filter.
+func (x *nearestSearch) found(b *vector.Batch) error {
+	if x.done {
+		return nil
+	}
+	v, err := x.distance.eval(b, rowsOf(b))
+	if err != nil {
+		return err
+	}
+	for n := range b.Length {
+		if d := distanceAsFloat(v.Type, v.Datum(b.Row(n))); !math.IsNaN(d) {
+			x.distances = append(x.distances, d)
+		}
+	}
+	return nil
+}
+
+// distanceAsFloat converts a distance to the unit of access.Index.Within. NULL becomes NaN.
+func distanceAsFloat(t *types.T, d types.Datum) float64 {
+	switch {
+	case d.Null:
+		return math.NaN()
+	case t.Family == types.FloatFamily:
+		return d.Float()
+	case t.Family == types.IntervalFamily:
+		const microsPerDay = 24 * 60 * 60 * 1e6
+		return float64(d.Interval().Days)*microsPerDay + float64(d.Interval().Micros)
+	}
+	return float64(d.I)
+}
+
+// farthestWanted returns the largest distance among the nearest rows so far, or infinity if there are too few.
+func (x *nearestSearch) farthestWanted() float64 {
+	if len(x.distances) < x.wanted {
+		return math.Inf(1)
+	}
+	slices.Sort(x.distances)
+	x.distances = x.distances[:x.wanted]
+	return x.distances[x.wanted-1]
+}
+
+func (x *nearestSearch) nextSpans(ctx context.Context) ([]keySpan, error) {
+	prefix := x.scan.layout.Prefix()
+	for !x.done && !x.complete() {
+		rows, ok, err := x.candidates(ctx)
+		if err != nil {
+			return nil, err
+		}
+		rows = slices.DeleteFunc(rows, func(row string) bool { _, seen := x.returned[row]; return seen })
+		if !ok || len(x.returned)+len(rows) > maxNearestRows ||
+			!x.reader.account.tryGrow(int64(len(rows))*2*postingOverhead) {
+			x.done = true
+			return spansExcept(prefix, slices.Sorted(maps.Keys(x.returned))), nil
+		}
+		for _, row := range rows {
+			x.returned[row] = struct{}{}
+		}
+		if len(rows) > 0 {
+			return pointSpans(prefix, rows), nil
+		}
+	}
+	return nil, nil
+}
+
+// spansExcept returns spans that cover a primary index, except for some rows, which must be sorted.
+func spansExcept(prefix []byte, rows []string) (spans []keySpan) {
+	start := prefix
+	for _, row := range pointSpans(prefix, rows) {
+		spans, start = append(spans, keySpan{start, row.start}), keys.Next(row.start)
+	}
+	return append(spans, keySpan{start, keys.PrefixEnd(prefix)})
+}
+
+// radiusSearch finds the nearest rows exactly, by searching within a growing radius.
+type radiusSearch struct {
+	*nearestSearch
+	radius float64 // All rows within it have been returned.
+}
+
+func (s *radiusSearch) next(ctx context.Context) ([]string, bool, error) {
+	position, operand := s.node.Position, s.node.Value.Type()
+	// Once there are enough rows, one more search up to the farthest of them finds any that are nearer or as near.
+	if farthest := s.farthestWanted(); !math.IsInf(farthest, 1) {
+		s.radius = math.Nextafter(farthest, math.Inf(1))
+	} else if s.radius = s.index.Widen(position, operand, s.target, s.radius); math.IsInf(s.radius, 1) {
+		return nil, false, nil
+	}
+	q, err := s.index.Within(s.scan.rt.env.Types, position, operand, s.target, s.radius)
+	if err != nil || q.Kind == access.Everything {
+		return nil, false, err
+	}
+	p := s.reader.postingsOf(q)
+	list := p.buffer()
+	for list.horizon != endOfRows && !list.abandoned && err == nil {
+		err = p.advance(ctx, "", lastPageRows)
+	}
+	return list.rows, !list.abandoned, err
+}
+
+// vectorSearch finds the nearest rows approximately. It ranks the entries of the nearest partitions of a vector index by
+// their quantized vectors, and returns the best ones.
+type vectorSearch struct {
+	*nearestSearch
+	partitions []access.Partition // those that have not been read, the nearest first
+	probes     int
+	// pool has the ranked rows that have not been returned.
+	pool []rankedRow
+}
+
+type rankedRow struct {
+	row      string
+	distance float32
+}
+
+// poolFactor is the least number of entries that a vector search ranks for each row that it returns. If a filter
+// rejects most rows, the search thus reads more partitions instead of returning the far ends of the first ones.
+const poolFactor = 8
+
+func (s *vectorSearch) next(ctx context.Context) ([]string, bool, error) {
+	// The first batch has spare rows, because quantization disturbs the ranking. Each further one doubles the total.
+	n := max(2*s.wanted, s.wanted+16, len(s.returned))
+	for len(s.partitions) > 0 && len(s.pool) < poolFactor*(len(s.returned)+n) {
+		probed := s.partitions[:min(s.probes, len(s.partitions))]
+		s.partitions = s.partitions[len(probed):]
+		before := len(s.pool)
+		if err := s.rank(ctx, probed); err != nil {
+			return nil, false, err
+		}
+		if !s.reader.account.tryGrow(int64(len(s.pool)-before) * 2 * postingOverhead) {
+			return nil, false, nil
+		}
+	}
+	if len(s.pool) == 0 {
+		return nil, false, nil
+	}
+	return s.takeBest(min(n, len(s.pool))), true, nil
+}
+
+// rank adds the entries of some partitions to the pool.
+func (s *vectorSearch) rank(ctx context.Context, partitions []access.Partition) (err error) {
+	for i := range partitions {
+		p := &partitions[i]
+		for spans := []postingSpan{postingSpanOf(&p.Span)}; len(spans) > 0 && err == nil; {
+			spans, err = s.reader.read(ctx, spans, lastPageRows, func(_ int, row, value []byte) error {
+				distance, err := p.Distance(value)
+				s.pool = append(s.pool, rankedRow{s.reader.strings.Make(row), distance})
+				return err
+			})
+		}
+	}
+	return err
+}
+
+// takeBest removes the n nearest rows from the pool, and returns them in key order.
+func (s *vectorSearch) takeBest(n int) []string {
+	slices.SortFunc(s.pool, func(a, b rankedRow) int { return cmp.Compare(a.distance, b.distance) })
+	rows := make([]string, n)
+	for i := range rows {
+		rows[i] = s.pool[i].row
+	}
+	s.pool = s.pool[n:]
+	slices.Sort(rows)
+	return rows
+}

@@ -1,0 +1,71 @@
+package plan
+
+import "github.com/cairndb/cairn/sql/catalog"
+
+// IndexCondition is "column Operator Value", where the column is a key column of an inverted index.
+type IndexCondition struct {
+	Index *catalog.Index
+	// Position is the position of the column in Index.Columns.
+	Position int
+	// Operator is the name of a built-in operator that the column's operator class supports.
+	Operator string
+	// Value may contain parameters and outer columns.
+	Value Scalar
+}
+
+// Search is a condition that inverted indexes can evaluate approximately. The Filter of its Scan implies it, so the scan
+// need not read the rows that it rules out.
+type Search struct {
+	// IndexCondition applies if there are no Parts. If Any is set, its Value is an array, and the condition must hold
+	// for one of the elements.
+	IndexCondition
+	// All of the Parts must hold, or one of them if Any is set.
+	Parts []*Search
+	Any   bool
+}
+
+// Nearest tells a Scan that its consumer needs only the rows with the smallest Distance, and sorts them itself. The scan
+// then reads rows in order of increasing distance, roughly, and stops when enough have passed its Filter.
+type Nearest struct {
+	// IndexCondition is Distance in the terms of the index.
+	IndexCondition
+	Distance Scalar
+	// The number of rows that are needed is the sum of Count and Offset, which are those of a Limit.
+	Count, Offset Scalar
+}
+
+func mapSearch(s *Search, f func(Scalar) Scalar) *Search {
+	if s == nil {
+		return nil
+	}
+	c, changed := *s, false
+	if s.Parts == nil {
+		c.Value = f(s.Value)
+		changed = c.Value != s.Value
+	} else {
+		c.Parts = make([]*Search, len(s.Parts))
+	}
+	for i, part := range s.Parts {
+		c.Parts[i] = mapSearch(part, f)
+		changed = changed || c.Parts[i] != part
+	}
+	if !changed {
+		return s
+	}
+	return &c
+}
+
+func mapNearest(n *Nearest, f func(Scalar) Scalar) *Nearest {
+	if n == nil {
+		return nil
+	}
+	c := *n
+	c.Value, c.Distance, c.Count = f(n.Value), f(n.Distance), f(n.Count)
+	if n.Offset != nil {
+		c.Offset = f(n.Offset)
+	}
+	if c == *n {
+		return n
+	}
+	return &c
+}
