@@ -55,10 +55,9 @@ func (s *Session) lockForMaintenance(ctx context.Context, n *parser.Vacuum, r *a
 		if locked, err := x.TryBlockSchemaChanges(ctx, r.Table.ID); err != nil {
 			return false, err
 		} else if !locked {
-			if len(n.Tables) > 0 {
-				s.notice("WARNING",
-					pgerror.Newf(pgerror.LockNotAvailable, "skipping %s of \"%s\" --- lock not available",
-						maintenanceVerb(n), r.Table.Name))
+			if r.Named {
+				s.notice("WARNING", pgerror.Newf(pgerror.LockNotAvailable, "skipping %s of \"%s\" --- lock not available",
+					maintenanceVerb(n), r.Table.Name))
 			}
 			return false, nil
 		}
@@ -69,6 +68,10 @@ func (s *Session) lockForMaintenance(ctx context.Context, n *parser.Vacuum, r *a
 	now, err := x.RelationByID(ctx, r.Table.ID)
 	t, exists := now.(*catalog.Table)
 	if !exists {
+		if err == nil && r.Named {
+			s.notice("WARNING", pgerror.Newf(pgerror.UndefinedTable, "skipping %s of \"%s\" --- relation no longer exists",
+				maintenanceVerb(n), r.Table.Name))
+		}
 		return false, err
 	}
 	r.Table, r.Columns = t, slices.DeleteFunc(r.Columns, func(id catalog.ColumnID) bool {
@@ -97,7 +100,7 @@ func (s *Session) vacuumTargets(ctx context.Context, n *parser.Vacuum) ([]analyz
 		} else if !owns {
 			continue
 		}
-		request := analyze.Request{Table: t}
+		request := analyze.Request{Table: t, Named: true}
 		for _, name := range n.Tables[i].Columns {
 			c := t.ColumnNamed(name)
 			if c == nil {

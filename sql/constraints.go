@@ -105,7 +105,7 @@ func (tx *transaction) findDeferrable(ctx context.Context, name parser.TableName
 			return nil, pgerror.Newf(pgerror.WrongObjectType, "constraint %q is not deferrable", name.Name)
 		}
 		if exists {
-			return found, nil
+			return tx.withDerivedConstraints(ctx, found)
 		}
 	}
 	return nil, pgerror.Newf(pgerror.UndefinedObject, "constraint %q does not exist", name.Name)

@@ -207,6 +207,10 @@ func (s *Session) refuseTablesInUse(ctx context.Context, n parser.Node) error {
 		tables, what = []parser.TableName{n.Table}, "ALTER TABLE"
 	case *parser.CreateIndex:
 		tables, what = []parser.TableName{n.Table}, "CREATE INDEX"
+	case *parser.CreateTable:
+		if n.PartitionOf != nil {
+			tables, what = []parser.TableName{*n.PartitionOf}, "CREATE TABLE .. PARTITION OF"
+		}
 	case *parser.Truncate:
 		tables, what = n.Tables, "TRUNCATE"
 	case *parser.RefreshView:
@@ -242,7 +246,15 @@ func (s *Session) refuseTablesInUse(ctx context.Context, n parser.Node) error {
 		if err != nil {
 			return err
 		}
-		changed = append(append(changed, r), referenced...)
+		members, err := s.tx.changedWith(ctx, r, n)
+		if err != nil {
+			return err
+		}
+		changed = slices.Concat(changed, []catalog.Relation{r}, referenced, members)
+	}
+	read, err := s.tx.withMembers(ctx, read)
+	if err != nil {
+		return err
 	}
 	for _, r := range changed {
 		if slices.ContainsFunc(read, func(t *catalog.Table) bool { return t.ID == r.Head().ID }) {
@@ -281,6 +293,8 @@ func readsIndex(n plan.Node, t *catalog.Table, ix *catalog.Index) bool {
 	switch n := n.(type) {
 	case *plan.Scan:
 		reads = n.Table.ID == t.ID && n.Index.ID == ix.ID
+	case *plan.Append:
+		reads = slices.Contains(t.Parents, n.Table.ID) || t.ID == n.Table.ID
 	case *plan.LookupJoin:
 		reads = n.Table.ID == t.ID && n.Index.ID == ix.ID
 	}

@@ -40,6 +40,8 @@ type Request struct {
 	Table *catalog.Table
 	// Partitions are the tables that store the rows of Table, if that is partitioned.
 	Partitions []*catalog.Table
+	// Named is set if the statement names the table, so that skipping it deserves a warning.
+	Named bool
 	// Columns are the columns that ANALYZE names. If it is empty, all are analyzed.
 	Columns []catalog.ColumnID
 	// Target is default_statistics_target.

@@ -237,7 +237,7 @@ func (b *binder) resolveAmong(
 	}
 	var casts types.UserCasts
 	if !e.BuiltIn {
-		casts = b.implicitCasts()
+		casts = b.implicitCasts(typesOfScalars(values)...)
 	}
 	bound, err := casts.ResolveAmong(functions, written, typesOfScalars(values), e.ArgumentNames, e.Variadic)
 	if err != nil && e.Function != 0 {

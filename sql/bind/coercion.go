@@ -120,6 +120,9 @@ func (b *binder) coerce(
 		result, err = b.userCast(f, s, to, context, at)
 		return result, err == nil, err
 	}
+	if slices.Contains(b.supertypes(from), to.OID) {
+		return b.castToSupertype(s, to, context, at), true, nil
+	}
 	cast, found := types.FindCast(from, to, context)
 	if !found && b.castsThroughText && context == types.AssignmentCast {
 		return castThroughText(s, to), true, nil
@@ -319,7 +322,7 @@ func (b *binder) coerceList(list []plan.Scalar, to *types.T, at []parser.Positio
 // unify finds the common type of expressions and converts them to it.
 func (b *binder) unify(what string, list []plan.Scalar, at []parser.Position) ([]plan.Scalar, *types.T, error) {
 	ts := typesOfScalars(list)
-	t, err := b.implicitCasts().UnifyTypes(what, ts)
+	t, err := b.implicitCasts(ts...).UnifyTypes(what, ts)
 	if err != nil {
 		return nil, nil, b.positioned(err, b.mismatch(ts, at))
 	}

@@ -19,6 +19,7 @@
 //	statement.go, context.go, binder.go   entry points, inputs and state
 //	scope.go, scope_errors.go             name resolution, and the hints for unknown names
 //	coercion.go, domain.go                type resolution, casts and domain checks
+//	row_cast.go                           casts of a child's row to its parent's type
 //	privilege.go, row_security.go         privileges and row-level security
 //
 // Expressions:

@@ -492,7 +492,7 @@ func (x *insertBinder) completeRow() error {
 			}
 			id = p.Named(v, c.Name)
 		}
-		if !ok && c.Generated == "" {
+		if !ok && (c.Generated == "" || x.table.Hierarchy != nil) {
 			v, err := x.omitted(c)
 			if err != nil {
 				return err
@@ -561,7 +561,7 @@ func (b *binder) generate(
 	p := b.NewProjector(*node)
 	for i := range row {
 		c := t.Column(row[i].Column)
-		if c == nil || c.Generated == "" {
+		if c == nil || c.Generated == "" || t.Hierarchy != nil { // The members of a hierarchy compute their own.
 			continue
 		}
 		v, err := b.expressionOver(t, c.Generated, row, "column generation expressions")

@@ -26,7 +26,13 @@ func (b *binder) definedCasts() []*catalog.Function {
 	})
 }
 
-func (b *binder) implicitCasts() (casts types.UserCasts) {
+// implicitCasts returns the implicit casts that are not built in, including those of the given row types.
+func (b *binder) implicitCasts(operands ...*types.T) (casts types.UserCasts) {
+	for _, t := range operands {
+		for _, oid := range b.supertypes(t) {
+			casts = append(casts, [2]types.OID{t.OID, oid})
+		}
+	}
 	for _, f := range b.definedCasts() {
 		if f.Cast.Context == types.ImplicitCast {
 			casts = append(casts, [2]types.OID{f.Parameters[0].Type.OID, f.Return.OID})

@@ -58,7 +58,7 @@ func (b *binder) resolveOperator(schema, name string, left, right *types.T) (*ty
 	if !builtIn {
 		written = schema + "." + name
 	}
-	bound, err := b.implicitCasts().ResolveOperator(defined, builtIn, written, left, right)
+	bound, err := b.implicitCasts(left, right).ResolveOperator(defined, builtIn, written, left, right)
 	if pgerror.Code(err) == pgerror.UndefinedFunction && b.refreshed() {
 		return b.resolveOperator(schema, name, left, right)
 	}

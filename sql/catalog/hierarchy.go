@@ -57,6 +57,9 @@ type Partitioning struct {
 	Slots []PartitionSlot `json:"slots,omitempty"`
 	// Default is the default partition, or 0.
 	Default ID `json:"default,omitempty"`
+	// Detaching is the partition that DETACH CONCURRENTLY has begun to detach, or 0. It keeps its slots and still follows
+	// the table's schema changes, but statements on the table no longer see it.
+	Detaching ID `json:"detaching,omitempty"`
 }
 
 // PartitionSlot assigns keys to a partition: those in [From, To) for a range, the key From for one value of a list, or
@@ -275,4 +278,29 @@ func (u Unlocked) TableByID(ctx context.Context, id ID) (*Table, error) {
 		return t, err
 	}
 	return nil, pgerror.Newf(pgerror.UndefinedTable, "relation with OID %d does not exist", id)
+}
+
+// Detaching returns Partitioning.Detaching, or 0 if the table is not partitioned.
+func (t *Table) Detaching() ID {
+	if t.Partitioning == nil {
+		return 0
+	}
+	return t.Partitioning.Detaching
+}
+
+// SetDetaching sets Partitioning.Detaching in a clone of a partitioned table.
+func (t *Table) SetDetaching(id ID) {
+	p := *t.Partitioning
+	p.Detaching, t.Partitioning = id, &p
+}
+
+// CurrentFamily is like Family, but omits the partitions that are being detached and their descendants.
+func CurrentFamily(ctx context.Context, r TableResolver, t *Table) ([]*Table, error) {
+	family, err := Family(ctx, r, t)
+	omitted := map[ID]bool{}
+	return slices.DeleteFunc(family, func(member *Table) bool {
+		omitted[member.ID] = omitted[member.ID] || member.IsPartition() && omitted[member.Parents[0]]
+		omitted[member.Detaching()] = true
+		return omitted[member.ID]
+	}), err
 }

@@ -343,6 +343,9 @@ func adaptTable(newest, old *Table) *Table {
 		return old
 	}
 	n.Uncommitted = true
+	if n.Detaching() != 0 && old.Detaching() != n.Detaching() {
+		n.SetDetaching(0) // The snapshot still sees the partition.
+	}
 	for i := range n.Indexes {
 		was := old.Index(n.Indexes[i].ID)
 		n.Indexes[i].AfterSnapshot = was == nil || was.State != Public

@@ -109,7 +109,9 @@ func (a *appendScan) Open(ctx context.Context) (err error) {
 	for i := 0; err == nil && i < len(ids); i++ {
 		var t *catalog.Table
 		t, err = resolver.TableByID(ctx, ids[i])
-		a.waiting = append(a.waiting, t)
+		if err == nil && slices.Contains(t.Parents, a.node.Table.ID) { // DETACH CONCURRENTLY does not lock the parent.
+			a.waiting = append(a.waiting, t)
+		}
 	}
 	return err
 }

@@ -31,7 +31,7 @@ func (m *KeyMapper) Referenced(ctx context.Context, r catalog.TableResolver, val
 			key = append(key, converted[slices.Index(m.fk.ReferencedColumns, c.Column)])
 		}
 		id, err := partition.Find(m.referenced, key)
-		if err != nil || id == 0 {
+		if err != nil || id == 0 || id == m.referenced.Detaching() {
 			return nil, err
 		}
 		if m, err = m.toPartition(ctx, r, id); err != nil {
@@ -79,6 +79,14 @@ func (k *keyChecks) lockReferencedRows(
 	type lookup struct {
 		keys      [][]byte
 		positions []int
+	}
+	if m.referenced.IsPartitioned() {
+		// Unlike a query, the check must not see a partition that is being detached, even if its snapshot does.
+		newest, err := k.rt.env.Members.Unlocked().TableByID(ctx, m.referenced.ID)
+		if err != nil {
+			return nil, err
+		}
+		m.referenced = newest
 	}
 	var mappers []*KeyMapper
 	lookups, found := map[*KeyMapper]*lookup{}, make([]bool, len(wanted))

@@ -7,6 +7,7 @@ import (
 	"slices"
 
 	"github.com/cairndb/cairn/sql/catalog"
+	"github.com/cairndb/cairn/sql/pgerror"
 	"github.com/cairndb/cairn/sql/plan"
 	"github.com/cairndb/cairn/sql/types"
 	"github.com/cairndb/cairn/sql/vector"
@@ -241,16 +242,17 @@ func (r *router) route(ctx context.Context, row []types.Datum) (catalog.ID, erro
 	} else if !holds {
 		return 0, partitionViolation(ctx, r.rt, r.table, failingRow(ctx, r.rt, r.table.Named(), r.named(row), r.supplied))
 	}
-	for id := r.table.ID; ; {
-		k, err := r.keyOf(ctx, id)
+	for id, parent := r.table.ID, catalog.ID(0); ; {
+		k, err := r.keyOf(ctx, id, parent)
 		if err != nil || k == nil {
 			return id, err
 		}
 		if id, err = k.find(ctx, r.rt.env, row); err != nil {
 			return 0, err
-		} else if id == 0 {
+		} else if id == 0 || id == k.table.Detaching() {
 			return 0, k.noPartition(ctx, r.rt)
 		}
+		parent = k.table.ID
 	}
 }
 
@@ -258,17 +260,17 @@ func (r *router) route(ctx context.Context, row []types.Datum) (catalog.ID, erro
 func (r *router) named(row []types.Datum) []types.Datum { return row[:len(r.table.Named().Columns)] }
 
 // keyOf returns the partition key of a table in the hierarchy, or nil if it is not partitioned.
-func (r *router) keyOf(ctx context.Context, id catalog.ID) (k *partitionKey, err error) {
+func (r *router) keyOf(ctx context.Context, id, parent catalog.ID) (k *partitionKey, err error) {
 	k, known := r.keys[id]
 	if known {
 		return k, nil
 	}
 	t := r.table.Named()
 	if id != t.ID {
-		t, err = r.rt.env.Resolver.TableByID(ctx, id)
-	}
-	if err == nil && t.IsPartitioned() && id != r.table.ID {
 		t, err = r.rt.env.Members.Lock(ctx, catalog.TableUse{ID: id, Mode: catalog.RowExclusive})
+		if err == nil && !slices.Contains(t.Parents, parent) {
+			err = pgerror.Newf(pgerror.SerializationFailure, "partition %q was detached concurrently", t.Name)
+		}
 	}
 	if err == nil && t.IsPartitioned() {
 		k, err = newPartitionKey(ctx, r.rt.env, t, r.table)

@@ -41,9 +41,7 @@ func (e *explainer) node(n plan.Node) *explained {
 	case *plan.With:
 		return e.withNode(v)
 	case *plan.Append:
-		if len(v.Members) == 1 {
-			return e.node(v.Members[0])
-		}
+		return e.appendNode(x, v)
 	case *plan.StatementTriggers:
 		return e.node(v.Input)
 	case *plan.RowTriggers:
@@ -64,17 +62,6 @@ func (e *explainer) describe(x *explained, n plan.Node) {
 	switch v := n.(type) {
 	case *plan.Scan:
 		e.scanNode(x, v)
-	case *plan.Append:
-		switch {
-		case len(v.Members) == 0:
-			x.setKind("Result")
-			x.add("One-Time Filter", "false")
-		case v.Merge:
-			x.setKind("Merge Append")
-			x.add("Sort Key", e.keys(v.Order))
-		default:
-			x.setKind("Append")
-		}
 	case *plan.VirtualScan:
 		x.kind, x.relation = "Seq Scan", v.Table.Name
 		x.title = "Seq Scan on " + e.table(v.Table, v.Columns)
@@ -503,4 +490,35 @@ func (e *explainer) conflictLines(x *explained, v *plan.Insert) {
 	if v.OnConflict.Where != nil {
 		x.add("Conflict Filter", e.scalars([]plan.Scalar{v.OnConflict.Where}))
 	}
+}
+
+// appendNode describes an Append. As in PostgreSQL, it lists the tables at all levels that remain after pruning.
+func (e *explainer) appendNode(x *explained, v *plan.Append) *explained {
+	for _, member := range flattened(v) {
+		x.children = append(x.children, e.node(member))
+	}
+	switch {
+	case len(x.children) == 1:
+		return x.children[0]
+	case len(x.children) == 0:
+		x.setKind("Result")
+		x.add("One-Time Filter", "false")
+	case v.Merge:
+		x.setKind("Merge Append")
+		x.add("Sort Key", e.keys(v.Order))
+	default:
+		x.setKind("Append")
+	}
+	return x
+}
+
+func flattened(v *plan.Append) (members []plan.Node) {
+	for _, member := range v.Members {
+		if inner, ok := member.(*plan.Append); ok && (inner.Merge == v.Merge || len(inner.Members) < 2) {
+			members = append(members, flattened(inner)...)
+		} else {
+			members = append(members, member)
+		}
+	}
+	return members
 }

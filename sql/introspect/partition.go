@@ -66,13 +66,23 @@ func (in *Inspector) PartitionTreeNode(ctx context.Context, oid types.OID) (*typ
 	n := &types.PartitionTreeNode{IsLeaf: !t.IsPartitioned()}
 	if f.index != nil {
 		n.Parent = types.OID(f.index.Parent)
-	} else if t.IsPartition() {
-		n.Parent = types.OID(t.Parents[0])
 	}
-	if n.IsLeaf && n.Parent == 0 {
+	if n.IsLeaf && n.Parent == 0 && (f.index != nil || !t.IsPartition()) {
 		return nil, nil
 	}
+	if f.index == nil && t.IsPartition() {
+		parent, err := in.session.Catalog().Unlocked().TableByID(ctx, t.Parents[0])
+		if err != nil {
+			return nil, err
+		}
+		if parent.Detaching() != t.ID {
+			n.Parent = types.OID(parent.ID)
+		}
+	}
 	for _, id := range t.Children {
+		if id == t.Detaching() {
+			continue
+		}
 		if f.index != nil {
 			child, err := in.session.Catalog().Unlocked().TableByID(ctx, id)
 			if err != nil {

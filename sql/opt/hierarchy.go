@@ -28,22 +28,67 @@ func (o *optimizer) appendOf(scan *plan.Scan) *plan.Append {
 	if !n.Table.IsPartitioned() {
 		return n
 	}
-	key := n.Table.PartitionKey()
-	n.Spans = o.pathFor(scan, key, scan.Filter, o.constraintsOf(scan.Columns, scan.Filter)).spans
-	if n.Spans != nil || len(key.Columns) > 1 {
-		return n
-	}
-	own := plan.ColumnSetOf(n.Output()...)
+	key, own := n.Table.PartitionKey(), plan.ColumnSetOf(n.Output()...)
+	var conditions []plan.Scalar
 	for _, c := range scan.Filter {
+		conditions = append(conditions, o.withKeyType(c, own))
+	}
+	// An access path uses one condition for each end of a range. The others can exclude further partitions.
+	for len(conditions) > 0 {
+		p := o.pathFor(scan, key, conditions, o.constraintsOf(scan.Columns, conditions))
+		if p.spans == nil {
+			break
+		}
+		n.Pruning = append(n.Pruning, plan.KeySet{Spans: p.spans})
+		used := slices.Index(p.used, true)
+		for i := len(conditions) - 1; i >= 0; i-- {
+			if p.used[i] || used < 0 && i == 0 {
+				conditions = slices.Delete(conditions, i, i+1)
+			}
+		}
+	}
+	for _, c := range conditions {
 		if x, ok := c.(*plan.AnyAll); ok && !x.All && x.Operator.Name == "=" && o.usableValue(x.Array, own) {
 			v, element := indexedColumn(x.Left, own), x.Array.Type().Elem
 			if v != nil && v.ID == plan.FindColumn(scan.Columns, key.Columns[0].Column) && element != nil &&
-				(element.OID == v.T.OID || plan.IsText(element) && plan.IsText(v.T)) {
-				n.AnyOf = x.Array
+				(element.OID == v.T.OID || plan.IsText(element) && plan.IsText(v.T) ||
+					plan.IsInteger(element) && plan.IsInteger(v.T) && element.Size <= v.T.Size) {
+				n.Pruning = append(n.Pruning, plan.KeySet{AnyOf: x.Array})
 			}
 		}
 	}
 	return n
+}
+
+// withKeyType turns a comparison of a date or timestamp column with a value of another of these types into a weaker
+// one within the column's type, which can prune. For example, day < now() becomes day <= now()::date.
+func (o *optimizer) withKeyType(c plan.Scalar, own plan.ColumnSet) plan.Scalar {
+	weaken := func(s plan.Scalar) plan.Scalar { return o.withKeyType(s, own) }
+	isTime := func(s plan.Scalar) bool {
+		return slices.Contains([]types.OID{types.DateOID, types.TimestampOID, types.TimestampTZOID}, s.Type().OID)
+	}
+	switch x := c.(type) {
+	case *plan.And, *plan.Or:
+		return plan.MapChildren(c, weaken, nil)
+	case *plan.Call:
+		operator := map[string]string{"=": "=", "<": "<=", "<=": "<=", ">": ">=", ">=": ">="}[x.Function.Name]
+		if operator == "" || len(x.Arguments) != 2 || !isTime(x.Arguments[0]) || !isTime(x.Arguments[1]) ||
+			x.Arguments[0].Type().OID == x.Arguments[1].Type().OID {
+			return c
+		}
+		for side, column := range x.Arguments {
+			if !o.usableValue(x.Arguments[1-side], own) {
+				continue
+			}
+			operands := slices.Clone(x.Arguments)
+			cast, _ := types.FindCast(operands[1-side].Type(), column.Type().WithTypmod(-1), types.ExplicitCast)
+			operands[1-side] = &plan.Cast{Input: operands[1-side], Cast: cast}
+			if weaker, err := o.binder.Operator(operator, operands[0], operands[1]); err == nil {
+				return weaker
+			}
+		}
+	}
+	return c
 }
 
 func constantValue(s plan.Scalar) (types.Datum, bool) {
@@ -67,10 +112,12 @@ func (o *optimizer) candidateMembers(n *plan.Append) ([]catalog.ID, float64) {
 	})
 	o.Check(err)
 	count := float64(len(ids))
-	switch {
-	case !unknown:
-	case len(n.Spans) > 0 && len(n.Spans[0].Equal) > 0:
-		count = math.Min(count, float64(len(n.Spans)))
+	if !unknown {
+		return ids, count
+	}
+	switch spans := n.Pruning[0].Spans; {
+	case len(spans) > 0 && len(spans[0].Equal) > 0:
+		count = math.Min(count, float64(len(spans)))
 	default:
 		count = math.Ceil(count / 3)
 	}

@@ -23,33 +23,54 @@ type Limit struct {
 	Inclusive bool
 }
 
-// Prune returns the partitions of t that can have a key in one of the spans. They are in the order of their bounds,
-// and the default partition comes last.
-func Prune(t *catalog.Table, spans []Span) ([]catalog.ID, error) {
+// Prune returns the partitions of t that can have a key that lies in each of the sets, which are unions of spans. The
+// partitions are in the order of their bounds, and the default partition comes last.
+func Prune(t *catalog.Table, sets ...[]Span) (ids []catalog.ID, _ error) {
 	p := t.Partitioning
-	var runs [][2]int
-	withDefault := false
-	for _, s := range spans {
-		first, end, gaps, err := slotsIn(t, s)
-		if err != nil {
-			return nil, err
+	runs, withDefault := []run{{0, len(p.Slots)}}, p.Default != 0
+	for _, spans := range sets {
+		var own []run
+		anyGaps := false
+		for _, s := range spans {
+			first, end, gaps, err := slotsIn(t, s)
+			if err != nil {
+				return nil, err
+			}
+			own, anyGaps = append(own, run{first, end}), anyGaps || gaps
 		}
-		runs, withDefault = append(runs, [2]int{first, end}), withDefault || gaps
+		runs, withDefault = intersect(runs, own), withDefault && anyGaps
 	}
-	slices.SortFunc(runs, func(a, b [2]int) int { return a[0] - b[0] })
-	var ids []catalog.ID
-	seen, next := map[catalog.ID]bool{}, 0
-	for _, run := range runs {
-		for next = max(next, run[0]); next < run[1]; next++ {
-			if id := p.Slots[next].Table; !seen[id] {
-				ids, seen[id] = append(ids, id), true
+	seen := map[catalog.ID]bool{}
+	for _, r := range runs {
+		for _, s := range p.Slots[r.first:r.end] {
+			if !seen[s.Table] {
+				ids, seen[s.Table] = append(ids, s.Table), true
 			}
 		}
 	}
-	if withDefault && p.Default != 0 {
+	if withDefault {
 		ids = append(ids, p.Default)
 	}
 	return ids, nil
+}
+
+// run is a range of positions in the list of slots.
+type run struct{ first, end int }
+
+// intersect returns the positions that are in both lists. The result is sorted and has no overlaps, and so must a.
+func intersect(a, b []run) (both []run) {
+	slices.SortFunc(b, func(x, y run) int { return x.first - y.first })
+	for next := 0; len(a) > 0 && len(b) > 0; {
+		if r := (run{max(a[0].first, b[0].first, next), min(a[0].end, b[0].end)}); r.first < r.end {
+			both, next = append(both, r), r.end
+		}
+		if a[0].end < b[0].end {
+			a = a[1:]
+		} else {
+			b = b[1:]
+		}
+	}
+	return both
 }
 
 // slotsIn returns the positions [first, end) of the slots that overlap a span, and whether the span can have keys that

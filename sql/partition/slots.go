@@ -129,10 +129,13 @@ func Remove(t *catalog.Table, id catalog.ID) {
 	if p.Default == id {
 		p.Default = 0
 	}
+	if p.Detaching == id {
+		p.Detaching = 0
+	}
 	t.Partitioning = &p
 }
 
-// Find returns the partition of t for the values of its key, or 0 if there is none.
+// Find returns the partition of t for the values of its key, or 0 if there is none. It may be one that is being detached.
 func Find(t *catalog.Table, values []types.Datum) (catalog.ID, error) {
 	i, err := findSlot(t, values)
 	if err != nil || i < 0 {

@@ -26,10 +26,8 @@ type Append struct {
 	Table   *catalog.Table
 	Columns []TableColumn
 	Filter  []Scalar
-	// Spans contain the partition keys of all rows that can pass Filter. Nil stands for all keys. AnyOf, if set, takes
-	// their place. It is an array of the possible values of a key that has one column.
-	Spans []Span
-	AnyOf Scalar
+	// Pruning has sets of partition keys, each of which contains those of all rows that can pass Filter.
+	Pruning []KeySet
 	// Order is the order of each member's rows and of the result. Unless Merge is set, the partitions are read one
 	// after the other in the order of their bounds, or in the opposite order if Reverse is set.
 	Order          []OrderKey
@@ -49,27 +47,37 @@ func (n *Append) Output() []ColumnID { return TableColumnIDs(n.Columns) }
 // Inputs implements Node.
 func (n *Append) Inputs() []Node { return n.Members }
 
+// KeySet is a set of partition keys.
+type KeySet struct {
+	Spans []Span
+	// AnyOf, if set, takes the place of Spans. It is an array of the possible values of the key's first column.
+	AnyOf Scalar
+}
+
 // Partitions returns the partitions that n must read, in the order in which it does. value returns the value of an
-// expression of Spans or AnyOf, or false if that is unknown.
+// expression in Pruning, or false if that is unknown.
 func (n *Append) Partitions(value func(Scalar) (types.Datum, bool)) ([]catalog.ID, error) {
-	var spans []partition.Span
-	if n.AnyOf != nil {
-		if array, known := value(n.AnyOf); !known {
-			spans = append(spans, partition.Span{})
-		} else if !array.Null {
-			for _, d := range array.Array().Elems {
-				spans = append(spans, partition.Span{Equal: []types.Datum{d}})
+	var sets [][]partition.Span
+	for _, keys := range n.Pruning {
+		var spans []partition.Span
+		for i := range keys.Spans {
+			if s, possible := keys.Spans[i].partitionKeys(value); possible {
+				spans = append(spans, s)
 			}
 		}
-	} else if n.Spans == nil {
-		spans = append(spans, partition.Span{})
-	}
-	for i := range n.Spans {
-		if s, possible := n.Spans[i].partitionKeys(value); possible {
-			spans = append(spans, s)
+		if keys.AnyOf != nil {
+			array, known := value(keys.AnyOf)
+			if !known {
+				continue
+			}
+			for i := 0; !array.Null && i < len(array.Array().Elems); i++ {
+				spans = append(spans, partition.Span{Equal: array.Array().Elems[i : i+1]})
+			}
 		}
+		sets = append(sets, spans)
 	}
-	ids, err := partition.Prune(n.Table, spans)
+	ids, err := partition.Prune(n.Table, sets...)
+	ids = slices.DeleteFunc(ids, func(id catalog.ID) bool { return id == n.Table.Detaching() })
 	if n.Reverse {
 		slices.Reverse(ids)
 	}
@@ -175,10 +183,12 @@ func UnpackRemainder(remainder Scalar, i int, t *types.T) Scalar {
 
 // PruningValues returns the expressions for which Partitions can call its argument.
 func (n *Append) PruningValues() (values []Scalar) {
-	if n.AnyOf != nil {
-		values = append(values, n.AnyOf)
+	for _, keys := range n.Pruning {
+		if keys.AnyOf != nil {
+			values = append(values, keys.AnyOf)
+		}
+		mapSpans(keys.Spans, func(s Scalar) Scalar { values = append(values, s); return s })
 	}
-	mapSpans(n.Spans, func(s Scalar) Scalar { values = append(values, s); return s })
 	return values
 }
 
@@ -190,6 +200,6 @@ func mapAppend(n *Append, f func(Scalar) Scalar) Node {
 		return n
 	}
 	c := *n
-	c.Filter, c.Spans, c.AnyOf, c.Members, c.MemberIDs = filter, nil, nil, nil, nil
+	c.Filter, c.Pruning, c.Members, c.MemberIDs = filter, nil, nil, nil
 	return &c
 }

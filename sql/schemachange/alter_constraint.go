@@ -52,7 +52,7 @@ func (a *alteration) addNewConstraint(ctx context.Context, k *parser.Constraint)
 		a.names.relationTaken(k.Name) {
 		return pgerror.Newf(pgerror.DuplicateTable, "relation %q already exists", k.Name)
 	}
-	if k.Name != "" && constraintNames(a.table)[k.Name] {
+	if k.Name != "" && k.Kind != parser.Check && constraintNames(a.table)[k.Name] {
 		return pgerror.Newf(pgerror.DuplicateObject, "constraint %q for relation %q already exists",
 			k.Name, a.table.Name)
 	}

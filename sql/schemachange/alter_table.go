@@ -119,12 +119,16 @@ func (env *Env) alterTable(ctx context.Context, s *parser.AlterTable) error {
 			return cannotPerform(&commands[i], t)
 		}
 	}
-	if alterMode(commands) == catalog.ShareUpdateExclusive {
-		return env.alterFamilyOnline(ctx, t, s.Table.Only, commands)
+	if err := env.refuseDetaching(ctx, t); err != nil {
+		return err
 	}
 	if k := commands[0].Kind; k == parser.AttachPartition || k == parser.DetachPartition || k == parser.FinalizeDetach {
 		return env.alterPartitions(ctx, t, &commands[0])
 	}
+	if alterMode(commands) == catalog.ShareUpdateExclusive {
+		return env.alterFamilyOnline(ctx, t, s.Table.Only, commands)
+	}
+
 	return env.alterLocked(ctx, t, commands, recursion{only: s.Table.Only})
 }
 

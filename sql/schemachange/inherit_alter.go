@@ -21,6 +21,8 @@ type recursion struct {
 	// changes a typed table.
 	only, inherits, fromType bool
 	forChildren              []childStep
+	// retyped has the columns of descendants whose types the statement has changed.
+	retyped map[columnName]bool
 }
 
 // hierarchyCommand runs a subcommand after checking that the table's place in a hierarchy permits it, and queues its
@@ -274,17 +276,15 @@ func (a *alteration) passOn(before *catalog.Table, c *parser.AlterCommand) {
 			})
 		}
 	case c.Kind == parser.AlterColumnType:
+		if a.retyped == nil {
+			a.retyped = map[columnName]bool{}
+		}
 		a.toChildren(func(ctx context.Context, child *alteration) error {
-			// A table with several parents is changed when the last of them has been.
-			for _, id := range child.table.Parents {
-				parent, err := a.env.catalog.TableByID(ctx, id)
-				if err != nil {
-					return err
-				}
-				if own := parent.ColumnNamed(c.Name); own != nil && !own.Type.Equal(a.table.ColumnNamed(c.Name).Type) {
-					return nil
-				}
+			key := columnName{child.table.ID, child.table.ColumnNamed(c.Name).ID}
+			if child.retyped = a.retyped; a.retyped[key] {
+				return nil // It has several parents.
 			}
+			a.retyped[key] = true
 			return again(ctx, child)
 		})
 	case c.Kind == parser.ValidateConstraint && isInheritableCheck(before, c.Name), c.Kind == parser.SetColumnDefault,
@@ -377,7 +377,7 @@ func (env *Env) renameInFamily(
 	ctx context.Context, t *catalog.Table, s *parser.Rename, what string,
 	origin func(*catalog.Table) catalog.Inherited, rename func(*catalog.Table) error,
 ) error {
-	if s.Table.Only && len(t.Children) > 0 {
+	if s.Table.Only && s.Kind != parser.ObjectAttribute && len(t.Children) > 0 {
 		return invalidTable("inherited %s %q must be renamed in child tables too", what, s.Name)
 	}
 	refusal := invalidTable("cannot rename inherited %s %q", what, s.Name)

@@ -146,6 +146,7 @@ func alterMode(commands []parser.AlterCommand) catalog.TableMode {
 		case c.Kind == parser.ValidateConstraint, c.Kind == parser.SetStatistics:
 		case c.Kind == parser.SetColumnOptions, c.Kind == parser.ResetColumnOptions:
 		case c.Kind == parser.SetStorageOptions, c.Kind == parser.ResetStorageOptions, c.Kind == parser.ClusterOn:
+		case c.Concurrently, c.Kind == parser.FinalizeDetach:
 		case c.Kind == parser.AddConstraint && c.Constraint.Kind == parser.ForeignKey, setsFiring,
 			c.Kind == parser.AttachPartition:
 			mode = catalog.ShareRowExclusive

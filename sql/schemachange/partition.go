@@ -17,7 +17,7 @@ import (
 	"github.com/cairndb/cairn/txn"
 )
 
-// This file implements PARTITION BY, PARTITION OF, ATTACH PARTITION and DETACH PARTITION. partition_bound.go binds the
+// This file implements PARTITION BY, PARTITION OF and ATTACH PARTITION. partition_bound.go binds the
 // bounds, and partition_parts.go gives partitions the indexes, foreign keys and triggers of their parents.
 
 // maxPartitionKeys is the number of columns that a partition key may have, as in PostgreSQL.
@@ -254,36 +254,25 @@ func (env *Env) alterPartitions(ctx context.Context, t *catalog.Table, c *parser
 	if !t.IsPartitioned() {
 		return invalidObject("table %q is not partitioned", t.Name)
 	}
-	parent, err := env.objects.lockTableIn(ctx, alterMode([]parser.AlterCommand{*c}), t)
+	if c.Kind != parser.AttachPartition {
+		return env.detachPartition(ctx, t, c)
+	}
+	parent, err := env.objects.lockTableIn(ctx, catalog.ShareRowExclusive, t)
 	if err != nil {
 		return err
 	}
-	r, err := env.existingRelation(ctx, c.Other)
+	r, err := env.findRelation(ctx, c.Other, false)
 	if err != nil {
 		return err
-	}
-	if c.Kind != parser.AttachPartition && !slices.Contains(parent.Children, r.Head().ID) {
-		return pgerror.Newf(pgerror.UndefinedTable, "relation %q is not a partition of relation %q", r.Head().Name, t.Name)
 	}
 	if kindOf(r) != parser.ObjectTable {
 		return cannotPerform(c, r)
 	}
-	if c.Kind == parser.AttachPartition {
-		if _, err := env.findRelation(ctx, c.Other, false); err != nil {
-			return err
-		}
-	}
 	child, err := env.objects.lockTable(ctx, r.(*catalog.Table))
-	switch {
-	case err != nil:
+	if err != nil {
 		return err
-	case c.Kind == parser.AttachPartition:
-		return env.attachPartition(ctx, parent, child, c.Bound)
-	case c.Kind == parser.FinalizeDetach:
-		return pgerror.Newf(pgerror.ObjectNotInPrerequisiteState, "cannot complete detaching partition %q", child.Name).
-			WithDetail("There's no pending concurrent detach.")
 	}
-	return env.detachPartition(ctx, parent, child, c.Concurrently)
+	return env.attachPartition(ctx, parent, child, c.Bound)
 }
 
 // attachPartition makes child a partition of parent. Both are clones of locked tables.
@@ -311,6 +300,12 @@ func (env *Env) attachPartition(ctx context.Context, parent, child *catalog.Tabl
 		return pgerror.Newf(pgerror.FeatureNotSupported, "trigger %q prevents table %q from becoming a partition",
 			g.Name, child.Name).WithDetail("ROW triggers with transition tables are not supported on partitions.")
 	}
+	for _, f := range parent.ForeignKeys {
+		if f.ReferencedTable == child.ID {
+			return pgerror.Newf(pgerror.FeatureNotSupported,
+				"cannot attach table %q as a partition because it is referenced by foreign key %q", child.Name, f.Name)
+		}
+	}
 	if err := cmp.Or(env.addPartition(ctx, parent, child, bound), adopt(parent, child)); err != nil {
 		return err
 	}
@@ -321,43 +316,4 @@ func (env *Env) attachPartition(ctx context.Context, parent, child *catalog.Tabl
 		return err
 	}
 	return env.completePartition(ctx, parent.ID, child.ID)
-}
-
-// detachPartition is the inverse of attachPartition. For CONCURRENTLY, the table keeps its bounds as a check constraint.
-func (env *Env) detachPartition(ctx context.Context, parent, child *catalog.Table, concurrently bool) error {
-	if concurrently && parent.Partitioning.Default != 0 {
-		return pgerror.New(pgerror.ObjectNotInPrerequisiteState,
-			"cannot detach partitions concurrently when a default partition exists")
-	}
-	if concurrently && parent.Partitioning.Strategy != catalog.ByHash {
-		if err := env.keepBoundsAsCheck(ctx, child); err != nil {
-			return err
-		}
-		var err error
-		if child, err = env.objects.cloneTable(ctx, child.ID); err != nil {
-			return err
-		}
-	}
-	disown(parent, child)
-	for _, ix := range child.Keys() {
-		ix.Parent = 0
-	}
-	if err := cmp.Or(env.catalog.Write(ctx, parent), env.catalog.Write(ctx, child)); err != nil {
-		return err
-	}
-	return env.releaseParts(ctx, parent, child)
-}
-
-func (env *Env) keepBoundsAsCheck(ctx context.Context, t *catalog.Table) error {
-	text, err := partition.Constraint(ctx, env.catalog, env.types, t)
-	if err != nil || text == "" {
-		return err
-	}
-	e, err := ParseExpression(text)
-	if err != nil {
-		return err
-	}
-	return env.withoutPositions().alterLocked(ctx, t, []parser.AlterCommand{{
-		Kind: parser.AddConstraint, Constraint: &parser.Constraint{Kind: parser.Check, Expression: e},
-	}}, recursion{})
 }

@@ -90,7 +90,7 @@ func (env *Env) keyToAllPartitions(ctx context.Context, f catalog.ForeignKey) er
 	if err != nil || !t.IsPartitioned() {
 		return err
 	}
-	ids, err := partition.Prune(t, []partition.Span{{}})
+	ids, err := partition.Prune(t)
 	for i := 0; err == nil && i < len(ids); i++ {
 		err = env.keyToPartition(ctx, f, ids[i])
 	}
@@ -223,14 +223,24 @@ func (env *Env) cannotAlterDerivedKey(ctx context.Context, t *catalog.Table, f c
 			original, owner = k, a
 		}
 	}
-	return pgerror.Newf(pgerror.ObjectNotInPrerequisiteState, "cannot alter constraint %q on relation %q", f.Name, t.Name).
+	return pgerror.Newf(pgerror.Internal, "cannot alter constraint %q on relation %q", f.Name, t.Name).
 		WithDetail("Constraint %q is derived from constraint %q of relation %q.", f.Name, original.Name, owner.Name).
 		WithHint("You may alter the constraint it derives from, instead.")
 }
 
-// checkUnreferenced is called when the partition t has been detached. It verifies that no row references t through the
-// key from which f was derived.
-func (env *Env) checkUnreferenced(ctx context.Context, t *catalog.Table, f catalog.ForeignKey) error {
+// checkUnreferenced verifies that no row references the partition t through its parent, which no longer shows it.
+func (env *Env) checkUnreferenced(ctx context.Context, parent, t *catalog.Table) error {
+	for _, f := range t.ReferencedBy {
+		if f.ToPartition && keyWithOID(parent.ReferencedBy, f.Parent) != nil {
+			if err := env.checkKeyUnused(ctx, t, f); err != nil {
+				return err
+			}
+		}
+	}
+	return nil
+}
+
+func (env *Env) checkKeyUnused(ctx context.Context, t *catalog.Table, f catalog.ForeignKey) error {
 	original, err := env.objects.originalKey(ctx, f)
 	if err != nil {
 		return err

@@ -105,14 +105,28 @@ func sameShape(t *catalog.Table, ix *catalog.Index, other *catalog.Table, otherI
 // instead.
 func (env *Env) indexPartitions(ctx context.Context, t *catalog.Table, ix *catalog.Index, only bool) error {
 	if only && len(t.Children) > 0 {
-		return env.objects.editIndex(ctx, t.ID, ix.OID, func(n *catalog.Index) { n.Incomplete = true })
+		return env.markIncomplete(ctx, t.ID, ix.OID)
 	}
 	// The generated names depend on the order, which is that of the bounds in PostgreSQL.
-	ids, err := partition.Prune(t, []partition.Span{{}})
+	ids, err := partition.Prune(t)
 	for i := 0; err == nil && i < len(ids); i++ {
-		err = env.inheritIndex(ctx, t, ix, ids[i])
+		err = env.inheritIndex(ctx, t, ix, ids[i], true)
 	}
 	return err
+}
+
+// markIncomplete marks a partitioned index, and those to which it is attached, as incomplete.
+func (env *Env) markIncomplete(ctx context.Context, id, oid catalog.ID) error {
+	var parent catalog.ID
+	err := env.objects.editIndex(ctx, id, oid, func(n *catalog.Index) { n.Incomplete, parent = true, n.Parent })
+	if err != nil || parent == 0 {
+		return err
+	}
+	t, err := env.catalog.TableByID(ctx, id)
+	if err != nil {
+		return err
+	}
+	return env.markIncomplete(ctx, t.Parents[0], parent)
 }
 
 func (ds *descriptors) editIndex(ctx context.Context, table, oid catalog.ID, change func(*catalog.Index)) error {
@@ -127,7 +141,10 @@ func (ds *descriptors) editIndex(ctx context.Context, table, oid catalog.ID, cha
 }
 
 // inheritIndex attaches an index of a partition to the index ix of its parent, and builds one if none fits.
-func (env *Env) inheritIndex(ctx context.Context, parent *catalog.Table, ix *catalog.Index, id catalog.ID) error {
+// acceptIncomplete lets it choose an incomplete one, which makes ix incomplete too.
+func (env *Env) inheritIndex(
+	ctx context.Context, parent *catalog.Table, ix *catalog.Index, id catalog.ID, acceptIncomplete bool,
+) error {
 	t, err := env.catalog.TableByID(ctx, id)
 	if err == nil {
 		t, err = env.objects.lockTableIn(ctx, catalog.Share, t)
@@ -136,10 +153,19 @@ func (env *Env) inheritIndex(ctx context.Context, parent *catalog.Table, ix *cat
 		return err
 	}
 	for _, own := range t.Keys() {
-		if own.Parent == 0 && !own.Incomplete && (own.Constraint || !ix.Constraint) && sameShape(parent, ix, t, own) {
-			own.Parent = ix.OID
-			return env.catalog.Write(ctx, t)
+		if own.Parent != 0 || ix.Constraint && !own.Constraint || !sameShape(parent, ix, t, own) {
+			continue
 		}
+		if own.Incomplete {
+			if !acceptIncomplete {
+				continue
+			}
+			if err := env.markIncomplete(ctx, parent.ID, ix.OID); err != nil {
+				return err
+			}
+		}
+		own.Parent = ix.OID
+		return env.catalog.Write(ctx, t)
 	}
 	source := *parent
 	if source.Indexes = nil; ix.Encoding != catalog.PrimaryEncoding {
@@ -229,8 +255,11 @@ func (env *Env) attachIndex(ctx context.Context, parent *catalog.Table, ix *cata
 			err = invalidObject("%q is not an index", name.Name)
 		}
 	}
-	if err != nil || own.Parent == ix.OID {
+	if err != nil {
 		return err
+	}
+	if own.Parent == ix.OID {
+		return env.completeIndex(ctx, parent.ID, ix.OID)
 	}
 	refuse := func(code string) *pgerror.Error {
 		return pgerror.Newf(code, "cannot attach index %q as a partition of index %q", own.Name, ix.Name)

@@ -1,7 +1,6 @@
 package schemachange
 
 import (
-	"cmp"
 	"context"
 	"slices"
 
@@ -18,7 +17,7 @@ import (
 // inheritParts gives a new partition the parts of its parent.
 func (env *Env) inheritParts(ctx context.Context, parent *catalog.Table, id catalog.ID) error {
 	for _, ix := range parent.Keys() {
-		if err := env.inheritIndex(ctx, parent, ix, id); err != nil {
+		if err := env.inheritIndex(ctx, parent, ix, id, false); err != nil {
 			return err
 		}
 	}
@@ -45,8 +44,13 @@ func (env *Env) inheritParts(ctx context.Context, parent *catalog.Table, id cata
 }
 
 // releaseParts is called for a table that has been detached from parent. It keeps its foreign keys as its own, and
-// loses the parent's triggers and the keys that reference the parent.
-func (env *Env) releaseParts(ctx context.Context, parent, t *catalog.Table) error {
+// loses the parent's triggers and the keys that reference the parent. If check is set, no row may use those.
+func (env *Env) releaseParts(ctx context.Context, parent, t *catalog.Table, check bool) error {
+	if check {
+		if err := env.checkUnreferenced(ctx, parent, t); err != nil {
+			return err
+		}
+	}
 	for _, g := range t.Triggers {
 		if g.Parent != 0 {
 			if err := env.objects.removePart(ctx, partID{t.ID, g.OID}); err != nil {
@@ -56,7 +60,7 @@ func (env *Env) releaseParts(ctx context.Context, parent, t *catalog.Table) erro
 	}
 	for _, f := range t.ReferencedBy {
 		if f.ToPartition && keyWithOID(parent.ReferencedBy, f.Parent) != nil {
-			if err := cmp.Or(env.checkUnreferenced(ctx, t, f), env.objects.removeForeignKey(ctx, f)); err != nil {
+			if err := env.objects.removeForeignKey(ctx, f); err != nil {
 				return err
 			}
 		}
@@ -222,6 +226,19 @@ func (ds *descriptors) editTriggerCopies(
 
 // passOnFiring applies a subcommand that enables or disables triggers to their copies in the partitions.
 func (a *alteration) passOnFiring(c *parser.AlterCommand) {
+	if c.Name == "" && !c.UserTriggers { // ALL includes the triggers of foreign keys.
+		a.toChildren(func(ctx context.Context, child *alteration) error {
+			for _, k := range child.table.KeyTriggers() {
+				if k.Key.Parent != 0 {
+					*k.Firing = firings[c.Kind]
+				}
+			}
+			if child.table.IsPartitioned() {
+				child.passOnFiring(c)
+			}
+			return nil
+		})
+	}
 	for _, g := range a.table.Triggers {
 		if g.ForEachRow && (c.Name == "" || c.Name == g.Name) {
 			a.toChildren(func(ctx context.Context, child *alteration) error {

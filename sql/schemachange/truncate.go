@@ -28,7 +28,7 @@ func (env *Env) truncate(ctx context.Context, s *parser.Truncate) error {
 		}
 		family := []*catalog.Table{t}
 		if !name.Only {
-			if family, err = catalog.Family(ctx, env.catalog, t); err != nil {
+			if family, err = catalog.CurrentFamily(ctx, env.catalog, t); err != nil {
 				return err
 			}
 		}

@@ -165,7 +165,7 @@ func appendClasses(rows []class, r catalog.Relation, counters *catalog.RowCounte
 			acl: types.DNull, parameters: ix.Parameters, isPartition: ix.Parent != 0,
 		})
 		if last := &rows[len(rows)-1]; c.kind == 'p' {
-			last.kind, last.isParent, last.pages, last.tuples = 'I', c.isParent, 0, 0
+			last.kind, last.isParent, last.pages, last.tuples = 'I', c.isParent && !ix.Incomplete, 0, 0
 		}
 	}
 	return rows

@@ -44,6 +44,7 @@ ALTER TABLE amphibian INHERIT boat;
 TRUNCATE ONLY boat;
 SELECT count(*) FROM vehicle;
 DROP FUNCTION label;
+DROP TABLE amphibian;
 DROP TABLE vehicle;
 DROP TABLE vehicle CASCADE;
 DROP TABLE powered;

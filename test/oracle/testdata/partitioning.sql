@@ -43,7 +43,7 @@ COPY sale (id, day, region) FROM STDIN;
 \.
 UPDATE sale SET day = day + 366, amount = amount + 1 WHERE id < 3 RETURNING tableoid::regclass, *;
 UPDATE sale_2020_rest SET region = 'north';
-UPDATE sale_2020 SET day = '2021-01-01';
+UPDATE sale_2020 SET day = '2021-01-01' WHERE id = 6;
 MERGE INTO sale s USING (VALUES (4), (7), (10)) v (id) ON s.id = v.id
   WHEN MATCHED AND v.id = 7 THEN DELETE WHEN MATCHED THEN UPDATE SET region = 'north'
   WHEN NOT MATCHED THEN INSERT (id, day, region) VALUES (v.id, '2021-10-10', 'new');
