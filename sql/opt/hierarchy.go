@@ -82,7 +82,15 @@ func (o *optimizer) withKeyType(c plan.Scalar, own plan.ColumnSet) plan.Scalar {
 			}
 			operands := slices.Clone(x.Arguments)
 			cast, _ := types.FindCast(operands[1-side].Type(), column.Type().WithTypmod(-1), types.ExplicitCast)
-			operands[1-side] = &plan.Cast{Input: operands[1-side], Cast: cast}
+			operands[1-side] = o.binder.Fold(&plan.Cast{Input: operands[1-side], Cast: cast})
+			if cast.To.OID == types.TimestampOID && cast.From.OID == types.TimestampTZOID && operator != []string{"<=", ">="}[side] {
+				// Around a change of daylight saving time, an earlier local time can stand for a later instant.
+				margin := &plan.Constant{Value: types.IntervalOf(types.IntervalValue{Micros: 3 * 3600e6}), T: types.Interval}
+				earlier, err := o.binder.Operator("-", operands[1-side], margin)
+				if operands[1-side] = earlier; err != nil || operator == "=" {
+					return c
+				}
+			}
 			if weaker, err := o.binder.Operator(operator, operands[0], operands[1]); err == nil {
 				return weaker
 			}

@@ -24,7 +24,7 @@ type returnQuery struct {
 
 func (c *compiler) returnStatement() statement {
 	first, r := c.take(), c.routine
-	if v, _ := c.peekVariable(); v == nil && c.peek().is("next", "query") {
+	if c.peek().is("next", "query") { // These words are keywords here even if a variable has the same name.
 		return c.returnRows(first)
 	}
 	s := &returnStatement{location: c.at(first, "RETURN")}
