@@ -524,7 +524,7 @@ func (m *Manager) lockUses(ctx context.Context) {
 		if mode := h.modes.weak(); h.locked < mode && m.marked(d.Head()) {
 			l.mode = mode
 		}
-		if s := h.outdatedLock(d.Head().Version); h.outdated < s && isTable && current.changesIndexes(t) {
+		if s := h.outdatedLock(d.Head().Version); h.outdated < s && isTable && current.changesOnline(t) {
 			l.outdated = s
 		}
 		if l.mode != 0 || l.outdated != kvpb.LockNone {
@@ -556,10 +556,11 @@ func (m *Manager) lockUses(ctx context.Context) {
 	done.Wait()
 }
 
-// changesIndexes reports whether an index is being built or dropped online on t, or on a table that t references.
-func (s *snapshot) changesIndexes(t *Table) bool {
+// changesOnline reports whether an index is being built or dropped online, or a partition is being detached
+// concurrently, on t or on a table that t references.
+func (s *snapshot) changesOnline(t *Table) bool {
 	changing := func(t *Table) bool {
-		return slices.ContainsFunc(t.Indexes, func(ix Index) bool { return ix.State != Public })
+		return t.Detaching() != 0 || slices.ContainsFunc(t.Indexes, func(ix Index) bool { return ix.State != Public })
 	}
 	return changing(t) || slices.ContainsFunc(t.ForeignKeys, func(f ForeignKey) bool {
 		referenced, ok := s.byID.get(f.ReferencedTable).(*Table)

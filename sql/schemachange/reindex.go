@@ -24,10 +24,16 @@ func (env *Env) reindex(ctx context.Context, s *parser.Reindex) error {
 		return err
 	}
 	targets, err := env.reindexTargets(ctx, s)
+	if err == nil && (s.Kind == parser.ObjectIndex || s.Kind == parser.ObjectTable) {
+		targets, err = env.withPartitions(ctx, targets, s.Kind == parser.ObjectTable)
+	}
 	if err != nil {
 		return err
 	}
 	for _, target := range targets {
+		if target.table.IsPartitioned() {
+			continue // Its indexes have no entries.
+		}
 		schema, err := env.catalog.SchemaByID(ctx, target.table.Schema)
 		if err != nil {
 			return err
@@ -48,6 +54,29 @@ func (env *Env) reindex(ctx context.Context, s *parser.Reindex) error {
 	}
 	return nil
 }
+
+// withPartitions adds the partitions of the targets, at all levels: with all their indexes, or only with those that are
+// attached to the targets' indexes.
+func (env *Env) withPartitions(ctx context.Context, targets []reindexTarget, all bool) ([]reindexTarget, error) {
+	for i := 0; i < len(targets); i++ {
+		if !targets[i].table.IsPartitioned() {
+			continue
+		}
+		for _, id := range targets[i].table.Children {
+			t, err := env.catalog.TableByID(ctx, id)
+			if err != nil {
+				return nil, err
+			}
+			target := allIndexes(t)
+			target.indexes = slices.DeleteFunc(target.indexes, func(oid catalog.ID) bool {
+				return !all && !slices.Contains(targets[i].indexes, indexWithOID(t, oid).Parent)
+			})
+			targets = append(targets, target)
+		}
+	}
+	return targets, nil
+}
+
 
 // reindexTargets finds the indexes that a statement names and checks that the user may rebuild them.
 func (env *Env) reindexTargets(ctx context.Context, s *parser.Reindex) ([]reindexTarget, error) {
@@ -121,7 +150,7 @@ func (env *Env) indexesOfTable(ctx context.Context, s *parser.Reindex) ([]reinde
 	if t.IsVirtual() {
 		return nil, nil
 	}
-	if len(t.Keys()) == 0 {
+	if len(t.Keys()) == 0 && !t.IsPartitioned() {
 		message := "table %q has no indexes to reindex"
 		if s.Concurrently {
 			message = "table %q has no indexes that can be reindexed concurrently"

@@ -32,7 +32,7 @@ func (g *generator) alias() string {
 
 // tables replaces the previous schema with a random one, including column types, keys, indexes and rows.
 func (g *generator) tables() []string {
-	out := []string{"DROP TABLE IF EXISTS r, s, u"}
+	out := []string{"DROP TABLE IF EXISTS r, s, u CASCADE"}
 	g.columns = map[string][]string{}
 	for _, name := range []string{"r", "s", "u"} {
 		columns := []string{"a", "b", "c", "d"}[:2+g.IntN(3)]
@@ -64,7 +64,8 @@ func (g *generator) tables() []string {
 		if kind != "" {
 			definitions = append(definitions, kind+key)
 		}
-		out = append(out, fmt.Sprintf("CREATE TABLE %s (%s)", name, strings.Join(definitions, ", ")))
+		create := g.createTable(name, strings.Join(definitions, ", "), key)
+		out = append(out, create...)
 		for range g.IntN(4) {
 			out = append(out,
 				"CREATE INDEX ON "+name+g.pick(some("", " DESC"), some(""), "((a + 1))")+g.pick("", "",
@@ -72,9 +73,41 @@ func (g *generator) tables() []string {
 		}
 		out = append(out,
 			fmt.Sprintf("INSERT INTO %s VALUES (%s) ON CONFLICT DO NOTHING", name, strings.Join(rows, "), (")))
+		// A child could repeat the keys of its parent, so only a table without a key gets one.
+		if kind == "" && len(create) == 1 && g.IntN(2) == 0 {
+			out = append(out, fmt.Sprintf("CREATE TABLE %s_child (extra text) INHERITS (%[1]s)", name),
+				fmt.Sprintf("INSERT INTO %s_child VALUES (%s)", name, strings.Join(rows[len(rows)/2:], "), (")))
+		}
 	}
 	return out
 }
+
+// createTable returns the statements that create a plain table, or one that is partitioned by columns of key.
+func (g *generator) createTable(name, definitions, key string) []string {
+	create, first := fmt.Sprintf("CREATE TABLE %s (%s)", name, definitions), key[1:2]
+	partitioned := func(method string, bounds ...string) []string {
+		out := []string{create + " PARTITION BY " + method}
+		for _, i := range g.Perm(len(bounds)) {
+			out = append(out, fmt.Sprintf("CREATE TABLE %s_%d PARTITION OF %[1]s %[3]s", name, i, bounds[i]))
+		}
+		return out
+	}
+	switch n := g.IntN(12); {
+	case n == 0:
+		return partitioned("HASH "+key, "FOR VALUES WITH (MODULUS 2, REMAINDER 0)",
+			"FOR VALUES WITH (MODULUS 4, REMAINDER 1)", "FOR VALUES WITH (MODULUS 4, REMAINDER 3)")
+	case n == 1:
+		return partitioned("LIST ("+first+")", "FOR VALUES IN (0, 3)", "FOR VALUES IN (1, NULL)", "DEFAULT")
+	case n == 2 && strings.Contains(key, ","):
+		return partitioned("RANGE "+key, "FOR VALUES FROM (MINVALUE, MINVALUE) TO (1, 3)",
+			"FOR VALUES FROM (1, 3) TO (2, MAXVALUE)", "FOR VALUES FROM (4, MINVALUE) TO (4, 2)", "DEFAULT")
+	case n == 2 || n == 3:
+		return partitioned("RANGE ("+first+")", "FOR VALUES FROM (MINVALUE) TO (1)", "FOR VALUES FROM (1) TO (3)",
+			"FOR VALUES FROM (4) TO (MAXVALUE)", "DEFAULT")
+	}
+	return []string{create}
+}
+
 
 // table returns a table with an alias and its columns.
 func (g *generator) table() (string, []column) {

@@ -232,7 +232,10 @@ func (g *generator) schemaChange(status byte) []string {
 
 // routines creates the functions that triggerChanges and calls use. Their effects do not depend on the order of rows.
 const routines = `
-	CREATE TABLE history (what text, id int, v int);
+	CREATE TABLE history (what text, id int, v int) PARTITION BY RANGE (id);
+	CREATE TABLE early_history PARTITION OF history FOR VALUES FROM (MINVALUE) TO ({3|10});
+	CREATE TABLE late_history (v int, id int, what text);
+	ALTER TABLE history ATTACH PARTITION late_history DEFAULT;
 	CREATE FUNCTION record_row() RETURNS trigger LANGUAGE plpgsql AS $$BEGIN
 		INSERT INTO history VALUES (TG_TABLE_NAME || TG_OP, coalesce(NEW.id, OLD.id), NEW.code)¦ RETURN NULL¦ END$$;
 	CREATE FUNCTION record_rows() RETURNS trigger LANGUAGE plpgsql AS $$BEGIN
