@@ -56,7 +56,8 @@ func (s *Session) lockForMaintenance(ctx context.Context, n *parser.Vacuum, r *a
 			return false, err
 		} else if !locked {
 			if r.Named {
-				s.notice("WARNING", pgerror.Newf(pgerror.LockNotAvailable, "skipping %s of \"%s\" --- lock not available",
+				s.notice("WARNING", pgerror.Newf(pgerror.LockNotAvailable,
+					"skipping %s of \"%s\" --- lock not available",
 					maintenanceVerb(n), r.Table.Name))
 			}
 			return false, nil
@@ -69,7 +70,8 @@ func (s *Session) lockForMaintenance(ctx context.Context, n *parser.Vacuum, r *a
 	t, exists := now.(*catalog.Table)
 	if !exists {
 		if err == nil && r.Named {
-			s.notice("WARNING", pgerror.Newf(pgerror.UndefinedTable, "skipping %s of \"%s\" --- relation no longer exists",
+			s.notice("WARNING", pgerror.Newf(pgerror.UndefinedTable,
+				"skipping %s of \"%s\" --- relation no longer exists",
 				maintenanceVerb(n), r.Table.Name))
 		}
 		return false, err
@@ -120,7 +122,8 @@ func (s *Session) vacuumTargets(ctx context.Context, n *parser.Vacuum) ([]analyz
 			if owns, err := s.mayMaintain(ctx, member, n); err != nil {
 				return nil, err
 			} else if owns {
-				requests = append(requests, analyze.Request{Table: member, Columns: member.ColumnsLike(t, request.Columns)})
+				requests = append(requests,
+					analyze.Request{Table: member, Columns: member.ColumnsLike(t, request.Columns)})
 			}
 		}
 	}

@@ -105,7 +105,8 @@ func (tx *transaction) changedWith(ctx context.Context, r catalog.Relation, n pa
 	if alter, ok := n.(*parser.AlterTable); ok && len(alter.Commands) > 0 && alter.Commands[0].Other.Name != "" {
 		name := alter.Commands[0].Other
 		var err error
-		if r, err = tx.catalog.Unlocked().Relation(ctx, catalog.Name{Schema: name.Schema, Object: name.Name}); err != nil {
+		if r, err = tx.catalog.Unlocked().Relation(ctx,
+			catalog.Name{Schema: name.Schema, Object: name.Name}); err != nil {
 			return nil, err
 		}
 	}

@@ -126,8 +126,8 @@ func (s *Session) planContext(
 	}
 }
 
-// buildPlan plans a statement, or the one within DECLARE CURSOR or EXPLAIN, for one execution with the given parameter values. It
-// returns error 42P02 if the statement refers to a parameter that has no value.
+// buildPlan plans a statement, or the one within DECLARE CURSOR or EXPLAIN, for one execution with the given parameter
+// values. It returns error 42P02 if the statement refers to a parameter that has no value.
 func (s *Session) buildPlan(
 	ctx context.Context, n parser.Node, text string, declared []*types.T, values []types.Datum,
 ) (*cachedPlan, error) {

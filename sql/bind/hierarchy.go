@@ -23,7 +23,8 @@ func withDescendants(t *catalog.Table, only bool, tag plan.Tag) *catalog.Table {
 func (b Binder) Extend(outer *plan.Plan) plan.Logical {
 	b.b.Metadata, b.b.text = slices.Clone(outer.Metadata), ""
 	return plan.Logical{
-		Plan: &plan.Plan{Tag: outer.Tag}, Builder: &b.b.Builder, Types: b.b.types, Tables: map[catalog.ID]*catalog.Table{},
+		Plan: &plan.Plan{Tag: outer.Tag}, Builder: &b.b.Builder, Types: b.b.types,
+		Tables: map[catalog.ID]*catalog.Table{},
 	}
 }
 
@@ -175,7 +176,9 @@ func (m *memberBinder) insert(template *plan.Insert) (plan.Node, error) {
 	return n, x.conflictGenerated(n.OnConflict)
 }
 
-func (m *memberBinder) onConflict(template *plan.OnConflict, proposed []plan.TableColumn) (_ *plan.OnConflict, err error) {
+func (m *memberBinder) onConflict(
+	template *plan.OnConflict, proposed []plan.TableColumn,
+) (_ *plan.OnConflict, err error) {
 	b, t, c := m.b, m.member, *template
 	c.Arbiters, c.Existing, c.Set, c.Generated = nil, nil, nil, nil
 	for _, ix := range template.Arbiters {

@@ -35,12 +35,15 @@ func (b *binder) supertypes(t *types.T) (oids []types.OID) {
 }
 
 // castToSupertype converts a row to one of its supertypes, whose fields it has under the same names.
-func (b *binder) castToSupertype(s plan.Scalar, to *types.T, context types.CastContext, at parser.Position) plan.Scalar {
+func (b *binder) castToSupertype(
+	s plan.Scalar, to *types.T, context types.CastContext, at parser.Position,
+) plan.Scalar {
 	from := s.Type()
 	var positions []int
 	var fieldTypes []*types.T
 	for _, f := range to.Fields {
-		positions = append(positions, slices.IndexFunc(from.Fields, func(o types.Field) bool { return o.Name == f.Name }))
+		positions = append(positions,
+			slices.IndexFunc(from.Fields, func(o types.Field) bool { return o.Name == f.Name }))
 		fieldTypes = append(fieldTypes, f.Type)
 	}
 	cast := types.NewCast(from, to, func(_ *types.Context, d types.Datum) (types.Datum, error) {

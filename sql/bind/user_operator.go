@@ -35,7 +35,8 @@ func (b *binder) definedOperators(
 			return members, true, err
 		}
 		if err = cmp.Or(err, b.requireSchema(schema, parser.NoPosition)); err == nil {
-			found, err = b.c.Resolver.Definitions(b.ctx, catalog.OperatorForm, catalog.Name{Schema: schema, Object: name})
+			found, err = b.c.Resolver.Definitions(b.ctx, catalog.OperatorForm,
+				catalog.Name{Schema: schema, Object: name})
 		}
 	}
 	if err != nil || len(found) == 0 {

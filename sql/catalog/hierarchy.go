@@ -57,8 +57,8 @@ type Partitioning struct {
 	Slots []PartitionSlot `json:"slots,omitempty"`
 	// Default is the default partition, or 0.
 	Default ID `json:"default,omitempty"`
-	// Detaching is the partition that DETACH CONCURRENTLY has begun to detach, or 0. It keeps its slots and still follows
-	// the table's schema changes, but statements on the table no longer see it.
+	// Detaching is the partition that DETACH CONCURRENTLY has begun to detach, or 0. It keeps its slots and still
+	// follows the table's schema changes, but statements on the table no longer see it.
 	Detaching ID `json:"detaching,omitempty"`
 }
 
@@ -237,7 +237,9 @@ func (t *Table) Named() *Table {
 
 // RemainderOf returns the stored columns of a member of the hierarchy whose values its column Remainder holds.
 func (h *Hierarchy) RemainderOf(member *Table) []*Column {
-	return slices.DeleteFunc(member.StoredColumns(), func(c *Column) bool { return h.Root.ColumnLike(member, c.ID) != 0 })
+	return slices.DeleteFunc(member.StoredColumns(), func(c *Column) bool {
+		return h.Root.ColumnLike(member, c.ID) != 0
+	})
 }
 
 // IsChecked reports whether writes to the referencing table check this copy of a foreign key.

@@ -259,8 +259,8 @@ type ForeignKey struct {
 	ChecksOptional bool `json:"waivable,omitempty"`
 	// Firing says when the key is enforced on the table that has this copy of it.
 	Firing KeyFiring `json:"firing,omitzero"`
-	// Parent is the OID of the key from which this one was derived for a partition, or 0. ToPartition is set if that is a
-	// partition of the referenced table, and not of the referencing one.
+	// Parent is the OID of the key from which this one was derived for a partition, or 0. ToPartition is set if that is
+	// a partition of the referenced table, and not of the referencing one.
 	Parent      ID   `json:"parent,omitempty"`
 	ToPartition bool `json:"toPartition,omitempty"`
 }

@@ -206,7 +206,8 @@ func (k *keyChecks) removed(_ context.Context, t *catalog.Table, old, row []type
 
 // removedKey is removed for one foreign key.
 func (k *keyChecks) removedKey(t *catalog.Table, fk *catalog.ForeignKey, old, row []types.Datum) error {
-	if !fk.HasActions() || !k.enforced(fk, row != nil) || row != nil && identicalIn(t, old, row, fk.ReferencedColumns) ||
+	if !fk.HasActions() || !k.enforced(fk, row != nil) ||
+		row != nil && identicalIn(t, old, row, fk.ReferencedColumns) ||
 		slices.ContainsFunc(fk.ReferencedColumns, func(c catalog.ColumnID) bool { return old[c-1].Null }) {
 		return nil
 	}

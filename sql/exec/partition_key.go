@@ -67,7 +67,8 @@ func (k *partitionKey) noPartition(ctx context.Context, rt *runtime) error {
 	var columns []catalog.ColumnID
 	var values []string
 	for i, c := range t.Partitioning.Key {
-		columns, values = append(columns, c.Column), append(values, shownValue(rt, t.Column(c.Column).Type, k.values[i]))
+		columns = append(columns, c.Column)
+		values = append(values, shownValue(rt, t.Column(c.Column).Type, k.values[i]))
 	}
 	if rt.maySee(ctx, t, columns...) {
 		e.Detail = "Partition key of the failing row contains (" + columnNames(t, columns, true) + ") = (" +

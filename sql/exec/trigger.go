@@ -30,10 +30,11 @@ type triggerSet struct {
 	unassignedKeys []*catalog.Column
 	// keepsOld and keepsNew say which transition tables the triggers need.
 	keepsOld, keepsNew bool
-	// capture, if set, adds a change to the transition tables of the table that the statement names, instead of those of
-	// this member of its hierarchy.
+	// capture, if set, adds a change to the transition tables of the table that the statement names, instead of those
+	// of this member of its hierarchy.
 	capture func(old, row []types.Datum) error
-	// withoutKeys is set for the deletion of a row that moves to another partition, whose foreign keys the caller handles.
+	// withoutKeys is set for the deletion of a row that moves to another partition, whose foreign keys the caller
+	// handles.
 	withoutKeys bool
 	partition   *partitionCheck // see requireSamePartition
 

@@ -19,7 +19,8 @@ type constraints struct {
 	checks  []scalar
 	sources []plan.Check       // the definition of each of checks
 	given   []catalog.ColumnID // columns whose values the statement supplied, which an error message may therefore show
-	// partition is the partition constraint for inserted rows, and router is the router that supplies them. Each may be nil.
+	// partition is the partition constraint for inserted rows, and router is the router that supplies them. Each may be
+	// nil.
 	partition *partitionCheck
 	router    *router
 }

@@ -32,8 +32,8 @@ type router struct {
 	row      *rowReader
 	tableOID int
 	supplied []catalog.ColumnID
-	// constraint is that of the table itself. keys has the keys of the table and its partitioned partitions, and nil for
-	// the partitions that store rows.
+	// constraint is that of the table itself. keys has the keys of the table and its partitioned partitions, and nil
+	// for the partitions that store rows.
 	constraint *partitionCheck
 	keys       map[catalog.ID]*partitionKey
 	// transitions has the table's triggers for each event, if they need transition tables.
@@ -41,8 +41,8 @@ type router struct {
 
 	members map[memberID]*writeMember
 	opened  []*writeMember
-	// batch is the last batch of the input, and targets has the member for each of its rows up to the first one that has
-	// none, whose error is failure. The rows before number next have been fed.
+	// batch is the last batch of the input, and targets has the member for each of its rows up to the first one that
+	// has none, whose error is failure. The rows before number next have been fed.
 	batch   *vector.Batch
 	targets []catalog.ID
 	failure error
@@ -240,7 +240,8 @@ func (r *router) route(ctx context.Context, row []types.Datum) (catalog.ID, erro
 	if holds, err := r.constraint.holds(ctx, row); err != nil {
 		return 0, err
 	} else if !holds {
-		return 0, partitionViolation(ctx, r.rt, r.table, failingRow(ctx, r.rt, r.table.Named(), r.named(row), r.supplied))
+		return 0, partitionViolation(ctx, r.rt, r.table,
+			failingRow(ctx, r.rt, r.table.Named(), r.named(row), r.supplied))
 	}
 	for id, parent := r.table.ID, catalog.ID(0); ; {
 		k, err := r.keyOf(ctx, id, parent)

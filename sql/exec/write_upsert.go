@@ -70,8 +70,8 @@ type conflictUpdate struct {
 	// UPDATE are evaluated over it: the conditions for being visible through a view (visible), the WHERE clause (where)
 	// and the assignments (set).
 	combined vector.Batch
-	// tableOID is the position of tableoid in the proposed row, or -1. The existing row has the same value, which is the
-	// last column of combined.
+	// tableOID is the position of tableoid in the proposed row, or -1. The existing row has the same value, which is
+	// the last column of combined.
 	tableOID int
 	visible  []scalar
 	where    scalar // nil: always true

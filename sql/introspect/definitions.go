@@ -139,7 +139,9 @@ func (in *Inspector) Definition(ctx context.Context, request types.DefinitionReq
 }
 
 // statisticsKeys prints the columns and expressions of a statistics object.
-func (in *Inspector) statisticsKeys(ctx context.Context, t *catalog.Table, o *catalog.StatisticsObject) (string, error) {
+func (in *Inspector) statisticsKeys(
+	ctx context.Context, t *catalog.Table, o *catalog.StatisticsObject,
+) (string, error) {
 	var keys []string
 	if len(o.Columns) > 0 {
 		keys = append(keys, columnNames(t, o.Columns))

@@ -15,7 +15,8 @@ import (
 // sampledMembers is the number of a hierarchy's members from which its row counts and costs are extrapolated.
 const sampledMembers = 4
 
-// OptimizeMember sets the Root of logical.Plan to the plan that reads one member of an Append. It panics as Optimize does.
+// OptimizeMember sets the Root of logical.Plan to the plan that reads one member of an Append. It panics as Optimize
+// does.
 func OptimizeMember(logical plan.Logical, binder Binder, options Options, n *plan.Append, member *catalog.Table) {
 	o := &optimizer{Builder: logical.Builder, logical: logical, binder: binder, options: options}
 	o.statistics = map[catalog.ID]*statistics.Table{}
@@ -83,9 +84,11 @@ func (o *optimizer) withKeyType(c plan.Scalar, own plan.ColumnSet) plan.Scalar {
 			operands := slices.Clone(x.Arguments)
 			cast, _ := types.FindCast(operands[1-side].Type(), column.Type().WithTypmod(-1), types.ExplicitCast)
 			operands[1-side] = o.binder.Fold(&plan.Cast{Input: operands[1-side], Cast: cast})
-			if cast.To.OID == types.TimestampOID && cast.From.OID == types.TimestampTZOID && operator != []string{"<=", ">="}[side] {
+			if cast.To.OID == types.TimestampOID && cast.From.OID == types.TimestampTZOID &&
+				operator != []string{"<=", ">="}[side] {
 				// Around a change of daylight saving time, an earlier local time can stand for a later instant.
-				margin := &plan.Constant{Value: types.IntervalOf(types.IntervalValue{Micros: 3 * 3600e6}), T: types.Interval}
+				margin := &plan.Constant{Value: types.IntervalOf(types.IntervalValue{Micros: 3 * 3600e6}),
+					T: types.Interval}
 				earlier, err := o.binder.Operator("-", operands[1-side], margin)
 				if operands[1-side] = earlier; err != nil || operator == "=" {
 					return c

@@ -562,7 +562,8 @@ type AlterCommand struct {
 	NarrowIndexes bool
 	// UserTriggers is set for ENABLE TRIGGER USER and DISABLE TRIGGER USER.
 	UserTriggers bool
-	// Other is the partition or the parent. Bound is set for AttachPartition of a table, and Concurrently for DetachPartition.
+	// Other is the partition or the parent. Bound is set for AttachPartition of a table, and Concurrently for
+	// DetachPartition.
 	Other        TableName
 	Bound        *PartitionBound
 	Concurrently bool

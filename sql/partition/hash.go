@@ -57,7 +57,8 @@ func CanHash(t *types.T) error {
 func NoOperatorClass(t *types.T, method string) error {
 	return pgerror.Newf(pgerror.UndefinedObject, "data type %s has no default operator class for access method %q",
 		t.SQLName, method).
-		WithHint("You must specify a %s operator class or define a default %s operator class for the data type.", method, method)
+		WithHint("You must specify a %s operator class or define a default %s operator class for the data type.",
+			method, method)
 }
 
 func hashValue(t *types.T, d types.Datum) (uint64, error) {
@@ -73,7 +74,8 @@ func hashValue(t *types.T, d types.Datum) (uint64, error) {
 		if err != nil {
 			return 0, err
 		}
-		return hashInteger(int64(binary.BigEndian.Uint64(b)), 8) ^ hashInteger(int64(binary.BigEndian.Uint32(b[8:])), 4), nil
+		micros, zone := binary.BigEndian.Uint64(b), binary.BigEndian.Uint32(b[8:])
+		return hashInteger(int64(micros), 8) ^ hashInteger(int64(zone), 4), nil
 	case types.FloatFamily:
 		return hashFloat(d.Float()), nil
 	case types.DecimalFamily:

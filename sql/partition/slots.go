@@ -65,7 +65,8 @@ func encodeBound(t *catalog.Table, bound []catalog.BoundValue) ([]byte, error) {
 }
 
 func compareSlots(a, b catalog.PartitionSlot) int {
-	return cmp.Or(bytes.Compare(a.From, b.From), cmp.Compare(a.Modulus, b.Modulus), cmp.Compare(a.Remainder, b.Remainder))
+	return cmp.Or(bytes.Compare(a.From, b.From), cmp.Compare(a.Modulus, b.Modulus),
+		cmp.Compare(a.Remainder, b.Remainder))
 }
 
 // SlotsOf returns the slots for a new partition of t: none for a default partition, and one for each value of a list.
@@ -135,7 +136,8 @@ func Remove(t *catalog.Table, id catalog.ID) {
 	t.Partitioning = &p
 }
 
-// Find returns the partition of t for the values of its key, or 0 if there is none. It may be one that is being detached.
+// Find returns the partition of t for the values of its key, or 0 if there is none. It may be one that is being
+// detached.
 func Find(t *catalog.Table, values []types.Datum) (catalog.ID, error) {
 	i, err := findSlot(t, values)
 	if err != nil || i < 0 {

@@ -186,7 +186,8 @@ func (p printer) between(b *catalog.PartitionBound) (conditions []string) {
 				operator += "="
 			}
 			value := p.constant(i, end[i])
-			alternatives = append(alternatives, joined(append(slices.Clip(equal), p.column(i)+operator+" "+value), " AND "))
+			alternatives = append(alternatives,
+				joined(append(slices.Clip(equal), p.column(i)+operator+" "+value), " AND "))
 			equal = append(equal, p.column(i)+" = "+value)
 		}
 		if alternatives != nil {

@@ -50,7 +50,8 @@ type OnConflict struct {
 	// row has the IDs of Insert.Row.
 	Generated []ColumnValue
 	Assigned  []catalog.ColumnID // as in Update
-	// TableOID has the columns tableoid of the existing and the proposed row, if the statement names a partitioned table.
+	// TableOID has the columns tableoid of the existing and the proposed row, if the statement names a partitioned
+	// table.
 	TableOID [2]ColumnID
 	// Visible holds the conditions that the existing row must satisfy before DO UPDATE may change it, over the columns
 	// of Existing. They are the checks of row-level security, followed by the WHERE clauses of the views through which

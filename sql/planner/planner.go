@@ -79,7 +79,8 @@ func optimize(c *bind.Context, b bind.Binder, logical plan.Logical) (*plan.Plan,
 
 func optionsOf(c *bind.Context) opt.Options {
 	return opt.Options{
-		Resolver: c.Resolver, Unlocked: cmp.Or[catalog.IDResolver](c.Unlocked, c.Resolver), PlanMembers: c.PlanMembers, Disabled: c.Disabled,
+		Resolver: c.Resolver, Unlocked: cmp.Or[catalog.IDResolver](c.Unlocked, c.Resolver),
+		PlanMembers: c.PlanMembers, Disabled: c.Disabled,
 		Values: c.Values,
 	}
 }

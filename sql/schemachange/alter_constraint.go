@@ -416,8 +416,8 @@ func (a *alteration) removeBackReferences(ctx context.Context) error {
 	return nil
 }
 
-// changeOther locks a parent, or the table at the other end of a foreign key, and changes it. That table is stored at the end of the
-// statement.
+// changeOther locks a parent, or the table at the other end of a foreign key, and changes it. That table is stored at
+// the end of the statement.
 func (c *tableChange) changeOther(
 	ctx context.Context, mode catalog.TableMode, id catalog.ID, change func(*catalog.Table),
 ) error {

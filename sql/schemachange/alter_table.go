@@ -168,8 +168,9 @@ var actionNames = map[parser.AlterCommandKind]string{
 	parser.EnableRule:          "ENABLE RULE", parser.DisableRule: "DISABLE RULE",
 	parser.EnableReplicaRule: "ENABLE REPLICA RULE", parser.EnableAlwaysRule: "ENABLE ALWAYS RULE",
 	parser.AttachPartition: "ATTACH PARTITION", parser.DetachPartition: "DETACH PARTITION",
-	parser.FinalizeDetach: "DETACH PARTITION ... FINALIZE", parser.AddParent: "INHERIT", parser.DropParent: "NO INHERIT",
-	parser.SetOfType: "OF", parser.DropOfType: "NOT OF",
+	parser.FinalizeDetach: "DETACH PARTITION ... FINALIZE", parser.AddParent: "INHERIT",
+	parser.DropParent: "NO INHERIT",
+	parser.SetOfType:  "OF", parser.DropOfType: "NOT OF",
 }
 
 func cannotPerform(c *parser.AlterCommand, r catalog.Relation) error {

@@ -350,7 +350,8 @@ func matchReferenced(f *catalog.ForeignKey, t *catalog.Table, names []string) er
 // key.
 func uniqueIndexOver(t *catalog.Table, columns []catalog.ColumnID) *catalog.Index {
 	fits := func(ix *catalog.Index) bool {
-		return ix.Unique && !ix.Incomplete && ix.Predicate == 0 && ix.State == catalog.Public && len(ix.Columns) == len(columns) &&
+		return ix.Unique && !ix.Incomplete && ix.Predicate == 0 && ix.State == catalog.Public &&
+			len(ix.Columns) == len(columns) &&
 			!slices.ContainsFunc(columns, func(id catalog.ColumnID) bool { return !ix.IsKeyColumn(id) })
 	}
 	if t.HasPrimaryKey() && fits(&t.Primary) {

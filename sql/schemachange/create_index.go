@@ -28,7 +28,8 @@ func (env *Env) createIndex(ctx context.Context, s *parser.CreateIndex) error {
 		return err
 	}
 	if s.Concurrently && t.IsPartitioned() {
-		return pgerror.Newf(pgerror.FeatureNotSupported, "cannot create index on partitioned table %q concurrently", t.Name)
+		return pgerror.Newf(pgerror.FeatureNotSupported, "cannot create index on partitioned table %q concurrently",
+			t.Name)
 	}
 	if s.TableScopedName {
 		if skip, err := env.skipsIndex(t, s); skip || err != nil {

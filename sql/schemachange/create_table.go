@@ -132,8 +132,8 @@ type tableChange struct {
 	// constraints to.
 	inherited   map[catalog.ColumnID]*inheritedColumn
 	withOptions []string
-	// referenced holds clones of the other tables that the statement changes: its parents, and those that its foreign keys
-	// reference.
+	// referenced holds clones of the other tables that the statement changes: its parents, and those that its foreign
+	// keys reference.
 	referenced map[catalog.ID]*catalog.Table
 }
 

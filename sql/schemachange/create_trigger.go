@@ -38,7 +38,8 @@ func (env *Env) createTrigger(ctx context.Context, s *parser.CreateTrigger) erro
 	}
 	t := catalog.TriggerTable(r)
 	for _, step := range []func(context.Context, *parser.CreateTrigger, *catalog.Table, *catalog.Trigger) error{
-		checkTriggerInHierarchy, env.setTransitionTables, env.setTriggerCondition, env.setTriggerFunction, env.setTriggerOID,
+		checkTriggerInHierarchy, env.setTransitionTables, env.setTriggerCondition, env.setTriggerFunction,
+		env.setTriggerOID,
 		env.setTriggerConstraint, env.setTriggerColumns,
 	} {
 		if err := step(ctx, s, t, &g); err != nil {

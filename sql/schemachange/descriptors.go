@@ -108,7 +108,8 @@ func (ds *descriptors) statisticsNamed(
 // reachableObjects returns the objects that REASSIGN OWNED and DROP OWNED consider: all databases, and the objects
 // within the current database.
 func (ds *descriptors) reachableObjects(ctx context.Context) ([]catalog.Descriptor, error) {
-	return ds.catalog.Newest().Find(ctx, append(catalog.ContentsOf(ds.catalog.CurrentDatabase().ID), catalog.Databases())...)
+	return ds.catalog.Newest().Find(ctx,
+		append(catalog.ContentsOf(ds.catalog.CurrentDatabase().ID), catalog.Databases())...)
 }
 
 func (ds *descriptors) schemaName(id catalog.ID) string {
@@ -202,7 +203,9 @@ func (ds *descriptors) cloneTable(ctx context.Context, id catalog.ID) (*catalog.
 }
 
 // edit locks a table, changes a clone of it and stores that.
-func (ds *descriptors) edit(ctx context.Context, mode catalog.TableMode, id catalog.ID, change func(*catalog.Table) error) error {
+func (ds *descriptors) edit(
+	ctx context.Context, mode catalog.TableMode, id catalog.ID, change func(*catalog.Table) error,
+) error {
 	t, err := ds.catalog.Unlocked().TableByID(ctx, id)
 	if err == nil {
 		t, err = ds.lockTableIn(ctx, mode, t)

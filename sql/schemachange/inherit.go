@@ -255,8 +255,9 @@ func (c *tableChange) applyInherited() error {
 		column.NotNull = column.NotNull || from.notNull
 		switch {
 		case from.generated != "" && isGenerated:
-			return invalid("child column %q specifies generation expression").WithHint("Omit the generation expression " +
-				"in the definition of the child table column to inherit the generation expression from the parent table.")
+			return invalid("child column %q specifies generation expression").
+				WithHint("Omit the generation expression in the definition of the child table column " +
+					"to inherit the generation expression from the parent table.")
 		case from.generated != "" && column.Identity != catalog.NoIdentity:
 			return invalid("column %q inherits from generated column but specifies identity")
 		case from.generated != "" && hasDefault:
@@ -302,7 +303,8 @@ func (c *tableChange) mergeCheck(k *catalog.Check) (bool, error) {
 		conflict = "NOT VALID"
 	}
 	if conflict != "" {
-		return false, invalidObject("constraint %q conflicts with %s constraint on relation %q", k.Name, conflict, t.Name)
+		return false, invalidObject("constraint %q conflicts with %s constraint on relation %q", k.Name, conflict,
+			t.Name)
 	}
 	c.env.report.notice(pgerror.SuccessfulCompletion, "merging constraint %q with inherited definition", k.Name)
 	old.InheritCount += k.InheritCount
@@ -334,8 +336,10 @@ func (a *alteration) addParent(ctx context.Context, name parser.TableName) error
 		return err
 	}
 	if g := transitionRowTrigger(t); g != nil {
-		return pgerror.Newf(pgerror.FeatureNotSupported, "trigger %q prevents table %q from becoming an inheritance child",
-			g.Name, t.Name).WithDetail("ROW triggers with transition tables are not supported in inheritance hierarchies.")
+		return pgerror.Newf(pgerror.FeatureNotSupported,
+			"trigger %q prevents table %q from becoming an inheritance child",
+			g.Name, t.Name).WithDetail(
+			"ROW triggers with transition tables are not supported in inheritance hierarchies.")
 	}
 	return adopt(parent, t)
 }
@@ -400,9 +404,11 @@ func adopt(parent, child *catalog.Table) error {
 		case k.Expr != from.Expr:
 			return mismatch("child table %q has different definition for check constraint %q", child.Name, k.Name)
 		case k.NoInherit:
-			return invalidObject("constraint %q conflicts with non-inherited constraint on child table %q", k.Name, child.Name)
+			return invalidObject("constraint %q conflicts with non-inherited constraint on child table %q", k.Name,
+				child.Name)
 		case k.NotValid && !from.NotValid:
-			return invalidObject("constraint %q conflicts with NOT VALID constraint on child table %q", k.Name, child.Name)
+			return invalidObject("constraint %q conflicts with NOT VALID constraint on child table %q", k.Name,
+				child.Name)
 		default:
 			k.InheritCount++
 			k.OnlyInherited = k.OnlyInherited || parent.IsPartitioned()
@@ -444,9 +450,12 @@ func (a *alteration) dropParent(ctx context.Context, name parser.TableName) erro
 		return err
 	}
 	if !slices.Contains(a.table.Parents, r.Head().ID) {
-		return pgerror.Newf(pgerror.UndefinedTable, "relation %q is not a parent of relation %q", r.Head().Name, a.table.Name)
+		return pgerror.Newf(pgerror.UndefinedTable, "relation %q is not a parent of relation %q", r.Head().Name,
+			a.table.Name)
 	}
-	return a.changeOther(ctx, catalog.AccessExclusive, r.Head().ID, func(parent *catalog.Table) { disown(parent, a.table) })
+	return a.changeOther(ctx, catalog.AccessExclusive, r.Head().ID, func(parent *catalog.Table) {
+		disown(parent, a.table)
+	})
 }
 
 // detachFromParents removes a dropped table from the parents that remain.

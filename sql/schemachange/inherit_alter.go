@@ -63,7 +63,8 @@ func (a *alteration) checkColumnCommand(ctx context.Context, c *parser.AlterComm
 		case inherited:
 			return invalidTable("cannot drop inherited column %q", c.Name)
 		case inKey:
-			return invalidTable("cannot drop column %q because it is part of the partition key of relation %q", c.Name, t.Name)
+			return invalidTable("cannot drop column %q because it is part of the partition key of relation %q", c.Name,
+				t.Name)
 		case a.only && hasChildren && t.IsPartitioned():
 			return onlyPartitioned("drop column")
 		}
@@ -72,7 +73,8 @@ func (a *alteration) checkColumnCommand(ctx context.Context, c *parser.AlterComm
 		case inherited:
 			return invalidTable("cannot alter inherited column %q", c.Name)
 		case inKey:
-			return invalidTable("cannot alter column %q because it is part of the partition key of relation %q", c.Name, t.Name)
+			return invalidTable("cannot alter column %q because it is part of the partition key of relation %q", c.Name,
+				t.Name)
 		case a.only && hasChildren:
 			return invalidTable("type of inherited column %q must be changed in child tables too", c.Name)
 		case !a.inherits:
@@ -85,7 +87,8 @@ func (a *alteration) checkColumnCommand(ctx context.Context, c *parser.AlterComm
 		return a.checkDropNotNull(ctx, column)
 	case parser.DropExpression:
 		if a.only && hasChildren {
-			return pgerror.New(pgerror.FeatureNotSupported, "ALTER TABLE / DROP EXPRESSION must be applied to child tables too")
+			return pgerror.New(pgerror.FeatureNotSupported,
+				"ALTER TABLE / DROP EXPRESSION must be applied to child tables too")
 		} else if inherited {
 			return invalidTable("cannot drop generation expression from inherited column")
 		}
@@ -167,8 +170,8 @@ func (a *alteration) toChildren(step childStep) {
 	}
 }
 
-// passOnAdditions queues the steps for the columns, check constraints and NOT NULL constraints that the table has gained
-// since the version before.
+// passOnAdditions queues the steps for the columns, check constraints and NOT NULL constraints that the table has
+// gained since the version before.
 func (a *alteration) passOnAdditions(before *catalog.Table) error {
 	t := a.table
 	if len(t.Children) == 0 {
@@ -182,7 +185,9 @@ func (a *alteration) passOnAdditions(before *catalog.Table) error {
 		case old == nil && c.Identity != catalog.NoIdentity:
 			return invalidTable("cannot recursively add identity column to table that has child tables")
 		case old == nil:
-			a.toChildren(func(ctx context.Context, child *alteration) error { return child.inheritColumn(ctx, &column) })
+			a.toChildren(func(ctx context.Context, child *alteration) error {
+				return child.inheritColumn(ctx, &column)
+			})
 		case c.NotNull && !old.NotNull:
 			a.passOnNotNull(c.Name)
 		}
@@ -233,7 +238,8 @@ func (a *alteration) inheritColumn(ctx context.Context, from *catalog.Column) er
 		} else if err != nil {
 			return err
 		}
-		a.env.report.notice(pgerror.SuccessfulCompletion, "merging definition of column %q for child %q", from.Name, t.Name)
+		a.env.report.notice(pgerror.SuccessfulCompletion, "merging definition of column %q for child %q", from.Name,
+			t.Name)
 		column.InheritCount++
 		return nil
 	}
@@ -351,7 +357,8 @@ func (env *Env) alterFamilyOnline(
 ) error {
 	var inherited []parser.AlterCommand
 	for _, c := range commands {
-		validates := c.Kind == parser.ValidateConstraint && isInheritableCheck(t, c.Name) && checkNamed(t, c.Name).NotValid
+		validates := c.Kind == parser.ValidateConstraint && isInheritableCheck(t, c.Name) &&
+			checkNamed(t, c.Name).NotValid
 		if validates && only && len(t.Children) > 0 {
 			return invalidTable("constraint must be validated on child tables too")
 		}

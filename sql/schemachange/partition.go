@@ -68,7 +68,8 @@ func (c *tableChange) partitionKeyColumn(
 	switch name := e.Class[len(e.Class)-1]; {
 	case name == column.Type.Name+"_ops", name == "text_ops" && column.Type.OID == types.Varchar.OID:
 	case strings.HasSuffix(name, "_pattern_ops") && column.Type.IsCollatable(),
-		name == "oid_ops" && column.Type.OID == types.Int4.OID, name == "varchar_ops" && column.Type.OID == types.Text.OID:
+		name == "oid_ops" && column.Type.OID == types.Int4.OID,
+		name == "varchar_ops" && column.Type.OID == types.Text.OID:
 		k.Class = name
 	default:
 		return k, c.env.report.at(pgerror.Unsupported("operator class \""+name+"\" in a partition key"), e.Position)
@@ -78,7 +79,9 @@ func (c *tableChange) partitionKeyColumn(
 
 // partitionColumn returns the column for the element of a partition key with the given number, and adds a computed
 // column if that is an expression.
-func (c *tableChange) partitionColumn(ctx context.Context, number int, e *parser.IndexElement) (*catalog.Column, error) {
+func (c *tableChange) partitionColumn(
+	ctx context.Context, number int, e *parser.IndexElement,
+) (*catalog.Column, error) {
 	t, at := c.table, func(err error) error { return c.env.report.at(err, e.Position) }
 	var used []catalog.ColumnID
 	if e.Expression == nil {
@@ -87,7 +90,8 @@ func (c *tableChange) partitionColumn(ctx context.Context, number int, e *parser
 		}
 		column := t.ColumnNamed(e.Column)
 		if column == nil {
-			return nil, at(pgerror.Newf(pgerror.UndefinedColumn, "column %q named in partition key does not exist", e.Column))
+			return nil, at(pgerror.Newf(pgerror.UndefinedColumn, "column %q named in partition key does not exist",
+				e.Column))
 		}
 		used = append(used, column.ID)
 	} else {
@@ -223,7 +227,9 @@ func (env *Env) checkPartitionRows(ctx context.Context, id catalog.ID, format st
 		return nil
 	}
 	execution := env.execution()
-	execution.BindExpression = func(ctx context.Context, t *catalog.Table, text string, want *types.T) (plan.Scalar, error) {
+	execution.BindExpression = func(
+		ctx context.Context, t *catalog.Table, text string, want *types.T,
+	) (plan.Scalar, error) {
 		b, err := env.binder.bindStored(ctx, t, text, want, "partition key expressions")
 		return b.scalar, err
 	}
@@ -287,7 +293,8 @@ func (env *Env) attachPartition(ctx context.Context, parent, child *catalog.Tabl
 	case len(child.Children) > 0 && !child.IsPartitioned():
 		return wrongObject("cannot attach inheritance parent as partition")
 	}
-	if err := cmp.Or(env.refuseCycle(ctx, parent, child), env.requireSamePersistence(ctx, "attach", parent, child)); err != nil {
+	if err := cmp.Or(env.refuseCycle(ctx, parent, child),
+		env.requireSamePersistence(ctx, "attach", parent, child)); err != nil {
 		return err
 	}
 	for _, c := range child.VisibleColumns() {
@@ -312,7 +319,8 @@ func (env *Env) attachPartition(ctx context.Context, parent, child *catalog.Tabl
 	if err := cmp.Or(env.catalog.Write(ctx, parent), env.catalog.Write(ctx, child)); err != nil {
 		return err
 	}
-	if err := env.checkPartitionRows(ctx, child.ID, "partition constraint of relation %q is violated by some row"); err != nil {
+	if err := env.checkPartitionRows(ctx, child.ID,
+		"partition constraint of relation %q is violated by some row"); err != nil {
 		return err
 	}
 	return env.completePartition(ctx, parent.ID, child.ID)

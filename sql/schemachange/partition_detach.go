@@ -35,7 +35,8 @@ func (env *Env) detachPartition(ctx context.Context, parent *catalog.Table, c *p
 	child, _ := r.(*catalog.Table)
 	switch {
 	case !slices.Contains(parent.Children, r.Head().ID):
-		return pgerror.Newf(pgerror.UndefinedTable, "relation %q is not a partition of relation %q", r.Head().Name, parent.Name)
+		return pgerror.Newf(pgerror.UndefinedTable, "relation %q is not a partition of relation %q", r.Head().Name,
+			parent.Name)
 	case c.Kind == parser.FinalizeDetach && parent.Detaching() != child.ID:
 		return pgerror.Newf(pgerror.ObjectNotInPrerequisiteState, "cannot complete detaching partition %q", child.Name).
 			WithDetail("There's no pending concurrent detach.")
@@ -81,15 +82,16 @@ func (env *Env) beginDetach(ctx context.Context, parent, child *catalog.Table) e
 			env.objects.schemaName(parent.Schema), parent.Name).
 			WithHint("Use ALTER TABLE ... DETACH PARTITION ... FINALIZE to complete the pending detach operation.")
 	}
-	version, err := env.tx.stepOnline(ctx, parent.ID, func(ctx context.Context, x *catalog.Transaction, n *catalog.Table) error {
-		n.SetDetaching(child.ID)
-		if err := x.WriteKeepingFence(ctx, n); err != nil {
-			return err
-		}
-		// Once this transaction has committed, no new row can reference the partition.
-		side := NewEnv(Config{Txn: x.Txn(), Catalog: x, Manager: env.tx.manager, DB: env.tx.db, Types: env.types})
-		return side.checkUnreferenced(ctx, n, child)
-	})
+	version, err := env.tx.stepOnline(ctx, parent.ID,
+		func(ctx context.Context, x *catalog.Transaction, n *catalog.Table) error {
+			n.SetDetaching(child.ID)
+			if err := x.WriteKeepingFence(ctx, n); err != nil {
+				return err
+			}
+			// Once this transaction has committed, no new row can reference the partition.
+			side := NewEnv(Config{Txn: x.Txn(), Catalog: x, Manager: env.tx.manager, DB: env.tx.db, Types: env.types})
+			return side.checkUnreferenced(ctx, n, child)
+		})
 	if err == nil {
 		err = env.catalog.WaitForVersion(ctx, parent.ID, version)
 	}
@@ -109,7 +111,8 @@ func (env *Env) keepBoundsAsCheck(ctx context.Context, t *catalog.Table) (*catal
 	if err != nil {
 		return nil, err
 	}
-	add := []parser.AlterCommand{{Kind: parser.AddConstraint, Constraint: &parser.Constraint{Kind: parser.Check, Expression: e}}}
+	add := []parser.AlterCommand{{Kind: parser.AddConstraint,
+		Constraint: &parser.Constraint{Kind: parser.Check, Expression: e}}}
 	if err := env.withoutPositions().alterChild(ctx, t, add, func(ctx context.Context, a *alteration) error {
 		err := a.hierarchyCommand(ctx, &add[0])
 		a.checksToValidate = nil // The partition constraint guarantees it.
@@ -127,7 +130,8 @@ func (env *Env) refuseDetaching(ctx context.Context, t *catalog.Table) error {
 	}
 	parent, err := env.catalog.Unlocked().TableByID(ctx, t.Parents[0])
 	if err == nil && parent.Detaching() == t.ID {
-		return pgerror.Newf(pgerror.ObjectNotInPrerequisiteState, "cannot alter partition %q with an incomplete detach", t.Name).
+		return pgerror.Newf(pgerror.ObjectNotInPrerequisiteState, "cannot alter partition %q with an incomplete detach",
+			t.Name).
 			WithHint("Use ALTER TABLE ... DETACH PARTITION ... FINALIZE to complete the pending detach operation.")
 	}
 	return err

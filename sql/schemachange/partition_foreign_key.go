@@ -33,7 +33,9 @@ func foreignKeyNamed(t *catalog.Table, name string) *catalog.ForeignKey {
 }
 
 // editForeignKey changes a foreign key in both its tables. If they do not have it yet, it adds f first.
-func (ds *descriptors) editForeignKey(ctx context.Context, f catalog.ForeignKey, change func(*catalog.ForeignKey)) error {
+func (ds *descriptors) editForeignKey(
+	ctx context.Context, f catalog.ForeignKey, change func(*catalog.ForeignKey),
+) error {
 	edit := func(keys *[]catalog.ForeignKey) error {
 		if keyWithOID(*keys, f.OID) == nil {
 			*keys = append(*keys, f)
@@ -41,7 +43,9 @@ func (ds *descriptors) editForeignKey(ctx context.Context, f catalog.ForeignKey,
 		change(keyWithOID(*keys, f.OID))
 		return nil
 	}
-	err := ds.edit(ctx, catalog.ShareRowExclusive, f.Table, func(t *catalog.Table) error { return edit(&t.ForeignKeys) })
+	err := ds.edit(ctx, catalog.ShareRowExclusive, f.Table, func(t *catalog.Table) error {
+		return edit(&t.ForeignKeys)
+	})
 	if err != nil {
 		return err
 	}
@@ -143,7 +147,8 @@ func (env *Env) inheritForeignKey(ctx context.Context, f catalog.ForeignKey, id 
 		return err
 	}
 	if t = tables[0]; !t.IsPartitioned() {
-		return env.checkForeignKey(ctx, t, env.tx.canUseSeparateTxns(t) && env.tx.canUseSeparateTxns(tables[1]), tables[1], &f)
+		return env.checkForeignKey(ctx, t, env.tx.canUseSeparateTxns(t) &&
+			env.tx.canUseSeparateTxns(tables[1]), tables[1], &f)
 	}
 	for i := 0; err == nil && i < len(t.Children); i++ {
 		err = env.inheritForeignKey(ctx, f, t.Children[i])
@@ -153,7 +158,8 @@ func (env *Env) inheritForeignKey(ctx context.Context, f catalog.ForeignKey, id 
 
 func sameForeignKey(a, b *catalog.ForeignKey) bool {
 	return a.ReferencedTable == b.ReferencedTable && slices.Equal(a.Columns, b.Columns) &&
-		slices.Equal(a.ReferencedColumns, b.ReferencedColumns) && a.OnDelete == b.OnDelete && a.OnUpdate == b.OnUpdate &&
+		slices.Equal(a.ReferencedColumns, b.ReferencedColumns) && a.OnDelete == b.OnDelete &&
+		a.OnUpdate == b.OnUpdate &&
 		a.MatchFull == b.MatchFull && a.Deferrable == b.Deferrable && a.InitiallyDeferred == b.InitiallyDeferred
 }
 
@@ -264,7 +270,8 @@ func (env *Env) checkKeyUnused(ctx context.Context, t *catalog.Table, f catalog.
 		if err := env.findUnmatched(ctx, referencing, false, tables[1], &key, func(row []types.Datum) error {
 			e := pgerror.Newf(pgerror.ForeignKeyViolation, "removing partition %q violates foreign key constraint %q",
 				t.Name, f.Name).
-				WithDetail("Key %s is still referenced from table %q.", env.keyText(referencing, key.Columns, row, false), root.Name)
+				WithDetail("Key %s is still referenced from table %q.",
+					env.keyText(referencing, key.Columns, row, false), root.Name)
 			e.Schema, e.Table, e.Constraint = env.objects.schemaName(root.Schema), root.Name, f.Name
 			return e
 		}); err != nil {

@@ -39,12 +39,14 @@ func checkPartitionedIndex(t *catalog.Table, ix *catalog.Index) error {
 	}
 	for _, k := range t.PartitionKey().Columns {
 		if c := t.Column(k.Column); c.Computed != "" {
-			return pgerror.Newf(pgerror.FeatureNotSupported, "unsupported %s constraint with partition key definition", what).
+			return pgerror.Newf(pgerror.FeatureNotSupported, "unsupported %s constraint with partition key definition",
+				what).
 				WithDetail("%s constraints cannot be used when partition keys include expressions.", what)
 		} else if !ix.IsKeyColumn(c.ID) {
 			return pgerror.New(pgerror.FeatureNotSupported,
 				"unique constraint on partitioned table must include all partitioning columns").
-				WithDetail("%s constraint on table %q lacks column %q which is part of the partition key.", what, t.Name, c.Name)
+				WithDetail("%s constraint on table %q lacks column %q which is part of the partition key.", what,
+					t.Name, c.Name)
 		}
 	}
 	return nil
@@ -245,7 +247,9 @@ func (env *Env) checkDropIndex(ctx context.Context, t *catalog.Table, ix *catalo
 }
 
 // attachIndex implements ALTER INDEX ATTACH PARTITION for the index ix of parent.
-func (env *Env) attachIndex(ctx context.Context, parent *catalog.Table, ix *catalog.Index, name parser.TableName) error {
+func (env *Env) attachIndex(
+	ctx context.Context, parent *catalog.Table, ix *catalog.Index, name parser.TableName,
+) error {
 	if !parent.IsPartitioned() {
 		return invalidObject("index %q is not partitioned", ix.Name)
 	}
@@ -272,7 +276,8 @@ func (env *Env) attachIndex(ctx context.Context, parent *catalog.Table, ix *cata
 		return refuse(pgerror.ObjectNotInPrerequisiteState).
 			WithDetail("Index %q is not an index on any partition of table %q.", own.Name, parent.Name)
 	case own.Parent != 0:
-		return refuse(pgerror.ObjectNotInPrerequisiteState).WithDetail("Index %q is already attached to another index.", own.Name)
+		return refuse(pgerror.ObjectNotInPrerequisiteState).
+			WithDetail("Index %q is already attached to another index.", own.Name)
 	case !sameShape(parent, ix, t, own):
 		return refuse(pgerror.InvalidObjectDefinition).WithDetail("The index definitions do not match.")
 	case ix.Constraint && !own.Constraint:

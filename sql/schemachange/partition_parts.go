@@ -136,7 +136,8 @@ func checkTriggerInHierarchy(_ context.Context, s *parser.CreateTrigger, t *cata
 		return pgerror.Newf(pgerror.FeatureNotSupported, "%q is a partitioned table", t.Name).
 			WithDetail("ROW triggers with transition tables are not supported on partitioned tables.")
 	case t.IsPartition():
-		return pgerror.New(pgerror.FeatureNotSupported, "ROW triggers with transition tables are not supported on partitions")
+		return pgerror.New(pgerror.FeatureNotSupported,
+			"ROW triggers with transition tables are not supported on partitions")
 	case len(t.Parents) > 0:
 		return pgerror.New(pgerror.FeatureNotSupported,
 			"ROW triggers with transition tables are not supported on inheritance children")

@@ -77,7 +77,6 @@ func (env *Env) withPartitions(ctx context.Context, targets []reindexTarget, all
 	return targets, nil
 }
 
-
 // reindexTargets finds the indexes that a statement names and checks that the user may rebuild them.
 func (env *Env) reindexTargets(ctx context.Context, s *parser.Reindex) ([]reindexTarget, error) {
 	switch s.Kind {

@@ -214,7 +214,9 @@ func (env *Env) renameTableColumn(ctx context.Context, t *catalog.Table, s *pars
 	origin := func(t *catalog.Table) catalog.Inherited {
 		return cmp.Or(t.ColumnNamed(s.Name), &catalog.Column{}).Inherited
 	}
-	return env.renameInFamily(ctx, t, s, "column", origin, func(t *catalog.Table) error { return env.renameOwnColumn(ctx, t, s) })
+	return env.renameInFamily(ctx, t, s, "column", origin, func(t *catalog.Table) error {
+		return env.renameOwnColumn(ctx, t, s)
+	})
 }
 
 func (env *Env) renameOwnColumn(ctx context.Context, t *catalog.Table, s *parser.Rename) error {

@@ -74,7 +74,8 @@ func (env *Env) renameTrigger(ctx context.Context, s *parser.RenameTrigger) erro
 		return undefinedTrigger(r, s.Name)
 	case g.Parent != 0:
 		return pgerror.Newf(pgerror.FeatureNotSupported, "cannot rename trigger %q on table %q", s.Name, r.Head().Name).
-			WithHint("Rename the trigger on the partitioned table %q instead.", env.objects.tableName(ctx, r.(*catalog.Table).Parents[0]))
+			WithHint("Rename the trigger on the partitioned table %q instead.",
+				env.objects.tableName(ctx, r.(*catalog.Table).Parents[0]))
 	case s.NewName != s.Name && triggers.Named(s.NewName) != nil:
 		return duplicateTrigger(r, s.NewName)
 	}

@@ -141,8 +141,8 @@ type ObjectFunctions interface {
 	// Built-in types and functions are resolved without it. The name may be qualified or quoted, or be a number. It
 	// returns false if the object or its schema does not exist, and 42602 if the name is malformed.
 	ObjectByName(ctx context.Context, reg *T, name string) (OID, bool, error)
-	// RoutinesNamed returns the routines of users and extensions with a name in a schema or, if schema is empty, those that are
-	// visible in the search path.
+	// RoutinesNamed returns the routines of users and extensions with a name in a schema or, if schema is empty, those
+	// that are visible in the search path.
 	RoutinesNamed(ctx context.Context, schema, name string) ([]*Overload, error)
 	// OperatorsNamed is like RoutinesNamed for operators.
 	OperatorsNamed(ctx context.Context, schema, name string) ([]*Overload, error)

@@ -108,7 +108,6 @@ func (g *generator) createTable(name, definitions, key string) []string {
 	return []string{create}
 }
 
-
 // table returns a table with an alias and its columns.
 func (g *generator) table() (string, []column) {
 	name, alias := g.pick("r", "s", "u"), g.alias()

@@ -12,7 +12,8 @@ import (
 
 var hierarchyTables = map[string]systemtable.Definition{
 	"pg_inherits": {
-		Columns: "inhrelid inhparent inhseqno inhdetachpending", Lookups: "inhrelid", References: "inhparent", Rows: inheritsRows,
+		Columns: "inhrelid inhparent inhseqno inhdetachpending", Lookups: "inhrelid", References: "inhparent",
+		Rows: inheritsRows,
 	},
 	"pg_partitioned_table": {
 		Columns: "partrelid partstrat partnatts partdefid partattrs partclass partcollation partexprs",
@@ -25,7 +26,8 @@ func inheritsRows(s *systemtable.Scan) error {
 	for _, t := range all {
 		for i, parent := range t.Parents {
 			p := parentOf(s, t)
-			s.Emit(systemtable.ID(t.ID), systemtable.ID(parent), types.Int(int64(i+1)), types.Bool(p != nil && p.Detaching() == t.ID))
+			s.Emit(systemtable.ID(t.ID), systemtable.ID(parent), types.Int(int64(i+1)),
+				types.Bool(p != nil && p.Detaching() == t.ID))
 		}
 		for _, ix := range t.Keys() {
 			if ix.Parent != 0 {

@@ -39,9 +39,11 @@ func (c *converter) partitionBound(s *pg.PartitionBoundSpec) *parser.PartitionBo
 }
 
 var hierarchySubcommands = map[pg.AlterTableType]parser.AlterCommandKind{
-	pg.AlterTableType_AT_AttachPartition: parser.AttachPartition, pg.AlterTableType_AT_DetachPartition: parser.DetachPartition,
-	pg.AlterTableType_AT_DetachPartitionFinalize: parser.FinalizeDetach, pg.AlterTableType_AT_AddInherit: parser.AddParent,
-	pg.AlterTableType_AT_DropInherit: parser.DropParent, pg.AlterTableType_AT_AddOf: parser.SetOfType,
+	pg.AlterTableType_AT_AttachPartition:         parser.AttachPartition,
+	pg.AlterTableType_AT_DetachPartition:         parser.DetachPartition,
+	pg.AlterTableType_AT_DetachPartitionFinalize: parser.FinalizeDetach,
+	pg.AlterTableType_AT_AddInherit:              parser.AddParent,
+	pg.AlterTableType_AT_DropInherit:             parser.DropParent, pg.AlterTableType_AT_AddOf: parser.SetOfType,
 	pg.AlterTableType_AT_DropOf: parser.DropOfType,
 }
 

@@ -70,7 +70,8 @@ func partitionTree(ctx *types.Context, a []types.Datum) (types.RowSource, error)
 			continue
 		}
 		parent := types.Datum{I: int64(n.Parent), Null: n.Parent == 0}
-		rows.rows = append(rows.rows, []types.Datum{types.Int(int64(e.oid)), parent, types.Bool(n.IsLeaf), types.Int(e.level)})
+		rows.rows = append(rows.rows,
+			[]types.Datum{types.Int(int64(e.oid)), parent, types.Bool(n.IsLeaf), types.Int(e.level)})
 		for _, child := range n.Children {
 			queue = append(queue, entry{child, e.level + 1})
 		}

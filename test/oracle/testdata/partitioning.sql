@@ -164,3 +164,15 @@ UPDATE secret SET k = 2 RETURNING *;
 RESET ROLE;
 DROP TABLE secret;
 DROP ROLE partition_user;
+
+-- REINDEX reaches the partitions, and a variable may be named query.
+CREATE TABLE rebuilt (k int, v int) PARTITION BY LIST (k);
+CREATE TABLE rebuilt_1 PARTITION OF rebuilt DEFAULT;
+CREATE INDEX rebuilt_v ON rebuilt (v);
+INSERT INTO rebuilt VALUES (1, 2);
+REINDEX INDEX rebuilt_v;
+REINDEX TABLE CONCURRENTLY rebuilt;
+CREATE FUNCTION rebuilt_values() RETURNS SETOF int LANGUAGE plpgsql AS $$
+DECLARE query text := 'SELECT v FROM rebuilt WHERE v = 2';
+BEGIN RETURN QUERY EXECUTE query; END$$;
+SELECT * FROM rebuilt_values();
