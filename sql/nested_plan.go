@@ -146,7 +146,7 @@ func (n *nestedStatement) planSimple(ctx context.Context, v bind.Variables, want
 	p.valueType, p.volatile = value.Type(), plan.IsVolatile(value)
 	family := p.valueType.Family
 	p.borrows = family != types.ArrayFamily && family != types.TupleFamily &&
-		!plan.AnyCall(value, func(f *types.Bound) bool { return f.Routine != nil })
+		!plan.AnyCall(value, func(f *types.Bound) bool { return f.Routine != nil || f.RunsQueries })
 	return p, nil
 }
 

@@ -1,9 +1,11 @@
 package sql
 
 import (
+	"cmp"
 	"context"
 	"strings"
 
+	"github.com/cairndb/cairn/sql/bind"
 	"github.com/cairndb/cairn/sql/catalog"
 	"github.com/cairndb/cairn/sql/exec"
 	"github.com/cairndb/cairn/sql/pgerror"
@@ -228,4 +230,51 @@ func (st *sessionSettings) leaveRoutine(clauses catalog.Settings, before, entere
 			}
 		}
 	}
+}
+
+// RunQuery implements types.RoutineFunctions.
+func (s *sessionFunctions) RunQuery(ctx context.Context, query string) ([]types.Field, types.QueryRows, error) {
+	s.ensureTxn()
+	body := &queryBody{session: s.Session, query: query}
+	if _, err := s.runBody(ctx, &compiledBody{routineBody: body}, &plpgsql.Invocation{}, true, false); err != nil {
+		if body.rows != nil {
+			body.rows.Close()
+		}
+		return nil, nil, err
+	}
+	return body.columns, body.rows, nil
+}
+
+// queryBody runs the query of a built-in function as if it were the body of a routine, and stores its rows.
+type queryBody struct {
+	session *Session
+	query   string
+	columns []types.Field
+	rows    *storedRows
+}
+
+// Call implements routineBody.
+func (q *queryBody) Call(ctx context.Context, _ *plpgsql.Invocation) (types.Datum, error) {
+	begin := func(rowType *types.T) {
+		if q.rows != nil {
+			return
+		}
+		columns := make([]*types.T, len(rowType.Fields))
+		for i, f := range rowType.Fields {
+			columns[i] = f.Type
+		}
+		q.columns, q.rows = rowType.Fields, &storedRows{list: q.session.newRowList(columns)}
+	}
+	n := &nestedStatement{session: q.session, source: plpgsql.Source{Kind: plpgsql.Dynamic, Text: q.query, SQL: q.query}}
+	result, err := n.Execute(ctx, &bind.Arguments{}, 0, func(rowType *types.T, row []types.Datum) error {
+		begin(rowType)
+		q.rows.count++
+		return q.rows.list.Append(row)
+	})
+	if err == nil && result.RowType == nil {
+		err = pgerror.Newf(pgerror.InvalidCursorDefinition, "cannot open %s query as cursor", cmp.Or(result.Tag, "empty"))
+	} else if err == nil {
+		begin(result.RowType)
+	}
+	return types.DNull, err
 }

@@ -130,6 +130,11 @@ func (s *Session) assign(g *settings.Parameter, text string, local bool) (string
 		if text, err = settings.ReadDateStyle(text, s.show(g)); err != nil {
 			return "", err
 		}
+	case "default_text_search_config":
+		var err error
+		if text, err = s.qualifiedConfiguration(g, text); err != nil {
+			return "", err
+		}
 	case "seed":
 		seed, err := types.Parse(&s.types, types.Float8, text)
 		if err == nil {
@@ -329,4 +334,22 @@ func (s *Session) runDiscard(ctx context.Context, target string) (string, error)
 	default:
 		return "DISCARD TEMP", s.discardTemporary(ctx)
 	}
+}
+
+// qualifiedConfiguration checks a value of default_text_search_config, and adds the schema of a user-defined
+// configuration, so that the value does not depend on the search path.
+func (s *Session) qualifiedConfiguration(g *settings.Parameter, text string) (string, error) {
+	d, err := types.Parse(&s.types, types.Regconfig, text)
+	switch code := pgerror.Code(err); {
+	case code == pgerror.UndefinedObject || code == pgerror.InvalidSchemaName:
+		return "", pgerror.Newf(pgerror.InvalidParameterValue, `invalid value for parameter "%s": "%s"`, g.Name, text)
+	case err != nil || d.I < int64(catalog.FirstUserID):
+		return text, err
+	}
+	s.ensureTxn()
+	f, err := s.tx.catalog.TextSearchObject(s.types.Ctx, catalog.ConfigurationForm, types.OID(d.I))
+	if err != nil {
+		return "", err
+	}
+	return catalog.QualifiedFunctionName(s.types.Ctx, s.tx.catalog, f), nil
 }

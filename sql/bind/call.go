@@ -122,6 +122,7 @@ func (b *binder) anyCall(s *scope, e *parser.Call) (plan.Scalar, error) {
 		}
 		return b.checkPopulated(bound, value)
 	}
+	b.routines.note(bound)
 	call := &plan.Call{Function: bound, Arguments: arguments, Position: b.at(e.Position)}
 	if b.asWritten && !e.LooseCoercion {
 		call.Syntax = e
@@ -132,8 +133,8 @@ func (b *binder) anyCall(s *scope, e *parser.Call) (plan.Scalar, error) {
 // checkPopulated adds domain checks to the result of json_populate_record and related functions. Other functions only
 // return values that have already been checked.
 func (b *binder) checkPopulated(f *types.Bound, value plan.Scalar) (plan.Scalar, error) {
-	if f == nil || b.asWritten || !strings.Contains(cmp.Or(f.Procedure, f.Name), "populate_record") ||
-		!value.Type().HasDomain() {
+	if f == nil || b.asWritten || !value.Type().HasDomain() ||
+		!f.RunsQueries && !strings.Contains(cmp.Or(f.Procedure, f.Name), "populate_record") {
 		return value, nil
 	}
 	return b.domainValue(value, value.Type())

@@ -48,6 +48,8 @@ func (b *binder) functionReference(s *scope, e *parser.FunctionReference) (plan.
 					return b.inlinedReference(s, e, r, q, columns)
 				}
 			}
+		}
+		if f := set.SetItem.Function; f != nil {
 			b.routines.note(f)
 		}
 		for j, id := range set.Columns {

@@ -20,6 +20,9 @@ import (
 type routineCalls struct{ any, volatile bool }
 
 func (r *routineCalls) note(f *types.Bound) {
+	if f.RunsQueries {
+		r.any = true
+	}
 	if f.Routine != nil {
 		r.any, r.volatile = true, r.volatile || f.Volatility == 'v'
 	}

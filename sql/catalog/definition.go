@@ -124,6 +124,12 @@ func References(d Descriptor) (ids []ID) {
 		if d.Cast != nil {
 			add(d.Cast.Function)
 		}
+		if d.Dictionary != nil {
+			add(types.OID(d.Dictionary.Template))
+		}
+		for i := 0; d.Configuration != nil && i < len(d.Configuration.Mappings); i++ {
+			add(d.Configuration.Mappings[i].Dictionary)
+		}
 	}
 	return ids
 }

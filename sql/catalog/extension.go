@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/cairndb/cairn/sql/textsearch"
 	"github.com/cairndb/cairn/sql/types"
 )
 
@@ -202,6 +203,9 @@ func MemberStandIn(member types.OID) Relation {
 func DescribeMember(ctx context.Context, r Resolver, member types.OID) string {
 	if t, ok := types.ByOID(member); ok {
 		return "type " + ShownTypeName(ctx, r, t)
+	}
+	if t := textsearch.Template(member); t == textsearch.UnaccentTemplate {
+		return "text search template " + ExtensionQualifier(ctx, r, member) + t.String()
 	}
 	return MemberStandIn(member).(*Function).Describe(ctx, r)
 }

@@ -14,7 +14,7 @@ import (
 
 // Function is the descriptor of a user-defined function or procedure. Routines with different input parameters can
 // share a name. It also describes an aggregate, operator, cast or collation (see definition.go), an extension (see
-// extension.go), or a text search configuration or dictionary.
+// extension.go), or a text search configuration or dictionary (see text_search.go).
 type Function struct {
 	Header
 	Schema     ID          `json:"schema"`
@@ -46,11 +46,13 @@ type Function struct {
 	Rows     float32 `json:"rows,omitempty"`
 	Parallel byte    `json:"parallel,omitempty"`
 	// At most one of these definitions is set, according to Form.
-	Aggregate *Aggregate                 `json:"aggregate,omitempty"`
-	Operator  *Operator                  `json:"operator,omitempty"`
-	Cast      *Cast                      `json:"cast,omitempty"`
-	Collation *types.CollationDefinition `json:"collation,omitempty"`
-	Extension *Extension                 `json:"extension,omitempty"`
+	Aggregate     *Aggregate                 `json:"aggregate,omitempty"`
+	Operator      *Operator                  `json:"operator,omitempty"`
+	Cast          *Cast                      `json:"cast,omitempty"`
+	Collation     *types.CollationDefinition `json:"collation,omitempty"`
+	Extension     *Extension                 `json:"extension,omitempty"`
+	Configuration *TextSearchConfiguration   `json:"configuration,omitempty"`
+	Dictionary    *TextSearchDictionary      `json:"dictionary,omitempty"`
 	// PartOf is the range or multirange type with which a constructor or cast was created, and is dropped.
 	PartOf ID `json:"partOf,omitempty"`
 }

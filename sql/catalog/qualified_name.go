@@ -103,6 +103,11 @@ func IsFunctionVisible(ctx context.Context, r Resolver, f *Function) bool {
 		found, _ = r.Definitions(ctx, f.Form, Name{Object: f.Name})
 		builtIns = types.Operators(f.Name)
 	}
+	if t := f.Form.TextSearchType(); t != nil {
+		if _, missing := types.BuiltInTextSearchObject(t, "", f.Name); missing == nil {
+			return false
+		}
+	}
 	if f.Form == CollationForm {
 		if _, missing := types.CollationNamed(f.Name); missing == nil {
 			return false

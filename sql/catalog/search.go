@@ -294,5 +294,8 @@ func mentionsOf(d Descriptor) (oids []ID) {
 			oids = append(oids, relations...)
 		}
 	}
+	if extension := d.Head().MemberOf; extension != 0 {
+		oids = append(oids, extension)
+	}
 	return append(oids, parentOf(d))
 }

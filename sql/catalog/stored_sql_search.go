@@ -69,7 +69,8 @@ func RelationsIn(text string) (ids []ID, names []Name) {
 	return ids, names
 }
 
-// FunctionsIn returns the functions of users and extensions that stored SQL calls, each once.
+// FunctionsIn returns the functions of users and extensions that stored SQL calls, each once. Operators, collations
+// and text search objects count as functions.
 func FunctionsIn(text string) (ids []ID) {
 	replaceFunctions(text, func(id ID) string {
 		if !slices.Contains(ids, id) {
@@ -88,22 +89,27 @@ func Mentions(text string, d Descriptor) bool {
 	return slices.Contains(FunctionsIn(text), d.Head().ID)
 }
 
-// quotedOrFunction matches a string constant, a quoted identifier, or a reference to a user-defined operator, function
-// or collation in stored SQL. A reference has the ID in one of two submatches.
-var quotedOrFunction = regexp.MustCompile(`'[^']*'|"[^"]*"|OPERATOR\(` + storedReference + `\.[^)]+\)|\b` +
-	storedReference)
+// quotedOrFunction matches a string constant, a quoted identifier, or a reference to a user-defined operator, function,
+// collation or text search object in stored SQL. A reference has the ID in one of three submatches.
+var quotedOrFunction = regexp.MustCompile(`'(\d+)'::reg(?:config|dictionary)\b|(?:'[^']*')+|"[^"]*"|OPERATOR\(` +
+	storedReference + `\.[^)]+\)|\b` + storedReference)
 
 const storedReference = types.StoredFunctions + `\."(\d+)"`
 
 // replaceFunctions returns stored SQL with the name of each user-defined function replaced by the result of name.
 func replaceFunctions(text string, name func(ID) string) string {
-	if !strings.Contains(text, types.StoredFunctions) {
+	if !strings.Contains(text, types.StoredFunctions) && !strings.Contains(text, "'::regconfig") &&
+		!strings.Contains(text, "'::regdictionary") {
 		return text
 	}
 	return quotedOrFunction.ReplaceAllStringFunc(text, func(found string) string {
 		id, err := strconv.ParseUint(cmp.Or(quotedOrFunction.FindStringSubmatch(found)[1:]...), 10, 32)
-		if err != nil {
+		_, cast, isConstant := strings.Cut(found, "'::")
+		switch {
+		case err != nil || isConstant && ID(id) < FirstUserID:
 			return found
+		case isConstant:
+			return "'" + strings.ReplaceAll(name(ID(id)), "'", "''") + "'::" + cast
 		}
 		return name(ID(id))
 	})

@@ -288,7 +288,7 @@ func (b *builder) apply(f *types.Bound, compiled []scalar, arguments []plan.Scal
 		}
 	}
 	return &perRow{rt: b.rt, t: f.Return, arguments: compiled, strict: !f.CalledOnNull, volatile: f.Volatility == 'v',
-		bounded: b.canRetryRowByRow, sessionless: isSessionless(f), compute: f.Eval}
+		bounded: b.canRetryRowByRow, sessionless: isSessionless(f) && !plan.ReadsCatalog(arguments), compute: f.Eval}
 }
 
 // procedureName returns the name of a function, or of the function that implements an operator.

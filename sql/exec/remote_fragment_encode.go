@@ -163,6 +163,7 @@ func (p *fragmentBuilder) expression(e plan.Scalar) *expression {
 		x.Is, x.Column, x.Type = columnForm, e.ID, &t
 	case *plan.Call:
 		x.Is, x.Function, x.Arguments = callForm, p.function(e.Function), p.expressions(e.Arguments)
+		p.unsupported = p.unsupported || plan.ReadsCatalog(e.Arguments)
 	case *plan.Cast:
 		// The wire form omits whether a cast is explicit, which matters when it coerces a value to a type modifier.
 		p.unsupported = e.Cast.Volatility != 'i' || e.Cast.To.Typmod >= 0 && !e.Cast.Relabel

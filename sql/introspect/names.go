@@ -56,6 +56,8 @@ func (in *Inspector) ObjectByName(ctx context.Context, reg *types.T, name string
 		return types.OID(d.ID), true, nil
 	case types.RegroleOID:
 		return in.RoleByName(ctx, parts[0])
+	case types.RegconfigOID, types.RegdictionaryOID:
+		return in.textSearchOID(ctx, reg, parts)
 	case types.RegcollationOID:
 		c, err := catalog.CollationNamed(ctx, x, parts)
 		return types.Text.WithCollation(c, false).CollationOID(), err == nil, err
@@ -168,7 +170,8 @@ func (in *Inspector) ObjectName(ctx context.Context, reg *types.T, object types.
 			return "", false, err
 		}
 		return catalog.ShownTypeName(ctx, x, t), true, nil
-	case types.RegprocOID, types.RegprocedureOID, types.RegoperOID, types.RegoperatorOID, types.RegcollationOID:
+	case types.RegprocOID, types.RegprocedureOID, types.RegoperOID, types.RegoperatorOID, types.RegcollationOID,
+		types.RegconfigOID, types.RegdictionaryOID:
 		return in.routineName(ctx, object, reg.OID == types.RegprocedureOID || reg.OID == types.RegoperatorOID)
 	case types.RegnamespaceOID:
 		d, err := x.SchemaByID(ctx, catalog.ID(object))
@@ -237,11 +240,11 @@ func (in *Inspector) ObjectVisible(
 			return ok, ok, nil
 		}
 		return in.typeVisible(ctx, object)
-	case "pg_proc", "pg_operator", "pg_collation":
+	case "pg_proc", "pg_operator", "pg_collation", "pg_ts_config", "pg_ts_dict":
 		_, isFunction := types.FunctionByOID(object)
 		_, isOperator := types.OperatorByOID(object)
 		if isFunction && system == "pg_proc" || isOperator && system == "pg_operator" ||
-			system == "pg_collation" && object < types.OID(catalog.FirstUserID) {
+			system != "pg_proc" && system != "pg_operator" && object < types.OID(catalog.FirstUserID) {
 			return true, true, nil
 		}
 		f, err := in.userFunction(ctx, object)

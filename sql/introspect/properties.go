@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"github.com/cairndb/cairn/sql/catalog"
+	"github.com/cairndb/cairn/sql/catalog/pgcatalog"
 	"github.com/cairndb/cairn/sql/pgerror"
 	"github.com/cairndb/cairn/sql/types"
 )
@@ -103,7 +104,13 @@ func (in *Inspector) Comment(ctx context.Context, system string, object types.OI
 			return "", false, err
 		}
 		text = installed[i].Comment
-	case "pg_operator", "pg_cast", "pg_collation", "pg_ts_config", "pg_ts_dict":
+	case "pg_ts_config", "pg_ts_dict", "pg_ts_parser", "pg_ts_template":
+		if object < types.OID(catalog.FirstUserID) {
+			text = pgcatalog.TextSearchComment(uint32(object))
+			break
+		}
+		fallthrough
+	case "pg_operator", "pg_cast", "pg_collation":
 		if f, ok := types.OperatorByOID(object); ok && system == "pg_operator" {
 			text = f.Description
 		} else if f, err := in.userFunction(ctx, object); err != nil {

@@ -401,6 +401,8 @@ const (
 	ObjectOperator
 	ObjectCast // identified by its source and target types, which take the place of parameters
 	ObjectCollation
+	ObjectConfiguration // of text search
+	ObjectDictionary
 	ObjectOther
 )
 

@@ -1,6 +1,6 @@
 package parser
 
-// Define is CREATE AGGREGATE, CREATE OPERATOR, CREATE COLLATION or, with the kind ObjectType, CREATE TYPE … AS RANGE.
+// Define is CREATE AGGREGATE, CREATE OPERATOR, CREATE COLLATION, CREATE TEXT SEARCH CONFIGURATION or DICTIONARY or, with the kind ObjectType, CREATE TYPE … AS RANGE.
 type Define struct {
 	Kind                 ObjectKind
 	Name                 TableName
@@ -20,6 +20,8 @@ type DefineOption struct {
 	// Value is the value as text. Type is the same value read as a name, and is nil if the option has no value.
 	Value string
 	Type  *TypeName
+	// Number is set if the value is a numeric constant.
+	Number bool
 }
 
 // AlterOperator is ALTER OPERATOR … SET (…).
@@ -40,9 +42,9 @@ type CreateCast struct {
 	Implicit, Assignment bool
 }
 
-// IsDefinition reports whether the kind is that of an operator, a cast or a collation.
+// IsDefinition reports whether the kind is that of an operator, a cast, a collation or a text search object.
 func (k ObjectKind) IsDefinition() bool {
-	return k == ObjectOperator || k == ObjectCast || k == ObjectCollation
+	return k == ObjectOperator || k == ObjectCast || k == ObjectCollation || k.IsTextSearch()
 }
 
 func (*Define) statement()        {}
@@ -56,3 +58,37 @@ type UpdateExtension struct {
 }
 
 func (*UpdateExtension) statement() {}
+
+// IsTextSearch reports whether the kind is that of a text search configuration or dictionary.
+func (k ObjectKind) IsTextSearch() bool { return k == ObjectConfiguration || k == ObjectDictionary }
+
+// AlterDictionary is ALTER TEXT SEARCH DICTIONARY with a list of options.
+type AlterDictionary struct {
+	Name    TableName
+	Options []DefineOption
+}
+
+// AlterMapping is ALTER TEXT SEARCH CONFIGURATION with ADD, ALTER or DROP MAPPING.
+type AlterMapping struct {
+	Name   TableName
+	Action MappingAction
+	// Tokens names the token types. It is empty if ReplaceMapping applies to all.
+	Tokens []string
+	// Dictionaries are the new dictionaries or, for ReplaceMapping, the old one and the new one.
+	Dictionaries []TableName
+	IfExists     bool
+}
+
+// MappingAction is what an AlterMapping does.
+type MappingAction uint8
+
+// The actions: ADD MAPPING, ALTER MAPPING … WITH, ALTER MAPPING … REPLACE and DROP MAPPING.
+const (
+	AddMapping MappingAction = iota
+	SetMapping
+	ReplaceMapping
+	DropMapping
+)
+
+func (*AlterDictionary) statement() {}
+func (*AlterMapping) statement()    {}

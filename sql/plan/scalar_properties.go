@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"slices"
 
+	"github.com/cairndb/cairn/sql/catalog"
 	"github.com/cairndb/cairn/sql/types"
 )
 
@@ -231,3 +232,15 @@ func comparesSafely(f *types.Bound) bool {
 
 // maxSubstitutedHeight is the maximum height of an expression tree that takes part in a substitution.
 const maxSubstitutedHeight = 500
+
+// ReadsCatalog reports whether a call with some arguments may use a text search configuration or dictionary that is not built in. Only the
+// session can evaluate such a call, even if its function is immutable.
+func ReadsCatalog(arguments []Scalar) bool {
+	return slices.ContainsFunc(arguments, func(a Scalar) bool {
+		if oid := a.Type().OID; oid != types.RegconfigOID && oid != types.RegdictionaryOID {
+			return false
+		}
+		k, ok := a.(*Constant)
+		return !ok || k.Value.I >= int64(catalog.FirstUserID)
+	})
+}

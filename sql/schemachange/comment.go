@@ -47,7 +47,8 @@ func (env *Env) comment(ctx context.Context, s *parser.Comment) error {
 	case parser.ObjectDomainConstraint:
 		return env.commentInType(ctx, s)
 	case parser.ObjectFunction, parser.ObjectProcedure, parser.ObjectRoutine, parser.ObjectAggregate,
-		parser.ObjectOperator, parser.ObjectCollation, parser.ObjectCast:
+		parser.ObjectOperator, parser.ObjectCollation, parser.ObjectCast, parser.ObjectConfiguration,
+		parser.ObjectDictionary:
 		f, err := env.ownedFunction(ctx, routineName{s.Kind, s.Table, s.Parameters})
 		if err != nil {
 			return err

@@ -40,12 +40,16 @@ func (env *Env) define(ctx context.Context, s *parser.Define) error {
 	case parser.ObjectOperator:
 		return env.createOperator(ctx, f, s)
 	}
+	if s.Kind.IsTextSearch() {
+		return env.createTextSearchObject(ctx, f, s)
+	}
 	return env.createCollation(ctx, f, s)
 }
 
 var definitionForms = map[parser.ObjectKind]catalog.RoutineForm{
 	parser.ObjectAggregate: catalog.AggregateForm, parser.ObjectOperator: catalog.OperatorForm,
 	parser.ObjectCast: catalog.CastForm, parser.ObjectCollation: catalog.CollationForm,
+	parser.ObjectConfiguration: catalog.ConfigurationForm, parser.ObjectDictionary: catalog.DictionaryForm,
 }
 
 // createDefinition stores a new descriptor and records its dependencies. Only routines have privileges.
@@ -197,8 +201,11 @@ func passesUnchanged(from, to *types.T) bool {
 	return ok && cast.Relabel && to.DeclaredOID() == to.OID
 }
 
-// findDefinition finds an operator, a cast or a collation.
+// findDefinition finds an operator, a cast, a collation or a text search object.
 func (env *Env) findDefinition(ctx context.Context, n routineName) (*catalog.Function, error) {
+	if n.kind.IsTextSearch() {
+		return env.findUserTextSearchObject(ctx, n)
+	}
 	args := make([]*types.T, len(n.parameters))
 	for i, p := range n.parameters {
 		var err error

@@ -27,7 +27,8 @@ func (env *Env) drop(ctx context.Context, s *parser.Drop) (string, error) {
 	case parser.ObjectExtension:
 		return tag, env.dropExtensions(ctx, s)
 	case parser.ObjectFunction, parser.ObjectProcedure, parser.ObjectRoutine, parser.ObjectAggregate,
-		parser.ObjectOperator, parser.ObjectCollation, parser.ObjectCast:
+		parser.ObjectOperator, parser.ObjectCollation, parser.ObjectCast, parser.ObjectConfiguration,
+		parser.ObjectDictionary:
 		return tag, env.dropFunctions(ctx, s)
 	}
 	return "", pgerror.Unsupported(tag)

@@ -107,6 +107,10 @@ func handlerOf(statement parser.Node) *handler {
 		return withTag(defineTag(s), (*Env).define, s)
 	case *parser.CreateCast:
 		return withTag("CREATE CAST", (*Env).createCast, s)
+	case *parser.AlterDictionary:
+		return withTag("ALTER TEXT SEARCH DICTIONARY", (*Env).alterDictionary, s)
+	case *parser.AlterMapping:
+		return withTag("ALTER TEXT SEARCH CONFIGURATION", (*Env).alterMapping, s)
 	case *parser.AlterOperator:
 		return withTag("ALTER OPERATOR", (*Env).alterOperator, s)
 	case *parser.AlterEnum:
@@ -210,7 +214,8 @@ func kindName(k parser.ObjectKind) string {
 		return "PROCEDURE"
 	case parser.ObjectRoutine:
 		return "ROUTINE"
-	case parser.ObjectAggregate, parser.ObjectOperator, parser.ObjectCast, parser.ObjectCollation:
+	case parser.ObjectAggregate, parser.ObjectOperator, parser.ObjectCast, parser.ObjectCollation,
+		parser.ObjectConfiguration, parser.ObjectDictionary:
 		return strings.ToUpper(definitionForms[k].String())
 	case parser.ObjectMaterializedView:
 		return "MATERIALIZED VIEW"

@@ -217,6 +217,14 @@ func (deps *dependencies) lockExtensions(ctx context.Context, r catalog.Relation
 			return err
 		}
 	}
+	t, _ := r.(*catalog.Table)
+	for i := 0; t != nil && i < len(t.Indexes); i++ {
+		for _, class := range access.ExtensionClasses(t, &t.Indexes[i]) {
+			if err := deps.lockExtension(ctx, types.ExtensionNamed(class.Extension)); err != nil {
+				return err
+			}
+		}
+	}
 	return nil
 }
 

@@ -69,20 +69,32 @@ func (env *Env) rebuildIndexesCalling(ctx context.Context, f *catalog.Function) 
 		if err != nil {
 			return err
 		}
-		t, ok := r.(*catalog.Table)
-		if !ok || env.catalog.IsTemporary(t) && env.objects.schemaName(t.Schema) != env.catalog.Names().Temporary {
+		if err := env.rebuildIndexesOn(ctx, r, func(_ *catalog.Table, c *catalog.Column) bool {
+			return catalog.Mentions(c.Computed, f)
+		}); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// rebuildIndexesOn rebuilds the indexes of r, if it is a table, that have an expression or predicate whose value may
+// have changed.
+func (env *Env) rebuildIndexesOn(
+	ctx context.Context, r catalog.Relation, changed func(*catalog.Table, *catalog.Column) bool,
+) error {
+	t, ok := r.(*catalog.Table)
+	if !ok || env.catalog.IsTemporary(t) && env.objects.schemaName(t.Schema) != env.catalog.Names().Temporary {
+		return nil
+	}
+	for _, ix := range t.PublicIndexes() {
+		if !slices.ContainsFunc(t.ComputedColumns(), func(c *catalog.Column) bool {
+			return (ix.Predicate == c.ID || ix.IsKeyColumn(c.ID)) && changed(t, c)
+		}) {
 			continue
 		}
-		for _, ix := range t.PublicIndexes() {
-			if !slices.ContainsFunc(t.ComputedColumns(), func(c *catalog.Column) bool {
-				return (ix.Predicate == c.ID || ix.IsKeyColumn(c.ID)) &&
-					slices.Contains(catalog.FunctionsIn(c.Computed), f.ID)
-			}) {
-				continue
-			}
-			if _, err := env.rebuildLocked(ctx, t.ID, ix.OID); err != nil {
-				return err
-			}
+		if _, err := env.rebuildLocked(ctx, t.ID, ix.OID); err != nil {
+			return err
 		}
 	}
 	return nil

@@ -228,7 +228,7 @@ func (env *Env) changeOwnerOf(ctx context.Context, s *parser.AlterOwner) error {
 		}
 		d = t
 	case parser.ObjectFunction, parser.ObjectProcedure, parser.ObjectRoutine, parser.ObjectAggregate,
-		parser.ObjectOperator, parser.ObjectCollation:
+		parser.ObjectOperator, parser.ObjectCollation, parser.ObjectConfiguration, parser.ObjectDictionary:
 		if d, err = env.findFunction(ctx, routineName{s.Kind, s.Name, s.Parameters}); err != nil {
 			return err
 		}

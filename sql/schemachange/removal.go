@@ -727,7 +727,11 @@ func (r *removal) addTableParts(ctx context.Context, dropped catalog.Relation, t
 		}
 	}
 	// An index or constraint on a column that is dropped goes with that column, and is not reported.
-	isDropped := func(id catalog.ColumnID) bool { return table.Column(id).UsesType(droppedID) }
+	isDropped := func(id catalog.ColumnID) bool {
+		return slices.ContainsFunc(r.changes[table.ID], func(c parser.AlterCommand) bool {
+			return c.Kind == parser.DropColumn && c.Name == table.Column(id).Name
+		})
+	}
 	for i := range table.Indexes {
 		ix := &table.Indexes[i]
 		if !slices.ContainsFunc(table.StoredColumns(), func(c *catalog.Column) bool {

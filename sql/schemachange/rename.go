@@ -28,7 +28,7 @@ func (env *Env) rename(ctx context.Context, s *parser.Rename) error {
 		}
 		return env.moveType(ctx, t, s.NewName, nil)
 	case parser.ObjectFunction, parser.ObjectProcedure, parser.ObjectRoutine, parser.ObjectAggregate,
-		parser.ObjectOperator, parser.ObjectCollation:
+		parser.ObjectOperator, parser.ObjectCollation, parser.ObjectConfiguration, parser.ObjectDictionary:
 		return env.moveFunction(ctx, routineName{s.Kind, s.Table, s.Parameters}, s.NewName, "")
 	case parser.ObjectStatistics:
 		return env.moveStatistics(ctx, s.Table, s.NewName, "")
@@ -441,7 +441,7 @@ func (env *Env) setSchema(ctx context.Context, s *parser.SetSchema) error {
 	case parser.ObjectType, parser.ObjectDomain:
 		return env.setTypeSchema(ctx, s)
 	case parser.ObjectFunction, parser.ObjectProcedure, parser.ObjectRoutine, parser.ObjectAggregate,
-		parser.ObjectOperator, parser.ObjectCollation:
+		parser.ObjectOperator, parser.ObjectCollation, parser.ObjectConfiguration, parser.ObjectDictionary:
 		return env.moveFunction(ctx, routineName{s.Kind, s.Table, s.Parameters}, "", s.Schema)
 	default:
 		return pgerror.Unsupported("ALTER " + kindName(s.Kind) + " SET SCHEMA")

@@ -234,11 +234,12 @@ var (
 	dateOrderNames = []string{"MDY", "DMY", "YMD"}
 )
 
+// readTextSearchConfiguration leaves the names that are not built in to the session, which has the catalog.
 func readTextSearchConfiguration(text string) (string, error) {
 	d, err := types.Parse(nil, types.Regconfig, text)
 	switch {
 	case pgerror.Code(err) == pgerror.UndefinedObject:
-		return "", byName["default_text_search_config"].invalid(text)
+		return text, nil
 	case err != nil:
 		return "", err
 	}

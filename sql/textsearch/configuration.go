@@ -2,10 +2,8 @@ package textsearch
 
 import (
 	"cmp"
-	"embed"
 	"slices"
 	"strings"
-	"unicode"
 
 	"github.com/blevesearch/snowballstem"
 	"github.com/blevesearch/snowballstem/arabic"
@@ -19,6 +17,7 @@ import (
 	"github.com/blevesearch/snowballstem/irish"
 	"github.com/blevesearch/snowballstem/italian"
 	"github.com/blevesearch/snowballstem/norwegian"
+	"github.com/blevesearch/snowballstem/porter"
 	"github.com/blevesearch/snowballstem/portuguese"
 	"github.com/blevesearch/snowballstem/romanian"
 	"github.com/blevesearch/snowballstem/russian"
@@ -30,28 +29,34 @@ import (
 	"github.com/cairndb/cairn/sql/limit"
 )
 
-// stopWordFiles holds the stop words of each language. They are PostgreSQL's lists, which come from Snowball.
-//
-//go:embed stopwords
-var stopWordFiles embed.FS
-
-// Dictionary normalizes words to lexemes.
-type Dictionary struct {
-	// OID is the OID in pg_ts_dict.
+// Configuration maps token types to dictionaries. It is immutable once it has been built.
+type Configuration struct {
+	// OID is the OID in pg_ts_config. Name is set only for a built-in configuration.
 	OID  uint32
 	Name string
-	stem func(*snowballstem.Env) bool
-	stop map[string]bool
+	// dictionaries has the dictionaries for the token type t at index t-1.
+	dictionaries [len(TokenTypes)][]*Dictionary
 }
 
-// Configuration maps token types to dictionaries.
-type Configuration struct {
-	// OID is the OID in pg_ts_config.
-	OID  uint32
-	Name string
-	// ascii handles words of ASCII letters, words handles words with other letters, and other handles all remaining
-	// indexed tokens.
-	ascii, words, other *Dictionary
+// AddMapping makes a dictionary the last one that is consulted for a token type.
+func (c *Configuration) AddMapping(t TokenType, d *Dictionary) {
+	c.dictionaries[t-1] = append(c.dictionaries[t-1], d)
+}
+
+// Dictionaries returns the dictionaries for a token type, in order. There are none if such tokens are not indexed.
+func (c *Configuration) Dictionaries(t TokenType) []*Dictionary { return c.dictionaries[t-1] }
+
+// lexize passes a token through its dictionaries until one recognizes it. The outcome is never Filtered.
+func (c *Configuration) lexize(t Token) (string, Outcome) {
+	for _, d := range c.Dictionaries(t.Type) {
+		switch lexeme, outcome := d.Lexize(t.Text); outcome {
+		case Filtered:
+			t.Text = lexeme
+		case Known, StopWord:
+			return lexeme, outcome
+		}
+	}
+	return "", Unknown
 }
 
 // languages lists the languages that have a stemmer. oid is PostgreSQL's OID of the language's dictionary, and its
@@ -81,20 +86,50 @@ var missingLanguages = strings.Fields(
 // IsMissing reports whether a configuration exists in PostgreSQL but not in Cairn.
 func IsMissing(configuration string) bool { return slices.Contains(missingLanguages, configuration) }
 
-// Dictionaries and Configurations list all text search dictionaries and configurations. They are built in, and users
-// cannot create more.
+// stemmerOf returns the stemmer for a language, or nil.
+func stemmerOf(language string) func(*snowballstem.Env) bool {
+	for _, l := range languages {
+		if l.name == language {
+			return l.stem
+		}
+	}
+	if language == "porter" {
+		return porter.Stem
+	}
+	return nil
+}
+
+// Dictionaries and Configurations list the built-in dictionaries and configurations.
 var (
 	Dictionaries   = makeDictionaries()
 	Configurations = makeConfigurations()
 )
 
+// DictionaryByOID returns a built-in dictionary, or nil.
+func DictionaryByOID(oid uint32) *Dictionary {
+	if i := slices.IndexFunc(Dictionaries, func(d *Dictionary) bool { return d.OID == oid }); i >= 0 {
+		return Dictionaries[i]
+	}
+	return nil
+}
+
+// ConfigurationByOID returns a built-in configuration, or nil.
+func ConfigurationByOID(oid uint32) *Configuration {
+	if i := slices.IndexFunc(Configurations, func(c *Configuration) bool { return c.OID == oid }); i >= 0 {
+		return Configurations[i]
+	}
+	return nil
+}
+
 func makeDictionaries() []*Dictionary {
-	all := []*Dictionary{{OID: 3765, Name: "simple"}}
+	all := []*Dictionary{{OID: 3765, Name: "simple", Template: SimpleTemplate}}
 	for _, l := range languages {
-		d := &Dictionary{OID: l.oid, Name: l.name + "_stem", stem: l.stem, stop: make(map[string]bool)}
-		words, _ := stopWordFiles.ReadFile("stopwords/" + l.name) // Not every language has stop words.
-		for word := range strings.FieldsSeq(string(words)) {
-			d.stop[word] = true
+		d := &Dictionary{
+			OID: l.oid, Name: l.name + "_stem", Template: SnowballTemplate, stem: l.stem, stop: stopWords[l.name],
+			Options: []Option{{Name: "language", Value: l.name}},
+		}
+		if d.stop != nil {
+			d.Options = append(d.Options, Option{Name: "stopwords", Value: l.name})
 		}
 		all = append(all, d)
 	}
@@ -106,55 +141,39 @@ func makeConfigurations() []*Configuration {
 	english := Dictionaries[slices.IndexFunc(Dictionaries, func(d *Dictionary) bool {
 		return d.Name == "english_stem"
 	})]
-	all := []*Configuration{{OID: 3748, Name: "simple", ascii: simple, words: simple, other: simple}}
+	all := []*Configuration{newConfiguration(3748, "simple", simple, simple)}
 	for i, l := range languages {
-		c := &Configuration{
-			OID: l.oid + 1, Name: l.name, ascii: Dictionaries[i+1], words: Dictionaries[i+1], other: simple,
-		}
+		ascii := Dictionaries[i+1]
 		if l.foreign {
-			c.ascii = english
+			ascii = english
 		}
-		all = append(all, c)
+		all = append(all, newConfiguration(l.oid+1, l.name, ascii, Dictionaries[i+1]))
 	}
 	return all
+}
+
+// newConfiguration returns a built-in configuration. ascii handles words of ASCII letters, words handles words with
+// other letters, and the dictionary simple handles the remaining indexed tokens.
+func newConfiguration(oid uint32, name string, ascii, words *Dictionary) *Configuration {
+	c := &Configuration{OID: oid, Name: name}
+	for t := AsciiWord; t <= Entity; t++ {
+		switch t {
+		case Blank, Tag, Protocol, Entity:
+		case AsciiWord, HyphenatedAsciiWord, HyphenatedAsciiPart:
+			c.AddMapping(t, ascii)
+		case Word, HyphenatedWord, HyphenatedPart:
+			c.AddMapping(t, words)
+		default:
+			c.AddMapping(t, Dictionaries[0])
+		}
+	}
+	return c
 }
 
 // stemRussian treats ё as е, as most Russian writing does.
 func stemRussian(env *snowballstem.Env) bool {
 	env.SetCurrent(strings.ReplaceAll(env.Current(), "ё", "е"))
 	return russian.Stem(env)
-}
-
-// maxStemmed is the length of the longest word that is stemmed. Longer ones are not natural language.
-const maxStemmed = 1000
-
-// Lexeme returns the normalized form of a word, or false for a stop word.
-func (d *Dictionary) Lexeme(word string) (string, bool) {
-	word = strings.Map(unicode.ToLower, word)
-	switch {
-	case word == "" || d.stop[word]:
-		return "", false
-	case d.stem == nil || len(word) > maxStemmed:
-		return word, true
-	}
-	env := snowballstem.NewEnv(word)
-	if d.stem(env); env.Current() == "" {
-		return word, true
-	}
-	return env.Current(), true
-}
-
-// Dictionary returns the dictionary for a token type, or nil if such tokens are not indexed.
-func (c *Configuration) Dictionary(t TokenType) *Dictionary {
-	switch t {
-	case Blank, Tag, Protocol, Entity:
-		return nil
-	case AsciiWord, HyphenatedAsciiWord, HyphenatedAsciiPart:
-		return c.ascii
-	case Word, HyphenatedWord, HyphenatedPart:
-		return c.words
-	}
-	return c.other
 }
 
 // Document accumulates the lexemes of one or more strings. The zero value is an empty document.
@@ -181,15 +200,18 @@ func (d *Document) Add(limiter limit.Limiter, c *Configuration, text string) err
 		if err := cmp.Or(limiter.Interrupted(), limiter.Reserve(wordBytes*int64(len(d.words)))); err != nil {
 			return err
 		}
-		dictionary := c.Dictionary(t.Type)
-		switch {
-		case len(t.Text) > maxWord:
+		if len(t.Text) > maxWord {
 			d.TooLong = true
-		case dictionary != nil:
+			continue
+		}
+		lexeme, outcome := c.lexize(t)
+		if outcome != Unknown {
 			d.at = min(d.at+1, maxPosition)
-			if lexeme, ok := dictionary.Lexeme(t.Text); ok {
-				d.addWord(lexeme)
-			}
+		}
+		if len(lexeme) > maxWord { // A filtering dictionary can make a word longer.
+			d.TooLong = true
+		} else if outcome == Known {
+			d.addWord(lexeme)
 		}
 	}
 	return nil

@@ -196,13 +196,11 @@ func (h *headline) read(c *Configuration, text string) error {
 			continue
 		}
 		h.tokens = append(h.tokens, headlineToken{Token: t})
-		dictionary := c.Dictionary(t.Type)
-		if dictionary == nil {
-			continue
+		lexeme, outcome := c.lexize(t)
+		if outcome != Unknown {
+			at++
 		}
-		at++
-		lexeme, ok := dictionary.Lexeme(t.Text)
-		if !ok {
+		if outcome != Known {
 			continue
 		}
 		first := len(h.tokens) - 1

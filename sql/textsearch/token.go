@@ -49,6 +49,16 @@ var TokenTypes = [...]struct{ Alias, Description string }{
 	{"entity", "XML entity"},
 }
 
+// TokenTypeNamed returns the token type with an alias.
+func TokenTypeNamed(alias string) (TokenType, bool) {
+	for i, t := range TokenTypes {
+		if t.Alias == alias {
+			return TokenType(i + 1), true
+		}
+	}
+	return 0, false
+}
+
 // Token is a substring of a document, with its type.
 type Token struct {
 	Type TokenType

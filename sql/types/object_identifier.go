@@ -76,7 +76,7 @@ func objectNamed(ctx *Context, t *T, text string) (Datum, error) {
 		}
 		return Int(int64(Text.WithCollation(c, false).CollationOID())), err
 	case RegconfigOID, RegdictionaryOID:
-		return parseTextSearch(t, text)
+		return parseTextSearch(ctx, t, text)
 	}
 	if ctx.Session() == nil {
 		return DNull, pgerror.Newf(pgerror.FeatureNotSupported,
@@ -103,21 +103,8 @@ func missingObject(t *T, text string) error {
 		return pgerror.Newf(pgerror.UndefinedTable, "relation \"%s\" does not exist", name)
 	case RegnamespaceOID:
 		return pgerror.Newf(pgerror.InvalidSchemaName, "schema \"%s\" does not exist", name)
-	case RegroleOID:
-		return pgerror.Newf(pgerror.UndefinedObject, "role \"%s\" does not exist", name)
-	case RegconfigOID:
-		return pgerror.Newf(pgerror.UndefinedObject, "text search configuration \"%s\" does not exist", name)
 	}
-	return pgerror.Newf(pgerror.UndefinedObject, "text search dictionary \"%s\" does not exist", name)
-}
-
-// builtinName returns the last part of a name, and whether the name is unqualified or in pg_catalog.
-func builtinName(text string) (string, bool, error) {
-	names, _, err := splitQualifiedName(text)
-	if err != nil {
-		return "", false, err
-	}
-	return names[len(names)-1], len(names) == 1 || len(names) == 2 && names[0] == "pg_catalog", nil
+	return pgerror.Newf(pgerror.UndefinedObject, "role \"%s\" does not exist", name)
 }
 
 // indexOutsideQuotes returns the index of the first c in text that is not inside double quotes or parentheses, or -1.

@@ -100,6 +100,9 @@ type Overload struct {
 	// Defaults are placeholders, because the binder supplies their expressions. DefaultTypes are their types.
 	UserDefined  bool
 	DefaultTypes []*T
+	// RunsQueries is set for a built-in function that calls RoutineFunctions.RunQuery, and so has the same needs as a
+	// user-defined one.
+	RunsQueries bool
 	// Leakproof is set for a user-defined function that reveals nothing about its arguments but its result.
 	Leakproof bool
 	// PathPosition is the position of the function's schema in the search path, relative to pg_catalog. Of two

@@ -62,6 +62,9 @@ func bind(c *candidate, args []*T, variadicArray bool) (*Bound, error) {
 // addGuard wraps the call's implementation in a guard (see guard.go), which limits its memory and lets it be canceled
 // when the arguments are large.
 func (b *Bound) addGuard() {
+	if b.RunsQueries {
+		return // It must stay on the session's goroutine.
+	}
 	g := guardOf(cmp.Or(b.Procedure, b.Name), b.Volatility, b.Args)
 	if g != nil && b.Eval != nil {
 		b.Eval = g.eval(b.Eval)

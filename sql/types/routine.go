@@ -11,8 +11,17 @@ type RoutineFunctions interface {
 	// CallSetFunction calls a set-returning function. Each row has one value for each of call.Columns, or a single
 	// value of the type call.Return if there are no Columns.
 	CallSetFunction(ctx context.Context, call *RoutineCall, args []Datum) (RowSource, error)
+	// RunQuery runs a query for a built-in function that RunsQueries. The query sees the caller's snapshot and must not
+	// write. The error is 42P11 for a statement that returns no rows.
+	RunQuery(ctx context.Context, query string) (columns []Field, rows QueryRows, _ error)
 	// CallTrigger calls a trigger function. The result is NULL or a row of the type event.RowType.
 	CallTrigger(ctx context.Context, function OID, event *TriggerEvent) (Datum, error)
+}
+
+// QueryRows are the rows of a query. Their reader must call Close.
+type QueryRows interface {
+	RowSource
+	RowCloser
 }
 
 // RoutineCall describes one place in a plan that calls a user-defined function. It is immutable.

@@ -4,6 +4,8 @@ import (
 	"context"
 	"net/netip"
 	"time"
+
+	"github.com/cairndb/cairn/sql/textsearch"
 )
 
 // SessionFunctions gives built-in functions and the reg* types access to the running session: its sequences and
@@ -156,6 +158,10 @@ type ObjectFunctions interface {
 	// Comment implements obj_description. catalog is the system catalog that lists the object, and column is a column
 	// number or 0. It returns false if there is no comment.
 	Comment(ctx context.Context, catalog string, object OID, column int32) (string, bool, error)
+	// TextSearchConfiguration and TextSearchDictionary return a user-defined object, or 42704. Unlike the other
+	// methods, they may be called concurrently with each other.
+	TextSearchConfiguration(ctx context.Context, configuration OID) (*textsearch.Configuration, error)
+	TextSearchDictionary(ctx context.Context, dictionary OID) (*textsearch.Dictionary, error)
 	// HasPrivilege implements has_*_privilege. If exists is false, the function returns NULL.
 	HasPrivilege(ctx context.Context, check PrivilegeCheck) (has, exists bool, err error)
 	// RoleName and RoleByName map between role OIDs and names. HasPrivilege checks membership.

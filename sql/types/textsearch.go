@@ -1,6 +1,8 @@
 package types
 
 import (
+	"cmp"
+	"context"
 	"strings"
 
 	"github.com/cairndb/cairn/sql/pgerror"
@@ -54,27 +56,48 @@ func (c *Context) TextSearchConfiguration() (*textsearch.Configuration, error) {
 	if !ok {
 		name = "pg_catalog.english"
 	}
-	d, err := parseTextSearch(Regconfig, name)
+	d, err := parseTextSearch(c, Regconfig, name)
 	if err != nil {
 		return nil, err
 	}
-	return TextSearchConfigurationOf(d)
+	return c.TextSearchConfigurationOf(d)
 }
 
-// TextSearchConfigurationOf returns the configuration that a regconfig names.
-func TextSearchConfigurationOf(d Datum) (*textsearch.Configuration, error) {
-	for _, c := range textsearch.Configurations {
-		if int64(c.OID) == d.I {
-			return c, nil
-		}
+// TextSearchConfigurationOf returns the configuration that a regconfig names, or 42704. Only a session knows those that
+// are not built in.
+func (c *Context) TextSearchConfigurationOf(d Datum) (*textsearch.Configuration, error) {
+	if builtIn := textsearch.ConfigurationByOID(uint32(d.I)); builtIn != nil {
+		return builtIn, nil
 	}
-	return nil, pgerror.Newf(pgerror.UndefinedObject, "text search configuration %d does not exist", d.I)
+	return userTextSearchObject(c, SessionFunctions.TextSearchConfiguration, OID(d.I))
+}
+
+// TextSearchDictionary is like TextSearchConfigurationOf for a regdictionary.
+func (c *Context) TextSearchDictionary(d Datum) (*textsearch.Dictionary, error) {
+	if builtIn := textsearch.DictionaryByOID(uint32(d.I)); builtIn != nil {
+		return builtIn, nil
+	}
+	return userTextSearchObject(c, SessionFunctions.TextSearchDictionary, OID(d.I))
+}
+
+// userTextSearchObject asks the session for a configuration or dictionary. Unlike a call of Context.Session, that does
+// not keep a canceled statement waiting for the function.
+func userTextSearchObject[O any](
+	c *Context, find func(SessionFunctions, context.Context, OID) (*O, error), oid OID,
+) (object *O, err error) {
+	if c != nil && c.session != nil {
+		c.background.unlessAbandoned(func() { object, err = find(c.session, c.Statement(), oid) })
+	}
+	if object == nil && err == nil {
+		err = cmp.Or[error](c.Interrupted(), pgerror.Unsupported("a user-defined text search object outside a session"))
+	}
+	return object, err
 }
 
 // VectorOfTexts returns the tsvector of the concatenation of several texts, in the configuration that a regconfig
 // names.
 func VectorOfTexts(ctx *Context, configuration Datum, texts []string) (Datum, error) {
-	c, err := TextSearchConfigurationOf(configuration)
+	c, err := ctx.TextSearchConfigurationOf(configuration)
 	if err != nil {
 		return DNull, err
 	}
@@ -87,7 +110,7 @@ func VectorOfTexts(ctx *Context, configuration Datum, texts []string) (Datum, er
 	return DocumentVector(ctx, &document)
 }
 
-// textSearchNames returns the names of the configurations or dictionaries, keyed by OID.
+// textSearchNames returns the names of the built-in configurations or dictionaries, keyed by OID.
 func textSearchNames(t *T) map[int64]string {
 	names := make(map[int64]string)
 	if t.OID == RegconfigOID {
@@ -102,26 +125,39 @@ func textSearchNames(t *T) map[int64]string {
 	return names
 }
 
-// parseTextSearch reads the name of a configuration or of a dictionary.
-func parseTextSearch(t *T, text string) (Datum, error) {
-	name, ok, err := builtinName(text)
-	if err != nil {
-		return DNull, err
+// BuiltInTextSearchObject returns the OID of a built-in configuration or dictionary. t is Regconfig or Regdictionary,
+// and schema may be empty. The error is 0A000 if only PostgreSQL has the object, and otherwise 42704.
+func BuiltInTextSearchObject(t *T, schema, name string) (OID, error) {
+	kind := "text search dictionary "
+	if t.OID == RegconfigOID {
+		kind = "text search configuration "
 	}
-	if ok {
+	if schema == "" || schema == "pg_catalog" {
 		for oid, n := range textSearchNames(t) {
 			if n == name {
-				return Int(oid), nil
+				return OID(oid), nil
 			}
 		}
 		if textsearch.IsMissing(strings.TrimSuffix(name, "_stem")) {
-			return DNull, pgerror.Unsupported(
-				"text search " + map[bool]string{true: "configuration ", false: "dictionary "}[t.OID == RegconfigOID] +
-					name,
-			)
+			return 0, pgerror.Unsupported(kind + name)
 		}
 	}
-	return DNull, missingObject(t, text)
+	return 0, pgerror.Newf(pgerror.UndefinedObject, `%s"%s" does not exist`, kind, strings.TrimPrefix(schema+"."+name, "."))
+}
+
+// parseTextSearch reads the name of a configuration or of a dictionary.
+func parseTextSearch(ctx *Context, t *T, text string) (Datum, error) {
+	names, _, err := splitQualifiedName(text)
+	if err != nil {
+		return DNull, err
+	}
+	oid, missing := BuiltInTextSearchObject(t, strings.Join(names[:len(names)-1], "."), names[len(names)-1])
+	if missing != nil && ctx.Session() != nil {
+		if oid, ok, err := ctx.Session().ObjectByName(ctx.Statement(), t, text); ok || err != nil {
+			return Int(int64(oid)), err
+		}
+	}
+	return Int(int64(oid)), missing
 }
 
 func defineTextSearch() {

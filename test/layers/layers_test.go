@@ -25,7 +25,8 @@ var allowed = map[string][]string{
 	"sql/settings": {"sql/catalog", "sql/parser", "sql/plan", "sql/types", "sql/pgerror"},
 	"sql/copyio":   {"sql/catalog", "sql/parser", "sql/settings", "sql/vector", "sql/types/...", "sql/pgerror"},
 	"sql/introspect": {
-		"sql/access", "sql/bind", "sql/catalog/...", "sql/parser/...", "sql/partition", "sql/plan", "sql/types", "sql/pgerror",
+		"sql/access", "sql/bind", "sql/catalog/...", "sql/parser/...", "sql/partition", "sql/plan", "sql/types",
+		"sql/pgerror", "sql/textsearch",
 	},
 	"sql/plpgsql": {"sql/bind", "sql/parser/...", "sql/types", "sql/pgerror"},
 	"sql/notify":  {"sql/types", "sql/pgerror", "txn"},
@@ -33,6 +34,7 @@ var allowed = map[string][]string{
 	"sql/schemachange": {
 		"sql/access", "sql/analyze", "sql/catalog/...", "sql/rowenc", "sql/parser/...", "sql/jobs", "sql/bind", "sql/plan",
 		"sql/planner", "sql/exec", "sql/partition", "sql/types/...", "sql/pgerror", "txn",
+		"sql/textsearch",
 	},
 	"sql/consistency": {
 		"sql/access", "sql/catalog", "sql/exec", "sql/bind", "sql/plan", "sql/pgerror", "sql/rowenc", "sql/types", "txn",

@@ -8,6 +8,7 @@ import (
 	"github.com/cairndb/cairn/sql/access"
 	"github.com/cairndb/cairn/sql/catalog"
 	"github.com/cairndb/cairn/sql/catalog/systemtable"
+	"github.com/cairndb/cairn/sql/textsearch"
 	"github.com/cairndb/cairn/sql/types"
 )
 
@@ -98,6 +99,8 @@ func (d *dependencies) onFunction(object address, id catalog.ID) {
 	on := address{class: pgProcOID, id: id}
 	if member := types.MemberByOID(types.OID(id)); member != nil {
 		on = memberAddress(member)
+	} else if id == catalog.ID(textsearch.UnaccentTemplate) {
+		on.class = pgTemplateOID
 	} else if f, ok := d.Descriptor(id).(*catalog.Function); ok {
 		on = addressOf(f)
 	}

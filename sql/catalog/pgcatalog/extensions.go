@@ -1,9 +1,12 @@
 package pgcatalog
 
 import (
+	"slices"
+
 	"github.com/cairndb/cairn/sql/access"
 	"github.com/cairndb/cairn/sql/catalog"
 	"github.com/cairndb/cairn/sql/catalog/systemtable"
+	"github.com/cairndb/cairn/sql/textsearch"
 	"github.com/cairndb/cairn/sql/types"
 )
 
@@ -118,7 +121,9 @@ func (d *dependencies) ofExtensions() error {
 		}
 	}
 	member(address{class: pgLanguageOID, id: plpgsqlLanguage}, types.PLpgSQL)
-	if len(installed) == 1 {
+	template := types.OID(textsearch.UnaccentTemplate)
+	member(address{class: pgTemplateOID, id: catalog.ID(template)}, template.Extension())
+	if len(installed) == 1 || !d.mayWantMembers(installed) {
 		return err
 	}
 	for _, t := range types.All() {
@@ -155,4 +160,22 @@ func (d *dependencies) onExtension(object address, of catalog.Descriptor) {
 	if id := of.Head().MemberOf; id != 0 {
 		d.add(object, address{class: pgExtensionOID, id: id}, extensionDependency)
 	}
+}
+
+// mayWantMembers reports whether the constraints of a scan of pg_depend admit rows about built-in members.
+func (d *dependencies) mayWantMembers(installed installedExtensions) bool {
+	for n := range 2 { // objid and refobjid
+		ids, restricted := d.Wanted(n)
+		if restricted && !slices.ContainsFunc(ids, func(id types.Datum) bool {
+			for _, f := range installed {
+				if int64(f.ID) == id.I {
+					return true
+				}
+			}
+			return id.I < int64(catalog.FirstUserID)
+		}) {
+			return false
+		}
+	}
+	return true
 }

@@ -1,6 +1,8 @@
 package pgcatalog
 
 import (
+	"strings"
+
 	"github.com/cairndb/cairn/sql/catalog"
 	"github.com/cairndb/cairn/sql/catalog/systemtable"
 	"github.com/cairndb/cairn/sql/textsearch"
@@ -11,16 +13,16 @@ import (
 var textSearchTables = map[string]systemtable.Definition{
 	"pg_ts_config":     {Columns: "oid cfgname cfgnamespace cfgowner cfgparser", Rows: configurationRows},
 	"pg_ts_config_map": {Columns: "mapcfg maptokentype mapseqno mapdict", Rows: configurationMapRows},
-	"pg_ts_dict":       {Columns: "oid dictname dictnamespace dictowner dicttemplate", Rows: dictionaryRows},
-	"pg_ts_parser":     {Columns: "oid prsname prsnamespace", Rows: parserRows},
-	"pg_ts_template":   {Columns: "oid tmplname tmplnamespace", Rows: templateRows},
+	"pg_ts_dict": {
+		Columns: "oid dictname dictnamespace dictowner dicttemplate dictinitoption", Rows: dictionaryRows,
+	},
+	"pg_ts_parser":   {Columns: "oid prsname prsnamespace", Rows: parserRows},
+	"pg_ts_template": {Columns: "oid tmplname tmplnamespace", Rows: templateRows},
 }
 
-// The OIDs of the default parser and the dictionary templates, as in PostgreSQL.
 const (
-	defaultParser    = 3722
-	simpleTemplate   = 3727
-	snowballTemplate = 13150
+	defaultParser            = 3722
+	pgTemplateOID catalog.ID = 3764
 )
 
 func configurationRows(s *systemtable.Scan) error {
@@ -28,30 +30,51 @@ func configurationRows(s *systemtable.Scan) error {
 		s.Emit(types.Int(int64(c.OID)), types.String(c.Name), systemtable.ID(catalog.PgCatalogSchemaID),
 			systemtable.ID(catalog.BootstrapSuperuserID), types.Int(defaultParser))
 	}
-	return nil
+	return eachDefinition(s, catalog.ConfigurationForm, func(f *catalog.Function, owner catalog.ID) {
+		s.Emit(systemtable.ID(f.ID), types.String(f.Name), systemtable.ID(f.Schema), systemtable.ID(owner),
+			types.Int(defaultParser))
+	})
 }
 
 func configurationMapRows(s *systemtable.Scan) error {
-	for _, c := range textsearch.Configurations {
-		for i := range textsearch.TokenTypes {
-			if d := c.Dictionary(textsearch.TokenType(i + 1)); d != nil {
-				s.Emit(types.Int(int64(c.OID)), types.Int(int64(i+1)), types.Int(1), types.Int(int64(d.OID)))
-			}
+	emit := func(configuration catalog.ID, mappings []catalog.TokenMapping) {
+		counts := map[textsearch.TokenType]int64{}
+		for _, m := range mappings {
+			counts[m.Token]++
+			s.Emit(systemtable.ID(configuration), types.Int(int64(m.Token)), types.Int(counts[m.Token]),
+				systemtable.OID(m.Dictionary))
 		}
 	}
-	return nil
+	for _, c := range textsearch.Configurations {
+		emit(catalog.ID(c.OID), catalog.MappingsOf(c))
+	}
+	return eachDefinition(s, catalog.ConfigurationForm, func(f *catalog.Function, _ catalog.ID) {
+		emit(f.ID, f.Configuration.Mappings)
+	})
 }
 
 func dictionaryRows(s *systemtable.Scan) error {
-	for i, d := range textsearch.Dictionaries {
-		template := int64(snowballTemplate)
-		if i == 0 {
-			template = simpleTemplate
-		}
+	for _, d := range textsearch.Dictionaries {
 		s.Emit(types.Int(int64(d.OID)), types.String(d.Name), systemtable.ID(catalog.PgCatalogSchemaID),
-			systemtable.ID(catalog.BootstrapSuperuserID), types.Int(template))
+			systemtable.ID(catalog.BootstrapSuperuserID), types.Int(int64(d.Template)), dictionaryOptions(d.Options))
 	}
-	return nil
+	return eachDefinition(s, catalog.DictionaryForm, func(f *catalog.Function, owner catalog.ID) {
+		s.Emit(systemtable.ID(f.ID), types.String(f.Name), systemtable.ID(f.Schema), systemtable.ID(owner),
+			types.Int(int64(f.Dictionary.Template)), dictionaryOptions(f.Dictionary.Options))
+	})
+}
+
+// dictionaryOptions returns pg_ts_dict.dictinitoption, which pg_dump copies into CREATE TEXT SEARCH DICTIONARY. Valid
+// values contain no quotes.
+func dictionaryOptions(options []textsearch.Option) types.Datum {
+	var list []string
+	for _, o := range options {
+		if !o.Number {
+			o.Value = "'" + o.Value + "'"
+		}
+		list = append(list, o.Name+" = "+o.Value)
+	}
+	return systemtable.TextOrNull(strings.Join(list, ", "))
 }
 
 func parserRows(s *systemtable.Scan) error {
@@ -60,7 +83,31 @@ func parserRows(s *systemtable.Scan) error {
 }
 
 func templateRows(s *systemtable.Scan) error {
-	s.Emit(types.Int(simpleTemplate), types.String("simple"), systemtable.ID(catalog.PgCatalogSchemaID))
-	s.Emit(types.Int(snowballTemplate), types.String("snowball"), systemtable.ID(catalog.PgCatalogSchemaID))
-	return nil
+	installed, err := extensionsOf(s)
+	for _, t := range textsearch.Templates {
+		if schema, exists := installed.schemaOf(types.OID(t)); exists {
+			s.Emit(types.Int(int64(t)), types.String(t.String()), schema)
+		}
+	}
+	return err
+}
+
+// TextSearchComment returns the comment on a built-in parser, template, configuration or dictionary, or "".
+func TextSearchComment(oid uint32) string {
+	switch c, d := textsearch.ConfigurationByOID(oid), textsearch.DictionaryByOID(oid); {
+	case oid == defaultParser:
+		return "default word parser"
+	case oid == uint32(textsearch.SnowballTemplate):
+		return "snowball stemmer"
+	case oid == uint32(textsearch.SimpleTemplate), d != nil && d.Template == textsearch.SimpleTemplate:
+		return "simple dictionary: just lower case and check for stopword"
+	case d != nil:
+		return "snowball stemmer for " + strings.TrimSuffix(d.Name, "_stem") + " language"
+	case c == nil:
+		return ""
+	case c.Name == "simple":
+		return "simple configuration"
+	default:
+		return "configuration for " + c.Name + " language"
+	}
 }

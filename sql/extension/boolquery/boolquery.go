@@ -5,6 +5,7 @@ package boolquery
 
 import (
 	"fmt"
+	"strings"
 
 	"github.com/cairndb/cairn/sql/pgerror"
 )
@@ -24,8 +25,8 @@ const maxHeight = 10000
 type Syntax[T fmt.Stringer] struct {
 	// Operand reads an operand from the front of a text, and returns the rest.
 	Operand func(text string) (operand T, rest string, err error)
-	// Skip removes the characters that may precede a token. afterOperand is set if an operator is expected.
-	Skip func(text string, afterOperand bool) string
+	// Space has the characters that may surround tokens.
+	Space string
 }
 
 // SyntaxError returns error 42601.
@@ -47,8 +48,8 @@ type parser[T fmt.Stringer] struct {
 	depth int
 }
 
-func (p *parser[T]) accept(c byte, afterOperand bool) bool {
-	if p.text = p.Skip(p.text, afterOperand); p.text == "" || p.text[0] != c {
+func (p *parser[T]) accept(c byte) bool {
+	if p.text = strings.TrimLeft(p.text, p.Space); p.text == "" || p.text[0] != c {
 		return false
 	}
 	p.text = p.text[1:]
@@ -75,7 +76,7 @@ func (p *parser[T]) chain(operator byte) (*Node[T], error) {
 		argument = func() (*Node[T], error) { return p.chain('&') }
 	}
 	n, err := argument()
-	for err == nil && p.accept(operator, true) {
+	for err == nil && p.accept(operator) {
 		var right *Node[T]
 		if right, err = argument(); err == nil {
 			n, err = combine(operator, n, right)
@@ -90,13 +91,13 @@ func (p *parser[T]) primary() (n *Node[T], err error) {
 	}
 	defer func() { p.depth-- }()
 	switch {
-	case p.accept('!', false):
+	case p.accept('!'):
 		if n, err = p.primary(); err != nil {
 			return nil, err
 		}
 		return combine('!', n, nil)
-	case p.accept('(', false):
-		if n, err = p.chain('|'); err == nil && !p.accept(')', true) {
+	case p.accept('('):
+		if n, err = p.chain('|'); err == nil && !p.accept(')') {
 			err = SyntaxError()
 		}
 		return n, err

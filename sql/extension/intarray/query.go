@@ -19,9 +19,7 @@ type Query = boolquery.Node[Element]
 
 // ParseQuery parses a query. The errors are 42601, and 54001 if the query is nested too deeply.
 func ParseQuery(text string) (*Query, error) {
-	return boolquery.Syntax[Element]{
-		Operand: cutElement, Skip: func(text string, _ bool) string { return strings.TrimLeft(text, " ") },
-	}.Parse(text)
+	return boolquery.Syntax[Element]{Operand: cutElement, Space: " "}.Parse(text)
 }
 
 func cutElement(text string) (Element, string, error) {

@@ -2,7 +2,6 @@ package ltree
 
 import (
 	"slices"
-	"strings"
 
 	"github.com/cairndb/cairn/sql/extension/boolquery"
 	"github.com/cairndb/cairn/sql/limit"
@@ -14,12 +13,7 @@ type Search = boolquery.Node[Word]
 
 // ParseSearch parses an ltxtquery. The errors are 42601, 22023 for a long word, and 54001 for deep nesting.
 func ParseSearch(text string) (*Search, error) {
-	return boolquery.Syntax[Word]{Operand: cutWord, Skip: func(text string, afterOperand bool) string {
-		if afterOperand { // PostgreSQL 15 ignores everything up to the next operator.
-			return strings.TrimLeftFunc(text, func(c rune) bool { return !strings.ContainsRune("&|)", c) })
-		}
-		return strings.TrimLeft(text, " \t\n\v\f\r")
-	}}.Parse(text)
+	return boolquery.Syntax[Word]{Operand: cutWord, Space: " \t\n\v\f\r"}.Parse(text)
 }
 
 func cutWord(text string) (Word, string, error) {

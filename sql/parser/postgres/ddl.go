@@ -247,6 +247,8 @@ func (c *converter) objectKind(t pg.ObjectType) (parser.ObjectKind, string) {
 		pg.ObjectType_OBJECT_AGGREGATE:     parser.ObjectAggregate,
 		pg.ObjectType_OBJECT_OPERATOR:      parser.ObjectOperator,
 		pg.ObjectType_OBJECT_CAST:          parser.ObjectCast, pg.ObjectType_OBJECT_COLLATION: parser.ObjectCollation,
+		pg.ObjectType_OBJECT_TSCONFIGURATION: parser.ObjectConfiguration,
+		pg.ObjectType_OBJECT_TSDICTIONARY:    parser.ObjectDictionary,
 	}
 	if k, ok := kinds[t]; ok {
 		return k, ""

@@ -18,6 +18,11 @@ func (c *converter) definition(n *pg.Node) parser.Node {
 		return c.define(v.DefineStmt)
 	case *pg.Node_AlterExtensionStmt:
 		return &parser.UpdateExtension{Name: v.AlterExtensionStmt.Extname, Options: c.options(v.AlterExtensionStmt.Options)}
+	case *pg.Node_AlterTsdictionaryStmt:
+		s := v.AlterTsdictionaryStmt
+		return &parser.AlterDictionary{Name: c.qualified(names(s.Dictname), -1), Options: c.defineOptions(s.Options)}
+	case *pg.Node_AlterTsconfigurationStmt:
+		return c.alterMapping(v.AlterTsconfigurationStmt)
 	case *pg.Node_CreateRangeStmt:
 		s := v.CreateRangeStmt
 		return &parser.Define{
@@ -47,7 +52,8 @@ func (c *converter) definition(n *pg.Node) parser.Node {
 
 func (c *converter) define(s *pg.DefineStmt) parser.Node {
 	kind, _ := c.objectKind(s.Kind)
-	if kind != parser.ObjectAggregate && kind != parser.ObjectOperator && kind != parser.ObjectCollation {
+	if kind != parser.ObjectAggregate && kind != parser.ObjectOperator && kind != parser.ObjectCollation &&
+		!kind.IsTextSearch() {
 		return nil
 	}
 	out := &parser.Define{
@@ -57,6 +63,22 @@ func (c *converter) define(s *pg.DefineStmt) parser.Node {
 	if len(s.Args) == 2 {
 		out.Parameters = c.functionParameters(s.Args[0].GetList().GetItems())
 		out.Direct = int(s.Args[1].GetInteger().GetIval())
+	}
+	return out
+}
+
+func (c *converter) alterMapping(s *pg.AlterTSConfigurationStmt) parser.Node {
+	out := &parser.AlterMapping{Name: c.qualified(names(s.Cfgname), -1), Tokens: names(s.Tokentype), IfExists: s.MissingOk}
+	for _, d := range s.Dicts {
+		out.Dictionaries = append(out.Dictionaries, c.object(nil, d))
+	}
+	switch {
+	case s.Replace:
+		out.Action = parser.ReplaceMapping
+	case s.Override:
+		out.Action = parser.SetMapping
+	case len(s.Dicts) == 0:
+		out.Action = parser.DropMapping
 	}
 	return out
 }
@@ -74,6 +96,7 @@ func (c *converter) defineOptions(list []*pg.Node) (out []parser.DefineOption) {
 			o.Value = strings.Join(o.Type.Names, ".")
 		default:
 			o.Type = &parser.TypeName{Position: parser.NoPosition, Names: []string{o.Value}}
+			o.Number = d.Arg.GetInteger() != nil || d.Arg.GetFloat() != nil
 		}
 		out = append(out, o)
 	}

@@ -110,7 +110,6 @@ func statementName(n *pg.Node) string {
 	known := map[string]string{
 		"CreateAm":      "CREATE ACCESS METHOD",
 		"AlterOpFamily": "ALTER OPERATOR FAMILY", "CreateOpFamily": "CREATE OPERATOR FAMILY",
-		"AlterTsconfiguration": "ALTER TEXT SEARCH CONFIGURATION", "AlterTsdictionary": "ALTER TEXT SEARCH DICTIONARY",
 		"AlterStats": "ALTER STATISTICS", "AlterFdw": "ALTER FOREIGN DATA WRAPPER",
 		"AlterExtensionContents": "ALTER EXTENSION … ADD", "AlterTableMoveAll": "ALTER … ALL IN TABLESPACE",
 		"CreatePlang": "CREATE LANGUAGE", "CreateOpClass": "CREATE OPERATOR CLASS",

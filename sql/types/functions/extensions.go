@@ -23,7 +23,8 @@ var memberOperatorData string
 func defineMembers() definitions {
 	d := definitions{}
 	for _, group := range []func(definitions){
-		defineCrypto, defineHstore, defineLtree, defineIntarray, defineCube, defineDistances,
+		defineCrypto, defineHstore, defineLtree, defineIntarray, defineCube, defineDistances, definePGP,
+		defineFuzzyMatching, defineTableFunctions, defineUnaccent,
 	} {
 		group(d)
 	}

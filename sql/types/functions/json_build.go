@@ -6,6 +6,7 @@ import (
 
 	"github.com/cockroachdb/apd/v3"
 
+	"github.com/cairndb/cairn/sql/extension/hstore"
 	"github.com/cairndb/cairn/sql/pgerror"
 	"github.com/cairndb/cairn/sql/types"
 )
@@ -33,6 +34,8 @@ func appendJSON(b []byte, ctx *types.Context, t *types.T, v types.Datum, lines b
 			return appendJSONString(b, string(text))
 		}
 		return append(b, text...)
+	case types.HstoreOID: // As in PostgreSQL, the type's cast to json applies.
+		return append(b, hstoreJSON(hstore.Decode(v.S), false)...)
 	case types.JSONOID, types.JSONBOID:
 		return append(b, v.S...)
 	case types.DateOID, types.TimestampOID, types.TimestampTZOID:

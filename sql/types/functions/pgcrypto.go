@@ -1,11 +1,15 @@
 package functions
 
 import (
+	"cmp"
 	"crypto/rand"
+	"strings"
+	"unicode"
 
 	"github.com/google/uuid"
 
 	"github.com/cairndb/cairn/sql/extension/pgcrypto"
+	"github.com/cairndb/cairn/sql/pgerror"
 	"github.com/cairndb/cairn/sql/types"
 )
 
@@ -51,4 +55,95 @@ func defineCrypto(d definitions) {
 		id, err := uuid.NewRandom()
 		return bytesResult(id[:], err)
 	})
+}
+
+// definePGP defines the functions for OpenPGP messages.
+func definePGP(d definitions) {
+	for suffix, plain := range map[string]string{"": "text", "_bytea": "bytea"} {
+		define := func(name, arguments string, request func(a []types.Datum) pgcrypto.Request) {
+			d.scalar(name+suffix+"("+arguments+")", func(ctx *types.Context, a []types.Datum) (types.Datum, error) {
+				r := request(a)
+				if r.Data, r.Text = a[0].S, plain == "text"; strings.HasSuffix(name, "encrypt") {
+					return bytesResult(pgcrypto.EncryptMessage(ctx, r))
+				}
+				content, err := pgcrypto.DecryptMessage(ctx, r)
+				if err != nil || !r.Text {
+					return bytesResult(content, err)
+				}
+				return types.ParseBinary(ctx, types.Text, content) // This checks the encoding.
+			})
+		}
+		withPassword := func(a []types.Datum) pgcrypto.Request {
+			return pgcrypto.Request{Password: a[1].S, Options: optional(a, 2, "")}
+		}
+		for _, more := range []string{"", ",text"} {
+			define("pgp_sym_encrypt", plain+",text"+more, withPassword)
+			define("pgp_sym_decrypt", "bytea,text"+more, withPassword)
+			define("pgp_pub_encrypt", plain+",bytea"+more, func(a []types.Datum) pgcrypto.Request {
+				return pgcrypto.Request{Asymmetric: true, Key: a[1].S, Options: optional(a, 2, "")}
+			})
+		}
+		for _, more := range []string{"", ",text", ",text,text"} {
+			define("pgp_pub_decrypt", "bytea,bytea"+more, func(a []types.Datum) pgcrypto.Request {
+				return pgcrypto.Request{
+					Asymmetric: true, Key: a[1].S, Password: optional(a, 2, ""), Options: optional(a, 3, ""),
+				}
+			})
+		}
+	}
+	d.scalar("pgp_key_id(bytea)", func(_ *types.Context, a []types.Datum) (types.Datum, error) {
+		return textResult(pgcrypto.KeyID(a[0].S))
+	})
+	d.scalar("armor(bytea)", func(_ *types.Context, a []types.Datum) (types.Datum, error) {
+		return types.String(pgcrypto.Armor(a[0].S, nil)), nil
+	})
+	d.scalar("armor(bytea,_text,_text)", func(_ *types.Context, a []types.Datum) (types.Datum, error) {
+		headers, err := armorHeaders(a[1].Array(), a[2].Array())
+		return textResult(pgcrypto.Armor(a[0].S, headers), err)
+	})
+	d.scalar("dearmor(text)", func(_ *types.Context, a []types.Datum) (types.Datum, error) {
+		return bytesResult(pgcrypto.Dearmor(a[0].S))
+	})
+	d.rows("pgp_armor_headers(text)", func(_ *types.Context, a []types.Datum) (types.RowSource, error) {
+		headers, err := pgcrypto.ArmorHeaders(a[0].S)
+		rows := &sliceRows{}
+		for _, h := range headers {
+			rows.rows = append(rows.rows, []types.Datum{types.String(h.Key), types.String(h.Value)})
+		}
+		return rows, err
+	})
+}
+
+func armorHeaders(keys, values *types.Array) (headers []pgcrypto.Header, _ error) {
+	if len(keys.Dims) > 1 || len(keys.Dims) != len(values.Dims) {
+		return nil, pgerror.New(pgerror.ArraySubscriptError, "wrong number of array subscripts")
+	}
+	if len(keys.Elems) != len(values.Elems) {
+		return nil, pgerror.New(pgerror.ArraySubscriptError, "mismatched array dimensions")
+	}
+	for i, key := range keys.Elems {
+		if err := cmp.Or(checkArmorHeader("key", key), checkArmorHeader("value", values.Elems[i])); err != nil {
+			return nil, err
+		}
+		headers = append(headers, pgcrypto.Header{Key: key.S, Value: values.Elems[i].S})
+	}
+	return headers, nil
+}
+
+// checkArmorHeader checks the part of a header that is its key or its value.
+func checkArmorHeader(part string, text types.Datum) error {
+	forbidden := ""
+	switch {
+	case text.Null:
+		return pgerror.New(pgerror.NullValueNotAllowed, "null value not allowed for header "+part)
+	case strings.ContainsFunc(text.S, func(c rune) bool { return c > unicode.MaxASCII }):
+		forbidden = "non-ASCII characters"
+	case part == "key" && strings.Contains(text.S, ": "):
+		forbidden = `": "`
+	case strings.Contains(text.S, "\n"):
+		forbidden = "newlines"
+	default:
+		return nil
+	}
+	return pgerror.Newf(pgerror.InvalidParameterValue, "header %s must not contain %s", part, forbidden)
 }

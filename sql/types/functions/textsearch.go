@@ -17,7 +17,7 @@ type configured func(ctx *types.Context, c *textsearch.Configuration, a []types.
 // default.
 func (d definitions) configured(name, args string, eval configured) {
 	d.scalar(name+"(regconfig,"+args+")", func(ctx *types.Context, a []types.Datum) (types.Datum, error) {
-		c, err := types.TextSearchConfigurationOf(a[0])
+		c, err := ctx.TextSearchConfigurationOf(a[0])
 		if err != nil {
 			return types.DNull, err
 		}
@@ -76,6 +76,7 @@ func defineTextSearch(d definitions) {
 	defineRanks(d)
 	defineHeadlines(d)
 	defineTokens(d)
+	defineTextSearchQueries(d)
 }
 
 // searchedKeys is the bit that selects object keys in the mask of what json_to_tsvector indexes. Each lower bit,
@@ -296,9 +297,6 @@ func defineTSQueries(d definitions) {
 		q, err := textsearch.Rewrite(ctx, a[0].TSQuery(), a[1].TSQuery(), a[2].TSQuery())
 		return types.TSQueryOf(q), err
 	})
-	query("ts_rewrite(tsquery,text)", func(textsearch.Query, []types.Datum) (textsearch.Query, error) {
-		return nil, pgerror.Unsupported("ts_rewrite with the text of a query")
-	})
 	d.scalar("numnode(tsquery)", func(_ *types.Context, a []types.Datum) (types.Datum, error) {
 		return types.Int(int64(a[0].TSQuery().Nodes())), nil
 	})
@@ -447,16 +445,15 @@ func defineTokens(d definitions) {
 			return rows, checkParser(a[0])
 		})
 	}
-	d.scalar("ts_lexize(regdictionary,text)", func(_ *types.Context, a []types.Datum) (types.Datum, error) {
-		for _, dictionary := range textsearch.Dictionaries {
-			if int64(dictionary.OID) == a[0].I {
-				return lexemeArray(dictionary, a[1].S), nil
-			}
+	d.scalar("ts_lexize(regdictionary,text)", func(ctx *types.Context, a []types.Datum) (types.Datum, error) {
+		dictionary, err := ctx.TextSearchDictionary(a[0])
+		if err != nil {
+			return types.DNull, err
 		}
-		return types.DNull, pgerror.Newf(pgerror.UndefinedObject, "text search dictionary %d does not exist", a[0].I)
+		return lexemeArray(dictionary, a[1].S), nil
 	})
-	d.rows("ts_debug(regconfig,text)", func(_ *types.Context, a []types.Datum) (types.RowSource, error) {
-		c, err := types.TextSearchConfigurationOf(a[0])
+	d.rows("ts_debug(regconfig,text)", func(ctx *types.Context, a []types.Datum) (types.RowSource, error) {
+		c, err := ctx.TextSearchConfigurationOf(a[0])
 		return debugRows(c, a[1].S), err
 	})
 	d.rows("ts_debug(text)", func(ctx *types.Context, a []types.Datum) (types.RowSource, error) {
@@ -465,12 +462,17 @@ func defineTokens(d definitions) {
 	})
 }
 
-// lexemeArray returns the lexemes that a dictionary produces for a word. The array is empty for a stop word.
+// lexemeArray returns the lexemes that a dictionary produces for a word. The array is empty for a stop word, and NULL
+// for a word that the dictionary does not know.
 func lexemeArray(dictionary *textsearch.Dictionary, word string) types.Datum {
-	if lexeme, ok := dictionary.Lexeme(word); ok {
+	switch lexeme, outcome := dictionary.Lexize(word); outcome {
+	case textsearch.Unknown:
+		return types.DNull
+	case textsearch.StopWord:
+		return textArray(nil)
+	default:
 		return textArray([]string{lexeme})
 	}
-	return textArray(nil)
 }
 
 // debugRows implements ts_debug, which lists each token with its dictionary and lexemes.
@@ -482,15 +484,18 @@ func debugRows(c *textsearch.Configuration, text string) types.RowSource {
 			return nil, false, nil
 		}
 		about := textsearch.TokenTypes[token.Type-1]
-		row := []types.Datum{
+		var consulted []types.Datum
+		first, lexemes := types.DNull, types.DNull
+		for i, dictionary := range c.Dictionaries(token.Type) {
+			if consulted = append(consulted, types.Int(int64(dictionary.OID))); lexemes.Null {
+				if lexemes = lexemeArray(dictionary, token.Text); !lexemes.Null {
+					first = consulted[i]
+				}
+			}
+		}
+		return []types.Datum{
 			types.String(about.Alias), types.String(about.Description), types.String(token.Text),
-			arrayOf(types.Regdictionary, nil), types.DNull, types.DNull,
-		}
-		if dictionary := c.Dictionary(token.Type); dictionary != nil {
-			oid := types.Int(int64(dictionary.OID))
-			row[3], row[4], row[5] = arrayOf(types.Regdictionary,
-				[]types.Datum{oid}), oid, lexemeArray(dictionary, token.Text)
-		}
-		return row, true, nil
+			arrayOf(types.Regdictionary, consulted), first, lexemes,
+		}, true, nil
 	})
 }

@@ -51,7 +51,7 @@ CREATE TABLE people (
     id uuid DEFAULT ext.uuid_generate_v4(),
     token uuid DEFAULT public.gen_random_uuid(),
     name ext.citext CHECK (name OPERATOR(ext.<>) 'ROOT'),
-    tags ext.hstore[],
+    tags ext.hstore,
     nick text CHECK (similarity(nick, 'admin') < 0.9),
     folded text GENERATED ALWAYS AS (encode(digest(nick, 'md5'), 'hex')) STORED
 );

@@ -27,3 +27,16 @@ SELECT encrypt('a', 'k', 'aes/x');
 SELECT decrypt_iv('a', 'k', 'iv', 'aes');
 SELECT length(gen_random_bytes(1024));
 SELECT gen_random_bytes(1025);
+
+-- OpenPGP
+SELECT options, pgp_sym_decrypt(pgp_sym_encrypt(repeat(E'señal\n', 2000), 'key', options), 'key', options) =
+    repeat(E'señal\n', 2000)
+FROM unnest(ARRAY['', 'cipher-algo=aes256, compress-algo=1', 'cipher-algo=3des, disable-mdc=1, s2k-mode=0',
+    'sess-key=1, s2k-cipher-algo=aes192, s2k-digest-algo=md5, s2k-count=1024', 'compress-algo=2, convert-crlf=1']) options;
+SELECT pgp_sym_decrypt(pgp_sym_encrypt('a', 'key'), 'other');
+SELECT pgp_sym_decrypt(pgp_sym_encrypt_bytea('a', 'key'), 'key');
+SELECT pgp_sym_decrypt(set_byte(m, length(m) - 1, get_byte(m, length(m) - 1) # 1), 'key') FROM pgp_sym_encrypt('a', 'key') m;
+SELECT pgp_sym_encrypt('a', 'key', 'colour=red');
+SELECT pgp_key_id(pgp_sym_encrypt('a', 'key'));
+SELECT a, dearmor(a), h.* FROM armor(repeat('x', 60)::bytea, '{Version}', '{"1: 2"}') a, pgp_armor_headers(a) h;
+SELECT dearmor(replace(armor('abc'), 'YWJj', 'YWJk'));
