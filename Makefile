@@ -21,7 +21,7 @@ RACE_LONG := $(RACE_LONG)|TestQuiescedRangesKeep|TestPowerFailureWhileRanges|Tes
 STATICCHECK := honnef.co/go/tools/cmd/staticcheck@v0.8.2
 
 .PHONY: random-protocol random-transactions random-queries random-concurrency random-functions each-function
-.PHONY: queues bench-routines generate background-checks long-test broken-rules damage-test statement-limits
+.PHONY: queues bench-catalog bench-routines generate background-checks long-test broken-rules damage-test statement-limits
 .PHONY: help build run demo test deps unit race simulation sim reliability cluster-test slt lint bench bench-record bench-check bench-oltp bench-tpch bench-expressions smith fuzz bench-idle bench-splits bench-fourth-node bench-notifications bench-analysis bench-dialects profile clean allocator-sim
 
 help: ## show this list
@@ -200,6 +200,9 @@ bench-expressions: deps build ## compare expression speed and write docs/benchma
 
 bench-routines: deps build ## compare PL/pgSQL and triggers with PostgreSQL 15 and write docs/benchmarks/routines.md
 	CAIRN_BINARY=bin/cairn $(GO) run ./test/performance -routines
+
+bench-catalog: deps build ## compare DDL and catalog queries with PostgreSQL 15 and write docs/benchmarks/catalog.md
+	CAIRN_BINARY=bin/cairn $(GO) run ./test/performance -catalog
 
 bench-idle: ## measure the cost of idle ranges on three nodes (CAIRN_IDLE_RANGES=10000)
 	$(GO) test -run '^$$' -bench IdleRanges -benchtime 1x -timeout 2h ./cmd/node

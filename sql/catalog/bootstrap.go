@@ -85,6 +85,7 @@ var (
 		for id, schema := range virtualByID {
 			m.set(id, schema)
 		}
+		m.reindex()
 		return m
 	}()
 )
@@ -107,6 +108,7 @@ func RegisterVirtual(schema string, t *Table) {
 	virtualByID[t.ID] = t
 	virtualNames[nameKey{s.ID, relationNames, t.Name}] = t.ID
 	virtualDescriptors.set(t.ID, t)
+	virtualDescriptors.reindex()
 }
 
 // RegisterVirtualView is like RegisterVirtual for a view. The caller sets Name, ID, Query and Columns.
@@ -122,4 +124,5 @@ func RegisterVirtualView(schema string, v *View) {
 	virtualByID[v.ID] = v
 	virtualNames[nameKey{s.ID, relationNames, v.Name}] = v.ID
 	virtualDescriptors.set(v.ID, v)
+	virtualDescriptors.reindex()
 }

@@ -57,8 +57,15 @@ func Clone[D Descriptor](d D) D {
 	if rules := RulesOf(c); rules != nil {
 		*rules = rules.clone()
 	}
-	h.Uncommitted = false
+	h.Uncommitted, h.entries = false, nil
 	return c.(D)
+}
+
+// cloneIndexed is Clone for a copy whose definition is not going to be changed, so that its index entries stay valid.
+func cloneIndexed(d Descriptor) Descriptor {
+	c := Clone(d)
+	c.Head().entries = d.Head().entries
+	return c
 }
 
 func cloneTable(t *Table) *Table {

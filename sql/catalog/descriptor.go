@@ -99,6 +99,8 @@ type Header struct {
 	// types is the TypeSet in which the OIDs of the descriptor's user-defined types were looked up. It is nil if the
 	// descriptor uses no such types.
 	types *TypeSet
+	// entries caches the result of indexEntriesOf in a descriptor that is no longer modified. It may be nil.
+	entries []indexEntry
 }
 
 // Fence is a lock that is stored in a relation's descriptor. A schema change writes it before it alters the relation,

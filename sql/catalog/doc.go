@@ -12,7 +12,8 @@
 // A descriptor is a versioned JSON document under keys.DescriptorPrefix. Each name is a key under keys.NamespacePrefix,
 // which makes it unique within its parent. Both are ordinary transactional keys, so DDL is as atomic as any other
 // statement. A transaction that writes a descriptor also increments the schema epoch just before it commits
-// (Transaction.BeforeCommit). A node can therefore tell with a single read whether its cache is current.
+// (Transaction.BeforeCommit). A node can therefore tell with a single read whether its cache is current, and
+// from the change log which descriptors it must read if not.
 //
 // # Leases
 //
@@ -53,6 +54,9 @@
 //	trigger*.go                                      triggers, and the internal ones of foreign keys
 //	storage.go, bootstrap.go                         stored form, initial catalog
 //	manager.go, snapshot.go, lease.go                the node's cache and its lease
+//	cow_map.go, search.go, change_log.go             the cache's trees, their index, and the log that updates them
+//	footprint.go                                     the objects on which a cached plan depends
+//	oid.go, copy_database.go                         derived OIDs, and copies of databases with new OIDs
 //	transaction*.go, amend.go                        a transaction's view, its changes and its commit
 //	resolver.go, resolve.go, list.go                 name resolution and listing
 //	table_lock.go, table_hold.go, fence.go           strong locks, weak locks and fences

@@ -144,10 +144,7 @@ func (x *Transaction) awaitUsersAndAdopt(ctx context.Context, ids []ID, shared b
 			return err
 		}
 	}
-	// The transactions that x has just waited for may have written rows at timestamps later than the fence's, and x
-	// must see those rows. So store the fence again, which gives the descriptors a later timestamp. Reading them below
-	// then moves x's timestamp past those writes.
-	if _, _, err := x.fence(ctx, ids, shared); err != nil {
+	if err := x.movePastUsers(ctx, ids, shared); err != nil {
 		return err
 	}
 	for _, id := range ids {
@@ -167,6 +164,22 @@ func (x *Transaction) awaitUsersAndAdopt(ctx context.Context, ids []ID, shared b
 		}
 	}
 	return nil
+}
+
+// movePastUsers moves x's timestamp past the transactions that it has just waited for. They may have written rows at
+// timestamps later than the fence's, and x must see those rows.
+func (x *Transaction) movePastUsers(ctx context.Context, ids []ID, shared bool) error {
+	waited := x.manager.config.DB.Clock().Now()
+	if x.txn.Renew(); !x.txn.ReadTimestamp().Less(waited) {
+		return nil
+	}
+	if !x.txn.Options().Isolation.IsWeak() {
+		return x.txn.MoveToPresent(ctx)
+	}
+	// The snapshot is in use. Store the fence again, which gives the descriptors a later timestamp. Reading them then
+	// moves the snapshot or restarts the statement, as the isolation level prescribes.
+	_, _, err := x.fence(ctx, ids, shared)
+	return err
 }
 
 // awaitNodes calls the function wait, which waits for other nodes to catch up with a schema change, under a timeout.
@@ -223,7 +236,7 @@ func (x *Transaction) fence(ctx context.Context, ids []ID, shared bool) (blocker
 			if err := side.storeFence(ctx, d, x.ownFence(shared)); err != nil {
 				return err
 			}
-			versions[id] = d.Head().Version + 1
+			versions[id] = d.Head().Version
 		}
 		return nil
 	})
@@ -248,14 +261,17 @@ func (x *Transaction) fence(ctx context.Context, ids []ID, shared bool) (blocker
 
 var errFenced = pgerror.New(pgerror.ObjectInUse, "the table is being changed")
 
-// storeFence stores d again with another fence, which may be nil.
+// storeFence stores d, a result of readLocked, again with another fence, which may be nil. It increments d's version.
 func (x *Transaction) storeFence(ctx context.Context, d Descriptor, f *Fence) error {
 	if err := x.touch(d.Head().ID, d.Head().Version); err != nil {
 		return err
 	}
-	n := Clone(d)
-	n.Head().Version++
-	return x.store(ctx, n, d, f)
+	d.Head().Version++
+	if err := x.store(ctx, d, d, f); err != nil {
+		return err
+	}
+	x.changes.descriptors.get(d.Head().ID).Head().entries = d.Head().entries // A fence changes none of them.
+	return nil
 }
 
 func (x *Transaction) ownFence(shared bool) *Fence {

@@ -227,23 +227,30 @@ func (m *Manager) waitForOldVersionUsers(
 	// be renewed or expire.
 	epoch := m.current.Load().epoch
 	older := func(u use) bool { return u.ID == id && u.Version < v && !(writers && u.Reads) }
-	return m.awaitLeases(ctx, func(l lease) bool { return l.Epoch < epoch || slices.ContainsFunc(l.Using, older) })
+	return m.awaitLeases(ctx, epoch, func(l lease) bool { return slices.ContainsFunc(l.Using, older) })
 }
 
 // waitForEpoch waits until all nodes with a valid lease have seen the given epoch.
 func (m *Manager) waitForEpoch(ctx context.Context, epoch uint64) error {
-	return m.awaitLeases(ctx, func(l lease) bool { return l.Epoch < epoch })
+	return m.awaitLeases(ctx, epoch, func(lease) bool { return false })
 }
 
-// awaitLeases waits until no other node has a valid lease for which blocks returns true.
-func (m *Manager) awaitLeases(ctx context.Context, blocks func(lease) bool) error {
+// awaitLeases waits until no other node has a valid lease from before a committed epoch, or one for which blocks
+// returns true.
+func (m *Manager) awaitLeases(ctx context.Context, epoch uint64, blocks func(lease) bool) error {
 	const firstPause = 10 * time.Millisecond
+	if m.aloneAt.Load() >= epoch {
+		return nil
+	}
 	for pause := firstPause; ; pause = min(2*pause, 100*time.Millisecond) {
 		rows, err := m.leases(ctx)
 		if err != nil {
 			return err
 		}
-		if !slices.ContainsFunc(rows, func(l lease) bool { return l.Node != int32(m.config.Node) && blocks(l) }) {
+		if rows = slices.DeleteFunc(rows, func(l lease) bool { return l.Node == int32(m.config.Node) }); len(rows) == 0 {
+			m.aloneAt.Store(epoch)
+		}
+		if !slices.ContainsFunc(rows, func(l lease) bool { return l.Epoch < epoch || blocks(l) }) {
 			return nil
 		}
 		polled := m.notifyOtherNodes()

@@ -73,6 +73,7 @@ func (x *Transaction) appendFound(found []Descriptor, s *snapshot, search Search
 			found = append(found, withCurrentTypes(x, d))
 		}
 	}
+	x.changes.descriptors.reindex()
 	for d := range x.changes.descriptors.search(search) {
 		found = append(found, withCurrentTypes(x, d))
 	}
@@ -131,6 +132,7 @@ func (x *Transaction) Freeze(ctx context.Context) (Resolver, error) {
 	if err != nil {
 		return nil, err
 	}
+	x.changes.descriptors.reindex()
 	saved := x.Savepoint()
 	changes := Savepoint{descriptors: saved.descriptors, names: saved.names}
 	return &Transaction{manager: x.manager, txn: x.txn, names: x.names, private: s, changes: changes,
@@ -152,6 +154,7 @@ type Lister interface {
 // its snapshot. The result is valid until x's next change.
 func (x *Transaction) Newest() Lister {
 	x.footprint.unbound()
+	x.changes.descriptors.reindex()
 	x.TypeSet() // The lists share x's types.
 	return &Transaction{
 		manager: x.manager, txn: x.txn, names: x.names, private: x.base(), changes: x.changes, types: x.types,

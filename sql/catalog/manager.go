@@ -54,6 +54,8 @@ type Manager struct {
 	expiration atomic.Int64
 	term       atomic.Int64
 	leased     atomic.Uint64 // the schema epoch that this node's stored lease records
+	// aloneAt is an epoch after whose commit no other node had a lease. Any later lease has seen that epoch.
+	aloneAt atomic.Uint64
 	// used is set if the cache has been used since poll last checked.
 	used atomic.Bool
 
@@ -248,7 +250,7 @@ func (m *Manager) committed(ctx context.Context, own descriptorMap, epoch uint64
 		if changes[id] = nil; d == nil {
 			continue
 		}
-		d = Clone(d)
+		d = cloneIndexed(d)
 		d.Head().ModificationTime = at
 		if q, ok := d.(*Sequence); ok {
 			q.draft = nil

@@ -108,21 +108,18 @@ func (e indexEntry) compare(o indexEntry) int {
 type descriptorMap struct {
 	cowMap[ID, Descriptor]
 	index cowMap[indexEntry, struct{}]
+	// stale has the versions that the index still shows of the descriptors that were set since the last call of reindex.
+	stale cowMap[ID, Descriptor]
 }
 
-func (m descriptorMap) fork() descriptorMap { return descriptorMap{m.cowMap.fork(), m.index.fork()} }
+func (m descriptorMap) fork() descriptorMap {
+	return descriptorMap{m.cowMap.fork(), m.index.fork(), m.stale.fork()}
+}
 
+// set stores a descriptor that no other goroutine knows yet. reindex must be called before the next search.
 func (m *descriptorMap) set(id ID, d Descriptor) {
-	before, after := indexEntriesOf(m.get(id)), indexEntriesOf(d)
-	for _, e := range before {
-		if _, kept := slices.BinarySearchFunc(after, e, indexEntry.compare); !kept {
-			m.index.delete(e)
-		}
-	}
-	for _, e := range after {
-		if _, kept := slices.BinarySearchFunc(before, e, indexEntry.compare); !kept {
-			m.index.set(e, struct{}{})
-		}
+	if !m.stale.has(id) {
+		m.stale.set(id, m.get(id))
 	}
 	m.cowMap.set(id, d)
 }
@@ -130,6 +127,44 @@ func (m *descriptorMap) set(id ID, d Descriptor) {
 func (m *descriptorMap) delete(id ID) {
 	m.set(id, nil)
 	m.cowMap.delete(id)
+}
+
+// reindex brings the index up to date. It is a step of its own, because most transactions never search their changes.
+func (m *descriptorMap) reindex() {
+	if m.stale.len() == 0 {
+		return
+	}
+	for id, old := range m.stale.all() {
+		d := m.get(id)
+		before, after := indexEntriesOf(old), indexEntriesOf(d)
+		typed := indexEntry{ofClass(typedClass), id}
+		if d != nil {
+			d.Head().entries = after
+		}
+		if d != nil && d.Head().types != nil {
+			m.index.set(typed, struct{}{})
+		} else if old != nil && old.Head().types != nil {
+			m.index.delete(typed)
+		}
+		m.replaceEntries(before, after)
+	}
+	m.stale = cowMap[ID, Descriptor]{}
+}
+
+// replaceEntries applies the difference between two sorted lists to the index.
+func (m *descriptorMap) replaceEntries(before, after []indexEntry) {
+	for len(before) > 0 || len(after) > 0 {
+		switch {
+		case len(before) > 0 && len(after) > 0 && before[0] == after[0]:
+			before, after = before[1:], after[1:]
+		case len(after) == 0 || len(before) > 0 && before[0].compare(after[0]) < 0:
+			m.index.delete(before[0])
+			before = before[1:]
+		default:
+			m.index.set(after[0], struct{}{})
+			after = after[1:]
+		}
+	}
 }
 
 // search yields the descriptors that s selects in exactly the database that it names.
@@ -157,6 +192,9 @@ func (m descriptorMap) search(s Search) iter.Seq[Descriptor] {
 func indexEntriesOf(d Descriptor) []indexEntry {
 	if d == nil {
 		return nil
+	}
+	if entries := d.Head().entries; entries != nil {
+		return entries
 	}
 	h, database, parent := d.Head(), DatabaseOf(d), parentOf(d)
 	entries := make([]indexEntry, 0, 32)
@@ -186,11 +224,8 @@ func indexEntriesOf(d Descriptor) []indexEntry {
 	if h.Guarded {
 		add(0, ofClass(guardedClass))
 	}
-	if h.types != nil {
-		add(0, ofClass(typedClass))
-	}
 	slices.SortFunc(entries, indexEntry.compare)
-	return slices.Compact(entries)
+	return slices.Clone(slices.Compact(entries)) // The descriptor keeps the result, so it has no spare capacity.
 }
 
 func classOf(d Descriptor) ID {
@@ -253,9 +288,13 @@ func visitTableParts(t *Table, visit func(oid ID, name string)) {
 	if t.Query != "" {
 		visit(ViewRuleOID(t.ID), "")
 	}
-	for _, ix := range append([]Index{t.Primary}, t.Indexes...) {
+	visitIndex := func(ix *Index) {
 		visit(ix.OID, ix.Name)
 		visit(ix.ConstraintOID, "")
+	}
+	visitIndex(&t.Primary)
+	for i := range t.Indexes {
+		visitIndex(&t.Indexes[i])
 	}
 	for _, c := range t.Checks {
 		visit(c.OID, c.Name)

@@ -152,7 +152,7 @@ func (s *snapshot) with(changes map[ID]Descriptor, epoch uint64, at hlc.Timestam
 		if either := cmp.Or(d, old); either != nil && classOf(either) != relationClass && !sameDefinition(old, d) {
 			n.generalEpoch = epoch
 		}
-		if old != nil {
+		if old != nil && (d == nil || !slices.Equal(namesOf(old), namesOf(d))) {
 			for _, name := range namesOf(old) {
 				n.names.delete(name)
 			}
@@ -165,6 +165,7 @@ func (s *snapshot) with(changes map[ID]Descriptor, epoch uint64, at hlc.Timestam
 			return nil, fmt.Errorf("%s %q: %w", KindName(d), d.Head().Name, err)
 		}
 	}
+	n.byID.reindex()
 	if n.types.lineage != s.types.lineage {
 		n.generalEpoch = epoch
 		for d := range s.byID.search(ofClass(typedClass)) {
@@ -189,7 +190,9 @@ func (s *snapshot) put(d Descriptor) error {
 	h := d.Head()
 	s.byID.set(h.ID, d)
 	for _, n := range namesOf(d) {
-		s.names.set(n, h.ID)
+		if s.names.get(n) != h.ID {
+			s.names.set(n, h.ID)
+		}
 	}
 	return nil
 }

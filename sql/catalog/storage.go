@@ -22,8 +22,7 @@ type document struct {
 	Descriptor json.RawMessage `json:"descriptor"`
 }
 
-// epochKey stores the schema epoch as 8 big-endian bytes. It sorts just before the descriptors, so that one scan reads
-// both.
+// epochKey stores the schema epoch as 8 big-endian bytes. It sorts just before the descriptors.
 var epochKey = descriptorKey(0)
 
 func descriptorKey(id ID) []byte {
@@ -146,7 +145,8 @@ func encode(d Descriptor) ([]byte, error) {
 	if err != nil {
 		return nil, err
 	}
-	return json.Marshal(document{Format: documentFormat, Kind: d.Kind(), Descriptor: body})
+	// This is the JSON of a document. Marshaling one would validate and copy the body again.
+	return fmt.Appendf(nil, `{"format":%d,"kind":%d,"descriptor":%s}`, documentFormat, d.Kind(), body), nil
 }
 
 func storeTypes(columns []Column) {

@@ -32,58 +32,65 @@ type StoredSQL struct {
 // StoredSQLOf returns the SQL texts of a descriptor, which may be nil. They may be changed if it is a clone.
 func StoredSQLOf(d Descriptor) []StoredSQL {
 	var all []StoredSQL
+	add := func(texts ...StoredSQL) {
+		for _, s := range texts {
+			if *s.Text != "" {
+				all = append(all, s)
+			}
+		}
+	}
 	switch d := d.(type) {
 	case *Table:
-		all = append(all, StoredSQL{Text: &d.Query, IsQuery: true})
+		add(StoredSQL{Text: &d.Query, IsQuery: true})
 		for i := range d.Columns {
 			if c := &d.Columns[i]; !c.Dropped {
-				all = append(all, StoredSQL{Text: &c.Default},
+				add(StoredSQL{Text: &c.Default},
 					StoredSQL{Text: &c.Generated, Over: d}, StoredSQL{Text: &c.Computed, Over: d})
 			}
 		}
 		for i := range d.Checks {
-			all = append(all, StoredSQL{Text: &d.Checks[i].Expr, Over: d})
+			add(StoredSQL{Text: &d.Checks[i].Expr, Over: d})
 		}
 		for _, o := range d.Statistics {
 			for i := range o.Expressions {
-				all = append(all, StoredSQL{Text: &o.Expressions[i], Over: d})
+				add(StoredSQL{Text: &o.Expressions[i], Over: d})
 			}
 		}
 		for i := range d.Policies {
 			p := &d.Policies[i]
-			all = append(all, StoredSQL{Text: &p.Using, Over: d, IsQuery: true},
+			add(StoredSQL{Text: &p.Using, Over: d, IsQuery: true},
 				StoredSQL{Text: &p.Check, Over: d, IsQuery: true})
 		}
 	case *View:
-		all = append(all, StoredSQL{Text: &d.Query, IsQuery: true})
+		add(StoredSQL{Text: &d.Query, IsQuery: true})
 		for i := range d.Columns {
-			all = append(all, StoredSQL{Text: &d.Columns[i].Default})
+			add(StoredSQL{Text: &d.Columns[i].Default})
 		}
 	case *Type:
-		all = append(all, StoredSQL{Text: &d.Default})
+		add(StoredSQL{Text: &d.Default})
 		for i := range d.Checks {
-			all = append(all, StoredSQL{Text: &d.Checks[i].Expr, Over: d.ValueTable()})
+			add(StoredSQL{Text: &d.Checks[i].Expr, Over: d.ValueTable()})
 		}
 	case *Function:
 		for i := range d.Parameters {
-			all = append(all, StoredSQL{Text: &d.Parameters[i].Default})
+			add(StoredSQL{Text: &d.Parameters[i].Default})
 		}
 		for i := 0; d.Standard != nil && i < len(d.Standard.Statements); i++ {
-			all = append(all, StoredSQL{Text: &d.Standard.Statements[i], IsQuery: true})
+			add(StoredSQL{Text: &d.Standard.Statements[i], IsQuery: true})
 		}
 	}
 	table, _ := d.(*Table)
 	triggers := TriggersOf(d).All()
 	for i := range triggers {
-		all = append(all, StoredSQL{Text: &triggers[i].When, Over: table, IsQuery: true})
+		add(StoredSQL{Text: &triggers[i].When, Over: table, IsQuery: true})
 	}
 	rules := RulesOf(d).All()
 	for i := range rules {
 		for _, text := range rules[i].Texts() {
-			all = append(all, StoredSQL{Text: text, Over: table, IsQuery: true, Rule: &rules[i]})
+			add(StoredSQL{Text: text, Over: table, IsQuery: true, Rule: &rules[i]})
 		}
 	}
-	return slices.DeleteFunc(all, func(s StoredSQL) bool { return *s.Text == "" })
+	return all
 }
 
 // nameChange records how one write of a descriptor can conflict with a concurrent rename: the SQL texts that it added,

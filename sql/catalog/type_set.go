@@ -253,8 +253,10 @@ func (s StoredType) isUserDefined() bool {
 
 // storedTypesOf returns the types of a descriptor's columns, base type or parameters.
 func storedTypesOf(d Descriptor) (stored []StoredType) {
-	for _, c := range columnsOf(d) {
-		if !c.Dropped {
+	columns := columnsOf(d)
+	stored = make([]StoredType, 0, len(columns))
+	for i := range columns {
+		if c := &columns[i]; !c.Dropped {
 			stored = append(stored, c.StoredType)
 		}
 	}
@@ -409,6 +411,10 @@ func withCurrentTypes[D Descriptor](x *Transaction, d D) D {
 
 // decode reads a descriptor that the transaction has fetched from storage.
 func (x *Transaction) decode(id ID, value []byte, at hlc.Timestamp) (Descriptor, error) {
+	cached := x.manager.current.Load().byID.get(id)
+	if cached != nil && cached.Head().ModificationTime == at && !x.changes.descriptors.has(id) {
+		return cloneIndexed(withCurrentTypes(x, cached)), nil
+	}
 	d, err := decode(kvpb.KeyValue{Key: descriptorKey(id), Value: value, Timestamp: at})
 	if err != nil {
 		return nil, err

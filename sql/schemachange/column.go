@@ -299,10 +299,26 @@ func (env *Env) bindDefault(
 		}
 		return "", err
 	}
-	if k, ok := e.(*parser.Constant); ok && k.Kind == parser.NullConstant {
+	plain := column.Type.AsDomain(nil).WithTypmod(-1)
+	switch {
+	case isNullLiteral(e) && keepsNullDefault(column):
+		return "NULL::" + catalog.QualifiedTypeName(plain), nil
+	case isNullLiteral(e), !keepsNullDefault(column) && b.text == "NULL::"+catalog.QualifiedTypeName(plain):
 		return "", nil
 	}
 	return b.text, nil
+}
+
+func isNullLiteral(e parser.Expression) bool {
+	k, ok := e.(*parser.Constant)
+	return ok && k.Kind == parser.NullConstant
+}
+
+// keepsNullDefault reports whether PostgreSQL stores DEFAULT NULL for a column. It does if the value needs a conversion,
+// to a domain or to the column's length or precision.
+func keepsNullDefault(column *catalog.Column) bool {
+	t := column.Type
+	return column.Dialect == nil && (t.Domain != 0 || t.Typmod != -1 && t.OID != types.IntervalOID)
 }
 
 // sequenceDefault recognizes the default nextval('name') and records the table's dependency on the sequence. It returns

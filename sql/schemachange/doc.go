@@ -36,6 +36,7 @@
 //	inherit*.go, partition*.go            inheritance and partitioning, and the recursion of ALTER TABLE
 //	backfill.go, rewrite.go, validate.go  index backfills, table rewrites and constraint validation
 //	bulk_load.go                          SSTable ingestion for COPY
+//	database_template.go                  copying the rows of a template database
 //	removal.go                            DROP and its CASCADE
 //	stored_sql.go                         rewriting of stored SQL after a rename
 //	row_type.go                           adapting the users of a composite or row type whose fields change

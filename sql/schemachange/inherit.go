@@ -133,6 +133,7 @@ func (c *tableChange) inheritFrom(parent *catalog.Table) error {
 				return err
 			}
 			column.OnlyInherited, column.Dialect = true, from.Dialect
+			column.Storage, column.Compression = from.Storage, from.Compression
 			c.inherited[column.ID] = &inheritedColumn{generated: from.Generated}
 		} else {
 			c.env.report.notice(pgerror.SuccessfulCompletion, "merging multiple inherited definitions of column %q",

@@ -67,6 +67,8 @@ func main() {
 		"measure expressions over a million rows instead, into docs/benchmarks/expressions.md")
 	procedural := flag.Bool("routines", false,
 		"measure PL/pgSQL functions and triggers instead, into docs/benchmarks/routines.md")
+	schemas := flag.Bool("catalog", false,
+		"measure schema changes and catalog queries instead, into docs/benchmarks/catalog.md")
 	flag.Parse()
 	if *scale > 0 {
 		numbers, err := workload.TPCHNumbers(*queries)
@@ -82,6 +84,10 @@ func main() {
 	}
 	if *procedural {
 		m.ofQueries(routines(*limit), routinesIntroduction(), "docs/benchmarks/routines.md")
+	}
+	if *schemas {
+		m.ofQueries(family{}, catalogIntroduction, "docs/benchmarks/catalog.md")
+		m.families = catalogFamilies()
 	}
 	if *list {
 		for _, f := range m.families {

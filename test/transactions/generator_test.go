@@ -384,6 +384,10 @@ var schemaChanges = []string{
 	"CLOSE ALL; ALTER TABLE child ADD CONSTRAINT {name} FOREIGN KEY (code) REFERENCES tree;" +
 		"ALTER TABLE child DROP CONSTRAINT {name}",
 	"ALTER TABLE child ALTER k SET DEFAULT {child key}",
+	"ALTER TABLE {t} ADD {name} int CHECK ({name} < {name}_2), ADD {name}_2 int DEFAULT {v};" +
+		"ALTER TABLE {t} DROP {name}, DROP {name}_2, REPLICA IDENTITY {FULL|DEFAULT}, ALTER v SET (n_distinct = -1)",
+	"CREATE STATISTICS {name} ON id, (v + 1) FROM {t}; ALTER TABLE {t} RENAME v TO w; ALTER TABLE {t} RENAME w TO v;" +
+		"DROP STATISTICS {name}",
 	"ALTER DOMAIN amount ADD CONSTRAINT {name} CHECK (VALUE <> {id} + 3) {|NOT VALID}",
 	"ALTER TABLE {t} RENAME v TO w; UPDATE {t} SET w = {v} WHERE id = {id}; ALTER TABLE {t} RENAME w TO v",
 	`CREATE VIEW {name} AS

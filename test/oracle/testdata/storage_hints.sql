@@ -85,6 +85,13 @@ CREATE SEQUENCE tickets;
 CREATE TABLE queue (n bigint DEFAULT nextval('tickets') + 1, s shade DEFAULT 'dark' CHECK (s <> 'light'));
 SELECT column_default FROM information_schema.columns WHERE table_name = 'queue' ORDER BY ordinal_position;
 SELECT check_clause FROM information_schema.check_constraints WHERE constraint_name = 'queue_s_check';
+CREATE DOMAIN counter AS int DEFAULT 1;
+CREATE TABLE blanks (a varchar(9) DEFAULT NULL, b char(2) DEFAULT NULL, c numeric(5, 1) DEFAULT NULL,
+  d timestamp(3) DEFAULT NULL, e text DEFAULT NULL, f counter DEFAULT NULL, g bit(2) DEFAULT NULL,
+  h varchar(3)[] DEFAULT NULL, i text DEFAULT NULL::text, j varchar(3) DEFAULT NULL::varchar);
+ALTER TABLE blanks ALTER a TYPE text;
+INSERT INTO blanks DEFAULT VALUES RETURNING f;
+\d blanks
 CREATE MATERIALIZED VIEW waiting AS SELECT n FROM queue;
 SELECT view_definition FROM information_schema.views WHERE table_name = 'labels';
 SELECT definition FROM pg_views WHERE viewname = 'labels' UNION ALL SELECT definition FROM pg_matviews;
