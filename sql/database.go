@@ -16,8 +16,8 @@ const (
 	sessionPollInterval = 20 * time.Millisecond
 )
 
-// vacateDatabase waits until no other session on any node uses a database, and terminates such sessions if force is set. It
-// returns error 55006 if some remain. what is the term for the database in that error.
+// vacateDatabase waits until no other session on any node uses a database, and terminates such sessions if force is
+// set. It returns error 55006 if some remain. what is the term for the database in that error.
 func (s *Session) vacateDatabase(ctx context.Context, what, name string, force bool) error {
 	var sessions []catalog.Activity
 	vacant, err := poll(ctx, vacateTimeout, func() (bool, error) {

@@ -11,8 +11,8 @@ import (
 )
 
 // The change log records which descriptors changed in each of the last changeLogLength epochs, so that a node updates
-// its cache by reading only those. It is a ring of keys, which needs no cleanup. An entry holds its epoch followed by the
-// IDs, all big-endian.
+// its cache by reading only those. It is a ring of keys, which needs no cleanup. An entry holds its epoch followed by
+// the IDs, all big-endian.
 //
 // The log is only a shortcut. If an entry has been overwritten, or is missing because a node of an earlier release made
 // the change, the reader scans all descriptors.

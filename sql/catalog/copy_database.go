@@ -213,7 +213,8 @@ func copyStatistics(ctx context.Context, reader *txn.Txn, batch *txn.Batch, tabl
 			if err != nil {
 				return err
 			}
-			batch.Requests = append(batch.Requests, kvpb.Request{Kind: kvpb.Put, Key: countersKey(t.To.ID), Value: value})
+			batch.Requests = append(batch.Requests, kvpb.Request{Kind: kvpb.Put, Key: countersKey(t.To.ID),
+				Value: value})
 		}
 	}
 	return nil

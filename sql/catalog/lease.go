@@ -247,7 +247,8 @@ func (m *Manager) awaitLeases(ctx context.Context, epoch uint64, blocks func(lea
 		if err != nil {
 			return err
 		}
-		if rows = slices.DeleteFunc(rows, func(l lease) bool { return l.Node == int32(m.config.Node) }); len(rows) == 0 {
+		rows = slices.DeleteFunc(rows, func(l lease) bool { return l.Node == int32(m.config.Node) })
+		if len(rows) == 0 {
 			m.aloneAt.Store(epoch)
 		}
 		if !slices.ContainsFunc(rows, func(l lease) bool { return l.Epoch < epoch || blocks(l) }) {

@@ -108,7 +108,8 @@ func (e indexEntry) compare(o indexEntry) int {
 type descriptorMap struct {
 	cowMap[ID, Descriptor]
 	index cowMap[indexEntry, struct{}]
-	// stale has the versions that the index still shows of the descriptors that were set since the last call of reindex.
+	// stale has the versions that the index still shows of the descriptors that were set since the last call of
+	// reindex.
 	stale cowMap[ID, Descriptor]
 }
 

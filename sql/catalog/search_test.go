@@ -30,7 +30,8 @@ func requireNames(t *testing.T, x *catalog.Transaction, want map[string]catalog.
 	}
 }
 
-// The caches of all nodes, and transactions with older snapshots, follow random changes, with or without the change log.
+// The caches of all nodes, and transactions with older snapshots, follow random changes, with or without the change
+// log.
 func TestSearchesFollowChanges(t *testing.T) {
 	nodes, ctx := cluster(t, 2), t.Context()
 	random, tables := rand.New(rand.NewPCG(1, 2)), map[string]catalog.ID{}
@@ -89,7 +90,9 @@ func TestFootprintOutlivesUnrelatedChanges(t *testing.T) {
 		intact bool
 	}{
 		{"another table", func(x *catalog.Transaction) error { return x.Create(t.Context(), newTable("other")) }, true},
-		{"the table", func(x *catalog.Transaction) error { return x.Write(t.Context(), n.lockedClone(x, "used")) }, false},
+		{"the table", func(x *catalog.Transaction) error {
+			return x.Write(t.Context(), n.lockedClone(x, "used"))
+		}, false},
 		{"the name", func(x *catalog.Transaction) error { return x.Create(t.Context(), newTable("missing")) }, false},
 		{"a role", func(x *catalog.Transaction) error {
 			return x.Create(t.Context(), &catalog.Role{Header: catalog.Header{Name: "reader"}})

@@ -136,8 +136,8 @@ func (s *snapshot) finder() finder {
 }
 
 // with returns the snapshot of another epoch, which was committed at the given timestamp. changes holds the descriptors
-// that differ, with nil for those that do not exist, and with takes ownership of them. log has the entries of the change
-// log between the two epochs, or is nil if the result is older than s or the entries are unknown.
+// that differ, with nil for those that do not exist, and with takes ownership of them. log has the entries of the
+// change log between the two epochs, or is nil if the result is older than s or the entries are unknown.
 func (s *snapshot) with(changes map[ID]Descriptor, epoch uint64, at hlc.Timestamp, log [][]ID) (*snapshot, error) {
 	n := &snapshot{
 		epoch: epoch, asOf: at, byID: s.byID.fork(), names: s.names.fork(), generalEpoch: s.generalEpoch,

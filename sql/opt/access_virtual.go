@@ -13,8 +13,9 @@ import (
 const (
 	// virtualRows is the assumed number of rows in a virtual table.
 	virtualRows = 100.0
-	// virtualScanCost is the cost of generating all rows of a virtual table that has lookup columns. It is that of a large
-	// schema, because lookups that turn out to be needless cost little, and a plan must not depend on the schema's size.
+	// virtualScanCost is the cost of generating all rows of a virtual table that has lookup columns. It is that of a
+	// large schema, because lookups that turn out to be needless cost little, and a plan must not depend on the
+	// schema's size.
 	virtualScanCost = 20_000.0
 )
 
@@ -125,7 +126,8 @@ func readsVirtual(n plan.Node) bool {
 	return ok || slices.ContainsFunc(n.Inputs(), readsVirtual)
 }
 
-// lookupClass returns 'o' for the types whose values a virtual table can look up as OIDs, 'n' for names, and otherwise 0.
+// lookupClass returns 'o' for the types whose values a virtual table can look up as OIDs, 'n' for names, and otherwise
+// 0.
 func lookupClass(t *types.T) byte {
 	switch {
 	case t.OID == types.OIDTypeOID || isRegType(t):

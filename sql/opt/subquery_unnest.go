@@ -29,7 +29,8 @@ func (o *optimizer) unnest(c plan.Scalar, input plan.Node) (*plan.Join, bool) {
 		}
 		return o.joinValue(c, input)
 	}
-	// An uncorrelated subquery runs once either way. psql restricts system tables by such a one with a volatile function.
+	// An uncorrelated subquery runs once either way. psql restricts system tables by such a one with a volatile
+	// function.
 	_, isVirtual := input.(*plan.VirtualScan)
 	runsOnce := isVirtual && len(sub.Outer) == 0 && sub.Kind == plan.Any && !negated
 	if slices.ContainsFunc(sub.Left, func(l plan.Scalar) bool { return plan.HasSubquery(l) || plan.IsVolatile(l) }) ||

@@ -159,7 +159,8 @@ func (env *Env) setIndexTarget(t *catalog.Table, ix *catalog.Index, c *parser.Al
 	case at < 0:
 		return pgerror.Newf(pgerror.UndefinedColumn, "column %q of relation %q does not exist", c.Name, ix.Name)
 	case at >= len(ix.Columns)+len(ix.Stored):
-		return pgerror.Newf(pgerror.UndefinedColumn, "column number %d of relation %q does not exist", c.Number, ix.Name)
+		return pgerror.Newf(pgerror.UndefinedColumn, "column number %d of relation %q does not exist", c.Number,
+			ix.Name)
 	case at >= len(ix.Columns):
 		return pgerror.Newf(pgerror.FeatureNotSupported, "cannot alter statistics on included column %q of index %q",
 			t.Column(ix.Stored[at-len(ix.Columns)]).Name, ix.Name)
@@ -322,7 +323,8 @@ func (a *alteration) dropNotNull(c *parser.AlterCommand) error {
 	if slices.ContainsFunc(a.table.Indexes, func(ix catalog.Index) bool {
 		return ix.ReplicaIdentity && ix.IsKeyColumn(column.ID)
 	}) {
-		return pgerror.Newf(pgerror.InvalidTableDefinition, "column %q is in index used as replica identity", column.Name)
+		return pgerror.Newf(pgerror.InvalidTableDefinition, "column %q is in index used as replica identity",
+			column.Name)
 	}
 	column.NotNull = false
 	return nil

@@ -314,8 +314,8 @@ func isNullLiteral(e parser.Expression) bool {
 	return ok && k.Kind == parser.NullConstant
 }
 
-// keepsNullDefault reports whether PostgreSQL stores DEFAULT NULL for a column. It does if the value needs a conversion,
-// to a domain or to the column's length or precision.
+// keepsNullDefault reports whether PostgreSQL stores DEFAULT NULL for a column. It does if the value needs a
+// conversion, to a domain or to the column's length or precision.
 func keepsNullDefault(column *catalog.Column) bool {
 	t := column.Type
 	return column.Dialect == nil && (t.Domain != 0 || t.Typmod != -1 && t.OID != types.IntervalOID)

@@ -30,8 +30,8 @@ func (env *Env) findTemplate(ctx context.Context, name string) (*catalog.Databas
 	return t, env.require(version.SchemaFeatures, "CREATE DATABASE … TEMPLATE")
 }
 
-// copyDatabase creates the database d as a copy of a template. Schema and rows are read at one timestamp, so the copy is
-// consistent even if a session connects to the template meanwhile.
+// copyDatabase creates the database d as a copy of a template. Schema and rows are read at one timestamp, so the copy
+// is consistent even if a session connects to the template meanwhile.
 func (env *Env) copyDatabase(ctx context.Context, template, d *catalog.Database) error {
 	if err := env.session.VacateDatabase(ctx, "source database", template.Name, false); err != nil {
 		return err
@@ -106,7 +106,8 @@ func (c *rowCopier) run(ctx context.Context) error {
 	for len(pending) > 0 {
 		batch := &txn.Batch{TargetBytes: chunkBytes} // Most indexes are small, so one batch reads many of them.
 		for _, p := range pending[:min(len(pending), 256)] {
-			batch.Requests = append(batch.Requests, kvpb.Request{Kind: kvpb.Scan, Key: p.span.Key, EndKey: p.span.EndKey})
+			batch.Requests = append(batch.Requests, kvpb.Request{Kind: kvpb.Scan, Key: p.span.Key,
+				EndKey: p.span.EndKey})
 		}
 		responses, err := c.reader.Send(ctx, batch)
 		if err != nil {

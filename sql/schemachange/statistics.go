@@ -112,7 +112,8 @@ func (env *Env) alterStatistics(ctx context.Context, s *parser.AlterStatistics) 
 	}
 	err = env.changeStatistics(ctx, s.Name, func(o *catalog.StatisticsObject) { o.Target = target })
 	if pgerror.Code(err) == pgerror.UndefinedObject && s.IfExists {
-		env.report.notice(pgerror.SuccessfulCompletion, "statistics object %q does not exist, skipping", display(s.Name))
+		env.report.notice(pgerror.SuccessfulCompletion, "statistics object %q does not exist, skipping",
+			display(s.Name))
 		return nil
 	}
 	return err
@@ -127,7 +128,8 @@ func (env *Env) moveStatistics(ctx context.Context, name parser.TableName, newNa
 	if err := env.require(version.SchemaFeatures, "ALTER STATISTICS"); err != nil {
 		return err
 	}
-	to := parser.TableName{Schema: cmp.Or(newSchema, env.objects.schemaName(o.SchemaIn(t))), Name: cmp.Or(newName, o.Name)}
+	to := parser.TableName{Schema: cmp.Or(newSchema, env.objects.schemaName(o.SchemaIn(t))),
+		Name: cmp.Or(newName, o.Name)}
 	schema, err := env.objects.schemaNamed(ctx, to.Schema)
 	if err != nil || newName == "" && schema.ID == o.SchemaIn(t) {
 		return err
@@ -138,7 +140,8 @@ func (env *Env) moveStatistics(ctx context.Context, name parser.TableName, newNa
 	if other, _, err := env.objects.statisticsNamed(ctx, to); err != nil {
 		return err
 	} else if other != nil {
-		return pgerror.Newf(pgerror.DuplicateObject, "statistics object %q already exists in schema %q", to.Name, to.Schema)
+		return pgerror.Newf(pgerror.DuplicateObject, "statistics object %q already exists in schema %q",
+			to.Name, to.Schema)
 	}
 	return env.changeStatistics(ctx, name, func(o *catalog.StatisticsObject) { o.Name, o.Schema = to.Name, schema.ID })
 }

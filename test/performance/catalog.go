@@ -27,8 +27,8 @@ var catalogStatements = [][2]string{
 	{"DROP TABLE", `DROP TABLE t#`},
 	{`psql's \d`, `\d t1`},
 	{"information_schema.columns", `SELECT * FROM information_schema.columns WHERE table_name = 't1'`},
-	{"indexes of a table", `SELECT i.relname, pg_get_indexdef(i.oid) FROM pg_class t JOIN pg_index x ON x.indrelid = t.oid
-    JOIN pg_class i ON i.oid = x.indexrelid WHERE t.relname = 't1'`},
+	{"indexes of a table", `SELECT i.relname, pg_get_indexdef(i.oid) FROM pg_class t
+    JOIN pg_index x ON x.indrelid = t.oid JOIN pg_class i ON i.oid = x.indexrelid WHERE t.relname = 't1'`},
 }
 
 // catalogFamilies returns the families that measure schema changes and catalog queries in a small and a large schema.

@@ -56,7 +56,8 @@ func (r *reader) column(relation catalog.Relation, number int, c *catalog.Column
 	}
 	value, generated, expression := r.Expression("column_default", c.Default, 0), "NEVER", types.DNull
 	if c.Generated != "" {
-		value, generated, expression = types.DNull, "ALWAYS", r.Expression("generation_expression", c.Generated, relation.Head().ID)
+		value, generated = types.DNull, "ALWAYS"
+		expression = r.Expression("generation_expression", c.Generated, relation.Head().ID)
 	}
 	identity := []types.Datum{types.DNull, types.DNull, types.DNull, types.DNull, types.DNull}
 	cycle := false

@@ -190,7 +190,8 @@ func referentialConstraintsRows(s *systemtable.Scan) error {
 			}
 			uniqueDatabase, uniqueSchema, unique := types.DNull, types.DNull, types.DNull
 			if ix := referenced.Index(f.ReferencedIndex); ix != nil && ix.Constraint {
-				uniqueDatabase, uniqueSchema, unique = r.database, r.SchemaName(referenced.Schema), types.String(ix.Name)
+				uniqueDatabase, uniqueSchema = r.database, r.SchemaName(referenced.Schema)
+				unique = types.String(ix.Name)
 			}
 			match := "NONE"
 			if f.MatchFull {

@@ -65,9 +65,12 @@ func init() {
 		},
 		"check_constraints": {
 			Columns: "constraint_catalog constraint_schema constraint_name check_clause",
-			Lookups: "constraint_name", Schema: "constraint_schema", Derived: tableOfNotNull, Rows: checkConstraintsRows,
+			Lookups: "constraint_name", Schema: "constraint_schema", Derived: tableOfNotNull,
+			Rows: checkConstraintsRows,
 		},
-		"triggers":                 {Columns: triggerColumns, Lookups: "event_object_table trigger_name", Rows: triggersRows},
+		"triggers": {
+			Columns: triggerColumns, Lookups: "event_object_table trigger_name", Rows: triggersRows,
+		},
 		"triggered_update_columns": {Columns: updateColumnColumns, Rows: updateColumnsRows},
 		"applicable_roles":         {Columns: "grantee role_name is_grantable", Rows: applicableRolesRows},
 		"enabled_roles":            {Columns: "role_name", Rows: enabledRolesRows},
@@ -179,7 +182,8 @@ func tablesRows(s *systemtable.Scan) error {
 			} else if t.IsVirtual() && t.Schema == catalog.InformationSchemaID {
 				kind = "VIEW"
 			}
-			s.Emit(r.database, r.SchemaName(t.Schema), types.String(t.Name), types.String(kind), yesOrNo(!t.IsVirtual()),
+			s.Emit(r.database, r.SchemaName(t.Schema), types.String(t.Name), types.String(kind),
+				yesOrNo(!t.IsVirtual()),
 				yesOrNo(false))
 		case *catalog.View:
 			allows, err := r.updatability(t, "is_insertable_into")

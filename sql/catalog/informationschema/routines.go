@@ -92,7 +92,8 @@ func parametersRows(s *systemtable.Scan) error {
 			}
 			dataType, typeSchema, typeName := r.parameterType(t)
 			position := int64(i + 1)
-			s.Emit(r.database, r.SchemaName(f.Schema), specificName(f), types.Int(position), text(parameterModes[p.Mode]),
+			s.Emit(r.database, r.SchemaName(f.Schema), specificName(f), types.Int(position),
+				text(parameterModes[p.Mode]),
 				no, no, systemtable.TextOrNull(p.Name), text(dataType), r.database, typeSchema, text(typeName),
 				number(position), r.forOwner(f, r.Readable(p.Default)))
 		}

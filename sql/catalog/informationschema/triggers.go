@@ -53,7 +53,8 @@ func triggersRows(s *systemtable.Scan) error {
 			for _, event := range (g.Events &^ catalog.OnTruncate).List() {
 				c := class{event, g.Timing, g.ForEachRow}
 				order[c]++
-				s.Emit(r.database, r.SchemaName(t.Schema), types.String(g.Name), types.String(event.String()), r.database,
+				s.Emit(r.database, r.SchemaName(t.Schema), types.String(g.Name), types.String(event.String()),
+					r.database,
 					r.SchemaName(t.Schema), types.String(t.Name), types.Int(order[c]), when, types.String(action),
 					types.String(level), types.String(g.Timing.String()), systemtable.TextOrNull(g.OldTable),
 					systemtable.TextOrNull(g.NewTable))

@@ -27,7 +27,8 @@ func rewriteRows(s *systemtable.Scan) error {
 	for _, r := range all {
 		id := r.Head().ID
 		if hasViewRule(r) {
-			s.Emit(systemtable.ID(catalog.ViewRuleOID(id)), types.String(catalog.ViewRuleName), systemtable.ID(id), char('1'),
+			s.Emit(systemtable.ID(catalog.ViewRuleOID(id)), types.String(catalog.ViewRuleName),
+				systemtable.ID(id), char('1'),
 				char('O'), types.Bool(true))
 		}
 		for _, rule := range catalog.RulesOf(r).All() {

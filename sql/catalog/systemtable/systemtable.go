@@ -103,7 +103,8 @@ type Definition struct {
 	// or zero if they are NOT NULL.
 	Columns string
 	// Lookups names the columns by which Scan.Relations and the like find descriptors, best first. In each row, such a
-	// column must hold an OID or name by which catalog.WithOID or catalog.Named finds the descriptor that yields the row.
+	// column must hold an OID or name by which catalog.WithOID or catalog.Named finds the descriptor that yields the
+	// row.
 	Lookups string
 	// References names further lookup columns. They hold the OID of an object that the descriptor refers to, or 0.
 	References string
