@@ -103,7 +103,7 @@ damage-test: build ## corrupt every kind of store file, in simulation and with r
 statement-limits: build ## check memory and time limits with pathological statements
 	CAIRN_BINARY=$(CURDIR)/bin/cairn $(GO) test -count=1 -timeout 0 -v -run 'AllShapes|LargeStatements' ./test/security -all-shapes
 
-queues: build ## run a real job queue on three nodes while one is killed (JOBS=10000; needs npm)
+queues: build ## run real job queues on three nodes while one is killed (JOBS=10000; needs npm)
 	CAIRN_BINARY=$(CURDIR)/bin/cairn $(NODE_TEST) -count=1 -v ./test/queues -jobs $(or $(JOBS),10000)
 
 broken-rules: ## disable safety rules one at a time and check that the simulation detects each

@@ -74,9 +74,9 @@ func (s *sessionFunctions) checkAsOwner(ctx context.Context, checker *consistenc
 	return checker.Table(ctx, t)
 }
 
-// tablesToCheck returns the table with the given ID, or all tables of the database if the ID is 0. It fails if the user
-// may not read one of them. Checking such a table would reveal its values in the reported problems, and silently
-// skipping it would make it look consistent.
+// tablesToCheck returns the table with the given ID and its partitions, or all tables of the database if the ID is 0.
+// It fails if the user may not read one of them. Checking such a table would reveal its values in the reported
+// problems, and silently skipping it would make it look consistent.
 func (s *sessionFunctions) tablesToCheck(ctx context.Context, id catalog.ID) (tables []*catalog.Table, err error) {
 	ids := []catalog.ID{id}
 	if id == 0 {
@@ -89,8 +89,8 @@ func (s *sessionFunctions) tablesToCheck(ctx context.Context, id catalog.ID) (ta
 			ids = append(ids, t.ID)
 		}
 	}
-	for _, each := range ids {
-		r, err := s.tx.catalog.RelationByID(ctx, each)
+	for i := 0; i < len(ids); i++ {
+		r, err := s.tx.catalog.RelationByID(ctx, ids[i])
 		switch {
 		case err != nil:
 			return nil, err
@@ -128,6 +128,9 @@ func (s *sessionFunctions) tablesToCheck(ctx context.Context, id catalog.ID) (ta
 			return nil, err
 		}
 		tables = append(tables, t)
+		if id != 0 && t.IsPartitioned() {
+			ids = append(ids, t.Children...)
+		}
 	}
 	return tables, nil
 }

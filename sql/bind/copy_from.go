@@ -29,9 +29,8 @@ func (b *binder) copyFrom(
 				WithHint("Use INSERT statements instead.")
 	}
 	x := &insertBinder{
-		b: b, s: &scope{}, e: &parser.Insert{Overriding: parser.OverridingSystem}, table: withDescendants(table, false,
-			plan.TagInsert),
-		use: use, where: where,
+		b: b, s: &scope{}, e: &parser.Insert{Overriding: parser.OverridingSystem},
+		table: withDescendants(table, false, plan.TagInsert), use: use, where: where,
 	}
 	input := &plan.Input{}
 	if len(columns) == 0 {

@@ -4,7 +4,7 @@ package queues
 
 import (
 	"bufio"
-	_ "embed"
+	"embed"
 	"encoding/json"
 	"flag"
 	"net"
@@ -19,25 +19,29 @@ import (
 
 var jobs = flag.Int("jobs", 0, "the number of jobs for each queue; 0 skips the tests")
 
-//go:embed graphile.mjs
-var graphileScript []byte
+//go:embed *.mjs
+var scripts embed.FS
 
-func TestGraphileWorker(t *testing.T) {
+func TestGraphileWorker(t *testing.T) { runQueue(t, "graphile-worker@0.17.3", "graphile.mjs") }
+
+func TestPgBoss(t *testing.T) { runQueue(t, "pg-boss@10.4.2", "pgboss.mjs") }
+
+// runQueue installs a package from npm and runs the script that uses it.
+func runQueue(t *testing.T, library, script string) {
 	if *jobs == 0 {
 		t.Skip("make queues")
 	}
 	dir := t.TempDir()
-	install := exec.Command("npm", "install", "--no-fund", "--no-audit", "--prefix", dir, "graphile-worker@0.17.3")
+	install := exec.Command("npm", "install", "--no-fund", "--no-audit", "--prefix", dir, library)
 	if out, err := install.CombinedOutput(); err != nil {
 		t.Fatalf("npm: %v\n%s", err, out)
 	}
-	script := filepath.Join(dir, "graphile.mjs")
-	if err := os.WriteFile(script, graphileScript, 0o644); err != nil {
+	if err := os.CopyFS(dir, scripts); err != nil {
 		t.Fatal(err)
 	}
 	c := cluster.StartCluster(t, 3)
 	c.WaitReplicated(t)
-	worker := exec.CommandContext(t.Context(), "node", script, strconv.Itoa(*jobs))
+	worker := exec.CommandContext(t.Context(), "node", filepath.Join(dir, script), strconv.Itoa(*jobs))
 	for _, n := range c.Nodes {
 		_, port, _ := net.SplitHostPort(n.SQL)
 		worker.Args = append(worker.Args, port)
