@@ -63,7 +63,14 @@ func checkDatabase(t *testing.T, postgres, cairn, name string) {
 	requireSameDump(t, "the directory format was restored differently", want, run(t, "", "pg_dump", restored))
 
 	custom := run(t, "", "pg_dump", "--format=custom", original)
-	run(t, custom, "pg_restore", "--clean", "--single-transaction", "--dbname", restored)
+	options := []string{"--clean", "--single-transaction", "--dbname", restored}
+	if strings.Contains(plain, "ATTACH PARTITION") {
+		// --clean tries to drop the inherited keys of partitions, which PostgreSQL refuses too.
+		psql(t, cairn, "DROP DATABASE restored")
+		createDatabase(t, cairn, "restored")
+		options = options[1:]
+	}
+	run(t, custom, "pg_restore", options...)
 	requireSameDump(t, "the custom format was restored differently", want, run(t, "", "pg_dump", restored))
 	if problems := psql(t, restored, "SELECT * FROM cairn.check()"); problems != "" {
 		t.Errorf("the restored database is inconsistent:\n%s", problems)
