@@ -265,14 +265,16 @@ func (q *queryBody) Call(ctx context.Context, _ *plpgsql.Invocation) (types.Datu
 		}
 		q.columns, q.rows = rowType.Fields, &storedRows{list: q.session.newRowList(columns)}
 	}
-	n := &nestedStatement{session: q.session, source: plpgsql.Source{Kind: plpgsql.Dynamic, Text: q.query, SQL: q.query}}
+	source := plpgsql.Source{Kind: plpgsql.Dynamic, Text: q.query, SQL: q.query}
+	n := &nestedStatement{session: q.session, source: source}
 	result, err := n.Execute(ctx, &bind.Arguments{}, 0, func(rowType *types.T, row []types.Datum) error {
 		begin(rowType)
 		q.rows.count++
 		return q.rows.list.Append(row)
 	})
 	if err == nil && result.RowType == nil {
-		err = pgerror.Newf(pgerror.InvalidCursorDefinition, "cannot open %s query as cursor", cmp.Or(result.Tag, "empty"))
+		err = pgerror.Newf(pgerror.InvalidCursorDefinition, "cannot open %s query as cursor",
+			cmp.Or(result.Tag, "empty"))
 	} else if err == nil {
 		begin(result.RowType)
 	}

@@ -40,22 +40,6 @@ func (b *binder) memberFunctions(e *parser.Call) ([]*types.Overload, error) {
 	return catalog.VisibleMembers(b.ctx, b.c.Resolver, schema, members)
 }
 
-// memberOperators returns the operators of extensions that a name can mean for operands of two types.
-func (b *binder) memberOperators(schema, name string, left, right *types.T) ([]*types.Overload, error) {
-	members := b.implicitCasts().MemberOperatorsFor(name, left, right)
-	visible, err := catalog.VisibleMembers(b.ctx, b.c.Resolver, schema, members)
-	for _, o := range members {
-		// A column from an earlier release may have the type of an extension that was never created.
-		if e := o.OID.Extension(); err == nil && e.WasAlwaysAvailable() && o.BelongsToOperand(left, right) {
-			var installed *catalog.Function
-			if installed, err = catalog.ExtensionNamed(b.ctx, b.c.Resolver, e.Name); installed == nil {
-				visible = append(visible, o)
-			}
-		}
-	}
-	return visible, err
-}
-
 // resolveBuiltInOperator resolves an operator with the qualifier parser.BuiltInOperators.
 func resolveBuiltInOperator(name string, left, right *types.T) (*types.Bound, error) {
 	bound, err := types.ResolveOperator(name, left, right)

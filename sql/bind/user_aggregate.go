@@ -37,12 +37,13 @@ func (b *binder) supportFunction(oid types.OID, args []*types.T, role string) (*
 	return bound, linkInternal(f, bound)
 }
 
-// linkInternal makes a call of a function in the language "internal" run the built-in function that it stands for.
+// linkInternal makes a call of a function in the language "internal" or "c" run the built-in function that it stands
+// for.
 func linkInternal(f *catalog.Function, bound *types.Bound) error {
-	if f.Language != catalog.LanguageInternal {
+	if !f.Language.IsLinked() {
 		return nil
 	}
-	builtIn, err := types.InternalFunction(f.Body, bound.Args, bound.Return, f.ReturnsSet)
+	builtIn, err := types.InternalFunction(f.Library, f.Body, bound.Args, bound.Return, f.ReturnsSet)
 	if err == nil {
 		bound.Eval, bound.Rows = builtIn.Eval, builtIn.Rows
 		bound.CalledOnNull = bound.CalledOnNull && builtIn.CalledOnNull

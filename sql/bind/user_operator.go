@@ -31,7 +31,9 @@ func (b *binder) definedOperators(
 		found = make([]*catalog.Function, 1)
 		found[0], err = catalog.FunctionByOID(b.ctx, b.c.Resolver, types.OID(ids[0]))
 	default:
-		if members, err = b.memberOperators(schema, name, left, right); schema == catalog.PgCatalogSchemaName {
+		members = b.implicitCasts().MemberOperatorsFor(name, left, right)
+		members, err = catalog.VisibleMembers(b.ctx, b.c.Resolver, schema, members)
+		if schema == catalog.PgCatalogSchemaName {
 			return members, true, err
 		}
 		if err = cmp.Or(err, b.requireSchema(schema, parser.NoPosition)); err == nil {

@@ -30,6 +30,7 @@ func Bootstrap(ctx context.Context, t *txn.Txn) error {
 			ConnLimit: -1,
 		},
 		&Database{
+			ExplicitExtensions: true,
 			Header: Header{
 				ID: PostgresDatabaseID, Name: DefaultDatabaseName, Version: 1, Owner: DefaultSuperuserName,
 				Comment: "default administrative connection database",

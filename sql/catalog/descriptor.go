@@ -134,6 +134,9 @@ func (h *Header) Head() *Header { return h }
 type Database struct {
 	Header
 	DatabaseOptions
+	// ExplicitExtensions is unset in a database from an earlier release. Such a database can still use the extensions
+	// that were always available then without creating them.
+	ExplicitExtensions bool `json:"explicitExtensions,omitempty"`
 	// Extensions are the names of the extensions that earlier releases have created in the database, and that have no
 	// descriptors yet. See ExtensionNamed.
 	Extensions []string `json:"extensions,omitempty"`

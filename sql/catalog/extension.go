@@ -74,6 +74,13 @@ func InstalledExtensions(ctx context.Context, r Resolver) (installed []*Function
 	return installed, nil
 }
 
+// IsImplicitExtension reports whether the current database can use an extension without creating it. Its members are
+// then found in both pg_catalog and public, as they were in the release that created the database.
+func IsImplicitExtension(r Resolver, e *types.Extension) bool {
+	database := r.CurrentDatabase()
+	return e.WasAlwaysAvailable() && database != nil && !database.ExplicitExtensions
+}
+
 // ExtensionPosition reports whether a name that is qualified with schema can mean a member of an extension. If schema
 // is empty, it looks at the search path, and also returns the position as in types.Overload.PathPosition.
 func ExtensionPosition(
@@ -81,7 +88,8 @@ func ExtensionPosition(
 ) (position int, visible bool, _ error) {
 	f, err := ExtensionNamed(ctx, r, e.Name)
 	if f == nil {
-		return 0, false, err
+		return 0, err == nil && IsImplicitExtension(r, e) &&
+			(schema == "" || schema == PublicSchemaName || schema == PgCatalogSchemaName), err
 	}
 	if schema != "" {
 		s, err := r.SchemaByID(ctx, f.Schema)
@@ -119,7 +127,7 @@ func memberTypeNamed(ctx context.Context, r Resolver, name Name, defined *Type) 
 	if _, visible, failed := ExtensionPosition(ctx, r, t.OID.Extension(), name.Schema); !visible {
 		return nil, cmp.Or(err, failed)
 	}
-	if defined == nil {
+	if defined == nil || f == nil {
 		return t, nil
 	}
 	path, err := r.SearchPath(ctx)
@@ -131,7 +139,7 @@ func memberTypeNamed(ctx context.Context, r Resolver, name Name, defined *Type) 
 }
 
 // ExtensionSchemaName returns the name of the schema of an extension. It is public if the database does not have the
-// extension, because earlier releases let databases use some extensions without creating them.
+// extension; see IsImplicitExtension.
 func ExtensionSchemaName(ctx context.Context, r Resolver, e *types.Extension) string {
 	if f, _ := ExtensionNamed(ctx, r, e.Name); f != nil {
 		if s, _ := r.SchemaByID(ctx, f.Schema); s != nil {

@@ -30,6 +30,8 @@ type Function struct {
 	// path. It is empty if the routine has a Standard body.
 	Body     string        `json:"body"`
 	Standard *StandardBody `json:"standard,omitempty"`
+	// Library is the file that the AS clause of a C function names.
+	Library string `json:"library,omitempty"`
 	// Volatility is 'i'mmutable, 's'table or 'v'olatile.
 	Volatility byte `json:"volatility"`
 	// Strict is set if the function returns NULL without being called when any argument is NULL.
@@ -90,14 +92,19 @@ const (
 	LanguagePLpgSQL
 	// LanguageInternal means that the body is the name of a built-in function.
 	LanguageInternal
+	// LanguageC means that the body is the name of a function in the Library of a built-in extension.
+	LanguageC
 )
 
 // String returns the name of the language in pg_language.
-func (l Language) String() string { return [...]string{"sql", "plpgsql", "internal"}[l] }
+func (l Language) String() string { return [...]string{"sql", "plpgsql", "internal", "c"}[l] }
+
+// IsLinked reports whether the functions of the language stand for built-in ones.
+func (l Language) IsLinked() bool { return l == LanguageInternal || l == LanguageC }
 
 // DefaultCost returns the estimated cost of a call of a function in this language that does not declare its COST.
 func (l Language) DefaultCost() float32 {
-	if l == LanguageInternal {
+	if l.IsLinked() {
 		return 1
 	}
 	return 100

@@ -233,6 +233,10 @@ func (x *Transaction) store(ctx context.Context, d, old Descriptor, fence *Fence
 	h.Uncommitted = true
 	err = x.TypeSet().attachInPlace(d)
 	x.setDescriptor(h.ID, d)
+	if err == nil && d.Kind() == FunctionKind {
+		// A function resolves its types on demand, so it needs the set that has gained the row types that it uses.
+		err = x.TypeSet().attachInPlace(d)
+	}
 	return err
 }
 

@@ -174,11 +174,15 @@ func (in *Inspector) createRoutine(ctx context.Context, f *catalog.Function) (st
 		body, err := in.standardBody(ctx, f)
 		return b.String() + body + "\n", err
 	}
+	library := ""
+	if f.Library != "" {
+		library = "'" + f.Library + "', "
+	}
 	tag := "$" + f.Form.String()
 	for strings.Contains(f.Body, tag) {
 		tag += "x"
 	}
-	return b.String() + "AS " + tag + "$" + f.Body + tag + "$\n", nil
+	return b.String() + "AS " + library + tag + "$" + f.Body + tag + "$\n", nil
 }
 
 // routineAttributes prints the attributes that differ from their defaults, each after a space.

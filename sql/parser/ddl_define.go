@@ -1,6 +1,7 @@
 package parser
 
-// Define is CREATE AGGREGATE, CREATE OPERATOR, CREATE COLLATION, CREATE TEXT SEARCH CONFIGURATION or DICTIONARY or, with the kind ObjectType, CREATE TYPE … AS RANGE.
+// Define is CREATE AGGREGATE, CREATE OPERATOR, CREATE COLLATION, CREATE TEXT SEARCH CONFIGURATION or DICTIONARY or,
+// with the kind ObjectType, CREATE TYPE … AS RANGE.
 type Define struct {
 	Kind                 ObjectKind
 	Name                 TableName

@@ -233,8 +233,8 @@ func comparesSafely(f *types.Bound) bool {
 // maxSubstitutedHeight is the maximum height of an expression tree that takes part in a substitution.
 const maxSubstitutedHeight = 500
 
-// ReadsCatalog reports whether a call with some arguments may use a text search configuration or dictionary that is not built in. Only the
-// session can evaluate such a call, even if its function is immutable.
+// ReadsCatalog reports whether a call with some arguments may use a text search configuration or dictionary that is not
+// built in. Only the session can evaluate such a call, even if its function is immutable.
 func ReadsCatalog(arguments []Scalar) bool {
 	return slices.ContainsFunc(arguments, func(a Scalar) bool {
 		if oid := a.Type().OID; oid != types.RegconfigOID && oid != types.RegdictionaryOID {

@@ -163,8 +163,11 @@ func (env *Env) createDatabase(ctx context.Context, s *parser.CreateDatabase) er
 		return pgerror.Newf(pgerror.DuplicateDatabase, "database %q already exists", s.Name)
 	}
 	if template != nil {
+		d.ExplicitExtensions, d.Extensions = template.ExplicitExtensions, template.Extensions
+		d.ExtensionComments = template.ExtensionComments
 		return env.copyDatabase(ctx, template, d)
 	}
+	d.ExplicitExtensions = env.tx.db.Version().Active(version.SchemaFeatures)
 	if err := env.catalog.Create(ctx, d); err != nil {
 		return err
 	}

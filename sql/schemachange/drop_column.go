@@ -60,6 +60,7 @@ func (a *alteration) dropColumn(ctx context.Context, c *parser.AlterCommand) err
 	column = t.Column(id)
 	column.Dropped, column.NotNull, column.Default, column.Generated, column.OwnedSequence = true, false, "", "", 0
 	if t.UsesColumn(&t.Primary, id) {
+		a.names.freed[t.Primary.Name] = true
 		a.replacePrimaryKeyWithRowID()
 	}
 	return nil

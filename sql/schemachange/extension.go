@@ -91,6 +91,9 @@ func (env *Env) installExtension(
 	if err := env.catalog.Create(ctx, f); err != nil {
 		return err
 	}
+	if catalog.IsImplicitExtension(env.catalog, e) {
+		return env.markMembersInStoredSQL(ctx)
+	}
 	return env.createMembers(ctx, f, schema)
 }
 

@@ -47,6 +47,7 @@ func (env *Env) createMembers(ctx context.Context, f *catalog.Function, schema *
 	// what other users call.
 	asSuperuser := *env
 	asSuperuser.binder.text, asSuperuser.extension = string(script), f.ID
+	asSuperuser.session.SkipFunctionBodies = true // The session would check them under its own search path.
 	if !env.auth.rights.Superuser() {
 		roles, err := env.catalog.Roles(ctx)
 		if err != nil {
@@ -67,7 +68,8 @@ func (env *Env) createMembers(ctx context.Context, f *catalog.Function, schema *
 
 // objectsOfDatabase returns the newest descriptors of the objects in the schemas of the current database.
 func (ds *descriptors) objectsOfDatabase(ctx context.Context) ([]catalog.Relation, error) {
-	return catalog.Find[catalog.Relation](ctx, ds.catalog.Newest(), catalog.ContentsOf(ds.catalog.CurrentDatabase().ID)...)
+	return catalog.Find[catalog.Relation](ctx, ds.catalog.Newest(),
+		catalog.ContentsOf(ds.catalog.CurrentDatabase().ID)...)
 }
 
 // moveMembers moves the members of an extension that have descriptors to another schema.
@@ -217,14 +219,6 @@ func (deps *dependencies) lockExtensions(ctx context.Context, r catalog.Relation
 			return err
 		}
 	}
-	t, _ := r.(*catalog.Table)
-	for i := 0; t != nil && i < len(t.Indexes); i++ {
-		for _, class := range access.ExtensionClasses(t, &t.Indexes[i]) {
-			if err := deps.lockExtension(ctx, types.ExtensionNamed(class.Extension)); err != nil {
-				return err
-			}
-		}
-	}
 	return nil
 }
 
@@ -247,7 +241,8 @@ func (deps *dependencies) lockExtension(ctx context.Context, e *types.Extension)
 	switch f, err := catalog.ExtensionNamed(ctx, deps.catalog, e.Name); {
 	case err != nil:
 		return err
-	case f == nil && !e.WasAlwaysAvailable(): // It has been dropped since the statement resolved the member's name.
+	case f == nil && !catalog.IsImplicitExtension(deps.catalog, e):
+		// It has been dropped since the statement resolved the member's name.
 		return deps.catalog.StaleDescriptorError(deps.catalog.CurrentDatabase().ID)
 	case f == nil || f.Version == 0 || f.Uncommitted:
 		return nil

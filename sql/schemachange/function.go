@@ -238,8 +238,11 @@ func (env *Env) setLanguage(f *catalog.Function, s *parser.CreateFunction) error
 		return pgerror.Newf(pgerror.UndefinedObject, "language %q does not exist", o.Value)
 	case !env.auth.rights.Superuser():
 		return notPermitted("permission denied for language %s", o.Value)
-	case o.Value == "c" || s.Procedure:
+	case s.Procedure:
 		return pgerror.Unsupported(createFunctionTag(s) + " … LANGUAGE " + o.Value)
+	case o.Value == "c":
+		f.Language = catalog.LanguageC
+		return env.require(version.SchemaFeatures, "CREATE FUNCTION … LANGUAGE c")
 	default:
 		f.Language = catalog.LanguageInternal
 	}
@@ -257,6 +260,11 @@ func (env *Env) setBody(ctx context.Context, f *catalog.Function, s *parser.Crea
 		return invalidDefinition("inline SQL function body only valid for language SQL")
 	case as == nil:
 		return env.setStandardBody(ctx, f, s.Standard)
+	case f.Language == catalog.LanguageC && as.List[0] == "":
+		return pgerror.Unsupported("CREATE FUNCTION … LANGUAGE c")
+	case f.Language == catalog.LanguageC:
+		f.Library, f.Body = as.List[0], append(as.List[:len(as.List):len(as.List)], f.Name)[1]
+		return nil
 	case len(as.List) != 1:
 		return invalidDefinition("only one AS item needed for language %q", f.Language.String())
 	}
@@ -357,10 +365,10 @@ func incompatibleChange(old, f *catalog.Function) *pgerror.Error {
 // checkBody validates the body of a routine that has been stored, unless check_function_bodies is off. Dumps turn it
 // off because they create functions before the tables that those read.
 func (env *Env) checkBody(ctx context.Context, f *catalog.Function) error {
-	if f.Language == catalog.LanguageInternal {
+	if f.Language.IsLinked() {
 		o, err := f.Overload()
 		if err == nil {
-			_, err = types.InternalFunction(f.Body, o.Args, o.Return, f.ReturnsSet)
+			_, err = types.InternalFunction(f.Library, f.Body, o.Args, o.Return, f.ReturnsSet)
 		}
 		return err
 	}

@@ -32,7 +32,8 @@ func (env *Env) createTextSearchObject(ctx context.Context, f *catalog.Function,
 	if old, err := env.objects.functionLike(ctx, f); err != nil {
 		return err
 	} else if old != nil {
-		return catalogViolation(table+"_"+prefix+"name_index", prefix+"name, "+prefix+"namespace", "%s, %d", f.Name, f.Schema)
+		return catalogViolation(table+"_"+prefix+"name_index", prefix+"name, "+prefix+"namespace",
+			"%s, %d", f.Name, f.Schema)
 	}
 	return env.createDefinition(ctx, f)
 }
@@ -68,7 +69,8 @@ func (env *Env) defineConfiguration(
 	case f != nil:
 		return f.Configuration, nil
 	}
-	return &catalog.TextSearchConfiguration{Mappings: catalog.MappingsOf(textsearch.ConfigurationByOID(uint32(oid)))}, nil
+	builtIn := textsearch.ConfigurationByOID(uint32(oid))
+	return &catalog.TextSearchConfiguration{Mappings: catalog.MappingsOf(builtIn)}, nil
 }
 
 func mayBeBuiltIn(name parser.TableName) bool {
@@ -122,7 +124,9 @@ func (env *Env) findDictionaryTemplate(ctx context.Context, name parser.TableNam
 	return 0, pgerror.Newf(pgerror.UndefinedObject, "text search template %q does not exist", display(name))
 }
 
-func (env *Env) defineDictionary(ctx context.Context, list []parser.DefineOption) (*catalog.TextSearchDictionary, error) {
+func (env *Env) defineDictionary(
+	ctx context.Context, list []parser.DefineOption,
+) (*catalog.TextSearchDictionary, error) {
 	d := &catalog.TextSearchDictionary{}
 	for _, o := range list {
 		var err error
@@ -194,7 +198,8 @@ func (env *Env) alterMapping(ctx context.Context, s *parser.AlterMapping) error 
 		mappings = slices.DeleteFunc(mappings, func(m catalog.TokenMapping) bool { return m.Token == token })
 		switch existed, alias := len(mappings) < before, textsearch.TokenTypes[token-1].Alias; {
 		case s.Action == parser.AddMapping && existed:
-			return catalogViolation("pg_ts_config_map_index", "mapcfg, maptokentype, mapseqno", "%d, %d, 1", f.ID, token)
+			return catalogViolation("pg_ts_config_map_index", "mapcfg, maptokentype, mapseqno",
+				"%d, %d, 1", f.ID, token)
 		case s.Action == parser.DropMapping && !existed && s.IfExists:
 			env.report.notice(pgerror.SuccessfulCompletion, "mapping for token type %q does not exist, skipping", alias)
 		case s.Action == parser.DropMapping && !existed:
@@ -240,10 +245,11 @@ func (env *Env) storeTextSearchObject(ctx context.Context, f *catalog.Function) 
 	users := textSearchUsers(f, catalog.Only[*catalog.Function](objects))
 	for _, r := range objects {
 		if err := env.rebuildIndexesOn(ctx, r, func(t *catalog.Table, c *catalog.Column) bool {
-			return slices.ContainsFunc(users, func(f *catalog.Function) bool { return catalog.Mentions(c.Computed, f) }) ||
-				slices.ContainsFunc(c.Uses, func(id catalog.ColumnID) bool {
-					return t.Column(id).Type.OID == types.RegconfigOID || t.Column(id).Type.OID == types.RegdictionaryOID
-				})
+			isNamed := func(f *catalog.Function) bool { return catalog.Mentions(c.Computed, f) }
+			return slices.ContainsFunc(users, isNamed) || slices.ContainsFunc(c.Uses, func(id catalog.ColumnID) bool {
+				read := t.Column(id).Type.OID
+				return read == types.RegconfigOID || read == types.RegdictionaryOID
+			})
 		}); err != nil {
 			return err
 		}

@@ -163,7 +163,8 @@ func NewDictionary(oid uint32, t Template, options []Option) (*Dictionary, error
 	for _, o := range options {
 		i := slices.IndexFunc(known.names, func(name string) bool { return strings.ToLower(name) == o.Name })
 		if i < 0 {
-			return nil, pgerror.Newf(pgerror.InvalidParameterValue, `unrecognized %s parameter: "%s"`, known.title, o.Name)
+			return nil, pgerror.Newf(pgerror.InvalidParameterValue, `unrecognized %s parameter: "%s"`,
+				known.title, o.Name)
 		} else if slices.Contains(seen, known.names[i]) {
 			return nil, pgerror.Newf(pgerror.InvalidParameterValue, "multiple %s parameters", known.names[i])
 		}

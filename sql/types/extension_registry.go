@@ -153,9 +153,9 @@ func (u UserCasts) MemberOperatorsFor(name string, left, right *T) (found []*Ove
 	return found
 }
 
-// BelongsToOperand reports whether the extension of an operator also has the type of one of the operands, either of
+// belongsToOperand reports whether the extension of an operator also has the type of one of the operands, either of
 // which may be nil.
-func (o *Overload) BelongsToOperand(left, right *T) bool {
+func (o *Overload) belongsToOperand(left, right *T) bool {
 	e := o.OID.Extension()
 	return e != nil && (left != nil && left.OID.Extension() == e || right != nil && right.OID.Extension() == e)
 }

@@ -136,6 +136,8 @@ type Overload struct {
 	// ProcedureOID is its OID. Both are empty for other functions.
 	Procedure    string
 	ProcedureOID OID
+	// Symbol is the name of a function of an extension in that extension's library in PostgreSQL, if it is known.
+	Symbol string
 	// Commutator and Negator are operator OIDs, or 0. Mergeable and Hashable say whether an equality operator supports
 	// merge joins and hash joins.
 	Commutator, Negator OID

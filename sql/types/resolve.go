@@ -411,7 +411,7 @@ func ResolveOperator(name string, left, right *T) (*Bound, error) {
 	}
 	operators := slices.Clip(operatorsByName[name])
 	for _, o := range memberOperators[name] {
-		if o.BelongsToOperand(left, right) {
+		if o.belongsToOperand(left, right) {
 			operators = append(operators, o)
 		}
 	}

@@ -1,8 +1,10 @@
 package types
 
 import (
+	"cmp"
 	"slices"
 	"strconv"
+	"strings"
 
 	"github.com/cairndb/cairn/sql/pgerror"
 )
@@ -111,19 +113,30 @@ func (b *Bound) callRoutine(call *RoutineCall) {
 	}
 }
 
-// InternalFunction returns the built-in function that a function in the language "internal" stands for. name is its
-// name in PostgreSQL's source, such as "int4pl". The error is 42883 if there is no such function, and 0A000 if it takes
-// or returns other types, because it would misread the values.
-func InternalFunction(name string, args []*T, result *T, returnsSet bool) (*Bound, error) {
-	if b := rangeConstructor(name, args, result); b != nil && !returnsSet {
+// InternalFunction returns the built-in function that a function in the language "internal" or "c" stands for. name is
+// its name in PostgreSQL's source, such as "int4pl". library is empty for the language "internal", and otherwise names
+// the library of an extension, such as "$libdir/unaccent". The error is 42883 if there is no such function, and 0A000
+// for another library, or if the function takes or returns other types, because it would misread the values.
+func InternalFunction(library, name string, args []*T, result *T, returnsSet bool) (*Bound, error) {
+	if b := rangeConstructor(name, args, result); b != nil && !returnsSet && library == "" {
 		return b, nil
 	}
 	overloads := functionsByName[name]
+	if library != "" {
+		e := ExtensionNamed(strings.TrimPrefix(library, "$libdir/"))
+		overloads = slices.DeleteFunc(slices.Clone(allFunctions), func(o *Overload) bool {
+			return cmp.Or(o.Symbol, o.Name) != name || e == nil || o.OID.Extension() != e
+		})
+		if len(overloads) == 0 {
+			return nil, pgerror.Unsupported("CREATE FUNCTION … LANGUAGE c").
+				WithHint("A C function can only be another name for a function of a built-in extension.")
+		}
+	}
 	if len(overloads) == 0 {
 		return nil, pgerror.Newf(pgerror.UndefinedFunction, "there is no built-in function named %q", name)
 	}
 	b, err := ResolveAmong(overloads, name, args, nil, false)
-	if err != nil || !sameTypes(b.Args, args) || b.Return.OID != result.OID || b.Kind > SetFunction ||
+	if err != nil || !sameTypes(b.Args, args) || b.Return.OID != result.OID || b.Kind > SetFunction || b.RunsQueries ||
 		(b.Kind == SetFunction) != returnsSet {
 		return nil, pgerror.Unsupported("a signature that differs from that of the built-in function " + name)
 	}

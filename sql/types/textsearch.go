@@ -142,7 +142,8 @@ func BuiltInTextSearchObject(t *T, schema, name string) (OID, error) {
 			return 0, pgerror.Unsupported(kind + name)
 		}
 	}
-	return 0, pgerror.Newf(pgerror.UndefinedObject, `%s"%s" does not exist`, kind, strings.TrimPrefix(schema+"."+name, "."))
+	return 0, pgerror.Newf(pgerror.UndefinedObject, `%s"%s" does not exist`, kind,
+		strings.TrimPrefix(schema+"."+name, "."))
 }
 
 // parseTextSearch reads the name of a configuration or of a dictionary.

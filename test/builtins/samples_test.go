@@ -28,7 +28,7 @@ var samples = append(fixed(
 	"0/0", "10:20:", "<a/>", "%2000000000s", "(a*)*b", `(a*)*\1b`, "(a|aa)+$", "(a)*", "(?<=a*)b", "(?=a*b)a", "a*b|a",
 	"((a{200}){200})", "(((((){255}){255}){255}){255}){255}", "$.**.**.**", "$[*] ? (@ == $[*] + 1)", "$[*].keyvalue()",
 	"$[*] ? ($[*] < $[*])", "$[*]", "//*", "//a[count(//a[count(//a) > 0]) > 0]", "a <-> a", "a:* & !b",
-	"MaxFragments=1000000", "MaxWords=1000000, MinWords=999999",
+	"MaxFragments=1000000", "MaxWords=1000000, MinWords=999999", "a=>1", "*.a.*", "aes", "bf", "_J9..salt", "$1$salt",
 ), []sample{
 	// Strings and patterns.
 	{unit: "a"}, {unit: "a", suffix: "b"}, {unit: "é"}, {unit: "ü", suffix: "é"}, {unit: "ﷺ"}, {unit: " "}, {unit: ","},
@@ -37,6 +37,9 @@ var samples = append(fixed(
 	{prefix: "%", unit: "a", suffix: "b"}, {prefix: "%", unit: "_", suffix: "b"}, {unit: "%1$s"}, {unit: `\&`},
 	{unit: "$0"}, {unit: "(", middle: "a", closer: ")"}, {unit: "(a)"}, {unit: "(a?)", most: 5000}, {unit: "w#|"},
 	{unit: `\w`}, {unit: `\pL`}, {prefix: "[", unit: "ab", suffix: "]"}, {unit: "Month"}, {unit: "%M"}, {unit: "9G"},
+	// The types of extensions.
+	{unit: "k#=>v,"}, {unit: "a.", suffix: "a", most: 65000}, {unit: "*.", suffix: "b", most: 65000},
+	{unit: "1|", suffix: "2", most: 9000},
 	// Numbers and bit strings.
 	{unit: "1"}, {unit: "9", most: 131000}, {unit: "#", most: 28000}, {prefix: "0.", unit: "7", most: 16383},
 	{prefix: "1.", unit: "0", suffix: "1", most: 16000}, {unit: "1 day "},

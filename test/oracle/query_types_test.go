@@ -23,6 +23,9 @@ type sampleType struct {
 
 // sampleDefinitions creates the user-defined types among the samples.
 const sampleDefinitions = `CREATE EXTENSION citext;
+CREATE EXTENSION hstore;
+CREATE EXTENSION ltree;
+CREATE EXTENSION cube;
 CREATE TYPE mood AS ENUM ('sad', 'ok', 'happy');
 CREATE TYPE pair AS (n numeric, s text);
 CREATE TYPE box_of AS (p pair, c char(3), a interval[]);
@@ -49,6 +52,8 @@ var orderedTypes = []sampleType{
 	{"name", "i::text", "|a|A|a "},
 	{`"char"`, "chr(65 + i % 50)", `|a|A|\377`},
 	{"citext", "'k' || i", "a|A|b|B|K1|"},
+	{"ltree", "'top.n' || i", "|top|top.a|top.a.b|top.a_b|top0|Top"},
+	{"cube", "cube(ARRAY[i, -i])", "(0,0)|(-0,0)|(1,2),(0,0)|(0,0),(1,2)|(-1,5)|(inf,1)"},
 	{"bytea", "int4send(i)", `|\x00|\x0000|\x00ff|\xff|\x01`},
 	{"bit(3)", "i", "000|001|100|111"},
 	{"varbit", "i::bit(12)", "|0|00|1|10|100000000|10000000"},
@@ -111,6 +116,8 @@ var orderedTypes = []sampleType{
 // unorderedTypes can only be carried through operators.
 var unorderedTypes = []sampleType{
 	{"json", "to_json(i)", `null|{"a":  1}|[]`},
+	{"hstore", "hstore('k', i::text)", `|a=>NULL|a=>"",b=>"x y"`}, // Its ordering operators have other names.
+	{"lquery", "'*.n' || i", "a|*{1,2}.!b@"},
 	{"json[]", "ARRAY[to_json(i)]", "{}|{1,NULL}"},
 	{"jsonpath", "'$[' || i || ']'", "$|strict $.a"},
 	{"xml", "'<a>' || i || '</a>'", "<a/>|text"},

@@ -121,7 +121,7 @@ func domainConstraintRows(s *systemtable.Scan) error {
 			s.Emit(systemtable.ID(k.OID), types.String(k.Name), systemtable.ID(t.Schema), char('c'), types.Bool(false),
 				types.Bool(false), types.Bool(!k.NotValid), types.Int(0), types.Int(0), types.Int(0), char(' '),
 				char(' '), char(' '), types.Bool(true), types.Bool(false), types.DNull, types.DNull,
-				types.String(k.Expr), systemtable.ID(t.ID), types.Int(0), types.Int(0), types.DNull)
+				types.String(k.Expr), systemtable.ID(t.ID), types.Int(0), types.Int(0), types.DNull, types.DNull)
 		}
 	}
 	return nil

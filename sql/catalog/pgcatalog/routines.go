@@ -20,7 +20,7 @@ const (
 
 var languageOIDs = map[catalog.Language]catalog.ID{
 	catalog.LanguageSQL: sqlLanguage, catalog.LanguagePLpgSQL: plpgsqlLanguage,
-	catalog.LanguageInternal: internalLanguage,
+	catalog.LanguageInternal: internalLanguage, catalog.LanguageC: cLanguage,
 }
 
 func languageRows(s *systemtable.Scan) error {
@@ -34,7 +34,7 @@ func languageRows(s *systemtable.Scan) error {
 
 const procedureColumns = `oid proname pronamespace proowner prolang procost prorows provariadic prokind prosecdef
 	proleakproof proisstrict proretset provolatile proparallel pronargs pronargdefaults prorettype proargtypes
-	proallargtypes proargmodes proargnames proargdefaults prosrc prosqlbody proconfig proacl`
+	proallargtypes proargmodes proargnames proargdefaults prosrc probin prosqlbody proconfig proacl`
 
 var procedureKinds = map[types.Kind]byte{
 	types.ScalarFunction: 'f', types.SetFunction: 'f', types.AggregateFunction: 'a', types.WindowFunction: 'w',
@@ -47,7 +47,7 @@ func procedureRows(s *systemtable.Scan) error {
 		return err
 	}
 	for _, f := range wantedBuiltIns(s) {
-		schema, exists := installed.schemaOf(f.OID)
+		schema, exists := installed.schemaOf(s, f.OID)
 		if !exists || isDialectFunction(f.Name) {
 			continue
 		}
@@ -55,12 +55,16 @@ func procedureRows(s *systemtable.Scan) error {
 		if f.Kind == types.SetFunction {
 			rows = catalog.DefaultRows
 		}
+		language, library := internalLanguage, null
+		if e := f.OID.Extension(); e != nil && f.Kind != types.AggregateFunction {
+			language, library = cLanguage, types.String("$libdir/"+e.Name)
+		}
 		s.Emit(systemtable.OID(f.OID), types.String(f.Name), schema,
-			systemtable.ID(catalog.BootstrapSuperuserID), systemtable.ID(internalLanguage), types.Float(1),
+			systemtable.ID(catalog.BootstrapSuperuserID), systemtable.ID(language), types.Float(1),
 			types.Float(rows), variadicElement(f), char(procedureKinds[f.Kind]), no, no, types.Bool(!f.CalledOnNull),
 			types.Bool(f.Kind == types.SetFunction), char(f.Volatility), char('s'), types.Int(int64(len(f.Args))),
 			types.Int(int64(len(f.Defaults))), systemtable.OID(f.Return.OID), argumentTypes(f), null, null,
-			textsOrNull(f.ArgNames), null, types.String(f.Name), null, null, null)
+			textsOrNull(f.ArgNames), null, types.String(cmp.Or(f.Symbol, f.Name)), library, null, null, null)
 	}
 	all, err := s.Functions()
 	if err != nil || len(all) == 0 {
@@ -136,7 +140,7 @@ func emitRoutine(s *systemtable.Scan, f *catalog.Function, owner catalog.ID) err
 		types.Bool(f.Strict), types.Bool(f.ReturnsSet), char(f.Volatility), char(cmp.Or(f.Parallel, 'u')),
 		types.Int(int64(len(o.Args))), types.Int(int64(len(defaults))), systemtable.OID(o.Return.DeclaredOID()),
 		argumentTypes(o), typeList, modeList, textsOrNull(names), systemtable.TextOrNull(strings.Join(defaults, ", ")),
-		types.String(source), body, textsOrNull(f.Settings), grantsOf(f))
+		types.String(source), systemtable.TextOrNull(f.Library), body, textsOrNull(f.Settings), grantsOf(f))
 	return nil
 }
 

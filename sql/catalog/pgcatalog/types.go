@@ -64,9 +64,8 @@ func typeRows(s *systemtable.Scan) error {
 		if byOID && !slices.ContainsFunc(oids, func(v types.Datum) bool { return v.I == int64(t.OID) }) {
 			continue
 		}
-		// A column from an earlier release may have the type of a missing extension, and clients look up its OID.
-		schema, exists := installed.schemaOf(t.OID)
-		if !exists && !(byOID && t.OID.Extension().WasAlwaysAvailable()) {
+		schema, exists := installed.schemaOf(s, t.OID)
+		if !exists {
 			continue
 		}
 		kind := byte('b')
@@ -193,7 +192,7 @@ func operatorRows(s *systemtable.Scan) error {
 		return err
 	}
 	for _, o := range types.AllOperators() {
-		schema, exists := installed.schemaOf(o.OID)
+		schema, exists := installed.schemaOf(s, o.OID)
 		if !exists {
 			continue
 		}

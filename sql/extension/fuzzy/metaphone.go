@@ -99,9 +99,11 @@ func Metaphone(text string, length int) (string, error) {
 	case text == "":
 		return "", nil
 	case len(text) > maxLength:
-		return "", pgerror.Newf(pgerror.InvalidParameterValue, "argument exceeds the maximum length of %d bytes", maxLength)
+		return "", pgerror.Newf(pgerror.InvalidParameterValue,
+			"argument exceeds the maximum length of %d bytes", maxLength)
 	case length > maxLength:
-		return "", pgerror.Newf(pgerror.InvalidParameterValue, "output exceeds the maximum length of %d bytes", maxLength)
+		return "", pgerror.Newf(pgerror.InvalidParameterValue,
+			"output exceeds the maximum length of %d bytes", maxLength)
 	case length <= 0:
 		return "", pgerror.New(pgerror.ZeroLengthCharacterString, "output cannot be empty string")
 	}

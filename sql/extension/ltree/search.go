@@ -33,6 +33,8 @@ func cutWord(text string) (Word, string, error) {
 // Finds reports whether a path satisfies a search. It fails only if the limiter stops it.
 func Finds(limiter limit.Limiter, s *Search, path string) (bool, error) {
 	labels := Labels(path)
-	found := s.Holds(func(w Word) bool { return limiter.Interrupted() == nil && slices.ContainsFunc(labels, w.Matches) })
+	found := s.Holds(func(w Word) bool {
+		return limiter.Interrupted() == nil && slices.ContainsFunc(labels, w.Matches)
+	})
 	return found, limiter.Interrupted()
 }

@@ -202,7 +202,8 @@ func (k *subkey) readSessionKey(body *fields) (*sessionKey, error) {
 	switch {
 	case version != 3 || body.short:
 		return nil, corrupt()
-	case !bytes.Equal(id, k.id) && !isAnyKey(id) || (algorithm == elGamalAlgorithm) != (k.algorithm == elGamalAlgorithm):
+	case !bytes.Equal(id, k.id) && !isAnyKey(id) ||
+		(algorithm == elGamalAlgorithm) != (k.algorithm == elGamalAlgorithm):
 		return nil, Failure("Wrong key")
 	}
 	decrypt := k.decryptRSA

@@ -15,8 +15,12 @@ type options struct {
 }
 
 var (
-	cipherNumbers = map[string]byte{"3des": 2, "cast5": 3, "bf": 4, "blowfish": 4, "aes": 7, "aes128": 7, "aes192": 8, "aes256": 9}
-	hashNumbers   = map[string]byte{"md5": 1, "sha1": 2, "sha-1": 2, "ripemd160": 3, "sha256": 8, "sha384": 9, "sha512": 10}
+	cipherNumbers = map[string]byte{
+		"3des": 2, "cast5": 3, "bf": 4, "blowfish": 4, "aes": 7, "aes128": 7, "aes192": 8, "aes256": 9,
+	}
+	hashNumbers = map[string]byte{
+		"md5": 1, "sha1": 2, "sha-1": 2, "ripemd160": 3, "sha256": 8, "sha384": 9, "sha512": 10,
+	}
 )
 
 func illegalArgument() error { return Failure("Illegal argument to function") }
@@ -26,7 +30,9 @@ func parseOptions(text string) (*options, error) {
 	// The default count is random, and hashes between 65,536 and 253,952 bytes.
 	o := &options{
 		cipher: cipherNumbers["aes128"], level: 6,
-		derivation: keyDerivation{mode: iteratedDerivation, hash: hashNumbers["sha1"], count: 96 + randomBytes(1)[0]&31},
+		derivation: keyDerivation{
+			mode: iteratedDerivation, hash: hashNumbers["sha1"], count: 96 + randomBytes(1)[0]&31,
+		},
 	}
 	for rest := strings.ToLower(text); rest != ""; {
 		var option string

@@ -17,7 +17,8 @@ func (c *converter) definition(n *pg.Node) parser.Node {
 	case *pg.Node_DefineStmt:
 		return c.define(v.DefineStmt)
 	case *pg.Node_AlterExtensionStmt:
-		return &parser.UpdateExtension{Name: v.AlterExtensionStmt.Extname, Options: c.options(v.AlterExtensionStmt.Options)}
+		s := v.AlterExtensionStmt
+		return &parser.UpdateExtension{Name: s.Extname, Options: c.options(s.Options)}
 	case *pg.Node_AlterTsdictionaryStmt:
 		s := v.AlterTsdictionaryStmt
 		return &parser.AlterDictionary{Name: c.qualified(names(s.Dictname), -1), Options: c.defineOptions(s.Options)}
@@ -68,7 +69,9 @@ func (c *converter) define(s *pg.DefineStmt) parser.Node {
 }
 
 func (c *converter) alterMapping(s *pg.AlterTSConfigurationStmt) parser.Node {
-	out := &parser.AlterMapping{Name: c.qualified(names(s.Cfgname), -1), Tokens: names(s.Tokentype), IfExists: s.MissingOk}
+	out := &parser.AlterMapping{
+		Name: c.qualified(names(s.Cfgname), -1), Tokens: names(s.Tokentype), IfExists: s.MissingOk,
+	}
 	for _, d := range s.Dicts {
 		out.Dictionaries = append(out.Dictionaries, c.object(nil, d))
 	}

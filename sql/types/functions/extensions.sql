@@ -27,7 +27,7 @@ create temporary table operators as
 select o.*, first + 119 + row_number() over (partition by name order by o.oid) as number
 from pg_operator o join members on classid = 'pg_operator'::regclass and objid = o.oid where name <> 'citext';
 
--- The columns are those of pg_proc.sql.
+-- The columns are those of pg_proc.sql, and the function's symbol.
 \o extension_functions.tsv
 copy (
 select number, proname, prokind,
@@ -39,7 +39,7 @@ select number, proname, prokind,
     coalesce((select string_agg(proargnames[n] || ':' || typname, ',' order by n)
         from unnest(proallargtypes, proargmodes) with ordinality u(x, mode, n) join pg_type t on t.oid = x
         where mode = 'o'), ''),
-    '', '', 0, coalesce(obj_description(f.oid, 'pg_proc'), '')
+    '', '', 0, coalesce(obj_description(f.oid, 'pg_proc'), ''), prosrc
 from functions f order by 1) to stdout;
 
 -- The columns are the OID, the name, the function, the commutator, the negator, oprcanmerge and oprcanhash.

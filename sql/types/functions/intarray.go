@@ -108,7 +108,9 @@ func defineIntarray(d definitions) {
 	d.onIntegers("subarray(_int4,int4)", subarray)
 	d.onIntegers("subarray(_int4,int4,int4)", subarray)
 	for _, signature := range []string{"intarray_push_elem(_int4,int4)", "intarray_push_array(_int4,_int4)"} {
-		d.onIntegers(signature, func(x, y []int64, _ []types.Datum) types.Datum { return integerArray(append(x, y...)) })
+		d.onIntegers(signature, func(x, y []int64, _ []types.Datum) types.Datum {
+			return integerArray(append(x, y...))
+		})
 	}
 	d.onIntegers("intarray_del_elem(_int4,int4)", func(x, y []int64, a []types.Datum) types.Datum {
 		return reshaped(slices.DeleteFunc(x, memberOf(y)), a[0])

@@ -92,6 +92,7 @@ type declaration struct {
 	defaults          string
 	withinGroup       bool
 	directArgs        int
+	symbol            string // only in extension_functions.tsv
 	description, line string
 }
 
@@ -111,7 +112,7 @@ func parseDeclarations(table string) []declaration {
 		line = strings.TrimSuffix(line, "\n")
 		c := strings.Split(line, "\t")
 		oid, err := strconv.ParseUint(c[0], 10, 32)
-		if err != nil || len(c) != 16 {
+		if err != nil || len(c) < 16 {
 			panic("functions: pg_proc.tsv: " + line)
 		}
 		direct, _ := strconv.Atoi(c[14])
@@ -119,7 +120,7 @@ func parseDeclarations(table string) []declaration {
 			oid: types.OID(oid), name: c[1], kind: c[2][0], args: splitList(c[3]), variadic: c[4] != "",
 			argNames: splitList(c[6]), ret: c[7], volatility: c[8][0], strict: c[9] != "", setOf: c[10] != "",
 			outs: splitList(c[11]), defaults: c[12], withinGroup: c[13] == "o" || c[13] == "h", directArgs: direct,
-			description: c[15], line: line,
+			description: c[15], symbol: strings.Join(c[16:], ""), line: line,
 		})
 	}
 	return out
@@ -142,7 +143,7 @@ func init() {
 // complete fills in an overload's catalog information from its declaration.
 func (f *declaration) complete(o *types.Overload) {
 	o.OID, o.Name, o.Variadic, o.ArgNames = f.oid, f.name, f.variadic, f.argNames
-	o.Volatility, o.Description = f.volatility, f.description
+	o.Volatility, o.Description, o.Symbol = f.volatility, f.description, f.symbol
 	if o.Kind == types.ScalarFunction || o.Kind == types.SetFunction {
 		o.CalledOnNull = !f.strict
 	}

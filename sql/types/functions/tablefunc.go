@@ -294,8 +294,8 @@ func (h *hierarchy) visit(key, parent types.Datum, branch string, level int) err
 		for i, name := range []string{"key", "parent key"} {
 			if have, want := source[i].Type, h.columns[i].Type; have.OID != want.OID ||
 				want.Typmod >= 0 && have.Typmod != want.Typmod {
-				return invalidReturnType("SQL %[1]s field type %[2]s does not match return %[1]s field type %[3]s.", name,
-					want, have) // PostgreSQL 15 has the types in this order.
+				return invalidReturnType("SQL %[1]s field type %[2]s does not match return %[1]s field type %[3]s.",
+					name, want, have) // PostgreSQL 15 has the types in this order.
 			}
 		}
 		child := textOf(h.ctx, source[0].Type, values[0])
@@ -307,7 +307,8 @@ func (h *hierarchy) visit(key, parent types.Datum, branch string, level int) err
 	return err
 }
 
-// connectByLevelBytes estimates the stack that one level of a hierarchy takes, and maxConnectByLevel bounds their number.
+// connectByLevelBytes estimates the stack that one level of a hierarchy takes, and maxConnectByLevel bounds their
+// number.
 const (
 	connectByLevelBytes = 2 << 10
 	maxConnectByLevel   = 10000

@@ -20,7 +20,9 @@ DROP EXTENSION ltree;
 CREATE EXTENSION pgcrypto;
 CREATE EXTENSION hstore SCHEMA ext;
 CREATE EXTENSION earthdistance;
-CREATE EXTENSION earthdistance CASCADE;
+SET search_path = other;
+CREATE EXTENSION earthdistance SCHEMA public CASCADE;
+RESET search_path;
 \dx
 SELECT name, version, installed, trusted, relocatable, schema, requires FROM pg_available_extension_versions
 WHERE name IN ('citext', 'earthdistance', 'plpgsql') ORDER BY 1, 2;

@@ -95,3 +95,10 @@ CREATE FUNCTION bad(anyelement) RETURNS int RETURN 1;
 CREATE FUNCTION bad() RETURNS int BEGIN ATOMIC CREATE TABLE t (); END;
 CREATE FUNCTION bad() RETURNS int RETURN now();
 CREATE FUNCTION bad() RETURNS int LANGUAGE plpgsql RETURN 1;
+
+-- A function can use a row type in the transaction in which another one first did.
+CREATE TABLE passed_row (a int);
+BEGIN;
+CREATE FUNCTION same_row(r passed_row) RETURNS passed_row LANGUAGE sql AS 'SELECT r';
+SELECT same_row(ROW(1));
+COMMIT;

@@ -16,6 +16,10 @@ SELECT ts_lexize('stops', 'Les'), ts_lexize('stops', 'cats') IS NULL, ts_lexize(
     ts_lexize('plain', 'Œuf'), search.unaccent('Crème brûlée ½'), search.unaccent('plain', 'naïve'),
     search.unaccent('search.stems', 'Cats');
 
+CREATE FUNCTION plain_text(regdictionary, text) RETURNS text LANGUAGE c IMMUTABLE STRICT
+    AS '$libdir/unaccent', 'unaccent_dict';
+SELECT plain_text('plain', 'Ça'), pg_get_functiondef('plain_text'::regproc);
+
 CREATE TEXT SEARCH CONFIGURATION mixed (COPY = english);
 CREATE TEXT SEARCH CONFIGURATION search.empty (PARSER = default);
 CREATE TEXT SEARCH CONFIGURATION english (COPY = mixed);
