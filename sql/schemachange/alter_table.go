@@ -436,6 +436,9 @@ func (env *Env) alterIndex(ctx context.Context, s *parser.AlterTable) error {
 				return err
 			}
 		case parser.AttachPartition:
+			if s.Kind != parser.ObjectIndex {
+				return invalidObject("%q is not a partitioned table", ix.Name)
+			}
 			return env.attachIndex(ctx, t, ix, c.Other)
 		case parser.SetStatistics:
 			err := env.catalog.Amend(ctx, t.ID, func(n *catalog.Table) error {

@@ -40,7 +40,13 @@ func (env *Env) dropIndexes(ctx context.Context, s *parser.Drop) error {
 		if err := env.auth.requireMayDrop(ctx, t); err != nil {
 			return pgerror.Newf(pgerror.InsufficientPrivilege, "must be owner of index %s", ix.Name)
 		}
-		if err := env.checkDropIndex(ctx, t, ix, s.Concurrently); err != nil {
+		schema, err := env.catalog.SchemaByID(ctx, t.Schema)
+		if err != nil {
+			return err
+		}
+		// No other session uses a temporary table.
+		concurrently := s.Concurrently && !schema.IsTemporary()
+		if err := env.checkDropIndex(ctx, t, ix, concurrently); err != nil {
 			return err
 		}
 		if ix.Constraint {
@@ -49,7 +55,7 @@ func (env *Env) dropIndexes(ctx context.Context, s *parser.Drop) error {
 				env.objects.describe(ctx, t)).
 				WithHint("You can drop constraint %s on %s instead.", quote(ix.Name), env.objects.describe(ctx, t))
 		}
-		if s.Concurrently {
+		if concurrently {
 			err = env.dropIndexOnline(ctx, t, ix)
 		} else {
 			err = env.dropIndex(ctx, t, ix.ID, s.Cascade)

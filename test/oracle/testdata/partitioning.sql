@@ -176,3 +176,7 @@ CREATE FUNCTION rebuilt_values() RETURNS SETOF int LANGUAGE plpgsql AS $$
 DECLARE query text := 'SELECT v FROM rebuilt WHERE v = 2';
 BEGIN RETURN QUERY EXECUTE query; END$$;
 SELECT * FROM rebuilt_values();
+ALTER TABLE rebuilt_v ATTACH PARTITION rebuilt_1_v_idx DEFAULT;
+CREATE TEMP TABLE fleeting (k int) PARTITION BY LIST (k);
+CREATE INDEX fleeting_k ON fleeting (k);
+DROP INDEX CONCURRENTLY fleeting_k;
