@@ -80,4 +80,14 @@ func TestWritersUseCurrentBounds(t *testing.T) {
 	if problems := count("cairn.check('events')"); problems > 0 || total != inserted.Load() {
 		t.Errorf("%d problems, and %d of %d rows", problems, total, inserted.Load())
 	}
+
+	// The check does find misplaced rows, which a function that is wrongly declared immutable can produce.
+	const define = "CREATE OR REPLACE FUNCTION shifted(k int) RETURNS int IMMUTABLE RETURN k + %d"
+	run(define, 0)
+	run(`CREATE TABLE shifting (k int) PARTITION BY LIST (shifted(k));
+		CREATE TABLE ones PARTITION OF shifting FOR VALUES IN (1); INSERT INTO shifting VALUES (1)`)
+	run(define, 1)
+	if problems := count("cairn.check('shifting') WHERE kind = 'partition'"); problems != 1 {
+		t.Errorf("%d rows are reported as misplaced, want 1", problems)
+	}
 }
