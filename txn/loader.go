@@ -2,10 +2,7 @@ package txn
 
 import (
 	"bytes"
-	"cmp"
 	"context"
-	"encoding/binary"
-	"slices"
 
 	"github.com/cairndb/cairn/kv/keys"
 	"github.com/cairndb/cairn/kv/kvpb"
@@ -28,30 +25,38 @@ type Loader struct {
 	db *DB
 	// pairs holds the unsent pairs in the encoding of kvpb.AppendPair.
 	pairs []byte
-	// last is the offset of the last pair. While ascending is set, the pairs are sorted and order is empty.
+	// last is the offset of the last pair. While ascending is set, the pairs are sorted.
 	last      int
 	ascending bool
-	order     []loadedPair
-	spare     []byte     // the second buffer, for double buffering
-	pending   chan error // the result of the request in flight, or nil
+	sorter    runSorter
+	// runs are earlier contents of pairs that have been sorted but not sent. held is their size as charged to budget.
+	runs    [][]byte
+	held    int64
+	budget  Budget
+	spare   []byte     // the second buffer, for double buffering
+	pending chan error // the result of the request in flight, or nil
 
 	// at and since are used only by a backfill. at is the timestamp given to NewBackfiller, at which the loaded
 	// versions are written. since is the timestamp at which the first of the buffered pairs was read (see ReadAt).
 	at, since hlc.Timestamp
 }
 
-// loadedPair is the sort entry of a pair.
-type loadedPair struct {
-	image uint64 // the first 8 bytes after the common prefix, in which most keys differ
-	at    uint32 // the offset in Loader.pairs
-}
-
-// A Loader sends SSTables of loadTableBytes. It sorts unordered input in runs of loadSortBytes, so the SSTables of
-// different runs overlap.
+// A Loader sends SSTables of loadTableBytes. It sorts unordered input in runs of loadSortBytes, and holds up to
+// loadHeldBytes of compressed runs in order to merge them. The SSTables of different merges overlap, which makes
+// ingesting and compacting them several times as expensive.
 const (
 	loadTableBytes = 4 << 20
 	loadSortBytes  = 8 << 20
+	loadHeldBytes  = 256 << 20
 )
+
+// Budget is a pool of memory.
+type Budget interface {
+	// Grow takes n bytes, or takes nothing and fails.
+	Grow(n int64) error
+	// Shrink gives n bytes back.
+	Shrink(n int64)
+}
 
 // CanLoad reports whether the cluster version supports SSTable ingestion.
 func (db *DB) CanLoad() bool { return db.config.Version.Active(version.SSTableIngestion) }
@@ -64,19 +69,22 @@ func (db *DB) CanAllocateSequences() bool {
 // CanPurge reports whether the cluster version supports kvpb.Purge.
 func (db *DB) CanPurge() bool { return db.config.Version.Active(version.Purges) }
 
-// NewLoader returns a Loader. Finish or Close must be called.
-func (db *DB) NewLoader() *Loader { return &Loader{db: db, ascending: true} }
+// NewLoader returns a Loader. Finish or Close must be called. budget, which may be nil, provides the memory for sorting
+// more than a few megabytes at once.
+func (db *DB) NewLoader(budget Budget) *Loader {
+	return &Loader{db: db, ascending: true, budget: budget}
+}
 
 // NewBackfiller returns a Loader for an index that all writers have maintained since the timestamp at. Their writes and
 // deletions take precedence over the loaded pairs. The pairs may be read at any later timestamp, which the caller
 // reports with ReadAt. The keys must be unique.
-func (db *DB) NewBackfiller(at hlc.Timestamp) *Loader {
-	return &Loader{db: db, ascending: true, at: at}
+func (db *DB) NewBackfiller(at hlc.Timestamp, budget Budget) *Loader {
+	return &Loader{db: db, ascending: true, at: at, budget: budget}
 }
 
 // ReadAt sets the timestamp at which the following pairs were read.
 func (l *Loader) ReadAt(ts hlc.Timestamp) {
-	if len(l.pairs) == 0 {
+	if len(l.pairs) == 0 && len(l.runs) == 0 {
 		l.since = ts
 	}
 }
@@ -97,20 +105,23 @@ func (l *Loader) Add(ctx context.Context, key, value []byte) error {
 	if len(l.pairs) < loadTableBytes || !l.ascending && len(l.pairs) < loadSortBytes {
 		return nil
 	}
-	return l.flush(ctx)
+	return l.flush(ctx, false)
 }
 
 // Finish sends the remaining pairs and waits until all have been ingested.
 func (l *Loader) Finish(ctx context.Context) error {
-	err := l.flush(ctx)
+	err := l.flush(ctx, true)
 	if waited := l.wait(); err == nil {
 		err = waited
 	}
 	return err
 }
 
-// Close waits for the request in flight. It must be called if Finish is not.
-func (l *Loader) Close() { _ = l.wait() }
+// Close waits for the request in flight, and releases the Loader's memory. It must be called if Finish is not.
+func (l *Loader) Close() {
+	_ = l.wait()
+	l.releaseRuns()
+}
 
 func (l *Loader) wait() error {
 	if l.pending == nil {
@@ -121,33 +132,28 @@ func (l *Loader) wait() error {
 	return err
 }
 
-// flush sends all buffered pairs without waiting for the last request.
-func (l *Loader) flush(ctx context.Context) error {
-	if len(l.pairs) == 0 {
-		return nil
-	}
-	if l.ascending {
+// flush empties the buffer, without waiting for the last request. Unless all is set, it may hold the pairs back as a
+// run.
+func (l *Loader) flush(ctx context.Context, all bool) error {
+	if l.ascending && len(l.runs) == 0 {
 		pairs := l.pairs
+		if len(pairs) == 0 {
+			return nil
+		}
 		if err := l.send(ctx, pairs); err != nil {
 			return err
 		}
 		l.pairs, l.spare = l.spare[:0], pairs
 		return nil
 	}
-	if err := l.sort(); err != nil {
-		return err
+	run := l.sorter.sort(l.pairs)
+	l.runs, l.pairs, l.ascending = append(l.runs, run), l.pairs[:0], true
+	if !all && l.hold(int64(cap(run))) {
+		return nil
 	}
+	defer l.releaseRuns()
 	var table []byte
-	var before []byte
-	for _, p := range l.order {
-		key, value, _, err := kvpb.NextPair(l.pairs[p.at:])
-		if err != nil {
-			return err
-		}
-		if before != nil && bytes.Equal(before, key) {
-			return &kvpb.ConditionFailedError{Key: bytes.Clone(key), Actual: bytes.Clone(value)}
-		}
-		before = key
+	err := mergeRuns(l.runs, func(key, value []byte) error {
 		if len(table)+len(key)+len(value) > loadTableBytes && len(table) > 0 {
 			if err := l.send(ctx, table); err != nil {
 				return err
@@ -155,49 +161,30 @@ func (l *Loader) flush(ctx context.Context) error {
 			table = make([]byte, 0, loadTableBytes+64) // The previous buffer is still in use.
 		}
 		table = kvpb.AppendPair(table, key, value)
-	}
-	l.pairs, l.order, l.ascending = l.pairs[:0], l.order[:0], true
-	return l.send(ctx, table)
-}
-
-// sort fills order with the pairs in key order.
-func (l *Loader) sort() error {
-	first, _, _, err := kvpb.NextPair(l.pairs)
+		return nil
+	})
 	if err != nil {
 		return err
 	}
-	common := len(first)
-	for rest := l.pairs; len(rest) > 0; {
-		var key []byte
-		if key, _, rest, err = kvpb.NextPair(rest); err != nil {
-			return err
-		}
-		common = min(common, len(key))
-		for !bytes.Equal(first[:common], key[:common]) {
-			common--
-		}
+	return l.send(ctx, table)
+}
+
+// hold charges n more bytes of runs to the budget, provided that as much stays free as the Loader then holds.
+func (l *Loader) hold(n int64) bool {
+	held := l.held + n
+	if l.budget == nil || held > loadHeldBytes || l.budget.Grow(n+held) != nil {
+		return false
 	}
-	keyAt := func(at uint32) []byte {
-		key, _, _, _ := kvpb.NextPair(l.pairs[at:]) // The pair has already been decoded once without an error.
-		return key[common:]
+	l.budget.Shrink(held)
+	l.held = held
+	return true
+}
+
+func (l *Loader) releaseRuns() {
+	if l.held > 0 {
+		l.budget.Shrink(l.held)
 	}
-	for at := 0; at < len(l.pairs); {
-		key, _, rest, err := kvpb.NextPair(l.pairs[at:])
-		if err != nil {
-			return err
-		}
-		var image [8]byte
-		copy(image[:], key[common:])
-		l.order = append(l.order, loadedPair{binary.BigEndian.Uint64(image[:]), uint32(at)})
-		at = len(l.pairs) - len(rest)
-	}
-	slices.SortFunc(l.order, func(a, b loadedPair) int {
-		if a.image != b.image {
-			return cmp.Compare(a.image, b.image)
-		}
-		return bytes.Compare(keyAt(a.at), keyAt(b.at))
-	})
-	return nil
+	l.runs, l.held = nil, 0
 }
 
 // send waits for the previous request and then sends sorted pairs. They must not be modified until the next send.

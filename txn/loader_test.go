@@ -23,8 +23,15 @@ func TestLoader(t *testing.T) {
 	const count = 50_000
 	padding := make([]byte, 400)
 	before := db.Begin(txn.Options{})
+	// This is enough to hold one run but not two, so there are several merges.
+	memory := &budget{free: 20 << 20}
+	defer func() {
+		if memory.free != 20<<20 {
+			t.Errorf("%d bytes are free after the load", memory.free)
+		}
+	}()
 	for table, order := range [][]int{nil, rand.Perm(count)} {
-		l := db.NewLoader()
+		l := db.NewLoader(memory)
 		for i := range count {
 			if order != nil {
 				i = order[i]
@@ -65,7 +72,7 @@ func TestLoader(t *testing.T) {
 		t.Fatalf("%d pairs", next)
 	}
 	for _, twice := range [][]int{{1, 1}, {3, 1, 2, 3}} {
-		l := db.NewLoader()
+		l := db.NewLoader(nil)
 		var err error
 		for _, i := range twice {
 			err = errors.Join(err, l.Add(t.Context(), key(3, i), nil))
@@ -76,3 +83,15 @@ func TestLoader(t *testing.T) {
 		}
 	}
 }
+
+type budget struct{ free int64 }
+
+func (b *budget) Grow(n int64) error {
+	if n > b.free {
+		return errors.New("out of memory")
+	}
+	b.free -= n
+	return nil
+}
+
+func (b *budget) Shrink(n int64) { b.free += n }

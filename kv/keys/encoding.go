@@ -183,7 +183,12 @@ func SkipBytes(b []byte) ([]byte, error) {
 
 // DecodeBytesAscending is the inverse of EncodeBytesAscending. v is newly allocated.
 func DecodeBytesAscending(b []byte) (rest, v []byte, err error) {
-	return decodeBytes(b, 0)
+	return decodeBytes([]byte{}, b, 0)
+}
+
+// AppendDecodedBytes is like DecodeBytesAscending, but appends the value to a buffer.
+func AppendDecodedBytes(buffer, b []byte) (rest, v []byte, err error) {
+	return decodeBytes(buffer, b, 0)
 }
 
 // EncodeBytesDescending appends v such that larger values sort first.
@@ -198,14 +203,14 @@ func EncodeBytesDescending(b, v []byte) []byte {
 
 // DecodeBytesDescending is the inverse of EncodeBytesDescending. v is newly allocated.
 func DecodeBytesDescending(b []byte) (rest, v []byte, err error) {
-	return decodeBytes(b, 0xff)
+	return decodeBytes([]byte{}, b, 0xff)
 }
 
-func decodeBytes(b []byte, flip byte) (rest, v []byte, err error) {
+func decodeBytes(buffer, b []byte, flip byte) (rest, v []byte, err error) {
 	if len(b) == 0 || b[0]^flip != bytesMarker {
 		return b, nil, errShort
 	}
-	v = []byte{}
+	v = buffer
 	for i := 1; i < len(b); i++ {
 		c := b[i] ^ flip
 		if c != escape {

@@ -49,8 +49,9 @@ var endOfTerms = strings.Repeat("\xff", maxTermBytes+1)
 type Span struct {
 	// start and end delimit the terms. end is exclusive, or empty if the span is the single term start.
 	start, end string
-	// keep, if set, rejects those terms of the range that cannot match.
-	keep func(term []byte) bool
+	// keep, if set, rejects those terms of the range that cannot match. It is given the two numbers of a term that
+	// levelTerm has made.
+	keep func(low, high uint64) bool
 	// onlyTerm says that a row has at most one term in the column, so that intersecting the rows of two spans is the
 	// same as intersecting the spans.
 	onlyTerm bool
@@ -106,8 +107,9 @@ func (s *Span) Row(key []byte) ([]byte, error) {
 	if s.keep == nil {
 		return keys.SkipBytes(key[len(s.list):])
 	}
-	row, term, err := keys.DecodeBytesAscending(key[len(s.list):])
-	if err != nil || !s.keep(term) {
+	var buffer [levelTermBytes]byte
+	row, term, err := keys.AppendDecodedBytes(buffer[:0], key[len(s.list):])
+	if len(term) != levelTermBytes || !s.keep(binary.BigEndian.Uint64(term[1:]), binary.BigEndian.Uint64(term[9:])) {
 		return nil, err
 	}
 	return row, nil

@@ -78,17 +78,17 @@ func (c rangeCodec) extent(ranges []*types.Range) (low, high uint64, err error) 
 	return low, high, err
 }
 
+// levelTermBytes is the size of a level and two numbers.
+const levelTermBytes = 17
+
 // levelTerm returns a level followed by 64-bit numbers.
 func levelTerm(level int, numbers ...uint64) string {
-	term := append(make([]byte, 0, 17), byte(level+1))
+	term := append(make([]byte, 0, levelTermBytes), byte(level+1))
 	for _, n := range numbers {
 		term = binary.BigEndian.AppendUint64(term, n)
 	}
 	return string(term)
 }
-
-// levelTermEnd returns the last number of a term that levelTerm has made of two.
-func levelTermEnd(term []byte) uint64 { return binary.BigEndian.Uint64(term[len(term)-8:]) }
 
 func (c rangeCodec) addTerms(_ *types.Context, terms *termList, v types.Datum) error {
 	ranges := v.Ranges()
@@ -148,7 +148,7 @@ func (c rangeCodec) query(_ *types.Context, operator string, operand *types.T, v
 
 // overlappingRanges returns the spans of the ranges that overlap [low, high].
 func overlappingRanges(low, high uint64) []Span {
-	reaches := func(term []byte) bool { return len(term) > 8 && levelTermEnd(term) >= low }
+	reaches := func(_, end uint64) bool { return end >= low }
 	spans := make([]Span, 0, 64/rangeLevelBits+2)
 	for level := range 64/rangeLevelBits + 1 {
 		longest := uint64(1)<<(level*rangeLevelBits) - 1

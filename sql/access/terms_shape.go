@@ -109,11 +109,7 @@ func overlappingBoxes(window geometry.Box, margin float64, onlyPoints bool) Quer
 	return anyOf(append(spans, termSpan(undefinedShapeTerm))...)
 }
 
-func (b gridBox) overlapsTerm(term []byte) bool {
-	if len(term) < 17 {
-		return false
-	}
-	low, high := binary.BigEndian.Uint64(term[1:]), levelTermEnd(term)
+func (b gridBox) overlapsTerm(low, high uint64) bool {
 	return uint32(high>>32) >= b.low[0] && uint32(high) >= b.low[1] &&
 		low>>1&0x5555555555555555 <= spreadBits(b.high[0]) && low&0x5555555555555555 <= spreadBits(b.high[1])
 }

@@ -144,9 +144,9 @@ func (w *tableWriter) reset() {
 		w.indexExprs.renew(w.rt)
 	}
 	if w.rt.env.NewLoader != nil {
-		w.loaders = []*txn.Loader{w.rt.env.NewLoader()}
+		w.loaders = []*txn.Loader{w.rt.env.NewLoader(w.rt.env.Memory)}
 		for range w.secondary {
-			w.loaders = append(w.loaders, w.rt.env.NewLoader())
+			w.loaders = append(w.loaders, w.rt.env.NewLoader(w.rt.env.Memory))
 		}
 		w.rt.atEnd = append(w.rt.atEnd, w.closeLoaders)
 	}

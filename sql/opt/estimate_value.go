@@ -77,7 +77,20 @@ func isClock(name string) bool {
 
 // sampledSelectivity estimates a condition on one column by evaluating it for the column's most common values and
 // histogram bounds. It returns false if that is not possible.
-func (o *optimizer) sampledSelectivity(c plan.Scalar) (float64, bool) {
+func (o *optimizer) sampledSelectivity(c plan.Scalar) (selectivity float64, ok bool) {
+	if selectivity, ok = o.sampled[c]; ok {
+		return selectivity, true
+	}
+	if selectivity, ok = o.evaluateOnSample(c); ok {
+		if o.sampled == nil {
+			o.sampled = map[plan.Scalar]float64{}
+		}
+		o.sampled[c] = selectivity
+	}
+	return selectivity, ok
+}
+
+func (o *optimizer) evaluateOnSample(c plan.Scalar) (float64, bool) {
 	used := plan.ColumnsOf(c)
 	ids := used.IDs()
 	if len(ids) != 1 || plan.HasSubquery(c) || plan.IsVolatile(c) {
@@ -87,6 +100,7 @@ func (o *optimizer) sampledSelectivity(c plan.Scalar) (float64, bool) {
 	if known == nil || len(known.Common)+len(known.Bounds) == 0 {
 		return 0, false
 	}
+	c = o.predict(c) // The parts that do not depend on the column are evaluated only once.
 	selectivity, rest := 0.0, 1-known.NullShare
 	for i, v := range known.Common {
 		met, ok := o.meets(c, ids[0], known.Type, v)

@@ -89,4 +89,6 @@ type optimizer struct {
 	// derivedSelectivity maps an OR over several tables to the selectivity of the single-table conditions that were
 	// derived from it, so that it is not counted twice. See deriveFromOr.
 	derivedSelectivity map[*plan.Or]float64
+	// sampled caches the results of sampledSelectivity.
+	sampled map[plan.Scalar]float64
 }

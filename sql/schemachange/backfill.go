@@ -140,9 +140,9 @@ func (b *indexBuild) load(ctx context.Context, s *rowScanner, indexes []*access.
 	begin := b.env.tx.db.Clock().Now()
 	for i := range loaders {
 		if b.concurrent {
-			loaders[i] = b.env.tx.db.NewBackfiller(begin)
+			loaders[i] = b.env.tx.db.NewBackfiller(begin, b.env.types.Budget)
 		} else {
-			loaders[i] = b.env.tx.db.NewLoader()
+			loaders[i] = b.env.tx.db.NewLoader(b.env.types.Budget)
 		}
 		defer loaders[i].Close()
 	}

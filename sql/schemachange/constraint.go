@@ -27,11 +27,12 @@ func (c *tableChange) addConstraint(k *parser.Constraint) error {
 		if primary &&
 			(c.table.PrimaryKeyConstraint() != nil ||
 				slices.ContainsFunc(c.keys, func(o *keySpec) bool { return o.primary })) {
-			return env.report.at(
-				pgerror.Newf(pgerror.InvalidTableDefinition, "multiple primary keys for table %q are not allowed",
-					c.table.Name),
-				k.Position,
-			)
+			err := pgerror.Newf(pgerror.InvalidTableDefinition, "multiple primary keys for table %q are not allowed",
+				c.table.Name)
+			if c.table.PrimaryKeyConstraint() != nil {
+				return err // As in PostgreSQL, this error has no position.
+			}
+			return env.report.at(err, k.Position)
 		}
 		parameters, err := setParameters(nil, k.IndexOptions, indexParameters[catalog.BTree])
 		if err = cmp.Or(err, checkTablespace(k.IndexTablespace)); err != nil {

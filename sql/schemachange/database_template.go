@@ -136,7 +136,7 @@ func (c *rowCopier) write(ctx context.Context, t catalog.TableCopy, rows []kvpb.
 		if err := c.protect(ctx); err != nil {
 			return err
 		}
-		c.loader = c.env.tx.db.NewLoader()
+		c.loader = c.env.tx.db.NewLoader(nil)
 	}
 	from, to := keys.Table(uint32(t.From.ID)), keys.Table(uint32(t.To.ID))
 	batch := &txn.Batch{}
