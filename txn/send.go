@@ -35,9 +35,9 @@ type Batch struct {
 	// one span from its first to its last key instead of key by key. It has no effect once the transaction has written
 	// or locked anything. See kvpb.Header.
 	Coarse bool
-	// VisibleOnly restricts locking reads to the keys that are visible in the snapshot. It and IgnoreUpdates are passed
-	// on in kvpb.Header, which describes them.
-	VisibleOnly, IgnoreUpdates bool
+	// VisibleOnly restricts locking reads to the keys that are visible in the snapshot. It, IgnoreUpdates and Probe
+	// are passed on in kvpb.Header, which describes them.
+	VisibleOnly, IgnoreUpdates, Probe bool
 	// MaxKeys and TargetBytes limit the results of scans, as in kvpb.Header.
 	MaxKeys, TargetBytes int64
 	// GetBytes bounds a batch of Gets, as in kvpb.Header. The Gets that have a Resume are always the last ones.
@@ -176,7 +176,7 @@ func classify(requests []kvpb.Request) requestKinds {
 // header returns the header of the batch's KV requests.
 func (b *Batch) header() kvpb.Header {
 	return kvpb.Header{Wait: b.Wait, LockTimeout: b.LockTimeout, MaxKeys: b.MaxKeys, TargetBytes: b.TargetBytes,
-		GetBytes: b.GetBytes, VisibleOnly: b.VisibleOnly, IgnoreUpdates: b.IgnoreUpdates}
+		GetBytes: b.GetBytes, VisibleOnly: b.VisibleOnly, IgnoreUpdates: b.IgnoreUpdates, Probe: b.Probe}
 }
 
 // plan lists the requests of a batch that must be sent to the ranges.
@@ -306,7 +306,7 @@ func (t *Txn) sendBuffered(ctx context.Context, b *Batch) ([]kvpb.Response, erro
 	}
 	kinds := classify(b.Requests)
 	p := t.planLocked(b, kinds)
-	locking := kinds.locks || kinds.conditions
+	locking := kinds.locks && !b.Probe || kinds.conditions
 	if locking {
 		t.lockBeforeLocked(p.requests)
 	}

@@ -232,6 +232,9 @@ type Header struct {
 	// GetBytes limits the size of the values that each range returns for a batch of only Gets. Zero means no limit. A
 	// Get past the limit is not evaluated, and its Resume is its key. Older nodes ignore the limit.
 	GetBytes int64
+	// Probe makes the locking reads of a batch without writes acquire no locks. They still wait for conflicting locks and
+	// intents at any timestamp, and fail on newer versions. It requires version.SchemaFeatures.
+	Probe bool
 }
 
 // Request is one operation of a batch. Key is always set, and EndKey is set for kinds that operate on a span. The
@@ -439,6 +442,7 @@ func (m *Header) Append(b []byte) []byte {
 	b = wire.AppendBool(b, 14, m.IgnoreUpdates)
 	b = wire.AppendBool(b, 15, m.Yields)
 	b = wire.AppendInt(b, 16, m.GetBytes)
+	b = wire.AppendBool(b, 17, m.Probe)
 	return b
 }
 
@@ -480,6 +484,8 @@ func (m *Header) Unmarshal(b []byte) error {
 			m.Yields = d.Bool()
 		case 16:
 			m.GetBytes = d.Int()
+		case 17:
+			m.Probe = d.Bool()
 		}
 	}
 	return d.Err()

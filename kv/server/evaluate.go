@@ -382,6 +382,9 @@ func (x *execution) noteReads() {
 
 // takeLocks adds the locks of locking reads to the lock table.
 func (x *execution) takeLocks() {
+	if x.batch.Probe {
+		x.effects.locked = x.effects.locked[:0]
+	}
 	for _, l := range x.effects.locked {
 		x.replica.locks.LockAcquired(&x.txn.TxnMeta, l.key, l.strength, l.sequence, false)
 	}

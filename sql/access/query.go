@@ -1,6 +1,7 @@
 package access
 
 import (
+	"encoding/binary"
 	"slices"
 	"strings"
 

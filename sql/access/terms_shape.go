@@ -1,7 +1,6 @@
 package access
 
 import (
-	"encoding/binary"
 	"math"
 	"math/bits"
 	"slices"

@@ -94,16 +94,20 @@ func (c *ExclusionChecker) decode(key, value []byte) (storedRow, error) {
 	return storedRow{key, row}, c.exprs.StoredRow(row)
 }
 
-// send sends a batch of reads. If they are of the latest data, they take no part in the validation of a SERIALIZABLE
-// transaction: a row that a later writer adds is for that writer to check.
-func (c *ExclusionChecker) send(ctx context.Context, b *txn.Batch) ([]kvpb.Response, error) {
-	b.Latest, b.Untracked, b.AllWrites, b.LockTimeout = c.latest, c.latest, true, c.rt.env.LockTimeout
+// send sends a batch of reads of the snapshot or, if latest is set, of the latest data. The latter wait for the writers
+// of the keys, unlike ordinary reads. They take no part in the validation of a SERIALIZABLE transaction, because a row
+// that a later writer adds is for that writer to check.
+func (c *ExclusionChecker) send(ctx context.Context, b *txn.Batch, latest bool) ([]kvpb.Response, error) {
+	b.Latest, b.Untracked, b.Probe, b.AllWrites, b.LockTimeout = latest, latest, latest, true, c.rt.env.LockTimeout
+	for i := 0; latest && i < len(b.Requests); i++ {
+		b.Requests[i].Lock = kvpb.LockShare
+	}
 	return c.rt.send(ctx, b)
 }
 
-// get returns the current version of a row. Its key is nil if the row does not exist.
-func (c *ExclusionChecker) get(ctx context.Context, key []byte) (storedRow, error) {
-	found, err := c.send(ctx, &txn.Batch{Requests: []kvpb.Request{{Kind: kvpb.Get, Key: key}}})
+// get reads a row as send does. The key of the result is nil if the row does not exist.
+func (c *ExclusionChecker) get(ctx context.Context, key []byte, latest bool) (storedRow, error) {
+	found, err := c.send(ctx, &txn.Batch{Requests: []kvpb.Request{{Kind: kvpb.Get, Key: key}}}, latest)
 	if err != nil || found[0].Value == nil {
 		return storedRow{}, lockError(err, c.table)
 	}
@@ -124,7 +128,7 @@ func (c *ExclusionChecker) scan(
 		for _, s := range sent {
 			batch.Requests = append(batch.Requests, kvpb.Request{Kind: kvpb.Scan, Key: s.start, EndKey: s.end})
 		}
-		responses, err := c.send(ctx, batch)
+		responses, err := c.send(ctx, batch, c.latest)
 		if intent, ok := errors.AsType[*kvpb.LockNotAvailableError](err); ok {
 			spans, err = c.passIntent(ctx, spans, intent.Key)
 		}
@@ -155,20 +159,20 @@ func (c *ExclusionChecker) visitEntry(s postingSpan, entry kvpb.KeyValue, visit 
 }
 
 // passIntent deals with another transaction's intent on a key of the spans. It waits for that transaction if the entry
-// can match. Otherwise it returns the spans without the key.
+// can match. Otherwise, and for the key of a term that lockTerms has locked, it returns the spans without the key.
 func (c *ExclusionChecker) passIntent(ctx context.Context, spans []postingSpan, key []byte) ([]postingSpan, error) {
 	for i, s := range spans {
 		if s.Span == nil || bytes.Compare(key, s.start) < 0 || bytes.Compare(key, s.end) >= 0 {
 			continue
 		}
-		if row, err := s.Row(key); row != nil || err != nil {
+		if row, err := s.Row(key); len(row) > 0 || err != nil {
 			break
 		}
 		around := []postingSpan{{s.Span, keySpan{s.start, key}}, {s.Span, keySpan{keys.Next(key), s.end}}}
 		return slices.Replace(spans, i, i+1,
 			slices.DeleteFunc(around, func(s postingSpan) bool { return bytes.Compare(s.start, s.end) >= 0 })...), nil
 	}
-	_, err := c.send(ctx, &txn.Batch{Requests: []kvpb.Request{{Kind: kvpb.Get, Key: key}}})
+	_, err := c.send(ctx, &txn.Batch{Requests: []kvpb.Request{{Kind: kvpb.Get, Key: key}}}, true)
 	return spans, lockError(err, c.table)
 }
 
@@ -200,7 +204,7 @@ func (c *ExclusionChecker) findConflict(
 		case ignore(key):
 			return nil
 		case value == nil:
-			other, err = c.get(ctx, key)
+			other, err = c.get(ctx, key, c.latest)
 		default:
 			other, err = c.decode(key, value)
 		}
@@ -306,7 +310,7 @@ func (c *ExclusionChecker) checkRows(ctx context.Context, rowKeys [][]byte, lock
 		positions[string(key)] = i + 1
 	}
 	for i, key := range rowKeys {
-		row, err := c.get(ctx, key)
+		row, err := c.get(ctx, key, false)
 		if err == nil && row.key != nil && lock {
 			err = c.lockTerms(ctx, row.values)
 		}
@@ -409,8 +413,7 @@ func conflictsWithAny(ctx context.Context, checkers []*ExclusionChecker, row []t
 		if c.rt.env.Isolation == kvpb.ReadCommitted {
 			return true, nil
 		}
-		c.latest = false
-		if other, err = c.get(ctx, other.key); err == nil && other.key != nil {
+		if other, err = c.get(ctx, other.key, false); err == nil && other.key != nil {
 			err = c.compare(other.values, row)
 		}
 		switch err {

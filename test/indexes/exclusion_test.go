@@ -40,10 +40,12 @@ func TestExclusionWaits(t *testing.T) {
 	n := start(t)
 	first, second := connect(t, n), connect(t, n)
 	for _, level := range isolationLevels {
-		run(t, first, bookings+"; COMMIT; BEGIN ISOLATION LEVEL "+level+"; "+book(1, 10, 20))
+		run(t, first, bookings)
+		run(t, first, "BEGIN ISOLATION LEVEL "+level+"; "+book(1, 10, 20))
 		sqltest.Script(t, second, `
 			SET lock_timeout = 20 -> SET
 			BEGIN ISOLATION LEVEL `+level+` -> BEGIN
+			SELECT count(*) FROM bookings -> (0)
 			`+book(1, 20, 30)+` -> INSERT 0 1
 			`+book(1, 5, 10)+` -> INSERT 0 1
 			`+book(2, 10, 20)+` -> INSERT 0 1
