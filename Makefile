@@ -21,6 +21,7 @@ RACE_LONG := $(RACE_LONG)|TestQuiescedRangesKeep|TestPowerFailureWhileRanges|Tes
 STATICCHECK := honnef.co/go/tools/cmd/staticcheck@v0.8.2
 
 .PHONY: random-protocol random-transactions random-queries random-concurrency random-functions each-function
+.PHONY: bench-indexes random-indexes
 .PHONY: queues bench-catalog bench-routines generate background-checks long-test broken-rules damage-test statement-limits
 .PHONY: help build run demo test deps unit race simulation sim reliability cluster-test slt lint bench bench-record bench-check bench-oltp bench-tpch bench-expressions smith fuzz bench-idle bench-splits bench-fourth-node bench-notifications bench-analysis bench-dialects profile clean allocator-sim
 
@@ -200,6 +201,13 @@ bench-expressions: deps build ## compare expression speed and write docs/benchma
 
 bench-routines: deps build ## compare PL/pgSQL and triggers with PostgreSQL 15 and write docs/benchmarks/routines.md
 	CAIRN_BINARY=bin/cairn $(GO) run ./test/performance -routines
+
+bench-indexes: deps build ## compare GIN and GiST indexes with PostgreSQL 15, and measure the recall of vector indexes
+	CAIRN_BINARY=bin/cairn $(GO) run ./test/performance -indexes
+	$(GO) test -run NONE -bench VectorSearch -benchtime 100x ./test/indexes
+
+random-indexes: ## compare random conditions with and without each kind of index (SEED=n)
+	$(GO) test -count=1 -timeout 0 ./test/indexes -rounds 30 -seed $(or $(SEED),$(shell date +%s))
 
 bench-catalog: deps build ## compare DDL and catalog queries with PostgreSQL 15 and write docs/benchmarks/catalog.md
 	CAIRN_BINARY=bin/cairn $(GO) run ./test/performance -catalog

@@ -172,17 +172,17 @@ var scenarios = []scenario{
 		conditions: with(scalarConditions, "v IS NULL", "v = {} AND k > 3", "v = {} OR v > {}")},
 }
 
-func connect(t *testing.T, n *sqltest.Node) *pgx.Conn {
+func connect(t testing.TB, n *sqltest.Node) *pgx.Conn {
 	return n.Connect(t, "&default_query_exec_mode=simple_protocol")
 }
 
-func start(t *testing.T) *sqltest.Node {
+func start(t testing.TB) *sqltest.Node {
 	n := sqltest.Start(t)
 	n.Listen(t, pgwire.NewServer(pgwire.Config{SQL: n.SQL, Rules: func() hba.Rules { return hba.Insecure }, Logger: sqltest.Logger()}))
 	return n
 }
 
-func run(t *testing.T, c *pgx.Conn, format string, args ...any) {
+func run(t testing.TB, c *pgx.Conn, format string, args ...any) {
 	t.Helper()
 	text := format
 	if len(args) > 0 {

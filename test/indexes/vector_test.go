@@ -2,6 +2,7 @@ package indexes
 
 import (
 	"fmt"
+	"math/rand/v2"
 	"slices"
 	"strings"
 	"testing"
@@ -25,7 +26,7 @@ func TestVectorSearch(t *testing.T) {
 	run(t, c, "%s; %s; ANALYZE items", vectors, addVectors)
 	for class, operator := range map[string]string{"l2": "<->", "cosine": "<=>", "ip": "<#>", "l1": "<+>"} {
 		run(t, c, "CREATE INDEX nearest ON items USING hnsw (v vector_%s_ops) WITH (m = 8)", class)
-		run(t, c, "UPDATE items SET v = near(id + 1) WHERE id %% 9 = 1 AND id > %d", 0)
+		run(t, c, "UPDATE items SET v = near(id + 1) WHERE mod(id, 9) = 1")
 		search := func(target, filter string, limit int) (approximate, exact []string) {
 			query := fmt.Sprintf("SELECT id FROM items WHERE %s ORDER BY v %s '%s' LIMIT %d", filter, operator, target, limit)
 			run(t, c, "SET enable_indexscan = on; SET enable_seqscan = off")
@@ -80,4 +81,51 @@ func TestVectorIndexIsTrainedAfterALoad(t *testing.T) {
 		ALTER TABLE items ALTER v TYPE vector -> 22023
 		CREATE INDEX ON items USING hnsw (v) -> 42704
 		CREATE INDEX ON items USING ivfflat (v) WITH (lists = 0) -> 22023`)
+}
+
+// BenchmarkVectorSearch reports the recall of a search for the 10 nearest of 100,000 vectors with 128 dimensions, and
+// how much faster it is than a full scan. The vectors form clusters whose spread is a third of that of their centers.
+func BenchmarkVectorSearch(b *testing.B) {
+	for _, clusters := range []int{20, 1000} {
+		b.Run(fmt.Sprint(clusters, " clusters"), func(b *testing.B) {
+			random := rand.New(rand.NewPCG(1, 2))
+			vector := func() string {
+				center, coordinates := rand.New(rand.NewPCG(uint64(random.IntN(clusters)), 0)), make([]string, 128)
+				for d := range coordinates {
+					coordinates[d] = fmt.Sprintf("%.4f", 3*center.NormFloat64()+random.NormFloat64())
+				}
+				return "[" + strings.Join(coordinates, ",") + "]"
+			}
+			c := connect(b, start(b))
+			run(b, c, "CREATE EXTENSION vector; CREATE TABLE items (id int PRIMARY KEY, v vector(128))")
+			var rows strings.Builder
+			for i := range 100_000 {
+				fmt.Fprintf(&rows, "%d\t%s\n", i, vector())
+			}
+			if _, err := c.PgConn().CopyFrom(b.Context(), strings.NewReader(rows.String()), "COPY items FROM STDIN"); err != nil {
+				b.Fatal(err)
+			}
+			began := time.Now()
+			run(b, c, "CREATE INDEX ON items USING hnsw (v vector_l2_ops)")
+			built := time.Since(began)
+			run(b, c, "ANALYZE items")
+			var took [2]time.Duration
+			found := 0
+			for b.Loop() {
+				query := "SELECT id FROM items ORDER BY v <-> '" + vector() + "' LIMIT 10"
+				var ids [2][]string
+				for i, setting := range []string{"on", "off"} {
+					run(b, c, "SET enable_indexscan = "+setting)
+					began := time.Now()
+					ids[i] = strings.Split(sqltest.Rows(b, c, query), ";")
+					took[i] += time.Since(began)
+				}
+				found += len(slices.DeleteFunc(ids[0], func(id string) bool { return !slices.Contains(ids[1], id) }))
+			}
+			b.ReportMetric(float64(took[0].Nanoseconds())/float64(b.N), "ns/op")
+			b.ReportMetric(float64(found)/float64(10*b.N), "recall")
+			b.ReportMetric(took[1].Seconds()/took[0].Seconds(), "speedup")
+			b.ReportMetric(built.Seconds(), "s/build")
+		})
+	}
 }

@@ -69,6 +69,7 @@ func main() {
 		"measure PL/pgSQL functions and triggers instead, into docs/benchmarks/routines.md")
 	schemas := flag.Bool("catalog", false,
 		"measure schema changes and catalog queries instead, into docs/benchmarks/catalog.md")
+	indexed := flag.Bool("indexes", false, "measure GIN and GiST indexes instead, into docs/benchmarks/indexes.md")
 	flag.Parse()
 	if *scale > 0 {
 		numbers, err := workload.TPCHNumbers(*queries)
@@ -84,6 +85,9 @@ func main() {
 	}
 	if *procedural {
 		m.ofQueries(routines(*limit), routinesIntroduction(), "docs/benchmarks/routines.md")
+	}
+	if *indexed {
+		m.ofQueries(indexMethods(*limit), indexesIntroduction(), "docs/benchmarks/indexes.md")
 	}
 	if *schemas {
 		m.ofQueries(family{}, catalogIntroduction, "docs/benchmarks/catalog.md")

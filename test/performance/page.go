@@ -19,6 +19,8 @@ var (
 	expressionsText string
 	//go:embed introductions/routines.md
 	routinesText string
+	//go:embed introductions/indexes.md
+	indexesText string
 )
 
 // page returns docs/benchmarks/oltp.md.

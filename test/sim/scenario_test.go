@@ -103,6 +103,10 @@ var scenarios = []Scenario{
 		Think: 40 * time.Millisecond, Plan: everything,
 	},
 	{
+		Name: "index methods, everything", Nodes: 3, Workloads: indexMethods, Clients: 6, For: 15 * time.Second,
+		Think: 60 * time.Millisecond, Plan: everything,
+	},
+	{
 		Name: "schema changes", Nodes: 1, Workloads: schemaChanges, Clients: 6, For: 10 * time.Second,
 		Think: 20 * time.Millisecond,
 	},
@@ -125,6 +129,8 @@ func mixedLevels() []workload.Workload {
 func thePast() []workload.Workload { return []workload.Workload{&workload.Past{}} }
 
 func triggers() []workload.Workload { return []workload.Workload{&workload.Triggers{}} }
+
+func indexMethods() []workload.Workload { return []workload.Workload{&workload.Indexes{}} }
 
 func schemaChanges() []workload.Workload { return []workload.Workload{&workload.Schema{}} }
 
