@@ -155,7 +155,9 @@ func (x *execution) readOnly() (err error) {
 		}
 	}
 	x.noteReads()
-	x.takeLocks()
+	if !x.batch.Probe {
+		x.takeLocks()
+	}
 	return nil
 }
 
@@ -228,7 +230,8 @@ func (x *execution) meetsLock(i int, err error) bool {
 // find the row changed again on every retry. A Snapshot transaction cannot retry, so it gets no lock.
 func (x *execution) lockAfterWriteTooOld(i int, err error) {
 	r := &x.batch.Requests[i]
-	if x.txn == nil || x.txn.Isolation == kvpb.Snapshot || r.Lock == kvpb.LockNone || x.batch.Wait == kvpb.WaitSkip {
+	if x.txn == nil || x.txn.Isolation == kvpb.Snapshot || r.Lock == kvpb.LockNone || x.batch.Probe ||
+		x.batch.Wait == kvpb.WaitSkip {
 		return
 	}
 	if old, ok := errors.AsType[*kvpb.WriteTooOldError](err); ok && !(old.Deleted && x.batch.VisibleOnly) {
@@ -382,9 +385,6 @@ func (x *execution) noteReads() {
 
 // takeLocks adds the locks of locking reads to the lock table.
 func (x *execution) takeLocks() {
-	if x.batch.Probe {
-		x.effects.locked = x.effects.locked[:0]
-	}
 	for _, l := range x.effects.locked {
 		x.replica.locks.LockAcquired(&x.txn.TxnMeta, l.key, l.strength, l.sequence, false)
 	}
