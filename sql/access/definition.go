@@ -29,7 +29,8 @@ func (p *Printer) CreateIndex(table string) string {
 	if p.Table.IsPartitioned() {
 		table = "ONLY " + table
 	}
-	text := "CREATE " + unique + "INDEX " + types.QuoteIdentifier(p.Index.Name) + " ON " + table + " " + p.clauses(false)
+	text := "CREATE " + unique + "INDEX " + types.QuoteIdentifier(p.Index.Name) + " ON " + table + " " +
+		p.clauses(false)
 	if p.Index.Predicate != 0 {
 		text += " WHERE " + p.Predicate(p.Table.Column(p.Index.Predicate))
 	}

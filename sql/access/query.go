@@ -176,7 +176,8 @@ func narrowRanges(parts []Query) (narrowed []Query) {
 	for _, p := range parts {
 		i := -1
 		if isRange(p) {
-			i = slices.IndexFunc(narrowed, func(q Query) bool { return isRange(q) && q.Spans[0].list == p.Spans[0].list })
+			list := p.Spans[0].list
+			i = slices.IndexFunc(narrowed, func(q Query) bool { return isRange(q) && q.Spans[0].list == list })
 		}
 		if i < 0 {
 			narrowed = append(narrowed, p)

@@ -134,7 +134,8 @@ func (c shapeCodec) query(_ *types.Context, operator string, operand *types.T, v
 	}
 	// Each operator implies that the column overlaps the operand's box, or a half-plane beside it.
 	infinity := math.Inf(1)
-	window := geometry.Box{Low: geometry.Point{X: -infinity, Y: -infinity}, High: geometry.Point{X: infinity, Y: infinity}}
+	window := geometry.Box{Low: geometry.Point{X: -infinity, Y: -infinity},
+		High: geometry.Point{X: infinity, Y: infinity}}
 	switch operator {
 	case "<<", "&<":
 		window.High.X = b.High.X

@@ -129,7 +129,8 @@ func (x *vectorIndex) products(p []float32, visit func(i int, product float64)) 
 	}
 	for i := range x.partitions() {
 		offset := x.offset(i)
-		visit(i, float64(float64(integerProduct(digits, offset.digits()))*float64(float64(scale)*float64(offset.scale()))))
+		scales := float64(float64(scale) * float64(offset.scale()))
+		visit(i, float64(float64(integerProduct(digits, offset.digits()))*scales))
 	}
 }
 

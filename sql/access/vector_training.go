@@ -41,8 +41,8 @@ func NewTrainer(x *Index) (*Trainer, error) {
 	return &Trainer{index: x, random: rand.New(rand.NewPCG(1, 2))}, x.err
 }
 
-// Add offers a row, which must have its computed columns, for the sample. It fails with 53200 if the sample does not fit
-// in memory.
+// Add offers a row, which must have its computed columns, for the sample. It fails with 53200 if the sample does not
+// fit in memory.
 func (t *Trainer) Add(ctx *types.Context, row []types.Datum) error {
 	v := t.index.valueOf(0, row)
 	if v.Null || !t.index.HasEntryFor(row) {
@@ -100,8 +100,8 @@ func (t *Trainer) Centroids(ctx *types.Context) (*catalog.Centroids, error) {
 	return encodeCentroids(mean, centers), nil
 }
 
-// seeds chooses up to k initial centroids by k-means++ (Arthur and Vassilvitskii, 2007): each is a vector of the sample,
-// drawn with a probability proportional to its squared distance from those chosen before.
+// seeds chooses up to k initial centroids by k-means++ (Arthur and Vassilvitskii, 2007): each is a vector of the
+// sample, drawn with a probability proportional to its squared distance from those chosen before.
 func (t *Trainer) seeds(ctx *types.Context, sample [][]float32, k int) ([][]float32, error) {
 	centers := [][]float32{sample[0]}
 	nearest := slices.Repeat([]float64{math.Inf(1)}, len(sample))

@@ -144,8 +144,8 @@ type Index struct {
 	Encoding         IndexEncoding `json:"encoding,omitempty"`
 	State            State         `json:"state,omitempty"`
 	// Deferrable marks the index of a deferrable constraint. Unique is false for such an index, because it can hold
-	// duplicate keys until they are checked at the end of the statement or at commit. A deferrable primary key therefore
-	// is a secondary index of a table with a hidden row ID.
+	// duplicate keys until they are checked at the end of the statement or at commit. A deferrable primary key
+	// therefore is a secondary index of a table with a hidden row ID.
 	Deferrable        bool `json:"deferrable,omitempty"`
 	InitiallyDeferred bool `json:"initiallyDeferred,omitempty"`
 	// Predicate is the computed column that holds the predicate of a partial index, or 0 if the index has all rows.
@@ -173,13 +173,13 @@ type Index struct {
 	ReplicaIdentity bool `json:"replicaIdentity,omitempty"`
 	// Method is the access method, or "" for a B-tree.
 	Method string `json:"method,omitempty"`
-	// Exclusion is set for the index of an exclusion constraint. It has the operator for each key column, and is replaced,
-	// never changed in place.
+	// Exclusion is set for the index of an exclusion constraint. It has the operator for each key column, and is
+	// replaced, never changed in place.
 	Exclusion []types.OID `json:"exclusion,omitempty"`
 	// Shards is the number of parts into which a hash of the first key column divides a B-tree, or 0 for none.
 	Shards int `json:"shards,omitempty"`
-	// Centroids is set for a vector index, unless the table had too few vectors when the index was built. TrainedRows is
-	// the number of rows that it had then.
+	// Centroids is set for a vector index, unless the table had too few vectors when the index was built. TrainedRows
+	// is the number of rows that it had then.
 	Centroids   *Centroids `json:"centroids,omitempty"`
 	TrainedRows int64      `json:"trainedRows,omitempty"`
 }

@@ -46,7 +46,8 @@ func (c *tableCheck) newIndexCheck(ctx context.Context, ix *catalog.Index) (inde
 		return nil, err
 	}
 	if !ix.IsOrdered() {
-		return &invertedCheck{tableCheck: c, index: access.NewIndex(c.table, ix), computed: computed, indexExprs: x.indexExprs}, nil
+		return &invertedCheck{tableCheck: c, index: access.NewIndex(c.table, ix), computed: computed,
+			indexExprs: x.indexExprs}, nil
 	}
 	x.entries, err = newRowDecoder(x.layout)
 	return x, err

@@ -36,7 +36,8 @@ func (x *invertedCheck) checkRows(ctx context.Context, rows [][]types.Datum) err
 	var owners [][]types.Datum
 	for i, row := range rows {
 		err := x.entriesOf(row, func(key, value []byte) error {
-			keys, values, owners = append(keys, bytes.Clone(key)), append(values, bytes.Clone(value)), append(owners, row)
+			keys, values = append(keys, bytes.Clone(key)), append(values, bytes.Clone(value))
+			owners = append(owners, row)
 			return nil
 		})
 		if err != nil && ctx.Err() == nil {

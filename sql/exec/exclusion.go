@@ -420,7 +420,8 @@ func conflictsWithAny(ctx context.Context, checkers []*ExclusionChecker, row []t
 		case errConflictFound:
 			return true, nil
 		case nil:
-			return false, pgerror.New(pgerror.SerializationFailure, "could not serialize access due to concurrent update")
+			return false, pgerror.New(pgerror.SerializationFailure,
+				"could not serialize access due to concurrent update")
 		}
 		return false, err
 	}

@@ -112,7 +112,8 @@ func runFragment(ctx context.Context, raw []byte, found []kvpb.KeyValue) ([]byte
 		return nil, err
 	}
 	memory := NewMemory(fragmentMemory, nil)
-	env := &Env{Txn: &foundRows{rows: found}, Types: &types.Context{Ctx: ctx, Budget: memory}, Memory: memory, Statistics: true}
+	env := &Env{Txn: &foundRows{rows: found}, Types: &types.Context{Ctx: ctx, Budget: memory}, Memory: memory,
+		Statistics: true}
 	q, err := Build(ctx, env, plan)
 	if err != nil {
 		return nil, err

@@ -35,8 +35,8 @@ func (b *builder) searchCondition(t *catalog.Table, n *plan.Search) (c *searchCo
 	return c, err
 }
 
-// query evaluates the condition's values. If one of them causes an error, the query selects all rows, so that the scan's
-// filter raises the error only if it gets that far.
+// query evaluates the condition's values. If one of them causes an error, the query selects all rows, so that the
+// scan's filter raises the error only if it gets that far.
 func (c *searchCondition) query(ctx *types.Context) (access.Query, error) {
 	parts, err := c.partQueries(ctx)
 	switch {

@@ -189,8 +189,8 @@ func (s *radiusSearch) next(ctx context.Context) ([]string, bool, error) {
 	return list.rows, !list.abandoned, err
 }
 
-// vectorSearch finds the nearest rows approximately. It ranks the entries of the nearest partitions of a vector index by
-// their quantized vectors, and returns the best ones.
+// vectorSearch finds the nearest rows approximately. It ranks the entries of the nearest partitions of a vector index
+// by their quantized vectors, and returns the best ones.
 type vectorSearch struct {
 	*nearestSearch
 	partitions []access.Partition // those that have not been read, the nearest first

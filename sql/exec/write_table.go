@@ -396,8 +396,8 @@ func (w *tableWriter) updateEntry(l *rowenc.Layout, old, row []types.Datum) erro
 }
 
 // updatePartialEntry updates a B-tree that has no entry for the old row, the new row, or both, because it is a partial
-// index or that row does not exist. The parameter was says whether the old row has an entry, which is deleted. The parameter is says
-// whether the new row needs one, which is added.
+// index or that row does not exist. The parameter was says whether the old row has an entry, which is deleted. The
+// parameter is says whether the new row needs one, which is added.
 func (w *tableWriter) updatePartialEntry(l *rowenc.Layout, old, row []types.Datum, was, is bool) error {
 	if was {
 		key, err := l.AppendKey(make([]byte, 0, 48), old)

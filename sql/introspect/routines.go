@@ -39,8 +39,8 @@ func overloadsOf(found []*catalog.Function, err error) ([]*types.Overload, error
 	return overloads, err
 }
 
-// routineName prints a routine of a user or an extension as regprocedure does if signature is set, and otherwise as regproc does,
-// which qualifies a name that is overloaded.
+// routineName prints a routine of a user or an extension as regprocedure does if signature is set, and otherwise as
+// regproc does, which qualifies a name that is overloaded.
 func (in *Inspector) routineName(ctx context.Context, oid types.OID, signature bool) (_ string, _ bool, err error) {
 	x := in.session.Catalog()
 	var f *catalog.Function

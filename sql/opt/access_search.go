@@ -146,7 +146,8 @@ func (o *optimizer) unionSearch(scan *plan.Scan, or *plan.Or, known []plan.Scala
 			return nil
 		}
 		union.Parts = append(union.Parts, part.Search)
-		union.selectivity, union.conditions = min(1, union.selectivity+part.selectivity), union.conditions+part.conditions
+		union.selectivity = min(1, union.selectivity+part.selectivity)
+		union.conditions += part.conditions
 	}
 	return union
 }
@@ -181,7 +182,8 @@ func (o *optimizer) operatorSearch(scan *plan.Scan, k *indexedKey, c plan.Scalar
 // selectivity to the caller.
 func (o *optimizer) comparisonSearch(scan *plan.Scan, k *indexedKey, c plan.Scalar) *estimatedSearch {
 	columns, rewritten := o.matchIndexExpressions(scan, k.index, []plan.Scalar{c})
-	own, id := plan.ColumnSetOf(plan.TableColumnIDs(columns)...), plan.FindColumn(columns, k.index.Columns[k.position].Column)
+	own := plan.ColumnSetOf(plan.TableColumnIDs(columns)...)
+	id := plan.FindColumn(columns, k.index.Columns[k.position].Column)
 	s, keyType := &plan.Search{}, k.value.Type()
 	if x, ok := rewritten[0].(*plan.AnyAll); ok && !x.All && x.Operator.Name == "=" && isBuiltinOperator(x.Operator) {
 		if v := indexedColumn(x.Left, own); v != nil && v.ID == id && o.usableValue(x.Array, own) &&

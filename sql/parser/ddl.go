@@ -157,8 +157,8 @@ type CreateIndex struct {
 	Where            Expression
 	Options          []Option
 	Tablespace       string
-	// Exclusion is set if this describes the index of an exclusion constraint. It has the possibly qualified name of the
-	// operator for each element.
+	// Exclusion is set if this describes the index of an exclusion constraint. It has the possibly qualified name of
+	// the operator for each element.
 	Exclusion [][]string
 	// TableScopedName is set if Name needs to be unique only within the table, as in MySQL, rather than within the
 	// schema. An empty Name then defaults to the name of the first column.

@@ -52,8 +52,8 @@ type Scan struct {
 	Lock      Locking
 	// IgnoredIndexes are the indexes that the optimizer must not choose for this scan.
 	IgnoredIndexes []catalog.IndexID
-	// Search and Nearest let a scan of the whole primary index skip rows, by consulting inverted indexes. At most one of
-	// them is set.
+	// Search and Nearest let a scan of the whole primary index skip rows, by consulting inverted indexes. At most one
+	// of them is set.
 	Search  *Search
 	Nearest *Nearest
 }

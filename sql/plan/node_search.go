@@ -13,8 +13,8 @@ type IndexCondition struct {
 	Value Scalar
 }
 
-// Search is a condition that inverted indexes can evaluate approximately. The Filter of its Scan implies it, so the scan
-// need not read the rows that it rules out.
+// Search is a condition that inverted indexes can evaluate approximately. The Filter of its Scan implies it, so the
+// scan need not read the rows that it rules out.
 type Search struct {
 	// IndexCondition applies if there are no Parts. If Any is set, its Value is an array, and the condition must hold
 	// for one of the elements.
@@ -24,8 +24,8 @@ type Search struct {
 	Any   bool
 }
 
-// Nearest tells a Scan that its consumer needs only the rows with the smallest Distance, and sorts them itself. The scan
-// then reads rows in order of increasing distance, roughly, and stops when enough have passed its Filter.
+// Nearest tells a Scan that its consumer needs only the rows with the smallest Distance, and sorts them itself. The
+// scan then reads rows in order of increasing distance, roughly, and stops when enough have passed its Filter.
 type Nearest struct {
 	// IndexCondition is Distance in the terms of the index.
 	IndexCondition

@@ -94,7 +94,8 @@ func (a *alteration) constraintUsingIndex(ctx context.Context, k *parser.Constra
 	}
 	if k.Kind == parser.PrimaryKey {
 		if t.PrimaryKeyConstraint() != nil {
-			return pgerror.Newf(pgerror.InvalidTableDefinition, "multiple primary keys for table %q are not allowed", t.Name)
+			return pgerror.Newf(pgerror.InvalidTableDefinition, "multiple primary keys for table %q are not allowed",
+				t.Name)
 		}
 		ix.Primary = true
 		a.requireKeyNotNull(t.ColumnNames(ix.KeyColumnIDs()))

@@ -91,10 +91,10 @@ func (env *Env) prepareIndex(ctx context.Context, s *parser.CreateIndex, table c
 	return &ix, env.train(ctx, t, &ix, true)
 }
 
-// registerIndexUses is called before an index with the given computed columns is built online. It records the table as a dependent of the types that
-// the index's expressions and predicate use, and locks those types against renames and drops. That must happen before
-// the build's first step, because writers evaluate the expressions from then on. The table's other types are not
-// locked, because the locks are held for as long as the build takes.
+// registerIndexUses is called before an index with the given computed columns is built online. It records the table as
+// a dependent of the types that the index's expressions and predicate use, and locks those types against renames and
+// drops. That must happen before the build's first step, because writers evaluate the expressions from then on. The
+// table's other types are not locked, because the locks are held for as long as the build takes.
 func (env *Env) registerIndexUses(ctx context.Context, t *catalog.Table, computed []catalog.Column) error {
 	expressions := &catalog.Table{Header: t.Header}
 	for _, c := range computed {

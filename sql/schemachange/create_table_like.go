@@ -222,8 +222,9 @@ func (c *tableChange) makeCopies(ctx context.Context) error {
 	for _, o := range c.copied {
 		from := o.index
 		ix := catalog.Index{
-			Unique: from.Unique, NullsNotDistinct: from.NullsNotDistinct, Label: from.Label, Parameters: from.Parameters,
-			Comment: from.Comment, Method: from.Method, Shards: from.Shards, Exclusion: from.Exclusion,
+			Unique: from.Unique, NullsNotDistinct: from.NullsNotDistinct, Label: from.Label,
+			Parameters: from.Parameters,
+			Comment:    from.Comment, Method: from.Method, Shards: from.Shards, Exclusion: from.Exclusion,
 			Constraint: from.Constraint, ConstraintComment: from.ConstraintComment, Deferrable: from.Deferrable,
 			InitiallyDeferred: from.InitiallyDeferred,
 		}

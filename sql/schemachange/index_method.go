@@ -187,7 +187,8 @@ func (env *Env) exclusionOperator(
 	if err != nil {
 		return 0, err
 	}
-	signature := operator.Name + "(" + operator.Overload.Args[0].String() + "," + operator.Overload.Args[1].String() + ")"
+	signature := operator.Name + "(" + operator.Overload.Args[0].String() + "," + operator.Overload.Args[1].String() +
+		")"
 	if operator.Commutator != operator.OID {
 		return 0, pgerror.Newf(pgerror.WrongObjectType, "operator %s is not commutative", signature).
 			WithDetail("Only commutative operators can be used in exclusion constraints.")

@@ -5,8 +5,8 @@ import "slices"
 // JSONRequirement describes scalars that a jsonb document must contain for a jsonpath to match it. A GIN index uses it
 // to find candidates. The zero JSONRequirement is met by any document.
 type JSONRequirement struct {
-	// Scalar, if it is not empty, must occur below the object keys in Keys, with any arrays in between. Both are in JSON
-	// form.
+	// Scalar, if it is not empty, must occur below the object keys in Keys, with any arrays in between. Both are in
+	// JSON form.
 	Keys   []string
 	Scalar string
 	// Otherwise all of Parts must be met, or one of them if Any is set.

@@ -18,7 +18,8 @@ import (
 var isolationLevels = []string{"READ COMMITTED", "REPEATABLE READ", "SERIALIZABLE"}
 
 const bookings = `DROP TABLE IF EXISTS bookings; CREATE EXTENSION IF NOT EXISTS btree_gist;
-CREATE TABLE bookings (id serial PRIMARY KEY, room int, during int4range, EXCLUDE USING gist (room WITH =, during WITH &&))`
+CREATE TABLE bookings (id serial PRIMARY KEY, room int, during int4range, EXCLUDE USING gist (room WITH =, during
+    WITH &&))`
 
 func book(room, from, to int) string {
 	return fmt.Sprintf("INSERT INTO bookings (room, during) VALUES (%d, '[%d,%d)')", room, from, to)
@@ -81,7 +82,8 @@ func TestExclusionUnderConcurrency(t *testing.T) {
 				case 0:
 					statement, conflict = statement+" ON CONFLICT DO NOTHING", "COMMIT"
 				case 1:
-					statement = fmt.Sprintf("UPDATE bookings SET during = during + '[%d,%d)' WHERE during @> %[1]d", from, from+4)
+					statement = fmt.Sprintf("UPDATE bookings SET during = during + '[%d,%d)' WHERE during @> %[1]d",
+						from, from+4)
 				}
 				got := outcome(conn, "BEGIN ISOLATION LEVEL "+isolationLevels[i%3]+"; "+statement+"; COMMIT")
 				if !slices.Contains([]string{"COMMIT", conflict, "40001", "40P01"}, got) {
@@ -95,6 +97,6 @@ func TestExclusionUnderConcurrency(t *testing.T) {
 	sqltest.Script(t, c, `
 		SET enable_indexscan = off; SET enable_bitmapscan = off -> SET
 		SELECT count(*) > 30 FROM bookings -> (t)
-		SELECT count(*) FROM bookings a JOIN bookings b ON a.id < b.id AND a.room = b.room AND a.during && b.during -> (0)
+		SELECT count(*) FROM bookings a JOIN bookings b USING (room) WHERE a.id < b.id AND a.during && b.during -> (0)
 		SELECT count(*) FROM cairn.check() -> (0)`)
 }

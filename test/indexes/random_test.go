@@ -34,20 +34,24 @@ CREATE FUNCTION word() RETURNS text
 CREATE FUNCTION words(most int, between_ text) RETURNS text
     RETURN (SELECT coalesce(string_agg(word(), between_), '') FROM generate_series(1, n(most + 1)));
 CREATE FUNCTION number() RETURNS float8 RETURN CASE n(12)
-    WHEN 0 THEN (random() - 0.5) * 10 ^ (n(60) - 30) WHEN 1 THEN n(5) + 1e-7 WHEN 2 THEN n(2000) - 1000 ELSE n(40) - 20 END;
+    WHEN 0 THEN (random() - 0.5) * 10 ^ (n(60) - 30) WHEN 1 THEN n(5) + 1e-7 WHEN 2 THEN n(2000) - 1000
+        ELSE n(40) - 20 END;
 CREATE FUNCTION extreme() RETURNS float8
     RETURN CASE n(40) WHEN 0 THEN pick('Infinity', '-Infinity', 'NaN', '-0')::float8 ELSE number() END;
 CREATE FUNCTION ints() RETURNS int[] RETURN ARRAY(SELECT nullif(n(25), 0) FROM generate_series(1, n(5)));
-CREATE FUNCTION scalar() RETURNS text RETURN pick('1', '1.0', '2', '0', 'null', 'true', '"a"', '"b"', '"1"', '""', '"\n"');
+CREATE FUNCTION scalar() RETURNS text RETURN pick('1', '1.0', '2', '0', 'null', 'true', '"a"', '"b"', '"1"', '""',
+    '"\n"');
 CREATE FUNCTION document(depth int) RETURNS jsonb LANGUAGE plpgsql AS $$ BEGIN
     CASE WHEN depth = 0 OR n(5) = 0 THEN RETURN scalar();
     WHEN n(3) = 0 THEN RETURN (SELECT coalesce(jsonb_agg(document(depth - 1)), '[]') FROM generate_series(1, n(3)));
     ELSE RETURN (SELECT coalesce(jsonb_object_agg(pick('a', 'b', 'c', '', E'\n'), document(depth - 1)), '{}')
         FROM generate_series(1, n(4)));
     END CASE; END $$;
-CREATE FUNCTION steps() RETURNS text RETURN pick('.a', '.b', '.a.b', '[*].a', '.c[*]', '.a[0]', '.*', '.**', '', '.a.size()');
+CREATE FUNCTION steps() RETURNS text RETURN pick('.a', '.b', '.a.b', '[*].a', '.c[*]', '.a[0]', '.*', '.**', '',
+    '.a.size()');
 CREATE FUNCTION test(start text) RETURNS text RETURN start || steps() || pick(' == ', ' == ', ' != ') || scalar();
-CREATE FUNCTION tests(start text) RETURNS text RETURN pick(test(start), test(start) || pick(' && ', ' || ') || test(start),
+CREATE FUNCTION tests(start text) RETURNS text RETURN pick(test(start), test(start) || pick(' && ', ' || ') ||
+    test(start),
     '!(' || test(start) || ')', 'exists(' || start || steps() || ' ? (' || test('@') || '))');
 `
 
@@ -71,7 +75,8 @@ func each(operators, operand string) (conditions []string) {
 func with(conditions []string, more ...string) []string { return append(conditions, more...) }
 
 func randomRange(kind, bound string) string {
-	return fmt.Sprintf(`(SELECT %s(CASE WHEN n(15) > 0 THEN least(a, b) END, CASE WHEN n(15) > 0 THEN greatest(a, b) END,
+	return fmt.Sprintf(`(SELECT %s(CASE WHEN n(15) > 0 THEN least(a, b) END, CASE WHEN n(15) > 0 THEN greatest(a, b)
+		END,
 		pick('[]', '[)', '(]', '()')) FROM (SELECT %s AS a, %[2]s AS b, g OFFSET 0) s)`, kind, bound)
 }
 
@@ -82,24 +87,30 @@ const (
 	areaTests     = positionTests + " && @> <@ ~= &< &> &<| |&>"
 	randomPoint   = "point(number(), number())"
 	randomBox     = "box(" + randomPoint + ", " + randomPoint + ")"
-	randomNetwork = `pick(format('10.%s.%s.%s/%s', n(2), 128 * n(2), n(4), 6 + n(27)), format('::%s/%s', n(9), 120 + n(9)),
+	randomNetwork = `pick(format('10.%s.%s.%s/%s', n(2), 128 * n(2), n(4), 6 + n(27)), format('::%s/%s', n(9),
+		120 + n(9)),
 		'255.255.255.255/' || n(33))::inet`
-	randomPath   = `(SELECT coalesce(string_agg(pick('a', 'ab', 'a_b', 'B'), '.'), '') FROM generate_series(g * 0 + 1, n(4)))`
-	treePattern  = `{pick('a', '*', 'ab.B', 'a|B', '!a', 'a*', 'b@') || pick('', '.*', '.*.B', '.a%.*', '.B{0,2}.a')}::lquery`
+	randomPath = `(SELECT coalesce(string_agg(pick('a', 'ab', 'a_b', 'B'), '.'), '') FROM generate_series(g * 0 + 1,
+		n(4)))`
+	treePattern = `{pick('a', '*', 'ab.B', 'a|B', '!a', 'a*', 'b@') || pick('', '.*', '.*.B', '.a%.*',
+		'.B{0,2}.a')}::lquery`
 	treeSearch   = `{pick('a', 'a & B', 'ab | B', '!a & B', 'a*', 'b@', 'b%')}::ltxtquery`
 	randomText   = `words(4, pick(' ', '', '-'))`
 	likePattern  = `{pick('', '%', '_') || word() || pick('', '%', ' %', '\ ', '%' || word(), ' ' || word() || '%')}`
-	regexPattern = `{pick('', '^', '\m', '(?i)') || word() || pick('', '$', '+', '?', '*d', '.c', '|cat', '(s| )a', '[st]')}`
+	regexPattern = `{pick('', '^', '\m', '(?i)') || word() || pick('', '$', '+', '?', '*d', '.c', '|cat', '(s| )a',
+		'[st]')}`
 )
 
 var (
-	jsonConditions = with(each("@>", "{}"), "v @> {document(1)}", "{document(1)}::jsonb <@ v", "v ? {pick('a', '', '1')}",
+	jsonConditions = with(each("@>", "{}"), "v @> {document(1)}", "{document(1)}::jsonb <@ v",
+		"v ? {pick('a', '', '1')}",
 		"v ?| ARRAY[{pick('a', 'b')}, 'x', NULL]", "v ?& ARRAY[{pick('a', 'b')}, 'c', NULL]",
 		"v @@ {pick('', 'strict ') || tests('$')}::jsonpath", "v @? {'$' || steps() || ' ? (' || tests('@') || ')'}")
 	trigramConditions = with(each("= % %> %>>", "{}"), "v LIKE "+likePattern, "v ILIKE "+likePattern,
 		"v ~ "+regexPattern, "v ~* "+regexPattern, "v LIKE ANY (ARRAY["+likePattern+", "+likePattern+"])", "{} <% v")
 	queryConditions = []string{
-		`v @@ {pick('', '!') || word() || pick('', ':*', ':A') || pick(' & ', ' | ', ' <-> ', ' & !') || word()}::tsquery`,
+		`v @@ {pick('', '!') || word() || pick('', ':*', ':A') || pick(' & ', ' | ', ' <-> ', ' & !') ||
+			word()}::tsquery`,
 	}
 	hstoreConditions = with(each("@>", "{}"), "v ? {word()}", "v ?| ARRAY[{word()}, {word()}]",
 		"v ?& ARRAY[{word()}, {word()}]")
@@ -113,7 +124,8 @@ var scenarios = []scenario{
 	{column: "jsonb", index: "gin (k, (v -> 'a'))", value: "document(3)",
 		conditions: []string{"v -> 'a' @> {document(1)} AND k = {n(10)}", "k > {n(10)}", "v -> 'a' ? 'b' OR k = 3"}},
 	{column: "int[]", index: "gin (v)", value: "ints()", conditions: each("&& @> <@ =", "{}")},
-	{column: "text[]", index: "gin (v)", value: "string_to_array(words(3, ' '), ' ')", conditions: each("&& @> <@ =", "{}")},
+	{column: "text[]", index: "gin (v)", value: "string_to_array(words(3, ' '), ' ')",
+		conditions: each("&& @> <@ =", "{}")},
 	{column: "int[]", index: "gist (v ints.gist__intbig_ops)", value: "array_remove(ints(), NULL)",
 		conditions: with(each("OPERATOR(ints.&&) OPERATOR(ints.@>) OPERATOR(ints.<@)", "{}"),
 			"v OPERATOR(ints.@@) {n(25) || pick('&', '|', '&!') || n(25)}::ints.query_int")},
@@ -142,7 +154,8 @@ var scenarios = []scenario{
 		conditions: each(rangeTests, "{}")},
 	{column: "int4multirange", index: "gist (v)", conditions: each(rangeTests, "{}"),
 		value: "int4multirange(" + randomRange("int4range", "n(50)") + ", " + randomRange("int4range", "n(50)") + ")"},
-	{column: "point", index: "gist (v)", value: "point(extreme(), extreme())", orders: each("<->", "{"+randomPoint+"}::point"),
+	{column: "point", index: "gist (v)", value: "point(extreme(), extreme())",
+		orders: each("<->", "{"+randomPoint+"}::point"),
 		conditions: with(each(positionTests+" ~=", "{}"), "v <@ {"+randomBox+"}::box", "{"+randomBox+"}::box @> v",
 			"v <@ {circle("+randomPoint+", n(9))}::circle")},
 	{column: "box", index: "spgist (v)", value: randomBox, conditions: each(areaTests, "{}"),
@@ -161,8 +174,10 @@ var scenarios = []scenario{
 	{column: "citext", index: "hash (v)", value: "word()", conditions: each("=", "{}")},
 	{column: "text", index: "spgist (v)", value: "repeat('p', 300 * n(2)) || words(2, '')",
 		conditions: with(scalarConditions, "v LIKE {word() || '%'}")},
-	{column: "float8", index: "brin (k, v)", value: "extreme()", conditions: with(scalarConditions, "k = 3 AND v > {}")},
-	{column: "int", index: "gist (v)", value: "n(3000) - 1500", conditions: scalarConditions, orders: each("<->", "{}")},
+	{column: "float8", index: "brin (k, v)", value: "extreme()",
+		conditions: with(scalarConditions, "k = 3 AND v > {}")},
+	{column: "int", index: "gist (v)", value: "n(3000) - 1500", conditions: scalarConditions,
+		orders: each("<->", "{}")},
 	{column: "timestamp", index: "gist (v)", value: "'2020-01-01'::timestamp + n(900) * interval '5 hours'",
 		conditions: scalarConditions, orders: each("<->", "{}")},
 	{column: "int", index: "btree (v NULLS FIRST, k DESC NULLS LAST)", value: "n(50)",
@@ -178,7 +193,8 @@ func connect(t testing.TB, n *sqltest.Node) *pgx.Conn {
 
 func start(t testing.TB) *sqltest.Node {
 	n := sqltest.Start(t)
-	n.Listen(t, pgwire.NewServer(pgwire.Config{SQL: n.SQL, Rules: func() hba.Rules { return hba.Insecure }, Logger: sqltest.Logger()}))
+	rules := func() hba.Rules { return hba.Insecure }
+	n.Listen(t, pgwire.NewServer(pgwire.Config{SQL: n.SQL, Rules: rules, Logger: sqltest.Logger()}))
 	return n
 }
 
@@ -202,9 +218,11 @@ func TestRandomConditions(t *testing.T) {
 		t.Run(s.column+" "+s.index, func(t *testing.T) {
 			random := rand.New(rand.NewPCG(*seed, uint64(i)))
 			x := &comparison{t: t, c: c, scenario: s, used: map[string]bool{}}
-			run(t, c, "ROLLBACK; SELECT setseed(%f); DROP TABLE IF EXISTS plain, indexed; SET enable_seqscan = off", random.Float64())
+			run(t, c, "ROLLBACK; SELECT setseed(%f); DROP TABLE IF EXISTS plain, indexed; SET enable_seqscan = off",
+				random.Float64())
 			primaryKey := []string{"", ", PRIMARY KEY (id)", ", PRIMARY KEY (id) WITH (shards = 3)"}[random.IntN(3)]
-			run(t, c, "CREATE TABLE plain (id int, k int, v %s); CREATE TABLE indexed (LIKE plain%s)", s.column, primaryKey)
+			run(t, c, "CREATE TABLE plain (id int, k int, v %s); CREATE TABLE indexed (LIKE plain%s)", s.column,
+				primaryKey)
 			x.insert(0, 300)
 			run(t, c, "CREATE INDEX the_index ON indexed USING %s", s.index)
 			for round := range *rounds {

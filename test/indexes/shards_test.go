@@ -10,9 +10,9 @@ import (
 // TestShardedKeys uses hash-sharded keys for everything that reads an index.
 func TestShardedKeys(t *testing.T) {
 	c := connect(t, start(t))
+	run(t, c, `CREATE TABLE events (id int PRIMARY KEY WITH (shards = 8), code text UNIQUE WITH (shards = 4), n int);
+		CREATE TABLE notes (event int REFERENCES events ON DELETE CASCADE, code text REFERENCES events (code))`)
 	sqltest.Script(t, c, `
-		CREATE TABLE events (id int PRIMARY KEY WITH (shards = 8), code text UNIQUE WITH (shards = 4), n int) -> CREATE TABLE
-		CREATE TABLE notes (event int REFERENCES events ON DELETE CASCADE, code text REFERENCES events (code)) -> CREATE TABLE
 		CREATE INDEX ON notes (event DESC) WITH (shards = 2) -> CREATE INDEX
 		INSERT INTO events SELECT i, 'c' || i, i % 3 FROM generate_series(1, 3000) i -> INSERT 0 3000
 		INSERT INTO notes VALUES (5, 'c6'), (6, 'c7') -> INSERT 0 2

@@ -15,7 +15,8 @@ import (
 // vectors creates a table for vectors, and a function that returns a random one from one of 20 clusters.
 const vectors = `CREATE EXTENSION vector; SELECT setseed(0.5);
 CREATE FUNCTION near(cluster int) RETURNS vector
-    RETURN ARRAY(SELECT 5 * sin(cluster % 20 * 31 + d * d * (cluster % 20 + 1)) + random() FROM generate_series(1, 16) d)::vector;
+    RETURN ARRAY(SELECT 5 * sin(cluster % 20 * 31 + d * d * (cluster % 20 + 1)) + random() FROM generate_series(1,
+        16) d)::vector;
 CREATE TABLE items (id int PRIMARY KEY, v vector(16))`
 
 const addVectors = "INSERT INTO items SELECT i, CASE WHEN i % 500 > 0 THEN near(i) END FROM generate_series(1, 4000) i"
@@ -28,7 +29,8 @@ func TestVectorSearch(t *testing.T) {
 		run(t, c, "CREATE INDEX nearest ON items USING hnsw (v vector_%s_ops) WITH (m = 8)", class)
 		run(t, c, "UPDATE items SET v = near(id + 1) WHERE mod(id, 9) = 1")
 		search := func(target, filter string, limit int) (approximate, exact []string) {
-			query := fmt.Sprintf("SELECT id FROM items WHERE %s ORDER BY v %s '%s' LIMIT %d", filter, operator, target, limit)
+			query := fmt.Sprintf("SELECT id FROM items WHERE %s ORDER BY v %s '%s' LIMIT %d", filter, operator,
+				target, limit)
 			run(t, c, "SET enable_indexscan = on; SET enable_seqscan = off")
 			if plan := sqltest.Rows(t, c, "EXPLAIN "+query); !strings.Contains(plan, "using nearest") {
 				t.Fatalf("%s: %s", query, plan)
@@ -102,7 +104,8 @@ func BenchmarkVectorSearch(b *testing.B) {
 			for i := range 100_000 {
 				fmt.Fprintf(&rows, "%d\t%s\n", i, vector())
 			}
-			if _, err := c.PgConn().CopyFrom(b.Context(), strings.NewReader(rows.String()), "COPY items FROM STDIN"); err != nil {
+			_, err := c.PgConn().CopyFrom(b.Context(), strings.NewReader(rows.String()), "COPY items FROM STDIN")
+			if err != nil {
 				b.Fatal(err)
 			}
 			began := time.Now()

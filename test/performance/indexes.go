@@ -20,10 +20,12 @@ type indexedColumn struct {
 var indexedColumns = []indexedColumn{
 	{"jsonb", "gin (v)",
 		`jsonb_build_object('type', 't' || i % 10, 'customer', i * 7919 % 100000,
-    'tags', jsonb_build_array('a' || i % 1000, 'b' || i % 777), 'address', jsonb_build_object('city', 'c' || i % 5003))`,
+    'tags', jsonb_build_array('a' || i % 1000, 'b' || i % 777), 'address', jsonb_build_object('city', 'c' ||
+        i % 5003))`,
 		`v @> '{"customer": %d}'`},
 	{"full text", "gin (v)",
-		`to_tsvector('simple', format('the w%s x%s y%s z%s v%s', i % 100, i % 1009, i % 10007, i % 100003, i * 31 % 4999))`,
+		`to_tsvector('simple', format('the w%s x%s y%s z%s v%s', i % 100, i % 1009, i % 10007, i % 100003,
+			i * 31 % 4999))`,
 		`v @@ to_tsquery('simple', 'the & z%d')`},
 	{"trigram", "gin (v gin_trgm_ops)",
 		`left(md5(i::text), 8) || ' ' || translate(right(md5(i::text), 10), '0123456789', 'ghiklmnopr')`,

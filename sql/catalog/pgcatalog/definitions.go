@@ -136,6 +136,7 @@ func userCollationRows(s *systemtable.Scan) error {
 
 func emitRange(s *systemtable.Scan, t *types.T, difference types.OID) {
 	s.Emit(systemtable.OID(t.OID), systemtable.OID(t.Subtype.OID), systemtable.OID(t.Multirange.OID),
-		systemtable.OID(t.Subtype.CollationOID()), types.Int(classOID(access.MethodNamed(catalog.BTree).DefaultClass(t.Subtype))),
+		systemtable.OID(t.Subtype.CollationOID()),
+		types.Int(classOID(access.MethodNamed(catalog.BTree).DefaultClass(t.Subtype))),
 		systemtable.OID(difference))
 }

@@ -21,8 +21,9 @@ var operatorClassData string
 var operatorClassTables = map[string]systemtable.Definition{
 	"pg_opfamily": {Columns: "oid opfmethod opfname opfnamespace opfowner", Rows: familyRows},
 	"pg_opclass": {
-		Columns: "oid opcmethod opcname opcnamespace opcowner opcfamily opcintype opcdefault opckeytype", Lookups: "oid",
-		Rows: operatorClassCatalogRows,
+		Columns: "oid opcmethod opcname opcnamespace opcowner opcfamily opcintype opcdefault opckeytype",
+		Lookups: "oid",
+		Rows:    operatorClassCatalogRows,
 	},
 	"pg_amop": operatorClassTable("pg_amop",
 		"oid amopfamily amoplefttype amoprighttype amopstrategy amoppurpose amopopr amopmethod amopsortfamily"),

@@ -160,8 +160,9 @@ func appendClasses(rows []class, r catalog.Relation, counters *catalog.RowCounte
 	rows = append(rows, c)
 	for _, ix := range indexes {
 		rows = append(rows, class{
-			id: ix.OID, name: ix.Name, schema: c.schema, owner: c.owner, kind: 'i', method: int64(access.MethodOf(ix).OID),
-			pages: c.pages, tuples: c.tuples, attributes: len(ix.Columns) + len(ix.Stored), unlogged: c.unlogged,
+			id: ix.OID, name: ix.Name, schema: c.schema, owner: c.owner, kind: 'i',
+			method: int64(access.MethodOf(ix).OID),
+			pages:  c.pages, tuples: c.tuples, attributes: len(ix.Columns) + len(ix.Stored), unlogged: c.unlogged,
 			acl: types.DNull, parameters: ix.Parameters, isPartition: ix.Parent != 0,
 		})
 		if last := &rows[len(rows)-1]; c.kind == 'p' {

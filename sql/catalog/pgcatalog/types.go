@@ -89,7 +89,8 @@ func typeRows(s *systemtable.Scan) error {
 		s.Emit(systemtable.OID(t.OID), types.String(t.Name), schema,
 			systemtable.ID(catalog.BootstrapSuperuserID), types.Int(int64(t.Size)), types.Bool(byValue(t)), char(kind),
 			char(t.Category), types.Bool(t.Preferred), types.Bool(true), char(t.Delimiter()), systemtable.OID(element),
-			systemtable.OID(t.ArrayOID), io[0], io[1], io[2], io[3], io[4], io[5], char(alignment(t)), char(catalog.DefaultStorage(t)),
+			systemtable.OID(t.ArrayOID), io[0], io[1], io[2], io[3], io[4], io[5], char(alignment(t)),
+			char(catalog.DefaultStorage(t)),
 			types.Int(-1), systemtable.OID(t.CollationOID()), types.Int(0), types.Bool(false), types.Int(0),
 			types.DNull, types.DNull, types.DNull)
 	}
@@ -133,7 +134,8 @@ func userTypeRows(s *systemtable.Scan) error {
 					systemtable.ID(owners[d.Owner]), types.Int(int64(t.Size)), types.Bool(byValue(t)), char(kind),
 					char(category), types.Bool(false), types.Bool(true), char(','), systemtable.ID(element),
 					systemtable.ID(array), io[0], io[1], io[2], io[3], io[4], io[5], char(alignment(t)),
-					char(catalog.DefaultStorage(t)), types.Int(typmod), systemtable.OID(t.CollationOID()), systemtable.ID(relation),
+					char(catalog.DefaultStorage(t)), types.Int(typmod), systemtable.OID(t.CollationOID()),
+					systemtable.ID(relation),
 					types.Bool(notNull), systemtable.OID(base), systemtable.TextOrNull(s.Readable(dflt)),
 					systemtable.TextOrNull(dflt), acl)
 			}

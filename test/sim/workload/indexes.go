@@ -94,7 +94,8 @@ func (w *Indexes) Operate(ctx context.Context, e *Env, id int, random *rand.Rand
 	case kind < 3:
 		// The second condition is equivalent to the first, but no index can serve it.
 		w.expectNone(ctx, e, c, fmt.Sprintf(`SELECT (ARRAY(SELECT id FROM searched WHERE %s ORDER BY id + 0) <>
-			ARRAY(SELECT id FROM searched WHERE (%[1]s)::int = 1 ORDER BY id + 0))::int`, fmt.Sprintf(indexedSearches[i][1], n)))
+			ARRAY(SELECT id FROM searched WHERE (%[1]s)::int = 1 ORDER BY id + 0))::int`,
+			fmt.Sprintf(indexedSearches[i][1], n)))
 	case kind < 4:
 		w.expectNone(ctx, e, c, conflictingRows)
 	case kind < 8:
