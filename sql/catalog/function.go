@@ -96,6 +96,9 @@ const (
 	LanguageC
 )
 
+// PLpgSQLLanguageID is the OID of PL/pgSQL in pg_language.
+const PLpgSQLLanguageID ID = 13563
+
 // String returns the name of the language in pg_language.
 func (l Language) String() string { return [...]string{"sql", "plpgsql", "internal", "c"}[l] }
 

@@ -270,8 +270,16 @@ func (m *Manager) committed(ctx context.Context, own descriptorMap, epoch uint64
 	}
 	if err := m.refresh(ctx); err != nil {
 		m.config.Logger.Warn("failed to read the schema after a schema change", "error", err)
-		m.expiration.Store(0) // forces the next user to read the schema
+		m.invalidate()
 	}
+}
+
+// invalidate forces the next user of the cache to read the schema. The stored lease stays valid and would block the
+// schema changes of other nodes until it expires, so poll must replace it even if the node is idle from now on.
+func (m *Manager) invalidate() {
+	m.expiration.Store(0)
+	m.used.Store(true)
+	m.PollNow()
 }
 
 // refresh reads the schema if it has changed.

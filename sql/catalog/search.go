@@ -314,7 +314,7 @@ func visitTableParts(t *Table, visit func(oid ID, name string)) {
 	}
 }
 
-// mentionsOf returns the OIDs in a descriptor, except for its dependents and for built-in types and functions.
+// mentionsOf returns the OIDs in a descriptor, except for its dependents and for the objects of pg_catalog.
 func mentionsOf(d Descriptor) (oids []ID) {
 	v := reflect.ValueOf(d).Elem()
 	for i := range v.NumField() {
@@ -322,20 +322,24 @@ func mentionsOf(d Descriptor) (oids []ID) {
 			continue
 		}
 		visitOIDs(v, i, func(oid ID) ID {
-			if oid >= FirstUserID {
+			if oid >= FirstUserID || types.OID(oid).IsOfExtension() {
 				oids = append(oids, oid)
 			}
 			return oid
 		})
 	}
 	for _, s := range StoredSQLOf(d) {
-		if strings.Contains(*s.Text, "::regclass") {
-			relations, _ := RelationsIn(*s.Text)
-			oids = append(oids, relations...)
+		relations, _ := RelationsIn(*s.Text)
+		oids = append(append(oids, relations...), FunctionsIn(*s.Text)...)
+		for _, member := range MemberTypesIn(*s.Text) {
+			oids = append(oids, ID(member))
 		}
 	}
 	if extension := d.Head().MemberOf; extension != 0 {
 		oids = append(oids, extension)
+	}
+	if f, ok := d.(*Function); ok && f.Language == LanguagePLpgSQL {
+		oids = append(oids, PLpgSQLLanguageID)
 	}
 	return append(oids, parentOf(d))
 }

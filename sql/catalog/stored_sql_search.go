@@ -43,6 +43,9 @@ var qualifiedCast = regexp.MustCompile(`::((?:[\w$]+|(?:"[^"]*")+)\.(?:[\w$]+|(?
 
 // QualifiedCastsIn returns the qualified names of the types to which stored SQL casts.
 func QualifiedCastsIn(text string) (names []Name) {
+	if !strings.Contains(text, ".") {
+		return nil
+	}
 	for _, found := range qualifiedCast.FindAllStringSubmatch(text, -1) {
 		if parts := SplitIdentifier(found[1]); len(parts) == 2 {
 			names = append(names, Name{Schema: parts[0], Object: parts[1]})
@@ -57,6 +60,9 @@ var relationConstant = regexp.MustCompile(`'((?:[^']|'')+)'::regclass`)
 // RelationsIn returns the relations that stored SQL refers to in regclass constants. A constant holds either an ID or,
 // as in the default of a serial column, a qualified name.
 func RelationsIn(text string) (ids []ID, names []Name) {
+	if !strings.Contains(text, "::regclass") {
+		return nil, nil
+	}
 	for _, found := range relationConstant.FindAllStringSubmatch(text, -1) {
 		if id, err := strconv.ParseUint(found[1], 10, 32); err == nil {
 			if id >= uint64(FirstUserID) {

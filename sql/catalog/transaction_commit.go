@@ -179,7 +179,7 @@ func (x *Transaction) RolledBack(ctx context.Context) {
 	if x.epoch != 0 {
 		// The commit may have succeeded if its outcome was ambiguous.
 		if err := m.refresh(ctx); err != nil {
-			m.expiration.Store(0)
+			m.invalidate()
 		}
 	}
 	for _, f := range append(x.onRollback, x.onEnd...) {

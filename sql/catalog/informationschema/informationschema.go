@@ -219,7 +219,7 @@ func viewsRows(s *systemtable.Scan) error {
 			if err != nil {
 				return err
 			}
-			definition := r.forOwner(v, r.ViewDefinition("view_definition", v.ID).S)
+			definition := r.forOwner(v, r.Definition("view_definition", types.ViewDefinition, v.ID).S)
 			s.Emit(r.database, r.SchemaName(v.Schema), types.String(v.Name), definition,
 				types.String(strings.ToUpper(cmp.Or(v.Check, "none"))), yesOrNo(allows.Updatable),
 				yesOrNo(allows.Insertable), instead(catalog.OnUpdate), instead(catalog.OnDelete),

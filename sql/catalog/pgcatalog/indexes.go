@@ -78,23 +78,8 @@ func indexesRows(s *systemtable.Scan) error {
 	for _, t := range all {
 		for _, ix := range indexesOf(t) {
 			s.Emit(s.SchemaName(t.Schema), types.String(t.Name), types.String(ix.Name),
-				types.String(IndexDefinition(s, t, ix, s.SchemaName(t.Schema).S)))
+				s.Definition("indexdef", types.IndexDefinition, ix.OID))
 		}
 	}
 	return nil
-}
-
-// IndexDefinition returns the CREATE INDEX statement for an index, as pg_get_indexdef prints it.
-func IndexDefinition(s *systemtable.Scan, t *catalog.Table, ix *catalog.Index, schema string) string {
-	p := access.Printer{
-		Ctx: s.Ctx, Resolver: s.Resolver, Table: t, Index: ix,
-		Predicate: func(c *catalog.Column) string { return s.Readable(c.Computed) },
-		Key: func(c *catalog.Column) string {
-			if c.Bare {
-				return s.Readable(c.Computed)
-			}
-			return "(" + s.Readable(c.Computed) + ")"
-		},
-	}
-	return p.CreateIndex(types.QuoteIdentifier(schema) + "." + types.QuoteIdentifier(t.Name))
 }

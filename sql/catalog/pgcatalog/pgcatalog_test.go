@@ -5,7 +5,6 @@ import (
 	"testing"
 
 	"github.com/cairndb/cairn/sql/catalog"
-	"github.com/cairndb/cairn/sql/catalog/systemtable"
 	"github.com/cairndb/cairn/sql/types"
 )
 
@@ -174,12 +173,5 @@ func TestLookupsFindWhatAFullReadFinds(t *testing.T) {
 				t.Errorf("%s with %s = %d: %d rows, a full read has %d", c.table, c.column, id, got, want)
 			}
 		}
-	}
-}
-
-func TestIndexDefinition(t *testing.T) {
-	const want = "CREATE INDEX goods_parent_idx ON public.goods USING btree (parent DESC) INCLUDE (id)"
-	if got := IndexDefinition(&systemtable.Scan{}, goods, &goods.Indexes[0], "public"); got != want {
-		t.Errorf("%s\nwant %s", got, want)
 	}
 }

@@ -489,7 +489,7 @@ func viewsRows(s *systemtable.Scan) error {
 	for _, r := range all {
 		if v, ok := r.(*catalog.View); ok {
 			s.Emit(s.SchemaName(v.Schema), types.String(v.Name), types.String(v.Owner),
-				s.ViewDefinition("definition", v.ID))
+				s.Definition("definition", types.ViewDefinition, v.ID))
 		}
 	}
 	return nil
@@ -504,7 +504,7 @@ func materializedRows(s *systemtable.Scan) error {
 		if t.Query != "" {
 			s.Emit(s.SchemaName(t.Schema), types.String(t.Name), types.String(t.Owner),
 				types.Bool(len(indexesOf(t)) > 0), types.Bool(!t.Unpopulated),
-				s.ViewDefinition("definition", t.ID))
+				s.Definition("definition", types.ViewDefinition, t.ID))
 		}
 	}
 	return nil

@@ -15,7 +15,7 @@ const (
 	internalLanguage catalog.ID = 12
 	cLanguage        catalog.ID = 13
 	sqlLanguage      catalog.ID = 14
-	plpgsqlLanguage  catalog.ID = 13563
+	plpgsqlLanguage             = catalog.PLpgSQLLanguageID
 )
 
 var languageOIDs = map[catalog.Language]catalog.ID{

@@ -57,13 +57,12 @@ func (s *Scan) Expression(column, stored string, relation catalog.ID) types.Datu
 	return s.printed(s.Session.Expression(s.Ctx, stored, types.OID(relation), false))
 }
 
-// ViewDefinition is like Expression for the query of a view or materialized view, as pg_get_viewdef prints it.
-func (s *Scan) ViewDefinition(column string, view catalog.ID) types.Datum {
+// Definition is like Expression for the definition of an object, as pg_get_viewdef or a related function prints it.
+func (s *Scan) Definition(column string, kind types.DefinitionKind, object catalog.ID) types.Datum {
 	if s.Session == nil || !s.Uses(column) {
 		return types.DNull
 	}
-	request := types.DefinitionRequest{Kind: types.ViewDefinition, Object: types.OID(view)}
-	return s.printed(s.Session.Definition(s.Ctx, request))
+	return s.printed(s.Session.Definition(s.Ctx, types.DefinitionRequest{Kind: kind, Object: types.OID(object)}))
 }
 
 func (s *Scan) printed(text string, _ bool, err error) types.Datum {
