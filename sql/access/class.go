@@ -16,7 +16,7 @@ import (
 type Class struct {
 	// OID, Family and StoredType are the columns oid, opcfamily and opckeytype of pg_opclass.
 	OID, Family, StoredType types.OID
-	Name, FamilyName string
+	Name, FamilyName        string
 	Method                  *Method
 	// Input is the name of the type that the class accepts, which may be polymorphic.
 	Input   string

@@ -552,14 +552,17 @@ func gainedDependents(followed, now catalog.Relation) bool {
 	if slices.ContainsFunc(now.Head().Dependents, isNew) {
 		return true
 	}
-	t, ok := now.(*catalog.Table)
-	if ok && !slices.Equal(t.Children, followed.(*catalog.Table).Children) {
-		return true
+	// A materialized view may have been followed in the form of a view. It has neither children nor foreign keys.
+	before, wasTable := followed.(*catalog.Table)
+	t, isTable := now.(*catalog.Table)
+	if !wasTable || !isTable {
+		return false
 	}
-	return ok && slices.ContainsFunc(t.ReferencedBy, func(f catalog.ForeignKey) bool {
-		isSame := func(old catalog.ForeignKey) bool { return old.OID == f.OID }
-		return !slices.ContainsFunc(followed.(*catalog.Table).ReferencedBy, isSame)
-	})
+	return !slices.Equal(t.Children, before.Children) ||
+		slices.ContainsFunc(t.ReferencedBy, func(f catalog.ForeignKey) bool {
+			return !slices.ContainsFunc(before.ReferencedBy,
+				func(old catalog.ForeignKey) bool { return old.OID == f.OID })
+		})
 }
 
 // committedVersion returns the version of a descriptor before the transaction's own changes.
