@@ -42,7 +42,7 @@ func TestExclusionWaits(t *testing.T) {
 	first, second := connect(t, n), connect(t, n)
 	for _, level := range isolationLevels {
 		run(t, first, bookings)
-		run(t, first, "BEGIN ISOLATION LEVEL "+level+"; "+book(1, 10, 20))
+		run(t, first, "BEGIN ISOLATION LEVEL %s; %s", level, book(1, 10, 20))
 		sqltest.Script(t, second, `
 			SET lock_timeout = 20 -> SET
 			BEGIN ISOLATION LEVEL `+level+` -> BEGIN

@@ -200,10 +200,7 @@ func start(t testing.TB) *sqltest.Node {
 
 func run(t testing.TB, c *pgx.Conn, format string, args ...any) {
 	t.Helper()
-	text := format
-	if len(args) > 0 {
-		text = fmt.Sprintf(format, args...)
-	}
+	text := fmt.Sprintf(format, args...)
 	if _, err := c.PgConn().Exec(t.Context(), text).ReadAll(); err != nil {
 		t.Fatalf("%s: %v", text, err)
 	}
@@ -229,7 +226,7 @@ func TestRandomConditions(t *testing.T) {
 				run(t, c, "BEGIN")
 				x.change(random, round)
 				x.compare()
-				run(t, c, []string{"COMMIT", "COMMIT", "ROLLBACK"}[random.IntN(3)])
+				run(t, c, "%s", []string{"COMMIT", "COMMIT", "ROLLBACK"}[random.IntN(3)])
 				x.compare()
 			}
 			if problems := sqltest.Rows(t, c, "SELECT * FROM cairn.check('indexed')"); problems != "" {

@@ -62,7 +62,7 @@ func TestVectorIndexIsTrainedAfterALoad(t *testing.T) {
 	n := start(t)
 	c := connect(t, n)
 	run(t, c, "%s; CREATE INDEX ON items USING hnsw (v vector_l2_ops)", vectors)
-	run(t, c, addVectors)
+	run(t, c, "%s", addVectors)
 	var id catalog.ID
 	if _, err := fmt.Sscan(sqltest.Rows(t, c, "SELECT 'items'::regclass::oid"), &id); err != nil {
 		t.Fatal(err)
@@ -118,7 +118,7 @@ func BenchmarkVectorSearch(b *testing.B) {
 				query := "SELECT id FROM items ORDER BY v <-> '" + vector() + "' LIMIT 10"
 				var ids [2][]string
 				for i, setting := range []string{"on", "off"} {
-					run(b, c, "SET enable_indexscan = "+setting)
+					run(b, c, "SET enable_indexscan = %s", setting)
 					began := time.Now()
 					ids[i] = strings.Split(sqltest.Rows(b, c, query), ";")
 					took[i] += time.Since(began)

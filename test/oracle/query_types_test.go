@@ -52,6 +52,7 @@ var orderedTypes = []sampleType{
 	{"name", "i::text", "|a|A|a "},
 	{`"char"`, "chr(65 + i % 50)", `|a|A|\377`},
 	{"citext", "'k' || i", "a|A|b|B|K1|"},
+	{"hstore", "hstore('k', i::text)", "|a=>1|a=>NULL|a=>1,b=>2|ab=>\"\"|b=>0"},
 	{"ltree", "'top.n' || i", "|top|top.a|top.a.b|top.a_b|top0|Top"},
 	{"cube", "cube(ARRAY[i, -i])", "(0,0)|(-0,0)|(1,2),(0,0)|(0,0),(1,2)|(-1,5)|(inf,1)"},
 	{"bytea", "int4send(i)", `|\x00|\x0000|\x00ff|\xff|\x01`},

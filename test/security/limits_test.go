@@ -34,6 +34,9 @@ func sqlState(t *testing.T, conn *pgx.Conn, statements string) string {
 func TestResourceLimits(t *testing.T) {
 	// A session may use half of the SQL memory, which is 16 MiB here.
 	node := cluster.StartSingle(t, filepath.Join(t.TempDir(), "store"), "--cache=64MiB", "--max-sql-memory=32MiB")
+	if code := sqlState(t, node.Connect(t), "CREATE EXTENSION pg_trgm"); code != "" {
+		t.Fatalf("CREATE EXTENSION: SQLSTATE %s", code)
+	}
 	check := func(name, settings, want string, statements ...string) {
 		t.Run(name, func(t *testing.T) {
 			conn := node.Connect(t)

@@ -33,7 +33,7 @@ func appendQuoted(b []byte, s string) []byte {
 	return append(b, '"')
 }
 
-// Parse reads the text form. As in PostgreSQL 15, a syntax error has the SQLSTATE XX000.
+// Parse reads the text form. A syntax error has the SQLSTATE 42601, as in PostgreSQL 16.
 func Parse(text string) (Store, error) {
 	r := &reader{text: text}
 	var pairs []Pair
@@ -73,10 +73,10 @@ func (r *reader) accept(c byte) bool {
 
 func (r *reader) unexpected() error {
 	if r.at == len(r.text) {
-		return pgerror.New(pgerror.Internal, "Unexpected end of string")
+		return pgerror.New(pgerror.Syntax, "Unexpected end of string")
 	}
 	c, _ := utf8.DecodeRuneInString(r.text[r.at:])
-	return pgerror.Newf(pgerror.Internal, `Syntax error near "%c" at position %d`, c, r.at)
+	return pgerror.Newf(pgerror.Syntax, `Syntax error near "%c" at position %d`, c, r.at)
 }
 
 func (r *reader) pair() (p Pair, err error) {

@@ -133,7 +133,7 @@ func defineIntarray(d definitions) {
 	})
 	d.commuted("rboolop(query_int,_int4)", "boolop(_int4,query_int)")
 	d.scalar("querytree(query_int)", func(*types.Context, []types.Datum) (types.Datum, error) {
-		return types.DNull, pgerror.New(pgerror.Internal, "querytree is no longer implemented")
+		return types.DNull, pgerror.New(pgerror.FeatureNotSupported, "querytree is no longer implemented")
 	})
 }
 
