@@ -220,6 +220,7 @@ type execCallbacks struct {
 	countChanges   func(*catalog.RowChanges)
 	runAction      func(context.Context, *exec.ReferentialAction) error
 	actAs          func(role string) (restore func())
+	transactionID  func(context.Context) (uint64, error)
 }
 
 // fillEnv gives the executor the session's transaction, settings and callbacks. It does not allocate.
@@ -234,6 +235,7 @@ func (s *Session) fillEnv(e *exec.Env) {
 	e.Callers, e.Replica, e.BindTriggerCondition = &s.callers, current.Replica, s.callbacks.bindCondition
 	e.TransitionTables, e.Restricted = s.calls.transitionTables(), s.frame.restricted
 	e.RunReferentialAction, e.Members = s.callbacks.runAction, memberPlanner{s}
+	e.TransactionID = s.callbacks.transactionID
 	s.dialect.configureExecutor(e)
 }
 

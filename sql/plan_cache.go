@@ -7,6 +7,7 @@ import (
 	"strings"
 	"sync/atomic"
 
+	"github.com/cairndb/cairn/kv/version"
 	"github.com/cairndb/cairn/sql/bind"
 	"github.com/cairndb/cairn/sql/catalog"
 	"github.com/cairndb/cairn/sql/exec"
@@ -123,6 +124,7 @@ func (s *Session) planContext(
 		ParseExpression: s.parseExpression, Rights: s.rightsOf, Disabled: s.settings.current.Disabled,
 		CurrentKey: s.portals.currentKey, Variable: s.dialect.variable, List: s.dialect.list,
 		Substitution: s.frame.substitution, Trigger: s.triggerOfStatement(), Unlocked: s.tx.catalog.Unlocked(),
+		WritersUnrecorded: !s.server.config.DB.Version().Active(version.SchemaFeatures),
 	}
 }
 

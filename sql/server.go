@@ -70,8 +70,8 @@ type Server struct {
 	defaults   *settings.Values // the default settings
 	started    int64            // a timestamptz
 	statements atomic.Int64
-	xids       atomic.Uint64 // the counter behind txid_current
-	notifying  atomic.Bool   // notifying is set while notifyPeers has requests in flight.
+	xids       *catalog.TransactionIDs
+	notifying  atomic.Bool // notifying is set while notifyPeers has requests in flight.
 	notifiers  sync.WaitGroup
 	changes    changeCounter
 	trainer    vectorTrainer
@@ -91,7 +91,7 @@ func NewServer(c Config) (*Server, error) {
 	s := &Server{config: c, memory: exec.NewMemory(c.MaxSQLMemory, nil), sessions: make(map[int32]*Session)}
 	s.defaults = settings.Defaults().With(settings.Builtin("ssl"), settings.OnOff(c.TLS))
 	s.changes.server, s.trainer.server = s, s
-	s.started = s.now()
+	s.started, s.xids = s.now(), catalog.NewTransactionIDs(c.DB.NonTransactional())
 	queue := notify.Config{DB: c.DB, Node: c.Node, Logger: c.Logger}
 	if c.Peers != nil {
 		queue.Peers = queuePeers{c.Peers}
@@ -137,6 +137,7 @@ func (s *Server) Close() {
 	}
 	s.notifiers.Wait()
 	s.queue.Close()
+	s.xids.Close()
 	s.changes.close()
 	s.trainer.close()
 }
@@ -193,6 +194,7 @@ func (s *Server) Connect(r ConnectRequest, client Client) (*Session, error) {
 		s.remove(session)
 		return nil, err
 	}
+	s.xids.Prepare()
 	return session, nil
 }
 

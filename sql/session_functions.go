@@ -1,6 +1,7 @@
 package sql
 
 import (
+	"cmp"
 	"context"
 	"net/netip"
 	"runtime"
@@ -127,13 +128,19 @@ func (s *sessionFunctions) ServerAddress() netip.AddrPort { return s.request.Ser
 func (s *sessionFunctions) CurrentQuery() string { return s.frame.query }
 
 // TransactionID implements types.SessionFunctions.
-func (s *sessionFunctions) TransactionID(context.Context) (uint64, error) {
-	s.ensureTxn()
-	if s.tx.xid == 0 {
-		// The counter increases on each node, and the node ID in the low bits makes the value unique in the cluster.
-		s.tx.xid = (uint64(s.server.started)>>20+s.server.xids.Add(1))<<11 | uint64(s.server.config.Node)&0x7ff
+func (s *sessionFunctions) TransactionID(ctx context.Context) (_ uint64, err error) {
+	if s.ensureTxn(); s.tx.xid == 0 {
+		s.tx.xid, err = s.server.xids.Next(ctx)
 	}
-	return s.tx.xid, nil
+	return s.tx.xid, err
+}
+
+// RecentTransactionID implements types.SessionFunctions.
+func (s *sessionFunctions) RecentTransactionID(ctx context.Context) (_ uint64, err error) {
+	if s.tx.recentXID = cmp.Or(s.tx.recentXID, s.tx.xid); s.tx.recentXID == 0 {
+		s.tx.recentXID, err = s.server.xids.Next(ctx)
+	}
+	return s.tx.recentXID, err
 }
 
 // TransactionIDIfAssigned implements types.SessionFunctions.

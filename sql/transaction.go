@@ -65,7 +65,8 @@ type transaction struct {
 	pipelined, moreFollows bool
 	// failedAt is the serial number of the last portal that was created before the block failed.
 	failedAt int64
-	xid      uint64
+	// xid is the number for txid_current and xmin, and recentXID the one for age(xid). Each is 0 until it is needed.
+	xid, recentXID uint64
 	// undoErr is set if a failed block could not return to its last savepoint. ROLLBACK TO then reports it.
 	undoErr error
 	// changed holds the row modification counts by table, for auto-analyze.
@@ -100,7 +101,7 @@ func (tx *transaction) init(before settingsSnapshot) {
 	tx.statements, tx.consumedInput, tx.ranDDL, tx.multiStatement, tx.xid = 0, false, false, false, 0
 	tx.asOf, tx.pipeline, tx.pipelined, tx.moreFollows = hlc.Timestamp{}, pipeline{}, false, false
 	tx.changed, tx.retried, tx.imported = tx.changed[:0], false, hlc.Timestamp{}
-	tx.continued, tx.unused = false, false
+	tx.continued, tx.unused, tx.recentXID = false, false, 0
 }
 
 // autoCommits reports whether the running statement is the only one of an implicit transaction.

@@ -56,6 +56,8 @@ var (
 	RangeIDAllocator = []byte("\x03id/range")
 	// DescriptorIDAllocator is the counter for the IDs of databases, schemas, tables and sequences.
 	DescriptorIDAllocator = []byte("\x03id/descriptor")
+	// TransactionIDAllocator is the counter behind txid_current and xmin.
+	TransactionIDAllocator = []byte("\x03id/transaction")
 	// ClusterID holds the cluster's 16-byte ID.
 	ClusterID = []byte("\x03cluster-id")
 	// ClusterState holds the cluster's version, members and settings (kv/cluster.State).

@@ -15,6 +15,8 @@ import (
 // for concurrent use. The methods of the embedded Layout that encode or decode an entry apply only to a B-tree.
 type Index struct {
 	*rowenc.Layout
+	// Writer is the xmin that Entries records in the entries of a primary index, or 0.
+	Writer  uint32
 	primary *rowenc.Layout
 	// codecs has the codec of each key column of an inverted index.
 	codecs []codec
@@ -62,7 +64,7 @@ func (x *Index) Entries(ctx *types.Context, row []types.Datum, visit func(key, v
 		if x.key, err = x.AppendKey(x.key[:0], row); err != nil {
 			return err
 		}
-		if x.value, err = x.AppendValue(x.value[:0], row); err != nil {
+		if x.value, err = x.AppendValueBy(x.value[:0], row, x.Writer); err != nil {
 			return err
 		}
 		return visit(x.key, x.value)

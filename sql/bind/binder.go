@@ -93,6 +93,9 @@ type binder struct {
 	// dependsOnLiterals is true if the value of an auto-parameterized literal has affected binding, so that the plan is
 	// not valid for other values. It is copied to plan.Plan.DependsOnLiterals.
 	dependsOnLiterals bool
+	// hasSystemColumns is set if rows have ctid, xmin and xmax, and needsSystemColumns if they lack them but must not.
+	// See system_columns.go.
+	hasSystemColumns, needsSystemColumns bool
 }
 
 // columnLabel holds the properties of a column that error messages and the checks of GROUP BY need.
@@ -123,9 +126,20 @@ func newBinder(c *Context) *binder {
 	return b
 }
 
-// withBinder calls f with a new binder. It returns 53200, 54001 or the context's error if a limit is exceeded.
-func withBinder[T any](c *Context, f func(*binder) (T, error)) (_ T, err error) {
+// withBinder calls f with a new binder, and with a second one if the first comes upon a system column. It returns
+// 53200, 54001 or the context's error if a limit is exceeded.
+func withBinder[T any](c *Context, f func(*binder) (T, error)) (T, error) {
 	b := newBinder(c)
+	result, err := withinLimits(b, f)
+	if !b.needsSystemColumns {
+		return result, err
+	}
+	b = newBinder(c)
+	b.hasSystemColumns = true
+	return withinLimits(b, f)
+}
+
+func withinLimits[T any](b *binder, f func(*binder) (T, error)) (_ T, err error) {
 	b.Begin(b.ctx, b.types.Budget)
 	defer b.End(&err)
 	return f(b)

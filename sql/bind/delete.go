@@ -55,7 +55,11 @@ func (b *binder) delete(s *scope, e *parser.Delete) (*query, error) {
 		if err != nil {
 			return nil, err
 		}
-		q, err := b.returning(s, triggered(out), e.Returning)
+		node = triggered(out)
+		if len(e.Returning) > 0 {
+			node = b.showDeleter(s, scan, node)
+		}
+		q, err := b.returning(s, node, e.Returning)
 		if err != nil {
 			return nil, err
 		}

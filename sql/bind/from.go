@@ -199,11 +199,7 @@ func (b *binder) schemaName(r catalog.Relation, written string) string {
 func (b *binder) tableRelation(s *scope, t *catalog.Table, name string, stored bool) (plan.Node, *relation) {
 	r := &relation{name: name, table: t, nameVisible: true, columnsVisible: true}
 	columns := make([]plan.TableColumn, 0, len(t.Columns))
-	for i := range t.Columns {
-		c := &t.Columns[i]
-		if c.Dropped || c.Computed != "" || c.State != catalog.Public && !stored && t.Hierarchy == nil {
-			continue
-		}
+	add := func(c *catalog.Column) {
 		id := b.newColumn(c.Name, c.Type, columnLabel{scope: s, relation: name, column: c.Name})
 		m := &b.Metadata[id-1]
 		m.SetSource(t, c.ID)
@@ -214,6 +210,15 @@ func (b *binder) tableRelation(s *scope, t *catalog.Table, name string, stored b
 				name: c.Name, label: c.Spelling(), value: b.Variable(id), hidden: c.Hidden,
 			})
 		}
+	}
+	for i := range t.Columns {
+		c := &t.Columns[i]
+		if !c.Dropped && c.Computed == "" && (c.State == catalog.Public || stored || t.Hierarchy != nil) {
+			add(c)
+		}
+	}
+	for _, c := range b.systemColumnsOf(t) {
+		add(c)
 	}
 	r.sortColumns()
 	if b.tables == nil {
@@ -231,7 +236,7 @@ func (b *binder) tableRelation(s *scope, t *catalog.Table, name string, stored b
 func (r *relation) sortColumns() {
 	if t := r.table; t.Order != nil {
 		slices.SortFunc(r.columns, func(a, b relationColumn) int {
-			return t.ColumnPosition(t.ColumnNamed(a.name).ID) - t.ColumnPosition(t.ColumnNamed(b.name).ID)
+			return t.ColumnPosition(a.columnOf(t)) - t.ColumnPosition(b.columnOf(t))
 		})
 	}
 }

@@ -119,7 +119,7 @@ func (b *binder) joinRelations(e *parser.Join, merged []relationColumn, left, ri
 				continue
 			}
 			for _, c := range r.columns {
-				if !isMerged(c.name) {
+				if !isMerged(c.name) && !c.isSystem() {
 					whole.columns = append(whole.columns, c)
 				}
 			}

@@ -121,7 +121,9 @@ func (m *memberBinder) publish(
 	p := m.b.NewProjector(node)
 	for _, c := range row {
 		value := plan.TableOID(m.member)
-		if c.Column != m.table.Hierarchy.TableOID {
+		if c.Column == catalog.TIDColumn {
+			value = m.b.TIDOf(m.member, own)
+		} else if c.Column != m.table.Hierarchy.TableOID {
 			value = m.b.Variable(cmp.Or(plan.FindColumn(own, m.member.ColumnLike(m.table, c.Column)), m.given[c.ID]))
 		}
 		p.Items = append(p.Items, plan.Item{ID: c.ID, Value: value})
@@ -138,11 +140,17 @@ func (m *memberBinder) publish(
 	return plan.WithFilter(p.Finish(), policies), rest
 }
 
-// renumber returns the member's row own with the IDs that row, a row of the template, has for the shared columns.
+// renumber returns the member's row own with the IDs that row, a row of the template, has for the shared columns. It
+// appends the system columns of row.
 func (m *memberBinder) renumber(own, row []plan.TableColumn) []plan.TableColumn {
 	own = slices.Clone(own)
 	for i, c := range own {
 		own[i].ID = cmp.Or(plan.FindColumn(row, m.table.ColumnLike(m.member, c.Column)), c.ID)
+	}
+	for _, c := range row {
+		if c.Column.IsSystem() {
+			own = append(own, c)
+		}
 	}
 	return own
 }
@@ -212,7 +220,8 @@ func (m *memberBinder) update(template *plan.Update) (plan.Node, error) {
 	}
 	var set []plan.ColumnValue
 	for _, c := range template.New {
-		if own := t.Column(t.ColumnLike(m.table, c.Column)); template.Assigns(c.Column) && own.Generated == "" {
+		if own := t.Column(t.ColumnLike(m.table, c.Column)); own != nil && template.Assigns(c.Column) &&
+			own.Generated == "" {
 			set = append(set, plan.ColumnValue{Column: own.ID, Value: b.Variable(m.given[c.ID])})
 		}
 	}

@@ -422,7 +422,10 @@ func (x *insertBinder) finish() (*query, error) {
 	if x.e.OnConflict != nil && x.table.View == nil || x.table.Hierarchy != nil {
 		x.separateColumns()
 	}
-	node := &plan.Insert{Input: x.node, Table: x.table, Row: x.row}
+	for _, c := range b.systemColumnsOf(x.table) {
+		x.row = append(x.row, plan.TableColumn{Column: c.ID})
+	}
+	node := &plan.Insert{Input: b.computeSystemColumns(x.table, x.row, x.node), Table: x.table, Row: x.row}
 	checks, err := b.checks(x.table, x.row)
 	if err != nil {
 		return nil, err

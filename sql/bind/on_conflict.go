@@ -31,9 +31,7 @@ func (x *insertBinder) onConflict(node *plan.Insert, schema, name string) error 
 			"ON CONFLICT DO UPDATE requires inference specification or constraint name").
 			WithHint("For example, ON CONFLICT (column_name).")
 	}
-	for _, c := range x.table.StoredColumns() {
-		out.Existing = append(out.Existing, plan.TableColumn{ID: b.NewColumn(c.Name, c.Type), Column: c.ID})
-	}
+	out.Existing = b.newRow(x.table)
 	if e.Replace {
 		if x.view != nil && len(x.view.conditions) > 0 {
 			// The row that is replaced could be one that the view hides.
@@ -47,6 +45,7 @@ func (x *insertBinder) onConflict(node *plan.Insert, schema, name string) error 
 		name: "excluded", nameVisible: true, columns: x.relationOver(s, "excluded", x.row).columns,
 		returned: b.namedRowType(existing),
 	}
+	excluded.columns = slices.DeleteFunc(excluded.columns, relationColumn.isSystem)
 	if x.view != nil {
 		for _, k := range x.view.conditions {
 			visible := &plan.IsTruth{Argument: x.view.over(b, k.Expr, out.Existing), Value: plan.True}
@@ -266,10 +265,7 @@ func (x *insertBinder) coversConflict(
 func (x *insertBinder) conflictScope() (*scope, []plan.TableColumn) {
 	b := x.b
 	s := &scope{parent: x.s.parent, ctes: x.s.ctes, clause: clause{name: "ON CONFLICT"}}
-	var row []plan.TableColumn
-	for _, c := range x.table.StoredColumns() {
-		row = append(row, plan.TableColumn{ID: b.NewColumn(c.Name, c.Type), Column: c.ID})
-	}
+	row := b.newRow(x.table)
 	s.relations = []*relation{b.rowRelation(s, x.table, x.table.Name, row)}
 	if x.view != nil {
 		s.relations = []*relation{x.view.relationOver(b, x.view.view.Name, row)}

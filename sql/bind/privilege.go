@@ -43,10 +43,8 @@ func (u *relationUse) attach(r *relation) {
 		c := &r.columns[i]
 		c.use, c.id = u, catalog.ColumnID(i+1)
 		if t, ok := u.relation.(*catalog.Table); ok {
-			if column := t.ColumnNamed(c.name); column != nil {
-				c.id = column.ID
-			} else { // It is the column tableoid of a hierarchy.
-				c.use, c.id = nil, 0
+			if c.id = c.columnOf(t); c.id == 0 { // It is the column tableoid of a hierarchy.
+				c.use = nil
 			}
 		}
 	}

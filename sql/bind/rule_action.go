@@ -205,10 +205,11 @@ func (b *binder) substitute(
 	}
 	var row []plan.TableColumn
 	p, visible := b.NewProjector(q.node), r.table.VisibleColumns()
-	for _, c := range r.table.StoredColumns() {
+	for _, c := range append(r.table.StoredColumns(), b.systemColumnsOf(r.table)...) {
 		var value plan.Scalar = &plan.Constant{Value: types.DNull, T: c.Type}
-		if i := slices.IndexFunc(visible, func(v *catalog.Column) bool { return v.ID == c.ID }); i >= len(q.columns) {
-			// The column is newer than the rule. That matters only if the statement returns it.
+		i := slices.IndexFunc(visible, func(v *catalog.Column) bool { return v.ID == c.ID })
+		if i >= len(q.columns) || c.ID.IsSystem() {
+			// The column is a system column or is newer than the rule. That matters only if the statement returns it.
 			value = plan.InternalCall("missing_column", 's', c.Type, []plan.Scalar{b.Variable(q.columns[0].id)},
 				func(*types.Context, []types.Datum) (types.Datum, error) {
 					return types.DNull, pgerror.Newf(pgerror.InvalidObjectDefinition,

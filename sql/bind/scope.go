@@ -160,7 +160,7 @@ func (b *binder) columnByName(s *scope, name string, at parser.Position) (plan.S
 			}
 			found, from = v, r
 		}
-		if found != nil {
+		if found != nil || level.hidesOuter(name) {
 			return found, from, nil
 		}
 	}
@@ -217,6 +217,9 @@ func (b *binder) columnReference(s *scope, e *parser.ColumnReference) (plan.Scal
 		return b.starReference(s, e)
 	}
 	names := e.Names
+	if err := b.noteColumnName(names[len(names)-1]); err != nil {
+		return nil, err
+	}
 	if s.catalogTable != nil && len(names) == 2 && names[0] == s.catalogTable.Name {
 		names = names[1:]
 	}
@@ -245,7 +248,7 @@ func (b *binder) columnReference(s *scope, e *parser.ColumnReference) (plan.Scal
 		if r != nil {
 			return b.wholeRow(r, false), nil
 		}
-		if v := b.systemColumn(s, "", names[0]); v != nil {
+		if v := b.constantSystemColumn(s, "", names[0]); v != nil {
 			return v, nil
 		}
 		return nil, b.unknownColumn(s, "", names[0], e.Position)
@@ -302,7 +305,7 @@ func (b *binder) qualifiedColumn(
 	case n == 1:
 		return b.positionedVariable(v, r, column, e.Position), nil
 	}
-	if v := b.systemColumn(s, table, column); v != nil {
+	if v := b.constantSystemColumn(s, table, column); v != nil {
 		return v, nil
 	}
 	if column == table && r.scalar {
@@ -312,37 +315,6 @@ func (b *binder) qualifiedColumn(
 		return call, nil
 	}
 	return nil, b.unknownColumn(s, table, column, e.Position)
-}
-
-// systemColumn binds tableoid, the only supported system column. It returns nil for any other name.
-func (b *binder) systemColumn(s *scope, table, name string) plan.Scalar {
-	if name != "tableoid" {
-		return nil
-	}
-	for level := s; level != nil; level = level.parent {
-		for _, r := range level.relations {
-			if r.table != nil && (table == "" || r.name == table) {
-				return b.ifPresent(r, &plan.Constant{Value: types.Int(int64(r.table.ID)), T: types.OIDType})
-			}
-		}
-	}
-	return nil
-}
-
-// physicalSystemColumns are PostgreSQL's system columns for the location of a row and the transactions that wrote it.
-// Cairn has no equivalent.
-var physicalSystemColumns = []string{"ctid", "xmin", "xmax", "cmin", "cmax"}
-
-// readsTable reports whether a table with the given name is in scope, or any table if name is "".
-func (s *scope) readsTable(name string) bool {
-	for level := s; level != nil; level = level.parent {
-		if slices.ContainsFunc(level.relations, func(r *relation) bool {
-			return r.table != nil && (name == "" || r.name == name)
-		}) {
-			return true
-		}
-	}
-	return false
 }
 
 // positionedVariable returns a copy of a column reference that has its position in the query string.

@@ -48,8 +48,8 @@ const maxFuzzyDistance = 3
 // unknownColumn returns the error for a column that does not exist. Its hint names a column of that name that is out of
 // scope, or up to two columns with similar names.
 func (b *binder) unknownColumn(s *scope, table, column string, at parser.Position) error {
-	if slices.Contains(physicalSystemColumns, column) && s.readsTable(table) {
-		return b.unsupported(at, "the system column "+column)
+	if err := b.unavailableSystemColumn(s, table, column, at); err != nil {
+		return err
 	}
 	var err *pgerror.Error
 	if table == "" {

@@ -14,8 +14,8 @@ import (
 // the call of With that created it.
 type Binder struct{ b *binder }
 
-// With calls f with a new Binder. If f exceeds one of the plan.Limits, With returns error 53200, error 54001 or the
-// context's error.
+// With calls f with a new Binder, and may call it again with another if the first call fails. If f exceeds one of the
+// plan.Limits, With returns error 53200, error 54001 or the context's error.
 func With[T any](c *Context, f func(Binder) (T, error)) (T, error) {
 	return withBinder(c, func(b *binder) (T, error) { return f(Binder{b}) })
 }

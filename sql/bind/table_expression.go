@@ -141,7 +141,7 @@ func (b *binder) expressionOver(
 	s := &scope{clause: clause{name: what}, catalogTable: t}
 	r := &relation{name: t.Name, table: t, nameVisible: true, columnsVisible: true}
 	for _, c := range row {
-		if column := t.Column(c.Column); column != nil && c.ID != 0 {
+		if column := t.Column(c.Column); column != nil && c.ID != 0 && !c.Column.IsSystem() {
 			r.columns = append(r.columns, relationColumn{name: column.Name, value: b.Variable(c.ID)})
 		}
 	}

@@ -184,7 +184,9 @@ func (v *targetView) bindFrom(
 		use.below.attach(r)
 		v.table, v.scan, v.rows = d, r.scan, use.below.visibleRows(r.scan)
 		for _, c := range r.columns {
-			columns = append(columns, d.Column(c.id))
+			if columns = append(columns, d.Column(c.id)); c.isSystem() {
+				columns[len(columns)-1] = nil
+			}
 		}
 	case *catalog.View:
 		if ends, err := b.endsAtView(d, tag); err != nil {
@@ -302,9 +304,16 @@ func (v *targetView) column(b *binder, c parser.InsertColumn, tag plan.Tag) (*ca
 
 // notUpdatableColumn returns the error for writing to a view column that is an expression.
 func (v *targetView) notUpdatableColumn(column string, tag plan.Tag) error {
+	detail := "View columns that are not columns of their base relation are not updatable."
+	for _, c := range v.relation.columns {
+		if x, ok := c.value.(*plan.Variable); ok && c.name == column && slices.ContainsFunc(v.scan.Columns,
+			func(c plan.TableColumn) bool { return c.ID == x.ID && c.Column.IsSystem() }) {
+			detail = "View columns that refer to system columns are not updatable."
+		}
+	}
 	return pgerror.Newf(pgerror.FeatureNotSupported, "cannot %s column %q of view %q", verbs[tag].verb,
 		column, v.view.Name).
-		WithDetail("View columns that are not columns of their base relation are not updatable.")
+		WithDetail("%s", detail)
 }
 
 // assignments translates a SET list to the column names of the table. As in PostgreSQL, DEFAULT means the default of

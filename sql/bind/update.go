@@ -136,6 +136,7 @@ func (b *binder) updateOf(use *relationUse, out *plan.Update, set []plan.ColumnV
 		}
 		return true
 	})
+	out.Input = b.computeSystemColumns(t, out.New, out.Input)
 	return out, nil
 }
 
@@ -216,6 +217,10 @@ func (b *binder) assignments(
 		return err
 	}
 	one := func(target parser.InsertColumn, e parser.Expression) error {
+		if catalog.IsSystemColumn(target.Name) && t.View == nil {
+			return b.fail(target.Position, pgerror.FeatureNotSupported, "cannot assign to system column %q",
+				target.Name)
+		}
 		c, err := b.assignable(t, target)
 		if err != nil {
 			return err

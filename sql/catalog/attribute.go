@@ -1,13 +1,15 @@
 package catalog
 
 import (
-	"slices"
 	"strconv"
 )
 
 // AttributeNumber returns the number by which clients know a column: pg_attribute.attnum. Dropped columns keep their
 // numbers. Hidden columns have none, so the result is 0 for them and they leave no gaps.
 func (t *Table) AttributeNumber(id ColumnID) int {
+	if id.IsSystem() {
+		return -1 - systemColumnIndex(id)
+	}
 	if t.Columns[id-1].Hidden {
 		return 0
 	}
@@ -44,9 +46,3 @@ func (t *Table) Attributes() []*Column {
 func DroppedColumnName(number int) string {
 	return "........pg.dropped." + strconv.Itoa(number) + "........"
 }
-
-// systemColumns are the names of PostgreSQL's system columns, which no user column may have.
-var systemColumns = []string{"tableoid", "ctid", "xmin", "xmax", "cmin", "cmax"}
-
-// IsSystemColumn reports whether a name is that of one of PostgreSQL's system columns.
-func IsSystemColumn(name string) bool { return slices.Contains(systemColumns, name) }

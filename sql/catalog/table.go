@@ -331,6 +331,9 @@ func (t *Table) Column(id ColumnID) *Column {
 	if i := int(id) - 1; i >= 0 && i < len(t.Columns) && t.Columns[i].ID == id && !t.Columns[i].Dropped {
 		return &t.Columns[i]
 	}
+	if id.IsSystem() {
+		return &systemColumns[systemColumnIndex(id)]
+	}
 	return nil
 }
 

@@ -73,6 +73,8 @@ type Env struct {
 	// Restricted is set in a security-restricted operation. It forbids deferring a trigger, which would then run as
 	// the user who commits.
 	Restricted bool
+	// TransactionID returns the number that is recorded as the xmin of written rows. It is nil if there is no session.
+	TransactionID func(context.Context) (uint64, error)
 	// Changed, if set, receives the number of rows that were inserted, updated and deleted in a table.
 	Changed func(*catalog.RowChanges)
 	// Deferred collects the pending checks of deferred constraints. If it is nil, all constraints are checked at the

@@ -75,7 +75,9 @@ func (p *fragment) columnIDs() []catalog.ColumnID {
 		ids = append(ids, c.Column)
 	}
 	for _, c := range p.Reads {
-		ids = append(ids, c.Column)
+		if !c.Column.IsSystem() {
+			ids = append(ids, c.Column)
+		}
 	}
 	return ids
 }

@@ -80,7 +80,7 @@ func tableSchema(t *catalog.Table, columns []plan.TableColumn) (schema, []catalo
 	s := make(schema, len(columns))
 	ids := make([]catalog.ColumnID, len(columns))
 	for i, c := range columns {
-		s[i] = column{c.ID, t.Columns[c.Column-1].Type}
+		s[i] = column{c.ID, t.Column(c.Column).Type}
 		ids[i] = c.Column
 	}
 	return s, ids

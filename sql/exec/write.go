@@ -23,6 +23,9 @@ func newRowReader(t *catalog.Table, columns []plan.TableColumn, s schema) (*rowR
 		r.row[i] = types.DNull
 	}
 	for _, c := range columns {
+		if c.Column.IsSystem() {
+			continue
+		}
 		p := s.find(c.ID)
 		if p < 0 {
 			return nil, internalf("column %d of table %s is not in the input", c.Column, t.Name)

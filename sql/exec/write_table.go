@@ -39,6 +39,7 @@ type tableWriter struct {
 	oldKey  []byte
 	newKey  []byte
 	value   []byte
+	xmin    uint32 // of the row that is being written
 	// loaders, if set, bulk-ingest new entries outside the transaction. The first is for the primary index, and the
 	// others correspond to secondary.
 	loaders []*txn.Loader
@@ -171,7 +172,7 @@ func (w *tableWriter) load(ctx context.Context, row []types.Datum) (err error) {
 	if w.newKey, err = w.primary.AppendKey(w.newKey[:0], row); err != nil {
 		return err
 	}
-	if w.value, err = w.primary.AppendValue(w.value[:0], row); err != nil {
+	if w.value, err = w.primary.AppendValueBy(w.value[:0], row, w.xmin); err != nil {
 		return err
 	}
 	if err := w.loaders[0].Add(ctx, w.newKey, w.value); err != nil {
@@ -240,7 +241,7 @@ func (w *tableWriter) replace(key, value []byte) {
 
 // add queues a new entry of an index, with a uniqueness check if the index requires one.
 func (w *tableWriter) add(l *rowenc.Layout, key []byte, row []types.Datum) error {
-	value, err := l.AppendValue(make([]byte, 0, 64), row)
+	value, err := l.AppendValueBy(make([]byte, 0, 64), row, w.xmin)
 	if err != nil {
 		return err
 	}
@@ -267,9 +268,22 @@ func receivesNewEntries(ix *catalog.Index) bool {
 		ix.State == catalog.WriteOnly && !faultinject.Broken(faultinject.WritersMaintainNewIndexes)
 }
 
+// identifyWriter sets w.xmin to the ID of the current transaction.
+func (w *tableWriter) identifyWriter(ctx context.Context) error {
+	if w.rt.env.TransactionID == nil {
+		return nil
+	}
+	id, err := w.rt.env.TransactionID(ctx)
+	w.xmin = uint32(id)
+	return err
+}
+
 // insert writes a new row.
 func (w *tableWriter) insert(ctx context.Context, row []types.Datum) error {
 	w.changes.Inserted++
+	if err := w.identifyWriter(ctx); err != nil {
+		return err
+	}
 	if err := w.indexExprs.Row(row); err != nil {
 		return err
 	}
@@ -335,6 +349,9 @@ func (w *tableWriter) delete(ctx context.Context, row []types.Datum) error {
 // update replaces a row.
 func (w *tableWriter) update(ctx context.Context, old, row []types.Datum) error {
 	w.changes.Updated++
+	if err := w.identifyWriter(ctx); err != nil {
+		return err
+	}
 	if err := w.noteOwnRow(old); err != nil {
 		return err
 	}
@@ -381,7 +398,7 @@ func (w *tableWriter) updateEntry(l *rowenc.Layout, old, row []types.Datum) erro
 		return nil
 	}
 	if same && isPrimary {
-		value, err := l.AppendValue(make([]byte, 0, 64), row)
+		value, err := l.AppendValueBy(make([]byte, 0, 64), row, w.xmin)
 		if err != nil {
 			return err
 		}

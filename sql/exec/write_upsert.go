@@ -64,7 +64,7 @@ type conflictEntry struct {
 // conflictUpdate evaluates DO UPDATE for one conflicting row.
 type conflictUpdate struct {
 	decoder  *rowenc.Decoder
-	ordinals []int // of the existing row's columns in the table
+	ordinals []int // of the existing row's stored columns in the table; its system columns follow those
 	existing []*vector.Vector
 	// combined is a batch with the proposed row's columns, followed by those of the existing row. The expressions of DO
 	// UPDATE are evaluated over it: the conditions for being visible through a view (visible), the WHERE clause (where)
@@ -81,8 +81,19 @@ type conflictUpdate struct {
 	// final has one vector for each column of the table, indexed by ordinal. It holds the values that the rows end up
 	// with after the insert or update, which RETURNING sees.
 	final  []*vector.Vector
-	values []types.Datum // decoded by decoder
+	values []types.Datum // of the existing row, in the order of existing
 	old    []types.Datum
+	// readsTID is set if the last column of the existing row is ctid. The updated row then has new values of ctid and
+	// xmax, in system.
+	readsTID bool
+	system   []systemColumn
+}
+
+// systemColumn is a system column at a position of an upsert's output.
+type systemColumn struct {
+	id       catalog.ColumnID
+	position int
+	values   *vector.Vector
 }
 
 type setColumn struct {
@@ -145,12 +156,22 @@ func (b *builder) conflictUpdate(n *plan.Insert, i *insert, s schema) (*conflict
 	existing, wanted := tableSchema(t, c.Existing)
 	u := &conflictUpdate{existing: newVectors(existing.types()), final: make([]*vector.Vector, len(t.Columns)),
 		values: make([]types.Datum, len(wanted)), old: make([]types.Datum, len(t.Columns))}
+	if u.readsTID = wanted[len(wanted)-1] == catalog.TIDColumn; u.readsTID {
+		wanted = wanted[:len(wanted)-1]
+	}
+	for _, id := range []catalog.ColumnID{catalog.XMaxColumn, catalog.TIDColumn} {
+		if p := s.find(plan.FindColumn(n.Row, id)); p >= 0 {
+			u.system = append(u.system, systemColumn{id, p, &vector.Vector{Type: s[p].t}})
+		}
+	}
 	var err error
 	if u.decoder, err = rowenc.NewDecoder(i.writer.primary, wanted); err != nil {
 		return nil, err
 	}
 	for _, id := range wanted {
-		u.ordinals = append(u.ordinals, int(id)-1)
+		if !id.IsSystem() {
+			u.ordinals = append(u.ordinals, int(id)-1)
+		}
 	}
 	for o, p := range i.reader.positions {
 		if p >= 0 {
@@ -252,16 +273,20 @@ func (u *upsert) beginOutput(b *vector.Batch) {
 	if up.tableOID >= 0 {
 		up.combined.Columns = append(up.combined.Columns, b.Columns[up.tableOID])
 	}
-	for o, p := range u.reader.positions {
-		if p < 0 {
-			continue
-		}
-		v := up.final[o]
+	replace := func(p int, v *vector.Vector) {
 		v.Prepare(v.Type, b.End())
 		for n := range b.Length {
 			v.Copy(b.Row(n), b.Columns[p], b.Row(n))
 		}
 		u.out.Columns[p] = v
+	}
+	for o, p := range u.reader.positions {
+		if p >= 0 {
+			replace(p, up.final[o])
+		}
+	}
+	for _, c := range up.system {
+		replace(c.position, c.values)
 	}
 }
 
@@ -483,7 +508,11 @@ func (u *upsert) existingRow(key []byte) ([]types.Datum, error) {
 	for k, o := range up.ordinals {
 		up.old[o] = up.values[k]
 	}
-	return up.old, nil
+	var err error
+	if up.readsTID {
+		up.values[len(up.values)-1], err = u.writer.primary.TID(up.old)
+	}
+	return up.old, err
 }
 
 // updateConflicting runs DO UPDATE on the existing row whose primary key is owner. The parameter at is a selection with
@@ -528,7 +557,29 @@ func (u *upsert) updateConflicting(ctx context.Context, owner []byte, at []int32
 		return false, err
 	}
 	u.count(affected)
+	if err := u.setSystemColumns(ctx, row, int(at[0])); err != nil {
+		return false, err
+	}
 	return true, u.writer.change(ctx, u.onConflict, old, row)
+}
+
+// setSystemColumns sets ctid and xmax for the updated row at position i of the output. As in PostgreSQL, xmax is the
+// current transaction, by which clients tell such a row from an inserted one.
+func (u *upsert) setSystemColumns(ctx context.Context, row []types.Datum, i int) (err error) {
+	for _, c := range u.update.system {
+		var value types.Datum
+		if c.id == catalog.TIDColumn {
+			value, err = u.writer.primary.TID(row)
+		} else {
+			err = u.writer.identifyWriter(ctx)
+			value = types.Int(int64(u.writer.xmin))
+		}
+		if err != nil {
+			return err
+		}
+		c.values.Set(i, value)
+	}
+	return nil
 }
 
 // completeUpdate passes the one row of updated through the BEFORE UPDATE triggers, and computes its generated columns.
@@ -561,8 +612,10 @@ func (u *upsert) completeUpdate(ctx context.Context, old []types.Datum, updated 
 func (u *upsert) evaluateUpdate(old []types.Datum, at []int32) (bool, error) {
 	up, i, r := u.update, int(at[0]), rows{at, 1}
 	up.combined.Length, up.combined.Selection = 1, at
-	for k, o := range up.ordinals {
-		up.existing[k].Set(i, old[o])
+	for k, v := range up.existing {
+		v.Set(i, up.values[k])
+	}
+	for _, o := range up.ordinals {
 		if up.final[o] != nil {
 			up.final[o].Set(i, old[o])
 		}

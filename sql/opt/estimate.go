@@ -70,6 +70,9 @@ func (o *optimizer) columnStatistics(id plan.ColumnID) *statistics.Column {
 
 // distinctValues estimates the number of distinct values in a column of a table that has the given number of rows.
 func (o *optimizer) distinctValues(t *catalog.Table, column catalog.ColumnID, rows float64) float64 {
+	if column == catalog.TIDColumn {
+		return math.Max(1, rows)
+	}
 	if c := o.statistics[t.ID].Column(uint32(column)); c != nil {
 		return math.Max(1, c.Distinct)
 	}

@@ -304,6 +304,9 @@ func (o *optimizer) planMember(n *plan.Append, t *catalog.Table) plan.Node {
 
 // memberColumn returns the column of a member that has the values of a column of the hierarchy t, or 0.
 func memberColumn(t, member *catalog.Table, column catalog.ColumnID) catalog.ColumnID {
+	if column.IsSystem() && (column != catalog.TIDColumn || member.Hierarchy != nil) {
+		return column
+	}
 	if h := t.Hierarchy; member.Hierarchy != nil && column >= h.TableOID {
 		return member.Hierarchy.TableOID + column - h.TableOID
 	}
@@ -315,6 +318,9 @@ func memberColumn(t, member *catalog.Table, column catalog.ColumnID) catalog.Col
 func (o *optimizer) hiddenValue(t *catalog.Table, column catalog.ColumnID, scan *plan.Scan) plan.Scalar {
 	var values []plan.Scalar
 	switch column {
+	case catalog.TIDColumn:
+		_, scan.Columns = o.primaryKey(scan.Table, scan.Columns)
+		return o.TIDOf(scan.Table, scan.Columns)
 	case t.Hierarchy.RowKey:
 		var key []plan.ColumnID
 		key, scan.Columns = o.primaryKey(scan.Table, scan.Columns)

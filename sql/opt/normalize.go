@@ -26,6 +26,10 @@ func (o *optimizer) normalize(n plan.Node) plan.Node {
 		if x.Barrier && !o.exposed.needs(x) {
 			return o.normalize(x.Input)
 		}
+	case *plan.Scan:
+		return o.computeTID(x)
+	case *plan.Update, *plan.Delete:
+		n = plan.MapNode(n, o.materializeKeys, keepScalar)
 	case *plan.With:
 		return o.normalizeWith(x)
 	case *plan.Filter:
@@ -158,9 +162,10 @@ func indexBeginsWith(n plan.Node, id plan.ColumnID) bool {
 	if s, ok := n.(*plan.Scan); ok {
 		for _, c := range s.Columns {
 			if c.ID == id {
-				return slices.ContainsFunc(plan.ReadableIndexes(s.Table), func(ix *catalog.Index) bool {
-					return ix.Columns[0].Column == c.Column
-				})
+				return c.Column == catalog.TIDColumn ||
+					slices.ContainsFunc(plan.ReadableIndexes(s.Table), func(ix *catalog.Index) bool {
+						return ix.Columns[0].Column == c.Column
+					})
 			}
 		}
 		return false

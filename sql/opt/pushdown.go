@@ -29,7 +29,7 @@ func (o *optimizer) push(n plan.Node, conditions []plan.Scalar) plan.Node {
 	case *plan.Join:
 		return o.pushJoin(x, conditions)
 	case *plan.Scan:
-		own, above := plan.Partition(conditions, func(c plan.Scalar) bool {
+		own, above := plan.Partition(o.compareKeys(conditions, keepScalar), func(c plan.Scalar) bool {
 			return !plan.HasSubquery(c) && !plan.IsVolatile(c)
 		})
 		for i, c := range own {
@@ -165,6 +165,9 @@ func (o *optimizer) pushSetOperation(x *plan.SetOperation, conditions []plan.Sca
 }
 
 func (o *optimizer) pushJoin(x *plan.Join, conditions []plan.Scalar) plan.Node {
+	if x.Kind != plan.Inner && x.Kind != plan.Full {
+		x = o.compareJoinKeys(x)
+	}
 	left, right := plan.ColumnSetOf(x.Left.Output()...), plan.ColumnSetOf(x.Right.Output()...)
 	switch x.Kind {
 	case plan.Inner:
@@ -249,7 +252,7 @@ func (o *optimizer) pushInner(x *plan.Join, conditions []plan.Scalar) plan.Node 
 	if len(inputs) == 1 {
 		return o.push(inputs[0], all)
 	}
-	all, implied := o.closeEqualities(all)
+	all, implied := o.closeEqualities(o.compareKeys(all, keepScalar))
 	outputs := make([]plan.ColumnSet, len(inputs))
 	for i, in := range inputs {
 		outputs[i] = plan.ColumnSetOf(in.Output()...)

@@ -15,7 +15,7 @@ import (
 //	x < ALL (q)               anti join on (x < y) IS NOT TRUE
 //	NOT x = ANY (q), NOT IN   anti join on (x = y) IS NOT FALSE
 //
-// A comparison with a scalar subquery may become a join too. See joinValue.
+// A comparison with a scalar subquery may become a join too. See joinValue and joinElements.
 func (o *optimizer) unnest(c plan.Scalar, input plan.Node) (*plan.Join, bool) {
 	o.Poll()
 	negated := false
@@ -26,6 +26,9 @@ func (o *optimizer) unnest(c plan.Scalar, input plan.Node) (*plan.Join, bool) {
 	if !ok {
 		if negated {
 			return nil, false
+		}
+		if j, ok := o.joinElements(c, input); ok {
+			return j, true
 		}
 		return o.joinValue(c, input)
 	}

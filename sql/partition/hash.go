@@ -103,6 +103,10 @@ func hashString(t *types.T, d types.Datum) (uint64, error) {
 		return hashBytes(append(b[:2], b[4:]...)), nil // The family, the mask's length and the address.
 	case t.OID == types.BPCharOID && !t.Collation.IsNondeterministic():
 		return hashBytes([]byte(strings.TrimRight(d.S, " "))), nil
+	case t.OID == types.TidOID:
+		if narrow, wide := d.TID(); wide == "" {
+			return hashInteger(narrow, t.Size), nil
+		}
 	case t.Name == "char":
 		return hashInteger(int64(int8((d.S + "\x00")[0])), 4), nil
 	case !t.IsEqualByBytes():

@@ -80,6 +80,12 @@ func NewDecoder(l *Layout, wanted []catalog.ColumnID) (*Decoder, error) {
 	}
 	d.missing = make([]types.Datum, len(wanted))
 	for i, id := range wanted {
+		if id.IsSystem() {
+			if err := d.wantSystemColumn(i, id); err != nil {
+				return nil, err
+			}
+			continue
+		}
 		c := &l.Table.Columns[id-1]
 		d.slots[id] = int32(i)
 		d.typs = append(d.typs, c.Type)
@@ -115,6 +121,18 @@ func NewDecoder(l *Layout, wanted []catalog.ColumnID) (*Decoder, error) {
 		d.wantsValue = d.wantsValue || inValue
 	}
 	return d, nil
+}
+
+// wantSystemColumn makes xmin or xmax the output at position i. A visible row has no deleter, so xmax is always 0.
+func (d *Decoder) wantSystemColumn(i int, id catalog.ColumnID) error {
+	if !d.layout.Contains(id) {
+		return damaged("index " + d.layout.Index.Name + " lacks column " + d.layout.Table.Column(id).Name)
+	}
+	d.typs, d.missing[i] = append(d.typs, types.Xid), types.Int(0)
+	if id == catalog.XMinColumn {
+		d.slots[writerColumn], d.missing[i], d.wantsValue = int32(i), types.Int(catalog.FrozenTransactionID), true
+	}
+	return nil
 }
 
 // Types returns the types of the output's columns.

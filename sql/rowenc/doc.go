@@ -16,7 +16,8 @@
 // A pair's value is a version byte followed by the non-NULL columns in order of their IDs (value.go). Each has a
 // header, with the difference from the previous column ID and the wire kind, followed by its bytes. A reader skips
 // unknown columns by their wire kind. An absent column is NULL, or has the column's Missing value if the row is older
-// than the column.
+// than the column. In the primary index, the column with ID 0 is the system column xmin. The system column ctid is
+// computed from the primary key (tid.go).
 //
 // A row is a slice of datums with the column of ID n at position n-1, as in catalog.Table.Columns. Dropped columns keep
 // their position and are ignored.

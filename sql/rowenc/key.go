@@ -113,6 +113,8 @@ func AppendKey(b []byte, t *types.T, d types.Datum, descending bool) ([]byte, er
 			return nil, CanBeKey(t)
 		case oidJSONB:
 			return complementIf(descending, b, func(b []byte) ([]byte, error) { return appendJSONKey(b, d.S) })
+		case types.TidOID:
+			return appendTIDKey(b, d, descending), nil
 		case oidBPChar:
 			d.S = strings.TrimRight(d.S, " ")
 		}
@@ -215,6 +217,9 @@ func DecodeKey(b []byte, t *types.T, descending bool) (rest []byte, d types.Datu
 		if t.OID == oidJSONB || t.SortKey != nil {
 			break
 		}
+		if t.OID == types.TidOID {
+			return decodeTIDColumnKey(b, descending)
+		}
 		var v []byte
 		if descending {
 			rest, v, err = keys.DecodeBytesDescending(b)
@@ -272,6 +277,10 @@ func SkipKey(b []byte, t *types.T, descending bool) ([]byte, error) {
 	case types.BytesFamily, types.UnknownFamily:
 		if t.OID == oidJSONB {
 			return skipJSONKey(b, flip)
+		}
+		if t.OID == types.TidOID {
+			rest, _, err := decodeTIDColumnKey(b, descending)
+			return rest, err
 		}
 		return keys.SkipBytes(b)
 	case types.DecimalFamily:

@@ -234,6 +234,9 @@ func (l *Layout) keyColumnAt(i int) *keyColumn {
 
 // Contains reports whether the index's entries hold the column.
 func (l *Layout) Contains(column catalog.ColumnID) bool {
+	if column.IsSystem() {
+		return column != catalog.TIDColumn && l.Index.Encoding == catalog.PrimaryEncoding
+	}
 	has := func(c keyColumn) bool { return c.column == column }
 	return slices.ContainsFunc(l.key, has) || slices.ContainsFunc(l.primary, has) ||
 		slices.ContainsFunc(l.value, func(c valueColumn) bool { return c.column == column })
@@ -241,8 +244,20 @@ func (l *Layout) Contains(column catalog.ColumnID) bool {
 
 // AppendValue appends the value of a row's entry.
 func (l *Layout) AppendValue(b []byte, row []types.Datum) ([]byte, error) {
+	return l.AppendValueBy(b, row, 0)
+}
+
+// writerColumn is the ID under which a value of the primary index stores xmin. No other column has it, so it comes
+// first, and binaries that do not know it skip it.
+const writerColumn = 0
+
+// AppendValueBy is like AppendValue, but in a primary index it also records writer as the row's xmin, unless it is 0.
+func (l *Layout) AppendValueBy(b []byte, row []types.Datum, writer uint32) ([]byte, error) {
 	start := len(b)
 	b = append(b, formatVersion)
+	if writer != 0 && l.primary == nil {
+		b = binary.AppendVarint(append(b, writerColumn*wireKinds+byte(wireVarint)), int64(writer))
+	}
 	if l.primary != nil && l.Index.Unique {
 		var scratch [64]byte
 		pk, err := appendKeyColumns(scratch[:0], l.primary, row)

@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"github.com/cairndb/cairn/kv/kvpb"
+	"github.com/cairndb/cairn/sql/catalog"
 	"github.com/cairndb/cairn/sql/types"
 	"github.com/cairndb/cairn/sql/vector"
 )
@@ -53,6 +54,8 @@ func (d *Decoder) NewPage() *Page {
 		}
 		if slices.ContainsFunc(l.value, func(v valueColumn) bool { return v.column == id }) {
 			p.last = max(p.last, uint32(id))
+		} else if id == catalog.XMinColumn {
+			p.last = max(p.last, writerColumn+1)
 		}
 	}
 	return p
@@ -177,7 +180,11 @@ func (p *Page) Column(i int, v *vector.Vector, selection []int32, n int) error {
 			}
 			v.Ints[row] = value
 		case types.BytesFamily:
-			v.Strings[row] = c.text(p.decoder, raw)
+			if v.Type.OID != types.TidOID {
+				v.Strings[row] = c.text(p.decoder, raw)
+			} else if err := p.decoder.columnTo(v, row, raw); err != nil {
+				return err
+			}
 		case types.DecimalFamily:
 			if err := decimalTo(v, row, raw); err != nil {
 				return err

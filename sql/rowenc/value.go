@@ -46,6 +46,9 @@ func kindOf(t *types.T) wireKind {
 
 // appendColumn appends a column's header and bytes. d is not NULL.
 func appendColumn(b []byte, delta uint32, t *types.T, d types.Datum) []byte {
+	if t.OID == types.TidOID {
+		t, d = storedTID(d)
+	}
 	kind := kindOf(t)
 	b = binary.AppendUvarint(b, uint64(delta)*wireKinds+uint64(kind))
 	switch kind {
@@ -66,6 +69,9 @@ func appendColumn(b []byte, delta uint32, t *types.T, d types.Datum) []byte {
 
 // AppendValue appends the standalone encoding of a non-NULL value, which DecodeValue and catalog.Column.Missing use.
 func AppendValue(b []byte, t *types.T, d types.Datum) []byte {
+	if t.OID == types.TidOID {
+		t, d = storedTID(d)
+	}
 	switch kindOf(t) {
 	case wireVarint:
 		return binary.AppendVarint(b, d.I)
@@ -77,6 +83,9 @@ func AppendValue(b []byte, t *types.T, d types.Datum) []byte {
 
 // DecodeValue decodes the output of AppendValue, which must be all of b. The datum does not share memory with b.
 func DecodeValue(b []byte, t *types.T) (types.Datum, error) {
+	if t.OID == types.TidOID {
+		return decodeTIDValue(b)
+	}
 	switch kindOf(t) {
 	case wireVarint:
 		v, n := binary.Varint(b)

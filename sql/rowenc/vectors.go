@@ -135,6 +135,11 @@ func (d *Decoder) columnTo(v *vector.Vector, row int, raw []byte) error {
 	case types.FloatFamily:
 		v.Floats[row] = math.Float64frombits(binary.LittleEndian.Uint64(raw))
 	case types.BytesFamily, types.UnknownFamily, types.VoidFamily:
+		if v.Type.OID == types.TidOID {
+			tid, err := decodeTIDValue(raw)
+			v.Set(row, tid)
+			return err
+		}
 		v.Strings[row] = d.texts.Make(raw)
 	case types.DecimalFamily:
 		if err := decimalTo(v, row, raw); err != nil {

@@ -22,6 +22,7 @@ import (
 
 // indexBuild backfills indexes of a table from its existing rows.
 type indexBuild struct {
+	writer uint32 // the xmin of the rows of a new primary index
 	env    *Env
 	source *catalog.Table // describes the rows as they are stored now
 	target *catalog.Table // describes the indexes to write
@@ -49,6 +50,7 @@ func (b *indexBuild) run(ctx context.Context) error {
 	indexes := make([]*access.Index, len(b.indexes))
 	for i, ix := range b.indexes {
 		indexes[i] = access.NewIndex(b.target, ix)
+		indexes[i].Writer = b.writer
 	}
 	if slices.ContainsFunc(b.indexes, func(ix *catalog.Index) bool {
 		return slices.ContainsFunc(b.target.ComputedColumns(), func(c *catalog.Column) bool {

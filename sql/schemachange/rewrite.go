@@ -50,6 +50,13 @@ func (env *Env) rewrite(
 	for i := range t.Indexes {
 		b.indexes = append(b.indexes, &t.Indexes[i])
 	}
+	if session := env.types.Session(); session != nil {
+		id, err := session.TransactionID(ctx)
+		if err != nil {
+			return err
+		}
+		b.writer = uint32(id)
+	}
 	required := requiredColumns(t)
 	b.transform = func(row []types.Datum) error {
 		if transform != nil {

@@ -106,7 +106,7 @@ var (
 	Regproc       = builtin(RegprocOID, IntFamily)
 	Text          = builtin(TextOID, BytesFamily)
 	OIDType       = builtin(OIDTypeOID, IntFamily)
-	Tid           = builtin(TidOID, IntFamily)
+	Tid           = builtin(TidOID, BytesFamily)
 	Xid           = builtin(XidOID, IntFamily)
 	Cid           = builtin(CidOID, IntFamily)
 	OIDVector     = builtin(OIDVectorOID, ArrayFamily)

@@ -196,7 +196,7 @@ func defineComparisons() {
 	ints := func(_ *Context, a, b Datum) int { return compareInts(a.I, b.I) }
 	for _, pattern := range []string{
 		"int2*", "int4*", "int8*", "int24*", "int42*", "int48*", "int84*", "int28*", "int82*", "bool*", "oid*", "xid*",
-		"cid*", "tid*", "enum_*", "date_*", "time_*", "timetz_*", "timestamp_*",
+		"cid*", "enum_*", "date_*", "time_*", "timetz_*", "timestamp_*",
 	} {
 		defineComparison(pattern, ints)
 	}
@@ -208,6 +208,7 @@ func defineComparisons() {
 	texts := func(_ *Context, a, b Datum) int { return strings.Compare(a.S, b.S) }
 	for _, pattern := range []string{
 		"text*", "text_*", "name*", "name*text", "text*name", "char*", "bytea*", "uuid_*", "text_pattern_*",
+		"tid*",
 	} {
 		defineComparison(pattern, texts)
 	}

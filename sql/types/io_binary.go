@@ -31,7 +31,7 @@ func AppendBinary(b []byte, t *T, d Datum) ([]byte, error) {
 		micros, offset := unpackTimeTZ(d.I)
 		return order.AppendUint32(order.AppendUint64(b, uint64(micros)), uint32(int32(-offset))), nil
 	case TidOID:
-		return order.AppendUint16(order.AppendUint32(b, uint32(d.I>>16)), uint16(d.I)), nil
+		return appendTIDBinary(b, d)
 	case Float4OID:
 		return order.AppendUint32(b, math.Float32bits(float32(d.Float()))), nil
 	case Float8OID:
@@ -284,7 +284,7 @@ func parseBinaryBase(ctx *Context, t *T, b []byte) (Datum, error) {
 		}
 		return Int(v), nil
 	case TidOID:
-		return Int(int64(order.Uint32(b))<<16 | int64(order.Uint16(b[4:]))), nil
+		return NarrowTID(int64(order.Uint32(b))<<16 | int64(order.Uint16(b[4:]))), nil
 	case Float4OID:
 		return Float(float64(math.Float32frombits(order.Uint32(b)))), nil
 	case Float8OID:
@@ -393,7 +393,7 @@ func wireSize(t *T) int {
 		return int(t.Size)
 	}
 	switch t.OID {
-	case UUIDOID, CharTypeOID, MacaddrOID:
+	case UUIDOID, CharTypeOID, MacaddrOID, TidOID:
 		return int(t.Size)
 	}
 	return 0

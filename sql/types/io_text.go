@@ -78,7 +78,7 @@ func parseBase(ctx *Context, t *T, text string) (Datum, error) {
 	case JSONBOID:
 		return parseJSONB(ctx, text)
 	case TidOID:
-		return parseTid(text)
+		return parseTID(text)
 	case PgLSNOID:
 		return parseLSN(text)
 	case Int2VectorOID, OIDVectorOID:
@@ -181,7 +181,7 @@ func AppendText(b []byte, ctx *Context, t *T, d Datum) []byte {
 	case UUIDOID:
 		return appendUUID(b, d.S)
 	case TidOID:
-		return appendTid(b, d.I)
+		return appendTID(b, d)
 	case PgLSNOID:
 		return appendLSN(b, d.I)
 	case InetOID, CidrOID:
@@ -232,7 +232,7 @@ func (t *T) keepsText() bool {
 	switch t.OID {
 	case ByteaOID, XMLOID, UUIDOID, CharTypeOID, InetOID, CidrOID, MacaddrOID, Macaddr8OID, TSVectorOID, TSQueryOID,
 		VectorOID, PgSnapshotOID, TxidSnapshotOID, PointOID, LsegOID, PathOID, BoxOID, PolygonOID, LineOID, CircleOID,
-		HstoreOID, CubeOID:
+		TidOID, HstoreOID, CubeOID:
 		return false
 	}
 	return t.Family == BytesFamily || t.Family == UnknownFamily

@@ -304,25 +304,6 @@ func appendSignature(b []byte, o *Overload, with, operator bool) []byte {
 	return append(b, ')')
 }
 
-// parseTid parses a tid, which is stored with the block number in the upper bits and the offset in the lower 16.
-func parseTid(text string) (Datum, error) {
-	s, ok := strings.CutPrefix(text, "(")
-	s, ok2 := strings.CutSuffix(s, ")")
-	block, offset, ok3 := strings.Cut(s, ",")
-	if ok && ok2 && ok3 {
-		b, err := strconv.ParseUint(block, 10, 32)
-		o, err2 := strconv.ParseUint(offset, 10, 16)
-		if err == nil && err2 == nil {
-			return Int(int64(b<<16 | o)), nil
-		}
-	}
-	return DNull, invalidInput(Tid, text)
-}
-
-func appendTid(b []byte, v int64) []byte {
-	return fmt.Appendf(b, "(%d,%d)", v>>16, v&0xffff)
-}
-
 func parseLSN(text string) (Datum, error) {
 	high, low, ok := strings.Cut(text, "/")
 	if ok && len(high) <= 8 && len(low) <= 8 {

@@ -103,6 +103,8 @@ type ConnectionFunctions interface {
 	// TransactionIDIfAssigned returns false if none has been assigned.
 	TransactionID(ctx context.Context) (uint64, error)
 	TransactionIDIfAssigned(ctx context.Context) (uint64, bool, error)
+	// RecentTransactionID returns the number from which age(xid) counts. It does not change during the transaction.
+	RecentTransactionID(ctx context.Context) (uint64, error)
 	// ExportSnapshot returns an identifier by which sessions on any node can share the transaction's snapshot, until
 	// the transaction ends.
 	ExportSnapshot(ctx context.Context) (string, error)

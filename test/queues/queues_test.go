@@ -22,12 +22,36 @@ var jobs = flag.Int("jobs", 0, "the number of jobs for each queue; 0 skips the t
 //go:embed *.mjs
 var scripts embed.FS
 
-func TestGraphileWorker(t *testing.T) { runQueue(t, "graphile-worker@0.17.3", "graphile.mjs") }
+func TestGraphileWorker(t *testing.T) { runScript(t, "graphile-worker@0.17.3", "graphile.mjs") }
 
-func TestPgBoss(t *testing.T) { runQueue(t, "pg-boss@10.4.2", "pgboss.mjs") }
+func TestPgBoss(t *testing.T) { runScript(t, "pg-boss@10.4.2", "pgboss.mjs") }
 
-// runQueue installs a package from npm and runs the script that uses it.
-func runQueue(t *testing.T, library, script string) {
+// TestRiver builds its program in a module of its own, so that Cairn's module does not depend on River.
+func TestRiver(t *testing.T) {
+	if *jobs == 0 {
+		t.Skip("make queues")
+	}
+	const version = "@v0.51.3"
+	dir := t.TempDir()
+	if err := os.CopyFS(dir, os.DirFS("testdata/river")); err != nil {
+		t.Fatal(err)
+	}
+	for _, arguments := range [][]string{
+		{"mod", "init", "worker"},
+		{"get", "github.com/riverqueue/river" + version, "github.com/riverqueue/river/riverdriver/riverpgxv5" +
+			version},
+		{"build", "-mod=mod"},
+	} {
+		command := exec.Command("go", append([]string{"-C", dir}, arguments...)...)
+		if out, err := command.CombinedOutput(); err != nil {
+			t.Fatalf("go %s: %v\n%s", arguments[0], err, out)
+		}
+	}
+	runQueue(t, filepath.Join(dir, "worker"))
+}
+
+// runScript installs a package from npm and runs the script that uses it.
+func runScript(t *testing.T, library, script string) {
 	if *jobs == 0 {
 		t.Skip("make queues")
 	}
@@ -39,9 +63,14 @@ func runQueue(t *testing.T, library, script string) {
 	if err := os.CopyFS(dir, scripts); err != nil {
 		t.Fatal(err)
 	}
+	runQueue(t, "node", filepath.Join(dir, script))
+}
+
+// runQueue runs a program that behaves as harness.mjs describes, and checks its report.
+func runQueue(t *testing.T, program string, arguments ...string) {
 	c := cluster.StartCluster(t, 3)
 	c.WaitReplicated(t)
-	worker := exec.CommandContext(t.Context(), "node", filepath.Join(dir, script), strconv.Itoa(*jobs))
+	worker := exec.CommandContext(t.Context(), program, append(arguments, strconv.Itoa(*jobs))...)
 	for _, n := range c.Nodes {
 		_, port, _ := net.SplitHostPort(n.SQL)
 		worker.Args = append(worker.Args, port)

@@ -326,6 +326,10 @@ var writes = []string{
 	"UPDATE tree SET up = {{id}|NULL} WHERE {few}",
 	"UPDATE {t} t SET v = {v} FROM child c WHERE c.v = t.v AND c.id < 20 RETURNING t.id",
 	"DELETE FROM {t} WHERE {few} RETURNING id",
+	"{UPDATE {t} SET v = {v}|DELETE FROM {t}} WHERE {(tableoid, ctid) IN (SELECT tableoid, ctid|id IN (SELECT id} " +
+		"FROM {t} WHERE {few} {FOR UPDATE|}) RETURNING id",
+	"UPDATE {t} t SET v = {v} FROM {t} o WHERE o.ctid = t.ctid AND o.tableoid = t.tableoid AND o.xmin = t.xmin " +
+		"AND o.id = {id} RETURNING t.id",
 	"DELETE FROM {t} t USING tree u WHERE u.up = t.id AND t.id % 5 = {v}",
 
 	// Rows of one upsert meet each other's effects.

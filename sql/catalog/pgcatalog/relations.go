@@ -267,7 +267,9 @@ func attribute(s *systemtable.Scan, relation catalog.ID, number int, c *catalog.
 	}
 	hasDefault := !ofIndex && (c.Default != "" && c.Identity == catalog.NoIdentity || c.Generated != "")
 	target := int32(-1)
-	if c.StatisticsTarget != nil && (!ofIndex || c.Computed != "") {
+	if number < 0 {
+		target = 0
+	} else if c.StatisticsTarget != nil && (!ofIndex || c.Computed != "") {
 		target = *c.StatisticsTarget
 	}
 	acl := types.DNull
@@ -329,6 +331,9 @@ func attributeRows(s *systemtable.Scan) error {
 		switch r := r.(type) {
 		case *catalog.Table:
 			if s.WantsID(0, id) {
+				if !systemAttributes(s, id) {
+					return nil
+				}
 				for i, c := range r.Attributes() {
 					if (c.State == catalog.Public || c.Dropped) && !attribute(s, id, i+1, c, false) {
 						return nil
@@ -347,6 +352,9 @@ func attributeRows(s *systemtable.Scan) error {
 				}
 			}
 		case *catalog.Sequence:
+			if s.WantsID(0, id) && !systemAttributes(s, id) {
+				return nil
+			}
 			for i, c := range sequenceColumns {
 				if s.WantsID(0, id) && !attribute(s, id, i+1, &c, false) {
 					return nil
@@ -366,6 +374,16 @@ func attributeRows(s *systemtable.Scan) error {
 		}
 	}
 	return nil
+}
+
+func systemAttributes(s *systemtable.Scan, relation catalog.ID) bool {
+	columns := catalog.SystemColumns()
+	for i := len(columns) - 1; i >= 0; i-- {
+		if !attribute(s, relation, -1-i, &columns[i], false) {
+			return false
+		}
+	}
+	return true
 }
 
 // sequenceColumns are the columns that a sequence has when it is read as a table.

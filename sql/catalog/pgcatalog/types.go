@@ -44,7 +44,7 @@ func alignment(t *types.T) byte {
 	switch {
 	case t.Size == 1, t.OID == types.UUIDOID, t.OID == types.NameOID:
 		return 'c'
-	case t.Size == 2:
+	case t.Size == 2, t.OID == types.TidOID:
 		return 's'
 	case t.Size == 8 || t.Size >= 16, t.Category == 'G', t.OID == types.TimeTZOID, t.Family == types.TupleFamily,
 		t.Elem != nil && (t.Elem.Size == 8 || t.Elem.Category == 'G' || t.Elem.Family == types.TupleFamily):

@@ -239,6 +239,14 @@ func defineTransactions(d definitions) {
 	d.session("pg_current_xact_id()", current)
 	d.session("txid_current_if_assigned()", assigned)
 	d.session("pg_current_xact_id_if_assigned()", assigned)
+	d.session("age(xid)", func(ctx *types.Context, s types.SessionFunctions, a []types.Datum) (types.Datum, error) {
+		const firstNormalID = 3
+		if a[0].I < firstNormalID {
+			return types.Int(math.MaxInt32), nil
+		}
+		now, err := s.RecentTransactionID(ctx.Ctx)
+		return types.Int(int64(int32(uint32(now) - uint32(a[0].I)))), err
+	})
 	d.scalar("xid8cmp(xid8,xid8)", func(_ *types.Context, a []types.Datum) (types.Datum, error) {
 		return types.Int(int64(types.Compare(types.Xid8, a[0], a[1]))), nil
 	})

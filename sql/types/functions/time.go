@@ -82,9 +82,6 @@ func defineAges(d definitions) {
 	d.scalar("age(timestamptz)", func(ctx *types.Context, a []types.Datum) (types.Datum, error) {
 		return age(today(ctx), toLocal(locationOf(ctx), a[0].I))
 	})
-	d.scalar("age(xid)", func(*types.Context, []types.Datum) (types.Datum, error) {
-		return types.Int(math.MaxInt32), nil
-	})
 }
 
 // calendarAge returns a - b in years, months, days and time, as PostgreSQL's age() does. If the difference in days is

@@ -1,0 +1,50 @@
+package catalog
+
+import (
+	"math"
+	"slices"
+
+	"github.com/cairndb/cairn/sql/types"
+)
+
+// The IDs of the system columns that a scan can read. Table.Column knows them, but they are not in Table.Columns. See
+// docs/design/system-columns.md.
+const (
+	XMinColumn ColumnID = math.MaxUint32 - 2 + iota
+	XMaxColumn
+	TIDColumn
+)
+
+// FrozenTransactionID is the xmin of a row whose writer is not recorded.
+const FrozenTransactionID = 2
+
+// IsSystem reports whether id is XMinColumn, XMaxColumn or TIDColumn.
+func (id ColumnID) IsSystem() bool { return id >= XMinColumn }
+
+// systemColumns are PostgreSQL's system columns, with the attribute numbers -1, -2 and so on.
+var systemColumns = []Column{
+	{ID: TIDColumn, Name: "ctid", Type: types.Tid, NotNull: true, Hidden: true},
+	{ID: XMinColumn, Name: "xmin", Type: types.Xid, NotNull: true, Hidden: true},
+	{Name: "cmin", Type: types.Cid, NotNull: true, Hidden: true},
+	{ID: XMaxColumn, Name: "xmax", Type: types.Xid, NotNull: true, Hidden: true},
+	{Name: "cmax", Type: types.Cid, NotNull: true, Hidden: true},
+	{Name: "tableoid", Type: types.OIDType, NotNull: true, Hidden: true},
+}
+
+// SystemColumns returns all of PostgreSQL's system columns, in the order of their attribute numbers -1, -2 and so on.
+// Those that a scan cannot read have the ID 0. The caller must not modify them.
+func SystemColumns() []Column { return systemColumns }
+
+// IsSystemColumn reports whether a name is that of one of PostgreSQL's system columns, which no user column may have.
+func IsSystemColumn(name string) bool {
+	for i := range systemColumns {
+		if systemColumns[i].Name == name {
+			return true
+		}
+	}
+	return false
+}
+
+func systemColumnIndex(id ColumnID) int {
+	return slices.IndexFunc(systemColumns, func(c Column) bool { return c.ID == id })
+}
