@@ -177,6 +177,9 @@ func (d *deparser) operatorName(name string, f *types.Bound) string {
 	if f.Routine != nil {
 		return d.userObjectName(f.OID, "OPERATOR("+f.Name+"."+f.RoutineName+")", f.RoutineName)
 	}
+	if d.session != nil && isHiddenByExtension(d.session, f) {
+		return "OPERATOR(" + catalog.PgCatalogSchemaName + "." + name + ")"
+	}
 	if f.OID.IsOfExtension() && name == f.Name {
 		return d.userObjectName(f.OID, "OPERATOR("+types.StoredFunctionName(f.OID)+"."+name+")", name)
 	}

@@ -61,3 +61,15 @@ func (b *binder) memberTypeCalled(e *parser.Call, values []plan.Scalar) *types.T
 	}
 	return nil
 }
+
+// isHiddenByExtension reports whether the name of a polymorphic operator of pg_catalog would mean one of an extension
+// for the same operands, as @> does for integer arrays once intarray is installed.
+func isHiddenByExtension(c *Context, f *types.Bound) bool {
+	if len(f.Args) != 2 || !slices.ContainsFunc(f.Overload.Args, (*types.T).IsPolymorphic) || f.OID.IsOfExtension() {
+		return false
+	}
+	visible, _ := catalog.VisibleMembers(c.Ctx, c.Resolver, "", types.MemberOperators(f.Name))
+	return slices.ContainsFunc(visible, func(o *types.Overload) bool {
+		return slices.EqualFunc(o.Args, f.Args, func(a, b *types.T) bool { return a.OID == b.OID })
+	})
+}

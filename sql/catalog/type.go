@@ -237,10 +237,16 @@ func fieldsLeft(t *types.T, allowed int) int {
 // User-defined functions get the names that they have under the resolver's search path.
 func ReadableSQL(ctx context.Context, r Resolver, stored string) string {
 	stored = replaceFunctions(stored, func(id ID) string { return ShownFunctionName(ctx, r, types.OID(id)) })
+	stored = withoutPublicSchema(stored)
 	for _, member := range MemberTypesIn(stored) {
 		t, _ := types.ByOID(member)
 		stored = strings.ReplaceAll(stored, "::"+QualifiedTypeName(t), "::"+ShownTypeName(ctx, r, t))
 	}
+	return stored
+}
+
+// withoutPublicSchema removes the schema public from the casts and the calls of nextval in stored SQL.
+func withoutPublicSchema(stored string) string {
 	const qualifier, sequence = "::" + PublicSchemaName + ".", "nextval('" + PublicSchemaName + "."
 	if !strings.Contains(stored, PublicSchemaName+".") {
 		return stored

@@ -11,6 +11,7 @@
 //   - properties.go returns comments, owned sequences and sizes.
 //   - privileges.go implements the has_*_privilege functions and pg_has_role.
 //   - definitions.go prints the definitions of indexes, constraints, views and statistics objects.
+//   - describe.go implements pg_describe_object.
 //   - text_search.go builds the user-defined text search configurations and dictionaries.
 //   - deparse.go binds stored expressions and queries, and prints them for the session's search path.
 package introspect

@@ -1,6 +1,7 @@
 package schemachange
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"maps"
@@ -79,7 +80,8 @@ func (env *Env) grantedObjects(ctx context.Context, s *parser.Grant, i int) ([]c
 	case parser.ObjectType, parser.ObjectDomain:
 		t, err := env.catalog.Type(ctx, nameOf(name))
 		if err == nil && t == nil {
-			err = pgerror.Newf(pgerror.UndefinedObject, "type %q does not exist", display(name))
+			err = cmp.Or[error](env.refuseMemberChange(ctx, routineName{kind: parser.ObjectType, name: name}),
+				pgerror.Newf(pgerror.UndefinedObject, "type %q does not exist", display(name)))
 		} else if err == nil && s.Kind == parser.ObjectDomain && t.Form != catalog.DomainForm {
 			err = pgerror.Newf(pgerror.WrongObjectType, "%q is not a domain", t.Name)
 		}

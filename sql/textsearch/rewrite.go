@@ -252,3 +252,11 @@ func Contains(q, r Query) bool {
 	}
 	return !slices.ContainsFunc(r.words(nil), func(word *Node) bool { return !words[word.Word] })
 }
+
+// Sorted returns an equivalent query whose operands are in the canonical order that Rewrite gives them.
+func Sorted(q Query) (Query, error) {
+	if q == nil {
+		return nil, nil
+	}
+	return flatten(q).query()
+}

@@ -160,6 +160,9 @@ type ObjectFunctions interface {
 	// Comment implements obj_description. catalog is the system catalog that lists the object, and column is a column
 	// number or 0. It returns false if there is no comment.
 	Comment(ctx context.Context, catalog string, object OID, column int32) (string, bool, error)
+	// DescribeObject implements pg_describe_object. class is the OID of the system catalog that lists the object. It
+	// returns false if there is no such object.
+	DescribeObject(ctx context.Context, class, object OID, column int32) (string, bool, error)
 	// TextSearchConfiguration and TextSearchDictionary return a user-defined object, or 42704. Unlike the other
 	// methods, they may be called concurrently with each other.
 	TextSearchConfiguration(ctx context.Context, configuration OID) (*textsearch.Configuration, error)

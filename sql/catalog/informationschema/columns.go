@@ -93,6 +93,8 @@ func (r *reader) dataType(t *types.T) (name string, schema types.Datum) {
 	name, schema = t.SQLName, types.String(catalog.PgCatalogSchemaName)
 	if made := r.userType(t.OID); made != nil {
 		name, schema = "USER-DEFINED", r.SchemaName(made.Schema)
+	} else if e := t.OID.Extension(); e != nil {
+		name, schema = "USER-DEFINED", types.String(catalog.ExtensionSchemaName(r.Ctx, r.Resolver, e))
 	} else if catalog.RelationOfRowType(t.OID) != 0 {
 		name, schema = "USER-DEFINED", types.String(cmp.Or(t.Elem, t).Schema)
 	}

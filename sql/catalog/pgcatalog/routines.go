@@ -23,10 +23,19 @@ var languageOIDs = map[catalog.Language]catalog.ID{
 	catalog.LanguageInternal: internalLanguage, catalog.LanguageC: cLanguage,
 }
 
+// LanguageName returns the name of the language with an OID, or "".
+func LanguageName(oid catalog.ID) string {
+	for language, id := range languageOIDs {
+		if id == oid {
+			return language.String()
+		}
+	}
+	return ""
+}
+
 func languageRows(s *systemtable.Scan) error {
-	names := []string{"internal", "c", "sql", "plpgsql"}
-	for i, id := range []catalog.ID{internalLanguage, cLanguage, sqlLanguage, plpgsqlLanguage} {
-		s.Emit(systemtable.ID(id), types.String(names[i]), systemtable.ID(catalog.BootstrapSuperuserID),
+	for _, id := range []catalog.ID{internalLanguage, cLanguage, sqlLanguage, plpgsqlLanguage} {
+		s.Emit(systemtable.ID(id), types.String(LanguageName(id)), systemtable.ID(catalog.BootstrapSuperuserID),
 			types.Bool(id == plpgsqlLanguage), types.Bool(id == sqlLanguage || id == plpgsqlLanguage))
 	}
 	return nil

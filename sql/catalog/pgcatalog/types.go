@@ -216,6 +216,14 @@ func operatorRows(s *systemtable.Scan) error {
 // them as user-defined.
 const firstCastOID = 10000
 
+// BuiltInCast returns the built-in cast with an OID.
+func BuiltInCast(oid catalog.ID) (types.CatalogCast, bool) {
+	if all := types.AllCasts(); oid >= firstCastOID && int(oid-firstCastOID) < len(all) {
+		return all[oid-firstCastOID], true
+	}
+	return types.CatalogCast{}, false
+}
+
 func castRows(s *systemtable.Scan) error {
 	installed, err := extensionsOf(s)
 	if err != nil {

@@ -179,6 +179,13 @@ func defineDefinitions(d definitions) {
 	}
 	d.session("pg_get_expr(pg_node_tree,oid)", expression)
 	d.session("pg_get_expr(pg_node_tree,oid,bool)", expression)
+	d.session("pg_describe_object(oid,oid,int4)",
+		func(ctx *types.Context, s types.SessionFunctions, a []types.Datum) (types.Datum, error) {
+			if a[0].I == 0 && a[1].I == 0 {
+				return types.DNull, nil
+			}
+			return textOrNull(s.DescribeObject(ctx.Ctx, types.OID(a[0].I), types.OID(a[1].I), int32(a[2].I)))
+		})
 	d.session("pg_get_userbyid(oid)",
 		func(ctx *types.Context, s types.SessionFunctions, a []types.Datum) (types.Datum, error) {
 			name, found, err := s.RoleName(ctx.Ctx, types.OID(a[0].I))
@@ -266,6 +273,9 @@ func defineFunctionDefinitions(d definitions) {
 				parts[i] = strings.TrimSuffix(parts[i], "any") + `"any"`
 				parts[i] = strings.ReplaceAll(parts[i], `""any""`, `"any"`)
 			}
+		}
+		for i, t := range o.ReturnTypes {
+			parts = append(parts, "OUT "+types.QuoteIdentifier(o.ReturnNames[i])+" "+t.String())
 		}
 		return strings.Join(parts, ", ")
 	}

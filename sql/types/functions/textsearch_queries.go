@@ -50,6 +50,9 @@ func rewriteByQuery(ctx *types.Context, a []types.Datum) (types.Datum, error) {
 			q, err = textsearch.Rewrite(ctx, q, row[0].TSQuery(), row[1].TSQuery())
 			return err
 		})
+	if err == nil {
+		q, err = textsearch.Sorted(q)
+	}
 	return types.TSQueryOf(q), err
 }
 

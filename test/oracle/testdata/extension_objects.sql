@@ -64,6 +64,13 @@ CREATE DOMAIN login AS ext.citext;
 INSERT INTO people (id, token, name, nick) VALUES (NULL, NULL, 'root', 'x');
 INSERT INTO people (name, nick) VALUES ('Bob', 'bob');
 \d people
+\dx+ earthdistance
+SELECT column_name, data_type, udt_schema, udt_name FROM information_schema.columns WHERE table_name = 'people'
+ORDER BY ordinal_position;
+SELECT DISTINCT pg_describe_object(classid, objid, objsubid), pg_describe_object(refclassid, refobjid, refobjsubid)
+FROM pg_depend WHERE refobjid IN ('ext.uuid_generate_v4'::regproc, 'similarity'::regproc, 'ext.hstore[]'::regtype)
+    AND classid <> 'pg_operator'::regclass OR objid = 'people'::regclass
+ORDER BY 1, 2;
 SELECT pg_get_viewdef('alike');
 SET search_path = ext;
 \d public.people

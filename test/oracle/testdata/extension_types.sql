@@ -82,7 +82,8 @@ FROM (VALUES ('{3,3,1,2}'::int[]), ('{}')) v(a);
 SELECT '1&(2|3)|!(4&-5)'::query_int;
 SELECT '1 2'::query_int;
 SELECT '{1,NULL}'::int[] @> '{1}';
-SELECT '{1,NULL}'::int[] OPERATOR(pg_catalog.@>) '{1}';
+CREATE VIEW contains AS SELECT '{1,NULL}'::int[] OPERATOR(pg_catalog.@>) '{1}' AS built_in, '{1}'::int[] @> '{1}' AS own;
+SELECT *, pg_get_viewdef('contains') FROM contains;
 SELECT 1 <-> 4, 1.5::float8 <-> 1, date '2020-01-01' <-> '2020-02-01', time '10:00' <-> '09:30', 7::oid <-> 9::oid,
     timestamp '2020-01-01' <-> '2020-01-03 01:00', interval '1 day' <-> '1 hour', 1::money <-> 3::money;
 SELECT 2147483647 <-> -1;
