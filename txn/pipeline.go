@@ -182,15 +182,18 @@ func (b *writeBuffer) shares(other *writeBuffer) bool {
 	if b.empty() || other.empty() {
 		return false
 	}
-	first, _ := b.keys.Min()
-	last, _ := b.keys.Max()
-	found := false
-	other.keys.Ascend(first, func(k *bufferedKey) bool {
-		if bytes.Compare(k.key, last.key) > 0 {
-			return false
+	left, right := b.keys.Iter(), other.keys.Iter()
+	defer left.Release()
+	defer right.Release()
+	for more := left.First() && right.First(); more; {
+		switch bytes.Compare(left.Item().key, right.Item().key) {
+		case -1:
+			more = left.Next()
+		case 1:
+			more = right.Next()
+		default:
+			return true
 		}
-		_, found = b.keys.Get(k)
-		return !found
-	})
-	return found
+	}
+	return false
 }

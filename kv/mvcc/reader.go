@@ -56,6 +56,8 @@ type Reader struct {
 	// If narrowed is true, only lockedKeys, which are sorted, can have intents.
 	narrowed   bool
 	lockedKeys [][]byte
+	// absent is set by ExpectAbsentKeys.
+	absent bool
 
 	// ended, if set, identifies finished transactions. The following fields cache its most recent answer.
 	ended    Ended
@@ -95,6 +97,10 @@ func (r *Reader) OnlyLocksAt(locked [][]byte) {
 	r.hasLocks = len(locked) > 0
 }
 
+// ExpectAbsentKeys declares that many lookups follow whose keys may well not exist. They then also consult the Bloom
+// filters of Pebble's last level, which are too large to be loaded for a few keys. It must be called before Open.
+func (r *Reader) ExpectAbsentKeys() { r.absent = true }
+
 // lockedIn returns the locked keys of a narrowed reader that are in span.
 func (r *Reader) lockedIn(span kvpb.Span) [][]byte {
 	from, _ := slices.BinarySearchFunc(r.lockedKeys, span.Key, bytes.Compare)
@@ -113,7 +119,7 @@ func (r *Reader) Open() error {
 		return nil
 	}
 	var err error
-	r.options = pebble.IterOptions{KeyTypes: pebble.IterKeyTypePointsOnly}
+	r.options = pebble.IterOptions{KeyTypes: pebble.IterKeyTypePointsOnly, UseL6Filters: r.absent}
 	r.versions, err = r.from.NewIter(&r.options)
 	if err == nil && r.hasLocks {
 		r.locks, err = r.versions.Clone(pebble.CloneOptions{IterOptions: &r.options})
@@ -140,7 +146,7 @@ func (r *Reader) closeIterators() error {
 func (r *Reader) Close() error {
 	err := r.closeIterators()
 	r.from, r.intent, r.block, r.rows, r.rowsMade = nil, Intent{}, nil, nil, 0
-	r.narrowed, r.lockedKeys = false, nil
+	r.narrowed, r.lockedKeys, r.absent = false, nil, false
 	r.ended, r.asked, r.answer = nil, false, nil
 	if cap(r.scratch) > 4<<10 || cap(r.key) > 4<<10 {
 		r.scratch, r.key = nil, nil

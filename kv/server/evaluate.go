@@ -70,6 +70,9 @@ func (x *execution) complete(response *kvpb.BatchResponse) {
 	}
 }
 
+// manyWrites is the size from which a batch of writes is taken for a bulk write, most of whose keys are new.
+const manyWrites = 64
+
 // open pins the engine view that the batch reads, and then checks that the replica may still serve the batch.
 func (x *execution) open(from pebble.Reader, hasLocks bool) error {
 	r := x.replica
@@ -80,6 +83,9 @@ func (x *execution) open(from pebble.Reader, hasLocks bool) error {
 	x.reader = mvcc.NewReader(from, hasLocks)
 	if known {
 		x.reader.OnlyLocksAt(x.lockedKeys)
+	}
+	if x.info.txnWrites && len(x.batch.Requests) >= manyWrites {
+		x.reader.ExpectAbsentKeys()
 	}
 	x.reader.ReadThrough(x.guard)
 	if err := x.reader.Open(); err != nil {
@@ -511,6 +517,9 @@ func (x *execution) detach(proposal *raftstore.Proposal) {
 
 // raiseAboveReads forwards the write timestamp above the timestamp cache entries of the written keys.
 func (x *execution) raiseAboveReads() error {
+	if x.replica.reads.maxTimestamp().Less(x.writeAt) {
+		return x.forwardReads() // No key of the range was read that late.
+	}
 	for i := range x.batch.Requests {
 		r := &x.batch.Requests[i]
 		switch {
@@ -520,6 +529,11 @@ func (x *execution) raiseAboveReads() error {
 			x.writeAt = x.writeAt.Max(x.replica.reads.floor(r.Key, x.id))
 		}
 	}
+	return x.forwardReads()
+}
+
+// forwardReads moves the reads of a non-transactional batch to the timestamp of its writes.
+func (x *execution) forwardReads() error {
 	if x.txn == nil && x.readAt.Less(x.writeAt) {
 		if x.info.reads {
 			return &forwardError{x.writeAt} // The reads need latches at the later timestamp.
