@@ -290,24 +290,23 @@ func (k *keyChecks) addToIndexList(t *catalog.Table, ix *catalog.Index, row []ty
 // checkUnique checks a deferrable unique constraint, and fails with 23505 if its index has two entries for one of the
 // keys.
 //
-// Entries with equal values have different KV keys with a common prefix. Below SERIALIZABLE, checkUnique first locks
-// that prefix as if it were a key, although no value is stored there. Two transactions that check the same values
-// therefore run one after the other, and the second sees the first one's entry.
+// Entries with equal values have different KV keys with a common prefix, so their writes do not conflict. checkUnique
+// therefore locks that prefix as if it were a key. Two transactions that check the same values then run one after the
+// other at any isolation levels, and the second sees the first one's entry.
 func (k *keyChecks) checkUnique(ctx context.Context, l *keyList) error {
 	layout := rowenc.NewLayout(l.table, l.unique)
 	prefixes := make([][]byte, len(l.keys))
 	for i, key := range l.keys {
-		var err error
-		if prefixes[i], _, err = layout.AppendPartialKey(nil, key); err != nil {
+		prefix, exact, err := layout.AppendPartialKey(nil, key)
+		if err != nil || exact { // An exact key contains the primary key, which is unique.
 			return err
 		}
+		prefixes[i] = prefix
 	}
-	if k.rt.env.Isolation.IsWeak() {
-		if err := k.get(ctx, l.table, prefixes, kvpb.LockUpdate, ignoreKey); err != nil {
-			return err
-		}
-		k.rt.step()
+	if err := k.claim(ctx, l.table, prefixes); err != nil {
+		return err
 	}
+	k.rt.step()
 	batch := txn.Batch{LockTimeout: k.rt.env.LockTimeout, Latest: true}
 	for i, prefix := range prefixes {
 		batch.Requests = append(batch.Requests[:0], kvpb.Request{
@@ -320,6 +319,24 @@ func (k *keyChecks) checkUnique(ctx context.Context, l *keyList) error {
 		}
 		if len(responses[0].Rows) > 1 {
 			return uniqueViolation(ctx, k.rt, l.table, l.unique, l.keys[i])
+		}
+	}
+	return nil
+}
+
+// claim locks keys that never have a value, and deletes them. The tombstones make the commit conflict with that of
+// another claimant even if the locks, which are not replicated, have been lost.
+func (k *keyChecks) claim(ctx context.Context, t *catalog.Table, claimed [][]byte) error {
+	if err := k.get(ctx, t, claimed, kvpb.LockUpdate, ignoreKey); err != nil {
+		return err
+	}
+	for part := range slices.Chunk(claimed, maxGets) {
+		batch := txn.Batch{LockTimeout: k.rt.env.LockTimeout, Requests: make([]kvpb.Request, len(part))}
+		for i, key := range part {
+			batch.Requests[i] = kvpb.Request{Kind: kvpb.Delete, Key: key}
+		}
+		if _, err := k.rt.send(ctx, &batch); err != nil {
+			return lockError(err, t)
 		}
 	}
 	return nil

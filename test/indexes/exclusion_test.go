@@ -100,3 +100,32 @@ func TestExclusionUnderConcurrency(t *testing.T) {
 		SELECT count(*) FROM bookings a JOIN bookings b USING (room) WHERE a.id < b.id AND a.during && b.during -> (0)
 		SELECT count(*) FROM cairn.check() -> (0)`)
 }
+
+// TestDeferrableKeyAtMixedLevels checks that a transaction that has checked a key excludes another one with the same
+// key until it ends, for every pair of isolation levels.
+func TestDeferrableKeyAtMixedLevels(t *testing.T) {
+	n := start(t)
+	first, second := connect(t, n), connect(t, n)
+	run(t, first, "CREATE TABLE seats (seat int PRIMARY KEY DEFERRABLE)")
+	run(t, second, "SET lock_timeout = 20")
+	for i, earlier := range isolationLevels {
+		for j, later := range isolationLevels {
+			insert := fmt.Sprintf("INSERT INTO seats VALUES (%d%d)", i, j)
+			run(t, first, "BEGIN ISOLATION LEVEL %s; %s", earlier, insert)
+			sqltest.Script(t, second, `
+				BEGIN ISOLATION LEVEL `+later+` -> BEGIN
+				SELECT 1 -> (1)
+				SAVEPOINT s -> SAVEPOINT
+				`+insert+` -> 55P03
+				ROLLBACK TO s -> ROLLBACK`)
+			run(t, first, "COMMIT")
+			if got := outcome(second, insert+"; COMMIT"); got != "23505" && got != "40001" {
+				t.Errorf("%s after %s: %s", later, earlier, got)
+			}
+			run(t, second, "ROLLBACK")
+		}
+	}
+	sqltest.Script(t, first, `
+		SELECT count(*), count(DISTINCT seat) FROM seats -> (9,9)
+		SELECT count(*) FROM cairn.check() -> (0)`)
+}
