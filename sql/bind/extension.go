@@ -26,6 +26,14 @@ func alwaysAvailable(members []*types.Overload) []*types.Overload {
 
 // memberFunctions returns the functions of extensions that the call e can mean.
 func (b *binder) memberFunctions(e *parser.Call) ([]*types.Overload, error) {
+	members, err := b.membersNamedBy(e)
+	for i := 0; i < len(members) && err == nil; i++ {
+		members[i], err = catalog.MemberAsAltered(b.ctx, b.c.Resolver, members[i])
+	}
+	return members, err
+}
+
+func (b *binder) membersNamedBy(e *parser.Call) ([]*types.Overload, error) {
 	members, schema := types.MemberFunctions(e.Names[len(e.Names)-1]), ""
 	switch {
 	case len(members) == 0 || b.c.Resolver == nil:

@@ -20,6 +20,23 @@ import (
 // Extension holds what only the descriptor of an extension has. It is immutable once stored.
 type Extension struct {
 	Version string `json:"version"`
+	// Immutable has the OIDs of the built-in STABLE functions that ALTER FUNCTION has declared IMMUTABLE. They are not
+	// of type types.OID, because the extension does not depend on them.
+	Immutable []uint32 `json:"immutable,omitempty"`
+}
+
+// MemberAsAltered returns a built-in function with the volatility that it has in the current database.
+func MemberAsAltered(ctx context.Context, r Resolver, o *types.Overload) (*types.Overload, error) {
+	if o.Volatility != 's' || !o.OID.IsOfExtension() {
+		return o, nil
+	}
+	f, err := ExtensionNamed(ctx, r, o.OID.Extension().Name)
+	if f == nil || !slices.Contains(f.Extension.Immutable, uint32(o.OID)) {
+		return o, err
+	}
+	altered := *o
+	altered.Volatility = 'i'
+	return &altered, nil
 }
 
 // PLpgSQLExtensionID is the OID of the extension plpgsql, which every database has.

@@ -109,6 +109,13 @@ func (t *Table) PartitionKey() *Index {
 	return &Index{Columns: t.Partitioning.Key}
 }
 
+// IsPartitionedBy reports whether a column or an expression of the table's partition key satisfies a condition.
+func (t *Table) IsPartitionedBy(condition func(*Column) bool) bool {
+	return slices.ContainsFunc(t.PartitionKey().Columns, func(k IndexColumn) bool {
+		return condition(t.Column(k.Column))
+	})
+}
+
 // ColumnLike returns the ID of t's column that has the name of a column of another table, or 0 if there is none.
 func (t *Table) ColumnLike(other *Table, id ColumnID) ColumnID {
 	if c := other.Column(id); c != nil && !c.Hidden {

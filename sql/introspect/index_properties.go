@@ -7,6 +7,7 @@ import (
 
 	"github.com/cairndb/cairn/sql/access"
 	"github.com/cairndb/cairn/sql/catalog"
+	"github.com/cairndb/cairn/sql/pgerror"
 	"github.com/cairndb/cairn/sql/types"
 )
 
@@ -62,4 +63,24 @@ func keyColumnProperties(t *catalog.Table, ix *catalog.Index, position int) map[
 		"search_nulls":       m.Name != "hash" && m.Name != "gin" && !m.IsVector(),
 		"distance_orderable": m.IsVector() || class != nil && class.SupportsNearest(columnType, "<->", columnType),
 	}
+}
+
+// CheckIndexMaintenance implements types.ObjectFunctions.
+func (in *Inspector) CheckIndexMaintenance(ctx context.Context, index types.OID, method string) error {
+	f, ok, err := in.object(ctx, index)
+	switch {
+	case err != nil:
+		return err
+	case !ok:
+		return pgerror.Newf(pgerror.UndefinedTable, "relation with OID %d does not exist", index)
+	case f.index == nil:
+		return pgerror.Newf(pgerror.WrongObjectType, "%q is not an index", f.relation.Head().Name)
+	case f.index.MethodName() != method:
+		return pgerror.Newf(pgerror.WrongObjectType, "%q is not a %s index", f.index.Name, strings.ToUpper(method))
+	}
+	rights, err := in.session.Catalog().Rights(ctx, in.session.Catalog().Names().User)
+	if err == nil && !rights.Owns(f.relation) {
+		err = pgerror.Newf(pgerror.InsufficientPrivilege, "must be owner of index %s", f.index.Name)
+	}
+	return err
 }

@@ -52,6 +52,12 @@ func (env *Env) copyDatabase(ctx context.Context, template, d *catalog.Database)
 	if err != nil {
 		return err
 	}
+	for _, t := range tables {
+		if t.To.IsPartitionedBy(dependsOnOIDs) { // The new OIDs would belong to other partitions.
+			return pgerror.Unsupported("copying table " + quote(t.To.Name) +
+				", which is partitioned by object identifiers,")
+		}
+	}
 	c := &rowCopier{env: env, reader: reader, tables: tables}
 	if err := c.run(ctx); err != nil {
 		return err
@@ -178,9 +184,11 @@ func (c *rowCopier) protect(ctx context.Context) error {
 
 // storesOIDs reports whether the rows or index entries of a table depend on values of regclass or a similar type.
 func storesOIDs(t *catalog.Table) bool {
-	return slices.ContainsFunc(t.Columns, func(c catalog.Column) bool {
-		return !c.Dropped && (namesObjects(c.Type) || strings.Contains(c.Computed, "'::reg"))
-	})
+	return slices.ContainsFunc(t.Columns, func(c catalog.Column) bool { return dependsOnOIDs(&c) })
+}
+
+func dependsOnOIDs(c *catalog.Column) bool {
+	return !c.Dropped && (namesObjects(c.Type) || strings.Contains(c.Computed, "'::reg"))
 }
 
 // namesObjects reports whether values of a type contain references to objects of their database.

@@ -209,6 +209,36 @@ func (env *Env) refuseMemberChange(ctx context.Context, n routineName) error {
 	return pgerror.Unsupported("changing a member of the extension " + member.Extension().Name)
 }
 
+// alterMemberVolatility implements the only change that a built-in member allows: a STABLE function can be declared
+// IMMUTABLE and back, as applications do to index unaccent(text). It returns false for any other statement.
+func (env *Env) alterMemberVolatility(ctx context.Context, n routineName, s parser.RoutineOptions) (bool, error) {
+	if n.parameters == nil || len(s.Settings) > 0 || len(s.Options) != 1 || s.Options[0].Name != "volatility" {
+		return false, nil
+	}
+	member, err := env.memberNamed(ctx, n)
+	if member == 0 {
+		return false, err
+	}
+	declared, wanted := types.MemberByOID(member).Volatility, s.Options[0].Value[0]
+	f, err := catalog.ExtensionNamed(ctx, env.catalog, member.Extension().Name)
+	if f == nil || f.Version == 0 || wanted != declared && (declared != 's' || wanted != 'i') {
+		return false, err
+	}
+	if !env.auth.rights.Superuser() {
+		return true, notPermitted("must be owner of function %s", display(n.name))
+	}
+	altered := *f.Extension
+	altered.Immutable = slices.DeleteFunc(slices.Clone(altered.Immutable), func(o uint32) bool {
+		return o == uint32(member)
+	})
+	if wanted != declared {
+		altered.Immutable = append(altered.Immutable, uint32(member))
+	}
+	f = catalog.Clone(f)
+	f.Extension = &altered
+	return true, env.catalog.Write(ctx, f)
+}
+
 // lockExtensions keeps the extensions whose built-in members r uses from being dropped concurrently.
 func (deps *dependencies) lockExtensions(ctx context.Context, r catalog.Relation) error {
 	if err := deps.requireMemberReferences(r); err != nil {

@@ -132,7 +132,13 @@ func (env *Env) alterFunction(ctx context.Context, s *parser.AlterFunction) erro
 	if err := env.require(version.Routines, "ALTER "+kindName(s.Kind)); err != nil {
 		return err
 	}
-	f, err := env.ownedFunction(ctx, routineName{s.Kind, s.Name, s.Parameters})
+	name := routineName{s.Kind, s.Name, s.Parameters}
+	if _, err := env.findUserFunction(ctx, name); pgerror.Code(err) == pgerror.UndefinedFunction {
+		if done, err := env.alterMemberVolatility(ctx, name, s.RoutineOptions); done || err != nil {
+			return err
+		}
+	}
+	f, err := env.ownedFunction(ctx, name)
 	if err != nil {
 		return err
 	}

@@ -215,6 +215,12 @@ func (env *Env) requireAdaptable(ctx context.Context, t *catalog.Type, uses []ty
 			return pgerror.Newf(pgerror.FeatureNotSupported, "cannot alter type %q because range type %s uses it",
 				t.Name, r.SQLName())
 		}
+		if p, ok := u.user.(*catalog.Table); ok &&
+			p.IsPartitionedBy(func(c *catalog.Column) bool { return c.UsesType(u.of.ID) }) {
+			// The bounds hold values of the type, and changed values could belong to other partitions.
+			return pgerror.Newf(pgerror.FeatureNotSupported,
+				"cannot alter type %q because the partition key of table %q uses it", t.Name, p.Name)
+		}
 		if u.of == t && !usesType(u.user, t) {
 			continue // It only reads the table, so it depends on single columns.
 		}

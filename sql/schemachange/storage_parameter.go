@@ -249,9 +249,31 @@ func (env *Env) cluster(ctx context.Context, s *parser.Cluster) error {
 	case !ok:
 		return pgerror.Newf(pgerror.WrongObjectType, "%q is not a table or materialized view", r.Head().Name)
 	case s.Index != "":
-		return env.catalog.Amend(ctx, t.ID, func(n *catalog.Table) error { return markClustered(n, s.Index) })
+		return env.clusterOn(ctx, t, s.Index)
 	case !slices.ContainsFunc(t.Keys(), func(ix *catalog.Index) bool { return ix.Clustered }):
 		return pgerror.Newf(pgerror.UndefinedObject, "there is no previously clustered index for table %q", t.Name)
+	}
+	return nil
+}
+
+// clusterOn marks an index of a table as clustered or, for a partitioned table, the matching indexes of its partitions.
+func (env *Env) clusterOn(ctx context.Context, t *catalog.Table, index string) error {
+	if !t.IsPartitioned() {
+		return env.catalog.Amend(ctx, t.ID, func(n *catalog.Table) error { return markClustered(n, index) })
+	}
+	if err := markClustered(catalog.Clone(t), index); err != nil { // This only checks the index.
+		return err
+	}
+	for _, id := range t.Children {
+		partition, err := env.catalog.TableByID(ctx, id)
+		if err != nil {
+			return err
+		}
+		if ix := partition.IndexAttachedTo(t.IndexNamed(index).OID); ix != nil {
+			if err := env.clusterOn(ctx, partition, ix.Name); err != nil {
+				return err
+			}
+		}
 	}
 	return nil
 }

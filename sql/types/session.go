@@ -182,6 +182,9 @@ type ObjectFunctions interface {
 	IndexMethodProperty(method OID, property string) (has, known bool)
 	// IndexProperty implements pg_index_has_property if column is 0, and otherwise pg_index_column_has_property.
 	IndexProperty(ctx context.Context, index OID, column int, property string) (has, known bool, err error)
+	// CheckIndexMaintenance checks the argument of a function such as gin_clean_pending_list. The error is 42809 unless
+	// it is an index of the access method, and 42501 unless the user owns it.
+	CheckIndexMaintenance(ctx context.Context, index OID, method string) error
 	// PartitionTreeNode describes a table or an index. It returns nil unless that is partitioned or a partition.
 	PartitionTreeNode(ctx context.Context, relation OID) (*PartitionTreeNode, error)
 	// PartitionHash returns the hash of a key of a hash-partitioned table. The error is 22023 for another kind of

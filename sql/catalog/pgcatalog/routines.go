@@ -60,6 +60,9 @@ func procedureRows(s *systemtable.Scan) error {
 		if !exists || isDialectFunction(f.Name) {
 			continue
 		}
+		if f, err = catalog.MemberAsAltered(s.Ctx, s.Resolver, f); err != nil {
+			return err
+		}
 		rows := 0.0
 		if f.Kind == types.SetFunction {
 			rows = catalog.DefaultRows

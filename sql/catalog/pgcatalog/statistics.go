@@ -98,7 +98,8 @@ func statsRows(s *systemtable.Scan) error {
 	return eachColumn(s, all,
 		func(t *catalog.Table, c *catalog.Column, known *statistics.Table, k *statistics.Column) bool {
 			return !rights.MaySee(t, c.ID) ||
-				s.Emit(s.SchemaName(t.Schema), types.String(t.Name), types.String(c.Name), types.Bool(false),
+				s.Emit(s.SchemaName(t.Schema), types.String(t.Name), types.String(c.Name),
+					types.Bool(t.IsPartitioned()),
 					types.Float(k.NullShare), types.Int(int64(math.Round(k.Width))), distinctShown(known, k),
 					textsOf(k.Type, k.Common), numbersOf(k.Shares), textsOf(k.Type, k.Bounds),
 					types.Float(k.Correlation))
@@ -119,7 +120,8 @@ func statisticRows(s *systemtable.Scan) error {
 	}
 	return eachColumn(s, all,
 		func(t *catalog.Table, c *catalog.Column, known *statistics.Table, k *statistics.Column) bool {
-			return s.Emit(systemtable.ID(t.ID), types.Int(int64(t.AttributeNumber(c.ID))), types.Bool(false),
+			return s.Emit(systemtable.ID(t.ID), types.Int(int64(t.AttributeNumber(c.ID))),
+				types.Bool(t.IsPartitioned()),
 				types.Float(k.NullShare), types.Int(int64(math.Round(k.Width))), distinctShown(known, k),
 				types.Int(commonKind), numbersOf(k.Shares), textsOf(k.Type, k.Common), types.Int(histogramKind),
 				textsOf(k.Type, k.Bounds), types.Int(correlationKind), numbersOf([]float64{k.Correlation}))

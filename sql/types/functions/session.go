@@ -421,4 +421,14 @@ func defineIndexProperties(d definitions) {
 			}
 			return answer(s.IndexProperty(ctx.Ctx, types.OID(a[0].I), int(a[1].I), a[2].S))
 		})
+	// Cairn's indexes have no pending lists and no unsummarized ranges, so these functions find nothing to do.
+	for _, signature := range []string{
+		"gin_clean_pending_list(regclass)", "brin_summarize_new_values(regclass)",
+		"brin_summarize_range(regclass,int8)", "brin_desummarize_range(regclass,int8)",
+	} {
+		method, _, _ := strings.Cut(signature, "_")
+		d.session(signature, func(ctx *types.Context, s types.SessionFunctions, a []types.Datum) (types.Datum, error) {
+			return types.Int(0), s.CheckIndexMaintenance(ctx.Ctx, types.OID(a[0].I), method)
+		})
+	}
 }

@@ -99,3 +99,17 @@ CREATE SCHEMA aside;
 ALTER VIEW waiting SET SCHEMA aside;
 ALTER MATERIALIZED VIEW waiting SET SCHEMA aside;
 REFRESH MATERIALIZED VIEW aside.waiting;
+
+-- CLUSTER of a partitioned table marks the indexes of its partitions.
+CREATE TABLE zoned (a int PRIMARY KEY, b int) PARTITION BY LIST (a);
+CREATE TABLE zoned_rest PARTITION OF zoned DEFAULT;
+CLUSTER zoned USING zoned_pkey;
+CREATE INDEX zoned_b ON zoned USING brin (b);
+CLUSTER zoned USING zoned_b;
+SELECT indexrelid::regclass::text, indisclustered FROM pg_index WHERE indrelid::regclass::text LIKE 'zoned%' ORDER BY 1;
+SELECT brin_summarize_new_values('zoned_rest_b_idx'), brin_desummarize_range('zoned_rest_b_idx', 0);
+SELECT gin_clean_pending_list('zoned_rest_b_idx');
+SELECT gin_clean_pending_list('zoned_rest');
+INSERT INTO zoned VALUES (1, 1);
+ANALYZE zoned;
+SELECT tablename, attname, inherited FROM pg_stats WHERE tablename LIKE 'zoned%' ORDER BY 1, 2;

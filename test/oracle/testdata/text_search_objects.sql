@@ -100,3 +100,17 @@ DROP EXTENSION unaccent;
 DROP EXTENSION unaccent CASCADE;
 \d notes
 SELECT dictname FROM pg_ts_dict WHERE dictnamespace <> 'pg_catalog'::regnamespace ORDER BY 1;
+
+-- Applications declare unaccent immutable in order to index it.
+SET search_path = public, search;
+CREATE TABLE towns (name text);
+CREATE INDEX ON towns (lower(unaccent(name)));
+ALTER FUNCTION unaccent(text) IMMUTABLE;
+SELECT pronargs, provolatile FROM pg_proc WHERE proname = 'unaccent' ORDER BY 1;
+CREATE INDEX ON towns (lower(unaccent(name)));
+INSERT INTO towns VALUES ('Köln'), ('Nîmes');
+UPDATE towns SET name = 'Orléans' WHERE lower(unaccent(name)) = 'nimes';
+SELECT name FROM towns WHERE lower(unaccent(name)) = 'orleans';
+ALTER FUNCTION unaccent(text) STABLE;
+CREATE INDEX ON towns (unaccent(name));
+DELETE FROM towns;
