@@ -18,7 +18,7 @@ func (o *optimizer) addJoins(c *candidates, g *group) {
 		case plan.Inner:
 			o.addLookupJoins(c, g, p.swapped())
 			o.addVirtualLookupJoin(c, g, p.swapped())
-			if p.left.node != nil && readsVirtual(p.left.node) {
+			if p.left.node != nil && readsVirtual(p.left.node) || scansHierarchy(p.left.node) {
 				o.addParameterizedJoin(c, g, p.swapped())
 			}
 			o.addHashJoin(c, g, p.swapped(), plan.Inner)
@@ -230,11 +230,21 @@ func (o *optimizer) addSemiJoinAsLookup(c *candidates, g *group, p *joinPair) {
 	distinct := costed(&plan.DistinctRows{Input: right, On: plan.UniqueIDs(keys)}, rows, e.Startup,
 		e.Cost+e.Rows*aggregateCost)
 	x := &joinPair{kind: plan.Inner, left: p.right, right: p.left, on: p.on}
-	if isVirtual {
+	switch {
+	case isVirtual:
 		o.addVirtualLookupJoinFrom(c, g, x, distinct)
-	} else {
+	case scansHierarchy(x.right.node):
+		if o.replanning < maxReplanning && o.worthParameterizing(x) {
+			o.addParameterizedJoinFrom(c, g, x, distinct)
+		}
+	default:
 		o.addLookupJoinsFrom(c, g, x, distinct)
 	}
+}
+
+func scansHierarchy(n plan.Node) bool {
+	scan, ok := n.(*plan.Scan)
+	return ok && scan.Table.Hierarchy != nil
 }
 
 // addParameterizedJoin adds a nested loop that runs the right input once per left row, with the join conditions pushed
@@ -254,9 +264,14 @@ func (o *optimizer) addParameterizedJoin(c *candidates, g *group, p *joinPair) {
 		!searches && !o.worthParameterizing(p) {
 		return
 	}
-	if o.replanning == maxReplanning {
-		return
+	if o.replanning < maxReplanning {
+		o.addParameterizedJoinFrom(c, g, p, left)
 	}
+}
+
+// addParameterizedJoinFrom is addParameterizedJoin for one given plan of the left input.
+func (o *optimizer) addParameterizedJoinFrom(c *candidates, g *group, p *joinPair, left plan.Node) {
+	l := left.Estimated()
 	o.replanning++
 	defer func() { o.replanning-- }()
 	if len(p.equalLeft) > 0 {
