@@ -55,6 +55,7 @@ type trigger struct {
 	when      *Evaluator
 	execution uint64
 	event     types.TriggerEvent
+	rows      triggerRows
 }
 
 // newTriggerSet returns the triggers for an event, or nil if the relation has none.
@@ -155,7 +156,7 @@ func (s *triggerSet) fireBefore(ctx context.Context, old, row []types.Datum) (bo
 				fields[i] = types.DNull // It is computed after the last trigger.
 			}
 		}
-		result, err := s.call(ctx, t, s.fields(old), fields, nil)
+		result, err := s.call(ctx, t, s.fields(old), fields, s.originOf(old, row), nil)
 		if err != nil || result.Null {
 			return false, err
 		}
@@ -234,7 +235,7 @@ func (s *triggerSet) tuple(fields []types.Datum) types.Datum {
 // call calls a trigger's function with the fields of the old and the new row, of which it takes ownership. changes
 // supplies the transition tables of an AFTER trigger.
 func (s *triggerSet) call(
-	ctx context.Context, t *trigger, old, row []types.Datum, changes *tableChanges,
+	ctx context.Context, t *trigger, old, row []types.Datum, origin rowOrigin, changes *tableChanges,
 ) (types.Datum, error) {
 	if err := ctx.Err(); err != nil {
 		return types.DNull, err
@@ -242,10 +243,11 @@ func (s *triggerSet) call(
 	if err := s.describe(ctx); err != nil {
 		return types.DNull, err
 	}
+	t.rows = triggerRows{s, t.Timing, old, row, origin}
 	t.event = types.TriggerEvent{
 		Name: t.Name, Arguments: t.Arguments, When: t.Timing.String(), Operation: s.event.String(),
 		ForEachRow: t.ForEachRow, Table: types.OID(s.table.ID), TableSchema: s.schemaName, TableName: s.table.Name,
-		RowType: s.rowType, Old: s.tuple(old), New: s.tuple(row),
+		RowType: s.rowType, Old: s.tuple(old), New: s.tuple(row), Rows: &t.rows,
 	}
 	if t.OldTable != "" || t.NewTable != "" {
 		t.event.TransitionTables = changes.transitionTables(s, t)
@@ -259,6 +261,7 @@ func (s *triggerSet) call(
 	env.Types.TriggerDepth++
 	defer func() {
 		callers.firing, t.event = slices.Delete(callers.firing, depth, depth+1), types.TriggerEvent{}
+		t.rows = triggerRows{}
 		env.Types.TriggerDepth--
 	}()
 	var result types.Datum
@@ -318,7 +321,7 @@ func (s *triggerSet) fireAll(ctx context.Context, triggers []*trigger) error {
 	for _, t := range triggers {
 		fires, err := s.fires(ctx, t, nil, nil)
 		if fires {
-			_, err = s.call(ctx, t, nil, nil, nil)
+			_, err = s.call(ctx, t, nil, nil, rowOrigin{}, nil)
 		}
 		if err != nil {
 			return err

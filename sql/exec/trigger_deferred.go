@@ -78,7 +78,7 @@ func (c *deferredCalls) fire(ctx context.Context, p pendingCheck) error {
 			return err
 		}
 	}
-	_, err = s.call(ctx, &trigger{Trigger: t.Triggers.WithOID(p.trigger.OID)}, old, row, nil)
+	_, err = s.call(ctx, &trigger{Trigger: t.Triggers.WithOID(p.trigger.OID)}, old, row, rowOrigin{}, nil)
 	return err
 }
 

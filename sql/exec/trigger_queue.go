@@ -60,7 +60,7 @@ type tableChanges struct {
 }
 
 // queuedRows are the rows for the AFTER ROW triggers of a triggerSet. Each has a string with one byte for each trigger,
-// which is 1 if it fires, followed by the fields of the old and the new row.
+// which is 1 if it fires, and a rowOrigin. The string is followed by the fields of the old and the new row.
 type queuedRows struct {
 	rows  *spool // nil if there are none
 	fired []byte
@@ -183,6 +183,7 @@ func (s *triggerSet) queueRow(ctx context.Context, old, row []types.Datum) (bool
 		}
 		queued.rows, queued.references.rt, q.sets = s.newSpool(copies, types.Bytea), s.rt, append(q.sets, s)
 	}
+	queued.fired = s.originOf(old, row).append(queued.fired)
 	s.scratch = s.appendFields(s.appendFields(append(s.scratch[:0], types.String(string(queued.fired))), old), row)
 	if err := queued.rows.addRow(s.scratch); err != nil {
 		return false, err
@@ -253,7 +254,7 @@ func (rt *runtime) finishStatement(ctx context.Context) error {
 		e := q.entries[q.next]
 		q.next++
 		for _, t := range e.statement {
-			if _, err := e.set.call(ctx, t, nil, nil, e.changes); err != nil {
+			if _, err := e.set.call(ctx, t, nil, nil, rowOrigin{}, e.changes); err != nil {
 				return err
 			}
 		}
@@ -286,7 +287,8 @@ func (s *triggerSet) fireAfter(ctx context.Context, n int, changes *tableChanges
 		case d.defers(t.Constraint.OID, t.Constraint.Deferrable, t.Constraint.InitiallyDeferred):
 			err = d.addTrigger(s, t.Trigger, values[1:])
 		default:
-			_, err = s.call(ctx, t, slices.Clone(old), slices.Clone(row), changes)
+			origin := decodeRowOrigin(values[0].S[len(s.after):])
+			_, err = s.call(ctx, t, slices.Clone(old), slices.Clone(row), origin, changes)
 		}
 		if err != nil {
 			return err

@@ -120,13 +120,29 @@ func (f *frame) Read(r *bind.VariableReference) (*types.Datum, *types.T, error) 
 		return &s.value, s.t, nil
 	}
 	if err := f.findField(r); err != nil {
-		return nil, nil, err
+		return f.systemColumn(r, err)
 	}
 	t := s.t.Fields[r.Index].Type
 	if s.value.Null {
 		return &s.value, t, nil
 	}
 	return &s.value.Tuple().Elems[r.Index], t, nil
+}
+
+// systemColumn reads r if it is a system column of OLD or NEW, and otherwise returns the error notFound.
+func (f *frame) systemColumn(r *bind.VariableReference, notFound error) (*types.Datum, *types.T, error) {
+	if f.routine.Kind != Trigger || f.in == nil || f.in.Trigger == nil || f.in.Trigger.Rows == nil {
+		return nil, nil, notFound
+	}
+	first := f.routine.special[0].slot // NEW comes first, and OLD second.
+	if r.Slot != first && r.Slot != first+1 {
+		return nil, nil, notFound
+	}
+	d, t, err := f.in.Trigger.Rows.SystemColumn(f.ctx, r.Field, r.Slot != first)
+	if t == nil && err == nil {
+		err = notFound
+	}
+	return &d, t, err
 }
 
 // findField sets r.Index to the position of the field that r names.

@@ -55,9 +55,18 @@ type TriggerEvent struct {
 	// RowType is the row type of the table. Old and New are rows of that type, or NULL if the event has no such row.
 	RowType  *T
 	Old, New Datum
+	// Rows has the system columns of Old and New. It may be nil.
+	Rows TriggerRows
 	// TransitionTables are the relations of the trigger's REFERENCING clause. They are visible to the statements of the
 	// trigger function itself, but not to those of the routines that it calls.
 	TransitionTables []TransitionTable
+}
+
+// TriggerRows supplies the system columns of the rows of a TriggerEvent.
+type TriggerRows interface {
+	// SystemColumn returns the value and type of a system column of the old or the new row. The type is nil if the
+	// rows have no column of that name. It returns error 0A000 if the value is not available to the trigger.
+	SystemColumn(ctx context.Context, name string, old bool) (Datum, *T, error)
 }
 
 // TransitionTable holds the old or the new versions of all rows that a statement has changed in a table. Its columns

@@ -117,6 +117,27 @@ SELECT bool_and(xmin = pg_current_xact_id()::xid) FROM pair;
 SELECT kind FROM event WHERE xmin = pg_current_xact_id()::xid;
 COMMIT;
 
+-- OLD and NEW
+CREATE FUNCTION show_rows() RETURNS trigger LANGUAGE plpgsql AS $$
+BEGIN
+  RAISE NOTICE '% % %: own old row %', TG_WHEN, TG_OP, OLD.tableoid::regclass, OLD.xmin = pg_current_xact_id()::xid;
+  IF TG_WHEN = 'AFTER' THEN
+    RAISE NOTICE '% %', NEW.xmin = pg_current_xact_id()::xid, (SELECT n FROM note WHERE ctid = NEW.ctid);
+  END IF;
+  RETURN coalesce(NEW, OLD);
+END $$;
+CREATE TABLE note (n int UNIQUE, item int REFERENCES item ON DELETE CASCADE);
+INSERT INTO note VALUES (1, 17), (2, 17), (3, 17);
+CREATE TRIGGER first BEFORE UPDATE OR DELETE ON note FOR EACH ROW EXECUTE FUNCTION show_rows();
+CREATE TRIGGER second AFTER INSERT OR UPDATE OR DELETE ON note FOR EACH ROW EXECUTE FUNCTION show_rows();
+BEGIN;
+UPDATE note SET n = 1 WHERE n = 1;
+UPDATE note SET n = 1 WHERE n = 1;
+INSERT INTO note VALUES (2), (4) ON CONFLICT (n) DO UPDATE SET n = 5;
+DELETE FROM note WHERE n IN (1, 5);
+DELETE FROM item WHERE id = 17;
+COMMIT;
+
 -- Views
 CREATE VIEW versioned AS SELECT id, n, xmin AS version, ctid AS place FROM item WHERE xmin <> '1';
 SELECT pg_get_viewdef('versioned');
