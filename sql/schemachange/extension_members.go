@@ -209,6 +209,39 @@ func (env *Env) refuseMemberChange(ctx context.Context, n routineName) error {
 	return pgerror.Unsupported("changing a member of the extension " + member.Extension().Name)
 }
 
+// warnOfFixedPrivileges reports that a GRANT or REVOKE leaves out the built-in functions of an extension, which may be
+// nil. It is not an error, because dumps and migrations name them along with all other functions of a schema, and
+// because they give access to nothing but their arguments.
+func (env *Env) warnOfFixedPrivileges(s *parser.Grant, e *types.Extension) {
+	code, outcome := pgerror.PrivilegeNotGranted, "were granted"
+	if s.Revoke {
+		code, outcome = pgerror.PrivilegeNotRevoked, "could be revoked"
+	}
+	if e != nil {
+		env.report.warning(code, "no privileges %s for the functions of extension %q, which all roles can execute",
+			outcome, e.Name)
+	}
+}
+
+// warnOfMembersIn calls warnOfFixedPrivileges for each extension whose functions REVOKE ON ALL FUNCTIONS IN SCHEMA
+// should hide from PUBLIC. Any other such statement changes nobody's ability to call them.
+func (env *Env) warnOfMembersIn(ctx context.Context, s *parser.Grant, schema string) error {
+	if !s.Revoke || s.Kind != parser.ObjectFunction && s.Kind != parser.ObjectRoutine {
+		return nil
+	}
+	grantees, err := env.auth.grantees(ctx, s)
+	if err != nil || !slices.Contains(grantees, "") {
+		return err
+	}
+	installed, err := catalog.InstalledExtensions(ctx, env.catalog)
+	for _, f := range installed {
+		if env.objects.schemaName(f.Schema) == schema {
+			env.warnOfFixedPrivileges(s, types.ExtensionNamed(f.Name))
+		}
+	}
+	return err
+}
+
 // alterMemberVolatility implements the only change that a built-in member allows: a STABLE function can be declared
 // IMMUTABLE and back, as applications do to index unaccent(text). It returns false for any other statement.
 func (env *Env) alterMemberVolatility(ctx context.Context, n routineName, s parser.RoutineOptions) (bool, error) {

@@ -60,6 +60,9 @@ func (env *Env) grantedObjects(ctx context.Context, s *parser.Grant, i int) ([]c
 	}
 	name := s.Names[i]
 	if s.AllInSchema {
+		if err := env.warnOfMembersIn(ctx, s, name.Name); err != nil {
+			return nil, err
+		}
 		return env.allInSchema(ctx, name.Name, s.Kind)
 	}
 	switch s.Kind {
@@ -68,7 +71,14 @@ func (env *Env) grantedObjects(ctx context.Context, s *parser.Grant, i int) ([]c
 	case parser.ObjectDatabase:
 		return one(env.objects.databaseNamed(ctx, name.Name))
 	case parser.ObjectFunction, parser.ObjectProcedure, parser.ObjectRoutine:
-		return one(env.findFunction(ctx, routineName{s.Kind, name, s.Parameters[i]}))
+		n := routineName{s.Kind, name, s.Parameters[i]}
+		if _, err := env.findUserFunction(ctx, n); pgerror.Code(err) == pgerror.UndefinedFunction {
+			if member, err := env.memberNamed(ctx, n); member != 0 || err != nil {
+				env.warnOfFixedPrivileges(s, member.Extension())
+				return nil, err
+			}
+		}
+		return one(env.findFunction(ctx, n))
 	case parser.ObjectTable, parser.ObjectSequence:
 		r, err := env.catalog.Relation(ctx, nameOf(name))
 		if err == nil && r == nil {

@@ -262,6 +262,9 @@ func (env *Env) checkKeyUnused(ctx context.Context, t *catalog.Table, f catalog.
 		}
 	}
 	for _, referencing := range storing {
+		if referencing.IsPartitioned() {
+			continue
+		}
 		if referencing, err = env.objects.lockTableIn(ctx, catalog.Share, referencing); err != nil {
 			return err
 		}

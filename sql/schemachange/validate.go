@@ -74,7 +74,16 @@ func (env *Env) checkRows(ctx context.Context, t *catalog.Table, separate bool, 
 func (env *Env) checkForeignKey(
 	ctx context.Context, t *catalog.Table, separate bool, referenced *catalog.Table, f *catalog.ForeignKey,
 ) error {
-
+	if referenced.IsPartitioned() {
+		family, err := catalog.Family(ctx, env.catalog, referenced)
+		for i := 1; err == nil && i < len(family); i++ {
+			err = env.catalog.LockForSchemaChange(ctx, catalog.ShareRowExclusive, family[i])
+			separate = separate && env.tx.canUseSeparateTxns(family[i])
+		}
+		if err != nil {
+			return err
+		}
+	}
 	violated := func(row []types.Datum) error {
 		key := "Key"
 		if env.auth.rights.MaySee(t, f.Columns...) {
@@ -89,7 +98,8 @@ func (env *Env) checkForeignKey(
 	return env.findUnmatched(ctx, t, separate, referenced, f, violated)
 }
 
-// findUnmatched is checkForeignKey with the error that violated returns for the first row without a match.
+// findUnmatched is checkForeignKey with the error that violated returns for the first row without a match. It
+// does not lock the partitions of the referenced table.
 func (env *Env) findUnmatched(
 	ctx context.Context, t *catalog.Table, separate bool, referenced *catalog.Table, f *catalog.ForeignKey,
 	violated func(row []types.Datum) error,
@@ -100,14 +110,7 @@ func (env *Env) findUnmatched(
 	}
 	prefix, found := len(indexSpan(referenced.ID, f.ReferencedIndex).Key), foundKeys{}
 	if referenced.IsPartitioned() {
-		family, err := catalog.Family(ctx, env.catalog, referenced)
-		for i := 1; err == nil && i < len(family); i++ {
-			err = env.catalog.LockForSchemaChange(ctx, catalog.ShareRowExclusive, family[i])
-			separate = separate && env.tx.canUseSeparateTxns(family[i])
-		}
-		if prefix = 0; err != nil {
-			return err
-		}
+		prefix = 0
 	}
 	return env.eachRow(ctx, t, separate, f.Columns, func(rows [][]types.Datum, x *txn.Txn) error {
 		batch := &txn.Batch{TargetBytes: chunkBytes, Coarse: true}

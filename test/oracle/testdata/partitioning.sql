@@ -180,3 +180,19 @@ ALTER TABLE rebuilt_v ATTACH PARTITION rebuilt_1_v_idx DEFAULT;
 CREATE TEMP TABLE fleeting (k int) PARTITION BY LIST (k);
 CREATE INDEX fleeting_k ON fleeting (k);
 DROP INDEX CONCURRENTLY fleeting_k;
+
+-- A partition two levels below a referenced table is detached concurrently.
+CREATE TABLE depots (k int PRIMARY KEY) PARTITION BY RANGE (k);
+CREATE TABLE depots_east PARTITION OF depots FOR VALUES FROM (10) TO (30) PARTITION BY RANGE (k);
+CREATE TABLE depots_east_1 PARTITION OF depots_east FOR VALUES FROM (10) TO (20);
+CREATE TABLE depots_east_2 PARTITION OF depots_east FOR VALUES FROM (20) TO (30);
+CREATE TABLE crates (k int REFERENCES depots);
+INSERT INTO depots VALUES (11), (21);
+INSERT INTO crates VALUES (21);
+ALTER TABLE depots_east DETACH PARTITION depots_east_2 CONCURRENTLY;
+ALTER TABLE depots_east DETACH PARTITION depots_east_1 CONCURRENTLY;
+INSERT INTO crates VALUES (11);
+SELECT * FROM depots;
+CREATE TABLE chain (k int PRIMARY KEY, next int REFERENCES chain) PARTITION BY LIST (k);
+CREATE TABLE chain_1 PARTITION OF chain FOR VALUES IN (1);
+ALTER TABLE chain DETACH PARTITION chain_1 CONCURRENTLY;
