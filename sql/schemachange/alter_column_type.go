@@ -1,6 +1,7 @@
 package schemachange
 
 import (
+	"cmp"
 	"context"
 	"slices"
 
@@ -247,16 +248,60 @@ func (a *alteration) retypeDefault(ctx context.Context, column *catalog.Column, 
 // noteRetypedKeys records the foreign keys in which a column whose type is changing takes part, as a referencing or a
 // referenced column. Their types are checked only when all subcommands have run, because one statement may change both
 // sides. If the rewritten parameter is true, the column's values change too, so the keys' existing rows are also
-// validated again.
+// validated again. In a partitioned table, that must wait until all partitions have changed (validateRetypedKeys).
 func (a *alteration) noteRetypedKeys(column catalog.ColumnID, rewritten bool) {
 	t := a.table
-	for _, f := range slices.Concat(t.ForeignKeys, t.ReferencedBy) {
-		if f.Table == t.ID && slices.Contains(f.Columns, column) ||
-			f.ReferencedTable == t.ID && slices.Contains(f.ReferencedColumns, column) {
-			a.retypedKeys = append(a.retypedKeys, f.OID)
-			if rewritten && !f.NotValid {
-				a.keysToValidate = append(a.keysToValidate, f.OID)
+	if t.IsPartitioned() || t.IsPartition() {
+		a.retypedColumns = append(a.retypedColumns, column)
+		a.retypedValues = a.retypedValues || rewritten
+		return
+	}
+	for _, f := range keysOnColumns(t, column) {
+		a.retypedKeys = append(a.retypedKeys, f.OID)
+		if rewritten && !f.NotValid {
+			a.keysToValidate = append(a.keysToValidate, f.OID)
+		}
+	}
+}
+
+// keysOnColumns returns the foreign keys from and to t that have one of its columns. It omits the copies for referenced
+// partitions, which hold only together.
+func keysOnColumns(t *catalog.Table, columns ...catalog.ColumnID) []catalog.ForeignKey {
+	listed := func(id catalog.ColumnID) bool { return slices.Contains(columns, id) }
+	return slices.DeleteFunc(slices.Concat(t.ForeignKeys, t.ReferencedBy), func(f catalog.ForeignKey) bool {
+		return f.ToPartition || !(f.Table == t.ID && slices.ContainsFunc(f.Columns, listed) ||
+			f.ReferencedTable == t.ID && slices.ContainsFunc(f.ReferencedColumns, listed))
+	})
+}
+
+// validateRetypedKeys checks the foreign keys from and to a partitioned table and its partitions, after the types of
+// columns have changed in all of them.
+func (a *alteration) validateRetypedKeys(ctx context.Context) error {
+	if len(a.retypedColumns) == 0 || a.table.IsPartition() {
+		return nil
+	}
+	env, done := a.env, map[catalog.ID]bool{}
+	family, err := catalog.Family(ctx, env.catalog, a.table)
+	if err != nil {
+		return err
+	}
+	for _, t := range family {
+		for _, f := range keysOnColumns(t, t.ColumnsLike(a.table, a.retypedColumns)...) {
+			if done[f.OID] {
+				continue
+			}
+			done[f.OID] = true
+			ends, err := env.objects.tables(ctx, f.Table, f.ReferencedTable)
+			if err == nil {
+				err = cmp.Or(comparableKey(&f, ends[0], ends[1]), env.catalog.Lock(ctx, ends[0], ends[1]))
+			}
+			if err == nil && a.retypedValues && !f.NotValid {
+				err = env.checkForeignKey(ctx, ends[0], false, ends[1], &f)
+			}
+			if err != nil {
+				return err
 			}
 		}
 	}
+	return nil
 }

@@ -298,15 +298,8 @@ func (a *alteration) validateKey(ctx context.Context, f *catalog.ForeignKey, sep
 	if err != nil {
 		return err
 	}
-	for i, id := range f.Columns {
-		if err := comparableColumns(
-			f.Name, referencing.Column(id), referenced.Column(f.ReferencedColumns[i]),
-		); err != nil {
-			return err
-		}
-	}
-	if !checkRows {
-		return nil
+	if err := comparableKey(f, referencing, referenced); err != nil || !checkRows {
+		return err
 	}
 	for _, other := range []*catalog.Table{referencing, referenced} {
 		// Separate transactions cannot be used if the other table was created in this transaction, because they would
@@ -314,6 +307,18 @@ func (a *alteration) validateKey(ctx context.Context, f *catalog.ForeignKey, sep
 		separate = separate && (other.ID == a.table.ID || a.env.tx.canUseSeparateTxns(other))
 	}
 	return a.env.checkForeignKey(ctx, referencing, separate, referenced, f)
+}
+
+// comparableKey returns an error unless each column of a foreign key can be compared with the one that it references.
+func comparableKey(f *catalog.ForeignKey, referencing, referenced *catalog.Table) error {
+	for i, id := range f.Columns {
+		if err := comparableColumns(
+			f.Name, referencing.Column(id), referenced.Column(f.ReferencedColumns[i]),
+		); err != nil {
+			return err
+		}
+	}
+	return nil
 }
 
 // keyTable returns the table with the given ID, which is at one end of a foreign key that is being validated. It

@@ -328,7 +328,10 @@ func (a *alteration) alterChildren(ctx context.Context, commands []parser.AlterC
 			return err
 		}
 	}
-	return env.deriveParts(ctx, a.old, a.table, a.only)
+	if err := env.deriveParts(ctx, a.old, a.table, a.only); err != nil {
+		return err
+	}
+	return a.validateRetypedKeys(ctx)
 }
 
 // alterChild alters t and its descendants on behalf of a parent.

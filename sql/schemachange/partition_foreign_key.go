@@ -238,7 +238,7 @@ func (env *Env) cannotAlterDerivedKey(ctx context.Context, t *catalog.Table, f c
 func (env *Env) checkUnreferenced(ctx context.Context, parent, t *catalog.Table) error {
 	for _, f := range t.ReferencedBy {
 		if f.ToPartition && keyWithOID(parent.ReferencedBy, f.Parent) != nil {
-			if err := env.checkKeyUnused(ctx, t, f); err != nil {
+			if err := env.checkKeyUnused(ctx, parent, t, f); err != nil {
 				return err
 			}
 		}
@@ -246,7 +246,7 @@ func (env *Env) checkUnreferenced(ctx context.Context, parent, t *catalog.Table)
 	return nil
 }
 
-func (env *Env) checkKeyUnused(ctx context.Context, t *catalog.Table, f catalog.ForeignKey) error {
+func (env *Env) checkKeyUnused(ctx context.Context, parent, t *catalog.Table, f catalog.ForeignKey) error {
 	original, err := env.objects.originalKey(ctx, f)
 	if err != nil {
 		return err
@@ -260,6 +260,17 @@ func (env *Env) checkKeyUnused(ctx context.Context, t *catalog.Table, f catalog.
 		if storing, err = catalog.Family(ctx, env.catalog, root); err != nil {
 			return err
 		}
+	}
+	has := func(id catalog.ID) bool {
+		return slices.ContainsFunc(storing, func(s *catalog.Table) bool { return s.ID == id })
+	}
+	if has(parent.ID) && !has(t.ID) {
+		// The detached table keeps the key, so its rows must not reference each other either.
+		detached, err := catalog.Family(ctx, env.catalog, t)
+		if err != nil {
+			return err
+		}
+		storing = append(storing, detached...)
 	}
 	for _, referencing := range storing {
 		if referencing.IsPartitioned() {

@@ -22,9 +22,10 @@ type statementTxn struct {
 }
 
 // canUseSeparateTxns reports whether separate transactions may read and write a table for the statement. That requires
-// that the table is committed and that the statement is alone in its transaction.
+// that the statement is alone in its transaction, and that it has neither created nor rewritten the table.
 func (tx *statementTxn) canUseSeparateTxns(t *catalog.Table) bool {
-	return tx.autoCommit && !tx.catalog.Created(t.ID)
+	committed := tx.manager.Table(t.ID)
+	return tx.autoCommit && committed != nil && committed.Primary.ID == t.Primary.ID
 }
 
 // canLoad reports whether the transaction can use bulk ingestion. It must be able to move its timestamp past the

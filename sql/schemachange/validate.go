@@ -78,7 +78,8 @@ func (env *Env) checkForeignKey(
 		family, err := catalog.Family(ctx, env.catalog, referenced)
 		for i := 1; err == nil && i < len(family); i++ {
 			err = env.catalog.LockForSchemaChange(ctx, catalog.ShareRowExclusive, family[i])
-			separate = separate && env.tx.canUseSeparateTxns(family[i])
+			// If the key leads back to t's own hierarchy, the statement may just have built the referenced index.
+			separate = separate && family[i].ID != t.ID && env.tx.canUseSeparateTxns(family[i])
 		}
 		if err != nil {
 			return err

@@ -196,3 +196,28 @@ SELECT * FROM depots;
 CREATE TABLE chain (k int PRIMARY KEY, next int REFERENCES chain) PARTITION BY LIST (k);
 CREATE TABLE chain_1 PARTITION OF chain FOR VALUES IN (1);
 ALTER TABLE chain DETACH PARTITION chain_1 CONCURRENTLY;
+
+-- Foreign keys are validated across a whole hierarchy, also where the statement has just rewritten a partition.
+INSERT INTO chain_1 VALUES (1, NULL);
+CREATE TABLE chain_2 (k int NOT NULL, next int);
+INSERT INTO chain_2 VALUES (2, 3);
+CREATE INDEX ON chain (next);
+ALTER TABLE chain ATTACH PARTITION chain_2 FOR VALUES IN (2, 3);
+INSERT INTO chain_2 VALUES (3, 2);
+ALTER TABLE chain ATTACH PARTITION chain_2 FOR VALUES IN (2, 3);
+SET enable_seqscan = off;
+SELECT k FROM chain WHERE next = 2;
+RESET enable_seqscan;
+ALTER TABLE chain DETACH PARTITION chain_2;
+ALTER TABLE chain ALTER next TYPE bigint;
+ALTER TABLE chain ALTER next TYPE int USING next + 1;
+CREATE TABLE slots (k int, n int, PRIMARY KEY (k, n)) PARTITION BY LIST (k);
+CREATE TABLE slots_1 PARTITION OF slots FOR VALUES IN (1);
+CREATE TABLE slots_2 PARTITION OF slots FOR VALUES IN (2);
+CREATE TABLE parcels (k int, n int, FOREIGN KEY (k, n) REFERENCES slots);
+INSERT INTO slots VALUES (1, 1), (2, 1);
+INSERT INTO parcels SELECT * FROM slots;
+ALTER TABLE parcels ALTER n TYPE bigint;
+ALTER TABLE slots ALTER n TYPE bigint;
+ALTER TABLE slots ALTER n TYPE int USING n + k - 1;
+ALTER TABLE slots ALTER n TYPE text;
