@@ -13,7 +13,7 @@ import (
 	"github.com/cairndb/cairn/txn"
 )
 
-// runVacuum runs ANALYZE and VACUUM. VACUUM only checks and locks its tables, because old row versions are
+// runVacuum runs ANALYZE and VACUUM. VACUUM only updates the recorded size of its tables, because old row versions are
 // garbage-collected by the KV layer.
 func (s *Session) runVacuum(ctx context.Context, n *parser.Vacuum) (string, error) {
 	tag := "VACUUM"
@@ -35,6 +35,10 @@ func (s *Session) runVacuum(ctx context.Context, n *parser.Vacuum) (string, erro
 		locked, err := s.lockForMaintenance(ctx, n, &requests[i])
 		if err == nil && locked && wanted {
 			err = s.analyze(ctx, &requests[i])
+		} else if id := requests[i].Table.ID; err == nil && locked {
+			if err = s.server.changes.flush(ctx, id); err == nil {
+				err = s.server.config.Catalog.RecordSize(ctx, id)
+			}
 		}
 		if err == nil && s.tx.autoCommits() { // As in PostgreSQL, only one table is locked at a time.
 			err = s.tx.catalog.ReleaseLocks(ctx, before)
@@ -91,7 +95,10 @@ func (s *Session) vacuumTargets(ctx context.Context, n *parser.Vacuum) ([]analyz
 			return nil, err
 		}
 		t, ok := r.(*catalog.Table)
-		if !ok || t.IsVirtual() {
+		if ok && t.IsVirtual() {
+			continue // It is computed when it is read.
+		}
+		if !ok {
 			s.notice("WARNING", pgerror.Newf(pgerror.Warning,
 				"skipping \"%s\" --- cannot %s non-tables or special system tables",
 				r.Head().Name, maintenanceVerb(n)))

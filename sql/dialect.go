@@ -30,6 +30,8 @@ type dialectRules struct {
 	quietEnd bool
 	// backslashEscapes allows standard_conforming_strings to be turned off.
 	backslashEscapes bool
+	// flexibleSnapshots keeps a transaction that names its isolation level from getting a stable snapshot.
+	flexibleSnapshots bool
 }
 
 // dialectHooks lists the points at which MySQL mode takes part in running a statement. mysqlSession implements and

@@ -11,6 +11,7 @@ import (
 	"github.com/cairndb/cairn/sql/pgerror"
 	"github.com/cairndb/cairn/sql/plan"
 	"github.com/cairndb/cairn/sql/types"
+	"github.com/cairndb/cairn/txn/hlc"
 )
 
 // startPortal takes the statement's snapshot, chooses a plan and starts its operators.
@@ -161,20 +162,7 @@ func (s *Session) runPortal(ctx context.Context, p *portal, limit int64) (suspen
 			}
 			if p.batch == nil {
 				p.done, p.affected = true, p.query.RowsAffected()
-				if err := s.dialect.afterRun(ctx, p); err != nil {
-					return false, err
-				}
-				if !p.prepared.cached.plan.ReadOnly && !s.tx.inRoutine {
-					if err := s.tx.removeUncertaintyIfNoWrites(ctx, p); err != nil {
-						return false, err
-					}
-				}
-				// Evaluating the last row may have canceled this session, as in SELECT
-				// pg_cancel_backend(pg_backend_pid()).
-				if err := ctx.Err(); err != nil {
-					return false, err
-				}
-				return false, s.portals.stop(p)
+				return false, s.finishPortal(ctx, p)
 			}
 		}
 		n := p.batch.Length - p.next
@@ -207,6 +195,26 @@ func (s *Session) runPortal(ctx context.Context, p *portal, limit int64) (suspen
 	return false, nil
 }
 
+// finishPortal ends a portal's statement after its last row.
+func (s *Session) finishPortal(ctx context.Context, p *portal) error {
+	if err := s.dialect.afterRun(ctx, p); err != nil {
+		return err
+	}
+	if !p.prepared.cached.plan.ReadOnly && !s.tx.inRoutine {
+		if err := s.tx.removeUncertaintyIfNoWrites(ctx, p); err != nil {
+			return err
+		}
+	}
+	// Evaluating the last row may have canceled this session, as in SELECT pg_cancel_backend(pg_backend_pid()).
+	if err := ctx.Err(); err != nil {
+		return err
+	}
+	if err := s.portals.stop(p); err != nil || s.tx.inRoutine || s.tx.state != inBlock {
+		return err
+	}
+	return s.tx.kv.CheckCanCommit(ctx)
+}
+
 // maxReadAhead is how many bytes of rows a locking query (SELECT … FOR UPDATE) at READ COMMITTED reads and locks before
 // it sends the first row to the client. As long as it has sent none, it can be retried with a new snapshot if it meets
 // a concurrently updated row.
@@ -227,7 +235,11 @@ type execCallbacks struct {
 func (s *Session) fillEnv(e *exec.Env) {
 	config, current := &s.server.config, s.settings.current
 	e.Txn, e.Resolver, e.Deferred = s.tx.kv, s.tx.catalog, &s.tx.deferred
-	e.Isolation, e.LockTimeout = s.tx.kv.Options().Isolation, current.LockTimeout
+	options := s.tx.kv.Options()
+	e.Isolation, e.StableSnapshot, e.LockTimeout = options.Isolation, hlc.Timestamp{}, current.LockTimeout
+	if options.StableSnapshot {
+		e.StableSnapshot = s.tx.kv.ReadTimestamp()
+	}
 	e.Types, e.Session = &s.types, &s.functions
 	e.Memory, e.Disk, e.DiskLimit = s.memory, config.Disk, current.TempFileLimit
 	e.RangeSpans, e.SplitKeys = config.RangeSpans, config.SplitKeys

@@ -257,6 +257,11 @@ func (s *Session) runPrepare(ctx context.Context, p *prepared, n *parser.Prepare
 	if !bind.IsPlanned(n.Query) {
 		return pgerror.Unsupported("PREPARE of this statement")
 	}
+	if s.tx.namedLevel { // As in PostgreSQL, the statement can be the one that fixes the snapshot.
+		if err := s.beginStatement(ctx); err != nil {
+			return err
+		}
+	}
 	q := &prepared{
 		name: n.Name, text: p.text, syntax: p.syntax,
 		statement: parser.Statement{AST: n.Query, Text: p.statement.Text},

@@ -29,7 +29,7 @@ func (s *Session) withTransactionRetry(ctx context.Context, fn func() error) err
 	for attempt := 0; ; attempt++ {
 		err := fn()
 		if err == nil || !alone || !txn.IsRetryable(err) || isAmbiguous(err) || s.tx.consumedInput ||
-			s.tx.continued || ctx.Err() != nil || s.deadlockPersists(err) {
+			s.tx.continued || ctx.Err() != nil || s.deadlockPersists(err) || s.tx.expects(err) {
 			return err
 		}
 		if attempt == 0 {
@@ -46,6 +46,11 @@ func (s *Session) withTransactionRetry(ctx context.Context, fn func() error) err
 		s.restartTransaction(state)
 		s.tx.deferred.RollbackTo(constraints)
 	}
+}
+
+// expects reports whether err is a conflict that the client must see, because it has asked for a stable snapshot.
+func (tx *transaction) expects(err error) bool {
+	return tx.kv != nil && tx.kv.Options().StableSnapshot && txn.IsRowConflict(err)
 }
 
 // deadlockPersists reports whether err is a deadlock that a retry could run into again, because the session holds

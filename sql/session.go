@@ -126,9 +126,9 @@ func (s *Session) Terminated() *pgerror.Error { return s.activity.terminated.Loa
 func (s *Session) Close() {
 	s.portals.closeIf(func(*portal) bool { return true })
 	s.rollback()
+	s.closeTemporary()
 	s.advisory.close()
 	s.notifications.close()
-	s.endTemporary()
 	s.types.Abandoned.Wait()
 	s.server.remove(s)
 	s.account.Clear()

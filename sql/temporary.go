@@ -2,6 +2,7 @@ package sql
 
 import (
 	"context"
+	"time"
 
 	"github.com/cairndb/cairn/sql/pgerror"
 	"github.com/cairndb/cairn/txn"
@@ -63,5 +64,22 @@ func (s *Session) endTemporary() {
 	if len(s.temporary.jobs) > 0 {
 		s.temporary = temporary{}
 		s.applyNames()
+	}
+}
+
+// maxCleanupWait is the longest time for which a session that has ended keeps its advisory locks.
+const maxCleanupWait = 2 * time.Second
+
+// closeTemporary is endTemporary for the end of the session. If the session holds advisory locks, it waits for the
+// relations to be dropped, because PostgreSQL drops them before the next holder of a lock can look.
+func (s *Session) closeTemporary() {
+	jobs := s.temporary.jobs
+	if s.endTemporary(); len(s.advisory.holds) == 0 {
+		return
+	}
+	ctx, cancel := context.WithTimeout(context.Background(), maxCleanupWait)
+	defer cancel()
+	for _, job := range jobs {
+		s.server.config.Jobs.Await(ctx, job)
 	}
 }

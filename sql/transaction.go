@@ -34,10 +34,14 @@ type transaction struct {
 
 	isolation            string // the level as the client named it
 	readOnly, deferrable bool
-	asOf                 hlc.Timestamp // the timestamp of AS OF SYSTEM TIME, if any
-	imported             hlc.Timestamp // the snapshot of SET TRANSACTION SNAPSHOT, if any
-	pipeline             pipeline
-	savepoints           []savepoint
+	// namedLevel is set if BEGIN or SET TRANSACTION has named the level. Such a client expects PostgreSQL's
+	// serialization failures, whereas others may have been written for READ COMMITTED and are spared as many as
+	// possible.
+	namedLevel bool
+	asOf       hlc.Timestamp // the timestamp of AS OF SYSTEM TIME, if any
+	imported   hlc.Timestamp // the snapshot of SET TRANSACTION SNAPSHOT, if any
+	pipeline   pipeline
+	savepoints []savepoint
 	// settingsBefore holds the settings that a rollback restores.
 	settingsBefore settingsSnapshot
 	// statements counts the statements that have run in the transaction.
@@ -101,7 +105,7 @@ func (tx *transaction) init(before settingsSnapshot) {
 	tx.statements, tx.consumedInput, tx.ranDDL, tx.multiStatement, tx.xid = 0, false, false, false, 0
 	tx.asOf, tx.pipeline, tx.pipelined, tx.moreFollows = hlc.Timestamp{}, pipeline{}, false, false
 	tx.changed, tx.retried, tx.imported = tx.changed[:0], false, hlc.Timestamp{}
-	tx.continued, tx.unused, tx.recentXID = false, false, 0
+	tx.continued, tx.unused, tx.recentXID, tx.namedLevel = false, false, 0, false
 }
 
 // autoCommits reports whether the running statement is the only one of an implicit transaction.
@@ -123,6 +127,8 @@ func (s *Session) ensureTxn() {
 	}
 	s.beginImplicit()
 	o := txn.Options{Name: "sql", Isolation: isolationLevel(s.tx.isolation), AsOf: s.tx.asOf, Snapshot: s.tx.imported}
+	o.StableSnapshot = s.tx.namedLevel && !s.dialect.rules().flexibleSnapshots
+	o.LateCommit = o.StableSnapshot || s.tx.state == inBlock && o.Isolation.IsWeak()
 	o.ReadOnly = s.tx.readOnly && s.temporary.schema == "" // READ ONLY does not apply to temporary relations.
 	if s.tx.deferrable && s.tx.readOnly && o.Isolation == kvpb.Serializable && o.AsOf.IsEmpty() {
 		o.AsOf = s.waitForSafeSnapshot(s.server.config.Clock.Now())
@@ -277,7 +283,7 @@ func (s *Session) setModes(ctx context.Context, m *parser.TransactionModes) erro
 			return pgerror.New(pgerror.ActiveSQLTransaction,
 				"SET TRANSACTION ISOLATION LEVEL must be called before any query")
 		}
-		s.tx.isolation = m.Isolation
+		s.tx.isolation, s.tx.namedLevel = m.Isolation, true
 	}
 	if m.ReadOnly != nil {
 		if !*m.ReadOnly && s.tx.readOnly && s.tx.kv != nil {
@@ -318,7 +324,7 @@ func (s *Session) runEnd(ctx context.Context, t *parser.Transaction) (string, er
 			s.notice("WARNING", pgerror.New(pgerror.NoActiveSQLTransaction, "there is no transaction in progress"))
 		}
 	}
-	isolation, readOnly, deferrable := s.tx.isolation, s.tx.readOnly, s.tx.deferrable
+	isolation, readOnly, deferrable, namedLevel := s.tx.isolation, s.tx.readOnly, s.tx.deferrable, s.tx.namedLevel
 	switch {
 	case tag == "ROLLBACK":
 		s.rollback()
@@ -339,7 +345,7 @@ func (s *Session) runEnd(ctx context.Context, t *parser.Transaction) (string, er
 	if t.Chain {
 		s.types.TransactionTime = s.types.StatementTime
 		s.initTransaction()
-		s.tx.isolation, s.tx.readOnly, s.tx.deferrable = isolation, readOnly, deferrable
+		s.tx.isolation, s.tx.readOnly, s.tx.deferrable, s.tx.namedLevel = isolation, readOnly, deferrable, namedLevel
 		s.tx.state = inBlock
 	}
 	return tag, nil

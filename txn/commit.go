@@ -200,6 +200,9 @@ func (t *Txn) gatherLocked(b *Batch, responses []kvpb.Response) (direct []kvpb.R
 func (t *Txn) finish(
 	ctx context.Context, header kvpb.Header, requests []kvpb.Request, end kvpb.Request,
 ) ([]kvpb.Response, *kvpb.Transaction, error) {
+	if err := t.approachPresent(ctx); err != nil {
+		return nil, nil, err
+	}
 	if err := t.refreshWrites(ctx); err != nil {
 		return nil, nil, err
 	}

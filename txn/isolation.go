@@ -321,13 +321,13 @@ func (t *Txn) resetUncertainty(c *kvpb.Transaction, now hlc.Timestamp) {
 }
 
 // BeginStatement is like Step, but marks the start of a client's statement. At ReadCommitted it takes a new snapshot
-// for every statement. At Snapshot isolation it takes one only for the first statement, which the whole transaction
-// then uses.
+// for every statement. At Snapshot isolation, and with Options.StableSnapshot, it takes one only for the first
+// statement, which the whole transaction then uses.
 func (t *Txn) BeginStatement() {
 	t.mu.Lock()
 	defer t.mu.Unlock()
 	t.stepping, t.readSequence = true, t.sequence
-	if !t.options.Isolation.IsWeak() {
+	if !t.options.Isolation.IsWeak() && !t.options.StableSnapshot {
 		return
 	}
 	t.begun++

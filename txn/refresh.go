@@ -55,6 +55,9 @@ func (t *Txn) sendWithRefresh(
 				end.HoldUntil = t.held.until
 			}
 		}
+		if t.options.StableSnapshot {
+			b.CanForwardReadTimestamp = false
+		}
 		t.sent = true
 		t.inFlight++
 		t.mu.Unlock()
@@ -80,7 +83,7 @@ func (t *Txn) sendWithRefresh(
 		}
 		t.mu.Unlock()
 		to, movable := retryTimestamp(e)
-		if !movable || refreshes == 0 {
+		if !movable || refreshes == 0 || t.keepsSnapshot(b, e) {
 			return nil, hlc.Timestamp{}, err
 		}
 		refreshes--

@@ -6,9 +6,11 @@ import (
 	"encoding/binary"
 	"errors"
 	"math"
+	"slices"
 	"time"
 
 	"github.com/cairndb/cairn/kv/kvpb"
+	"github.com/cairndb/cairn/kv/version"
 	"github.com/cairndb/cairn/txn/hlc"
 )
 
@@ -38,6 +40,9 @@ type Batch struct {
 	// VisibleOnly restricts locking reads to the keys that are visible in the snapshot. It, IgnoreUpdates and Probe
 	// are passed on in kvpb.Header, which describes them.
 	VisibleOnly, IgnoreUpdates, Probe bool
+	// Changes is passed on in kvpb.Header. AwaitsChanges makes a batch of non-locking Gets wait for the transactions
+	// that have locked the keys with Changes and LockUpdate, and see their outcome or fail as a locking read would.
+	Changes, AwaitsChanges bool
 	// MaxKeys and TargetBytes limit the results of scans, as in kvpb.Header.
 	MaxKeys, TargetBytes int64
 	// GetBytes bounds a batch of Gets, as in kvpb.Header. The Gets that have a Resume are always the last ones.
@@ -83,6 +88,9 @@ func (t *Txn) Send(ctx context.Context, b *Batch) ([]kvpb.Response, error) {
 		}
 		return t.commitWith(ctx, b)
 	}
+	if b.AwaitsChanges && t.db.config.Version.Active(version.SchemaFeatures) {
+		return t.sendBuffered(ctx, t.asProbe(b))
+	}
 	if kinds.ranges && len(b.Requests) > 1 {
 		return t.sendEach(ctx, b)
 	}
@@ -90,6 +98,17 @@ func (t *Txn) Send(ctx context.Context, b *Batch) ([]kvpb.Response, error) {
 		return t.deleteRange(ctx, b)
 	}
 	return t.sendBuffered(ctx, b)
+}
+
+// asProbe returns the probe that implements Batch.AwaitsChanges.
+func (t *Txn) asProbe(b *Batch) *Batch {
+	probe := *b
+	// Below Serializable, the commit would verify the reads as if they had taken locks.
+	probe.Probe, probe.Untracked, probe.Requests = true, t.options.Isolation.IsWeak(), slices.Clone(b.Requests)
+	for i := range probe.Requests {
+		probe.Requests[i].Lock = kvpb.LockKeyShare
+	}
+	return &probe
 }
 
 // readOnce is the fast path for a transaction that consists of one batch of non-locking reads. done is false if it does
@@ -176,7 +195,8 @@ func classify(requests []kvpb.Request) requestKinds {
 // header returns the header of the batch's KV requests.
 func (b *Batch) header() kvpb.Header {
 	return kvpb.Header{Wait: b.Wait, LockTimeout: b.LockTimeout, MaxKeys: b.MaxKeys, TargetBytes: b.TargetBytes,
-		GetBytes: b.GetBytes, VisibleOnly: b.VisibleOnly, IgnoreUpdates: b.IgnoreUpdates, Probe: b.Probe}
+		GetBytes: b.GetBytes, VisibleOnly: b.VisibleOnly, IgnoreUpdates: b.IgnoreUpdates, Probe: b.Probe,
+		Changes: b.Changes, AwaitsChanges: b.AwaitsChanges}
 }
 
 // plan lists the requests of a batch that must be sent to the ranges.
@@ -340,14 +360,7 @@ func (t *Txn) sendBuffered(ctx context.Context, b *Batch) ([]kvpb.Response, erro
 			t.mu.Unlock()
 		}
 		if err != nil {
-			retry, ok := errors.AsType[*kvpb.TransactionRetryError](err)
-			if ok && !weak && !kinds.locks && retry.Reason == kvpb.RetryUpdated {
-				// The batch has no locking reads, so the conflict comes from a conditional write: another transaction
-				// inserted a key that this one had read as absent. Report a failed refresh rather than a concurrent
-				// update of a row.
-				retry.Reason = kvpb.RetryRefreshFailed
-			}
-			return nil, t.fail(p.mapIndex(err))
+			return nil, t.failBatch(b, kinds, p.mapIndex(err))
 		}
 		got = response.Responses
 		tracked := p.requests
@@ -379,6 +392,21 @@ func (t *Txn) sendBuffered(ctx context.Context, b *Batch) ([]kvpb.Response, erro
 		err = t.startFlush(ctx)
 	}
 	return b.inOrder(responses), err
+}
+
+// failBatch is fail for an error of the batch b. It gives a conflict the reason that PostgreSQL reports.
+func (t *Txn) failBatch(b *Batch, kinds requestKinds, err error) error {
+	err = t.fail(err)
+	switch retry, ok := errors.AsType[*kvpb.TransactionRetryError](err); {
+	case !ok:
+	case retry.Reason == kvpb.RetryUpdated && !kinds.locks && !t.options.Isolation.IsWeak():
+		// The batch has no locking reads, so the conflict comes from a conditional write: another transaction inserted
+		// a key that this one had read as absent.
+		retry.Reason = kvpb.RetryRefreshFailed
+	case retry.Reason == kvpb.RetryDeleted && isShared(b.Requests[0].Lock):
+		retry.Reason = kvpb.RetryUpdated // Only a statement that changes the row tells a deletion from an update.
+	}
+	return err
 }
 
 // inOrder ensures that the Gets that GetBytes left unanswered (those with a Resume span) are a suffix of the batch. It

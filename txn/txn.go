@@ -25,6 +25,12 @@ type Options struct {
 	// Snapshot is the read timestamp of another transaction that is still running, for this one to share. Unlike AsOf
 	// it leaves the transaction free to write. It has no uncertainty interval, and Restart abandons it.
 	Snapshot hlc.Timestamp
+	// StableSnapshot makes a transaction above ReadCommitted report conflicts as PostgreSQL does, even those that it
+	// could avoid by moving to another timestamp. See stable_snapshot.go.
+	StableSnapshot bool
+	// LateCommit makes the transaction commit at the present time if it can, instead of at the earliest possible
+	// timestamp. At Serializable that costs a refresh of its reads.
+	LateCommit bool
 }
 
 // Txn is a transaction. The package comment describes its concurrency rules.
@@ -98,6 +104,7 @@ func (db *DB) Begin(o Options) *Txn {
 		// All isolation levels behave alike for a historical read.
 		t.options.ReadOnly, t.options.Isolation = true, kvpb.Serializable
 	}
+	t.options.StableSnapshot = o.StableSnapshot && o.AsOf.IsEmpty() && o.Isolation != kvpb.ReadCommitted
 	t.txn = &t.initial
 	t.start(t.observed[:])
 	if at := o.Snapshot; !at.IsEmpty() {

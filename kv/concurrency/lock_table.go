@@ -37,9 +37,15 @@ type holder struct {
 	txn      kvpb.TxnMeta
 	strength kvpb.LockStrength
 	durable  bool // the lock is an intent, which only intent resolution releases
+	changes  bool // see kvpb.Header.Changes
 	// taken records, for each strength, the first and the last locking read that acquired the lock. Intents are not
 	// recorded here.
 	taken [kvpb.LockUpdate]acquisitions // indexed by strength - 1
+}
+
+// conflicts reports whether the holder's lock conflicts with a locking request of another transaction.
+func (h *holder) conflicts(g *Guard, strength kvpb.LockStrength) bool {
+	return lockConflicts[strength][h.strength] && (!g.request.AwaitsChanges || h.changes || h.durable)
 }
 
 // acquisitions holds the sequence numbers, plus one, of the first and the last locking read. Zero means none.
@@ -108,7 +114,7 @@ func (l *lock) blocks(g *Guard, strength kvpb.LockStrength) (blocker, bool) {
 		h := &l.holders[i]
 		if !own.IsZero() && h.txn.ID == own {
 			mine = true
-		} else if lockConflicts[strength][h.strength] {
+		} else if h.conflicts(g, strength) {
 			return blocker{h.txn, true, h.durable}, true
 		}
 	}
@@ -159,7 +165,7 @@ func (l *lock) allBlocking(g *Guard, strength kvpb.LockStrength) []kvpb.TxnMeta 
 	for i := range l.holders {
 		h := &l.holders[i]
 		mine = mine || h.txn.ID == own
-		if strength == kvpb.LockNone && h.durable && h.concerns(g) || lockConflicts[strength][h.strength] {
+		if strength == kvpb.LockNone && h.durable && h.concerns(g) || h.conflicts(g, strength) {
 			add(h.txn)
 		}
 	}

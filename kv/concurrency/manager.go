@@ -27,9 +27,10 @@ type Request struct {
 	// Wait and LockTimeout apply to locking accesses. A non-locking read waits only for a commit in progress.
 	Wait        kvpb.WaitPolicy
 	LockTimeout time.Duration // 0 means no timeout
-	Yields      bool          // see kvpb.Header
-	Latches     []Latch
-	Locks       []LockAccess
+	// Yields and AwaitsChanges are described in kvpb.Header.
+	Yields, AwaitsChanges bool
+	Latches               []Latch
+	Locks                 []LockAccess
 	// NoLockTable makes the request take only latches. It is set for requests that end, push or refresh transactions or
 	// that resolve intents.
 	NoLockTable bool
@@ -347,6 +348,15 @@ func (m *Manager) LockAcquired(
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	m.table.acquire(txn, key, strength, sequence, durable)
+}
+
+// WillChange records that a transaction has acquired its lock on key in order to change the key.
+func (m *Manager) WillChange(id kvpb.TxnID, key []byte) {
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	if l := m.table.get(key); l != nil && l.holder(id) != nil {
+		l.holder(id).changes = true
+	}
 }
 
 // LocksResolved records that ResolveIntent, ResolveIntentRange or EndTxn has resolved a transaction's locks on a span.

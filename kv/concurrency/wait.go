@@ -312,7 +312,7 @@ func (m *Manager) blockersOf(g *Guard) (holders []kvpb.TxnMeta) {
 		return nil
 	}
 	for _, h := range g.blocked.holders {
-		if h.txn.ID != g.txnID() && lockConflicts[g.blockedStrength][h.strength] {
+		if h.txn.ID != g.txnID() && h.conflicts(g, g.blockedStrength) {
 			holders = append(holders, h.txn)
 		}
 	}

@@ -130,6 +130,9 @@ const (
 	// never used if that is empty. It returns the key at which to continue in Value. That is Key itself if the keys
 	// have intents, or if RefreshFrom must remain readable; Int then estimates for how many more nanoseconds.
 	Purge Kind = 34
+	// QueryReads forwards the write timestamp of Header.Txn above the reads of Key by other transactions, as a write of
+	// Key would. It neither reads, writes nor locks the key. It requires version.SchemaFeatures.
+	QueryReads Kind = 35
 )
 
 // LockStrength is the strength of a row lock. The values are those of PostgreSQL, in ascending order. A Put locks with
@@ -235,6 +238,11 @@ type Header struct {
 	// Probe makes the locking reads of a batch without writes acquire no locks. They still wait for conflicting locks and
 	// intents at any timestamp, and fail on newer versions. It requires version.SchemaFeatures.
 	Probe bool
+	// Changes states that the batch locks keys in order to change them, unlike SELECT FOR UPDATE. It is only a hint for
+	// probes with AwaitsChanges, and is not handed over with a lease.
+	Changes bool
+	// AwaitsChanges makes a Probe wait only for intents and for the locks that were taken with Changes.
+	AwaitsChanges bool
 }
 
 // Request is one operation of a batch. Key is always set, and EndKey is set for kinds that operate on a span. The
@@ -443,6 +451,8 @@ func (m *Header) Append(b []byte) []byte {
 	b = wire.AppendBool(b, 15, m.Yields)
 	b = wire.AppendInt(b, 16, m.GetBytes)
 	b = wire.AppendBool(b, 17, m.Probe)
+	b = wire.AppendBool(b, 18, m.Changes)
+	b = wire.AppendBool(b, 19, m.AwaitsChanges)
 	return b
 }
 
@@ -486,6 +496,10 @@ func (m *Header) Unmarshal(b []byte) error {
 			m.GetBytes = d.Int()
 		case 17:
 			m.Probe = d.Bool()
+		case 18:
+			m.Changes = d.Bool()
+		case 19:
+			m.AwaitsChanges = d.Bool()
 		}
 	}
 	return d.Err()

@@ -126,7 +126,7 @@ func (s *batchInfo) add(b *kvpb.BatchRequest, r *kvpb.Request, i int) error {
 			return malformed("a resolution without arguments")
 		}
 		s.latest = s.latest.Max(r.Resolve.Txn.WriteTimestamp)
-	case k == kvpb.Refresh, k == kvpb.RefreshRange:
+	case k == kvpb.Refresh, k == kvpb.RefreshRange, k == kvpb.QueryReads:
 		if b.Txn == nil {
 			return malformed("a refresh without a transaction")
 		}
@@ -230,6 +230,7 @@ func (x *execution) declare() {
 	clear(q.Locks)
 	q.Latches, q.Locks = q.Latches[:0], q.Locks[:0]
 	q.Txn, q.Wait, q.LockTimeout, q.Yields = x.txn, x.batch.Wait, x.batch.LockTimeout, x.batch.Yields
+	q.AwaitsChanges = x.batch.AwaitsChanges
 	// A pushed transaction must also be moved out of the uncertainty interval.
 	q.Timestamp, q.UncertaintyLimit = x.readAt, x.limit
 	for i := range x.batch.Requests {

@@ -284,6 +284,9 @@ func (x *execution) read(i int) error {
 		err = x.queryTxn(r, a)
 	case kvpb.QueryIntent:
 		err = x.queryIntent(r, a)
+	case kvpb.QueryReads:
+		x.writeAt = x.writeAt.Max(x.replica.reads.floor(r.Key, x.id))
+		x.server.Clock.Update(x.writeAt) // Every served timestamp must be below the clock.
 	case kvpb.VerifyProtection:
 		err = x.verifyProtection(r)
 	default:
@@ -393,6 +396,9 @@ func (x *execution) noteReads() {
 func (x *execution) takeLocks() {
 	for _, l := range x.effects.locked {
 		x.replica.locks.LockAcquired(&x.txn.TxnMeta, l.key, l.strength, l.sequence, false)
+		if x.batch.Changes && l.strength == kvpb.LockUpdate {
+			x.replica.locks.WillChange(x.id, l.key)
+		}
 	}
 }
 

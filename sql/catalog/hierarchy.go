@@ -313,3 +313,13 @@ func CurrentFamily(ctx context.Context, r TableResolver, t *Table) ([]*Table, er
 		return omitted[member.ID]
 	}), err
 }
+
+// IsOthersTemporary reports whether t is a temporary table of another session. Statements on its parent ignore it.
+func IsOthersTemporary(ctx context.Context, r Resolver, t *Table) bool {
+	s, _ := r.SchemaByID(ctx, t.Schema)
+	if s == nil || !s.IsTemporary() {
+		return false
+	}
+	own, _ := r.SchemaNamed(ctx, TemporarySchemaAlias)
+	return own == nil || own.ID != s.ID
+}

@@ -22,7 +22,7 @@ type RowCounters struct {
 	// Live is the estimated number of rows. Modified is the number of rows changed since the last analysis.
 	Live     int64 `json:"live,omitempty"`
 	Modified int64 `json:"modified,omitempty"`
-	// Rows and Bytes are the size of the table at the last analysis.
+	// Rows and Bytes are the size of the table at the last analysis or VACUUM.
 	Rows  float64 `json:"rows,omitempty"`
 	Bytes float64 `json:"bytes,omitempty"`
 	// Analyzed and AutoAnalyzed are the times of the last manual and automatic analysis, in Unix nanoseconds. Analyses
@@ -201,6 +201,18 @@ func (m *Manager) ConfirmDue(ctx context.Context, id ID) (due bool, err error) {
 		})
 	})
 	return due, err
+}
+
+// RecordSize brings the size that a table's last analysis has recorded up to date with the changes counted since.
+func (m *Manager) RecordSize(ctx context.Context, id ID) error {
+	if t, err := m.ReadRowCounters(ctx, id); err != nil || t.Rows == 0 || t.Rows == float64(t.Live) {
+		return err
+	}
+	return m.config.DB.Run(ctx, txn.Options{Name: "record size"}, func(ctx context.Context, x *txn.Txn) error {
+		return changeCounters(ctx, x, id, func(t *RowCounters) {
+			t.Rows, t.Bytes = float64(t.Live), t.Bytes*float64(t.Live)/max(t.Rows, 1)
+		})
+	})
 }
 
 // RowCountersOf implements Resolver. It reads the newest counters outside the transaction, so that concurrent updates

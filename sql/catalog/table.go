@@ -305,6 +305,9 @@ type Table struct {
 	// ReplicaIdentity is pg_class.relreplident, or 0 for the default. It is only recorded.
 	ReplicaIdentity byte `json:"replicaIdentity,omitempty"`
 
+	// Reindexing is set while REINDEX CONCURRENTLY waits for the users of a table that has no secondary index.
+	Reindexing bool `json:"reindexing,omitempty"`
+
 	// RowSecurity says that the Policies are enforced, and ForceRowSecurity that they apply to the owner as well.
 	RowSecurity      bool     `json:"rowSecurity,omitempty"`
 	ForceRowSecurity bool     `json:"forceRowSecurity,omitempty"`

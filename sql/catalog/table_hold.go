@@ -17,6 +17,8 @@ import (
 type tableHold struct {
 	id    ID
 	modes modeSet
+	// upgrade is the strong mode for which LockTable is waiting, or 0.
+	upgrade TableMode
 	// first is the descriptor's version when the transaction began to use the table, and written is its version when
 	// the transaction began to write to it. Each is 0 until then. A schema change that has committed version v waits
 	// for the transactions whose versions here are below v.

@@ -312,6 +312,10 @@ func (x *Transaction) LockTable(ctx context.Context, u TableUse) error {
 		}
 		return pgerror.Unsupported("LOCK TABLE in a strong mode before the cluster's upgrade is final")
 	}
+	if err := x.beginUpgrade(u); err != nil {
+		return err
+	}
+	defer x.setUpgrade(u.ID, 0)
 	if err := x.lockNames(ctx, u, u.Mode.queueLock(u.ID)); err != nil {
 		return err
 	}
@@ -328,6 +332,36 @@ func (x *Transaction) LockTable(ctx context.Context, u TableUse) error {
 	}
 	x.txn.Renew()
 	return nil
+}
+
+// blocks reports whether the strong mode m conflicts with a weak mode, which may be 0.
+func (m TableMode) blocks(weak TableMode) bool {
+	return weak != 0 &&
+		(m == AccessExclusive || m == Exclusive && weak >= RowShare || m >= Share && weak == RowExclusive)
+}
+
+// beginUpgrade records that x requests a strong lock. If x and another transaction of this node would each wait for the
+// other's weak lock, it reports the deadlock without waiting, as PostgreSQL does. The lock table finds all others.
+func (x *Transaction) beginUpgrade(u TableUse) (err error) {
+	if held := x.copyHold(u.ID).modes.weak(); held != 0 {
+		x.manager.eachHold(func(other *Transaction, h *tableHold) {
+			if other != x && h.id == u.ID && h.upgrade.blocks(held) && u.Mode.blocks(h.modes.weak()) {
+				err = pgerror.New(pgerror.DeadlockDetected, "deadlock detected").WithDetail(
+					"The transaction wants %s on relation %d, and blocks another holder that waits for %s.",
+					u.Mode, u.ID, h.upgrade)
+			}
+		})
+	}
+	if err == nil {
+		x.setUpgrade(u.ID, u.Mode)
+	}
+	return err
+}
+
+func (x *Transaction) setUpgrade(id ID, mode TableMode) {
+	x.mu.Lock()
+	defer x.mu.Unlock()
+	x.hold(id).upgrade = mode
 }
 
 // lockMarked completes a strong table lock by locking the table's "users" or "writers" lock key, which is where x waits
@@ -560,7 +594,8 @@ func (m *Manager) lockUses(ctx context.Context) {
 // concurrently, on t or on a table that t references.
 func (s *snapshot) changesOnline(t *Table) bool {
 	changing := func(t *Table) bool {
-		return t.Detaching() != 0 || slices.ContainsFunc(t.Indexes, func(ix Index) bool { return ix.State != Public })
+		return t.Detaching() != 0 || t.Reindexing ||
+			slices.ContainsFunc(t.Indexes, func(ix Index) bool { return ix.State != Public })
 	}
 	return changing(t) || slices.ContainsFunc(t.ForeignKeys, func(f ForeignKey) bool {
 		referenced, ok := s.byID.get(f.ReferencedTable).(*Table)

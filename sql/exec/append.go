@@ -97,7 +97,7 @@ func (a *appendScan) Open(ctx context.Context) (err error) {
 	if !a.node.Table.IsPartitioned() {
 		a.waiting, err = catalog.Family(ctx, resolver, a.node.Table.Named())
 		a.waiting = slices.DeleteFunc(a.waiting, func(t *catalog.Table) bool {
-			return t.Schema != a.node.Table.Schema && a.builder.rt.isOthersTemporary(ctx, t)
+			return t.Schema != a.node.Table.Schema && catalog.IsOthersTemporary(ctx, a.builder.rt.env.Resolver, t)
 		})
 		return err
 	}
@@ -114,16 +114,6 @@ func (a *appendScan) Open(ctx context.Context) (err error) {
 		}
 	}
 	return err
-}
-
-// isOthersTemporary reports whether t is a temporary table of another session, whose rows its parent does not show.
-func (rt *runtime) isOthersTemporary(ctx context.Context, t *catalog.Table) bool {
-	s, _ := rt.env.Resolver.SchemaByID(ctx, t.Schema)
-	if s == nil || !s.IsTemporary() {
-		return false
-	}
-	own, _ := rt.env.Resolver.SchemaNamed(ctx, catalog.TemporarySchemaAlias)
-	return own == nil || own.ID != s.ID
 }
 
 // openNext opens the first waiting member.

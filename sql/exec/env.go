@@ -10,6 +10,7 @@ import (
 	"github.com/cairndb/cairn/sql/types"
 	"github.com/cairndb/cairn/sql/vector"
 	"github.com/cairndb/cairn/txn"
+	"github.com/cairndb/cairn/txn/hlc"
 )
 
 // Transaction is the part of *txn.Txn that the executor uses.
@@ -37,6 +38,8 @@ type Env struct {
 	// Isolation is the transaction's isolation level. Below Serializable, constraint checks read the latest committed
 	// data, and rows are locked before they are written.
 	Isolation kvpb.Isolation
+	// StableSnapshot is the read timestamp if the transaction has the option of that name (see txn.Options), or zero.
+	StableSnapshot hlc.Timestamp
 	// View, if set, is the read view of the execution in place of the transaction's current one.
 	View *txn.View
 	// Parameters are the values of $1, $2, …, which must have the plan's parameter types.

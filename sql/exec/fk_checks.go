@@ -303,6 +303,12 @@ func (k *keyChecks) get(
 	ctx context.Context, t *catalog.Table, keys [][]byte, lock kvpb.LockStrength, each foundKey,
 ) error {
 	batch := txn.Batch{LockTimeout: k.rt.env.LockTimeout, Latest: true, AllWrites: true}
+	if stable := !k.rt.env.StableSnapshot.IsEmpty() && k.rt.env.Isolation.IsWeak(); stable &&
+		lock == kvpb.LockKeyShare && !t.IsPartition() {
+		// A referenced row must be in the snapshot and must not have been deleted since. PostgreSQL makes an exception
+		// for partitioned tables too.
+		batch.Latest, batch.VisibleOnly, batch.IgnoreUpdates = false, true, true
+	}
 	for first := 0; first < len(keys); first += maxGets {
 		part := keys[first:min(first+maxGets, len(keys))]
 		batch.Requests = batch.Requests[:0]

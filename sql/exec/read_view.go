@@ -13,7 +13,7 @@ import (
 
 // send sends a batch under the execution's read view. Every request of the executor goes through it.
 func (rt *runtime) send(ctx context.Context, b *txn.Batch) ([]kvpb.Response, error) {
-	b.View = &rt.view
+	b.View, b.Changes = &rt.view, rt.writes
 	responses, err := rt.env.Txn.Send(ctx, b)
 	// Only a locking read must skip the rows that the transaction has modified since the read view was taken. A
 	// statement that writes without data-modifying CTEs needs no such check, because it never reads a row again after

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 
+	"github.com/cairndb/cairn/kv/kvpb"
 	"github.com/cairndb/cairn/sql/catalog"
 	"github.com/cairndb/cairn/sql/types"
 	"github.com/cairndb/cairn/sql/vector"
@@ -81,6 +82,19 @@ type ReferentialAction struct {
 // to it.
 func (k *keyChecks) propagateAsStatements(ctx context.Context, l *keyList, m *KeyMapper, action catalog.Action) error {
 	rt := k.rt
+	if rt.env.Isolation == kvpb.Snapshot {
+		// The statements cannot see referencing rows that are newer than the snapshot. Locking one of them fails.
+		err := k.eachReferencing(ctx, m, func(m *KeyMapper) error {
+			r, err := newReferencing(rt, m)
+			if err != nil {
+				return err
+			}
+			return r.findReferencing(ctx, l.keys, kvpb.LockNoKeyUpdate, func(int, []types.Datum) error { return nil })
+		})
+		if err != nil {
+			return err
+		}
+	}
 	defer rt.asOwner(m.referencing)()
 	rt.env.Types.TriggerDepth++
 	defer func() { rt.env.Types.TriggerDepth-- }()

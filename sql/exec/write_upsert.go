@@ -377,8 +377,13 @@ func (u *upsert) modifiedByPeer(ctx context.Context, key []byte) (bool, error) {
 // read reads keys into entries, ignoring nil ones. It sees the statement's own writes, and at READ COMMITTED also rows
 // that were committed after the statement's snapshot.
 func (u *upsert) read(ctx context.Context, keys [][]byte, lock kvpb.LockStrength) error {
-	u.batch = txn.Batch{Requests: u.batch.Requests[:0], LockTimeout: u.rt.env.LockTimeout, AllWrites: true,
-		Latest: u.rt.env.Isolation == kvpb.ReadCommitted}
+	env := u.rt.env
+	stable := !env.StableSnapshot.IsEmpty() && (env.Isolation.IsWeak() || lock == kvpb.LockNone)
+	u.batch = txn.Batch{Requests: u.batch.Requests[:0], LockTimeout: env.LockTimeout, AllWrites: true,
+		Latest: env.Isolation == kvpb.ReadCommitted || stable}
+	// DO NOTHING waits for a transaction that is deleting the conflicting row, unless it can be ordered before that
+	// one.
+	u.batch.AwaitsChanges = u.batch.Latest && lock == kvpb.LockNone
 	for _, key := range keys {
 		if key != nil {
 			u.batch.Requests = append(u.batch.Requests, kvpb.Request{Kind: kvpb.Get, Lock: lock, Key: key})
@@ -388,12 +393,31 @@ func (u *upsert) read(ctx context.Context, keys [][]byte, lock kvpb.LockStrength
 		return nil
 	}
 	requests := u.batch.Requests
+	var newer [][]byte
 	err := u.rt.getEach(ctx, &u.batch, func(i int, r *kvpb.Response) error {
 		key := requests[i].Key
+		if stable && r.Value != nil && env.StableSnapshot.Less(r.Timestamp) {
+			newer = append(newer, key)
+		}
 		u.entries[string(key)] = conflictEntry{value: r.Value}
 		return u.cached.grow(int64(len(key) + len(r.Value) + 64))
 	})
-	return lockError(err, u.table)
+	if err != nil || len(newer) == 0 {
+		return lockError(err, u.table)
+	}
+	return u.requireOwn(ctx, newer)
+}
+
+// requireOwn returns a serialization failure unless the transaction itself has written the keys, whose values are newer
+// than its stable snapshot.
+func (u *upsert) requireOwn(ctx context.Context, keys [][]byte) error {
+	own, err := u.rt.env.Txn.Modified(ctx, txn.View{}, keys)
+	for i := 0; i < len(keys) && err == nil; i++ {
+		if own == nil || !own[i] {
+			err = &kvpb.TransactionRetryError{Reason: kvpb.RetryUpdated, Key: keys[i]}
+		}
+	}
+	return err
 }
 
 // readOwners locks and reads the rows that the arbiters' entries belong to, and finds out which of them the statement

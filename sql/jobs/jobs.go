@@ -227,6 +227,17 @@ func (r *Registry) Release(ctx context.Context, id int64) {
 	r.Wake()
 }
 
+// Await waits until a job has finished. It gives up if ctx ends, the registry is closed or the job cannot be read.
+func (r *Registry) Await(ctx context.Context, id int64) {
+	for pause := time.Millisecond; r.ctx.Err() == nil; pause = min(2*pause, 50*time.Millisecond) {
+		response, err := r.config.DB.NonTransactional().Send(ctx,
+			&kvpb.BatchRequest{Requests: []kvpb.Request{{Kind: kvpb.Get, Key: key(id)}}})
+		if err != nil || response.Responses[0].Value == nil || Sleep(ctx, pause) != nil {
+			return
+		}
+	}
+}
+
 // Save stores the job's progress and extends its claim. It fails if another node has taken over the job.
 func (j *Job) Save(ctx context.Context, progress any) error {
 	body, err := json.Marshal(progress)

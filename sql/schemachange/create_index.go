@@ -275,6 +275,11 @@ func (c *tableChange) predicate(ctx context.Context, e parser.Expression) (*cata
 	if err := requireIndexExpression(e, b, "predicate"); err != nil {
 		return nil, err
 	}
+	if plan.IsConstant(b.scalar) { // As in PostgreSQL, it is evaluated even if the table is empty.
+		if _, err := c.env.evaluate(ctx, b.scalar); err != nil {
+			return nil, err
+		}
+	}
 	return c.computedColumn(b), nil
 }
 

@@ -82,6 +82,10 @@ func (env *Env) beginDetach(ctx context.Context, parent, child *catalog.Table) e
 			env.objects.schemaName(parent.Schema), parent.Name).
 			WithHint("Use ALTER TABLE ... DETACH PARTITION ... FINALIZE to complete the pending detach operation.")
 	}
+	unlocked := env.catalog.MarkLocks()
+	if err := env.awaitReferencingWriters(ctx, child); err != nil {
+		return err
+	}
 	version, err := env.tx.stepOnline(ctx, parent.ID,
 		func(ctx context.Context, x *catalog.Transaction, n *catalog.Table) error {
 			n.SetDetaching(child.ID)
@@ -93,12 +97,34 @@ func (env *Env) beginDetach(ctx context.Context, parent, child *catalog.Table) e
 			return side.checkUnreferenced(ctx, n, child)
 		})
 	if err == nil {
+		err = env.catalog.ReleaseLocks(ctx, unlocked)
+	}
+	if err == nil {
 		err = env.catalog.WaitForVersion(ctx, parent.ID, version)
 	}
 	if err != nil {
 		return err
 	}
 	return env.tx.kv.MoveToPresent(ctx)
+}
+
+// awaitReferencingWriters locks the tables that reference a partition in Share mode. The separate transaction that
+// checks their rows then need not wait, which neither deadlock detection nor pg_locks would attribute to the session.
+func (env *Env) awaitReferencingWriters(ctx context.Context, t *catalog.Table) error {
+	for _, f := range t.ReferencedBy {
+		root, err := env.catalog.Unlocked().TableByID(ctx, f.Table)
+		if err != nil {
+			return err
+		}
+		family, err := catalog.Family(ctx, env.catalog.Unlocked(), root)
+		for i := 0; i < len(family) && err == nil; i++ {
+			err = env.catalog.LockTable(ctx, catalog.TableUse{ID: family[i].ID, Mode: catalog.Share})
+		}
+		if err != nil {
+			return err
+		}
+	}
+	return nil
 }
 
 // keepBoundsAsCheck adds a check constraint for the bounds of a locked partition, and returns a clone of the result.

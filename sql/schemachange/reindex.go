@@ -34,9 +34,19 @@ func (env *Env) reindex(ctx context.Context, s *parser.Reindex) error {
 		if target.table.IsPartitioned() {
 			continue // Its indexes have no entries.
 		}
+		if exists, err := env.awaitTable(ctx, target.table.ID); err != nil {
+			return err
+		} else if !exists {
+			continue
+		}
 		schema, err := env.catalog.SchemaByID(ctx, target.table.Schema)
 		if err != nil {
 			return err
+		}
+		if s.Concurrently && !schema.IsTemporary() && len(target.indexes) == 0 && len(target.table.Keys()) > 0 {
+			if err := env.awaitUsers(ctx, target.table.ID); err != nil {
+				return err
+			}
 		}
 		for _, oid := range target.indexes {
 			rebuild := env.rebuildLocked
@@ -50,6 +60,34 @@ func (env *Env) reindex(ctx context.Context, s *parser.Reindex) error {
 			if s.Verbose && env.report.send != nil {
 				env.report.send("INFO", pgerror.Newf(pgerror.SuccessfulCompletion, "index %q was reindexed", name))
 			}
+		}
+	}
+	return nil
+}
+
+// awaitTable waits for other changes of a table and keeps later ones out. It reports whether the table still exists.
+func (env *Env) awaitTable(ctx context.Context, id catalog.ID) (bool, error) {
+	if err := env.catalog.LockTable(ctx, catalog.TableUse{ID: id, Mode: catalog.ShareUpdateExclusive}); err != nil {
+		return false, err
+	}
+	r, err := env.catalog.RelationByID(ctx, id)
+	return r != nil, err
+}
+
+// awaitUsers is REINDEX CONCURRENTLY for a table that has only its primary index. There is nothing to rebuild, but like
+// any other it waits for the table's transactions twice, without blocking new ones.
+func (env *Env) awaitUsers(ctx context.Context, table catalog.ID) error {
+	for _, waits := range []bool{true, true, false} {
+		version, err := env.tx.stepOnline(ctx, table,
+			func(_ context.Context, _ *catalog.Transaction, t *catalog.Table) error {
+				t.Reindexing = waits
+				return nil
+			})
+		if err == nil && waits {
+			err = env.catalog.WaitForVersion(ctx, table, version)
+		}
+		if err != nil {
+			return err
 		}
 	}
 	return nil

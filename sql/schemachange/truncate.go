@@ -33,7 +33,7 @@ func (env *Env) truncate(ctx context.Context, s *parser.Truncate) error {
 			}
 		}
 		for _, t := range family {
-			if !in[t.ID] {
+			if !in[t.ID] && !catalog.IsOthersTemporary(ctx, env.catalog, t) {
 				in[t.ID] = true
 				tables = append(tables, t)
 			}
