@@ -222,7 +222,7 @@ func (env *Env) beginAlteration(
 		}
 		return false
 	})
-	if mayWrite && env.tx.canUseSeparateTxns(t) {
+	if mayWrite && env.tx.canUseSeparateTxns(t) && !env.catalog.HasSchemaLock(t.ID) {
 		small, err := env.tx.isSmall(ctx, t)
 		if err != nil {
 			return nil, err

@@ -234,7 +234,7 @@ func (env *Env) cannotAlterDerivedKey(ctx context.Context, t *catalog.Table, f c
 		WithHint("You may alter the constraint it derives from, instead.")
 }
 
-// checkUnreferenced verifies that no row references the partition t through its parent, which no longer shows it.
+// checkUnreferenced verifies that no row references the partition t through its parent.
 func (env *Env) checkUnreferenced(ctx context.Context, parent, t *catalog.Table) error {
 	for _, f := range t.ReferencedBy {
 		if f.ToPartition && keyWithOID(parent.ReferencedBy, f.Parent) != nil {
@@ -247,15 +247,11 @@ func (env *Env) checkUnreferenced(ctx context.Context, parent, t *catalog.Table)
 }
 
 func (env *Env) checkKeyUnused(ctx context.Context, parent, t *catalog.Table, f catalog.ForeignKey) error {
-	original, err := env.objects.originalKey(ctx, f)
+	tables, err := env.objects.tables(ctx, f.Table, t.ID)
 	if err != nil {
 		return err
 	}
-	tables, err := env.objects.tables(ctx, f.Table, original.ReferencedTable)
-	if err != nil {
-		return err
-	}
-	root, storing := tables[0], tables[:1]
+	root, storing := tables[0], tables[:1:1]
 	if root.IsPartitioned() {
 		if storing, err = catalog.Family(ctx, env.catalog, root); err != nil {
 			return err
@@ -279,9 +275,9 @@ func (env *Env) checkKeyUnused(ctx context.Context, parent, t *catalog.Table, f 
 		if referencing, err = env.objects.lockTableIn(ctx, catalog.Share, referencing); err != nil {
 			return err
 		}
-		key := original
-		key.Columns, key.MatchFull = referencing.ColumnsLike(root, key.Columns), false
-		if err := env.findUnmatched(ctx, referencing, false, tables[1], &key, func(row []types.Datum) error {
+		key := f
+		key.Columns = referencing.ColumnsLike(root, key.Columns)
+		if err := env.findByMatch(ctx, referencing, false, tables[1], &key, true, func(row []types.Datum) error {
 			e := pgerror.Newf(pgerror.ForeignKeyViolation, "removing partition %q violates foreign key constraint %q",
 				t.Name, f.Name).
 				WithDetail("Key %s is still referenced from table %q.",

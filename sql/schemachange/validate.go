@@ -96,14 +96,14 @@ func (env *Env) checkForeignKey(
 		e.Schema, e.Table, e.Constraint = env.objects.schemaName(t.Schema), t.Name, f.Name
 		return e
 	}
-	return env.findUnmatched(ctx, t, separate, referenced, f, violated)
+	return env.findByMatch(ctx, t, separate, referenced, f, false, violated)
 }
 
-// findUnmatched is checkForeignKey with the error that violated returns for the first row without a match. It
-// does not lock the partitions of the referenced table.
-func (env *Env) findUnmatched(
+// findByMatch finds the first row of t that has a referenced row, if matched is set, or else the first that lacks one.
+// It returns the error that violated returns for that row. It does not lock the partitions of the referenced table.
+func (env *Env) findByMatch(
 	ctx context.Context, t *catalog.Table, separate bool, referenced *catalog.Table, f *catalog.ForeignKey,
-	violated func(row []types.Datum) error,
+	matched bool, violated func(row []types.Datum) error,
 ) error {
 	root, err := exec.NewKeyMapper(env.types, t, referenced, f)
 	if err != nil {
@@ -125,7 +125,7 @@ func (env *Env) findUnmatched(
 				}
 			}
 			if nulls > 0 {
-				if f.MatchFull && nulls < len(f.Columns) {
+				if f.MatchFull && !matched && nulls < len(f.Columns) {
 					e := pgerror.Newf(pgerror.ForeignKeyViolation,
 						"insert or update on table %q violates foreign key constraint %q", t.Name, f.Name).
 						WithDetail("MATCH FULL does not allow mixing of null and nonnull key values.")
@@ -142,10 +142,10 @@ func (env *Env) findUnmatched(
 			if err != nil {
 				return err
 			}
-			if key == nil {
+			if key == nil && !matched {
 				return violated(row)
 			}
-			if n := len(asking); found.has(key[prefix:]) || n > 0 && bytes.Equal(batch.Requests[n-1].Key, key) {
+			if n := len(asking); key == nil || found.has(key[prefix:]) || n > 0 && bytes.Equal(batch.Requests[n-1].Key, key) {
 				continue
 			}
 			asking = append(asking, row)
@@ -159,7 +159,7 @@ func (env *Env) findUnmatched(
 			return err
 		}
 		for i := range responses {
-			if responses[i].Value == nil {
+			if (responses[i].Value != nil) == matched {
 				return violated(asking[i])
 			}
 			found.add(batch.Requests[i].Key[prefix:])

@@ -221,3 +221,15 @@ ALTER TABLE parcels ALTER n TYPE bigint;
 ALTER TABLE slots ALTER n TYPE bigint;
 ALTER TABLE slots ALTER n TYPE int USING n + k - 1;
 ALTER TABLE slots ALTER n TYPE text;
+
+-- A table that is too large to be indexed in one step gets its parent's keys when it is attached.
+CREATE TABLE slots_3 (k int NOT NULL, n bigint NOT NULL);
+INSERT INTO slots_3 SELECT 3, generate_series(1, 1500);
+ALTER TABLE slots ATTACH PARTITION slots_3 FOR VALUES IN (3);
+SELECT * FROM slots WHERE (k, n) = (3, 1200);
+-- A row that a key has never checked does not keep another partition from being detached.
+CREATE TABLE strays (k int, n bigint);
+INSERT INTO strays VALUES (1, 99);
+ALTER TABLE strays ADD FOREIGN KEY (k, n) REFERENCES slots NOT VALID;
+ALTER TABLE slots DETACH PARTITION slots_3;
+ALTER TABLE slots DETACH PARTITION slots_1;
