@@ -108,7 +108,7 @@ func (a *alteration) checkDropNotNull(ctx context.Context, column *catalog.Colum
 	if a.only && t.IsPartitioned() && len(t.Children) > 0 {
 		return onlyPartitioned("remove constraint")
 	}
-	if !t.IsPartition() {
+	if !t.IsPartition() || a.inherits { // In the latter case, later subcommands may have changed the parent again.
 		return nil
 	}
 	parent, err := a.env.catalog.TableByID(ctx, t.Parents[0])

@@ -47,8 +47,8 @@ func (env *Env) checkKeyPersistence(ctx context.Context, t, referenced *catalog.
 // setUnlogged implements SET LOGGED and SET UNLOGGED for a table and the sequences that it owns.
 func (a *alteration) setUnlogged(ctx context.Context, unlogged bool) error {
 	t, env := a.table, a.env
-	if err := env.checkLoggedChange(ctx, t); err != nil || t.Unlogged == unlogged {
-		return err
+	if err := env.checkLoggedChange(ctx, t); err != nil || t.Unlogged == unlogged || t.IsPartitioned() {
+		return err // As in PostgreSQL 15, a partitioned table keeps the persistence with which it was created.
 	}
 	keys, from, to := t.ForeignKeys, "unlogged", "logged"
 	if unlogged {
