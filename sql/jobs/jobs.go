@@ -282,13 +282,19 @@ func (r *Registry) loop() {
 		case <-scan.C:
 		}
 		next := r.config.ScanInterval
-		if err := r.claimAll(slots); err != nil && r.ctx.Err() == nil {
+		scanned, err := r.claimAll(slots)
+		if err != nil && r.ctx.Err() == nil {
 			r.config.Logger.Warn("failed to scan for jobs", "error", err)
 			next = time.Second
 		}
 		scan.Reset(next)
+		_ = Sleep(r.ctx, min(time.Duration(scanned)*pausePerJob, r.config.ClaimDuration/10))
 	}
 }
+
+// pausePerJob is how long the next scan for jobs is put off for each job that a scan has read. Every DROP leaves a job
+// that waits for the GC TTL, and without the pause a series of them would read all those jobs again and again.
+const pausePerJob = 100 * time.Microsecond
 
 func (r *Registry) extendClaims() {
 	r.mu.Lock()
@@ -308,8 +314,8 @@ func (r *Registry) extendClaims() {
 	}
 }
 
-// claimAll claims and starts unclaimed jobs while slots are free.
-func (r *Registry) claimAll(slots chan struct{}) error {
+// claimAll reads all jobs, starts those that it can, and returns the number that it has read.
+func (r *Registry) claimAll(slots chan struct{}) (int, error) {
 	var found []record
 	err := r.config.DB.Run(r.ctx, txn.Options{Name: "find jobs", ReadOnly: true},
 		func(ctx context.Context, t *txn.Txn) error {
@@ -332,8 +338,13 @@ func (r *Registry) claimAll(slots chan struct{}) error {
 			return nil
 		})
 	if err != nil {
-		return err
+		return 0, err
 	}
+	return len(found), r.startUnclaimed(found, slots)
+}
+
+// startUnclaimed claims and starts the unclaimed ones of some jobs while slots are free.
+func (r *Registry) startUnclaimed(found []record, slots chan struct{}) error {
 	for _, j := range found {
 		r.mu.Lock()
 		own := r.held[j.ID]
