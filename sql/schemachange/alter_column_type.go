@@ -27,6 +27,11 @@ func (a *alteration) alterType(ctx context.Context, c *parser.AlterCommand) erro
 	if err := a.refuseAlterType(ctx, column, to); err != nil {
 		return err
 	}
+	if column.Generated != "" && c.Using != nil {
+		return pgerror.New(pgerror.InvalidColumnDefinition,
+			"cannot specify USING when altering type of generated column").
+			WithDetail("Column %q is a generated column.", column.Name)
+	}
 	from := column.Type
 	var value plan.Scalar
 	using := c.Using
@@ -155,9 +160,6 @@ func sameStored(from, to *types.T) bool {
 
 func (a *alteration) refuseAlterType(ctx context.Context, column *catalog.Column, to *types.T) error {
 	t, env := a.table, a.env
-	if column.Generated != "" {
-		return pgerror.Unsupported("ALTER COLUMN TYPE of a generated column")
-	}
 	for i := range t.Columns {
 		g := &t.Columns[i]
 		if g.Dropped || g.Generated == "" {
@@ -208,8 +210,20 @@ func (a *alteration) refuseAlterType(ctx context.Context, column *catalog.Column
 	return a.retypeIndexes(ctx, column.ID, to)
 }
 
-// retypeDefault casts a column's default to its new type.
+// retypeDefault casts a column's default or generation expression to its new type.
 func (a *alteration) retypeDefault(ctx context.Context, column *catalog.Column, name *parser.TypeName) error {
+	if column.Generated != "" {
+		b, err := a.env.binder.bindStored(ctx, a.table, column.Generated, column.Type, "column generation expressions")
+		if err != nil {
+			return pgerror.Newf(pgerror.DatatypeMismatch,
+				"generation expression for column %q cannot be cast automatically to type %s", column.Name,
+				column.Type.String())
+		}
+		if plan.Volatility(b.scalar) != 'i' {
+			return pgerror.New(pgerror.InvalidObjectDefinition, "generation expression is not immutable")
+		}
+		column.Generated = b.text
+	}
 	if column.Default == "" {
 		return nil
 	}

@@ -145,7 +145,8 @@ func (env *Env) findByMatch(
 			if key == nil && !matched {
 				return violated(row)
 			}
-			if n := len(asking); key == nil || found.has(key[prefix:]) || n > 0 && bytes.Equal(batch.Requests[n-1].Key, key) {
+			if n := len(asking); key == nil || found.has(key[prefix:]) || n > 0 &&
+				bytes.Equal(batch.Requests[n-1].Key, key) {
 				continue
 			}
 			asking = append(asking, row)

@@ -113,3 +113,15 @@ SELECT gin_clean_pending_list('zoned_rest');
 INSERT INTO zoned VALUES (1, 1);
 ANALYZE zoned;
 SELECT tablename, attname, inherited FROM pg_stats WHERE tablename LIKE 'zoned%' ORDER BY 1, 2;
+
+-- The type of a generated column can be changed.
+CREATE TABLE boxes (side int, area int GENERATED ALWAYS AS (side * side) STORED);
+CREATE INDEX ON boxes (area);
+INSERT INTO boxes VALUES (3);
+ALTER TABLE boxes ALTER area TYPE numeric(6, 1);
+ALTER TABLE boxes ALTER area TYPE int USING area + 1;
+INSERT INTO boxes VALUES (4);
+SELECT * FROM boxes WHERE area > 1 ORDER BY 1;
+ALTER TABLE boxes ALTER area TYPE text;
+UPDATE boxes SET side = 5 WHERE area = '9.0';
+SELECT * FROM boxes ORDER BY 1;
