@@ -161,7 +161,7 @@ func (b *binder) aggregateArguments(s *scope, name string, e *parser.Call, agg *
 				return err
 			}
 		}
-		if err := b.sortable(v.Type(), o); err != nil {
+		if v, err = b.sortedBy(v, o); err != nil {
 			return err
 		}
 		order = append(order, sortKey{value: v, descending: o.Descending, nullsFirst: o.NullsFirst})

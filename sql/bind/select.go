@@ -3,6 +3,7 @@ package bind
 import (
 	"slices"
 
+	"github.com/cairndb/cairn/sql/catalog"
 	"github.com/cairndb/cairn/sql/parser"
 	"github.com/cairndb/cairn/sql/pgerror"
 	"github.com/cairndb/cairn/sql/plan"
@@ -329,8 +330,11 @@ func (q *selectBinder) bindOrder() error {
 		if err := q.textTarget(i); err != nil {
 			return err
 		}
-		if err := q.b.sortable(q.targets[i].value.Type(), o); err != nil {
+		v, err := q.b.sortedBy(q.targets[i].value, o)
+		if err != nil {
 			return err
+		} else if v != q.targets[i].value {
+			i = q.targetWith(v, o.Expression)
 		}
 		q.order = append(q.order, orderKey{target: i, descending: o.Descending, nullsFirst: o.NullsFirst})
 	}
@@ -344,6 +348,20 @@ func hasOrder(t *types.T) bool {
 	}
 	_, err := types.ResolveOperator("<", t, t)
 	return err == nil && !t.IsGeometric()
+}
+
+// sortedBy returns the value by which an item of ORDER BY sorts. That is v, the value of its expression, unless USING
+// names one of the operators that compare strings byte by byte.
+func (b *binder) sortedBy(v plan.Scalar, o parser.OrderItem) (plan.Scalar, error) {
+	if o.Using != "~<~" && o.Using != "~>~" || v.Type().Family != types.StringFamily {
+		return v, b.sortable(v.Type(), o)
+	}
+	t, err := catalog.Collate(b.ctx, b.c.Resolver, v.Type(), []string{catalog.PgCatalogSchemaName, "C"})
+	if err != nil {
+		return nil, err
+	}
+	cast, _ := types.FindCast(v.Type(), t.WithCollation(t.Collation, true), types.ImplicitCast)
+	return &plan.Cast{Input: v, Cast: cast, Collate: true}, nil
 }
 
 // sortable returns an error if a type cannot be sorted, or if the USING operator is not an ordering operator.

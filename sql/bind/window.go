@@ -182,7 +182,7 @@ func (b *binder) windowDefinition(s *scope, d *parser.Window, w *windowCall, see
 		if v, err = b.textIfUnknown(v, leftmost(o.Expression)); err != nil {
 			return err
 		}
-		if err := b.sortable(v.Type(), o); err != nil {
+		if v, err = b.sortedBy(v, o); err != nil {
 			return err
 		}
 		w.order = append(w.order, sortKey{value: v, descending: o.Descending, nullsFirst: o.NullsFirst})

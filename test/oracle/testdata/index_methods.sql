@@ -127,3 +127,12 @@ CREATE TABLE uses (n int REFERENCES ranks);
 SELECT contype, pg_get_constraintdef(oid) FROM pg_constraint WHERE conrelid = 'ranks'::regclass;
 ALTER TABLE ranks DROP CONSTRAINT ranks_pkey;
 INSERT INTO ranks VALUES (1), (1);
+
+-- ORDER BY can use the operators of text_pattern_ops.
+CREATE TABLE tags (tag text COLLATE "en-x-icu");
+INSERT INTO tags VALUES ('b'), ('a'), ('C'), (NULL);
+SELECT tag FROM tags ORDER BY tag USING ~<~;
+SELECT tag AS t FROM tags ORDER BY t USING ~>~ NULLS LAST;
+SELECT string_agg(tag, '' ORDER BY tag USING ~<~), string_agg(tag, '' ORDER BY tag) FROM tags;
+CREATE VIEW ranked_tags AS SELECT tag, rank() OVER (ORDER BY tag USING ~>~) FROM tags ORDER BY 1 USING ~<~;
+SELECT * FROM ranked_tags;
