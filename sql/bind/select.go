@@ -353,7 +353,7 @@ func hasOrder(t *types.T) bool {
 // sortedBy returns the value by which an item of ORDER BY sorts. That is v, the value of its expression, unless USING
 // names one of the operators that compare strings byte by byte.
 func (b *binder) sortedBy(v plan.Scalar, o parser.OrderItem) (plan.Scalar, error) {
-	if o.Using != "~<~" && o.Using != "~>~" || v.Type().Family != types.StringFamily {
+	if o.Using != "~<~" && o.Using != "~>~" || v.Type().Category != 'S' {
 		return v, b.sortable(v.Type(), o)
 	}
 	t, err := catalog.Collate(b.ctx, b.c.Resolver, v.Type(), []string{catalog.PgCatalogSchemaName, "C"})
