@@ -115,6 +115,11 @@ func (s *Session) vacuumTargets(ctx context.Context, n *parser.Vacuum) ([]analyz
 			if c == nil {
 				return nil, catalog.UndefinedColumn(t, name)
 			}
+			if slices.Contains(request.Columns, c.ID) {
+				return nil, pgerror.Newf(pgerror.DuplicateColumn, "column %q of relation %q appears more than once",
+					name,
+					t.Name)
+			}
 			request.Columns = append(request.Columns, c.ID)
 		}
 		requests = append(requests, request)

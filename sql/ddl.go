@@ -116,6 +116,9 @@ func ddlName(n parser.Node) string {
 		return d.Tag
 	}
 	switch n.(type) {
+	case *parser.CommentOnSystemObject, *parser.AlterSystemObject, *parser.DropSystemObjects, *parser.RefreshVersion,
+		*parser.MoveAll, *parser.LinkToExtension:
+		return schemachange.Tag(n)
 	case *parser.RenameTrigger:
 		return "ALTER TRIGGER"
 	case *parser.RenameRule:
@@ -164,8 +167,8 @@ func (s *Session) schemaEnv(text string) *schemachange.Env {
 			FireTruncateTriggers: s.fireTruncateTriggers,
 			CallEventTrigger:     s.callEventTrigger, Replica: s.settings.current.Replica,
 			BeginTemporary: s.beginTemporary, VacateDatabase: s.vacateDatabase, ActAs: s.restrictTo,
-			Scanning:          s.frame.beginScan,
-			CheckFunctionBody: s.checkFunctionBody, ChangeRoutineSettings: s.changeRoutineSettings,
+			Scanning:           s.frame.beginScan,
+			CheckFunctionBody:  s.checkFunctionBody,
 			SkipFunctionBodies: s.settings.current.Get(settings.Builtin("check_function_bodies")) == "off",
 		},
 	})

@@ -118,6 +118,9 @@ func (s *Session) runExplain(
 	if c, ok := statement.(*parser.CreateTable); ok && c.As != nil && !options.Analyze {
 		statement = c.As
 	}
+	if c, ok := statement.(*parser.CreateView); ok && c.Materialized && !options.Analyze {
+		statement = c.Query
+	}
 	if !bind.IsPlanned(statement) {
 		return pgerror.Unsupported("EXPLAIN of this statement")
 	}

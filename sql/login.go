@@ -28,8 +28,13 @@ func (s *Session) login() error {
 		s.notifications.database = uint32(database.ID)
 		s.settings.restore(settingsSnapshot{s.server.defaults, s.server.defaults})
 		s.become(settings.Builtin("session_authorization"), role, false)
+		first, err := catalog.BootstrapSuperuser(ctx, x)
+		if err != nil {
+			return err
+		}
 		// Later settings override earlier ones.
-		for _, setting := range slices.Concat(database.Settings, role.Settings[0], role.Settings[database.ID]) {
+		defaults := slices.Concat(first.CommonSettings, database.Settings, role.Settings[0], role.Settings[database.ID])
+		for _, setting := range defaults {
 			name, value, _ := strings.Cut(setting, "=")
 			if err := s.assignAtLogin(ctx, x, name, value, true); err != nil {
 				s.server.config.Logger.Warn("a default setting was not applied", "role", role.Name,
@@ -138,7 +143,7 @@ func (s *Session) assignAtLogin(ctx context.Context, x *catalog.Transaction, nam
 	return nil
 }
 
-// changeDefaults applies ALTER ROLE or ALTER DATABASE ... SET and RESET to a list of stored defaults. As in PostgreSQL,
+// changeDefaults applies SET or RESET to the stored settings of a role, a database or a routine. As in PostgreSQL,
 // RESET ALL keeps the settings that the user may not change.
 func (s *Session) changeDefaults(ctx context.Context, old catalog.Settings, n *parser.Set) (catalog.Settings, error) {
 	if n.Modes != nil {
@@ -165,25 +170,11 @@ func (s *Session) changeDefaults(ctx context.Context, old catalog.Settings, n *p
 	if strings.HasPrefix(g.Name, "transaction_") || g.Name == "seed" || g.Name == "session_authorization" {
 		return nil, pgerror.Unsupported("a default for " + g.Name)
 	}
-	text, err := settings.Text(g, n.Values)
+	text, err := s.valueOf(g, n)
 	if err == nil {
 		_, err = g.Canonical(text)
 	}
 	return old.With(g.Name, text), err
-}
-
-// changeRoutineSettings applies a SET or RESET clause of CREATE FUNCTION or ALTER FUNCTION to a routine's settings.
-func (s *Session) changeRoutineSettings(
-	ctx context.Context, old catalog.Settings, n parser.RoutineSetting,
-) (catalog.Settings, error) {
-	if !n.FromCurrent {
-		return s.changeDefaults(ctx, old, n.Set)
-	}
-	g, err := s.settings.find(n.Name)
-	if err != nil {
-		return nil, err
-	}
-	return old.With(g.Name, s.show(g)), s.authorizeDefault(ctx, g)
 }
 
 // authorizeDefault checks that the current user may store a default for the setting g with ALTER ROLE or ALTER DATABASE

@@ -64,12 +64,24 @@ func (s *Session) runSet(n *parser.Set) (tag string, err error) {
 	if n.ToDefault {
 		return tag, s.resetSetting(g, n.Local)
 	}
-	text, err := settings.Text(g, n.Values)
+	text, err := s.valueOf(g, n)
 	if err != nil {
 		return "", err
 	}
 	_, err = s.assign(g, text, n.Local)
 	return tag, err
+}
+
+// valueOf returns the value that a SET assigns to the setting g.
+func (s *Session) valueOf(g *settings.Parameter, n *parser.Set) (string, error) {
+	if !n.FromCurrent {
+		return settings.Text(g, n.Values)
+	}
+	g, err := s.settings.find(n.Name)
+	if err != nil {
+		return "", err
+	}
+	return s.show(g), nil
 }
 
 func (s *Session) runSetModes(ctx context.Context, n *parser.Set) error {

@@ -140,7 +140,9 @@ func (d *deparser) simple(s, parent plan.Scalar, left bool) bool {
 			return simpleOperand(x.Operator, parent.(*plan.Call).Operator, left)
 		}
 		return delimitsOperands(parent)
-	case *plan.Subquery, *plan.IsNull, *plan.IsTruth, *plan.Distinct, *plan.InList, *plan.AnyAll:
+	case *plan.InList, *plan.AnyAll:
+		return false
+	case *plan.Subquery, *plan.IsNull, *plan.IsTruth, *plan.Distinct:
 		return delimitsOperands(parent)
 	case *plan.And:
 		switch parent.(type) {
@@ -301,6 +303,9 @@ func (d *deparser) expression(s plan.Scalar, implicit bool) {
 		d.operand(d.argument(x.Left, x.Operator, 0), x, true, true)
 		d.text(" " + d.operatorName(x.Written, x.Operator) + map[bool]string{true: " ALL (", false: " ANY ("}[x.All])
 		d.operand(x.Array, x, true, false)
+		if _, bare := x.Array.(*plan.Subquery); bare { // Without a cast, it would read back as ANY (subquery).
+			d.text("::" + d.typeName(x.Array.Type()))
+		}
 		d.text(")")
 		d.close()
 	case *plan.ArrayOf:
@@ -601,7 +606,17 @@ func (d *deparser) inList(x *plan.InList) {
 	} else {
 		d.text(" " + d.operatorName("=", x.Equal) + " ANY (")
 	}
-	d.expression(&plan.ArrayOf{Elements: x.Items, T: t}, true)
+	// PostgreSQL casts each item to the type that it has in common with the left operand. Only if the operator needs
+	// yet another type, as for varchar, does it cast the array as a whole, and then also the left operand.
+	c, leftIsCast := x.Left.(*plan.Cast)
+	if inner, ok := castElements(x.Items); ok && !(leftIsCast && c.Implicit &&
+		c.Input.Type().OID == inner[0].Type().OID) {
+		d.text("ARRAY[")
+		d.list(x.Items, true)
+		d.text("]")
+	} else {
+		d.expression(&plan.ArrayOf{Elements: x.Items, T: t}, true)
+	}
 	d.text(")")
 	d.close()
 }

@@ -110,9 +110,14 @@ func (p *queryPrinter) functions(x *parser.FunctionReference) {
 		if i > 0 {
 			p.text(", ")
 		}
+		_, isCast := f.Call.(*parser.Cast) // Only this form of a cast is allowed in FROM.
 		switch set := traced.sets[i]; {
 		case unnests:
 			p.list(set.Arguments, true)
+		case set.Scalar != nil && isCast:
+			p.text("CAST(")
+			p.expression(set.Scalar, true)
+			p.text(" AS " + p.typeName(set.Scalar.Type()) + ")")
 		case set.Scalar != nil:
 			p.expression(set.Scalar, true)
 		default:

@@ -43,6 +43,9 @@ func (b *binder) insertOver(s *scope, e *parser.Insert, rows *ruleRows) (*query,
 	b.writes = true
 	return b.withCTEs(s, e.With, func() (*query, error) {
 		need := catalog.MayInsert
+		if e.FillsNewTable {
+			need = 0
+		}
 		if e.OnConflict != nil && e.OnConflict.Update {
 			need |= catalog.MayUpdate
 		}

@@ -144,6 +144,17 @@ type Database struct {
 	ExtensionComments map[string]string   `json:"extensionComments,omitempty"`
 	DefaultPrivileges []DefaultPrivileges `json:"defaultPrivileges,omitempty"`
 	EventTriggers     []EventTrigger      `json:"eventTriggers,omitempty"`
+	// Comments is replaced, never changed in place.
+	Comments []BuiltInComment `json:"comments,omitempty"`
+}
+
+// BuiltInComment is a comment on an object without a descriptor. It replaces the object's own, even if Text is empty.
+type BuiltInComment struct {
+	// Catalog is the name of the system catalog that lists the object. Object is not of type types.OID, because the
+	// database does not depend on it.
+	Catalog string `json:"catalog"`
+	Object  uint32 `json:"object"`
+	Text    string `json:"text"`
 }
 
 // DatabaseOptions are the properties of a database that its copies do not inherit.

@@ -23,6 +23,15 @@ type Extension struct {
 	// Immutable has the OIDs of the built-in STABLE functions that ALTER FUNCTION has declared IMMUTABLE. They are not
 	// of type types.OID, because the extension does not depend on them.
 	Immutable []uint32 `json:"immutable,omitempty"`
+	// Linked has the routines, materialized views, indexes and triggers that are dropped with the extension because of
+	// ALTER … DEPENDS ON EXTENSION. They may have been dropped since.
+	Linked []LinkedObject `json:"linked,omitempty"`
+}
+
+// LinkedObject identifies the object with an OID that the descriptor Holder describes or contains.
+type LinkedObject struct {
+	Holder ID `json:"holder"`
+	OID    ID `json:"oid"`
 }
 
 // MemberAsAltered returns a built-in function with the volatility that it has in the current database.

@@ -1,9 +1,12 @@
 package catalog
 
 import (
+	"cmp"
 	"context"
 	"slices"
 	"strings"
+
+	"github.com/cairndb/cairn/sql/pgerror"
 )
 
 // Role is a user or a group. Roles belong to the cluster, not to a database.
@@ -27,6 +30,8 @@ type Role struct {
 	ConnLimit int32 `json:"connLimit,omitempty"`
 	// Settings are the role's defaults by the ID of the database that they apply in, or 0 for all databases.
 	Settings map[ID]Settings `json:"settings,omitempty"`
+	// CommonSettings are the defaults of ALTER ROLE ALL SET. Only the bootstrap superuser has them.
+	CommonSettings Settings `json:"commonSettings,omitempty"`
 }
 
 // Settings are defaults for run-time parameters, each as "name=value". The slice is never changed in place.
@@ -205,4 +210,13 @@ func (x *Transaction) checkRoles(latest *snapshot) error {
 		}
 	}
 	return nil
+}
+
+// BootstrapSuperuser returns the role that was created with the cluster. It can be renamed but not dropped.
+func BootstrapSuperuser(ctx context.Context, x *Transaction) (*Role, error) {
+	d, err := x.get(ctx, BootstrapSuperuserID)
+	if r, ok := d.(*Role); ok {
+		return r, nil
+	}
+	return nil, cmp.Or[error](err, pgerror.New(pgerror.DataCorrupted, "the bootstrap superuser is missing"))
 }

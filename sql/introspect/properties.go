@@ -25,6 +25,11 @@ func (in *Inspector) Comment(ctx context.Context, system string, object types.OI
 		}
 		return "", false, nil
 	}
+	for _, c := range x.CurrentDatabase().Comments {
+		if c.Catalog == system && c.Object == uint32(object) {
+			return c.Text, c.Text != "", nil
+		}
+	}
 	switch system {
 	case "pg_class":
 		f, ok, err := in.object(ctx, object)

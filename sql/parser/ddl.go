@@ -280,14 +280,7 @@ type RoutineOptions struct {
 	// Options uses PostgreSQL's option names. A body that is written as a string is the option "as".
 	Options []Option
 	// Settings are the SET and RESET clauses in order.
-	Settings []RoutineSetting
-}
-
-// RoutineSetting is a SET or RESET clause of a routine.
-type RoutineSetting struct {
-	*Set
-	// FromCurrent is set for SET name FROM CURRENT.
-	FromCurrent bool
+	Settings []*Set
 }
 
 // StandardBody is the body of a SQL routine in the syntax of the SQL standard.
@@ -418,8 +411,6 @@ type Drop struct {
 	IfExists     bool
 	Cascade      bool
 	Concurrently bool
-	// What names the kind of object if Kind is ObjectOther, for example "TRIGGER".
-	What string
 	// Parameters has the parameter types of each function in Names, or nil where the statement omits them.
 	Parameters [][]*TypeName
 	// KeepDependentViews selects MySQL's behavior: views that depend on the dropped relation remain, and queries on

@@ -93,3 +93,60 @@ const (
 
 func (*AlterDictionary) statement() {}
 func (*AlterMapping) statement()    {}
+
+// SystemObject names an object of a kind that users cannot create in Cairn, such as a language or an operator class.
+type SystemObject struct {
+	// What is the kind as it is written, for example "OPERATOR CLASS". Method is the access method of such an object.
+	What, Method string
+	Name         TableName
+}
+
+// CommentOnSystemObject is COMMENT ON for a SystemObject.
+type CommentOnSystemObject struct {
+	SystemObject
+	Text string
+}
+
+// AlterSystemObject is ALTER … OWNER TO for a SystemObject.
+type AlterSystemObject struct {
+	SystemObject
+	Owner string
+}
+
+// DropSystemObjects is DROP for one or more SystemObjects of the same kind.
+type DropSystemObjects struct {
+	Objects  []SystemObject
+	IfExists bool
+}
+
+// RefreshVersion is ALTER COLLATION … REFRESH VERSION or ALTER DATABASE … REFRESH COLLATION VERSION.
+type RefreshVersion struct {
+	Kind ObjectKind
+	Name TableName
+}
+
+// MoveAll is ALTER TABLE, INDEX or MATERIALIZED VIEW ALL IN TABLESPACE From OWNED BY Owners SET TABLESPACE To.
+type MoveAll struct {
+	Kind     ObjectKind
+	From, To string
+	Owners   []string
+}
+
+// LinkToExtension is ALTER EXTENSION … ADD or DROP if Member is set, and otherwise ALTER … DEPENDS ON EXTENSION.
+type LinkToExtension struct {
+	Extension string
+	// Remove is set for DROP and for NO DEPENDS.
+	Member, Remove bool
+	Kind           ObjectKind
+	Name           TableName
+	// Parameters are the types of a routine's parameters, or nil. Trigger is the name of a trigger of the table Name.
+	Parameters []*TypeName
+	Trigger    string
+}
+
+func (*CommentOnSystemObject) statement() {}
+func (*AlterSystemObject) statement()     {}
+func (*DropSystemObjects) statement()     {}
+func (*RefreshVersion) statement()        {}
+func (*MoveAll) statement()               {}
+func (*LinkToExtension) statement()       {}

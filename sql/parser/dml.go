@@ -18,6 +18,8 @@ type Insert struct {
 	// Recomputed allows VALUES to supply values for generated columns, as MariaDB's dumps do. They are treated as
 	// DEFAULT.
 	Recomputed bool
+	// FillsNewTable is set for the INSERT of CREATE TABLE AS or of a materialized view, which needs no privilege.
+	FillsNewTable bool
 }
 
 // InsertColumn is a target column.

@@ -111,9 +111,11 @@ type Set struct {
 	// Values are the values as written. There are none if ToDefault is set.
 	Values    []Expression
 	ToDefault bool
-	Local     bool
-	Reset     bool // RESET name, or RESET ALL if All is set
-	All       bool
+	// FromCurrent is set for SET name FROM CURRENT, which has no Values either.
+	FromCurrent bool
+	Local       bool
+	Reset       bool // RESET name, or RESET ALL if All is set
+	All         bool
 	// Modes is set for SET TRANSACTION and SET SESSION CHARACTERISTICS.
 	Modes   *TransactionModes
 	Session bool // SESSION CHARACTERISTICS

@@ -6,6 +6,6 @@
 //
 //	slots.go   adding and removing partitions, and finding the partition of a key
 //	prune.go   finding the partitions that can hold some ranges of keys
-//	hash.go    PostgreSQL's hash functions
+//	hash.go    the hash of a partition key
 //	text.go    bounds and partition constraints as SQL
 package partition

@@ -1,6 +1,7 @@
 package schemachange
 
 import (
+	"cmp"
 	"math"
 	"strings"
 
@@ -73,4 +74,24 @@ func (env *Env) setCompression(column *catalog.Column, name string) error {
 		return pgerror.Newf(pgerror.InvalidParameterValue, "invalid compression method %q", name)
 	}
 	return env.require(version.SchemaFeatures, "COMPRESSION")
+}
+
+// mergeHints gives a column the compression method of another definition, and fails if their hints conflict.
+func mergeHints(what string, column, other *catalog.Column) error {
+	storage := func(c *catalog.Column) string {
+		return map[byte]string{'p': "PLAIN", 'e': "EXTERNAL", 'x': "EXTENDED", 'm': "MAIN"}[cmp.Or(c.Storage,
+			catalog.DefaultStorage(c.Type))]
+	}
+	method := map[byte]string{'p': "pglz", 'l': "lz4"}
+	switch {
+	case storage(column) != storage(other):
+		return mismatch("%s %q has a storage parameter conflict", what, column.Name).
+			WithDetail("%s versus %s", storage(column), storage(other))
+	case column.Compression == 0:
+		column.Compression = other.Compression
+	case other.Compression != 0 && other.Compression != column.Compression:
+		return mismatch("column %q has a compression method conflict", column.Name).
+			WithDetail("%s versus %s", method[column.Compression], method[other.Compression])
+	}
+	return nil
 }

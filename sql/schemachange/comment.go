@@ -41,7 +41,10 @@ func (env *Env) comment(ctx context.Context, s *parser.Comment) error {
 	case parser.ObjectType, parser.ObjectDomain:
 		t, err := env.ownedType(ctx, s.Table)
 		if err != nil {
-			return err
+			return env.commentOnBuiltIn(ctx, s, err)
+		}
+		if s.Kind == parser.ObjectDomain && t.Form != catalog.DomainForm {
+			return wrongObject("%q is not a domain", display(s.Table))
 		}
 		return env.commentOn(ctx, t, s.Text)
 	case parser.ObjectDomainConstraint:
@@ -51,7 +54,7 @@ func (env *Env) comment(ctx context.Context, s *parser.Comment) error {
 		parser.ObjectDictionary:
 		f, err := env.ownedFunction(ctx, routineName{s.Kind, s.Table, s.Parameters})
 		if err != nil {
-			return err
+			return env.commentOnBuiltIn(ctx, s, err)
 		}
 		return env.objects.amend(ctx, f, func(d catalog.Descriptor) error { d.Head().Comment = s.Text; return nil })
 	case parser.ObjectExtension:
@@ -86,14 +89,8 @@ func (env *Env) comment(ctx context.Context, s *parser.Comment) error {
 }
 
 func (env *Env) commentOnIndex(ctx context.Context, s *parser.Comment) error {
-	t, ix, err := env.catalog.Index(ctx, nameOf(s.Table))
+	t, ix, err := env.ownedIndex(ctx, s.Table)
 	if err != nil {
-		return err
-	}
-	if t == nil {
-		return catalog.UndefinedTable(nameOf(s.Table))
-	}
-	if err := env.auth.requireOwner(t); err != nil {
 		return err
 	}
 	id := ix.ID

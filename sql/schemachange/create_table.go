@@ -467,7 +467,8 @@ func (env *Env) createTableAs(ctx context.Context, s *parser.CreateTable, schema
 		return "CREATE TABLE AS", nil
 	}
 	insert := &parser.Insert{
-		Table: parser.TableName{Position: parser.NoPosition, Schema: schema.Name, Name: s.Name.Name},
+		Table:         parser.TableName{Position: parser.NoPosition, Schema: schema.Name, Name: s.Name.Name},
+		FillsNewTable: true,
 	}
 	insert.With, insert.Source = splitWith(query)
 	_, affected, err := env.session.Internal(ctx, insert)

@@ -1,6 +1,7 @@
 package schemachange
 
 import (
+	"cmp"
 	"context"
 	"slices"
 
@@ -37,7 +38,14 @@ func (c *tableChange) like(ctx context.Context, l *parser.LikeTable) error {
 	source, isTable := r.(*catalog.Table)
 	switch r := r.(type) {
 	case nil:
-		return c.env.report.at(catalog.UndefinedTable(nameOf(l.Table)), l.Table.Position)
+		t, err := c.env.catalog.Type(ctx, nameOf(l.Table))
+		if t == nil || t.Form != catalog.CompositeForm {
+			return c.env.report.at(cmp.Or[error](err, catalog.UndefinedTable(nameOf(l.Table))), l.Table.Position)
+		}
+		if err := c.env.auth.rights.Require(t, catalog.MayUse); err != nil {
+			return err
+		}
+		columns = t.Columns
 	case *catalog.Table:
 		columns = slices.Clone(r.Columns)
 		slices.SortFunc(columns, func(a, b catalog.Column) int {

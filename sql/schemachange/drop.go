@@ -20,8 +20,6 @@ func (env *Env) drop(ctx context.Context, s *parser.Drop) (string, error) {
 		return tag, env.dropSchemas(ctx, s)
 	case parser.ObjectStatistics:
 		return tag, env.dropStatistics(ctx, s)
-	case parser.ObjectOther:
-		return "", pgerror.Unsupported("DROP " + s.What)
 	case parser.ObjectType, parser.ObjectDomain:
 		return tag, env.dropTypes(ctx, s)
 	case parser.ObjectExtension:

@@ -62,10 +62,9 @@ type Session struct {
 	// Scanning forbids writes to a table by the statements of functions, until done is called. The scan would miss
 	// their rows.
 	Scanning func(*catalog.Table) (done func())
-	// ChangeSettings applies SET or RESET to the defaults of a role or database, with the checks of a session's SET.
+	// ChangeSettings applies SET or RESET to the settings of a role, database or routine, with the checks of a
+	// session's SET.
 	ChangeSettings func(context.Context, catalog.Settings, *parser.Set) (catalog.Settings, error)
-	// ChangeRoutineSettings does the same for the SET clauses of a routine.
-	ChangeRoutineSettings func(context.Context, catalog.Settings, parser.RoutineSetting) (catalog.Settings, error)
 	// BeginTemporary gives the session the name of its new temporary schema, and the job that it must release when it
 	// ends.
 	BeginTemporary func(schema string, job int64)

@@ -12,6 +12,9 @@ import (
 // Handles reports whether Execute can run a statement.
 func Handles(statement parser.Node) bool { return handlerOf(statement) != nil }
 
+// Tag returns the command tag of a statement that Execute can run, or "" if it depends on the outcome.
+func Tag(statement parser.Node) string { return handlerOf(statement).tag }
+
 // Execute runs a DDL statement and returns its command tag. The error is 0A000 if Handles returns false for the
 // statement, and 25006 in a read-only transaction. Other errors are either *pgerror.Error or retryable.
 func Execute(ctx context.Context, env *Env, statement parser.Node) (tag string, err error) {
@@ -135,6 +138,18 @@ func handlerOf(statement parser.Node) *handler {
 		return withTag("ALTER "+kindName(s.Kind), (*Env).changeOwnerOf, s)
 	case *parser.Comment:
 		return withTag("COMMENT", (*Env).comment, s)
+	case *parser.CommentOnSystemObject:
+		return withTag("COMMENT", (*Env).commentOnSystemObject, s)
+	case *parser.AlterSystemObject:
+		return withTag("ALTER "+s.What, (*Env).alterSystemObject, s)
+	case *parser.DropSystemObjects:
+		return withTag("DROP "+s.Objects[0].What, (*Env).dropSystemObjects, s)
+	case *parser.RefreshVersion:
+		return withTag("ALTER "+kindName(s.Kind), (*Env).refreshVersion, s)
+	case *parser.MoveAll:
+		return withTag("ALTER "+kindName(s.Kind), (*Env).moveAll, s)
+	case *parser.LinkToExtension:
+		return withTag(linkTag(s), (*Env).linkToExtension, s)
 	case *parser.CreateRole:
 		return withTag("CREATE ROLE", (*Env).createRole, s)
 	case *parser.AlterRole:
@@ -258,5 +273,5 @@ func readOnlyName(statement parser.Node) string {
 	case *parser.GrantRole:
 		return "GRANT ROLE"
 	}
-	return cmp.Or(handlerOf(statement).tag, "this statement")
+	return cmp.Or(Tag(statement), "this statement")
 }

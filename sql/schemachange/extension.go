@@ -164,7 +164,8 @@ func (env *Env) updateExtension(ctx context.Context, s *parser.UpdateExtension) 
 			"extension %q has no update path from version %q to version %q", s.Name, from, to)
 	}
 	f = catalog.Clone(f)
-	f.Extension = &catalog.Extension{Version: to, Immutable: f.Extension.Immutable}
+	updated := *f.Extension
+	updated.Version, f.Extension = to, &updated
 	return env.catalog.Write(ctx, f)
 }
 

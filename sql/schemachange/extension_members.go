@@ -83,10 +83,13 @@ func (env *Env) moveMembers(ctx context.Context, f *catalog.Function, schema *ca
 		if member, err = env.catalog.RelationByID(ctx, objects[i].Head().ID); err != nil {
 			break
 		}
-		if t, ok := member.(*catalog.Type); ok {
-			err = env.moveType(ctx, t, t.Name, schema)
-		} else {
-			err = env.catalog.Rename(ctx, catalog.Clone(member), member.Head().Name, schema.ID)
+		switch m := member.(type) {
+		case *catalog.Type:
+			err = env.moveType(ctx, m, m.Name, schema)
+		case *catalog.Function:
+			err = env.catalog.Rename(ctx, catalog.Clone(m), m.Name, schema.ID)
+		default:
+			err = env.moveRelation(ctx, m, schema)
 		}
 	}
 	return err
@@ -389,7 +392,10 @@ func (r *removal) followExtension(ctx context.Context, f *catalog.Function) erro
 		}
 	}
 	r.reportOnce(first)
-	return err
+	if err != nil {
+		return err
+	}
+	return r.addLinked(ctx, f)
 }
 
 // addIndexesOfClasses records the indexes and exclusion constraints of a table that have an operator class of a dropped

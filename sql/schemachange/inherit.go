@@ -141,6 +141,9 @@ func (c *tableChange) inheritFrom(parent *catalog.Table) error {
 			if err := requireSameType("inherited column", from.Name, column.Type, from.Type); err != nil {
 				return err
 			}
+			if err := mergeHints("inherited column", column, from); err != nil {
+				return err
+			}
 		}
 		column.InheritCount++
 		own, dflt := c.inherited[column.ID], inheritableDefault(from)

@@ -1,6 +1,7 @@
 package schemachange
 
 import (
+	"cmp"
 	"context"
 	"reflect"
 
@@ -172,4 +173,22 @@ func visit(v reflect.Value, f func(any)) {
 			visit(v.Index(i), f)
 		}
 	}
+}
+
+// ownedIndex finds an index and its table, and checks that the user owns them.
+func (env *Env) ownedIndex(ctx context.Context, name parser.TableName) (*catalog.Table, *catalog.Index, error) {
+	t, ix, err := env.catalog.Index(ctx, nameOf(name))
+	if err != nil {
+		return nil, nil, err
+	}
+	if t == nil {
+		if r, err := env.catalog.Relation(ctx, nameOf(name)); r == nil {
+			return nil, nil, cmp.Or[error](err, catalog.UndefinedTable(nameOf(name)))
+		}
+		return nil, nil, wrongObject("%q is not an index", name.Name)
+	}
+	if err = env.auth.requireOwner(t); pgerror.Code(err) == pgerror.InsufficientPrivilege {
+		err = notPermitted("must be owner of index %s", ix.Name)
+	}
+	return t, ix, err
 }

@@ -88,7 +88,7 @@ func (env *Env) populateView(
 		// The query runs with the owner's privileges, so that the owner gains no access when another role refreshes the
 		// view.
 		if affected, err = env.session.InternalAs(ctx, t.Owner, &parser.Insert{
-			Table: into, Source: parsed,
+			Table: into, Source: parsed, FillsNewTable: true,
 		}); err != nil {
 			return 0, err
 		}

@@ -142,23 +142,8 @@ func (env *Env) reindexTargets(ctx context.Context, s *parser.Reindex) ([]reinde
 }
 
 func (env *Env) namedIndex(ctx context.Context, name parser.TableName) ([]reindexTarget, error) {
-	t, ix, err := env.catalog.Index(ctx, nameOf(name))
-	if err != nil {
-		return nil, err
-	}
-	if t == nil {
-		r, err := env.catalog.Relation(ctx, nameOf(name))
-		if err != nil {
-			return nil, err
-		}
-		if r == nil {
-			return nil, catalog.UndefinedTable(nameOf(name))
-		}
-		return nil, pgerror.Newf(pgerror.WrongObjectType, "%q is not an index", name.Name)
-	}
-	if err := env.auth.requireOwner(t); pgerror.Code(err) == pgerror.InsufficientPrivilege {
-		return nil, pgerror.Newf(pgerror.InsufficientPrivilege, "must be owner of index %s", ix.Name)
-	} else if err != nil || ix.ID == t.Primary.ID {
+	t, ix, err := env.ownedIndex(ctx, name)
+	if err != nil || ix.ID == t.Primary.ID {
 		return nil, err
 	}
 	return []reindexTarget{{t, []catalog.ID{ix.OID}}}, nil

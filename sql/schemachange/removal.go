@@ -10,6 +10,7 @@ import (
 	"github.com/cairndb/cairn/sql/catalog"
 	"github.com/cairndb/cairn/sql/parser"
 	"github.com/cairndb/cairn/sql/pgerror"
+	"github.com/cairndb/cairn/sql/types"
 )
 
 // removal is a set of objects that are dropped together, along with their dependents.
@@ -489,6 +490,9 @@ func (r *removal) detach(ctx context.Context, now catalog.Relation, clear *clear
 			}
 		}
 	case *catalog.Function:
+		if now.Form == catalog.ExtensionForm {
+			return r.env.dropMemberComments(ctx, types.ExtensionNamed(now.Name))
+		}
 		for _, id := range now.Reads() {
 			if err := r.removeDependent(ctx, id, now.ID); err != nil {
 				return err
@@ -678,7 +682,10 @@ func (r *removal) addSchema(ctx context.Context, schema *catalog.Schema) error {
 	}
 	all, err := catalog.ObjectsIn(ctx, r.env.catalog.Newest(), schema)
 	for _, o := range all {
-		if r.in[o.Head().ID] || o.Head().MemberOf != 0 {
+		of := o.Head().MemberOf
+		if r.in[o.Head().ID] || of != 0 && slices.ContainsFunc(all, func(f catalog.Relation) bool {
+			return f.Head().ID == of // The member goes with its extension.
+		}) {
 			continue
 		}
 		t, _ := o.(*catalog.Table)

@@ -475,6 +475,14 @@ func (env *Env) setSchema(ctx context.Context, s *parser.SetSchema) error {
 		return pgerror.New(pgerror.FeatureNotSupported, "cannot move an owned sequence into another schema").
 			WithDetail("Sequence %q is linked to table %q.", q.Name, env.objects.tableName(ctx, q.OwnerTable))
 	}
+	return env.moveRelation(ctx, r, schema)
+}
+
+// moveRelation moves a table, view or sequence to a schema, unless it is there already.
+func (env *Env) moveRelation(ctx context.Context, r catalog.Relation, schema *catalog.Schema) error {
+	if r.SchemaOf() == schema.ID {
+		return nil
+	}
 	if env.catalog.NameTaken(schema.ID, r.Head().Name) {
 		return pgerror.Newf(pgerror.DuplicateTable, "relation %q already exists in schema %q",
 			r.Head().Name, schema.Name)

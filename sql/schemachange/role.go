@@ -1,11 +1,13 @@
 package schemachange
 
 import (
+	"cmp"
 	"context"
 	"slices"
 	"strconv"
 	"strings"
 
+	"github.com/cairndb/cairn/kv/version"
 	"github.com/cairndb/cairn/sql/catalog"
 	"github.com/cairndb/cairn/sql/parser"
 	"github.com/cairndb/cairn/sql/pgerror"
@@ -100,10 +102,26 @@ func (env *Env) alterRole(ctx context.Context, s *parser.AlterRole) error {
 	return env.catalog.Write(ctx, n)
 }
 
+// alterCommonSettings runs ALTER ROLE ALL SET and RESET without IN DATABASE.
+func (env *Env) alterCommonSettings(ctx context.Context, s *parser.Set) error {
+	if !env.auth.rights.Superuser() {
+		return notPermitted("must be superuser to alter settings globally")
+	}
+	r, err := catalog.BootstrapSuperuser(ctx, env.catalog)
+	if err := cmp.Or(err, env.require(version.SchemaFeatures, "ALTER ROLE ALL")); err != nil {
+		return err
+	}
+	r = catalog.Clone(r)
+	if r.CommonSettings, err = env.changeSettings(ctx, r.CommonSettings, s); err != nil {
+		return err
+	}
+	return env.catalog.Write(ctx, r)
+}
+
 // alterRoleSettings runs ALTER ROLE … SET and RESET.
 func (env *Env) alterRoleSettings(ctx context.Context, s *parser.AlterRole) error {
 	if s.Name == "" && s.Database == "" {
-		return pgerror.Unsupported("ALTER ROLE ALL without IN DATABASE").WithHint("Use ALTER DATABASE … SET.")
+		return env.alterCommonSettings(ctx, s.Set)
 	}
 	if s.Name == "" {
 		return env.alterDatabase(ctx, &parser.AlterDatabase{Name: s.Database, Set: s.Set})

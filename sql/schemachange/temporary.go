@@ -41,9 +41,13 @@ func (env *Env) temporarySchema(ctx context.Context) (*catalog.Schema, error) {
 	if err != nil {
 		return nil, err
 	}
+	owner, err := catalog.BootstrapSuperuser(ctx, env.catalog) // Another owner could not be dropped meanwhile.
+	if err != nil {
+		return nil, err
+	}
 	s := &catalog.Schema{
 		Header: catalog.Header{
-			ID: id, Name: catalog.TemporarySchemaPrefix + strconv.FormatUint(uint64(id), 10), Owner: env.auth.user,
+			ID: id, Name: catalog.TemporarySchemaPrefix + strconv.FormatUint(uint64(id), 10), Owner: owner.Name,
 		},
 		Database: database.ID,
 	}
@@ -163,7 +167,7 @@ func (env *Env) emptyOnCommit(ctx context.Context, schema *catalog.Schema, table
 						other.Name, t.Name)
 			}
 		}
-		name := parser.TableName{Position: parser.NoPosition, Schema: schema.Name, Name: t.Name}
+		name := parser.TableName{Position: parser.NoPosition, Schema: schema.Name, Name: t.Name, Only: true}
 		deletes = append(deletes, &parser.CTE{Name: t.Name, Query: &parser.Delete{Table: name, SkipTriggers: true}})
 	}
 	if len(deletes) == 0 {

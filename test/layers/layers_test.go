@@ -54,7 +54,7 @@ var allowed = map[string][]string{
 	"sql/explain":   {"sql/bind", "sql/plan", "sql/catalog", "sql/types"},
 	"sql/bind":      {"sql/plan", "sql/catalog", "sql/parser", "sql/types/...", "sql/pgerror"},
 	"sql/opt":       {"sql/access", "sql/plan", "sql/catalog", "sql/statistics", "sql/types/...", "sql/pgerror"},
-	"sql/partition": {"sql/catalog", "sql/rowenc", "sql/types", "sql/pgerror"},
+	"sql/partition": {"sql/catalog", "sql/rowenc", "sql/types/...", "sql/pgerror"},
 	"sql/plan":      {"sql/partition", "sql/rowenc", "sql/catalog", "sql/parser", "sql/types", "sql/pgerror"},
 	"sql/catalog/...": {
 		"sql/access", "sql/catalog/...", "sql/statistics", "sql/rowenc", "sql/partition", "sql/parser/...",
@@ -70,7 +70,7 @@ var allowed = map[string][]string{
 	"sql/parser/...": {"sql/parser", "sql/parser/postgres", "sql/types/...", "sql/xml", "sql/pgerror"},
 	"sql/types/...": {
 		"sql/types", "sql/limit", "sql/geometry", "sql/regularexpression", "sql/textsearch", "sql/xml", "sql/pgerror",
-		"sql/extension/...",
+		"sql/extension/...", "sql/types/pghash",
 	},
 	"sql/extension/...":     {"sql/extension/boolquery", "sql/limit", "sql/pgerror"},
 	"sql/xml":               {"sql/limit", "sql/pgerror"},

@@ -47,8 +47,8 @@ func TestVolatility(t *testing.T) {
 		}
 	}
 	// The OIDs from 10000 on are assigned by initdb and differ between versions.
-	// acldefault is only stable in Cairn, because its aclitem values hold the names of roles instead of their OIDs.
-	compare(types.AllFunctions(), `SELECT oid, 0::oid, CASE proname WHEN 'acldefault' THEN 's'
+	// Two functions are only stable in Cairn, because aclitem values hold the names of roles instead of their OIDs.
+	compare(types.AllFunctions(), `SELECT oid, 0::oid, CASE WHEN proname IN ('acldefault', 'makeaclitem') THEN 's'
 		ELSE provolatile::text END
 		FROM pg_proc WHERE oid < 10000`)
 	compare(types.AllOperators(),

@@ -32,6 +32,7 @@ const (
 	automaticDependency = 'a'
 	internalDependency  = 'i'
 	extensionDependency = 'e'
+	linkDependency      = 'x'
 )
 
 // dependencies emits the rows of pg_depend.
@@ -163,6 +164,7 @@ func (d *dependencies) onNamesIn(object address, text string) {
 func (d *dependencies) ofRelation(r catalog.Relation) error {
 	self := relationAddress(r.Head().ID)
 	d.onSchema(self, r.SchemaOf())
+	d.onExtension(self, r)
 	if t := catalog.TriggerTable(r); t != nil {
 		d.ofTriggers(t)
 		d.ofRules(r)

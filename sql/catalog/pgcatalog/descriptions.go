@@ -48,6 +48,13 @@ func descriptionRows(s *systemtable.Scan) error {
 	for _, g := range eventTriggers(s) {
 		row(g.OID, pgEventTriggerOID, 0, g.Comment)
 	}
+	for _, c := range s.Resolver.CurrentDatabase().Comments {
+		system, err := s.Resolver.Relation(s.Ctx, catalog.Name{Schema: catalog.PgCatalogSchemaName, Object: c.Catalog})
+		if err != nil {
+			return err
+		}
+		row(catalog.ID(c.Object), system.Head().ID, 0, c.Text)
+	}
 	extensions, err := catalog.InstalledExtensions(s.Ctx, s.Resolver)
 	if err != nil {
 		return err

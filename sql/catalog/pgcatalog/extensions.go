@@ -120,6 +120,11 @@ func (d *dependencies) ofExtensions() error {
 			d.add(addressOf(f), addressOf(required), normalDependency)
 		}
 	}
+	for _, e := range types.Extensions {
+		if f := installed[e]; f != nil {
+			d.ofLinked(f)
+		}
+	}
 	member(address{class: pgLanguageOID, id: plpgsqlLanguage}, types.PLpgSQL)
 	template := types.OID(textsearch.UnaccentTemplate)
 	member(address{class: pgTemplateOID, id: catalog.ID(template)}, template.Extension())
@@ -153,6 +158,17 @@ func (d *dependencies) ofExtensions() error {
 		member(address{class: catalogOfForm[catalog.CastForm], id: catalog.ID(firstCastOID + i)}, castExtension(c))
 	}
 	return err
+}
+
+// ofLinked adds the dependencies that ALTER … DEPENDS ON EXTENSION has declared.
+func (d *dependencies) ofLinked(f *catalog.Function) {
+	for _, l := range f.Extension.Linked {
+		for _, o := range ObjectsOf(d.Descriptor(l.Holder), func(catalog.ID) catalog.Descriptor { return nil }) {
+			if o.ID == l.OID && o.Column == 0 {
+				d.add(address{class: o.Class, id: o.ID}, addressOf(f), linkDependency)
+			}
+		}
+	}
 }
 
 // onExtension adds the dependency of an object on the extension of which its descriptor is a member, if any.

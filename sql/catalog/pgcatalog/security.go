@@ -36,6 +36,9 @@ func roleSettingRows(s *systemtable.Scan) error {
 	}
 	roles, err := s.Resolver.Roles(s.Ctx)
 	for _, r := range roles {
+		if len(r.CommonSettings) > 0 {
+			s.Emit(systemtable.ID(0), systemtable.ID(0), textsOrNull(r.CommonSettings))
+		}
 		for _, database := range slices.Sorted(maps.Keys(r.Settings)) {
 			s.Emit(systemtable.ID(database), systemtable.ID(r.ID), textsOrNull(r.Settings[database]))
 		}

@@ -114,14 +114,20 @@ func (c *converter) ddl(n *pg.Node) parser.Node {
 		return c.rename(v.RenameStmt)
 	case *pg.Node_AlterObjectSchemaStmt:
 		s := v.AlterObjectSchemaStmt
-		kind, _ := c.objectKind(s.ObjectType)
+		kind, what := c.objectKind(s.ObjectType)
+		if what != "" {
+			c.unsupported("ALTER "+what+" SET SCHEMA", -1)
+		}
 		return &parser.SetSchema{
 			Kind: kind, Table: c.object(s.Relation, s.Object), Schema: s.Newschema, IfExists: s.MissingOk,
 			Parameters: c.parameterTypes(s.Object),
 		}
 	case *pg.Node_AlterOwnerStmt:
 		s := v.AlterOwnerStmt
-		kind, _ := c.objectKind(s.ObjectType)
+		kind, what := c.objectKind(s.ObjectType)
+		if what != "" {
+			return &parser.AlterSystemObject{SystemObject: c.systemObject(what, s.Object), Owner: roleName(s.Newowner)}
+		}
 		return &parser.AlterOwner{Kind: kind, Name: c.object(s.Relation, s.Object), Owner: roleName(s.Newowner),
 			Parameters: c.parameterTypes(s.Object)}
 	case *pg.Node_CommentStmt:
@@ -263,7 +269,7 @@ func objectName(t pg.ObjectType) string {
 		"OPCLASS": "OPERATOR CLASS", "OPFAMILY": "OPERATOR FAMILY", "TSCONFIGURATION": "TEXT SEARCH CONFIGURATION",
 		"TSDICTIONARY": "TEXT SEARCH DICTIONARY", "TSPARSER": "TEXT SEARCH PARSER",
 		"TSTEMPLATE": "TEXT SEARCH TEMPLATE", "PARAMETER ACL": "PARAMETER", "FDW": "FOREIGN DATA WRAPPER",
-		"FOREIGN SERVER": "SERVER",
+		"FOREIGN SERVER": "SERVER", "LARGEOBJECT": "LARGE OBJECT",
 	} {
 		if name == short {
 			return long
@@ -319,7 +325,14 @@ func (c *converter) drop(s *pg.DropStmt) parser.Node {
 	out := &parser.Drop{
 		IfExists: s.MissingOk, Cascade: s.Behavior == pg.DropBehavior_DROP_CASCADE, Concurrently: s.Concurrent,
 	}
-	out.Kind, out.What = c.objectKind(s.RemoveType)
+	var what string
+	if out.Kind, what = c.objectKind(s.RemoveType); what != "" {
+		drop := &parser.DropSystemObjects{IfExists: s.MissingOk}
+		for _, n := range s.Objects {
+			drop.Objects = append(drop.Objects, c.systemObject(what, n))
+		}
+		return drop
+	}
 	for _, n := range s.Objects {
 		out.Names = append(out.Names, c.object(nil, n))
 		if out.Kind.IsRoutine() || out.Kind.IsDefinition() {
@@ -345,7 +358,7 @@ func (c *converter) comment(s *pg.CommentStmt) parser.Node {
 	out := &parser.Comment{Text: s.Comment, Null: s.Comment == ""}
 	var what string
 	if out.Kind, what = c.objectKind(s.Objtype); what != "" {
-		c.unsupported("COMMENT ON "+what, -1)
+		return &parser.CommentOnSystemObject{SystemObject: c.systemObject(what, s.Object), Text: s.Comment}
 	}
 	items := s.Object.GetList().GetItems()
 	list := names(items)
@@ -355,6 +368,8 @@ func (c *converter) comment(s *pg.CommentStmt) parser.Node {
 		out.Table, out.Name = c.object(nil, items[0]), last(list)
 	case (out.Kind == parser.ObjectColumn || out.Kind == parser.ObjectConstraint) && len(list) > 1:
 		out.Table, out.Name = c.qualified(list[:len(list)-1], -1), last(list)
+	case out.Kind == parser.ObjectColumn:
+		c.fail(pgerror.New(pgerror.Syntax, "column name must be qualified"))
 	default:
 		out.Table = c.object(nil, s.Object)
 	}

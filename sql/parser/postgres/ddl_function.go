@@ -1,8 +1,6 @@
 package postgres
 
 import (
-	"strings"
-
 	pg "github.com/pganalyze/pg_query_go/v6"
 
 	"github.com/cairndb/cairn/sql/parser"
@@ -54,14 +52,10 @@ func (c *converter) standardBody(n *pg.Node) *parser.StandardBody {
 func (c *converter) routineOptions(list []*pg.Node) (out parser.RoutineOptions) {
 	for _, n := range list {
 		d := n.GetDefElem()
-		switch s := d.GetArg().GetVariableSetStmt(); {
-		case s == nil:
+		if s := d.GetArg().GetVariableSetStmt(); s != nil {
+			out.Settings = append(out.Settings, c.set(s))
+		} else {
 			out.Options = append(out.Options, c.option(d))
-		case s.Kind == pg.VariableSetKind_VAR_SET_CURRENT:
-			set := &parser.Set{Name: strings.ToLower(s.Name)}
-			out.Settings = append(out.Settings, parser.RoutineSetting{Set: set, FromCurrent: true})
-		default:
-			out.Settings = append(out.Settings, parser.RoutineSetting{Set: c.set(s)})
 		}
 	}
 	return out

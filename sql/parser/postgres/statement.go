@@ -111,8 +111,8 @@ func statementName(n *pg.Node) string {
 		"CreateAm":      "CREATE ACCESS METHOD",
 		"AlterOpFamily": "ALTER OPERATOR FAMILY", "CreateOpFamily": "CREATE OPERATOR FAMILY",
 		"AlterStats": "ALTER STATISTICS", "AlterFdw": "ALTER FOREIGN DATA WRAPPER",
-		"AlterExtensionContents": "ALTER EXTENSION … ADD", "AlterTableMoveAll": "ALTER … ALL IN TABLESPACE",
-		"CreatePlang": "CREATE LANGUAGE", "CreateOpClass": "CREATE OPERATOR CLASS",
+		"AlterTableSpaceOptions": "ALTER TABLESPACE … SET",
+		"CreatePlang":            "CREATE LANGUAGE", "CreateOpClass": "CREATE OPERATOR CLASS",
 		"CreateFdw": "CREATE FOREIGN DATA WRAPPER", "CreateStats": "CREATE STATISTICS",
 		"CreateTableSpace": "CREATE TABLESPACE", "Rename": "RENAME", "ImportForeignSchema": "IMPORT FOREIGN SCHEMA",
 		"SecLabel": "SECURITY LABEL",
@@ -199,7 +199,7 @@ func (c *converter) set(s *pg.VariableSetStmt) *parser.Set {
 			c.unsupported("SET "+s.Name, -1)
 		}
 	default:
-		c.unsupported("SET "+s.Name+" FROM CURRENT", -1)
+		out.FromCurrent = true
 	}
 	return out
 }

@@ -1,7 +1,10 @@
 package functions
 
 import (
+	"cmp"
+	"regexp"
 	"strconv"
+	"strings"
 
 	"github.com/cairndb/cairn/sql/pgerror"
 	"github.com/cairndb/cairn/sql/types"
@@ -31,14 +34,10 @@ func defaultACL(ctx *types.Context, s types.SessionFunctions, a []types.Datum) (
 	if !ok {
 		return types.DNull, pgerror.Newf(pgerror.InvalidParameterValue, "unrecognized objtype abbreviation: %s", a[0].S)
 	}
-	name, found, err := s.RoleName(ctx.Ctx, types.OID(a[1].I))
+	owner, err := aclRole(ctx, s, a[1].I)
 	if err != nil {
 		return types.DNull, err
 	}
-	if !found {
-		name = strconv.FormatInt(a[1].I, 10)
-	}
-	owner := types.QuoteACLRole(name)
 	var items []types.Datum
 	if privileges.public != "" {
 		items = append(items, types.String("="+privileges.public+"/"+owner))
@@ -48,3 +47,80 @@ func defaultACL(ctx *types.Context, s types.SessionFunctions, a []types.Datum) (
 	}
 	return arrayOf(types.ACLItem, items), nil
 }
+
+// aclPrivileges lists the privileges in the order in which aclexplode returns them.
+var aclPrivileges = []struct {
+	letter byte
+	name   string
+}{
+	{'a', "INSERT"}, {'r', "SELECT"}, {'w', "UPDATE"}, {'d', "DELETE"}, {'D', "TRUNCATE"}, {'x', "REFERENCES"},
+	{'t', "TRIGGER"}, {'X', "EXECUTE"}, {'U', "USAGE"}, {'C', "CREATE"}, {'T', "TEMPORARY"}, {'c', "CONNECT"},
+	{'s', "SET"}, {'A', "ALTER SYSTEM"},
+}
+
+// aclRole returns the name of a role as an aclitem has it.
+func aclRole(ctx *types.Context, s types.SessionFunctions, role int64) (string, error) {
+	name, found, err := s.RoleName(ctx.Ctx, types.OID(role))
+	if !found {
+		name = strconv.FormatInt(role, 10)
+	}
+	return types.QuoteACLRole(name), err
+}
+
+// makeACLItem is makeaclitem(grantee, grantor, privilege, grantable).
+func makeACLItem(ctx *types.Context, s types.SessionFunctions, a []types.Datum) (types.Datum, error) {
+	grantee, granteeErr := aclRole(ctx, s, a[0].I)
+	grantor, grantorErr := aclRole(ctx, s, a[1].I)
+	if a[0].I == 0 {
+		grantee = "" // PUBLIC
+	}
+	for _, p := range aclPrivileges {
+		if strings.EqualFold(a[2].S, p.name) || p.letter == 'T' && strings.EqualFold(a[2].S, "TEMP") {
+			granted := string(p.letter) + strings.Repeat("*", int(a[3].I))
+			return types.String(grantee + "=" + granted + "/" + grantor), cmp.Or(granteeErr, grantorErr)
+		}
+	}
+	return types.DNull, pgerror.Newf(pgerror.InvalidParameterValue, "unrecognized privilege type: \"%s\"", a[2].S)
+}
+
+// aclItemPattern matches the grantee, the privileges and the grantor of an aclitem.
+var aclItemPattern = regexp.MustCompile(`^("(?:[^"]|"")*"|\w*)=([A-Za-z*]*)/("(?:[^"]|"")*"|\w+)$`)
+
+// explodeACL is aclexplode, which returns a row for each privilege of each item.
+func explodeACL(ctx *types.Context, a []types.Datum) (types.RowSource, error) {
+	role := func(name string) (types.Datum, error) {
+		if name == "" {
+			return types.Int(0), nil // PUBLIC
+		}
+		if name[0] != '"' && strings.Trim(name, "0123456789") != "" {
+			name = `"` + name + `"` // An aclitem does not quote capital letters.
+		}
+		return types.Parse(ctx, types.Regrole, name)
+	}
+	rows := &sliceRows{}
+	for _, item := range a[0].Array().Elems {
+		if item.Null {
+			return nil, pgerror.New(pgerror.NullValueNotAllowed, "ACL arrays must not contain null values")
+		}
+		parts := aclItemPattern.FindStringSubmatch(item.S)
+		if parts == nil {
+			return nil, pgerror.Newf(pgerror.InvalidTextRepresentation, "invalid input syntax for type aclitem: %q",
+				item.S)
+		}
+		grantee, granteeErr := role(parts[1])
+		grantor, grantorErr := role(parts[3])
+		if err := cmp.Or(granteeErr, grantorErr, ctx.Reserve(int64(len(parts[2]))*aclRowBytes)); err != nil {
+			return nil, err
+		}
+		for _, p := range aclPrivileges {
+			if i := strings.IndexByte(parts[2], p.letter); i >= 0 {
+				grantable := types.Bool(strings.HasPrefix(parts[2][i+1:], "*"))
+				rows.rows = append(rows.rows, []types.Datum{grantor, grantee, types.String(p.name), grantable})
+			}
+		}
+	}
+	return rows, nil
+}
+
+// aclRowBytes is the memory of one row of aclexplode.
+const aclRowBytes = 256

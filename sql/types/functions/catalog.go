@@ -18,6 +18,8 @@ func defineCatalog(d definitions) {
 	defineComments(d)
 	defineSizes(d)
 	d.session("acldefault(char,oid)", defaultACL)
+	d.session("makeaclitem(oid,oid,text,bool)", makeACLItem)
+	d.rows("aclexplode(_aclitem)", explodeACL)
 	d.bind("num_nulls(any)", func([]*types.T, *types.T) types.EvalFunc {
 		return func(_ *types.Context, a []types.Datum) (types.Datum, error) { return types.Int(countNulls(a)), nil }
 	})

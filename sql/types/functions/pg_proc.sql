@@ -11,8 +11,8 @@ select p.oid, p.proname, p.prokind,
      else coalesce((select count(*) from unnest(p.proargmodes) m
      where m in ('i','b','v')),0)::int end]) with ordinality u(n,o)),'') as argnames,
  r.typname as ret,
- -- acldefault is stable in Cairn, because its result contains the names of roles instead of their OIDs.
- case when proname='acldefault' then 's' else provolatile end,
+ -- These are stable in Cairn, because an aclitem contains the names of roles instead of their OIDs.
+ case when proname in ('acldefault','makeaclitem') then 's' else provolatile end,
  case when proisstrict then 's' else '' end, case when proretset then 'r' else '' end,
  coalesce((select string_agg(coalesce(nullif(p.proargnames[o],''),'')||':'||t.typname, ',' order by o)
      from unnest(p.proallargtypes, p.proargmodes) with ordinality u(x,m,o) join pg_type t on t.oid=x

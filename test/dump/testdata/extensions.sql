@@ -31,3 +31,6 @@ INSERT INTO places (path, name, tags, area, codes)
 VALUES ('world.de.koeln', 'Köln über Nacht', 'kind=>city, "a b"=>NULL', '(1,2),(3,4.5)', '{50667}');
 CREATE VIEW cities AS
 SELECT path, bare('zones.unaccent', name), tags::json, e.key FROM places, zones.each(tags) e WHERE codes && '{50667}';
+CREATE FUNCTION depth_of(p ltree) RETURNS int RETURN nlevel(p);
+ALTER FUNCTION depth_of DEPENDS ON EXTENSION ltree;
+ALTER INDEX places_by_depth DEPENDS ON EXTENSION ltree;
