@@ -77,7 +77,8 @@ func (l *Lists) Operate(ctx context.Context, e *Env, id int, random *rand.Rand) 
 	c := &client{env: e, random: random, id: id, eager: random.IntN(3) == 0}
 	steps := 1 + random.IntN(4)
 	var attempt *check.Transaction
-	outcome, _ := c.transact(ctx, txn.Options{Isolation: l.Isolation}, func(ctx context.Context, t *txn.Txn) error {
+	options := txn.Options{Isolation: l.Isolation, StableSnapshot: random.IntN(3) == 0, LateCommit: random.IntN(3) == 0}
+	outcome, _ := c.transact(ctx, options, func(ctx context.Context, t *txn.Txn) error {
 		if attempt != nil { // The previous attempt failed.
 			attempt.Outcome = check.Aborted
 			l.history.add(*attempt)
@@ -91,6 +92,9 @@ func (l *Lists) Operate(ctx context.Context, e *Env, id int, random *rand.Rand) 
 		}
 		for range steps {
 			if err := l.step(ctx, t, attempt, random); err != nil {
+				return err
+			}
+			if err := t.CheckCanCommit(ctx); err != nil {
 				return err
 			}
 			t.Step()
