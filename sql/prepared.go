@@ -257,8 +257,11 @@ func (s *Session) runPrepare(ctx context.Context, p *prepared, n *parser.Prepare
 	if !bind.IsPlanned(n.Query) {
 		return pgerror.Unsupported("PREPARE of this statement")
 	}
-	if s.tx.namedLevel { // As in PostgreSQL, the statement can be the one that fixes the snapshot.
+	if s.ensureTxn(); s.tx.kv.Options().StableSnapshot { // As in PostgreSQL, PREPARE can fix the snapshot.
 		if err := s.beginStatement(ctx); err != nil {
+			return err
+		}
+		if err := s.tx.takeCertainSnapshot(ctx); err != nil {
 			return err
 		}
 	}
