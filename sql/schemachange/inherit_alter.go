@@ -328,7 +328,12 @@ func (a *alteration) alterChildren(ctx context.Context, commands []parser.AlterC
 			return err
 		}
 	}
-	if err := env.deriveParts(ctx, a.old, a.table, a.only); err != nil {
+	// If a foreign key references a partition that has just been rewritten, only the stored table has the new index.
+	stored, err := env.catalog.TableByID(ctx, a.table.ID)
+	if err != nil {
+		return err
+	}
+	if err := env.deriveParts(ctx, a.old, stored, a.only); err != nil {
 		return err
 	}
 	return a.validateRetypedKeys(ctx)
