@@ -109,6 +109,13 @@ func (r *recursiveUnion) read(ctx context.Context) (*vector.Batch, error) {
 		}
 		r.ended = true
 	}
+	if r.seen.known != nil {
+		// A whole partition of the seen rows must now fit in memory, so the other rows make room.
+		r.work.rows.reset()
+		if err := r.next.spill(); err != nil {
+			return nil, err
+		}
+	}
 	return r.seen.endRound(ctx)
 }
 

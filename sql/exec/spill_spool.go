@@ -83,6 +83,14 @@ func (s *spool) chargeOrSpill() error {
 	if err != nil || fits {
 		return err
 	}
+	return s.spill()
+}
+
+// spill writes the rows that are in memory to disk. The query must have a Disk.
+func (s *spool) spill() error {
+	if s.rows.length == 0 {
+		return nil
+	}
 	if s.run == nil {
 		s.run = s.rt.newRun()
 		s.run.indexed = true
@@ -98,7 +106,7 @@ func (s *spool) chargeOrSpill() error {
 	s.rows.reset()
 	const chunkStartBytes = 16
 	s.account.release()
-	_, err = s.account.fits(spoolPages*s.run.largest + chunkStartBytes*int64(len(s.run.chunks)))
+	_, err := s.account.fits(spoolPages*s.run.largest + chunkStartBytes*int64(len(s.run.chunks)))
 	return err
 }
 
