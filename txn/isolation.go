@@ -299,6 +299,7 @@ func (t *Txn) exchangeLatest(ctx context.Context, b *kvpb.BatchRequest) (*kvpb.B
 			t.mu.Unlock()
 			return response, readAt, nil
 		}
+		t.noteFailedScansLocked(b)
 		t.mu.Unlock()
 		e, ok := errors.AsType[*kvpb.Error](err)
 		if !ok {

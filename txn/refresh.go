@@ -81,6 +81,7 @@ func (t *Txn) sendWithRefresh(
 		if e.Txn != nil {
 			t.adoptLocked(e.Txn)
 		}
+		t.noteFailedScansLocked(b)
 		t.mu.Unlock()
 		to, movable := retryTimestamp(e)
 		if !movable || refreshes == 0 || t.keepsSnapshot(b, e) {

@@ -310,6 +310,14 @@ func (t *Txn) lockAfterLocked(requests []kvpb.Request, responses []kvpb.Response
 	}
 }
 
+// noteFailedScansLocked records the locks that the scans of a failed batch may have taken. A retry of the batch need
+// not return the same rows, for example because one has been deleted.
+func (t *Txn) noteFailedScansLocked(b *kvpb.BatchRequest) {
+	if !b.Probe {
+		t.lockAfterLocked(b.Requests, nil)
+	}
+}
+
 // sendBuffered executes reads and point writes.
 func (t *Txn) sendBuffered(ctx context.Context, b *Batch) ([]kvpb.Response, error) {
 	t.mu.Lock()

@@ -240,6 +240,10 @@ func (x *execution) lockAfterWriteTooOld(i int, err error) {
 		x.batch.Wait == kvpb.WaitSkip {
 		return
 	}
+	if len(r.EndKey) > 0 && x.batch.CanForwardReadTimestamp {
+		// The scan is evaluated again here, and may then not return the row. The coordinator would never release it.
+		return
+	}
 	if old, ok := errors.AsType[*kvpb.WriteTooOldError](err); ok && !(old.Deleted && x.batch.VisibleOnly) {
 		x.effects.locked = append(x.effects.locked, lockTaken{old.Key, r.Lock, r.Sequence})
 		x.takeLocks()
