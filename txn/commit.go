@@ -461,13 +461,13 @@ func (t *Txn) Rollback(ctx context.Context) error {
 	t.reads.reset()
 	t.db.heartbeats.remove(t)
 	spans := mergeSpans(t.locks.spans)
-	hasIntents := t.hasIntents
+	needsAbort := t.hasIntents || t.interrupted
 	t.mu.Unlock()
 	if wasAborted || len(spans) == 0 {
 		return nil
 	}
 	var done <-chan struct{}
-	if hasIntents {
+	if needsAbort {
 		done = t.db.abort(c, spans)
 	} else {
 		done = t.db.release(c, spans)

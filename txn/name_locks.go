@@ -67,6 +67,7 @@ func (t *Txn) LockNames(ctx context.Context, locks []NameLock, o NameOptions) er
 	}
 	_, err := t.db.config.Sender.Send(ctx, &kvpb.BatchRequest{Header: header, Requests: requests})
 	t.mu.Lock()
+	t.interrupted = t.interrupted || err != nil && ctx.Err() != nil
 	over, committing := t.ended || t.txn.ID != present.ID, t.committing
 	t.mu.Unlock()
 	switch {

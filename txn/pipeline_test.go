@@ -260,3 +260,29 @@ func TestALostCommitIsSettled(t *testing.T) {
 		})
 	}
 }
+
+// TestRollbackAfterCanceledLockIsRecorded checks that a transaction without intents records its rollback if, and only
+// if, a lock request may still be on its way.
+func TestRollbackAfterCanceledLockIsRecorded(t *testing.T) {
+	for ends, canceled := range []bool{false, true} {
+		withDouble(t, func(d *rangeDouble, db *DB) {
+			ctx, cancel := context.WithCancel(context.Background())
+			defer cancel()
+			d.answer = func(b *kvpb.BatchRequest) (*kvpb.BatchResponse, error) {
+				if b.Requests[0].Kind != kvpb.Get || !canceled {
+					return nil, nil
+				}
+				cancel()
+				return nil, ctx.Err()
+			}
+			x := db.Begin(Options{})
+			err := x.LockNames(ctx, []NameLock{{Key: []byte("\x04k"), Strength: kvpb.LockUpdate}}, NameOptions{})
+			if err := x.Rollback(context.Background()); err != nil {
+				t.Error(err)
+			}
+			if n := d.count(kvpb.EndTxn); n != ends || (err != nil) != canceled {
+				t.Errorf("canceled %t: %d ends, error %v", canceled, n, err)
+			}
+		})
+	}
+}

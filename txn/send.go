@@ -361,6 +361,7 @@ func (t *Txn) sendBuffered(ctx context.Context, b *Batch) ([]kvpb.Response, erro
 		if locking {
 			t.mu.Lock()
 			if err != nil {
+				t.interrupted = t.interrupted || ctx.Err() != nil
 				t.lockAfterLocked(p.requests, nil)
 			} else {
 				t.lockAfterLocked(p.requests, response.Responses)

@@ -64,8 +64,11 @@ type Txn struct {
 	reads spanSet
 	// locks holds the spans in which the transaction may have locks. hasIntents is set if they may include intents, and
 	// lastIntentSeq is the sequence number of the last intent.
-	locks         spanSet
-	lockLog       lockLog
+	locks   spanSet
+	lockLog lockLog
+	// interrupted is set once a locking request has been canceled. It may still take its lock after the rollback has
+	// released the others, so the rollback must be recorded where the waiters for that lock can find it.
+	interrupted   bool
 	hasIntents    bool
 	lastIntentSeq int32
 	inFlight      int // the number of batches in flight
