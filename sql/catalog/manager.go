@@ -411,6 +411,9 @@ func (m *Manager) ensure(ctx context.Context) (expiration int64, err error) {
 		return expiration, nil
 	}
 	if err := m.renew(ctx, false); err != nil {
+		if ctx.Err() != nil {
+			return 0, ctx.Err()
+		}
 		return 0, pgerror.Newf(pgerror.CannotConnectNow, "could not read the schema: %v", err)
 	}
 	return m.expiration.Load(), nil

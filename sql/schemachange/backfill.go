@@ -180,6 +180,9 @@ func (b *indexBuild) load(ctx context.Context, s *rowScanner, indexes []*access.
 		}
 		pages.free <- page.buffer
 	}
+	if !s.done() { // The reader stops without an error when ctx ends.
+		return context.Cause(ctx)
+	}
 	for i, l := range loaders {
 		if err := l.Finish(ctx); err != nil {
 			return b.loadFailed(indexes[i].Layout, err)
