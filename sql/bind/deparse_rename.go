@@ -2,6 +2,7 @@ package bind
 
 import (
 	"iter"
+	"maps"
 	"slices"
 
 	"github.com/cairndb/cairn/sql/catalog"
@@ -113,6 +114,32 @@ func QueryUsesColumn(c *Context, query parser.Query, relation catalog.ID, column
 		return false, err
 	}
 	return d.usesColumn(relation, column), nil
+}
+
+// ColumnsRead returns the columns to which a query refers as QueryUsesColumn defines it, ordered by their relations.
+func ColumnsRead(c *Context, query parser.Query) (read []catalog.ColumnList, _ error) {
+	d := &deparser{qualify: true}
+	if _, err := deparseQuery(c, query, d, nil); err != nil {
+		return nil, err
+	}
+	tables := map[catalog.ID]*catalog.Table{}
+	for _, traced := range d.trace.relations {
+		if t := catalog.TriggerTable(traced.relation); t != nil {
+			tables[t.ID] = t
+		}
+	}
+	for _, id := range slices.Sorted(maps.Keys(tables)) {
+		used := catalog.ColumnList{Relation: id}
+		for _, column := range tables[id].VisibleColumns() {
+			if d.usesColumn(id, column.Name) {
+				used.Columns = append(used.Columns, column.ID)
+			}
+		}
+		if len(used.Columns) > 0 {
+			read = append(read, used)
+		}
+	}
+	return read, nil
 }
 
 // usesColumn is QueryUsesColumn for the query that d has printed.

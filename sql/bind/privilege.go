@@ -149,8 +149,31 @@ func (b *binder) checkPrivileges() error {
 				return err
 			}
 		}
+		if err := b.checkChildKeys(u, rights); err != nil {
+			return err
+		}
 	}
 	return nil
+}
+
+// checkChildKeys requires SELECT on the primary keys that the ctid of an inheritance parent reveals, if they have
+// columns that the parent lacks.
+func (b *binder) checkChildKeys(u *relationUse, rights *catalog.Rights) error {
+	t, ok := u.relation.(*catalog.Table)
+	if !ok || !t.IsParent() || t.IsPartitioned() || !slices.Contains(u.selected, catalog.TIDColumn) {
+		return nil
+	}
+	family, err := catalog.Family(b.ctx, b.c.Resolver, t)
+	for i := 1; i < len(family) && err == nil; i++ {
+		child := family[i]
+		own := slices.DeleteFunc(child.Primary.KeyColumnIDs(), func(id catalog.ColumnID) bool {
+			return child.Column(id).Hidden || t.ColumnLike(child, id) != 0
+		})
+		if len(own) > 0 {
+			err = rights.RequireColumns(child, catalog.MaySelect, own)
+		}
+	}
+	return err
 }
 
 // require returns error 42501 unless the current user has a privilege on a schema or function.

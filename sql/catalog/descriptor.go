@@ -200,6 +200,9 @@ type View struct {
 	Columns []Column `json:"columns"`
 	// DependsOn are the relations that Query reads.
 	DependsOn []ID `json:"dependsOn,omitempty"`
+	// ColumnsRead has the columns that Query names, for pg_depend. Views from earlier releases lack it. It is replaced,
+	// never changed in place.
+	ColumnsRead []ColumnList `json:"columnsRead,omitempty"`
 	// Check is the CHECK OPTION: "", local or cascaded.
 	Check string `json:"check,omitempty"`
 	// Parameters are the view's WITH options other than check_option, each as "name=value".

@@ -292,11 +292,12 @@ type Table struct {
 	// Order lists columns in the order of SELECT *, if that differs from the order of their IDs. Columns that it does
 	// not list come last.
 	Order []ColumnID `json:"order,omitempty"`
-	// Query and DependsOn are set for a materialized view, and have the same meaning as in View. Unpopulated is set if
-	// the view cannot be read until it is refreshed (WITH NO DATA).
-	Query       string `json:"query,omitempty"`
-	DependsOn   []ID   `json:"dependsOn,omitempty"`
-	Unpopulated bool   `json:"unpopulated,omitempty"`
+	// Query, DependsOn and ColumnsRead are set for a materialized view, and have the same meaning as in View.
+	// Unpopulated is set if the view cannot be read until it is refreshed (WITH NO DATA).
+	ColumnsRead []ColumnList `json:"columnsRead,omitempty"`
+	Query       string       `json:"query,omitempty"`
+	DependsOn   []ID         `json:"dependsOn,omitempty"`
+	Unpopulated bool         `json:"unpopulated,omitempty"`
 
 	// Parameters are the storage parameters, each as "name=value". The slice is replaced, never changed in place.
 	Parameters []string `json:"parameters,omitempty"`

@@ -160,6 +160,11 @@ func sameStored(from, to *types.T) bool {
 
 func (a *alteration) refuseAlterType(ctx context.Context, column *catalog.Column, to *types.T) error {
 	t, env := a.table, a.env
+	if old := a.old.Column(column.ID); old != nil &&
+		catalog.StoredTypeOf(old.Type) != catalog.StoredTypeOf(column.Type) {
+		// The rewrite converts the values that the table had before the statement.
+		return pgerror.Newf(pgerror.FeatureNotSupported, "cannot alter type of column %q twice", column.Name)
+	}
 	for i := range t.Columns {
 		g := &t.Columns[i]
 		if g.Dropped || g.Generated == "" {

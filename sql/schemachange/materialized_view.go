@@ -45,6 +45,7 @@ func (env *Env) createMaterialized(ctx context.Context, s *parser.CreateView) (s
 	if err != nil {
 		return "", err
 	}
+	c.table.ColumnsRead = v.ColumnsRead
 	c.table.Parameters, err = setTableParameters(nil, s.Options)
 	if err = cmp.Or(err, checkTablespace(s.Tablespace)); err != nil {
 		return "", err

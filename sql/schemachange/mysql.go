@@ -162,7 +162,7 @@ func (env *Env) rebindOrphanedView(ctx context.Context, id catalog.ID) error {
 	for i := range n.Columns {
 		n.Columns[i].Type, n.Columns[i].StoredType = bound.Columns[i].Type, catalog.StoredTypeOf(bound.Columns[i].Type)
 	}
-	n.Orphaned, n.DependsOn = false, bound.DependsOn
+	n.Orphaned, n.DependsOn, n.ColumnsRead = false, bound.DependsOn, bound.ColumnsRead
 	if err := env.catalog.Write(ctx, n); err != nil {
 		return err
 	}

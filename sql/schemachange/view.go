@@ -69,6 +69,7 @@ func (env *Env) createView(ctx context.Context, s *parser.CreateView) error {
 	}
 	n := catalog.Clone(previous)
 	n.Query, n.Columns, n.DependsOn, n.Check, n.Orphaned = v.Query, v.Columns, v.DependsOn, v.Check, false
+	n.ColumnsRead = v.ColumnsRead
 	n.Parameters = v.Parameters
 	if err := env.storeReplaced(ctx, previous, n); err != nil {
 		return err
@@ -153,7 +154,7 @@ func (env *Env) bindView(ctx context.Context, s *parser.CreateView) (*catalog.Vi
 	}
 	stored, err := viewQuery(v)
 	if err == nil {
-		_, err = bind.DeparseQuery(env.binder.storedContext(ctx), stored, bind.StoredQuery)
+		v.ColumnsRead, err = bind.ColumnsRead(env.binder.storedContext(ctx), stored)
 	}
 	if strings.HasPrefix(pgerror.Code(err), "42") {
 		// Another transaction may have just dropped something that the query uses. Then the original fails too.

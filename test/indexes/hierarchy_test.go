@@ -124,3 +124,15 @@ func TestRandomHierarchies(t *testing.T) {
 		t.Errorf("only %d statements succeeded", succeeded)
 	}
 }
+
+// TestTIDHidesKeyOfChild checks that the ctid of an inheritance parent does not reveal a key that only a child has.
+func TestTIDHidesKeyOfChild(t *testing.T) {
+	c := connect(t, start(t))
+	run(t, c, `CREATE TABLE people (name text); CREATE TABLE staff (badge int PRIMARY KEY) INHERITS (people);
+		INSERT INTO staff VALUES ('Ann', 7); CREATE ROLE visitor; GRANT SELECT ON people TO visitor`)
+	sqltest.Script(t, c, `
+		SET ROLE visitor -> SET
+		SELECT count(ctid) FROM people -> 42501
+		RESET ROLE; GRANT SELECT (badge) ON staff TO visitor; SET ROLE visitor -> SET
+		SELECT count(ctid) FROM people -> (1)`)
+}

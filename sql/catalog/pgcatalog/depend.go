@@ -186,7 +186,7 @@ func (d *dependencies) ofRelation(r catalog.Relation) error {
 	case *catalog.View:
 		d.ofColumns(r.AsTable())
 		if !r.Orphaned {
-			return d.ofQuery(r.ID, r.Query, r.DependsOn)
+			return d.ofQuery(r.ID, r.Query, r.DependsOn, r.ColumnsRead)
 		}
 	case *catalog.Table:
 		d.ofColumns(r)
@@ -200,18 +200,25 @@ func (d *dependencies) ofRelation(r catalog.Relation) error {
 			d.onNamesIn(object, strings.Join(o.Expressions, " "))
 		}
 		if r.Query != "" {
-			return d.ofQuery(r.ID, r.Query, r.DependsOn)
+			return d.ofQuery(r.ID, r.Query, r.DependsOn, r.ColumnsRead)
 		}
 	}
 	return nil
 }
 
 // ofQuery adds the dependencies of the rule of a view or materialized view.
-func (d *dependencies) ofQuery(view catalog.ID, query string, reads []catalog.ID) error {
+func (d *dependencies) ofQuery(view catalog.ID, query string, reads []catalog.ID,
+	columns []catalog.ColumnList) error {
 	rule := address{class: pgRewriteOID, id: catalog.ViewRuleOID(view)}
 	d.add(rule, relationAddress(view), internalDependency)
 	for _, id := range reads {
-		d.add(rule, relationAddress(id), normalDependency)
+		i := slices.IndexFunc(columns, func(c catalog.ColumnList) bool { return c.Relation == id })
+		r, _ := d.Descriptor(id).(catalog.Relation)
+		if t := catalog.TriggerTable(r); t != nil && i >= 0 {
+			d.onColumns(rule, t, columns[i].Columns, normalDependency)
+		} else {
+			d.add(rule, relationAddress(id), normalDependency)
+		}
 	}
 	d.onNamesIn(rule, query)
 	if d.Session == nil {

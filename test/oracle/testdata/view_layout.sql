@@ -49,3 +49,23 @@ ALTER TABLE wr RENAME x TO y;
 ALTER TABLE wr ADD wr int DEFAULT 8;
 SELECT * FROM wr_plain;
 SELECT * FROM wr_using;
+
+-- A view depends on the columns that it names.
+CREATE TABLE pantry (id int, gone int, item text, amount int);
+ALTER TABLE pantry DROP gone;
+CREATE TABLE recipes (id int, item text);
+CREATE VIEW stock AS SELECT amount FROM pantry JOIN recipes USING (item);
+CREATE VIEW stock_size AS SELECT count(*), (SELECT max(amount) FROM stock) FROM pantry;
+CREATE MATERIALIZED VIEW stock_copy AS SELECT p.id FROM pantry p;
+REFRESH MATERIALIZED VIEW stock_copy;
+CREATE OR REPLACE VIEW stock AS SELECT amount, r.id FROM pantry JOIN recipes r USING (item);
+SELECT ev_class::regclass::text, refobjid::regclass::text, refobjsubid
+FROM pg_depend JOIN pg_rewrite r ON r.oid = objid
+WHERE classid = 'pg_rewrite'::regclass AND ev_class::regclass::text LIKE 'stock%' AND refobjid <> ev_class
+ORDER BY 1, 2, 3;
+DROP TABLE pantry, recipes CASCADE;
+CREATE TABLE retyped (v int);
+INSERT INTO retyped VALUES (5);
+ALTER TABLE retyped ALTER v TYPE numeric, ALTER v TYPE int;
+ALTER TABLE retyped ALTER v TYPE int USING v + 1, ALTER v TYPE float8;
+SELECT * FROM retyped;
