@@ -30,7 +30,8 @@ func (in *Inspector) DescribeObject(ctx context.Context, class, object types.OID
 	x := in.session.Catalog()
 	system, err := x.Unlocked().RelationByID(ctx, catalog.ID(class))
 	if system == nil || system.SchemaOf() != catalog.PgCatalogSchemaID {
-		return "", false, cmp.Or[error](err, pgerror.Newf(pgerror.Internal, "unrecognized object class: %d", class))
+		return "", false, cmp.Or[error](err,
+			pgerror.Newf(pgerror.InvalidParameterValue, "unrecognized object class: %d", class))
 	}
 	if by, ok := namedByRegType[system.Head().Name]; ok {
 		name, exists := in.regText(ctx, by.reg, object)

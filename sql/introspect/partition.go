@@ -107,7 +107,7 @@ func (in *Inspector) PartitionHash(
 	}
 	f, found, err := in.object(ctx, oid)
 	if !found {
-		return 0, cmp.Or(err, error(pgerror.Newf(pgerror.Internal, "could not open relation with OID %d", oid)))
+		return 0, cmp.Or(err, error(pgerror.Newf(pgerror.UndefinedTable, "could not open relation with OID %d", oid)))
 	}
 	t, _ := f.relation.(*catalog.Table)
 	if t == nil || f.index != nil || !t.IsPartitioned() || t.Partitioning.Strategy != catalog.ByHash {

@@ -61,7 +61,7 @@ func extremeOfTwo(sign int) func([]*T, *T) EvalFunc {
 func stateElements(state Datum, n int, element string) ([]Datum, error) {
 	a := state.Array()
 	if len(a.Dims) != 1 || len(a.Elems) != n || slices.ContainsFunc(a.Elems, func(d Datum) bool { return d.Null }) {
-		return nil, pgerror.Newf(pgerror.Internal, "expected %d-element %s array", n, element)
+		return nil, pgerror.Newf(pgerror.InvalidParameterValue, "expected %d-element %s array", n, element)
 	}
 	return a.Elems, nil
 }

@@ -49,7 +49,36 @@ func catalogFamilies() (all []family) {
 			all = append(all, f)
 		}
 	}
-	return all
+	return append(all, partitionFamily())
+}
+
+// partitionFamily returns the family that compares point queries on a plain table and on one with 1,000 partitions.
+func partitionFamily() family {
+	const partitions, rowsEach, queries = 1000, 100, 5000
+	f := family{name: "Partitions", nodes: 1, load: func(ctx context.Context, s *server) error {
+		statements := []string{"CREATE TABLE plain (id int PRIMARY KEY, n int)",
+			"CREATE TABLE partitioned (id int PRIMARY KEY, n int) PARTITION BY RANGE (id)"}
+		for i := range partitions {
+			statements = append(statements, fmt.Sprintf(
+				"CREATE TABLE p%d PARTITION OF partitioned FOR VALUES FROM (%d) TO (%d)", i, i*rowsEach,
+				(i+1)*rowsEach))
+		}
+		return s.execute(ctx, append(statements,
+			fmt.Sprintf("INSERT INTO plain SELECT i, i FROM generate_series(0, %d) i", partitions*rowsEach-1),
+			"INSERT INTO partitioned SELECT * FROM plain", "ANALYZE")...)
+	}}
+	all := sessions{}
+	for _, table := range []string{"plain", "partitioned"} {
+		f.workloads = append(f.workloads, all.statements("point query, "+table, "SELECT", time.Minute,
+			func(*server) (texts []string) {
+				for i := range queries {
+					texts = append(texts,
+						fmt.Sprintf("SELECT n FROM %s WHERE id = %d", table, i*7919%(partitions*rowsEach)))
+				}
+				return texts
+			}))
+	}
+	return f
 }
 
 // numbered returns a script that repeats a statement with consecutive numbers in place of #.
