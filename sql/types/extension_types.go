@@ -74,7 +74,8 @@ func receiveMemberType(t *T, b string) (Datum, error) {
 	case b == "":
 		return DNull, wrongLength(t)
 	case b[0] != 1: // The types of ltree have a version number before their text.
-		return DNull, pgerror.Newf(pgerror.InvalidBinaryRepresentation, "unsupported %s version number %d", t.Name, b[0])
+		return DNull, pgerror.Newf(pgerror.InvalidBinaryRepresentation, "unsupported %s version number %d", t.Name,
+			b[0])
 	}
 	return parseMemberType(t, b[1:])
 }
