@@ -350,12 +350,16 @@ func (m *Manager) LockAcquired(
 	m.table.acquire(txn, key, strength, sequence, durable)
 }
 
-// WillChange records that a transaction has acquired its lock on key in order to change the key.
-func (m *Manager) WillChange(id kvpb.TxnID, key []byte) {
+// LockAcquiredToChange is LockAcquired for an unreplicated LockUpdate that a transaction has taken in order to change
+// the key. See kvpb.Header.Changes.
+func (m *Manager) LockAcquiredToChange(txn *kvpb.TxnMeta, key []byte, sequence int32) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
-	if l := m.table.get(key); l != nil && l.holder(id) != nil {
-		l.holder(id).changes = true
+	m.table.acquire(txn, key, kvpb.LockUpdate, sequence, false)
+	if l := m.table.get(key); l != nil {
+		if h := l.holder(txn.ID); h != nil {
+			h.changes = true
+		}
 	}
 }
 

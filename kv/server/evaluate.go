@@ -399,9 +399,10 @@ func (x *execution) noteReads() {
 // takeLocks adds the locks of locking reads to the lock table.
 func (x *execution) takeLocks() {
 	for _, l := range x.effects.locked {
-		x.replica.locks.LockAcquired(&x.txn.TxnMeta, l.key, l.strength, l.sequence, false)
 		if x.batch.Changes && l.strength == kvpb.LockUpdate {
-			x.replica.locks.WillChange(x.id, l.key)
+			x.replica.locks.LockAcquiredToChange(&x.txn.TxnMeta, l.key, l.sequence)
+		} else {
+			x.replica.locks.LockAcquired(&x.txn.TxnMeta, l.key, l.strength, l.sequence, false)
 		}
 	}
 }

@@ -212,18 +212,16 @@ func (env *Env) refuseMemberChange(ctx context.Context, n routineName) error {
 	return pgerror.Unsupported("changing a member of the extension " + member.Extension().Name)
 }
 
-// warnOfFixedPrivileges reports that a GRANT or REVOKE leaves out the built-in functions of an extension, which may be
-// nil. It is not an error, because dumps and migrations name them along with all other functions of a schema, and
-// because they give access to nothing but their arguments.
+// warnOfFixedPrivileges reports that a GRANT or REVOKE leaves out the built-in functions of an extension. It is not an
+// error, because dumps and migrations name them along with all other functions of a schema, and because they give
+// access to nothing but their arguments.
 func (env *Env) warnOfFixedPrivileges(s *parser.Grant, e *types.Extension) {
 	code, outcome := pgerror.PrivilegeNotGranted, "were granted"
 	if s.Revoke {
 		code, outcome = pgerror.PrivilegeNotRevoked, "could be revoked"
 	}
-	if e != nil {
-		env.report.warning(code, "no privileges %s for the functions of extension %q, which all roles can execute",
-			outcome, e.Name)
-	}
+	env.report.warning(code, "no privileges %s for the functions of extension %q, which all roles can execute",
+		outcome, e.Name)
 }
 
 // warnOfMembersIn calls warnOfFixedPrivileges for each extension whose functions REVOKE ON ALL FUNCTIONS IN SCHEMA

@@ -133,12 +133,12 @@ func (env *Env) alterFunction(ctx context.Context, s *parser.AlterFunction) erro
 		return err
 	}
 	name := routineName{s.Kind, s.Name, s.Parameters}
-	if _, err := env.findUserFunction(ctx, name); pgerror.Code(err) == pgerror.UndefinedFunction {
+	f, err := env.ownedFunction(ctx, name)
+	if pgerror.Code(err) == pgerror.FeatureNotSupported { // The function is built in.
 		if done, err := env.alterMemberVolatility(ctx, name, s.RoutineOptions); done || err != nil {
 			return err
 		}
 	}
-	f, err := env.ownedFunction(ctx, name)
 	if err != nil {
 		return err
 	}

@@ -72,13 +72,14 @@ func (env *Env) grantedObjects(ctx context.Context, s *parser.Grant, i int) ([]c
 		return one(env.objects.databaseNamed(ctx, name.Name))
 	case parser.ObjectFunction, parser.ObjectProcedure, parser.ObjectRoutine:
 		n := routineName{s.Kind, name, s.Parameters[i]}
-		if _, err := env.findUserFunction(ctx, n); pgerror.Code(err) == pgerror.UndefinedFunction {
-			if member, err := env.memberNamed(ctx, n); member != 0 || err != nil {
+		f, err := env.findFunction(ctx, n)
+		if pgerror.Code(err) == pgerror.FeatureNotSupported { // The function is built in.
+			if member, err := env.memberNamed(ctx, n); member != 0 {
 				env.warnOfFixedPrivileges(s, member.Extension())
 				return nil, err
 			}
 		}
-		return one(env.findFunction(ctx, n))
+		return one(f, err)
 	case parser.ObjectTable, parser.ObjectSequence:
 		r, err := env.catalog.Relation(ctx, nameOf(name))
 		if err == nil && r == nil {

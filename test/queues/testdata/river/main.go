@@ -1,4 +1,4 @@
-// This program runs jobs through River. It has the arguments and the output that harness.mjs describes.
+// Command river runs jobs through River. It has the arguments and the output that harness.mjs describes.
 package main
 
 import (
