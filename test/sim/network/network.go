@@ -195,7 +195,6 @@ type listener struct {
 	address address
 	arrived chan *Conn
 	closed  chan struct{}
-	once    sync.Once
 }
 
 type address string
@@ -231,21 +230,20 @@ func (l *listener) Accept() (net.Conn, error) {
 
 // Close implements net.Listener.
 func (l *listener) Close() error {
-	l.once.Do(func() {
-		n := l.host.network
-		n.mu.Lock()
-		defer n.mu.Unlock()
-		l.closeLocked()
-	})
+	n := l.host.network
+	n.mu.Lock()
+	defer n.mu.Unlock()
+	l.closeLocked()
 	return nil
 }
 
+// closeLocked closes the listener if it is open. The caller must hold the network's mutex.
 func (l *listener) closeLocked() {
 	n := l.host.network
 	if n.listeners[string(l.address)] == l {
 		delete(n.listeners, string(l.address))
+		close(l.closed)
 	}
-	close(l.closed)
 }
 
 // Addr implements net.Listener.
@@ -328,7 +326,7 @@ func (h *Host) Crash() {
 	h.dead = true
 	for _, l := range n.listeners {
 		if l.host == h {
-			l.once.Do(l.closeLocked)
+			l.closeLocked()
 		}
 	}
 	for half := range n.halves {
