@@ -13,6 +13,7 @@ import (
 	"github.com/cockroachdb/pebble/v2/vfs/errorfs"
 
 	"github.com/cairndb/cairn/kv/kvpb"
+	"github.com/cairndb/cairn/test/crashfs"
 )
 
 // TestFollowersHearOfCommitsWithTheNextEntry checks that a commit needs no message of its own while more entries
@@ -64,7 +65,7 @@ func removeUnderSlowLeader(t *testing.T, seed uint64) {
 				return nil
 			}))
 		}
-		m := &machine{t: t, net: net, id: kvpb.StoreID(i + 1), fs: vfs.NewCrashableMem(), wrap: wrap}
+		m := &machine{t: t, net: net, id: kvpb.StoreID(i + 1), fs: crashfs.New(), wrap: wrap}
 		m.start()
 		machines = append(machines, m)
 	}

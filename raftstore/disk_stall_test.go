@@ -17,6 +17,7 @@ import (
 
 	"github.com/cairndb/cairn/kv/kvpb"
 	"github.com/cairndb/cairn/raftstore/engine"
+	"github.com/cairndb/cairn/test/crashfs"
 )
 
 // stallable is a disk whose syncs wait while hold is set.
@@ -52,7 +53,7 @@ func TestStalledDiskGivesLeasesUp(t *testing.T) {
 		var machines []*machine
 		for i := range 3 {
 			d := &stallable{}
-			m := &machine{t: t, net: net, id: kvpb.StoreID(i + 1), fs: vfs.NewCrashableMem(), wrap: d.wrap}
+			m := &machine{t: t, net: net, id: kvpb.StoreID(i + 1), fs: crashfs.New(), wrap: d.wrap}
 			m.start()
 			machines, disks = append(machines, m), append(disks, d)
 		}
@@ -101,7 +102,7 @@ func TestCorruptFileStopsTheStore(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		net := newNetwork(2)
 		var failure atomic.Pointer[error]
-		m := &machine{t: t, net: net, id: 1, fs: vfs.NewCrashableMem(), failed: func(err error) { failure.Store(&err) }}
+		m := &machine{t: t, net: net, id: 1, fs: crashfs.New(), failed: func(err error) { failure.Store(&err) }}
 		m.start()
 		machines := []*machine{m}
 		if err := m.store.Bootstrap(); err != nil {
@@ -135,7 +136,7 @@ func TestCorruptFileStopsTheStore(t *testing.T) {
 
 // corruptTables flips bits in each large SSTable of a directory. It spares the first blocks, which hold the metadata
 // that the store needs to start.
-func corruptTables(t *testing.T, fs *vfs.MemFS, dir string) {
+func corruptTables(t *testing.T, fs *crashfs.FS, dir string) {
 	t.Helper()
 	names, err := fs.List(dir)
 	if err != nil {

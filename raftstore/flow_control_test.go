@@ -19,6 +19,7 @@ import (
 
 	"github.com/cairndb/cairn/kv/kvpb"
 	"github.com/cairndb/cairn/raftstore/engine"
+	"github.com/cairndb/cairn/test/crashfs"
 )
 
 // slowLog delays each sync of the log engine in virtual time and counts the syncs.
@@ -45,7 +46,7 @@ func TestAppendsOfManyRangesShareASync(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		net := newNetwork(1)
 		var took, syncs atomic.Int64
-		m := &machine{t: t, net: net, id: 1, fs: vfs.NewCrashableMem(), wrap: slowLog(&took, &syncs)}
+		m := &machine{t: t, net: net, id: 1, fs: crashfs.New(), wrap: slowLog(&took, &syncs)}
 		m.start()
 		machines := []*machine{m}
 		if err := m.store.Bootstrap(); err != nil {

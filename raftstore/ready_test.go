@@ -6,7 +6,7 @@ import (
 	"testing"
 	"testing/synctest"
 
-	"github.com/cockroachdb/pebble/v2/vfs"
+	"github.com/cairndb/cairn/test/crashfs"
 )
 
 // TestPanicOfAClientStopsTheStore checks that a panic on a client's goroutine during Raft processing stops the store,
@@ -15,7 +15,7 @@ func TestPanicOfAClientStopsTheStore(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		var failed atomic.Bool
 		m := &machine{
-			t: t, net: newNetwork(1), id: 1, fs: vfs.NewCrashableMem(), failed: func(error) { failed.Store(true) },
+			t: t, net: newNetwork(1), id: 1, fs: crashfs.New(), failed: func(error) { failed.Store(true) },
 		}
 		m.start()
 		if err := m.store.Bootstrap(); err != nil {

@@ -22,6 +22,7 @@ import (
 	"github.com/cairndb/cairn/kv/keys"
 	"github.com/cairndb/cairn/kv/kvpb"
 	"github.com/cairndb/cairn/raftstore/engine"
+	"github.com/cairndb/cairn/test/crashfs"
 )
 
 // write proposes the batch that fn fills.
@@ -364,7 +365,7 @@ func crashAtOperation(t *testing.T, lagging bool, at int64) (reached bool) {
 	victim.stop()
 	// At the chosen operation, clone the victim's disk and partition it.
 	var count atomic.Int64
-	var then atomic.Pointer[vfs.MemFS]
+	var then atomic.Pointer[crashfs.FS]
 	real := victim.fs
 	var counting atomic.Bool
 	victim.wrap = func(fs vfs.FS) vfs.FS {

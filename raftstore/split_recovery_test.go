@@ -11,6 +11,7 @@ import (
 	"github.com/cockroachdb/pebble/v2/vfs/errorfs"
 
 	"github.com/cairndb/cairn/kv/kvpb"
+	"github.com/cairndb/cairn/test/crashfs"
 	"github.com/cairndb/cairn/txn/hlc"
 )
 
@@ -119,7 +120,7 @@ type blackout struct {
 	at       int64
 	machines []*machine
 	count    atomic.Int64
-	disks    []*vfs.MemFS
+	disks    []*crashfs.FS
 }
 
 // MaybeError implements errorfs.Injector.

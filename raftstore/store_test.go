@@ -18,6 +18,7 @@ import (
 
 	"github.com/cairndb/cairn/kv/kvpb"
 	"github.com/cairndb/cairn/raftstore/engine"
+	"github.com/cairndb/cairn/test/crashfs"
 	"github.com/cairndb/cairn/txn/hlc"
 )
 
@@ -90,7 +91,7 @@ type machine struct {
 	t   *testing.T
 	net *network
 	id  kvpb.StoreID
-	fs  *vfs.MemFS
+	fs  *crashfs.FS
 	// wrap, if set, wraps the store's file system.
 	wrap       func(vfs.FS) vfs.FS
 	cacheBytes int64 // 0 selects the largest buffers
@@ -160,7 +161,7 @@ func newNetwork(seed uint64) *network {
 func newMachines(t *testing.T, net *network, count int) []*machine {
 	var all []*machine
 	for i := range count {
-		m := &machine{t: t, net: net, id: kvpb.StoreID(i + 1), fs: vfs.NewCrashableMem()}
+		m := &machine{t: t, net: net, id: kvpb.StoreID(i + 1), fs: crashfs.New()}
 		m.start()
 		all = append(all, m)
 	}

@@ -12,9 +12,8 @@ import (
 	"testing/synctest"
 	"time"
 
-	"github.com/cockroachdb/pebble/v2/vfs"
-
 	"github.com/cairndb/cairn/kv/kvpb"
+	"github.com/cairndb/cairn/test/crashfs"
 	"github.com/cairndb/cairn/txn"
 	"github.com/cairndb/cairn/txn/hlc"
 )
@@ -256,7 +255,7 @@ func (c *testCluster) disturb(ctx context.Context, random *rand.Rand, rounds int
 			time.Sleep(time.Duration(random.IntN(8)) * time.Second)
 			c.setCut(victim.id, false)
 		case 2:
-			disks := map[kvpb.StoreID]*vfs.MemFS{}
+			disks := map[kvpb.StoreID]*crashfs.FS{}
 			for _, n := range running {
 				disks[n.id] = c.stop(n, true)
 			}

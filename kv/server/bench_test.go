@@ -9,12 +9,13 @@ import (
 	"github.com/cockroachdb/pebble/v2/vfs"
 
 	"github.com/cairndb/cairn/kv/kvpb"
+	"github.com/cairndb/cairn/test/crashfs"
 )
 
 // benchServer is one node whose disk is memory, with rows.
 func benchServer(b *testing.B, rows int) (*testCluster, *testNode) {
 	c := newTestCluster(b, nil)
-	c.fs = vfs.NewMem
+	c.fs = func() *crashfs.FS { return &crashfs.FS{MemFS: vfs.NewMem()} }
 	n := c.start(1, nil)
 	b.Cleanup(c.stopAll)
 	ctx := context.Background()

@@ -20,6 +20,7 @@ import (
 	"github.com/cairndb/cairn/raftstore"
 	"github.com/cairndb/cairn/raftstore/closedts"
 	"github.com/cairndb/cairn/raftstore/engine"
+	"github.com/cairndb/cairn/test/crashfs"
 	"github.com/cairndb/cairn/txn"
 	"github.com/cairndb/cairn/txn/hlc"
 )
@@ -28,7 +29,7 @@ import (
 // server in turn.
 type testCluster struct {
 	t      testing.TB
-	fs     func() *vfs.MemFS
+	fs     func() *crashfs.FS
 	wait   sync.WaitGroup
 	mu     sync.Mutex
 	random *rand.Rand                 // guarded by mu
@@ -44,7 +45,7 @@ type testCluster struct {
 
 type testNode struct {
 	id        kvpb.StoreID
-	fs        *vfs.MemFS
+	fs        *crashfs.FS
 	engines   *engine.Engines
 	server    *Server
 	directory *cluster.Directory
@@ -60,7 +61,7 @@ func newTestCluster(t testing.TB, config func(*Config)) *testCluster {
 	return &testCluster{
 		t: t, random: rand.New(rand.NewPCG(1, 1)), nodes: map[kvpb.StoreID]*testNode{},
 		arrivals: map[[2]kvpb.StoreID]time.Time{}, cut: map[kvpb.StoreID]bool{}, config: config,
-		fs: vfs.NewCrashableMem,
+		fs: crashfs.New,
 	}
 }
 
@@ -72,7 +73,7 @@ func testLogger() *slog.Logger {
 }
 
 // start starts a node on the disk fs, or on a new disk if fs is nil.
-func (c *testCluster) start(id kvpb.StoreID, fs *vfs.MemFS) *testNode {
+func (c *testCluster) start(id kvpb.StoreID, fs *crashfs.FS) *testNode {
 	c.t.Helper()
 	if fs == nil {
 		fs = c.fs()
@@ -139,7 +140,7 @@ func (c *testCluster) beat() {
 }
 
 // stop stops a node. With crash its disk keeps only what was synced.
-func (c *testCluster) stop(n *testNode, crash bool) *vfs.MemFS {
+func (c *testCluster) stop(n *testNode, crash bool) *crashfs.FS {
 	c.mu.Lock()
 	delete(c.nodes, n.id)
 	c.mu.Unlock()

@@ -180,13 +180,7 @@ func (e *Engines) verifyDatabase(db *pebble.DB, dir string, o sstable.ReaderOpti
 	return nil
 }
 
-func verifyTable(base vfs.FS, path string, o sstable.ReaderOptions) (err error) {
-	// The footer has no checksum. If its format number is wrong, Pebble misinterprets intact blocks and can panic.
-	defer func() {
-		if p := recover(); p != nil {
-			err = fmt.Errorf("%v", p)
-		}
-	}()
+func verifyTable(base vfs.FS, path string, o sstable.ReaderOptions) error {
 	return readTable(base, path, o, func(r *sstable.Reader) error {
 		layout, err := r.Layout() // reads and verifies the indexes
 		if err != nil {

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"log/slog"
 	"math/rand/v2"
+	"slices"
 	"strings"
 	"sync"
 	"sync/atomic"
@@ -17,6 +18,7 @@ import (
 	"github.com/cockroachdb/pebble/v2/vfs/errorfs"
 
 	"github.com/cairndb/cairn/raftstore/engine"
+	"github.com/cairndb/cairn/test/crashfs"
 	"github.com/cairndb/cairn/test/damage"
 )
 
@@ -54,7 +56,7 @@ func count(t *testing.T, db *pebble.DB) (n int) {
 }
 
 // killed returns the files as they are after the process has been killed.
-func killed(fs *vfs.MemFS) *vfs.MemFS {
+func killed(fs *crashfs.FS) *crashfs.FS {
 	return fs.CrashClone(vfs.CrashCloneCfg{UnsyncedDataPercent: 100, RNG: rand.New(rand.NewPCG(0, 0))})
 }
 
@@ -67,7 +69,7 @@ func isDamage(err error) bool {
 // refused, and then again at the next attempt.
 func TestDamageIsNeverSilent(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		fs := vfs.NewCrashableMem()
+		fs := crashfs.New()
 		e, err := openStore(fs, false)
 		must(t, err)
 		for i := range 3 {
@@ -123,10 +125,10 @@ func TestDamageIsNeverSilent(t *testing.T) {
 func TestPowerFailureIsNotDamage(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		type crash struct {
-			fs           *vfs.MemFS
+			fs           *crashfs.FS
 			acknowledged int
 		}
-		fs, crashes := vfs.NewCrashableMem(), make(chan crash, 100)
+		fs, crashes := crashfs.New(), make(chan crash, 100)
 		var acknowledged, operations atomic.Int64
 		e, err := openStore(errorfs.Wrap(fs, errorfs.InjectorFunc(func(op errorfs.Op) error {
 			seed := uint64(operations.Add(1))
@@ -168,7 +170,7 @@ func TestPowerFailureIsNotDamage(t *testing.T) {
 // survives a later power failure.
 func TestWatermarksAreSyncedInTheBackground(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		fs := vfs.NewCrashableMem()
+		fs := crashfs.New()
 		var syncs atomic.Int64
 		e, err := openStore(errorfs.Wrap(fs, errorfs.InjectorFunc(func(op errorfs.Op) error {
 			if op.Kind == errorfs.OpFileSync || op.Kind == errorfs.OpFileSyncData {
@@ -194,7 +196,7 @@ func TestWatermarksAreSyncedInTheBackground(t *testing.T) {
 
 // TestOlderBinaryIsNotDamage uses a store without maintaining its watermarks, as after a rollback of an upgrade.
 func TestOlderBinaryIsNotDamage(t *testing.T) {
-	fs := vfs.NewCrashableMem()
+	fs := crashfs.New()
 	e, err := openStore(fs, false)
 	must(t, err)
 	commit(t, e, 0, 10, 10)
@@ -222,7 +224,7 @@ func TestOlderBinaryIsNotDamage(t *testing.T) {
 // TestMixedCopiesAreRefused replaces some entries of a store with those of an older copy, or of another store that
 // has been opened more often.
 func TestMixedCopiesAreRefused(t *testing.T) {
-	use := func(fs *vfs.MemFS, owner string, from, to int) *vfs.MemFS {
+	use := func(fs *crashfs.FS, owner string, from, to int) *crashfs.FS {
 		for i := from; i < to; i++ {
 			e, err := openStore(fs, i > 0)
 			must(t, err)
@@ -234,10 +236,10 @@ func TestMixedCopiesAreRefused(t *testing.T) {
 		}
 		return fs
 	}
-	older := use(vfs.NewCrashableMem(), "own", 0, 2)
+	older := use(crashfs.New(), "own", 0, 2)
 	current := use(killed(older), "own", 2, 4)
-	foreign := use(vfs.NewCrashableMem(), "foreign", 0, 6)
-	for name, source := range map[string]*vfs.MemFS{"older": older, "foreign": foreign} {
+	foreign := use(crashfs.New(), "foreign", 0, 6)
+	for name, source := range map[string]*crashfs.FS{"older": older, "foreign": foreign} {
 		for _, entries := range []string{
 			"log", "state", "watermarks", "log state", "log watermarks", "state watermarks", "log state watermarks",
 		} {
@@ -263,14 +265,14 @@ func TestMixedCopiesAreRefused(t *testing.T) {
 
 // TestPowerFailureWhileOpeningIsNotDamage cuts the power at each file operation of Open.
 func TestPowerFailureWhileOpeningIsNotDamage(t *testing.T) {
-	fs := vfs.NewCrashableMem()
+	fs := crashfs.New()
 	e, err := openStore(fs, false)
 	must(t, err)
 	commit(t, e, 0, 10, 10)
 	must(t, e.Close())
 
 	var mu sync.Mutex
-	var crashes []*vfs.MemFS
+	var crashes []*crashfs.FS
 	random := rand.New(rand.NewPCG(1, 1))
 	e, err = openStore(errorfs.Wrap(fs, errorfs.InjectorFunc(func(op errorfs.Op) error {
 		if op.Kind.ReadOrWrite() == errorfs.OpIsWrite {
@@ -289,5 +291,28 @@ func TestPowerFailureWhileOpeningIsNotDamage(t *testing.T) {
 			t.Errorf("%d of 10 keys are left", n)
 		}
 		must(t, e.Close())
+	}
+}
+
+// TestWrongFormatInAFooterIsDamage flips each bit of the end of an SSTable, which no checksum covers.
+func TestWrongFormatInAFooterIsDamage(t *testing.T) {
+	intact := crashfs.New()
+	e, err := openStore(intact, false)
+	must(t, err)
+	must(t, e.State.Set(key(1), nil, pebble.NoSync))
+	must(t, e.Close())
+	names, err := intact.List("s/state")
+	must(t, err)
+	name := "s/state/" + names[slices.IndexFunc(names, func(n string) bool { return strings.HasSuffix(n, ".sst") })]
+	const formatBytes = 12
+	for bit := range 8 * formatBytes {
+		fs := killed(intact)
+		content, err := engine.ReadFile(fs, name)
+		must(t, err)
+		content[len(content)-formatBytes+bit/8] ^= 1 << (bit % 8)
+		must(t, engine.WriteFile(fs, name, content))
+		if _, err := openStore(fs, true); !isDamage(err) || !strings.Contains(err.Error(), "footer") {
+			t.Fatalf("bit %d: %v", bit, err)
+		}
 	}
 }

@@ -41,7 +41,7 @@ import (
 )
 
 // formatVersion is the Pebble format of both databases. It may be raised only when no older binary can open the store
-// any more.
+// any more, and checkFooter must then accept the earlier SSTables too.
 const formatVersion = pebble.FormatColumnarBlocks
 
 // Reader is the source that request evaluation reads: the state engine, a snapshot of it, or an indexed batch.
@@ -208,7 +208,7 @@ func Open(o Options) (*Engines, error) {
 		o.Fatal = func(err error) { panic(err) }
 	}
 	e.cache = pebble.NewCache(max(o.CacheBytes, 8<<20))
-	e.FS = &watchedFS{FS: &zeroingFS{e.watermarks}, watch: &e.watch, fatal: o.Fatal}
+	e.FS = &watchedFS{FS: &footerCheckingFS{&zeroingFS{e.watermarks}}, watch: &e.watch, fatal: o.Fatal}
 	e.reclaimer = newReclaimer(e.FS, e.Full)
 	o.FS = e.reclaimer
 	e.options = o

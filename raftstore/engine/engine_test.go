@@ -12,6 +12,7 @@ import (
 	"github.com/cockroachdb/pebble/v2/vfs"
 	"github.com/cockroachdb/pebble/v2/vfs/errorfs"
 
+	"github.com/cairndb/cairn/test/crashfs"
 	"github.com/cairndb/cairn/txn/hlc"
 )
 
@@ -61,7 +62,7 @@ func TestStoreIsLockedAgainstASecondProcess(t *testing.T) {
 }
 
 func TestCrashKeepsSyncedLogAndAPrefixOfState(t *testing.T) {
-	fs := vfs.NewCrashableMem()
+	fs := crashfs.New()
 	e := open(t, fs, "s")
 	if err := e.Log.Set([]byte("entry"), []byte("1"), pebble.Sync); err != nil {
 		t.Fatal(err)

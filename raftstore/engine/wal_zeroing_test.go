@@ -7,6 +7,8 @@ import (
 
 	"github.com/cockroachdb/pebble/v2"
 	"github.com/cockroachdb/pebble/v2/vfs"
+
+	"github.com/cairndb/cairn/test/crashfs"
 )
 
 func TestSmallWritesRarelyMakeALogGrow(t *testing.T) {
@@ -32,7 +34,7 @@ func TestSmallWritesRarelyMakeALogGrow(t *testing.T) {
 // contain only zeroes.
 func TestZeroesHideNothingOfALog(t *testing.T) {
 	random := rand.New(rand.NewPCG(1, 1))
-	fs := vfs.NewCrashableMem()
+	fs := crashfs.New()
 	var synced [][]byte
 	for range 40 {
 		e := open(t, fs, "s")

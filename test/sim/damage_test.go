@@ -20,6 +20,7 @@ import (
 	"github.com/cairndb/cairn/kv/keys"
 	"github.com/cairndb/cairn/kv/kvpb"
 	"github.com/cairndb/cairn/raftstore/engine"
+	"github.com/cairndb/cairn/test/crashfs"
 	"github.com/cairndb/cairn/test/damage"
 	"github.com/cairndb/cairn/test/sim/cluster"
 	"github.com/cairndb/cairn/test/sim/nemesis"
@@ -183,7 +184,7 @@ func (r *damageRun) awaitHealth(m *cluster.Machine, wantStatus int, wantText str
 	})
 }
 
-func copyOf(fs *vfs.MemFS) *vfs.MemFS { return fs.CrashClone(vfs.CrashCloneCfg{}) }
+func copyOf(fs *crashfs.FS) *crashfs.FS { return fs.CrashClone(vfs.CrashCloneCfg{}) }
 
 func TestDamagedSingleNode(t *testing.T) {
 	simulateDamage(t, 1, func(t *testing.T, r *damageRun) {

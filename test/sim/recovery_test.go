@@ -9,12 +9,11 @@ import (
 	"testing"
 	"time"
 
-	"github.com/cockroachdb/pebble/v2/vfs"
-
 	"github.com/cairndb/cairn/cmd/node"
 	"github.com/cairndb/cairn/kv/keys"
 	"github.com/cairndb/cairn/kv/kvpb"
 	"github.com/cairndb/cairn/raftstore"
+	"github.com/cairndb/cairn/test/crashfs"
 	"github.com/cairndb/cairn/test/damage"
 	"github.com/cairndb/cairn/test/sim/cluster"
 )
@@ -69,7 +68,7 @@ func TestRecoveryFromOneOfThree(t *testing.T) {
 		if err := r.start(lost); err == nil || !strings.Contains(err.Error(), "decommissioned") {
 			t.Fatalf("starting a lost node returned %v", err)
 		}
-		lost.Disk().Replace(vfs.NewCrashableMem())
+		lost.Disk().Replace(crashfs.New())
 		r.must(r.start(lost))
 		r.checkRebuilt(damaged, oldID)
 		survivor.Kill()

@@ -12,6 +12,8 @@ import (
 
 	"github.com/cockroachdb/pebble/v2/vfs"
 	"github.com/cockroachdb/pebble/v2/vfs/errorfs"
+
+	"github.com/cairndb/cairn/test/crashfs"
 )
 
 // clock is a machine's physical clock: virtual time plus an offset and a drift. It can jump in both directions.
@@ -77,15 +79,15 @@ type disk struct {
 	replaced atomic.Bool // Replace has been called
 
 	mu  sync.Mutex
-	mem *vfs.MemFS // guarded by mu
-	now *injector  // guarded by mu; the running process's injector
+	mem *crashfs.FS // guarded by mu
+	now *injector   // guarded by mu; the running process's injector
 }
 
 // Disk injects faults into a machine's disk.
 type Disk disk
 
 func newDisk() *disk {
-	d := &disk{mem: vfs.NewCrashableMem(), now: newInjector()}
+	d := &disk{mem: crashfs.New(), now: newInjector()}
 	d.mem.TestingSetDiskUsage(roomy)
 	return d
 }
@@ -163,14 +165,14 @@ func (d *Disk) FailSyncs() { d.injector().syncFails.Store(true) }
 func (d *Disk) Rot() { d.injector().rots.Store(true) }
 
 // Files returns the disk's files, without any faults. The result is valid until the next crash.
-func (d *Disk) Files() *vfs.MemFS {
+func (d *Disk) Files() *crashfs.FS {
 	d.mu.Lock()
 	defer d.mu.Unlock()
 	return d.mem
 }
 
 // Replace replaces the files of a stopped machine, for example with an earlier copy.
-func (d *Disk) Replace(files *vfs.MemFS) {
+func (d *Disk) Replace(files *crashfs.FS) {
 	d.replaced.Store(true)
 	files.TestingSetDiskUsage(roomy)
 	d.mu.Lock()
