@@ -3,6 +3,7 @@ package cluster
 import (
 	"context"
 	"errors"
+	"fmt"
 	"strings"
 	"testing"
 	"testing/synctest"
@@ -117,15 +118,24 @@ func TestDisksThatFail(t *testing.T) {
 			t.Error(err)
 		}
 
-		// Write enough to create SSTables.
-		for range 30 {
-			if err := put(m, "\x04large", strings.Repeat("x", 1<<20)); err != nil {
+		// After a restart, most of these values are in blocks that no cache holds. The bit flips only once the node
+		// serves, because the verification at the start tolerates one bad read.
+		const values = 40
+		for i := range values {
+			if err := put(m, fmt.Sprint("\x04large", i), strings.Repeat("x", 40<<10)); err != nil {
 				t.Fatal(err)
 			}
 		}
-		m.Kill()
-		m.Disk().Rot()
+		time.Sleep(time.Second)
+		m.Stop()
 		m.Start()
+		c.Await("it serves again", serves)
+		m.Disk().Rot()
+		for i := range values {
+			if got, err := get(m, fmt.Sprint("\x04large", i)); err == nil && got != strings.Repeat("x", 40<<10) {
+				t.Errorf("value %d is corrupt", i)
+			}
+		}
 		c.Await("the node has ended", ended)
 		m.Disk().Heal()
 		m.Start()
