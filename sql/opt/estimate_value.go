@@ -3,6 +3,7 @@ package opt
 import (
 	"math"
 
+	"github.com/cairndb/cairn/sql/pgerror"
 	"github.com/cairndb/cairn/sql/plan"
 	"github.com/cairndb/cairn/sql/types"
 )
@@ -100,10 +101,11 @@ func (o *optimizer) evaluateOnSample(c plan.Scalar) (float64, bool) {
 	if known == nil || len(known.Common)+len(known.Bounds) == 0 {
 		return 0, false
 	}
-	c = o.predict(c) // The parts that do not depend on the column are evaluated only once.
+	// The parts that do not depend on the column are evaluated only once.
+	meets := o.valueTest(o.predict(c), ids[0], known.Type)
 	selectivity, rest := 0.0, 1-known.NullShare
 	for i, v := range known.Common {
-		met, ok := o.meets(c, ids[0], known.Type, v)
+		met, ok := meets(v)
 		if !ok {
 			return 0, false
 		}
@@ -117,7 +119,7 @@ func (o *optimizer) evaluateOnSample(c plan.Scalar) (float64, bool) {
 	}
 	hits := 0.0
 	for _, v := range known.Bounds {
-		met, ok := o.meets(c, ids[0], known.Type, v)
+		met, ok := meets(v)
 		if !ok {
 			return 0, false
 		}
@@ -131,10 +133,47 @@ func (o *optimizer) evaluateOnSample(c plan.Scalar) (float64, bool) {
 	return selectivity + math.Max(0, rest)*hits/tried, true
 }
 
-// meets evaluates a condition for one value of its only column. ok is false if that is not possible during planning.
-func (o *optimizer) meets(c plan.Scalar, id plan.ColumnID, t *types.T, v types.Datum) (met, ok bool) {
-	k, ok := o.withValue(c, id, t, v).(*plan.Constant)
-	return ok && !k.Value.Null && k.Value.Bool(), ok
+// valueTest returns a function that evaluates a condition for one value of its only column. Its result ok is false if
+// that is not possible during planning.
+func (o *optimizer) valueTest(c plan.Scalar, id plan.ColumnID, t *types.T) func(types.Datum) (met, ok bool) {
+	call, column := operatorOnColumn(c)
+	if call == nil {
+		return func(v types.Datum) (met, ok bool) {
+			k, ok := o.withValue(c, id, t, v).(*plan.Constant)
+			return ok && !k.Value.Null && k.Value.Bool(), ok
+		}
+	}
+	// The operator is called directly, which is several times faster than folding a copy of the condition.
+	env := *o.logical.Types
+	env.Warn = func(*pgerror.Error) error { return nil }
+	constant, args := call.Arguments[1-column].(*plan.Constant).Value, make([]types.Datum, 2)
+	return func(v types.Datum) (met, ok bool) {
+		args[column], args[1-column] = v, constant
+		d, err := call.Function.Call(&env, args)
+		return err == nil && !d.Null && d.Bool(), err == nil
+	}
+}
+
+// operatorOnColumn returns c if it applies a built-in immutable operator to a column and a constant, and otherwise nil.
+// column is the position of the column among the arguments.
+func operatorOnColumn(c plan.Scalar) (_ *plan.Call, column int) {
+	call, ok := c.(*plan.Call)
+	if !ok || len(call.Arguments) != 2 {
+		return nil, 0
+	}
+	if f := call.Function; !f.IsOperator() || f.Volatility != 'i' || f.Eval == nil || f.Routine != nil {
+		return nil, 0
+	}
+	for column, argument := range call.Arguments {
+		if cast, ok := argument.(*plan.Cast); ok && cast.Cast.Relabel {
+			argument = cast.Input
+		}
+		_, isColumn := argument.(*plan.Variable)
+		if _, isConstant := call.Arguments[1-column].(*plan.Constant); isColumn && isConstant {
+			return call, column
+		}
+	}
+	return nil, 0
 }
 
 // withValue substitutes a value for a column in s, and evaluates the result as far as possible.
