@@ -13,8 +13,8 @@ import (
 	"github.com/cairndb/cairn/txn"
 )
 
-// runVacuum runs ANALYZE and VACUUM. VACUUM only updates the recorded size of its tables, because old row versions are
-// garbage-collected by the KV layer.
+// runVacuum runs ANALYZE and VACUUM. VACUUM only updates the recorded size of its tables and cleans their GIN indexes,
+// because old row versions are garbage-collected by the KV layer.
 func (s *Session) runVacuum(ctx context.Context, n *parser.Vacuum) (string, error) {
 	tag := "VACUUM"
 	wanted := n.Analyze || n.AlsoAnalyze
@@ -43,11 +43,34 @@ func (s *Session) runVacuum(ctx context.Context, n *parser.Vacuum) (string, erro
 		if err == nil && s.tx.autoCommits() { // As in PostgreSQL, only one table is locked at a time.
 			err = s.tx.catalog.ReleaseLocks(ctx, before)
 		}
+		if err == nil && locked && !n.Analyze && !n.SkipIndexes {
+			err = s.vacuumIndexes(ctx, requests[i].Table)
+		}
 		if err != nil {
 			return "", err
 		}
 	}
 	return tag, nil
+}
+
+// vacuumIndexes removes the stale rows from a table's GIN indexes, if it may have any.
+func (s *Session) vacuumIndexes(ctx context.Context, t *catalog.Table) error {
+	if !usesSegments(t) {
+		return nil
+	}
+	c := s.server.config
+	before, err := c.Catalog.ReadRowCounters(ctx, t.ID)
+	if err != nil || before.Unindexed == 0 {
+		return err
+	}
+	if err := s.beginStatement(ctx); err != nil {
+		return err
+	}
+	defer s.frame.setChangingSchema(true)()
+	if err := s.schemaEnv("").VacuumIndexes(txn.OnBehalfOf(ctx, s.tx.kv), t); err != nil {
+		return err
+	}
+	return c.Catalog.RecordVacuum(ctx, t.ID, &before)
 }
 
 // lockForMaintenance takes a ShareUpdateExclusive lock on the table that r analyzes or vacuums. It then updates r to

@@ -139,7 +139,7 @@ func (t *changeCounter) flush(ctx context.Context, analyzed catalog.ID) error {
 		c.Jobs.Wake()
 	}
 	for _, changes := range pending {
-		t.server.trainer.tableChanged(changes.Table)
+		t.server.maintainer.tableChanged(changes.Table)
 	}
 	t.mu.Lock()
 	defer t.mu.Unlock()

@@ -74,7 +74,7 @@ type Server struct {
 	notifying  atomic.Bool // notifying is set while notifyPeers has requests in flight.
 	notifiers  sync.WaitGroup
 	changes    changeCounter
-	trainer    vectorTrainer
+	maintainer indexMaintainer
 	queue      *notify.Queue
 
 	mu       sync.Mutex // guards the fields below
@@ -90,7 +90,7 @@ func NewServer(c Config) (*Server, error) {
 	}
 	s := &Server{config: c, memory: exec.NewMemory(c.MaxSQLMemory, nil), sessions: make(map[int32]*Session)}
 	s.defaults = settings.Defaults().With(settings.Builtin("ssl"), settings.OnOff(c.TLS))
-	s.changes.server, s.trainer.server = s, s
+	s.changes.server, s.maintainer.server = s, s
 	s.started, s.xids = s.now(), catalog.NewTransactionIDs(c.DB.NonTransactional())
 	queue := notify.Config{DB: c.DB, Node: c.Node, Logger: c.Logger}
 	if c.Peers != nil {
@@ -139,7 +139,7 @@ func (s *Server) Close() {
 	s.queue.Close()
 	s.xids.Close()
 	s.changes.close()
-	s.trainer.close()
+	s.maintainer.close()
 }
 
 // Role returns a role for authentication, or nil if there is none. groups holds its name and the names of all roles

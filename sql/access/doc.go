@@ -13,16 +13,20 @@
 //
 //	/table/<id>/<index>/<column number><term><primary key>
 //
-// so the rows that have one term, its posting list, are in primary key order. A condition becomes a Query, which is a
-// tree of unions and intersections of spans of terms. A Query may match more rows than its condition, but never fewer,
-// so the executor always checks the condition again on the row. NULL has no terms, because no indexable operator is
-// true for it.
+// so the rows that have one term, its posting list, are in primary key order. A GIN index can also have segments, which
+// are entries for many rows.
+//
+// A condition becomes a Query, which is a tree of unions and intersections of spans of terms. A Query may match more
+// rows than its condition, but never fewer, so the executor always checks the condition again on the row. NULL has no
+// terms, because no indexable operator is true for it.
 //
 // The terms are stored, so a change to how they are computed requires a new cluster version and REINDEX.
 //
 //	method.go, class.go     the methods and operator classes
 //	index.go                the entries of a row, and the Query for a condition
 //	query.go                Query and its spans
+//	segment.go              the segments of GIN indexes
+//	entry_filter.go         a Bloom filter for comparing segments with rows
 //	exclusion.go            the posting list that an exclusion constraint searches
 //	terms_*.go              the terms of each kind of value
 //	vector*.go              vector indexes

@@ -130,11 +130,11 @@ func (x *Index) Conflicts(ctx *types.Context, row []types.Datum) (spans []Span, 
 		}
 	}
 	if len(x.group.equal) == 0 {
-		return q.inList(string(x.appendList(nil, i))).coveringSpans(), q.Kind == Everything, nil
+		return q.inList(string(x.appendList(nil, i)), false).coveringSpans(), q.Kind == Everything, nil
 	}
 	if q.Kind == Everything {
 		q = anyOf(prefixSpan(""))
 	}
 	list, err := x.appendGroup(nil, row)
-	return q.inList(string(list)).coveringSpans(), false, err
+	return q.inList(string(list), false).coveringSpans(), false, err
 }

@@ -113,9 +113,12 @@ func (x *Index) columnEntries(
 
 // entryKey returns the key for a term of the row x.row, in the list whose prefix is the first n bytes of x.key.
 func (x *Index) entryKey(n int, term []byte) []byte {
-	x.key = append(keys.EncodeBytesAscending(x.key[:n], term), x.row[len(x.primary.Prefix()):]...)
+	x.key = append(keys.EncodeBytesAscending(x.key[:n], term), x.rowID()...)
 	return x.key
 }
+
+// rowID returns the primary key in x.row without the primary index's prefix.
+func (x *Index) rowID() []byte { return x.row[len(x.primary.Prefix()):] }
 
 func (x *Index) valueOf(position int, row []types.Datum) types.Datum {
 	return row[x.Index.Columns[position].Column-1]
@@ -126,15 +129,25 @@ func (x *Index) appendList(b []byte, position int) []byte {
 	return append(append(b, x.Prefix()...), byte(position+1))
 }
 
-// RowKey returns the key in the primary index of the row that an entry of an inverted index belongs to.
+// RowKey returns the key in the primary index of the row that an entry of an inverted index belongs to. The entry must
+// not be a segment.
 func (x *Index) RowKey(key []byte) ([]byte, error) {
+	row, err := x.afterTerm(key)
+	if err != nil {
+		return nil, err
+	}
+	return slices.Concat(x.primary.Prefix(), row), nil
+}
+
+// afterTerm returns the part of an entry's key that follows the term.
+func (x *Index) afterTerm(key []byte) ([]byte, error) {
 	start := len(x.Prefix()) + 1
 	if len(key) >= start && key[start-1] == groupList {
 		start += groupHashBytes
 	}
 	if len(key) > start {
 		if row, err := keys.SkipBytes(key[start:]); err == nil && len(row) > 0 {
-			return slices.Concat(x.primary.Prefix(), row), nil
+			return row, nil
 		}
 	}
 	return nil, pgerror.Newf(pgerror.DataCorrupted, "an entry of index %q has no primary key", x.Index.Name)
@@ -149,7 +162,7 @@ func (x *Index) Query(
 		return nothing, x.err
 	}
 	q, err := x.codecs[position].query(ctx, operator, operand, v)
-	return q.inList(string(x.appendList(nil, position))), err
+	return q.inList(string(x.appendList(nil, position)), UsesSegments(x.Index)), err
 }
 
 // Within returns a query that selects at least the rows in which the key column at a position is no farther from v
@@ -161,7 +174,7 @@ func (x *Index) Within(
 		return nothing, x.err
 	}
 	q, err := x.codecs[position].(measurer).within(ctx, operand, v, radius)
-	return q.inList(string(x.appendList(nil, position))), err
+	return q.inList(string(x.appendList(nil, position)), UsesSegments(x.Index)), err
 }
 
 // Widen returns the radius for Within after a smaller one has selected too few rows. The first radius follows 0, and

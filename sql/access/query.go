@@ -56,8 +56,9 @@ type Span struct {
 	// onlyTerm says that a row has at most one term in the column, so that intersecting the rows of two spans is the
 	// same as intersecting the spans.
 	onlyTerm bool
-	// list is the prefix of the column's keys. Index.Query sets it.
-	list string
+	// list is the prefix of the column's keys, and segmented says that the index uses segments. Index.Query sets them.
+	list      string
+	segmented bool
 }
 
 func cut(term string) string { return term[:min(len(term), maxTermBytes)] }
@@ -90,6 +91,9 @@ func prefixEnd(prefix string) string {
 // IsTerm reports whether the span is a single term. Its keys then consist of the start key and a primary key.
 func (s *Span) IsTerm() bool { return s.end == "" }
 
+// UsesSegments reports whether some of the span's entries may be segments.
+func (s *Span) UsesSegments() bool { return s.segmented }
+
 // Keys returns the span's keys as a half-open interval, in newly allocated memory.
 func (s *Span) Keys() (start, end []byte) {
 	start = keys.EncodeStringAscending([]byte(s.list), s.start)
@@ -103,7 +107,8 @@ func (s *Span) Keys() (start, end []byte) {
 }
 
 // Row returns the primary key, without the primary index's prefix, in the key of one of the span's entries. It returns
-// nil if the entry's term shows that the row cannot match.
+// nil if the entry's term shows that the row cannot match. For a segment, the result is the argument of
+// SegmentReader.Reset.
 func (s *Span) Row(key []byte) ([]byte, error) {
 	if s.keep == nil {
 		return keys.SkipBytes(key[len(s.list):])
@@ -214,12 +219,12 @@ func Unite(parts ...Query) Query {
 }
 
 // inList makes all spans of a query that a codec has just returned refer to the keys with a prefix.
-func (q Query) inList(list string) Query {
+func (q Query) inList(list string, segmented bool) Query {
 	for i := range q.Spans {
-		q.Spans[i].list = list
+		q.Spans[i].list, q.Spans[i].segmented = list, segmented
 	}
 	for _, p := range q.Parts {
-		p.inList(list)
+		p.inList(list, segmented)
 	}
 	return q
 }

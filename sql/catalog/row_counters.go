@@ -22,6 +22,8 @@ type RowCounters struct {
 	// Live is the estimated number of rows. Modified is the number of rows changed since the last analysis.
 	Live     int64 `json:"live,omitempty"`
 	Modified int64 `json:"modified,omitempty"`
+	// Unindexed is the sum of RowChanges.Unindexed since the last VACUUM.
+	Unindexed int64 `json:"unindexed,omitempty"`
 	// Rows and Bytes are the size of the table at the last analysis or VACUUM.
 	Rows  float64 `json:"rows,omitempty"`
 	Bytes float64 `json:"bytes,omitempty"`
@@ -41,6 +43,9 @@ type RowCounters struct {
 type RowChanges struct {
 	Table                      ID
 	Inserted, Updated, Deleted int64
+	// Unindexed counts the updated and deleted rows that have lost a term of a GIN index, whose segments may still name
+	// them.
+	Unindexed int64
 }
 
 // Rows returns the total number of changed rows.
@@ -49,6 +54,7 @@ func (c *RowChanges) Rows() int64 { return c.Inserted + c.Updated + c.Deleted }
 // Add adds the counts of o, which must be for the same table.
 func (c *RowChanges) Add(o *RowChanges) {
 	c.Inserted, c.Updated, c.Deleted = c.Inserted+o.Inserted, c.Updated+o.Updated, c.Deleted+o.Deleted
+	c.Unindexed += o.Unindexed
 }
 
 // A table is due for analysis once dueAfter rows plus the fraction dueAfterFraction of its rows have changed. These
@@ -60,6 +66,12 @@ const (
 
 // left returns how many more rows can change before the table is due for analysis.
 func (t *RowCounters) left() int64 { return dueAfter + int64(dueAfterFraction*t.Rows) - t.Modified }
+
+// IsDueForVacuum reports whether enough of the rows in the table's GIN indexes may be stale for an automatic VACUUM.
+func (t *RowCounters) IsDueForVacuum() bool {
+	const threshold, fraction = 1000, 0.3
+	return t.Unindexed > threshold+int64(fraction*float64(t.Live))
+}
 
 // EverAnalyzed reports whether the table has been analyzed, and thus whether Rows and Bytes are valid.
 func (t *RowCounters) EverAnalyzed() bool { return t.Analyses+t.AutoAnalyses > 0 }
@@ -164,6 +176,7 @@ func (m *Manager) CountChanges(
 				counters.Updated+c.Updated,
 				counters.Deleted+c.Deleted
 			counters.Live, counters.Modified = max(0, counters.Live+c.Inserted-c.Deleted), counters.Modified+c.Rows()
+			counters.Unindexed += c.Unindexed
 			if counters.left() < 0 && counters.Job == 0 {
 				if counters.Job, err = ask(ctx, t, c.Table); err != nil {
 					return err
@@ -212,6 +225,13 @@ func (m *Manager) RecordSize(ctx context.Context, id ID) error {
 		return changeCounters(ctx, x, id, func(t *RowCounters) {
 			t.Rows, t.Bytes = float64(t.Live), t.Bytes*float64(t.Live)/max(t.Rows, 1)
 		})
+	})
+}
+
+// RecordVacuum records a VACUUM of a table. before holds the table's counters from when it began.
+func (m *Manager) RecordVacuum(ctx context.Context, id ID, before *RowCounters) error {
+	return m.config.DB.Run(ctx, txn.Options{Name: "record vacuum"}, func(ctx context.Context, x *txn.Txn) error {
+		return changeCounters(ctx, x, id, func(t *RowCounters) { t.Unindexed = max(0, t.Unindexed-before.Unindexed) })
 	})
 }
 

@@ -87,6 +87,7 @@ func (c *Checker) Table(ctx context.Context, t *catalog.Table) (err error) {
 	var indexes []indexChecker
 	for _, ix := range t.PublicIndexes() {
 		if index, err := tc.newIndexCheck(ctx, ix); err == nil {
+			defer index.close()
 			indexes = append(indexes, index)
 		} else if err := tc.reportDefinition(ix.Name, err); err != nil {
 			return err

@@ -20,6 +20,8 @@ type indexChecker interface {
 	checkRows(ctx context.Context, rows [][]types.Datum) error
 	// checkEntries verifies that each entry belongs to a row. It must follow checkRows for all rows.
 	checkEntries(ctx context.Context) error
+	// close releases the checker's memory.
+	close()
 }
 
 // indexCheck is the indexChecker of a B-tree.
@@ -46,12 +48,19 @@ func (c *tableCheck) newIndexCheck(ctx context.Context, ix *catalog.Index) (inde
 		return nil, err
 	}
 	if !ix.IsOrdered() {
-		return &invertedCheck{tableCheck: c, index: access.NewIndex(c.table, ix), computed: computed,
-			indexExprs: x.indexExprs}, nil
+		inverted := &invertedCheck{tableCheck: c, index: access.NewIndex(c.table, ix), computed: computed,
+			indexExprs: x.indexExprs}
+		if err := inverted.prepare(ctx); err != nil {
+			inverted.close()
+			return nil, err
+		}
+		return inverted, nil
 	}
 	x.entries, err = newRowDecoder(x.layout)
 	return x, err
 }
+
+func (x *indexCheck) close() {}
 
 // keyOf fills in the row's index expressions and returns the key of its entry, or nil if a partial index omits it.
 func (x *indexCheck) keyOf(row []types.Datum) ([]byte, error) {

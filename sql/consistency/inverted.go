@@ -19,8 +19,83 @@ type invertedCheck struct {
 	index      *access.Index
 	computed   []plan.ColumnValue
 	indexExprs *exec.IndexEvaluator
-	// matched counts the entries that rows were found to have.
+	// matched counts the single entries that rows were found to have.
 	matched int
+	// inSegments has the entries that the index's segments stand for. It is nil if there are none.
+	inSegments *access.EntryFilter
+}
+
+// segmentFilterBits is the number of bits of invertedCheck.inSegments for each entry. A check then overlooks about one
+// missing entry in 100,000.
+const segmentFilterBits = 32
+
+// prepare creates and fills x.inSegments, and reports the segments that are damaged.
+func (x *invertedCheck) prepare(ctx context.Context) (err error) {
+	if !access.UsesSegments(x.index.Index) {
+		return nil
+	}
+	var entries int64
+	err = x.eachSegment(ctx, func(e kvpb.KeyValue) error {
+		if err := x.index.EachInSegment(e.Key, e.Value, func([]byte) { entries++ }); err != nil {
+			return x.reportUnreadable(x.index.Layout, e.Key, err)
+		}
+		return nil
+	})
+	if err != nil || entries == 0 {
+		return err
+	}
+	if x.inSegments, err = access.NewEntryFilter(entries, segmentFilterBits, x.Env.Types.Budget); err != nil {
+		return err
+	}
+	return x.readSegments(ctx)
+}
+
+func (x *invertedCheck) close() {
+	if x.inSegments != nil {
+		x.inSegments.Close()
+	}
+}
+
+func (x *invertedCheck) readSegments(ctx context.Context) error {
+	return x.eachSegment(ctx, func(e kvpb.KeyValue) error {
+		_ = x.index.EachInSegment(e.Key, e.Value, x.inSegments.Add) // prepare has reported any damage.
+		return nil
+	})
+}
+
+func (x *invertedCheck) isSegment(e kvpb.KeyValue) bool {
+	return access.UsesSegments(x.index.Index) && access.IsSegment(e.Value)
+}
+
+func (x *invertedCheck) eachSegment(ctx context.Context, visit func(kvpb.KeyValue) error) error {
+	return x.scan(ctx, x.index.Layout, func(pairs []kvpb.KeyValue) (err error) {
+		for i := 0; i < len(pairs) && err == nil; i++ {
+			if x.isSegment(pairs[i]) {
+				err = visit(pairs[i])
+			}
+		}
+		return err
+	})
+}
+
+// checkOtherParts checks the rows again for each part of the entries that did not fit in x.inSegments.
+func (x *invertedCheck) checkOtherParts(ctx context.Context) (err error) {
+	for err == nil && x.inSegments != nil && x.inSegments.NextPart() {
+		if err := x.readSegments(ctx); err != nil {
+			return err
+		}
+		err = x.scan(ctx, x.primary, func(pairs []kvpb.KeyValue) error {
+			var rows [][]types.Datum
+			for _, pair := range pairs {
+				// The first pass has reported the rows that cannot be read.
+				if row, err := x.rows.decode(pair.Key, pair.Value); err == nil {
+					rows = append(rows, row)
+				}
+			}
+			return x.findMissing(ctx, rows, false)
+		})
+	}
+	return err
 }
 
 // entriesOf fills in a row's index expressions, and visits the entries that it should have.
@@ -32,18 +107,29 @@ func (x *invertedCheck) entriesOf(row []types.Datum, visit func(key, value []byt
 }
 
 func (x *invertedCheck) checkRows(ctx context.Context, rows [][]types.Datum) error {
+	return x.findMissing(ctx, rows, true)
+}
+
+// findMissing looks up the entries of some rows, except for those that a segment has or that belong to another part of
+// x.inSegments.
+func (x *invertedCheck) findMissing(ctx context.Context, rows [][]types.Datum, firstPass bool) error {
 	var keys, values [][]byte
 	var owners [][]types.Datum
 	for i, row := range rows {
 		err := x.entriesOf(row, func(key, value []byte) error {
-			keys, values = append(keys, bytes.Clone(key)), append(values, bytes.Clone(value))
-			owners = append(owners, row)
+			if x.inSegments == nil || x.inSegments.Lacks(key) {
+				keys, values = append(keys, bytes.Clone(key)), append(values, bytes.Clone(value))
+				owners = append(owners, row)
+			}
 			return nil
 		})
 		if err != nil && ctx.Err() == nil {
-			err = x.reportRow(x.index.Index.Name, Unreadable, row, "The row's entries cannot be computed: %v.", err)
+			cause := err
+			if err = nil; firstPass {
+				err = x.reportRow(x.index.Index.Name, Unreadable, row, "The row's entries cannot be computed: %v.", cause)
+			}
 		}
-		if err == nil && (len(keys) >= batchPairs || i == len(rows)-1) {
+		if err == nil && (len(keys) >= batchPairs || i == len(rows)-1 && len(keys) > 0) {
 			err = x.compareEntries(ctx, keys, values, owners)
 			keys, values, owners = nil, nil, nil
 		}
@@ -73,15 +159,18 @@ func (x *invertedCheck) compareEntries(ctx context.Context, keys, values [][]byt
 }
 
 func (x *invertedCheck) checkEntries(ctx context.Context) error {
-	count := 0
+	if err := x.checkOtherParts(ctx); err != nil {
+		return err
+	}
+	count := 0 // of the single entries; a segment may have stale rows
 	err := x.scan(ctx, x.index.Layout, func(pairs []kvpb.KeyValue) error {
-		count += len(pairs)
+		count += len(slices.DeleteFunc(pairs, x.isSegment))
 		return nil
 	})
 	if err == nil && count != x.matched {
 		atOnce := max(batchBytes/max(x.largestRow, 1), 1)
 		err = x.scan(ctx, x.index.Layout, func(pairs []kvpb.KeyValue) error {
-			for some := range slices.Chunk(pairs, atOnce) {
+			for some := range slices.Chunk(slices.DeleteFunc(pairs, x.isSegment), atOnce) {
 				if err := x.findDangling(ctx, some); err != nil {
 					return err
 				}

@@ -28,6 +28,10 @@ const (
 	maxStreamedTerms = 4
 	// postingOverhead is the memory for a buffered row, beyond its key.
 	postingOverhead = 24
+	// entryBytes is about how many bytes of a segment can be read in the time of one single entry.
+	entryBytes = 48
+	// segmentExpansion is about how many times more memory the rows of a segment take once they are decoded.
+	segmentExpansion = 8
 )
 
 // postings is the stream of the rows that a query selects.
@@ -94,6 +98,9 @@ func (r *postingReader) read(
 	}
 	for _, s := range sent {
 		r.batch.Requests = append(r.batch.Requests, kvpb.Request{Kind: kvpb.Scan, Key: s.start, EndKey: s.end})
+		if s.UsesSegments() {
+			r.batch.TargetBytes = min(r.batch.TargetBytes, int64(n)*entryBytes)
+		}
 	}
 	if len(sent) == 1 {
 		r.batch.Requests[0].Buffer = &r.buffer
@@ -149,7 +156,11 @@ func (r *postingReader) postingsOf(q access.Query) postings {
 		return set
 	}
 	for i := range q.Spans {
-		parts = append(parts, &postingList{reader: r, whole: postingSpanOf(&q.Spans[i])})
+		if span := postingSpanOf(&q.Spans[i]); span.UsesSegments() {
+			parts = append(parts, &segmentedList{reader: r, unread: []postingSpan{span}})
+		} else {
+			parts = append(parts, &postingList{reader: r, whole: span})
+		}
 	}
 	if len(parts) == 1 {
 		return parts[0]
@@ -180,6 +191,115 @@ func (l *postingList) advance(ctx context.Context, from string, n int) error {
 	return err
 }
 
+// segmentedList is the stream of one term of an index that uses segments. The entries are stored in the order of their
+// first rows, and can overlap. Unlike a postingList it cannot skip entries, because any of them may reach far ahead.
+type segmentedList struct {
+	postingBuffer
+	reader *postingReader
+	unread []postingSpan
+	// open has the segments that have been read and have rows at or above the horizon.
+	open []openSegment
+}
+
+type openSegment struct {
+	access.SegmentReader
+	charged int64 // bytes
+}
+
+func (l *segmentedList) advance(ctx context.Context, from string, n int) error {
+	return l.advanceAmong(ctx, from, nil, n)
+}
+
+// advanceAmong is like advance, but up to the last of some sorted candidates it wants only those. Most rows then need
+// not be copied.
+func (l *segmentedList) advanceAmong(ctx context.Context, from string, candidates []string, n int) (err error) {
+	if l.horizon == endOfRows || l.abandoned {
+		return nil
+	}
+	from = max(from, l.horizon)
+	first := len(l.rows)
+	var last []byte // the first row of the last entry
+	var charge int64
+	l.unread, err = l.reader.read(ctx, l.unread, n, func(_ int, row, value []byte) error {
+		if access.IsSegment(value) {
+			s := openSegment{charged: int64(len(row)+len(value)) * segmentExpansion}
+			if err := s.Reset(row, slices.Clone(value)); err != nil {
+				return err
+			}
+			l.open, row, charge = append(l.open, s), s.Row(), charge+s.charged
+		} else if string(row) >= from {
+			l.rows = append(l.rows, l.reader.strings.Make(row))
+		}
+		last = append(last[:0], row...)
+		return nil
+	})
+	if err != nil {
+		return err
+	}
+	if !l.reader.account.tryGrow(charge) {
+		l.abandoned, l.open, l.rows = true, nil, l.rows[:first]
+		return nil
+	}
+	if len(l.unread) == 0 {
+		l.horizon = endOfRows
+	} else if last != nil {
+		l.horizon = string(last) + "\x00"
+	}
+	return l.decodeToHorizon(from, candidates, first)
+}
+
+// decodeToHorizon adds the wanted rows of the open segments to l.rows, and closes the segments that have no more. The
+// rows from the position first on come from the same entries, and are merged with them.
+func (l *segmentedList) decodeToHorizon(from string, candidates []string, first int) error {
+	open, overlaps := l.open[:0], false
+	for i := range l.open {
+		s, before := &l.open[i], len(l.rows)
+		if err := l.decode(&s.SegmentReader, from, candidates); err != nil {
+			return err
+		}
+		overlaps = overlaps || first < before && before < len(l.rows) && l.rows[before] <= l.rows[before-1]
+		if s.Valid() {
+			open = append(open, *s)
+		} else {
+			l.reader.account.used -= s.charged
+		}
+	}
+	clear(l.open[len(open):])
+	if l.open = open; overlaps {
+		slices.Sort(l.rows[first:])
+		l.rows = l.rows[:first+len(slices.Compact(l.rows[first:]))]
+	}
+	return nil
+}
+
+// decode appends the wanted rows of a segment that are below the horizon to l.rows.
+func (l *segmentedList) decode(s *access.SegmentReader, from string, candidates []string) (err error) {
+	inReach := func() bool {
+		return err == nil && s.Valid() && (l.horizon == endOfRows || string(s.Row()) < l.horizon)
+	}
+	for inReach() && string(s.Row()) < from {
+		err = s.Next()
+	}
+	skipped, _ := slices.BinarySearch(candidates, string(s.Row()))
+	for candidates = candidates[skipped:]; len(candidates) > 0 && inReach(); {
+		if string(s.Row()) < candidates[0] {
+			err = s.Next()
+			continue
+		}
+		if string(s.Row()) == candidates[0] {
+			l.rows, err = append(l.rows, candidates[0]), s.Next()
+		}
+		candidates = candidates[1:]
+	}
+	if inReach() {
+		l.rows = slices.Grow(l.rows, s.MaxRows())
+	}
+	for ; inReach(); err = s.Next() {
+		l.rows = append(l.rows, l.reader.strings.Make(s.Row()))
+	}
+	return err
+}
+
 // postingSet is the stream of the rows that occur at least least times in some spans. The entries are not in the order
 // of their rows, so it must read them all before it can return any.
 type postingSet struct {
@@ -195,11 +315,21 @@ func (s *postingSet) advance(ctx context.Context, from string, n int) (err error
 		return nil
 	}
 	bytes := 0
-	s.spans, err = s.reader.read(ctx, s.spans, n, func(_ int, row, _ []byte) error {
+	add := func(row []byte) {
 		if string(row) >= from {
 			s.unsorted, bytes = append(s.unsorted, s.reader.strings.Make(row)), bytes+len(row)+postingOverhead
 		}
-		return nil
+	}
+	var segment access.SegmentReader
+	s.spans, err = s.reader.read(ctx, s.spans, n, func(span int, row, value []byte) (err error) {
+		if !s.spans[span].UsesSegments() || !access.IsSegment(value) {
+			add(row)
+			return nil
+		}
+		for err = segment.Reset(row, value); err == nil && segment.Valid(); err = segment.Next() {
+			add(segment.Row())
+		}
+		return err
 	})
 	switch {
 	case err != nil:
@@ -331,7 +461,13 @@ func (x *intersection) narrow(ctx context.Context, candidates []string) ([]strin
 		b, first, last := p.buffer(), candidates[0], candidates[len(candidates)-1]
 		budget := postingsPerRow * len(candidates)
 		if started := b.horizon != ""; b.horizon <= last && budget > probePostings && !(dense && started) {
-			if err := p.advance(ctx, first, min(budget, 4*lastPageRows)); err != nil {
+			var err error
+			if l, ok := p.(*segmentedList); ok {
+				err = l.advanceAmong(ctx, first, candidates, min(budget, 4*lastPageRows))
+			} else {
+				err = p.advance(ctx, first, min(budget, 4*lastPageRows))
+			}
+			if err != nil {
 				return nil, err
 			}
 			dense = dense || started && b.horizon <= last

@@ -43,8 +43,11 @@ type tableWriter struct {
 	// loaders, if set, bulk-ingest new entries outside the transaction. The first is for the primary index, and the
 	// others correspond to secondary.
 	loaders []*txn.Loader
+	packing packing
 	// changes counts the row changes that have not yet been reported to Env.Changed.
 	changes catalog.RowChanges
+	// unindexed is set if the row that is being written has lost a term in an index that uses segments.
+	unindexed bool
 	// peers are the statement's other writers of the same table. contested is set if one of them updates or deletes
 	// rows.
 	peers     []*tableWriter
@@ -78,6 +81,7 @@ func newTableWriter(rt *runtime, t *catalog.Table, computed []plan.ColumnValue) 
 			w.secondary = append(w.secondary, access.NewIndex(t, &t.Indexes[i]))
 		}
 	}
+	w.packing = newPacking(rt, w.secondary)
 	var err error
 	w.indexExprs, err = NewIndexEvaluator(rt.ctx, rt.env, t, computed)
 	return w, err
@@ -158,6 +162,7 @@ func (w *tableWriter) discard() {
 	w.batch.Requests, w.checks, w.values, w.bytes = w.batch.Requests[:0], w.checks[:0], w.values[:0], 0
 	w.changes = catalog.RowChanges{Table: w.table.ID}
 	w.account.used, w.account.held = 0, 0
+	w.packing.discard()
 }
 
 func (w *tableWriter) closeLoaders() {
@@ -182,10 +187,17 @@ func (w *tableWriter) load(ctx context.Context, row []types.Datum) (err error) {
 		if !x.HasEntryFor(row) {
 			continue
 		}
-		add := func(key, value []byte) error { return w.loaders[i+1].Add(ctx, key, value) }
-		if err := x.Entries(w.rt.env.Types, row, add); err != nil {
+		if packer := w.packing.packerFor(i); packer != nil {
+			err = packer.Add(w.rt.env.Types, row)
+		} else {
+			err = x.Entries(w.rt.env.Types, row, func(k, v []byte) error { return w.loaders[i+1].Add(ctx, k, v) })
+		}
+		if err != nil {
 			return w.explainLoad(ctx, x.Layout, err)
 		}
+	}
+	if w.packing.isFull() {
+		return w.flushPackers(ctx)
 	}
 	return nil
 }
@@ -281,6 +293,7 @@ func (w *tableWriter) identifyWriter(ctx context.Context) error {
 // insert writes a new row.
 func (w *tableWriter) insert(ctx context.Context, row []types.Datum) error {
 	w.changes.Inserted++
+	w.packing.rows++
 	if err := w.identifyWriter(ctx); err != nil {
 		return err
 	}
@@ -302,15 +315,27 @@ func (w *tableWriter) insert(ctx context.Context, row []types.Datum) error {
 
 // changeSecondary updates the secondary indexes for the change of old to row, either of which may be nil.
 func (w *tableWriter) changeSecondary(ctx context.Context, old, row []types.Datum) (err error) {
-	for _, x := range w.secondary {
+	if old != nil { // The packers may hold the entries that are about to be deleted.
+		if err := w.flushPackers(ctx); err != nil {
+			return err
+		}
+	}
+	w.unindexed = false
+	for i, x := range w.secondary {
 		if x.Index.IsOrdered() {
 			err = w.updateEntry(x.Layout, old, row)
 		} else {
-			err = w.updateInverted(x, old, row)
+			err = w.updateInverted(i, old, row)
 		}
 		if err != nil {
 			return err
 		}
+	}
+	if w.unindexed {
+		w.changes.Unindexed++
+	}
+	if w.packing.isFull() {
+		return w.send(ctx)
 	}
 	return w.sendIfFull(ctx)
 }
@@ -435,14 +460,22 @@ func (w *tableWriter) updatePartialEntry(l *rowenc.Layout, old, row []types.Datu
 
 func (w *tableWriter) sendIfFull(ctx context.Context) error {
 	if len(w.batch.Requests) >= maxPendingWrites || w.bytes >= maxPendingBytes {
-		return w.send(ctx)
+		return w.sendBatch(ctx)
 	}
 	return nil
 }
 
 // send sends the pending writes. It fails with 23505 if one conflicts with another row's entry.
 func (w *tableWriter) send(ctx context.Context) error {
-	if w.rt.env.Changed != nil && w.changes.Rows() > 0 {
+	if err := w.flushPackers(ctx); err != nil {
+		return err
+	}
+	return w.sendBatch(ctx)
+}
+
+// sendBatch is like send, but leaves the entries in the packers.
+func (w *tableWriter) sendBatch(ctx context.Context) error {
+	if w.rt.env.Changed != nil && w.changes.Rows()+w.changes.Unindexed > 0 {
 		w.rt.env.Changed(&w.changes)
 		w.changes = catalog.RowChanges{Table: w.table.ID}
 	}

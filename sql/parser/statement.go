@@ -196,6 +196,8 @@ type Vacuum struct {
 	// AlsoAnalyze is the option ANALYZE of VACUUM.
 	AlsoAnalyze bool
 	SkipLocked  bool
+	// SkipIndexes is the option INDEX_CLEANUP OFF.
+	SkipIndexes bool
 	Tables      []VacuumTable
 }
 

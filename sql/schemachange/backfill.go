@@ -137,16 +137,18 @@ func (env *Env) indexEvaluator(ctx context.Context, t *catalog.Table) (*exec.Ind
 
 // load ingests the index entries of all rows as SSTables.
 func (b *indexBuild) load(ctx context.Context, s *rowScanner, indexes []*access.Index) error {
-	loaders := make([]*txn.Loader, len(indexes))
+	loaders := make([]*indexLoader, len(indexes))
 	// From this timestamp on, all writers maintain the indexes.
 	begin := b.env.tx.db.Clock().Now()
-	for i := range loaders {
+	for i, x := range indexes {
+		l := &indexLoader{index: x, packer: x.NewPacker(), types: b.env.types}
 		if b.concurrent {
-			loaders[i] = b.env.tx.db.NewBackfiller(begin, b.env.types.Budget)
+			l.loader = b.env.tx.db.NewBackfiller(begin, b.env.types.Budget)
 		} else {
-			loaders[i] = b.env.tx.db.NewLoader(b.env.types.Budget)
+			l.loader = b.env.tx.db.NewLoader(b.env.types.Budget)
 		}
-		defer loaders[i].Close()
+		loaders[i] = l
+		defer l.close()
 	}
 	row := make([]types.Datum, len(b.target.Columns))
 	pages := b.readAhead(ctx, s)
@@ -156,7 +158,7 @@ func (b *indexBuild) load(ctx context.Context, s *rowScanner, indexes []*access.
 			return page.err
 		}
 		for _, l := range loaders {
-			l.ReadAt(page.at)
+			l.readAt(page.at)
 		}
 		for i := range page.rows {
 			for j := range row {
@@ -168,13 +170,9 @@ func (b *indexBuild) load(ctx context.Context, s *rowScanner, indexes []*access.
 			if err := b.convert(row); err != nil {
 				return err
 			}
-			for j, l := range indexes {
-				if !l.HasEntryFor(row) {
-					continue
-				}
-				add := func(key, value []byte) error { return loaders[j].Add(ctx, key, value) }
-				if err := l.Entries(b.env.types, row, add); err != nil {
-					return b.loadFailed(l.Layout, err)
+			for _, l := range loaders {
+				if err := l.add(ctx, row); err != nil {
+					return b.loadFailed(l.index.Layout, err)
 				}
 			}
 		}
@@ -183,9 +181,9 @@ func (b *indexBuild) load(ctx context.Context, s *rowScanner, indexes []*access.
 	if !s.done() { // The reader stops without an error when ctx ends.
 		return context.Cause(ctx)
 	}
-	for i, l := range loaders {
-		if err := l.Finish(ctx); err != nil {
-			return b.loadFailed(indexes[i].Layout, err)
+	for _, l := range loaders {
+		if err := l.finish(ctx); err != nil {
+			return b.loadFailed(l.index.Layout, err)
 		}
 	}
 	return b.env.tx.kv.MoveToPresent(ctx)

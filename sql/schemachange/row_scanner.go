@@ -121,9 +121,9 @@ func hasFewRows(ctx context.Context, x *txn.Txn, t *catalog.Table) (bool, error)
 	return responses[0].Resume == nil, nil
 }
 
-// eachRow calls f for all rows of a table, chunk by chunk. The transaction must have locked or created the table. If
-// separate is set, each chunk is read in its own transaction, so the statement's transaction must not have written any
-// of the rows. Only the given columns are decoded, or all if columns is nil.
+// eachRow calls f for all rows of a table, chunk by chunk. Rows can be missed unless the transaction has locked or
+// created the table. If separate is set, each chunk is read in its own transaction, so the statement's transaction must
+// not have written any of the rows. Only the given columns are decoded, or all if columns is nil.
 func (env *Env) eachRow(
 	ctx context.Context, t *catalog.Table, separate bool, columns []catalog.ColumnID,
 	f func(rows [][]types.Datum, t *txn.Txn) error,

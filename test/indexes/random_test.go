@@ -227,6 +227,7 @@ func TestRandomConditions(t *testing.T) {
 				x.change(random, round)
 				x.compare()
 				run(t, c, "%s", []string{"COMMIT", "COMMIT", "ROLLBACK"}[random.IntN(3)])
+				run(t, c, "VACUUM indexed")
 				x.compare()
 			}
 			if problems := sqltest.Rows(t, c, "SELECT * FROM cairn.check('indexed')"); problems != "" {

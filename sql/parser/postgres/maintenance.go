@@ -28,7 +28,9 @@ func (c *converter) vacuum(s *pg.VacuumStmt) parser.Node {
 		case o.Name == "analyze":
 			out.AlsoAnalyze = c.booleanOption(o)
 		case o.Name == "index_cleanup" && strings.EqualFold(o.Value, "auto"):
-		case o.Name == "index_cleanup" || slices.Contains(vacuumFlags, o.Name):
+		case o.Name == "index_cleanup":
+			out.SkipIndexes = !c.booleanOption(o)
+		case slices.Contains(vacuumFlags, o.Name):
 			flags[o.Name] = c.booleanOption(o)
 		case o.Name == "parallel":
 			var err error

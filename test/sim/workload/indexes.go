@@ -12,7 +12,7 @@ import (
 )
 
 // Indexes is a workload of writes, at all isolation levels, to a table that has an exclusion constraint and an index of
-// each method, while those indexes are dropped and built online. In every snapshot, a search must return the same rows
+// each method, while those indexes are vacuumed, dropped and built online. In every snapshot, a search must return the same rows
 // as a scan, and no two rows may conflict.
 type Indexes struct {
 	sessions   sessions
@@ -42,8 +42,8 @@ var indexedSearches = [][2]string{
 
 const searchedValues = 30
 
-// Setup implements Workload. The table is large enough for its indexes to be built online. Only its first rows are in
-// a room, and only those are written.
+// Setup implements Workload. The table is large enough for its indexes to be built online. The rows with negative IDs
+// are never written again.
 func (*Indexes) Setup(ctx context.Context, e *Env) error {
 	statements := []string{
 		"CREATE EXTENSION IF NOT EXISTS pg_trgm", "CREATE EXTENSION IF NOT EXISTS btree_gist",
@@ -85,7 +85,7 @@ func (w *Indexes) Operate(ctx context.Context, e *Env, id int, random *rand.Rand
 		})
 	}
 	i, row, room, n := random.IntN(len(indexedSearches)), random.IntN(20), random.IntN(2), random.IntN(searchedValues)
-	switch kind := random.IntN(12); {
+	switch kind := random.IntN(15); {
 	case id == 0 && kind == 0:
 		run("", fmt.Sprintf("DROP INDEX CONCURRENTLY IF EXISTS searched_%d", i))
 		run("", createSearchIndex(i))
@@ -103,6 +103,11 @@ func (w *Indexes) Operate(ctx context.Context, e *Env, id int, random *rand.Rand
 			[]string{"", "ON CONFLICT DO NOTHING"}[kind%2]))
 	case kind < 10:
 		run(begin, fmt.Sprintf("UPDATE searched SET n = %d, room = %d WHERE id = %d", n, room, row))
+	case kind == 10: // These rows are enough to be stored in segments.
+		run(begin, fmt.Sprintf(`INSERT INTO searched (id, n) SELECT g, (g + %d) %% %d FROM generate_series(100, 200) g
+			ON CONFLICT (id) DO NOTHING`, n, searchedValues))
+	case kind == 11:
+		run("", "VACUUM searched")
 	default:
 		run(begin, fmt.Sprintf("DELETE FROM searched WHERE id >= 0 AND during && '[%d,%d)'", n, n+6))
 	}
