@@ -112,9 +112,11 @@ const (
 	minLoad       = 50.0
 	// evenFullness is the tolerated difference between the used fractions of two disks.
 	evenFullness = 0.10
-	// A store above nearlyFull receives no new replicas. A store above overfull has its replicas moved away.
-	nearlyFull = 0.85
-	overfull   = 0.90
+	// A store above nearlyFull receives no new replicas, except up to repairLimit for a range that lacks one. A store
+	// above overfull has its replicas moved away.
+	nearlyFull  = 0.85
+	overfull    = 0.90
+	repairLimit = 0.97
 )
 
 // Range is a range as its leaseholder sees it.

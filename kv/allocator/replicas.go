@@ -125,12 +125,34 @@ func (x *plan) first(g *group, without, most int, fits func(*store) bool) *store
 // suits reports whether a store can receive a replica of the range if the voter at index without is removed. The store
 // must not have a replica, and its node must not have any other than the one that is removed.
 func (x *plan) suits(s *store, without int, fits func(*store) bool) bool {
+	return x.isApart(s, without) && s.acceptsReplicas() && (fits == nil || fits(s))
+}
+
+// isApart reports whether a store has no voter, and its node has none except the one at index without.
+func (x *plan) isApart(s *store, without int) bool {
 	for i := range x.voters {
 		if m := &x.voters[i]; m.Store == s.ID || i != without && m.Node == s.Node {
 			return false
 		}
 	}
-	return s.acceptsReplicas() && (fits == nil || fits(s))
+	return true
+}
+
+// repairTarget returns the store for a replica that the range lacks, or that replaces the dead one at index without. If
+// no store accepts replicas, it returns the emptiest one that has room, because a missing replica is the greater risk.
+func (x *plan) repairTarget(without int) *store {
+	best, _ := x.widestTarget(without, nil)
+	if best != nil {
+		return best
+	}
+	for i := range x.stores {
+		s := &x.stores[i]
+		if s.state == Healthy && x.isApart(s, without) && x.fullnessAfter(s) < repairLimit &&
+			(best == nil || s.fullness < best.fullness) {
+			best = s
+		}
+	}
+	return best
 }
 
 // widestTarget returns the store that maximizes the range's diversity if the voter at index without is removed, and the
@@ -194,10 +216,13 @@ func (x *plan) repair(answering int) (Action, bool) {
 func (x *plan) replace(leaving int, state State) (Action, bool) {
 	m := &x.voters[leaving]
 	urgency := Repair
+	var target *store
 	if state == Decommissioning {
 		urgency = Evacuate
+		target, _ = x.widestTarget(leaving, nil)
+	} else {
+		target = x.repairTarget(leaving)
 	}
-	target, _ := x.widestTarget(leaving, nil)
 	if target == nil {
 		return Action{
 			Reason: fmt.Sprintf("store %d is %s, and no other store can take its replica", m.Store, state),
@@ -245,7 +270,7 @@ func (x *plan) add(wanted int) (Action, bool) {
 	a := Action{Kind: Change, Urgency: Repair, Reason: fmt.Sprintf("%d voters of %d", len(x.voters), wanted)}
 	have := len(x.voters)
 	for len(x.voters) < wanted {
-		s, _ := x.widestTarget(-1, nil)
+		s := x.repairTarget(-1)
 		if s == nil {
 			break
 		}
@@ -419,10 +444,15 @@ func (x *plan) leaveFull() (Action, bool) {
 	return Action{}, false
 }
 
-// fitsAfter reports whether the range would leave the store less than nearly
-// full.
-func (x *plan) fitsAfter(s *store) bool {
-	return s.CapacityBytes <= 0 || s.fullness+float64(x.r.Bytes)/float64(s.CapacityBytes) < nearlyFull
+// fitsAfter reports whether the range would leave the store less than nearly full.
+func (x *plan) fitsAfter(s *store) bool { return x.fullnessAfter(s) < nearlyFull }
+
+// fullnessAfter returns the used fraction of a store's disk once it has a replica of the range, or 0 if it is unknown.
+func (x *plan) fullnessAfter(s *store) float64 {
+	if s.CapacityBytes <= 0 {
+		return 0
+	}
+	return s.fullness + float64(x.r.Bytes)/float64(s.CapacityBytes)
 }
 
 // spreadOut moves a replica so that the range's diversity increases.

@@ -589,7 +589,8 @@ func (s *Server) Statistics() Statistics {
 	t.Reads, t.Writes = served.reads, served.writes
 	t.SnapshotsSent, t.SnapshotsReceived = s.store.SnapshotBytes()
 	if usage, err := s.Engines.FS.GetDiskUsage(s.Engines.Dir); err == nil {
-		t.CapacityBytes, t.AvailableBytes = int64(usage.TotalBytes), int64(usage.AvailBytes)
+		// Like df, leave out the blocks that the file system reserves, which would otherwise count as used.
+		t.CapacityBytes, t.AvailableBytes = int64(usage.UsedBytes+usage.AvailBytes), int64(usage.AvailBytes)
 	}
 	return t
 }
