@@ -306,6 +306,11 @@ func (t *lockTable) scan(g *Guard) decision {
 					return resolve
 				}
 				t.enqueue(l, g, access.Strength)
+				if len(g.txnMeta().Key) == 0 {
+					// The request has no transaction record at which others could push it, so a deadlock through its
+					// positions in other queues would never be detected.
+					t.leaveQueues(g, l)
+				}
 				return wait
 			}
 		}
@@ -398,12 +403,18 @@ func (t *lockTable) stopWaiting(g *Guard) {
 // leave removes a request from all queues.
 func (t *lockTable) leave(g *Guard) {
 	t.stopWaiting(g)
-	for i, l := range g.queued {
-		g.queued[i] = nil
-		l.queue = slices.DeleteFunc(l.queue, func(w *waiter) bool { return w.guard == g })
-		t.notify(l)
-	}
-	g.queued = g.queued[:0]
+	t.leaveQueues(g, nil)
+}
+
+// leaveQueues gives up a request's positions in the queues of all locks except one, which may be nil.
+func (t *lockTable) leaveQueues(g *Guard, except *lock) {
+	g.queued = slices.DeleteFunc(g.queued, func(l *lock) bool {
+		if l != except {
+			l.queue = slices.DeleteFunc(l.queue, func(w *waiter) bool { return w.guard == g })
+			t.notify(l)
+		}
+		return l != except
+	})
 }
 
 // acquire records that a transaction holds a lock.

@@ -223,6 +223,9 @@ func (s *script) run(d *datadriven.TestData) string {
 			},
 			ReadTimestamp: at(ts),
 		}
+		if d.HasArg("unanchored") {
+			t.Key = nil
+		}
 		copy(t.ID[:], name)
 		s.txns[name] = t
 	case "companions": // two transactions of one client

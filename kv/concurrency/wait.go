@@ -167,8 +167,8 @@ func (m *Manager) push(ctx context.Context, g *Guard, s waitState, timeout <-cha
 			return &kvpb.LockNotAvailableError{Key: s.key, Holder: s.blocker.txn}
 		}
 	}
-	if s.blocker.txn.ID.IsZero() {
-		// A non-transactional request is ahead in the queue. It holds no locks, so it cannot be part of a deadlock.
+	if !s.blocker.held && len(s.blocker.txn.Key) == 0 {
+		// A request without a transaction record is ahead in the queue. It holds no locks and has no other positions.
 		return nil
 	}
 	args := &kvpb.PushArgs{
