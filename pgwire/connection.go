@@ -16,6 +16,7 @@ import (
 	"github.com/jackc/pgproto3/v2"
 
 	"github.com/cairndb/cairn/sql"
+	"github.com/cairndb/cairn/sql/charset"
 	"github.com/cairndb/cairn/sql/notify"
 	"github.com/cairndb/cairn/sql/pgerror"
 	"github.com/cairndb/cairn/sql/types"
@@ -46,6 +47,7 @@ type session interface {
 	WaitingNotifications() int
 	NextNotification() (notify.Notification, bool)
 	ResultsBuffer() int
+	Encoding() *charset.Encoding
 	Memory() *types.Account
 	StatementContext() context.Context
 	Terminated() *pgerror.Error

@@ -22,7 +22,7 @@
 // # Files
 //
 //   - server.go accepts connections, and drains and closes them.
-//   - startup.go negotiates TLS and reads the startup packet. admission.go limits logins and sessions.
+//   - startup.go reads the startup packet, and tls.go negotiates TLS. admission.go limits logins and sessions.
 //   - authenticate.go applies the rules of package hba. scram.go checks passwords, and throttle.go slows down guessing.
 //   - connection.go is the message loop. client.go and copy.go implement sql.Client.
 //   - notifications.go sends the notifications of LISTEN between transactions.

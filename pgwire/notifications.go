@@ -38,8 +38,8 @@ func (c *connection) appendNotifications() {
 		}
 		at := c.writer.begin('A')
 		c.writer.out = binary.BigEndian.AppendUint32(c.writer.out, uint32(n.PID))
-		c.writer.out = append(append(c.writer.out, n.Channel...), 0)
-		c.writer.out = append(append(c.writer.out, n.Payload...), 0)
+		c.writer.out = append(append(c.writer.out, c.writer.text(n.Channel)...), 0)
+		c.writer.out = append(append(c.writer.out, c.writer.text(n.Payload)...), 0)
 		c.writer.end(at)
 		if c.writer.full() {
 			_ = c.writer.flush()

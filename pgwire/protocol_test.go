@@ -19,6 +19,7 @@ import (
 	"github.com/cairndb/cairn/pgwire/hba"
 	"github.com/cairndb/cairn/sql"
 	"github.com/cairndb/cairn/sql/catalog"
+	"github.com/cairndb/cairn/sql/charset"
 	"github.com/cairndb/cairn/sql/notify"
 	"github.com/cairndb/cairn/sql/pgerror"
 	"github.com/cairndb/cairn/sql/plan"
@@ -240,6 +241,7 @@ func (s *fakeSession) IdleTimeout() (time.Duration, *pgerror.Error) {
 func (s *fakeSession) StatementContext() context.Context { return context.Background() }
 func (s *fakeSession) Terminated() *pgerror.Error        { return s.terminated.Load() }
 func (s *fakeSession) Terminate(e *pgerror.Error)        { s.terminated.CompareAndSwap(nil, e) }
+func (s *fakeSession) Encoding() *charset.Encoding       { return nil }
 func (s *fakeSession) Close()                            { s.log = append(s.log, "closed") }
 
 // countingConn counts the writes of the server.

@@ -68,12 +68,18 @@ func (w *writer) value(r *sql.Rows, column int, v *vector.Vector, row int) error
 			return err
 		}
 		w.out = append(w.out, v.Strings[row]...)
+		if err := w.encodeFrom(at+4, r.Types); err != nil {
+			return err
+		}
 	default:
 		if r.Format(column) == 0 {
 			w.out = types.AppendText(w.out, r.Types, t, v.Datum(row))
+			if err := w.encodeFrom(at+4, r.Types); err != nil {
+				return err
+			}
 			break
 		}
-		out, err := types.AppendBinary(w.out, t, v.Datum(row))
+		out, err := types.AppendClientBinary(w.out, r.Types, t, v.Datum(row))
 		if err != nil {
 			return err
 		}
@@ -81,6 +87,16 @@ func (w *writer) value(r *sql.Rows, column int, v *vector.Vector, row int) error
 	}
 	binary.BigEndian.PutUint32(w.out[at:], uint32(len(w.out)-at-4))
 	return w.charge(0)
+}
+
+// encodeFrom converts the output from an offset on to the client's encoding.
+func (w *writer) encodeFrom(offset int, ctx *types.Context) error {
+	if !ctx.ClientEncoding.Converts() {
+		return nil
+	}
+	text, err := ctx.ClientEncoding.Encode(w.out[offset:])
+	w.out = append(w.out[:offset], text...)
+	return err
 }
 
 func appendInteger(b []byte, t *types.T, i int64, format int16) []byte {

@@ -1,7 +1,6 @@
 package pgwire
 
 import (
-	"crypto/tls"
 	"encoding/binary"
 	"errors"
 	"fmt"
@@ -63,7 +62,11 @@ type startupRequest struct {
 // negotiate handles encryption requests and then reads the StartupMessage. It returns nil if the connection carried a
 // CancelRequest instead.
 func (c *connection) negotiate() (*startupRequest, error) {
-	for encrypted, asked := false, false; ; {
+	encrypted, err := c.acceptDirectTLS()
+	if err != nil {
+		return nil, err
+	}
+	for asked := false; ; {
 		body, err := c.reader.startup()
 		if err != nil {
 			return nil, err
@@ -91,32 +94,6 @@ func (c *connection) negotiate() (*startupRequest, error) {
 				"unsupported frontend protocol %d.%d: server supports 3.0 to 3.0", code>>16, code&0xffff)
 		}
 	}
-}
-
-// encrypt answers an SSLRequest, and reports whether the connection is now encrypted.
-func (c *connection) encrypt() (bool, error) {
-	if c.server.config.TLS == nil {
-		_, err := c.conn.Write([]byte{'N'})
-		return false, err
-	}
-	if c.reader.begin != c.reader.end {
-		// Bytes sent before encryption began must not count as encrypted
-		// (CVE-2021-23214).
-		return false, protocolViolation("received unencrypted data after SSL request")
-	}
-	if _, err := c.conn.Write([]byte{'S'}); err != nil {
-		return false, err
-	}
-	config := c.server.config.TLS()
-	secure := tls.Server(c.login, config)
-	if err := secure.Handshake(); err != nil {
-		return false, err
-	}
-	c.server.mu.Lock()
-	c.conn = secure // Other goroutines read c.conn to set deadlines.
-	c.server.mu.Unlock()
-	c.reader.source, c.writer.sink, c.serverCertificate = secure, secure, config.Certificates[0].Leaf
-	return true, nil
 }
 
 // startupMessage reads the startup parameters. It downgrades a newer minor protocol version to 3.0.
@@ -240,11 +217,12 @@ func (c *connection) open(r *startupRequest) error {
 		return err
 	}
 	s, err := c.server.engine.Connect(sql.ConnectRequest{User: r.user, Database: r.database, Settings: r.settings,
-		ClientAddress: addressOf(c.conn.RemoteAddr()), ServerAddress: addressOf(c.conn.LocalAddr())}, c)
+		ClientAddress: addressOf(c.conn.RemoteAddr()), ServerAddress: addressOf(c.conn.LocalAddr()),
+		TLS: describeTLS(c.conn)}, c)
 	if err != nil {
 		return err
 	}
-	c.session = s
+	c.session, c.writer.encoding = s, s.Encoding
 	c.shared.Store(&s)
 	c.writer.send(&pgproto3.AuthenticationOk{})
 	s.Changed(c.writer.parameterStatus)

@@ -10,6 +10,7 @@ import (
 	"github.com/jackc/pgproto3/v2"
 
 	"github.com/cairndb/cairn/sql"
+	"github.com/cairndb/cairn/sql/charset"
 	"github.com/cairndb/cairn/sql/pgerror"
 	"github.com/cairndb/cairn/sql/plan"
 	"github.com/cairndb/cairn/sql/types"
@@ -37,6 +38,8 @@ type writer struct {
 	pending chan error
 	// description is reused for RowDescriptions.
 	description []pgproto3.FieldDescription
+	// encoding returns the client's encoding. It is nil before there is a session.
+	encoding func() *charset.Encoding
 	// memory is the session's account, or nil before there is a session. charged is the amount charged for a large
 	// buffer.
 	memory  *types.Account
@@ -183,7 +186,7 @@ func (w *writer) ready(status byte) { w.out = append(w.out, 'Z', 0, 0, 0, 5, sta
 func (w *writer) parameterStatus(name, value string) {
 	at := w.begin('S')
 	w.out = append(append(w.out, name...), 0)
-	w.out = append(append(w.out, value...), 0)
+	w.out = append(append(w.out, w.text(value)...), 0)
 	w.end(at)
 }
 
@@ -200,20 +203,29 @@ func (w *writer) complete(tag sql.CommandTag) {
 
 // failure appends an ErrorResponse.
 func (w *writer) failure(severity string, e *pgerror.Error) {
-	w.send((*pgproto3.ErrorResponse)(response(severity, e)))
+	w.send((*pgproto3.ErrorResponse)(w.response(severity, e)))
 }
 
 // notice appends a NoticeResponse.
 func (w *writer) notice(severity string, e *pgerror.Error) {
-	w.send((*pgproto3.NoticeResponse)(response(severity, e)))
+	w.send((*pgproto3.NoticeResponse)(w.response(severity, e)))
 }
 
-func response(severity string, e *pgerror.Error) *pgproto3.ErrorResponse {
+// text converts a name or a message to the client's encoding.
+func (w *writer) text(s string) string {
+	if w.encoding == nil {
+		return s
+	}
+	return w.encoding().EncodeMessage(s)
+}
+
+func (w *writer) response(severity string, e *pgerror.Error) *pgproto3.ErrorResponse {
 	r := &pgproto3.ErrorResponse{
-		Severity: severity, SeverityUnlocalized: severity, Code: e.Code, Message: e.Message, Detail: e.Detail,
-		Hint: e.Hint, Position: e.Position, Where: e.Where, SchemaName: e.Schema, TableName: e.Table,
-		ColumnName: e.Column, DataTypeName: e.DataType, ConstraintName: e.Constraint,
-		InternalPosition: e.InternalPosition, InternalQuery: e.InternalQuery,
+		Severity: severity, SeverityUnlocalized: severity, Code: e.Code, Message: w.text(e.Message),
+		Detail: w.text(e.Detail), Hint: w.text(e.Hint), Position: e.Position, Where: w.text(e.Where),
+		SchemaName: w.text(e.Schema), TableName: w.text(e.Table), ColumnName: w.text(e.Column),
+		DataTypeName: w.text(e.DataType), ConstraintName: w.text(e.Constraint),
+		InternalPosition: e.InternalPosition, InternalQuery: w.text(e.InternalQuery),
 	}
 	if e.Origin != nil {
 		r.Routine, r.File, r.Line = e.Origin.Routine, e.Origin.File, e.Origin.Line
@@ -227,7 +239,7 @@ func (w *writer) columns(columns []plan.ResultColumn, formats []int16) {
 	for i := range columns {
 		c := &columns[i]
 		w.description = append(w.description, pgproto3.FieldDescription{
-			Name: []byte(c.Name), TableOID: uint32(c.Table), TableAttributeNumber: uint16(c.Attribute),
+			Name: []byte(w.text(c.Name)), TableOID: uint32(c.Table), TableAttributeNumber: uint16(c.Attribute),
 			DataTypeOID: uint32(c.Type.OID), DataTypeSize: c.Type.Size, TypeModifier: c.Type.Typmod,
 			Format: r.Format(i),
 		})

@@ -221,7 +221,7 @@ func (a *activity) row(pid int32, r *ConnectRequest) catalog.Activity {
 	row := catalog.Activity{
 		PID: pid, Database: r.Database, User: r.User, ApplicationName: a.applicationName, State: a.state,
 		Query: a.query, BackendStart: a.backendStart, QueryStart: a.queryStart, XactStart: a.xactStart,
-		StateChange: a.stateChange,
+		StateChange: a.stateChange, TLS: r.TLS,
 	}
 	if r.ClientAddress.IsValid() {
 		row.ClientAddress, row.ClientPort = r.ClientAddress.Addr().String(), int32(r.ClientAddress.Port())

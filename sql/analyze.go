@@ -43,8 +43,8 @@ func (s *Session) runVacuum(ctx context.Context, n *parser.Vacuum) (string, erro
 		if err == nil && s.tx.autoCommits() { // As in PostgreSQL, only one table is locked at a time.
 			err = s.tx.catalog.ReleaseLocks(ctx, before)
 		}
-		if err == nil && locked && !n.Analyze && !n.SkipIndexes {
-			err = s.vacuumIndexes(ctx, requests[i].Table)
+		if err == nil && locked && !n.Analyze {
+			err = s.finishVacuum(ctx, n, requests[i].Table)
 		}
 		if err != nil {
 			return "", err
@@ -53,24 +53,26 @@ func (s *Session) runVacuum(ctx context.Context, n *parser.Vacuum) (string, erro
 	return tag, nil
 }
 
-// vacuumIndexes removes the stale rows from a table's GIN indexes, if it may have any.
-func (s *Session) vacuumIndexes(ctx context.Context, t *catalog.Table) error {
-	if !usesSegments(t) {
-		return nil
+// finishVacuum removes the stale rows from a table's GIN indexes, if it may have any, and records the VACUUM.
+func (s *Session) finishVacuum(ctx context.Context, n *parser.Vacuum, t *catalog.Table) (err error) {
+	m := s.server.config.Catalog
+	var before catalog.RowCounters
+	if usesSegments(t) && !n.SkipIndexes {
+		if before, err = m.ReadRowCounters(ctx, t.ID); err != nil {
+			return err
+		}
 	}
-	c := s.server.config
-	before, err := c.Catalog.ReadRowCounters(ctx, t.ID)
-	if err != nil || before.Unindexed == 0 {
-		return err
+	if before.Unindexed > 0 {
+		if err := s.beginStatement(ctx); err != nil {
+			return err
+		}
+		defer s.frame.setChangingSchema(true)()
+		if err := s.schemaEnv("").VacuumIndexes(txn.OnBehalfOf(ctx, s.tx.kv), t); err != nil {
+			return err
+		}
 	}
-	if err := s.beginStatement(ctx); err != nil {
-		return err
-	}
-	defer s.frame.setChangingSchema(true)()
-	if err := s.schemaEnv("").VacuumIndexes(txn.OnBehalfOf(ctx, s.tx.kv), t); err != nil {
-		return err
-	}
-	return c.Catalog.RecordVacuum(ctx, t.ID, &before)
+	_, automatic := s.client.(silentClient)
+	return m.RecordVacuum(ctx, t.ID, before.Unindexed, automatic)
 }
 
 // lockForMaintenance takes a ShareUpdateExclusive lock on the table that r analyzes or vacuums. It then updates r to

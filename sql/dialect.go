@@ -28,8 +28,6 @@ type dialectRules struct {
 	numberedErrors bool
 	// quietEnd omits the warning for COMMIT or ROLLBACK outside a transaction block.
 	quietEnd bool
-	// backslashEscapes allows standard_conforming_strings to be turned off.
-	backslashEscapes bool
 	// flexibleSnapshots keeps a transaction that names its isolation level from getting a stable snapshot.
 	flexibleSnapshots bool
 }

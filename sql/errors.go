@@ -72,6 +72,10 @@ var (
 
 const retryHint = "The transaction might succeed if retried."
 
+// readCommittedHint follows retryHint at SERIALIZABLE, which is Cairn's default level but not PostgreSQL's.
+const readCommittedHint = "If the application expects READ COMMITTED, run " +
+	"ALTER DATABASE name SET default_transaction_isolation = 'read committed'."
+
 // transactionError converts the errors after which a transaction must be retried. It returns nil for other errors.
 func transactionError(err error) *pgerror.Error {
 	concurrentUpdate := func(format string, args ...any) *pgerror.Error {

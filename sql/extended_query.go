@@ -30,6 +30,10 @@ func (s *Session) runExtended(text string, step func(ctx context.Context) error)
 // Parse handles a Parse message. The name "" denotes the unnamed statement, which is replaced; any other name that is
 // in use is error 42P05. Parameter types that are 0 or missing are inferred.
 func (s *Session) Parse(name, text string, parameters []types.OID) error {
+	text, err := s.standardText(text)
+	if err != nil {
+		return s.refuse(err)
+	}
 	return s.runExtended(text, func(ctx context.Context) error {
 		if name == "" {
 			s.prepared.remove("")
@@ -336,18 +340,21 @@ func parameterError(err error, portal string, i int) error {
 }
 
 // parseParameter reads a parameter value in text (0) or binary (1) format.
-func (s *Session) parseParameter(t *types.T, value []byte, format int16) (types.Datum, error) {
+func (s *Session) parseParameter(t *types.T, value []byte, format int16) (_ types.Datum, err error) {
 	switch {
 	case value == nil:
 		return types.DNull, nil
 	case format == 1:
-		return types.ParseBinary(&s.types, t, value)
+		return types.ParseClientBinary(&s.types, t, value)
 	case format != 0:
 		return types.Datum{}, pgerror.Newf(pgerror.InvalidParameterValue, "unsupported format code: %d", format)
 	case t.OID == types.Int4OID || t.OID == types.Int8OID:
 		if i, ok := types.ShortInteger(value); ok {
 			return types.Int(i), nil
 		}
+	}
+	if value, err = s.Encoding().Decode(value); err != nil {
+		return types.Datum{}, err
 	}
 	if err := types.CheckClientText(value); err != nil {
 		return types.Datum{}, err

@@ -25,7 +25,7 @@ func (s *Session) login() error {
 		if err != nil {
 			return err
 		}
-		s.notifications.database = uint32(database.ID)
+		s.notifications.database, s.counters = uint32(database.ID), s.server.countersOf(database.ID)
 		s.settings.restore(settingsSnapshot{s.server.defaults, s.server.defaults})
 		s.become(settings.Builtin("session_authorization"), role, false)
 		first, err := catalog.BootstrapSuperuser(ctx, x)
@@ -45,11 +45,6 @@ func (s *Session) login() error {
 			if err := s.assignAtLogin(ctx, x, w.Name, w.Value, false); err != nil {
 				return err
 			}
-		}
-		if g := settings.Builtin("standard_conforming_strings"); s.settings.current.BackslashEscapes &&
-			!s.dialect.rules().backslashEscapes {
-			_, err := g.Canonical("off")
-			return err
 		}
 		s.settings.initial = s.settings.current
 		return nil
@@ -131,13 +126,9 @@ func (s *Session) assignAtLogin(ctx context.Context, x *catalog.Transaction, nam
 			return err
 		}
 	}
-	// standard_conforming_strings = off is accepted here without validation. It is allowed only in MySQL mode, and a
-	// later startup setting may still select that dialect, so login checks it after all settings have been applied.
-	value := "off"
-	if !disablesStandardStrings(g, text) {
-		if value, err = g.Canonical(text); err != nil {
-			return err
-		}
+	value, err := g.Canonical(text)
+	if err != nil {
+		return err
 	}
 	s.put(g, value, false)
 	return nil

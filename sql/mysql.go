@@ -50,7 +50,7 @@ func (m *mysqlSession) rules() dialectRules {
 	}
 	return dialectRules{
 		separateStatements: true, statementHooks: true, blockSurvivesErrors: true, numberedErrors: true, quietEnd: true,
-		backslashEscapes: true, flexibleSnapshots: true,
+		flexibleSnapshots: true,
 	}
 }
 

@@ -7,7 +7,6 @@ import (
 	"github.com/cairndb/cairn/sql/parser"
 	"github.com/cairndb/cairn/sql/parser/mysql"
 	"github.com/cairndb/cairn/sql/parser/postgres"
-	"github.com/cairndb/cairn/sql/settings"
 	"github.com/cairndb/cairn/sql/types/mysqltypes"
 )
 
@@ -31,13 +30,6 @@ func (m *mysqlSession) syntax() syntax {
 		mode |= mysqltypes.EscapesKnown
 	}
 	return syntax{true, mode}
-}
-
-// disablesStandardStrings reports whether an assignment turns standard_conforming_strings off, which only MySQL mode
-// allows.
-func disablesStandardStrings(g *settings.Parameter, text string) bool {
-	on, ok := settings.ParseBool(text)
-	return g.Name == "standard_conforming_strings" && ok && !on
 }
 
 // keyPrefix returns the prefix that keeps the statement cache's entries for MySQL's dialect, in each sql_mode, apart

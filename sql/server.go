@@ -77,10 +77,11 @@ type Server struct {
 	maintainer indexMaintainer
 	queue      *notify.Queue
 
-	mu       sync.Mutex // guards the fields below
-	sessions map[int32]*Session
-	lastPID  int32
-	closed   bool
+	mu        sync.Mutex // guards the fields below
+	sessions  map[int32]*Session
+	databases map[catalog.ID]*databaseCounters
+	lastPID   int32
+	closed    bool
 }
 
 // NewServer returns a server, which the caller must eventually close.
@@ -180,6 +181,8 @@ type ConnectRequest struct {
 	User, Database               string
 	Settings                     []StartupSetting
 	ClientAddress, ServerAddress netip.AddrPort
+	// TLS describes the encryption of the connection, and is nil without one.
+	TLS *catalog.TLSInfo
 }
 
 // Connect opens a session, which the caller must close. It returns error 28000 if the role does not exist or may not
@@ -195,6 +198,7 @@ func (s *Server) Connect(r ConnectRequest, client Client) (*Session, error) {
 		return nil, err
 	}
 	s.xids.Prepare()
+	session.counters.sessions.Add(1)
 	return session, nil
 }
 

@@ -24,11 +24,12 @@ import (
 // use. The methods that handle messages return errors of type *pgerror.Error, and fail the transaction before they do.
 type Session struct {
 	// These fields do not change once the session has been registered.
-	server  *Server
-	client  Client
-	request ConnectRequest
-	pid     int32
-	secret  int32
+	server   *Server
+	client   Client
+	request  ConnectRequest
+	pid      int32
+	secret   int32
+	counters *databaseCounters // set by login
 
 	tx            transaction
 	frame         statementFrame
@@ -189,6 +190,11 @@ func (s *Session) statementError(ctx context.Context, err error) *pgerror.Error 
 	if e != context.Cause(ctx) {
 		s.describeBlockers(ctx, err, e)
 	}
+	if e.Code == pgerror.SerializationFailure && e.Hint == retryHint && s.tx.isolation == "serializable" {
+		hinted := *e
+		hinted.Hint += " " + readCommittedHint
+		return &hinted
+	}
 	return e
 }
 
@@ -216,6 +222,9 @@ func (s *Session) Fail() {
 
 // failStatement ends a statement with an error, and returns the error in the form that the client sees.
 func (s *Session) failStatement(e *pgerror.Error) error {
+	if e.Code == pgerror.DeadlockDetected {
+		s.counters.deadlocks.Add(1)
+	}
 	numbered := s.dialect.rules().numberedErrors
 	if !s.dialect.undoStatement(e) {
 		s.failTransaction()

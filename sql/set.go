@@ -132,11 +132,6 @@ func (s *Session) assign(g *settings.Parameter, text string, local bool) (string
 	case "session_authorization", "role":
 		s.ensureTxn()
 		return text, s.setRole(s.types.Ctx, s.tx.catalog, g, text, local)
-	case "standard_conforming_strings":
-		if disablesStandardStrings(g, text) && s.dialect.rules().backslashEscapes {
-			s.put(g, "off", local)
-			return "off", nil
-		}
 	case "DateStyle":
 		var err error
 		if text, err = settings.ReadDateStyle(text, s.show(g)); err != nil {
@@ -274,7 +269,9 @@ func (s *Session) show(g *settings.Parameter) string {
 		}
 		return settings.OnOff(s.settings.current.Deferrable)
 	case "standard_conforming_strings":
-		return settings.OnOff(s.dialect.syntax().standardStrings())
+		if d := s.dialect.syntax(); d.mysql {
+			return settings.OnOff(d.standardStrings())
+		}
 	case "server_version":
 		return PostgresVersion
 	case "port":

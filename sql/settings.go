@@ -172,6 +172,7 @@ func (s *Session) applySettings() {
 	t := &s.types
 	t.Location, t.DateStyle, t.DateOrder, t.IntervalStyle, t.ExtraFloatDigits, t.ByteaEscape = v.Location, v.DateStyle,
 		v.DateOrder, v.IntervalStyle, v.ExtraFloatDigits, v.ByteaEscape
+	t.ClientEncoding = v.ClientEncoding
 }
 
 // applyNames passes the current search path, user and temporary schema to the transaction's catalog.

@@ -13,10 +13,14 @@ import (
 // implicit transaction.
 func (s *Session) Query(text string) error {
 	s.frame.preparing = 0
+	text, err := s.standardText(text)
+	if err != nil {
+		return s.refuse(err)
+	}
 	ctx := s.beginRequest(text)
 	defer s.endRequest()
 	s.prepared.remove("")
-	err := s.catchPanic(func() error {
+	err = s.catchPanic(func() error {
 		s.startBoundQueries(ctx, s.portals.byName[""])
 		return s.runQueryString(ctx, text)
 	})

@@ -188,6 +188,7 @@ func (s *Session) commit(ctx context.Context) error {
 	if s.tx.kv != nil {
 		s.auditEnd("committed")
 		s.tx.catalog.Committed(ctx)
+		s.counters.addCommit(s.tx.changed)
 		if len(s.tx.changed) > 0 {
 			s.server.changes.add(s.tx.changed)
 		}
@@ -217,6 +218,7 @@ func (s *Session) rollbackKV() {
 	if s.tx.kv == nil {
 		return
 	}
+	s.counters.rollbacks.Add(1)
 	ctx := context.Background()
 	// The KV transaction is rolled back first, because it may hold locks on keys that the catalog must clean up.
 	if err := s.tx.kv.Rollback(ctx); err != nil {

@@ -107,6 +107,10 @@ func (b *binder) tableReference(s *scope, e *parser.TableReference) (plan.Node, 
 	if b.trace != nil {
 		b.trace.relations[e] = tracedRelation{relation: found}
 	}
+	if t, ok := found.(*catalog.Table); ok && t.IsVirtual() && t.Virtual.Query != "" {
+		found = &catalog.View{Header: catalog.Header{ID: t.ID, Name: t.Name}, Schema: t.Schema, Query: t.Virtual.Query,
+			Columns: t.Columns}
+	}
 	switch d := found.(type) {
 	case *catalog.Table:
 		if d.Query != "" && len(locksOf(s.locks, name)) > 0 {

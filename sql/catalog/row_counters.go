@@ -33,6 +33,11 @@ type RowCounters struct {
 	AutoAnalyzed int64 `json:"autoAnalyzed,omitempty"`
 	Analyses     int64 `json:"analyses,omitempty"`
 	AutoAnalyses int64 `json:"autoAnalyses,omitempty"`
+	// Vacuumed, AutoVacuumed, Vacuums and AutoVacuums are the same for VACUUM.
+	Vacuumed     int64 `json:"vacuumed,omitempty"`
+	AutoVacuumed int64 `json:"autoVacuumed,omitempty"`
+	Vacuums      int64 `json:"vacuums,omitempty"`
+	AutoVacuums  int64 `json:"autoVacuums,omitempty"`
 	// Job is the ID of the pending auto-analyze job, or 0.
 	Job int64 `json:"job,omitempty"`
 	// At is the MVCC timestamp of the stored counters. All the changes that they count were committed before it.
@@ -228,10 +233,16 @@ func (m *Manager) RecordSize(ctx context.Context, id ID) error {
 	})
 }
 
-// RecordVacuum records a VACUUM of a table. before holds the table's counters from when it began.
-func (m *Manager) RecordVacuum(ctx context.Context, id ID, before *RowCounters) error {
+// RecordVacuum records a VACUUM of a table. cleaned is the part of RowCounters.Unindexed that it has dealt with.
+func (m *Manager) RecordVacuum(ctx context.Context, id ID, cleaned int64, automatic bool) error {
 	return m.config.DB.Run(ctx, txn.Options{Name: "record vacuum"}, func(ctx context.Context, x *txn.Txn) error {
-		return changeCounters(ctx, x, id, func(t *RowCounters) { t.Unindexed = max(0, t.Unindexed-before.Unindexed) })
+		return changeCounters(ctx, x, id, func(t *RowCounters) {
+			if t.Unindexed = max(0, t.Unindexed-cleaned); automatic {
+				t.AutoVacuumed, t.AutoVacuums = m.now(), t.AutoVacuums+1
+			} else {
+				t.Vacuumed, t.Vacuums = m.now(), t.Vacuums+1
+			}
+		})
 	})
 }
 

@@ -15,6 +15,8 @@ type VirtualTable struct {
 	// Schema is the column with the name or OID of the schema, or 0. A constraint on it is passed as well, but only
 	// narrows a lookup by name.
 	Schema ColumnID
+	// Query, if not empty, computes the rows from other system tables. The binder expands it like a view's.
+	Query string
 	// Rows calls emit for each row, with one datum per column. emit must not retain the slice. Rows may also emit rows
 	// that do not satisfy the constraints, because the caller filters them again.
 	Rows func(ctx context.Context, env *VirtualEnv, constraints []VirtualConstraint,
@@ -44,6 +46,10 @@ type SessionState interface {
 	Settings() []Setting
 	// Activity returns the rows of pg_stat_activity from all reachable nodes.
 	Activity(context.Context) []Activity
+	// DatabaseStatistics returns this node's counters for a database.
+	DatabaseStatistics(ID) DatabaseStatistics
+	// TransactionChanges returns the number of rows that the transaction has changed in each table.
+	TransactionChanges() []RowChanges
 	// Locks returns the rows of pg_locks from all reachable nodes.
 	Locks(context.Context) []Lock
 	// Cursors and PreparedStatements return the rows of pg_cursors and pg_prepared_statements.
@@ -116,6 +122,22 @@ type Activity struct {
 	// Tables are the table locks that the session holds, and Wanted is the one that it requested last.
 	Tables []TableUse `json:",omitempty"`
 	Wanted TableUse
+	TLS    *TLSInfo `json:",omitempty"` // nil if the connection is not encrypted
+}
+
+// TLSInfo describes the encryption of a connection, for pg_stat_ssl.
+type TLSInfo struct {
+	Version, Cipher string
+	Bits            int
+	// These fields describe the client's certificate, and are empty without one.
+	Subject, Issuer, Serial string
+}
+
+// DatabaseStatistics counts the sessions, transactions and changed rows of a database on one node.
+type DatabaseStatistics struct {
+	Sessions, Commits, Rollbacks, Deadlocks int64
+	Inserted, Updated, Deleted              int64
+	Since                                   int64 // a timestamptz
 }
 
 // AdvisoryLock is an advisory lock that a session holds.

@@ -126,7 +126,8 @@ func (x *invertedCheck) findMissing(ctx context.Context, rows [][]types.Datum, f
 		if err != nil && ctx.Err() == nil {
 			cause := err
 			if err = nil; firstPass {
-				err = x.reportRow(x.index.Index.Name, Unreadable, row, "The row's entries cannot be computed: %v.", cause)
+				err = x.reportRow(x.index.Index.Name, Unreadable, row, "The row's entries cannot be computed: %v.",
+					cause)
 			}
 		}
 		if err == nil && (len(keys) >= batchPairs || i == len(rows)-1 && len(keys) > 0) {

@@ -144,7 +144,7 @@ func (in *Reader) binaryField(row, i int) error {
 	if !ok {
 		return in.at(pgerror.New(pgerror.BadCopyFileFormat, "unexpected EOF in COPY data"), in.line, c.Name, nil)
 	}
-	d, err := types.ParseBinary(in.env.Types, c.Type, value)
+	d, err := types.ParseClientBinary(in.env.Types, c.Type, value)
 	if err == nil && c.Type.Typmod >= 0 {
 		d, err = in.coerce(i, d)
 	}
@@ -182,9 +182,9 @@ func (o *binaryOutput) begin(fields int) {
 
 func (o *binaryOutput) null() { o.row = append(o.row, 0xff, 0xff, 0xff, 0xff) }
 
-func (o *binaryOutput) value(t *types.T, d types.Datum) error {
+func (o *binaryOutput) value(ctx *types.Context, t *types.T, d types.Datum) error {
 	at := len(o.row)
-	row, err := types.AppendBinary(append(o.row, 0, 0, 0, 0), t, d)
+	row, err := types.AppendClientBinary(append(o.row, 0, 0, 0, 0), ctx, t, d)
 	if err != nil {
 		return err
 	}

@@ -1,14 +1,15 @@
 package copyio
 
 import (
+	"cmp"
 	"slices"
 	"strings"
 
 	"github.com/cairndb/cairn/sql/catalog"
+	"github.com/cairndb/cairn/sql/charset"
 	"github.com/cairndb/cairn/sql/parser"
 	"github.com/cairndb/cairn/sql/pgerror"
 	"github.com/cairndb/cairn/sql/settings"
-	"github.com/cairndb/cairn/sql/types/functions"
 )
 
 // headerMode is the value of the HEADER option.
@@ -29,7 +30,7 @@ type Format struct {
 	header    headerMode
 	quote     byte
 	escape    byte
-	encoding  string // a single-byte encoding, or "" for UTF-8
+	encoding  *charset.Encoding // nil for the client's encoding
 
 	forceQuote, forceNotNull, forceNull          []string
 	forceQuoteAll                                bool
@@ -147,16 +148,12 @@ func (f *Format) option(o parser.Option, at int32) error {
 	case "force_null":
 		f.forceNull = o.List
 	case "encoding":
-		_, err := functions.EncodeTo("", o.Value)
-		if pgerror.Code(err) == pgerror.InvalidParameterValue {
+		if f.encoding = charset.Named(o.Value); f.encoding == nil {
 			return pgerror.New(pgerror.InvalidParameterValue,
 				"argument to option \"encoding\" must be a valid encoding name").
 				WithPosition(at)
 		}
-		if _, foreign := settings.ReadEncoding(o.Value); foreign != nil {
-			f.encoding = o.Value
-		}
-		return err
+		return f.encoding.RequireSupported()
 	default:
 		return pgerror.Newf(pgerror.Syntax, "option \"%s\" not recognized", o.Name).WithPosition(at)
 	}
@@ -244,13 +241,13 @@ func (f *Format) ResolveNames(names []string, t *catalog.Table) error {
 	return err
 }
 
-// recode converts data from or to the format's encoding.
-func (f *Format) recode(convert func(s, encoding string) (string, error), data []byte) ([]byte, error) {
-	if f.encoding == "" || f.binary {
-		return data, nil
+// streamEncoding returns the encoding of the whole data. It is nil for the binary format, in which only the text within
+// the values is in the client's encoding.
+func (f *Format) streamEncoding(env Env) *charset.Encoding {
+	if f.binary {
+		return nil
 	}
-	s, err := convert(string(data), f.encoding)
-	return []byte(s), err
+	return cmp.Or(f.encoding, env.Types.ClientEncoding)
 }
 
 func marked(list []bool, i int) bool { return i < len(list) && list[i] }

@@ -11,7 +11,6 @@ import (
 	"github.com/cairndb/cairn/sql/catalog"
 	"github.com/cairndb/cairn/sql/pgerror"
 	"github.com/cairndb/cairn/sql/types"
-	"github.com/cairndb/cairn/sql/types/functions"
 	"github.com/cairndb/cairn/sql/vector"
 )
 
@@ -49,6 +48,8 @@ type Reader struct {
 	first, last int64
 	scanner     scanner
 	started     bool // the header of the binary format has been read
+	// cutOff is the beginning of a character whose rest is in the next piece of data.
+	cutOff []byte
 }
 
 // parsedBatch is a batch of parsed rows with the numbers of its first and last lines.
@@ -82,9 +83,11 @@ func (in *Reader) types() []*types.T {
 // more waits for the next piece of data from the client.
 func (in *Reader) more() error {
 	piece, err := in.receive()
+	encoding := in.format.streamEncoding(in.env)
 	if errors.Is(err, io.EOF) {
 		in.ended = true
-		return nil
+		_, err := encoding.Decode(in.cutOff)
+		return err
 	}
 	if err != nil {
 		in.ended = true
@@ -93,8 +96,13 @@ func (in *Reader) more() error {
 	if in.closed {
 		return nil
 	}
-	if piece, err = in.format.recode(functions.DecodeFrom, piece); err != nil {
-		return err
+	if encoding.Converts() {
+		piece = append(in.cutOff, piece...)
+		complete := encoding.CompleteBytes(piece)
+		in.cutOff = slices.Clone(piece[complete:])
+		if piece, err = encoding.Decode(piece[:complete]); err != nil {
+			return err
+		}
 	}
 	if err := in.env.Account.Resize(&in.bytes, 3*int64(len(in.data)+len(piece))); err != nil {
 		return err

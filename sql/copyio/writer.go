@@ -4,7 +4,6 @@ import (
 	"cmp"
 
 	"github.com/cairndb/cairn/sql/types"
-	"github.com/cairndb/cairn/sql/types/functions"
 	"github.com/cairndb/cairn/sql/vector"
 )
 
@@ -79,7 +78,7 @@ func (w *Writer) End() error {
 
 func (w *Writer) sendLine() error {
 	w.row = append(w.row, '\n')
-	line, err := w.format.recode(functions.EncodeTo, w.row)
+	line, err := w.format.streamEncoding(w.env).Encode(w.row)
 	if err != nil {
 		return err
 	}
@@ -93,7 +92,7 @@ func (w *Writer) binaryRow(b *vector.Batch, at int, positions []int) error {
 		v := b.Columns[position]
 		if v.Null(at) {
 			out.null()
-		} else if err := out.value(w.columns[j], v.Datum(at)); err != nil {
+		} else if err := out.value(w.env.Types, w.columns[j], v.Datum(at)); err != nil {
 			return err
 		}
 		if err := w.charge(len(out.row)); err != nil {

@@ -174,20 +174,6 @@ func (in *Inspector) SerialSequence(ctx context.Context, table, column string) (
 	return name, err == nil, err
 }
 
-// RelationSize implements pg_relation_size and the related functions. It returns 0 for every existing relation, because
-// sizes are tracked only per range.
-func (in *Inspector) RelationSize(ctx context.Context, relation types.OID, _ types.SizePart) (int64, bool, error) {
-	_, ok, err := in.object(ctx, relation)
-	return 0, ok, err
-}
-
-// DatabaseSize implements pg_database_size. Like RelationSize, it returns 0.
-func (in *Inspector) DatabaseSize(ctx context.Context, database types.OID) (int64, bool, error) {
-	d, err := in.sharedObject(ctx, database)
-	_, ok := d.(*catalog.Database)
-	return 0, ok, err
-}
-
 // partComment returns the comment on a policy or statistics object of a table.
 func partComment(t *catalog.Table, oid catalog.ID) string {
 	if i := slices.IndexFunc(t.Policies, func(p catalog.Policy) bool { return p.OID == oid }); i >= 0 {

@@ -52,6 +52,7 @@ const (
 	InvalidBinaryRepresentation   = "22P03"
 	BadCopyFileFormat             = "22P04"
 	UntranslatableCharacter       = "22P05"
+	NonstandardEscape             = "22P06"
 	NotNullViolation              = "23502"
 	ForeignKeyViolation           = "23503"
 	UniqueViolation               = "23505"

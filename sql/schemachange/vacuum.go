@@ -68,15 +68,13 @@ func (v *indexVacuum) run(ctx context.Context) error {
 	defer v.current.Close()
 	for more := true; more; more = v.current.NextPart() {
 		began := env.tx.db.Clock().Now()
-		if err := v.readRows(ctx); err != nil {
+		err := v.readRows(ctx)
+		// If the table has been rewritten meanwhile, its old rows may have been cleared before they were read. If the
+		// index has been dropped, so may the functions that it calls.
+		if current, err := v.isCurrent(ctx); !current {
 			return err
 		}
-		// If the table has been rewritten meanwhile, its old rows may have been cleared before they were read.
-		now, err := env.tx.committedTable(ctx, v.table.ID)
-		if pgerror.Code(err) == pgerror.UndefinedTable {
-			return nil
-		}
-		if err != nil || now.Primary.ID != v.table.Primary.ID || now.Index(v.index.Index.ID) == nil {
+		if err != nil {
 			return err
 		}
 		if err := v.prune(ctx, began); err != nil {
@@ -84,6 +82,15 @@ func (v *indexVacuum) run(ctx context.Context) error {
 		}
 	}
 	return nil
+}
+
+// isCurrent reports whether the table still has the index, and the same primary index.
+func (v *indexVacuum) isCurrent(ctx context.Context) (bool, error) {
+	now, err := v.env.tx.committedTable(ctx, v.table.ID)
+	if pgerror.Code(err) == pgerror.UndefinedTable {
+		return false, nil
+	}
+	return err == nil && now.Primary.ID == v.table.Primary.ID && now.Index(v.index.Index.ID) != nil, err
 }
 
 // count returns the number of entries that the index would have without segments.

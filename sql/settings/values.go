@@ -8,6 +8,7 @@ import (
 	"time"
 
 	"github.com/cairndb/cairn/sql/catalog"
+	"github.com/cairndb/cairn/sql/charset"
 	"github.com/cairndb/cairn/sql/pgerror"
 	"github.com/cairndb/cairn/sql/plan"
 	"github.com/cairndb/cairn/sql/types"
@@ -37,8 +38,9 @@ type Values struct {
 	ByteaEscape                                  bool
 	ApplicationName                              string
 	// MySQL is set if the dialect is MySQL's. BackslashEscapes is set if the client has turned
-	// standard_conforming_strings off, which only that dialect allows.
+	// standard_conforming_strings off.
 	MySQL, BackslashEscapes bool
+	ClientEncoding          *charset.Encoding
 	// Replica is set if session_replication_role is replica.
 	Replica bool
 	// Disabled holds the planner methods that the enable_* parameters turn off.
@@ -173,7 +175,8 @@ func installHooks() {
 		}
 		return text, nil
 	})
-	read("client_encoding", ReadEncoding)
+	read("client_encoding", readEncoding)
+	apply("client_encoding", func(v *Values, value string) { v.ClientEncoding = charset.Named(value) })
 	levels := byName["client_min_messages"]
 	levels.read = func(text string) (string, error) {
 		if strings.ToLower(text) == "debug" {
@@ -208,24 +211,12 @@ func installHooks() {
 	})
 }
 
-// ReadEncoding validates a client encoding. It returns an error for any encoding other than UTF-8.
-func ReadEncoding(text string) (string, error) {
-	var letters strings.Builder
-	for _, c := range strings.ToLower(text) {
-		if c >= 'a' && c <= 'z' || c >= '0' && c <= '9' {
-			letters.WriteRune(c)
-		}
+func readEncoding(text string) (string, error) {
+	e := charset.Named(text)
+	if e == nil {
+		return "", byName["client_encoding"].invalid(text)
 	}
-	switch letters.String() {
-	case "utf8", "unicode":
-		return "UTF8", nil
-	case "latin1", "latin2", "latin9", "sqlascii", "win1250", "win1251", "win1252", "iso88595", "koi8r", "eucjp",
-		"sjis", "big5", "gbk", "euckr":
-		return "", pgerror.Newf(pgerror.FeatureNotSupported, "conversion between %s and UTF8 is not supported",
-			strings.ToUpper(letters.String())).
-			WithHint("Use the client encoding UTF8.")
-	}
-	return "", byName["client_encoding"].invalid(text)
+	return e.Name, e.RequireSupported()
 }
 
 // dateStyleNames and dateOrderNames are spelled as SHOW prints them.

@@ -5,6 +5,7 @@ import (
 	"math/rand/v2"
 	"time"
 
+	"github.com/cairndb/cairn/sql/charset"
 	"github.com/cairndb/cairn/sql/pgerror"
 )
 
@@ -26,7 +27,9 @@ type Context struct {
 	ExtraFloatDigits ExtraFloatDigits
 	// ByteaEscape is set if bytea_output is escape rather than hex.
 	ByteaEscape bool
-	Random      *rand.Rand // nil for the process-wide source
+	// ClientEncoding is the setting client_encoding. Nil means UTF8. Datums are always in UTF-8.
+	ClientEncoding *charset.Encoding
+	Random         *rand.Rand // nil for the process-wide source
 	// session gives functions access to the SQL session. Read it through Session, because a call that runs in the
 	// background must attach to the session first. background identifies such a call (see guard.go), and is set only in
 	// that call's own copy of the Context.

@@ -532,7 +532,7 @@ func parseArrayBinary(ctx *Context, t *T, b []byte) (Datum, error) {
 		return DNull, TooManyDimensions(int(dimensions))
 	case flags != 0 && flags != 1:
 		return DNull, badBinary("invalid array flags")
-	case t.Elem == nil || oid != t.Elem.OID:
+	case t.Elem == nil || oid != t.Elem.OID && oid != t.Elem.DeclaredOID():
 		return DNull, pgerror.Newf(pgerror.DatatypeMismatch,
 			"binary data has array element type %d (%s) instead of expected %s", oid, typeNameOf(oid),
 			expectedElement(t))

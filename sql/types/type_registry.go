@@ -133,7 +133,7 @@ func (t *T) IsPseudo() bool { return t.Category == 'P' || t.OID == UnknownOID }
 
 // Delimiter returns the character that separates values of t in the text form of an array.
 func (t *T) Delimiter() byte {
-	if t.OID == BoxOID {
+	if t.OID == BoxOID || t.Family == ArrayFamily && t.Elem != nil && t.Elem.OID == BoxOID {
 		return ';'
 	}
 	return ','

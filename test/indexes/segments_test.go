@@ -142,8 +142,11 @@ func TestAutomaticVacuum(t *testing.T) {
 	s := newSegmentTable(t, "int", "n", "")
 	s.insert(1, 3000)
 	run(t, s.c, "DELETE FROM t WHERE n > 100")
-	for _, standFor := s.entries(); standFor > 1000; _, standFor = s.entries() {
+	for sqltest.Rows(t, s.c, "SELECT autovacuum_count FROM pg_stat_user_tables") == "0" {
 		time.Sleep(20 * time.Millisecond)
+	}
+	if _, standFor := s.entries(); standFor > 1000 {
+		t.Errorf("%d entries are left for 100 rows", standFor)
 	}
 	s.compare("after the automatic VACUUM")
 }

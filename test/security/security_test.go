@@ -16,6 +16,8 @@ import (
 	"sync"
 	"testing"
 
+	"github.com/jackc/pgx/v5"
+
 	"github.com/cairndb/cairn/kv/kvpb"
 	"github.com/cairndb/cairn/kv/rpc"
 	"github.com/cairndb/cairn/test/cluster"
@@ -30,6 +32,7 @@ func TestSecureCluster(t *testing.T) {
 	c.admin(t, "CREATE ROLE app LOGIN PASSWORD 'secret'")
 	t.Run("printed connection string", c.printedCommandLogsIn)
 	t.Run("logins", c.logins)
+	t.Run("direct TLS", c.directTLS)
 	t.Run("password guessing", c.guessingIsThrottled)
 	t.Run("calls", c.callsRequireAnIdentity)
 	t.Run("profiles", c.profilesRequireTheAdministrator)
@@ -299,4 +302,25 @@ func (c *secureCluster) authorityIsReplaced(t *testing.T) {
 	expect(t, "an old certificate", c.psql(t, 2, "user=app"+withCertificate("app"), whoAmI), "failed")
 	output, _ := c.run(t, cluster.Binary(t), "cert", "list")
 	expect(t, "cairn cert list", output, "client.app.crt cannot be used")
+}
+
+// directTLS connects as libpq does with sslnegotiation=direct, and checks that such a client must name the protocol.
+func (c *secureCluster) directTLS(t *testing.T) {
+	config, err := pgx.ParseConfig("postgres://app:secret@" + c.nodes[0].sql + "/postgres?sslnegotiation=direct" +
+		"&sslmode=verify-full&sslrootcert=" + filepath.Join(c.dir, "certs", "ca.crt"))
+	must(t, err)
+	conn, err := pgx.ConnectConfig(t.Context(), config)
+	must(t, err)
+	defer conn.Close(t.Context())
+	var version string
+	must(t, conn.QueryRow(t.Context(), "SELECT version FROM pg_stat_ssl WHERE pid = pg_backend_pid()").Scan(&version))
+	expect(t, "pg_stat_ssl", version, "TLSv1.3")
+
+	for _, protocols := range [][]string{nil, {"h2"}} {
+		config.TLSConfig.NextProtos = protocols
+		if other, err := pgx.ConnectConfig(t.Context(), config); err == nil {
+			other.Close(t.Context())
+			t.Errorf("a client with the protocols %q could connect", protocols)
+		}
+	}
 }

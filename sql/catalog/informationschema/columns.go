@@ -7,6 +7,7 @@ import (
 	"github.com/cairndb/cairn/sql/catalog"
 	"github.com/cairndb/cairn/sql/catalog/systemtable"
 	"github.com/cairndb/cairn/sql/types"
+	"github.com/cairndb/cairn/sql/types/functions"
 )
 
 func columnsRows(s *systemtable.Scan) error {
@@ -43,8 +44,8 @@ func columnsRows(s *systemtable.Scan) error {
 }
 
 func (r *reader) column(relation catalog.Relation, number int, c *catalog.Column, updatable bool) error {
-	length, octets := characterLengths(c.Type)
-	precision, radix, scale := numericPrecision(c.Type)
+	length, octets := functions.CharacterLengths(c.Type)
+	precision, radix, scale := functions.NumericPrecision(c.Type)
 	dataType, typeSchema := r.dataType(c.Type)
 	domainCatalog, domainSchema, domainName := types.DNull, types.DNull, types.DNull
 	if t := r.userType(c.Type.Domain); t != nil {
@@ -80,7 +81,8 @@ func (r *reader) column(relation catalog.Relation, number int, c *catalog.Column
 	}
 	r.Emit(r.database, r.SchemaName(relation.SchemaOf()), types.String(relation.Head().Name),
 		types.String(c.Name), types.Int(int64(number)), value,
-		yesOrNo(!c.NotNull), types.String(dataType), length, octets, precision, radix, scale, datetimePrecision(c.Type),
+		yesOrNo(!c.NotNull), types.String(dataType), length, octets, precision, radix, scale,
+		functions.DatetimePrecision(c.Type),
 		collation[0], collation[1], collation[2], domainCatalog, domainSchema, domainName, r.database, typeSchema,
 		types.String(c.Type.Name), types.String(strconv.Itoa(number)), yesOrNo(false),
 		yesOrNo(c.Identity != catalog.NoIdentity), identity[0], identity[1], identity[2], identity[3], identity[4],
@@ -102,57 +104,4 @@ func (r *reader) dataType(t *types.T) (name string, schema types.Datum) {
 		name = "ARRAY"
 	}
 	return name, schema
-}
-
-// maxOctets is the maximum length of a UTF-8 character in bytes.
-const maxOctets = 4
-
-func characterLengths(t *types.T) (length, octets types.Datum) {
-	switch t.OID {
-	case types.VarcharOID, types.BPCharOID:
-		if t.Typmod >= 4 {
-			return types.Int(int64(t.Typmod - 4)), types.Int(int64(t.Typmod-4) * maxOctets)
-		}
-		return types.DNull, types.Int(1 << 30)
-	case types.TextOID:
-		return types.DNull, types.Int(1 << 30)
-	}
-	return types.DNull, types.DNull
-}
-
-func numericPrecision(t *types.T) (precision, radix, scale types.Datum) {
-	switch t.OID {
-	case types.Int2OID:
-		return types.Int(16), types.Int(2), types.Int(0)
-	case types.Int4OID:
-		return types.Int(32), types.Int(2), types.Int(0)
-	case types.Int8OID:
-		return types.Int(64), types.Int(2), types.Int(0)
-	case types.Float4OID:
-		return types.Int(24), types.Int(2), types.DNull
-	case types.Float8OID:
-		return types.Int(53), types.Int(2), types.DNull
-	case types.NumericOID:
-		if t.Typmod >= 4 {
-			m := t.Typmod - 4
-			return types.Int(int64(m >> 16 & 0xffff)), types.Int(10), types.Int(int64(m & 0x7ff))
-		}
-		return types.DNull, types.Int(10), types.DNull
-	}
-	return types.DNull, types.DNull, types.DNull
-}
-
-func datetimePrecision(t *types.T) types.Datum {
-	switch t.OID {
-	case types.DateOID:
-		return types.Int(0)
-	case types.TimeOID, types.TimeTZOID, types.TimestampOID, types.TimestampTZOID:
-		if t.Typmod >= 0 {
-			return types.Int(int64(t.Typmod))
-		}
-		return types.Int(6)
-	case types.IntervalOID:
-		return types.Int(6)
-	}
-	return types.DNull
 }

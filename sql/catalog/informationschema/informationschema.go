@@ -5,6 +5,7 @@ package informationschema
 import (
 	"cmp"
 	_ "embed"
+	"maps"
 	"slices"
 	"strconv"
 	"strings"
@@ -12,13 +13,18 @@ import (
 	"github.com/cairndb/cairn/sql/catalog"
 	"github.com/cairndb/cairn/sql/catalog/systemtable"
 	"github.com/cairndb/cairn/sql/types"
+	"github.com/cairndb/cairn/sql/types/functions"
 )
 
 //go:embed columns.tsv
 var columns string
 
+//go:embed views.sql
+var views string
+
 func init() {
-	systemtable.Register(catalog.InformationSchemaName, columns, map[string]systemtable.Definition{
+	definitions := systemtable.Views(views)
+	maps.Copy(definitions, map[string]systemtable.Definition{
 		"information_schema_catalog_name": {Columns: "catalog_name", Rows: catalogNameRows},
 		"schemata":                        {Columns: "catalog_name schema_name schema_owner", Rows: schemataRows},
 		"tables": {Columns: "table_catalog table_schema table_name table_type is_insertable_into is_typed",
@@ -91,6 +97,7 @@ func init() {
 		"routine_column_usage": routineUsage(routineNameColumns+"table_catalog table_schema table_name column_name",
 			routineColumnUsage),
 	})
+	systemtable.Register(catalog.InformationSchemaName, columns, definitions)
 }
 
 // reader is a scan together with the catalog data that most of the views need.
@@ -239,7 +246,7 @@ func sequencesRows(s *systemtable.Scan) error {
 		if !ok || q.Identity {
 			continue
 		}
-		precision, radix, scale := numericPrecision(q.Type)
+		precision, radix, scale := functions.NumericPrecision(q.Type)
 		s.Emit(r.database, r.SchemaName(q.Schema), types.String(q.Name), types.String(q.Type.SQLName), precision, radix,
 			scale, number(q.Start), number(q.Min), number(q.Max), number(q.Increment), yesOrNo(q.Cycle))
 	}

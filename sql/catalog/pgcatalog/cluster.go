@@ -235,9 +235,13 @@ func activityRows(s *systemtable.Scan) error {
 		if a.State == "" { // The user may not see the session's details.
 			port, kind = types.DNull, types.DNull
 		}
+		address, err := parsedOrNull(types.Inet, a.ClientAddress)
+		if err != nil {
+			return err
+		}
 		s.Emit(systemtable.ID(ids[a.Database]), types.String(a.Database), types.Int(int64(a.PID)),
 			systemtable.ID(users[a.User]), types.String(a.User), types.String(a.ApplicationName),
-			systemtable.TextOrNull(a.ClientAddress), port, timestampOrNull(a.BackendStart),
+			address, port, timestampOrNull(a.BackendStart),
 			timestampOrNull(a.XactStart), timestampOrNull(a.QueryStart), timestampOrNull(a.StateChange),
 			systemtable.TextOrNull(a.WaitEventType), systemtable.TextOrNull(a.WaitEvent),
 			systemtable.TextOrNull(a.State), xid, types.String(a.Query), kind)

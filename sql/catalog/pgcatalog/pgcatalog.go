@@ -12,6 +12,8 @@
 //	types.go         pg_type, pg_proc, pg_operator, ...
 //	extensions.go    pg_extension, pg_available_extensions, ...
 //	statistics.go    pg_stats, pg_stat_user_tables, ...
+//	monitoring.go    pg_stat_database, pg_stat_ssl, ...
+//	views.sql        the views that are queries of others, such as pg_stat_user_indexes
 //	cluster.go       pg_database, pg_roles, pg_settings, pg_stat_activity, ...
 //	security.go      pg_default_acl, pg_db_role_setting, pg_policy, ...
 //	triggers.go      pg_trigger
@@ -35,6 +37,9 @@ import (
 //go:embed columns.tsv
 var columns string
 
+//go:embed views.sql
+var views string
+
 // systemCatalogs are the tables of pg_catalog by name.
 var systemCatalogs = register()
 
@@ -43,7 +48,7 @@ func register() map[string]*catalog.Table {
 	for _, group := range []map[string]systemtable.Definition{
 		relationTables, typeTables, operatorClassTables, clusterTables, statisticsTables,
 		textSearchTables, securityTables, triggerTables, ruleTables, eventTriggerTables, extensionTables,
-		hierarchyTables,
+		hierarchyTables, monitoringTables, systemtable.Views(views),
 	} {
 		for name, d := range group {
 			definitions[name] = d

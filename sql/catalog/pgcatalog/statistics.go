@@ -33,7 +33,8 @@ var statisticsTables = map[string]systemtable.Definition{
 }
 
 const tableStatColumns = `relid schemaname relname n_tup_ins n_tup_upd n_tup_del n_live_tup n_mod_since_analyze
-	last_analyze last_autoanalyze analyze_count autoanalyze_count`
+	last_analyze last_autoanalyze analyze_count autoanalyze_count n_dead_tup last_vacuum last_autovacuum vacuum_count
+	autovacuum_count`
 
 // eachColumn calls f for each visible column that has statistics, until f returns false.
 func eachColumn(
@@ -153,7 +154,8 @@ func tableStatRows(s *systemtable.Scan) error {
 		}
 		s.Emit(systemtable.ID(t.ID), s.SchemaName(t.Schema), types.String(t.Name), types.Int(n.Inserted),
 			types.Int(n.Updated), types.Int(n.Deleted), types.Int(n.Live), types.Int(n.Modified), timeOf(n.Analyzed),
-			timeOf(n.AutoAnalyzed), types.Int(n.Analyses), types.Int(n.AutoAnalyses))
+			timeOf(n.AutoAnalyzed), types.Int(n.Analyses), types.Int(n.AutoAnalyses), types.Int(n.Unindexed),
+			timeOf(n.Vacuumed), timeOf(n.AutoVacuumed), types.Int(n.Vacuums), types.Int(n.AutoVacuums))
 	}
 	return nil
 }

@@ -132,7 +132,7 @@ func userTypeRows(s *systemtable.Scan) error {
 				}
 				s.Emit(systemtable.ID(id), types.String(name), systemtable.ID(d.Schema),
 					systemtable.ID(owners[d.Owner]), types.Int(int64(t.Size)), types.Bool(byValue(t)), char(kind),
-					char(category), types.Bool(false), types.Bool(true), char(','), systemtable.ID(element),
+					char(category), types.Bool(false), types.Bool(true), char(t.Delimiter()), systemtable.ID(element),
 					systemtable.ID(array), io[0], io[1], io[2], io[3], io[4], io[5], char(alignment(t)),
 					char(catalog.DefaultStorage(t)), types.Int(typmod), systemtable.OID(t.CollationOID()),
 					systemtable.ID(relation),

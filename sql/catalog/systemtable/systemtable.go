@@ -111,8 +111,10 @@ type Definition struct {
 	Schema string
 	// Derived, if set, returns further searches for a name that the table computes and no descriptor stores.
 	Derived func(name string) []catalog.Search
-	// Rows calls Emit for each row. If it is nil, the table is empty.
-	Rows func(*Scan) error
+	// Rows calls Emit for each row. Alternatively, Query is a SELECT from other system tables that yields Columns. With
+	// neither, the table is empty.
+	Rows  func(*Scan) error
+	Query string
 }
 
 // Register registers the tables that columnList describes, with the rows of definitions, and returns them by name. Each
@@ -199,6 +201,9 @@ func define(t *catalog.Table, d Definition) {
 			}
 			return s.err
 		}}
+	if d.Query != "" {
+		t.Virtual.Query = completeQuery(t, d)
+	}
 }
 
 // ID returns a descriptor ID as a datum.

@@ -52,6 +52,7 @@ func defineAggregates(d definitions) {
 			return &bitFold{fold: func(a, b int64) int64 { return a & b }}
 		}))
 	}
+	d.aggregate("any_value(anyelement)", always(func() types.Accumulator { return &firstValue{types.DNull} }))
 	d.aggregate("bool_or(bool)", always(func() types.Accumulator {
 		return &bitFold{fold: func(a, b int64) int64 { return a | b }}
 	}))
@@ -389,3 +390,21 @@ func (j *textJoin) MemoryBytes() int64 { return int64(unsafe.Sizeof(*j)) + int64
 
 // coefficientBytes estimates the memory of a numeric's digits.
 func coefficientBytes(d *apd.Decimal) int64 { return int64(d.Coeff.BitLen()/8) + 8 }
+
+// firstValue implements any_value.
+type firstValue struct{ value types.Datum }
+
+func (f *firstValue) Add(_ *types.Context, a []types.Datum) error {
+	if f.value.Null {
+		f.value = a[0]
+	}
+	return nil
+}
+
+func (f *firstValue) Merge(ctx *types.Context, other types.Accumulator) error {
+	return f.Add(ctx, []types.Datum{other.(*firstValue).value})
+}
+
+func (f *firstValue) Result(*types.Context) (types.Datum, error) { return f.value, nil }
+
+func (f *firstValue) MemoryBytes() int64 { return int64(f.value.Size()) }

@@ -12,8 +12,8 @@ import (
 )
 
 // Indexes is a workload of writes, at all isolation levels, to a table that has an exclusion constraint and an index of
-// each method, while those indexes are vacuumed, dropped and built online. In every snapshot, a search must return the same rows
-// as a scan, and no two rows may conflict.
+// each method, while those indexes are vacuumed, dropped and built online. In every snapshot, a search must return the
+// same rows as a scan, and no two rows may conflict.
 type Indexes struct {
 	sessions   sessions
 	operations atomic.Int64

@@ -1,0 +1,66 @@
+package introspect
+
+import (
+	"context"
+
+	"github.com/cairndb/cairn/sql/catalog"
+	"github.com/cairndb/cairn/sql/types"
+)
+
+// sequenceBytes is the size of a sequence in PostgreSQL, which is one page.
+const sequenceBytes = 8192
+
+// RelationSize implements pg_relation_size and the related functions. See catalog.Transaction.EstimateBytes.
+func (in *Inspector) RelationSize(ctx context.Context, relation types.OID, part types.SizePart) (int64, bool, error) {
+	o, ok, err := in.object(ctx, relation)
+	if !ok || err != nil {
+		return 0, ok, err
+	}
+	t, isTable := o.relation.(*catalog.Table)
+	var indexes []*catalog.Index
+	switch {
+	case part == types.IndexesSize && (!isTable || o.index != nil):
+	case o.relation.Kind() == catalog.SequenceKind:
+		return sequenceBytes, true, nil
+	case !isTable:
+	case o.index == &t.Primary: // Its entries are the table's rows.
+	case o.index != nil:
+		indexes = append(indexes, o.index)
+	default:
+		indexes = sizedIndexes(t, part)
+	}
+	if len(indexes) == 0 {
+		return 0, true, nil
+	}
+	bytes, err := in.session.Catalog().EstimateBytes(ctx, t, indexes)
+	return bytes, true, err
+}
+
+// sizedIndexes returns the indexes that make up a part of a table's size.
+func sizedIndexes(t *catalog.Table, part types.SizePart) (indexes []*catalog.Index) {
+	if part != types.IndexesSize {
+		indexes = append(indexes, &t.Primary)
+	}
+	for i := 0; part != types.MainSize && i < len(t.Indexes); i++ {
+		indexes = append(indexes, &t.Indexes[i])
+	}
+	return indexes
+}
+
+// DatabaseSize implements pg_database_size.
+func (in *Inspector) DatabaseSize(ctx context.Context, database types.OID) (total int64, _ bool, _ error) {
+	d, err := in.sharedObject(ctx, database)
+	if _, ok := d.(*catalog.Database); !ok || err != nil {
+		return 0, false, err
+	}
+	x := in.session.Catalog()
+	contents, err := x.Find(ctx, catalog.ContentsOf(d.Head().ID)...)
+	for i := 0; i < len(contents) && err == nil; i++ {
+		if t, ok := contents[i].(*catalog.Table); ok {
+			var bytes int64
+			bytes, err = x.EstimateBytes(ctx, t, sizedIndexes(t, types.TotalSize))
+			total += bytes
+		}
+	}
+	return total, true, err
+}
