@@ -57,7 +57,8 @@ const maxEscapeWarnings = 100
 // escapeWarning returns the warning for a string in which the given text follows the first backslash.
 func escapeWarning(escaped string) *pgerror.Error {
 	warning := func(what, hint string) *pgerror.Error {
-		return pgerror.Newf(pgerror.NonstandardEscape, "nonstandard use of %s in a string literal", what).WithHint(hint)
+		return pgerror.Newf(pgerror.NonstandardEscape, "nonstandard use of %s in a string literal", what).
+			WithHint("%s", hint)
 	}
 	switch {
 	case strings.HasPrefix(escaped, `'`):
