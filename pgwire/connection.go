@@ -32,6 +32,7 @@ type session interface {
 	Status() byte
 	Query(text string) error
 	Parse(name, text string, parameters []types.OID) error
+	ParseCall(name string, function types.OID, arguments int) error
 	Bind(portal, statement []byte, a *sql.BindArguments) error
 	DescribeStatement(name []byte) (sql.Description, error)
 	DescribePortal(name []byte) (sql.Description, error)
@@ -310,7 +311,9 @@ func (c *connection) dispatch(kind byte, body []byte) bool {
 	case 'H':
 		return c.writer.flush() == nil
 	case 'F':
-		c.failed(false, pgerror.Unsupported("the function call protocol"))
+		if err := c.callFunction(&fields{body: body}); err != nil {
+			c.failed(false, err)
+		}
 		c.ready()
 	default:
 		if err := c.extended(kind, body); err != nil {
@@ -383,7 +386,24 @@ func (c *connection) bindPortal(f *fields) error {
 	// The parameters point into the read buffer. Clear them so that they do not keep the buffer of a large message
 	// alive.
 	defer func() { clear(a.Parameters) }()
-	a.ParameterFormats, a.Parameters, a.ResultFormats = a.ParameterFormats[:0], a.Parameters[:0], a.ResultFormats[:0]
+	readParameters(f, a)
+	a.ResultFormats = a.ResultFormats[:0]
+	for range f.uint16() {
+		a.ResultFormats = append(a.ResultFormats, int16(f.uint16()))
+	}
+	if !f.whole() {
+		return malformed("Bind")
+	}
+	if err := c.session.Bind(portal, statement, a); err != nil {
+		return err
+	}
+	c.writer.emptyMessage('2')
+	return nil
+}
+
+// readParameters reads the formats and the values in a Bind or FunctionCall message.
+func readParameters(f *fields, a *sql.BindArguments) {
+	a.ParameterFormats, a.Parameters = a.ParameterFormats[:0], a.Parameters[:0]
 	for range f.uint16() {
 		a.ParameterFormats = append(a.ParameterFormats, int16(f.uint16()))
 	}
@@ -402,17 +422,6 @@ func (c *connection) bindPortal(f *fields) error {
 		}
 		a.Parameters = append(a.Parameters, value)
 	}
-	for range f.uint16() {
-		a.ResultFormats = append(a.ResultFormats, int16(f.uint16()))
-	}
-	if !f.whole() {
-		return malformed("Bind")
-	}
-	if err := c.session.Bind(portal, statement, a); err != nil {
-		return err
-	}
-	c.writer.emptyMessage('2')
-	return nil
 }
 
 var noBytes = []byte{}

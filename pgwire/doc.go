@@ -25,6 +25,7 @@
 //   - startup.go reads the startup packet, and tls.go negotiates TLS. admission.go limits logins and sessions.
 //   - authenticate.go applies the rules of package hba. scram.go checks passwords, and throttle.go slows down guessing.
 //   - connection.go is the message loop. client.go and copy.go implement sql.Client.
+//   - function_call.go answers the FunctionCall message.
 //   - notifications.go sends the notifications of LISTEN between transactions.
 //   - reader.go frames and decodes messages. writer.go and rows.go encode and buffer them.
 package pgwire

@@ -242,7 +242,10 @@ func (s *fakeSession) StatementContext() context.Context { return context.Backgr
 func (s *fakeSession) Terminated() *pgerror.Error        { return s.terminated.Load() }
 func (s *fakeSession) Terminate(e *pgerror.Error)        { s.terminated.CompareAndSwap(nil, e) }
 func (s *fakeSession) Encoding() *charset.Encoding       { return nil }
-func (s *fakeSession) Close()                            { s.log = append(s.log, "closed") }
+func (s *fakeSession) ParseCall(string, types.OID, int) error {
+	return pgerror.Unsupported("a function call")
+}
+func (s *fakeSession) Close() { s.log = append(s.log, "closed") }
 
 // countingConn counts the writes of the server.
 type countingConn struct {

@@ -25,8 +25,7 @@ const (
 func (w *writer) rows(ctx context.Context, r *sql.Rows) error {
 	for n := r.Begin; n < r.End; n++ {
 		row := r.Batch.Row(n)
-		at := w.begin('D')
-		w.out = binary.BigEndian.AppendUint16(w.out, uint16(len(r.Columns)))
+		at := w.beginRow(len(r.Columns))
 		for i := range r.Columns {
 			v := r.Batch.Columns[r.Positions[i]]
 			if v.Null(row) {
@@ -54,6 +53,15 @@ func (w *writer) rows(ctx context.Context, r *sql.Rows) error {
 		}
 	}
 	return nil
+}
+
+func (w *writer) beginRow(columns int) int {
+	if w.calling {
+		return w.begin('V')
+	}
+	at := w.begin('D')
+	w.out = binary.BigEndian.AppendUint16(w.out, uint16(columns))
+	return at
 }
 
 func (w *writer) value(r *sql.Rows, column int, v *vector.Vector, row int) error {

@@ -38,6 +38,8 @@ type writer struct {
 	pending chan error
 	// description is reused for RowDescriptions.
 	description []pgproto3.FieldDescription
+	// calling is set during a FunctionCall, whose row is sent as a FunctionCallResponse and which has no command tag.
+	calling bool
 	// encoding returns the client's encoding. It is nil before there is a session.
 	encoding func() *charset.Encoding
 	// memory is the session's account, or nil before there is a session. charged is the amount charged for a large
@@ -191,6 +193,9 @@ func (w *writer) parameterStatus(name, value string) {
 }
 
 func (w *writer) complete(tag sql.CommandTag) {
+	if w.calling {
+		return
+	}
 	at := w.begin('C')
 	w.out = append(w.out, tag.Name...)
 	if tag.Counted {

@@ -34,11 +34,15 @@ func (s *Session) Parse(name, text string, parameters []types.OID) error {
 	if err != nil {
 		return s.refuse(err)
 	}
+	return s.parseStatement(name, text, parameters, s.dialect.syntax())
+}
+
+func (s *Session) parseStatement(name, text string, parameters []types.OID, d syntax) error {
 	return s.runExtended(text, func(ctx context.Context) error {
 		if name == "" {
 			s.prepared.remove("")
 		}
-		p := &prepared{name: name, text: text, syntax: s.dialect.syntax()}
+		p := &prepared{name: name, text: text, syntax: d}
 		for _, oid := range parameters {
 			if oid == 0 || oid == types.UnknownOID {
 				p.declared = append(p.declared, nil)
@@ -59,7 +63,8 @@ func (s *Session) Parse(name, text string, parameters []types.OID) error {
 			}
 			p.declared = append(p.declared, t)
 		}
-		list, err := s.server.parsed.parse(p.syntax.keyPrefix(), text, s.parse)
+		list, err := s.server.parsed.parse(d.keyPrefix(), text,
+			func(text string) ([]parser.Statement, error) { return s.parseIn(d, text) })
 		if err != nil {
 			return err
 		}

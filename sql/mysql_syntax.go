@@ -53,7 +53,11 @@ func (d syntax) grammar() parser.Grammar {
 // parse parses a query string in the session's dialect. The syntax trees of a large one are charged to the session
 // until the end of the protocol message.
 func (s *Session) parse(text string) ([]parser.Statement, error) {
-	d := s.dialect.syntax()
+	return s.parseIn(s.dialect.syntax(), text)
+}
+
+// parseIn is like parse for any syntax.
+func (s *Session) parseIn(d syntax, text string) ([]parser.Statement, error) {
 	if len(text) <= parser.SmallText {
 		return s.dialect.parseSmall(text, d)
 	}

@@ -67,6 +67,7 @@ func (s *Session) restartTransaction(state transactionState) {
 	s.tx.truncateSavepoints(0)
 	s.tx.statements, s.tx.changed = 0, s.tx.changed[:0]
 	s.tx.deferred.Reset()
+	s.tx.largeObjects = nil
 	if s.tx.kv == nil {
 		return
 	}
@@ -102,7 +103,7 @@ func (s *Session) withStatementRetry(ctx context.Context, stop func(), run func(
 	mark, statements, advisory := s.client.Mark(), s.tx.statements, s.advisory.serial
 	before, notifications := s.tx.kv.Savepoint(), s.notifications.mark()
 	schema, constraints := s.tx.catalog.Savepoint(), s.tx.deferred.Savepoint()
-	settings, portals := s.settings.snapshot(), s.portals.serial
+	settings, portals, largeObjects := s.settings.snapshot(), s.portals.serial, s.tx.largeObjects
 	for attempt := 0; ; attempt++ {
 		err := run()
 		if err == nil || ctx.Err() != nil || attempt == maxStatementRetries || s.tx.kv == nil ||
@@ -114,7 +115,7 @@ func (s *Session) withStatementRetry(ctx context.Context, stop func(), run func(
 			return err
 		}
 		s.advisory.releaseSince(advisory, true)
-		s.tx.statements, s.tx.retried = statements, true
+		s.tx.statements, s.tx.retried, s.tx.largeObjects = statements, true, largeObjects
 		// The functions that the statement has called may have opened cursors and changed settings.
 		s.portals.closeIf(func(p *portal) bool { return p.serial > portals })
 		s.settings.restore(settings)

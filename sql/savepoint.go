@@ -25,6 +25,7 @@ type savepoint struct {
 	constraints   exec.DeferredSavepoint
 	audited       int
 	notifications notificationMark
+	largeObjects  openLargeObjects
 }
 
 func (s *Session) runSavepoint(name string) error {
@@ -45,7 +46,7 @@ func (s *Session) savepoint(name string) savepoint {
 		name: name, kv: s.tx.kv.Savepoint(), locks: s.tx.kv.MarkLocks(), catalog: s.tx.catalog.Savepoint(),
 		settings: s.settings.snapshot(), portals: s.portals.serial, readOnly: s.tx.readOnly,
 		tableLocks: s.tx.catalog.MarkLocks(), advisory: s.advisory.serial, constraints: s.tx.deferred.Savepoint(),
-		audited: s.tx.audited, notifications: s.notifications.mark(),
+		audited: s.tx.audited, notifications: s.notifications.mark(), largeObjects: s.tx.largeObjects,
 	}
 }
 
@@ -146,6 +147,7 @@ func (s *Session) undoTo(ctx context.Context, to savepoint) error {
 	s.tx.catalog.RollbackTo(to.catalog)
 	s.tx.deferred.RollbackTo(to.constraints)
 	s.notifications.rollbackTo(to.notifications)
+	s.tx.largeObjects = s.tx.largeObjects.openedBefore(to.largeObjects)
 	if err := s.tx.catalog.ReleaseLocks(ctx, to.tableLocks); err != nil {
 		return err
 	}

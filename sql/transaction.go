@@ -80,6 +80,8 @@ type transaction struct {
 
 	// account is charged for the savepoints.
 	account *types.Account
+
+	largeObjects openLargeObjects
 }
 
 // initTransaction sets the modes of the next transaction from the session's defaults, and clears the state of the
@@ -240,7 +242,7 @@ func (s *Session) finishTransaction() {
 	s.dialect.afterTransaction(&s.tx)
 	s.tx.state, s.tx.kv, s.tx.catalog = idle, nil, nil
 	s.tx.truncateSavepoints(0)
-	s.tx.statements, s.tx.undoErr = 0, nil
+	s.tx.statements, s.tx.undoErr, s.tx.largeObjects = 0, nil, nil
 	s.advisory.releaseSince(0, false)
 	s.applySettings()
 }

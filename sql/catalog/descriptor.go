@@ -68,6 +68,7 @@ const (
 	RoleKind
 	TypeKind
 	FunctionKind
+	LargeObjectKind
 )
 
 // Header holds the fields that all descriptors have.

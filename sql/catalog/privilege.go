@@ -91,6 +91,8 @@ func AllPrivileges(d Descriptor) Privileges {
 		return MayUse
 	case *Function:
 		return MayExecute
+	case *LargeObject:
+		return MaySelect | MayUpdate
 	}
 	return 0
 }
@@ -162,6 +164,8 @@ func KindName(d Descriptor) string {
 		return d.Form.String()
 	case *Type:
 		return "type"
+	case *LargeObject:
+		return "large object"
 	}
 	return "role"
 }

@@ -114,6 +114,9 @@ func (r *Rights) inherits(role string) bool {
 // historical (AS OF SYSTEM TIME) transaction, where it is the object's present version. The result is nil if the object
 // has since been dropped or changed too much (see privilegesStillApply). Only its owner may then use it.
 func (r *Rights) current(d Descriptor) Descriptor {
+	if r.past != nil && d.Kind() == LargeObjectKind {
+		return nil // Its present privileges are not in the schema.
+	}
 	if r.past == nil || virtualByID[d.Head().ID] != nil {
 		return d
 	}

@@ -50,6 +50,9 @@ type SessionState interface {
 	DatabaseStatistics(ID) DatabaseStatistics
 	// TransactionChanges returns the number of rows that the transaction has changed in each table.
 	TransactionChanges() []RowChanges
+	// EachLargeObject and EachLargeObjectPage visit the large objects of the current database, and their stored pages.
+	EachLargeObject(context.Context, func(*LargeObject) error) error
+	EachLargeObjectPage(context.Context, func(oid ID, page int64, data []byte) error) error
 	// Locks returns the rows of pg_locks from all reachable nodes.
 	Locks(context.Context) []Lock
 	// Cursors and PreparedStatements return the rows of pg_cursors and pg_prepared_statements.

@@ -396,6 +396,7 @@ const (
 	ObjectCollation
 	ObjectConfiguration // of text search
 	ObjectDictionary
+	ObjectLargeObject // its name is its OID
 	ObjectOther
 )
 

@@ -275,5 +275,10 @@ func (env *Env) dropDatabase(ctx context.Context, s *parser.DropDatabase) error 
 	if err := r.remove(ctx); err != nil {
 		return err
 	}
+	var largeObjects clearPayload
+	largeObjects.addTable(d.ID)
+	if err := env.cleanup.clearLater(ctx, largeObjects); err != nil {
+		return err
+	}
 	return env.catalog.Drop(ctx, d)
 }

@@ -58,7 +58,8 @@ func (env *Env) copyDatabase(ctx context.Context, template, d *catalog.Database)
 				", which is partitioned by object identifiers,")
 		}
 	}
-	c := &rowCopier{env: env, reader: reader, tables: tables}
+	largeObjects := catalog.TableCopy{From: catalog.LargeObjectTable(template.ID), To: catalog.LargeObjectTable(d.ID)}
+	c := &rowCopier{env: env, reader: reader, tables: append(slices.Clip(tables), largeObjects)}
 	if err := c.run(ctx); err != nil {
 		return err
 	}

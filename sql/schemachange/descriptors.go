@@ -234,6 +234,12 @@ func (ds *descriptors) tables(ctx context.Context, ids ...catalog.ID) (tables []
 // amend applies a change that running transactions need not wait for, such as a comment or a privilege. It takes no
 // lock, and may call change several times with newer versions of the descriptor.
 func (ds *descriptors) amend(ctx context.Context, r catalog.Descriptor, change func(catalog.Descriptor) error) error {
+	if o, ok := r.(*catalog.LargeObject); ok { // It is not shared, so it need not be cloned.
+		if err := change(o); err != nil {
+			return err
+		}
+		return ds.catalog.WriteLargeObject(ctx, o)
+	}
 	t, ok := r.(*catalog.Table)
 	if !ok {
 		n := catalog.Clone(r)

@@ -221,6 +221,8 @@ func kindName(k parser.ObjectKind) string {
 		return "DATABASE"
 	case parser.ObjectRole:
 		return "ROLE"
+	case parser.ObjectLargeObject:
+		return "LARGE OBJECT"
 	case parser.ObjectType, parser.ObjectAttribute:
 		return "TYPE"
 	case parser.ObjectFunction:

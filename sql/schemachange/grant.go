@@ -59,6 +59,9 @@ func (env *Env) grantedObjects(ctx context.Context, s *parser.Grant, i int) ([]c
 		return []catalog.Descriptor{d}, err
 	}
 	name := s.Names[i]
+	if s.Kind == parser.ObjectLargeObject {
+		return one(env.lockLargeObject(ctx, name))
+	}
 	if s.AllInSchema {
 		if err := env.warnOfMembersIn(ctx, s, name.Name); err != nil {
 			return nil, err
@@ -231,7 +234,8 @@ func (env *Env) addColumnPrivilege(
 // grantOn applies a GRANT or REVOKE to one object.
 func (env *Env) grantOn(ctx context.Context, s *parser.Grant, d catalog.Descriptor, grantees []string) error {
 	h := d.Head()
-	if h.ID < catalog.FirstUserID && h.ID != catalog.PublicSchemaID && h.ID != catalog.PostgresDatabaseID {
+	if h.ID < catalog.FirstUserID && h.ID != catalog.PublicSchemaID && h.ID != catalog.PostgresDatabaseID &&
+		d.Kind() != catalog.LargeObjectKind {
 		return pgerror.Unsupported("changing the privileges of system catalogs")
 	}
 	if d.Kind() == catalog.FunctionKind && s.Revoke {

@@ -25,6 +25,9 @@ func (env *Env) reassignOwned(ctx context.Context, s *parser.ReassignOwned) erro
 	if err := env.reassignEventTriggers(ctx, owners, to.Name); err != nil {
 		return err
 	}
+	if err := env.reassignLargeObjects(ctx, owners, to.Name); err != nil {
+		return err
+	}
 	objects, err := env.objects.reachableObjects(ctx)
 	if err != nil {
 		return err
@@ -62,6 +65,9 @@ func (env *Env) dropOwned(ctx context.Context, s *parser.DropOwned) error {
 	}
 	isOwned := func(g catalog.EventTrigger) bool { return slices.Contains(owners, g.Owner) }
 	if err := env.objects.removeEventTriggers(ctx, isOwned); err != nil {
+		return err
+	}
+	if err := env.dropOwnedLargeObjects(ctx, owners); err != nil {
 		return err
 	}
 	objects, err := env.objects.reachableObjects(ctx)
@@ -179,6 +185,11 @@ func (env *Env) dependenciesOnRole(ctx context.Context, role string) (lines []st
 			}
 		}
 		if database, ok := d.(*catalog.Database); ok {
+			more, err := env.largeObjectsOfRole(ctx, database.ID, role)
+			if err != nil {
+				return nil, err
+			}
+			lines = append(lines, more...)
 			for _, g := range database.EventTriggers {
 				if g.Owner == role {
 					lines = append(lines, "owner of event trigger "+g.Name)
@@ -203,6 +214,8 @@ func (env *Env) changeOwnerOf(ctx context.Context, s *parser.AlterOwner) error {
 	}
 	var d catalog.Descriptor
 	switch s.Kind {
+	case parser.ObjectLargeObject:
+		return env.changeLargeObjectOwner(ctx, s.Name, owner)
 	case parser.ObjectSchema:
 		schema, err := env.catalog.SchemaNamed(ctx, s.Name.Name)
 		if err != nil {

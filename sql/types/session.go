@@ -18,6 +18,23 @@ type SessionFunctions interface {
 	ObjectFunctions
 	RoutineFunctions
 	NotificationFunctions
+	LargeObjectFunctions
+}
+
+// LargeObjectFunctions gives access to large objects. A descriptor is valid until the end of the transaction. An
+// unknown OID or descriptor causes 42704, a missing privilege 42501, and a change in a read-only transaction 25006.
+type LargeObjectFunctions interface {
+	// CreateLargeObject creates an empty object and returns its OID, which it chooses if the wanted one is 0.
+	CreateLargeObject(ctx context.Context, wanted OID) (OID, error)
+	UnlinkLargeObject(ctx context.Context, oid OID) error
+	OpenLargeObject(ctx context.Context, oid OID, writable bool) (descriptor int, err error)
+	CloseLargeObject(descriptor int) error
+	// SeekLargeObject works like io.Seeker.
+	SeekLargeObject(ctx context.Context, descriptor int, offset int64, whence int) (int64, error)
+	// ReadLargeObject reads up to limit bytes, and WriteLargeObject writes all of data. Both advance the position.
+	ReadLargeObject(ctx *Context, descriptor int, limit int64) ([]byte, error)
+	WriteLargeObject(ctx context.Context, descriptor int, data string) error
+	TruncateLargeObject(ctx context.Context, descriptor int, size int64) error
 }
 
 // NotificationFunctions implements the functions that accompany LISTEN and NOTIFY.

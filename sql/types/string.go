@@ -8,6 +8,9 @@ import (
 	"github.com/cairndb/cairn/sql/pgerror"
 )
 
+// MaxValueBytes is the size of the largest string that a function may return, as in PostgreSQL.
+const MaxValueBytes = 1<<30 - 1
+
 // nameBytes is the longest identifier (NAMEDATALEN - 1).
 const nameBytes = 63
 
@@ -238,7 +241,7 @@ func lengthCoercion(typmod int32, pad, explicit bool) func(*Context, Datum) (Dat
 
 func defineStrings() {
 	concatenate := func(ctx *Context, a []Datum) (Datum, error) {
-		if len(a[0].S)+len(a[1].S) > 1<<30-1 {
+		if len(a[0].S)+len(a[1].S) > MaxValueBytes {
 			return DNull, pgerror.New(pgerror.ProgramLimitExceeded, "out of memory")
 		}
 		if err := ctx.Reserve(int64(len(a[0].S) + len(a[1].S))); err != nil {

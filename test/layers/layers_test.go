@@ -29,9 +29,10 @@ var allowed = map[string][]string{
 		"sql/access", "sql/bind", "sql/catalog/...", "sql/parser/...", "sql/partition", "sql/plan", "sql/types",
 		"sql/pgerror", "sql/textsearch",
 	},
-	"sql/plpgsql": {"sql/bind", "sql/parser/...", "sql/types", "sql/pgerror"},
-	"sql/notify":  {"sql/types", "sql/pgerror", "txn"},
-	"sql/jobs":    {"sql/pgerror", "txn"},
+	"sql/plpgsql":     {"sql/bind", "sql/parser/...", "sql/types", "sql/pgerror"},
+	"sql/largeobject": {"sql/catalog", "txn"},
+	"sql/notify":      {"sql/types", "sql/pgerror", "txn"},
+	"sql/jobs":        {"sql/pgerror", "txn"},
 	"sql/schemachange": {
 		"sql/access", "sql/analyze", "sql/catalog/...", "sql/rowenc", "sql/parser/...", "sql/jobs", "sql/bind",
 		"sql/plan",

@@ -12,6 +12,7 @@
 //	types.go         pg_type, pg_proc, pg_operator, ...
 //	extensions.go    pg_extension, pg_available_extensions, ...
 //	statistics.go    pg_stats, pg_stat_user_tables, ...
+//	large_objects.go pg_largeobject, pg_largeobject_metadata
 //	monitoring.go    pg_stat_database, pg_stat_ssl, ...
 //	views.sql        the views that are queries of others, such as pg_stat_user_indexes
 //	cluster.go       pg_database, pg_roles, pg_settings, pg_stat_activity, ...
@@ -48,7 +49,7 @@ func register() map[string]*catalog.Table {
 	for _, group := range []map[string]systemtable.Definition{
 		relationTables, typeTables, operatorClassTables, clusterTables, statisticsTables,
 		textSearchTables, securityTables, triggerTables, ruleTables, eventTriggerTables, extensionTables,
-		hierarchyTables, monitoringTables, systemtable.Views(views),
+		hierarchyTables, largeObjectTables, monitoringTables, systemtable.Views(views),
 	} {
 		for name, d := range group {
 			definitions[name] = d

@@ -88,6 +88,9 @@ func (s *Scan) Emit(values ...types.Datum) bool {
 	return s.err == nil
 }
 
+// Err returns the error that has ended the scan, or nil.
+func (s *Scan) Err() error { return s.err }
+
 // Rights returns the rights of the current user, or those of a superuser if there is no session.
 func (s *Scan) Rights() (*catalog.Rights, error) {
 	if s.Session == nil {

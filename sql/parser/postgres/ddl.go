@@ -2,6 +2,7 @@ package postgres
 
 import (
 	"slices"
+	"strconv"
 	"strings"
 
 	pg "github.com/pganalyze/pg_query_go/v6"
@@ -124,7 +125,7 @@ func (c *converter) ddl(n *pg.Node) parser.Node {
 		}
 	case *pg.Node_AlterOwnerStmt:
 		s := v.AlterOwnerStmt
-		kind, what := c.objectKind(s.ObjectType)
+		kind, what := c.ownedObjectKind(s.ObjectType)
 		if what != "" {
 			return &parser.AlterSystemObject{SystemObject: c.systemObject(what, s.Object), Owner: roleName(s.Newowner)}
 		}
@@ -262,6 +263,14 @@ func (c *converter) objectKind(t pg.ObjectType) (parser.ObjectKind, string) {
 	return parser.ObjectOther, objectName(t)
 }
 
+// ownedObjectKind is objectKind for the statements about owners and privileges, which also apply to large objects.
+func (c *converter) ownedObjectKind(t pg.ObjectType) (parser.ObjectKind, string) {
+	if t == pg.ObjectType_OBJECT_LARGEOBJECT {
+		return parser.ObjectLargeObject, ""
+	}
+	return c.objectKind(t)
+}
+
 // objectName returns the SQL spelling of an object type.
 func objectName(t pg.ObjectType) string {
 	name := strings.ReplaceAll(strings.TrimPrefix(t.String(), "OBJECT_"), "_", " ")
@@ -291,6 +300,10 @@ func (c *converter) object(r *pg.RangeVar, n *pg.Node) parser.TableName {
 		return c.qualified(names(v.List.Items), -1)
 	case *pg.Node_String_:
 		return parser.TableName{Position: parser.NoPosition, Name: v.String_.Sval}
+	case *pg.Node_Integer:
+		return parser.TableName{Position: parser.NoPosition, Name: strconv.Itoa(int(v.Integer.Ival))}
+	case *pg.Node_Float:
+		return parser.TableName{Position: parser.NoPosition, Name: v.Float.Fval}
 	case *pg.Node_TypeName:
 		return c.qualified(names(v.TypeName.Names), v.TypeName.Location)
 	case *pg.Node_ObjectWithArgs:
@@ -410,7 +423,7 @@ func (c *converter) grant(s *pg.GrantStmt) *parser.Grant {
 		Grantor: roleName(s.Grantor),
 	}
 	var what string
-	if out.Kind, what = c.objectKind(s.Objtype); what != "" {
+	if out.Kind, what = c.ownedObjectKind(s.Objtype); what != "" {
 		c.unsupported("GRANT ON "+what, -1)
 	}
 	for _, n := range s.Objects {

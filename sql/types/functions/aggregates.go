@@ -372,7 +372,7 @@ func (j *textJoin) Add(_ *types.Context, a []types.Datum) error {
 	if j.some && !a[1].Null {
 		j.b = append(j.b, a[1].S...)
 	}
-	if len(j.b)+len(a[0].S) > maximumBytes {
+	if len(j.b)+len(a[0].S) > types.MaxValueBytes {
 		return errTooLong()
 	}
 	j.some, j.b = true, append(j.b, a[0].S...)

@@ -122,7 +122,7 @@ func (c *jsonCollection) Add(ctx *types.Context, a []types.Datum) error {
 		}
 	}
 	c.b = appendJSON(c.b, ctx, c.t, a[0], false)
-	if len(c.b) > maximumBytes {
+	if len(c.b) > types.MaxValueBytes {
 		return errTooLong()
 	}
 	return nil
@@ -160,7 +160,7 @@ func (c *jsonObjectCollection) Add(ctx *types.Context, a []types.Datum) error {
 	}
 	c.b = append(c.b, " : "...)
 	c.b = appendJSON(c.b, ctx, c.value, a[1], false)
-	if len(c.b) > maximumBytes {
+	if len(c.b) > types.MaxValueBytes {
 		return errTooLong()
 	}
 	return nil

@@ -71,7 +71,7 @@ func define() definitions {
 		defineCatalog, definePrivileges, defineEnums, defineAggregates, defineStatistics, defineOrderedSets,
 		defineHypotheticalSets, defineWindows, defineBitStrings, defineNetworks, defineMoney, defineRanges,
 		defineJSONPaths, defineTextSearch, defineGeometry, defineVectors, defineCitext, defineUUIDs, defineXML,
-		defineHashes, defineTypeLimits,
+		defineHashes, defineTypeLimits, defineLargeObjects, defineLargeObjectValues,
 	} {
 		group(d)
 	}

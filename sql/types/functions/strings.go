@@ -13,9 +13,6 @@ import (
 	"github.com/cairndb/cairn/sql/types"
 )
 
-// maximumBytes is the size of the largest value that a function may produce (PostgreSQL's MaxAllocSize).
-const maximumBytes = 1<<30 - 1
-
 func defineStrings(d definitions) {
 	characters := func(_ *types.Context, a []types.Datum) (types.Datum, error) {
 		return types.Int(int64(utf8.RuneCountInString(a[0].S))), nil
@@ -170,7 +167,7 @@ func errTooLong() error {
 // reserveText is called before a text grows to n bytes. It fails with 54000 if no value may be that long, and with
 // 53200 if the session does not have the memory.
 func reserveText(ctx *types.Context, n int64) error {
-	if n > maximumBytes {
+	if n > types.MaxValueBytes {
 		return errTooLong()
 	}
 	return ctx.Reserve(n)
@@ -266,7 +263,7 @@ func pad(ctx *types.Context, s string, length int64, fill string, left bool) (ty
 	if fill == "" {
 		return types.String(s), nil
 	}
-	if length*utf8.UTFMax > maximumBytes {
+	if length*utf8.UTFMax > types.MaxValueBytes {
 		return types.DNull, errTooLong()
 	}
 	per := int64(utf8.RuneCountInString(fill))

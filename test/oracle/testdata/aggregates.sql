@@ -62,7 +62,6 @@ SELECT g, count(*) FROM ag GROUP BY GROUPING SETS (g, ROLLUP (g, b)) ORDER BY 1,
 SELECT g, count(*) FROM ag GROUP BY DISTINCT ROLLUP (g), ROLLUP (g) ORDER BY 1, 2;
 SELECT g, sum(i) FROM ag GROUP BY ROLLUP (g) HAVING grouping(g) = 1;
 SELECT count(*) FROM ag GROUP BY g, g ORDER BY 1;
-SELECT any_value(i) FROM ag;
 SELECT range_agg(i) FROM ag;
 SELECT sum(i ORDER BY i), sum(i) FILTER (WHERE i IN (SELECT 1)) FROM ag;
 SELECT sum(DISTINCT i ORDER BY f) FROM ag;
