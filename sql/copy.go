@@ -287,6 +287,10 @@ func resultless(n parser.Node) string {
 		if q.Returning == nil {
 			return "DELETE"
 		}
+	case *parser.Merge:
+		if q.Returning == nil {
+			return "MERGE"
+		}
 	}
 	return ""
 }

@@ -18,6 +18,8 @@ type binder struct {
 	plan.Builder
 	// validatedOnly omits the domain constraints that are NOT VALID.
 	validatedOnly bool
+	// mergeAction is the value of merge_action() while the RETURNING list of MERGE is bound, and otherwise nil.
+	mergeAction plan.Scalar
 
 	c     *Context
 	ctx   context.Context

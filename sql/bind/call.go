@@ -175,6 +175,9 @@ func (b *binder) bindCall(s *scope, name string, e *parser.Call) ([]plan.Scalar,
 func (b *binder) resolveCall(
 	name string, e *parser.Call, values []plan.Scalar, at []parser.Position,
 ) ([]plan.Scalar, *types.Bound, error) {
+	if e.JSON != nil {
+		return b.resolveJSON(e, values, at)
+	}
 	bound, err := b.resolveAmong(e, (*catalog.Function).Overload, values, at)
 	if err != nil {
 		return nil, nil, err

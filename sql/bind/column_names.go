@@ -33,6 +33,11 @@ func nameStrength(e parser.Expression) (string, int) {
 		}
 		return nameStrength(x.Argument)
 	case *parser.Call:
+		if x.JSON != nil && x.JSON.Keyword == "is_json" {
+			return "", 0
+		} else if x.JSON != nil {
+			return x.JSON.Keyword, 2
+		}
 		return x.Names[len(x.Names)-1], 2
 	case *parser.NullIf:
 		return "nullif", 2

@@ -37,6 +37,17 @@ func (d *deparser) traced(id plan.ColumnID) bool {
 }
 
 func (d *deparser) aggregate(a *aggregateCall) {
+	if !d.jsonSyntax(a.function, a.arguments, a.order) {
+		d.aggregateCall(a)
+	}
+	if a.filter != nil {
+		d.text(" FILTER (WHERE ")
+		d.expression(a.filter, false)
+		d.text(")")
+	}
+}
+
+func (d *deparser) aggregateCall(a *aggregateCall) {
 	d.text(d.functionName(a.function) + "(")
 	if a.distinct {
 		d.text("DISTINCT ")
@@ -60,11 +71,6 @@ func (d *deparser) aggregate(a *aggregateCall) {
 		}
 	}
 	d.text(")")
-	if a.filter != nil {
-		d.text(" FILTER (WHERE ")
-		d.expression(a.filter, false)
-		d.text(")")
-	}
 }
 
 func (d *deparser) sortKeys(keys []sortKey) {
@@ -78,12 +84,14 @@ func (d *deparser) sortKeys(keys []sortKey) {
 }
 
 func (d *deparser) windowCall(w *windowCall) {
-	d.text(d.functionName(w.function) + "(")
-	if w.call.Star {
-		d.text("*")
+	if !d.jsonSyntax(w.function, w.arguments, nil) {
+		d.text(d.functionName(w.function) + "(")
+		if w.call.Star {
+			d.text("*")
+		}
+		d.arguments(&plan.Call{Function: w.function, Arguments: w.arguments})
+		d.text(")")
 	}
-	d.arguments(&plan.Call{Function: w.function, Arguments: w.arguments})
-	d.text(")")
 	if w.filter != nil {
 		d.text(" FILTER (WHERE ")
 		d.expression(w.filter, false)

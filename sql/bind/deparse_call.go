@@ -25,6 +25,7 @@ func (d *deparser) function(x *plan.Call) {
 		d.operator(x)
 	case x.Syntax != nil && x.Syntax.SQLSyntax && d.sqlSyntax(x):
 	case x.Syntax == nil && x.Function.Name == "extract" && d.form(sqlSyntaxForms["extract/2"], x):
+	case d.jsonSyntax(x.Function, x.Arguments, nil):
 	case d.session != nil && d.xmlSyntax(x):
 	default:
 		d.text(d.functionName(x.Function) + "(")

@@ -545,6 +545,10 @@ func (p *routinePrinter) onConflict(c *parser.OnConflict, table parser.TableName
 }
 
 func (p *routinePrinter) merge(s *parser.Merge) {
+	if len(s.Returning) > 0 {
+		p.refuse("MERGE with RETURNING")
+		return
+	}
 	both := withTarget(s.Table, s.Alias, []parser.TableExpression{s.Source})
 	var table catalog.Relation
 	p.clauses(&parser.Select{From: both, Where: s.On}, func(q *queryPrinter, traced *tracedSelect) {

@@ -402,6 +402,9 @@ func (b *binder) subqueryReference(s *scope, e *parser.SubqueryReference) (plan.
 	if err != nil {
 		return nil, nil, err
 	}
+	if e.OneColumn && len(q.columns) != 1 {
+		return nil, nil, pgerror.New(pgerror.Syntax, "subquery must return only one column")
+	}
 	r := b.queryRelation(s, name, q)
 	r.nameVisible = e.Alias != nil
 	return q.node, []*relation{r}, b.aliasColumns(r, e.Alias)

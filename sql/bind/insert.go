@@ -21,7 +21,9 @@ type insertBinder struct {
 	use     *relationUse
 	view    *targetView       // nil unless the statement inserts through a view
 	columns []*catalog.Column // the target columns, in the order given
-	merges  bool              // part of a MERGE, which never returns the new row
+	merges  bool              // part of a MERGE
+	// unread is set for a MERGE without RETURNING, whose new rows need not pass the policies for SELECT.
+	unread bool
 	// node produces the rows to insert. values[i] is the output column of node that holds the value for columns[i], or
 	// 0 if the default applies. row maps every stored column of the table to an output column of node, and is set by
 	// completeRow.

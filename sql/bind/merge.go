@@ -16,17 +16,21 @@ import (
 //	source ⟕ target → CASE … END AS action → CTE ─┬→ action = 1 → Update
 //	                                              ├→ action = 2 → Insert
 //	                                              └→ …
+//
+// For RETURNING, each of these statements yields its rows of the CTE with the target's columns as it has left them, and
+// the result is computed over their union.
 type mergeBinder struct {
-	b       *binder
-	e       *parser.Merge
-	table   *catalog.Table
-	use     *relationUse
-	scan    *plan.Scan
-	whole   *scope // has both the source and the target
-	source  *scope
-	joined  *plan.CTE
-	action  plan.ColumnID
-	updates []*plan.Update
+	b        *binder
+	e        *parser.Merge
+	table    *catalog.Table
+	use      *relationUse
+	scan     *plan.Scan
+	whole    *scope // has both the source and the target
+	source   *scope
+	joined   *plan.CTE
+	number   plan.ColumnID
+	updates  []*plan.Update
+	returned []queryColumn // the RETURNING list, over the columns of joined
 }
 
 var mergePrivileges = map[parser.MergeKind]catalog.Privileges{
@@ -60,24 +64,108 @@ func (b *binder) merge(e *parser.Merge) (*query, error) {
 			if c.Kind == parser.MergeNothing {
 				continue
 			}
-			node, err := m.clause(&e.Clauses[i], i+1)
+			action, err := m.action(&e.Clauses[i], i+1)
 			if err != nil {
 				return nil, err
 			}
-			byKind[c.Kind] = append(byKind[c.Kind], &plan.CTE{Name: "merge", Query: node, SetsRowCount: true})
+			byKind[c.Kind] = append(byKind[c.Kind], action)
 		}
 		// Deletions and updates run first, because they may free unique keys that inserted rows need.
 		out.CTEs = slices.Concat(out.CTEs, byKind[parser.MergeDelete], byKind[parser.MergeUpdate],
 			byKind[parser.MergeInsert])
-		return &query{node: m.withTriggers(out, need)}, nil
+		q := &query{}
+		if m.returned != nil {
+			out.Input, q.columns = m.result(out.CTEs[1:])
+		}
+		q.node = m.withTriggers(out, need)
+		return q, nil
 	})
+}
+
+// bindReturning binds the RETURNING list over the join.
+func (m *mergeBinder) bindReturning() error {
+	b, s := m.b, m.whole
+	name := &plan.Case{T: types.Text}
+	for i, c := range m.e.Clauses {
+		applies, err := m.hasNumber(m.number, i+1)
+		if err != nil {
+			return err
+		}
+		text := [...]string{"", "INSERT", "UPDATE", "DELETE"}[c.Kind]
+		name.Whens = append(name.Whens, plan.When{
+			Condition: applies, Result: &plan.Constant{Value: types.String(text), T: types.Text},
+		})
+	}
+	// RETURNING * lists the source before the target.
+	relations := s.relations
+	b.mergeAction, s.clause, s.relations = name, clauseReturning, slices.Concat(relations[1:], relations[:1])
+	defer func() { b.mergeAction, s.relations = nil, relations }()
+	for i := range m.e.Returning {
+		columns, err := b.targetColumns(s, &m.e.Returning[i])
+		if err != nil {
+			return err
+		}
+		for _, c := range columns {
+			if c.value, err = b.textIfUnknown(c.value, c.position); err != nil {
+				return err
+			}
+			m.returned = append(m.returned, c)
+		}
+	}
+	return nil
+}
+
+// result returns the node that computes RETURNING from the rows of the actions, and its columns.
+func (m *mergeBinder) result(actions []*plan.CTE) (plan.Node, []queryColumn) {
+	ids, fresh := m.freshColumns()
+	var rows plan.Node = &plan.Values{Columns: ids}
+	for _, action := range actions {
+		left := ids
+		right, _ := m.freshColumns()
+		ids, fresh = m.freshColumns()
+		rows = &plan.SetOperation{
+			Operator: plan.Union, All: true, Left: rows, Right: &plan.CTEScan{CTE: action, Columns: right},
+			Columns: ids, LeftColumns: left, RightColumns: right,
+		}
+	}
+	p := m.b.NewProjector(rows)
+	for i, c := range m.returned {
+		m.returned[i].id = p.Named(m.over(fresh, c.value), c.name)
+	}
+	return p.Finish(), m.returned
+}
+
+// freshColumns returns a new column for each column of the join, as a list and by the join's columns.
+func (m *mergeBinder) freshColumns() (ids []plan.ColumnID, fresh map[plan.ColumnID]plan.ColumnID) {
+	fresh = map[plan.ColumnID]plan.ColumnID{}
+	for _, id := range m.joined.Columns {
+		column := m.b.Metadata[id-1]
+		fresh[id] = m.b.newColumn(column.Name, column.Type, *m.b.label(id))
+		ids = append(ids, fresh[id])
+	}
+	return ids, fresh
+}
+
+// over rewrites an expression that was bound over the join to read the given replacements of its columns.
+func (m *mergeBinder) over(fresh map[plan.ColumnID]plan.ColumnID, s plan.Scalar) plan.Scalar {
+	return plan.MapScalar(s, func(s plan.Scalar) plan.Scalar {
+		if v, ok := s.(*plan.Variable); ok && fresh[v.ID] != 0 {
+			return m.b.Variable(fresh[v.ID])
+		}
+		return nil
+	})
+}
+
+func (m *mergeBinder) hasNumber(column plan.ColumnID, number int) (plan.Scalar, error) {
+	return m.b.operator("=", m.b.Variable(column), &plan.Constant{Value: types.Int(int64(number)), T: types.Int4},
+		parser.NoPosition)
 }
 
 // withTriggers adds the table's triggers to the statement. The privileges in need tell which actions it has.
 func (m *mergeBinder) withTriggers(statement plan.Node, need catalog.Privileges) plan.Node {
 	if m.b.routines.volatile ||
 		slices.ContainsFunc(m.table.Triggers, func(t catalog.Trigger) bool { return t.ForEachRow }) {
-		m.joined.Dispatch = m.action
+		m.joined.Dispatch = m.number
 	}
 	n := plan.StatementTriggers{Input: statement, Table: m.table}
 	if need&catalog.MayInsert != 0 {
@@ -148,21 +236,21 @@ func (m *mergeBinder) join(s *scope) error {
 		kind = plan.Left
 	}
 	p := b.NewProjector(plan.NewJoin(kind, source, m.use.visibleRows(r.scan), plan.Conjuncts(on, nil)))
-	if err := b.filterRows(m.use, catalog.SelectCommand); err != nil {
-		return err
-	}
-	number, err := m.number()
+	number, err := m.clauseNumber()
 	if err != nil {
 		return err
 	}
-	m.action = p.Named(number, "action")
+	m.number = p.Named(number, "action")
 	node := p.Finish()
 	m.joined = &plan.CTE{Name: "merge", Query: node, Columns: plan.UniqueIDs(node.Output())}
-	return nil
+	if err := m.bindReturning(); err != nil {
+		return err
+	}
+	return b.filterRows(m.use, catalog.SelectCommand)
 }
 
-// number returns an expression for the number of the first WHEN clause that matches a row, or 0 if none does.
-func (m *mergeBinder) number() (plan.Scalar, error) {
+// clauseNumber returns an expression for the number of the first WHEN clause that matches a row, or 0 if none does.
+func (m *mergeBinder) clauseNumber() (plan.Scalar, error) {
 	b := m.b
 	key := b.Variable(plan.FindColumn(m.scan.Columns, m.table.Primary.Columns[0].Column))
 	out := &plan.Case{T: types.Int4, Else: &plan.Constant{Value: types.Int(0), T: types.Int4}}
@@ -203,30 +291,35 @@ func (m *mergeBinder) scopeOf(c *parser.MergeClause) *scope {
 	return m.source
 }
 
-// clause binds the action of a WHEN clause over the rows that have its number.
-func (m *mergeBinder) clause(c *parser.MergeClause, number int) (plan.Node, error) {
+// action returns the CTE that carries out a WHEN clause.
+func (m *mergeBinder) action(c *parser.MergeClause, number int) (*plan.CTE, error) {
+	ids, fresh := m.freshColumns()
+	node, row, err := m.clause(c, number, &plan.CTEScan{CTE: m.joined, Columns: ids}, fresh)
+	out := &plan.CTE{Name: "merge", Query: node, SetsRowCount: true}
+	if err != nil || m.returned == nil {
+		return out, err
+	}
+	for _, k := range m.scan.Columns {
+		fresh[k.ID] = plan.FindColumn(row, k.Column)
+	}
+	p := m.b.NewProjector(node)
+	out.Columns, _ = m.freshColumns()
+	for i, id := range m.joined.Columns {
+		p.Items = append(p.Items, plan.Item{ID: out.Columns[i], Value: m.b.Variable(fresh[id])})
+	}
+	out.Query = p.Finish()
+	return out, nil
+}
+
+// clause binds the action of a WHEN clause over the rows of scan that have its number. It also returns the columns of
+// the target row after the action.
+func (m *mergeBinder) clause(
+	c *parser.MergeClause, number int, scan *plan.CTEScan, fresh map[plan.ColumnID]plan.ColumnID,
+) (plan.Node, []plan.TableColumn, error) {
 	b := m.b
-	scan := &plan.CTEScan{CTE: m.joined}
-	fresh := map[plan.ColumnID]plan.ColumnID{}
-	for _, id := range m.joined.Columns {
-		column := b.Metadata[id-1]
-		n := b.newColumn(column.Name, column.Type, *b.label(id))
-		scan.Columns = append(scan.Columns, n)
-		fresh[id] = n
-	}
-	// here rewrites an expression that was bound over the join to read this scan of the CTE.
-	here := func(s plan.Scalar) plan.Scalar {
-		return plan.MapScalar(s, func(s plan.Scalar) plan.Scalar {
-			if v, ok := s.(*plan.Variable); ok && fresh[v.ID] != 0 {
-				return b.Variable(fresh[v.ID])
-			}
-			return nil
-		})
-	}
-	mine, err := b.operator("=", b.Variable(fresh[m.action]),
-		&plan.Constant{Value: types.Int(int64(number)), T: types.Int4}, parser.NoPosition)
+	mine, err := m.hasNumber(fresh[m.number], number)
 	if err != nil {
-		return nil, err
+		return nil, nil, err
 	}
 	var node plan.Node = &plan.Filter{Input: scan, Conditions: []plan.Scalar{mine}}
 	old := make([]plan.TableColumn, len(m.scan.Columns))
@@ -240,65 +333,68 @@ func (m *mergeBinder) clause(c *parser.MergeClause, number int) (plan.Node, erro
 		}
 		checks, err := b.checkTargetRows(m.use, command, old, "target row", nil)
 		if err != nil {
-			return nil, err
+			return nil, nil, err
 		}
 		node = plan.WithFilter(node, checks)
 	}
 	switch c.Kind {
 	case parser.MergeDelete:
-		return b.deleteOf(&plan.Delete{Input: node, Table: m.table, Old: old, Merge: true})
+		out, err := b.deleteOf(&plan.Delete{Input: node, Table: m.table, Old: old, Merge: true})
+		return out, old, err
 	case parser.MergeUpdate:
 		m.whole.clause = clauseUpdate
 		set, err := b.assignments(m.whole, m.table, nil, c.Set, storeMode{})
 		if err != nil {
-			return nil, err
+			return nil, nil, err
 		}
 		for i := range set {
-			set[i].Value = here(set[i].Value)
+			set[i].Value = m.over(fresh, set[i].Value)
 		}
 		out, err := b.updateOf(m.use, &plan.Update{Input: node, Table: m.table, Old: old, Merge: true}, set)
 		if err != nil {
-			return nil, err
+			return nil, nil, err
 		}
 		m.updates = append(m.updates, out)
-		return out, b.secureUpdate(m.use, out)
+		return out, out.New, b.secureUpdate(m.use, out)
 	}
-	return m.insert(c, node, here)
+	return m.insert(c, node, fresh)
 }
 
 // insert binds WHEN NOT MATCHED THEN INSERT.
 func (m *mergeBinder) insert(
-	c *parser.MergeClause, node plan.Node, here func(plan.Scalar) plan.Scalar,
-) (plan.Node, error) {
+	c *parser.MergeClause, node plan.Node, fresh map[plan.ColumnID]plan.ColumnID,
+) (plan.Node, []plan.TableColumn, error) {
 	b := m.b
 	m.source.clause = clauseValues
 	x := &insertBinder{b: b, s: m.source, table: m.table, use: m.use,
-		merges: true, e: &parser.Insert{Table: m.e.Table, Columns: c.Columns, Overriding: c.Overriding}}
+		merges: true, unread: m.returned == nil,
+		e: &parser.Insert{Table: m.e.Table, Columns: c.Columns, Overriding: c.Overriding}}
 	if err := x.targetColumns(); err != nil {
-		return nil, err
+		return nil, nil, err
 	}
 	if len(c.Values) == 0 {
 		x.columns = nil
 	} else if err := x.countColumns(len(c.Values),
 		func(i int) parser.Position { return leftmost(c.Values[i]) }); err != nil {
-		return nil, err
+		return nil, nil, err
 	}
 	p := b.NewProjector(node)
 	for i, e := range c.Values {
 		if x.isPart(i) {
-			return nil, b.unsupported(c.Columns[i].Position, "an array element or field as a target of INSERT in MERGE")
+			return nil, nil, b.unsupported(c.Columns[i].Position,
+				"an array element or field as a target of INSERT in MERGE")
 		}
 		var dflt plan.Scalar
 		v, err := x.value(x.columns[i], e, &dflt)
 		if err != nil {
-			return nil, err
+			return nil, nil, err
 		}
-		x.values = append(x.values, p.Named(here(v), x.columns[i].Name))
+		x.values = append(x.values, p.Named(m.over(fresh, v), x.columns[i].Name))
 	}
 	x.node, x.s = p.Finish(), &scope{}
 	q, err := x.finish()
 	if err != nil {
-		return nil, err
+		return nil, nil, err
 	}
-	return q.node, nil
+	return q.node, x.row, nil
 }

@@ -255,7 +255,7 @@ func (b *binder) secureUpdate(u *relationUse, update *plan.Update) error {
 // rows.
 func (x *insertBinder) secure(insert *plan.Insert) error {
 	b, u, c := x.b, x.use, insert.OnConflict
-	if x.merges {
+	if x.unread {
 		u = &relationUse{need: catalog.MayInsert, security: u.security}
 	}
 	if u.baseTableUse().security != nil && c != nil && (c.Replace || c.InOrder && c.Update) {

@@ -367,6 +367,12 @@ func (b *binder) keyword(e *parser.Keyword) (plan.Scalar, error) {
 		return &plan.Cast{Input: x, Cast: cast, Implicit: true, Position: b.at(e.Position)}, nil
 	}
 	switch name {
+	case "merge_action":
+		if b.mergeAction == nil {
+			return nil, b.fail(e.Position, pgerror.Syntax,
+				"MERGE_ACTION() can only be used in the RETURNING list of a MERGE command")
+		}
+		return b.mergeAction, nil
 	case "current_role", "user":
 		name = "current_user"
 	case "current_catalog":

@@ -144,7 +144,9 @@ func (w *with) takeTurns(ctx context.Context, source *materializedCTE, actions [
 		source.first, source.end = source.end, source.end+end-i
 		for _, t := range actions {
 			t.opened, t.done = false, false
-			t.rows.reset()
+			if len(t.columns) == 0 { // Otherwise RETURNING reads the rows of all turns.
+				t.rows.reset()
+			}
 			if err := t.finish(ctx); err != nil {
 				return err
 			}

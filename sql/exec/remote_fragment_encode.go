@@ -106,7 +106,8 @@ func (p *fragmentBuilder) function(f *types.Bound) *overload {
 		o.Arguments = append(o.Arguments, p.storedType(t))
 	}
 	again, err := types.Rebind(f.OID, o.Operator, f.Args)
-	p.unsupported = p.unsupported || err != nil || again.Return.OID != f.Return.OID
+	p.unsupported = p.unsupported || err != nil || again.Return.OID != f.Return.OID ||
+		again.Return.Typmod != f.Return.Typmod
 	return o
 }
 

@@ -103,12 +103,13 @@ type Delete struct {
 
 // Merge is MERGE.
 type Merge struct {
-	With    *With
-	Table   TableName
-	Alias   *Alias
-	Source  TableExpression
-	On      Expression
-	Clauses []MergeClause
+	With      *With
+	Table     TableName
+	Alias     *Alias
+	Source    TableExpression
+	On        Expression
+	Clauses   []MergeClause
+	Returning []Target
 }
 
 // MergeKind is the action of a WHEN clause of MERGE.

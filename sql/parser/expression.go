@@ -237,6 +237,16 @@ type Call struct {
 	// types.StoredFunctions.
 	Function      types.OID
 	LooseCoercion bool
+	// JSON is set if the call stands for an SQL/JSON construct. types.SQLJSONPrefix describes its arguments.
+	JSON *JSONClauses
+}
+
+// JSONClauses holds the parts of an SQL/JSON construct that are not arguments of its Call.
+type JSONClauses struct {
+	Keyword   string    // such as json_value
+	Returning *TypeName // nil if there is no RETURNING
+	// TableColumn is set for a column of JSON_TABLE, where JSON_VALUE gives way to JSON_QUERY for a composite type.
+	TableColumn bool
 }
 
 // Window is a window's definition, or a reference to one by name.

@@ -180,6 +180,8 @@ type SubqueryReference struct {
 	Query   Query
 	Alias   *Alias
 	Lateral bool
+	// OneColumn makes it an error for Query to have several columns, as in JSON_ARRAY(query).
+	OneColumn bool
 }
 
 // FunctionReference is a function in FROM, or several in ROWS FROM.

@@ -77,7 +77,7 @@ func (b *Bound) addGuard() {
 	}
 }
 
-// SetReturn gives a function that returns records the row type of a column definition list.
+// SetReturn gives a function the result type that the query asks for, with a column definition list or RETURNING.
 func (b *Bound) SetReturn(t *T) {
 	b.Return = t
 	if b.Routine != nil {
@@ -86,7 +86,9 @@ func (b *Bound) SetReturn(t *T) {
 		b.callRoutine(&call)
 		return
 	}
-	if b.Bind == nil && b.BindRows == nil {
+	if b.Accumulate != nil {
+		b.NewAccumulator = b.Accumulate(b.Args, t)
+	} else if b.Bind == nil && b.BindRows == nil {
 		return
 	}
 	if b.Bind != nil {

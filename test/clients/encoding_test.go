@@ -64,20 +64,3 @@ func TestClientEncoding(t *testing.T) {
 		t.Errorf("the error for an unknown column is %q", err)
 	}
 }
-
-// TestFunctionsOfLaterReleases covers functions that cannot be compared with PostgreSQL 15. The two UUIDs are the
-// examples of RFC 9562.
-func TestFunctionsOfLaterReleases(t *testing.T) {
-	sqltest.Script(t, startInProcess(t).Connect(t, ""), `
-		SELECT any_value(x) FROM (VALUES (NULL), ('a'), (NULL)) v (x) -> (a)
-		SELECT any_value(x) IS NULL FROM generate_series(1, 0) x -> (t)
-		SELECT uuid_extract_version(uuidv4()) * 10 + uuid_extract_version(uuidv7()) -> (47)
-		CREATE TABLE u AS SELECT g, uuidv7() AS id FROM generate_series(1, 5000) g -> SELECT 5000
-		SELECT array_agg(g ORDER BY g) = array_agg(g ORDER BY id) FROM u -> (t)
-		SELECT round(extract(epoch FROM uuid_extract_timestamp(uuidv7('-48 hours')) - now()) / 3600) -> (-48)
-		SELECT uuidv7('-100 years') -> 22008
-		SELECT uuid_extract_timestamp('017F22E2-79B0-7CC3-98C4-DC0C0C07398F') = '2022-02-22 19:22:22+00' -> (t)
-		SELECT uuid_extract_timestamp('C232AB00-9414-11EC-B3C8-9F6BDECED846') = '2022-02-22 19:22:22+00' -> (t)
-		SELECT uuid_extract_timestamp(uuidv4()) IS NULL -> (t)
-	`)
-}

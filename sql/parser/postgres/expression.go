@@ -132,9 +132,14 @@ func (c *converter) expression(n *pg.Node) parser.Expression {
 		return c.xmlExpression(v.XmlExpr)
 	case *pg.Node_XmlSerialize:
 		return c.xmlSerialize(v.XmlSerialize)
+	case *pg.Node_MergeSupportFunc:
+		return &parser.Keyword{Position: position(v.MergeSupportFunc.Location), Name: "merge_action", Precision: -1}
 	case *pg.Node_CurrentOfExpr:
 		c.unsupported("WHERE CURRENT OF", -1)
 	default:
+		if e := c.jsonExpression(n); e != nil {
+			return e
+		}
 		c.unsupported("expression "+nodeName(n), -1)
 	}
 	return nil

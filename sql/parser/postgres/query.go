@@ -129,6 +129,8 @@ func (c *converter) tableExpression(n *pg.Node) parser.TableExpression {
 			Arguments: c.expressions(v.RangeTableSample.Args), Seed: c.expression(v.RangeTableSample.Repeatable),
 		}
 		return &sampled
+	case *pg.Node_JsonTable:
+		return c.jsonTable(v.JsonTable)
 	case *pg.Node_RangeTableFunc:
 		c.unsupported("XMLTABLE", v.RangeTableFunc.Location)
 		return nil
@@ -361,12 +363,10 @@ func (c *converter) delete(s *pg.DeleteStmt) parser.Node {
 }
 
 func (c *converter) merge(s *pg.MergeStmt) parser.Node {
-	if len(s.ReturningList) > 0 {
-		c.unsupported("MERGE … RETURNING", -1)
-	}
 	out := &parser.Merge{
 		With: c.with(s.WithClause), Table: c.tableName(s.Relation), Alias: c.alias(s.Relation.GetAlias()),
 		Source: c.tableExpression(s.SourceRelation), On: c.expression(s.JoinCondition),
+		Returning: c.returning(s.ReturningList),
 	}
 	kinds := map[pg.CmdType]parser.MergeKind{
 		pg.CmdType_CMD_INSERT: parser.MergeInsert, pg.CmdType_CMD_UPDATE: parser.MergeUpdate,

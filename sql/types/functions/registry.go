@@ -3,6 +3,7 @@ package functions
 import (
 	_ "embed"
 	"fmt"
+	"slices"
 	"strconv"
 	"strings"
 
@@ -136,7 +137,7 @@ func init() {
 			overloads = append(overloads, *o)
 		}
 	}
-	types.Register(append(overloads, xmlSyntax()...)...)
+	types.Register(slices.Concat(overloads, xmlSyntax(), sqlJSON())...)
 	registerMembers()
 	types.RegisterPathDatetimeParser(readPathDatetime)
 }
