@@ -13,6 +13,7 @@ import (
 	"github.com/cairndb/cairn/sql/largeobject"
 	"github.com/cairndb/cairn/sql/pgerror"
 	"github.com/cairndb/cairn/sql/types"
+	"github.com/cairndb/cairn/txn"
 )
 
 // openLargeObjects holds the large object descriptors of a transaction, by their numbers. A free number has a nil
@@ -20,8 +21,9 @@ import (
 type openLargeObjects []openLargeObject
 
 type openLargeObject struct {
-	object   *catalog.LargeObject
-	writable bool
+	object *catalog.LargeObject
+	// view is nil if the descriptor is writable. Otherwise it keeps the reads consistent at READ COMMITTED.
+	view     *txn.View
 	position int64
 }
 
@@ -50,7 +52,7 @@ func (l openLargeObjects) get(descriptor int, forWriting bool) (openLargeObject,
 		return openLargeObject{}, pgerror.Newf(pgerror.UndefinedObject, "invalid large-object descriptor: %d",
 			descriptor)
 	}
-	if forWriting && !l[descriptor].writable {
+	if forWriting && l[descriptor].view != nil {
 		return openLargeObject{}, pgerror.Newf(pgerror.ObjectNotInPrerequisiteState,
 			"large object descriptor %d was not opened for writing", descriptor)
 	}
@@ -150,7 +152,12 @@ func (s *sessionFunctions) OpenLargeObject(ctx context.Context, oid types.OID, w
 			"a transaction cannot have more than %d open large objects",
 			maxOpenLargeObjects).WithHint("Close those that are no longer needed with lo_close.")
 	}
-	s.tx.largeObjects = s.tx.largeObjects.with(descriptor, openLargeObject{object: o, writable: writable})
+	open := openLargeObject{object: o}
+	if !writable {
+		open.view = new(s.tx.kv.View())
+		s.tx.kv.PinSnapshot()
+	}
+	s.tx.largeObjects = s.tx.largeObjects.with(descriptor, open)
 	return descriptor, nil
 }
 
@@ -175,7 +182,7 @@ func (s *sessionFunctions) SeekLargeObject(ctx context.Context, descriptor int, 
 		o.position = 0
 	case io.SeekCurrent:
 	case io.SeekEnd:
-		if o.position, err = largeobject.Open(s.tx.kv, o.object).Size(ctx); err != nil {
+		if o.position, err = largeobject.Open(s.tx.kv, o.view, o.object).Size(ctx); err != nil {
 			return 0, err
 		}
 	default:
@@ -194,7 +201,7 @@ func (s *sessionFunctions) ReadLargeObject(ctx *types.Context, descriptor int, l
 	if err != nil {
 		return nil, err
 	}
-	data := largeobject.Open(s.tx.kv, o.object)
+	data := largeobject.Open(s.tx.kv, o.view, o.object)
 	size, err := data.Size(ctx.Ctx)
 	if err != nil {
 		return nil, err
@@ -224,7 +231,7 @@ func (s *sessionFunctions) WriteLargeObject(ctx context.Context, descriptor int,
 	if o.position+int64(len(data)) > largeobject.MaxBytes {
 		return pgerror.Newf(pgerror.InvalidParameterValue, "invalid large object write request size: %d", len(data))
 	}
-	if err := largeobject.Open(s.tx.kv, o.object).WriteAt(ctx, data, o.position); err != nil {
+	if err := largeobject.Open(s.tx.kv, o.view, o.object).WriteAt(ctx, data, o.position); err != nil {
 		return err
 	}
 	o.position += int64(len(data))
@@ -241,7 +248,7 @@ func (s *sessionFunctions) TruncateLargeObject(ctx context.Context, descriptor i
 	if size < 0 || size > largeobject.MaxBytes {
 		return pgerror.Newf(pgerror.InvalidParameterValue, "invalid large object truncation target: %d", size)
 	}
-	return largeobject.Open(s.tx.kv, o.object).Truncate(ctx, size)
+	return largeobject.Open(s.tx.kv, o.view, o.object).Truncate(ctx, size)
 }
 
 func (s *Session) writableLargeObject(descriptor int, function string) (openLargeObject, error) {
@@ -253,7 +260,7 @@ func (s *Session) writableLargeObject(descriptor int, function string) (openLarg
 
 // EachLargeObject implements catalog.SessionState.
 func (s *sessionFunctions) EachLargeObject(ctx context.Context, visit func(*catalog.LargeObject) error) error {
-	return s.tx.catalog.EachLargeObject(ctx, s.tx.catalog.CurrentDatabase().ID, visit)
+	return s.tx.catalog.EachLargeObject(ctx, s.tx.catalog.CurrentDatabase().ID, false, visit)
 }
 
 // EachLargeObjectPage implements catalog.SessionState.

@@ -103,6 +103,9 @@ func (b *binder) markNullable(s *scope, side *plan.Node, relations []*relation) 
 			}
 			return id
 		})
+		if b.writes {
+			r.presence() // SET and RETURNING are bound after the projections that must pass the column through.
+		}
 	}
 }
 

@@ -5,6 +5,8 @@ import (
 	"encoding/binary"
 	"encoding/json"
 	"fmt"
+	"maps"
+	"slices"
 	"strconv"
 
 	"github.com/cairndb/cairn/kv/keys"
@@ -98,14 +100,17 @@ func (x *Transaction) LargeObject(ctx context.Context, oid ID, lock kvpb.LockStr
 	return x.decodeLargeObject(database, oid, found[0].Value)
 }
 
-// EachLargeObject calls visit for the large objects of a database, in the order of their OIDs.
-func (x *Transaction) EachLargeObject(ctx context.Context, database ID, visit func(*LargeObject) error) error {
+// EachLargeObject calls visit for the large objects of a database, in the order of their OIDs. If latest is set, it
+// also sees those that were committed after the transaction's snapshot.
+func (x *Transaction) EachLargeObject(
+	ctx context.Context, database ID, latest bool, visit func(*LargeObject) error,
+) error {
 	const batchObjects = 1000
 	prefix := largeObjectPrefix(database)
 	for start := prefix; ; {
 		found, err := x.txn.Send(ctx, &txn.Batch{
 			Requests: []kvpb.Request{{Kind: kvpb.Scan, Key: start, EndKey: keys.PrefixEnd(prefix)}},
-			MaxKeys:  batchObjects, AllWrites: true,
+			MaxKeys:  batchObjects, AllWrites: true, Latest: latest, Untracked: latest,
 		})
 		if err != nil {
 			return err
@@ -137,7 +142,8 @@ func (x *Transaction) decodeLargeObject(database, oid ID, value []byte) (*LargeO
 		} else if role == 0 {
 			return ""
 		}
-		// The role was dropped while it created the object. No other role can have a name that begins with "pg_".
+		// A snapshot may show an object whose role has since been dropped. No other role can have a name that begins
+		// with "pg_".
 		return fmt.Sprint("pg_dropped_role_", role)
 	}
 	o := NewLargeObject(database, oid, name(stored.Owner))
@@ -151,16 +157,21 @@ func (x *Transaction) decodeLargeObject(database, oid ID, value []byte) (*LargeO
 // WriteLargeObject stores a new or changed large object. The caller must have locked its OID with
 // Transaction.LargeObject, or read it at SERIALIZABLE.
 func (x *Transaction) WriteLargeObject(ctx context.Context, o *LargeObject) error {
-	const noRole = ^ID(0)
+	roles := map[string]ID{}
 	id := func(role string) ID {
-		if id := x.named(nameKey{0, roleNames, role}); id != 0 || role == "" {
-			return id
+		if role != "" {
+			roles[role] = x.named(nameKey{0, roleNames, role})
 		}
-		return noRole
+		return roles[role]
 	}
 	stored := storedLargeObject{Owner: id(o.Owner), Granted: o.Granted}
 	for _, g := range o.Grants {
 		stored.Grants = append(stored.Grants, storedGrant{id(g.Grantee), id(g.Grantor), g.Privileges, g.Grantable})
+	}
+	for _, name := range slices.Sorted(maps.Keys(roles)) {
+		if err := x.LockRole(ctx, name, kvpb.LockKeyShare); err != nil {
+			return err
+		}
 	}
 	value, err := json.Marshal(stored)
 	if err != nil {
@@ -169,6 +180,22 @@ func (x *Transaction) WriteLargeObject(ctx context.Context, o *LargeObject) erro
 	_, err = x.txn.Send(ctx, &txn.Batch{
 		Requests: []kvpb.Request{{Kind: kvpb.Put, Key: largeObjectKey(o.Database, o.ID), Value: value}},
 	})
+	return err
+}
+
+// LockRole locks a role until the transaction ends, or fails with 42704 if it has been dropped. WriteLargeObject takes
+// LockKeyShare on the roles that it records, and DROP ROLE takes LockUpdate before it looks for their large objects.
+func (x *Transaction) LockRole(ctx context.Context, name string, lock kvpb.LockStrength) error {
+	id := x.named(nameKey{0, roleNames, name})
+	if id != 0 && id < FirstUserID {
+		return nil // A built-in role cannot be dropped.
+	}
+	found, err := x.txn.Send(ctx, &txn.Batch{
+		Requests: []kvpb.Request{{Kind: kvpb.Get, Key: descriptorKey(id), Lock: lock}}, AllWrites: true,
+	})
+	if err == nil && found[0].Value == nil {
+		err = pgerror.Newf(pgerror.UndefinedObject, "role %q was concurrently dropped", name)
+	}
 	return err
 }
 

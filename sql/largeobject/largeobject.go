@@ -29,11 +29,13 @@ const (
 // the errors of txn.Txn.Send. Offsets are in bytes, and must not be negative or exceed MaxBytes.
 type Data struct {
 	txn    *txn.Txn
+	view   *txn.View
 	prefix []byte
 }
 
-// Open returns the content of an object.
-func Open(t *txn.Txn, o *catalog.LargeObject) Data { return Data{t, o.Pages()} }
+// Open returns the content of an object. Size and ReadAt see the commits of other transactions as of view, or as of the
+// current statement if it is nil.
+func Open(t *txn.Txn, view *txn.View, o *catalog.LargeObject) Data { return Data{t, view, o.Pages()} }
 
 func (d Data) key(page int64) []byte {
 	return binary.BigEndian.AppendUint32(slices.Clip(d.prefix), uint32(page))
@@ -46,7 +48,7 @@ func offsetOf(key []byte) int64 { return int64(binary.BigEndian.Uint32(key[len(k
 func (d Data) Size(ctx context.Context) (int64, error) {
 	found, err := d.txn.Send(ctx, &txn.Batch{
 		Requests: []kvpb.Request{{Kind: kvpb.ReverseScan, Key: d.prefix, EndKey: keys.PrefixEnd(d.prefix)}},
-		MaxKeys:  1, AllWrites: true,
+		MaxKeys:  1, AllWrites: true, View: d.view,
 	})
 	if err != nil || len(found[0].Rows) == 0 {
 		return 0, err
@@ -61,7 +63,7 @@ func (d Data) ReadAt(ctx context.Context, buffer []byte, offset int64) error {
 		return nil
 	}
 	end := keys.Next(d.key((offset + int64(len(buffer)) - 1) / pageBytes))
-	return scan(ctx, d.txn, d.key(offset/pageBytes), end, func(key, page []byte) error {
+	return d.scan(ctx, d.key(offset/pageBytes), end, func(key, page []byte) error {
 		if at := offsetOf(key) - offset; at >= 0 {
 			copy(buffer[at:], page)
 		} else if -at < int64(len(page)) {
@@ -135,15 +137,16 @@ func EachPage(
 	ctx context.Context, t *txn.Txn, database catalog.ID, visit func(oid catalog.ID, page int64, data []byte) error,
 ) error {
 	prefix := catalog.LargeObjectPages(database)
-	return scan(ctx, t, prefix, keys.PrefixEnd(prefix), func(key, data []byte) error {
+	return Data{txn: t}.scan(ctx, prefix, keys.PrefixEnd(prefix), func(key, data []byte) error {
 		return visit(catalog.ID(binary.BigEndian.Uint32(key[len(prefix):])), offsetOf(key)/pageBytes, data)
 	})
 }
 
-func scan(ctx context.Context, t *txn.Txn, start, end []byte, visit func(key, value []byte) error) error {
+func (d Data) scan(ctx context.Context, start, end []byte, visit func(key, value []byte) error) error {
 	for {
-		found, err := t.Send(ctx, &txn.Batch{
+		found, err := d.txn.Send(ctx, &txn.Batch{
 			Requests: []kvpb.Request{{Kind: kvpb.Scan, Key: start, EndKey: end}}, MaxKeys: batchPages, AllWrites: true,
+			View: d.view,
 		})
 		if err != nil {
 			return err

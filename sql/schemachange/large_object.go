@@ -42,19 +42,20 @@ func (env *Env) changeLargeObjectOwner(ctx context.Context, name parser.TableNam
 
 // reassignLargeObjects is the part of REASSIGN OWNED for large objects.
 func (env *Env) reassignLargeObjects(ctx context.Context, owners []string, to string) error {
-	return env.catalog.EachLargeObject(ctx, env.catalog.CurrentDatabase().ID, func(o *catalog.LargeObject) error {
-		if !slices.Contains(owners, o.Owner) {
-			return nil
-		}
-		catalog.ChangeOwner(o, to)
-		return env.catalog.WriteLargeObject(ctx, o)
-	})
+	return env.catalog.EachLargeObject(ctx, env.catalog.CurrentDatabase().ID, false,
+		func(o *catalog.LargeObject) error {
+			if !slices.Contains(owners, o.Owner) {
+				return nil
+			}
+			catalog.ChangeOwner(o, to)
+			return env.catalog.WriteLargeObject(ctx, o)
+		})
 }
 
 // dropOwnedLargeObjects is the part of DROP OWNED for large objects.
 func (env *Env) dropOwnedLargeObjects(ctx context.Context, owners []string) error {
 	database := env.catalog.CurrentDatabase().ID
-	return env.catalog.EachLargeObject(ctx, database, func(o *catalog.LargeObject) error {
+	return env.catalog.EachLargeObject(ctx, database, false, func(o *catalog.LargeObject) error {
 		if slices.Contains(owners, o.Owner) {
 			return env.catalog.DropLargeObject(ctx, o)
 		}
@@ -71,7 +72,7 @@ func (env *Env) dropOwnedLargeObjects(ctx context.Context, owners []string) erro
 // largeObjectsOfRole describes some of the large objects in a database that keep a role from being dropped.
 func (env *Env) largeObjectsOfRole(ctx context.Context, database catalog.ID, role string) (lines []string, err error) {
 	const mostLines = 100
-	err = env.catalog.EachLargeObject(ctx, database, func(o *catalog.LargeObject) error {
+	err = env.catalog.EachLargeObject(ctx, database, true, func(o *catalog.LargeObject) error {
 		switch {
 		case len(lines) == mostLines:
 		case o.Owner == role:

@@ -7,6 +7,7 @@ import (
 	"strconv"
 	"strings"
 
+	"github.com/cairndb/cairn/kv/kvpb"
 	"github.com/cairndb/cairn/kv/version"
 	"github.com/cairndb/cairn/sql/catalog"
 	"github.com/cairndb/cairn/sql/parser"
@@ -264,6 +265,9 @@ func (env *Env) dropRole(ctx context.Context, r *catalog.Role) error {
 	case r.ID < catalog.FirstUserID:
 		return pgerror.Newf(pgerror.DependentObjectsStillExist,
 			"cannot drop role %s because it is required by the database system", r.Name)
+	}
+	if err := env.catalog.LockRole(ctx, r.Name, kvpb.LockUpdate); err != nil {
+		return err
 	}
 	dependencies, err := env.dependenciesOnRole(ctx, r.Name)
 	if err != nil {

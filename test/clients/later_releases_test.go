@@ -59,6 +59,12 @@ func TestSQLJSON(t *testing.T) {
 		CREATE VIEW d AS SELECT t.* FROM docs, JSON_TABLE(doc, '$' COLUMNS (n int, has bool EXISTS PATH '$.a', `+
 		`NESTED '$.a[*]' COLUMNS (i FOR ORDINALITY), NESTED '$.b[*]' COLUMNS (b text PATH '$'))) t -> CREATE VIEW
 		SELECT d::text FROM d ORDER BY n, i -> ((1,t,1,);(1,t,2,);(1,t,,x);(2,f,,))
+		SELECT JSON_VALUE('1', '$x' PASSING 1 AS x, 2 AS x) -> (1)
+		CREATE TYPE mood AS ENUM ('sad') -> CREATE TYPE
+		CREATE VIEW e AS SELECT m::text FROM JSON_TABLE('"sad"', '$' COLUMNS (m mood PATH '$')) -> CREATE VIEW
+		ALTER TYPE mood RENAME TO temper -> ALTER TYPE
+		SELECT * FROM e -> (sad)
+		DROP TYPE temper -> 2BP01
 		SELECT * FROM JSON_TABLE('{}', 'strict $.a' COLUMNS (a int) ERROR ON ERROR) -> 2203A
 		SELECT * FROM JSON_TABLE('{}', '$' COLUMNS (a int, NESTED '$' COLUMNS (a int))) -> 42712
 	`)

@@ -48,6 +48,8 @@ func (c *converter) jsonTable(e *pg.JsonTable) parser.TableExpression {
 	query := t.level(columnNamed(jsonTableInput, "document"), e.Pathspec, e.Columns)
 	query.From = slices.Insert(query.From, 0,
 		parser.TableExpression(&parser.SubqueryReference{Query: input, Alias: &parser.Alias{Name: jsonTableInput}}))
+	// OFFSET 0 keeps the columns from being computed above an outer join if the query is restored into PostgreSQL.
+	query.Offset = &parser.Constant{Position: parser.NoPosition, Kind: parser.IntegerConstant}
 	return &parser.SubqueryReference{
 		Query: query, Alias: cmp.Or(c.alias(e.Alias), &parser.Alias{Name: "json_table"}), Lateral: true,
 	}

@@ -259,7 +259,7 @@ func (q jsonQuery) bind(args []*types.T, result *types.T) types.EvalFunc {
 		if a[1].Null || a[2].Null {
 			return types.DNull, nil
 		}
-		variables, err := buildObject(ctx, args[passing:], a[passing:], true, "jsonb")
+		variables, err := pathVariables(ctx, a[2].S, args[passing:], a[passing:])
 		if err != nil {
 			return types.DNull, err
 		}
@@ -275,6 +275,22 @@ func (q jsonQuery) bind(args []*types.T, result *types.T) types.EvalFunc {
 		}
 		return c.substitute(ctx, a[onEmpty], types.JSONArrayOnEmpty, types.JSONObjectOnEmpty)
 	}
+}
+
+// pathVariables returns the values of PASSING that a path may use, as a jsonb object. Of two with the same name, the
+// first counts.
+func pathVariables(ctx *types.Context, path string, ts []*types.T, pairs []types.Datum) (types.Datum, error) {
+	var usedTypes []*types.T
+	var used []types.Datum
+	for i := len(pairs) - 2; i >= 0; i -= 2 {
+		if strings.Contains(path, string(appendJSONString([]byte{'$'}, pairs[i].S))) {
+			usedTypes, used = append(usedTypes, ts[i:i+2]...), append(used, pairs[i:i+2]...)
+		}
+	}
+	if used == nil {
+		return types.String("{}"), nil
+	}
+	return buildObject(ctx, usedTypes, used, true, "jsonb")
 }
 
 // substitute returns the result that ON EMPTY or ON ERROR asks for.

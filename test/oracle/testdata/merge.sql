@@ -46,3 +46,12 @@ SELECT * FROM target WHERE tid = 100;
 BEGIN READ ONLY;
 EXECUTE m (100, 3);
 ROLLBACK;
+
+-- The whole row of a subquery on the nullable side of an outer join.
+CREATE TABLE whole_rows (id int PRIMARY KEY, v text);
+INSERT INTO whole_rows VALUES (1, ''), (2, '');
+MERGE INTO whole_rows w USING (VALUES (1), (2)) s (id) LEFT JOIN (VALUES (1)) z (k) ON k = s.id ON w.id = s.id
+    WHEN MATCHED THEN UPDATE SET v = z::text;
+SELECT * FROM whole_rows ORDER BY id;
+UPDATE whole_rows w SET v = 'x' FROM (VALUES (1), (2)) s (id) LEFT JOIN (VALUES (1)) z (k) ON k = s.id
+    WHERE w.id = s.id AND w.id = 2 RETURNING z IS NULL, z;
