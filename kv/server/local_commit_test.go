@@ -28,6 +28,9 @@ func TestOneStoreCommitsInOnePhase(t *testing.T) {
 			if err := c.put(ctx, key, "old"); err != nil {
 				c.t.Fatal(err)
 			}
+			// The router may have to wait until the meta range has the new descriptor. If the transaction did that, its
+			// heartbeat would add an entry.
+			must[string](c.t)(n.getAt(ctx, key, n.server.Clock.Now()))
 		}
 		before := entries()
 		x := n.db.Begin(txn.Options{})
