@@ -175,6 +175,8 @@ type Engines struct {
 	}
 	// full is set after a write has run out of space, and scarce while the free space is below the reserve. See Full.
 	full, scarce atomic.Bool
+	// ranOut is set if a write has run out of space since SetAvailable last found enough of it.
+	ranOut atomic.Bool
 }
 
 // LockedError reports that another process has the store open.
@@ -324,7 +326,7 @@ func (e *Engines) listener(logger *slog.Logger) *pebble.EventListener {
 	return &pebble.EventListener{
 		BackgroundError: func(err error) {
 			if errors.Is(err, syscall.ENOSPC) {
-				if !e.full.Swap(true) {
+				if e.ranOut.Store(true); !e.full.Swap(true) {
 					logger.Error("the disk is full; writes are refused until space is freed", "store", e.Dir)
 				}
 				return
@@ -379,9 +381,13 @@ func (e *Engines) OldestOperation() (DiskOperation, bool) { return e.watch.oldes
 // Full reports whether the disk is full or has reached its reserve. The store then refuses writes that need more space.
 func (e *Engines) Full() bool { return e.full.Load() || e.scarce.Load() }
 
-// SetAvailable reports the disk's free space, for Full.
+// SetAvailable reports the disk's free space, for Full. The store is no longer full after two calls with enough space
+// and no failed write between them. It cannot wait for a flush to succeed, because a full store may never need one.
 func (e *Engines) SetAvailable(availableBytes, reserveBytes int64, logger *slog.Logger) {
 	scarce := availableBytes < reserveBytes
+	if !scarce && !e.ranOut.Swap(false) {
+		e.full.Store(false)
+	}
 	if e.scarce.Swap(scarce) == scarce {
 		return
 	}
@@ -395,7 +401,10 @@ func (e *Engines) SetAvailable(availableBytes, reserveBytes int64, logger *slog.
 }
 
 // MarkFull records that a write has failed for lack of space.
-func (e *Engines) MarkFull() { e.full.Store(true) }
+func (e *Engines) MarkFull() {
+	e.ranOut.Store(true)
+	e.full.Store(true)
+}
 
 // quickReplayBytes is the size up to which replaying the log engine's WAL takes negligible time.
 const quickReplayBytes = 2 << 20

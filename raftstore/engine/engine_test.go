@@ -137,3 +137,24 @@ func TestBurstIsOverOnce(t *testing.T) {
 		}
 	}
 }
+
+// TestFullDiskRecoversWithoutFlush covers a compaction that runs out of space, after which nothing causes a flush.
+func TestFullDiskRecoversWithoutFlush(t *testing.T) {
+	e, logger := open(t, vfs.NewMem(), "s"), slog.New(slog.DiscardHandler)
+	defer e.Close()
+	const reserve = 100
+	for i, step := range []struct {
+		fails     bool
+		available int64
+		full      bool
+	}{
+		{true, 0, true}, {false, 0, true}, {false, reserve, true}, {true, reserve, true}, {false, reserve, false},
+	} {
+		if step.fails {
+			e.listener(logger).BackgroundError(syscall.ENOSPC)
+		}
+		if e.SetAvailable(step.available, reserve, logger); e.Full() != step.full {
+			t.Errorf("after step %d, Full is %t", i, e.Full())
+		}
+	}
+}
