@@ -83,7 +83,10 @@ func (b *binder) merge(e *parser.Merge) (*query, error) {
 }
 
 // bindReturning binds the RETURNING list over the join.
-func (m *mergeBinder) bindReturning() error {
+func (m *mergeBinder) bindReturning() (err error) {
+	if len(m.e.Returning) == 0 {
+		return nil
+	}
 	b, s := m.b, m.whole
 	name := &plan.Case{T: types.Text}
 	for i, c := range m.e.Clauses {
@@ -98,21 +101,10 @@ func (m *mergeBinder) bindReturning() error {
 	}
 	// RETURNING * lists the source before the target.
 	relations := s.relations
-	b.mergeAction, s.clause, s.relations = name, clauseReturning, slices.Concat(relations[1:], relations[:1])
+	b.mergeAction, s.relations = name, slices.Concat(relations[1:], relations[:1])
 	defer func() { b.mergeAction, s.relations = nil, relations }()
-	for i := range m.e.Returning {
-		columns, err := b.targetColumns(s, &m.e.Returning[i])
-		if err != nil {
-			return err
-		}
-		for _, c := range columns {
-			if c.value, err = b.textIfUnknown(c.value, c.position); err != nil {
-				return err
-			}
-			m.returned = append(m.returned, c)
-		}
-	}
-	return nil
+	m.returned, err = b.returningColumns(s, m.e.Returning)
+	return err
 }
 
 // result returns the node that computes RETURNING from the rows of the actions, and its columns.

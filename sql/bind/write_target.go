@@ -158,12 +158,23 @@ func (b *binder) orderAndLimit(s *scope, node plan.Node, tail *parser.Tail) (pla
 
 // returning adds RETURNING above a node that modifies rows.
 func (b *binder) returning(s *scope, node plan.Node, targets []parser.Target) (*query, error) {
-	out := &query{node: node}
 	if len(targets) == 0 {
-		return out, nil
+		return &query{node: node}, nil
 	}
-	s.clause = clauseReturning
+	columns, err := b.returningColumns(s, targets)
+	if err != nil {
+		return nil, err
+	}
 	p := b.NewProjector(node)
+	for i, c := range columns {
+		columns[i].id = p.Named(c.value, c.name)
+	}
+	return &query{node: p.Finish(), columns: columns}, nil
+}
+
+// returningColumns binds the expressions of a RETURNING list, without projecting them.
+func (b *binder) returningColumns(s *scope, targets []parser.Target) (out []queryColumn, _ error) {
+	s.clause = clauseReturning
 	for i := range targets {
 		columns, err := b.targetColumns(s, &targets[i])
 		if err != nil {
@@ -173,10 +184,8 @@ func (b *binder) returning(s *scope, node plan.Node, targets []parser.Target) (*
 			if c.value, err = b.textIfUnknown(c.value, c.position); err != nil {
 				return nil, err
 			}
-			c.id = p.Named(c.value, c.name)
-			out.columns = append(out.columns, c)
+			out = append(out, c)
 		}
 	}
-	out.node = p.Finish()
 	return out, nil
 }

@@ -6,7 +6,6 @@ import (
 	pg "github.com/pganalyze/pg_query_go/v6"
 
 	"github.com/cairndb/cairn/sql/parser"
-	"github.com/cairndb/cairn/sql/pgerror"
 	"github.com/cairndb/cairn/sql/types"
 )
 
@@ -141,10 +140,6 @@ func (c *converter) jsonArrayOfQuery(e *pg.JsonArrayQueryConstructor) parser.Exp
 		Position: position(e.Location), From: []parser.TableExpression{rows},
 		Targets: []parser.Target{{Position: position(e.Location), Expression: aggregate, Alias: "json_array"}},
 	}}
-}
-
-func (c *converter) syntaxError(at int32, format string, arguments ...any) {
-	c.fail(pgerror.Newf(pgerror.Syntax, format, arguments...).WithPosition(parser.Character(c.text, position(at))))
 }
 
 // jsonPassing returns the names and values of a PASSING clause, alternating.

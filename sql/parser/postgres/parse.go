@@ -185,6 +185,10 @@ func (c *converter) unsupported(feature string, at int32) {
 	c.fail(pgerror.Unsupported(feature).WithPosition(parser.Character(c.text, position(at))))
 }
 
+func (c *converter) syntaxError(at int32, format string, arguments ...any) {
+	c.fail(pgerror.Newf(pgerror.Syntax, format, arguments...).WithPosition(parser.Character(c.text, position(at))))
+}
+
 // position converts a libpg_query location to a Position. An unknown location is -1, or 0 if the field is absent.
 func position(location int32) parser.Position { return parser.Position(location) }
 

@@ -7,7 +7,6 @@ import (
 	pg "github.com/pganalyze/pg_query_go/v6"
 
 	"github.com/cairndb/cairn/sql/parser"
-	"github.com/cairndb/cairn/sql/pgerror"
 	"github.com/cairndb/cairn/sql/xml"
 )
 
@@ -19,7 +18,7 @@ func xmlCall(name string, at int32, arguments ...parser.Expression) *parser.Call
 }
 
 func xmlName(identifier string, fully bool) *parser.Constant {
-	return &parser.Constant{Position: parser.NoPosition, Kind: parser.StringConstant, Text: xml.Name(identifier, fully)}
+	return impliedConstant(parser.StringConstant, xml.Name(identifier, fully))
 }
 
 func isDocument(o pg.XmlOptionType) parser.Expression {
@@ -67,15 +66,11 @@ func (c *converter) xmlNamed(list []*pg.Node, what string) (out []parser.Express
 		if column, ok := value.(*parser.ColumnReference); ok && name.Text == "" && len(column.Names) > 0 {
 			name = xmlName(column.Names[len(column.Names)-1], true)
 		}
-		switch at := parser.Character(c.text, position(target.GetLocation())); {
+		switch {
 		case name.Text == "":
-			c.fail(
-				pgerror.Newf(pgerror.Syntax, "unnamed XML %s value must be a column reference", what).WithPosition(at))
+			c.syntaxError(target.GetLocation(), "unnamed XML %s value must be a column reference", what)
 		case seen[name.Text] && what == "attribute":
-			c.fail(
-				pgerror.Newf(pgerror.Syntax, "XML attribute name \"%s\" appears more than once", name.Text).
-					WithPosition(at),
-			)
+			c.syntaxError(target.GetLocation(), "XML attribute name \"%s\" appears more than once", name.Text)
 		}
 		seen[name.Text], out = true, append(out, name, value)
 	}

@@ -270,7 +270,7 @@ func hstoreJSON(s hstore.Store, loose bool) string {
 		if i > 0 {
 			b = append(b, ", "...)
 		}
-		switch b = append(appendJSONString(b, p.Key), ": "...); {
+		switch b = append(types.AppendJSONString(b, p.Key), ": "...); {
 		case p.Null:
 			b = append(b, "null"...)
 		case loose && p.Value == "t":
@@ -280,7 +280,7 @@ func hstoreJSON(s hstore.Store, loose bool) string {
 		case loose && wholeJSONNumber.MatchString(p.Value):
 			b = append(b, p.Value...)
 		default:
-			b = appendJSONString(b, p.Value)
+			b = types.AppendJSONString(b, p.Value)
 		}
 	}
 	return string(append(b, '}'))

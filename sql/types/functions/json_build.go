@@ -25,13 +25,13 @@ func appendJSON(b []byte, ctx *types.Context, t *types.T, v types.Datum, lines b
 	case types.Float4OID, types.Float8OID:
 		text := types.AppendText(nil, ctx, t, v)
 		if f := v.Float(); f != f || f > maximumFloat || f < -maximumFloat {
-			return appendJSONString(b, string(text))
+			return types.AppendJSONString(b, string(text))
 		}
 		return append(b, text...)
 	case types.NumericOID:
 		text := types.AppendText(nil, ctx, t, v)
 		if v.Decimal().Form != apd.Finite {
-			return appendJSONString(b, string(text))
+			return types.AppendJSONString(b, string(text))
 		}
 		return append(b, text...)
 	case types.HstoreOID: // As in PostgreSQL, the type's cast to json applies.
@@ -47,7 +47,7 @@ func appendJSON(b []byte, ctx *types.Context, t *types.T, v types.Datum, lines b
 	case t.Family == types.TupleFamily:
 		return appendJSONRow(b, ctx, t, v.Tuple(), lines)
 	}
-	return appendJSONString(b, t.Text(ctx, v))
+	return types.AppendJSONString(b, t.Text(ctx, v))
 }
 
 // appendJSONTime appends a date or timestamp in ISO 8601, regardless of DateStyle.
@@ -153,7 +153,7 @@ func appendJSONRow(b []byte, ctx *types.Context, t *types.T, tuple *types.Tuple,
 			}
 		}
 		name, fieldType := fieldOf(t, tuple, i)
-		b = append(appendJSONString(b, name), ':')
+		b = append(types.AppendJSONString(b, name), ':')
 		b = appendJSON(b, ctx, fieldType, v, false)
 	}
 	return append(b, '}')
@@ -167,12 +167,12 @@ func jsonKey(b []byte, ctx *types.Context, t *types.T, v types.Datum) ([]byte, e
 			"key value must be scalar, not array, composite, or json")
 	}
 	if t.OID == types.BooleanOID {
-		return appendJSONString(b, strconv.FormatBool(v.Bool())), nil
+		return types.AppendJSONString(b, strconv.FormatBool(v.Bool())), nil
 	}
 	if t.OID == types.DateOID || t.OID == types.TimestampOID || t.OID == types.TimestampTZOID {
 		return appendJSONTime(b, ctx, t, v), nil
 	}
-	return appendJSONString(b, t.Text(ctx, v)), nil
+	return types.AppendJSONString(b, t.Text(ctx, v)), nil
 }
 
 // toJSONB turns JSON text into a jsonb datum.
@@ -319,11 +319,11 @@ func objectOf(ctx *types.Context, keys, values []types.Datum, binary bool) (type
 		if i > 0 {
 			b = append(b, ", "...)
 		}
-		b = append(appendJSONString(b, key.S), " : "...)
+		b = append(types.AppendJSONString(b, key.S), " : "...)
 		if values[i].Null {
 			b = append(b, "null"...)
 		} else {
-			b = appendJSONString(b, values[i].S)
+			b = types.AppendJSONString(b, values[i].S)
 		}
 	}
 	return finishJSON(ctx, append(b, '}'), binary)

@@ -283,7 +283,7 @@ func pathVariables(ctx *types.Context, path string, ts []*types.T, pairs []types
 	var usedTypes []*types.T
 	var used []types.Datum
 	for i := len(pairs) - 2; i >= 0; i -= 2 {
-		if strings.Contains(path, string(appendJSONString([]byte{'$'}, pairs[i].S))) {
+		if strings.Contains(path, string(types.AppendJSONString([]byte{'$'}, pairs[i].S))) {
 			usedTypes, used = append(usedTypes, ts[i:i+2]...), append(used, pairs[i:i+2]...)
 		}
 	}

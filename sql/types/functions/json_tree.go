@@ -309,12 +309,12 @@ func (v *jsonValue) appendJSONB(b []byte) []byte {
 			if i > 0 {
 				b = append(b, ", "...)
 			}
-			b = append(appendJSONString(b, v.keys[i]), ": "...)
+			b = append(types.AppendJSONString(b, v.keys[i]), ": "...)
 			b = item.appendJSONB(b)
 		}
 		return append(b, '}')
 	case jsonString:
-		return appendJSONString(b, v.text)
+		return types.AppendJSONString(b, v.text)
 	case jsonNull:
 		return append(b, "null"...)
 	}
@@ -339,7 +339,7 @@ func (v *jsonValue) appendCompact(b []byte) []byte {
 			if i > 0 {
 				b = append(b, ',')
 			}
-			b = append(appendJSONString(b, v.keys[i]), ':')
+			b = append(types.AppendJSONString(b, v.keys[i]), ':')
 			b = item.appendCompact(b)
 		}
 		return append(b, '}')
@@ -376,7 +376,7 @@ func (v *jsonValue) appendPretty(b []byte, level int) []byte {
 			}
 			indent(level + 1)
 			if v.kind == jsonObject {
-				b = append(appendJSONString(b, v.keys[i]), ": "...)
+				b = append(types.AppendJSONString(b, v.keys[i]), ": "...)
 			}
 			b = item.appendPretty(b, level+1)
 		}
@@ -428,32 +428,4 @@ func (v *jsonValue) insert(i int, value *jsonValue) *jsonValue {
 	out := &jsonValue{kind: jsonArray}
 	out.items = append(append(append(out.items, v.items[:i]...), value), v.items[i:]...)
 	return out
-}
-
-func appendJSONString(b []byte, s string) []byte {
-	const digits = "0123456789abcdef"
-	b = append(b, '"')
-	for i := range len(s) {
-		switch c := s[i]; c {
-		case '"', '\\':
-			b = append(b, '\\', c)
-		case '\b':
-			b = append(b, '\\', 'b')
-		case '\f':
-			b = append(b, '\\', 'f')
-		case '\n':
-			b = append(b, '\\', 'n')
-		case '\r':
-			b = append(b, '\\', 'r')
-		case '\t':
-			b = append(b, '\\', 't')
-		default:
-			if c < ' ' {
-				b = append(b, '\\', 'u', '0', '0', digits[c>>4], digits[c&15])
-			} else {
-				b = append(b, c)
-			}
-		}
-	}
-	return append(b, '"')
 }
