@@ -21,7 +21,7 @@ RACE_LONG := $(RACE_LONG)|TestQuiescedRangesKeep|TestPowerFailureWhileRanges|Tes
 STATICCHECK := honnef.co/go/tools/cmd/staticcheck@v0.8.2
 
 .PHONY: random-protocol random-transactions random-queries random-concurrency random-functions each-function
-.PHONY: bench-indexes random-indexes
+.PHONY: bench-indexes random-indexes conformance
 .PHONY: queues bench-catalog bench-routines generate background-checks long-test broken-rules damage-test statement-limits
 .PHONY: help build run demo test deps unit race simulation sim reliability cluster-test slt lint bench bench-record bench-check bench-oltp bench-tpch bench-expressions smith fuzz bench-idle bench-splits bench-fourth-node bench-notifications bench-analysis bench-dialects profile clean allocator-sim
 
@@ -55,7 +55,7 @@ deps:
 
 # These targets compile quickly and share one build cache. Profile-guided optimization, debug information and the full
 # optimization of PostgreSQL's grammar, which is C, would add minutes to a first build.
-QUICK_BUILDS := run demo test long-test unit race simulation broken-rules damage-test cluster-test lint
+QUICK_BUILDS := run demo test long-test unit race simulation broken-rules damage-test cluster-test lint conformance
 $(QUICK_BUILDS): export GOFLAGS := $(shell $(GO) env GOFLAGS) -pgo=off -gcflags=all=-dwarf=false
 $(QUICK_BUILDS): export CGO_CFLAGS := -O1
 
@@ -106,6 +106,9 @@ statement-limits: build ## check memory and time limits with pathological statem
 
 queues: build ## run real job queues on three nodes while one is killed (JOBS=10000; needs npm)
 	CAIRN_BINARY=$(CURDIR)/bin/cairn $(NODE_TEST) -count=1 -v ./test/queues -jobs $(or $(JOBS),10000)
+
+conformance: deps build ## run drivers, frameworks and applications on three nodes and write docs/clients.md (ONLY=regexp)
+	CAIRN_BINARY=$(CURDIR)/bin/cairn $(NODE_TEST) -count=1 -timeout 0 -v ./test/conformance -run '$(ONLY)' -conformance
 
 broken-rules: ## disable safety rules one at a time and check that the simulation detects each
 	$(TEST) -count=1 -tags brokenrules -run 'BrokenRules' ./test/sim

@@ -79,6 +79,7 @@ func Binary(t Owner) string {
 type Node struct {
 	SQL, RPC, HTTP string
 	Store          string
+	certificates   string // directory of a secure node's certificates; empty for an insecure node
 	arguments      []string
 	binary         string
 	plain          int      // number of arguments that are kept between starts
@@ -174,7 +175,7 @@ func (c *Cluster) start(t Owner, flags func(*Node) []string) {
 		join = append(join, n.RPC)
 	}
 	for _, n := range c.Nodes {
-		n.arguments = append([]string{"start", "--insecure", "--store=" + n.Store, "--listen=" + n.SQL,
+		n.arguments = append([]string{"start", n.securityFlag(), "--store=" + n.Store, "--listen=" + n.SQL,
 			"--rpc=" + n.RPC, "--http=" + n.HTTP, "--join=" + strings.Join(join, ",")}, flags(n)...)
 		n.Start(t)
 		t.Cleanup(func() { n.cleanUp(t) })
@@ -186,7 +187,8 @@ func (c *Cluster) start(t Owner, flags func(*Node) []string) {
 		}
 		return err == nil
 	})
-	if out, err := exec.Command(Binary(t), "init", "--host="+c.Nodes[0].RPC).CombinedOutput(); err != nil {
+	initialize := exec.Command(Binary(t), "init", c.Nodes[0].securityFlag(), "--host="+c.Nodes[0].RPC)
+	if out, err := initialize.CombinedOutput(); err != nil {
 		t.Fatalf("cairn init: %v\n%s\n%s", err, out, c.Nodes[0].Log())
 	}
 	for _, n := range c.Nodes {
@@ -217,9 +219,8 @@ func (n *Node) Start(t Owner) {
 // WaitReady waits until the node serves clients.
 func (n *Node) WaitReady(t Owner) {
 	t.Helper()
-	client := &http.Client{Timeout: 2 * time.Second}
 	n.waitFor(t, "being ready", func() bool {
-		r, err := client.Get("http://" + n.HTTP + "/health?ready=1")
+		r, err := n.get("/health?ready=1")
 		if err != nil {
 			return false
 		}
@@ -287,8 +288,7 @@ func (n *Node) Log() string { return n.log.String() }
 // Metric returns the sum of a metric's samples, and false while the node does
 // not answer or has no such metric.
 func (n *Node) Metric(name string) (float64, bool) {
-	client := &http.Client{Timeout: 2 * time.Second}
-	r, err := client.Get("http://" + n.HTTP + "/metrics")
+	r, err := n.get("/metrics")
 	if err != nil {
 		return 0, false
 	}
@@ -344,8 +344,10 @@ func (c *Cluster) WaitReplicated(t Owner) {
 	})
 }
 
-// URL returns the node's connection string.
-func (n *Node) URL() string { return "postgresql://postgres@" + n.SQL + "/postgres?sslmode=disable" }
+// URL returns the connection string of the superuser.
+func (n *Node) URL() string {
+	return "postgresql://postgres@" + n.SQL + "/postgres?" + n.tlsParameters()
+}
 
 // Connect returns a connection that is closed when the test ends.
 func (n *Node) Connect(t Owner) *pgx.Conn {

@@ -58,9 +58,7 @@ func Start(settings ...string) (*Server, error) {
 	if err != nil {
 		return nil, err
 	}
-	if err = s.run(
-		"initdb", "-D", s.data(), "--auth=trust", "--username=postgres", "--encoding=UTF8", "--locale=C", "--no-sync",
-	); err == nil {
+	if err = s.initialize("--auth=trust"); err == nil {
 		err = s.Resume()
 	}
 	if err != nil {
@@ -68,6 +66,12 @@ func Start(settings ...string) (*Server, error) {
 		return nil, err
 	}
 	return s, nil
+}
+
+// initialize runs initdb with the given flags for authentication.
+func (s *Server) initialize(flags ...string) error {
+	return s.run("initdb",
+		append(flags, "-D", s.data(), "--username=postgres", "--encoding=UTF8", "--locale=C", "--no-sync")...)
 }
 
 // Standby starts a streaming standby of s with the given name and waits until it is streaming.
@@ -101,12 +105,8 @@ func newServer(settings []string) (*Server, error) {
 	if err != nil {
 		return nil, err
 	}
-	if c, err := credential(); err != nil {
+	if err := handOver(dir); err != nil {
 		return nil, err
-	} else if c != nil {
-		if err := os.Chown(dir, int(c.Uid), int(c.Gid)); err != nil {
-			return nil, err
-		}
 	}
 	l, err := net.Listen("tcp", "127.0.0.1:0")
 	if err != nil {
@@ -137,6 +137,18 @@ func credential() (*syscall.Credential, error) {
 	gid, _ := strconv.Atoi(u.Gid)
 	return &syscall.Credential{Uid: uint32(uid), Gid: uint32(gid)}, nil
 }
+
+// handOver makes the user that runs PostgreSQL the owner of a file.
+func handOver(path string) error {
+	c, err := credential()
+	if c == nil {
+		return err
+	}
+	return os.Chown(path, int(c.Uid), int(c.Gid))
+}
+
+// Port returns the port on which the server listens at 127.0.0.1.
+func (s *Server) Port() int { return s.port }
 
 func (s *Server) data() string { return filepath.Join(s.dir, "data") }
 

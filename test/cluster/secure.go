@@ -1,0 +1,77 @@
+package cluster
+
+import (
+	"crypto/tls"
+	"crypto/x509"
+	"net/http"
+	"net/url"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"time"
+
+	"github.com/cairndb/cairn/cmd/certs"
+)
+
+// Certificates creates a certificate authority and returns a directory with its certificate (ca.crt), a server
+// certificate for localhost and 127.0.0.1 (node.crt and node.key), and a client certificate for the superuser.
+func Certificates(t Owner) string {
+	t.Helper()
+	dir := t.TempDir()
+	for _, arguments := range [][]string{{"ca"}, {"node", "localhost", "127.0.0.1"}, {"client", certs.Administrator}} {
+		command := exec.Command(Binary(t), append([]string{"cert"}, arguments...)...)
+		command.Dir = dir
+		if out, err := command.CombinedOutput(); err != nil {
+			t.Fatalf("cairn cert %s: %v\n%s", arguments[0], err, out)
+		}
+	}
+	return filepath.Join(dir, "certs")
+}
+
+// StartSecureCluster is StartCluster for nodes that require TLS and authentication. The directory of certificates is
+// one that Certificates returned.
+func StartSecureCluster(t Owner, count int, certificates string, flags ...string) *Cluster {
+	t.Helper()
+	c := &Cluster{}
+	for range count {
+		n := newNode(t, filepath.Join(t.TempDir(), "store"))
+		n.certificates = certificates
+		c.Nodes = append(c.Nodes, n)
+	}
+	c.start(t, func(*Node) []string { return flags })
+	return c
+}
+
+func (n *Node) securityFlag() string {
+	if n.certificates == "" {
+		return "--insecure"
+	}
+	return "--certs-dir=" + n.certificates
+}
+
+// tlsParameters returns the query of a connection string with which the superuser logs in.
+func (n *Node) tlsParameters() string {
+	if n.certificates == "" {
+		return "sslmode=disable"
+	}
+	authority, certificate, key := certs.ClientFiles(n.certificates, certs.Administrator)
+	return url.Values{
+		"sslmode": {"verify-full"}, "sslrootcert": {authority}, "sslcert": {certificate}, "sslkey": {key},
+	}.Encode()
+}
+
+// get requests a path from the node's HTTP port.
+func (n *Node) get(path string) (*http.Response, error) {
+	client := &http.Client{Timeout: 2 * time.Second}
+	if n.certificates == "" {
+		return client.Get("http://" + n.HTTP + path)
+	}
+	authority, err := os.ReadFile(filepath.Join(n.certificates, "ca.crt"))
+	if err != nil {
+		return nil, err
+	}
+	roots := x509.NewCertPool()
+	roots.AppendCertsFromPEM(authority)
+	client.Transport = &http.Transport{TLSClientConfig: &tls.Config{RootCAs: roots}, DisableKeepAlives: true}
+	return client.Get("https://" + n.HTTP + path)
+}
