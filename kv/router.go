@@ -516,7 +516,7 @@ func isIdempotent(b *kvpb.BatchRequest) bool {
 		case kvpb.ConditionalPut, kvpb.DeleteRange, kvpb.Increment, kvpb.AllocateSequence:
 			return false
 		case kvpb.EndTxn:
-			if q.EndTxn == nil || q.EndTxn.Commit {
+			if q.EndTxn == nil || q.EndTxn.Commit && q.EndTxn.Prepare == nil {
 				return false
 			}
 		}

@@ -76,7 +76,7 @@ func within(requests []kvpb.Request, d *kvpb.RangeDescriptor) bool {
 func spanEnd(q *kvpb.Request) []byte {
 	switch q.Kind {
 	case kvpb.Scan, kvpb.ReverseScan, kvpb.DeleteRange, kvpb.ResolveIntentRange, kvpb.RefreshRange, kvpb.GarbageCollect,
-		kvpb.AddSSTable, kvpb.VerifyProtection, kvpb.Backfill:
+		kvpb.AddSSTable, kvpb.VerifyProtection, kvpb.Backfill, kvpb.PersistLocks:
 		return q.EndKey
 	default:
 		return nil

@@ -203,6 +203,13 @@ func (a *activity) exportSnapshot(pid int32, snapshot ExportedSnapshot) (string,
 	return id, nil
 }
 
+// hasExported reports whether the open transaction has exported a snapshot.
+func (a *activity) hasExported() bool {
+	a.mu.Lock()
+	defer a.mu.Unlock()
+	return len(a.exported) > 0
+}
+
 // exportedSnapshot returns a snapshot that the open transaction has exported, or nil.
 func (a *activity) exportedSnapshot(id string) *ExportedSnapshot {
 	a.mu.Lock()

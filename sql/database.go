@@ -17,8 +17,12 @@ const (
 )
 
 // vacateDatabase waits until no other session on any node uses a database, and terminates such sessions if force is
-// set. It returns error 55006 if some remain. what is the term for the database in that error.
+// set. It returns error 55006 if some remain, or if the database has prepared transactions. what is the term for the
+// database in that error.
 func (s *Session) vacateDatabase(ctx context.Context, what, name string, force bool) error {
+	if err := s.refusePreparedIn(ctx, what, name); err != nil {
+		return err
+	}
 	var sessions []catalog.Activity
 	vacant, err := poll(ctx, vacateTimeout, func() (bool, error) {
 		all := s.server.askAll(ctx, &PeerRequest{Sessions: true}).Sessions
@@ -30,8 +34,11 @@ func (s *Session) vacateDatabase(ctx context.Context, what, name string, force b
 		}
 		return len(sessions) == 0, nil
 	})
-	if err != nil || vacant {
+	if err != nil {
 		return err
+	}
+	if vacant {
+		return s.refusePreparedIn(ctx, what, name) // A session may have prepared one before it disconnected.
 	}
 	e := pgerror.Newf(pgerror.ObjectInUse, "%s %q is being accessed by other users", what, name)
 	if len(sessions) == 1 {

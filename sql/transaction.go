@@ -153,6 +153,11 @@ func (s *Session) publishLocks() {
 // commit commits the transaction. After an error the transaction is still open, and the caller must retry it or roll it
 // back.
 func (s *Session) commit(ctx context.Context) error {
+	return s.commitBy(ctx, s.commitWithNotifications)
+}
+
+// commitBy is commit with a function that ends the KV transaction, which either commits or prepares it.
+func (s *Session) commitBy(ctx context.Context, end func(context.Context) error) error {
 	if err := s.portals.materializeHoldable(ctx); err != nil {
 		return err
 	}
@@ -181,7 +186,7 @@ func (s *Session) commit(ctx context.Context) error {
 		// finds out whether it took effect.
 		s.tx.kv.SetLockTimeout(s.settings.current.LockTimeout)
 	}
-	if err := s.commitWithNotifications(ctx); err != nil {
+	if err := end(ctx); err != nil {
 		if isAmbiguous(err) {
 			s.auditEnd("unknown")
 		}
@@ -260,8 +265,12 @@ func (s *Session) runTransaction(ctx context.Context, t *parser.Transaction) (ta
 		return "RELEASE", s.tx.runRelease(t.Name)
 	case parser.RollbackTo:
 		return "ROLLBACK", s.runRollbackTo(ctx, t.Name)
+	case parser.PrepareTransaction:
+		return s.runPrepareTransaction(ctx, t.Name)
+	case parser.CommitPrepared:
+		return "COMMIT PREPARED", s.finishPrepared(ctx, "COMMIT PREPARED", t.Name, true)
 	default:
-		return "", pgerror.Unsupported("two-phase commit (PREPARE TRANSACTION)")
+		return "ROLLBACK PREPARED", s.finishPrepared(ctx, "ROLLBACK PREPARED", t.Name, false)
 	}
 }
 

@@ -18,6 +18,8 @@
 // creates neither a record nor intents. A conditional write locks its key immediately, so that its condition still
 // holds at commit. A buffer that exceeds its limit is flushed as intents in the background (pipeline.go).
 //
+// Prepare takes the place of Commit in a two-phase commit (prepare.go).
+//
 // Each statement has a read view (view.go), which it passes with its reads. Reads without one see the writes up to the
 // last Step, or all writes if there has been no Step.
 //

@@ -166,7 +166,7 @@ func (r *resolver) do(batch []*release) {
 	var requests []kvpb.Request
 	done := make([]chan struct{}, 0, len(batch))
 	for _, w := range batch {
-		args := &kvpb.ResolveArgs{Txn: w.txn.TxnMeta, Status: w.txn.Status, IgnoredSeqNums: w.txn.IgnoredSeqNums}
+		args := w.txn.Resolution()
 		for _, s := range w.spans {
 			kind := kvpb.ResolveIntent
 			if len(s.EndKey) > 0 {

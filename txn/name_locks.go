@@ -68,9 +68,11 @@ func (t *Txn) LockNames(ctx context.Context, locks []NameLock, o NameOptions) er
 	_, err := t.db.config.Sender.Send(ctx, &kvpb.BatchRequest{Header: header, Requests: requests})
 	t.mu.Lock()
 	t.interrupted = t.interrupted || err != nil && ctx.Err() != nil
-	over, committing := t.ended || t.txn.ID != present.ID, t.committing
+	over, committing, prepared := t.ended || t.txn.ID != present.ID, t.committing, t.prepared
 	t.mu.Unlock()
 	switch {
+	case prepared: // the transaction still needs its locks
+		return nil
 	case over:
 		present.Status = kvpb.Aborted
 		awaitRelease(ctx, t.db.release(&present, spans))

@@ -187,14 +187,7 @@ func (t *Txn) refreshSpans(ctx context.Context, spans []kvpb.Span, from, to hlc.
 	t.mu.Unlock()
 	c.ReadTimestamp, c.WriteTimestamp = to, c.WriteTimestamp.Max(to)
 	b := &kvpb.BatchRequest{
-		Header: kvpb.Header{Txn: &c, Gateway: t.db.config.Node}, Requests: make([]kvpb.Request, len(spans)),
-	}
-	for i, s := range spans {
-		kind := kvpb.Refresh
-		if len(s.EndKey) > 0 {
-			kind = kvpb.RefreshRange
-		}
-		b.Requests[i] = kvpb.Request{Kind: kind, Key: s.Key, EndKey: s.EndKey, RefreshFrom: from}
+		Header: kvpb.Header{Txn: &c, Gateway: t.db.config.Node}, Requests: kvpb.RefreshRequests(spans, from),
 	}
 	response, err := t.db.config.Sender.Send(ctx, b)
 	if err != nil {

@@ -50,6 +50,8 @@ type Txn struct {
 	ended  bool
 	// committing is set while the commit is running or its outcome is unknown.
 	committing bool
+	// prepared is set once Prepare has handed the transaction over to its record.
+	prepared bool
 
 	sequence     int32 // of the last write
 	stepping     bool

@@ -396,6 +396,29 @@ func (m *Manager) HoldsLock(txn kvpb.TxnID, key []byte, strength kvpb.LockStreng
 	return h != nil && h.strength >= strength
 }
 
+// UnreplicatedLocks returns the locks that locking reads of a transaction hold in a span, in the order of their keys.
+func (m *Manager) UnreplicatedLocks(txn kvpb.TxnID, span kvpb.Span) (held []kvpb.Lock) {
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	for _, l := range m.table.in(span) {
+		if h := l.holder(txn); h != nil {
+			if taken := h.handedAcquisitions(); len(taken) > 0 {
+				held = append(held, kvpb.Lock{Key: l.key, Txn: h.txn, Strength: taken[len(taken)-1].strength})
+			}
+		}
+	}
+	return held
+}
+
+// LockPersisted records a lock that kvpb.PersistLocks has stored. Unlike LockAcquired it does so even if the lock table
+// is full, because the holder will not verify its locks again.
+func (m *Manager) LockPersisted(l *kvpb.Lock) {
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	m.table.getOrCreate(l.Key)
+	m.table.acquire(&l.Txn, l.Key, l.Strength, 0, false)
+}
+
 // LeaseLost discards all locks and fails all waiters with a *kvpb.NotLeaseholderError that has no hint. Latches are
 // kept, because their holders are still evaluating. The manager can be used again immediately.
 func (m *Manager) LeaseLost() {

@@ -18,6 +18,7 @@
 //	0x01 'i' <range id> <suffix>       replica state, such as the applied index and the lease
 //	0x01 'k' <key, escaped> 't' <id>   record of a transaction that is anchored at key
 //	0x01 'k' <key, escaped> 'a' <id>   abort span entry of the range that starts at key
+//	0x01 'k' <key, escaped> 'p' <id>   lock on key of a transaction that is being prepared or is prepared
 //	0x01 'k' <key, escaped> 'm' <id>   the range that started at key subsumed range id
 //	0x01 'k' <key, escaped> 'g'        GC threshold of the range that starts at key
 //	0x01 'l' <key>                     intent on key
@@ -80,6 +81,8 @@ var (
 	StatisticsPrefix = []byte("\x03statistics/")
 	// AdvisoryPrefix is the prefix of advisory locks. Its keys have intents but never values. See Advisory.
 	AdvisoryPrefix = []byte("\x03advisory/")
+	// PreparedPrefix + the name of PREPARE TRANSACTION → the transaction and its owner (package sql).
+	PreparedPrefix = []byte("\x03prepared/")
 )
 
 // Meta returns the directory key of the range that ends at endKey.

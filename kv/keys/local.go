@@ -41,10 +41,35 @@ func DecodeReplica(k []byte) (rangeID int64, kind byte, ok bool) {
 func TxnRecord(anchor []byte, id [16]byte) []byte {
 	k := make([]byte, 0, len(anchor)+24)
 	k = EncodeBytesAscending(append(k, LocalPrefix, localTxn), anchor)
-	return append(append(k, 't'), id[:]...)
+	return append(append(k, KindTxnRecord), id[:]...)
 }
 
-// TxnRecordSpan returns the span of the transaction records whose anchor keys are in [start, end).
+// PersistedLock returns the key under which a transaction's replicated lock on key is stored.
+func PersistedLock(key []byte, id [16]byte) []byte {
+	return append(append(EncodeBytesAscending([]byte{LocalPrefix, localTxn}, key), KindPersistedLock), id[:]...)
+}
+
+// These kinds of keys are found in a TxnRecordSpan, among others.
+const (
+	KindTxnRecord     = 't'
+	KindAbortSpan     = 'a'
+	KindPersistedLock = 'p'
+)
+
+// DecodeRangeLocal returns the global key to which a key of a TxnRecordSpan belongs, and its kind.
+func DecodeRangeLocal(k []byte) (key []byte, kind byte, err error) {
+	if len(k) < 2 || k[0] != LocalPrefix || k[1] != localTxn {
+		return nil, 0, errShort
+	}
+	rest, key, err := DecodeBytesAscending(k[2:])
+	if err != nil || len(rest) == 0 {
+		return nil, 0, errShort
+	}
+	return key, rest[0], nil
+}
+
+// TxnRecordSpan returns the span of the transaction records whose anchor keys are in [start, end), and of the other
+// local keys that belong to those keys.
 func TxnRecordSpan(start, end []byte) (from, to []byte) {
 	return EncodeBytesAscending([]byte{LocalPrefix, localTxn}, start),
 		EncodeBytesAscending([]byte{LocalPrefix, localTxn}, end)
@@ -52,7 +77,7 @@ func TxnRecordSpan(start, end []byte) (from, to []byte) {
 
 // AbortSpan returns the bounds of the abort span of the range that starts at start.
 func AbortSpan(start []byte) (from, to []byte) {
-	from = append(EncodeBytesAscending([]byte{LocalPrefix, localTxn}, start), 'a')
+	from = append(EncodeBytesAscending([]byte{LocalPrefix, localTxn}, start), KindAbortSpan)
 	return from, PrefixEnd(from)
 }
 
@@ -78,7 +103,7 @@ func MergeMarks(start []byte) (from, to []byte) {
 // MergeMark returns the key that records that the range that started at start subsumed the range rangeID.
 func MergeMark(start []byte, rangeID int64) []byte {
 	from, _ := MergeMarks(start)
-	// Pad to 16 bytes, the length of the transaction ID in the other keys, which kv/server relies on.
+	// Pad to 16 bytes, the length of the transaction ID in the other keys, which earlier releases rely on.
 	from = binary.BigEndian.AppendUint64(from, 0)
 	return binary.BigEndian.AppendUint64(from, uint64(rangeID))
 }

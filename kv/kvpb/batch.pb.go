@@ -133,6 +133,10 @@ const (
 	// QueryReads forwards the write timestamp of Header.Txn above the reads of Key by other transactions, as a write of
 	// Key would. It neither reads, writes nor locks the key. It requires version.SchemaFeatures.
 	QueryReads Kind = 35
+	// PersistLocks replicates the unreplicated locks that Header.Txn holds in [Key, EndKey), so that every later
+	// leaseholder restores them. With Lock, it first locks Key with at least that strength. A range with many locks
+	// stores only some and returns Resume. It requires version.PreparedTransactions.
+	PersistLocks Kind = 36
 )
 
 // LockStrength is the strength of a row lock. The values are those of PostgreSQL, in ascending order. A Put locks with
@@ -186,6 +190,10 @@ const (
 	RecoverCommit Recovery = 1
 	// RecoverAbort aborts the transaction, because an in-flight write was not found and can no longer succeed.
 	RecoverAbort Recovery = 2
+	// CommitPrepared and RollbackPrepared end a prepared transaction, and leave the record of any other unchanged. The
+	// commit first moves the transaction above PushTo if its reads allow that.
+	CommitPrepared   Recovery = 3
+	RollbackPrepared Recovery = 4
 )
 
 // BatchRequest is the unit that a kv.Sender sends. Its requests are evaluated in order, and atomically if they address
@@ -301,6 +309,9 @@ type EndTxnArgs struct {
 	// reads are known to be valid. A later commit is a TransactionRetryError with RetrySerializable. It is empty if
 	// there are no such reads.
 	HoldUntil hlc.Timestamp
+	// Prepare, with Commit, makes all checks of a commit and then marks the record as prepared instead of committing it.
+	// The request must be alone in its batch. It is idempotent.
+	Prepare *Preparation
 }
 
 // PushArgs holds the arguments of PushTxn, QueryTxn, QueryIntent and RecoverTxn.
@@ -352,6 +363,8 @@ type ResolveArgs struct {
 	// PendingAt, with Pending, is a reading of a node's clock after which the transaction was found to be still
 	// pending. Any transaction that observed that clock earlier began before the commit. Zero means unknown.
 	PendingAt ObservedTimestamp
+	// Persisted, with a final status, also deletes the locks that PersistLocks has stored.
+	Persisted bool
 }
 
 // AdminArgs holds the arguments of the Admin kinds.
@@ -625,6 +638,9 @@ func (m *EndTxnArgs) Append(b []byte) []byte {
 	b = wire.AppendTimestamp(b, 4, m.Deadline)
 	b = wire.AppendBool(b, 5, m.Parallel)
 	b = wire.AppendTimestamp(b, 6, m.HoldUntil)
+	if m.Prepare != nil {
+		b = wire.AppendMessage(b, 7, m.Prepare.Append)
+	}
 	return b
 }
 
@@ -647,6 +663,9 @@ func (m *EndTxnArgs) Unmarshal(b []byte) error {
 			m.Parallel = d.Bool()
 		case 6:
 			m.HoldUntil = d.Timestamp()
+		case 7:
+			m.Prepare = new(Preparation)
+			d.Check(m.Prepare.Unmarshal(d.Bytes()))
 		}
 	}
 	return d.Err()
@@ -757,6 +776,7 @@ func (m *ResolveArgs) Append(b []byte) []byte {
 	if m.PendingAt != (ObservedTimestamp{}) {
 		b = wire.AppendMessage(b, 6, m.PendingAt.Append)
 	}
+	b = wire.AppendBool(b, 7, m.Persisted)
 	return b
 }
 
@@ -778,6 +798,8 @@ func (m *ResolveArgs) Unmarshal(b []byte) error {
 			d.Check(m.Released.Unmarshal(d.Bytes()))
 		case 6:
 			d.Check(m.PendingAt.Unmarshal(d.Bytes()))
+		case 7:
+			m.Persisted = d.Bool()
 		}
 	}
 	return d.Err()

@@ -128,6 +128,21 @@ type Transaction struct {
 	// Companions are other transactions that hold locks for the same session, such as advisory locks. Deadlock
 	// detection treats a wait for one of them as a wait for this transaction. They are not stored in the record.
 	Companions []TxnMeta
+	// Prepared is set in the record of a transaction that has completed the first phase of a two-phase commit. It stays
+	// set when the record becomes final.
+	Prepared *Preparation
+}
+
+// Preparation is the state that a prepared transaction keeps in its record in place of a coordinator.
+type Preparation struct {
+	// Reads are the spans that must be refreshed before the transaction's timestamp can move.
+	Reads []Span
+}
+
+// PersistedLock is the stored form of a lock that PersistLocks has replicated.
+type PersistedLock struct {
+	Txn      TxnMeta
+	Strength LockStrength
 }
 
 // ReplicaDescriptor identifies a replica of a range.
@@ -353,6 +368,9 @@ func (m *Transaction) Append(b []byte) []byte {
 	for i := range m.Companions {
 		b = wire.AppendMessage(b, 11, m.Companions[i].Append)
 	}
+	if m.Prepared != nil {
+		b = wire.AppendMessage(b, 12, m.Prepared.Append)
+	}
 	return b
 }
 
@@ -388,6 +406,51 @@ func (m *Transaction) Unmarshal(b []byte) error {
 		case 11:
 			m.Companions = append(m.Companions, TxnMeta{})
 			d.Check(m.Companions[len(m.Companions)-1].Unmarshal(d.Bytes()))
+		case 12:
+			m.Prepared = new(Preparation)
+			d.Check(m.Prepared.Unmarshal(d.Bytes()))
+		}
+	}
+	return d.Err()
+}
+
+// Append appends the encoding of m to b.
+func (m *Preparation) Append(b []byte) []byte {
+	for i := range m.Reads {
+		b = wire.AppendMessage(b, 1, m.Reads[i].Append)
+	}
+	return b
+}
+
+// Unmarshal decodes b into m, which must be zero. Byte slices in m may alias b.
+func (m *Preparation) Unmarshal(b []byte) error {
+	d := wire.NewDecoder(b)
+	for d.Next() {
+		switch d.Field() {
+		case 1:
+			m.Reads = append(m.Reads, Span{})
+			d.Check(m.Reads[len(m.Reads)-1].Unmarshal(d.Bytes()))
+		}
+	}
+	return d.Err()
+}
+
+// Append appends the encoding of m to b.
+func (m *PersistedLock) Append(b []byte) []byte {
+	b = wire.AppendMessage(b, 1, m.Txn.Append)
+	b = wire.AppendUint(b, 2, uint64(m.Strength))
+	return b
+}
+
+// Unmarshal decodes b into m, which must be zero. Byte slices in m may alias b.
+func (m *PersistedLock) Unmarshal(b []byte) error {
+	d := wire.NewDecoder(b)
+	for d.Next() {
+		switch d.Field() {
+		case 1:
+			d.Check(m.Txn.Unmarshal(d.Bytes()))
+		case 2:
+			m.Strength = LockStrength(d.Uint())
 		}
 	}
 	return d.Err()

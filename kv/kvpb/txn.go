@@ -36,3 +36,23 @@ func (t *Transaction) Clone() *Transaction {
 	c.IgnoredSeqNums = append([]SequenceRange(nil), t.IgnoredSeqNums...)
 	return &c
 }
+
+// Resolution returns the arguments that bring the transaction's intents and locks in line with its state.
+func (t *Transaction) Resolution() *ResolveArgs {
+	return &ResolveArgs{
+		Txn: t.TxnMeta, Status: t.Status, IgnoredSeqNums: t.IgnoredSeqNums,
+		Persisted: t.Prepared != nil && t.Status != Pending,
+	}
+}
+
+// RefreshRequests returns the requests that check that nothing in the spans has changed after a timestamp.
+func RefreshRequests(spans []Span, from hlc.Timestamp) []Request {
+	requests := make([]Request, len(spans))
+	for i, s := range spans {
+		requests[i] = Request{Kind: Refresh, Key: s.Key, EndKey: s.EndKey, RefreshFrom: from}
+		if len(s.EndKey) > 0 {
+			requests[i].Kind = RefreshRange
+		}
+	}
+	return requests
+}

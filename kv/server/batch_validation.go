@@ -44,7 +44,7 @@ func isRead(k kvpb.Kind) bool { return k >= kvpb.Get && k <= kvpb.ReverseScan }
 func takesSpan(k kvpb.Kind) bool {
 	switch k {
 	case kvpb.Scan, kvpb.ReverseScan, kvpb.DeleteRange, kvpb.ResolveIntentRange, kvpb.RefreshRange, kvpb.GarbageCollect,
-		kvpb.AddSSTable, kvpb.VerifyProtection, kvpb.Backfill:
+		kvpb.AddSSTable, kvpb.VerifyProtection, kvpb.Backfill, kvpb.PersistLocks:
 		return true
 	}
 	return false
@@ -105,6 +105,14 @@ func (s *batchInfo) add(b *kvpb.BatchRequest, r *kvpb.Request, i int) error {
 		}
 		if len(r.EndTxn.InFlightWrites) > 0 && !r.EndTxn.Commit {
 			return malformed("a rollback with writes in flight")
+		}
+		if r.EndTxn.Prepare != nil && (!r.EndTxn.Commit || len(b.Requests) > 1) {
+			return malformed("a preparation must be a commit that is alone in its batch")
+		}
+	case k == kvpb.PersistLocks:
+		s.writes = true
+		if b.Txn == nil || len(b.Txn.Key) == 0 {
+			return malformed("PersistLocks needs a transaction with an anchor")
 		}
 	case k == kvpb.HeartbeatTxn:
 		s.writes = true
@@ -277,8 +285,8 @@ func (x *execution) declareRequest(q *concurrency.Request, r *kvpb.Request, span
 	case k == kvpb.EndTxn:
 		latch(recordSpan(&x.txn.TxnMeta), true, hlc.Timestamp{})
 		// The transaction's intents were applied before its EndTxn, so a range without intents has none to resolve. A
-		// staging commit resolves nothing yet.
-		x.resolvesAtEnd = x.replica.lockCount() != 0 && len(r.EndTxn.InFlightWrites) == 0
+		// staging commit or a preparation resolves nothing yet.
+		x.resolvesAtEnd = x.replica.lockCount() != 0 && len(r.EndTxn.InFlightWrites) == 0 && r.EndTxn.Prepare == nil
 		if !x.resolvesAtEnd {
 			return
 		}
@@ -292,6 +300,11 @@ func (x *execution) declareRequest(q *concurrency.Request, r *kvpb.Request, span
 		latch(recordSpan(&x.txn.TxnMeta), true, hlc.Timestamp{})
 	case k == kvpb.PushTxn, k == kvpb.QueryTxn, k == kvpb.RecoverTxn:
 		latch(recordSpan(&r.Push.Pushee), k != kvpb.QueryTxn, hlc.Timestamp{})
+	case k == kvpb.PersistLocks:
+		latch(span, true, hlc.MaxTimestamp)
+		if r.Lock != kvpb.LockNone {
+			q.Locks = append(q.Locks, concurrency.LockAccess{Span: kvpb.Span{Key: r.Key}, Strength: r.Lock})
+		}
 	case k == kvpb.QueryIntent:
 		latch(span, true, hlc.Timestamp{})
 	case k == kvpb.ResolveIntent, k == kvpb.ResolveIntentRange:

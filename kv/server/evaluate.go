@@ -723,6 +723,8 @@ func (x *execution) evaluate(i int) (err error) {
 		return x.recoverTxn(r, a)
 	case kvpb.ResolveIntent, kvpb.ResolveIntentRange:
 		return x.resolveIntents(r, a)
+	case kvpb.PersistLocks:
+		return x.persistLocks(r, a)
 	case kvpb.GarbageCollect:
 		return x.collectGarbage(r, a)
 	case kvpb.AddSSTable, kvpb.Backfill:
@@ -817,6 +819,11 @@ func (x *execution) resolveIntents(r *kvpb.Request, a *kvpb.Response) error {
 			return nil // Earlier requests have used up the limits.
 		}
 	}
+	if args.Persisted {
+		if err := x.deletePersistedLocks(args.Txn.ID, span); err != nil {
+			return err
+		}
+	}
 	x.effects.resolved = append(x.effects.resolved, resolution{r.Resolve, span})
 	if r.Resolve.Status == kvpb.Aborted {
 		return x.updateAbortSpan(r.Resolve, a.Found || a.NumKeys > 0)
@@ -842,6 +849,9 @@ func (x *execution) applied() {
 	}
 	x.takeLocks()
 	e := &x.effects
+	for i := range e.persisted {
+		r.locks.LockPersisted(&e.persisted[i])
+	}
 	for _, change := range e.aborted {
 		r.setAborted(change.id, change.set)
 	}

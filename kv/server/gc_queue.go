@@ -121,7 +121,7 @@ func (s *Server) logCleaning(what string, raft *raftstore.Replica, err error) {
 const cleanBatch = 1000
 
 // cleanRecords deletes the records of long-finished transactions after resolving the intents that they list. It also
-// aborts abandoned transactions and deletes old abort span entries.
+// aborts abandoned transactions and deletes old abort span entries and leftover persisted locks.
 func (s *Server) cleanRecords(ctx context.Context, r *replica, now hlc.Timestamp) error {
 	d := r.raft.Descriptor()
 	from, end := keys.TxnRecordSpan(d.Start, d.End)
@@ -134,6 +134,9 @@ func (s *Server) cleanRecords(ctx context.Context, r *replica, now hlc.Timestamp
 			return err
 		}
 		if err := s.cleanMarkers(ctx, r, old.markers); err != nil {
+			return err
+		}
+		if err := s.cleanPersistedLocks(ctx, old.locks); err != nil {
 			return err
 		}
 		for _, t := range old.pending {
@@ -158,7 +161,8 @@ func (s *Server) cleanRecords(ctx context.Context, r *replica, now hlc.Timestamp
 type oldEntries struct {
 	ended, pending []*kvpb.Transaction
 	markers        [][]byte
-	met            bool // the range has records of any age
+	locks          []kvpb.Lock // persisted locks of any age
+	met            bool        // the range has records of any age
 }
 
 // oldRecords returns a batch of expired records and abort span entries, and the key at which to continue.
@@ -174,11 +178,22 @@ func (s *Server) oldRecords(from, end []byte, now hlc.Timestamp) (old oldEntries
 		if err != nil {
 			return old, nil, err
 		}
-		if len(old.ended)+len(old.pending)+len(old.markers) >= cleanBatch {
+		if len(old.ended)+len(old.pending)+len(old.markers)+len(old.locks) >= cleanBatch {
 			return old, bytes.Clone(key), nil
 		}
-		switch localKind(key) {
-		case 't':
+		global, kind, err := keys.DecodeRangeLocal(key)
+		if err != nil {
+			return old, nil, err
+		}
+		switch kind {
+		case keys.KindPersistedLock:
+			old.met = true
+			l, err := decodePersistedLock(global, iter.Value())
+			if err != nil {
+				return old, nil, err
+			}
+			old.locks = append(old.locks, l)
+		case keys.KindTxnRecord:
 			old.met = true
 			t := new(kvpb.Transaction)
 			if err := t.Unmarshal(bytes.Clone(iter.Value())); err != nil {
@@ -192,7 +207,7 @@ func (s *Server) oldRecords(from, end []byte, now hlc.Timestamp) (old oldEntries
 			} else {
 				old.ended = append(old.ended, t)
 			}
-		case 'a':
+		case keys.KindAbortSpan:
 			if value := iter.Value(); len(value) == 8 &&
 				int64(binary.BigEndian.Uint64(value))+int64(markerAge) < now.WallTime {
 				old.markers = append(old.markers, bytes.Clone(key))
@@ -200,15 +215,6 @@ func (s *Server) oldRecords(from, end []byte, now hlc.Timestamp) (old oldEntries
 		}
 	}
 	return old, nil, iter.Error()
-}
-
-// localKind returns the kind byte of a range-local key (see package keys). Transaction records and abort span entries
-// end with a transaction ID.
-func localKind(key []byte) byte {
-	if n := len(key) - len(kvpb.TxnID{}) - 1; n > 0 {
-		return key[n]
-	}
-	return 0
 }
 
 // removeRecords resolves the intents of finished transactions and deletes their records.

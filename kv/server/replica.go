@@ -186,6 +186,9 @@ func (r *replica) prepare(l *raftstore.Lease, d *kvpb.RangeDescriptor) error {
 	if err := r.intents.load(l.Sequence, state, d); err != nil {
 		return err
 	}
+	if err := r.restorePersistedLocks(d); err != nil {
+		return err
+	}
 	r.aborted = aborted
 	r.abortedSize.Store(int64(len(aborted)))
 	r.raiseGCThreshold(threshold)

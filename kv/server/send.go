@@ -175,13 +175,14 @@ type execution struct {
 	lockedKeys    [][]byte            // the batch's keys with intents; see intentKeys.narrow
 	writtenKeys   map[string]struct{} // built lazily by written
 
-	reader  *mvcc.Reader
-	writer  mvcc.Writer
-	sstable []byte // the SSTable that addSSTable has built
-	answers []kvpb.Response
-	effects effects
-	record  *kvpb.Transaction // the transaction record that EndTxn found, or nil
-	reads   mvcc.ReadOptions
+	reader    *mvcc.Reader
+	writer    mvcc.Writer
+	sstable   []byte // the SSTable that addSSTable has built
+	answers   []kvpb.Response
+	effects   effects
+	record    *kvpb.Transaction // the transaction record that EndTxn found, or nil
+	refreshed preparedRefresh
+	reads     mvcc.ReadOptions
 	// These are the remainders of the batch's limits and of maxResolveRange.
 	keysLeft, bytesLeft, intentsLeft int64
 	gotBytes                         int64 // see postponesGet
@@ -194,6 +195,8 @@ type effects struct {
 	resolved []resolution
 	locked   []lockTaken
 	aborted  []abortChange
+	// persisted holds the locks that PersistLocks has stored.
+	persisted []kvpb.Lock
 }
 
 type resolution struct {
@@ -312,8 +315,13 @@ func (x *execution) run(ctx context.Context) (*kvpb.BatchResponse, error) {
 			x.began = x.server.Clock.Now()
 			continue
 		}
+		if stale, ok := errors.AsType[*staleReadsError](err); ok {
+			x.refreshed = x.server.refreshPrepared(ctx, stale)
+			continue
+		}
 		if alive, ok := errors.AsType[*kvpb.TransactionPushError](err); ok && x.info.push != nil &&
 			x.info.push.Type != kvpb.PushTouch {
+			x.refreshed = preparedRefresh{}
 			response, err := x.waitForPush(ctx, alive)
 			if response != nil || err != nil {
 				return response, err

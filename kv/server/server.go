@@ -310,7 +310,8 @@ func (p pusher) Resolve(ctx context.Context, spans []kvpb.Span, txn *kvpb.Transa
 // appendResolutions appends requests that resolve a transaction's intents on
 // spans.
 func appendResolutions(requests []kvpb.Request, spans []kvpb.Span, txn *kvpb.Transaction, poison bool) []kvpb.Request {
-	args := &kvpb.ResolveArgs{Txn: txn.TxnMeta, Status: txn.Status, IgnoredSeqNums: txn.IgnoredSeqNums, Poison: poison}
+	args := txn.Resolution()
+	args.Poison = poison
 	for _, span := range spans {
 		kind := kvpb.ResolveIntent
 		if len(span.EndKey) > 0 {

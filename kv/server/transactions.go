@@ -104,6 +104,9 @@ func (x *execution) prepareEnd() error {
 				return &kvpb.TransactionAbortedError{Reason: kvpb.AbortPushed}
 			}
 		default:
+			if x.record.Prepared != nil && end.Prepare != nil {
+				return nil // An earlier attempt has succeeded.
+			}
 			x.writeAt = x.writeAt.Max(x.record.WriteTimestamp)
 		}
 	} else {
@@ -148,6 +151,9 @@ func (x *execution) prepareEnd() error {
 // endTxn commits or aborts the transaction. It resolves a limited number of intents on this range in the same batch,
 // and keeps a record only if other intents remain.
 func (x *execution) endTxn(r *kvpb.Request, a *kvpb.Response) error {
+	if r.EndTxn.Prepare != nil {
+		return x.prepareTxn(r.EndTxn)
+	}
 	t := x.ownTxn()
 	t.Status = kvpb.Aborted
 	if r.EndTxn.Commit {
@@ -312,6 +318,9 @@ func (x *execution) pushTxn(r *kvpb.Request, a *kvpb.Response) error {
 		}
 		t.Status = kvpb.Pending
 		return nil
+	}
+	if t.Prepared != nil {
+		return x.pushPrepared(p, t, a)
 	}
 	abort := p.Type != kvpb.PushTimestamp
 	switch {

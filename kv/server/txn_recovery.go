@@ -111,6 +111,8 @@ func (x *execution) recoverTxn(r *kvpb.Request, a *kvpb.Response) error {
 		return err
 	}
 	switch {
+	case p.Recover == kvpb.CommitPrepared, p.Recover == kvpb.RollbackPrepared:
+		return x.finishPrepared(p, record, a)
 	case record == nil && p.Recover == kvpb.RecoverSettle:
 		return x.settleUnrecorded(&p.Pushee, a)
 	case record == nil:

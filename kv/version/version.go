@@ -47,6 +47,8 @@ const (
 	Sixth Version = 6
 	// Seventh adds index access methods, partitioning, inheritance and extensions as catalog objects.
 	Seventh Version = 7
+	// Eighth adds two-phase commit.
+	Eighth Version = 8
 )
 
 // The features. The value of each is the version that introduced it.
@@ -102,6 +104,9 @@ const (
 	// SchemaFeatures enables index access methods, partitioning, inheritance and extensions as catalog objects. An
 	// older node would write the wrong index entries, and would not route rows to partitions.
 	SchemaFeatures = Seventh
+	// PreparedTransactions enables kvpb.PersistLocks and prepared transaction records. An older node would abort a
+	// prepared transaction as abandoned.
+	PreparedTransactions = Eighth
 )
 
 // Binary is the range of cluster versions that a binary supports.
@@ -113,7 +118,7 @@ type Binary struct {
 }
 
 // This describes the running binary.
-var This = Binary{Own: Seventh, Oldest: First}
+var This = Binary{Own: Eighth, Oldest: First}
 
 // OrFirst returns b, or the first release if b is zero because the binary reported no version.
 func (b Binary) OrFirst() Binary {

@@ -58,6 +58,8 @@ type SessionState interface {
 	// Cursors and PreparedStatements return the rows of pg_cursors and pg_prepared_statements.
 	Cursors() []Cursor
 	PreparedStatements() []PreparedStatement
+	// PreparedTransactions returns the rows of pg_prepared_xacts.
+	PreparedTransactions(context.Context) ([]PreparedTransaction, error)
 	// ShownSequenceValue is pg_sequences.last_value. It is NULL if no value has been taken, or if the user may neither
 	// read nor use the sequence.
 	ShownSequenceValue(context.Context, *Sequence) (types.Datum, error)
@@ -93,6 +95,15 @@ type PreparedStatement struct {
 	FromSQL         bool
 	// GenericPlans and CustomPlans count the executions with the cached plan and with one for the parameters' values.
 	GenericPlans, CustomPlans int64
+}
+
+// PreparedTransaction describes a transaction of PREPARE TRANSACTION. It is stored as JSON under its name.
+type PreparedTransaction struct {
+	Name     string `json:"-"`
+	XID      uint64 `json:"xid"`
+	Prepared int64  `json:"prepared"` // a timestamptz
+	Owner    ID     `json:"owner"`
+	Database ID     `json:"database"`
 }
 
 // Setting is a row of pg_settings.

@@ -91,7 +91,7 @@ const (
 // Transaction is BEGIN, COMMIT, ROLLBACK, SAVEPOINT …
 type Transaction struct {
 	Kind  TransactionKind
-	Name  string // the savepoint's name
+	Name  string // of the savepoint or the prepared transaction
 	Modes TransactionModes
 	Start bool // written START TRANSACTION
 	Chain bool

@@ -53,6 +53,7 @@ var clusterTables = map[string]systemtable.Definition{
 		Columns: "name statement prepare_time parameter_types from_sql generic_plans custom_plans",
 		Rows:    preparedStatementRows,
 	},
+	"pg_prepared_xacts": {Columns: "transaction gid prepared owner database", Rows: preparedTransactionRows},
 	"pg_locks": {
 		Columns: `locktype database relation page tuple virtualxid transactionid classid objid objsubid
 			virtualtransaction pid mode granted fastpath waitstart`,
@@ -278,6 +279,24 @@ func preparedStatementRows(s *systemtable.Scan) error {
 			types.Int(p.GenericPlans), types.Int(p.CustomPlans))
 	}
 	return nil
+}
+
+func preparedTransactionRows(s *systemtable.Scan) error {
+	if s.Session == nil {
+		return nil
+	}
+	name := func(id catalog.ID) types.Datum {
+		if d := s.Descriptor(id); d != nil {
+			return types.String(d.Head().Name)
+		}
+		return types.DNull
+	}
+	all, err := s.Session.PreparedTransactions(s.Ctx)
+	for _, p := range all {
+		s.Emit(types.Int(int64(uint32(p.XID))), types.String(p.Name), types.Int(p.Prepared), name(p.Owner),
+			name(p.Database))
+	}
+	return err
 }
 
 func lockRows(s *systemtable.Scan) error {

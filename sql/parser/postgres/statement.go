@@ -1,6 +1,7 @@
 package postgres
 
 import (
+	"cmp"
 	"strconv"
 	"strings"
 
@@ -152,7 +153,7 @@ func (c *converter) transaction(t *pg.TransactionStmt) parser.Node {
 		pg.TransactionStmtKind_TRANS_STMT_ROLLBACK_PREPARED: parser.RollbackPrepared,
 	}
 	return &parser.Transaction{
-		Kind: kinds[t.Kind], Name: t.SavepointName, Modes: c.transactionModes(t.Options), Chain: t.Chain,
+		Kind: kinds[t.Kind], Name: cmp.Or(t.SavepointName, t.Gid), Modes: c.transactionModes(t.Options), Chain: t.Chain,
 		Start: t.Kind == pg.TransactionStmtKind_TRANS_STMT_START,
 	}
 }

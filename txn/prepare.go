@@ -1,0 +1,225 @@
+package txn
+
+import (
+	"context"
+	"errors"
+	"maps"
+	"slices"
+
+	"github.com/cairndb/cairn/kv/keys"
+	"github.com/cairndb/cairn/kv/kvpb"
+	"github.com/cairndb/cairn/txn/hlc"
+)
+
+// This file implements the coordinator's part of a two-phase commit that an external transaction manager drives.
+// Everything that the coordinator would need in order to commit moves into the ranges:
+//
+//	write buffer ─→ intents
+//	locks ────────→ persisted locks, which survive the death of a leaseholder
+//	read spans ───→ the transaction record (Serializable only)
+//
+// Any node can then end the transaction with one request. kv/server/prepared.go describes the record.
+
+// ErrTooManyLocks reports that a transaction cannot be prepared, because it no longer tracks its row locks one by one.
+var ErrTooManyLocks = errors.New("the transaction has locked too many rows")
+
+// Anchor returns the transaction's identity for FinishPrepared and PreparedState. If the transaction has neither
+// written nor locked a key yet, its record will be stored on the range of key.
+func (t *Txn) Anchor(key []byte) kvpb.TxnMeta {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	t.anchorLocked(key)
+	t.locks.add(kvpb.Span{Key: t.txn.Key})
+	t.interrupted = true // A rollback must abort the record, even if there are no intents.
+	return t.txn.TxnMeta
+}
+
+// Prepare ends the first phase of a two-phase commit. After it has succeeded, the transaction can commit whatever
+// fails, and only FinishPrepared ends it; t is of no further use. The transaction keeps its locks, and also takes those
+// in names. The caller must call Anchor first, and the cluster must have version.PreparedTransactions.
+//
+// After an error, the caller must roll the transaction back. A *kvpb.AmbiguousResultError means that the transaction
+// may have been prepared. The other errors are ErrTooManyLocks and those of Commit.
+func (t *Txn) Prepare(ctx context.Context, names []NameLock) error {
+	if err := t.Flush(ctx); err != nil {
+		return err
+	}
+	t.mu.Lock()
+	requests, err := t.lockRequestsLocked(names)
+	t.committing = err == nil
+	t.mu.Unlock()
+	if err != nil {
+		return err
+	}
+	if err = t.persistLocks(ctx, requests); err == nil {
+		err = t.prepareRecord(ctx)
+	}
+	t.mu.Lock()
+	t.committing, t.lateNames = false, nil
+	if err != nil {
+		t.mu.Unlock()
+		return t.fail(err)
+	}
+	t.ended, t.prepared = true, true
+	t.db.heartbeats.remove(t)
+	t.mu.Unlock()
+	return nil
+}
+
+// lockRequestsLocked returns the PersistLocks requests for the locks that the transaction's correctness depends on.
+// They take each lock again, in case it has been lost.
+func (t *Txn) lockRequestsLocked(names []NameLock) ([]kvpb.Request, error) {
+	if err := t.usableLocked(); err != nil {
+		return nil, err
+	}
+	if !t.held.condensed.empty() {
+		return nil, ErrTooManyLocks
+	}
+	needed := map[string]kvpb.LockStrength{}
+	for _, l := range names {
+		needed[string(l.Key)] = max(needed[string(l.Key)], l.Strength)
+		t.noteNameLocked(l)
+	}
+	for _, r := range t.held.reads {
+		strength := kvpb.LockShare
+		if r.existence {
+			strength = kvpb.LockKeyShare
+		}
+		if !r.system {
+			needed[string(r.span.Key)] = max(needed[string(r.span.Key)], strength)
+		}
+	}
+	requests := make([]kvpb.Request, 0, len(needed))
+	for _, key := range slices.Sorted(maps.Keys(needed)) {
+		requests = append(requests, kvpb.Request{
+			Kind: kvpb.PersistLocks, Key: []byte(key), EndKey: keys.Next([]byte(key)), Lock: needed[key],
+		})
+	}
+	return requests, nil
+}
+
+// persistLocks sends the requests of lockRequestsLocked, and then persists all other locks of the transaction.
+func (t *Txn) persistLocks(ctx context.Context, needed []kvpb.Request) error {
+	if err := t.sendResumable(ctx, needed); err != nil {
+		return err
+	}
+	var others []kvpb.Request
+	t.mu.Lock()
+	for _, s := range mergeSpans(t.locks.spans) {
+		if len(s.EndKey) == 0 {
+			s.EndKey = keys.Next(s.Key)
+		}
+		others = append(others, kvpb.Request{Kind: kvpb.PersistLocks, Key: s.Key, EndKey: s.EndKey})
+	}
+	t.mu.Unlock()
+	return t.sendResumable(ctx, others)
+}
+
+// sendResumable sends span requests in batches, and follows their resume spans.
+func (t *Txn) sendResumable(ctx context.Context, requests []kvpb.Request) error {
+	for len(requests) > 0 {
+		batch := requests[:min(len(requests), maxFlushWrites)]
+		response, _, err := t.sendWithRefresh(ctx, &kvpb.BatchRequest{Requests: batch}, 0)
+		if err != nil {
+			return unambiguous(err)
+		}
+		requests = requests[len(batch):]
+		for i, q := range batch {
+			if resume := response.Responses[i].Resume; resume != nil {
+				q.Key = resume.Key
+				requests = append(requests, q)
+			}
+		}
+	}
+	return nil
+}
+
+// prepareRecord validates the transaction as a commit does, and marks its record as prepared.
+func (t *Txn) prepareRecord(ctx context.Context) error {
+	// The persisted locks protect the transaction from now on. Its deadline and the results of its locking reads must
+	// have held until now.
+	now := t.db.config.Clock.Now()
+	t.mu.Lock()
+	deadline := t.deadline
+	t.mu.Unlock()
+	if !deadline.IsEmpty() && deadline.Less(now) {
+		if _, ok := t.extendDeadline(ctx, now); !ok {
+			return &kvpb.TransactionRetryError{Reason: kvpb.RetryDeadline, At: now}
+		}
+	}
+	var reads spanSet
+	t.mu.Lock()
+	switch {
+	case !t.hasIntents:
+		// The commit timestamp of a transaction without writes has no effect, so any one will do.
+		t.reads.reset()
+		t.held, t.options.AsOf = held{}, hlc.Timestamp{}
+	case t.options.Isolation.IsWeak():
+		t.changeLocked().WriteTimestamp = t.txn.WriteTimestamp.Max(now)
+	default:
+		for _, s := range mergeSpans(t.reads.spans) {
+			reads.add(s)
+		}
+	}
+	end := kvpb.Request{Kind: kvpb.EndTxn, Key: t.txn.Key, Sequence: t.sequence, EndTxn: &kvpb.EndTxnArgs{
+		Commit: true, LockSpans: mergeSpans(t.locks.spans), Prepare: &kvpb.Preparation{Reads: mergeSpans(reads.spans)},
+	}}
+	t.mu.Unlock()
+	_, err := t.end(ctx, &end)
+	if err != nil && !isDefiniteFailure(err) {
+		return &kvpb.AmbiguousResultError{Cause: err.Error()}
+	}
+	return err
+}
+
+// PreparedState is the progress of a transaction through a two-phase commit.
+type PreparedState uint8
+
+// The states. A transaction whose coordinator died before it was prepared becomes Finished within seconds.
+const (
+	Preparing PreparedState = iota
+	Prepared
+	Finished
+)
+
+// PreparedState returns the state of a transaction that Anchor has described.
+func (db *DB) PreparedState(ctx context.Context, meta kvpb.TxnMeta) (PreparedState, error) {
+	_, err := db.sendPush(ctx, kvpb.PushTxn, &kvpb.PushArgs{Pushee: meta, Type: kvpb.PushTouch})
+	switch alive, ok := errors.AsType[*kvpb.TransactionPushError](err); {
+	case !ok:
+		return Finished, err
+	case alive.Pushee.Prepared != nil:
+		return Prepared, nil
+	default:
+		return Preparing, nil
+	}
+}
+
+// FinishPrepared commits or rolls back a transaction that PreparedState has reported as Prepared. It returns false if
+// another caller has given it the opposite outcome first. Its only error is *kvpb.AmbiguousResultError.
+func (db *DB) FinishPrepared(ctx context.Context, meta kvpb.TxnMeta, commit bool) (bool, error) {
+	args := &kvpb.PushArgs{Pushee: meta, PushTo: db.config.Clock.Now(), Recover: kvpb.RollbackPrepared}
+	if commit {
+		args.Recover = kvpb.CommitPrepared
+	}
+	response, err := db.sendPush(ctx, kvpb.RecoverTxn, args)
+	if err != nil {
+		return false, &kvpb.AmbiguousResultError{Cause: err.Error()}
+	}
+	if !response.Found {
+		return false, &kvpb.AmbiguousResultError{Cause: "the transaction has ended and its record has been removed"}
+	}
+	awaitRelease(ctx, db.release(response.Txn, response.Txn.LockSpans))
+	return commit == (response.Txn.Status == kvpb.Committed), nil
+}
+
+func (db *DB) sendPush(ctx context.Context, kind kvpb.Kind, args *kvpb.PushArgs) (*kvpb.Response, error) {
+	response, err := db.config.Sender.Send(ctx, &kvpb.BatchRequest{
+		Header:   kvpb.Header{Gateway: db.config.Node},
+		Requests: []kvpb.Request{{Kind: kind, Key: args.Pushee.Key, Push: args}},
+	})
+	if err != nil {
+		return nil, err
+	}
+	return &response.Responses[0], nil
+}
