@@ -153,7 +153,7 @@ type codec interface {
 // codecFor returns the codec for a column of type t that has the class c.
 func (c *Class) codecFor(t *types.T) codec {
 	switch method := c.Method.Name; {
-	case method == "hash" || strings.HasSuffix(c.Name, "_bloom_ops"):
+	case method == "hash" || method == "bloom" || strings.HasSuffix(c.Name, "_bloom_ops"):
 		return hashCodec{t}
 	case method == catalog.BTree || c.Extension == "btree_gin" || c.Extension == "btree_gist" ||
 		strings.Contains(c.Name, "_minmax_"):

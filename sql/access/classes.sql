@@ -14,7 +14,7 @@ FROM (
     FROM pg_opclass c JOIN pg_am a ON a.oid = opcmethod JOIN pg_type t ON t.oid = opcintype
         JOIN pg_depend d ON d.classid = 'pg_opclass'::regclass AND d.objid = c.oid AND d.deptype = 'e'
         JOIN pg_extension e ON e.oid = d.refobjid
-    WHERE extname IN ('btree_gin', 'btree_gist', 'citext', 'cube', 'hstore', 'intarray', 'ltree', 'pg_trgm')
+    WHERE extname IN ('bloom', 'btree_gin', 'btree_gist', 'citext', 'cube', 'hstore', 'intarray', 'ltree', 'pg_trgm')
     UNION ALL
     VALUES ('btree', 'vector_ops', 'vector', true, 'vector'),
         ('hnsw', 'vector_cosine_ops', 'vector', false, 'vector'),
@@ -25,4 +25,4 @@ FROM (
         ('ivfflat', 'vector_ip_ops', 'vector', false, 'vector'),
         ('ivfflat', 'vector_l2_ops', 'vector', true, 'vector')
 ) AS classes (method, name, input, is_default, extension)
-WINDOW w AS (ORDER BY extension, method, name) ORDER BY 1;
+WINDOW w AS (ORDER BY extension = 'bloom', extension, method, name) ORDER BY 1;

@@ -4,9 +4,9 @@
 //
 // There are three ways to store an index, whichever Method was declared:
 //
-//	B-tree     btree                          one entry per row, in the order of its columns; see sql/rowenc
-//	inverted   gin, gist, spgist, hash, brin  one entry per row, column and term
-//	vector     hnsw, ivfflat                  an inverted index whose term is the nearest of a set of centroids
+//	B-tree     btree                                 one entry per row, in the order of its columns; see sql/rowenc
+//	inverted   gin, gist, spgist, hash, brin, bloom  one entry per row, column and term
+//	vector     hnsw, ivfflat                         an inverted index whose term is the nearest centroid
 //
 // A term is a byte string that a column's operator class extracts from a value, such as a lexeme of a tsvector or the
 // grid cell of a box. An entry of an inverted index has the key

@@ -29,6 +29,7 @@ var Methods = []*Method{
 	{OID: 3580, Handler: 335, Name: "brin", CanMultiColumn: true},
 	{OID: 9001, Name: "ivfflat", Extension: "vector"},
 	{OID: 9002, Name: "hnsw", Extension: "vector"},
+	{OID: 9003, Name: "bloom", Extension: "bloom", CanMultiColumn: true},
 }
 
 // MethodNamed returns the method with a name, or nil.

@@ -25,7 +25,7 @@ func hashOf(s string, n int) string {
 	return string(sum[:n])
 }
 
-// hashCodec serves hash indexes and the Bloom classes of BRIN. The only term of a value is its hash.
+// hashCodec serves hash and Bloom indexes, and the Bloom classes of BRIN. The only term of a value is its hash.
 type hashCodec struct{ t *types.T }
 
 func (c hashCodec) addTerms(_ *types.Context, terms *termList, v types.Datum) error {

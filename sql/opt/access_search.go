@@ -10,7 +10,8 @@ import (
 	"github.com/cairndb/cairn/sql/types"
 )
 
-// This file matches conditions and orderings with inverted indexes: GIN, GiST, SP-GiST, hash, BRIN and vector indexes.
+// This file matches conditions and orderings with inverted indexes: GIN, GiST, SP-GiST, hash, BRIN, Bloom and vector
+// indexes.
 
 // searchSelectivity is the assumed selectivity of a condition such as containment or overlap, like that of PostgreSQL's
 // matchingsel. An index on a column suggests that such conditions are selective.

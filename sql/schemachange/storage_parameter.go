@@ -72,10 +72,20 @@ var (
 		"spgist":  {"fillfactor": integerParameter(10, 100)},
 		"gin":     {"fastupdate": booleanParameter, "gin_pending_list_limit": integerParameter(64, math.MaxInt32)},
 		"brin":    {"pages_per_range": integerParameter(1, 131072), "autosummarize": booleanParameter},
+		"bloom":   bloomParameters(),
 		"hnsw":    {"m": integerParameter(2, 100), "ef_construction": integerParameter(4, 1000)},
 		"ivfflat": {"lists": integerParameter(1, 32768)},
 	}
 )
+
+// bloomParameters returns the parameters of a Bloom index, which are the bits of a signature and of each column in it.
+func bloomParameters() map[string]storageParameter {
+	parameters := map[string]storageParameter{"length": integerParameter(1, 4096)}
+	for i := range maxIndexColumns {
+		parameters["col"+strconv.Itoa(i+1)] = integerParameter(1, 4095)
+	}
+	return parameters
+}
 
 // shardsParameter is Cairn's own parameter of B-trees, which makes them hash-sharded.
 const shardsParameter = "shards"

@@ -78,6 +78,8 @@ var Extensions = []*Extension{
 		Comment: "support for indexing common datatypes in GIN", members: memberBlock(9)},
 	{Name: "btree_gist", Versions: strings.Fields("1.2 1.3 1.4 1.5 1.6 1.7"),
 		Comment: "support for indexing common datatypes in GiST", members: memberBlock(10)},
+	{Name: "bloom", Versions: []string{"1.0"}, Untrusted: true,
+		Comment: "bloom access method - signature file based index"},
 }
 
 // ExtensionNamed returns an available extension, or nil.

@@ -23,6 +23,7 @@ var (
 
 // generators defines the functions that produce random values. They favor values that are equal, empty or extreme.
 const generators = `
+CREATE EXTENSION bloom;
 CREATE EXTENSION btree_gin; CREATE EXTENSION btree_gist; CREATE EXTENSION pg_trgm; CREATE EXTENSION hstore;
 CREATE EXTENSION ltree; CREATE EXTENSION cube; CREATE EXTENSION vector; CREATE EXTENSION citext;
 CREATE SCHEMA ints; CREATE EXTENSION intarray SCHEMA ints;
@@ -172,6 +173,7 @@ var scenarios = []scenario{
 		conditions: with(each("=", "{}"), "v IN ({}, {})")},
 	{column: "numeric", index: "hash (v)", value: "round(n(30)::numeric, n(3))", conditions: each("=", "{}")},
 	{column: "citext", index: "hash (v)", value: "word()", conditions: each("=", "{}")},
+	{column: "text", index: "bloom (k, v)", value: "word()", conditions: with(each("=", "{}"), "k = 3 AND v = {}")},
 	{column: "text", index: "spgist (v)", value: "repeat('p', 300 * n(2)) || words(2, '')",
 		conditions: with(scalarConditions, "v LIKE {word() || '%'}")},
 	{column: "float8", index: "brin (k, v)", value: "extreme()",
