@@ -67,7 +67,7 @@ func (s *Session) finishVacuum(ctx context.Context, n *parser.Vacuum, t *catalog
 			return err
 		}
 		defer s.frame.setChangingSchema(true)()
-		if err := s.schemaEnv("").VacuumIndexes(txn.OnBehalfOf(ctx, s.tx.kv), t); err != nil {
+		if err := s.schemaEnv("", nil).VacuumIndexes(txn.OnBehalfOf(ctx, s.tx.kv), t); err != nil {
 			return err
 		}
 	}

@@ -153,7 +153,7 @@ func (s *Session) runCopyInsert(
 	observed := table.Triggers.MayFire(catalog.OnInsert) || insert.CallsRoutines
 	if in.ReadAhead(ctx) && !s.tx.readOnly && !observed && !table.IsPartitioned() {
 		var err error
-		if load, err = s.schemaEnv("").BeginLoad(ctx, table); err != nil {
+		if load, err = s.schemaEnv("", nil).BeginLoad(ctx, table); err != nil {
 			return 0, err
 		}
 		if load != nil {

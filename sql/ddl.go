@@ -3,6 +3,7 @@ package sql
 import (
 	"context"
 	"fmt"
+	"iter"
 	"slices"
 	"strings"
 
@@ -82,7 +83,8 @@ func (s *Session) runDDL(ctx context.Context, p *prepared) (string, error) {
 	var tag string
 	err := s.withLockYield(ctx, func() (err error) {
 		defer s.frame.setChangingSchema(true)()
-		tag, err = schemachange.ExecuteWithEvents(txn.OnBehalfOf(ctx, s.tx.kv), s.schemaEnv(text), n)
+		env := s.schemaEnv(text, s.frame.following(p))
+		tag, err = schemachange.ExecuteWithEvents(txn.OnBehalfOf(ctx, s.tx.kv), env, n)
 		return err
 	})
 	if err == nil {
@@ -154,14 +156,15 @@ func (tx *transaction) forbidReindexInBlock(n *parser.Reindex) error {
 	return nil
 }
 
-// schemaEnv returns the environment for a schema change. text is the query string to which error positions refer.
-func (s *Session) schemaEnv(text string) *schemachange.Env {
+// schemaEnv returns the environment for a schema change. text is the query string to which error positions refer, and
+// following yields its later statements. Both are optional.
+func (s *Session) schemaEnv(text string, following iter.Seq[parser.Node]) *schemachange.Env {
 	return schemachange.NewEnv(schemachange.Config{
 		Txn: s.tx.kv, Catalog: s.tx.catalog, Manager: s.server.config.Catalog, DB: s.server.config.DB,
 		Jobs: s.server.config.Jobs, Types: &s.types, Text: text, AutoCommit: s.tx.autoCommits(),
 		User: s.CurrentUser(), SessionUser: s.SessionUser(), Notice: s.notice, Restricted: s.frame.restricted,
 		Substitution: s.frame.substitution, Trigger: s.triggerOfStatement(),
-		SkipForeignKeyChecks: s.dialect.skipsForeignKeyChecks(),
+		SkipForeignKeyChecks: s.dialect.skipsForeignKeyChecks(), Following: following,
 		Session: schemachange.Session{
 			Internal: s.fillNewTable, InternalAs: s.internalQueryAs, ChangeSettings: s.changeDefaults,
 			FireTruncateTriggers: s.fireTruncateTriggers,

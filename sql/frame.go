@@ -1,12 +1,14 @@
 package sql
 
 import (
+	"iter"
 	"slices"
 	"strconv"
 	"time"
 
 	"github.com/cairndb/cairn/sql/bind"
 	"github.com/cairndb/cairn/sql/catalog"
+	"github.com/cairndb/cairn/sql/parser"
 	"github.com/cairndb/cairn/sql/parser/postgres"
 	"github.com/cairndb/cairn/sql/pgerror"
 	"github.com/cairndb/cairn/sql/types"
@@ -18,6 +20,8 @@ type statementFrame struct {
 	// query is the query string that the client sent, and queryBytes is the memory charged for its syntax trees.
 	query      string
 	queryBytes int64
+	// remaining holds the running statement of query and those after it, in the simple protocol.
+	remaining []*prepared
 	// literals holds the fingerprint and the literals of query, in the simple protocol.
 	literals postgres.Literals
 	// acting is the role whose privileges currently apply in place of the user's, or "". See Session.actAs.
@@ -37,6 +41,21 @@ type statementFrame struct {
 	preparing time.Duration
 	// rows is reused as the argument of Client.Rows.
 	rows Rows
+}
+
+// following returns the statements that come after p in the client's query string. It returns nil if p is not a
+// statement of that string, but for example of a routine.
+func (f *statementFrame) following(p *prepared) iter.Seq[parser.Node] {
+	if len(f.remaining) == 0 || f.remaining[0] != p {
+		return nil
+	}
+	return func(yield func(parser.Node) bool) {
+		for _, next := range f.remaining[1:] {
+			if !yield(next.statement.AST) {
+				return
+			}
+		}
+	}
 }
 
 // setChangingSchema sets changingSchema until restore is called.

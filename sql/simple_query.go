@@ -112,7 +112,9 @@ func (s *Session) runRetryUnit(ctx context.Context, list []*prepared, several bo
 				timed = n
 				s.activity.restartTimeout(s.settings.current.StatementTimeout)
 			}
+			s.frame.remaining = list[n:]
 			tag, err := s.runSimple(ctx, list[n], several)
+			s.frame.remaining = nil
 			if err != nil {
 				return err
 			}

@@ -28,7 +28,7 @@ func (s *Session) commitTemporary(ctx context.Context) error {
 	if !s.temporary.onCommit || !s.tx.kv.HasWrites() {
 		return nil
 	}
-	return s.schemaEnv("").EndTemporary(ctx)
+	return s.schemaEnv("", nil).EndTemporary(ctx)
 }
 
 // discardTemporary runs DISCARD TEMP. Like DROP TABLE, it is undone by a rollback.
@@ -53,7 +53,7 @@ func (s *Session) discardTemporary(ctx context.Context) error {
 	}
 	s.tx.statements++
 	s.tx.ranDDL = true
-	return s.schemaEnv("").DiscardTemporary(txn.OnBehalfOf(ctx, s.tx.kv))
+	return s.schemaEnv("", nil).DiscardTemporary(txn.OnBehalfOf(ctx, s.tx.kv))
 }
 
 // endTemporary releases the jobs that drop the session's temporary relations.

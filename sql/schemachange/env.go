@@ -2,6 +2,7 @@ package schemachange
 
 import (
 	"context"
+	"iter"
 
 	"github.com/cairndb/cairn/kv/version"
 	"github.com/cairndb/cairn/sql/bind"
@@ -34,6 +35,8 @@ type Config struct {
 	Text string
 	// AutoCommit is set if the statement is alone in its transaction.
 	AutoCommit bool
+	// Following yields the statements that come after this one in its query string. It may be nil.
+	Following iter.Seq[parser.Node]
 	// User is the current user, whose privileges apply and who owns new objects. SessionUser is the session user.
 	User, SessionUser string
 	// Notice sends a message of the given severity, such as NOTICE or WARNING, to the client. It may be nil.
@@ -96,6 +99,8 @@ type Env struct {
 	deps    dependencies
 	cleanup cleanup
 	dialect dialectState
+	// following is Config.Following.
+	following iter.Seq[parser.Node]
 	// eventTag is the tag under which the statement fires event triggers, or "" if it fires none.
 	eventTag string
 	// extension is the extension whose script is running, or 0. It becomes the MemberOf of the new objects.
@@ -122,6 +127,8 @@ func NewEnv(c Config) *Env {
 		deps:    dependencies{catalog: c.Catalog, db: c.DB},
 		cleanup: cleanup{jobs: c.Jobs, catalog: c.Catalog, db: c.DB, manager: c.Manager},
 		dialect: dialectState{skipForeignKeyChecks: c.SkipForeignKeyChecks},
+
+		following: c.Following,
 	}
 }
 

@@ -2,6 +2,7 @@ package schemachange
 
 import (
 	"context"
+	"slices"
 
 	"github.com/cairndb/cairn/sql/catalog"
 	"github.com/cairndb/cairn/sql/parser"
@@ -84,6 +85,9 @@ func (env *Env) queue(ctx context.Context, statement parser.Node) error {
 		if err := in(alterMode(s.Commands), false, s.Table); err != nil {
 			return err
 		}
+		if onlySetsFiring(s) {
+			return env.lockFiringRun(ctx, s)
+		}
 		var constraints []*parser.Constraint
 		var columns []*parser.ColumnDefinition
 		for _, c := range s.Commands {
@@ -106,6 +110,62 @@ func (env *Env) queue(ctx context.Context, statement parser.Node) error {
 		if isRelationKind(s.Kind) {
 			return in(catalog.AccessExclusive, false, s.Table)
 		}
+	}
+	return nil
+}
+
+// onlySetsFiring reports whether a statement does nothing but enable or disable triggers.
+func onlySetsFiring(s *parser.AlterTable) bool {
+	return !slices.ContainsFunc(s.Commands, func(c parser.AlterCommand) bool {
+		_, setsFiring := firings[c.Kind]
+		return !setsFiring
+	})
+}
+
+// lockFiringRun locks the tables of a run of statements that begins with s and only enables or disables triggers.
+// Programs that load data send such a statement for every table in one query string. Locking is most of their cost,
+// because it waits for all nodes, and it costs about the same for many tables as for one. The statements read no rows
+// and rename nothing, so they would lock the same tables a moment later.
+//
+// The run ends before a statement that is going to fail, so that no table of another owner is locked.
+func (env *Env) lockFiringRun(ctx context.Context, s *parser.AlterTable) error {
+	var names []catalog.Name
+	extend := func(n parser.Node) bool {
+		s, ok := n.(*parser.AlterTable)
+		if !ok || s.Kind != parser.ObjectTable || !onlySetsFiring(s) {
+			return false
+		}
+		t := env.ownTable(ctx, nameOf(s.Table))
+		if t == nil || env.catalog.HasSchemaLock(t.ID) {
+			return false
+		}
+		names = append(names, nameOf(s.Table))
+		return true
+	}
+	if env.following != nil && extend(s) {
+		env.following(extend)
+	}
+	if len(names) < 2 {
+		return nil
+	}
+	if err := env.catalog.QueueForChange(ctx, catalog.ShareRowExclusive, false, names...); err != nil {
+		return err
+	}
+	var tables []catalog.Relation
+	for _, name := range names { // They may mean other tables after the wait.
+		if t := env.ownTable(ctx, name); t != nil {
+			tables = append(tables, t)
+		}
+	}
+	return env.catalog.LockForSchemaChange(ctx, catalog.ShareRowExclusive, tables...)
+}
+
+// ownTable returns the table of a name without locking it, or nil unless it exists and the user owns it. It drops
+// errors, which the statement that has the name reports.
+func (env *Env) ownTable(ctx context.Context, name catalog.Name) *catalog.Table {
+	r, _ := env.catalog.Unlocked().Relation(ctx, name)
+	if t, ok := r.(*catalog.Table); ok && !t.IsVirtual() && env.auth.rights.Owns(t) {
+		return t
 	}
 	return nil
 }
