@@ -176,6 +176,16 @@ func (b *binder) attributeCall(name string, x plan.Scalar) plan.Scalar {
 	return call
 }
 
+// attributeAggregate is attributeCall for built-in aggregates: it returns the call count(t.*) for the reference
+// t.count, where row is the whole row of t. It returns nil if no aggregate of that name accepts the row.
+func (b *binder) attributeAggregate(name string, row plan.Scalar, e *parser.ColumnReference) *parser.Call {
+	if call, err := b.callNamed(name, row); err != nil || call.(*plan.Call).Function.Kind != types.AggregateFunction {
+		return nil
+	}
+	whole := &parser.ColumnReference{Position: e.Position, Names: e.Names[:len(e.Names)-1], Star: true}
+	return &parser.Call{Position: e.Position, Names: []string{name}, Arguments: []parser.Expression{whole}}
+}
+
 // field selects a field of a row value by its name.
 func (b *binder) field(x plan.Scalar, name string, at parser.Position) (plan.Scalar, error) {
 	t := x.Type()

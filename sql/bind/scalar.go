@@ -416,6 +416,10 @@ func (b *binder) explicitCast(x plan.Scalar, t *types.T, at parser.Position) (pl
 	if isWholeRow(x) && t.DeclaredOID() == x.Type().OID {
 		return x, nil // The domains of its columns need no check.
 	}
+	if k, ok := x.(*plan.Constant); ok && isUnknown(x) && k.Value.Null && t.OID == types.AnyArrayOID {
+		// No other literal can have this type, because it does not say how to read the elements.
+		return &plan.Constant{Value: k.Value, T: t}, nil
+	}
 	if t.Collation == nil {
 		t = t.CollatedAs(x.Type())
 	}

@@ -311,8 +311,14 @@ func (b *binder) qualifiedColumn(
 	if column == table && r.scalar {
 		return b.wholeRow(r, false), nil
 	}
+	if e.ColumnOnly {
+		return nil, b.unknownColumn(s, table, column, e.Position)
+	}
 	if call := b.attributeCall(column, b.wholeRow(r, true)); call != nil {
 		return call, nil
+	}
+	if call := b.attributeAggregate(column, b.wholeRow(r, true), e); call != nil {
+		return b.aggregate(s, column, call)
 	}
 	return nil, b.unknownColumn(s, table, column, e.Position)
 }

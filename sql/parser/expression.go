@@ -58,6 +58,8 @@ type ColumnReference struct {
 	Position Position
 	Names    []string
 	Star     bool
+	// ColumnOnly is set in MySQL's dialect, where t.f never means the function call f(t).
+	ColumnOnly bool
 }
 
 // Parameter is the placeholder $n. Numbers start at 1.

@@ -85,6 +85,12 @@ func (c *tableChange) complete(ctx context.Context, s *parser.CreateTable) error
 	if err := cmp.Or(c.applyInherited(), c.setPartitionKey(ctx, s)); err != nil {
 		return err
 	}
+	// The sequences are stored first, because the defaults of other columns may name them.
+	for _, q := range c.sequences {
+		if err := c.env.create(ctx, q); err != nil {
+			return err
+		}
+	}
 	if err := c.finish(ctx); err != nil {
 		return err
 	}
@@ -198,13 +204,8 @@ func (env *Env) changeOf(ctx context.Context, t *catalog.Table) (*tableChange, e
 	return &tableChange{env: env, schema: schema, table: t, names: env.newNamer(t.Schema)}, nil
 }
 
-// create stores the new table, its sequences and its dependencies.
+// create stores the new table and its dependencies.
 func (c *tableChange) create(ctx context.Context) error {
-	for _, q := range c.sequences {
-		if err := c.env.create(ctx, q); err != nil {
-			return err
-		}
-	}
 	if err := c.env.create(ctx, c.table); err != nil {
 		return err
 	}

@@ -251,7 +251,7 @@ func (l *lowering) column(c *ast.ColumnName, at parser.Position) parser.Expressi
 			return &parser.ColumnReference{Position: at, Names: []string{proposedRow, column}}
 		}
 	}
-	return &parser.ColumnReference{Position: at, Names: qualified(c.Schema, c.Table, c.Name)}
+	return &parser.ColumnReference{Position: at, Names: qualified(c.Schema, c.Table, c.Name), ColumnOnly: true}
 }
 
 // qualified returns the parts of a qualified name that are not empty.
