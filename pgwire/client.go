@@ -35,6 +35,13 @@ func (c *connection) Notice(severity string, e *pgerror.Error) {
 	c.chargeOutput()
 }
 
+// SendNoticesWithin implements sql.Client.
+func (c *connection) SendNoticesWithin(delay time.Duration) {
+	if w := &c.writer; w.pending == nil && w.err == nil {
+		w.notices.schedule(w.sink, w.out, delay)
+	}
+}
+
 // chargeOutput charges the buffered output to the session's memory account, and terminates the session if that fails.
 // Flushing the buffer instead is not an option, because the statement may still be retried, which discards the rows
 // that it has buffered.

@@ -13,8 +13,6 @@ import (
 	"sync/atomic"
 	"time"
 
-	"github.com/jackc/pgproto3/v2"
-
 	"github.com/cairndb/cairn/sql"
 	"github.com/cairndb/cairn/sql/charset"
 	"github.com/cairndb/cairn/sql/notify"
@@ -445,11 +443,7 @@ func (c *connection) describe(f *fields) error {
 		return err
 	}
 	if what == 'S' {
-		oids := make([]uint32, len(d.Parameters))
-		for i, t := range d.Parameters {
-			oids[i] = uint32(t.OID)
-		}
-		c.writer.send(&pgproto3.ParameterDescription{ParameterOIDs: oids})
+		c.writer.parameters(d.Parameters)
 	}
 	if err != nil {
 		return err

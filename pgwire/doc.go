@@ -14,7 +14,8 @@
 // # Concurrency
 //
 // Each connection has one goroutine, which reads the client's messages and runs its statements. Server.Drain and
-// Server.Close run on other goroutines, and only set deadlines, terminate sessions and close sockets.
+// Server.Close run on other goroutines, and only set deadlines, terminate sessions and close sockets. A timer
+// sends the notices of a long statement (notices.go).
 //
 // A statement that waits for its client, to send rows or to receive COPY data, stops waiting when it is canceled, times
 // out or is terminated. When a request fails in a terminated session, the FATAL error is its only response.

@@ -417,14 +417,23 @@ func TestStartup(t *testing.T) {
 		"unknown database":   {startupBytes(3<<16, "user", "app", "database", "missing"), "FATAL 3D000"},
 		"replication":        {startupBytes(3<<16, "user", "app", "replication", "true"), "FATAL 0A000"},
 		"no terminator":      {[]byte{0, 0, 0, 12, 0, 3, 0, 0, 'u', 's', 'e', 'r'}, "FATAL 08P01"},
-		"too long":           {[]byte{0x7f, 0, 0, 0}, "FATAL 08P01"},
-		"an HTTP request":    {[]byte("GET / HTTP/1.1\r\n\r\n"), "FATAL 08P01"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			p := newPeer(t)
 			_, _ = p.conn.Write(c.bytes)
 			p.expect(c.want)
 		})
+	}
+}
+
+// TestOtherProtocols checks that input which is not a startup packet gets no response.
+func TestOtherProtocols(t *testing.T) {
+	for _, input := range []string{"\x7f\x00\x00\x00", "GET / HTTP/1.1\r\n\r\n", "X\x00\x00\x00\x04"} {
+		p := newPeer(t)
+		_, _ = p.conn.Write([]byte(input))
+		if m, err := p.frontend.Receive(); err == nil {
+			t.Errorf("the response to %q is %s", input, describeMessage(m))
+		}
 	}
 }
 

@@ -186,7 +186,8 @@ func (r *reader) startup() ([]byte, error) {
 	}
 	length := int(int32(binary.BigEndian.Uint32(r.buffer[r.begin:]))) - 4
 	if length < 4 || length > 10000 {
-		return nil, protocolViolation("invalid length of startup packet")
+		// Like PostgreSQL, send no response, because the client does not speak the protocol or has given up.
+		return nil, errors.New("invalid length of startup packet")
 	}
 	if err := r.fill(4 + length); err != nil {
 		return nil, err

@@ -36,6 +36,8 @@ type writer struct {
 	// pending delivers the result of a write that a canceled statement stopped waiting for, or is nil. The next flush
 	// waits for it, so that the stream stays in order.
 	pending chan error
+	// notices sends the notices in out early if their statement takes long.
+	notices noticeSender
 	// description is reused for RowDescriptions.
 	description []pgproto3.FieldDescription
 	// calling is set during a FunctionCall, whose row is sent as a FunctionCallResponse and which has no command tag.
@@ -50,6 +52,7 @@ type writer struct {
 
 // flush sends the buffer, however long the client takes to accept it.
 func (w *writer) flush() error {
+	w.finishNotices()
 	if w.pending != nil {
 		w.finishPending(<-w.pending)
 	}
@@ -91,6 +94,7 @@ func (w *writer) charge(more int) error {
 // the client accepts the data. The write then continues in its own goroutine until the connection is closed. A write
 // deadline cannot be used instead, because it leaves a TLS connection unusable.
 func (w *writer) flushDuring(ctx context.Context) error {
+	w.finishNotices()
 	if err := w.awaitPending(ctx); err != nil {
 		return err
 	}
@@ -146,6 +150,7 @@ func (w *writer) rewind(mark int64) bool {
 		return false
 	}
 	w.out = w.out[:mark-w.sent]
+	w.notices.rewind(len(w.out))
 	return true
 }
 
@@ -213,7 +218,9 @@ func (w *writer) failure(severity string, e *pgerror.Error) {
 
 // notice appends a NoticeResponse.
 func (w *writer) notice(severity string, e *pgerror.Error) {
+	begin := len(w.out)
 	w.send((*pgproto3.NoticeResponse)(w.response(severity, e)))
+	w.notices.notices = append(w.notices.notices, bufferedNotice{begin, len(w.out)})
 }
 
 // text converts a name or a message to the client's encoding.
@@ -236,6 +243,17 @@ func (w *writer) response(severity string, e *pgerror.Error) *pgproto3.ErrorResp
 		r.Routine, r.File, r.Line = e.Origin.Routine, e.Origin.File, e.Origin.Line
 	}
 	return r
+}
+
+// parameters appends a ParameterDescription. As in PostgreSQL, the count wraps around beyond 65,535. Only EXECUTE can
+// run such a statement.
+func (w *writer) parameters(list []*types.T) {
+	at := w.begin('t')
+	w.out = binary.BigEndian.AppendUint16(w.out, uint16(len(list)))
+	for _, t := range list {
+		w.out = binary.BigEndian.AppendUint32(w.out, uint32(t.DeclaredOID()))
+	}
+	w.end(at)
 }
 
 func (w *writer) columns(columns []plan.ResultColumn, formats []int16) {

@@ -137,7 +137,7 @@ func (s *Session) endTransactionInRoutine(ctx context.Context, commit, chain boo
 	s.ensureTxn()
 	s.tx.unused = true
 	s.refreshEnvironment()
-	if s.calls.firstNotice.IsZero() {
+	if !s.calls.noticed {
 		return ctx.Err()
 	}
 	return s.client.Flush()

@@ -33,8 +33,8 @@ type callStack struct {
 	account *types.Account
 	// rows is the environment of the expressions that need no query.
 	rows exec.RowEnv
-	// firstNotice is the time of the first notice of the outermost call.
-	firstNotice time.Time
+	// noticed is set once the outermost call has raised a notice.
+	noticed bool
 }
 
 // routineFrame is the state of one call.
@@ -118,7 +118,7 @@ func (c *callStack) pop() {
 	*c.top() = routineFrame{}
 	c.endActivity()
 	if c.depth--; c.depth == 0 {
-		c.firstNotice = time.Time{}
+		c.noticed = false
 	}
 }
 
@@ -271,9 +271,9 @@ func (s *Session) step() {
 	s.tx.kv.Step()
 }
 
-// noticeDelay is how long the notices of a routine stay in the connection's buffer. As long as they do, the statement
-// can be retried. Later ones are sent at once, so that a long job shows its progress.
-const noticeDelay = time.Second
+// noticeDelay is how long the notices of a routine stay in the connection's buffer. A retry within that time
+// discards them, so that the client does not see them twice. Then they are sent, so that a long job shows its progress.
+const noticeDelay = 500 * time.Millisecond
 
 // routineNotice sends a notice that a routine has raised.
 func (s *Session) routineNotice(severity string, e *pgerror.Error) error {
@@ -289,11 +289,11 @@ func (s *Session) routineNotice(severity string, e *pgerror.Error) error {
 		s.notice(severity, clientError(schemachange.LocateInLiteral(e, s.frame.query, body)))
 		return nil
 	}
-	if s.notice(severity, e); s.calls.firstNotice.IsZero() {
-		s.calls.firstNotice = time.Now()
-	}
-	if s.client.Full() || s.tx.continued || time.Since(s.calls.firstNotice) > noticeDelay {
+	s.notice(severity, e)
+	s.calls.noticed = true
+	if s.client.Full() || s.tx.continued {
 		return s.client.Flush()
 	}
+	s.client.SendNoticesWithin(noticeDelay)
 	return nil
 }

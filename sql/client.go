@@ -1,6 +1,8 @@
 package sql
 
 import (
+	"time"
+
 	"github.com/cairndb/cairn/sql/pgerror"
 	"github.com/cairndb/cairn/sql/plan"
 	"github.com/cairndb/cairn/sql/types"
@@ -22,6 +24,9 @@ type Client interface {
 	Suspended()
 	// Notice sends a NoticeResponse. severity is WARNING, NOTICE, INFO, LOG or DEBUG.
 	Notice(severity string, e *pgerror.Error)
+	// SendNoticesWithin sends the buffered notices after at most delay, ahead of the other output if that is still
+	// buffered. It does not block, and the statement can still be retried.
+	SendNoticesWithin(delay time.Duration)
 
 	// Full reports whether the buffered output has reached results_buffer_size.
 	Full() bool

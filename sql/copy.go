@@ -103,6 +103,9 @@ func (s *Session) copyFrom(ctx context.Context, n *parser.Copy, format *copyio.F
 		return 0, err
 	}
 	in := copyio.NewReader(s.copyEnv(), format, table, columns, s.client.CopyInData)
+	if n.Where == nil && !table.Triggers.MayFire(catalog.OnInsert) && !table.IsPartitioned() {
+		in.StopAtNull()
+	}
 	rows, err := s.runCopyInsert(ctx, insert, table, in, func(t *catalog.Table) (*plan.Plan, error) {
 		return planner.BuildCopyFrom(s.planContext(ctx, s.tx.catalog, p.text, nil), t, ids, n.Where)
 	})

@@ -119,7 +119,7 @@ func ddlName(n parser.Node) string {
 	}
 	switch n.(type) {
 	case *parser.CommentOnSystemObject, *parser.AlterSystemObject, *parser.DropSystemObjects, *parser.RefreshVersion,
-		*parser.MoveAll, *parser.LinkToExtension:
+		*parser.MoveAll, *parser.LinkToExtension, *parser.CommentOnOID:
 		return schemachange.Tag(n)
 	case *parser.RenameTrigger:
 		return "ALTER TRIGGER"

@@ -57,6 +57,7 @@
 //
 //   - routine.go calls functions and triggers, and call.go runs DO and CALL. call_stack.go holds the calls in progress.
 //   - routine_cache.go compiles bodies, with routine_sql.go for SQL and routine_host.go for package plpgsql.
+//   - catalog_writes.go turns changes of the few writable system catalogs into statements.
 //   - nested.go, nested_plan.go and nested_cursor.go plan and run the statements in a body.
 //
 // Statements that do not go through the planner:

@@ -17,9 +17,6 @@ import (
 func (s *Session) runExtended(text string, step func(ctx context.Context) error) error {
 	ctx := s.beginRequest(text)
 	defer s.endRequest()
-	if s.settings.current.StatementTimeout > 0 {
-		defer func(began time.Time) { s.frame.preparing += time.Since(began) }(time.Now())
-	}
 	err := s.catchPanic(func() error { return step(ctx) })
 	if err == nil {
 		return nil
@@ -27,9 +24,27 @@ func (s *Session) runExtended(text string, step func(ctx context.Context) error)
 	return s.failStatement(s.statementError(ctx, err))
 }
 
+// continueTimeout is called for each Parse, Bind, Describe and Execute message. As in PostgreSQL, the first of them
+// starts statement_timeout, which runs until Execute or Sync has completed. If it has expired while the session was
+// waiting for this message, the transaction fails with 57014.
+func (s *Session) continueTimeout() error {
+	timeout := s.settings.current.StatementTimeout
+	switch {
+	case timeout == 0:
+	case s.frame.timeoutStart.IsZero():
+		s.frame.timeoutStart = time.Now()
+	case time.Since(s.frame.timeoutStart) >= timeout:
+		return s.refuse(statementTimeout)
+	}
+	return nil
+}
+
 // Parse handles a Parse message. The name "" denotes the unnamed statement, which is replaced; any other name that is
 // in use is error 42P05. Parameter types that are 0 or missing are inferred.
 func (s *Session) Parse(name, text string, parameters []types.OID) error {
+	if err := s.continueTimeout(); err != nil {
+		return err
+	}
 	text, err := s.standardText(text)
 	if err != nil {
 		return s.refuse(err)
@@ -162,6 +177,9 @@ func textColumn(name string) plan.ResultColumn {
 
 // DescribeStatement handles a Describe message for a prepared statement. It returns error 26000 if there is none.
 func (s *Session) DescribeStatement(name []byte) (d Description, err error) {
+	if err := s.continueTimeout(); err != nil {
+		return d, err
+	}
 	p, err := s.prepared.find(name)
 	if err != nil {
 		return d, s.refuse(err)
@@ -193,6 +211,9 @@ func (s *Session) DescribeStatement(name []byte) (d Description, err error) {
 
 // DescribePortal handles a Describe message for a portal. It returns error 34000 if there is none.
 func (s *Session) DescribePortal(name []byte) (d Description, err error) {
+	if err := s.continueTimeout(); err != nil {
+		return d, err
+	}
 	p, err := s.portals.find(name)
 	if err != nil {
 		return d, s.refuse(err)
@@ -221,6 +242,9 @@ func (s *Session) ClosePortal(name []byte) {
 // Bind handles a Bind message, which creates a portal from a statement and its parameter values. It replans the
 // statement if the schema has changed.
 func (s *Session) Bind(portalName, statementName []byte, a *BindArguments) error {
+	if err := s.continueTimeout(); err != nil {
+		return err
+	}
 	p, err := s.prepared.find(statementName)
 	if err != nil {
 		return s.refuse(err)
@@ -370,7 +394,10 @@ func (s *Session) parseParameter(t *types.T, value []byte, format int16) (_ type
 // Execute handles an Execute message. It runs a portal for at most limit rows, or to completion if limit is 0. If a
 // Sync follows, it also commits an implicit transaction, so that a failed commit can still be retried.
 func (s *Session) Execute(name []byte, limit int64) error {
-	defer func() { s.frame.preparing = 0 }()
+	defer func() { s.frame.timeoutStart = time.Time{} }()
+	if err := s.continueTimeout(); err != nil {
+		return err
+	}
 	p, err := s.portals.find(name)
 	if err != nil {
 		return s.refuse(err)
@@ -511,7 +538,7 @@ func (s *Session) executeOnce(ctx context.Context, p *portal, limit int64) (susp
 // Sync handles a Sync message, which commits the implicit transaction. The commit can be canceled and is subject to
 // statement_timeout.
 func (s *Session) Sync() error {
-	s.frame.preparing = 0
+	s.frame.timeoutStart = time.Time{}
 	if s.tx.state != implicit {
 		return s.endImplicit(s.activity.ctx)
 	}

@@ -36,9 +36,8 @@ type statementFrame struct {
 	scanned        *catalog.Table
 	// substitution holds the variables of a routine while one of its statements is being bound, and is nil otherwise.
 	substitution *bind.Substitution
-	// preparing is the time that Parse, Bind and Describe have taken since the last Execute or Sync. As in PostgreSQL,
-	// they share one statement_timeout with the Execute that follows.
-	preparing time.Duration
+	// timeoutStart is when the statement_timeout of the extended protocol began, or zero. See Session.continueTimeout.
+	timeoutStart time.Time
 	// rows is reused as the argument of Client.Rows.
 	rows Rows
 }
@@ -82,10 +81,10 @@ func (f *statementFrame) checkNotScanned(uses []catalog.TableUse) error {
 // remainingTimeout returns the part of a statement timeout that Parse, Bind and Describe have not used, or 0 if there
 // is no timeout.
 func (f *statementFrame) remainingTimeout(timeout time.Duration) time.Duration {
-	if timeout == 0 {
-		return 0
+	if timeout == 0 || f.timeoutStart.IsZero() {
+		return timeout
 	}
-	return max(timeout-f.preparing, time.Nanosecond)
+	return max(timeout-time.Since(f.timeoutStart), time.Nanosecond)
 }
 
 // finish releases the statement's memory. It drops a large query string, so that an idle session does not retain it.

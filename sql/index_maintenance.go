@@ -4,6 +4,7 @@ import (
 	"context"
 	"slices"
 	"sync"
+	"time"
 
 	"github.com/cairndb/cairn/sql/access"
 	"github.com/cairndb/cairn/sql/catalog"
@@ -128,6 +129,7 @@ type silentClient struct{ Client }
 
 func (silentClient) Complete(CommandTag)                {}
 func (silentClient) Notice(string, *pgerror.Error)      {}
+func (silentClient) SendNoticesWithin(time.Duration)    {}
 func (silentClient) Full() bool                         { return false }
 func (silentClient) Flush() error                       { return nil }
 func (silentClient) Mark() int64                        { return 0 }

@@ -83,6 +83,10 @@ func (r *storedRows) Close() { r.list.Close() }
 func (s *sessionFunctions) CallTrigger(
 	ctx context.Context, function types.OID, event *types.TriggerEvent,
 ) (types.Datum, error) {
+	if catalog.ID(function) == catalog.CatalogWriteFunction {
+		body := &compiledBody{routineBody: catalogWriter{s.Session}, stackBytes: routineStackBytes}
+		return s.runBody(ctx, body, &plpgsql.Invocation{Trigger: event}, false, false)
+	}
 	call := types.RoutineCall{Function: function, Return: types.Trigger}
 	return s.callRoutine(ctx, &call, &plpgsql.Invocation{Trigger: event}, false)
 }

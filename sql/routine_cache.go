@@ -168,6 +168,9 @@ func (r *cachedRoutine) body(
 func (s *Session) compileBody(
 	ctx context.Context, f *catalog.Function, call *types.RoutineCall,
 ) (*compiledBody, error) {
+	if f.ManagesLargeObjects() {
+		return &compiledBody{routineBody: largeObjectManager{s}, stackBytes: routineStackBytes}, nil
+	}
 	if f.Language == catalog.LanguageSQL {
 		body, err := s.compileSQL(ctx, f, call)
 		return &compiledBody{routineBody: body, stackBytes: routineStackBytes}, err

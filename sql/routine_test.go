@@ -8,6 +8,7 @@ import (
 	"strings"
 	"sync"
 	"testing"
+	"time"
 
 	"github.com/jackc/pgx/v5"
 	"github.com/jackc/pgx/v5/pgconn"
@@ -102,14 +103,51 @@ func TestRoutineRetries(t *testing.T) {
 				CREATE SEQUENCE arrived -> CREATE SEQUENCE
 				CREATE TABLE calls () -> CREATE TABLE
 				SET default_transaction_isolation = '`+test.isolation+`' -> SET`)
+			began := time.Now()
 			outcome := interfere(t, n, c,
 				"DO $$DECLARE seen int; BEGIN INSERT INTO calls DEFAULT VALUES; "+test.before+conflict+"END$$")
+			if time.Since(began) >= 500*time.Millisecond { // The first attempt's notice may have been sent by then.
+				notices = notices[max(len(notices)-1, 0):]
+			}
 			got := fmt.Sprint(outcome, " ", notices, " ", sqltest.Rows(t, c, "SELECT n FROM t"), " ",
 				sqltest.Rows(t, c, "SELECT count(*) FROM calls"))
 			if got != test.want {
 				t.Errorf("got %q, want %q", got, test.want)
 			}
 		})
+	}
+}
+
+// TestNoticeOfWaitingRoutine checks that a notice arrives while its routine waits, and that the statement is still
+// retried afterwards.
+func TestNoticeOfWaitingRoutine(t *testing.T) {
+	n := startNode(t)
+	other := n.Connect(t, "")
+	sqltest.Script(t, other, `
+		CREATE TABLE t (id int PRIMARY KEY, n int); INSERT INTO t VALUES (0, 0) -> INSERT 0 1
+		SELECT count(pg_advisory_lock(1)) -> (1)`)
+	var notices []string
+	config := other.Config()
+	config.OnNotice = func(_ *pgconn.PgConn, notice *pgconn.Notice) {
+		if notices = append(notices, notice.Message); len(notices) == 1 {
+			sqltest.Script(t, other, `
+				UPDATE t SET n = 100 -> UPDATE 1
+				SELECT count(pg_advisory_unlock(1)) -> (1)`)
+		}
+	}
+	c, err := pgx.ConnectConfig(t.Context(), config)
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer c.Close(context.Background())
+	outcome := sqltest.Run(t, c, `DO $$BEGIN
+		RAISE NOTICE 'saw %', (SELECT n FROM t);
+		PERFORM pg_advisory_xact_lock(1);
+		UPDATE t SET n = n + 1;
+	END$$`)
+	got := fmt.Sprint(outcome, " ", notices, " ", sqltest.Rows(t, c, "SELECT n FROM t"))
+	if want := "DO [saw 0 saw 100] 101"; got != want {
+		t.Errorf("got %q, want %q", got, want)
 	}
 }
 

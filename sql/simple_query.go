@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"strings"
+	"time"
 	"unicode/utf8"
 
 	"github.com/cairndb/cairn/sql/plan"
@@ -12,7 +13,7 @@ import (
 // Query handles a Query message of the simple protocol. Consecutive statements outside a transaction block form one
 // implicit transaction.
 func (s *Session) Query(text string) error {
-	s.frame.preparing = 0
+	s.frame.timeoutStart = time.Time{}
 	text, err := s.standardText(text)
 	if err != nil {
 		return s.refuse(err)

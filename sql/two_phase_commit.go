@@ -220,7 +220,8 @@ func (s *Server) preparedEntries(ctx context.Context, from, to []byte) (entries 
 	var rows []kvpb.KeyValue
 	err := s.config.DB.Run(ctx, txn.Options{Name: "list prepared transactions", ReadOnly: true},
 		func(ctx context.Context, t *txn.Txn) error {
-			responses, err := t.Send(ctx, &txn.Batch{Requests: []kvpb.Request{{Kind: kvpb.Scan, Key: from, EndKey: to}}})
+			responses, err := t.Send(ctx, &txn.Batch{Requests: []kvpb.Request{{Kind: kvpb.Scan, Key: from,
+				EndKey: to}}})
 			if err == nil {
 				rows = responses[0].Rows
 			}

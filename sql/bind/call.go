@@ -40,11 +40,53 @@ type sortKey struct {
 
 // call binds a call of any kind of function.
 func (b *binder) call(s *scope, e *parser.Call) (plan.Scalar, error) {
+	e, err := b.withoutVoidParameters(s, e)
+	if err != nil {
+		return nil, err
+	}
 	x, err := b.anyCall(s, e)
 	if err != nil || !e.LooseCoercion {
 		return x, err
 	}
 	return b.scaleResult(e, x)
+}
+
+// withoutVoidParameters returns a call without those arguments that are parameters of the type void. PostgreSQL ignores
+// them, so that a driver can write a placeholder for each OUT parameter of a function, as JDBC's syntax requires.
+func (b *binder) withoutVoidParameters(s *scope, e *parser.Call) (*parser.Call, error) {
+	if e.WithinGroup || !slices.ContainsFunc(e.Arguments, b.mayBeVoidParameter) {
+		return e, nil
+	}
+	call := *e
+	call.Arguments, call.ArgumentNames = nil, nil
+	for i, argument := range e.Arguments {
+		if b.mayBeVoidParameter(argument) {
+			value, err := b.scalar(s, argument)
+			if err != nil {
+				return nil, err
+			}
+			if p, ok := value.(*plan.Parameter); ok && p.T.OID == types.VoidOID {
+				continue
+			}
+		}
+		if call.Arguments = append(call.Arguments, argument); e.ArgumentNames != nil {
+			call.ArgumentNames = append(call.ArgumentNames, e.ArgumentNames[i])
+		}
+	}
+	return &call, nil
+}
+
+// mayBeVoidParameter reports whether an expression is a parameter that is declared as void or is cast to it.
+func (b *binder) mayBeVoidParameter(e parser.Expression) bool {
+	switch e := e.(type) {
+	case *parser.Cast:
+		_, isParameter := e.Argument.(*parser.Parameter)
+		return isParameter && slices.Contains(e.Type.Names, types.Void.Name)
+	case *parser.Parameter:
+		declared := b.c.ParameterTypes
+		return e.Number >= 1 && e.Number <= len(declared) && declared[e.Number-1] == types.Void
+	}
+	return false
 }
 
 func (b *binder) anyCall(s *scope, e *parser.Call) (plan.Scalar, error) {
@@ -190,6 +232,9 @@ func (b *binder) resolveCall(
 		bound.Overload.Args[len(bound.Overload.Args)-1].OID == types.AnyOID {
 		return nil, nil, b.fail(at[last], pgerror.DatatypeMismatch, "VARIADIC argument must be an array")
 	}
+	if err := checkCollectedParameters(e, bound, values); err != nil {
+		return nil, nil, err
+	}
 	arguments := make([]plan.Scalar, len(bound.Args))
 	for i, t := range bound.Args {
 		from := i
@@ -215,6 +260,21 @@ func (b *binder) resolveCall(
 		}
 	}
 	return arguments, bound, nil
+}
+
+// checkCollectedParameters returns error 42P18 if a parameter without a type is among the arguments that VARIADIC "any"
+// collects, as in concat($1), because the result would depend on a guess.
+func checkCollectedParameters(e *parser.Call, bound *types.Bound, values []plan.Scalar) error {
+	last := len(bound.Overload.Args) - 1
+	if e.LooseCoercion || !bound.Overload.Variadic || bound.Overload.Args[last].OID != types.AnyOID {
+		return nil
+	}
+	for _, v := range values[min(last, len(values)):] {
+		if p, ok := v.(*plan.Parameter); ok && p.Literal == nil && p.T.OID == types.UnknownOID {
+			return errUntypedParameter(p.Index)
+		}
+	}
+	return nil
 }
 
 // resolveAmong chooses the overload for a call with the given arguments. describe is as for overloadsOf.

@@ -144,6 +144,10 @@ func (b *binder) functionItem(
 	if !ok || call.Distinct || len(call.OrderBy) > 0 { // scalarItem reports DISTINCT and ORDER BY as errors.
 		return b.scalarItem(s, e, name, out)
 	}
+	call, err := b.withoutVoidParameters(s, call)
+	if err != nil {
+		return nil, nil, "", err
+	}
 	function := call.Names[len(call.Names)-1]
 	name = function
 	if aggregate, other := b.functionKinds(call); aggregate && !other {

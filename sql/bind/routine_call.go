@@ -284,6 +284,13 @@ func (b Binder) Call(e *parser.Call) (*ProcedureCall, plan.Logical, error) {
 }
 
 func (b *binder) procedureCall(e *parser.Call) (*ProcedureCall, []plan.Scalar, error) {
+	// A procedure needs an argument for each OUT parameter. Drivers declare these as void, as they do for functions, so
+	// PostgreSQL infers their types here.
+	for _, argument := range e.Arguments {
+		if p, ok := argument.(*parser.Parameter); ok && b.mayBeVoidParameter(p) {
+			b.parameters[p.Number-1] = nil
+		}
+	}
 	values, at, err := b.callArguments(&scope{clause: clause{name: "CALL arguments"}}, e)
 	if err != nil {
 		return nil, nil, err

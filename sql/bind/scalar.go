@@ -188,7 +188,7 @@ func (b *binder) parameter(p *parser.Parameter) (plan.Scalar, error) {
 	if b.body != nil && p.Number >= 1 && p.Number <= len(b.body.arguments) {
 		return b.body.arguments[p.Number-1], nil
 	}
-	if p.Number < 1 || p.Number > 65535 || b.c.NoParameters || b.body != nil {
+	if p.Number < 1 || p.Number > maxParameters || b.c.NoParameters || b.body != nil {
 		return nil, b.fail(p.Position, pgerror.UndefinedParameter, "there is no parameter $%d", p.Number)
 	}
 	for len(b.parameters) < p.Number {
@@ -544,3 +544,6 @@ func (b *binder) caseOf(s *scope, e *parser.Case) (plan.Scalar, error) {
 	}
 	return shared.finish(b.withCommonScale(a, b.fold(out)))
 }
+
+// maxParameters is the highest number of a parameter. Bind can supply only 65,535 values, but EXECUTE can supply more.
+const maxParameters = 1 << 17

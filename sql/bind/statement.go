@@ -125,12 +125,15 @@ func (b *binder) statement(statement parser.Node) (plan.Logical, error) {
 	return b.logicalPlan(p, q.node)
 }
 
+func errUntypedParameter(number int) error {
+	return pgerror.Newf(pgerror.IndeterminateDatatype, "could not determine data type of parameter $%d", number)
+}
+
 // logicalPlan checks the parameters and the privileges of a bound statement, and returns it for the optimizer.
 func (b *binder) logicalPlan(p *plan.Plan, root plan.Node) (plan.Logical, error) {
 	for i, t := range b.parameters {
 		if t == nil {
-			return plan.Logical{}, pgerror.Newf(pgerror.IndeterminateDatatype,
-				"could not determine data type of parameter $%d", i+1)
+			return plan.Logical{}, errUntypedParameter(i + 1)
 		}
 	}
 	if !b.c.DescribeOnly {

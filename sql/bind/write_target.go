@@ -37,7 +37,7 @@ func (b *binder) target(s *scope, n parser.TableName, need catalog.Privileges, t
 	switch d := found.(type) {
 	case *catalog.Table:
 		if d.IsVirtual() {
-			return nil, pgerror.Newf(pgerror.InsufficientPrivilege, "permission denied: %q is a system catalog", d.Name)
+			return b.catalogTarget(d, use, tag)
 		}
 		if d.Query != "" && tag == plan.TagMerge {
 			return nil, pgerror.Newf(pgerror.WrongObjectType, "cannot execute MERGE on relation %q", d.Name).
@@ -66,6 +66,15 @@ func (b *binder) target(s *scope, n parser.TableName, need catalog.Privileges, t
 		return nil, pgerror.Newf(pgerror.WrongObjectType, "cannot change sequence %q", d.Name)
 	}
 	return nil, pgerror.Newf(pgerror.WrongObjectType, "cannot change relation %q", n.Name)
+}
+
+// catalogTarget returns a system catalog as the target of a statement, or error 42501 if it does not accept the change.
+func (b *binder) catalogTarget(t *catalog.Table, use *relationUse, tag plan.Tag) (*writeTarget, error) {
+	v := catalog.WritableCatalog(t, eventOfTag[tag])
+	if v == nil {
+		return nil, pgerror.Newf(pgerror.InsufficientPrivilege, "permission denied: %q is a system catalog", t.Name)
+	}
+	return &writeTarget{table: v.AsTable(), use: use}, nil
 }
 
 // changedRows binds the input of UPDATE or DELETE: the target table, joined with the other relations and filtered by

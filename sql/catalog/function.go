@@ -362,3 +362,9 @@ func (f *Function) TypeName(s StoredType) string {
 func UndefinedFunction(signature string) *pgerror.Error {
 	return pgerror.Newf(pgerror.UndefinedFunction, "function %s does not exist", signature)
 }
+
+// ManagesLargeObjects reports whether f is a name for the trigger function lo_manage of the extension lo.
+func (f *Function) ManagesLargeObjects() bool {
+	return f.Language.IsLinked() && strings.TrimPrefix(f.Library, "$libdir/") == "lo" && f.Body == "lo_manage" &&
+		f.Return.OID == types.TriggerOID && len(f.Parameters) == 0 && !f.ReturnsSet
+}

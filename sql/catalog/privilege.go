@@ -128,6 +128,9 @@ func GrantsOf(d Descriptor) ACL {
 		if d.IsVirtual() && !slices.Contains(restrictedCatalogs, d.Name) {
 			public = MaySelect
 		}
+		if d.IsVirtual() && d.Name == "pg_settings" {
+			public |= MayUpdate
+		}
 	case *View:
 		if isVirtualSchema(d.Schema) {
 			public = MaySelect

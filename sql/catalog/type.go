@@ -67,7 +67,7 @@ var _ Relation = (*Type)(nil)
 // T returns the type in the representation that values and expressions use.
 func (t *Type) T() *types.T {
 	if t.Form == DomainForm {
-		return t.Base.AsDomain(&types.DomainName{OID: types.OID(t.ID), ArrayOID: types.OID(t.ArrayID),
+		return t.Base.AsDomain(&types.DomainName{Name: t.Name, OID: types.OID(t.ID), ArrayOID: types.OID(t.ArrayID),
 			Schema: t.SchemaName, SQLName: t.SQLName()})
 	}
 	d := &types.T{OID: types.OID(t.ID), Name: t.Name, SQLName: t.SQLName(), Schema: t.SchemaName, Typmod: -1,

@@ -132,7 +132,7 @@ func (in *Reader) binaryField(row, i int) error {
 	case !ok:
 		return in.at(pgerror.New(pgerror.BadCopyFileFormat, "unexpected EOF in COPY data"), in.line, c.Name, nil)
 	case length == -1:
-		in.batch.Columns[i].SetNull(row)
+		in.setNull(row, i)
 		return nil
 	case length < 0 || length > maxLineBytes:
 		return in.at(pgerror.New(pgerror.BadCopyFileFormat, "invalid field size"), in.line, c.Name, nil)

@@ -50,6 +50,8 @@ type Reader struct {
 	started     bool // the header of the binary format has been read
 	// cutOff is the beginning of a character whose rest is in the next piece of data.
 	cutOff []byte
+	// stopsAtNull is set by StopAtNull, and invalid once a row has had such a value.
+	stopsAtNull, invalid bool
 }
 
 // parsedBatch is a batch of parsed rows with the numbers of its first and last lines.
@@ -68,6 +70,16 @@ func NewReader(
 
 // Close releases the memory that the reader has charged.
 func (in *Reader) Close() { in.env.Account.Release(&in.bytes) }
+
+// StopAtNull makes a row with NULL in a NOT NULL column the last of its batch, so that the statement fails without
+// waiting for more data. The caller must not use it if a trigger or a condition could change or skip the row.
+func (in *Reader) StopAtNull() { in.stopsAtNull = true }
+
+// setNull stores NULL in column i of a row.
+func (in *Reader) setNull(row, i int) {
+	in.batch.Columns[i].SetNull(row)
+	in.invalid = in.invalid || in.stopsAtNull && in.columns[i].NotNull
+}
 
 // ForgetLines keeps Locate from naming any lines, for an error that does not concern the last batch.
 func (in *Reader) ForgetLines() { in.first = 0 }
@@ -127,7 +139,7 @@ func (in *Reader) ReadAhead(ctx context.Context) bool {
 			return false
 		}
 		in.ahead, in.batch = append(in.ahead, b), nil
-		if in.closed || in.ended && len(in.data) == 0 {
+		if in.invalid || in.closed || in.ended && len(in.data) == 0 {
 			break
 		}
 	}
@@ -162,6 +174,7 @@ func (in *Reader) parse(ctx context.Context) (parsedBatch, error) {
 		in.batch = vector.NewBatch(in.types())
 	}
 	in.batch.Reset()
+	in.invalid = false
 	rows := 0
 	var first, last int64
 	for end := in.parsed + vector.MaxBytes; rows < vector.Size && in.parsed < end; {
@@ -180,6 +193,9 @@ func (in *Reader) parse(ctx context.Context) (parsedBatch, error) {
 		rows++
 		if len(in.data) == 0 && ctx.Err() != nil {
 			return parsedBatch{}, ctx.Err()
+		}
+		if in.invalid {
+			break
 		}
 	}
 	if rows == 0 {
@@ -295,7 +311,7 @@ func (in *Reader) fill(row int, fields []field) error {
 		}
 		f := fields[i]
 		if in.format.isNull(f, i) {
-			in.batch.Columns[i].SetNull(row)
+			in.setNull(row, i)
 			continue
 		}
 		if err := types.CheckClientText(f.text); err != nil {

@@ -111,6 +111,9 @@ func (e *effects) noteCall(f *types.Bound, arguments []plan.Scalar) {
 		return
 	}
 	e.calls++
+	if f.Name == "clock_timestamp" || f.Name == "timeofday" {
+		e.lasting++ // The result shows when the call was made, for example by which FETCH.
+	}
 	if slices.Contains(statelessFunctions, f.Name) {
 		return
 	}

@@ -115,12 +115,21 @@ func (d *domainValue) eval(b *vector.Batch, r rows) (*vector.Vector, error) {
 }
 
 func errNullInDomain(domain *types.T) error {
-	return pgerror.Newf(pgerror.NotNullViolation, "domain %s does not allow null values", domain.String())
+	e := pgerror.Newf(pgerror.NotNullViolation, "domain %s does not allow null values", domain.String())
+	return aboutDomain(e, domain)
+}
+
+// aboutDomain sets the fields of an error that name a domain.
+func aboutDomain(e *pgerror.Error, domain *types.T) error {
+	if name := domain.DomainName; name != nil {
+		e.Schema, e.DataType = name.Schema, name.Name
+	}
+	return e
 }
 
 func errDomainCheck(domain *types.T, constraint string) error {
 	e := pgerror.Newf(pgerror.CheckViolation, "value for domain %s violates check constraint %q", domain.String(),
 		constraint)
 	e.Constraint = constraint
-	return e
+	return aboutDomain(e, domain)
 }

@@ -266,7 +266,7 @@ func (s *triggerSet) call(
 	}()
 	var result types.Datum
 	var err error
-	if t.Function < catalog.FirstUserID {
+	if t.Function < catalog.FirstUserID && t.Function != catalog.CatalogWriteFunction {
 		result, err = s.callBuiltin(t.Function, &t.event)
 	} else {
 		result, err = env.Types.Session().CallTrigger(ctx, types.OID(t.Function), &t.event)

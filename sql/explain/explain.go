@@ -115,6 +115,8 @@ type explained struct {
 	kind     string // "Node Type" in the other formats
 	relation string
 	index    string
+	// variant holds the properties that the text format shows as part of the title, such as "Join Type".
+	variant  [][2]string
 	lines    [][2]string // other properties, as pairs of name and value
 	node     plan.Node
 	children []*explained

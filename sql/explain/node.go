@@ -89,7 +89,7 @@ func (e *explainer) describe(x *explained, n plan.Node) {
 		if v.Ordered {
 			x.setKind("Unique")
 		} else {
-			x.kind, x.title = "Aggregate", "HashAggregate"
+			x.setHashAggregate()
 			x.add("Group Key", e.columns(v.On))
 		}
 	case *plan.Sort:
@@ -139,6 +139,27 @@ func (x *explained) setKind(kind string) { x.kind, x.title = kind, kind }
 // setModified describes a node that applies an operation, such as "Insert", to a table.
 func (x *explained) setModified(operation string, t *catalog.Table) {
 	x.kind, x.relation, x.title = "ModifyTable", t.Name, operation+" on "+types.QuoteIdentifier(t.Name)
+	x.addVariant("Operation", operation)
+}
+
+// addVariant adds a property that the title implies.
+func (x *explained) addVariant(name, value string) {
+	x.variant = append(x.variant, [2]string{name, value})
+}
+
+// setHashAggregate describes a node that groups or removes duplicates with a hash table.
+func (x *explained) setHashAggregate() {
+	x.kind, x.title = "Aggregate", "HashAggregate"
+	x.addVariant("Strategy", "Hashed")
+}
+
+// setJoinType records the kind of a join, and returns the words that precede "Join" in its title.
+func (x *explained) setJoinType(kind plan.JoinKind) string {
+	name := [...]string{"Inner", "Left", "Right", "Full", "Semi", "Anti"}[kind]
+	if x.addVariant("Join Type", name); kind == plan.Inner {
+		return ""
+	}
+	return name + " "
 }
 
 // addFilter adds the conditions of a scan to x, if there are any. The scan's own columns are printed unqualified.
@@ -363,7 +384,7 @@ func (e *explainer) span(v *plan.Scan, s plan.Span) string {
 }
 
 func (e *explainer) joinNode(x *explained, v *plan.Join) {
-	kind := [...]string{"", "Left ", "Right ", "Full ", "Semi ", "Anti "}[v.Kind]
+	kind := x.setJoinType(v.Kind)
 	name := "Nested Loop"
 	switch v.Method {
 	case plan.Hash:
@@ -399,7 +420,7 @@ func (e *explainer) joinNode(x *explained, v *plan.Join) {
 
 // lookupNode describes a lookup join as PostgreSQL's nested loop over an index scan.
 func (e *explainer) lookupNode(x *explained, v *plan.LookupJoin) {
-	kind := [...]string{"", "Left ", "Right ", "Full ", "Semi ", "Anti "}[v.Kind]
+	kind := x.setJoinType(v.Kind)
 	x.kind, x.title = "Nested Loop", "Nested Loop"
 	if kind != "" {
 		x.title = "Nested Loop " + kind + "Join"
@@ -428,10 +449,12 @@ func (e *explainer) aggregateNode(x *explained, v *plan.Aggregate) {
 	switch {
 	case len(v.GroupBy) == 0 && len(v.GroupingSets) == 0:
 		x.title = "Aggregate"
+		x.addVariant("Strategy", "Plain")
 	case v.Ordered:
 		x.title = "GroupAggregate"
+		x.addVariant("Strategy", "Sorted")
 	default:
-		x.title = "HashAggregate"
+		x.setHashAggregate()
 	}
 	if len(v.GroupingSets) > 0 {
 		for _, s := range v.GroupingSets {
@@ -451,7 +474,7 @@ func (e *explainer) setNode(x *explained, v *plan.SetOperation) {
 	case v.Operator == plan.Union && v.All:
 		x.kind, x.title = "Append", "Append"
 	case v.Operator == plan.Union:
-		x.kind, x.title = "Aggregate", "HashAggregate"
+		x.setHashAggregate()
 		x.add("Group Key", e.columns(v.Columns))
 	default:
 		x.kind, x.title = "SetOp", "HashSetOp "+[...]string{"Union", "Intersect", "Except"}[v.Operator]

@@ -59,6 +59,9 @@ func (e *explainer) document(root *explained) object {
 func (e *explainer) object(x *explained) object {
 	var o object
 	o.text("Node Type", x.kind)
+	for _, v := range x.variant {
+		o.text(v[0], v[1])
+	}
 	o.text("Subplan Name", x.label)
 	o.text("Index Name", x.index)
 	o.text("Relation Name", x.relation)

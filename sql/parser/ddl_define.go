@@ -107,6 +107,14 @@ type CommentOnSystemObject struct {
 	Text string
 }
 
+// CommentOnOID sets the comment of an object that has no descriptor, or does not exist. It has no syntax, but stands
+// for a change of pg_description. Catalog is the name of the system catalog that lists such objects.
+type CommentOnOID struct {
+	Catalog string
+	Object  uint32
+	Text    string
+}
+
 // AlterSystemObject is ALTER … OWNER TO for a SystemObject.
 type AlterSystemObject struct {
 	SystemObject
@@ -145,6 +153,7 @@ type LinkToExtension struct {
 }
 
 func (*CommentOnSystemObject) statement() {}
+func (*CommentOnOID) statement()          {}
 func (*AlterSystemObject) statement()     {}
 func (*DropSystemObjects) statement()     {}
 func (*RefreshVersion) statement()        {}

@@ -49,6 +49,10 @@ var (
 	AssignedType = &Origin{"transformAssignedExpr", "parse_target.c", 587}
 )
 
+// Raised is the origin of the errors and notices of PL/pgSQL's RAISE. Clients tell an application's messages from the
+// server's by it.
+var Raised = &Origin{"exec_stmt_raise", "pl_exec.c", 3891}
+
 // WithOrigin sets the origin and returns e.
 func (e *Error) WithOrigin(o *Origin) *Error {
 	e.Origin = o

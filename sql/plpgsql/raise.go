@@ -157,7 +157,7 @@ func (s *raise) run(f *frame) (flow, error) {
 	if err != nil {
 		return proceed, err
 	}
-	e := &pgerror.Error{Code: s.code, Message: message}
+	e := &pgerror.Error{Code: s.code, Message: message, Origin: pgerror.Raised}
 	condition := s.condition
 	given := map[string]bool{"errcode": s.code != "", "message": s.format != nil}
 	for _, o := range s.options {

@@ -233,6 +233,8 @@ func (c *tableChange) addSequence(
 	if err := c.env.sequenceOptions(ctx, q, options, true); err != nil {
 		return err
 	}
+	c.env.report.debug(`%s will create implicit sequence "%s" for serial column "%s.%s"`,
+		c.command(), q.Name, c.table.Name, column.Name)
 	column.OwnedSequence = id
 	column.Default = DefaultSequenceText(c.schema, q)
 	c.sequences = append(c.sequences, q)

@@ -387,7 +387,21 @@ func (c *tableChange) nameConstraintIndex(
 	default:
 		c.names.relations[ix.Name] = true
 	}
+	constraint := map[string]string{"pkey": "PRIMARY KEY", "key": "UNIQUE", "excl": "EXCLUDE"}[suffix]
+	if !c.isNew {
+		constraint = "ADD " + constraint
+	}
+	c.env.report.debug(`%s / %s will create implicit index "%s" for table "%s"`,
+		c.command(), constraint, ix.Name, c.table.Name)
 	return c.assignIDs(ctx, ix)
+}
+
+// command names the statement in messages.
+func (c *tableChange) command() string {
+	if c.isNew {
+		return "CREATE TABLE"
+	}
+	return "ALTER TABLE"
 }
 
 // includedColumns finds the columns of INCLUDE.

@@ -140,6 +140,8 @@ func handlerOf(statement parser.Node) *handler {
 		return withTag("COMMENT", (*Env).comment, s)
 	case *parser.CommentOnSystemObject:
 		return withTag("COMMENT", (*Env).commentOnSystemObject, s)
+	case *parser.CommentOnOID:
+		return withTag("COMMENT", (*Env).commentOnOID, s)
 	case *parser.AlterSystemObject:
 		return withTag("ALTER "+s.What, (*Env).alterSystemObject, s)
 	case *parser.DropSystemObjects:

@@ -30,6 +30,13 @@ func (rp *reporter) notice(code, format string, args ...any) {
 	}
 }
 
+// debug sends a message of the level DEBUG1.
+func (rp *reporter) debug(format string, args ...any) {
+	if rp.send != nil {
+		rp.send("DEBUG", pgerror.Newf(pgerror.SuccessfulCompletion, format, args...))
+	}
+}
+
 func (rp *reporter) warning(code, format string, args ...any) {
 	if rp.send != nil {
 		rp.send("WARNING", pgerror.Newf(code, format, args...))

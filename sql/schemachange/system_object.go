@@ -194,6 +194,12 @@ func (env *Env) builtInNamed(ctx context.Context, n routineName) (types.OID, err
 	return 0, nil
 }
 
+func (env *Env) commentOnOID(ctx context.Context, s *parser.CommentOnOID) error {
+	object := parser.SystemObject{What: "TABLE", Name: parser.TableName{Name: "pg_description"}}
+	comment := &parser.CommentOnSystemObject{SystemObject: object, Text: s.Text}
+	return env.storeBuiltInComment(ctx, comment, s.Catalog, types.OID(s.Object))
+}
+
 // storeBuiltInComment stores a comment in the database's descriptor. system is the catalog that lists the object.
 func (env *Env) storeBuiltInComment(
 	ctx context.Context, s *parser.CommentOnSystemObject, system string, oid types.OID,

@@ -179,7 +179,10 @@ func appendOffset(b []byte, offset int) []byte {
 	if offset < 0 {
 		sign, offset = '-', -offset
 	}
-	b = appendTwo(append(b, sign), offset/3600)
+	if b = append(b, sign); offset >= 100*3600 { // A POSIX zone can be almost a week away from UTC.
+		b = append(b, '1')
+	}
+	b = appendTwo(b, offset/3600%100)
 	if offset%3600 != 0 {
 		b = appendTwo(append(b, ':'), offset/60%60)
 		if offset%60 != 0 {

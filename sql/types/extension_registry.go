@@ -80,6 +80,7 @@ var Extensions = []*Extension{
 		Comment: "support for indexing common datatypes in GiST", members: memberBlock(10)},
 	{Name: "bloom", Versions: []string{"1.0"}, Untrusted: true,
 		Comment: "bloom access method - signature file based index"},
+	{Name: "lo", Versions: []string{"1.1"}, Comment: "Large Object maintenance"},
 }
 
 // ExtensionNamed returns an available extension, or nil.

@@ -83,6 +83,6 @@ type Field struct {
 
 // DomainName identifies a domain. Values never have a domain as their type, only its base type.
 type DomainName struct {
-	OID, ArrayOID   OID
-	Schema, SQLName string
+	OID, ArrayOID         OID
+	Schema, Name, SQLName string
 }

@@ -213,10 +213,16 @@ func classRows(s *systemtable.Scan) error {
 }
 
 // grantsOf returns the ACL of an object, or NULL if it has the default privileges. The initial schemas of a database
-// always show their ACL.
+// and the system's relations always show their ACL.
 func grantsOf(d catalog.Descriptor) types.Datum {
-	schema, ok := d.(*catalog.Schema)
-	if !d.Head().Granted && (!ok || !schema.Virtual && schema.Name != catalog.PublicSchemaName) {
+	initial := false
+	switch d := d.(type) {
+	case *catalog.Schema:
+		initial = d.Virtual || d.Name == catalog.PublicSchemaName
+	case *catalog.Table, *catalog.View:
+		initial = d.Head().ID < catalog.FirstUserID
+	}
+	if !d.Head().Granted && !initial {
 		return types.DNull
 	}
 	return aclArray(catalog.GrantsOf(d))

@@ -31,11 +31,13 @@ func wantedTypes(s *systemtable.Scan) (wanted []*catalog.Type, arrayNames map[ca
 		}
 		contested = append(contested, rivals...)
 	}
-	slices.SortFunc(contested, func(a, b *catalog.Type) int { return cmp.Compare(a.ID, b.ID) })
 	for _, t := range contested {
 		taken[typeName{t.Schema, t.Name}] = true
 	}
-	return wanted, nameArrays(slices.Concat(contested, wanted), taken), nil
+	// As in PostgreSQL, the older type gets the shorter name.
+	elements := slices.Concat(contested, wanted)
+	slices.SortFunc(elements, func(a, b *catalog.Type) int { return cmp.Compare(a.ID, b.ID) })
+	return wanted, nameArrays(elements, taken), nil
 }
 
 // rowTypesOf returns the row types of the tables and views among some descriptors, without their attributes.
@@ -56,6 +58,9 @@ func rowTypesOf(all []catalog.Relation) (rowTypes []*catalog.Type) {
 func arrayNameRivals(s *systemtable.Scan, t *catalog.Type) ([]*catalog.Type, error) {
 	var searches []catalog.Search
 	stem := strings.TrimLeft(t.Name, "_")
+	if stem != t.Name { // The array type of the stem can need the same name.
+		searches = append(searches, catalog.NamedIn(t.Schema, stem))
+	}
 	for name := "_" + stem; len(name) <= len(t.Name)+maxArrayPrefix; name = "_" + name {
 		if searches = append(searches, catalog.NamedIn(t.Schema, name)); len(name) >= catalog.MaxNameLengthBytes {
 			cut := strings.ToValidUTF8(name[:catalog.MaxNameLengthBytes], "")

@@ -6,6 +6,7 @@ CREATE EXTENSION ltree;
 CREATE EXTENSION pgcrypto;
 CREATE EXTENSION intarray;
 CREATE EXTENSION tablefunc;
+CREATE EXTENSION lo;
 CREATE EXTENSION earthdistance CASCADE;
 COMMENT ON EXTENSION ltree IS 'for the tree of places';
 
@@ -34,3 +35,6 @@ SELECT path, bare('zones.unaccent', name), tags::json, e.key FROM places, zones.
 CREATE FUNCTION depth_of(p ltree) RETURNS int RETURN nlevel(p);
 ALTER FUNCTION depth_of DEPENDS ON EXTENSION ltree;
 ALTER INDEX places_by_depth DEPENDS ON EXTENSION ltree;
+
+CREATE TABLE scans (image lo);
+CREATE TRIGGER manage BEFORE UPDATE OR DELETE ON scans FOR EACH ROW EXECUTE FUNCTION lo_manage(image);
