@@ -51,6 +51,8 @@ func (s *Session) describeBlockers(ctx context.Context, err error, e *pgerror.Er
 		if !blocker.ID.IsZero() {
 			if a, ok := s.findTransaction(ctx, blocker); ok {
 				lines = append(lines, "Blocked by "+describeProcess(&a, blocker.Gateway))
+			} else if name, ok := s.server.preparedName(ctx, blocker.ID); ok {
+				lines = append(lines, fmt.Sprintf("Blocked by the prepared transaction \"%s\".", name))
 			} else {
 				lines = append(lines,
 					fmt.Sprintf("Blocked by transaction %s of node %d, which has since ended.", blocker.ID.Short(),

@@ -215,6 +215,15 @@ func (s *Session) refusePreparedIn(ctx context.Context, what, name string) error
 	return e.WithDetail("There are %d prepared transactions using the database.", len(all))
 }
 
+// preparedName returns the name of a transaction if it is prepared.
+func (s *Server) preparedName(ctx context.Context, id kvpb.TxnID) (string, bool) {
+	entries, _ := s.preparedEntries(ctx, keys.PreparedPrefix, keys.PrefixEnd(keys.PreparedPrefix))
+	if i := slices.IndexFunc(entries, func(e *preparedEntry) bool { return e.Txn.ID == id }); i >= 0 {
+		return entries[i].Name, true
+	}
+	return "", false
+}
+
 // preparedEntries returns the entries with keys in [from, to) whose transactions have not finished.
 func (s *Server) preparedEntries(ctx context.Context, from, to []byte) (entries []*preparedEntry, _ error) {
 	var rows []kvpb.KeyValue

@@ -115,6 +115,10 @@ const (
 	// LocalCommitIsOneWrite requires the commands of a multi-range local commit to be logged in one batch. If it is
 	// broken, they are written separately.
 	LocalCommitIsOneWrite
+	// PreparedIsNotAbandoned: no push aborts a prepared transaction, although it has no heartbeats.
+	PreparedIsNotAbandoned
+	// PreparedReadsAreRefreshed: a serializable prepared transaction moves only if its reads are unchanged.
+	PreparedReadsAreRefreshed
 	count
 )
 
@@ -157,6 +161,8 @@ var names = [count]string{
 	TransferEndsSupport:       "a transfer ends support",
 	WritersMaintainNewIndexes: "writers maintain an index during its backfill",
 	LocalCommitIsOneWrite:     "a local commit is logged atomically",
+	PreparedIsNotAbandoned:    "prepared transactions are not aborted",
+	PreparedReadsAreRefreshed: "a push refreshes the reads of a prepared transaction",
 }
 
 // String returns a short description of the rule.

@@ -4,6 +4,7 @@ import (
 	"context"
 	"time"
 
+	"github.com/cairndb/cairn/kv/faultinject"
 	"github.com/cairndb/cairn/kv/kvpb"
 	"github.com/cairndb/cairn/txn/hlc"
 )
@@ -80,7 +81,8 @@ func (x *execution) finishPrepared(p *kvpb.PushArgs, record *kvpb.Transaction, a
 // movePrepared forwards the timestamps in a prepared transaction's record, unless its reads have changed before to. It
 // returns a *staleReadsError if the batch must refresh them first.
 func (x *execution) movePrepared(record *kvpb.Transaction, to hlc.Timestamp, timeout time.Duration) (bool, error) {
-	if len(record.Prepared.Reads) > 0 && record.ReadTimestamp.Less(to) {
+	if len(record.Prepared.Reads) > 0 && record.ReadTimestamp.Less(to) &&
+		!faultinject.Broken(faultinject.PreparedReadsAreRefreshed) {
 		if x.refreshed.to != to {
 			return false, &staleReadsError{record, to, timeout}
 		}

@@ -319,7 +319,7 @@ func (x *execution) pushTxn(r *kvpb.Request, a *kvpb.Response) error {
 		t.Status = kvpb.Pending
 		return nil
 	}
-	if t.Prepared != nil {
+	if t.Prepared != nil && !faultinject.Broken(faultinject.PreparedIsNotAbandoned) {
 		return x.pushPrepared(p, t, a)
 	}
 	abort := p.Type != kvpb.PushTimestamp

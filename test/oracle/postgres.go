@@ -15,7 +15,7 @@ var running *postgres.Server
 var start = sync.OnceValue(func() (err error) {
 	// The oracle's data need not be durable. JIT is off because the cost penalty of a disabled planner method would
 	// make PostgreSQL compile every query.
-	running, err = postgres.Start("fsync=off", "jit=off")
+	running, err = postgres.Start("fsync=off", "jit=off", "max_prepared_transactions=10")
 	return err
 })
 

@@ -47,6 +47,7 @@ func longLocks() workload.Workload   { return &workload.LongLocks{} }
 func large() workload.Workload       { return &workload.Large{} }
 func past() workload.Workload        { return &workload.Past{} }
 func constraints() workload.Workload { return &workload.Constraints{} }
+func prepared() workload.Workload    { return &workload.TwoPhase{} }
 func schema() workload.Workload      { return &workload.Schema{} }
 
 // busy returns a scenario without hardware faults.
@@ -141,6 +142,8 @@ var brokenRules = []brokenRule{
 	{faultinject.SyncErrorsAreFatal, hard(set, nemesis.SyncError, nemesis.KillAll)},
 	{faultinject.VotesPersist, elections(registers)},
 	{faultinject.LocalCommitIsOneWrite, alone(hard(bank, nemesis.Split, nemesis.KillSyncing))},
+	{faultinject.PreparedIsNotAbandoned, busy(1, prepared)},
+	{faultinject.PreparedReadsAreRefreshed, busy(1, prepared)},
 }
 
 // breakVariable is the environment variable that tells a child process which rule to break.

@@ -115,12 +115,18 @@ var scenarios = []Scenario{
 		Think: 30 * time.Millisecond, Plan: everything,
 	},
 	{
+		Name: "two-phase commit, everything", Nodes: 3, Workloads: twoPhase, Clients: 6, For: 30 * time.Second,
+		Think: 50 * time.Millisecond, Plan: everything,
+	},
+	{
 		Name: "notifications, everything", Nodes: 3, Workloads: notifications, Clients: 6, For: 25 * time.Second,
 		Think: 400 * time.Millisecond, Plan: everything,
 	},
 }
 
 func notifications() []workload.Workload { return []workload.Workload{&workload.Notifications{}} }
+
+func twoPhase() []workload.Workload { return []workload.Workload{&workload.TwoPhase{}} }
 
 func mixedLevels() []workload.Workload {
 	return append(keyValue(), &workload.SQLBank{Level: "READ COMMITTED"})
