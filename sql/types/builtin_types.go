@@ -70,8 +70,8 @@ const (
 	CircleOID                OID = 718
 	TSVectorOID              OID = 3614
 	TSQueryOID               OID = 3615
-	CitextOID                OID = 9101
-	VectorOID                OID = 9103
+	CitextOID                OID = 13901
+	VectorOID                OID = 13903
 	RecordOID                OID = 2249
 	CstringOID               OID = 2275
 	AnyOID                   OID = 2276
@@ -182,6 +182,9 @@ var (
 	AnyCompatibleRange    = builtin(AnyCompatibleRangeOID, RangeFamily)
 	EventTrigger          = builtin(EventTriggerOID, BytesFamily)
 	DDLCommand            = builtin(DDLCommandOID, BytesFamily)
+
+	// The result types of the handlers that pg_am and pg_language name. No value has one of these types.
+	_ = []*T{builtin(269, BytesFamily), builtin(325, BytesFamily), builtin(2280, BytesFamily)}
 
 	AnyCompatibleMultirange = builtin(AnyCompatibleMultirangeOID, MultirangeFamily)
 )

@@ -2,6 +2,7 @@ package types
 
 import (
 	"slices"
+	"strconv"
 	"strings"
 )
 
@@ -49,12 +50,12 @@ var Extensions = []*Extension{
 	PLpgSQL,
 	{Name: "citext", Versions: strings.Fields("1.4 1.5 1.6"),
 		Comment: "data type for case-insensitive character strings",
-		members: [][2]OID{{9010, 9011}, {9014, 9027}, {9101, 9102}, {9200, 9234}, {9280, 9299}, {9500, 9525}}},
+		members: [][2]OID{{9010, 9011}, {9014, 9027}, {9200, 9234}, {9280, 9299}, {9500, 9525}, {13901, 13902}}},
 	{Name: "pg_trgm", Versions: strings.Fields("1.3 1.4 1.5 1.6"),
 		Comment: "text similarity measurement and index searching based on trigrams",
 		members: [][2]OID{{9235, 9279}, {9526, 9599}}},
 	{Name: "vector", Versions: []string{"0.8.0"}, Comment: "vector data type",
-		members: [][2]OID{{9012, 9013}, {9103, 9199}, {9300, 9499}, {9600, 9699}}},
+		members: [][2]OID{{9012, 9013}, {9300, 9499}, {9600, 9699}, {13903, 13904}}},
 	{Name: "uuid-ossp", Versions: []string{"1.1"}, Comment: "generate universally unique identifiers (UUIDs)",
 		members: [][2]OID{{9028, 9037}}},
 	{Name: "pgcrypto", Versions: []string{"1.3"}, Comment: "cryptographic functions", members: memberBlock(0)},
@@ -109,6 +110,28 @@ func (oid OID) Extension() *Extension {
 
 // IsOfExtension reports whether a built-in type, function or operator is a member of an extension.
 func (oid OID) IsOfExtension() bool { return oid.Extension() != nil }
+
+// Earlier releases gave citext, vector and their arrays OIDs from 9101. Drivers take a type below 10000 for one of
+// pg_catalog and do not look it up, so these types have moved. Descriptors and messages between nodes, which are JSON,
+// keep the old numbers.
+const firstMovedType, lastMovedType, movedTypeDistance = CitextOID, VectorOID + 1, CitextOID - 9101
+
+// MarshalJSON implements json.Marshaler.
+func (oid OID) MarshalJSON() ([]byte, error) {
+	if oid >= firstMovedType && oid <= lastMovedType {
+		oid -= movedTypeDistance
+	}
+	return strconv.AppendUint(nil, uint64(oid), 10), nil
+}
+
+// UnmarshalJSON implements json.Unmarshaler.
+func (oid *OID) UnmarshalJSON(text []byte) error {
+	n, err := strconv.ParseUint(string(text), 10, 32)
+	if *oid = OID(n); *oid >= firstMovedType-movedTypeDistance && *oid <= lastMovedType-movedTypeDistance {
+		*oid += movedTypeDistance
+	}
+	return err
+}
 
 // StoredMemberTypes is the qualifier with which the SQL in the catalog refers to a type of an extension, whatever its
 // schema is. No schema can have this name.
