@@ -8,9 +8,9 @@ import (
 	"github.com/cairndb/cairn/txn"
 )
 
-// Bootstrap writes the initial catalog of a new cluster: the database postgres, the role postgres, the schema public,
-// and its owner pg_database_owner, whose only member is the owner of the current database. It does nothing if the
-// catalog already exists.
+// Bootstrap writes the initial catalog of a new cluster: the databases postgres, template0 and template1, the role
+// postgres, and pg_database_owner, which owns the schemas public and whose only member is the owner of the current
+// database. It does nothing if the catalog already exists.
 func Bootstrap(ctx context.Context, t *txn.Txn) error {
 	responses, err := t.Send(ctx, &txn.Batch{
 		Requests: []kvpb.Request{{Kind: kvpb.Get, Key: epochKey, Lock: kvpb.LockUpdate}},
@@ -29,16 +29,8 @@ func Bootstrap(ctx context.Context, t *txn.Txn) error {
 			Header: Header{ID: DatabaseOwnerRoleID, Name: DatabaseOwnerRoleName, Version: 1}, Inherit: true,
 			ConnLimit: -1,
 		},
-		&Database{
-			ExplicitExtensions: true,
-			Header: Header{
-				ID: PostgresDatabaseID, Name: DefaultDatabaseName, Version: 1, Owner: DefaultSuperuserName,
-				Comment: "default administrative connection database",
-			},
-		},
-		&Schema{Header: Header{ID: PublicSchemaID, Name: PublicSchemaName, Version: 1, Owner: DatabaseOwnerRoleName,
-			Comment: "standard public schema"}, Database: PostgresDatabaseID},
 	}
+	initial = append(initial, initialDatabases()...)
 	batch := &txn.Batch{Requests: []kvpb.Request{{Kind: kvpb.Put, Key: epochKey, Value: encodeEpoch(1)}}}
 	for _, d := range initial {
 		value, err := encode(d)
@@ -56,6 +48,36 @@ func Bootstrap(ctx context.Context, t *txn.Txn) error {
 	}
 	_, err = t.Send(ctx, batch)
 	return err
+}
+
+// The schemas public of the templates have these IDs, because two descriptors cannot share PublicSchemaID.
+const template0SchemaID, template1SchemaID ID = 13990, 13991
+
+// initialDatabases returns the databases of a new cluster, each followed by its schema public.
+func initialDatabases() (all []Descriptor) {
+	add := func(id, schema ID, name, comment string) *Database {
+		d := &Database{
+			Header:             Header{ID: id, Name: name, Version: 1, Owner: DefaultSuperuserName, Comment: comment},
+			ExplicitExtensions: true,
+		}
+		all = append(all, d, &Schema{Database: id, Header: Header{
+			ID: schema, Name: PublicSchemaName, Version: 1, Owner: DatabaseOwnerRoleName,
+			Comment: "standard public schema",
+		}})
+		return d
+	}
+	add(PostgresDatabaseID, PublicSchemaID, DefaultDatabaseName, "default administrative connection database")
+	for _, d := range []*Database{
+		add(Template1DatabaseID, template1SchemaID, Template1Name, "default template for new databases"),
+		add(Template0DatabaseID, template0SchemaID, Template0Name, "unmodifiable empty database"),
+	} {
+		d.IsTemplate, d.RefusesConnections = true, d.ID == Template0DatabaseID
+		d.Granted, d.Grants = true, ACL{
+			{Grantor: d.Owner, Privileges: MayConnect},
+			{Grantee: d.Owner, Grantor: d.Owner, Privileges: AllPrivileges(d)},
+		}
+	}
+	return all
 }
 
 // The virtual schemas and their tables, which all databases share. They are

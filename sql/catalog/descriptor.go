@@ -22,6 +22,8 @@ type Version uint64
 
 // The IDs and names of the objects that every cluster starts with. They are those of PostgreSQL 15.
 const (
+	Template1DatabaseID   ID = 1
+	Template0DatabaseID   ID = 4
 	PostgresDatabaseID    ID = 5
 	PgCatalogSchemaID     ID = 11
 	PublicSchemaID        ID = 2200
@@ -35,6 +37,8 @@ const (
 	InformationSchemaName    = "information_schema"
 	PublicSchemaName         = "public"
 	DefaultDatabaseName      = "postgres"
+	Template0Name            = "template0"
+	Template1Name            = "template1"
 	DefaultSuperuserName     = "postgres"
 	HiddenRowIDColumnName    = "rowid"
 	MaxNameLengthBytes       = 63

@@ -142,7 +142,7 @@ func (env *Env) createDatabase(ctx context.Context, s *parser.CreateDatabase) er
 		return pgerror.New(pgerror.InsufficientPrivilege, "permission denied to create database")
 	}
 	d := &catalog.Database{Header: catalog.Header{Name: s.Name, Owner: env.auth.user}}
-	templateName := defaultTemplate
+	templateName := catalog.Template1Name
 	for i, o := range s.Options {
 		if err := env.setCreationOption(ctx, d, o, s.Options[:i]); err != nil {
 			return err
@@ -178,9 +178,6 @@ func (env *Env) createDatabase(ctx context.Context, s *parser.CreateDatabase) er
 		Database: d.ID,
 	})
 }
-
-// defaultTemplate is the template of CREATE DATABASE if it names none.
-const defaultTemplate = "template1"
 
 // setCreationOption checks and applies an option of CREATE DATABASE. earlier are the options before it.
 func (env *Env) setCreationOption(

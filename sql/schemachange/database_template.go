@@ -15,12 +15,12 @@ import (
 	"github.com/cairndb/cairn/txn/hlc"
 )
 
-// findTemplate returns the template of CREATE DATABASE, or nil for an empty database. template0 and template1 are empty
-// unless a user has created them.
+// findTemplate returns the template of CREATE DATABASE, or nil for an empty database. A cluster that an earlier release
+// has created lacks template0 and template1, and their names then stand for an empty database.
 func (env *Env) findTemplate(ctx context.Context, name string) (*catalog.Database, error) {
 	t, err := env.catalog.DatabaseNamed(ctx, name)
 	switch {
-	case err != nil || t == nil && (name == "template0" || name == defaultTemplate):
+	case err != nil || t == nil && (name == catalog.Template0Name || name == catalog.Template1Name):
 		return nil, err
 	case t == nil:
 		return nil, catalog.UndefinedTemplate(name)

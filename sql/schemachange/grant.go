@@ -234,8 +234,9 @@ func (env *Env) addColumnPrivilege(
 // grantOn applies a GRANT or REVOKE to one object.
 func (env *Env) grantOn(ctx context.Context, s *parser.Grant, d catalog.Descriptor, grantees []string) error {
 	h := d.Head()
-	if h.ID < catalog.FirstUserID && h.ID != catalog.PublicSchemaID && h.ID != catalog.PostgresDatabaseID &&
-		d.Kind() != catalog.LargeObjectKind {
+	schema, isSchema := d.(*catalog.Schema)
+	stored := isSchema && !schema.Virtual || d.Kind() == catalog.DatabaseKind || d.Kind() == catalog.LargeObjectKind
+	if h.ID < catalog.FirstUserID && !stored {
 		return pgerror.Unsupported("changing the privileges of system catalogs")
 	}
 	if d.Kind() == catalog.FunctionKind && s.Revoke {

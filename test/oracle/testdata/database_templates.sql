@@ -76,3 +76,7 @@ SELECT count(*) FROM bulk;
 DROP DATABASE cast_one;
 DROP DATABASE cast_two;
 DROP ROLE mould_user;
+
+-- The initial templates.
+SELECT oid, datname, datistemplate, datallowconn, datacl FROM pg_database WHERE datname LIKE 'template_' ORDER BY 1;
+DROP DATABASE template1;
