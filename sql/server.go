@@ -42,6 +42,8 @@ type Config struct {
 	Audit *slog.Logger
 	// TLS is set if clients can encrypt their connections. It is the value of the setting "ssl".
 	TLS bool
+	// AuthenticationRules returns the rules that are in effect, for pg_hba_file_rules. It may be nil.
+	AuthenticationRules func() []catalog.AuthenticationRule
 	// Peers reaches the other nodes. It is nil if there are none.
 	Peers Peers
 	// FollowerReadAge returns how old a timestamp must be for any replica to serve reads at it. It may be nil if there

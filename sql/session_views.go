@@ -32,6 +32,14 @@ func (s *sessionFunctions) Settings() []catalog.Setting {
 	return list
 }
 
+// AuthenticationRules implements catalog.SessionState.
+func (s *sessionFunctions) AuthenticationRules() []catalog.AuthenticationRule {
+	if rules := s.server.config.AuthenticationRules; rules != nil {
+		return rules()
+	}
+	return nil
+}
+
 // Cursors implements catalog.SessionState.
 func (s *sessionFunctions) Cursors() []catalog.Cursor {
 	var list []catalog.Cursor

@@ -377,7 +377,7 @@ func (n *Node) startSQL(ctx, running context.Context) error {
 		ClusterID: n.identity.ClusterID, Version: Version, Logger: n.config.Logger, Peers: peers{n},
 		FollowerReadAge: n.followerReadAge, Locks: n.lockedKeys, RangeSpans: n.rangeSpans,
 		SplitKeys: n.engines.State.SplitKeys, MaxSQLMemory: n.config.MaxSQLMemory.Resolve(), Disk: n.sqlDisk,
-		Audit: n.audit, TLS: n.secure(),
+		Audit: n.audit, TLS: n.secure(), AuthenticationRules: n.authenticationRules,
 	}); err != nil {
 		return err
 	}

@@ -18,6 +18,7 @@ import (
 	"github.com/cairndb/cairn/cmd/certs"
 	"github.com/cairndb/cairn/kv/rpc"
 	"github.com/cairndb/cairn/pgwire/hba"
+	"github.com/cairndb/cairn/sql/catalog"
 )
 
 // security is the content of the files that decide who may connect. It is immutable; a reload replaces it.
@@ -176,4 +177,12 @@ func (n *Node) URL() string {
 	// libpq does not read a plus sign as a space, and slashes need no escape.
 	u.RawQuery = strings.NewReplacer("+", "%20", "%2F", "/").Replace(query.Encode())
 	return u.String()
+}
+
+// authenticationRules returns the rules that are in effect.
+func (n *Node) authenticationRules() (all []catalog.AuthenticationRule) {
+	for _, r := range n.security.Load().rules {
+		all = append(all, catalog.AuthenticationRule(r.Describe()))
+	}
+	return all
 }

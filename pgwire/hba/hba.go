@@ -39,6 +39,7 @@ type Rule struct {
 	Method     Method
 	ClientCert CertificateCheck
 
+	line             int // the number of its last line
 	kind             string
 	databases, users []word
 	network          netip.Prefix // invalid for "all"
@@ -59,6 +60,35 @@ func mustParse(text string) Rules {
 		panic(err)
 	}
 	return rules
+}
+
+// Description is a rule in the terms of PostgreSQL's view pg_hba_file_rules. Fields that do not apply are empty.
+type Description struct {
+	Line                           int
+	Type, Address, Netmask, Method string
+	Databases, Users, Options      []string
+}
+
+// Describe returns the rule's fields.
+func (r *Rule) Describe() Description {
+	texts := func(words []word) (all []string) {
+		for _, w := range words {
+			all = append(all, w.text)
+		}
+		return all
+	}
+	d := Description{
+		Line: r.line, Type: r.kind, Method: string(r.Method), Databases: texts(r.databases), Users: texts(r.users),
+	}
+	if address := r.network.Addr(); r.network.IsValid() {
+		d.Address, d.Netmask = address.String(), net.IP(net.CIDRMask(r.network.Bits(), address.BitLen())).String()
+	} else if r.kind != "local" {
+		d.Address = "all"
+	}
+	if r.ClientCert != "" {
+		d.Options = []string{"clientcert=" + string(r.ClientCert)}
+	}
+	return d
 }
 
 // Client describes a connection attempt.
@@ -128,6 +158,7 @@ func Parse(text string) (Rules, error) {
 		if err == nil && len(fields) > 0 {
 			var r Rule
 			r, err = parseRule(fields)
+			r.line = i + 1
 			rules = append(rules, r)
 		}
 		if err != nil {

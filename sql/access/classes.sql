@@ -8,21 +8,22 @@ SELECT c.oid, amname, opcname, opcfamily, typname, opcdefault, opckeytype, '-',
     (SELECT opfname FROM pg_opfamily WHERE oid = opcfamily)
 FROM pg_opclass c JOIN pg_am a ON a.oid = opcmethod JOIN pg_type t ON t.oid = opcintype
 WHERE c.oid < 16384 ORDER BY c.oid;
-SELECT 11000 + row_number() OVER w, method, name, 11000 + row_number() OVER w, input, is_default, 0, extension, name
+SELECT 11000 + row_number() OVER w, method, name, 11000 + row_number() OVER w, input, is_default, stored, extension,
+    name
 FROM (
-    SELECT amname, opcname, typname, opcdefault, extname
+    SELECT amname, opcname, typname, opcdefault, extname, CASE WHEN opckeytype < 16384 THEN opckeytype::int ELSE 0 END
     FROM pg_opclass c JOIN pg_am a ON a.oid = opcmethod JOIN pg_type t ON t.oid = opcintype
         JOIN pg_depend d ON d.classid = 'pg_opclass'::regclass AND d.objid = c.oid AND d.deptype = 'e'
         JOIN pg_extension e ON e.oid = d.refobjid
     WHERE extname IN ('bloom', 'btree_gin', 'btree_gist', 'citext', 'cube', 'hstore', 'intarray', 'ltree', 'pg_trgm')
     UNION ALL
-    VALUES ('btree', 'vector_ops', 'vector', true, 'vector'),
-        ('hnsw', 'vector_cosine_ops', 'vector', false, 'vector'),
-        ('hnsw', 'vector_ip_ops', 'vector', false, 'vector'),
-        ('hnsw', 'vector_l1_ops', 'vector', false, 'vector'),
-        ('hnsw', 'vector_l2_ops', 'vector', false, 'vector'),
-        ('ivfflat', 'vector_cosine_ops', 'vector', false, 'vector'),
-        ('ivfflat', 'vector_ip_ops', 'vector', false, 'vector'),
-        ('ivfflat', 'vector_l2_ops', 'vector', true, 'vector')
-) AS classes (method, name, input, is_default, extension)
+    VALUES ('btree', 'vector_ops', 'vector', true, 'vector', 0),
+        ('hnsw', 'vector_cosine_ops', 'vector', false, 'vector', 0),
+        ('hnsw', 'vector_ip_ops', 'vector', false, 'vector', 0),
+        ('hnsw', 'vector_l1_ops', 'vector', false, 'vector', 0),
+        ('hnsw', 'vector_l2_ops', 'vector', false, 'vector', 0),
+        ('ivfflat', 'vector_cosine_ops', 'vector', false, 'vector', 0),
+        ('ivfflat', 'vector_ip_ops', 'vector', false, 'vector', 0),
+        ('ivfflat', 'vector_l2_ops', 'vector', true, 'vector', 0)
+) AS classes (method, name, input, is_default, extension, stored)
 WINDOW w AS (ORDER BY extension = 'bloom', extension, method, name) ORDER BY 1;

@@ -368,7 +368,11 @@ func (d *deparser) domainValue(x *plan.DomainValue) {
 			return
 		}
 	}
-	d.parenthesized(input)
+	if d.pretty {
+		d.castInput(&plan.Cast{Input: input, Cast: &types.BoundCast{To: x.T}})
+	} else {
+		d.parenthesized(input)
+	}
 	d.text("::" + d.typeName(x.T))
 }
 

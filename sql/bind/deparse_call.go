@@ -433,6 +433,14 @@ func DeparseIndexKey(session *Context, s plan.Scalar, names func(plan.ColumnID) 
 	return text + collation
 }
 
+// DeparseIndexColumn is like DeparseIndexKey, but omits the key's collation, as pg_get_indexdef does for one column.
+func DeparseIndexColumn(session *Context, s plan.Scalar, names func(plan.ColumnID) string, pretty bool) string {
+	if c, ok := s.(*plan.Cast); ok && c.Collate {
+		s = c.Input
+	}
+	return DeparseIndexKey(session, s, names, pretty)
+}
+
 // IsBareCall reports whether CREATE INDEX accepts an expression without parentheses around it. It corresponds to
 // looks_like_function in ruleutils.c.
 func IsBareCall(s plan.Scalar) bool {

@@ -6,9 +6,10 @@ import "github.com/cairndb/cairn/sql/types"
 func DefaultStorage(t *types.T) byte {
 	switch {
 	case t.Size > 0 || t.Size == -2,
-		t.OID == types.Int2VectorOID, t.OID == types.OIDVectorOID, t.OID == types.TSQueryOID:
+		t.OID == types.Int2VectorOID, t.OID == types.OIDVectorOID, t.OID == types.TSQueryOID,
+		t.OID == types.CubeOID:
 		return 'p'
-	case t.OID == types.NumericOID:
+	case t.OID == types.NumericOID, t.OID == types.InetOID, t.OID == types.CidrOID:
 		return 'm'
 	default:
 		return 'x'

@@ -15,6 +15,8 @@ type VirtualTable struct {
 	// Schema is the column with the name or OID of the schema, or 0. A constraint on it is passed as well, but only
 	// narrows a lookup by name.
 	Schema ColumnID
+	// IsView is set if PostgreSQL implements the relation as a view. It affects only how the catalogs list it.
+	IsView bool
 	// Query, if not empty, computes the rows from other system tables. The binder expands it like a view's.
 	Query string
 	// Rows calls emit for each row, with one datum per column. emit must not retain the slice. Rows may also emit rows
@@ -22,6 +24,9 @@ type VirtualTable struct {
 	Rows func(ctx context.Context, env *VirtualEnv, constraints []VirtualConstraint,
 		emit func(row []types.Datum) error) error
 }
+
+// IsSystemView reports whether t is a virtual table that the catalogs list as a view.
+func (t *Table) IsSystemView() bool { return t.Virtual != nil && t.Virtual.IsView }
 
 // VirtualConstraint restricts a column to a list of values.
 type VirtualConstraint struct {
@@ -58,6 +63,8 @@ type SessionState interface {
 	// Cursors and PreparedStatements return the rows of pg_cursors and pg_prepared_statements.
 	Cursors() []Cursor
 	PreparedStatements() []PreparedStatement
+	// AuthenticationRules returns the rows of pg_hba_file_rules for this node.
+	AuthenticationRules() []AuthenticationRule
 	// PreparedTransactions returns the rows of pg_prepared_xacts.
 	PreparedTransactions(context.Context) ([]PreparedTransaction, error)
 	// ShownSequenceValue is pg_sequences.last_value. It is NULL if no value has been taken, or if the user may neither
@@ -104,6 +111,13 @@ type PreparedTransaction struct {
 	Prepared int64  `json:"prepared"` // a timestamptz
 	Owner    ID     `json:"owner"`
 	Database ID     `json:"database"`
+}
+
+// AuthenticationRule is a row of pg_hba_file_rules. Empty fields are NULL.
+type AuthenticationRule struct {
+	Line                           int
+	Type, Address, Netmask, Method string
+	Databases, Users, Options      []string
 }
 
 // Setting is a row of pg_settings.

@@ -218,13 +218,18 @@ func (in *Inspector) indexDefinition(
 	ctx context.Context, f classObject, column int, pretty bool,
 ) (text string, err error) {
 	t, x := f.relation.(*catalog.Table), f.index
-	p := in.indexPrinter(ctx, t, x, pretty, &err)
 	if column > 0 {
-		if all := append(x.KeyColumnIDs(), x.Stored...); column <= len(all) {
-			text = p.Column(all[column-1])
+		all := append(x.KeyColumnIDs(), x.Stored...)
+		if column > len(all) {
+			return "", nil
 		}
-		return text, err
+		c := t.Column(all[column-1])
+		if c.Computed == "" {
+			return types.QuoteIdentifier(c.Name), nil
+		}
+		return in.deparsedBy(ctx, bind.DeparseIndexColumn, c.Computed, t, pretty)
 	}
+	p := in.indexPrinter(ctx, t, x, pretty, &err)
 	table, err := in.qualifiedName(ctx, classObject{relation: t})
 	if pretty {
 		table, err = in.relationName(ctx, classObject{relation: t})

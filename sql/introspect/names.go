@@ -6,6 +6,7 @@ import (
 	"strconv"
 	"strings"
 
+	"github.com/cairndb/cairn/sql/access"
 	"github.com/cairndb/cairn/sql/catalog"
 	"github.com/cairndb/cairn/sql/pgerror"
 	"github.com/cairndb/cairn/sql/types"
@@ -252,10 +253,33 @@ func (in *Inspector) ObjectVisible(
 			return false, false, err
 		}
 		return catalog.IsFunctionVisible(ctx, in.session.Catalog(), f), true, nil
-
+	case "pg_opclass", "pg_opfamily":
+		for _, c := range access.Classes() {
+			if c.Extension != "" && c.OID == object { // Each class of an extension is its own family.
+				return c.Qualifier(ctx, in.session.Catalog()) == "", true, nil
+			}
+		}
+	case "pg_statistic_ext":
+		return in.statisticsVisible(ctx, catalog.ID(object))
 	}
 	// Objects of all other kinds are in pg_catalog, which is always searched.
 	return true, true, nil
+}
+
+// statisticsVisible reports whether the schema of a statistics object is in the search path.
+func (in *Inspector) statisticsVisible(ctx context.Context, oid catalog.ID) (visible, exists bool, err error) {
+	x := in.session.Catalog()
+	tables, err := catalog.Find[*catalog.Table](ctx, x, catalog.WithOID(oid))
+	for _, t := range tables {
+		for _, o := range t.Statistics {
+			if o.OID == oid {
+				path, err := x.SearchPath(ctx)
+				return slices.ContainsFunc(path, func(s *catalog.Schema) bool { return s.ID == o.SchemaIn(t) }), true,
+					err
+			}
+		}
+	}
+	return false, false, err
 }
 
 // userFunction returns the user-defined function with the given OID, or nil if there is none.

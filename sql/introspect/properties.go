@@ -30,11 +30,17 @@ func (in *Inspector) Comment(ctx context.Context, system string, object types.OI
 			return c.Text, c.Text != "", nil
 		}
 	}
+	if text, ok := pgcatalog.BuiltInComment(system, catalog.ID(object)); ok {
+		return text, true, nil
+	}
 	switch system {
 	case "pg_class":
 		f, ok, err := in.object(ctx, object)
-		if err != nil || !ok {
+		if err != nil {
 			return "", false, err
+		}
+		if !ok {
+			return in.attributeComment(ctx, catalog.ID(object), int(column))
 		}
 		switch columns := attributesOf(f.relation); {
 		case f.index != nil:
@@ -125,6 +131,18 @@ func (in *Inspector) Comment(ctx context.Context, system string, object types.OI
 		}
 	}
 	return text, text != "", nil
+}
+
+// attributeComment returns the comment on an attribute of a composite type. class is the OID of its row in pg_class.
+func (in *Inspector) attributeComment(ctx context.Context, class catalog.ID, number int) (string, bool, error) {
+	all, err := catalog.Find[*catalog.Type](ctx, in.session.Catalog(), catalog.WithOID(class))
+	for _, t := range all {
+		if t.RelationID == class && number > 0 && number <= len(t.Columns) && !t.Columns[number-1].Dropped {
+			text := t.Columns[number-1].Comment
+			return text, text != "", err
+		}
+	}
+	return "", false, err
 }
 
 // attributesOf returns the columns of a table or view in the order of their attribute numbers.

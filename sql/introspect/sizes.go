@@ -64,3 +64,14 @@ func (in *Inspector) DatabaseSize(ctx context.Context, database types.OID) (tota
 	}
 	return total, true, err
 }
+
+// ClusterSize implements pg_tablespace_size for the default tablespace, which holds all data.
+func (in *Inspector) ClusterSize(ctx context.Context) (total int64, _ error) {
+	databases, err := in.session.Catalog().Databases(ctx)
+	for i := 0; i < len(databases) && err == nil; i++ {
+		var bytes int64
+		bytes, _, err = in.DatabaseSize(ctx, types.OID(databases[i].ID))
+		total += bytes
+	}
+	return total, err
+}

@@ -216,6 +216,8 @@ type ObjectFunctions interface {
 	// RelationSize returns the size in bytes of a relation's data, its indexes, or both. It returns false if there is
 	// no such relation.
 	RelationSize(ctx context.Context, relation OID, part SizePart) (int64, bool, error)
+	// ClusterSize returns the sum of DatabaseSize for all databases.
+	ClusterSize(ctx context.Context) (int64, error)
 	// DatabaseSize returns the total size in bytes of a database's relations.
 	DatabaseSize(ctx context.Context, database OID) (int64, bool, error)
 }

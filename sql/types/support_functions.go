@@ -7,12 +7,12 @@ import (
 	"strings"
 
 	"github.com/cairndb/cairn/sql/pgerror"
+
+	_ "embed"
 )
 
-import _ "embed"
-
 // This file defines the built-in functions that CREATE AGGREGATE, CREATE OPERATOR and CREATE TYPE … AS RANGE can name.
-// Cairn's own aggregates do not use them.
+// Cairn's own aggregates do not use them. It also lists the handlers that catalogs such as pg_language refer to.
 
 //go:embed pgdata/support_functions.tsv
 var supportFunctionData string
@@ -23,7 +23,8 @@ func defineSupportFunctions() {
 		_, defined := procedures[name]
 		switch {
 		case defined:
-		case slices.Contains(strings.Fields(r[3]), strconv.Itoa(int(InternalOID))):
+		case slices.Contains(strings.Fields(r[3]), strconv.Itoa(int(InternalOID))),
+			strings.HasSuffix(name, "_validator"), strings.HasSuffix(name, "_handler"):
 			// SQL has no values of the type internal. See InternalAggregate for how aggregates use these functions.
 			define(name, func(*Context, []Datum) (Datum, error) {
 				return DNull, pgerror.Unsupported("a direct call of the function " + name)

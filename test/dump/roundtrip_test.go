@@ -27,6 +27,7 @@ func TestRoundTrip(t *testing.T) {
 			for _, server := range []string{postgres, cairn} {
 				psql(t, createDatabase(t, server, name), string(script))
 			}
+			checkPsql(t, inDatabase(t, postgres, name), inDatabase(t, cairn, name))
 			checkDatabase(t, postgres, cairn, name)
 		})
 	}
@@ -80,8 +81,8 @@ func checkDatabase(t *testing.T, postgres, cairn, name string) {
 // checkCluster compares the output of pg_dumpall, and restores Cairn's into new servers.
 func checkCluster(t *testing.T, postgres, cairn string) {
 	dumpAll := func(server string) string {
-		// Cairn has no template databases. The salt of a password is random.
-		return run(t, "", "pg_dumpall", "--exclude-database=template1", "--no-role-passwords", "--dbname", server)
+		// The salt of a password is random.
+		return run(t, "", "pg_dumpall", "--no-role-passwords", "--dbname", server)
 	}
 	script := dumpAll(cairn)
 	requireSameDump(t, "Cairn's dump differs from PostgreSQL's", dumpAll(postgres), script)

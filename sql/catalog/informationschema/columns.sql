@@ -3,6 +3,5 @@
 SELECT c.oid, c.relname, c.relkind, a.attname, b.typname, CASE WHEN a.attnotnull THEN 't' ELSE 'f' END
 FROM pg_class c JOIN pg_attribute a ON a.attrelid = c.oid JOIN pg_type t ON t.oid = a.atttypid
     JOIN pg_type b ON b.oid = CASE WHEN t.typtype = 'd' THEN t.typbasetype ELSE t.oid END
-WHERE c.relnamespace = 'information_schema'::regnamespace AND c.relkind = 'v' AND a.attnum > 0
-    AND c.relname <> 'column_column_usage' -- It would not be empty, and Cairn does not fill it yet.
+WHERE c.relnamespace = 'information_schema'::regnamespace AND c.relkind IN ('r', 'v') AND a.attnum > 0
 ORDER BY c.oid, a.attnum;

@@ -186,7 +186,7 @@ func tablesRows(s *systemtable.Scan) error {
 			kind := "BASE TABLE"
 			if strings.HasPrefix(r.SchemaName(t.Schema).S, catalog.TemporarySchemaPrefix) {
 				kind = "LOCAL TEMPORARY"
-			} else if t.IsVirtual() && t.Schema == catalog.InformationSchemaID {
+			} else if t.IsSystemView() {
 				kind = "VIEW"
 			}
 			s.Emit(r.database, r.SchemaName(t.Schema), types.String(t.Name), types.String(kind),

@@ -50,6 +50,16 @@ CREATE VIEW character_sets (character_set_name, character_repertoire, form_of_us
     default_collate_schema, default_collate_name) AS
 SELECT 'UTF8', 'UCS', 'UTF8', current_database(), 'pg_catalog', 'ucs_basic';
 
+CREATE VIEW column_column_usage AS
+SELECT DISTINCT current_database(), n.nspname, t.relname, used.attname, generated.attname
+FROM pg_attrdef e
+    JOIN pg_attribute generated ON (generated.attrelid, generated.attnum) = (e.adrelid, e.adnum)
+    JOIN pg_depend d ON d.objid = e.oid AND d.classid = 'pg_attrdef'::regclass AND d.refobjid = e.adrelid
+    JOIN pg_attribute used ON (used.attrelid, used.attnum) = (d.refobjid, d.refobjsubid)
+    JOIN pg_class t ON t.oid = e.adrelid
+    JOIN pg_namespace n ON n.oid = t.relnamespace
+WHERE generated.attgenerated <> '' AND used.attnum <> e.adnum AND pg_has_role(t.relowner, 'USAGE');
+
 CREATE VIEW column_domain_usage AS
 SELECT c.domain_catalog, c.domain_schema, c.domain_name, c.table_catalog, c.table_schema, c.table_name, c.column_name
 FROM information_schema.columns c
@@ -208,3 +218,35 @@ FROM pg_rewrite r
     JOIN pg_proc p ON p.oid = d.refobjid
     JOIN pg_namespace pn ON pn.oid = p.pronamespace
 WHERE pg_has_role(p.proowner, 'USAGE');
+
+-- The identifiers in the next three tables are those of ISO/IEC 9075. sql_features has no definition and is empty,
+-- because Cairn makes no claim about the standard's individual features.
+
+CREATE VIEW sql_implementation_info (implementation_info_id, implementation_info_name, integer_value,
+    character_value) AS
+VALUES ('2', 'DATA SOURCE NAME', NULL, ''), ('13', 'SERVER NAME', NULL, ''), ('17', 'DBMS NAME', NULL, 'PostgreSQL'),
+    ('18', 'DBMS VERSION', NULL, current_setting('server_version')), ('23', 'CURSOR COMMIT BEHAVIOR', 1, NULL),
+    ('26', 'DEFAULT TRANSACTION ISOLATION', 8, NULL), ('28', 'IDENTIFIER CASE', 3, NULL),
+    ('46', 'TRANSACTION CAPABLE', 2, NULL), ('85', 'NULL COLLATION', 0, NULL), ('94', 'SPECIAL CHARACTERS', NULL, ''),
+    ('10003', 'CATALOG NAME', NULL, 'Y'), ('10004', 'COLLATING SEQUENCE', NULL, 'ucs_basic');
+
+CREATE VIEW sql_parts (feature_id, feature_name, is_supported) AS
+SELECT id, name, 'NO'
+FROM (VALUES ('1', 'Framework (SQL/Framework)'), ('2', 'Foundation (SQL/Foundation)'),
+    ('3', 'Call-Level Interface (SQL/CLI)'), ('4', 'Persistent Stored Modules (SQL/PSM)'),
+    ('9', 'Management of External Data (SQL/MED)'), ('10', 'Object Language Bindings (SQL/OLB)'),
+    ('11', 'Information and Definition Schema (SQL/Schemata)'),
+    ('13', 'Routines and Types Using the Java Programming Language (SQL/JRT)'),
+    ('14', 'XML-Related Specifications (SQL/XML)'), ('15', 'Multi-Dimensional Arrays (SQL/MDA)')) part (id, name);
+
+CREATE VIEW sql_sizing (sizing_id, sizing_name, supported_value) AS
+SELECT id, 'MAXIMUM ' || name, value
+FROM (VALUES (0, 'DRIVER CONNECTIONS', NULL), (1, 'CONCURRENT ACTIVITIES', 0), (30, 'COLUMN NAME LENGTH', 63),
+    (31, 'CURSOR NAME LENGTH', 63), (32, 'SCHEMA NAME LENGTH', 63), (34, 'CATALOG NAME LENGTH', 63),
+    (35, 'TABLE NAME LENGTH', 63), (97, 'COLUMNS IN GROUP BY', 0), (99, 'COLUMNS IN ORDER BY', 0),
+    (100, 'COLUMNS IN SELECT', 1664), (101, 'COLUMNS IN TABLE', 1600), (106, 'TABLES IN SELECT', 0),
+    (107, 'USER NAME LENGTH', 63), (10005, 'IDENTIFIER LENGTH', 63), (20000, 'STATEMENT OCTETS', 0),
+    (20001, 'STATEMENT OCTETS DATA', 0), (20002, 'STATEMENT OCTETS SCHEMA', 0),
+    (25000, 'CURRENT DEFAULT TRANSFORM GROUP LENGTH', NULL), (25001, 'CURRENT TRANSFORM GROUP LENGTH', NULL),
+    (25002, 'CURRENT PATH LENGTH', 0), (25003, 'CURRENT ROLE LENGTH', NULL), (25004, 'SESSION USER LENGTH', 63),
+    (25005, 'SYSTEM USER LENGTH', 63)) size (id, name, value);

@@ -6,5 +6,4 @@ SELECT c.oid, c.relname, c.relkind, a.attname,
     CASE WHEN a.attnotnull THEN 't' ELSE 'f' END
 FROM pg_class c JOIN pg_attribute a ON a.attrelid = c.oid JOIN pg_type t ON t.oid = a.atttypid
 WHERE c.relnamespace = 'pg_catalog'::regnamespace AND c.relkind IN ('r', 'v') AND a.attnum > 0 AND NOT a.attisdropped
-    AND c.relname <> 'pg_hba_file_rules' -- It would not be empty, and Cairn does not fill it yet.
 ORDER BY c.oid, a.attnum;

@@ -2,6 +2,7 @@ package pgcatalog
 
 import (
 	"cmp"
+	"regexp"
 	"slices"
 	"strings"
 
@@ -246,10 +247,26 @@ func (d *dependencies) ofColumns(t *catalog.Table) {
 		value, kind := address{class: pgAttrdefOID, id: catalog.DefaultOID(t.ID, c.ID)}, byte(automaticDependency)
 		if c.Generated != "" {
 			kind = internalDependency
+			d.onColumns(value, t, columnsIn(c.Generated, t), normalDependency)
 		}
 		d.add(value, column, kind)
 		d.onNamesIn(value, cmp.Or(c.Generated, c.Default))
 	}
+}
+
+// storedWord matches a string constant, a cast or an identifier in stored SQL. A function's name includes its
+// parenthesis.
+var storedWord = regexp.MustCompile(`'(?:[^']|'')*'|(?:::)?(?:"(?:[^"]|"")+"|\w+)[(.]?`)
+
+// columnsIn returns the columns of a table that a stored expression refers to.
+func columnsIn(stored string, t *catalog.Table) (ids []catalog.ColumnID) {
+	words := storedWord.FindAllString(stored, -1)
+	for _, c := range t.Attributes() {
+		if !c.Dropped && slices.Contains(words, types.QuoteIdentifier(c.Name)) {
+			ids = append(ids, c.ID)
+		}
+	}
+	return ids
 }
 
 func (d *dependencies) ofIndexes(t *catalog.Table) {

@@ -1,10 +1,61 @@
 package pgcatalog
 
 import (
+	"cmp"
+	_ "embed"
+	"slices"
+	"strconv"
+	"strings"
+	"sync"
+
 	"github.com/cairndb/cairn/sql/catalog"
 	"github.com/cairndb/cairn/sql/catalog/systemtable"
 	"github.com/cairndb/cairn/sql/types"
 )
+
+//go:embed descriptions.tsv
+var descriptionData string
+
+// builtInComment is a row of descriptions.tsv.
+type builtInComment struct {
+	class, object catalog.ID
+	text          string
+}
+
+// builtInComments returns the rows of descriptions.tsv, in the order of their objects' OIDs.
+var builtInComments = sync.OnceValue(func() (all []builtInComment) {
+	for line := range strings.Lines(descriptionData) {
+		f := strings.Split(strings.TrimSuffix(line, "\n"), "\t")
+		class, _ := strconv.Atoi(f[0]) // The file is generated.
+		object, _ := strconv.Atoi(f[1])
+		all = append(all, builtInComment{catalog.ID(class), catalog.ID(object), f[2]})
+	}
+	return all
+})
+
+// BuiltInComment returns the comment on a built-in access method, collation, language, operator or type. system names
+// the object's catalog.
+func BuiltInComment(system string, object catalog.ID) (string, bool) {
+	all := builtInComments()
+	i, found := slices.BinarySearchFunc(all, object, func(c builtInComment, id catalog.ID) int {
+		return cmp.Compare(c.object, id)
+	})
+	if t := systemCatalogs[system]; !found || t == nil || t.ID != all[i].class {
+		return "", false
+	}
+	return all[i].text, true
+}
+
+// builtInDescriptionRows emits the comments on built-in objects that the database has not replaced.
+func builtInDescriptionRows(s *systemtable.Scan) {
+	replaced := s.Resolver.CurrentDatabase().Comments
+	for _, c := range builtInComments() {
+		isReplaced := func(own catalog.BuiltInComment) bool { return catalog.ID(own.Object) == c.object }
+		if s.WantsID(0, c.object) && !slices.ContainsFunc(replaced, isReplaced) {
+			s.Emit(systemtable.ID(c.object), systemtable.ID(c.class), types.Int(0), types.String(c.text))
+		}
+	}
+}
 
 func descriptionRows(s *systemtable.Scan) error {
 	row := func(object, class catalog.ID, column int, text string) {
@@ -12,6 +63,7 @@ func descriptionRows(s *systemtable.Scan) error {
 			s.Emit(systemtable.ID(object), systemtable.ID(class), types.Int(int64(column)), types.String(text))
 		}
 	}
+	builtInDescriptionRows(s)
 	schemas, err := s.Schemas()
 	if err != nil {
 		return err

@@ -126,6 +126,9 @@ func (d *dependencies) ofExtensions() error {
 		}
 	}
 	member(address{class: pgLanguageOID, id: plpgsqlLanguage}, types.PLpgSQL)
+	for _, name := range []string{"plpgsql_call_handler", "plpgsql_inline_handler", "plpgsql_validator"} {
+		member(address{class: pgProcOID, id: catalog.ID(functionNamed(name).I)}, types.PLpgSQL)
+	}
 	template := types.OID(textsearch.UnaccentTemplate)
 	member(address{class: pgTemplateOID, id: catalog.ID(template)}, template.Extension())
 	if len(installed) == 1 || !d.mayWantMembers(installed) {

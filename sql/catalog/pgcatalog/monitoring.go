@@ -15,6 +15,9 @@ var monitoringTables = map[string]systemtable.Definition{
 			deadlocks sessions stats_reset`,
 		Rows: databaseStatRows,
 	},
+	"pg_hba_file_rules": {
+		Columns: "line_number type database user_name address netmask auth_method options", Rows: authenticationRows,
+	},
 	"pg_stat_ssl": {Columns: "pid ssl version cipher bits client_dn client_serial issuer_dn", Rows: sslRows},
 	"pg_stat_xact_user_tables": {
 		Columns: "relid schemaname relname n_tup_ins n_tup_upd n_tup_del", Lookups: "relid relname",
@@ -38,6 +41,18 @@ func databaseStatRows(s *systemtable.Scan) error {
 		s.Emit(systemtable.ID(d.ID), types.String(d.Name), types.Int(connected[d.Name]), types.Int(c.Commits),
 			types.Int(c.Rollbacks), types.Int(c.Inserted), types.Int(c.Updated), types.Int(c.Deleted), types.Int(0),
 			types.Int(c.Deadlocks), types.Int(c.Sessions), types.Int(c.Since))
+	}
+	return nil
+}
+
+func authenticationRows(s *systemtable.Scan) error {
+	if s.Session == nil {
+		return nil
+	}
+	for _, r := range s.Session.AuthenticationRules() {
+		s.Emit(types.Int(int64(r.Line)), types.String(r.Type), textsOrNull(r.Databases), textsOrNull(r.Users),
+			systemtable.TextOrNull(r.Address), systemtable.TextOrNull(r.Netmask), systemtable.TextOrNull(r.Method),
+			textsOrNull(r.Options))
 	}
 	return nil
 }

@@ -144,6 +144,9 @@ func appendClasses(rows []class, r catalog.Relation, counters *catalog.RowCounte
 		if r.IsPartitioned() {
 			c.kind, c.method, c.pages = 'p', 0, -min(c.pages, 1)
 		}
+		if r.IsSystemView() {
+			c.kind, c.method = 'v', 0
+		}
 		c.attributes, c.checks = len(r.Attributes()), len(r.Checks)
 		c.hasIndex, c.hasTriggers = len(indexes) > 0, hasTriggers(r)
 		c.unlogged, c.unpopulated, c.parameters = r.Unlogged, r.Unpopulated, r.Parameters
@@ -337,7 +340,7 @@ func attributeRows(s *systemtable.Scan) error {
 		switch r := r.(type) {
 		case *catalog.Table:
 			if s.WantsID(0, id) {
-				if !systemAttributes(s, id) {
+				if !r.IsSystemView() && !systemAttributes(s, id) {
 					return nil
 				}
 				for i, c := range r.Attributes() {
@@ -409,11 +412,33 @@ func indexAttributes(s *systemtable.Scan, t *catalog.Table, ix *catalog.Index) b
 			named.Name = ix.Columns[i].Name
 			c = &named
 		}
+		if stored, ok := storedKeyType(t, ix, i); ok {
+			c = &catalog.Column{Name: c.Name, Type: stored}
+		}
 		if !attribute(s, ix.OID, i+1, c, true) {
 			return false
 		}
 	}
 	return true
+}
+
+// storedKeyType returns the type that the operator class of an index column declares for its keys, such as integer for
+// a hash index. ok is false if that is the column's own type or one that Cairn does not have.
+func storedKeyType(t *catalog.Table, ix *catalog.Index, position int) (_ *types.T, ok bool) {
+	if position >= len(ix.Columns) || ix.MethodName() == "btree" {
+		return nil, false
+	}
+	class := access.ClassOf(t, ix, position)
+	if ix.MethodName() == "hash" {
+		return types.Int4, true
+	} else if class == nil {
+		return nil, false
+	}
+	stored, ok := types.ByOID(class.StoredType)
+	if element := t.Column(ix.Columns[position].Column).Type.Elem; ok && stored.IsPseudo() {
+		return element, element != nil
+	}
+	return stored, ok
 }
 
 func defaultRows(s *systemtable.Scan) error {
@@ -496,7 +521,7 @@ func tablesRows(s *systemtable.Scan) error {
 		return err
 	}
 	for _, r := range all {
-		if t, ok := r.(*catalog.Table); ok && t.Query == "" {
+		if t, ok := r.(*catalog.Table); ok && t.Query == "" && !t.IsSystemView() {
 			s.Emit(s.SchemaName(t.Schema), types.String(t.Name), types.String(t.Owner),
 				types.Bool(len(indexesOf(t)) > 0), types.Bool(len(t.Rules) > 0),
 				types.Bool(hasTriggers(t)), types.Bool(t.RowSecurity))
@@ -514,6 +539,8 @@ func viewsRows(s *systemtable.Scan) error {
 		if v, ok := r.(*catalog.View); ok {
 			s.Emit(s.SchemaName(v.Schema), types.String(v.Name), types.String(v.Owner),
 				s.Definition("definition", types.ViewDefinition, v.ID))
+		} else if t, ok := r.(*catalog.Table); ok && t.IsSystemView() {
+			s.Emit(s.SchemaName(t.Schema), types.String(t.Name), types.String(t.Owner), types.DNull)
 		}
 	}
 	return nil

@@ -35,10 +35,24 @@ func LanguageName(oid catalog.ID) string {
 
 func languageRows(s *systemtable.Scan) error {
 	for _, id := range []catalog.ID{internalLanguage, cLanguage, sqlLanguage, plpgsqlLanguage} {
-		s.Emit(systemtable.ID(id), types.String(LanguageName(id)), systemtable.ID(catalog.BootstrapSuperuserID),
-			types.Bool(id == plpgsqlLanguage), types.Bool(id == sqlLanguage || id == plpgsqlLanguage))
+		name := LanguageName(id)
+		validator := "fmgr_" + name + "_validator"
+		if id == plpgsqlLanguage {
+			validator = "plpgsql_validator"
+		}
+		s.Emit(systemtable.ID(id), types.String(name), systemtable.ID(catalog.BootstrapSuperuserID),
+			types.Bool(id == plpgsqlLanguage), types.Bool(id == sqlLanguage || id == plpgsqlLanguage),
+			functionNamed(name+"_call_handler"), functionNamed(name+"_inline_handler"), functionNamed(validator))
 	}
 	return nil
+}
+
+// functionNamed returns the OID of the only built-in function with a name, or 0 if there is none.
+func functionNamed(name string) types.Datum {
+	if all := types.Functions(name); len(all) > 0 {
+		return systemtable.OID(all[0].OID)
+	}
+	return types.Int(0)
 }
 
 const procedureColumns = `oid proname pronamespace proowner prolang procost prorows provariadic prokind prosecdef

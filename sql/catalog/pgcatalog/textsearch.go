@@ -16,8 +16,9 @@ var textSearchTables = map[string]systemtable.Definition{
 	"pg_ts_dict": {
 		Columns: "oid dictname dictnamespace dictowner dicttemplate dictinitoption", Rows: dictionaryRows,
 	},
-	"pg_ts_parser":   {Columns: "oid prsname prsnamespace", Rows: parserRows},
-	"pg_ts_template": {Columns: "oid tmplname tmplnamespace", Rows: templateRows},
+	"pg_ts_parser": {Columns: "oid prsname prsnamespace prsstart prstoken prsend prsheadline prslextype",
+		Rows: parserRows},
+	"pg_ts_template": {Columns: "oid tmplname tmplnamespace tmplinit tmpllexize", Rows: templateRows},
 }
 
 const (
@@ -78,7 +79,9 @@ func dictionaryOptions(options []textsearch.Option) types.Datum {
 }
 
 func parserRows(s *systemtable.Scan) error {
-	s.Emit(types.Int(defaultParser), types.String("default"), systemtable.ID(catalog.PgCatalogSchemaID))
+	s.Emit(types.Int(defaultParser), types.String("default"), systemtable.ID(catalog.PgCatalogSchemaID),
+		functionNamed("prsd_start"), functionNamed("prsd_nexttoken"), functionNamed("prsd_end"),
+		functionNamed("prsd_headline"), functionNamed("prsd_lextype"))
 	return nil
 }
 
@@ -86,7 +89,8 @@ func templateRows(s *systemtable.Scan) error {
 	installed, err := extensionsOf(s)
 	for _, t := range textsearch.Templates {
 		if schema, exists := installed.schemaOf(s, types.OID(t)); exists {
-			s.Emit(types.Int(int64(t)), types.String(t.String()), schema)
+			s.Emit(types.Int(int64(t)), types.String(t.String()), schema, functionNamed("d"+t.String()+"_init"),
+				functionNamed("d"+t.String()+"_lexize"))
 		}
 	}
 	return err

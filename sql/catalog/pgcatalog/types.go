@@ -34,7 +34,8 @@ var typeTables = map[string]systemtable.Definition{
 			"collctype colliculocale",
 		Lookups: "oid", Rows: collationRows,
 	},
-	"pg_language": {Columns: "oid lanname lanowner lanispl lanpltrusted", Rows: languageRows},
+	"pg_language": {Columns: "oid lanname lanowner lanispl lanpltrusted lanplcallfoid laninline lanvalidator",
+		Rows: languageRows},
 }
 
 // byValue and alignment return typbyval and typalign of pg_type.
@@ -69,7 +70,7 @@ func typeRows(s *systemtable.Scan) error {
 			continue
 		}
 		kind := byte('b')
-		if t.IsPseudo() && t.OID != types.UnknownOID {
+		if t.IsPseudo() {
 			kind = 'p'
 		}
 		switch {

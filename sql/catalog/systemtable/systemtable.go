@@ -126,9 +126,11 @@ type Definition struct {
 func Register(schema, columnList string, definitions map[string]Definition) map[string]*catalog.Table {
 	tables := map[string]*catalog.Table{}
 	var t *catalog.Table
+	isView := false
 	finish := func() {
 		if t != nil {
 			define(t, definitions[t.Name])
+			t.Virtual.IsView = isView
 			delete(definitions, t.Name)
 			catalog.RegisterVirtual(schema, t)
 			tables[t.Name] = t
@@ -142,7 +144,7 @@ func Register(schema, columnList string, definitions map[string]Definition) map[
 		}
 		if t == nil || t.ID != catalog.ID(oid) {
 			finish()
-			t = &catalog.Table{Header: catalog.Header{ID: catalog.ID(oid), Name: f[1]}}
+			t, isView = &catalog.Table{Header: catalog.Header{ID: catalog.ID(oid), Name: f[1]}}, f[2] == "v"
 		}
 		typ, ok := types.ByName(f[4])
 		if !ok {

@@ -385,6 +385,7 @@ func defineSizes(d definitions) {
 			size, _, err := s.DatabaseSize(ctx.Ctx, oid)
 			return types.Int(size), err
 		})
+	defineTablespaceSize(d)
 	d.scalar("pg_size_pretty(int8)", func(_ *types.Context, a []types.Datum) (types.Datum, error) {
 		return types.String(prettySize(a[0].I)), nil
 	})
@@ -507,4 +508,28 @@ func sizeBytes(ctx *types.Context, a []types.Datum) (types.Datum, error) {
 		return types.DNull, errBigintRange()
 	}
 	return types.Int(n), nil
+}
+
+// defineTablespaceSize implements pg_tablespace_size for the two tablespaces that every cluster has.
+func defineTablespaceSize(d definitions) {
+	const defaultOID, globalOID = 1663, 1664
+	size := func(ctx *types.Context, s types.SessionFunctions, a []types.Datum) (types.Datum, error) {
+		switch {
+		case a[0].S == "pg_default", a[0].I == defaultOID:
+			bytes, err := s.ClusterSize(ctx.Ctx)
+			return types.Int(bytes), err
+		case a[0].S == "pg_global", a[0].I == globalOID:
+			return types.Int(0), nil
+		}
+		return types.DNull, nil
+	}
+	d.session("pg_tablespace_size(oid)", size)
+	d.session("pg_tablespace_size(name)",
+		func(ctx *types.Context, s types.SessionFunctions, a []types.Datum) (types.Datum, error) {
+			bytes, err := size(ctx, s, a)
+			if err == nil && bytes.Null {
+				err = pgerror.Newf(pgerror.UndefinedObject, "tablespace \"%s\" does not exist", a[0].S)
+			}
+			return bytes, err
+		})
 }

@@ -34,12 +34,17 @@ dump changing_zones.tsv "select m[1], m[2] from pg_config,
 dump zone_names.tsv "select name from pg_timezone_names where name not like 'posix%'
     and name not in ('localtime', 'Factory') order by 1"
 psql -X -d template1 -A -t -F "$(printf '\t')" -f io_functions.sql >io_functions.tsv
-# The functions that definitions of aggregates, operators and range types can name, in the format of procedures.tsv.
+# The functions that definitions of aggregates, operators and range types can name, and those of access methods,
+# languages and text search, in the format of procedures.tsv.
 dump support_functions.tsv "select p.oid, proname, proname, proargtypes, prorettype, provolatile, proisstrict,
     coalesce(obj_description(p.oid, 'pg_proc'), '')
   from pg_proc p
-  where p.oid < 10000 and p.oid not in (select oprcode from pg_operator union select castfunc from pg_cast)
+  where p.oid not in (select oprcode from pg_operator union select castfunc from pg_cast)
     and p.oid in (select unnest(array[aggtransfn, aggfinalfn, aggcombinefn, aggserialfn, aggdeserialfn, aggmtransfn,
         aggminvtransfn, aggmfinalfn]) from pg_aggregate
-      union select unnest(array[oprrest, oprjoin]) from pg_operator union select rngsubdiff from pg_range)
+      union select unnest(array[oprrest, oprjoin]) from pg_operator union select rngsubdiff from pg_range
+      union select amhandler from pg_am
+      union select unnest(array[lanplcallfoid, laninline, lanvalidator]) from pg_language
+      union select unnest(array[prsstart, prstoken, prsend, prsheadline, prslextype]) from pg_ts_parser
+      union select unnest(array[tmplinit, tmpllexize]) from pg_ts_template where tmplname in ('simple', 'snowball'))
   order by p.oid"

@@ -16,3 +16,10 @@ CREATE MATERIALIZED VIEW box_count AS SELECT 1 AS n;
 SELECT table_name, table_type FROM information_schema.tables WHERE table_name LIKE 'box%';
 SELECT table_name, column_name FROM information_schema.columns WHERE table_name LIKE 'box%';
 SELECT is_deferrable, initially_deferred FROM information_schema.table_constraints WHERE table_name = 'box_open';
+
+-- The columns on which generated columns depend, and the kinds of system relations.
+CREATE TABLE priced (net int, "Tax" int, abs text, gross int GENERATED ALWAYS AS (abs(net) + "Tax") STORED);
+SELECT column_name, dependent_column FROM information_schema.column_column_usage WHERE table_name = 'priced' ORDER BY 1;
+SELECT table_name, table_type FROM information_schema.tables
+WHERE table_name IN ('pg_class', 'pg_roles', 'sql_sizing', 'tables') ORDER BY 1;
+SELECT sizing_id, sizing_name, supported_value FROM information_schema.sql_sizing ORDER BY 1;
