@@ -1,6 +1,7 @@
 package sql
 
 import (
+	"context"
 	"sync/atomic"
 
 	"github.com/cairndb/cairn/sql/catalog"
@@ -52,3 +53,8 @@ func (s *sessionFunctions) DatabaseStatistics(database catalog.ID) catalog.Datab
 
 // TransactionChanges implements catalog.SessionState.
 func (s *sessionFunctions) TransactionChanges() []catalog.RowChanges { return s.tx.changed }
+
+// Scans implements catalog.SessionState.
+func (s *sessionFunctions) Scans(ctx context.Context) map[catalog.ID]int64 {
+	return s.server.askAll(ctx, &PeerRequest{Scans: true}).Scans
+}

@@ -247,7 +247,7 @@ func (s *Session) fillEnv(e *exec.Env) {
 	e.Callers, e.Replica, e.BindTriggerCondition = &s.callers, current.Replica, s.callbacks.bindCondition
 	e.TransitionTables, e.Restricted = s.calls.transitionTables(), s.frame.restricted
 	e.RunReferentialAction, e.Members = s.callbacks.runAction, memberPlanner{s}
-	e.TransactionID = s.callbacks.transactionID
+	e.TransactionID, e.Scans = s.callbacks.transactionID, &s.server.scans
 	s.dialect.configureExecutor(e)
 }
 

@@ -35,6 +35,8 @@ type PeerRequest struct {
 	Progress *notify.Progress `json:"progress,omitempty"`
 	// QueueUsage asks for the fraction of its queue that the node's slowest listener has filled.
 	QueueUsage bool `json:"queueUsage,omitempty"`
+	// Scans asks for the node's catalog.ScanCounts.
+	Scans bool `json:"scans,omitempty"`
 	// Signal is signalCancel or signalTerminate, for the session with process ID PID. For a client's CancelRequest, By
 	// is empty and Secret must be the session's secret key. For pg_cancel_backend and pg_terminate_backend, By is set,
 	// and it must be the session's user unless Superuser is set.
@@ -47,11 +49,12 @@ type PeerRequest struct {
 
 // PeerAnswer is the response to a PeerRequest.
 type PeerAnswer struct {
-	Sessions   []catalog.Activity `json:"sessions,omitempty"`
-	Locks      []LockedKey        `json:"locks,omitempty"`
-	Snapshot   *ExportedSnapshot  `json:"snapshot,omitempty"`
-	Progress   *notify.Progress   `json:"progress,omitempty"`
-	QueueUsage float64            `json:"queueUsage,omitempty"`
+	Sessions   []catalog.Activity   `json:"sessions,omitempty"`
+	Locks      []LockedKey          `json:"locks,omitempty"`
+	Snapshot   *ExportedSnapshot    `json:"snapshot,omitempty"`
+	Progress   *notify.Progress     `json:"progress,omitempty"`
+	QueueUsage float64              `json:"queueUsage,omitempty"`
+	Scans      map[catalog.ID]int64 `json:"scans,omitempty"`
 	// Found is set if the target of a signal exists, and Refused if the sender may not signal it.
 	Found   bool `json:"found,omitempty"`
 	Refused bool `json:"refused,omitempty"`
@@ -128,6 +131,9 @@ func (s *Server) Answer(ctx context.Context, r *PeerRequest) *PeerAnswer {
 		defer cancel()
 		a.QueueUsage = s.queue.Usage(ctx)
 	}
+	if r.Scans {
+		a.Scans = s.scans.All()
+	}
 	if r.Signal != "" {
 		s.signal(r, a)
 	}
@@ -184,6 +190,9 @@ func (s *Server) askAll(ctx context.Context, r *PeerRequest) *PeerAnswer {
 			defer mu.Unlock()
 			all.Sessions, all.Locks = append(all.Sessions, a.Sessions...), append(all.Locks, a.Locks...)
 			all.QueueUsage = max(all.QueueUsage, a.QueueUsage)
+			for oid, count := range a.Scans {
+				all.Scans[oid] += count
+			}
 		})
 	}
 	asked.Wait()

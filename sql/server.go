@@ -76,6 +76,7 @@ type Server struct {
 	notifying  atomic.Bool // notifying is set while notifyPeers has requests in flight.
 	notifiers  sync.WaitGroup
 	changes    changeCounter
+	scans      catalog.ScanCounts
 	maintainer indexMaintainer
 	queue      *notify.Queue
 

@@ -8,6 +8,7 @@ import (
 	"github.com/cairndb/cairn/sql/parser"
 	"github.com/cairndb/cairn/sql/pgerror"
 	"github.com/cairndb/cairn/sql/plan"
+	"github.com/cairndb/cairn/sql/types"
 )
 
 // targetView is an automatically updatable view that a statement modifies. The changes apply to its base table.
@@ -54,6 +55,22 @@ func Updatability(c *Context, v *catalog.View) catalog.Updatability {
 		}
 	}
 	return catalog.Updatability{Insertable: inserts, Columns: make([]bool, len(v.Columns))}
+}
+
+// AllowedChanges implements types.SessionFunctions.AllowedChanges for a view.
+func AllowedChanges(c *Context, v *catalog.View, column int, triggers bool) (allowed int) {
+	for tag, bit := range map[plan.Tag]int{
+		plan.TagInsert: types.AllowsInsert, plan.TagUpdate: types.AllowsUpdate, plan.TagDelete: types.AllowsDelete,
+	} {
+		columns, ok := changeable(c, v, tag)
+		if tag == plan.TagUpdate && column > 0 {
+			ok = ok && column <= len(columns) && columns[column-1]
+		}
+		if ok || triggers && v.Triggers.HasRowTrigger(catalog.InsteadOf, eventOfTag[tag]) {
+			allowed |= bit
+		}
+	}
+	return allowed
 }
 
 // changeable reports whether a kind of statement can change a view without triggers, and which columns it can set.

@@ -53,6 +53,8 @@ type SessionState interface {
 	Activity(context.Context) []Activity
 	// DatabaseStatistics returns this node's counters for a database.
 	DatabaseStatistics(ID) DatabaseStatistics
+	// Scans returns the sum of the ScanCounts of all reachable nodes.
+	Scans(context.Context) map[ID]int64
 	// TransactionChanges returns the number of rows that the transaction has changed in each table.
 	TransactionChanges() []RowChanges
 	// EachLargeObject and EachLargeObjectPage visit the large objects of the current database, and their stored pages.

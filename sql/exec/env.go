@@ -80,6 +80,8 @@ type Env struct {
 	TransactionID func(context.Context) (uint64, error)
 	// Changed, if set, receives the number of rows that were inserted, updated and deleted in a table.
 	Changed func(*catalog.RowChanges)
+	// Scans counts the scans of tables and indexes. It may be nil.
+	Scans *catalog.ScanCounts
 	// Deferred collects the pending checks of deferred constraints. If it is nil, all constraints are checked at the
 	// end of the statement.
 	Deferred *Deferred

@@ -122,6 +122,7 @@ func (r *referencing) findEqual(
 	if r.order == nil {
 		return r.findInAll(ctx, wanted, r.encode, r.encode, lock, each)
 	}
+	r.rt.env.Scans.Add(r.layout.Index.OID, len(wanted))
 	isPrimary := r.layout.Index.ID == r.table.Primary.ID
 	// Rows that were committed after the snapshot must be found too, so read the latest data. The exception is a
 	// locking read of the primary index, where taking the locks already detects such rows.
@@ -236,6 +237,7 @@ func (r *referencing) findInAll(ctx context.Context, wanted [][]types.Datum,
 		positions[string(key)] = n
 	}
 	locker := newRowLocker(r.rt, r.table, plan.Locking{Strength: lock})
+	r.rt.env.Scans.Add(r.table.ID, 1)
 	prefix := locker.primary.Prefix()
 	f := fetcher{rt: r.rt, table: r.table, account: account{rt: r.rt}, latest: true}
 	defer f.close()

@@ -22,6 +22,7 @@ func (b *builder) lookupJoin(n *plan.LookupJoin) (Operator, schema, error) {
 	if err != nil {
 		return nil, nil, err
 	}
+	l.counted = true
 	right, wanted := tableSchema(n.Table, n.Columns)
 	j := &lookupJoin{lookupReader: l}
 	if j.decoder, err = rowenc.NewDecoder(j.layout, wanted); err != nil {

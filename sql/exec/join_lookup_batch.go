@@ -31,6 +31,7 @@ type lookupReader struct {
 	fetcher  fetcher
 	locker   *rowLocker // set for locking lookups in a secondary index
 	anyOrder bool       // see allowAnyOrder
+	counted  bool       // each lookup counts as an index scan in the statistics views
 
 	taken int  // input rows read since Open
 	ended bool // the input is exhausted
@@ -171,6 +172,9 @@ func (l *lookupReader) take(ctx context.Context) (b *vector.Batch, keyBytes int,
 		return nil, 0, err
 	}
 	l.taken += b.Length
+	if l.counted {
+		l.rt.env.Scans.Add(l.layout.Index.OID, b.Length)
+	}
 	if free := cap(l.wanted) - len(l.wanted); free < b.Length {
 		l.wanted = slices.Grow(l.wanted, max(b.Length, len(l.wanted)))
 	}

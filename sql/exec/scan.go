@@ -168,10 +168,34 @@ func (s *scan) Open(ctx context.Context) error {
 	if err := s.chooseSource(first); err != nil {
 		return err
 	}
+	s.count()
 	s.pushDown = s.shouldPushDown(ctx)
 	s.bloomFilters, s.begun = nil, false
 	s.fetcher.start(s.ranges, nil, first)
 	return nil
+}
+
+// count records the scan for the statistics views. Reading the whole primary index is a sequential scan.
+func (s *scan) count() {
+	switch n, counts := s.node, s.rt.env.Scans; {
+	case n.Search != nil:
+		countSearch(counts, n.Search)
+	case n.Nearest != nil:
+		counts.Add(n.Nearest.Index.OID, 1)
+	case n.Spans == nil && n.Index.ID == n.Table.Primary.ID:
+		counts.Add(n.Table.ID, 1)
+	default:
+		counts.Add(n.Index.OID, 1)
+	}
+}
+
+func countSearch(counts *catalog.ScanCounts, s *plan.Search) {
+	if s.Parts == nil {
+		counts.Add(s.Index.OID, 1)
+	}
+	for _, part := range s.Parts {
+		countSearch(counts, part)
+	}
 }
 
 // evaluateSpans sets s.ranges to the keys to read, in reading order.

@@ -132,3 +132,21 @@ func (in *Inspector) Updatability(ctx context.Context, v *catalog.View) (catalog
 	}
 	return bind.Updatability(in.describingContext(ctx, frozen), v), nil
 }
+
+// AllowedChanges implements types.SessionFunctions.
+func (in *Inspector) AllowedChanges(ctx context.Context, relation types.OID, column int, triggers bool) (int, error) {
+	r, err := in.session.Catalog().Unlocked().RelationByID(ctx, catalog.ID(relation))
+	switch r := r.(type) {
+	case *catalog.Table:
+		if r.Query == "" && !r.IsVirtual() {
+			return types.AllowsUpdate | types.AllowsInsert | types.AllowsDelete, err
+		}
+	case *catalog.View:
+		frozen, err := in.session.Catalog().Freeze(ctx)
+		if err != nil {
+			return 0, err
+		}
+		return bind.AllowedChanges(in.describingContext(ctx, frozen), r, column, triggers), nil
+	}
+	return 0, err
+}

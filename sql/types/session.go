@@ -216,11 +216,18 @@ type ObjectFunctions interface {
 	// RelationSize returns the size in bytes of a relation's data, its indexes, or both. It returns false if there is
 	// no such relation.
 	RelationSize(ctx context.Context, relation OID, part SizePart) (int64, bool, error)
+	// AllowedChanges implements pg_relation_is_updatable. The result has the bits AllowsUpdate, AllowsInsert and
+	// AllowsDelete. If column is not 0, AllowsUpdate requires that it can be set. triggers makes INSTEAD OF triggers
+	// count.
+	AllowedChanges(ctx context.Context, relation OID, column int, triggers bool) (int, error)
 	// ClusterSize returns the sum of DatabaseSize for all databases.
 	ClusterSize(ctx context.Context) (int64, error)
 	// DatabaseSize returns the total size in bytes of a database's relations.
 	DatabaseSize(ctx context.Context, database OID) (int64, bool, error)
 }
+
+// The bits in the result of pg_relation_is_updatable.
+const AllowsUpdate, AllowsInsert, AllowsDelete = 4, 8, 16
 
 // PrivilegeCheck asks whether a role has any of the given privileges on an object.
 type PrivilegeCheck struct {

@@ -30,11 +30,15 @@ var statisticsTables = map[string]systemtable.Definition{
 	},
 	"pg_stat_all_tables":  {Columns: tableStatColumns, Lookups: "relid relname", Rows: tableStatRows},
 	"pg_stat_user_tables": {Columns: tableStatColumns, Lookups: "relid relname", Rows: tableStatRows},
+	"pg_stat_all_indexes": {
+		Columns: "relid indexrelid schemaname relname indexrelname idx_scan",
+		Lookups: "relid indexrelid relname indexrelname", Rows: indexStatRows,
+	},
 }
 
 const tableStatColumns = `relid schemaname relname n_tup_ins n_tup_upd n_tup_del n_live_tup n_mod_since_analyze
 	last_analyze last_autoanalyze analyze_count autoanalyze_count n_dead_tup last_vacuum last_autovacuum vacuum_count
-	autovacuum_count`
+	autovacuum_count seq_scan idx_scan`
 
 // eachColumn calls f for each visible column that has statistics, until f returns false.
 func eachColumn(
@@ -147,7 +151,12 @@ func tableStatRows(s *systemtable.Scan) error {
 	if err != nil {
 		return err
 	}
+	scans := scanCounts(s, "seq_scan", "idx_scan")
 	for _, t := range all {
+		indexScans := types.DNull
+		for _, ix := range indexesOf(t) {
+			indexScans = types.Int(indexScans.I + scans[ix.OID])
+		}
 		n := counters[t.ID]
 		if n == nil {
 			n = &catalog.RowCounters{}
@@ -155,9 +164,33 @@ func tableStatRows(s *systemtable.Scan) error {
 		s.Emit(systemtable.ID(t.ID), s.SchemaName(t.Schema), types.String(t.Name), types.Int(n.Inserted),
 			types.Int(n.Updated), types.Int(n.Deleted), types.Int(n.Live), types.Int(n.Modified), timeOf(n.Analyzed),
 			timeOf(n.AutoAnalyzed), types.Int(n.Analyses), types.Int(n.AutoAnalyses), types.Int(n.Unindexed),
-			timeOf(n.Vacuumed), timeOf(n.AutoVacuumed), types.Int(n.Vacuums), types.Int(n.AutoVacuums))
+			timeOf(n.Vacuumed), timeOf(n.AutoVacuumed), types.Int(n.Vacuums), types.Int(n.AutoVacuums),
+			types.Int(scans[t.ID]), indexScans)
 	}
 	return nil
+}
+
+// scanCounts asks the nodes for their counts of scans, if the query uses one of the named columns.
+func scanCounts(s *systemtable.Scan, columns ...string) map[catalog.ID]int64 {
+	if s.Session == nil || !s.Uses(columns...) {
+		return nil
+	}
+	return s.Session.Scans(s.Ctx)
+}
+
+func indexStatRows(s *systemtable.Scan) error {
+	all, err := s.Tables()
+	scans := scanCounts(s, "idx_scan")
+	for _, t := range all {
+		if t.IsPartitioned() {
+			continue
+		}
+		for _, ix := range indexesOf(t) {
+			s.Emit(systemtable.ID(t.ID), systemtable.ID(ix.OID), s.SchemaName(t.Schema), types.String(t.Name),
+				types.String(ix.Name), types.Int(scans[ix.OID]))
+		}
+	}
+	return err
 }
 
 func statisticsObjectRows(s *systemtable.Scan) error {

@@ -1,12 +1,5 @@
 -- The system views that are computed from other ones. systemtable.Views describes the format.
 
-CREATE VIEW pg_stat_all_indexes (relid, indexrelid, schemaname, relname, indexrelname) AS
-SELECT t.oid, i.oid, n.nspname, t.relname, i.relname
-FROM pg_index x
-    JOIN pg_class t ON t.oid = x.indrelid AND t.relkind IN ('r', 'm')
-    JOIN pg_class i ON i.oid = x.indexrelid
-    JOIN pg_namespace n ON n.oid = t.relnamespace;
-
 CREATE VIEW pg_stat_user_indexes AS TABLE pg_stat_all_indexes;
 
 CREATE VIEW pg_statio_all_indexes (relid, indexrelid, schemaname, relname, indexrelname) AS
@@ -37,6 +30,37 @@ SELECT q.oid, n.nspname, q.relname FROM pg_class q JOIN pg_namespace n ON n.oid 
 WHERE q.relkind = 'S';
 
 CREATE VIEW pg_statio_user_sequences AS TABLE pg_statio_all_sequences;
+
+-- The dependencies on roles of the shared objects and of those in the current database. As in PostgreSQL, those on the
+-- bootstrap superuser and the predefined roles are not recorded.
+CREATE VIEW pg_shdepend AS
+WITH objects (class, id, subid, owner, acl) AS (
+    SELECT 'pg_database'::regclass, oid, 0, datdba, datacl FROM pg_database
+    UNION ALL SELECT 'pg_namespace'::regclass, oid, 0, nspowner, nspacl FROM pg_namespace
+    UNION ALL SELECT 'pg_class'::regclass, oid, 0, relowner, relacl FROM pg_class WHERE relkind NOT IN ('i', 'I', 'c')
+    UNION ALL SELECT 'pg_class'::regclass, attrelid, attnum, NULL, attacl FROM pg_attribute WHERE attacl IS NOT NULL
+    UNION ALL SELECT 'pg_type'::regclass, t.oid, 0, typowner, typacl
+        FROM pg_type t LEFT JOIN pg_class c ON c.oid = typrelid
+        WHERE (typcategory <> 'A' OR typtype = 'd') AND coalesce(relkind, 'c') = 'c'
+    UNION ALL SELECT 'pg_proc'::regclass, oid, 0, proowner, proacl FROM pg_proc
+    UNION ALL SELECT 'pg_operator'::regclass, oid, 0, oprowner, NULL FROM pg_operator
+    UNION ALL SELECT 'pg_collation'::regclass, oid, 0, collowner, NULL FROM pg_collation
+    UNION ALL SELECT 'pg_extension'::regclass, oid, 0, extowner, NULL FROM pg_extension
+    UNION ALL SELECT 'pg_event_trigger'::regclass, oid, 0, evtowner, NULL FROM pg_event_trigger
+    UNION ALL SELECT 'pg_statistic_ext'::regclass, oid, 0, stxowner, NULL FROM pg_statistic_ext
+    UNION ALL SELECT 'pg_ts_config'::regclass, oid, 0, cfgowner, NULL FROM pg_ts_config
+    UNION ALL SELECT 'pg_ts_dict'::regclass, oid, 0, dictowner, NULL FROM pg_ts_dict
+    UNION ALL SELECT 'pg_default_acl'::regclass, oid, 0, defaclrole, defaclacl FROM pg_default_acl
+    UNION ALL SELECT 'pg_largeobject'::regclass, oid, 0, lomowner, lomacl FROM pg_largeobject_metadata
+), dependencies (class, id, subid, role, kind) AS (
+    SELECT class, id, subid, owner, 'o' FROM objects
+    UNION SELECT class, id, subid, role, 'a' FROM objects, aclexplode(acl), unnest(ARRAY[grantor, grantee]) role
+        WHERE role IS DISTINCT FROM owner
+    UNION SELECT 'pg_policy'::regclass, oid, 0, unnest(polroles), 'r' FROM pg_policy
+)
+SELECT CASE WHEN class = 'pg_database'::regclass THEN 0::oid ELSE d.oid END, class, id, subid, 'pg_authid'::regclass,
+    role, kind
+FROM dependencies, pg_database d WHERE d.datname = current_database() AND role >= 16384;
 
 CREATE VIEW pg_timezone_abbrevs AS SELECT * FROM pg_catalog.pg_timezone_abbrevs();
 

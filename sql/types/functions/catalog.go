@@ -386,6 +386,11 @@ func defineSizes(d definitions) {
 			return types.Int(size), err
 		})
 	defineTablespaceSize(d)
+	defineUpdatability(d)
+	// The statistics views keep no snapshot, so there is none to discard.
+	d.scalar("pg_stat_clear_snapshot()", func(*types.Context, []types.Datum) (types.Datum, error) {
+		return types.String(""), nil
+	})
 	d.scalar("pg_size_pretty(int8)", func(_ *types.Context, a []types.Datum) (types.Datum, error) {
 		return types.String(prettySize(a[0].I)), nil
 	})
@@ -531,5 +536,20 @@ func defineTablespaceSize(d definitions) {
 				err = pgerror.Newf(pgerror.UndefinedObject, "tablespace \"%s\" does not exist", a[0].S)
 			}
 			return bytes, err
+		})
+}
+
+// defineUpdatability implements the functions that report which changes a relation allows.
+func defineUpdatability(d definitions) {
+	d.session("pg_relation_is_updatable(regclass,bool)",
+		func(ctx *types.Context, s types.SessionFunctions, a []types.Datum) (types.Datum, error) {
+			allowed, err := s.AllowedChanges(ctx.Ctx, types.OID(a[0].I), 0, a[1].Bool())
+			return types.Int(int64(allowed)), err
+		})
+	d.session("pg_column_is_updatable(regclass,int2,bool)",
+		func(ctx *types.Context, s types.SessionFunctions, a []types.Datum) (types.Datum, error) {
+			const required = types.AllowsUpdate | types.AllowsDelete
+			allowed, err := s.AllowedChanges(ctx.Ctx, types.OID(a[0].I), int(a[1].I), a[2].Bool())
+			return types.Bool(a[1].I > 0 && allowed&required == required), err
 		})
 }

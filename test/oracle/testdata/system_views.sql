@@ -54,3 +54,24 @@ SELECT pg_table_size('t') BETWEEN 50000 AND 500000, pg_relation_size('t_k') BETW
     pg_total_relation_size('t') = pg_table_size('t') + pg_indexes_size('t'),
     pg_database_size(current_database()) >= pg_total_relation_size('t');
 SELECT typdelim FROM pg_type WHERE typname = '_box';
+
+-- The dependencies on a role, and the changes that views allow.
+CREATE ROLE system_views_owner;
+CREATE TABLE owned (id serial PRIMARY KEY, note text);
+CREATE TABLE lent (id int, note text);
+CREATE TYPE owned_pair AS (a int, b int);
+ALTER TABLE owned OWNER TO system_views_owner;
+ALTER TYPE owned_pair OWNER TO system_views_owner;
+GRANT SELECT (note) ON lent TO system_views_owner;
+CREATE POLICY lending ON lent TO system_views_owner USING (true);
+SELECT classid::regclass, objsubid, deptype, count(*) FROM pg_shdepend WHERE refobjid = 'system_views_owner'::regrole
+GROUP BY 1, 2, 3 ORDER BY 1, 2, 3;
+DROP OWNED BY system_views_owner;
+DROP ROLE system_views_owner;
+CREATE VIEW partly AS SELECT id, upper(note) FROM lent;
+CREATE VIEW counted AS SELECT count(*) FROM lent;
+CREATE FUNCTION pass() RETURNS trigger LANGUAGE plpgsql AS 'BEGIN RETURN NEW; END';
+CREATE TRIGGER instead INSTEAD OF INSERT ON counted FOR EACH ROW EXECUTE FUNCTION pass();
+SELECT r, pg_relation_is_updatable(r, false), pg_relation_is_updatable(r, true),
+    pg_column_is_updatable(r, 1::int2, true), pg_column_is_updatable(r, 2::int2, true), pg_stat_clear_snapshot()
+FROM unnest('{lent, partly, counted, 1}'::regclass[]) r;

@@ -1,0 +1,26 @@
+package cluster
+
+import "testing"
+
+// TestScansAreCountedOnAllNodes checks that the statistics views add up the scans that each node has started.
+func TestScansAreCountedOnAllNodes(t *testing.T) {
+	c := StartCluster(t, 3)
+	c.WaitReplicated(t)
+	first := c.Nodes[0].Connect(t)
+	const create = "CREATE TABLE t (id int PRIMARY KEY, used int UNIQUE, unused int UNIQUE)"
+	if _, err := first.Exec(t.Context(), create); err != nil {
+		t.Fatal(err)
+	}
+	for _, n := range c.Nodes {
+		if _, err := n.Connect(t).Exec(t.Context(), "SELECT * FROM t WHERE used = 1; SELECT * FROM t"); err != nil {
+			t.Fatal(err)
+		}
+	}
+	var got string
+	err := first.QueryRow(t.Context(), `SELECT concat_ws(' ', seq_scan, idx_scan,
+		(SELECT string_agg(idx_scan::text, ',' ORDER BY indexrelname) FROM pg_stat_user_indexes))
+		FROM pg_stat_user_tables`).Scan(&got)
+	if want := "3 3 0,0,3"; got != want || err != nil {
+		t.Errorf("got %q, %v; want %q", got, err, want)
+	}
+}
