@@ -18,6 +18,8 @@ type generator struct {
 	savepoints int      // in the current transaction
 	cursors    []string // that the current transaction has tried to declare
 	names      int      // counts the names of cursors, indexes and constraints
+	// changedSchema is set if the current transaction may have run DDL, after which Cairn cannot prepare it.
+	changedSchema bool
 }
 
 // keyTypePairs are types of a referenced and a referencing column.
@@ -172,14 +174,18 @@ func (g *generator) finish() []string {
 func (g *generator) next(status byte) []string {
 	switch n := g.IntN(100); {
 	case status == 'I' && n < 50:
-		g.savepoints, g.cursors = 1, nil
+		g.savepoints, g.cursors, g.changedSchema = 1, nil, false
 		return g.statements("BEGIN ISOLATION LEVEL {level}; SAVEPOINT s1")
 	case status == 'E' && n < 90, status == 'T' && n < 6:
 		// A failure usually loses only the last few statements.
 		g.savepoints = max(1, g.savepoints-g.IntN(5)/3)
 		return []string{fmt.Sprintf("ROLLBACK TO s%d", g.savepoints)}
 	case status == 'E' || status == 'T' && n < 12:
-		return []string{g.pick("COMMIT", "COMMIT", "COMMIT", "ROLLBACK")}
+		end := g.pick("COMMIT", "COMMIT", "COMMIT", "ROLLBACK")
+		if status == 'T' && !g.changedSchema {
+			return []string{"PREPARE TRANSACTION 'script'", end + " PREPARED 'script'"}
+		}
+		return []string{end}
 	case status == 'T' && n < 26:
 		g.savepoints++
 		return []string{fmt.Sprintf("SAVEPOINT s%d", g.savepoints)}
@@ -201,6 +207,7 @@ func (g *generator) next(status byte) []string {
 	case n < 65:
 		return g.statements(g.pick(reads...))
 	case n < 69:
+		g.changedSchema = true
 		// Triggers come and go. PostgreSQL refuses to disable one while any has pending events.
 		return g.statements("SET CONSTRAINTS ALL IMMEDIATE; CLOSE ALL;" + g.pick(triggerChanges...))
 	case n < 77:
@@ -224,6 +231,7 @@ func (g *generator) cursor() []string {
 // trigger events as pending that have nothing to check.
 func (g *generator) schemaChange(status byte) []string {
 	before := ""
+	g.changedSchema = true
 	if status == 'T' {
 		before = "SET CONSTRAINTS ALL IMMEDIATE; {CLOSE ALL|CLOSE ALL|CLOSE ALL|};"
 	}
