@@ -147,11 +147,12 @@ func (x *Transaction) awaitUsersAndAdopt(ctx context.Context, ids []ID, shared b
 	if err := x.movePastUsers(ctx, ids, shared); err != nil {
 		return err
 	}
-	for _, id := range ids {
-		d, err := x.readLocked(ctx, id)
-		if err != nil {
-			return err
-		}
+	fenced, err := x.readAllLocked(ctx, ids)
+	if err != nil {
+		return err
+	}
+	for i, d := range fenced {
+		id := ids[i]
 		if d == nil || d.Head().Fence == nil || !x.owns(d.Head().Fence) {
 			return x.StaleDescriptorError(id)
 		}
@@ -221,11 +222,12 @@ func (x *Transaction) fence(ctx context.Context, ids []ID, shared bool) (blocker
 	versions := map[ID]Version{}
 	err = m.Run(ctx, "lock tables", x.names, func(ctx context.Context, side *Transaction) error {
 		blocker, other = 0, nil
-		for _, id := range ids {
-			d, err := side.readLocked(ctx, id)
-			if err != nil {
-				return err
-			}
+		newest, err := side.readAllLocked(ctx, ids)
+		if err != nil {
+			return err
+		}
+		for i, d := range newest {
+			id := ids[i]
 			if d == nil {
 				return x.StaleDescriptorError(id)
 			}

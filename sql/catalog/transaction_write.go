@@ -166,13 +166,33 @@ func (x *Transaction) StaleDescriptorError(id ID) error {
 
 // readLocked reads and locks the newest version of a descriptor. It returns nil if there is none.
 func (x *Transaction) readLocked(ctx context.Context, id ID) (Descriptor, error) {
-	responses, err := x.txn.Send(ctx, &txn.Batch{
-		Requests: []kvpb.Request{{Kind: kvpb.Get, Key: descriptorKey(id), Lock: kvpb.LockUpdate}},
-	})
-	if err != nil || responses[0].Value == nil {
+	all, err := x.readAllLocked(ctx, []ID{id})
+	if err != nil {
 		return nil, err
 	}
-	return x.decode(id, responses[0].Value, responses[0].Timestamp)
+	return all[0], nil
+}
+
+// readAllLocked is readLocked for several descriptors, with one request. The results are in the order of ids.
+func (x *Transaction) readAllLocked(ctx context.Context, ids []ID) ([]Descriptor, error) {
+	requests := make([]kvpb.Request, len(ids))
+	for i, id := range ids {
+		requests[i] = kvpb.Request{Kind: kvpb.Get, Key: descriptorKey(id), Lock: kvpb.LockUpdate}
+	}
+	responses, err := x.txn.Send(ctx, &txn.Batch{Requests: requests})
+	if err != nil {
+		return nil, err
+	}
+	all := make([]Descriptor, len(ids))
+	for i, id := range ids {
+		if responses[i].Value == nil {
+			continue
+		}
+		if all[i], err = x.decode(id, responses[i].Value, responses[i].Timestamp); err != nil {
+			return nil, err
+		}
+	}
+	return all, nil
 }
 
 // store writes d with the given fence, which may be nil, and updates its names. old is the version that d replaces, or
