@@ -77,11 +77,17 @@ func (b *binder) coerce(
 	if to.IsPolymorphic() || to.OID == types.AnyOID {
 		return s, true, nil
 	}
+	isStoredAssignment := b.asWritten && context == types.AssignmentCast
 	switch x := s.(type) {
 	case *plan.Constant:
 		if from.OID == types.UnknownOID {
 			read := to
-			if b.asWritten && context == types.AssignmentCast {
+			if isStoredAssignment && to.OID == types.IntervalOID {
+				// The fields of an interval decide how it is read: '1' is an hour in a column of interval hour.
+				k, err := b.literal(x, to, types.ExplicitCast, at)
+				return k, err == nil, err
+			}
+			if isStoredAssignment {
 				// When an expression is bound to be stored, parse the literal without the type modifier. For example,
 				// DEFAULT '0' of a numeric(5, 2) column is stored in the catalog as '0', and becomes 0.00 only when a
 				// row is inserted.
@@ -106,8 +112,9 @@ func (b *binder) coerce(
 			return b.coerce(p, to, context, at)
 		}
 	case *plan.ArrayOf:
+		// A stored array is cast as a whole, because such a cast is not printed and those of its elements would be.
 		if to.Family == types.ArrayFamily && to.Elem != nil && to.OID != types.Int2VectorOID &&
-			to.OID != types.OIDVectorOID {
+			to.OID != types.OIDVectorOID && !isStoredAssignment {
 			if r, ok, err := b.coerceArray(x, to, context, at); ok || err != nil {
 				return r, ok, err
 			}
@@ -438,7 +445,21 @@ func (b *binder) typeName(t *parser.TypeName) (*types.T, error) {
 			return nil, err
 		}
 	}
-	r, err := catalog.TypeNamed(b.ctx, b.c.Resolver, t.Names, modifiers, t.ArrayDepth)
+	names := t.Names
+	if len(names) == 2 && names[0] == catalog.InformationSchemaName && len(modifiers) == 0 {
+		// The views of information_schema have the base types of its domains, so a cast to a domain yields that too.
+		switch names[1] {
+		case "sql_identifier":
+			names = []string{catalog.PgCatalogSchemaName, "name"}
+		case "character_data":
+			names = []string{catalog.PgCatalogSchemaName, "varchar"}
+		case "time_stamp":
+			names, modifiers = []string{catalog.PgCatalogSchemaName, "timestamptz"}, []int32{2}
+		case "cardinal_number", "yes_or_no": // Their base types would accept too many values.
+			return nil, b.unsupported(t.Position, "the domain information_schema."+names[1])
+		}
+	}
+	r, err := catalog.TypeNamed(b.ctx, b.c.Resolver, names, modifiers, t.ArrayDepth)
 	if err != nil {
 		return nil, b.positioned(err, t.Position)
 	}

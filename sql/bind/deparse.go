@@ -627,7 +627,16 @@ func (d *deparser) inList(x *plan.InList) {
 
 func (d *deparser) array(x *plan.ArrayOf) {
 	if len(x.Elements) == 0 {
-		d.text("ARRAY[]::" + d.typeName(x.T))
+		plain := "ARRAY[]::" + d.typeName(x.T.WithTypmod(-1))
+		if x.T.Typmod == -1 || x.T.Domain != 0 {
+			d.text(plain)
+			return
+		}
+		// PostgreSQL applies the type modifier with a second cast.
+		d.open()
+		d.text(plain)
+		d.close()
+		d.text("::" + d.typeName(x.T))
 		return
 	}
 	// An implicit cast of every element is printed as a cast of the array.

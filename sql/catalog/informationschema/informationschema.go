@@ -32,10 +32,10 @@ func init() {
 		"columns": {
 			Columns: `table_catalog table_schema table_name column_name ordinal_position column_default is_nullable
 				data_type character_maximum_length character_octet_length numeric_precision numeric_precision_radix
-				numeric_scale datetime_precision collation_catalog collation_schema collation_name domain_catalog
-				domain_schema domain_name udt_catalog udt_schema udt_name dtd_identifier is_self_referencing
-				is_identity identity_generation identity_start identity_increment identity_maximum identity_minimum
-				identity_cycle is_generated generation_expression is_updatable`,
+				numeric_scale datetime_precision interval_type collation_catalog collation_schema collation_name
+				domain_catalog domain_schema domain_name udt_catalog udt_schema udt_name dtd_identifier
+				is_self_referencing is_identity identity_generation identity_start identity_increment identity_maximum
+				identity_minimum identity_cycle is_generated generation_expression is_updatable`,
 			Lookups: "table_name", Schema: "table_schema", Rows: columnsRows,
 		},
 		"views": {
