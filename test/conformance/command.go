@@ -7,9 +7,11 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"net"
 	"os"
 	"os/exec"
 	"slices"
+	"strconv"
 	"strings"
 	"syscall"
 	"testing"
@@ -48,6 +50,30 @@ func (s *Server) Run(t *testing.T, c Command) (output string, succeeded bool) {
 		check(t, err)
 	}
 	return buffer.String(), err == nil
+}
+
+// startDaemon starts a command that runs until the test ends, and waits until it listens on a port.
+func (s *Server) startDaemon(t *testing.T, port int, c Command) {
+	command := s.prepare(t.Context(), c)
+	command.Stdout = s.openLog(t, c)
+	command.Stderr = command.Stdout
+	check(t, command.Start())
+	exited := make(chan struct{})
+	go func() { command.Wait(); close(exited) }()
+	t.Cleanup(func() { <-exited })
+	for timeout := time.After(5 * time.Minute); ; {
+		if conn, err := net.Dial("tcp", net.JoinHostPort(Host, strconv.Itoa(port))); err == nil {
+			conn.Close()
+			return
+		}
+		select {
+		case <-time.After(20 * time.Millisecond):
+			continue
+		case <-exited:
+		case <-timeout:
+		}
+		t.Fatalf("%q does not listen; see %s", c.Arguments, s.log)
+	}
 }
 
 // prepare returns a command that is killed together with its children when ctx ends.

@@ -1,7 +1,7 @@
 // Package conformance runs PostgreSQL's clients against Cairn, and writes the report in docs/clients.md.
 //
 // "make conformance" runs everything, and ONLY=regexp selects tests by name. Without the flag -conformance, which that
-// target passes, the tests that need a client skip.
+// target passes, only TestReport and one quick sample run.
 //
 // # Suites
 //
@@ -28,6 +28,19 @@
 //
 // A suite that no package registry provides is run in the same way from a checkout outside the repository, by a test
 // that is not committed. It sets [Suite.External], and only its failures and its result are committed.
+//
+// # Scenarios
+//
+// TestFirstUse and TestApplications run programs of our own, which lie in testdata. A program finds the nodes in
+// libpq's environment variables, in DATABASE_URL, or in ADDRESSES (host:port, separated by commas), and tries them in
+// order. It talks to the harness in lines on its standard output:
+//
+//	ok STEP    The step has succeeded. A program exits at its first failure.
+//	kill       Kill the first node, which is the one in use. Every program asks for this once.
+//	restart    Start that node again. A program may omit this.
+//
+// After a request, the program waits for a line on its standard input. Every step must succeed on PostgreSQL, which is
+// restarted in place of the kill. ONLY=FirstUse/gorm selects one program.
 //
 // # Files
 //

@@ -60,9 +60,7 @@ func startCairn(t *testing.T, name string) *Server {
 		"--cache=512MiB", "--max-sql-memory=10%", "--ballast=1MiB")
 	s.Cluster.WaitReplicated(t)
 	for _, n := range s.Cluster.Nodes {
-		address, err := net.ResolveTCPAddr("tcp", n.SQL)
-		check(t, err)
-		s.Ports = append(s.Ports, address.Port)
+		s.Ports = append(s.Ports, portOf(t, n.SQL))
 	}
 	_, err := s.Cluster.Nodes[0].Connect(t).Exec(t.Context(), "ALTER ROLE postgres PASSWORD '"+Password+"'")
 	check(t, err)
@@ -122,6 +120,14 @@ func (s *Server) NewDatabase(t *testing.T, name string) *Server {
 	owner.User, owner.Database = name, name
 	return &owner
 }
+
+func portOf(t *testing.T, address string) int {
+	resolved, err := net.ResolveTCPAddr("tcp", address)
+	check(t, err)
+	return resolved.Port
+}
+
+func freePort(t *testing.T) int { return portOf(t, cluster.FreeAddress(t)) }
 
 func check(t *testing.T, err error) {
 	t.Helper()

@@ -1,0 +1,2 @@
+DROP TABLE books, authors;
+DROP TYPE book_status;
