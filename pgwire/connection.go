@@ -147,6 +147,8 @@ func (c *connection) serve() *pgerror.Error {
 			if ends, reason := c.readFailed(err); ends {
 				return reason
 			}
+		} else if e := c.session.Terminated(); e != nil && kind != 'S' {
+			return e // The message arrived before the interruption woke the read.
 		} else if !c.dispatch(kind, body) {
 			break
 		}

@@ -38,16 +38,19 @@ func TestLibPQ(t *testing.T) {
 	}, func(t *testing.T, s *Server) Outcomes {
 		owner := s.NewDatabase(t, "pqgo")
 		s.Exec(t, "ALTER ROLE pqgo SUPERUSER")
-		return runGoTests(t, owner, dir, nil, ".", "./hstore")
+		// Some tests connect to a mock server without TLS, and hang if they cannot. The real servers insist on TLS.
+		variables := []string{"PGSSLMODE=prefer", "PGSSLROOTCERT="}
+		// The skipped test needs the project's own certificates, and turns TLS off for all later tests.
+		return runGoTests(t, owner, dir, variables, "-skip=^TestSSLRootCA$", ".", "./hstore")
 	})
 }
 
-// runGoTests runs the tests of some packages of a module, one package after the other. A test and its subtests have
-// one outcome, whose name is that of the package's directory and that of the test.
-func runGoTests(t *testing.T, s *Server, dir string, variables []string, packages ...string) Outcomes {
+// runGoTests runs "go test" with further arguments in a module, one package after the other. A test and its subtests
+// have one outcome, whose name is that of the package's directory and that of the test.
+func runGoTests(t *testing.T, s *Server, dir string, variables []string, arguments ...string) Outcomes {
 	output, _ := s.Run(t, Command{
 		Dir: dir, Environment: variables,
-		Arguments: append([]string{"go", "test", "-json", "-vet=off", "-count=1", "-p=1", "-parallel=2"}, packages...),
+		Arguments: append([]string{"go", "test", "-json", "-vet=off", "-count=1", "-p=1", "-parallel=2"}, arguments...),
 	})
 	outcomes, details := Outcomes{}, map[string]string{}
 	for line := range strings.Lines(output) {
