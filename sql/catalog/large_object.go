@@ -42,18 +42,29 @@ const (
 	pageIndex        IndexID = 2
 )
 
+// largeObjectTableID returns the table ID under which a database's large objects are stored. That is the database's own
+// ID, except for template1, whose OID is also keys.NotificationTable.
+func largeObjectTableID(database ID) ID {
+	if database == keys.NotificationTable {
+		return template1SchemaID
+	}
+	return database
+}
+
 // LargeObjectTable describes the storage of a database's large objects as a table without columns, so that its entries
 // can be copied like those of any other.
 func LargeObjectTable(database ID) *Table {
 	return &Table{
-		Header: Header{ID: database}, Primary: Index{ID: largeObjectIndex, State: Public},
+		Header: Header{ID: largeObjectTableID(database)}, Primary: Index{ID: largeObjectIndex, State: Public},
 		Indexes: []Index{{ID: pageIndex, State: Public}},
 	}
 }
 
 // LargeObjectPages returns the prefix of the keys of all pages in a database. A page's key continues with the OID and
 // the page's number, in four big-endian bytes each.
-func LargeObjectPages(database ID) []byte { return keys.Index(uint32(database), uint32(pageIndex)) }
+func LargeObjectPages(database ID) []byte {
+	return keys.Index(uint32(largeObjectTableID(database)), uint32(pageIndex))
+}
 
 // Pages returns the prefix of the keys of the object's pages.
 func (o *LargeObject) Pages() []byte {
@@ -61,7 +72,7 @@ func (o *LargeObject) Pages() []byte {
 }
 
 func largeObjectPrefix(database ID) []byte {
-	return keys.Index(uint32(database), uint32(largeObjectIndex))
+	return keys.Index(uint32(largeObjectTableID(database)), uint32(largeObjectIndex))
 }
 
 func largeObjectKey(database, oid ID) []byte {

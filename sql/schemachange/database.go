@@ -273,7 +273,7 @@ func (env *Env) dropDatabase(ctx context.Context, s *parser.DropDatabase) error 
 		return err
 	}
 	var largeObjects clearPayload
-	largeObjects.addTable(d.ID)
+	largeObjects.addTable(catalog.LargeObjectTable(d.ID).ID)
 	if err := env.cleanup.clearLater(ctx, largeObjects); err != nil {
 		return err
 	}

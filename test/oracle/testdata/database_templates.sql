@@ -80,3 +80,10 @@ DROP ROLE mould_user;
 -- The initial templates.
 SELECT oid, datname, datistemplate, datallowconn, datacl FROM pg_database WHERE datname LIKE 'template_' ORDER BY 1;
 DROP DATABASE template1;
+NOTIFY about_templates;
+CREATE DATABASE after_notification;
+\set here :DBNAME
+\c after_notification
+SELECT count(*) FROM pg_largeobject_metadata;
+\c :here
+DROP DATABASE after_notification;
