@@ -1,10 +1,12 @@
 package txn
 
 import (
+	"bytes"
 	"context"
 	"errors"
 	"maps"
 	"slices"
+	"time"
 
 	"github.com/cairndb/cairn/kv/keys"
 	"github.com/cairndb/cairn/kv/kvpb"
@@ -22,6 +24,44 @@ import (
 
 // ErrTooManyLocks reports that a transaction cannot be prepared, because it no longer tracks its row locks one by one.
 var ErrTooManyLocks = errors.New("the transaction has locked too many rows")
+
+// maxExistenceReads bounds Txn.existenceReads. Further ones count as ordinary reads.
+const maxExistenceReads = 4096
+
+// noteExistenceReads records the keys that a serializable transaction has found and locked without needing their
+// values.
+func (t *Txn) noteExistenceReads(requests []kvpb.Request, responses []kvpb.Response) {
+	for i := range requests {
+		if q := &requests[i]; q.Kind == kvpb.Get && q.Lock == kvpb.LockKeyShare && q.ReturnKeys && responses[i].Found {
+			t.mu.Lock()
+			if len(t.existenceReads) < maxExistenceReads {
+				t.existenceReads = append(t.existenceReads, q.Key)
+			}
+			t.mu.Unlock()
+		}
+	}
+}
+
+// unprotectedReadsLocked returns the reads that the persisted locks do not keep valid. A change of one of them makes
+// readers wait for the prepared transaction, so it leaves out the existence reads, which their locks protect, and the
+// reads of the catalog, which the table locks protect.
+func (t *Txn) unprotectedReadsLocked() []kvpb.Span {
+	protected := map[string]int{}
+	if t.reads.condensedBytes == 0 { // Condensing merges the reads of one key.
+		for _, key := range t.existenceReads {
+			protected[string(key)]++
+		}
+	}
+	var kept spanSet
+	for _, s := range t.reads.spans {
+		if len(s.EndKey) == 0 && protected[string(s.Key)] > 0 {
+			protected[string(s.Key)]-- // Another read of the same key may have used its value.
+		} else if bytes.Compare(s.Key, keys.TableMin) >= 0 || bytes.Compare(s.EndKey, keys.TableMin) > 0 {
+			kept.add(s)
+		}
+	}
+	return mergeSpans(kept.spans)
+}
 
 // Anchor returns the transaction's identity for FinishPrepared and PreparedState. If the transaction has neither
 // written nor locked a key yet, its record will be stored on the range of key.
@@ -89,6 +129,9 @@ func (t *Txn) lockRequestsLocked(names []NameLock) ([]kvpb.Request, error) {
 			needed[string(r.span.Key)] = max(needed[string(r.span.Key)], strength)
 		}
 	}
+	for _, key := range t.existenceReads {
+		needed[string(key)] = max(needed[string(key)], kvpb.LockKeyShare)
+	}
 	requests := make([]kvpb.Request, 0, len(needed))
 	for _, key := range slices.Sorted(maps.Keys(needed)) {
 		requests = append(requests, kvpb.Request{
@@ -147,7 +190,7 @@ func (t *Txn) prepareRecord(ctx context.Context) error {
 			return &kvpb.TransactionRetryError{Reason: kvpb.RetryDeadline, At: now}
 		}
 	}
-	var reads spanSet
+	var reads []kvpb.Span
 	t.mu.Lock()
 	switch {
 	case !t.hasIntents:
@@ -157,19 +200,36 @@ func (t *Txn) prepareRecord(ctx context.Context) error {
 	case t.options.Isolation.IsWeak():
 		t.changeLocked().WriteTimestamp = t.txn.WriteTimestamp.Max(now)
 	default:
-		for _, s := range mergeSpans(t.reads.spans) {
-			reads.add(s)
-		}
+		reads = t.unprotectedReadsLocked()
 	}
 	end := kvpb.Request{Kind: kvpb.EndTxn, Key: t.txn.Key, Sequence: t.sequence, EndTxn: &kvpb.EndTxnArgs{
-		Commit: true, LockSpans: mergeSpans(t.locks.spans), Prepare: &kvpb.Preparation{Reads: mergeSpans(reads.spans)},
+		Commit: true, LockSpans: mergeSpans(t.locks.spans), Prepare: &kvpb.Preparation{Reads: reads},
 	}}
 	t.mu.Unlock()
+	ctx, cancel := settling(ctx)
+	defer cancel()
 	_, err := t.end(ctx, &end)
 	if err != nil && !isDefiniteFailure(err) {
 		return &kvpb.AmbiguousResultError{Cause: err.Error()}
 	}
 	return err
+}
+
+// settling returns a context that ends settleTimeout after ctx, so that canceling a statement does not leave the
+// outcome of a request unknown.
+func settling(ctx context.Context) (context.Context, context.CancelFunc) {
+	later, cancel := context.WithCancel(context.WithoutCancel(ctx))
+	stop := context.AfterFunc(ctx, func() {
+		select {
+		case <-time.After(settleTimeout):
+			cancel()
+		case <-later.Done():
+		}
+	})
+	return later, func() {
+		stop()
+		cancel()
+	}
 }
 
 // PreparedState is the progress of a transaction through a two-phase commit.
@@ -202,6 +262,8 @@ func (db *DB) FinishPrepared(ctx context.Context, meta kvpb.TxnMeta, commit bool
 	if commit {
 		args.Recover = kvpb.CommitPrepared
 	}
+	ctx, cancel := settling(ctx)
+	defer cancel()
 	response, err := db.sendPush(ctx, kvpb.RecoverTxn, args)
 	if err != nil {
 		return false, &kvpb.AmbiguousResultError{Cause: err.Error()}
@@ -211,6 +273,29 @@ func (db *DB) FinishPrepared(ctx context.Context, meta kvpb.TxnMeta, commit bool
 	}
 	awaitRelease(ctx, db.release(response.Txn, response.Txn.LockSpans))
 	return commit == (response.Txn.Status == kvpb.Committed), nil
+}
+
+// maxRefreshPushes limits the prepared transactions that one refresh pushes.
+const maxRefreshPushes = 16
+
+// pushPreparedPast reports whether a refresh of the spans that failed with err is worth repeating. That is the case if
+// it met an intent of a prepared transaction, which has now been moved above to. Other transactions are not pushed,
+// because they end soon. A prepared one would make every retry fail in the same way.
+func (db *DB) pushPreparedPast(ctx context.Context, err error, spans []kvpb.Span, to hlc.Timestamp) bool {
+	failed, ok := errors.AsType[*kvpb.TransactionRetryError](err)
+	if !ok || failed.Conflict.ID.IsZero() {
+		return false
+	}
+	if state, err := db.PreparedState(ctx, failed.Conflict); err != nil || state != Prepared {
+		return false
+	}
+	pushed, err := db.sendPush(ctx, kvpb.PushTxn,
+		&kvpb.PushArgs{Pushee: failed.Conflict, Type: kvpb.PushTimestamp, PushTo: to})
+	if err != nil {
+		return false
+	}
+	awaitRelease(ctx, db.release(pushed.Txn, spans))
+	return true
 }
 
 func (db *DB) sendPush(ctx context.Context, kind kvpb.Kind, args *kvpb.PushArgs) (*kvpb.Response, error) {

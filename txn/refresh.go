@@ -190,6 +190,9 @@ func (t *Txn) refreshSpans(ctx context.Context, spans []kvpb.Span, from, to hlc.
 		Header: kvpb.Header{Txn: &c, Gateway: t.db.config.Node}, Requests: kvpb.RefreshRequests(spans, from),
 	}
 	response, err := t.db.config.Sender.Send(ctx, b)
+	for pushes := 0; err != nil && pushes < maxRefreshPushes && t.db.pushPreparedPast(ctx, err, spans, to); pushes++ {
+		response, err = t.db.config.Sender.Send(ctx, b)
+	}
 	if err != nil {
 		return err
 	}

@@ -385,6 +385,8 @@ func (t *Txn) sendBuffered(ctx context.Context, b *Batch) ([]kvpb.Response, erro
 			t.mu.Lock()
 			t.holdLocked(tracked, got, b.Wait != kvpb.WaitSkip && !b.VisibleOnly, readAt)
 			t.mu.Unlock()
+		} else if locking {
+			t.noteExistenceReads(tracked, got)
 		}
 	}
 	if p.source == nil {

@@ -64,6 +64,8 @@ type Txn struct {
 	buffer writeBuffer
 	// reads holds the spans that a refresh must check. They were read at txn.ReadTimestamp.
 	reads spanSet
+	// existenceReads are keys in reads of which only the existence matters, as for a foreign key. See Prepare.
+	existenceReads [][]byte
 	// locks holds the spans in which the transaction may have locks. hasIntents is set if they may include intents, and
 	// lastIntentSeq is the sequence number of the last intent.
 	locks   spanSet
@@ -267,7 +269,7 @@ func (t *Txn) Restart() {
 	t.buffer.reset()
 	t.lockLog = lockLog{}
 	t.reads.reset()
-	t.held, t.sent, t.begun, t.restartAt = held{}, false, 0, hlc.Timestamp{}
+	t.held, t.sent, t.begun, t.restartAt, t.existenceReads = held{}, false, 0, hlc.Timestamp{}, nil
 	if aborted {
 		// The aborted transaction's locks were released when the error occurred.
 		t.txn = new(kvpb.Transaction)

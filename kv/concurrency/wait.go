@@ -185,6 +185,11 @@ func (m *Manager) push(ctx context.Context, g *Guard, s waitState, timeout <-cha
 		if kind == kvpb.PushTouch {
 			return &kvpb.LockNotAvailableError{Key: s.key, Holder: s.blocker.txn}
 		}
+		// A read normally has no lock timeout, because it waits only briefly. A prepared transaction can block it for
+		// any length of time.
+		if limit := g.request.LockTimeout; alive.Pushee.Prepared != nil && limit > 0 && time.Since(g.since) >= limit {
+			return &kvpb.LockNotAvailableError{Key: s.key, Holder: s.blocker.txn, Timeout: limit}
+		}
 		return nil
 	case err != nil || pushee == nil:
 		return err

@@ -34,7 +34,8 @@ func (x *execution) prepareTxn(end *kvpb.EndTxnArgs) error {
 	return x.putRecord(record)
 }
 
-// pushPrepared evaluates a push that the prepared transaction's current timestamp does not satisfy.
+// pushPrepared evaluates a push that the prepared transaction's current timestamp does not satisfy. A reader's push
+// that fails does not wait in the transaction wait queue, so that the reader can apply its lock timeout.
 func (x *execution) pushPrepared(p *kvpb.PushArgs, record *kvpb.Transaction, a *kvpb.Response) error {
 	moved := false
 	if p.Type == kvpb.PushTimestamp {

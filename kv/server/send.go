@@ -320,8 +320,7 @@ func (x *execution) run(ctx context.Context) (*kvpb.BatchResponse, error) {
 			continue
 		}
 		if alive, ok := errors.AsType[*kvpb.TransactionPushError](err); ok && x.info.push != nil &&
-			x.info.push.Type != kvpb.PushTouch {
-			x.refreshed = preparedRefresh{}
+			x.info.push.Type != kvpb.PushTouch && (alive.Pushee.Prepared == nil || x.info.push.Type == kvpb.PushAbort) {
 			response, err := x.waitForPush(ctx, alive)
 			if response != nil || err != nil {
 				return response, err

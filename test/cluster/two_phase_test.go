@@ -26,7 +26,7 @@ func TestPreparedTransactionsSurvive(t *testing.T) {
 		CREATE TABLE children (parent int REFERENCES parents); CREATE TABLE consulted (n int)`)
 	expect(first, "", `BEGIN ISOLATION LEVEL READ COMMITTED; INSERT INTO children VALUES (1); TABLE consulted;
 		SELECT FROM parents WHERE id = 2 FOR UPDATE; PREPARE TRANSACTION 'kept'`)
-	expect(first, "", "BEGIN; UPDATE parents SET n = 1 WHERE id = 3; PREPARE TRANSACTION 'undone'")
+	expect(first, "", "BEGIN; TABLE consulted; UPDATE parents SET n = 1 WHERE id = 3; PREPARE TRANSACTION 'undone'")
 	expect(first, "0A000", "BEGIN; CREATE TABLE other (); PREPARE TRANSACTION 'changes the schema'")
 	expect(first, "0A000", "BEGIN; SELECT pg_advisory_xact_lock(1); PREPARE TRANSACTION 'advisory'")
 	for _, n := range c.Nodes {
@@ -56,6 +56,9 @@ func TestPreparedTransactionsSurvive(t *testing.T) {
 	} {
 		expect(second, "55P03", blocked)
 	}
+	// The serializable transaction has read the table that this overwrites, so it can no longer move past a reader.
+	expect(second, "", "INSERT INTO consulted VALUES (1)")
+	expect(second, "55P03", "TABLE parents")
 	expect(second, "", "RESET lock_timeout")
 	expect(second, "", "COMMIT PREPARED 'kept'")
 	expect(second, "", "ROLLBACK PREPARED 'undone'")

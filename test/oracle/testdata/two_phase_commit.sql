@@ -59,6 +59,15 @@ DELETE FROM ledger;
 :patient
 COMMIT PREPARED '';
 
+-- Neither an update of a referenced row nor a schema change makes readers wait for a serializable transaction.
+BEGIN ISOLATION LEVEL SERIALIZABLE;
+INSERT INTO notes VALUES (3, 3);
+PREPARE TRANSACTION 'references';
+UPDATE ledger SET amount = 33 WHERE id = 3;
+CREATE TABLE copied_ledger AS SELECT ledger.id FROM ledger LEFT JOIN notes USING (id), generate_series(1, 3000);
+TABLE notes;
+ROLLBACK PREPARED 'references';
+
 -- A PREPARE TRANSACTION that fails rolls the transaction back.
 BEGIN;
 INSERT INTO notes VALUES (2, 99);
