@@ -455,8 +455,10 @@ func (b *binder) typeName(t *parser.TypeName) (*types.T, error) {
 			names = []string{catalog.PgCatalogSchemaName, "varchar"}
 		case "time_stamp":
 			names, modifiers = []string{catalog.PgCatalogSchemaName, "timestamptz"}, []int32{2}
-		case "cardinal_number", "yes_or_no": // Their base types would accept too many values.
-			return nil, b.unsupported(t.Position, "the domain information_schema."+names[1])
+		case "cardinal_number":
+			names = []string{catalog.PgCatalogSchemaName, "int4"}
+		case "yes_or_no":
+			names, modifiers = []string{catalog.PgCatalogSchemaName, "varchar"}, []int32{3}
 		}
 	}
 	r, err := catalog.TypeNamed(b.ctx, b.c.Resolver, names, modifiers, t.ArrayDepth)

@@ -175,6 +175,23 @@ func PrimaryKeysUsed(c *Context, query parser.Query) ([]catalog.ID, error) {
 	return slices.Compact(slices.Sorted(slices.Values(d.trace.groupedByKey))), nil
 }
 
+// ColumnOrigins returns the origin of each result column of a query.
+func ColumnOrigins(c *Context, query parser.Query) ([]catalog.ColumnOrigin, error) {
+	return withBinder(c, func(b *binder) ([]catalog.ColumnOrigin, error) {
+		q, err := b.query(&scope{clause: clauseSelect, top: true}, query, queryOptions{})
+		if err != nil {
+			return nil, err
+		}
+		origins := make([]catalog.ColumnOrigin, len(q.columns))
+		for i, k := range q.columns {
+			if m := b.Metadata[k.id-1]; m.Table != 0 {
+				origins[i] = catalog.ColumnOrigin{Relation: m.Table, Attribute: m.Source.AttributeNumber(m.Attribute)}
+			}
+		}
+		return origins, nil
+	})
+}
+
 // referencesTo yields the FROM items that name a relation.
 func (t *trace) referencesTo(relation catalog.ID) iter.Seq2[*parser.TableReference, tracedRelation] {
 	return func(yield func(*parser.TableReference, tracedRelation) bool) {

@@ -53,6 +53,8 @@ type SessionState interface {
 	Activity(context.Context) []Activity
 	// DatabaseStatistics returns this node's counters for a database.
 	DatabaseStatistics(ID) DatabaseStatistics
+	// RecentTransactionID returns the number from which age(xid) counts.
+	RecentTransactionID(context.Context) (uint64, error)
 	// Scans returns the sum of the ScanCounts of all reachable nodes.
 	Scans(context.Context) map[ID]int64
 	// TransactionChanges returns the number of rows that the transaction has changed in each table.
@@ -85,8 +87,16 @@ type SessionState interface {
 	// PrimaryKeysUsed returns the tables on whose primary keys a stored query depends, because it groups by such a key
 	// and selects other columns of the table without aggregating them.
 	PrimaryKeysUsed(ctx context.Context, query string) ([]ID, error)
+	// ColumnOrigins returns the origin of each result column of a stored query.
+	ColumnOrigins(ctx context.Context, query string) ([]ColumnOrigin, error)
 	// RoutineUsesColumn reports whether the SQL-standard body of a routine refers to a column of a relation.
 	RoutineUsesColumn(ctx context.Context, f *Function, relation ID, column string) (bool, error)
+}
+
+// ColumnOrigin is the column of a relation that a query returns unchanged. It is zero for a computed column.
+type ColumnOrigin struct {
+	Relation  ID
+	Attribute int
 }
 
 // Cursor is an open cursor or a portal that the client has bound.

@@ -107,6 +107,18 @@ func (in *Inspector) PrimaryKeysUsed(ctx context.Context, query string) ([]catal
 	if !strings.Contains(query, "GROUP BY") {
 		return nil, nil
 	}
+	return describeStored(ctx, in, query, bind.PrimaryKeysUsed)
+}
+
+// ColumnOrigins implements catalog.SessionState.
+func (in *Inspector) ColumnOrigins(ctx context.Context, query string) ([]catalog.ColumnOrigin, error) {
+	return describeStored(ctx, in, query, bind.ColumnOrigins)
+}
+
+// describeStored parses a stored query and passes it to describe.
+func describeStored[E any](
+	ctx context.Context, in *Inspector, query string, describe func(*bind.Context, parser.Query) ([]E, error),
+) ([]E, error) {
 	list, err := postgres.ParseStored(query)
 	if err != nil {
 		return nil, err
@@ -120,7 +132,7 @@ func (in *Inspector) PrimaryKeysUsed(ctx context.Context, query string) ([]catal
 	if err != nil {
 		return nil, err
 	}
-	return bind.PrimaryKeysUsed(in.describingContext(ctx, frozen), q)
+	return describe(in.describingContext(ctx, frozen), q)
 }
 
 // Updatability implements catalog.SessionState.

@@ -57,6 +57,10 @@ func (in *Inspector) HasPrivilege(ctx context.Context, check types.PrivilegeChec
 		}
 		has, err = in.hasRole(ctx, r, o.Name, check)
 		return has, true, err
+	case "pg_parameter_acl":
+		d, err := in.sharedObject(ctx, check.Role)
+		role, ok := d.(*catalog.Role)
+		return ok && role.Superuser, true, err
 	case "pg_proc":
 		if d, err := x.Unlocked().RelationByID(ctx, catalog.ID(check.Object)); err != nil {
 			return false, false, err

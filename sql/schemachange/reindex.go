@@ -166,7 +166,7 @@ func (env *Env) indexesOfTable(ctx context.Context, s *parser.Reindex) ([]reinde
 	if err := env.auth.requireOwner(t); err != nil {
 		return nil, err
 	}
-	if t.IsVirtual() && s.Concurrently {
+	if t.Schema == catalog.PgCatalogSchemaID && s.Concurrently {
 		return nil, pgerror.New(pgerror.FeatureNotSupported, "cannot reindex system catalogs concurrently")
 	}
 	if t.IsVirtual() {

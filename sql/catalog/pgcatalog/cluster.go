@@ -14,7 +14,7 @@ import (
 var clusterTables = map[string]systemtable.Definition{
 	"pg_database": {
 		Columns: `oid datname datdba encoding datlocprovider datistemplate datallowconn datconnlimit dattablespace
-			datcollate datctype datacl`,
+			datcollate datctype datacl datfrozenxid datminmxid`,
 		Rows: databaseRows,
 	},
 	"pg_authid": {
@@ -70,6 +70,10 @@ func databaseRows(s *systemtable.Scan) error {
 	if err != nil {
 		return err
 	}
+	frozen, err := frozenXID(s, "datfrozenxid")
+	if err != nil {
+		return err
+	}
 	const utf8 = 6
 	for _, d := range databases {
 		limit := int64(-1)
@@ -78,9 +82,19 @@ func databaseRows(s *systemtable.Scan) error {
 		}
 		s.Emit(systemtable.ID(d.ID), types.String(d.Name), systemtable.ID(owners[d.Owner]), types.Int(utf8), char('c'),
 			types.Bool(d.IsTemplate), types.Bool(!d.RefusesConnections), types.Int(limit), types.Int(defaultTablespace),
-			types.String("C"), types.String("C"), grantsOf(d))
+			types.String("C"), types.String("C"), grantsOf(d), frozen, types.Int(1))
 	}
 	return nil
+}
+
+// frozenXID returns the value of the named column, which says from where rows must be frozen to prevent a wraparound.
+// They never must, so the value is recent, and monitoring tools find its age small.
+func frozenXID(s *systemtable.Scan, column string) (types.Datum, error) {
+	if s.Session == nil || !s.Uses(column) {
+		return types.Int(0), nil
+	}
+	xid, err := s.Session.RecentTransactionID(s.Ctx)
+	return types.Int(int64(uint32(xid))), err
 }
 
 func authidRows(s *systemtable.Scan) error {

@@ -18,7 +18,8 @@ var relationTables = map[string]systemtable.Definition{
 	"pg_class": {
 		Columns: `oid relname relnamespace relowner relam relfilenode relpages reltuples relhasindex relpersistence
 			relkind relnatts relchecks relhasrules relhastriggers relispopulated relreplident relacl reloptions
-			relrowsecurity relforcerowsecurity reltype reloftype relhassubclass relispartition relpartbound`,
+			relrowsecurity relforcerowsecurity reltype reloftype relhassubclass relispartition relpartbound
+			relfrozenxid`,
 		Lookups: "oid relname", References: "reltype", Schema: "relnamespace", Rows: classRows,
 	},
 	"pg_attribute": {
@@ -93,6 +94,7 @@ type class struct {
 	table                 *catalog.Table
 	ofType                catalog.ID
 	isParent, isPartition bool
+	frozen                types.Datum // relfrozenxid
 }
 
 // emit emits the row if the scan wants it, and reports whether to continue.
@@ -120,7 +122,7 @@ func (c *class) emit(s *systemtable.Scan, owners map[string]catalog.ID) bool {
 		types.Int(int64(c.checks)), types.Bool(c.hasRules), types.Bool(c.hasTriggers), types.Bool(!c.unpopulated),
 		char(identity), c.acl, textsOrNull(c.parameters), types.Bool(c.rowSecurity), types.Bool(c.forceRowSecurity),
 		systemtable.ID(c.rowType), systemtable.ID(c.ofType), types.Bool(c.isParent), types.Bool(c.isPartition),
-		systemtable.TextOrNull(boundOf(s, c.table)))
+		systemtable.TextOrNull(boundOf(s, c.table)), c.frozen)
 }
 
 // appendClasses appends the row of a relation and, for a table, the rows of its indexes. counters may be nil.
@@ -153,7 +155,7 @@ func appendClasses(rows []class, r catalog.Relation, counters *catalog.RowCounte
 		c.rowSecurity, c.forceRowSecurity = r.RowSecurity, r.ForceRowSecurity
 	case *catalog.View:
 		c.kind, c.attributes, c.hasRules, c.parameters = 'v', len(r.Columns), true, r.Parameters
-		c.hasTriggers = len(r.Triggers) > 0
+		c.hasTriggers, c.tuples = len(r.Triggers) > 0, -1
 		if r.Check != "" {
 			c.parameters = append(slices.Clip(c.parameters), "check_option="+r.Check)
 		}
@@ -190,9 +192,16 @@ func classRows(s *systemtable.Scan) error {
 			return err
 		}
 	}
+	frozen, err := frozenXID(s, "relfrozenxid")
+	if err != nil {
+		return err
+	}
 	var rows []class
 	for _, r := range all {
 		rows = appendClasses(rows[:0], r, counters[r.Head().ID])
+		if rows[0].kind == 'r' || rows[0].kind == 'm' {
+			rows[0].frozen = frozen
+		}
 		for i := range rows {
 			if !rows[i].emit(s, owners) {
 				return nil

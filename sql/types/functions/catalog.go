@@ -387,10 +387,6 @@ func defineSizes(d definitions) {
 		})
 	defineTablespaceSize(d)
 	defineUpdatability(d)
-	// The statistics views keep no snapshot, so there is none to discard.
-	d.scalar("pg_stat_clear_snapshot()", func(*types.Context, []types.Datum) (types.Datum, error) {
-		return types.String(""), nil
-	})
 	d.scalar("pg_size_pretty(int8)", func(_ *types.Context, a []types.Datum) (types.Datum, error) {
 		return types.String(prettySize(a[0].I)), nil
 	})

@@ -28,12 +28,15 @@ var privilegeFamilies = []privilegeFamily{
 	{"has_tablespace_privilege", "pg_tablespace", nil, "CREATE"},
 }
 
+// fixedObjects holds the OIDs of the languages and tablespaces, which users cannot create, by catalog and name.
+var fixedObjects = map[string]map[string]types.OID{
+	"pg_language":   {"internal": 12, "c": 13, "sql": 14, "plpgsql": 13563},
+	"pg_tablespace": {"pg_default": 1663, "pg_global": 1664},
+}
+
 func definePrivileges(d definitions) {
 	for _, family := range privilegeFamilies {
 		for _, object := range []string{"text", "oid"} {
-			if object == "text" && family.reg == nil && family.catalog != "pg_database" {
-				continue
-			}
 			for _, role := range []string{"", "name,", "oid,"} {
 				d.session(family.function+"("+role+object+",text)", family.check(role, object))
 			}
@@ -51,6 +54,9 @@ func definePrivileges(d definitions) {
 		for _, role := range []string{"", "name,", "oid,"} {
 			d.session("pg_has_role("+role+member+",text)", roleMembership(role, member))
 		}
+	}
+	for _, role := range []string{"", "name,", "oid,"} {
+		d.session("has_parameter_privilege("+role+"text,text)", parameterPrivilege(role))
 	}
 	for _, kind := range []string{"oid", "text"} {
 		active := func(ctx *types.Context, s types.SessionFunctions, a []types.Datum) (types.Datum, error) {
@@ -155,6 +161,12 @@ func (f privilegeFamily) object(
 	if kind == "oid" {
 		return types.OID(v.I), nil
 	}
+	if names, ok := fixedObjects[f.catalog]; ok {
+		if names[v.S] == 0 {
+			return 0, pgerror.Newf(pgerror.UndefinedObject, "%s \"%s\" does not exist", f.catalog[len("pg_"):], v.S)
+		}
+		return names[v.S], nil
+	}
 	if f.reg == nil {
 		oid, found, err := s.DatabaseByName(ctx.Ctx, v.S)
 		if err == nil && !found {
@@ -205,6 +217,23 @@ func roleMembership(role, member string) sessionFunc {
 			}
 		}
 		if err := parsePrivileges(&check, rest[1].S, "MEMBER USAGE"); err != nil {
+			return types.DNull, err
+		}
+		return privilegeAnswer(ctx, s, check)
+	}
+}
+
+// parameterPrivilege implements has_parameter_privilege. These privileges cannot be granted, so only superusers have
+// them.
+func parameterPrivilege(role string) sessionFunc {
+	return func(ctx *types.Context, s types.SessionFunctions, a []types.Datum) (types.Datum, error) {
+		roleOID, rest, err := roleArgument(ctx, s, role, a)
+		if err != nil {
+			return types.DNull, err
+		}
+		check := types.PrivilegeCheck{Role: roleOID, Catalog: "pg_parameter_acl"}
+		list := strings.ReplaceAll(strings.ToUpper(rest[1].S), "ALTER SYSTEM", "SET")
+		if err := parsePrivileges(&check, list, "SET"); err != nil {
 			return types.DNull, err
 		}
 		return privilegeAnswer(ctx, s, check)

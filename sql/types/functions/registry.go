@@ -72,7 +72,7 @@ func define() definitions {
 		defineCatalog, definePrivileges, defineEnums, defineAggregates, defineStatistics, defineOrderedSets,
 		defineHypotheticalSets, defineWindows, defineBitStrings, defineNetworks, defineMoney, defineRanges,
 		defineJSONPaths, defineTextSearch, defineGeometry, defineVectors, defineCitext, defineUUIDs, defineXML,
-		defineHashes, defineTypeLimits, defineLargeObjects, defineLargeObjectValues,
+		defineHashes, defineTypeLimits, defineLargeObjects, defineLargeObjectValues, defineMonitoring,
 	} {
 		group(d)
 	}
