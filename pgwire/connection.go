@@ -242,7 +242,7 @@ func (c *connection) ready() {
 	}
 	if c.session.Listening() {
 		c.session.AwaitNotifications()
-		c.appendNotifications()
+		c.SendNotifications()
 	}
 	c.session.Changed(c.writer.parameterStatus)
 	c.writer.ready(c.session.Status())

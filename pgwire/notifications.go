@@ -28,9 +28,9 @@ func (c *connection) Wake() {
 	w.woken = true
 }
 
-// appendNotifications appends the session's waiting notifications to the output, and flushes it whenever it is full.
-// It leaves those that arrive meanwhile, so that it ends even if they never cease.
-func (c *connection) appendNotifications() {
+// SendNotifications implements sql.Client. It appends the notifications to the output, and flushes that whenever it is
+// full. It leaves those that arrive meanwhile, so that it ends even if they never cease.
+func (c *connection) SendNotifications() {
 	for left := c.session.WaitingNotifications(); left > 0 && c.writer.err == nil; left-- {
 		n, ok := c.session.NextNotification()
 		if !ok {
@@ -54,7 +54,7 @@ func (c *connection) readListening() (kind byte, body []byte, err error) {
 	w.mu.Lock()
 	w.woken = false
 	w.mu.Unlock()
-	c.appendNotifications()
+	c.SendNotifications()
 	if c.writer.flush() != nil {
 		return 0, nil, os.ErrDeadlineExceeded
 	}

@@ -51,6 +51,8 @@ type Client interface {
 	// Wake tells the connection that notifications are waiting (see Session.NextNotification). It does not block, and
 	// is safe for concurrent use.
 	Wake()
+	// SendNotifications sends the notifications that are waiting, as the connection does between transactions.
+	SendNotifications()
 
 	// CopyIn asks the client for the data of COPY FROM STDIN. CopyInData returns the next piece, which is valid until
 	// the next call. It returns io.EOF at the end of the data, and a *pgerror.Error if the client aborts.

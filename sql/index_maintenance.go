@@ -130,6 +130,7 @@ type silentClient struct{ Client }
 func (silentClient) Complete(CommandTag)                {}
 func (silentClient) Notice(string, *pgerror.Error)      {}
 func (silentClient) SendNoticesWithin(time.Duration)    {}
+func (silentClient) SendNotifications()                 {}
 func (silentClient) Full() bool                         { return false }
 func (silentClient) Flush() error                       { return nil }
 func (silentClient) Mark() int64                        { return 0 }

@@ -137,6 +137,12 @@ func (s *Session) runListen(l *parser.Listen) (string, error) {
 		}
 		return "LISTEN", s.notifications.change(*l)
 	default:
+		// An idle session of PostgreSQL receives a notification almost at once, so clients expect those that were
+		// committed before they sent UNLISTEN.
+		if s.notifications.listener != nil && s.tx.state == implicit && s.tx.statements == 0 && !s.tx.inRoutine {
+			s.AwaitNotifications()
+			s.client.SendNotifications()
+		}
 		return "UNLISTEN", s.notifications.change(*l)
 	}
 }
@@ -255,18 +261,19 @@ func (s *Session) commitAndNotify(ctx context.Context) error {
 func (s *Session) Listening() bool { return s.notifications.listener != nil && s.tx.state == idle }
 
 // AwaitNotifications waits briefly until NextNotification has all notifications that were committed before the call,
-// including the session's own. Listening must be true.
+// including the session's own. The session must listen on a channel.
 func (s *Session) AwaitNotifications() {
 	ctx, cancel := context.WithTimeout(s.activity.ctx, catchUpTimeout)
 	defer cancel()
 	_ = s.notifications.listener.CatchUp(ctx)
 }
 
-// WaitingNotifications returns the number of notifications that wait for the client. Listening must be true.
+// WaitingNotifications returns the number of notifications that wait for the client. The session must listen on a
+// channel.
 func (s *Session) WaitingNotifications() int { return s.notifications.listener.Waiting() }
 
 // NextNotification returns the next notification for the client, or false if none is waiting. Client.Wake announces
-// further ones. Listening must be true.
+// further ones. The session must listen on a channel.
 func (s *Session) NextNotification() (notify.Notification, bool) {
 	return s.notifications.listener.Next()
 }
