@@ -240,7 +240,8 @@ func compareCatalogs(t *testing.T, ctx context.Context, servers [2]*pgconn.PgCon
 	for name := range described {
 		names = append(names, name)
 	}
-	functions := known("SELECT oid FROM pg_proc")
+	// Cairn lists some functions that fail when they are called, so that the queries that only mention them can run.
+	functions := known("SELECT oid FROM pg_proc WHERE proname !~ '^pg_current_wal_|_validator$|_handler$'")
 	for _, r := range query(0, callable, "{"+strings.Join(names, ",")+"}") {
 		chapter := others
 		if of := described[string(r[1])]; of != nil {
