@@ -81,7 +81,7 @@ func (s *sessionFunctions) SearchPath(ctx context.Context, withImplicit bool) ([
 	if awaited, err := s.tx.catalog.NeedsTemporarySchema(ctx); err != nil {
 		return nil, err
 	} else if awaited {
-		list = append(list, catalog.TemporarySchemaAlias)
+		list, s.tx.showedTemporary = append(list, catalog.TemporarySchemaAlias), true
 	}
 	for _, schema := range schemas {
 		if !withImplicit &&

@@ -59,6 +59,9 @@ type transaction struct {
 	retried bool
 	// ranDDL is set if the transaction has run a schema change.
 	ranDDL bool
+	// showedTemporary is set if current_schema has returned the temporary schema before it exists. PostgreSQL creates
+	// the schema at that point, and then refuses to prepare the transaction.
+	showedTemporary bool
 	// audited counts the statements in the audit log that succeeded and have not been undone.
 	audited int
 	// multiStatement is set in the implicit transaction of a query string with more than one statement, which counts as
@@ -107,7 +110,7 @@ func (tx *transaction) init(before settingsSnapshot) {
 	tx.statements, tx.consumedInput, tx.ranDDL, tx.multiStatement, tx.xid = 0, false, false, false, 0
 	tx.asOf, tx.pipeline, tx.pipelined, tx.moreFollows = hlc.Timestamp{}, pipeline{}, false, false
 	tx.changed, tx.retried, tx.imported = tx.changed[:0], false, hlc.Timestamp{}
-	tx.continued, tx.unused, tx.recentXID, tx.namedLevel = false, false, 0, false
+	tx.continued, tx.unused, tx.recentXID, tx.namedLevel, tx.showedTemporary = false, false, 0, false, false
 }
 
 // autoCommits reports whether the running statement is the only one of an implicit transaction.

@@ -79,6 +79,8 @@ func (s *Session) checkPreparable(name string) error {
 		return pgerror.Unsupported("PREPARE TRANSACTION before the cluster's upgrade is final")
 	case len(name) > maxPreparedNameBytes:
 		return pgerror.Newf(pgerror.InvalidParameterValue, "transaction identifier \"%s\" is too long", name)
+	case s.tx.showedTemporary:
+		return refuse("has operated on temporary objects")
 	case s.activity.hasExported():
 		return refuse("has exported snapshots")
 	case s.notifications.mark() != notificationMark{}:
