@@ -46,6 +46,8 @@ type Config struct {
 	AuthenticationRules func() []catalog.AuthenticationRule
 	// Peers reaches the other nodes. It is nil if there are none.
 	Peers Peers
+	// Topology describes the nodes and the ranges. If it is nil, cairn.nodes and cairn.ranges are empty.
+	Topology Topology
 	// FollowerReadAge returns how old a timestamp must be for any replica to serve reads at it. It may be nil if there
 	// are no followers.
 	FollowerReadAge func() time.Duration

@@ -26,6 +26,7 @@ const (
 	callSettings   = "Settings"
 	callUpgrade    = "Upgrade"
 	callSessions   = "Sessions"
+	callReplicas   = "Replicas"
 	callReport     = "Report"
 	callRecover    = "Recover"
 	callRecovered  = "Recovered"

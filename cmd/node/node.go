@@ -375,7 +375,7 @@ func (n *Node) startSQL(ctx, running context.Context) error {
 	if n.sql, err = sql.NewServer(sql.Config{
 		DB: n.db, Catalog: n.services.Catalog, Jobs: n.services.Jobs, Clock: n.clock, Node: n.identity.Node,
 		ClusterID: n.identity.ClusterID, Version: Version, Logger: n.config.Logger, Peers: peers{n},
-		FollowerReadAge: n.followerReadAge, Locks: n.lockedKeys, RangeSpans: n.rangeSpans,
+		FollowerReadAge: n.followerReadAge, Locks: n.lockedKeys, RangeSpans: n.rangeSpans, Topology: topology{n},
 		SplitKeys: n.engines.State.SplitKeys, MaxSQLMemory: n.config.MaxSQLMemory.Resolve(), Disk: n.sqlDisk,
 		Audit: n.audit, TLS: n.secure(), AuthenticationRules: n.authenticationRules,
 	}); err != nil {

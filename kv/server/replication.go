@@ -13,30 +13,36 @@ import (
 // allows for. Only one node counts it, so that the counts of all nodes can be added: the leader, or the first live
 // replica if there is no quorum. A range without a quorum is also unavailable, which every replica counts.
 func (s *Server) Replication() (underreplicated, unavailable int) {
-	live := func(r kvpb.ReplicaDescriptor) bool { return s.Directory == nil || s.Directory.HasLiveNode(r) }
 	for _, group := range s.store.ReplicaGroups() {
 		d := group.Example
-		if !d.HasQuorum(live) {
+		if !d.HasQuorum(s.isLive) {
 			unavailable += group.Ranges
-			if first := slices.IndexFunc(d.Replicas, live); first >= 0 && d.Replicas[first].Node == s.Node {
+			if first := slices.IndexFunc(d.Replicas, s.isLive); first >= 0 && d.Replicas[first].Node == s.Node {
 				underreplicated += group.Ranges
 			}
-			continue
-		}
-		voters, liveVoters, wanted := 0, 0, 0
-		for _, r := range d.Replicas {
-			if r.Type != kvpb.Voter {
-				continue
-			}
-			voters++
-			if live(r) {
-				liveVoters++
-			}
-		}
-		s.withClusterView(func(p *allocator.ClusterView) { wanted = p.Wanted(voters) })
-		if liveVoters < max(voters, wanted) {
+		} else if s.lacksVoters(d) {
 			underreplicated += group.Led
 		}
 	}
 	return underreplicated, unavailable
+}
+
+func (s *Server) isLive(r kvpb.ReplicaDescriptor) bool {
+	return s.Directory == nil || s.Directory.HasLiveNode(r)
+}
+
+// lacksVoters reports whether a range has fewer live voters than it should.
+func (s *Server) lacksVoters(d *kvpb.RangeDescriptor) bool {
+	voters, liveVoters, wanted := 0, 0, 0
+	for _, r := range d.Replicas {
+		if r.Type != kvpb.Voter {
+			continue
+		}
+		voters++
+		if s.isLive(r) {
+			liveVoters++
+		}
+	}
+	s.withClusterView(func(p *allocator.ClusterView) { wanted = p.Wanted(voters) })
+	return liveVoters < max(voters, wanted)
 }

@@ -165,8 +165,13 @@ func (b *binder) tableReference(s *scope, e *parser.TableReference) (plan.Node, 
 // resolve looks up a relation by name. Its errors have a position.
 func (b *binder) resolve(n parser.TableName) (catalog.Relation, error) {
 	name := catalog.Name{Database: n.Database, Schema: n.Schema, Object: n.Name}
-	if n.Schema != "" {
-		if err := b.requireSchema(n.Schema, n.Position); err != nil {
+	if n.Schema == types.CairnSchema && catalog.CairnView(n.Name) != nil {
+		if own, err := b.c.Resolver.Relation(b.ctx, name); own == nil && err == nil {
+			name.Schema = catalog.CairnSchemaName
+		}
+	}
+	if name.Schema != "" {
+		if err := b.requireSchema(name.Schema, n.Position); err != nil {
 			return nil, err
 		}
 	}

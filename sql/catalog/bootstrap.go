@@ -97,25 +97,34 @@ var (
 			},
 			Virtual: true,
 		},
+		CairnSchemaName: {
+			Header:  Header{ID: cairnSchemaID, Name: CairnSchemaName, Version: 1, Owner: DefaultSuperuserName},
+			Virtual: true,
+		},
 	}
 	virtualByID = map[ID]Descriptor{
+		cairnSchemaID:       virtualSchemas[CairnSchemaName],
 		PgCatalogSchemaID:   virtualSchemas[PgCatalogSchemaName],
 		InformationSchemaID: virtualSchemas[InformationSchemaName],
 	}
 	virtualNames = map[nameKey]ID{}
-	// virtualDescriptors has the same descriptors as virtualByID, for searches.
+	// virtualDescriptors has the descriptors of virtualByID that the system catalogs list, for searches.
 	virtualDescriptors = func() (m descriptorMap) {
 		for id, schema := range virtualByID {
-			m.set(id, schema)
+			if id != cairnSchemaID {
+				m.set(id, schema)
+			}
 		}
 		m.reindex()
 		return m
 	}()
 )
 
-func isVirtualSchema(id ID) bool { return id == PgCatalogSchemaID || id == InformationSchemaID }
+func isVirtualSchema(id ID) bool {
+	return id == PgCatalogSchemaID || id == InformationSchemaID || id == cairnSchemaID
+}
 
-// RegisterVirtual adds a virtual table to pg_catalog or information_schema in every database. The caller sets Name, ID,
+// RegisterVirtual adds a virtual table to one of the virtual schemas in every database. The caller sets Name, ID,
 // Columns (names and types) and Virtual, and RegisterVirtual fills in the rest. It may be called only during package
 // initialization.
 func RegisterVirtual(schema string, t *Table) {
@@ -130,8 +139,10 @@ func RegisterVirtual(schema string, t *Table) {
 	t.NextColumn, t.NextIndex = ColumnID(len(t.Columns)+1), 1
 	virtualByID[t.ID] = t
 	virtualNames[nameKey{s.ID, relationNames, t.Name}] = t.ID
-	virtualDescriptors.set(t.ID, t)
-	virtualDescriptors.reindex()
+	if s.ID != cairnSchemaID {
+		virtualDescriptors.set(t.ID, t)
+		virtualDescriptors.reindex()
+	}
 }
 
 // RegisterVirtualView is like RegisterVirtual for a view. The caller sets Name, ID, Query and Columns.

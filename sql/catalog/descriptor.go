@@ -180,7 +180,7 @@ type DatabaseOptions struct {
 type Schema struct {
 	Header
 	Database ID `json:"database"`
-	// Virtual is set for pg_catalog and information_schema, which exist in every database and store no data.
+	// Virtual is set for pg_catalog, information_schema and pg_cairn, which exist in every database and store no data.
 	Virtual bool `json:"-"`
 }
 

@@ -1,0 +1,42 @@
+package server
+
+import (
+	"github.com/cairndb/cairn/kv/kvpb"
+	"github.com/cairndb/cairn/raftstore"
+)
+
+// ReplicaStatus describes a range as one of its replicas sees it. It is sent between nodes as JSON.
+type ReplicaStatus struct {
+	Descriptor kvpb.RangeDescriptor
+	Node       kvpb.NodeID
+	// Serves is set if the replica holds the lease, or leads an idle range and will acquire it for the next request.
+	Serves                       bool `json:",omitempty"`
+	Underreplicated, Unavailable bool `json:",omitempty"`
+	// LiveBytes and TotalBytes are the logical sizes without and with old MVCC versions.
+	LiveBytes, TotalBytes int64
+	// Reads and Writes are moving averages of the requests per second.
+	Reads, Writes float64 `json:",omitempty"`
+}
+
+// ReplicaStatuses describes up to limit replicas in key order, beginning at the key from. It wakes no idle range.
+func (s *Server) ReplicaStatuses(from []byte, limit int) (all []ReplicaStatus) {
+	now := s.Clock.Now()
+	for _, raft := range s.store.ReplicasFrom(from, limit) {
+		d, stats := raft.Descriptor(), raft.Statistics()
+		status := ReplicaStatus{
+			Descriptor: *d, Node: s.Node, Unavailable: !d.HasQuorum(s.isLive), Underreplicated: s.lacksVoters(d),
+			LiveBytes: stats.LiveBytes, TotalBytes: stats.KeyBytes + stats.ValueBytes,
+		}
+		if lease := raft.Lease(now); lease.State == raftstore.LeaseExpired {
+			_, status.Serves = raft.Leader()
+		} else {
+			status.Serves = lease.Mine
+		}
+		if r := s.acquireIfActive(raft); r != nil {
+			status.Reads, status.Writes = r.load.rates()
+			r.release()
+		}
+		all = append(all, status)
+	}
+	return all
+}
