@@ -401,6 +401,7 @@ func (r *Router) sendToRange(
 		if err == nil {
 			r.config.Clock.Update(response.Now)
 			r.Learn(response.Ranges...)
+			kvpb.ReportContention(ctx, response.Contention)
 			if response.LockWaitTime > 0 && kvpb.MeterOf(ctx) != nil {
 				kvpb.MeterOf(ctx).LockWaitNanos.Add(int64(response.LockWaitTime))
 			}
@@ -416,6 +417,7 @@ func (r *Router) sendToRange(
 		last = err
 		if detail, ok := errors.AsType[*kvpb.Error](err); ok {
 			r.config.Clock.Update(detail.Now)
+			kvpb.ReportContention(ctx, detail.Contention)
 			if err := r.handleReplicaError(ctx, detail, &routed, known, &order, pauses); err != nil {
 				return nil, err
 			}

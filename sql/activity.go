@@ -12,6 +12,7 @@ import (
 	"github.com/cairndb/cairn/kv/kvpb"
 	"github.com/cairndb/cairn/sql/catalog"
 	"github.com/cairndb/cairn/sql/pgerror"
+	"github.com/cairndb/cairn/sql/querystats"
 	"github.com/cairndb/cairn/txn"
 )
 
@@ -25,6 +26,8 @@ type activity struct {
 	catalog atomic.Pointer[catalog.Transaction]
 	// terminated is the reason why the session must end. It is changed under mu.
 	terminated atomic.Pointer[pgerror.Error]
+	// waits collects the lock waits of the running statement.
+	waits querystats.Waits
 
 	mu sync.Mutex // guards the fields below
 	// ctx is the context of the running statement. It is reused for later statements until it is canceled.
@@ -39,6 +42,8 @@ type activity struct {
 
 	// lastTxn is the session's previous transaction, so that an error can name a blocker that has just finished.
 	lastTxn kvpb.TxnID
+	// statements are those of the open transaction, for cairn.contention.
+	statements querystats.StatementList
 	// exported holds the snapshots that the open transaction has exported, by their identifiers.
 	exported map[string]ExportedSnapshot
 	// kvLocks holds the session's advisory locks, which advisory lists. It is nil before the first one.
@@ -50,9 +55,13 @@ type activity struct {
 const maxShownQuery = 64 << 10
 
 func (a *activity) init(now int64) {
-	a.ctx, a.cancel = context.WithCancelCause(context.Background())
+	a.renewContext()
 	a.state = "idle"
 	a.backendStart, a.xactStart, a.queryStart, a.stateChange = now, noTime, now, now
+}
+
+func (a *activity) renewContext() {
+	a.ctx, a.cancel = context.WithCancelCause(kvpb.WithContentionObserver(context.Background(), a.waits.Add))
 }
 
 // beginStatement marks the session as active and returns the statement's context, which is canceled after timeout
@@ -96,7 +105,7 @@ func (a *activity) endStatement(state transactionState, at int64) context.Contex
 		a.state, a.xactStart = "idle", noTime
 	}
 	if a.ctx.Err() != nil && a.terminated.Load() == nil {
-		a.ctx, a.cancel = context.WithCancelCause(context.Background())
+		a.renewContext()
 	}
 	return a.ctx
 }

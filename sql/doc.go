@@ -71,6 +71,11 @@
 //   - session_functions.go, sequences.go, signal.go, check.go, session_views.go and pg_locks.go. Functions that
 //     describe database objects are in package introspect.
 //
+// Monitoring:
+//
+//   - observer.go measures each statement. statement_log.go logs it, and statement_text.go keeps secrets out of its
+//     text. statement_views.go and contention.go show what package querystats has collected on all nodes.
+//
 // Services of the node:
 //
 //   - peers.go asks other nodes about their sessions and locks. auto_analyze.go schedules statistics collection.

@@ -76,6 +76,7 @@ func (s *Session) runExecutable(ctx context.Context, p *portal) error {
 			return err
 		}
 		s.tx.statements++
+		s.observer.plan = p.executable.Plan()
 		s.dialect.beforeRun(p.prepared.cached.plan)
 	}
 	p.command = CommandTag{Name: tagNames[p.prepared.cached.plan.Tag], Counted: true}

@@ -418,7 +418,9 @@ func (s *Session) Execute(name []byte, limit int64) error {
 		if len(s.portals.byName) > 1 {
 			s.startBoundQueries(ctx, p)
 		}
+		s.beginObservation(p.prepared, p)
 		err := s.execute(ctx, p, limit, last)
+		s.endObservation(s.observer.rows, err)
 		if err == nil && p.name != "" && s.portals.byName[p.name] == p {
 			err = s.portals.charge(p)
 		}
@@ -507,6 +509,7 @@ func (s *Session) executeOnce(ctx context.Context, p *portal, limit int64) (susp
 			return false, err
 		}
 		if !limited {
+			s.observer.rows = tag.Rows
 			s.client.Complete(tag)
 			return false, nil
 		}
@@ -526,8 +529,10 @@ func (s *Session) executeOnce(ctx context.Context, p *portal, limit int64) (susp
 	if err != nil {
 		return false, err
 	}
+	s.observer.rows = p.tag().Rows
 	if suspended {
 		s.client.Suspended()
+		s.observer.suspended = p
 	} else {
 		s.client.Complete(p.tag())
 		err = s.endAsOf(ctx, p.prepared)

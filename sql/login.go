@@ -26,6 +26,7 @@ func (s *Session) login() error {
 			return err
 		}
 		s.notifications.database, s.counters = uint32(database.ID), s.server.countersOf(database.ID)
+		s.observer.database = database.ID
 		s.settings.restore(settingsSnapshot{s.server.defaults, s.server.defaults})
 		s.become(settings.Builtin("session_authorization"), role, false)
 		first, err := catalog.BootstrapSuperuser(ctx, x)

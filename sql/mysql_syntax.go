@@ -108,5 +108,14 @@ func (d syntax) redact(text string) string {
 	return postgres.Redact(text)
 }
 
+// normalize passes the tokens of a statement to n.
+func (d syntax) normalize(n *postgres.Normalizer) {
+	if d.mysql {
+		mysql.Normalize(n, d.mode)
+	} else {
+		n.Scan()
+	}
+}
+
 // standardStrings returns the value of standard_conforming_strings that is reported to the client.
 func (d syntax) standardStrings() bool { return d.mode&mysqltypes.EscapesKnown == 0 }

@@ -2,12 +2,14 @@ package sql
 
 import (
 	"context"
+	"slices"
 	"sync"
 	"time"
 
 	"github.com/cairndb/cairn/kv/kvpb"
 	"github.com/cairndb/cairn/sql/catalog"
 	"github.com/cairndb/cairn/sql/notify"
+	"github.com/cairndb/cairn/sql/querystats"
 )
 
 // Peers sends requests to the SQL layers of the cluster's other nodes. It is safe for concurrent use.
@@ -37,6 +39,15 @@ type PeerRequest struct {
 	QueueUsage bool `json:"queueUsage,omitempty"`
 	// Scans asks for the node's catalog.ScanCounts.
 	Scans bool `json:"scans,omitempty"`
+	// Statements asks for the node's statement statistics, and StatementsInfo only for their summary.
+	Statements     bool `json:"statements,omitempty"`
+	StatementsInfo bool `json:"statementsInfo,omitempty"`
+	// ResetStatements asks the node to discard the statistics that match a key. See querystats.Store.Reset.
+	ResetStatements *querystats.Key `json:"resetStatements,omitempty"`
+	// Contention asks for the recent lock waits of the node's sessions.
+	Contention bool `json:"contention,omitempty"`
+	// Blockers asks for the sessions and statements of open or recently ended transactions.
+	Blockers []kvpb.TxnID `json:"blockers,omitempty"`
 	// Signal is signalCancel or signalTerminate, for the session with process ID PID. For a client's CancelRequest, By
 	// is empty and Secret must be the session's secret key. For pg_cancel_backend and pg_terminate_backend, By is set,
 	// and it must be the session's user unless Superuser is set.
@@ -55,6 +66,11 @@ type PeerAnswer struct {
 	Progress   *notify.Progress     `json:"progress,omitempty"`
 	QueueUsage float64              `json:"queueUsage,omitempty"`
 	Scans      map[catalog.ID]int64 `json:"scans,omitempty"`
+
+	Statements     []querystats.Statement `json:"statements,omitempty"`
+	StatementsInfo *querystats.Info       `json:"statementsInfo,omitempty"`
+	Contention     []querystats.LockWait  `json:"contention,omitempty"`
+	Blockers       []querystats.Party     `json:"blockers,omitempty"`
 	// Found is set if the target of a signal exists, and Refused if the sender may not signal it.
 	Found   bool `json:"found,omitempty"`
 	Refused bool `json:"refused,omitempty"`
@@ -134,6 +150,7 @@ func (s *Server) Answer(ctx context.Context, r *PeerRequest) *PeerAnswer {
 	if r.Scans {
 		a.Scans = s.scans.All()
 	}
+	s.answerMonitoring(ctx, r, a)
 	if r.Signal != "" {
 		s.signal(r, a)
 	}
@@ -172,29 +189,40 @@ func (s *Server) askAll(ctx context.Context, r *PeerRequest) *PeerAnswer {
 	local := *r
 	local.Schema = false // This node has made the change.
 	all := s.Answer(ctx, &local)
+	answers, _ := s.askOthers(ctx, r)
+	for _, a := range answers {
+		all.Sessions, all.Locks = append(all.Sessions, a.Sessions...), append(all.Locks, a.Locks...)
+		all.QueueUsage = max(all.QueueUsage, a.QueueUsage)
+		for oid, count := range a.Scans {
+			all.Scans[oid] += count
+		}
+	}
+	return all
+}
+
+// askOthers sends a request to the other live nodes concurrently. silent lists those that did not answer in time.
+func (s *Server) askOthers(ctx context.Context, r *PeerRequest) (answers []*PeerAnswer, silent []kvpb.NodeID) {
 	if s.config.Peers == nil {
-		return all
+		return nil, nil
 	}
 	ctx, cancel := context.WithTimeout(ctx, peerTimeout)
 	defer cancel()
-	var mu sync.Mutex // guards all
+	var mu sync.Mutex // guards the results
 	var asked sync.WaitGroup
 	for _, node := range s.config.Peers.Nodes() {
 		asked.Go(func() {
 			a, err := s.config.Peers.Ask(ctx, node, r)
-			if err != nil {
-				s.config.Logger.Debug("failed to list the sessions of another node", "node", node, "error", err)
-				return
-			}
 			mu.Lock()
 			defer mu.Unlock()
-			all.Sessions, all.Locks = append(all.Sessions, a.Sessions...), append(all.Locks, a.Locks...)
-			all.QueueUsage = max(all.QueueUsage, a.QueueUsage)
-			for oid, count := range a.Scans {
-				all.Scans[oid] += count
+			if err != nil {
+				s.config.Logger.Debug("a request to the SQL layer of another node failed", "node", node, "error", err)
+				silent = append(silent, node)
+				return
 			}
+			answers = append(answers, a)
 		})
 	}
 	asked.Wait()
-	return all
+	slices.Sort(silent)
+	return answers, silent
 }

@@ -6,6 +6,7 @@ import (
 	"github.com/cairndb/cairn/sql/exec"
 	"github.com/cairndb/cairn/sql/pgerror"
 	"github.com/cairndb/cairn/sql/plan"
+	"github.com/cairndb/cairn/sql/querystats"
 	"github.com/cairndb/cairn/sql/types"
 	"github.com/cairndb/cairn/sql/vector"
 )
@@ -46,6 +47,9 @@ type portal struct {
 	// statement runs without first removing clock uncertainty, and relies on a retry instead (see
 	// guardAgainstUncertainty).
 	limited, optimistic bool
+
+	// unrecorded holds the statistics of a suspended portal, which count as one call when it ends or is closed.
+	unrecorded *querystats.Execution
 
 	simple bool    // belongs to the simple protocol, which has no parameters
 	cursor *cursor // set for a cursor
@@ -102,6 +106,7 @@ func (p *portal) checkRunnable() error {
 type portalSet struct {
 	account    *types.Account
 	statements *preparedStatements
+	statistics *querystats.Store
 
 	byName map[string]*portal // "" is the unnamed portal
 	free   *portal            // the last unnamed portal, kept for reuse
@@ -182,6 +187,10 @@ func (ps *portalSet) reset(p *portal) {
 
 // close stops a portal and removes it.
 func (ps *portalSet) close(p *portal) {
+	if p.unrecorded != nil {
+		ps.statistics.Record(p.unrecorded)
+		p.unrecorded = nil
+	}
 	_ = ps.stop(p)
 	if p.cursor != nil {
 		p.cursor.forget()

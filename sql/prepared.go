@@ -30,6 +30,8 @@ type prepared struct {
 	described bool
 	// genericRuns and customRuns count the executions with the generic plan and with a custom plan.
 	genericRuns, customRuns int64
+	// queryID identifies the statement in pg_stat_statements. It is 0 before the first execution.
+	queryID int64
 
 	// template is set for an auto-parameterized statement, which serves all queries with its fingerprint. Its
 	// parameters take their values from the literals of the running query.

@@ -62,6 +62,8 @@ func (s *Session) deadlockPersists(err error) bool {
 // restartTransaction returns the transaction to its state before the first statement, for a retry.
 func (s *Session) restartTransaction(state transactionState) {
 	s.auditEnd("rolled back for a retry")
+	s.observer.execution.Retries++
+	s.rememberTransaction()
 	s.portals.resetForRetry()
 	s.tx.state, s.tx.retried = state, true
 	s.tx.truncateSavepoints(0)
@@ -111,6 +113,7 @@ func (s *Session) withStatementRetry(ctx context.Context, stop func(), run func(
 			return err
 		}
 		stop()
+		s.observer.execution.Retries++
 		if err := backoff(ctx, attempt); err != nil {
 			return err
 		}

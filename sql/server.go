@@ -18,6 +18,7 @@ import (
 	"github.com/cairndb/cairn/sql/jobs"
 	"github.com/cairndb/cairn/sql/notify"
 	"github.com/cairndb/cairn/sql/pgerror"
+	"github.com/cairndb/cairn/sql/querystats"
 	"github.com/cairndb/cairn/sql/settings"
 	_ "github.com/cairndb/cairn/sql/types/functions"
 	"github.com/cairndb/cairn/txn"
@@ -62,6 +63,9 @@ type Config struct {
 	MaxSQLMemory int64
 	// Disk holds the temporary files of queries that spill. If it is nil, such queries fail.
 	Disk *exec.Disk
+	// ObserveStatement and ObserveTransaction receive the duration of each statement and transaction in seconds. They
+	// must be safe for concurrent use, and may be nil.
+	ObserveStatement, ObserveTransaction func(seconds float64)
 }
 
 // Server is the SQL layer of a node. It owns the sessions and the state that they share, such as the statement cache
@@ -81,6 +85,9 @@ type Server struct {
 	scans      catalog.ScanCounts
 	maintainer indexMaintainer
 	queue      *notify.Queue
+	statistics *querystats.Store
+	contention *querystats.ContentionLog
+	ended      querystats.History
 
 	mu        sync.Mutex // guards the fields below
 	sessions  map[int32]*Session
@@ -103,6 +110,8 @@ func NewServer(c Config) (*Server, error) {
 		queue.Peers = queuePeers{c.Peers}
 	}
 	s.queue = notify.NewQueue(queue)
+	s.statistics = querystats.NewStore(settings.MaxTrackedStatements)
+	s.contention = querystats.NewContentionLog(s.identifyBlockers)
 	c.Catalog.OnWaiting(s.notifyPeers)
 	return s, nil
 }
@@ -142,6 +151,7 @@ func (s *Server) Close() {
 		session.Terminate(pgerror.New(pgerror.AdminShutdown, "terminating connection due to administrator command"))
 	}
 	s.notifiers.Wait()
+	s.contention.Close()
 	s.queue.Close()
 	s.xids.Close()
 	s.changes.close()

@@ -42,6 +42,7 @@ type Session struct {
 	notifications notifications
 	sequences     *catalog.SequenceState
 	dialect       dialectHooks
+	observer      observer
 	activity      activity // the only part that other goroutines use
 
 	// memory is the session's budget. Running queries draw from it directly, and the session's own objects through
@@ -77,6 +78,7 @@ func newSession(server *Server, r ConnectRequest, client Client) *Session {
 	s.advisory = advisoryLocks{account: &s.account, activity: &s.activity}
 	s.notifications.account = &s.account
 	s.sequences = catalog.NewSequenceState(config.DB.NonTransactional(), config.DB.CanAllocateSequences)
+	s.portals.statistics = server.statistics
 	s.activity.init(server.now())
 
 	s.functions = sessionFunctions{Session: s, Inspector: introspect.New(inspectedSession{s})}
@@ -162,6 +164,7 @@ func (s *Session) beginRequest(text string) context.Context {
 
 // endRequest ends the work that beginRequest began.
 func (s *Session) endRequest() {
+	s.recordUnattributed()
 	s.frame.finish(&s.account)
 	s.prepared.trimIdle()
 	s.routines.trim()

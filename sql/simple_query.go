@@ -104,6 +104,8 @@ func (s *Session) runRetryUnit(ctx context.Context, list []*prepared, several bo
 		}
 	}
 	timed := 0 // the statement whose timeout is running; retrying that statement does not restart it
+	// A retry repeats statements that have already been recorded. That time counts for the statement that has failed.
+	recorded := 0
 	err = s.withTransactionRetry(ctx, func() error {
 		for n = 0; ; {
 			if n > 0 {
@@ -112,6 +114,9 @@ func (s *Session) runRetryUnit(ctx context.Context, list []*prepared, several bo
 			if n != timed {
 				timed = n
 				s.activity.restartTimeout(s.settings.current.StatementTimeout)
+			}
+			if s.observer.statement == nil {
+				s.beginObservation(list[n], nil)
 			}
 			s.frame.remaining = list[n:]
 			tag, err := s.runSimple(ctx, list[n], several)
@@ -128,12 +133,17 @@ func (s *Session) runRetryUnit(ctx context.Context, list []*prepared, several bo
 				}
 			}
 			s.client.Complete(tag)
+			if n > recorded {
+				recorded = n
+				s.endObservation(tag.Rows, nil)
+			}
 			if s.tx.state != implicit {
 				// A block has begun or ended, so the statements so far must not be retried with later ones.
 				return nil
 			}
 		}
 	})
+	s.endObservation(0, err)
 	if err == nil && rules.statementHooks {
 		s.dialect.afterStatement(list[0])
 	}

@@ -235,6 +235,7 @@ func (s *Session) rollbackKV() {
 		s.server.config.Logger.Debug("rollback failed", "error", err)
 	}
 	s.tx.catalog.RolledBack(ctx)
+	s.observeTransaction()
 	s.tx.kv, s.tx.catalog = nil, nil
 	s.activity.setTransaction(nil)
 	s.advisory.releaseSince(0, false)
@@ -245,8 +246,10 @@ func (s *Session) finishTransaction() {
 	s.notifications.rollbackTo(notificationMark{})
 	s.tx.deferred.Reset()
 	if s.tx.kv != nil {
+		s.observeTransaction()
 		s.activity.setTransaction(nil)
 	}
+	s.activity.forgetStatements()
 	s.dialect.afterTransaction(&s.tx)
 	s.tx.state, s.tx.kv, s.tx.catalog = idle, nil, nil
 	s.tx.truncateSavepoints(0)

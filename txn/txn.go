@@ -326,6 +326,13 @@ func (t *Txn) ID() kvpb.TxnID {
 	return t.txn.ID
 }
 
+// MayBlockOthers reports whether the transaction has sent a write or has requested a lock.
+func (t *Txn) MayBlockOthers() bool {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	return t.txn.Key != nil
+}
+
 // HasWrites reports whether the transaction has any writes.
 func (t *Txn) HasWrites() bool {
 	t.mu.Lock()

@@ -77,6 +77,8 @@ type Node struct {
 	sql       *sql.Server
 	pgwire    *pgwire.Server
 
+	sqlMetrics sqlMetrics
+
 	// initialize passes an init request to the goroutine that waits for a cluster. Each request is the channel for its
 	// response. initAnswer is the channel of the request that was accepted.
 	initialize chan chan error
@@ -378,6 +380,7 @@ func (n *Node) startSQL(ctx, running context.Context) error {
 		FollowerReadAge: n.followerReadAge, Locks: n.lockedKeys, RangeSpans: n.rangeSpans, Topology: topology{n},
 		SplitKeys: n.engines.State.SplitKeys, MaxSQLMemory: n.config.MaxSQLMemory.Resolve(), Disk: n.sqlDisk,
 		Audit: n.audit, TLS: n.secure(), AuthenticationRules: n.authenticationRules,
+		ObserveStatement: n.sqlMetrics.statements.Observe, ObserveTransaction: n.sqlMetrics.transactions.Observe,
 	}); err != nil {
 		return err
 	}

@@ -36,6 +36,8 @@ type Request struct {
 	NoLockTable bool
 	// NoWait makes the request fail with ErrWouldBlock instead of waiting for a latch or a lock.
 	NoWait bool
+	// Contention, if not nil, collects the request's waits for locks, including one that ends in an error.
+	Contention *[]kvpb.Contention
 }
 
 // ErrWouldBlock is returned for a request with NoWait set that would have to wait.

@@ -1,6 +1,7 @@
 package concurrency
 
 import (
+	"bytes"
 	"context"
 	"errors"
 	"sync"
@@ -77,6 +78,7 @@ func (m *Manager) waitForLock(ctx context.Context, g *Guard, limits *waitLimits)
 	if err != nil || state.over {
 		return err
 	}
+	defer g.noteContention(state)
 	timeout := limits.start(g, state.strength)
 	delay := time.NewTimer(m.pushDelay(g, state))
 	defer delay.Stop()
@@ -117,6 +119,25 @@ func (m *Manager) waitForLock(ctx context.Context, g *Guard, limits *waitLimits)
 			delay.Reset(m.pushDelay(g, state))
 		}
 	}
+}
+
+// maxContention limits the waits that one request reports. The time of further ones is added to the last.
+const maxContention = 16
+
+// noteContention reports a wait that began in state s and has just ended.
+func (g *Guard) noteContention(s waitState) {
+	list := g.request.Contention
+	if list == nil {
+		return
+	}
+	// A request can be woken and find the same lock still held, which counts as one wait.
+	n := len(*list)
+	continued := n > 0 && (*list)[n-1].Blocker == s.blocker.txn.ID && bytes.Equal((*list)[n-1].Key, s.key)
+	if !continued && n < maxContention {
+		*list = append(*list,
+			kvpb.Contention{Key: bytes.Clone(s.key), Blocker: s.blocker.txn.ID, Gateway: s.blocker.txn.Gateway})
+	}
+	(*list)[len(*list)-1].Duration += time.Since(g.since)
 }
 
 // notificationPushDelay is how long a reader of the notification queue waits before it pushes. The intents there belong

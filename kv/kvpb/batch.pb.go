@@ -251,6 +251,8 @@ type Header struct {
 	Changes bool
 	// AwaitsChanges makes a Probe wait only for intents and for the locks that were taken with Changes.
 	AwaitsChanges bool
+	// TraceParent is the W3C trace context of a batch that belongs to a sampled trace, and is empty otherwise.
+	TraceParent string
 }
 
 // Request is one operation of a batch. Key is always set, and EndKey is set for kinds that operate on a span. The
@@ -398,6 +400,17 @@ type BatchResponse struct {
 	Responses []Response
 	// LockWaitTime is how long the batch waited on its range for the locks of other transactions.
 	LockWaitTime time.Duration
+	// Contention describes the individual waits.
+	Contention []Contention
+}
+
+// Contention describes a finished wait for a lock.
+type Contention struct {
+	Key []byte
+	// Blocker is the transaction that blocked the request when the wait began, and Gateway is its coordinator.
+	Blocker  TxnID
+	Gateway  NodeID
+	Duration time.Duration
 }
 
 // Response is the result of the Request with the same index. The comment of each Kind names the fields that it sets.
@@ -466,6 +479,7 @@ func (m *Header) Append(b []byte) []byte {
 	b = wire.AppendBool(b, 17, m.Probe)
 	b = wire.AppendBool(b, 18, m.Changes)
 	b = wire.AppendBool(b, 19, m.AwaitsChanges)
+	b = wire.AppendString(b, 20, m.TraceParent)
 	return b
 }
 
@@ -513,6 +527,8 @@ func (m *Header) Unmarshal(b []byte) error {
 			m.Changes = d.Bool()
 		case 19:
 			m.AwaitsChanges = d.Bool()
+		case 20:
+			m.TraceParent = string(d.Bytes())
 		}
 	}
 	return d.Err()
@@ -876,6 +892,9 @@ func (m *BatchResponse) Append(b []byte) []byte {
 		b = wire.AppendMessage(b, 5, m.Responses[i].Append)
 	}
 	b = wire.AppendInt(b, 6, int64(m.LockWaitTime))
+	for i := range m.Contention {
+		b = wire.AppendMessage(b, 7, m.Contention[i].Append)
+	}
 	return b
 }
 
@@ -899,6 +918,38 @@ func (m *BatchResponse) Unmarshal(b []byte) error {
 			d.Check(m.Responses[len(m.Responses)-1].Unmarshal(d.Bytes()))
 		case 6:
 			m.LockWaitTime = time.Duration(d.Int())
+		case 7:
+			m.Contention = append(m.Contention, Contention{})
+			d.Check(m.Contention[len(m.Contention)-1].Unmarshal(d.Bytes()))
+		}
+	}
+	return d.Err()
+}
+
+// Append appends the encoding of m to b.
+func (m *Contention) Append(b []byte) []byte {
+	b = wire.AppendBytes(b, 1, m.Key)
+	if !m.Blocker.IsZero() {
+		b = wire.AppendBytes(b, 2, m.Blocker[:])
+	}
+	b = wire.AppendInt(b, 3, int64(m.Gateway))
+	b = wire.AppendInt(b, 4, int64(m.Duration))
+	return b
+}
+
+// Unmarshal decodes b into m, which must be zero. Byte slices in m may alias b.
+func (m *Contention) Unmarshal(b []byte) error {
+	d := wire.NewDecoder(b)
+	for d.Next() {
+		switch d.Field() {
+		case 1:
+			m.Key = d.Bytes()
+		case 2:
+			d.Array(m.Blocker[:])
+		case 3:
+			m.Gateway = NodeID(d.Int())
+		case 4:
+			m.Duration = time.Duration(d.Int())
 		}
 	}
 	return d.Err()

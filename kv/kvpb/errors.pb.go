@@ -45,6 +45,8 @@ type Error struct {
 	Now hlc.Timestamp
 	// text stands in for a Detail that has no encoding. It is set only while the Error is encoded or decoded.
 	text string
+	// Contention describes the batch's waits for locks before it failed.
+	Contention []Contention
 	// Detail is the cause. Unless it is one of the error types in errors.proto, other nodes receive it as a
 	// RequestError with the same text.
 	Detail error
@@ -175,6 +177,9 @@ func (m *Error) appendFields(b []byte) []byte {
 	}
 	b = wire.AppendTimestamp(b, 3, m.Now)
 	b = wire.AppendString(b, 4, m.text)
+	for i := range m.Contention {
+		b = wire.AppendMessage(b, 5, m.Contention[i].Append)
+	}
 	if v, ok := m.Detail.(*NotLeaseholderError); ok {
 		b = wire.AppendMessage(b, 10, v.Append)
 	}
@@ -240,6 +245,9 @@ func (m *Error) unmarshalFields(b []byte) error {
 			m.Now = d.Timestamp()
 		case 4:
 			m.text = string(d.Bytes())
+		case 5:
+			m.Contention = append(m.Contention, Contention{})
+			d.Check(m.Contention[len(m.Contention)-1].Unmarshal(d.Bytes()))
 		case 10:
 			v := new(NotLeaseholderError)
 			m.Detail = v

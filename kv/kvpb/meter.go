@@ -25,3 +25,20 @@ func MeterOf(ctx context.Context) *Meter {
 	m, _ := ctx.Value(meterKey{}).(*Meter)
 	return m
 }
+
+type contentionKey struct{}
+
+// WithContentionObserver returns a context whose batches pass each of their lock waits to observe when they return.
+// observe must be safe for concurrent use.
+func WithContentionObserver(ctx context.Context, observe func(Contention)) context.Context {
+	return context.WithValue(ctx, contentionKey{}, observe)
+}
+
+// ReportContention passes lock waits to the context's observer, if it has one.
+func ReportContention(ctx context.Context, waits []Contention) {
+	for _, w := range waits {
+		if observe, ok := ctx.Value(contentionKey{}).(func(Contention)); ok {
+			observe(w)
+		}
+	}
+}

@@ -65,6 +65,7 @@ func (x *execution) complete(response *kvpb.BatchResponse) {
 		response.Txn = t
 	}
 	response.Now, response.LockWaitTime = x.server.Clock.Now(), x.guard.Waited()
+	response.Contention = x.contention
 	if d := x.replica.raft.Descriptor(); x.batch.Generation != 0 && x.batch.Generation < d.Generation {
 		response.Ranges = []kvpb.RangeInfo{{Descriptor: *d, Leaseholder: x.replica.raft.Self()}}
 	}

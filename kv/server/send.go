@@ -54,6 +54,7 @@ func (s *Server) send(ctx context.Context, b *kvpb.BatchRequest) (*kvpb.BatchRes
 // refusal converts err to the batch's error, including any forwarding of the transaction's timestamps.
 func (x *execution) refusal(err error) *kvpb.Error {
 	e := *x.server.wrap(x.batch, err)
+	e.Contention = x.contention
 	if x.copied {
 		e.Txn = x.txn.Clone()
 		e.Txn.Status = x.batch.Txn.Status
@@ -166,6 +167,7 @@ type execution struct {
 	since           *hlc.Timestamp // see replica.since
 	guard           *concurrency.Guard
 	request         concurrency.Request
+	contention      []kvpb.Contention
 	// met holds the locked keys that a limited read has reached. See bounded.
 	met [][]byte
 
@@ -406,6 +408,7 @@ func (x *execution) sequence(ctx context.Context) error {
 		}
 		x.observe()
 		x.declare()
+		x.request.Contention = &x.contention
 		x.guard, err = x.replica.locks.Sequence(ctx, x.guard, x.request)
 		if err != nil {
 			x.guard = nil

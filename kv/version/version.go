@@ -49,6 +49,8 @@ const (
 	Seventh Version = 7
 	// Eighth adds two-phase commit.
 	Eighth Version = 8
+	// Ninth adds the features for operating a cluster.
+	Ninth Version = 9
 )
 
 // The features. The value of each is the version that introduced it.
@@ -107,6 +109,8 @@ const (
 	// PreparedTransactions enables kvpb.PersistLocks and prepared transaction records. An older node would abort a
 	// prepared transaction as abandoned.
 	PreparedTransactions = Eighth
+	// StatementStatistics enables the extension pg_stat_statements, which an older node would not know.
+	StatementStatistics = Ninth
 )
 
 // Binary is the range of cluster versions that a binary supports.
@@ -118,7 +122,7 @@ type Binary struct {
 }
 
 // This describes the running binary.
-var This = Binary{Own: Eighth, Oldest: First}
+var This = Binary{Own: Ninth, Oldest: First}
 
 // OrFirst returns b, or the first release if b is zero because the binary reported no version.
 func (b Binary) OrFirst() Binary {

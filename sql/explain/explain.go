@@ -14,6 +14,8 @@ import (
 type Options struct {
 	Analyze, Verbose, Costs, Timing, Summary, Buffers bool
 	Format                                            Format
+	// Executable is set for a plan that was not made for EXPLAIN, and therefore does not list partitions.
+	Executable bool
 	// Planning and Execution are printed if Summary is set and they are not zero.
 	Planning, Execution time.Duration
 	// Triggers are the triggers that EXPLAIN ANALYZE has fired.

@@ -521,6 +521,9 @@ func (e *explainer) appendNode(x *explained, v *plan.Append) *explained {
 		x.children = append(x.children, e.node(member))
 	}
 	switch {
+	case e.o.Executable:
+		x.kind, x.title = "Append", "Append on "+e.table(v.Table, v.Columns)
+		e.addFilter(x, v.Columns, v.Filter)
 	case len(x.children) == 1:
 		return x.children[0]
 	case len(x.children) == 0:

@@ -34,6 +34,11 @@ func (env *Env) createExtension(ctx context.Context, s *parser.CreateExtension) 
 	if err := env.require(version.SchemaFeatures, "CREATE EXTENSION"); err != nil {
 		return err
 	}
+	if e.Name == "pg_stat_statements" {
+		if err := env.require(version.StatementStatistics, "CREATE EXTENSION "+e.Name); err != nil {
+			return err
+		}
+	}
 	wanted := cmp.Or(options["new_version"], e.DefaultVersion())
 	if !slices.Contains(e.Versions, wanted) {
 		return pgerror.Newf(pgerror.InvalidParameterValue,

@@ -14,5 +14,6 @@
 //   - settings.tsv lists PostgreSQL's parameters. parameter.go loads them and adds Cairn's own.
 //   - parse.go validates and formats values by their type and unit.
 //   - values.go defines Values, and the hooks of the parameters that have special syntax or an effect.
+//   - monitoring.go has the parameters for logging and statement statistics.
 //   - zone.go resolves time zones.
 package settings

@@ -79,6 +79,9 @@ var onlyValues = map[string][]string{
 	"local_preload_libraries":     {""},
 	"session_preload_libraries":   {""},
 	"timezone_abbreviations":      {"Default"},
+
+	"pg_stat_statements.track":          {"none", "top"},
+	"pg_stat_statements.track_planning": {"off"},
 }
 
 func init() {
@@ -128,6 +131,7 @@ func init() {
 			minimum: "0", maximum: "1",
 		})
 	}
+	sorted = append(sorted, monitoringParameters()...)
 	slices.SortFunc(sorted, func(a, b *Parameter) int {
 		return strings.Compare(strings.ToLower(a.Name), strings.ToLower(b.Name))
 	})
@@ -137,6 +141,7 @@ func init() {
 		byName[strings.ToLower(p.Name)] = p
 	}
 	installHooks()
+	installLogHooks()
 	for _, p := range sorted {
 		if p.Kind == "integer" && p.Unit != "" {
 			if n, err := strconv.ParseInt(p.Default, 10, 64); err == nil {

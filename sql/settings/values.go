@@ -45,6 +45,7 @@ type Values struct {
 	Replica bool
 	// Disabled holds the planner methods that the enable_* parameters turn off.
 	Disabled plan.Methods
+	Monitoring
 }
 
 // methodSettings maps the enable_* parameters to the planner methods that they control.

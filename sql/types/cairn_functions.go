@@ -31,10 +31,26 @@ var checkFunction = &Overload{
 	},
 }
 
+var resetStatementsFunction = &Overload{
+	OID: 9150, Name: "reset_statements", Volatility: 'v', OrderedSetArgs: -1,
+	Args:     []*T{OIDType, OIDType, Int8},
+	ArgNames: []string{"userid", "dbid", "queryid"},
+	Defaults: []Datum{Int(0), Int(0), Int(0)},
+	Return:   Void,
+	Eval: func(ctx *Context, args []Datum) (Datum, error) {
+		if ctx.Session() == nil {
+			return Datum{}, pgerror.Unsupported("cairn.reset_statements outside a session")
+		}
+		return Datum{}, ctx.Session().ResetStatements(ctx.Ctx, OID(args[0].I), OID(args[1].I), args[2].I)
+	},
+}
+
 // CairnFunctions returns the overloads of the function with a name in CairnSchema, or nil if there is none.
 func CairnFunctions(name string) []*Overload {
-	if name == checkFunction.Name {
-		return []*Overload{checkFunction}
+	for _, f := range []*Overload{checkFunction, resetStatementsFunction} {
+		if name == f.Name {
+			return []*Overload{f}
+		}
 	}
 	return nil
 }

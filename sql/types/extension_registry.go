@@ -82,6 +82,8 @@ var Extensions = []*Extension{
 	{Name: "bloom", Versions: []string{"1.0"}, Untrusted: true,
 		Comment: "bloom access method - signature file based index"},
 	{Name: "lo", Versions: []string{"1.1"}, Comment: "Large Object maintenance"},
+	{Name: "pg_stat_statements", Versions: []string{"1.10"}, Untrusted: true,
+		Comment: "track planning and execution statistics of all SQL statements executed"},
 }
 
 // ExtensionNamed returns an available extension, or nil.

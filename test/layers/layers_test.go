@@ -80,6 +80,7 @@ var allowed = map[string][]string{
 	"sql/geometry":          {"sql/limit", "sql/pgerror"},
 	"sql/textsearch":        {"sql/limit", "sql/pgerror"},
 	"sql/charset":           {"sql/pgerror"},
+	"sql/querystats":        {},
 	"sql/limit":             {},
 	"sql/pgerror":           {},
 	"txn":                   {"kv"},

@@ -1,0 +1,157 @@
+package sql
+
+import (
+	"time"
+
+	"github.com/cairndb/cairn/sql/catalog"
+	"github.com/cairndb/cairn/sql/parser"
+	"github.com/cairndb/cairn/sql/plan"
+	"github.com/cairndb/cairn/sql/querystats"
+	"github.com/cairndb/cairn/sql/settings"
+)
+
+// observer measures the statements that the client sends, for the statistics, the metrics and the log. A measurement
+// covers all retries and the commit of an implicit transaction. It does not allocate for a statement that the node has
+// seen before.
+type observer struct {
+	database catalog.ID
+	// user is the current role under the settings userFor.
+	user    catalog.ID
+	userFor *settings.Values
+	observation
+}
+
+// observation is the measurement in progress.
+type observation struct {
+	// statement is nil between measurements. subject is the statement that counts, which differs for EXECUTE.
+	statement, subject *prepared
+	execution          querystats.Execution
+	tracked            bool
+	plan               *plan.Plan // nil for most utility statements
+	// rows is the result of an Execute message, and suspended is its portal if that has further rows.
+	rows      int64
+	suspended *portal
+}
+
+// beginObservation begins to measure a statement. portal is nil in the simple protocol.
+func (s *Session) beginObservation(p *prepared, portal *portal) {
+	o := &s.observer
+	o.observation = observation{statement: p, subject: s.subjectOf(p)}
+	o.tracked = s.tracks(o.subject)
+	switch {
+	case portal != nil && portal.unrecorded != nil:
+		o.execution, portal.unrecorded = *portal.unrecorded, nil
+	case portal != nil && portal.done:
+		o.execution.Key, o.execution.Outcome = s.identify(), querystats.Auxiliary
+	default:
+		o.execution.Key = s.identify()
+		s.logStatement()
+	}
+	if _, control := p.statement.AST.(*parser.Transaction); !control {
+		s.activity.addStatement(o.execution.Key)
+	}
+	o.execution.Began = time.Now()
+}
+
+// subjectOf returns the prepared statement that an EXECUTE names, and otherwise p itself.
+func (s *Session) subjectOf(p *prepared) *prepared {
+	if n, ok := p.statement.AST.(*parser.Execute); ok && s.prepared.byName[n.Name] != nil {
+		return s.prepared.byName[n.Name]
+	}
+	return p
+}
+
+// tracks reports whether the session collects statistics for a statement.
+func (s *Session) tracks(p *prepared) bool {
+	switch p.statement.AST.(type) {
+	case *parser.Prepare, *parser.Execute, *parser.Deallocate:
+		return false
+	}
+	return s.settings.current.TrackStatements && (s.settings.current.TrackUtility || p.planned())
+}
+
+// identify returns the key of the observed statement. It makes a new statement known to the statistics at once,
+// because cairn.contention may need its text before it ends.
+func (s *Session) identify() querystats.Key {
+	o := &s.observer
+	if o.userFor != s.settings.current {
+		o.user, o.userFor = s.identities.ids[s.CurrentUser()], s.settings.current
+	}
+	key := querystats.Key{Database: uint32(o.database), User: uint32(o.user), Query: o.subject.queryID}
+	if key.Query == 0 {
+		n := o.subject.normalize(0)
+		key.Query, o.subject.queryID = n.ID(), n.ID()
+		if o.tracked && s.server.statistics.Text(key) == "" {
+			s.server.statistics.Add(key, o.subject.normalizedText())
+		}
+	}
+	return key
+}
+
+// endObservation ends the measurement in progress, if there is one.
+func (s *Session) endObservation(rows int64, err error) {
+	o := &s.observer
+	if o.statement == nil {
+		return
+	}
+	elapsed := time.Since(o.execution.Began)
+	o.execution.Duration += elapsed
+	o.execution.Rows += rows
+	if err != nil {
+		o.execution.Outcome, o.suspended = querystats.Failed, nil
+	}
+	if observe := s.server.config.ObserveStatement; observe != nil {
+		observe(elapsed.Seconds())
+	}
+	s.recordWaits()
+	s.logDuration(elapsed, err)
+	s.recordExecution()
+}
+
+// recordExecution adds the observed statement to the statistics, and ends the observation.
+func (s *Session) recordExecution() {
+	o, store := &s.observer, s.server.statistics
+	x := &o.execution
+	if o.plan != nil {
+		x.Schema = o.plan.Epoch
+	}
+	if o.tracked {
+		if o.suspended != nil {
+			// The call is counted when the portal ends, but its text and its plan are at hand only now.
+			o.suspended.unrecorded = new(*x)
+			x.Outcome, x.Retries, x.Contention = querystats.Auxiliary, 0, 0
+		}
+		known, wantsPlan := store.Record(x)
+		if !known {
+			store.Add(x.Key, o.subject.normalizedText())
+			_, wantsPlan = store.Record(x)
+		}
+		if wantsPlan && o.plan != nil {
+			store.SetPlan(x.Key, s.planText(o.plan))
+		}
+	}
+	o.observation = observation{}
+}
+
+// recordUnattributed records the lock waits and retries of a message that executes no statement, such as a Parse that
+// waits for a table lock or a Sync that commits. They count for the text of the latest statement.
+func (s *Session) recordUnattributed() {
+	o := &s.observer
+	if s.activity.waits.Empty() && o.execution.Retries == 0 {
+		o.plan = nil
+		return
+	}
+	o.subject = &prepared{statement: parser.Statement{Text: s.frame.query}, syntax: s.dialect.syntax()}
+	o.tracked, o.plan = s.settings.current.TrackStatements && s.frame.query != "", nil
+	o.execution.Key, o.execution.Outcome, o.execution.Began = s.identify(), querystats.Auxiliary, time.Now()
+	s.recordWaits()
+	s.recordExecution()
+}
+
+// observeTransaction is called when the KV transaction has ended.
+func (s *Session) observeTransaction() {
+	s.rememberTransaction()
+	if observe := s.server.config.ObserveTransaction; observe != nil {
+		observe(float64(max(s.server.now()-s.types.TransactionTime, 0)) / 1e6)
+	}
+}

@@ -1,0 +1,84 @@
+package sql
+
+import (
+	"strings"
+	"time"
+
+	"github.com/cairndb/cairn/sql/parser"
+	"github.com/cairndb/cairn/sql/querystats"
+	"github.com/cairndb/cairn/sql/settings"
+	"github.com/cairndb/cairn/sql/types"
+)
+
+// logStatement implements log_statement for the observed statement, which is about to run.
+func (s *Session) logStatement() {
+	level := s.settings.current.LogStatement
+	if level != settings.LogNone && level >= s.logLevelOf(s.observer.statement.statement.AST) {
+		s.server.config.Logger.Info("statement", s.logAttributes()...)
+	}
+}
+
+// logDuration implements log_min_duration_statement for the observed statement. Unlike PostgreSQL, it includes
+// statements that have failed, because those that time out are the slowest.
+func (s *Session) logDuration(elapsed time.Duration, err error) {
+	if limit := s.settings.current.LogMinDuration; limit < 0 || elapsed < limit {
+		return
+	}
+	x := &s.observer.execution
+	attributes := append(s.logAttributes(), "duration_ms", querystats.Milliseconds(elapsed), "rows", x.Rows,
+		"retries", x.Retries, "contention_ms", querystats.Milliseconds(x.Contention))
+	if err != nil {
+		attributes = append(attributes, "sqlstate", causeOfFailure(s.types.Ctx, err).Code)
+	}
+	if s.observer.plan != nil {
+		attributes = append(attributes, "plan", s.planText(s.observer.plan))
+	}
+	s.server.config.Logger.Info("slow statement", attributes...)
+}
+
+func (s *Session) logAttributes() []any {
+	o := &s.observer
+	text := o.statement.statement.Text
+	if o.statement.template != nil { // The statement has the literals of an earlier query.
+		text = s.frame.query
+	}
+	// Cairn's own routines take keys as positional arguments, which no word announces.
+	if mayHoldSecret(text) || mayHoldSecret(o.subject.statement.Text) ||
+		strings.Contains(strings.ToLower(abbreviate(text, maxRecordedText)), types.CairnSchema+".") {
+		text = o.statement.syntax.redact(text)
+	}
+	return []any{
+		"pid", s.pid, "user", s.request.User, "database", s.request.Database,
+		"application", s.settings.current.ApplicationName, "queryid", o.execution.Query,
+		"statement", abbreviate(strings.Trim(text, "; \t\r\n"), maxRecordedText),
+	}
+}
+
+// logLevelOf returns the lowest value of log_statement that includes a statement.
+func (s *Session) logLevelOf(statement parser.Node) settings.LogLevel {
+	switch n := statement.(type) {
+	case *parser.Insert, *parser.Update, *parser.Delete, *parser.Merge, *parser.Truncate:
+		return settings.LogModifications
+	case *parser.Copy:
+		if n.From {
+			return settings.LogModifications
+		}
+	case *parser.Prepare:
+		return s.logLevelOf(n.Query)
+	case *parser.Execute:
+		if p := s.prepared.byName[n.Name]; p != nil && p.planned() {
+			return s.logLevelOf(p.statement.AST)
+		}
+	case *parser.Explain:
+		if options, _ := explainOptions(n.Options, ""); options.Analyze {
+			return s.logLevelOf(n.Statement)
+		}
+	case parser.Query, *parser.Transaction, *parser.Set, *parser.SetVariables, *parser.Use, *parser.LockTables,
+		*parser.Show, *parser.Deallocate, *parser.Discard, *parser.DeclareCursor, *parser.Fetch, *parser.CloseCursor,
+		*parser.Vacuum, *parser.Maintenance, *parser.LockTable, *parser.Listen, *parser.Do, *parser.CallProcedure,
+		*parser.SetConstraints:
+	default:
+		return settings.LogDDL
+	}
+	return settings.LogAll
+}
