@@ -205,6 +205,10 @@ bench-expressions: deps build ## compare expression speed and write docs/benchma
 bench-routines: deps build ## compare PL/pgSQL and triggers with PostgreSQL 15 and write docs/benchmarks/routines.md
 	CAIRN_BINARY=bin/cairn $(GO) run ./test/performance -routines
 
+.PHONY: bench-overload
+bench-overload: build ## measure goodput at up to ten times a node's capacity and write docs/benchmarks/overload.md
+	CAIRN_BINARY=bin/cairn $(GO) run ./test/performance -overload
+
 bench-indexes: deps build ## compare GIN and GiST indexes with PostgreSQL 15, and measure the recall of vector indexes
 	CAIRN_BINARY=bin/cairn $(GO) run ./test/performance -indexes
 	$(GO) test -run NONE -bench VectorSearch -benchtime 100x ./test/indexes

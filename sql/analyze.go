@@ -235,6 +235,7 @@ func (s *Session) analyze(ctx context.Context, r *analyze.Request) error {
 	r.Live = before.Live
 	a := &catalog.Analysis{Before: before}
 	if s.tx.autoCommits() {
+		r.Pace = c.Admission.Pace
 		err = c.DB.Run(ctx, txn.Options{Name: "analyze", ReadOnly: true, AsOf: c.Clock.Now()},
 			func(ctx context.Context, t *txn.Txn) error {
 				r.Read = t.Send

@@ -170,6 +170,7 @@ func (s *Session) schemaEnv(text string, following iter.Seq[parser.Node]) *schem
 			FireTruncateTriggers: s.fireTruncateTriggers,
 			CallEventTrigger:     s.callEventTrigger, Replica: s.settings.current.Replica,
 			BeginTemporary: s.beginTemporary, VacateDatabase: s.vacateDatabase, ActAs: s.restrictTo,
+			Pace:               s.server.config.Admission.Pace,
 			Scanning:           s.frame.beginScan,
 			CheckFunctionBody:  s.checkFunctionBody,
 			SkipFunctionBodies: s.settings.current.Get(settings.Builtin("check_function_bodies")) == "off",

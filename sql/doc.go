@@ -39,6 +39,7 @@
 //   - simple_query.go and extended_query.go handle the messages of the two protocols.
 //   - statement_cache.go parses and auto-parameterizes. plan_cache.go plans, and validates cached plans. cache.go is
 //     the map behind both. table_locks.go takes the table locks that a plan needs.
+//   - admit.go makes the statement wait if the node is overloaded.
 //   - execute.go runs a plan and sends its rows. errors.go and blockers.go convert and annotate errors.
 //
 // The parts of a Session, each of which owns its state:

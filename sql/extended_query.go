@@ -437,6 +437,9 @@ func (s *Session) execute(ctx context.Context, p *portal, limit int64, last bool
 	if err := p.checkRunnable(); err != nil {
 		return err
 	}
+	if err := s.admit(ctx, p.prepared); err != nil {
+		return err
+	}
 	hooks := s.dialect.rules().statementHooks
 	if hooks && !p.started && p.cursor == nil {
 		// In MySQL mode, a utility statement can commit the transaction before or while it runs. Mark its portal as

@@ -6,6 +6,7 @@ import (
 	"strconv"
 	"time"
 
+	"github.com/cairndb/cairn/sql/admission"
 	"github.com/cairndb/cairn/sql/bind"
 	"github.com/cairndb/cairn/sql/catalog"
 	"github.com/cairndb/cairn/sql/parser"
@@ -38,6 +39,8 @@ type statementFrame struct {
 	substitution *bind.Substitution
 	// timeoutStart is when the statement_timeout of the extended protocol began, or zero. See Session.continueTimeout.
 	timeoutStart time.Time
+	// slot is the permission of admission control, or zero.
+	slot admission.Slot
 	// rows is reused as the argument of Client.Rows.
 	rows Rows
 }

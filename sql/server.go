@@ -11,6 +11,7 @@ import (
 	"time"
 
 	"github.com/cairndb/cairn/kv/kvpb"
+	"github.com/cairndb/cairn/sql/admission"
 	"github.com/cairndb/cairn/sql/catalog"
 	_ "github.com/cairndb/cairn/sql/catalog/informationschema"
 	_ "github.com/cairndb/cairn/sql/catalog/pgcatalog"
@@ -63,6 +64,8 @@ type Config struct {
 	MaxSQLMemory int64
 	// Disk holds the temporary files of queries that spill. If it is nil, such queries fail.
 	Disk *exec.Disk
+	// Admission decides when statements run.
+	Admission *admission.Controller
 	// ObserveStatement and ObserveTransaction receive the duration of each statement and transaction in seconds. They
 	// must be safe for concurrent use, and may be nil.
 	ObserveStatement, ObserveTransaction func(seconds float64)

@@ -164,6 +164,7 @@ func (s *Session) beginRequest(text string) context.Context {
 
 // endRequest ends the work that beginRequest began.
 func (s *Session) endRequest() {
+	s.releaseSlot()
 	s.recordUnattributed()
 	s.frame.finish(&s.account)
 	s.prepared.trimIdle()

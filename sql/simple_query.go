@@ -155,6 +155,9 @@ func (s *Session) runSimple(ctx context.Context, p *prepared, several bool) (Com
 	if err := cmp.Or(ctx.Err(), s.tx.checkFailed(p.statement.AST)); err != nil {
 		return CommandTag{}, err
 	}
+	if err := s.admit(ctx, p); err != nil {
+		return CommandTag{}, err
+	}
 	s.beginImplicit()
 	s.tx.multiStatement, s.tx.moreFollows = several && s.tx.state == implicit, false
 	if err := s.statementAsOf(ctx, p); err != nil {

@@ -78,6 +78,7 @@ func (n *Node) registerMetrics(r *prometheus.Registry) {
 		})
 	r.MustRegister(queueCollector{n})
 	n.registerSQLMetrics(r)
+	n.registerAdmissionMetrics(gauge, counter)
 	gauge("cairn_ready", "1 while the node serves clients.", func() float64 {
 		if n.notReady() == "" {
 			return 1

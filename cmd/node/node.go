@@ -380,6 +380,7 @@ func (n *Node) startSQL(ctx, running context.Context) error {
 		FollowerReadAge: n.followerReadAge, Locks: n.lockedKeys, RangeSpans: n.rangeSpans, Topology: topology{n},
 		SplitKeys: n.engines.State.SplitKeys, MaxSQLMemory: n.config.MaxSQLMemory.Resolve(), Disk: n.sqlDisk,
 		Audit: n.audit, TLS: n.secure(), AuthenticationRules: n.authenticationRules,
+		Admission:        n.services.Admission,
 		ObserveStatement: n.sqlMetrics.statements.Observe, ObserveTransaction: n.sqlMetrics.transactions.Observe,
 	}); err != nil {
 		return err

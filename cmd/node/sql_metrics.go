@@ -1,6 +1,10 @@
 package node
 
-import "github.com/prometheus/client_golang/prometheus"
+import (
+	"github.com/prometheus/client_golang/prometheus"
+
+	"github.com/cairndb/cairn/sql/admission"
+)
 
 // sqlMetrics are the histograms that the SQL layer updates.
 type sqlMetrics struct{ statements, transactions prometheus.Histogram }
@@ -16,4 +20,27 @@ func (n *Node) registerSQLMetrics(r *prometheus.Registry) {
 		"Duration of SQL statements, including retries and the commit of an implicit transaction.")
 	n.sqlMetrics.transactions = histogram("cairn_sql_transaction_duration_seconds",
 		"Duration of SQL transactions, including the time spent waiting for the client.")
+}
+
+// admission returns the figures of admission control, which are zero until the node serves clients.
+func (n *Node) admission() admission.Statistics {
+	if !n.ready.Load() {
+		return admission.Statistics{}
+	}
+	return n.services.Admission.Statistics()
+}
+
+func (n *Node) registerAdmissionMetrics(gauge, counter func(name, help string, value func() float64)) {
+	gauge("cairn_admission_slots", "Statements that admission control currently lets run at once.",
+		func() float64 { return float64(n.admission().Limit) })
+	gauge("cairn_admission_waiting", "Statements that are waiting for admission.",
+		func() float64 { return float64(n.admission().Waiting) })
+	counter("cairn_admission_delayed_total", "Statements that have waited for admission.",
+		func() float64 { return float64(n.admission().Delayed) })
+	counter("cairn_admission_abandoned_total", "Statements that timed out or were canceled before their admission.",
+		func() float64 { return float64(n.admission().Abandoned) })
+	counter("cairn_admission_wait_seconds_total", "Time that statements have waited for admission.",
+		func() float64 { return n.admission().Waited.Seconds() })
+	counter("cairn_admission_background_pause_seconds_total", "Time that background work has yielded to statements.",
+		func() float64 { return n.admission().Paused.Seconds() })
 }

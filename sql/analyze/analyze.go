@@ -53,6 +53,8 @@ type Request struct {
 	Live int64
 	// Yield, if set, is called after every few microseconds of work, and may sleep to throttle the analysis.
 	Yield func()
+	// Pace, if set, is called before each read, and may pause in favor of other work.
+	Pace func(context.Context) error
 }
 
 // Run reads a table and returns its statistics. A large table is sampled, so the time does not grow with its size.
@@ -132,6 +134,11 @@ type analysis struct {
 // set, it stops at the limits of a small table.
 func (a *analysis) read(ctx context.Context, span kvpb.Span, onlySmall bool) (end bool, err error) {
 	for readBytes := 0; ; {
+		if pace := a.request.Pace; pace != nil {
+			if err := pace(ctx); err != nil {
+				return false, err
+			}
+		}
 		responses, err := a.request.Read(ctx, &txn.Batch{
 			Requests: []kvpb.Request{{Kind: kvpb.Scan, Key: span.Key, EndKey: span.EndKey, Buffer: &a.buffer}},
 			MaxKeys:  pageRows, TargetBytes: pageBytes,

@@ -30,7 +30,8 @@ const (
 )
 
 // Job returns the job that analyzes tables automatically. It is throttled so that it does not disturb foreground work.
-func Job(db *txn.DB, m *catalog.Manager) jobs.Kind {
+// pace is as in Request.
+func Job(db *txn.DB, m *catalog.Manager, pace func(context.Context) error) jobs.Kind {
 	turn := make(chan struct{}, 1) // allows one analysis at a time
 	return func(ctx context.Context, j *jobs.Job) error {
 		var p Payload
@@ -57,7 +58,7 @@ func Job(db *txn.DB, m *catalog.Manager) jobs.Kind {
 		if due, err := m.ConfirmDue(ctx, p.Table); err != nil || !due {
 			return err
 		}
-		r := &Request{Table: t, Target: statistics.DefaultTarget, DB: db, Live: before.Live}
+		r := &Request{Table: t, Target: statistics.DefaultTarget, DB: db, Live: before.Live, Pace: pace}
 		a := &catalog.Analysis{Before: before, Automatic: true}
 		err = db.Run(ctx, txn.Options{Name: "analyze", ReadOnly: true, AsOf: at},
 			func(ctx context.Context, x *txn.Txn) (err error) {

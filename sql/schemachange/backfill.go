@@ -84,6 +84,9 @@ func (b *indexBuild) run(ctx context.Context) error {
 		return b.load(ctx, s, indexes)
 	}
 	for !s.done() {
+		if err := b.pace(ctx); err != nil {
+			return err
+		}
 		var next []byte
 		tried := false
 		work := func(ctx context.Context, t *txn.Txn) error {
@@ -114,6 +117,14 @@ func (b *indexBuild) run(ctx context.Context) error {
 		s.limit = min(s.limit+s.limit/8+1, chunkRows)
 	}
 	return nil
+}
+
+// pace yields to foreground work, unless the build holds a lock for which that work may be waiting.
+func (b *indexBuild) pace(ctx context.Context) error {
+	if !b.concurrent {
+		return nil
+	}
+	return b.env.session.Pace(ctx)
 }
 
 // convert turns a row of source into a row of target, including its computed columns.
@@ -156,6 +167,9 @@ func (b *indexBuild) load(ctx context.Context, s *rowScanner, indexes []*access.
 	for page := range pages.read {
 		if page.err != nil {
 			return page.err
+		}
+		if err := b.pace(ctx); err != nil {
+			return err
 		}
 		for _, l := range loaders {
 			l.readAt(page.at)

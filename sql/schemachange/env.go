@@ -55,6 +55,8 @@ type Session struct {
 	Internal func(ctx context.Context, statement parser.Node) (rows [][]types.Datum, affected int64, err error)
 	// InternalAs is like Internal, but runs the statement with the privileges of a role.
 	InternalAs func(ctx context.Context, role string, statement parser.Node) (affected int64, err error)
+	// Pace pauses an online index build while the node is busy with other statements.
+	Pace func(context.Context) error
 	// FireTruncateTriggers calls the BEFORE or the AFTER triggers of a table for TRUNCATE.
 	FireTruncateTriggers func(context.Context, *catalog.Table, catalog.TriggerTiming) error
 	// CallEventTrigger calls the function of an event trigger. Replica is set if session_replication_role is replica.

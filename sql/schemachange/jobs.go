@@ -52,7 +52,7 @@ type undoPayload struct {
 }
 
 // jobKinds returns the jobs of schema changes and the auto-analyze job.
-func jobKinds(db *txn.DB, m *catalog.Manager) map[string]jobs.Kind {
+func jobKinds(db *txn.DB, m *catalog.Manager, pace func(context.Context) error) map[string]jobs.Kind {
 	return map[string]jobs.Kind{
 		clearJob: func(ctx context.Context, j *jobs.Job) error {
 			var p clearPayload
@@ -79,7 +79,7 @@ func jobKinds(db *txn.DB, m *catalog.Manager) map[string]jobs.Kind {
 			}
 			return clearIndex(ctx, db, m, j, p, version, false)
 		},
-		analyze.JobKind: analyze.Job(db, m),
+		analyze.JobKind: analyze.Job(db, m, pace),
 	}
 }
 

@@ -5,6 +5,7 @@ import (
 	"log/slog"
 
 	"github.com/cairndb/cairn/kv/kvpb"
+	"github.com/cairndb/cairn/sql/admission"
 	"github.com/cairndb/cairn/sql/catalog"
 	"github.com/cairndb/cairn/sql/jobs"
 	"github.com/cairndb/cairn/txn"
@@ -14,13 +15,16 @@ import (
 type Services struct {
 	Catalog *catalog.Manager
 	Jobs    *jobs.Registry
+	// Admission lets background work yield to the statements that it admits.
+	Admission *admission.Controller
 }
 
 // NewServices returns the node's catalog and its job registry with the jobs of
 // this package.
 func NewServices(db *txn.DB, node kvpb.NodeID, logger *slog.Logger) *Services {
 	s := &Services{Catalog: catalog.NewManager(catalog.Config{DB: db, Node: node, Logger: logger})}
-	kinds := jobKinds(db, s.Catalog)
+	s.Admission = admission.NewController()
+	kinds := jobKinds(db, s.Catalog, s.Admission.Pace)
 	kinds[temporaryJob] = func(ctx context.Context, j *jobs.Job) error { return s.dropTemporary(ctx, db, j) }
 	s.Jobs = jobs.NewRegistry(jobs.Config{DB: db, Node: node, Logger: logger}, kinds)
 	return s

@@ -122,6 +122,12 @@ func init() {
 		Description: "Sets the SQL dialect in which statements are parsed.", Context: "user", Kind: "enum",
 		choices: catalog.Dialects, Hidden: true,
 	})
+	sorted = append(sorted, &Parameter{
+		Name: "admission_control", Default: "on", Category: "Client Connection Defaults / Statement Behavior",
+		Description: "Delays new transactions while the node's processors are overloaded.",
+		Context:     "superuser", Kind: "bool", Hidden: true,
+		apply: func(v *Values, value string) { v.AdmissionControl = value == "on" },
+	})
 	for _, threshold := range [][3]string{
 		{"similarity", "0.3", "%"}, {"word_similarity", "0.6", "<%"}, {"strict_word_similarity", "0.5", "<<%"},
 	} {

@@ -45,6 +45,8 @@ type Values struct {
 	Replica bool
 	// Disabled holds the planner methods that the enable_* parameters turn off.
 	Disabled plan.Methods
+	// AdmissionControl is set unless the statements of the session bypass admission control.
+	AdmissionControl bool
 	Monitoring
 }
 

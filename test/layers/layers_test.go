@@ -37,7 +37,7 @@ var allowed = map[string][]string{
 		"sql/access", "sql/analyze", "sql/catalog/...", "sql/rowenc", "sql/parser/...", "sql/jobs", "sql/bind",
 		"sql/plan",
 		"sql/planner", "sql/exec", "sql/partition", "sql/types/...", "sql/pgerror", "txn",
-		"sql/textsearch",
+		"sql/textsearch", "sql/admission",
 	},
 	"sql/consistency": {
 		"sql/access", "sql/catalog", "sql/exec", "sql/bind", "sql/plan", "sql/pgerror", "sql/rowenc", "sql/types",
@@ -81,6 +81,7 @@ var allowed = map[string][]string{
 	"sql/textsearch":        {"sql/limit", "sql/pgerror"},
 	"sql/charset":           {"sql/pgerror"},
 	"sql/querystats":        {},
+	"sql/admission":         {},
 	"sql/limit":             {},
 	"sql/pgerror":           {},
 	"txn":                   {"kv"},

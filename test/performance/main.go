@@ -70,7 +70,15 @@ func main() {
 	schemas := flag.Bool("catalog", false,
 		"measure schema changes and catalog queries instead, into docs/benchmarks/catalog.md")
 	indexed := flag.Bool("indexes", false, "measure GIN and GiST indexes instead, into docs/benchmarks/indexes.md")
+	overload := flag.Bool("overload", false, "measure admission control instead, into docs/benchmarks/overload.md")
 	flag.Parse()
+	if *overload {
+		if err := m.overload(); err != nil {
+			fmt.Fprintln(os.Stderr, err)
+			os.Exit(1)
+		}
+		return
+	}
 	if *scale > 0 {
 		numbers, err := workload.TPCHNumbers(*queries)
 		if err != nil {

@@ -61,7 +61,7 @@ func Start(t testing.TB) *Node {
 	t.Cleanup(services.Close)
 	server, err := sql.NewServer(sql.Config{
 		DB: db, Catalog: services.Catalog, Jobs: services.Jobs, Clock: store.Clock, Node: 1, ClusterID: "test",
-		Version: "test", Logger: logger, MaxSQLMemory: 256 << 20,
+		Version: "test", Logger: logger, MaxSQLMemory: 256 << 20, Admission: services.Admission,
 	})
 	must(err)
 	t.Cleanup(server.Close)
