@@ -65,6 +65,7 @@
 //
 //   - utility.go dispatches them to ddl.go, set.go, explain.go, analyze.go, copy.go and the files above. The data
 //     formats of COPY are in package copyio.
+//   - recommend.go adds the index recommendations of package advisor to EXPLAIN.
 //   - audit.go logs schema changes, and database.go disconnects sessions for DROP DATABASE.
 //
 // Services for built-in functions and system views:

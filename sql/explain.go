@@ -62,6 +62,8 @@ func explainOptions(list []parser.Option, text string) (o explain.Options, err e
 			o.Summary, summary = on, true
 		case "buffers":
 			o.Buffers = on
+		case "recommend":
+			o.Recommend = on
 		case "distsql":
 			o.DistSQL = on
 		case "wal", "settings":
@@ -131,6 +133,11 @@ func (s *Session) runExplain(
 	}
 	options.Planning = time.Since(began)
 	if err := s.frame.checkNotScanned(c.uses); err != nil {
+		return err
+	}
+	planning := s.planContext(ctx, s.tx.catalog, p.text, declared)
+	planning.Values = parameters
+	if err := s.recommendIndexes(ctx, planning, statement, c.plan, &options); err != nil {
 		return err
 	}
 	var stats func(plan.Node) *plan.ActualStats

@@ -20,6 +20,9 @@ type Options struct {
 	Planning, Execution time.Duration
 	// Triggers are the triggers that EXPLAIN ANALYZE has fired.
 	Triggers []plan.TriggerStats
+	// Recommendations are printed if Recommend is set.
+	Recommend       bool
+	Recommendations []Recommendation
 	// If DistSQL is set, Distribution is called for additional properties of each node, as pairs of name and value.
 	DistSQL      bool
 	Distribution func(plan.Node) [][2]string
@@ -136,6 +139,9 @@ func (e *explainer) print() []string {
 	var lines []string
 	e.text(root, 0, &lines)
 	lines = append(lines, e.triggerLines()...)
+	if o.Recommend {
+		lines = append(lines, e.recommendationLines()...)
+	}
 	if o.Summary {
 		if o.Planning > 0 {
 			lines = append(lines, "Planning Time: "+milliseconds(o.Planning)+" ms")

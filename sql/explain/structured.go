@@ -45,6 +45,9 @@ func (e *explainer) document(root *explained) object {
 	if len(e.o.Triggers) > 0 {
 		top = append(top, e.triggerList())
 	}
+	if e.o.Recommend && len(e.o.Recommendations) > 0 {
+		top = append(top, e.recommendationList())
+	}
 	if e.o.Summary {
 		if e.o.Planning > 0 {
 			top.time("Planning Time", e.o.Planning)

@@ -82,6 +82,7 @@ var allowed = map[string][]string{
 	"sql/charset":           {"sql/pgerror"},
 	"sql/querystats":        {},
 	"sql/admission":         {},
+	"sql/advisor":           {"sql/access", "sql/catalog", "sql/plan", "sql/types"},
 	"sql/limit":             {},
 	"sql/pgerror":           {},
 	"txn":                   {"kv"},

@@ -1,0 +1,50 @@
+package sql
+
+import (
+	"context"
+	"strings"
+	"time"
+
+	"github.com/cairndb/cairn/sql/advisor"
+	"github.com/cairndb/cairn/sql/bind"
+	"github.com/cairndb/cairn/sql/catalog"
+	"github.com/cairndb/cairn/sql/explain"
+	"github.com/cairndb/cairn/sql/parser"
+	"github.com/cairndb/cairn/sql/pgerror"
+	"github.com/cairndb/cairn/sql/plan"
+	"github.com/cairndb/cairn/sql/planner"
+)
+
+// maxUnrequestedPlanning is the planning time above which EXPLAIN recommends indexes only on request, because doing so
+// plans the statement many times.
+const maxUnrequestedPlanning = 250 * time.Millisecond
+
+// recommendIndexes looks for indexes that would improve the plan p, which was made from a statement in the context c.
+// They become part of EXPLAIN's output only on request, because tools parse it. Otherwise they are sent as a notice.
+func (s *Session) recommendIndexes(
+	ctx context.Context, c *bind.Context, statement parser.Node, p *plan.Plan, o *explain.Options,
+) error {
+	if !o.Recommend && (!o.Costs || o.Format != explain.TextFormat || s.tx.inRoutine || !s.wantsNotice("NOTICE") ||
+		o.Planning > maxUnrequestedPlanning) {
+		return nil
+	}
+	list, err := advisor.Recommend(ctx, c.Resolver, p, func(r catalog.Resolver) (*plan.Plan, error) {
+		other := *c
+		other.Resolver, other.Unlocked = r, r
+		return planner.Build(&other, statement)
+	})
+	if len(list) == 0 {
+		return err
+	}
+	var statements []string
+	for _, r := range list {
+		statements = append(statements, r.Statement)
+		o.Recommendations = append(o.Recommendations, explain.Recommendation(r))
+	}
+	if !o.Recommend {
+		s.notice("NOTICE",
+			pgerror.Newf(pgerror.SuccessfulCompletion, "index recommendation: %s", strings.Join(statements, " ")).
+				WithDetail("The estimated cost would fall from %.2f to %.2f.", advisor.Cost(p), list[len(list)-1].Cost))
+	}
+	return nil
+}
