@@ -77,6 +77,7 @@
 //
 //   - observer.go measures each statement. statement_log.go logs it, and statement_text.go keeps secrets out of its
 //     text. statement_views.go and contention.go show what package querystats has collected on all nodes.
+//   - trace.go makes a statement the root of a trace.
 //
 // Services of the node:
 //

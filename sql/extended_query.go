@@ -419,7 +419,7 @@ func (s *Session) Execute(name []byte, limit int64) error {
 			s.startBoundQueries(ctx, p)
 		}
 		s.beginObservation(p.prepared, p)
-		err := s.execute(ctx, p, limit, last)
+		err := s.execute(s.StatementContext(), p, limit, last)
 		s.endObservation(s.observer.rows, err)
 		if err == nil && p.name != "" && s.portals.byName[p.name] == p {
 			err = s.portals.charge(p)

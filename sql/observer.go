@@ -27,13 +27,15 @@ type observation struct {
 	statement, subject *prepared
 	execution          querystats.Execution
 	tracked            bool
-	plan               *plan.Plan // nil for most utility statements
+	plan               *plan.Plan            // nil for most utility statements
+	endTrace           func(TracedStatement) // nil unless the statement is traced
 	// rows is the result of an Execute message, and suspended is its portal if that has further rows.
 	rows      int64
 	suspended *portal
 }
 
-// beginObservation begins to measure a statement. portal is nil in the simple protocol.
+// beginObservation begins to measure a statement, which must then run in StatementContext. portal is nil in the simple
+// protocol.
 func (s *Session) beginObservation(p *prepared, portal *portal) {
 	o := &s.observer
 	o.observation = observation{statement: p, subject: s.subjectOf(p)}
@@ -50,6 +52,7 @@ func (s *Session) beginObservation(p *prepared, portal *portal) {
 	if _, control := p.statement.AST.(*parser.Transaction); !control {
 		s.activity.addStatement(o.execution.Key)
 	}
+	s.beginTrace()
 	o.execution.Began = time.Now()
 }
 
@@ -105,6 +108,7 @@ func (s *Session) endObservation(rows int64, err error) {
 	}
 	s.recordWaits()
 	s.logDuration(elapsed, err)
+	s.endTrace(err)
 	s.recordExecution()
 }
 

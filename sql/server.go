@@ -66,6 +66,8 @@ type Config struct {
 	Disk *exec.Disk
 	// Admission decides when statements run.
 	Admission *admission.Controller
+	// Trace records traces of statements. It may be nil.
+	Trace TraceFunc
 	// ObserveStatement and ObserveTransaction receive the duration of each statement and transaction in seconds. They
 	// must be safe for concurrent use, and may be nil.
 	ObserveStatement, ObserveTransaction func(seconds float64)

@@ -118,6 +118,7 @@ func (s *Session) runRetryUnit(ctx context.Context, list []*prepared, several bo
 			if s.observer.statement == nil {
 				s.beginObservation(list[n], nil)
 			}
+			ctx := s.StatementContext()
 			s.frame.remaining = list[n:]
 			tag, err := s.runSimple(ctx, list[n], several)
 			s.frame.remaining = nil

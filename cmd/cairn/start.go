@@ -112,6 +112,10 @@ func commonFlags(cmd *cobra.Command, c *node.Config) {
 	// Tests use this flag to simulate clock skew.
 	f.Var((*clockOffset)(&c.Clock), "clock-offset", "`duration` by which the node's clock differs from the machine's")
 	_ = f.MarkHidden("clock-offset")
+	f.StringVar(&c.TraceEndpoint, "trace-endpoint", "",
+		"`URL` to which OpenTelemetry traces are sent with OTLP over HTTP, such as http://localhost:4318")
+	f.Float64Var(&c.TraceSampleRate, "trace-sample-rate", c.TraceSampleRate,
+		"`fraction` of the statements that are traced if there is a --trace-endpoint")
 	f.StringVar(&c.LogFormat, "log-format", c.LogFormat, "log format: human or json")
 	f.StringVar(&c.LogLevel, "log-level", c.LogLevel, "minimum log level: debug, info, warn or error")
 }

@@ -12,6 +12,7 @@ import (
 
 	"github.com/cockroachdb/pebble/v2/vfs"
 
+	"github.com/cairndb/cairn/cmd/tracing"
 	"github.com/cairndb/cairn/kv/allocator"
 	"github.com/cairndb/cairn/kv/rpc"
 	"github.com/cairndb/cairn/kv/version"
@@ -50,6 +51,10 @@ type Config struct {
 	LogFormat      string
 	LogLevel       string
 
+	// TraceEndpoint and TraceSampleRate are as in tracing.Config.
+	TraceEndpoint   string
+	TraceSampleRate float64
+
 	Logger *slog.Logger
 	// Reload makes the node read its certificates and rules again, and reopen its audit log. It may be nil.
 	Reload <-chan os.Signal
@@ -82,6 +87,8 @@ func DefaultConfig() Config {
 		MaxOffset:    500 * time.Millisecond,
 		LogFormat:    "human",
 		LogLevel:     "info",
+
+		TraceSampleRate: 0.001,
 	}
 }
 
@@ -106,6 +113,13 @@ func (c *Config) validate() error {
 		return hint(fmt.Errorf("either --insecure or --certs-dir is needed"),
 			"--insecure is for trying Cairn on this machine; to create the certificates for --certs-dir, see: "+
 				"cairn cert --help")
+	}
+	if _, err := tracing.ParseEndpoint(c.TraceEndpoint); err != nil && c.TraceEndpoint != "" {
+		return hint(fmt.Errorf("--trace-endpoint: %w", err), "name a collector that receives OTLP over HTTP")
+	}
+	if !(c.TraceSampleRate >= 0 && c.TraceSampleRate <= 1) {
+		return hint(fmt.Errorf("--trace-sample-rate=%g is not between 0 and 1", c.TraceSampleRate),
+			"0.01 traces one statement in a hundred")
 	}
 	if !c.SingleNode && len(c.Join) == 0 {
 		return hint(fmt.Errorf("--join is needed"),

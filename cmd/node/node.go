@@ -28,6 +28,7 @@ import (
 
 	"github.com/cairndb/cairn/cmd/certs"
 	"github.com/cairndb/cairn/cmd/console"
+	"github.com/cairndb/cairn/cmd/tracing"
 	"github.com/cairndb/cairn/kv"
 	"github.com/cairndb/cairn/kv/cluster"
 	"github.com/cairndb/cairn/kv/kvpb"
@@ -78,6 +79,7 @@ type Node struct {
 	pgwire    *pgwire.Server
 
 	sqlMetrics sqlMetrics
+	tracer     *tracing.Tracer // nil without --trace-endpoint
 
 	// initialize passes an init request to the goroutine that waits for a cluster. Each request is the channel for its
 	// response. initAnswer is the channel of the request that was accepted.
@@ -214,6 +216,12 @@ func (n *Node) start(ctx context.Context) error {
 	if err := n.adopt(); err != nil {
 		return err
 	}
+	if n.tracer, err = tracing.New(tracing.Config{
+		Endpoint: n.config.TraceEndpoint, SampleRate: n.config.TraceSampleRate, Node: n.identity.Node,
+		ClusterID: n.identity.ClusterID, Version: Version, Logger: n.config.Logger,
+	}); err != nil {
+		return err
+	}
 	if err := n.startKV(running); err != nil {
 		return err
 	}
@@ -300,8 +308,8 @@ func (n *Node) startKV(running context.Context) error {
 		return err
 	}
 	close(n.hasRanges)
-	n.router.SetLocal(n.kv)
-	n.rpcServer.HandleKV(exec.NewLeaseholder(n.kv), n.kv)
+	n.router.SetLocal(n.tracer.Local(n.kv))
+	n.rpcServer.HandleKV(n.tracer.Incoming(exec.NewLeaseholder(n.kv)), n.kv)
 	n.run(func() { n.exchange(running) })
 	n.run(func() { n.watchDisk(running) })
 	return nil
@@ -334,14 +342,14 @@ func (n *Node) senderOf(node kvpb.NodeID) (kv.Sender, bool) {
 	if !ok {
 		return nil, false
 	}
-	return n.dialer.Sender(address), true
+	return n.tracer.Outgoing(n.dialer.Sender(address)), true
 }
 
 // clockPeers implements txn.ClockPeers.
 func (n *Node) clockPeers() (peers []kv.Sender, complete bool) {
 	addresses, complete := n.directory.ClockPeers()
 	for _, address := range addresses {
-		peers = append(peers, n.dialer.Sender(address))
+		peers = append(peers, n.tracer.Outgoing(n.dialer.Sender(address)))
 	}
 	return peers, complete
 }
@@ -380,7 +388,7 @@ func (n *Node) startSQL(ctx, running context.Context) error {
 		FollowerReadAge: n.followerReadAge, Locks: n.lockedKeys, RangeSpans: n.rangeSpans, Topology: topology{n},
 		SplitKeys: n.engines.State.SplitKeys, MaxSQLMemory: n.config.MaxSQLMemory.Resolve(), Disk: n.sqlDisk,
 		Audit: n.audit, TLS: n.secure(), AuthenticationRules: n.authenticationRules,
-		Admission:        n.services.Admission,
+		Admission: n.services.Admission, Trace: n.tracer.Statements(),
 		ObserveStatement: n.sqlMetrics.statements.Observe, ObserveTransaction: n.sqlMetrics.transactions.Observe,
 	}); err != nil {
 		return err
@@ -524,6 +532,7 @@ func (n *Node) close() (err error) {
 		}
 		<-stored
 		n.tasks.Wait()
+		n.tracer.Close()
 		n.auditFile.close()
 		if n.engines != nil {
 			err = n.engines.Close()
