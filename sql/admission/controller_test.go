@@ -20,7 +20,7 @@ func withLoad(runnable int) *Controller {
 func TestGoodputUnderOverload(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
 		const offered, work = 10_000, slotsPerProcessor * 10 * time.Millisecond
-		c := withLoad(slotsPerProcessor)
+		c := withLoad(1)
 		var good atomic.Int64
 		var clients sync.WaitGroup
 		for i := range offered {

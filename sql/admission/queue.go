@@ -46,7 +46,15 @@ func (q *queue) generation() generation { return generation(q.now/generationTime
 
 func (q *queue) used() int { return q.current + q.previous }
 
-func (q *queue) lowestLimit() int { return q.processors * slotsPerProcessor }
+func (q *queue) impatient() bool { return q.now < q.impatientUntil }
+
+// lowestLimit is halved while statements time out, because those that run then finish in half the time.
+func (q *queue) lowestLimit() int {
+	if q.impatient() {
+		return q.processors * slotsPerProcessor / 2
+	}
+	return q.processors * slotsPerProcessor
+}
 
 func (q *queue) full() bool { return q.used() >= q.limit }
 
@@ -57,6 +65,7 @@ func (q *queue) advance(now time.Duration) {
 	for range min(q.generation()-before, 2) {
 		q.current, q.previous = 0, q.current
 	}
+	q.limit = max(q.limit, q.lowestLimit())
 	q.grant()
 }
 
@@ -98,7 +107,7 @@ func (q *queue) abandon(w *waiter) {
 func (q *queue) adjust(runnable int) {
 	step := max(q.limit/8, 1)
 	switch {
-	case runnable > q.lowestLimit():
+	case runnable > q.lowestLimit(), q.impatient() && runnable > q.processors:
 		q.limit = max(min(q.limit-step, q.used()), q.lowestLimit())
 	case runnable < q.processors && q.full():
 		// The holders of the slots are waiting for something else, such as locks, disks or other nodes.
@@ -111,7 +120,7 @@ func (q *queue) adjust(runnable int) {
 func (q *queue) grant() {
 	for !q.full() && q.waiters.Len() > 0 {
 		next := q.waiters.Front()
-		if q.turns++; q.now < q.impatientUntil && q.turns%oldestTurn != 0 {
+		if q.turns++; q.impatient() && q.turns%oldestTurn != 0 {
 			next = q.waiters.Back()
 		}
 		w := q.waiters.Remove(next).(*waiter)

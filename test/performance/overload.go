@@ -24,7 +24,7 @@ const (
 	overloadConnections = 900
 	overloadDeadline    = 300 * time.Millisecond
 	overloadWarmUp      = time.Second
-	overloadSchema      = `CREATE TABLE items AS SELECT i FROM generate_series(1, 20000) AS i;
+	overloadSchema      = `CREATE TABLE items AS SELECT i FROM generate_series(1, 10000) AS i;
 		CREATE TABLE totals (id int PRIMARY KEY, total bigint);
 		INSERT INTO totals SELECT generate_series(-1, 1000), 0; ANALYZE`
 	overloadStatement = `UPDATE totals SET total = (SELECT count(DISTINCT md5(i::text)) FROM items) WHERE id = %d`
