@@ -73,6 +73,11 @@ var (
 	// SettingPrefix holds cluster settings by name. JobPrefix holds the records of sql/jobs.
 	SettingPrefix = []byte("\x03setting/")
 	JobPrefix     = []byte("\x03job/")
+	// JobStatePrefix holds the checkpoints of running jobs, and JobHistoryPrefix the records of finished ones.
+	JobStatePrefix   = []byte("\x03job-state/")
+	JobHistoryPrefix = []byte("\x03job-history/")
+	// SchedulePrefix holds the schedules of sql/backup by name.
+	SchedulePrefix = []byte("\x03schedule/")
 	// RetentionPrefix holds each table's GC TTL in seconds, as an unsigned varint. ProtectionPrefix holds protected
 	// timestamps. See package kv/retention.
 	RetentionPrefix  = []byte("\x03retention/")

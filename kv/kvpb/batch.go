@@ -13,12 +13,15 @@ func (b *BatchRequest) IsNonLockingRead() bool {
 		return false
 	}
 	for i := range b.Requests {
-		if r := &b.Requests[i]; r.Kind < Get || r.Kind > ReverseScan || r.Lock != LockNone {
+		if r := &b.Requests[i]; r.Kind < Get || r.Kind > ReverseScan || r.Lock != LockNone || r.IsHistoryScan() {
 			return false
 		}
 	}
 	return true
 }
+
+// IsHistoryScan reports whether r is a Scan of all versions since RefreshFrom. Only a leaseholder serves one.
+func (r *Request) IsHistoryScan() bool { return r.Kind == Scan && !r.RefreshFrom.IsEmpty() }
 
 // BoundingSpan returns the smallest span that contains the keys of all requests. There must be at least one request.
 func BoundingSpan(requests []Request) Span {

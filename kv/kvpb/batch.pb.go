@@ -28,6 +28,10 @@ const (
 	// Scan reads [Key, EndKey) in ascending order and returns Rows and Resume. With Lock, it locks each returned key.
 	// With a Fragment, a remote node may return FragmentResult instead of Rows; NumKeys and Int are then the number and
 	// the size in bytes of the scanned rows.
+	//
+	// With RefreshFrom, it is a history scan, which returns all versions after that timestamp, the newest of each key
+	// first, and a nil value for a deletion. If a limit stops it among the versions of a key, Resume begins at that
+	// key. A history scan must be non-transactional, and requires version.Backups.
 	Scan Kind = 2
 	// ReverseScan is Scan in descending order.
 	ReverseScan Kind = 3

@@ -40,6 +40,8 @@ type ReadOptions struct {
 	// MaxKeys and TargetBytes limit a scan. Zero means no limit. A scan returns at least one row regardless of
 	// TargetBytes.
 	MaxKeys, TargetBytes int64
+	// Since, if set, makes a forward scan return all versions in (Since, Timestamp]. See history.go.
+	Since hlc.Timestamp
 	// Buffer, if set, provides the memory for a scan's rows.
 	Buffer *kvpb.Buffer
 }

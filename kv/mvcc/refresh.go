@@ -4,7 +4,6 @@ import (
 	"bytes"
 
 	"github.com/cockroachdb/pebble/v2"
-	"github.com/cockroachdb/pebble/v2/cockroachkvs"
 
 	"github.com/cairndb/cairn/kv/keys"
 	"github.com/cairndb/cairn/kv/kvpb"
@@ -96,12 +95,7 @@ func (r *Reader) RefreshRange(span kvpb.Span, id kvpb.TxnID, from, to hlc.Timest
 			return err
 		}
 	}
-	iter, err := r.from.NewIter(&pebble.IterOptions{
-		KeyTypes:   pebble.IterKeyTypePointsOnly,
-		LowerBound: engine.AppendKey(nil, span.Key), UpperBound: engine.AppendKey(nil, span.EndKey),
-		PointKeyFilters: []pebble.BlockPropertyFilter{
-			cockroachkvs.NewMVCCTimeIntervalFilter(uint64(from.WallTime), uint64(to.WallTime))},
-	})
+	iter, err := r.from.NewIter(timeBound(span, from, to))
 	if err != nil {
 		return err
 	}

@@ -258,7 +258,14 @@ func (s *scan) runUnlocked() error {
 }
 
 func (s *scan) run() error {
-	if !s.r.hasLocks && !s.reverse && s.o.Skip == nil {
+	history := !s.o.Since.IsEmpty()
+	if history {
+		restore, err := s.skipOldBlocks()
+		if err != nil {
+			return err
+		}
+		defer restore()
+	} else if !s.r.hasLocks && !s.reverse && s.o.Skip == nil {
 		return s.runUnlocked()
 	}
 	v := s.r.versions
@@ -283,11 +290,13 @@ func (s *scan) run() error {
 		if s.full() {
 			return nil
 		}
-		if err := s.row(hasVersion, hasLock); err != nil {
-			return err
+		if history {
+			err = s.history(hasVersion, hasLock)
+		} else {
+			err = s.row(hasVersion, hasLock)
 		}
-		if len(s.conflicts) >= maxConflicts {
-			return nil
+		if err != nil || len(s.conflicts) >= maxConflicts || s.result.Resume != nil {
+			return err
 		}
 		if hasLock {
 			if err := s.nextLock(false); err != nil {

@@ -3,7 +3,7 @@
 // or a long AS OF SYSTEM TIME query.
 //
 //	ALTER DATABASE … SET gc_ttl ─→ /system/retention/<table> ─┐
-//	Protect ─────────────────────→ /system/protect/<id> ──────┴→ Load ─→ Policy.Threshold ─→ garbage collection
+//	Protect ─────────────────────→ /system/protect/<owner> ───┴→ Load ─→ Policy.Threshold ─→ garbage collection
 //
 // # Protected timestamps
 //
@@ -20,9 +20,7 @@ package retention
 import (
 	"bytes"
 	"context"
-	"crypto/rand"
 	"encoding/binary"
-	"encoding/hex"
 	"encoding/json"
 	"fmt"
 	"time"
@@ -39,15 +37,11 @@ const (
 	MaxTTL = 10 * 365 * 24 * time.Hour
 )
 
-// ID identifies a protection.
-type ID [16]byte
-
 // Protection is a protected timestamp record. It keeps the versions in Spans that are visible at Timestamp.
 type Protection struct {
-	ID        ID            `json:"id"`
 	Spans     []kvpb.Span   `json:"spans"`
 	Timestamp hlc.Timestamp `json:"timestamp"`
-	Owner     string        `json:"owner"` // human-readable description
+	Owner     string        `json:"owner"` // identifies the protection
 	// Expires is when the protection ends if its owner never releases it.
 	Expires time.Time `json:"expires"`
 }
@@ -60,7 +54,7 @@ type Policy struct {
 	Protections []Protection
 }
 
-func protectionKey(id ID) []byte { return append(bytes.Clone(keys.ProtectionPrefix), id[:]...) }
+func protectionKey(owner string) []byte { return append(bytes.Clone(keys.ProtectionPrefix), owner...) }
 
 // Load reads the policy as of the timestamp at. The read prevents any later commit at or below that timestamp.
 func Load(ctx context.Context, sender kv.Sender, at hlc.Timestamp, byDefault time.Duration) (*Policy, error) {
@@ -134,42 +128,29 @@ func (p *Policy) Threshold(span kvpb.Span, now hlc.Timestamp) hlc.Timestamp {
 	return threshold
 }
 
-// cleanupTimeout limits how long a failed Protect tries to remove its record.
-const cleanupTimeout = 10 * time.Second
-
-// Protect prevents garbage collection of the versions in spans that are visible at the timestamp at, until the
-// protection is released or expires. No span may be empty. Protect returns a *kvpb.BatchTimestampBeforeGCError if some
-// of these versions have already been collected.
+// Protect prevents garbage collection of the versions in spans that are visible at or after the timestamp at, until the
+// protection is released or expires. It replaces any earlier protection of the same owner. No span may be empty.
+// Protect returns a *kvpb.BatchTimestampBeforeGCError if some of these versions have already been collected. The record
+// may exist even after an error, so the caller must then retry or release it.
 func Protect(
 	ctx context.Context, sender kv.Sender, spans []kvpb.Span, at hlc.Timestamp, owner string, expires time.Time,
-) (ID, error) {
-	p := Protection{Spans: spans, Timestamp: at, Owner: owner, Expires: expires}
+) error {
 	for _, s := range spans {
 		if bytes.Compare(s.Key, s.EndKey) >= 0 {
-			return ID{}, &kvpb.RequestError{Message: "cannot protect an empty span"}
+			return &kvpb.RequestError{Message: "cannot protect an empty span"}
 		}
 	}
-	if _, err := rand.Read(p.ID[:]); err != nil {
-		return ID{}, err
-	}
-	value, err := json.Marshal(&p)
+	value, err := json.Marshal(&Protection{Spans: spans, Timestamp: at, Owner: owner, Expires: expires})
 	if err != nil {
-		return ID{}, err
+		return err
 	}
 	response, err := sender.Send(ctx, &kvpb.BatchRequest{
-		Requests: []kvpb.Request{{Kind: kvpb.Put, Key: protectionKey(p.ID), Value: value}},
+		Requests: []kvpb.Request{{Kind: kvpb.Put, Key: protectionKey(owner), Value: value}},
 	})
-	if err == nil {
-		err = verify(ctx, sender, spans, at, response.Timestamp)
-	}
 	if err != nil {
-		clean, cancel := context.WithTimeout(context.WithoutCancel(ctx), cleanupTimeout)
-		defer cancel()
-		// If this fails, the record eventually expires.
-		_ = Release(clean, sender, p.ID)
-		return ID{}, err
+		return err
 	}
-	return p.ID, nil
+	return verify(ctx, sender, spans, at, response.Timestamp)
 }
 
 func verify(ctx context.Context, sender kv.Sender, spans []kvpb.Span, at, written hlc.Timestamp) error {
@@ -184,12 +165,12 @@ func verify(ctx context.Context, sender kv.Sender, spans []kvpb.Span, at, writte
 }
 
 // Release removes a protection. It is not an error if the protection does not exist.
-func Release(ctx context.Context, sender kv.Sender, id ID) error {
-	_, err := sender.Send(ctx, &kvpb.BatchRequest{
-		Requests: []kvpb.Request{{Kind: kvpb.Delete, Key: protectionKey(id)}},
-	})
+func Release(ctx context.Context, sender kv.Sender, owner string) error {
+	_, err := sender.Send(ctx, &kvpb.BatchRequest{Requests: []kvpb.Request{ReleaseRequest(owner)}})
 	return err
 }
 
-// String returns the hexadecimal form.
-func (id ID) String() string { return hex.EncodeToString(id[:]) }
+// ReleaseRequest returns the request of Release, for use in a transaction.
+func ReleaseRequest(owner string) kvpb.Request {
+	return kvpb.Request{Kind: kvpb.Delete, Key: protectionKey(owner)}
+}

@@ -336,6 +336,15 @@ func (x *execution) scan(r *kvpb.Request, a *kvpb.Response) error {
 	}
 	o := x.readOptions(r)
 	o.Buffer = r.Buffer
+	if r.IsHistoryScan() {
+		if x.txn != nil {
+			return malformed("a history scan in a transaction")
+		}
+		if threshold := *x.replica.gcThreshold.Load(); r.RefreshFrom.Less(threshold) {
+			return &kvpb.BatchTimestampBeforeGCError{Timestamp: r.RefreshFrom, Threshold: threshold}
+		}
+		o.Since = r.RefreshFrom
+	}
 	x.bound(o)
 	found, err := x.reader.Scan(span, r.Kind == kvpb.ReverseScan, o)
 	if err != nil {
@@ -372,7 +381,8 @@ func (x *execution) noteReads() {
 		span := spanOf(r)
 		switch r.Kind {
 		case kvpb.Scan:
-			if resume := x.answers[i].Resume; resume != nil {
+			// A history scan may have read some versions of the key at which it resumes.
+			if resume := x.answers[i].Resume; resume != nil && !r.IsHistoryScan() {
 				span.EndKey = resume.Key
 			}
 		case kvpb.ReverseScan:

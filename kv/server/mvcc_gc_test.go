@@ -65,7 +65,7 @@ func TestProtectedVersionsStay(t *testing.T) {
 			write(0, 1500)
 			at := n.clock.Now()
 			span := []kvpb.Span{{Key: []byte("\x04a"), EndKey: []byte("\x04z")}}
-			id, err := retention.Protect(ctx, n.router, span, at, "a test", time.Now().Add(time.Hour))
+			err := retention.Protect(ctx, n.router, span, at, "a test", time.Now().Add(time.Hour))
 			if err != nil {
 				c.t.Fatal(err)
 			}
@@ -78,7 +78,7 @@ func TestProtectedVersionsStay(t *testing.T) {
 			if got, err := n.getAt(ctx, "\x04hot", later); err != nil || got != "2999" {
 				c.t.Fatalf("what came after it reads as %q, %v", got, err)
 			}
-			if err := retention.Release(ctx, n.router, id); err != nil {
+			if err := retention.Release(ctx, n.router, "a test"); err != nil {
 				c.t.Fatal(err)
 			}
 			c.work(ctx, "\x04hot", 10*time.Minute)
@@ -89,8 +89,11 @@ func TestProtectedVersionsStay(t *testing.T) {
 				c.t.Errorf("%d versions", versions)
 			}
 			// It is now too late to protect the timestamp.
-			_, err = retention.Protect(ctx, n.router, span, at, "a test", time.Now().Add(time.Hour))
+			err = retention.Protect(ctx, n.router, span, at, "a test", time.Now().Add(time.Hour))
 			detail[*kvpb.BatchTimestampBeforeGCError](c.t, err)
+			if err := retention.Release(ctx, n.router, "a test"); err != nil {
+				c.t.Fatal(err)
+			}
 			if p, err := retention.Load(ctx, n.router, n.clock.Now(), time.Hour); err != nil ||
 				len(p.Protections) != 0 {
 				c.t.Errorf("%v, %v", p, err)
@@ -117,7 +120,7 @@ func TestNoCollectionMissesAProtection(t *testing.T) {
 					{Kind: kvpb.GarbageCollect, Key: []byte("\x04a"), EndKey: []byte("\x04z"), RefreshFrom: loaded}}})
 			return err
 		}
-		if _, err := retention.Protect(
+		if err := retention.Protect(
 			ctx, n.router, []kvpb.Span{{Key: []byte("\x04a"), EndKey: []byte("\x04z")}}, at, "a test",
 			time.Now().Add(time.Hour),
 		); err != nil {
@@ -223,13 +226,15 @@ func TestPurgeWaitsForTheTTL(t *testing.T) {
 			if wait := purge(); wait < time.Minute {
 				c.t.Fatalf("right after the drop the purge waits %s", wait)
 			}
-			id := must[retention.ID](c.t)(
-				retention.Protect(ctx, n.router, []kvpb.Span{span}, before, "a test", time.Now().Add(time.Hour)))
+			expires := time.Now().Add(time.Hour)
+			if err := retention.Protect(ctx, n.router, []kvpb.Span{span}, before, "a test", expires); err != nil {
+				c.t.Fatal(err)
+			}
 			time.Sleep(3 * time.Minute)
 			if purge() == 0 || must[string](c.t)(n.getAt(ctx, "\x04b1", before)) == "" {
 				c.t.Fatal("what is protected was purged")
 			}
-			if err := retention.Release(ctx, n.router, id); err != nil {
+			if err := retention.Release(ctx, n.router, "a test"); err != nil {
 				c.t.Fatal(err)
 			}
 			for string(span.Key) != string(span.EndKey) {

@@ -111,6 +111,9 @@ const (
 	PreparedTransactions = Eighth
 	// StatementStatistics enables the extension pg_stat_statements, which an older node would not know.
 	StatementStatistics = Ninth
+	// Backups enables history scans and the jobs that users start. An older node would answer a history scan with only
+	// the newest versions.
+	Backups = Ninth
 )
 
 // Binary is the range of cluster versions that a binary supports.
