@@ -7,6 +7,10 @@
 //
 // A claim is a lease that the owning process keeps extending. Jobs must be idempotent, because another node resumes a
 // job from its last saved progress if the claim expires.
+//
+// An Operation is a job that a user has started, such as a backup. It also reports its progress, can be paused and
+// canceled (control.go), stores checkpoints of any size (state.go), runs tasks on all nodes (tasks.go), and leaves a
+// record of its outcome.
 package jobs
 
 import (
@@ -19,6 +23,7 @@ import (
 	"math/rand/v2"
 	"slices"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/cairndb/cairn/kv/keys"
@@ -45,6 +50,9 @@ type Job struct {
 	// Progress is the value that Save stored last, or nil if there is none.
 	Progress json.RawMessage
 	registry *Registry
+	kind     string
+	// These counters hold the progress of an Operation until it is stored.
+	total, done, bytes atomic.Int64
 }
 
 // Kind runs the jobs of one kind. If it returns an error other than ErrGivenUp, the job is retried with exponential
@@ -83,24 +91,39 @@ type record struct {
 	Expiration int64  `json:"expiration,omitempty"` // in nanoseconds since 1970
 	Attempts   int    `json:"attempts,omitempty"`
 	Error      string `json:"error,omitempty"`
+	// Operation is nil for the cluster's own jobs.
+	Operation *operationRecord `json:"operation,omitempty"`
 }
 
-func key(id int64) []byte {
-	return binary.BigEndian.AppendUint64(slices.Clone(keys.JobPrefix), uint64(id))
+// isReady reports whether a node may claim the job at the time now, in nanoseconds since 1970.
+func (j *record) isReady(now int64) bool {
+	return j.Expiration <= now && (j.Operation == nil || !j.Operation.Paused)
+}
+
+func key(id int64) []byte { return keyIn(keys.JobPrefix, id) }
+
+func keyIn(prefix []byte, id int64) []byte {
+	return binary.BigEndian.AppendUint64(slices.Clone(prefix), uint64(id))
 }
 
 // Registry runs jobs on a node. It is safe for concurrent use.
 type Registry struct {
 	config   Config
-	kinds    map[string]Kind
 	claimant string // random ID of this process
 	ctx      context.Context
 	cancel   context.CancelFunc
 	done     sync.WaitGroup
 	wake     chan struct{}
 
-	mu   sync.Mutex
-	held map[int64]bool // guarded by mu; jobs that this process runs or holds
+	// slots and operationSlots count the running jobs. Operations are long, so they have their own limit.
+	slots, operationSlots chan struct{}
+
+	mu         sync.Mutex     // guards the fields below
+	held       map[int64]bool // jobs that this process runs or holds
+	kinds      map[string]Kind
+	operations map[string]Operation
+	peers      Peers
+	lastHelped int64 // the job of the last task that this node has run
 }
 
 // maxRunning bounds the jobs that a node runs at once.
@@ -118,11 +141,27 @@ func NewRegistry(c Config, kinds map[string]Kind) *Registry {
 		c.Logger = slog.Default()
 	}
 	r := &Registry{config: c, kinds: kinds, wake: make(chan struct{}, 1), held: map[int64]bool{}}
+	r.slots, r.operationSlots = make(chan struct{}, maxRunning), make(chan struct{}, maxRunning)
+	r.operations = map[string]Operation{}
 	var random [8]byte
 	binary.BigEndian.PutUint64(random[:], rand.Uint64())
 	r.claimant = hex.EncodeToString(random[:])
 	r.ctx, r.cancel = context.WithCancel(context.Background())
 	return r
+}
+
+// Register adds a kind of job.
+func (r *Registry) Register(name string, kind Kind) {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	r.kinds[name] = kind
+	r.Wake()
+}
+
+func (r *Registry) kind(name string) Kind {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	return r.kinds[name]
 }
 
 // Start starts the goroutine that looks for jobs: immediately, after each Wake, and every ScanInterval.
@@ -148,19 +187,19 @@ func (r *Registry) Wake() {
 // Create stores a job in transaction t and returns its ID. The job can run once t has committed, and the caller should
 // then call Wake.
 func (r *Registry) Create(ctx context.Context, t *txn.Txn, kind string, payload any) (int64, error) {
-	return r.create(ctx, t, kind, payload, false)
+	return r.create(ctx, t, record{Kind: kind}, payload, false)
 }
 
 // CreateHeld stores a held job: one that this process claims but does not run. It serves as cleanup in case an
 // operation fails, because it runs only if Release is called or the process dies. If the operation succeeds, the caller
 // deletes the job by calling Finish in the transaction that completes the operation.
 func (r *Registry) CreateHeld(ctx context.Context, t *txn.Txn, kind string, payload any) (int64, error) {
-	return r.create(ctx, t, kind, payload, true)
+	return r.create(ctx, t, record{Kind: kind}, payload, true)
 }
 
-func (r *Registry) create(ctx context.Context, t *txn.Txn, kind string, payload any, hold bool) (int64, error) {
-	if r.kinds[kind] == nil {
-		return 0, pgerror.Newf(pgerror.Internal, "unknown job kind %q", kind)
+func (r *Registry) create(ctx context.Context, t *txn.Txn, j record, payload any, hold bool) (int64, error) {
+	if r.kind(j.Kind) == nil {
+		return 0, pgerror.Newf(pgerror.Internal, "unknown job kind %q", j.Kind)
 	}
 	body, err := json.Marshal(payload)
 	if err != nil {
@@ -169,8 +208,8 @@ func (r *Registry) create(ctx context.Context, t *txn.Txn, kind string, payload 
 	now := r.config.DB.Clock().PhysicalNow()
 	// An ID combines the time in milliseconds with 20 random bits, so IDs increase over time and are very unlikely to
 	// collide.
-	id := now/1e6<<20 | int64(rand.Uint32N(1<<20))
-	j := record{ID: id, Kind: kind, Payload: body, Created: time.Unix(0, now).UTC()}
+	id := firstID(now) | int64(rand.Uint32N(1<<20))
+	j.ID, j.Payload, j.Created = id, body, time.Unix(0, now).UTC()
 	if hold {
 		j.Claimant, j.Node, j.Expiration = r.claimant, int32(r.config.Node), now+int64(r.config.ClaimDuration)
 	}
@@ -186,26 +225,26 @@ func (r *Registry) create(ctx context.Context, t *txn.Txn, kind string, payload 
 	return id, nil
 }
 
+// firstID returns the lowest ID of a job that is created at a time, in nanoseconds since 1970.
+func firstID(now int64) int64 { return now / 1e6 << 20 }
+
 // Finish deletes a held job in transaction t. It fails with SQLSTATE 40001 if this process has lost its claim, because
 // another node may be running the job.
 func (r *Registry) Finish(ctx context.Context, t *txn.Txn, id int64) error {
-	responses, err := t.Send(ctx, &txn.Batch{
-		Requests: []kvpb.Request{{Kind: kvpb.Get, Key: key(id), Lock: kvpb.LockUpdate}},
-	})
+	j, err := get(ctx, t, key(id), kvpb.LockUpdate)
 	if err != nil {
 		return err
 	}
-	var j record
-	if v := responses[0].Value; v != nil {
-		if err := json.Unmarshal(v, &j); err != nil {
-			return err
-		}
-	}
-	if j.Claimant != r.claimant {
+	if j == nil || j.Claimant != r.claimant {
 		return pgerror.New(pgerror.SerializationFailure,
 			"the transaction's work was abandoned because this node's claim on its job expired")
 	}
-	_, err = t.Send(ctx, &txn.Batch{Requests: []kvpb.Request{{Kind: kvpb.Delete, Key: key(id)}}})
+	return Delete(ctx, t, id)
+}
+
+// Delete removes a job in transaction t. A run that has already begun is not interrupted.
+func Delete(ctx context.Context, t *txn.Txn, id int64) error {
+	_, err := t.Send(ctx, &txn.Batch{Requests: []kvpb.Request{{Kind: kvpb.Delete, Key: key(id)}}})
 	return err
 }
 
@@ -270,7 +309,6 @@ func (r *Registry) loop() {
 	defer scan.Stop()
 	beat := time.NewTicker(r.config.ClaimDuration / 3)
 	defer beat.Stop()
-	slots := make(chan struct{}, maxRunning)
 	for {
 		select {
 		case <-r.ctx.Done():
@@ -281,15 +319,30 @@ func (r *Registry) loop() {
 		case <-r.wake:
 		case <-scan.C:
 		}
-		next := r.config.ScanInterval
-		scanned, err := r.claimAll(slots)
+		found, err := r.scan(r.ctx, keys.JobPrefix)
+		if err == nil {
+			err = r.startUnclaimed(found)
+		}
+		next := r.nextScan(found)
 		if err != nil && r.ctx.Err() == nil {
 			r.config.Logger.Warn("failed to scan for jobs", "error", err)
 			next = time.Second
 		}
 		scan.Reset(next)
-		_ = Sleep(r.ctx, min(time.Duration(scanned)*pausePerJob, r.config.ClaimDuration/10))
+		_ = Sleep(r.ctx, min(time.Duration(len(found))*pausePerJob, r.config.ClaimDuration/10))
 	}
+}
+
+// nextScan returns the time until the next scan for jobs. That is when the first claim or pause ends, so that a job
+// resumes soon after the death of its node.
+func (r *Registry) nextScan(found []record) time.Duration {
+	next, now := r.config.ScanInterval, r.config.DB.Clock().PhysicalNow()
+	for _, j := range found {
+		if j.Expiration > now {
+			next = min(next, max(time.Duration(j.Expiration-now), r.config.ClaimDuration/10))
+		}
+	}
+	return next
 }
 
 // pausePerJob is how long the next scan for jobs is put off for each job that a scan has read. Every DROP leaves a job
@@ -314,20 +367,23 @@ func (r *Registry) extendClaims() {
 	}
 }
 
-// claimAll reads all jobs, starts those that it can, and returns the number that it has read.
-func (r *Registry) claimAll(slots chan struct{}) (int, error) {
+// scan reads all records under some prefixes, at one timestamp.
+func (r *Registry) scan(ctx context.Context, prefixes ...[]byte) ([]record, error) {
 	var found []record
-	err := r.config.DB.Run(r.ctx, txn.Options{Name: "find jobs", ReadOnly: true},
+	err := r.config.DB.Run(ctx, txn.Options{Name: "find jobs", ReadOnly: true},
 		func(ctx context.Context, t *txn.Txn) error {
 			found = found[:0]
-			responses, err := t.Send(ctx, &txn.Batch{
-				Requests: []kvpb.Request{{Kind: kvpb.Scan, Key: keys.JobPrefix,
-					EndKey: keys.PrefixEnd(keys.JobPrefix)}},
-			})
-			if err != nil {
-				return err
+			var rows []kvpb.KeyValue
+			for _, prefix := range prefixes {
+				responses, err := t.Send(ctx, &txn.Batch{
+					Requests: []kvpb.Request{{Kind: kvpb.Scan, Key: prefix, EndKey: keys.PrefixEnd(prefix)}},
+				})
+				if err != nil {
+					return err
+				}
+				rows = append(rows, responses[0].Rows...)
 			}
-			for _, row := range responses[0].Rows {
+			for _, row := range rows {
 				var j record
 				if err := json.Unmarshal(row.Value, &j); err != nil {
 					r.config.Logger.Error("job record is corrupted", "key", hex.EncodeToString(row.Key), "error", err)
@@ -337,30 +393,30 @@ func (r *Registry) claimAll(slots chan struct{}) (int, error) {
 			}
 			return nil
 		})
-	if err != nil {
-		return 0, err
-	}
-	return len(found), r.startUnclaimed(found, slots)
+	return found, err
 }
 
 // startUnclaimed claims and starts the unclaimed ones of some jobs while slots are free.
-func (r *Registry) startUnclaimed(found []record, slots chan struct{}) error {
+func (r *Registry) startUnclaimed(found []record) error {
 	for _, j := range found {
 		r.mu.Lock()
 		own := r.held[j.ID]
 		r.mu.Unlock()
-		kind := r.kinds[j.Kind]
-		if own || kind == nil || j.Expiration > r.config.DB.Clock().PhysicalNow() {
+		kind, slots := r.kind(j.Kind), r.slots
+		if own || kind == nil || !j.isReady(r.config.DB.Clock().PhysicalNow()) {
 			continue
+		}
+		if j.Operation != nil {
+			slots = r.operationSlots
 		}
 		select {
 		case slots <- struct{}{}:
 		default:
-			return nil // a job that ends wakes the loop
+			continue // a job that ends wakes the loop
 		}
 		claimed := false
 		err := r.update(r.ctx, j.ID, func(stored *record) bool {
-			claimed = stored.Expiration <= r.config.DB.Clock().PhysicalNow()
+			claimed = stored.isReady(r.config.DB.Clock().PhysicalNow())
 			stored.Claimant, stored.Node, stored.Expiration = r.claimant, int32(r.config.Node), r.expiration()
 			stored.Attempts++
 			j = *stored
@@ -377,7 +433,11 @@ func (r *Registry) startUnclaimed(found []record, slots chan struct{}) error {
 		r.held[j.ID] = true
 		r.mu.Unlock()
 		r.done.Go(func() {
-			r.run(kind, j)
+			if j.Operation != nil {
+				r.runOperation(j)
+			} else {
+				r.run(kind, j)
+			}
 			<-slots
 			r.Wake()
 		})
@@ -406,44 +466,47 @@ func (r *Registry) run(kind Kind, j record) {
 		}
 		return
 	}
-	pause := min(time.Second<<min(j.Attempts, 6), time.Minute)
+	pause, message := backoff(j.Attempts), err.Error()
 	if later, ok := errors.AsType[Later](err); ok {
-		pause = max(pause, time.Duration(later))
+		pause, message, j.Attempts = max(time.Second, time.Duration(later)), "", 0
 	} else {
 		logger.Warn("job failed and will be retried", "error", err, "pause", pause)
 	}
 	err = r.update(r.ctx, j.ID, func(stored *record) bool {
-		stored.Error, stored.Claimant = err.Error(), ""
+		stored.Error, stored.Claimant, stored.Attempts = message, "", j.Attempts
 		stored.Expiration = r.config.DB.Clock().PhysicalNow() + int64(pause)
 		return true
 	})
 	if err != nil {
 		logger.Warn("failed to record job failure", "error", err)
 	}
-	if pause < r.config.ScanInterval {
-		time.AfterFunc(pause, r.Wake)
-	}
 }
+
+// backoff returns the pause after a number of consecutive failures.
+func backoff(failures int) time.Duration { return min(time.Second<<min(failures, 6), time.Minute) }
 
 // update modifies a stored job in its own transaction. change returns whether to write the record, and is not called if
 // the job no longer exists.
 func (r *Registry) update(ctx context.Context, id int64, change func(*record) bool) error {
 	return r.config.DB.Run(ctx, txn.Options{Name: "job"}, func(ctx context.Context, t *txn.Txn) error {
-		responses, err := t.Send(ctx, &txn.Batch{
-			Requests: []kvpb.Request{{Kind: kvpb.Get, Key: key(id), Lock: kvpb.LockUpdate}},
-		})
-		if err != nil || responses[0].Value == nil {
+		j, err := get(ctx, t, key(id), kvpb.LockUpdate)
+		if err != nil || j == nil || !change(j) {
 			return err
 		}
-		var j record
-		if err := json.Unmarshal(responses[0].Value, &j); err != nil {
-			return err
-		}
-		if !change(&j) {
-			return nil
-		}
-		return put(ctx, t, &j)
+		return put(ctx, t, j)
 	})
+}
+
+// get returns the record at a key, or nil if there is none.
+func get(ctx context.Context, t *txn.Txn, key []byte, lock kvpb.LockStrength) (*record, error) {
+	responses, err := t.Send(ctx, &txn.Batch{
+		Requests: []kvpb.Request{{Kind: kvpb.Get, Key: key, Lock: lock}}, AllWrites: true,
+	})
+	if err != nil || responses[0].Value == nil {
+		return nil, err
+	}
+	j := &record{}
+	return j, json.Unmarshal(responses[0].Value, j)
 }
 
 func put(ctx context.Context, t *txn.Txn, j *record) error {

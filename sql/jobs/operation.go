@@ -1,0 +1,281 @@
+package jobs
+
+import (
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"runtime/debug"
+	"sync"
+	"time"
+
+	"github.com/cairndb/cairn/kv/keys"
+	"github.com/cairndb/cairn/kv/kvpb"
+	"github.com/cairndb/cairn/sql/pgerror"
+	"github.com/cairndb/cairn/txn"
+)
+
+// Operation implements a kind of job that users start.
+//
+//	pending ⇄ running ─→ outcome stored ─→ Cleanup ─→ history: succeeded, failed or canceled
+//	    ↖ paused ↙
+type Operation struct {
+	// Run does the work, and must call Job.Succeed before it returns nil. Its context ends when the job is paused or
+	// canceled. It is called again after a pause, the death of its node, or an error that may be temporary.
+	Run Kind
+	// Task, which may be nil, runs the request of Worker.Call and returns its result.
+	Task func(ctx context.Context, request json.RawMessage) (any, error)
+	// Cleanup runs once the outcome is decided, and is retried until it returns nil. failure is nil after success.
+	Cleanup func(ctx context.Context, job *Job, failure error) error
+}
+
+// operationRecord is the part of a job's record that only an Operation has.
+type operationRecord struct {
+	Description string  `json:"description"`
+	User        string  `json:"user"`
+	Fraction    float64 `json:"fraction,omitempty"`
+	Bytes       int64   `json:"bytes,omitempty"`
+	Paused      bool    `json:"paused,omitempty"`
+	// Failures counts the failed attempts since the last checkpoint.
+	Failures int `json:"failures,omitempty"`
+	// Outcome is empty until it is decided, and then never changes. It comes with either Result or Failure.
+	Outcome  Status    `json:"outcome,omitempty"`
+	Result   string    `json:"result,omitempty"`
+	Failure  *Failure  `json:"failure,omitempty"`
+	Finished time.Time `json:"finished,omitzero"`
+}
+
+// Failure is an error in a form that can be stored or sent to another node.
+type Failure struct {
+	Code    string `json:"code"`
+	Message string `json:"message"`
+	Detail  string `json:"detail,omitempty"`
+	Hint    string `json:"hint,omitempty"`
+}
+
+func failureOf(err error) *Failure {
+	if e, ok := errors.AsType[*pgerror.Error](err); ok {
+		return &Failure{e.Code, e.Message, e.Detail, e.Hint}
+	}
+	return &Failure{Code: pgerror.SystemError, Message: err.Error()}
+}
+
+// Err returns f as a *pgerror.Error, or nil if f is nil.
+func (f *Failure) Err() error {
+	if f == nil {
+		return nil
+	}
+	return &pgerror.Error{Code: f.Code, Message: f.Message, Detail: f.Detail, Hint: f.Hint}
+}
+
+// isTemporary reports whether another attempt may succeed. That includes all errors of the key-value layer.
+func (f *Failure) isTemporary() bool {
+	switch f.Code {
+	case pgerror.SystemError, pgerror.OutOfMemory, pgerror.CannotConnectNow, pgerror.AdminShutdown,
+		pgerror.SerializationFailure, pgerror.DeadlockDetected, pgerror.StatementCompletionUnknown:
+		return true
+	}
+	return false
+}
+
+const (
+	// maxFailures is the number of attempts without a checkpoint after which an operation fails. They take about three
+	// minutes.
+	maxFailures = 8
+	// watchInterval is how often a running operation stores its progress and looks for a request to stop.
+	watchInterval = 250 * time.Millisecond
+	// historyRetention is how long after its creation a finished operation stays listed.
+	historyRetention = 14 * 24 * time.Hour
+)
+
+// errInterrupted means that a job has been paused or canceled, or that another node has taken it over.
+var errInterrupted = errors.New("the job was interrupted")
+
+// RegisterOperation adds a kind of operation.
+func (r *Registry) RegisterOperation(name string, o Operation) {
+	r.mu.Lock()
+	r.operations[name] = o
+	r.mu.Unlock()
+	r.Register(name, o.Run)
+}
+
+func (r *Registry) operation(name string) Operation {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	return r.operations[name]
+}
+
+// Submit is Create for an Operation. The description is shown to users, so it must not contain secrets. The payload
+// may, because it is deleted when the job ends.
+func (r *Registry) Submit(ctx context.Context, t *txn.Txn, kind, description, user string, payload any) (int64, error) {
+	j := record{Kind: kind, Operation: &operationRecord{Description: description, User: user}}
+	return r.create(ctx, t, j, payload, false)
+}
+
+// Expect sets the amount of work of an operation, in any unit. Like Advance, it is safe for concurrent use.
+func (j *Job) Expect(work int64) { j.total.Store(work) }
+
+// Advance adds to the work that is done and to the bytes that have been transferred. Both start at 0 in each attempt.
+func (j *Job) Advance(work, bytes int64) {
+	j.done.Add(work)
+	j.bytes.Add(bytes)
+}
+
+// Succeed records in t that the operation has succeeded, with a message for the user. It fails if the job has been
+// interrupted, so that the other writes of t take effect if and only if the job succeeds.
+func (j *Job) Succeed(ctx context.Context, t *txn.Txn, result string) error {
+	return j.change(ctx, t, func(o *operationRecord) {
+		o.Outcome, o.Result, o.Fraction, o.Bytes = Succeeded, result, 1, j.bytes.Load()
+	})
+}
+
+// change modifies the record in t, or returns errInterrupted if the operation must not continue here.
+func (j *Job) change(ctx context.Context, t *txn.Txn, change func(*operationRecord)) error {
+	stored, err := get(ctx, t, key(j.ID), kvpb.LockUpdate)
+	if err != nil {
+		return err
+	}
+	if stored == nil || stored.Claimant != j.registry.claimant || stored.Operation.isStopped() {
+		return errInterrupted
+	}
+	before := *stored.Operation
+	if change(stored.Operation); *stored.Operation == before {
+		return nil
+	}
+	stored.Error = ""
+	return put(ctx, t, stored)
+}
+
+func (o *operationRecord) isStopped() bool { return o.Paused || o.Outcome != "" }
+
+// runOperation makes one attempt to bring a claimed operation to its end.
+func (r *Registry) runOperation(claimed record) {
+	defer func() {
+		r.mu.Lock()
+		delete(r.held, claimed.ID)
+		r.mu.Unlock()
+	}()
+	logger := r.config.Logger.With("job", claimed.ID, "kind", claimed.Kind)
+	job := &Job{ID: claimed.ID, Payload: claimed.Payload, registry: r, kind: claimed.Kind}
+	var failure error
+	if claimed.Operation.Outcome == "" {
+		failure = job.runWatched()
+	}
+	if r.ctx.Err() != nil {
+		return
+	}
+	var ended *operationRecord
+	err := r.update(r.ctx, job.ID, func(stored *record) bool {
+		if ended = nil; stored.Claimant != r.claimant {
+			return false
+		}
+		if stored.endAttempt(failure, r.config.DB.Clock().PhysicalNow()); stored.Operation.Outcome != "" {
+			ended = stored.Operation
+		}
+		return true
+	})
+	if err == nil && ended != nil {
+		if err = r.operation(job.kind).Cleanup(r.ctx, job, ended.Failure.Err()); err == nil {
+			err = r.moveToHistory(r.ctx, job.ID)
+		}
+	}
+	switch {
+	case err != nil:
+		logger.Warn("failed to finish job; it will resume when its claim expires", "error", err)
+	case ended != nil && ended.Outcome == Failed:
+		logger.Error("job failed", "description", ended.Description, "error", ended.Failure.Message)
+	case ended != nil:
+		logger.Info("job "+string(ended.Outcome), "description", ended.Description)
+	case !errors.Is(failure, errInterrupted):
+		logger.Warn("job failed and will be retried", "error", failure)
+	}
+}
+
+// endAttempt updates the record of an operation whose Run has returned err at the time now. It gives up the claim
+// unless the outcome is decided.
+func (j *record) endAttempt(err error, now int64) {
+	o := j.Operation
+	switch {
+	case o.Outcome != "":
+	case o.Paused || err == nil || errors.Is(err, errInterrupted):
+		j.Claimant, j.Expiration = "", 0
+	default:
+		if o.Failures++; o.Failures < maxFailures && failureOf(err).isTemporary() {
+			j.Claimant, j.Error, j.Expiration = "", err.Error(), now+int64(backoff(o.Failures))
+		} else {
+			o.Outcome, o.Failure = Failed, failureOf(err)
+		}
+	}
+}
+
+// runWatched calls Operation.Run. Meanwhile it stores the progress, and cancels the call if the job is interrupted.
+func (j *Job) runWatched() (err error) {
+	r := j.registry
+	var watching sync.WaitGroup
+	defer watching.Wait()
+	ctx, cancel := context.WithCancelCause(r.ctx)
+	defer cancel(nil)
+	watching.Go(func() {
+		for Sleep(ctx, watchInterval) == nil {
+			err := r.config.DB.Run(r.ctx, txn.Options{Name: "job"}, func(ctx context.Context, t *txn.Txn) error {
+				return j.change(ctx, t, func(o *operationRecord) {
+					const almost = 0.99 // The work is estimated, and only success completes it.
+					o.Fraction = max(o.Fraction, min(almost, float64(j.done.Load())/float64(max(j.total.Load(), 1))))
+					o.Bytes = max(o.Bytes, j.bytes.Load())
+				})
+			})
+			if errors.Is(err, errInterrupted) {
+				cancel(err)
+			}
+		}
+	})
+	defer r.catchPanic(&err)
+	if err = r.operation(j.kind).Run(ctx, j); ctx.Err() != nil {
+		return context.Cause(ctx)
+	}
+	return err
+}
+
+// catchPanic, when deferred, turns a panic into an error. Otherwise the job would crash each node that resumes it.
+func (r *Registry) catchPanic(err *error) {
+	if p := recover(); p != nil {
+		r.config.Logger.Error("job panicked", "panic", fmt.Sprint(p), "stack", string(debug.Stack()))
+		*err = pgerror.Newf(pgerror.Internal, "internal error: %v", p)
+	}
+}
+
+// moveToHistory replaces an operation's record and checkpoints by an entry in the history, and prunes the history.
+func (r *Registry) moveToHistory(ctx context.Context, id int64) error {
+	now := r.config.DB.Clock().PhysicalNow()
+	state := keyIn(keys.JobStatePrefix, id)
+	expired := keyIn(keys.JobHistoryPrefix, firstID(max(0, now-int64(historyRetention))))
+	for _, span := range []*kvpb.Span{
+		{Key: state, EndKey: keys.PrefixEnd(state)}, {Key: keys.JobHistoryPrefix, EndKey: expired},
+	} {
+		for span != nil {
+			response, err := r.config.DB.NonTransactional().Send(ctx, &kvpb.BatchRequest{
+				Header:   kvpb.Header{MaxKeys: 1000},
+				Requests: []kvpb.Request{{Kind: kvpb.DeleteRange, Key: span.Key, EndKey: span.EndKey}},
+			})
+			if err != nil {
+				return err
+			}
+			span = response.Responses[0].Resume
+		}
+	}
+	return r.config.DB.Run(ctx, txn.Options{Name: "finish job"}, func(ctx context.Context, t *txn.Txn) error {
+		j, err := get(ctx, t, key(id), kvpb.LockUpdate)
+		if err != nil || j == nil {
+			return err
+		}
+		j.Payload, j.Error, j.Operation.Finished = nil, "", time.Unix(0, now).UTC()
+		value, err := json.Marshal(j)
+		if err != nil {
+			return err
+		}
+		_, err = t.Send(ctx, &txn.Batch{Requests: []kvpb.Request{
+			{Kind: kvpb.Delete, Key: key(id)}, {Kind: kvpb.Put, Key: keyIn(keys.JobHistoryPrefix, id), Value: value},
+		}})
+		return err
+	})
+}

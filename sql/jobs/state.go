@@ -1,0 +1,80 @@
+package jobs
+
+import (
+	"context"
+	"encoding/binary"
+	"encoding/json"
+	"slices"
+
+	"github.com/cairndb/cairn/kv/keys"
+	"github.com/cairndb/cairn/kv/kvpb"
+	"github.com/cairndb/cairn/txn"
+)
+
+// The checkpoints of an operation are JSON values with names. They are stored apart from its record, which every node
+// reads, in chunks of which the last one is shorter than chunkBytes:
+//
+//	/system/job-state/<job>/<name>/<number of the chunk>
+const chunkBytes = 1 << 20
+
+func (j *Job) chunkKey(name string, number int) []byte {
+	prefix := keys.EncodeStringAscending(keyIn(keys.JobStatePrefix, j.ID), name)
+	return binary.BigEndian.AppendUint32(prefix, uint32(number))
+}
+
+// Store saves a checkpoint of an operation. It fails if the job has been interrupted. It is safe for concurrent use.
+func (j *Job) Store(ctx context.Context, name string, value any) error {
+	body, err := json.Marshal(value)
+	if err != nil {
+		return err
+	}
+	if len(body)%chunkBytes == 0 {
+		body = append(body, ' ')
+	}
+	return j.registry.config.DB.Run(ctx, txn.Options{Name: "job"}, func(ctx context.Context, t *txn.Txn) error {
+		if err := j.change(ctx, t, func(o *operationRecord) { o.Failures = 0 }); err != nil {
+			return err
+		}
+		for i, chunk := range slices.Collect(slices.Chunk(body, chunkBytes)) {
+			put := kvpb.Request{Kind: kvpb.Put, Key: j.chunkKey(name, i), Value: chunk}
+			if _, err := t.Send(ctx, &txn.Batch{Requests: []kvpb.Request{put}}); err != nil {
+				return err
+			}
+		}
+		return nil
+	})
+}
+
+// Load reads a checkpoint into value, and reports whether there is one. It is safe for concurrent use.
+func (j *Job) Load(ctx context.Context, name string, value any) (found bool, _ error) {
+	var body []byte
+	options := txn.Options{Name: "job", ReadOnly: true}
+	err := j.registry.config.DB.Run(ctx, options, func(ctx context.Context, t *txn.Txn) error {
+		body = nil
+		for i := 0; len(body) == i*chunkBytes; i++ {
+			responses, err := t.Send(ctx,
+				&txn.Batch{Requests: []kvpb.Request{{Kind: kvpb.Get, Key: j.chunkKey(name, i)}}})
+			if err != nil {
+				return err
+			}
+			body = append(body, responses[0].Value...)
+		}
+		return nil
+	})
+	if err != nil || body == nil {
+		return false, err
+	}
+	return true, json.Unmarshal(body, value)
+}
+
+// Once returns the checkpoint with a name. If there is none yet, it stores the result of compute under that name.
+func Once[T any](ctx context.Context, j *Job, name string, compute func() (T, error)) (value T, _ error) {
+	if found, err := j.Load(ctx, name, &value); found || err != nil {
+		return value, err
+	}
+	value, err := compute()
+	if err != nil {
+		return value, err
+	}
+	return value, j.Store(ctx, name, value)
+}
