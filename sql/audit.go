@@ -5,6 +5,13 @@ package sql
 
 // auditDDL records a statement that runDDL has run.
 func (s *Session) auditDDL(p *prepared, err error) {
+	if s.server.config.Audit != nil {
+		s.audit("definition", p.syntax.redact(p.statement.Text), err)
+	}
+}
+
+// audit records a statement, which must not contain secrets, and its outcome.
+func (s *Session) audit(kind, statement string, err error) {
 	if s.server.config.Audit == nil {
 		return
 	}
@@ -15,8 +22,8 @@ func (s *Session) auditDDL(p *prepared, err error) {
 	} else {
 		s.tx.audited++
 	}
-	s.server.config.Audit.Info("definition", "pid", s.pid, "user", s.request.User, "role", s.CurrentUser(),
-		"database", s.request.Database, "statement", p.syntax.redact(p.statement.Text), "outcome", outcome)
+	s.server.config.Audit.Info(kind, "pid", s.pid, "user", s.request.User, "role", s.CurrentUser(),
+		"database", s.request.Database, "statement", statement, "outcome", outcome)
 }
 
 // auditUndo records a rollback to a savepoint. kept is the number of audited statements that remain in effect.

@@ -31,20 +31,29 @@ type emitRow func(values ...types.Datum) error
 // register adds the view to every database. It may be called only during package initialization.
 func (v cairnView) register() {
 	t := &catalog.Table{Header: catalog.Header{ID: catalog.CairnViewID(v.name), Name: v.name}}
-	for column := range strings.SplitSeq(v.columns, ",") {
-		name, typeName, _ := strings.Cut(strings.TrimSpace(column), " ")
+	names, columnTypes := parseDeclarations(v.columns)
+	for i, typ := range columnTypes {
+		t.Columns = append(t.Columns,
+			catalog.Column{Name: names[i], Type: typ, StoredType: catalog.StoredType{OID: typ.OID, Typmod: -1}})
+	}
+	t.Virtual = &catalog.VirtualTable{IsView: true, Rows: v.scan}
+	catalog.RegisterVirtual(catalog.CairnSchemaName, t)
+}
+
+// parseDeclarations parses a constant list of names and types, such as "id int8, tags text[]".
+func parseDeclarations(list string) (names []string, declared []*types.T) {
+	for declaration := range strings.SplitSeq(list, ",") {
+		name, typeName, _ := strings.Cut(strings.TrimSpace(declaration), " ")
 		if element, isArray := strings.CutSuffix(typeName, "[]"); isArray {
 			typeName = "_" + element
 		}
 		typ, ok := types.ByName(typeName)
 		if !ok {
-			panic(fmt.Sprintf("sql: column %s of cairn.%s has the unknown type %q", name, v.name, typeName))
+			panic(fmt.Sprintf("sql: the declaration %q has an unknown type", declaration))
 		}
-		t.Columns = append(t.Columns,
-			catalog.Column{Name: name, Type: typ, StoredType: catalog.StoredType{OID: typ.OID, Typmod: -1}})
+		names, declared = append(names, name), append(declared, typ)
 	}
-	t.Virtual = &catalog.VirtualTable{IsView: true, Rows: v.scan}
-	catalog.RegisterVirtual(catalog.CairnSchemaName, t)
+	return names, declared
 }
 
 // scan implements catalog.VirtualTable.Rows.

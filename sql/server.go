@@ -12,6 +12,7 @@ import (
 
 	"github.com/cairndb/cairn/kv/kvpb"
 	"github.com/cairndb/cairn/sql/admission"
+	"github.com/cairndb/cairn/sql/backup"
 	"github.com/cairndb/cairn/sql/catalog"
 	_ "github.com/cairndb/cairn/sql/catalog/informationschema"
 	_ "github.com/cairndb/cairn/sql/catalog/pgcatalog"
@@ -93,6 +94,7 @@ type Server struct {
 	statistics *querystats.Store
 	contention *querystats.ContentionLog
 	ended      querystats.History
+	backups    *backup.Service // nil without Config.Jobs
 
 	mu        sync.Mutex // guards the fields below
 	sessions  map[int32]*Session
@@ -118,6 +120,9 @@ func NewServer(c Config) (*Server, error) {
 	s.statistics = querystats.NewStore(settings.MaxTrackedStatements)
 	s.contention = querystats.NewContentionLog(s.identifyBlockers)
 	c.Catalog.OnWaiting(s.notifyPeers)
+	if c.Jobs != nil {
+		s.backups = s.newBackupService()
+	}
 	return s, nil
 }
 

@@ -6,11 +6,8 @@ import (
 	"io"
 	"os/signal"
 	"syscall"
-	"time"
 
 	"github.com/jackc/pgx/v5"
-	"github.com/jackc/pgx/v5/pgconn"
-	"github.com/jackc/pgx/v5/pgconn/ctxwatch"
 	"github.com/spf13/cobra"
 
 	"github.com/cairndb/cairn/cmd/node"
@@ -64,21 +61,9 @@ The same check is available in SQL: SELECT * FROM cairn.check();`,
 	return cmd
 }
 
-// cancelTimeout is how long an interrupted check waits for the server to cancel its statement.
-const cancelTimeout = 5 * time.Second
-
 // runCheck prints the problems of the given tables, or of all tables if none is given, and returns their number.
 func runCheck(ctx context.Context, url string, tables []string, out, progress io.Writer) (problems int64, err error) {
-	config, err := pgx.ParseConfig(url)
-	if err != nil {
-		return 0, err
-	}
-	config.RuntimeParams["dialect"] = "postgres"
-	config.OnNotice = func(_ *pgconn.PgConn, n *pgconn.Notice) { fmt.Fprintln(progress, n.Message) }
-	config.BuildContextWatcherHandler = func(c *pgconn.PgConn) ctxwatch.Handler {
-		return &pgconn.CancelRequestContextWatcherHandler{Conn: c, DeadlineDelay: cancelTimeout}
-	}
-	conn, err := pgx.ConnectConfig(ctx, config)
+	conn, err := connectSQL(ctx, url, func(message string) { fmt.Fprintln(progress, message) })
 	if err != nil {
 		return 0, err
 	}

@@ -25,6 +25,7 @@ const (
 	callMembership = "Membership"
 	callSettings   = "Settings"
 	callUpgrade    = "Upgrade"
+	callTask       = "Task"
 	callSessions   = "Sessions"
 	callReplicas   = "Replicas"
 	callReport     = "Report"

@@ -34,6 +34,7 @@ func (n *Node) handleCalls() {
 	rpc.Handle(n.rpcServer, callSettings, rpc.Administrator, n.handleSettings)
 	rpc.Handle(n.rpcServer, callUpgrade, rpc.Administrator, n.handleUpgrade)
 	rpc.Handle(n.rpcServer, callSessions, rpc.Node, n.handleSessions)
+	rpc.Handle(n.rpcServer, callTask, rpc.Node, n.handleTask)
 	rpc.Handle(n.rpcServer, callReplicas, rpc.Node, n.handleReplicas)
 	rpc.Handle(n.rpcServer, callReport, rpc.Administrator, n.handleReport)
 	rpc.Handle(n.rpcServer, callRecover, rpc.Administrator, n.handleRecover)

@@ -364,6 +364,7 @@ func (n *Node) startSQL(ctx, running context.Context) error {
 	n.db = txn.NewDB(txn.Config{Sender: n.router, Clock: n.clock, Node: n.identity.Node, Logger: n.config.Logger,
 		Version: n.version, ClockPeers: n.clockPeers})
 	n.services = schemachange.NewServices(n.db, n.identity.Node, n.config.Logger)
+	n.services.Jobs.SetPeers(peers{n})
 	if n.identity.Bootstrapping {
 		if err := n.db.Run(ctx, txn.Options{Name: "bootstrap"}, catalog.Bootstrap); err != nil {
 			return fmt.Errorf("creating the first database: %w", err)

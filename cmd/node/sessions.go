@@ -9,9 +9,10 @@ import (
 	"github.com/cairndb/cairn/kv/kvpb"
 	"github.com/cairndb/cairn/kv/rpc"
 	"github.com/cairndb/cairn/sql"
+	"github.com/cairndb/cairn/sql/jobs"
 )
 
-// peers lets this node's SQL layer query the sessions of other nodes.
+// peers lets this node's SQL layer query the sessions of other nodes, and run tasks on them.
 type peers struct{ node *Node }
 
 var _ sql.Peers = peers{}
@@ -33,11 +34,22 @@ func (p peers) Nodes() []kvpb.NodeID {
 
 // Ask implements sql.Peers.
 func (p peers) Ask(ctx context.Context, node kvpb.NodeID, r *sql.PeerRequest) (*sql.PeerAnswer, error) {
+	return callPeer[sql.PeerAnswer](ctx, p, node, callSessions, r)
+}
+
+// RunTask implements jobs.Peers.
+func (p peers) RunTask(ctx context.Context, node kvpb.NodeID, t *jobs.Task) (*jobs.TaskResult, error) {
+	return callPeer[jobs.TaskResult](ctx, p, node, callTask, t)
+}
+
+func callPeer[Result, Request any](
+	ctx context.Context, p peers, node kvpb.NodeID, call string, r *Request,
+) (*Result, error) {
 	address, ok := p.node.directory.Address(node)
 	if !ok {
 		return nil, fmt.Errorf("node %d is not known", node)
 	}
-	return rpc.Call[sql.PeerRequest, sql.PeerAnswer](ctx, p.node.dialer, address, callSessions, r)
+	return rpc.Call[Request, Result](ctx, p.node.dialer, address, call, r)
 }
 
 var errNoSQL = errors.New("this node does not serve clients yet")
@@ -48,6 +60,14 @@ func (n *Node) handleSessions(ctx context.Context, r *sql.PeerRequest) (*sql.Pee
 		return nil, errNoSQL
 	}
 	return n.sql.Answer(ctx, r), nil
+}
+
+// handleTask runs a part of another node's job.
+func (n *Node) handleTask(ctx context.Context, t *jobs.Task) (*jobs.TaskResult, error) {
+	if !n.ready.Load() || n.draining.Load() {
+		return nil, errNoSQL
+	}
+	return n.services.Jobs.RunTask(ctx, t), nil
 }
 
 // lockedKeys returns up to limit entries of this node's lock tables, for pg_locks.

@@ -48,7 +48,8 @@ func (x *Transaction) CopyDatabase(
 		return nil, nil, UndefinedTemplate(template.Name)
 	}
 	originals := s.permanentContents(template.ID)
-	copies, oids, err := x.renumberedCopies(ctx, s, originals)
+	oids := OIDMap{}
+	copies, err := Image{s}.RenumberedCopies(originals, oids, func(ID) (ID, error) { return x.NewID(ctx) })
 	if err != nil {
 		return nil, nil, err
 	}
@@ -98,45 +99,63 @@ func (s *snapshot) permanentContents(database ID) []Descriptor {
 	return all
 }
 
-// renumberedCopies returns deep copies of descriptors of s, whose types have yet to be resolved. All their OIDs are
-// replaced by new ones in the same order, because the order of OIDs stands for the order of creation.
-func (x *Transaction) renumberedCopies(
-	ctx context.Context, s *snapshot, originals []Descriptor,
-) (copies []Descriptor, oids OIDMap, _ error) {
-	oids = OIDMap{}
+// RenumberedCopies returns deep copies of descriptors of the image, whose types have yet to be resolved. It replaces
+// their OIDs according to oids. For those that oids lacks, it adds the result of newID, in ascending order because the
+// order of OIDs stands for the order of creation.
+func (im Image) RenumberedCopies(
+	originals []Descriptor, oids OIDMap, newID func(old ID) (ID, error),
+) (copies []Descriptor, _ error) {
+	used := map[ID]bool{}
 	for _, original := range originals {
-		value, err := encode(Clone(original))
+		d, err := deepCopy(original)
 		if err != nil {
-			return nil, nil, err
-		}
-		d, err := decode(kvpb.KeyValue{Value: value})
-		if err != nil {
-			return nil, nil, err
+			return nil, err
 		}
 		h := d.Head()
 		h.Version, h.Fence, h.Guarded = 1, nil, false
 		if t, ok := d.(*Table); ok { // No job would finish or remove the copy of an index that is not public.
 			t.RemoveIndexes(func(ix *Index) bool { return ix.State != Public })
+			t.Reindexing = false
 		}
-		copies, oids[h.ID] = append(copies, d), 0
+		copies, used[h.ID] = append(copies, d), true
 		visitOIDsIn(reflect.ValueOf(d), func(oid ID) ID {
-			if _, isRole := s.byID.get(oid).(*Role); oid >= FirstUserID && oid <= maxID && !isRole {
-				oids[oid] = 0
+			if _, isRole := im.Get(oid).(*Role); oid >= FirstUserID && oid <= maxID && !isRole {
+				used[oid] = true
 			}
 			return oid
 		})
 	}
-	for _, oid := range slices.Sorted(maps.Keys(oids)) {
-		id, err := x.NewID(ctx)
+	for _, oid := range slices.Sorted(maps.Keys(used)) {
+		if oids[oid] != 0 {
+			continue
+		}
+		id, err := newID(oid)
 		if err != nil {
-			return nil, nil, err
+			return nil, err
 		}
 		oids[oid] = id
 	}
 	for _, d := range copies {
 		oids.renumber(d)
 	}
-	return copies, oids, nil
+	return copies, nil
+}
+
+func deepCopy(d Descriptor) (Descriptor, error) {
+	value, err := encode(Clone(d))
+	if err != nil {
+		return nil, err
+	}
+	return decode(kvpb.KeyValue{Value: value})
+}
+
+// Renumbered returns a deep copy of a descriptor with mapped OIDs. Its types are not resolved.
+func (m OIDMap) Renumbered(d Descriptor) (Descriptor, error) {
+	d, err := deepCopy(d)
+	if err == nil {
+		m.renumber(d)
+	}
+	return d, err
 }
 
 // renumber replaces the OIDs in a descriptor, including those in its stored SQL.
@@ -220,8 +239,8 @@ func copyStatistics(ctx context.Context, reader *txn.Txn, batch *txn.Batch, tabl
 	return nil
 }
 
-// createAll stores the descriptors of a database that x has created, and sends batch along with them. The descriptors
-// may refer to each other in any order. Their names need no locks, because no other transaction knows the database.
+// createAll stores new descriptors, which may refer to each other in any order, and sends batch along with them. It
+// neither locks nor checks their names, which is unnecessary in a database that x has created.
 func (x *Transaction) createAll(ctx context.Context, batch *txn.Batch, all []Descriptor) error {
 	for _, d := range all {
 		if err := x.touch(d.Head().ID, 0); err != nil {
@@ -245,6 +264,9 @@ func (x *Transaction) createAll(ctx context.Context, batch *txn.Batch, all []Des
 		for _, n := range namesOf(d) {
 			batch.Requests = append(batch.Requests, kvpb.Request{Kind: kvpb.Put, Key: n.key(), Value: encodeID(id)})
 			x.changes.names.set(n, id)
+		}
+		if db, ok := x.peek(DatabaseOf(d)).(*Database); ok && db.GCTTL > 0 && d.Kind() == TableKind {
+			batch.Requests = append(batch.Requests, retentionOf(id, db.GCTTL))
 		}
 	}
 	for requests := range slices.Chunk(batch.Requests, 1024) {

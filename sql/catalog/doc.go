@@ -57,6 +57,7 @@
 //	cow_map.go, search.go, change_log.go             the cache's trees, their index, and the log that updates them
 //	footprint.go                                     the objects on which a cached plan depends
 //	oid.go, copy_database.go                         derived OIDs, and copies of databases with new OIDs
+//	image.go, restore.go                             the schema in a backup, and the creation of its objects
 //	transaction*.go, amend.go                        a transaction's view, its changes and its commit
 //	resolver.go, resolve.go, list.go                 name resolution and listing
 //	table_lock.go, table_hold.go, fence.go           strong locks, weak locks and fences

@@ -134,7 +134,9 @@ func encode(d Descriptor) ([]byte, error) {
 	case *View:
 		storeTypes(d.Columns)
 	case *Sequence:
-		d.StoredType = StoredTypeOf(d.Type)
+		if d.Type != nil {
+			d.StoredType = StoredTypeOf(d.Type)
+		}
 	case *Type:
 		storeTypes(d.Columns)
 		if d.Base != nil {

@@ -156,3 +156,13 @@ func (cl *cleanup) holdRetirement(ctx context.Context, x *catalog.Transaction, p
 // allocator, which never repeats an ID. A table's own index IDs cannot be used, because they are handed out again after
 // a rollback, while the ingested data would still be there.
 const loadedIndex = 1 << 31
+
+// DiscardTables creates, in t, a job that deletes the data under table IDs that no descriptor has ever had.
+func DiscardTables(ctx context.Context, r *jobs.Registry, t *txn.Txn, tables []catalog.ID) error {
+	p := clearPayload{NeverVisible: true}
+	for _, id := range tables {
+		p.addTable(id)
+	}
+	_, err := r.Create(ctx, t, clearJob, p)
+	return err
+}

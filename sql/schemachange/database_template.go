@@ -52,24 +52,44 @@ func (env *Env) copyDatabase(ctx context.Context, template, d *catalog.Database)
 	if err != nil {
 		return err
 	}
+	var copies []*catalog.Table
 	for _, t := range tables {
-		if t.To.IsPartitionedBy(dependsOnOIDs) { // The new OIDs would belong to other partitions.
-			return pgerror.Unsupported("copying table " + quote(t.To.Name) +
-				", which is partitioned by object identifiers,")
+		if err := CheckRenumberable(t.To); err != nil {
+			return err
 		}
+		copies = append(copies, t.To)
 	}
 	largeObjects := catalog.TableCopy{From: catalog.LargeObjectTable(template.ID), To: catalog.LargeObjectTable(d.ID)}
 	c := &rowCopier{env: env, reader: reader, tables: append(slices.Clip(tables), largeObjects)}
 	if err := c.run(ctx); err != nil {
 		return err
 	}
+	return env.RenumberTables(ctx, d.Name, copies, oids)
+}
+
+// CheckRenumberable returns error 0A000 if the rows of a table would belong to other partitions with new OIDs.
+func CheckRenumberable(t *catalog.Table) error {
+	if t.IsPartitionedBy(dependsOnOIDs) {
+		return pgerror.Unsupported("copying table " + quote(t.Name) + ", which is partitioned by object identifiers,")
+	}
+	return nil
+}
+
+// RenumberTables makes the values of regclass and similar types refer to the new OIDs, in tables that the transaction
+// has copied into a database.
+func (env *Env) RenumberTables(
+	ctx context.Context, database string, tables []*catalog.Table, oids catalog.OIDMap,
+) (err error) {
+	if env.auth.rights, err = env.catalog.Rights(ctx, env.auth.user); err != nil {
+		return err
+	}
 	names := env.catalog.Names()
 	defer env.catalog.SetNames(names)
-	env.catalog.SetNames(catalog.Names{Database: d.Name, User: names.User}) // Index expressions are bound in the copy.
+	env.catalog.SetNames(catalog.Names{Database: database, User: names.User}) // Index expressions are bound there.
 	env.tx.kv.Step()
 	for _, t := range tables {
-		if storesOIDs(t.To) {
-			if err := env.renumberRows(ctx, t.To.ID, oids); err != nil {
+		if storesOIDs(t) {
+			if err := env.renumberRows(ctx, t.ID, oids); err != nil {
 				return err
 			}
 		}
@@ -192,11 +212,12 @@ func dependsOnOIDs(c *catalog.Column) bool {
 	return !c.Dropped && (namesObjects(c.Type) || strings.Contains(c.Computed, "'::reg"))
 }
 
-// namesObjects reports whether values of a type contain references to objects of their database.
+// namesObjects reports whether values of a type contain references to objects of the catalog.
 func namesObjects(t *types.T) bool {
 	switch t.OID {
 	case types.RegclassOID, types.RegtypeOID, types.RegprocOID, types.RegprocedureOID, types.RegoperOID,
-		types.RegoperatorOID, types.RegnamespaceOID, types.RegcollationOID, types.RegconfigOID, types.RegdictionaryOID:
+		types.RegoperatorOID, types.RegnamespaceOID, types.RegcollationOID, types.RegconfigOID, types.RegdictionaryOID,
+		types.RegroleOID:
 		return true
 	}
 	return t.Elem != nil && namesObjects(t.Elem) ||

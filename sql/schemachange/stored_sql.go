@@ -1,13 +1,16 @@
 package schemachange
 
 import (
+	"cmp"
 	"context"
 	"reflect"
+	"strings"
 
 	"github.com/cairndb/cairn/sql/bind"
 	"github.com/cairndb/cairn/sql/catalog"
 	"github.com/cairndb/cairn/sql/parser"
 	"github.com/cairndb/cairn/sql/pgerror"
+	"github.com/cairndb/cairn/sql/types"
 )
 
 // The catalog stores defaults, checks, generated columns, index expressions and views as SQL text with qualified names.
@@ -156,6 +159,33 @@ func (env *Env) storeRewritten(ctx context.Context, rewritten []rewrittenSQL) er
 					WithHint("Drop it, and create it again after the change.")
 			} else if err != nil {
 				return err
+			}
+		}
+	}
+	return nil
+}
+
+// RenameInSQL changes the stored SQL of d, which must be a clone, to refer to some relations by new names. x resolves
+// the old names, and is not changed.
+func RenameInSQL(
+	ctx context.Context, x *catalog.Transaction, d catalog.Relation, names map[catalog.ID]catalog.Name,
+) error {
+	bn := binder{catalog: x, types: &types.Context{Ctx: ctx}}
+	texts, err := bn.rewriteSQL(ctx, d, bind.Renaming{Relations: names})
+	if err != nil {
+		return err
+	}
+	constant := func(n catalog.Name) string { return quoteLiteral(quote(n.Schema)+"."+quote(n.Object)) + "::regclass" }
+	for _, s := range catalog.StoredSQLOf(d) {
+		*s.Text = cmp.Or(texts[*s.Text], *s.Text)
+		_, named := catalog.RelationsIn(*s.Text)
+		for _, old := range named {
+			r, err := x.Relation(ctx, old)
+			if err != nil {
+				return err
+			}
+			if r != nil && names[r.Head().ID].Object != "" {
+				*s.Text = strings.ReplaceAll(*s.Text, constant(old), constant(names[r.Head().ID]))
 			}
 		}
 	}

@@ -45,12 +45,13 @@ var resetStatementsFunction = &Overload{
 	},
 }
 
-// CairnFunctions returns the overloads of the function with a name in CairnSchema, or nil if there is none.
-func CairnFunctions(name string) []*Overload {
-	for _, f := range []*Overload{checkFunction, resetStatementsFunction} {
-		if name == f.Name {
-			return []*Overload{f}
-		}
-	}
-	return nil
+// cairnFunctions is constant after package initialization.
+var cairnFunctions = map[string][]*Overload{
+	checkFunction.Name: {checkFunction}, resetStatementsFunction.Name: {resetStatementsFunction},
 }
+
+// RegisterCairnFunction adds a function to CairnSchema. It may be called only during package initialization.
+func RegisterCairnFunction(f *Overload) { cairnFunctions[f.Name] = append(cairnFunctions[f.Name], f) }
+
+// CairnFunctions returns the overloads of the function with a name in CairnSchema, or nil if there is none.
+func CairnFunctions(name string) []*Overload { return cairnFunctions[name] }

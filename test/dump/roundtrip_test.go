@@ -1,6 +1,7 @@
 package dump
 
 import (
+	"fmt"
 	"os"
 	"path/filepath"
 	"strings"
@@ -43,13 +44,20 @@ func checkDatabase(t *testing.T, postgres, cairn, name string) {
 	requireSameDump(t, "Cairn's dump differs from PostgreSQL's",
 		run(t, "", "pg_dump", inDatabase(t, postgres, name)), plain)
 
-	psql(t, cairn, "CREATE DATABASE copied TEMPLATE "+name)
-	copied := inDatabase(t, cairn, "copied")
-	requireSameDump(t, "a copy of the database differs", plain, run(t, "", "pg_dump", copied))
-	if problems := psql(t, copied, "SELECT * FROM cairn.check()"); problems != "" {
-		t.Errorf("the copy of the database is inconsistent:\n%s", problems)
+	backups := t.TempDir()
+	for what, script := range map[string]string{
+		"a copy of the database": "CREATE DATABASE copied TEMPLATE " + name,
+		"a restored backup": job("backup('%s', database => '%s')", backups, name) +
+			job("restore('%s', into_database => 'copied')", backups),
+	} {
+		psql(t, cairn, script)
+		copied := inDatabase(t, cairn, "copied")
+		requireSameDump(t, what+" differs", plain, run(t, "", "pg_dump", copied))
+		if problems := psql(t, copied, "SELECT * FROM cairn.check()"); problems != "" {
+			t.Errorf("%s is inconsistent:\n%s", what, problems)
+		}
+		psql(t, cairn, "DROP DATABASE copied")
 	}
-	psql(t, cairn, "DROP DATABASE copied")
 
 	// Even in PostgreSQL, a restored database may dump slightly differently. Compare Cairn with a restored copy.
 	reference, restored := createDatabase(t, postgres, "restored"), createDatabase(t, cairn, "restored")
@@ -78,6 +86,11 @@ func checkDatabase(t *testing.T, postgres, cairn, name string) {
 	}
 }
 
+// job returns a psql script that calls a function of the cairn schema and waits for its job.
+func job(call string, arguments ...any) string {
+	return "SELECT cairn." + fmt.Sprintf(call, arguments...) + " AS job \\gset\nSELECT cairn.await_job(:job);\n"
+}
+
 // checkCluster compares the output of pg_dumpall, and restores Cairn's into new servers.
 func checkCluster(t *testing.T, postgres, cairn string) {
 	dumpAll := func(server string) string {
@@ -86,6 +99,11 @@ func checkCluster(t *testing.T, postgres, cairn string) {
 	}
 	script := dumpAll(cairn)
 	requireSameDump(t, "Cairn's dump differs from PostgreSQL's", dumpAll(postgres), script)
+
+	backups, empty := t.TempDir(), cluster.StartSingle(t, t.TempDir()).URL()
+	psql(t, cairn, job("backup('%s')", backups))
+	psql(t, empty, job("restore('%s')", backups))
+	requireSameDump(t, "a backup of the cluster was restored differently", script, dumpAll(empty))
 
 	script = strings.Replace(script, "CREATE ROLE postgres;\n", "", 1) // It fails in every new cluster.
 	postgres, cairn = startPostgres(t), cluster.StartSingle(t, t.TempDir()).URL()

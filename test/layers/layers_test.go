@@ -39,6 +39,12 @@ var allowed = map[string][]string{
 		"sql/planner", "sql/exec", "sql/partition", "sql/types/...", "sql/pgerror", "txn",
 		"sql/textsearch", "sql/admission",
 	},
+	"sql/objectstore":    {"sql/pgerror"},
+	"sql/backup/archive": {"sql/objectstore", "sql/pgerror"},
+	"sql/backup": {
+		"sql/backup/archive", "sql/catalog", "sql/exec", "sql/jobs", "sql/objectstore", "sql/pgerror",
+		"sql/schemachange", "sql/types", "txn", "kv/retention",
+	},
 	"sql/consistency": {
 		"sql/access", "sql/catalog", "sql/exec", "sql/bind", "sql/plan", "sql/pgerror", "sql/rowenc", "sql/types",
 		"txn",

@@ -1,0 +1,144 @@
+package main
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"maps"
+	"os"
+	"os/signal"
+	"reflect"
+	"slices"
+	"strings"
+	"syscall"
+	"text/tabwriter"
+	"time"
+
+	"github.com/jackc/pgx/v5"
+	"github.com/jackc/pgx/v5/pgconn"
+	"github.com/jackc/pgx/v5/pgconn/ctxwatch"
+	"github.com/spf13/cobra"
+	"github.com/spf13/pflag"
+
+	"github.com/cairndb/cairn/cmd/node"
+)
+
+// cancelTimeout is how long an interrupted command waits for the server to cancel its statement.
+const cancelTimeout = 5 * time.Second
+
+// connectSQL opens a connection whose statements are canceled when their context ends.
+func connectSQL(ctx context.Context, url string, notice func(message string)) (*pgx.Conn, error) {
+	config, err := pgx.ParseConfig(url)
+	if err != nil {
+		return nil, err
+	}
+	config.RuntimeParams["dialect"] = "postgres"
+	config.OnNotice = func(_ *pgconn.PgConn, n *pgconn.Notice) { notice(n.Message) }
+	config.BuildContextWatcherHandler = func(c *pgconn.PgConn) ctxwatch.Handler {
+		return &pgconn.CancelRequestContextWatcherHandler{Conn: c, DeadlineDelay: cancelTimeout}
+	}
+	return pgx.ConnectConfig(ctx, config)
+}
+
+// adminClient is the connection of a command that works through the functions and views of the cairn schema.
+type adminClient struct {
+	*pgx.Conn
+	url           string
+	out, progress io.Writer
+	notice        func(message string)
+}
+
+// withAdminClient gives a command the flag --url, and makes it call run with a connection.
+func withAdminClient(cmd *cobra.Command, run func(context.Context, *adminClient, []string) error) *cobra.Command {
+	url := cmd.Flags().String("url", "",
+		"connection `URL` of one or more nodes (default $CAIRN_URL, or "+defaultWorkloadURL+")")
+	cmd.RunE = func(cmd *cobra.Command, arguments []string) (err error) {
+		cmd.Flags().Visit(func(f *pflag.Flag) { // An unset shell variable must not silently select the default.
+			if f.Value.String() == "" {
+				err = fmt.Errorf("--%s must not be empty", f.Name)
+			}
+		})
+		if err != nil {
+			return err
+		}
+		ctx, stop := signal.NotifyContext(cmd.Context(), syscall.SIGINT, syscall.SIGTERM)
+		defer stop()
+		c := &adminClient{
+			url: cmp.Or(*url, os.Getenv("CAIRN_URL"), defaultWorkloadURL), notice: func(string) {},
+			out: cmd.OutOrStdout(), progress: cmd.ErrOrStderr(),
+		}
+		if err := c.connect(ctx); err != nil {
+			return &node.HintError{Err: err, Hint: "Pass the address of a running node with --url."}
+		}
+		defer func() { _ = c.Close(context.Background()) }()
+		err = run(ctx, c, arguments)
+		if e, ok := errors.AsType[*pgconn.PgError](err); ok {
+			err = fmt.Errorf("%s (SQLSTATE %s)", e.Message, e.Code)
+			if more := strings.TrimSpace(e.Detail + "\n  " + e.Hint); more != "" {
+				return &node.HintError{Err: err, Hint: more}
+			}
+		}
+		return err
+	}
+	return cmd
+}
+
+func (c *adminClient) connect(ctx context.Context) error {
+	conn, err := connectSQL(ctx, c.url, func(message string) { c.notice(message) })
+	if err == nil {
+		c.Conn = conn
+	}
+	return err
+}
+
+// sqlCall is a call of a function in the cairn schema. Arguments with a zero value are left out.
+type sqlCall struct {
+	function  string
+	arguments map[string]any
+}
+
+// text returns the call and its parameters. Because the values are parameters, pg_stat_activity shows no secrets.
+func (c sqlCall) text() (text string, parameters []any) {
+	var named []string
+	for _, name := range slices.Sorted(maps.Keys(c.arguments)) {
+		if value := c.arguments[name]; !reflect.ValueOf(value).IsZero() {
+			parameters = append(parameters, value)
+			named = append(named, fmt.Sprintf("%q => $%d", name, len(parameters)))
+		}
+	}
+	return fmt.Sprintf("cairn.%s(%s)", c.function, strings.Join(named, ", ")), parameters
+}
+
+// call runs a function and stores its value in result, which may be nil.
+func (c *adminClient) call(ctx context.Context, call sqlCall, result any) error {
+	text, parameters := call.text()
+	return c.QueryRow(ctx, "SELECT "+text, parameters...).Scan(result)
+}
+
+// printTable prints the result of a query with aligned columns, and returns its rows.
+func (c *adminClient) printTable(ctx context.Context, query string, parameters ...any) ([][]string, error) {
+	rows, err := c.Query(ctx, query, append([]any{pgx.QueryResultFormats{pgx.TextFormatCode}}, parameters...)...)
+	if err != nil {
+		return nil, err
+	}
+	var header []string
+	for _, field := range rows.FieldDescriptions() {
+		header = append(header, strings.ToUpper(field.Name))
+	}
+	table, err := pgx.CollectRows(rows, func(row pgx.CollectableRow) (values []string, _ error) {
+		for _, value := range row.RawValues() {
+			values = append(values, string(value))
+		}
+		return values, nil
+	})
+	if err != nil {
+		return nil, err
+	}
+	w := tabwriter.NewWriter(c.out, 0, 0, 2, ' ', 0)
+	for _, row := range append([][]string{header}, table...) {
+		fmt.Fprintln(w, strings.Join(row, "\t"))
+	}
+	return table, w.Flush()
+}

@@ -1,0 +1,151 @@
+package archive
+
+import (
+	"bytes"
+	"context"
+	"crypto/aes"
+	"crypto/cipher"
+	"crypto/hmac"
+	"crypto/pbkdf2"
+	"crypto/sha256"
+	"encoding/json"
+	"sync"
+
+	"github.com/klauspost/compress/zstd"
+
+	"github.com/cairndb/cairn/sql/objectstore"
+)
+
+// Key is the secret of the backups in a chain.
+type Key []byte
+
+// keyIterations is the number of PBKDF2 iterations that OWASP's Password Storage Cheat Sheet recommends for SHA-256.
+const keyIterations = 600_000
+
+// DeriveKey returns the key for a passphrase, or nil if the passphrase is empty. It takes about 0.1 s.
+func DeriveKey(passphrase string, salt []byte) (Key, error) {
+	if passphrase == "" {
+		return nil, nil
+	}
+	return pbkdf2.Key(sha256.New, passphrase, salt, keyIterations, sha256.Size)
+}
+
+// sign returns an HMAC of data, which differs for each purpose.
+func (k Key) sign(purpose string, data []byte) []byte {
+	mac := hmac.New(sha256.New, k)
+	mac.Write([]byte(purpose + "\x00"))
+	mac.Write(data)
+	return mac.Sum(nil)
+}
+
+// cipherOf returns the cipher for a file. Each file has its own key, so that random nonces cannot collide.
+func (k Key) cipherOf(name string) (cipher.AEAD, error) {
+	block, err := aes.NewCipher(k.sign("file", []byte(name)))
+	if err != nil {
+		return nil, err
+	}
+	return cipher.NewGCMWithRandomNonce(block)
+}
+
+// Block refers to a part of a file.
+type Block struct {
+	Offset int64  `json:"offset"`
+	Length int64  `json:"length"`
+	SHA256 []byte `json:"sha256"`
+}
+
+// maxBlockBytes limits the size of a block, so that a forged one cannot exhaust the memory.
+const maxBlockBytes = 1 << 30
+
+var (
+	encoder = sync.OnceValues(func() (*zstd.Encoder, error) {
+		return zstd.NewWriter(nil, zstd.WithEncoderLevel(zstd.SpeedFastest), zstd.WithEncoderCRC(false),
+			zstd.WithWindowSize(blockBytes))
+	})
+	decoder = sync.OnceValues(func() (*zstd.Decoder, error) {
+		return zstd.NewReader(nil, zstd.WithDecoderConcurrency(0), zstd.WithDecoderMaxMemory(maxBlockBytes))
+	})
+)
+
+// appendBlock compresses and encrypts data, and appends it to the contents of a file.
+func (a Archive) appendBlock(file []byte, name string, data []byte) ([]byte, Block, error) {
+	e, err := encoder()
+	if err != nil {
+		return nil, Block{}, err
+	}
+	start := len(file)
+	if file = e.EncodeAll(data, file); a.Key != nil {
+		c, err := a.Key.cipherOf(name)
+		if err != nil {
+			return nil, Block{}, err
+		}
+		file = c.Seal(file[:start], nil, file[start:], nil)
+	}
+	sum := sha256.Sum256(file[start:])
+	return file, Block{Offset: int64(start), Length: int64(len(file) - start), SHA256: sum[:]}, nil
+}
+
+// readBlock returns the verified data of a block. It reuses the memory of buffer.
+func (a Archive) readBlock(ctx context.Context, name string, b Block, buffer []byte) ([]byte, error) {
+	if b.Offset < 0 || b.Length <= 0 || b.Length > maxBlockBytes {
+		return nil, a.damaged(name, "has an invalid block")
+	}
+	data, err := a.Store.Read(ctx, name, b.Offset, b.Length)
+	switch sum := sha256.Sum256(data); {
+	case objectstore.IsMissing(err):
+		return nil, a.damaged(name, "is missing, or cannot be seen from every node")
+	case err != nil:
+		return nil, err
+	case int64(len(data)) < b.Length:
+		return nil, a.damaged(name, "is truncated")
+	case !bytes.Equal(sum[:], b.SHA256):
+		return nil, a.damaged(name, "has a wrong checksum")
+	}
+	if a.Key != nil {
+		c, err := a.Key.cipherOf(name)
+		if err != nil {
+			return nil, err
+		}
+		if data, err = c.Open(data[:0], nil, data, nil); err != nil {
+			return nil, a.damaged(name, "cannot be decrypted")
+		}
+	}
+	d, err := decoder()
+	if err != nil {
+		return nil, err
+	}
+	if data, err = d.DecodeAll(data, buffer[:0]); err != nil {
+		return nil, a.damaged(name, "cannot be decompressed")
+	}
+	return data, nil
+}
+
+// Trailer refers to the last block of a file, which holds JSON.
+type Trailer struct {
+	Name string `json:"name"`
+	Block
+}
+
+// Size returns the size of the whole file in bytes.
+func (t Trailer) Size() int64 { return t.Offset + t.Length }
+
+// writeFile stores a file that consists of some blocks and a trailer.
+func (a Archive) writeFile(ctx context.Context, name string, blocks []byte, trailer any) (Trailer, error) {
+	data, err := json.Marshal(trailer)
+	if err != nil {
+		return Trailer{}, err
+	}
+	file, block, err := a.appendBlock(blocks, name, data)
+	if err != nil {
+		return Trailer{}, err
+	}
+	return Trailer{name, block}, a.Store.Put(ctx, name, file)
+}
+
+func (a Archive) readTrailer(ctx context.Context, t Trailer, value any) error {
+	data, err := a.readBlock(ctx, t.Name, t.Block, nil)
+	if err == nil && json.Unmarshal(data, value) != nil {
+		return a.damaged(t.Name, "is malformed")
+	}
+	return err
+}

@@ -1,0 +1,294 @@
+package backup
+
+import (
+	"bytes"
+	"cmp"
+	"context"
+	"fmt"
+	"hash/crc32"
+	"maps"
+	"slices"
+	"strings"
+
+	"github.com/cairndb/cairn/sql/catalog"
+	"github.com/cairndb/cairn/sql/pgerror"
+	"github.com/cairndb/cairn/sql/schemachange"
+	"github.com/cairndb/cairn/sql/types"
+)
+
+// A restore of tables puts them into a database that is in use. Each object that they depend on, such as a type or a
+// trigger function, is looked up there by name. It is reused if it is compatible, and restored too if it is missing.
+
+// These OIDs belong to no object. newObject stands for the OID of a restored object until that is assigned, and
+// newSchema for the schema in RestoreRequest.IntoTable.
+const newObject, newSchema = catalog.FirstUserID - 1, catalog.FirstUserID - 2
+
+// addTables chooses the tables of the request and their dependencies.
+func (p *restorePlanner) addTables(ctx context.Context, from *catalog.Database) error {
+	into, err := p.target.Database(p.request.IntoDatabase)
+	if err != nil {
+		return pgerror.New(pgerror.Code(err), err.Error()).WithHint("Create the database before you restore tables.")
+	}
+	p.plan.OIDs[from.ID] = into.ID
+	for _, name := range p.request.Scope.Tables {
+		found, err := findTable(p.source, from.ID, name)
+		if err != nil {
+			return p.notInBackup(err)
+		}
+		for _, d := range found {
+			if !p.restores(d.Head().ID) {
+				p.create(d)
+			}
+		}
+	}
+	named := slices.Clip(p.objects)
+	for _, t := range catalog.Only[*catalog.Table](named) {
+		if err := p.isolate(t); err != nil {
+			return err
+		}
+	}
+	for _, d := range named {
+		if err := p.addDependencies(d); err != nil {
+			return err
+		}
+	}
+	maps.DeleteFunc(p.plan.OIDs, func(_, to catalog.ID) bool { return to == newObject })
+	if p.request.IntoTable == "" {
+		return nil
+	}
+	return p.rename(ctx, named, into)
+}
+
+func (p *restorePlanner) restores(id catalog.ID) bool { return p.plan.OIDs[id] == newObject }
+
+// create adds a clone of an object to those that are restored, and returns it.
+func (p *restorePlanner) create(d catalog.Descriptor) catalog.Descriptor {
+	d = catalog.Clone(d)
+	p.objects, p.plan.OIDs[d.Head().ID] = append(p.objects, d), newObject
+	if t, ok := d.(*catalog.Type); ok && t.ArrayID != 0 {
+		p.plan.OIDs[t.ArrayID] = newObject
+	}
+	return d
+}
+
+// isolate removes the links between a table and the tables that are not restored.
+func (p *restorePlanner) isolate(t *catalog.Table) error {
+	if parent := slices.IndexFunc(t.Parents, func(id catalog.ID) bool { return !p.restores(id) }); parent >= 0 {
+		return pgerror.Unsupported("restoring a partition or a child table without its parent").
+			WithHint("Restore %s, which includes %s, under another name.",
+				catalog.Describe(p.source.Get(t.Parents[parent])), catalog.Describe(t))
+	}
+	leaves := func(key catalog.ForeignKey) bool { return !p.restores(key.Table) || !p.restores(key.ReferencedTable) }
+	for _, key := range t.ForeignKeys {
+		if !leaves(key) || key.Parent != 0 {
+			continue
+		}
+		if !p.request.SkipForeignKeys {
+			return pgerror.Newf(pgerror.InvalidForeignKey, "foreign key %q of %s refers to %s, which is not restored",
+				key.Name, catalog.Describe(t), catalog.Describe(p.source.Get(key.ReferencedTable))).
+				WithHint("Restore both tables, or omit the key with --skip-foreign-keys (skip_foreign_keys in SQL).")
+		}
+		p.note("Foreign key %q of %s was left out.", key.Name, catalog.Describe(t))
+	}
+	t.ForeignKeys, t.ReferencedBy = slices.DeleteFunc(t.ForeignKeys, leaves), slices.DeleteFunc(t.ReferencedBy, leaves)
+	t.RemoveIndexes(func(ix *catalog.Index) bool { return ix.State != catalog.Public })
+	for i := range t.Columns {
+		if c := &t.Columns[i]; c.Dropped {
+			c.Type, c.StoredType = types.Text, catalog.StoredTypeOf(types.Text)
+		}
+	}
+	return nil
+}
+
+func (p *restorePlanner) addDependencies(d catalog.Descriptor) error {
+	for _, dependency := range p.source.Dependencies(d) {
+		if err := p.reuseOrCreate(dependency); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// reuseOrCreate finds the counterpart of a dependency in the target database, or else restores it.
+func (p *restorePlanner) reuseOrCreate(d catalog.Descriptor) error {
+	id, oids := d.Head().ID, p.plan.OIDs
+	if oids[id] != 0 {
+		return nil
+	}
+	// The name of an object includes its schema, and that of a function also its types.
+	for _, part := range p.source.Dependencies(d) {
+		if part.Kind() == catalog.SchemaKind ||
+			d.Kind() == catalog.FunctionKind && part.Kind() != catalog.FunctionKind {
+			if err := p.reuseOrCreate(part); err != nil || oids[id] != 0 {
+				return err
+			}
+		}
+	}
+	mapped, err := oids.Renumbered(d)
+	if err != nil {
+		return err
+	}
+	if existing := p.target.Namesake(mapped); existing != nil {
+		return p.reuse(d, existing)
+	}
+	if d.Kind() == catalog.TableKind || d.Kind() == catalog.ViewKind {
+		return pgerror.Newf(pgerror.UndefinedTable,
+			"the restored tables depend on %s, which does not exist in database %q",
+			catalog.Describe(d), p.request.IntoDatabase).WithHint(restoreWholeHint)
+	}
+	d = p.create(d)
+	if q, ok := d.(*catalog.Sequence); ok {
+		q.OwnerTable, q.OwnerColumn, q.Identity = 0, 0, false
+	}
+	for _, other := range p.source.All() { // An extension or a range type comes with its members.
+		if f, ok := other.(*catalog.Function); other.Head().MemberOf == id || ok && f.PartOf == id {
+			if err := p.reuseOrCreate(other); err != nil {
+				return err
+			}
+		}
+	}
+	return p.addDependencies(d)
+}
+
+const restoreWholeHint = "Restore the whole database under another name, and copy the rows from there."
+
+// reuse makes the restored objects refer to an existing object in place of d.
+func (p *restorePlanner) reuse(d, existing catalog.Descriptor) error {
+	oids := p.plan.OIDs
+	oids[d.Head().ID] = existing.Head().ID
+	if t, ok := d.(*catalog.Type); ok && t.ArrayID != 0 {
+		oids[t.ArrayID] = existing.(*catalog.Type).ArrayID
+	}
+	if err := p.addDependencies(essenceOf(d)); err != nil {
+		return err
+	}
+	mapped, err := oids.Renumbered(d)
+	if err != nil {
+		return err
+	}
+	if err := requireCompatible(mapped, existing); err != nil {
+		return err
+	}
+	reused := catalog.Clone(existing)
+	reused.Head().Dependents = slices.Clone(d.Head().Dependents)
+	p.plan.Reused = append(p.plan.Reused, catalog.Stored{Descriptor: reused})
+	return nil
+}
+
+// requireCompatible checks that rows and index entries that were written for one object are valid with another.
+func requireCompatible(old, existing catalog.Descriptor) error {
+	a, errOld := catalog.Stored{Descriptor: essenceOf(old)}.MarshalJSON()
+	b, errExisting := catalog.Stored{Descriptor: essenceOf(existing)}.MarshalJSON()
+	same := bytes.Equal(a, b)
+	if t, ok := old.(*catalog.Type); ok && same { // An enum may have gained labels.
+		for _, label := range t.Labels {
+			same = same && slices.ContainsFunc(existing.(*catalog.Type).Labels, func(l types.EnumLabel) bool {
+				return l.Name == label.Name && l.Rank == label.Rank
+			})
+		}
+	}
+	if err := cmp.Or(errOld, errExisting); err != nil || same {
+		return err
+	}
+	return pgerror.Newf(pgerror.ObjectNotInPrerequisiteState,
+		"the restored tables depend on %s, whose definition differs from that in the backup", catalog.Describe(old)).
+		WithHint(restoreWholeHint)
+}
+
+// essenceOf returns the parts of a definition on which the data and the stored SQL of other objects rely.
+func essenceOf(d catalog.Descriptor) catalog.Descriptor {
+	header, database := catalog.Header{ID: d.Head().ID, Name: d.Head().Name}, catalog.DatabaseOf(d)
+	layout := func(all []catalog.Column) (columns []catalog.Column) {
+		for _, c := range all {
+			if !c.Dropped && !c.Hidden {
+				columns = append(columns, catalog.Column{ID: c.ID, Name: c.Name, StoredType: c.StoredType})
+			}
+		}
+		return columns
+	}
+	switch d := catalog.Clone(d).(type) {
+	case *catalog.Table:
+		return &catalog.Table{Header: header, Database: database, Columns: layout(d.Columns)}
+	case *catalog.View:
+		return &catalog.View{Header: header, Database: database, Columns: layout(d.Columns)}
+	case *catalog.Sequence:
+		return &catalog.Sequence{Header: header, Database: database, Type: types.Int8}
+	case *catalog.Type:
+		d.Header, d.Labels, d.Default, d.RelationID, d.Columns = header, nil, "", 0, layout(d.Columns)
+		for i, check := range d.Checks {
+			d.Checks[i] = catalog.Check{Expr: check.Expr}
+		}
+		return d
+	case *catalog.Function:
+		// Only the results of an immutable function can be in an index or a generated column.
+		if d.Form == catalog.ExtensionForm || d.Form.IsRoutine() && d.Volatility != 'i' {
+			return &catalog.Function{Header: header, Database: database, Return: d.Return}
+		}
+		d.Header = header
+		return d
+	}
+	return &catalog.Schema{Header: header, Database: database}
+}
+
+// rename gives a table, which is the first of some objects, the name RestoreRequest.IntoTable. Its partitions,
+// sequences and indexes are renamed likewise, so that it can be restored beside the original: for orders and
+// old_orders, orders_pkey becomes old_orders_pkey.
+func (p *restorePlanner) rename(ctx context.Context, objects []catalog.Descriptor, into *catalog.Database) error {
+	to, err := parseName(p.request.IntoTable)
+	if err != nil {
+		return err
+	}
+	var schema catalog.ID
+	if to.Schema != "" {
+		existing := p.target.Schema(into.ID, to.Schema)
+		if existing == nil {
+			return pgerror.Newf(pgerror.InvalidSchemaName, "schema %q does not exist", to.Schema)
+		}
+		schema, p.plan.OIDs[newSchema] = newSchema, existing.ID
+	}
+	from := objects[0].Head().Name
+	names := map[catalog.ID]catalog.Name{}
+	for _, r := range catalog.Only[catalog.Relation](objects) {
+		names[r.Head().ID] = catalog.Name{
+			Schema: cmp.Or(to.Schema, p.source.Get(r.SchemaOf()).Head().Name),
+			Object: derivedName(r.Head().Name, from, to.Object),
+		}
+	}
+	source := p.service.config.Catalog.Begin(p.x.Txn(), catalog.Names{Database: p.request.Scope.Database})
+	defer source.RolledBack(ctx)
+	source.UseImage(p.source)
+	for _, r := range catalog.Only[catalog.Relation](p.objects) {
+		if err := schemachange.RenameInSQL(ctx, source, r, names); err != nil {
+			return err
+		}
+	}
+	for _, d := range objects {
+		catalog.SetName(d, names[d.Head().ID].Object, schema)
+	}
+	for _, t := range catalog.Only[*catalog.Table](objects) {
+		for _, ix := range t.Keys() {
+			ix.Name = derivedName(ix.Name, from, to.Object)
+		}
+		for i := range t.Statistics {
+			o := &t.Statistics[i]
+			o.Name, o.Schema = derivedName(o.Name, from, to.Object), cmp.Or(schema, o.Schema)
+		}
+	}
+	return nil
+}
+
+// derivedName returns the name for a part of a table whose own name changes.
+func derivedName(name, from, to string) string {
+	if from == to {
+		return name
+	}
+	rest, found := strings.CutPrefix(name, from)
+	if !found {
+		rest = "_" + name
+	}
+	if len(to+rest) <= catalog.MaxNameLengthBytes {
+		return to + rest
+	}
+	hash := fmt.Sprintf("_%08x", crc32.ChecksumIEEE([]byte(to+rest)))
+	return strings.ToValidUTF8((to + rest)[:catalog.MaxNameLengthBytes-len(hash)], "") + hash
+}
