@@ -46,7 +46,11 @@ func (s *Session) runDo(ctx context.Context, n *parser.Do, p *prepared) error {
 	}
 	const name = "inline_code_block"
 	signature := plpgsql.Signature{Kind: plpgsql.Block, Name: name, Display: name, Return: types.Void}
-	body, err := s.compilePLpgSQL(ctx, signature, n.Body, s.settings.value("check_function_bodies") == "on")
+	text, err := s.standardStrings(n.Body)
+	if err != nil {
+		return schemachange.LocateInLiteral(err, p.text, n.Body)
+	}
+	body, err := s.compilePLpgSQL(ctx, signature, text, s.settings.value("check_function_bodies") == "on")
 	if err != nil {
 		return schemachange.LocateInLiteral(err, p.text, n.Body)
 	}

@@ -1,9 +1,14 @@
 package sql
 
 import (
+	"context"
+
+	"github.com/cairndb/cairn/sql/catalog"
 	"github.com/cairndb/cairn/sql/charset"
 	"github.com/cairndb/cairn/sql/parser/postgres"
+	"github.com/cairndb/cairn/sql/pgerror"
 	"github.com/cairndb/cairn/sql/settings"
+	"github.com/cairndb/cairn/sql/types"
 )
 
 // Encoding returns the session's client_encoding. The session converts the query strings, parameters and COPY data that
@@ -20,15 +25,58 @@ func (s *Session) standardText(text string) (string, error) {
 		}
 		text = string(decoded)
 	}
-	v := s.settings.current
-	if !v.BackslashEscapes || v.MySQL {
+	return s.standardStrings(text)
+}
+
+// backslashEscapes reports whether the session uses PostgreSQL's dialect with standard_conforming_strings off.
+func (s *Session) backslashEscapes() bool {
+	return s.settings.current.BackslashEscapes && !s.settings.current.MySQL
+}
+
+// standardStrings converts SQL that is written for the session's standard_conforming_strings to standard SQL.
+func (s *Session) standardStrings(text string) (string, error) {
+	if !s.backslashEscapes() {
 		return text, nil
 	}
 	text, warnings, err := postgres.MarkEscapeStrings(text)
-	if v.Get(settings.Builtin("escape_string_warning")) == "on" {
+	if s.settings.current.Get(settings.Builtin("escape_string_warning")) == "on" {
 		for _, w := range warnings {
 			s.notice("WARNING", w)
 		}
 	}
 	return text, err
+}
+
+// checkBodyStrings returns error 0A000 if the body of a new routine relies on the session's
+// standard_conforming_strings = off, which does not apply to it.
+func (s *Session) checkBodyStrings(f *catalog.Function) error {
+	if !s.backslashEscapes() || f.BackslashEscapes() {
+		return nil
+	}
+	if marked, _, err := postgres.MarkEscapeStrings(f.Body); err != nil || marked == f.Body {
+		return err
+	}
+	return pgerror.Unsupported("a routine whose body depends on the session's standard_conforming_strings").
+		WithHint("Use the escape string syntax (E'...'), or add SET standard_conforming_strings = off to the routine.")
+}
+
+// Definition implements types.ObjectFunctions.
+func (s *sessionFunctions) Definition(ctx context.Context, request types.DefinitionRequest) (string, bool, error) {
+	return s.printedSQL(s.Inspector.Definition(ctx, request))
+}
+
+// Expression implements types.ObjectFunctions.
+func (s *sessionFunctions) Expression(
+	ctx context.Context, stored string, relation types.OID, pretty bool,
+) (string, bool, error) {
+	return s.printedSQL(s.Inspector.Expression(ctx, stored, relation, pretty))
+}
+
+// printedSQL adapts a definition to the session's standard_conforming_strings, because a dump is restored with the
+// value under which it was taken.
+func (s *Session) printedSQL(text string, found bool, err error) (string, bool, error) {
+	if s.backslashEscapes() {
+		text = postgres.DoubleBackslashes(text)
+	}
+	return text, found, err
 }

@@ -47,10 +47,15 @@ func (n *nestedStatement) Context() string {
 }
 
 // begin makes the statement the innermost activity, and parses it if necessary. The caller must call end.
-func (n *nestedStatement) begin(ctx context.Context) error {
+func (n *nestedStatement) begin(ctx context.Context) (err error) {
 	n.session.calls.beginActivity(n)
 	if n.statements != nil {
 		return nil
+	}
+	if n.source.Kind == plpgsql.Dynamic {
+		if n.source.SQL, err = n.session.standardStrings(n.source.SQL); err != nil {
+			return err
+		}
 	}
 	statements, err := routineHost{n.session}.Parse(ctx, n.source.SQL)
 	switch {

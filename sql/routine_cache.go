@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"github.com/cairndb/cairn/sql/catalog"
+	"github.com/cairndb/cairn/sql/parser/postgres"
 	"github.com/cairndb/cairn/sql/pgerror"
 	"github.com/cairndb/cairn/sql/plpgsql"
 	"github.com/cairndb/cairn/sql/settings"
@@ -175,11 +176,22 @@ func (s *Session) compileBody(
 		body, err := s.compileSQL(ctx, f, call)
 		return &compiledBody{routineBody: body, stackBytes: routineStackBytes}, err
 	}
+	return s.compilePLpgSQLRoutine(ctx, f, call)
+}
+
+// compilePLpgSQLRoutine is compileBody for PL/pgSQL. If call is nil, it validates the body.
+func (s *Session) compilePLpgSQLRoutine(
+	ctx context.Context, f *catalog.Function, call *types.RoutineCall,
+) (*compiledBody, error) {
 	signature, err := s.signatureOf(ctx, f, call)
+	text := f.Body
+	if err == nil && f.BackslashEscapes() {
+		text, _, err = postgres.MarkEscapeStrings(text)
+	}
 	if err != nil {
 		return nil, err
 	}
-	return s.compilePLpgSQL(ctx, signature, f.Body, false)
+	return s.compilePLpgSQL(ctx, signature, text, call == nil)
 }
 
 func (s *Session) compilePLpgSQL(
@@ -278,13 +290,13 @@ func (s *Session) checkFunctionBody(ctx context.Context, f *catalog.Function) er
 		return err
 	}
 	defer leave()
+	if err := s.checkBodyStrings(f); err != nil {
+		return err
+	}
 	if f.Language == catalog.LanguageSQL {
 		return s.checkSQLBody(ctx, f)
 	}
-	signature, err := s.signatureOf(ctx, f, nil)
-	if err == nil {
-		_, err = s.compilePLpgSQL(ctx, signature, f.Body, true)
-	}
+	_, err = s.compilePLpgSQLRoutine(ctx, f, nil)
 	return err
 }
 

@@ -368,3 +368,16 @@ func (f *Function) ManagesLargeObjects() bool {
 	return f.Language.IsLinked() && strings.TrimPrefix(f.Library, "$libdir/") == "lo" && f.Body == "lo_manage" &&
 		f.Return.OID == types.TriggerOID && len(f.Parameters) == 0 && !f.ReturnsSet
 }
+
+// BackslashEscapes reports whether a backslash is an escape in the ordinary strings of Body. Only the routine's own SET
+// clause counts, because a function in an index must return the same result in all sessions.
+func (f *Function) BackslashEscapes() bool {
+	return slices.ContainsFunc(f.Settings, func(setting string) bool {
+		value, found := strings.CutPrefix(setting, "standard_conforming_strings=")
+		if !found {
+			return false
+		}
+		on, err := types.Parse(&types.Context{}, types.Boolean, value)
+		return err == nil && !on.Bool()
+	})
+}

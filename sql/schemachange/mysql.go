@@ -35,6 +35,9 @@ func BodyGrammar(f *catalog.Function) parser.Grammar {
 	if f.MySQL {
 		return mysql.Grammar(0)
 	}
+	if f.BackslashEscapes() {
+		return postgres.EscapesGrammar
+	}
 	return postgres.Grammar
 }
 

@@ -68,3 +68,34 @@ func escapeWarning(escaped string) *pgerror.Error {
 	}
 	return warning("escape", `Use the escape string syntax for escapes, e.g., E'\r\n'.`)
 }
+
+// EscapesGrammar is Grammar with standard_conforming_strings = off.
+var EscapesGrammar = parser.Grammar{
+	Parse: func(text string) ([]parser.Statement, error) {
+		marked, _, err := MarkEscapeStrings(text)
+		if err != nil {
+			return nil, err
+		}
+		return Parse(marked)
+	},
+	Nodes: func(text string) int {
+		marked, _, _ := MarkEscapeStrings(text) // Parse reports the error.
+		return Grammar.Nodes(marked)
+	},
+}
+
+// DoubleBackslashes converts standard SQL to text that means the same with standard_conforming_strings = off.
+func DoubleBackslashes(text string) string {
+	if !strings.Contains(text, `\`) {
+		return text
+	}
+	var out strings.Builder
+	copied := 0
+	for s := (scanner{text: text}); s.next() != tokenEnd; {
+		if text[s.at] == '\'' {
+			out.WriteString(text[copied:s.at] + strings.ReplaceAll(text[s.at:s.pos], `\`, `\\`))
+			copied = s.pos
+		}
+	}
+	return out.String() + text[copied:]
+}

@@ -26,6 +26,21 @@ SET standard_conforming_strings = off;
 SET escape_string_warning = off;
 SELECT 'a\tb', 'c\\d', text'x\x41', E'\\', $$a\b$$, n'\x42', 1 AS "a\";
 SELECT U&'\0041';
+CREATE TABLE paths ("a\" text DEFAULT 'c:\\new' CHECK ("a\" <> '\'\\')) PARTITION BY LIST ("a\");
+CREATE TABLE new_paths PARTITION OF paths FOR VALUES IN ('c:\\new');
+CREATE INDEX ON paths (replace("a\", '\\', '/'));
+CREATE VIEW separator AS SELECT '\\'::text AS s;
+\d new_paths
+\sv separator
+DO $$ BEGIN RAISE NOTICE 'it\'s %', length('a\nb'); END $$;
+DO $$ DECLARE t text; BEGIN EXECUTE $q$SELECT 'a\'b'$q$ INTO t; RAISE NOTICE '%', t; END $$;
+CREATE FUNCTION in_sql(t text = '\\') RETURNS text LANGUAGE sql SET standard_conforming_strings = false
+    AS $$ SELECT '\x41\'' || t $$;
+CREATE FUNCTION in_plpgsql() RETURNS text LANGUAGE plpgsql SET standard_conforming_strings = off
+    AS $$ BEGIN RETURN '\x41\''; END $$;
+\sf in_plpgsql
+SELECT pg_get_function_arguments('in_sql'::regproc);
 SHOW standard_conforming_strings;
 RESET standard_conforming_strings;
 SELECT 'a\tb';
+SELECT in_sql(), in_plpgsql();
