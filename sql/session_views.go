@@ -16,17 +16,22 @@ func (s *sessionFunctions) Settings() []catalog.Setting {
 		if g.Hidden {
 			continue
 		}
-		source := "default"
+		source, reset := "default", g.Default
+		if s.settings.initial != nil {
+			reset = s.settings.initial.Get(g)
+		}
 		if v := s.settings.current.Get(g); v != g.Default {
 			source = "session"
-			if s.settings.initial != nil && v == s.settings.initial.Get(g) {
+			if v == reset {
 				source = "client"
 			}
 		}
+		minimum, maximum, choices := g.ValidValues()
 		list = append(list, catalog.Setting{
 			Name: g.Name, Value: g.WithoutUnit(s.show(g)), Unit: g.Unit, Category: g.Category,
 			Description: g.Description, Context: g.Context, VarType: g.Kind, Source: source,
-			Default: g.WithoutUnit(g.Default),
+			Default: g.WithoutUnit(g.Default), Reset: g.WithoutUnit(reset),
+			Minimum: minimum, Maximum: maximum, Choices: choices,
 		})
 	}
 	return list

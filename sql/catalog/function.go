@@ -381,3 +381,11 @@ func (f *Function) BackslashEscapes() bool {
 		return err == nil && !on.Bool()
 	})
 }
+
+// Source returns the language and the source text that the system catalogs show for a routine.
+func (f *Function) Source() (Language, string) {
+	if f.Form == AggregateForm {
+		return LanguageInternal, "aggregate_dummy"
+	}
+	return f.Language, f.Body
+}

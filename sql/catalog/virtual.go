@@ -135,6 +135,9 @@ type AuthenticationRule struct {
 // Setting is a row of pg_settings.
 type Setting struct {
 	Name, Value, Unit, Category, Description, Context, VarType, Source, Default string
+	// Reset is the value that RESET restores. Minimum and Maximum are set for numbers, and Choices for enums.
+	Reset, Minimum, Maximum string
+	Choices                 []string
 }
 
 // Activity describes a session for pg_stat_activity and pg_locks. It is sent between nodes as JSON.

@@ -54,6 +54,9 @@ var Reported = []string{
 	"standard_conforming_strings", "TimeZone",
 }
 
+// cLocales are the names of the locales that format values as the locale C does.
+var cLocales = []string{"C", "POSIX", "C.UTF-8", "C.utf8"}
+
 // onlyValues lists the accepted values of parameters whose other values would require behavior that Cairn lacks.
 var onlyValues = map[string][]string{
 	"backslash_quote":             {"safe_encoding", "on"},
@@ -70,12 +73,12 @@ var onlyValues = map[string][]string{
 	"quote_all_identifiers":       {"off"},
 	"default_table_access_method": {"heap"},
 	"default_tablespace":          {"", "pg_default"},
-	"temp_tablespaces":            {"", "pg_default"},
+	"temp_tablespaces":            {"", `""`, "pg_default"},
 	"allow_system_table_mods":     {"off"},
 	"password_encryption":         {"scram-sha-256"},
-	"lc_monetary":                 {"C", "POSIX"},
-	"lc_numeric":                  {"C", "POSIX"},
-	"lc_time":                     {"C", "POSIX"},
+	"lc_monetary":                 cLocales,
+	"lc_numeric":                  cLocales,
+	"lc_time":                     cLocales,
 	"local_preload_libraries":     {""},
 	"session_preload_libraries":   {""},
 	"timezone_abbreviations":      {"Default"},
@@ -215,6 +218,11 @@ func (p *Parameter) Settable() error {
 			"parameter \"%s\" cannot be set after connection start", p.Name)
 	}
 	return nil
+}
+
+// ValidValues returns the bounds of a number in its base unit, or the values of an enum. The other results are empty.
+func (p *Parameter) ValidValues() (minimum, maximum string, choices []string) {
+	return p.minimum, p.maximum, p.choices
 }
 
 // NamesRole reports whether the parameter is that of SET ROLE or SET SESSION AUTHORIZATION.

@@ -48,15 +48,15 @@ func (r *reader) column(relation catalog.Relation, number int, c *catalog.Column
 	length, octets := functions.CharacterLengths(c.Type)
 	precision, radix, scale := functions.NumericPrecision(c.Type)
 	dataType, typeSchema := r.dataType(c.Type)
-	domainCatalog, domainSchema, domainName := types.DNull, types.DNull, types.DNull
-	notNull := c.NotNull
-	if t := r.userType(c.Type.Domain); t != nil {
-		notNull = notNull || t.NotNull
-		domainCatalog, domainSchema, domainName = r.database, r.SchemaName(t.Schema), types.String(t.Name)
-	}
+	domain := r.userType(c.Type.Domain)
+	domainCatalog, domainSchema, domainName := r.typeNames(domain)
+	notNull := c.NotNull || domain != nil && domain.NotNull
 	collation := [3]types.Datum{types.DNull, types.DNull, types.DNull}
 	if k := c.Type.Collation; k != nil {
 		collation = [3]types.Datum{r.database, types.String(catalog.PgCatalogSchemaName), types.String(k.Name)}
+		if defined, ok := r.Descriptor(catalog.ID(k.OID)).(*catalog.Function); ok {
+			collation[1], collation[2] = r.SchemaName(defined.Schema), types.String(defined.Name)
+		}
 	}
 	value, generated, expression := r.Expression("column_default", c.Default, 0), "NEVER", types.DNull
 	if c.Generated != "" {

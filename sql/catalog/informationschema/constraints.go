@@ -213,10 +213,7 @@ func checkConstraintsRows(s *systemtable.Scan) error {
 		if !r.rights.Owns(t) {
 			continue
 		}
-		for _, c := range t.Checks {
-			s.Emit(r.database, r.SchemaName(t.Schema), types.String(c.Name),
-				types.String("("+r.Expression("check_clause", c.Expr, t.ID).S+")"))
-		}
+		r.emitChecks(t.Schema, t.Checks)
 		for _, c := range t.VisibleColumns() {
 			if c.NotNull {
 				s.Emit(r.database, r.SchemaName(t.Schema), types.String(notNullName(t, c)),
@@ -224,5 +221,19 @@ func checkConstraintsRows(s *systemtable.Scan) error {
 			}
 		}
 	}
-	return nil
+	userTypes, err := s.Types()
+	for _, t := range userTypes {
+		if r.rights.Owns(t) {
+			r.emitChecks(t.Schema, t.Checks)
+		}
+	}
+	return err
+}
+
+// emitChecks emits the rows of check_constraints for the checks of a table or a domain.
+func (r *reader) emitChecks(schema catalog.ID, checks []catalog.Check) {
+	for _, c := range checks {
+		clause := strings.TrimPrefix(r.Definition("check_clause", types.ConstraintDefinition, c.OID).S, "CHECK ")
+		r.Emit(r.database, r.SchemaName(schema), types.String(c.Name), types.String(clause))
+	}
 }

@@ -27,8 +27,11 @@ func init() {
 	maps.Copy(definitions, map[string]systemtable.Definition{
 		"information_schema_catalog_name": {Columns: "catalog_name", Rows: catalogNameRows},
 		"schemata":                        {Columns: "catalog_name schema_name schema_owner", Rows: schemataRows},
-		"tables": {Columns: "table_catalog table_schema table_name table_type is_insertable_into is_typed",
-			Lookups: "table_name", Schema: "table_schema", Rows: tablesRows},
+		"tables": {
+			Columns: `table_catalog table_schema table_name table_type is_insertable_into is_typed
+				user_defined_type_catalog user_defined_type_schema user_defined_type_name`,
+			Lookups: "table_name", Schema: "table_schema", Rows: tablesRows,
+		},
 		"columns": {
 			Columns: `table_catalog table_schema table_name column_name ordinal_position column_default is_nullable
 				data_type character_maximum_length character_octet_length numeric_precision numeric_precision_radix
@@ -135,6 +138,14 @@ func (r *reader) userType(oid types.OID) *catalog.Type {
 	return nil
 }
 
+// typeNames returns the parts of a type's qualified name. They are NULL if t is nil.
+func (r *reader) typeNames(t *catalog.Type) (database, schema, name types.Datum) {
+	if t == nil {
+		return types.DNull, types.DNull, types.DNull
+	}
+	return r.database, r.SchemaName(t.Schema), types.String(t.Name)
+}
+
 // baseTables returns the tables that have storage.
 func (r *reader) baseTables() []*catalog.Table {
 	var found []*catalog.Table
@@ -189,16 +200,16 @@ func tablesRows(s *systemtable.Scan) error {
 			} else if t.IsSystemView() {
 				kind = "VIEW"
 			}
+			typeCatalog, typeSchema, typeName := r.typeNames(r.userType(types.OID(t.OfType)))
 			s.Emit(r.database, r.SchemaName(t.Schema), types.String(t.Name), types.String(kind),
-				yesOrNo(!t.IsVirtual()),
-				yesOrNo(false))
+				yesOrNo(!t.IsVirtual()), yesOrNo(t.OfType != 0), typeCatalog, typeSchema, typeName)
 		case *catalog.View:
 			allows, err := r.updatability(t, "is_insertable_into")
 			if err != nil {
 				return err
 			}
 			s.Emit(r.database, r.SchemaName(t.Schema), types.String(t.Name), types.String("VIEW"),
-				yesOrNo(allows.Insertable), yesOrNo(false))
+				yesOrNo(allows.Insertable), yesOrNo(false), types.DNull, types.DNull, types.DNull)
 		}
 	}
 	return nil

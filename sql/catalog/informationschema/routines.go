@@ -59,7 +59,12 @@ func routinesRows(s *systemtable.Scan) error {
 		if f.Form == catalog.ProcedureForm {
 			result, nullCall = slices.Repeat([]types.Datum{types.DNull}, len(result)), types.DNull
 		}
-		if f.Language == catalog.LanguageSQL {
+		language, source := f.Source()
+		definition := types.DNull
+		if r.rights.Owns(f) {
+			definition = text(source)
+		}
+		if language == catalog.LanguageSQL {
 			body = "SQL"
 		}
 		if f.SecurityDefiner {
@@ -71,7 +76,7 @@ func routinesRows(s *systemtable.Scan) error {
 		}
 		s.Emit(slices.Concat(r.routineNames(f), []types.Datum{form}, result,
 			[]types.Datum{
-				text(body), r.forOwner(f, f.Body), text(strings.ToUpper(f.Language.String())), text("GENERAL"),
+				text(body), definition, text(strings.ToUpper(language.String())), text("GENERAL"),
 				yesOrNo(f.Volatility == 'i'), text("MODIFIES"), nullCall, yes, types.Int(0), text(security), no, no,
 			})...)
 	}

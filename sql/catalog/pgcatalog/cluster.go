@@ -40,8 +40,9 @@ var clusterTables = map[string]systemtable.Definition{
 	"pg_shdescription": {Columns: "objoid classoid description", Rows: sharedDescriptionRows},
 	"pg_tablespace":    {Columns: "oid spcname spcowner", Rows: tablespaceRows},
 	"pg_settings": {
-		Columns: `name setting unit category short_desc context vartype source boot_val reset_val pending_restart`,
-		Rows:    settingRows,
+		Columns: `name setting unit category short_desc context vartype source boot_val reset_val pending_restart
+			min_val max_val enumvals`,
+		Rows: settingRows,
 	},
 	"pg_stat_activity": {
 		Columns: `datid datname pid usesysid usename application_name client_addr client_port backend_start xact_start
@@ -220,7 +221,8 @@ func settingRows(s *systemtable.Scan) error {
 	for _, x := range s.Session.Settings() {
 		s.Emit(types.String(x.Name), types.String(x.Value), systemtable.TextOrNull(x.Unit), types.String(x.Category),
 			types.String(x.Description), types.String(x.Context), types.String(x.VarType), types.String(x.Source),
-			types.String(x.Default), types.String(x.Default), types.Bool(false))
+			types.String(x.Default), types.String(x.Reset), types.Bool(false), systemtable.TextOrNull(x.Minimum),
+			systemtable.TextOrNull(x.Maximum), textsOrNull(x.Choices))
 	}
 	return nil
 }

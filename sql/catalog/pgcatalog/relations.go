@@ -113,7 +113,7 @@ func (c *class) emit(s *systemtable.Scan, owners map[string]catalog.ID) bool {
 		file = 0
 	}
 	identity := cmp.Or(c.identity, 'd')
-	if c.kind != 'r' && c.kind != 'm' && c.kind != 'p' {
+	if c.kind != 'r' && c.kind != 'm' && c.kind != 'p' || c.schema == catalog.PgCatalogSchemaID {
 		identity = 'n'
 	}
 	return s.Emit(systemtable.ID(c.id), types.String(c.name), systemtable.ID(c.schema), systemtable.ID(owners[c.owner]),
@@ -444,10 +444,11 @@ func storedKeyType(t *catalog.Table, ix *catalog.Index, position int) (_ *types.
 		return nil, false
 	}
 	stored, ok := types.ByOID(class.StoredType)
-	if element := t.Column(ix.Columns[position].Column).Type.Elem; ok && stored.IsPseudo() {
-		return element, element != nil
+	own := t.Column(ix.Columns[position].Column).Type
+	if ok && stored.IsPseudo() {
+		return own.Elem, own.Elem != nil
 	}
-	return stored, ok
+	return stored, ok && stored.OID != own.DeclaredOID()
 }
 
 func defaultRows(s *systemtable.Scan) error {

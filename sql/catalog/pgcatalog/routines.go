@@ -153,9 +153,9 @@ func emitRoutine(s *systemtable.Scan, f *catalog.Function, owner catalog.ID) err
 	if f.Form == catalog.ProcedureForm {
 		kind = 'p'
 	}
-	language, source := f.Language, f.Body
+	language, source := f.Source()
 	if f.Form == catalog.AggregateForm {
-		kind, language, source = 'a', catalog.LanguageInternal, "aggregate_dummy"
+		kind = 'a'
 	}
 	if f.ReturnsSet {
 		rows = float64(cmp.Or(f.Rows, catalog.DefaultRows))

@@ -271,10 +271,9 @@ func defineFunctionDefinitions(d definitions) {
 				parts[i] += types.QuoteIdentifier(o.ArgNames[i]) + " "
 			}
 			parts[i] += t.String()
-			if t.OID == types.AnyOID {
-				parts[i] = strings.TrimSuffix(parts[i], "any") + `"any"`
-				parts[i] = strings.ReplaceAll(parts[i], `""any""`, `"any"`)
-			}
+		}
+		if o.WithinGroup {
+			return orderedSetParameters(parts, o.OrderedSetArgs)
 		}
 		for i, t := range o.ReturnTypes {
 			parts = append(parts, "OUT "+types.QuoteIdentifier(o.ReturnNames[i])+" "+t.String())
@@ -289,6 +288,12 @@ func defineFunctionDefinitions(d definitions) {
 		}
 		return o.Return.String()
 	}))
+}
+
+// orderedSetParameters joins the printed parameters of an ordered-set aggregate, given the number of direct ones.
+func orderedSetParameters(parts []string, direct int) string {
+	aggregated := parts[min(direct, len(parts)-1):] // VARIADIC "any" can be both direct and aggregated.
+	return strings.TrimSpace(strings.Join(parts[:direct], ", ") + " ORDER BY " + strings.Join(aggregated, ", "))
 }
 
 // defineNames implements the to_reg* and pg_*_is_visible functions.
