@@ -143,6 +143,8 @@ func (w catalogWriter) setComment(ctx context.Context, a pgcatalog.Address, text
 		return c.Catalog == name && c.Object == uint32(a.ID) && c.Text != ""
 	})
 	switch {
+	case a.Column == 0 && name == "pg_largeobject" && !isStored:
+		return w.run(ctx, fmt.Sprintf("COMMENT ON LARGE OBJECT %d IS %s", a.ID, functions.QuoteLiteral(text)))
 	case a.Column == 0 && (isStored || o == nil && text != "" && name != "pg_event_trigger"):
 		return w.run(ctx, "", parser.Statement{
 			AST: &parser.CommentOnOID{Catalog: name, Object: uint32(a.ID), Text: text},

@@ -114,6 +114,8 @@ const (
 	// Backups enables history scans and the jobs that users start. An older node would answer a history scan with only
 	// the newest versions.
 	Backups = Ninth
+	// LargeObjectComments enables comments on large objects, which an older node would drop when it rewrites one.
+	LargeObjectComments = Ninth
 )
 
 // Binary is the range of cluster versions that a binary supports.

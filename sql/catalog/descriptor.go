@@ -151,6 +151,8 @@ type Database struct {
 	EventTriggers     []EventTrigger      `json:"eventTriggers,omitempty"`
 	// Comments is replaced, never changed in place.
 	Comments []BuiltInComment `json:"comments,omitempty"`
+	// LargeObjectComments is set once any large object has had a comment. Until then pg_description need not read them.
+	LargeObjectComments bool `json:"largeObjectComments,omitempty"`
 }
 
 // BuiltInComment is a comment on an object without a descriptor. It replaces the object's own, even if Text is empty.

@@ -15,7 +15,7 @@ import (
 	"github.com/cairndb/cairn/txn"
 )
 
-// LargeObject is the owner and the privileges of a large object. It is a Descriptor so that Rights can judge it, but it
+// LargeObject is the metadata of a large object. It is a Descriptor so that Rights can judge it, but it
 // is stored like a row, because a database may have millions. Its ID is its OID, which is unique only among the large
 // objects of its database.
 //
@@ -84,6 +84,7 @@ type storedLargeObject struct {
 	Owner   ID            `json:"owner"`
 	Granted bool          `json:"granted,omitempty"`
 	Grants  []storedGrant `json:"grants,omitempty"`
+	Comment string        `json:"comment,omitempty"`
 }
 
 type storedGrant struct {
@@ -109,6 +110,11 @@ func (x *Transaction) LargeObject(ctx context.Context, oid ID, lock kvpb.LockStr
 		return nil, err
 	}
 	return x.decodeLargeObject(database, oid, found[0].Value)
+}
+
+// ReadLargeObject is like LargeObject, but takes no lock.
+func (x *Transaction) ReadLargeObject(ctx context.Context, oid ID) (*LargeObject, error) {
+	return x.LargeObject(ctx, oid, kvpb.LockNone)
 }
 
 // EachLargeObject calls visit for the large objects of a database, in the order of their OIDs. If latest is set, it
@@ -158,7 +164,7 @@ func (x *Transaction) decodeLargeObject(database, oid ID, value []byte) (*LargeO
 		return fmt.Sprint("pg_dropped_role_", role)
 	}
 	o := NewLargeObject(database, oid, name(stored.Owner))
-	o.Granted = stored.Granted
+	o.Granted, o.Comment = stored.Granted, stored.Comment
 	for _, g := range stored.Grants {
 		o.Grants = append(o.Grants, Grant{name(g.Grantee), name(g.Grantor), g.Privileges, g.Grantable})
 	}
@@ -175,7 +181,7 @@ func (x *Transaction) WriteLargeObject(ctx context.Context, o *LargeObject) erro
 		}
 		return roles[role]
 	}
-	stored := storedLargeObject{Owner: id(o.Owner), Granted: o.Granted}
+	stored := storedLargeObject{Owner: id(o.Owner), Granted: o.Granted, Comment: o.Comment}
 	for _, g := range o.Grants {
 		stored.Grants = append(stored.Grants, storedGrant{id(g.Grantee), id(g.Grantor), g.Privileges, g.Grantable})
 	}

@@ -59,6 +59,8 @@ type SessionState interface {
 	Scans(context.Context) map[ID]int64
 	// TransactionChanges returns the number of rows that the transaction has changed in each table.
 	TransactionChanges() []RowChanges
+	// LargeObjectComment returns the comment on a large object, or "" if there is no such comment or object.
+	LargeObjectComment(ctx context.Context, oid ID) (string, error)
 	// EachLargeObject and EachLargeObjectPage visit the large objects of the current database, and their stored pages.
 	EachLargeObject(context.Context, func(*LargeObject) error) error
 	EachLargeObjectPage(context.Context, func(oid ID, page int64, data []byte) error) error

@@ -99,6 +99,12 @@ func (in *Inspector) describeBuiltIn(ctx context.Context, system string, object 
 		if name, ok, err := in.DatabaseName(ctx, object); ok || err != nil {
 			return "database " + name, err
 		}
+	case "pg_largeobject":
+		o, err := x.ReadLargeObject(ctx, catalog.ID(object))
+		if o == nil {
+			return "", err
+		}
+		return catalog.Describe(o), nil
 	case "pg_language":
 		if name := pgcatalog.LanguageName(catalog.ID(object)); name != "" {
 			return "language " + name, nil

@@ -34,6 +34,9 @@ func (in *Inspector) Comment(ctx context.Context, system string, object types.OI
 		return text, true, nil
 	}
 	switch system {
+	case "pg_largeobject":
+		text, err := in.LargeObjectComment(ctx, catalog.ID(object))
+		return text, text != "", err
 	case "pg_class":
 		f, ok, err := in.object(ctx, object)
 		if err != nil {
@@ -201,4 +204,13 @@ func partComment(t *catalog.Table, oid catalog.ID) string {
 		return t.Statistics[i].Comment
 	}
 	return ""
+}
+
+// LargeObjectComment implements catalog.SessionState.
+func (in *Inspector) LargeObjectComment(ctx context.Context, oid catalog.ID) (string, error) {
+	o, err := in.session.Catalog().ReadLargeObject(ctx, oid)
+	if o == nil {
+		return "", err
+	}
+	return o.Comment, nil
 }

@@ -22,6 +22,8 @@ func (env *Env) comment(ctx context.Context, s *parser.Comment) error {
 				strings.ToLower(kindName(s.Kind)))
 		}
 		return env.objects.amend(ctx, r, func(d catalog.Descriptor) error { d.Head().Comment = s.Text; return nil })
+	case parser.ObjectLargeObject:
+		return env.commentOnLargeObject(ctx, s)
 	case parser.ObjectIndex:
 		return env.commentOnIndex(ctx, s)
 	case parser.ObjectColumn, parser.ObjectConstraint:

@@ -6,13 +6,13 @@ import (
 	"strconv"
 
 	"github.com/cairndb/cairn/kv/kvpb"
+	"github.com/cairndb/cairn/kv/version"
 	"github.com/cairndb/cairn/sql/catalog"
 	"github.com/cairndb/cairn/sql/parser"
 	"github.com/cairndb/cairn/sql/pgerror"
 )
 
-// lockLargeObject returns the large object whose OID a statement gives as a name, for a change of its owner or its
-// privileges.
+// lockLargeObject returns the large object whose OID a statement gives as a name, for a change of its metadata.
 func (env *Env) lockLargeObject(ctx context.Context, name parser.TableName) (*catalog.LargeObject, error) {
 	oid, err := strconv.ParseUint(name.Name, 10, 32)
 	if err != nil {
@@ -37,6 +37,29 @@ func (env *Env) changeLargeObjectOwner(ctx context.Context, name parser.TableNam
 		return notPermitted("must be member of role %q", owner)
 	}
 	catalog.ChangeOwner(o, owner)
+	return env.catalog.WriteLargeObject(ctx, o)
+}
+
+// commentOnLargeObject runs COMMENT ON LARGE OBJECT.
+func (env *Env) commentOnLargeObject(ctx context.Context, s *parser.Comment) error {
+	if err := env.require(version.LargeObjectComments, "COMMENT ON LARGE OBJECT"); err != nil {
+		return err
+	}
+	o, err := env.lockLargeObject(ctx, s.Table)
+	if err != nil {
+		return err
+	}
+	if !env.auth.rights.Owns(o) {
+		return notPermitted("must be owner of large object %d", o.ID)
+	}
+	if d := env.catalog.CurrentDatabase(); !d.LargeObjectComments {
+		d = catalog.Clone(d)
+		d.LargeObjectComments = true
+		if err := env.catalog.Write(ctx, d); err != nil {
+			return err
+		}
+	}
+	o.Comment = s.Text
 	return env.catalog.WriteLargeObject(ctx, o)
 }
 

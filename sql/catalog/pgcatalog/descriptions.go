@@ -160,5 +160,5 @@ func descriptionRows(s *systemtable.Scan) error {
 			row(f.OID, pgConstraintOID, 0, f.Comment)
 		}
 	}
-	return nil
+	return largeObjectDescriptionRows(s)
 }

@@ -1,6 +1,9 @@
 package pgcatalog
 
 import (
+	"maps"
+	"slices"
+
 	"github.com/cairndb/cairn/sql/catalog"
 	"github.com/cairndb/cairn/sql/catalog/systemtable"
 	"github.com/cairndb/cairn/sql/types"
@@ -34,4 +37,35 @@ func largeObjectPageRows(s *systemtable.Scan) error {
 		s.Emit(systemtable.ID(oid), types.Int(page), types.String(string(data)))
 		return s.Err()
 	})
+}
+
+// largeObjectDescriptionRows emits the rows of pg_description for large objects.
+func largeObjectDescriptionRows(s *systemtable.Scan) error {
+	if s.Session == nil || !s.Resolver.CurrentDatabase().LargeObjectComments {
+		return nil
+	}
+	emit := func(oid catalog.ID, text string) error {
+		if text != "" {
+			s.Emit(systemtable.ID(oid), systemtable.ID(pgLargeObjectOID), types.Int(0), types.String(text))
+		}
+		return s.Err()
+	}
+	oids, restricted := s.Wanted(0)
+	if !restricted {
+		return s.Session.EachLargeObject(s.Ctx, func(o *catalog.LargeObject) error { return emit(o.ID, o.Comment) })
+	}
+	wanted := map[catalog.ID]bool{}
+	for _, oid := range oids {
+		wanted[catalog.ID(oid.I)] = true
+	}
+	for _, oid := range slices.Sorted(maps.Keys(wanted)) {
+		text, err := s.Session.LargeObjectComment(s.Ctx, oid)
+		if err == nil {
+			err = emit(oid, text)
+		}
+		if err != nil {
+			return err
+		}
+	}
+	return nil
 }

@@ -64,6 +64,7 @@ const (
 	pgClassOID        catalog.ID = 1259
 	pgConstraintOID   catalog.ID = 2606
 	pgAttrdefOID      catalog.ID = 2604
+	pgLargeObjectOID             = 2613
 	pgNamespaceOID    catalog.ID = 2615
 	pgDatabaseOID     catalog.ID = 1262
 	pgPolicyOID       catalog.ID = 3256

@@ -263,7 +263,7 @@ func (c *converter) objectKind(t pg.ObjectType) (parser.ObjectKind, string) {
 	return parser.ObjectOther, objectName(t)
 }
 
-// ownedObjectKind is objectKind for the statements about owners and privileges, which also apply to large objects.
+// ownedObjectKind is objectKind for statements about owners, privileges and comments, which large objects also have.
 func (c *converter) ownedObjectKind(t pg.ObjectType) (parser.ObjectKind, string) {
 	if t == pg.ObjectType_OBJECT_LARGEOBJECT {
 		return parser.ObjectLargeObject, ""
@@ -370,7 +370,7 @@ func (c *converter) comment(s *pg.CommentStmt) parser.Node {
 	}
 	out := &parser.Comment{Text: s.Comment, Null: s.Comment == ""}
 	var what string
-	if out.Kind, what = c.objectKind(s.Objtype); what != "" {
+	if out.Kind, what = c.ownedObjectKind(s.Objtype); what != "" {
 		return &parser.CommentOnSystemObject{SystemObject: c.systemObject(what, s.Object), Text: s.Comment}
 	}
 	items := s.Object.GetList().GetItems()

@@ -105,7 +105,7 @@ func (c *converter) systemObject(what string, n *pg.Node) parser.SystemObject {
 	switch parts := names(n.GetList().GetItems()); what {
 	case "OPERATOR CLASS", "OPERATOR FAMILY":
 		return parser.SystemObject{What: what, Method: parts[0], Name: c.qualified(parts[1:], -1)}
-	case "TRANSFORM", "LARGE OBJECT": // They have no name.
+	case "TRANSFORM": // It has no name.
 		return parser.SystemObject{What: what}
 	}
 	return parser.SystemObject{What: what, Name: c.object(nil, n)}
