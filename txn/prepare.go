@@ -52,15 +52,15 @@ func (t *Txn) unprotectedReadsLocked() []kvpb.Span {
 			protected[string(key)]++
 		}
 	}
-	var kept spanSet
+	var kept []kvpb.Span
 	for _, s := range t.reads.spans {
 		if len(s.EndKey) == 0 && protected[string(s.Key)] > 0 {
 			protected[string(s.Key)]-- // Another read of the same key may have used its value.
 		} else if bytes.Compare(s.Key, keys.TableMin) >= 0 || bytes.Compare(s.EndKey, keys.TableMin) > 0 {
-			kept.add(s)
+			kept = append(kept, s)
 		}
 	}
-	return mergeSpans(kept.spans)
+	return joinClosest(mergeSpans(kept), maxSpanSetBytes)
 }
 
 // Anchor returns the transaction's identity for FinishPrepared and PreparedState. If the transaction has neither

@@ -121,6 +121,36 @@ func (s *spanSet) condense() {
 	}
 }
 
+// joinClosest joins neighbors among sorted, disjoint spans until they take about maxBytes. It is slower than condense,
+// but covers fewer additional keys, because it begins with the neighbors that have the longest common prefix. The gaps
+// between tables are therefore the last to be covered.
+func joinClosest(spans []kvpb.Span, maxBytes int) []kvpb.Span {
+	type gap struct{ before, commonBytes int }
+	var gaps []gap
+	size := 0
+	for i := range spans {
+		size += spanSize(&spans[i])
+		if i > 0 && mayJoin(&spans[i-1], &spans[i]) {
+			gaps = append(gaps, gap{i, sharedPrefix(endOf(&spans[i-1]), spans[i].Key)})
+		}
+	}
+	slices.SortStableFunc(gaps, func(a, b gap) int { return b.commonBytes - a.commonBytes })
+	joinsPrevious := make([]bool, len(spans))
+	for ; size > maxBytes && len(gaps) > 0; gaps = gaps[1:] {
+		joinsPrevious[gaps[0].before] = true
+		size -= spanSize(&spans[gaps[0].before])
+	}
+	var joined []kvpb.Span
+	for i := range spans {
+		if joinsPrevious[i] {
+			joined[len(joined)-1].EndKey = endOf(&spans[i])
+		} else {
+			joined = append(joined, spans[i])
+		}
+	}
+	return joined
+}
+
 // mayJoin reports whether two spans may be joined. Spans of system keys may not, because leases and node records lie
 // between them and change constantly. A schema change that also writes many rows could then never refresh. Transactions
 // have few such spans.

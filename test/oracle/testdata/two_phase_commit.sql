@@ -94,3 +94,15 @@ SELECT count(*) FROM notes;
 PREPARE TRANSACTION 'reads';
 COMMIT PREPARED 'reads';
 SELECT count(*) FROM pg_prepared_xacts WHERE database = current_database();
+
+-- A write between the keys of a large prepared transaction does not make its readers wait.
+CREATE TABLE batch (id int PRIMARY KEY, filler text);
+BEGIN ISOLATION LEVEL SERIALIZABLE;
+INSERT INTO batch VALUES (-1);
+INSERT INTO batch SELECT i, repeat('x', 1000) FROM generate_series(50000, 55999) i;
+PREPARE TRANSACTION 'large';
+INSERT INTO batch VALUES (7);
+SET lock_timeout = '20s';
+SELECT count(*) FROM batch;
+COMMIT PREPARED 'large';
+SELECT count(*) FROM batch;
