@@ -55,7 +55,7 @@ deps:
 
 # These targets compile quickly and share one build cache. Profile-guided optimization, debug information and the full
 # optimization of PostgreSQL's grammar, which is C, would add minutes to a first build.
-QUICK_BUILDS := run demo test long-test unit race simulation broken-rules damage-test cluster-test lint conformance
+QUICK_BUILDS := backup-test run demo test long-test unit race simulation broken-rules damage-test cluster-test lint conformance
 $(QUICK_BUILDS): export GOFLAGS := $(shell $(GO) env GOFLAGS) -pgo=off -gcflags=all=-dwarf=false
 $(QUICK_BUILDS): export CGO_CFLAGS := -O1
 
@@ -204,6 +204,13 @@ bench-expressions: deps build ## compare expression speed and write docs/benchma
 
 bench-routines: deps build ## compare PL/pgSQL and triggers with PostgreSQL 15 and write docs/benchmarks/routines.md
 	CAIRN_BINARY=bin/cairn $(GO) run ./test/performance -routines
+
+.PHONY: bench-backup backup-test
+bench-backup: deps build ## compare backup and restore with pg_dump and write docs/benchmarks/backup.md (MIB=2048)
+	CAIRN_BINARY=bin/cairn $(GO) run ./test/performance -backup $(or $(MIB),2048)
+
+backup-test: build ## restore 20 random times of a cluster whose nodes are killed, and test SeaweedFS (needs micromamba)
+	CAIRN_BINARY=$(CURDIR)/bin/cairn $(NODE_TEST) -count=1 -v ./test/backup -long
 
 .PHONY: bench-overload
 bench-overload: build ## measure goodput at up to ten times a node's capacity and write docs/benchmarks/overload.md

@@ -71,9 +71,13 @@ func main() {
 		"measure schema changes and catalog queries instead, into docs/benchmarks/catalog.md")
 	indexed := flag.Bool("indexes", false, "measure GIN and GiST indexes instead, into docs/benchmarks/indexes.md")
 	overload := flag.Bool("overload", false, "measure admission control instead, into docs/benchmarks/overload.md")
+	backup := flag.Int("backup", 0, "measure backups of this many MiB instead, into docs/benchmarks/backup.md")
 	flag.Parse()
-	if *overload {
-		if err := m.overload(); err != nil {
+	if run := m.overload; *overload || *backup > 0 {
+		if *backup > 0 {
+			run = func() error { return m.backup(*backup) }
+		}
+		if err := run(); err != nil {
 			fmt.Fprintln(os.Stderr, err)
 			os.Exit(1)
 		}

@@ -86,13 +86,7 @@ func startOverload(o *owner) *overloadClients {
 
 func (c *overloadClients) execute(conn *pgx.Conn, text string) {
 	_, err := conn.Exec(context.Background(), text)
-	c.check(err)
-}
-
-func (c *overloadClients) check(err error) {
-	if err != nil {
-		c.owner.Fatal(err)
-	}
+	c.owner.check(err)
 }
 
 // transact runs one transaction on a connection. A timeout is not an error.
@@ -117,7 +111,7 @@ func (c *overloadClients) capacity(d time.Duration) float64 {
 			return err
 		})
 	}
-	c.check(clients.Wait())
+	c.owner.check(clients.Wait())
 	return float64(count.Load()) / time.Since(began).Seconds()
 }
 
@@ -153,7 +147,7 @@ func (c *overloadClients) offer(rate float64, d time.Duration) (p overloadPoint)
 			return err
 		})
 	}
-	c.check(running.Wait())
+	c.owner.check(running.Wait())
 	p.p99 = latencies.Quantile(0.99)
 	return p
 }

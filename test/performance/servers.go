@@ -43,6 +43,12 @@ func (o *owner) Fatal(a ...any) {
 	panic(givenUp{errors.New(strings.TrimSpace(fmt.Sprintln(a...)))})
 }
 
+func (o *owner) check(err error) {
+	if err != nil {
+		o.Fatal(err)
+	}
+}
+
 func (o *owner) Fatalf(s string, a ...any) { o.Fatal(fmt.Sprintf(s, a...)) }
 
 func (o *owner) TempDir() string {
