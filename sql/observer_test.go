@@ -11,6 +11,7 @@ import (
 func TestStatementStatistics(t *testing.T) {
 	sqltest.Script(t, startNode(t).Connect(t, ""), `
 		table pg_stat_statements -> 42P01
+		create extension pg_stat_statements schema pg_catalog -> 0A000
 		create extension pg_stat_statements -> CREATE EXTENSION
 		create view s as select * from pg_stat_statements -> CREATE VIEW
 		create table t (k int primary key, v text) -> CREATE TABLE

@@ -150,6 +150,12 @@ func (env *Env) checkExtensionSchema(
 	if schema.IsTemporary() || schema.Virtual && schema.ID != catalog.PgCatalogSchemaID {
 		return pgerror.Unsupported("an extension in the schema " + schema.Name)
 	}
+	// Only built-in relations can be found in pg_catalog.
+	if script, _ := extensionScripts.ReadFile("extensions/" + e.Name + ".sql"); schema.Virtual &&
+		strings.Contains(string(script), "CREATE VIEW") {
+		return pgerror.Unsupported("an extension with views in the schema " + schema.Name).
+			WithHint("Use another schema, such as public.")
+	}
 	objects, err := catalog.ObjectsIn(ctx, env.catalog.Newest(), schema)
 	for _, d := range objects {
 		if memberLike(d).Extension() != e {

@@ -372,7 +372,7 @@ func (n *Node) cleanUp(t Owner) {
 	if t.Failed() {
 		t.Logf("log of the node at %s:\n%s", n.SQL, tail(n.Log(), 8000))
 	}
-	for _, bad := range []string{"panic:", "fatal error:", "DATA RACE"} {
+	for _, bad := range []string{"panic:", "fatal error:", "DATA RACE", "printing a plan panicked"} {
 		if strings.Contains(n.Log(), bad) {
 			t.Errorf("the node at %s said %q:\n%s", n.SQL, bad, tail(n.Log(), 8000))
 		}
