@@ -185,9 +185,10 @@ func (o object) xml(b *strings.Builder, indent string) {
 		fmt.Fprintf(b, "%s<%s>\n", indent, name)
 		for _, in := range p.inner {
 			if p.list {
-				b.WriteString(indent + "  <Plan>\n")
+				element := strings.TrimSuffix(name, "s")
+				b.WriteString(indent + "  <" + element + ">\n")
 				in.xml(b, indent+"    ")
-				b.WriteString(indent + "  </Plan>\n")
+				b.WriteString(indent + "  </" + element + ">\n")
 			} else {
 				in.xml(b, indent+"  ")
 			}
