@@ -11,6 +11,7 @@ import (
 	"github.com/cairndb/cairn/sql/pgerror"
 	"github.com/cairndb/cairn/sql/types"
 	"github.com/cairndb/cairn/txn"
+	"github.com/cairndb/cairn/txn/hlc"
 )
 
 // This file is the SQL interface of package backup. See docs/reference/backups.md.
@@ -59,7 +60,7 @@ func (s *Server) newBackupService() *backup.Service {
 	c := &s.config
 	return backup.NewService(backup.Config{
 		DB: c.DB, Catalog: c.Catalog, Jobs: c.Jobs, ClusterID: c.ClusterID, Logger: c.Logger, Memory: s.memory,
-		RangeSpans: c.RangeSpans, Pace: c.Admission.Pace, ChangeSchema: s.publishRestore,
+		RangeSpans: s.rangeSpans, Pace: c.Admission.Pace, ChangeSchema: s.publishRestore,
 	})
 }
 
@@ -69,7 +70,7 @@ func (s *Server) publishRestore(ctx context.Context, change backup.SchemaChange)
 	if err != nil {
 		return err
 	}
-	return s.runForJob(ctx, login, "restore", func(ctx context.Context, session *Session) error {
+	return s.runForJob(ctx, login, "restore", hlc.Timestamp{}, func(ctx context.Context, session *Session) error {
 		session.tx.ranDDL = true
 		defer session.frame.setChangingSchema(true)()
 		rows, err := change(txn.OnBehalfOf(ctx, session.tx.kv), session.tx.catalog, session.schemaEnv("", nil))

@@ -70,6 +70,30 @@ func copyColumns(t *catalog.Table, names []string, from bool) ([]*catalog.Column
 
 // copyFrom runs COPY table FROM STDIN and returns the number of rows.
 func (s *Session) copyFrom(ctx context.Context, n *parser.Copy, format *copyio.Format, p *prepared) (int64, error) {
+	var in *copyio.Reader
+	rows, err := s.copyRows(ctx, n, p.text, func(t *catalog.Table, columns []*catalog.Column) (copyio.Source, error) {
+		if err := format.Resolve(t, columns); err != nil {
+			return nil, err
+		}
+		s.tx.consumedInput = true
+		in = copyio.NewReader(s.copyEnv(), format, t, columns, s.client.CopyInData)
+		if n.Where == nil && !t.Triggers.MayFire(catalog.OnInsert) && !t.IsPartitioned() {
+			in.StopAtNull()
+		}
+		return in, s.client.CopyIn(len(columns), format.Binary())
+	})
+	if err != nil {
+		return 0, err
+	}
+	// The client may send more data after the end marker \., which must be read and ignored.
+	if err := in.Finish(); err != nil {
+		return 0, in.Locate(s.statementError(ctx, err))
+	}
+	return rows, nil
+}
+
+// copyRows inserts the rows of a COPY FROM with the given text, and returns their number.
+func (s *Session) copyRows(ctx context.Context, n *parser.Copy, text string, open copyio.OpenSource) (int64, error) {
 	if err := s.beginStatement(ctx); err != nil {
 		return 0, err
 	}
@@ -83,14 +107,11 @@ func (s *Session) copyFrom(ctx context.Context, n *parser.Copy, format *copyio.F
 		if columns, err = copyColumns(table, n.Columns, true); err != nil {
 			return nil, err
 		}
-		if err := format.Resolve(table, columns); err != nil {
-			return nil, err
-		}
 		ids = make([]catalog.ColumnID, len(columns))
 		for i, c := range columns {
 			ids[i] = c.ID
 		}
-		return planner.BuildCopyFrom(s.planContext(ctx, r, p.text, nil), table, ids, n.Where)
+		return planner.BuildCopyFrom(s.planContext(ctx, r, text, nil), table, ids, n.Where)
 	})
 	if err != nil {
 		return 0, err
@@ -98,16 +119,12 @@ func (s *Session) copyFrom(ctx context.Context, n *parser.Copy, format *copyio.F
 	if err := s.tx.checkPlanWritable(ctx, insert, "COPY FROM"); err != nil {
 		return 0, err
 	}
-	s.tx.consumedInput = true
-	if err := s.client.CopyIn(len(columns), format.Binary()); err != nil {
+	in, err := open(table, columns)
+	if err != nil {
 		return 0, err
 	}
-	in := copyio.NewReader(s.copyEnv(), format, table, columns, s.client.CopyInData)
-	if n.Where == nil && !table.Triggers.MayFire(catalog.OnInsert) && !table.IsPartitioned() {
-		in.StopAtNull()
-	}
 	rows, err := s.runCopyInsert(ctx, insert, table, in, func(t *catalog.Table) (*plan.Plan, error) {
-		return planner.BuildCopyFrom(s.planContext(ctx, s.tx.catalog, p.text, nil), t, ids, n.Where)
+		return planner.BuildCopyFrom(s.planContext(ctx, s.tx.catalog, text, nil), t, ids, n.Where)
 	})
 	if err != nil {
 		return 0, in.Locate(s.statementError(ctx, err))
@@ -144,7 +161,7 @@ func (s *Session) copyTarget(ctx context.Context, name *parser.TableName, r cata
 // bulk-loaded as SSTables instead of being written through the transaction. The load writes to new indexes, so replan
 // is called to make a plan for the table descriptor that has them.
 func (s *Session) runCopyInsert(
-	ctx context.Context, insert *plan.Plan, table *catalog.Table, in *copyio.Reader,
+	ctx context.Context, insert *plan.Plan, table *catalog.Table, in copyio.Source,
 	replan func(*catalog.Table) (*plan.Plan, error),
 ) (int64, error) {
 	s.tx.statements++
@@ -181,8 +198,7 @@ func (s *Session) runCopyInsert(
 		}
 		return 0, err
 	}
-	// The client may send more data after the end marker \., which must be read and ignored.
-	return rows, in.Finish()
+	return rows, nil
 }
 
 // copyTo runs COPY TO STDOUT and returns the number of rows.
@@ -204,27 +220,36 @@ func (s *Session) copyTo(ctx context.Context, n *parser.Copy, format *copyio.For
 			return 0, err
 		}
 	}
-	if err := s.beginStatement(ctx); err != nil {
-		return 0, err
-	}
-	if err := s.tx.checkPlanWritable(ctx, c.plan, tagNames[c.plan.Tag]); err != nil {
-		return 0, err
-	}
-	if err := s.tx.takeCertainSnapshot(ctx); err != nil {
-		return 0, err
-	}
-	s.tx.statements++
-	env := &exec.Env{}
-	s.fillEnv(env)
-	q, err := exec.Build(ctx, env, c.plan)
+	q, err := s.openCopyQuery(ctx, c.plan)
 	if err != nil {
-		return 0, err
-	}
-	if err := q.Open(ctx); err != nil {
 		return 0, err
 	}
 	defer func() { _ = q.Close() }()
 	return s.sendCopy(ctx, q, columns, names, format)
+}
+
+// openCopyQuery starts the plan of a COPY TO or an export.
+func (s *Session) openCopyQuery(ctx context.Context, p *plan.Plan) (*exec.Query, error) {
+	if err := s.beginStatement(ctx); err != nil {
+		return nil, err
+	}
+	if err := s.tx.checkPlanWritable(ctx, p, tagNames[p.Tag]); err != nil {
+		return nil, err
+	}
+	if err := s.tx.takeCertainSnapshot(ctx); err != nil {
+		return nil, err
+	}
+	s.tx.statements++
+	env := &exec.Env{}
+	s.fillEnv(env)
+	q, err := exec.Build(ctx, env, p)
+	if err != nil {
+		return nil, err
+	}
+	if err := q.Open(ctx); err != nil {
+		return nil, err
+	}
+	return q, nil
 }
 
 // copyQuery returns the query of a COPY TO. For a table it builds a SELECT, and also returns the column names.

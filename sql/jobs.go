@@ -5,12 +5,15 @@ import (
 	"slices"
 	"time"
 
+	"github.com/cairndb/cairn/kv/kvpb"
 	"github.com/cairndb/cairn/sql/catalog"
 	"github.com/cairndb/cairn/sql/catalog/systemtable"
+	"github.com/cairndb/cairn/sql/exec"
 	"github.com/cairndb/cairn/sql/jobs"
 	"github.com/cairndb/cairn/sql/pgerror"
 	"github.com/cairndb/cairn/sql/types"
 	"github.com/cairndb/cairn/txn"
+	"github.com/cairndb/cairn/txn/hlc"
 )
 
 // This file lets users watch and control jobs, and gives jobs the sessions that they need.
@@ -73,12 +76,14 @@ func (s *Session) awaitJob(ctx context.Context, a *namedArguments) (types.Datum,
 var jobSettings = []StartupSetting{
 	{"statement_timeout", "0"}, {"lock_timeout", "0"}, {"search_path", "pg_catalog"}, {"dialect", "postgres"},
 	{"default_transaction_isolation", "serializable"}, {"default_transaction_read_only", "off"}, {"role", "none"},
+	{"client_encoding", "UTF8"}, {"extra_float_digits", "1"},
 }
 
 // runForJob calls fn as the only statement of a transaction in a new session, and commits. It may retry fn. activity
-// is shown in pg_stat_activity.
+// is shown in pg_stat_activity. asOf is the timestamp of a historical transaction, or empty.
 func (s *Server) runForJob(
-	ctx context.Context, r ConnectRequest, activity string, fn func(context.Context, *Session) error,
+	ctx context.Context, r ConnectRequest, activity string, asOf hlc.Timestamp,
+	fn func(context.Context, *Session) error,
 ) error {
 	r.Settings = slices.Concat(jobSettings, []StartupSetting{{"application_name", "job"}}, r.Settings)
 	session, err := s.Connect(r, silentClient{})
@@ -89,8 +94,11 @@ func (s *Server) runForJob(
 	statement := session.beginRequest(activity)
 	defer session.endRequest()
 	defer context.AfterFunc(ctx, session.Cancel)()
-	// Errors of the key-value layer are not converted, so that the job recognizes them as temporary.
-	return session.withTransactionRetry(statement, func() error {
+	if !asOf.IsEmpty() {
+		session.beginImplicit()
+		session.tx.asOf, session.tx.readOnly = asOf, true
+	}
+	attempt := func() error {
 		if err := session.beginStatement(statement); err != nil {
 			return err
 		}
@@ -98,7 +106,17 @@ func (s *Server) runForJob(
 			return err
 		}
 		return session.commit(statement)
-	})
+	}
+	// Errors of the key-value layer are not converted, so that the job recognizes them as temporary.
+	return session.catchPanic(func() error { return session.withTransactionRetry(statement, attempt) })
+}
+
+// rangeSpans divides a span into its ranges.
+func (s *Server) rangeSpans(ctx context.Context, span kvpb.Span) []exec.RangeSpan {
+	if s.config.RangeSpans == nil {
+		return []exec.RangeSpan{{Span: span}}
+	}
+	return s.config.RangeSpans(ctx, span)
 }
 
 // anySuperuserLogin returns a request for a session in which the role and the database do not matter.

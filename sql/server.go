@@ -22,6 +22,7 @@ import (
 	"github.com/cairndb/cairn/sql/pgerror"
 	"github.com/cairndb/cairn/sql/querystats"
 	"github.com/cairndb/cairn/sql/settings"
+	"github.com/cairndb/cairn/sql/transfer"
 	_ "github.com/cairndb/cairn/sql/types/functions"
 	"github.com/cairndb/cairn/txn"
 	"github.com/cairndb/cairn/txn/hlc"
@@ -94,7 +95,8 @@ type Server struct {
 	statistics *querystats.Store
 	contention *querystats.ContentionLog
 	ended      querystats.History
-	backups    *backup.Service // nil without Config.Jobs
+	backups    *backup.Service // nil without Config.Jobs, as is transfers
+	transfers  *transfer.Service
 
 	mu        sync.Mutex // guards the fields below
 	sessions  map[int32]*Session
@@ -121,7 +123,7 @@ func NewServer(c Config) (*Server, error) {
 	s.contention = querystats.NewContentionLog(s.identifyBlockers)
 	c.Catalog.OnWaiting(s.notifyPeers)
 	if c.Jobs != nil {
-		s.backups = s.newBackupService()
+		s.backups, s.transfers = s.newBackupService(), s.newTransferService()
 	}
 	return s, nil
 }

@@ -34,7 +34,7 @@ To run a cluster, see "cairn start --help".`,
 	root.AddCommand(startCommand(), startSingleNodeCommand(), initCommand(), demoCommand(), nodeCommand(),
 		certCommand(), settingCommand(), checkCommand(), workloadCommand(), recoverCommand(), upgradeCommand(),
 		versionCommand())
-	root.AddCommand(backupCommand(), restoreCommand(), jobCommand())
+	root.AddCommand(backupCommand(), restoreCommand(), importCommand(), exportCommand(), jobCommand())
 	if err := root.Execute(); err != nil {
 		fmt.Fprintln(os.Stderr, "cairn: "+err.Error())
 		var hinted *node.HintError

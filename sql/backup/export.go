@@ -42,10 +42,7 @@ func (s *Service) planExports(ctx context.Context, indexes []archive.Index, posi
 			histories = append(histories, txn.Export{Span: spanOf(ix.Prefix), Since: ix.From, Until: ix.To})
 		}
 	}
-	ranges := []exec.RangeSpan{{Span: spanOf(keys.TableMin)}}
-	if s.config.RangeSpans != nil {
-		ranges = s.config.RangeSpans(ctx, ranges[0].Span)
-	}
+	ranges := s.config.RangeSpans(ctx, spanOf(keys.TableMin))
 	parts := divideByRange(snapshots, ranges)
 	for i := range parts {
 		response, err := s.send(ctx, kvpb.Request{Kind: kvpb.RangeStats, Key: parts[i].Reads[0].Span.Key})
@@ -86,7 +83,7 @@ func exportParts(ctx context.Context, job *jobs.Job, plan *backupPlan, to access
 	}
 	job.Expect(total)
 	files := make([][]archive.File, len(plan.Parts))
-	err := job.Distribute(ctx, homes, tasksPerNode(), func(ctx context.Context, i int, w *jobs.Worker) error {
+	err := job.Distribute(ctx, homes, jobs.TasksPerNode(), func(ctx context.Context, i int, w *jobs.Worker) error {
 		var part exportPart
 		if found, err := job.Load(ctx, strconv.Itoa(i), &part); err != nil {
 			return err

@@ -125,12 +125,12 @@ func (s *Service) ingestParts(
 	job.Expect(int64(len(plan.Parts)))
 	homes, rows := make([]kvpb.NodeID, len(plan.Parts)), make([][]catalog.RowChanges, len(plan.Parts))
 	for i, part := range plan.Parts {
-		if key := plan.firstKey(part); key != nil && s.config.RangeSpans != nil {
+		if key := plan.firstKey(part); key != nil {
 			homes[i] = s.config.RangeSpans(ctx, kvpb.Span{Key: key, EndKey: keys.Next(key)})[0].Node
 		}
 	}
 	// A task waits for replication half of the time, so twice as many run as in a backup.
-	err := job.Distribute(ctx, homes, 2*tasksPerNode(), func(ctx context.Context, i int, w *jobs.Worker) error {
+	err := job.Distribute(ctx, homes, 2*jobs.TasksPerNode(), func(ctx context.Context, i int, w *jobs.Worker) error {
 		result, err := jobs.Once(ctx, job, strconv.Itoa(i), func() (*ingestResult, error) {
 			task := &ingestTask{
 				From: access{r.Location, set.Key}, Span: plan.Parts[i], At: r.At, Roles: plan.Roles,

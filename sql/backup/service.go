@@ -15,7 +15,6 @@ import (
 	"encoding/json"
 	"errors"
 	"log/slog"
-	"runtime"
 	"time"
 
 	"github.com/cairndb/cairn/kv/keys"
@@ -39,7 +38,7 @@ type Config struct {
 	Logger    *slog.Logger
 	// Memory is charged for buffers and descriptors.
 	Memory txn.Budget
-	// RangeSpans divides a span into its ranges. If it is nil, all keys count as one range.
+	// RangeSpans divides a span into its ranges.
 	RangeSpans func(context.Context, kvpb.Span) []exec.RangeSpan
 	// Pace is called between chunks of work, and waits while clients need the node.
 	Pace func(context.Context) error
@@ -115,9 +114,6 @@ func (s *Service) send(ctx context.Context, r kvpb.Request) (*kvpb.Response, err
 	}
 	return &response.Responses[0], nil
 }
-
-// tasksPerNode leaves half of the processors to clients.
-func tasksPerNode() int { return min(max(1, runtime.GOMAXPROCS(0)/2), 4) }
 
 func spanOf(prefix []byte) kvpb.Span { return kvpb.Span{Key: prefix, EndKey: keys.PrefixEnd(prefix)} }
 

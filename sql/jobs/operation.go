@@ -25,7 +25,8 @@ type Operation struct {
 	Run Kind
 	// Task, which may be nil, runs the request of Worker.Call and returns its result.
 	Task func(ctx context.Context, request json.RawMessage) (any, error)
-	// Cleanup runs once the outcome is decided, and is retried until it returns nil. failure is nil after success.
+	// Cleanup, which may be nil, runs once the outcome is decided, and is retried until it returns nil. failure is nil
+	// after success.
 	Cleanup func(ctx context.Context, job *Job, failure error) error
 }
 
@@ -175,7 +176,10 @@ func (r *Registry) runOperation(claimed record) {
 		return true
 	})
 	if err == nil && ended != nil {
-		if err = r.operation(job.kind).Cleanup(r.ctx, job, ended.Failure.Err()); err == nil {
+		if cleanup := r.operation(job.kind).Cleanup; cleanup != nil {
+			err = cleanup(r.ctx, job, ended.Failure.Err())
+		}
+		if err == nil {
 			err = r.moveToHistory(r.ctx, job.ID)
 		}
 	}

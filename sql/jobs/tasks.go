@@ -4,6 +4,7 @@ import (
 	"context"
 	"encoding/json"
 	"fmt"
+	"runtime"
 	"slices"
 	"sync"
 	"time"
@@ -114,6 +115,9 @@ func (j *Job) Distribute(
 	}
 	return group.Wait()
 }
+
+// TasksPerNode is the number of busy tasks that leaves half of a node's processors to clients.
+func TasksPerNode() int { return min(max(1, runtime.GOMAXPROCS(0)/2), 4) }
 
 // partQueues holds the parts that no worker has taken yet.
 type partQueues struct {

@@ -18,6 +18,11 @@ func (d directory) String() string { return string(d) }
 
 func (directory) Close() {}
 
+func (d directory) Parent() (Store, string) {
+	parent, name := filepath.Split(string(d))
+	return directory(filepath.Clean(parent)), name
+}
+
 // path returns the path of a file. A name, which may come from a forged backup, cannot lead out of the directory.
 func (d directory) path(name string) string {
 	return filepath.Join(string(d), filepath.Clean("/"+name))

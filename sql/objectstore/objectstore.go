@@ -29,6 +29,8 @@ type Store interface {
 	List(ctx context.Context, directory string) ([]Entry, error)
 	// Delete removes a file, if it exists.
 	Delete(ctx context.Context, name string) error
+	// Parent splits off the last element of the location, which is empty at the root. The result need not be closed.
+	Parent() (parent Store, name string)
 	// String returns the location without credentials.
 	String() string
 	// Close releases idle connections.
@@ -73,3 +75,14 @@ func invalid(format string, arguments ...any) error {
 
 // IsMissing reports whether err says that a file does not exist.
 func IsMissing(err error) bool { return err != nil && pgerror.Code(err) == pgerror.UndefinedFile }
+
+// CheckShared returns error 55000 unless this node sees a file that the coordinator of a job has written.
+func CheckShared(ctx context.Context, s Store, marker string) error {
+	_, err := s.Read(ctx, marker, 0, 1)
+	if IsMissing(err) {
+		return pgerror.Newf(pgerror.ObjectNotInPrerequisiteState,
+			"%s is not the same storage on all nodes, or its files were deleted during the job", s).
+			WithHint("Mount a network file system at this path on every node, or use S3.")
+	}
+	return err
+}

@@ -6,6 +6,7 @@ import (
 	"context"
 	"net/http"
 	"net/url"
+	"path"
 	"slices"
 	"strings"
 	"time"
@@ -82,6 +83,12 @@ func credentialsOf(query url.Values) *credentials.Credentials {
 func (b *bucket) String() string { return strings.TrimSuffix("s3://"+b.name+"/"+b.prefix, "/") }
 
 func (b *bucket) Close() { b.transport.CloseIdleConnections() }
+
+func (b *bucket) Parent() (_ Store, name string) {
+	parent := *b
+	parent.prefix, name = path.Split(strings.TrimSuffix(b.prefix, "/"))
+	return &parent, name
+}
 
 func (b *bucket) Put(ctx context.Context, name string, data []byte) error {
 	limited, cancel := context.WithTimeout(ctx, transferTimeout)

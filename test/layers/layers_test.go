@@ -45,6 +45,11 @@ var allowed = map[string][]string{
 		"sql/backup/archive", "sql/catalog", "sql/exec", "sql/jobs", "sql/objectstore", "sql/pgerror",
 		"sql/schemachange", "sql/types", "txn", "kv/retention",
 	},
+	"sql/parquetio": {"sql/catalog", "sql/pgerror", "sql/types", "sql/vector"},
+	"sql/transfer": {
+		"sql/catalog", "sql/copyio", "sql/exec", "sql/jobs", "sql/objectstore", "sql/parquetio", "sql/parser",
+		"sql/pgerror", "sql/plan", "sql/rowenc", "sql/types", "sql/vector", "txn", "kv/retention",
+	},
 	"sql/consistency": {
 		"sql/access", "sql/catalog", "sql/exec", "sql/bind", "sql/plan", "sql/pgerror", "sql/rowenc", "sql/types",
 		"txn",

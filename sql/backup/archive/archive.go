@@ -47,13 +47,7 @@ func (a Archive) Begin(ctx context.Context, id string) error {
 
 // CheckBegun returns error 55000 unless this node sees the mark of Begin.
 func (a Archive) CheckBegun(ctx context.Context, id string) error {
-	_, err := a.Store.Read(ctx, markerOf(id), 0, 1)
-	if objectstore.IsMissing(err) {
-		return pgerror.Newf(pgerror.ObjectNotInPrerequisiteState,
-			"%s is not the same storage on all nodes, or its files were deleted during the backup", a.Store).
-			WithHint("Mount a network file system at this path on every node, or use S3.")
-	}
-	return err
+	return objectstore.CheckShared(ctx, a.Store, markerOf(id))
 }
 
 // Delete removes a backup, which may be incomplete.

@@ -1,0 +1,128 @@
+package sql
+
+import (
+	"context"
+
+	"github.com/cairndb/cairn/sql/bind"
+	"github.com/cairndb/cairn/sql/catalog"
+	"github.com/cairndb/cairn/sql/copyio"
+	"github.com/cairndb/cairn/sql/exec"
+	"github.com/cairndb/cairn/sql/parser"
+	"github.com/cairndb/cairn/sql/pgerror"
+	"github.com/cairndb/cairn/sql/plan"
+	"github.com/cairndb/cairn/sql/transfer"
+	"github.com/cairndb/cairn/sql/types"
+	"github.com/cairndb/cairn/txn/hlc"
+)
+
+// This file is the SQL interface of package transfer. See docs/reference/import-export.md.
+
+func init() {
+	const options = ", format text, header text, delimiter text, null_string text"
+	adminFunction{
+		oid: 9130, name: "import", parameters: "location text, relation regclass, columns text[]" + options,
+		required: 2, writes: true, result: types.Int8, call: (*Session).startImport,
+	}.register()
+	adminFunction{
+		oid: 9131, name: "export", parameters: "location text, relation regclass, query text" + options,
+		required: 1, writes: true, result: types.Int8, call: (*Session).startExport,
+	}.register()
+}
+
+func (s *Server) newTransferService() *transfer.Service {
+	c := &s.config
+	return transfer.NewService(transfer.Config{
+		DB: c.DB, Jobs: c.Jobs, Logger: c.Logger, Memory: s.memory, RangeSpans: s.rangeSpans, Pace: c.Admission.Pace,
+		InSession: s.inTransferSession,
+	})
+}
+
+func (s *Session) startImport(ctx context.Context, a *namedArguments) (types.Datum, error) {
+	return s.startTransfer(ctx, transfer.Import, a, &transfer.Request{Columns: a.texts("columns")})
+}
+
+func (s *Session) startExport(ctx context.Context, a *namedArguments) (types.Datum, error) {
+	if a.get("relation").Null == a.get("query").Null {
+		a.refuse("either a table or a query", "be given")
+	}
+	return s.startTransfer(ctx, transfer.Export, a, &transfer.Request{Query: a.text("query")})
+}
+
+// startTransfer completes a request with the arguments that imports and exports share, and submits it.
+func (s *Session) startTransfer(
+	ctx context.Context, kind string, a *namedArguments, r *transfer.Request,
+) (types.Datum, error) {
+	r.Location, r.Format, r.Table = a.text("location"), a.text("format"), catalog.ID(a.get("relation").I)
+	for _, name := range [][2]string{{"header", "header"}, {"delimiter", "delimiter"}, {"null_string", "null"}} {
+		if d := a.get(name[0]); !d.Null {
+			r.Options = append(r.Options, parser.Option{Name: name[1], Value: d.S, HasValue: true})
+		}
+	}
+	r.Login = transfer.Login{User: s.CurrentUser(), Database: s.request.Database, Settings: map[string]string{}}
+	for _, name := range []string{"search_path", "timezone", "datestyle", "intervalstyle", "session_replication_role"} {
+		r.Login.Settings[name] = s.settings.value(name)
+	}
+	if a.err != nil {
+		return types.DNull, a.err
+	}
+	subject := "a query"
+	if r.Query == "" {
+		relation, err := s.tx.catalog.RelationByID(ctx, r.Table)
+		if err != nil {
+			return types.DNull, err
+		}
+		t, ok := relation.(*catalog.Table)
+		if !ok || t.Database != s.tx.catalog.CurrentDatabase().ID || s.tx.catalog.IsTemporary(t) {
+			return types.DNull,
+				pgerror.Newf(pgerror.WrongObjectType, "the relation to %s must be a permanent table", kind)
+		}
+		subject = catalog.Describe(t)
+	}
+	id, err := s.server.transfers.Submit(ctx, s.tx.kv, kind, subject, r)
+	return types.Int(id), err
+}
+
+// inTransferSession implements transfer.Config.InSession. It does not log in as the job's user, which may lack LOGIN.
+func (s *Server) inTransferSession(
+	ctx context.Context, l transfer.Login, at hlc.Timestamp, fn func(context.Context, transfer.Session) error,
+) error {
+	login, err := s.anySuperuserLogin(ctx)
+	if err != nil {
+		return err
+	}
+	for name, value := range l.Settings {
+		login.Settings = append(login.Settings, StartupSetting{name, value})
+	}
+	login.Database, login.Settings = l.Database, append(login.Settings, StartupSetting{"role", l.User})
+	return s.runForJob(ctx, login, "import or export", at, func(ctx context.Context, session *Session) error {
+		session.tx.consumedInput = true // The job retries, and not the session.
+		return fn(ctx, transferSession{session})
+	})
+}
+
+// transferSession implements transfer.Session.
+type transferSession struct{ s *Session }
+
+func (t transferSession) Env() copyio.Env { return t.s.copyEnv() }
+
+func (t transferSession) Catalog() *catalog.Transaction { return t.s.tx.catalog }
+
+func (t transferSession) CopyFrom(ctx context.Context, n *parser.Copy, open copyio.OpenSource) (int64, error) {
+	return t.s.copyRows(ctx, n, "", open)
+}
+
+func (t transferSession) Query(ctx context.Context, text string) (*exec.Query, []plan.ResultColumn, error) {
+	statements, err := t.s.parse(text)
+	if err != nil {
+		return nil, nil, err
+	}
+	if len(statements) != 1 || !bind.IsPlanned(statements[0].AST) || statements[0].AsOf != nil {
+		return nil, nil, pgerror.Unsupported("exporting anything but one query without AS OF SYSTEM TIME")
+	}
+	c, err := t.s.buildPlan(ctx, statements[0].AST, text, nil, nil)
+	if err != nil {
+		return nil, nil, err
+	}
+	q, err := t.s.openCopyQuery(ctx, c.plan)
+	return q, c.plan.Columns, err
+}
