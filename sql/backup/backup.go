@@ -93,12 +93,15 @@ func (s *Service) runBackup(ctx context.Context, job *jobs.Job) error {
 	if err != nil {
 		return err
 	}
-	m := &plan.Manifest
+	// With this checkpoint, a coordinator that has lost its claim can only write the same manifest as its successor.
 	a.Key = plan.Key
-	if _, err = a.ReadManifest(ctx, m.ID); objectstore.IsMissing(err) {
-		err = s.writeBackup(ctx, job, &r, plan, a)
-	}
+	m, err := jobs.Once(ctx, job, "manifest", func() (*archive.Manifest, error) {
+		return &plan.Manifest, s.writeBackup(ctx, job, &r, plan, a)
+	})
 	if err != nil {
+		return err
+	}
+	if err := a.Commit(ctx, m); err != nil {
 		return err
 	}
 	if r.KeepHistory > 0 {
@@ -107,8 +110,9 @@ func (s *Service) runBackup(ctx context.Context, job *jobs.Job) error {
 			owner = scheduleProtector(r.Schedule)
 		}
 		sender := s.config.DB.NonTransactional()
-		if err := retention.Protect(ctx, sender, plan.Protected, m.End, owner, s.now().Add(r.KeepHistory)); err != nil {
-			return explainCollected(err)
+		err := retention.Protect(ctx, sender, plan.Protected, m.End, owner, s.now().Add(r.KeepHistory))
+		if err != nil && !needsFullBackup(explainCollected(err)) { // That concerns only the next backup.
+			return err
 		}
 	}
 	result := fmt.Sprintf("%s backup %s of %s as of %s", m.Kind(), m.ID, m.Scope, archive.FormatTime(m.End))
@@ -117,7 +121,7 @@ func (s *Service) runBackup(ctx context.Context, job *jobs.Job) error {
 	})
 }
 
-// writeBackup writes the files that earlier attempts have not written, and then the manifest.
+// writeBackup writes the files that earlier attempts have not written, and completes the manifest of the plan.
 func (s *Service) writeBackup(
 	ctx context.Context, job *jobs.Job, r *Request, plan *backupPlan, a archive.Archive,
 ) (err error) {
@@ -145,12 +149,7 @@ func (s *Service) writeBackup(
 	if contents.TransactionID, err = s.config.Catalog.RaiseTransactionIDs(ctx, 0); err != nil {
 		return err
 	}
-	if m.Parent != "" { // A schedule may have deleted it while this job was paused.
-		if _, err := a.ReadManifest(ctx, m.Parent); err != nil {
-			return err
-		}
-	}
-	return a.Commit(ctx, m, contents)
+	return a.WriteContents(ctx, m, contents)
 }
 
 // endBackup removes the files that no manifest refers to, and releases the job's protected timestamp. A failure of the

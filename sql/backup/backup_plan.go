@@ -24,7 +24,7 @@ type backupPlan struct {
 	Manifest  archive.Manifest `json:"manifest"`
 	Key       archive.Key      `json:"key,omitempty"`
 	Selection selection        `json:"selection"`
-	Protected []kvpb.Span      `json:"protected"`
+	Protected []kvpb.Span      `json:"protected"` // for the next backup
 	Indexes   []archive.Index  `json:"indexes"`
 	Parts     []exportPart     `json:"parts"`
 	Notes     []string         `json:"notes,omitempty"` // for the user
@@ -154,7 +154,8 @@ func (s *Service) planData(
 	}
 	plan.Protected = protectedSpans(last, plan.Selection)
 	sender, expires := s.config.DB.NonTransactional(), s.now().Add(jobProtection)
-	if err := retention.Protect(ctx, sender, plan.Protected, m.Start, protectorOf(job), expires); err != nil {
+	needed := protectedSpans(first, plan.Selection)
+	if err := retention.Protect(ctx, sender, needed, m.Start, protectorOf(job), expires); err != nil {
 		return explainCollected(err)
 	}
 	if err := h.narrow(plan.Selection); err != nil {
@@ -208,7 +209,7 @@ func (h *history) lifetimes(s selection, start, end hlc.Timestamp) ([]archive.In
 // maxProtectedSpans bounds the size of a protected timestamp record.
 const maxProtectedSpans = 1000
 
-// protectedSpans returns the keys that this backup and the next one may read. A table that is created in between can
+// protectedSpans returns the keys that a backup may read if it starts at a schema. A table that is created later can
 // have any unused ID, so these are all keys except for those of the tables that are not selected.
 func protectedSpans(im catalog.Image, s selection) []kvpb.Span {
 	spans, from := []kvpb.Span{catalog.DescriptorSpan()}, keys.TableMin

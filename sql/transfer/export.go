@@ -79,12 +79,13 @@ func (s *Service) runExport(ctx context.Context, job *jobs.Job) error {
 	if err != nil {
 		return err
 	}
-	var done written
-	if r.Table == 0 {
-		done, err = s.exportQuery(ctx, job, r, plan.At, store)
-	} else {
-		done, err = exportParts(ctx, job, r, plan)
-	}
+	// This checkpoint keeps a coordinator that has lost its claim from deleting the files of its successor.
+	done, err := jobs.Once(ctx, job, "files", func() (written, error) {
+		if r.Table == 0 {
+			return s.exportQuery(ctx, job, r, plan.At, store)
+		}
+		return exportParts(ctx, job, r, plan)
+	})
 	if err != nil {
 		return err
 	}

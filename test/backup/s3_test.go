@@ -10,6 +10,7 @@ import (
 	"path/filepath"
 	"strings"
 	"sync"
+	"syscall"
 	"testing"
 	"time"
 
@@ -82,13 +83,13 @@ func startSeaweedFS(t *testing.T) string {
 		return port
 	}
 	arguments := []string{"server", "-s3", "-ip=127.0.0.1", "-dir=" + dir, "-s3.config=" + config,
-		"-s3.port=" + port(address), "-master.volumeSizeLimitMB=64", "-volume.max=32", "-master.telemetry=false"}
+		"-s3.port=" + port(address), "-master.volumeSizeLimitMB=64", "-volume.max=32", "-s3.port.iceberg=0"}
 	for _, service := range []string{"master", "volume", "filer"} {
 		arguments = append(arguments, "-"+service+".port="+port(cluster.FreeAddress(t)))
 	}
 	weed := filepath.Join(conformance.Conda(t, "seaweedfs"), "bin/weed")
 	server := exec.CommandContext(t.Context(), weed, arguments...)
-	server.Dir = dir
+	server.Dir, server.SysProcAttr = dir, &syscall.SysProcAttr{Pdeathsig: syscall.SIGKILL}
 	must(t, server.Start())
 	t.Cleanup(func() { _ = server.Wait() })
 	client, err := minio.New(address, &minio.Options{Creds: credentials.NewStaticV4("id", secretKey, "")})

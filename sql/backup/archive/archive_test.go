@@ -85,7 +85,8 @@ func TestForgedAndNewerManifestsAreRefused(t *testing.T) {
 	m := &Manifest{ID: NewID(second(1), 1), Salt: []byte("salt"), Version: version.This.Own + 1}
 	catalog, err := a.NewWriter(m.ID).Finish(ctx)
 	check(t, err)
-	check(t, a.Commit(ctx, m, &Contents{Catalog: catalog}))
+	check(t, a.WriteContents(ctx, m, &Contents{Catalog: catalog}))
+	check(t, a.Commit(ctx, m))
 	listing, err := a.List(ctx)
 	check(t, err)
 	if _, err := listing.Covering(hlc.Timestamp{}); pgerror.Code(err) != pgerror.FeatureNotSupported {

@@ -9,7 +9,6 @@ import (
 	"crypto/pbkdf2"
 	"crypto/sha256"
 	"encoding/json"
-	"sync"
 
 	"github.com/klauspost/compress/zstd"
 
@@ -57,32 +56,32 @@ type Block struct {
 // maxBlockBytes limits the size of a block, so that a forged one cannot exhaust the memory.
 const maxBlockBytes = 1 << 30
 
-var (
-	encoder = sync.OnceValues(func() (*zstd.Encoder, error) {
-		return zstd.NewWriter(nil, zstd.WithEncoderLevel(zstd.SpeedFastest), zstd.WithEncoderCRC(false),
-			zstd.WithWindowSize(blockBytes))
-	})
-	decoder = sync.OnceValues(func() (*zstd.Decoder, error) {
-		return zstd.NewReader(nil, zstd.WithDecoderConcurrency(0), zstd.WithDecoderMaxMemory(maxBlockBytes))
-	})
-)
+// blockWriter builds a file in memory.
+type blockWriter struct {
+	archive Archive
+	name    string
+	data    []byte
+	encoder *zstd.Encoder
+}
 
-// appendBlock compresses and encrypts data, and appends it to the contents of a file.
-func (a Archive) appendBlock(file []byte, name string, data []byte) ([]byte, Block, error) {
-	e, err := encoder()
-	if err != nil {
-		return nil, Block{}, err
-	}
-	start := len(file)
-	if file = e.EncodeAll(data, file); a.Key != nil {
-		c, err := a.Key.cipherOf(name)
-		if err != nil {
-			return nil, Block{}, err
+// add compresses and encrypts a block, and appends it to the file.
+func (w *blockWriter) add(block []byte) (_ Block, err error) {
+	if w.encoder == nil {
+		if w.encoder, err = zstd.NewWriter(nil, zstd.WithEncoderLevel(zstd.SpeedFastest), zstd.WithEncoderCRC(false),
+			zstd.WithWindowSize(blockBytes), zstd.WithEncoderConcurrency(1)); err != nil {
+			return Block{}, err
 		}
-		file = c.Seal(file[:start], nil, file[start:], nil)
 	}
-	sum := sha256.Sum256(file[start:])
-	return file, Block{Offset: int64(start), Length: int64(len(file) - start), SHA256: sum[:]}, nil
+	start := len(w.data)
+	if w.data = w.encoder.EncodeAll(block, w.data); w.archive.Key != nil {
+		c, err := w.archive.Key.cipherOf(w.name)
+		if err != nil {
+			return Block{}, err
+		}
+		w.data = c.Seal(w.data[:start], nil, w.data[start:], nil)
+	}
+	sum := sha256.Sum256(w.data[start:])
+	return Block{Offset: int64(start), Length: int64(len(w.data) - start), SHA256: sum[:]}, nil
 }
 
 // readBlock returns the verified data of a block. It reuses the memory of buffer.
@@ -110,10 +109,11 @@ func (a Archive) readBlock(ctx context.Context, name string, b Block, buffer []b
 			return nil, a.damaged(name, "cannot be decrypted")
 		}
 	}
-	d, err := decoder()
+	d, err := zstd.NewReader(nil, zstd.WithDecoderConcurrency(1), zstd.WithDecoderMaxMemory(maxBlockBytes))
 	if err != nil {
 		return nil, err
 	}
+	defer d.Close()
 	if data, err = d.DecodeAll(data, buffer[:0]); err != nil {
 		return nil, a.damaged(name, "cannot be decompressed")
 	}
@@ -129,17 +129,17 @@ type Trailer struct {
 // Size returns the size of the whole file in bytes.
 func (t Trailer) Size() int64 { return t.Offset + t.Length }
 
-// writeFile stores a file that consists of some blocks and a trailer.
-func (a Archive) writeFile(ctx context.Context, name string, blocks []byte, trailer any) (Trailer, error) {
+// finish appends the trailer and stores the file.
+func (w *blockWriter) finish(ctx context.Context, trailer any) (Trailer, error) {
 	data, err := json.Marshal(trailer)
 	if err != nil {
 		return Trailer{}, err
 	}
-	file, block, err := a.appendBlock(blocks, name, data)
+	block, err := w.add(data)
 	if err != nil {
 		return Trailer{}, err
 	}
-	return Trailer{name, block}, a.Store.Put(ctx, name, file)
+	return Trailer{w.name, block}, w.archive.Store.Put(ctx, w.name, w.data)
 }
 
 func (a Archive) readTrailer(ctx context.Context, t Trailer, value any) error {

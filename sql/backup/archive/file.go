@@ -35,15 +35,15 @@ const blockBytes = 1 << 20
 
 // Writer builds a data file in memory. It is not safe for concurrent use.
 type Writer struct {
-	archive       Archive
-	file          File
-	blocks, block []byte
-	index         []indexEntry
+	out   blockWriter
+	file  File
+	block []byte
+	index []indexEntry
 }
 
 // NewWriter begins a data file of the backup with an ID.
 func (a Archive) NewWriter(id string) *Writer {
-	return &Writer{archive: a, file: File{Trailer: Trailer{Name: newFileName(id)}}}
+	return &Writer{out: blockWriter{archive: a, name: newFileName(id)}}
 }
 
 // Add appends a version, which must sort after the previous one.
@@ -76,14 +76,14 @@ func (w *Writer) Add(v kvpb.KeyValue) error {
 func (w *Writer) Bytes() int64 { return w.file.Bytes }
 
 // Memory returns the number of bytes that the writer holds.
-func (w *Writer) Memory() int64 { return int64(cap(w.blocks) + cap(w.block)) }
+func (w *Writer) Memory() int64 { return int64(cap(w.out.data) + cap(w.block)) }
 
 func (w *Writer) endBlock() (err error) {
 	if len(w.block) == 0 {
 		return nil
 	}
 	entry := indexEntry{Last: bytes.Clone(w.file.Last)}
-	w.blocks, entry.Block, err = w.archive.appendBlock(w.blocks, w.file.Name, w.block)
+	entry.Block, err = w.out.add(w.block)
 	w.index, w.block = append(w.index, entry), w.block[:0]
 	return err
 }
@@ -91,7 +91,7 @@ func (w *Writer) endBlock() (err error) {
 // Finish stores the file.
 func (w *Writer) Finish(ctx context.Context) (_ File, err error) {
 	if err = w.endBlock(); err == nil {
-		w.file.Trailer, err = w.archive.writeFile(ctx, w.file.Name, w.blocks, w.index)
+		w.file.Trailer, err = w.out.finish(ctx, w.index)
 	}
 	return w.file, err
 }

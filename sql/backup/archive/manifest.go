@@ -105,18 +105,21 @@ func (e *envelope) checksum() string {
 
 func (e *envelope) signature(k Key) string { return hex.EncodeToString(k.sign("manifest", e.Manifest)) }
 
-// Commit completes a backup, after it has checked that all its files are present. It sets m.Contents and m.Bytes.
-func (a Archive) Commit(ctx context.Context, m *Manifest, c *Contents) (err error) {
-	if err := a.checkPresent(ctx, m.ID, c); err != nil {
-		return err
-	}
-	if m.Contents, err = a.writeFile(ctx, newFileName(m.ID), nil, c); err != nil {
+// WriteContents stores the contents of a backup, and sets m.Contents and m.Bytes.
+func (a Archive) WriteContents(ctx context.Context, m *Manifest, c *Contents) (err error) {
+	w := blockWriter{archive: a, name: newFileName(m.ID)}
+	if m.Contents, err = w.finish(ctx, c); err != nil {
 		return err
 	}
 	m.Bytes = m.Contents.Size()
 	for _, f := range c.allFiles() {
 		m.Bytes += f.Size()
 	}
+	return nil
+}
+
+// Commit completes a backup by storing its manifest, provided that its files and its parent still exist.
+func (a Archive) Commit(ctx context.Context, m *Manifest) (err error) {
 	e := envelope{Format: format}
 	if e.Manifest, err = json.Marshal(m); err != nil {
 		return err
@@ -125,6 +128,13 @@ func (a Archive) Commit(ctx context.Context, m *Manifest, c *Contents) (err erro
 		e.Signature = e.signature(a.Key)
 	}
 	e.SHA256 = e.checksum()
+	m.stored = e
+	if _, err = a.readContents(ctx, m); err == nil && m.Parent != "" {
+		_, err = a.ReadManifest(ctx, m.Parent)
+	}
+	if err != nil {
+		return err
+	}
 	data, err := json.Marshal(e)
 	if err != nil {
 		return err

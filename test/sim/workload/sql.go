@@ -26,8 +26,8 @@ type sessions struct {
 	byClient map[int]*pgx.Conn // guarded by mu
 }
 
-// connect opens a session on a node. Closing it never waits for the network.
-func connect(ctx context.Context, e *Env, m *cluster.Machine) (*pgx.Conn, error) {
+// Connect opens a session on a node. Closing it never waits for the network.
+func Connect(ctx context.Context, e *Env, m *cluster.Machine) (*pgx.Conn, error) {
 	config, err := pgx.ParseConfig(fmt.Sprintf("postgresql://postgres@%s:26257/postgres?sslmode=disable", m.Name))
 	if err != nil {
 		return nil, err
@@ -49,7 +49,7 @@ func (s *sessions) session(ctx context.Context, e *Env, c *client) (*pgx.Conn, e
 	if conn != nil && !conn.IsClosed() {
 		return conn, nil
 	}
-	conn, err := connect(ctx, e, c.machine())
+	conn, err := Connect(ctx, e, c.machine())
 	if err != nil {
 		return nil, err
 	}
@@ -155,7 +155,7 @@ func (e *Env) query(ctx context.Context, statement string, scan func(pgx.Rows) e
 	}
 	ctx, cancel := context.WithTimeout(ctx, 2*operationTimeout)
 	defer cancel()
-	conn, err := connect(ctx, e, m)
+	conn, err := Connect(ctx, e, m)
 	if err != nil {
 		return err
 	}
