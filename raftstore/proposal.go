@@ -3,6 +3,7 @@ package raftstore
 import (
 	"context"
 	"errors"
+	"time"
 
 	"go.etcd.io/raft/v3/raftpb"
 
@@ -21,6 +22,7 @@ type Proposal struct {
 	// sizeBytes counts against the store's budget for proposals in flight.
 	sizeBytes int64
 	id        uint64 // the command's ID
+	began     time.Time
 	// onlyWrites is set if the command has no effect other than its batch.
 	onlyWrites bool
 	next       *Proposal // in its replica's proposalList
@@ -156,7 +158,7 @@ func (r *Replica) newProposal(c *Command) (p *Proposal, data []byte) {
 	data = c.encode(make([]byte, 0, len(c.Batch)+len(c.SSTable)+256), r.store.Version)
 	return &Proposal{
 		replica: r, done: make(chan struct{}), lease: c.LeaseSequence, sizeBytes: int64(len(data)), id: c.id,
-		onlyWrites: c.onlyWrites(),
+		onlyWrites: c.onlyWrites(), began: time.Now(),
 	}, data
 }
 
@@ -199,6 +201,9 @@ func (r *Replica) endProposalLocked(id uint64, err error) {
 		p.err = err
 		close(p.done)
 		r.store.inFlight.Add(-p.sizeBytes)
+		if r.store.OnProposalEnd != nil {
+			r.store.OnProposalEnd(time.Since(p.began), err)
+		}
 	}
 }
 

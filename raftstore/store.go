@@ -100,6 +100,8 @@ type Config struct {
 	Logger    *slog.Logger
 	// Version is the active cluster version. If it is nil, all features of this binary are active.
 	Version *version.Cluster
+	// OnProposalEnd, if not nil, receives the duration and the outcome of each proposal. It must not block.
+	OnProposalEnd func(time.Duration, error)
 	// SnapshotBytesPerSecond limits the total rate of outgoing snapshots. It is called repeatedly, so the rate can
 	// change. If it is nil, DefaultSnapshotBytesPerSecond applies.
 	SnapshotBytesPerSecond func() int64

@@ -75,7 +75,11 @@ func (t *Txn) commitWith(ctx context.Context, b *Batch) ([]kvpb.Response, error)
 	header := kvpb.Header{Wait: b.Wait, LockTimeout: b.LockTimeout}
 	t.mu.Unlock()
 
+	began := time.Now()
 	got, ended, err := t.finish(ctx, header, requests, end)
+	if observe := t.db.config.OnCommit; observe != nil {
+		observe(time.Since(began), err)
+	}
 	defer t.releaseLateNames()
 	t.mu.Lock()
 	if err != nil {

@@ -26,6 +26,10 @@ type Config struct {
 	Version *version.Cluster
 	// ClockPeers are asked by the clock barrier. If it is nil, the barrier always waits.
 	ClockPeers ClockPeers
+	// OnCommit receives the duration and the outcome of each attempt to commit writes, and OnRestart is called for each
+	// Txn.Restart. They may be nil and must not block.
+	OnCommit  func(time.Duration, error)
+	OnRestart func()
 	// BufferBytes is the size at which a transaction's write buffer is flushed as intents. The default is 4 MiB.
 	BufferBytes int
 }

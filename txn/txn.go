@@ -254,6 +254,9 @@ func ignore(ranges []kvpb.SequenceRange, r kvpb.SequenceRange) []kvpb.SequenceRa
 // Restart starts the transaction again at a later timestamp after a retryable error, and discards its reads and writes.
 // Unless the transaction was aborted, it keeps its ID and its locks, which makes the retry more likely to succeed.
 func (t *Txn) Restart() {
+	if count := t.db.config.OnRestart; count != nil {
+		count()
+	}
 	t.cancelFlushes()
 	t.mu.Lock()
 	if t.victim {

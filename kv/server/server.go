@@ -76,6 +76,8 @@ type Config struct {
 	// ClosedLag returns how far the closed timestamp trails the clock. It is called for each write. If it is nil,
 	// closedts.DefaultLag applies.
 	ClosedLag func() time.Duration
+	// OnProposalEnd is passed to raftstore.Config.
+	OnProposalEnd func(time.Duration, error)
 	// LastKnownRange is a range ID up to which all IDs count as used, whatever the cluster's counter says. The counter
 	// can have gone back after a recovery from the loss of quorum.
 	LastKnownRange kvpb.RangeID
@@ -162,6 +164,7 @@ func Open(c Config) (*Server, error) {
 		Node: c.Node, Store: c.Store, Engines: c.Engines, Clock: c.Clock, Transport: c.Transport,
 		Observer: s, Logger: c.Logger, Failed: c.Failed, Version: c.Version, Measure: measure,
 		Handover:               s.collectHandover,
+		OnProposalEnd:          c.OnProposalEnd,
 		ClosedLag:              c.ClosedLag,
 		SnapshotBytesPerSecond: s.snapshotRate,
 	})

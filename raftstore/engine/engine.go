@@ -56,11 +56,15 @@ type Writer = pebble.Writer
 type Log struct {
 	*pebble.DB
 	writing Mutex
+	timings *Timings // may be nil
 }
 
 // Commit writes a batch. With pebble.Sync it returns when the batch is durable. Other writers can proceed in the
 // meantime and share the sync.
 func (l *Log) Commit(b *pebble.Batch, o *pebble.WriteOptions) error {
+	if o.Sync && l.timings != nil {
+		defer func(began time.Time) { l.timings.LogSync(time.Since(began)) }(time.Now())
+	}
 	if err := l.apply(b, o); err != nil || !o.Sync {
 		return err
 	}
@@ -107,6 +111,7 @@ type Options struct {
 	// selects a minimal cache and the largest buffers.
 	CacheBytes int64
 	Logger     *slog.Logger
+	Timings    *Timings // may be nil
 	// Fatal ends the process when a database cannot continue, above all when the WAL cannot be written or synced. The
 	// failed write must never be acknowledged, so Fatal may return only if the node has been cut off from all others,
 	// as in simulations. The default panics.
@@ -246,13 +251,15 @@ func lockStore(fs vfs.FS, dir string) (*pebble.Lock, error) {
 func (e *Engines) openDatabases() error {
 	o := e.options
 	logOptions, stateOptions := e.logOptions(o), e.stateOptions(o)
+	o.Timings.attach(logOptions.EventListener)
+	o.Timings.attach(stateOptions.EventListener)
 	logOptions.Lock = e.lock
 	logOptions.ErrorIfNotExists, stateOptions.ErrorIfNotExists = o.MustExist, o.MustExist
 	logDB, err := pebble.Open(o.FS.PathJoin(o.Dir, logDir), logOptions)
 	if err != nil {
 		return readError(o.Dir, "the Raft log database cannot be opened", err)
 	}
-	e.Log = &Log{DB: logDB}
+	e.Log = &Log{DB: logDB, timings: o.Timings}
 	stateDB, err := pebble.Open(o.FS.PathJoin(o.Dir, stateDir), stateOptions)
 	if err != nil {
 		return readError(o.Dir, "the state database cannot be opened", err)
