@@ -1,7 +1,7 @@
 package pgwire
 
 import (
-	"crypto/tls"
+	"net"
 	"time"
 
 	"github.com/jackc/pgproto3/v2"
@@ -18,14 +18,13 @@ func (c *connection) authenticate(r *startupRequest) (*catalog.Role, error) {
 	if err != nil {
 		return nil, err
 	}
-	client := hba.Client{User: r.user, Database: r.database, Address: addressOf(c.conn.RemoteAddr()).Addr(),
-		Encrypted: c.serverCertificate != nil, Groups: groups}
+	client := clientOf(c.conn, r.user, r.database, groups)
 	rule := c.server.config.Rules().Match(client)
 	if rule == nil || rule.Method == hba.Reject {
 		return nil, c.refusal(client, rule)
 	}
 	r.method = rule.Method
-	name, certified := c.certifiedName()
+	name, certified := certifiedName(c.conn)
 	if rule.Method == hba.CertificateOrPassword {
 		r.method = hba.Password
 		if certified && name == r.user {
@@ -71,13 +70,16 @@ func (c *connection) refusal(client hba.Client, rule *hba.Rule) error {
 }
 
 // certifiedName returns the common name of the client's verified certificate, or false if there is none.
-func (c *connection) certifiedName() (string, bool) {
-	if secure, ok := c.conn.(*tls.Conn); ok {
-		if chains := secure.ConnectionState().VerifiedChains; len(chains) > 0 {
-			return chains[0][0].Subject.CommonName, true
-		}
+func certifiedName(conn net.Conn) (string, bool) {
+	if state := tlsStateOf(conn); state != nil && len(state.VerifiedChains) > 0 {
+		return state.VerifiedChains[0][0].Subject.CommonName, true
 	}
 	return "", false
+}
+
+func clientOf(conn net.Conn, user, database string, groups []string) hba.Client {
+	return hba.Client{User: user, Database: database, Address: addressOf(conn.RemoteAddr()).Addr(),
+		Encrypted: tlsStateOf(conn) != nil, Groups: groups}
 }
 
 // checkPassword asks for the role's password. A role that does not exist, has no password or has an expired one fails

@@ -79,13 +79,23 @@ func (c *connection) handshake(raw net.Conn) (protocol string, err error) {
 	return secure.ConnectionState().NegotiatedProtocol, nil
 }
 
+// tlsStateOf returns nil for a connection that is not encrypted.
+func tlsStateOf(conn net.Conn) *tls.ConnectionState {
+	switch conn := conn.(type) {
+	case *tls.Conn:
+		return new(conn.ConnectionState())
+	case relayedConn:
+		return conn.origin.TLS
+	}
+	return nil
+}
+
 // describeTLS returns nil for a connection that is not encrypted.
 func describeTLS(conn net.Conn) *catalog.TLSInfo {
-	secure, ok := conn.(*tls.Conn)
-	if !ok {
+	state := tlsStateOf(conn)
+	if state == nil {
 		return nil
 	}
-	state := secure.ConnectionState()
 	info := &catalog.TLSInfo{
 		Version: strings.Replace(tls.VersionName(state.Version), " ", "v", 1),
 		Cipher:  tls.CipherSuiteName(state.CipherSuite), Bits: 256,
