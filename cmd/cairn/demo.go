@@ -12,6 +12,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/cairndb/cairn/cmd/node"
+	"github.com/cairndb/cairn/cmd/shell"
 )
 
 func demoCommand() *cobra.Command {
@@ -20,11 +21,14 @@ func demoCommand() *cobra.Command {
 		Use:   "demo [--nodes=3]",
 		Short: "Run a temporary in-memory cluster and connect psql to it",
 		Long: `Start a temporary cluster in this process, on free loopback ports, and connect
-psql to its first node if psql is installed. All data is kept in memory and is
-lost when the demo ends.
+psql to its first node, or the shell of "cairn sql" if psql is not installed. All
+data is kept in memory and is lost when the demo ends.
+
+In the web console you can run a sample workload, and stop and restart nodes.
+With four or more nodes, the others replace the replicas of a stopped node.
 
   cairn demo
-  cairn demo --nodes=1`,
+  cairn demo --nodes=5`,
 		Args: cobra.NoArgs,
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			if nodes < 1 || nodes > 9 {
@@ -45,22 +49,39 @@ func demo(ctx context.Context, count int) error {
 		return err
 	}
 	defer c.Stop(context.Background())
-	for _, n := range c.Nodes {
-		fmt.Printf("  node %d  psql %s  http://%s/metrics\n", n.ID(), n.URL(), n.HTTPAddress())
+	if err := c.HealQuickly(ctx); err != nil {
+		return err
 	}
-	signals := make(chan os.Signal, 1)
-	signal.Notify(signals, syscall.SIGTERM, syscall.SIGINT)
-	psql, err := exec.LookPath("psql")
-	if err != nil {
-		fmt.Println("\npsql is not installed (Debian package: postgresql-client). Ctrl-C ends the demo.")
-		<-signals
+	for _, n := range c.Nodes {
+		fmt.Printf("  node %d  psql %s  %s\n", n.ID(), n.URL(), n.ConsoleURL())
+	}
+	fmt.Printf("\nWeb console: %s (stop a node there and watch the cluster heal)\n", c.Nodes[0].ConsoleURL())
+	if hasNoInput() {
+		fmt.Println("SIGINT or SIGTERM ends the demo and discards its data.")
+		ctx, stop := signal.NotifyContext(ctx, syscall.SIGINT, syscall.SIGTERM)
+		defer stop()
+		<-ctx.Done()
 		return nil
 	}
-	fmt.Print("\n\\q ends the demo and discards its data.\n\n")
-	shell := exec.CommandContext(ctx, psql, c.Nodes[0].URL())
-	shell.Stdin, shell.Stdout, shell.Stderr = os.Stdin, os.Stdout, os.Stderr
+	fmt.Print("\\q ends the demo and discards its data.\n\n")
+	psql, err := exec.LookPath("psql")
+	if err != nil {
+		return shell.Run(ctx, shell.Options{URL: c.Nodes[0].URL(), In: os.Stdin, Out: os.Stdout, Errors: os.Stderr})
+	}
+	ctx, stop := signal.NotifyContext(ctx, syscall.SIGTERM)
+	defer stop()
+	client := exec.CommandContext(ctx, psql, c.Nodes[0].URL())
+	client.Stdin, client.Stdout, client.Stderr = os.Stdin, os.Stdout, os.Stderr
+	client.Cancel = func() error { return client.Process.Signal(syscall.SIGTERM) }
 	signal.Ignore(syscall.SIGINT) // Ctrl-C is meant for psql.
 	// psql reports its own errors, such as a failed statement in a script.
-	_ = shell.Run()
+	_ = client.Run()
 	return nil
+}
+
+// hasNoInput reports whether standard input is the null device, as it is in the background. A shell would exit at once.
+func hasNoInput() bool {
+	in, inErr := os.Stdin.Stat()
+	null, nullErr := os.Stat(os.DevNull)
+	return inErr == nil && nullErr == nil && os.SameFile(in, null)
 }

@@ -85,7 +85,7 @@ func commonFlags(cmd *cobra.Command, c *node.Config) {
 	f.StringVar(&c.StoreDir, "store", c.StoreDir, "`directory` for the node's data")
 	f.StringVar(&c.SQLAddress, "listen", c.SQLAddress, "`address` for PostgreSQL clients")
 	f.StringVar(&c.RPCAddress, "rpc", c.RPCAddress, "`address` for other nodes and for the cairn command")
-	f.StringVar(&c.HTTPAddress, "http", c.HTTPAddress, "`address` of /health and /metrics")
+	f.StringVar(&c.HTTPAddress, "http", c.HTTPAddress, "`address` of the web console, /health and /metrics")
 	f.BoolVar(&c.Insecure, "insecure", false, "disable TLS and authentication (loopback addresses only)")
 	f.BoolVar(&c.InsecureRemote, "insecure-on-any-address", false,
 		"allow --insecure on non-loopback addresses; anyone who can connect is a superuser")
@@ -145,7 +145,7 @@ func run(ctx context.Context, config node.Config) error {
 	if err != nil {
 		return err
 	}
-	config.Logger = logger
+	config.Logger, config.ChartInterval = logger, node.DefaultChartInterval
 	config.Fatal = func(err error) {
 		logger.Error("fatal error; exiting", "error", restartIfAsked(err, logger))
 		os.Exit(1)
@@ -217,6 +217,7 @@ func run(ctx context.Context, config node.Config) error {
 // printReady tells the user how to connect.
 func printReady(n *node.Node, certsDir string) {
 	fmt.Printf("Cairn %s is ready: node %d of cluster %s\n\n", node.Version, n.ID(), n.ClusterID())
+	fmt.Printf("    Web console: %s\n", n.ConsoleURL())
 	if certsDir == "" {
 		fmt.Printf("    psql %s\n\n", n.URL())
 		return

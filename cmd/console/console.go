@@ -1,20 +1,36 @@
-// Package console serves a node's HTTP endpoints: /health for load balancers and /metrics for Prometheus.
+// Package console serves a node's HTTP port: the web console, /health for load balancers and /metrics for Prometheus.
 //
+//	GET /                the console, from the files in assets, which need no build step
+//	    /api/            the console's private API; see api.go
 //	GET /health          200 while the process runs
 //	GET /health?ready=1  200 if the node serves clients and its ranges have a quorum; otherwise 503 and the reason
 //	GET /metrics         the registry's metrics in Prometheus's text format
 //	GET /debug/pprof/    Go's runtime profiles; only for an administrator
+//
+// The console has no privileges of its own. It is a SQL client that logs in on behalf of the browser:
+//
+//	browser ─HTTP→ session ─socket pairs→ pgwire (rules, passwords, throttling, audit) → sql
 package console
 
 import (
-	"encoding/json"
+	"context"
+	"embed"
+	"io/fs"
+	"net"
 	"net/http"
 	"net/http/pprof"
+	"net/url"
+	"strings"
 
 	"github.com/prometheus/client_golang/prometheus"
 	"github.com/prometheus/client_golang/prometheus/collectors"
 	"github.com/prometheus/client_golang/prometheus/promhttp"
+
+	"github.com/cairndb/cairn/pgwire"
 )
+
+//go:embed assets
+var assets embed.FS
 
 // NewRegistry returns a registry with the process's own metrics.
 func NewRegistry() *prometheus.Registry {
@@ -32,32 +48,91 @@ type Health struct {
 	UnreachableNodes []int `json:"unreachableNodes,omitempty"`
 }
 
-// NewHandler returns the handler of all of a node's pages. It may call health and isAdministrator at any time.
-func NewHandler(
-	registry *prometheus.Registry, health func() Health, isAdministrator func(*http.Request) bool,
-) http.Handler {
-	mux := http.NewServeMux()
-	mux.Handle("GET /metrics", promhttp.HandlerFor(registry, promhttp.HandlerOpts{}))
-	mux.HandleFunc("GET /health", func(w http.ResponseWriter, r *http.Request) {
-		h := health()
-		w.Header().Set("Content-Type", "application/json")
-		if !h.Ready && r.FormValue("ready") == "1" {
-			w.WriteHeader(http.StatusServiceUnavailable)
-		}
-		// An error means that the client has disconnected.
-		_ = json.NewEncoder(w).Encode(h)
-	})
+// Config connects a Console to its node. The functions may be called concurrently, and before the node has started.
+type Config struct {
+	Registry *prometheus.Registry
+	Health   func() Health
+	// IsAdministrator reports whether a request may read profiles.
+	IsAdministrator func(*http.Request) bool
+	// Host is the host name in --http.
+	Host string
+	// SQL returns nil until the node serves clients.
+	SQL func() *pgwire.Server
+	// Samples returns History.Since of each reachable node, by node ID. It is called only once SQL returns a server.
+	Samples func(ctx context.Context, since int64) map[int][]Sample
+	// Demo is nil unless the node belongs to a demo.
+	Demo Demo
+}
+
+// Console is the handler of all of a node's pages.
+type Console struct {
+	http.Handler
+	config   Config
+	sessions sessions
+}
+
+// New returns a Console, which the caller must close.
+func New(config Config) *Console {
+	mux, private := http.NewServeMux(), http.NewServeMux()
+	c := &Console{Handler: mux, config: config, sessions: sessions{byToken: map[tokenHash]*session{}}}
+	mux.Handle("GET /metrics", promhttp.HandlerFor(config.Registry, promhttp.HandlerOpts{}))
+	mux.HandleFunc("GET /health", c.serveHealth)
+	mux.Handle("/", c.protect(private))
+	files, _ := fs.Sub(assets, "assets") // The name is valid.
+	private.Handle("GET /", http.FileServerFS(files))
+	c.handleAPI(private)
+	c.handleProfiles(private)
+	return c
+}
+
+// Close ends all sessions.
+func (c *Console) Close() { c.sessions.close() }
+
+func (c *Console) serveHealth(w http.ResponseWriter, r *http.Request) {
+	h, status := c.config.Health(), http.StatusOK
+	if !h.Ready && r.FormValue("ready") == "1" {
+		status = http.StatusServiceUnavailable
+	}
+	writeJSON(w, status, h)
+}
+
+func (c *Console) handleProfiles(mux *http.ServeMux) {
 	for name, page := range map[string]http.HandlerFunc{
 		"": pprof.Index, "cmdline": pprof.Cmdline, "profile": pprof.Profile, "symbol": pprof.Symbol,
 		"trace": pprof.Trace,
 	} {
 		mux.HandleFunc("GET /debug/pprof/"+name, func(w http.ResponseWriter, r *http.Request) {
-			if !isAdministrator(r) {
+			if !c.config.IsAdministrator(r) {
 				http.Error(w, "profiles require the client certificate of the role postgres", http.StatusForbidden)
 				return
 			}
 			page(w, r)
 		})
 	}
-	return mux
+}
+
+// contentPolicy lets a page load only the node's own files. It forbids framing, and turning strings into markup.
+const contentPolicy = "default-src 'self'; base-uri 'none'; form-action 'none'; frame-ancestors 'none'; " +
+	"object-src 'none'; require-trusted-types-for 'script'"
+
+// protect keeps other web sites from using a handler through the browser of an operator.
+func (c *Console) protect(next http.Handler) http.Handler {
+	next = http.NewCrossOriginProtection().Handler(next)
+	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		// A site can make its own name resolve to this node (DNS rebinding). With TLS, the certificate prevents that.
+		if r.TLS == nil && !c.isOwnHost(r.Host) {
+			http.Error(w, "an insecure node serves its console only at localhost, an IP address or the host in --http",
+				http.StatusMisdirectedRequest)
+			return
+		}
+		w.Header().Set("Content-Security-Policy", contentPolicy)
+		w.Header().Set("X-Content-Type-Options", "nosniff")
+		w.Header().Set("Cache-Control", "no-store")
+		next.ServeHTTP(w, r)
+	})
+}
+
+func (c *Console) isOwnHost(authority string) bool {
+	host := (&url.URL{Host: authority}).Hostname()
+	return net.ParseIP(host) != nil || strings.EqualFold(host, "localhost") || strings.EqualFold(host, c.config.Host)
 }

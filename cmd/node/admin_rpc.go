@@ -28,6 +28,8 @@ const (
 	callTask       = "Task"
 	callSessions   = "Sessions"
 	callReplicas   = "Replicas"
+	callCharts     = "Charts"
+	callDiagnose   = "Diagnose"
 	callReport     = "Report"
 	callRecover    = "Recover"
 	callRecovered  = "Recovered"
@@ -60,6 +62,9 @@ type nodesRequest struct{}
 
 type nodesResponse struct {
 	Nodes []cluster.Status `json:"nodes"`
+	// Self is the answering node, and Members is its memberAddresses. Older binaries leave both empty.
+	Self    kvpb.NodeID            `json:"self,omitempty"`
+	Members map[kvpb.NodeID]string `json:"members,omitempty"`
 }
 
 // Connection holds the parameters with which the cairn command connects to a node. Its methods are the client side of

@@ -30,6 +30,9 @@ type Config struct {
 	SQLAddress  string
 	RPCAddress  string
 	HTTPAddress string
+	// ChartInterval is the time between two points of the console's charts. If it is 0, the node records none.
+	ChartInterval time.Duration
+	demo          *Demo // the demo that the node belongs to, or nil
 	// AdvertiseRPC is the address at which other nodes reach this one. If it is empty, they use RPCAddress.
 	AdvertiseRPC string
 	// Join lists the RPC addresses of some of the cluster's nodes. It is empty for a single node.

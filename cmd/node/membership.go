@@ -36,6 +36,8 @@ func (n *Node) handleCalls() {
 	rpc.Handle(n.rpcServer, callSessions, rpc.Node, n.handleSessions)
 	rpc.Handle(n.rpcServer, callTask, rpc.Node, n.handleTask)
 	rpc.Handle(n.rpcServer, callReplicas, rpc.Node, n.handleReplicas)
+	rpc.Handle(n.rpcServer, callCharts, rpc.Node, n.handleCharts)
+	rpc.Handle(n.rpcServer, callDiagnose, rpc.Administrator, n.handleDiagnose)
 	rpc.Handle(n.rpcServer, callReport, rpc.Administrator, n.handleReport)
 	rpc.Handle(n.rpcServer, callRecover, rpc.Administrator, n.handleRecover)
 	rpc.Handle(n.rpcServer, callRecovered, rpc.Administrator, n.handleRecovered)
@@ -170,7 +172,7 @@ func (n *Node) handleNodes(context.Context, *nodesRequest) (*nodesResponse, erro
 	default:
 		return nil, errNotInitialized
 	}
-	return &nodesResponse{Nodes: n.directory.Nodes()}, nil
+	return &nodesResponse{Nodes: n.directory.Nodes(), Self: n.ID(), Members: n.memberAddresses()}, nil
 }
 
 // becomeMember obtains an identity for an empty store by creating or joining a cluster. It waits until that succeeds or
@@ -389,6 +391,7 @@ func (n *Node) exchangeWith(ctx context.Context, address string) {
 		n.fail(hint(errors.New(r.Refused.Message), "%s", r.Refused.Hint))
 	case err == nil:
 		n.dialer.MarkResponsive(address)
+		n.timings.noteHeartbeat(asked, r.Clock, n.clock.PhysicalNow())
 		if err := n.offsets.note(address, asked, r.Clock, n.clock.PhysicalNow()); err != nil {
 			n.fail(err)
 			return

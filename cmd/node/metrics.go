@@ -76,9 +76,17 @@ func (n *Node) registerMetrics(r *prometheus.Registry) {
 				return 0
 			}
 		})
-	r.MustRegister(queueCollector{n})
 	n.registerSQLMetrics(r)
 	n.registerAdmissionMetrics(gauge, counter)
+	r.MustRegister(queueCollector{n}, pebbleCollector{n})
+	gauge("cairn_store_available_bytes", "Free bytes of the store's disk.", func() float64 {
+		return float64(n.statistics().AvailableBytes)
+	})
+	gauge("cairn_store_capacity_bytes", "Size of the store's disk, or 0 if it is unknown.", func() float64 {
+		return float64(n.statistics().CapacityBytes)
+	})
+	gauge("cairn_clock_max_offset_seconds", "The clock offset at which the node stops (--max-offset).",
+		n.config.MaxOffset.Seconds)
 	gauge("cairn_ready", "1 while the node serves clients.", func() float64 {
 		if n.notReady() == "" {
 			return 1

@@ -18,7 +18,6 @@ import (
 	"fmt"
 	"log/slog"
 	"net"
-	"net/http"
 	"sync"
 	"sync/atomic"
 	"syscall"
@@ -52,7 +51,8 @@ type Node struct {
 	config     Config
 	rpcAddress string // address at which other nodes reach this one
 	sqlAddress string
-	httpServer *http.Server
+	web        web
+	timings    *timings
 	started    time.Time
 
 	security  atomic.Pointer[security]
@@ -147,6 +147,8 @@ func Start(ctx context.Context, c Config) (*Node, error) {
 		offsets: offsets{bound: c.MaxOffset, byAddress: map[string]time.Duration{}},
 	}
 	n.hasRanges = make(chan struct{})
+	n.web.registry = console.NewRegistry()
+	n.timings = newTimings(n.web.registry)
 	starting, abandon := context.WithCancelCause(ctx)
 	defer abandon(nil)
 	n.abandon = abandon
@@ -299,6 +301,7 @@ func (n *Node) startKV(running context.Context) error {
 		Node: n.identity.Node, Store: n.identity.Store, Engines: n.engines, Clock: n.clock, Transport: transport,
 		Logger: n.config.Logger, Router: n.router, Directory: n.directory, Failed: n.storeFailed, Version: n.version,
 		ClosedLag:      n.closedLag,
+		OnProposalEnd:  n.timings.proposal,
 		LastKnownRange: n.recovery.lastRange(),
 	})
 	if err != nil {
@@ -342,7 +345,7 @@ func (n *Node) senderOf(node kvpb.NodeID) (kv.Sender, bool) {
 	if !ok {
 		return nil, false
 	}
-	return n.tracer.Outgoing(n.dialer.Sender(address)), true
+	return n.tracer.Outgoing(timedSender{n, address}), true
 }
 
 // clockPeers implements txn.ClockPeers.
@@ -362,7 +365,7 @@ func (n *Node) startSQL(ctx, running context.Context) error {
 		}
 	}
 	n.db = txn.NewDB(txn.Config{Sender: n.router, Clock: n.clock, Node: n.identity.Node, Logger: n.config.Logger,
-		Version: n.version, ClockPeers: n.clockPeers})
+		Version: n.version, ClockPeers: n.clockPeers, OnCommit: n.timings.commit, OnRestart: n.timings.restart})
 	n.services = schemachange.NewServices(n.db, n.identity.Node, n.config.Logger)
 	n.services.Jobs.SetPeers(peers{n})
 	if n.identity.Bootstrapping {
@@ -452,18 +455,6 @@ func (n *Node) startServices(ctx context.Context) error {
 	}
 }
 
-func (n *Node) serveHTTP() {
-	registry := console.NewRegistry()
-	n.registerMetrics(registry)
-	n.httpServer = console.NewServer(console.NewHandler(registry, n.health, n.isAdministrator))
-	listener := n.secured(n.httpListener, "http", (*certs.Set).ForClients)
-	n.run(func() {
-		if err := n.httpServer.Serve(listener); err != nil && !errors.Is(err, http.ErrServerClosed) {
-			n.fail(fmt.Errorf("serving --http: %w", err))
-		}
-	})
-}
-
 // Stop drains the node and stops it. It refuses new connections, lets running statements finish and transfers the
 // leases. If ctx ends, it stops immediately. No acknowledged write is lost in either case.
 func (n *Node) Stop(ctx context.Context) error {
@@ -507,8 +498,9 @@ func (n *Node) close() (err error) {
 				l.Close()
 			}
 		}
-		if n.httpServer != nil {
-			n.httpServer.Close()
+		if n.web.server != nil {
+			n.web.server.Close()
+			n.web.console.Close()
 		} else if n.httpListener != nil {
 			n.httpListener.Close()
 		}
@@ -566,5 +558,5 @@ func (n *Node) ClusterID() string { return n.identity.ClusterID }
 // clusterID is like ClusterID, but it is safe to call during the start, once hasIdentity is closed.
 func (n *Node) clusterID() string { return n.directory.ClusterID() }
 
-// HTTPAddress returns the address of /health and /metrics.
+// HTTPAddress returns the address of the console, /health and /metrics.
 func (n *Node) HTTPAddress() string { return n.httpListener.Addr().String() }

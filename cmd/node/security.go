@@ -162,10 +162,7 @@ func (n *Node) URL() string {
 	if !n.secure() {
 		return u.String()
 	}
-	host, port, _ := net.SplitHostPort(n.sqlAddress)
-	if own := n.certs().Certificate(); own.VerifyHostname(host) != nil && len(certs.Hosts(own)) > 0 {
-		u.Host = net.JoinHostPort(certs.Hosts(own)[0], port)
-	}
+	u.Host = n.certifiedAddress(n.sqlAddress)
 	dir, err := filepath.Abs(n.config.CertsDir)
 	if err != nil {
 		dir = n.config.CertsDir
@@ -177,6 +174,15 @@ func (n *Node) URL() string {
 	// libpq does not read a plus sign as a space, and slashes need no escape.
 	u.RawQuery = strings.NewReplacer("+", "%20", "%2F", "/").Replace(query.Encode())
 	return u.String()
+}
+
+// certifiedAddress replaces the host of a listener's address if the node's certificate does not name it.
+func (n *Node) certifiedAddress(address string) string {
+	host, port, _ := net.SplitHostPort(address)
+	if own := n.certs().Certificate(); own.VerifyHostname(host) != nil && len(certs.Hosts(own)) > 0 {
+		return net.JoinHostPort(certs.Hosts(own)[0], port)
+	}
+	return address
 }
 
 // authenticationRules returns the rules that are in effect.

@@ -65,6 +65,7 @@ func (n *Node) openEngines() (err error) {
 		return err
 	}
 	o := engine.Options{FS: c.FS, Dir: c.StoreDir, CacheBytes: c.Cache.Resolve(), Logger: c.Logger, Fatal: c.Fatal}
+	o.Timings = &n.timings.engine
 	if n.identity != nil {
 		// This comes first because the files of a newer binary could look damaged to this one.
 		if err := n.checkVersion(); err != nil {

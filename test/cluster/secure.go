@@ -62,16 +62,25 @@ func (n *Node) tlsParameters() string {
 
 // get requests a path from the node's HTTP port.
 func (n *Node) get(path string) (*http.Response, error) {
-	client := &http.Client{Timeout: 2 * time.Second}
-	if n.certificates == "" {
-		return client.Get("http://" + n.HTTP + path)
-	}
-	authority, err := os.ReadFile(filepath.Join(n.certificates, "ca.crt"))
+	client, base, err := n.HTTPClient()
 	if err != nil {
 		return nil, err
 	}
-	roots := x509.NewCertPool()
-	roots.AppendCertsFromPEM(authority)
-	client.Transport = &http.Transport{TLSClientConfig: &tls.Config{RootCAs: roots}, DisableKeepAlives: true}
-	return client.Get("https://" + n.HTTP + path)
+	client.Timeout = 2 * time.Second
+	return client.Get(base + path)
+}
+
+// HTTPClient returns a client that trusts the node and presents the given certificates, and the URL of its HTTP port.
+func (n *Node) HTTPClient(own ...tls.Certificate) (*http.Client, string, error) {
+	if n.certificates == "" {
+		return &http.Client{}, "http://" + n.HTTP, nil
+	}
+	authority, err := os.ReadFile(filepath.Join(n.certificates, "ca.crt"))
+	if err != nil {
+		return nil, "", err
+	}
+	config := &tls.Config{RootCAs: x509.NewCertPool(), Certificates: own}
+	config.RootCAs.AppendCertsFromPEM(authority)
+	transport := &http.Transport{TLSClientConfig: config, DisableKeepAlives: true}
+	return &http.Client{Transport: transport}, "https://" + n.HTTP, nil
 }

@@ -1,0 +1,47 @@
+import {h} from '../dom.js';
+import * as format from '../format.js';
+import {panel} from '../state.js';
+import {actionButton, badge, card, loaded, meter, table} from '../widgets.js';
+
+const when = (time) => h('span', {title: time}, format.relative(time));
+const controllable = ['backup', 'restore', 'import', 'export'];
+
+function buttons(job) {
+  if (!controllable.includes(job.kind) || !['pending', 'running', 'paused'].includes(job.status)) return null;
+  return [
+    job.status === 'paused' ? actionButton('Resume', 'resume-job', job.id) : actionButton('Pause', 'pause-job', job.id),
+    actionButton('Cancel', 'cancel-job', job.id, `Cancel this ${job.kind}? It cannot be resumed.`),
+  ];
+}
+
+const jobColumns = [
+  ['Job', (j) => [h('b', j.kind), h('div.muted', j.id)]],
+  ['Description', (j) => [j.description, h('div.error', j.error)], 'wide'],
+  ['Status', (j) => badge(j.status)],
+  ['Progress', (j) => j.fraction != null && meter(j.fraction, `${Math.floor(100 * j.fraction)}%`)],
+  ['Size', (j) => format.bytes(j.bytes || null), 'number'],
+  ['Role', (j) => j.username],
+  ['Created', (j) => when(j.created), 'number'],
+  ['Took', (j) => format.milliseconds(j.finished && new Date(j.finished) - new Date(j.created)), 'number'],
+  ['', buttons, 'number'],
+];
+
+const scheduleColumns = [
+  ['Name', (s) => h('b', s.name)],
+  ['Backs up', (s) => s.target],
+  ['Destination', (s) => [s.destination, h('div.error', s.last_error)], 'wide'],
+  ['Recurrence', (s) => h('code', s.recurrence)],
+  ['Last run', (s) => badge(s.last_error ? 'failed' : s.last_success && 'succeeded')],
+  ['Last success', (s) => when(s.last_success), 'number'],
+  ['Next run', (s) => when(s.next_run), 'number'],
+];
+
+export default {
+  title: 'Jobs and backups',
+  sources: {jobs: panel('jobs'), schedules: panel('schedules')},
+  render: () => [
+    card('Backup schedules', null, loaded('schedules', (schedules) =>
+      table(scheduleColumns, schedules, {whenEmpty: 'No backups are scheduled. See "cairn backup --help".'}))),
+    card('Jobs', null, loaded('jobs', (jobs) => table(jobColumns, jobs, {whenEmpty: 'There are no recent jobs.'}))),
+  ],
+};

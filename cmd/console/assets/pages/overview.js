@@ -1,0 +1,84 @@
+import {chart, currentValues, loadSamples} from '../chart.js';
+import {h} from '../dom.js';
+import * as format from '../format.js';
+import {isUp, mapLegend, rangeMap, statusOf} from '../range-map.js';
+import {act, panel, state} from '../state.js';
+import {badge, card, dot, loaded, problem, table} from '../widgets.js';
+
+// Returns the tone, the headline and the explanation of the cluster's health.
+function verdict(nodes, totals) {
+  if (state.data.health?.ready === false) return ['bad', 'Not ready', state.data.health.reason];
+  if (!nodes || !totals || state.errors.ranges) return ['', 'Unknown', 'waiting for the cluster'];
+  const {total_unavailable: unavailable, total_underreplicated: underreplicated} = totals;
+  if (unavailable) return ['bad', 'Unavailable', `${format.count(unavailable, 'range')} without a quorum`];
+  if (underreplicated) return ['warning', 'Degraded', `${format.count(underreplicated, 'range')} underreplicated`];
+  const down = nodes.filter((node) => !isUp(node)).length;
+  if (down) return ['warning', 'Serving', `${format.count(down, 'node')} down`];
+  return ['good', 'Healthy', 'all ranges have their replicas'];
+}
+
+const tile = (label, tone, value, note) => h('div.card.tile', {class: tone}, h('h2', label), h('b', value), note);
+
+function tiles() {
+  const {nodes, ranges} = state.data;
+  const samples = (!state.errors.samples && state.data.samples) || {};
+  const combined = (name, combine = (a, b) => a + b) =>
+    currentValues(samples, name).reduce((a, b) => combine(a ?? 0, b), null);
+  return h('div.tiles',
+    tile('Cluster', ...verdict(nodes, ranges?.[0])),
+    tile('Nodes', '', nodes ? `${nodes.filter(isUp).length} of ${nodes.length}` : '–', 'are live'),
+    tile('Ranges', '', format.number(ranges?.[0].total), `${format.bytes(ranges?.[0].total_live_bytes)} of live data`),
+    tile('Statements per second', '', format.number(combined('statements')),
+      format.count(combined('connections'), 'connection')),
+    tile('Latency, p99', '', format.seconds(combined('latency', Math.max)), 'on the slowest node'));
+}
+
+function demoButton(id) {
+  const status = state.data.demo.nodes[id];
+  const running = status === 'running';
+  return h('button', {
+    disabled: !running && status !== 'stopped',
+    onclick: () => act('api/demo', {node: id, running: !running}),
+  }, `${running ? 'Stop' : 'Start'} node ${id}`);
+}
+
+const nodeColumns = [
+  ['Node', (n) => [dot(n.id), h('b', `Node ${n.id}`)]],
+  ['Status', (n) => badge(statusOf(n))],
+  ['SQL address', (n) => [n.sql_address, h('div.muted', n.locality)]],
+  ['Version', (n) => n.version],
+  ['Uptime', (n) => format.distance(isUp(n) ? n.started : null), 'number'],
+  ['Replicas', (n) => format.number(n.replicas), 'number'],
+  ['Leases', (n) => format.number(n.leases), 'number'],
+  ['Requests/s', (n) => format.number(n.reads_per_second + n.writes_per_second), 'number'],
+  ['Store', (n) => format.bytes(n.used_bytes), 'number'],
+  ['Disk free', (n) => format.bytes(n.capacity_bytes ? n.available_bytes : null), 'number'],
+  ['', (n) => n.is_gateway && h('span.muted', 'serves this page'), 'number'],
+];
+
+// The demo's controls do not depend on SQL, so they work while the cluster has no quorum.
+function controls() {
+  const {demo, nodes} = state.data;
+  const gateway = nodes?.find((node) => node.is_gateway)?.id;
+  return demo && h('div.controls', h('span.muted', 'Demo'),
+    Object.keys(demo.nodes).map(Number)
+      .filter((id) => (gateway ? id !== gateway : demo.nodes[id] !== 'running')).map(demoButton),
+    h('button', {class: !demo.workload && 'primary', onclick: () => act('api/demo', {running: !demo.workload})},
+      `${demo.workload ? 'Stop' : 'Start'} sample workload`));
+}
+
+function render() {
+  if (state.errors.nodes?.status === 403) return problem(state.errors.nodes);
+  return [
+    h('div.problems', state.data.demo?.failure && problem({message: state.data.demo.failure})),
+    tiles(),
+    loaded('samples', (samples) =>
+      h('div.charts', ['statements', 'latency', 'leases'].map((name) => chart(samples, name, 5)))),
+    card('Ranges and leases', mapLegend(), loaded('ranges', rangeMap)),
+    card('Nodes', null, loaded('nodes', (nodes) => table(nodeColumns, nodes))),
+  ];
+}
+
+export default {
+  title: 'Overview', sources: {nodes: panel('nodes'), ranges: panel('ranges'), samples: loadSamples}, controls, render,
+};

@@ -1,0 +1,61 @@
+package node
+
+import (
+	"context"
+	"time"
+
+	"github.com/prometheus/client_golang/prometheus"
+
+	"github.com/cairndb/cairn/sql/backup"
+	"github.com/cairndb/cairn/txn"
+)
+
+const scheduleCheckInterval = 5 * time.Second
+
+// watchBackupSchedules exports the state of the cluster's backup schedules. It reads them in the background, because
+// /metrics must answer without a quorum. The metrics do not name the schedules, because they need no login.
+func (n *Node) watchBackupSchedules() {
+	gauge := func(name, help string) prometheus.Gauge {
+		g := prometheus.NewGauge(prometheus.GaugeOpts{Name: name, Help: help})
+		n.web.registry.MustRegister(g)
+		return g
+	}
+	total := gauge("cairn_backup_schedules", "Backup schedules of the cluster. All nodes report the same ones.")
+	failing := gauge("cairn_backup_schedules_failing", "Backup schedules whose last run failed or was canceled.")
+	overdue := gauge("cairn_backup_schedules_overdue", "Backup schedules whose next run is due but has not started.")
+	n.run(func() {
+		var schedules []backup.Schedule
+		for pause(n.running, n.clock.InStep(scheduleCheckInterval)) {
+			// While the schedules cannot be read, the last known ones become overdue.
+			if current, err := n.readBackupSchedules(); err == nil {
+				schedules = current
+			}
+			var failed, late float64
+			for _, s := range schedules {
+				if s.LastError != "" {
+					failed++
+				}
+				if s.NextRun.UnixNano() < n.clock.PhysicalNow() {
+					late++
+				}
+			}
+			total.Set(float64(len(schedules)))
+			failing.Set(failed)
+			overdue.Set(late)
+		}
+	})
+}
+
+func (n *Node) readBackupSchedules() (all []backup.Schedule, err error) {
+	if !n.ready.Load() {
+		return nil, errNoSQL
+	}
+	ctx, cancel := context.WithTimeout(n.running, scheduleCheckInterval)
+	defer cancel()
+	options := txn.Options{Name: "backup metrics", ReadOnly: true}
+	err = n.db.Run(ctx, options, func(ctx context.Context, t *txn.Txn) (err error) {
+		all, err = backup.Schedules(ctx, t)
+		return err
+	})
+	return all, err
+}

@@ -1,0 +1,193 @@
+// Uses the console of "cairn demo" in headless Chromium as an operator would, and saves a screenshot of each page.
+// Usage: node browser.js CAIRN_BINARY SCREENSHOT_DIRECTORY
+
+const assert = require('node:assert/strict');
+const {spawn} = require('node:child_process');
+const {mkdtempSync, rmSync} = require('node:fs');
+const {tmpdir} = require('node:os');
+const {createInterface} = require('node:readline');
+const {chromium} = require('playwright-core');
+
+const [binary, screenshots] = process.argv.slice(2);
+const markup = '<img src=x onerror=alert(1)>';
+const complaints = [];
+
+async function consoleAddress(demo) {
+  for await (const line of createInterface(demo.stdout)) {
+    const address = line.match(/^Web console: (\S+)/)?.[1];
+    if (address) return address;
+  }
+  throw new Error('the demo did not print the address of its console');
+}
+
+class Tab {
+  static async open(browser, address) {
+    const page = await browser.newPage({viewport: {width: 1360, height: 860}});
+    page.setDefaultTimeout(90_000);
+    page.on('pageerror', (error) => complaints.push(error.stack));
+    page.on('console', (m) => m.text().startsWith('Failed to load resource') || complaints.push(m.text()));
+    page.on('request', (r) => r.url().startsWith(address) || complaints.push(`request to ${r.url()}`));
+    page.on('dialog', (dialog) => dialog.accept());
+    await page.goto(address);
+    return Object.assign(new Tab(), {page});
+  }
+
+  click = (name, within = this.page) => within.getByRole('button', {name, exact: true}).first().click();
+  find = (selector, hasText) => this.page.locator(selector, {hasText}).first();
+  see = (selector, text) => this.find(selector, text).waitFor();
+  visit = (name) => this.page.getByRole('link', {name}).click();
+
+  async capture(name) {
+    await this.find('.empty', 'Loading').waitFor({state: 'detached'});
+    assert.equal(await this.page.locator('main img').count(), 0, 'data has become markup');
+    assert.doesNotMatch(await this.page.innerText('body'), /undefined|NaN|\[object/);
+    await this.page.screenshot({path: `${screenshots}/${name}.png`, fullPage: true});
+  }
+
+  async logIn(role) {
+    await this.page.getByLabel('Role').fill(role);
+    await this.click('Log in');
+  }
+
+  async run(sql, expected) {
+    await this.visit('SQL shell');
+    await this.page.getByLabel('SQL').fill(sql);
+    await this.click('Run');
+    if (expected) await this.see('.result, .notice', expected);
+  }
+}
+
+const steps = {
+  async login(tab) {
+    await tab.logIn('nobody');
+    await tab.see('[role=alert]', 'does not exist');
+    await tab.capture('login');
+    await tab.logIn('postgres');
+    await tab.click('Start sample workload');
+    await tab.see('.map .hot');
+    await tab.see('.tile', 'Healthy');
+  },
+
+  async shell(tab) {
+    await tab.run(`CREATE USER guest; CREATE TABLE "${markup}" AS SELECT '${markup}' AS v`, 'SELECT 1');
+    await tab.run(`SELECT v::int FROM "${markup}"`, markup);
+    await tab.run(`SELECT id, status, locality, leases, v\nFROM cairn.nodes, "${markup}"`, 'SELECT 3');
+    await tab.capture('shell');
+  },
+
+  async locks(tab, other) {
+    await other.logIn('postgres');
+    await other.run(`BEGIN; SELECT * FROM "${markup}" FOR UPDATE`, 'SELECT 1');
+    await tab.run(`DELETE FROM "${markup}"`);
+    await tab.visit('Sessions');
+    await tab.see('tr', /↳.*waits for.*DELETE/);
+    await tab.capture('sessions');
+    await tab.click('Terminate', tab.find('tr', 'FOR UPDATE'));
+    await tab.visit('SQL shell');
+    await tab.see('.result', 'DELETE 1');
+  },
+
+  async privileges(_, other) {
+    await other.run('SELECT 1', 'terminating connection');
+    await other.visit('Overview');
+    await other.see('.login', 'session has ended');
+    await other.logIn('guest');
+    await other.see('[role=alert]', 'pg_monitor');
+    await other.capture('denied');
+    await other.click('Log out');
+    await other.see('.login');
+    await other.page.close();
+  },
+
+  async statements(tab) {
+    await tab.visit('Statements');
+    await tab.click('Plan', tab.find('tr', 'sum(balance)'));
+    await tab.see('.plan', 'accounts');
+    await tab.capture('statements');
+  },
+
+  async jobs(tab) {
+    const destination = mkdtempSync(`${tmpdir()}/cairn-console-`);
+    process.on('exit', () => rmSync(destination, {recursive: true}));
+    // A prepared transaction blocks readers, and thus the backup, once its own reads are outdated.
+    await tab.run(`BEGIN; TABLE "${markup}"; INSERT INTO "${markup}" VALUES (''); PREPARE TRANSACTION 'p'`, 'PREPARE');
+    await tab.run(`INSERT INTO "${markup}" VALUES (''), ('')`, 'INSERT 0 2');
+    await tab.run(`SELECT cairn.create_backup_schedule('nightly', '@daily', '${destination}')`, 'SELECT 1');
+    await tab.visit('Jobs');
+    await tab.click('Pause');
+    await tab.see('.badge', 'paused');
+    await tab.run(`COMMIT PREPARED 'p'`, 'COMMIT');
+    await tab.visit('Jobs');
+    await tab.click('Resume');
+    await tab.see('tr', /^nightly.*succeeded/);
+    await tab.capture('jobs');
+  },
+
+  async ranges(tab) {
+    await tab.visit('Ranges');
+    await tab.see('td', markup);
+    await tab.capture('ranges');
+    await tab.page.getByLabel('Table').fill('absent');
+    await tab.see('.empty', 'No range');
+  },
+
+  async failover(tab) {
+    // This request outlasts the HTTP timeouts, and the charts fill meanwhile.
+    await tab.run('SELECT pg_sleep(0.05);'.repeat(640), 'pg_sleep');
+    await tab.visit('Overview');
+    await tab.see('.tile', 'Healthy');
+    await tab.click('Stop node 3');
+    await tab.see('.tile', 'Degraded');
+    await tab.page.waitForFunction(() =>
+      document.querySelectorAll('.map .lease').length === document.querySelectorAll('.map .label').length);
+    await tab.see('.legend', 'n3–');
+    await tab.capture('degraded');
+  },
+
+  async lossOfQuorum(tab) {
+    await tab.click('Stop node 2');
+    await tab.see('[role=alert]', 'quorum');
+    await tab.see('.stale');
+    await tab.capture('no-quorum');
+    await tab.page.reload();
+    await tab.click('Start node 2');
+    await tab.click('Start node 3');
+    await tab.see('.tile', 'Healthy');
+    await tab.capture('healed');
+  },
+
+  async appearance(tab) {
+    await tab.page.emulateMedia({colorScheme: 'dark'});
+    await tab.visit('Charts');
+    await tab.page.getByLabel('Commit latency').hover();
+    await tab.see('.card header', /Commit latency.*\d:\d\d/);
+    await tab.capture('charts');
+    await tab.page.setViewportSize({width: 400, height: 800});
+    await tab.visit('Overview');
+    await tab.capture('phone');
+    assert.equal(await tab.page.evaluate(() => document.documentElement.scrollWidth), 400);
+  },
+};
+
+async function main() {
+  const demo = spawn(binary, ['demo'], {stdio: ['pipe', 'pipe', 'inherit']}); // It ends with its standard input.
+  const address = await consoleAddress(demo);
+  const browser = await chromium.launch({executablePath: '/usr/bin/chromium-headless-shell'});
+  const tabs = [await Tab.open(browser, address), await Tab.open(browser, address)];
+  try {
+    for (const [name, step] of Object.entries(steps)) {
+      await step(...tabs);
+      assert.deepEqual(complaints, []);
+      console.log(`ok ${name}`);
+    }
+  } catch (error) {
+    console.error(...complaints);
+    await tabs[0].page.screenshot({path: `${screenshots}/failure.png`});
+    throw error;
+  } finally {
+    demo.stdin.end();
+    await browser.close();
+  }
+}
+
+main();
