@@ -22,6 +22,7 @@ STATICCHECK := honnef.co/go/tools/cmd/staticcheck@v0.8.2
 
 .PHONY: random-protocol random-transactions random-queries random-concurrency random-functions each-function
 .PHONY: bench-indexes random-indexes conformance
+.PHONY: console-test monitoring-test metrics-reference
 .PHONY: queues bench-catalog bench-routines generate background-checks long-test broken-rules damage-test statement-limits
 .PHONY: help build run demo test deps unit race simulation sim reliability cluster-test slt lint bench bench-record bench-check bench-oltp bench-tpch bench-expressions smith fuzz bench-idle bench-splits bench-fourth-node bench-notifications bench-analysis bench-dialects profile clean allocator-sim
 
@@ -44,7 +45,7 @@ deps:
 	command -v psql >/dev/null || missing="$$missing postgresql-client-15"; \
 	/usr/bin/python3 -c 'import psycopg2' 2>/dev/null || missing="$$missing python3-psycopg2"; \
 	[ -x /usr/sbin/mariadbd ] && command -v mysqldump >/dev/null || missing="$$missing mariadb-server mariadb-client"; \
-	for also in $(ALSO); do command -v $$also >/dev/null || missing="$$missing $$also"; done; \
+	for also in curl $(ALSO); do command -v $$also >/dev/null || missing="$$missing $$also"; done; \
 	if [ -n "$$missing" ]; then \
 	  echo "This needs Debian's$$missing; installing."; \
 	  sudo=""; [ "$$(id -u)" = 0 ] || sudo=sudo; \
@@ -56,6 +57,7 @@ deps:
 # These targets compile quickly and share one build cache. Profile-guided optimization, debug information and the full
 # optimization of PostgreSQL's grammar, which is C, would add minutes to a first build.
 QUICK_BUILDS := backup-test run demo test long-test unit race simulation broken-rules damage-test cluster-test lint conformance
+QUICK_BUILDS += console-test monitoring-test metrics-reference
 $(QUICK_BUILDS): export GOFLAGS := $(shell $(GO) env GOFLAGS) -pgo=off -gcflags=all=-dwarf=false
 $(QUICK_BUILDS): export CGO_CFLAGS := -O1
 
@@ -109,6 +111,18 @@ queues: build ## run real job queues on three nodes while one is killed (JOBS=10
 
 conformance: deps build ## run drivers, frameworks and applications on three nodes and write docs/clients.md (ONLY=regexp)
 	CAIRN_BINARY=$(CURDIR)/bin/cairn $(NODE_TEST) -count=1 -timeout 0 -v ./test/conformance -run '$(ONLY)' -conformance
+
+console-test: ALSO := chromium-headless-shell npm
+console-test: deps build ## drive the web console in Chromium and save screenshots in bin/screenshots
+	npm install --silent --no-fund --no-audit --prefix bin/browser playwright-core@1.66.1
+	NODE_PATH=bin/browser/node_modules node test/console/browser.js bin/cairn bin/screenshots
+
+monitoring-test: ALSO := prometheus
+monitoring-test: deps build ## check the metrics, the alert rules and the dashboard with promtool
+	CAIRN_BINARY=$(CURDIR)/bin/cairn $(NODE_TEST) -count=1 ./test/monitoring -promtool
+
+metrics-reference: build ## regenerate docs/reference/metrics.md from a running node
+	CAIRN_BINARY=$(CURDIR)/bin/cairn $(NODE_TEST) -count=1 ./test/monitoring -run TestMetrics/reference -update
 
 broken-rules: ## disable safety rules one at a time and check that the simulation detects each
 	$(TEST) -count=1 -tags brokenrules -run 'BrokenRules' ./test/sim

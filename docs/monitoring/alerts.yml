@@ -1,0 +1,130 @@
+# Alert rules for Prometheus. They expect one job for each cluster, with a name that begins with "cairn".
+groups:
+  - name: cairn
+    rules:
+      - alert: CairnNodeDown
+        expr: up{job=~"cairn.*"} == 0
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: "Prometheus cannot reach {{ $labels.instance }}."
+          description: "Read the node's log and start it again."
+
+      - alert: CairnNodeNotReady
+        expr: cairn_ready == 0
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} does not serve clients."
+          description: "Its /health page gives the reason."
+
+      - alert: CairnNodeUnreachable
+        expr: max by (job) (cairn_nodes_unreachable) > 0
+        for: 2m
+        labels: {severity: warning}
+        annotations:
+          summary: "Some nodes receive no heartbeats from others."
+          description: "Run cairn node status. Check the network, and decommission a node that will not return."
+
+      - alert: CairnNodeRestarting
+        expr: changes(process_start_time_seconds{job=~"cairn.*"}[30m]) > 2
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} restarts repeatedly."
+          description: "Read the node's log, and check whether the kernel kills it for lack of memory."
+
+      - alert: CairnRangesUnavailable
+        expr: max by (job) (cairn_ranges_unavailable + cairn_ranges_unserved) > 0
+        for: 1m
+        labels: {severity: critical}
+        annotations:
+          summary: "Ranges have lost their quorum."
+          description: "Start the missing nodes. If they are lost, follow docs/how-to/recover.md."
+
+      - alert: CairnRangesUnderreplicated
+        expr: sum by (job) (cairn_ranges_underreplicated) > 0
+        for: 15m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $value }} ranges have too few live replicas."
+          description: "Start or add a node before another one fails."
+
+      - alert: CairnReplicaDiverged
+        expr: increase(cairn_replicas_divergent_total[1h]) > 0
+        labels: {severity: critical}
+        annotations:
+          summary: "{{ $labels.instance }} found a replica that differs from the others."
+          description: "The node's log names the replica. Check the disk and the memory of its machine."
+
+      - alert: CairnDiskAlmostFull
+        expr: cairn_store_available_bytes / cairn_store_capacity_bytes < 0.15
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "The disk of {{ $labels.instance }} is more than 85% full."
+          description: "Add space or nodes, because writes fail on a full disk."
+
+      - alert: CairnDiskStalled
+        expr: max_over_time(cairn_disk_stalled[5m]) == 1
+        labels: {severity: critical}
+        annotations:
+          summary: "The disk of {{ $labels.instance }} has stalled."
+          description: "Check the kernel's log and the device."
+
+      - alert: CairnSlowLogSync
+        expr: >-
+          histogram_quantile(0.99, sum by (job, instance, le) (rate(cairn_raft_log_sync_duration_seconds_bucket[5m]))) > 0.1
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} takes more than 100 ms to sync its Raft log."
+          description: "Commits wait for this. Check whether the disk is saturated or throttled."
+
+      - alert: CairnWriteStalls
+        expr: rate(cairn_pebble_write_stall_duration_seconds_sum[5m]) > 0.05
+        for: 10m
+        labels: {severity: warning}
+        annotations:
+          summary: "Compactions on {{ $labels.instance }} cannot keep up with writes."
+          description: "Slow down bulk loads, or add nodes or faster disks."
+
+      - alert: CairnClockOffset
+        expr: >-
+          histogram_quantile(0.99, sum by (job, instance, le) (rate(cairn_clock_offset_seconds_bucket[5m])))
+          > on (job, instance) cairn_clock_max_offset_seconds / 2
+        for: 2m
+        labels: {severity: warning}
+        annotations:
+          summary: "The clock of {{ $labels.instance }} differs from another node's by half of --max-offset."
+          description: "Repair the time synchronization, because a node stops at --max-offset."
+
+      - alert: CairnCertificateExpiring
+        expr: cairn_certificate_expiry_timestamp_seconds - time() < 30 * 86400
+        labels: {severity: warning}
+        annotations:
+          summary: "The certificate of {{ $labels.instance }} expires within 30 days."
+          description: "Renew it with cairn cert node --overwrite, then send SIGHUP."
+
+      - alert: CairnOverloaded
+        expr: rate(cairn_admission_wait_seconds_total[5m]) > 1
+        for: 15m
+        labels: {severity: warning}
+        annotations:
+          summary: "Statements queue for admission on {{ $labels.instance }}."
+          description: "Look for expensive statements in cairn.statements, or add nodes."
+
+      - alert: CairnBackupFailing
+        expr: max by (job) (cairn_backup_schedules_failing) > 0
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "The last run of a backup schedule failed."
+          description: "See last_error in cairn.backup_schedules."
+
+      - alert: CairnBackupOverdue
+        expr: max by (job) (cairn_backup_schedules_overdue) > 0
+        for: 15m
+        labels: {severity: critical}
+        annotations:
+          summary: "A scheduled backup is overdue."
+          description: "It waits for the previous one. Look for a paused, retrying or slow backup in cairn.jobs."
