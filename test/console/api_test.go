@@ -141,14 +141,20 @@ func TestStuckAndCanceledBackupsAppearInMetrics(t *testing.T) {
 	c, conn := newClient(t, n).logIn("postgres", ""), n.Connect(t)
 	c.sql("CREATE TABLE t (k int)", "CREATE TABLE")
 	// A prepared transaction blocks readers, and thus backups, once its own reads are outdated.
-	c.sql("BEGIN; TABLE t; INSERT INTO t VALUES (1); PREPARE TRANSACTION 'p'", "PREPARE")
-	c.sql("INSERT INTO t VALUES (2)", "INSERT")
-	c.sql("SET LOCAL lock_timeout = 50; TABLE t", "55P03")
+	blockBackups := func() {
+		c.sql("BEGIN; TABLE t; INSERT INTO t VALUES (1); PREPARE TRANSACTION 'p'", "PREPARE")
+		c.sql("INSERT INTO t VALUES (2)", "INSERT")
+		c.sql("SET LOCAL lock_timeout = 50; TABLE t", "55P03")
+	}
+	blockBackups()
 	c.sql("SELECT cairn.create_backup_schedule('canceled', '@every 24h', '"+directory+"/a')", "SELECT 1")
 	c.await("/api/panels/jobs", `"kind":"backup"`)
 	var id string
 	check(t, conn.QueryRow(t.Context(), "SELECT id::text FROM cairn.jobs WHERE kind = 'backup'").Scan(&id))
 	c.expect("/api/actions/cancel-job", object{"id": id}, 200, "")
+	c.sql("ROLLBACK PREPARED 'p'", "ROLLBACK") // A canceled job waits a while for its running tasks.
+	c.await("/api/panels/jobs", `"status":"canceled"`)
+	blockBackups()
 	c.sql("SELECT cairn.create_backup_schedule('stuck', '@every 1s', '"+directory+"/b')", "SELECT 1")
 	c.await("/metrics", "cairn_backup_schedules_failing 1")
 	c.await("/metrics", "cairn_backup_schedules_overdue 1")
