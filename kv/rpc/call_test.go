@@ -46,13 +46,18 @@ func (echo) Send(_ context.Context, b *kvpb.BatchRequest) (*kvpb.BatchResponse, 
 // startEcho serves echo. It returns a dialer, the server's address, and a counter of the writes of both sides.
 func startEcho(t testing.TB) (d *Dialer, address string, writes *atomic.Int64) {
 	t.Helper()
+	server := NewServer(func(net.Conn) Identity { return Node })
+	server.HandleKV(echo{}, nil)
+	return startServer(t, server)
+}
+
+func startServer(t testing.TB, server *Server) (d *Dialer, address string, writes *atomic.Int64) {
+	t.Helper()
 	listener, err := net.Listen("tcp", "127.0.0.1:0")
 	if err != nil {
 		t.Fatal(err)
 	}
 	writes = new(atomic.Int64)
-	server := NewServer(func(net.Conn) Identity { return Node })
-	server.HandleKV(echo{}, nil)
 	ctx, cancel := context.WithCancel(context.Background())
 	served := make(chan error)
 	go func() { served <- server.Serve(ctx, countedListener{listener, writes}) }()
@@ -123,4 +128,19 @@ func BenchmarkCall(b *testing.B) {
 		}
 	})
 	b.ReportMetric(float64(writes.Load())/float64(b.N), "writes/op")
+}
+
+func TestStartingNodeRefusesBatchesUnambiguously(t *testing.T) {
+	server := NewServer(func(net.Conn) Identity { return Node })
+	d, address, _ := startServer(t, server)
+	for range 100 {
+		_, err := d.Sender(address).Send(t.Context(), &kvpb.BatchRequest{})
+		if e, ok := errors.AsType[*kvpb.Error](err); !ok || !errors.As(e.Detail, new(*kvpb.UnavailableError)) {
+			t.Fatalf("before HandleKV: %v", err)
+		}
+	}
+	server.HandleKV(echo{}, nil)
+	if _, err := d.Sender(address).Send(t.Context(), &kvpb.BatchRequest{}); err != nil {
+		t.Errorf("after HandleKV: %v", err)
+	}
 }

@@ -96,6 +96,8 @@ func (s *Server) HandleRPC(stream drpc.Stream, name string) error {
 		return s.serveJSON(stream, handler.handle)
 	case name == methodBatch && r != nil:
 		return r.serveBatches(stream)
+	case name == methodBatch:
+		return refuseBatch(stream)
 	case name == methodRaft && r != nil:
 		return r.serveRaftMessages(stream)
 	case name == methodSnapshot && r != nil:
@@ -134,6 +136,16 @@ const (
 
 // typicalBatchBytes is a buffer size that is enough for most batches and responses.
 const typicalBatchBytes = 384
+
+// refuseBatch answers a batch that arrives before HandleKV. The error makes the router try another replica, whereas a
+// failure of the stream would leave the outcome of a write ambiguous.
+func refuseBatch(stream drpc.Stream) error {
+	if err := stream.MsgRecv(&frame{}, frameEncoding{}); err != nil {
+		return err
+	}
+	refusal := kvpb.Error{Detail: &kvpb.UnavailableError{Cause: "the node is starting"}, Index: -1}
+	return stream.MsgSend(&frame{refusal.Append([]byte{tagError})}, frameEncoding{})
+}
 
 // serveBatches serves the batches of one stream.
 func (r *kvHandler) serveBatches(stream drpc.Stream) error {
