@@ -2,7 +2,6 @@ package main
 
 import (
 	"context"
-	"errors"
 	"fmt"
 	"os"
 	"os/signal"
@@ -16,8 +15,8 @@ import (
 	"github.com/cairndb/cairn/txn/hlc"
 )
 
-// drainTimeout is how long a node may take to shut down after SIGTERM.
-const drainTimeout = 9 * time.Second
+// stopTimeout is how long a node may take to shut down in addition to --drain-timeout.
+const stopTimeout = 15 * time.Second
 
 // storeUmask makes the files of a store private to their owner.
 const storeUmask = 0o077
@@ -45,7 +44,8 @@ Then initialize the cluster and connect:
   cairn init --host=127.0.0.1:26357
   psql postgresql://postgres@127.0.0.1:26258/postgres
 
-SIGTERM (or Ctrl-C) drains the node and stops it within 10 seconds. A second
+SIGTERM (or Ctrl-C) stops the node after its open transactions have finished, for
+which it waits up to --drain-timeout, and after its leases have moved. A second
 signal stops it immediately. No acknowledged write is lost in either case. SIGHUP
 reloads the certificates and --hba-file, and reopens --audit-log.
 
@@ -109,6 +109,8 @@ func commonFlags(cmd *cobra.Command, c *node.Config) {
 			"queries that exceed it fail with 53400")
 	f.DurationVar(&c.MaxOffset, "max-offset", c.MaxOffset,
 		"maximum clock offset between nodes; must be the same on all nodes")
+	f.DurationVar(&c.DrainTimeout, "drain-timeout", c.DrainTimeout,
+		"how long open transactions may continue after SIGTERM before they are rolled back")
 	// Tests use this flag to simulate clock skew.
 	f.Var((*clockOffset)(&c.Clock), "clock-offset", "`duration` by which the node's clock differs from the machine's")
 	_ = f.MarkHidden("clock-offset")
@@ -193,20 +195,18 @@ func run(ctx context.Context, config node.Config) error {
 	case err := <-n.Failed():
 		return restartIfAsked(err, logger)
 	}
-	stopContext, stopCancel := context.WithTimeout(context.Background(), drainTimeout)
-	defer stopCancel()
 	stopped := make(chan error, 1)
-	go func() { stopped <- n.Stop(stopContext) }()
+	go func() { stopped <- n.Stop(context.Background()) }()
 	select {
 	case err := <-stopped:
-		if err != nil && !errors.Is(err, context.DeadlineExceeded) {
+		if err != nil {
 			return err
 		}
 		logger.Info("stopped")
 	case s := <-signals:
 		logger.Warn("received a second signal; exiting immediately", "signal", s.String())
 		os.Exit(1)
-	case <-time.After(drainTimeout + 500*time.Millisecond):
+	case <-time.After(config.DrainTimeout + stopTimeout):
 		// The store is crash-safe, so exiting now loses nothing.
 		logger.Warn("drain timed out; exiting")
 		os.Exit(1)

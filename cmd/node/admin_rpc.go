@@ -21,6 +21,7 @@ const (
 	callNodes    = "Nodes"
 	callRetire   = "Retire"
 
+	callStopping   = "Stopping"
 	callDrain      = "Drain"
 	callMembership = "Membership"
 	callSettings   = "Settings"

@@ -51,6 +51,7 @@ type Config struct {
 	MaxSQLMemory   Size
 	MaxSQLDisk     Size // limit for spilled temporary files; a percentage refers to the disk
 	MaxOffset      time.Duration
+	DrainTimeout   time.Duration // how long Stop lets open transactions run
 	LogFormat      string
 	LogLevel       string
 
@@ -88,6 +89,7 @@ func DefaultConfig() Config {
 		MaxSQLMemory: Size{percent: 25},
 		MaxSQLDisk:   Size{percent: 25},
 		MaxOffset:    500 * time.Millisecond,
+		DrainTimeout: 30 * time.Second,
 		LogFormat:    "human",
 		LogLevel:     "info",
 
@@ -157,6 +159,9 @@ func (c *Config) validate() error {
 	}
 	if _, err := allocator.ParseLocality(c.Locality); err != nil {
 		return fmt.Errorf("--locality: %w", err)
+	}
+	if c.DrainTimeout < 0 {
+		return fmt.Errorf("--drain-timeout must not be negative")
 	}
 	if c.MaxOffset <= 0 {
 		return fmt.Errorf("--max-offset must be positive")

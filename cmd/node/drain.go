@@ -81,12 +81,12 @@ func (n *Node) beginDrain(timeout time.Duration) {
 	n.config.Logger.Info("draining", "timeout", timeout)
 	n.run(func() {
 		defer close(n.drained)
-		ctx, cancel := context.WithTimeout(n.running, timeout)
+		ctx, cancel := context.WithTimeout(n.running, timeout+leaseDrainTime)
 		defer cancel()
 		leases := make(chan error, 1)
 		n.run(func() { leases <- n.kv.Drain(ctx) })
-		err := n.pgwire.Drain(ctx)
-		err = errors.Join(err, <-leases)
+		n.drainClients(ctx, timeout)
+		err := <-leases
 		n.config.Logger.Info("drained", "connections", n.sql.Sessions(), "leases", n.kv.LeasesToMove(), "error", err)
 	})
 }

@@ -92,6 +92,7 @@ type Node struct {
 	serving     chan struct{}
 	ready       atomic.Bool
 	draining    atomic.Bool
+	stopping    stoppingPeers
 	rebuilding  atomic.Bool   // the store is damaged, and the node waits for its peers
 	drained     chan struct{} // closed when a requested drain has finished
 
@@ -114,9 +115,10 @@ type Node struct {
 	// abandon cancels Start with a fatal error.
 	abandon context.CancelCauseFunc
 	// cancel cancels running.
-	cancel context.CancelFunc
-	tasks  sync.WaitGroup
-	closed sync.Once
+	cancel    context.CancelFunc
+	tasks     sync.WaitGroup
+	closedSQL sync.Once
+	closed    sync.Once
 }
 
 // Start starts a node and returns when it serves clients. It blocks while the cluster is not initialized or has no
@@ -342,7 +344,7 @@ func (n *Node) addressOfStore(store kvpb.StoreID) (string, bool) {
 
 func (n *Node) senderOf(node kvpb.NodeID) (kv.Sender, bool) {
 	address, ok := n.directory.Address(node)
-	if !ok {
+	if !ok || n.stopping.contains(node) {
 		return nil, false
 	}
 	return n.tracer.Outgoing(timedSender{n, address}), true
@@ -455,31 +457,12 @@ func (n *Node) startServices(ctx context.Context) error {
 	}
 }
 
-// Stop drains the node and stops it. It refuses new connections, lets running statements finish and transfers the
-// leases. If ctx ends, it stops immediately. No acknowledged write is lost in either case.
-func (n *Node) Stop(ctx context.Context) error {
-	n.draining.Store(true)
-	drained, cancel := context.WithTimeout(ctx, drainTime)
-	defer cancel()
-	err := n.pgwire.Drain(drained)
-	if kvErr := n.kv.Drain(drained); err == nil {
-		err = kvErr
-	}
-	if errors.Is(err, context.DeadlineExceeded) {
-		err = nil
-	}
-	return errors.Join(err, n.close())
-}
-
-// drainTime limits how long Stop waits for clients and lease transfers.
-const drainTime = 5 * time.Second
-
 // storeCloseGrace is how long the store may take to close before the connections to other nodes are closed.
 const storeCloseGrace = time.Second
 
-// close stops the layers that have been started, in reverse order.
-func (n *Node) close() (err error) {
-	n.closed.Do(func() {
+// closeSQL stops the layers that run transactions. They may need the other nodes in order to release their locks.
+func (n *Node) closeSQL() {
+	n.closedSQL.Do(func() {
 		if n.pgwire != nil {
 			n.pgwire.Close()
 		}
@@ -492,6 +475,13 @@ func (n *Node) close() (err error) {
 		if n.db != nil {
 			n.db.Close()
 		}
+	})
+}
+
+// close stops the layers that have been started, in reverse order.
+func (n *Node) close() (err error) {
+	n.closed.Do(func() {
+		n.closeSQL()
 		n.cancel()
 		for _, l := range []net.Listener{n.sqlListener, n.rpcListener} {
 			if l != nil {

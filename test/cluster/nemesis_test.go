@@ -139,8 +139,8 @@ func (n *nemesis) inject(t *testing.T, fault string) {
 		victim.Signal(t, syscall.SIGTERM)
 		select {
 		case <-victim.Exited():
-		case <-time.After(15 * time.Second):
-			t.Errorf("node %d does not leave within 15 s of SIGTERM", i+1)
+		case <-time.After(startTimeout):
+			t.Errorf("node %d does not leave after SIGTERM", i+1)
 			victim.Kill(t)
 		}
 		n.skew(victim)

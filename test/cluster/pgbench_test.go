@@ -59,8 +59,14 @@ func runPgbench(t *testing.T, scale int, nodes []*Node) {
 			}
 		}
 	}
+	checkBalancesAgree(t, nodes[len(nodes)-1])
+}
+
+// checkBalancesAgree checks the tables after any mix of pgbench's scripts.
+func checkBalancesAgree(t *testing.T, n *Node) {
+	t.Helper()
 	var sums [4]int64
-	row := nodes[len(nodes)-1].Connect(t).QueryRow(context.Background(), `SELECT
+	row := n.Connect(t).QueryRow(context.Background(), `SELECT
 		(SELECT sum(abalance) FROM pgbench_accounts), (SELECT sum(bbalance) FROM pgbench_branches),
 		(SELECT sum(tbalance) FROM pgbench_tellers), (SELECT sum(delta) FROM pgbench_history)`)
 	if err := row.Scan(&sums[0], &sums[1], &sums[2], &sums[3]); err != nil {

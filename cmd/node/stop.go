@@ -1,0 +1,82 @@
+package node
+
+import (
+	"context"
+	"sync"
+	"time"
+
+	"github.com/cairndb/cairn/kv/kvpb"
+	"github.com/cairndb/cairn/kv/rpc"
+)
+
+const (
+	// leaseDrainTime is added to the time limit of a drain, so that a slow client cannot use up the time for the lease
+	// transfers. A lease that is not transferred loses its locks, which aborts transactions of other nodes.
+	leaseDrainTime = 7 * time.Second
+	// announceTimeout limits how long a stopping node waits for the other nodes to acknowledge that it stops.
+	announceTimeout = 500 * time.Millisecond
+	// redirectTime is how long the node then keeps redirecting the batches that were already on their way.
+	redirectTime = 100 * time.Millisecond
+	// avoidTime is how long the other nodes send it no batches. By then they have seen its connections close.
+	avoidTime = 2 * time.Second
+)
+
+// Stop drains the node and stops it. It refuses new connections, gives open transactions Config.DrainTimeout to finish,
+// and transfers the leases. If ctx ends, it stops immediately. No acknowledged write is lost in either case.
+func (n *Node) Stop(ctx context.Context) error {
+	n.draining.Store(true)
+	n.beat()
+	n.drainClients(ctx, n.config.DrainTimeout)
+	leases, cancel := context.WithTimeout(ctx, leaseDrainTime)
+	defer cancel()
+	if err := n.kv.Drain(leases); err != nil {
+		n.config.Logger.Warn("stopping before all leases were transferred", "error", err)
+	}
+	n.closeSQL()
+	n.announceStop(ctx)
+	return n.close()
+}
+
+// drainClients closes each connection when it is between transactions, and all that remain after the timeout.
+func (n *Node) drainClients(ctx context.Context, timeout time.Duration) {
+	ctx, cancel := context.WithTimeout(ctx, timeout)
+	defer cancel()
+	if n.pgwire.Drain(ctx) != nil {
+		n.config.Logger.Warn("terminated the sessions whose transactions outlasted the drain", "timeout", timeout)
+	}
+}
+
+// announceStop asks the other nodes to send no more batches. Their caches may still name this node as a leaseholder,
+// and the outcome of a write that crosses the closing of its connection would be ambiguous.
+func (n *Node) announceStop(ctx context.Context) {
+	ctx, cancel := context.WithTimeout(ctx, announceTimeout)
+	defer cancel()
+	var calls sync.WaitGroup
+	for _, peer := range n.directory.Nodes() {
+		if peer.ID == n.identity.Node || !peer.Live {
+			continue
+		}
+		calls.Go(func() {
+			// The node stops even if a peer does not answer or is too old to know the call.
+			_, _ = rpc.Call[kvpb.NodeID, struct{}](ctx, n.dialer, peer.RPCAddress, callStopping, &n.identity.Node)
+			time.Sleep(redirectTime)
+		})
+	}
+	calls.Wait()
+}
+
+// stoppingPeers is the set of nodes that have announced within avoidTime that they stop. It is safe for concurrent use.
+type stoppingPeers struct {
+	until sync.Map // from kvpb.NodeID to time.Time
+}
+
+// add handles callStopping.
+func (p *stoppingPeers) add(_ context.Context, id *kvpb.NodeID) (*struct{}, error) {
+	p.until.Store(*id, time.Now().Add(avoidTime))
+	return &struct{}{}, nil
+}
+
+func (p *stoppingPeers) contains(id kvpb.NodeID) bool {
+	until, found := p.until.Load(id)
+	return found && time.Until(until.(time.Time)) > 0
+}

@@ -1,0 +1,56 @@
+package cluster
+
+import (
+	"strings"
+	"syscall"
+	"testing"
+
+	"github.com/jackc/pgx/v5"
+)
+
+func runOn(t *testing.T, conn *pgx.Conn, statements string) {
+	t.Helper()
+	if _, err := conn.Exec(t.Context(), statements); err != nil {
+		t.Fatalf("%s: %v", statements, err)
+	}
+}
+
+// awaitShutdownError waits until the server ends the connection with 57P01.
+func awaitShutdownError(t *testing.T, conn *pgx.Conn) {
+	t.Helper()
+	if _, err := conn.WaitForNotification(t.Context()); err == nil || !strings.Contains(err.Error(), "57P01") {
+		t.Fatalf("got %v, want 57P01", err)
+	}
+}
+
+func TestDrainClosesConnectionsBetweenTransactions(t *testing.T) {
+	t.Parallel()
+	n := StartSingle(t, t.TempDir())
+	idle, busy := n.Connect(t), n.Connect(t)
+	runOn(t, busy, "BEGIN; CREATE TABLE t (a int)")
+	n.Signal(t, syscall.SIGTERM)
+	awaitShutdownError(t, idle)
+	runOn(t, busy, "INSERT INTO t VALUES (1)")
+	runOn(t, busy, "COMMIT")
+	awaitShutdownError(t, busy)
+	<-n.Exited()
+}
+
+// TestDrainTimeoutSparesOtherNodes checks that a node hands over its locks even if a client outlasts the drain.
+func TestDrainTimeoutSparesOtherNodes(t *testing.T) {
+	t.Parallel()
+	c := StartCluster(t, 3, "--drain-timeout=1ms")
+	c.WaitReplicated(t)
+	stuck, holder, rival := c.Nodes[0].Connect(t), c.Nodes[1].Connect(t), c.Nodes[2].Connect(t)
+	runOn(t, holder, "CREATE TABLE t (a int PRIMARY KEY); INSERT INTO t VALUES (1)")
+	c.holdLease(t, c.Nodes[0])
+	runOn(t, stuck, "BEGIN; INSERT INTO t VALUES (2)")
+	runOn(t, holder, "BEGIN; SELECT FROM t WHERE a = 1 FOR UPDATE")
+	c.Nodes[0].stop(t)
+	awaitShutdownError(t, stuck)
+	_, err := rival.Exec(t.Context(), "SELECT FROM t WHERE a = 1 FOR UPDATE NOWAIT")
+	if err == nil || !strings.Contains(err.Error(), "55P03") {
+		t.Errorf("locking the locked row: got %v, want 55P03", err)
+	}
+	runOn(t, holder, "INSERT INTO t VALUES (2); COMMIT")
+}
