@@ -58,6 +58,7 @@ deps:
 # optimization of PostgreSQL's grammar, which is C, would add minutes to a first build.
 QUICK_BUILDS := backup-test run demo test long-test unit race simulation broken-rules damage-test cluster-test lint conformance
 QUICK_BUILDS += console-test monitoring-test metrics-reference
+QUICK_BUILDS += package-test manifest-test guide-test rolling-test
 $(QUICK_BUILDS): export GOFLAGS := $(shell $(GO) env GOFLAGS) -pgo=off -gcflags=all=-dwarf=false
 $(QUICK_BUILDS): export CGO_CFLAGS := -O1
 
@@ -102,6 +103,29 @@ simulation: ## simulate whole clusters with faults in virtual time
 damage-test: build ## corrupt every kind of store file, in simulation and with real processes
 	CAIRN_SIM_SEEDS=$(or $(SEEDS),5) $(TEST) -count=1 -run 'Damaged|CorruptBlock|OutdatedCopy|Recovery|Salvage' ./test/sim
 	CAIRN_BINARY=$(CURDIR)/bin/cairn $(NODE_TEST) -count=1 -run Damaged ./test/cluster -all-damage
+
+# These targets build bin/cairn unless BINARY names an existing binary. FROM names an older binary to upgrade from.
+.PHONY: package package-test manifest-test guide-test rolling-test
+package package-test manifest-test guide-test rolling-test: $(if $(BINARY),,build)
+package-test manifest-test guide-test: ALSO := curl
+DEPLOYED := $(abspath $(or $(BINARY),bin/cairn))
+DRILL    := CAIRN_BINARY=$(DEPLOYED) FROM=$(abspath $(FROM)) $(NODE_TEST) -count=1 -v ./test/docs -run Drills -drills
+
+package: ## build the Debian package bin/cairn.deb (BINARY=...)
+	cmd/deploy/debian/build.sh $(DEPLOYED) $(VERSION) bin/cairn.deb
+
+package-test: deps package ## install the package on this machine, use it and purge it (needs root and systemd-analyze)
+	$(DRILL) package
+
+manifest-test: deps ## apply the Kubernetes manifests to a temporary API server (needs micromamba)
+	$(DRILL) kubernetes
+
+guide-test: deps ## run the guides to running, securing, upgrading and recovering a cluster (FROM=...)
+	$(DRILL) run,secure,upgrade,recover
+
+rolling-test: deps ## restart or upgrade each node in turn under pgbench (ROUNDS=20, FROM=...)
+	CAIRN_BINARY=$(DEPLOYED) $(NODE_TEST) -count=1 -v ./test/cluster -run RollingRestart \
+	  -rolling-rounds=$(or $(ROUNDS),20) -rolling-from=$(abspath $(FROM))
 
 statement-limits: build ## check memory and time limits with pathological statements
 	CAIRN_BINARY=$(CURDIR)/bin/cairn $(GO) test -count=1 -timeout 0 -v -run 'AllShapes|LargeStatements' ./test/security -all-shapes

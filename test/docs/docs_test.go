@@ -23,9 +23,10 @@ import (
 
 // block is a fenced code block of a page.
 type block struct {
-	line int
-	kind string // the text after the opening fence
-	text string
+	line    int
+	section string // the nearest heading above the block
+	kind    string // the text after the opening fence
+	text    string
 }
 
 func readBlocks(t *testing.T, name string) []block {
@@ -36,16 +37,19 @@ func readBlocks(t *testing.T, name string) []block {
 	}
 	var blocks []block
 	var open *block
+	var section string
 	for i, line := range strings.Split(string(content), "\n") {
 		fence, isFence := strings.CutPrefix(strings.TrimSpace(line), "```")
 		switch {
 		case isFence && open == nil:
-			open = &block{line: i + 1, kind: fence}
+			open = &block{line: i + 1, section: section, kind: fence}
 		case isFence:
 			blocks = append(blocks, *open)
 			open = nil
 		case open != nil:
 			open.text += line + "\n"
+		case strings.HasPrefix(line, "#"):
+			section = strings.TrimLeft(line, "# ")
 		}
 	}
 	return blocks
