@@ -61,6 +61,9 @@ func openSupport(s *Store) (*supporter, error) {
 	}
 	s.Clock.Update(state.Own.Now)
 	p.core = liveness.New(s.Config.Store, state)
+	// The store would disown a lease that it received any earlier (see mayHaveUsedBeforeRestart), and lose the locks
+	// and transactions that came with it. No lease is transferred to a store in its restart wait.
+	p.core.ExtendRestartWait(s.opened.Add(s.Clock.MaxOffset()))
 	p.restartWaitEnd = p.core.RestartWaitEnd()
 	p.view.Store(p.core.View())
 	return p, nil

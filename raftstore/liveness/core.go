@@ -76,6 +76,14 @@ func New(self kvpb.StoreID, s State) *Core {
 	return c
 }
 
+// ExtendRestartWait makes the restart wait last at least until end. It must be called before any other method. It has
+// no effect on a store without a restart wait, such as a new one.
+func (c *Core) ExtendRestartWait(end hlc.Timestamp) {
+	if !c.restartWaitEnd.IsEmpty() {
+		c.restartWaitEnd = c.restartWaitEnd.Max(end)
+	}
+}
+
 // RestartWaitEnd returns the time before which the store's replicas must not vote, campaign or acquire a lease, because
 // promises and leases from before the restart may still be in force. The result never changes.
 func (c *Core) RestartWaitEnd() hlc.Timestamp {

@@ -238,3 +238,14 @@ func TestUntilTakesTheQuorum(t *testing.T) {
 		}
 	}
 }
+
+func TestExtendRestartWait(t *testing.T) {
+	restarted, fresh := New(1, State{Own: Own{Epoch: 4, Until: at(2), Met: true}}), New(1, State{})
+	for _, c := range []*Core{restarted, fresh} {
+		c.ExtendRestartWait(at(5))
+		c.ExtendRestartWait(at(3))
+	}
+	if restarted.RestartWaitEnd() != at(5) || !fresh.RestartWaitEnd().IsEmpty() {
+		t.Errorf("the waits end at %s and %s", restarted.RestartWaitEnd(), fresh.RestartWaitEnd())
+	}
+}
