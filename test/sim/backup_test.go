@@ -6,14 +6,26 @@ import (
 	"testing/synctest"
 	"time"
 
+	"github.com/jackc/pgx/v5"
+
+	"github.com/cairndb/cairn/kv/keys"
+	"github.com/cairndb/cairn/kv/kvpb"
 	"github.com/cairndb/cairn/test/sim/cluster"
 	"github.com/cairndb/cairn/test/sim/workload"
 	"github.com/cairndb/cairn/test/sqltest"
+	"github.com/cairndb/cairn/txn"
+	"github.com/cairndb/cairn/txn/hlc"
 )
 
-// TestScheduleKeepsHistory lets far more than the GC TTL pass between two backups, first with a schedule and then
-// without one.
-func TestScheduleKeepsHistory(t *testing.T) {
+// backupRun is a session on a single node with a table t of 3,000 rows.
+type backupRun struct {
+	t        *testing.T
+	conn     *pgx.Conn
+	db       *txn.DB
+	location string // as a SQL literal
+}
+
+func simulateBackups(t *testing.T, test func(*testing.T, backupRun)) {
 	location := "'" + t.TempDir() + "'"
 	synctest.Test(t, func(t *testing.T) {
 		c := cluster.Start(t, cluster.Options{Nodes: 1, Seed: 1})
@@ -22,9 +34,55 @@ func TestScheduleKeepsHistory(t *testing.T) {
 			t.Fatal(err)
 		}
 		defer conn.Close(t.Context())
-		rows := func(text string) string { return sqltest.Rows(t, conn, text) }
-		await := func(call string) string { return "SELECT cairn.await_job(" + rows("SELECT cairn."+call) + ")" }
-		rows("CREATE TABLE t (k int PRIMARY KEY, v int); INSERT INTO t SELECT generate_series(1, 3000), 0")
+		r := backupRun{t, conn, c.Machines()[0].Node().DB(), location}
+		r.rows("CREATE TABLE t (k int PRIMARY KEY, v int); INSERT INTO t SELECT generate_series(1, 3000), 0")
+		test(t, r)
+	})
+}
+
+func (r backupRun) rows(text string) string { return sqltest.Rows(r.t, r.conn, text) }
+
+// start starts a job, and returns the statement that waits for it.
+func (r backupRun) start(call string) string {
+	return "SELECT cairn.await_job(" + r.rows("SELECT cairn."+call) + ")"
+}
+
+// TestFailedRestoreLeavesNoData lets a restore fail in its last step, after it has loaded all rows.
+func TestFailedRestoreLeavesNoData(t *testing.T) {
+	simulateBackups(t, func(t *testing.T, r backupRun) {
+		count := func(prefix []byte, since hlc.Timestamp) int {
+			span := kvpb.Span{Key: prefix, EndKey: keys.PrefixEnd(prefix)}
+			e := &txn.Export{Span: span, Since: since, Until: r.db.Clock().Now()}
+			rows, err := r.db.Export(t.Context(), e, 1<<30, nil)
+			if err != nil {
+				t.Fatal(err)
+			}
+			return len(rows)
+		}
+		r.rows(r.start("backup(" + r.location + ", 'postgres')"))
+		r.rows("DROP TABLE t; SELECT lo_create(1)") // Only the last step notices the large object.
+		time.Sleep(time.Minute)
+		began, before := r.db.Clock().Now(), count(keys.TableMin, hlc.Timestamp{})
+		expect(t, "the restore", sqltest.Run(t, r.conn, r.start("restore("+r.location+")")), "42P04")
+		time.Sleep(time.Minute)
+		if count(keys.TableMin, began) == 0 {
+			t.Error("the restore failed before it had loaded anything")
+		}
+		left := -before
+		for _, prefix := range [][]byte{keys.TableMin, keys.JobStatePrefix, keys.ProtectionPrefix} {
+			left += count(prefix, hlc.Timestamp{})
+		}
+		if left != 0 {
+			t.Errorf("%d keys are left", left)
+		}
+	})
+}
+
+// TestScheduleKeepsHistory lets far more than the GC TTL pass between two backups, first with a schedule and then
+// without one.
+func TestScheduleKeepsHistory(t *testing.T) {
+	simulateBackups(t, func(t *testing.T, r backupRun) {
+		rows, location := r.rows, r.location
 		rows("ALTER DATABASE postgres SET gc_ttl = '1min'")
 		rows("ALTER TABLE t SPLIT AT VALUES (0), (5000)") // A range that also has other data keeps the default TTL.
 		rows("SELECT cairn.create_backup_schedule('s', '@every 15m', " + location + ", 'postgres')")
@@ -40,11 +98,11 @@ func TestScheduleKeepsHistory(t *testing.T) {
 		rows("SELECT cairn.drop_backup_schedule('s'); UPDATE t SET v = 3")
 		time.Sleep(15 * time.Minute)
 		backup := "backup(" + location + ", 'postgres'"
-		expect(t, "without the schedule", sqltest.Run(t, conn, await(backup+", mode => 'incremental')")), "72000")
-		if result := rows(await(backup + ")")); !strings.Contains(result, "have been garbage-collected") {
+		expect(t, "without the schedule", sqltest.Run(t, r.conn, r.start(backup+", mode => 'incremental')")), "72000")
+		if result := rows(r.start(backup + ")")); !strings.Contains(result, "have been garbage-collected") {
 			t.Errorf("the result does not explain why the backup is a full one: %s", result)
 		}
-		rows(await("restore(" + location + ", tables => '{t}', into_table => 'old', as_of => '" + at + "')"))
+		rows(r.start("restore(" + location + ", tables => '{t}', into_table => 'old', as_of => '" + at + "')"))
 		expect(t, "the restored rows", rows("SELECT v, count(*) FROM old GROUP BY v"), "1,3000")
 	})
 }
