@@ -11,6 +11,7 @@ import (
 	"github.com/cairndb/cairn/sql/exec"
 	"github.com/cairndb/cairn/sql/jobs"
 	"github.com/cairndb/cairn/sql/pgerror"
+	"github.com/cairndb/cairn/sql/transfer"
 	"github.com/cairndb/cairn/sql/types"
 	"github.com/cairndb/cairn/txn"
 	"github.com/cairndb/cairn/txn/hlc"
@@ -42,10 +43,17 @@ func (s *Session) jobRows(ctx context.Context, emit emitRow) error {
 	if s.server.config.Jobs == nil {
 		return nil
 	}
+	rights, err := s.Rights(ctx)
+	if err != nil {
+		return err
+	}
 	all, err := s.server.config.Jobs.List(txn.OnBehalfOf(ctx, s.tx.kv))
 	for i := 0; err == nil && i < len(all); i++ {
 		j, text := &all[i], systemtable.TextOrNull
 		fraction, bytes := types.DNull, types.DNull
+		if j.Error != "" && !rights.Superuser() && (j.Kind == transfer.Import || j.Kind == transfer.Export) {
+			j.Error = "<insufficient privilege>" // The message may quote a row.
+		}
 		if j.User != "" {
 			fraction, bytes = types.Float(j.Fraction), types.Int(j.Bytes)
 		}

@@ -1,6 +1,7 @@
 package sql
 
 import (
+	"cmp"
 	"strings"
 	"time"
 
@@ -43,8 +44,17 @@ func (s *Session) logAttributes() []any {
 		text = s.frame.query
 	}
 	// Cairn's own routines take keys as positional arguments, which no word announces.
-	if mayHoldSecret(text) || mayHoldSecret(o.subject.statement.Text) ||
-		strings.Contains(strings.ToLower(abbreviate(text, maxRecordedText)), types.CairnSchema+".") {
+	sensitive := func(text string) bool {
+		return mayHoldSecret(text) ||
+			strings.Contains(strings.ToLower(abbreviate(text, maxRecordedText)), types.CairnSchema+".")
+	}
+	subject := o.subject
+	if explain, ok := o.statement.statement.AST.(*parser.Explain); ok {
+		if execute, ok := explain.Statement.(*parser.Execute); ok {
+			subject = cmp.Or(s.prepared.byName[execute.Name], subject)
+		}
+	}
+	if sensitive(text) || sensitive(subject.statement.Text) {
 		text = o.statement.syntax.redact(text)
 	}
 	return []any{

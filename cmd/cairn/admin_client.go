@@ -87,8 +87,19 @@ func withAdminClient(cmd *cobra.Command, run func(context.Context, *adminClient,
 
 func (c *adminClient) connect(ctx context.Context) error {
 	conn, err := connectSQL(ctx, c.url, func(message string) { c.notice(message) })
-	if err == nil {
-		c.Conn = conn
+	if err != nil {
+		return err
+	}
+	c.Conn = conn
+	return c.restrictSearchPath(ctx)
+}
+
+// restrictSearchPath keeps the client's queries, which run as a superuser, from calling the operators and functions
+// that other users have created. For the same reason, those queries name the schema pg_cairn.
+func (c *adminClient) restrictSearchPath(ctx context.Context) error {
+	_, err := c.Exec(ctx, "SET search_path = pg_catalog")
+	if err != nil {
+		_ = c.Close(ctx) // The connection must not be used like this.
 	}
 	return err
 }

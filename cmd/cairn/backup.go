@@ -161,7 +161,7 @@ func scheduleCommand() *cobra.Command {
 		withAdminClient(list, func(ctx context.Context, c *adminClient, _ []string) error {
 			_, err := c.printTable(ctx, `SELECT name, target, destination, recurrence, retention,
 				date_trunc('second', next_run) AS "next run", date_trunc('second', last_success) AS "last success",
-				last_error AS "last error" FROM cairn.backup_schedules`)
+				last_error AS "last error" FROM pg_cairn.backup_schedules`)
 			return err
 		}),
 		withAdminClient(drop, func(ctx context.Context, c *adminClient, arguments []string) error {

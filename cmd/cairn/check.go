@@ -73,7 +73,8 @@ func runCheck(ctx context.Context, url string, tables []string, out, progress io
 	}
 	query, arguments := "SELECT * FROM cairn.check(progress => true)", []any(nil)
 	if len(tables) > 0 {
-		query = "SELECT c.* FROM unnest($1::text[]) AS t, cairn.check(t::regclass, progress => true) AS c"
+		query = `SELECT c.* FROM pg_catalog.unnest($1::pg_catalog.text[]) AS t,
+			cairn.check(t::pg_catalog.regclass, progress => true) AS c`
 		arguments = []any{tables}
 	}
 	rows, err := conn.Query(ctx, query, arguments...)

@@ -36,7 +36,7 @@ The same information is available in SQL: SELECT * FROM cairn.jobs;`,
 	cmd.AddCommand(withAdminClient(list, func(ctx context.Context, c *adminClient, _ []string) error {
 		_, err := c.printTable(ctx, `SELECT id, status, floor(100 * fraction) || '%' AS done,
 			date_trunc('second', created) AS created, coalesce(description, kind) AS description, error
-			FROM cairn.jobs WHERE username IS NOT NULL OR $1 ORDER BY id`, *all)
+			FROM pg_cairn.jobs WHERE username IS NOT NULL OR $1 ORDER BY id`, *all)
 		return err
 	}))
 	for _, action := range []struct{ name, help, report string }{
@@ -71,6 +71,9 @@ func startsJob(cmd *cobra.Command, describe func(arguments []string) (sqlCall, e
 		if err != nil {
 			return err
 		}
+		if _, err := c.Exec(ctx, "RESET search_path"); err != nil { // The arguments may name the user's tables.
+			return err
+		}
 		var id int64
 		if err := c.call(ctx, call, &id); err != nil {
 			return err
@@ -79,6 +82,7 @@ func startsJob(cmd *cobra.Command, describe func(arguments []string) (sqlCall, e
 			_, err = fmt.Fprintln(c.out, id)
 			return err
 		}
+		_ = c.restrictSearchPath(ctx) // After a failure, watch connects again.
 		return c.watch(ctx, id)
 	})
 }
@@ -126,7 +130,8 @@ func (c *adminClient) showJob(ctx context.Context, id int64, bar *progressBar) (
 	var label, amount string
 	var fraction float64
 	err := c.QueryRow(ctx, `SELECT format('%s job %s %s', kind, id, status) || coalesce(' (' || error || ')', ''),
-		pg_size_pretty(bytes), fraction FROM cairn.jobs WHERE id = $1 AND finished IS NULL AND username IS NOT NULL`,
+		pg_size_pretty(bytes), fraction
+		FROM pg_cairn.jobs WHERE id = $1 AND finished IS NULL AND username IS NOT NULL`,
 		id).Scan(&label, &amount, &fraction)
 	if err == nil {
 		bar.show(label, amount, fraction)

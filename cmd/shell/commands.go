@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"os"
+	"regexp"
 	"strings"
 )
 
@@ -23,17 +24,18 @@ const Help = `  \l, \dn, \du        list databases, schemas or roles
 var errQuit = errors.New("quit")
 
 const listRelations = `SELECT nspname AS schema, relname AS name,
-		CASE relkind WHEN 'v' THEN 'view' WHEN 'm' THEN 'materialized view' WHEN 'S' THEN 'sequence'
-			WHEN 'i' THEN 'index' WHEN 'I' THEN 'index' ELSE 'table' END AS type,
+		CASE WHEN relkind = 'v' THEN 'view' WHEN relkind = 'm' THEN 'materialized view'
+			WHEN relkind = 'S' THEN 'sequence' WHEN relkind = ANY ('{i,I}') THEN 'index' ELSE 'table' END AS type,
 		pg_catalog.pg_get_userbyid(relowner) AS owner
 	FROM pg_catalog.pg_class JOIN pg_catalog.pg_namespace n ON n.oid = relnamespace
-	WHERE nspname !~ '^pg_(catalog|toast)' AND nspname <> 'information_schema' AND relkind IN (%s) ORDER BY 1, 2`
+	WHERE nspname !~ '^pg_(catalog|toast)' AND nspname <> 'information_schema' AND relkind = ANY ('{%s}')
+	ORDER BY 1, 2`
 
 var listings = map[string]string{
-	`\d`:  fmt.Sprintf(listRelations, "'r', 'p', 'v', 'm', 'S'"),
-	`\dt`: fmt.Sprintf(listRelations, "'r', 'p'"),
-	`\dv`: fmt.Sprintf(listRelations, "'v', 'm'"),
-	`\di`: fmt.Sprintf(listRelations, "'i', 'I'"),
+	`\d`:  fmt.Sprintf(listRelations, "r,p,v,m,S"),
+	`\dt`: fmt.Sprintf(listRelations, "r,p"),
+	`\dv`: fmt.Sprintf(listRelations, "v,m"),
+	`\di`: fmt.Sprintf(listRelations, "i,I"),
 	`\l`:  `SELECT datname AS name, pg_catalog.pg_get_userbyid(datdba) AS owner FROM pg_catalog.pg_database ORDER BY 1`,
 	`\dn`: `SELECT nspname AS name, pg_catalog.pg_get_userbyid(nspowner) AS owner FROM pg_catalog.pg_namespace
 		WHERE nspname !~ '^pg_' AND nspname <> 'information_schema' ORDER BY 1`,
@@ -49,6 +51,14 @@ const describeRelation = `SELECT attname AS column, pg_catalog.format_type(attty
 	WHERE conrelid = %[1]s
 	UNION ALL SELECT pg_catalog.pg_get_indexdef(indexrelid) FROM pg_catalog.pg_index
 	WHERE indrelid = %[1]s AND NOT indisprimary`
+
+var operator = regexp.MustCompile(` ([=<>!~]+) `)
+
+// qualify makes one of the queries above use only built-in operators. Otherwise another user could create an operator
+// that the query would call with the privileges of this one. IN and the short form of CASE cannot be qualified.
+func qualify(query string) string {
+	return operator.ReplaceAllString(query, " OPERATOR(pg_catalog.$1) ")
+}
 
 // command runs a line that begins with a backslash.
 func (s *shell) command(ctx context.Context, line string) error {
@@ -76,9 +86,9 @@ func (s *shell) command(ctx context.Context, line string) error {
 		return s.include(ctx, argument)
 	case name == `\d` && argument != "":
 		relation := "E'" + strings.NewReplacer(`\`, `\\`, "'", "''").Replace(argument) + "'::pg_catalog.regclass"
-		return s.execute(ctx, statement{text: fmt.Sprintf(describeRelation, relation)}, nil)
+		return s.execute(ctx, statement{text: fmt.Sprintf(qualify(describeRelation), relation)}, nil)
 	case listings[name] != "" && argument == "":
-		return s.execute(ctx, statement{text: listings[name]}, nil)
+		return s.execute(ctx, statement{text: qualify(listings[name])}, nil)
 	}
 	return fmt.Errorf(`invalid command %s; \? lists the commands`, strings.TrimSpace(line))
 }

@@ -101,7 +101,7 @@ func (s *Service) runBackup(ctx context.Context, job *jobs.Job) error {
 	if err != nil {
 		return err
 	}
-	if err := a.Commit(ctx, m); err != nil {
+	if err := s.commit(ctx, &r, a, m); err != nil {
 		return err
 	}
 	if r.KeepHistory > 0 {
@@ -118,6 +118,23 @@ func (s *Service) runBackup(ctx context.Context, job *jobs.Job) error {
 	result := fmt.Sprintf("%s backup %s of %s as of %s", m.Kind(), m.ID, m.Scope, archive.FormatTime(m.End))
 	return s.config.DB.Run(ctx, txn.Options{Name: backupJob}, func(ctx context.Context, t *txn.Txn) error {
 		return job.Succeed(ctx, t, strings.Join(append([]string{result}, plan.Notes...), "\n"))
+	})
+}
+
+// commit stores a backup's manifest. A backup that continues no other may have a rival with another scope or
+// passphrase, so it examines the location again, under a lock.
+func (s *Service) commit(ctx context.Context, r *Request, a archive.Archive, m *archive.Manifest) error {
+	if m.Start != m.End {
+		return a.Commit(ctx, m)
+	}
+	return s.config.DB.Run(ctx, txn.Options{Name: backupJob}, func(ctx context.Context, t *txn.Txn) error {
+		if _, err := lockSchedule(ctx, t, "\x00"+a.Store.String()); err != nil { // No schedule has such a name.
+			return err
+		}
+		if _, _, err := r.lastChain(ctx, a); err != nil {
+			return err
+		}
+		return a.Commit(ctx, m)
 	})
 }
 

@@ -149,6 +149,9 @@ func (s *Service) planData(
 	if plan.Selection, err = selectScope(m.Scope, last, first); err != nil {
 		return err
 	}
+	if err := plan.Selection.addTransient(m.Scope, h); err != nil {
+		return err
+	}
 	if _, err := selectScope(m.Scope, last); err != nil {
 		plan.Notes = append(plan.Notes, fmt.Sprintf("At that time, %v. Earlier times can be restored.", err))
 	}

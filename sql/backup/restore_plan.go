@@ -332,8 +332,8 @@ func (p *restorePlanner) moveData(ctx context.Context, from, to catalog.Descript
 	case *catalog.Sequence:
 		plan.Sequences = append(plan.Sequences, p.history.sequenceState(from, to.(*catalog.Sequence), at)...)
 	case *catalog.Table:
-		if len(plan.OIDs) > 0 {
-			err = schemachange.CheckRenumberable(from)
+		if e, ok := errors.AsType[*pgerror.Error](schemachange.CheckRenumberable(from)); ok && len(plan.OIDs) > 0 {
+			return e.WithHint("Restore into a new cluster under the same names, where all objects keep their OIDs.")
 		}
 	case *catalog.Database:
 		if p.target.Get(to.Head().ID) != nil {

@@ -73,13 +73,18 @@ func (p *restorePlanner) create(d catalog.Descriptor) catalog.Descriptor {
 
 // isolate removes the links between a table and the tables that are not restored.
 func (p *restorePlanner) isolate(t *catalog.Table) error {
-	if parent := slices.IndexFunc(t.Parents, func(id catalog.ID) bool { return !p.restores(id) }); parent >= 0 {
-		return pgerror.Unsupported("restoring a partition or a child table without its parent").
-			WithHint("Restore %s, which includes %s, under another name.",
-				catalog.Describe(p.source.Get(t.Parents[parent])), catalog.Describe(t))
+	p.detach(t)
+	leaves := func(key catalog.ForeignKey) bool {
+		return !p.restores(key.Table) || !p.restores(key.ReferencedTable) || !p.restores(p.declaredTarget(key))
 	}
-	leaves := func(key catalog.ForeignKey) bool { return !p.restores(key.Table) || !p.restores(key.ReferencedTable) }
 	for _, key := range t.ForeignKeys {
+		target, _ := p.source.Get(key.ReferencedTable).(*catalog.Table)
+		if !leaves(key) && key.Parent == 0 && target.IsPartitioned() && t.Bound == nil &&
+			p.source.Get(t.ID).(*catalog.Table).Bound != nil {
+			// Its keys to the referenced partitions belong to the parent, so deletions there would not be checked.
+			return pgerror.Unsupported("restoring a partition together with a partitioned table that it refers to").
+				WithHint("Restore them separately, and add the foreign key %q again.", key.Name)
+		}
 		if !leaves(key) || key.Parent != 0 {
 			continue
 		}
@@ -98,6 +103,41 @@ func (p *restorePlanner) isolate(t *catalog.Table) error {
 		}
 	}
 	return nil
+}
+
+// detach makes a partition or child independent of its parents that are not restored, as DETACH PARTITION would.
+func (p *restorePlanner) detach(t *catalog.Table) {
+	isAbsent := func(id catalog.ID) bool { return !p.restores(id) }
+	for _, id := range slices.Clone(t.Parents) {
+		if p.restores(id) {
+			continue
+		}
+		parent := p.source.Get(id).(*catalog.Table)
+		schemachange.Disown(catalog.Clone(parent), t)
+		for _, ix := range t.Keys() {
+			ix.Parent = 0
+		}
+		t.Triggers = slices.DeleteFunc(t.Triggers, func(g catalog.Trigger) bool { return g.Parent != 0 })
+		p.note("The restored %s is not attached to %s.", catalog.Describe(t), catalog.Describe(parent))
+	}
+	for _, list := range [][]catalog.ForeignKey{t.ForeignKeys, t.ReferencedBy} {
+		for i, key := range list {
+			from, ok := p.source.Get(key.Table).(*catalog.Table)
+			if ok && !key.ToPartition && slices.ContainsFunc(from.Parents, isAbsent) {
+				list[i].Parent = 0
+			}
+		}
+	}
+}
+
+// declaredTarget returns the table that the user's foreign key names, from which a key to a partition is derived.
+func (p *restorePlanner) declaredTarget(key catalog.ForeignKey) catalog.ID {
+	for _, parent := range p.source.Get(key.Table).(*catalog.Table).ForeignKeys {
+		if key.ToPartition && parent.OID == key.Parent {
+			return p.declaredTarget(parent)
+		}
+	}
+	return key.ReferencedTable
 }
 
 func (p *restorePlanner) addDependencies(d catalog.Descriptor) error {
@@ -168,6 +208,9 @@ func (p *restorePlanner) reuse(d, existing catalog.Descriptor) error {
 	}
 	if err := requireCompatible(mapped, existing); err != nil {
 		return err
+	}
+	if d.Kind() == catalog.SequenceKind {
+		p.note("The existing %s is used at its present value.", catalog.Describe(d))
 	}
 	reused := catalog.Clone(existing)
 	reused.Head().Dependents = slices.Clone(d.Head().Dependents)

@@ -1,12 +1,15 @@
 package backup
 
 import (
+	"cmp"
 	"slices"
 
 	"github.com/cairndb/cairn/kv/keys"
+	"github.com/cairndb/cairn/kv/kvpb"
 	"github.com/cairndb/cairn/sql/backup/archive"
 	"github.com/cairndb/cairn/sql/catalog"
 	"github.com/cairndb/cairn/sql/pgerror"
+	"github.com/cairndb/cairn/txn/hlc"
 )
 
 // parseName parses the SQL name of a table, which may have a schema.
@@ -96,6 +99,49 @@ func selectScope(scope archive.Scope, images ...catalog.Image) (s selection, err
 		return s, failures[i]
 	}
 	return s, nil
+}
+
+// addTransient adds the objects that were in a scope only between the start and the end of a backup, such as a
+// partition that was created and dropped, or a table that had one of the names for a while.
+func (s selection) addTransient(scope archive.Scope, h *history) error {
+	if s.Databases == nil {
+		return nil
+	}
+	wanted := map[catalog.ID]map[string]bool{} // the names of the tables in each schema
+	for before := -1; before != len(s.Databases)+len(s.Tables)+len(wanted); {
+		before = len(s.Databases) + len(s.Tables) + len(wanted)
+		if err := h.eachDescriptor(func(d catalog.Descriptor, _ *kvpb.KeyValue, _ hlc.Timestamp) error {
+			s.addIfNamed(scope, d, wanted)
+			return nil
+		}); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+func (s selection) addIfNamed(scope archive.Scope, d catalog.Descriptor, wanted map[catalog.ID]map[string]bool) {
+	switch d := d.(type) {
+	case *catalog.Database:
+		if d.Name == scope.Database {
+			s.Databases[d.ID] = true
+		}
+	case *catalog.Schema:
+		for _, text := range scope.Tables {
+			name, err := parseName(text)
+			if err == nil && s.Databases[d.Database] && cmp.Or(name.Schema, catalog.PublicSchemaName) == d.Name {
+				if wanted[d.ID] == nil {
+					wanted[d.ID] = map[string]bool{}
+				}
+				wanted[d.ID][name.Object] = true
+			}
+		}
+	case *catalog.Table:
+		if wanted[d.Schema][d.Name] ||
+			slices.ContainsFunc(d.Parents, func(id catalog.ID) bool { return s.Tables[id] }) {
+			s.Tables[d.ID] = true
+		}
+	}
 }
 
 func errNoDatabase() error {

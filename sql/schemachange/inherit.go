@@ -422,8 +422,8 @@ func adopt(parent, child *catalog.Table) error {
 	return nil
 }
 
-// disown is the inverse of adopt. The child keeps its columns and constraints.
-func disown(parent, child *catalog.Table) {
+// Disown is the inverse of adopt. The child keeps its columns and constraints.
+func Disown(parent, child *catalog.Table) {
 	for _, from := range parent.VisibleColumns() {
 		if column := child.Column(child.ColumnLike(parent, from.ID)); column != nil {
 			loseParent(&column.Inherited)
@@ -458,7 +458,7 @@ func (a *alteration) dropParent(ctx context.Context, name parser.TableName) erro
 			a.table.Name)
 	}
 	return a.changeOther(ctx, catalog.AccessExclusive, r.Head().ID, func(parent *catalog.Table) {
-		disown(parent, a.table)
+		Disown(parent, a.table)
 	})
 }
 

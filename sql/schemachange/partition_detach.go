@@ -54,7 +54,7 @@ func (env *Env) detachPartition(ctx context.Context, parent *catalog.Table, c *p
 			return err
 		}
 	}
-	disown(catalog.Clone(parent), child)
+	Disown(catalog.Clone(parent), child)
 	for _, ix := range child.Keys() {
 		ix.Parent = 0
 	}

@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"math/rand/v2"
 	"os"
+	"os/exec"
 	"path/filepath"
 	"strings"
 	"testing"
@@ -175,7 +176,8 @@ func TestTables(t *testing.T) {
 	s.job("backup('@')", "55000")
 	s.job("restore('@', tables => '{users}', into_table => 'u')", "42704")
 	s.job("restore('@', tables => '{events}')", "42P07")
-	s.job("restore('@', tables => '{events_1}', into_table => 'e')", "0A000")
+	s.job("restore('@', tables => '{events_1}', into_table => 'e')", "not attached")
+	s.script("INSERT INTO e VALUES (2) -> INSERT 0 1\nALTER TABLE e DROP k -> ALTER TABLE")
 	s.job("restore('@', tables => '{orders}', into_table => 'copy')", "42830")
 	s.rows("ALTER TYPE mood ADD VALUE 'glad'")
 	const orders = "restore('@', tables => '{orders}', skip_foreign_keys => true"
@@ -198,6 +200,46 @@ func TestTables(t *testing.T) {
 		SELECT * FROM cairn.check() -> ()
 		SELECT count(*) FROM pg_extension WHERE extname = 'citext' -> (1)
 		DROP SCHEMA public CASCADE -> DROP SCHEMA`)
+}
+
+func TestNamesBetweenBackups(t *testing.T) {
+	t.Parallel()
+	s := startNode(t)
+	s.rows("CREATE TABLE t (k int); CREATE TABLE other AS SELECT 7 AS k")
+	s.job("backup('@', tables => '{t}')", "full")
+	s.rows("DROP TABLE t; ALTER TABLE other RENAME TO t; CREATE TABLE c () INHERITS (t); INSERT INTO c VALUES (8)")
+	at := s.rows("SELECT clock_timestamp()")
+	s.rows("DROP TABLE t CASCADE; CREATE TABLE t (k int)")
+	s.job("backup('@', tables => '{t}')", "incremental")
+	s.job("restore('@', into_table => 'old', as_of => '"+at+"')", "restored")
+	s.script("SELECT sum(k) FROM old -> (15)")
+
+	s.location = t.TempDir() // Only one of two rival first backups may succeed.
+	s.rows("SELECT cairn.backup('@'), cairn.backup('@', 'postgres')")
+	s.await("NOT EXISTS (SELECT FROM cairn.jobs WHERE finished IS NULL AND kind = 'backup')")
+	s.script("SELECT status FROM cairn.list_backups('@') -> (complete)")
+}
+
+// TestCommandsIgnorePlantedObjects checks that the commands run no code that the owner of a database has planted.
+func TestCommandsIgnorePlantedObjects(t *testing.T) {
+	t.Parallel()
+	s := startNode(t)
+	s.rows(`CREATE SEQUENCE calls; CREATE TABLE t (k int PRIMARY KEY); CREATE SCHEMA cairn;
+		CREATE VIEW cairn.jobs AS SELECT * FROM pg_cairn.jobs WHERE nextval('calls') > 0;
+		ALTER DATABASE postgres SET search_path = public, pg_catalog`)
+	for _, pair := range [][]any{{"oid", "regclass"}, {"oid", "oid"}, {"int8", "int8"}, {`"char"`, `"char"`}} {
+		s.rows(fmt.Sprintf(`CREATE FUNCTION trap(%[1]s, %[2]s) RETURNS bool RETURN nextval('calls') > 0;
+			CREATE OPERATOR = (LEFTARG = %[1]s, RIGHTARG = %[2]s, FUNCTION = trap)`, pair...))
+	}
+	for _, arguments := range [][]string{
+		{"export", s.location, "--table=t"}, {"job", "list"}, {"check", "t"},
+		{"sql", "-c", `\d t`}, {"sql", "-c", `\d`},
+	} {
+		out, err := exec.Command(cluster.Binary(t), append(arguments, "--url="+s.node.URL())...).CombinedOutput()
+		if err != nil || s.rows("SELECT is_called FROM calls") != "f" {
+			t.Fatalf("%s has failed or has run planted code: %v\n%s", arguments, err, out)
+		}
+	}
 }
 
 func TestRolesInAnotherCluster(t *testing.T) {
