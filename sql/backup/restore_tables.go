@@ -194,6 +194,14 @@ const restoreWholeHint = "Restore the whole database under another name, and cop
 
 // reuse makes the restored objects refer to an existing object in place of d.
 func (p *restorePlanner) reuse(d, existing catalog.Descriptor) error {
+	// Another role could have created the object in order to subvert, for example, the table's row-level security.
+	owner := existing.Head().Owner
+	role, _ := p.target.Namesake(&catalog.Role{Header: catalog.Header{Name: owner}}).(*catalog.Role)
+	if owner != d.Head().Owner && (role == nil || !role.Superuser) {
+		return pgerror.Newf(pgerror.ObjectNotInPrerequisiteState,
+			"the restored tables depend on %s, which is owned by %q instead of %q", catalog.Describe(d), owner,
+			d.Head().Owner).WithHint("If you trust its definition, give it to its former owner or to a superuser.")
+	}
 	oids := p.plan.OIDs
 	oids[d.Head().ID] = existing.Head().ID
 	if t, ok := d.(*catalog.Type); ok && t.ArrayID != 0 {

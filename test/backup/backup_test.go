@@ -181,6 +181,9 @@ func TestTables(t *testing.T) {
 	s.job("restore('@', tables => '{orders}', into_table => 'copy')", "42830")
 	s.rows("ALTER TYPE mood ADD VALUE 'glad'")
 	const orders = "restore('@', tables => '{orders}', skip_foreign_keys => true"
+	s.rows("CREATE ROLE intruder; ALTER FUNCTION stamp OWNER TO intruder")
+	s.job(orders+", into_table => 'copy')", "55000")
+	s.rows("ALTER FUNCTION stamp OWNER TO postgres")
 	s.job(orders+", into_table => 'copy')", `"orders_u_fkey"`)
 	s.job("restore('@', tables => '{events}', into_table => 'old.events')", "restored")
 	s.script(`DROP TABLE orders, events CASCADE -> DROP TABLE
