@@ -9,6 +9,7 @@ import (
 	"github.com/cairndb/cairn/sql/catalog"
 	"github.com/cairndb/cairn/sql/parser"
 	"github.com/cairndb/cairn/sql/pgerror"
+	"github.com/cairndb/cairn/sql/placement"
 	"github.com/cairndb/cairn/sql/settings"
 )
 
@@ -37,6 +38,9 @@ func (s *Session) login() error {
 		defaults := slices.Concat(first.CommonSettings, database.Settings, role.Settings[0], role.Settings[database.ID])
 		for _, setting := range defaults {
 			name, value, _ := strings.Cut(setting, "=")
+			if placement.IsParameter(name) {
+				continue // It applies to the database's tables, not to sessions.
+			}
 			if err := s.assignAtLogin(ctx, x, name, value, true); err != nil {
 				s.server.config.Logger.Warn("a default setting was not applied", "role", role.Name,
 					"database", database.Name, "setting", name, "error", err)

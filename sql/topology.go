@@ -40,6 +40,7 @@ type RangeStatus struct {
 	ID                    kvpb.RangeID // 0 for keys of which no reachable node has a replica
 	Start, End            []byte
 	Status                string
+	Violation             string // of the placement policy; empty if there is none
 	Replicas, Learners    []kvpb.NodeID
 	Leaseholder           kvpb.NodeID // 0 if unknown
 	LiveBytes, TotalBytes int64
@@ -54,7 +55,7 @@ func init() {
 	cairnView{name: "ranges", rows: (*Session).rangeRows, columns: `id int8, start_key text, end_key text,
 		tables text[], indexes text[], table_oids oid[], status text, replicas int4[], learners int4[],
 		leaseholder int4, live_bytes int8, total_bytes int8, reads_per_second float8,
-		writes_per_second float8`}.register()
+		writes_per_second float8, placement_violation text`}.register()
 }
 
 func (s *Session) nodeRows(_ context.Context, emit emitRow) error {
@@ -96,7 +97,8 @@ func (s *Session) rangeRows(ctx context.Context, emit emitRow) error {
 		if err := emit(idOrNull(r.ID), types.String(s.rangeBoundary(rights, spans, r.Start)),
 			types.String(s.rangeBoundary(rights, spans, r.End)), tables, indexes, oids, types.String(r.Status),
 			nodeArray(r.Replicas), nodeArray(r.Learners), idOrNull(r.Leaseholder), types.Int(r.LiveBytes),
-			types.Int(r.TotalBytes), types.Float(r.Reads), types.Float(r.Writes)); err != nil {
+			types.Int(r.TotalBytes), types.Float(r.Reads), types.Float(r.Writes),
+			systemtable.TextOrNull(r.Violation)); err != nil {
 			return err
 		}
 	}

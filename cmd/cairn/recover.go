@@ -26,6 +26,7 @@ const recoverTimeout = 5 * time.Minute
 type recoverOptions struct {
 	connection  node.Connection
 	store       string
+	keys        node.StoreKeys
 	yes, dryRun bool
 }
 
@@ -60,6 +61,7 @@ See docs/how-to/recover.md.`,
 	}
 	connectionFlags(cmd, &o.connection)
 	cmd.Flags().StringVar(&o.store, "store", "", "`directory` of a single node's damaged store")
+	cmd.Flags().StringVar(&o.keys.File, "store-key", "", "`file` with the key of --store, if that is encrypted")
 	cmd.Flags().BoolVar(&o.yes, "yes", false, "apply the plan without asking")
 	cmd.Flags().BoolVar(&o.dryRun, "dry-run", false, "only show the plan")
 	cmd.MarkFlagsMutuallyExclusive("host", "store")
@@ -159,7 +161,7 @@ func formatTime(t time.Time) string { return t.UTC().Format("2006-01-02 15:04:05
 func salvageStore(cmd *cobra.Command, o *recoverOptions) error {
 	syscall.Umask(storeUmask)
 	out := cmd.OutOrStdout()
-	salvage, err := node.PrepareSalvage(vfs.Default, o.store)
+	salvage, err := node.PrepareSalvage(vfs.Default, o.store, o.keys)
 	if err != nil {
 		return err
 	}

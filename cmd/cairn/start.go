@@ -90,6 +90,9 @@ func commonFlags(cmd *cobra.Command, c *node.Config) {
 	f.BoolVar(&c.InsecureRemote, "insecure-on-any-address", false,
 		"allow --insecure on non-loopback addresses; anyone who can connect is a superuser")
 	f.StringVar(&c.CertsDir, "certs-dir", "", "`directory` with ca.crt, node.crt and node.key; see cairn cert --help")
+	f.StringVar(&c.StoreKeys.File, "store-key", "",
+		"`file` with the key that encrypts the store, as 64 hexadecimal digits (default: no encryption)")
+	f.StringVar(&c.StoreKeys.OldFile, "old-store-key", "", "`file` with the key that --store-key replaces")
 	f.StringVar(&c.HBAFile, "hba-file", "",
 		"`file` of authentication rules in the format of pg_hba.conf (default: TLS with a certificate or a password)")
 	f.StringVar(&c.AuditLog, "audit-log", "",

@@ -27,6 +27,7 @@ var Version = "unknown"
 // defaults.
 type Config struct {
 	StoreDir    string
+	StoreKeys   StoreKeys
 	SQLAddress  string
 	RPCAddress  string
 	HTTPAddress string

@@ -11,6 +11,7 @@ import (
 
 	"github.com/cairndb/cairn/kv/kvpb"
 	"github.com/cairndb/cairn/kv/version"
+	"github.com/cairndb/cairn/raftstore/encryption"
 	"github.com/cairndb/cairn/raftstore/engine"
 )
 
@@ -51,11 +52,13 @@ func (id *identity) claim(e *engine.Engines) error {
 }
 
 // These are the format versions of the identity file. The first release reads only firstIdentity, so writing
-// identityVersion prevents it from opening the store.
+// identityVersion prevents it from opening the store. In the same way, encryptedIdentity stops the releases that would
+// take encrypted files for damaged ones.
 const (
-	firstIdentity   = 1
-	identityVersion = 2
-	identityFile    = "identity.json"
+	firstIdentity     = 1
+	identityVersion   = 2
+	encryptedIdentity = 3
+	identityFile      = "identity.json"
 	// identityCopy is a second copy, so that the loss of one small file does not cost the whole store.
 	identityCopy = "identity-copy.json"
 )
@@ -87,7 +90,7 @@ func readIdentity(fs vfs.FS, dir string) (id *identity, intact bool, err error) 
 	if id == nil {
 		return nil, false, corrupt
 	}
-	if id.Version > identityVersion {
+	if id.Version > encryptedIdentity {
 		return nil, false, hint(fmt.Errorf("the store %s was written by a newer version of cairn", dir),
 			"start it with that version")
 	}
@@ -117,7 +120,9 @@ func identityChecksum(raw []byte) (string, error) {
 // writeIdentity durably replaces both copies of the store's identity.
 func writeIdentity(fs vfs.FS, dir string, id identity) error {
 	id.Version = firstIdentity
-	if id.RefusesBelow > version.First {
+	if _, encrypted := fs.(*encryption.FS); encrypted {
+		id.Version = encryptedIdentity
+	} else if id.RefusesBelow > version.First {
 		id.Version = identityVersion
 	}
 	raw, err := json.Marshal(&id)

@@ -304,6 +304,7 @@ func (n *Node) startKV(running context.Context) error {
 		Logger: n.config.Logger, Router: n.router, Directory: n.directory, Failed: n.storeFailed, Version: n.version,
 		ClosedLag:      n.closedLag,
 		OnProposalEnd:  n.timings.proposal,
+		AwaitPolicies:  true,
 		LastKnownRange: n.recovery.lastRange(),
 	})
 	if err != nil {
@@ -386,6 +387,7 @@ func (n *Node) startSQL(ctx, running context.Context) error {
 		return err
 	}
 	n.run(func() { n.keepState(running) })
+	n.run(func() { n.keepPolicies(running) })
 	close(n.serving)
 	var err error
 	if n.sql, err = sql.NewServer(sql.Config{

@@ -29,13 +29,16 @@ type Salvage struct {
 }
 
 // PrepareSalvage finds out how much of a damaged store is readable, without changing the damaged files.
-func PrepareSalvage(fs vfs.FS, dir string) (*Salvage, error) {
+func PrepareSalvage(fs vfs.FS, dir string, keys StoreKeys) (*Salvage, error) {
 	id, _, err := readIdentity(fs, dir)
 	if err != nil {
 		return nil, err
 	}
 	if id == nil {
 		return nil, fmt.Errorf("%s is not a store, or it has lost both copies of %s", dir, identityFile)
+	}
+	if fs, err = keys.unlock(fs, dir); err != nil {
+		return nil, err
 	}
 	s := &Salvage{fs: fs, dir: dir}
 	o := engine.Options{FS: fs, Dir: dir, Logger: slog.New(slog.DiscardHandler)}

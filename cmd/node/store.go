@@ -13,6 +13,7 @@ import (
 
 	"github.com/cockroachdb/pebble/v2/vfs"
 
+	"github.com/cairndb/cairn/raftstore/encryption"
 	"github.com/cairndb/cairn/raftstore/engine"
 	"github.com/cairndb/cairn/sql/exec"
 )
@@ -35,6 +36,9 @@ func (n *Node) openStore(ctx context.Context) error {
 		capacity = int64(usage.TotalBytes)
 		n.ballast.keep(time.Now(), int64(usage.AvailBytes), capacity)
 	}
+	if c.FS, err = c.StoreKeys.unlock(c.FS, c.StoreDir); err != nil {
+		return err
+	}
 	err = n.openEngines()
 	if damage, ok := errors.AsType[*engine.DamageError](err); ok {
 		if err = n.replaceDamagedStore(ctx, damage); err == nil {
@@ -45,7 +49,7 @@ func (n *Node) openStore(ctx context.Context) error {
 		return explainLocked(err)
 	}
 	// The store is locked by now, so no other process uses the files that are removed.
-	n.sqlDisk, err = exec.NewDisk(c.FS, c.FS.PathJoin(c.StoreDir, "temporary"), c.MaxSQLDisk.of(capacity))
+	n.sqlDisk, err = exec.NewDisk(spillFS(c.FS), c.FS.PathJoin(c.StoreDir, "temporary"), c.MaxSQLDisk.of(capacity))
 	return err
 }
 
@@ -107,6 +111,7 @@ func dataEntries() []string { return append(engine.Entries(), recoveryFile) }
 // granted. It does the same for the store's directory, unless that also contains other files.
 func makePrivate(dir string) error {
 	own := append(dataEntries(), identityFile, identityCopy, salvageDir, "ballast", "incoming", "temporary")
+	own = append(own, encryption.KeyringFiles()...)
 	entries, err := os.ReadDir(dir)
 	if err != nil {
 		return err

@@ -178,7 +178,7 @@ func (reports rangeReports) ranges() (all []sql.RangeStatus) {
 func rangeStatusOf(r server.ReplicaStatus) sql.RangeStatus {
 	s := sql.RangeStatus{
 		ID: r.Descriptor.Range, Start: r.Descriptor.Start, End: r.Descriptor.End, Status: "healthy",
-		LiveBytes: r.LiveBytes, TotalBytes: r.TotalBytes, Reads: r.Reads, Writes: r.Writes,
+		LiveBytes: r.LiveBytes, TotalBytes: r.TotalBytes, Reads: r.Reads, Writes: r.Writes, Violation: r.Violation,
 	}
 	for _, replica := range r.Descriptor.Replicas {
 		if replica.Type == kvpb.Learner {

@@ -15,13 +15,15 @@
 //  3. Replicas on dead stores (unreachable for longer than TimeUntilDead) are replaced, and then those on
 //     decommissioning stores.
 //  4. Voters are added or removed to match the replication factor.
-//  5. Replicas are moved off stores that are nearly full.
+//  5. Replicas are moved off stores that the range's Policy excludes, one is moved to where the policy prefers the
+//     lease, and replicas are moved off stores that are nearly full.
 //  6. Replicas are spread over localities as widely as possible, so that a range survives the loss of one region, zone
 //     or rack wherever the cluster allows it. No later rule reduces this diversity.
 //  7. Replica counts, disk usage and load are balanced.
+//  8. The lease moves to the healthy voter that the policy prefers.
 //
 // A range never has two replicas on one node. No replica is added to a store that is suspect, draining, decommissioning
-// or nearly full.
+// or nearly full, or that the policy excludes.
 //
 // # Why it converges
 //
@@ -127,7 +129,8 @@ type Range struct {
 	Leaseholder kvpb.StoreID
 	Bytes       int64
 	// Load is the number of requests per second.
-	Load float64
+	Load   float64
+	Policy Policy
 }
 
 // Kind is the type of an Action.

@@ -27,7 +27,8 @@ func TestScripts(t *testing.T) {
 					stores = append(stores, parseStore(t, line))
 				}
 				p = NewClusterView(stores, o)
-				return fmt.Sprintf("%d stores, %d take replicas, wanted: %d\n", len(stores), p.takers, p.Wanted(1))
+				return fmt.Sprintf("%d stores, %d take replicas, wanted: %d\n",
+					len(stores), p.takers, p.Wanted(1, Policy{}))
 			case "spare":
 				var spare []string
 				for i := range p.stores {

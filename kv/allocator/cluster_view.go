@@ -228,12 +228,13 @@ func (p *ClusterView) State(id kvpb.StoreID) State {
 
 // Wanted returns how many voters a range should have, given its current number. The result is odd. A range that has
 // three voters is not shrunk because nodes have died. It is repaired when enough nodes are available again.
-func (p *ClusterView) Wanted(voters int) int {
-	n := min(p.options.ReplicationFactor, p.staying)
+func (p *ClusterView) Wanted(voters int, policy Policy) int {
+	factor := cmp.Or(policy.ReplicationFactor, p.options.ReplicationFactor)
+	n := min(factor, p.staying)
 	if n%2 == 0 {
 		n--
 	}
-	if voters >= 3 && p.options.ReplicationFactor >= 3 {
+	if voters >= 3 && factor >= 3 {
 		n = max(n, 3)
 	}
 	return max(n, 1)

@@ -61,7 +61,7 @@ func (p *ClusterView) SparesLeases(id kvpb.StoreID) bool {
 func (x *plan) leaseByCount(holder *store, gap int) Action {
 	to := x.bestHolder(func(s *store) bool {
 		load := s.Load + x.r.Load
-		return holder.Leases-s.Leases >= gap &&
+		return holder.Leases-s.Leases >= gap && !x.prefers(holder, s) &&
 			(x.r.Load == 0 || load < minLoad || load <= holder.Load-x.r.Load || load <= x.meanLoad*(1+evenLoadShare/2))
 	})
 	if to == nil || !x.sampled(x.r.ID, (x.meanLeases-float64(to.Leases)+1)/max(x.givers, 1)) {
@@ -104,7 +104,7 @@ func (p *ClusterView) overloaded(s *store) bool {
 // relieves reports whether transferring the range's lease reduces the difference in load between two stores while
 // keeping their lease counts balanced.
 func (x *plan) relieves(from, to *store) bool {
-	return to.ID != from.ID && to.Load+x.r.Load < from.Load-x.r.Load/4 &&
+	return to.ID != from.ID && !x.prefers(from, to) && to.Load+x.r.Load < from.Load-x.r.Load/4 &&
 		from.Load-to.Load > x.meanLoad*evenLoadShare && to.Load+x.r.Load/2 < max(x.meanLoad, x.r.Load) &&
 		to.Leases < from.Leases+max(x.evenLeases()-2, 1)
 }

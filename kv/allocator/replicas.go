@@ -1,6 +1,7 @@
 package allocator
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"sort"
@@ -58,10 +59,27 @@ func (p *ClusterView) Plan(r *Range) Action {
 	if 2*answering <= len(x.voters) {
 		return Action{Reason: fmt.Sprintf("no quorum: %d of %d voters answer", answering, len(x.voters))}
 	}
-	if a, decided := x.repair(answering); decided {
+	repair, needed := x.repair(answering)
+	if !repair.None() {
+		return repair
+	}
+	if needed {
+		x.loadVoters() // The search for a repair has changed them.
+	}
+	var a Action
+	if !slices.ContainsFunc(x.voters, func(m member) bool { return m.state() == Suspect || m.state() == Dead }) {
+		if a = x.conform(); a.None() && !needed {
+			a = x.balance()
+		}
+	}
+	if !a.None() {
 		return a
 	}
-	return x.balance()
+	// The lease moves last, so that it does not return to a replica that gave it up in order to be removed.
+	if transfer := x.preferLease(); !transfer.None() {
+		return transfer
+	}
+	return Action{Reason: cmp.Or(repair.Reason, a.Reason)}
 }
 
 // loadVoters fills in the range's voters and their diversities.
@@ -72,7 +90,7 @@ func (x *plan) loadVoters() {
 			x.members[i].store = &x.stores[at]
 		}
 	}
-	x.voters = x.members[:len(x.r.Replicas)]
+	x.voters, x.spread = x.members[:len(x.r.Replicas)], 0
 	for i := range x.voters {
 		for j := range x.voters[:i] {
 			a, b := &x.voters[i], &x.voters[j]
@@ -125,7 +143,8 @@ func (x *plan) first(g *group, without, most int, fits func(*store) bool) *store
 // suits reports whether a store can receive a replica of the range if the voter at index without is removed. The store
 // must not have a replica, and its node must not have any other than the one that is removed.
 func (x *plan) suits(s *store, without int, fits func(*store) bool) bool {
-	return x.isApart(s, without) && s.acceptsReplicas() && (fits == nil || fits(s))
+	return x.isApart(s, without) && s.acceptsReplicas() && x.r.Policy.allows(s) && x.keepsPreference(s, without) &&
+		(fits == nil || fits(s))
 }
 
 // isApart reports whether a store has no voter, and its node has none except the one at index without.
@@ -147,7 +166,7 @@ func (x *plan) repairTarget(without int) *store {
 	}
 	for i := range x.stores {
 		s := &x.stores[i]
-		if s.state == Healthy && x.isApart(s, without) && x.fullnessAfter(s) < repairLimit &&
+		if s.state == Healthy && x.isApart(s, without) && x.r.Policy.allows(s) && x.fullnessAfter(s) < repairLimit &&
 			(best == nil || s.fullness < best.fullness) {
 			best = s
 		}
@@ -187,7 +206,7 @@ func targetOf(s *store) kvpb.ReplicaTarget { return kvpb.ReplicaTarget{Node: s.N
 
 // repair replaces replicas on dead and decommissioning stores and corrects the number of voters.
 func (x *plan) repair(answering int) (Action, bool) {
-	wanted := x.Wanted(len(x.voters))
+	wanted := x.Wanted(len(x.voters), x.r.Policy)
 	leaving, which := -1, Healthy
 	for i := range x.voters {
 		// The leaseholder's replica is replaced last, when the new replicas can take over the lease.
@@ -252,13 +271,14 @@ func (x *plan) moveLease(urgency Urgency, reason string) Action {
 	return Action{Kind: TransferLease, Urgency: urgency, Lease: to.ID, Reason: reason}
 }
 
-// bestHolder returns the healthy voter with the fewest leases, other than the leaseholder.
+// bestHolder returns the healthy voter that the policy prefers, other than the leaseholder. Ties go to the store with
+// the fewest leases.
 func (x *plan) bestHolder(fits func(*store) bool) *store {
 	var best *store
 	for i := range x.voters {
 		s := x.voters[i].store
 		if s != nil && s.state == Healthy && s.ID != x.r.Leaseholder && (fits == nil || fits(s)) &&
-			(best == nil || s.Leases < best.Leases) {
+			(best == nil || x.prefers(s, best) || !x.prefers(best, s) && s.Leases < best.Leases) {
 			best = s
 		}
 	}
@@ -343,6 +363,9 @@ func (x *plan) lessValuable(a, b int) bool {
 	if r, s := worth(m), worth(n); r != s {
 		return r < s
 	}
+	if allowed := x.r.Policy.allows(n.store); allowed != x.r.Policy.allows(m.store) {
+		return allowed
+	}
 	if d := m.near - n.near; d < -tiny || d > tiny {
 		return d < 0
 	}
@@ -373,13 +396,8 @@ func worth(m *member) int {
 	return 4
 }
 
-// balance moves one replica to a better store. It does not change a range that has a suspect or dead voter.
+// balance moves one replica to a better store. The range must have no suspect or dead voter.
 func (x *plan) balance() Action {
-	for i := range x.voters {
-		if s := x.voters[i].state(); s == Suspect || s == Dead {
-			return Action{}
-		}
-	}
 	if a, found := x.leaveFull(); found {
 		return a
 	}

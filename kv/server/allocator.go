@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"slices"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/cairndb/cairn/kv/allocator"
@@ -19,6 +20,8 @@ import (
 // placement feeds the gossiped state of the cluster to kv/allocator, which decides where the replicas and leases of
 // this store's ranges belong.
 type placement struct {
+	policies atomic.Pointer[allocator.Policies] // nil until SetPolicies
+
 	mu    sync.Mutex
 	view  *allocator.ClusterView // guarded by mu; nil if it must be rebuilt
 	at    int64                  // guarded by mu; the wall time at which the view was built
@@ -215,14 +218,18 @@ func (s *Server) allocatorRange(raft *raftstore.Replica) allocator.Range {
 	d, stats := raft.Descriptor(), raft.Statistics()
 	return allocator.Range{
 		ID: d.Range, Replicas: d.Replicas, Leaseholder: s.Store, Bytes: stats.KeyBytes + stats.ValueBytes,
-		Load: s.rate(d.Range),
+		Load: s.rate(d.Range), Policy: s.policyOf(d).Policy,
 	}
 }
 
 // planReplicas returns the next membership change that the allocator wants for a range.
 func (s *Server) planReplicas(raft *raftstore.Replica) (a allocator.Action) {
-	r := s.allocatorRange(raft)
+	policy, r := s.policyOf(raft.Descriptor()), s.allocatorRange(raft)
+	r.Policy = policy.Policy // The policies may have been replaced in between.
 	s.withClusterView(func(p *allocator.ClusterView) { a = p.Plan(&r) })
+	if !policy.uniform && a.Kind != allocator.Finish {
+		return allocator.Action{} // A move could take some of the range's rows where they must not be.
+	}
 	return a
 }
 
@@ -378,7 +385,8 @@ func (s *Server) rightLeaseholder(r *replica, right kvpb.RangeID) kvpb.StoreID {
 		!r.locks.Empty() {
 		return 0
 	}
-	x := allocator.Range{ID: right, Replicas: r.raft.Descriptor().Replicas, Leaseholder: s.Store}
+	d := r.raft.Descriptor()
+	x := allocator.Range{ID: right, Replicas: d.Replicas, Leaseholder: s.Store, Policy: s.policyOf(d).Policy}
 	var a allocator.Action
 	s.withClusterView(func(p *allocator.ClusterView) { a = p.PlanLease(&x) })
 	return a.Lease

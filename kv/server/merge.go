@@ -120,6 +120,9 @@ func (s *Server) colocate(ctx context.Context, r *replica) (*replica, error) {
 		if !bytes.Equal(d.Start, left.End) {
 			return nil, &kvpb.UnavailableError{Cause: "the next range has changed"}
 		}
+		if !s.policyOf(left).continues || !s.policyOf(d).uniform {
+			return nil, &kvpb.UnavailableError{Cause: "the ranges are not known to have the same placement policy"}
+		}
 		request := kvpb.Request{Key: left.End}
 		switch {
 		case !raftstore.Aligned(left, left):
@@ -456,7 +459,7 @@ func (s *Server) considerMerge(raft *raftstore.Replica) {
 	case raft.Frozen() != nil:
 		s.queues.merge.addAfter(d.Range, resolveMergeAfter)
 	case s.MergeAfter < 0 || !mayMergeAt(d.End) || stats.KeyBytes+stats.ValueBytes >= s.MaxRangeBytes/mergeSizePart ||
-		!s.Version.Active(version.Merges):
+		!s.Version.Active(version.Merges) || !s.policyOf(d).continues:
 	default:
 		if right, ok := s.store.ReplicaFor(d.End); ok {
 			other := right.Statistics()
@@ -479,7 +482,7 @@ func (s *Server) processMerge(ctx context.Context, id kvpb.RangeID) (again time.
 			again, err = s.resolveMerge(ctx, r)
 			return err
 		}
-		if s.MergeAfter < 0 {
+		if s.MergeAfter < 0 || !s.policyOf(r.raft.Descriptor()).continues {
 			return nil
 		}
 		if again = s.queues.mergeDelay(id, s.Clock.PhysicalNow(), s.MergeAfter); again > 0 {

@@ -265,7 +265,7 @@ func (s *Server) consider(raft *raftstore.Replica) (busy bool) {
 	if !q.isPublished(d) {
 		q.publish.add(d.Range)
 	}
-	if s.tooLarge(raft) {
+	if s.tooLarge(raft) || s.policyOf(d).splitKey != nil {
 		q.split.add(d.Range)
 	}
 	s.considerGarbage(raft, l.State == raftstore.LeaseExpired, now)
@@ -333,10 +333,15 @@ func (s *Server) tooLarge(raft *raftstore.Replica) bool {
 	return stats.KeyBytes+stats.ValueBytes > s.MaxRangeBytes
 }
 
-// processSplit is the split queue's work. It splits a range by load or by size.
+// processSplit is the split queue's work. It splits a range between placement policies, by load or by size.
 func (s *Server) processSplit(ctx context.Context, r *replica) error {
+	if key := s.policyOf(r.raft.Descriptor()).splitKey; key != nil {
+		if err := s.splitWithin(ctx, r, key); err != nil {
+			return err
+		}
+	}
 	if key := r.splitKey.Swap(nil); key != nil {
-		if err := s.splitLoad(ctx, r, *key); err != nil {
+		if err := s.splitWithin(ctx, r, *key); err != nil {
 			return err
 		}
 	}
@@ -455,8 +460,8 @@ func (s *Server) splitLarge(ctx context.Context, r *replica) error {
 	return nil
 }
 
-// splitLoad splits a range at the key that load-based sampling has chosen.
-func (s *Server) splitLoad(ctx context.Context, r *replica, key []byte) error {
+// splitWithin splits a range at a key, if that still lies inside the range.
+func (s *Server) splitWithin(ctx context.Context, r *replica, key []byte) error {
 	d := r.raft.Descriptor()
 	if !d.Contains(key) || bytes.Equal(d.Start, key) {
 		return nil // The range has been split in the meantime.

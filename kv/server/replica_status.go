@@ -12,6 +12,8 @@ type ReplicaStatus struct {
 	// Serves is set if the replica holds the lease, or leads an idle range and will acquire it for the next request.
 	Serves                       bool `json:",omitempty"`
 	Underreplicated, Unavailable bool `json:",omitempty"`
+	// Violation describes how the range departs from its placement policy, if it does.
+	Violation string `json:",omitempty"`
 	// LiveBytes and TotalBytes are the logical sizes without and with old MVCC versions.
 	LiveBytes, TotalBytes int64
 	// Reads and Writes are moving averages of the requests per second.
@@ -32,6 +34,7 @@ func (s *Server) ReplicaStatuses(from []byte, limit int) (all []ReplicaStatus) {
 		} else {
 			status.Serves = lease.Mine
 		}
+		status.Violation = s.violation(raft, status.Serves)
 		if r := s.acquireIfActive(raft); r != nil {
 			status.Reads, status.Writes = r.load.rates()
 			r.release()

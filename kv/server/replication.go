@@ -43,6 +43,10 @@ func (s *Server) lacksVoters(d *kvpb.RangeDescriptor) bool {
 			liveVoters++
 		}
 	}
-	s.withClusterView(func(p *allocator.ClusterView) { wanted = p.Wanted(voters) })
+	// Falling short of a policy's higher factor is reported as a violation instead, because d may stand for a group of
+	// ranges with different policies.
+	s.withClusterView(func(p *allocator.ClusterView) {
+		wanted = min(p.Wanted(voters, allocator.Policy{}), p.Wanted(voters, s.policyOf(d).Policy))
+	})
 	return liveVoters < max(voters, wanted)
 }

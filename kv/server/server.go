@@ -56,6 +56,8 @@ type Config struct {
 	Directory *cluster.Directory
 	// Version is the active cluster version. If it is nil, all features of this binary are active.
 	Version *version.Cluster
+	// AwaitPolicies keeps the ranges of tables from being moved or merged before the first call of SetPolicies.
+	AwaitPolicies bool
 	// MaxRangeBytes is the size at which a range is split. The default is DefaultMaxRangeBytes.
 	MaxRangeBytes int64
 	// GCTTL is how long overwritten versions stay readable unless their database sets gc_ttl. The default is

@@ -114,6 +114,8 @@ const (
 	// Backups enables history scans and the jobs that users start. An older node would answer a history scan with only
 	// the newest versions.
 	Backups = Ninth
+	// PlacementPolicies allows the parameters that place the replicas and leases of a database or a table.
+	PlacementPolicies = Ninth
 	// LargeObjectComments enables comments on large objects, which an older node would drop when it rewrites one.
 	LargeObjectComments = Ninth
 )

@@ -39,7 +39,7 @@ const (
 )
 
 // Entries returns the names of the files and directories that the package creates in a store's directory.
-func Entries() []string { return []string{logDir, stateDir, watermarksFile, suspectFile, damagedFile} }
+func Entries() []string { return []string{logDir, stateDir, WatermarksFile, suspectFile, damagedFile} }
 
 // MarkDamaged records that the store has lost data, so that it cannot be opened again, and returns a *DamageError.
 func (e *Engines) MarkDamaged(cause error) error {

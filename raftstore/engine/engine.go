@@ -200,7 +200,7 @@ const (
 // Open opens a store's databases, and creates them if the store is new. It returns a *LockedError if another process
 // has them open, and a *DamageError if they have lost durable data.
 func Open(o Options) (*Engines, error) {
-	lock, err := lockStore(o.FS, o.Dir)
+	lock, err := LockStore(o.FS, o.Dir)
 	if err != nil {
 		return nil, err
 	}
@@ -225,8 +225,9 @@ func Open(o Options) (*Engines, error) {
 	return e, nil
 }
 
-// lockStore creates the directories of the databases if necessary, and locks the store against other processes.
-func lockStore(fs vfs.FS, dir string) (*pebble.Lock, error) {
+// LockStore creates the directories of the databases if necessary, and locks the store against other processes.
+// It returns a *LockedError if one of them has the lock.
+func LockStore(fs vfs.FS, dir string) (*pebble.Lock, error) {
 	for _, name := range []string{logDir, stateDir} {
 		if err := fs.MkdirAll(fs.PathJoin(dir, name), DirMode); err != nil {
 			return nil, err

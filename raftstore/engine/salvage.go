@@ -21,7 +21,7 @@ func CopyForSalvage(fs vfs.FS, from, to string, withLog bool) error {
 		}
 	}
 	w := &watermarkFS{FS: fs, dir: from}
-	if content, err := ReadFile(fs, fs.PathJoin(from, watermarksFile)); err != nil || !w.decode(content) {
+	if content, err := ReadFile(fs, fs.PathJoin(from, WatermarksFile)); err != nil || !w.decode(content) {
 		return nil // Open creates new watermarks
 	}
 	if generation, err := w.currentGeneration(); err != nil || generation > w.generation {
@@ -30,7 +30,7 @@ func CopyForSalvage(fs vfs.FS, from, to string, withLog bool) error {
 	w.marks = slices.DeleteFunc(w.marks, func(m watermark) bool {
 		return m.kind == logWAL || !slices.Contains(dirs, fileKinds[m.kind].dir)
 	})
-	return WriteFile(fs, fs.PathJoin(to, watermarksFile), w.encodeLocked())
+	return WriteFile(fs, fs.PathJoin(to, WatermarksFile), w.encodeLocked())
 }
 
 func copyDatabase(fs vfs.FS, from, to string) error {

@@ -33,8 +33,10 @@ import (
 // The watermark is written before the sync returns, but a commit does not wait for the watermark to become durable.
 // It is therefore exact after the process has been killed, and up to watermarkSyncDelay old after a power failure.
 
+// WatermarksFile is the name of the file with the watermarks. It is overwritten in place and holds no user data.
+const WatermarksFile = "watermarks"
+
 const (
-	watermarksFile     = "watermarks"
 	watermarksVersion  = 1
 	watermarkSyncDelay = time.Second
 
@@ -98,7 +100,7 @@ type watermarkFS struct {
 // them. It changes nothing if it finds damage. The caller has locked the store.
 func openWatermarks(o Options) (*watermarkFS, error) {
 	w := &watermarkFS{FS: o.FS, dir: o.Dir, dirty: make(chan struct{}, 1), stop: make(chan struct{})}
-	path := w.PathJoin(w.dir, watermarksFile)
+	path := w.PathJoin(w.dir, WatermarksFile)
 	content, err := ReadFile(w.FS, path)
 	missing := errors.Is(err, fs.ErrNotExist)
 	switch {
@@ -284,7 +286,7 @@ func (w *watermarkFS) adopt(generation uint64) error {
 			return err
 		}
 	}
-	return WriteFile(w.FS, w.PathJoin(w.dir, watermarksFile), w.encodeLocked())
+	return WriteFile(w.FS, w.PathJoin(w.dir, WatermarksFile), w.encodeLocked())
 }
 
 // updateDurably calls change with mu held and syncs the result.

@@ -155,6 +155,21 @@ func (m *Manager) Table(id ID) *Table {
 // Epoch returns the epoch of the newest schema that this node knows.
 func (m *Manager) Epoch() uint64 { return m.current.Load().epoch }
 
+// DescriptorsIfChanged returns the current epoch and, unless that equals known, the descriptors of all databases,
+// ordered by ID. It takes no lease, so it does not delay schema changes, and the result may be outdated at once.
+func (m *Manager) DescriptorsIfChanged(ctx context.Context, known uint64) (all []Descriptor, epoch uint64, _ error) {
+	if err := m.refresh(ctx); err != nil {
+		return nil, 0, err
+	}
+	s := m.current.Load()
+	if s.epoch != known {
+		for _, d := range s.byID.all() {
+			all = append(all, d)
+		}
+	}
+	return sortedByID(all), s.epoch, nil
+}
+
 // OnWaiting sets the function that is called while this node waits for other nodes to see a schema change. The function
 // should call PollNow on those nodes, and must not block. It may return a channel that is closed when they have polled.
 func (m *Manager) OnWaiting(remind func() <-chan struct{}) { m.notify.Store(&remind) }

@@ -195,7 +195,7 @@ func (env *Env) alterOnline(ctx context.Context, t *catalog.Table, commands []pa
 			err = env.catalog.Amend(ctx, t.ID, func(n *catalog.Table) error { return env.alterHint(n, &c) })
 		default:
 			err = env.catalog.Amend(ctx, t.ID, func(n *catalog.Table) error {
-				return cmp.Or(alterStorage(n, &c), checkPartitionedTable(n))
+				return cmp.Or(env.alterStorage(n, &c), checkPartitionedTable(n))
 			})
 		}
 		if err != nil {
@@ -312,7 +312,7 @@ func (a *alteration) command(ctx context.Context, c *parser.AlterCommand) error 
 	case parser.SetStatistics:
 		return env.setTarget(a.table, c)
 	case parser.SetStorageOptions, parser.ResetStorageOptions, parser.ClusterOn:
-		return alterStorage(a.table, c)
+		return env.alterStorage(a.table, c)
 	case parser.SetColumnStorage, parser.SetCompression, parser.SetColumnOptions, parser.ResetColumnOptions:
 		return env.alterHint(a.table, c)
 	case parser.SetTablespace:

@@ -115,7 +115,7 @@ func checkTablespace(name string) error {
 // setStorage applies the clauses of CREATE TABLE that say how the new table is stored.
 func (c *tableChange) setStorage(s *parser.CreateTable) (err error) {
 	c.table.OnCommit, c.table.Unlogged = onCommits[s.OnCommit], s.Unlogged
-	c.table.Parameters, err = setTableParameters(nil, s.Options)
+	c.table.Parameters, err = c.env.setTableParameters(nil, s.Options)
 	return err
 }
 

@@ -11,6 +11,7 @@ import (
 	"github.com/cairndb/cairn/sql/catalog"
 	"github.com/cairndb/cairn/sql/parser"
 	"github.com/cairndb/cairn/sql/pgerror"
+	"github.com/cairndb/cairn/sql/placement"
 )
 
 // The bounds of gc_ttl, in seconds. A shorter TTL would remove versions that running transactions still need.
@@ -36,6 +37,9 @@ func (env *Env) alterDatabase(ctx context.Context, s *parser.AlterDatabase) erro
 			}
 		}
 		return env.catalog.SetGCTTL(ctx, d, seconds)
+	}
+	if s.Set != nil && placement.IsParameter(s.Set.Name) {
+		return env.setDatabasePlacement(ctx, d, s.Set)
 	}
 	n := catalog.Clone(d)
 	if s.Set != nil {
@@ -101,19 +105,27 @@ func (env *Env) refuseRepeated(o parser.Option, earlier []parser.Option) error {
 	return nil
 }
 
-// gcTTL parses a value of gc_ttl as PostgreSQL parses a setting whose unit is seconds.
-func gcTTL(values []parser.Expression) (seconds int64, err error) {
+// singleValue returns the text of the only value in SET name.
+func singleValue(name string, values []parser.Expression) (string, error) {
 	if len(values) != 1 {
-		return 0, pgerror.Newf(pgerror.InvalidParameterValue, "SET %s takes only one argument", catalog.GCTTLSetting)
+		return "", pgerror.Newf(pgerror.InvalidParameterValue, "SET %s takes only one argument", name)
 	}
 	c, ok := values[0].(*parser.Constant)
 	if !ok {
-		return 0, pgerror.Newf(pgerror.InvalidParameterValue, "invalid value for parameter \"%s\"",
-			catalog.GCTTLSetting)
+		return "", pgerror.Newf(pgerror.InvalidParameterValue, "invalid value for parameter \"%s\"", name)
 	}
 	text := strings.TrimSpace(c.Text)
 	if c.Kind == parser.IntegerConstant && text == "" {
 		text = strconv.Itoa(int(c.Int))
+	}
+	return text, nil
+}
+
+// gcTTL parses a value of gc_ttl as PostgreSQL parses a setting whose unit is seconds.
+func gcTTL(values []parser.Expression) (seconds int64, err error) {
+	text, err := singleValue(catalog.GCTTLSetting, values)
+	if err != nil {
+		return 0, err
 	}
 	digits := strings.TrimRight(text, "abcdefghijklmnopqrstuvwxyzABCDEFGHIJKLMNOPQRSTUVWXYZ ")
 	scale, known := map[string]float64{

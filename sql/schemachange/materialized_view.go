@@ -46,7 +46,7 @@ func (env *Env) createMaterialized(ctx context.Context, s *parser.CreateView) (s
 		return "", err
 	}
 	c.table.ColumnsRead = v.ColumnsRead
-	c.table.Parameters, err = setTableParameters(nil, s.Options)
+	c.table.Parameters, err = env.setTableParameters(nil, s.Options)
 	if err = cmp.Or(err, checkTablespace(s.Tablespace)); err != nil {
 		return "", err
 	}

@@ -11,6 +11,7 @@ import (
 	"github.com/cairndb/cairn/sql/parser"
 	"github.com/cairndb/cairn/sql/partition"
 	"github.com/cairndb/cairn/sql/pgerror"
+	"github.com/cairndb/cairn/sql/placement"
 )
 
 // This file implements the indexes and the unique constraints of partitioned tables.
@@ -59,7 +60,7 @@ func checkPartitionedTable(t *catalog.Table) error {
 		return nil
 	}
 	for _, setting := range t.Parameters {
-		if name, _, _ := strings.Cut(setting, "="); !strings.Contains(name, ".") {
+		if name, _, _ := strings.Cut(setting, "="); !strings.Contains(name, ".") && !placement.IsParameter(name) {
 			return pgerror.Newf(pgerror.InvalidParameterValue, "unrecognized parameter %q", name)
 		}
 	}

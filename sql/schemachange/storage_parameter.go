@@ -7,20 +7,23 @@ import (
 	"strconv"
 	"strings"
 
+	"github.com/cairndb/cairn/kv/version"
 	"github.com/cairndb/cairn/sql/access"
 	"github.com/cairndb/cairn/sql/catalog"
 	"github.com/cairndb/cairn/sql/parser"
 	"github.com/cairndb/cairn/sql/pgerror"
+	"github.com/cairndb/cairn/sql/placement"
 	"github.com/cairndb/cairn/sql/rowenc"
 	"github.com/cairndb/cairn/sql/types"
 )
 
 // Storage parameters are validated and recorded, so that a schema reads back as it was written. All but
-// autovacuum_enabled and shards tune parts of PostgreSQL that Cairn does not have; docs/reference/sql.md lists them.
+// autovacuum_enabled, shards and those of package placement tune parts of PostgreSQL that Cairn does not have;
+// docs/reference/sql.md lists them.
 
 // storageParameter is the type and range of a storage parameter.
 type storageParameter struct {
-	kind      string // "boolean", "enum" (a Boolean or "auto"), "integer" or "floating point", as errors name it
+	kind      string // "boolean", "enum" (a Boolean or "auto"), "integer", "floating point" or "string"
 	low, high float64
 }
 
@@ -57,6 +60,9 @@ var (
 		"parallel_workers":                integerParameter(0, 1024),
 		"autovacuum_analyze_threshold":    integerParameter(0, math.MaxInt32),
 		"autovacuum_analyze_scale_factor": scaleParameter,
+		placement.ReplicationFactor:       {kind: "string"},
+		placement.Constraints:             {kind: "string"},
+		placement.LeasePreferences:        {kind: "string"},
 		"user_catalog_table":              booleanParameter,
 	}
 	// indexParameters has the parameters of each index method.
@@ -136,6 +142,9 @@ func classParameters(c *access.Class) map[string]storageParameter {
 
 // check returns an error unless text is a value of the parameter.
 func (p storageParameter) check(name, text string) error {
+	if placement.IsParameter(name) {
+		return placement.Check(name, text)
+	}
 	invalid := pgerror.Newf(pgerror.InvalidParameterValue, "invalid value for %s option %q: %s", p.kind, name, text)
 	if p.kind == "boolean" || p.kind == "enum" {
 		if _, err := types.Parse(nil, types.Boolean, text); err != nil &&
@@ -157,7 +166,7 @@ func (p storageParameter) check(name, text string) error {
 
 // setTableParameters returns a table's recorded parameters after WITH or SET. Those of the TOAST table are not
 // recorded.
-func setTableParameters(recorded []string, options []parser.Option) ([]string, error) {
+func (env *Env) setTableParameters(recorded []string, options []parser.Option) ([]string, error) {
 	var own []parser.Option
 	for _, o := range options {
 		switch {
@@ -170,6 +179,11 @@ func setTableParameters(recorded []string, options []parser.Option) ([]string, e
 			if on, err := types.Parse(nil, types.Boolean, o.Value); err != nil || on.Bool() {
 				return nil, pgerror.New(pgerror.FeatureNotSupported, "tables declared WITH OIDS are not supported")
 			}
+		case placement.IsParameter(o.Name):
+			if err := env.require(version.PlacementPolicies, o.Name); err != nil {
+				return nil, err
+			}
+			own = append(own, o)
 		default:
 			own = append(own, o)
 		}
@@ -212,10 +226,10 @@ func resetParameters(recorded []string, options []parser.Option) []string {
 }
 
 // alterStorage carries out a subcommand that sets or resets storage parameters, or marks the index for CLUSTER.
-func alterStorage(t *catalog.Table, c *parser.AlterCommand) (err error) {
+func (env *Env) alterStorage(t *catalog.Table, c *parser.AlterCommand) (err error) {
 	switch c.Kind {
 	case parser.SetStorageOptions:
-		t.Parameters, err = setTableParameters(t.Parameters, c.Options)
+		t.Parameters, err = env.setTableParameters(t.Parameters, c.Options)
 	case parser.ResetStorageOptions:
 		t.Parameters = resetParameters(t.Parameters, c.Options)
 	case parser.ClusterOn:

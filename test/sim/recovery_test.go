@@ -147,7 +147,7 @@ func TestSalvageOfASingleNode(t *testing.T) {
 		for _, c := range damage.All() {
 			m.Disk().Replace(copyOf(intact))
 			r.must(c.Apply(m.Disk().Files(), cluster.StoreDir, r.random))
-			salvage, err := node.PrepareSalvage(m.Disk().Files(), cluster.StoreDir)
+			salvage, err := node.PrepareSalvage(m.Disk().Files(), cluster.StoreDir, node.StoreKeys{})
 			if err != nil {
 				if strings.HasPrefix(c.Pattern, "log") && !strings.Contains(err.Error(), "is not damaged") {
 					t.Errorf("%s: %v", c, err)

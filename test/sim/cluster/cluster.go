@@ -45,6 +45,8 @@ type Options struct {
 	Skewed bool
 	// MayStop allows nodes to stop themselves because of their clock or disk. Otherwise that fails the test.
 	MayStop bool
+	// Configure, if set, adjusts the configuration of a node before each start. Machines are numbered from 0.
+	Configure func(machine int, c *node.Config)
 }
 
 // Cluster is a simulated cluster. Its methods are not safe for concurrent use unless their comments say so.

@@ -85,6 +85,9 @@ func (m *Machine) config(p *process) node.Config {
 	c.Listen = func(address string) (net.Listener, error) { return host.Listen(address) }
 	c.Dial = host.Dial
 	c.Transport = func(t raftstore.Transport) raftstore.Transport { return faultyTransport{t, m.cluster, m} }
+	if configure := m.cluster.options.Configure; configure != nil {
+		configure(m.index, &c)
+	}
 	// The first machine creates the cluster and the others join it. After a restart, each lists all others.
 	c.SingleNode = m.index == 0 && !m.disk.used
 	for _, other := range m.cluster.Machines() {

@@ -1,0 +1,32 @@
+package schemachange
+
+import (
+	"context"
+
+	"github.com/cairndb/cairn/kv/version"
+	"github.com/cairndb/cairn/sql/catalog"
+	"github.com/cairndb/cairn/sql/parser"
+	"github.com/cairndb/cairn/sql/placement"
+)
+
+// setDatabasePlacement sets or resets a placement parameter of a database that the user owns. The parameter is kept
+// among the database's settings, where pg_dump finds it.
+func (env *Env) setDatabasePlacement(ctx context.Context, d *catalog.Database, s *parser.Set) error {
+	if err := env.require(version.PlacementPolicies, s.Name); err != nil {
+		return err
+	}
+	n := catalog.Clone(d)
+	if s.ToDefault {
+		n.Settings = d.Settings.Without(s.Name)
+		return env.catalog.Write(ctx, n)
+	}
+	value, err := singleValue(s.Name, s.Values)
+	if err != nil {
+		return err
+	}
+	if err := placement.Check(s.Name, value); err != nil {
+		return err
+	}
+	n.Settings = d.Settings.With(s.Name, value)
+	return env.catalog.Write(ctx, n)
+}

@@ -1,0 +1,11 @@
+package docs
+
+import (
+	"testing"
+
+	"github.com/cairndb/cairn/test/cluster"
+)
+
+func TestPlacementGuide(t *testing.T) {
+	runGuide(t, "place-data.md", "CAIRN_URL="+cluster.StartSingle(t, t.TempDir()).URL())
+}
