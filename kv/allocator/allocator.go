@@ -94,6 +94,8 @@ type Options struct {
 	// Round numbers the views. It seeds the sampling, so that a range that is skipped in one view can be chosen in the
 	// next.
 	Round uint64
+	// HasPolicies is set if any range of the cluster has a Policy.
+	HasPolicies bool
 }
 
 // These are the defaults of Options.

@@ -513,6 +513,12 @@ func (x *plan) evenCounts() (Action, bool) {
 	if to == nil {
 		return Action{}, false
 	}
+	// Policies leave ranges few stores to choose from, so concurrent decisions would overshoot and then be reversed.
+	// Sampling moves about an eighth of the difference in each round.
+	share := float64(widest) / float64(8*max(x.voters[leaving].store.Ranges, 1))
+	if x.options.HasPolicies && !x.sampled(x.r.ID, share) {
+		return Action{}, false
+	}
 	return x.swap(leaving, to,
 		fmt.Sprintf("store %d has %d replicas, store %d %d", x.voters[leaving].Store, x.voters[leaving].store.Ranges,
 			to.ID, to.Ranges)), true
