@@ -152,6 +152,7 @@ func (c *Controller) scheduleTickLocked() {
 // work, ideally of a few milliseconds. It pauses for at most 80 ms, so that jobs finish under any load. The only error
 // is that of ctx.
 func (c *Controller) Pace(ctx context.Context) error {
+	runtime.Gosched() // Go would otherwise let the job keep its processor for 10 ms.
 	now := time.Since(c.start)
 	period := now.Truncate(backgroundPeriod)
 	for now >= period+backgroundShare && now < period+backgroundPeriod && c.mustPause(now) {

@@ -156,6 +156,15 @@ func (s *Service) ingest(ctx context.Context, t *ingestTask) (*ingestResult, err
 		return nil, err
 	}
 	defer a.Store.Close()
+	gentle := s.throttle.hasClients(s.now(), s.config.Statements())
+	if gentle {
+		select {
+		case s.throttle.turn <- struct{}{}:
+			defer func() { <-s.throttle.turn }()
+		case <-ctx.Done():
+			return nil, ctx.Err()
+		}
+	}
 	if err := s.config.Memory.Grow(loaderMemory); err != nil {
 		return nil, err
 	}
@@ -165,7 +174,7 @@ func (s *Service) ingest(ctx context.Context, t *ingestTask) (*ingestResult, err
 	loader.ReadAt(t.Sent)
 	result, moves := &ingestResult{}, t.Indexes
 	var newKey []byte
-	var paced int64
+	var paced, sent int64
 	err = a.Merge(ctx, t.Layers, t.Span, t.At, s.config.Memory, func(key, value []byte, position int) (err error) {
 		for ; len(moves) > 0 && !bytes.HasPrefix(key, moves[0].From); moves = moves[1:] {
 			if bytes.Compare(key, moves[0].From) < 0 {
@@ -186,6 +195,12 @@ func (s *Service) ingest(ctx context.Context, t *ingestTask) (*ingestResult, err
 				return err
 			}
 			paced = result.Bytes + pageBytes
+		}
+		if gentle && result.Bytes-sent >= gentleBytes {
+			if err := loader.Finish(ctx); err != nil { // The loader can be used again.
+				return err
+			}
+			sent = result.Bytes
 		}
 		newKey = append(append(newKey[:0], move.To...), key[len(move.From):]...)
 		return loader.Add(ctx, newKey, value)

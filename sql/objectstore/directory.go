@@ -6,6 +6,7 @@ import (
 	"io/fs"
 	"os"
 	"path/filepath"
+	"slices"
 	"syscall"
 
 	"github.com/cairndb/cairn/sql/pgerror"
@@ -38,8 +39,7 @@ func (d directory) Put(_ context.Context, name string, data []byte) error {
 	if err != nil {
 		return fileError(err)
 	}
-	_, err = f.Write(data)
-	if err = errors.Join(err, f.Sync(), f.Close()); err == nil {
+	if err = errors.Join(writeGradually(f, data), f.Sync(), f.Close()); err == nil {
 		err = os.Rename(f.Name(), path)
 	}
 	if err != nil {
@@ -47,6 +47,17 @@ func (d directory) Put(_ context.Context, name string, data []byte) error {
 		return fileError(err)
 	}
 	return fileError(syncDirectory(parent))
+}
+
+// writeGradually syncs after each small piece. One large sync would delay the commits of a store on the same disk.
+func writeGradually(f *os.File, data []byte) error {
+	for piece := range slices.Chunk(data, 512<<10) {
+		_, err := f.Write(piece)
+		if err = errors.Join(err, f.Sync()); err != nil {
+			return err
+		}
+	}
+	return nil
 }
 
 // makeDirectory is like os.MkdirAll, but makes the new directories durable.

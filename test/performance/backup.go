@@ -11,6 +11,7 @@ import (
 	"path/filepath"
 	"strings"
 	"sync"
+	"syscall"
 	"time"
 
 	"github.com/jackc/pgx/v5"
@@ -84,6 +85,8 @@ func (b *backupBenchmark) run() {
 		timed(postgres.Program("pg_restore"), "--jobs=2", "--dbname", other.url()+"&dbname=restored", dump))
 	compare("size, MiB", b.megabytesIn(archive), b.megabytesIn(dump))
 	b.check(other.stop())
+	syscall.Sync() // Neither the writes above nor a cold cache may inflate the baseline.
+	b.latenciesDuring(cairn, func() { time.Sleep(5 * time.Second) })
 
 	b.report("\n| Cairn's clients | seconds | median, ms | p99, ms | ratio of p99 |\n|---|--:|--:|--:|--:|")
 	var baseline time.Duration

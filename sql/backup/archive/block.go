@@ -9,6 +9,7 @@ import (
 	"crypto/pbkdf2"
 	"crypto/sha256"
 	"encoding/json"
+	"sync"
 
 	"github.com/klauspost/compress/zstd"
 
@@ -64,6 +65,9 @@ type blockWriter struct {
 	encoder *zstd.Encoder
 }
 
+// fileBuffers saves most of a backup's allocations, and so the garbage collections that would slow down clients.
+var fileBuffers = sync.Pool{New: func() any { return new([]byte) }}
+
 // add compresses and encrypts a block, and appends it to the file.
 func (w *blockWriter) add(block []byte) (_ Block, err error) {
 	if w.encoder == nil {
@@ -71,6 +75,9 @@ func (w *blockWriter) add(block []byte) (_ Block, err error) {
 			zstd.WithWindowSize(blockBytes), zstd.WithEncoderConcurrency(1)); err != nil {
 			return Block{}, err
 		}
+	}
+	if w.data == nil {
+		w.data = *fileBuffers.Get().(*[]byte)
 	}
 	start := len(w.data)
 	if w.data = w.encoder.EncodeAll(block, w.data); w.archive.Key != nil {
@@ -139,7 +146,10 @@ func (w *blockWriter) finish(ctx context.Context, trailer any) (Trailer, error) 
 	if err != nil {
 		return Trailer{}, err
 	}
-	return Trailer{w.name, block}, w.archive.Store.Put(ctx, w.name, w.data)
+	if err = w.archive.Store.Put(ctx, w.name, w.data); err == nil { // A failed request may still be reading the data.
+		fileBuffers.Put(new(w.data[:0]))
+	}
+	return Trailer{w.name, block}, err
 }
 
 func (a Archive) readTrailer(ctx context.Context, t Trailer, value any) error {

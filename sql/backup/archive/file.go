@@ -76,7 +76,7 @@ func (w *Writer) Add(v kvpb.KeyValue) error {
 func (w *Writer) Bytes() int64 { return w.file.Bytes }
 
 // Memory returns the number of bytes that the writer holds.
-func (w *Writer) Memory() int64 { return int64(cap(w.out.data) + cap(w.block)) }
+func (w *Writer) Memory() int64 { return int64(len(w.out.data) + cap(w.block)) }
 
 func (w *Writer) endBlock() (err error) {
 	if len(w.block) == 0 {
