@@ -27,7 +27,7 @@ const (
 
 // Writer writes a Parquet file with one row group, which it holds in memory until End.
 type Writer struct {
-	out      *parquet.Writer
+	out      *parquet.GenericWriter[any]
 	names    []string
 	encoders []encoder
 	rows     [1]parquet.Row
@@ -58,7 +58,7 @@ func NewWriter(c *types.Context, out io.Writer, names []string, columns []*types
 		root.Group[name], w.encoders = parquet.Optional(node), append(w.encoders, encode)
 		root.fields = append(root.fields, parquet.Group{name: root.Group[name]}.Fields()...)
 	}
-	w.out = parquet.NewWriter(out, parquet.NewSchema("row", root), parquet.Compression(&parquet.Snappy))
+	w.out = parquet.NewGenericWriter[any](out, parquet.NewSchema("row", root), parquet.Compression(&parquet.Snappy))
 	return w, nil
 }
 
