@@ -2,7 +2,6 @@ package sql
 
 import (
 	"context"
-	"errors"
 
 	"github.com/cairndb/cairn/sql/bind"
 	"github.com/cairndb/cairn/sql/catalog"
@@ -12,7 +11,7 @@ import (
 	"github.com/cairndb/cairn/sql/pgerror"
 	"github.com/cairndb/cairn/sql/plan"
 	"github.com/cairndb/cairn/sql/planner"
-	"github.com/cairndb/cairn/sql/schemachange"
+	"github.com/cairndb/cairn/sql/transfer"
 	"github.com/cairndb/cairn/sql/types"
 )
 
@@ -99,7 +98,6 @@ func (s *Session) copyRows(ctx context.Context, n *parser.Copy, text string, ope
 	}
 	var table *catalog.Table
 	var columns []*catalog.Column
-	var ids []catalog.ColumnID
 	insert, _, _, err := s.tx.planAndLock(ctx, func(r catalog.Resolver) (_ *plan.Plan, err error) {
 		if table, err = s.copyTarget(ctx, n.Table, r); err != nil {
 			return nil, err
@@ -107,11 +105,7 @@ func (s *Session) copyRows(ctx context.Context, n *parser.Copy, text string, ope
 		if columns, err = copyColumns(table, n.Columns, true); err != nil {
 			return nil, err
 		}
-		ids = make([]catalog.ColumnID, len(columns))
-		for i, c := range columns {
-			ids[i] = c.ID
-		}
-		return planner.BuildCopyFrom(s.planContext(ctx, r, text, nil), table, ids, n.Where)
+		return planner.BuildCopyFrom(s.planContext(ctx, r, text, nil), table, columns, n.Where)
 	})
 	if err != nil {
 		return 0, err
@@ -124,7 +118,7 @@ func (s *Session) copyRows(ctx context.Context, n *parser.Copy, text string, ope
 		return 0, err
 	}
 	rows, err := s.runCopyInsert(ctx, insert, table, in, func(t *catalog.Table) (*plan.Plan, error) {
-		return planner.BuildCopyFrom(s.planContext(ctx, s.tx.catalog, text, nil), t, ids, n.Where)
+		return planner.BuildCopyFrom(s.planContext(ctx, s.tx.catalog, text, nil), t, columns, n.Where)
 	})
 	if err != nil {
 		return 0, in.Locate(s.statementError(ctx, err))
@@ -168,37 +162,43 @@ func (s *Session) runCopyInsert(
 	defer in.Close()
 	env := &exec.Env{Input: in.Next}
 	s.fillEnv(env)
-	var load *schemachange.Load
 	// Triggers and routines must see the rows so far, but those of a bulk load appear only at its end.
 	observed := table.Triggers.MayFire(catalog.OnInsert) || insert.CallsRoutines
-	if in.ReadAhead(ctx) && !s.tx.readOnly && !observed && !table.IsPartitioned() {
-		var err error
-		if load, err = s.schemaEnv("", nil).BeginLoad(ctx, table); err != nil {
-			return 0, err
-		}
-		if load != nil {
-			if insert, err = replan(load.Table); err != nil {
-				return 0, err
-			}
-			env.NewLoader = s.server.config.DB.NewLoader
-		}
+	if !in.ReadAhead(ctx) || s.tx.readOnly || observed || table.IsPartitioned() {
+		return runToEnd(ctx, env, insert)
 	}
+	load, err := s.schemaEnv("", nil).BeginLoad(ctx, table)
+	if err != nil {
+		return 0, err
+	} else if load == nil {
+		return runToEnd(ctx, env, insert)
+	}
+	var rows int64
+	if files, ok := in.(transfer.DivisibleSource); ok && files.IsDivisible() && load.CanDelegate() {
+		if rows, err = files.LoadInTasks(ctx, load.Target()); err == nil {
+			env.Changed(&catalog.RowChanges{Table: table.ID, Inserted: rows})
+		}
+	} else if insert, err = replan(load.Table); err == nil {
+		env.NewLoader = s.server.config.DB.NewLoader
+		rows, err = runToEnd(ctx, env, insert)
+	}
+	if err == nil {
+		err = load.Finish(ctx)
+	}
+	if pgerror.Code(err) == pgerror.UniqueViolation {
+		in.ForgetLines() // The duplicate was found while sorting, when line numbers were no longer known.
+	}
+	return rows, err
+}
+
+// runToEnd runs the plan of a COPY FROM, and returns the number of rows that it has inserted.
+func runToEnd(ctx context.Context, env *exec.Env, insert *plan.Plan) (int64, error) {
 	q, err := exec.Build(ctx, env, insert)
 	if err != nil {
 		return 0, err
 	}
 	defer func() { _ = q.Close() }()
-	rows, err := q.Run(ctx)
-	if err == nil && load != nil {
-		err = load.Finish(ctx)
-	}
-	if err != nil {
-		if e, ok := errors.AsType[*pgerror.Error](err); ok && load != nil && e.Code == pgerror.UniqueViolation {
-			in.ForgetLines() // The duplicate was found while sorting, when line numbers were no longer known.
-		}
-		return 0, err
-	}
-	return rows, nil
+	return q.Run(ctx)
 }
 
 // copyTo runs COPY TO STDOUT and returns the number of rows.

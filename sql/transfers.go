@@ -10,6 +10,8 @@ import (
 	"github.com/cairndb/cairn/sql/parser"
 	"github.com/cairndb/cairn/sql/pgerror"
 	"github.com/cairndb/cairn/sql/plan"
+	"github.com/cairndb/cairn/sql/planner"
+	"github.com/cairndb/cairn/sql/schemachange"
 	"github.com/cairndb/cairn/sql/transfer"
 	"github.com/cairndb/cairn/sql/types"
 	"github.com/cairndb/cairn/txn/hlc"
@@ -109,6 +111,37 @@ func (t transferSession) Catalog() *catalog.Transaction { return t.s.tx.catalog 
 
 func (t transferSession) CopyFrom(ctx context.Context, n *parser.Copy, open copyio.OpenSource) (int64, error) {
 	return t.s.copyRows(ctx, n, "", open)
+}
+
+func (t transferSession) Load(
+	ctx context.Context, target schemachange.LoadTarget, names []string, open copyio.OpenSource,
+) (int64, error) {
+	table, err := target.Resolve(ctx, t.s.tx.catalog)
+	if err != nil {
+		return 0, err
+	}
+	columns, err := copyColumns(table, names, true)
+	if err != nil {
+		return 0, err
+	}
+	insert, err := planner.BuildCopyFrom(t.s.planContext(ctx, t.s.tx.catalog, "", nil), table, columns, nil)
+	if err != nil {
+		return 0, err
+	}
+	in, err := open(table, columns)
+	if err != nil {
+		return 0, err
+	}
+	defer in.Close()
+	t.s.tx.statements++
+	env := &exec.Env{Input: in.Next, NewLoader: t.s.server.config.DB.NewLoader}
+	t.s.fillEnv(env)
+	env.Changed = nil // The transaction that owns the load counts the rows.
+	rows, err := runToEnd(ctx, env, insert)
+	if err != nil && pgerror.Code(err) != pgerror.UniqueViolation {
+		err = in.Locate(t.s.statementError(ctx, err))
+	}
+	return rows, err
 }
 
 func (t transferSession) Query(ctx context.Context, text string) (*exec.Query, []plan.ResultColumn, error) {

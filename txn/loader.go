@@ -17,7 +17,9 @@ import (
 //
 //	Add ─→ buffer, sorted if necessary ─→ one ingestion request at a time ─→ ranges
 //
-// A Loader from NewBackfiller allows concurrent writes to the index, but no reads.
+// A Loader from NewBackfiller allows concurrent writes to the index, but no reads. Other Loaders can fill one index
+// concurrently (see DB.CanLoadConcurrently), but a key that two of them add is reported as a duplicate only if its two
+// values differ.
 //
 // A Loader handles the keys of one index and is not safe for concurrent use. It returns the ranges' errors, and a
 // *kvpb.ConditionFailedError for a duplicate key.
@@ -60,6 +62,9 @@ type Budget interface {
 
 // CanLoad reports whether the cluster version supports SSTable ingestion.
 func (db *DB) CanLoad() bool { return db.config.Version.Active(version.SSTableIngestion) }
+
+// CanLoadConcurrently reports whether the cluster version allows several Loaders for one index.
+func (db *DB) CanLoadConcurrently() bool { return db.config.Version.Active(version.ConcurrentLoads) }
 
 // CanAllocateSequences reports whether the cluster version supports allocating sequence values at the leaseholder.
 func (db *DB) CanAllocateSequences() bool {

@@ -10,18 +10,18 @@ import (
 
 // AddSSTable evaluates a bulk ingest. For each of the pairs (see kvpb.AppendPair) that is in span, it calls add in key
 // order with a version at w.Timestamp. It returns the number of versions. A key that already has a live value causes a
-// *kvpb.ConditionFailedError, unless the value was written at or after since. In that case an earlier attempt wrote it,
-// and the key is skipped. The arguments of add are valid only during the call.
+// *kvpb.ConditionFailedError, unless it is the same value and was written at or after since. In that case an earlier
+// attempt wrote it, and the key is skipped. The arguments of add are valid only during the call.
 func (w *Writer) AddSSTable(
 	add func(key, value []byte) error, pairs []byte, span kvpb.Span, since hlc.Timestamp,
 ) (added int64, err error) {
-	return w.addVersions(add, pairs, span, w.Timestamp, func(key []byte) (p previous, skip bool, err error) {
+	return w.addVersions(add, pairs, span, w.Timestamp, func(key, value []byte) (p previous, skip bool, err error) {
 		var present []byte
 		if p, present, err = w.newest(key); err != nil {
 			return p, false, err
 		}
 		switch {
-		case present != nil && !since.IsEmpty() && since.LessEq(p.at):
+		case present != nil && !since.IsEmpty() && since.LessEq(p.at) && bytes.Equal(present, value):
 			return p, true, nil
 		case present != nil:
 			return p, false, &kvpb.ConditionFailedError{Key: bytes.Clone(key), Actual: bytes.Clone(present)}
@@ -37,7 +37,7 @@ func (w *Writer) AddSSTable(
 func (w *Writer) Backfill(
 	add func(key, value []byte) error, pairs []byte, span kvpb.Span, at hlc.Timestamp,
 ) (added int64, err error) {
-	return w.addVersions(add, pairs, span, at, func(key []byte) (p previous, skip bool, err error) {
+	return w.addVersions(add, pairs, span, at, func(key, _ []byte) (p previous, skip bool, err error) {
 		intent, err := w.IntentAt(key)
 		if err == nil && intent != nil && intent.Txn.WriteTimestamp.LessEq(at) {
 			err = &kvpb.LockConflictError{Locks: []kvpb.Lock{intent.lock(key)}}
@@ -52,7 +52,7 @@ func (w *Writer) Backfill(
 // addVersions implements AddSSTable and Backfill. It calls look for each key unless the span is known to be empty. look
 // returns the key's newest version and whether to skip the key.
 func (w *Writer) addVersions(add func(key, value []byte) error, pairs []byte, span kvpb.Span, at hlc.Timestamp,
-	look func(key []byte) (p previous, skip bool, err error)) (added int64, err error) {
+	look func(key, value []byte) (p previous, skip bool, err error)) (added int64, err error) {
 	known, something := false, true
 	var last []byte
 	for len(pairs) > 0 {
@@ -79,7 +79,7 @@ func (w *Writer) addVersions(add func(key, value []byte) error, pairs []byte, sp
 		var p previous
 		if something {
 			var skip bool
-			if p, skip, err = look(key); err != nil {
+			if p, skip, err = look(key, value); err != nil {
 				return added, err
 			}
 			if skip {

@@ -51,6 +51,8 @@ const (
 	Eighth Version = 8
 	// Ninth adds the features for operating a cluster.
 	Ninth Version = 9
+	// Tenth makes transactions and imports that span several nodes faster.
+	Tenth Version = 10
 )
 
 // The features. The value of each is the version that introduced it.
@@ -118,6 +120,9 @@ const (
 	PlacementPolicies = Ninth
 	// LargeObjectComments enables comments on large objects, which an older node would drop when it rewrites one.
 	LargeObjectComments = Ninth
+	// ConcurrentLoads lets several nodes load one index. An older leaseholder would take a key that another node has
+	// just loaded for the result of a retry, and would miss the duplicate.
+	ConcurrentLoads = Tenth
 )
 
 // Binary is the range of cluster versions that a binary supports.
@@ -129,7 +134,7 @@ type Binary struct {
 }
 
 // This describes the running binary.
-var This = Binary{Own: Ninth, Oldest: First}
+var This = Binary{Own: Tenth, Oldest: First}
 
 // OrFirst returns b, or the first release if b is zero because the binary reported no version.
 func (b Binary) OrFirst() Binary {

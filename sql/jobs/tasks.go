@@ -1,6 +1,7 @@
 package jobs
 
 import (
+	"cmp"
 	"context"
 	"encoding/json"
 	"fmt"
@@ -22,8 +23,8 @@ type Peers interface {
 	RunTask(context.Context, kvpb.NodeID, *Task) (*TaskResult, error)
 }
 
-// Task is a part of an operation that any node can run. It should take seconds. It must be idempotent, and harmless if
-// it runs late, because a node that seems dead may still be running it.
+// Task is a part of an operation that any node can run. It should take seconds. It must be harmless if it runs late,
+// because a node that seems dead may still be running it.
 type Task struct {
 	Job     int64           `json:"job"`
 	Kind    string          `json:"kind"`
@@ -82,20 +83,28 @@ type Worker struct {
 	lost  bool // the node has failed, so the rest of the current part runs on the job's own node
 }
 
+func (r *Registry) currentPeers() Peers {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	return r.peers
+}
+
+// Nodes returns the nodes that Distribute would use now, beginning with the job's own.
+func (j *Job) Nodes() []kvpb.NodeID {
+	nodes := []kvpb.NodeID{j.registry.config.Node}
+	if peers := j.registry.currentPeers(); peers != nil {
+		nodes = append(nodes, peers.Nodes()...)
+	}
+	return nodes
+}
+
 // Distribute calls do for each part of an operation's work, with up to perNode concurrent calls for each live node.
 // homes has, for each part, the node that has its data, or 0. A node takes its own parts first, and then helps with
 // the others. Distribute returns the first error, after all calls have returned.
 func (j *Job) Distribute(
 	ctx context.Context, homes []kvpb.NodeID, perNode int, do func(ctx context.Context, part int, w *Worker) error,
 ) error {
-	r := j.registry
-	r.mu.Lock()
-	peers := r.peers
-	r.mu.Unlock()
-	nodes := []kvpb.NodeID{r.config.Node}
-	if peers != nil {
-		nodes = append(nodes, peers.Nodes()...)
-	}
+	r, nodes := j.registry, j.Nodes()
 	queues := &partQueues{byHome: map[kvpb.NodeID][]int{}}
 	for part, home := range homes {
 		queues.byHome[home] = append(queues.byHome[home], part)
@@ -105,7 +114,7 @@ func (j *Job) Distribute(
 		part, ok := queues.take(node)
 		group.Go(func() (err error) {
 			defer r.catchPanic(&err)
-			for w := (&Worker{job: j, node: node, peers: peers}); ok; part, ok = queues.take(node) {
+			for w := (&Worker{job: j, node: node, peers: r.currentPeers()}); ok; part, ok = queues.take(node) {
 				if err := do(ctx, part, w); err != nil || w.lost {
 					return err
 				}
@@ -148,28 +157,34 @@ func (q *partQueues) take(node kvpb.NodeID) (part int, ok bool) {
 // nothing after the job's cleanup, which canceling a call to another node would not.
 const taskGrace = 15 * time.Second
 
-// Call runs Operation.Task with a request and decodes its result. Both travel as JSON.
+// Call runs Operation.Task with a request and decodes its result. Both travel as JSON. If another node fails, the task
+// runs again on the job's own, so it must be idempotent.
 func (w *Worker) Call(ctx context.Context, request, result any) error {
-	body, err := json.Marshal(request)
-	if err != nil {
+	remote := w.isRemote()
+	err := w.CallOnce(ctx, request, result)
+	if err == nil || !remote || ctx.Err() != nil || !failureOf(err).isTemporary() {
 		return err
 	}
-	r, task := w.job.registry, &Task{Job: w.job.ID, Kind: w.job.kind, Request: body}
-	for ctx.Err() == nil {
-		remote := w.node != r.config.Node && !w.lost
-		answer := w.send(ctx, task, remote)
-		if answer.Failure == nil {
-			return json.Unmarshal(answer.Value, result)
-		}
-		if !remote || !answer.Failure.isTemporary() {
-			return answer.Failure.Err()
-		}
-		r.config.Logger.Warn("a task failed on another node and will run on this one",
-			"job", w.job.ID, "node", w.node, "error", answer.Failure.Message)
-		w.lost = true
-	}
-	return ctx.Err()
+	w.job.registry.config.Logger.Warn("a task failed on another node and will run on this one",
+		"job", w.job.ID, "node", w.node, "error", err)
+	w.lost = true
+	return w.CallOnce(ctx, request, result)
 }
+
+// CallOnce is Call for a task that must not run twice.
+func (w *Worker) CallOnce(ctx context.Context, request, result any) error {
+	body, err := json.Marshal(request)
+	if err := cmp.Or(err, ctx.Err()); err != nil {
+		return err
+	}
+	answer := w.send(ctx, &Task{Job: w.job.ID, Kind: w.job.kind, Request: body}, w.isRemote())
+	if answer.Failure != nil {
+		return answer.Failure.Err()
+	}
+	return json.Unmarshal(answer.Value, result)
+}
+
+func (w *Worker) isRemote() bool { return w.node != w.job.registry.config.Node && !w.lost }
 
 // send runs a task. It gives up taskGrace after ctx has ended, or when the remote node no longer seems live.
 func (w *Worker) send(ctx context.Context, task *Task, remote bool) *TaskResult {

@@ -39,9 +39,13 @@ func Build(c *bind.Context, statement parser.Node) (*plan.Plan, error) {
 // BuildCopyFrom plans COPY table (columns) FROM as an Insert over an Input that has the columns in the given order, or
 // all visible columns if none are given. where may be nil.
 func BuildCopyFrom(
-	c *bind.Context, table *catalog.Table, columns []catalog.ColumnID, where parser.Expression,
+	c *bind.Context, table *catalog.Table, columns []*catalog.Column, where parser.Expression,
 ) (*plan.Plan, error) {
-	return build(c, func(b bind.Binder) (plan.Logical, error) { return b.CopyFrom(table, columns, where) })
+	ids := make([]catalog.ColumnID, len(columns))
+	for i, column := range columns {
+		ids[i] = column.ID
+	}
+	return build(c, func(b bind.Binder) (plan.Logical, error) { return b.CopyFrom(table, ids, where) })
 }
 
 // BuildCall plans CALL. The plan returns one row with the procedure's input arguments.

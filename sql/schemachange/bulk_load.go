@@ -77,6 +77,43 @@ func (env *Env) BeginLoad(ctx context.Context, t *catalog.Table) (*Load, error) 
 	return l, nil
 }
 
+// CanDelegate reports whether other transactions, on any node, may load rows on behalf of l's transaction. They end
+// before it commits, so they could not keep the locks that the check of a foreign key takes.
+//
+// A row that two of them load is recognized as a duplicate, because its entry in the primary index includes the ID of
+// the transaction that has written it (see txn.Loader).
+func (l *Load) CanDelegate() bool {
+	return l.shared && l.env.tx.db.CanLoadConcurrently() && len(l.Table.ForeignKeys) == 0 &&
+		!slices.ContainsFunc(l.Table.Indexes, func(ix catalog.Index) bool { return !ix.IsOrdered() })
+}
+
+// LoadTarget identifies the indexes of a Load for the transactions that load on its behalf.
+type LoadTarget struct {
+	Table   catalog.ID        `json:"table"`
+	Indexes []catalog.IndexID `json:"indexes"`
+}
+
+// Target returns the indexes that l fills.
+func (l *Load) Target() LoadTarget { return LoadTarget{l.Table.ID, indexIDs(l.Table)} }
+
+// Resolve returns the equivalent of Load.Table in another transaction. It takes no lock, because it could otherwise
+// queue behind a schema change that waits for the Load. It fails with 40001 if the table's indexes have changed, which
+// is possible only if the Load has ended.
+func (target LoadTarget) Resolve(ctx context.Context, x *catalog.Transaction) (*catalog.Table, error) {
+	t, err := x.Unlocked().TableByID(ctx, target.Table)
+	if err != nil {
+		return nil, err
+	}
+	if len(target.Indexes) != 1+len(t.Indexes) {
+		return nil, changedDuringLoad(t)
+	}
+	return withIndexes(t, target.Indexes), nil
+}
+
+func changedDuringLoad(t *catalog.Table) error {
+	return pgerror.Newf(pgerror.SerializationFailure, "table %q was changed while rows were copied to it", t.Name)
+}
+
 // withIndexes returns a clone of t whose indexes have the given IDs, starting with the primary index.
 func withIndexes(t *catalog.Table, ids []catalog.IndexID) *catalog.Table {
 	n := catalog.Clone(t)
@@ -127,7 +164,7 @@ func (l *Load) Finish(ctx context.Context) error {
 	}
 	if !slices.Equal(indexIDs(now), indexIDs(l.before)) || len(now.Columns) != len(l.before.Columns) ||
 		len(now.ReferencedBy) > 0 {
-		return pgerror.Newf(pgerror.SerializationFailure, "table %q was changed while rows were copied to it", now.Name)
+		return changedDuringLoad(now)
 	}
 	// Copy the existing rows, including those that other transactions wrote before the lock was granted.
 	if err := env.tx.kv.MoveToPresent(ctx); err != nil {

@@ -21,28 +21,30 @@ import (
 type inputFiles struct {
 	store objectstore.Store
 	files []objectstore.Entry
+	// inParent is set if store is the parent of the import's location, which is then a file or a pattern.
+	inParent bool
 }
 
 // findFiles lists the files at a location, which is a file, a pattern for files, or a directory. It sets r.Format if
 // that is empty.
 func (r *Request) findFiles(ctx context.Context, location objectstore.Store) (*inputFiles, error) {
 	store, pattern := location.Parent()
+	in := &inputFiles{store: store, inParent: true}
 	entries, err := store.List(ctx, "")
 	isLocation := func(e objectstore.Entry) bool { return e.IsDirectory && e.Name == pattern }
 	// The credentials may be limited to the directory itself.
 	if pattern == "" || slices.ContainsFunc(entries, isLocation) ||
 		err != nil && pgerror.Code(err) == pgerror.InsufficientPrivilege {
-		store, pattern = location, "[^._]*"
-		entries, err = store.List(ctx, "")
+		in, pattern = &inputFiles{store: location}, "[^._]*"
+		entries, err = location.List(ctx, "")
 	}
 	if err != nil {
 		return nil, err
 	}
-	in := &inputFiles{store: store}
 	for _, e := range entries {
 		switch matches, _ := path.Match(pattern, e.Name); {
 		case strings.HasPrefix(e.Name, startedPrefix):
-			return nil, pgerror.Newf(pgerror.ObjectNotInPrerequisiteState, "%s holds an unfinished export", store)
+			return nil, pgerror.Newf(pgerror.ObjectNotInPrerequisiteState, "%s holds an unfinished export", in.store)
 		case matches && e.IsDirectory:
 			return nil, pgerror.Unsupported("importing the subdirectory " + e.Name).
 				WithHint("Select the files with a pattern such as *.csv.")
@@ -90,8 +92,9 @@ func (s *Service) runImport(ctx context.Context, job *jobs.Job) error {
 		}
 		statement.Table = &parser.TableName{Schema: schema.Name, Name: t.Name}
 		open := func(t *catalog.Table, columns []*catalog.Column) (copyio.Source, error) {
-			source := &fileSource{service: s, job: job, request: r, inputFiles: in, table: t, columns: columns}
-			source.start(ctx)
+			source := s.newFileSource(ctx, r, in, t, columns)
+			source.job = job
+			job.Expect(source.bytes)
 			return source, nil
 		}
 		rows, err := session.CopyFrom(ctx, statement, open)

@@ -35,7 +35,7 @@ const (
 type fileSource struct {
 	*inputFiles
 	service *Service
-	job     *jobs.Job
+	job     *jobs.Job // nil in a task
 	request *Request
 	table   *catalog.Table
 	columns []*catalog.Column
@@ -59,12 +59,19 @@ type decodedBatch struct {
 	charged int64
 }
 
-func (f *fileSource) start(ctx context.Context) {
+func (s *Service) newFileSource(
+	ctx context.Context, r *Request, in *inputFiles, t *catalog.Table, columns []*catalog.Column,
+) *fileSource {
+	f := &fileSource{service: s, request: r, inputFiles: in, table: t, columns: columns, bytes: sizeOf(in.files)}
 	f.ctx, f.cancel = context.WithCancel(ctx)
-	for _, file := range f.files {
-		f.bytes += file.Size
+	return f
+}
+
+func sizeOf(files []objectstore.Entry) (bytes int64) {
+	for _, file := range files {
+		bytes += file.Size
 	}
-	f.job.Expect(f.bytes)
+	return bytes
 }
 
 // Next implements copyio.Source.

@@ -2,7 +2,10 @@
 //
 //	export of a table:  its ranges at one timestamp ─→ tasks on all nodes ─→ files
 //	export of a query:  the query at one timestamp ─→ files
-//	import:             files ─→ concurrent decoders ─→ one COPY, which commits together with the job's success
+//	import, bulk load:  groups of files ─→ tasks on all nodes ─→ new indexes, which one COPY publishes
+//	other imports:      files ─→ concurrent decoders ─→ one COPY
+//
+// The COPY of an import commits together with the job's success.
 //
 // The package does not check privileges. Only superusers may be allowed to call it.
 package transfer
@@ -24,6 +27,7 @@ import (
 	"github.com/cairndb/cairn/sql/parser"
 	"github.com/cairndb/cairn/sql/pgerror"
 	"github.com/cairndb/cairn/sql/plan"
+	"github.com/cairndb/cairn/sql/schemachange"
 	"github.com/cairndb/cairn/txn"
 	"github.com/cairndb/cairn/txn/hlc"
 )
@@ -56,6 +60,8 @@ type Session interface {
 	Query(ctx context.Context, text string) (*exec.Query, []plan.ResultColumn, error)
 	// CopyFrom runs COPY with the rows of a source, and returns their number.
 	CopyFrom(context.Context, *parser.Copy, copyio.OpenSource) (int64, error)
+	// Load adds the rows of a source to the bulk load of another session, and returns their number.
+	Load(ctx context.Context, target schemachange.LoadTarget, columns []string, open copyio.OpenSource) (int64, error)
 }
 
 // The formats of files.
@@ -90,7 +96,7 @@ const (
 // NewService registers the jobs of this package.
 func NewService(c Config) *Service {
 	s := &Service{c}
-	c.Jobs.RegisterOperation(Import, jobs.Operation{Run: s.runImport})
+	c.Jobs.RegisterOperation(Import, jobs.Operation{Run: s.runImport, Task: jobs.TaskFunc(s.loadFiles)})
 	c.Jobs.RegisterOperation(Export,
 		jobs.Operation{Run: s.runExport, Task: jobs.TaskFunc(s.exportFile), Cleanup: s.endExport})
 	return s

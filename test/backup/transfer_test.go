@@ -8,6 +8,8 @@ import (
 	"path/filepath"
 	"strings"
 	"testing"
+
+	"github.com/cairndb/cairn/test/cluster"
 )
 
 func TestExportAndImport(t *testing.T) {
@@ -78,4 +80,42 @@ func TestImportOfBadFiles(t *testing.T) {
 	}
 	s.job("import('"+s.location+"/*.json', 't')", "58P01")
 	s.script("TABLE t ORDER BY k -> (1,one;2,none;NULL,none)")
+}
+
+func TestImportOnAllNodes(t *testing.T) {
+	t.Parallel()
+	c := cluster.StartCluster(t, 3)
+	c.WaitReplicated(t)
+	s := newSession(t, c.Nodes[0])
+	s.rows("CREATE TABLE t (k int PRIMARY KEY, v text UNIQUE CHECK (v <> 'bad'), n serial)")
+	const files, rowsPerFile = 6, 5000
+	write := func(file int, lastLine string) {
+		var rows strings.Builder
+		for i := range rowsPerFile {
+			fmt.Fprintf(&rows, "%d,value %[1]d\n", i*files+file)
+		}
+		path := filepath.Join(s.location, fmt.Sprint(file, ".csv"))
+		must(t, os.WriteFile(path, []byte("k,v\n"+rows.String()+lastLine), 0o600))
+	}
+	for file := range files {
+		write(file, "")
+	}
+	const call = "import('@', 't', '{k,v}')"
+	for line, code := range map[string]string{"0,other": "23505", "-1,value 0": "23505", "-1,bad": "23514"} {
+		write(files-1, line)
+		s.job(call, code)
+	}
+	// Two tasks load the very same row, which must not be taken for a retry of one request.
+	s.rows("CREATE TABLE plain (k int PRIMARY KEY, v text)")
+	write(files-1, "0,value 0")
+	s.job("import('@', 'plain')", "23505")
+	s.script(`SELECT (SELECT count(*) FROM t), (SELECT count(*) FROM plain) -> (0,0)
+		INSERT INTO t (k, v) VALUES (-1, 'earlier') -> INSERT 0 1`)
+
+	write(files-1, "")
+	s.job(call, "imported 30000 rows")
+	// Each task has its own transaction.
+	newSession(t, c.Nodes[1]).script(`SELECT count(*), count(DISTINCT n) FROM t -> (30001,30001)
+		SELECT count(DISTINCT xmin::text) >= 3 FROM t WHERE k >= 0 -> (t)
+		SELECT * FROM cairn.check() -> ()`)
 }
