@@ -120,8 +120,8 @@ package-test: deps package ## install the package on this machine, use it and pu
 manifest-test: deps ## apply the Kubernetes manifests to a temporary API server (needs micromamba)
 	$(DRILL) kubernetes
 
-guide-test: deps ## run the guides to running, securing, upgrading and recovering a cluster (FROM=...)
-	$(DRILL) run,secure,upgrade,recover
+guide-test: deps ## run the guides to running, securing, encrypting, upgrading and recovering a cluster (FROM=...)
+	$(DRILL) run,secure,encrypt,upgrade,recover,outage,full-disk
 
 rolling-test: deps ## restart or upgrade each node in turn under pgbench (ROUNDS=20, FROM=...)
 	CAIRN_BINARY=$(DEPLOYED) $(NODE_TEST) -count=1 -v ./test/cluster -run RollingRestart \

@@ -15,6 +15,8 @@ eventually() {
 	"$@"
 }
 
+# fails negates a command. Unlike the operator !, it is subject to "set -e".
+fails() { ! "$@"; }
 listening() { : <"/dev/tcp/${1/://}"; }
 ready() { for store; do eventually curl -fsSk "${health[$store]}"; done; }
 stop() { kill -"$1" "${pid[$2]}"; wait "${pid[$2]}" || [ "$1" = KILL ]; }

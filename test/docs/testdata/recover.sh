@@ -6,6 +6,7 @@ stop KILL n3
 rm n3/log/*.log
 start n3
 ready n3
+guide recover.md "Wait until the cluster has healed"
 guide recover.md "A damaged node in a cluster"
 check_rows
 
