@@ -94,8 +94,6 @@ type Options struct {
 	// Round numbers the views. It seeds the sampling, so that a range that is skipped in one view can be chosen in the
 	// next.
 	Round uint64
-	// HasPolicies is set if any range of the cluster has a Policy.
-	HasPolicies bool
 }
 
 // These are the defaults of Options.
@@ -110,6 +108,8 @@ const (
 	// anything moves.
 	evenShare = 0.10
 	evenCount = 3
+	// safeGap is more replicas than a cluster can move to one store before its new count is known everywhere.
+	safeGap = 200
 	// The loads of two stores may differ by evenLoadShare of the mean. Loads below minLoad requests per second are not
 	// rebalanced.
 	evenLoadShare = 0.25
@@ -175,6 +175,9 @@ type Action struct {
 	Add     []kvpb.ReplicaTarget
 	Remove  []kvpb.StoreID
 	Lease   kvpb.StoreID
+	// Deferred is set if the range has not been sampled for this action in the current round. The caller should plan
+	// again later instead of starting it.
+	Deferred bool
 	// Reason explains the decision for logs and operators.
 	Reason string
 }

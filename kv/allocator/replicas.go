@@ -72,14 +72,15 @@ func (p *ClusterView) Plan(r *Range) Action {
 			a = x.balance()
 		}
 	}
-	if !a.None() {
+	if !a.None() && !a.Deferred {
 		return a
 	}
 	// The lease moves last, so that it does not return to a replica that gave it up in order to be removed.
 	if transfer := x.preferLease(); !transfer.None() {
 		return transfer
 	}
-	return Action{Reason: cmp.Or(repair.Reason, a.Reason)}
+	a.Reason = cmp.Or(repair.Reason, a.Reason)
+	return a
 }
 
 // loadVoters fills in the range's voters and their diversities.
@@ -513,15 +514,14 @@ func (x *plan) evenCounts() (Action, bool) {
 	if to == nil {
 		return Action{}, false
 	}
-	// Policies leave ranges few stores to choose from, so concurrent decisions would overshoot and then be reversed.
-	// Sampling moves about an eighth of the difference in each round.
-	share := float64(widest) / float64(8*max(x.voters[leaving].store.Ranges, 1))
-	if x.options.HasPolicies && !x.sampled(x.r.ID, share) {
-		return Action{}, false
-	}
-	return x.swap(leaving, to,
+	a := x.swap(leaving, to,
 		fmt.Sprintf("store %d has %d replicas, store %d %d", x.voters[leaving].Store, x.voters[leaving].store.Ranges,
-			to.ID, to.Ranges)), true
+			to.ID, to.Ranges))
+	// The leaseholders decide from counts that are seconds old. If all of them moved at once, they would overshoot and
+	// then reverse each other's moves forever. Sampling moves about an eighth of the difference in each round.
+	share := float64(widest) / float64(8*max(x.voters[leaving].store.Ranges, 1))
+	a.Deferred = gap < safeGap && !x.sampled(x.r.ID, share)
+	return a, true
 }
 
 // evenDisks moves a replica from a fuller disk to an emptier one, if the replica counts stay balanced.

@@ -161,9 +161,6 @@ func (p *placement) invalidate() {
 
 func (s *Server) options(round uint64) allocator.Options {
 	o := allocator.Options{TimeUntilDead: s.ReplaceDeadAfter, Round: round}
-	if policies := s.placement.policies.Load(); policies != nil {
-		o.HasPolicies = len(*policies) > 0
-	}
 	if s.Directory != nil {
 		settings := s.Directory.State().Settings
 		o.ReplicationFactor = settings.ReplicationFactor

@@ -271,7 +271,7 @@ func (s *Server) consider(raft *raftstore.Replica) (busy bool) {
 	s.considerGarbage(raft, l.State == raftstore.LeaseExpired, now)
 	a := s.planReplicas(raft)
 	switch {
-	case a.None():
+	case a.None(), a.Deferred:
 	case a.Urgency == allocator.Balance:
 		// Rebalance after any repairs, and do not start all moves at once when a node joins.
 		q.replicate.addAfter(d.Range, time.Duration(d.Range%balanceTurns)*balanceTurn)
@@ -359,9 +359,10 @@ func (s *Server) processSplit(ctx context.Context, r *replica) error {
 
 // processReplicate is the replicate queue's work. It applies the allocator's membership changes one at a time.
 func (s *Server) processReplicate(ctx context.Context, r *replica) error {
-	for ctx.Err() == nil {
+	for first := true; ctx.Err() == nil; first = false {
+		// The range was sampled for its first action when it was queued.
 		change := s.planReplicas(r.raft)
-		if change.None() {
+		if change.None() || change.Deferred && !first {
 			return nil
 		}
 		if _, err := r.serve(ctx, hlc.Timestamp{}); err != nil {

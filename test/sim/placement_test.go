@@ -157,3 +157,43 @@ func TestPlacementOfPartitionsAndCopies(t *testing.T) {
 		expect(t, "the ranges with different policies", s.rows(others), before)
 	})
 }
+
+// TestRebalancingSettles doubles a cluster whose leaseholders all decide at the same time, and checks that they do not
+// keep reversing each other's moves.
+func TestRebalancingSettles(t *testing.T) {
+	Seeds(t, 1, func(t *testing.T, seed uint64) {
+		synctest.Test(t, func(t *testing.T) {
+			c := cluster.Start(t, cluster.Options{Nodes: 3, Seed: seed})
+			s := connectTo(t, c, 0)
+			s.rows("CREATE TABLE t (k int PRIMARY KEY)")
+			for k := range 30 {
+				s.rows(fmt.Sprintf("ALTER TABLE t SPLIT AT VALUES (%d)", k))
+			}
+			// Each step of a replica change increases the generation of its range.
+			generations := func() (sum int64) {
+				ranges, err := c.Ranges(t.Context())
+				if err != nil {
+					t.Fatal(err)
+				}
+				for _, d := range ranges {
+					sum += d.Generation
+				}
+				return sum
+			}
+			for range 3 {
+				c.Join()
+			}
+			const isEven = "SELECT count(*) = 6 AND max(replicas) - min(replicas) <= 3 FROM cairn.nodes"
+			for began, last := time.Now(), int64(0); ; time.Sleep(10 * time.Second) {
+				now := generations()
+				if now == last && s.rows(isEven) == "t" {
+					t.Logf("settled after %s, at a total generation of %d", time.Since(began), now)
+					return
+				}
+				if last = now; time.Since(began) > 2*time.Minute {
+					t.Fatalf("the replicas have not settled: %s", s.rows("SELECT replicas FROM cairn.nodes"))
+				}
+			}
+		})
+	})
+}

@@ -331,11 +331,12 @@ func (s *Simulation) consider(p *allocator.ClusterView, i int32) (again bool) {
 	}
 	d.Leaseholder = d.Replicas[r.lease].Store
 	a := p.Plan(d)
-	if a.None() {
+	deferred := a.Deferred
+	if a.None() || deferred {
 		a = p.PlanLease(d)
 	}
 	if a.None() {
-		return false
+		return deferred
 	}
 	if s.err = s.check(r, a); s.err != nil {
 		return false
