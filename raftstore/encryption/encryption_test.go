@@ -87,6 +87,22 @@ func TestRotationSurvivesACrashAtEachStep(t *testing.T) {
 	}
 }
 
+func TestOutdatedKeyringDoesNotReplaceTheCurrentOne(t *testing.T) {
+	for _, name := range KeyringFiles() {
+		disk, old, key := vfs.NewMem(), &Key{1}, &Key{2}
+		must(Open(disk, "/", old, nil))
+		outdated := must(engine.ReadFile(disk, "/"+name))
+		check(engine.WriteFile(must(Open(disk, "/", key, old)), "/f", []byte("content")))
+		check(engine.WriteFile(disk, "/"+name, outdated))
+		if _, err := Open(disk, "/", old, nil); !errors.Is(err, ErrWrongKey) {
+			t.Errorf("outdated %s: the old key yields %v", name, err)
+		}
+		if got := must(engine.ReadFile(must(Open(disk, "/", key, old)), "/f")); string(got) != "content" {
+			t.Errorf("outdated %s: read %q", name, got)
+		}
+	}
+}
+
 func TestScratchFile(t *testing.T) {
 	dir := t.TempDir()
 	fs := must(Open(vfs.Default, dir, &Key{1}, nil))

@@ -61,12 +61,15 @@ func HasKeyring(disk vfs.FS, dir string) (bool, error) {
 // openKeyring returns the concatenated data keys, oldest first. It adds a key if the keyring is new or is encrypted
 // with old. Both copies are durable before it returns, so no file ever uses a key that one of them lacks.
 func openKeyring(disk vfs.FS, dir string, key, old *Key) (dataKeys []byte, err error) {
-	sealed, intact, err := readKeyring(disk, dir)
+	copies, err := readKeyring(disk, dir)
 	if err != nil {
 		return nil, err
 	}
-	addKey := sealed == nil
-	if sealed != nil {
+	addKey := len(copies) == 0
+	if len(copies) > 0 {
+		// The copies differ after an interrupted rotation, or if an operator has put back an old one. Keys are only
+		// appended, so the longest is the newest. Using another would overwrite keys that files depend on.
+		sealed := slices.MaxFunc(copies, func(a, b []byte) int { return len(a) - len(b) })
 		if dataKeys, err = key.gcm().Open(nil, nil, sealed, nil); err != nil && old != nil {
 			dataKeys, err = old.gcm().Open(nil, nil, sealed, nil)
 			addKey = true
@@ -77,7 +80,7 @@ func openKeyring(disk vfs.FS, dir string, key, old *Key) (dataKeys []byte, err e
 	}
 	if addKey {
 		dataKeys = append(dataKeys, randomBytes(keyBytes)...)
-	} else if intact {
+	} else if len(copies) == 2 && bytes.Equal(copies[0], copies[1]) {
 		return dataKeys, nil
 	}
 	content := withChecksum(key.gcm().Seal([]byte(keyringMagic), nil, dataKeys, nil))
@@ -89,27 +92,24 @@ func openKeyring(disk vfs.FS, dir string, key, old *Key) (dataKeys []byte, err e
 	return dataKeys, nil
 }
 
-// readKeyring returns the sealed keys of the first valid copy, or nil if no copy exists. intact reports whether both
-// copies are valid and equal.
-func readKeyring(disk vfs.FS, dir string) (sealed []byte, intact bool, corrupt error) {
+// readKeyring returns the sealed keys of each valid copy. It fails if copies exist but none is valid.
+func readKeyring(disk vfs.FS, dir string) (copies [][]byte, corrupt error) {
 	for _, name := range KeyringFiles() {
 		content, err := engine.ReadFile(disk, disk.PathJoin(dir, name))
 		switch body, valid := checkedBody(content, keyringMagic); {
 		case errors.Is(err, fs.ErrNotExist):
 		case err != nil:
-			return nil, false, err
+			return nil, err
 		case !valid:
 			corrupt = fmt.Errorf("%s is corrupt, and the keyring has no valid copy", name)
-		case sealed == nil:
-			sealed = body
 		default:
-			intact = bytes.Equal(sealed, body)
+			copies = append(copies, body)
 		}
 	}
-	if sealed == nil {
-		return nil, false, corrupt
+	if len(copies) == 0 {
+		return nil, corrupt
 	}
-	return sealed, intact, nil
+	return copies, nil
 }
 
 func withChecksum(b []byte) []byte { return binary.BigEndian.AppendUint32(b, crc32.ChecksumIEEE(b)) }
