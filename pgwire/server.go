@@ -88,8 +88,8 @@ func newServer(c Config, e engine) *Server {
 		listeners: make(map[net.Listener]struct{}), ended: make(chan struct{})}
 }
 
-// Serve accepts connections until ctx ends, the listener is closed, or Drain or Close is called. It retries after other
-// errors of the listener, and closes the listener before it returns.
+// Serve accepts connections until ctx ends, the listener is closed, Drain returns or Close is called. It retries after
+// other errors of the listener, and closes the listener before it returns.
 func (s *Server) Serve(ctx context.Context, l net.Listener) error {
 	s.mu.Lock()
 	if s.closed || s.draining.Load() {
@@ -136,7 +136,7 @@ func (s *Server) startConnection(conn net.Conn) {
 	c.writer.sink = conn
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	if s.closed || s.draining.Load() {
+	if s.closed || s.draining.Load() && len(s.logins) >= maxLogins {
 		_ = conn.Close()
 		return
 	}
@@ -156,25 +156,30 @@ func (s *Server) startConnection(conn net.Conn) {
 	})
 }
 
-// Drain stops accepting connections and lets clients finish their transactions. Idle clients are disconnected with
-// error 57P01. Drain returns nil when no client is left. If ctx ends first, it terminates the remaining sessions and
-// returns ctx's error.
+// Drain lets clients finish their transactions, and then closes the listeners. Idle clients are disconnected with error
+// 57P01. As in PostgreSQL's smart shutdown, new sessions are refused with 57P03 meanwhile, but cancel requests are
+// served. Drain returns nil when no client is left. If ctx ends first, it terminates the remaining sessions and returns
+// ctx's error.
 func (s *Server) Drain(ctx context.Context) error {
 	s.draining.Store(true)
+	defer s.closeListeners()
+	var earlier []*connection // Later connections cannot begin a session.
 	s.mu.Lock()
-	for l := range s.listeners {
-		_ = l.Close()
-	}
-	// Wake the connections that are waiting for their clients.
 	for c := range s.connections {
-		_ = c.conn.SetReadDeadline(time.Now())
+		_ = c.conn.SetReadDeadline(time.Now()) // Wake the connection if it is waiting for its client.
+		earlier = append(earlier, c)
 	}
 	s.mu.Unlock()
 	for {
 		s.mu.Lock()
-		ended, remaining := s.ended, len(s.connections)
+		for ; len(earlier) > 0; earlier = earlier[1:] {
+			if _, open := s.connections[earlier[0]]; open {
+				break
+			}
+		}
+		ended := s.ended
 		s.mu.Unlock()
-		if remaining == 0 {
+		if len(earlier) == 0 {
 			return nil
 		}
 		select {
@@ -183,6 +188,14 @@ func (s *Server) Drain(ctx context.Context) error {
 			s.terminate(shuttingDown())
 			return ctx.Err()
 		}
+	}
+}
+
+func (s *Server) closeListeners() {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	for l := range s.listeners {
+		_ = l.Close()
 	}
 }
 
@@ -209,10 +222,8 @@ func (s *Server) Close() {
 	s.draining.Store(true)
 	s.mu.Lock()
 	s.closed = true
-	for l := range s.listeners {
-		_ = l.Close()
-	}
 	s.mu.Unlock()
+	s.closeListeners()
 	s.terminate(shuttingDown())
 	gone := make(chan struct{})
 	go func() {

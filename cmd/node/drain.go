@@ -86,7 +86,8 @@ func (n *Node) beginDrain(timeout time.Duration) {
 		leases := make(chan error, 1)
 		n.run(func() { leases <- n.kv.Drain(ctx) })
 		n.drainClients(ctx, timeout)
-		err := <-leases
+		// The node may have acquired further leases while it waited for its clients.
+		err := errors.Join(<-leases, n.kv.Drain(ctx))
 		n.config.Logger.Info("drained", "connections", n.sql.Sessions(), "leases", n.kv.LeasesToMove(), "error", err)
 	})
 }

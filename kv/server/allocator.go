@@ -413,7 +413,7 @@ func (s *Server) leased(all []*raftstore.Replica, f func(*raftstore.Replica) (go
 const drainPause = 20 * time.Millisecond
 
 // Drain transfers all leases that other live nodes can take, starting with the active ranges. It returns when none is
-// left or ctx ends. From then on the store transfers away any lease that it gets.
+// left or ctx ends. The store can still acquire leases afterwards, which another call transfers.
 func (s *Server) Drain(ctx context.Context) error {
 	s.draining.Store(true)
 	s.placement.invalidate()

@@ -36,6 +36,35 @@ func TestDrainClosesConnectionsBetweenTransactions(t *testing.T) {
 	<-n.Exited()
 }
 
+func TestDrainingNodeServesOnlyCancelRequests(t *testing.T) {
+	t.Parallel()
+	n := StartSingle(t, t.TempDir())
+	idle, holder, waiter := n.Connect(t), n.Connect(t), n.Connect(t)
+	runOn(t, holder, "BEGIN; SELECT pg_advisory_xact_lock(1)")
+	runOn(t, waiter, "BEGIN")
+	n.Signal(t, syscall.SIGTERM)
+	awaitShutdownError(t, idle)
+	if _, err := pgx.Connect(t.Context(), n.URL()); err == nil || !strings.Contains(err.Error(), "57P03") {
+		t.Errorf("a new session: got %v, want 57P03", err)
+	}
+	result := waiter.PgConn().Exec(t.Context(), "SELECT pg_advisory_xact_lock(1)")
+	for waits := false; !waits; {
+		const query = "SELECT EXISTS (SELECT FROM pg_locks WHERE NOT granted)"
+		if err := holder.QueryRow(t.Context(), query).Scan(&waits); err != nil {
+			t.Fatal(err)
+		}
+	}
+	if err := waiter.PgConn().CancelRequest(t.Context()); err != nil {
+		t.Fatal(err)
+	}
+	if err := result.Close(); err == nil || !strings.Contains(err.Error(), "57014") {
+		t.Errorf("the canceled statement: got %v, want 57014", err)
+	}
+	runOn(t, waiter, "ROLLBACK")
+	runOn(t, holder, "COMMIT")
+	<-n.Exited()
+}
+
 // TestDrainTimeoutSparesOtherNodes checks that a node hands over its locks even if a client outlasts the drain.
 func TestDrainTimeoutSparesOtherNodes(t *testing.T) {
 	t.Parallel()
