@@ -94,8 +94,8 @@ func (s *Service) loadFiles(ctx context.Context, task *loadTask) (*loadResult, e
 	if task.InParent {
 		in.store, _ = location.Parent()
 	}
-	result := &loadResult{}
-	err = s.config.InSession(ctx, task.Request.Login, hlc.Timestamp{}, func(ctx context.Context, session Session) error {
+	result, login := &loadResult{}, task.Request.Login
+	err = s.config.InSession(ctx, login, hlc.Timestamp{}, func(ctx context.Context, session Session) error {
 		open := func(t *catalog.Table, columns []*catalog.Column) (copyio.Source, error) {
 			return s.newFileSource(ctx, &task.Request, in, t, columns), nil
 		}
