@@ -72,7 +72,8 @@ func (n *Node) handleMembership(ctx context.Context, r *membershipRequest) (*mem
 	_, err = n.changeState(ctx, func(s *cluster.State) (*cluster.State, error) {
 		switch r.Action {
 		case beginDecommission:
-			return s.PlanDecommission(r.Nodes, n.directory.Nodes(), exists, allocator.DefaultReplicationFactor)
+			return s.PlanDecommission(r.Nodes, n.directory.Nodes(), exists, allocator.DefaultReplicationFactor,
+				n.kv.PolicyFactors())
 		case endDecommission:
 			return s.PlanDecommissioned(r.Nodes), nil
 		case recommission:

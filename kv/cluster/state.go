@@ -130,8 +130,9 @@ func (s *State) Laggards(last kvpb.NodeID, v version.Version) []kvpb.NodeID {
 
 // PlanDecommission checks that the nodes ids can be decommissioned and returns the resulting state, or s itself if
 // nothing changes. known lists the nodes that gossip knows. exists reports whether an ID was ever assigned.
+// policyFactors are the replication factors of placement policies.
 func (s *State) PlanDecommission(
-	ids []kvpb.NodeID, known []Status, exists func(kvpb.NodeID) bool, defaultFactor int,
+	ids []kvpb.NodeID, known []Status, exists func(kvpb.NodeID) bool, defaultFactor int, policyFactors []int,
 ) (*State, error) {
 	if len(ids) == 0 {
 		return nil, refused("no node is named", "name the nodes by their ids, which cairn node ls shows")
@@ -167,6 +168,11 @@ func (s *State) PlanDecommission(
 	}
 	if before < factor && left == before {
 		return next, nil // Only unreachable nodes are removed, so availability does not get worse.
+	}
+	for _, f := range policyFactors {
+		if f <= before { // A policy that cannot be satisfied anyway is no obstacle.
+			factor = max(factor, f)
+		}
 	}
 	if left < factor {
 		return nil, refused(

@@ -56,7 +56,7 @@ func TestPlanDecommission(t *testing.T) {
 		for _, id := range c.gone {
 			s.Members[id] = Member{Membership: Decommissioned}
 		}
-		next, err := s.PlanDecommission(c.ids, c.known, exists, 3)
+		next, err := s.PlanDecommission(c.ids, c.known, exists, 3, nil)
 		switch {
 		case c.refusal != "":
 			if err == nil || !strings.Contains(err.Error(), c.refusal) {
@@ -85,7 +85,7 @@ func TestPlanDecommission(t *testing.T) {
 
 func TestMembershipsEndOnce(t *testing.T) {
 	exists := func(id kvpb.NodeID) bool { return id <= 4 }
-	s, err := (&State{}).PlanDecommission([]kvpb.NodeID{3, 4}, nodes(1, 2, 3, 4, 5), exists, 3)
+	s, err := (&State{}).PlanDecommission([]kvpb.NodeID{3, 4}, nodes(1, 2, 3, 4, 5), exists, 3, nil)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -216,5 +216,15 @@ func TestTheStateSpreads(t *testing.T) {
 	}
 	if got, _ := a.Status(2); !got.Live || got.Unsteady {
 		t.Errorf("steady again: %+v", got)
+	}
+}
+
+func TestDecommissionObeysPlacementPolicies(t *testing.T) {
+	exists := func(kvpb.NodeID) bool { return true }
+	for factor, isRefused := range map[int]bool{3: false, 5: true, 7: false} {
+		_, err := (&State{}).PlanDecommission([]kvpb.NodeID{5}, nodes(1, 2, 3, 4, 5), exists, 3, []int{factor})
+		if (err != nil) != isRefused {
+			t.Errorf("one of five nodes, with a policy of %d replicas: got %v", factor, err)
+		}
 	}
 }

@@ -2,6 +2,7 @@ package server
 
 import (
 	"bytes"
+	"slices"
 
 	"github.com/cairndb/cairn/kv/allocator"
 	"github.com/cairndb/cairn/kv/keys"
@@ -12,6 +13,18 @@ import (
 // SetPolicies replaces the placement policies, which the replica scanner then applies. The caller must not modify them
 // afterwards. It is safe for concurrent use.
 func (s *Server) SetPolicies(all allocator.Policies) { s.placement.policies.Store(&all) }
+
+// PolicyFactors returns the replication factors that the placement policies set. It is safe for concurrent use.
+func (s *Server) PolicyFactors() (factors []int) {
+	if all := s.placement.policies.Load(); all != nil {
+		for _, span := range *all {
+			if f := span.Policy.ReplicationFactor; f != 0 && !slices.Contains(factors, f) {
+				factors = append(factors, f)
+			}
+		}
+	}
+	return factors
+}
 
 // rangePolicy relates a range to the placement policies.
 type rangePolicy struct {
