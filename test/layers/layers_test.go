@@ -49,7 +49,7 @@ var allowed = map[string][]string{
 	"sql/parquetio": {"sql/catalog", "sql/pgerror", "sql/types", "sql/vector"},
 	"sql/transfer": {
 		"sql/catalog", "sql/copyio", "sql/exec", "sql/jobs", "sql/objectstore", "sql/parquetio", "sql/parser",
-		"sql/pgerror", "sql/plan", "sql/rowenc", "sql/types", "sql/vector", "txn", "kv/retention",
+		"sql/pgerror", "sql/plan", "sql/rowenc", "sql/schemachange", "sql/types", "sql/vector", "txn", "kv/retention",
 	},
 	"sql/consistency": {
 		"sql/access", "sql/catalog", "sql/exec", "sql/bind", "sql/plan", "sql/pgerror", "sql/rowenc", "sql/types",
