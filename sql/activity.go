@@ -28,6 +28,8 @@ type activity struct {
 	terminated atomic.Pointer[pgerror.Error]
 	// waits collects the lock waits of the running statement.
 	waits querystats.Waits
+	// awaitsAdmission is set while the running statement is in the queue of admission control.
+	awaitsAdmission atomic.Bool
 
 	mu sync.Mutex // guards the fields below
 	// ctx is the context of the running statement. It is reused for later statements until it is canceled.
@@ -258,6 +260,8 @@ func (a *activity) row(pid int32, r *ConnectRequest) catalog.Activity {
 	}
 	if a.state != "active" {
 		row.WaitEventType, row.WaitEvent = "Client", "ClientRead"
+	} else if a.awaitsAdmission.Load() {
+		row.WaitEventType, row.WaitEvent = "IPC", "Admission"
 	}
 	return row
 }

@@ -15,7 +15,7 @@ func (s *Session) admit(ctx context.Context, p *prepared) (err error) {
 	}
 	urgent := s.tx.statements > 0 || s.tx.ranDDL || len(s.advisory.holds) > 0 ||
 		s.tx.kv != nil && s.tx.kv.MayBlockOthers()
-	s.frame.slot, err = s.server.config.Admission.Admit(ctx, urgent)
+	s.frame.slot, err = s.server.config.Admission.Admit(ctx, urgent, &s.activity.awaitsAdmission)
 	return err
 }
 

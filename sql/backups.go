@@ -60,7 +60,8 @@ func (s *Server) newBackupService() *backup.Service {
 	c := &s.config
 	return backup.NewService(backup.Config{
 		DB: c.DB, Catalog: c.Catalog, Jobs: c.Jobs, ClusterID: c.ClusterID, Logger: c.Logger, Memory: s.memory,
-		RangeSpans: s.rangeSpans, Pace: c.Admission.Pace, Statements: s.Statements, ChangeSchema: s.publishRestore,
+		RangeSpans: s.rangeSpans, Pace: c.Admission.Pace, HasClients: c.Admission.HasClients,
+		ChangeSchema: s.publishRestore,
 	})
 }
 

@@ -16,6 +16,7 @@ import (
 	"runtime"
 	"runtime/metrics"
 	"sync"
+	"sync/atomic"
 	"time"
 )
 
@@ -28,6 +29,11 @@ const (
 	backgroundPeriod, backgroundShare = 100 * time.Millisecond, 20 * time.Millisecond
 	// backgroundPoll is how often paused background work checks whether a processor has become free.
 	backgroundPoll = 5 * time.Millisecond
+	// On a node with clients, each processor begins at most one chunk of background work per chunkInterval.
+	chunkInterval = 4 * time.Millisecond
+	// A node has clients if it admits clientRate statements per second, as measured over at least rateInterval. A
+	// session that watches the progress of a job stays below that rate.
+	clientRate, rateInterval = 50, 250 * time.Millisecond
 )
 
 // Controller admits the statements of a node. It is safe for concurrent use. It need not be closed, because its timer
@@ -41,6 +47,10 @@ type Controller struct {
 	load       func() (running, runnable int)
 	sampled    time.Duration // when the limit was last adjusted
 	busyUntil  time.Duration // until when the latest statement makes background work yield
+	nextChunk  time.Duration // when the next chunk of background work may begin on a node with clients
+	counted    time.Duration // since when arrivals has been counted
+	arrivals   int
+	hasClients bool
 	ticking    bool
 	yield      bool
 	statistics Statistics
@@ -74,17 +84,23 @@ type Slot struct {
 }
 
 // Admit waits for a slot, which the caller must pass to Release. An urgent statement gets one at once. The only error
-// is that of ctx. Admit allocates only if it has to wait.
-func (c *Controller) Admit(ctx context.Context, urgent bool) (Slot, error) {
+// is that of ctx. Admit allocates only if it has to wait, and meanwhile sets waiting unless that is nil.
+func (c *Controller) Admit(ctx context.Context, urgent bool, waiting *atomic.Bool) (Slot, error) {
 	now := time.Since(c.start)
 	c.mu.Lock()
 	c.advanceLocked(now)
 	c.busyUntil = now + backgroundPeriod
+	c.arrivals++
+	c.measureRateLocked(now)
 	if !urgent && c.queue.full() {
 		admitted := make(chan struct{})
 		w := c.queue.enqueue(func() { close(admitted) })
 		c.scheduleTickLocked()
 		c.mu.Unlock()
+		if waiting != nil {
+			waiting.Store(true)
+			defer waiting.Store(false)
+		}
 		return c.await(ctx, w, admitted, now)
 	}
 	slot, yield := Slot{c.queue.take(), now}, c.yield && !urgent
@@ -148,22 +164,65 @@ func (c *Controller) scheduleTickLocked() {
 	})
 }
 
-// Pace pauses background work while it would take a processor away from statements. A job calls it between chunks of
-// work, ideally of a few milliseconds. It pauses for at most 80 ms, so that jobs finish under any load. The only error
-// is that of ctx.
+func (c *Controller) measureRateLocked(now time.Duration) {
+	if elapsed := now - c.counted; elapsed >= rateInterval {
+		c.hasClients = float64(c.arrivals) >= clientRate*elapsed.Seconds()
+		c.counted, c.arrivals = now, 0
+	}
+}
+
+// HasClients reports whether the node is serving a steady stream of statements.
+func (c *Controller) HasClients() bool {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	c.measureRateLocked(time.Since(c.start))
+	return c.hasClients
+}
+
+// Pace pauses background work in favor of statements. A job calls it between chunks of work, ideally of about a
+// millisecond. The only error is that of ctx.
+//
+// On a node with clients, Pace spaces the chunks of all jobs so that a processor is usually idle. That matters even
+// if few statements run, because Go looks for network input only every 10 ms while all processors are busy. If
+// statements do need all processors, Pace also pauses for up to 80 ms, which still lets jobs finish under any load.
 func (c *Controller) Pace(ctx context.Context) error {
-	runtime.Gosched() // Go would otherwise let the job keep its processor for 10 ms.
+	if pause := c.reserveChunk(); pause <= 0 {
+		runtime.Gosched() // Go would otherwise let the job keep its processor for 10 ms.
+	} else if err := sleep(ctx, pause); err != nil {
+		return err
+	}
 	now := time.Since(c.start)
 	period := now.Truncate(backgroundPeriod)
 	for now >= period+backgroundShare && now < period+backgroundPeriod && c.mustPause(now) {
-		select {
-		case <-time.After(backgroundPoll):
-		case <-ctx.Done():
-			return ctx.Err()
+		if err := sleep(ctx, backgroundPoll); err != nil {
+			return err
 		}
 		now = time.Since(c.start)
 	}
 	return ctx.Err()
+}
+
+func sleep(ctx context.Context, d time.Duration) error {
+	select {
+	case <-time.After(d):
+		return nil
+	case <-ctx.Done():
+		return ctx.Err()
+	}
+}
+
+// reserveChunk returns how long a chunk of background work must wait for its turn, and counts that pause.
+func (c *Controller) reserveChunk() time.Duration {
+	now := time.Since(c.start)
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	if c.measureRateLocked(now); !c.hasClients {
+		return 0
+	}
+	pause := max(c.nextChunk-now, 0)
+	c.nextChunk = now + pause + chunkInterval/time.Duration(c.queue.processors)
+	c.statistics.Paused += pause
+	return pause
 }
 
 // mustPause reports whether background work must pause for backgroundPoll, and counts that pause.

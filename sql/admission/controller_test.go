@@ -32,7 +32,7 @@ func TestGoodputUnderOverload(t *testing.T) {
 				}
 				ctx, cancel := context.WithTimeout(t.Context(), timeout)
 				defer cancel()
-				slot, err := c.Admit(ctx, false)
+				slot, err := c.Admit(ctx, false, nil)
 				if err == nil {
 					defer c.Release(slot)
 					if time.Sleep(work); ctx.Err() == nil {
@@ -57,12 +57,12 @@ func TestBlockedStatementsDoNotBlockOthers(t *testing.T) {
 			ctx, cancel := context.WithTimeout(t.Context(), limit)
 			defer cancel()
 			for i := range 100 {
-				if _, err := c.Admit(ctx, false); err != nil {
+				if _, err := c.Admit(ctx, false, nil); err != nil {
 					t.Fatalf("statement %d with %d runnable goroutines: %v", i, runnable, err)
 				}
 			}
 			cancel()
-			if _, err := c.Admit(ctx, true); err != nil {
+			if _, err := c.Admit(ctx, true, nil); err != nil {
 				t.Error("an urgent statement has waited")
 			}
 		})
@@ -78,13 +78,35 @@ func TestBackgroundWorkYields(t *testing.T) {
 		synctest.Test(t, func(t *testing.T) {
 			c, chunks := withLoad(x.runnable), 0
 			if x.foreground {
-				_, _ = c.Admit(t.Context(), false)
+				_, _ = c.Admit(t.Context(), false, nil)
 			}
 			for ; time.Since(c.start) < 500*time.Millisecond && c.Pace(t.Context()) == nil; chunks++ {
 				time.Sleep(time.Millisecond)
 			}
 			if chunks != x.chunks {
 				t.Errorf("%+v: got %d chunks", x, chunks)
+			}
+		})
+	}
+}
+
+func TestBackgroundWorkLeavesGapsForClients(t *testing.T) {
+	for interval, want := range map[time.Duration]int{10 * time.Millisecond: 250, 100 * time.Millisecond: 1000} {
+		synctest.Test(t, func(t *testing.T) {
+			c, chunks := withLoad(0), 0
+			var client sync.WaitGroup
+			client.Go(func() {
+				for ; time.Since(c.start) < 3*time.Second; time.Sleep(interval) {
+					slot, _ := c.Admit(t.Context(), false, nil)
+					c.Release(slot)
+				}
+			})
+			time.Sleep(time.Second)
+			for ; c.Pace(t.Context()) == nil && time.Since(c.start) < 2*time.Second; chunks++ {
+				time.Sleep(time.Millisecond)
+			}
+			if client.Wait(); chunks != want {
+				t.Errorf("with a statement every %s: got %d chunks in a second, want %d", interval, chunks, want)
 			}
 		})
 	}

@@ -20,6 +20,10 @@ const (
 	partsPerRange = 8
 	// loaderMemory is the memory of a txn.Loader with sorted input.
 	loaderMemory = 8 << 20
+	// Config.Pace is not enough for a restore, because its SSTables also occupy the Raft log and the disk, for which
+	// the commits of clients then wait. On a node with clients, a restore therefore runs one task at a time, which
+	// sends one SSTable of gentleBytes at a time.
+	gentleBytes = 1 << 20
 )
 
 // indexMove says where the entries of an index go.
@@ -156,11 +160,11 @@ func (s *Service) ingest(ctx context.Context, t *ingestTask) (*ingestResult, err
 		return nil, err
 	}
 	defer a.Store.Close()
-	gentle := s.throttle.hasClients(s.now(), s.config.Statements())
+	gentle := s.config.HasClients()
 	if gentle {
 		select {
-		case s.throttle.turn <- struct{}{}:
-			defer func() { <-s.throttle.turn }()
+		case s.gentleTurn <- struct{}{}:
+			defer func() { <-s.gentleTurn }()
 		case <-ctx.Done():
 			return nil, ctx.Err()
 		}

@@ -42,8 +42,8 @@ type Config struct {
 	RangeSpans func(context.Context, kvpb.Span) []exec.RangeSpan
 	// Pace is called between chunks of work, and waits while clients need the node.
 	Pace func(context.Context) error
-	// Statements returns the number of statements that the node has begun.
-	Statements func() int64
+	// HasClients reports whether the node is serving statements, so that a restore must be gentle.
+	HasClients func() bool
 	// ChangeSchema runs a function in a transaction of a superuser's session, and commits it. It may retry.
 	// The function returns the numbers of rows that it has added, so that their tables are analyzed.
 	ChangeSchema func(context.Context, SchemaChange) error
@@ -54,8 +54,9 @@ type SchemaChange func(context.Context, *catalog.Transaction, *schemachange.Env)
 
 // Service starts backups and restores, and runs their jobs on one node. It is safe for concurrent use.
 type Service struct {
-	config   Config
-	throttle throttle
+	config Config
+	// gentleTurn is held by the one task of a restore that runs on a node with clients.
+	gentleTurn chan struct{}
 }
 
 // The kinds of jobs. The names are stored and must not change.
@@ -70,7 +71,7 @@ const planCheckpoint = "plan"
 
 // NewService registers the jobs of this package.
 func NewService(c Config) *Service {
-	s := &Service{config: c, throttle: throttle{turn: make(chan struct{}, 1)}}
+	s := &Service{config: c, gentleTurn: make(chan struct{}, 1)}
 	c.Jobs.RegisterOperation(backupJob,
 		jobs.Operation{Run: s.runBackup, Task: jobs.TaskFunc(s.export), Cleanup: s.endBackup})
 	c.Jobs.RegisterOperation(restoreJob,

@@ -61,34 +61,54 @@ const maxBlockBytes = 1 << 30
 type blockWriter struct {
 	archive Archive
 	name    string
-	data    []byte
+	data    appender
 	encoder *zstd.Encoder
+	// start is the offset of the current block, and pending its size before compression.
+	start, pending int
+}
+
+// appender is an io.Writer that appends to a slice.
+type appender []byte
+
+func (a *appender) Write(p []byte) (int, error) {
+	*a = append(*a, p...)
+	return len(p), nil
 }
 
 // fileBuffers saves most of a backup's allocations, and so the garbage collections that would slow down clients.
-var fileBuffers = sync.Pool{New: func() any { return new([]byte) }}
+var fileBuffers = sync.Pool{New: func() any { return new(appender) }}
 
-// add compresses and encrypts a block, and appends it to the file.
-func (w *blockWriter) add(block []byte) (_ Block, err error) {
+// write adds to the current block. It compresses as it goes, so that no call occupies a processor for long.
+func (w *blockWriter) write(p []byte) (err error) {
 	if w.encoder == nil {
-		if w.encoder, err = zstd.NewWriter(nil, zstd.WithEncoderLevel(zstd.SpeedFastest), zstd.WithEncoderCRC(false),
-			zstd.WithWindowSize(blockBytes), zstd.WithEncoderConcurrency(1)); err != nil {
-			return Block{}, err
+		w.data = *fileBuffers.Get().(*appender)
+		if w.encoder, err = zstd.NewWriter(&w.data, zstd.WithEncoderLevel(zstd.SpeedFastest),
+			zstd.WithEncoderCRC(false), zstd.WithWindowSize(blockBytes), zstd.WithEncoderConcurrency(1)); err != nil {
+			return err
 		}
 	}
-	if w.data == nil {
-		w.data = *fileBuffers.Get().(*[]byte)
+	w.pending += len(p)
+	_, err = w.encoder.Write(p)
+	return err
+}
+
+// endBlock completes and encrypts the current block, which must not be empty.
+func (w *blockWriter) endBlock() (Block, error) {
+	if err := w.encoder.Close(); err != nil {
+		return Block{}, err
 	}
-	start := len(w.data)
-	if w.data = w.encoder.EncodeAll(block, w.data); w.archive.Key != nil {
+	if w.archive.Key != nil {
 		c, err := w.archive.Key.cipherOf(w.name)
 		if err != nil {
 			return Block{}, err
 		}
-		w.data = c.Seal(w.data[:start], nil, w.data[start:], nil)
+		w.data = c.Seal(w.data[:w.start], nil, w.data[w.start:], nil)
 	}
-	sum := sha256.Sum256(w.data[start:])
-	return Block{Offset: int64(start), Length: int64(len(w.data) - start), SHA256: sum[:]}, nil
+	sum := sha256.Sum256(w.data[w.start:])
+	b := Block{Offset: int64(w.start), Length: int64(len(w.data) - w.start), SHA256: sum[:]}
+	w.start, w.pending = len(w.data), 0
+	w.encoder.Reset(&w.data)
+	return b, nil
 }
 
 // readBlock returns the verified data of a block. It reuses the memory of buffer.
@@ -139,10 +159,13 @@ func (t Trailer) Size() int64 { return t.Offset + t.Length }
 // finish appends the trailer and stores the file.
 func (w *blockWriter) finish(ctx context.Context, trailer any) (Trailer, error) {
 	data, err := json.Marshal(trailer)
+	if err == nil {
+		err = w.write(data)
+	}
 	if err != nil {
 		return Trailer{}, err
 	}
-	block, err := w.add(data)
+	block, err := w.endBlock()
 	if err != nil {
 		return Trailer{}, err
 	}

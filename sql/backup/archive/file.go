@@ -37,7 +37,7 @@ const blockBytes = 1 << 20
 type Writer struct {
 	out   blockWriter
 	file  File
-	block []byte
+	entry []byte // scratch space
 	index []indexEntry
 }
 
@@ -52,22 +52,24 @@ func (w *Writer) Add(v kvpb.KeyValue) error {
 		w.file.First = bytes.Clone(v.Key)
 	}
 	shared, last := 0, w.file.Last
-	for len(w.block) > 0 && shared < min(len(last), len(v.Key)) && last[shared] == v.Key[shared] {
+	for w.out.pending > 0 && shared < min(len(last), len(v.Key)) && last[shared] == v.Key[shared] {
 		shared++
 	}
 	size := uint64(len(v.Value))
 	if v.Value != nil {
 		size++
 	}
+	w.entry = w.entry[:0]
 	for _, n := range [...]uint64{
 		uint64(shared), uint64(len(v.Key) - shared), size, uint64(v.Timestamp.WallTime), uint64(v.Timestamp.Logical),
 	} {
-		w.block = binary.AppendUvarint(w.block, n)
+		w.entry = binary.AppendUvarint(w.entry, n)
 	}
-	w.block = append(append(w.block, v.Key[shared:]...), v.Value...)
+	w.entry = append(append(w.entry, v.Key[shared:]...), v.Value...)
 	w.file.Last = append(last[:shared], v.Key[shared:]...)
-	if w.file.Bytes += int64(len(v.Key) + len(v.Value)); len(w.block) < blockBytes {
-		return nil
+	w.file.Bytes += int64(len(v.Key) + len(v.Value))
+	if err := w.out.write(w.entry); err != nil || w.out.pending < blockBytes {
+		return err
 	}
 	return w.endBlock()
 }
@@ -76,15 +78,15 @@ func (w *Writer) Add(v kvpb.KeyValue) error {
 func (w *Writer) Bytes() int64 { return w.file.Bytes }
 
 // Memory returns the number of bytes that the writer holds.
-func (w *Writer) Memory() int64 { return int64(len(w.out.data) + cap(w.block)) }
+func (w *Writer) Memory() int64 { return int64(len(w.out.data) + cap(w.entry) + w.out.pending) }
 
 func (w *Writer) endBlock() (err error) {
-	if len(w.block) == 0 {
+	if w.out.pending == 0 {
 		return nil
 	}
 	entry := indexEntry{Last: bytes.Clone(w.file.Last)}
-	entry.Block, err = w.out.add(w.block)
-	w.index, w.block = append(w.index, entry), w.block[:0]
+	entry.Block, err = w.out.endBlock()
+	w.index = append(w.index, entry)
 	return err
 }
 
