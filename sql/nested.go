@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"context"
 	"slices"
-	"strconv"
 	"strings"
 
 	"github.com/cairndb/cairn/sql/bind"
@@ -471,8 +470,7 @@ func (n *nestedStatement) runUtility(
 		return result, err
 	}
 	result = plpgsql.Result{Count: max(tag.Rows, out.count), Tag: tag.Name, Utility: true}
-	if count, ok := strings.CutPrefix(tag.Name, "SELECT "); ok { // This is the tag of CREATE TABLE AS.
-		result.Count, _ = strconv.ParseInt(count, 10, 64)
+	if _, executes := statement.AST.(*parser.Execute); tag.Name == "SELECT" && !executes {
 		result.Tag = "CREATE TABLE AS"
 	}
 	if out.storedColumns != nil {

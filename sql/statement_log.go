@@ -55,7 +55,11 @@ func (s *Session) logAttributes() []any {
 		}
 	}
 	if sensitive(text) || sensitive(subject.statement.Text) {
-		text = o.statement.syntax.redact(text)
+		if block, ok := o.statement.statement.AST.(*parser.Do); ok { // The body is code, which must stay visible.
+			text = "DO $$ " + o.statement.syntax.redact(block.Body) + " $$"
+		} else {
+			text = o.statement.syntax.redact(text)
+		}
 	}
 	return []any{
 		"pid", s.pid, "user", s.request.User, "database", s.request.Database,

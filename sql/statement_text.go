@@ -1,9 +1,9 @@
 package sql
 
 import (
+	"cmp"
 	"context"
 	"fmt"
-	"regexp"
 	"slices"
 	"strings"
 
@@ -70,10 +70,57 @@ func (p *prepared) normalizedText() string {
 	return abbreviate(n.Normalized(), maxRecordedText)
 }
 
-var quotedText = regexp.MustCompile(`("[^"]*")+|('[^']*')+`)
+// tracedText is like normalizedText, but also omits the constants of utility statements, because traces leave the
+// cluster.
+func (p *prepared) tracedText() string {
+	if p.keepsConstants() {
+		return abbreviate(p.syntax.redact(strings.Trim(p.statement.Text, "; \t\r\n")), maxRecordedText)
+	}
+	return p.normalizedText()
+}
 
-// planText returns the output of EXPLAIN for a plan that has run, with '?' in the place of its strings. It returns ""
-// if the plan cannot be printed, which must not affect the statement, because that may have committed.
+// withoutConstants returns the output of EXPLAIN with '?' in the place of strings and ? in the place of numbers. It
+// keeps the estimates, and the numbers of subplans and parameters.
+func withoutConstants(text string) string {
+	const digits = "0123456789"
+	var b strings.Builder
+	for at := 0; at < len(text); {
+		rest, length, replacement := text[at:], 1, ""
+		switch c := rest[0]; {
+		case c == '"' || c == '\'':
+			length = quotedLength(rest)
+			if c == '\'' {
+				replacement = "'?'"
+			}
+		case strings.HasPrefix(rest, "(cost="):
+			length = max(strings.IndexByte(rest, ')'), 1)
+		case c >= '0' && c <= '9':
+			length = len(rest) - len(strings.TrimLeft(rest, digits+"."))
+			if before := text[:at]; at > 0 && strings.IndexByte(" ([,:-", text[at-1]) >= 0 &&
+				!strings.HasSuffix(before, "Plan ") {
+				replacement = "?"
+			}
+		}
+		b.WriteString(cmp.Or(replacement, rest[:length]))
+		at += length
+	}
+	return b.String()
+}
+
+// quotedLength returns the length of the quoted token at the beginning of text. A doubled quote does not end it.
+func quotedLength(text string) (length int) {
+	for length < len(text) && text[length] == text[0] {
+		end := strings.IndexByte(text[length+1:], text[0])
+		if end < 0 {
+			return len(text)
+		}
+		length += end + 2
+	}
+	return length
+}
+
+// planText returns the output of EXPLAIN for a plan that has run, without its constants. It returns "" if the plan
+// cannot be printed, which must not affect the statement, because that may have committed.
 func (s *Session) planText(p *plan.Plan) string {
 	defer func() {
 		if r := recover(); r != nil {
@@ -86,14 +133,5 @@ func (s *Session) planText(p *plan.Plan) string {
 	if err != nil {
 		return ""
 	}
-	text := strings.Join(lines, "\n")
-	if strings.Contains(text, "'") {
-		text = quotedText.ReplaceAllStringFunc(text, func(quoted string) string {
-			if quoted[0] == '"' {
-				return quoted
-			}
-			return "'?'"
-		})
-	}
-	return abbreviate(text, maxRecordedText)
+	return abbreviate(withoutConstants(strings.Join(lines, "\n")), maxRecordedText)
 }

@@ -10,7 +10,7 @@ type TraceFunc func(ctx context.Context, query string) (_ context.Context, end f
 // TracedStatement describes a statement that has ended.
 type TracedStatement struct {
 	Database, User string
-	// Text is normalized as in pg_stat_statements. SQLState is empty unless the statement has failed.
+	// Text has no strings or comments. SQLState is empty unless the statement has failed.
 	Text, SQLState         string
 	QueryID, Rows, Retries int64
 }
@@ -28,7 +28,7 @@ func (s *Session) endTrace(err error) {
 		return
 	}
 	t := TracedStatement{
-		Database: s.request.Database, User: s.request.User, Text: o.subject.normalizedText(),
+		Database: s.request.Database, User: s.request.User, Text: o.subject.tracedText(),
 		QueryID: o.execution.Query, Rows: o.execution.Rows, Retries: o.execution.Retries,
 	}
 	if err != nil {

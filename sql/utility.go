@@ -2,6 +2,8 @@ package sql
 
 import (
 	"context"
+	"strconv"
+	"strings"
 
 	"github.com/cairndb/cairn/sql/catalog"
 	"github.com/cairndb/cairn/sql/exec"
@@ -72,6 +74,10 @@ func (s *Session) runUtility(
 	default:
 		tag, err := s.runDDL(ctx, p)
 		s.auditDDL(p, err)
+		if count, ok := strings.CutPrefix(tag, "SELECT "); ok && err == nil { // CREATE TABLE AS reports its rows.
+			rows, err := strconv.ParseInt(count, 10, 64)
+			return CommandTag{Name: "SELECT", Rows: rows, Counted: true}, err
+		}
 		return named(tag, err)
 	}
 }

@@ -6,6 +6,7 @@ import (
 	"github.com/cairndb/cairn/kv/version"
 	"github.com/cairndb/cairn/sql/catalog"
 	"github.com/cairndb/cairn/sql/parser"
+	"github.com/cairndb/cairn/sql/pgerror"
 	"github.com/cairndb/cairn/sql/placement"
 )
 
@@ -19,6 +20,10 @@ func (env *Env) setDatabasePlacement(ctx context.Context, d *catalog.Database, s
 	if s.ToDefault {
 		n.Settings = d.Settings.Without(s.Name)
 		return env.catalog.Write(ctx, n)
+	}
+	if s.FromCurrent {
+		return pgerror.Newf(pgerror.FeatureNotSupported,
+			"FROM CURRENT is not supported for %s, because it is not a setting of sessions", s.Name)
 	}
 	value, err := singleValue(s.Name, s.Values)
 	if err != nil {

@@ -72,7 +72,9 @@ func testStatementLog(t *testing.T, n *Node) {
 		prepare p as select k as password from t where v::text = $1; execute p('hunter2') -> SELECT 0
 		select max(v) from t final -> SELECT 1`)
 	n.waitFor(t, "the plan of a slow statement", func() bool { return strings.Contains(n.Log(), "Scan on t final") })
-	for text, want := range map[string]bool{"k = 103": true, "role u": true, "unlogged": false, "hunter2": false} {
+	for text, want := range map[string]bool{
+		"k = 103": true, "create role u": true, "begin alter role u": true, "unlogged": false, "hunter2": false,
+	} {
 		if strings.Contains(n.Log(), text) != want {
 			t.Errorf("the log contains %q: %t\n%s", text, !want, n.Log())
 		}
