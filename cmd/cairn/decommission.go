@@ -151,6 +151,9 @@ func waitEmpty(
 			fmt.Fprintf(out, "nothing has moved for %s; %d replicas are left", standstill, left)
 			if stuck > 0 {
 				fmt.Fprintf(out, ", %d of them in ranges that have no quorum: start the unreachable nodes", stuck)
+			} else {
+				fmt.Fprint(out, "\n  A range that no other node can take has the reason in cairn.ranges:",
+					"\n  SELECT id, tables, placement_violation FROM cairn.ranges WHERE placement_violation <> ''")
 			}
 			fmt.Fprintln(out)
 		}

@@ -63,12 +63,13 @@ func (n *Node) handleDrain(ctx context.Context, r *drainRequest) (*DrainStatus, 
 		return rpc.Call[drainRequest, DrainStatus](ctx, n.dialer, s.RPCAddress, callDrain, r)
 	}
 	n.beginDrain(r.Timeout)
-	status := &DrainStatus{Node: n.identity.Node, Connections: n.sql.Sessions(), Leases: n.kv.LeasesToMove()}
+	status := &DrainStatus{Node: n.identity.Node}
 	select {
 	case <-n.drained:
 		status.Done = true
 	default:
 	}
+	status.Connections, status.Leases = n.sql.Sessions(), n.kv.LeasesToMove()
 	return status, nil
 }
 
@@ -77,6 +78,7 @@ func (n *Node) beginDrain(timeout time.Duration) {
 	if n.draining.Swap(true) {
 		return
 	}
+	n.kv.BeginDrain()
 	n.beat() // Tell the other nodes to stop sending leases and replicas.
 	n.config.Logger.Info("draining", "timeout", timeout)
 	n.run(func() {

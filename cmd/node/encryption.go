@@ -3,6 +3,7 @@ package node
 import (
 	"errors"
 	"fmt"
+	"io"
 	"io/fs"
 	"os"
 
@@ -55,7 +56,12 @@ func readKey(flag, path string) (key *encryption.Key, _ error) {
 	if path == "" {
 		return nil, nil
 	}
-	text, err := os.ReadFile(path)
+	file, err := os.Open(path)
+	if err != nil {
+		return nil, fmt.Errorf("%s: %w", flag, err)
+	}
+	defer file.Close()
+	text, err := io.ReadAll(io.LimitReader(file, 4<<10)) // A device such as /dev/urandom has no end.
 	if err == nil {
 		key, err = encryption.ParseKey(text)
 	}

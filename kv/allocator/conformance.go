@@ -3,6 +3,8 @@ package allocator
 import (
 	"fmt"
 	"slices"
+
+	"github.com/cairndb/cairn/kv/kvpb"
 )
 
 // conform moves a replica off a store that violates the constraints, or to a store that is preferred for the lease.
@@ -68,6 +70,9 @@ func (x *plan) prefers(a, b *store) bool { return x.r.Policy.rank(a) < x.r.Polic
 // Violation describes the most serious way in which a range departs from its policy, or returns "". The lease is not
 // examined if r.Leaseholder is 0.
 func (p *ClusterView) Violation(r *Range) string {
+	if node := p.strandedOn(r); node != 0 {
+		return fmt.Sprintf("node %d is being decommissioned, but no other node can take its replica", node)
+	}
 	voters := 0
 	for _, m := range r.Replicas {
 		at, known := p.byID[m.Store]
@@ -85,4 +90,22 @@ func (p *ClusterView) Violation(r *Range) string {
 		return fmt.Sprintf("the lease on node %d does not satisfy the first lease preference", p.stores[at].Node)
 	}
 	return ""
+}
+
+// strandedOn returns a decommissioning node whose replica of a range has nowhere to go, or 0.
+func (p *ClusterView) strandedOn(r *Range) kvpb.NodeID {
+	if len(r.Replicas) > min(maxVoters, p.Wanted(len(r.Replicas), r.Policy)) {
+		return 0 // The range shrinks instead.
+	}
+	x := &p.scratch
+	*x = plan{ClusterView: p, r: r}
+	x.loadVoters()
+	for i, m := range x.voters {
+		if m.state() == Decommissioning {
+			if to, _ := x.widestTarget(i, nil); to == nil {
+				return m.Node
+			}
+		}
+	}
+	return 0
 }

@@ -40,6 +40,8 @@ func ParseConditions(text string) (all []Condition, _ error) {
 		switch {
 		case !isWord(tier.Key) || !isWord(tier.Value):
 			return nil, fmt.Errorf("%q is neither key=value nor key!=value", part)
+		case tier.Key[0] == '+' || tier.Key[0] == '-': // This is CockroachDB's syntax, which would match no node.
+			return nil, fmt.Errorf("%q begins with a sign; write key=value or key!=value", part)
 		case slices.ContainsFunc(all, func(c Condition) bool { return c.Tier == tier }):
 			return nil, fmt.Errorf("%s=%s is listed twice", tier.Key, tier.Value)
 		case len(all) == maxConditions:

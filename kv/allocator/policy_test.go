@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"math/rand/v2"
 	"slices"
+	"strings"
 	"testing"
 
 	"github.com/cairndb/cairn/kv/kvpb"
@@ -74,4 +75,33 @@ func settleRange(view *ClusterView, r *Range) error {
 		})
 	}
 	return fmt.Errorf("the range keeps moving: %+v", view.Plan(r))
+}
+
+func TestBlockedDecommissioningIsReported(t *testing.T) {
+	for constraint, blocked := range map[string]bool{"region=0": true, "region!=9": false} {
+		r := &Range{ID: 1, Leaseholder: 1}
+		r.Policy.Constraints, _ = ParseConditions(constraint)
+		var stores []Store
+		for i := range 4 {
+			s := Store{
+				ID: kvpb.StoreID(i + 1), Node: kvpb.NodeID(i + 1), Live: true, Decommissioning: i == 1,
+				Locality: Locality{{"region", fmt.Sprint(i / 3)}},
+			}
+			if stores = append(stores, s); i < 3 {
+				r.Replicas = append(r.Replicas, kvpb.ReplicaDescriptor{Node: s.Node, Store: s.ID, Type: kvpb.Voter})
+			}
+		}
+		got := NewClusterView(stores, Options{}).Violation(r)
+		if strings.HasPrefix(got, "node 2 is being decommissioned") != blocked {
+			t.Errorf("%s: got %q", constraint, got)
+		}
+	}
+}
+
+func TestMalformedConditionsAreRefused(t *testing.T) {
+	for _, text := range []string{"eu", "region=", "+region=eu", "-region=eu", "region=eu,region!=eu"} {
+		if _, err := ParseConditions(text); err == nil {
+			t.Errorf("%q was accepted", text)
+		}
+	}
 }

@@ -415,8 +415,7 @@ const drainPause = 20 * time.Millisecond
 // Drain transfers all leases that other live nodes can take, starting with the active ranges. It returns when none is
 // left or ctx ends. The store can still acquire leases afterwards, which another call transfers.
 func (s *Server) Drain(ctx context.Context) error {
-	s.draining.Store(true)
-	s.placement.invalidate()
+	s.BeginDrain()
 	// given holds the ranges whose leases have been transferred. The store must keep running until another replica has
 	// become their Raft leader.
 	given := map[kvpb.RangeID]*raftstore.Replica{}
@@ -458,6 +457,13 @@ func (s *Server) Drain(ctx context.Context) error {
 			return failed
 		}
 	}
+}
+
+// BeginDrain is the first step of Drain, and does not wait. Afterwards LeasesToMove counts the leases that Drain will
+// transfer.
+func (s *Server) BeginDrain() {
+	s.draining.Store(true)
+	s.placement.invalidate()
 }
 
 // LeasesToMove returns the number of leases that Drain would transfer.

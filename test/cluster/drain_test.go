@@ -1,6 +1,7 @@
 package cluster
 
 import (
+	"strconv"
 	"strings"
 	"syscall"
 	"testing"
@@ -82,4 +83,24 @@ func TestDrainTimeoutSparesOtherNodes(t *testing.T) {
 		t.Errorf("locking the locked row: got %v, want 55P03", err)
 	}
 	runOn(t, holder, "INSERT INTO t VALUES (2); COMMIT")
+}
+
+// TestDrainTransfersLeasesThatArriveLate checks that no lease stays on a node whose client outlasts the drain.
+func TestDrainTransfersLeasesThatArriveLate(t *testing.T) {
+	t.Parallel()
+	zone := 0
+	c := startCluster(t, 3, func(*Node) []string {
+		zone++
+		return []string{"--locality=zone=" + strconv.Itoa(zone)}
+	})
+	c.WaitReplicated(t)
+	n := c.Nodes[0]
+	stuck := n.Connect(t)
+	runOn(t, stuck, "ALTER DATABASE postgres SET lease_preferences = 'zone=1'; CREATE TABLE t (a int PRIMARY KEY)")
+	c.holdLease(t, n)
+	runOn(t, stuck, "BEGIN; SELECT FROM t FOR UPDATE")
+	n.expect(t, true, []string{"drained; it can be stopped"}, "node", "drain", "--timeout=6s")
+	if leases, ok := n.Metric("cairn_leases"); !ok || leases > 0 {
+		t.Errorf("a drained node has %v leases", leases)
+	}
 }
