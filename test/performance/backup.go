@@ -89,23 +89,29 @@ func (b *backupBenchmark) run() {
 	b.latenciesDuring(cairn, func() { time.Sleep(5 * time.Second) })
 
 	b.report("\n| Cairn's clients | seconds | median, ms | p99, ms | ratio of p99 |\n|---|--:|--:|--:|--:|")
-	var baseline time.Duration
-	for _, phase := range []struct {
-		name string
-		run  func()
+	alone := func() { time.Sleep(15 * time.Second) }
+	phases := []struct {
+		name      string
+		run       func()
+		took      time.Duration
+		latencies *workload.Histogram
 	}{
-		{"alone", func() { time.Sleep(20 * time.Second) }},
-		{"during a full backup", func() { backUp(b.TempDir()) }},
-		{"during a restore", func() { restore("again") }},
-	} {
+		{name: "alone", run: alone},
+		{name: "during a full backup", run: func() { backUp(b.TempDir()) }},
+		{name: "alone again", run: alone},
+		{name: "during a restore", run: func() { restore("again") }},
+	}
+	for i := range phases {
 		began := time.Now()
-		latencies := b.latenciesDuring(cairn, phase.run)
-		p99 := latencies.Quantile(0.99)
-		if baseline == 0 {
-			baseline = p99
-		}
-		b.report("| %s | %.0f | %.1f | %.1f | %.2f |", phase.name, time.Since(began).Seconds(),
-			1e3*latencies.Quantile(0.5).Seconds(), 1e3*p99.Seconds(), p99.Seconds()/baseline.Seconds())
+		phases[i].latencies = b.latenciesDuring(cairn, phases[i].run)
+		phases[i].took = time.Since(began)
+	}
+	// A noisy baseline would flatter the ratios, so the better one counts.
+	baseline := min(phases[0].latencies.Quantile(0.99), phases[2].latencies.Quantile(0.99))
+	for _, p := range phases {
+		p99 := p.latencies.Quantile(0.99).Seconds()
+		b.report("| %s | %.0f | %.1f | %.1f | %.2f |", p.name, p.took.Seconds(),
+			1e3*p.latencies.Quantile(0.5).Seconds(), 1e3*p99, p99/baseline.Seconds())
 	}
 }
 
