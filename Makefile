@@ -21,7 +21,7 @@ RACE_LONG := $(RACE_LONG)|TestQuiescedRangesKeep|TestPowerFailureWhileRanges|Tes
 STATICCHECK := honnef.co/go/tools/cmd/staticcheck@v0.8.2
 
 .PHONY: random-protocol random-transactions random-queries random-concurrency random-functions each-function
-.PHONY: bench-indexes random-indexes conformance
+.PHONY: bench-shapes bench-indexes random-indexes conformance
 .PHONY: console-test monitoring-test metrics-reference
 .PHONY: queues bench-catalog bench-routines generate background-checks long-test broken-rules damage-test statement-limits
 .PHONY: help build run demo test deps unit race simulation sim reliability cluster-test slt lint bench bench-record bench-check bench-oltp bench-tpch bench-expressions smith fuzz bench-idle bench-splits bench-fourth-node bench-notifications bench-analysis bench-dialects profile clean allocator-sim
@@ -236,6 +236,9 @@ bench-tpch: deps build ## compare TPC-H with PostgreSQL 15 and write docs/benchm
 	@mkdir -p bin/duckdb && npm install --silent --no-fund --no-audit --prefix bin/duckdb $(DUCKDB) >/dev/null || echo "npm could not install $(DUCKDB); continuing without DuckDB"
 	CAIRN_BINARY=bin/cairn $(GO) run ./test/performance -tpch=$(or $(SCALE),1) -queries=$(or $(QUERIES),all) $(if $(RESUME),-resume) \
 	  $(if $(REPETITIONS),-repetitions=$(REPETITIONS)) $(if $(LIMIT),-limit=$(LIMIT))
+
+bench-shapes: deps build ## compare typical statements with PostgreSQL and write docs/benchmarks/shapes.md
+	CAIRN_BINARY=bin/cairn $(GO) run ./test/performance -shapes
 
 bench-expressions: deps build ## compare expression speed and write docs/benchmarks/expressions.md
 	CAIRN_BINARY=bin/cairn $(GO) run ./test/performance -expressions

@@ -519,7 +519,9 @@ func (r *Router) sendParts(
 	}
 	var running sync.WaitGroup
 	slots := make(chan struct{}, maxParallel)
-	own, few := []int{0}, len(b.Requests) < fewLookups && b.TargetBytes > 0
+	// Local parts that are short and do not wait are not worth a goroutine.
+	own := []int{0}
+	few := len(b.Requests) < fewLookups && b.TargetBytes > 0 || b.Requests[0].Kind == kvpb.AnnounceCommit
 	for i := 1; i < len(parts); i++ {
 		if few && parts[i].known.leaseholder.Node == r.config.Node {
 			own = append(own, i)

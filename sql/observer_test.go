@@ -25,8 +25,8 @@ func TestStatementStatistics(t *testing.T) {
 		select calls, rows, right(query, 7) from s where query ~ '^(prepare|execute)' -> (2,3,v <> $2)
 		select plan ~ 't_pkey', plan ~ 'hidden' from cairn.statements where query ~ '^prepare' -> (t,f)
 		select k + 4711 from t t2 where k > (select 3.25::float8) limit 7 -> SELECT 0
-		select plan ~ '4711|3\.25::|: 7', plan ~ ' t2 ', plan ~ 'cost=\d' from cairn.statements where query ~ 't2 ' -> `+
-		`(f,t,t)
+		select plan ~ '4711|3\.25::|: 7', plan ~ ' t2 ', plan ~ 'cost=\d' from cairn.statements `+
+		`where query ~ 't2 ' -> (f,t,t)
 		create table copied as table t -> SELECT 3
 		select rows from s where query ~ '^create table copied' -> (3)
 		create table parts (k int) partition by list (k); table parts -> SELECT 0

@@ -364,7 +364,7 @@ func (c *cachedPlan) wantsCustomPlan() bool {
 
 // differsFromGeneric compares a custom plan with the generic one, and records the outcome for wantsCustomPlan.
 func (s *Session) differsFromGeneric(ctx context.Context, generic, custom *cachedPlan) bool {
-	if s.samePlan(ctx, generic.plan, custom.plan) {
+	if !custom.plan.Specialized && s.samePlan(ctx, generic.plan, custom.plan) {
 		generic.sameAsGeneric.Add(1)
 		return false
 	}

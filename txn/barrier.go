@@ -135,7 +135,7 @@ func (t *Txn) HasNoUncertainty() bool {
 func (t *Txn) CanTakeSnapshot() bool {
 	t.mu.Lock()
 	defer t.mu.Unlock()
-	return t.reads.empty() && !t.pinned &&
+	return t.hasNoReadsLocked() && !t.pinned &&
 		(t.options.Isolation == kvpb.ReadCommitted || t.buffer.empty() && !t.hasIntents)
 }
 

@@ -48,6 +48,8 @@ func (t *Txn) commitWith(ctx context.Context, b *Batch) ([]kvpb.Response, error)
 		}
 		return responses, t.Commit(ctx)
 	}
+	t.dropCandidatesLocked()
+	t.deferReadsLocked(direct, true)
 	requests := t.buffer.appendRequests(direct)
 	if len(requests) > 0 && len(t.held.reads) > 0 {
 		t.held.checks().stamp(requests)
@@ -110,7 +112,7 @@ func (t *Txn) commitWith(ctx context.Context, b *Batch) ([]kvpb.Response, error)
 	c.Status, c.ReadTimestamp, c.WriteTimestamp = kvpb.Committed, ended.ReadTimestamp, ended.WriteTimestamp
 	switch {
 	case ended.Status == kvpb.Staging:
-		t.db.makeExplicit(&c, end.EndTxn.LockSpans)
+		t.db.finishParallelCommit(&c, end.EndTxn.LockSpans)
 	case len(ended.LockSpans) > 0:
 		t.db.release(&c, ended.LockSpans)
 	}
@@ -406,13 +408,20 @@ func (t *Txn) commitFailed(ctx context.Context, f *commitFailure) error {
 	t.undoLocked(f.start)
 	readAt := t.txn.ReadTimestamp
 	t.mu.Unlock()
+	if !IsRetryable(f.err) {
+		if err := t.resumeDeferredReads(ctx); err != nil {
+			t.mu.Lock()
+			t.failed = f.mapped() // The reads are no longer protected, so the transaction must not commit.
+			t.mu.Unlock()
+		}
+	}
 	if condition, ok := errors.AsType[*kvpb.ConditionFailedError](f.err); ok {
 		// A failed condition has revealed the key's value, so record it as a read. Use the read timestamp in the error,
 		// because the range may have moved it forward.
 		if e, ok := errors.AsType[*kvpb.Error](f.err); ok && e.Txn != nil {
 			readAt = readAt.Max(e.Txn.ReadTimestamp)
 		}
-		if err := t.record(ctx, []kvpb.Span{{Key: condition.Key}}, readAt); err != nil {
+		if err := t.record(ctx, []kvpb.Span{{Key: condition.Key}}, readAt, nil); err != nil {
 			return t.fail(err)
 		}
 	}

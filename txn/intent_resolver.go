@@ -15,6 +15,8 @@ import (
 //	rollback ────────→ record: ABORTED ───┼→ resolve intents, batched across transactions ─→ done
 //	commit ───────────────────────────────┘      └→ spans with many intents: paced, one at a time
 //
+// Parallel commits of a few keys take the cheaper path in commit_cleanup.go instead.
+//
 // The queues are bounded. If one is full, the caller does the work itself, so transactions cannot finish faster than
 // they are cleaned up. Any intent that is left is resolved by the next request that meets it, or by the GC queue of the
 // record's range.
@@ -54,9 +56,12 @@ type resolver struct {
 	records chan *release
 	queue   chan *release
 	long    chan longRelease
-	ctx     context.Context
-	cancel  context.CancelFunc
-	work    sync.WaitGroup
+	// commits and announcements are the queues of commit_cleanup.go.
+	commits, announcements chan *release
+
+	ctx    context.Context
+	cancel context.CancelFunc
+	work   sync.WaitGroup
 }
 
 // longRelease holds the resume spans of resolutions that had too many intents for one request.
@@ -70,13 +75,16 @@ func (r *resolver) start(db *DB) {
 	r.records = make(chan *release, resolverQueue)
 	r.queue = make(chan *release, resolverQueue)
 	r.long = make(chan longRelease, longQueue)
+	r.commits, r.announcements = make(chan *release, resolverQueue), make(chan *release, resolverQueue)
 	r.ctx, r.cancel = context.WithCancel(context.Background())
 	for range recordWorkers {
 		r.work.Go(r.runRecords)
 	}
 	for range resolverWorkers {
 		r.work.Go(r.run)
+		r.work.Go(r.runAnnouncements)
 	}
+	r.work.Go(r.runCleanups)
 	r.work.Go(r.runLong)
 }
 
@@ -199,17 +207,12 @@ func (r *resolver) do(batch []*release) {
 
 // resolve sends a batch of intent resolutions and returns requests for their resume spans.
 func (r *resolver) resolve(requests []kvpb.Request) (rest []kvpb.Request, ok bool) {
-	ctx, cancel := context.WithTimeout(r.ctx, resolverTimeout)
-	defer cancel()
-	response, err := r.db.config.Sender.Send(ctx, &kvpb.BatchRequest{
-		Header: kvpb.Header{Gateway: r.db.config.Node}, Requests: requests,
-	})
-	if err != nil {
-		r.db.config.Logger.Debug("failed to resolve the intents of finished transactions", "error", err)
+	responses := r.send(requests, resolverTimeout)
+	if responses == nil {
 		return nil, false
 	}
 	for i := range requests {
-		if resume := response.Responses[i].Resume; resume != nil {
+		if resume := responses[i].Resume; resume != nil {
 			q := requests[i]
 			q.Key, q.EndKey = resume.Key, resume.EndKey
 			rest = append(rest, q)
@@ -308,11 +311,6 @@ func (db *DB) abort(t *kvpb.Transaction, spans []kvpb.Span) <-chan struct{} {
 	w := &release{txn: &c, spans: spans, end: endAborted}
 	db.resolver.add(w)
 	return w.done
-}
-
-// makeExplicit marks the record of an implicitly committed transaction as COMMITTED, and then resolves its intents.
-func (db *DB) makeExplicit(committed *kvpb.Transaction, spans []kvpb.Span) {
-	db.resolver.add(&release{txn: committed, spans: spans, end: endCommitted})
 }
 
 // abandon starts the cleanup of an aborted transaction. It is called with t.mu held and unlocks it, because adding to a

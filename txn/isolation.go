@@ -329,6 +329,7 @@ func (t *Txn) BeginStatement() {
 	defer t.mu.Unlock()
 	t.stepping, t.readSequence = true, t.sequence
 	if !t.options.Isolation.IsWeak() && !t.options.StableSnapshot {
+		t.statementBegan = t.db.config.Clock.Now()
 		return
 	}
 	t.begun++
@@ -364,7 +365,7 @@ func (t *Txn) renewLocked(least hlc.Timestamp) {
 func (t *Txn) Renew() {
 	t.mu.Lock()
 	defer t.mu.Unlock()
-	if t.usableLocked() != nil || t.pinned || !t.options.AsOf.IsEmpty() || !t.reads.empty() ||
+	if t.usableLocked() != nil || t.pinned || !t.options.AsOf.IsEmpty() || !t.hasNoReadsLocked() ||
 		t.inFlight > len(t.flushes) {
 		return
 	}

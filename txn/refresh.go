@@ -45,7 +45,8 @@ func (t *Txn) sendWithRefresh(
 		t.mu.Lock()
 		b.Txn = t.txn
 		b.Gateway, b.LockTimeout = t.db.config.Node, cmp.Or(b.LockTimeout, t.lockTimeout)
-		b.CanForwardReadTimestamp = t.reads.empty() && t.inFlight == 0 && !t.hasIntents && t.options.AsOf.IsEmpty()
+		b.CanForwardReadTimestamp = t.hasNoReadsLocked() && t.inFlight == 0 && !t.hasIntents &&
+			t.options.AsOf.IsEmpty()
 		if t.options.Isolation.IsWeak() {
 			// The server may move the snapshot if nothing has been read at it, which at Snapshot is allowed only during
 			// the first statement.
@@ -113,22 +114,24 @@ func (t *Txn) adoptLocked(now *kvpb.Transaction) {
 }
 
 // record adds spans that were read at readAt to the refresh spans. If another goroutine's refresh has moved the
-// transaction since, it first refreshes the spans up to there.
-func (t *Txn) record(ctx context.Context, spans []kvpb.Span, readAt hlc.Timestamp) error {
+// transaction since, it first refreshes the spans up to there. If into is not nil, the spans are added to that.
+func (t *Txn) record(ctx context.Context, spans []kvpb.Span, readAt hlc.Timestamp, into *Candidates) error {
 	if !t.options.AsOf.IsEmpty() {
 		return nil // A historical transaction never refreshes.
 	}
 	for {
 		t.mu.Lock()
 		present := t.txn.ReadTimestamp
-		if present.Less(readAt) && t.reads.empty() {
+		if present.Less(readAt) && t.hasNoReadsLocked() {
 			c := t.changeLocked()
 			c.ReadTimestamp, c.WriteTimestamp = readAt, c.WriteTimestamp.Max(readAt)
 			present = readAt
 		}
 		if present == readAt {
-			for _, s := range spans {
-				t.reads.add(s)
+			if into == nil || !t.addCandidatesLocked(into, spans) {
+				for _, s := range spans {
+					t.reads.add(s)
+				}
 			}
 			t.mu.Unlock()
 			return nil
@@ -151,8 +154,10 @@ func (t *Txn) record(ctx context.Context, spans []kvpb.Span, readAt hlc.Timestam
 func (t *Txn) refreshTo(ctx context.Context, to hlc.Timestamp) error {
 	for {
 		t.mu.Lock()
-		from, version := t.txn.ReadTimestamp, t.reads.version
-		spans := t.reads.spans[:len(t.reads.spans):len(t.reads.spans)]
+		if t.txn.ReadTimestamp.Less(to) {
+			t.deferReadsLocked(nil, false)
+		}
+		from, version, spans := t.txn.ReadTimestamp, t.reads.version, t.refreshSpansLocked()
 		if !t.options.AsOf.IsEmpty() {
 			t.mu.Unlock()
 			return &kvpb.TransactionRetryError{Reason: kvpb.RetrySerializable, At: to}

@@ -25,6 +25,8 @@ type Batch struct {
 	LockTimeout time.Duration
 	// View is the read view of the batch's reads. If it is nil, they use the view of the current statement.
 	View *View
+	// Candidates, if set, marks a batch of reads with which a SKIP LOCKED query searches for rows or locks them.
+	Candidates *Candidates
 	// AllWrites makes the batch's reads see all of the transaction's writes so far, including those after the view.
 	AllWrites bool
 	// Latest makes a read-only batch see all committed data, regardless of the snapshot of a transaction below
@@ -115,7 +117,8 @@ func (t *Txn) asProbe(b *Batch) *Batch {
 // not apply.
 func (t *Txn) readOnce(ctx context.Context, b *Batch) (responses []kvpb.Response, done bool, err error) {
 	t.mu.Lock()
-	if t.usableLocked() != nil || !t.reads.empty() || !t.buffer.empty() || !t.locks.empty() || !t.deadline.IsEmpty() {
+	if t.usableLocked() != nil || !t.hasNoReadsLocked() || !t.buffer.empty() || !t.locks.empty() ||
+		!t.deadline.IsEmpty() {
 		t.mu.Unlock()
 		return nil, false, nil
 	}
@@ -320,6 +323,7 @@ func (t *Txn) noteFailedScansLocked(b *kvpb.BatchRequest) {
 
 // sendBuffered executes reads and point writes.
 func (t *Txn) sendBuffered(ctx context.Context, b *Batch) ([]kvpb.Response, error) {
+	skipAbove, candidates := t.beginSkipping(b)
 	t.mu.Lock()
 	if err := t.usableLocked(); err != nil {
 		t.mu.Unlock()
@@ -336,6 +340,9 @@ func (t *Txn) sendBuffered(ctx context.Context, b *Batch) ([]kvpb.Response, erro
 	p := t.planLocked(b, kinds)
 	locking := kinds.locks && !b.Probe || kinds.conditions
 	if locking {
+		if len(t.reads.spans) <= fewDeferred {
+			t.deferReadsLocked(nil, false)
+		}
 		t.lockBeforeLocked(p.requests)
 	}
 	coarse := b.Coarse && len(p.requests) > 1 && !locking && !kinds.writes() && t.buffer.empty() && t.locks.empty()
@@ -344,7 +351,7 @@ func (t *Txn) sendBuffered(ctx context.Context, b *Batch) ([]kvpb.Response, erro
 	var got []kvpb.Response
 	if len(p.requests) > 0 {
 		request := &kvpb.BatchRequest{Header: b.header(), Requests: p.requests}
-		request.Coarse = coarse
+		request.Coarse, request.SkipAbove = coarse, skipAbove
 		weak := t.options.Isolation.IsWeak()
 		latest := b.Latest && b.Untracked || weak && (b.Latest || kinds.conditions && !kinds.reads)
 		var response *kvpb.BatchResponse
@@ -377,7 +384,11 @@ func (t *Txn) sendBuffered(ctx context.Context, b *Batch) ([]kvpb.Response, erro
 			tracked = nil
 		}
 		if !latest && earlier == nil {
-			if err := t.record(ctx, readSpans(tracked, got, coarse), readAt); err != nil {
+			err := t.record(ctx, readSpans(tracked, got, coarse), readAt, candidates)
+			if err == nil && candidates != nil && locking {
+				err = t.record(ctx, lockedKeys(tracked, got), readAt, nil)
+			}
+			if err != nil {
 				return nil, t.fail(err)
 			}
 		}
@@ -668,7 +679,7 @@ func (t *Txn) deletePart(ctx context.Context, b *Batch) (*kvpb.Response, error) 
 	if err != nil {
 		return nil, err
 	}
-	if err := t.record(ctx, readSpans(b.Requests, response.Responses, false), readAt); err != nil {
+	if err := t.record(ctx, readSpans(b.Requests, response.Responses, false), readAt, nil); err != nil {
 		return nil, err
 	}
 	return &response.Responses[0], nil

@@ -64,6 +64,10 @@ type Txn struct {
 	buffer writeBuffer
 	// reads holds the spans that a refresh must check. They were read at txn.ReadTimestamp.
 	reads spanSet
+	// candidates are further such reads, of the SKIP LOCKED queries that are running.
+	candidates []*Candidates
+	// statementBegan is the time of the last BeginStatement of a serializable transaction.
+	statementBegan hlc.Timestamp
 	// existenceReads are keys in reads of which only the existence matters, as for a foreign key. See Prepare.
 	existenceReads [][]byte
 	// locks holds the spans in which the transaction may have locks. hasIntents is set if they may include intents, and
@@ -88,7 +92,7 @@ type Txn struct {
 	keeper   DeadlineKeeper // extends the deadline; may be nil
 	commit   hlc.Timestamp
 
-	held held // used below Serializable
+	held held // the reads that writes validate; see isolation.go and deferred_reads.go
 	// sent is set once a request has been sent since the start or the last restart.
 	sent bool
 	// begun counts the calls of BeginStatement.
@@ -272,6 +276,7 @@ func (t *Txn) Restart() {
 	t.buffer.reset()
 	t.lockLog = lockLog{}
 	t.reads.reset()
+	t.dropCandidatesLocked()
 	t.held, t.sent, t.begun, t.restartAt, t.existenceReads = held{}, false, 0, hlc.Timestamp{}, nil
 	if aborted {
 		// The aborted transaction's locks were released when the error occurred.

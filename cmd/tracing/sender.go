@@ -124,7 +124,7 @@ func operationOf(b *kvpb.BatchRequest) string {
 		return "refresh"
 	case kvpb.PushTxn, kvpb.QueryTxn:
 		return "push"
-	case kvpb.ResolveIntent, kvpb.ResolveIntentRange:
+	case kvpb.ResolveIntent, kvpb.ResolveIntentRange, kvpb.AnnounceCommit, kvpb.FinalizeTxn, kvpb.DeleteTxn:
 		return "resolve intents"
 	}
 	return "batch"

@@ -131,8 +131,10 @@ type Range struct {
 	Leaseholder kvpb.StoreID
 	Bytes       int64
 	// Load is the number of requests per second.
-	Load   float64
-	Policy Policy
+	Load float64
+	// Gateway is the node from which nearly all requests come, or 0.
+	Gateway kvpb.NodeID
+	Policy  Policy
 }
 
 // Kind is the type of an Action.

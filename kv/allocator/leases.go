@@ -7,7 +7,8 @@ import (
 	"github.com/cairndb/cairn/kv/kvpb"
 )
 
-// PlanLease decides whether the leaseholder of r should transfer its lease. It does not retain r.
+// PlanLease decides whether the leaseholder of r should transfer its lease. The range's main gateway takes precedence
+// over the balance between stores, but not over lease preferences. PlanLease does not retain r.
 func (p *ClusterView) PlanLease(r *Range) Action {
 	at, known := p.byID[r.Leaseholder]
 	if !known || len(r.Replicas) < 2 || len(r.Replicas) > maxVoters {
@@ -16,7 +17,8 @@ func (p *ClusterView) PlanLease(r *Range) Action {
 	holder := &p.stores[at]
 	leaves := holder.state == Draining || holder.state == Decommissioning
 	gap := p.evenLeases()
-	if !leaves && float64(holder.Leases) < p.meanLeases && !p.overloaded(holder) {
+	spares := float64(holder.Leases) >= p.meanLeases || p.overloaded(holder)
+	if !leaves && (r.Gateway == holder.Node || r.Gateway == 0 && !spares) {
 		return Action{}
 	}
 	x := &p.scratch
@@ -33,6 +35,14 @@ func (p *ClusterView) PlanLease(r *Range) Action {
 	}
 	if leaves {
 		return x.moveLease(Evacuate, fmt.Sprintf("store %d is %s", holder.ID, holder.state))
+	}
+	if to := x.bestHolder(func(s *store) bool { return s.Node == r.Gateway && !x.prefers(holder, s) }); to != nil {
+		return Action{
+			Kind: TransferLease, Lease: to.ID, Reason: fmt.Sprintf("node %d sends most of the requests", r.Gateway),
+		}
+	}
+	if !spares {
+		return Action{}
 	}
 	if a := x.leaseByCount(holder, gap); !a.None() {
 		return a

@@ -551,7 +551,7 @@ func (x *plan) evenDisks() (Action, bool) {
 // the lease. PlanLease then transfers the lease to the new replica.
 func (x *plan) followLoad() (Action, bool) {
 	at, known := x.byID[x.r.Leaseholder]
-	if !known || x.r.Load < x.meanLoad/1000 {
+	if !known || x.r.Load < x.meanLoad/1000 || x.r.Gateway == x.stores[at].Node {
 		return Action{}, false
 	}
 	holder := &x.stores[at]

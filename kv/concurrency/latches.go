@@ -16,6 +16,8 @@ type Latch struct {
 	Span      kvpb.Span
 	Write     bool
 	Timestamp hlc.Timestamp
+	// Modifies marks the write latch of a transaction that changes one key. See Request.SkipsWriters.
+	Modifies bool
 }
 
 // heldLatch is a Latch that is registered in a latches set. It is stored in its guard's slice.
@@ -113,7 +115,7 @@ func (l *latches) insert(g *Guard, waits []*Guard) []*Guard {
 func (l *latches) conflicts(h *heldLatch, waits []*Guard) []*Guard {
 	for _, other := range l.list {
 		if h.conflictsWith(other) && overlaps(h.Span, other.Span) {
-			waits = appendGuard(waits, other.guard)
+			waits = h.guard.meet(other, waits)
 		}
 	}
 	if l.points == nil || l.points.Len() == 1 {
@@ -125,7 +127,7 @@ func (l *latches) conflicts(h *heldLatch, waits []*Guard) []*Guard {
 			return false
 		}
 		if h.conflictsWith(other) {
-			waits = appendGuard(waits, other.guard)
+			waits = h.guard.meet(other, waits)
 		}
 		return true
 	})
@@ -135,11 +137,20 @@ func (l *latches) conflicts(h *heldLatch, waits []*Guard) []*Guard {
 // beforeAll is a guard that sorts before all others by arrival.
 var beforeAll Guard
 
-func appendGuard(waits []*Guard, g *Guard) []*Guard {
-	if n := len(waits); n > 0 && waits[n-1] == g {
+// maxSkippedLatches is the size of a request above which SKIP LOCKED waits for it instead of copying its keys.
+const maxSkippedLatches = 128
+
+// meet handles a conflict with an earlier latch. It either notes the key as one to skip, or appends the latch's guard
+// to waits.
+func (g *Guard) meet(other *heldLatch, waits []*Guard) []*Guard {
+	if g.request.SkipsWriters && other.Modifies && len(other.guard.latches) <= maxSkippedLatches {
+		g.skipped = append(g.skipped, string(other.Span.Key))
 		return waits
 	}
-	return append(waits, g)
+	if n := len(waits); n > 0 && waits[n-1] == other.guard {
+		return waits
+	}
+	return append(waits, other.guard)
 }
 
 func (l *latches) remove(g *Guard) {

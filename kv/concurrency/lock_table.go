@@ -286,8 +286,8 @@ func (t *lockTable) scan(g *Guard) decision {
 					break
 				}
 				if ended := t.finished.get(b.txn.ID); ended != nil && b.held {
-					if !b.durable {
-						t.release(l, b.txn.ID)
+					if !b.durable || g.request.ReadOnly && ended.Status == kvpb.Committed {
+						t.release(l, b.txn.ID) // Evaluation reads past the intent, if there is one.
 						continue
 					}
 					if access.Strength == kvpb.LockNone {
@@ -559,9 +559,15 @@ func (t *lockTable) skips(g *Guard, key []byte) bool {
 		return false
 	}
 	for _, access := range g.request.Locks {
-		if access.Strength != kvpb.LockNone && contains(access.Span, key) {
-			b, blocked := l.blocks(g, access.Strength)
-			if blocked && !(b.held && t.finished.getBefore(b.txn.ID, g.known) != nil) {
+		strength := access.Strength
+		if strength == kvpb.LockNone && g.request.SkipsWriters {
+			strength = kvpb.LockNoKeyUpdate
+		}
+		if strength != kvpb.LockNone && contains(access.Span, key) {
+			// The lock table does not know whether an intent has been committed, so a non-locking read must find out.
+			b, blocked := l.blocks(g, strength)
+			if blocked && (access.Strength != kvpb.LockNone || !b.durable) &&
+				!(b.held && t.finished.getBefore(b.txn.ID, g.known) != nil) {
 				return true
 			}
 		}

@@ -34,6 +34,11 @@ type Request struct {
 	// NoLockTable makes the request take only latches. It is set for requests that end, push or refresh transactions or
 	// that resolve intents.
 	NoLockTable bool
+	// SkipsWriters makes a read with WaitSkip skip the keys of writes that are being replicated, instead of waiting for
+	// their latches. The workers of a queue can then commit concurrently.
+	SkipsWriters bool
+	// ReadOnly is set if the request writes nothing, and so need not resolve the intents of committed transactions.
+	ReadOnly bool
 	// NoWait makes the request fail with ErrWouldBlock instead of waiting for a latch or a lock.
 	NoWait bool
 	// Contention, if not nil, collects the request's waits for locks, including one that ends in an error.
@@ -54,6 +59,7 @@ type Guard struct {
 
 	latches []heldLatch
 	latched bool
+	skipped []string      // the keys whose latches SkipsWriters has passed; sorted
 	done    chan struct{} // closed when the latches are released; allocated by the first waiter
 
 	queued          []*lock // locks in whose queues the request has a position
@@ -124,13 +130,16 @@ func (g *Guard) wake() {
 }
 
 // SkipsLocked reports whether a request with the policy WaitSkip must skip key because the lock table has a conflicting
-// lock on it. Evaluation also skips the intents that it finds in the state engine.
+// lock on it, or because it is being written. A locking read also skips the intents that it finds in the state engine.
 func (g *Guard) SkipsLocked(key []byte) bool {
 	if g.request.Wait != kvpb.WaitSkip {
 		return false
 	}
 	g.manager.mu.Lock()
 	defer g.manager.mu.Unlock()
+	if _, found := slices.BinarySearch(g.skipped, string(key)); found {
+		return true
+	}
 	return g.manager.table.skips(g, key)
 }
 
@@ -248,12 +257,13 @@ func (m *Manager) latchAndScan(ctx context.Context, g *Guard) (decision, error) 
 		g.arrival = m.arrivals
 	}
 	m.unlatchLocked(g) // The caller may be sequencing again without a conflict.
-	g.latches = g.latches[:0]
+	g.latches, g.skipped = g.latches[:0], nil
 	for _, l := range g.request.Latches {
 		g.latches = append(g.latches, heldLatch{Latch: l, guard: g})
 	}
 	g.waits = m.latches.insert(g, g.waits[:0])
 	g.latched = true
+	slices.Sort(g.skipped)
 	if len(g.waits) > 0 && g.request.NoWait {
 		clear(g.waits)
 		m.mu.Unlock()
@@ -384,6 +394,21 @@ func (m *Manager) TransactionUpdated(t *kvpb.Transaction) {
 	defer m.mu.Unlock()
 	m.table.ended(t)
 	m.pushes.updated(t)
+}
+
+// CommitAnnounced records that a transaction is implicitly committed, and releases its lock on key. Its intents stay in
+// the state engine, where requests read past them. No latches are needed.
+func (m *Manager) CommitAnnounced(r *kvpb.ResolveArgs, key []byte) {
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	if m.table.finished.get(r.Txn.ID) == nil {
+		m.table.finished.add(&kvpb.Transaction{
+			TxnMeta: r.Txn, Status: kvpb.Committed, IgnoredSeqNums: r.IgnoredSeqNums, Implicit: true,
+		})
+	}
+	if l := m.table.get(key); l != nil {
+		m.table.release(l, r.Txn.ID)
+	}
 }
 
 // HoldsLock reports whether the lock table shows txn holding a lock on key with at least the given strength.

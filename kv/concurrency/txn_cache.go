@@ -58,6 +58,7 @@ func (f *Finished) add(t *kvpb.Transaction) bool {
 	if len(t.LockSpans)+len(t.InFlightWrites) > 0 {
 		t = &kvpb.Transaction{
 			TxnMeta: t.TxnMeta, Status: t.Status, ReadTimestamp: t.ReadTimestamp, IgnoredSeqNums: t.IgnoredSeqNums,
+			Implicit: t.Implicit,
 		}
 	}
 	f.mu.Lock()

@@ -119,6 +119,15 @@ const (
 	PreparedIsNotAbandoned
 	// PreparedReadsAreRefreshed: a serializable prepared transaction moves only if its reads are unchanged.
 	PreparedReadsAreRefreshed
+	// WritesEndDeadSpans requires a write to remove its key from the cache of dead spans. If it is broken, scans go on
+	// skipping the key.
+	WritesEndDeadSpans
+	// EarlyResolutionLeavesReceipt requires a receipt for an intent that is resolved while its transaction's record is
+	// still staging. If it is broken, a recovery finds the write missing.
+	EarlyResolutionLeavesReceipt
+	// WritesCheckDeferredReads requires a write to validate the read of its key that refreshes have left out. If it is
+	// broken, nothing validates that read.
+	WritesCheckDeferredReads
 	count
 )
 
@@ -126,43 +135,46 @@ const (
 func (r Rule) OfSupport() bool { return r >= PromisesLast && r <= TransferEndsSupport }
 
 var names = [count]string{
-	WritesAboveReads:          "writes go above reads",
-	ReadsCheckUncertainty:     "reads check their uncertainty interval",
-	SyncBeforeAcknowledging:   "synced before acknowledged",
-	LeaseEnds:                 "a lease ends",
-	NewLeaseAboveReads:        "a new lease starts above earlier reads",
-	LeaseCheckedTwice:         "the lease is checked after waiting, and when applied",
-	RefreshChecksReads:        "a refresh checks the reads",
-	CommitAtReadTimestamp:     "serializable transactions commit at their read timestamp",
-	SplitKeepsIntents:         "a split keeps the intent count",
-	SplitKeepsReads:           "a split keeps the timestamp cache",
-	WriteTooOld:               "writes go above versions",
-	ReadsWaitForIntents:       "reads resolve conflicting intents",
-	AbortedStaysAborted:       "aborted stays aborted",
-	LiveTxnsAreNotAborted:     "live transactions are not aborted",
-	RolledBackIsGone:          "rolled-back writes do not commit",
-	LatchesUntilApplied:       "latches until applied",
-	AmbiguousIsNotRetried:     "ambiguous writes are not retried",
-	SnapshotCarriesLocks:      "a snapshot carries locks",
-	LogKeepsUnflushed:         "the log keeps unflushed entries",
-	UniqueChecked:             "unique is checked",
-	ForeignKeysChecked:        "foreign keys are checked",
-	RecoveryChecksWrites:      "commit recovery checks the in-flight writes",
-	FollowerReadsAreClosed:    "follower reads stay below the closed timestamp",
-	VotesPersist:              "votes persist",
-	SyncErrorsAreFatal:        "a failed sync stops the node",
-	PromisesLast:              "promises of support last",
-	PromisesPersist:           "promises of support persist",
-	PromisesNotRenewed:        "promises from before a restart are not extended",
-	EpochEnds:                 "withdrawn support ends its epoch",
-	FortificationHasEpoch:     "fortification counts only in its epoch",
-	WaitAfterRestart:          "a restarted store waits before it votes",
-	FortificationBinds:        "fortification is binding",
-	TransferEndsSupport:       "a transfer ends support",
-	WritersMaintainNewIndexes: "writers maintain an index during its backfill",
-	LocalCommitIsOneWrite:     "a local commit is logged atomically",
-	PreparedIsNotAbandoned:    "prepared transactions are not aborted",
-	PreparedReadsAreRefreshed: "a push refreshes the reads of a prepared transaction",
+	WritesAboveReads:             "writes go above reads",
+	ReadsCheckUncertainty:        "reads check their uncertainty interval",
+	SyncBeforeAcknowledging:      "synced before acknowledged",
+	LeaseEnds:                    "a lease ends",
+	NewLeaseAboveReads:           "a new lease starts above earlier reads",
+	LeaseCheckedTwice:            "the lease is checked after waiting, and when applied",
+	RefreshChecksReads:           "a refresh checks the reads",
+	CommitAtReadTimestamp:        "serializable transactions commit at their read timestamp",
+	SplitKeepsIntents:            "a split keeps the intent count",
+	SplitKeepsReads:              "a split keeps the timestamp cache",
+	WriteTooOld:                  "writes go above versions",
+	ReadsWaitForIntents:          "reads resolve conflicting intents",
+	AbortedStaysAborted:          "aborted stays aborted",
+	LiveTxnsAreNotAborted:        "live transactions are not aborted",
+	RolledBackIsGone:             "rolled-back writes do not commit",
+	LatchesUntilApplied:          "latches until applied",
+	AmbiguousIsNotRetried:        "ambiguous writes are not retried",
+	SnapshotCarriesLocks:         "a snapshot carries locks",
+	LogKeepsUnflushed:            "the log keeps unflushed entries",
+	UniqueChecked:                "unique is checked",
+	ForeignKeysChecked:           "foreign keys are checked",
+	RecoveryChecksWrites:         "commit recovery checks the in-flight writes",
+	FollowerReadsAreClosed:       "follower reads stay below the closed timestamp",
+	VotesPersist:                 "votes persist",
+	SyncErrorsAreFatal:           "a failed sync stops the node",
+	PromisesLast:                 "promises of support last",
+	PromisesPersist:              "promises of support persist",
+	PromisesNotRenewed:           "promises from before a restart are not extended",
+	EpochEnds:                    "withdrawn support ends its epoch",
+	FortificationHasEpoch:        "fortification counts only in its epoch",
+	WaitAfterRestart:             "a restarted store waits before it votes",
+	FortificationBinds:           "fortification is binding",
+	TransferEndsSupport:          "a transfer ends support",
+	WritersMaintainNewIndexes:    "writers maintain an index during its backfill",
+	LocalCommitIsOneWrite:        "a local commit is logged atomically",
+	PreparedIsNotAbandoned:       "prepared transactions are not aborted",
+	PreparedReadsAreRefreshed:    "a push refreshes the reads of a prepared transaction",
+	WritesEndDeadSpans:           "a write ends a dead span",
+	EarlyResolutionLeavesReceipt: "early intent resolution leaves a receipt",
+	WritesCheckDeferredReads:     "a write validates its deferred read",
 }
 
 // String returns a short description of the rule.

@@ -49,11 +49,17 @@ func PersistedLock(key []byte, id [16]byte) []byte {
 	return append(append(EncodeBytesAscending([]byte{LocalPrefix, localTxn}, key), KindPersistedLock), id[:]...)
 }
 
+// Receipt returns the key that records that a committed transaction's intent on key has been resolved early.
+func Receipt(key []byte, id [16]byte) []byte {
+	return append(append(EncodeBytesAscending([]byte{LocalPrefix, localTxn}, key), kindReceipt), id[:]...)
+}
+
 // These kinds of keys are found in a TxnRecordSpan, among others.
 const (
 	KindTxnRecord     = 't'
 	KindAbortSpan     = 'a'
 	KindPersistedLock = 'p'
+	kindReceipt       = 'r'
 )
 
 // DecodeRangeLocal returns the global key to which a key of a TxnRecordSpan belongs, and its kind.

@@ -141,6 +141,15 @@ const (
 	// leaseholder restores them. With Lock, it first locks Key with at least that strength. A range with many locks
 	// stores only some and returns Resume. It requires version.PreparedTransactions.
 	PersistLocks Kind = 36
+	// AnnounceCommit tells the leaseholder of Key that the transaction in Resolve is implicitly committed, and releases
+	// its lock on Key. It writes nothing. It and the next two kinds require version.AnnouncedCommits.
+	AnnounceCommit Kind = 37
+	// FinalizeTxn marks the record of the implicitly committed transaction in Resolve as committed. Key is its anchor.
+	// Found reports whether the record exists and is committed afterwards.
+	FinalizeTxn Kind = 38
+	// DeleteTxn deletes the committed record of the transaction in Resolve, all of whose intents must have been resolved.
+	// Key is its anchor.
+	DeleteTxn Kind = 39
 )
 
 // LockStrength is the strength of a row lock. The values are those of PostgreSQL, in ascending order. A Put locks with
@@ -165,7 +174,8 @@ const (
 	WaitBlock WaitPolicy = 0
 	// WaitError fails immediately with a LockNotAvailableError, as NOWAIT does.
 	WaitError WaitPolicy = 1
-	// WaitSkip omits locked keys from the result of a locking read, as SKIP LOCKED does.
+	// WaitSkip omits locked keys from the result of a locking read, as SKIP LOCKED does. A non-locking read omits
+	// the keys on which LockNoKeyUpdate would wait, but handles intents as usual.
 	WaitSkip WaitPolicy = 2
 )
 
@@ -257,6 +267,9 @@ type Header struct {
 	AwaitsChanges bool
 	// TraceParent is the W3C trace context of a batch that belongs to a sampled trace, and is empty otherwise.
 	TraceParent string
+	// SkipAbove, with WaitSkip, makes locking reads omit the keys that have been written since then, instead of failing
+	// with a WriteTooOldError. It is a time during the statement, so such a key was locked while the statement ran.
+	SkipAbove hlc.Timestamp
 }
 
 // Request is one operation of a batch. Key is always set, and EndKey is set for kinds that operate on a span. The
@@ -371,6 +384,11 @@ type ResolveArgs struct {
 	PendingAt ObservedTimestamp
 	// Persisted, with a final status, also deletes the locks that PersistLocks has stored.
 	Persisted bool
+	// Implicit, with Committed, means that the transaction's record may still be staging. A resolved intent then leaves a
+	// receipt, which takes its place if the commit has to be recovered.
+	Implicit bool
+	// Receipts makes a ResolveIntent delete the transaction's receipt for the key. The record must be final.
+	Receipts bool
 }
 
 // AdminArgs holds the arguments of the Admin kinds.
@@ -484,6 +502,7 @@ func (m *Header) Append(b []byte) []byte {
 	b = wire.AppendBool(b, 18, m.Changes)
 	b = wire.AppendBool(b, 19, m.AwaitsChanges)
 	b = wire.AppendString(b, 20, m.TraceParent)
+	b = wire.AppendTimestamp(b, 21, m.SkipAbove)
 	return b
 }
 
@@ -533,6 +552,8 @@ func (m *Header) Unmarshal(b []byte) error {
 			m.AwaitsChanges = d.Bool()
 		case 20:
 			m.TraceParent = string(d.Bytes())
+		case 21:
+			m.SkipAbove = d.Timestamp()
 		}
 	}
 	return d.Err()
@@ -797,6 +818,8 @@ func (m *ResolveArgs) Append(b []byte) []byte {
 		b = wire.AppendMessage(b, 6, m.PendingAt.Append)
 	}
 	b = wire.AppendBool(b, 7, m.Persisted)
+	b = wire.AppendBool(b, 8, m.Implicit)
+	b = wire.AppendBool(b, 9, m.Receipts)
 	return b
 }
 
@@ -820,6 +843,10 @@ func (m *ResolveArgs) Unmarshal(b []byte) error {
 			d.Check(m.PendingAt.Unmarshal(d.Bytes()))
 		case 7:
 			m.Persisted = d.Bool()
+		case 8:
+			m.Implicit = d.Bool()
+		case 9:
+			m.Receipts = d.Bool()
 		}
 	}
 	return d.Err()

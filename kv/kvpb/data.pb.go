@@ -131,6 +131,8 @@ type Transaction struct {
 	// Prepared is set in the record of a transaction that has completed the first phase of a two-phase commit. It stays
 	// set when the record becomes final.
 	Prepared *Preparation
+	// Implicit is set if the transaction is known to be committed only from an AnnounceCommit. It is never stored.
+	Implicit bool
 }
 
 // Preparation is the state that a prepared transaction keeps in its record in place of a coordinator.
@@ -371,6 +373,7 @@ func (m *Transaction) Append(b []byte) []byte {
 	if m.Prepared != nil {
 		b = wire.AppendMessage(b, 12, m.Prepared.Append)
 	}
+	b = wire.AppendBool(b, 13, m.Implicit)
 	return b
 }
 
@@ -409,6 +412,8 @@ func (m *Transaction) Unmarshal(b []byte) error {
 		case 12:
 			m.Prepared = new(Preparation)
 			d.Check(m.Prepared.Unmarshal(d.Bytes()))
+		case 13:
+			m.Implicit = d.Bool()
 		}
 	}
 	return d.Err()

@@ -41,7 +41,7 @@ func (t *Transaction) Clone() *Transaction {
 func (t *Transaction) Resolution() *ResolveArgs {
 	return &ResolveArgs{
 		Txn: t.TxnMeta, Status: t.Status, IgnoredSeqNums: t.IgnoredSeqNums,
-		Persisted: t.Prepared != nil && t.Status != Pending,
+		Persisted: t.Prepared != nil && t.Status != Pending, Implicit: t.Implicit,
 	}
 }
 

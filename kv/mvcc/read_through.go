@@ -77,12 +77,7 @@ func (s *settled) seenBy(o *ReadOptions, key []byte) (done bool, err error) {
 		return false, &kvpb.WriteTooOldError{
 			Key: bytes.Clone(key), Timestamp: o.Timestamp, Actual: s.at.Next(), Deleted: s.value == nil,
 		}
-	}
-	local := s.local
-	if local.IsEmpty() {
-		local = s.at
-	}
-	if s.at.LessEq(o.UncertaintyLimit) && local.LessEq(o.LocalLimit) {
+	case o.isUncertain(s.at, s.local):
 		return false, &kvpb.UncertaintyError{
 			Key: bytes.Clone(key), Read: o.Timestamp, Existing: s.at, Local: o.LocalLimit,
 		}
@@ -116,7 +111,8 @@ func (w *Writer) overwrite(key []byte, i *Intent) (p previous, value []byte, ok 
 	if !known || w.answer.Status != kvpb.Committed {
 		return p, nil, false, nil // An aborted transaction may need an abort span entry.
 	}
-	a := &kvpb.ResolveArgs{Txn: w.answer.TxnMeta, Status: kvpb.Committed, IgnoredSeqNums: w.answer.IgnoredSeqNums}
+	a := w.answer.Resolution()
+	a.Persisted = false
 	if err := w.resolve(key, i, a); err != nil {
 		return p, nil, false, err
 	}

@@ -2,6 +2,7 @@ package mvcc
 
 import (
 	"bytes"
+	"cmp"
 	"errors"
 	"slices"
 	"sync"
@@ -34,9 +35,13 @@ type ReadOptions struct {
 	// read only as it would block a non-locking read. If Existence is also set, the read ignores weak intents, because
 	// it needs only the existence of the key and a weak intent does not change that.
 	KeyShare, Existence bool
-	// Skip, unless nil, selects the keys that SKIP LOCKED omits. Keys with intents of other transactions are then
-	// omitted too.
-	Skip func(key []byte) bool
+	// Skip, unless nil, selects the keys that SKIP LOCKED omits. With SkipIntents, keys with intents of other
+	// transactions are omitted too.
+	Skip        func(key []byte) bool
+	SkipIntents bool
+	// SkipAbove, if set, makes a locking read omit the keys that were written after it, unless that is uncertain. See
+	// kvpb.Header.SkipAbove.
+	SkipAbove hlc.Timestamp
 	// MaxKeys and TargetBytes limit a scan. Zero means no limit. A scan returns at least one row regardless of
 	// TargetBytes.
 	MaxKeys, TargetBytes int64
@@ -60,6 +65,10 @@ type Reader struct {
 	lockedKeys [][]byte
 	// absent is set by ExpectAbsentKeys.
 	absent bool
+	// dead and deadMark are set by SkipDead. deadFrom and deadLast are buffers of deadRun.
+	dead               *DeadSpans
+	deadMark           uint64
+	deadFrom, deadLast []byte
 
 	// ended, if set, identifies finished transactions. The following fields cache its most recent answer.
 	ended    Ended
@@ -148,10 +157,10 @@ func (r *Reader) closeIterators() error {
 func (r *Reader) Close() error {
 	err := r.closeIterators()
 	r.from, r.intent, r.block, r.rows, r.rowsMade = nil, Intent{}, nil, nil, 0
-	r.narrowed, r.lockedKeys, r.absent = false, nil, false
+	r.narrowed, r.lockedKeys, r.absent, r.dead = false, nil, false, nil
 	r.ended, r.asked, r.answer = nil, false, nil
-	if cap(r.scratch) > 4<<10 || cap(r.key) > 4<<10 {
-		r.scratch, r.key = nil, nil
+	if max(cap(r.scratch), cap(r.key), cap(r.deadFrom), cap(r.deadLast)) > 4<<10 {
+		r.scratch, r.key, r.deadFrom, r.deadLast = nil, nil, nil, nil
 	}
 	readers.Put(r)
 	return err
@@ -227,6 +236,17 @@ func (o *ReadOptions) sees(i *Intent) (value []byte, own, conflict bool, err err
 	return nil, false, uncertain, nil
 }
 
+// isUncertain reports whether a version above the read timestamp may have been committed before the transaction began.
+// local is as returned by decodeValue.
+func (o *ReadOptions) isUncertain(at, local hlc.Timestamp) bool {
+	return at.LessEq(o.UncertaintyLimit) && cmp.Or(local, at).LessEq(o.LocalLimit)
+}
+
+// skips reports whether SkipAbove omits a key with the given newest version.
+func (o *ReadOptions) skips(at, local hlc.Timestamp) bool {
+	return o.Newest && !o.SkipAbove.IsEmpty() && o.SkipAbove.Max(o.Timestamp).Less(at) && !o.isUncertain(at, local)
+}
+
 // Get returns a copy of the value of key that is visible under o, or nil if there is none, and the timestamp of its
 // version.
 func (r *Reader) Get(key []byte, o *ReadOptions) (value []byte, at hlc.Timestamp, err error) {
@@ -249,10 +269,13 @@ func (r *Reader) Get(key []byte, o *ReadOptions) (value []byte, at hlc.Timestamp
 			return bytes.Clone(value), intent.Txn.WriteTimestamp, nil
 		case conflict:
 			settled, known := r.settle(intent)
-			if !known && o.Skip != nil {
+			if !known && o.SkipIntents {
 				return nil, at, nil
 			} else if !known {
 				return nil, at, &kvpb.LockConflictError{Locks: []kvpb.Lock{intent.lock(key)}}
+			}
+			if settled.version && o.skips(settled.at, settled.local) {
+				return nil, at, nil
 			}
 			done, err := settled.seenBy(o, key)
 			if err != nil {
@@ -305,15 +328,15 @@ func (r *Reader) visible(key []byte, o *ReadOptions) (value []byte, at hlc.Times
 		if ts.LessEq(o.Timestamp) {
 			return value, ts, nil
 		}
+		if o.skips(ts, local) {
+			return nil, at, nil
+		}
 		if o.Newest {
 			return nil, at, &kvpb.WriteTooOldError{
 				Key: bytes.Clone(key), Timestamp: o.Timestamp, Actual: ts.Next(), Deleted: value == nil,
 			}
 		}
-		if local.IsEmpty() {
-			local = ts
-		}
-		if ts.LessEq(o.UncertaintyLimit) && local.LessEq(o.LocalLimit) {
+		if o.isUncertain(ts, local) {
 			return nil, at, &kvpb.UncertaintyError{
 				Key: bytes.Clone(key), Read: o.Timestamp, Existing: ts, Local: o.LocalLimit,
 			}

@@ -100,7 +100,7 @@ func (r *Reader) RefreshRange(span kvpb.Span, id kvpb.TxnID, from, to hlc.Timest
 		return err
 	}
 	defer iter.Close()
-	for iter.First(); iter.Valid(); iter.Next() {
+	for valid := r.pastDead(iter, span, from); valid; valid = iter.Next() {
 		key, ts, err := engine.DecodeKey(iter.Key())
 		if err != nil {
 			return err

@@ -3,6 +3,7 @@ package mvcc
 import (
 	"bytes"
 
+	"github.com/cairndb/cairn/kv/faultinject"
 	"github.com/cairndb/cairn/kv/keys"
 	"github.com/cairndb/cairn/kv/kvpb"
 	"github.com/cairndb/cairn/raftstore/engine"
@@ -14,15 +15,38 @@ import (
 // another request may have resolved it already.
 func (w *Writer) Resolve(key []byte, a *kvpb.ResolveArgs) (found bool, err error) {
 	intent, err := w.IntentAt(key)
-	if err != nil || intent == nil || intent.Txn.ID != a.Txn.ID {
+	switch {
+	case err != nil:
+		return false, err
+	case intent != nil && intent.Txn.ID == a.Txn.ID:
+		return true, w.resolve(key, intent, a)
+	case !a.Receipts:
+		return false, nil
+	}
+	if has, err := w.HasReceipt(key, a.Txn.ID); err != nil || !has {
 		return false, err
 	}
-	return true, w.resolve(key, intent, a)
+	return false, w.Batch.Delete(engine.AppendKey(nil, keys.Receipt(key, a.Txn.ID)), nil)
+}
+
+// HasReceipt reports whether an intent on key was resolved while its transaction was only implicitly committed. See
+// kvpb.ResolveArgs.Implicit.
+func (r *Reader) HasReceipt(key []byte, id kvpb.TxnID) (bool, error) {
+	if err := r.Open(); err != nil {
+		return false, err
+	}
+	r.scratch = engine.AppendKey(r.scratch[:0], keys.Receipt(key, id))
+	return r.versions.SeekPrefixGE(r.scratch), r.versions.Error()
 }
 
 func (w *Writer) resolve(key []byte, intent *Intent, a *kvpb.ResolveArgs) error {
 	switch {
 	case a.Status == kvpb.Committed:
+		if a.Implicit && !faultinject.Broken(faultinject.EarlyResolutionLeavesReceipt) {
+			if err := w.Batch.Set(engine.AppendKey(nil, keys.Receipt(key, a.Txn.ID)), nil, nil); err != nil {
+				return err
+			}
+		}
 		s := intent.settle(a.Status, &a.Txn, a.IgnoredSeqNums)
 		if err := w.removeIntent(key); err != nil || !s.version {
 			// The intent yields no version if it belongs to an earlier epoch, was rolled back to a savepoint, or is

@@ -82,6 +82,10 @@ type scan struct {
 	// passed is true if the version iterator has already moved past the current key.
 	passed bool
 	value  []byte // copy of a reverse scan's current value
+	dead   deadRun
+	// isDead is set if the newest version of the current key is a visible tombstone, whose timestamp is diedAt.
+	isDead bool
+	diedAt hlc.Timestamp
 }
 
 // Scan returns copies of the live key-value pairs of span in ascending order, or in descending order if reverse is
@@ -97,6 +101,9 @@ func (r *Reader) Scan(span kvpb.Span, reverse bool, o *ReadOptions) (ScanResult,
 		}
 	}
 	s := scan{r: r, o: o, span: span, reverse: reverse}
+	if o.Since.IsEmpty() {
+		s.dead.cache = r.dead
+	}
 	if o.Buffer != nil {
 		s.arena.buffer, s.result.Rows = o.Buffer, o.Buffer.Rows[:0]
 	} else {
@@ -114,6 +121,7 @@ func (r *Reader) Scan(span kvpb.Span, reverse bool, o *ReadOptions) (ScanResult,
 	if err := s.run(); err != nil {
 		return ScanResult{}, err
 	}
+	s.endRun()
 	if o.Buffer != nil {
 		o.Buffer.Rows = s.result.Rows
 	} else if found := s.result.Rows; found != nil {
@@ -224,7 +232,7 @@ func (s *scan) nextKnown() error {
 // newest version is visible.
 func (s *scan) runUnlocked() error {
 	v, o := s.r.versions, s.o
-	for valid := v.First(); valid; {
+	for valid := s.begin(); valid; {
 		key, at, err := engine.DecodeKey(v.Key())
 		if err != nil {
 			return err
@@ -237,6 +245,7 @@ func (s *scan) runUnlocked() error {
 			return nil
 		}
 		if !seen {
+			s.endRun()
 			if err := s.row(true, false); err != nil {
 				return err
 			}
@@ -251,7 +260,17 @@ func (s *scan) runUnlocked() error {
 		if err != nil {
 			return err
 		}
-		s.keep(key, value, at)
+		if value != nil {
+			if s.dead.open {
+				s.endRun()
+			}
+			s.keep(key, value, at)
+		} else if s.dead.cache != nil {
+			var skipped bool
+			if skipped, valid = s.passDead(key, at); skipped {
+				continue
+			}
+		}
 		valid = v.NextPrefix()
 	}
 	return v.Error()
@@ -269,7 +288,7 @@ func (s *scan) run() error {
 		return s.runUnlocked()
 	}
 	v := s.r.versions
-	valid := first(v, s.reverse)
+	valid := s.begin()
 	s.lazy = s.r.hasLocks && !s.r.narrowed && !s.reverse
 	if s.r.hasLocks {
 		if err := s.nextLock(true); err != nil {
@@ -290,13 +309,19 @@ func (s *scan) run() error {
 		if s.full() {
 			return nil
 		}
-		if history {
+		if s.isDead = false; history {
 			err = s.history(hasVersion, hasLock)
 		} else {
 			err = s.row(hasVersion, hasLock)
 		}
 		if err != nil || len(s.conflicts) >= maxConflicts || s.result.Resume != nil {
 			return err
+		}
+		if !s.isDead || hasLock {
+			s.endRun()
+		} else if skipped, more := s.passDead(s.r.key, s.diedAt); skipped {
+			valid = more
+			continue
 		}
 		if hasLock {
 			if err := s.nextLock(false); err != nil {
@@ -355,6 +380,11 @@ func (s *scan) full() bool {
 
 // row evaluates the current key.
 func (s *scan) row(hasVersion, hasLock bool) error {
+	if s.dead.cache != nil && !hasLock && !s.reverse {
+		if s.diedAt, s.isDead = s.deadSince(); s.isDead {
+			return nil
+		}
+	}
 	if s.o.Skip != nil && s.o.Skip(s.r.key) {
 		return nil
 	}
@@ -404,12 +434,13 @@ func (s *scan) throughIntent() (done bool, err error) {
 	intent := &s.r.intent
 	settled, known := s.r.settle(intent)
 	switch {
+	case known && settled.version && s.o.skips(settled.at, settled.local):
 	case known:
 		if done, err = settled.seenBy(s.o, s.r.key); done {
 			s.emit(settled.value, settled.at)
 		}
 		return done, err
-	case s.o.Skip == nil:
+	case !s.o.SkipIntents:
 		s.conflicts = append(s.conflicts, intent.lock(s.r.key))
 		s.seen++
 	}
@@ -429,6 +460,7 @@ func (s *scan) visibleFromOldest() (value []byte, at hlc.Timestamp, err error) {
 		if o.Timestamp.Less(ts) && (o.Newest || ts.LessEq(o.UncertaintyLimit)) {
 			break // Reader.visible handles this version.
 		}
+		newest := ts
 		if ts.LessEq(o.Timestamp) {
 			raw, err := v.ValueAndErr()
 			if err != nil {
@@ -442,16 +474,16 @@ func (s *scan) visibleFromOldest() (value []byte, at hlc.Timestamp, err error) {
 				return nil, at, v.Error()
 			}
 			value, _, err = decodeValue(s.value)
+			s.isDead, s.diedAt = s.dead.cache != nil && value == nil && at == newest, at
 			return value, at, errors.Join(err, v.Error())
 		}
 	}
-	top := o.Timestamp.Max(o.UncertaintyLimit)
-	if o.Newest {
-		top = hlc.Timestamp{}
-	}
-	s.r.scratch = engine.AppendVersion(s.r.scratch[:0], s.r.key, top)
+	s.r.scratch = engine.AppendKey(s.r.scratch[:0], s.r.key)
 	if !v.SeekGE(s.r.scratch) || !engine.SamePrefix(v.Key(), s.r.key) {
-		return nil, at, v.Error()
+		return nil, hlc.Timestamp{}, v.Error()
+	}
+	if s.dead.cache != nil {
+		s.diedAt, s.isDead = s.deadSince()
 	}
 	return s.r.visible(s.r.key, o)
 }

@@ -218,7 +218,7 @@ func (s *Server) allocatorRange(raft *raftstore.Replica) allocator.Range {
 	d, stats := raft.Descriptor(), raft.Statistics()
 	return allocator.Range{
 		ID: d.Range, Replicas: d.Replicas, Leaseholder: s.Store, Bytes: stats.KeyBytes + stats.ValueBytes,
-		Load: s.rate(d.Range), Policy: s.policyOf(d).Policy,
+		Load: s.rate(d.Range), Policy: s.policyOf(d).Policy, Gateway: s.mainGateway(d.Range),
 	}
 }
 
@@ -300,8 +300,13 @@ const leaseScanCost = 100 * time.Microsecond
 // runLeases runs the lease rebalancer.
 func (s *Server) runLeases(ctx context.Context) {
 	var next []byte
-	for pause := queueInterval; sleep(ctx, pause) == nil; {
-		next, pause = s.rebalanceLeases(ctx, next)
+	for pause := queueInterval; sleep(ctx, queueInterval) == nil; {
+		if !s.draining.Load() {
+			s.followGateways(ctx)
+		}
+		if pause -= queueInterval; pause <= 0 {
+			next, pause = s.rebalanceLeases(ctx, next)
+		}
 	}
 }
 

@@ -2,6 +2,7 @@ package server
 
 import (
 	"bytes"
+	"slices"
 
 	"github.com/cairndb/cairn/kv/concurrency"
 	"github.com/cairndb/cairn/kv/faultinject"
@@ -134,6 +135,12 @@ func (s *batchInfo) add(b *kvpb.BatchRequest, r *kvpb.Request, i int) error {
 			return malformed("a resolution without arguments")
 		}
 		s.latest = s.latest.Max(r.Resolve.Txn.WriteTimestamp)
+	case k == kvpb.AnnounceCommit, k == kvpb.FinalizeTxn, k == kvpb.DeleteTxn:
+		s.writes = s.writes || k != kvpb.AnnounceCommit
+		if r.Resolve == nil || r.Resolve.Status != kvpb.Committed {
+			return malformed("the request needs a committed transaction")
+		}
+		s.latest = s.latest.Max(r.Resolve.Txn.WriteTimestamp)
 	case k == kvpb.Refresh, k == kvpb.RefreshRange, k == kvpb.QueryReads:
 		if b.Txn == nil {
 			return malformed("a refresh without a transaction")
@@ -172,7 +179,7 @@ func overlap(requests []kvpb.Request) bool {
 		before := &requests[i-1]
 		end := before.EndKey
 		if len(end) == 0 {
-			rising = bytes.Compare(before.Key, requests[i].Key) < 0
+			rising = precedes(before, &requests[i])
 		} else {
 			rising = bytes.Compare(end, requests[i].Key) <= 0
 		}
@@ -194,6 +201,16 @@ func overlap(requests []kvpb.Request) bool {
 		}
 	}
 	return false
+}
+
+// precedes reports whether the point request a is ordered before b and cannot affect it. Resolutions of one key for
+// different transactions are independent, because the key's intent belongs to only one of them.
+func precedes(a, b *kvpb.Request) bool {
+	order := bytes.Compare(a.Key, b.Key)
+	if order == 0 && a.Kind == kvpb.ResolveIntent && b.Kind == kvpb.ResolveIntent {
+		order = bytes.Compare(a.Resolve.Txn.ID[:], b.Resolve.Txn.ID[:])
+	}
+	return order < 0
 }
 
 // hashOverlap is overlap for large batches. It assumes that any span request overlaps.
@@ -238,20 +255,35 @@ func (x *execution) declare() {
 	clear(q.Locks)
 	q.Latches, q.Locks = q.Latches[:0], q.Locks[:0]
 	q.Txn, q.Wait, q.LockTimeout, q.Yields = x.txn, x.batch.Wait, x.batch.LockTimeout, x.batch.Yields
-	q.AwaitsChanges = x.batch.AwaitsChanges
+	q.AwaitsChanges, q.ReadOnly, q.SkipsWriters = x.batch.AwaitsChanges, !x.info.writes, x.skipsWriters()
 	// A pushed transaction must also be moved out of the uncertainty interval.
 	q.Timestamp, q.UncertaintyLimit = x.readAt, x.limit
 	for i := range x.batch.Requests {
 		r := &x.batch.Requests[i]
 		x.declareRequest(q, r, spanOf(r))
 	}
-	if x.isCoarse() {
+	if x.isCoarse() ||
+		len(q.Latches) >= manyLookups && !x.info.writes && !slices.ContainsFunc(q.Latches, isWriteLatch) {
 		clear(q.Latches)
 		q.Latches = append(q.Latches[:0], concurrency.Latch{
 			Span: kvpb.BoundingSpan(x.batch.Requests), Timestamp: x.readAt,
 		})
 	}
 	q.NoLockTable, q.NoWait = len(q.Locks) == 0, x.commit != nil
+}
+
+// manyLookups is the number of reads from which a batch takes one latch for all of them. It may then wait for an
+// unrelated write, which costs less than so many latches.
+const manyLookups = 256
+
+func isWriteLatch(l concurrency.Latch) bool { return l.Write || l.Timestamp.IsEmpty() }
+
+// skipsWriters reports whether the batch is a SKIP LOCKED read for which every write in progress counts as a lock.
+func (x *execution) skipsWriters() bool {
+	return x.batch.Wait == kvpb.WaitSkip && !x.info.writes &&
+		!slices.ContainsFunc(x.batch.Requests, func(r kvpb.Request) bool {
+			return !isRead(r.Kind) || r.Lock == kvpb.LockKeyShare
+		})
 }
 
 func (x *execution) isCoarse() bool { return x.batch.Coarse && x.batch.IsNonLockingRead() }
@@ -277,6 +309,7 @@ func (x *execution) declareRequest(q *concurrency.Request, r *kvpb.Request, span
 		}
 	case isWrite(k):
 		latch(span, true, x.writeAt)
+		q.Latches[len(q.Latches)-1].Modifies = x.txn != nil && len(span.EndKey) == 0
 		strength := kvpb.LockUpdate
 		if r.Lock != kvpb.LockNone {
 			strength = r.Lock
@@ -300,6 +333,8 @@ func (x *execution) declareRequest(q *concurrency.Request, r *kvpb.Request, span
 		latch(recordSpan(&x.txn.TxnMeta), true, hlc.Timestamp{})
 	case k == kvpb.PushTxn, k == kvpb.QueryTxn, k == kvpb.RecoverTxn:
 		latch(recordSpan(&r.Push.Pushee), k != kvpb.QueryTxn, hlc.Timestamp{})
+	case k == kvpb.FinalizeTxn, k == kvpb.DeleteTxn:
+		latch(recordSpan(&r.Resolve.Txn), true, hlc.Timestamp{})
 	case k == kvpb.PersistLocks:
 		latch(span, true, hlc.MaxTimestamp)
 		if r.Lock != kvpb.LockNone {

@@ -138,10 +138,18 @@ func (x *execution) closeReader(err error) error {
 // readOnly evaluates a batch without writes.
 func (x *execution) readOnly() (err error) {
 	defer func() { err = x.closeReader(err) }()
+	if x.batch.Requests[0].Kind == kvpb.AnnounceCommit {
+		return x.announceCommits()
+	}
+	dead, mark := x.replica.dead.Load(), uint64(0)
+	if dead != nil {
+		mark = dead.Mark()
+	}
 	// The latches are held, so any conflicting intent has been applied and counted.
 	if err := x.open(x.server.Engines.State, x.replica.lockCount() != 0); err != nil {
 		return err
 	}
+	x.reader.SkipDead(dead, mark)
 	x.keysLeft, x.bytesLeft = x.batch.MaxKeys, x.batch.TargetBytes
 	for i := range x.batch.Requests {
 		if x.postponesGet(i) {
@@ -260,7 +268,11 @@ func (x *execution) readOptions(r *kvpb.Request) *mvcc.ReadOptions {
 	if x.guard != nil { // A follower read has no guard.
 		x.reads.Pusher = x.guard
 	}
-	if (r.Lock != kvpb.LockNone || x.batch.VisibleOnly) && x.batch.Wait == kvpb.WaitSkip {
+	switch {
+	case x.batch.Wait != kvpb.WaitSkip || x.guard == nil:
+	case r.Lock != kvpb.LockNone || x.batch.VisibleOnly:
+		x.reads.Skip, x.reads.SkipIntents, x.reads.SkipAbove = x.guard.SkipsLocked, true, x.batch.SkipAbove
+	case x.request.SkipsWriters:
 		x.reads.Skip = x.guard.SkipsLocked
 	}
 	return &x.reads
@@ -278,7 +290,8 @@ func (x *execution) read(i int) error {
 		if err == nil && r.ReturnKeys && r.Lock == kvpb.LockNone {
 			a.Int, err = x.reader.OwnSequence(r.Key, o.Txn)
 		}
-		if err == nil && r.Lock != kvpb.LockNone && (o.Skip == nil || !o.Skip(r.Key)) {
+		if err == nil && r.Lock != kvpb.LockNone && (a.Found || o.Skip == nil ||
+			o.SkipAbove.IsEmpty() && !o.Skip(r.Key)) {
 			x.effects.locked = append(x.effects.locked, lockTaken{r.Key, r.Lock, r.Sequence})
 		}
 	case kvpb.Scan, kvpb.ReverseScan:
@@ -507,7 +520,8 @@ func (x *execution) failed(err error) {
 		return
 	}
 	x.replica.intents.forget()
-	if ended := x.effects.ended; ended != nil {
+	x.replica.dead.Store(nil)
+	for _, ended := range x.effects.ended {
 		// The transaction may have ended without a record, and the lease may continue. A later request must not
 		// conclude that it never ended here.
 		x.replica.ended(&ended.TxnMeta, endedAmbiguous)
@@ -709,6 +723,9 @@ func (x *execution) evaluate(i int) (err error) {
 	r, a, w := &x.batch.Requests[i], &x.answers[i], &x.writer
 	w.Weak = r.Lock == kvpb.LockNoKeyUpdate
 	w.Floor = r.RefreshFrom
+	if isWrite(r.Kind) || r.Kind == kvpb.AddSSTable || r.Kind == kvpb.Backfill {
+		x.effects.written = append(x.effects.written, spanOf(r))
+	}
 	switch r.Kind {
 	case kvpb.Put:
 		return w.Put(r.Key, r.Value, r.Sequence)
@@ -734,6 +751,8 @@ func (x *execution) evaluate(i int) (err error) {
 		return x.recoverTxn(r, a)
 	case kvpb.ResolveIntent, kvpb.ResolveIntentRange:
 		return x.resolveIntents(r, a)
+	case kvpb.FinalizeTxn, kvpb.DeleteTxn:
+		return x.cleanUpRecord(r, a)
 	case kvpb.PersistLocks:
 		return x.persistLocks(r, a)
 	case kvpb.GarbageCollect:
@@ -847,6 +866,9 @@ func (x *execution) resolveIntents(r *kvpb.Request, a *kvpb.Response) error {
 func (x *execution) applied() {
 	r := x.replica
 	r.intents.applied(x.lease.Sequence, x.writer.IntentsWritten, x.writer.IntentsRemoved)
+	if dead := r.dead.Load(); dead != nil && len(x.effects.written) > 0 {
+		dead.Written(x.effects.written) // A scan that counts this write must find its intents in the set above.
+	}
 	if len(x.writer.IntentsWritten) > 0 {
 		meta := x.txn.TxnMeta
 		meta.WriteTimestamp = x.writeAt
@@ -866,13 +888,13 @@ func (x *execution) applied() {
 	for _, change := range e.aborted {
 		r.setAborted(change.id, change.set)
 	}
-	if e.ended != nil {
+	for _, ended := range e.ended {
 		how := endedAborted
-		if e.ended.Status == kvpb.Committed {
+		if ended.Status == kvpb.Committed {
 			how = endedCommitted
 		}
-		r.ended(&e.ended.TxnMeta, how)
-		r.locks.TransactionUpdated(e.ended)
+		r.ended(&ended.TxnMeta, how)
+		r.locks.TransactionUpdated(ended)
 	}
 	if e.pushed != nil {
 		r.locks.TransactionUpdated(e.pushed)

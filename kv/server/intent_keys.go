@@ -129,7 +129,7 @@ func (k *intentKeys) split(start []byte) {
 	}
 }
 
-// maxNarrowed limits the number of intent keys that narrow returns for one batch.
+// maxNarrowed limits the number of intent keys that narrow returns for one batch, beyond one for each request.
 const maxNarrowed = 64
 
 // narrow appends the batch's keys that have intents to locked, in ascending order. known is false if the set is
@@ -148,6 +148,7 @@ func (k *intentKeys) narrow(locked [][]byte, x *execution, intents func() int64)
 	if k.keys.Len() == 0 {
 		return locked, true
 	}
+	most := maxNarrowed + len(x.batch.Requests)
 	for i := range x.batch.Requests {
 		r := &x.batch.Requests[i]
 		switch {
@@ -161,14 +162,14 @@ func (k *intentKeys) narrow(locked [][]byte, x *execution, intents func() int64)
 			locked = k.pointLocked(locked, r.Key)
 		default:
 			k.keys.Ascend(r.Key, func(key []byte) bool {
-				if bytes.Compare(key, r.EndKey) >= 0 || len(locked) > maxNarrowed {
+				if bytes.Compare(key, r.EndKey) >= 0 || len(locked) > most {
 					return false
 				}
 				locked = append(locked, key)
 				return true
 			})
 		}
-		if len(locked) > maxNarrowed {
+		if len(locked) > most {
 			return locked, false
 		}
 	}

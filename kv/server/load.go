@@ -13,7 +13,8 @@ import (
 type loadMeter struct {
 	reads, writes atomic.Int64 // total requests
 	// sample samples the requests for load-based splitting. It is nil unless the range is overloaded.
-	sample atomic.Pointer[splitSample]
+	sample   atomic.Pointer[splitSample]
+	gateways gatewayMeter
 
 	mu                   sync.Mutex
 	at                   time.Time // guarded by mu; the time of the last update
@@ -94,6 +95,7 @@ func (r *replica) noteRequest(b *kvpb.BatchRequest, writes bool) {
 	if sample := r.load.sample.Load(); sample != nil {
 		sample.add(spanOf(&b.Requests[0]))
 	}
+	r.load.gateways.note(b)
 	if writes {
 		r.load.writes.Add(1)
 	} else {
@@ -136,7 +138,9 @@ func (s *Server) trackLoad(ctx context.Context) {
 				continue // A split or a queue activated the range, not a request.
 			}
 			serves := isServed(r.raft, r.raft.Lease(now))
-			s.considerLoad(r, reads, writes, now.Time(), serves && helps)
+			// The parts of a range that one gateway uses would stay together, so splitting it would gain nothing.
+			r.load.gateways.advance()
+			s.considerLoad(r, reads, writes, now.Time(), serves && helps && r.load.gateways.steady() == 0)
 			if serves && s.wantsCleaning(r, now) {
 				s.queues.clean.add(r.raft.Range())
 			}

@@ -25,7 +25,8 @@ func (x *execution) persistLocks(r *kvpb.Request, a *kvpb.Response) error {
 		if err != nil {
 			return err
 		}
-		if intent != nil && intent.Txn.ID != x.id && (!intent.Weak || r.Lock != kvpb.LockKeyShare) {
+		if intent != nil && intent.Txn.ID != x.id && x.guard.Ended(intent.Txn.ID) == nil &&
+			(!intent.Weak || r.Lock != kvpb.LockKeyShare) {
 			return &kvpb.TransactionRetryError{Reason: kvpb.RetryLockLost, Key: r.Key}
 		}
 		if len(held) == 0 || held[0].Strength < r.Lock {

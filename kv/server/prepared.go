@@ -75,7 +75,7 @@ func (x *execution) finishPrepared(p *kvpb.PushArgs, record *kvpb.Transaction, a
 		status = kvpb.Committed
 	}
 	record.Status, record.Prepared, record.LastHeartbeat = status, &kvpb.Preparation{}, x.began
-	x.effects.ended = record
+	x.effects.ended = append(x.effects.ended, record)
 	return x.putRecord(record)
 }
 

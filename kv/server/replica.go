@@ -15,6 +15,7 @@ import (
 	"github.com/cairndb/cairn/kv/faultinject"
 	"github.com/cairndb/cairn/kv/keys"
 	"github.com/cairndb/cairn/kv/kvpb"
+	"github.com/cairndb/cairn/kv/mvcc"
 	"github.com/cairndb/cairn/raftstore"
 	"github.com/cairndb/cairn/raftstore/engine"
 	"github.com/cairndb/cairn/txn/hlc"
@@ -43,6 +44,9 @@ type replica struct {
 
 	// intents is the set of keys that have intents.
 	intents intentKeys
+	// dead caches the spans whose keys are all deleted. Like intents, it begins anew with each lease, and it is nil
+	// while a command with an ambiguous outcome may still apply.
+	dead atomic.Pointer[mvcc.DeadSpans]
 
 	mu      sync.Mutex
 	aborted map[kvpb.TxnID]struct{} // guarded by mu; a cache of the abort span
@@ -186,6 +190,7 @@ func (r *replica) prepare(l *raftstore.Lease, d *kvpb.RangeDescriptor) error {
 	if err := r.intents.load(l.Sequence, state, d); err != nil {
 		return err
 	}
+	r.dead.Store(new(mvcc.DeadSpans))
 	if err := r.restorePersistedLocks(d); err != nil {
 		return err
 	}

@@ -192,8 +192,9 @@ type execution struct {
 
 // effects holds the changes to in-memory state that follow once a batch has been applied.
 type effects struct {
-	ended    *kvpb.Transaction // finished by EndTxn or by a push
-	pushed   *kvpb.Transaction // pushed but still pending
+	ended    []*kvpb.Transaction // finished by EndTxn, a push or a recovery
+	written  []kvpb.Span         // the keys that may have received versions or intents
+	pushed   *kvpb.Transaction   // pushed but still pending
 	resolved []resolution
 	locked   []lockTaken
 	aborted  []abortChange
@@ -220,7 +221,12 @@ type abortChange struct {
 func (e *effects) reset() {
 	clear(e.resolved)
 	clear(e.locked)
-	*e = effects{resolved: e.resolved[:0], locked: e.locked[:0], aborted: e.aborted[:0]}
+	clear(e.ended)
+	clear(e.written)
+	*e = effects{
+		ended: e.ended[:0], written: e.written[:0], resolved: e.resolved[:0], locked: e.locked[:0],
+		aborted: e.aborted[:0],
+	}
 }
 
 var executions = sync.Pool{New: func() any { return new(execution) }}

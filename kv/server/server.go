@@ -316,7 +316,7 @@ func (p pusher) Resolve(ctx context.Context, spans []kvpb.Span, txn *kvpb.Transa
 // spans.
 func appendResolutions(requests []kvpb.Request, spans []kvpb.Span, txn *kvpb.Transaction, poison bool) []kvpb.Request {
 	args := txn.Resolution()
-	args.Poison = poison
+	args.Poison, args.Receipts = poison, len(txn.LockSpans) > 0 && txn.Status == kvpb.Committed // It is a record.
 	for _, span := range spans {
 		kind := kvpb.ResolveIntent
 		if len(span.EndKey) > 0 {

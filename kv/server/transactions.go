@@ -187,7 +187,7 @@ func (x *execution) endTxn(r *kvpb.Request, a *kvpb.Response) error {
 		x.effects.resolved = append(x.effects.resolved, resolution{args, span})
 	}
 	t.LockSpans, t.InFlightWrites = rest, nil
-	x.effects.ended = t
+	x.effects.ended = append(x.effects.ended, t)
 	a.Txn = t
 	if t.Status == kvpb.Aborted {
 		if err := x.updateAbortSpan(args, false); err != nil {
@@ -340,7 +340,7 @@ func (x *execution) pushTxn(r *kvpb.Request, a *kvpb.Response) error {
 	}
 	if abort {
 		t.Status = kvpb.Aborted
-		x.effects.ended = t
+		x.effects.ended = append(x.effects.ended, t)
 		if recorded {
 			return x.putRecord(t)
 		}

@@ -14,14 +14,15 @@ import (
 //	EndTxn ── record: STAGING at ts, in flight {b, c} ──┐
 //	Put b  ── intent at or below ts ────────────────────┼→ implicitly committed
 //	Put c  ── intent at or below ts ────────────────────┘
-//	second EndTxn, in the background ── record: COMMITTED (explicitly) ── intents resolved
+//	AnnounceCommit ── the leaseholders release the locks, and read past the intents
+//	later, for many transactions at once: FinalizeTxn (record: COMMITTED) ── ResolveIntent ── DeleteTxn
 //
 // The transaction is committed if and only if its record is COMMITTED, or its record is STAGING and every in-flight
-// write has an intent with the record's epoch and the write's sequence number at or below the record's timestamp. It
-// follows that:
+// write has an intent with the record's epoch and the write's sequence number at or below the record's timestamp, or a
+// receipt for it. It follows that:
 //
-//   - No intent of a staging transaction may be resolved before its record is COMMITTED or ABORTED, because that would
-//     destroy the evidence.
+//   - An intent that is resolved while the record is STAGING must leave a receipt, because it is the evidence of the
+//     commit. That happens only after an announcement, when the next writer of the key arrives.
 //   - Only the coordinator and recovery, which first queries the writes, may change a STAGING record. The coordinator
 //     does so only if a write was refused for a permanent reason (a newer version or a later read), so that it can
 //     never succeed at or below the timestamp. Otherwise it runs recovery too.
@@ -96,11 +97,53 @@ func (x *execution) queryIntent(r *kvpb.Request, a *kvpb.Response) error {
 		return err
 	}
 	want := &r.Push.Pushee
-	a.Found = intent != nil && intent.Has(want)
+	if a.Found = intent != nil && intent.Has(want); !a.Found {
+		if a.Found, err = x.reader.HasReceipt(r.Key, want.ID); err != nil {
+			return err
+		}
+	}
 	if !a.Found {
 		x.replica.reads.add(kvpb.Span{Key: r.Key}, want.WriteTimestamp, kvpb.TxnID{})
 	}
 	return nil
+}
+
+// announceCommits evaluates a batch of AnnounceCommit requests.
+func (x *execution) announceCommits() error {
+	for i := range x.batch.Requests {
+		r := &x.batch.Requests[i]
+		if r.Kind != kvpb.AnnounceCommit {
+			return &requestError{i, malformed("announcements cannot be mixed with other requests")}
+		}
+		x.replica.locks.CommitAnnounced(r.Resolve, r.Key)
+	}
+	return nil
+}
+
+// cleanUpRecord evaluates a FinalizeTxn or a DeleteTxn request.
+func (x *execution) cleanUpRecord(r *kvpb.Request, a *kvpb.Response) error {
+	meta := &r.Resolve.Txn
+	if r.Kind == kvpb.DeleteTxn {
+		return x.writer.Batch.Delete(recordKey(meta), nil)
+	}
+	record, err := x.server.loadRecord(meta)
+	if err != nil || record == nil {
+		return err
+	}
+	a.Found = record.Status == kvpb.Committed
+	if record.Status != kvpb.Staging || record.Epoch != meta.Epoch || record.WriteTimestamp != meta.WriteTimestamp {
+		return nil
+	}
+	a.Found = true
+	return x.finalize(record, kvpb.Committed)
+}
+
+// finalize stores the final status of a staging or pending transaction.
+func (x *execution) finalize(record *kvpb.Transaction, status kvpb.TxnStatus) error {
+	record.Status, record.InFlightWrites = status, nil
+	record.LastHeartbeat = x.began // Record when the transaction ended.
+	x.effects.ended = append(x.effects.ended, record)
+	return x.putRecord(record)
 }
 
 // recoverTxn evaluates a RecoverTxn request.
@@ -134,11 +177,8 @@ func (x *execution) recoverTxn(r *kvpb.Request, a *kvpb.Response) error {
 	default:
 		record.Status = kvpb.Aborted
 	}
-	record.InFlightWrites = nil
-	record.LastHeartbeat = x.began // Record when the transaction ended.
 	a.Txn, a.Found = record, true
-	x.effects.ended = record
-	return x.putRecord(record)
+	return x.finalize(record, record.Status)
 }
 
 // settleUnrecorded determines the outcome of a transaction without a record. If it has not committed yet, it is
@@ -148,7 +188,7 @@ func (x *execution) settleUnrecorded(meta *kvpb.TxnMeta, a *kvpb.Response) error
 	a.Txn = t
 	if may, _ := x.replica.mayRecord(meta, *x.since); may {
 		a.Found = true
-		x.effects.ended = t
+		x.effects.ended = append(x.effects.ended, t)
 		return nil
 	}
 	switch how, at := x.server.ended.outcome(meta.ID); how {

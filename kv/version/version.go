@@ -51,8 +51,10 @@ const (
 	Eighth Version = 8
 	// Ninth adds the features for operating a cluster.
 	Ninth Version = 9
-	// Tenth makes transactions and imports that span several nodes faster.
+	// Tenth lets all nodes take part in an import.
 	Tenth Version = 10
+	// Eleventh makes transactions that span several ranges cheaper.
+	Eleventh Version = 11
 )
 
 // The features. The value of each is the version that introduced it.
@@ -123,6 +125,9 @@ const (
 	// ConcurrentLoads lets several nodes load one index. An older leaseholder would take a key that another node has
 	// just loaded for the result of a retry, and would miss the duplicate.
 	ConcurrentLoads = Tenth
+	// AnnouncedCommits enables kvpb.AnnounceCommit, kvpb.FinalizeTxn and kvpb.DeleteTxn. The recovery of an older node
+	// would not know the receipts of intents that were resolved early.
+	AnnouncedCommits = Eleventh
 )
 
 // Binary is the range of cluster versions that a binary supports.
@@ -134,7 +139,7 @@ type Binary struct {
 }
 
 // This describes the running binary.
-var This = Binary{Own: Tenth, Oldest: First}
+var This = Binary{Own: Eleventh, Oldest: First}
 
 // OrFirst returns b, or the first release if b is zero because the binary reported no version.
 func (b Binary) OrFirst() Binary {

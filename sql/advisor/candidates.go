@@ -158,7 +158,7 @@ func (u *use) addSpans(scan *plan.Scan) {
 	for i, k := range scan.Index.Columns {
 		if i < len(span.Equal) {
 			u.equal = append(u.equal, keyColumn{column: k.Column})
-		} else if i == len(span.Equal) && (span.Low != nil || span.High != nil) {
+		} else if i == len(span.Equal) && (span.Low != nil || span.High != nil || span.NotNull) {
 			u.compared = append(u.compared, keyColumn{column: k.Column})
 		}
 	}

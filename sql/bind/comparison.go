@@ -181,7 +181,17 @@ func (b *binder) between(s *scope, e *parser.Between) (plan.Scalar, error) {
 	if err != nil {
 		return nil, err
 	}
-	low, high, err := b.pair(s, e.Low, e.High)
+	low, err := b.scalar(s, e.Low)
+	if err != nil {
+		return nil, err
+	}
+	if p, ok := low.(*plan.Parameter); ok && p.T == types.Unknown && x.Type() != types.Unknown && !e.LooseCoercion {
+		// The first comparison gives the parameter its type before the upper bound uses it, as in $1 AND $1 + 10.
+		if _, err := b.operatorIn(e.Schema, ">=", x, low, e.Position, leftmost(e.Low)); err != nil {
+			return nil, err
+		}
+	}
+	high, err := b.scalar(s, e.High)
 	if err != nil {
 		return nil, err
 	}

@@ -61,13 +61,9 @@ type appendScan struct {
 
 // scanMember reads one member of an appendScan.
 type scanMember struct {
-	Operator
-	table     *catalog.Table
-	positions []int // of the Append's columns in the operator's batches
-	rows      int   // since Open
-	// batch is the current batch of a merge, whose rows before number next have been returned.
-	batch *vector.Batch
-	next  int
+	mergeInput
+	table *catalog.Table
+	rows  int // since Open
 }
 
 func (b *builder) append(n *plan.Append) (Operator, schema, error) {
@@ -148,7 +144,7 @@ func (a *appendScan) compile(ctx context.Context, t *catalog.Table) (*scanMember
 		return nil, err
 	}
 	positions, err := s.positions(a.node.Output())
-	return &scanMember{Operator: op, table: t, positions: positions}, err
+	return &scanMember{mergeInput: mergeInput{Operator: op, positions: positions}, table: t}, err
 }
 
 // closeLast closes the last of the open members.
@@ -224,12 +220,7 @@ func (a *appendScan) merge(ctx context.Context) (*vector.Batch, error) {
 	}
 	prepareVectors(a.out.Columns, vector.Size)
 	for a.out.Length = 0; a.out.Length < vector.Size; heap.Fix(h, 0) {
-		m := h.members[0]
-		for i, p := range m.positions {
-			a.out.Columns[i].Copy(a.out.Length, m.batch.Columns[p], m.batch.Row(m.next))
-		}
-		a.out.Length++
-		if m.next++; m.next == m.batch.Length {
+		if !h.members[0].emit(&a.out) {
 			h.Push(heap.Pop(h)) // It waits behind the heap for the next call.
 			break
 		}
@@ -262,18 +253,5 @@ func (h *mergeHeap) Pop() any {
 
 func (h *mergeHeap) Less(i, j int) bool {
 	a, b := h.members[i], h.members[j]
-	m, n := a.batch.Row(a.next), b.batch.Row(b.next)
-	for _, k := range h.keys {
-		x, y := a.batch.Columns[a.positions[k.position]], b.batch.Columns[b.positions[k.position]]
-		if x.Null(m) != y.Null(n) {
-			return x.Null(m) == k.nullsFirst
-		}
-		if x.Null(m) {
-			continue
-		}
-		if c := compareVectors(x, m, y, n); c != 0 {
-			return c < 0 != k.descending
-		}
-	}
-	return a.table.ID < b.table.ID
+	return cmp.Or(a.compare(&b.mergeInput, h.keys), cmp.Compare(a.table.ID, b.table.ID)) < 0
 }

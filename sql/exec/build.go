@@ -31,6 +31,7 @@ type builder struct {
 	depth int
 	// demand tells the node that is built next how many of its rows its consumer is certain to read. See demand.go.
 	demand  demand
+	goal    rowGoal
 	effects effects
 	// canRetryRowByRow is set while compiling the expressions of an operator that can retry a batch one row at a time.
 	// Such expressions fail with errBatchTooLarge when their results for a whole batch take too much memory.
@@ -104,10 +105,10 @@ func (b *builder) schemaOf(ids []plan.ColumnID) schema {
 
 // build compiles a node and its inputs into operators.
 func (b *builder) build(n plan.Node) (Operator, schema, error) {
-	demand, bounded := b.demand, b.canRetryRowByRow
-	b.demand, b.canRetryRowByRow = demandOnInputs(n, demand), false
+	demand, goal, bounded := b.demand, b.goal, b.canRetryRowByRow
+	b.demand, b.goal, b.canRetryRowByRow = demandOnInputs(n, demand), goal.onInputs(n), false
 	op, s, err := b.node(n)
-	b.demand, b.canRetryRowByRow = demand, bounded
+	b.demand, b.goal, b.canRetryRowByRow = demand, goal, bounded
 	if err != nil {
 		return nil, nil, err
 	}

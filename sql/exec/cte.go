@@ -77,7 +77,7 @@ func (b *builder) with(n *plan.With) (Operator, schema, error) {
 			b.depth++
 		}
 		c := &materializedCTE{dispatch: slices.Index(t.Columns, t.Dispatch)}
-		query, s, err := b.buildFor(func() int { return c.demand.rows() }, t.Query)
+		query, s, err := b.buildFor(func() int { return c.demand.rows() }, rowGoal{}, t.Query)
 		if !t.SetsRowCount {
 			b.depth--
 		}

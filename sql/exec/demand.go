@@ -68,11 +68,11 @@ func demandOnInputs(n plan.Node, d demand) demand {
 	return d // Each input row produces at most one output row.
 }
 
-// buildFor builds a node whose consumer has the given demand.
-func (b *builder) buildFor(d demand, n plan.Node) (Operator, schema, error) {
-	outer := b.demand
-	defer func() { b.demand = outer }()
-	b.demand = d
+// buildFor builds a node whose consumer has the given demand and goal.
+func (b *builder) buildFor(d demand, g rowGoal, n plan.Node) (Operator, schema, error) {
+	outerDemand, outerGoal := b.demand, b.goal
+	defer func() { b.demand, b.goal = outerDemand, outerGoal }()
+	b.demand, b.goal = d, g
 	return b.build(n)
 }
 

@@ -124,6 +124,8 @@ type runtime struct {
 	ctx context.Context
 	// view is the read view of the execution. See read_view.go.
 	view txn.View
+	// candidates holds the reads of SKIP LOCKED.
+	candidates txn.Candidates
 	// writers are the table writers of the plan's nodes. modifyingCTEs is set if a CTE updates or deletes rows.
 	writers       []*tableWriter
 	modifyingCTEs bool

@@ -42,7 +42,9 @@ type subquery struct {
 	hashed     bool
 	hashColumn int
 	set        valueSet
-	inSet      bool // all values fitted in the set
+	// rows takes the place of set for "= ANY" on several columns. It is nil otherwise.
+	rows  *rowSet
+	inSet bool // all values fitted in the set
 
 	execution uint64
 	ready     bool // result or set has been computed, for an uncorrelated subquery
@@ -70,7 +72,7 @@ func (b *builder) subquery(e *plan.Subquery, s schema) (scalar, error) {
 			e.Kind == plan.Any && (len(e.Outer) > 0 || !isEquality(e.Comparison)) {
 			d = nextRowOnly
 		}
-		if q.query, inner, err = b.buildFor(d, e.Query); err != nil {
+		if q.query, inner, err = b.buildFor(d, rowGoal{}, e.Query); err != nil {
 			return err
 		}
 		if e.Comparison != nil && len(e.Outer) == 0 && b.effects.calls > calls {
@@ -79,7 +81,9 @@ func (b *builder) subquery(e *plan.Subquery, s schema) (scalar, error) {
 		if e.Comparison != nil {
 			bounded := b.canRetryRowByRow
 			b.canRetryRowByRow = false
-			q.comparison, err = b.scalar(e.Comparison, inner)
+			if q.comparison, err = b.scalar(e.Comparison, inner); err == nil && len(e.Outer) == 0 {
+				q.rows, err = b.rowSet(e, inner)
+			}
 			b.canRetryRowByRow = bounded
 		}
 		return err
@@ -108,6 +112,8 @@ func (b *builder) subquery(e *plan.Subquery, s schema) (scalar, error) {
 	}
 	if e.Kind == plan.Any && len(q.outer) == 0 {
 		q.setUpHash(e, inner)
+	} else {
+		q.rows = nil
 	}
 	return q, nil
 }
@@ -159,7 +165,7 @@ func (q *subquery) eval(b *vector.Batch, r rows) (*vector.Vector, error) {
 		}
 		q.leftRows = append(q.leftRows, v)
 	}
-	if q.hashed && !q.ready {
+	if (q.hashed || q.rows != nil) && !q.ready {
 		if q.failure == nil {
 			q.failure = q.fillSet()
 		}
@@ -201,6 +207,12 @@ func (q *subquery) forRow(b *vector.Batch, i int) (types.Datum, error) {
 		d := v.Datum(i)
 		q.rt.setOuter(q.placeholders[k], d)
 		q.key = appendExactEncoding(q.key, v.Type, d)
+	}
+	if q.rows != nil && q.inSet {
+		if err := q.rt.env.Types.Interrupted(); err != nil {
+			return types.DNull, err
+		}
+		return q.rows.contains()
 	}
 	if d, ok := q.cache[string(q.key)]; ok && !q.volatile {
 		return d, nil
@@ -340,7 +352,11 @@ func (q *subquery) fillSet() error {
 		return err
 	}
 	defer q.query.Close()
-	q.set.reset(q.set.t)
+	if q.rows != nil {
+		q.rows.reset()
+	} else {
+		q.set.reset(q.set.t)
+	}
 	taken := int64(0)
 	for {
 		b, err := q.query.Next(ctx)
@@ -351,18 +367,31 @@ func (q *subquery) fillSet() error {
 			q.ready, q.inSet = true, true
 			return nil
 		}
-		bytes := int64(0)
-		for n := range b.Length {
-			d := b.Columns[q.hashColumn].Datum(b.Row(n))
-			bytes += int64(len(d.S)) + 32
-			q.set.add(d)
+		bytes, err := q.addToSet(b)
+		if err != nil {
+			return err
 		}
 		if !q.rt.memory.tryGrow(bytes) {
 			// Fall back to running the query for each value that is looked up.
 			q.ready, q.inSet = true, false
-			q.set = valueSet{t: q.set.t}
+			if q.set = (valueSet{t: q.set.t}); q.rows != nil {
+				q.rows.reset()
+			}
 			return q.rt.memory.resize(q.rt.memory.used - taken)
 		}
 		taken += bytes
 	}
+}
+
+// addToSet adds a batch of the query's rows to the set, and returns the memory that they take in bytes.
+func (q *subquery) addToSet(b *vector.Batch) (bytes int64, _ error) {
+	if q.rows != nil {
+		return q.rows.add(b)
+	}
+	for n := range b.Length {
+		d := b.Columns[q.hashColumn].Datum(b.Row(n))
+		bytes += int64(len(d.S)) + 32
+		q.set.add(d)
+	}
+	return bytes, nil
 }

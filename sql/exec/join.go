@@ -1,6 +1,8 @@
 package exec
 
 import (
+	"slices"
+
 	"github.com/cairndb/cairn/sql/plan"
 	"github.com/cairndb/cairn/sql/vector"
 )
@@ -14,8 +16,12 @@ func (b *builder) join(n *plan.Join) (Operator, schema, error) {
 	var right Operator
 	var rightSchema schema
 	before := b.effects
+	var goal rowGoal
+	if n.Method == plan.Merge || n.BindsValues() {
+		goal = b.goal
+	}
 	uses, err := b.inner(func() (err error) {
-		right, rightSchema, err = b.buildFor(demandOnRight(n, b.demand), n.Right)
+		right, rightSchema, err = b.buildFor(demandOnRight(n, b.demand), goal, n.Right)
 		return err
 	})
 	if err != nil {
@@ -29,6 +35,10 @@ func (b *builder) join(n *plan.Join) (Operator, schema, error) {
 			lateral = true
 			outer = append(outer, u)
 		}
+	}
+	if n.BindsValues() {
+		j := &valuesJoin{rt: b.rt, left: left, right: right, outer: outer, values: newVectors(leftSchema.types())}
+		return j, slices.Concat(leftSchema, rightSchema), nil
 	}
 	p, out, err := b.joinOutput(n.Kind, leftSchema, rightSchema, n.On)
 	if err != nil {

@@ -3,7 +3,6 @@ package exec
 import (
 	"context"
 
-	"github.com/cairndb/cairn/kv/kvpb"
 	"github.com/cairndb/cairn/sql/pgerror"
 	"github.com/cairndb/cairn/sql/plan"
 	"github.com/cairndb/cairn/sql/rowenc"
@@ -108,7 +107,7 @@ func (j *indexJoin) read(ctx context.Context) error {
 		j.selection = append(j.selection, int32(b.Row(n)))
 		j.found, bytes = j.found+1, bytes+len(entry.Value)
 	}
-	if j.batch == nil && j.found < b.Length && j.node.Lock.Strength == kvpb.LockNone {
+	if j.batch == nil && j.found < b.Length && j.node.Lock == (plan.Locking{}) {
 		return pgerror.Newf(pgerror.DataCorrupted, "index entries of table %q point to rows that do not exist",
 			j.node.Table.Name)
 	}

@@ -31,6 +31,7 @@ type lookupReader struct {
 	fetcher  fetcher
 	locker   *rowLocker // set for locking lookups in a secondary index
 	anyOrder bool       // see allowAnyOrder
+	offset   *limit     // a limit whose OFFSET is skipped without lookups, or nil
 	counted  bool       // each lookup counts as an index scan in the statistics views
 
 	taken int  // input rows read since Open
@@ -158,12 +159,15 @@ func (l *lookupReader) sort() {
 
 // take returns the next input batch, and appends the spans of its rows to wanted.
 func (l *lookupReader) take(ctx context.Context) (b *vector.Batch, keyBytes int, err error) {
-	if !l.ended {
-		b, err = l.input.Next(ctx)
-	}
-	if err != nil || b == nil {
-		l.ended = err == nil
-		return nil, 0, err
+	for b == nil {
+		if !l.ended {
+			b, err = l.input.Next(ctx)
+		}
+		if err != nil || b == nil {
+			l.ended = err == nil
+			return nil, 0, err
+		}
+		b = l.afterOffset(b)
 	}
 	if l.vectors, err = appendValues(l.vectors[:0], l.key, b); err != nil {
 		if l.input.retrySingly(err) {
@@ -197,6 +201,22 @@ func (l *lookupReader) take(ctx context.Context) (b *vector.Batch, keyBytes int,
 		l.wanted, keyBytes = append(l.wanted, w), keyBytes+len(w.start)+len(w.end)
 	}
 	return b, keyBytes, nil
+}
+
+// afterOffset returns the rows of a batch that the OFFSET does not skip, or nil if there are none.
+func (l *lookupReader) afterOffset(b *vector.Batch) *vector.Batch {
+	switch skipped := l.offset.discard(b.Length); skipped {
+	case 0:
+		return b
+	case b.Length:
+		return nil
+	default:
+		rest := &vector.Batch{Columns: b.Columns, Length: b.Length - skipped}
+		for n := skipped; n < b.Length; n++ {
+			rest.Selection = append(rest.Selection, int32(b.Row(n)))
+		}
+		return rest
+	}
 }
 
 // start passes the wanted spans to the fetcher.

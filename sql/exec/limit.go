@@ -2,6 +2,7 @@ package exec
 
 import (
 	"context"
+	"slices"
 
 	"github.com/cairndb/cairn/sql/pgerror"
 	"github.com/cairndb/cairn/sql/plan"
@@ -22,8 +23,11 @@ type limit struct {
 }
 
 func (b *builder) limit(n *plan.Limit) (Operator, schema, error) {
-	l := &limit{demand: b.demand}
-	op, s, err := b.buildFor(l.demandOnInput, n.Input)
+	l, goal := &limit{demand: b.demand}, b.goal
+	if n.Count != nil {
+		goal = rowGoal{l, n.Input.Estimated().Rows}
+	}
+	op, s, err := b.buildFor(l.demandOnInput, goal, n.Input)
 	if err != nil {
 		return nil, nil, err
 	}
@@ -42,8 +46,20 @@ func (b *builder) limit(n *plan.Limit) (Operator, schema, error) {
 			return nil, nil, err
 		}
 	}
-	if counted, ok := countedInput(op).(*scan); ok {
-		counted.limit = l
+	switch counted := countedInput(op).(type) {
+	case *sorter:
+		if !n.WithTies && counted.limit == 0 {
+			counted.above = l
+		}
+	case *scan:
+		if n.Offset != nil && len(counted.filter) == 0 && counted.node.Lock.Strength == 0 && isSkippable(n.Input) {
+			counted.offset = l
+		}
+	case *indexJoin:
+		if n.Offset != nil && len(counted.filter) == 0 && counted.node.Lock == (plan.Locking{}) &&
+			isSkippable(n.Input) {
+			counted.offset = l
+		}
 	}
 	if n.WithTies {
 		if l.keys, err = sortKeys(n.Keys, s); err != nil {
@@ -52,6 +68,25 @@ func (b *builder) limit(n *plan.Limit) (Operator, schema, error) {
 		l.ties = newRowStore(b.rt, s.types())
 	}
 	return l, s, nil
+}
+
+// isSkippable reports whether the projections at the top of n need not be computed for the rows that OFFSET discards.
+func isSkippable(n plan.Node) bool {
+	p, ok := n.(*plan.Project)
+	return !ok || isSkippable(p.Input) && !slices.ContainsFunc(p.Items, func(i plan.Item) bool {
+		return plan.IsVolatile(i.Value) || hasEffects(i.Value)
+	})
+}
+
+// discard lets the operator below skip rows of the OFFSET itself, before it decodes or fetches them. It returns how
+// many of the next n rows to skip. l may be nil.
+func (l *limit) discard(n int) int {
+	if l == nil || l.skip == 0 {
+		return 0
+	}
+	n = int(min(int64(n), l.skip))
+	l.skip -= int64(n)
+	return n
 }
 
 // demandOnInput returns how many more input rows are certain to be read: the rest of the OFFSET, plus the rest of the

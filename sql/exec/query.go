@@ -295,6 +295,7 @@ func (q *Query) Close() error {
 	rt := q.prepared.rt
 	rt.keyChecks.reset()
 	rt.after.reset()
+	rt.candidates.Release()
 	rt.ownRows = nil
 	for _, release := range rt.atEnd {
 		release()

@@ -13,7 +13,9 @@ import (
 
 // send sends a batch under the execution's read view. Every request of the executor goes through it.
 func (rt *runtime) send(ctx context.Context, b *txn.Batch) ([]kvpb.Response, error) {
-	b.View, b.Changes = &rt.view, rt.writes
+	if b.View, b.Changes = &rt.view, rt.writes; b.Wait == kvpb.WaitSkip {
+		b.Candidates = &rt.candidates
+	}
 	responses, err := rt.env.Txn.Send(ctx, b)
 	// Only a locking read must skip the rows that the transaction has modified since the read view was taken. A
 	// statement that writes without data-modifying CTEs needs no such check, because it never reads a row again after

@@ -27,8 +27,9 @@ type scan struct {
 	fetcher    fetcher
 	locker     *rowLocker // set for a locking scan of a secondary index
 	page       []kvpb.KeyValue
-	left       int64  // rows that may still be returned, or -1 for no limit
-	limit      *limit // the LIMIT directly above, if any; it is opened before the scan
+	left       int64 // rows that may still be returned, or -1 for no limit
+	goal       rowGoal
+	offset     *limit // a limit whose OFFSET the scan skips, or nil
 	types      []*types.T
 	scratch    []types.Datum
 	ranges     []keySpan
@@ -37,6 +38,7 @@ type scan struct {
 	pushDown     bool
 	anyOrder     bool          // see allowAnyOrder
 	bloomFilters []bloomFilter // added by hash joins above, between Open and the first Next
+	skipping     bool          // rows of the OFFSET may be left; it is cleared before any read-ahead begins
 	begun        bool          // Next was called since Open
 	// error that the filter raised for a row; reported after the rows before it have been returned
 	failure error
@@ -88,7 +90,7 @@ func tableSchema(t *catalog.Table, columns []plan.TableColumn) (schema, []catalo
 
 func (b *builder) scan(n *plan.Scan) (Operator, schema, error) {
 	s, wanted := tableSchema(n.Table, n.Columns)
-	op := &scan{rt: b.rt, node: n, layout: rowenc.NewLayout(n.Table, n.Index), types: s.types()}
+	op := &scan{rt: b.rt, node: n, goal: b.goal, layout: rowenc.NewLayout(n.Table, n.Index), types: s.types()}
 	var err error
 	if op.decoder, err = rowenc.NewDecoder(op.layout, wanted); err != nil {
 		return nil, nil, err
@@ -161,9 +163,11 @@ func (s *scan) Open(ctx context.Context) error {
 	first := s.node.LimitHint
 	if s.left > 0 && len(s.filter) == 0 {
 		first = s.left
-	} else if l := s.limit; l != nil && l.left > 0 && len(s.filter) == 0 {
-		// Size the first page by the LIMIT above. The planner could not do so if the limit is a parameter.
-		first = min(l.skip, lastPageRows) + min(l.left, lastPageRows)
+	} else if expected := s.goal.firstPage(s.node); expected > 0 {
+		first = expected
+	}
+	if first > 0 && s.node.Lock == (plan.Locking{Wait: kvpb.WaitSkip}) {
+		first += otherWorkers
 	}
 	if err := s.chooseSource(first); err != nil {
 		return err
@@ -171,9 +175,14 @@ func (s *scan) Open(ctx context.Context) error {
 	s.count()
 	s.pushDown = s.shouldPushDown(ctx)
 	s.bloomFilters, s.begun = nil, false
+	s.skipping = s.offset != nil && s.source == nil && !s.pushDown
 	s.fetcher.start(s.ranges, nil, first)
 	return nil
 }
+
+// otherWorkers is the number of additional candidates that SKIP LOCKED fetches at first, because others have probably
+// locked some.
+const otherWorkers = 8
 
 // count records the scan for the statistics views. Reading the whole primary index is a sequential scan.
 func (s *scan) count() {
@@ -361,6 +370,15 @@ func (s *scan) read(ctx context.Context, out *scanned) (more bool, err error) {
 			}
 		} else if s.source == nil {
 			s.fetcher.readAhead(ctx)
+		}
+		if s.skipping {
+			skipped := s.offset.discard(len(s.page))
+			if s.page = s.page[skipped:]; s.left > 0 {
+				s.left -= int64(skipped)
+			}
+			if s.skipping = len(s.page) == 0; s.skipping {
+				continue
+			}
 		}
 		n := min(len(s.page), vector.Size)
 		if s.left > 0 && len(s.filter) == 0 {

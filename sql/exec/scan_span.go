@@ -19,6 +19,7 @@ type indexSpan struct {
 	nullEqual                   []bool
 	low, high                   scalar
 	lowInclusive, highInclusive bool
+	notNull                     bool
 }
 
 func (b *builder) spans(spans []plan.Span) ([]indexSpan, error) {
@@ -29,7 +30,7 @@ func (b *builder) spans(spans []plan.Span) ([]indexSpan, error) {
 		if to.equal, err = b.scalars(from.Equal, nil); err != nil {
 			return nil, err
 		}
-		to.nullEqual = from.NullEqual
+		to.nullEqual, to.notNull = from.NullEqual, from.NotNull
 		if from.Low != nil {
 			to.lowInclusive = from.Low.Inclusive
 			if to.low, err = b.scalar(from.Low.Value, nil); err != nil {
@@ -80,7 +81,7 @@ func (x *indexSpan) appendKeySpans(spans []keySpan, l *rowenc.Layout, scratch *[
 // appendRange appends the span of the keys with a prefix whose next column, at the given position, is within the
 // bounds.
 func (x *indexSpan) appendRange(spans []keySpan, l *rowenc.Layout, prefix []byte, position int) ([]keySpan, error) {
-	if x.low == nil && x.high == nil {
+	if x.low == nil && x.high == nil && !x.notNull {
 		return append(spans, keySpan{prefix, keys.PrefixEnd(prefix)}), nil
 	}
 	s, ok, err := x.ranged(l, prefix, position)

@@ -2,6 +2,7 @@ package exec
 
 import (
 	"context"
+	"math"
 	"strconv"
 
 	"github.com/cairndb/cairn/sql/plan"
@@ -13,9 +14,10 @@ import (
 type sorter struct {
 	*rowSorter
 	input  Operator
-	left   int64 // rows remaining under the limit, or -1 if there is none
-	filled bool  // the rowSorter has rows to return
-	end    bool  // the input is exhausted
+	above  *limit // a LIMIT whose count was unknown during planning, or nil
+	left   int64  // rows remaining under the limit, or -1 if there is none
+	filled bool   // the rowSorter has rows to return
+	end    bool   // the input is exhausted
 	// These fields are used for an incremental sort. presorted lists the columns by which the input is already sorted,
 	// and groupKey holds their values for the current group. The next input row is row number at of batch.
 	presorted []int
@@ -54,6 +56,11 @@ func (s *sorter) Open(ctx context.Context) error {
 	s.reset()
 	s.peak, s.disk = 0, 0
 	s.filled, s.end, s.batch = false, false, nil
+	if l := s.above; l != nil {
+		if s.limit = 0; l.left > 0 && max(l.left, l.skip) < math.MaxInt32 {
+			s.limit = l.left + l.skip
+		}
+	}
 	s.left = -1
 	if s.limit > 0 {
 		s.left = s.limit

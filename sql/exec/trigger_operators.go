@@ -33,7 +33,7 @@ type rowTriggers struct {
 }
 
 func (b *builder) rowTriggers(n *plan.RowTriggers) (Operator, schema, error) {
-	op, s, err := b.buildFor(nil, n.Input)
+	op, s, err := b.buildFor(nil, rowGoal{}, n.Input)
 	if err != nil {
 		return nil, nil, err
 	}

@@ -117,9 +117,10 @@ type windowView struct {
 	frameRow int
 	runs     [3]interval
 	// For an aggregate, state has accumulated the rows in covered, and result is its value.
-	state   types.Accumulator
-	covered [3]interval
-	result  types.Datum
+	state     types.Accumulator
+	covered   [3]interval
+	result    types.Datum
+	arguments []types.Datum // see read
 }
 
 // Argument returns an argument's value at a row.
@@ -188,8 +189,9 @@ func (v *windowView) cut(from, to, keep, keepEnd int) {
 	v.runs = [3]interval{clip(whole.start, from), clip(keep, keepEnd), clip(to, whole.end)}
 }
 
-// aggregate computes an aggregate over a row's frame. If the frame extends the previous one at its end, the new rows
-// are added to the existing state. Any other frame is computed from scratch.
+// aggregate computes an aggregate over a row's frame. If the frame has only moved forward, the state is updated with
+// the rows that have entered it and, if the aggregate can do that, with those that have left. Any other frame is
+// computed from scratch.
 func (v *windowView) aggregate(i int) (types.Datum, error) {
 	v.setFrame(i)
 	if v.err != nil || v.state != nil && v.covered == v.runs {
@@ -200,7 +202,7 @@ func (v *windowView) aggregate(i int) (types.Datum, error) {
 	}
 	empty := func(r interval) bool { return r.start == r.end }
 	grows := v.state != nil && empty(v.runs[1]) && empty(v.runs[2]) && empty(v.covered[1]) && empty(v.covered[2]) &&
-		v.covered[0].start == v.runs[0].start && v.covered[0].end <= v.runs[0].end
+		v.covered[0].end <= v.runs[0].end && v.advanceStart(v.runs[0].start)
 	from, env := v.covered[0].end, v.window.rt.env.Types
 	v.item.memory.begin(env)
 	defer v.item.memory.end(v.window.rt, env)
@@ -227,32 +229,54 @@ func (v *windowView) aggregate(i int) (types.Datum, error) {
 	return v.result, err
 }
 
-// add adds a row to the state, unless FILTER or a NULL argument excludes it.
-func (v *windowView) add(row int) error {
+// advanceStart removes the covered rows before start from the state. If it fails, the state is unusable.
+func (v *windowView) advanceStart(start int) bool {
+	from := v.covered[0].start
+	remover, can := v.state.(types.Remover)
+	if !can || start <= from || start >= v.covered[0].end {
+		return start == from
+	}
+	for row := from; row < start; row++ {
+		if counts, err := v.read(row); err != nil || counts && !remover.Remove(v.arguments) {
+			return false
+		}
+	}
+	return true
+}
+
+// read sets v.arguments to those of a row, and reports whether the row counts despite FILTER and NULL arguments.
+func (v *windowView) read(row int) (counts bool, _ error) {
 	rows, at, err := v.window.row(v.first + row)
 	if err != nil {
-		return err
+		return false, err
 	}
 	if v.item.filter >= 0 {
 		c := &rows.columns[v.item.filter]
 		if c.null(at) || c.ints[at] == 0 {
-			return nil
+			return false, nil
 		}
 	}
-	var scratch [4]types.Datum
-	datums := scratch[:0]
+	v.arguments = v.arguments[:0]
 	for _, argument := range v.item.arguments {
 		d := rows.columns[argument].datum(at)
 		if d.Null && !v.item.function.CalledOnNull {
-			return nil
+			return false, nil
 		}
-		datums = append(datums, d)
+		v.arguments = append(v.arguments, d)
+	}
+	return true, nil
+}
+
+// add adds a row to the state if it counts.
+func (v *windowView) add(row int) error {
+	if counts, err := v.read(row); !counts {
+		return err
 	}
 	env := v.window.rt.env.Types
 	if err := env.Interrupted(); err != nil {
 		return err
 	}
-	if err := v.state.Add(env, datums); err != nil {
+	if err := v.state.Add(env, v.arguments); err != nil {
 		return err
 	}
 	return env.Reserve(v.state.MemoryBytes())

@@ -375,6 +375,9 @@ func (e *explainer) span(v *plan.Scan, s plan.Span) string {
 		}
 		parts = append(parts, "("+name(len(s.Equal))+" "+operator+" "+e.scalar(b.Value)+")")
 	}
+	if s.NotNull {
+		parts = append(parts, "("+name(len(s.Equal))+" IS NOT NULL)")
+	}
 	bound(s.Low, ">", ">=")
 	bound(s.High, "<", "<=")
 	if len(parts) == 1 {
@@ -471,6 +474,8 @@ func (e *explainer) aggregateNode(x *explained, v *plan.Aggregate) {
 
 func (e *explainer) setNode(x *explained, v *plan.SetOperation) {
 	switch {
+	case v.Order != nil:
+		x.kind, x.title = "Merge Append", "Merge Append"
 	case v.Operator == plan.Union && v.All:
 		x.kind, x.title = "Append", "Append"
 	case v.Operator == plan.Union:

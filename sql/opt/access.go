@@ -74,19 +74,20 @@ func (o *optimizer) pathFor(
 			}
 			continue
 		}
-		if addRange(spans, constraints, id, p.used) {
+		if o.addRange(spans, constraints, id, p.used) || addNotNull(scan, spans, conditions, id, p.used) {
 			p.columns++
 		}
 		break
 	}
 	p.unique = ix.Unique && p.columns == len(ix.Columns) && len(spans) > 0 && spans[0].Low == nil &&
-		spans[0].High == nil && !hasNullEqual(spans)
+		spans[0].High == nil && !spans[0].NotNull && !hasNullEqual(spans)
+	if p.columns == 0 || p.columns == 1 && spans[0].NotNull {
+		if alternative := o.pathOfOr(scan, ix, conditions); alternative != nil {
+			return alternative
+		}
+	}
 	if p.columns > 0 {
 		p.spans = spans
-		return p
-	}
-	if alternative := o.pathOfOr(scan, ix, conditions); alternative != nil {
-		return alternative
 	}
 	return p
 }
@@ -129,22 +130,29 @@ func extendSpans(spans []plan.Span, c *constraint) []plan.Span {
 }
 
 // addRange sets the lower and upper bounds of the spans from the range constraints on the column id, and reports
-// whether there are any. If there are several lower or several upper bounds, as in a > 1 AND a > $1, it uses the first
-// and leaves the others to the scan's filter.
-func addRange(spans []plan.Span, constraints []*constraint, id plan.ColumnID, used []bool) bool {
+// whether there are any. If there are several lower or several upper bounds, as in a > 1 AND a > $1, it uses the one
+// that seems to exclude the most rows, and leaves the others to the scan's filter.
+func (o *optimizer) addRange(spans []plan.Span, constraints []*constraint, id plan.ColumnID, used []bool) bool {
 	var low, high *plan.Bound
-	for i, c := range constraints {
+	share := func(low, high *plan.Bound) float64 {
+		list := func(b *plan.Bound) []*plan.Bound { return slices.DeleteFunc([]*plan.Bound{b}, isNil) }
+		return o.rangeSelectivity(o.columnStatistics(id), list(low), list(high))
+	}
+	for _, c := range constraints {
 		if c == nil || c.column != id {
 			continue
 		}
-		took := false
-		if c.low != nil && low == nil {
-			low, took = c.low, true
+		if c.low != nil && (low == nil || share(c.low, nil) < share(low, nil)) {
+			low = c.low
 		}
-		if c.high != nil && high == nil {
-			high, took = c.high, took || c.low == nil
+		if c.high != nil && (high == nil || share(nil, c.high) < share(nil, high)) {
+			high = c.high
 		}
-		used[i] = took && c.exact && (c.low == nil || low == c.low) && (c.high == nil || high == c.high)
+	}
+	for i, c := range constraints {
+		if c != nil && c.column == id && (c.low != nil || c.high != nil) {
+			used[i] = c.exact && (c.low == nil || low == c.low) && (c.high == nil || high == c.high)
+		}
 	}
 	if low == nil && high == nil {
 		return false
@@ -152,6 +160,31 @@ func addRange(spans []plan.Span, constraints []*constraint, id plan.ColumnID, us
 	for i := range spans {
 		spans[i].Low, spans[i].High = low, high
 	}
+	return true
+}
+
+func isNil(b *plan.Bound) bool { return b == nil }
+
+// addNotNull restricts the spans to the keys in which the column id is not NULL, and reports whether a condition
+// requires that of a column that can be NULL.
+func addNotNull(scan *plan.Scan, spans []plan.Span, conditions []plan.Scalar, id plan.ColumnID, used []bool) bool {
+	at := slices.IndexFunc(conditions, func(c plan.Scalar) bool {
+		test, ok := c.(*plan.IsNull)
+		if !ok || !test.Negated {
+			return false
+		}
+		v, ok := test.Argument.(*plan.Variable)
+		return ok && v.ID == id && v.T.Family != types.TupleFamily
+	})
+	if at < 0 || scan.Table.Hierarchy != nil || !slices.ContainsFunc(scan.Columns, func(c plan.TableColumn) bool {
+		return c.ID == id && !scan.Table.Column(c.Column).NotNull
+	}) {
+		return false
+	}
+	for i := range spans {
+		spans[i].NotNull = true
+	}
+	used[at] = true
 	return true
 }
 
@@ -278,9 +311,13 @@ const fewRows = 1000
 // scanBy builds the scan for a path. It adds an IndexJoin if the index does not cover the query.
 func (o *optimizer) scanBy(g *group, scan *plan.Scan, p *path, reverse bool, r *required) plan.Node {
 	s := &plan.Scan{Table: scan.Table, Index: p.index, Spans: p.spans, Reverse: reverse, Lock: scan.Lock}
+	var predicate plan.Scalar
+	if p.index.Predicate != 0 {
+		predicate = o.indexExpression(scan, p.index.Predicate)
+	}
 	var filter []plan.Scalar
 	for i, c := range scan.Filter {
-		if !p.used[i] {
+		if !p.used[i] && (predicate == nil || !o.Implies([]plan.Scalar{predicate}, c, o.binder)) {
 			filter = append(filter, c)
 		}
 	}
@@ -288,11 +325,13 @@ func (o *optimizer) scanBy(g *group, scan *plan.Scan, p *path, reverse bool, r *
 	rows := o.rowsOf(g)
 	tableRows := o.tableRows(scan.Table)
 	fetched := math.Max(1, tableRows)
-	if p.index.Predicate != 0 {
-		fetched = math.Max(1, rows) // The scan's conditions imply the predicate of this partial index.
-	}
 	if p.columns > 0 {
 		fetched = math.Min(fetched, o.spanRows(scan, p.index, p.spans, tableRows))
+	}
+	if predicate != nil {
+		// The predicate and the spans may well be correlated, so the result's rows are a lower bound.
+		fetched = math.Max(1, math.Min(fetched, math.Max(rows, fetched*o.selectivity([]plan.Scalar{predicate}))))
+		scan = withoutUnneeded(scan, p.index, filter)
 	}
 	spanCost := float64(max(1, len(p.spans)))
 	if !covers(scan, p.index) {
@@ -317,6 +356,16 @@ func (o *optimizer) scanBy(g *group, scan *plan.Scan, p *path, reverse bool, r *
 		s.LimitHint = int64(rows * r.fraction)
 	}
 	return s
+}
+
+// withoutUnneeded returns a scan without the columns that an index lacks and that only conditions other than filter
+// use.
+func withoutUnneeded(scan *plan.Scan, ix *catalog.Index, filter []plan.Scalar) *plan.Scan {
+	used, narrow := plan.ColumnsOf(filter...), *scan
+	narrow.Columns = slices.DeleteFunc(slices.Clone(scan.Columns), func(c plan.TableColumn) bool {
+		return scan.FilterOnly.Has(c.ID) && !used.Has(c.ID) && !plan.IndexContains(scan.Table, ix, c.Column)
+	})
+	return &narrow
 }
 
 // splitFetched divides the conditions of a scan through a non-covering index into those that are checked on the index
@@ -367,8 +416,8 @@ func (o *optimizer) addArrayLookups(c *candidates, g *group, scan *plan.Scan) {
 		}
 		own = plan.ColumnSetOf(plan.TableColumnIDs(scan.Columns)...)
 		column := indexedColumn(x.Left, own)
-		if _, constant := x.Array.(*plan.Constant); column == nil || constant || !plan.ColumnsOf(x.Array).Empty() ||
-			!o.usableValue(x.Array, own) || !indexBeginsWith(scan, column.ID) {
+		if _, constant := x.Array.(*plan.Constant); column == nil || constant || !o.usableValue(x.Array, own) ||
+			!indexBeginsWith(scan, column.ID) {
 			continue
 		}
 		unnest, err := types.ResolveFunction("unnest", []*types.T{x.Array.Type()}, nil, false)

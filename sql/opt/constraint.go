@@ -2,7 +2,7 @@ package opt
 
 import (
 	"math"
-	"strings"
+	"slices"
 
 	"github.com/cairndb/cairn/sql/plan"
 	"github.com/cairndb/cairn/sql/types"
@@ -108,6 +108,16 @@ func (o *optimizer) constrainCall(x *plan.Call, own plan.ColumnSet) *constraint 
 	if !o.usableValue(value, own) {
 		return nil
 	}
+	if weaker, ok := o.withKeyType(x, own).(*plan.Call); ok && weaker != x {
+		if _, isConstant := value.(*plan.Constant); isConstant && !o.isComputable(weaker, own) {
+			return nil // The date is outside the range of timestamps.
+		}
+		c := o.constrainCall(weaker, own)
+		if c != nil {
+			c.exact = false
+		}
+		return c
+	}
 	switch name {
 	case "=":
 		v, exact := o.convertToKeyType(value, column.T)
@@ -125,46 +135,19 @@ func (o *optimizer) constrainCall(x *plan.Call, own plan.ColumnSet) *constraint 
 			return &constraint{column: column.ID, high: bound, exact: exact}
 		}
 		return &constraint{column: column.ID, low: bound, exact: exact}
-	case "~~":
-		return likePrefix(x, column, value)
+	}
+	if isPattern(x) {
+		return constrainPattern(x, column)
 	}
 	return nil
 }
 
-// likePrefix derives a range from the fixed prefix of a LIKE pattern. For example, 'abc%' gives ['abc', 'abd').
-func likePrefix(x *plan.Call, column *plan.Variable, value plan.Scalar) *constraint {
-	k, ok := value.(*plan.Constant)
-	if !ok || k.Value.Null || !plan.SameTextOrder(column.T, types.Text) || !plan.IsText(k.T) ||
-		indexedColumn(x.Arguments[0], plan.ColumnSetOf(column.ID)) == nil {
-		return nil
-	}
-	pattern := k.Value.S
-	i := strings.IndexAny(pattern, `%_\`)
-	if i < 0 {
-		return &constraint{
-			column: column.ID, equal: []plan.Scalar{&plan.Constant{Value: k.Value, T: column.T.WithTypmod(-1)}},
-			exact: true,
-		}
-	}
-	if i == 0 || pattern[i] == '\\' {
-		return nil
-	}
-	prefix := pattern[:i]
-	c := &constraint{
-		column: column.ID,
-		low: &plan.Bound{
-			Value: &plan.Constant{Value: types.String(prefix), T: column.T.WithTypmod(-1)}, Inclusive: true,
-		},
-	}
-	next := []byte(prefix)
-	for len(next) > 0 && next[len(next)-1] >= 0x7f {
-		next = next[:len(next)-1]
-	}
-	if len(next) > 0 {
-		next[len(next)-1]++
-		c.high = &plan.Bound{Value: &plan.Constant{Value: types.String(string(next)), T: column.T.WithTypmod(-1)}}
-	}
-	return c
+// isComputable reports whether the operands of a call that do not use the columns own can be evaluated during planning.
+func (o *optimizer) isComputable(x *plan.Call, own plan.ColumnSet) bool {
+	return !slices.ContainsFunc(x.Arguments, func(a plan.Scalar) bool {
+		_, known := o.predictedValue(a)
+		return !known && o.usableValue(a, own)
+	})
 }
 
 func (o *optimizer) constrainIn(x *plan.InList, own plan.ColumnSet) *constraint {

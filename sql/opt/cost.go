@@ -16,7 +16,7 @@ const (
 	mergeCost     = 0.3  // reading a row from either input of a merge join
 	aggregateCost = 1.0  // finding the group of a row by hashing
 	orderedCost   = 0.1  // aggregating a row of sorted input
-	compareCost   = 0.05 // comparing a pair of rows in a nested loop
+	compareCost   = 0.15 // comparing a pair of rows in a nested loop
 )
 
 func sortCost(rows float64) float64 { return rows * math.Log2(rows+2) * 0.1 }

@@ -19,6 +19,9 @@
 //	normalize.go             the first pass
 //	subquery_unnest.go       subqueries to semi, anti and left joins
 //	subquery_pullup.go       decorrelation: moving correlated conditions out of a subquery
+//	subquery_bounds.go       uncorrelated subqueries as the bounds of index ranges
+//	specialize.go            conditions that can use an index only with the values of their parameters
+//	window_limit.go          a LIMIT above window functions
 //	projection_pullup.go     moving projections above joins and filters
 //	pushdown.go              predicate pushdown and outer-join simplification
 //	equality.go              equivalence classes and transitive equalities
@@ -32,7 +35,7 @@
 //
 //	memo.go                  groups, required properties and the choice among candidates
 //	physical.go              candidates for projections, aggregations, limits and other nodes
-//	constraint.go            conditions as constraints on columns
+//	constraint.go            conditions as constraints on columns; see also pattern.go
 //	access*.go               access paths: index spans, index unions, expression and partial indexes
 //	hierarchy.go             partition pruning, and the plans of a hierarchy's members
 //	join_graph.go            the join hypergraph and the valid reorderings

@@ -3,7 +3,6 @@ package opt
 import (
 	"math"
 	"slices"
-	"strings"
 
 	"github.com/cairndb/cairn/sql/catalog"
 	"github.com/cairndb/cairn/sql/plan"
@@ -15,9 +14,11 @@ import (
 const (
 	oneBoundSelectivity  = 1.0 / 3
 	twoBoundsSelectivity = 0.05
-	defaultSelectivity   = 1.0 / 3
-	patternSelectivity   = 0.1
-	nullSelectivity      = 0.01
+	// narrowSelectivity applies to two bounds that are known only during execution, as in PostgreSQL.
+	narrowSelectivity  = 0.005
+	defaultSelectivity = 1.0 / 3
+	patternSelectivity = 0.1
+	nullSelectivity    = 0.01
 	// minPrefixSelectivity is the lower bound for LIKE 'abc%'. Values tend to cluster under the prefixes that users
 	// search for, which a histogram is too coarse to show.
 	minPrefixSelectivity = 1e-4
@@ -159,17 +160,6 @@ func (o *optimizer) restrict(c plan.Scalar) *restriction {
 		r.high = []*plan.Bound{k.high}
 	}
 	return r
-}
-
-func isPattern(c plan.Scalar) bool {
-	call, ok := c.(*plan.Call)
-	return ok && call.Function.Name == "~~"
-}
-
-// isPrefix reports whether the pattern of the LIKE condition c is a constant without wildcards, except for a final %.
-func isPrefix(c plan.Scalar) bool {
-	k, ok := c.(*plan.Call).Arguments[1].(*plan.Constant)
-	return ok && !strings.ContainsAny(strings.TrimSuffix(k.Value.S, "%"), `%_\`)
 }
 
 // selectivity estimates the fraction of rows that satisfy all conditions.
@@ -341,7 +331,7 @@ func (o *optimizer) noteParameterSensitivity(list []*restriction) {
 	if o.parameterSensitive || len(o.logical.Plan.Parameters) == 0 || len(o.options.Values) > 0 {
 		return
 	}
-	hasParameter, most := false, math.Inf(1)
+	varies, most := false, math.Inf(1)
 	for _, r := range list {
 		known, t := o.columnStatistics(r.column), o.logical.Tables[o.Metadata[r.column-1].Table]
 		if known == nil || t == nil {
@@ -359,24 +349,19 @@ func (o *optimizer) noteParameterSensitivity(list []*restriction) {
 				selectivity = known.Shares[0]
 			}
 			most *= math.Min(1, selectivity*float64(len(r.equal)))
-			hasParameter = true
+			varies = true
 		default:
-			hasParameter = true
+			varies = true
 		}
 	}
-	o.parameterSensitive = hasParameter && most > customPlanRows
+	o.parameterSensitive = varies && most > customPlanRows
 }
 
 // hasParameter reports whether any value in the restriction depends on a parameter.
 func (r *restriction) hasParameter() bool {
-	has := func(s plan.Scalar) bool {
-		return plan.AnyScalar(s, func(x plan.Scalar) bool {
-			_, ok := x.(*plan.Parameter)
-			return ok
-		})
-	}
-	bound := func(b *plan.Bound) bool { return has(b.Value) }
-	return slices.ContainsFunc(r.equal, has) || slices.ContainsFunc(r.low, bound) || slices.ContainsFunc(r.high, bound)
+	bound := func(b *plan.Bound) bool { return hasParameter(b.Value) }
+	return slices.ContainsFunc(r.equal, hasParameter) || slices.ContainsFunc(r.low, bound) ||
+		slices.ContainsFunc(r.high, bound)
 }
 
 // dependence returns the factor by which a combination of values in the columns is more frequent than it would be if
@@ -505,6 +490,8 @@ func (o *optimizer) rangeSelectivity(known *statistics.Column, low, high []*plan
 	switch {
 	case unknown == 1:
 		selectivity *= oneBoundSelectivity
+	case unknown > 1 && len(low) > 0 && len(high) > 0:
+		selectivity *= narrowSelectivity
 	case unknown > 1:
 		selectivity *= twoBoundsSelectivity
 	}
@@ -636,6 +623,10 @@ func (o *optimizer) spanRows(scan *plan.Scan, ix *catalog.Index, spans []plan.Sp
 			} else {
 				restrictions = append(restrictions, r)
 			}
+		}
+		if s.NotNull {
+			column := o.Variable(plan.FindColumn(scan.Columns, ix.Columns[len(s.Equal)].Column))
+			selectivity *= o.nullTestSelectivity(&plan.IsNull{Argument: column, Negated: true})
 		}
 		total += math.Max(1, tableRows*selectivity*o.restrictionsSelectivity(restrictions))
 	}

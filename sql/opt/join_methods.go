@@ -18,10 +18,11 @@ func (o *optimizer) addJoins(c *candidates, g *group) {
 		case plan.Inner:
 			o.addLookupJoins(c, g, p.swapped())
 			o.addVirtualLookupJoin(c, g, p.swapped())
-			if p.left.node != nil && readsVirtual(p.left.node) || scansHierarchy(p.left.node) {
+			o.addHashJoin(c, g, p.swapped(), plan.Inner)
+			if _, isUnion := unprojected(p.left.node).(*plan.SetOperation); isUnion || isScan(p.left.node) ||
+				p.left.node != nil && readsVirtual(p.left.node) {
 				o.addParameterizedJoin(c, g, p.swapped())
 			}
-			o.addHashJoin(c, g, p.swapped(), plan.Inner)
 		case plan.Left:
 			o.addHashJoin(c, g, p.swapped(), plan.Right)
 		case plan.Full:
@@ -242,6 +243,19 @@ func (o *optimizer) addSemiJoinAsLookup(c *candidates, g *group, p *joinPair) {
 	}
 }
 
+func isScan(n plan.Node) bool {
+	_, ok := n.(*plan.Scan)
+	return ok
+}
+
+// unprojected returns the first node at or below n that is not a projection.
+func unprojected(n plan.Node) plan.Node {
+	if p, ok := n.(*plan.Project); ok {
+		return unprojected(p.Input)
+	}
+	return n
+}
+
 func scansHierarchy(n plan.Node) bool {
 	scan, ok := n.(*plan.Scan)
 	return ok && scan.Table.Hierarchy != nil
@@ -254,19 +268,54 @@ func (o *optimizer) addParameterizedJoin(c *candidates, g *group, p *joinPair) {
 	if p.kind == plan.Full || p.nullAware || p.right.node == nil {
 		return
 	}
-	searches := o.joinCanSearch(p)
+	searches := o.joinCanSearch(p) || o.joinCanUseRange(p)
 	if len(p.equalLeft) == 0 && !searches {
 		return
 	}
-	left := o.best(p.left, required{fraction: c.fraction})
-	l := left.Estimated()
-	if c.cannotWin(l.Startup, l.Cost+math.Max(1, l.Rows)*lookupCost+2*startCost) ||
-		!searches && !o.worthParameterizing(p) {
+	if o.replanning >= maxReplanning || !searches && !o.worthParameterizing(p) {
 		return
 	}
-	if o.replanning < maxReplanning {
-		o.addParameterizedJoinFrom(c, g, p, left)
+	inputs := []plan.Node{o.best(p.left, required{fraction: c.fraction})}
+	// With a LIMIT, a left input in the required order lets the join stop early. How early is only an estimate, so
+	// the plan is considered only if the right input stays cheap when the estimate is wrong.
+	if len(c.order) > 0 && c.fraction < 1 && p.left.hasKeys(c.order) &&
+		(searches || isScan(unprojected(p.right.node))) {
+		inputs = append(inputs, o.best(p.left, c.required))
 	}
+	for _, left := range slices.Compact(inputs) {
+		if l := left.Estimated(); !c.cannotWin(l.Startup, l.Cost+math.Max(1, l.Rows)*lookupCost+2*startCost) {
+			o.addParameterizedJoinFrom(c, g, p, left)
+		}
+	}
+}
+
+// joinCanUseRange reports whether the right input is a table in whose indexes a join condition can find rows, although
+// a lookup join cannot use it: a range, an OR, or a comparison with the elements of an array.
+func (o *optimizer) joinCanUseRange(p *joinPair) bool {
+	scan, ok := p.right.node.(*plan.Scan)
+	if !ok || p.kind == plan.Right || len(p.rest) == 0 || slices.ContainsFunc(p.on, plan.HasSubquery) ||
+		slices.ContainsFunc(p.on, plan.IsVolatile) || !rerunnable(scan) {
+		return false
+	}
+	own := plan.ColumnSetOf(scan.Output()...)
+	var finds func(c plan.Scalar) bool
+	finds = func(c plan.Scalar) bool {
+		switch x := c.(type) {
+		case *plan.Or:
+			return !slices.ContainsFunc(x.Arguments, func(arm plan.Scalar) bool { return !finds(arm) })
+		case *plan.And:
+			return slices.ContainsFunc(x.Arguments, finds)
+		case *plan.AnyAll:
+			column := indexedColumn(x.Left, own)
+			return column != nil && !x.All && o.usableValue(x.Array, own) && o.isIndexed(column.ID)
+		}
+		k := o.constrain(c, own)
+		return k != nil && o.isIndexed(k.column)
+	}
+	// The bounds are evaluated for every left row, so they must not be ones that another condition guards.
+	return slices.ContainsFunc(p.rest, finds) && !slices.ContainsFunc(p.rest, func(c plan.Scalar) bool {
+		return !plan.ColumnsOf(c).Intersects(own)
+	})
 }
 
 // addParameterizedJoinFrom is addParameterizedJoin for one given plan of the left input.

@@ -22,9 +22,44 @@ func (o *optimizer) planLock(c *candidates, g *group, x *plan.LockRows) plan.Nod
 // lockAbove plans a LockRows node, which locks rows after in has read them.
 func lockAbove(x *plan.LockRows, in plan.Node) plan.Node {
 	n := *x
-	n.Input = in
+	if n.Input = in; len(x.Tables) == 1 && x.Recheck == nil {
+		n.Input = markCandidates(in, x.Tables[0])
+	}
 	e := in.Estimated()
 	return costed(&n, e.Rows, e.Startup, e.Cost+e.Rows*lookupCost)
+}
+
+// markCandidates marks the reads in n that only find the rows which t then locks with SKIP LOCKED.
+func markCandidates(n plan.Node, t plan.LockedTable) plan.Node {
+	if t.Lock.Wait != kvpb.WaitSkip || t.Lock.Strength < kvpb.LockNoKeyUpdate {
+		return n
+	}
+	below := func(in plan.Node) plan.Node { return markCandidates(in, t) }
+	switch x := n.(type) {
+	case *plan.Scan:
+		if x.Table == t.Table && x.Search == nil && x.Nearest == nil && x.Limit == 0 && readsAny(x, t.Keys) {
+			c := *x
+			c.Lock.Wait = kvpb.WaitSkip
+			return &c
+		}
+	case *plan.IndexJoin:
+		if x.Table == t.Table && fetchesAny(x, t.Keys) {
+			c := *x
+			c.Lock.Wait, c.Input = kvpb.WaitSkip, below(x.Input)
+			return &c
+		}
+	case *plan.Sort:
+		if x.Limit == 0 {
+			c := *x
+			c.Input = below(x.Input)
+			return &c
+		}
+	case *plan.Project:
+		c := *x
+		c.Input = below(x.Input)
+		return &c
+	}
+	return n
 }
 
 // locksOnlyLimitedRows reports whether n, a plan that locks rows while reading them, will lock only the rows that a
@@ -61,7 +96,7 @@ func lockScan(n plan.Node, t plan.LockedTable) (plan.Node, bool) {
 	case *plan.IndexJoin:
 		if x.Table == t.Table && len(x.Filter) == 0 && fetchesAny(x, t.Keys) {
 			c := *x
-			c.Lock = t.Lock
+			c.Lock, c.Input = t.Lock, markCandidates(x.Input, t)
 			return &c, true
 		}
 	case *plan.Project:

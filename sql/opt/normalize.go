@@ -26,6 +26,7 @@ func (o *optimizer) normalize(n plan.Node) plan.Node {
 		if x.Barrier && !o.exposed.needs(x) {
 			return o.normalize(x.Input)
 		}
+		n = limitWindow(x)
 	case *plan.Scan:
 		return o.computeTID(x)
 	case *plan.Update, *plan.Delete:
@@ -63,15 +64,23 @@ func (o *optimizer) normalizeWith(x *plan.With) plan.Node {
 func (o *optimizer) normalizeFilter(x *plan.Filter) plan.Node {
 	input := x.Input
 	var rest []plan.Scalar
-	for _, c := range x.Conditions {
+	var bounds []plan.Item
+	for _, c := range o.specialize(x.Conditions) {
 		if joined, ok := o.unnest(c, input); ok {
 			input = joined
 			continue
 		}
-		c, input = o.decorrelate(c, input)
+		if c, input = o.decorrelate(c, input); plan.HasSubquery(c) {
+			c, bounds = o.hoistBounds(c, input, bounds)
+		}
 		rest = append(rest, c)
 	}
-	return o.filterBelow(o.normalize(input), rest)
+	n := o.filterBelow(o.normalize(input), rest)
+	if len(bounds) == 0 {
+		return n
+	}
+	values := &plan.Project{Input: plan.EmptyRow(), Items: bounds}
+	return &plan.Join{Kind: plan.Inner, Method: plan.NestedLoop, Left: values, Right: n, Lateral: true}
 }
 
 func (o *optimizer) normalizeProject(x *plan.Project) plan.Node {
@@ -169,6 +178,15 @@ func indexBeginsWith(n plan.Node, id plan.ColumnID) bool {
 			}
 		}
 		return false
+	}
+	switch x := n.(type) {
+	case *plan.SetOperation:
+		i := slices.Index(x.Columns, id)
+		return i >= 0 && (indexBeginsWith(x.Left, x.LeftColumns[i]) || indexBeginsWith(x.Right, x.RightColumns[i]))
+	case *plan.Project:
+		if i := slices.IndexFunc(x.Items, func(i plan.Item) bool { return i.ID == id }); i >= 0 {
+			id = comparedColumn(x.Items[i].Value)
+		}
 	}
 	return slices.ContainsFunc(n.Inputs(), func(in plan.Node) bool { return indexBeginsWith(in, id) })
 }

@@ -29,8 +29,8 @@ type Options struct {
 	PlanMembers bool
 	// Disabled are the methods to avoid wherever there is an alternative.
 	Disabled plan.Methods
-	// Values are the expected values of the parameters, if they are known. They affect only the estimates: the plan is
-	// correct for all other values too.
+	// Values are the expected values of the parameters, if they are known. The plan is correct for all other values
+	// too, unless plan.Plan.Specialized is set.
 	Values []types.Datum
 }
 

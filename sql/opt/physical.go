@@ -54,6 +54,9 @@ func (o *optimizer) addImplementations(c *candidates, g *group) {
 		e := in.Estimated()
 		startup := e.Cost + sortCost(e.Rows)
 		c.add(costed(&n, e.Rows, startup, startup+e.Rows))
+	case *plan.SetOperation:
+		c.add(o.planOther(g))
+		o.addMergeUnion(c, g, x)
 	case *plan.With:
 		in := o.best(g.inputs[0], c.required)
 		e := *in.Estimated()
@@ -85,6 +88,26 @@ func (o *optimizer) planOther(g *group) plan.Node {
 		startup = s.Left.Estimated().Startup
 	}
 	return costed(n, rows, startup, cost+rows*0.1)
+}
+
+// addMergeUnion adds a candidate for UNION ALL that merges its inputs in the required order.
+func (o *optimizer) addMergeUnion(c *candidates, g *group, x *plan.SetOperation) {
+	if x.Operator != plan.Union || !x.All || len(c.order) == 0 || !g.hasKeys(c.order) || plan.NodeIsVolatile(x) {
+		return
+	}
+	side := func(in *group, columns []plan.ColumnID) plan.Node {
+		order := slices.Clone(c.order)
+		for i := range order {
+			order[i].ID = columns[slices.Index(x.Columns, order[i].ID)]
+		}
+		return o.best(in, required{order: order, fraction: c.fraction})
+	}
+	n := *x
+	n.Left, n.Right, n.Order = side(g.inputs[0], x.LeftColumns), side(g.inputs[1], x.RightColumns), c.order
+	l, r := n.Left.Estimated(), n.Right.Estimated()
+	if l.Startup+r.Startup < (l.Cost+r.Cost)/2 { // Otherwise both inputs are sorted first, and one sort is simpler.
+		c.add(costed(&n, o.rowsOf(g), l.Startup+r.Startup, l.Cost+r.Cost+o.rowsOf(g)*mergeCost))
+	}
 }
 
 // planScalar plans the subqueries in an expression, each only once.
@@ -185,8 +208,14 @@ func (o *optimizer) addLateralJoin(c *candidates, g *group, x *plan.Join) {
 	if g.inputs[0].hasKeys(c.order) {
 		below.order = c.order
 	}
+	right := allRowsAnyOrder
+	if x.BindsValues() {
+		if below, right.fraction = allRowsAnyOrder, c.fraction; g.inputs[1].hasKeys(c.order) {
+			right.order = c.order
+		}
+	}
 	n := *x
-	n.Method, n.Left, n.Right = plan.NestedLoop, o.best(g.inputs[0], below), o.best(g.inputs[1], allRowsAnyOrder)
+	n.Method, n.Left, n.Right = plan.NestedLoop, o.best(g.inputs[0], below), o.best(g.inputs[1], right)
 	l, r := n.Left.Estimated(), n.Right.Estimated()
 	c.add(costed(&n, o.rowsOf(g), l.Startup+r.Startup, l.Cost+math.Max(1, l.Rows)*r.Cost))
 }
@@ -403,6 +432,12 @@ func limitScan(n plan.Node, limit int64) plan.Node {
 		return &c
 	case *plan.Append:
 		return limitAppend(x, limit)
+	case *plan.SetOperation:
+		if x.Order != nil {
+			c := *x
+			c.Left, c.Right = limitScan(x.Left, limit), limitScan(x.Right, limit)
+			return &c
+		}
 	case *plan.Sort:
 		c := *x
 		c.Limit = limit

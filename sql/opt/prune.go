@@ -14,7 +14,12 @@ func (o *optimizer) prune(n plan.Node, needed plan.ColumnSet) plan.Node {
 	case *plan.Scan:
 		c := *x
 		need := withScalars(needed, x.Filter)
-		c.Columns = keepColumns(x.Columns, need)
+		c.Columns, c.FilterOnly = keepColumns(x.Columns, need), plan.ColumnSet{}
+		for _, column := range c.Columns {
+			if !needed.Has(column.ID) {
+				c.FilterOnly.Add(column.ID)
+			}
+		}
 		return &c
 	case *plan.VirtualScan:
 		c := *x

@@ -45,6 +45,9 @@ func (o *optimizer) unnest(c plan.Scalar, input plan.Node) (*plan.Join, bool) {
 		// for one of them.
 		return nil, false
 	}
+	if left, _ := plan.RowEqualities(sub); left != nil && negated && len(sub.Outer) == 0 {
+		return nil, false // The executor hashes the rows, whereas the join would have to compare all pairs.
+	}
 	j := &plan.Join{Kind: plan.Semi, Method: plan.NestedLoop, Left: input}
 	if sub.Kind == plan.Any && negated || sub.Kind == plan.All && !negated {
 		j.Kind = plan.Anti

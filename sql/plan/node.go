@@ -39,6 +39,8 @@ type Scan struct {
 	// Index contains all Columns. See rowenc.Layout.Contains.
 	Index   *catalog.Index
 	Columns []TableColumn
+	// FilterOnly are the Columns that no node above uses. It is set only during optimization.
+	FilterOnly ColumnSet
 	// Spans are the key ranges to read, or nil for the whole index. Their values may be parameters, so the executor
 	// sorts and merges the spans after evaluating them.
 	Spans []Span
@@ -61,7 +63,9 @@ type Scan struct {
 // Locking specifies the row locks that a read acquires.
 type Locking struct {
 	Strength kvpb.LockStrength // LockNone for a non-locking read
-	Wait     kvpb.WaitPolicy
+	// Wait is kvpb.WaitSkip without a Strength for a read that finds the candidates for SKIP LOCKED. It may omit rows
+	// that are locked.
+	Wait kvpb.WaitPolicy
 }
 
 // Clause returns the locking clause, for example "FOR UPDATE". The strength must not be kvpb.LockNone.
@@ -80,6 +84,8 @@ type Span struct {
 	// that all are false.
 	NullEqual []bool
 	Low, High *Bound
+	// NotNull excludes those keys even without a Low or a High.
+	NotNull bool
 }
 
 // Bound is one end of a Span's range.
@@ -230,6 +236,13 @@ type Join struct {
 	Lateral bool
 }
 
+// BindsValues reports whether the join only computes one row of values, to which its right input then refers. Such a
+// join preserves the order of the right input.
+func (j *Join) BindsValues() bool {
+	p, ok := j.Left.(*Project)
+	return ok && j.Lateral && j.Kind == Inner && len(j.On) == 0 && IsEmptyRow(p.Input)
+}
+
 // Aggregate groups its input and computes aggregates. Without GroupBy and GroupingSets it yields exactly one row, even
 // if the input is empty.
 type Aggregate struct {
@@ -318,6 +331,8 @@ type SetOperation struct {
 	Left, Right               Node
 	Columns                   []ColumnID
 	LeftColumns, RightColumns []ColumnID
+	// Order, if set, is the order of Columns in which both inputs of UNION ALL are sorted. They are then merged.
+	Order []OrderKey
 }
 
 // Window computes the window functions that share one window definition. Its output is the input's columns followed by

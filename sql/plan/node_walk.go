@@ -29,7 +29,7 @@ func mapSpans(spans []Span, f func(Scalar) Scalar) ([]Span, bool) {
 	for i, s := range spans {
 		list, ok := MapList(s.Equal, f)
 		changed = changed || ok
-		out[i] = Span{Equal: list, NullEqual: s.NullEqual, Low: bound(s.Low), High: bound(s.High)}
+		out[i] = Span{Equal: list, NullEqual: s.NullEqual, Low: bound(s.Low), High: bound(s.High), NotNull: s.NotNull}
 	}
 	if !changed {
 		return spans, false

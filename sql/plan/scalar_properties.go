@@ -244,3 +244,28 @@ func ReadsCatalog(arguments []Scalar) bool {
 		return !ok || k.Value.I >= int64(catalog.FirstUserID)
 	})
 }
+
+// RowEqualities returns the operands of (a, b) = ANY (SELECT x, y …) if each pair can be compared by its key encoding:
+// left over the subquery's placeholders, and right over its columns. Otherwise it returns nil.
+func RowEqualities(e *Subquery) (left, right []Scalar) {
+	and, ok := e.Comparison.(*And)
+	if !ok || e.Kind != Any {
+		return nil, nil
+	}
+	placeholders, columns := ColumnSetOf(e.Placeholders...), ColumnSetOf(e.Columns...)
+	for _, c := range and.Arguments {
+		call, ok := c.(*Call)
+		if !ok || call.Function.Name != "=" || call.Function.Routine != nil || !call.Function.Hashable ||
+			len(call.Arguments) != 2 || !ColumnsOf(call.Arguments[0]).SubsetOf(placeholders) ||
+			!ColumnsOf(call.Arguments[1]).SubsetOf(columns) {
+			return nil, nil
+		}
+		l, r := call.Arguments[0].Type(), call.Arguments[1].Type()
+		if !(IsInteger(l) && IsInteger(r)) && (l.OID != r.OID || l.Collation != r.Collation ||
+			l.Family == types.TupleFamily || l.Family == types.ArrayFamily) {
+			return nil, nil
+		}
+		left, right = append(left, call.Arguments[0]), append(right, call.Arguments[1])
+	}
+	return left, right
+}

@@ -87,6 +87,7 @@ func (r *rewriter) dependOn(p *plan.Plan) {
 	w.CallsRoutines = w.CallsRoutines || p.CallsRoutines
 	w.CallsVolatileRoutines = w.CallsVolatileRoutines || p.CallsVolatileRoutines
 	w.ParameterSensitive = w.ParameterSensitive || p.ParameterSensitive
+	w.Specialized = w.Specialized || p.Specialized
 	if p.Epoch != w.Epoch {
 		w.Epoch = 0
 	}

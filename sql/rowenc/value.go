@@ -264,28 +264,28 @@ func decodeDecimal(d *apd.Decimal, b []byte) error {
 }
 
 func decodeArray(b []byte, t *types.T) (types.Datum, error) {
-	bad := damaged("malformed array")
+	bad := func() (types.Datum, error) { return types.Datum{}, damaged("malformed array") }
 	dims, n := binary.Uvarint(b)
 	if n <= 0 || dims > uint64(len(b)) {
-		return types.Datum{}, bad
+		return bad()
 	}
 	b = b[n:]
 	a := &types.Array{Elem: t.Elem}
 	for range dims {
 		length, n := binary.Varint(b)
 		if n <= 0 {
-			return types.Datum{}, bad
+			return bad()
 		}
 		bound, m := binary.Varint(b[n:])
 		if m <= 0 {
-			return types.Datum{}, bad
+			return bad()
 		}
 		b = b[n+m:]
 		a.Dims, a.Bounds = append(a.Dims, int32(length)), append(a.Bounds, int32(bound))
 	}
 	count, n := binary.Uvarint(b)
 	if n <= 0 || count > uint64(len(b)) {
-		return types.Datum{}, bad
+		return bad()
 	}
 	b = b[n:]
 	a.Elems = make([]types.Datum, 0, count)
@@ -299,7 +299,7 @@ func decodeArray(b []byte, t *types.T) (types.Datum, error) {
 			return types.Datum{}, err
 		}
 		if raw == nil {
-			return types.Datum{}, bad
+			return bad()
 		}
 		e, err := DecodeValue(raw, t.Elem)
 		if err != nil {

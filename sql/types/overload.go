@@ -39,6 +39,13 @@ type Accumulator interface {
 	MemoryBytes() int64
 }
 
+// Remover is an Accumulator that supports sliding window frames. Remove takes back a row that was added. If it returns
+// false, it could not do so exactly, and the state must not be used any more.
+type Remover interface {
+	Accumulator
+	Remove(args []Datum) bool
+}
+
 // Merger is an Accumulator that supports partial aggregation. Merge absorbs another state of the same aggregate, which
 // must not be used afterwards.
 type Merger interface {

@@ -70,6 +70,7 @@ func main() {
 	schemas := flag.Bool("catalog", false,
 		"measure schema changes and catalog queries instead, into docs/benchmarks/catalog.md")
 	indexed := flag.Bool("indexes", false, "measure GIN and GiST indexes instead, into docs/benchmarks/indexes.md")
+	shaped := flag.Bool("shapes", false, "measure typical statements instead, into docs/benchmarks/shapes.md")
 	overload := flag.Bool("overload", false, "measure admission control instead, into docs/benchmarks/overload.md")
 	backup := flag.Int("backup", 0, "measure backups of this many MiB instead, into docs/benchmarks/backup.md")
 	flag.Parse()
@@ -100,6 +101,9 @@ func main() {
 	}
 	if *indexed {
 		m.ofQueries(indexMethods(*limit), indexesIntroduction(), "docs/benchmarks/indexes.md")
+	}
+	if *shaped {
+		m.ofQueries(shapes(*limit), shapesIntroduction, "docs/benchmarks/shapes.md")
 	}
 	if *schemas {
 		m.ofQueries(family{}, catalogIntroduction, "docs/benchmarks/catalog.md")

@@ -37,20 +37,27 @@ func (all sessions) query(name, text string, limit time.Duration) job {
 		}}
 }
 
+// connect returns the connection to a server, on which statements are canceled after limit.
+func (all sessions) connect(ctx context.Context, s *server, limit time.Duration) (*pgx.Conn, error) {
+	if conn := all[s]; conn != nil && !conn.IsClosed() {
+		return conn, nil
+	}
+	conn, err := pgx.Connect(ctx, s.url())
+	if err != nil {
+		return nil, err
+	}
+	all[s] = conn
+	_, err = conn.Exec(ctx, fmt.Sprintf("SET statement_timeout = %d", limit.Milliseconds()))
+	return conn, err
+}
+
 func (all sessions) askWithin(ctx context.Context, s *server, text string, limit time.Duration) (time.Duration, error) {
-	conn := all[s]
-	if conn == nil || conn.IsClosed() {
-		var err error
-		if conn, err = pgx.Connect(ctx, s.url()); err != nil {
-			return 0, err
-		}
-		if _, err := conn.Exec(ctx, fmt.Sprintf("SET statement_timeout = %d", limit.Milliseconds())); err != nil {
-			return 0, err
-		}
-		all[s] = conn
+	conn, err := all.connect(ctx, s, limit)
+	if err != nil {
+		return 0, err
 	}
 	began := time.Now()
-	_, err := conn.PgConn().Exec(ctx, text).ReadAll()
+	_, err = conn.PgConn().Exec(ctx, text).ReadAll()
 	return time.Since(began), err
 }
 
@@ -110,9 +117,13 @@ func geometricMean(r *Results) string {
 // queriesChart returns an SVG chart of the time ratios on a logarithmic axis. Bars to the left of 1 are faster than
 // PostgreSQL.
 func queriesChart(r *Results) string {
-	const rowHeight, left, width, top, most = 26, 130, 560, 34, 64.0
+	const rowHeight, width, top, most = 26, 560, 34, 64.0
+	left := 130
+	for _, row := range r.Rows {
+		left = max(left, 7*len(row.Workload))
+	}
 	x := func(ratio float64) float64 {
-		return left + width*(0.5+math.Log(min(max(ratio, 1/most), most))/(2*math.Log(most)))
+		return float64(left) + width*(0.5+math.Log(min(max(ratio, 1/most), most))/(2*math.Log(most)))
 	}
 	height := top + rowHeight*len(r.Rows) + 30
 	var b strings.Builder

@@ -48,6 +48,7 @@ func large() workload.Workload       { return &workload.Large{} }
 func past() workload.Workload        { return &workload.Past{} }
 func constraints() workload.Workload { return &workload.Constraints{} }
 func prepared() workload.Workload    { return &workload.TwoPhase{} }
+func queue() workload.Workload       { return &workload.Queue{} }
 func schema() workload.Workload      { return &workload.Schema{} }
 
 // busy returns a scenario without hardware faults.
@@ -144,6 +145,9 @@ var brokenRules = []brokenRule{
 	{faultinject.LocalCommitIsOneWrite, alone(hard(bank, nemesis.Split, nemesis.KillSyncing))},
 	{faultinject.PreparedIsNotAbandoned, busy(1, prepared)},
 	{faultinject.PreparedReadsAreRefreshed, busy(1, prepared)},
+	{faultinject.WritesEndDeadSpans, busy(1, queue)},
+	{faultinject.EarlyResolutionLeavesReceipt, crowded(hard(bank, nemesis.Kill, nemesis.Split))},
+	{faultinject.WritesCheckDeferredReads, hard(slowLists, nemesis.Kill)},
 }
 
 // breakVariable is the environment variable that tells a child process which rule to break.

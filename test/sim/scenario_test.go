@@ -17,7 +17,7 @@ import (
 func keyValue() []workload.Workload {
 	return []workload.Workload{
 		&workload.Lists{Keys: 8}, &workload.Registers{Keys: 4}, &workload.Bank{Accounts: 8}, &workload.Set{},
-		&workload.Order{}, &workload.Past{},
+		&workload.Order{}, &workload.Past{}, &workload.Queue{},
 	}
 }
 

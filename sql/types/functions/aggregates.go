@@ -80,25 +80,28 @@ func (c *count) Result(*types.Context) (types.Datum, error)        { return type
 func (c *count) MemoryBytes() int64                                { return 8 }
 func (c *count) Merge(_ *types.Context, o types.Accumulator) error { c.n += o.(*count).n; return nil }
 
+func (c *count) Remove([]types.Datum) bool { c.n--; return true }
+
 // integerSum sums int2 and int4 to int8.
 type integerSum struct {
-	sum  int64
-	some bool
+	sum, n int64
 }
 
-func (s *integerSum) Add(_ *types.Context, a []types.Datum) error { return s.add(a[0].I) }
+func (s *integerSum) Add(_ *types.Context, a []types.Datum) error { return s.add(a[0].I, 1) }
+func (s *integerSum) Remove(a []types.Datum) bool                 { return s.add(-a[0].I, -1) == nil }
 
-func (s *integerSum) add(v int64) error {
+// add adds v, which is the sum of n values.
+func (s *integerSum) add(v, n int64) error {
 	sum := s.sum + v
 	if (sum < s.sum) != (v < 0) && v != 0 {
 		return errBigintRange()
 	}
-	s.sum, s.some = sum, true
+	s.sum, s.n = sum, s.n+n
 	return nil
 }
 
 func (s *integerSum) Result(*types.Context) (types.Datum, error) {
-	if !s.some {
+	if s.n == 0 {
 		return types.DNull, nil
 	}
 	return types.Int(s.sum), nil
@@ -107,10 +110,8 @@ func (s *integerSum) Result(*types.Context) (types.Datum, error) {
 func (s *integerSum) MemoryBytes() int64 { return 16 }
 
 func (s *integerSum) Merge(_ *types.Context, o types.Accumulator) error {
-	if other := o.(*integerSum); other.some {
-		return s.add(other.sum)
-	}
-	return nil
+	other := o.(*integerSum)
+	return s.add(other.sum, other.n)
 }
 
 // decimalSum implements sum and avg exactly, for numeric and integer inputs. For speed, integers are added to the int64
@@ -122,6 +123,9 @@ type decimalSum struct {
 	sum               apd.Decimal
 	// These flags record NaN and the infinities, which are not added to sum.
 	nan, positive, negative bool
+	// exponent is that of the last numeric value, and mixedScales is set if an earlier one had another.
+	exponent    int32
+	mixedScales bool
 }
 
 func (s *decimalSum) Add(_ *types.Context, a []types.Datum) error {
@@ -136,8 +140,24 @@ func (s *decimalSum) Add(_ *types.Context, a []types.Datum) error {
 		s.small = sum
 		return nil
 	}
-	s.addDecimal(a[0].Decimal())
+	v := a[0].Decimal()
+	s.mixedScales = s.mixedScales || s.n > 1 && v.Exponent != s.exponent
+	s.exponent = v.Exponent
+	s.addDecimal(v)
 	return nil
+}
+
+// Remove fails if the values have different scales, because the sum's scale is the largest of those that remain.
+func (s *decimalSum) Remove(a []types.Datum) bool {
+	if s.n--; s.n == 0 || s.mixedScales || s.nan || s.positive || s.negative {
+		return false
+	}
+	v := apd.New(a[0].I, 0)
+	if !s.integers {
+		v = a[0].Decimal()
+	}
+	_, err := exact.Sub(&s.sum, &s.sum, v)
+	return err == nil
 }
 
 func (s *decimalSum) addDecimal(v *apd.Decimal) {

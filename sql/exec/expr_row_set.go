@@ -1,0 +1,107 @@
+package exec
+
+import (
+	"slices"
+	"strings"
+
+	"github.com/cairndb/cairn/sql/plan"
+	"github.com/cairndb/cairn/sql/rowenc"
+	"github.com/cairndb/cairn/sql/types"
+	"github.com/cairndb/cairn/sql/vector"
+)
+
+// rowSet holds the rows of an uncorrelated subquery for (a, b) IN (SELECT …). A row without NULLs is found by hashing.
+// Otherwise the result is NULL if some row differs only where either has a NULL, which takes a search.
+type rowSet struct {
+	// left are the operands over the subquery's placeholders, and right those over its columns.
+	left, right []scalar
+	types       []*types.T
+	// A row is a list of key encodings, with "" for NULL. complete has those without NULLs by their concatenation.
+	complete map[string][]string
+	partial  [][]string
+	probe    []string
+	buffer   []byte
+}
+
+// rowSet returns the set for a subquery, or nil unless plan.RowEqualities accepts its comparison.
+func (b *builder) rowSet(e *plan.Subquery, inner schema) (_ *rowSet, err error) {
+	left, right := plan.RowEqualities(e)
+	if left == nil {
+		return nil, nil
+	}
+	s := &rowSet{}
+	for _, operand := range left {
+		if t := operand.Type(); plan.IsInteger(t) {
+			s.types = append(s.types, types.Int8)
+		} else if s.types = append(s.types, t); rowenc.CanBeKey(t) != nil {
+			return nil, nil
+		}
+	}
+	if s.left, err = b.scalars(left, nil); err == nil {
+		s.right, err = b.scalars(right, inner)
+	}
+	return s, err
+}
+
+func (s *rowSet) reset() { s.complete, s.partial = map[string][]string{}, nil }
+
+// encode returns the encoding of the value of column i.
+func (s *rowSet) encode(i int, d types.Datum) (_ string, err error) {
+	if d.Null {
+		return "", nil
+	}
+	s.buffer, err = rowenc.AppendKey(s.buffer[:0], s.types[i], d, false)
+	return string(s.buffer), err
+}
+
+// add adds a batch of the subquery's rows, and returns the memory that they take in bytes.
+func (s *rowSet) add(b *vector.Batch) (bytes int64, err error) {
+	columns, err := appendValues(nil, s.right, b)
+	for n := 0; n < b.Length && err == nil; n++ {
+		row := make([]string, len(columns))
+		for i := 0; i < len(row) && err == nil; i++ {
+			row[i], err = s.encode(i, columns[i].Datum(b.Row(n)))
+			bytes += int64(2*len(row[i]) + 64)
+		}
+		if slices.Contains(row, "") {
+			s.partial = append(s.partial, row)
+		} else {
+			s.complete[strings.Join(row, "")] = row
+		}
+	}
+	return bytes, err
+}
+
+// contains returns the result for the current values of the placeholders.
+func (s *rowSet) contains() (types.Datum, error) {
+	s.probe = s.probe[:0]
+	for i, operand := range s.left {
+		d, err := evalOne(operand)
+		if err != nil {
+			return d, err
+		}
+		encoded, err := s.encode(i, d)
+		if err != nil {
+			return d, err
+		}
+		s.probe = append(s.probe, encoded)
+	}
+	mayEqual := func(row []string) bool {
+		return slices.EqualFunc(s.probe, row, func(a, b string) bool { return a == b || a == "" || b == "" })
+	}
+	if !slices.Contains(s.probe, "") {
+		if s.complete[strings.Join(s.probe, "")] != nil {
+			return types.Bool(true), nil
+		}
+	} else {
+		for _, row := range s.complete {
+			if mayEqual(row) {
+				return types.DNull, nil
+			}
+		}
+	}
+	if slices.ContainsFunc(s.partial, mayEqual) {
+		return types.DNull, nil
+	}
+	return types.Bool(false), nil
+}
