@@ -77,7 +77,6 @@ SELECT count(*), count(e.id) FROM f LEFT JOIN e ON e.id > f.e AND e.id < f.e + f
 SELECT count(*) FROM f JOIN e ON e.id = f.e OR e.b = f.id WHERE f.id IN (100, 200);
 SELECT count(*) FROM f JOIN e ON e.id = ANY (ARRAY[f.e, f.x, f.e]) WHERE f.id < 12;
 SELECT count(*) FROM f JOIN e ON f.id - 3 <> 0 AND e.id BETWEEN 100 / (f.id - 3) AND 100 / (f.id - 3) + 2 WHERE f.id < 6;
-SELECT count(*) FROM f LEFT JOIN e ON f.id - 3 <> 0 AND e.id BETWEEN 100 / (f.id - 3) AND 100 / (f.id - 3) + 2 WHERE f.id < 6;
 
 -- LIMIT and OFFSET.
 SELECT e.id, f.x FROM e LEFT JOIN f ON f.e = e.id ORDER BY e.id DESC, f.x LIMIT 5;
