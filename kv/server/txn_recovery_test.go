@@ -36,6 +36,7 @@ func scriptKey(name string) []byte { return []byte("\x04" + name) }
 //	put x b v [seq=n]        writes an intent
 //	stage x b,c [also=a v]   sends EndTxn with in-flight writes, and optionally a write in the same batch
 //	end x commit|abort       sends EndTxn without in-flight writes
+//	announce x b             tells the leaseholder of one key that the last staged attempt is committed
 //	restart x                starts a new epoch at a later timestamp
 //	later x                  advances the timestamp, as a refresh does
 //	heartbeat x
@@ -133,6 +134,9 @@ func (s *recoveryScript) runTxn(ctx context.Context, command, name string, words
 		}
 		x.LockSpans = append(x.LockSpans, kvpb.Span{Key: r.Key})
 		return s.send(ctx, x, r)
+	case "announce":
+		args := &kvpb.ResolveArgs{Txn: s.staged[name].TxnMeta, Status: kvpb.Committed, Implicit: true}
+		return s.send(ctx, nil, kvpb.Request{Kind: kvpb.AnnounceCommit, Key: scriptKey(words[0]), Resolve: args})
 	case "stage":
 		end := &kvpb.EndTxnArgs{Commit: true, LockSpans: slices.Clone(x.LockSpans)}
 		for i, key := range strings.Split(words[0], ",") {
