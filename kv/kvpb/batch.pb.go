@@ -147,7 +147,7 @@ const (
 	// FinalizeTxn marks the record of the implicitly committed transaction in Resolve as committed. Key is its anchor.
 	// Found reports whether the record exists and is committed afterwards.
 	FinalizeTxn Kind = 38
-	// DeleteTxn deletes the committed record of the transaction in Resolve, all of whose intents must have been resolved.
+	// DeleteTxn deletes the committed record of the transaction in Resolve, whose intents must all be resolved.
 	// Key is its anchor.
 	DeleteTxn Kind = 39
 )
@@ -384,7 +384,7 @@ type ResolveArgs struct {
 	PendingAt ObservedTimestamp
 	// Persisted, with a final status, also deletes the locks that PersistLocks has stored.
 	Persisted bool
-	// Implicit, with Committed, means that the transaction's record may still be staging. A resolved intent then leaves a
+	// Implicit, with Committed, means that the record may still be staging. A resolved intent then leaves a
 	// receipt, which takes its place if the commit has to be recovered.
 	Implicit bool
 	// Receipts makes a ResolveIntent delete the transaction's receipt for the key. The record must be final.
