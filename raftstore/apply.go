@@ -75,7 +75,7 @@ func (r *Replica) applyBatch(entries []*raftpb.Entry) (n int, err error) {
 		rejection := r.applyCommand(batch, c)
 		if c.SSTable != nil && rejection == nil {
 			// Ingest before committing the batch, because the batch records the entry as applied.
-			if err := r.store.ingest(r.id, c.SSTable); err != nil {
+			if err := r.store.ingest(r.id, e, c.SSTable); err != nil {
 				return 0, err
 			}
 		}
@@ -356,6 +356,7 @@ func (r *Replica) deleteLog() error {
 	if err := r.store.log.drain(); err != nil {
 		return err
 	}
+	defer r.store.sideloader.sweep()
 	r.flow.rewriteMu.Lock()
 	defer r.flow.rewriteMu.Unlock()
 	return r.store.Engines.Log.DeleteRange(logKey(r.id, 0), logKey(r.id, 0xff), pebble.Sync)

@@ -50,6 +50,13 @@ type Command struct {
 	change *kvpb.RangeDescriptor
 }
 
+// sideloadedSSTable refers to a file with the SSTable of a command.
+type sideloadedSSTable struct {
+	number    uint64
+	sizeBytes int64
+	checksum  uint64 // CRC-32 of the file
+}
+
 // Lease is the right to serve a range's reads and to evaluate its writes. See lease.go.
 type Lease struct {
 	Holder kvpb.ReplicaDescriptor
@@ -198,6 +205,30 @@ func (m *Command) Unmarshal(b []byte) error {
 		case 16:
 			m.change = new(kvpb.RangeDescriptor)
 			d.Check(m.change.Unmarshal(d.Bytes()))
+		}
+	}
+	return d.Err()
+}
+
+// Append appends the encoding of m to b.
+func (m *sideloadedSSTable) Append(b []byte) []byte {
+	b = wire.AppendUint(b, 1, m.number)
+	b = wire.AppendInt(b, 2, m.sizeBytes)
+	b = wire.AppendUint(b, 3, m.checksum)
+	return b
+}
+
+// Unmarshal decodes b into m, which must be zero. Byte slices in m may alias b.
+func (m *sideloadedSSTable) Unmarshal(b []byte) error {
+	d := wire.NewDecoder(b)
+	for d.Next() {
+		switch d.Field() {
+		case 1:
+			m.number = d.Uint()
+		case 2:
+			m.sizeBytes = d.Int()
+		case 3:
+			m.checksum = d.Uint()
 		}
 	}
 	return d.Err()

@@ -181,7 +181,9 @@ func (r *Replica) maybeTruncateLog(leads bool) {
 	// Truncate in the background, because the ticking goroutine must not block on a stalled disk.
 	started := r.store.spawn(func() {
 		defer r.flow.truncating.Store(false)
-		r.truncate(to)
+		if r.truncate(to) {
+			r.store.sideloader.sweep()
+		}
 	})
 	if !started {
 		r.flow.truncating.Store(false)
@@ -215,21 +217,22 @@ func (r *Replica) durableState() (durable appliedState, err error) {
 	return durable, err
 }
 
-// truncate deletes the log up to an index, but not beyond the flushed applied index.
-func (r *Replica) truncate(to uint64) {
+// truncate deletes the log up to an index, but not beyond the flushed applied index. It reports whether it has
+// deleted anything.
+func (r *Replica) truncate(to uint64) bool {
 	durable, err := r.durableState()
 	if err != nil {
 		r.store.Logger.Warn("failed to read the flushed applied state", "error", err)
-		return
+		return false
 	}
 	if !r.flow.rewriteMu.TryLock() {
-		return
+		return false
 	}
 	defer r.flow.rewriteMu.Unlock()
 	r.mu.Lock()
 	if r.mu.removed {
 		r.mu.Unlock()
-		return
+		return false
 	}
 	if !faultinject.Broken(faultinject.LogKeepsUnflushed) {
 		to = min(to, durable.index)
@@ -242,12 +245,12 @@ func (r *Replica) truncate(to uint64) {
 			// The memtable has not filled up for a long time, so force a flush.
 			r.store.beginFlush()
 		}
-		return
+		return false
 	}
 	term, err := r.mu.log.Term(to)
 	if err != nil {
 		r.mu.Unlock()
-		return
+		return false
 	}
 	r.mu.log.truncate(to, term)
 	value := r.mu.log.begin().encode()
@@ -262,6 +265,7 @@ func (r *Replica) truncate(to uint64) {
 	if err := r.store.Engines.Log.Commit(batch, pebble.NoSync); err != nil {
 		r.store.Logger.Warn("failed to truncate a Raft log", "range", r.id, "error", err)
 	}
+	return true
 }
 
 // entryCaches limits the total size of the Raft entry caches of a store's replicas. The caches that have gone longest

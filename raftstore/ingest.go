@@ -8,29 +8,37 @@ import (
 
 	"github.com/cockroachdb/pebble/v2"
 	"github.com/cockroachdb/pebble/v2/vfs"
+	"go.etcd.io/raft/v3/raftpb"
 
 	"github.com/cairndb/cairn/kv/kvpb"
 )
 
-// ingest durably adds a command's SSTable to the state engine. If the disk is full, it writes the pairs to the memtable
-// instead, whose flush waits for free space.
-func (s *Store) ingest(id kvpb.RangeID, table []byte) error {
-	path := s.scratchPath(id, "sst")
-	err := s.writeFile(path, table)
+// ingest durably adds the SSTable of an entry's command to the state engine. If the disk is full, it writes the pairs
+// to the memtable instead, whose flush waits for free space.
+func (s *Store) ingest(id kvpb.RangeID, e *raftpb.Entry, table []byte) (err error) {
+	path := s.scratchPath(id, "sst") // Pebble removes the file that it ingests.
+	if !s.sideloader.link(id, e, path) {
+		err = s.writeFile(path, table)
+	}
 	if err == nil {
 		err = s.Engines.State.Ingest(context.Background(), []string{path})
 	}
 	if err == nil {
 		return nil
 	}
-	if removed := s.Engines.FS.Remove(path); removed != nil && !errors.Is(removed, fs.ErrNotExist) {
-		s.Logger.Warn("failed to delete a temporary bulk load file", "path", path, "error", removed)
-	}
+	s.removeFile(path)
 	if !errors.Is(err, syscall.ENOSPC) {
 		return err
 	}
 	s.Engines.MarkFull()
 	return s.ingestAsBatch(table)
+}
+
+// removeFile removes a file if it exists. A failure is harmless, because the store removes the file when it next opens.
+func (s *Store) removeFile(path string) {
+	if err := s.Engines.FS.Remove(path); err != nil && !errors.Is(err, fs.ErrNotExist) {
+		s.Logger.Warn("failed to delete a file of a bulk load", "path", path, "error", err)
+	}
 }
 
 func (s *Store) ingestAsBatch(table []byte) error {

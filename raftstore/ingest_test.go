@@ -10,17 +10,22 @@ import (
 	"github.com/cairndb/cairn/raftstore/engine"
 )
 
-// putTable proposes an SSTable with the keys prefix0 to prefix9.
-func putTable(r *Replica, prefix, value string) error {
-	table := r.store.Engines.NewMemorySSTable()
+// tableOf returns an SSTable with the keys prefix0 to prefix9.
+func tableOf(s *Store, prefix, value string) ([]byte, error) {
+	table := s.Engines.NewMemorySSTable()
 	for i := range 10 {
 		if err := table.Set(
 			engine.AppendKey(nil, fmt.Appendf([]byte("\x04"), "%s%d", prefix, i)), []byte(value),
 		); err != nil {
-			return err
+			return nil, err
 		}
 	}
-	content, err := table.Finish()
+	return table.Finish()
+}
+
+// putTable proposes the SSTable that tableOf returns.
+func putTable(r *Replica, prefix, value string) error {
+	content, err := tableOf(r.store, prefix, value)
 	if err != nil {
 		return err
 	}

@@ -106,6 +106,7 @@ func (s *Store) checkpoint(from, to uint64, replicas []*Replica) error {
 			return err
 		}
 	}
+	defer s.sideloader.sweep()
 	// No sync is needed, because records that reappear after a crash are already applied.
 	return s.Engines.Log.DeleteRange(journalKey(from), journalKey(to), pebble.NoSync)
 }

@@ -6,7 +6,6 @@ import (
 	"encoding/binary"
 	"errors"
 	"fmt"
-	"math"
 	"slices"
 
 	"github.com/cockroachdb/pebble/v2"
@@ -50,8 +49,9 @@ const (
 // raftLog implements raft.Storage for a replica. It exposes only durable entries: the replica calls appended after the
 // log writer has synced them. It is guarded by Replica.mu.
 type raftLog struct {
-	id kvpb.RangeID
-	db *engine.Log
+	id         kvpb.RangeID
+	db         *engine.Log
+	sideloader *sideloader // completes thin entries
 	// hardState is the state loaded from disk. It is nil once the RawNode has been created.
 	hardState *raftpb.HardState
 	// truncatedIndex and truncatedTerm are the position before the first entry.
@@ -291,6 +291,9 @@ func (l *raftLog) Entries(lo, hi, maxSize uint64) ([]*raftpb.Entry, error) {
 			if e.GetIndex() != next {
 				return nil, fmt.Errorf("range %d: log entry %d is missing", l.id, next)
 			}
+			if err := l.sideloader.inline(l.id, e); err != nil {
+				return nil, err
+			}
 			next++
 			if full(e) {
 				return entries, nil
@@ -327,11 +330,14 @@ func (l *raftLog) Term(i uint64) (uint64, error) {
 	if len(l.cache) > 0 && i >= l.cache[0].GetIndex() {
 		return l.cache[i-l.cache[0].GetIndex()].GetTerm(), nil
 	}
-	entries, err := l.Entries(i, i+1, math.MaxUint64)
-	if err != nil {
+	e := &raftpb.Entry{}
+	if err := get(l.db, logEntryKey(l.id, i), func(b []byte) error { return proto.Unmarshal(b, e) }); err != nil {
 		return 0, err
 	}
-	return entries[0].GetTerm(), nil
+	if e.GetIndex() != i {
+		return 0, fmt.Errorf("range %d: log entry %d is missing", l.id, i)
+	}
+	return e.GetTerm(), nil
 }
 
 // Snapshot implements raft.Storage. It returns only a lower bound for the snapshot's position. The data is read when

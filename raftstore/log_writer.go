@@ -3,6 +3,7 @@ package raftstore
 import (
 	"errors"
 	"fmt"
+	"slices"
 	"sync"
 	"syscall"
 
@@ -19,6 +20,7 @@ type appendRequest struct {
 	replica      *Replica
 	message      *raftpb.Message // the MsgStorageAppend to respond to, or nil
 	entries      []*raftpb.Entry
+	thin         []*thinEntry // nil, or for each entry its stored form if that differs; see sideload.go
 	previousLast uint64
 	hardState    *raftpb.HardState // nil if it need not be written
 	fastPath     bool              // write the entries to the journal
@@ -29,6 +31,20 @@ type appendRequest struct {
 func (a *appendRequest) isEmpty() bool {
 	m := a.message
 	return len(a.entries) == 0 && a.hardState == nil && raft.IsEmptySnap(m.GetSnapshot()) && len(m.GetResponses()) == 0
+}
+
+// stored returns the entries in the form that the log engine holds.
+func (a *appendRequest) stored() []*raftpb.Entry {
+	if a.thin == nil {
+		return a.entries
+	}
+	stored := slices.Clone(a.entries)
+	for i, e := range stored {
+		if t := a.thin[i]; t != nil {
+			stored[i] = &raftpb.Entry{Type: e.Type, Index: e.Index, Term: e.Term, Data: t.data}
+		}
+	}
+	return stored
 }
 
 // hardState decides when Raft's HardState must be persisted.
@@ -137,12 +153,28 @@ func (w *logWriter) run() {
 				close(a.barrier)
 				continue
 			}
+			w.addSideloaded(&a)
 			a.replica.persisted(a.entries, a.message.GetResponses())
 		}
 		w.journal.maybeCheckpoint(w.store)
 		w.store.entries.trim(w.store.Engines.Memory.Entries)
 		clear(requests)
 		spare = requests
+	}
+}
+
+// addSideloaded records the files of a request that has just been written.
+func (w *logWriter) addSideloaded(a *appendRequest) {
+	for i, t := range a.thin {
+		if t == nil {
+			continue
+		}
+		key := logEntryKey(a.replica.id, a.entries[i].GetIndex())
+		if a.fastPath {
+			key = journalKey(w.journal.next - 1)
+			w.journal.bytes += t.file.sizeBytes // Only a checkpoint frees the file.
+		}
+		w.store.sideloader.add(a.replica.id, a.entries[i], t.file, key)
 	}
 }
 
@@ -158,14 +190,14 @@ func (w *logWriter) write(requests []appendRequest) error {
 			continue
 		}
 		if a.fastPath {
-			w.journal.add(a.replica, a.entries)
+			w.journal.add(a.replica, a.stored())
 			continue
 		}
 		state := a.hardState
 		if state != nil && faultinject.Broken(faultinject.VotesPersist) {
 			state = &raftpb.HardState{Term: state.Term, Commit: state.Commit}
 		}
-		if err := writeLog(batch, a.replica.id, a.entries, state, a.previousLast); err != nil {
+		if err := writeLog(batch, a.replica.id, a.stored(), state, a.previousLast); err != nil {
 			return err
 		}
 	}

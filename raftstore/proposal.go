@@ -25,7 +25,8 @@ type Proposal struct {
 	began     time.Time
 	// onlyWrites is set if the command has no effect other than its batch.
 	onlyWrites bool
-	next       *Proposal // in its replica's proposalList
+	thin       *thinEntry // the stored form of the command until it is appended on the fast path, or nil
+	next       *Proposal  // in its replica's proposalList
 }
 
 // proposalList holds the undecided proposals in the order in which they were made. They nearly always finish in that
@@ -126,6 +127,11 @@ func (r *Replica) Propose(ctx context.Context, c *Command) (*Proposal, error) {
 func (r *Replica) propose(c *Command, change *raftpb.ConfChangeV2) (*Proposal, error) {
 	defer r.store.failOnPanic()
 	p, data := r.newProposal(c)
+	if c.SSTable != nil && r.isOnFastPath() {
+		// The fast path appends under mu, so the file must be written first. It is discarded unless it gets appended.
+		p.thin = r.store.sideloader.write(r.id, data)
+		defer func() { r.store.sideloader.discard(r.id, p.thin) }()
+	}
 	r.mu.Lock()
 	if r.mu.removed || r.store.isStopped() {
 		r.mu.Unlock()

@@ -243,6 +243,7 @@ func (r *Replica) processRawNode() (more bool, err error) {
 			}
 			continue
 		}
+		a.thin = r.store.sideloader.writeAll(r.id, a.entries)
 		r.store.log.enqueue(a)
 	}
 	if toApply != nil {

@@ -139,7 +139,8 @@ func readReplica(s *Store, id kvpb.RangeID) (*Replica, error) {
 	if r.mu.log, err = loadLog(s.Engines.Log, id, r.raftMu.applied.index, r.raftMu.applied.term); err != nil {
 		return nil, err
 	}
-	r.mu.log.caches, r.mu.log.owner = &s.entries, r
+	r.mu.log.caches, r.mu.log.owner, r.mu.log.sideloader = &s.entries, r, &s.sideloader
+	r.mu.log.bytes += s.sideloader.bytesOf(id)
 	r.mu.written, r.replayTo = r.mu.log.last, r.mu.log.last
 	return r, nil
 }

@@ -69,7 +69,17 @@ func (r *Replica) appendFastPathLocked(p *Proposal, data []byte) appendRequest {
 	r.mu.written++
 	e := &fastPathEntry{index: r.mu.written, term: r.mu.term}
 	e.Index, e.Term, e.Data, e.alone[0] = &e.index, &e.term, data, &e.Entry
-	return appendRequest{replica: r, entries: e.alone[:], fastPath: true}
+	a := appendRequest{replica: r, entries: e.alone[:], fastPath: true}
+	if p.thin != nil {
+		a.thin, p.thin = []*thinEntry{p.thin}, nil
+	}
+	return a
+}
+
+func (r *Replica) isOnFastPath() bool {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	return r.fastPath.active
 }
 
 // applyDurable applies all durable entries of a replica on the fast path. The caller holds raftMu. A removed replica

@@ -169,7 +169,7 @@ func loadTables(t *testing.T, m *machine, tables int) {
 			}
 		}
 		content, err := w.Finish()
-		if err = errors.Join(err, m.store.ingest(1, content)); err != nil {
+		if err = errors.Join(err, m.store.ingest(1, nil, content)); err != nil {
 			t.Fatal(err)
 		}
 	}

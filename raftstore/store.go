@@ -144,6 +144,7 @@ type Store struct {
 	flusher      flusher
 	stalled      atomic.Bool // see disk.go
 	entries      entryCaches
+	sideloader   sideloader
 	inFlight     atomic.Int64  // total bytes of undecided proposals
 	splitRecords atomic.Uint64 // the number of split records written since the store was opened
 	// creating serializes the creation and removal of replicas. It is held from the check for overlapping replicas
@@ -183,6 +184,7 @@ func Open(c Config) (*Store, error) {
 		return nil, err
 	}
 	c.Engines.OnCorruption(s.fail)
+	s.sideloader.sweep() // Loading has truncated some logs.
 	s.done.Add(4 + workers)
 	go func() { defer s.done.Done(); s.support.run() }()
 	go func() { defer s.done.Done(); s.watchDisk() }()
@@ -233,6 +235,10 @@ func loadStore(c Config) (*Store, error) {
 	s.sideTransport = newSideTransport(s)
 	if err := s.unpackJournal(); err != nil {
 		return nil, fmt.Errorf("recovering the journal: %w", err)
+	}
+	s.sideloader = sideloader{store: s, files: map[uint64]sideloadedFile{}}
+	if err := s.sideloader.load(); err != nil {
+		return nil, fmt.Errorf("finding the SSTables of the Raft logs: %w", err)
 	}
 	if err := s.load(); errors.Is(err, errLostState) {
 		return nil, c.Engines.MarkDamaged(err)

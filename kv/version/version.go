@@ -55,6 +55,8 @@ const (
 	Tenth Version = 10
 	// Eleventh makes transactions that span several ranges cheaper.
 	Eleventh Version = 11
+	// Twelfth stores the SSTables of bulk loads beside the Raft log.
+	Twelfth Version = 12
 )
 
 // The features. The value of each is the version that introduced it.
@@ -128,6 +130,9 @@ const (
 	// AnnouncedCommits enables kvpb.AnnounceCommit, kvpb.FinalizeTxn and kvpb.DeleteTxn. The recovery of an older node
 	// would not know the receipts of intents that were resolved early.
 	AnnouncedCommits = Eleventh
+	// Sideloading lets a stored log entry refer to a file with its SSTable. An older binary would apply the entry
+	// without the SSTable.
+	Sideloading = Twelfth
 )
 
 // Binary is the range of cluster versions that a binary supports.
@@ -139,7 +144,7 @@ type Binary struct {
 }
 
 // This describes the running binary.
-var This = Binary{Own: Eleventh, Oldest: First}
+var This = Binary{Own: Twelfth, Oldest: First}
 
 // OrFirst returns b, or the first release if b is zero because the binary reported no version.
 func (b Binary) OrFirst() Binary {

@@ -83,6 +83,23 @@ func (e *Engines) noteCorruption(what string, cause error) {
 	}
 }
 
+// ReadFailed handles the failure to read a file that the caller keeps in LogDir, and returns the error to report.
+// Unless the operating system refused the read, the store is marked as damaged.
+func (e *Engines) ReadFailed(path string, cause error) error {
+	err := readError(e.Dir, path+" cannot be read", cause)
+	damage, ok := errors.AsType[*DamageError](err)
+	if !ok {
+		return err
+	}
+	c := &e.corruption
+	c.Lock()
+	defer c.Unlock()
+	if c.found = e.recordDamage(damagedFile, damage.Cause); c.tell != nil {
+		c.tell(c.found)
+	}
+	return c.found
+}
+
 // OnCorruption registers a function that is called with a *DamageError when corrupt data is first read, or immediately
 // if that has already happened. No read of corrupt data returns before tell does.
 func (e *Engines) OnCorruption(tell func(error)) {

@@ -90,6 +90,16 @@ func (l *Log) Set(key, value []byte, o *pebble.WriteOptions) error {
 	return l.Commit(b, o)
 }
 
+// Sync makes all earlier writes durable.
+func (l *Log) Sync() error {
+	b := l.NewBatch()
+	defer b.Close()
+	if err := b.LogData(nil, nil); err != nil {
+		return err
+	}
+	return l.Commit(b, pebble.Sync)
+}
+
 // DeleteRange deletes the keys in [start, end).
 func (l *Log) DeleteRange(start, end []byte, o *pebble.WriteOptions) error {
 	b := l.NewBatch()
@@ -196,6 +206,9 @@ const (
 	logDir   = "log"
 	stateDir = "state"
 )
+
+// LogDir returns the directory of the log engine. The caller may keep files there whose names Pebble does not use.
+func (e *Engines) LogDir() string { return e.FS.PathJoin(e.Dir, logDir) }
 
 // Open opens a store's databases, and creates them if the store is new. It returns a *LockedError if another process
 // has them open, and a *DamageError if they have lost durable data.

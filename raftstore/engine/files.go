@@ -19,7 +19,7 @@ func SyncDir(fs vfs.FS, dir string) error {
 	return errors.Join(d.Sync(), d.Close())
 }
 
-// ReadFile returns the content of a small file.
+// ReadFile returns the content of a file that fits in memory.
 func ReadFile(fs vfs.FS, path string) ([]byte, error) {
 	file, err := fs.Open(path)
 	if err != nil {

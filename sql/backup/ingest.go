@@ -20,9 +20,9 @@ const (
 	partsPerRange = 8
 	// loaderMemory is the memory of a txn.Loader with sorted input.
 	loaderMemory = 8 << 20
-	// Config.Pace is not enough for a restore, because its SSTables also occupy the Raft log and the disk, for which
-	// the commits of clients then wait. On a node with clients, a restore therefore runs one task at a time, which
-	// sends one SSTable of gentleBytes at a time.
+	// Config.Pace is not enough for a restore, because its SSTables also occupy the disk, for which the commits of
+	// clients then wait. On a node with clients, a restore therefore runs one task at a time, which sends one SSTable
+	// of gentleBytes at a time.
 	gentleBytes = 1 << 20
 )
 
