@@ -244,6 +244,9 @@ func (s *Session) fillEnv(e *exec.Env) {
 	e.Types, e.Session = &s.types, &s.functions
 	e.Memory, e.Disk, e.DiskLimit = s.memory, config.Disk, current.TempFileLimit
 	e.RangeSpans, e.SplitKeys = config.RangeSpans, config.SplitKeys
+	if e.Exchange, e.ForceDistribution = s.server.exchange, current.ForceDistribution; !current.Distribute {
+		e.Exchange = nil
+	}
 	e.BindExpression, e.Changed, e.ActAs = s.callbacks.bindExpression, s.callbacks.countChanges, s.callbacks.actAs
 	e.Callers, e.Replica, e.BindTriggerCondition = &s.callers, current.Replica, s.callbacks.bindCondition
 	e.TransitionTables, e.Restricted = s.calls.transitionTables(), s.frame.restricted

@@ -8,14 +8,14 @@ import (
 
 	"github.com/cairndb/cairn/kv/kvpb"
 	"github.com/cairndb/cairn/sql/catalog"
+	"github.com/cairndb/cairn/sql/exec"
 	"github.com/cairndb/cairn/sql/notify"
 	"github.com/cairndb/cairn/sql/querystats"
 )
 
 // Peers sends requests to the SQL layers of the cluster's other nodes. It is safe for concurrent use.
 type Peers interface {
-	// Nodes returns the other nodes that appear to be live.
-	Nodes() []kvpb.NodeID
+	exec.ExchangePeers
 	// Ask calls Server.Answer on another node.
 	Ask(context.Context, kvpb.NodeID, *PeerRequest) (*PeerAnswer, error)
 }

@@ -95,6 +95,7 @@ type Server struct {
 	statistics *querystats.Store
 	contention *querystats.ContentionLog
 	ended      querystats.History
+	exchange   *exec.Exchange  // nil without Config.Peers
 	backups    *backup.Service // nil without Config.Jobs, as is transfers
 	transfers  *transfer.Service
 
@@ -117,6 +118,10 @@ func NewServer(c Config) (*Server, error) {
 	queue := notify.Config{DB: c.DB, Node: c.Node, Logger: c.Logger}
 	if c.Peers != nil {
 		queue.Peers = queuePeers{c.Peers}
+		s.exchange = exec.NewExchange(exec.ExchangeConfig{
+			Node: c.Node, Peers: c.Peers, DB: c.DB, Memory: s.memory, Disk: c.Disk, RangeSpans: s.rangeSpans,
+			SplitKeys: c.SplitKeys, Scans: &s.scans, Logger: c.Logger,
+		})
 	}
 	s.queue = notify.NewQueue(queue)
 	s.statistics = querystats.NewStore(settings.MaxTrackedStatements)
@@ -146,6 +151,9 @@ func (s *Server) Sessions() int {
 // MemoryBytes returns the memory that is charged to queries and sessions.
 func (s *Server) MemoryBytes() int64 { return s.memory.Used() }
 
+// Exchange returns the service that runs the stages of distributed queries. It is nil without Config.Peers.
+func (s *Server) Exchange() *exec.Exchange { return s.exchange }
+
 // Statements returns the number of statements begun so far. A statement of the extended protocol counts once for each
 // message that does work for it.
 func (s *Server) Statements() int64 { return s.statements.Load() }
@@ -161,6 +169,9 @@ func (s *Server) Close() {
 	s.mu.Unlock()
 	for _, session := range sessions {
 		session.Terminate(pgerror.New(pgerror.AdminShutdown, "terminating connection due to administrator command"))
+	}
+	if s.exchange != nil {
+		s.exchange.Close()
 	}
 	s.notifiers.Wait()
 	s.contention.Close()

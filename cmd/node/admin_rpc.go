@@ -28,6 +28,7 @@ const (
 	callUpgrade    = "Upgrade"
 	callTask       = "Task"
 	callSessions   = "Sessions"
+	callStage      = "Stage"
 	callReplicas   = "Replicas"
 	callCharts     = "Charts"
 	callDiagnose   = "Diagnose"

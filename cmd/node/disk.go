@@ -64,6 +64,7 @@ func (n *Node) beat() {
 	store := cluster.Store{
 		ID: n.identity.Store, At: n.clock.PhysicalNow(), Ranges: statistics.Ranges + statistics.Arriving,
 		Leases: statistics.Leases, UsedBytes: statistics.DiskBytes, Reads: statistics.Reads, Writes: statistics.Writes,
+		Scans:         statistics.Scans,
 		CapacityBytes: statistics.CapacityBytes, AvailableBytes: statistics.AvailableBytes,
 	}
 	draining, accepted := n.draining.Load(), version.Version(n.accepted.Load())

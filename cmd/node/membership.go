@@ -36,6 +36,7 @@ func (n *Node) handleCalls() {
 	rpc.Handle(n.rpcServer, callUpgrade, rpc.Administrator, n.handleUpgrade)
 	rpc.Handle(n.rpcServer, callSessions, rpc.Node, n.handleSessions)
 	rpc.Handle(n.rpcServer, callTask, rpc.Node, n.handleTask)
+	n.rpcServer.HandleBinary(callStage, n.handleStage)
 	rpc.Handle(n.rpcServer, callReplicas, rpc.Node, n.handleReplicas)
 	rpc.Handle(n.rpcServer, callCharts, rpc.Node, n.handleCharts)
 	rpc.Handle(n.rpcServer, callDiagnose, rpc.Administrator, n.handleDiagnose)

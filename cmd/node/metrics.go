@@ -127,6 +127,7 @@ func (n *Node) registerMetrics(r *prometheus.Registry) {
 			_, delivered := n.sql.Notifications()
 			return float64(delivered)
 		})
+	n.registerExchangeMetrics(counter)
 	counter("cairn_sql_statements_total", "SQL statements executed.", func() float64 {
 		if !n.ready.Load() {
 			return 0

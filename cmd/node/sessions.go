@@ -37,6 +37,15 @@ func (p peers) Ask(ctx context.Context, node kvpb.NodeID, r *sql.PeerRequest) (*
 	return callPeer[sql.PeerAnswer](ctx, p, node, callSessions, r)
 }
 
+// Exchange implements sql.Peers.
+func (p peers) Exchange(ctx context.Context, node kvpb.NodeID, request []byte) ([]byte, error) {
+	address, ok := p.node.directory.Address(node)
+	if !ok {
+		return nil, fmt.Errorf("node %d is not known", node)
+	}
+	return p.node.dialer.CallBinary(ctx, address, callStage, request)
+}
+
 // RunTask implements jobs.Peers.
 func (p peers) RunTask(ctx context.Context, node kvpb.NodeID, t *jobs.Task) (*jobs.TaskResult, error) {
 	return callPeer[jobs.TaskResult](ctx, p, node, callTask, t)
@@ -60,6 +69,14 @@ func (n *Node) handleSessions(ctx context.Context, r *sql.PeerRequest) (*sql.Pee
 		return nil, errNoSQL
 	}
 	return n.sql.Answer(ctx, r), nil
+}
+
+// handleStage takes part in a distributed query.
+func (n *Node) handleStage(ctx context.Context, request []byte) ([]byte, error) {
+	if !n.ready.Load() {
+		return nil, errNoSQL
+	}
+	return n.sql.Exchange().Answer(ctx, request)
 }
 
 // handleTask runs a part of another node's job.

@@ -4,6 +4,7 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 
 	"github.com/cairndb/cairn/sql/admission"
+	"github.com/cairndb/cairn/sql/exec"
 )
 
 // sqlMetrics are the histograms that the SQL layer updates.
@@ -43,4 +44,19 @@ func (n *Node) registerAdmissionMetrics(gauge, counter func(name, help string, v
 		func() float64 { return n.admission().Waited.Seconds() })
 	counter("cairn_admission_background_pause_seconds_total", "Time that background work has yielded to statements.",
 		func() float64 { return n.admission().Paused.Seconds() })
+}
+
+func (n *Node) registerExchangeMetrics(counter func(name, help string, value func() float64)) {
+	figures := func() exec.ExchangeStatistics {
+		if !n.ready.Load() {
+			return exec.ExchangeStatistics{}
+		}
+		return n.sql.Exchange().Statistics()
+	}
+	counter("cairn_sql_distributed_total", "Parts of this node's queries that have run on several nodes.",
+		func() float64 { return float64(figures().Completed) })
+	counter("cairn_sql_distributed_failed_total", "Distributed parts of queries that failed and were repeated locally.",
+		func() float64 { return float64(figures().Failed) })
+	counter("cairn_sql_stages_total", "Stages of distributed queries that this node has run.",
+		func() float64 { return float64(figures().Stages) })
 }

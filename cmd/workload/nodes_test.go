@@ -11,8 +11,8 @@ import (
 	"github.com/jackc/pgx/v5/pgxpool"
 )
 
-// TestTPCHOnThreeNodes checks at scale 0.1 (0.02 with -short) that the results equal PostgreSQL's, and that pushdown
-// transfers far fewer bytes between the nodes than they read.
+// TestTPCHOnThreeNodes checks at scale 0.1 (0.02 with -short) that the results equal PostgreSQL's, and that the nodes
+// send each other far fewer bytes than they read.
 func TestTPCHOnThreeNodes(t *testing.T) {
 	scale := 0.1
 	if testing.Short() {
@@ -55,7 +55,7 @@ func checkMoved(t *testing.T, pool *pgxpool.Pool, scale float64) {
 			}
 			return bytes
 		}
-		return plan, sum(`KV Reads: \S+`), sum(`Between Nodes:`)
+		return plan, sum(`KV Reads: \S+`), sum(`Between Nodes:`) + sum(`Exchanged: \S+`)
 	}
 	for number := 1; number <= TPCHQueries && testing.Verbose(); number++ {
 		_, read, moved := explain(TPCHQuery(number, scale))
@@ -63,13 +63,13 @@ func checkMoved(t *testing.T, pool *pgxpool.Pool, scale float64) {
 	}
 	const joined = " FROM lineitem JOIN supplier ON l_suppkey = s_suppkey "
 	for there, query := range map[string]string{
-		"Filter, Partial Aggregate":    TPCHQuery(1, scale),
-		"Hash Join, Partial Aggregate": "SELECT s_nationkey, sum(l_quantity)" + joined + "GROUP BY 1",
-		"Join Keys":                    "SELECT s_name, l_comment" + joined + "WHERE s_nationkey = 1",
+		"Distributed: ":      TPCHQuery(1, scale),
+		"Planned on Nodes: ": "SELECT s_nationkey, sum(l_quantity)" + joined + "GROUP BY 1",
+		"Join Keys":          "SELECT s_name, l_comment" + joined + "WHERE s_nationkey = 1 LIMIT 1e9",
 	} {
 		if plan, read, moved := explain(query); moved > read/50 || !strings.Contains(plan, there) ||
 			!strings.Contains(plan, "Ranges: ") {
-			t.Errorf("%s\nreads %d bytes and moves %d; at leaseholders there should be %s:\n%s", query, read,
+			t.Errorf("%s\nreads %d bytes and moves %d; the plan should show %q:\n%s", query, read,
 				moved, there, plan)
 		}
 	}

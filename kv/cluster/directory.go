@@ -44,6 +44,8 @@ type Store struct {
 	// Reads and Writes are moving averages in requests per second.
 	Reads  float64 `json:"reads,omitempty"`
 	Writes float64 `json:"writes,omitempty"`
+	// Scans is the work of large scans, as an equivalent number of requests per second.
+	Scans float64 `json:"scans,omitempty"`
 }
 
 // Node is a node's record. Only the node itself changes it.

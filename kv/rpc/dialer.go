@@ -205,3 +205,22 @@ func Call[Request, Result any](
 	}
 	return result, nil
 }
+
+// CallBinary calls the handler that HandleBinary registered under name. It returns an error of the handler as a
+// *RemoteError.
+func (d *Dialer) CallBinary(ctx context.Context, address, name string, request []byte) ([]byte, error) {
+	if d.isUnresponsive(address) {
+		return nil, &ConnectError{Address: address, Cause: errUnresponsive}
+	}
+	var out frame
+	err := d.pooledConn(ctx, address).Invoke(ctx, binaryPrefix+name, frameEncoding{}, &frame{request}, &out)
+	switch {
+	case err != nil:
+		return nil, err
+	case len(out.bytes) == 0:
+		return nil, errors.New("rpc: empty reply")
+	case out.bytes[0] == tagError:
+		return nil, &RemoteError{Message: string(out.bytes[1:])}
+	}
+	return out.bytes[1:], nil
+}

@@ -27,6 +27,7 @@ const (
 	methodRaft     = "/cairn.Raft/Messages"
 	methodSnapshot = "/cairn.Raft/Snapshot"
 	jsonPrefix     = "/cairn.JSON/"
+	binaryPrefix   = "/cairn.Binary/"
 )
 
 // managerOptions returns the options of a connection. A streaming connection flushes each message immediately. If calls

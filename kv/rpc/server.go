@@ -38,6 +38,7 @@ type Server struct {
 	identify func(net.Conn) Identity
 	kv       atomic.Pointer[kvHandler] // nil until the node serves ranges
 	json     map[string]jsonHandler
+	binary   map[string]func(context.Context, []byte) ([]byte, error)
 }
 
 type jsonHandler struct {
@@ -48,7 +49,10 @@ type jsonHandler struct {
 // NewServer returns a server without handlers. For each call it passes the accepted connection to identify, which must
 // be safe for concurrent use.
 func NewServer(identify func(net.Conn) Identity) *Server {
-	return &Server{identify: identify, json: map[string]jsonHandler{}}
+	return &Server{
+		identify: identify, json: map[string]jsonHandler{},
+		binary: map[string]func(context.Context, []byte) ([]byte, error){},
+	}
 }
 
 // Handle registers a JSON call, which only callers with at least the required identity may make.
@@ -62,6 +66,12 @@ func Handle[Request, Result any](
 		}
 		return handler(ctx, request)
 	}}
+}
+
+// HandleBinary registers a call whose messages are too large for JSON. Only nodes may make it. The handler may keep the
+// request.
+func (s *Server) HandleBinary(name string, handler func(context.Context, []byte) ([]byte, error)) {
+	s.binary[binaryPrefix+name] = handler
 }
 
 // HandleKV registers the handlers for batches and Raft traffic. It may be called while the server is running, because
@@ -94,6 +104,8 @@ func (s *Server) HandleRPC(stream drpc.Stream, name string) error {
 	switch r := s.kv.Load(); {
 	case isJSON:
 		return s.serveJSON(stream, handler.handle)
+	case s.binary[name] != nil:
+		return serveBinary(stream, s.binary[name])
 	case name == methodBatch && r != nil:
 		return r.serveBatches(stream)
 	case name == methodBatch:
@@ -124,6 +136,19 @@ func (s *Server) serveJSON(stream drpc.Stream, handler func(context.Context, []b
 		return err
 	}
 	return stream.MsgSend(&frame{body}, frameEncoding{})
+}
+
+// serveBinary answers with a tag, followed by the handler's response or by the text of its error.
+func serveBinary(stream drpc.Stream, handler func(context.Context, []byte) ([]byte, error)) error {
+	var in frame
+	if err := stream.MsgRecv(&in, frameEncoding{}); err != nil {
+		return err
+	}
+	response, err := handler(stream.Context(), in.bytes)
+	if err != nil {
+		return stream.MsgSend(&frame{append([]byte{tagError}, err.Error()...)}, frameEncoding{})
+	}
+	return stream.MsgSend(&frame{append([]byte{tagResponse}, response...)}, frameEncoding{})
 }
 
 // The response to a batch begins with a tag that says whether a kvpb.BatchResponse or a kvpb.Error follows.

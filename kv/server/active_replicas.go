@@ -109,7 +109,7 @@ func (s *Server) forgetReplica(raft *raftstore.Replica) {
 	}
 }
 
-// rate returns a range's requests per second, which is zero for an inactive range.
+// rate returns a range's load in requests per second, which is zero for an inactive range.
 func (s *Server) rate(id kvpb.RangeID) float64 {
 	s.mu.RLock()
 	r := s.replicas[id]
@@ -118,5 +118,5 @@ func (s *Server) rate(id kvpb.RangeID) float64 {
 		return 0
 	}
 	reads, writes := r.load.rates()
-	return reads + writes
+	return reads + writes + r.load.scans()
 }

@@ -192,7 +192,7 @@ func (s *Server) stores() []allocator.Store {
 			all = append(all, allocator.Store{
 				ID: store.ID, Node: n.ID, Locality: locality,
 				CapacityBytes: store.CapacityBytes, AvailableBytes: store.AvailableBytes,
-				Ranges: store.Ranges, Leases: store.Leases, Load: store.Reads + store.Writes,
+				Ranges: store.Ranges, Leases: store.Leases, Load: store.Reads + store.Writes + store.Scans,
 				Live: n.Live, Silent: n.Silent, Unsteady: n.Unsteady || s.store.Silent(store.ID),
 				Draining:        n.Draining || n.ID == s.Node && s.draining.Load(),
 				Decommissioning: n.Membership == cluster.Decommissioning,

@@ -366,6 +366,9 @@ func (x *execution) scan(r *kvpb.Request, a *kvpb.Response) error {
 	a.Rows, a.Resume, a.NumKeys = found.Rows, found.Resume, int64(len(found.Rows))
 	x.keysLeft -= a.NumKeys
 	x.bytesLeft -= found.Bytes
+	if a.NumKeys >= rowsPerRequest && x.txn != nil {
+		x.replica.load.scanned.Add(a.NumKeys / rowsPerRequest)
+	}
 	if r.Lock != kvpb.LockNone {
 		for i := range found.Rows {
 			x.effects.locked = append(x.effects.locked, lockTaken{found.Rows[i].Key, r.Lock, r.Sequence})

@@ -171,6 +171,8 @@ func (s *Server) collectHandover(ctx context.Context, raft *raftstore.Replica) (
 	held, txns := r.locks.HandOver(s.Version)
 	latest, since := r.decisions.all()
 	h := handoverState{locks: held, since: since.Max(s.ended.evictedThrough())}
+	reads, writes := r.load.rates()
+	h.reads, h.writes, h.scans = int64(reads), int64(writes), int64(r.load.scans())
 	report := func(t kvpb.TxnMeta, status kvpb.TxnStatus, at hlc.Timestamp) {
 		h.txns = append(h.txns, kvpb.Transaction{
 			Status: status, TxnMeta: kvpb.TxnMeta{ID: t.ID, Anchored: t.Heard(), WriteTimestamp: at},
@@ -234,6 +236,7 @@ func (r *replica) takeOver(state []byte) (since hlc.Timestamp, err error) {
 		return since, fmt.Errorf("decoding the lease handover state: %w", err)
 	}
 	r.decisions.restart(h.since)
+	r.load.restart(requestRates{float64(h.reads), float64(h.writes), float64(h.scans)})
 	open := survivors{}
 	for _, t := range h.txns {
 		switch t.Status {

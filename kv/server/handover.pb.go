@@ -17,6 +17,10 @@ type handoverState struct {
 	// txns holds the known transactions. A Pending transaction may still commit at or above its WriteTimestamp,
 	// whenever it began. A Committed one committed at its WriteTimestamp. Staging means that the outcome is ambiguous.
 	txns []kvpb.Transaction
+	// reads, writes and scans are the range's requestRates, rounded down.
+	reads  int64
+	writes int64
+	scans  int64
 }
 
 // Append appends the encoding of m to b.
@@ -26,6 +30,9 @@ func (m *handoverState) Append(b []byte) []byte {
 	for i := range m.txns {
 		b = wire.AppendMessage(b, 3, m.txns[i].Append)
 	}
+	b = wire.AppendInt(b, 4, m.reads)
+	b = wire.AppendInt(b, 5, m.writes)
+	b = wire.AppendInt(b, 6, m.scans)
 	return b
 }
 
@@ -41,6 +48,12 @@ func (m *handoverState) Unmarshal(b []byte) error {
 		case 3:
 			m.txns = append(m.txns, kvpb.Transaction{})
 			d.Check(m.txns[len(m.txns)-1].Unmarshal(d.Bytes()))
+		case 4:
+			m.reads = d.Int()
+		case 5:
+			m.writes = d.Int()
+		case 6:
+			m.scans = d.Int()
 		}
 	}
 	return d.Err()

@@ -12,6 +12,7 @@ import (
 // loadMeter computes a moving average of a range's requests per second.
 type loadMeter struct {
 	reads, writes atomic.Int64 // total requests
+	scanned       atomic.Int64 // total rows that transactions have scanned, in units of rowsPerRequest
 	// sample samples the requests for load-based splitting. It is nil unless the range is overloaded.
 	sample   atomic.Pointer[splitSample]
 	gateways gatewayMeter
@@ -22,10 +23,15 @@ type loadMeter struct {
 	wrote                time.Time // guarded by mu; the last update that found new writes, inherited in a split
 	readRate, writeRate  float64   // guarded by mu
 	readTotal, writtenTo int64     // guarded by mu; the totals at the last update
+	scanRate             float64   // guarded by mu
+	scanTotal            int64     // guarded by mu
 }
 
-// requestRates holds moving averages of requests per second.
-type requestRates struct{ reads, writes float64 }
+// requestRates holds moving averages of requests per second. scans is the result of loadMeter.scans.
+type requestRates struct{ reads, writes, scans float64 }
+
+// rowsPerRequest is the number of scanned rows that take about as much processor time as a small request.
+const rowsPerRequest = 64
 
 // loadMemory is the time constant of the moving averages.
 const loadMemory = 30 * time.Second
@@ -50,7 +56,9 @@ func (m *loadMeter) update(now time.Time) (reads, writes float64) {
 	}
 	m.readRate += weight * (float64(r-m.readTotal)/elapsed - m.readRate)
 	m.writeRate += weight * (float64(w-m.writtenTo)/elapsed - m.writeRate)
-	m.at, m.readTotal, m.writtenTo = now, r, w
+	scanned := m.scanned.Load()
+	m.scanRate += weight * (float64(scanned-m.scanTotal)/elapsed - m.scanRate)
+	m.at, m.readTotal, m.writtenTo, m.scanTotal = now, r, w, scanned
 	return m.readRate, m.writeRate
 }
 
@@ -81,6 +89,22 @@ func (m *loadMeter) rates() (reads, writes float64) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	return m.readRate, m.writeRate
+}
+
+// restart replaces the rates, which move with the lease. The previous leaseholder would otherwise appear overloaded for
+// another loadMemory, and give away too many leases.
+func (m *loadMeter) restart(rates requestRates) {
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	m.readRate, m.writeRate, m.scanRate = rates.reads, rates.writes, rates.scans
+}
+
+// scans returns the work of large scans as of the last update, as an equivalent number of requests per second. It counts
+// when leases are balanced, but not when ranges are split, because a scan would only have to visit more ranges.
+func (m *loadMeter) scans() float64 {
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	return m.scanRate
 }
 
 // unused returns the time since the last request.
@@ -128,6 +152,7 @@ func (s *Server) trackLoad(ctx context.Context) {
 		for _, r := range used {
 			reads, writes := r.load.update(now.Time())
 			served.reads, served.writes = served.reads+reads, served.writes+writes
+			served.scans += r.load.scans()
 			if r.load.unused(now.Time()) > activeFor {
 				if s.evict(r) {
 					s.queues.notice(r.raft.Range()) // The range may have garbage left.

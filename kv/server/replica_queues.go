@@ -566,6 +566,8 @@ type Statistics struct {
 	LiveBytes, TotalBytes int64
 	// Reads and Writes are moving averages of the requests per second.
 	Reads, Writes float64
+	// Scans is the work of large scans, as an equivalent number of requests per second.
+	Scans float64
 	// DiskBytes is the disk space that both engines use.
 	DiskBytes                     int64
 	CapacityBytes, AvailableBytes int64 // of the disk; 0 if unknown
@@ -592,7 +594,7 @@ func (s *Server) Statistics() Statistics {
 	}
 	t.Underreplicated, t.Unavailable = s.Replication()
 	served := s.served.Load()
-	t.Reads, t.Writes = served.reads, served.writes
+	t.Reads, t.Writes, t.Scans = served.reads, served.writes, served.scans
 	t.SnapshotsSent, t.SnapshotsReceived = s.store.SnapshotBytes()
 	if usage, err := s.Engines.FS.GetDiskUsage(s.Engines.Dir); err == nil {
 		// Like df, leave out the blocks that the file system reserves, which would otherwise count as used.

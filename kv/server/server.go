@@ -232,6 +232,7 @@ func (s *Server) LeaseChanged(raft *raftstore.Replica, _, now raftstore.Lease) {
 		if r := s.acquireIfActive(raft); r != nil {
 			r.locks.LeaseLost()
 			r.survivors.Store(nil)
+			r.load.restart(requestRates{})
 			r.release()
 		}
 	}

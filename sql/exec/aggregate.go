@@ -36,8 +36,6 @@ type aggregate struct {
 	known    []int32 // rows of a batch whose groups are in memory
 	overflow overflowRows
 	peak     int64 // size of the largest hash table, in bytes
-	// remote pushes partial aggregation down to other nodes. It is nil if the plan does not allow that.
-	remote *remoteAggregate
 }
 
 // grouping holds the groups of one grouping set.
@@ -117,7 +115,6 @@ func (b *builder) aggregate(n *plan.Aggregate) (Operator, schema, error) {
 	if (!n.Ordered || len(n.GroupBy) == 0) && !slices.ContainsFunc(n.Aggregates, isOrderSensitive) {
 		b.allowAnyOrder(n.Input)
 	}
-	a.remote = b.remoteAggregate(n, a)
 	return a, out, nil
 }
 
@@ -179,7 +176,6 @@ func (b *builder) aggregateItem(
 
 func (a *aggregate) Open(ctx context.Context) error {
 	a.done, a.set, a.emitted, a.complete, a.peak = false, 0, 0, 0, 0
-	a.remote.stop()
 	for _, g := range a.sets {
 		g.reset()
 		g.spill.reset()
@@ -228,9 +224,8 @@ func (a *aggregate) Next(ctx context.Context) (*vector.Batch, error) {
 		a.complete, a.emitted = 0, 0
 	}
 	for !a.done {
-		b, err := a.nextInput(ctx)
+		b, err := a.input.Next(ctx)
 		if err != nil {
-			a.remote.stop()
 			if g := a.sets[0]; a.ordered && g.store.length > 1 && isRowError(err) {
 				out, failure := a.emit(g, 0, g.store.length-1) // the complete groups
 				return rowsThenError(out, cmp.Or(failure, err))
@@ -286,64 +281,6 @@ func (a *aggregate) Next(ctx context.Context) (*vector.Batch, error) {
 		return out, err
 	}
 	return nil, nil
-}
-
-// nextInput returns the next rows to aggregate locally. It merges the partial results of other nodes as they arrive.
-func (a *aggregate) nextInput(ctx context.Context) (*vector.Batch, error) {
-	if err := ctx.Err(); err != nil {
-		return nil, err
-	}
-	if a.remote == nil {
-		return a.input.Next(ctx)
-	}
-	if err := a.remote.begin(ctx); err != nil {
-		return nil, err
-	}
-	for {
-		if err := a.remote.mergeResults(ctx, false); err != nil {
-			return nil, err
-		}
-		if b, err := a.input.Next(ctx); b != nil || err != nil {
-			return b, err
-		}
-		if err := a.remote.mergeResults(ctx, true); err != nil {
-			return nil, err
-		}
-		if !a.remote.scanFallbackSpans() {
-			return nil, nil
-		}
-	}
-}
-
-// merge merges groups that another node has computed. The batch has the key columns, followed by the partial results of
-// each aggregate. No rows may have been spilled yet.
-func (a *aggregate) merge(b *vector.Batch) error {
-	g, r := a.sets[0], rowsOf(b)
-	keys, groups := b.Columns[:len(a.groupBy)], a.groups[:r.n]
-	if len(keys) == 0 {
-		clear(groups)
-	} else {
-		hashes := g.table.hash(keys, r)
-		for n := range r.n {
-			row, _ := g.table.findOrAdd(keys, keys, r.at(n), hashes[n])
-			groups[n] = int32(row)
-		}
-	}
-	g.grow()
-	column := len(keys)
-	for i, item := range g.items {
-		partials := len(a.remote.partials[i])
-		if err := item.aggregator.(partialAggregator).merge(b.Columns[column:column+partials], r, groups); err != nil {
-			return err
-		}
-		column += partials
-	}
-	if len(keys) == 0 {
-		return g.store.charge()
-	}
-	fits, err := g.store.fits()
-	g.spill.active = g.spill.active || !fits
-	return err
 }
 
 // addPartition aggregates the next spilled partition. It returns false if there is none.
@@ -517,7 +454,6 @@ func (a *aggregate) details() []string {
 }
 
 func (a *aggregate) Close() error {
-	a.remote.stop()
 	for _, g := range a.sets {
 		g.reset()
 		g.spill.reset()

@@ -23,13 +23,6 @@ type aggregator interface {
 	reset()
 }
 
-// partialAggregator is an aggregator that can merge partial results from other nodes. The columns are those that
-// partialsOf describes.
-type partialAggregator interface {
-	aggregator
-	merge(columns []*vector.Vector, r rows, groups []int32) error
-}
-
 // partialsOf returns the partial aggregates from which f can be computed, for example sum and count for avg, or nil if
 // f cannot be split. Sums of floats are not split, because they depend on the order of the rows.
 func partialsOf(f *types.Bound) []*types.Bound {
@@ -123,13 +116,6 @@ func (c *counter) add(b *vector.Batch, r rows, groups []int32) error {
 	return nil
 }
 
-func (c *counter) merge(columns []*vector.Vector, r rows, groups []int32) error {
-	for n := range r.n {
-		c.counts[groups[n]] += columns[0].Ints[r.at(n)]
-	}
-	return nil
-}
-
 func (c *counter) finish() error { return nil }
 
 func (c *counter) result(g int, v *vector.Vector, to int) error {
@@ -154,11 +140,7 @@ func (s *intSum) grow(n int) {
 }
 
 func (s *intSum) add(b *vector.Batch, r rows, groups []int32) error {
-	return s.merge(b.Columns[s.position:s.position+1], r, groups)
-}
-
-func (s *intSum) merge(columns []*vector.Vector, r rows, groups []int32) error {
-	v := columns[0]
+	v := b.Columns[s.position]
 	for n := range r.n {
 		i := r.at(n)
 		if v.Null(i) {
@@ -264,11 +246,7 @@ func (e *extreme) grow(n int) {
 }
 
 func (e *extreme) add(b *vector.Batch, r rows, groups []int32) error {
-	return e.merge(b.Columns[e.position:e.position+1], r, groups)
-}
-
-func (e *extreme) merge(columns []*vector.Vector, r rows, groups []int32) error {
-	v := columns[0]
+	v := b.Columns[e.position]
 	for n := range r.n {
 		i := r.at(n)
 		if v.Null(i) {
@@ -368,18 +346,6 @@ func (a *generalAggregator) add(b *vector.Batch, r rows, groups []int32) error {
 		for _, v := range vectors {
 			a.datums = append(a.datums, v.Datum(i))
 		}
-		if err := a.addRow(int(groups[n])); err != nil {
-			return err
-		}
-	}
-	return nil
-}
-
-// merge adds partial results from other nodes as if they were input values. That is correct for functions such as
-// bool_and and bit_or, whose result over partial results equals their result over all rows.
-func (a *generalAggregator) merge(columns []*vector.Vector, r rows, groups []int32) error {
-	for n := range r.n {
-		a.datums = append(a.datums[:0], columns[0].Datum(r.at(n)))
 		if err := a.addRow(int(groups[n])); err != nil {
 			return err
 		}

@@ -50,29 +50,6 @@ func (s *numericSum) add(b *vector.Batch, r rows, groups []int32) error {
 	return nil
 }
 
-// merge adds partial sums and, for an average, their counts.
-func (s *numericSum) merge(columns []*vector.Vector, r rows, groups []int32) error {
-	v := columns[0]
-	for n := range r.n {
-		i := r.at(n)
-		if v.Null(i) {
-			continue
-		}
-		total := &s.groups[groups[n]]
-		if s.average {
-			total.count += columns[1].Ints[i]
-		} else {
-			total.count++
-		}
-		if v.Type.Family == types.IntFamily {
-			total.addCoefficient(v.Ints[i])
-		} else if err := total.add(v, i); err != nil {
-			return err
-		}
-	}
-	return nil
-}
-
 func (t *numericTotal) addCoefficient(v int64) {
 	var carry uint64
 	t.low += uint64(v)

@@ -22,6 +22,8 @@ type builder struct {
 	ctes  map[*plan.CTE]*materializedCTE
 	work  map[*plan.WorkTable]*workTable
 	stats map[plan.Node]*measured
+	// subqueries holds the compiled subqueries that have one value in an execution.
+	subqueries map[*plan.Subquery]scalar
 	// writes is set once a data-modifying node has been built, and volatile once a volatile call has been compiled.
 	writes, volatile bool
 	// triggers is set once a node has been built that can fire triggers.
@@ -107,6 +109,7 @@ func (b *builder) schemaOf(ids []plan.ColumnID) schema {
 func (b *builder) build(n plan.Node) (Operator, schema, error) {
 	demand, goal, bounded := b.demand, b.goal, b.canRetryRowByRow
 	b.demand, b.goal, b.canRetryRowByRow = demandOnInputs(n, demand), goal.onInputs(n), false
+	before := b.effects
 	op, s, err := b.node(n)
 	b.demand, b.goal, b.canRetryRowByRow = demand, goal, bounded
 	if err != nil {
@@ -115,7 +118,13 @@ func (b *builder) build(n plan.Node) (Operator, schema, error) {
 	if b.stats == nil {
 		b.stats = map[plan.Node]*measured{}
 	}
-	m := &measured{rt: b.rt, op: op, repeats: repeatsValues(n)}
+	m := &measured{rt: b.rt, node: n, op: op, schema: s, repeats: repeatsValues(n)}
+	for _, input := range n.Inputs() {
+		if built := b.stats[input]; built != nil { // The members of an Append are built later.
+			m.inputs = append(m.inputs, built)
+		}
+	}
+	m.gather = b.gatherFor(m, before)
 	b.columns += len(s)
 	m.meteredColumns = max(0, min(len(s), b.columns-freeColumns))
 	b.stats[n] = m
@@ -136,8 +145,8 @@ func (b *builder) node(n plan.Node) (Operator, schema, error) {
 		return b.virtualScan(n)
 	case *plan.Values:
 		return b.values(n)
-	case *broadcastJoin:
-		return b.broadcastJoin(n)
+	case *inboxScan:
+		return b.inboxScan(n)
 	case *plan.Input:
 		s := make(schema, len(n.Columns))
 		for i, id := range n.Columns {
@@ -196,13 +205,17 @@ func (b *builder) node(n plan.Node) (Operator, schema, error) {
 	return nil, nil, internalf("unknown node %T", n)
 }
 
-// measured wraps each operator and does three things for it. If the operator returns rows together with an error
+// measured wraps each operator and does four things for it. If the operator returns rows together with an error
 // (laterError), it passes on the rows and reports the error in the next call. It splits batches whose values are too
-// large. And it counts rows and time for EXPLAIN ANALYZE.
+// large. It lets other nodes produce the rows instead (gather). And it counts rows and time for EXPLAIN ANALYZE.
 type measured struct {
 	plan.ActualStats
 	rt        *runtime
+	node      plan.Node
 	op        Operator
+	schema    schema
+	inputs    []*measured
+	gather    *gather // nil if a distributed part of the plan cannot end here
 	execution uint64
 	opened    time.Time
 	started   bool
@@ -217,6 +230,7 @@ type measured struct {
 
 func (m *measured) Open(ctx context.Context) error {
 	m.failure, m.split = nil, nil
+	m.gather.reset()
 	if !m.rt.env.Statistics {
 		return m.op.Open(ctx)
 	}
@@ -264,10 +278,10 @@ func (m *measured) nextPart(ctx context.Context) (*vector.Batch, error) {
 
 func (m *measured) next(ctx context.Context) (*vector.Batch, error) {
 	if !m.rt.env.Statistics {
-		return m.op.Next(ctx)
+		return m.pull(ctx)
 	}
 	begin := time.Now()
-	b, err := m.op.Next(ctx)
+	b, err := m.pull(ctx)
 	m.Total += time.Since(begin)
 	if !m.started {
 		m.started = true
@@ -279,13 +293,37 @@ func (m *measured) next(ctx context.Context) (*vector.Batch, error) {
 	return b, err
 }
 
+func (m *measured) pull(ctx context.Context) (*vector.Batch, error) {
+	if m.gather != nil {
+		return m.gather.next(ctx, m.op)
+	}
+	return m.op.Next(ctx)
+}
+
 func (m *measured) Close() error {
 	m.split = nil
-	if d, ok := m.op.(interface{ details() []string }); ok && m.rt.env.Statistics && m.started {
+	if m.rt.env.Statistics && m.started {
+		m.collectDetails()
+	}
+	m.gather.reset()
+	return m.op.Close()
+}
+
+// collectDetails completes the measurements before the operator is closed.
+func (m *measured) collectDetails() {
+	m.started = false
+	if m.gather != nil && m.gather.result != nil {
+		m.Extra = m.gather.lines
+		return
+	}
+	m.Extra = nil
+	if d, ok := m.op.(interface{ details() []string }); ok {
 		m.Extra = d.details()
 	}
-	if r, ok := m.op.(interface{ reads() *plan.ReadStats }); ok && m.rt.env.Statistics && m.started {
+	if r, ok := m.op.(interface{ reads() *plan.ReadStats }); ok {
 		m.Reads = r.reads()
 	}
-	return m.op.Close()
+	if m.gather != nil {
+		m.Extra = append(m.Extra, m.gather.lines...)
+	}
 }

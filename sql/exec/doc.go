@@ -30,6 +30,7 @@
 //	memory_*.go                  memory budgets and accounting
 //	spill_*.go                   spilling to disk: temporary files, external sort, hash partitions, spools
 //	remote_*.go                  pushdown of plan fragments to leaseholders
+//	exchange*.go                 joins, aggregates and sorts that run on several nodes
 //	write*.go, lock*.go          INSERT, UPDATE, DELETE, ON CONFLICT, row locks
 //	append.go, partition_key.go  scans of partitioned and inherited tables; the keys of partitioned tables
 //	rules.go                     statements that rules have turned into several
@@ -46,8 +47,8 @@
 // query does no work between calls.
 //
 // A hash join passes a Bloom filter of its build-side keys to the scan below its probe side (bloomFilter). A large scan
-// of remote ranges pushes its filter down to the leaseholders (fragment, Leaseholder). Below an aggregate, partial
-// aggregation and joins with a small build side are pushed down as well (remoteAggregate).
+// of remote ranges pushes its filter down to the leaseholders (fragment, Leaseholder). Large joins, aggregates
+// and sorts run on all nodes that serve their data (Exchange).
 //
 // # Order of evaluation
 //

@@ -95,6 +95,10 @@ type Env struct {
 	// SplitKeys returns ascending keys between start and end that divide the locally stored data into pieces of a few
 	// megabytes, for a parallel scan. It may be nil.
 	SplitKeys func(start, end []byte) [][]byte
+	// Exchange lets large parts of the plan run on other nodes. It may be nil. ForceDistribution extends that to small
+	// parts and to all nodes, for testing.
+	Exchange          *Exchange
+	ForceDistribution bool
 	// SkipForeignKeyChecks disables the checks and referential actions of the foreign keys that have ChecksOptional
 	// set.
 	SkipForeignKeyChecks bool
@@ -153,6 +157,8 @@ type runtime struct {
 	// with volatile calls then process one row at a time, to keep PostgreSQL's order of evaluation.
 	rowByRow     bool
 	interleaving interleaving
+	// distributionFailed is set once a distributed part of the execution has failed. No other part is distributed then.
+	distributionFailed bool
 	// skipDomainChecks is set while index entries are computed for an existing row.
 	skipDomainChecks bool
 	// expected is the number of further rows that the query's caller has promised to read. See Query.Expect.

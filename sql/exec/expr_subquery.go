@@ -115,6 +115,12 @@ func (b *builder) subquery(e *plan.Subquery, s schema) (scalar, error) {
 	} else {
 		q.rows = nil
 	}
+	if len(q.outer) == 0 && len(q.left) == 0 {
+		if b.subqueries == nil {
+			b.subqueries = map[*plan.Subquery]scalar{}
+		}
+		b.subqueries[e] = q
+	}
 	return q, nil
 }
 

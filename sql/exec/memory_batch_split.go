@@ -14,7 +14,7 @@ import (
 func repeatsValues(n plan.Node) bool {
 	switch n.(type) {
 	case *plan.Project, *plan.ProjectSet, *plan.FunctionScan, *plan.Values, *plan.Window, *plan.Aggregate,
-		*plan.Join, *plan.LookupJoin, *broadcastJoin:
+		*plan.Join, *plan.LookupJoin, *inboxScan:
 		return true
 	}
 	return false

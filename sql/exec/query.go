@@ -91,6 +91,7 @@ func (p *Prepared) Start(ctx context.Context, env *Env) (*Query, error) {
 	if p.writes {
 		rt.expected = allRows
 	}
+	rt.distributionFailed = false
 	rt.keyChecks.reset()
 	rt.after.stats, rt.interleaving.rows = nil, 0
 	for _, w := range rt.writers {

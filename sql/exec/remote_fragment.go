@@ -6,38 +6,32 @@ import (
 	"github.com/cairndb/cairn/sql/types"
 )
 
-// fragmentVersion is the version of the encoding of fragments and their results. A node that receives another version
-// returns plain rows, so that mixed-version clusters work. Increment it for every change, even a new field, because an
-// older node would ignore that field.
-const fragmentVersion = 3
+// fragmentVersion is the version of the encoding of fragments, stages and their results. A node that receives another
+// version returns plain rows or refuses the stage, so that mixed-version clusters work. Increment it for every change,
+// even a new field, because an older node would ignore that field.
+const fragmentVersion = 4
 
 // fragment is the wire form of the part of a plan that leaseholders run on the rows of a Scan. It depends on nothing
 // but those rows: it uses no settings, no user-defined types and only immutable functions. Parameters, outer columns
 // and other expressions that are constant in an execution are replaced by their values.
 type fragment struct {
-	Version int        `json:"version"`
-	Table   catalog.ID `json:"table"`
-	// Columns are the table columns that are read or belong to a key, reduced to the fields that decoding needs.
-	Columns      []catalog.Column   `json:"columns"`
-	Primary      catalog.Index      `json:"primary"`
-	Index        catalog.Index      `json:"index"`
-	Reads        []plan.TableColumn `json:"reads"`
-	Filter       []*expression      `json:"filter,omitempty"`
-	BloomFilters []bloomFilter      `json:"sieves,omitempty"`
-	// If Aggregated is set, the scan's rows pass through Operators in order, and are then grouped by the columns
-	// GroupBy to compute the partial aggregates in Partials.
-	Operators  []fragmentOperator `json:"stages,omitempty"`
-	Aggregated bool               `json:"aggregated,omitempty"`
-	GroupBy    []plan.ColumnID    `json:"groupBy,omitempty"`
-	Partials   []partial          `json:"partials,omitempty"`
+	Version int `json:"version"`
+	indexRead
+	Filter       []*expression `json:"filter,omitempty"`
+	BloomFilters []bloomFilter `json:"bloomFilters,omitempty"`
 }
 
-// partial is the wire form of one partial aggregate (a plan.AggregateItem). It carries no column ID. The leaseholder
-// numbers the partial aggregates -1, -2 and so on, which cannot collide with the plan's positive IDs.
-type partial struct {
-	Function  *overload       `json:"function"`
-	Arguments []plan.ColumnID `json:"arguments,omitempty"`
-	Filter    plan.ColumnID   `json:"filter,omitempty"`
+// maxBloomFilterBytes limits the Bloom filters of a fragment, which is sent with the request for every page.
+const maxBloomFilterBytes = pageBytes / 64
+
+// indexRead is the wire form of an index and of the columns that a plan node reads from it.
+type indexRead struct {
+	Table catalog.ID `json:"table"`
+	// Columns are the table columns that are read or belong to a key, reduced to the fields that decoding needs.
+	Columns []catalog.Column   `json:"columns"`
+	Primary catalog.Index      `json:"primary"`
+	Index   catalog.Index      `json:"index"`
+	Reads   []plan.TableColumn `json:"reads"`
 }
 
 // expression is the wire form of a plan.Scalar.
@@ -74,6 +68,8 @@ const (
 	extremumForm
 	inListForm
 	anyAllForm
+	letForm // arguments: the value of Column, and the body
+	nullIfForm
 )
 
 // overload is the wire form of a types.Bound.

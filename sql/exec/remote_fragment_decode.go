@@ -12,14 +12,14 @@ import (
 	"github.com/cairndb/cairn/sql/types"
 )
 
-// plan converts a fragment back into a plan. It also returns the nodes of the scan and of the operators.
-func (p *fragment) plan() (*plan.Plan, []plan.Node, error) {
+// table returns a table that has the columns which the read refers to.
+func (p *indexRead) table() (*catalog.Table, error) {
 	table := &catalog.Table{Primary: p.Primary}
 	table.ID = p.Table
 	for _, c := range p.Columns {
 		t, err := typeOfStored(&c.StoredType)
 		if err != nil || c.ID < 1 || c.ID > maxColumnID {
-			return nil, nil, errors.Join(err, errMalformedFragment)
+			return nil, errors.Join(err, errMalformedFragment)
 		}
 		for c.ID > catalog.ColumnID(len(table.Columns)) {
 			table.Columns = append(table.Columns, catalog.Column{
@@ -31,36 +31,30 @@ func (p *fragment) plan() (*plan.Plan, []plan.Node, error) {
 	}
 	for _, id := range p.columnIDs() {
 		if id < 1 || int(id) > len(table.Columns) || table.Columns[id-1].Type == nil {
-			return nil, nil, errMalformedFragment
+			return nil, errMalformedFragment
 		}
+	}
+	return table, nil
+}
+
+// plan converts a fragment back into a plan, whose only node is a scan.
+func (p *fragment) plan() (*plan.Plan, error) {
+	table, err := p.table()
+	if err != nil {
+		return nil, err
 	}
 	filter, err := scalarsOf(p.Filter)
 	if err != nil {
-		return nil, nil, err
+		return nil, err
 	}
-	scan := &plan.Scan{Table: table, Index: &p.Index, Columns: p.Reads, Filter: filter}
-	out, below := &plan.Plan{Root: scan, ReadOnly: true}, []plan.Node{scan}
 	for _, s := range p.BloomFilters {
 		if s.Column < 0 || s.Column >= len(p.Reads) || kindOf(table.Column(p.Reads[s.Column].Column).Type) != intKind ||
 			len(s.Words) < 8 {
-			return nil, nil, errMalformedFragment
+			return nil, errMalformedFragment
 		}
 	}
-	for i := range p.Operators {
-		if out.Root, err = p.Operators[i].node(out.Root); err != nil {
-			return nil, nil, err
-		}
-		below = append(below, out.Root)
-	}
-	if p.Aggregated {
-		if out.Root, err = p.aggregate(out.Root); err != nil {
-			return nil, nil, err
-		}
-	}
-	for _, id := range out.Root.Output() {
-		out.Columns = append(out.Columns, plan.ResultColumn{ID: id})
-	}
-	return out, below, nil
+	scan := &plan.Scan{Table: table, Index: &p.Index, Columns: p.Reads, Filter: filter}
+	return &plan.Plan{Root: scan, ReadOnly: true}, nil
 }
 
 // maxColumnID bounds the memory that a malformed fragment can make a node allocate.
@@ -68,8 +62,8 @@ const maxColumnID = 1 << 16
 
 var errMalformedFragment = errors.New("malformed plan fragment")
 
-// columnIDs returns the table columns that the fragment refers to.
-func (p *fragment) columnIDs() []catalog.ColumnID {
+// columnIDs returns the table columns that the read refers to.
+func (p *indexRead) columnIDs() []catalog.ColumnID {
 	ids := slices.Concat(p.Primary.Stored, p.Index.Stored)
 	for _, c := range slices.Concat(p.Primary.Columns, p.Index.Columns) {
 		ids = append(ids, c.Column)
@@ -80,21 +74,6 @@ func (p *fragment) columnIDs() []catalog.ColumnID {
 		}
 	}
 	return ids
-}
-
-// aggregate returns the fragment's partial Aggregate over input.
-func (p *fragment) aggregate(input plan.Node) (plan.Node, error) {
-	out := &plan.Aggregate{Input: input, GroupBy: p.GroupBy}
-	for i, item := range p.Partials {
-		f, err := item.Function.bound()
-		if err != nil {
-			return nil, err
-		}
-		out.Aggregates = append(out.Aggregates, plan.AggregateItem{
-			ID: plan.ColumnID(-1 - i), Function: f, Arguments: item.Arguments, Filter: item.Filter,
-		})
-	}
-	return out, nil
 }
 
 // readFragment decodes a fragment. It fails if the version is not fragmentVersion.
@@ -146,7 +125,7 @@ func (o *overload) bound() (*types.Bound, error) {
 // leastArguments is the minimum number of arguments of each form.
 var leastArguments = map[form]int{
 	castForm: 1, notForm: 1, isNullForm: 1, isTruthForm: 1, distinctForm: 2, caseForm: 2, coalesceForm: 1,
-	extremumForm: 1, inListForm: 1, anyAllForm: 2,
+	extremumForm: 1, inListForm: 1, anyAllForm: 2, letForm: 2, nullIfForm: 2,
 }
 
 // scalar is the inverse of fragmentBuilder.expression.
@@ -163,7 +142,7 @@ func (x *expression) scalar() (plan.Scalar, error) {
 	switch x.Is {
 	case constantForm, columnForm, castForm, caseForm, coalesceForm, extremumForm:
 		t, err = typeOfStored(x.Type)
-	case callForm, distinctForm, inListForm, anyAllForm:
+	case callForm, distinctForm, inListForm, anyAllForm, nullIfForm:
 		f, err = x.Function.bound()
 	}
 	if err != nil {
@@ -186,6 +165,10 @@ func (x *expression) scalar() (plan.Scalar, error) {
 			return nil, fmt.Errorf("plan fragment has an unknown cast")
 		}
 		return &plan.Cast{Input: arguments[0], Cast: c}, nil
+	case letForm:
+		return &plan.Let{ID: x.Column, Value: arguments[0], Body: arguments[1]}, nil
+	case nullIfForm:
+		return &plan.NullIf{Left: arguments[0], Right: arguments[1], Equal: f}, nil
 	case andForm:
 		return &plan.And{Arguments: arguments}, nil
 	case orForm:

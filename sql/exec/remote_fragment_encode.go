@@ -10,72 +10,77 @@ import (
 	"github.com/cairndb/cairn/sql/types"
 )
 
-// fragmentBuilder serializes a scan, and the operators above it, into a fragment.
+// fragmentBuilder serializes the parts of a plan node for other nodes.
 type fragmentBuilder struct {
-	b       builder
+	b builder
+	// columns are those that expressions can refer to, and used are those that they do refer to.
 	columns schema
+	used    plan.ColumnSet
+	// subqueries are those that may be replaced with their values. pending lists those that must be.
+	subqueries map[*plan.Subquery]scalar
+	pending    []pendingSubquery
 	// unsupported is set once the builder meets something that another node cannot evaluate with the same result.
-	unsupported  bool
-	payloadBytes int // size of the Bloom filters and broadcast rows; see reserve
+	unsupported bool
 }
 
-// newFragment returns the fragment for a scan and, unless d is nil, for the partial aggregate above it. It returns nil
-// if any part cannot be pushed down. A filter is pushed down completely or not at all, because a condition left at the
-// gateway might have raised an error on a row that the leaseholder dropped.
-func newFragment(s *scan, d *remoteAggregate) *fragment {
-	p := fragmentBuilder{b: builder{rt: s.rt}}
-	out := p.scan(s.node)
-	if d != nil {
-		p.aggregate(out, d)
+// pendingSubquery is a constant that still lacks its value, because that is expensive and may not be needed.
+type pendingSubquery struct {
+	constant *expression
+	t        *types.T
+	compiled scalar
+}
+
+func (q pendingSubquery) evaluate() error { return q.constant.setValue(q.t, q.compiled) }
+
+// setValue evaluates an expression without columns, and stores the result in a constant.
+func (x *expression) setValue(t *types.T, compiled scalar) error {
+	d, err := evalOne(compiled)
+	if x.Null = d.Null; err == nil && !d.Null {
+		x.Value = rowenc.AppendValue(nil, t, d)
 	}
-	for _, bloom := range s.bloomFilters {
-		if p.reserve(len(bloom.Words)) {
-			out.BloomFilters = append(out.BloomFilters, bloom)
-		}
-	}
-	if p.unsupported {
+	return err
+}
+
+// newFragment returns the fragment for a scan, or nil if any part cannot be pushed down. A filter is pushed down
+// completely or not at all, because a condition left at the gateway might have raised an error on a row that the
+// leaseholder dropped.
+func newFragment(s *scan) *fragment {
+	p, n := fragmentBuilder{b: builder{rt: s.rt}}, s.node
+	out := &fragment{Version: fragmentVersion, indexRead: *p.indexRead(n.Table, n.Index, n.Columns)}
+	if out.Filter = p.expressions(n.Filter); p.unsupported {
 		return nil
+	}
+	room := maxBloomFilterBytes
+	for _, bloom := range s.bloomFilters {
+		if len(bloom.Words) <= room {
+			out.BloomFilters, room = append(out.BloomFilters, bloom), room-len(bloom.Words)
+		}
 	}
 	return out
 }
 
-func (p *fragmentBuilder) scan(n *plan.Scan) *fragment {
-	p.columns, _ = tableSchema(n.Table, n.Columns)
+// indexRead serializes an index, and lets later expressions refer to the columns that are read from it.
+func (p *fragmentBuilder) indexRead(t *catalog.Table, index *catalog.Index, columns []plan.TableColumn) *indexRead {
+	read, _ := tableSchema(t, columns)
+	p.columns = p.columns.plus(read)
 	needed := map[catalog.ColumnID]bool{}
-	for _, c := range n.Columns {
+	for _, c := range columns {
 		needed[c.Column] = true
 	}
-	for _, ix := range []*catalog.Index{&n.Table.Primary, n.Index} {
+	for _, ix := range []*catalog.Index{&t.Primary, index} {
 		for _, c := range ix.Columns {
 			needed[c.Column] = true
 		}
 	}
-	out := &fragment{
-		Version: fragmentVersion, Table: n.Table.ID, Primary: layoutOf(&n.Table.Primary, needed),
-		Index: layoutOf(n.Index, needed), Reads: n.Columns,
-	}
-	for i := range n.Table.Columns {
-		if c := &n.Table.Columns[i]; needed[c.ID] {
+	out := &indexRead{Table: t.ID, Primary: layoutOf(&t.Primary, needed), Index: layoutOf(index, needed), Reads: columns}
+	for i := range t.Columns {
+		if c := &t.Columns[i]; needed[c.ID] {
 			out.Columns = append(out.Columns, catalog.Column{
 				ID: c.ID, StoredType: p.storedType(c.Type), Missing: c.Missing,
 			})
 		}
 	}
-	out.Filter = p.expressions(n.Filter)
 	return out
-}
-
-// aggregate adds the operators below the aggregate, and the partial aggregates.
-func (p *fragmentBuilder) aggregate(out *fragment, d *remoteAggregate) {
-	for i, n := range d.nodes {
-		out.Operators = append(out.Operators, p.operator(n, d.below[i+1].op))
-	}
-	out.Aggregated, out.GroupBy = true, d.node.GroupBy
-	for i, item := range d.node.Aggregates {
-		for _, f := range d.partials[i] {
-			out.Partials = append(out.Partials, partial{p.function(f), item.Arguments, item.Filter})
-		}
-	}
 }
 
 // layoutOf returns the fields of an index that rowenc.NewLayout requires to read the needed columns.
@@ -83,7 +88,7 @@ func layoutOf(ix *catalog.Index, needed map[catalog.ColumnID]bool) catalog.Index
 	stored := slices.DeleteFunc(slices.Clone(ix.Stored), func(id catalog.ColumnID) bool { return !needed[id] })
 	return catalog.Index{
 		ID: ix.ID, Unique: ix.Unique, Columns: ix.Columns, Stored: stored, NullsNotDistinct: ix.NullsNotDistinct,
-		Encoding: ix.Encoding, Shards: ix.Shards,
+		Encoding: ix.Encoding, Shards: ix.Shards, OID: ix.OID,
 	}
 }
 
@@ -124,15 +129,7 @@ func (p *fragmentBuilder) value(e plan.Scalar) *expression {
 	t := p.storedType(e.Type())
 	x := &expression{Is: constantForm, Type: &t}
 	compiled, err := p.b.scalar(e, nil)
-	if p.unsupported || err != nil {
-		p.unsupported = true
-		return x
-	}
-	d, err := evalOne(compiled)
-	if p.unsupported = err != nil; !p.unsupported && !d.Null {
-		x.Value = rowenc.AppendValue(nil, e.Type(), d)
-	}
-	x.Null = d.Null
+	p.unsupported = p.unsupported || err != nil || x.setValue(e.Type(), compiled) != nil
 	return x
 }
 
@@ -162,12 +159,26 @@ func (p *fragmentBuilder) expression(e plan.Scalar) *expression {
 		}
 		t := p.storedType(e.T)
 		x.Is, x.Column, x.Type = columnForm, e.ID, &t
+		if e.ID > 0 {
+			p.used.Add(e.ID)
+		}
+	case *plan.Let:
+		value, outside := p.expression(e.Value), p.columns
+		p.columns = p.columns.plus(schema{{e.ID, e.Value.Type()}})
+		x.Is, x.Column, x.Arguments = letForm, e.ID, []*expression{value, p.expression(e.Body)}
+		p.columns = outside
+	case *plan.NullIf:
+		x.Is, x.Function, x.Arguments = nullIfForm, p.function(e.Equal), p.expressions([]plan.Scalar{e.Left, e.Right})
+	case *plan.Subquery:
+		t, compiled := p.storedType(e.T), p.subqueries[e]
+		x.Is, x.Type, p.unsupported = constantForm, &t, p.unsupported || compiled == nil
+		p.pending = append(p.pending, pendingSubquery{x, e.T, compiled})
 	case *plan.Call:
 		x.Is, x.Function, x.Arguments = callForm, p.function(e.Function), p.expressions(e.Arguments)
 		p.unsupported = p.unsupported || plan.ReadsCatalog(e.Arguments)
 	case *plan.Cast:
 		// The wire form omits whether a cast is explicit, which matters when it coerces a value to a type modifier.
-		p.unsupported = e.Cast.Volatility != 'i' || e.Cast.To.Typmod >= 0 && !e.Cast.Relabel
+		p.unsupported = p.unsupported || e.Cast.Volatility != 'i' || e.Cast.To.Typmod >= 0 && !e.Cast.Relabel
 		t := p.storedType(e.Cast.To)
 		x.Is, x.Type, x.Arguments = castForm, &t, []*expression{p.expression(e.Input)}
 	case *plan.And:
@@ -184,6 +195,15 @@ func (p *fragmentBuilder) expression(e plan.Scalar) *expression {
 		x.Is, x.Function, x.Flag, x.Arguments = distinctForm, p.function(e.Equal), e.Negated, []*expression{
 			p.expression(e.Left), p.expression(e.Right),
 		}
+	default:
+		p.construct(x, e)
+	}
+	return x
+}
+
+// construct is expression for the conditional constructs and the comparisons with lists.
+func (p *fragmentBuilder) construct(x *expression, e plan.Scalar) {
+	switch e := e.(type) {
 	case *plan.Case:
 		t := p.storedType(e.T)
 		x.Is, x.Type = caseForm, &t
@@ -209,7 +229,6 @@ func (p *fragmentBuilder) expression(e plan.Scalar) *expression {
 	default:
 		p.unsupported = true
 	}
-	return x
 }
 
 // marshal encodes the fragment for a request. It returns nil for a nil fragment.

@@ -3,6 +3,7 @@ package exec
 import (
 	"context"
 	"encoding/binary"
+	"slices"
 	"sync"
 
 	"github.com/cairndb/cairn/kv/kvpb"
@@ -99,21 +100,19 @@ func (f *foundRows) Send(context.Context, *txn.Batch) ([]kvpb.Response, error) {
 	return []kvpb.Response{{Rows: rows}}, nil
 }
 
-// runFragment runs the encoded fragment raw over the rows in found. The result begins with a list of row counts for
-// EXPLAIN ANALYZE, as uvarints: the length of the list, then the rows produced by the scan and by each operator. The
-// output rows follow as chunks (see spill_chunk.go).
+// runFragment runs the encoded fragment raw over the rows in found, and returns a zero byte followed by its rows as
+// chunks (see spill_chunk.go).
 func runFragment(ctx context.Context, raw []byte, found []kvpb.KeyValue) ([]byte, error) {
 	p, err := readFragment(raw)
 	if err != nil {
 		return nil, err
 	}
-	plan, below, err := p.plan()
+	plan, err := p.plan()
 	if err != nil {
 		return nil, err
 	}
 	memory := NewMemory(fragmentMemory, nil)
-	env := &Env{Txn: &foundRows{rows: found}, Types: &types.Context{Ctx: ctx, Budget: memory}, Memory: memory,
-		Statistics: true}
+	env := &Env{Txn: &foundRows{rows: found}, Types: &types.Context{Ctx: ctx, Budget: memory}, Memory: memory}
 	q, err := Build(ctx, env, plan)
 	if err != nil {
 		return nil, err
@@ -122,17 +121,18 @@ func runFragment(ctx context.Context, raw []byte, found []kvpb.KeyValue) ([]byte
 	if err := q.Open(ctx); err != nil {
 		return nil, err
 	}
-	q.prepared.stats[below[0]].op.(*scan).bloomFilters = p.BloomFilters
+	q.prepared.stats[plan.Root].op.(*scan).bloomFilters = p.BloomFilters
 	rows := newRowStore(q.prepared.rt, q.prepared.types)
 	defer rows.reset()
-	chunks := []byte{}
+	// The wire format cannot tell an empty result from none, so it begins with a byte that has no other meaning.
+	chunks := []byte{0}
 	for {
 		b, err := q.Next(ctx)
 		if err != nil {
 			return nil, err
 		}
 		if b == nil {
-			break
+			return chunks, nil
 		}
 		rows.appendBatch(b)
 		if err := rows.charge(); err != nil {
@@ -141,35 +141,26 @@ func runFragment(ctx context.Context, raw []byte, found []kvpb.KeyValue) ([]byte
 		chunks = appendChunks(chunks, rows)
 		rows.reset()
 	}
-	counts := binary.AppendUvarint(nil, uint64(len(below)))
-	for _, n := range below {
-		counts = binary.AppendUvarint(counts, uint64(q.Actual(n).Rows))
-	}
-	return append(counts, chunks...), nil
 }
 
-// resultReader decodes the result of a fragment.
+// appendChunks encodes a store's rows in the format that resultReader reads.
+func appendChunks(b []byte, s *rowStore) []byte {
+	order := make([]int32, s.length)
+	for i := range order {
+		order[i] = int32(i)
+	}
+	file := &tempFile{}
+	for rows := range slices.Chunk(order, vector.Size) {
+		b = file.appendChunk(b, s, rows)
+	}
+	return b
+}
+
+// resultReader decodes rows that another node has sent.
 type resultReader struct {
-	rowCounts []int64 // rows produced by the fragment's scan and by each operator
-	chunks    []byte
-	page      *rowStore
-	file      tempFile
-}
-
-// start begins to read an encoded result.
-func (b *resultReader) start(raw []byte) error {
-	counts, n := binary.Uvarint(raw)
-	for b.rowCounts = b.rowCounts[:0]; n > 0 && counts > 0; counts-- {
-		raw = raw[n:]
-		var rows uint64
-		rows, n = binary.Uvarint(raw)
-		b.rowCounts = append(b.rowCounts, int64(rows))
-	}
-	if n <= 0 {
-		return damagedResult()
-	}
-	b.chunks = raw[n:]
-	return nil
+	chunks []byte
+	page   *rowStore
+	file   tempFile
 }
 
 // next fills a batch with the rows of the next chunk. b.chunks must not be empty.

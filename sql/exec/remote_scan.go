@@ -22,16 +22,16 @@ func (s *scan) shouldPushDown(ctx context.Context) bool {
 	n := s.node
 	return s.rt.env.RangeSpans != nil && s.locker == nil && n.Lock.Strength == kvpb.LockNone && readsMany(n) &&
 		slices.ContainsFunc(s.ranges, func(span keySpan) bool {
-			return slices.ContainsFunc(s.rangeSpans(ctx, span), func(p RangeSpan) bool { return !p.Local })
+			return slices.ContainsFunc(s.rt.rangeSpans(ctx, span), func(p RangeSpan) bool { return !p.Local })
 		})
 }
 
 // rangeSpans splits a span at range boundaries. A point lookup always counts as local.
-func (s *scan) rangeSpans(ctx context.Context, span keySpan) []RangeSpan {
+func (rt *runtime) rangeSpans(ctx context.Context, span keySpan) []RangeSpan {
 	if span.end == nil {
 		return []RangeSpan{{Span: kvpb.Span{Key: span.start}, Local: true}}
 	}
-	return s.rt.env.RangeSpans(ctx, kvpb.Span{Key: span.start, EndKey: span.end})
+	return rt.env.RangeSpans(ctx, kvpb.Span{Key: span.start, EndKey: span.end})
 }
 
 // fragment returns the encoded fragment for the leaseholders to run on the scan's rows, or nil if there is none. A scan
@@ -41,32 +41,33 @@ func (s *scan) fragment() []byte {
 	if !s.pushDown || len(n.Filter)+len(s.bloomFilters) == 0 && 2*len(n.Columns) > len(n.Table.Columns) {
 		return nil
 	}
-	return newFragment(s, nil).marshal()
+	return newFragment(s).marshal()
 }
 
-// describePushdown lists, for EXPLAIN, the steps that run on the leaseholders. grouped says that they include partial
-// aggregation.
-func (s *scan) describePushdown(grouped bool) string {
-	fitsInFragment := func(f bloomFilter) bool { return len(f.Words) <= maxBroadcastBytes }
+// describePushdown lists, for EXPLAIN, the steps that run on the leaseholders.
+func (s *scan) describePushdown() string {
+	fitsInFragment := func(f bloomFilter) bool { return len(f.Words) <= maxBloomFilterBytes }
 	var steps []string
 	if len(s.filter) > 0 {
 		steps = append(steps, "Filter")
 	}
-	if grouped {
-		steps = append(append(steps, slices.Repeat([]string{"Hash Join"}, len(s.remoteAggregate.joins))...),
-			"Partial Aggregate")
-	} else if slices.ContainsFunc(s.bloomFilters, fitsInFragment) {
+	if slices.ContainsFunc(s.bloomFilters, fitsInFragment) {
 		steps = append(steps, "Join Keys")
 	}
 	return cmp.Or(strings.Join(steps, ", "), "Columns")
 }
 
 // Distribution returns the name-value pairs that EXPLAIN (DISTSQL) shows for a plan node: which nodes serve its ranges,
-// and which steps can be pushed down to them. The query must not have been opened.
+// and what they can run. The query must not have been opened, and parents must be described before their inputs.
 func (q *Query) Distribution(ctx context.Context, n plan.Node) (lines [][2]string) {
 	m := q.prepared.stats[n]
 	if m == nil || m.rt.env.RangeSpans == nil {
 		return nil
+	}
+	if m.gather != nil {
+		if nodes := m.gather.describe(ctx); nodes != "" {
+			lines = append(lines, [2]string{"Planned on Nodes", nodes})
+		}
 	}
 	var layout *rowenc.Layout
 	switch op := m.op.(type) {
@@ -76,13 +77,11 @@ func (q *Query) Distribution(ctx context.Context, n plan.Node) (lines [][2]strin
 		layout = op.layout
 	case *scan:
 		layout = op.layout
-		if readsMany(op.node) && op.node.Lock.Strength == kvpb.LockNone && newFragment(op, nil) != nil {
-			groups := op.remoteAggregate != nil && op.remoteAggregate.isSmall() &&
-				newFragment(op, op.remoteAggregate) != nil
-			lines = append(lines, [2]string{"Planned at Leaseholders", op.describePushdown(groups)})
+		if readsMany(op.node) && op.node.Lock.Strength == kvpb.LockNone && newFragment(op) != nil {
+			lines = append(lines, [2]string{"Planned at Leaseholders", op.describePushdown()})
 		}
 	default:
-		return nil
+		return lines
 	}
 	ranges := map[kvpb.NodeID]int{}
 	index := kvpb.Span{Key: layout.Prefix(), EndKey: keys.PrefixEnd(layout.Prefix())}

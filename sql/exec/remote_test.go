@@ -60,8 +60,7 @@ func (p remoteTxn) Send(ctx context.Context, b *txn.Batch) ([]kvpb.Response, err
 	return responses, err
 }
 
-// TestSpillWithPushdown checks that the gateway falls back to reading rows if the groups from other nodes do not fit in
-// memory.
+// TestSpillWithPushdown checks that queries can spill while other nodes filter their rows.
 func TestSpillWithPushdown(t *testing.T) {
 	s := newSpilling(t)
 	enough := s.env.Memory

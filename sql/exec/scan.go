@@ -33,6 +33,7 @@ type scan struct {
 	types      []*types.T
 	scratch    []types.Datum
 	ranges     []keySpan
+	assigned   []keySpan // if set, this node's part of a distributed scan, which replaces the spans of node
 	remoteRows resultReader
 	// pushDown is set if the scan is large and other nodes serve some of its ranges.
 	pushDown     bool
@@ -42,13 +43,9 @@ type scan struct {
 	begun        bool          // Next was called since Open
 	// error that the filter raised for a row; reported after the rows before it have been returned
 	failure error
-	// For EXPLAIN, remoteAggregate is the aggregate that may be pushed down with this scan, grouped says whether it
-	// was, and readers is the number of parallel readers.
-	remoteAggregate *remoteAggregate
-	grouped         bool
-	readers         int
-	batch           *scanned // the batch that Next returns without read-ahead
-	ahead           scanAhead
+	readers int      // the number of parallel readers, for EXPLAIN
+	batch   *scanned // the batch that Next returns without read-ahead
+	ahead   scanAhead
 	// projection is the Project directly above, if there is one. Read-ahead goroutines evaluate its items too.
 	projection *plan.Project
 	// search and nearest are the compiled forms of the node's fields, or nil.
@@ -157,7 +154,8 @@ func (s *scan) Open(ctx context.Context) error {
 		s.left = s.node.Limit
 	}
 	s.closeSource()
-	if err := s.evaluateSpans(); err != nil {
+	var err error
+	if s.ranges, err = s.appendSpans(s.ranges[:0]); err != nil {
 		return err
 	}
 	first := s.node.LimitHint
@@ -187,6 +185,7 @@ const otherWorkers = 8
 // count records the scan for the statistics views. Reading the whole primary index is a sequential scan.
 func (s *scan) count() {
 	switch n, counts := s.node, s.rt.env.Scans; {
+	case s.assigned != nil: // The gateway has counted it.
 	case n.Search != nil:
 		countSearch(counts, n.Search)
 	case n.Nearest != nil:
@@ -207,20 +206,22 @@ func countSearch(counts *catalog.ScanCounts, s *plan.Search) {
 	}
 }
 
-// evaluateSpans sets s.ranges to the keys to read, in reading order.
-func (s *scan) evaluateSpans() (err error) {
-	s.ranges = s.ranges[:0]
+// appendSpans appends the keys to read, in reading order, to an empty slice.
+func (s *scan) appendSpans(spans []keySpan) (_ []keySpan, err error) {
+	if s.assigned != nil {
+		return append(spans, s.assigned...), nil
+	}
 	if s.node.Spans == nil {
-		s.ranges, err = new(indexSpan).appendKeySpans(s.ranges, s.layout, &s.scratch)
+		spans, err = new(indexSpan).appendKeySpans(spans, s.layout, &s.scratch)
 	}
 	for i := 0; i < len(s.spans) && err == nil; i++ {
-		s.ranges, err = s.spans[i].appendKeySpans(s.ranges, s.layout, &s.scratch)
+		spans, err = s.spans[i].appendKeySpans(spans, s.layout, &s.scratch)
 	}
-	s.ranges = mergeSpans(s.ranges)
+	spans = mergeSpans(spans)
 	if s.node.Reverse {
-		slices.Reverse(s.ranges)
+		slices.Reverse(spans)
 	}
-	return err
+	return spans, err
 }
 
 // chooseSource sets s.source and empties s.ranges if the scan searches an inverted index or merges shards. first is the
@@ -231,7 +232,7 @@ func (s *scan) chooseSource(first int64) (err error) {
 		s.source, err = s.beginSearch()
 	case s.nearest != nil:
 		s.source, err = s.nearest.begin()
-	case s.node.Index.Shards > 0 && !s.anyOrder:
+	case s.node.Index.Shards > 0 && !s.anyOrder && s.assigned == nil:
 		s.source = s.mergeShards(first)
 	}
 	if s.source != nil {
@@ -352,9 +353,7 @@ func (s *scan) read(ctx context.Context, out *scanned) (more bool, err error) {
 				return false, err
 			}
 			if s.fetcher.fragmentResult != nil {
-				if err := s.remoteRows.start(s.fetcher.fragmentResult); err != nil {
-					return false, err
-				}
+				s.remoteRows.chunks = s.fetcher.fragmentResult[1:] // see runFragment
 				continue
 			}
 			if len(s.page) == 0 {
@@ -425,7 +424,7 @@ func (s *scan) readFragmentResult(ctx context.Context, out *scanned) error {
 func (s *scan) reads() *plan.ReadStats {
 	r := s.fetcher.reads()
 	if s.fetcher.ownStats.fragmentResults.Load() > 0 {
-		r.Remote = s.describePushdown(s.grouped)
+		r.Remote = s.describePushdown()
 	}
 	return r
 }

@@ -37,8 +37,12 @@ func (b *builder) allowAnyOrder(n plan.Node) {
 // isOrderSensitive reports whether the order of the rows may affect an aggregate's result.
 func isOrderSensitive(n plan.AggregateItem) bool { return partialsOf(n.Function) == nil }
 
-// readerBytes is the memory that must be available for each parallel reader.
-const readerBytes = 8 * pageBytes
+const (
+	// readerBytes is the memory that must be available for each parallel reader.
+	readerBytes = 8 * pageBytes
+	// maxReaders is the number of ranges that a scan reads concurrently.
+	maxReaders = 8
+)
 
 // parallelize distributes the scan's spans among parallel readers, if that is worthwhile.
 func (s *scan) parallelize(ctx context.Context) error {
@@ -47,18 +51,18 @@ func (s *scan) parallelize(ctx context.Context) error {
 	}
 	var parts []keySpan
 	for _, span := range s.fetcher.spans {
-		for _, p := range s.rangeSpans(ctx, span) {
+		for _, p := range s.rt.rangeSpans(ctx, span) {
 			parts = append(parts, keySpan{p.Key, p.EndKey})
 		}
 	}
 	if !s.pushDown {
 		parts = s.subdivide(parts)
 	}
-	readers := min(len(parts), int(s.rt.env.Memory.available(maxRemoteWorkers*readerBytes)/readerBytes))
+	readers := min(len(parts), int(s.rt.env.Memory.available(maxReaders*readerBytes)/readerBytes))
 	if !s.pushDown {
 		readers = min(readers, goruntime.GOMAXPROCS(0))
 	}
-	if readers < 2 || len(parts) == len(s.ranges) {
+	if readers < 2 || len(parts) == len(s.ranges) && s.assigned == nil {
 		return nil
 	}
 	whole := *s.node

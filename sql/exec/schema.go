@@ -26,6 +26,14 @@ func (s schema) find(id plan.ColumnID) int {
 	return -1
 }
 
+func (s schema) ids() []plan.ColumnID {
+	ids := make([]plan.ColumnID, len(s))
+	for i := range s {
+		ids[i] = s[i].id
+	}
+	return ids
+}
+
 func (s schema) types() []*types.T {
 	ts := make([]*types.T, len(s))
 	for i := range s {

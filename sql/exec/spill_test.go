@@ -36,23 +36,29 @@ const spillRows = 3000
 func newSpilling(t *testing.T) *session {
 	s := newSession()
 	s.catalog.rows = spillRows
-	for _, table := range []string{
-		"wide\nid int4 not null\nk int4\npart int4\namount numeric\ntext text", "few\nid int4 not null\nk int4",
-	} {
+	for _, table := range spillingTables {
 		if err := s.createTable(table); err != nil {
 			t.Fatal(err)
 		}
 	}
-	s.run(t,
-		fmt.Sprintf(
-			"insert into wide select i, case when i %% 50 <> 0 then i * 7919 %% 3001 end, i %% 7, i * 1.5, "+
-				"repeat(chr(97 + i %% 26), 250) || i from generate_series(1, %d) i",
-			spillRows,
-		))
-	s.run(t, "insert into few select i, i * 3 from generate_series(1, 500) i")
+	for _, insert := range spillingRows {
+		s.run(t, insert)
+	}
 	s.txn.Step()
 	return s
 }
+
+// spillingTables describes the tables of spillingQueries, and spillingRows fills them.
+var (
+	spillingTables = []string{
+		"wide\nid int4 not null\nk int4\npart int4\namount numeric\ntext text", "few\nid int4 not null\nk int4",
+	}
+	spillingRows = []string{
+		fmt.Sprintf("insert into wide select i, case when i %% 50 <> 0 then i * 7919 %% 3001 end, i %% 7, i * 1.5, "+
+			"repeat(chr(97 + i %% 26), 250) || i from generate_series(1, %d) i", spillRows),
+		"insert into few select i, i * 3 from generate_series(1, 500) i",
+	}
+)
 
 // spillingQueries are run with a small memory budget. A leading "-" means that the query need not spill, and a leading
 // "*" that the order of its rows is compared too.

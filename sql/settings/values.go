@@ -45,6 +45,8 @@ type Values struct {
 	Replica bool
 	// Disabled holds the planner methods that the enable_* parameters turn off.
 	Disabled plan.Methods
+	// Distribute is set unless max_parallel_workers_per_gather is 0, and ForceDistribution if force_parallel_mode is on.
+	Distribute, ForceDistribution bool
 	// AdmissionControl is set unless the statements of the session bypass admission control.
 	AdmissionControl bool
 	Monitoring
@@ -162,6 +164,8 @@ func installHooks() {
 			}
 		})
 	}
+	apply("max_parallel_workers_per_gather", func(v *Values, value string) { v.Distribute = value != "0" })
+	apply("force_parallel_mode", func(v *Values, value string) { v.ForceDistribution = value != "off" })
 	apply("session_replication_role", func(v *Values, value string) { v.Replica = value == "replica" })
 	apply("application_name", func(v *Values, value string) { v.ApplicationName = value })
 	apply(catalog.DialectSetting, func(v *Values, value string) { v.MySQL = value == "mysql" })

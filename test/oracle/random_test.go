@@ -40,7 +40,15 @@ var queryEnvironments = []struct {
 		c.WaitReplicated(t)
 		return c.Nodes[2]
 	}},
+	{distributed, 1_000_000, func(t *testing.T) *cluster.Node {
+		c := cluster.StartCluster(t, 3, "--max-sql-memory=8MiB")
+		c.WaitReplicated(t)
+		return c.Nodes[1]
+	}},
 }
+
+// distributed is the environment in which every part of a query that can run on all nodes does.
+const distributed = "distributed"
 
 // forcedMethods are sets of planner methods to turn off, so that the planner must choose the remaining one.
 var forcedMethods = []string{
@@ -68,6 +76,10 @@ func TestRandomQueries(t *testing.T) {
 				r.servers[i] = inDatabase(t, server, environment.name)
 			}
 			defer r.disconnect()
+			if environment.name == distributed {
+				r.servers[onCairn] += "&force_parallel_mode=on"
+				defer checkDistributed(t, node)
+			}
 			r.prepare(fmt.Sprint(sampleDefinitions, "; CREATE SEQUENCE calls CACHE ", environment.cache))
 			end := time.Now().Add(*queriesTime / time.Duration(len(queryEnvironments)))
 			types := r.Perm(len(orderedTypes))
@@ -82,6 +94,17 @@ func TestRandomQueries(t *testing.T) {
 				t.Error("the generator writes too many invalid queries")
 			}
 		})
+	}
+}
+
+// checkDistributed checks that the comparison has not been in vain. After a failure the gateway repeats the work alone,
+// which would hide a fault of the distributed execution.
+func checkDistributed(t *testing.T, gateway *cluster.Node) {
+	completed, _ := gateway.Metric("cairn_sql_distributed_total")
+	failed, _ := gateway.Metric("cairn_sql_distributed_failed_total")
+	t.Logf("%.0f distributed executions have succeeded, and %.0f have failed", completed, failed)
+	if completed < queriesPerRound/2 || failed > completed/5 {
+		t.Error("too few queries were distributed")
 	}
 }
 
