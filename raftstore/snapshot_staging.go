@@ -13,6 +13,7 @@ import (
 	"github.com/cockroachdb/pebble/v2"
 	"github.com/cockroachdb/pebble/v2/sstable"
 
+	"github.com/cairndb/cairn/kv/keys"
 	"github.com/cairndb/cairn/kv/kvpb"
 	"github.com/cairndb/cairn/raftstore/engine"
 )
@@ -305,12 +306,12 @@ func (i *incomingState) clearRest(old *kvpb.RangeDescriptor) error {
 	for part, was := range spansOf(old) {
 		now := i.spans[part]
 		if bytes.Compare(was.from, now.from) < 0 {
-			if err := batch.DeleteRange(was.from, minKey(was.to, now.from), nil); err != nil {
+			if err := batch.DeleteRange(was.from, keys.Earlier(was.to, now.from), nil); err != nil {
 				return err
 			}
 		}
 		if bytes.Compare(now.to, was.to) < 0 {
-			if err := batch.DeleteRange(maxKey(was.from, now.to), was.to, nil); err != nil {
+			if err := batch.DeleteRange(keys.Later(was.from, now.to), was.to, nil); err != nil {
 				return err
 			}
 		}
@@ -319,20 +320,6 @@ func (i *incomingState) clearRest(old *kvpb.RangeDescriptor) error {
 		return nil
 	}
 	return batch.Commit(pebble.NoSync)
-}
-
-func minKey(a, b []byte) []byte {
-	if bytes.Compare(a, b) < 0 {
-		return a
-	}
-	return b
-}
-
-func maxKey(a, b []byte) []byte {
-	if bytes.Compare(a, b) < 0 {
-		return b
-	}
-	return a
 }
 
 func isEmpty(from engine.Reader, s span) (bool, error) {

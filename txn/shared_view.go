@@ -7,6 +7,7 @@ import (
 	"sync"
 	"time"
 
+	"github.com/cairndb/cairn/kv/faultinject"
 	"github.com/cairndb/cairn/kv/kvpb"
 	"github.com/cairndb/cairn/txn/hlc"
 )
@@ -64,6 +65,9 @@ func (t *Txn) Share(ctx context.Context, view View) (*SharedView, error) {
 // AddReads records the spans that Readers have read under a result of Share, as if the transaction had read them
 // itself. It fails with a retryable error if the snapshot has moved since Share, and the spans have changed meanwhile.
 func (t *Txn) AddReads(ctx context.Context, shared *SharedView, spans []kvpb.Span) error {
+	if faultinject.Broken(faultinject.SharedReadsAreRecorded) {
+		return nil
+	}
 	for readAt := shared.readAt; ; {
 		t.mu.Lock()
 		s := shared.view.snapshot

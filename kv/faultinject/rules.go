@@ -128,6 +128,9 @@ const (
 	// WritesCheckDeferredReads requires a write to validate the read of its key that refreshes have left out. If it is
 	// broken, nothing validates that read.
 	WritesCheckDeferredReads
+	// SharedReadsAreRecorded requires a gateway to record the reads that other nodes make for a distributed query. If
+	// it is broken, the transaction can move its timestamp without validating them.
+	SharedReadsAreRecorded
 	count
 )
 
@@ -175,6 +178,7 @@ var names = [count]string{
 	WritesEndDeadSpans:           "a write ends a dead span",
 	EarlyResolutionLeavesReceipt: "early intent resolution leaves a receipt",
 	WritesCheckDeferredReads:     "a write validates its deferred read",
+	SharedReadsAreRecorded:       "the reads of a distributed query are validated",
 }
 
 // String returns a short description of the rule.

@@ -153,6 +153,22 @@ func TableOf(key []byte) (tableID uint32, ok bool) {
 	return uint32(id), err == nil && id <= 1<<32-1
 }
 
+// Earlier returns the one of two keys that sorts first.
+func Earlier(a, b []byte) []byte {
+	if bytes.Compare(a, b) < 0 {
+		return a
+	}
+	return b
+}
+
+// Later returns the one of two keys that sorts last.
+func Later(a, b []byte) []byte {
+	if bytes.Compare(a, b) < 0 {
+		return b
+	}
+	return a
+}
+
 // Next returns the smallest key after k.
 func Next(k []byte) []byte {
 	n := make([]byte, len(k)+1)

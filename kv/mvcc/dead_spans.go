@@ -159,7 +159,7 @@ func (d *DeadSpans) learn(run deadSpan, mark uint64, now hlc.Timestamp) {
 		if from = e.end; !e.verified && e.added <= mark {
 			d.spans.Delete(e)
 			d.putLocked(e, e.start, run.start)
-			d.putLocked(confirmed, laterKey(e.start, run.start), earlierKey(e.end, run.end))
+			d.putLocked(confirmed, keys.Later(e.start, run.start), keys.Earlier(e.end, run.end))
 			d.putLocked(e, run.end, e.end)
 		}
 	}
@@ -167,9 +167,6 @@ func (d *DeadSpans) learn(run deadSpan, mark uint64, now hlc.Timestamp) {
 	d.mergeLocked(run.start, now)
 	d.evictLocked()
 }
-
-func laterKey(a, b []byte) []byte   { return slices.MaxFunc([][]byte{a, b}, bytes.Compare) }
-func earlierKey(a, b []byte) []byte { return slices.MinFunc([][]byte{a, b}, bytes.Compare) }
 
 // mergeLocked joins entries in the chain of adjacent ones around key. It joins only those of a similar age, because the
 // result has the later timestamp: a snapshot that is a moment old must not lose the use of everything deleted earlier.

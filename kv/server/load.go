@@ -99,8 +99,8 @@ func (m *loadMeter) restart(rates requestRates) {
 	m.readRate, m.writeRate, m.scanRate = rates.reads, rates.writes, rates.scans
 }
 
-// scans returns the work of large scans as of the last update, as an equivalent number of requests per second. It counts
-// when leases are balanced, but not when ranges are split, because a scan would only have to visit more ranges.
+// scans returns the work of large scans as of the last update, as an equivalent number of requests per second. It
+// counts when leases are balanced, but not when ranges are split, because a scan would only have to visit more ranges.
 func (m *loadMeter) scans() float64 {
 	m.mu.Lock()
 	defer m.mu.Unlock()

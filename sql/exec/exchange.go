@@ -101,8 +101,8 @@ func (x *Exchange) Close() {
 	x.background.Wait()
 }
 
-// The gateway sends a heartbeat to each node every heartbeatInterval, and gives up on a node that does not answer within
-// heartbeatTimeout. A node discards a flow of which it has not heard for flowTimeout.
+// The gateway sends a heartbeat to each node every heartbeatInterval, and gives up on a node that does not answer
+// within heartbeatTimeout. A node discards a flow of which it has not heard for flowTimeout.
 const (
 	heartbeatInterval = time.Second
 	heartbeatTimeout  = 5 * time.Second
@@ -226,7 +226,8 @@ type delivery struct {
 	Rows  int64       `json:"rows"`
 }
 
-// encodeEnvelope encodes a request or a response: the length of the header as a uvarint, the header as JSON, and chunks of rows.
+// encodeEnvelope encodes a request or a response: the length of the header as a uvarint, the header as JSON, and chunks
+// of rows.
 func encodeEnvelope(header any, chunks []byte) ([]byte, error) {
 	encoded, err := json.Marshal(header)
 	b := make([]byte, 0, binary.MaxVarintLen64+len(encoded)+len(chunks))

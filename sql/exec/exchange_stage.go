@@ -42,8 +42,8 @@ type measurement struct {
 	Reads *plan.ReadStats `json:"reads,omitempty"`
 }
 
-// stageOperator is the wire form of a plan node. Its input is the previous operator of the stage. Kind says which of the
-// other fields are used, and they mean what they do in the plan node.
+// stageOperator is the wire form of a plan node. Its input is the previous operator of the stage. Kind says which of
+// the other fields are used, and they mean what they do in the plan node.
 type stageOperator struct {
 	Kind     operatorKind  `json:"kind"`
 	Estimate plan.Estimate `json:"estimate"`
@@ -228,7 +228,8 @@ func (e *stageExecution) prepare() (_ *Prepared, err error) {
 	for i := range e.request.Operators {
 		o := &e.request.Operators[i]
 		if in := o.Inbox; in != nil {
-			if in.inbox, err = e.exchange.take(e.header.Flow, e.flow, in.Number, e.request.Rows[in.Number]); err != nil {
+			in.inbox, err = e.exchange.take(e.header.Flow, e.flow, in.Number, e.request.Rows[in.Number])
+			if err != nil {
 				return nil, err
 			}
 			e.inboxes = append(e.inboxes, in.inbox)

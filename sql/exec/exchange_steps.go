@@ -192,10 +192,7 @@ func align(input *step, groupBy []plan.ColumnID) bool {
 		if !inside {
 			return false
 		}
-		at := parts[i].Key[:len(parts[i].Key)-len(rest)]
-		if bytes.Compare(at, parts[i-1].Key) < 0 {
-			at = parts[i-1].Key
-		}
+		at := keys.Later(parts[i].Key[:len(parts[i].Key)-len(rest)], parts[i-1].Key)
 		parts[i-1].EndKey, parts[i].Key = at, at
 	}
 	s.parts = slices.DeleteFunc(parts, func(p RangeSpan) bool { return bytes.Equal(p.Key, p.EndKey) })

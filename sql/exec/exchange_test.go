@@ -61,7 +61,7 @@ func inThirds(self kvpb.NodeID) func(context.Context, kvpb.Span) []RangeSpan {
 			span.EndKey,
 		}
 		for i, at := range bounds {
-			if at = slices.MinFunc([][]byte{at, span.EndKey}, bytes.Compare); bytes.Compare(span.Key, at) < 0 {
+			if at = keys.Earlier(at, span.EndKey); bytes.Compare(span.Key, at) < 0 {
 				node := kvpb.NodeID(i + 1)
 				parts = append(parts, RangeSpan{kvpb.Span{Key: span.Key, EndKey: at}, node, node == self})
 				span.Key = at
@@ -82,7 +82,8 @@ func newTestCluster(t *testing.T, memory int64) *testCluster {
 		})
 		t.Cleanup(c.nodes[id].Close)
 	}
-	for _, table := range slices.Concat(spillingTables, []string{"indexed\nid int4 not null\nk int4\nv int4\nindex by_k k"}) {
+	const indexed = "indexed\nid int4 not null\nk int4\nv int4\nindex by_k k"
+	for _, table := range slices.Concat(spillingTables, []string{indexed}) {
 		if err := c.createTable(table); err != nil {
 			t.Fatal(err)
 		}
@@ -127,8 +128,8 @@ func (c *testCluster) checkReleased(query string) {
 		flows := len(x.flows)
 		x.mu.Unlock()
 		if memory, disk := x.config.Memory.Used(), x.config.Disk.Used(); flows > 0 || memory != 0 || disk != 0 {
-			c.t.Errorf("%s: node %d keeps %d flows, %d bytes of memory and %d of disk space", query, x.config.Node, flows,
-				memory, disk)
+			c.t.Errorf("%s: node %d keeps %d flows, %d bytes of memory and %d of disk space", query, x.config.Node,
+				flows, memory, disk)
 		}
 	}
 }
@@ -188,8 +189,8 @@ func TestExchange(t *testing.T) {
 // TestExchangeFailures disturbs each message of a query in turn. The query must return the right rows regardless.
 func TestExchangeFailures(t *testing.T) {
 	c := newTestCluster(t, 0)
-	const query = "select g, count(*) from wide a join wide b on a.k = b.k join generate_series(1, 3) g on a.part = g " +
-		"group by 1"
+	const query = "select g, count(*) from wide a join wide b on a.k = b.k join generate_series(1, 3) g " +
+		"on a.part = g group by 1"
 	want := c.alone(query)
 	for name, disturb := range map[string]func(kvpb.NodeID, *message) error{
 		"lost":      func(kvpb.NodeID, *message) error { return errors.New("the connection was reset") },

@@ -72,7 +72,9 @@ func (p *fragmentBuilder) indexRead(t *catalog.Table, index *catalog.Index, colu
 			needed[c.Column] = true
 		}
 	}
-	out := &indexRead{Table: t.ID, Primary: layoutOf(&t.Primary, needed), Index: layoutOf(index, needed), Reads: columns}
+	out := &indexRead{
+		Table: t.ID, Primary: layoutOf(&t.Primary, needed), Index: layoutOf(index, needed), Reads: columns,
+	}
 	for i := range t.Columns {
 		if c := &t.Columns[i]; needed[c.ID] {
 			out.Columns = append(out.Columns, catalog.Column{

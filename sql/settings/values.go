@@ -45,7 +45,8 @@ type Values struct {
 	Replica bool
 	// Disabled holds the planner methods that the enable_* parameters turn off.
 	Disabled plan.Methods
-	// Distribute is set unless max_parallel_workers_per_gather is 0, and ForceDistribution if force_parallel_mode is on.
+	// Distribute is set unless max_parallel_workers_per_gather is 0, and ForceDistribution if force_parallel_mode is
+	// on.
 	Distribute, ForceDistribution bool
 	// AdmissionControl is set unless the statements of the session bypass admission control.
 	AdmissionControl bool

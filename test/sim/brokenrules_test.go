@@ -38,18 +38,20 @@ func slowLists() workload.Workload { return &workload.Lists{Keys: 30, Linger: 30
 func slowestLists() workload.Workload {
 	return &workload.Lists{Keys: 20, Linger: 2500 * time.Millisecond}
 }
-func registers() workload.Workload   { return &workload.Registers{Keys: 8} }
-func oneRegister() workload.Workload { return &workload.Registers{Keys: 1} }
-func counter() workload.Workload     { return &workload.Set{OnlyCounter: true} }
-func bank() workload.Workload        { return &workload.Bank{Accounts: 8} }
-func set() workload.Workload         { return &workload.Set{} }
-func longLocks() workload.Workload   { return &workload.LongLocks{} }
-func large() workload.Workload       { return &workload.Large{} }
-func past() workload.Workload        { return &workload.Past{} }
-func constraints() workload.Workload { return &workload.Constraints{} }
-func prepared() workload.Workload    { return &workload.TwoPhase{} }
-func queue() workload.Workload       { return &workload.Queue{} }
-func schema() workload.Workload      { return &workload.Schema{} }
+func registers() workload.Workload    { return &workload.Registers{Keys: 8} }
+func oneRegister() workload.Workload  { return &workload.Registers{Keys: 1} }
+func counter() workload.Workload      { return &workload.Set{OnlyCounter: true} }
+func bank() workload.Workload         { return &workload.Bank{Accounts: 8} }
+func manyAccounts() workload.Workload { return &workload.Bank{Accounts: 16} }
+func sqlBank() workload.Workload      { return &workload.SQLBank{Level: "SERIALIZABLE"} }
+func set() workload.Workload          { return &workload.Set{} }
+func longLocks() workload.Workload    { return &workload.LongLocks{} }
+func large() workload.Workload        { return &workload.Large{} }
+func past() workload.Workload         { return &workload.Past{} }
+func constraints() workload.Workload  { return &workload.Constraints{} }
+func prepared() workload.Workload     { return &workload.TwoPhase{} }
+func queue() workload.Workload        { return &workload.Queue{} }
+func schema() workload.Workload       { return &workload.Schema{} }
 
 // busy returns a scenario without hardware faults.
 func busy(nodes int, w func() workload.Workload, faults ...nemesis.Fault) Scenario {
@@ -65,6 +67,13 @@ func hard(w func() workload.Workload, faults ...nemesis.Fault) Scenario {
 			Faults: faults, Pause: 1500 * time.Millisecond, Last: 5 * time.Second, Operate: 500 * time.Millisecond,
 		},
 	}
+}
+
+// bursts returns a scenario whose faults all strike while the clients are busy.
+func bursts(w func() workload.Workload, faults ...nemesis.Fault) Scenario {
+	s := light("", 3, only(w), faults)
+	s.Plan.Pause, s.Plan.Last, s.For = 8*time.Second, 100*time.Millisecond, 2*time.Minute
+	return s
 }
 
 // alone changes a scenario to one node with busy clients.
@@ -146,8 +155,9 @@ var brokenRules = []brokenRule{
 	{faultinject.PreparedIsNotAbandoned, busy(1, prepared)},
 	{faultinject.PreparedReadsAreRefreshed, busy(1, prepared)},
 	{faultinject.WritesEndDeadSpans, busy(1, queue)},
-	{faultinject.EarlyResolutionLeavesReceipt, crowded(hard(bank, nemesis.Kill, nemesis.Split))},
+	{faultinject.EarlyResolutionLeavesReceipt, bursts(manyAccounts, nemesis.KillAll, nemesis.Split)},
 	{faultinject.WritesCheckDeferredReads, hard(slowLists, nemesis.Kill)},
+	{faultinject.SharedReadsAreRecorded, busy(3, sqlBank)},
 }
 
 // breakVariable is the environment variable that tells a child process which rule to break.

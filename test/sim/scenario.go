@@ -11,6 +11,9 @@
 // Each run has its seed in its subtest name. CAIRN_SIM_SEED runs only that seed, CAIRN_SIM_SEEDS sets the number of
 // seeds, and CAIRN_SIM_HOURS sets how long TestEndless tries random seeds (make sim). If CAIRN_SIM_STATISTICS names a
 // file, each run appends its statistics to it as a JSON line.
+//
+// A run that fails leaves a record of its faults and its history in bin/sim-failures. If CAIRN_SIM_REPLAY names such a
+// file, TestReplay repeats the run with the same faults (make sim-replay).
 package sim
 
 import (
@@ -39,7 +42,10 @@ type Scenario struct {
 	Clients   int
 	// For is the virtual duration of the run. Think is the maximum pause between two operations of a client.
 	For, Think time.Duration
-	Plan       nemesis.Plan
+	// Burst is how long the clients work without thinking from each nemesis.Event on. With a long Think and a
+	// nemesis.Plan.Lead, little processor time is spent on operations that no fault strikes.
+	Burst time.Duration
+	Plan  nemesis.Plan
 	// MayStop allows nodes to stop themselves. Unchecked disables the history checks, for scenarios in which clocks
 	// exceed the maximum offset.
 	MayStop, Unchecked bool
@@ -62,7 +68,9 @@ type Statistics struct {
 func Run(t *testing.T, s Scenario, seed uint64) {
 	real := stopwatch()
 	var statistics Statistics
-	synctest.Test(t, func(t *testing.T) { statistics = run(t, s, seed) })
+	record := newRecord(t, s.Name, seed)
+	defer record.finish(t)
+	synctest.Test(t, func(t *testing.T) { statistics = run(t, s, seed, record) })
 	statistics.RealSeconds = real().Seconds()
 	if err := writeStatistics(&statistics); err != nil {
 		t.Error(err)
@@ -106,10 +114,12 @@ func writeStatistics(statistics any) error {
 // finishTimeout limits the virtual time that a healed cluster may take to serve the final reads.
 const finishTimeout = 5 * time.Minute
 
-func run(t *testing.T, s Scenario, seed uint64) Statistics {
+func run(t *testing.T, s Scenario, seed uint64, record *record) Statistics {
 	began := time.Now()
 	c := cluster.Start(t, cluster.Options{Nodes: s.Nodes, Seed: seed, Skewed: true, MayStop: s.MayStop})
-	e := &workload.Env{Cluster: c, Began: began}
+	e := &workload.Env{Cluster: c, Began: began, Record: func(entry any) {
+		record.add(recordLine{Time: time.Since(began), Operation: fmt.Sprintf("%T%+v", entry, entry)})
+	}}
 	workloads := s.Workloads()
 	ctx, cancel := context.WithTimeout(context.Background(), s.For+2*finishTimeout)
 	defer cancel()
@@ -123,15 +133,22 @@ func run(t *testing.T, s Scenario, seed uint64) Statistics {
 	if s.Prepared != nil {
 		s.Prepared()
 	}
+	pace := newPacer(c, s.Think, s.Burst)
+	plan.OnNote = func(note string) { record.add(recordLine{Time: time.Since(began), Note: note}) }
+	plan.OnEvent = func(event nemesis.Event) {
+		record.add(recordLine{Time: time.Since(began), Event: &event})
+		pace.beginBurst()
+	}
 	n := nemesis.Start(c, plan)
 	end := time.Now().Add(s.For)
 	var clients sync.WaitGroup
 	for id := range s.Clients {
 		clients.Go(func() {
-			random := rand.New(rand.NewPCG(seed, uint64(1000+id)))
-			for time.Now().Before(end) {
+			for count := uint64(0); time.Now().Before(end); count++ {
+				// Each operation has its own generator, so that the retries of one do not change the next.
+				random := rand.New(rand.NewPCG(seed, uint64(id)<<32|count))
 				workloads[random.IntN(len(workloads))].Operate(ctx, e, id, random)
-				c.Sleep(s.Think)
+				pace.think()
 			}
 		})
 	}
@@ -152,6 +169,7 @@ func run(t *testing.T, s Scenario, seed uint64) Statistics {
 		}
 		if a := w.Check(); a != nil {
 			statistics.Anomaly = w.Name() + ": " + a.Name
+			record.add(recordLine{Time: time.Since(began), Anomaly: w.Name() + ": " + a.Error()})
 			t.Errorf("seed %d: %s: %v", seed, w.Name(), a)
 		}
 	}
@@ -162,11 +180,53 @@ func run(t *testing.T, s Scenario, seed uint64) Statistics {
 	return statistics
 }
 
+// pacer makes the clients pause between their operations. It is safe for concurrent use.
+type pacer struct {
+	cluster         *cluster.Cluster
+	thinking, burst time.Duration
+
+	mu        sync.Mutex
+	busyUntil time.Time     // guarded by mu
+	woken     chan struct{} // guarded by mu; closed and replaced when a burst begins
+}
+
+// burstPause is the maximum pause between two operations of a burst.
+const burstPause = 4 * time.Millisecond
+
+func newPacer(c *cluster.Cluster, think, burst time.Duration) *pacer {
+	return &pacer{cluster: c, thinking: think, burst: burst, woken: make(chan struct{})}
+}
+
+func (p *pacer) beginBurst() {
+	if p.burst == 0 {
+		return
+	}
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	close(p.woken)
+	p.busyUntil, p.woken = time.Now().Add(p.burst), make(chan struct{})
+}
+
+func (p *pacer) think() {
+	p.mu.Lock()
+	busy, woken := time.Now().Before(p.busyUntil), p.woken
+	p.mu.Unlock()
+	if !busy {
+		select {
+		case <-time.After(p.cluster.Network.Delay(p.thinking)):
+			return
+		case <-woken:
+		}
+	}
+	p.cluster.Sleep(burstPause)
+}
+
 // These environment variables select the runs. See the package comment.
 const (
-	SeedVariable  = "CAIRN_SIM_SEED"
-	SeedsVariable = "CAIRN_SIM_SEEDS"
-	HoursVariable = "CAIRN_SIM_HOURS"
+	SeedVariable   = "CAIRN_SIM_SEED"
+	SeedsVariable  = "CAIRN_SIM_SEEDS"
+	HoursVariable  = "CAIRN_SIM_HOURS"
+	ReplayVariable = "CAIRN_SIM_REPLAY"
 )
 
 // Seeds calls fn in a subtest for each seed from 1 to count, unless the environment selects other seeds.

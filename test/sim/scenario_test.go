@@ -1,12 +1,15 @@
 package sim
 
 import (
+	"bytes"
+	"encoding/json"
 	"fmt"
 	"math/rand/v2"
 	"os"
+	"slices"
 	"strconv"
-	"strings"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"github.com/cairndb/cairn/kv/kvpb"
@@ -122,6 +125,21 @@ var scenarios = []Scenario{
 		Name: "notifications, everything", Nodes: 3, Workloads: notifications, Clients: 6, For: 25 * time.Second,
 		Think: 400 * time.Millisecond, Plan: everything,
 	},
+	light("light, three nodes", 3, keyValue, everything.Faults),
+	light("light, five nodes", 5, keyValue, everything.Faults),
+	light("light, sql", 3, mixedSQL, everything.Faults),
+}
+
+// light returns a scenario whose clients are nearly idle, except when a fault is about to strike.
+func light(name string, nodes int, workloads func() []workload.Workload, faults []nemesis.Fault) Scenario {
+	return Scenario{
+		Name: name, Nodes: nodes, Workloads: workloads, Clients: 6, For: time.Minute, Think: 3 * time.Second,
+		Burst: 40 * time.Millisecond,
+		Plan: nemesis.Plan{
+			Faults: faults, Pause: 2 * time.Second, Last: 3 * time.Second, Operate: time.Second,
+			Lead: 25 * time.Millisecond,
+		},
+	}
 }
 
 func notifications() []workload.Workload { return []workload.Workload{&workload.Notifications{}} }
@@ -130,6 +148,10 @@ func twoPhase() []workload.Workload { return []workload.Workload{&workload.TwoPh
 
 func mixedLevels() []workload.Workload {
 	return append(keyValue(), &workload.SQLBank{Level: "READ COMMITTED"})
+}
+
+func mixedSQL() []workload.Workload {
+	return append(sqlWorkloads(), &workload.Lists{Keys: 8, Isolation: kvpb.ReadCommitted})
 }
 
 func thePast() []workload.Workload { return []workload.Workload{&workload.Past{}} }
@@ -159,9 +181,63 @@ func TestEndless(t *testing.T) {
 	for end := time.Now().Add(time.Duration(hours * float64(time.Hour))); time.Now().Before(end); {
 		s, seed := scenarios[rand.IntN(len(scenarios))], rand.Uint64N(1<<40)
 		if !t.Run(fmt.Sprintf("%s/seed=%d", s.Name, seed), func(t *testing.T) { Run(t, s, seed) }) {
-			t.Fatalf("again: %s=%d go test ./test/sim -run 'TestScenarios/%s' -v", SeedVariable, seed,
-				strings.ReplaceAll(s.Name, " ", "_"))
+			return
 		}
+	}
+}
+
+// replayAttempts is the number of times that TestReplay repeats a run.
+const replayAttempts = 50
+
+// TestReplay repeats the run that a record describes until it fails. The faults, their victims and their times are the
+// same in each attempt, and so are the clients' operations. The order of goroutines is not.
+func TestReplay(t *testing.T) {
+	path := os.Getenv(ReplayVariable)
+	if path == "" {
+		t.Skip("make sim-replay RECORD=…")
+	}
+	first, events, err := readRecord(path)
+	at := slices.IndexFunc(scenarios, func(s Scenario) bool { return s.Name == first.Scenario })
+	if err != nil || at < 0 {
+		t.Fatalf("cannot replay the scenario %q: %v", first.Scenario, err)
+	}
+	s := scenarios[at]
+	s.Plan.Replay = events
+	for attempt := 1; attempt <= replayAttempts && !t.Failed(); attempt++ {
+		t.Run(fmt.Sprint("attempt=", attempt), func(t *testing.T) { Run(t, s, first.Seed) })
+	}
+}
+
+// TestReplayRepeatsTheFaults replays a run with another seed. The same machines must fail for the same time.
+func TestReplayRepeatsTheFaults(t *testing.T) {
+	s := light("replayed", 3, thePast, []nemesis.Fault{nemesis.Kill, nemesis.Partition, nemesis.SlowDisk})
+	s.For = 15 * time.Second
+	var notes [2][]string
+	for i := range notes {
+		r := newRecord(t, s.Name, uint64(i))
+		synctest.Test(t, func(t *testing.T) { run(t, s, uint64(i), r) })
+		content, err := os.ReadFile(r.file.Name())
+		if err == nil {
+			_, s.Plan.Replay, err = readRecord(r.file.Name())
+		}
+		if r.finish(t); err != nil || !bytes.Contains(content, []byte("check.PastWrite")) {
+			t.Fatalf("the record lacks the history: %v", err)
+		}
+		var previous recordLine
+		for text := range bytes.Lines(content) {
+			var line recordLine
+			if err := json.Unmarshal(text, &line); err != nil {
+				t.Fatal(err)
+			}
+			if line.Event != nil {
+				previous = line
+			} else if line.Note != "" && previous.Event.At < s.For-s.Plan.Last {
+				notes[i] = append(notes[i], fmt.Sprint(previous.Event.At+line.Time-previous.Time, " ", line.Note))
+			}
+		}
+	}
+	if len(notes[0]) < 4 || !slices.Equal(notes[0], notes[1]) {
+		t.Errorf("the run:\n%q\nits replay:\n%q", notes[0], notes[1])
 	}
 }
 
@@ -170,6 +246,9 @@ func TestScenarios(t *testing.T) {
 		t.Run(s.Name, func(t *testing.T) {
 			if testing.Short() && s.Nodes > 4 {
 				t.Skip("scenarios with five nodes are left to make long-test")
+			}
+			if testing.Short() && s.Burst == 0 {
+				s.For = min(s.For, 20*time.Second) // The light scenarios inject more faults in less time.
 			}
 			Seeds(t, 1, func(t *testing.T, seed uint64) { Run(t, s, seed) })
 		})

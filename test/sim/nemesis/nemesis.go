@@ -1,10 +1,12 @@
 // Package nemesis injects random faults into a simulated cluster. One goroutine injects hardware faults and heals each
-// before the next. Another performs administrative operations, such as splits and lease transfers. All choices come
-// from the cluster's seed.
+// before the next. Another performs administrative operations, such as splits and lease transfers. Each fault is an
+// Event with a seed of its own, which determines its victims, its duration and its other choices. A list of events can
+// therefore be replayed, however the goroutines of the cluster are scheduled.
 package nemesis
 
 import (
 	"context"
+	"fmt"
 	"math/rand/v2"
 	"slices"
 	"sync"
@@ -74,14 +76,30 @@ type Plan struct {
 	// Pause is the maximum time between two hardware faults, and Last the maximum duration of one. Operate is the
 	// maximum time between two administrative operations.
 	Pause, Last, Operate time.Duration
+	// Lead is the time from an Event until its fault is injected. Clients can use it to get busy.
+	Lead time.Duration
 	// SplitKeys are the keys at which ranges may be split.
 	SplitKeys [][]byte
+	// Replay, if not nil, takes the place of random events.
+	Replay []Event
+	// OnEvent is called at each event, and OnNote with the choices that its fault makes. Both must be safe for
+	// concurrent use.
+	OnEvent func(Event)
+	OnNote  func(string)
+}
+
+// Event is a decision to inject a fault.
+type Event struct {
+	At    time.Duration `json:"at"` // since Start
+	Fault Fault         `json:"fault"`
+	Seed  uint64        `json:"seed"`
 }
 
 // Nemesis injects faults until Stop is called.
 type Nemesis struct {
 	cluster *cluster.Cluster
 	plan    Plan
+	began   time.Time
 	ctx     context.Context
 	cancel  context.CancelFunc
 	work    sync.WaitGroup
@@ -90,30 +108,34 @@ type Nemesis struct {
 // Start starts injecting faults.
 func Start(c *cluster.Cluster, p Plan) *Nemesis {
 	ctx, cancel := context.WithCancel(context.Background())
-	n := &Nemesis{cluster: c, plan: p, ctx: ctx, cancel: cancel}
-	var hardware, operator []Fault
-	for _, f := range p.Faults {
-		if isAdministrative(f) {
-			operator = append(operator, f)
-		} else {
-			hardware = append(hardware, f)
-		}
-	}
-	n.repeat(hardware, p.Pause)
-	n.repeat(operator, p.Operate)
+	n := &Nemesis{cluster: c, plan: p, began: time.Now(), ctx: ctx, cancel: cancel}
+	n.work.Go(func() { n.run(false, p.Pause, 1) })
+	n.work.Go(func() { n.run(true, p.Operate, 2) })
 	return n
 }
 
-// repeat starts a goroutine that injects random faults one after the other.
-func (n *Nemesis) repeat(faults []Fault, pause time.Duration) {
-	if len(faults) == 0 {
+// run injects either the hardware faults or the administrative operations, one after the other.
+func (n *Nemesis) run(administrative bool, pause time.Duration, stream uint64) {
+	if n.plan.Replay != nil {
+		for _, e := range n.plan.Replay {
+			if isAdministrative(e.Fault) == administrative && n.wait(time.Until(n.began.Add(e.At))) {
+				n.carryOut(e)
+			}
+		}
 		return
 	}
-	n.work.Go(func() {
-		for n.sleep(pause) {
-			n.inject(faults[n.cluster.IntN(len(faults))])
-		}
-	})
+	faults := slices.DeleteFunc(slices.Clone(n.plan.Faults),
+		func(f Fault) bool { return isAdministrative(f) != administrative })
+	random := rand.New(rand.NewPCG(n.cluster.Seed(), stream))
+	for len(faults) > 0 && n.wait(upTo(random, pause)) {
+		n.carryOut(Event{At: time.Since(n.began), Fault: faults[random.IntN(len(faults))], Seed: random.Uint64()})
+	}
+}
+
+func (n *Nemesis) carryOut(e Event) {
+	if n.plan.OnEvent(e); n.wait(n.plan.Lead) {
+		(&injection{Nemesis: n, fault: e.Fault, random: rand.New(rand.NewPCG(e.Seed, 0))}).inject()
+	}
 }
 
 // Stop stops injecting faults and heals the remaining ones.
@@ -123,9 +145,9 @@ func (n *Nemesis) Stop() {
 	n.cluster.Heal()
 }
 
-// sleep waits for a random time of up to most. It returns false if the nemesis has been stopped.
-func (n *Nemesis) sleep(most time.Duration) bool {
-	timer := time.NewTimer(n.cluster.Network.Delay(most))
+// wait returns false if the nemesis is stopped before the time has passed.
+func (n *Nemesis) wait(d time.Duration) bool {
+	timer := time.NewTimer(d)
 	defer timer.Stop()
 	select {
 	case <-timer.C:
@@ -135,22 +157,45 @@ func (n *Nemesis) sleep(most time.Duration) bool {
 	}
 }
 
+func upTo(random *rand.Rand, most time.Duration) time.Duration {
+	return time.Duration(random.Int64N(int64(most) + 1))
+}
+
+// injection carries out one event. All of its choices must come from random.
+type injection struct {
+	*Nemesis
+	fault  Fault
+	random *rand.Rand
+}
+
+func (n *injection) note(format string, arguments ...any) {
+	n.plan.OnNote(string(n.fault) + ": " + fmt.Sprintf(format, arguments...))
+}
+
+// sleep waits for a random time of up to most. It returns false if the nemesis has been stopped.
+func (n *injection) sleep(most time.Duration) bool { return n.wait(upTo(n.random, most)) }
+
 // last waits for the random duration of a fault.
-func (n *Nemesis) last() { n.sleep(n.plan.Last) }
+func (n *injection) last() {
+	n.sleep(n.plan.Last)
+	n.note("healing")
+}
 
 // victim returns a random machine.
-func (n *Nemesis) victim() *cluster.Machine {
+func (n *injection) victim() *cluster.Machine {
 	var there []*cluster.Machine
 	for _, m := range n.cluster.Machines() {
 		if !m.Removed() {
 			there = append(there, m)
 		}
 	}
-	return there[n.cluster.IntN(len(there))]
+	m := there[n.random.IntN(len(there))]
+	n.note("%s", m.Name)
+	return m
 }
 
-func (n *Nemesis) inject(f Fault) {
-	c := n.cluster
+func (n *injection) inject() {
+	c, f := n.cluster, n.fault
 	if isAdministrative(f) {
 		n.operate(f)
 		return
@@ -166,7 +211,7 @@ func (n *Nemesis) inject(f Fault) {
 		n.killAll()
 	case KillSyncing:
 		for _, m := range c.Machines() {
-			m.Disk().SetSyncTime(time.Duration(1+c.IntN(10)) * time.Millisecond)
+			m.Disk().SetSyncTime(time.Duration(1+n.random.IntN(10)) * time.Millisecond)
 		}
 		n.sleep(200 * time.Millisecond)
 		n.killAll()
@@ -185,31 +230,31 @@ func (n *Nemesis) inject(f Fault) {
 	case SlowLinks:
 		n.eachLink(func(from, to string) {
 			c.Network.SetQuality(from, to, network.Quality{
-				Latency: time.Millisecond, Jitter: time.Duration(1+c.IntN(60)) * time.Millisecond,
-				LossPercent: c.IntN(10),
+				Latency: time.Millisecond, Jitter: time.Duration(1+n.random.IntN(60)) * time.Millisecond,
+				LossPercent: n.random.IntN(10),
 			})
 		})
 		n.last()
 		c.Network.HealAll()
 	case BadMessages:
 		c.SetMessageFaults(cluster.MessageFaults{
-			Lost: c.IntN(25), Doubled: c.IntN(25), Late: c.IntN(25),
-			LateBy: time.Duration(1+c.IntN(400)) * time.Millisecond,
+			Lost: n.random.IntN(25), Doubled: n.random.IntN(25), Late: n.random.IntN(25),
+			LateBy: time.Duration(1+n.random.IntN(400)) * time.Millisecond,
 		})
 		n.last()
 		c.SetMessageFaults(cluster.MessageFaults{})
 	case ClockJump:
 		m := n.victim()
-		m.Clock().Jump(time.Duration(c.IntN(int(cluster.MaxOffset) * 9 / 10)))
+		m.Clock().Jump(time.Duration(n.random.IntN(int(cluster.MaxOffset) * 9 / 10)))
 	case ClockOutOfBound:
 		m := n.victim()
-		m.Clock().Jump(time.Duration(c.IntN(int(20*cluster.MaxOffset))) - 10*cluster.MaxOffset)
+		m.Clock().Jump(time.Duration(n.random.IntN(int(20*cluster.MaxOffset))) - 10*cluster.MaxOffset)
 		n.last()
 		m.Clock().Settle()
 		m.Start()
 	case SlowDisk:
 		m := n.victim()
-		m.Disk().SetSyncTime(time.Duration(1+c.IntN(80)) * time.Millisecond)
+		m.Disk().SetSyncTime(time.Duration(1+n.random.IntN(80)) * time.Millisecond)
 		n.last()
 		m.Disk().Heal()
 	case StalledDisk, SyncError, NearlyFullDisk, FullDisk, FlippedBit:
@@ -220,11 +265,11 @@ func (n *Nemesis) inject(f Fault) {
 }
 
 // damageStore kills a node's process, damages its Raft log, and waits until all ranges have three replicas again.
-func (n *Nemesis) damageStore() {
+func (n *injection) damageStore() {
 	c, m := n.cluster, n.victim()
 	files := m.Disk().Files()
 	m.Kill()
-	random := rand.New(rand.NewPCG(uint64(c.IntN(1<<30)), 0))
+	random := n.random
 	// The machine keeps running, so unsynced writes survive.
 	files = files.CrashClone(vfs.CrashCloneCfg{UnsyncedDataPercent: 100, RNG: random})
 	action := []damage.Action{damage.Flip, damage.Truncate, damage.Delete}[random.IntN(3)]
@@ -238,7 +283,7 @@ func (n *Nemesis) damageStore() {
 }
 
 // killAll simulates a power failure of all machines, which also heals their disks.
-func (n *Nemesis) killAll() {
+func (n *injection) killAll() {
 	for _, m := range n.cluster.Machines() {
 		m.Kill()
 		m.Disk().Heal()
@@ -252,7 +297,7 @@ func (n *Nemesis) killAll() {
 }
 
 // failDisk injects a temporary disk fault, which may stop the node.
-func (n *Nemesis) failDisk(f Fault) {
+func (n *injection) failDisk(f Fault) {
 	m := n.victim()
 	switch f {
 	case StalledDisk:
@@ -262,7 +307,7 @@ func (n *Nemesis) failDisk(f Fault) {
 	case NearlyFullDisk:
 		m.Disk().Fill()
 	case FullDisk:
-		m.Disk().FillUp(n.cluster.IntN(2) == 0)
+		m.Disk().FillUp(n.random.IntN(2) == 0)
 	case FlippedBit:
 		// Restart the node, because it would not reread a block that it has cached.
 		m.Kill()
@@ -280,7 +325,7 @@ const voteArrives = 5 * time.Millisecond
 // killVoter restarts all nodes to force elections, and crashes a node right after it votes. It also cuts off the
 // candidate, so that other nodes campaign in the same term. A voter that has lost its vote would then elect a second
 // leader.
-func (n *Nemesis) killVoter() {
+func (n *injection) killVoter() {
 	voted := make(chan struct{})
 	n.cluster.AfterVote(func(voter *cluster.Machine, candidate kvpb.NodeID) {
 		defer close(voted)
@@ -318,7 +363,7 @@ func (n *Nemesis) killVoter() {
 }
 
 // eachLink calls fn for each direction between two of the machines.
-func (n *Nemesis) eachLink(fn func(from, to string)) {
+func (n *injection) eachLink(fn func(from, to string)) {
 	for _, a := range n.cluster.Machines() {
 		for _, b := range n.cluster.Machines() {
 			if a != b {
@@ -329,10 +374,10 @@ func (n *Nemesis) eachLink(fn func(from, to string)) {
 }
 
 // cut partitions the network temporarily.
-func (n *Nemesis) cut(f Fault) {
-	c, w := n.cluster, n.cluster.Network
+func (n *injection) cut(f Fault) {
+	w := n.cluster.Network
 	victim := n.victim().Name
-	hears := c.IntN(2) == 0
+	hears := n.random.IntN(2) == 0
 	other := n.victim().Name
 	n.eachLink(func(from, to string) {
 		switch {
@@ -356,14 +401,14 @@ func (n *Nemesis) cut(f Fault) {
 const operateTimeout = 20 * time.Second
 
 // operate performs an administrative operation. Concurrent faults can make it fail, which is only counted.
-func (n *Nemesis) operate(f Fault) {
+func (n *injection) operate(f Fault) {
 	c := n.cluster
 	ctx, cancel := context.WithTimeout(n.ctx, operateTimeout)
 	defer cancel()
 	if len(n.plan.SplitKeys) == 0 {
 		return
 	}
-	key := n.plan.SplitKeys[c.IntN(len(n.plan.SplitKeys))]
+	key := n.plan.SplitKeys[n.random.IntN(len(n.plan.SplitKeys))]
 	var err error
 	switch f {
 	case Split:
@@ -373,7 +418,7 @@ func (n *Nemesis) operate(f Fault) {
 		if !ok {
 			return
 		}
-		err = c.TransferLease(ctx, key, d.Replicas[c.IntN(len(d.Replicas))].Store)
+		err = c.TransferLease(ctx, key, d.Replicas[n.random.IntN(len(d.Replicas))].Store)
 	case Move:
 		d, ok := n.rangeOf(ctx, key)
 		if !ok {
@@ -389,7 +434,7 @@ func (n *Nemesis) operate(f Fault) {
 	case Replace:
 		err = n.replace()
 	}
-	if err == nil {
+	if n.note("key %q, error %v", key, err); err == nil {
 		c.Count(string(f))
 	} else {
 		c.Count(string(f) + " (failed)")
@@ -400,7 +445,7 @@ func (n *Nemesis) operate(f Fault) {
 const replaceTimeout = 2 * time.Minute
 
 // replace adds a node and decommissions another.
-func (n *Nemesis) replace() error {
+func (n *injection) replace() error {
 	leaving := n.victim()
 	n.cluster.Join()
 	ctx, cancel := context.WithTimeout(n.ctx, replaceTimeout)
@@ -408,7 +453,7 @@ func (n *Nemesis) replace() error {
 	return n.cluster.Decommission(ctx, leaving)
 }
 
-func (n *Nemesis) rangeOf(ctx context.Context, key []byte) (kvpb.RangeDescriptor, bool) {
+func (n *injection) rangeOf(ctx context.Context, key []byte) (kvpb.RangeDescriptor, bool) {
 	all, err := n.cluster.Ranges(ctx)
 	if err != nil {
 		return kvpb.RangeDescriptor{}, false
@@ -422,7 +467,7 @@ func (n *Nemesis) rangeOf(ctx context.Context, key []byte) (kvpb.RangeDescriptor
 }
 
 // targets returns up to three random nodes for a range's replicas. In a cluster of three it sometimes returns two.
-func (n *Nemesis) targets(d *kvpb.RangeDescriptor) []kvpb.ReplicaTarget {
+func (n *injection) targets(d *kvpb.RangeDescriptor) []kvpb.ReplicaTarget {
 	machines := n.cluster.Machines()
 	var order []int
 	for i, m := range machines {
@@ -430,11 +475,9 @@ func (n *Nemesis) targets(d *kvpb.RangeDescriptor) []kvpb.ReplicaTarget {
 			order = append(order, i)
 		}
 	}
-	n.cluster.Random(func(r *rand.Rand) {
-		r.Shuffle(len(order), func(i, j int) { order[i], order[j] = order[j], order[i] })
-	})
+	n.random.Shuffle(len(order), func(i, j int) { order[i], order[j] = order[j], order[i] })
 	count := min(3, len(order))
-	if len(order) == 3 && len(d.Replicas) == 3 && n.cluster.IntN(3) == 0 {
+	if len(order) == 3 && len(d.Replicas) == 3 && n.random.IntN(3) == 0 {
 		count = 2
 	}
 	var targets []kvpb.ReplicaTarget

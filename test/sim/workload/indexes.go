@@ -122,7 +122,7 @@ func (w *Indexes) expectNone(ctx context.Context, e *Env, c *client, query strin
 		})
 	if outcome == check.Committed {
 		if w.searches.Add(1); count != 0 {
-			w.violations.add(fmt.Sprintf("client %d got %d from %s", c.id, count, query))
+			w.violations.add(e, fmt.Sprintf("client %d got %d from %s", c.id, count, query))
 		}
 	}
 }
@@ -136,7 +136,7 @@ func (w *Indexes) Finish(ctx context.Context, e *Env) error {
 			return err
 		}
 		if counts[0] != 0 {
-			w.violations.add(fmt.Sprintf("got %d at the end from %s", counts[0], query))
+			w.violations.add(e, fmt.Sprintf("got %d at the end from %s", counts[0], query))
 		}
 	}
 	return nil

@@ -78,7 +78,7 @@ func (w *Registers) Operate(ctx context.Context, e *Env, id int, random *rand.Ra
 		}
 	})
 	o.End = e.now()
-	w.history.add(o)
+	w.history.add(e, o)
 }
 
 // Finish implements Workload.
@@ -94,7 +94,7 @@ func (w *Registers) Finish(ctx context.Context, e *Env) error {
 			return err
 		}
 		o.Client, o.End = 1000, e.now()
-		w.history.add(o)
+		w.history.add(e, o)
 	}
 	return nil
 }
@@ -184,7 +184,7 @@ func (w *Bank) audit(ctx context.Context, c *client) {
 			return err
 		})
 	if outcome == check.Committed {
-		w.reads.add(read)
+		w.reads.add(c.env, read)
 	}
 }
 
@@ -220,7 +220,7 @@ func (w *Bank) Finish(ctx context.Context, e *Env) error {
 		if err != nil {
 			return err
 		}
-		w.reads.add(read)
+		w.reads.add(e, read)
 	}
 	return nil
 }
@@ -279,7 +279,7 @@ func (w *Set) Operate(ctx context.Context, e *Env, id int, random *rand.Rand) {
 			return err
 		})
 		if r.End = e.now(); outcome == check.Committed {
-			w.reads.add(r)
+			w.reads.add(e, r)
 		}
 		return
 	case 1, 2:
@@ -307,7 +307,7 @@ func (w *Set) Operate(ctx context.Context, e *Env, id int, random *rand.Rand) {
 	for i := range batch {
 		batch[i].Outcome, batch[i].End = outcome, e.now()
 	}
-	w.insertions.add(batch...)
+	w.insertions.add(e, batch...)
 }
 
 // count increments the counter without a transaction. Such a request must never be applied twice.
@@ -330,7 +330,7 @@ func (w *Set) count(ctx context.Context, c *client) {
 	case err != nil && errors.Is(err, context.DeadlineExceeded), errors.Is(err, cluster.ErrCrashed):
 		outcome = check.Unknown
 	}
-	w.counts.add(check.Count{Delta: 1, Outcome: outcome})
+	w.counts.add(c.env, check.Count{Delta: 1, Outcome: outcome})
 }
 
 func (w *Set) elementsOf(ctx context.Context, t *txn.Txn) (all []int64, err error) {
@@ -443,7 +443,7 @@ func (w *Order) monotonic(ctx context.Context, c *client) {
 	if s.Outcome == check.Committed {
 		s.At = t.CommitTimestamp()
 	}
-	w.steps.add(s)
+	w.steps.add(c.env, s)
 }
 
 func (w *Order) sequential(ctx context.Context, c *client) {
@@ -477,7 +477,7 @@ func (w *Order) sequential(ctx context.Context, c *client) {
 		}
 		trail.Seen = append(trail.Seen, there)
 	}
-	w.trails.add(trail)
+	w.trails.add(c.env, trail)
 }
 
 func (w *Order) longFork(ctx context.Context, c *client) {
@@ -506,7 +506,7 @@ func (w *Order) longFork(ctx context.Context, c *client) {
 		return nil
 	})
 	if outcome == check.Committed {
-		w.observations[g].add(p)
+		w.observations[g].add(c.env, p)
 	}
 }
 

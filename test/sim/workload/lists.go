@@ -81,7 +81,7 @@ func (l *Lists) Operate(ctx context.Context, e *Env, id int, random *rand.Rand) 
 	outcome, _ := c.transact(ctx, options, func(ctx context.Context, t *txn.Txn) error {
 		if attempt != nil { // The previous attempt failed.
 			attempt.Outcome = check.Aborted
-			l.history.add(*attempt)
+			l.history.add(e, *attempt)
 		}
 		attempt = &check.Transaction{Client: id}
 		t.Step()
@@ -104,7 +104,7 @@ func (l *Lists) Operate(ctx context.Context, e *Env, id int, random *rand.Rand) 
 	})
 	if attempt != nil {
 		attempt.Outcome = outcome
-		l.history.add(*attempt)
+		l.history.add(e, *attempt)
 	}
 }
 

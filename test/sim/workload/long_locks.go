@@ -51,7 +51,7 @@ func (w *LongLocks) Operate(ctx context.Context, e *Env, id int, random *rand.Ra
 		return nil
 	})
 	if id < 3 && (outcome != check.Committed || attempts > 1) {
-		w.aborted.add(fmt.Sprintf("client %d: %s at attempt %d", id, outcome, attempts))
+		w.aborted.add(e, fmt.Sprintf("client %d: %s at attempt %d", id, outcome, attempts))
 	}
 }
 

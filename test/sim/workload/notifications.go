@@ -78,7 +78,7 @@ func (w *Notifications) listen(ctx context.Context, e *Env, m *cluster.Machine, 
 		return
 	}
 	l.Listen.End = e.now()
-	defer func() { w.listeners.add(l) }()
+	defer func() { w.listeners.add(e, l) }()
 	for !brief || len(l.Received) < 30 {
 		n, err := conn.WaitForNotification(ctx)
 		if err != nil {
@@ -94,7 +94,7 @@ func (w *Notifications) listen(ctx context.Context, e *Env, m *cluster.Machine, 
 		if brief {
 			err := conn.QueryRow(ctx, "SELECT id FROM announced WHERE id = $1", r.Notifier).Scan(new(int))
 			if errors.Is(err, pgx.ErrNoRows) {
-				w.invisible.add(fmt.Sprintf("the row of transaction %d", r.Notifier))
+				w.invisible.add(e, fmt.Sprintf("the row of transaction %d", r.Notifier))
 			} else if err != nil {
 				return
 			}
@@ -117,7 +117,7 @@ func (w *Notifications) Operate(ctx context.Context, e *Env, id int, random *ran
 		return err
 	})
 	n.End = e.now()
-	w.notifiers.add(n)
+	w.notifiers.add(e, n)
 }
 
 // Finish implements Workload.

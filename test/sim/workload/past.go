@@ -73,7 +73,7 @@ func (w *Past) Operate(ctx context.Context, e *Env, id int, random *rand.Rand) {
 	if write.Outcome == check.Committed {
 		write.At = t.CommitTimestamp()
 	}
-	w.writes.add(write)
+	w.writes.add(e, write)
 }
 
 // read reads all keys at the given age.
@@ -95,7 +95,7 @@ func (w *Past) read(ctx context.Context, c *client, ago time.Duration) {
 		w.refused.Add(1)
 		time.Sleep(20 * time.Millisecond)
 	} else if r.Values != nil {
-		w.reads.add(r)
+		w.reads.add(c.env, r)
 	}
 }
 

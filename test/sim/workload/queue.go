@@ -58,7 +58,7 @@ func (w *Queue) Operate(ctx context.Context, e *Env, id int, random *rand.Rand) 
 	levels := []kvpb.Isolation{kvpb.Serializable, kvpb.ReadCommitted}
 	outcome, _ := c.transact(ctx, txn.Options{Isolation: levels[random.IntN(2)]}, operation)
 	for _, job := range jobs {
-		record.add(queueEvent{job, outcome})
+		record.add(e, queueEvent{job, outcome})
 	}
 }
 

@@ -80,7 +80,7 @@ func (w *Schema) Operate(ctx context.Context, e *Env, id int, random *rand.Rand)
 				return err
 			})
 		i.End = e.now()
-		w.insertions.add(i)
+		w.insertions.add(e, i)
 	default:
 		undo := random.IntN(5) == 0
 		w.sessions.run(ctx, e, c, []string{"", "BEGIN"}[random.IntN(2)],

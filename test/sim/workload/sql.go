@@ -192,7 +192,8 @@ func (e *Env) numbers(ctx context.Context, statement string) (all []int64, err e
 	}
 }
 
-// SQLBank is a workload of SQL transfers between accounts in several tables, at a given isolation level.
+// SQLBank is a workload of SQL transfers between accounts in several tables, at a given isolation level. About half
+// of its queries are distributed.
 type SQLBank struct {
 	// Level is as in BEGIN ISOLATION LEVEL.
 	Level     string
@@ -218,7 +219,8 @@ func (w *SQLBank) Setup(ctx context.Context, e *Env) error {
 		err := e.exec(ctx,
 			fmt.Sprintf("CREATE TABLE bank%d (id INT PRIMARY KEY, balance INT NOT NULL CHECK (balance >= 0))", n),
 			fmt.Sprintf("INSERT INTO bank%d SELECT g, %d FROM generate_series(0, %d) g ON CONFLICT DO NOTHING", n,
-				startBalance, bankAccounts-1))
+				startBalance, bankAccounts-1),
+			fmt.Sprintf("ALTER TABLE bank%d SPLIT AT VALUES (%d)", n, bankAccounts/2))
 		if err != nil {
 			return err
 		}
@@ -236,26 +238,45 @@ func (w *SQLBank) Operate(ctx context.Context, e *Env, id int, random *rand.Rand
 		if w.Level == "READ COMMITTED" || random.IntN(2) == 0 {
 			begin = ""
 		}
+		distributed := []string{"on", "off"}[random.IntN(2)]
 		outcome, _ := w.sessions.run(ctx, e, c, begin, func(ctx context.Context, conn *pgx.Conn) error {
-			var err error
-			read.Balances, err = w.balances(ctx, conn, begin == "")
+			_, err := conn.Exec(ctx, "SET force_parallel_mode = "+distributed)
+			if err == nil {
+				read.Balances, err = w.balances(ctx, conn, begin == "")
+			}
 			return err
 		})
 		if outcome == check.Committed {
-			w.reads.add(read)
+			w.reads.add(e, read)
 		}
 		return
 	}
 	fromTable, toTable := random.IntN(bankTables), random.IntN(bankTables)
 	from, to, amount := random.IntN(bankAccounts), random.IntN(bankAccounts), 1+random.IntN(5)
-	w.sessions.run(ctx, e, c, begin, func(ctx context.Context, conn *pgx.Conn) error {
+	withdraw := func(ctx context.Context, conn *pgx.Conn) error {
 		_, err := conn.Exec(ctx,
 			fmt.Sprintf("UPDATE bank%d SET balance = balance - $1 WHERE id = $2", fromTable), amount, from)
-		if err != nil {
+		return err
+	}
+	if w.Level == "SERIALIZABLE" && random.IntN(2) == 0 {
+		// The level is the default. Without its name, only the validation of the read prevents a lost update.
+		begin, withdraw = "BEGIN", func(ctx context.Context, conn *pgx.Conn) error {
+			var balance int
+			err := conn.QueryRow(ctx, fmt.Sprintf("SELECT sum(balance) FROM bank%d WHERE id = $1", fromTable), from).
+				Scan(&balance)
+			if linger(random); err == nil {
+				_, err = conn.Exec(ctx,
+					fmt.Sprintf("UPDATE bank%d SET balance = $1 WHERE id = $2", fromTable), balance-amount, from)
+			}
+			return err
+		}
+	}
+	w.sessions.run(ctx, e, c, begin, func(ctx context.Context, conn *pgx.Conn) error {
+		if err := withdraw(ctx, conn); err != nil {
 			return err
 		}
 		linger(random)
-		_, err = conn.Exec(ctx, fmt.Sprintf("UPDATE bank%d SET balance = balance + $1 WHERE id = $2", toTable),
+		_, err := conn.Exec(ctx, fmt.Sprintf("UPDATE bank%d SET balance = balance + $1 WHERE id = $2", toTable),
 			amount, to)
 		return err
 	})
@@ -264,15 +285,15 @@ func (w *SQLBank) Operate(ctx context.Context, e *Env, id int, random *rand.Rand
 
 func (w *SQLBank) balances(ctx context.Context, conn *pgx.Conn, atOnce bool) (all []int64, err error) {
 	if atOnce {
-		rows, err := conn.Query(ctx,
-			"SELECT balance FROM bank0 UNION ALL SELECT balance FROM bank1 UNION ALL SELECT balance FROM bank2")
+		rows, err := conn.Query(ctx, "SELECT sum(a.balance + b.balance + c.balance) "+
+			"FROM bank0 a JOIN bank1 b USING (id) JOIN bank2 c USING (id) GROUP BY id % 3")
 		if err != nil {
 			return nil, err
 		}
 		return pgx.CollectRows(rows, pgx.RowTo[int64])
 	}
 	for n := range bankTables {
-		rows, err := conn.Query(ctx, fmt.Sprintf("SELECT balance FROM bank%d", n))
+		rows, err := conn.Query(ctx, fmt.Sprintf("SELECT balance FROM bank%d ORDER BY 1", n))
 		if err != nil {
 			return nil, err
 		}
@@ -290,7 +311,7 @@ func (w *SQLBank) Finish(ctx context.Context, e *Env) error {
 	w.sessions.close()
 	balances, err := e.numbers(ctx,
 		"SELECT balance FROM bank0 UNION ALL SELECT balance FROM bank1 UNION ALL SELECT balance FROM bank2")
-	w.reads.add(check.BankRead{Balances: balances, Client: -1})
+	w.reads.add(e, check.BankRead{Balances: balances, Client: -1})
 	return err
 }
 
@@ -372,7 +393,7 @@ func (w *Constraints) Operate(ctx context.Context, e *Env, id int, random *rand.
 			return err
 		})
 		i.End = e.now()
-		w.insertions.add(i)
+		w.insertions.add(e, i)
 	}
 }
 

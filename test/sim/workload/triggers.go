@@ -98,7 +98,7 @@ func (w *Triggers) Operate(ctx context.Context, e *Env, id int, random *rand.Ran
 			return conn.QueryRow(ctx, triggerMismatches).Scan(&mismatches)
 		})
 		if outcome == check.Committed && mismatches != 0 {
-			w.violations.add(fmt.Sprintf("client %d saw %d mismatches after %q", id, mismatches, begin))
+			w.violations.add(e, fmt.Sprintf("client %d saw %d mismatches after %q", id, mismatches, begin))
 		}
 	case n < 4:
 		run(begin, "INSERT INTO items VALUES ($1, 5) ON CONFLICT (id) DO UPDATE SET amount = items.amount + 2", passing)
@@ -115,10 +115,10 @@ func (w *Triggers) Operate(ctx context.Context, e *Env, id int, random *rand.Ran
 			i.Outcome = check.Unknown
 		}
 		if check.SQLState(err) == "23505" {
-			w.violations.add(fmt.Sprintf("item %d was inserted twice", i.Element))
+			w.violations.add(e, fmt.Sprintf("item %d was inserted twice", i.Element))
 		}
 		i.End = e.now()
-		w.insertions.add(i)
+		w.insertions.add(e, i)
 	}
 }
 
@@ -130,7 +130,7 @@ func (w *Triggers) Finish(ctx context.Context, e *Env) (err error) {
 	}
 	mismatches, err := e.numbers(ctx, triggerMismatches)
 	if err == nil && mismatches[0] != 0 {
-		w.violations.add(fmt.Sprintf("%d mismatches remain at the end", mismatches[0]))
+		w.violations.add(e, fmt.Sprintf("%d mismatches remain at the end", mismatches[0]))
 	}
 	return err
 }

@@ -91,7 +91,7 @@ func (w *TwoPhase) transact(ctx context.Context, e *Env, c *client, level, state
 	}
 	i.End = e.now()
 	w.decided.Store(i.Element, i.Outcome == check.Committed)
-	w.insertions.add(i)
+	w.insertions.add(e, i)
 	if prepared == check.Aborted {
 		return
 	}
@@ -135,7 +135,7 @@ func (w *TwoPhase) checkInvariants(ctx context.Context, e *Env) error {
 		func(rows pgx.Rows) error {
 			var violation string
 			err := rows.Scan(&violation)
-			w.violations.add(violation)
+			w.violations.add(e, violation)
 			return err
 		})
 }

@@ -39,6 +39,8 @@ type Workload interface {
 type Env struct {
 	Cluster *cluster.Cluster
 	Began   time.Time
+	// Record receives each entry of the workloads' histories. It must be safe for concurrent use.
+	Record func(entry any)
 }
 
 func (e *Env) now() time.Duration { return time.Since(e.Began) }
@@ -54,7 +56,10 @@ type history[T any] struct {
 	all []T // guarded by mu
 }
 
-func (h *history[T]) add(entries ...T) {
+func (h *history[T]) add(e *Env, entries ...T) {
+	for _, entry := range entries {
+		e.Record(entry)
+	}
 	h.mu.Lock()
 	defer h.mu.Unlock()
 	h.all = append(h.all, entries...)

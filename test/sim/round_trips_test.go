@@ -1,0 +1,138 @@
+package sim
+
+import (
+	"context"
+	_ "embed"
+	"fmt"
+	"os"
+	"slices"
+	"strings"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"github.com/cairndb/cairn/cmd/node"
+	"github.com/cairndb/cairn/test/sim/cluster"
+	"github.com/cairndb/cairn/test/sim/network"
+)
+
+// roundTripCases are kinds of statements with the most round trips between nodes that each may take: with the leases on
+// the gateway, and with the leases elsewhere. A %d stands for a key that no statement has used yet. The tables a and b
+// are in different ranges, and c has a range for its secondary index.
+var roundTripCases = []struct {
+	name, sql     string
+	local, remote int
+}{
+	{"`SELECT` by key", "SELECT v FROM a WHERE k = %d", 0, 1},
+	{"`SELECT` of a small key range", "SELECT v FROM a WHERE k BETWEEN %d AND 60", 0, 1},
+	{"`SELECT` through a secondary index", "SELECT v FROM c WHERE u = %d", 0, 2},
+	{"join by key", "SELECT b.v FROM a JOIN b ON b.k = a.v WHERE a.k = %d", 0, 2},
+	{"aggregate over a table", "SELECT count(*) + %d FROM a", 0, 1},
+	{"`INSERT`", "INSERT INTO a VALUES (10000 + %d, 0)", 1, 3},
+	{"`INSERT` with an index in another range", "INSERT INTO c VALUES (10000 + %[1]d, 10000 + %[1]d, 0)", 1, 3},
+	{"`INSERT` with a foreign key", "INSERT INTO d VALUES (%[1]d, %[1]d)", 1, 4},
+	{"`INSERT … ON CONFLICT DO UPDATE`", "INSERT INTO a VALUES (%d, 0) ON CONFLICT (k) DO UPDATE SET v = a.v", 1, 3},
+	{"`UPDATE` by key", "UPDATE a SET v = v + 0 WHERE k = %d", 1, 3},
+	{"`DELETE` by key", "DELETE FROM b WHERE k = 1000 + %d", 1, 3},
+	{
+		"transaction that updates two ranges",
+		"BEGIN; UPDATE a SET v = v + 0 WHERE k = %[1]d; UPDATE b SET v = v + 0 WHERE k = %[1]d; COMMIT", 1, 4,
+	},
+	{
+		"read-only transaction on two ranges",
+		"BEGIN; SELECT v FROM a WHERE k = %[1]d; SELECT v FROM b WHERE k = %[1]d; COMMIT", 1, 3,
+	},
+}
+
+// roundTripDelays are the round-trip times between the nodes.
+var roundTripDelays = []time.Duration{time.Millisecond, 30 * time.Millisecond}
+
+// TestRoundTrips measures statements in virtual time, in which only the network takes any. If CAIRN_SIM_PAGE names a
+// file, it writes the results there (make bench-round-trips).
+func TestRoundTrips(t *testing.T) {
+	// The dimensions are the case, the gateway and the delay.
+	latencies := make([][2][]time.Duration, len(roundTripCases))
+	synctest.Test(t, func(t *testing.T) {
+		c, sessions := startForRoundTrips(t)
+		key := 0
+		for _, delay := range roundTripDelays {
+			setRoundTrip(c, delay)
+			for gateway, s := range sessions {
+				for i, one := range roundTripCases {
+					latencies[i][gateway] = append(latencies[i][gateway], medianLatency(s, one.sql, key))
+				}
+				key += 10
+			}
+		}
+	})
+	page := roundTripsIntroduction
+	for i, one := range roundTripCases {
+		page += "| " + one.name
+		for gateway, most := range []int{one.local, one.remote} {
+			short, long := latencies[i][gateway][0], latencies[i][gateway][1]
+			trips := int((long + roundTripDelays[1]/4) / roundTripDelays[1])
+			if trips > most {
+				t.Errorf("%s takes %d round trips through node %d, but should take %d",
+					one.name, trips, gateway+1, most)
+			}
+			page += fmt.Sprintf(" | %d | %.1f | %.0f", trips, short.Seconds()*1e3, long.Seconds()*1e3)
+		}
+		page += " |\n"
+	}
+	if t.Log(page[strings.Index(page, "|"):]); os.Getenv("CAIRN_SIM_PAGE") != "" {
+		if err := os.WriteFile(os.Getenv("CAIRN_SIM_PAGE"), []byte(page), 0o644); err != nil {
+			t.Error(err)
+		}
+	}
+}
+
+// startForRoundTrips returns sessions on the first machine, which holds all leases, and on the second.
+func startForRoundTrips(t *testing.T) (*cluster.Cluster, []placementSession) {
+	c := cluster.Start(t, cluster.Options{Nodes: 3, Seed: 1, Configure: func(machine int, c *node.Config) {
+		c.Locality = "region=" + []string{"ap", "eu", "us"}[machine]
+	}})
+	s := connectTo(t, c, 0)
+	s.rows("ALTER DATABASE postgres SET lease_preferences = 'region=ap'")
+	s.rows(`CREATE TABLE a (k int PRIMARY KEY, v int); CREATE TABLE b (k int PRIMARY KEY, v int);
+		CREATE TABLE c (k int PRIMARY KEY, u int, v int); CREATE INDEX c_u ON c (u);
+		CREATE TABLE d (k int PRIMARY KEY, a int REFERENCES a);
+		INSERT INTO a SELECT g, g FROM generate_series(0, 1999) g; INSERT INTO b SELECT * FROM a;
+		INSERT INTO c SELECT k, k, k FROM a`)
+	for _, object := range []string{"TABLE a", "TABLE b", "TABLE c", "INDEX c_u", "TABLE d"} {
+		s.rows("ALTER " + object + " SPLIT AT VALUES (-1)")
+	}
+	s.rows("ANALYZE")
+	for _, table := range []string{"a", "b", "c", "d"} {
+		s.await("postgres.public."+table, "lease = 'ap'")
+	}
+	return c, []placementSession{s, connectTo(t, c, 1)}
+}
+
+// setRoundTrip sets the round-trip time between all nodes, and removes the delay of the clients.
+func setRoundTrip(c *cluster.Cluster, delay time.Duration) {
+	for _, from := range c.Machines() {
+		for _, to := range c.Machines() {
+			c.Network.SetQuality(from.Name, to.Name, network.Quality{Latency: delay / 2})
+		}
+		c.Network.SetQuality("client", from.Name, network.Quality{})
+		c.Network.SetQuality(from.Name, "client", network.Quality{})
+	}
+}
+
+// medianLatency runs a statement with a few keys from first on. The median ignores the runs that fill caches.
+func medianLatency(s placementSession, format string, first int) time.Duration {
+	var all []time.Duration
+	for key := first; key < first+7; key++ {
+		time.Sleep(200 * time.Millisecond) // The cleanup of the previous commit ends meanwhile.
+		began := time.Now()
+		if _, err := s.conn.Exec(context.Background(), fmt.Sprintf(format, key)); err != nil {
+			s.t.Fatal(err)
+		}
+		all = append(all, time.Since(began))
+	}
+	slices.Sort(all)
+	return all[len(all)/2]
+}
+
+//go:embed testdata/round-trips.md
+var roundTripsIntroduction string
