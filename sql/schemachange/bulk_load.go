@@ -70,6 +70,13 @@ func (env *Env) BeginLoad(ctx context.Context, t *catalog.Table) (*Load, error) 
 	if err != nil {
 		return nil, err
 	}
+	moved := map[catalog.IndexID]catalog.IndexID{}
+	for i, before := range indexIDs(t) {
+		moved[before] = ids[i]
+	}
+	if err := env.copySplits(ctx, t.ID, moved); err != nil {
+		return nil, err
+	}
 	l := &Load{env: env, before: t, shared: !exclusive, keep: keep, Table: withIndexes(t, ids)}
 	if exclusive {
 		return l, l.publish(ctx, t)

@@ -117,6 +117,8 @@ func clearSpans(ctx context.Context, db *txn.DB, j *jobs.Job, p clearPayload) er
 		rest := p.Spans[progress.Span]
 		if progress.Key != nil {
 			rest.Key = progress.Key
+		} else if err := removeSplits(ctx, db, rest); err != nil {
+			return err
 		}
 		next, wait, err := clearSome(ctx, db, rest, progress.Since, progress.Key != nil && db.CanPurge())
 		if err != nil {
@@ -139,6 +141,15 @@ func clearSpans(ctx context.Context, db *txn.DB, j *jobs.Job, p clearPayload) er
 		}
 	}
 	return nil
+}
+
+// removeSplits lets the ranges of a span be merged once they are empty.
+func removeSplits(ctx context.Context, db *txn.DB, span clearSpan) error {
+	splits, err := manualSplits(ctx, db, span)
+	if err != nil {
+		return err
+	}
+	return changeSplits(ctx, db, kvpb.AdminUnsplit, splits)
 }
 
 // clearSome performs one step of clearing a span. If purge is set, it asks KV to remove the data outright, which KV may

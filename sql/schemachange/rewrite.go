@@ -36,6 +36,9 @@ func (env *Env) assignNewIndexIDs(ctx context.Context, t *catalog.Table, r *rese
 	if err := env.objects.moveReferences(ctx, t, moved); err != nil {
 		return err
 	}
+	if err := env.copySplits(ctx, t.ID, moved); err != nil {
+		return err
+	}
 	return env.cleanup.clearLater(ctx, old)
 }
 

@@ -13,6 +13,7 @@ import (
 	"github.com/cairndb/cairn/sql/pgerror"
 	"github.com/cairndb/cairn/sql/rowenc"
 	"github.com/cairndb/cairn/sql/types"
+	"github.com/cairndb/cairn/txn"
 )
 
 // splitAt implements SPLIT AT, which splits the ranges of a table or index at given values of its leading key columns.
@@ -70,14 +71,51 @@ func (env *Env) splitAt(ctx context.Context, s *parser.SplitAt) error {
 	if s.Undo {
 		kind = kvpb.AdminUnsplit
 	}
-	return env.changeSplits(ctx, kind, keys)
+	return changeSplits(ctx, env.tx.db, kind, keys)
+}
+
+// manualSplits returns the keys within a span at which SPLIT AT has split ranges. It asks each range of the span.
+func manualSplits(ctx context.Context, db *txn.DB, span clearSpan) (splits [][]byte, err error) {
+	for key := span.Key; bytes.Compare(key, span.EndKey) < 0; {
+		response, err := db.NonTransactional().Send(ctx,
+			&kvpb.BatchRequest{Requests: []kvpb.Request{{Kind: kvpb.RangeStats, Key: key}}})
+		if err != nil {
+			return nil, err
+		}
+		d := &response.Ranges[0].Descriptor
+		if d.Sticky && bytes.Equal(d.Start, key) {
+			splits = append(splits, key)
+		}
+		key = d.End
+	}
+	return splits, nil
+}
+
+// copySplits gives the indexes that replace those of a table the same manual split points. moved maps the old IDs to
+// the new ones. The old split points are removed together with the old data.
+func (env *Env) copySplits(ctx context.Context, table catalog.ID, moved map[catalog.IndexID]catalog.IndexID) error {
+	if env.catalog.Created(table) {
+		return nil
+	}
+	var copies [][]byte
+	for before, after := range moved {
+		old := indexSpan(table, before)
+		splits, err := manualSplits(ctx, env.tx.db, clearSpan{Key: old.Key, EndKey: old.EndKey})
+		if err != nil {
+			return err
+		}
+		for _, key := range splits {
+			copies = append(copies, slices.Concat(indexSpan(table, after).Key, key[len(old.Key):]))
+		}
+	}
+	return changeSplits(ctx, env.tx.db, kvpb.AdminSplit, copies)
 }
 
 // splitConcurrency is the number of split requests that a statement sends in parallel.
 const splitConcurrency = 16
 
 // changeSplits sends an AdminSplit or AdminUnsplit request for each key, several in parallel.
-func (env *Env) changeSplits(ctx context.Context, kind kvpb.Kind, keys [][]byte) error {
+func changeSplits(ctx context.Context, db *txn.DB, kind kvpb.Kind, keys [][]byte) error {
 	ctx, cancel := context.WithCancelCause(ctx)
 	defer cancel(nil)
 	slices.SortFunc(keys, bytes.Compare)
@@ -93,7 +131,7 @@ func (env *Env) changeSplits(ctx context.Context, kind kvpb.Kind, keys [][]byte)
 				if ctx.Err() != nil {
 					return
 				}
-				_, err := env.tx.db.NonTransactional().Send(ctx, &kvpb.BatchRequest{
+				_, err := db.NonTransactional().Send(ctx, &kvpb.BatchRequest{
 					Requests: []kvpb.Request{{Kind: kind, Key: key, Admin: &kvpb.AdminArgs{SplitKey: key}}}})
 				if err != nil {
 					cancel(err)
