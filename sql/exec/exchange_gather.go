@@ -200,11 +200,17 @@ func mayReadRemotely(m *measured) bool {
 	return slices.ContainsFunc(m.inputs, mayReadRemotely)
 }
 
+// maxGrowth is the largest ratio of the result's rows to the rows of all scans.
+const maxGrowth = 4
+
 func isWorthDistributing(root *step, gateway kvpb.NodeID) bool {
-	var remote, fromGateway, needed float64 // in units of cost
+	var remote, fromGateway, needed, inputRows float64 // in units of cost
 	reduces := false
 	root.each(func(s *step) {
 		estimate := s.node.Estimated()
+		if len(s.inputs) == 0 {
+			inputRows += estimate.Rows
+		}
 		if s.atGateway {
 			fromGateway += estimate.Rows
 			return
@@ -230,7 +236,10 @@ func isWorthDistributing(root *step, gateway kvpb.NodeID) bool {
 	if !reduces {
 		needed += costPerJoin
 	}
-	return remote > 0 && remote >= fromGateway && root.node.Estimated().Cost >= needed
+	// A join that multiplies its rows leaves most of the work to the gateway anyway, which would have to store them
+	// all.
+	result := root.node.Estimated()
+	return remote > 0 && remote >= fromGateway && result.Cost >= needed && result.Rows <= maxGrowth*inputRows
 }
 
 // evaluateSubqueries replaces the uncorrelated subqueries of all steps with their values. It returns false if one

@@ -71,6 +71,8 @@ func (b *builder) subquery(e *plan.Subquery, s schema) (scalar, error) {
 		if e.Kind == plan.Exists || e.Kind == plan.All ||
 			e.Kind == plan.Any && (len(e.Outer) > 0 || !isEquality(e.Comparison)) {
 			d = nextRowOnly
+		} else if e.Kind == plan.One {
+			d = func() int { return 2 } // A second row is an error.
 		}
 		if q.query, inner, err = b.buildFor(d, rowGoal{}, e.Query); err != nil {
 			return err

@@ -18,7 +18,7 @@ import (
 // that they read.
 func bytesMoved(t *testing.T, conn *pgx.Conn, query string) (plan string, moved, read int64) {
 	t.Helper()
-	rows, err := conn.Query(context.Background(), "EXPLAIN ANALYZE "+query)
+	rows, err := conn.Query(context.Background(), "EXPLAIN (ANALYZE, BUFFERS) "+query)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -34,7 +34,7 @@ func bytesMoved(t *testing.T, conn *pgx.Conn, query string) (plan string, moved,
 		}
 		return total
 	}
-	return plan, sum(`Between Nodes: bytes=(\d+)`), sum(`KV Reads: pairs=\d+ bytes=(\d+)`)
+	return plan, sum(`(?:Between Nodes:|Exchanged: rows=\d+) bytes=(\d+)`), sum(`KV Reads: pairs=\d+ bytes=(\d+)`)
 }
 
 // TestPushdownToLeaseholders checks that filters and aggregates run on the nodes that hold the rows, for a table that
@@ -119,6 +119,13 @@ func TestPushdownToLeaseholders(t *testing.T) {
 			!strings.Contains(err.Error(), "division by zero (SQLSTATE 22012)") {
 			t.Errorf("node %d: %v", n.ID(), err)
 		}
+		// These joins have 130 million rows.
+		const exploding = "SELECT a.id FROM readings a JOIN readings b ON a.place = b.place"
+		for _, query := range []string{"SELECT (" + exploding + ")", exploding} {
+			if plan := ask("EXPLAIN (DISTSQL, FORMAT JSON) " + query); strings.Contains(plan, "Planned on Nodes") {
+				t.Errorf("node %d distributes a join that multiplies its rows:\n%s", n.ID(), plan)
+			}
+		}
 		if err := conn.Close(ctx); err != nil {
 			t.Error(err)
 		}
@@ -132,5 +139,41 @@ func TestPushdownToLeaseholders(t *testing.T) {
 		if got := query(t, n, "SELECT (100 * sum(value))::bigint FROM readings WHERE place = 3"); got != 64292143 {
 			t.Errorf("node %d: %d", n.ID(), got)
 		}
+	}
+}
+
+// TestSplitPointsSurviveNewIndexIDs runs the statements that move a table's rows to other keys.
+func TestSplitPointsSurviveNewIndexIDs(t *testing.T) {
+	d, err := node.StartDemo(t.Context(), 1, slog.New(slog.DiscardHandler))
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer func() {
+		if err := d.Stop(context.Background()); err != nil {
+			t.Error(err)
+		}
+	}()
+	n := d.Nodes[0]
+	conn, err := pgx.Connect(t.Context(), n.URL()+"?sslmode=disable")
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer conn.Close(context.Background())
+	execute(t, n, "CREATE TABLE t (id int PRIMARY KEY, note text)")
+	execute(t, n, "ALTER TABLE t SPLIT AT VALUES (25000), (50000)")
+	check := func(after string) {
+		t.Helper()
+		if got := query(t, n, "SELECT count(*) FROM cairn.ranges WHERE indexes::text ~ 't_pkey'"); got < 3 {
+			t.Errorf("after %s the table has %d ranges", after, got)
+		}
+	}
+	rows := pgx.CopyFromSlice(100_000, func(i int) ([]any, error) { return []any{i, "a note"}, nil })
+	if _, err := conn.CopyFrom(t.Context(), pgx.Identifier{"t"}, []string{"id", "note"}, rows); err != nil {
+		t.Fatal(err)
+	}
+	check("COPY")
+	for _, statement := range []string{"ALTER TABLE t ALTER id TYPE bigint", "TRUNCATE t"} {
+		execute(t, n, statement)
+		check(statement)
 	}
 }
