@@ -155,6 +155,10 @@ HOURS ?= 1
 sim: ## simulate with random seeds until the first failure (HOURS=...)
 	CAIRN_SIM_HOURS=$(HOURS) $(GO) test -count=1 -timeout 0 -run 'TestEndless' -v ./test/sim
 
+.PHONY: sim-replay
+sim-replay: ## repeat a failed simulation with the same faults until it fails again (RECORD=bin/sim-failures/...)
+	CAIRN_SIM_REPLAY=$(abspath $(RECORD)) $(GO) test -count=1 -timeout 0 -run 'TestReplay$$' -v ./test/sim
+
 reliability: ## simulate, then write docs/benchmarks/reliability.md and its chart
 	@rm -f bin/simulation.jsonl && mkdir -p bin
 	CAIRN_SIM_STATISTICS=$(CURDIR)/bin/simulation.jsonl CAIRN_SIM_SEEDS=$(or $(SEEDS),5) $(GO) test -count=1 -timeout 0 -run 'TestScenarios|TestFailover' ./test/sim
@@ -253,6 +257,16 @@ bench-backup: deps build ## compare backup and restore with pg_dump and write do
 backup-test: build ## restore 20 random times of a cluster whose nodes are killed, and test SeaweedFS (needs micromamba)
 	CAIRN_BINARY=$(CURDIR)/bin/cairn $(NODE_TEST) -count=1 -v ./test/backup -long
 
+.PHONY: bench-scale-out bench-distributed-queries bench-round-trips
+bench-scale-out: deps build ## measure the processor time of 3, 5 and 9 nodes and write docs/benchmarks/scale-out.md
+	CAIRN_BINARY=bin/cairn $(GO) run ./test/performance -scale-out
+
+bench-distributed-queries: build ## run TPC-H's joins on three nodes and write docs/benchmarks/distributed-queries.md (SCALE=1)
+	CAIRN_BINARY=bin/cairn $(GO) run ./test/performance -distributed-queries $(or $(SCALE),1)
+
+bench-round-trips: ## simulate network delays and write docs/benchmarks/round-trips.md
+	CAIRN_SIM_PAGE=$(CURDIR)/docs/benchmarks/round-trips.md $(GO) test -count=1 -run TestRoundTrips ./test/sim
+
 .PHONY: bench-overload
 bench-overload: build ## measure goodput at up to ten times a node's capacity and write docs/benchmarks/overload.md
 	CAIRN_BINARY=bin/cairn $(GO) run ./test/performance -overload
@@ -285,8 +299,8 @@ bench-analysis: ## measure client latency during ANALYZE
 bench-dialects: build ## compare the speed of the MySQL and PostgreSQL dialects
 	CAIRN_BINARY=$(CURDIR)/bin/cairn $(GO) test -run '^$$' -bench Dialects ./test/mysql
 
-# Build the node with -trimpath, so that the profile does not contain the paths of your machine. Load it with pgbench and
-# TPC-H during the minute that the recording takes.
+# Build the node with -trimpath, so that the profile does not contain the paths of your machine. Give it varied work
+# during the minute that the recording takes. docs/design/performance.md lists the workloads of the current profile.
 profile: ## record a new PGO profile from a node that is under load (HTTP=host:port)
 	$(GO) tool pprof -proto -seconds 60 -output cmd/cairn/default.pgo http://$(HTTP)/debug/pprof/profile
 

@@ -16,14 +16,23 @@ type goal struct {
 
 // goals are the project's performance targets.
 var goals = []goal{
-	{"one node, `-S` prepared, 8 clients", 0.6, 1.2, false, "%.2f", lowestRatio(on(1, "-S, prepared", 8))},
-	{"one node, `-N` prepared, 8 clients", 0.5, 1, false, "%.2f", lowestRatio(on(1, "-N, prepared", 8))},
-	{"one node, TPC-B prepared, 8 clients", 0.5, 1, false, "%.2f", lowestRatio(on(1, "TPC-B, prepared", 8))},
+	{"three nodes, spread data, `-S`", 0.7, 1, false, "%.2f", lowestRatio(Key{3, "spread pgbench", "-S", 8})},
+	{"three nodes, spread data, `-N`", 0.7, 1, false, "%.2f", lowestRatio(Key{3, "spread pgbench", "-N", 8})},
+	{"three nodes, spread data, TPC-B", 0.6, 1, false, "%.2f", lowestRatio(Key{3, "spread pgbench", "TPC-B", 8})},
+	{"three nodes, spread data, TPC-C", 0.6, 1, false, "%.2f", lowestRatio(Key{3, "spread TPC-C", "10 warehouses", 8})},
+	{"one node, sysbench `oltp_read_write` at `READ COMMITTED`", 0.8, 1, false, "%.2f", lowestRatio(readWrite(1))},
+	{"three nodes, the same", 0.6, 1, false, "%.2f", lowestRatio(readWrite(3))},
+	{
+		"one node, eight `SKIP LOCKED` workers after a million jobs", 0.7, 1, false, "%.2f",
+		lowestRatio(Key{1, "queue", "after a million jobs, eight workers", 8}),
+	},
+	{"one node, `-S` prepared, 8 clients", 0.9, 1.2, false, "%.2f", lowestRatio(on(1, "-S, prepared", 8))},
+	{"one node, `-N` prepared, 8 clients", 0.9, 1.2, false, "%.2f", lowestRatio(on(1, "-N, prepared", 8))},
+	{"one node, TPC-B prepared, 8 clients", 0.9, 1.2, false, "%.2f", lowestRatio(on(1, "TPC-B, prepared", 8))},
 	{"the lowest of these three ratios with the simple protocol", 0.5, 1, false, "%.2f",
 		lowestRatio(on(1, "-S, simple", 8), on(1, "-N, simple", 8), on(1, "TPC-B, simple", 8))},
 	{
-		"three nodes against a primary and two synchronous standbys: the lowest of `-N` and TPC-B, prepared, 8 " +
-			"and 32 clients",
+		"three nodes, all data in one range: the lowest of `-N` and TPC-B, prepared, 8 and 32 clients",
 		0.4, 1, false, "%.2f",
 		lowestRatio(on(3, "-N, prepared", 8), on(3, "-N, prepared", 32), on(3, "TPC-B, prepared", 8),
 			on(3, "TPC-B, prepared", 32)),
@@ -49,6 +58,10 @@ var goals = []goal{
 
 // on returns the key of a pgbench workload.
 func on(nodes int, workload string, clients int) Key { return Key{nodes, "pgbench", workload, clients} }
+
+func readWrite(nodes int) Key {
+	return Key{nodes, "sysbench", "oltp_read_write, both at READ COMMITTED", 8}
+}
 
 // lowestRatio returns the lowest ratio of several rows, if all are measured.
 func lowestRatio(keys ...Key) func(*Results) (float64, bool) {

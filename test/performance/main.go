@@ -47,7 +47,10 @@ type measurement struct {
 }
 
 func main() {
-	m := measurement{families: slices.Concat(families, scalingFamilies), page: page, chart: chart, log: os.Stdout}
+	m := measurement{
+		families: slices.Concat(spreadFamilies, families, scalingFamilies),
+		page:     page, chart: chart, log: os.Stdout,
+	}
 	nodes := flag.String("nodes", "1,3", "cluster sizes to measure")
 	clients := flag.String("clients", "1,8,32", "client counts, for workloads that do not set their own")
 	workloads := flag.String("workloads", "", "regular expression that selects family/workload names; see -list")
@@ -73,11 +76,22 @@ func main() {
 	shaped := flag.Bool("shapes", false, "measure typical statements instead, into docs/benchmarks/shapes.md")
 	overload := flag.Bool("overload", false, "measure admission control instead, into docs/benchmarks/overload.md")
 	backup := flag.Int("backup", 0, "measure backups of this many MiB instead, into docs/benchmarks/backup.md")
+	scaleOut := flag.Bool("scale-out", false, "measure 3, 5 and 9 nodes instead, into docs/benchmarks/scale-out.md")
+	distributed := flag.Float64("distributed-queries", 0,
+		"measure TPC-H at this scale on three nodes instead, into docs/benchmarks/distributed-queries.md")
 	flag.Parse()
-	if run := m.overload; *overload || *backup > 0 {
-		if *backup > 0 {
-			run = func() error { return m.backup(*backup) }
-		}
+	var run func() error
+	switch {
+	case *overload:
+		run = m.overload
+	case *backup > 0:
+		run = func() error { return m.backup(*backup) }
+	case *scaleOut:
+		run = m.scaleOut
+	case *distributed > 0:
+		run = func() error { return m.distributedQueries(*distributed) }
+	}
+	if run != nil {
 		if err := run(); err != nil {
 			fmt.Fprintln(os.Stderr, err)
 			os.Exit(1)

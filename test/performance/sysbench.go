@@ -39,18 +39,33 @@ func loadSysbench(ctx context.Context, s *server) error {
 func sysbenchJobs() []job {
 	var all []job
 	for _, script := range []string{"oltp_point_select", "oltp_update_non_index", "oltp_read_write", "oltp_insert"} {
-		all = append(all, job{name: script, unit: perSecond, clients: []int{chartClients},
+		all = append(all, job{name: script, unit: perSecond, clients: []int{chartClients}, run: runSysbench(script)})
+	}
+	for _, level := range []string{"READ COMMITTED", "SERIALIZABLE"} {
+		all = append(all, job{
+			name: "oltp_read_write, both at " + level, unit: perSecond, clients: []int{chartClients}, duration: longRun,
 			run: func(ctx context.Context, s *server, clients int, d time.Duration) (sample, error) {
-				out, err := sysbench(ctx, s, "--threads="+strconv.Itoa(clients),
-					"--time="+strconv.Itoa(int(d.Seconds())),
-					"--histogram=on", script, "run")
-				if err != nil {
+				const alter = "ALTER DATABASE postgres "
+				if err := s.execute(ctx, alter+"SET default_transaction_isolation = '"+level+"'"); err != nil {
 					return sample{}, err
 				}
-				return sysbenchResult(out)
-			}})
+				one, err := runSysbench("oltp_read_write")(ctx, s, clients, d)
+				return one, errors.Join(err, s.execute(ctx, alter+"RESET default_transaction_isolation"))
+			},
+		})
 	}
 	return all
+}
+
+func runSysbench(script string) func(context.Context, *server, int, time.Duration) (sample, error) {
+	return func(ctx context.Context, s *server, clients int, d time.Duration) (sample, error) {
+		out, err := sysbench(ctx, s, "--threads="+strconv.Itoa(clients), "--time="+strconv.Itoa(int(d.Seconds())),
+			"--histogram=on", script, "run")
+		if err != nil {
+			return sample{}, err
+		}
+		return sysbenchResult(out)
+	}
 }
 
 var (

@@ -55,7 +55,7 @@ const (
 	coreShare     = "% of a core"
 )
 
-// families, followed by scalingFamilies, lists all workloads of bench-oltp in order.
+// families, between spreadFamilies and scalingFamilies, lists all workloads of bench-oltp in order.
 var families = []family{
 	{name: "pgbench", needs: "pgbench", from: "Debian's postgresql-15", load: loadPgbench, workloads: pgbenchJobs()},
 	{name: "bulk", nodes: 1, needs: "pgbench", from: "Debian's postgresql-15", load: loadPgbench, workloads: []job{
@@ -64,6 +64,7 @@ var families = []family{
 		{name: "CREATE INDEX", unit: rowsPerSecond, clients: []int{1}, run: createIndex},
 	}},
 	{name: "sysbench", needs: "sysbench", from: "Debian's sysbench", load: loadSysbench, workloads: sysbenchJobs()},
+	queueFamily,
 	{name: "YCSB", load: loadYCSB, workloads: ycsbJobs()},
 	{name: "TPC-C", load: loadTPCC, workloads: []job{
 		{
