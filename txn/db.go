@@ -76,6 +76,17 @@ func (db *DB) Version() *version.Cluster { return db.config.Version }
 // NonTransactional returns a sender for batches outside any transaction, such as sequence allocations and splits.
 func (db *DB) NonTransactional() kv.Sender { return db.config.Sender }
 
+// Locate returns the range that contains a key, as its leaseholder describes it. As a side effect, it corrects this
+// node's range cache.
+func (db *DB) Locate(ctx context.Context, key []byte) (*kvpb.RangeDescriptor, error) {
+	response, err := db.config.Sender.Send(ctx,
+		&kvpb.BatchRequest{Requests: []kvpb.Request{{Kind: kvpb.RangeStats, Key: key}}})
+	if err != nil {
+		return nil, err
+	}
+	return &response.Ranges[0].Descriptor, nil
+}
+
 // newID returns a random UUID (version 4).
 func newID() kvpb.TxnID {
 	var id kvpb.TxnID

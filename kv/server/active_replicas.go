@@ -117,6 +117,6 @@ func (s *Server) rate(id kvpb.RangeID) float64 {
 	if r == nil {
 		return 0
 	}
-	reads, writes := r.load.rates()
-	return reads + writes + r.load.scans()
+	rates := r.load.rates()
+	return rates.reads + rates.writes + rates.scans
 }

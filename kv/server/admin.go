@@ -85,7 +85,8 @@ func (s *Server) admin(ctx context.Context, r *replica, b *kvpb.BatchRequest) (*
 
 func (r *replica) statistics() *kvpb.RangeStatistics {
 	stats := r.raft.Statistics()
-	stats.Reads, stats.Writes = r.load.update(r.server.Clock.Now().Time())
+	rates := r.load.update(r.server.Clock.Now().Time())
+	stats.Reads, stats.Writes = rates.reads, rates.writes
 	return &stats
 }
 

@@ -171,8 +171,8 @@ func (s *Server) collectHandover(ctx context.Context, raft *raftstore.Replica) (
 	held, txns := r.locks.HandOver(s.Version)
 	latest, since := r.decisions.all()
 	h := handoverState{locks: held, since: since.Max(s.ended.evictedThrough())}
-	reads, writes := r.load.rates()
-	h.reads, h.writes, h.scans = int64(reads), int64(writes), int64(r.load.scans())
+	rates := r.load.rates()
+	h.reads, h.writes, h.scans = int64(rates.reads), int64(rates.writes), int64(rates.scans)
 	report := func(t kvpb.TxnMeta, status kvpb.TxnStatus, at hlc.Timestamp) {
 		h.txns = append(h.txns, kvpb.Transaction{
 			Status: status, TxnMeta: kvpb.TxnMeta{ID: t.ID, Anchored: t.Heard(), WriteTimestamp: at},

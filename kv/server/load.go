@@ -18,17 +18,21 @@ type loadMeter struct {
 	gateways gatewayMeter
 
 	mu                   sync.Mutex
-	at                   time.Time // guarded by mu; the time of the last update
-	used                 time.Time // guarded by mu; the last update that found new requests
-	wrote                time.Time // guarded by mu; the last update that found new writes, inherited in a split
-	readRate, writeRate  float64   // guarded by mu
-	readTotal, writtenTo int64     // guarded by mu; the totals at the last update
-	scanRate             float64   // guarded by mu
-	scanTotal            int64     // guarded by mu
+	at                   time.Time    // guarded by mu; the time of the last update
+	used                 time.Time    // guarded by mu; the last update that found new requests
+	wrote                time.Time    // guarded by mu; the last update that found new writes, inherited in a split
+	average              requestRates // guarded by mu
+	readTotal, writtenTo int64        // guarded by mu; the totals at the last update
+	scanTotal            int64        // guarded by mu
 }
 
-// requestRates holds moving averages of requests per second. scans is the result of loadMeter.scans.
-type requestRates struct{ reads, writes, scans float64 }
+// requestRates holds moving averages of requests per second.
+type requestRates struct {
+	reads, writes float64
+	// scans is the work of large scans, as an equivalent number of requests. It counts when leases are balanced, but
+	// not when ranges are split, because a scan would only have to visit more ranges.
+	scans float64
+}
 
 // rowsPerRequest is the number of scanned rows that take about as much processor time as a small request.
 const rowsPerRequest = 64
@@ -37,16 +41,16 @@ const rowsPerRequest = 64
 const loadMemory = 30 * time.Second
 
 // update brings the rates up to now and returns them.
-func (m *loadMeter) update(now time.Time) (reads, writes float64) {
+func (m *loadMeter) update(now time.Time) requestRates {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	if m.at.IsZero() {
 		m.at, m.used = now, now
-		return 0, 0
+		return requestRates{}
 	}
 	elapsed := now.Sub(m.at).Seconds()
 	if elapsed < 0.9 {
-		return m.readRate, m.writeRate
+		return m.average
 	}
 	weight := min(elapsed/loadMemory.Seconds(), 1)
 	r, w := m.reads.Load(), m.writes.Load()
@@ -54,12 +58,12 @@ func (m *loadMeter) update(now time.Time) (reads, writes float64) {
 	if r != m.readTotal || w != m.writtenTo {
 		m.used = now
 	}
-	m.readRate += weight * (float64(r-m.readTotal)/elapsed - m.readRate)
-	m.writeRate += weight * (float64(w-m.writtenTo)/elapsed - m.writeRate)
+	m.average.reads += weight * (float64(r-m.readTotal)/elapsed - m.average.reads)
+	m.average.writes += weight * (float64(w-m.writtenTo)/elapsed - m.average.writes)
 	scanned := m.scanned.Load()
-	m.scanRate += weight * (float64(scanned-m.scanTotal)/elapsed - m.scanRate)
+	m.average.scans += weight * (float64(scanned-m.scanTotal)/elapsed - m.average.scans)
 	m.at, m.readTotal, m.writtenTo, m.scanTotal = now, r, w, scanned
-	return m.readRate, m.writeRate
+	return m.average
 }
 
 func (m *loadMeter) noteWritesLocked(now time.Time) {
@@ -85,10 +89,10 @@ func (m *loadMeter) splitOff(left *loadMeter, now time.Time) {
 }
 
 // rates returns the rates as of the last update.
-func (m *loadMeter) rates() (reads, writes float64) {
+func (m *loadMeter) rates() requestRates {
 	m.mu.Lock()
 	defer m.mu.Unlock()
-	return m.readRate, m.writeRate
+	return m.average
 }
 
 // restart replaces the rates, which move with the lease. The previous leaseholder would otherwise appear overloaded for
@@ -96,15 +100,7 @@ func (m *loadMeter) rates() (reads, writes float64) {
 func (m *loadMeter) restart(rates requestRates) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
-	m.readRate, m.writeRate, m.scanRate = rates.reads, rates.writes, rates.scans
-}
-
-// scans returns the work of large scans as of the last update, as an equivalent number of requests per second. It
-// counts when leases are balanced, but not when ranges are split, because a scan would only have to visit more ranges.
-func (m *loadMeter) scans() float64 {
-	m.mu.Lock()
-	defer m.mu.Unlock()
-	return m.scanRate
+	m.average = rates
 }
 
 // unused returns the time since the last request.
@@ -150,9 +146,8 @@ func (s *Server) trackLoad(ctx context.Context) {
 		used := s.activeReplicas()
 		ticker.Reset(s.Clock.InStep(queueInterval * time.Duration(min(1+len(used)/scanChunk, maxLoadSlowdown))))
 		for _, r := range used {
-			reads, writes := r.load.update(now.Time())
-			served.reads, served.writes = served.reads+reads, served.writes+writes
-			served.scans += r.load.scans()
+			rates := r.load.update(now.Time())
+			served = requestRates{served.reads + rates.reads, served.writes + rates.writes, served.scans + rates.scans}
 			if r.load.unused(now.Time()) > activeFor {
 				if s.evict(r) {
 					s.queues.notice(r.raft.Range()) // The range may have garbage left.
@@ -165,7 +160,7 @@ func (s *Server) trackLoad(ctx context.Context) {
 			serves := isServed(r.raft, r.raft.Lease(now))
 			// The parts of a range that one gateway uses would stay together, so splitting it would gain nothing.
 			r.load.gateways.advance()
-			s.considerLoad(r, reads, writes, now.Time(), serves && helps && r.load.gateways.steady() == 0)
+			s.considerLoad(r, rates.reads, rates.writes, now.Time(), serves && helps && r.load.gateways.steady() == 0)
 			if serves && s.wantsCleaning(r, now) {
 				s.queues.clean.add(r.raft.Range())
 			}

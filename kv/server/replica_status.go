@@ -36,7 +36,8 @@ func (s *Server) ReplicaStatuses(from []byte, limit int) (all []ReplicaStatus) {
 		}
 		status.Violation = s.violation(raft, status.Serves)
 		if r := s.acquireIfActive(raft); r != nil {
-			status.Reads, status.Writes = r.load.rates()
+			rates := r.load.rates()
+			status.Reads, status.Writes = rates.reads, rates.writes
 			r.release()
 		}
 		all = append(all, status)

@@ -317,9 +317,7 @@ func (x *Exchange) relocate(keys [][]byte) {
 		ctx, cancel := context.WithTimeout(context.Background(), heartbeatTimeout)
 		defer cancel()
 		for i := 0; i < len(keys) && ctx.Err() == nil; i++ {
-			// Only the side effect of routing the request matters.
-			_, _ = x.config.DB.NonTransactional().Send(ctx,
-				&kvpb.BatchRequest{Requests: []kvpb.Request{{Kind: kvpb.RangeStats, Key: keys[i]}}})
+			_, _ = x.config.DB.Locate(ctx, keys[i]) // Only the side effect matters.
 		}
 	})
 }

@@ -22,7 +22,6 @@ import (
 // further down then get their turn.
 type gather struct {
 	rt         *runtime
-	node       plan.Node
 	owner      *measured
 	subqueries map[*plan.Subquery]scalar
 	// demand is nil if the node reads its whole input even for its first row.
@@ -51,7 +50,7 @@ func (b *builder) gatherFor(m *measured, before effects) *gather {
 	if !eligible || b.effects.calls > before.calls || b.effects.lasting > before.lasting {
 		return nil
 	}
-	g := &gather{rt: b.rt, node: n, owner: m, subqueries: b.subqueries, demand: b.demand}
+	g := &gather{rt: b.rt, owner: m, subqueries: b.subqueries, demand: b.demand}
 	if blocking {
 		g.demand = nil
 	}
@@ -167,7 +166,7 @@ const costPerJoin = 10_000
 // hasPeers cheaply rules out small plans and clusters of one node.
 func (g *gather) hasPeers() bool {
 	env := g.rt.env
-	return env.Exchange != nil && (g.node.Estimated().Cost >= firstPageRows || env.ForceDistribution) &&
+	return env.Exchange != nil && (g.owner.node.Estimated().Cost >= firstPageRows || env.ForceDistribution) &&
 		len(env.Exchange.config.Peers.Nodes()) > 0
 }
 
@@ -207,7 +206,7 @@ func isWorthDistributing(root *step, gateway kvpb.NodeID) bool {
 	var remote, fromGateway, needed, inputRows float64 // in units of cost
 	reduces := false
 	root.each(func(s *step) {
-		estimate := s.node.Estimated()
+		estimate := s.local.node.Estimated()
 		if len(s.inputs) == 0 {
 			inputRows += estimate.Rows
 		}
@@ -217,7 +216,7 @@ func isWorthDistributing(root *step, gateway kvpb.NodeID) bool {
 		}
 		own := estimate.Cost
 		for _, input := range s.inputs {
-			own -= input.node.Estimated().Cost
+			own -= input.local.node.Estimated().Cost
 		}
 		for _, part := range s.parts {
 			if part.Node != gateway {
@@ -228,7 +227,7 @@ func isWorthDistributing(root *step, gateway kvpb.NodeID) bool {
 		case joinOperator, lookupOperator, indexJoinOperator:
 			needed += costPerJoin
 		case aggregateOperator, distinctOperator:
-			reduces = reduces || 2*estimate.Rows <= s.inputs[0].node.Estimated().Rows
+			reduces = reduces || 2*estimate.Rows <= s.inputs[0].local.node.Estimated().Rows
 		case sortOperator:
 			reduces = reduces || s.operator.Limit > 0
 		}
@@ -238,7 +237,7 @@ func isWorthDistributing(root *step, gateway kvpb.NodeID) bool {
 	}
 	// A join that multiplies its rows leaves most of the work to the gateway anyway, which would have to store them
 	// all.
-	result := root.node.Estimated()
+	result := root.local.node.Estimated()
 	return remote > 0 && remote >= fromGateway && result.Cost >= needed && result.Rows <= maxGrowth*inputRows
 }
 

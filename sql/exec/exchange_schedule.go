@@ -166,7 +166,7 @@ func (p *pipeline) stored() (total traffic, known bool) {
 		return total, false
 	}
 	for _, t := range p.received[p.operators[0].Inbox.Number] {
-		total.Rows, total.Bytes = total.Rows+t.Rows, total.Bytes+t.Bytes
+		total = total.plus(t)
 	}
 	return total, true
 }
@@ -192,7 +192,7 @@ func (s *scheduler) join(ctx context.Context, st *step) (*pipeline, error) {
 	if err != nil {
 		return nil, err
 	}
-	copies, leftRows := float64(size.Rows)*float64(len(s.nodes)-1), leftStep.node.Estimated().Rows
+	copies, leftRows := float64(size.Rows)*float64(len(s.nodes)-1), leftStep.local.node.Estimated().Rows
 	if exact, known := left.stored(); known {
 		leftRows = float64(exact.Rows)
 	}
@@ -230,7 +230,7 @@ func (s *scheduler) toLeaseholders(ctx context.Context, p *pipeline, st *step) (
 		inPlace = inPlace && part.Node == p.nodes[0]
 	}
 	input := st.inputs[0]
-	if inPlace || input.node.Estimated().Rows < minRoutedRows && !s.rt.env.ForceDistribution {
+	if inPlace || input.local.node.Estimated().Rows < minRoutedRows && !s.rt.env.ForceDistribution {
 		return p, nil
 	}
 	p, err := s.run(ctx, p, input.out, routing{Nodes: s.nodes, Lookup: lookup})
@@ -251,11 +251,11 @@ func (s *scheduler) group(ctx context.Context, p *pipeline, st *step) (_ *pipeli
 	isKey := func(id plan.ColumnID) bool { return slices.Contains(keys, id) }
 	together := len(p.nodes) == 1 ||
 		len(p.hashedBy) > 0 && !slices.ContainsFunc(p.hashedBy, func(id plan.ColumnID) bool { return !isKey(id) })
-	if together && !(isStreaming(st.node) && st.split != nil) {
+	if together && !(isStreaming(st.local.node) && st.split != nil) {
 		return p.add(rest...), nil
 	}
-	groups := st.node.Estimated().Rows
-	reduces := len(keys) == 0 || 2*groups <= input.node.Estimated().Rows || isStreaming(st.node)
+	groups := st.local.node.Estimated().Rows
+	reduces := len(keys) == 0 || 2*groups <= input.local.node.Estimated().Rows || isStreaming(st.local.node)
 	switch {
 	case reduces && o.Kind == distinctOperator:
 		o.Number = 0

@@ -17,8 +17,7 @@ import (
 // step is a plan node in a distributed part of a plan. No step relies on the order of its input: a merge join becomes a
 // hash join, and a streaming aggregate only computes partial results.
 type step struct {
-	node  plan.Node
-	local *measured
+	local *measured // the gateway's operator, which has the plan node
 	// out has the columns that the steps above need.
 	out schema
 	// atGateway is set if the gateway's own operator produces the rows of the whole subtree, because other nodes cannot
@@ -70,7 +69,7 @@ type stepBuilder struct {
 // build returns the step for a node of which the given columns are needed, or nil if their values cannot be sent.
 func (b *stepBuilder) build(local *measured, needed plan.ColumnSet) *step {
 	n := local.node
-	s := &step{node: n, local: local}
+	s := &step{local: local}
 	p := b.encoder()
 	for _, c := range s.local.schema {
 		if needed.Has(c.id) {
@@ -81,13 +80,13 @@ func (b *stepBuilder) build(local *measured, needed plan.ColumnSet) *step {
 	if p.unsupported {
 		return nil
 	}
-	cost, root := n.Estimated().Cost, b.gather.node.Estimated().Cost
+	cost, root := n.Estimated().Cost, b.gather.owner.node.Estimated().Cost
 	if small := cost < min(smallCost, root/4) && !b.gather.rt.env.ForceDistribution; !small && b.encode(s, p, needed) {
 		b.numbered = append(b.numbered, s.local)
 		s.operator.Estimate, s.operator.Number, s.subqueries = *n.Estimated(), len(b.numbered), p.pending
 		return s
 	}
-	return &step{node: n, local: s.local, out: s.out, atGateway: true}
+	return &step{local: s.local, out: s.out, atGateway: true}
 }
 
 func (b *stepBuilder) encoder() *fragmentBuilder {
@@ -111,7 +110,7 @@ func (b *stepBuilder) encode(s *step, p *fragmentBuilder, needed plan.ColumnSet)
 		}
 		s.inputs = append(s.inputs, input)
 	}
-	n, ok := s.node.(*plan.Aggregate)
+	n, ok := s.local.node.(*plan.Aggregate)
 	if !ok || !isStreaming(n) {
 		return true
 	}
@@ -124,7 +123,7 @@ func (b *stepBuilder) encode(s *step, p *fragmentBuilder, needed plan.ColumnSet)
 // singleSpanScan returns the scan of at most one span that feeds a step through filters and projections, or nil.
 func singleSpanScan(s *step) (*step, *scan) {
 	for !s.atGateway && (s.operator.Kind == projectOperator || s.operator.Kind == filterOperator) {
-		if _, wasSort := s.node.(*plan.Sort); wasSort {
+		if _, wasSort := s.local.node.(*plan.Sort); wasSort {
 			return nil, nil
 		}
 		s = s.inputs[0]
@@ -201,7 +200,7 @@ func align(input *step, groupBy []plan.ColumnID) bool {
 
 func (b *stepBuilder) encodeOperator(s *step, p *fragmentBuilder, used *plan.ColumnSet) bool {
 	o := &s.operator
-	switch n := s.node.(type) {
+	switch n := s.local.node.(type) {
 	case *plan.Scan:
 		if n.Limit > 0 || n.Lock != (plan.Locking{}) || n.Search != nil || n.Nearest != nil {
 			return false

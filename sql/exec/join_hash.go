@@ -34,7 +34,6 @@ type hashJoin struct {
 	spill        *partitions
 	blocks       blocks
 	peak         int64 // in bytes
-	rightSchema  schema
 	bloomColumns []bloomColumn
 	spilled      bool // the right input did not fit in memory
 }
@@ -55,7 +54,7 @@ func (b *builder) hashJoin(n *plan.Join, base storedJoin, leftSchema, rightSchem
 	j := &hashJoin{
 		storedJoin: base, rt: b.rt, store: store, table: table,
 		spill: newPartitions(b.rt, rightSchema.types(), leftSchema.types()), blocks: blocks{account: account{rt: b.rt}},
-		firstDecides: (n.Kind == plan.Semi || n.Kind == plan.Anti) && len(n.On) == 0, rightSchema: rightSchema,
+		firstDecides: (n.Kind == plan.Semi || n.Kind == plan.Anti) && len(n.On) == 0,
 	}
 	j.bloomColumns = b.bloomColumns(n, j)
 	b.allowAnyOrder(n.Right)

@@ -77,12 +77,10 @@ func (env *Env) splitAt(ctx context.Context, s *parser.SplitAt) error {
 // manualSplits returns the keys within a span at which SPLIT AT has split ranges. It asks each range of the span.
 func manualSplits(ctx context.Context, db *txn.DB, span clearSpan) (splits [][]byte, err error) {
 	for key := span.Key; bytes.Compare(key, span.EndKey) < 0; {
-		response, err := db.NonTransactional().Send(ctx,
-			&kvpb.BatchRequest{Requests: []kvpb.Request{{Kind: kvpb.RangeStats, Key: key}}})
+		d, err := db.Locate(ctx, key)
 		if err != nil {
 			return nil, err
 		}
-		d := &response.Ranges[0].Descriptor
 		if d.Sticky && bytes.Equal(d.Start, key) {
 			splits = append(splits, key)
 		}
