@@ -26,9 +26,14 @@ type Demo struct {
 	failure      error               // of the last operation in the background
 }
 
-// StartDemo starts a cluster of count nodes on free loopback ports.
+// StartDemo starts a cluster of count nodes on free loopback ports. Node n has the locality zone=n, so that placement
+// policies can name it.
 func StartDemo(ctx context.Context, count int, logger *slog.Logger) (*Demo, error) {
-	return startTogether(ctx, count, func(int) Config { return demoConfig(logger) })
+	return startTogether(ctx, count, func(i int) Config {
+		c := demoConfig(logger)
+		c.Locality = fmt.Sprint("zone=", i+1)
+		return c
+	})
 }
 
 // startTogether starts a cluster of count nodes in this process. Node i uses config(i).

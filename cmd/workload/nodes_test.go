@@ -6,6 +6,7 @@ import (
 	"strconv"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/jackc/pgx/v5"
 	"github.com/jackc/pgx/v5/pgxpool"
@@ -31,6 +32,9 @@ func TestTPCHOnThreeNodes(t *testing.T) {
 					answerOf(t, pool, fmt.Sprintf("ALTER TABLE %s SPLIT AT VALUES (%d)", table, orderKeys*i/ranges))
 				}
 			}
+			// Without a preference, all leases may follow the gateway, which then has nothing to distribute.
+			answerOf(t, pool, "ALTER TABLE lineitem SET (lease_preferences = 'zone=1')")
+			answerOf(t, pool, "ALTER TABLE orders SET (lease_preferences = 'zone=2')")
 		}
 		for number := 1; number <= TPCHQueries; number++ {
 			if answer := answerOf(t, pool, TPCHQuery(number, scale)); cairn {
@@ -40,9 +44,24 @@ func TestTPCHOnThreeNodes(t *testing.T) {
 			}
 		}
 		if cairn {
+			awaitLeases(t, pool, "lineitem", 1)
 			checkMoved(t, pool, scale)
 		}
 	})
+}
+
+// awaitLeases waits until a scan of a table reads all its ranges from one node.
+func awaitLeases(t *testing.T, pool *pgxpool.Pool, table string, node int) {
+	arrived := regexp.MustCompile(fmt.Sprintf(`Ranges: \d+ on node %d"`, node))
+	for deadline := time.Now().Add(time.Minute); ; time.Sleep(100 * time.Millisecond) {
+		plan := answerOf(t, pool, "EXPLAIN (ANALYZE, DISTSQL) SELECT max(t::text) FROM "+table+" t")
+		if arrived.MatchString(plan) {
+			return
+		}
+		if time.Now().After(deadline) {
+			t.Fatalf("the leases of %s have not moved to node %d:\n%s", table, node, plan)
+		}
+	}
 }
 
 func checkMoved(t *testing.T, pool *pgxpool.Pool, scale float64) {
