@@ -37,7 +37,7 @@ func (c *connection) Notice(severity string, e *pgerror.Error) {
 
 // SendNoticesWithin implements sql.Client.
 func (c *connection) SendNoticesWithin(delay time.Duration) {
-	if w := &c.writer; w.pending == nil && w.err == nil {
+	if w := &c.writer; w.pending == nil && w.err == nil && w.heldUntil == 0 {
 		w.notices.schedule(w.sink, w.out, delay)
 	}
 }
@@ -68,6 +68,9 @@ func (c *connection) Output(from, to int64) ([]byte, bool) { return c.writer.out
 
 // Put implements sql.Client.
 func (c *connection) Put(output []byte) { c.writer.out = append(c.writer.out, output...) }
+
+// HoldUntil implements sql.Client.
+func (c *connection) HoldUntil(mark int64) { c.writer.heldUntil = mark }
 
 // SyncFollows implements sql.Client.
 func (c *connection) SyncFollows() bool { return c.reader.peek() == 'S' }

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"encoding/binary"
+	"errors"
 	"io"
 	"strconv"
 
@@ -36,6 +37,8 @@ type writer struct {
 	// pending delivers the result of a write that a canceled statement stopped waiting for, or is nil. The next flush
 	// waits for it, so that the stream stays in order.
 	pending chan error
+	// heldUntil is the argument of sql.Client.HoldUntil.
+	heldUntil int64
 	// notices sends the notices in out early if their statement takes long.
 	notices noticeSender
 	// description is reused for RowDescriptions.
@@ -90,10 +93,18 @@ func (w *writer) charge(more int) error {
 	return nil
 }
 
+var errTooMuchHeld = errors.New("the output is larger than the session has allowed for")
+
 // flushDuring sends the buffer on behalf of a running statement, and returns ctx's error if the statement ends before
 // the client accepts the data. The write then continues in its own goroutine until the connection is closed. A write
 // deadline cannot be used instead, because it leaves a TLS connection unusable.
 func (w *writer) flushDuring(ctx context.Context) error {
+	if w.heldUntil > 0 {
+		if w.mark() > w.heldUntil {
+			return errTooMuchHeld
+		}
+		return nil
+	}
 	w.finishNotices()
 	if err := w.awaitPending(ctx); err != nil {
 		return err
@@ -135,12 +146,12 @@ func (w *writer) flushIfFull(ctx context.Context) error {
 	return w.err
 }
 
-// output returns a copy of the output between two marks, or false if some of it has been sent.
+// output returns the buffered output between two marks, or false if some of it has been sent.
 func (w *writer) output(from, to int64) ([]byte, bool) {
 	if from < w.sent || to > w.mark() || from > to {
 		return nil, false
 	}
-	return append([]byte(nil), w.out[from-w.sent:to-w.sent]...), true
+	return w.out[from-w.sent : to-w.sent], true
 }
 
 func (w *writer) mark() int64 { return w.sent + int64(len(w.out)) }

@@ -87,6 +87,9 @@ func (s *sessionFunctions) AdvisoryLock(ctx context.Context, request types.Advis
 		// writes.
 		s.tx.kv.Renew()
 	}
+	if !request.Transaction {
+		s.tx.replay.abandon()
+	}
 	a.serial++
 	a.holds = append(a.holds, advisoryHold{lock, request.Transaction, a.serial})
 	a.publish()
@@ -96,6 +99,7 @@ func (s *sessionFunctions) AdvisoryLock(ctx context.Context, request types.Advis
 // AdvisoryUnlock implements types.SessionFunctions.
 func (s *sessionFunctions) AdvisoryUnlock(ctx context.Context, request types.AdvisoryLock) (bool, error) {
 	lock := s.advisoryLock(request)
+	s.tx.replay.abandon()
 	for i, t := range slices.Backward(s.advisory.holds) {
 		if t.lock == lock && !t.transaction {
 			s.advisory.releaseIf(ctx, func(other advisoryHold) bool {
@@ -110,6 +114,7 @@ func (s *sessionFunctions) AdvisoryUnlock(ctx context.Context, request types.Adv
 
 // AdvisoryUnlockAll implements types.SessionFunctions.
 func (s *sessionFunctions) AdvisoryUnlockAll(ctx context.Context) {
+	s.tx.replay.abandon()
 	s.advisory.releaseIf(ctx, func(t advisoryHold) bool { return !t.transaction })
 }
 

@@ -81,6 +81,7 @@ func callAdmin[Result any](
 		}
 		s.tx.catalog.OnCommit(func(context.Context) { s.server.config.Jobs.Wake() })
 	}
+	s.tx.replay.abandon() // The function may change files or other nodes.
 	return body(s.Session, c.Ctx, a)
 }
 

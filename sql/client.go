@@ -37,10 +37,13 @@ type Client interface {
 	// unless some of that output has already been sent.
 	Mark() int64
 	Rewind(mark int64) bool
-	// Output returns a copy of the output between two marks, or false if some of it has already been sent. Put appends
-	// such a copy to the output.
+	// Output returns the output between two marks, or false if some of it has already been sent. The result is valid
+	// until the output changes. Put appends a copy of such a result to the output.
 	Output(from, to int64) ([]byte, bool)
 	Put(output []byte)
+	// HoldUntil keeps all output from being sent, until it is called with 0. Meanwhile, Rows and Flush fail instead of
+	// sending the output once it has grown beyond the given mark.
+	HoldUntil(mark int64)
 	// SyncFollows reports whether the client's next message is a Sync, in which case the statement that is about to run
 	// may commit. It does not wait for the message to arrive.
 	SyncFollows() bool

@@ -24,6 +24,8 @@
 //   - A READ COMMITTED statement is retried with a new snapshot if a row that it needs has changed.
 //   - A statement that requests a strong table lock is retried if its place in the lock queue caused a deadlock.
 //
+// A transaction whose results have been sent is replayed, and continues if they are the same (see replay.go).
+//
 // A commit with an unknown outcome (SQLSTATE 40003) is never retried, and neither is a CALL that has committed.
 //
 // # Concurrency
@@ -44,7 +46,7 @@
 //
 // The parts of a Session, each of which owns its state:
 //
-//   - transaction.go and savepoint.go: the transaction. retry.go, pipeline.go, uncertainty.go, as_of.go,
+//   - transaction.go and savepoint.go: the transaction. retry.go, replay.go, uncertainty.go, as_of.go,
 //     export_snapshot.go and constraints.go add retries, snapshots and deferred constraints.
 //   - frame.go: the running statement.
 //   - prepared.go, portal.go and cursor.go: prepared statements, portals and cursors.

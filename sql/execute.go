@@ -114,6 +114,7 @@ func (s *Session) startBoundQueries(ctx context.Context, except *portal) {
 			continue
 		}
 		s.tx.kv.PinSnapshot()
+		s.tx.replay.abandon()
 	}
 }
 

@@ -460,6 +460,9 @@ func (s *Session) execute(ctx context.Context, p *portal, limit int64, last bool
 	mark, statement := s.client.Mark(), p.prepared
 	var suspended bool
 	fresh := !p.started
+	if !fresh {
+		s.tx.replay.abandon()
+	}
 	run := func() (err error) {
 		if fresh && p.started {
 			s.portals.reset(p)
@@ -485,16 +488,22 @@ func (s *Session) execute(ctx context.Context, p *portal, limit int64, last bool
 	}
 	err := s.withTransactionRetry(ctx, run)
 	if err != nil {
-		err = s.retryPipeline(ctx, err, mark, run)
+		err = s.retryByReplay(ctx, err, mark, run)
 	}
-	if err == nil && s.tx.state == implicit {
-		s.tx.pipelined = true
-		s.tx.pipeline.remember(p, mark, s.client.Mark(), !suspended && limit == 0)
+	if err != nil {
+		return err
 	}
-	if err == nil && hooks {
+	s.tx.pipelined = s.tx.pipelined || s.tx.state == implicit
+	if suspended || p.cursor != nil {
+		s.tx.replay.abandon()
+	}
+	s.recordStep(replayStep{
+		prepared: statement, parameters: p.parameters, formats: p.formats, limit: limit, begin: mark,
+	})
+	if hooks {
 		s.dialect.afterStatement(statement)
 	}
-	return err
+	return nil
 }
 
 // executeOnce runs a portal within one attempt of the transaction.
@@ -548,6 +557,7 @@ func (s *Session) executeOnce(ctx context.Context, p *portal, limit int64) (susp
 func (s *Session) Sync() error {
 	s.frame.timeoutStart = time.Time{}
 	if s.tx.state != implicit {
+		s.tx.replay.deliver()
 		return s.endImplicit(s.activity.ctx)
 	}
 	ctx := s.activity.beginCommit(s.settings.current.StatementTimeout)
@@ -568,7 +578,7 @@ func (s *Session) endImplicit(ctx context.Context) error {
 	}
 	err := s.commit(ctx)
 	if err != nil {
-		err = s.retryPipeline(ctx, err, s.client.Mark(), func() error { return s.commit(ctx) })
+		err = s.retryByReplay(ctx, err, s.client.Mark(), func() error { return s.commit(ctx) })
 	}
 	return err
 }

@@ -20,6 +20,7 @@ func (s *Session) ParseCall(name string, function types.OID, arguments int) erro
 		if err := s.tx.checkFailed(nil); err != nil {
 			return err
 		}
+		s.tx.replay.abandon() // The response to a FunctionCall has another format than that of a replayed statement.
 		f, schema, err := s.functionToCall(ctx, function)
 		if err != nil {
 			return err

@@ -135,7 +135,7 @@ func (silentClient) Full() bool                         { return false }
 func (silentClient) Flush() error                       { return nil }
 func (silentClient) Mark() int64                        { return 0 }
 func (silentClient) Rewind(int64) bool                  { return true }
-func (silentClient) Output(int64, int64) ([]byte, bool) { return nil, true }
+func (silentClient) Output(int64, int64) ([]byte, bool) { return nil, false }
 func (silentClient) Put([]byte)                         {}
 func (silentClient) SyncFollows() bool                  { return false }
 func (silentClient) Interrupt()                         {}

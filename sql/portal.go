@@ -231,12 +231,12 @@ func (ps *portalSet) fail(after int64) {
 	}
 }
 
-// resetForRetry prepares the portals for a retry of their transaction. Those that Bind created start again, whereas
-// cursors are closed, because the retry runs their DECLARE again.
+// resetForRetry prepares the portals for a retry of their transaction. Those that Bind created start again, unless
+// they have finished. Cursors are closed, because the retry runs their DECLARE again.
 func (ps *portalSet) resetForRetry() {
 	for _, p := range ps.byName {
 		switch {
-		case p.held || !p.started:
+		case p.held || !p.started || p.done && p.cursor == nil:
 		case p.cursor != nil && p.cursor.declared:
 			ps.close(p)
 		default:

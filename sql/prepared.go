@@ -123,6 +123,9 @@ func (ps *preparedStatements) remove(name string) {
 	ps.account.Release(&p.bytes)
 	ps.idleBytes -= p.idleBytes
 	p.kept, p.treeBytes, p.idleBytes = false, 0, 0
+	if !p.busy {
+		p.executable = nil // The replay log may keep the statement alive.
+	}
 }
 
 // removeNamed removes all prepared statements except the unnamed one, which SQL cannot refer to.

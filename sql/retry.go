@@ -70,6 +70,7 @@ func (s *Session) restartTransaction(state transactionState) {
 	s.tx.statements, s.tx.changed = 0, s.tx.changed[:0]
 	s.tx.deferred.Reset()
 	s.tx.largeObjects = nil
+	s.sequences.Rewind()
 	if s.tx.kv == nil {
 		return
 	}

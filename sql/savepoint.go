@@ -124,7 +124,9 @@ func (s *Session) abortSubtransaction() bool {
 	}
 	last := s.tx.savepoints[len(s.tx.savepoints)-1]
 	s.portals.fail(last.portals)
-	s.tx.undoErr = s.undoTo(context.Background(), last)
+	if s.tx.undoErr == nil {
+		s.tx.undoErr = s.undoTo(context.Background(), last)
+	}
 	return s.tx.undoErr == nil
 }
 

@@ -21,6 +21,7 @@ func (s *Session) Query(text string) error {
 	ctx := s.beginRequest(text)
 	defer s.endRequest()
 	s.prepared.remove("")
+	s.tx.replay.deliver()
 	err = s.catchPanic(func() error {
 		s.startBoundQueries(ctx, s.portals.byName[""])
 		return s.runQueryString(ctx, text)
@@ -106,7 +107,9 @@ func (s *Session) runRetryUnit(ctx context.Context, list []*prepared, several bo
 	timed := 0 // the statement whose timeout is running; retrying that statement does not restart it
 	// A retry repeats statements that have already been recorded. That time counts for the statement that has failed.
 	recorded := 0
-	err = s.withTransactionRetry(ctx, func() error {
+	inBlockBefore, mark := s.tx.state == inBlock, s.client.Mark()
+	run := func() error {
+		mark = s.client.Mark()
 		for n = 0; ; {
 			if n > 0 {
 				s.types.StatementTime = s.server.now()
@@ -142,13 +145,23 @@ func (s *Session) runRetryUnit(ctx context.Context, list []*prepared, several bo
 				// A block has begun or ended, so the statements so far must not be retried with later ones.
 				return nil
 			}
+			s.tx.replay.abandon() // A BEGIN may follow, and only the statements after it are logged.
 		}
-	})
-	s.endObservation(0, err)
-	if err == nil && rules.statementHooks {
+	}
+	if err = s.withTransactionRetry(ctx, run); err != nil && inBlockBefore {
+		err = s.retryByReplay(ctx, err, mark, run)
+	}
+	if s.endObservation(0, err); err != nil {
+		return n, err
+	}
+	if inBlockBefore {
+		s.recordStep(replayStep{prepared: list[0], query: s.frame.query, begin: mark})
+		s.tx.replay.deliver()
+	}
+	if rules.statementHooks {
 		s.dialect.afterStatement(list[0])
 	}
-	return n, err
+	return n, nil
 }
 
 // runSimple runs one statement of a query string and returns its command tag.

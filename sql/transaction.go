@@ -40,7 +40,7 @@ type transaction struct {
 	namedLevel bool
 	asOf       hlc.Timestamp // the timestamp of AS OF SYSTEM TIME, if any
 	imported   hlc.Timestamp // the snapshot of SET TRANSACTION SNAPSHOT, if any
-	pipeline   pipeline
+	replay     replayLog
 	savepoints []savepoint
 	// settingsBefore holds the settings that a rollback restores.
 	settingsBefore settingsSnapshot
@@ -108,7 +108,8 @@ func (tx *transaction) init(before settingsSnapshot) {
 	tx.isolation, tx.readOnly, tx.deferrable = v.Isolation, v.ReadOnly, v.Deferrable
 	tx.settingsBefore = before
 	tx.statements, tx.consumedInput, tx.ranDDL, tx.multiStatement, tx.xid = 0, false, false, false, 0
-	tx.asOf, tx.pipeline, tx.pipelined, tx.moreFollows = hlc.Timestamp{}, pipeline{}, false, false
+	tx.asOf, tx.pipelined, tx.moreFollows = hlc.Timestamp{}, false, false
+	tx.replay.reset()
 	tx.changed, tx.retried, tx.imported = tx.changed[:0], false, hlc.Timestamp{}
 	tx.continued, tx.unused, tx.recentXID, tx.namedLevel, tx.showedTemporary = false, false, 0, false, false
 }
@@ -253,6 +254,8 @@ func (s *Session) finishTransaction() {
 	s.dialect.afterTransaction(&s.tx)
 	s.tx.state, s.tx.kv, s.tx.catalog = idle, nil, nil
 	s.tx.truncateSavepoints(0)
+	s.tx.replay.reset()
+	s.sequences.EndTransaction()
 	s.tx.statements, s.tx.undoErr, s.tx.largeObjects = 0, nil, nil
 	s.advisory.releaseSince(0, false)
 	s.applySettings()
@@ -351,13 +354,7 @@ func (s *Session) runEnd(ctx context.Context, t *parser.Transaction) (string, er
 		tag = "ROLLBACK"
 		s.rollback()
 	default:
-		if err := s.commit(ctx); err != nil {
-			// A COMMIT that fails ends the block.
-			e := s.statementError(ctx, err)
-			if state == inBlock {
-				s.rollback()
-				return "", e
-			}
+		if err := s.runCommit(ctx); err != nil {
 			return "", err
 		}
 	}
@@ -368,6 +365,21 @@ func (s *Session) runEnd(ctx context.Context, t *parser.Transaction) (string, er
 		s.tx.state = inBlock
 	}
 	return tag, nil
+}
+
+// runCommit commits the transaction for a COMMIT statement. If that fails, it ends a transaction block.
+func (s *Session) runCommit(ctx context.Context) error {
+	mark := s.client.Mark()
+	err := s.commit(ctx)
+	if err == nil || s.tx.state != inBlock {
+		return err
+	}
+	if err = s.retryByReplay(ctx, err, mark, func() error { return s.commit(ctx) }); err == nil {
+		return nil
+	}
+	e := s.statementError(ctx, err)
+	s.rollback()
+	return e
 }
 
 // requireBlock returns error 25P01 outside a transaction block.
@@ -472,6 +484,7 @@ func (s *Session) failTransaction() {
 	case implicit, idle:
 		s.rollback()
 	case inBlock:
+		s.tx.replay.abandon()
 		recoverable := s.abortSubtransaction()
 		s.tx.state, s.tx.failedAt = failedBlock, s.portals.serial
 		if !recoverable {

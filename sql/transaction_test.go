@@ -135,10 +135,12 @@ func TestConflicts(t *testing.T) {
 		}
 	})
 	t.Run("write skew is a serialization failure", func(t *testing.T) {
-		sqltest.Script(t, a, "begin -> BEGIN\nselect sum(v) >= 0 from t -> (t)")
-		sqltest.Script(t, b,
-			"begin isolation level serializable -> BEGIN\nselect sum(v) >= 0 from t -> (t)\nupdate t set v = 7 where "+
-				"k = 2 -> UPDATE 1\ncommit -> COMMIT")
+		sqltest.Script(t, a, "begin -> BEGIN\nselect count(*) from t where v in (7, 8) -> (0)")
+		sqltest.Script(t, b, `
+			begin isolation level serializable -> BEGIN
+			select count(*) from t where v in (7, 8) -> (0)
+			update t set v = 7 where k = 2 -> UPDATE 1
+			commit -> COMMIT`)
 		sqltest.Script(t, a,
 			"update t set v = 8 where k = 1 -> UPDATE 1\ncommit -> 40001\nselect v from t where k = 2 -> (7)")
 	})

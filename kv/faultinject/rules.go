@@ -131,6 +131,9 @@ const (
 	// SharedReadsAreRecorded requires a gateway to record the reads that other nodes make for a distributed query. If
 	// it is broken, the transaction can move its timestamp without validating them.
 	SharedReadsAreRecorded
+	// ReplayComparesResults requires a replayed transaction to return the results that its client has already received.
+	// If it is broken, the transaction continues whatever they are.
+	ReplayComparesResults
 	count
 )
 
@@ -179,6 +182,7 @@ var names = [count]string{
 	EarlyResolutionLeavesReceipt: "early intent resolution leaves a receipt",
 	WritesCheckDeferredReads:     "a write validates its deferred read",
 	SharedReadsAreRecorded:       "the reads of a distributed query are validated",
+	ReplayComparesResults:        "a replay returns the results that were sent",
 }
 
 // String returns a short description of the rule.

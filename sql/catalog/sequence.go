@@ -72,6 +72,13 @@ type SequenceState struct {
 	canAllocate func() bool
 	cached      map[ID]*reserved
 	last        ID // the sequence of the last call to Next
+
+	// used lists the sequences from which the current transaction has obtained values, and taken counts those values.
+	// lastBefore is the value of last before the first of them. irreversible is set if Rewind is not possible.
+	used         []*reserved
+	taken        int
+	lastBefore   ID
+	irreversible bool
 }
 
 // reserved is a session's state for one sequence. The session has reserved a block of values, of which next is the
@@ -82,6 +89,13 @@ type reserved struct {
 	left    int64
 	current int64
 	defined bool // whether current is set
+
+	// taken lists the values that the current transaction has obtained, and consumed counts those of its current
+	// attempt. currentBefore and definedBefore are the state of currval before the first of them.
+	taken         []int64
+	consumed      int
+	currentBefore int64
+	definedBefore bool
 }
 
 // NewSequenceState returns the state for a new session. s is the database's non-transactional sender, and canAllocate
@@ -99,18 +113,71 @@ func (s *SequenceState) Next(ctx context.Context, q *Sequence, call types.Call) 
 		r = &reserved{}
 		s.cached[q.ID] = r
 	}
-	if r.left == 0 || r.version != q.Version || call.First && q.Cache <= 1 {
-		if err := s.reserve(ctx, q, r, int64(call.Rows)); err != nil {
-			return 0, err
+	if q.draft != nil || s.taken == maxRewoundValues || len(r.taken) > 0 && r.version != q.Version {
+		s.irreversible = true
+	}
+	var value int64
+	if !s.irreversible && r.consumed < len(r.taken) {
+		value = r.taken[r.consumed]
+	} else {
+		if r.left == 0 || r.version != q.Version || call.First && q.Cache <= 1 {
+			if err := s.reserve(ctx, q, r, int64(call.Rows)); err != nil {
+				return 0, err
+			}
+		}
+		value = r.next
+		if r.left--; r.left > 0 {
+			r.next += q.Increment
+		}
+		s.remember(r, value)
+	}
+	r.consumed++
+	r.current, r.defined, s.last = value, true, q.ID
+	return value, nil
+}
+
+// maxRewoundValues limits the values that a transaction can obtain and still be rewound. keptValues is the number of
+// them up to which the memory for a sequence's list is reused.
+const maxRewoundValues, keptValues = 1 << 15, 64
+
+// remember records a new value of the current transaction for Rewind.
+func (s *SequenceState) remember(r *reserved, value int64) {
+	if s.irreversible {
+		return
+	}
+	if s.taken == 0 {
+		s.lastBefore = s.last
+	}
+	if len(r.taken) == 0 {
+		s.used, r.consumed, r.currentBefore, r.definedBefore = append(s.used, r), 0, r.current, r.defined
+	}
+	s.taken, r.taken = s.taken+1, append(r.taken, value)
+}
+
+// CanRewind reports whether Rewind would have its effect. It would not if the current transaction has set or altered a
+// sequence, or has obtained very many values.
+func (s *SequenceState) CanRewind() bool { return !s.irreversible }
+
+// Rewind prepares for another attempt of the current transaction, whose previous attempt has been rolled back. It
+// restores currval and lastval, and makes Next return the same values again.
+func (s *SequenceState) Rewind() {
+	if s.irreversible || s.taken == 0 {
+		return
+	}
+	for _, r := range s.used {
+		r.consumed, r.current, r.defined = 0, r.currentBefore, r.definedBefore
+	}
+	s.last = s.lastBefore
+}
+
+// EndTransaction forgets the values that Rewind would return again.
+func (s *SequenceState) EndTransaction() {
+	for _, r := range s.used {
+		if r.taken = r.taken[:0]; cap(r.taken) > keptValues {
+			r.taken = nil
 		}
 	}
-	r.current, r.defined = r.next, true
-	r.left--
-	if r.left > 0 {
-		r.next += q.Increment
-	}
-	s.last = q.ID
-	return r.current, nil
+	s.used, s.taken, s.irreversible = s.used[:0], 0, false
 }
 
 // reserve allocates values for this session: enough for the given number of rows, rounded up to a multiple of CACHE.
@@ -272,6 +339,7 @@ func (s *SequenceState) Set(ctx context.Context, q *Sequence, value int64, calle
 		return pgerror.Newf(pgerror.NumericValueOutOfRange,
 			"setval: value %d is out of bounds for sequence %q (%d..%d)", value, q.Name, q.Min, q.Max)
 	}
+	s.irreversible = true
 	counter := value - q.Base
 	if counter != q.counterOf(value) {
 		return counterOverflow(q)
@@ -305,6 +373,7 @@ func (s *SequenceState) AdvancePast(ctx context.Context, q *Sequence, value int6
 	if !s.canAllocate() {
 		return pgerror.Unsupported("a value for an AUTO_INCREMENT column before all nodes are upgraded")
 	}
+	s.irreversible = true
 	if r := s.cached[q.ID]; r != nil && r.left > 0 && r.next <= value {
 		passed := min((value-r.next)/q.Increment+1, r.left)
 		r.next, r.left = r.next+passed*q.Increment, r.left-passed
@@ -371,7 +440,7 @@ func (s *SequenceState) storeMark(ctx context.Context, q *Sequence, at position)
 }
 
 // Discard implements DISCARD SEQUENCES.
-func (s *SequenceState) Discard() { s.cached, s.last = map[ID]*reserved{}, 0 }
+func (s *SequenceState) Discard() { s.cached, s.last, s.irreversible = map[ID]*reserved{}, 0, true }
 
 func (s *SequenceState) send(ctx context.Context, r kvpb.Request) (*kvpb.Response, error) {
 	response, err := s.sender.Send(ctx, &kvpb.BatchRequest{Requests: []kvpb.Request{r}})

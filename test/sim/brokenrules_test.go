@@ -158,6 +158,7 @@ var brokenRules = []brokenRule{
 	{faultinject.EarlyResolutionLeavesReceipt, bursts(manyAccounts, nemesis.KillAll, nemesis.Split)},
 	{faultinject.WritesCheckDeferredReads, hard(slowLists, nemesis.Kill)},
 	{faultinject.SharedReadsAreRecorded, busy(3, sqlBank)},
+	{faultinject.ReplayComparesResults, busy(1, sqlBank)},
 }
 
 // breakVariable is the environment variable that tells a child process which rule to break.

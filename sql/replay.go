@@ -1,0 +1,325 @@
+package sql
+
+import (
+	"bytes"
+	"context"
+	"errors"
+	"slices"
+	"time"
+
+	"github.com/cairndb/cairn/kv/faultinject"
+	"github.com/cairndb/cairn/kv/kvpb"
+	"github.com/cairndb/cairn/sql/parser"
+	"github.com/cairndb/cairn/sql/parser/postgres"
+	"github.com/cairndb/cairn/sql/types"
+	"github.com/cairndb/cairn/txn"
+)
+
+// A transaction of several statements can fail with a serialization error at any of them, or at its commit. The session
+// then restarts it and replays the statements that had completed. There are two kinds of them:
+//
+//   - The client has received the result of a delivered statement, and may have chosen the later statements by it. The
+//     replay must produce exactly the same bytes. The client cannot tell the two attempts apart then, so the new one
+//     may commit in place of the old one. Otherwise the client gets the original error.
+//   - A pipelined statement of the extended protocol is undelivered as long as its result is in the connection's buffer
+//     and no Sync has followed it. The replay replaces that result, and copies the responses to the other messages back
+//     into place:
+//
+//	output:  BindComplete │ rows, CommandComplete │ BindComplete │ rows, …
+//	          (kept)        step 1, run again        (kept)        step 2, …
+//
+// For example, a transaction reads a customer's address and inserts an order, while another one changes that customer's
+// balance. The row that it has read has changed, but the result of its query has not, so it commits after a replay.
+// The JDBC driver of Google's Spanner retries transactions in the same way, but on the client's side.
+
+// These limit the size of a transaction that can be replayed.
+const (
+	maxReplaySteps = 1000
+	maxReplayBytes = 4 << 20
+	// replayStepBytes is the memory size of a replayStep, and keptReplayBytes the size up to which the memory of a log
+	// is reused by the next transaction.
+	replayStepBytes, keptReplayBytes = 160, 64 << 10
+)
+
+// replayStep is a completed statement.
+type replayStep struct {
+	prepared *prepared
+	time     int64 // the statement timestamp
+	// query is the query string of a statement of the simple protocol, and "" in the extended protocol.
+	query string
+	// parameters, formats and limit come from the Bind and Execute messages.
+	parameters []types.Datum
+	formats    []int16
+	limit      int64
+	// output is a copy of the statement's result, which lies between the Client.Mark positions begin and end.
+	output     []byte
+	begin, end int64
+}
+
+// replayLog records the statements that a transaction has run so far.
+type replayLog struct {
+	account *types.Account
+	bytes   int64 // the memory charged to account
+
+	steps []replayStep
+	// delivered is the number of leading steps that a Sync or the end of a query string has followed.
+	delivered int
+	// abandoned is set once the transaction has done something that cannot be replayed.
+	abandoned bool
+
+	// The slices of the steps point into these, so that recording a statement does not allocate.
+	parameters []types.Datum
+	formats    []int16
+	output     []byte
+}
+
+// reset empties the log for the next transaction.
+func (l *replayLog) reset() {
+	if l.bytes > keptReplayBytes {
+		l.steps, l.parameters, l.formats, l.output = nil, nil, nil, nil
+	}
+	clear(l.steps)
+	clear(l.parameters)
+	l.steps, l.parameters, l.formats, l.output = l.steps[:0], l.parameters[:0], l.formats[:0], l.output[:0]
+	l.delivered, l.abandoned = 0, false
+	l.account.Release(&l.bytes)
+}
+
+// abandon rules out a replay of the transaction. It is called for anything that a restart does not undo, such as the
+// release of a session-level advisory lock, and for anything that the client sees but the log does not record.
+func (l *replayLog) abandon() { l.abandoned = true }
+
+// deliver fixes the results of all steps so far.
+func (l *replayLog) deliver() { l.delivered = len(l.steps) }
+
+// add appends a step with copies of its slices.
+func (l *replayLog) add(step replayStep) {
+	size := l.bytes + replayStepBytes + int64(len(step.query)+len(step.output)+2*len(step.formats)) +
+		parameterBytes(step.parameters)
+	if p := step.prepared; !p.kept || p.name == "" && step.query == "" {
+		size += p.sourceBytes() // Soon only the log will refer to the statement.
+	}
+	if len(l.steps) == maxReplaySteps || size > maxReplayBytes || l.account.Resize(&l.bytes, size) != nil {
+		l.reset()
+		l.abandon()
+		return
+	}
+	step.parameters = copyInto(&l.parameters, step.parameters)
+	step.formats = copyInto(&l.formats, step.formats)
+	step.output = copyInto(&l.output, step.output)
+	l.steps = append(l.steps, step)
+}
+
+// copyInto appends values to storage and returns their copy.
+func copyInto[T any](storage *[]T, values []T) []T {
+	*storage = append(*storage, values...)
+	return (*storage)[len(*storage)-len(values):]
+}
+
+// recordStep logs a statement that has just completed, and whose output begins at step.begin.
+func (s *Session) recordStep(step replayStep) {
+	l := &s.tx.replay
+	if l.abandoned || s.tx.state == idle {
+		return
+	}
+	replayable := step.prepared.statement.AsOf == nil
+	switch n := step.prepared.statement.AST.(type) {
+	case *parser.Transaction:
+		if n.Kind != parser.Savepoint && n.Kind != parser.Release && n.Kind != parser.RollbackTo {
+			return // The statement has begun the transaction, which keeps its modes in a replay.
+		}
+	case *parser.Set:
+		replayable = n.Snapshot == nil
+	case *parser.Show, *parser.SetConstraints, *parser.CallProcedure, *parser.Do:
+	default:
+		replayable = replayable && step.prepared.planned()
+	}
+	step.time, step.end = s.types.StatementTime, s.client.Mark()
+	output, buffered := s.client.Output(step.begin, step.end)
+	if step.output = output; !replayable || !buffered || s.tx.state == inBlock && !s.mayVerifyResults() {
+		l.abandon()
+		return
+	}
+	l.add(step)
+}
+
+// mayVerifyResults reports whether the transaction is of a kind whose delivered statements are replayed. A block that
+// names its level expects PostgreSQL's serialization failures, and one at READ COMMITTED retries single statements
+// instead. In the MySQL dialect, a restart does not undo assignments to variables.
+func (s *Session) mayVerifyResults() bool {
+	return !s.tx.namedLevel && isolationLevel(s.tx.isolation) != kvpb.ReadCommitted &&
+		!s.dialect.rules().statementHooks
+}
+
+// canReplay reports whether a replay may follow the error err. verified is the number of delivered steps.
+func (s *Session) canReplay(ctx context.Context, err error, verified int) bool {
+	if !txn.IsRetryable(err) || isAmbiguous(err) || ctx.Err() != nil || s.tx.replay.abandoned || s.tx.consumedInput ||
+		s.tx.continued || s.deadlockPersists(err) || !s.sequences.CanRewind() {
+		return false
+	}
+	if s.tx.state == implicit && verified == 0 {
+		return true
+	}
+	for _, p := range s.portals.byName {
+		if p.cursor != nil {
+			return false // A function may have opened or moved the cursor.
+		}
+	}
+	// An aborted transaction has lost its locks, on which the client may have relied outside the database.
+	return s.mayVerifyResults() && !s.tx.ranDDL && !errors.As(err, new(*kvpb.TransactionAbortedError))
+}
+
+// retryByReplay retries a transaction that has failed with err. It replays the statements that had completed, and then
+// calls rest to redo the statement or the commit that failed, whose output began at the Client.Mark position mark. It
+// returns err if the transaction cannot be replayed or a delivered result has changed.
+func (s *Session) retryByReplay(ctx context.Context, err error, mark int64, rest func() error) error {
+	l, state := &s.tx.replay, s.tx.state
+	if len(l.steps) == 0 || state != implicit && state != inBlock {
+		return err
+	}
+	verified, between, ok := s.undeliveredOutput(mark)
+	if !ok {
+		return err
+	}
+	steps, savepoints := l.steps, slices.Clone(s.tx.savepoints)
+	first := mark // where the output that the replay replaces begins
+	if verified < len(steps) {
+		first = steps[verified].begin
+	}
+	began, incomplete := time.Now(), false
+	for attempt := 0; err != nil && s.canReplay(ctx, err, verified); attempt++ {
+		if _, buffered := s.client.Output(first, first); !buffered || attempt == maxRetries ||
+			time.Since(began) > maxRetryTime || backoff(ctx, attempt) != nil {
+			break
+		}
+		conflict := err
+		incomplete = true
+		s.notifications.rollbackTo(notificationMark{})
+		s.restartTransaction(state)
+		s.settings.restore(s.tx.settingsBefore)
+		s.applySettings()
+		if err = s.verifySteps(ctx, steps[:verified]); err != nil {
+			if !txn.IsRetryable(err) || !s.canReplay(ctx, err, verified) {
+				return s.failReplay(ctx, conflict, savepoints)
+			}
+			continue
+		}
+		s.client.Rewind(first)
+		if err = s.replaceSteps(ctx, steps[verified:], between); err != nil {
+			continue
+		}
+		// The portals and advisory locks of the first attempt still exist, and ROLLBACK TO must remove them.
+		for i, p := range savepoints {
+			s.tx.savepoints[i].portals, s.tx.savepoints[i].advisory = p.portals, p.advisory
+		}
+		incomplete, err = false, rest()
+	}
+	if incomplete && txn.IsRetryable(err) {
+		return s.failReplay(ctx, err, savepoints)
+	}
+	return err
+}
+
+// undeliveredOutput returns the number of delivered steps, and for each other step a copy of the output that follows it
+// up to the next step or the position end. ok is false if output after end has been sent.
+func (s *Session) undeliveredOutput(end int64) (delivered int, between [][]byte, ok bool) {
+	l := &s.tx.replay
+	if _, ok := s.client.Output(end, end); !ok {
+		return 0, nil, false
+	}
+	for delivered = len(l.steps); delivered > l.delivered; delivered-- {
+		step := &l.steps[delivered-1]
+		output, buffered := s.client.Output(step.begin, end)
+		if !buffered {
+			break
+		}
+		between, end = append(between, bytes.Clone(output[step.end-step.begin:])), step.begin
+	}
+	slices.Reverse(between)
+	return delivered, between, true
+}
+
+// failReplay ends an unsuccessful replay, and returns the error for the client. The transaction is no longer in a state
+// that the client knows, so ROLLBACK TO any of its savepoints reports the conflict again.
+func (s *Session) failReplay(ctx context.Context, conflict error, savepoints []savepoint) error {
+	s.tx.truncateSavepoints(0)
+	for _, p := range savepoints {
+		s.tx.savepoints = append(s.tx.savepoints, savepoint{name: p.name})
+	}
+	s.tx.undoErr = conflict
+	if context.Cause(ctx) == statementTimeout {
+		return clientError(conflict) // The time has gone into the replay, so the client should retry by itself.
+	}
+	return conflict
+}
+
+var errResultChanged = errors.New("a replayed statement has returned another result")
+
+// verifySteps runs delivered steps again and discards their output. It fails if that differs from the original.
+func (s *Session) verifySteps(ctx context.Context, steps []replayStep) error {
+	defer s.client.HoldUntil(0)
+	for i := range steps {
+		mark := s.client.Mark()
+		s.client.HoldUntil(mark + int64(len(steps[i].output)))
+		err := s.runStep(ctx, &steps[i])
+		output, _ := s.client.Output(mark, s.client.Mark())
+		same := bytes.Equal(output, steps[i].output) || faultinject.Broken(faultinject.ReplayComparesResults)
+		if s.client.Rewind(mark); err != nil {
+			return err
+		}
+		if !same {
+			return errResultChanged
+		}
+	}
+	return nil
+}
+
+// replaceSteps runs undelivered steps again, and puts the output in between after each one.
+func (s *Session) replaceSteps(ctx context.Context, steps []replayStep, between [][]byte) error {
+	for i := range steps {
+		step := &steps[i]
+		step.begin = s.client.Mark()
+		if err := s.runStep(ctx, step); err != nil {
+			return err
+		}
+		step.end = s.client.Mark()
+		output, buffered := s.client.Output(step.begin, step.end)
+		growth := max(int64(len(output)-len(step.output)), 0)
+		if l := &s.tx.replay; buffered && l.account.Resize(&l.bytes, l.bytes+growth) == nil {
+			step.output = bytes.Clone(output)
+		} else {
+			l.abandon()
+		}
+		s.client.Put(between[i])
+	}
+	return nil
+}
+
+// runStep runs a logged statement in the middle of the statement that has failed.
+func (s *Session) runStep(ctx context.Context, step *replayStep) error {
+	f, o := &s.frame, &s.observer
+	query, literals, now, plan, rows := f.query, f.literals, s.types.StatementTime, o.plan, o.rows
+	defer func() { f.query, f.literals, s.types.StatementTime, o.plan, o.rows = query, literals, now, plan, rows }()
+	s.types.StatementTime = step.time
+	if step.query != "" {
+		if f.query = step.query; step.prepared.template != nil {
+			f.literals = postgres.Literals{}
+			s.scan(step.query)
+		}
+		tag, err := s.runSimple(ctx, step.prepared, false)
+		if err == nil {
+			s.client.Complete(tag)
+		}
+		return err
+	}
+	f.query = step.prepared.text
+	p := s.portals.create("", step.prepared, step.parameters, step.formats)
+	defer s.portals.close(p)
+	suspended, err := s.executeOnce(ctx, p, step.limit)
+	if suspended {
+		// The result no longer fits in the row limit, and the client's portal cannot be resumed.
+		s.tx.replay.abandon()
+		return &kvpb.TransactionRetryError{Reason: kvpb.RetrySerializable}
+	}
+	return err
+}
