@@ -84,13 +84,24 @@ func (s *Session) runExecutable(ctx context.Context, p *portal) error {
 		p.command.Name = "INSERT 0"
 	}
 	s.fillEnv(&p.env)
-	p.env.Parameters = p.parameters
+	p.env.Parameters, p.env.MayDeferChecks = p.parameters, nil
+	if c := p.prepared.cached; p.ofClient && c.plan.Tag == plan.TagInsert && c.plan.Rewritten == nil &&
+		(!p.limited || p.columns == nil) {
+		p.env.MayDeferChecks, s.frame.outputBegin = s.callbacks.mayDeferChecks, s.client.Mark()
+	}
 	query, err := p.executable.Start(ctx, &p.env)
 	if err != nil {
 		return err
 	}
 	p.query, p.started, p.opened = query, true, false
 	return nil
+}
+
+// mayDeferChecks implements exec.Env.MayDeferChecks. A duplicate key then fails the commit with a retryable error, and
+// the retry reports it in the usual way. So the statement must not have done anything that a retry would repeat.
+func (s *Session) mayDeferChecks() bool {
+	return s.tx.autoCommits() && s.tx.statements == 1 && !s.tx.retried && !s.tx.replay.abandoned &&
+		s.sequences.CanRewind() && s.client.Mark() == s.frame.outputBegin && !s.dialect.rules().statementHooks
 }
 
 // startBoundQueries starts the queries whose portals have been created by Bind but not yet executed, so that they take
@@ -231,6 +242,7 @@ type execCallbacks struct {
 	runAction      func(context.Context, *exec.ReferentialAction) error
 	actAs          func(role string) (restore func())
 	transactionID  func(context.Context) (uint64, error)
+	mayDeferChecks func() bool
 }
 
 // fillEnv gives the executor the session's transaction, settings and callbacks. It does not allocate.

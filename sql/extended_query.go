@@ -527,7 +527,7 @@ func (s *Session) executeOnce(ctx context.Context, p *portal, limit int64) (susp
 		}
 	}
 	if !p.started {
-		p.limited = limit > 0
+		p.limited, p.ofClient = limit > 0, true
 		err = s.withStatementRetry(ctx, func() { s.portals.reset(p) }, func() (err error) {
 			if err := s.startPortal(ctx, p); err != nil {
 				return err

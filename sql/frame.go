@@ -39,6 +39,8 @@ type statementFrame struct {
 	substitution *bind.Substitution
 	// timeoutStart is when the statement_timeout of the extended protocol began, or zero. See Session.continueTimeout.
 	timeoutStart time.Time
+	// outputBegin is the Client.Mark position at which the running INSERT began. See Session.mayDeferChecks.
+	outputBegin int64
 	// slot is the permission of admission control, or zero.
 	slot admission.Slot
 	// rows is reused as the argument of Client.Rows.

@@ -51,6 +51,9 @@ type portal struct {
 	// unrecorded holds the statistics of a suspended portal, which count as one call when it ends or is closed.
 	unrecorded *querystats.Execution
 
+	// ofClient is set if the portal runs a statement of the client, and not one that another statement runs.
+	ofClient bool
+
 	simple bool    // belongs to the simple protocol, which has no parameters
 	cursor *cursor // set for a cursor
 	// held is set if the portal survives the end of the current transaction. That is true of a cursor declared WITH

@@ -144,7 +144,8 @@ func TestReplay(t *testing.T) {
 // checkOutcome runs a statement and compares its outcome with want. If want is empty, the statement must succeed.
 func checkOutcome(t *testing.T, conn *pgx.Conn, mode pgx.QueryExecMode, statement, want string) {
 	t.Helper()
-	rows, _ := conn.Query(t.Context(), statement, mode, pgx.QueryResultFormats{pgx.TextFormatCode}) // rows has the error
+	// An error is also returned by rows.Err.
+	rows, _ := conn.Query(t.Context(), statement, mode, pgx.QueryResultFormats{pgx.TextFormatCode})
 	var all []string
 	for rows.Next() {
 		var values []string

@@ -161,3 +161,32 @@ func TestResultsBuffer(t *testing.T) {
 		set results_buffer_size = 15 -> 22023
 		select length(string_agg(repeat('x', 1000), '')) from generate_series(1, 3000) -> (3000000)`)
 }
+
+// TestDeferredUniquenessChecks checks that an INSERT that leaves its checks to the commit reports a duplicate key as
+// any other does, and has no further effects.
+func TestDeferredUniquenessChecks(t *testing.T) {
+	s := startNode(t)
+	for _, level := range []string{"serializable", "read committed"} {
+		for _, mode := range []pgx.QueryExecMode{pgx.QueryExecModeSimpleProtocol, pgx.QueryExecModeCacheStatement} {
+			conn := s.Connect(t, "")
+			sqltest.Run(t, conn, "SET default_transaction_isolation = '"+level+`'; DROP TABLE IF EXISTS u;
+				CREATE TABLE u (id serial PRIMARY KEY, name text UNIQUE, parent int REFERENCES u)`)
+			for _, step := range [][2]string{
+				{"INSERT INTO u (name) VALUES ('a') RETURNING id", "(1)"},
+				{"INSERT INTO u (name) VALUES ('a') RETURNING id", "23505"},
+				{"INSERT INTO u (name) VALUES ('b'), ('b')", "23505"},
+				{"INSERT INTO u VALUES (200, 'c'), (1, 'd')", "23505"},
+				{"INSERT INTO u VALUES (1, 'e', 99)", "23505"},
+				{"INSERT INTO u VALUES (7, 'e', 99)", "23503"},
+				{"INSERT INTO u VALUES (1, 'f') RETURNING repeat('x', 200000)", "23505"},
+				{"INSERT INTO u VALUES (8, 'f') RETURNING repeat('x', 200000)", "INSERT 0 1"},
+				{"INSERT INTO u VALUES (1, pg_try_advisory_lock(1)::text)", "23505"},
+				{"SELECT pg_advisory_unlock(1), pg_advisory_unlock(1)", "(t,f)"},
+				{"INSERT INTO u (name, parent) VALUES ('g', 5)", "INSERT 0 1"},
+				{"SELECT id, name FROM u ORDER BY id", "(1,a;5,g;8,f)"},
+			} {
+				checkOutcome(t, conn, mode, step[0], step[1])
+			}
+		}
+	}
+}

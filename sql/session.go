@@ -85,7 +85,7 @@ func newSession(server *Server, r ConnectRequest, client Client) *Session {
 	s.dialect, s.functions.dialectFunctions = newDialect(s)
 	s.callbacks = execCallbacks{
 		s.boundExpression, s.boundTriggerCondition, s.tx.countChanges, s.runReferentialAction, s.actAs,
-		s.functions.TransactionID,
+		s.functions.TransactionID, s.mayDeferChecks,
 	}
 	s.types.SetSession(&s.functions)
 	s.types.Now, s.types.Ctx, s.types.Budget = server.now, s.activity.ctx, s.memory

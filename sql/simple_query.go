@@ -185,7 +185,7 @@ func (s *Session) runSimple(ctx context.Context, p *prepared, several bool) (Com
 	// different result columns.
 	p.described = false
 	portal := s.portals.create("", p, nil, nil)
-	portal.simple = true
+	portal.simple, portal.ofClient = true, true
 	defer func() {
 		s.portals.close(portal)
 		// Drop the plan of a statement that is not cached. A query string may contain any number of statements, and

@@ -78,8 +78,12 @@ func (tx *transaction) removeUncertaintyIfNoWrites(ctx context.Context, p *porta
 
 // releaseOutput is called before rows of an unfinished statement are sent to the client, after which the statement
 // cannot be retried. If a clock uncertainty error could still fail the statement, it returns a retryable error instead.
-// The retry then removes the uncertainty before it starts (see guardAgainstUncertainty).
+// The retry then removes the uncertainty before it starts (see guardAgainstUncertainty). The same applies to an INSERT
+// that has deferred its checks.
 func (tx *transaction) releaseOutput(p *portal) error {
+	if p.query != nil && p.query.HasDeferredChecks() {
+		return &kvpb.TransactionRetryError{Reason: kvpb.RetrySerializable}
+	}
 	if p.optimistic = p.optimistic && !tx.kv.HasNoUncertainty() && !tx.kv.RemoveUncertaintyIfAlone(); !p.optimistic {
 		return nil
 	}

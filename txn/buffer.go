@@ -6,6 +6,7 @@ import (
 
 	"github.com/tidwall/btree"
 
+	"github.com/cairndb/cairn/kv/faultinject"
 	"github.com/cairndb/cairn/kv/kvpb"
 )
 
@@ -22,6 +23,8 @@ type bufferedKey struct {
 	first    [1]bufferedValue // inline storage for the common case of one write
 	// weak is set if every write of the key was a non-key update (LockNoKeyUpdate).
 	weak bool
+	// unchecked is set if the first write was an insertion whose check is deferred. See deferred_checks.go.
+	unchecked bool
 }
 
 // at returns the write that a read at the given sequence number sees.
@@ -181,9 +184,12 @@ func (k *bufferedKey) appendWrites(requests []kvpb.Request, versions []bufferedV
 	if k.weak {
 		lock = kvpb.LockNoKeyUpdate
 	}
-	for _, v := range versions {
+	for i, v := range versions {
 		kind := kvpb.Put
-		if v.value == nil {
+		switch {
+		case i == 0 && k.unchecked && !faultinject.Broken(faultinject.DeferredChecksAreSent):
+			kind = kvpb.ConditionalPut
+		case v.value == nil:
 			kind = kvpb.Delete
 		}
 		requests = append(requests, kvpb.Request{

@@ -406,6 +406,11 @@ func (t *Txn) commitFailed(ctx context.Context, f *commitFailure) error {
 	// commit.
 	t.lastIntentSeq = max(f.lastIntentSeq, t.sequence)
 	t.undoLocked(f.start)
+	if retry := t.buffer.deferredCheckFailed(f.err); retry != nil {
+		defer t.mu.Unlock()
+		t.failed = retry
+		return retry
+	}
 	readAt := t.txn.ReadTimestamp
 	t.mu.Unlock()
 	if !IsRetryable(f.err) {

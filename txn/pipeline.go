@@ -2,6 +2,7 @@ package txn
 
 import (
 	"bytes"
+	"cmp"
 	"context"
 	"slices"
 
@@ -78,7 +79,7 @@ func (t *Txn) sendFlush(ctx context.Context, b *writeBuffer, checks lockChecks) 
 	for {
 		checks.stamp(requests)
 		if _, _, err := t.sendWithRefresh(ctx, &kvpb.BatchRequest{Requests: requests}, maxRefreshes); err != nil {
-			return unambiguous(err)
+			return cmp.Or(b.deferredCheckFailed(err), unambiguous(err))
 		}
 		if next == nil {
 			return nil

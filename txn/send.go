@@ -49,6 +49,9 @@ type Batch struct {
 	MaxKeys, TargetBytes int64
 	// GetBytes bounds a batch of Gets, as in kvpb.Header. The Gets that have a Resume are always the last ones.
 	GetBytes int64
+	// DeferredChecks lists, in ascending order, the indexes of ConditionalPuts that expect no value and need not be
+	// checked yet. If such a key exists, a later Send or Commit fails with a *kvpb.TransactionRetryError.
+	DeferredChecks []int
 	// Commit commits the transaction with the batch. That takes one round trip if the batch only writes.
 	Commit bool
 }
@@ -235,7 +238,7 @@ func (t *Txn) planLocked(b *Batch, kinds requestKinds) plan {
 		case kvpb.Put, kvpb.Delete:
 			continue
 		case kvpb.ConditionalPut, kvpb.Increment:
-			if t.buffer.get(q.Key) != nil {
+			if _, deferred := slices.BinarySearch(b.DeferredChecks, i); deferred || t.buffer.get(q.Key) != nil {
 				continue
 			}
 		case kvpb.Get:
@@ -338,7 +341,7 @@ func (t *Txn) sendBuffered(ctx context.Context, b *Batch) ([]kvpb.Response, erro
 	}
 	kinds := classify(b.Requests)
 	p := t.planLocked(b, kinds)
-	locking := kinds.locks && !b.Probe || kinds.conditions
+	locking := kinds.locks && !b.Probe || kinds.conditions && len(p.requests) > 0
 	if locking {
 		if len(t.reads.spans) <= fewDeferred {
 			t.deferReadsLocked(nil, false)
@@ -569,9 +572,9 @@ func (t *Txn) overlayLocked(q *kvpb.Request, a *kvpb.Response, visible int32, bo
 }
 
 // writeLocked buffers one write. from is the response of the locking read for a condition or an increment. It is nil if
-// the key is already buffered.
+// the key is already buffered, or if the check is deferred.
 func (t *Txn) writeLocked(q *kvpb.Request, a, from *kvpb.Response) error {
-	value := q.Value
+	value, unchecked := q.Value, false
 	switch q.Kind {
 	case kvpb.Put:
 		if value == nil {
@@ -585,6 +588,8 @@ func (t *Txn) writeLocked(q *kvpb.Request, a, from *kvpb.Response) error {
 			present = k.versions[len(k.versions)-1].value
 		} else if from != nil {
 			present = from.Value
+		} else {
+			unchecked = true
 		}
 		if q.Kind == kvpb.ConditionalPut {
 			if (present == nil) != (q.Expected == nil) || !bytes.Equal(present, q.Expected) {
@@ -603,6 +608,9 @@ func (t *Txn) writeLocked(q *kvpb.Request, a, from *kvpb.Response) error {
 	q.Sequence = t.sequence
 	t.buffer.put(q.Key, value, t.sequence, max(t.savepoint, t.readSequence),
 		q.Kind == kvpb.Put && q.Lock == kvpb.LockNoKeyUpdate)
+	if unchecked {
+		t.buffer.get(q.Key).unchecked = true
+	}
 	return nil
 }
 

@@ -134,6 +134,9 @@ const (
 	// ReplayComparesResults requires a replayed transaction to return the results that its client has already received.
 	// If it is broken, the transaction continues whatever they are.
 	ReplayComparesResults
+	// DeferredChecksAreSent requires an insertion whose uniqueness check was deferred to be written conditionally. If
+	// it is broken, the insertion overwrites the key.
+	DeferredChecksAreSent
 	count
 )
 
@@ -183,6 +186,7 @@ var names = [count]string{
 	WritesCheckDeferredReads:     "a write validates its deferred read",
 	SharedReadsAreRecorded:       "the reads of a distributed query are validated",
 	ReplayComparesResults:        "a replay returns the results that were sent",
+	DeferredChecksAreSent:        "a deferred uniqueness check is made at the commit",
 }
 
 // String returns a short description of the rule.

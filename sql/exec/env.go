@@ -76,6 +76,9 @@ type Env struct {
 	// Restricted is set in a security-restricted operation. It forbids deferring a trigger, which would then run as
 	// the user who commits.
 	Restricted bool
+	// MayDeferChecks, if set, reports whether an INSERT may leave its uniqueness checks to the commit. That requires
+	// that the commit follows at once, and that the caller can retry the statement without deferring them.
+	MayDeferChecks func() bool
 	// TransactionID returns the number that is recorded as the xmin of written rows. It is nil if there is no session.
 	TransactionID func(context.Context) (uint64, error)
 	// Changed, if set, receives the number of rows that were inserted, updated and deleted in a table.
@@ -159,6 +162,8 @@ type runtime struct {
 	interleaving interleaving
 	// distributionFailed is set once a distributed part of the execution has failed. No other part is distributed then.
 	distributionFailed bool
+	// deferredChecks is set if the execution leaves uniqueness checks to the commit. See Env.MayDeferChecks.
+	deferredChecks bool
 	// skipDomainChecks is set while index entries are computed for an existing row.
 	skipDomainChecks bool
 	// expected is the number of further rows that the query's caller has promised to read. See Query.Expect.

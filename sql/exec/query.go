@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"github.com/cairndb/cairn/kv/kvpb"
+	"github.com/cairndb/cairn/sql/pgerror"
 	"github.com/cairndb/cairn/sql/plan"
 	"github.com/cairndb/cairn/sql/types"
 	"github.com/cairndb/cairn/sql/vector"
@@ -91,7 +92,7 @@ func (p *Prepared) Start(ctx context.Context, env *Env) (*Query, error) {
 	if p.writes {
 		rt.expected = allRows
 	}
-	rt.distributionFailed = false
+	rt.distributionFailed, rt.deferredChecks = false, false
 	rt.keyChecks.reset()
 	rt.after.stats, rt.interleaving.rows = nil, 0
 	for _, w := range rt.writers {
@@ -275,8 +276,16 @@ func (q *Query) runToEnd(ctx context.Context) error {
 			}
 		}
 	}
-	return p.rt.finishStatement(ctx)
+	err := p.rt.finishStatement(ctx)
+	if e, ok := errors.AsType[*pgerror.Error](err); ok && p.rt.deferredChecks && e.Constraint != "" {
+		// PostgreSQL would report a duplicate key first, so the statement must run again with all of its checks.
+		return &kvpb.TransactionRetryError{Reason: kvpb.RetrySerializable}
+	}
+	return err
 }
+
+// HasDeferredChecks reports whether the execution has left uniqueness checks to the commit. See Env.MayDeferChecks.
+func (q *Query) HasDeferredChecks() bool { return q.prepared.rt.deferredChecks }
 
 // Close ends the execution.
 func (q *Query) Close() error {

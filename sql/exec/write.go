@@ -99,6 +99,7 @@ func (i *insert) Next(ctx context.Context) (*vector.Batch, error) {
 		return nil, err
 	}
 	if b == nil {
+		i.rt.deferredChecks = i.mayDeferChecks()
 		return nil, i.writer.send(ctx)
 	}
 	if err := i.writer.flushPeers(ctx); err != nil {
@@ -116,6 +117,15 @@ func (i *insert) Next(ctx context.Context) (*vector.Batch, error) {
 		i.rt.affected += int64(b.Length)
 	}
 	return b, nil
+}
+
+// mayDeferChecks reports whether the uniqueness checks of the pending writes can be left to the commit, which saves a
+// round trip. They can if the statement ends with these writes, so that nothing but its other checks can see them.
+func (i *insert) mayDeferChecks() bool {
+	rt := i.rt
+	return rt.env.MayDeferChecks != nil && len(i.writer.checks) > 0 && i.counts && i.writer.member == nil &&
+		len(rt.writers) == 1 && rt.routers == 0 && rt.affected <= maxPendingWrites &&
+		(i.triggers == nil || len(i.triggers.after)+len(i.triggers.afterStatement) == 0) && rt.env.MayDeferChecks()
 }
 
 func (i *insert) insertRow(ctx context.Context, row []types.Datum) error {

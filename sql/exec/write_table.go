@@ -488,7 +488,13 @@ func (w *tableWriter) sendBatch(ctx context.Context) error {
 	if err := w.account.resize(int64(w.bytes)); err != nil {
 		return err
 	}
-	w.batch.LockTimeout = w.rt.env.LockTimeout
+	w.batch.LockTimeout, w.batch.DeferredChecks = w.rt.env.LockTimeout, w.batch.DeferredChecks[:0]
+	for _, c := range w.checks {
+		// A generated row ID can repeat only after a clock has been set back, and a retry then draws another one.
+		if w.rt.deferredChecks || c.layout == w.primary && w.hasRowID() {
+			w.batch.DeferredChecks = append(w.batch.DeferredChecks, c.request)
+		}
+	}
 	_, err := w.rt.send(ctx, &w.batch)
 	if err != nil {
 		err = w.explain(ctx, err)
@@ -496,6 +502,12 @@ func (w *tableWriter) sendBatch(ctx context.Context) error {
 	w.batch.Requests, w.checks, w.values, w.bytes = w.batch.Requests[:0], w.checks[:0], w.values[:0], 0
 	w.account.release()
 	return err
+}
+
+// hasRowID reports whether the table's primary key is a generated row ID.
+func (w *tableWriter) hasRowID() bool {
+	c := &w.table.Columns[w.table.Primary.Columns[0].Column-1]
+	return c.Hidden && c.Default == catalog.RowIDDefault
 }
 
 // explain translates the failure of a conditional write into a unique violation.

@@ -159,6 +159,7 @@ var brokenRules = []brokenRule{
 	{faultinject.WritesCheckDeferredReads, hard(slowLists, nemesis.Kill)},
 	{faultinject.SharedReadsAreRecorded, busy(3, sqlBank)},
 	{faultinject.ReplayComparesResults, busy(1, sqlBank)},
+	{faultinject.DeferredChecksAreSent, busy(1, constraints)},
 }
 
 // breakVariable is the environment variable that tells a child process which rule to break.
