@@ -226,6 +226,8 @@ func (j *hashJoin) Next(ctx context.Context) (*vector.Batch, error) {
 			}
 			if done {
 				j.input = nil
+			} else if j.begun && j.output.decided() {
+				j.next = -1
 			}
 			if out != nil {
 				return out, nil
@@ -248,7 +250,11 @@ func (j *hashJoin) startBatch(b *vector.Batch) {
 	}
 }
 
-// addCandidates adds candidate pairs until the output is full or the left batch is finished.
+// firstTested is the number of right rows after which a nested-loop semi or anti join first tests whether a left row
+// has found its match. It tests again whenever the number has doubled.
+const firstTested = 16
+
+// addCandidates adds candidate pairs until they are due to be tested or the left batch is finished.
 func (j *hashJoin) addCandidates() (done bool) {
 	// In a semi or anti join, a match in an earlier block decides the row.
 	decided := j.output.leftMarks != nil && (j.kind == plan.Semi || j.kind == plan.Anti)
@@ -267,6 +273,9 @@ func (j *hashJoin) addCandidates() (done bool) {
 			j.output.addSlot(j.input, i, false, j.next)
 			if j.next = j.following(i); j.firstDecides {
 				j.next = -1
+			}
+			if j.table == nil && !j.output.yieldsRight() && j.next >= firstTested && j.next&(j.next-1) == 0 {
+				return false
 			}
 		}
 		for ; j.nullAware && j.nullAt < len(j.nullRows); j.nullAt++ {

@@ -74,17 +74,23 @@ func (o *optimizer) pathFor(
 			}
 			continue
 		}
-		if o.addRange(spans, constraints, id, p.used) || addNotNull(scan, spans, conditions, id, p.used) {
+		if o.addRange(spans, constraints, id, p.used) || addNotNull(scan.Table, key.Column, spans, seen, id, p.used) {
 			p.columns++
 		}
 		break
 	}
 	p.unique = ix.Unique && p.columns == len(ix.Columns) && len(spans) > 0 && spans[0].Low == nil &&
 		spans[0].High == nil && !spans[0].NotNull && !hasNullEqual(spans)
-	if p.columns == 0 || p.columns == 1 && spans[0].NotNull {
-		if alternative := o.pathOfOr(scan, ix, conditions); alternative != nil {
-			return alternative
-		}
+	var alternative *path
+	switch {
+	case p.empty:
+	case p.columns == 0 || p.columns == 1 && spans[0].NotNull:
+		alternative = o.pathOfOr(scan, conditions, &path{index: ix})
+	case p.columns == p.equal && p.columns < len(ix.Columns):
+		alternative = o.pathOfOr(scan, conditions, p)
+	}
+	if alternative != nil {
+		return alternative
 	}
 	if p.columns > 0 {
 		p.spans = spans
@@ -167,7 +173,9 @@ func isNil(b *plan.Bound) bool { return b == nil }
 
 // addNotNull restricts the spans to the keys in which the column id is not NULL, and reports whether a condition
 // requires that of a column that can be NULL.
-func addNotNull(scan *plan.Scan, spans []plan.Span, conditions []plan.Scalar, id plan.ColumnID, used []bool) bool {
+func addNotNull(
+	t *catalog.Table, key catalog.ColumnID, spans []plan.Span, conditions []plan.Scalar, id plan.ColumnID, used []bool,
+) bool {
 	at := slices.IndexFunc(conditions, func(c plan.Scalar) bool {
 		test, ok := c.(*plan.IsNull)
 		if !ok || !test.Negated {
@@ -176,9 +184,7 @@ func addNotNull(scan *plan.Scan, spans []plan.Span, conditions []plan.Scalar, id
 		v, ok := test.Argument.(*plan.Variable)
 		return ok && v.ID == id && v.T.Family != types.TupleFamily
 	})
-	if at < 0 || scan.Table.Hierarchy != nil || !slices.ContainsFunc(scan.Columns, func(c plan.TableColumn) bool {
-		return c.ID == id && !scan.Table.Column(c.Column).NotNull
-	}) {
+	if at < 0 || t.Hierarchy != nil || t.Column(key).NotNull {
 		return false
 	}
 	for i := range spans {
@@ -188,34 +194,46 @@ func addNotNull(scan *plan.Scan, spans []plan.Span, conditions []plan.Scalar, id
 	return true
 }
 
-// pathOfOr returns an access path for a condition such as a = 1 OR a > 5, with the spans of all its disjuncts. It
-// returns nil unless one of the conditions is an OR in which every disjunct constrains the index.
-func (o *optimizer) pathOfOr(scan *plan.Scan, ix *catalog.Index, conditions []plan.Scalar) *path {
+// pathOfOr returns an access path for a condition such as a = 1 OR a > 5, with the spans of all its disjuncts. They
+// extend prefix, a path that fixes none or some of the leading key columns, as in tenant = 1 AND (day, id) > (5, 7). It
+// returns nil unless one of the conditions is an OR in which every disjunct constrains a further column of the index.
+func (o *optimizer) pathOfOr(scan *plan.Scan, conditions []plan.Scalar, prefix *path) *path {
 	for i, c := range conditions {
-		or, ok := c.(*plan.Or)
-		if !ok {
-			continue
-		}
-		p := &path{index: ix, used: make([]bool, len(conditions)), columns: len(ix.Columns)}
-		exact := true
-		for _, arm := range or.Arguments {
-			list := plan.Conjuncts(arm, nil)
-			inner := o.pathFor(scan, ix, list, o.constraintsOf(scan.Columns, list))
-			if inner.columns == 0 {
-				p = nil
-				break
+		if or, ok := c.(*plan.Or); ok {
+			if p := o.pathOfArms(scan, conditions, prefix, or.Arguments, i); p != nil {
+				return p
 			}
-			exact = exact && !slices.Contains(inner.used, false)
-			p.spans = append(p.spans, inner.spans...)
-			p.columns = min(p.columns, inner.columns)
 		}
-		if p == nil || len(p.spans) > maxSpans {
-			continue
-		}
-		p.used[i] = exact
-		return p
 	}
 	return nil
+}
+
+// pathOfArms is pathOfOr for the disjuncts of conditions[at].
+func (o *optimizer) pathOfArms(
+	scan *plan.Scan, conditions []plan.Scalar, prefix *path, arms []plan.Scalar, at int,
+) *path {
+	p := &path{index: prefix.index, used: make([]bool, len(conditions)), columns: len(prefix.index.Columns)}
+	var shared []plan.Scalar
+	for i, used := range prefix.used {
+		if used {
+			shared = append(shared, conditions[i])
+		}
+	}
+	exact := true
+	for _, arm := range arms {
+		list := plan.Conjuncts(arm, slices.Clip(shared))
+		inner := o.pathFor(scan, p.index, list, o.constraintsOf(scan.Columns, list))
+		if inner.columns <= prefix.columns || slices.Contains(inner.used[:len(shared)], false) ||
+			len(p.spans)+len(inner.spans) > maxSpans {
+			return nil
+		}
+		exact = exact && !slices.Contains(inner.used, false)
+		p.spans = append(p.spans, inner.spans...)
+		p.columns = min(p.columns, inner.columns)
+	}
+	copy(p.used, prefix.used)
+	p.used[at], p.equal, p.empty = exact, equalPrefix(p.spans), len(p.spans) == 0
+	return p
 }
 
 // indexOrder returns the order of the rows that a scan of an index yields.

@@ -34,7 +34,7 @@ func (o *optimizer) matchIndexExpressions(
 ) ([]plan.TableColumn, []plan.Scalar) {
 	columns := scan.Columns
 	for _, key := range ix.Columns {
-		if column := scan.Table.Column(key.Column); column == nil || column.Computed == "" {
+		if !isExpression(scan.Table, key) {
 			continue
 		}
 		value := o.indexExpression(scan, key.Column)
@@ -59,6 +59,57 @@ func (o *optimizer) matchIndexExpressions(
 		}
 	}
 	return columns, conditions
+}
+
+// hasExpressionKey reports whether an index of a table has an expression among its key columns.
+func hasExpressionKey(t *catalog.Table) bool {
+	return slices.ContainsFunc(t.Indexes, func(ix catalog.Index) bool {
+		return slices.ContainsFunc(ix.Columns, func(k catalog.IndexColumn) bool { return isExpression(t, k) })
+	})
+}
+
+func isExpression(t *catalog.Table, key catalog.IndexColumn) bool {
+	column := t.Column(key.Column)
+	return column != nil && column.Computed != ""
+}
+
+// addExpressionOrders adds candidates for the projection x of a scan, if the required order includes some of its items.
+// They read an index that has those expressions as key columns, as for ORDER BY lower(name).
+func (o *optimizer) addExpressionOrders(c *candidates, in *group, x *plan.Project) {
+	scan, ok := in.node.(*plan.Scan)
+	if !ok || scan.Table.Hierarchy != nil || !hasExpressionKey(scan.Table) {
+		return
+	}
+	for _, ix := range o.indexesFor(scan, scan.Filter) {
+		extended := *scan
+		extended.Columns = slices.Clip(scan.Columns)
+		for _, key := range ix.Columns {
+			if !isExpression(scan.Table, key) {
+				continue
+			}
+			value := o.indexExpression(scan, key.Column)
+			for _, i := range x.Items {
+				if value != nil && plan.EqualScalars(i.Value, value) && slices.Contains(keyColumns(c.order), i.ID) {
+					extended.Columns = append(extended.Columns, plan.TableColumn{ID: i.ID, Column: key.Column})
+				}
+			}
+		}
+		if len(extended.Columns) == len(scan.Columns) {
+			continue
+		}
+		p := o.pathFor(scan, ix, scan.Filter, o.constraintsOf(scan.Columns, scan.Filter))
+		if p.empty {
+			return
+		}
+		if o.expressionOrders == nil {
+			o.expressionOrders = map[*plan.Project][]plan.OrderKey{}
+		}
+		for _, reverse := range []bool{false, true} {
+			projection := o.projectOver(x, o.scanBy(in, scan, p, reverse, &c.required))
+			o.expressionOrders[projection] = o.indexOrder(&extended, ix, reverse)
+			c.add(projection)
+		}
+	}
 }
 
 // indexesFor returns the B-trees that a scan may read, including the partial indexes whose predicates the conditions

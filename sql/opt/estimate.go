@@ -625,8 +625,9 @@ func (o *optimizer) spanRows(scan *plan.Scan, ix *catalog.Index, spans []plan.Sp
 			}
 		}
 		if s.NotNull {
-			column := o.Variable(plan.FindColumn(scan.Columns, ix.Columns[len(s.Equal)].Column))
-			selectivity *= o.nullTestSelectivity(&plan.IsNull{Argument: column, Negated: true})
+			if id := plan.FindColumn(scan.Columns, ix.Columns[len(s.Equal)].Column); id != 0 {
+				selectivity *= o.nullTestSelectivity(&plan.IsNull{Argument: o.Variable(id), Negated: true})
+			}
 		}
 		total += math.Max(1, tableRows*selectivity*o.restrictionsSelectivity(restrictions))
 	}

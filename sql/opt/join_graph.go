@@ -37,6 +37,8 @@ type joinEdge struct {
 	class int
 	// left and right are the relations on the two sides of the join in the normalized tree.
 	left, right relationSet
+	// rightTree is the right side in the normalized tree. It is nil for a condition of an inner join.
+	rightTree plan.Node
 	// eligible are the relations that the inputs of a join must contain for the edge to apply. The paper calls this the
 	// total eligibility set (TES).
 	eligible relationSet
@@ -97,6 +99,7 @@ func (g *joinGraph) add(o *optimizer, n plan.Node, room int) relationSet {
 		}
 		g.connect(joinEdge{
 			kind: x.Kind, nullAware: x.NullAware, conditions: g.conditions(o, x.On), left: left, right: right,
+			rightTree: x.Right,
 		})
 		return left | right
 	case *plan.JoinGroup:

@@ -40,6 +40,7 @@ func (o *optimizer) addJoins(c *candidates, g *group) {
 func (p *joinPair) swapped() *joinPair {
 	x := *p
 	x.left, x.right, x.equalLeft, x.equalRight = p.right, p.left, p.equalRight, p.equalLeft
+	x.rightTree = x.right.node
 	return &x
 }
 
@@ -190,6 +191,9 @@ func (o *optimizer) addNestedLoop(c *candidates, g *group, p *joinPair) {
 	}
 	left, right := o.best(p.left, required{fraction: c.fraction}), o.best(p.right, allRowsAnyOrder)
 	kind := p.kind
+	if len(p.on) == 0 {
+		right = o.bestOfMatches(p.right, kind)
+	}
 	if l, r := left.Estimated(), right.Estimated(); kind == plan.Inner && l.Rows < r.Rows && c.fraction == 1 {
 		left, right = right, left
 	}
@@ -230,7 +234,7 @@ func (o *optimizer) addSemiJoinAsLookup(c *candidates, g *group, p *joinPair) {
 	}
 	distinct := costed(&plan.DistinctRows{Input: right, On: plan.UniqueIDs(keys)}, rows, e.Startup,
 		e.Cost+e.Rows*aggregateCost)
-	x := &joinPair{kind: plan.Inner, left: p.right, right: p.left, on: p.on}
+	x := &joinPair{kind: plan.Inner, left: p.right, right: p.left, rightTree: p.left.node, on: p.on}
 	switch {
 	case isVirtual:
 		o.addVirtualLookupJoinFrom(c, g, x, distinct)
@@ -265,7 +269,7 @@ func scansHierarchy(n plan.Node) bool {
 // into it. That pays off if the right input is more than a plain scan, for example an aggregation, and an index can
 // find the matching rows.
 func (o *optimizer) addParameterizedJoin(c *candidates, g *group, p *joinPair) {
-	if p.kind == plan.Full || p.nullAware || p.right.node == nil {
+	if p.kind == plan.Full || p.nullAware || p.rightTree == nil {
 		return
 	}
 	searches := o.joinCanSearch(p) || o.joinCanUseRange(p)
@@ -279,7 +283,7 @@ func (o *optimizer) addParameterizedJoin(c *candidates, g *group, p *joinPair) {
 	// With a LIMIT, a left input in the required order lets the join stop early. How early is only an estimate, so
 	// the plan is considered only if the right input stays cheap when the estimate is wrong.
 	if len(c.order) > 0 && c.fraction < 1 && p.left.hasKeys(c.order) &&
-		(searches || isScan(unprojected(p.right.node))) {
+		(searches || isScan(unprojected(p.right.node)) || p.right.node == nil) {
 		inputs = append(inputs, o.best(p.left, c.required))
 	}
 	for _, left := range slices.Compact(inputs) {
@@ -326,22 +330,27 @@ func (o *optimizer) addParameterizedJoinFrom(c *candidates, g *group, p *joinPai
 	if len(p.equalLeft) > 0 {
 		o.addSemiJoinReduction(c, g, p, left)
 	}
-	matching := o.groupOf(o.push(p.right.node, p.on))
-	need := allRowsAnyOrder
-	if p.kind == plan.Semi || p.kind == plan.Anti {
-		need.fraction = fractionOf(1, o.rowsOf(matching))
-	}
-	right := o.best(matching, need)
-	if need.fraction < 1 {
-		e := right.Estimated()
-		right = costed(
-			&plan.Limit{Input: limitScan(right, 1), Count: &plan.Constant{Value: types.Int(1), T: types.Int8}}, 1,
-			e.Startup, need.costOf(e.Startup, e.Cost))
-	}
+	matching := o.groupOf(o.push(p.rightTree, p.on))
+	right := o.bestOfMatches(matching, p.kind)
 	r := right.Estimated()
 	penalty := o.penalty(plan.NestedLoops)
 	j := &plan.Join{Kind: p.kind, Method: plan.NestedLoop, Left: left, Right: right, Lateral: true}
 	c.add(costed(j, g.rows, penalty+l.Startup+r.Startup, penalty+l.Cost+math.Max(1, l.Rows)*r.Cost+g.rows*0.1))
+}
+
+// bestOfMatches returns the plan for a right input all of whose rows match. A semi or anti join needs only the first.
+func (o *optimizer) bestOfMatches(matching *group, kind plan.JoinKind) plan.Node {
+	need := allRowsAnyOrder
+	if kind == plan.Semi || kind == plan.Anti {
+		need.fraction = fractionOf(1, o.rowsOf(matching))
+	}
+	right := o.best(matching, need)
+	if need.fraction == 1 {
+		return right
+	}
+	e := right.Estimated()
+	first := &plan.Limit{Input: limitScan(right, 1), Count: &plan.Constant{Value: types.Int(1), T: types.Int8}}
+	return costed(first, 1, e.Startup, need.costOf(e.Startup, e.Cost))
 }
 
 // maxReplanning limits how deeply calls of addParameterizedJoin can nest. Each level multiplies the planning time of
@@ -351,7 +360,7 @@ const maxReplanning = 2
 // worthParameterizing reports whether pushing the join conditions into the right input would let it use an index or
 // sort fewer rows.
 func (o *optimizer) worthParameterizing(p *joinPair) bool {
-	switch x := p.right.node.(type) {
+	switch x := p.rightTree.(type) {
 	case *plan.Scan:
 		if x.Table.Hierarchy != nil { // Its members may have indexes, and the conditions may prune them.
 			return !slices.ContainsFunc(p.on, plan.HasSubquery)
@@ -360,19 +369,20 @@ func (o *optimizer) worthParameterizing(p *joinPair) bool {
 			return false // A lookup join covers this case.
 		}
 	case *plan.Aggregate, *plan.DistinctRows, *plan.Project, *plan.Filter, *plan.Window, *plan.SetOperation:
+	case *plan.JoinGroup:
 	case *plan.Join:
-		if !readsVirtual(p.right.node) {
+		if x.Lateral && !readsVirtual(x) {
 			return false
 		}
 	default:
 		return false
 	}
-	if slices.ContainsFunc(p.on, plan.HasSubquery) || !rerunnable(p.right.node) {
+	if slices.ContainsFunc(p.on, plan.HasSubquery) || !rerunnable(p.rightTree) {
 		return false
 	}
-	return sorts(p.right.node) || slices.ContainsFunc(p.equalRight, func(s plan.Scalar) bool {
+	return sorts(p.rightTree) || slices.ContainsFunc(p.equalRight, func(s plan.Scalar) bool {
 		id := comparedColumn(s)
-		return id != 0 && indexBeginsWith(p.right.node, id)
+		return id != 0 && indexBeginsWith(p.rightTree, id)
 	})
 }
 

@@ -16,6 +16,9 @@ type joinPair struct {
 	nullAware   bool
 	left, right *group
 	on          []plan.Scalar
+	// rightTree is the normalized tree that right stands for. It is nil if right is a set of relations that only the
+	// search has put together.
+	rightTree plan.Node
 	// equalLeft and equalRight are the operands of the equalities in on that a hash or merge join can use. rest are the
 	// other conditions.
 	equalLeft, equalRight, rest []plan.Scalar
@@ -58,6 +61,9 @@ func (g *joinGraph) pair(o *optimizer, to, left, right *group, a, b relationSet)
 // join is like pair, but applies the given edges without checking them.
 func (g *joinGraph) join(o *optimizer, to, left, right *group, a, b relationSet, edges []*joinEdge) *group {
 	p := &joinPair{kind: edges[0].kind, nullAware: edges[0].nullAware, left: left, right: right}
+	if p.rightTree = right.node; right.node == nil && p.kind != plan.Inner && edges[0].right == b {
+		p.rightTree = edges[0].rightTree
+	}
 	for k, e := range edges {
 		if isImplied(edges, k) {
 			continue

@@ -40,7 +40,7 @@ func (o *optimizer) addSemiJoinReduction(c *candidates, g *group, p *joinPair, l
 			compared.AddAll(slices.DeleteFunc(used.IDs(), func(id plan.ColumnID) bool { return copies[id] != nil }))
 		}
 	}
-	reduced := rewriteSourceScan(p.right.node, compared, func(table plan.Node) plan.Node {
+	reduced := rewriteSourceScan(p.rightTree, compared, func(table plan.Node) plan.Node {
 		return &plan.Join{Kind: plan.Semi, Method: plan.NestedLoop, Left: table, Right: keys, On: on}
 	})
 	if reduced == nil || compared.Empty() {

@@ -73,7 +73,7 @@ func (o *optimizer) normalizeFilter(x *plan.Filter) plan.Node {
 		if c, input = o.decorrelate(c, input); plan.HasSubquery(c) {
 			c, bounds = o.hoistBounds(c, input, bounds)
 		}
-		rest = append(rest, c)
+		rest = append(rest, expandColumnList(c))
 	}
 	n := o.filterBelow(o.normalize(input), rest)
 	if len(bounds) == 0 {
@@ -108,7 +108,7 @@ func (o *optimizer) normalizeJoin(x *plan.Join) plan.Node {
 	for _, c := range x.On {
 		switch {
 		case !plan.HasSubquery(c):
-			on = append(on, c)
+			on = append(on, expandColumnList(c))
 		case kind == plan.Inner:
 			above = append(above, c)
 		case kind == plan.Left && notVolatile(c) && !plan.ColumnsOf(c).Intersects(plan.ColumnSetOf(left.Output()...)):
@@ -163,7 +163,7 @@ func (o *optimizer) neverNull(n plan.Node, s plan.Scalar) bool {
 }
 
 // indexBeginsWith reports whether a column comes from a scan in n and is the first key column of an index of that
-// table.
+// table, apart from key columns that the scan's filter compares with constants.
 func indexBeginsWith(n plan.Node, id plan.ColumnID) bool {
 	if s, ok := n.(*plan.VirtualScan); ok {
 		return looksUp(s, id)
@@ -173,7 +173,10 @@ func indexBeginsWith(n plan.Node, id plan.ColumnID) bool {
 			if c.ID == id {
 				return c.Column == catalog.TIDColumn ||
 					slices.ContainsFunc(plan.ReadableIndexes(s.Table), func(ix *catalog.Index) bool {
-						return ix.Columns[0].Column == c.Column
+						at := slices.IndexFunc(ix.Columns, func(k catalog.IndexColumn) bool {
+							return k.Column == c.Column
+						})
+						return at == 0 || at > 0 && fixesColumns(s, ix.Columns[:at])
 					})
 			}
 		}
@@ -189,4 +192,13 @@ func indexBeginsWith(n plan.Node, id plan.ColumnID) bool {
 		}
 	}
 	return slices.ContainsFunc(n.Inputs(), func(in plan.Node) bool { return indexBeginsWith(in, id) })
+}
+
+// fixesColumns reports whether the filter of a scan allows only one value for each of the key columns.
+func fixesColumns(s *plan.Scan, keys []catalog.IndexColumn) bool {
+	constants := plan.WithConstantColumns(plan.ColumnSet{}, s.Filter)
+	return !slices.ContainsFunc(keys, func(k catalog.IndexColumn) bool {
+		id := plan.FindColumn(s.Columns, k.Column)
+		return id == 0 || !constants.Has(id)
+	})
 }

@@ -89,6 +89,9 @@ type optimizer struct {
 	// derivedSelectivity maps an OR over several tables to the selectivity of the single-table conditions that were
 	// derived from it, so that it is not counted twice. See deriveFromOr.
 	derivedSelectivity map[*plan.Or]float64
+	// expressionOrders holds the order of each projection that addExpressionOrders has planned. It may refer to the
+	// projection's items as well as to the columns of its input.
+	expressionOrders map[*plan.Project][]plan.OrderKey
 	// sampled caches the results of sampledSelectivity.
 	sampled map[plan.Scalar]float64
 }

@@ -100,3 +100,21 @@ func impliedConditionOn(c plan.Scalar, own plan.ColumnSet) plan.Scalar {
 	}
 	return &plan.Or{Arguments: arms}
 }
+
+// expandColumnList turns $1 IN (sender, recipient) into $1 = sender OR $1 = recipient, which can use an index on each
+// column. It returns any other condition unchanged.
+func expandColumnList(c plan.Scalar) plan.Scalar {
+	in, ok := c.(*plan.InList)
+	isColumn := func(s plan.Scalar) bool { return comparedColumn(plan.StripTextCast(s)) != 0 }
+	if !ok || in.Negated || len(in.Items) < 2 || len(in.Items) > maxArms ||
+		slices.ContainsFunc(in.Items, func(s plan.Scalar) bool { return !isColumn(s) }) ||
+		!isColumn(in.Left) && (!plan.IsConstant(in.Left) || plan.HasSubquery(in.Left) || plan.IsVolatile(in.Left)) {
+		return c
+	}
+	or := &plan.Or{}
+	for _, item := range in.Items {
+		or.Arguments = append(or.Arguments,
+			&plan.Call{Function: in.Equal, Arguments: []plan.Scalar{in.Left, item}, Operator: "="})
+	}
+	return or
+}

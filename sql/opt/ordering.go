@@ -68,6 +68,13 @@ func (o *optimizer) provided(n plan.Node) ([]plan.OrderKey, plan.ColumnSet) {
 
 func providedByProject(o *optimizer, x *plan.Project) ([]plan.OrderKey, plan.ColumnSet) {
 	keys, constants := o.provided(x.Input)
+	kept := x.Keep
+	if byIndex, ok := o.expressionOrders[x]; ok {
+		keys, kept = byIndex, slices.Clone(kept)
+		for _, i := range x.Items {
+			kept = append(kept, i.ID)
+		}
+	}
 	renamed := map[plan.ColumnID]plan.ColumnID{}
 	constants = constants.Clone()
 	for _, i := range x.Items {
@@ -84,7 +91,7 @@ func providedByProject(o *optimizer, x *plan.Project) ([]plan.OrderKey, plan.Col
 	var out []plan.OrderKey
 	for _, k := range keys {
 		switch {
-		case slices.Contains(x.Keep, k.ID):
+		case slices.Contains(kept, k.ID):
 		case renamed[k.ID] != 0:
 			k.ID = renamed[k.ID]
 		case constants.Has(k.ID):

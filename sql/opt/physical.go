@@ -169,10 +169,18 @@ func (o *optimizer) addProject(c *candidates, g *group, x *plan.Project) {
 		}
 		below.order = append(below.order, k)
 	}
-	in := o.best(g.inputs[0], below)
+	c.add(o.projectOver(x, o.best(g.inputs[0], below)))
+	if len(below.order) < len(c.order) {
+		o.addExpressionOrders(c, g.inputs[0], x)
+	}
+}
+
+// projectOver returns the projection x with the plan in as its input.
+func (o *optimizer) projectOver(x *plan.Project, in plan.Node) *plan.Project {
 	e := in.Estimated()
 	p := o.rejoinTargets(&plan.Project{Input: in, Keep: x.Keep, Items: x.Items})
-	c.add(costed(p, e.Rows, e.Startup, e.Cost+e.Rows*0.05*float64(len(x.Items))))
+	costed(p, e.Rows, e.Startup, e.Cost+e.Rows*0.05*float64(len(x.Items)))
+	return p
 }
 
 // rejoinTargets undoes the split of a select list into two projections. The binder computes volatile items after ORDER
@@ -346,13 +354,17 @@ func (o *optimizer) groupedTogether(n plan.Node, columns []plan.ColumnID) bool {
 // planExtrema plans an aggregation that consists only of min and max by reading one entry from the end of an index for
 // each. It returns nil if an aggregate has no suitable index.
 func (o *optimizer) planExtrema(x *plan.Aggregate) plan.Node {
-	scan, ok := x.Input.(*plan.Scan)
-	if !ok || len(x.GroupBy) > 0 || len(x.GroupingSets) > 0 {
+	input, items := x.Input, []plan.Item(nil)
+	if p, ok := input.(*plan.Project); ok {
+		input, items = p.Input, p.Items
+	}
+	scan, ok := input.(*plan.Scan)
+	if !ok || len(x.GroupBy) > 0 || len(x.GroupingSets) > 0 || items != nil && plan.NodeIsVolatile(x.Input) {
 		return nil
 	}
 	var all plan.Node
 	for _, a := range x.Aggregates {
-		n := o.planExtremum(scan, a)
+		n := o.planExtremum(scan, items, a)
 		if n == nil {
 			return nil
 		}
@@ -366,20 +378,29 @@ func (o *optimizer) planExtrema(x *plan.Aggregate) plan.Node {
 	return all
 }
 
-func (o *optimizer) planExtremum(scan *plan.Scan, a plan.AggregateItem) plan.Node {
-	if a.Function.Name != "min" && a.Function.Name != "max" || len(a.Arguments) != 1 || a.Filter != 0 ||
-		!plan.ContainsColumn(scan.Columns, a.Arguments[0]) {
+// planExtremum plans one aggregate for planExtrema. Its argument is a column of the scan or one of the items.
+func (o *optimizer) planExtremum(scan *plan.Scan, items []plan.Item, a plan.AggregateItem) plan.Node {
+	if a.Function.Name != "min" && a.Function.Name != "max" || len(a.Arguments) != 1 || a.Filter != 0 {
 		return nil
 	}
-	c := *scan
-	id := a.Arguments[0]
-	if !plan.ColumnNeverNull(scan, id) {
-		c.Filter = append(slices.Clone(scan.Filter), &plan.IsNull{Argument: o.Variable(id), Negated: true})
+	c, id := *scan, a.Arguments[0]
+	var rows plan.Node = &c
+	var value plan.Scalar = o.Variable(id)
+	at := slices.IndexFunc(items, func(i plan.Item) bool { return i.ID == id })
+	if at >= 0 && hasExpressionKey(scan.Table) && !plan.HasSubquery(items[at].Value) {
+		rows, value = &plan.Project{Input: &c, Items: items[at : at+1]}, items[at].Value
+	} else if !plan.ContainsColumn(scan.Columns, id) {
+		return nil
 	}
-	used := withScalars(plan.ColumnSetOf(id), c.Filter)
-	c.Columns = keepColumns(scan.Columns, used)
+	if at >= 0 || !plan.ColumnNeverNull(scan, id) {
+		if at >= 0 && value.Type().Family == types.TupleFamily {
+			return nil // IS NOT NULL would also reject a value with a NULL field.
+		}
+		c.Filter = append(slices.Clone(scan.Filter), &plan.IsNull{Argument: value, Negated: true})
+	}
+	c.Columns = keepColumns(scan.Columns, withScalars(plan.ColumnsOf(value), c.Filter))
 	key := plan.OrderKey{ID: id, Descending: a.Function.Name == "max", NullsFirst: a.Function.Name == "max"}
-	g := o.groupOf(&c)
+	g := o.groupOf(rows)
 	in := o.best(g, required{order: []plan.OrderKey{key}, fraction: fractionOf(1, o.rowsOf(g))})
 	if _, sorts := in.(*plan.Sort); sorts {
 		return nil

@@ -107,9 +107,21 @@ func isNullWith(s, value Scalar) bool {
 	return false
 }
 
-// comparison recognizes a comparison with a non-NULL constant, and commutes it if the constant is on the left. value is
-// nil for any other expression.
+// comparison recognizes a comparison with a non-NULL constant, and commutes it if the constant is on the left. A test
+// of a boolean column, such as NOT done, counts as done = false. value is nil for any other expression.
 func comparison(s Scalar) (value Scalar, operator string, constant *Constant) {
+	tested, truth := s, true
+	switch x := s.(type) {
+	case *Not:
+		tested, truth = x.Argument, false
+	case *IsTruth:
+		if !x.Negated && (x.Value == True || x.Value == False) {
+			tested, truth = x.Argument, x.Value == True
+		}
+	}
+	if v, ok := tested.(*Variable); ok && v.T.OID == types.BooleanOID {
+		return v, "=", &Constant{Value: types.Bool(truth), T: types.Boolean}
+	}
 	c, ok := s.(*Call)
 	if !ok || len(c.Arguments) != 2 || !c.Function.IsOperator() {
 		return nil, "", nil
