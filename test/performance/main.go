@@ -441,6 +441,7 @@ func medians(samples []timed, err error) Figures {
 	f.Value = median(func(s timed) float64 { return s.value })
 	f.P50, f.P95, f.P99 = quantile(0.5), quantile(0.95), quantile(0.99)
 	f.CPU = median(func(s timed) float64 { return s.cpu.Seconds() * 1e6 })
+	f.RowsRead = median(func(s timed) float64 { return s.rowsRead })
 	for _, s := range samples {
 		f.Failed += s.failed
 	}

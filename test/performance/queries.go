@@ -71,12 +71,20 @@ func queriesPage(introduction string, r *Results) string {
 		}
 		return ""
 	}
+	countsRows := slices.ContainsFunc(r.Rows, func(row Row) bool { return row.Cairn.RowsRead > 0 })
+	ifCounted := func(cell string) string {
+		if countsRows {
+			return cell + "|"
+		}
+		return ""
+	}
 	if len(r.Rows) > 0 {
 		fmt.Fprintf(&b, "\n## %s\n\n%s.\n", r.Rows[0].Family,
 			strings.ToUpper(geometricMean(r)[:1])+geometricMean(r)[1:])
 		b.WriteString(
-			"\n| | Cairn | PostgreSQL | ratio |" + ifDuckDB(" DuckDB ") + " CPU, Cairn / PostgreSQL | run |\n|" +
-				ifDuckDB("---") + "---|---|---|---|---|---|\n",
+			"\n| | Cairn | PostgreSQL | ratio |" + ifDuckDB(" DuckDB ") + " CPU, Cairn / PostgreSQL |" +
+				ifCounted(" rows read, Cairn / PostgreSQL ") + " run |\n|" +
+				ifDuckDB("---") + ifCounted("---") + "---|---|---|---|---|---|\n",
 		)
 	}
 	for _, row := range r.Rows {
@@ -87,9 +95,10 @@ func queriesPage(introduction string, r *Results) string {
 		if row.DuckDB.Value > 0 {
 			duckdb = figure(row.DuckDB)
 		}
-		fmt.Fprintf(&b, "| %s | %s | %s | %s |%s %s / %s | %d |\n", row.Workload, figure(row.Cairn),
+		read := fmt.Sprintf(" %.0f / %.0f ", row.Cairn.RowsRead, row.Postgres.RowsRead)
+		fmt.Fprintf(&b, "| %s | %s | %s | %s |%s %s / %s |%s %d |\n", row.Workload, figure(row.Cairn),
 			figure(row.Postgres), ratio, ifDuckDB(" "+duckdb+" "), number(row.Cairn.CPU/1000),
-			number(row.Postgres.CPU/1000), row.Run)
+			number(row.Postgres.CPU/1000), ifCounted(read), row.Run)
 	}
 	b.WriteString(runsTable(r, "repetitions", func(run Run) string { return fmt.Sprint(run.Repetitions) }))
 	return b.String()

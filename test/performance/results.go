@@ -62,6 +62,8 @@ type Figures struct {
 	CPU    float64 `json:"cpu,omitempty"`
 	Failed int64   `json:"failed,omitempty"` // failed transactions in all repetitions
 	Error  string  `json:"error,omitempty"`  // why repetitions are missing
+	// RowsRead is the number of table rows and index entries that one execution read.
+	RowsRead float64 `json:"rowsRead,omitempty"`
 }
 
 // ratio returns Cairn's rate as a multiple of PostgreSQL's, 0 if one is missing.

@@ -72,24 +72,38 @@ const (
 	shapeTime    = 60 * time.Millisecond
 )
 
-// measure returns the median time of the shape in milliseconds. It sends unnamed statements, as most drivers do.
-func (s *shape) measure(ctx context.Context, conn *pgx.Conn) (median float64, runs int, _ error) {
+// prepare runs the untimed statements that precede an execution.
+func (s *shape) prepare(ctx context.Context, conn *pgx.Conn) error {
+	for _, text := range s.before {
+		if _, err := conn.Exec(ctx, text); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// measure returns the median time of the shape in milliseconds, and the rows that one further execution reads. It sends
+// unnamed statements, as most drivers do.
+func (s *shape) measure(ctx context.Context, on *server, conn *pgx.Conn) (sample, error) {
 	random := rand.New(rand.NewPCG(1, 1))
+	explained, values := s.instantiate(random) // The servers get the same one, however many runs they have time for.
 	var times []float64
 	for began := time.Now(); len(times) < minShapeRuns || time.Since(began) < shapeTime; {
-		for _, text := range s.before {
-			if _, err := conn.Exec(ctx, text); err != nil {
-				return 0, 0, err
-			}
+		if err := s.prepare(ctx, conn); err != nil {
+			return sample{}, err
 		}
 		text, parameters := s.instantiate(random)
 		sent := time.Now()
 		if _, err := conn.PgConn().ExecParams(ctx, text, parameters, nil, nil, nil).Close(); err != nil {
-			return 0, 0, err
+			return sample{}, err
 		}
 		times = append(times, time.Since(sent).Seconds()*1000)
 	}
-	return middle(times), len(times), nil
+	if err := s.prepare(ctx, conn); err != nil {
+		return sample{}, err
+	}
+	read, err := rowsRead(ctx, on, conn, explained, values)
+	return sample{value: middle(times), count: int64(len(times) + 1), rowsRead: read}, err
 }
 
 // shapes returns the family that measures the kinds of statements that applications send.
@@ -105,8 +119,7 @@ func shapes(limit time.Duration) family {
 				if err != nil {
 					return sample{}, err
 				}
-				median, runs, err := shape.measure(ctx, conn)
-				return sample{value: median, count: int64(runs)}, err
+				return shape.measure(ctx, s, conn)
 			}})
 	}
 	return f

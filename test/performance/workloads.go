@@ -44,6 +44,7 @@ type sample struct {
 	failed    int64
 	latencies *workload.Histogram // nil where none are measured
 	givenUp   bool                // the job timed out and is not repeated
+	rowsRead  float64             // table rows and index entries, 0 where they are not counted
 }
 
 const (

@@ -20,6 +20,8 @@ SELECT * FROM order_items WHERE (order_id, line) IN (($[#50000], 1), ($[#50000],
 SELECT * FROM order_items WHERE order_id = $[#50000] AND line = 1 OR order_id = $[#50000] AND line = 2
 -- OR of two columns
 SELECT id, title FROM issues WHERE author_id = $[#20000] OR assignee_id = $[#5000]
+-- IN a list of columns
+SELECT id, title FROM issues WHERE $[#5000] IN (author_id, assignee_id)
 -- optional filter
 SELECT id FROM issues WHERE ($[#20000]::bigint IS NULL OR author_id = $1) ORDER BY id LIMIT 20
 -- filter with COALESCE
@@ -76,6 +78,8 @@ SELECT id, title FROM issues WHERE state = 'open' ORDER BY priority, id LIMIT 10
 SELECT id, total FROM orders ORDER BY day DESC, total DESC LIMIT 20
 -- first page, NULLS LAST
 SELECT id FROM issues ORDER BY created_at DESC NULLS LAST LIMIT 20
+-- first page by an expression
+SELECT id, email FROM users ORDER BY lower(email) LIMIT 20
 -- top rows without an index
 SELECT id, total FROM orders ORDER BY total DESC, id LIMIT $[10]
 -- deep OFFSET by key
@@ -89,6 +93,9 @@ SELECT id, title FROM issues WHERE (updated_at, id) < ($[2024-03-#28], $[#60000]
 -- keyset page with OR
 SELECT id, title FROM issues WHERE updated_at < $[2024-03-#28] OR updated_at = $1 AND id < $[#60000]
 ORDER BY updated_at DESC, id DESC LIMIT 20
+-- keyset page of a parent
+SELECT id, total FROM orders WHERE status = 'paid' AND (placed_at, id) < ($[2024-03-#28], $[#50000])
+ORDER BY placed_at DESC, id DESC LIMIT 20
 -- keyset page of a composite key
 SELECT * FROM order_items WHERE (order_id, line) > ($[#40000], 1) ORDER BY order_id, line LIMIT 20
 -- page with a total
@@ -141,6 +148,9 @@ JOIN order_items x ON x.order_id = o.id JOIN products p ON p.id = x.product_id W
 SELECT count(*) FROM orgs g JOIN issues i ON i.id BETWEEN g.id * 10 AND g.id * 10 + 2
 -- join on a key and a range
 SELECT count(*) FROM users u JOIN orders o ON o.user_id = u.id AND o.placed_at > u.created_at WHERE u.org_id = $[#200]
+-- outer join on a constant and a key
+SELECT i.id, o.total FROM issues i LEFT JOIN orders o ON o.status = 'paid' AND o.placed_at = i.created_at
+WHERE i.author_id = $[#20000]
 -- join on OR
 SELECT count(*) FROM users u JOIN issues i ON i.author_id = u.id OR i.assignee_id = u.id WHERE u.id IN ($[#5000], $[#5000])
 -- join on an array
@@ -172,6 +182,11 @@ SELECT id FROM issues i WHERE project_id = $[#1000]
 AND (state = 'open' OR EXISTS (SELECT FROM comments c WHERE c.issue_id = i.id AND c.user_id < 100))
 -- IN under OR
 SELECT count(*) FROM users WHERE org_id = 1 OR id IN (SELECT user_id FROM orders WHERE status = 'pending')
+-- IN a subquery that joins
+SELECT id FROM issues WHERE author_id = $[#20000]
+AND id IN (SELECT c.issue_id FROM comments c JOIN users u ON u.id = c.user_id WHERE u.active)
+-- EXISTS with an inequality
+SELECT id FROM labels l WHERE EXISTS (SELECT FROM products p WHERE p.stock > l.id)
 -- NOT IN
 SELECT count(*) FROM users WHERE id NOT IN (SELECT user_id FROM orders)
 -- NOT IN with rows
@@ -201,6 +216,8 @@ SELECT count(*) FROM (SELECT 1 FROM issues WHERE state = 'closed' LIMIT $[1000])
 SELECT count(DISTINCT user_id) FROM orders WHERE status = 'refunded'
 -- min and max
 SELECT min(placed_at), max(placed_at) FROM orders WHERE status = 'paid'
+-- max of an expression
+SELECT max(lower(email)) FROM users
 -- next number
 SELECT coalesce(max(line), 0) + 1 FROM order_items WHERE order_id = $[#50000]
 -- counts by state
