@@ -468,6 +468,19 @@ func (s *Store) ReplicasFrom(key []byte, count int) (some []*Replica) {
 	return some
 }
 
+// ReplicasBefore returns up to count replicas whose ranges start before key, in descending key order.
+func (s *Store) ReplicasBefore(key []byte, count int) (some []*Replica) {
+	s.mu.RLock()
+	defer s.mu.RUnlock()
+	s.byStart.Descend(string(key), func(start string, r *Replica) bool {
+		if start != string(key) {
+			some = append(some, r)
+		}
+		return len(some) < count
+	})
+	return some
+}
+
 // HandleMessages handles messages from other stores. A message never creates a replica; only a snapshot or a split
 // does.
 func (s *Store) HandleMessages(messages []Message) {

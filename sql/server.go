@@ -21,6 +21,7 @@ import (
 	"github.com/cairndb/cairn/sql/notify"
 	"github.com/cairndb/cairn/sql/pgerror"
 	"github.com/cairndb/cairn/sql/querystats"
+	"github.com/cairndb/cairn/sql/scancache"
 	"github.com/cairndb/cairn/sql/settings"
 	"github.com/cairndb/cairn/sql/transfer"
 	_ "github.com/cairndb/cairn/sql/types/functions"
@@ -61,6 +62,8 @@ type Config struct {
 	RangeSpans func(context.Context, kvpb.Span) []exec.RangeSpan
 	// SplitKeys returns split keys for a parallel scan of a key span. It is passed to the executor and may be nil.
 	SplitKeys func(start, end []byte) [][]byte
+	// ScanCache is passed to the executor and may be nil.
+	ScanCache *scancache.Cache
 	// MaxSQLMemory limits the total memory of all queries and sessions, in bytes. One session may use half of it. 0
 	// means no limit.
 	MaxSQLMemory int64
@@ -120,7 +123,7 @@ func NewServer(c Config) (*Server, error) {
 		queue.Peers = queuePeers{c.Peers}
 		s.exchange = exec.NewExchange(exec.ExchangeConfig{
 			Node: c.Node, Peers: c.Peers, DB: c.DB, Memory: s.memory, Disk: c.Disk, RangeSpans: s.rangeSpans,
-			SplitKeys: c.SplitKeys, Scans: &s.scans, Logger: c.Logger,
+			SplitKeys: c.SplitKeys, ScanCache: c.ScanCache, Scans: &s.scans, Logger: c.Logger,
 		})
 	}
 	s.queue = notify.NewQueue(queue)

@@ -254,8 +254,8 @@ func (t *Txn) planLocked(b *Batch, kinds requestKinds) plan {
 		default:
 			q.Sequence = p.visible
 			send = *q
-			if q.Fragment != nil && t.buffer.touches(kvpb.Span{Key: q.Key, EndKey: q.EndKey}) {
-				send.Fragment = nil // The gateway must merge the rows with the write buffer first.
+			if (q.Fragment != nil || q.Copy != nil) && t.buffer.touches(kvpb.Span{Key: q.Key, EndKey: q.EndKey}) {
+				send.Fragment, send.Copy = nil, nil // The gateway must merge the rows with the write buffer first.
 			}
 		}
 		p.source[i] = len(p.requests)

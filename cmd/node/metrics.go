@@ -105,6 +105,12 @@ func (n *Node) registerMetrics(r *prometheus.Registry) {
 		}
 		return float64(n.sql.MemoryBytes())
 	})
+	gauge("cairn_sql_scan_cache_bytes", "Bytes in the scan cache, which takes them from --cache.", func() float64 {
+		if !n.ready.Load() || n.scanCache == nil {
+			return 0
+		}
+		return float64(n.scanCache.Bytes())
+	})
 	gauge("cairn_sql_disk_bytes", "Bytes of temporary files of queries that spill, limited by --max-sql-disk.",
 		func() float64 {
 			if !n.ready.Load() {

@@ -41,6 +41,7 @@ import (
 	"github.com/cairndb/cairn/sql"
 	"github.com/cairndb/cairn/sql/catalog"
 	"github.com/cairndb/cairn/sql/exec"
+	"github.com/cairndb/cairn/sql/scancache"
 	"github.com/cairndb/cairn/sql/schemachange"
 	"github.com/cairndb/cairn/txn"
 	"github.com/cairndb/cairn/txn/hlc"
@@ -75,6 +76,7 @@ type Node struct {
 	db        *txn.DB
 	services  *schemachange.Services
 	sqlDisk   *exec.Disk
+	scanCache *scancache.Cache // nil if the block cache is too small to share
 	sql       *sql.Server
 	pgwire    *pgwire.Server
 
@@ -389,6 +391,9 @@ func (n *Node) startSQL(ctx, running context.Context) error {
 	n.run(func() { n.keepState(running) })
 	n.run(func() { n.keepPolicies(running) })
 	close(n.serving)
+	if spare := n.engines.SpareCacheBytes(); spare > 0 {
+		n.scanCache = scancache.New(spare, n.engines.ReserveCache)
+	}
 	var err error
 	if n.sql, err = sql.NewServer(sql.Config{
 		DB: n.db, Catalog: n.services.Catalog, Jobs: n.services.Jobs, Clock: n.clock, Node: n.identity.Node,
@@ -396,7 +401,7 @@ func (n *Node) startSQL(ctx, running context.Context) error {
 		FollowerReadAge: n.followerReadAge, Locks: n.lockedKeys, RangeSpans: n.rangeSpans, Topology: topology{n},
 		SplitKeys: n.engines.State.SplitKeys, MaxSQLMemory: n.config.MaxSQLMemory.Resolve(), Disk: n.sqlDisk,
 		Audit: n.audit, TLS: n.secure(), AuthenticationRules: n.authenticationRules,
-		Admission: n.services.Admission, Trace: n.tracer.Statements(),
+		Admission: n.services.Admission, Trace: n.tracer.Statements(), ScanCache: n.scanCache,
 		ObserveStatement: n.sqlMetrics.statements.Observe, ObserveTransaction: n.sqlMetrics.transactions.Observe,
 	}); err != nil {
 		return err
@@ -470,6 +475,9 @@ func (n *Node) closeSQL() {
 		}
 		if n.sql != nil {
 			n.sql.Close()
+		}
+		if n.scanCache != nil {
+			n.scanCache.Clear()
 		}
 		if n.services != nil {
 			n.services.Close()

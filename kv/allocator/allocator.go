@@ -21,6 +21,8 @@
 //     or rack wherever the cluster allows it. No later rule reduces this diversity.
 //  7. Replica counts, disk usage and load are balanced.
 //  8. The lease moves to the healthy voter that the policy prefers.
+//  9. The lease moves to the range's main gateway, or away from the leases of neighboring ranges if those are scanned.
+//     Lease counts and load are balanced last.
 //
 // A range never has two replicas on one node. No replica is added to a store that is suspect, draining, decommissioning
 // or nearly full, or that the policy excludes.
@@ -135,6 +137,9 @@ type Range struct {
 	// Gateway is the node from which nearly all requests come, or 0.
 	Gateway kvpb.NodeID
 	Policy  Policy
+	// Before and After are set if most of the load comes from large reads. They list the leaseholders of the nearest
+	// ranges on each side, up to Neighbors of them, as far as those have replicas on the same stores.
+	Before, After []kvpb.StoreID
 }
 
 // Kind is the type of an Action.

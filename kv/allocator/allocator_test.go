@@ -43,7 +43,8 @@ func TestScripts(t *testing.T) {
 					r := parseRange(t, line)
 					a := p.Plan(r)
 					if d.Cmd == "lease" {
-						if a = p.PlanLease(r); a.Kind == TransferLease && !p.SparesLeases(r.Leaseholder) {
+						if a = p.PlanLease(r); a.Kind == TransferLease && !p.SparesLeases(r.Leaseholder) &&
+							r.crowding(r.Leaseholder) == 0 {
 							t.Errorf("store %d spares no leases: %s", r.Leaseholder, describe(a))
 						}
 					}
@@ -130,9 +131,8 @@ func parseStore(t *testing.T, line string) Store {
 	return s
 }
 
-// parseRange reads "ID on=STORE,… [learners=STORE,…] [bytes=MiB] [load=F]"; the
-// first store holds the lease. The node of a store is its own number unless
-// written STORE/NODE.
+// parseRange reads "ID on=STORE,… [learners=STORE,…] [bytes=MiB] [load=F] [before=STORE,…] [after=STORE,…]". The
+// first store holds the lease. The node of a store is its own number unless written STORE/NODE.
 func parseRange(t *testing.T, line string) *Range {
 	t.Helper()
 	r := &Range{Bytes: 32 << 20}
@@ -149,6 +149,12 @@ func parseRange(t *testing.T, line string) *Range {
 			r.Replicas = append(r.Replicas, m)
 		}
 	}
+	stores := func(list string) (ids []kvpb.StoreID) {
+		for word := range strings.SplitSeq(list, ",") {
+			ids = append(ids, kvpb.StoreID(number(t, word)))
+		}
+		return ids
+	}
 	for i, word := range strings.Fields(line) {
 		key, value, _ := strings.Cut(word, "=")
 		switch {
@@ -163,6 +169,10 @@ func parseRange(t *testing.T, line string) *Range {
 			r.Bytes = int64(number(t, value)) << 20
 		case key == "load":
 			r.Load = float64(number(t, value))
+		case key == "before":
+			r.Before = stores(value)
+		case key == "after":
+			r.After = stores(value)
 		default:
 			t.Fatalf("%q in %q", word, line)
 		}

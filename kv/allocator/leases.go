@@ -18,7 +18,7 @@ func (p *ClusterView) PlanLease(r *Range) Action {
 	leaves := holder.state == Draining || holder.state == Decommissioning
 	gap := p.evenLeases()
 	spares := float64(holder.Leases) >= p.meanLeases || p.overloaded(holder)
-	if !leaves && (r.Gateway == holder.Node || r.Gateway == 0 && !spares) {
+	if !leaves && (r.Gateway == holder.Node || r.Gateway == 0 && !spares && r.crowding(holder.ID) == 0) {
 		return Action{}
 	}
 	x := &p.scratch
@@ -41,8 +41,8 @@ func (p *ClusterView) PlanLease(r *Range) Action {
 			Kind: TransferLease, Lease: to.ID, Reason: fmt.Sprintf("node %d sends most of the requests", r.Gateway),
 		}
 	}
-	if !spares {
-		return Action{}
+	if a := x.leaseByNeighbors(holder); !a.None() || !spares {
+		return a
 	}
 	if a := x.leaseByCount(holder, gap); !a.None() {
 		return a
@@ -50,7 +50,42 @@ func (p *ClusterView) PlanLease(r *Range) Action {
 	return x.leaseByLoad(holder)
 }
 
-// SparesLeases reports whether PlanLease may move any lease that a store holds.
+// Neighbors is the number of ranges on each side whose leases count in crowding.
+const Neighbors = 5
+
+// crowding measures how many of the range's neighbors have their leases on a store. The nearest two on each side count
+// more, so that a scan of only a few ranges uses all of their stores too.
+func (r *Range) crowding(id kvpb.StoreID) (sum int) {
+	weights := [Neighbors]int{4, 2, 1, 1, 1}
+	for _, side := range [][]kvpb.StoreID{r.Before, r.After} {
+		for distance, holder := range side {
+			if holder == id {
+				sum += weights[distance]
+			}
+		}
+	}
+	return sum
+}
+
+// leaseByNeighbors transfers the lease of a scanned range to a store with less crowding. Equal lease counts and equal
+// average loads do not balance a single query, because one store may still hold most leases of the query's table. Two
+// ranges count each other with the same weight, so each move lowers the total crowding, and the moves come to an end.
+func (x *plan) leaseByNeighbors(holder *store) Action {
+	crowding := x.r.crowding(holder.ID)
+	to := x.bestHolder(func(s *store) bool { return x.r.crowding(s.ID) < crowding && !x.prefers(holder, s) })
+	if to == nil {
+		return Action{}
+	}
+	return Action{
+		Kind: TransferLease, Lease: to.ID,
+		Reason: fmt.Sprintf("store %d has the leases of neighboring ranges that are scanned", holder.ID),
+	}
+}
+
+// crowds reports whether leaseByNeighbors would undo a transfer of the lease.
+func (x *plan) crowds(from, to *store) bool { return x.r.crowding(to.ID) > x.r.crowding(from.ID) }
+
+// SparesLeases reports whether PlanLease may move any of a store's leases to balance their number or their load.
 func (p *ClusterView) SparesLeases(id kvpb.StoreID) bool {
 	at, known := p.byID[id]
 	if !known {
@@ -71,7 +106,7 @@ func (p *ClusterView) SparesLeases(id kvpb.StoreID) bool {
 func (x *plan) leaseByCount(holder *store, gap int) Action {
 	to := x.bestHolder(func(s *store) bool {
 		load := s.Load + x.r.Load
-		return holder.Leases-s.Leases >= gap && !x.prefers(holder, s) &&
+		return holder.Leases-s.Leases >= gap && !x.prefers(holder, s) && !x.crowds(holder, s) &&
 			(x.r.Load == 0 || load < minLoad || load <= holder.Load-x.r.Load || load <= x.meanLoad*(1+evenLoadShare/2))
 	})
 	if to == nil || !x.sampled(x.r.ID, (x.meanLeases-float64(to.Leases)+1)/max(x.givers, 1)) {
@@ -114,7 +149,7 @@ func (p *ClusterView) overloaded(s *store) bool {
 // relieves reports whether transferring the range's lease reduces the difference in load between two stores while
 // keeping their lease counts balanced.
 func (x *plan) relieves(from, to *store) bool {
-	return to.ID != from.ID && !x.prefers(from, to) && to.Load+x.r.Load < from.Load-x.r.Load/4 &&
+	return to.ID != from.ID && !x.prefers(from, to) && !x.crowds(from, to) && to.Load+x.r.Load < from.Load-x.r.Load/4 &&
 		from.Load-to.Load > x.meanLoad*evenLoadShare && to.Load+x.r.Load/2 < max(x.meanLoad, x.r.Load) &&
 		to.Leases < from.Leases+max(x.evenLeases()-2, 1)
 }

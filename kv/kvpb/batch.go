@@ -1,9 +1,24 @@
 package kvpb
 
+import "github.com/cairndb/cairn/txn/hlc"
+
 // Buffer is reusable memory for the rows of consecutive scans. Only calls within a node use it.
 type Buffer struct {
 	Rows   []KeyValue
 	Blocks [][]byte // backing memory for keys and values
+}
+
+// Copy makes a Scan conditional, like If-Modified-Since in HTTP. It describes a copy of the rows that the sender has or
+// is about to make. The Scan is an ordinary read of its whole span in all other respects.
+//
+// The leaseholder sets Response.Timestamp to the read timestamp, which is the At of a copy of the returned rows. If the
+// rows are certain to equal the sender's copy, it omits them and sets Response.Found. It ignores the Copy and sets
+// neither field if the transaction has written anything, or if the request does not have exactly the given Span because
+// the router has divided it.
+type Copy struct {
+	Span Span
+	// At is the timestamp at which the copy was read, or zero if there is no copy yet.
+	At hlc.Timestamp
 }
 
 // IsNonLockingRead reports whether the batch has only non-locking reads, and its transaction, if any, has neither

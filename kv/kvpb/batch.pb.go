@@ -298,6 +298,8 @@ type Request struct {
 	// Buffer is optional memory for the Rows of a Scan or ReverseScan that is served by the local node. The caller must
 	// not touch it until the response has arrived, and its next use invalidates the rows.
 	Buffer *Buffer
+	// Copy marks a Scan whose sender keeps a copy of the rows. Only the local node sees it.
+	Copy *Copy
 }
 
 // AllocateArgs holds the arguments of AllocateSequence.

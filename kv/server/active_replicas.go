@@ -120,3 +120,11 @@ func (s *Server) rate(id kvpb.RangeID) float64 {
 	rates := r.load.rates()
 	return rates.reads + rates.writes + rates.scans
 }
+
+// isScanned reports whether most of a range's load comes from large reads.
+func (s *Server) isScanned(id kvpb.RangeID) bool {
+	s.mu.RLock()
+	r := s.replicas[id]
+	s.mu.RUnlock()
+	return r != nil && r.load.rates().mostlyScans()
+}

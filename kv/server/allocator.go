@@ -1,6 +1,7 @@
 package server
 
 import (
+	"bytes"
 	"cmp"
 	"context"
 	"errors"
@@ -303,6 +304,7 @@ func (s *Server) runLeases(ctx context.Context) {
 	for pause := queueInterval; sleep(ctx, queueInterval) == nil; {
 		if !s.draining.Load() {
 			s.followGateways(ctx)
+			s.spreadScannedLeases(ctx)
 		}
 		if pause -= queueInterval; pause <= 0 {
 			next, pause = s.rebalanceLeases(ctx, next)
@@ -373,8 +375,55 @@ func (s *Server) maybeTransferLease(ctx context.Context, raft *raftstore.Replica
 
 func (s *Server) planLease(raft *raftstore.Replica) (a allocator.Action) {
 	r := s.allocatorRange(raft)
+	if s.isScanned(r.ID) {
+		r.Before, r.After = s.neighborLeases(raft.Descriptor())
+	}
 	s.withClusterView(func(p *allocator.ClusterView) { a = p.PlanLease(&r) })
 	return a
+}
+
+// maxSpread limits the leases that spreadScannedLeases transfers at a time.
+const maxSpread = 8
+
+// spreadScannedLeases offers the leases of the ranges that mostly serve large reads to the allocator.
+func (s *Server) spreadScannedLeases(ctx context.Context) {
+	moved := 0
+	for _, r := range s.activeReplicas() {
+		if r.load.rates().mostlyScans() && s.maybeTransferLease(ctx, r.raft) {
+			moved++
+		}
+		if moved == maxSpread || ctx.Err() != nil {
+			return
+		}
+	}
+}
+
+// neighborLeases returns the values of allocator.Range.Before and After.
+func (s *Server) neighborLeases(d *kvpb.RangeDescriptor) (before, after []kvpb.StoreID) {
+	now := s.Clock.Now()
+	holders := func(nearest []*raftstore.Replica) (stores []kvpb.StoreID) {
+		previous := d
+		for _, raft := range nearest {
+			n := raft.Descriptor()
+			adjacent := bytes.Equal(n.Start, previous.End) || bytes.Equal(n.End, previous.Start)
+			if !adjacent || !onSameStores(n, d) {
+				break
+			}
+			stores, previous = append(stores, raft.Lease(now).Holder.Store), n
+		}
+		return stores
+	}
+	return holders(s.store.ReplicasBefore(d.Start, allocator.Neighbors)),
+		holders(s.store.ReplicasFrom(d.End, allocator.Neighbors))
+}
+
+func onSameStores(a, b *kvpb.RangeDescriptor) bool {
+	for _, r := range a.Replicas {
+		if _, shared := b.ReplicaOn(r.Store); !shared {
+			return false
+		}
+	}
+	return len(a.Replicas) == len(b.Replicas)
 }
 
 // splitLeaseIdle is how long a range must have been leased here without writes before a split may give the right-hand

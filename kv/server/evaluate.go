@@ -358,6 +358,11 @@ func (x *execution) scan(r *kvpb.Request, a *kvpb.Response) error {
 		}
 		o.Since = r.RefreshFrom
 	}
+	if r.Copy != nil {
+		if err := x.checkCopy(r, a); a.Found || err != nil {
+			return err
+		}
+	}
 	x.bound(o)
 	found, err := x.reader.Scan(span, r.Kind == kvpb.ReverseScan, o)
 	if err != nil {
@@ -375,6 +380,21 @@ func (x *execution) scan(r *kvpb.Request, a *kvpb.Response) error {
 		}
 	}
 	return nil
+}
+
+// checkCopy sets the fields of a scan's response that kvpb.Copy describes.
+func (x *execution) checkCopy(r *kvpb.Request, a *kvpb.Response) (err error) {
+	c := r.Copy
+	if x.guard == nil || // A follower does not keep its GC threshold in memory.
+		!x.batch.IsNonLockingRead() || !bytes.Equal(r.Key, c.Span.Key) || !bytes.Equal(r.EndKey, c.Span.EndKey) {
+		return nil
+	}
+	a.Timestamp = x.readAt
+	// Garbage collection may have removed a tombstone at or below the threshold without a trace.
+	if x.replica.gcThreshold.Load().Less(c.At) && c.At.LessEq(x.readAt) {
+		a.Found, err = x.reader.Unchanged(c.Span, c.At)
+	}
+	return err
 }
 
 // readsNotifications reports whether a span lies within the notification queue, whose readers must not push writers.

@@ -35,15 +35,15 @@ const (
 	largeBatch = 128
 )
 
-// note counts a batch. A large batch or a pushed-down fragment counts against every gateway, because such work is
-// better spread over the cluster.
+// note counts a batch. A large batch, a pushed-down fragment or a cached scan counts against every gateway, because
+// such work is better spread over the cluster.
 func (m *gatewayMeter) note(b *kvpb.BatchRequest) {
 	first := &b.Requests[0]
 	if b.Txn == nil || b.AnyReplica || first.Key[0] < keys.TablePrefix {
 		return
 	}
 	node, weight := b.Gateway, 1
-	if first.Fragment != nil || len(b.Requests) >= largeBatch {
+	if first.Fragment != nil || first.Copy != nil || len(b.Requests) >= largeBatch {
 		node, weight = 0, 8
 	}
 	m.mu.Lock()

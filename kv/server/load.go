@@ -12,7 +12,7 @@ import (
 // loadMeter computes a moving average of a range's requests per second.
 type loadMeter struct {
 	reads, writes atomic.Int64 // total requests
-	scanned       atomic.Int64 // total rows that transactions have scanned, in units of rowsPerRequest
+	scanned       atomic.Int64 // total work of large reads, as an equivalent number of requests
 	// sample samples the requests for load-based splitting. It is nil unless the range is overloaded.
 	sample   atomic.Pointer[splitSample]
 	gateways gatewayMeter
@@ -36,6 +36,16 @@ type requestRates struct {
 
 // rowsPerRequest is the number of scanned rows that take about as much processor time as a small request.
 const rowsPerRequest = 64
+
+// A check of a cached copy stands for the scan of the copy, which takes about as long as requestsPerCopy requests. In a
+// large batch, lookupsPerRequest lookups take as long as one request.
+const (
+	requestsPerCopy   = 32
+	lookupsPerRequest = 8
+)
+
+// mostlyScans reports whether large reads cause most of a load that is not negligible.
+func (r requestRates) mostlyScans() bool { return r.scans > max(r.reads+r.writes, 1) }
 
 // loadMemory is the time constant of the moving averages.
 const loadMemory = 30 * time.Second
@@ -118,8 +128,13 @@ func (r *replica) noteRequest(b *kvpb.BatchRequest, writes bool) {
 	r.load.gateways.note(b)
 	if writes {
 		r.load.writes.Add(1)
-	} else {
-		r.load.reads.Add(1)
+		return
+	}
+	r.load.reads.Add(1)
+	if b.Requests[0].Copy != nil {
+		r.load.scanned.Add(requestsPerCopy)
+	} else if n := len(b.Requests); n >= largeBatch && b.IsNonLockingRead() {
+		r.load.scanned.Add(int64(n / lookupsPerRequest))
 	}
 }
 

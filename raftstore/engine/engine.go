@@ -396,6 +396,13 @@ func (e *Engines) CopySSTable(path string, content io.Reader) error {
 // Compare compares two keys of the state engine.
 func (*State) Compare(a, b []byte) int { return cockroachkvs.Compare(a, b) }
 
+// SpareCacheBytes returns the part of the block cache that may be lent to other caches with ReserveCache. It is half of
+// what exceeds 512 MiB, because the memtables are subtracted from the block cache too.
+func (e *Engines) SpareCacheBytes() int64 { return max(e.options.CacheBytes-512<<20, 0) / 2 }
+
+// ReserveCache shrinks the block cache by the given number of bytes until release is called.
+func (e *Engines) ReserveCache(bytes int) (release func()) { return e.cache.Reserve(bytes) }
+
 // OldestOperation returns the longest-running disk operation, or false if none is in progress.
 func (e *Engines) OldestOperation() (DiskOperation, bool) { return e.watch.oldest() }
 

@@ -334,6 +334,7 @@ func (a *aggregate) add(g *grouping, b *vector.Batch) (fits bool, err error) {
 			keys = append(keys, all[c])
 		}
 		hashes := g.table.hash(keys, r)
+		g.table.prefetch(hashes)
 		if g.spill.active {
 			if r, err = a.addKnown(g, b, keys, r, hashes); err != nil {
 				return false, err

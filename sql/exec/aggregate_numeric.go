@@ -116,6 +116,10 @@ func (s *numericSum) result(g int, v *vector.Vector, to int) error {
 	if v.HasNulls {
 		v.UnsetNull(to)
 	}
+	if !s.average && total.rest == nil && total.high == int64(total.low)>>63 {
+		v.Decimals[to] = vector.Decimal{Coefficient: int64(total.low), Scale: total.scale}
+		return nil
+	}
 	sum := total.value()
 	var err error
 	if total.rest != nil {

@@ -7,6 +7,7 @@ import (
 	"github.com/cairndb/cairn/kv/kvpb"
 	"github.com/cairndb/cairn/sql/catalog"
 	"github.com/cairndb/cairn/sql/plan"
+	"github.com/cairndb/cairn/sql/scancache"
 	"github.com/cairndb/cairn/sql/types"
 	"github.com/cairndb/cairn/sql/vector"
 	"github.com/cairndb/cairn/txn"
@@ -98,6 +99,8 @@ type Env struct {
 	// SplitKeys returns ascending keys between start and end that divide the locally stored data into pieces of a few
 	// megabytes, for a parallel scan. It may be nil.
 	SplitKeys func(start, end []byte) [][]byte
+	// ScanCache holds copies of the entries that large scans have read. It may be nil.
+	ScanCache *scancache.Cache
 	// Exchange lets large parts of the plan run on other nodes. It may be nil. ForceDistribution extends that to small
 	// parts and to all nodes, for testing.
 	Exchange          *Exchange

@@ -13,6 +13,7 @@ import (
 
 	"github.com/cairndb/cairn/kv/kvpb"
 	"github.com/cairndb/cairn/sql/catalog"
+	"github.com/cairndb/cairn/sql/scancache"
 	"github.com/cairndb/cairn/txn"
 )
 
@@ -58,6 +59,7 @@ type ExchangeConfig struct {
 	Disk       *Disk
 	RangeSpans func(context.Context, kvpb.Span) []RangeSpan
 	SplitKeys  func(start, end []byte) [][]byte
+	ScanCache  *scancache.Cache
 	Scans      *catalog.ScanCounts
 }
 

@@ -271,7 +271,7 @@ func (e *stageExecution) run(ctx context.Context) (chunks []byte, err error) {
 	}
 	env.Txn, env.Types = sharedReads{reader: reader}, &types.Context{Ctx: ctx, Budget: env.Memory}
 	env.RangeSpans, env.SplitKeys, env.Scans = config.RangeSpans, config.SplitKeys, config.Scans
-	env.Statistics = e.request.Statistics
+	env.ScanCache, env.Statistics = config.ScanCache, e.request.Statistics
 	q, err := p.Start(ctx, &env)
 	if err != nil {
 		return nil, err

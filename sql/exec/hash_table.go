@@ -216,6 +216,8 @@ type hashTable struct {
 	last    []int32  // by bucket: 1 + the number of the last row in its chain, or 0 if it is empty
 	scratch []byte
 	batch   [vector.Size]uint64
+	// prefetched keeps the compiler from removing the reads of prefetch.
+	prefetched uint64
 }
 
 func newHashTable(store *rowStore, keys []int) *hashTable {
@@ -241,6 +243,35 @@ func (h *hashTable) hash(keys []*vector.Vector, r rows) []uint64 {
 		h.scratch = hashColumn(v, r, hashes, h.scratch)
 	}
 	return hashes
+}
+
+// minPrefetchBuckets is the size from which a hash table no longer fits in the processor's nearest caches.
+const minPrefetchBuckets = 1 << 15
+
+// prefetch reads the buckets of some hashes and their first rows, so that the processor has them in its caches when
+// they are searched. The reads of one loop are independent, so their cache misses overlap, whereas a search must wait
+// for each of its own.
+func (h *hashTable) prefetch(hashes []uint64) {
+	if len(h.buckets) < minPrefetchBuckets || len(h.next) == 0 {
+		return
+	}
+	var links [vector.Size]int32
+	for n, hash := range hashes {
+		links[n] = h.buckets[hash&uint64(len(h.buckets)-1)]
+	}
+	var sum uint64
+	for _, link := range links[:len(hashes)] {
+		row := max(link-1, 0)
+		sum += h.hashes[row] + uint64(h.next[row])
+	}
+	for _, c := range h.keys {
+		if ints := h.store.columns[c].ints; len(ints) == len(h.next) {
+			for _, link := range links[:len(hashes)] {
+				sum += uint64(ints[max(link-1, 0)])
+			}
+		}
+	}
+	h.prefetched = sum
 }
 
 // insert adds the store's next row, which has been or is about to be

@@ -247,6 +247,7 @@ func (j *hashJoin) startBatch(b *vector.Batch) {
 	if j.table != nil {
 		j.keys = pick(j.keys, b, j.leftKeys)
 		j.hashes = j.table.hash(j.keys, rowsOf(b))
+		j.table.prefetch(j.hashes)
 	}
 }
 

@@ -87,6 +87,9 @@ func (b *builder) lookupReader(
 func (l *lookupReader) Open(ctx context.Context) error {
 	l.pause()
 	l.taken, l.ended, l.order = 0, false, nil
+	if l.locker == nil {
+		l.fetcher.cache.use = l.rt.cacheUseFor(cacheLookups, l.fetcher.lock)
+	}
 	return l.input.Open(ctx)
 }
 

@@ -30,9 +30,9 @@ func isOversized(b *vector.Batch) bool {
 	var bytes int64
 	for _, v := range b.Columns {
 		switch k := kindOf(v.Type); {
-		case k == stringKind && b.Selection == nil && !v.HasNulls:
-			for _, s := range v.Strings[:b.Length] {
-				bytes += int64(len(s))
+		case k == stringKind && !v.HasNulls:
+			for n := range b.Length {
+				bytes += int64(len(v.Strings[b.Row(n)]))
 			}
 		case k == stringKind || k == refKind:
 			for n := 0; n < b.Length && bytes <= maxRepeatedBytes; n++ {

@@ -9,6 +9,7 @@ import (
 	"github.com/cairndb/cairn/sql/catalog"
 	"github.com/cairndb/cairn/sql/plan"
 	"github.com/cairndb/cairn/sql/rowenc"
+	"github.com/cairndb/cairn/sql/scancache"
 	"github.com/cairndb/cairn/sql/types"
 	"github.com/cairndb/cairn/sql/vector"
 )
@@ -35,6 +36,12 @@ type scan struct {
 	ranges     []keySpan
 	assigned   []keySpan // if set, this node's part of a distributed scan, which replaces the spans of node
 	remoteRows resultReader
+	wanted     []catalog.ColumnID
+	// cached takes the place of page for entries in the scan cache. packed has their decoded columns, as far as those
+	// are cached too, and cachedPage is a buffer for the entries from which the others are decoded.
+	cached     segmentRange
+	packed     []*scancache.Column
+	cachedPage []kvpb.KeyValue
 	// pushDown is set if the scan is large and other nodes serve some of its ranges.
 	pushDown     bool
 	anyOrder     bool          // see allowAnyOrder
@@ -88,6 +95,7 @@ func tableSchema(t *catalog.Table, columns []plan.TableColumn) (schema, []catalo
 func (b *builder) scan(n *plan.Scan) (Operator, schema, error) {
 	s, wanted := tableSchema(n.Table, n.Columns)
 	op := &scan{rt: b.rt, node: n, goal: b.goal, layout: rowenc.NewLayout(n.Table, n.Index), types: s.types()}
+	op.wanted = wanted
 	var err error
 	if op.decoder, err = rowenc.NewDecoder(op.layout, wanted); err != nil {
 		return nil, nil, err
@@ -148,7 +156,7 @@ func prepareVectors(vectors []*vector.Vector, n int) {
 
 func (s *scan) Open(ctx context.Context) error {
 	s.endAhead()
-	s.page, s.remoteRows.chunks, s.failure = nil, nil, nil
+	s.page, s.cached, s.remoteRows.chunks, s.failure = nil, segmentRange{}, nil, nil
 	s.left = -1
 	if s.node.Limit > 0 {
 		s.left = s.node.Limit
@@ -174,6 +182,7 @@ func (s *scan) Open(ctx context.Context) error {
 	s.pushDown = s.shouldPushDown(ctx)
 	s.bloomFilters, s.begun = nil, false
 	s.skipping = s.offset != nil && s.source == nil && !s.pushDown
+	s.fetcher.cache.use = s.cacheUse(first)
 	s.fetcher.start(s.ranges, nil, first)
 	return nil
 }
@@ -261,18 +270,30 @@ const fewEntries = 8
 // decode decodes and filters the next n entries of the page into a batch. If the filter fails, the batch ends before
 // the failing entry and s.failure is set.
 func (s *scan) decode(out *scanned, n int) error {
-	prepareVectors(out.columns, n)
-	out.Batch = vector.Batch{Columns: out.columns, Length: n}
 	if n > fewEntries {
-		r, err := s.decodeSelected(out, rows{n: n})
+		prepareVectors(out.columns, n)
+		out.Batch = vector.Batch{Columns: out.columns, Length: n}
+		r, err := rows{n: n}, s.entries.Locate(s.page[:n], nil)
+		if err == nil {
+			r, err = s.decodeSelected(out, r, func(i int, r rows) error {
+				return s.entries.Column(i, out.columns[i], r.selection, r.n)
+			})
+		}
 		if err == nil || !isRowError(err) {
 			out.Length, out.Selection = r.n, r.selection
 			return err
 		}
-		prepareVectors(out.columns, n)
 	}
-	for i := range n {
-		if err := s.decoder.DecodeTo(s.page[i].Key, s.page[i].Value, out.columns, i); err != nil {
+	return s.decodeEach(out, s.page[:n])
+}
+
+// decodeEach is like decode, but decodes all columns of all entries before it filters them.
+func (s *scan) decodeEach(out *scanned, entries []kvpb.KeyValue) error {
+	n := len(entries)
+	prepareVectors(out.columns, n)
+	out.Batch = vector.Batch{Columns: out.columns, Length: n}
+	for i := range entries {
+		if err := s.decoder.DecodeTo(entries[i].Key, entries[i].Value, out.columns, i); err != nil {
 			return err
 		}
 	}
@@ -284,18 +305,15 @@ func (s *scan) decode(out *scanned, n int) error {
 
 // decodeSelected filters the index entries r and decodes their columns lazily. It decodes a column just before the
 // first condition or Bloom filter that needs it, and only for the entries that have passed so far. The remaining
-// columns are decoded last, for the entries that passed everything.
-func (s *scan) decodeSelected(out *scanned, r rows) (rows, error) {
-	if err := s.entries.Locate(s.page[:r.n]); err != nil {
-		return r, err
-	}
+// columns are decoded last, for the entries that passed everything. decode decodes column i for some entries.
+func (s *scan) decodeSelected(out *scanned, r rows, decode func(i int, r rows) error) (rows, error) {
 	clear(s.decoded)
 	column := func(i int) error {
 		if s.decoded[i] || r.n == 0 {
 			return nil
 		}
 		s.decoded[i] = true
-		return s.entries.Column(i, out.columns[i], r.selection, r.n)
+		return decode(i, r)
 	}
 	for k := range s.filter {
 		for _, i := range s.filterOn[k] {
@@ -348,9 +366,21 @@ func (s *scan) read(ctx context.Context, out *scanned) (more bool, err error) {
 		if len(s.remoteRows.chunks) > 0 {
 			return true, s.readFragmentResult(ctx, out)
 		}
+		if s.cached.first < s.cached.end {
+			if err := s.decodeCached(out); err != nil || out.Length > 0 {
+				return err == nil, err
+			}
+			continue
+		}
 		if len(s.page) == 0 {
 			if s.page, err = s.nextPage(ctx); err != nil {
 				return false, err
+			}
+			if s.fetcher.cache.rows.Segment != nil {
+				if err := s.beginCached(); err != nil {
+					return false, err
+				}
+				continue
 			}
 			if s.fetcher.fragmentResult != nil {
 				s.remoteRows.chunks = s.fetcher.fragmentResult[1:] // see runFragment
@@ -442,6 +472,7 @@ func (s *scan) details() (lines []string) {
 func (s *scan) Close() error {
 	s.endAhead()
 	s.page, s.remoteRows.chunks = nil, nil
+	s.cached, s.packed, s.cachedPage = segmentRange{}, nil, nil
 	s.bloomFilters = nil
 	s.remoteRows.page.reset()
 	s.entries.Release()

@@ -71,6 +71,7 @@ type fetcher struct {
 	// fragmentResult instead of a page.
 	fragment       []byte
 	fragmentResult []byte
+	cache          cacheReader
 	ownStats       fetchStats
 	sharedStats    *fetchStats // if set, used instead of ownStats
 }
@@ -101,14 +102,14 @@ func (f *fetcher) start(spans []keySpan, origins []int32, first int64) {
 	}
 }
 
-// next returns the next page. The page is empty at the end, and also if f.fragmentResult is set instead. Both are valid
-// until the next call.
+// next returns the next page. The page is empty at the end, and also if f.fragmentResult or f.cache.rows is set
+// instead. All are valid until the next call.
 func (f *fetcher) next(ctx context.Context) ([]kvpb.KeyValue, error) {
 	if f.borrowed {
 		f.page, f.borrowed = nil, false
 	}
-	f.page, f.origin, f.fragmentResult = f.page[:0], f.origin[:0], nil
-	for len(f.spans) > 0 && len(f.page) == 0 && f.fragmentResult == nil {
+	f.page, f.origin, f.fragmentResult, f.cache.rows = f.page[:0], f.origin[:0], nil, segmentRange{}
+	for len(f.spans) > 0 && len(f.page) == 0 && f.fragmentResult == nil && f.cache.rows.Segment == nil {
 		if err := ctx.Err(); err != nil {
 			return nil, err
 		}
@@ -136,6 +137,9 @@ func (f *fetcher) fetch(ctx context.Context) error {
 		}
 		// The prefetch failed. Send the request again, so that any error reflects the current state.
 	}
+	if found, err := f.fetchCached(ctx); found || err != nil {
+		return err
+	}
 	f.prepare()
 	responses, err := f.rt.send(f.measured(ctx), &f.batch)
 	if err != nil {
@@ -149,7 +153,7 @@ func (f *fetcher) fetch(ctx context.Context) error {
 // that stopAhead is called before the query returns rows.
 func (f *fetcher) readAhead(ctx context.Context) {
 	if f.ahead != nil || f.call != f.rt.calls || f.rt.writes || f.most < lastPageRows ||
-		f.lock.Strength != kvpb.LockNone || len(f.spans) == 0 {
+		f.lock.Strength != kvpb.LockNone || len(f.spans) == 0 || f.mayBeCached() {
 		return
 	}
 	if f.account.resize(2*f.account.used) != nil {
@@ -368,7 +372,7 @@ func (f *fetcher) close() {
 			*b = kvpb.Buffer{}
 		}
 	}
-	f.spans, f.origins, f.asked, f.doublings = nil, nil, 0, 0
+	f.spans, f.origins, f.asked, f.doublings, f.cache = nil, nil, 0, 0, cacheReader{}
 	// Drop references to values, but keep small buffers for reuse.
 	if f.borrowed || cap(f.page) > maxKeptPage {
 		f.borrowed = false

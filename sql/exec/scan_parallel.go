@@ -75,6 +75,7 @@ func (s *scan) parallelize(ctx context.Context) error {
 		helper := op.(*scan)
 		helper.left, helper.bloomFilters = -1, slices.Clip(s.bloomFilters)
 		helper.fetcher.fragment, helper.fetcher.sharedStats = s.fetcher.fragment, s.fetcher.stats()
+		helper.fetcher.cache.use = s.fetcher.cache.use
 		if helper.canReadAhead() {
 			s.ahead.helpers = append(s.ahead.helpers, helper)
 		}

@@ -62,7 +62,8 @@ func (d *Decoder) NewPage() *Page {
 }
 
 // Locate finds the wanted columns in at most vector.Size entries, which must not change until the next call.
-func (p *Page) Locate(entries []kvpb.KeyValue) error {
+// Unless selection is nil, Column may be called only for the positions that it lists.
+func (p *Page) Locate(entries []kvpb.KeyValue, selection []int32) error {
 	p.entries = entries
 	for i := range p.columns {
 		c := &p.columns[i]
@@ -75,8 +76,13 @@ func (p *Page) Locate(entries []kvpb.KeyValue) error {
 	if p.last == 0 {
 		return nil
 	}
-	for i := range entries {
+	for i := 0; selection == nil && i < len(entries); i++ {
 		if err := p.locate(i, entries[i].Value); err != nil {
+			return err
+		}
+	}
+	for _, i := range selection {
+		if err := p.locate(int(i), entries[i].Value); err != nil {
 			return err
 		}
 	}

@@ -57,8 +57,8 @@ var allowed = map[string][]string{
 	},
 	"sql/analyze": {"sql/catalog", "sql/jobs", "sql/rowenc", "sql/statistics", "sql/types", "txn"},
 	"sql/exec": {"sql/access", "sql/partition", "sql/plan", "sql/rowenc", "sql/catalog", "sql/vector", "sql/types",
-		"sql/pgerror",
-		"sql/parser", "txn"},
+		"sql/pgerror", "sql/parser", "sql/scancache", "txn"},
+	"sql/scancache":  {"sql/catalog", "sql/rowenc", "sql/types", "sql/vector"},
 	"sql/statistics": {"sql/types"},
 	"sql/planner":    {"sql/bind", "sql/opt", "sql/plan", "sql/catalog", "sql/parser", "sql/pgerror"},
 	"sql/planner/plannertest": {

@@ -19,6 +19,7 @@ import (
 	"github.com/cairndb/cairn/kv"
 	"github.com/cairndb/cairn/sql"
 	"github.com/cairndb/cairn/sql/catalog"
+	"github.com/cairndb/cairn/sql/scancache"
 	"github.com/cairndb/cairn/sql/schemachange"
 	"github.com/cairndb/cairn/test/onestore"
 	"github.com/cairndb/cairn/txn"
@@ -29,6 +30,8 @@ type Node struct {
 	SQL     *sql.Server
 	DB      *txn.DB
 	Catalog *catalog.Manager
+	// ScanCache has 64 MiB.
+	ScanCache *scancache.Cache
 	// Address is the address of the SQL listener, once Listen has been called.
 	Address string
 }
@@ -59,13 +62,15 @@ func Start(t testing.TB) *Node {
 	must(db.Run(t.Context(), txn.Options{Name: "bootstrap"}, catalog.Bootstrap))
 	must(services.Start(t.Context()))
 	t.Cleanup(services.Close)
+	cache := scancache.New(64<<20, func(int) (release func()) { return func() {} })
+	t.Cleanup(cache.Clear)
 	server, err := sql.NewServer(sql.Config{
 		DB: db, Catalog: services.Catalog, Jobs: services.Jobs, Clock: store.Clock, Node: 1, ClusterID: "test",
-		Version: "test", Logger: logger, MaxSQLMemory: 256 << 20, Admission: services.Admission,
+		Version: "test", Logger: logger, MaxSQLMemory: 256 << 20, Admission: services.Admission, ScanCache: cache,
 	})
 	must(err)
 	t.Cleanup(server.Close)
-	return &Node{SQL: server, DB: db, Catalog: services.Catalog}
+	return &Node{SQL: server, DB: db, Catalog: services.Catalog, ScanCache: cache}
 }
 
 // WireServer is the part of pgwire.Server that Listen needs.

@@ -1,0 +1,322 @@
+package exec
+
+import (
+	"bytes"
+	"context"
+
+	"github.com/cairndb/cairn/kv/keys"
+	"github.com/cairndb/cairn/kv/kvpb"
+	"github.com/cairndb/cairn/sql/plan"
+	"github.com/cairndb/cairn/sql/scancache"
+	"github.com/cairndb/cairn/sql/vector"
+	"github.com/cairndb/cairn/txn"
+	"github.com/cairndb/cairn/txn/hlc"
+)
+
+// Large scans of this node's ranges copy their entries into the scan cache, and later scans and lookups read them from
+// there. A query still sends a Scan for each span that it reads, with a kvpb.Copy. That Scan takes latches, checks the
+// lease, and is recorded in the timestamp cache and in the transaction's reads like any other. Only its rows are
+// omitted if the copy is current, so the cache has no consistency protocol of its own.
+
+const (
+	// minCachedRows is the estimated number of rows per span from which a scan uses the cache.
+	minCachedRows = 4 * vector.Size
+	// minCachedLookups is the number of lookups from which they use the cache. Each segment that they touch then counts
+	// as read, much as with txn.Batch.Coarse.
+	minCachedLookups = 128
+	// A segment has at most segmentRows entries and about pageBytes bytes.
+	segmentRows = 32 * vector.Size
+)
+
+// cacheUse says how a fetcher uses the scan cache.
+type cacheUse uint8
+
+const (
+	noCache cacheUse = iota
+	// cacheScans makes the fetcher add segments, and return their entries in cacheReader.rows instead of a page.
+	cacheScans
+	// cacheLookups makes it fill pages from existing segments.
+	cacheLookups
+)
+
+// cacheReader is the part of a fetcher that reads the scan cache.
+type cacheReader struct {
+	use  cacheUse
+	rows segmentRange
+	// current records whether the lookups of one execution may use a segment. It does not refer to the segments, which
+	// could then not be freed after their eviction.
+	execution uint64
+	current   map[segmentID]bool
+	// last is the current segment of the previous lookup, and at the position of that lookup in it.
+	last *scancache.Segment
+	at   int
+}
+
+type segmentID struct {
+	start, end string
+	at         hlc.Timestamp
+}
+
+// segmentRange stands for the entries of a segment from first to before end.
+type segmentRange struct {
+	*scancache.Segment
+	first, end int
+}
+
+// cacheUseFor returns use if the execution may use the scan cache for reads with the given lock, and otherwise noCache.
+func (rt *runtime) cacheUseFor(use cacheUse, lock plan.Locking) cacheUse {
+	if rt.env.ScanCache == nil || rt.writes || lock != (plan.Locking{}) {
+		return noCache
+	}
+	return use
+}
+
+// cacheUse returns how the scan uses the cache. first is the number of rows after which it expects to stop, or 0.
+func (s *scan) cacheUse(first int64) cacheUse {
+	n := s.node
+	if n.Cost-n.Startup < float64(minCachedRows*max(len(s.spans), 1)) || first > 0 || s.left > 0 || n.Reverse ||
+		s.offset != nil || s.source != nil {
+		return noCache
+	}
+	return s.rt.cacheUseFor(cacheScans, n.Lock)
+}
+
+// fetchCached is like fetch, but reads from the cache. It returns false if the first remaining span is not there.
+func (f *fetcher) fetchCached(ctx context.Context) (bool, error) {
+	switch {
+	case f.cache.use == cacheScans && f.spans[0].end != nil:
+		return f.scanCached(ctx)
+	case f.cache.use == cacheLookups && f.asked+len(f.spans) >= minCachedLookups:
+		return f.lookUpCached(ctx)
+	}
+	return false, nil
+}
+
+// mayBeCached reports whether the next page is likely to come from the cache, so that it should not be prefetched.
+func (f *fetcher) mayBeCached() bool {
+	if f.cache.use == noCache {
+		return false
+	}
+	s, _ := f.rt.env.ScanCache.Find(f.spans[0].start)
+	return s != nil && !s.Changed
+}
+
+// scanCached sets f.cache.rows to the first entries of the first remaining span.
+func (f *fetcher) scanCached(ctx context.Context) (ok bool, err error) {
+	span := kvpb.Span{Key: f.spans[0].start, EndKey: f.spans[0].end}
+	s, next := f.rt.env.ScanCache.Find(span.Key)
+	if s != nil {
+		span.EndKey = keys.Earlier(span.EndKey, s.Span.EndKey)
+		ok, err = f.isCurrent(ctx, s, span)
+	} else {
+		if next != nil {
+			span.EndKey = keys.Earlier(span.EndKey, next)
+		}
+		if s, err = f.copySegment(ctx, span); s != nil {
+			ok, span = true, s.Span
+		}
+	}
+	if !ok || err != nil {
+		return false, err
+	}
+	first := s.Search(span.Key, 0)
+	f.cache.rows = segmentRange{s, first, s.Search(span.EndKey, first)}
+	f.countCached(f.cache.rows)
+	if f.spans[0].start = span.EndKey; bytes.Equal(span.EndKey, f.spans[0].end) {
+		f.spans = f.spans[1:]
+	}
+	return true, nil
+}
+
+// localRanges splits a span at range boundaries, and returns the parts up to the first one that another node serves.
+func (rt *runtime) localRanges(ctx context.Context, span kvpb.Span) (local []kvpb.Span) {
+	if rt.env.RangeSpans == nil {
+		return []kvpb.Span{span}
+	}
+	for _, part := range rt.env.RangeSpans(ctx, span) {
+		if !part.Local {
+			break
+		}
+		local = append(local, part.Span)
+	}
+	return local
+}
+
+// sendCopy sends a Scan with a kvpb.Copy. If the leaseholder has ignored that, the fetcher stops using the cache.
+func (f *fetcher) sendCopy(ctx context.Context, c *kvpb.Copy, maxKeys int64) (*kvpb.Response, error) {
+	f.turn ^= 1
+	responses, err := f.rt.send(f.measured(ctx), &txn.Batch{
+		Requests: []kvpb.Request{
+			{Kind: kvpb.Scan, Key: c.Span.Key, EndKey: c.Span.EndKey, Copy: c, Buffer: &f.buffers[f.turn]},
+		},
+		MaxKeys: maxKeys, TargetBytes: pageBytes, LockTimeout: f.rt.env.LockTimeout,
+	})
+	if err != nil {
+		return nil, lockError(err, f.table)
+	}
+	if responses[0].Timestamp.IsEmpty() {
+		f.cache.use = noCache
+	}
+	return &responses[0], nil
+}
+
+// copySegment reads the beginning of a span into a new segment. It returns nil if that could not be cached.
+func (f *fetcher) copySegment(ctx context.Context, span kvpb.Span) (*scancache.Segment, error) {
+	cache, local := f.rt.env.ScanCache, f.rt.localRanges(ctx, span)
+	if len(local) == 0 || !cache.MakeRoom(2*pageBytes) || f.rt.env.Memory.available(readerBytes) < readerBytes ||
+		f.account.resize(3*pageBytes) != nil {
+		return nil, nil
+	}
+	span = local[0]
+	r, err := f.sendCopy(ctx, &kvpb.Copy{Span: span}, segmentRows)
+	if err != nil {
+		return nil, err
+	}
+	if r.Resume != nil {
+		span.EndKey = r.Resume.Key
+	}
+	s := scancache.NewSegment(span, r.Timestamp, r.Rows)
+	if !s.At.IsEmpty() {
+		cache.Add(s)
+	}
+	raise(&f.rt.footprint.pages, &f.peak, f.account.used)
+	return s, nil
+}
+
+// isCurrent reports whether the segment has exactly the entries that the query would read in a part of its span. If so,
+// the transaction has now read that part.
+func (f *fetcher) isCurrent(ctx context.Context, s *scancache.Segment, span kvpb.Span) (bool, error) {
+	if s.Changed {
+		return false, nil
+	}
+	local := f.rt.localRanges(ctx, span)
+	if len(local) == 0 || !bytes.Equal(local[len(local)-1].EndKey, span.EndKey) {
+		return false, nil
+	}
+	for _, part := range local {
+		r, err := f.sendCopy(ctx, &kvpb.Copy{Span: part, At: s.At}, 1)
+		if err != nil {
+			return false, err
+		}
+		if !r.Found {
+			if s.At.LessEq(r.Timestamp) { // Otherwise the snapshot is older than the segment, or Copy was ignored.
+				f.rt.env.ScanCache.MarkChanged(s)
+			}
+			return false, nil
+		}
+	}
+	s.Touch()
+	return true, nil
+}
+
+// lookUpCached fills the page with the entries of the first remaining spans, as far as they are in the cache.
+func (f *fetcher) lookUpCached(ctx context.Context) (ok bool, err error) {
+	for size := 0; len(f.spans) > 0 && len(f.page) < lastPageRows && size < pageBytes; ok = true {
+		span, c := &f.spans[0], &f.cache
+		s, err := f.segmentAt(ctx, span.start)
+		if err != nil && len(f.page) > 0 {
+			return true, nil // The next call meets the error again, and the page is not lost.
+		}
+		if s == nil {
+			return ok, err
+		}
+		if c.at > 0 && bytes.Compare(span.start, s.Key(c.at-1)) <= 0 {
+			c.at = 0
+		}
+		first, done := s.Search(span.start, c.at), true
+		end := first
+		if span.end != nil {
+			end = s.Search(span.end, first)
+			if done = bytes.Compare(span.end, s.Span.EndKey) <= 0; !done {
+				span.start = s.Span.EndKey
+			}
+		} else if first < s.Len() && bytes.Equal(s.Key(first), span.start) {
+			end++
+		}
+		c.at, size, f.page = first, size+s.Bytes(first, end), s.AppendEntries(f.page, first, end)
+		for range end - first {
+			f.origin = append(f.origin, f.origins[0])
+		}
+		f.countCached(segmentRange{s, first, end})
+		if done {
+			f.spans, f.origins, f.asked = f.spans[1:], f.origins[1:], f.asked+1
+		}
+	}
+	return ok, nil
+}
+
+// segmentAt returns the current segment that contains key, or nil.
+func (f *fetcher) segmentAt(ctx context.Context, key []byte) (*scancache.Segment, error) {
+	c := &f.cache
+	if c.execution != f.rt.execution {
+		c.execution, c.current, c.last = f.rt.execution, nil, nil
+	}
+	if s := c.last; s != nil && bytes.Compare(key, s.Span.EndKey) < 0 && bytes.Compare(s.Span.Key, key) <= 0 {
+		return s, nil
+	}
+	s, _ := f.rt.env.ScanCache.Find(key)
+	if s == nil {
+		return nil, nil
+	}
+	current, known := c.current[segmentID{string(s.Span.Key), string(s.Span.EndKey), s.At}]
+	if !known {
+		var err error
+		if current, err = f.isCurrent(ctx, s, s.Span); err != nil {
+			return nil, err
+		}
+		if c.current == nil {
+			c.current = map[segmentID]bool{}
+		}
+		c.current[segmentID{string(s.Span.Key), string(s.Span.EndKey), s.At}] = current
+	}
+	if !current {
+		return nil, nil
+	}
+	c.last, c.at = s, 0
+	return s, nil
+}
+
+// countCached adds entries to the statistics.
+func (f *fetcher) countCached(r segmentRange) {
+	if f.rt.env.Statistics {
+		to := f.stats()
+		to.pairs.Add(int64(r.end - r.first))
+		to.bytes.Add(int64(r.Bytes(r.first, r.end)))
+	}
+}
+
+// beginCached makes the rows that the fetcher has found in the cache the next ones to be decoded.
+func (s *scan) beginCached() error {
+	s.cached, s.fetcher.cache.rows = s.fetcher.cache.rows, segmentRange{}
+	if s.packed == nil {
+		s.packed = make([]*scancache.Column, len(s.wanted))
+	}
+	return s.rt.env.ScanCache.Columns(s.cached.Segment, s.layout, s.wanted, s.packed)
+}
+
+// decodeCached is like decode for the next entries of s.cached.
+func (s *scan) decodeCached(out *scanned) error {
+	c := &s.cached
+	n := min(c.end-c.first, vector.Size)
+	prepareVectors(out.columns, n)
+	out.Batch = vector.Batch{Columns: out.columns, Length: n}
+	located := false
+	r, err := s.decodeSelected(out, rows{n: n}, func(i int, r rows) error {
+		if packed := s.packed[i]; packed != nil {
+			packed.Read(out.columns[i], c.first, r.selection, r.n)
+			return nil
+		}
+		if !located {
+			located, s.cachedPage = true, c.AppendEntries(s.cachedPage[:0], c.first, c.first+n)
+			if err := s.entries.Locate(s.cachedPage, r.selection); err != nil {
+				return err
+			}
+		}
+		return s.entries.Column(i, out.columns[i], r.selection, r.n)
+	})
+	if out.Length, out.Selection = r.n, r.selection; err != nil && isRowError(err) {
+		err = s.decodeEach(out, c.AppendEntries(s.cachedPage[:0], c.first, c.first+n))
+	}
+	c.first += n
+	return err
+}

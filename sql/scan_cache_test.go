@@ -1,0 +1,95 @@
+package sql_test
+
+import (
+	"fmt"
+	"testing"
+
+	"github.com/cairndb/cairn/test/sqltest"
+)
+
+// TestScanCache checks that queries return the same rows from the scan cache as from storage, and that they see exactly
+// their snapshot and their own writes.
+func TestScanCache(t *testing.T) {
+	n := startNode(t)
+	a, b := n.Connect(t, ""), n.Connect(t, "")
+	sqltest.Script(t, a, `
+		CREATE TABLE t (g int, k int, v bigint, f float8, d numeric, c char(3), s text, PRIMARY KEY (g, k))`+
+		` -> CREATE TABLE
+		INSERT INTO t SELECT i / 3, i % 3, 1, nullif(i % 5, 0) / -4.0, i * 0.01, nullif(i % 4, 0), 'x' || i`+
+		` FROM generate_series(0, 5999) i -> INSERT 0 6000
+		ALTER TABLE t SPLIT AT VALUES (1000, 1) -> ALTER TABLE
+		ANALYZE t -> ANALYZE
+		SET enable_hashjoin = off; SET enable_mergejoin = off -> SET`)
+	// fill makes the cache hold the current rows.
+	fill := func() {
+		t.Helper()
+		n.ScanCache.Clear()
+		if sqltest.Rows(t, a, "SELECT sum(v) FROM t"); n.ScanCache.Bytes() < 100_000 {
+			t.Fatalf("the cache has only %d bytes", n.ScanCache.Bytes())
+		}
+	}
+	for _, query := range []string{
+		"SELECT * FROM t WHERE f < -0.5 AND c <> '1' ORDER BY g, k",
+		"SELECT count(f), count(c), sum(d), max(s) FROM t WHERE g > 100 AND s LIKE '%7'",
+		"SELECT i, t.* FROM generate_series(2100, -5, -7) i LEFT JOIN t ON g = i ORDER BY i, k",
+		"SELECT i, t.* FROM generate_series(0, 999) i JOIN t ON g = i * 37 % 2050 AND k = i % 4 ORDER BY i",
+	} {
+		n.ScanCache.Clear()
+		sqltest.Run(t, a, "BEGIN; SELECT FROM t WHERE g = 0 FOR SHARE") // Such a transaction does not use the cache.
+		want := sqltest.Rows(t, a, query)
+		if sqltest.Run(t, a, "COMMIT"); n.ScanCache.Bytes() != 0 {
+			t.Errorf("%s: a transaction with locks has filled the cache", query)
+		}
+		fill()
+		if sqltest.Rows(t, a, query) != want {
+			t.Errorf("%s: the cache returns other rows", query)
+		}
+	}
+	sqltest.Script(t, a, "SELECT 1 / (g - 1500) FROM t WHERE 1 / (g - 1500) > 0 -> 22012")
+
+	for _, query := range []string{
+		"SELECT sum(v) FROM t", "SELECT sum(v) FROM generate_series(0, 1999) i JOIN t ON g = i",
+	} {
+		total := func(want int) {
+			t.Helper()
+			sqltest.Script(t, a, fmt.Sprintf("%s -> (%d)", query, want))
+		}
+		fill()
+		sqltest.Run(t, b, "UPDATE t SET v = 2 WHERE g = 7")
+		total(6003)
+
+		fill()
+		sqltest.Run(t, a, "BEGIN; DELETE FROM t WHERE g = 7")
+		total(5997)
+		sqltest.Run(t, a, "ROLLBACK")
+		total(6003)
+
+		// The cache is newer than the snapshot.
+		sqltest.Run(t, a, "BEGIN ISOLATION LEVEL REPEATABLE READ; SELECT FROM t WHERE g = 0")
+		sqltest.Run(t, b, "UPDATE t SET v = 1 WHERE g = 7")
+		n.ScanCache.Clear()
+		sqltest.Script(t, b, "SELECT sum(v) FROM t -> (6000)")
+		total(6003)
+		sqltest.Run(t, a, "COMMIT")
+
+		// The transaction that has made the copy commits a write at the copy's timestamp.
+		sqltest.Run(t, a, "BEGIN ISOLATION LEVEL SERIALIZABLE")
+		fill()
+		sqltest.Run(t, a, "UPDATE t SET v = 2 WHERE g = 7; COMMIT")
+		total(6003)
+
+		// Reading the cache counts as reading the rows, so write skew is detected.
+		fill()
+		sqltest.Run(t, a, "BEGIN ISOLATION LEVEL SERIALIZABLE")
+		total(6003)
+		sqltest.Run(t, b, "BEGIN ISOLATION LEVEL SERIALIZABLE; SELECT sum(v) FROM t")
+		sqltest.Script(t, b, "UPDATE t SET v = 1 WHERE g = 7; COMMIT -> COMMIT")
+		sqltest.Script(t, a, "UPDATE t SET v = 2 WHERE g = 8; COMMIT -> 40001")
+		sqltest.Run(t, a, "ROLLBACK")
+	}
+
+	fill()
+	sqltest.Script(t, a, `
+		ALTER TABLE t ADD COLUMN added int DEFAULT 2 -> ALTER TABLE
+		SELECT sum(added) FROM t -> (12000)`)
+}

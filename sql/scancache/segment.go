@@ -1,0 +1,147 @@
+package scancache
+
+import (
+	"bytes"
+	"encoding/binary"
+	"slices"
+	"sync"
+	"sync/atomic"
+	"time"
+
+	"github.com/cairndb/cairn/kv/kvpb"
+	"github.com/cairndb/cairn/txn/hlc"
+)
+
+// Segment is a copy of all entries in a span of one index. It is safe for concurrent use. Its entries are immutable,
+// and contain no pointers for the garbage collector to follow.
+type Segment struct {
+	Span kvpb.Span
+	// At is the timestamp at which the entries were read.
+	At hlc.Timestamp
+	// Changed is set for a placeholder without entries. See Cache.MarkChanged.
+	Changed bool
+
+	// The key of entry i begins at data[offsets[2i]], and its value at data[offsets[2i+1]]. A last offset ends data.
+	data    []byte
+	offsets []uint32
+	// All keys begin with prefix. heads has the next eight bytes of each, so that a search rarely has to read data.
+	prefix []byte
+	heads  []uint64
+
+	used atomic.Int64 // the time of the last Touch, in Unix nanoseconds
+	// charged is the size that the cache has counted, or 0 if the segment is not in the cache. releases return that
+	// memory. Both are guarded by Cache.mu.
+	charged  int64
+	releases []func()
+
+	mu      sync.Mutex
+	columns map[columnKey]*Column // guarded by mu; nil for a column that cannot be packed
+}
+
+// segmentOverhead is roughly the size of an empty segment in bytes.
+const segmentOverhead = 512
+
+// NewSegment copies the result of a scan of span at a timestamp. The entries must take less than 4 GiB.
+func NewSegment(span kvpb.Span, at hlc.Timestamp, entries []kvpb.KeyValue) *Segment {
+	s := &Segment{Span: kvpb.Span{Key: bytes.Clone(span.Key), EndKey: bytes.Clone(span.EndKey)}, At: at}
+	if len(entries) == 0 {
+		return s
+	}
+	s.prefix = bytes.Clone(entries[0].Key)
+	for !bytes.HasPrefix(entries[len(entries)-1].Key, s.prefix) {
+		s.prefix = s.prefix[:len(s.prefix)-1]
+	}
+	size := 0
+	for i := range entries {
+		size += len(entries[i].Key) + len(entries[i].Value)
+	}
+	data, offsets := make([]byte, 0, size), make([]uint32, 0, 2*len(entries)+1)
+	s.heads = make([]uint64, len(entries))
+	for i := range entries {
+		e := &entries[i]
+		offsets = append(offsets, uint32(len(data)), uint32(len(data)+len(e.Key)))
+		data = append(append(data, e.Key...), e.Value...)
+		s.heads[i] = head(e.Key[len(s.prefix):])
+	}
+	s.data, s.offsets = data, append(offsets, uint32(size))
+	return s
+}
+
+// head returns the first eight bytes of b, padded with zeros, as a number that sorts like them.
+func head(b []byte) (h uint64) {
+	if len(b) >= 8 {
+		return binary.BigEndian.Uint64(b)
+	}
+	for i, c := range b {
+		h |= uint64(c) << (56 - 8*i)
+	}
+	return h
+}
+
+func (s *Segment) size() int64 {
+	keyBytes := len(s.Span.Key) + len(s.Span.EndKey) + cap(s.prefix)
+	return int64(segmentOverhead + keyBytes + len(s.data) + 4*len(s.offsets) + 8*len(s.heads))
+}
+
+// Touch records a use of the segment, which protects it from eviction.
+func (s *Segment) Touch() { s.used.Store(time.Now().UnixNano()) }
+
+func (s *Segment) idle() time.Duration { return time.Duration(time.Now().UnixNano() - s.used.Load()) }
+
+// Len returns the number of entries.
+func (s *Segment) Len() int { return len(s.heads) }
+
+// Bytes returns the size of the keys and values of the entries from first to before end.
+func (s *Segment) Bytes(first, end int) int {
+	if first == end {
+		return 0
+	}
+	return int(s.offsets[2*end] - s.offsets[2*first])
+}
+
+// Key returns the key of entry i, which must not be modified.
+func (s *Segment) Key(i int) []byte {
+	return s.data[s.offsets[2*i]:s.offsets[2*i+1]:s.offsets[2*i+1]]
+}
+
+// Entry returns entry i without its timestamp. The key and the value must not be modified.
+func (s *Segment) Entry(i int) kvpb.KeyValue {
+	at := s.offsets[2*i : 2*i+3]
+	return kvpb.KeyValue{Key: s.data[at[0]:at[1]:at[1]], Value: s.data[at[1]:at[2]:at[2]]}
+}
+
+// Search returns the number of entries whose keys are less than key. All entries before from must be among them. The
+// search is faster if the result is close to from.
+func (s *Segment) Search(key []byte, from int) int {
+	rest, ok := bytes.CutPrefix(key, s.prefix)
+	switch {
+	case ok:
+	case bytes.Compare(key, s.prefix) < 0:
+		return 0
+	default:
+		return s.Len()
+	}
+	h := head(rest)
+	less := func(i int) bool { return s.heads[i] < h || s.heads[i] == h && bytes.Compare(s.Key(i), key) < 0 }
+	low, high := from, from
+	for step := 1; high < s.Len() && less(high); step *= 4 {
+		low, high = high+1, high+step
+	}
+	for high = min(high, s.Len()); low < high; {
+		if middle := int(uint(low+high) / 2); less(middle) {
+			low = middle + 1
+		} else {
+			high = middle
+		}
+	}
+	return low
+}
+
+// AppendEntries appends the entries from first to before end.
+func (s *Segment) AppendEntries(to []kvpb.KeyValue, first, end int) []kvpb.KeyValue {
+	to = slices.Grow(to, end-first)
+	for i := first; i < end; i++ {
+		to = append(to, s.Entry(i))
+	}
+	return to
+}
