@@ -45,6 +45,9 @@ func (r *Router) commitLocal(ctx context.Context, b *kvpb.BatchRequest) (*kvpb.B
 	return committer.CommitLocal(ctx, b, ranges)
 }
 
+// IsLocalOnly reports whether the range of a key is known to have its only replica on this node.
+func (r *Router) IsLocalOnly(key []byte) bool { return r.isLocalOnly(r.cache.lookup(key)) }
+
 // isLocalOnly reports whether the cached descriptor shows that a range's only replica is on this node.
 func (r *Router) isLocalOnly(known *cachedRange) bool {
 	return known != nil && len(known.descriptor.Replicas) == 1 && known.descriptor.Replicas[0].Node == r.config.Node

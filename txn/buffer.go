@@ -43,6 +43,7 @@ type writeBuffer struct {
 	sizeBytes int
 	newest    int32          // no write has a higher sequence number
 	hint      btree.PathHint // speeds up searches, because a batch's keys are adjacent and ordered
+	probe     *bufferedKey   // the search key of get, which would otherwise allocate one
 }
 
 // bufferedOverhead estimates the memory of a buffered key apart from its bytes, including its tree slot and allocator
@@ -55,8 +56,17 @@ func (b *writeBuffer) get(key []byte) *bufferedKey {
 	if b.empty() {
 		return nil
 	}
-	k, _ := b.keys.GetHint(&bufferedKey{key: key}, &b.hint)
+	b.probe.key = key
+	k, _ := b.keys.GetHint(b.probe, &b.hint)
 	return k
+}
+
+// dataBytes returns an upper bound for the size of the buffered keys and values.
+func (b *writeBuffer) dataBytes() int {
+	if b.empty() {
+		return 0
+	}
+	return b.sizeBytes - b.keys.Len()*bufferedOverhead
 }
 
 // put buffers a write of key. If the key's previous write has a sequence number above keepUpTo, no read view or
@@ -66,17 +76,18 @@ func (b *writeBuffer) put(key, value []byte, sequence, keepUpTo int32, weak bool
 	if b.keys == nil {
 		b.keys = btree.NewBTreeGOptions(func(a, b *bufferedKey) bool { return bytes.Compare(a.key, b.key) < 0 },
 			btree.Options{NoLocks: true, Degree: 16})
+		b.probe = new(bufferedKey)
 	}
 	b.newest = max(b.newest, sequence)
-	k := b.get(key)
-	if k == nil {
-		k = &bufferedKey{key: key, weak: weak}
-		k.first[0] = bufferedValue{sequence, value}
-		k.versions = k.first[:]
-		b.keys.SetHint(k, &b.hint)
+	// Most keys are new, so insert without searching first, and put the old entry back if there was one.
+	added := &bufferedKey{key: key, weak: weak, first: [1]bufferedValue{{sequence, value}}}
+	added.versions = added.first[:]
+	k, existed := b.keys.SetHint(added, &b.hint)
+	if !existed {
 		b.sizeBytes += len(key) + len(value) + bufferedOverhead
 		return
 	}
+	b.keys.SetHint(k, &b.hint)
 	k.weak = k.weak && weak
 	if last := &k.versions[len(k.versions)-1]; last.sequence > keepUpTo {
 		b.sizeBytes += len(value) - len(last.value)

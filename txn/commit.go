@@ -21,12 +21,13 @@ func (t *Txn) Commit(ctx context.Context) error {
 
 // commitWith commits the transaction together with a batch of point writes.
 func (t *Txn) commitWith(ctx context.Context, b *Batch) ([]kvpb.Response, error) {
+	defer t.releaseLargeBuffer()
 	t.mu.Lock()
 	if err := t.usableLocked(); err != nil {
 		t.mu.Unlock()
 		return nil, err
 	}
-	if len(t.flushes) > 0 || t.buffer.sizeBytes+requestBytes(b.Requests) > maxCommitBytes {
+	if len(t.flushes) > 0 || t.buffer.dataBytes()+requestBytes(b.Requests) > maxCommitBytes {
 		t.mu.Unlock()
 		return t.commitLarge(ctx, b)
 	}
@@ -61,11 +62,7 @@ func (t *Txn) commitWith(ctx context.Context, b *Batch) ([]kvpb.Response, error)
 	hadIntents, lastIntentSeq := t.hasIntents, t.lastIntentSeq
 	if len(requests) > 0 {
 		t.beginIntentsLocked(requests[0].Key)
-		for i := range requests {
-			if !t.locks.endsWith(requests[i].Key) {
-				t.locks.add(kvpb.Span{Key: requests[i].Key})
-			}
-		}
+		t.locks.addWrites(requests[:len(direct)], &t.buffer)
 		// beginIntentsLocked has set hasIntents, but the commit's writes have not been sent yet. Restore it, so that
 		// exchange can still let the server move the read timestamp (a server-side refresh).
 		t.hasIntents = hadIntents
@@ -461,6 +458,7 @@ func awaitRelease(ctx context.Context, done <-chan struct{}) {
 // Rollback aborts the transaction. It waits briefly for its locks to be released, which otherwise continues in the
 // background. It returns nil unless ctx has ended.
 func (t *Txn) Rollback(ctx context.Context) error {
+	defer t.releaseLargeBuffer()
 	t.mu.Lock()
 	if t.ended {
 		t.mu.Unlock()

@@ -8,6 +8,7 @@ import (
 	"math/rand/v2"
 	"slices"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/cairndb/cairn/kv"
@@ -32,6 +33,9 @@ type Config struct {
 	OnRestart func()
 	// BufferBytes is the size at which a transaction's write buffer is flushed as intents. The default is 4 MiB.
 	BufferBytes int
+	// LargeBufferBytes is the size up to which the buffer of one transaction at a time may grow instead; see
+	// large_buffer.go. Zero means that none may.
+	LargeBufferBytes int
 }
 
 // DB begins transactions. It is safe for concurrent use. Close it before its
@@ -42,6 +46,8 @@ type DB struct {
 	resolver   resolver
 	barrier    barrier
 	flushes    sync.WaitGroup // the background flushes of all transactions
+	// largeBuffer is the transaction whose write buffer may exceed BufferBytes, or nil.
+	largeBuffer atomic.Pointer[Txn]
 }
 
 // NewDB returns a DB whose background work runs until Close.

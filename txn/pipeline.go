@@ -65,6 +65,7 @@ func (t *Txn) startFlush(ctx context.Context) error {
 	t.db.flushes.Go(func() {
 		defer close(f.done)
 		defer f.cancel()
+		defer t.releaseLargeBuffer()
 		defer stop()
 		if err := t.sendFlush(flushCtx, &f.buffer, checks); err != nil {
 			t.flushFailed(id, epoch, err)

@@ -284,6 +284,7 @@ func (t *Txn) lockBeforeLocked(requests []kvpb.Request) {
 		t.anchorLocked(q.Key)
 		switch q.Kind {
 		case kvpb.Get:
+			t.lockedKeys++
 			if !t.locks.endsWith(q.Key) {
 				t.locks.add(kvpb.Span{Key: q.Key})
 			}
@@ -303,6 +304,9 @@ func (t *Txn) lockAfterLocked(requests []kvpb.Request, responses []kvpb.Response
 		q := &requests[i]
 		if q.Lock == kvpb.LockNone || q.Kind != kvpb.Scan && q.Kind != kvpb.ReverseScan {
 			continue
+		}
+		if responses != nil {
+			t.lockedKeys += len(responses[i].Rows)
 		}
 		if responses == nil || len(responses[i].Rows) > maxLockedKeys {
 			t.locks.add(kvpb.Span{Key: q.Key, EndKey: q.EndKey})
@@ -408,7 +412,7 @@ func (t *Txn) sendBuffered(ctx context.Context, b *Batch) ([]kvpb.Response, erro
 	}
 	t.mu.Lock()
 	responses, err := t.applyLocked(b, &p, got)
-	full := t.buffer.sizeBytes > t.db.config.BufferBytes
+	full := t.mustFlushLocked()
 	t.mu.Unlock()
 	if err != nil {
 		return nil, err

@@ -86,6 +86,26 @@ func (s *spanSet) addBuffer(b *writeBuffer) {
 	end()
 }
 
+// addWrites adds the keys that a commit writes, which are those of the requests and of the buffer. It lists them
+// individually unless the set would have to join them anyway.
+func (s *spanSet) addWrites(requests []kvpb.Request, b *writeBuffer) {
+	addKey := func(key []byte) {
+		if !s.endsWith(key) {
+			s.add(kvpb.Span{Key: key})
+		}
+	}
+	for i := range requests {
+		addKey(requests[i].Key)
+	}
+	switch {
+	case b.empty():
+	case b.keys.Len()*spanOverhead > s.maxBytes():
+		s.addBuffer(b)
+	default:
+		b.keys.Scan(func(k *bufferedKey) bool { addKey(k.key); return true })
+	}
+}
+
 func (s *spanSet) empty() bool { return len(s.spans) == 0 }
 
 func (s *spanSet) reset() { *s = spanSet{version: s.version + 1, bound: s.bound} }

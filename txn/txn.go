@@ -80,6 +80,7 @@ type Txn struct {
 	hasIntents    bool
 	lastIntentSeq int32
 	inFlight      int // the number of batches in flight
+	lockedKeys    int // the number of keys that locking reads have asked for, including repetitions
 	flushes       []*pipelinedFlush
 
 	// names has the strongest lock that LockNames has requested on each name. lateNames are the names that it has

@@ -370,7 +370,8 @@ func (n *Node) startSQL(ctx, running context.Context) error {
 		}
 	}
 	n.db = txn.NewDB(txn.Config{Sender: n.router, Clock: n.clock, Node: n.identity.Node, Logger: n.config.Logger,
-		Version: n.version, ClockPeers: n.clockPeers, OnCommit: n.timings.commit, OnRestart: n.timings.restart})
+		Version: n.version, ClockPeers: n.clockPeers, OnCommit: n.timings.commit, OnRestart: n.timings.restart,
+		LargeBufferBytes: int(min(n.config.MaxSQLMemory.Resolve()/32, 32<<20))})
 	n.services = schemachange.NewServices(n.db, n.identity.Node, n.config.Logger)
 	n.services.Jobs.SetPeers(peers{n})
 	if n.identity.Bootstrapping {

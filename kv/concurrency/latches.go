@@ -2,6 +2,8 @@ package concurrency
 
 import (
 	"bytes"
+	"slices"
+	"sort"
 
 	"github.com/tidwall/btree"
 
@@ -71,6 +73,28 @@ type latches struct {
 	// points holds the remaining point latches, ordered by key and arrival. It is allocated on first use.
 	points *btree.BTreeG[*heldLatch]
 	hint   btree.PathHint // speeds up points, because a request's keys are adjacent and sorted
+	// runs holds the guards whose latches begin with many ascending keys, as those of bulk writes do. Such a run
+	// (Guard.run) is searched where it is, instead of being inserted into points.
+	runs []*Guard
+}
+
+// minRun is the number of ascending point latches from which they are kept as a run.
+const minRun = 64
+
+// leadingRun returns the point latches with ascending keys at the start of all, or nil if there are too few.
+func leadingRun(all []heldLatch) []heldLatch {
+	if len(all) < minRun {
+		return nil
+	}
+	n := 0
+	for n < len(all) && len(all[n].Span.EndKey) == 0 &&
+		(n == 0 || bytes.Compare(all[n-1].Span.Key, all[n].Span.Key) <= 0) {
+		n++
+	}
+	if n < minRun {
+		return nil
+	}
+	return all[:n]
 }
 
 // fewLatches is the number of latches up to which a linear search is faster than a tree.
@@ -97,7 +121,10 @@ func (l *latches) insert(g *Guard, waits []*Guard) []*Guard {
 		h := &g.latches[i]
 		waits = l.conflicts(h, waits)
 	}
-	for i := range g.latches {
+	if g.run = leadingRun(g.latches); g.run != nil {
+		l.runs = append(l.runs, g)
+	}
+	for i := len(g.run); i < len(g.latches); i++ {
 		h := &g.latches[i]
 		if h.listed = len(h.Span.EndKey) > 0 || len(l.list)+len(g.latches)-i <= fewLatches; h.listed {
 			h.position, l.list = len(l.list), append(l.list, h)
@@ -116,6 +143,14 @@ func (l *latches) conflicts(h *heldLatch, waits []*Guard) []*Guard {
 	for _, other := range l.list {
 		if h.conflictsWith(other) && overlaps(h.Span, other.Span) {
 			waits = h.guard.meet(other, waits)
+		}
+	}
+	for _, g := range l.runs {
+		at := sort.Search(len(g.run), func(i int) bool { return bytes.Compare(g.run[i].Span.Key, h.Span.Key) >= 0 })
+		for ; at < len(g.run) && contains(h.Span, g.run[at].Span.Key); at++ {
+			if h.conflictsWith(&g.run[at]) {
+				waits = h.guard.meet(&g.run[at], waits)
+			}
 		}
 	}
 	if l.points == nil || l.points.Len() == 1 {
@@ -154,7 +189,10 @@ func (g *Guard) meet(other *heldLatch, waits []*Guard) []*Guard {
 }
 
 func (l *latches) remove(g *Guard) {
-	for i := range g.latches {
+	if g.run != nil {
+		l.runs = slices.DeleteFunc(l.runs, func(other *Guard) bool { return other == g })
+	}
+	for i := len(g.run); i < len(g.latches); i++ {
 		h := &g.latches[i]
 		if !h.listed {
 			l.points.DeleteHint(h, &l.hint)

@@ -58,6 +58,7 @@ type Guard struct {
 	// The following fields are guarded by manager.mu.
 
 	latches []heldLatch
+	run     []heldLatch // a prefix of latches; see latches.runs
 	latched bool
 	skipped []string      // the keys whose latches SkipsWriters has passed; sorted
 	done    chan struct{} // closed when the latches are released; allocated by the first waiter
@@ -207,6 +208,9 @@ func (m *Manager) Init(c Config) {
 	m.pushes.init()
 }
 
+// maxPooledLatches is the number of latches above which a guard is not reused, so that their memory is freed.
+const maxPooledLatches = 16 << 10
+
 var guards = sync.Pool{New: func() any { return new(Guard) }}
 
 // Sequence waits until no earlier request or lock conflicts with r. It returns a guard that blocks conflicting later
@@ -257,7 +261,7 @@ func (m *Manager) latchAndScan(ctx context.Context, g *Guard) (decision, error) 
 		g.arrival = m.arrivals
 	}
 	m.unlatchLocked(g) // The caller may be sequencing again without a conflict.
-	g.latches, g.skipped = g.latches[:0], nil
+	g.latches, g.skipped = slices.Grow(g.latches[:0], len(g.request.Latches)), nil
 	for _, l := range g.request.Latches {
 		g.latches = append(g.latches, heldLatch{Latch: l, guard: g})
 	}
@@ -343,6 +347,9 @@ func (m *Manager) Finish(g *Guard) {
 		m.table.leave(g)
 	}
 	m.mu.Unlock()
+	if len(g.latches) > maxPooledLatches {
+		return
+	}
 	for i := range g.latches {
 		g.latches[i] = heldLatch{}
 	}

@@ -253,7 +253,8 @@ func (x *execution) declare() {
 	q := &x.request
 	clear(q.Latches)
 	clear(q.Locks)
-	q.Latches, q.Locks = q.Latches[:0], q.Locks[:0]
+	q.Latches = slices.Grow(q.Latches[:0], len(x.batch.Requests))
+	q.Locks = slices.Grow(q.Locks[:0], len(x.batch.Requests))
 	q.Txn, q.Wait, q.LockTimeout, q.Yields = x.txn, x.batch.Wait, x.batch.LockTimeout, x.batch.Yields
 	q.AwaitsChanges, q.ReadOnly, q.SkipsWriters = x.batch.AwaitsChanges, !x.info.writes, x.skipsWriters()
 	// A pushed transaction must also be moved out of the uncertainty interval.

@@ -6,6 +6,7 @@ import (
 	"encoding/binary"
 	"errors"
 	"fmt"
+	"slices"
 
 	"github.com/cockroachdb/pebble/v2"
 
@@ -728,6 +729,7 @@ func (x *execution) evaluateOnce() error {
 		// The writes of a staging commit must be intents, like its in-flight writes.
 		x.writer.Direct = x.info.end.Commit && len(x.info.end.InFlightWrites) == 0
 	}
+	x.effects.written = slices.Grow(x.effects.written, len(x.batch.Requests))
 	for i := range x.batch.Requests {
 		if err := x.evaluate(i); err != nil {
 			return &requestError{i, err}

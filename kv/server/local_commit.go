@@ -105,9 +105,13 @@ func (c *commit) subBatchOf(id kvpb.RangeID, header *kvpb.Header) *subBatch {
 
 func (c *commit) splitByRange(b *kvpb.BatchRequest, ranges []kvpb.RangeID) {
 	c.subBatchOf(ranges[len(ranges)-1], &b.Header)
-	for i, id := range ranges {
-		h := c.subBatchOf(id, &b.Header)
-		h.requests.Requests, h.indexes = append(h.requests.Requests, b.Requests[i]), append(h.indexes, i)
+	for i := 0; i < len(ranges); {
+		h, first := c.subBatchOf(ranges[i], &b.Header), i
+		for ; i < len(ranges) && ranges[i] == ranges[first]; i++ {
+			h.indexes = append(h.indexes, i)
+		}
+		// The extra slot is for the EndTxn.
+		h.requests.Requests = append(slices.Grow(h.requests.Requests, i-first+1), b.Requests[first:i]...)
 	}
 }
 
@@ -173,6 +177,7 @@ func (c *commit) propose() (proposed bool, err error) {
 	}
 	committed := &kvpb.ResolveArgs{Txn: anchor.txn.TxnMeta, Status: kvpb.Committed}
 	for _, h := range c.subBatches[1:] {
+		h.effects.resolved = slices.Grow(h.effects.resolved, len(h.batch.Requests))
 		for i := range h.batch.Requests {
 			h.effects.resolved = append(h.effects.resolved, resolution{committed, spanOf(&h.batch.Requests[i])})
 		}
@@ -187,6 +192,9 @@ func (c *commit) release() {
 			x.finish()
 			x.replica.release()
 			x.release()
+		}
+		if len(h.indexes) > maxPooledRequests {
+			*h = subBatch{}
 		}
 		clear(h.requests.Requests)
 		clear(h.responses)

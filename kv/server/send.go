@@ -238,7 +238,13 @@ func newExecution(s *Server, r *replica, b *kvpb.BatchRequest) *execution {
 	return x
 }
 
+// maxPooledRequests is the size of a batch above which its buffers are not reused, so that their memory is freed.
+const maxPooledRequests = 16 << 10
+
 func (x *execution) release() {
+	if len(x.batch.Requests) > maxPooledRequests {
+		return
+	}
 	x.effects.reset()
 	clear(x.request.Latches)
 	clear(x.request.Locks)
