@@ -23,6 +23,7 @@ import (
 	"encoding/binary"
 	"encoding/json"
 	"fmt"
+	"slices"
 	"time"
 
 	"github.com/cairndb/cairn/kv"
@@ -97,6 +98,32 @@ func (p *Policy) TTL(span kvpb.Span) time.Duration {
 		}
 	}
 	return max(longest, p.Default)
+}
+
+// Overridden returns the parts of a range's span that belong to tables whose TTL is shorter than the range's, in key
+// order. Their TTL applies only once they have ranges of their own.
+func (p *Policy) Overridden(span kvpb.Span) (parts []kvpb.Span) {
+	applied := p.TTL(span)
+	for table, ttl := range p.Tables {
+		if of := tableSpan(table); ttl < applied && overlap(of, span) {
+			parts = append(parts, kvpb.Span{
+				Key: keys.Later(of.Key, span.Key), EndKey: keys.Earlier(of.EndKey, span.EndKey),
+			})
+		}
+	}
+	slices.SortFunc(parts, func(a, b kvpb.Span) int { return bytes.Compare(a.Key, b.Key) })
+	return parts
+}
+
+// ShortestTTL returns the shortest GC TTL of the tables in a range's span.
+func (p *Policy) ShortestTTL(span kvpb.Span) time.Duration {
+	shortest := p.TTL(span)
+	for table, ttl := range p.Tables {
+		if ttl < shortest && overlap(tableSpan(table), span) {
+			shortest = ttl
+		}
+	}
+	return shortest
 }
 
 func tableSpan(table uint32) kvpb.Span {

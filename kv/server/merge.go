@@ -497,7 +497,7 @@ func (s *Server) processMerge(ctx context.Context, id kvpb.RangeID) (again time.
 		if !mayMerge(
 			r.raft.Descriptor(), &info.Descriptor, bytes,
 			weightedLoad(mine.Reads+other.Reads, mine.Writes+other.Writes), s.MaxRangeBytes, s.SplitRate,
-		) {
+		) || s.mergeOverridesTTL(r.raft.Descriptor(), &info.Descriptor) {
 			return nil
 		}
 		if _, err := r.serve(ctx, hlc.Timestamp{}); err != nil {

@@ -2,6 +2,8 @@ package server
 
 import (
 	"context"
+	"errors"
+	"slices"
 	"sync"
 	"sync/atomic"
 	"time"
@@ -54,7 +56,7 @@ func (s *Server) policyFor(ctx context.Context, r *replica) (*retention.Policy, 
 	return policy, nil
 }
 
-// ttl returns the range's GC TTL according to the cached policy.
+// ttl returns the shortest GC TTL of the range's tables according to the cached policy. It paces the collections.
 func (s *Server) ttl(r *replica) time.Duration { return s.ttlOf(r.raft.Descriptor()) }
 
 func (s *Server) ttlOf(d *kvpb.RangeDescriptor) time.Duration {
@@ -62,7 +64,7 @@ func (s *Server) ttlOf(d *kvpb.RangeDescriptor) time.Duration {
 	if policy == nil {
 		return s.GCTTL
 	}
-	return policy.TTL(kvpb.Span{Key: d.Start, EndKey: d.End})
+	return policy.ShortestTTL(kvpb.Span{Key: d.Start, EndKey: d.End})
 }
 
 func rangeSpan(r *replica) kvpb.Span {
@@ -115,6 +117,9 @@ func (s *Server) cleanVersions(ctx context.Context, r *replica, now hlc.Timestam
 	if err != nil {
 		return err
 	}
+	if err := s.splitOffGarbage(ctx, r, policy, now); err != nil {
+		return err
+	}
 	span := rangeSpan(r)
 	threshold := policy.Threshold(span, now)
 	if threshold.IsEmpty() {
@@ -127,11 +132,7 @@ func (s *Server) cleanVersions(ctx context.Context, r *replica, now hlc.Timestam
 	}
 	due, remaining := now, int64(0)
 	for {
-		w := mvcc.Writer{Reader: mvcc.NewReader(s.Engines.State, false)}
-		g, err := w.CollectGarbage(span, threshold, gcChunk)
-		if closeErr := w.Close(); err == nil {
-			err = closeErr
-		}
+		g, err := s.findGarbage(span, threshold)
 		if err != nil {
 			return err
 		}
@@ -155,6 +156,52 @@ func (s *Server) cleanVersions(ctx context.Context, r *replica, now hlc.Timestam
 			return err
 		}
 	}
+}
+
+// findGarbage describes the garbage in the first chunk of a span.
+func (s *Server) findGarbage(span kvpb.Span, threshold hlc.Timestamp) (mvcc.Garbage, error) {
+	w := mvcc.Writer{Reader: mvcc.NewReader(s.Engines.State, false)}
+	g, err := w.CollectGarbage(span, threshold, gcChunk)
+	return g, errors.Join(err, w.Close())
+}
+
+// splitOffGarbage gives a table a range of its own if it has many expired versions that the range must otherwise keep.
+// A range has one GC threshold, which follows the longest TTL of its data.
+func (s *Server) splitOffGarbage(ctx context.Context, r *replica, policy *retention.Policy, now hlc.Timestamp) error {
+	// Going from right to left leaves the remaining tables in r.
+	for _, table := range slices.Backward(policy.Overridden(rangeSpan(r))) {
+		threshold, expired := policy.Threshold(table, now), int64(0)
+		for rest := table; rest.Key != nil && expired < fewVersions; {
+			g, err := s.findGarbage(rest, threshold)
+			if err == nil && g.Resume != nil {
+				err = sleep(ctx, chunkPause)
+			}
+			if err != nil {
+				return err
+			}
+			rest.Key, expired = g.Resume, expired+g.Versions
+		}
+		if expired < fewVersions {
+			continue
+		}
+		for _, key := range [][]byte{table.EndKey, table.Key} {
+			if err := s.splitWithin(ctx, r, key); err != nil {
+				return err
+			}
+		}
+	}
+	return nil
+}
+
+// mergeOverridesTTL reports whether merging two ranges would undo splitOffGarbage, according to the cached policy.
+func (s *Server) mergeOverridesTTL(left, right *kvpb.RangeDescriptor) bool {
+	p := s.retention.policy.Load()
+	if p == nil {
+		return false
+	}
+	ttl := func(start, end []byte) time.Duration { return p.TTL(kvpb.Span{Key: start, EndKey: end}) }
+	shorter := min(ttl(left.Start, left.End), ttl(right.Start, right.End))
+	return shorter < p.Default && shorter < ttl(left.Start, right.End)
 }
 
 // maxGarbage limits the versions that one GarbageCollect request examines.

@@ -186,6 +186,38 @@ func TestTablesHaveTheirOwnTTL(t *testing.T) {
 		})
 }
 
+// TestShortTTLInASharedRange checks that a table's garbage is collected after its own TTL, although the table shares
+// its range with data that has a longer one, and that the ranges are not merged again.
+func TestShortTTLInASharedRange(t *testing.T) {
+	withRoutedStore(t, func(c *Config) { c.GCTTL, c.MergeAfter = time.Hour, time.Minute },
+		func(c *testCluster, n *testNode, ctx context.Context) {
+			put := func(key []byte, value string) {
+				if err := c.put(ctx, string(key), value); err != nil {
+					c.t.Fatal(err)
+				}
+			}
+			long, busy, quiet := append(keys.Table(100), 1), append(keys.Table(101), 1), append(keys.Table(102), 1)
+			for _, table := range []uint32{101, 102} {
+				put(keys.Retention(table), string(binary.AppendUvarint(nil, 60)))
+			}
+			put(long, "old")
+			put(quiet, "old")
+			at := n.clock.Now()
+			put(long, "new")
+			for i := range 3000 {
+				put(busy, fmt.Sprint(i))
+			}
+			time.Sleep(30 * time.Minute)
+			raft, _ := n.server.store.ReplicaFor(busy)
+			if d, versions := raft.Descriptor(), raft.Statistics().VersionCount; versions != 1 || d.Contains(quiet) {
+				c.t.Errorf("the range from %x to %x has %d versions", d.Start, d.End, versions)
+			}
+			if got, err := n.getAt(ctx, string(long), at); err != nil || got != "old" {
+				c.t.Errorf("the table with the longer TTL reads as %q, %v", got, err)
+			}
+		})
+}
+
 // TestIdleRangesAreCleaned checks garbage collection of a range without recent requests.
 func TestIdleRangesAreCleaned(t *testing.T) {
 	withRoutedStore(t, func(c *Config) { c.GCTTL = 5 * time.Minute },
