@@ -288,3 +288,213 @@ TRUNCATE scratch;
 INSERT INTO scratch SELECT i, i % 100, 'note' FROM generate_series(1, 60000) i;
 ANALYZE scratch;
 DELETE FROM scratch WHERE id <= 50000
+-- Django: iexact
+SELECT * FROM accounts WHERE upper(username::text) = upper($[NAME#20000]) LIMIT 21
+-- Django: startswith
+SELECT * FROM accounts WHERE username::text LIKE $[name1#999%] ORDER BY username LIMIT 20
+-- partial unique lower
+SELECT * FROM accounts WHERE lower(email) = $[mail#9@d1.org] AND deleted_at IS NULL ORDER BY id LIMIT 1
+-- jsonb expression
+SELECT id FROM accounts WHERE profile->>'ext' = $[x#20000]
+-- jsonb unindexed filter
+SELECT count(*) FROM accounts WHERE profile->>'country' = $[c#59] AND (profile->>'age')::int > 30
+-- order by expression
+SELECT id, last_name FROM accounts ORDER BY lower(last_name) LIMIT 25
+-- order by coalesce
+SELECT id, title FROM posts ORDER BY coalesce(published_at, created_at) DESC LIMIT 25
+-- max of expression
+SELECT max(coalesce(published_at, created_at)) FROM posts
+-- order by two and id
+SELECT * FROM accounts WHERE deleted_at IS NULL ORDER BY last_name, first_name, id LIMIT 25 OFFSET 100
+-- nullable desc
+SELECT * FROM accounts WHERE last_login IS NOT NULL ORDER BY last_login DESC LIMIT 25
+-- Django: count distinct subquery
+SELECT count(*) FROM (SELECT DISTINCT p.id, p.title FROM posts p JOIN likes l ON l.post_id = p.id
+WHERE p.author_id = $[#8000]) s
+-- Django: annotate count
+SELECT a.id, a.username, count(p.id) n FROM accounts a LEFT JOIN posts p ON p.author_id = a.id
+WHERE a.tenant_id = md5($[t#50])::uuid GROUP BY a.id ORDER BY n DESC LIMIT 10
+-- Django: exists annotate
+SELECT p.id, EXISTS (SELECT 1 AS a FROM likes u0 WHERE u0.post_id = p.id AND u0.account_id = $[#20000] LIMIT 1)
+FROM posts p WHERE tenant_id = md5($[t#50])::uuid ORDER BY created_at DESC LIMIT 20
+-- Django: exists limit filter
+SELECT count(*) FROM accounts a WHERE EXISTS (SELECT 1 AS a FROM posts u0 WHERE u0.author_id = a.id
+AND u0.status = 'draft' LIMIT 1)
+-- Django: exclude
+SELECT * FROM posts p WHERE NOT (p.id IN (SELECT u1.post_id FROM likes u1 WHERE u1.account_id = $[#20000]))
+ORDER BY id DESC LIMIT 20
+-- Django: subquery latest
+SELECT a.id, (SELECT u0.title FROM posts u0 WHERE u0.author_id = a.id ORDER BY u0.created_at DESC LIMIT 1)
+FROM accounts a ORDER BY a.id LIMIT 50
+-- Django: bulk_update
+UPDATE posts SET views = CASE WHEN id = 1 THEN 5 WHEN id = 2 THEN 6 WHEN id = 3 THEN #100 ELSE NULL END WHERE id IN (1,2,3)
+-- prefetch of 500
+SELECT * FROM likes WHERE post_id IN (#30000 @500)
+-- prefetch of 1000 keys
+SELECT * FROM accounts WHERE id IN (#20000 @1000)
+-- feed IN
+SELECT * FROM posts WHERE author_id IN (SELECT followee_id FROM follows WHERE follower_id = $[#2000])
+ORDER BY published_at DESC LIMIT 20
+-- feed OR self
+SELECT id FROM posts WHERE author_id = $[#2000] OR author_id IN (SELECT followee_id FROM follows WHERE follower_id = $1)
+ORDER BY id DESC LIMIT 20
+-- friends of friends
+SELECT b.followee_id, count(*) FROM follows a JOIN follows b ON b.follower_id = a.followee_id
+WHERE a.follower_id = $[#2000] AND NOT EXISTS (SELECT FROM follows c WHERE c.follower_id = $1
+AND c.followee_id = b.followee_id) GROUP BY 1 ORDER BY 2 DESC LIMIT 10
+-- intersect
+SELECT followee_id FROM follows WHERE follower_id = $[#2000] INTERSECT SELECT followee_id FROM follows
+WHERE follower_id = $[#2000]
+-- Prisma: relation in
+SELECT p.id, p.title FROM posts p WHERE p.id IN (SELECT t0.id FROM posts t0 JOIN accounts j0 ON j0.id = t0.author_id
+WHERE j0.is_staff = false AND t0.id IS NOT NULL) AND p.id = $[#50000]
+-- Prisma: relation in range
+SELECT p.id FROM posts p WHERE p.author_id = $[#8000] AND (p.id) IN (SELECT t0.post_id
+FROM likes t0 JOIN accounts j0 ON j0.id = t0.account_id WHERE j0.deleted_at IS NULL AND t0.post_id IS NOT NULL)
+-- Prisma: cursor
+SELECT id, title FROM posts WHERE published_at <= (SELECT published_at FROM posts WHERE id = $[#4000]*10+1)
+ORDER BY published_at DESC LIMIT $[20] OFFSET $[1]
+-- Prisma: count relation
+SELECT a.id, coalesce(c.n, 0) FROM accounts a LEFT JOIN (SELECT author_id, count(*) n FROM posts WHERE 1=1
+GROUP BY author_id) c ON a.id = c.author_id WHERE 1=1 ORDER BY a.id LIMIT $[20] OFFSET $[0]
+-- Prisma: count offset
+SELECT count(*) FROM (SELECT id FROM posts WHERE tenant_id = md5($[t#50])::uuid OFFSET $[0]) sub
+-- Prisma: every
+SELECT id FROM accounts a WHERE a.id NOT IN (SELECT author_id FROM posts WHERE NOT status = 'published'
+AND author_id IS NOT NULL) ORDER BY id LIMIT 20
+-- PostgREST: embed
+WITH pgrst_source AS (SELECT p.id, p.title, row_to_json(a.*) AS author, coalesce(l.l, '[]') AS likes FROM posts p
+LEFT JOIN LATERAL (SELECT username FROM accounts WHERE id = p.author_id) a ON true
+LEFT JOIN LATERAL (SELECT json_agg(x) l FROM (SELECT account_id FROM likes WHERE post_id = p.id) x) l ON true
+WHERE p.tenant_id = md5($[t#50])::uuid ORDER BY p.created_at DESC LIMIT $[20] OFFSET $[0]) SELECT null::bigint,
+count(t), coalesce(json_agg(t), '[]') FROM (SELECT * FROM pgrst_source) t
+-- PostgREST: upsert json
+WITH s AS (INSERT INTO stats SELECT b.* FROM (SELECT json_build_array(json_build_object('post_id', $[#1000]::int, 'day',
+'2024-01-05', 'hits', 3)) j) p, LATERAL (SELECT * FROM json_populate_recordset(null::stats, p.j)) b
+ON CONFLICT (post_id, day) DO UPDATE SET hits = excluded.hits RETURNING *) SELECT json_agg(s) FROM s
+-- Hasura: nested exists
+SELECT coalesce(json_agg(r), '[]') FROM (SELECT id, title FROM posts p WHERE EXISTS (SELECT 1 FROM accounts a
+WHERE a.id = p.author_id AND EXISTS (SELECT 1 FROM tenants t WHERE t.id = a.tenant_id AND t.slug = $[tenant#50]))
+ORDER BY id DESC LIMIT 10) r
+-- uncorrelated exists join
+SELECT EXISTS (SELECT FROM posts p JOIN likes l ON l.post_id = p.id WHERE p.status = 'published')
+-- exists inequality
+SELECT id FROM tags t WHERE EXISTS (SELECT FROM posts p WHERE p.views > t.id)
+-- not exists inequality latest
+SELECT * FROM messages m WHERE thread = $[#3000] AND NOT EXISTS (SELECT FROM messages n WHERE n.thread = m.thread
+AND n.sent_at > m.sent_at)
+-- Hibernate: keyset row
+SELECT * FROM posts WHERE tenant_id = md5($[t#50])::uuid AND (created_at, id) < ($[2024-06-#28], 5)
+ORDER BY created_at DESC, id DESC FETCH FIRST $[20] ROWS ONLY
+-- Hibernate: cross join
+SELECT p.id, p.title FROM posts p CROSS JOIN accounts a CROSS JOIN tenants t WHERE p.author_id = a.id
+AND a.tenant_id = t.id AND t.slug = $[tenant#50] AND p.status = 'draft' ORDER BY p.id LIMIT 20
+-- unused left joins
+SELECT count(p.id) FROM posts p LEFT JOIN accounts a ON a.id = p.author_id LEFT JOIN tenants t ON t.id = p.tenant_id
+WHERE p.status = 'draft'
+-- polymorphic join
+SELECT p.id, p.title FROM posts p JOIN taggings g ON g.taggable_id = p.id
+AND g.taggable_type = 'Post' JOIN tags t ON t.id = g.tag_id WHERE t.name IN ($[tag#199], $[tag#199])
+ORDER BY p.published_at DESC LIMIT 20
+-- all tags having
+SELECT taggable_id FROM taggings WHERE tag_id IN ($[#199], $[#199]) AND taggable_type = 'Post'
+GROUP BY 1 HAVING count(DISTINCT tag_id) = 2
+-- tag cloud
+SELECT t.name, count(*) FROM tags t JOIN taggings g ON g.tag_id = t.id GROUP BY t.name ORDER BY 2 DESC LIMIT 20
+-- string_agg per row
+SELECT p.id, string_agg(t.name, ',' ORDER BY t.name) FROM posts p LEFT JOIN taggings g ON g.taggable_id = p.id
+AND g.taggable_type = 'Post' LEFT JOIN tags t ON t.id = g.tag_id WHERE p.author_id = $[#8000] GROUP BY p.id
+-- Rails: find_each
+SELECT * FROM posts WHERE status = 'published' AND id > $[#40000] ORDER BY id LIMIT 1000
+-- conversation OR
+SELECT * FROM messages WHERE sender = $[#500] AND recipient = $[#499] OR sender = $2 AND recipient = $1
+ORDER BY sent_at DESC LIMIT 30
+-- inbox OR
+SELECT * FROM messages WHERE $[#499] IN (sender, recipient) ORDER BY sent_at DESC LIMIT 30
+-- unread count
+SELECT count(*) FROM messages WHERE recipient = $[#499] AND read = false
+-- distinct on thread
+SELECT * FROM (SELECT DISTINCT ON (thread) * FROM messages WHERE recipient = $[#499] ORDER BY thread, sent_at DESC) s
+ORDER BY sent_at DESC LIMIT 20
+-- tuple in max
+SELECT * FROM messages WHERE (thread, sent_at) IN (SELECT thread, max(sent_at) FROM messages WHERE sender = $[#500]
+GROUP BY thread)
+-- distinct on all devices
+SELECT DISTINCT ON (device) * FROM readings ORDER BY device, at DESC
+-- lateral top 3
+SELECT d, r.* FROM generate_series(1, 50) d, LATERAL (SELECT at, value FROM readings WHERE device = d
+ORDER BY at DESC LIMIT 3) r
+-- time buckets
+SELECT date_trunc('hour', at), avg(value), max(value) FROM readings WHERE device = $[#50] AND at >= '2024-01-03'
+GROUP BY 1 ORDER BY 1
+-- second column of key
+SELECT device, avg(value) FROM readings WHERE at BETWEEN '2024-01-03' AND '2024-01-04' GROUP BY 1
+-- percentile
+SELECT percentile_cont(0.95) WITHIN GROUP (ORDER BY value) FROM readings WHERE device <= 5
+-- distinct values
+SELECT DISTINCT status FROM posts
+-- rank in tenant
+SELECT * FROM (SELECT id, rank() OVER (ORDER BY views DESC) r FROM posts WHERE tenant_id = md5($[t#50])::uuid) s
+WHERE r <= 10
+-- dashboard counts
+SELECT (SELECT count(*) FROM posts WHERE status = 'draft'), (SELECT count(*) FROM accounts
+WHERE last_login > '2024-05-01'), (SELECT sum(views) FROM posts WHERE published_at > '2024-08-01')
+-- sum through index
+SELECT sum(views), avg(length(title)) FROM posts WHERE status = 'draft'
+-- cast to date
+SELECT created_at::date, count(*) FROM likes WHERE created_at::date >= '2024-02-20' GROUP BY 1
+-- rollup
+SELECT queue, state, count(*) FROM jobs GROUP BY ROLLUP (queue, state)
+-- admin search
+SELECT * FROM accounts WHERE upper(email::text) LIKE upper($[%mail#99@%]) OR upper(last_name::text) LIKE upper($1)
+ORDER BY id DESC LIMIT 100
+-- cte used twice
+WITH mine AS (SELECT * FROM posts WHERE author_id = $[#8000]) SELECT (SELECT count(*) FROM mine), (SELECT count(*)
+FROM likes WHERE post_id IN (SELECT id FROM mine))
+-- in with limit
+SELECT * FROM likes WHERE post_id IN (SELECT id FROM posts WHERE published_at IS NOT NULL ORDER BY published_at LIMIT 10)
+-- in with union
+SELECT * FROM accounts WHERE id IN (SELECT followee_id FROM follows WHERE follower_id = $[#2000] UNION
+SELECT follower_id FROM follows WHERE followee_id = $1)
+-- exists with union
+SELECT id FROM accounts a WHERE id < 50 AND EXISTS (SELECT 1 FROM posts WHERE author_id = a.id UNION SELECT 1 FROM likes
+WHERE account_id = a.id)
+-- count subquery filter
+SELECT id FROM accounts a WHERE (SELECT count(*) FROM posts WHERE author_id = a.id) > 5 ORDER BY id LIMIT 20
+-- full join
+SELECT * FROM (SELECT day, hits FROM stats WHERE post_id = $[#1000]) a FULL JOIN (SELECT day, hits FROM stats
+WHERE post_id = $[#1000]) b USING (day)
+-- unnest two keys
+SELECT s.* FROM stats s JOIN unnest($[{#1000 @50}]::bigint[], array_fill(date '2024-01-05', ARRAY[50])) k (p,
+d) ON (s.post_id, s.day) = (k.p, k.d)
+-- text cast key
+SELECT * FROM posts WHERE id::text = $[#50000]
+-- queue batch
+WITH c AS (SELECT id FROM jobs WHERE state = 'available' AND queue = $[q#3] AND run_at <= now() ORDER BY priority,
+run_at, id LIMIT 10 FOR UPDATE SKIP LOCKED) UPDATE jobs SET attempts = attempts + 1 FROM c WHERE jobs.id = c.id
+RETURNING jobs.*
+-- queue several
+SELECT id FROM jobs WHERE state = 'available' AND queue = ANY ($[{q1,q2}]) ORDER BY priority, run_at LIMIT 1
+-- update from unnest
+UPDATE posts p SET views = v.n FROM (SELECT unnest($[{#50000 @200}]::bigint[]) id, 7 n) v WHERE p.id = v.id
+-- update from aggregate
+UPDATE posts p SET views = c.n FROM (SELECT post_id, count(*) n FROM likes WHERE post_id < 1000 GROUP BY 1) c
+WHERE c.post_id = p.id
+-- mark read
+UPDATE messages SET read = NOT read WHERE recipient = $[#499]
+-- insert do nothing
+INSERT INTO likes (post_id, account_id) SELECT unnest($[{#50000 @100}]::bigint[]), $[#20000] ON CONFLICT DO NOTHING
+-- get or create
+WITH i AS (INSERT INTO tags (name) VALUES ($[tag#200]) ON CONFLICT (name) DO NOTHING RETURNING id) SELECT id FROM i
+UNION ALL SELECT id FROM tags WHERE name = $1
+-- merge
+MERGE INTO stats s USING (SELECT p, date '2024-01-09' d FROM generate_series(1, 100) p) v ON s.post_id = v.p
+AND s.day = v.d WHEN MATCHED THEN UPDATE SET hits = hits + 1 WHEN NOT MATCHED THEN INSERT VALUES (p, d, 1)
+-- delete orphans
+DELETE FROM taggings g WHERE taggable_type = 'Post' AND NOT EXISTS (SELECT FROM posts p WHERE p.id = g.taggable_id)
+-- delete duplicates
+DELETE FROM taggings a USING taggings b WHERE a.id > b.id AND a.tag_id = b.tag_id AND a.taggable_id = b.taggable_id
+AND a.taggable_type = b.taggable_type
+-- delete batch
+INSERT INTO jobs (queue, state, priority, run_at) SELECT 'z', 'dead', 0, now() FROM generate_series(1, 1000);
+DELETE FROM jobs WHERE id IN (SELECT id FROM jobs WHERE state = 'dead' LIMIT 1000)
