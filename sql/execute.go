@@ -257,7 +257,7 @@ func (s *Session) fillEnv(e *exec.Env) {
 	e.Types, e.Session = &s.types, &s.functions
 	e.Memory, e.Disk, e.DiskLimit = s.memory, config.Disk, current.TempFileLimit
 	e.RangeSpans, e.SplitKeys, e.ScanCache = config.RangeSpans, config.SplitKeys, config.ScanCache
-	if e.Exchange, e.ForceDistribution = s.server.exchange, current.ForceDistribution; !current.Distribute {
+	if e.Exchange, e.ForceParallel = s.server.exchange, current.ForceParallel; !current.Distribute {
 		e.Exchange = nil
 	}
 	e.BindExpression, e.Changed, e.ActAs = s.callbacks.bindExpression, s.callbacks.countChanges, s.callbacks.actAs

@@ -103,8 +103,8 @@ func commonFlags(cmd *cobra.Command, c *node.Config) {
 		"`size` of the ballast file, which is deleted to free space if the disk fills up: bytes (1GiB), or "+
 			"a percentage of the disk, capped at 256MiB")
 	f.Var(&c.Cache, "cache",
-		"`size` of the block cache, in bytes (256MiB) or as a percentage of memory; below 512MiB, "+
-			"memtables and replication buffers are smaller too")
+		"`size` of the block cache and the scan cache, in bytes (256MiB) or as a percentage of memory; "+
+			"below 512MiB, there is no scan cache, and memtables and replication buffers are smaller")
 	f.Var(&c.MaxSQLMemory, "max-sql-memory",
 		"total `size` of query memory, in bytes or as a percentage of memory; larger queries spill to disk")
 	f.Var(&c.MaxSQLDisk, "max-sql-disk",

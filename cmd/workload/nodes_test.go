@@ -44,24 +44,9 @@ func TestTPCHOnThreeNodes(t *testing.T) {
 			}
 		}
 		if cairn {
-			awaitLeases(t, pool, "lineitem", 1)
 			checkMoved(t, pool, scale)
 		}
 	})
-}
-
-// awaitLeases waits until a scan of a table reads all its ranges from one node.
-func awaitLeases(t *testing.T, pool *pgxpool.Pool, table string, node int) {
-	arrived := regexp.MustCompile(fmt.Sprintf(`Ranges: \d+ on node %d"`, node))
-	for deadline := time.Now().Add(time.Minute); ; time.Sleep(100 * time.Millisecond) {
-		plan := answerOf(t, pool, "EXPLAIN (ANALYZE, DISTSQL) SELECT max(t::text) FROM "+table+" t")
-		if arrived.MatchString(plan) {
-			return
-		}
-		if time.Now().After(deadline) {
-			t.Fatalf("the leases of %s have not moved to node %d:\n%s", table, node, plan)
-		}
-	}
 }
 
 func checkMoved(t *testing.T, pool *pgxpool.Pool, scale float64) {
@@ -86,10 +71,16 @@ func checkMoved(t *testing.T, pool *pgxpool.Pool, scale float64) {
 		"Planned on Nodes: ": "SELECT s_nationkey, sum(l_quantity)" + joined + "GROUP BY 1",
 		"Join Keys":          "SELECT s_name, l_comment" + joined + "WHERE s_nationkey = 1 LIMIT 1e9",
 	} {
-		if plan, read, moved := explain(query); moved > read/50 || !strings.Contains(plan, there) ||
-			!strings.Contains(plan, "Ranges: ") {
-			t.Errorf("%s\nreads %d bytes and moves %d; the plan should show %q:\n%s", query, read,
-				moved, there, plan)
+		// Rows are read across the network until the leases have settled and the gateway has learned where they are.
+		for deadline := time.Now().Add(time.Minute); ; time.Sleep(100 * time.Millisecond) {
+			plan, read, moved := explain(query)
+			if moved <= read/50 && strings.Contains(plan, there) && strings.Contains(plan, "Ranges: ") {
+				break
+			}
+			if time.Now().After(deadline) {
+				t.Fatalf("%s\nreads %d bytes and moves %d; the plan should show %q:\n%s", query, read,
+					moved, there, plan)
+			}
 		}
 	}
 }

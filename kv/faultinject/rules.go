@@ -137,6 +137,9 @@ const (
 	// DeferredChecksAreSent requires an insertion whose uniqueness check was deferred to be written conditionally. If
 	// it is broken, the insertion overwrites the key.
 	DeferredChecksAreSent
+	// CachedScansAreChecked requires the leaseholder to confirm that a span is unchanged before a query reads it from
+	// the scan cache. If it is broken, the query reads outdated rows.
+	CachedScansAreChecked
 	count
 )
 
@@ -187,6 +190,7 @@ var names = [count]string{
 	SharedReadsAreRecorded:       "the reads of a distributed query are validated",
 	ReplayComparesResults:        "a replay returns the results that were sent",
 	DeferredChecksAreSent:        "a deferred uniqueness check is made at the commit",
+	CachedScansAreChecked:        "a cached scan is checked for changes",
 }
 
 // String returns a short description of the rule.

@@ -44,8 +44,8 @@ func fill(r *rand.Rand, v reflect.Value) {
 			fill(r, v.Index(i))
 		}
 	case reflect.Pointer:
-		if v.Type() == reflect.TypeFor[*Buffer]() {
-			return // Request.Buffer is never encoded.
+		if v.Type() == reflect.TypeFor[*Buffer]() || v.Type() == reflect.TypeFor[*Copy]() {
+			return // Request.Buffer and Request.Copy are never encoded.
 		}
 		v.Set(reflect.New(v.Type().Elem()))
 		fill(r, v.Elem())

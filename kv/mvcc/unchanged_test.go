@@ -30,7 +30,8 @@ func TestUnchanged(t *testing.T) {
 				if narrowed {
 					r.OnlyLocksAt([][]byte{key("d")})
 				}
-				got, err := r.Unchanged(kvpb.Span{Key: key(c.from), EndKey: key(c.to)}, hlc.Timestamp{WallTime: c.since})
+				span := kvpb.Span{Key: key(c.from), EndKey: key(c.to)}
+				got, err := r.Unchanged(span, hlc.Timestamp{WallTime: c.since})
 				if r.Close(); got != c.want || err != nil {
 					t.Errorf("%+v, flushed %t, narrowed %t: got %t, %v", c, flushed, narrowed, got, err)
 				}

@@ -394,6 +394,7 @@ func (x *execution) checkCopy(r *kvpb.Request, a *kvpb.Response) (err error) {
 	// Garbage collection may have removed a tombstone at or below the threshold without a trace.
 	if x.replica.gcThreshold.Load().Less(c.At) && c.At.LessEq(x.readAt) {
 		a.Found, err = x.reader.Unchanged(c.Span, c.At)
+		a.Found = a.Found || faultinject.Broken(faultinject.CachedScansAreChecked)
 	}
 	return err
 }

@@ -101,10 +101,10 @@ type Env struct {
 	SplitKeys func(start, end []byte) [][]byte
 	// ScanCache holds copies of the entries that large scans have read. It may be nil.
 	ScanCache *scancache.Cache
-	// Exchange lets large parts of the plan run on other nodes. It may be nil. ForceDistribution extends that to small
-	// parts and to all nodes, for testing.
-	Exchange          *Exchange
-	ForceDistribution bool
+	// Exchange lets large parts of the plan run on other nodes. It may be nil. For testing, ForceParallel extends
+	// that to small parts and to all nodes, and makes small reads use the scan cache.
+	Exchange      *Exchange
+	ForceParallel bool
 	// SkipForeignKeyChecks disables the checks and referential actions of the foreign keys that have ChecksOptional
 	// set.
 	SkipForeignKeyChecks bool

@@ -112,7 +112,7 @@ func (g *gather) next(ctx context.Context, local Operator) (*vector.Batch, error
 // decide sets g.result unless the gateway must do the work alone.
 func (g *gather) decide(ctx context.Context, local Operator) error {
 	if !g.hasPeers() || g.rt.distributionFailed || g.demand.rows() != allRows ||
-		!g.rt.env.ForceDistribution && !mayReadRemotely(g.owner) {
+		!g.rt.env.ForceParallel && !mayReadRemotely(g.owner) {
 		return nil
 	}
 	root, b := g.steps(ctx)
@@ -166,7 +166,7 @@ const costPerJoin = 10_000
 // hasPeers cheaply rules out small plans and clusters of one node.
 func (g *gather) hasPeers() bool {
 	env := g.rt.env
-	return env.Exchange != nil && (g.owner.node.Estimated().Cost >= firstPageRows || env.ForceDistribution) &&
+	return env.Exchange != nil && (g.owner.node.Estimated().Cost >= firstPageRows || env.ForceParallel) &&
 		len(env.Exchange.config.Peers.Nodes()) > 0
 }
 
@@ -180,7 +180,7 @@ func (g *gather) steps(ctx context.Context) (*step, *stepBuilder) {
 	config := &env.Exchange.config
 	b := &stepBuilder{ctx: ctx, gather: g, txn: t, live: append([]kvpb.NodeID{config.Node}, config.Peers.Nodes()...)}
 	root := b.build(g.owner, plan.ColumnSetOf(g.owner.schema.ids()...))
-	if root == nil || root.atGateway || !env.ForceDistribution && !isWorthDistributing(root, config.Node) {
+	if root == nil || root.atGateway || !env.ForceParallel && !isWorthDistributing(root, config.Node) {
 		return nil, nil
 	}
 	return root, b
@@ -255,7 +255,7 @@ func evaluateSubqueries(root *step) bool {
 
 // participants returns the gateway, followed by the nodes that serve any of the steps' ranges.
 func (b *stepBuilder) participants(root *step) []kvpb.NodeID {
-	if b.gather.rt.env.ForceDistribution {
+	if b.gather.rt.env.ForceParallel {
 		return b.live
 	}
 	nodes := b.live[:1:1]

@@ -230,7 +230,7 @@ func (s *scheduler) toLeaseholders(ctx context.Context, p *pipeline, st *step) (
 		inPlace = inPlace && part.Node == p.nodes[0]
 	}
 	input := st.inputs[0]
-	if inPlace || input.local.node.Estimated().Rows < minRoutedRows && !s.rt.env.ForceDistribution {
+	if inPlace || input.local.node.Estimated().Rows < minRoutedRows && !s.rt.env.ForceParallel {
 		return p, nil
 	}
 	p, err := s.run(ctx, p, input.out, routing{Nodes: s.nodes, Lookup: lookup})
@@ -267,7 +267,7 @@ func (s *scheduler) group(ctx context.Context, p *pipeline, st *step) (_ *pipeli
 	default:
 		reduces = false
 	}
-	few := groups <= maxGatewayGroups && reduces && !s.rt.env.ForceDistribution &&
+	few := groups <= maxGatewayGroups && reduces && !s.rt.env.ForceParallel &&
 		(o.Kind == distinctOperator || st.split.first.Kind == aggregateOperator)
 	switch {
 	case together:

@@ -81,7 +81,7 @@ func (b *stepBuilder) build(local *measured, needed plan.ColumnSet) *step {
 		return nil
 	}
 	cost, root := n.Estimated().Cost, b.gather.owner.node.Estimated().Cost
-	if small := cost < min(smallCost, root/4) && !b.gather.rt.env.ForceDistribution; !small && b.encode(s, p, needed) {
+	if small := cost < min(smallCost, root/4) && !b.gather.rt.env.ForceParallel; !small && b.encode(s, p, needed) {
 		b.numbered = append(b.numbered, s.local)
 		s.operator.Estimate, s.operator.Number, s.subqueries = *n.Estimated(), len(b.numbered), p.pending
 		return s
@@ -114,7 +114,7 @@ func (b *stepBuilder) encode(s *step, p *fragmentBuilder, needed plan.ColumnSet)
 	if !ok || !isStreaming(n) {
 		return true
 	}
-	if n.Rows > maxGatewayGroups || b.gather.rt.env.ForceDistribution {
+	if n.Rows > maxGatewayGroups || b.gather.rt.env.ForceParallel {
 		s.aligned = align(s.inputs[0], n.GroupBy)
 	}
 	return s.local != b.gather.owner || b.keepOrder(s, n.GroupBy)

@@ -92,7 +92,7 @@ func newTestCluster(t *testing.T, memory int64) *testCluster {
 		[]string{"insert into indexed select i, i % 1501, i % 13 from generate_series(1, 6000) i"}) {
 		c.alone(insert)
 	}
-	c.env.RangeSpans, c.env.ForceDistribution = inThirds(1), true
+	c.env.RangeSpans, c.env.ForceParallel = inThirds(1), true
 	return c
 }
 

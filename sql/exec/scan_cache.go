@@ -74,8 +74,8 @@ func (rt *runtime) cacheUseFor(use cacheUse, lock plan.Locking) cacheUse {
 // cacheUse returns how the scan uses the cache. first is the number of rows after which it expects to stop, or 0.
 func (s *scan) cacheUse(first int64) cacheUse {
 	n := s.node
-	if n.Cost-n.Startup < float64(minCachedRows*max(len(s.spans), 1)) || first > 0 || s.left > 0 || n.Reverse ||
-		s.offset != nil || s.source != nil {
+	small := n.Cost-n.Startup < float64(minCachedRows*max(len(s.spans), 1)) && !s.rt.env.ForceParallel
+	if small || first > 0 || s.left > 0 || n.Reverse || s.offset != nil || s.source != nil {
 		return noCache
 	}
 	return s.rt.cacheUseFor(cacheScans, n.Lock)
@@ -86,7 +86,7 @@ func (f *fetcher) fetchCached(ctx context.Context) (bool, error) {
 	switch {
 	case f.cache.use == cacheScans && f.spans[0].end != nil:
 		return f.scanCached(ctx)
-	case f.cache.use == cacheLookups && f.asked+len(f.spans) >= minCachedLookups:
+	case f.cache.use == cacheLookups && (f.asked+len(f.spans) >= minCachedLookups || f.rt.env.ForceParallel):
 		return f.lookUpCached(ctx)
 	}
 	return false, nil
@@ -105,6 +105,10 @@ func (f *fetcher) mayBeCached() bool {
 func (f *fetcher) scanCached(ctx context.Context) (ok bool, err error) {
 	span := kvpb.Span{Key: f.spans[0].start, EndKey: f.spans[0].end}
 	s, next := f.rt.env.ScanCache.Find(span.Key)
+	if s != nil && s.Changed && f.rt.env.ForceParallel {
+		f.rt.env.ScanCache.Remove(s)
+		s, next = f.rt.env.ScanCache.Find(span.Key)
+	}
 	if s != nil {
 		span.EndKey = keys.Earlier(span.EndKey, s.Span.EndKey)
 		ok, err = f.isCurrent(ctx, s, span)

@@ -98,10 +98,6 @@ func (c *Cache) admits(bytes int64) bool { return c.used.Load()+bytes <= c.limit
 func (c *Cache) Add(s *Segment) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	c.addLocked(s)
-}
-
-func (c *Cache) addLocked(s *Segment) {
 	all := *c.segments.Load()
 	i := position(all, s.Span.Key)
 	if i < len(all) && bytes.Compare(all[i].Span.Key, s.Span.EndKey) < 0 || !c.admits(s.size()) {
@@ -116,13 +112,18 @@ func (c *Cache) addLocked(s *Segment) {
 	}
 }
 
-// MarkChanged replaces a segment with a placeholder that has no entries, which keeps scans from copying its span again
-// for a while.
-func (c *Cache) MarkChanged(s *Segment) {
+// Remove removes a segment if it is in the cache.
+func (c *Cache) Remove(s *Segment) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	c.removeLocked(func(other *Segment) bool { return other == s })
-	c.addLocked(&Segment{Span: s.Span, Changed: true})
+}
+
+// MarkChanged replaces a segment with a placeholder that has no entries, which keeps scans from copying its span again
+// for a while.
+func (c *Cache) MarkChanged(s *Segment) {
+	c.Remove(s)
+	c.Add(&Segment{Span: s.Span, Changed: true})
 }
 
 func (c *Cache) expire() {

@@ -45,9 +45,8 @@ type Values struct {
 	Replica bool
 	// Disabled holds the planner methods that the enable_* parameters turn off.
 	Disabled plan.Methods
-	// Distribute is set unless max_parallel_workers_per_gather is 0, and ForceDistribution if force_parallel_mode is
-	// on.
-	Distribute, ForceDistribution bool
+	// Distribute is set unless max_parallel_workers_per_gather is 0, and ForceParallel if force_parallel_mode is on.
+	Distribute, ForceParallel bool
 	// AdmissionControl is set unless the statements of the session bypass admission control.
 	AdmissionControl bool
 	Monitoring
@@ -166,7 +165,7 @@ func installHooks() {
 		})
 	}
 	apply("max_parallel_workers_per_gather", func(v *Values, value string) { v.Distribute = value != "0" })
-	apply("force_parallel_mode", func(v *Values, value string) { v.ForceDistribution = value != "off" })
+	apply("force_parallel_mode", func(v *Values, value string) { v.ForceParallel = value != "off" })
 	apply("session_replication_role", func(v *Values, value string) { v.Replica = value == "replica" })
 	apply("application_name", func(v *Values, value string) { v.ApplicationName = value })
 	apply(catalog.DialectSetting, func(v *Values, value string) { v.MySQL = value == "mysql" })

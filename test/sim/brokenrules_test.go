@@ -160,6 +160,7 @@ var brokenRules = []brokenRule{
 	{faultinject.SharedReadsAreRecorded, busy(3, sqlBank)},
 	{faultinject.ReplayComparesResults, busy(1, sqlBank)},
 	{faultinject.DeferredChecksAreSent, busy(1, constraints)},
+	{faultinject.CachedScansAreChecked, busy(1, sqlBank)},
 }
 
 // breakVariable is the environment variable that tells a child process which rule to break.

@@ -17,8 +17,10 @@ import (
 	"github.com/jackc/pgx/v5/pgconn"
 
 	"github.com/cairndb/cairn/kv"
+	"github.com/cairndb/cairn/kv/kvpb"
 	"github.com/cairndb/cairn/sql"
 	"github.com/cairndb/cairn/sql/catalog"
+	"github.com/cairndb/cairn/sql/exec"
 	"github.com/cairndb/cairn/sql/scancache"
 	"github.com/cairndb/cairn/sql/schemachange"
 	"github.com/cairndb/cairn/test/onestore"
@@ -67,6 +69,16 @@ func Start(t testing.TB) *Node {
 	server, err := sql.NewServer(sql.Config{
 		DB: db, Catalog: services.Catalog, Jobs: services.Jobs, Clock: store.Clock, Node: 1, ClusterID: "test",
 		Version: "test", Logger: logger, MaxSQLMemory: 256 << 20, Admission: services.Admission, ScanCache: cache,
+		RangeSpans: func(ctx context.Context, span kvpb.Span) (parts []exec.RangeSpan) {
+			places, err := store.Router.Places(ctx, span)
+			if err != nil { // The query has been canceled.
+				places = []kv.Place{{Span: span}}
+			}
+			for _, p := range places {
+				parts = append(parts, exec.RangeSpan{Span: p.Span, Node: 1, Local: true})
+			}
+			return parts
+		},
 	})
 	must(err)
 	t.Cleanup(server.Close)

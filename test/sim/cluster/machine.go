@@ -77,7 +77,7 @@ func (m *Machine) config(p *process) node.Config {
 	c.StoreDir, c.FS, c.Logger = StoreDir, m.disk.fs(), logger().With("node", m.Name)
 	c.Insecure, c.InsecureRemote = true, true
 	c.SQLAddress, c.RPCAddress, c.HTTPAddress = m.Name+":26257", m.Name+":26357", m.Name+":8080"
-	c.Cache, c.MaxSQLMemory = node.Bytes(512<<20), node.Bytes(64<<20)
+	c.Cache, c.MaxSQLMemory = node.Bytes(576<<20), node.Bytes(128<<20) // enough for a scan cache
 	c.MaxOffset, c.Clock = MaxOffset, m.clock.now
 	c.Ballast = node.Bytes(0)
 	// A fatal error crashes the simulated process instead of the test.

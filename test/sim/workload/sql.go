@@ -193,7 +193,7 @@ func (e *Env) numbers(ctx context.Context, statement string) (all []int64, err e
 }
 
 // SQLBank is a workload of SQL transfers between accounts in several tables, at a given isolation level. About half
-// of its queries are distributed.
+// of its queries are distributed and use the scan cache.
 type SQLBank struct {
 	// Level is as in BEGIN ISOLATION LEVEL.
 	Level     string
