@@ -2,6 +2,7 @@ package kv
 
 import (
 	"context"
+	"slices"
 
 	"github.com/cairndb/cairn/kv/kvpb"
 )
@@ -12,6 +13,31 @@ type Committer interface {
 	// CommitLocal executes a batch of Put and Delete requests that ends with the transaction's commit. ranges holds the
 	// presumed range of each request. If it returns neither a response nor an error, it has done nothing.
 	CommitLocal(ctx context.Context, b *kvpb.BatchRequest, ranges []kvpb.RangeID) (*kvpb.BatchResponse, error)
+	// ExpectWrites announces that batches with writes are about to be sent to n of the node's ranges at once. It is a
+	// hint that lets them share an fsync.
+	ExpectWrites(n int)
+}
+
+// expectWrites calls Committer.ExpectWrites if the requests are for several ranges whose leases are on this node.
+func (r *Router) expectWrites(requests []kvpb.Request) {
+	local := r.local.Load()
+	if local == nil {
+		return
+	}
+	ranges := make([]kvpb.RangeID, 0, 16)
+	var known *cachedRange
+	for i := range requests {
+		if key := requests[i].Key; known == nil || !known.descriptor.Contains(key) {
+			known = r.cache.lookup(key)
+			if known != nil && known.leaseholder.Node == r.config.Node && len(known.descriptor.Replicas) > 1 &&
+				len(ranges) < cap(ranges) && !slices.Contains(ranges, known.descriptor.Range) {
+				ranges = append(ranges, known.descriptor.Range)
+			}
+		}
+	}
+	if committer, can := (*local).(Committer); can && len(ranges) > 1 {
+		committer.ExpectWrites(len(ranges))
+	}
 }
 
 // commitLocal tries to commit a batch through the local Committer. If it returns neither a response nor an error, the

@@ -61,6 +61,7 @@ func (r *Router) sendWithEnd(
 	}
 	results := make(chan result, 1)
 	itsPauses := r.newBackoff()
+	r.expectWrites(b.Requests)
 	go func() {
 		response, err := r.send(ctx, &writes, &itsPauses)
 		results <- result{response, beside.mapIndex(err)}

@@ -517,6 +517,10 @@ func (r *Router) sendParts(
 		responses[i], failures[i] = r.send(ctx, &one, &theirs[i])
 		failures[i] = p.mapIndex(failures[i])
 	}
+	switch b.Requests[0].Kind {
+	case kvpb.ResolveIntent, kvpb.FinalizeTxn, kvpb.DeleteTxn:
+		r.expectWrites(b.Requests)
+	}
 	var running sync.WaitGroup
 	slots := make(chan struct{}, maxParallel)
 	// Local parts that are short and do not wait are not worth a goroutine.

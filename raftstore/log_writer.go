@@ -97,9 +97,19 @@ func newLogWriter(s *Store) *logWriter {
 
 // enqueue queues requests, which are written atomically in one batch.
 func (w *logWriter) enqueue(requests ...appendRequest) {
+	w.add(requests...)
+	w.signal()
+}
+
+// add is like enqueue, but the caller must see to it that signal is called.
+func (w *logWriter) add(requests ...appendRequest) {
 	w.mu.Lock()
+	defer w.mu.Unlock()
 	w.pending = append(w.pending, requests...)
-	w.mu.Unlock()
+}
+
+// signal makes the writer look for queued requests.
+func (w *logWriter) signal() {
 	select {
 	case w.wake <- struct{}{}:
 	default:

@@ -244,7 +244,8 @@ func (r *Replica) processRawNode() (more bool, err error) {
 			continue
 		}
 		a.thin = r.store.sideloader.writeAll(r.id, a.entries)
-		r.store.log.enqueue(a)
+		r.store.log.add(a)
+		r.store.group.appended(len(a.entries))
 	}
 	if toApply != nil {
 		if err := r.apply(toApply.GetEntries()); err != nil {

@@ -396,13 +396,16 @@ func (r *Replica) send(messages []Message) {
 			continue
 		}
 		m.From, m.Clock = self, now
-		if !r.store.Transport.Send(m.To.Store, messages[i:i+1:i+1]) {
-			r.mu.Lock()
-			if !r.fastPath.active {
-				r.mu.node.ReportUnreachable(m.Raft.GetTo())
-			}
-			r.mu.Unlock()
-		}
+		r.store.group.send(r, messages[i:i+1:i+1])
+	}
+}
+
+// reportUnreachable tells Raft that the transport has dropped a message.
+func (r *Replica) reportUnreachable(m *Message) {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	if !r.fastPath.active {
+		r.mu.node.ReportUnreachable(m.Raft.GetTo())
 	}
 }
 

@@ -142,6 +142,7 @@ type Store struct {
 	checks       semaphore
 	hashing      pacer
 	flusher      flusher
+	group        appendGroup
 	stalled      atomic.Bool // see disk.go
 	entries      entryCaches
 	sideloader   sideloader
@@ -219,6 +220,7 @@ func loadStore(c Config) (*Store, error) {
 	s.Transport = silentWhileStalled{Transport: c.Transport, store: s}
 	s.checks, s.hashing.bytesPerSecond = make(semaphore,
 		maxConcurrentChecks), func() int64 { return checkBytesPerSecond }
+	s.group.store = s
 	s.flusher.now = c.Engines.State.Flush
 	if err := s.clearIncoming(); err != nil {
 		return nil, err
@@ -484,6 +486,7 @@ func (s *Store) ReplicasBefore(key []byte, count int) (some []*Replica) {
 // HandleMessages handles messages from other stores. A message never creates a replica; only a snapshot or a split
 // does.
 func (s *Store) HandleMessages(messages []Message) {
+	s.group.expectFrom(messages)
 	for i := range messages {
 		m := &messages[i]
 		// A message for another store is meant for one that had this address before, for example a damaged one.
@@ -581,6 +584,7 @@ func (s *Store) Close() {
 	s.sched.close()
 	s.log.close()
 	s.done.Wait()
+	s.group.end()
 	for _, r := range s.Replicas() {
 		r.failProposals("the node stopped")
 	}

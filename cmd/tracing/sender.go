@@ -82,6 +82,8 @@ func (s store) CommitLocal(ctx context.Context, b *kvpb.BatchRequest, ids []kvpb
 	return response, err
 }
 
+func (s store) ExpectWrites(n int) { s.committer.ExpectWrites(n) }
+
 func (s sender) begin(ctx context.Context, b *kvpb.BatchRequest) (context.Context, trace.Span) {
 	return s.tracer.Start(ctx, "kv "+operationOf(b), trace.WithSpanKind(s.kind), trace.WithAttributes(
 		attribute.Int64("cairn.range", int64(b.Range)), attribute.Int("cairn.requests", len(b.Requests))))

@@ -206,3 +206,6 @@ func (c *commit) release() {
 	*c = commit{subBatches: c.subBatches[:0], parts: c.parts[:0]}
 	commits.Put(c)
 }
+
+// ExpectWrites implements kv.Committer.
+func (s *Server) ExpectWrites(n int) { s.store.ExpectProposals(n) }
