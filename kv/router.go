@@ -79,6 +79,16 @@ func (r *Router) Learn(infos ...kvpb.RangeInfo) {
 	}
 }
 
+// LearnLeaseholder makes sure that the range of a key has a lease, unless its leaseholder is already cached. It ignores
+// errors, which the next request to the range will meet too.
+func (r *Router) LearnLeaseholder(ctx context.Context, key []byte) {
+	if known := r.cache.lookup(key); known == nil || known.leaseholder.Node == 0 {
+		_, _ = r.Send(ctx, &kvpb.BatchRequest{
+			Header: kvpb.Header{Gateway: r.config.Node}, Requests: []kvpb.Request{{Kind: kvpb.LeaseInfo, Key: key}},
+		})
+	}
+}
+
 // errResplit means that the batch had no effect and must be split by range again.
 var errResplit = errors.New("the range has changed")
 

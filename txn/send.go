@@ -9,6 +9,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/cairndb/cairn/kv"
 	"github.com/cairndb/cairn/kv/kvpb"
 	"github.com/cairndb/cairn/kv/version"
 	"github.com/cairndb/cairn/txn/hlc"
@@ -75,6 +76,9 @@ func (t *Txn) Send(ctx context.Context, b *Batch) ([]kvpb.Response, error) {
 	}
 	if t.options.ReadOnly && kinds.writes() {
 		return nil, &kvpb.Error{Detail: errReadOnly, Index: -1}
+	}
+	if kinds.locks || kinds.writes() {
+		t.prepareAnchor(ctx, b.Requests[0].Key)
 	}
 	if b.Commit {
 		if kinds.reads && !kinds.locks && !kinds.writes() {
@@ -262,6 +266,18 @@ func (t *Txn) planLocked(b *Batch, kinds requestKinds) plan {
 		p.requests = append(p.requests, send)
 	}
 	return p
+}
+
+// prepareAnchor makes sure that the range of a key that may become the anchor has a lease. After a restart, a range
+// gets its lease from its first request. That must not come from an anchored transaction, because a leaseholder aborts
+// the transactions without a record that were anchored before its lease began. See kvpb.TxnMeta.Heard.
+func (t *Txn) prepareAnchor(ctx context.Context, key []byte) {
+	t.mu.Lock()
+	anchored := t.txn.Key != nil
+	t.mu.Unlock()
+	if router, ok := t.db.config.Sender.(*kv.Router); ok && !anchored {
+		router.LearnLeaseholder(ctx, key)
+	}
 }
 
 // anchorLocked chooses the key of the transaction's record and starts its heartbeats. It must be called before the

@@ -131,3 +131,21 @@ func TestDeadlocksAreBrokenSoon(t *testing.T) {
 		})
 	}
 }
+
+// TestFirstTransactionsAfterARestart checks that a transaction is not aborted because its own request has made a range
+// acquire its lease.
+func TestFirstTransactionsAfterARestart(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		c, _ := startForRoundTrips(t)
+		for _, m := range c.Machines() {
+			m.Kill()
+		}
+		c.Heal()
+		s := connectTo(t, c, 0)
+		for _, table := range []string{"a", "b", "c"} {
+			s.rows("BEGIN ISOLATION LEVEL READ COMMITTED")
+			s.rows("UPDATE " + table + " SET v = 0 WHERE k = 1")
+			s.rows("COMMIT")
+		}
+	})
+}
