@@ -74,7 +74,7 @@ func (s *Session) copyFrom(ctx context.Context, n *parser.Copy, format *copyio.F
 		if err := format.Resolve(t, columns); err != nil {
 			return nil, err
 		}
-		s.tx.consumedInput = true
+		s.tx.irreversible++
 		in = copyio.NewReader(s.copyEnv(), format, t, columns, s.client.CopyInData)
 		if n.Where == nil && !t.Triggers.MayFire(catalog.OnInsert) && !t.IsPartitioned() {
 			in.StopAtNull()

@@ -367,6 +367,7 @@ func (s *Session) findCursor(ctx context.Context, name string) (*portal, error) 
 	if p == nil {
 		return nil, pgerror.Newf(pgerror.InvalidCursorName, "cursor \"%s\" does not exist", name)
 	}
+	s.noteCursorUse(p)
 	return p, s.makeCursor(ctx, p)
 }
 
@@ -476,8 +477,12 @@ func (s *Session) runCursor(ctx context.Context, p *portal, limit int64) (suspen
 }
 
 // runCloseCursor runs CLOSE.
-func (ps *portalSet) runCloseCursor(n *parser.CloseCursor) (string, error) {
+func (s *Session) runCloseCursor(n *parser.CloseCursor) (string, error) {
+	ps := &s.portals
 	if n.Name == "" {
+		for _, p := range ps.byName {
+			s.noteCursorUse(p)
+		}
 		ps.closeIf(func(p *portal) bool { return !p.running && (p.cursor == nil || !p.cursor.pinned) })
 		return "CLOSE CURSOR ALL", nil
 	}
@@ -491,6 +496,7 @@ func (ps *portalSet) runCloseCursor(n *parser.CloseCursor) (string, error) {
 	if p.running {
 		return "", pgerror.Newf(pgerror.InvalidCursorState, "cannot drop active portal \"%s\"", n.Name)
 	}
+	s.noteCursorUse(p)
 	ps.close(p)
 	return "CLOSE CURSOR", nil
 }

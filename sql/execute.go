@@ -100,8 +100,8 @@ func (s *Session) runExecutable(ctx context.Context, p *portal) error {
 // mayDeferChecks implements exec.Env.MayDeferChecks. A duplicate key then fails the commit with a retryable error, and
 // the retry reports it in the usual way. So the statement must not have done anything that a retry would repeat.
 func (s *Session) mayDeferChecks() bool {
-	return s.tx.autoCommits() && s.tx.statements == 1 && !s.tx.retried && !s.tx.replay.abandoned &&
-		s.sequences.CanRewind() && s.client.Mark() == s.frame.outputBegin && !s.dialect.rules().statementHooks
+	return s.tx.autoCommits() && s.tx.statements == 1 && !s.tx.retried && s.isRepeatable() &&
+		s.client.Mark() == s.frame.outputBegin && !s.dialect.rules().statementHooks
 }
 
 // startBoundQueries starts the queries whose portals have been created by Bind but not yet executed, so that they take

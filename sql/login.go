@@ -28,7 +28,7 @@ func (s *Session) login() error {
 		}
 		s.notifications.database, s.counters = uint32(database.ID), s.server.countersOf(database.ID)
 		s.observer.database = database.ID
-		s.settings.restore(settingsSnapshot{s.server.defaults, s.server.defaults})
+		s.settings.restore(settingsSnapshot{current: s.server.defaults, nonLocal: s.server.defaults})
 		s.become(settings.Builtin("session_authorization"), role, false)
 		first, err := catalog.BootstrapSuperuser(ctx, x)
 		if err != nil {

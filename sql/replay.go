@@ -151,10 +151,16 @@ func (s *Session) mayVerifyResults() bool {
 		!s.dialect.rules().statementHooks
 }
 
+// isRepeatable reports whether a restart would undo everything that the transaction has done to the session.
+func (s *Session) isRepeatable() bool {
+	seeded := s.types.Random != nil
+	return !s.tx.replay.abandoned && s.tx.irreversible == 0 && s.sequences.CanRewind() && !seeded
+}
+
 // canReplay reports whether a replay may follow the error err. verified is the number of delivered steps.
 func (s *Session) canReplay(ctx context.Context, err error, verified int) bool {
-	if !txn.IsRetryable(err) || isAmbiguous(err) || ctx.Err() != nil || s.tx.replay.abandoned || s.tx.consumedInput ||
-		s.tx.continued || s.deadlockPersists(err) || !s.sequences.CanRewind() {
+	if !txn.IsRetryable(err) || isAmbiguous(err) || ctx.Err() != nil || !s.isRepeatable() || s.tx.continued ||
+		s.deadlockPersists(err) {
 		return false
 	}
 	if s.tx.state == implicit && verified == 0 {
@@ -196,7 +202,7 @@ func (s *Session) retryByReplay(ctx context.Context, err error, mark int64, rest
 		incomplete = true
 		s.notifications.rollbackTo(notificationMark{})
 		s.restartTransaction(state)
-		s.settings.restore(s.tx.settingsBefore)
+		s.settings.rewind(s.tx.settingsBefore)
 		s.applySettings()
 		if err = s.verifySteps(ctx, steps[:verified]); err != nil {
 			if !txn.IsRetryable(err) || !s.canReplay(ctx, err, verified) {

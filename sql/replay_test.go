@@ -87,6 +87,12 @@ var replayScripts = map[string]string{
 		UPDATE customer SET balance = 1 WHERE id = 1 -> 40001
 		ROLLBACK TO a -> 40001
 		COMMIT -> ROLLBACK`,
+	"a custom setting is undefined again": `
+		INSERT INTO orders (note) VALUES (coalesce(current_setting('app.author', true), 'system'))
+		SET LOCAL app.author = 'Bo'
+		` + payment + `
+		COMMIT -> COMMIT
+		SELECT note FROM orders -> (system)`,
 	"currval is restored": `
 		COMMIT
 		SELECT nextval('orders_id_seq') -> (1)
@@ -106,6 +112,10 @@ var unreplayable = []string{
 	"SELECT repeat('x', 100000)",
 	"DECLARE c CURSOR FOR SELECT 1",
 	"DO $$ DECLARE c refcursor = 'c'; BEGIN OPEN c FOR SELECT 1; END $$",
+	"DO $$ BEGIN EXECUTE 'PREPARE q AS SELECT 1'; END $$",
+	"DECLARE c CURSOR WITH HOLD FOR SELECT 1\nCOMMIT\nBEGIN\nSELECT name FROM customer\n" +
+		"DO $$ DECLARE c refcursor = 'c'; BEGIN CLOSE c; END $$",
+	"SELECT setseed(0.5)",
 	"SAVEPOINT a\nSELECT 1 / 0 -> 22012\nROLLBACK TO a",
 	"COMMIT\nBEGIN ISOLATION LEVEL SERIALIZABLE\nSELECT name FROM customer",
 }

@@ -28,7 +28,7 @@ func (s *Session) withTransactionRetry(ctx context.Context, fn func() error) err
 	var began time.Time
 	for attempt := 0; ; attempt++ {
 		err := fn()
-		if err == nil || !alone || !txn.IsRetryable(err) || isAmbiguous(err) || s.tx.consumedInput ||
+		if err == nil || !alone || !txn.IsRetryable(err) || isAmbiguous(err) || s.tx.irreversible > 0 ||
 			s.tx.continued || ctx.Err() != nil || s.deadlockPersists(err) || s.tx.expects(err) {
 			return err
 		}
@@ -76,7 +76,7 @@ func (s *Session) restartTransaction(state transactionState) {
 	}
 	if s.tx.state == idle || s.tx.state == implicit {
 		s.tx.state = implicit
-		s.settings.restore(s.tx.settingsBefore)
+		s.settings.rewind(s.tx.settingsBefore)
 		s.applySettings()
 	}
 	if s.tx.ranDDL {
@@ -99,6 +99,8 @@ const maxStatementRetries = 10_000
 // keeps the locks acquired so far. This replaces PostgreSQL's re-evaluation of single rows (EvalPlanQual). stop is
 // called to clean up after each attempt that is retried.
 func (s *Session) withStatementRetry(ctx context.Context, stop func(), run func() error) error {
+	defer func(outer int64) { s.frame.earlierPortals = outer }(s.frame.earlierPortals)
+	s.frame.earlierPortals = s.portals.serial
 	if isolationLevel(s.tx.isolation) != kvpb.ReadCommitted || s.tx.state == failedBlock {
 		return run()
 	}
@@ -107,10 +109,11 @@ func (s *Session) withStatementRetry(ctx context.Context, stop func(), run func(
 	before, notifications := s.tx.kv.Savepoint(), s.notifications.mark()
 	schema, constraints := s.tx.catalog.Savepoint(), s.tx.deferred.Savepoint()
 	settings, portals, largeObjects := s.settings.snapshot(), s.portals.serial, s.tx.largeObjects
+	irreversible := s.tx.irreversible
 	for attempt := 0; ; attempt++ {
 		err := run()
 		if err == nil || ctx.Err() != nil || attempt == maxStatementRetries || s.tx.kv == nil ||
-			!s.tx.kv.CanRestartStatement(err) || !s.client.Rewind(mark) {
+			s.tx.irreversible > irreversible || !s.tx.kv.CanRestartStatement(err) || !s.client.Rewind(mark) {
 			return err
 		}
 		stop()
@@ -122,7 +125,7 @@ func (s *Session) withStatementRetry(ctx context.Context, stop func(), run func(
 		s.tx.statements, s.tx.retried, s.tx.largeObjects = statements, true, largeObjects
 		// The functions that the statement has called may have opened cursors and changed settings.
 		s.portals.closeIf(func(p *portal) bool { return p.serial > portals })
-		s.settings.restore(settings)
+		s.settings.rewind(settings)
 		s.applySettings()
 		s.tx.kv.RestartStatement(before)
 		s.tx.catalog.RollbackTo(schema)
@@ -144,5 +147,20 @@ func backoff(ctx context.Context, attempt int) error {
 		return nil
 	case <-ctx.Done():
 		return ctx.Err()
+	}
+}
+
+// noteCursorUse is called before a statement moves or closes a portal. A retry of the surrounding statement could not
+// restore the portal if it is older than that.
+func (s *Session) noteCursorUse(p *portal) {
+	if s.calls.depth > 0 && (p.held || p.serial <= s.frame.earlierPortals) {
+		s.tx.irreversible++
+	}
+}
+
+// notePreparedChange is called before PREPARE or DEALLOCATE, which a retry of a surrounding statement cannot undo.
+func (s *Session) notePreparedChange() {
+	if s.calls.depth > 0 {
+		s.tx.irreversible++
 	}
 }

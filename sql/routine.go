@@ -217,7 +217,7 @@ func (s *Session) enterRoutineContext(ctx context.Context, f *catalog.Function) 
 // leaveRoutine undoes a routine's SET clauses. The settings were before at the call, and entered once the clauses had
 // been applied. As in PostgreSQL, a plain SET inside the routine persists even if a clause names the same parameter.
 func (st *sessionSettings) leaveRoutine(clauses catalog.Settings, before, entered settingsSnapshot) {
-	if st.settingsSnapshot == entered {
+	if st.current == entered.current && st.nonLocal == entered.nonLocal {
 		st.restore(before)
 		return
 	}

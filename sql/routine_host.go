@@ -122,6 +122,6 @@ func (h routineHost) CloseCursor(name string) error {
 	if name == "" { // CLOSE would take this for ALL.
 		return pgerror.New(pgerror.InvalidCursorName, `cursor "" does not exist`)
 	}
-	_, err := h.s.portals.runCloseCursor(&parser.CloseCursor{Name: name})
+	_, err := h.s.runCloseCursor(&parser.CloseCursor{Name: name})
 	return err
 }

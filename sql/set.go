@@ -240,7 +240,7 @@ func (s *Session) resetSetting(g *settings.Parameter, local bool) error {
 	if err := s.authorizeSet(g); err != nil {
 		return err
 	}
-	if settings.IsCustom(g.Name) && !s.settings.custom[strings.ToLower(g.Name)] {
+	if settings.IsCustom(g.Name) && s.settings.custom[strings.ToLower(g.Name)] == 0 {
 		if err := s.settings.reserve(s.types.Ctx, g, ""); err != nil {
 			return err
 		}

@@ -16,6 +16,8 @@ import (
 type settingsSnapshot struct {
 	// current holds the values in effect. nonLocal holds the values without SET LOCAL, which a commit makes current.
 	current, nonLocal *settings.Values
+	// customNames is the size of sessionSettings.custom when the snapshot was taken. Only rewind uses it.
+	customNames int
 }
 
 // set changes a value in a snapshot that was saved for a rollback.
@@ -29,8 +31,8 @@ type sessionSettings struct {
 	settingsSnapshot
 	initial *settings.Values // the values that RESET restores
 	// custom holds the names, such as "app.user", that the session has ever set. As in PostgreSQL they stay defined,
-	// with an empty value, after a rollback or RESET ALL.
-	custom map[string]bool
+	// with an empty value, after a rollback or RESET ALL. They are numbered from 1 in the order of their definition.
+	custom map[string]int
 
 	// applied is the value of current at the last call of Session.applySettings.
 	applied *settings.Values
@@ -57,22 +59,35 @@ const (
 
 func newSessionSettings(defaults *settings.Values, account *types.Account) sessionSettings {
 	return sessionSettings{
-		settingsSnapshot: settingsSnapshot{defaults, defaults},
-		custom:           map[string]bool{}, reported: map[string]string{}, account: account,
+		settingsSnapshot: settingsSnapshot{current: defaults, nonLocal: defaults},
+		custom:           map[string]int{}, reported: map[string]string{}, account: account,
 	}
 }
 
-func (st *sessionSettings) snapshot() settingsSnapshot { return st.settingsSnapshot }
+func (st *sessionSettings) snapshot() settingsSnapshot {
+	return settingsSnapshot{current: st.current, nonLocal: st.nonLocal, customNames: len(st.custom)}
+}
 
 func (st *sessionSettings) restore(to settingsSnapshot) { st.settingsSnapshot = to }
+
+// rewind is like restore, but for a retry, which must not see the custom names that the failed attempt has defined.
+func (st *sessionSettings) rewind(to settingsSnapshot) {
+	st.restore(to)
+	for name, number := range st.custom {
+		if number > to.customNames {
+			delete(st.custom, name)
+			st.customBytes -= settings.Size(name, "")
+		}
+	}
+}
 
 // commit discards the values of SET LOCAL.
 func (st *sessionSettings) commit() { st.current = st.nonLocal }
 
 // put stores a value that is already in canonical form. local is set for SET LOCAL.
 func (st *sessionSettings) put(g *settings.Parameter, value string, local bool) {
-	if settings.IsCustom(g.Name) && !st.custom[strings.ToLower(g.Name)] {
-		st.custom[strings.ToLower(g.Name)] = true
+	if settings.IsCustom(g.Name) && st.custom[strings.ToLower(g.Name)] == 0 {
+		st.custom[strings.ToLower(g.Name)] = len(st.custom) + 1
 		st.customBytes += settings.Size(g.Name, "")
 	}
 	if local {
@@ -104,7 +119,7 @@ func (st *sessionSettings) find(name string) (*settings.Parameter, error) {
 	if err == nil {
 		return g, nil
 	}
-	if _, ok := st.current.Lookup(strings.ToLower(name)); ok || st.custom[strings.ToLower(name)] {
+	if _, ok := st.current.Lookup(strings.ToLower(name)); ok || st.custom[strings.ToLower(name)] > 0 {
 		return settings.Custom(name), nil
 	}
 	return nil, err
@@ -146,7 +161,7 @@ func (st *sessionSettings) reserve(ctx context.Context, g *settings.Parameter, v
 		return pgerror.Newf(pgerror.ProgramLimitExceeded, "value for parameter \"%s\" is longer than %d bytes", g.Name,
 			maxSettingLength)
 	}
-	if len(st.custom) >= maxCustomSettings && settings.IsCustom(g.Name) && !st.custom[strings.ToLower(g.Name)] {
+	if len(st.custom) >= maxCustomSettings && settings.IsCustom(g.Name) && st.custom[strings.ToLower(g.Name)] == 0 {
 		return pgerror.Newf(pgerror.ProgramLimitExceeded, "a session can have at most %d custom settings",
 			maxCustomSettings)
 	}

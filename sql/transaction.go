@@ -46,8 +46,9 @@ type transaction struct {
 	settingsBefore settingsSnapshot
 	// statements counts the statements that have run in the transaction.
 	statements int
-	// consumedInput is set once the transaction has read COPY data from the client, which makes a retry impossible.
-	consumedInput bool
+	// irreversible counts the actions that a restart cannot undo, and that therefore rule out a retry: reading COPY data
+	// from the client, and changes that routines make to prepared statements or to the cursors of earlier statements.
+	irreversible int
 	// continued is set if a procedure has begun the transaction with COMMIT or ROLLBACK. It cannot be retried, because
 	// that would repeat the whole CALL.
 	continued bool
@@ -107,7 +108,7 @@ func (tx *transaction) init(before settingsSnapshot) {
 	v := before.current
 	tx.isolation, tx.readOnly, tx.deferrable = v.Isolation, v.ReadOnly, v.Deferrable
 	tx.settingsBefore = before
-	tx.statements, tx.consumedInput, tx.ranDDL, tx.multiStatement, tx.xid = 0, false, false, false, 0
+	tx.statements, tx.irreversible, tx.ranDDL, tx.multiStatement, tx.xid = 0, 0, false, false, 0
 	tx.asOf, tx.pipelined, tx.moreFollows = hlc.Timestamp{}, false, false
 	tx.replay.reset()
 	tx.changed, tx.retried, tx.imported = tx.changed[:0], false, hlc.Timestamp{}

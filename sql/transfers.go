@@ -97,7 +97,7 @@ func (s *Server) inTransferSession(
 	}
 	login.Database, login.Settings = l.Database, append(login.Settings, StartupSetting{"role", l.User})
 	return s.runForJob(ctx, login, "import or export", at, func(ctx context.Context, session *Session) error {
-		session.tx.consumedInput = true // The job retries, and not the session.
+		session.tx.irreversible++ // The job retries, and not the session.
 		return fn(ctx, transferSession{session})
 	})
 }

@@ -37,6 +37,7 @@ func (s *Session) runUtility(
 			return s.runExplain(ctx, n, p, parameters, out)
 		}))
 	case *parser.Prepare:
+		s.notePreparedChange()
 		return named("PREPARE", s.runPrepare(ctx, p, n))
 	case *parser.Execute:
 		var tag CommandTag
@@ -46,6 +47,7 @@ func (s *Session) runUtility(
 		})
 		return tag, err
 	case *parser.Deallocate:
+		s.notePreparedChange()
 		return named(s.prepared.runDeallocate(n))
 	case *parser.Discard:
 		return named(s.runDiscard(ctx, n.Target))
@@ -54,7 +56,7 @@ func (s *Session) runUtility(
 	case *parser.Fetch:
 		return s.runFetch(ctx, n, out)
 	case *parser.CloseCursor:
-		return named(s.portals.runCloseCursor(n))
+		return named(s.runCloseCursor(n))
 	case *parser.Copy:
 		return s.runCopy(ctx, n, p)
 	case *parser.Vacuum:
