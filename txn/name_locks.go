@@ -35,6 +35,9 @@ type NameOptions struct {
 // able to take part in a deadlock. Locks for a transaction that ends meanwhile are released at once, without an error.
 // Errors: *kvpb.LockNotAvailableError, *kvpb.TransactionAbortedError.
 func (t *Txn) LockNames(ctx context.Context, locks []NameLock, o NameOptions) error {
+	if len(locks) > 0 && !o.Await {
+		t.prepareAnchor(ctx, locks[0].Key)
+	}
 	t.mu.Lock()
 	if err := t.usableLocked(); err != nil && !errors.Is(err, errCommitting) {
 		t.mu.Unlock()

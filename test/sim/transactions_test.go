@@ -142,9 +142,10 @@ func TestFirstTransactionsAfterARestart(t *testing.T) {
 		}
 		c.Heal()
 		s := connectTo(t, c, 0)
-		for _, table := range []string{"a", "b", "c"} {
+		for _, first := range []string{"LOCK TABLE b", "UPDATE c SET v = 0 WHERE k = 1", "TRUNCATE d"} {
 			s.rows("BEGIN ISOLATION LEVEL READ COMMITTED")
-			s.rows("UPDATE " + table + " SET v = 0 WHERE k = 1")
+			s.rows(first)
+			s.rows("UPDATE a SET v = 0 WHERE k = 1")
 			s.rows("COMMIT")
 		}
 	})
