@@ -46,8 +46,8 @@ type transaction struct {
 	settingsBefore settingsSnapshot
 	// statements counts the statements that have run in the transaction.
 	statements int
-	// irreversible counts the actions that a restart cannot undo, and that therefore rule out a retry: reading COPY data
-	// from the client, and changes that routines make to prepared statements or to the cursors of earlier statements.
+	// irreversible counts the actions that a restart cannot undo, and that therefore rule out a retry: reading COPY
+	// data from the client, and a routine's changes to prepared statements or to the cursors of earlier statements.
 	irreversible int
 	// continued is set if a procedure has begun the transaction with COMMIT or ROLLBACK. It cannot be retried, because
 	// that would repeat the whole CALL.

@@ -103,8 +103,9 @@ func compareStores(keys []sortKey, a *rowStore, i int, b *rowStore, j int) int {
 // compare orders rows i and j by keys.
 func (s *rowStore) compare(keys []sortKey, i, j int) int { return compareStores(keys, s, i, s, j) }
 
-// sorted returns the store's row numbers sorted by keys, reusing order. The sort is stable.
-func (s *rowStore) sorted(keys []sortKey, order []int32) []int32 {
+// sorted returns the store's row numbers sorted by keys, reusing order. The sort is stable. If limit is positive, the
+// result may lack the rows after that many.
+func (s *rowStore) sorted(keys []sortKey, order []int32, limit int64) []int32 {
 	order = slices.Grow(order[:0], s.length)
 	for i := range s.length {
 		order = append(order, int32(i))
@@ -116,27 +117,49 @@ func (s *rowStore) sorted(keys []sortKey, order []int32) []int32 {
 	if len(keys) == 1 && first.hasPlainInts() && countingSort(first.ints, descending, order) {
 		return order
 	}
-	entries := make([]sortEntry, s.length)
+	entries, abbreviate := make([]sortEntry, s.length), first.hasPrefixes()
 	for i := range entries {
 		entries[i] = sortEntry{row: int32(i)}
 		flip := !keys[0].nullsFirst
 		if !first.null(i) {
-			entries[i].prefix, flip = first.prefix(i), descending
+			if flip = descending; abbreviate {
+				entries[i].prefix = first.prefix(i)
+			}
 		}
 		if flip {
 			entries[i].prefix ^= math.MaxUint64
 		}
 	}
-	slices.SortFunc(entries, func(a, b sortEntry) int {
+	compare := func(a, b sortEntry) int {
 		if a.prefix != b.prefix {
 			return cmp.Compare(a.prefix, b.prefix)
 		}
 		return cmp.Or(s.compare(keys, int(a.row), int(b.row)), cmp.Compare(a.row, b.row))
-	})
+	}
+	if limit > 0 && limit < int64(len(entries)/4) {
+		entries = dropBeyond(entries, int(limit), compare)
+	}
+	slices.SortFunc(entries, compare)
 	for i, e := range entries {
 		order[i] = e.row
 	}
-	return order
+	return order[:len(entries)]
+}
+
+// dropBeyond removes most of the entries that are not among the n smallest. It compares each entry with the nth
+// smallest so far, and updates that bound whenever it has collected n more.
+func dropBeyond(entries []sortEntry, n int, compare func(a, b sortEntry) int) []sortEntry {
+	kept := entries[:2*n]
+	for _, e := range entries[2*n:] {
+		if len(kept) == 2*n {
+			slices.SortFunc(kept, compare)
+			kept = kept[:n]
+		}
+		if compare(e, kept[n-1]) < 0 {
+			kept = append(kept, e)
+		}
+	}
+	return kept
 }
 
 // sortEntry is a row number with a prefix of its first sort key, which decides most comparisons without access to the
@@ -146,12 +169,35 @@ type sortEntry struct {
 	row    int32
 }
 
+// hasPrefixes reports whether prefix may be used. The coefficients of numerics are comparable only at the same scale.
+func (c *storedColumn) hasPrefixes() bool {
+	scale := int32(vector.Large)
+	for i, d := range c.decimals {
+		if c.null(i) {
+			continue
+		}
+		if d.Scale == vector.Large || scale != vector.Large && d.Scale != scale {
+			return false
+		}
+		scale = d.Scale
+	}
+	return true
+}
+
 // prefix returns an abbreviated key for a non-NULL value. A greater prefix implies a greater value, but equal prefixes
 // imply nothing.
 func (c *storedColumn) prefix(i int) uint64 {
 	switch {
 	case c.kind == intKind && !c.t.IsUnsigned():
 		return uint64(c.ints[i]) ^ 1<<63
+	case c.kind == decimalKind:
+		return uint64(c.decimals[i].Coefficient) ^ 1<<63
+	case c.kind == floatKind && math.IsNaN(c.floats[i]):
+		return math.MaxUint64
+	case c.kind == floatKind && c.floats[i] < 0:
+		return ^math.Float64bits(c.floats[i])
+	case c.kind == floatKind:
+		return math.Float64bits(c.floats[i]) | 1<<63 // Both zeros get the same prefix.
 	case c.kind == stringKind && (c.t.IsOrderedByBytes() || c.t.SortKey != nil):
 		var first [8]byte
 		if c.t.SortKey != nil {

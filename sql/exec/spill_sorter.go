@@ -79,7 +79,7 @@ func (s *rowSorter) add(columns []*vector.Vector, r rows) error {
 // limit.
 func (s *rowSorter) sort() {
 	s.peak = max(s.peak, s.store.account.used)
-	s.order = s.store.sorted(s.keys, s.order)
+	s.order = s.store.sorted(s.keys, s.order, s.limit)
 	if s.limit > 0 && int64(len(s.order)) > s.limit {
 		s.order = s.order[:s.limit]
 	}

@@ -86,3 +86,16 @@ SELECT count(*) FROM p WHERE id < 300 AND other < ALL (SELECT owner + 100 FROM c
 SELECT count(*) FROM p WHERE EXISTS (SELECT FROM c WHERE owner > 400);
 SELECT count(*) FROM p WHERE NOT EXISTS (SELECT FROM c WHERE owner > 400);
 SELECT count(*) FROM p WHERE NOT EXISTS (SELECT FROM c WHERE owner > 500);
+
+-- A sort compares abbreviated keys first, and one with a small limit drops most rows without sorting them.
+CREATE TABLE s AS SELECT i AS id,
+    coalesce((ARRAY['NaN', 'Infinity', '-Infinity', '-0', '0']::float8[])[i % 97], nullif(i * 37 % 101 - 50, 7) / 4.0) AS f,
+    (nullif(i * 53 % 211, 9) - 100)::numeric(8, 2) AS fixed, round((i * 29 % 307 - 150) / 7.0, i % 3) AS mixed
+FROM generate_series(1, 3000) i;
+SELECT id, f FROM s ORDER BY f, id LIMIT 40;
+SELECT id, f FROM s ORDER BY f DESC, id LIMIT 12 OFFSET 24;
+SELECT id, f FROM s WHERE f BETWEEN -0.25 AND 0.25 ORDER BY f, id DESC LIMIT 20 OFFSET 25;
+SELECT id, fixed FROM s ORDER BY fixed NULLS FIRST, id DESC LIMIT 20;
+SELECT id, mixed FROM s ORDER BY mixed DESC, id LIMIT 1;
+SELECT md5(string_agg(id::text, ',' ORDER BY f DESC NULLS LAST, id)), md5(string_agg(id::text, ',' ORDER BY fixed, id)),
+    md5(string_agg(id::text, ',' ORDER BY mixed, id)) FROM s;
