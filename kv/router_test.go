@@ -666,3 +666,20 @@ func TestOverlappingDescriptors(t *testing.T) {
 		t.Errorf("a scan finds %s", got)
 	}
 }
+
+// TestReverseScanAfterUnpublishedSplit covers a cache that has [d,e) while the meta range still has [d,g).
+func TestReverseScanAfterUnpublishedSplit(t *testing.T) {
+	c, r := table(t)
+	c.split("\x04e", false)
+	r.Learn(kvpb.RangeInfo{Descriptor: c.ranges[1].descriptor})
+	response, err := r.Send(t.Context(), &kvpb.BatchRequest{
+		Header:   kvpb.Header{Txn: &kvpb.Transaction{}, MaxKeys: 10},
+		Requests: []kvpb.Request{{Kind: kvpb.ReverseScan, Key: []byte("\x04d"), EndKey: []byte("\x04g")}},
+	})
+	if err != nil {
+		t.Fatal(err)
+	}
+	if got := rowKeys(&response.Responses[0]); got != "fed" {
+		t.Errorf("the scan finds %s", got)
+	}
+}

@@ -413,11 +413,13 @@ func (r *Router) firstPart(ctx context.Context, q kvpb.Request) (part kvpb.Reque
 			return q, nil, err
 		}
 		if bytes.Compare(known.descriptor.End, end) >= 0 {
-			if bytes.Compare(known.descriptor.Start, q.Key) <= 0 {
+			if bytes.Equal(from, q.Key) {
 				return q, nil, nil
 			}
+			// Do not use the descriptor's start. It may predate a split of which only the left half is known, and send
+			// would then divide the same request again without end.
 			part = q
-			part.Key = known.descriptor.Start
+			part.Key = from
 			return part, &kvpb.Span{Key: q.Key, EndKey: part.Key}, nil
 		}
 		from = known.descriptor.End
