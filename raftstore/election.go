@@ -3,9 +3,12 @@ package raftstore
 import (
 	"bytes"
 	"math/rand/v2"
+	"slices"
 
+	"go.etcd.io/raft/v3"
 	"go.etcd.io/raft/v3/raftpb"
 
+	"github.com/cairndb/cairn/kv/faultinject"
 	"github.com/cairndb/cairn/kv/kvpb"
 	"github.com/cairndb/cairn/raftstore/liveness"
 )
@@ -96,6 +99,29 @@ func (r *Replica) campaignLocked() {
 	}
 	// An error means that the replica is already a candidate or the leader.
 	_ = r.mu.node.Campaign()
+}
+
+// delayVoteRequests moves the vote requests of a Ready into the responses of its storage write, so that they are sent
+// once the candidate's term and vote are durable. It modifies messages.
+//
+// With asynchronous storage, Raft sends the requests at once and can win with the votes of the other replicas alone. A
+// leader that crashes before its first sync then forgets its term. The same voters may elect it for that term again,
+// and it would write different entries with the same index and term, which followers cannot tell apart.
+func delayVoteRequests(messages []*raftpb.Message) []*raftpb.Message {
+	isRequest := func(m *raftpb.Message) bool { return m.GetType() == raftpb.MsgVote }
+	if !slices.ContainsFunc(messages, isRequest) || faultinject.Broken(faultinject.CandidatesSyncFirst) {
+		return messages
+	}
+	// The write exists, because the candidate's vote for itself is one of its responses.
+	write := messages[slices.IndexFunc(messages, func(m *raftpb.Message) bool {
+		return m.GetTo() == raft.LocalAppendThread
+	})]
+	for _, m := range messages {
+		if isRequest(m) {
+			write.Responses = append(write.Responses, m)
+		}
+	}
+	return slices.DeleteFunc(messages, isRequest)
 }
 
 // isAlone reports whether this is the range's only replica. No other replica then depends on its votes, so it may

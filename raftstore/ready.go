@@ -209,7 +209,7 @@ func (r *Replica) processRawNode() (more bool, err error) {
 		r.mu.commits.due = true
 		out = append(out, r.releaseCommitsLocked()...)
 	}
-	for _, m := range ready.Messages {
+	for _, m := range delayVoteRequests(ready.Messages) {
 		switch m.GetTo() {
 		case raft.LocalAppendThread:
 			a := appendRequest{

@@ -81,6 +81,9 @@ const (
 	FollowerReadsAreClosed
 	// VotesPersist requires a replica to remember its vote across a crash. If it is broken, the vote is not persisted.
 	VotesPersist
+	// CandidatesSyncFirst requires a candidate to persist its new term before it asks for votes. If it is broken, the
+	// requests are sent at once.
+	CandidatesSyncFirst
 	// WritersMaintainNewIndexes requires writers to maintain an index before its backfill starts. If it is broken, they
 	// start only when the backfill is complete.
 	WritersMaintainNewIndexes
@@ -171,6 +174,7 @@ var names = [count]string{
 	RecoveryChecksWrites:         "commit recovery checks the in-flight writes",
 	FollowerReadsAreClosed:       "follower reads stay below the closed timestamp",
 	VotesPersist:                 "votes persist",
+	CandidatesSyncFirst:          "a candidate syncs before it asks for votes",
 	SyncErrorsAreFatal:           "a failed sync stops the node",
 	PromisesLast:                 "promises of support last",
 	PromisesPersist:              "promises of support persist",

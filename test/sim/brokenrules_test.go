@@ -151,6 +151,7 @@ var brokenRules = []brokenRule{
 	{faultinject.WritersMaintainNewIndexes, busy(3, schema)},
 	{faultinject.SyncErrorsAreFatal, hard(set, nemesis.SyncError, nemesis.KillAll)},
 	{faultinject.VotesPersist, elections(registers)},
+	{faultinject.CandidatesSyncFirst, hard(registers, nemesis.KillCandidate)},
 	{faultinject.LocalCommitIsOneWrite, alone(hard(bank, nemesis.Split, nemesis.KillSyncing))},
 	{faultinject.PreparedIsNotAbandoned, busy(1, prepared)},
 	{faultinject.PreparedReadsAreRefreshed, busy(1, prepared)},

@@ -55,11 +55,13 @@ type Cluster struct {
 	options Options
 	Network *network.Network
 
-	mu       sync.Mutex
-	random   *rand.Rand            // guarded by mu
-	machines []*Machine            // guarded by mu; in order of joining
-	messages MessageFaults         // guarded by mu
-	leaders  map[leadership]uint64 // guarded by mu; the leader observed in each term of each range
+	mu         sync.Mutex
+	random     *rand.Rand            // guarded by mu
+	machines   []*Machine            // guarded by mu; in order of joining
+	messages   MessageFaults         // guarded by mu
+	leaders    map[leadership]uint64 // guarded by mu; the leader observed in each term of each range
+	votes      map[ballot]vote       // guarded by mu; the votes observed
+	campaigned chan struct{}         // guarded by mu; see NextCampaign
 	// afterVote is the callback of AfterVote. It is guarded by mu.
 	afterVote func(voter *Machine, candidate kvpb.NodeID)
 	faults    map[string]int // guarded by mu; by kind
@@ -71,7 +73,7 @@ type Cluster struct {
 func Start(t testing.TB, o Options) *Cluster {
 	c := &Cluster{
 		t: t, options: o, Network: network.New(o.Seed), random: rand.New(rand.NewPCG(o.Seed, 17)),
-		faults: map[string]int{}, leaders: map[leadership]uint64{},
+		faults: map[string]int{}, leaders: map[leadership]uint64{}, votes: map[ballot]vote{},
 	}
 	t.Cleanup(c.Close)
 	for range o.Nodes {

@@ -84,7 +84,7 @@ func (m *Machine) config(p *process) node.Config {
 	c.Fatal = func(err error) { p.over(err); p.cancel() }
 	c.Listen = func(address string) (net.Listener, error) { return host.Listen(address) }
 	c.Dial = host.Dial
-	c.Transport = func(t raftstore.Transport) raftstore.Transport { return faultyTransport{t, m.cluster, m} }
+	c.Transport = func(t raftstore.Transport) raftstore.Transport { return faultyTransport{t, m.cluster, p} }
 	if configure := m.cluster.options.Configure; configure != nil {
 		configure(m.index, &c)
 	}

@@ -40,29 +40,74 @@ type leadership struct {
 	term uint64
 }
 
-// watch inspects the messages that a machine sends. It checks that each term has at most one leader, and calls the
-// callback of AfterVote.
-func (c *Cluster) watch(from *Machine, messages []raftstore.Message) {
+// ballot identifies the vote of one replica in one term.
+type ballot struct {
+	leadership
+	voter uint64
+}
+
+// vote is the content of a ballot, and the process that first announced it.
+type vote struct {
+	candidate uint64
+	cast      *process
+}
+
+// watch inspects the messages that a process sends. It checks that each term has at most one leader and that no replica
+// forgets a vote, and it calls the callback of AfterVote.
+//
+// A crashed process keeps running until it notices its cancellation, although its writes and messages are discarded. It
+// can even win an election with a vote that its disk has lost, so watch ignores it.
+func (c *Cluster) watch(from *process, messages []raftstore.Message) {
+	from.mu.Lock()
+	dead := from.dead
+	from.mu.Unlock()
+	if dead {
+		return
+	}
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	for i := range messages {
 		m := messages[i].Raft
+		term := leadership{messages[i].Range, m.GetTerm()}
 		switch m.GetType() {
 		case raftpb.MsgApp, raftpb.MsgHeartbeat, raftpb.MsgSnap:
-			led := leadership{messages[i].Range, m.GetTerm()}
-			if other, known := c.leaders[led]; known && other != m.GetFrom() {
+			if other, known := c.leaders[term]; known && other != m.GetFrom() {
 				c.t.Errorf("seed %d: two leaders: replicas %d and %d of range %d, both in term %d", c.options.Seed,
-					other, m.GetFrom(), led.of, led.term)
+					other, m.GetFrom(), term.of, term.term)
 			}
-			c.leaders[led] = m.GetFrom()
+			c.leaders[term] = m.GetFrom()
+		case raftpb.MsgVote:
+			c.checkVoteLocked(ballot{term, m.GetFrom()}, vote{m.GetFrom(), from})
+			if c.campaigned != nil {
+				close(c.campaigned)
+				c.campaigned = nil
+			}
 		case raftpb.MsgVoteResp:
-			if c.afterVote != nil && !m.GetReject() {
-				voted := c.afterVote
+			if m.GetReject() {
+				continue
+			}
+			c.checkVoteLocked(ballot{term, m.GetFrom()}, vote{m.GetTo(), from})
+			if voted := c.afterVote; voted != nil {
 				c.afterVote = nil
 				to := messages[i].To.Node
-				c.wait.Go(func() { voted(from, to) })
+				c.wait.Go(func() { voted(from.machine, to) })
 			}
 		}
+	}
+}
+
+// checkVoteLocked fails the test if a replica votes for two candidates in one term, or campaigns for the same term
+// again after a restart.
+func (c *Cluster) checkVoteLocked(b ballot, v vote) {
+	switch earlier, known := c.votes[b]; {
+	case !known:
+		c.votes[b] = v
+	case earlier.candidate != v.candidate:
+		c.t.Errorf("seed %d: replica %d of range %d voted for both %d and %d in term %d", c.options.Seed,
+			b.voter, b.of, earlier.candidate, v.candidate, b.term)
+	case v.candidate == b.voter && earlier.cast != v.cast:
+		c.t.Errorf("seed %d: replica %d of range %d campaigned twice for term %d", c.options.Seed,
+			b.voter, b.of, b.term)
 	}
 }
 
@@ -76,17 +121,27 @@ func (c *Cluster) AfterVote(voted func(voter *Machine, candidate kvpb.NodeID)) (
 	return waited
 }
 
+// NextCampaign returns a channel that is closed when a replica next asks for votes. It is safe for concurrent use.
+func (c *Cluster) NextCampaign() <-chan struct{} {
+	c.mu.Lock()
+	defer c.mu.Unlock()
+	if c.campaigned == nil {
+		c.campaigned = make(chan struct{})
+	}
+	return c.campaigned
+}
+
 // faultyTransport drops, duplicates and reorders outgoing messages.
 type faultyTransport struct {
 	raftstore.Transport
 	cluster *Cluster
-	machine *Machine // the sender
+	process *process // the sender
 }
 
 // Send implements raftstore.Transport.
 func (t faultyTransport) Send(to kvpb.StoreID, messages []raftstore.Message) bool {
 	c := t.cluster
-	c.watch(t.machine, messages)
+	c.watch(t.process, messages)
 	c.mu.Lock()
 	f, stopping := c.messages, c.stopping
 	if f == (MessageFaults{}) || stopping {

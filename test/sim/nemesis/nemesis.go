@@ -31,6 +31,7 @@ const (
 	KillSyncing     Fault = "kill all during syncs"
 	KillAgain       Fault = "kill during startup"
 	KillVoter       Fault = "kill after a vote" // a node restarts right after it votes, and the candidate is cut off
+	KillCandidate   Fault = "kill all during an election"
 	Stop            Fault = "suspend one"       // a node is unresponsive but keeps its connections
 	Partition       Fault = "partition"         // one node is cut off from the others
 	OneWay          Fault = "one-way partition" // a node can send but not receive, or the reverse
@@ -60,8 +61,8 @@ const (
 
 // Hardware lists the faults that every cluster must tolerate.
 var Hardware = []Fault{
-	Kill, KillAll, KillSyncing, KillAgain, KillVoter, Stop, Partition, OneWay, Bridge, SlowLinks, BadMessages,
-	ClockJump, SlowDisk, StalledDisk, SyncError, NearlyFullDisk, FullDisk, FlippedBit,
+	Kill, KillAll, KillSyncing, KillAgain, KillVoter, KillCandidate, Stop, Partition, OneWay, Bridge, SlowLinks,
+	BadMessages, ClockJump, SlowDisk, StalledDisk, SyncError, NearlyFullDisk, FullDisk, FlippedBit,
 }
 
 // Operator lists the administrative operations that work on any cluster.
@@ -225,6 +226,8 @@ func (n *injection) inject() {
 		}
 	case KillVoter:
 		n.killVoter()
+	case KillCandidate:
+		n.killCandidate()
 	case Stop, Partition, OneWay, Bridge:
 		n.cut(f)
 	case SlowLinks:
@@ -318,6 +321,25 @@ func (n *injection) failDisk(f Fault) {
 	m.Disk().Heal()
 	m.Start()
 }
+
+// killCandidate restarts all nodes with slow disks to force elections, and crashes them again as soon as a replica asks
+// for votes. A candidate that has lost its term would then campaign for the same term twice.
+func (n *injection) killCandidate() {
+	n.killAll()
+	campaigned := n.cluster.NextCampaign()
+	for _, m := range n.cluster.Machines() {
+		m.Disk().SetSyncTime(time.Duration(1+n.random.IntN(10)) * time.Millisecond)
+	}
+	select {
+	case <-campaigned:
+	case <-time.After(campaignBegins): // A single node holds no elections.
+	case <-n.ctx.Done():
+	}
+	n.killAll()
+}
+
+// campaignBegins is the time for which killCandidate waits for an election after a restart.
+const campaignBegins = 10 * time.Second
 
 // voteArrives is the maximum time for a vote to reach the candidate.
 const voteArrives = 5 * time.Millisecond
