@@ -57,6 +57,8 @@ const (
 	Eleventh Version = 11
 	// Twelfth stores the SSTables of bulk loads beside the Raft log.
 	Twelfth Version = 12
+	// Thirteenth adds change streams and derived data.
+	Thirteenth Version = 13
 )
 
 // The features. The value of each is the version that introduced it.
@@ -133,6 +135,12 @@ const (
 	// Sideloading lets a stored log entry refer to a file with its SSTable. An older binary would apply the entry
 	// without the SSTable.
 	Sideloading = Twelfth
+	// ChangeStreams enables rangefeeds, the origin timestamps of versions, changefeeds, publications and subscriptions.
+	// An older node could not decode a version that has an origin, and would drop publications from descriptors.
+	ChangeStreams = Thirteenth
+	// DerivedData enables incrementally maintained views and row TTL. An older node would not maintain the views, and
+	// would return expired rows.
+	DerivedData = Thirteenth
 )
 
 // Binary is the range of cluster versions that a binary supports.
@@ -144,7 +152,7 @@ type Binary struct {
 }
 
 // This describes the running binary.
-var This = Binary{Own: Twelfth, Oldest: First}
+var This = Binary{Own: Thirteenth, Oldest: First}
 
 // OrFirst returns b, or the first release if b is zero because the binary reported no version.
 func (b Binary) OrFirst() Binary {
