@@ -1,6 +1,7 @@
 package sql
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 
@@ -25,6 +26,8 @@ type ExportedSnapshot struct {
 	ReadOnly     bool          `json:"readOnly,omitempty"`
 	// Historical is set for a transaction AS OF SYSTEM TIME, whose importers also see the schema of that time.
 	Historical bool `json:"historical,omitempty"`
+	// ExpiryTime is the exporter's types.Context.ExpiryTime. It is 0 if the exporter's node does not know row TTL.
+	ExpiryTime int64 `json:"expiryTime,omitempty"`
 }
 
 // ExportSnapshot implements types.SessionFunctions.
@@ -44,6 +47,7 @@ func (s *sessionFunctions) ExportSnapshot(ctx context.Context) (string, error) {
 		Serializable: isolationLevel(s.tx.isolation) == kvpb.Serializable,
 		ReadOnly:     s.tx.readOnly,
 		Historical:   !s.tx.asOf.IsEmpty(),
+		ExpiryTime:   s.types.ExpiryTime,
 	}
 	return s.activity.exportSnapshot(s.pid, snapshot)
 }
@@ -103,6 +107,8 @@ func (s *Session) importSnapshot(ctx context.Context, id string) error {
 	// Count this as a statement of the transaction. Otherwise the next statement would count as the first, and retrying
 	// it could restart the transaction with a different snapshot.
 	s.tx.statements++
+	s.ensureTxn()
+	s.types.ExpiryTime = cmp.Or(snapshot.ExpiryTime, s.types.ExpiryTime)
 	return s.openSchema(ctx)
 }
 

@@ -140,6 +140,9 @@ func (s *Session) ensureTxn() {
 	if s.tx.deferrable && s.tx.readOnly && o.Isolation == kvpb.Serializable && o.AsOf.IsEmpty() {
 		o.AsOf = s.waitForSafeSnapshot(s.server.config.Clock.Now())
 	}
+	if s.types.ExpiryTime = s.types.TransactionTime; !s.tx.asOf.IsEmpty() {
+		s.types.ExpiryTime = types.TimestampOf(s.tx.asOf.Time())
+	}
 	s.tx.kv = s.server.config.DB.Begin(o)
 	s.tx.catalog = s.server.config.Catalog.Begin(s.tx.kv, s.names())
 	s.activity.setTransaction(s.tx.kv)

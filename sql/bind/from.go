@@ -238,6 +238,11 @@ func (b *binder) tableRelation(s *scope, t *catalog.Table, name string, stored b
 		return &plan.VirtualScan{Table: t, Columns: columns}, r
 	}
 	r.scan = &plan.Scan{Table: t, Index: &t.Primary, Columns: columns}
+	if expiry := t.Expiry(); expiry != nil && t.Hierarchy == nil { // Each member of a hierarchy applies its own TTL.
+		unexpired, err := plan.Unexpired(expiry, b.Variable(plan.FindColumn(columns, expiry.Column)))
+		b.Check(err)
+		r.scan.Filter = []plan.Scalar{unexpired}
+	}
 	return r.scan, r
 }
 

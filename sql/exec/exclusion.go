@@ -38,6 +38,8 @@ type ExclusionChecker struct {
 	operators []*types.Bound
 	// latest makes the checker read the latest committed data instead of the transaction's snapshot.
 	latest bool
+	// expired is nil unless the table has a TTL.
+	expired *expiredRows
 }
 
 // NewExclusionChecker returns a checker for the constraint whose index is ix. computed is the result of
@@ -46,7 +48,7 @@ type ExclusionChecker struct {
 func NewExclusionChecker(
 	ctx context.Context, env *Env, t *catalog.Table, ix *catalog.Index, computed []plan.ColumnValue, latest bool,
 ) (*ExclusionChecker, error) {
-	c, err := newExclusionChecker(&runtime{env: env, ctx: ctx, execution: 1, view: env.Txn.View()}, t, ix, computed)
+	c, err := newExclusionChecker(standaloneRuntime(ctx, env), t, ix, computed)
 	if err == nil {
 		c.latest = latest
 	}
@@ -59,8 +61,12 @@ func newExclusionChecker(
 	c = &ExclusionChecker{
 		rt: rt, table: t, index: access.NewIndex(t, ix), primary: rowenc.NewLayout(t, &t.Primary), latest: true,
 	}
+	if c.expired, err = newExpiredRows(rt, t); err != nil {
+		return nil, err
+	}
 	for _, column := range t.StoredColumns() {
-		if t.Primary.IsKeyColumn(column.ID) || t.UsesColumn(ix, column.ID) {
+		if t.Primary.IsKeyColumn(column.ID) || t.UsesColumn(ix, column.ID) ||
+			c.expired != nil && c.expired.expiry.Column == column.ID {
 			c.stored = append(c.stored, column.ID)
 		}
 	}
@@ -320,7 +326,8 @@ func (c *ExclusionChecker) checkRows(ctx context.Context, rowKeys [][]byte, lock
 		if row.key == nil {
 			continue
 		}
-		other, err := c.findConflict(ctx, row.values, func(other []byte) bool { return positions[string(other)] > i })
+		isLater := func(other []byte) bool { return positions[string(other)] > i }
+		other, err := c.findLiveConflict(ctx, row.values, isLater)
 		if err != nil {
 			return err
 		}
@@ -377,7 +384,8 @@ func (u *upsert) conflictsByExclusion(ctx context.Context, row []types.Datum) (b
 			return false, err
 		}
 	}
-	if found, err := conflictsWithAny(ctx, checkers, row); found || err != nil {
+	// A row that has expired already will not be written, so it must get no entries.
+	if found, err := conflictsWithAny(ctx, checkers, row); found || err != nil || w.expired.includes(row) {
 		return found, err
 	}
 	before := x.Savepoint()
@@ -403,7 +411,7 @@ func (u *upsert) conflictsByExclusion(ctx context.Context, row []types.Datum) (b
 // it fails with 40001 if the transaction's snapshot does not show the conflict.
 func conflictsWithAny(ctx context.Context, checkers []*ExclusionChecker, row []types.Datum) (bool, error) {
 	for _, c := range checkers {
-		other, err := c.findConflict(ctx, row, func([]byte) bool { return false })
+		other, err := c.findLiveConflict(ctx, row, func([]byte) bool { return false })
 		if err != nil {
 			return false, err
 		}

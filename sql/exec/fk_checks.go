@@ -261,6 +261,9 @@ func (k *keyChecks) run(ctx context.Context) error {
 				return err
 			}
 		}
+		if err := k.deleteExpiredReferences(ctx, l); err != nil {
+			return err
+		}
 		rest, err := k.runActions(ctx, l)
 		if err != nil {
 			return err

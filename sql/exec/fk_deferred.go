@@ -306,6 +306,9 @@ func (k *keyChecks) checkUnique(ctx context.Context, l *keyList) error {
 	if err := k.claim(ctx, l.table, prefixes); err != nil {
 		return err
 	}
+	if err := k.deleteExpiredWithKeys(ctx, layout, prefixes); err != nil {
+		return err
+	}
 	k.rt.step()
 	batch := txn.Batch{LockTimeout: k.rt.env.LockTimeout, Latest: true}
 	for i, prefix := range prefixes {

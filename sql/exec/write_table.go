@@ -61,6 +61,9 @@ type tableWriter struct {
 	observe func(*kvpb.Request)
 	// member is set if the table is a member of the hierarchy that the statement names.
 	member *writeMember
+	// expired is nil unless the table has a TTL. makingRoom is set while deleteExpiredDuplicates runs.
+	expired    *expiredRows
+	makingRoom bool
 }
 
 // uniqueCheck describes a write that fails if its key exists. request and values are positions in the writer's batch
@@ -83,6 +86,9 @@ func newTableWriter(rt *runtime, t *catalog.Table, computed []plan.ColumnValue) 
 	}
 	w.packing = newPacking(rt, w.secondary)
 	var err error
+	if w.expired, err = newExpiredRows(rt, t); err != nil {
+		return nil, err
+	}
 	w.indexExprs, err = NewIndexEvaluator(rt.ctx, rt.env, t, computed)
 	return w, err
 }
@@ -290,8 +296,11 @@ func (w *tableWriter) identifyWriter(ctx context.Context) error {
 	return err
 }
 
-// insert writes a new row.
+// insert writes a new row, unless it has expired already.
 func (w *tableWriter) insert(ctx context.Context, row []types.Datum) error {
+	if w.expired.includes(row) {
+		return nil
+	}
 	w.changes.Inserted++
 	w.packing.rows++
 	if err := w.identifyWriter(ctx); err != nil {
@@ -371,8 +380,11 @@ func (w *tableWriter) delete(ctx context.Context, row []types.Datum) error {
 	return w.changeSecondary(ctx, row, nil)
 }
 
-// update replaces a row.
+// update replaces a row, or deletes it if the new version has expired already.
 func (w *tableWriter) update(ctx context.Context, old, row []types.Datum) error {
+	if w.expired.includes(row) {
+		return w.delete(ctx, old)
+	}
 	w.changes.Updated++
 	if err := w.identifyWriter(ctx); err != nil {
 		return err
@@ -467,6 +479,9 @@ func (w *tableWriter) sendIfFull(ctx context.Context) error {
 
 // send sends the pending writes. It fails with 23505 if one conflicts with another row's entry.
 func (w *tableWriter) send(ctx context.Context) error {
+	if w.makingRoom { // An index expression of an expired row has called a routine, which suspends the statement.
+		return nil
+	}
 	if err := w.flushPackers(ctx); err != nil {
 		return err
 	}
@@ -487,6 +502,11 @@ func (w *tableWriter) sendBatch(ctx context.Context) error {
 	}
 	if err := w.account.resize(int64(w.bytes)); err != nil {
 		return err
+	}
+	if w.expired != nil && len(w.checks) > 0 {
+		if err := w.deleteExpiredDuplicates(ctx); err != nil {
+			return err
+		}
 	}
 	w.batch.LockTimeout, w.batch.DeferredChecks = w.rt.env.LockTimeout, w.batch.DeferredChecks[:0]
 	for _, c := range w.checks {

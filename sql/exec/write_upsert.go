@@ -221,14 +221,14 @@ func (u *upsert) Next(ctx context.Context) (*vector.Batch, error) {
 		if b == nil {
 			return nil, u.writer.send(ctx)
 		}
-		if err := u.readConflicts(ctx, b); err != nil {
+		if err := u.readLiveConflicts(ctx, b); err != nil {
 			return nil, err
 		}
 		u.beginOutput(b)
 		width := len(u.arbiters)
 		for n := range b.Length {
 			if u.isStale() {
-				if err := u.readConflicts(ctx, b); err != nil {
+				if err := u.readLiveConflicts(ctx, b); err != nil {
 					return nil, err
 				}
 			}
@@ -423,19 +423,9 @@ func (u *upsert) requireOwn(ctx context.Context, keys [][]byte) error {
 // readOwners locks and reads the rows that the arbiters' entries belong to, and finds out which of them the statement
 // has modified.
 func (u *upsert) readOwners(ctx context.Context) error {
-	var owners, unread [][]byte
-	for i, key := range u.keys {
-		owner, err := u.owner(u.arbiters[i%len(u.arbiters)], key)
-		if err != nil {
-			return err
-		}
-		if owner == nil {
-			continue
-		}
-		owners = append(owners, owner)
-		if _, known := u.entries[string(owner)]; !known {
-			unread = append(unread, owner)
-		}
+	owners, unread, err := u.owners()
+	if err != nil {
+		return err
 	}
 	if err := u.read(ctx, unread, u.strength); err != nil {
 		return err
@@ -448,6 +438,24 @@ func (u *upsert) readOwners(ctx context.Context) error {
 		u.entries[string(owners[i])] = conflictEntry{u.entries[string(owners[i])].value, modified[i]}
 	}
 	return err
+}
+
+// owners returns the primary keys of the rows that the arbiters' entries belong to, and those that are not cached.
+func (u *upsert) owners() (owners, unread [][]byte, _ error) {
+	for i, key := range u.keys {
+		owner, err := u.owner(u.arbiters[i%len(u.arbiters)], key)
+		if err != nil {
+			return nil, nil, err
+		}
+		if owner == nil {
+			continue
+		}
+		owners = append(owners, owner)
+		if _, known := u.entries[string(owner)]; !known {
+			unread = append(unread, owner)
+		}
+	}
+	return owners, unread, nil
 }
 
 // owner returns the primary key of the row that has a key in an arbiter index, or nil if no row has it.

@@ -28,6 +28,9 @@ func (o *optimizer) addMultiIndexScans(c *candidates, g *group, scan *plan.Scan,
 // keyScan plans a scan for the primary keys of the rows that satisfy conditions. It returns nil if the conditions do
 // not constrain the first column of any index.
 func (o *optimizer) keyScan(scan *plan.Scan, conditions []plan.Scalar) (plan.Node, []plan.ColumnID) {
+	if i := slices.IndexFunc(scan.Filter, plan.IsUnexpired); i >= 0 && slices.ContainsFunc(conditions, mayFail) {
+		conditions = append(slices.Clip(conditions), scan.Filter[i])
+	}
 	constraints := o.constraintsOf(scan.Columns, conditions)
 	if !slices.ContainsFunc(plan.ReadableIndexes(scan.Table), func(ix *catalog.Index) bool {
 		first := plan.FindColumn(scan.Columns, ix.Columns[0].Column)

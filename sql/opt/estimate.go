@@ -502,6 +502,10 @@ func (o *optimizer) rangeSelectivity(known *statistics.Column, low, high []*plan
 // conditionSelectivity estimates the selectivity of a condition that is not a restriction of one column.
 func (o *optimizer) conditionSelectivity(c plan.Scalar) float64 {
 	o.Poll()
+	if plan.IsUnexpired(c) {
+		// Expired rows are deleted soon. Statistics would mislead, because all sampled rows expire eventually.
+		return 1
+	}
 	switch x := c.(type) {
 	case *plan.And:
 		return o.selectivity(x.Arguments)

@@ -81,7 +81,9 @@ func cheapestFirst(conditions []plan.Scalar) []plan.Scalar {
 	}
 	costs := make(map[plan.Scalar]int, len(conditions))
 	for _, c := range conditions {
-		costs[c] = plan.EvaluationCost(c)
+		if costs[c] = plan.EvaluationCost(c); plan.IsUnexpired(c) {
+			costs[c] = -1 // No condition may fail because of an expired row.
+		}
 	}
 	byCost := func(a, b plan.Scalar) int { return costs[a] - costs[b] }
 	if slices.IsSortedFunc(conditions, byCost) {

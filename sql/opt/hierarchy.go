@@ -295,11 +295,32 @@ func (o *optimizer) planMember(n *plan.Append, t *catalog.Table) plan.Node {
 		node = project
 		project.Items = append(project.Items, plan.Item{ID: c.ID, Value: o.hiddenValue(n.Table, c.Column, scan)})
 	}
+	if o.hideExpired(scan) {
+		node = project
+	}
 	best := o.best(o.groupOf(o.push(node, n.Filter)), required{order: n.Order, fraction: n.Fraction})
 	if n.Limit > 0 {
 		return limitScan(best, n.Limit)
 	}
 	return best
+}
+
+// hideExpired makes the scan of a member skip its expired rows, and reports whether it needs another column for that.
+func (o *optimizer) hideExpired(scan *plan.Scan) (added bool) {
+	expiry := scan.Table.Expiry()
+	if expiry == nil || scan.Table.Hierarchy != nil {
+		return false
+	}
+	id := plan.FindColumn(scan.Columns, expiry.Column)
+	if added = id == 0; added {
+		column := scan.Table.Column(expiry.Column)
+		id = o.NewColumn(column.Name, column.Type)
+		scan.Columns = append(scan.Columns, plan.TableColumn{ID: id, Column: column.ID})
+	}
+	unexpired, err := plan.Unexpired(expiry, o.Variable(id))
+	o.Check(err)
+	scan.Filter = []plan.Scalar{unexpired}
+	return added
 }
 
 // memberColumn returns the column of a member that has the values of a column of the hierarchy t, or 0.

@@ -282,6 +282,16 @@ func (env *Env) validateOnline(ctx context.Context, id catalog.ID, name string) 
 	if err := a.validateConstraint(name); err != nil || len(a.checksToValidate)+len(a.keysToValidate) == 0 {
 		return err
 	}
+	if t.Expiry() != nil && !env.tx.canUseSeparateTxns(t) { // The statement's own transaction deletes the expired rows.
+		if _, err := env.catalog.LockStatementTables(ctx, nil, []catalog.TableUse{
+			{ID: id, Mode: catalog.RowExclusive},
+		}); err != nil {
+			return err
+		}
+	}
+	if err := env.deleteExpired(ctx, t); err != nil {
+		return err
+	}
 	wrote := env.catalog.Wrote(id)
 	for _, f := range t.ForeignKeys {
 		if f.Name == name {

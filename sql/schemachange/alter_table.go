@@ -195,7 +195,7 @@ func (env *Env) alterOnline(ctx context.Context, t *catalog.Table, commands []pa
 			err = env.catalog.Amend(ctx, t.ID, func(n *catalog.Table) error { return env.alterHint(n, &c) })
 		default:
 			err = env.catalog.Amend(ctx, t.ID, func(n *catalog.Table) error {
-				return cmp.Or(env.alterStorage(n, &c), checkPartitionedTable(n))
+				return cmp.Or(env.alterStorage(n, &c), checkPartitionedTable(n), n.CheckExpiry())
 			})
 		}
 		if err != nil {

@@ -16,6 +16,14 @@ func (a *alteration) finishAlteration(ctx context.Context) error {
 	if err := cmp.Or(checkPartitionedTable(a.table), a.removeBackReferences(ctx)); err != nil {
 		return err
 	}
+	if err := cmp.Or(a.checkTTLColumnKept(), a.checkExpiry(ctx)); err != nil {
+		return err
+	}
+	if a.dependsOnExpiredRows() {
+		if err := a.env.deleteExpired(ctx, a.old); err != nil {
+			return err
+		}
+	}
 	// Both versions have the current dependents, without those that CASCADE has dropped.
 	old := catalog.Clone(a.old)
 	old.Dependents = a.table.Dependents

@@ -160,9 +160,14 @@ func (l *Load) Finish(ctx context.Context) error {
 	if err := env.tx.kv.MoveToPresent(ctx); err != nil || !l.shared {
 		return err
 	}
-	if locked, err := env.catalog.TryLock(ctx, l.before, loadLockTimeout); err != nil {
+	locked, err := env.catalog.TryLock(ctx, l.before, loadLockTimeout)
+	if err == nil {
+		err = env.deleteExpired(ctx, l.before)
+	}
+	if err != nil {
 		return err
-	} else if !locked {
+	}
+	if !locked {
 		return l.copying(l.Table, l.before).run(ctx)
 	}
 	now, err := env.catalog.TableByID(ctx, l.before.ID)

@@ -221,7 +221,7 @@ func (c *tableChange) makeForeignKey(ctx context.Context, k *parser.Constraint) 
 	}
 	t.ForeignKeys = append(t.ForeignKeys, f)
 	referenced.ReferencedBy = append(referenced.ReferencedBy, f)
-	return len(t.ForeignKeys) - 1, nil
+	return len(t.ForeignKeys) - 1, referenced.CheckExpiry()
 }
 
 // deleteSets resolves the column list of ON DELETE SET NULL or SET DEFAULT.

@@ -73,6 +73,9 @@ func (env *Env) storeNewIndex(ctx context.Context, t *catalog.Table, only bool) 
 	if err := checkPartitionedTable(t); err != nil {
 		return err
 	}
+	if err := env.deleteExpired(ctx, t); err != nil {
+		return err
+	}
 	if err := env.buildLocked(ctx, t, ix); err != nil {
 		return err
 	}

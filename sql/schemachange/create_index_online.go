@@ -20,6 +20,9 @@ func (env *Env) createIndexOnline(ctx context.Context, s *parser.CreateIndex, t 
 		return err
 	}
 	prepared, err := env.prepareIndex(ctx, s, id)
+	if err == nil {
+		err = env.deleteExpired(ctx, t)
+	}
 	if err != nil {
 		return err
 	}

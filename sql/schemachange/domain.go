@@ -223,6 +223,9 @@ func (env *Env) checkDomainColumns(
 			}
 			separate := env.tx.canUseSeparateTxns(r)
 			table, err := env.objects.lockTableIn(ctx, catalog.Share, r)
+			if err == nil {
+				err = env.deleteExpired(ctx, table)
+			}
 			if err != nil {
 				return err
 			}

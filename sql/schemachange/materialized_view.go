@@ -50,6 +50,9 @@ func (env *Env) createMaterialized(ctx context.Context, s *parser.CreateView) (s
 	if err = cmp.Or(err, checkTablespace(s.Tablespace)); err != nil {
 		return "", err
 	}
+	if slices.ContainsFunc(s.Options, func(o parser.Option) bool { return catalog.IsTTLParameter(o.Name) }) {
+		return "", pgerror.Unsupported("row TTL on a materialized view")
+	}
 	for _, column := range v.Columns {
 		if _, err := c.newColumn(column.Name, column.Type, parser.NoPosition); err != nil {
 			return "", err

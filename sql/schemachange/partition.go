@@ -151,6 +151,7 @@ func (c *tableChange) startPartition(ctx context.Context, s *parser.CreateTable)
 		return err
 	}
 	c.likeIndexes(parent, false)
+	inheritExpiry(parent, c.table)
 	return c.env.addPartition(ctx, parent, c.table, s.Bound)
 }
 
@@ -225,6 +226,9 @@ func (env *Env) checkPartitionRows(ctx context.Context, id catalog.ID, format st
 			}
 		}
 		return nil
+	}
+	if err := env.deleteExpired(ctx, t); err != nil {
+		return err
 	}
 	execution := env.execution()
 	execution.BindExpression = func(
@@ -302,6 +306,9 @@ func (env *Env) attachPartition(ctx context.Context, parent, child *catalog.Tabl
 			return mismatch("table %q contains column %q not found in parent %q", child.Name, c.Name, parent.Name).
 				WithDetail("The new partition may contain only the columns present in parent.")
 		}
+	}
+	if err := requireParentsExpiry(parent, child); err != nil {
+		return err
 	}
 	if g := transitionRowTrigger(child); g != nil {
 		return pgerror.Newf(pgerror.FeatureNotSupported, "trigger %q prevents table %q from becoming a partition",

@@ -275,6 +275,9 @@ func (env *Env) checkKeyUnused(ctx context.Context, parent, t *catalog.Table, f 
 		if referencing, err = env.objects.lockTableIn(ctx, catalog.Share, referencing); err != nil {
 			return err
 		}
+		if err := env.deleteExpired(ctx, referencing); err != nil {
+			return err
+		}
 		key := f
 		key.Columns = referencing.ColumnsLike(root, key.Columns)
 		if err := env.findByMatch(ctx, referencing, false, tables[1], &key, true, func(row []types.Datum) error {

@@ -60,7 +60,8 @@ func checkPartitionedTable(t *catalog.Table) error {
 		return nil
 	}
 	for _, setting := range t.Parameters {
-		if name, _, _ := strings.Cut(setting, "="); !strings.Contains(name, ".") && !placement.IsParameter(name) {
+		name, _, _ := strings.Cut(setting, "=")
+		if !strings.Contains(name, ".") && !placement.IsParameter(name) && !catalog.IsTTLParameter(name) {
 			return pgerror.Newf(pgerror.InvalidParameterValue, "unrecognized parameter %q", name)
 		}
 	}

@@ -237,6 +237,7 @@ func (env *Env) renameOwnColumn(ctx context.Context, t *catalog.Table, s *parser
 		(&tableChange{env: env, table: n}).renameRowID(other)
 	}
 	column.Name = s.NewName
+	renameTTLColumn(n, s.Name, s.NewName)
 	return env.storeRenamedColumn(ctx, n, s)
 }
 

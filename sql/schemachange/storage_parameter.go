@@ -18,12 +18,12 @@ import (
 )
 
 // Storage parameters are validated and recorded, so that a schema reads back as it was written. All but
-// autovacuum_enabled, shards and those of package placement tune parts of PostgreSQL that Cairn does not have;
-// docs/reference/sql.md lists them.
+// autovacuum_enabled, shards and those of row TTL and of package placement tune parts of PostgreSQL that Cairn does not
+// have; docs/reference/sql.md lists them.
 
 // storageParameter is the type and range of a storage parameter.
 type storageParameter struct {
-	kind      string // "boolean", "enum" (a Boolean or "auto"), "integer", "floating point" or "string"
+	kind      string // "boolean", "enum" (a Boolean or "auto"), "integer", "floating point", "interval" or "string"
 	low, high float64
 }
 
@@ -63,6 +63,10 @@ var (
 		placement.ReplicationFactor:       {kind: "string"},
 		placement.Constraints:             {kind: "string"},
 		placement.LeasePreferences:        {kind: "string"},
+		catalog.TTLParameter:              {kind: "interval"},
+		catalog.TTLColumnParameter:        {kind: "string"},
+		catalog.TTLJobIntervalParameter:   {kind: "interval"},
+		catalog.TTLJobEnabledParameter:    booleanParameter,
 		"user_catalog_table":              booleanParameter,
 	}
 	// indexParameters has the parameters of each index method.
@@ -142,8 +146,14 @@ func classParameters(c *access.Class) map[string]storageParameter {
 
 // check returns an error unless text is a value of the parameter.
 func (p storageParameter) check(name, text string) error {
-	if placement.IsParameter(name) {
+	switch {
+	case placement.IsParameter(name):
 		return placement.Check(name, text)
+	case p.kind == "string":
+		return nil
+	case p.kind == "interval":
+		_, err := catalog.ParseTTLDuration(name, text)
+		return err
 	}
 	invalid := pgerror.Newf(pgerror.InvalidParameterValue, "invalid value for %s option %q: %s", p.kind, name, text)
 	if p.kind == "boolean" || p.kind == "enum" {
@@ -181,6 +191,11 @@ func (env *Env) setTableParameters(recorded []string, options []parser.Option) (
 			}
 		case placement.IsParameter(o.Name):
 			if err := env.require(version.PlacementPolicies, o.Name); err != nil {
+				return nil, err
+			}
+			own = append(own, o)
+		case catalog.IsTTLParameter(o.Name):
+			if err := env.require(version.DerivedData, "row TTL"); err != nil {
 				return nil, err
 			}
 			own = append(own, o)
@@ -231,7 +246,7 @@ func (env *Env) alterStorage(t *catalog.Table, c *parser.AlterCommand) (err erro
 	case parser.SetStorageOptions:
 		t.Parameters, err = env.setTableParameters(t.Parameters, c.Options)
 	case parser.ResetStorageOptions:
-		t.Parameters = resetParameters(t.Parameters, c.Options)
+		t.Parameters = resetTableParameters(t.Parameters, c.Options)
 	case parser.ClusterOn:
 		err = markClustered(t, c.Name)
 	}

@@ -4,6 +4,7 @@ import (
 	"bytes"
 	"context"
 	"fmt"
+	"slices"
 
 	"github.com/cairndb/cairn/kv/keys"
 	"github.com/cairndb/cairn/sql/catalog"
@@ -172,20 +173,44 @@ func (s *Service) exportFile(ctx context.Context, t *exportTask) (*exportPart, e
 				ids = append(ids, table.ColumnLike(root, c.ID))
 			}
 		}
-		decoder, err := rowenc.NewDecoder(rowenc.NewLayout(table, &table.Primary), ids)
+		rows := exportedRows{expiry: table.Expiry(), now: session.Env().Types.ExpiryTime}
+		if rows.expiry != nil {
+			if rows.ttlColumn = slices.Index(ids, rows.expiry.Column); rows.ttlColumn < 0 {
+				rows.ttlColumn, ids = len(ids), append(ids, rows.expiry.Column)
+			}
+		}
+		rows.values = make([]types.Datum, len(ids))
+		rows.decoder, err = rowenc.NewDecoder(rowenc.NewLayout(table, &table.Primary), ids)
 		if err == nil && t.Number == 0 && len(part.Done.Files) == 0 {
 			err = w.begin() // Even an empty table gets a file, which names its columns.
 		}
 		if err != nil {
 			return err
 		}
-		return s.fillFile(ctx, w, decoder, &part.Read)
+		return s.fillFile(ctx, w, &rows, &part.Read)
 	})
 }
 
+// exportedRows decodes the rows of a table.
+type exportedRows struct {
+	decoder *rowenc.Decoder
+	// values holds the exported columns of the last row. If those lack the TTL column, it follows them.
+	values []types.Datum
+	// expiry is nil unless the table has a TTL. ttlColumn is a position in values, and now is the export's time.
+	expiry    *catalog.Expiry
+	ttlColumn int
+	now       int64
+}
+
+// decode sets values, and reports false if the row has expired.
+func (r *exportedRows) decode(key, value []byte) (live bool, _ error) {
+	err := r.decoder.Decode(key, value, r.values)
+	return r.expiry == nil || !r.expiry.Expired(r.values[r.ttlColumn], r.now), err
+}
+
 // fillFile writes rows until the file is full or the read is done.
-func (s *Service) fillFile(ctx context.Context, w *fileWriter, decoder *rowenc.Decoder, read *txn.Export) error {
-	batch, values, positions := vector.NewBatch(w.types), make([]types.Datum, len(w.types)), make([]int, len(w.types))
+func (s *Service) fillFile(ctx context.Context, w *fileWriter, source *exportedRows, read *txn.Export) error {
+	batch, positions := vector.NewBatch(w.types), make([]int, len(w.types))
 	for i := range positions {
 		positions[i] = i
 	}
@@ -198,10 +223,12 @@ func (s *Service) fillFile(ctx context.Context, w *fileWriter, decoder *rowenc.D
 			return err
 		}
 		for _, row := range rows {
-			if err := decoder.Decode(row.Key, row.Value, values); err != nil {
+			if live, err := source.decode(row.Key, row.Value); err != nil {
 				return err
+			} else if !live {
+				continue
 			}
-			for i, d := range values {
+			for i, d := range source.values[:len(w.types)] {
 				batch.Columns[i].Set(0, d)
 			}
 			if ended, err := w.add(ctx, batch, 0, positions); ended || err != nil {

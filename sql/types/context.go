@@ -16,6 +16,9 @@ type Context struct {
 	Ctx context.Context
 	// StatementTime and TransactionTime are timestamptz values: microseconds since 2000-01-01 UTC.
 	StatementTime, TransactionTime int64
+	// ExpiryTime is the timestamptz at which the transaction judges whether rows have outlived their table's TTL. It is
+	// TransactionTime, unless the transaction reads a historical or an imported snapshot.
+	ExpiryTime int64
 	// Now implements clock_timestamp(). If it is nil, the system clock is used.
 	Now func() int64
 	// Location is the TimeZone setting. Nil means UTC.

@@ -1,0 +1,41 @@
+package plan
+
+import (
+	"github.com/cairndb/cairn/sql/catalog"
+	"github.com/cairndb/cairn/sql/types"
+)
+
+const ttlCutoff = "ttl_cutoff"
+
+// Unexpired returns the condition that hides the expired rows of a table with row TTL. column is the TTL column.
+//
+// The condition is (column <= ttl_cutoff(ttl)) IS NOT TRUE. That form passes NULLs, and does not tempt the optimizer to
+// read all live rows through an index on the column.
+func Unexpired(e *catalog.Expiry, column Scalar) (Scalar, error) {
+	atMost, err := types.ResolveOperator("<=", types.TimestampTZ, types.TimestampTZ)
+	if err != nil {
+		return nil, err
+	}
+	// The argument serves EXPLAIN, and the comparison of conditions.
+	ttl := &Constant{Value: types.IntervalOf(types.IntervalValue{Micros: e.TTL.Microseconds()}), T: types.Interval}
+	cutoff := InternalCall(ttlCutoff, 's', types.TimestampTZ, []Scalar{ttl},
+		func(ctx *types.Context, _ []types.Datum) (types.Datum, error) {
+			return types.Int(e.Cutoff(ctx.ExpiryTime)), nil
+		})
+	expired := &Call{Function: atMost, Arguments: []Scalar{column, cutoff}, Operator: "<="}
+	return &IsTruth{Argument: expired, Value: True, Negated: true}, nil
+}
+
+// IsUnexpired reports whether a condition is a result of Unexpired.
+func IsUnexpired(condition Scalar) bool {
+	test, ok := condition.(*IsTruth)
+	if !ok {
+		return false
+	}
+	expired, ok := test.Argument.(*Call)
+	if !ok || len(expired.Arguments) != 2 {
+		return false
+	}
+	cutoff, ok := expired.Arguments[1].(*Call)
+	return ok && cutoff.Function.Name == ttlCutoff && cutoff.Function.OID == 0
+}
