@@ -24,6 +24,7 @@ import (
 	"github.com/cairndb/cairn/sql/scancache"
 	"github.com/cairndb/cairn/sql/settings"
 	"github.com/cairndb/cairn/sql/transfer"
+	"github.com/cairndb/cairn/sql/ttl"
 	_ "github.com/cairndb/cairn/sql/types/functions"
 	"github.com/cairndb/cairn/txn"
 	"github.com/cairndb/cairn/txn/hlc"
@@ -99,8 +100,9 @@ type Server struct {
 	contention *querystats.ContentionLog
 	ended      querystats.History
 	exchange   *exec.Exchange  // nil without Config.Peers
-	backups    *backup.Service // nil without Config.Jobs, as is transfers
+	backups    *backup.Service // nil without Config.Jobs, as are transfers and rowTTL
 	transfers  *transfer.Service
+	rowTTL     *ttl.Service
 
 	mu        sync.Mutex // guards the fields below
 	sessions  map[int32]*Session
@@ -131,7 +133,7 @@ func NewServer(c Config) (*Server, error) {
 	s.contention = querystats.NewContentionLog(s.identifyBlockers)
 	c.Catalog.OnWaiting(s.notifyPeers)
 	if c.Jobs != nil {
-		s.backups, s.transfers = s.newBackupService(), s.newTransferService()
+		s.backups, s.transfers, s.rowTTL = s.newBackupService(), s.newTransferService(), s.newTTLService()
 	}
 	return s, nil
 }

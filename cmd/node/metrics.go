@@ -134,6 +134,7 @@ func (n *Node) registerMetrics(r *prometheus.Registry) {
 			return float64(delivered)
 		})
 	n.registerExchangeMetrics(counter)
+	n.registerTTLMetrics(counter)
 	counter("cairn_sql_statements_total", "SQL statements executed.", func() float64 {
 		if !n.ready.Load() {
 			return 0

@@ -390,7 +390,6 @@ func (n *Node) startSQL(ctx, running context.Context) error {
 		return err
 	}
 	n.run(func() { n.keepState(running) })
-	n.run(func() { n.keepPolicies(running) })
 	close(n.serving)
 	if spare := n.engines.SpareCacheBytes(); spare > 0 {
 		n.scanCache = scancache.New(spare, n.engines.ReserveCache)
@@ -407,6 +406,7 @@ func (n *Node) startSQL(ctx, running context.Context) error {
 	}); err != nil {
 		return err
 	}
+	n.run(func() { n.followSchema(running) })
 	config := pgwire.Config{SQL: n.sql, Logger: n.config.Logger, Audit: n.audit, SaltKey: n.identity.ClusterID,
 		Rules: func() hba.Rules { return n.security.Load().rules }}
 	if n.secure() {

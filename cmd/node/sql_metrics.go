@@ -5,6 +5,7 @@ import (
 
 	"github.com/cairndb/cairn/sql/admission"
 	"github.com/cairndb/cairn/sql/exec"
+	"github.com/cairndb/cairn/sql/ttl"
 )
 
 // sqlMetrics are the histograms that the SQL layer updates.
@@ -59,4 +60,19 @@ func (n *Node) registerExchangeMetrics(counter func(name, help string, value fun
 		func() float64 { return float64(figures().Failed) })
 	counter("cairn_sql_stages_total", "Stages of distributed queries that this node has run.",
 		func() float64 { return float64(figures().Stages) })
+}
+
+func (n *Node) registerTTLMetrics(counter func(name, help string, value func() float64)) {
+	figures := func() ttl.Statistics {
+		if !n.ready.Load() {
+			return ttl.Statistics{}
+		}
+		return n.sql.RowTTL().Statistics()
+	}
+	counter("cairn_ttl_deleted_rows_total", "Expired rows that the row TTL job has deleted while it ran on this node.",
+		func() float64 { return float64(figures().Deleted) })
+	counter("cairn_ttl_passes_total", "Passes over a table that the row TTL job has completed on this node.",
+		func() float64 { return float64(figures().Passes) })
+	counter("cairn_ttl_errors_total", "Errors of the row TTL job on this node. The view cairn.ttl_tables shows them.",
+		func() float64 { return float64(figures().Errors) })
 }

@@ -225,6 +225,35 @@ func (r *Registry) create(ctx context.Context, t *txn.Txn, j record, payload any
 	return id, nil
 }
 
+// Ensure creates a job without a payload unless it exists, and wakes the registry if it has. It is for a job of which
+// the cluster has only one. id must be a small constant, which no other job can have.
+func (r *Registry) Ensure(ctx context.Context, id int64, kind string) error {
+	created := false
+	err := r.config.DB.Run(ctx, txn.Options{Name: "job"}, func(ctx context.Context, t *txn.Txn) error {
+		j, err := get(ctx, t, key(id), kvpb.LockNone)
+		if created = err == nil && j == nil; !created {
+			return err
+		}
+		return put(ctx, t, &record{ID: id, Kind: kind, Created: time.Unix(0, r.config.DB.Clock().PhysicalNow()).UTC()})
+	})
+	if created {
+		r.Wake()
+	}
+	return err
+}
+
+// Progress returns the value that a job has saved last. It returns nil if there is none, or if the job does not exist.
+func (r *Registry) Progress(ctx context.Context, id int64) (progress json.RawMessage, _ error) {
+	err := r.config.DB.Run(ctx, txn.Options{Name: "job", ReadOnly: true}, func(ctx context.Context, t *txn.Txn) error {
+		j, err := get(ctx, t, key(id), kvpb.LockNone)
+		if progress = nil; j != nil {
+			progress = j.Progress
+		}
+		return err
+	})
+	return progress, err
+}
+
 // firstID returns the lowest ID of a job that is created at a time, in nanoseconds since 1970.
 func firstID(now int64) int64 { return now / 1e6 << 20 }
 

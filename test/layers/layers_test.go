@@ -55,6 +55,7 @@ var allowed = map[string][]string{
 		"sql/access", "sql/catalog", "sql/exec", "sql/bind", "sql/plan", "sql/pgerror", "sql/rowenc", "sql/types",
 		"txn",
 	},
+	"sql/ttl":     {"sql/catalog", "sql/exec", "sql/jobs", "sql/pgerror", "sql/types", "txn"},
 	"sql/analyze": {"sql/catalog", "sql/jobs", "sql/rowenc", "sql/statistics", "sql/types", "txn"},
 	"sql/exec": {"sql/access", "sql/partition", "sql/plan", "sql/rowenc", "sql/catalog", "sql/vector", "sql/types",
 		"sql/pgerror", "sql/parser", "sql/scancache", "txn"},

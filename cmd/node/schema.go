@@ -1,0 +1,32 @@
+package node
+
+import (
+	"context"
+	"time"
+
+	"github.com/cairndb/cairn/sql/placement"
+)
+
+// schemaInterval is how often a node checks whether the schema has changed.
+const schemaInterval = 5 * time.Second
+
+// followSchema supplies the range server with the placement policies, and the job that deletes expired rows with its
+// tables, until ctx ends. The last known ones stay in force while the schema is unavailable.
+func (n *Node) followSchema(ctx context.Context) {
+	var known uint64
+	for pause := time.Duration(0); sleep(ctx, pause) == nil; pause = n.clock.InStep(schemaInterval) {
+		attempt, cancel := context.WithTimeout(ctx, schemaInterval)
+		descriptors, epoch, err := n.services.Catalog.DescriptorsIfChanged(attempt, known)
+		if err != nil {
+			n.config.Logger.Debug("failed to read the placement policies", "error", err)
+		} else if epoch != known {
+			n.kv.SetPolicies(placement.Policies(descriptors))
+			n.sql.RowTTL().SetSchema(descriptors)
+			known = epoch
+		}
+		if err := n.sql.RowTTL().Schedule(attempt); err != nil {
+			n.config.Logger.Debug("failed to schedule the deletion of expired rows", "error", err)
+		}
+		cancel()
+	}
+}

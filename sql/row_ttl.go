@@ -1,0 +1,113 @@
+package sql
+
+import (
+	"context"
+
+	"github.com/cairndb/cairn/kv/kvpb"
+	"github.com/cairndb/cairn/sql/catalog"
+	"github.com/cairndb/cairn/sql/catalog/systemtable"
+	"github.com/cairndb/cairn/sql/exec"
+	"github.com/cairndb/cairn/sql/pgerror"
+	"github.com/cairndb/cairn/sql/ttl"
+	"github.com/cairndb/cairn/sql/types"
+	"github.com/cairndb/cairn/txn"
+	"github.com/cairndb/cairn/txn/hlc"
+)
+
+// This file gives the job of package ttl its sessions, and shows its state.
+
+func init() {
+	cairnView{name: "ttl_tables", rows: (*Session).ttlRows, columns: `relation regclass, ttl_column text, ttl interval,
+		index text, status text, started timestamptz, finished timestamptz, rows_deleted int8, error text`}.register()
+}
+
+// RowTTL returns the service that deletes expired rows. It is nil without Config.Jobs.
+func (s *Server) RowTTL() *ttl.Service { return s.rowTTL }
+
+func (s *Server) newTTLService() *ttl.Service {
+	c := &s.config
+	return ttl.NewService(ttl.Config{
+		DB: c.DB, Jobs: c.Jobs, Logger: c.Logger, Pace: c.Admission.Pace, NewDeleter: s.newExpiredRowDeleter,
+	})
+}
+
+// newExpiredRowDeleter implements ttl.Config.NewDeleter. The transactions need a session, because index expressions may
+// call routines. Each has its own, so that DROP DATABASE finds the database vacant in between.
+func (s *Server) newExpiredRowDeleter(ctx context.Context, database string) (ttl.Deleter, error) {
+	login, err := s.anySuperuserLogin(ctx)
+	login.Database = database
+	login.Settings = []StartupSetting{
+		{"lock_timeout", ttl.LockTimeout.String()}, {"statement_timeout", ttl.DeleteTimeout.String()},
+	}
+	return func(ctx context.Context, table catalog.ID, rowKeys [][]byte) (deleted int, _ error) {
+		err := s.runForJob(ctx, login, "delete expired rows", hlc.Timestamp{},
+			func(ctx context.Context, session *Session) (err error) {
+				deleted, err = session.deleteExpired(ctx, table, rowKeys)
+				return err
+			})
+		if code := pgerror.Code(err); code == pgerror.UndefinedTable || code == pgerror.InvalidCatalogName {
+			return 0, nil // The job has not yet learned that the table was dropped.
+		} else if err != nil {
+			return 0, err
+		}
+		return deleted, nil
+	}, err
+}
+
+func (s *Session) deleteExpired(ctx context.Context, table catalog.ID, rowKeys [][]byte) (int, error) {
+	t, err := memberPlanner{s}.Lock(ctx, catalog.TableUse{ID: table, Mode: catalog.RowExclusive})
+	if err != nil {
+		return 0, err
+	}
+	if enabled, _ := t.TTLJob(); !enabled { // The job's own copy of the schema may be a few seconds old.
+		return 0, nil
+	}
+	defer s.restrictTo(t.Owner)()
+	env := &exec.Env{}
+	s.fillEnv(env)
+	return exec.DeleteExpired(ctx, env, t, rowKeys, kvpb.WaitSkip)
+}
+
+// ttlRows lists the tables of the current database that have a TTL and store rows.
+func (s *Session) ttlRows(ctx context.Context, emit emitRow) error {
+	if s.server.rowTTL == nil {
+		return nil
+	}
+	rights, err := s.Rights(ctx)
+	if err != nil {
+		return err
+	}
+	statuses, err := s.server.rowTTL.Statuses(txn.OnBehalfOf(ctx, s.tx.kv))
+	if err != nil {
+		return err
+	}
+	schema, err := s.tx.catalog.Image(ctx)
+	if err != nil {
+		return err
+	}
+	for _, t := range catalog.Only[*catalog.Table](schema.All()) {
+		expiry := t.Expiry()
+		if expiry == nil || t.IsPartitioned() || t.Database != s.tx.catalog.CurrentDatabase().ID {
+			continue
+		}
+		status, state, index, text := statuses[t.ID], "waiting", "", systemtable.TextOrNull
+		if enabled, _ := t.TTLJob(); !enabled {
+			state = "disabled"
+		} else if status.InProgress() {
+			state = "running"
+		}
+		if ix := exec.ExpiryIndex(t, expiry); ix != nil {
+			index = ix.Name
+		}
+		if status.Error != "" && !rights.Superuser() {
+			status.Error = "<insufficient privilege>" // The message may quote a row.
+		}
+		err := emit(types.Int(int64(t.ID)), text(t.Column(expiry.Column).Name),
+			types.IntervalOf(types.IntervalValue{Micros: expiry.TTL.Microseconds()}), text(index), text(state),
+			timeOrNull(status.Started), timeOrNull(status.Finished), types.Int(status.Deleted), text(status.Error))
+		if err != nil {
+			return err
+		}
+	}
+	return nil
+}
