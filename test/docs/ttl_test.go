@@ -1,0 +1,11 @@
+package docs
+
+import (
+	"testing"
+
+	"github.com/cairndb/cairn/test/cluster"
+)
+
+func TestExpiryGuide(t *testing.T) {
+	runGuide(t, "expire-rows.md", "CAIRN_URL="+cluster.StartSingle(t, t.TempDir()).URL())
+}
