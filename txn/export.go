@@ -20,6 +20,8 @@ type Export struct {
 	Until hlc.Timestamp `json:"until"`
 	// Below is set if the versions of Span.Key at and above this timestamp have already been returned.
 	Below hlc.Timestamp `json:"below,omitzero"`
+	// Origins, with Since, makes the export return values in the form that mvcc.DecodeVersion reads.
+	Origins bool `json:"origins,omitempty"`
 }
 
 // Done reports whether the export has returned everything.
@@ -33,8 +35,10 @@ func (db *DB) Export(ctx context.Context, e *Export, size int64, buffer *kvpb.Bu
 		end, at = keys.Next(e.Span.Key), e.Below.Prev()
 	}
 	response, err := db.config.Sender.Send(ctx, &kvpb.BatchRequest{
-		Header:   kvpb.Header{Timestamp: at, TargetBytes: size, Gateway: db.config.Node},
-		Requests: []kvpb.Request{{Kind: kvpb.Scan, Key: e.Span.Key, EndKey: end, RefreshFrom: e.Since, Buffer: buffer}},
+		Header: kvpb.Header{Timestamp: at, TargetBytes: size, Gateway: db.config.Node},
+		Requests: []kvpb.Request{{
+			Kind: kvpb.Scan, Key: e.Span.Key, EndKey: end, RefreshFrom: e.Since, Origins: e.Origins, Buffer: buffer,
+		}},
 	})
 	if err != nil {
 		return nil, err

@@ -88,6 +88,7 @@ type Txn struct {
 	names       map[string]kvpb.LockStrength
 	lateNames   []kvpb.Span
 	lockTimeout time.Duration
+	origin      hlc.Timestamp // see SetOrigin
 
 	deadline hlc.Timestamp
 	keeper   DeadlineKeeper // extends the deadline; may be nil
@@ -139,7 +140,7 @@ func (t *Txn) start(observed []kvpb.ObservedTimestamp) {
 	*t.txn = kvpb.Transaction{
 		TxnMeta: kvpb.TxnMeta{
 			ID: newID(), Priority: t.options.Priority, Isolation: t.options.Isolation,
-			WriteTimestamp: read, MinTimestamp: read, Gateway: t.db.config.Node,
+			WriteTimestamp: read, MinTimestamp: read, Gateway: t.db.config.Node, Origin: t.origin,
 		},
 		Name: t.options.Name, ReadTimestamp: read, UncertaintyLimit: limit,
 	}

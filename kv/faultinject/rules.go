@@ -143,6 +143,14 @@ const (
 	// CachedScansAreChecked requires the leaseholder to confirm that a span is unchanged before a query reads it from
 	// the scan cache. If it is broken, the query reads outdated rows.
 	CachedScansAreChecked
+	// IntentsHoldBackResolved requires a rangefeed's resolved timestamp to stay below the intents that may commit. If
+	// it is broken, the feed misses their versions.
+	IntentsHoldBackResolved
+	// ChangeLogsEndWithLease requires a leaseholder to begin a new log of changes with each lease and descriptor. If it
+	// is broken, a rangefeed misses the writes of other leaseholders.
+	ChangeLogsEndWithLease
+	// FeedsReportReplacedRows requires a change stream to report the rows of a bulk load or a table rewrite.
+	FeedsReportReplacedRows
 	count
 )
 
@@ -150,6 +158,9 @@ const (
 func (r Rule) OfSupport() bool { return r >= PromisesLast && r <= TransferEndsSupport }
 
 var names = [count]string{
+	IntentsHoldBackResolved:      "intents hold back the resolved timestamp",
+	ChangeLogsEndWithLease:       "a log of changes ends with its lease",
+	FeedsReportReplacedRows:      "feeds report bulk loads",
 	WritesAboveReads:             "writes go above reads",
 	ReadsCheckUncertainty:        "reads check their uncertainty interval",
 	SyncBeforeAcknowledging:      "synced before acknowledged",

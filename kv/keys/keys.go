@@ -78,6 +78,8 @@ var (
 	JobHistoryPrefix = []byte("\x03job-history/")
 	// SchedulePrefix holds the schedules of sql/backup by name.
 	SchedulePrefix = []byte("\x03schedule/")
+	// SlotPrefix holds the replication slots of sql/replication by name.
+	SlotPrefix = []byte("\x03slot/")
 	// RetentionPrefix holds each table's GC TTL in seconds, as an unsigned varint. ProtectionPrefix holds protected
 	// timestamps. See package kv/retention.
 	RetentionPrefix  = []byte("\x03retention/")

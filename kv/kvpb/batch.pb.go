@@ -23,7 +23,7 @@ const (
 	// needs only the existence of the key, so Get does not wait for updates that leave the row's key unchanged.
 	//
 	// With ReturnKeys and no lock, Int is the sequence number of the transaction's latest write to Key, or 0 if it has
-	// no intent there.
+	// no intent there. With Origins, it also returns Origin.
 	Get Kind = 1
 	// Scan reads [Key, EndKey) in ascending order and returns Rows and Resume. With Lock, it locks each returned key.
 	// With a Fragment, a remote node may return FragmentResult instead of Rows; NumKeys and Int are then the number and
@@ -31,7 +31,8 @@ const (
 	//
 	// With RefreshFrom, it is a history scan, which returns all versions after that timestamp, the newest of each key
 	// first, and a nil value for a deletion. If a limit stops it among the versions of a key, Resume begins at that
-	// key. A history scan must be non-transactional, and requires version.Backups.
+	// key. A history scan must be non-transactional, and requires version.Backups. With Origins, its values have the form
+	// that mvcc.DecodeVersion reads.
 	Scan Kind = 2
 	// ReverseScan is Scan in descending order.
 	ReverseScan Kind = 3
@@ -150,6 +151,9 @@ const (
 	// DeleteTxn deletes the committed record of the transaction in Resolve, whose intents must all be resolved.
 	// Key is its anchor.
 	DeleteTxn Kind = 39
+	// PollChanges returns in Changes the versions that the range of Key has committed since an earlier poll. It must be
+	// alone in a non-transactional batch without a timestamp, and requires version.ChangeStreams. See package rangefeed.
+	PollChanges Kind = 40
 )
 
 // LockStrength is the strength of a row lock. The values are those of PostgreSQL, in ascending order. A Put locks with
@@ -295,6 +299,9 @@ type Request struct {
 	// are not combined: each is fetched in turn through Resume, which requires the batch to have a limit.
 	Fragment []byte
 	Allocate *AllocateArgs
+	Poll     *PollArgs
+	// Origins asks for the origin timestamps of versions. It requires version.ChangeStreams.
+	Origins bool
 	// Buffer is optional memory for the Rows of a Scan or ReverseScan that is served by the local node. The caller must
 	// not touch it until the response has arrived, and its next use invalidates the rows.
 	Buffer *Buffer
@@ -310,6 +317,52 @@ type AllocateArgs struct {
 	// Cycle restarts the sequence at First when it has reached Limit.
 	Cycle bool
 	First int64
+}
+
+// PollArgs holds the arguments of PollChanges.
+type PollArgs struct {
+	// Spans are the watched keys. They are sorted and disjoint, and begin at Request.Key. The range ignores the keys
+	// beyond its end.
+	Spans []Span
+	// Cursor is the result of the previous poll, or zero for the first.
+	Cursor ChangeCursor
+	// Wait is how long the leaseholder may wait for a change.
+	Wait time.Duration
+	// Lag, unless it is zero, asks for a resolved timestamp that far in the past. The poll then counts as a read of the
+	// spans at that timestamp, and so pushes older transactions.
+	Lag time.Duration
+}
+
+// ChangeCursor is a position in a leaseholder's in-memory log of changes.
+type ChangeCursor struct {
+	Log      uint64 // a random number, which is replaced whenever the log may have missed a change
+	Position uint64
+}
+
+// Changes is the result of PollChanges.
+type Changes struct {
+	// Cursor is the position after Versions.
+	Cursor ChangeCursor
+	// Gap is set if the leaseholder could not continue from the request's cursor. Versions is then empty, and the polls
+	// from the new cursor on return all versions above BatchResponse.Now.
+	Gap bool
+	// End is the end key of the range.
+	End []byte
+	// Versions has the versions of each key in ascending order.
+	Versions []Change
+	// Resolved, unless it is empty, promises that later polls return no version at or below it.
+	Resolved hlc.Timestamp
+	// More is set if the size of the response has left out versions.
+	More bool
+}
+
+// Change is a committed version of a key.
+type Change struct {
+	Key       []byte
+	Value     []byte // nil for a deletion
+	Previous  []byte // nil if the key had no value before
+	Timestamp hlc.Timestamp
+	Origin    hlc.Timestamp // see TxnMeta.Origin
 }
 
 // EndTxnArgs holds the arguments of EndTxn.
@@ -454,6 +507,9 @@ type Response struct {
 	Waits []LockWait
 	// FragmentResult is the output of Request.Fragment.
 	FragmentResult []byte
+	Changes        *Changes
+	// Origin is TxnMeta.Origin of the version that a Get has found.
+	Origin hlc.Timestamp
 }
 
 // Append appends the encoding of m to b.
@@ -589,6 +645,10 @@ func (m *Request) Append(b []byte) []byte {
 	if m.Allocate != nil {
 		b = wire.AppendMessage(b, 16, m.Allocate.Append)
 	}
+	if m.Poll != nil {
+		b = wire.AppendMessage(b, 17, m.Poll.Append)
+	}
+	b = wire.AppendBool(b, 18, m.Origins)
 	return b
 }
 
@@ -634,6 +694,11 @@ func (m *Request) Unmarshal(b []byte) error {
 		case 16:
 			m.Allocate = new(AllocateArgs)
 			d.Check(m.Allocate.Unmarshal(d.Bytes()))
+		case 17:
+			m.Poll = new(PollArgs)
+			d.Check(m.Poll.Unmarshal(d.Bytes()))
+		case 18:
+			m.Origins = d.Bool()
 		}
 	}
 	return d.Err()
@@ -664,6 +729,123 @@ func (m *AllocateArgs) Unmarshal(b []byte) error {
 			m.Cycle = d.Bool()
 		case 5:
 			m.First = d.Int()
+		}
+	}
+	return d.Err()
+}
+
+// Append appends the encoding of m to b.
+func (m *PollArgs) Append(b []byte) []byte {
+	for i := range m.Spans {
+		b = wire.AppendMessage(b, 1, m.Spans[i].Append)
+	}
+	b = wire.AppendMessage(b, 2, m.Cursor.Append)
+	b = wire.AppendInt(b, 3, int64(m.Wait))
+	b = wire.AppendInt(b, 4, int64(m.Lag))
+	return b
+}
+
+// Unmarshal decodes b into m, which must be zero. Byte slices in m may alias b.
+func (m *PollArgs) Unmarshal(b []byte) error {
+	d := wire.NewDecoder(b)
+	for d.Next() {
+		switch d.Field() {
+		case 1:
+			m.Spans = append(m.Spans, Span{})
+			d.Check(m.Spans[len(m.Spans)-1].Unmarshal(d.Bytes()))
+		case 2:
+			d.Check(m.Cursor.Unmarshal(d.Bytes()))
+		case 3:
+			m.Wait = time.Duration(d.Int())
+		case 4:
+			m.Lag = time.Duration(d.Int())
+		}
+	}
+	return d.Err()
+}
+
+// Append appends the encoding of m to b.
+func (m *ChangeCursor) Append(b []byte) []byte {
+	b = wire.AppendUint(b, 1, m.Log)
+	b = wire.AppendUint(b, 2, m.Position)
+	return b
+}
+
+// Unmarshal decodes b into m, which must be zero. Byte slices in m may alias b.
+func (m *ChangeCursor) Unmarshal(b []byte) error {
+	d := wire.NewDecoder(b)
+	for d.Next() {
+		switch d.Field() {
+		case 1:
+			m.Log = d.Uint()
+		case 2:
+			m.Position = d.Uint()
+		}
+	}
+	return d.Err()
+}
+
+// Append appends the encoding of m to b.
+func (m *Changes) Append(b []byte) []byte {
+	b = wire.AppendMessage(b, 1, m.Cursor.Append)
+	b = wire.AppendBool(b, 2, m.Gap)
+	b = wire.AppendBytes(b, 3, m.End)
+	for i := range m.Versions {
+		b = wire.AppendMessage(b, 4, m.Versions[i].Append)
+	}
+	b = wire.AppendTimestamp(b, 5, m.Resolved)
+	b = wire.AppendBool(b, 6, m.More)
+	return b
+}
+
+// Unmarshal decodes b into m, which must be zero. Byte slices in m may alias b.
+func (m *Changes) Unmarshal(b []byte) error {
+	d := wire.NewDecoder(b)
+	for d.Next() {
+		switch d.Field() {
+		case 1:
+			d.Check(m.Cursor.Unmarshal(d.Bytes()))
+		case 2:
+			m.Gap = d.Bool()
+		case 3:
+			m.End = d.Bytes()
+		case 4:
+			m.Versions = append(m.Versions, Change{})
+			d.Check(m.Versions[len(m.Versions)-1].Unmarshal(d.Bytes()))
+		case 5:
+			m.Resolved = d.Timestamp()
+		case 6:
+			m.More = d.Bool()
+		}
+	}
+	return d.Err()
+}
+
+// Append appends the encoding of m to b.
+func (m *Change) Append(b []byte) []byte {
+	b = wire.AppendBytes(b, 1, m.Key)
+	b = wire.AppendBytes(b, 2, m.Value)
+	b = wire.AppendBytes(b, 3, m.Previous)
+	b = wire.AppendTimestamp(b, 4, m.Timestamp)
+	b = wire.AppendTimestamp(b, 5, m.Origin)
+	return b
+}
+
+// Unmarshal decodes b into m, which must be zero. Byte slices in m may alias b.
+func (m *Change) Unmarshal(b []byte) error {
+	d := wire.NewDecoder(b)
+	for d.Next() {
+		switch d.Field() {
+		case 1:
+			m.Key = d.Bytes()
+		case 2:
+			m.Value = d.Bytes()
+		case 3:
+			m.Previous = d.Bytes()
+		case 4:
+			m.Timestamp = d.Timestamp()
+		case 5:
+			m.Origin = d.Timestamp()
 		}
 	}
 	return d.Err()
@@ -1014,6 +1196,10 @@ func (m *Response) Append(b []byte) []byte {
 		b = wire.AppendMessage(b, 11, m.Waits[i].Append)
 	}
 	b = wire.AppendBytes(b, 12, m.FragmentResult)
+	if m.Changes != nil {
+		b = wire.AppendMessage(b, 13, m.Changes.Append)
+	}
+	b = wire.AppendTimestamp(b, 14, m.Origin)
 	return b
 }
 
@@ -1052,6 +1238,11 @@ func (m *Response) Unmarshal(b []byte) error {
 			d.Check(m.Waits[len(m.Waits)-1].Unmarshal(d.Bytes()))
 		case 12:
 			m.FragmentResult = d.Bytes()
+		case 13:
+			m.Changes = new(Changes)
+			d.Check(m.Changes.Unmarshal(d.Bytes()))
+		case 14:
+			m.Origin = d.Timestamp()
 		}
 	}
 	return d.Err()

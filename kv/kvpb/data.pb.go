@@ -88,6 +88,9 @@ type TxnMeta struct {
 	// Anchored is the coordinator's clock reading when it chose Key. No range knew of the transaction before then. If
 	// it is empty, MinTimestamp takes its place; see Heard.
 	Anchored hlc.Timestamp
+	// Origin is set if the transaction replicates one that another database has committed at that time. It is stored
+	// with each version that the transaction writes.
+	Origin hlc.Timestamp
 }
 
 // ObservedTimestamp is the first reading of a node's clock that a transaction obtained. Values that the node wrote as a
@@ -251,6 +254,7 @@ func (m *TxnMeta) Append(b []byte) []byte {
 	b = wire.AppendTimestamp(b, 8, m.MinTimestamp)
 	b = wire.AppendInt(b, 9, int64(m.Gateway))
 	b = wire.AppendTimestamp(b, 10, m.Anchored)
+	b = wire.AppendTimestamp(b, 11, m.Origin)
 	return b
 }
 
@@ -279,6 +283,8 @@ func (m *TxnMeta) Unmarshal(b []byte) error {
 			m.Gateway = NodeID(d.Int())
 		case 10:
 			m.Anchored = d.Timestamp()
+		case 11:
+			m.Origin = d.Timestamp()
 		}
 	}
 	return d.Err()

@@ -66,11 +66,11 @@ func (s *scan) history(hasVersion, hasLock bool) error {
 		if err != nil {
 			return err
 		}
-		value, _, err := decodeValue(raw)
+		value, origin, err := DecodeVersion(raw)
 		if err != nil {
 			return err
 		}
-		s.emitVersion(value, at)
+		s.emitVersion(value, at, origin)
 		valid = v.Next()
 	}
 	return v.Error()
@@ -92,13 +92,18 @@ func (s *scan) intentHistory() error {
 	if settled, known := s.r.settle(intent); !known {
 		s.conflicts = append(s.conflicts, intent.lock(s.r.key))
 	} else if settled.version && s.o.Since.Less(settled.at) && settled.at.LessEq(s.o.Timestamp) {
-		s.emitVersion(settled.value, settled.at)
+		s.emitVersion(settled.value, settled.at, settled.origin)
 	}
 	return nil
 }
 
 // emitVersion is like emit, but also adds a tombstone.
-func (s *scan) emitVersion(value []byte, at hlc.Timestamp) {
+func (s *scan) emitVersion(value []byte, at, origin hlc.Timestamp) {
+	if s.o.Origins {
+		s.value = appendValue(s.value[:0], value, hlc.Timestamp{}, origin)
+		s.emit(notNil(s.value), at)
+		return
+	}
 	s.emit(notNil(value), at)
 	if value == nil && len(s.conflicts) == 0 {
 		s.result.Rows[len(s.result.Rows)-1].Value = nil

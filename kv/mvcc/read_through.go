@@ -28,6 +28,7 @@ type settled struct {
 	value   []byte // nil for a tombstone; aliases the intent's memory
 	at      hlc.Timestamp
 	local   hlc.Timestamp // as returned by decodeValue
+	origin  hlc.Timestamp
 }
 
 // ReadThrough makes the reader treat the intents of transactions that e knows to have ended as if they were resolved.
@@ -58,7 +59,7 @@ func (i *Intent) settle(status kvpb.TxnStatus, ended *kvpb.TxnMeta, ignored []kv
 		ignored = nil
 	}
 	s.value, s.version = i.at(math.MaxInt32, ignored)
-	s.at, s.local = ended.WriteTimestamp, i.Local
+	s.at, s.local, s.origin = ended.WriteTimestamp, i.Local, i.Txn.Origin
 	if s.at.LessEq(s.local) {
 		s.local = hlc.Timestamp{}
 	}

@@ -47,6 +47,8 @@ type ReadOptions struct {
 	MaxKeys, TargetBytes int64
 	// Since, if set, makes a forward scan return all versions in (Since, Timestamp]. See history.go.
 	Since hlc.Timestamp
+	// Origins makes a history scan return values in the form that DecodeVersion reads.
+	Origins bool
 	// Buffer, if set, provides the memory for a scan's rows.
 	Buffer *kvpb.Buffer
 }

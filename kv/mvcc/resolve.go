@@ -61,7 +61,7 @@ func (w *Writer) resolve(key []byte, intent *Intent, a *kvpb.ResolveArgs) error 
 		if p.exists && s.at.LessEq(p.at) {
 			return &kvpb.RequestError{Message: "an intent resolves below a committed version"}
 		}
-		return w.putVersion(key, s.value, s.at, s.local, p, false)
+		return w.putVersion(key, &s, p, false)
 	case a.Status == kvpb.Aborted:
 		return w.removeIntent(key)
 	case a.Status == kvpb.Pending && intent.Txn.Epoch < a.Txn.Epoch:

@@ -87,7 +87,7 @@ func (w *Writer) addVersions(add func(key, value []byte) error, pairs []byte, sp
 			}
 		}
 		w.keyBuffer = engine.AppendVersion(w.keyBuffer[:0], key, at)
-		w.valueBuffer = appendValue(w.valueBuffer[:0], notNil(value), hlc.Timestamp{})
+		w.valueBuffer = appendValue(w.valueBuffer[:0], notNil(value), hlc.Timestamp{}, hlc.Timestamp{})
 		w.countVersion(key, notNil(value), len(w.valueBuffer), p)
 		if err := add(w.keyBuffer, w.valueBuffer); err != nil {
 			return added, err

@@ -9,39 +9,52 @@ import (
 
 // The stored value of a version is empty for a tombstone. Otherwise it begins with one of these tags. plainValue is
 // followed by the value. localValue is followed by a local timestamp of 12 bytes and the value. localDeletion is
-// followed by a local timestamp only.
+// followed by a local timestamp only. originValue and originDeletion are like the previous two, but have an origin
+// timestamp (kvpb.TxnMeta.Origin) after the local one, which may be zero.
 //
 // The local timestamp is the leaseholder's clock reading before the intent was written. It is stored only if it is
 // below the version's timestamp, which happens if the transaction was pushed or was committed by a node with a faster
 // clock. Uncertainty checks need the time at which a version was actually written (cockroachdb/cockroach#36431).
 const (
-	plainValue    = 1
-	localValue    = 2
-	localDeletion = 3
+	plainValue     = 1
+	localValue     = 2
+	localDeletion  = 3
+	originValue    = 4
+	originDeletion = 5
 )
 
-const localHeader = 1 + 12
+const (
+	timestampBytes = 12
+	localHeader    = 1 + timestampBytes
+	originHeader   = localHeader + timestampBytes
+)
 
 var errMalformed = errors.New("mvcc: malformed value")
 
 // appendValue appends the encoded value of a version. A nil value is a tombstone. A zero local timestamp means that it
 // equals the version's timestamp.
-func appendValue(dst, value []byte, local hlc.Timestamp) []byte {
+func appendValue(dst, value []byte, local, origin hlc.Timestamp) []byte {
 	switch {
-	case local.IsEmpty() && value == nil:
-		return dst
-	case local.IsEmpty():
+	case !origin.IsEmpty() && value == nil:
+		dst = appendTimestamp(appendTimestamp(append(dst, originDeletion), local), origin)
+	case !origin.IsEmpty():
+		dst = appendTimestamp(appendTimestamp(append(dst, originValue), local), origin)
+	case !local.IsEmpty() && value == nil:
+		dst = appendTimestamp(append(dst, localDeletion), local)
+	case !local.IsEmpty():
+		dst = appendTimestamp(append(dst, localValue), local)
+	case value != nil:
 		dst = append(dst, plainValue)
-	case value == nil:
-		dst = append(dst, localDeletion)
-	default:
-		dst = append(dst, localValue)
-	}
-	if !local.IsEmpty() {
-		dst = binary.BigEndian.AppendUint64(dst, uint64(local.WallTime))
-		dst = binary.BigEndian.AppendUint32(dst, uint32(local.Logical))
 	}
 	return append(dst, value...)
+}
+
+func appendTimestamp(dst []byte, ts hlc.Timestamp) []byte {
+	return binary.BigEndian.AppendUint32(binary.BigEndian.AppendUint64(dst, uint64(ts.WallTime)), uint32(ts.Logical))
+}
+
+func decodeTimestamp(b []byte) hlc.Timestamp {
+	return hlc.Timestamp{WallTime: int64(binary.BigEndian.Uint64(b)), Logical: int32(binary.BigEndian.Uint32(b[8:]))}
 }
 
 // decodeValue decodes the value of a version. value is nil for a tombstone. Otherwise it aliases b.
@@ -52,16 +65,27 @@ func decodeValue(b []byte) (value []byte, local hlc.Timestamp, err error) {
 	if b[0] == plainValue {
 		return b[1:len(b):len(b)], local, nil
 	}
-	if b[0] > localDeletion || len(b) < localHeader {
+	header := localHeader
+	if b[0] >= originValue {
+		header = originHeader
+	}
+	if b[0] > originDeletion || len(b) < header {
 		return nil, local, errMalformed
 	}
-	local.WallTime = int64(binary.BigEndian.Uint64(b[1:]))
-	local.Logical = int32(binary.BigEndian.Uint32(b[9:]))
-	if b[0] == localDeletion {
-		return nil, local, nil
+	if isLive(b) {
+		value = b[header:len(b):len(b)]
 	}
-	return b[localHeader:len(b):len(b)], local, nil
+	return value, decodeTimestamp(b[1:]), nil
+}
+
+// DecodeVersion decodes a value that a history scan with ReadOptions.Origins has returned. value is nil for a
+// tombstone, and otherwise aliases b. origin is empty unless the version was replicated from another database.
+func DecodeVersion(b []byte) (value []byte, origin hlc.Timestamp, err error) {
+	if value, _, err = decodeValue(b); err == nil && len(b) > 0 && b[0] >= originValue {
+		origin = decodeTimestamp(b[localHeader:])
+	}
+	return value, origin, err
 }
 
 // isLive reports whether an encoded value is not a tombstone.
-func isLive(b []byte) bool { return len(b) > 0 && b[0] != localDeletion }
+func isLive(b []byte) bool { return len(b) > 0 && b[0] != localDeletion && b[0] != originDeletion }

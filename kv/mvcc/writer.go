@@ -46,6 +46,8 @@ type Writer struct {
 	Settled []Settled
 	// Strong records, for each key in IntentsWritten, whether its intent is not weak.
 	Strong []bool
+	// Versions lists the committed versions that the batch writes.
+	Versions []Version
 
 	keyBuffer, valueBuffer []byte
 	// again holds the keys for which an indexed batch has written a version. Later requests of the batch may overwrite
@@ -58,9 +60,10 @@ func (w *Writer) Reset() {
 	clear(w.IntentsWritten)
 	clear(w.IntentsRemoved)
 	clear(w.Settled)
+	clear(w.Versions)
 	*w = Writer{
 		Settled: w.Settled[:0], IntentsWritten: w.IntentsWritten[:0], IntentsRemoved: w.IntentsRemoved[:0],
-		Strong: w.Strong[:0], keyBuffer: w.keyBuffer[:0],
+		Strong: w.Strong[:0], keyBuffer: w.keyBuffer[:0], Versions: w.Versions[:0],
 		valueBuffer: w.valueBuffer[:0],
 	}
 	if cap(w.valueBuffer) > 64<<10 {
@@ -262,7 +265,11 @@ func (w *Writer) write(key, value []byte, sequence int32, c *current) error {
 				return err
 			}
 		}
-		return w.putVersion(key, value, w.Timestamp, hlc.Timestamp{}, c.previous, c.here)
+		v := settled{version: true, value: value, at: w.Timestamp}
+		if w.Txn != nil {
+			v.origin = w.Txn.Origin
+		}
+		return w.putVersion(key, &v, c.previous, c.here)
 	}
 	next := Intent{Txn: w.Txn.TxnMeta, Value: value, Local: w.Clock, Weak: w.Weak && value != nil}
 	next.Txn.Sequence, next.Txn.WriteTimestamp = sequence, w.Timestamp
@@ -314,9 +321,12 @@ func (w *Writer) removeIntent(key []byte) error {
 const versionOverhead = 12
 
 // putVersion writes a committed version above the newest one, p. If replaces is true, it overwrites p instead.
-func (w *Writer) putVersion(key, value []byte, at, local hlc.Timestamp, p previous, replaces bool) error {
-	w.keyBuffer = engine.AppendVersion(w.keyBuffer[:0], key, at)
-	w.valueBuffer = appendValue(w.valueBuffer[:0], value, local)
+func (w *Writer) putVersion(key []byte, v *settled, p previous, replaces bool) error {
+	w.keyBuffer = engine.AppendVersion(w.keyBuffer[:0], key, v.at)
+	w.valueBuffer = appendValue(w.valueBuffer[:0], v.value, v.local, v.origin)
+	if !replaces {
+		w.Versions = append(w.Versions, Version{key, v.at})
+	}
 	if replaces {
 		w.Stats.ValueBytes -= int64(p.size)
 		w.Stats.VersionCount--
@@ -328,7 +338,7 @@ func (w *Writer) putVersion(key, value []byte, at, local hlc.Timestamp, p previo
 		}
 		w.again[string(key)] = struct{}{}
 	}
-	w.countVersion(key, value, len(w.valueBuffer), p)
+	w.countVersion(key, v.value, len(w.valueBuffer), p)
 	return w.Batch.Set(w.keyBuffer, w.valueBuffer, nil)
 }
 

@@ -191,6 +191,13 @@ func verify(ctx context.Context, sender kv.Sender, spans []kvpb.Span, at, writte
 	return err
 }
 
+// AdvanceRequest returns a request that moves an existing protection to a later timestamp, for use in a transaction.
+// The ranges need no verification if the old protection has not expired and covers the new spans.
+func AdvanceRequest(p *Protection) (kvpb.Request, error) {
+	value, err := json.Marshal(p)
+	return kvpb.Request{Kind: kvpb.Put, Key: protectionKey(p.Owner), Value: value}, err
+}
+
 // Release removes a protection. It is not an error if the protection does not exist.
 func Release(ctx context.Context, sender kv.Sender, owner string) error {
 	_, err := sender.Send(ctx, &kvpb.BatchRequest{Requests: []kvpb.Request{ReleaseRequest(owner)}})

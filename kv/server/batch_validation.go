@@ -145,6 +145,8 @@ func (s *batchInfo) add(b *kvpb.BatchRequest, r *kvpb.Request, i int) error {
 		if b.Txn == nil {
 			return malformed("a refresh without a transaction")
 		}
+	case k == kvpb.PollChanges:
+		return checkPoll(b, r)
 	case k == kvpb.VerifyProtection:
 	case k == kvpb.GarbageCollect:
 		s.writes = true
@@ -341,6 +343,8 @@ func (x *execution) declareRequest(q *concurrency.Request, r *kvpb.Request, span
 		if r.Lock != kvpb.LockNone {
 			q.Locks = append(q.Locks, concurrency.LockAccess{Span: kvpb.Span{Key: r.Key}, Strength: r.Lock})
 		}
+	case k == kvpb.PollChanges:
+		x.declarePoll(q, r)
 	case k == kvpb.QueryIntent:
 		latch(span, true, hlc.Timestamp{})
 	case k == kvpb.ResolveIntent, k == kvpb.ResolveIntentRange:

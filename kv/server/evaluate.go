@@ -288,6 +288,9 @@ func (x *execution) read(i int) error {
 		o := x.readOptions(r)
 		a.Value, a.Timestamp, err = x.reader.Get(r.Key, o)
 		a.Found = a.Value != nil
+		if err == nil && r.Origins && !a.Timestamp.IsEmpty() {
+			a.Origin, err = x.reader.Origin(mvcc.Version{Key: r.Key, Timestamp: a.Timestamp})
+		}
 		if err == nil && r.ReturnKeys && r.Lock == kvpb.LockNone {
 			a.Int, err = x.reader.OwnSequence(r.Key, o.Txn)
 		}
@@ -306,6 +309,8 @@ func (x *execution) read(i int) error {
 	case kvpb.QueryReads:
 		x.writeAt = x.writeAt.Max(x.replica.reads.floor(r.Key, x.id))
 		x.server.Clock.Update(x.writeAt) // Every served timestamp must be below the clock.
+	case kvpb.PollChanges:
+		err = x.poll(r, a)
 	case kvpb.VerifyProtection:
 		err = x.verifyProtection(r)
 	default:
@@ -357,7 +362,7 @@ func (x *execution) scan(r *kvpb.Request, a *kvpb.Response) error {
 		if threshold := *x.replica.gcThreshold.Load(); r.RefreshFrom.Less(threshold) {
 			return &kvpb.BatchTimestampBeforeGCError{Timestamp: r.RefreshFrom, Threshold: threshold}
 		}
-		o.Since = r.RefreshFrom
+		o.Since, o.Origins = r.RefreshFrom, r.Origins
 	}
 	if r.Copy != nil {
 		if err := x.checkCopy(r, a); a.Found || err != nil {
@@ -478,7 +483,12 @@ func (x *execution) propose(ctx context.Context) (*raftstore.Proposal, error) {
 	if err := x.underLease(&command); err != nil {
 		return nil, err
 	}
-	return x.replica.raft.Propose(ctx, &command)
+	x.replica.changes.add(x)
+	proposal, err := x.replica.raft.Propose(ctx, &command)
+	if err != nil {
+		x.replica.changes.discard()
+	}
+	return proposal, err
 }
 
 // beginWrite forwards the write timestamp above the closed timestamp, and holds the closed timestamp below it until
@@ -541,6 +551,7 @@ func (x *execution) await(ctx context.Context, proposal *raftstore.Proposal) err
 
 // failed handles a proposal that was rejected or is ambiguous.
 func (x *execution) failed(err error) {
+	x.replica.changes.discard()
 	if _, rejected := errors.AsType[*raftstore.RejectedError](err); rejected {
 		return
 	}
@@ -928,6 +939,7 @@ func (x *execution) applied() {
 	for _, resolved := range e.resolved {
 		r.locks.LocksResolved(resolved.args, resolved.span)
 	}
+	r.changes.wake()
 	x.server.noticeSize(r)
 }
 

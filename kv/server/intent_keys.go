@@ -151,6 +151,10 @@ func (k *intentKeys) narrow(locked [][]byte, x *execution, intents func() int64)
 	most := maxNarrowed + len(x.batch.Requests)
 	for i := range x.batch.Requests {
 		r := &x.batch.Requests[i]
+		span := spanOf(r)
+		if r.Kind == kvpb.PollChanges && r.Poll.Lag > 0 {
+			span, most = x.polledSpan(r), maxIntentKeys
+		}
 		switch {
 		case r.Kind == kvpb.EndTxn:
 			for _, s := range r.EndTxn.LockSpans {
@@ -158,11 +162,11 @@ func (k *intentKeys) narrow(locked [][]byte, x *execution, intents func() int64)
 					locked = k.pointLocked(locked, s.Key)
 				}
 			}
-		case len(r.EndKey) == 0:
+		case len(span.EndKey) == 0:
 			locked = k.pointLocked(locked, r.Key)
 		default:
 			k.keys.Ascend(r.Key, func(key []byte) bool {
-				if bytes.Compare(key, r.EndKey) >= 0 || len(locked) > most {
+				if bytes.Compare(key, span.EndKey) >= 0 || len(locked) > most {
 					return false
 				}
 				locked = append(locked, key)

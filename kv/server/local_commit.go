@@ -182,7 +182,15 @@ func (c *commit) propose() (proposed bool, err error) {
 			h.effects.resolved = append(h.effects.resolved, resolution{committed, spanOf(&h.batch.Requests[i])})
 		}
 	}
-	return anchor.server.store.ProposeAtomically(c.parts), nil
+	for _, h := range c.subBatches {
+		h.replica.changes.add(h.execution)
+	}
+	if proposed = anchor.server.store.ProposeAtomically(c.parts); !proposed {
+		for _, h := range c.subBatches {
+			h.replica.changes.discard()
+		}
+	}
+	return proposed, nil
 }
 
 // release releases the latches and the replicas.

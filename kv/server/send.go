@@ -42,6 +42,9 @@ func (s *Server) send(ctx context.Context, b *kvpb.BatchRequest) (*kvpb.BatchRes
 	if isAdmin(b.Requests[0].Kind) {
 		return s.admin(ctx, r, b)
 	}
+	if b.Requests[0].Kind == kvpb.PollChanges {
+		return s.pollChanges(ctx, r, b)
+	}
 	x := newExecution(s, r, b)
 	defer x.release()
 	response, err := x.run(ctx)
@@ -177,14 +180,15 @@ type execution struct {
 	lockedKeys    [][]byte            // the batch's keys with intents; see intentKeys.narrow
 	writtenKeys   map[string]struct{} // built lazily by written
 
-	reader    *mvcc.Reader
-	writer    mvcc.Writer
-	sstable   []byte // the SSTable that addSSTable has built
-	answers   []kvpb.Response
-	effects   effects
-	record    *kvpb.Transaction // the transaction record that EndTxn found, or nil
-	refreshed preparedRefresh
-	reads     mvcc.ReadOptions
+	reader     *mvcc.Reader
+	writer     mvcc.Writer
+	sstable    []byte // the SSTable that addSSTable has built
+	answers    []kvpb.Response
+	effects    effects
+	record     *kvpb.Transaction // the transaction record that EndTxn found, or nil
+	refreshed  preparedRefresh
+	reads      mvcc.ReadOptions
+	unresolved mvcc.Unresolved // the intents that hold back the resolved timestamp of a poll
 	// These are the remainders of the batch's limits and of maxResolveRange.
 	keysLeft, bytesLeft, intentsLeft int64
 	gotBytes                         int64 // see postponesGet
@@ -381,7 +385,9 @@ func (x *execution) begin() error {
 	if x.info.grows && s.Engines.Full() {
 		return &kvpb.StoreFullError{Store: s.Store}
 	}
-	x.replica.noteRequest(b, x.info.writes)
+	if b.Requests[0].Kind != kvpb.PollChanges { // A feed must neither split a range nor attract its lease.
+		x.replica.noteRequest(b, x.info.writes)
+	}
 	return nil
 }
 
