@@ -125,7 +125,8 @@ func ddlName(n parser.Node) string {
 		return "ALTER TRIGGER"
 	case *parser.RenameRule:
 		return "ALTER RULE"
-	case *parser.CommentOnTrigger, *parser.CommentOnRule, *parser.CommentOnPolicy, *parser.CommentOnEventTrigger:
+	case *parser.CommentOnTrigger, *parser.CommentOnRule, *parser.CommentOnPolicy, *parser.CommentOnEventTrigger,
+		*parser.CommentOnPublication:
 		return "COMMENT"
 	}
 	name := strings.TrimPrefix(fmt.Sprintf("%T", n), "*parser.")

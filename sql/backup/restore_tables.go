@@ -63,6 +63,10 @@ func (p *restorePlanner) restores(id catalog.ID) bool { return p.plan.OIDs[id] =
 
 // create adds a clone of an object to those that are restored, and returns it.
 func (p *restorePlanner) create(d catalog.Descriptor) catalog.Descriptor {
+	if schema, ok := d.(*catalog.Schema); ok && len(schema.Publications) > 0 {
+		schema = catalog.Clone(schema)
+		schema.Publications, d = nil, schema
+	}
 	d = catalog.Clone(d)
 	p.objects, p.plan.OIDs[d.Head().ID] = append(p.objects, d), newObject
 	if t, ok := d.(*catalog.Type); ok && t.ArrayID != 0 {
@@ -94,6 +98,10 @@ func (p *restorePlanner) isolate(t *catalog.Table) error {
 				WithHint("Restore both tables, or omit the key with --skip-foreign-keys (skip_foreign_keys in SQL).")
 		}
 		p.note("Foreign key %q of %s was left out.", key.Name, catalog.Describe(t))
+	}
+	if len(t.Publications) > 0 {
+		t.Publications = nil
+		p.note("The restored %s is not part of its publications.", catalog.Describe(t))
 	}
 	t.ForeignKeys, t.ReferencedBy = slices.DeleteFunc(t.ForeignKeys, leaves), slices.DeleteFunc(t.ReferencedBy, leaves)
 	t.RemoveIndexes(func(ix *catalog.Index) bool { return ix.State != catalog.Public })

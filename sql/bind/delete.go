@@ -69,6 +69,9 @@ func (b *binder) delete(s *scope, e *parser.Delete) (*query, error) {
 
 // deleteOf completes a Delete, of which the caller has set Input, Table, Old, Dedupe and Merge.
 func (b *binder) deleteOf(out *plan.Delete) (_ *plan.Delete, err error) {
+	if err := b.checkReplicaIdentity(out.Table, catalog.OnDelete); err != nil {
+		return nil, err
+	}
 	if triggers := b.rowTriggers(plan.RowTriggers{
 		Input: out.Input, Table: out.Table, Event: catalog.OnDelete, Old: out.Old, Dedupe: out.Dedupe, Merge: out.Merge,
 	}, nil); triggers != nil {

@@ -26,6 +26,9 @@ func (x *insertBinder) onConflict(node *plan.Insert, schema, name string) error 
 	if !e.Update && !e.Replace {
 		return nil
 	}
+	if err := b.checkReplicaIdentity(x.table, catalog.OnUpdate); err != nil {
+		return err
+	}
 	if len(e.Elements) == 0 && e.Constraint == "" && !e.InOrder {
 		return b.fail(e.Position, pgerror.Syntax,
 			"ON CONFLICT DO UPDATE requires inference specification or constraint name").

@@ -81,7 +81,10 @@ func (b *binder) updateOf(use *relationUse, out *plan.Update, set []plan.ColumnV
 	use.assign(set)
 	t, node, old := out.Table, out.Input, out.Old
 	out.New, out.Supplied = slices.Clone(old), use.baseTableUse().updated
-	var err error
+	err := b.checkReplicaIdentity(t, catalog.OnUpdate)
+	if err != nil {
+		return nil, err
+	}
 	if out.IndexExpressions, err = IndexExpressions(b.c, t); err != nil {
 		return nil, err
 	}

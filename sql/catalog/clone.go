@@ -14,6 +14,7 @@ func Clone[D Descriptor](d D) D {
 		n := *d
 		n.Extensions, n.DefaultPrivileges = slices.Clone(d.Extensions), slices.Clone(d.DefaultPrivileges)
 		n.ExtensionComments, n.EventTriggers = maps.Clone(d.ExtensionComments), slices.Clone(d.EventTriggers)
+		n.Publications = slices.Clone(d.Publications)
 		c = &n
 	case *Schema:
 		n := *d
@@ -53,6 +54,9 @@ func Clone[D Descriptor](d D) D {
 	}
 	if triggers := TriggersOf(c); triggers != nil {
 		*triggers = slices.Clone(*triggers)
+	}
+	if memberships := MembershipsOf(c); memberships != nil {
+		*memberships = slices.Clone(*memberships)
 	}
 	if rules := RulesOf(c); rules != nil {
 		*rules = rules.clone()

@@ -149,6 +149,7 @@ type Database struct {
 	ExtensionComments map[string]string   `json:"extensionComments,omitempty"`
 	DefaultPrivileges []DefaultPrivileges `json:"defaultPrivileges,omitempty"`
 	EventTriggers     []EventTrigger      `json:"eventTriggers,omitempty"`
+	Publications      []Publication       `json:"publications,omitempty"`
 	// Comments is replaced, never changed in place.
 	Comments []BuiltInComment `json:"comments,omitempty"`
 	// LargeObjectComments is set once any large object has had a comment. Until then pg_description need not read them.
@@ -181,7 +182,8 @@ type DatabaseOptions struct {
 // Schema is a namespace of relations within a database.
 type Schema struct {
 	Header
-	Database ID `json:"database"`
+	Database     ID          `json:"database"`
+	Publications Memberships `json:"publications,omitempty"`
 	// Virtual is set for pg_catalog, information_schema and pg_cairn, which exist in every database and store no data.
 	Virtual bool `json:"-"`
 }

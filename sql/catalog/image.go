@@ -1,13 +1,16 @@
 package catalog
 
 import (
+	"cmp"
 	"context"
+	"encoding/binary"
 	"slices"
 
 	"github.com/cairndb/cairn/kv/keys"
 	"github.com/cairndb/cairn/kv/kvpb"
 	"github.com/cairndb/cairn/sql/pgerror"
 	"github.com/cairndb/cairn/sql/types"
+	"github.com/cairndb/cairn/txn"
 	"github.com/cairndb/cairn/txn/hlc"
 )
 
@@ -49,6 +52,54 @@ func (m *Manager) NewImage(rows []kvpb.KeyValue) (Image, error) {
 func (x *Transaction) Image(ctx context.Context) (Image, error) {
 	s, err := x.manager.readSnapshot(ctx, x.txn)
 	return Image{s}, err
+}
+
+// DescriptorID returns the ID of the descriptor at a key of DescriptorSpan.
+func DescriptorID(key []byte) ID {
+	return ID(binary.BigEndian.Uint32(key[len(keys.DescriptorPrefix):]))
+}
+
+// HistorySpan returns the keys whose history ImageAt and ChangedSince read.
+func HistorySpan() kvpb.Span { return kvpb.Span{Key: epochKey, EndKey: DescriptorSpan().EndKey} }
+
+// ImageAt returns the schema at a timestamp.
+func (m *Manager) ImageAt(ctx context.Context, at hlc.Timestamp) (Image, error) {
+	var s *snapshot
+	err := m.config.DB.Run(ctx, txn.Options{Name: "schema image", AsOf: at},
+		func(ctx context.Context, t *txn.Txn) (err error) {
+			s, err = m.readSnapshot(ctx, t)
+			return err
+		})
+	return Image{s}, err
+}
+
+// ChangedSince reports whether a schema change has committed in (since, until]. None can commit at or below until
+// afterwards.
+func (m *Manager) ChangedSince(ctx context.Context, since, until hlc.Timestamp) (bool, error) {
+	response, err := m.config.DB.NonTransactional().Send(ctx, &kvpb.BatchRequest{
+		Header: kvpb.Header{Timestamp: until}, Requests: []kvpb.Request{{Kind: kvpb.Get, Key: epochKey}},
+	})
+	return err == nil && since.Less(response.Responses[0].Timestamp), err
+}
+
+// With returns the image after some changes of DescriptorSpan, in which a nil value drops a descriptor. It also
+// returns the changed descriptors, or their last versions if they were dropped.
+func (im Image) With(rows []kvpb.KeyValue) (_ Image, changed []Descriptor, err error) {
+	changes := map[ID]Descriptor{}
+	for _, row := range rows {
+		var d Descriptor
+		if row.Value != nil {
+			if d, err = decode(row); err != nil {
+				return im, nil, err
+			}
+		}
+		id := DescriptorID(row.Key)
+		if changes[id], d = d, cmp.Or(d, im.Get(id)); d != nil {
+			changed = append(changed, d)
+		}
+	}
+	s, err := im.s.with(changes, im.s.epoch+1, hlc.Timestamp{}, nil)
+	return Image{s}, changed, err
 }
 
 // UseImage makes a read-only transaction resolve names in an image instead of the cluster's schema.

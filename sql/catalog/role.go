@@ -149,6 +149,9 @@ func roleReferences(d Descriptor) []*string {
 		for i := range d.EventTriggers {
 			names = append(names, &d.EventTriggers[i].Owner)
 		}
+		for i := range d.Publications {
+			names = append(names, &d.Publications[i].Owner)
+		}
 		for i := range d.DefaultPrivileges {
 			names = append(names, &d.DefaultPrivileges[i].Role)
 		}

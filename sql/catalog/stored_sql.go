@@ -51,6 +51,9 @@ func StoredSQLOf(d Descriptor) []StoredSQL {
 		for i := range d.Checks {
 			add(StoredSQL{Text: &d.Checks[i].Expr, Over: d})
 		}
+		for i := range d.Publications {
+			add(StoredSQL{Text: &d.Publications[i].Filter, Over: d})
+		}
 		for _, o := range d.Statistics {
 			for i := range o.Expressions {
 				add(StoredSQL{Text: &o.Expressions[i], Over: d})

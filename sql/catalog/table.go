@@ -303,8 +303,11 @@ type Table struct {
 	Parameters []string `json:"parameters,omitempty"`
 	// Unlogged records CREATE UNLOGGED TABLE for the system catalogs. Such a table is stored as durably as any other.
 	Unlogged bool `json:"unlogged,omitempty"`
-	// ReplicaIdentity is pg_class.relreplident, or 0 for the default. It is only recorded.
-	ReplicaIdentity byte `json:"replicaIdentity,omitempty"`
+	// ReplicaIdentity is pg_class.relreplident, or 0 for the default.
+	ReplicaIdentity byte        `json:"replicaIdentity,omitempty"`
+	Publications    Memberships `json:"publications,omitempty"`
+	// Truncations counts the TRUNCATE statements, so that a change stream can tell one from a rewrite.
+	Truncations int64 `json:"truncations,omitempty"`
 
 	// Reindexing is set while REINDEX CONCURRENTLY waits for the users of a table that has no secondary index.
 	Reindexing bool `json:"reindexing,omitempty"`

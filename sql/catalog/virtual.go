@@ -73,6 +73,8 @@ type SessionState interface {
 	AuthenticationRules() []AuthenticationRule
 	// PreparedTransactions returns the rows of pg_prepared_xacts.
 	PreparedTransactions(context.Context) ([]PreparedTransaction, error)
+	// ReplicationSlots lists the slots of the cluster.
+	ReplicationSlots(context.Context) ([]ReplicationSlot, error)
 	// ShownSequenceValue is pg_sequences.last_value. It is NULL if no value has been taken, or if the user may neither
 	// read nor use the sequence.
 	ShownSequenceValue(context.Context, *Sequence) (types.Datum, error)

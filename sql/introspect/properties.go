@@ -71,6 +71,12 @@ func (in *Inspector) Comment(ctx context.Context, system string, object types.OI
 			return "", false, err
 		}
 		text = c.comment()
+	case "pg_publication":
+		for _, p := range x.CurrentDatabase().Publications {
+			if p.OID == catalog.ID(object) {
+				text = p.Comment
+			}
+		}
 	case "pg_event_trigger":
 		for _, g := range x.CurrentDatabase().EventTriggers {
 			if g.OID == catalog.ID(object) {

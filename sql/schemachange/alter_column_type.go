@@ -206,6 +206,13 @@ func (a *alteration) refuseAlterType(ctx context.Context, column *catalog.Column
 		return pgerror.New(pgerror.FeatureNotSupported, "cannot alter type of a column used in a policy definition").
 			WithDetail("%s depends on column %q", env.objects.describePolicy(ctx, policies[0]), column.Name)
 	}
+	if publications, err := env.usingMemberships(ctx, t, column.ID); err != nil {
+		return err
+	} else if len(publications) > 0 {
+		return pgerror.New(pgerror.FeatureNotSupported,
+			"cannot alter type of a column used by a publication WHERE clause").
+			WithDetail("%s depends on column %q", env.describeMembership(ctx, t, publications[0]), column.Name)
+	}
 	if triggers, err := env.binder.triggersUsing(ctx, t, column); err != nil {
 		return err
 	} else if len(triggers) > 0 {

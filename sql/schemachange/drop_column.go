@@ -68,15 +68,16 @@ func (a *alteration) dropColumn(ctx context.Context, c *parser.AlterCommand) err
 
 // dependents collects the objects that depend on a column or constraint and are dropped only with CASCADE.
 type dependents struct {
-	described []string // for example "view v depends on column a of table t"
-	cascaded  []string
-	views     []*catalog.View
-	routines  []*catalog.Function
-	keys      []catalog.ForeignKey
-	generated []catalog.ColumnID
-	policies  []policyName
-	triggers  []catalog.Trigger
-	rules     []dependentRule
+	described    []string // for example "view v depends on column a of table t"
+	cascaded     []string
+	views        []*catalog.View
+	routines     []*catalog.Function
+	keys         []catalog.ForeignKey
+	generated    []catalog.ColumnID
+	policies     []policyName
+	triggers     []catalog.Trigger
+	rules        []dependentRule
+	publications []catalog.Publication
 }
 
 func (d *dependents) add(what, on string) {
@@ -120,6 +121,12 @@ func (a *alteration) columnDependents(ctx context.Context, column *catalog.Colum
 	}
 	for _, p := range d.policies {
 		d.add(env.objects.describePolicy(ctx, p), what)
+	}
+	if d.publications, err = env.usingMemberships(ctx, t, column.ID); err != nil {
+		return d, err
+	}
+	for _, p := range d.publications {
+		d.add(env.describeMembership(ctx, t, p), what)
 	}
 	if d.triggers, err = env.binder.triggersUsing(ctx, t, column); err != nil {
 		return d, err
@@ -272,6 +279,10 @@ func (a *alteration) dropDependents(ctx context.Context, d dependents) error {
 		if err := r.run(ctx, false); err != nil {
 			return err
 		}
+	}
+	for _, p := range d.publications {
+		a.table.Publications = slices.DeleteFunc(a.table.Publications,
+			func(m catalog.Membership) bool { return m.Publication == p.OID })
 	}
 	for _, p := range d.policies {
 		if p.table.ID == a.table.ID {

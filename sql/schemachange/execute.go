@@ -166,6 +166,14 @@ func handlerOf(statement parser.Node) *handler {
 		return withTag("DROP TRIGGER", (*Env).dropTrigger, s)
 	case *parser.CommentOnTrigger:
 		return withTag("COMMENT", (*Env).commentOnTrigger, s)
+	case *parser.CreatePublication:
+		return withTag("CREATE PUBLICATION", (*Env).createPublication, s)
+	case *parser.AlterPublication:
+		return withTag("ALTER PUBLICATION", (*Env).alterPublication, s)
+	case *parser.DropPublication:
+		return withTag("DROP PUBLICATION", (*Env).dropPublications, s)
+	case *parser.CommentOnPublication:
+		return withTag("COMMENT", (*Env).commentOnPublication, s)
 	case *parser.CreateEventTrigger:
 		return withTag("CREATE EVENT TRIGGER", (*Env).createEventTrigger, s)
 	case *parser.AlterEventTrigger:

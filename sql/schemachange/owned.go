@@ -25,6 +25,9 @@ func (env *Env) reassignOwned(ctx context.Context, s *parser.ReassignOwned) erro
 	if err := env.reassignEventTriggers(ctx, owners, to.Name); err != nil {
 		return err
 	}
+	if err := env.disownPublications(ctx, owners, to.Name); err != nil {
+		return err
+	}
 	if err := env.reassignLargeObjects(ctx, owners, to.Name); err != nil {
 		return err
 	}
@@ -65,6 +68,9 @@ func (env *Env) dropOwned(ctx context.Context, s *parser.DropOwned) error {
 	}
 	isOwned := func(g catalog.EventTrigger) bool { return slices.Contains(owners, g.Owner) }
 	if err := env.objects.removeEventTriggers(ctx, isOwned); err != nil {
+		return err
+	}
+	if err := env.disownPublications(ctx, owners, ""); err != nil {
 		return err
 	}
 	if err := env.dropOwnedLargeObjects(ctx, owners); err != nil {
@@ -193,6 +199,11 @@ func (env *Env) dependenciesOnRole(ctx context.Context, role string) (lines []st
 			for _, g := range database.EventTriggers {
 				if g.Owner == role {
 					lines = append(lines, "owner of event trigger "+g.Name)
+				}
+			}
+			for _, p := range database.Publications {
+				if p.Owner == role {
+					lines = append(lines, "owner of publication "+p.Name)
 				}
 			}
 			for _, p := range database.DefaultPrivileges {

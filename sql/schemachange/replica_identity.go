@@ -9,7 +9,7 @@ import (
 	"github.com/cairndb/cairn/sql/pgerror"
 )
 
-// setReplicaIdentity implements REPLICA IDENTITY. It is only recorded, because Cairn has no logical replication.
+// setReplicaIdentity implements REPLICA IDENTITY.
 func (a *alteration) setReplicaIdentity(c *parser.AlterCommand) error {
 	t := a.table
 	if err := a.env.require(version.SchemaFeatures, "REPLICA IDENTITY"); err != nil {

@@ -36,7 +36,6 @@ var systemKinds = map[string]systemKind{
 	"LANGUAGE":                  {"pg_language", "lan", false},
 	"OPERATOR CLASS":            {"pg_opclass", "opc", true},
 	"OPERATOR FAMILY":           {"pg_opfamily", "opf", true},
-	"PUBLICATION":               {"pg_publication", "pub", false},
 	"SERVER":                    {"pg_foreign_server", "srv", false},
 	"SUBSCRIPTION":              {"pg_subscription", "sub", false},
 	"TABLESPACE":                {"pg_tablespace", "spc", false},

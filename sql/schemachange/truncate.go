@@ -120,6 +120,7 @@ func (env *Env) emptyTables(ctx context.Context, tables []*catalog.Table, restar
 		if err := env.assignNewIndexIDs(ctx, n, nil); err != nil {
 			return err
 		}
+		n.Truncations++
 		for i := range n.Columns {
 			n.Columns[i].Missing = nil
 		}

@@ -63,6 +63,7 @@ func dependRows(s *systemtable.Scan) error {
 	for _, t := range userTypes {
 		d.ofType(t)
 	}
+	d.ofPublications(s)
 	for _, g := range eventTriggers(s) {
 		d.add(address{class: pgEventTriggerOID, id: g.OID}, address{class: pgProcOID, id: g.Function}, normalDependency)
 	}

@@ -97,6 +97,9 @@ func descriptionRows(s *systemtable.Scan) error {
 	for _, f := range append(functions, definitions...) {
 		row(f.ID, addressOf(f).class, 0, f.Comment)
 	}
+	for _, p := range publications(s) {
+		row(p.OID, pgPublicationOID, 0, p.Comment)
+	}
 	for _, g := range eventTriggers(s) {
 		row(g.OID, pgEventTriggerOID, 0, g.Comment)
 	}

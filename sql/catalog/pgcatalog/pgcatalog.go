@@ -49,6 +49,7 @@ func register() map[string]*catalog.Table {
 	for _, group := range []map[string]systemtable.Definition{
 		relationTables, typeTables, operatorClassTables, clusterTables, statisticsTables,
 		textSearchTables, securityTables, triggerTables, ruleTables, eventTriggerTables, extensionTables,
+		publicationTables,
 		hierarchyTables, largeObjectTables, monitoringTables, systemtable.Views(views),
 	} {
 		for name, d := range group {

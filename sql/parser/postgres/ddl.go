@@ -13,6 +13,9 @@ import (
 
 // ddl converts a DDL statement. It returns nil for any statement that it does not know.
 func (c *converter) ddl(n *pg.Node) parser.Node {
+	if s := c.publication(n); s != nil {
+		return s
+	}
 	if s := c.eventTrigger(n); s != nil {
 		return s
 	}
