@@ -118,3 +118,47 @@ func (c *connection) CopyOutData(row []byte) error {
 
 // CopyOutDone implements sql.Client.
 func (c *connection) CopyOutDone() { c.writer.emptyMessage('c') }
+
+// CopyBoth implements sql.Client.
+func (c *connection) CopyBoth() {
+	at := c.writer.begin('W')
+	c.writer.out = append(c.writer.out, 0, 0, 0)
+	c.writer.end(at)
+	c.hasLimit = true // CopyBothData sets deadlines.
+	c.reader.release()
+}
+
+// maxFeedbackBytes limits a client's message in a replication stream. Such a message needs no memory accounting, so it
+// can be read while another goroutine writes.
+const maxFeedbackBytes = 256
+
+// CopyBothData implements sql.Client.
+func (c *connection) CopyBothData(ctx context.Context) ([]byte, error) {
+	defer context.AfterFunc(ctx, func() { _ = c.conn.SetReadDeadline(time.Now()) })()
+	for ctx.Err() == nil {
+		kind, body, err := c.reader.nextSmall(maxFeedbackBytes)
+		switch {
+		case c.server.draining.Load(): // The client resumes through another node.
+			err = pgerror.New(pgerror.AdminShutdown, "terminating connection due to administrator command")
+		case errors.Is(err, os.ErrDeadlineExceeded):
+			_ = c.conn.SetReadDeadline(time.Time{})
+			continue
+		case err != nil:
+		case kind == 'd':
+			return body, nil
+		case kind == 'c':
+			return nil, io.EOF
+		case kind == 'X':
+			err = io.EOF
+		default:
+			err = protocolViolation("invalid standby message type \"%c\"", kind)
+		}
+		e, ok := errors.AsType[*pgerror.Error](err)
+		if !ok {
+			e = pgerror.New(pgerror.ConnectionFailure, "the client has closed the replication connection")
+		}
+		c.session.Terminate(e)
+		return nil, e
+	}
+	return nil, ctx.Err()
+}

@@ -215,6 +215,22 @@ func (r *reader) password() ([]byte, error) {
 	return body, err
 }
 
+// nextSmall is like next for a message of at most limit bytes. It does not use the memory account.
+func (r *reader) nextSmall(limit int) (kind byte, body []byte, err error) {
+	if err := r.fill(5); err != nil {
+		return 0, nil, err
+	}
+	length := int(binary.BigEndian.Uint32(r.buffer[r.begin+1:])) - 4
+	if length < 0 || length > limit {
+		return 0, nil, protocolViolation("invalid message length")
+	}
+	if err := r.fill(5 + length); err != nil {
+		return 0, nil, err
+	}
+	r.begin += 5 + length
+	return r.buffer[r.begin-length-5], r.buffer[r.begin-length : r.begin], nil
+}
+
 func isFrontendMessage(kind byte) bool {
 	switch kind {
 	case 'B', 'C', 'D', 'E', 'F', 'f', 'd', 'c', 'H', 'P', 'p', 'Q', 'S', 'X':

@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"net"
 	"net/netip"
+	"slices"
 	"strings"
 	"time"
 
@@ -14,6 +15,7 @@ import (
 	"github.com/cairndb/cairn/pgwire/hba"
 	"github.com/cairndb/cairn/sql"
 	"github.com/cairndb/cairn/sql/pgerror"
+	"github.com/cairndb/cairn/sql/replication"
 	"github.com/cairndb/cairn/sql/types"
 )
 
@@ -56,6 +58,7 @@ func (c *connection) start() bool {
 type startupRequest struct {
 	user, database string
 	settings       []sql.StartupSetting
+	replication    bool
 	method         hba.Method // how the client was asked to authenticate, once that is known
 }
 
@@ -122,8 +125,9 @@ func (c *connection) startupMessage(minor uint32, body []byte) (*startupRequest,
 			}
 			r.settings = append(r.settings, options...)
 		case name == "replication":
-			if value != "" && value != "false" && value != "off" && value != "no" && value != "0" {
-				return nil, pgerror.Unsupported("the replication protocol")
+			r.replication = value == "database"
+			if !slices.Contains([]string{"database", "", "false", "off", "no", "0"}, value) {
+				return nil, replication.ErrPhysical()
 			}
 		case strings.HasPrefix(name, "_pq_."):
 			unknown = append(unknown, name)
@@ -218,7 +222,7 @@ func (c *connection) open(r *startupRequest) error {
 	}
 	s, err := c.server.engine.Connect(sql.ConnectRequest{User: r.user, Database: r.database, Settings: r.settings,
 		ClientAddress: addressOf(c.conn.RemoteAddr()), ServerAddress: addressOf(c.conn.LocalAddr()),
-		TLS: describeTLS(c.conn)}, c)
+		TLS: describeTLS(c.conn), Replication: r.replication}, c)
 	if err != nil {
 		return err
 	}

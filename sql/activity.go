@@ -221,6 +221,13 @@ func (a *activity) hasExported() bool {
 	return len(a.exported) > 0
 }
 
+// forgetSnapshots ends the snapshots that were exported outside a transaction.
+func (a *activity) forgetSnapshots() {
+	a.mu.Lock()
+	defer a.mu.Unlock()
+	a.exported = nil
+}
+
 // exportedSnapshot returns a snapshot that the open transaction has exported, or nil.
 func (a *activity) exportedSnapshot(id string) *ExportedSnapshot {
 	a.mu.Lock()

@@ -21,11 +21,13 @@ type adminFunction struct {
 	required   int
 	// writes is set if the function starts or changes jobs. Its calls are audited, and need a read-write transaction.
 	writes bool
-	// A scalar function has result and call. A function that returns rows has columns and rows.
+	// A scalar function has result and call. A function that returns rows has columns and rows. One that
+	// returns an endless set of values has result and stream.
 	result  *types.T
 	call    func(*Session, context.Context, *namedArguments) (types.Datum, error)
 	columns string
 	rows    func(*Session, context.Context, *namedArguments) (rowList, error)
+	stream  func(*Session, context.Context, *namedArguments) (types.RowSource, error)
 }
 
 func (f adminFunction) register() {
@@ -34,11 +36,17 @@ func (f adminFunction) register() {
 	}
 	o.ArgNames, o.Args = parseDeclarations(f.parameters)
 	o.Defaults = slices.Repeat([]types.Datum{types.DNull}, len(o.Args)-f.required)
-	if f.rows == nil {
+	switch {
+	case f.call != nil:
 		o.Eval = func(c *types.Context, values []types.Datum) (types.Datum, error) {
 			return callAdmin(c, &f, &namedArguments{names: o.ArgNames, values: values}, f.call)
 		}
-	} else {
+	case f.stream != nil:
+		o.Kind = types.SetFunction
+		o.Rows = func(c *types.Context, values []types.Datum) (types.RowSource, error) {
+			return callAdmin(c, &f, &namedArguments{names: o.ArgNames, values: values}, f.stream)
+		}
+	default:
 		o.Kind, o.Return = types.SetFunction, types.Record
 		o.ReturnNames, o.ReturnTypes = parseDeclarations(f.columns)
 		o.Rows = func(c *types.Context, values []types.Datum) (types.RowSource, error) {

@@ -1,6 +1,7 @@
 package sql
 
 import (
+	"context"
 	"time"
 
 	"github.com/cairndb/cairn/sql/pgerror"
@@ -65,6 +66,9 @@ type Client interface {
 	CopyOut(columns int, binary bool)
 	CopyOutData(row []byte) error
 	CopyOutDone()
+	// CopyBoth begins a replication stream, whose output is that of COPY. CopyBothData is as in replication.Connection.
+	CopyBoth()
+	CopyBothData(context.Context) ([]byte, error)
 }
 
 // Rows describes the rows [Begin, End) of a batch. It is valid only during the call of Client.Rows.

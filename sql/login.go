@@ -68,6 +68,10 @@ func (s *Session) checkLogin(ctx context.Context, x *catalog.Transaction) (*cata
 	if !role.Login {
 		return nil, nil, pgerror.Newf(pgerror.InvalidAuthorization, "role \"%s\" is not permitted to log in", role.Name)
 	}
+	if s.request.Replication && !mayReplicate(role) {
+		return nil, nil,
+			pgerror.New(pgerror.InsufficientPrivilege, "must be superuser or replication role to start walsender")
+	}
 	database, err := x.DatabaseNamed(ctx, s.request.Database)
 	if err != nil {
 		return nil, nil, err

@@ -5,6 +5,7 @@ import (
 	"crypto/rand"
 	"encoding/binary"
 	"log/slog"
+	"net"
 	"net/netip"
 	"sync"
 	"sync/atomic"
@@ -16,12 +17,16 @@ import (
 	"github.com/cairndb/cairn/sql/catalog"
 	_ "github.com/cairndb/cairn/sql/catalog/informationschema"
 	_ "github.com/cairndb/cairn/sql/catalog/pgcatalog"
+	"github.com/cairndb/cairn/sql/changefeed"
 	"github.com/cairndb/cairn/sql/exec"
 	"github.com/cairndb/cairn/sql/jobs"
 	"github.com/cairndb/cairn/sql/notify"
 	"github.com/cairndb/cairn/sql/pgerror"
 	"github.com/cairndb/cairn/sql/querystats"
+	"github.com/cairndb/cairn/sql/replication"
+	"github.com/cairndb/cairn/sql/rowfeed"
 	"github.com/cairndb/cairn/sql/scancache"
+	"github.com/cairndb/cairn/sql/schemachange"
 	"github.com/cairndb/cairn/sql/settings"
 	"github.com/cairndb/cairn/sql/transfer"
 	"github.com/cairndb/cairn/sql/ttl"
@@ -42,8 +47,10 @@ type Config struct {
 	Clock     *hlc.Clock
 	Node      kvpb.NodeID
 	ClusterID string
-	Version   string // Cairn's own version
-	Logger    *slog.Logger
+	// DialSink opens the connections of changefeeds to Kafka and webhooks.
+	DialSink func(ctx context.Context, network, address string) (net.Conn, error)
+	Version  string // Cairn's own version
+	Logger   *slog.Logger
 	// Audit receives a record of each schema change, GRANT and REVOKE. It may be nil.
 	Audit *slog.Logger
 	// TLS is set if clients can encrypt their connections. It is the value of the setting "ssl".
@@ -82,27 +89,29 @@ type Config struct {
 // Server is the SQL layer of a node. It owns the sessions and the state that they share, such as the statement cache
 // and the plan cache. It is safe for concurrent use.
 type Server struct {
-	config     Config
-	memory     *exec.Memory
-	plans      cache[planKey, *cachedPlan]
-	parsed     statementCache
-	defaults   *settings.Values // the default settings
-	started    int64            // a timestamptz
-	statements atomic.Int64
-	xids       *catalog.TransactionIDs
-	notifying  atomic.Bool // notifying is set while notifyPeers has requests in flight.
-	notifiers  sync.WaitGroup
-	changes    changeCounter
-	scans      catalog.ScanCounts
-	maintainer indexMaintainer
-	queue      *notify.Queue
-	statistics *querystats.Store
-	contention *querystats.ContentionLog
-	ended      querystats.History
-	exchange   *exec.Exchange  // nil without Config.Peers
-	backups    *backup.Service // nil without Config.Jobs, as are transfers and rowTTL
-	transfers  *transfer.Service
-	rowTTL     *ttl.Service
+	config      Config
+	memory      *exec.Memory
+	plans       cache[planKey, *cachedPlan]
+	parsed      statementCache
+	defaults    *settings.Values // the default settings
+	started     int64            // a timestamptz
+	statements  atomic.Int64
+	xids        *catalog.TransactionIDs
+	notifying   atomic.Bool // notifying is set while notifyPeers has requests in flight.
+	notifiers   sync.WaitGroup
+	changes     changeCounter
+	scans       catalog.ScanCounts
+	maintainer  indexMaintainer
+	queue       *notify.Queue
+	statistics  *querystats.Store
+	contention  *querystats.ContentionLog
+	ended       querystats.History
+	exchange    *exec.Exchange  // nil without Config.Peers
+	backups     *backup.Service // nil without Config.Jobs, as are the next three
+	transfers   *transfer.Service
+	rowTTL      *ttl.Service
+	changefeeds *changefeed.Service
+	slots       replication.Slots
 
 	mu        sync.Mutex // guards the fields below
 	sessions  map[int32]*Session
@@ -132,8 +141,12 @@ func NewServer(c Config) (*Server, error) {
 	s.statistics = querystats.NewStore(settings.MaxTrackedStatements)
 	s.contention = querystats.NewContentionLog(s.identifyBlockers)
 	c.Catalog.OnWaiting(s.notifyPeers)
+	s.slots.Source = &rowfeed.Source{
+		DB: c.DB, Catalog: c.Catalog, Memory: s.memory, ParseExpression: schemachange.ParseExpression,
+	}
 	if c.Jobs != nil {
 		s.backups, s.transfers, s.rowTTL = s.newBackupService(), s.newTransferService(), s.newTTLService()
+		s.changefeeds = s.newChangefeedService()
 	}
 	return s, nil
 }
@@ -177,6 +190,9 @@ func (s *Server) Close() {
 	}
 	if s.exchange != nil {
 		s.exchange.Close()
+	}
+	if s.changefeeds != nil {
+		s.changefeeds.Close()
 	}
 	s.notifiers.Wait()
 	s.contention.Close()
@@ -226,6 +242,8 @@ type ConnectRequest struct {
 	ClientAddress, ServerAddress netip.AddrPort
 	// TLS describes the encryption of the connection, and is nil without one.
 	TLS *catalog.TLSInfo
+	// Replication is set if the client may also send the commands of the replication protocol.
+	Replication bool
 }
 
 // Connect opens a session, which the caller must close. It returns error 28000 if the role does not exist or may not

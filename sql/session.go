@@ -40,6 +40,7 @@ type Session struct {
 	advisory      advisoryLocks
 	temporary     temporary
 	notifications notifications
+	streams       streamState
 	sequences     *catalog.SequenceState
 	dialect       dialectHooks
 	observer      observer
@@ -132,6 +133,8 @@ func (s *Session) Close() {
 	s.closeTemporary()
 	s.advisory.close()
 	s.notifications.close()
+	s.streams.endTransaction()
+	s.streams.close()
 	s.types.Abandoned.Wait()
 	s.server.remove(s)
 	s.account.Clear()

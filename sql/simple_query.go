@@ -23,6 +23,11 @@ func (s *Session) Query(text string) error {
 	s.prepared.remove("")
 	s.tx.replay.deliver()
 	err = s.catchPanic(func() error {
+		if s.request.Replication {
+			if ran, err := s.runReplicationCommand(ctx, text); ran {
+				return err
+			}
+		}
 		s.startBoundQueries(ctx, s.portals.byName[""])
 		return s.runQueryString(ctx, text)
 	})

@@ -250,6 +250,7 @@ func (s *Session) rollbackKV() {
 func (s *Session) finishTransaction() {
 	s.notifications.rollbackTo(notificationMark{})
 	s.tx.deferred.Reset()
+	s.streams.endTransaction()
 	if s.tx.kv != nil {
 		s.observeTransaction()
 		s.activity.setTransaction(nil)

@@ -31,6 +31,7 @@ type web struct {
 func (n *Node) serveHTTP() {
 	n.registerMetrics(n.web.registry)
 	n.watchBackupSchedules()
+	n.watchChangeStreams()
 	config := console.Config{
 		Registry: n.web.registry, Health: n.health, IsAdministrator: n.isAdministrator, SQL: n.wireServer,
 		Samples: n.clusterSamples,

@@ -68,7 +68,14 @@ func (j *record) info(now int64) Info {
 
 // List returns the cluster's jobs and its recently finished operations, oldest first.
 func (r *Registry) List(ctx context.Context) ([]Info, error) {
-	found, err := r.scan(ctx, keys.JobHistoryPrefix, keys.JobPrefix)
+	return r.list(ctx, keys.JobHistoryPrefix, keys.JobPrefix)
+}
+
+// Active is like List without the finished operations.
+func (r *Registry) Active(ctx context.Context) ([]Info, error) { return r.list(ctx, keys.JobPrefix) }
+
+func (r *Registry) list(ctx context.Context, prefixes ...[]byte) ([]Info, error) {
+	found, err := r.scan(ctx, prefixes...)
 	all := make([]Info, len(found))
 	for i := range found {
 		all[i] = found[i].info(r.config.DB.Clock().PhysicalNow())

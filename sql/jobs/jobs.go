@@ -121,6 +121,7 @@ type Registry struct {
 	mu         sync.Mutex     // guards the fields below
 	held       map[int64]bool // jobs that this process runs or holds
 	kinds      map[string]Kind
+	endless    map[string]bool // the kinds of RegisterEndless
 	operations map[string]Operation
 	peers      Peers
 	lastHelped int64 // the job of the last task that this node has run
@@ -142,7 +143,7 @@ func NewRegistry(c Config, kinds map[string]Kind) *Registry {
 	}
 	r := &Registry{config: c, kinds: kinds, wake: make(chan struct{}, 1), held: map[int64]bool{}}
 	r.slots, r.operationSlots = make(chan struct{}, maxRunning), make(chan struct{}, maxRunning)
-	r.operations = map[string]Operation{}
+	r.operations, r.endless = map[string]Operation{}, map[string]bool{}
 	var random [8]byte
 	binary.BigEndian.PutUint64(random[:], rand.Uint64())
 	r.claimant = hex.EncodeToString(random[:])
@@ -156,6 +157,15 @@ func (r *Registry) Register(name string, kind Kind) {
 	defer r.mu.Unlock()
 	r.kinds[name] = kind
 	r.Wake()
+}
+
+// RegisterEndless adds a kind of job that runs until its object is dropped or disabled. Such jobs do not count against
+// the limit on running jobs, because they would keep the others from ever starting.
+func (r *Registry) RegisterEndless(name string, kind Kind) {
+	r.mu.Lock()
+	r.endless[name] = true
+	r.mu.Unlock()
+	r.Register(name, kind)
 }
 
 func (r *Registry) kind(name string) Kind {
@@ -429,7 +439,7 @@ func (r *Registry) scan(ctx context.Context, prefixes ...[]byte) ([]record, erro
 func (r *Registry) startUnclaimed(found []record) error {
 	for _, j := range found {
 		r.mu.Lock()
-		own := r.held[j.ID]
+		own, endless := r.held[j.ID], r.endless[j.Kind]
 		r.mu.Unlock()
 		kind, slots := r.kind(j.Kind), r.slots
 		if own || kind == nil || !j.isReady(r.config.DB.Clock().PhysicalNow()) {
@@ -437,6 +447,9 @@ func (r *Registry) startUnclaimed(found []record) error {
 		}
 		if j.Operation != nil {
 			slots = r.operationSlots
+		}
+		if endless {
+			slots = make(chan struct{}, 1)
 		}
 		select {
 		case slots <- struct{}{}:
@@ -502,6 +515,9 @@ func (r *Registry) run(kind Kind, j record) {
 		logger.Warn("job failed and will be retried", "error", err, "pause", pause)
 	}
 	err = r.update(r.ctx, j.ID, func(stored *record) bool {
+		if stored.Claimant != r.claimant {
+			return false // Another node has taken the job over.
+		}
 		stored.Error, stored.Claimant, stored.Attempts = message, "", j.Attempts
 		stored.Expiration = r.config.DB.Clock().PhysicalNow() + int64(pause)
 		return true

@@ -28,6 +28,8 @@ type Operation struct {
 	// Cleanup, which may be nil, runs once the outcome is decided, and is retried until it returns nil. failure is nil
 	// after success.
 	Cleanup func(ctx context.Context, job *Job, failure error) error
+	// Endless is set if the operation runs until it is canceled. See RegisterEndless.
+	Endless bool
 }
 
 // operationRecord is the part of a job's record that only an Operation has.
@@ -69,6 +71,9 @@ func (f *Failure) Err() error {
 	return &pgerror.Error{Code: f.Code, Message: f.Message, Detail: f.Detail, Hint: f.Hint}
 }
 
+// IsTemporary reports whether an operation that has failed with err may succeed in another attempt.
+func IsTemporary(err error) bool { return failureOf(err).isTemporary() }
+
 // isTemporary reports whether another attempt may succeed. That includes all errors of the key-value layer.
 func (f *Failure) isTemporary() bool {
 	switch f.Code {
@@ -95,7 +100,7 @@ var errInterrupted = errors.New("the job was interrupted")
 // RegisterOperation adds a kind of operation.
 func (r *Registry) RegisterOperation(name string, o Operation) {
 	r.mu.Lock()
-	r.operations[name] = o
+	r.operations[name], r.endless[name] = o, o.Endless
 	r.mu.Unlock()
 	r.Register(name, o.Run)
 }
@@ -233,15 +238,15 @@ func (j *Job) runWatched() (err error) {
 			}
 		}
 	})
-	defer r.catchPanic(&err)
+	defer r.CatchPanic(&err)
 	if err = r.operation(j.kind).Run(ctx, j); ctx.Err() != nil {
 		return context.Cause(ctx)
 	}
 	return err
 }
 
-// catchPanic, when deferred, turns a panic into an error. Otherwise the job would crash each node that resumes it.
-func (r *Registry) catchPanic(err *error) {
+// CatchPanic, when deferred, turns a panic into an error. Otherwise the job would crash each node that resumes it.
+func (r *Registry) CatchPanic(err *error) {
 	if p := recover(); p != nil {
 		r.config.Logger.Error("job panicked", "panic", fmt.Sprint(p), "stack", string(debug.Stack()))
 		*err = pgerror.Newf(pgerror.Internal, "internal error: %v", p)

@@ -17,13 +17,14 @@ import (
 //	/system/job-state/<job>/<name>/<number of the chunk>
 const chunkBytes = 1 << 20
 
-func (j *Job) chunkKey(name string, number int) []byte {
-	prefix := keys.EncodeStringAscending(keyIn(keys.JobStatePrefix, j.ID), name)
+func chunkKey(job int64, name string, number int) []byte {
+	prefix := keys.EncodeStringAscending(keyIn(keys.JobStatePrefix, job), name)
 	return binary.BigEndian.AppendUint32(prefix, uint32(number))
 }
 
 // Store saves a checkpoint of an operation. It fails if the job has been interrupted. It is safe for concurrent use.
-func (j *Job) Store(ctx context.Context, name string, value any) error {
+// The further writes, if any, commit together with the checkpoint.
+func (j *Job) Store(ctx context.Context, name string, value any, writes ...kvpb.Request) error {
 	body, err := json.Marshal(value)
 	if err != nil {
 		return err
@@ -36,24 +37,33 @@ func (j *Job) Store(ctx context.Context, name string, value any) error {
 			return err
 		}
 		for i, chunk := range slices.Collect(slices.Chunk(body, chunkBytes)) {
-			put := kvpb.Request{Kind: kvpb.Put, Key: j.chunkKey(name, i), Value: chunk}
+			put := kvpb.Request{Kind: kvpb.Put, Key: chunkKey(j.ID, name, i), Value: chunk}
 			if _, err := t.Send(ctx, &txn.Batch{Requests: []kvpb.Request{put}}); err != nil {
 				return err
 			}
 		}
-		return nil
+		if len(writes) == 0 {
+			return nil
+		}
+		_, err := t.Send(ctx, &txn.Batch{Requests: slices.Clone(writes)})
+		return err
 	})
 }
 
 // Load reads a checkpoint into value, and reports whether there is one. It is safe for concurrent use.
 func (j *Job) Load(ctx context.Context, name string, value any) (found bool, _ error) {
+	return j.registry.Load(ctx, j.ID, name, value)
+}
+
+// Load is Job.Load for any operation that has not ended.
+func (r *Registry) Load(ctx context.Context, job int64, name string, value any) (found bool, _ error) {
 	var body []byte
 	options := txn.Options{Name: "job", ReadOnly: true}
-	err := j.registry.config.DB.Run(ctx, options, func(ctx context.Context, t *txn.Txn) error {
+	err := r.config.DB.Run(ctx, options, func(ctx context.Context, t *txn.Txn) error {
 		body = nil
 		for i := 0; len(body) == i*chunkBytes; i++ {
 			responses, err := t.Send(ctx,
-				&txn.Batch{Requests: []kvpb.Request{{Kind: kvpb.Get, Key: j.chunkKey(name, i)}}})
+				&txn.Batch{Requests: []kvpb.Request{{Kind: kvpb.Get, Key: chunkKey(job, name, i)}}})
 			if err != nil {
 				return err
 			}

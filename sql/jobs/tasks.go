@@ -63,7 +63,7 @@ func (r *Registry) RunTask(ctx context.Context, t *Task) *TaskResult {
 }
 
 func (r *Registry) runTask(ctx context.Context, t *Task) (_ json.RawMessage, err error) {
-	defer r.catchPanic(&err)
+	defer r.CatchPanic(&err)
 	run := r.operation(t.Kind).Task
 	if run == nil {
 		return nil, fmt.Errorf("node %d cannot run tasks of kind %q", r.config.Node, t.Kind)
@@ -113,8 +113,8 @@ func (j *Job) Distribute(
 	for _, node := range slices.Repeat(nodes, perNode) {
 		part, ok := queues.take(node)
 		group.Go(func() (err error) {
-			defer r.catchPanic(&err)
-			for w := (&Worker{job: j, node: node, peers: r.currentPeers()}); ok; part, ok = queues.take(node) {
+			defer r.CatchPanic(&err)
+			for w := j.WorkerOn(node); ok; part, ok = queues.take(node) {
 				if err := do(ctx, part, w); err != nil || w.lost {
 					return err
 				}
@@ -224,4 +224,9 @@ func TaskFunc[Request, Result any](
 		}
 		return run(ctx, request)
 	}
+}
+
+// WorkerOn returns a worker that runs tasks on one of Nodes.
+func (j *Job) WorkerOn(node kvpb.NodeID) *Worker {
+	return &Worker{job: j, node: node, peers: j.registry.currentPeers()}
 }

@@ -40,6 +40,17 @@ var allowed = map[string][]string{
 		"sql/planner", "sql/exec", "sql/partition", "sql/types/...", "sql/pgerror", "txn",
 		"sql/textsearch", "sql/admission", "sql/placement",
 	},
+	"sql/rowfeed": {
+		"sql/bind", "sql/catalog", "sql/exec", "sql/parser", "sql/pgerror", "sql/plan", "sql/rowenc", "sql/types",
+		"txn", "txn/rangefeed", "kv/retention",
+	},
+	"sql/changefeed": {
+		"sql/catalog", "sql/exec", "sql/jobs", "sql/objectstore", "sql/parquetio", "sql/pgerror", "sql/rowenc",
+		"sql/rowfeed", "sql/types/...", "sql/vector", "txn", "kv/retention",
+	},
+	"sql/replication": {"sql/catalog", "sql/pgerror", "sql/rowenc", "sql/rowfeed", "sql/types", "txn",
+		"kv/retention"},
+	"txn/rangefeed":      {"txn", "kv/mvcc"},
 	"sql/objectstore":    {"sql/pgerror"},
 	"sql/backup/archive": {"sql/objectstore", "sql/pgerror"},
 	"sql/backup": {

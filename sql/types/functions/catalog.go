@@ -201,13 +201,9 @@ func defineDefinitions(d definitions) {
 	definition("pg_get_function_sqlbody(oid)", types.FunctionBody, nil)
 	definition("pg_get_function_arg_default(oid,int4)", types.FunctionArgumentDefault,
 		func(r *types.DefinitionRequest, a []types.Datum) { r.Column = int32(a[1].I) })
-	d.scalar("pg_get_replica_identity_index(regclass)", null)
 	d.scalar("pg_relation_filepath(regclass)", null)
 	d.scalar("pg_tablespace_location(oid)", func(*types.Context, []types.Datum) (types.Datum, error) {
 		return types.String(""), nil
-	})
-	d.scalar("pg_relation_is_publishable(regclass)", func(*types.Context, []types.Datum) (types.Datum, error) {
-		return types.Bool(true), nil
 	})
 	d.scalar("pg_relation_filenode(regclass)",
 		func(_ *types.Context, a []types.Datum) (types.Datum, error) { return a[0], nil })

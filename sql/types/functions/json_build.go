@@ -328,3 +328,8 @@ func objectOf(ctx *types.Context, keys, values []types.Datum, binary bool) (type
 	}
 	return finishJSON(ctx, append(b, '}'), binary)
 }
+
+// AppendJSON appends a value of any type as to_json does.
+func AppendJSON(b []byte, ctx *types.Context, t *types.T, v types.Datum) []byte {
+	return appendJSON(b, ctx, t, v, false)
+}

@@ -78,15 +78,9 @@ func statistic(isTime bool, query string) types.EvalFunc {
 	}
 }
 
-// defineWALPositions defines the functions about the write-ahead log as those of a primary without standbys. Tools
-// apply the current position to the rows of pg_stat_replication, which is empty, so only a call of it is refused.
+// defineWALPositions defines the functions about the write-ahead log as those of a primary without standbys. Package
+// sql defines those that return the current position.
 func defineWALPositions(d definitions) {
-	for _, name := range []string{"pg_current_wal_lsn", "pg_current_wal_insert_lsn", "pg_current_wal_flush_lsn"} {
-		d.scalar(name+"()", func(*types.Context, []types.Datum) (types.Datum, error) {
-			return types.DNull, pgerror.Unsupported("function " + name).
-				WithDetail("Each range has a log of its own, so there is no position for the whole cluster.")
-		})
-	}
 	for _, name := range []string{"pg_last_wal_receive_lsn", "pg_last_wal_replay_lsn"} {
 		d.scalar(name+"()", func(*types.Context, []types.Datum) (types.Datum, error) { return types.DNull, nil })
 	}

@@ -1,0 +1,45 @@
+package replication
+
+import (
+	"fmt"
+	"time"
+
+	"github.com/cairndb/cairn/txn/hlc"
+)
+
+// LSN is a position in the sequence of all commits. It encodes a timestamp:
+//
+//	nanoseconds since 2025 (60 bits) | logical component (3 bits) | 0 before the commit, 1 after it
+//
+// The changes of all timestamps with the same LSN are sent as one transaction. That merges transactions that have the
+// same timestamp, or differ only in a logical component of at least 7. They are then still whole and in order.
+type LSN uint64
+
+const (
+	lsnEpoch   = 1735689600 * int64(time.Second)
+	maxLogical = 7
+)
+
+// commitLSN returns the position of the commit at a timestamp.
+func commitLSN(at hlc.Timestamp) LSN {
+	return LSN(max(0, at.WallTime-lsnEpoch))<<4 | LSN(min(at.Logical, maxLogical))<<1
+}
+
+// After returns the position that follows all commits at or below a timestamp, and precedes all later ones. If a later
+// one may be merged with such a commit, it is the position before both.
+func After(at hlc.Timestamp) LSN { return commitLSN(at.Next()) }
+
+// Timestamp returns the highest timestamp whose commits precede l.
+func (l LSN) Timestamp() hlc.Timestamp {
+	next := (uint64(l) + 1) >> 1
+	return hlc.Timestamp{WallTime: lsnEpoch + int64(next>>3), Logical: int32(next & maxLogical)}.Prev()
+}
+
+// String returns the form of pg_lsn.
+func (l LSN) String() string { return fmt.Sprintf("%X/%X", uint32(l>>32), uint32(l)) }
+
+// transactionID returns a number that stands for the transaction at a position. It is unrelated to xmin.
+func (l LSN) transactionID() uint32 { return max(3, uint32(l>>1)^uint32(l>>33)) }
+
+// Micros returns a time in microseconds since 2000, as the protocol sends it.
+func Micros(t time.Time) int64 { return t.UnixMicro() - 946684800*1e6 }

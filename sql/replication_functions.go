@@ -1,0 +1,292 @@
+package sql
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"slices"
+	"strings"
+
+	"github.com/cairndb/cairn/sql/catalog"
+	"github.com/cairndb/cairn/sql/catalog/systemtable"
+	"github.com/cairndb/cairn/sql/pgerror"
+	"github.com/cairndb/cairn/sql/replication"
+	"github.com/cairndb/cairn/sql/types"
+)
+
+// This file defines PostgreSQL's functions for replication slots and publications.
+
+// replicationFunction declares a function of pg_catalog. Its other fields are as in adminFunction.
+type replicationFunction struct {
+	oid        types.OID
+	name       string
+	parameters string
+	defaults   []types.Datum
+	// usesSlots is set if the caller needs the REPLICATION attribute. stable is set unless the function is volatile.
+	usesSlots, stable, acceptsNull bool
+	// A function has either result or columns. With columns it returns a set if set is true, and otherwise one row.
+	result  *types.T
+	columns string
+	set     bool
+	call    func(*Session, context.Context, []types.Datum) (rowList, error)
+}
+
+func init() {
+	no := types.Bool(false)
+	all := []replicationFunction{
+		{
+			oid: 3786, name: "pg_create_logical_replication_slot", usesSlots: true, defaults: []types.Datum{no, no},
+			parameters: "slot_name name, plugin name, temporary bool, twophase bool",
+			columns:    "slot_name name, lsn pg_lsn", call: (*Session).createLogicalSlot,
+		},
+		{
+			oid: 3780, name: "pg_drop_replication_slot", parameters: "slot_name name", usesSlots: true,
+			result: types.Void, call: func(s *Session, ctx context.Context, a []types.Datum) (rowList, error) {
+				return rowList{{{}}}, s.dropSlot(ctx, a[0].S, false)
+			},
+		},
+		{
+			oid: 3878, name: "pg_replication_slot_advance", parameters: "slot_name name, upto_lsn pg_lsn",
+			usesSlots: true, columns: "slot_name name, end_lsn pg_lsn", call: (*Session).advanceSlot,
+		},
+		{
+			oid: 6119, name: "pg_get_publication_tables", parameters: "pubname text", stable: true, set: true,
+			columns: "relid oid, attrs int2vector, qual pg_node_tree", call: (*Session).publicationTables,
+		},
+		{
+			oid: 6120, name: "pg_get_replica_identity_index", parameters: "relation regclass", stable: true,
+			result: types.Regclass, call: (*Session).replicaIdentityIndex,
+		},
+		{
+			oid: 6121, name: "pg_relation_is_publishable", parameters: "relation regclass", stable: true,
+			result: types.Boolean, call: (*Session).isPublishable,
+		},
+	}
+	for oid, name := range map[types.OID]string{2849: "wal", 2852: "wal_insert", 3330: "wal_flush"} {
+		all = append(all, replicationFunction{
+			oid: oid, name: "pg_current_" + name + "_lsn", result: types.PgLSN, call: (*Session).currentLSN,
+		})
+	}
+	for i, name := range []string{"get", "get_binary", "peek", "peek_binary"} {
+		consumes, data := i < 2, [...]string{"text", "bytea"}[i%2]
+		f := replicationFunction{
+			name: "pg_logical_slot_" + name + "_changes", usesSlots: true, set: true, acceptsNull: true,
+			parameters: "slot_name name, upto_lsn pg_lsn, upto_nchanges int4",
+			columns:    "lsn pg_lsn, xid xid, data " + data,
+			call: func(s *Session, ctx context.Context, a []types.Datum) (rowList, error) {
+				return s.slotChanges(ctx, a, consumes, data == "bytea")
+			},
+		}
+		// In PostgreSQL, the options have a default, which a variadic built-in function cannot have here.
+		all = append(all, f)
+		f.oid, f.parameters = types.OID(3782+i), f.parameters+", options text[]"
+		all = append(all, f)
+	}
+	slices.SortStableFunc(all, func(a, b replicationFunction) int { return cmp.Compare(a.oid, b.oid) })
+	for _, f := range all {
+		types.Register(f.overload())
+	}
+}
+
+func (f replicationFunction) overload() types.Overload {
+	o := types.Overload{OID: f.oid, Name: f.name, Volatility: 'v', Return: f.result, Defaults: f.defaults}
+	if f.stable {
+		o.Volatility = 's'
+	}
+	if f.parameters != "" {
+		o.ArgNames, o.Args = parseDeclarations(f.parameters)
+	}
+	o.Variadic, o.CalledOnNull = strings.HasSuffix(f.parameters, "[]"), f.acceptsNull
+	if f.columns != "" {
+		o.Return = types.Record
+		o.ReturnNames, o.ReturnTypes = parseDeclarations(f.columns)
+	}
+	if f.set {
+		o.Kind = types.SetFunction
+		o.Rows = func(c *types.Context, values []types.Datum) (types.RowSource, error) {
+			rows, err := f.run(c, values)
+			return &rows, err
+		}
+		return o
+	}
+	o.Eval = func(c *types.Context, values []types.Datum) (types.Datum, error) {
+		rows, err := f.run(c, values)
+		switch {
+		case err != nil || len(rows) == 0:
+			return types.DNull, err
+		case f.columns != "":
+			return types.TupleOf(&types.Tuple{Types: o.ReturnTypes, Elems: rows[0]}), nil
+		}
+		return rows[0][0], nil
+	}
+	return o
+}
+
+func (f *replicationFunction) run(c *types.Context, values []types.Datum) (_ rowList, err error) {
+	s, ok := c.Session().(*sessionFunctions)
+	if !ok || s.tx.catalog == nil {
+		return nil, pgerror.Unsupported(f.name + "() outside a session")
+	}
+	if f.usesSlots {
+		if _, err := s.checkReplication(c.Ctx, s.tx.catalog); err != nil {
+			return nil, err
+		}
+		// Slots change outside the transaction, so the statement must not run again.
+		s.tx.replay.abandon()
+		s.tx.irreversible++
+	}
+	return f.call(s.Session, c.Ctx, values)
+}
+
+func lsnDatum(l replication.LSN) types.Datum { return types.Int(int64(l)) }
+
+func (s *Session) currentLSN(ctx context.Context, _ []types.Datum) (rowList, error) {
+	now, err := s.server.slots.Source.Present(ctx)
+	return rowList{{lsnDatum(replication.After(now))}}, err
+}
+
+func (s *Session) createLogicalSlot(ctx context.Context, a []types.Datum) (rowList, error) {
+	if a[3].Bool() {
+		return nil, pgerror.Unsupported("decoding prepared transactions (two_phase)")
+	}
+	position, err := s.createSlot(ctx, a[0].S, a[1].S, a[2].Bool(), s.tx.catalog.CurrentDatabase())
+	return rowList{{a[0], lsnDatum(position)}}, err
+}
+
+func (s *Session) advanceSlot(ctx context.Context, a []types.Datum) (rowList, error) {
+	now, err := s.server.slots.Source.Present(ctx)
+	if err != nil {
+		return nil, err
+	}
+	to := min(replication.LSN(a[1].I), replication.After(now))
+	err = s.withSlot(ctx, a[0].S, s.tx.catalog.CurrentDatabase(), func(claim *replication.Claim) error {
+		if least := claim.Slot().Confirmed; to < least {
+			return pgerror.Newf(pgerror.ObjectNotInPrerequisiteState,
+				"cannot advance replication slot to %s, minimum is %s", to, least)
+		}
+		claim.Confirm(to)
+		return nil
+	})
+	return rowList{{a[0], lsnDatum(to)}}, err
+}
+
+// slotChanges implements pg_logical_slot_get_changes and its variants.
+func (s *Session) slotChanges(ctx context.Context, a []types.Datum, consumes, binary bool) (rows rowList, _ error) {
+	options, err := pluginOptions(a)
+	if err != nil {
+		return nil, err
+	}
+	until, err := s.server.slots.Source.Present(ctx)
+	if err != nil {
+		return nil, err
+	}
+	if upTo := replication.LSN(a[1].I); !a[1].Null && upTo != 0 && upTo < replication.After(until) {
+		until = upTo.Timestamp()
+	}
+	var charged int64
+	defer s.account.Release(&charged)
+	database, enough := s.tx.catalog.CurrentDatabase(), errors.New("enough rows")
+	err = s.withSlot(ctx, a[0].S, database, func(claim *replication.Claim) error {
+		slot := claim.Slot()
+		reached := slot.Confirmed
+		stream, err := s.newStream(replication.Decoder{
+			Slot: slot, Start: slot.Confirmed, Until: until, Options: options,
+			OnProgress: func(position replication.LSN) error {
+				reached = position
+				return nil
+			},
+			OnMessage: func(m replication.Message) error {
+				const overhead = 160
+				if err := s.account.Resize(&charged, charged+int64(len(m.Data)+overhead)); err != nil {
+					return err
+				}
+				data := types.String(string(m.Data))
+				rows = append(rows, []types.Datum{lsnDatum(m.LSN), types.Int(int64(m.XID)), data})
+				if m.Commit && !a[2].Null && a[2].I > 0 && int64(len(rows)) >= a[2].I {
+					reached = m.LSN
+					return enough
+				}
+				return nil
+			},
+		}, database)
+		if err == nil && stream.Binary && !binary {
+			err = pgerror.Newf(pgerror.FeatureNotSupported,
+				"logical decoding output plugin %q produces binary output, but the function expects textual data",
+				slot.Plugin)
+		}
+		if err == nil {
+			err = stream.Run(ctx)
+		}
+		if err != nil && !errors.Is(err, enough) {
+			return err
+		}
+		if consumes {
+			claim.Confirm(reached)
+		}
+		return nil
+	})
+	return rows, err
+}
+
+// pluginOptions checks the arguments of slotChanges that must not be NULL, and returns the options.
+func pluginOptions(a []types.Datum) (options []replication.Option, _ error) {
+	var list []types.Datum
+	if len(a) > 3 && !a[3].Null {
+		list = a[3].Array().Elems
+	}
+	if a[0].Null || slices.ContainsFunc(slices.Concat(a[3:], list), func(d types.Datum) bool { return d.Null }) {
+		return nil, pgerror.New(pgerror.NullValueNotAllowed, "slot name and options must not be null")
+	}
+	if len(list)%2 != 0 {
+		return nil, pgerror.New(pgerror.FeatureNotSupported, "array must have even number of elements")
+	}
+	for pair := range slices.Chunk(list, 2) {
+		options = append(options, replication.Option{Name: pair[0].S, Value: pair[1].S})
+	}
+	return options, nil
+}
+
+func (s *Session) publicationTables(ctx context.Context, a []types.Datum) (rows rowList, err error) {
+	p := s.tx.catalog.CurrentDatabase().PublicationNamed(a[0].S)
+	if p == nil {
+		return nil, pgerror.Newf(pgerror.UndefinedObject, "publication %q does not exist", a[0].S)
+	}
+	relations, err := s.tx.catalog.Relations(ctx)
+	for _, how := range p.Tables(relations, catalog.GetterOf(ctx, s.tx.catalog, &err)) {
+		columns := types.DNull
+		if how.Columns != nil {
+			columns = systemtable.Integers(types.Int2Vector, how.As.AttributeNumbers(how.Columns))
+		}
+		rows = append(rows, []types.Datum{systemtable.ID(how.As.ID), columns, systemtable.TextOrNull(how.Filter)})
+	}
+	return rows, err
+}
+
+func (s *Session) replicaIdentityIndex(ctx context.Context, a []types.Datum) (_ rowList, err error) {
+	if t, ok := catalog.GetterOf(ctx, s.tx.catalog, &err)(catalog.ID(a[0].I)).(*catalog.Table); ok {
+		if ix := t.ReplicaIndex(); ix != nil {
+			return rowList{{systemtable.ID(ix.OID)}}, nil
+		}
+	}
+	return nil, err
+}
+
+func (s *Session) isPublishable(ctx context.Context, a []types.Datum) (_ rowList, err error) {
+	get := catalog.GetterOf(ctx, s.tx.catalog, &err)
+	t, isTable := get(catalog.ID(a[0].I)).(*catalog.Table)
+	publishable := isTable && catalog.IsPublishable(t, get)
+	return rowList{{types.Bool(publishable)}}, err
+}
+
+// ReplicationSlots implements catalog.SessionState.
+func (s *sessionFunctions) ReplicationSlots(ctx context.Context) (rows []catalog.ReplicationSlot, _ error) {
+	slots, err := s.server.slots.List(ctx)
+	for _, slot := range slots {
+		rows = append(rows, catalog.ReplicationSlot{
+			Name: slot.Name, Plugin: slot.Plugin, Database: slot.Database, Temporary: slot.Temporary, PID: slot.PID,
+			Confirmed: uint64(slot.Confirmed), Sender: slot.Sender,
+			Lost: slot.Expires().UnixNano() <= s.server.config.Clock.PhysicalNow(),
+		})
+	}
+	return rows, err
+}

@@ -1,0 +1,245 @@
+package rowfeed
+
+import (
+	"bytes"
+	"context"
+	"errors"
+	"hash/maphash"
+	"slices"
+
+	"github.com/cairndb/cairn/kv/faultinject"
+	"github.com/cairndb/cairn/kv/kvpb"
+	"github.com/cairndb/cairn/sql/catalog"
+	"github.com/cairndb/cairn/sql/types"
+	"github.com/cairndb/cairn/txn"
+	"github.com/cairndb/cairn/txn/hlc"
+	"github.com/cairndb/cairn/txn/rangefeed"
+)
+
+// Transition is the effect on a stream of the transaction that has changed its schema.
+type Transition struct {
+	// To is the new schema, whose timestamp is that of the transaction.
+	To *Schema
+	// Origin is as in Change.
+	Origin hlc.Timestamp
+	// Reshaped lists the tables that are new to the stream or have a new Shape. Removed lists those that have left it.
+	Reshaped, Removed []*Table
+	// Truncated lists the tables that are emptied before the changes apply, one for each Table.As.
+	Truncated []*Table
+
+	steps []step
+}
+
+// step reports the changes of one table.
+type step struct {
+	// from is nil if the table is new or truncated.
+	from, to *Table
+	// written is set if the rows were written one by one, so that the history has them.
+	written bool
+}
+
+// Next returns the transition at the timestamp that Follow has returned. The errors are those of Load.
+func (s *Schema) Next(ctx context.Context, changed hlc.Timestamp) (*Transition, error) {
+	to, err := s.source.Load(ctx, s.scope, changed)
+	if err != nil {
+		return nil, err
+	}
+	x := &Transition{To: to}
+	descriptors := &rangefeed.Config{DB: s.source.DB, Spans: []kvpb.Span{catalog.DescriptorSpan()}}
+	created := map[catalog.ID]bool{}
+	if err := rangefeed.At(descriptors, changed).Each(ctx, func(c *kvpb.Change) error {
+		x.Origin, created[catalog.DescriptorID(c.Key)] = c.Origin, c.Previous == nil
+		return nil
+	}); err != nil {
+		return nil, explain(err)
+	}
+	old := map[catalog.ID]*Table{}
+	for _, t := range s.Tables {
+		old[t.Source.ID] = t
+	}
+	// A truncation is reported only if it empties all tables that are reported under one name.
+	kept := map[catalog.ID]bool{}
+	for _, t := range to.Tables {
+		from := old[t.Source.ID]
+		delete(old, t.Source.ID)
+		if from == nil || from.Shape() != t.Shape() {
+			x.Reshaped = append(x.Reshaped, t)
+		}
+		p := step{from, t, from != nil && from.Source.Primary.ID == t.Source.Primary.ID}
+		switch {
+		case s.scope.Mirror || p.written:
+		case from == nil:
+			p.written = !created[t.Source.ID]
+		case !p.isTruncation() && !p.keysMatch():
+			if same, err := p.rowsMatch(ctx, to); err != nil {
+				return nil, err
+			} else if same {
+				kept[t.As.ID] = true
+				continue
+			}
+		}
+		kept[t.As.ID] = kept[t.As.ID] || !p.empties()
+		x.steps = append(x.steps, p)
+	}
+	for i := range x.steps {
+		if p := &x.steps[i]; !kept[p.to.As.ID] {
+			if !slices.ContainsFunc(x.Truncated, func(t *Table) bool { return t.As.ID == p.to.As.ID }) {
+				x.Truncated = append(x.Truncated, p.to)
+			}
+			p.from = nil
+		} else if p.from != nil && p.isTruncation() && !p.to.Truncates {
+			p.from = nil
+		}
+	}
+	x.Removed = slices.DeleteFunc(slices.Clone(s.Tables), func(t *Table) bool { return old[t.Source.ID] == nil })
+	return x, nil
+}
+
+func (p *step) isTruncation() bool { return p.from.Source.Truncations != p.to.Source.Truncations }
+
+// empties reports whether the step is best reported as a truncation followed by insertions.
+func (p *step) empties() bool {
+	return p.from != nil && !p.written && p.to.Truncates && (p.isTruncation() || !p.keysMatch())
+}
+
+// keysMatch reports whether a row has the same key, apart from the prefix, in both primary indexes.
+func (p *step) keysMatch() bool {
+	from, to := p.from.Source, p.to.Source
+	return from.Primary.Shards == to.Primary.Shards &&
+		slices.EqualFunc(from.Primary.Columns, to.Primary.Columns, func(a, b catalog.IndexColumn) bool {
+			s, t := from.Column(a.Column).Type, to.Column(b.Column).Type
+			return a.Column == b.Column && a.Descending == b.Descending && s.Equal(t) && s.CollatesLike(t)
+		})
+}
+
+// rowsMatch reports whether both indexes have the same rows in text form, as after most changes of a key.
+func (p *step) rowsMatch(ctx context.Context, s *Schema) (bool, error) {
+	var sums [2]uint64
+	seed, c := maphash.MakeSeed(), &types.Context{}
+	var text []byte
+	for i, r := range p.readers(s) {
+		for {
+			if err := r.next(ctx); err != nil {
+				return false, err
+			} else if r.key == nil {
+				break
+			}
+			text = text[:0]
+			for _, at := range p.to.Positions {
+				if at := r.table.Position(p.to.stored[at]); at >= 0 && !r.row[at].Null {
+					text = append(types.AppendText(text, c, r.table.Columns[at].Type, r.row[at]), 1)
+				}
+				text = append(text, 0)
+			}
+			sums[i] += maphash.Bytes(seed, text)
+		}
+	}
+	return sums[0] == sums[1], nil
+}
+
+// Changes visits the changes of rows that belong to the transition. It is a Changes.
+func (x *Transition) Changes(ctx context.Context, visit func(*Change) error) error {
+	written := &rangefeed.Config{DB: x.To.source.DB}
+	for _, p := range x.steps {
+		if p.written {
+			written.Spans = append(written.Spans, p.to.span)
+		} else if !faultinject.Broken(faultinject.FeedsReportReplacedRows) {
+			if err := x.compare(ctx, &p, visit); err != nil {
+				return err
+			}
+		}
+	}
+	return x.To.decoded(rangefeed.At(written, x.To.At))(ctx, visit)
+}
+
+// compare visits the differences between the old and the new primary index of a table. If their keys do not match, all
+// old rows are deleted first.
+func (x *Transition) compare(ctx context.Context, p *step, visit func(*Change) error) error {
+	readers := p.readers(x.To)
+	from, to := readers[0], readers[1]
+	merges := p.from != nil && p.keysMatch()
+	err := errors.Join(from.next(ctx), to.next(ctx))
+	for err == nil && (from.key != nil || to.key != nil) {
+		order := -1
+		if from.key == nil {
+			order = 1
+		} else if merges && to.key != nil {
+			order = bytes.Compare(from.key, to.key)
+		}
+		c, same := Change{At: x.To.At, Origin: x.Origin}, false
+		if order >= 0 {
+			c.After = to.row
+		}
+		if order <= 0 {
+			c.Before = p.to.before
+			same = p.convert(from.row, c.Before, c.After)
+		}
+		if !same {
+			err = p.to.filter(&c, visit)
+		}
+		if err == nil && order <= 0 {
+			err = from.next(ctx)
+		}
+		if err == nil && order >= 0 {
+			err = to.next(ctx)
+		}
+	}
+	return err
+}
+
+// convert stores an old row in out with the new columns, and reports whether it has the same text as the new row, which
+// may be nil. A column is NULL if it is new, or if its old value is not valid for its new type.
+func (p *step) convert(old, out, row []types.Datum) (same bool) {
+	same = row != nil
+	c := &types.Context{}
+	for i, column := range p.to.Columns {
+		at := p.from.Position(p.to.stored[i])
+		if out[i] = types.DNull; at < 0 || old[at].Null {
+			same = same && row[i].Null
+			continue
+		}
+		text := p.from.Columns[at].Type.Text(c, old[at])
+		same = same && !row[i].Null && text == column.Type.Text(c, row[i])
+		if column.Type.Equal(p.from.Columns[at].Type) {
+			out[i] = old[at]
+		} else if d, err := types.Parse(c, column.Type, text); err == nil {
+			out[i] = d
+		}
+	}
+	return same
+}
+
+// indexReader reads the rows of a primary index at one timestamp.
+type indexReader struct {
+	source *Source
+	table  *Table
+	export txn.Export
+	page   []kvpb.KeyValue
+	// key, without the prefix of the index, and row are the current entry. key is nil at the end.
+	key []byte
+	row []types.Datum
+}
+
+// readers returns readers of the table just before and at the timestamp of s.
+func (p *step) readers(s *Schema) [2]*indexReader {
+	from := &indexReader{source: s.source, table: p.from}
+	if p.from != nil {
+		from.export = txn.Export{Span: p.from.span, Until: s.At.Prev()}
+	}
+	return [2]*indexReader{from, {source: s.source, table: p.to, export: txn.Export{Span: p.to.span, Until: s.At}}}
+}
+
+func (r *indexReader) next(ctx context.Context) (err error) {
+	for r.key = nil; len(r.page) == 0; {
+		if r.export.Done() {
+			return nil
+		}
+		if r.page, err = r.source.page(ctx, &r.export); err != nil {
+			return err
+		}
+	}
+	entry := r.page[0]
+	r.key, r.page = entry.Key[len(r.table.span.Key):], r.page[1:]
+	r.row, err = r.table.decode(entry.Key, entry.Value, r.table.after)
+	return err
+}
