@@ -42,6 +42,7 @@ demo: build ## run a temporary three-node cluster in one process and open psql o
 deps:
 	@missing=""; \
 	[ -x /usr/lib/postgresql/15/bin/postgres ] && command -v pgbench >/dev/null || missing="$$missing postgresql-15"; \
+	command -v kcat >/dev/null || missing="$$missing kcat"; \
 	command -v psql >/dev/null || missing="$$missing postgresql-client-15"; \
 	/usr/bin/python3 -c 'import psycopg2' 2>/dev/null || missing="$$missing python3-psycopg2"; \
 	[ -x /usr/sbin/mariadbd ] && command -v mysqldump >/dev/null || missing="$$missing mariadb-server mariadb-client"; \

@@ -162,7 +162,12 @@ var brokenRules = []brokenRule{
 	{faultinject.ReplayComparesResults, busy(1, sqlBank)},
 	{faultinject.DeferredChecksAreSent, busy(1, constraints)},
 	{faultinject.CachedScansAreChecked, busy(1, sqlBank)},
+	{faultinject.IntentsHoldBackResolved, hard(changes, nemesis.Split, nemesis.Transfer, nemesis.Kill, nemesis.Stop)},
+	{faultinject.ChangeLogsEndWithLease, hard(changes, nemesis.Transfer, nemesis.Split, nemesis.Merge)},
+	{faultinject.FeedsReportReplacedRows, hard(changes)},
 }
+
+func changes() workload.Workload { return &workload.Changes{} }
 
 // breakVariable is the environment variable that tells a child process which rule to break.
 const breakVariable = "CAIRN_SIM_BREAK"

@@ -125,6 +125,14 @@ var scenarios = []Scenario{
 		Name: "notifications, everything", Nodes: 3, Workloads: notifications, Clients: 6, For: 25 * time.Second,
 		Think: 400 * time.Millisecond, Plan: everything,
 	},
+	{
+		Name: "change streams, operator", Nodes: 3, Workloads: changeStreams, Clients: 6, For: 15 * time.Second,
+		Think: 80 * time.Millisecond, Plan: nemesis.Plan{Faults: nemesis.Operator, Operate: 400 * time.Millisecond},
+	},
+	{
+		Name: "change streams, everything", Nodes: 3, Workloads: changeStreams, Clients: 6, For: 50 * time.Second,
+		Think: 100 * time.Millisecond, Plan: everything,
+	},
 	light("light, three nodes", 3, keyValue, everything.Faults),
 	light("light, five nodes", 5, keyValue, everything.Faults),
 	light("light, sql", 3, mixedSQL, everything.Faults),
@@ -143,6 +151,8 @@ func light(name string, nodes int, workloads func() []workload.Workload, faults 
 }
 
 func notifications() []workload.Workload { return []workload.Workload{&workload.Notifications{}} }
+
+func changeStreams() []workload.Workload { return []workload.Workload{&workload.Changes{}} }
 
 func twoPhase() []workload.Workload { return []workload.Workload{&workload.TwoPhase{}} }
 
