@@ -112,6 +112,13 @@ func (a *activity) endStatement(state transactionState, at int64) context.Contex
 	return a.ctx
 }
 
+// replaceQuery changes the text of the running statement in pg_stat_activity.
+func (a *activity) replaceQuery(text string) {
+	a.mu.Lock()
+	defer a.mu.Unlock()
+	a.query = shownText(text)
+}
+
 // restartTimeout replaces the statement timeout that is running. Each statement of a query string gets its own
 // timeout, whose length an earlier statement of the string may have changed.
 func (a *activity) restartTimeout(after time.Duration) {

@@ -20,6 +20,7 @@ import (
 // runDDL runs a schema change and returns its command tag.
 func (s *Session) runDDL(ctx context.Context, p *prepared) (string, error) {
 	n := p.statement.AST
+	s.hideConnectionString(p)
 	if err := s.tx.checkWritable(ddlName(n)); err != nil {
 		return "", err
 	}
@@ -119,7 +120,7 @@ func ddlName(n parser.Node) string {
 	}
 	switch n.(type) {
 	case *parser.CommentOnSystemObject, *parser.AlterSystemObject, *parser.DropSystemObjects, *parser.RefreshVersion,
-		*parser.MoveAll, *parser.LinkToExtension, *parser.CommentOnOID:
+		*parser.MoveAll, *parser.LinkToExtension, *parser.CommentOnOID, *parser.CommentOnSubscription:
 		return schemachange.Tag(n)
 	case *parser.RenameTrigger:
 		return "ALTER TRIGGER"
@@ -171,6 +172,7 @@ func (s *Session) schemaEnv(text string, following iter.Seq[parser.Node]) *schem
 			FireTruncateTriggers: s.fireTruncateTriggers,
 			CallEventTrigger:     s.callEventTrigger, Replica: s.settings.current.Replica,
 			BeginTemporary: s.beginTemporary, VacateDatabase: s.vacateDatabase, ActAs: s.restrictTo,
+			ForbidBlock: s.tx.forbidBlock, Subscriptions: s.server.subscriptions,
 			Pace:               s.server.config.Admission.Pace,
 			Scanning:           s.frame.beginScan,
 			CheckFunctionBody:  s.checkFunctionBody,

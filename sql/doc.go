@@ -83,5 +83,6 @@
 //
 // Services of the node:
 //
+//   - subscription_session.go runs the statements of package subscription, and subscriptions.go shows its state.
 //   - peers.go asks other nodes about their sessions and locks. auto_analyze.go schedules statistics collection.
 package sql

@@ -31,6 +31,8 @@ type PeerRequest struct {
 	Locks int `json:"locks,omitempty"`
 	// Schema asks the node to refresh its catalog cache now, because a schema change is waiting for it.
 	Schema bool `json:"schema,omitempty"`
+	// Jobs asks the node to look for jobs now, so that it learns of a new one that it may have to take over.
+	Jobs bool `json:"jobs,omitempty"`
 	// Snapshot asks for the snapshot with this identifier that the session with process ID PID has exported.
 	Snapshot string `json:"snapshot,omitempty"`
 	// Progress asks the node to answer once its progress in committing notifications differs from this.
@@ -135,6 +137,9 @@ func (s *Server) Answer(ctx context.Context, r *PeerRequest) *PeerAnswer {
 		case <-ctx.Done():
 		case <-time.After(catchUpTimeout):
 		}
+	}
+	if r.Jobs && s.config.Jobs != nil {
+		s.config.Jobs.Wake()
 	}
 	if r.Snapshot != "" {
 		a.Snapshot = s.exportedSnapshot(r.PID, r.Snapshot)

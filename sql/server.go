@@ -28,6 +28,7 @@ import (
 	"github.com/cairndb/cairn/sql/scancache"
 	"github.com/cairndb/cairn/sql/schemachange"
 	"github.com/cairndb/cairn/sql/settings"
+	"github.com/cairndb/cairn/sql/subscription"
 	"github.com/cairndb/cairn/sql/transfer"
 	"github.com/cairndb/cairn/sql/ttl"
 	_ "github.com/cairndb/cairn/sql/types/functions"
@@ -113,6 +114,8 @@ type Server struct {
 	changefeeds *changefeed.Service
 	slots       replication.Slots
 
+	subscriptions *subscription.Service // nil without Config.Jobs
+
 	mu        sync.Mutex // guards the fields below
 	sessions  map[int32]*Session
 	databases map[catalog.ID]*databaseCounters
@@ -147,6 +150,7 @@ func NewServer(c Config) (*Server, error) {
 	if c.Jobs != nil {
 		s.backups, s.transfers, s.rowTTL = s.newBackupService(), s.newTransferService(), s.newTTLService()
 		s.changefeeds = s.newChangefeedService()
+		s.subscriptions = s.newSubscriptionService()
 	}
 	return s, nil
 }

@@ -126,15 +126,20 @@ func (s *Session) sendRow(columns string, row ...types.Datum) error {
 	return s.client.Rows(rows)
 }
 
+// systemID returns the cluster's system identifier.
+func (s *Server) systemID() string {
+	id := fnv.New64a()
+	id.Write([]byte(s.config.ClusterID))
+	return fmt.Sprint(id.Sum64() >> 1)
+}
+
 func (s *Session) identifySystem(ctx context.Context) error {
 	now, err := s.server.slots.Source.Present(ctx)
 	if err != nil {
 		return err
 	}
-	id := fnv.New64a()
-	id.Write([]byte(s.server.config.ClusterID))
 	return s.sendRow("systemid text, timeline int4, xlogpos text, dbname text",
-		types.String(fmt.Sprint(id.Sum64()>>1)), types.Int(1), types.String(replication.After(now).String()),
+		types.String(s.server.systemID()), types.Int(1), types.String(replication.After(now).String()),
 		types.String(s.request.Database))
 }
 

@@ -80,6 +80,8 @@ var (
 	SchedulePrefix = []byte("\x03schedule/")
 	// SlotPrefix holds the replication slots of sql/replication by name.
 	SlotPrefix = []byte("\x03slot/")
+	// SubscriptionPrefix holds the positions, tables and conflicts of sql/subscription.
+	SubscriptionPrefix = []byte("\x03subscription/")
 	// RetentionPrefix holds each table's GC TTL in seconds, as an unsigned varint. ProtectionPrefix holds protected
 	// timestamps. See package kv/retention.
 	RetentionPrefix  = []byte("\x03retention/")

@@ -171,9 +171,17 @@ func (p *restorePlanner) addDatabase(d *catalog.Database, name string) error {
 		p.objects = append(p.objects, catalog.Clone(o))
 	}
 	p.objects[first].Head().Name = name
+	for i := range d.Subscriptions { // The original may still be using the slot.
+		b := &p.objects[first].(*catalog.Database).Subscriptions[i]
+		b.Enabled, b.Slot = false, ""
+		p.note("subscription %q is disabled, and has neither a replication slot nor tables", b.Name)
+	}
 	existing, exists := p.target.Namesake(p.objects[first]).(*catalog.Database)
 	if !exists {
 		return nil
+	}
+	if len(existing.Subscriptions) > 0 {
+		return pgerror.Newf(pgerror.DuplicateDatabase, "database %q already exists and has subscriptions", name)
 	}
 	p.plan.OIDs[d.ID] = existing.ID
 	if public := p.target.Schema(existing.ID, catalog.PublicSchemaName); public != nil {

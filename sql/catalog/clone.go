@@ -12,6 +12,7 @@ func Clone[D Descriptor](d D) D {
 	switch d := Descriptor(d).(type) {
 	case *Database:
 		n := *d
+		n.Subscriptions = slices.Clone(d.Subscriptions)
 		n.Extensions, n.DefaultPrivileges = slices.Clone(d.Extensions), slices.Clone(d.DefaultPrivileges)
 		n.ExtensionComments, n.EventTriggers = maps.Clone(d.ExtensionComments), slices.Clone(d.EventTriggers)
 		n.Publications = slices.Clone(d.Publications)

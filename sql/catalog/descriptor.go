@@ -177,6 +177,8 @@ type DatabaseOptions struct {
 	IsTemplate bool `json:"isTemplate,omitempty"`
 	// RefusesConnections is ALLOW_CONNECTIONS false.
 	RefusesConnections bool `json:"refusesConnections,omitempty"`
+	// Subscriptions are not copied, because only one subscriber can use a replication slot.
+	Subscriptions []Subscription `json:"subscriptions,omitempty"`
 }
 
 // Schema is a namespace of relations within a database.

@@ -49,6 +49,7 @@
 //
 //	descriptor.go, table.go, type.go, function.go, role.go, policy.go   descriptor types
 //	event_trigger.go                                 event triggers, and the changes that they report
+//	subscription.go                                  the definitions of subscriptions
 //	rule.go                                          rewrite rules
 //	hierarchy.go                                     inheritance and partitioning
 //	trigger*.go                                      triggers, and the internal ones of foreign keys

@@ -155,6 +155,9 @@ func roleReferences(d Descriptor) []*string {
 		for i := range d.DefaultPrivileges {
 			names = append(names, &d.DefaultPrivileges[i].Role)
 		}
+		for i := range d.Subscriptions {
+			names = append(names, &d.Subscriptions[i].Owner)
+		}
 	case *Table:
 		for _, p := range d.Policies {
 			add(p.Roles)

@@ -75,6 +75,8 @@ type SessionState interface {
 	PreparedTransactions(context.Context) ([]PreparedTransaction, error)
 	// ReplicationSlots lists the slots of the cluster.
 	ReplicationSlots(context.Context) ([]ReplicationSlot, error)
+	// SubscriptionState returns the state of a subscription. It omits the tables that have been dropped.
+	SubscriptionState(context.Context, ID) (*SubscriptionState, error)
 	// ShownSequenceValue is pg_sequences.last_value. It is NULL if no value has been taken, or if the user may neither
 	// read nor use the sequence.
 	ShownSequenceValue(context.Context, *Sequence) (types.Datum, error)

@@ -83,6 +83,12 @@ func (in *Inspector) Comment(ctx context.Context, system string, object types.OI
 				text = g.Comment
 			}
 		}
+	case "pg_subscription":
+		for _, b := range x.CurrentDatabase().Subscriptions {
+			if b.OID == catalog.ID(object) {
+				text = b.Comment
+			}
+		}
 	case "pg_rewrite":
 		_, rule, err := in.rule(ctx, object)
 		if err != nil || rule == nil {

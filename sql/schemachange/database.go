@@ -257,6 +257,9 @@ func (env *Env) dropDatabase(ctx context.Context, s *parser.DropDatabase) error 
 	if d.Name == env.catalog.Names().Database {
 		return pgerror.New(pgerror.ObjectInUse, "cannot drop the currently open database")
 	}
+	if err := refuseSubscribedDatabase(d); err != nil {
+		return err
+	}
 	if err := env.session.VacateDatabase(ctx, "database", d.Name, s.Force); err != nil {
 		return err
 	}

@@ -12,6 +12,7 @@ import (
 	"github.com/cairndb/cairn/sql/parser"
 	"github.com/cairndb/cairn/sql/pgerror"
 	"github.com/cairndb/cairn/sql/plan"
+	"github.com/cairndb/cairn/sql/subscription"
 	"github.com/cairndb/cairn/sql/types"
 	"github.com/cairndb/cairn/txn"
 )
@@ -76,6 +77,10 @@ type Session struct {
 	// VacateDatabase waits for the other sessions of a database to end, and returns 55006 if they do not. If force is
 	// set, it terminates them. what is the term for the database in the error.
 	VacateDatabase func(ctx context.Context, what, name string, force bool) error
+	// ForbidBlock returns 25001 unless the statement, which what names, is alone in its transaction.
+	ForbidBlock func(what string) error
+	// Subscriptions starts and stops the workers of subscriptions.
+	Subscriptions *subscription.Service
 	// CheckFunctionBody validates the Body of a routine that the transaction has just stored. The Position of an error
 	// counts characters in that body, and CREATE FUNCTION translates it into a position in its own text.
 	CheckFunctionBody func(ctx context.Context, f *catalog.Function) error

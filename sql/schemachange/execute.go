@@ -182,6 +182,14 @@ func handlerOf(statement parser.Node) *handler {
 		return withTag("DROP EVENT TRIGGER", (*Env).dropEventTriggers, s)
 	case *parser.CommentOnEventTrigger:
 		return withTag("COMMENT", (*Env).commentOnEventTrigger, s)
+	case *parser.CreateSubscription:
+		return withTag("CREATE SUBSCRIPTION", (*Env).createSubscription, s)
+	case *parser.AlterSubscription:
+		return withTag("ALTER SUBSCRIPTION", (*Env).alterSubscription, s)
+	case *parser.DropSubscription:
+		return withTag("DROP SUBSCRIPTION", (*Env).dropSubscription, s)
+	case *parser.CommentOnSubscription:
+		return withTag("COMMENT", (*Env).commentOnSubscription, s)
 	case *parser.CreateRule:
 		return withTag("CREATE RULE", (*Env).createRule, s)
 	case *parser.RenameRule:

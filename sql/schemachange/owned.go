@@ -28,6 +28,9 @@ func (env *Env) reassignOwned(ctx context.Context, s *parser.ReassignOwned) erro
 	if err := env.disownPublications(ctx, owners, to.Name); err != nil {
 		return err
 	}
+	if err := env.reassignSubscriptions(ctx, owners, to.Name); err != nil {
+		return err
+	}
 	if err := env.reassignLargeObjects(ctx, owners, to.Name); err != nil {
 		return err
 	}
@@ -204,6 +207,11 @@ func (env *Env) dependenciesOnRole(ctx context.Context, role string) (lines []st
 			for _, p := range database.Publications {
 				if p.Owner == role {
 					lines = append(lines, "owner of publication "+p.Name)
+				}
+			}
+			for _, b := range database.Subscriptions {
+				if b.Owner == role {
+					lines = append(lines, "owner of subscription "+b.Name)
 				}
 			}
 			for _, p := range database.DefaultPrivileges {

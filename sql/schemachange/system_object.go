@@ -37,7 +37,6 @@ var systemKinds = map[string]systemKind{
 	"OPERATOR CLASS":            {"pg_opclass", "opc", true},
 	"OPERATOR FAMILY":           {"pg_opfamily", "opf", true},
 	"SERVER":                    {"pg_foreign_server", "srv", false},
-	"SUBSCRIPTION":              {"pg_subscription", "sub", false},
 	"TABLESPACE":                {"pg_tablespace", "spc", false},
 	"TEXT SEARCH CONFIGURATION": {"pg_ts_config", "cfg", true},
 	"TEXT SEARCH DICTIONARY":    {"pg_ts_dict", "dict", true},

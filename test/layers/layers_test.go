@@ -38,7 +38,10 @@ var allowed = map[string][]string{
 		"sql/access", "sql/analyze", "sql/catalog/...", "sql/rowenc", "sql/parser/...", "sql/jobs", "sql/bind",
 		"sql/plan",
 		"sql/planner", "sql/exec", "sql/partition", "sql/types/...", "sql/pgerror", "txn",
-		"sql/textsearch", "sql/admission", "sql/placement",
+		"sql/textsearch", "sql/admission", "sql/placement", "sql/subscription",
+	},
+	"sql/subscription": {
+		"sql/catalog", "sql/jobs", "sql/partition", "sql/pgerror", "sql/rowenc", "sql/types", "txn",
 	},
 	"sql/rowfeed": {
 		"sql/bind", "sql/catalog", "sql/exec", "sql/parser", "sql/pgerror", "sql/plan", "sql/rowenc", "sql/types",

@@ -103,6 +103,9 @@ func descriptionRows(s *systemtable.Scan) error {
 	for _, g := range eventTriggers(s) {
 		row(g.OID, pgEventTriggerOID, 0, g.Comment)
 	}
+	for _, b := range s.Resolver.CurrentDatabase().Subscriptions {
+		row(b.OID, pgSubscriptionOID, 0, b.Comment)
+	}
 	for _, c := range s.Resolver.CurrentDatabase().Comments {
 		system, err := s.Resolver.Relation(s.Ctx, catalog.Name{Schema: catalog.PgCatalogSchemaName, Object: c.Catalog})
 		if err != nil {

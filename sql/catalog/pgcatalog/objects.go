@@ -50,6 +50,10 @@ func ObjectsOf(d catalog.Descriptor, byID func(catalog.ID) catalog.Descriptor) [
 		}
 	}
 	switch d := d.(type) {
+	case *catalog.Database:
+		for _, b := range d.Subscriptions {
+			l.named(pgSubscriptionOID, b.OID, "subscription", b.Name)
+		}
 	case *catalog.Schema:
 		if !d.IsTemporary() {
 			l.named(pgNamespaceOID, d.ID, "schema", d.Name)

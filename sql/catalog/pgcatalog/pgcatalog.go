@@ -21,6 +21,7 @@
 //	event_triggers.go pg_event_trigger
 //	objects.go       the types and identities of objects, for event triggers
 //	rules.go         pg_rewrite, pg_rules
+//	subscriptions.go pg_subscription, pg_subscription_rel, pg_stat_subscription, ...
 //	hierarchy.go     pg_inherits, pg_partitioned_table
 //	textsearch.go    pg_ts_config, pg_ts_dict, ...
 //
@@ -47,7 +48,7 @@ var systemCatalogs = register()
 func register() map[string]*catalog.Table {
 	definitions := map[string]systemtable.Definition{}
 	for _, group := range []map[string]systemtable.Definition{
-		relationTables, typeTables, operatorClassTables, clusterTables, statisticsTables,
+		relationTables, typeTables, operatorClassTables, clusterTables, statisticsTables, subscriptionTables,
 		textSearchTables, securityTables, triggerTables, ruleTables, eventTriggerTables, extensionTables,
 		publicationTables,
 		hierarchyTables, largeObjectTables, monitoringTables, systemtable.Views(views),

@@ -16,6 +16,9 @@ func (c *converter) ddl(n *pg.Node) parser.Node {
 	if s := c.publication(n); s != nil {
 		return s
 	}
+	if s := c.subscription(n); s != nil {
+		return s
+	}
 	if s := c.eventTrigger(n); s != nil {
 		return s
 	}

@@ -61,8 +61,6 @@ func (c *converter) objectStatement(n *pg.Node) parser.Node {
 	switch v := n.Node.(type) {
 	case *pg.Node_DropTableSpaceStmt:
 		return drop("TABLESPACE", v.DropTableSpaceStmt.Tablespacename, v.DropTableSpaceStmt.MissingOk)
-	case *pg.Node_DropSubscriptionStmt:
-		return drop("SUBSCRIPTION", v.DropSubscriptionStmt.Subname, v.DropSubscriptionStmt.MissingOk)
 	case *pg.Node_AlterCollationStmt:
 		name := c.qualified(names(v.AlterCollationStmt.Collname), -1)
 		return &parser.RefreshVersion{Kind: parser.ObjectCollation, Name: name}

@@ -1,0 +1,178 @@
+package sql
+
+import (
+	"context"
+	"fmt"
+	"io"
+	"slices"
+
+	"github.com/cairndb/cairn/sql/catalog"
+	"github.com/cairndb/cairn/sql/copyio"
+	"github.com/cairndb/cairn/sql/parser"
+	"github.com/cairndb/cairn/sql/pgerror"
+	"github.com/cairndb/cairn/sql/subscription"
+	"github.com/cairndb/cairn/sql/types"
+	"github.com/cairndb/cairn/txn"
+	"github.com/cairndb/cairn/txn/hlc"
+)
+
+// subscriptionSession implements subscription.Session. It sends its statements to a Session as a client would, so they
+// maintain indexes, check constraints and privileges, and fire triggers like any others.
+type subscriptionSession struct {
+	*Session
+	output *countingClient
+	// statements has the names of the prepared statements, by their texts.
+	statements map[string]preparedChange
+	stop       func() bool
+}
+
+type preparedChange struct {
+	name  []byte
+	types []types.OID
+}
+
+// maxPreparedChanges limits the prepared statements of a subscriptionSession.
+const maxPreparedChanges = 512
+
+// countingClient keeps only the row count of the last statement.
+type countingClient struct {
+	silentClient
+	rows int64
+}
+
+func (c *countingClient) Complete(tag CommandTag) { c.rows = tag.Rows }
+
+// connectSubscription implements subscription.Config.Connect. It does not log in as the owner, which may lack LOGIN.
+func (s *Server) connectSubscription(
+	ctx context.Context, database string, d *catalog.Subscription,
+) (subscription.Session, error) {
+	login, err := s.anySuperuserLogin(ctx)
+	if err != nil {
+		return nil, err
+	}
+	login.Database, login.Settings = database, slices.Concat(jobSettings, []StartupSetting{
+		{"application_name", "subscription " + d.Name}, {"session_replication_role", "replica"},
+		{"datestyle", "ISO"}, {"intervalstyle", "postgres"}, {"row_security", "off"}, {"role", d.Owner},
+	})
+	output := &countingClient{}
+	session, err := s.Connect(login, output)
+	if err != nil {
+		return nil, err
+	}
+	session.activity.setApplicationName(session.settings.current.ApplicationName)
+	stop := context.AfterFunc(ctx, func() {
+		session.Terminate(pgerror.New(pgerror.AdminShutdown, "terminating logical replication worker"))
+	})
+	return &subscriptionSession{session, output, map[string]preparedChange{}, stop}, nil
+}
+
+func (s *subscriptionSession) Close() {
+	s.stop()
+	s.Session.Close()
+}
+
+func (s *subscriptionSession) Begin(origin hlc.Timestamp, serializable bool) error {
+	if e := s.Terminated(); e != nil {
+		return e
+	}
+	begin := "BEGIN ISOLATION LEVEL READ COMMITTED"
+	if serializable {
+		begin = "BEGIN" // Naming the level would ask for all of PostgreSQL's serialization failures.
+	}
+	if err := s.Query(begin); err != nil {
+		return err
+	}
+	s.ensureTxn()
+	s.setOrigin(origin)
+	return nil
+}
+
+// setOrigin also rules out retries and replays of the transaction, which would lose the worker's own writes.
+func (s *subscriptionSession) setOrigin(origin hlc.Timestamp) {
+	s.tx.irreversible++
+	s.tx.replay.abandon()
+	s.tx.kv.SetOrigin(origin)
+}
+
+func (s *subscriptionSession) Do(fn func(context.Context, *catalog.Transaction, *types.Context) error) error {
+	return s.runExtended("logical replication", func(ctx context.Context) error {
+		return s.withStatementRetry(ctx, func() {}, func() error {
+			if err := s.beginStatement(ctx); err != nil {
+				return err
+			}
+			return fn(ctx, s.tx.catalog, &s.types)
+		})
+	})
+}
+
+func (s *subscriptionSession) Exec(statement *subscription.Statement) (int64, error) {
+	p, ok := s.statements[statement.Text]
+	if !ok || !slices.Equal(p.types, statement.Types) {
+		if ok || len(s.statements) == maxPreparedChanges {
+			for _, p := range s.statements {
+				s.CloseStatement(p.name)
+			}
+			clear(s.statements)
+		}
+		p = preparedChange{fmt.Appendf(nil, "change %d", len(s.statements)), statement.Types}
+		if err := s.Parse(string(p.name), statement.Text, p.types); err != nil {
+			return 0, err
+		}
+		s.statements[statement.Text] = p
+	}
+	err := s.Bind(nil, p.name, &BindArguments{ParameterFormats: statement.Formats, Parameters: statement.Values})
+	if err == nil {
+		err = s.Execute(nil, 0)
+	}
+	return s.output.rows, err
+}
+
+func (s *subscriptionSession) Commit() error {
+	if s.tx.state != inBlock { // COMMIT would succeed.
+		return errInFailedBlock()
+	}
+	return s.Query("COMMIT")
+}
+
+func (s *subscriptionSession) Rollback() { s.rollback() }
+
+func (s *subscriptionSession) Copy(c *subscription.Copy, finish func(context.Context, *txn.Txn, int64) error) error {
+	table := &parser.TableName{Position: parser.NoPosition, Schema: c.Table.Schema, Name: c.Table.Table}
+	n := &parser.Copy{From: true, Table: table, Columns: c.Columns}
+	format, err := copyio.ParseOptions(n, "")
+	if err != nil {
+		return err
+	}
+	buffer := make([]byte, 64<<10)
+	receive := func() ([]byte, error) {
+		length, err := io.ReadAtLeast(c.Data, buffer, 1)
+		return buffer[:length], err
+	}
+	open := func(t *catalog.Table, columns []*catalog.Column) (copyio.Source, error) {
+		if err := format.Resolve(t, columns); err != nil {
+			return nil, err
+		}
+		in := copyio.NewReader(s.copyEnv(), format, t, columns, receive)
+		if c.KeepOrigin {
+			return transactionalSource{in}, nil
+		}
+		return in, nil
+	}
+	return s.runExtended("COPY "+c.Table.String()+" FROM publisher", func(ctx context.Context) error {
+		s.ensureTxn()
+		s.setOrigin(c.Origin)
+		rows, err := s.copyRows(ctx, n, "", open)
+		if err == nil {
+			err = finish(ctx, s.tx.kv, rows)
+		}
+		if err != nil {
+			return err
+		}
+		return s.commit(ctx)
+	})
+}
+
+// transactionalSource is a source that is never large enough for a bulk load.
+type transactionalSource struct{ copyio.Source }
+
+func (transactionalSource) ReadAhead(context.Context) bool { return false }
