@@ -62,6 +62,9 @@ var panels = map[string]string{
 		FROM pg_cairn.jobs WHERE kind <> 'backup schedule'
 		ORDER BY username IS NULL AND status = 'pending', finished IS NOT NULL, created DESC LIMIT 100`,
 	"schedules": `SELECT * FROM pg_cairn.backup_schedules ORDER BY name LIMIT 100`,
+
+	"subscriptions": `SELECT * FROM pg_cairn.subscriptions ORDER BY status <> 'failing', database, name LIMIT 100`,
+	"conflicts":     `SELECT * FROM pg_cairn.subscription_conflicts ORDER BY detected DESC, number DESC LIMIT 20`,
 }
 
 // actions holds the statements behind the console's buttons. $1 is the ID of a job or a session.

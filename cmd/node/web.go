@@ -32,6 +32,7 @@ func (n *Node) serveHTTP() {
 	n.registerMetrics(n.web.registry)
 	n.watchBackupSchedules()
 	n.watchChangeStreams()
+	n.watchSubscriptions()
 	config := console.Config{
 		Registry: n.web.registry, Health: n.health, IsAdministrator: n.isAdministrator, SQL: n.wireServer,
 		Samples: n.clusterSamples,

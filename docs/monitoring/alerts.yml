@@ -128,3 +128,19 @@ groups:
         annotations:
           summary: "A scheduled backup is overdue."
           description: "It waits for the previous one. Look for a paused, retrying or slow backup in cairn.jobs."
+
+      - alert: CairnSubscriptionFailing
+        expr: max by (job) (cairn_subscriptions_failing) > 0
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "A subscription cannot apply its publisher's changes."
+          description: "See error in cairn.subscriptions. The publisher keeps its log meanwhile."
+
+      - alert: CairnSubscriptionLagging
+        expr: max by (job) (cairn_subscription_lag_seconds) > 300
+        for: 15m
+        labels: {severity: warning}
+        annotations:
+          summary: "A subscription is more than five minutes behind its publisher."
+          description: "See cairn.subscriptions. This is normal during the initial copy of large tables."

@@ -75,7 +75,7 @@ func TestPanelsUseThePrivilegesOfTheRole(t *testing.T) {
 	for path, part := range map[string]string{
 		"panels/nodes": "live", "panels/ranges": "/min", "panels/ranges?argument='": "[]", "panels/contention": "[",
 		"panels/statements?argument=calls": "CREATE SCHEMA", "panels/jobs": "[", "panels/schedules": "[]",
-		"charts": `"1":`,
+		"charts": `"1":`, "panels/subscriptions": "[]", "panels/conflicts": "[]",
 	} {
 		ada.expect("/api/"+path, nil, 200, part)
 	}

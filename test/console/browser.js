@@ -123,6 +123,14 @@ const steps = {
     await tab.capture('jobs');
   },
 
+  async streams(tab) {
+    await tab.run(`CREATE SUBSCRIPTION orders CONNECTION 'host=127.0.0.1 port=1' PUBLICATION p WITH (connect = false);
+      ALTER SUBSCRIPTION orders ENABLE`, 'ALTER SUBSCRIPTION');
+    await tab.visit('Streams');
+    await tab.see('.badge', 'failing');
+    await tab.capture('streams');
+  },
+
   async ranges(tab) {
     await tab.visit('Ranges');
     await tab.see('td', markup);

@@ -10,10 +10,11 @@ import ranges from './pages/ranges.js';
 import sessions from './pages/sessions.js';
 import shell from './pages/shell.js';
 import statements from './pages/statements.js';
+import streams from './pages/streams.js';
 import {poll, request, state, switchLogin} from './state.js';
 import {problem} from './widgets.js';
 
-const pages = new Map(Object.entries({overview, charts, ranges, statements, sessions, jobs, shell}));
+const pages = new Map(Object.entries({overview, charts, ranges, statements, sessions, jobs, streams, shell}));
 const currentPage = () => pages.get(location.hash.slice(1)) ?? overview;
 const logOut = () => request('api/logout', {}).finally(() => switchLogin(null));
 

@@ -4,10 +4,10 @@ import {h} from './dom.js';
 import {act, state} from './state.js';
 
 const tones = {
-  good: ['live', 'healthy', 'succeeded', 'running', 'active'],
+  good: ['live', 'healthy', 'succeeded', 'running', 'active', 'streaming'],
   warning: ['underreplicated', 'draining', 'decommissioning', 'paused', 'canceling', 'starting', 'stopping',
-    'idle in transaction', 'in transaction', 'waiting'],
-  bad: ['unreachable', 'stopped', 'unavailable', 'unknown', 'failed', 'failed transaction'],
+    'idle in transaction', 'in transaction', 'waiting', 'copying'],
+  bad: ['unreachable', 'stopped', 'unavailable', 'unknown', 'failed', 'failed transaction', 'failing'],
 };
 
 export const badge = (text) =>
