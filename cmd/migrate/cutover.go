@@ -1,0 +1,142 @@
+package migrate
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"strings"
+
+	"github.com/jackc/pgx/v5"
+	"golang.org/x/sync/errgroup"
+
+	"github.com/cairndb/cairn/sql/pgerror"
+)
+
+// complete does the part of a cut-over that leaves the replication running.
+func (m *migration) complete(ctx context.Context) error {
+	if m.slot == "" {
+		return errNotBegun
+	}
+	if err := m.follow(ctx); err != nil {
+		return err
+	}
+	before, err := m.readState(ctx)
+	if err != nil {
+		return err
+	}
+	tables, err := m.replicatedTables(ctx)
+	if err != nil {
+		return err
+	}
+	differences, err := m.compare(ctx, tables)
+	if err == nil && differences == nil {
+		err = m.refreshViews(ctx)
+	}
+	if err == nil && differences == nil {
+		err = m.copySequences(ctx)
+	}
+	if err == nil {
+		err = m.catchUp(ctx)
+	}
+	if err != nil {
+		return err
+	}
+	switch after, err := m.readState(ctx); {
+	case err != nil:
+		return err
+	case after.applied != before.applied:
+		return errors.New("PostgreSQL is still being written to; stop all writers and run this command again")
+	case differences != nil:
+		return fmt.Errorf("do not cut over, because these tables differ:\n  %s\nThe replication continues",
+			strings.Join(differences, "\n  "))
+	}
+	m.say("All %d tables have equal checksums on both sides.", len(tables))
+	return m.warnOfOmissions(ctx)
+}
+
+// checksum summarizes the rows of a table, regardless of their order.
+type checksum struct {
+	rows int64
+	sum  string
+}
+
+// read adds up 60 bits of the hash of each row's text. Unlike an exclusive or, a sum notices pairs of equal rows.
+func (c *checksum) read(ctx context.Context, conn *pgx.Conn, t table) error {
+	hash := "('x' || left(md5(convert_to(ROW(" + t.Columns + ")::text, 'UTF8')), 15))::bit(60)::int8"
+	return conn.QueryRow(ctx, "SELECT count(*), coalesce(sum("+hash+"), 0)::text FROM ONLY "+t.Name).
+		Scan(&c.rows, &c.sum)
+}
+
+// compare returns a line for each table that differs.
+func (m *migration) compare(ctx context.Context, tables []table) (differences []string, _ error) {
+	var total, done int64
+	for _, t := range tables {
+		total += t.Rows + 1
+	}
+	for i, t := range tables {
+		m.ShowProgress("Comparing checksums", fmt.Sprintf("%d of %d tables", i, len(tables)),
+			float64(done)/float64(total))
+		var source, target checksum
+		var both errgroup.Group
+		both.Go(func() error { return source.read(ctx, m.source, t) })
+		both.Go(func() error { return target.read(ctx, m.target, t) })
+		if err := both.Wait(); err != nil {
+			return nil, fmt.Errorf("comparing table %s: %w", t.Name, err)
+		}
+		if done += t.Rows + 1; source != target {
+			const format = "%s: %d rows with checksum %s on PostgreSQL, %d with %s on Cairn"
+			line := fmt.Sprintf(format, t.Name, source.rows, source.sum, target.rows, target.sum)
+			differences = append(differences, line)
+		}
+	}
+	return differences, nil
+}
+
+// copySequences gives Cairn's sequences the positions that they have on PostgreSQL, which replication does not send.
+func (m *migration) copySequences(ctx context.Context) error {
+	names, err := collect(ctx, m.source, pgx.RowTo[string], "SELECT "+relationName+userRelations+" AND c.relkind = 'S'")
+	if err != nil {
+		return err
+	}
+	for _, name := range names {
+		var last int64
+		var called bool
+		err := m.source.QueryRow(ctx, "SELECT last_value, is_called FROM "+name).Scan(&last, &called)
+		if err == nil {
+			_, err = m.target.Exec(ctx, "SELECT setval($1::text::regclass, $2, $3)", name, last, called)
+		}
+		if err != nil {
+			return fmt.Errorf("copying sequence %s: %w", name, err)
+		}
+	}
+	if len(names) > 0 {
+		m.say("Carried over %d sequences.", len(names))
+	}
+	return nil
+}
+
+// refreshViews computes the materialized views that are populated on PostgreSQL. It first empties them all, so that a
+// view fails, and is put off, until the views that it reads have been refreshed.
+func (m *migration) refreshViews(ctx context.Context) error {
+	names, err := collect(ctx, m.source, pgx.RowTo[string],
+		"SELECT "+relationName+userRelations+" AND c.relkind = 'm' AND c.relispopulated ORDER BY c.oid")
+	for i := 0; i < len(names) && err == nil; i++ {
+		_, err = m.target.Exec(ctx, "REFRESH MATERIALIZED VIEW "+names[i]+" WITH NO DATA")
+	}
+	if err != nil {
+		return err
+	}
+	for postponed := 0; len(names) > 0; names = names[1:] {
+		_, err := m.target.Exec(ctx, "REFRESH MATERIALIZED VIEW "+names[0])
+		switch {
+		case err == nil:
+			postponed = 0
+			m.say("Refreshed materialized view %s.", names[0])
+		case hasCode(err, pgerror.ObjectNotInPrerequisiteState) && postponed < len(names):
+			postponed, names = postponed+1, append(names, names[0])
+		default:
+			return fmt.Errorf("refreshing materialized view %s: %w", names[0], err)
+		}
+	}
+	return nil
+}
