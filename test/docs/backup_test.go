@@ -1,11 +1,13 @@
 package docs
 
 import (
+	"context"
 	"os"
 	"os/exec"
 	"path/filepath"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/cairndb/cairn/test/cluster"
 )
@@ -19,7 +21,9 @@ func runGuide(t *testing.T, name string, environment ...string) {
 			script.WriteString(b.text)
 		}
 	}
-	command := exec.CommandContext(t.Context(), "bash", "-eux", "-o", "pipefail", "-c", script.String())
+	ctx, cancel := context.WithTimeout(t.Context(), 5*time.Minute) // A guide may wait in a loop.
+	defer cancel()
+	command := exec.CommandContext(ctx, "bash", "-eux", "-o", "pipefail", "-c", script.String())
 	command.Dir = t.TempDir()
 	command.Env = append(command.Environ(), "PATH="+filepath.Dir(cluster.Binary(t))+":"+os.Getenv("PATH"))
 	command.Env = append(command.Env, environment...)
