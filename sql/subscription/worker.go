@@ -55,7 +55,7 @@ func (s *Service) runJob(ctx context.Context, job *jobs.Job) error {
 		return errors.Join(jobs.ErrGivenUp, err)
 	}
 	s.config.Announce(ctx)
-	for {
+	for ctx.Err() == nil {
 		// This fails if another node has taken over the job, whose worker must not be fenced in turn.
 		if err := job.Save(ctx, nil); err != nil {
 			return err
@@ -73,6 +73,7 @@ func (s *Service) runJob(ctx context.Context, job *jobs.Job) error {
 			return err
 		}
 	}
+	return ctx.Err()
 }
 
 // find returns a subscription and the name of its database, or errFenced if x does not see it.

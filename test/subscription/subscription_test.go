@@ -5,6 +5,7 @@ import (
 	"math/rand/v2"
 	"os/exec"
 	"strings"
+	"syscall"
 	"testing"
 
 	"github.com/cairndb/cairn/test/cluster"
@@ -71,6 +72,12 @@ func TestSubscriptions(t *testing.T) {
 			}
 			return nil
 		})
+	}
+
+	// The workers must not hold up the node's shutdown.
+	node.Signal(t, syscall.SIGTERM)
+	if <-node.Exited(); node.ExitCode() != 0 || strings.Contains(node.Log(), "drain timed out") {
+		t.Errorf("the node has not stopped cleanly: exit code %d", node.ExitCode())
 	}
 }
 
