@@ -27,14 +27,16 @@ import (
 // heldRead is a read of a transaction below Serializable that must still be valid at commit. It is usually a locking
 // read, such as that of a row to be updated.
 type heldRead struct {
-	span kvpb.Span // a single key, except for reads of system keys
+	span kvpb.Span // a single key, except for system and validated reads
 	at   hlc.Timestamp
 	// existence is set if only the key's existence must be preserved and its value may change, as for a FOR KEY SHARE
 	// lock.
 	existence bool
 	// system marks a non-locking read of the catalog. It is validated only if the transaction changes the catalog.
 	system bool
-	mark   int32 // the number of savepoints before the read
+	// validated marks a non-locking read of a batch with Validated.
+	validated bool
+	mark      int32 // the number of savepoints before the read
 }
 
 // maxHeldBytes limits the memory for tracking individual keys. Beyond it, the keys are condensed to spans, and another
@@ -67,6 +69,22 @@ func (h *held) add(r heldRead) {
 		}
 	}
 	h.reads, h.sizeBytes = nil, 0
+}
+
+func (h *held) addValidated(spans []kvpb.Span, at hlc.Timestamp) {
+	for _, span := range spans {
+		h.add(heldRead{span: span, at: at, validated: true})
+	}
+}
+
+// validatedSpans returns the spans of the reads that addValidated has added.
+func (h *held) validatedSpans() (spans []kvpb.Span) {
+	for _, r := range h.reads {
+		if r.validated {
+			spans = append(spans, r.span)
+		}
+	}
+	return spans
 }
 
 // rollback discards the reads after a savepoint.
@@ -116,12 +134,12 @@ func (c lockChecks) stamp(requests []kvpb.Request) {
 }
 
 // forget drops the held reads of the keys in written, a buffer that is being flushed. Those writes validate the reads,
-// and their intents protect the keys from then on. Existence checks and catalog reads are kept.
+// and their intents protect the keys from then on. Existence checks and non-locking reads are kept.
 func (h *held) forget(written *writeBuffer) {
 	kept := h.reads[:0]
 	h.sizeBytes = 0
 	for _, r := range h.reads {
-		if written.get(r.span.Key) == nil || r.existence || r.system {
+		if written.get(r.span.Key) == nil || r.existence || r.system || r.validated {
 			kept = append(kept, r)
 			h.sizeBytes += spanSize(&r.span)
 		}
@@ -149,7 +167,7 @@ func (h *held) unwritten(written *writeBuffer) (requests []kvpb.Request, least h
 		r := &h.reads[i]
 		switch {
 		case r.system && !definesSchema:
-		case !r.system && !r.existence && written.get(r.span.Key) != nil:
+		case !r.system && !r.existence && !r.validated && written.get(r.span.Key) != nil:
 		default:
 			add(r.span, r.at, r.existence)
 		}

@@ -18,7 +18,7 @@ import (
 //
 //	write buffer ─→ intents
 //	locks ────────→ persisted locks, which survive the death of a leaseholder
-//	read spans ───→ the transaction record (Serializable only)
+//	read spans ───→ the transaction record (below Serializable, only those of Batch.Validated)
 //
 // Any node can then end the transaction with one request. kv/server/prepared.go describes the record.
 
@@ -125,7 +125,7 @@ func (t *Txn) lockRequestsLocked(names []NameLock) ([]kvpb.Request, error) {
 		if r.existence {
 			strength = kvpb.LockKeyShare
 		}
-		if !r.system {
+		if !r.system && !r.validated {
 			needed[string(r.span.Key)] = max(needed[string(r.span.Key)], strength)
 		}
 	}
@@ -199,6 +199,9 @@ func (t *Txn) prepareRecord(ctx context.Context) error {
 		t.held, t.options.AsOf = held{}, hlc.Timestamp{}
 	case t.options.Isolation.IsWeak():
 		t.changeLocked().WriteTimestamp = t.txn.WriteTimestamp.Max(now)
+		if spans := t.held.validatedSpans(); len(spans) > 0 {
+			reads = joinClosest(mergeSpans(spans), maxSpanSetBytes)
+		}
 	default:
 		reads = t.unprotectedReadsLocked()
 	}

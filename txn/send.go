@@ -36,6 +36,12 @@ type Batch struct {
 	// Untracked keeps the batch's reads from being validated when the transaction moves to a later timestamp. The
 	// caller must read again what it relies on, or be able to tolerate a stale value. The batch must not write.
 	Untracked bool
+	// Validated makes the commit check the batch's reads at every isolation level, as it does at Serializable.
+	Validated bool
+	// Claim marks a batch of locking reads for which any of several keys will do. It locks only keys that are unlocked
+	// and unchanged since the snapshot, and only those count as read. With kvpb.WaitSkip, scans omit the other keys.
+	// With kvpb.WaitError, Gets also lock keys that do not exist, and fail with ErrNotClaimed for the others.
+	Claim bool
 	// Coarse marks a batch of lookups in one index that is one of very many. To save memory, its reads are tracked as
 	// one span from its first to its last key instead of key by key. It has no effect once the transaction has written
 	// or locked anything. See kvpb.Header.
@@ -381,6 +387,8 @@ func (t *Txn) sendBuffered(ctx context.Context, b *Batch) ([]kvpb.Response, erro
 		var readAt hlc.Timestamp
 		var err error
 		switch {
+		case b.Claim:
+			response, readAt, err = t.exchangeClaim(ctx, request)
 		case latest:
 			response, readAt, err = t.exchangeLatest(ctx, request)
 		case earlier != nil:
@@ -407,7 +415,13 @@ func (t *Txn) sendBuffered(ctx context.Context, b *Batch) ([]kvpb.Response, erro
 			tracked = nil
 		}
 		if !latest && earlier == nil {
-			err := t.record(ctx, readSpans(tracked, got, coarse), readAt, candidates)
+			var spans []kvpb.Span
+			if b.Claim && b.Wait == kvpb.WaitSkip {
+				spans = lockedKeys(tracked, got)
+			} else {
+				spans = readSpans(tracked, got, coarse)
+			}
+			err := t.record(ctx, spans, readAt, candidates)
 			if err == nil && candidates != nil && locking {
 				err = t.record(ctx, lockedKeys(tracked, got), readAt, nil)
 			}
@@ -418,6 +432,9 @@ func (t *Txn) sendBuffered(ctx context.Context, b *Batch) ([]kvpb.Response, erro
 		if weak {
 			t.mu.Lock()
 			t.holdLocked(tracked, got, b.Wait != kvpb.WaitSkip && !b.VisibleOnly, readAt)
+			if b.Validated {
+				t.held.addValidated(readSpans(tracked, got, coarse), readAt)
+			}
 			t.mu.Unlock()
 		} else if locking {
 			t.noteExistenceReads(tracked, got)

@@ -56,7 +56,7 @@ type Txn struct {
 	sequence     int32 // of the last write
 	stepping     bool
 	readSequence int32 // the last write that reads see, once stepping is set
-	savepoint    int32 // the sequence number of the last savepoint
+	savepoint    int32 // the sequence number of the last savepoint or ViewOfAllWrites
 	// snapshot is shared by the views of the current ReadCommitted statement; nil if none has been taken.
 	snapshot *snapshot
 	pinned   bool // see PinSnapshot

@@ -45,6 +45,15 @@ func (t *Txn) View() View {
 	return View{Sequence: t.readSequence, snapshot: t.snapshot}
 }
 
+// ViewOfAllWrites is like View, but the result also sees the writes that the current statement has made so far.
+func (t *Txn) ViewOfAllWrites() View {
+	view := t.View()
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	t.savepoint, view.Sequence = t.sequence, t.sequence // The write buffer then keeps these versions.
+	return view
+}
+
 // PinSnapshot records that a statement will go on reading after later statements have begun, as a cursor does. From
 // then on the transaction does not replace its snapshot merely because nothing has been read yet (see Renew).
 func (t *Txn) PinSnapshot() {

@@ -78,7 +78,7 @@ func (e *TransactionRetryError) Error() string {
 	case RetryDeleted:
 		return "a row was deleted after the transaction's snapshot was taken"
 	case RetryLockLost:
-		return "a row lock was lost when its range moved, and the row was changed"
+		return "a row was changed whose lock was lost when its range moved, or that an incremental view joins"
 	default:
 		return "a concurrent transaction forced the transaction's writes to a later timestamp than its reads"
 	}
