@@ -162,8 +162,9 @@ func (s *Session) runCopyInsert(
 	defer in.Close()
 	env := &exec.Env{Input: in.Next}
 	s.fillEnv(env)
-	// Triggers and routines must see the rows so far, but those of a bulk load appear only at its end.
+	// Triggers, routines and views must see the rows so far, but those of a bulk load appear only at its end.
 	observed := table.Triggers.MayFire(catalog.OnInsert) || insert.CallsRoutines
+	observed = observed || len(table.MaintainedViews) > 0
 	if !in.ReadAhead(ctx) || s.tx.readOnly || observed || table.IsPartitioned() {
 		return runToEnd(ctx, env, insert)
 	}

@@ -105,7 +105,8 @@ func (s *Session) checkWritersUnaffected(ctx context.Context, n parser.Node) err
 		}
 		sameIndex := func(a, b catalog.Index) bool { return a.ID == b.ID }
 		if t, ok := r.(*catalog.Table); !ok || t.Primary.ID != used.Primary.ID ||
-			!slices.EqualFunc(t.Indexes, used.Indexes, sameIndex) {
+			!slices.EqualFunc(t.Indexes, used.Indexes, sameIndex) ||
+			!slices.Equal(t.MaintainedViews, used.MaintainedViews) {
 			return pgerror.Newf(pgerror.ObjectInUse,
 				"cannot %s because %q is being used by active queries in this session", ddlName(n), used.Name)
 		}
@@ -169,8 +170,8 @@ func (s *Session) schemaEnv(text string, following iter.Seq[parser.Node]) *schem
 		SkipForeignKeyChecks: s.dialect.skipsForeignKeyChecks(), Following: following,
 		Session: schemachange.Session{
 			Internal: s.fillNewTable, InternalAs: s.internalQueryAs, ChangeSettings: s.changeDefaults,
-			FireTruncateTriggers: s.fireTruncateTriggers,
-			CallEventTrigger:     s.callEventTrigger, Replica: s.settings.current.Replica,
+			FireTruncateTriggers: s.fireTruncateTriggers, FillIncrementalView: s.fillIncrementalView,
+			CallEventTrigger: s.callEventTrigger, Replica: s.settings.current.Replica,
 			BeginTemporary: s.beginTemporary, VacateDatabase: s.vacateDatabase, ActAs: s.restrictTo,
 			ForbidBlock: s.tx.forbidBlock, Subscriptions: s.server.subscriptions,
 			Pace:               s.server.config.Admission.Pace,

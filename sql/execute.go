@@ -264,7 +264,7 @@ func (s *Session) fillEnv(e *exec.Env) {
 	e.Callers, e.Replica, e.BindTriggerCondition = &s.callers, current.Replica, s.callbacks.bindCondition
 	e.TransitionTables, e.Restricted = s.calls.transitionTables(), s.frame.restricted
 	e.RunReferentialAction, e.Members = s.callbacks.runAction, memberPlanner{s}
-	e.TransactionID, e.Scans = s.callbacks.transactionID, &s.server.scans
+	e.TransactionID, e.Scans, e.Views = s.callbacks.transactionID, &s.server.scans, &s.views
 	s.dialect.configureExecutor(e)
 }
 

@@ -61,6 +61,7 @@ type Session struct {
 	// calls are the routine calls in progress, and routines holds the compiled routines.
 	calls    callStack
 	routines routineCache
+	views    viewMaintainer
 }
 
 func newSession(server *Server, r ConnectRequest, client Client) *Session {
@@ -84,6 +85,7 @@ func newSession(server *Server, r ConnectRequest, client Client) *Session {
 
 	s.functions = sessionFunctions{Session: s, Inspector: introspect.New(inspectedSession{s})}
 	s.dialect, s.functions.dialectFunctions = newDialect(s)
+	s.views.s = s
 	s.callbacks = execCallbacks{
 		s.boundExpression, s.boundTriggerCondition, s.tx.countChanges, s.runReferentialAction, s.actAs,
 		s.functions.TransactionID, s.mayDeferChecks,

@@ -78,6 +78,10 @@ func (s *Session) startTransfer(
 			return types.DNull,
 				pgerror.Newf(pgerror.WrongObjectType, "the relation to %s must be a permanent table", kind)
 		}
+		if t.StoresAggregateStates() {
+			return types.DNull, pgerror.Unsupported(kind + " of an incremental materialized view with aggregates").
+				WithHint("Export a query that reads the view.")
+		}
 		subject = catalog.Describe(t)
 	}
 	id, err := s.server.transfers.Submit(ctx, s.tx.kv, kind, subject, r)

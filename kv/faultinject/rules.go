@@ -151,6 +151,12 @@ const (
 	ChangeLogsEndWithLease
 	// FeedsReportReplacedRows requires a change stream to report the rows of a bulk load or a table rewrite.
 	FeedsReportReplacedRows
+	// ViewJoinsAreValidated requires the reads that maintain an incremental view to hold until the commit at every
+	// isolation level. If it is broken, they are validated only at Serializable.
+	ViewJoinsAreValidated
+	// PartialRowsAreLocked requires a writer to lock the partial row of an incremental view that it adds to. If it is
+	// broken, concurrent writers overwrite each other's additions.
+	PartialRowsAreLocked
 	count
 )
 
@@ -206,6 +212,8 @@ var names = [count]string{
 	ReplayComparesResults:        "a replay returns the results that were sent",
 	DeferredChecksAreSent:        "a deferred uniqueness check is made at the commit",
 	CachedScansAreChecked:        "a cached scan is checked for changes",
+	ViewJoinsAreValidated:        "the joins of an incremental view are validated",
+	PartialRowsAreLocked:         "the partial rows of an incremental view are locked",
 }
 
 // String returns a short description of the rule.

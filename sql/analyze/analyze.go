@@ -100,7 +100,9 @@ func rowSpan(t *catalog.Table) kvpb.Span {
 func (a *analysis) decodeRowsOf(t *catalog.Table, options statistics.Options) (err error) {
 	wanted := make([]catalog.ColumnID, len(options.Columns))
 	for i, c := range options.Columns {
-		wanted[i] = t.ColumnLike(a.request.Table, catalog.ColumnID(c.ID))
+		if wanted[i] = catalog.ColumnID(c.ID); t.ID != a.request.Table.ID {
+			wanted[i] = t.ColumnLike(a.request.Table, wanted[i])
+		}
 	}
 	a.row = make([]types.Datum, len(wanted))
 	a.decoder, err = rowenc.NewDecoder(rowenc.NewLayout(t, &t.Primary), wanted)
@@ -174,7 +176,11 @@ func (a *analysis) options() statistics.Options {
 	looked := func(id catalog.ColumnID) bool {
 		return slices.ContainsFunc(o.Columns, func(c statistics.ColumnOptions) bool { return c.ID == uint32(id) })
 	}
-	for _, c := range t.VisibleColumns() {
+	columns := t.VisibleColumns()
+	if t.StoresAggregateStates() { // Every query of such a view selects its rows by the first column of their key.
+		columns = append(columns, t.Column(t.Primary.Columns[0].Column))
+	}
+	for _, c := range columns {
 		if len(a.request.Columns) > 0 && !slices.Contains(a.request.Columns, c.ID) {
 			continue
 		}

@@ -258,6 +258,19 @@ func (p *restorePlanner) complete(ctx context.Context) error {
 	return nil
 }
 
+// separateViews ends the maintenance of the incremental views that are not restored together with all of their tables.
+func (p *restorePlanner) separateViews(t *catalog.Table, isAbsent func(catalog.ID) bool) {
+	isSeparated := func(id catalog.ID) bool {
+		view, ok := p.source.Get(id).(*catalog.Table)
+		return !ok || isAbsent(id) || slices.ContainsFunc(view.Incremental.Tables, isAbsent)
+	}
+	t.MaintainedViews = slices.DeleteFunc(slices.Clone(t.MaintainedViews), isSeparated)
+	if t.Incremental != nil && !t.Unpopulated && isSeparated(t.ID) {
+		t.Unpopulated = true
+		p.note("The restored %s must be refreshed, because not all of its tables were restored.", catalog.Describe(t))
+	}
+}
+
 // renumber returns copies of the objects with the OIDs and index IDs that they will have in this cluster.
 func (p *restorePlanner) renumber(ctx context.Context) ([]catalog.Descriptor, error) {
 	keep, err := p.service.config.Catalog.ReserveOIDs(ctx, p.source)
@@ -273,6 +286,7 @@ func (p *restorePlanner) renumber(ctx context.Context) ([]catalog.Descriptor, er
 		d.Head().Dependents = slices.DeleteFunc(d.Head().Dependents, isAbsent)
 		if t, ok := d.(*catalog.Table); ok {
 			t.Children = slices.DeleteFunc(slices.Clone(t.Children), isAbsent) // These are temporary tables.
+			p.separateViews(t, isAbsent)
 		}
 	}
 	copies, err := p.source.RenumberedCopies(p.objects, oids, func(old catalog.ID) (catalog.ID, error) {

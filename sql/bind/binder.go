@@ -65,6 +65,8 @@ type binder struct {
 	laterCTEs []*parser.CTE
 	// viewDepth is the nesting depth of the views and default arguments that are being expanded.
 	viewDepth int
+	// incremental is set while the query of an incremental view is being bound.
+	incremental *incrementalQuery
 	// opaqueViews prevents the expansion of views, which can take time exponential in their depth. It is set if a query
 	// is only printed or stored, unless its result types depend on the views' definitions (see hasDeclaredTypes).
 	opaqueViews bool

@@ -81,6 +81,9 @@ func (b *binder) tableReference(s *scope, e *parser.TableReference) (plan.Node, 
 	if e.Alias != nil {
 		name = e.Alias.Name
 	}
+	if b.incremental != nil {
+		return b.incrementalSource(s, e, name)
+	}
 	if e.Schema == "" {
 		if table := s.ctes.find(e.Name); table != nil {
 			if err := b.bindCTE(table); err != nil {
@@ -121,7 +124,13 @@ func (b *binder) tableReference(s *scope, e *parser.TableReference) (plan.Node, 
 				"materialized view %q has not been populated", d.Name).
 				WithHint("Use the REFRESH MATERIALIZED VIEW command.")
 		}
-		node, r := b.tableRelation(s, withDescendants(d, e.Only || b.asWritten, plan.TagSelect), name, s.writable)
+		var node plan.Node
+		var r *relation
+		if d.Incremental == nil || b.asWritten || b.c.DescribeOnly {
+			node, r = b.tableRelation(s, withDescendants(d, e.Only || b.asWritten, plan.TagSelect), name, s.writable)
+		} else if node, r, err = b.incrementalRows(s, d, name); err != nil {
+			return nil, nil, err
+		}
 		use.attach(r)
 		if use.security != nil {
 			node = use.visibleRows(r.scan)

@@ -318,7 +318,7 @@ func visitTableParts(t *Table, visit func(oid ID, name string)) {
 func mentionsOf(d Descriptor) (oids []ID) {
 	v := reflect.ValueOf(d).Elem()
 	for i := range v.NumField() {
-		if v.Field(i).Type() == reflect.TypeFor[Header]() {
+		if t := v.Field(i).Type(); t == reflect.TypeFor[Header]() || t == reflect.TypeFor[MaintainedViews]() {
 			continue
 		}
 		visitOIDs(v, i, func(oid ID) ID {

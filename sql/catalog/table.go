@@ -298,6 +298,9 @@ type Table struct {
 	Query       string       `json:"query,omitempty"`
 	DependsOn   []ID         `json:"dependsOn,omitempty"`
 	Unpopulated bool         `json:"unpopulated,omitempty"`
+	// Incremental is set for an incremental materialized view, and MaintainedViews for the tables that such views read.
+	Incremental     *Incremental    `json:"incremental,omitempty"`
+	MaintainedViews MaintainedViews `json:"maintainedViews,omitempty"`
 
 	// Parameters are the storage parameters, each as "name=value". The slice is replaced, never changed in place.
 	Parameters []string `json:"parameters,omitempty"`

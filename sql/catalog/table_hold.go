@@ -338,6 +338,9 @@ func adaptTable(newest, old *Table) *Table {
 	n := Clone(newest)
 	if old == nil {
 		old = &Table{Primary: n.Primary}
+		if n.Incremental != nil {
+			n.Incremental = &Incremental{Tables: n.Incremental.Tables, State: n.Incremental.State, AfterSnapshot: true}
+		}
 	}
 	if old.Primary.ID != n.Primary.ID {
 		old.Header, old.Schema = n.Header, n.Schema // the name and the privileges are the current ones

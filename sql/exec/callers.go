@@ -99,7 +99,10 @@ func (c *Callers) leave() {
 func (rt *runtime) suspend(ctx context.Context) error {
 	rt.suspensions++
 	rt.endCall()
-	return rt.sendPending(ctx)
+	if err := rt.sendPending(ctx); err != nil {
+		return err
+	}
+	return rt.maintainViews(ctx)
 }
 
 // sendPending sends the pending writes of all writers. It records a failure in rt.failure.

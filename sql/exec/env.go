@@ -19,6 +19,7 @@ type Transaction interface {
 	Send(ctx context.Context, b *txn.Batch) ([]kvpb.Response, error)
 	Step()
 	View() txn.View
+	ViewOfAllWrites() txn.View
 	Modified(ctx context.Context, since txn.View, keys [][]byte) ([]bool, error)
 	// The following methods are used only to check exclusion constraints.
 	Flush(ctx context.Context) error
@@ -67,6 +68,10 @@ type Env struct {
 	RunReferentialAction func(context.Context, *ReferentialAction) error
 	// Members is needed for partitions, partitioned tables and tables with children.
 	Members MemberPlanner
+	// Views is needed for writes to tables that incremental views read.
+	Views ViewMaintainer
+	// baseReads is set for the delta query of an incremental view.
+	baseReads baseReads
 	// TransitionTables are those of the trigger whose function runs the statement.
 	TransitionTables []types.TransitionTable
 	// Replica is set if session_replication_role is replica, which selects the triggers and foreign keys that fire.
@@ -187,6 +192,8 @@ type runtime struct {
 	affected  int64
 	keyChecks keyChecks
 	after     afterQueue
+
+	viewChanges viewChanges
 }
 
 // newRun returns an empty run in the execution's temporary file.

@@ -35,6 +35,7 @@ func (b *builder) indexJoin(n *plan.IndexJoin) (Operator, schema, error) {
 		return nil, nil, err
 	}
 	l.fetcher.statementRows, l.fetcher.filtered = true, len(n.Filter) > 0
+	l.nullKeys = n.Table.StoresAggregateStates()
 	out, wanted := tableSchema(n.Table, n.Columns)
 	j := &indexJoin{lookupReader: l, node: n, columns: newVectors(out.types())}
 	if j.decoder, err = rowenc.NewDecoder(j.layout, wanted); err != nil {

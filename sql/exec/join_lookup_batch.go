@@ -27,7 +27,8 @@ type lookupReader struct {
 	input    paced
 	rt       *runtime
 	layout   *rowenc.Layout
-	key      []scalar // a row with a NULL in its key matches nothing
+	key      []scalar // a row with a NULL in its key matches nothing, unless nullKeys is set
+	nullKeys bool
 	fetcher  fetcher
 	locker   *rowLocker // set for locking lookups in a secondary index
 	anyOrder bool       // see allowAnyOrder
@@ -188,7 +189,7 @@ func (l *lookupReader) take(ctx context.Context) (b *vector.Batch, keyBytes int,
 	all := make([]byte, 0, 24*b.Length) // never reused, because the transaction retains keys
 	for n := range b.Length {
 		var w keySpan
-		if i := b.Row(n); !anyNull(l.vectors, i) {
+		if i := b.Row(n); l.nullKeys || !anyNull(l.vectors, i) {
 			l.values = l.values[:0]
 			for _, v := range l.vectors {
 				l.values = append(l.values, v.Datum(i))

@@ -277,6 +277,9 @@ func (q *Query) runToEnd(ctx context.Context) error {
 		}
 	}
 	err := p.rt.finishStatement(ctx)
+	if err == nil {
+		err = p.rt.maintainViews(ctx)
+	}
 	if e, ok := errors.AsType[*pgerror.Error](err); ok && p.rt.deferredChecks && e.Constraint != "" {
 		// PostgreSQL would report a duplicate key first, so the statement must run again with all of its checks.
 		return &kvpb.TransactionRetryError{Reason: kvpb.RetrySerializable}
@@ -305,6 +308,7 @@ func (q *Query) Close() error {
 	rt := q.prepared.rt
 	rt.keyChecks.reset()
 	rt.after.reset()
+	rt.viewChanges.reset()
 	rt.candidates.Release()
 	rt.ownRows = nil
 	for _, release := range rt.atEnd {

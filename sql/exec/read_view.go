@@ -11,10 +11,16 @@ import (
 // A runtime is the frame of one running statement or cursor. It has its own read view, memory account and queue of
 // constraint checks, so several can be open in one transaction without affecting each other.
 
-// send sends a batch under the execution's read view. Every request of the executor goes through it.
+// send sends a batch under the execution's read view. Every request of a plan goes through it.
 func (rt *runtime) send(ctx context.Context, b *txn.Batch) ([]kvpb.Response, error) {
 	if b.View, b.Changes = &rt.view, rt.writes; b.Wait == kvpb.WaitSkip {
 		b.Candidates = &rt.candidates
+	}
+	switch rt.env.baseReads {
+	case validatedReads:
+		b.Validated = true
+	case latestReads:
+		b.Latest, b.Untracked = true, true
 	}
 	responses, err := rt.env.Txn.Send(ctx, b)
 	// Only a locking read must skip the rows that the transaction has modified since the read view was taken. A

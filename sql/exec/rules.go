@@ -95,6 +95,9 @@ func (k *keyChecks) propagateAsStatements(ctx context.Context, l *keyList, m *Ke
 			return err
 		}
 	}
+	if err := rt.maintainViews(ctx); err != nil {
+		return err
+	}
 	defer rt.asOwner(m.referencing)()
 	rt.env.Types.TriggerDepth++
 	defer func() { rt.env.Types.TriggerDepth-- }()

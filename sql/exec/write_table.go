@@ -55,6 +55,8 @@ type tableWriter struct {
 	contested bool
 	// repeats is set if the input of the writer's own node can yield a row more than once.
 	repeats bool
+	// overwrites is set if the caller knows that the primary keys of new rows are unused, so they need no check.
+	overwrites bool
 	// requests counts the writes that have been queued.
 	requests int
 	// observe, if set, is called with each write before it is queued, and may change it.
@@ -268,7 +270,7 @@ func (w *tableWriter) add(l *rowenc.Layout, key []byte, row []types.Datum) error
 			return err
 		}
 	}
-	if !l.MustBeUnique(row) || faultinject.Broken(faultinject.UniqueChecked) {
+	if !l.MustBeUnique(row) || w.overwrites && l == w.primary || faultinject.Broken(faultinject.UniqueChecked) {
 		w.request(kvpb.Put, key, value)
 		return nil
 	}
@@ -307,6 +309,9 @@ func (w *tableWriter) insert(ctx context.Context, row []types.Datum) error {
 		return err
 	}
 	if err := w.indexExprs.Row(row); err != nil {
+		return err
+	}
+	if err := w.recordChange(ctx, nil, row); err != nil {
 		return err
 	}
 	if w.loaders != nil {
@@ -372,6 +377,9 @@ func (w *tableWriter) delete(ctx context.Context, row []types.Datum) error {
 	if err := w.indexExprs.StoredRow(row); err != nil {
 		return err
 	}
+	if err := w.recordChange(ctx, row, nil); err != nil {
+		return err
+	}
 	key, err := w.primary.AppendKey(make([]byte, 0, 32), row)
 	if err != nil {
 		return err
@@ -399,6 +407,9 @@ func (w *tableWriter) update(ctx context.Context, old, row []types.Datum) error 
 		if err := w.indexExprs.Row(row); err != nil {
 			return err
 		}
+	}
+	if err := w.recordChange(ctx, old, row); err != nil {
+		return err
 	}
 	if err := w.updateEntry(w.primary, old, row); err != nil {
 		return err

@@ -368,6 +368,9 @@ func (o *optimizer) scanBy(g *group, scan *plan.Scan, p *path, reverse bool, r *
 	case p.spans == nil:
 		method = plan.SequentialScans
 	}
+	if p.spans == nil {
+		method |= plan.FullScans
+	}
 	penalty := o.penalty(method)
 	costed(s, rows, penalty+startCost, penalty+startCost+spanCost+fetched*width)
 	if r.fraction < 1 && rows*r.fraction >= 1 {
@@ -418,6 +421,9 @@ func (o *optimizer) fetchRows(scan, s *plan.Scan, filter []plan.Scalar, fetched,
 	join.PrimaryKey, s.Columns = o.primaryKey(scan.Table, s.Columns)
 	found := fetched * o.selectivity(s.Filter)
 	penalty := o.penalty(plan.IndexScans)
+	if s.Spans == nil {
+		penalty += o.penalty(plan.FullScans)
+	}
 	costed(s, found, penalty+startCost, penalty+startCost+spanCost+fetched*0.8)
 	join.Input = s
 	return costed(join, rows, s.Startup+startCost, s.Cost+startCost+found*lookupCost)

@@ -14,7 +14,8 @@ const maxArms = 100
 // addMultiIndexScans adds candidates that read a table through several indexes. They compute the union or intersection
 // of the primary keys that the indexes return, and then fetch the rows. EXPLAIN shows them as bitmap scans.
 func (o *optimizer) addMultiIndexScans(c *candidates, g *group, scan *plan.Scan, constraints []*constraint) {
-	if len(scan.Filter) == 0 || len(scan.Table.Indexes) == 0 {
+	// An intersection would lose the rows that have a NULL in their primary key.
+	if len(scan.Filter) == 0 || len(scan.Table.Indexes) == 0 || scan.Table.StoresAggregateStates() {
 		return
 	}
 	for i, f := range scan.Filter {

@@ -91,6 +91,10 @@ func (o *optimizer) leafRows(n plan.Node) float64 {
 		return x.CTE.Query.Estimated().Rows
 	case *plan.WorkScan:
 		return 100
+	case *plan.Input:
+		if x.Rows > 0 {
+			return x.Rows
+		}
 	}
 	return defaultRows
 }

@@ -16,4 +16,5 @@ const (
 	Sorts                                // enable_sort
 	IncrementalSorts                     // enable_incremental_sort
 	HashAggregates                       // enable_hashagg
+	FullScans                            // no setting: scans of a whole primary or secondary index
 )

@@ -155,7 +155,8 @@ type Values struct {
 	Rows    [][]Scalar
 }
 
-// Input yields rows that the executor's caller supplies, for COPY FROM or from a trigger's transition table.
+// Input yields rows that the executor's caller supplies, for COPY FROM or from a transition table. The binder may set
+// its estimated row count.
 type Input struct {
 	Estimate
 	// Name is the name of the transition table. It is empty for COPY FROM.

@@ -174,7 +174,8 @@ func ColumnNeverNull(n Node, id ColumnID) bool {
 		for _, c := range x.Columns {
 			if c.ID == id {
 				column := x.Table.Column(c.Column)
-				return column != nil && (column.NeverNull() || x.Table.Primary.IsKeyColumn(c.Column))
+				return column != nil &&
+					(column.NeverNull() || x.Table.Primary.IsKeyColumn(c.Column) && !x.Table.StoresAggregateStates())
 			}
 		}
 		return false

@@ -10,6 +10,7 @@ import (
 
 	"github.com/cairndb/cairn/sql/bind"
 	"github.com/cairndb/cairn/sql/catalog"
+	"github.com/cairndb/cairn/sql/incremental"
 	"github.com/cairndb/cairn/sql/opt"
 	"github.com/cairndb/cairn/sql/parser"
 	"github.com/cairndb/cairn/sql/plan"
@@ -46,6 +47,17 @@ func BuildCopyFrom(
 		ids[i] = column.ID
 	}
 	return build(c, func(b bind.Binder) (plan.Logical, error) { return b.CopyFrom(table, ids, where) })
+}
+
+// BuildViewDelta plans the delta query of an incremental view. See bind.Binder.ViewDelta.
+func BuildViewDelta(
+	c *bind.Context, view *catalog.Table, source int,
+) (p *plan.Plan, shape *incremental.Shape, err error) {
+	p, err = build(c, func(b bind.Binder) (logical plan.Logical, err error) {
+		logical, shape, err = b.ViewDelta(view, source)
+		return logical, err
+	})
+	return p, shape, err
 }
 
 // BuildCall plans CALL. The plan returns one row with the procedure's input arguments.

@@ -13,7 +13,10 @@ import (
 
 // finishAlteration completes the change of the table, and adapts the views that read it and the users of its row type.
 func (a *alteration) finishAlteration(ctx context.Context) error {
-	if err := cmp.Or(checkPartitionedTable(a.table), a.removeBackReferences(ctx)); err != nil {
+	if err := cmp.Or(checkPartitionedTable(a.table), checkStillMaintainable(a.table)); err != nil {
+		return err
+	}
+	if err := a.removeBackReferences(ctx); err != nil {
 		return err
 	}
 	if err := cmp.Or(a.checkTTLColumnKept(), a.checkExpiry(ctx)); err != nil {
@@ -34,7 +37,10 @@ func (a *alteration) finishAlteration(ctx context.Context) error {
 		change.fillsNew = change.fillsNew || added &&
 			(c.Missing != nil || slices.ContainsFunc(a.set, func(s columnValue) bool { return s.column == c.ID }))
 	}
-	return a.env.changeFields(ctx, change, func() error { return a.store(ctx) })
+	if err := a.env.changeFields(ctx, change, func() error { return a.store(ctx) }); err != nil || !a.rewrite {
+		return err
+	}
+	return a.env.rebuildViews(ctx, a.table)
 }
 
 // store writes rows and indexes, validates the new constraints, and stores the descriptors.

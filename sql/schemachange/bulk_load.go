@@ -175,7 +175,7 @@ func (l *Load) Finish(ctx context.Context) error {
 		return err
 	}
 	if !slices.Equal(indexIDs(now), indexIDs(l.before)) || len(now.Columns) != len(l.before.Columns) ||
-		len(now.ReferencedBy) > 0 {
+		len(now.ReferencedBy)+len(now.MaintainedViews) > 0 {
 		return changedDuringLoad(now)
 	}
 	// Copy the existing rows, including those that other transactions wrote before the lock was granted.

@@ -141,6 +141,9 @@ func (env *Env) newIndex(ctx context.Context, t *catalog.Table, s *parser.Create
 		return catalog.Index{}, err
 	}
 	ix, names, err := c.defineIndex(ctx, s)
+	if err == nil {
+		err = checkIncrementalIndex(t, &ix)
+	}
 	switch {
 	case err != nil:
 	case s.TableScopedName:

@@ -228,6 +228,7 @@ func (deps *dependencies) changeDependents(
 	if t, ok := d.(*catalog.Table); ok {
 		return deps.catalog.Amend(ctx, t.ID, func(n *catalog.Table) error {
 			n.Dependents = change(n.Dependents)
+			forgetDroppedViews(n)
 			return nil
 		})
 	}

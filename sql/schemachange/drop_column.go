@@ -276,6 +276,7 @@ func (a *alteration) dropDependents(ctx context.Context, d dependents) error {
 		// The statement stores its own copy of the table at the end, so the dependents must be removed from that copy
 		// as well.
 		a.table.Dependents = slices.DeleteFunc(a.table.Dependents, func(id catalog.ID) bool { return r.in[id] })
+		forgetDroppedViews(a.table)
 		if err := r.run(ctx, false); err != nil {
 			return err
 		}

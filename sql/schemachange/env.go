@@ -56,6 +56,8 @@ type Session struct {
 	Internal func(ctx context.Context, statement parser.Node) (rows [][]types.Datum, affected int64, err error)
 	// InternalAs is like Internal, but runs the statement with the privileges of a role.
 	InternalAs func(ctx context.Context, role string, statement parser.Node) (affected int64, err error)
+	// FillIncrementalView stores the result of an empty incremental view's query. Its tables must be locked.
+	FillIncrementalView func(context.Context, *catalog.Table) error
 	// Pace pauses an online index build while the node is busy with other statements.
 	Pace func(context.Context) error
 	// FireTruncateTriggers calls the BEFORE or the AFTER triggers of a table for TRUNCATE.

@@ -125,6 +125,9 @@ func removeChild(parent *catalog.Table, id catalog.ID) {
 // inheritFrom makes a new table a child of parent, and gives it the columns and check constraints of that table.
 func (c *tableChange) inheritFrom(parent *catalog.Table) error {
 	link(parent, c.table)
+	if err := checkStillMaintainable(parent); err != nil {
+		return err
+	}
 	for _, from := range parent.VisibleColumns() {
 		column := c.table.ColumnNamed(from.Name)
 		if column == nil {
@@ -419,7 +422,7 @@ func adopt(parent, child *catalog.Table) error {
 		}
 	}
 	link(parent, child)
-	return nil
+	return checkStillMaintainable(parent)
 }
 
 // Disown is the inverse of adopt. The child keeps its columns and constraints.

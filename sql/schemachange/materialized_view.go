@@ -46,7 +46,7 @@ func (env *Env) createMaterialized(ctx context.Context, s *parser.CreateView) (s
 		return "", err
 	}
 	c.table.ColumnsRead = v.ColumnsRead
-	c.table.Parameters, err = env.setTableParameters(nil, s.Options)
+	incremental, err := env.setViewParameters(c.table, s.Options)
 	if err = cmp.Or(err, checkTablespace(s.Tablespace)); err != nil {
 		return "", err
 	}
@@ -55,6 +55,11 @@ func (env *Env) createMaterialized(ctx context.Context, s *parser.CreateView) (s
 	}
 	for _, column := range v.Columns {
 		if _, err := c.newColumn(column.Name, column.Type, parser.NoPosition); err != nil {
+			return "", err
+		}
+	}
+	if incremental {
+		if err := c.defineIncremental(ctx, v); err != nil {
 			return "", err
 		}
 	}
@@ -67,7 +72,12 @@ func (env *Env) createMaterialized(ctx context.Context, s *parser.CreateView) (s
 	if err := env.deps.addDependentsOf(ctx, c.table.ID, v.DependsOn, nil); err != nil {
 		return "", err
 	}
-	affected, err := env.populateView(ctx, c.table.ID, v.Query, v.DependsOn, !s.WithNoData)
+	var affected int64
+	if incremental {
+		affected, err = env.populateIncremental(ctx, c.table, !s.WithNoData)
+	} else {
+		affected, err = env.populateView(ctx, c.table.ID, v.Query, v.DependsOn, !s.WithNoData)
+	}
 	if err != nil || s.WithNoData {
 		return "CREATE MATERIALIZED VIEW", err
 	}
@@ -127,7 +137,7 @@ func (env *Env) refresh(ctx context.Context, s *parser.RefreshView) error {
 		case t.Unpopulated:
 			return pgerror.New(pgerror.FeatureNotSupported,
 				"CONCURRENTLY cannot be used when the materialized view is not populated")
-		case !slices.ContainsFunc(t.Indexes, func(ix catalog.Index) bool {
+		case t.Incremental == nil && !slices.ContainsFunc(t.Indexes, func(ix catalog.Index) bool {
 			onColumns := !slices.ContainsFunc(ix.Columns,
 				func(c catalog.IndexColumn) bool { return t.Column(c.Column).Computed != "" })
 			return ix.Unique && ix.Predicate == 0 && ix.State == catalog.Public && onColumns
@@ -136,6 +146,9 @@ func (env *Env) refresh(ctx context.Context, s *parser.RefreshView) error {
 				"cannot refresh materialized view \"%s.%s\" concurrently", env.objects.schemaName(t.Schema), t.Name).
 				WithHint("Create a unique index with no WHERE clause on one or more columns of the materialized view.")
 		}
+	}
+	if t.Incremental != nil {
+		return env.refreshIncremental(ctx, t, s)
 	}
 	n, err := env.objects.lockTableIn(ctx, refreshMode(s), t)
 	if err != nil {

@@ -242,6 +242,10 @@ func resetParameters(recorded []string, options []parser.Option) []string {
 
 // alterStorage carries out a subcommand that sets or resets storage parameters, or marks the index for CLUSTER.
 func (env *Env) alterStorage(t *catalog.Table, c *parser.AlterCommand) (err error) {
+	if t.Query != "" && slices.ContainsFunc(c.Options, isIncrementalParameter) {
+		return pgerror.Unsupported("changing whether a materialized view is incremental").
+			WithHint("Drop the view and create it again.")
+	}
 	switch c.Kind {
 	case parser.SetStorageOptions:
 		t.Parameters, err = env.setTableParameters(t.Parameters, c.Options)

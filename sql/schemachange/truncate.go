@@ -130,6 +130,9 @@ func (env *Env) emptyTables(ctx context.Context, tables []*catalog.Table, restar
 		if err := env.catalog.CountTruncation(ctx, n.ID); err != nil {
 			return err
 		}
+		if err := env.truncateViews(ctx, n); err != nil {
+			return err
+		}
 		if restartIdentity {
 			if err := env.restartSequences(ctx, n); err != nil {
 				return err

@@ -1,0 +1,204 @@
+package exec
+
+import (
+	"cmp"
+	"context"
+	"slices"
+
+	"github.com/cairndb/cairn/kv/faultinject"
+	"github.com/cairndb/cairn/sql/catalog"
+	"github.com/cairndb/cairn/sql/incremental"
+	"github.com/cairndb/cairn/sql/pgerror"
+	"github.com/cairndb/cairn/sql/plan"
+	"github.com/cairndb/cairn/sql/types"
+)
+
+// IncrementalView writes the stored rows of an incremental materialized view. It can be used any number of times, and
+// is not safe for concurrent use.
+type IncrementalView struct {
+	table *catalog.Table
+	shape *incremental.Shape
+	// deltas has the delta query for each source, or only that for all rows.
+	deltas []*Prepared
+
+	rt      *runtime
+	writer  *tableWriter
+	groups  *groupWriter // nil unless the query aggregates
+	running bool
+	// row is a buffer for a stored row, and identity and values hold the parts of a row of the delta query.
+	row, values []types.Datum
+	identity    []byte
+}
+
+// baseReads says how the delta query of a view reads the base tables.
+type baseReads uint8
+
+const (
+	ordinaryReads baseReads = iota
+	// validatedReads must still be valid at the commit, at every isolation level. Two transactions that each add one
+	// side of a joined row would otherwise both miss that row.
+	validatedReads
+	// latestReads ignore the snapshot. They are for tables whose writers are locked out.
+	latestReads
+)
+
+// NewIncrementalView compiles the delta queries of a view, which have the given shape. There must be one for each
+// source or, for Fill, the one for all rows. computed are the expressions of the view's indexes.
+func NewIncrementalView(
+	view *catalog.Table, shape *incremental.Shape, deltas []*plan.Plan, computed []plan.ColumnValue,
+) (_ *IncrementalView, err error) {
+	v := &IncrementalView{table: view, shape: shape, rt: &runtime{}, row: make([]types.Datum, len(view.Columns))}
+	for _, p := range deltas {
+		prepared, err := Prepare(p)
+		if err != nil {
+			return nil, err
+		}
+		v.deltas = append(v.deltas, prepared)
+	}
+	v.rt.memory.rt, v.rt.writes = v.rt, true
+	if v.writer, err = newTableWriter(v.rt, view, computed); err != nil {
+		return nil, err
+	}
+	v.writer.overwrites = true
+	if shape.Grouped {
+		v.groups, err = newGroupWriter(v.writer, shape)
+	}
+	return v, err
+}
+
+// write calls addRows, and then completes the writes that it has caused.
+func (v *IncrementalView) write(ctx context.Context, env *Env, addRows func() error) error {
+	if v.running { // Only a function in one of the view's indexes or domains can cause this.
+		return pgerror.Newf(pgerror.ObjectInUse,
+			"cannot change a table of materialized view %q while the view is being maintained", v.table.Name)
+	}
+	// The reads of other nodes and of the scan cache would not be made as baseReads requires.
+	env.Exchange, env.ScanCache, env.Callers = nil, nil, nil
+	rt := v.rt
+	rt.env, rt.ctx, rt.view, v.running = env, ctx, env.Txn.ViewOfAllWrites(), true
+	rt.execution++
+	v.writer.reset()
+	defer func() {
+		if v.groups != nil {
+			v.groups.reset()
+		}
+		v.writer.account.release()
+		v.writer.discard()
+		rt.memory.release()
+		rt.closeTemporary()
+		clear(v.row)
+		clear(v.values)
+		v.running = false
+	}()
+	err := addRows()
+	if err == nil && v.groups != nil {
+		err = v.groups.flush(ctx)
+	}
+	if err != nil {
+		return err
+	}
+	return v.writer.send(ctx)
+}
+
+// Fill stores the result of the view's query. The view must be empty, and the writers of its tables must be locked out.
+// Fill changes env.
+func (v *IncrementalView) Fill(ctx context.Context, env *Env) error {
+	return v.write(ctx, env, func() error {
+		env.View, env.baseReads = &v.rt.view, latestReads
+		return v.run(ctx, v.deltas[0], env, 1, nil)
+	})
+}
+
+// apply removes the rows that involved a changed row before the changes, and then adds those that involve one now. It
+// reads the other tables of a join as they were at each of these times, so it never evaluates an expression for a
+// combination of rows that has not existed.
+func (v *IncrementalView) apply(ctx context.Context, env *Env, changes *viewChanges) error {
+	return v.write(ctx, env, func() error {
+		sources := make([]sourceChanges, len(v.shape.Sources))
+		for i := range sources {
+			s, source := &sources[i], &v.shape.Sources[i]
+			if s.table = changes.table(source.Table.ID); s.table == nil {
+				continue
+			}
+			defer s.release()
+			if err := s.collect(v.rt, source); err != nil {
+				return err
+			}
+		}
+		reading, view := *env, v.rt.view
+		if reading.View = &view; !faultinject.Broken(faultinject.ViewJoinsAreValidated) {
+			reading.baseReads = validatedReads
+		}
+		sequences := [...]int32{oldVersion: changes.before, newVersion: view.Sequence}
+		for version, sign := range [...]int64{oldVersion: -1, newVersion: 1} {
+			view.Sequence = sequences[version]
+			for i := range sources {
+				rows := sources[i].rows[version]
+				if rows == nil || rows.length() == 0 {
+					continue
+				}
+				reading.TransitionTables = []types.TransitionTable{{Name: incremental.ChangedRows, Rows: rows}}
+				if err := v.run(ctx, v.deltas[i], &reading, sign, sources[:i]); err != nil {
+					return err
+				}
+			}
+		}
+		return nil
+	})
+}
+
+// run adds the rows of a delta query to the view if sign is 1, and removes them if it is -1. It omits the rows that
+// involve a change of one of the first sources, because the query for that source has yielded them.
+func (v *IncrementalView) run(
+	ctx context.Context, delta *Prepared, env *Env, sign int64, handled []sourceChanges,
+) (err error) {
+	q, err := delta.Start(ctx, env)
+	if err != nil {
+		return err
+	}
+	defer func() { err = cmp.Or(err, q.Close()) }()
+	q.prepared.rt.skipDomainChecks = sign < 0 // A row that violates a newer constraint can still be removed.
+	q.Expect(0)
+	if err := q.Open(ctx); err != nil {
+		return err
+	}
+	v.values = slices.Grow(v.values[:0], len(q.Columns))[:len(q.Columns)]
+	for {
+		b, err := q.Next(ctx)
+		if err != nil || b == nil {
+			return err
+		}
+		for n := range b.Length {
+			for i, position := range q.Columns {
+				v.values[i] = b.Columns[position].Datum(b.Row(n))
+			}
+			if err := v.change(ctx, sign, handled); err != nil {
+				return err
+			}
+		}
+	}
+}
+
+// change is the step of run for the row in v.values.
+func (v *IncrementalView) change(ctx context.Context, sign int64, handled []sourceChanges) (err error) {
+	values := v.values
+	keyValue := func(i int, _ catalog.ColumnID) types.Datum { return values[i] }
+	v.identity = v.identity[:0]
+	for i := range v.shape.Sources {
+		t, start := v.shape.Sources[i].Table, len(v.identity)
+		v.identity, err = appendIdentity(v.identity, t, keyValue)
+		if err != nil || i < len(handled) && handled[i].includes(v.identity[start:]) {
+			return err
+		}
+		values = values[len(t.Primary.Columns):]
+	}
+	if v.groups != nil {
+		return v.groups.change(ctx, sign, v.identity, values)
+	}
+	copy(v.row, values) // The visible columns come first.
+	v.row[v.table.Primary.Columns[0].Column-1] = types.String(string(v.identity))
+	if sign < 0 {
+		return v.writer.delete(ctx, v.row)
+	}
+	return v.writer.insert(ctx, v.row)
+}

@@ -1,0 +1,165 @@
+package sql
+
+import (
+	"context"
+
+	"github.com/cairndb/cairn/sql/bind"
+	"github.com/cairndb/cairn/sql/catalog"
+	"github.com/cairndb/cairn/sql/exec"
+	"github.com/cairndb/cairn/sql/incremental"
+	"github.com/cairndb/cairn/sql/pgerror"
+	"github.com/cairndb/cairn/sql/plan"
+	"github.com/cairndb/cairn/sql/planner"
+	"github.com/cairndb/cairn/sql/types"
+)
+
+// viewMaintainer implements exec.ViewMaintainer, and caches the plans that maintain a session's incremental views.
+type viewMaintainer struct {
+	s *Session
+	// views were all planned for the version of the schema in schema.
+	views  map[catalog.ID]*maintainedView
+	schema catalog.SchemaVersion
+}
+
+// maxMaintainedViews limits the views whose plans a session keeps.
+const maxMaintainedViews = 64
+
+// maintainedView is an incremental view with its plans.
+type maintainedView struct {
+	*exec.IncrementalView
+	// cachedPlan has no plan. It lists the tables, and records the age of their statistics.
+	cachedPlan
+	// transaction is set if the plans use descriptors that are private to it.
+	transaction *catalog.Transaction
+}
+
+// WithView implements exec.ViewMaintainer.
+func (m *viewMaintainer) WithView(
+	ctx context.Context, id catalog.ID, apply func(*exec.IncrementalView, *exec.Env) error,
+) error {
+	view, err := m.lock(ctx, id)
+	if err != nil || view == nil {
+		return err
+	}
+	defer m.s.restrictTo(view.Owner)()
+	env := m.s.viewEnv()
+	v, err := m.planned(ctx, view, env.Types)
+	if err == nil {
+		err = apply(v.IncrementalView, env)
+	}
+	if e, ok := err.(*pgerror.Error); ok && e.Where == "" {
+		located := *e
+		located.Where = "maintenance of materialized view " + types.QuoteIdentifier(view.Name)
+		return &located
+	}
+	return err
+}
+
+// lock locks a view for a change of one of its tables, and returns it. It returns nil if the view has been dropped.
+func (m *viewMaintainer) lock(ctx context.Context, id catalog.ID) (*catalog.Table, error) {
+	x := m.s.tx.catalog
+	r, err := x.Unlocked().RelationByID(ctx, id)
+	view, ok := r.(*catalog.Table)
+	if err != nil || !ok {
+		return nil, err
+	}
+	// The tables come first, as in TRUNCATE and REFRESH. Their mode is one that fails if the snapshot is older than a
+	// rewrite, because the rows that the snapshot shows could then not be validated.
+	var uses []catalog.TableUse
+	if tables := view.Incremental.Tables; len(tables) > 1 {
+		m.s.step() // At READ COMMITTED, a later snapshot is less likely to be outdated at the commit.
+		for _, table := range tables {
+			uses = append(uses, catalog.TableUse{ID: table, Mode: catalog.RowShare})
+		}
+	}
+	uses = append(uses, catalog.TableUse{ID: id, Mode: catalog.RowExclusive})
+	if err := m.s.frame.checkNotScanned(uses); err != nil {
+		return nil, err
+	}
+	if _, err := x.LockStatementTables(ctx, nil, uses); err != nil {
+		return nil, err
+	}
+	r, err = x.RelationByID(ctx, id)
+	view, _ = r.(*catalog.Table)
+	return view, err
+}
+
+// planned returns the plans for a locked view.
+func (m *viewMaintainer) planned(
+	ctx context.Context, view *catalog.Table, settings *types.Context,
+) (*maintainedView, error) {
+	s, x := m.s, m.s.tx.catalog
+	if now := x.SchemaVersion(); now != m.schema || m.views == nil || len(m.views) >= maxMaintainedViews {
+		m.views, m.schema = map[catalog.ID]*maintainedView{}, now
+	}
+	if v := m.views[view.ID]; v != nil && (v.transaction == nil || v.transaction == x) &&
+		s.server.statisticsAreCurrent(&v.cachedPlan) {
+		if current, err := x.LockStatementTables(ctx, v.tables, nil); err != nil || current {
+			return v, err
+		}
+	}
+	v, r := &maintainedView{}, &recorder{Resolver: x}
+	v.statisticsEpoch.Store(s.server.config.Catalog.StatisticsEpoch())
+	r.note(view)
+	sources := make([]int, len(view.Incremental.Tables))
+	for i := range sources {
+		sources[i] = i
+	}
+	c := s.viewPlanContext(ctx, r, settings)
+	c.Disabled = plan.FullScans // Such a scan would conflict with all writers of its table.
+	var err error
+	if v.IncrementalView, err = planView(c, view, sources...); err != nil {
+		return nil, err
+	}
+	if v.tables = r.tables; r.uncommitted {
+		v.transaction = x
+	}
+	m.views[view.ID] = v
+	return v, nil
+}
+
+// viewEnv returns the environment for the plans that write a view. Its settings are the defaults, because all sessions
+// must compute the same rows.
+func (s *Session) viewEnv() *exec.Env {
+	env, settings := &exec.Env{}, s.types
+	s.fillEnv(env)
+	settings.Location, settings.DateStyle, settings.DateOrder, settings.IntervalStyle = nil, 0, 0, 0
+	settings.ExtraFloatDigits, settings.ByteaEscape, settings.Warn = 0, false, nil
+	env.Types = &settings
+	return env
+}
+
+// viewPlanContext returns the context for the plans that write a view. They check no privileges, because a writer must
+// not fail for those of another role. The owner's are checked when the view is populated and when it is read.
+func (s *Session) viewPlanContext(ctx context.Context, r catalog.Resolver, settings *types.Context) *bind.Context {
+	c := s.planContext(ctx, r, "", nil)
+	c.Types, c.Rights, c.Substitution, c.Trigger, c.Disabled = settings, nil, nil, nil, 0
+	return c
+}
+
+// planView plans the delta queries of a view for some sources.
+func planView(c *bind.Context, view *catalog.Table, sources ...int) (_ *exec.IncrementalView, err error) {
+	var shape *incremental.Shape
+	deltas := make([]*plan.Plan, len(sources))
+	for i, source := range sources {
+		if deltas[i], shape, err = planner.BuildViewDelta(c, view, source); err != nil {
+			return nil, err
+		}
+	}
+	computed, err := bind.IndexExpressions(c, view)
+	if err != nil {
+		return nil, err
+	}
+	return exec.NewIncrementalView(view, shape, deltas, computed)
+}
+
+// fillIncrementalView implements schemachange.Session.FillIncrementalView.
+func (s *Session) fillIncrementalView(ctx context.Context, view *catalog.Table) error {
+	defer s.restrictTo(view.Owner)()
+	env := s.viewEnv()
+	v, err := planView(s.viewPlanContext(ctx, s.tx.catalog, env.Types), view, bind.AllRows)
+	if err != nil {
+		return err
+	}
+	return v.Fill(ctx, env)
+}

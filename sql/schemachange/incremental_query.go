@@ -1,0 +1,209 @@
+package schemachange
+
+import (
+	"context"
+	"reflect"
+	"slices"
+
+	"github.com/cairndb/cairn/sql/bind"
+	"github.com/cairndb/cairn/sql/catalog"
+	"github.com/cairndb/cairn/sql/incremental"
+	"github.com/cairndb/cairn/sql/parser"
+	"github.com/cairndb/cairn/sql/rowenc"
+	"github.com/cairndb/cairn/sql/types"
+)
+
+// This file decides whether a query can be maintained incrementally. Its errors are 0A000 and name the obstacle.
+
+// incrementalTables checks the clauses of an incremental view's stored query, and returns the tables in its FROM clause
+// from left to right.
+func (env *Env) incrementalTables(ctx context.Context, text string) (ids []catalog.ID, _ error) {
+	query, err := parseStoredQuery(text)
+	if err != nil {
+		return nil, err
+	}
+	obstacle := ""
+	var references []*parser.TableReference
+	visit(reflect.ValueOf(query), func(n any) {
+		if r, ok := n.(*parser.TableReference); ok {
+			references = append(references, r)
+		}
+		if obstacle == "" {
+			obstacle = obstacleIn(n)
+		}
+	})
+	if obstacle != "" {
+		return nil, bind.NotIncremental(obstacle)
+	}
+	for _, reference := range references {
+		r, err := env.catalog.Relation(ctx, nameOf(reference.TableName))
+		if err != nil {
+			return nil, err
+		} else if r == nil {
+			return nil, catalog.UndefinedTable(nameOf(reference.TableName))
+		}
+		if t, ok := r.(*catalog.Table); !ok || t.Query != "" || t.IsVirtual() {
+			return nil, bind.NotIncremental(env.objects.describe(ctx, r)).
+				WithDetail("The query can read only ordinary tables.")
+		}
+		ids = append(ids, r.Head().ID)
+	}
+	for _, id := range catalog.FunctionsIn(text) {
+		if types.OID(id).IsOfExtension() {
+			continue
+		}
+		r, err := env.catalog.RelationByID(ctx, id)
+		if err != nil {
+			return nil, err
+		}
+		if f, ok := r.(*catalog.Function); ok && f.Form != catalog.CollationForm {
+			return nil, bind.NotIncremental("the user-defined " + env.objects.describe(ctx, f)).
+				WithDetail("Its definition can be replaced, which would change the result for existing rows.").
+				WithHint("Store the value in a generated column of the table.")
+		}
+	}
+	return ids, nil
+}
+
+// obstacleIn returns the part of one node of a syntax tree that cannot be maintained, or "".
+func obstacleIn(n any) string {
+	switch n := n.(type) {
+	case *parser.Select:
+		return obstacleInSelect(n)
+	case *parser.SetOperation:
+		return "UNION, INTERSECT or EXCEPT"
+	case *parser.Values:
+		return "VALUES"
+	case *parser.Subquery, *parser.SubqueryReference:
+		return "a subquery"
+	case *parser.FunctionReference:
+		return "a function in FROM"
+	case *parser.TableSample:
+		return "TABLESAMPLE"
+	case *parser.GroupingSet, *parser.Grouping:
+		return "GROUPING SETS, ROLLUP or CUBE"
+	case *parser.Join:
+		if n.Kind != parser.InnerJoin {
+			return "an outer join"
+		}
+	case *parser.ColumnReference:
+		if len(n.Names) > 0 && !n.Star && catalog.IsSystemColumn(n.Names[len(n.Names)-1]) {
+			return "a system column"
+		}
+	case *parser.Call:
+		switch {
+		case n.Over != nil:
+			return "a window function"
+		case n.Distinct:
+			return "an aggregate with DISTINCT"
+		case len(n.OrderBy) > 0:
+			return "an aggregate with ORDER BY"
+		}
+	}
+	return ""
+}
+
+func obstacleInSelect(n *parser.Select) string {
+	switch {
+	case n.With != nil:
+		return "WITH"
+	case n.Distinct || len(n.DistinctOn) > 0:
+		return "DISTINCT"
+	case n.Limit != nil || n.Offset != nil:
+		return "LIMIT or OFFSET"
+	case len(n.OrderBy) > 0:
+		return "ORDER BY"
+	case len(n.Locks) > 0:
+		return "a locking clause"
+	case len(n.From) == 0:
+		return "a query without FROM"
+	}
+	return ""
+}
+
+// describeIncremental checks the tables, expressions and types of an incremental view. Its results are those of
+// bind.DescribeIncremental.
+func (env *Env) describeIncremental(ctx context.Context, view *catalog.Table) (*incremental.Shape, []int, error) {
+	tables, err := env.objects.tables(ctx, view.Incremental.Tables...)
+	if err != nil {
+		return nil, nil, err
+	}
+	for _, t := range tables {
+		if what := obstacleInTable(t); what != "" {
+			return nil, nil, bind.NotIncremental(what).WithDetail("The query reads %s.", env.objects.describe(ctx, t))
+		}
+	}
+	shape, shown, err := bind.DescribeIncremental(env.binder.storedContext(ctx), view)
+	if err != nil {
+		return nil, nil, err
+	}
+	keys := slices.Clone(shape.Groups)
+	for _, a := range shape.Aggregates {
+		if a.KeepsInputs() {
+			keys = append(keys, a.Input)
+		}
+	}
+	for _, t := range keys {
+		if rowenc.CanBeKey(t) != nil || hasChangingValues(t) {
+			return nil, nil, bind.NotIncremental("a grouping key, min or max of type " + t.String())
+		}
+	}
+	for _, source := range shape.Sources {
+		for _, id := range source.Used {
+			if c := source.Table.Column(id); hasChangingValues(c.Type) {
+				return nil, nil, bind.NotIncremental("a column of type "+c.Type.String()).
+					WithDetail("The view depends on column %q of table %q.", c.Name, source.Table.Name)
+			}
+		}
+	}
+	return shape, shown, nil
+}
+
+// hasChangingValues reports whether stored values of a type can change without a write. ALTER TYPE changes composite
+// values, and a copy of the database changes those that name objects.
+func hasChangingValues(t *types.T) bool {
+	return namesObjects(t) || t.Family == types.TupleFamily || t.Elem != nil && hasChangingValues(t.Elem)
+}
+
+// obstacleInTable returns the property that keeps a table from being read by an incremental view, or "". With each of
+// them, the rows that a query sees depend on more than the table's own stored rows.
+func obstacleInTable(t *catalog.Table) string {
+	switch {
+	case t.IsPartitioned():
+		return "a partitioned table"
+	case t.IsParent():
+		return "a table with inheritance children"
+	case t.RowSecurity:
+		return "a table with row-level security"
+	case t.Expiry() != nil:
+		return "a table with row TTL"
+	}
+	return ""
+}
+
+// checkStillMaintainable returns an error if a change has made t unsuitable for the incremental views that read it.
+func checkStillMaintainable(t *catalog.Table) error {
+	if what := obstacleInTable(t); what != "" && len(t.MaintainedViews) > 0 {
+		return bind.NotIncremental(what).WithDetail("An incremental materialized view reads table %q.", t.Name).
+			WithHint("Drop the view first.")
+	}
+	return nil
+}
+
+// checkIncrementalIndex returns an error unless t can have an index. In a view with aggregates, a group has several
+// stored rows, and only their grouping keys are the values that a query sees.
+func checkIncrementalIndex(t *catalog.Table, ix *catalog.Index) error {
+	if !t.StoresAggregateStates() {
+		return nil
+	}
+	groups := incremental.KeyOf(t).Groups
+	onGroups := !slices.ContainsFunc(append(ix.KeyColumnIDs(), ix.Stored...), func(id catalog.ColumnID) bool {
+		return !slices.Contains(groups, id) || t.Column(id).Hidden
+	})
+	if onGroups && ix.IsOrdered() && !ix.Unique && ix.Predicate == 0 {
+		return nil
+	}
+	return bind.NotIncremental("this index").
+		WithDetail("A view with aggregates can have only B-tree indexes on its grouping columns, " +
+			"which are neither unique nor partial.")
+}
