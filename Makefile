@@ -21,7 +21,7 @@ RACE_LONG := $(RACE_LONG)|TestQuiescedRangesKeep|TestPowerFailureWhileRanges|Tes
 STATICCHECK := honnef.co/go/tools/cmd/staticcheck@v0.8.2
 
 .PHONY: random-protocol random-transactions random-queries random-concurrency random-functions each-function
-.PHONY: bench-shapes bench-indexes random-indexes conformance
+.PHONY: bench-shapes bench-indexes random-indexes bench-views random-views conformance
 .PHONY: console-test monitoring-test metrics-reference
 .PHONY: queues bench-catalog bench-routines generate background-checks long-test broken-rules damage-test statement-limits
 .PHONY: help build run demo test deps unit race simulation sim reliability cluster-test slt lint bench bench-record bench-check bench-oltp bench-tpch bench-expressions smith fuzz bench-idle bench-splits bench-fourth-node bench-notifications bench-analysis bench-dialects profile clean allocator-sim
@@ -278,6 +278,12 @@ bench-indexes: deps build ## compare GIN and GiST indexes with PostgreSQL 15, an
 
 random-indexes: ## compare random conditions with and without each kind of index (SEED=n)
 	$(GO) test -count=1 -timeout 0 ./test/indexes -rounds 30 -seed $(or $(SEED),$(shell date +%s))
+
+random-views: ## compare random incremental views with their queries under random statements (SEED=n)
+	$(GO) test -count=1 -timeout 0 -run TestRandom ./test/views -rounds 1000 -seed $(or $(SEED),$(shell date +%s))
+
+bench-views: build ## compare reading an incremental view of a million rows with a point read, and measure its writes
+	CAIRN_BINARY=$(CURDIR)/bin/cairn $(GO) test -run NONE -bench . -timeout 0 ./test/views
 
 bench-catalog: deps build ## compare DDL and catalog queries with PostgreSQL 15 and write docs/benchmarks/catalog.md
 	CAIRN_BINARY=bin/cairn $(GO) run ./test/performance -catalog

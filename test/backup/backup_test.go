@@ -338,3 +338,21 @@ func TestSchedule(t *testing.T) {
 	s.await("NOT EXISTS (SELECT FROM cairn.jobs WHERE finished IS NULL AND kind LIKE 'backup%')")
 	s.script("SELECT DISTINCT status FROM cairn.verify_backups('@') -> (complete)")
 }
+
+// TestIncrementalViews restores views with and without their tables.
+func TestIncrementalViews(t *testing.T) {
+	t.Parallel()
+	s := startNode(t)
+	s.rows(`CREATE TABLE t (k int PRIMARY KEY, v int); INSERT INTO t VALUES (1, 10), (2, 20);
+		CREATE MATERIALIZED VIEW total WITH (incremental) AS SELECT sum(v), max(v) FROM t`)
+	s.rows("CREATE DATABASE other")
+	s.job("backup('@', database => 'postgres')", "full")
+	s.job("restore('@', tables => '{t,total}', into_database => 'other')", "restored")
+	s.in("other").script("DELETE FROM t WHERE k = 2; TABLE total -> (10,10)")
+	s.job("restore('@', tables => '{t}', into_table => 'copy')", "restored")
+	s.script(`DELETE FROM copy; ALTER TABLE copy ENABLE ROW LEVEL SECURITY; TABLE total -> (30,20)
+		INSERT INTO t VALUES (3, 30) -> INSERT 0 1`)
+	s.job("restore('@', tables => '{total}', into_table => 'again')", "must be refreshed")
+	s.script(`TABLE again -> 55000
+		REFRESH MATERIALIZED VIEW again; DELETE FROM t WHERE k = 1; TABLE again -> (50,30)`)
+}

@@ -37,6 +37,27 @@ func TestRoundTrip(t *testing.T) {
 	}
 }
 
+// TestIncrementalViews is apart from TestRoundTrip, because PostgreSQL does not know their storage parameter.
+func TestIncrementalViews(t *testing.T) {
+	t.Parallel()
+	cairn := cluster.StartSingle(t, t.TempDir()).URL()
+	original, restored := createDatabase(t, cairn, "original"), createDatabase(t, cairn, "restored")
+	psql(t, original, `CREATE TABLE t (k int PRIMARY KEY, g text, v numeric);
+		INSERT INTO t VALUES (1, 'a', 1.5), (2, 'a', 2), (3, NULL, 4);
+		CREATE MATERIALIZED VIEW sums WITH (incremental) AS SELECT g, sum(v), min(v) FROM t GROUP BY g;
+		CREATE MATERIALIZED VIEW by_key WITH (incremental) AS SELECT k, g, count(*) FROM t GROUP BY k;
+		CREATE MATERIALIZED VIEW pairs WITH (incremental) AS SELECT a.k, b.v FROM t a JOIN t b USING (g);
+		CREATE INDEX ON sums (g); CREATE UNIQUE INDEX ON pairs (k, v)`)
+	directory := filepath.Join(t.TempDir(), "dump")
+	run(t, "", "pg_dump", "--format=directory", "--no-sync", "--file", directory, original)
+	run(t, "", "pg_restore", "--jobs=3", "--dbname", restored, directory)
+	requireSameDump(t, "the copy differs", run(t, "", "pg_dump", original), run(t, "", "pg_dump", restored))
+	const change = "DELETE FROM t WHERE k = 1; TABLE sums ORDER BY 1; TABLE by_key ORDER BY 1; TABLE pairs"
+	if want, got := psql(t, original, change), psql(t, restored, change); got != want || strings.Contains(got, "1.5") {
+		t.Errorf("the restored views have\n%s\ninstead of\n%s", got, want)
+	}
+}
+
 // checkDatabase compares the dumps of a database that both servers have, and restores Cairn's.
 func checkDatabase(t *testing.T, postgres, cairn, name string) {
 	original := inDatabase(t, cairn, name)

@@ -51,6 +51,7 @@ func past() workload.Workload         { return &workload.Past{} }
 func constraints() workload.Workload  { return &workload.Constraints{} }
 func prepared() workload.Workload     { return &workload.TwoPhase{} }
 func queue() workload.Workload        { return &workload.Queue{} }
+func views() workload.Workload        { return &workload.Views{} }
 func schema() workload.Workload       { return &workload.Schema{} }
 
 // busy returns a scenario without hardware faults.
@@ -85,6 +86,12 @@ func alone(s Scenario) Scenario {
 // brief shortens a scenario to a few faults.
 func brief(s Scenario) Scenario {
 	s.For = 3 * s.Plan.Pause
+	return s
+}
+
+// moment shortens a scenario without faults to half a second.
+func moment(s Scenario) Scenario {
+	s.For = 500 * time.Millisecond
 	return s
 }
 
@@ -165,6 +172,8 @@ var brokenRules = []brokenRule{
 	{faultinject.IntentsHoldBackResolved, hard(changes, nemesis.Split, nemesis.Transfer, nemesis.Kill, nemesis.Stop)},
 	{faultinject.ChangeLogsEndWithLease, hard(changes, nemesis.Transfer, nemesis.Split, nemesis.Merge)},
 	{faultinject.FeedsReportReplacedRows, hard(changes)},
+	{faultinject.ViewJoinsAreValidated, moment(busy(1, views))},
+	{faultinject.PartialRowsAreLocked, moment(busy(1, views))},
 }
 
 func changes() workload.Workload { return &workload.Changes{} }

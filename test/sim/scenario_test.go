@@ -106,6 +106,14 @@ var scenarios = []Scenario{
 		Think: 40 * time.Millisecond, Plan: everything,
 	},
 	{
+		Name: "incremental views, one node", Nodes: 1, Workloads: busyViews, Clients: 9, For: 500 * time.Millisecond,
+		Think: 3 * time.Millisecond,
+	},
+	{
+		Name: "incremental views, everything", Nodes: 3, Workloads: incrementalViews, Clients: 6, For: 20 * time.Second,
+		Think: 60 * time.Millisecond, Plan: everything,
+	},
+	{
 		Name: "index methods, everything", Nodes: 3, Workloads: indexMethods, Clients: 6, For: 15 * time.Second,
 		Think: 60 * time.Millisecond, Plan: everything,
 	},
@@ -167,6 +175,12 @@ func mixedSQL() []workload.Workload {
 func thePast() []workload.Workload { return []workload.Workload{&workload.Past{}} }
 
 func triggers() []workload.Workload { return []workload.Workload{&workload.Triggers{}} }
+
+func busyViews() []workload.Workload { return []workload.Workload{&workload.Views{}} }
+
+func incrementalViews() []workload.Workload {
+	return []workload.Workload{&workload.Views{SchemaChanges: true}}
+}
 
 func indexMethods() []workload.Workload { return []workload.Workload{&workload.Indexes{}} }
 
