@@ -245,6 +245,10 @@ bench-tpch: deps build ## compare TPC-H with PostgreSQL 15 and write docs/benchm
 bench-shapes: deps build ## compare typical statements with PostgreSQL and write docs/benchmarks/shapes.md
 	CAIRN_BINARY=bin/cairn $(GO) run ./test/performance -shapes
 
+.PHONY: bench-streams
+bench-streams: deps build ## measure the cost and the delay of changefeeds and logical replication
+	CAIRN_BINARY=$(abspath bin/cairn) $(GO) test -run '^$$' -bench . -benchtime 3x -timeout 0 ./test/streams
+
 bench-expressions: deps build ## compare expression speed and write docs/benchmarks/expressions.md
 	CAIRN_BINARY=bin/cairn $(GO) run ./test/performance -expressions
 

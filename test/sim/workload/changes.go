@@ -16,6 +16,8 @@ import (
 	"time"
 
 	"github.com/jackc/pgx/v5"
+	"github.com/jackc/pgx/v5/pgconn"
+	"github.com/jackc/pgx/v5/pgproto3"
 
 	"github.com/cairndb/cairn/kv/keys"
 	"github.com/cairndb/cairn/sql/catalog"
@@ -157,9 +159,8 @@ func (w *Changes) alter(ctx context.Context, e *Env, c *client) {
 	}[c.random.IntN(10)]
 	w.sessions.run(ctx, e, c, []string{"", "BEGIN"}[c.random.IntN(2)],
 		func(ctx context.Context, conn *pgx.Conn) (err error) {
-			if statement == "COPY" { // The spaces make the input large enough for a bulk load.
-				rows := strings.Repeat(strings.Repeat(" ", 64<<10)+"1\t2\n", 40)
-				_, err = conn.PgConn().CopyFrom(ctx, strings.NewReader(rows), "COPY followed_log FROM STDIN")
+			if statement == "COPY" {
+				err = bulkLoad(ctx, conn.PgConn())
 			} else {
 				_, err = conn.Exec(ctx, statement)
 			}
@@ -168,6 +169,33 @@ func (w *Changes) alter(ctx context.Context, e *Env, c *client) {
 			}
 			return err
 		})
+}
+
+// bulkLoad copies a few rows, whose spaces make the input large enough for a bulk load. It does not use CopyFrom, which
+// waits for a mutex and so would stop the virtual time.
+func bulkLoad(ctx context.Context, conn *pgconn.PgConn) (failure error) {
+	deadline, _ := ctx.Deadline()
+	_ = conn.Conn().SetWriteDeadline(deadline)
+	defer func() { _ = conn.Conn().SetWriteDeadline(time.Time{}) }()
+	conn.Frontend().Send(&pgproto3.Query{String: "COPY followed_log FROM STDIN"})
+	for range 10 {
+		conn.Frontend().Send(&pgproto3.CopyData{Data: []byte(strings.Repeat(" ", 32<<10) + "1\t2\n")})
+	}
+	conn.Frontend().Send(&pgproto3.CopyDone{})
+	for err := conn.Frontend().Flush(); ; {
+		var m pgproto3.BackendMessage
+		if err == nil {
+			m, err = conn.ReceiveMessage(ctx)
+		}
+		switch m := m.(type) {
+		case nil:
+			return errors.Join(err, conn.Conn().Close())
+		case *pgproto3.ErrorResponse:
+			failure = pgconn.ErrorResponseToPgError(m)
+		case *pgproto3.ReadyForQuery:
+			return failure
+		}
+	}
 }
 
 // Finish implements Workload. It waits until both streams have passed the last write.
