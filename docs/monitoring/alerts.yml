@@ -113,6 +113,22 @@ groups:
           summary: "Statements queue for admission on {{ $labels.instance }}."
           description: "Look for expensive statements in cairn.statements, or add nodes."
 
+      - alert: CairnChangefeedBehind
+        expr: max by (job) (cairn_changefeed_max_lag_seconds) > 900
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "A changefeed is more than 15 minutes behind, and keeps old row versions on disk."
+          description: "See status and problem in cairn.changefeeds."
+
+      - alert: CairnReplicationSlotBehind
+        expr: max by (job) (cairn_replication_slot_max_lag_seconds) > 3600
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "A replication slot is more than an hour behind, and keeps old versions of all rows on disk."
+          description: "See cairn.replication_slots. Restart its consumer, or drop it with pg_drop_replication_slot."
+
       - alert: CairnBackupFailing
         expr: max by (job) (cairn_backup_schedules_failing) > 0
         for: 5m

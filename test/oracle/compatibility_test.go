@@ -241,7 +241,7 @@ func compareCatalogs(t *testing.T, ctx context.Context, servers [2]*pgconn.PgCon
 		names = append(names, name)
 	}
 	// Cairn lists some functions that fail when they are called, so that the queries that only mention them can run.
-	functions := known("SELECT oid FROM pg_proc WHERE proname !~ '^pg_current_wal_|_validator$|_handler$'")
+	functions := known("SELECT oid FROM pg_proc WHERE proname !~ '_validator$|_handler$'")
 	for _, r := range query(0, callable, "{"+strings.Join(names, ",")+"}") {
 		chapter := others
 		if of := described[string(r[1])]; of != nil {
