@@ -147,6 +147,12 @@ func (p *Publication) Tables(relations []Relation, get Getter) (all []Published)
 	return all
 }
 
+// The bits of Table.TruncatedWith.
+const (
+	TruncateCascade = 1 << iota
+	TruncateRestartIdentity
+)
+
 // The values of Table.ReplicaIdentity other than the default.
 const (
 	IdentityFull    = 'f'

@@ -310,7 +310,9 @@ type Table struct {
 	ReplicaIdentity byte        `json:"replicaIdentity,omitempty"`
 	Publications    Memberships `json:"publications,omitempty"`
 	// Truncations counts the TRUNCATE statements, so that a change stream can tell one from a rewrite.
-	Truncations int64 `json:"truncations,omitempty"`
+	// TruncatedWith has the options of the last one, as in the Truncate message of pgoutput.
+	Truncations   int64 `json:"truncations,omitempty"`
+	TruncatedWith byte  `json:"truncatedWith,omitempty"`
 
 	// Reindexing is set while REINDEX CONCURRENTLY waits for the users of a table that has no secondary index.
 	Reindexing bool `json:"reindexing,omitempty"`

@@ -30,6 +30,7 @@ import (
 	"github.com/cairndb/cairn/sql/jobs"
 	"github.com/cairndb/cairn/sql/pgerror"
 	"github.com/cairndb/cairn/sql/rowfeed"
+	"github.com/cairndb/cairn/sql/types/functions"
 	"github.com/cairndb/cairn/txn"
 	"github.com/cairndb/cairn/txn/hlc"
 )
@@ -124,7 +125,7 @@ func owner(job int64) string { return fmt.Sprint("changefeed ", job) }
 
 // scope returns the tables of the feed.
 func (r *Request) scope() rowfeed.Scope {
-	return rowfeed.Scope{Database: r.Database, Mirror: true,
+	return rowfeed.Scope{Database: r.Database, Mirror: true, Render: functions.AppendJSON,
 		Select: func(im catalog.Image, tables []*catalog.Table) (all []rowfeed.Selection, _ error) {
 			for _, t := range tables {
 				named := t
@@ -201,7 +202,7 @@ func (s *Service) Submit(ctx context.Context, t *txn.Txn, subject, user string, 
 	}
 	defer out.close()
 	if files, ok := out.(*fileSink); ok {
-		if err := files.claim(ctx); err != nil {
+		if err := files.claim(ctx, schema.Tables); err != nil {
 			return 0, err
 		}
 	}

@@ -1,6 +1,7 @@
 package replication
 
 import (
+	"cmp"
 	"context"
 	"strings"
 	"time"
@@ -64,12 +65,12 @@ type plugin interface {
 	// selectTables is rowfeed.Scope.Select.
 	selectTables(im catalog.Image, tables []*catalog.Table) ([]rowfeed.Selection, error)
 	// The following methods append one message. describe calls send with any messages that must precede the first
-	// change of a table.
+	// change of a table, whose replica identity has a kind as in pg_class.relreplident.
 	appendBegin(b []byte, t *transaction) []byte
 	appendCommit(b []byte, t *transaction) []byte
 	appendChange(b []byte, c *rowfeed.Change) ([]byte, error)
 	appendTruncate(b []byte, tables []*rowfeed.Table) []byte
-	describe(t *rowfeed.Table, send func([]byte) error) error
+	describe(t *rowfeed.Table, identity byte, send func([]byte) error) error
 }
 
 // transaction is the transaction that is being sent.
@@ -89,8 +90,9 @@ type Stream struct {
 	// onlyLocal omits the changes that subscriptions have made.
 	onlyLocal bool
 
-	open      *transaction // nil between transactions
-	described map[catalog.ID]bool
+	open *transaction // nil between transactions
+	// described has the kind of replica identity with which each table was last described.
+	described map[catalog.ID]byte
 	unique    uniqueKeys
 	buffer    []byte
 }
@@ -108,10 +110,10 @@ func (s Slots) NewStream(d Decoder) (_ *Stream, err error) {
 
 // Run sends transactions in commit order. It returns nil once it has reached Until.
 func (s *Stream) Run(ctx context.Context) error {
-	scope := rowfeed.Scope{Database: s.Slot.Database, Select: s.plugin.selectTables}
+	scope := rowfeed.Scope{Database: s.Slot.Database, Select: s.plugin.selectTables, Render: types.AppendText}
 	schema, err := s.source.Load(ctx, scope, s.Start.Timestamp())
 	for err == nil {
-		s.described, s.unique = map[catalog.ID]bool{}, newUniqueKeys(schema.Tables)
+		s.described, s.unique = map[catalog.ID]byte{}, newUniqueKeys(schema.Tables)
 		var changed hlc.Timestamp
 		changed, err = schema.Follow(ctx, rowfeed.Follower{
 			Spans: schema.Spans(), Since: schema.At, Ordered: true, Lag: resolvedLag, Interval: pollInterval,
@@ -130,10 +132,10 @@ func (s *Stream) changeSchema(ctx context.Context, schema *rowfeed.Schema, at hl
 	if err != nil {
 		return nil, err
 	}
-	s.described, s.unique = map[catalog.ID]bool{}, newUniqueKeys(x.To.Tables)
+	s.described, s.unique = map[catalog.ID]byte{}, newUniqueKeys(x.To.Tables)
 	if len(x.Truncated) > 0 && (x.Origin.IsEmpty() || !s.onlyLocal) {
 		for _, t := range x.Truncated {
-			if err := s.prepare(at, t); err != nil {
+			if err := s.prepare(at, t, false); err != nil {
 				return nil, err
 			}
 		}
@@ -152,8 +154,7 @@ func (s *Stream) changeSchema(ctx context.Context, schema *rowfeed.Schema, at hl
 func (s *Stream) send(ctx context.Context, at hlc.Timestamp, changes rowfeed.Changes) error {
 	each := func(visit func(*rowfeed.Change) error) error {
 		return changes(ctx, func(c *rowfeed.Change) error {
-			// Without a replica identity, only a table rewrite can have changed a row, and PostgreSQL sends nothing.
-			if s.onlyLocal && !c.Origin.IsEmpty() || s.Binary && c.Before != nil && !s.unique.identified[c.Table] {
+			if s.onlyLocal && !c.Origin.IsEmpty() {
 				return nil
 			}
 			return visit(c)
@@ -162,7 +163,7 @@ func (s *Stream) send(ctx context.Context, at hlc.Timestamp, changes rowfeed.Cha
 	s.unique.reset()
 	deletes := false
 	if err := each(func(c *rowfeed.Change) error {
-		deletes = deletes || c.Op == rowfeed.Delete
+		deletes = deletes || c.Op == rowfeed.Delete || c.ReplacesExpired()
 		s.unique.noteTaken(c)
 		return nil
 	}); err != nil {
@@ -170,7 +171,7 @@ func (s *Stream) send(ctx context.Context, at hlc.Timestamp, changes rowfeed.Cha
 	}
 	if deletes || s.unique.anyTaken() {
 		if err := each(func(c *rowfeed.Change) error {
-			if c.Op != rowfeed.Delete && !s.unique.blocksOthers(c) {
+			if c.Op != rowfeed.Delete && !s.splits(c) {
 				return nil
 			}
 			return s.sendChange(at, &rowfeed.Change{Table: c.Table, Op: rowfeed.Delete, Before: c.Before})
@@ -182,15 +183,21 @@ func (s *Stream) send(ctx context.Context, at hlc.Timestamp, changes rowfeed.Cha
 		switch {
 		case c.Op == rowfeed.Delete:
 			return nil
-		case s.unique.blocksOthers(c):
+		case s.splits(c):
 			c = &rowfeed.Change{Table: c.Table, Op: rowfeed.Insert, After: c.After}
 		}
 		return s.sendChange(at, c)
 	})
 }
 
+// splits reports whether an update is sent as a deletion and an insertion. The subscriber may lack an expired row,
+// because its initial copy has not seen it.
+func (s *Stream) splits(c *rowfeed.Change) bool {
+	return c.ReplacesExpired() || s.unique.blocksOthers(c)
+}
+
 func (s *Stream) sendChange(at hlc.Timestamp, c *rowfeed.Change) error {
-	if err := s.prepare(at, c.Table); err != nil {
+	if err := s.prepare(at, c.Table, c.Before != nil); err != nil {
 		return err
 	}
 	b, err := s.plugin.appendChange(s.buffer[:0], c)
@@ -201,7 +208,7 @@ func (s *Stream) sendChange(at hlc.Timestamp, c *rowfeed.Change) error {
 }
 
 // prepare sends everything that must precede a change of a table at a timestamp.
-func (s *Stream) prepare(at hlc.Timestamp, t *rowfeed.Table) error {
+func (s *Stream) prepare(at hlc.Timestamp, t *rowfeed.Table, hasOldRow bool) error {
 	if lsn := commitLSN(at); s.open == nil || s.open.lsn != lsn {
 		if err := s.commit(); err != nil {
 			return err
@@ -211,11 +218,18 @@ func (s *Stream) prepare(at hlc.Timestamp, t *rowfeed.Table) error {
 			return err
 		}
 	}
-	if s.described[t.As.ID] {
+	described := s.described[t.As.ID]
+	identity := cmp.Or(described, t.As.ReplicaIdentity, 'd')
+	// Rows of a table without a replica identity can still expire, be rewritten, or be changed by a transaction that
+	// has removed the identity afterwards. The subscriber must then search for the whole row.
+	if hasOldRow && identity != catalog.IdentityFull && t.As.ReplicaIndex() == nil {
+		identity = catalog.IdentityFull
+	}
+	if identity == described {
 		return nil
 	}
-	s.described[t.As.ID] = true
-	return s.plugin.describe(t, s.emit)
+	s.described[t.As.ID] = identity
+	return s.plugin.describe(t, identity, s.emit)
 }
 
 func (s *Stream) emit(data []byte) error {

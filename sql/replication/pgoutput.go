@@ -143,22 +143,22 @@ func (p *pgoutput) appendCommit(b []byte, t *transaction) []byte {
 
 func appendString(b []byte, s string) []byte { return append(append(b, s...), 0) }
 
-// identityOf returns the positions of the columns of a table's replica identity.
-func identityOf(t *rowfeed.Table) map[int]bool {
+// identityOf returns the positions of the columns of a table's replica identity, which has some kind.
+func identityOf(t *rowfeed.Table, kind byte) map[int]bool {
 	identity, ids := map[int]bool{}, t.As.ReplicaColumns()
 	for _, at := range t.Positions {
-		if slices.Contains(ids, t.Columns[at].ID) {
+		if kind == catalog.IdentityFull || slices.Contains(ids, t.Columns[at].ID) {
 			identity[at] = true
 		}
 	}
 	return identity
 }
 
-func (p *pgoutput) describe(t *rowfeed.Table, send func([]byte) error) error {
-	identity := identityOf(t)
+func (p *pgoutput) describe(t *rowfeed.Table, kind byte, send func([]byte) error) error {
+	identity := identityOf(t, kind)
 	p.identities[t.As.ID] = identity
 	b := appendString(appendString(bigEndian.AppendUint32([]byte{'R'}, uint32(t.As.ID)), t.Schema), t.As.Name)
-	b = bigEndian.AppendUint16(append(b, cmp.Or(t.As.ReplicaIdentity, 'd')), uint16(len(t.Positions)))
+	b = bigEndian.AppendUint16(append(b, kind), uint16(len(t.Positions)))
 	for _, at := range t.Positions {
 		c, flags := t.Columns[at], byte(0)
 		if identity[at] {
@@ -178,8 +178,8 @@ func (p *pgoutput) describe(t *rowfeed.Table, send func([]byte) error) error {
 }
 
 // sendsOldRow reports whether a change needs the old values of the replica identity.
-func sendsOldRow(c *rowfeed.Change, identity map[int]bool) bool {
-	if c.Op != rowfeed.Update || c.Table.As.ReplicaIdentity == catalog.IdentityFull {
+func sendsOldRow(c *rowfeed.Change, kind byte, identity map[int]bool) bool {
+	if c.Op != rowfeed.Update || kind == catalog.IdentityFull {
 		return c.Before != nil
 	}
 	for at := range identity {
@@ -193,13 +193,13 @@ func sendsOldRow(c *rowfeed.Change, identity map[int]bool) bool {
 }
 
 func (p *pgoutput) appendChange(b []byte, c *rowfeed.Change) (_ []byte, err error) {
-	t, identity := c.Table, p.identities[c.Table.As.ID]
-	if b = bigEndian.AppendUint32(append(b, "IUD"[c.Op]), uint32(t.As.ID)); sendsOldRow(c, identity) {
-		kind := byte('K')
-		if t.As.ReplicaIdentity == catalog.IdentityFull {
-			kind = 'O'
+	t, kind, identity := c.Table, p.described[c.Table.As.ID], p.identities[c.Table.As.ID]
+	if b = bigEndian.AppendUint32(append(b, "IUD"[c.Op]), uint32(t.As.ID)); sendsOldRow(c, kind, identity) {
+		tag := byte('K')
+		if kind == catalog.IdentityFull {
+			tag = 'O'
 		}
-		b, err = p.appendTuple(append(b, kind), t, c.Before, identity)
+		b, err = p.appendTuple(append(b, tag), t, c.Before, identity)
 	}
 	if err != nil || c.After == nil {
 		return b, err
@@ -227,7 +227,7 @@ func (p *pgoutput) appendTuple(b []byte, t *rowfeed.Table, row []types.Datum, on
 }
 
 func (p *pgoutput) appendTruncate(b []byte, tables []*rowfeed.Table) []byte {
-	b = append(bigEndian.AppendUint32(append(b, 'T'), uint32(len(tables))), 0)
+	b = append(bigEndian.AppendUint32(append(b, 'T'), uint32(len(tables))), tables[0].Source.TruncatedWith)
 	for _, t := range tables {
 		b = bigEndian.AppendUint32(b, uint32(t.As.ID))
 	}

@@ -49,7 +49,7 @@ func (p *testDecoding) selectTables(_ catalog.Image, tables []*catalog.Table) (a
 	return all, nil
 }
 
-func (p *testDecoding) describe(*rowfeed.Table, func([]byte) error) error { return nil }
+func (p *testDecoding) describe(*rowfeed.Table, byte, func([]byte) error) error { return nil }
 
 func (p *testDecoding) appendXID(b []byte, t *transaction) []byte {
 	if !p.xids {
@@ -74,14 +74,14 @@ func appendName(b []byte, t *rowfeed.Table) []byte {
 }
 
 func (p *testDecoding) appendChange(b []byte, c *rowfeed.Change) ([]byte, error) {
-	t, identity := c.Table, identityOf(c.Table)
+	t, identity := c.Table, identityOf(c.Table, c.Table.As.ReplicaIdentity)
 	b = append(appendName(append(b, "table "...), t), [...]string{": INSERT:", ": UPDATE:", ": DELETE:"}[c.Op]...)
 	switch {
 	case c.Op == rowfeed.Delete && len(identity) == 0:
 		return append(b, " (no-tuple-data)"...), nil
 	case c.Op == rowfeed.Delete:
 		return p.appendTuple(b, t, c.Before, identity), nil
-	case sendsOldRow(c, identity):
+	case sendsOldRow(c, t.As.ReplicaIdentity, identity):
 		b = append(p.appendTuple(append(b, " old-key:"...), t, c.Before, identity), " new-tuple:"...)
 	}
 	return p.appendTuple(b, t, c.After, nil), nil
@@ -122,5 +122,6 @@ func (p *testDecoding) appendTruncate(b []byte, tables []*rowfeed.Table) []byte 
 		}
 		b = appendName(b, t)
 	}
-	return append(b, ": TRUNCATE: (no-flags)"...)
+	options := [...]string{"(no-flags)", "cascade", "restart_seqs", "restart_seqs cascade"}
+	return append(append(b, ": TRUNCATE: "...), options[tables[0].Source.TruncatedWith]...)
 }

@@ -13,9 +13,8 @@ import (
 // the net effect on each row, so if two rows have swapped the values of a unique column, there is no valid order at
 // all. A row that gives up a key which another row takes is therefore sent as a deletion, and later as an insertion.
 type uniqueKeys struct {
-	// identified is set for the tables that have a replica identity. indexes lists their unique secondary indexes.
-	identified map[*rowfeed.Table]bool
-	indexes    map[*rowfeed.Table][]uniqueIndex
+	// indexes lists the unique secondary indexes and the exclusion constraints of each table.
+	indexes map[*rowfeed.Table][]uniqueIndex
 	// taken counts, by hash, the keys that the transaction's rows have newly taken. If there are more than maxTaken,
 	// overflowed is set and every key counts as taken.
 	taken      map[uint64]int
@@ -27,22 +26,18 @@ type uniqueKeys struct {
 // uniqueIndex describes a unique index by the positions of the columns that it depends on.
 type uniqueIndex struct {
 	positions []int
-	// plain is false for an index with expressions or a predicate, all of whose keys are taken to be equal.
+	// plain is false for an exclusion constraint or an index with expressions or a predicate, all of whose keys are
+	// taken to be equal.
 	plain bool
 }
 
 const maxTaken = 1 << 18
 
 func newUniqueKeys(tables []*rowfeed.Table) uniqueKeys {
-	u := uniqueKeys{
-		identified: map[*rowfeed.Table]bool{}, indexes: map[*rowfeed.Table][]uniqueIndex{}, seed: maphash.MakeSeed(),
-	}
+	u := uniqueKeys{indexes: map[*rowfeed.Table][]uniqueIndex{}, seed: maphash.MakeSeed()}
 	for _, t := range tables {
-		if u.identified[t] = t.As.ReplicaColumns() != nil; !u.identified[t] {
-			continue
-		}
 		for _, ix := range t.Source.PublicIndexes() {
-			if ix.Unique {
+			if ix.Unique || ix.Exclusion != nil {
 				u.indexes[t] = append(u.indexes[t], describeUnique(t, ix))
 			}
 		}
@@ -51,7 +46,7 @@ func newUniqueKeys(tables []*rowfeed.Table) uniqueKeys {
 }
 
 func describeUnique(t *rowfeed.Table, ix *catalog.Index) uniqueIndex {
-	index, ids := uniqueIndex{plain: true}, []catalog.ColumnID{ix.Predicate}
+	index, ids := uniqueIndex{plain: ix.Exclusion == nil}, []catalog.ColumnID{ix.Predicate}
 	for _, k := range ix.Columns {
 		ids = append(ids, k.Column)
 	}

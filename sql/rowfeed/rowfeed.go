@@ -21,6 +21,7 @@ import (
 	"errors"
 	"slices"
 	"sort"
+	"time"
 
 	"github.com/cairndb/cairn/kv/keys"
 	"github.com/cairndb/cairn/kv/kvpb"
@@ -85,6 +86,8 @@ type Scope struct {
 	// Mirror is set if the consumer's copy must equal the selected tables. The rows of an existing table that becomes
 	// selected are then reported, and so are those of a table whose primary key is replaced.
 	Mirror bool
+	// Render appends a value that is not NULL as the consumer receives it. A rewrite has changed a row if that differs.
+	Render func([]byte, *types.Context, *types.T, types.Datum) []byte
 }
 
 // Schema is the state of a stream between two schema changes. It is not safe for concurrent use.
@@ -114,7 +117,8 @@ func (s *Source) Load(ctx context.Context, scope Scope, at hlc.Timestamp) (*Sche
 	}
 	var ok bool
 	if schema.Database, ok = schema.image.Get(scope.Database).(*catalog.Database); !ok {
-		return nil, pgerror.New(pgerror.InvalidCatalogName, "the database of the stream does not exist")
+		return nil, pgerror.New(pgerror.InvalidCatalogName, "the database of the stream does not exist").
+			WithDetail("It has been dropped, or had not been created at %s.", at.Time().UTC().Format(time.RFC3339))
 	}
 	selections, err := scope.selectIn(schema.image)
 	if err != nil {

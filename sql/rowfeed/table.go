@@ -1,6 +1,7 @@
 package rowfeed
 
 import (
+	"bytes"
 	"context"
 	"fmt"
 	"slices"
@@ -42,10 +43,13 @@ type Table struct {
 	// Positions has the indexes in Columns of the columns in Shown, and Key those of the primary key of Source.
 	Positions, Key []int
 
+	scope   *Scope
+	expiry  *catalog.Expiry
 	span    kvpb.Span
 	stored  []catalog.ColumnID // the ID in Source of each column
 	decoder *rowenc.Decoder
 	filters [3]*exec.Evaluator
+	types   types.Context // has the default settings
 	// These are the buffers of a Change.
 	change        Change
 	before, after []types.Datum
@@ -56,7 +60,7 @@ func (t *Table) Position(id catalog.ColumnID) int { return slices.Index(t.stored
 
 func (s *Schema) newTable(ctx context.Context, selection Selection) (_ *Table, err error) {
 	t := &Table{Selection: selection, Schema: s.image.Get(selection.As.Schema).Head().Name}
-	t.Columns = t.As.VisibleColumns()
+	t.Columns, t.scope, t.expiry = t.As.VisibleColumns(), &s.scope, t.Source.Expiry()
 	for i, c := range t.Columns {
 		t.stored = append(t.stored, t.Source.ColumnLike(t.As, c.ID))
 		if t.Shown == nil || slices.Contains(t.Shown, c.ID) {
@@ -158,7 +162,33 @@ func (t *Table) filter(c *Change, visit func(*Change) error) error {
 			return nil
 		}
 	}
+	if c.Op != Update || !t.scope.Mirror || !t.respellsKey(c) {
+		return visit(c)
+	}
+	if err := visit(&Change{Table: t, Op: Delete, At: c.At, Origin: c.Origin, Before: c.Before}); err != nil {
+		return err
+	}
+	c.Op, c.Before = Insert, nil
 	return visit(c)
+}
+
+// respellsKey reports whether an update gives a row an equal key that looks different, such as 1.00 for 1.0. A consumer
+// would take that for another row.
+func (t *Table) respellsKey(c *Change) bool {
+	return slices.ContainsFunc(t.Key, func(i int) bool {
+		typ := t.Columns[i].Type
+		return typ.Family != types.IntFamily && !bytes.Equal(t.render(typ, c.Before[i]), t.render(typ, c.After[i]))
+	})
+}
+
+func (t *Table) render(typ *types.T, d types.Datum) []byte {
+	return t.scope.Render(nil, &t.types, typ, d)
+}
+
+// ReplacesExpired reports whether a change is an update of a row that had expired by its TTL.
+func (c *Change) ReplacesExpired() bool {
+	e := c.Table.expiry
+	return e != nil && c.Op == Update && e.Expired(c.Before[c.Table.Position(e.Column)], types.TimestampOf(c.At.Time()))
 }
 
 // classify sets Op according to the rows, and reports whether there is any. There is none if a transaction deletes a
@@ -193,13 +223,13 @@ func fingerprint(im catalog.Image, selections []Selection) string {
 	for _, s := range selections {
 		fmt.Fprintf(&b, "%v %v %q %t\n", s.Shown, s.Reports, s.Filters, s.Truncates)
 		for _, t := range slices.Compact([]*catalog.Table{s.Source, s.As}) {
-			fmt.Fprintf(&b, "%d %q %q %d %d %v\n", t.ID, im.Get(t.Schema).Head().Name, t.Name, t.Primary.ID,
-				t.ReplicaIdentity, t.ReplicaColumns())
+			fmt.Fprintf(&b, "%d %q %q %d %d %v %v\n", t.ID, im.Get(t.Schema).Head().Name, t.Name, t.Primary.ID,
+				t.ReplicaIdentity, t.ReplicaColumns(), t.Expiry())
 			for _, c := range t.VisibleColumns() {
 				fmt.Fprintf(&b, "%d %q %s %x %t\n", c.ID, c.Name, c.Type.Declared(), c.Missing, c.Generated != "")
 			}
 			for _, ix := range t.Keys() {
-				if ix.Unique {
+				if ix.Unique || ix.Exclusion != nil {
 					fmt.Fprintln(&b, ix.ID)
 				}
 			}

@@ -36,6 +36,8 @@ type step struct {
 	from, to *Table
 	// written is set if the rows were written one by one, so that the history has them.
 	written bool
+	// renamed is set if a type that the table may use has renamed a label or an attribute.
+	renamed bool
 }
 
 // Next returns the transition at the timestamp that Follow has returned. The errors are those of Load.
@@ -46,9 +48,10 @@ func (s *Schema) Next(ctx context.Context, changed hlc.Timestamp) (*Transition, 
 	}
 	x := &Transition{To: to}
 	descriptors := &rangefeed.Config{DB: s.source.DB, Spans: []kvpb.Span{catalog.DescriptorSpan()}}
-	created := map[catalog.ID]bool{}
+	created, renamed := map[catalog.ID]bool{}, false
 	if err := rangefeed.At(descriptors, changed).Each(ctx, func(c *kvpb.Change) error {
-		x.Origin, created[catalog.DescriptorID(c.Key)] = c.Origin, c.Previous == nil
+		id := catalog.DescriptorID(c.Key)
+		x.Origin, created[id], renamed = c.Origin, c.Previous == nil, renamed || changesValues(s.Get(id), to.Get(id))
 		return nil
 	}); err != nil {
 		return nil, explain(err)
@@ -62,10 +65,11 @@ func (s *Schema) Next(ctx context.Context, changed hlc.Timestamp) (*Transition, 
 	for _, t := range to.Tables {
 		from := old[t.Source.ID]
 		delete(old, t.Source.ID)
-		if from == nil || from.Shape() != t.Shape() {
+		p := step{from: from, to: t, renamed: renamed && s.scope.Mirror && slices.ContainsFunc(t.Columns, hasUserType)}
+		p.written = from != nil && from.Source.Primary.ID == t.Source.Primary.ID && !p.renamed
+		if from == nil || from.Shape() != t.Shape() || p.renamed {
 			x.Reshaped = append(x.Reshaped, t)
 		}
-		p := step{from, t, from != nil && from.Source.Primary.ID == t.Source.Primary.ID}
 		switch {
 		case s.scope.Mirror || p.written:
 		case from == nil:
@@ -95,6 +99,20 @@ func (s *Schema) Next(ctx context.Context, changed hlc.Timestamp) (*Transition, 
 	return x, nil
 }
 
+func hasUserType(c *catalog.Column) bool { return catalog.ID(c.Type.OID) >= catalog.FirstUserID }
+
+// changesValues reports whether two versions of a descriptor are those of a type whose stored values now look
+// different.
+func changesValues(before, after catalog.Descriptor) bool {
+	from, _ := before.(*catalog.Type)
+	to, _ := after.(*catalog.Type)
+	return from != nil && to != nil &&
+		(slices.ContainsFunc(from.Labels, func(l types.EnumLabel) bool { return !slices.Contains(to.Labels, l) }) ||
+			!slices.EqualFunc(from.Columns, to.Columns, func(a, b catalog.Column) bool {
+				return a.Name == b.Name && a.Dropped == b.Dropped
+			}))
+}
+
 func (p *step) isTruncation() bool { return p.from.Source.Truncations != p.to.Source.Truncations }
 
 // empties reports whether the step is best reported as a truncation followed by insertions.
@@ -108,7 +126,8 @@ func (p *step) keysMatch() bool {
 	return from.Primary.Shards == to.Primary.Shards &&
 		slices.EqualFunc(from.Primary.Columns, to.Primary.Columns, func(a, b catalog.IndexColumn) bool {
 			s, t := from.Column(a.Column).Type, to.Column(b.Column).Type
-			return a.Column == b.Column && a.Descending == b.Descending && s.Equal(t) && s.CollatesLike(t)
+			return a.Column == b.Column && a.Descending == b.Descending && s.Equal(t) && s.CollatesLike(t) &&
+				!(p.renamed && hasUserType(to.Column(b.Column)))
 		})
 }
 
@@ -187,22 +206,21 @@ func (x *Transition) compare(ctx context.Context, p *step, visit func(*Change) e
 	return err
 }
 
-// convert stores an old row in out with the new columns, and reports whether it has the same text as the new row, which
+// convert stores an old row in out with the new columns, and reports whether it looks like the new row, which
 // may be nil. A column is NULL if it is new, or if its old value is not valid for its new type.
 func (p *step) convert(old, out, row []types.Datum) (same bool) {
 	same = row != nil
-	c := &types.Context{}
 	for i, column := range p.to.Columns {
 		at := p.from.Position(p.to.stored[i])
 		if out[i] = types.DNull; at < 0 || old[at].Null {
 			same = same && row[i].Null
 			continue
 		}
-		text := p.from.Columns[at].Type.Text(c, old[at])
-		same = same && !row[i].Null && text == column.Type.Text(c, row[i])
-		if column.Type.Equal(p.from.Columns[at].Type) {
+		was := p.from.Columns[at].Type
+		same = same && !row[i].Null && bytes.Equal(p.from.render(was, old[at]), p.to.render(column.Type, row[i]))
+		if column.Type.Equal(was) {
 			out[i] = old[at]
-		} else if d, err := types.Parse(c, column.Type, text); err == nil {
+		} else if d, err := types.Parse(&p.to.types, column.Type, was.Text(&p.to.types, old[at])); err == nil {
 			out[i] = d
 		}
 	}

@@ -77,7 +77,7 @@ func (env *Env) truncate(ctx context.Context, s *parser.Truncate) error {
 	if err := env.fireTruncateTriggers(ctx, tables, catalog.Before); err != nil {
 		return err
 	}
-	if err := env.emptyTables(ctx, tables, s.RestartIdentity); err != nil {
+	if err := env.emptyTables(ctx, tables, s); err != nil {
 		return err
 	}
 	return env.fireTruncateTriggers(ctx, tables, catalog.After)
@@ -111,7 +111,14 @@ func (env *Env) fireTruncateTriggers(ctx context.Context, tables []*catalog.Tabl
 }
 
 // emptyTables truncates tables that are locked.
-func (env *Env) emptyTables(ctx context.Context, tables []*catalog.Table, restartIdentity bool) error {
+func (env *Env) emptyTables(ctx context.Context, tables []*catalog.Table, s *parser.Truncate) error {
+	var options byte
+	if s.Cascade {
+		options |= catalog.TruncateCascade
+	}
+	if s.RestartIdentity {
+		options |= catalog.TruncateRestartIdentity
+	}
 	for _, t := range tables {
 		n, err := env.objects.cloneTable(ctx, t.ID)
 		if err != nil {
@@ -120,7 +127,7 @@ func (env *Env) emptyTables(ctx context.Context, tables []*catalog.Table, restar
 		if err := env.assignNewIndexIDs(ctx, n, nil); err != nil {
 			return err
 		}
-		n.Truncations++
+		n.Truncations, n.TruncatedWith = n.Truncations+1, options
 		for i := range n.Columns {
 			n.Columns[i].Missing = nil
 		}
@@ -133,7 +140,7 @@ func (env *Env) emptyTables(ctx context.Context, tables []*catalog.Table, restar
 		if err := env.truncateViews(ctx, n); err != nil {
 			return err
 		}
-		if restartIdentity {
+		if s.RestartIdentity {
 			if err := env.restartSequences(ctx, n); err != nil {
 				return err
 			}

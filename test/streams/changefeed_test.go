@@ -42,7 +42,11 @@ func changeEverything(t *testing.T, db database) {
 	db.run("ALTER TABLE t ALTER n TYPE int USING n * 2")
 	db.run("ALTER TABLE t ALTER id TYPE int8")
 	db.run("TRUNCATE t; INSERT INTO t VALUES (7, 'after', 7)")
-	db.run("UPDATE t SET n = 8")
+	db.run("ALTER TABLE t ALTER n TYPE text, ALTER id TYPE numeric")
+	db.run("UPDATE t SET id = 7.0")
+	db.run("CREATE TYPE mood AS ENUM ('sad'); ALTER TABLE t ADD m mood")
+	db.run("UPDATE t SET m = 'sad'")
+	db.run("ALTER TYPE mood RENAME VALUE 'sad' TO 'calm'")
 }
 
 // webhook records the messages that it receives, unless it is down.

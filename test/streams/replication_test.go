@@ -33,7 +33,10 @@ const replicatedSchema = `
 	CREATE TABLE low PARTITION OF parted FOR VALUES FROM (0) TO (10);
 	CREATE TABLE high PARTITION OF parted FOR VALUES FROM (10) TO (20);
 	CREATE TABLE filtered (id int PRIMARY KEY, n int, secret text);
-	CREATE TABLE later (id int PRIMARY KEY)`
+	CREATE TABLE later (id int PRIMARY KEY);
+	CREATE TABLE booked (id int PRIMARY KEY, r int4range, EXCLUDE USING gist (r WITH &&));
+	CREATE TABLE expiring (id int PRIMARY KEY, until timestamptz);
+	CREATE TABLE anonymous (n int)`
 
 func TestPostgresSubscribes(t *testing.T) {
 	t.Parallel()
@@ -42,8 +45,11 @@ func TestPostgresSubscribes(t *testing.T) {
 	to.run(replicatedSchema + "; SET timezone = UTC")
 	from.run(replicatedSchema + `;
 		INSERT INTO t (id, u) VALUES (1, 1), (2, 2); INSERT INTO filtered VALUES (1, 1, 's'), (2, 20, 's');
-		CREATE PUBLICATION p FOR TABLE t, keyless, indexed, parted, filtered (id, n) WHERE (n > 10)
-			WITH (publish_via_partition_root)`)
+		CREATE PUBLICATION p FOR TABLE t, keyless, indexed, parted, booked, expiring, anonymous,
+			filtered (id, n) WHERE (n > 10) WITH (publish_via_partition_root);
+		ALTER TABLE expiring SET (ttl = 0, ttl_column = until, ttl_job_enabled = false)`)
+	from.run("INSERT INTO expiring VALUES (1, now() + '50 ms')")
+	from.await("TABLE expiring", "")
 	to.run("CREATE SUBSCRIPTION s CONNECTION '%s' PUBLICATION p", connectionString(node))
 	to.await("SELECT string_agg(DISTINCT srsubstate::text, '') FROM pg_subscription_rel", "r")
 	for _, statement := range []string{
@@ -56,12 +62,16 @@ func TestPostgresSubscribes(t *testing.T) {
 		"INSERT INTO indexed VALUES (1, 'a'), (2, 'b')", "UPDATE indexed SET code = 'c' WHERE id = 1",
 		"DELETE FROM indexed WHERE id = 2",
 		"INSERT INTO parted VALUES (1, 1), (2, 11), (3, 3)", "UPDATE parted SET k = 12 WHERE id = 1", "TRUNCATE low",
-		"UPDATE filtered SET n = 21 - n",
+		"UPDATE filtered SET n = 21 - n", "INSERT INTO expiring VALUES (1, NULL)",
+		"INSERT INTO booked VALUES (1, '[1,5)'), (2, '[5,9)'); INSERT INTO anonymous VALUES (1), (2)",
+		"UPDATE booked SET r = '[7,9)' WHERE id = 2; UPDATE booked SET r = '[1,7)' WHERE id = 1",
+		"ALTER TABLE anonymous REPLICA IDENTITY FULL; DELETE FROM anonymous WHERE n = 1;" +
+			"ALTER TABLE anonymous REPLICA IDENTITY DEFAULT",
 		"ALTER TABLE indexed ALTER id TYPE int8", "ALTER TABLE t ALTER a TYPE varchar[] USING a || '{z}'",
 	} {
 		from.run(statement)
 	}
-	to.awaitEqual(from, "t", "keyless", "indexed", "parted")
+	to.awaitEqual(from, "t", "keyless", "indexed", "parted", "booked", "expiring", "anonymous")
 	to.await("TABLE filtered", "1|20|")
 
 	to.run("ALTER SUBSCRIPTION s SET (binary = true)")

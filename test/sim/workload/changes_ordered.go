@@ -66,7 +66,7 @@ func (o *orderedStream) fail(name, format string, arguments ...any) {
 }
 
 func (o *orderedStream) follow(ctx context.Context, source *rowfeed.Source) error {
-	scope := rowfeed.Scope{Database: o.database, Mirror: true, Select: selectFollowed}
+	scope := rowfeed.Scope{Database: o.database, Mirror: true, Select: selectFollowed, Render: types.AppendText}
 	schema, err := source.Load(ctx, scope, o.resolved)
 	if err == nil && o.messages == nil {
 		o.describe(schema.Tables, schema.At)
