@@ -14,6 +14,7 @@ import (
 	"github.com/cairndb/cairn/sql/changefeed"
 	"github.com/cairndb/cairn/sql/jobs"
 	"github.com/cairndb/cairn/sql/pgerror"
+	"github.com/cairndb/cairn/sql/plan"
 	"github.com/cairndb/cairn/sql/replication"
 	"github.com/cairndb/cairn/sql/schemachange"
 	"github.com/cairndb/cairn/sql/types"
@@ -132,24 +133,32 @@ func (s *Session) resolveFeed(
 		r.Columns = append(r.Columns, c.ID)
 	}
 	if filter != "" {
-		r.Filter, err = s.storedFilter(ctx, x, t, filter)
+		err = s.setFilter(ctx, x, r, t, filter)
 	}
 	return strings.Join(names, ", "), err
 }
 
-// storedFilter returns the stored form of a row filter.
-func (s *Session) storedFilter(
-	ctx context.Context, x *catalog.Transaction, t *catalog.Table, filter string,
-) (string, error) {
+// setFilter sets the row filter of a request.
+func (s *Session) setFilter(
+	ctx context.Context, x *catalog.Transaction, r *changefeed.Request, t *catalog.Table, filter string,
+) error {
 	e, err := schemachange.ParseExpression("(" + filter + ")")
 	if err != nil {
-		return "", pgerror.Newf(pgerror.Syntax, "the filter is not an expression: %v", err)
+		return pgerror.Newf(pgerror.Syntax, "the filter is not an expression: %v", err)
 	}
-	_, stored, err := bind.RowFilter(&bind.Context{Ctx: ctx, Resolver: x, Types: &s.types, Definition: true}, t, e)
+	bound, stored, err := bind.RowFilter(&bind.Context{Ctx: ctx, Resolver: x, Types: &s.types, Definition: true}, t, e)
 	if e, ok := errors.AsType[*bind.FilterError](err); ok {
-		return "", pgerror.New(pgerror.FeatureNotSupported, "invalid row filter").WithDetail("%s", e.Reason)
+		return pgerror.New(pgerror.FeatureNotSupported, "invalid row filter").WithDetail("%s", e.Reason)
+	} else if err != nil {
+		return err
 	}
-	return stored, err
+	r.Filter, r.FilterColumns = stored, map[string]catalog.ColumnID{}
+	for _, c := range t.VisibleColumns() {
+		if plan.ColumnsOf(bound).Intersects(plan.ColumnSetOf(plan.ColumnID(c.ID))) {
+			r.FilterColumns[c.Name] = c.ID
+		}
+	}
+	return nil
 }
 
 func (s *Session) createChangefeed(ctx context.Context, a *namedArguments) (types.Datum, error) {

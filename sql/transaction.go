@@ -184,6 +184,9 @@ func (s *Session) commitBy(ctx context.Context, end func(context.Context) error)
 				_ = s.portals.stop(p)
 			}
 		}
+		if err := s.tx.catalog.MarkRewrites(ctx, s.tx.changed); err != nil {
+			return err
+		}
 		if err := s.tx.catalog.BeforeCommit(ctx); err != nil {
 			return err
 		}

@@ -63,6 +63,14 @@ var panels = map[string]string{
 		ORDER BY username IS NULL AND status = 'pending', finished IS NOT NULL, created DESC LIMIT 100`,
 	"schedules": `SELECT * FROM pg_cairn.backup_schedules ORDER BY name LIMIT 100`,
 
+	"changefeeds": `
+		SELECT job_id::text AS id, description, extract(epoch FROM lag) AS lag_seconds, nodes, problem,
+			CASE WHEN problem IS NOT NULL AND status = 'running' THEN 'failing' ELSE status END AS status
+		FROM pg_cairn.changefeeds ORDER BY problem IS NULL, job_id LIMIT 100`,
+	"slots": `
+		SELECT name, plugin, database, node_id, extract(epoch FROM lag) AS lag_seconds,
+			CASE WHEN history_expires < now() THEN 'lost' WHEN active THEN 'active' ELSE 'idle' END AS status
+		FROM pg_cairn.replication_slots ORDER BY name`,
 	"subscriptions": `SELECT * FROM pg_cairn.subscriptions ORDER BY status <> 'failing', database, name LIMIT 100`,
 	"conflicts":     `SELECT * FROM pg_cairn.subscription_conflicts ORDER BY detected DESC, number DESC LIMIT 20`,
 }

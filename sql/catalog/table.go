@@ -313,6 +313,8 @@ type Table struct {
 	// TruncatedWith has the options of the last one, as in the Truncate message of pgoutput.
 	Truncations   int64 `json:"truncations,omitempty"`
 	TruncatedWith byte  `json:"truncatedWith,omitempty"`
+	// RewrittenTo is the ID of the last primary index that a transaction built without changing any row itself.
+	RewrittenTo IndexID `json:"rewrittenTo,omitempty"`
 
 	// Reindexing is set while REINDEX CONCURRENTLY waits for the users of a table that has no secondary index.
 	Reindexing bool `json:"reindexing,omitempty"`

@@ -2,6 +2,7 @@ package catalog
 
 import (
 	"context"
+	"slices"
 
 	"github.com/cairndb/cairn/kv/kvpb"
 	"github.com/cairndb/cairn/txn"
@@ -274,4 +275,39 @@ func (m *Manager) runOnce(
 		}
 	}
 	return err
+}
+
+// MarkRewrites sets Table.RewrittenTo in the tables whose primary index the transaction has replaced, unless it has
+// also changed their rows. Logical replication sends nothing for such a table, because its subscribers run the same
+// ALTER TABLE themselves. It must be called before BeforeCommit.
+func (x *Transaction) MarkRewrites(ctx context.Context, changes []RowChanges) error {
+	if !x.Changed() {
+		return nil
+	}
+	var rewritten []*Table
+	for id, d := range x.changes.descriptors.all() {
+		t, _ := d.(*Table)
+		old, _ := x.base().byID.get(id).(*Table)
+		// A table with a TTL may have lost expired rows, which are not counted.
+		if t != nil && old != nil && t.Primary.ID != old.Primary.ID && t.Primary.ID != t.RewrittenTo &&
+			t.Truncations == old.Truncations && old.Expiry() == nil && !x.changesRows(t, changes) {
+			rewritten = append(rewritten, Clone(t))
+		}
+	}
+	for _, t := range rewritten {
+		t.RewrittenTo = t.Primary.ID
+		if err := x.Write(ctx, t); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// changesRows reports whether some changes are those of a table or of one of its ancestors.
+func (x *Transaction) changesRows(t *Table, changes []RowChanges) bool {
+	return slices.ContainsFunc(changes, func(c RowChanges) bool { return c.Table == t.ID && c.Rows() > 0 }) ||
+		slices.ContainsFunc(t.Parents, func(id ID) bool {
+			parent, _ := x.peek(id).(*Table)
+			return parent == nil || x.changesRows(parent, changes)
+		})
 }

@@ -58,6 +58,8 @@ type Request struct {
 	// bind.RowFilter, or "". Both require that Tables has one element.
 	Columns []catalog.ColumnID `json:"columns,omitempty"`
 	Filter  string             `json:"filter,omitempty"`
+	// FilterColumns has the ID of each column that Filter names.
+	FilterColumns map[string]catalog.ColumnID `json:"filterColumns,omitempty"`
 	// The feed sends the changes above Start, after the rows at Start if InitialScan is set.
 	Start       hlc.Timestamp `json:"start"`
 	InitialScan bool          `json:"initialScan,omitempty"`
@@ -123,7 +125,7 @@ func (s *Service) Close() {
 
 func owner(job int64) string { return fmt.Sprint("changefeed ", job) }
 
-// scope returns the tables of the feed.
+// scope returns the tables of the feed. Its selection fails with 42703 once the filter has lost a column.
 func (r *Request) scope() rowfeed.Scope {
 	return rowfeed.Scope{Database: r.Database, Mirror: true, Render: functions.AppendJSON,
 		Select: func(im catalog.Image, tables []*catalog.Table) (all []rowfeed.Selection, _ error) {
@@ -134,6 +136,12 @@ func (r *Request) scope() rowfeed.Scope {
 				}
 				if r.Tables != nil && !slices.Contains(r.Tables, named.ID) {
 					continue
+				}
+				for name, id := range r.FilterColumns {
+					if c := named.ColumnNamed(name); c == nil || c.ID != id {
+						return nil, pgerror.Newf(pgerror.UndefinedColumn,
+							"column %q of the row filter has been renamed or dropped", name)
+					}
 				}
 				s := rowfeed.Selection{
 					Source: t, As: t, Reports: [3]bool{true, true, true}, Truncates: true,

@@ -84,7 +84,7 @@ type Scope struct {
 	// Select chooses among the permanent tables of the database that store rows, which are in the order of their IDs.
 	Select func(im catalog.Image, tables []*catalog.Table) ([]Selection, error)
 	// Mirror is set if the consumer's copy must equal the selected tables. The rows of an existing table that becomes
-	// selected are then reported, and so are those of a table whose primary key is replaced.
+	// selected are then reported, and so are those that a table rewrite changes.
 	Mirror bool
 	// Render appends a value that is not NULL as the consumer receives it. A rewrite has changed a row if that differs.
 	Render func([]byte, *types.Context, *types.T, types.Datum) []byte

@@ -74,6 +74,9 @@ func (s *Schema) Next(ctx context.Context, changed hlc.Timestamp) (*Transition, 
 		case s.scope.Mirror || p.written:
 		case from == nil:
 			p.written = !created[t.Source.ID]
+		case t.Source.RewrittenTo == t.Source.Primary.ID:
+			kept[t.As.ID] = true
+			continue
 		case !p.isTruncation() && !p.keysMatch():
 			if same, err := p.rowsMatch(ctx, to); err != nil {
 				return nil, err

@@ -126,7 +126,11 @@ const steps = {
   async streams(tab) {
     await tab.run(`CREATE SUBSCRIPTION orders CONNECTION 'host=127.0.0.1 port=1' PUBLICATION p WITH (connect = false);
       ALTER SUBSCRIPTION orders ENABLE`, 'ALTER SUBSCRIPTION');
+    await tab.run(`SELECT cairn.create_changefeed('http://127.0.0.1:1'),
+      pg_create_logical_replication_slot('warehouse', 'pgoutput')`, 'warehouse');
     await tab.visit('Streams');
+    await tab.see('.error', 'could not post');
+    await tab.see('td', 'pgoutput');
     await tab.see('.badge', 'failing');
     await tab.capture('streams');
   },

@@ -67,13 +67,22 @@ func TestPostgresSubscribes(t *testing.T) {
 		"UPDATE booked SET r = '[7,9)' WHERE id = 2; UPDATE booked SET r = '[1,7)' WHERE id = 1",
 		"ALTER TABLE anonymous REPLICA IDENTITY FULL; DELETE FROM anonymous WHERE n = 1;" +
 			"ALTER TABLE anonymous REPLICA IDENTITY DEFAULT",
-		"ALTER TABLE indexed ALTER id TYPE int8", "ALTER TABLE t ALTER a TYPE varchar[] USING a || '{z}'",
+		"ALTER TABLE indexed ALTER id TYPE int8",
+		"UPDATE t SET b = '' WHERE id = 1; ALTER TABLE t ALTER a TYPE varchar[] USING a || '{z}'",
 	} {
 		from.run(statement)
 	}
 	to.awaitEqual(from, "t", "keyless", "indexed", "parted", "booked", "expiring", "anonymous")
 	to.await("TABLE filtered", "1|20|")
 
+	// As with a PostgreSQL publisher, both sides run a rewrite themselves.
+	const rewrite = "ALTER TABLE keyless ALTER a TYPE int8 USING a + 1"
+	to.run(rewrite)
+	from.run(rewrite)
+	from.run("INSERT INTO keyless VALUES (9)")
+	to.awaitEqual(from, "keyless")
+
+	// Binary values need the same types on both sides.
 	to.run("ALTER SUBSCRIPTION s SET (binary = true)")
 	from.run("TRUNCATE parted, keyless; INSERT INTO parted VALUES (5, 5)")
 	// This transaction is larger than the stream's buffer.
