@@ -5,7 +5,6 @@ import (
 	"context"
 	"fmt"
 	"hash/fnv"
-	"strconv"
 	"time"
 
 	"github.com/cairndb/cairn/kv/kvpb"
@@ -276,9 +275,8 @@ func (s *Session) startReplication(ctx context.Context, c *replication.Command, 
 		if err != nil {
 			return err
 		}
-		milliseconds, _ := strconv.Atoi(s.settings.value("wal_sender_timeout"))
 		s.client.CopyBoth()
-		err = stream.Send(ctx, s.client, claim, time.Duration(milliseconds)*time.Millisecond, s.Terminate)
+		err = stream.Send(ctx, s.client, claim, s.settings.current.WALSenderTimeout, s.Terminate)
 		if err == nil {
 			s.client.CopyOutDone()
 			s.client.Complete(CommandTag{Name: "COPY", Counted: true})

@@ -65,6 +65,7 @@ func withAdminClient(cmd *cobra.Command, run func(context.Context, *adminClient,
 		}
 		ctx, stop := signal.NotifyContext(cmd.Context(), syscall.SIGINT, syscall.SIGTERM)
 		defer stop()
+		context.AfterFunc(ctx, stop) // A second signal ends a command that is blocked, as on a full pipe.
 		c := &adminClient{
 			url: cmp.Or(*url, os.Getenv("CAIRN_URL"), defaultWorkloadURL), notice: func(string) {},
 			out: cmd.OutOrStdout(), progress: cmd.ErrOrStderr(),

@@ -193,7 +193,7 @@ func (s *Service) Submit(ctx context.Context, t *txn.Txn, subject, user string, 
 	}
 	schema, err := s.config.Source.Load(ctx, r.scope(), r.Start)
 	if err == nil {
-		err = r.checkTables(schema)
+		err = cmp.Or(r.checkTables(schema), schema.Fence(ctx))
 	}
 	if err != nil {
 		return 0, err

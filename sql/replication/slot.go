@@ -187,6 +187,14 @@ func (s Slots) Create(ctx context.Context, slot Slot) (*Claim, error) {
 	if err != nil {
 		return nil, err
 	}
+	schema, err := s.Source.Load(ctx, rowfeed.Scope{Database: slot.Database, Select: new(testDecoding).selectTables},
+		at)
+	if err == nil {
+		err = schema.Fence(ctx)
+	}
+	if err != nil {
+		return nil, err
+	}
 	slot.Confirmed, slot.Token = After(at), rand.Uint64()
 	err = s.Source.DB.Run(ctx, txn.Options{Name: "slot"}, func(ctx context.Context, t *txn.Txn) error {
 		all, cleanup, err := s.list(ctx, t)

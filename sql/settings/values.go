@@ -24,6 +24,7 @@ type Values struct {
 	// The remaining fields are the parsed values of the parameters that Cairn acts on.
 	StatementTimeout, LockTimeout                time.Duration
 	IdleInTransactionTimeout, IdleSessionTimeout time.Duration
+	WALSenderTimeout                             time.Duration
 	MinMessages                                  int
 	Isolation                                    string
 	ResultsBuffer                                int   // in bytes
@@ -141,6 +142,7 @@ func installHooks() {
 		return &v.IdleInTransactionTimeout
 	})
 	duration("idle_session_timeout", func(v *Values) *time.Duration { return &v.IdleSessionTimeout })
+	duration("wal_sender_timeout", func(v *Values) *time.Duration { return &v.WALSenderTimeout })
 	buffer := byName["results_buffer_size"]
 	apply(buffer.Name, func(v *Values, value string) {
 		kilobytes, _ := buffer.readNumber(value)

@@ -153,6 +153,20 @@ func TestClients(t *testing.T) {
 		_ = conn.Close(t.Context())
 		db.await("SELECT count(*) FROM pg_replication_slots", "0")
 	})
+	t.Run("a silent client", func(t *testing.T) {
+		conn := connect(t, url+"&replication=database&wal_sender_timeout=1s")
+		conn.run("CREATE_REPLICATION_SLOT silent TEMPORARY LOGICAL pgoutput")
+		startReplication(t, conn, "silent")
+		db.await("SELECT count(*) FROM pg_replication_slots", "0")
+	})
+	t.Run("an open transaction", func(t *testing.T) {
+		open := connect(t, url)
+		open.run("BEGIN; UPDATE t SET v = 'open'")
+		db.run("SELECT pg_create_logical_replication_slot('open', 'test_decoding')")
+		open.run("COMMIT")
+		db.expect("SELECT count(*) FROM pg_logical_slot_get_changes('open', NULL, NULL)", "3")
+		db.run("SELECT pg_drop_replication_slot('open')")
+	})
 	t.Run("functions", func(t *testing.T) {
 		db.run("SELECT pg_create_logical_replication_slot('f', 'test_decoding')")
 		db.run("UPDATE t SET v = 'a'")

@@ -7,7 +7,7 @@ const tones = {
   good: ['live', 'healthy', 'succeeded', 'running', 'active', 'streaming'],
   warning: ['underreplicated', 'draining', 'decommissioning', 'paused', 'canceling', 'starting', 'stopping',
     'idle in transaction', 'in transaction', 'waiting', 'copying'],
-  bad: ['unreachable', 'stopped', 'unavailable', 'unknown', 'failed', 'failed transaction', 'failing'],
+  bad: ['unreachable', 'stopped', 'unavailable', 'unknown', 'failed', 'failed transaction', 'failing', 'lost'],
 };
 
 export const badge = (text) =>
