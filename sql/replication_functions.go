@@ -155,6 +155,9 @@ func (s *Session) createLogicalSlot(ctx context.Context, a []types.Datum) (rowLi
 
 func (s *Session) advanceSlot(ctx context.Context, a []types.Datum) (rowList, error) {
 	now, err := s.server.slots.Source.Present(ctx)
+	if err == nil {
+		err = s.server.slots.Fence(ctx, s.tx.catalog.CurrentDatabase().ID, now)
+	}
 	if err != nil {
 		return nil, err
 	}

@@ -19,6 +19,7 @@ import (
 	"github.com/cairndb/cairn/sql/pgerror"
 	"github.com/cairndb/cairn/sql/rowfeed"
 	"github.com/cairndb/cairn/txn"
+	"github.com/cairndb/cairn/txn/hlc"
 )
 
 // The limits of slots.
@@ -187,12 +188,7 @@ func (s Slots) Create(ctx context.Context, slot Slot) (*Claim, error) {
 	if err != nil {
 		return nil, err
 	}
-	schema, err := s.Source.Load(ctx, rowfeed.Scope{Database: slot.Database, Select: new(testDecoding).selectTables},
-		at)
-	if err == nil {
-		err = schema.Fence(ctx)
-	}
-	if err != nil {
+	if err := s.Fence(ctx, slot.Database, at); err != nil {
 		return nil, err
 	}
 	slot.Confirmed, slot.Token = After(at), rand.Uint64()
@@ -219,6 +215,16 @@ func (s Slots) Create(ctx context.Context, slot Slot) (*Claim, error) {
 		return nil, err
 	}
 	return s.newClaim(slot), nil
+}
+
+// Fence makes the open transactions that write to a database commit above a recent timestamp, so that a slot which is
+// positioned there does not miss them.
+func (s Slots) Fence(ctx context.Context, database catalog.ID, at hlc.Timestamp) error {
+	schema, err := s.Source.Load(ctx, rowfeed.Scope{Database: database, Select: new(testDecoding).selectTables}, at)
+	if err != nil {
+		return err
+	}
+	return schema.Fence(ctx)
 }
 
 func inUse(slot *Slot) error {
