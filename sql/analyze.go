@@ -221,9 +221,12 @@ func (s *Session) analyze(ctx context.Context, r *analyze.Request) error {
 		}
 		r.Partitions = slices.DeleteFunc(r.Partitions, (*catalog.Table).IsPartitioned)
 	}
-	if !s.tx.catalog.HasSchemaLock(r.Table.ID) {
+	held, _ := s.tx.catalog.Locks()
+	if !slices.ContainsFunc(held, func(u catalog.TableUse) bool { return s.tx.catalog.HasSchemaLock(u.ID) }) &&
+		!s.tx.catalog.HasSchemaLock(r.Table.ID) {
 		// Store this node's pending row modification counts first. This ANALYZE sees those changes, so they must not
-		// count toward the next automatic one.
+		// count toward the next automatic one. A transaction that has truncated any table cannot do that, because it
+		// would wait for its own lock on that table's counters.
 		if err := s.server.changes.flush(ctx, r.Table.ID); err != nil {
 			return err
 		}

@@ -309,6 +309,13 @@ func TestNewerDomainConstraint(t *testing.T) {
 	script(t, c, "DELETE FROM orders WHERE id = 1 -> DELETE 1\nINSERT INTO orders VALUES (1, 1, 10) -> 23514")
 }
 
+// TestAnalyzeAfterTruncate must not wait for the transaction's own locks on the row counters of the emptied relations.
+func TestAnalyzeAfterTruncate(t *testing.T) {
+	_, c := shop(t)
+	run(t, c, "SET statement_timeout = '1 min'; INSERT INTO orders VALUES (5, 1, 1)")
+	run(t, c, "BEGIN; TRUNCATE orders; ANALYZE users; COMMIT")
+}
+
 func TestTemplate(t *testing.T) {
 	n, c := shop(t)
 	run(t, c, "CREATE DATABASE copy TEMPLATE postgres")
