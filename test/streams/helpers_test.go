@@ -204,9 +204,9 @@ func (d database) awaitReplay(table string, read func() []check.FeedMessage) {
 }
 
 // startKafka starts a broker that creates topics with some partitions, and returns its address.
-func startKafka(t testing.TB, partitions int) string {
-	broker, err := kfake.NewCluster(kfake.NumBrokers(1), kfake.AllowAutoTopicCreation(),
-		kfake.DefaultNumPartitions(partitions))
+func startKafka(t testing.TB, partitions int, options ...kfake.Opt) string {
+	broker, err := kfake.NewCluster(append(options, kfake.NumBrokers(1), kfake.AllowAutoTopicCreation(),
+		kfake.DefaultNumPartitions(partitions))...)
 	if err != nil {
 		t.Fatal(err)
 	}
