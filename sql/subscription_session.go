@@ -79,7 +79,8 @@ func (s *subscriptionSession) Begin(origin hlc.Timestamp, serializable bool) err
 	if serializable {
 		begin = "BEGIN" // Naming the level would ask for all of PostgreSQL's serialization failures.
 	}
-	if err := s.Query(begin); err != nil {
+	// The rows of one statement on the publisher are applied one by one, and may violate such constraints meanwhile.
+	if err := s.Query(begin + "; SET CONSTRAINTS ALL DEFERRED"); err != nil {
 		return err
 	}
 	s.ensureTxn()
@@ -106,6 +107,7 @@ func (s *subscriptionSession) Do(fn func(context.Context, *catalog.Transaction, 
 }
 
 func (s *subscriptionSession) Exec(statement *subscription.Statement) (int64, error) {
+	defer s.restrictTo(statement.Owner)()
 	p, ok := s.statements[statement.Text]
 	if !ok || !slices.Equal(p.types, statement.Types) {
 		if ok || len(s.statements) == maxPreparedChanges {
@@ -161,7 +163,9 @@ func (s *subscriptionSession) Copy(c *subscription.Copy, finish func(context.Con
 	return s.runExtended("COPY "+c.Table.String()+" FROM publisher", func(ctx context.Context) error {
 		s.ensureTxn()
 		s.setOrigin(c.Origin)
+		restore := s.restrictTo(c.Owner)
 		rows, err := s.copyRows(ctx, n, "", open)
+		restore()
 		if err == nil {
 			err = finish(ctx, s.tx.kv, rows)
 		}

@@ -48,7 +48,8 @@ migration, end it with --abort, or that log will fill the disk.`,
 	flags.StringVar(&c.From, "from", "", "connection `URL` of the PostgreSQL database, as a superuser or its owner")
 	flags.StringVar(&c.To, "to", "", "connection `URL` of the Cairn database, as a superuser (default $CAIRN_URL)")
 	flags.StringVar(&c.PgDump, "pg-dump", "pg_dump", "`path` of pg_dump, which must not be older than the server")
-	flags.BoolVar(&c.SkipSchema, "skip-schema", false, "use the empty tables that you have created on Cairn")
+	flags.BoolVar(&c.SkipSchema, "skip-schema", false,
+		"use the empty tables that you have created on Cairn; with --cutover, accept a changed schema")
 	flags.BoolVar(&c.NoOwner, "no-owner", false, "copy neither owners nor privileges, so that no roles are needed")
 	flags.BoolVar(&c.ReplicaIdentityFull, "replica-identity-full", false,
 		"set REPLICA IDENTITY FULL on the PostgreSQL tables that have no replica identity")

@@ -17,6 +17,10 @@ func (m *migration) complete(ctx context.Context) error {
 	if m.slot == "" {
 		return errNotBegun
 	}
+	schema, err := m.checkSchema(ctx)
+	if err != nil {
+		return err
+	}
 	if err := m.follow(ctx); err != nil {
 		return err
 	}
@@ -36,6 +40,9 @@ func (m *migration) complete(ctx context.Context) error {
 		err = m.copySequences(ctx)
 	}
 	if err == nil {
+		err = m.checkNoWriters(ctx)
+	}
+	if err == nil {
 		err = m.catchUp(ctx)
 	}
 	if err != nil {
@@ -51,7 +58,26 @@ func (m *migration) complete(ctx context.Context) error {
 			strings.Join(differences, "\n  "))
 	}
 	m.say("All %d tables have equal checksums on both sides.", len(tables))
+	for _, statement := range schema.last {
+		if _, err := m.target.Exec(ctx, statement); err != nil {
+			return fmt.Errorf("completing the schema: %w\n%s", err, statement)
+		}
+	}
 	return m.warnOfOmissions(ctx)
+}
+
+// checkNoWriters returns an error if a transaction on the source has written and may still commit.
+func (m *migration) checkNoWriters(ctx context.Context) error {
+	var open int64
+	// A backend without a user is an autovacuum worker.
+	err := m.source.QueryRow(ctx, `
+		SELECT (SELECT count(backend_xid) FROM pg_stat_activity WHERE datname = current_database() AND usesysid > 0) +
+			(SELECT count(*) FROM pg_prepared_xacts WHERE database = current_database())`).Scan(&open)
+	if open > 0 {
+		return fmt.Errorf("PostgreSQL is still being written to, and has %d open or prepared transactions; "+
+			"stop all writers and run this command again", open)
+	}
+	return err
 }
 
 // checksum summarizes the rows of a table, regardless of their order.
@@ -123,6 +149,17 @@ func (m *migration) refreshViews(ctx context.Context) error {
 	for i := 0; i < len(names) && err == nil; i++ {
 		_, err = m.target.Exec(ctx, "REFRESH MATERIALIZED VIEW "+names[i]+" WITH NO DATA")
 	}
+	// The functions that a view calls may rely on the search path of the application.
+	var path string
+	if err == nil {
+		err = m.source.QueryRow(ctx,
+			`SELECT coalesce(min(substring(setting FROM '^search_path=(.*)')), '"$user", public')
+			FROM pg_db_role_setting JOIN pg_database d ON d.oid = setdatabase, unnest(setconfig) setting
+			WHERE datname = current_database() AND setrole = 0`).Scan(&path)
+	}
+	if err == nil {
+		_, err = m.target.Exec(ctx, "SELECT set_config('search_path', $1, false)", path)
+	}
 	if err != nil {
 		return err
 	}
@@ -138,5 +175,6 @@ func (m *migration) refreshViews(ctx context.Context) error {
 			return fmt.Errorf("refreshing materialized view %s: %w", names[0], err)
 		}
 	}
-	return nil
+	_, err = m.target.Exec(ctx, "RESET search_path")
+	return err
 }

@@ -52,8 +52,8 @@ func (m *migration) follow(ctx context.Context) error {
 		if err := m.catchUp(ctx); err != nil {
 			return err
 		}
-		if m.keysPending {
-			if err := m.addForeignKeys(ctx); err != nil {
+		if m.constraintsPending {
+			if err := m.addConstraints(ctx); err != nil {
 				return err
 			}
 		} else if time.Since(began) < maxReadyLag {

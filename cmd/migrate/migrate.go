@@ -1,8 +1,8 @@
 // Package migrate moves a database from PostgreSQL to Cairn while it is in use. It is an ordinary client of both, and
 // leaves the copying and the replication to a subscription.
 //
-//	Follow:   check → schema and subscription → publication and slot → initial copy → catch up → foreign keys
-//	CutOver:  Follow → catch up → checksums → sequences and materialized views → drop subscription and publication
+//	Follow:   check → schema and subscription → publication and slot → initial copy → catch up → constraints
+//	CutOver:  schema check → Follow → checksums → sequences, views and triggers → drop subscription and publication
 //
 // The subscription is the only record of a migration. One transaction creates it together with the schema, before
 // anything is changed on PostgreSQL, and it names the slot and the publication. Every later step can be repeated, so a
@@ -34,7 +34,8 @@ type Config struct {
 	From, To string
 	// PgDump is the name or the path of pg_dump.
 	PgDump string
-	// SkipSchema uses the tables that exist on Cairn. NoOwner omits owners and privileges from the schema.
+	// SkipSchema uses the tables that exist on Cairn, and permits a cut-over after the source's schema has changed.
+	// NoOwner omits owners and privileges from the schema.
 	SkipSchema, NoOwner bool
 	// ReplicaIdentityFull permits changing the replica identity of source tables that have none.
 	ReplicaIdentityFull bool
@@ -49,8 +50,10 @@ type Config struct {
 const (
 	// subscriptionName is the name of the subscription on Cairn.
 	subscriptionName = "cairn_migrate"
-	// keysPending is the comment on the subscription until the foreign keys have been added.
-	keysPending = "cairn migrate has yet to add the foreign keys"
+	// The comment on the subscription is empty if the user has copied the schema. Otherwise it has the fingerprint of
+	// the source's schema, and ends with constraintsPending until the postponed constraints have been added.
+	fingerprintPrefix  = "copied schema "
+	constraintsPending = ", constraints pending"
 
 	pollInterval = 200 * time.Millisecond
 	// reconnectTimeout is how long a command goes on trying after it has lost a connection.
@@ -62,8 +65,10 @@ type migration struct {
 	Config
 	source, target *pgx.Conn
 	// slot is the name of both the replication slot and the publication, or "" before the migration has begun.
-	slot        string
-	keysPending bool
+	slot string
+	// fingerprint is that of the copied schema, or "".
+	fingerprint        string
+	constraintsPending bool
 	// said holds the messages so far, so that another attempt does not repeat them.
 	said map[string]bool
 }
@@ -196,12 +201,13 @@ func (m *migration) connect(ctx context.Context) (err error) {
 	if m.target, err = open(ctx, "--to", m.To, map[string]string{"dialect": "postgres"}); err != nil {
 		return err
 	}
-	var connection string
+	var connection, comment string
 	err = m.target.QueryRow(ctx, `
-		SELECT subpublications[1], subconninfo, obj_description(s.oid, 'pg_subscription') IS NOT DISTINCT FROM $2
+		SELECT subpublications[1], subconninfo, coalesce(obj_description(s.oid, 'pg_subscription'), '')
 		FROM pg_subscription s JOIN pg_database d ON d.oid = subdbid
-		WHERE subname = $1 AND datname = current_database()`,
-		subscriptionName, keysPending).Scan(&m.slot, &connection, &m.keysPending)
+		WHERE subname = $1 AND datname = current_database()`, subscriptionName).Scan(&m.slot, &connection, &comment)
+	m.fingerprint,
+		m.constraintsPending = strings.CutSuffix(strings.TrimPrefix(comment, fingerprintPrefix), constraintsPending)
 	if errors.Is(err, pgx.ErrNoRows) {
 		return nil
 	}

@@ -4,9 +4,13 @@ import (
 	"bytes"
 	"context"
 	"crypto/rand"
+	"crypto/sha256"
+	"encoding/hex"
+	"errors"
 	"fmt"
 	"os/exec"
 	"regexp"
+	"slices"
 	"strings"
 
 	pg "github.com/pganalyze/pg_query_go/v6"
@@ -14,9 +18,19 @@ import (
 	"github.com/cairndb/cairn/sql/pgerror"
 )
 
-// schema holds the statements of a dump. The foreign keys are added after the rows, because Cairn cannot bulk-load a
-// table that one refers to.
-type schema struct{ main, foreignKeys []string }
+// schema holds the statements of a dump, by the time at which they run.
+type schema struct {
+	main []string
+	// constraints follow the rows. They are the foreign keys, because Cairn cannot bulk-load a table that one refers
+	// to, and the constraints that are NOT VALID, which the rows may violate.
+	constraints []string
+	// last run at the cut-over. They enable triggers and rules for replicated changes, whose effects on the source are
+	// replicated too, and force row-level security on the owner, as whom the changes are applied.
+	last []string
+	// fingerprint changes with the schema. It ignores owners and privileges, which depend on a flag, and replica
+	// identities, which the migration itself sets.
+	fingerprint string
+}
 
 // psqlCommand matches the lines with which pg_dump protects psql from a malicious server.
 var psqlCommand = regexp.MustCompile(`(?m)^\\(un)?restrict \w+$`)
@@ -48,7 +62,8 @@ func splitDump(dump string) (s schema, _ error) {
 	if err != nil {
 		return s, fmt.Errorf("the output of pg_dump cannot be parsed: %w", err)
 	}
-	keys := map[string]bool{} // by schema, table and name
+	postponed := map[string]bool{} // by schema, table or domain, and name
+	hash := sha256.New()
 	for _, raw := range tree.Stmts {
 		text := dump[raw.StmtLocation:]
 		if raw.StmtLen > 0 {
@@ -58,26 +73,75 @@ func splitDump(dump string) (s schema, _ error) {
 			continue
 		}
 		var name []string
-		if comment := raw.Stmt.GetCommentStmt(); comment.GetObjtype() == pg.ObjectType_OBJECT_TABCONSTRAINT {
-			for _, part := range comment.Object.GetList().GetItems() {
-				name = append(name, part.GetString_().GetSval())
-			}
+		switch comment := raw.Stmt.GetCommentStmt(); comment.GetObjtype() {
+		case pg.ObjectType_OBJECT_TABCONSTRAINT:
+			name = stringsOf(comment.Object.GetList().GetItems())
+		case pg.ObjectType_OBJECT_DOMCONSTRAINT:
+			parts := comment.Object.GetList().GetItems()
+			name = append(stringsOf(parts[0].GetTypeName().GetNames()), stringsOf(parts[1:])...)
 		}
-		alter := raw.Stmt.GetAlterTableStmt()
-		for _, command := range alter.GetCmds() {
-			c := command.GetAlterTableCmd().GetDef().GetConstraint()
-			if c.GetContype() == pg.ConstrType_CONSTR_FOREIGN {
-				name = []string{alter.Relation.Schemaname, alter.Relation.Relname, c.Conname}
-				keys[strings.Join(name, "\x00")] = true
-			}
+		if constraint := postponedConstraint(raw.Stmt); constraint != nil {
+			name, postponed[strings.Join(constraint, "\x00")] = constraint, true
 		}
-		if text = withoutHeading(text); keys[strings.Join(name, "\x00")] {
-			s.foreignKeys = append(s.foreignKeys, text)
-		} else {
+		text = withoutHeading(text)
+		action := actionOf(raw.Stmt)
+		switch {
+		case postponed[strings.Join(name, "\x00")]:
+			s.constraints = append(s.constraints, text)
+		case slices.Contains(lastActions, action):
+			s.last = append(s.last, text)
+		default:
 			s.main = append(s.main, text)
 		}
+		if action != pg.AlterTableType_AT_ReplicaIdentity && !concernsRoles(raw.Stmt) {
+			hash.Write([]byte(text))
+		}
 	}
+	s.fingerprint = hex.EncodeToString(hash.Sum(nil)[:12])
 	return s, nil
+}
+
+var lastActions = []pg.AlterTableType{
+	pg.AlterTableType_AT_EnableAlwaysTrig, pg.AlterTableType_AT_EnableReplicaTrig,
+	pg.AlterTableType_AT_EnableAlwaysRule, pg.AlterTableType_AT_EnableReplicaRule,
+	pg.AlterTableType_AT_ForceRowSecurity,
+}
+
+// actionOf returns the first action of an ALTER TABLE, or 0 for another statement.
+func actionOf(statement *pg.Node) pg.AlterTableType {
+	if commands := statement.GetAlterTableStmt().GetCmds(); len(commands) > 0 {
+		return commands[0].GetAlterTableCmd().GetSubtype()
+	}
+	return 0
+}
+
+func concernsRoles(statement *pg.Node) bool {
+	return statement.GetGrantStmt() != nil || statement.GetAlterDefaultPrivilegesStmt() != nil ||
+		statement.GetAlterOwnerStmt() != nil || actionOf(statement) == pg.AlterTableType_AT_ChangeOwner ||
+		statement.GetVariableSetStmt() != nil // It may set the role for a GRANT.
+}
+
+// postponedConstraint returns the schema, the table or domain, and the name of the constraint that a statement adds, if
+// that must follow the rows.
+func postponedConstraint(statement *pg.Node) []string {
+	if domain := statement.GetAlterDomainStmt(); domain.GetDef().GetConstraint().GetSkipValidation() {
+		return append(stringsOf(domain.TypeName), domain.Def.GetConstraint().Conname)
+	}
+	alter := statement.GetAlterTableStmt()
+	for _, command := range alter.GetCmds() {
+		c := command.GetAlterTableCmd().GetDef().GetConstraint()
+		if c.GetContype() == pg.ConstrType_CONSTR_FOREIGN || c.GetSkipValidation() {
+			return []string{alter.Relation.Schemaname, alter.Relation.Relname, c.Conname}
+		}
+	}
+	return nil
+}
+
+func stringsOf(nodes []*pg.Node) (list []string) {
+	for _, node := range nodes {
+		list = append(list, node.GetString_().GetSval())
+	}
+	return list
 }
 
 // withoutHeading removes the comments that pg_dump puts before a statement.
@@ -116,17 +180,40 @@ func (m *migration) begin(ctx context.Context) (err error) {
 	connection := withPassword(m.From, m.source.Config().Password)
 	statements := fmt.Sprintf("CREATE SUBSCRIPTION %s CONNECTION %s PUBLICATION %s "+
 		"WITH (connect = false, slot_name = %[3]s)", subscriptionName, quoteLiteral(connection), slot)
-	if len(s.foreignKeys) > 0 {
-		statements += "; COMMENT ON SUBSCRIPTION " + subscriptionName + " IS " + quoteLiteral(keysPending)
-	}
-	if _, err := m.target.Exec(ctx, statements+"; COMMIT; RESET ALL"); err != nil {
+	m.fingerprint, m.constraintsPending = s.fingerprint, len(s.constraints) > 0
+	if _, err := m.target.Exec(ctx, statements+"; "+m.comment()+"; COMMIT; RESET ALL"); err != nil {
 		return err
 	}
-	m.slot, m.keysPending = slot, len(s.foreignKeys) > 0
+	m.slot = slot
 	if !m.SkipSchema {
 		m.say("Copied the schema.")
 	}
 	return nil
+}
+
+// comment returns the statement that records the state of the schema.
+func (m *migration) comment() string {
+	text := ""
+	if m.fingerprint != "" {
+		text = fingerprintPrefix + m.fingerprint
+	}
+	if m.constraintsPending {
+		text += constraintsPending
+	}
+	return "COMMENT ON SUBSCRIPTION " + subscriptionName + " IS " + quoteLiteral(text)
+}
+
+// checkSchema returns the source's schema if the migration has copied it, or an error if it has changed since.
+func (m *migration) checkSchema(ctx context.Context) (schema, error) {
+	if m.fingerprint == "" {
+		return schema{}, nil
+	}
+	s, err := m.dumpSchema(ctx)
+	if err == nil && s.fingerprint != m.fingerprint && !m.SkipSchema {
+		err = errors.New("the schema on PostgreSQL has changed since it was copied; use --abort and start again, or " +
+			"make the same changes on Cairn and pass --skip-schema")
+	}
+	return s, err
 }
 
 func schemaError(statement string, err error) error {
@@ -154,23 +241,23 @@ func (m *migration) checkTablesEmpty(ctx context.Context) error {
 	return err
 }
 
-// addForeignKeys must wait until the subscription has passed the snapshots of all copies, because the tables are not
+// addConstraints must wait until the subscription has passed the snapshots of all copies, because the tables are not
 // consistent with each other before.
-func (m *migration) addForeignKeys(ctx context.Context) error {
+func (m *migration) addConstraints(ctx context.Context) error {
 	s, err := m.dumpSchema(ctx)
 	if err != nil {
 		return err
 	}
-	for i, statement := range s.foreignKeys {
-		m.ShowProgress("Adding foreign keys", fmt.Sprintf("%d done", i), float64(i)/float64(len(s.foreignKeys)))
+	for i, statement := range s.constraints {
+		m.ShowProgress("Adding constraints", fmt.Sprintf("%d done", i), float64(i)/float64(len(s.constraints)))
 		if _, err := m.target.Exec(ctx, statement); err != nil && !hasCode(err, pgerror.DuplicateObject) {
-			return fmt.Errorf("adding a foreign key: %w\n%s", err, statement)
+			return fmt.Errorf("adding a constraint: %w\n%s", err, statement)
 		}
 	}
-	if _, err := m.target.Exec(ctx, "COMMENT ON SUBSCRIPTION "+subscriptionName+" IS NULL"); err != nil {
+	m.constraintsPending = false
+	if _, err := m.target.Exec(ctx, m.comment()); err != nil {
 		return err
 	}
-	m.keysPending = false
-	m.say("Added the foreign keys.")
+	m.say("Added the remaining constraints.")
 	return nil
 }

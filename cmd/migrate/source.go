@@ -93,6 +93,16 @@ func (m *migration) warnOfOmissions(ctx context.Context) error {
 	if names := namesOf(tables, func(t table) bool { return t.Unlogged }); names != nil {
 		m.say("Warning: the rows of unlogged tables are not migrated: %s.", strings.Join(names, ", "))
 	}
+	settings, err := collect(ctx, m.source, pgx.RowTo[string], `SELECT DISTINCT split_part(setting, '=', 1)
+		FROM pg_db_role_setting JOIN pg_database d ON d.oid = setdatabase, unnest(setconfig) setting
+		WHERE datname = current_database() ORDER BY 1`)
+	if err != nil {
+		return err
+	}
+	if len(settings) > 0 {
+		m.say("Warning: the database's own defaults for %s are not migrated. See them with psql's \\drds, and "+
+			"set them with ALTER DATABASE.", strings.Join(settings, ", "))
+	}
 	var objects int64
 	if err = m.source.QueryRow(ctx, "SELECT count(*) FROM pg_largeobject_metadata").Scan(&objects); objects > 0 {
 		m.say("Warning: large objects are not migrated, and there are %d. Copy them with pg_dump.", objects)

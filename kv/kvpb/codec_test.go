@@ -26,6 +26,8 @@ func fill(r *rand.Rand, v reflect.Value) {
 		v.SetInt(n)
 	case reflect.Uint8:
 		v.SetUint(uint64(r.IntN(100)) + 1)
+	case reflect.Uint64:
+		v.SetUint(r.Uint64() | 1)
 	case reflect.Float64:
 		v.SetFloat(r.Float64() + 1)
 	case reflect.String:

@@ -14,7 +14,7 @@ import (
 
 // needsValueCopy reports whether a key column's datum d must also be stored in the entry's value, because decoding the
 // key would not restore it exactly. For example, the numeric 1.00 decodes from a key as 1. d must not be NULL, and
-// keyIsLossy must be true for its type.
+// KeyIsLossy must be true for its type.
 func needsValueCopy(t *types.T, d types.Datum) bool {
 	switch t.Family {
 	case types.FloatFamily:
@@ -104,14 +104,14 @@ func NewDecoder(l *Layout, wanted []catalog.ColumnID) (*Decoder, error) {
 		for j := range l.key {
 			if l.key[j].column == id {
 				d.keyUpTo = max(d.keyUpTo, j+1)
-				inValue = keyIsLossy(c.Type)
+				inValue = KeyIsLossy(c.Type)
 			}
 		}
 		for j := range l.suffix {
 			if l.suffix[j].column != id {
 				continue
 			}
-			inValue = keyIsLossy(c.Type)
+			inValue = KeyIsLossy(c.Type)
 			if l.Index.Unique {
 				d.fromPrimary = true
 			} else {

@@ -73,8 +73,8 @@ func CanBeKey(t *types.T) error {
 	return nil
 }
 
-// keyIsLossy reports whether the key encoding of type t may fail to preserve a value exactly.
-func keyIsLossy(t *types.T) bool {
+// KeyIsLossy reports whether the key encoding of type t may fail to preserve a value exactly.
+func KeyIsLossy(t *types.T) bool {
 	switch t.Family {
 	case types.DecimalFamily, types.IntervalFamily, types.ArrayFamily, types.TupleFamily, types.FloatFamily,
 		types.RangeFamily, types.MultirangeFamily:
@@ -192,7 +192,7 @@ func complement(b []byte) {
 	}
 }
 
-// DecodeKey decodes a value that AppendKey wrote, and returns the remaining bytes. If keyIsLossy is true for the type,
+// DecodeKey decodes a value that AppendKey wrote, and returns the remaining bytes. If KeyIsLossy is true for the type,
 // the result may have a different representation. Some types, such as intervals, arrays and jsonb, cannot be decoded
 // from a key and yield NULL. The caller must read them from the pair's value.
 func DecodeKey(b []byte, t *types.T, descending bool) (rest []byte, d types.Datum, err error) {

@@ -70,7 +70,7 @@ func NewLayout(t *catalog.Table, ix *catalog.Index) *Layout {
 	var inValue []catalog.ColumnID
 	if ix.Encoding == catalog.PrimaryEncoding {
 		for i := range t.Columns {
-			if c := &t.Columns[i]; !c.Dropped && c.Computed == "" && (!inKey[c.ID] || keyIsLossy(c.Type)) {
+			if c := &t.Columns[i]; !c.Dropped && c.Computed == "" && (!inKey[c.ID] || KeyIsLossy(c.Type)) {
 				inValue = append(inValue, c.ID)
 			}
 		}
@@ -84,7 +84,7 @@ func NewLayout(t *catalog.Table, ix *catalog.Index) *Layout {
 			}
 		}
 		for id := range inKey {
-			if keyIsLossy(t.Columns[id-1].Type) {
+			if KeyIsLossy(t.Columns[id-1].Type) {
 				inValue = append(inValue, id)
 			}
 		}

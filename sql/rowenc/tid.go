@@ -66,7 +66,7 @@ func (l *Layout) TID(row []types.Datum) (types.Datum, error) {
 // CanDecodeTID reports whether KeyOfTID supports a primary key with the given types.
 func CanDecodeTID(ts []*types.T) bool {
 	for _, t := range ts {
-		if keyIsLossy(t) && !isString(t) && t.Family != types.DecimalFamily && t.Family != types.FloatFamily {
+		if KeyIsLossy(t) && !isString(t) && t.Family != types.DecimalFamily && t.Family != types.FloatFamily {
 			return false
 		}
 	}

@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 	"math/bits"
+	"slices"
 	"strings"
 	"time"
 
@@ -402,6 +403,7 @@ func (a *applier) modify(t *target, c change) (bool, error) {
 
 // exec runs a statement on a table, and reports whether it has changed a row.
 func (a *applier) exec(t *target, s *Statement) (bool, error) {
+	s.Owner = t.table.Owner
 	rows, err := a.session.Exec(s)
 	if err != nil {
 		return false, withContext(err, "changing table "+t.name.String())
@@ -457,14 +459,18 @@ func (a *applier) truncate(relations []*relation, restartIdentity bool) error {
 	if err := a.flushInserts(); err != nil {
 		return err
 	}
-	var tables []string
+	var tables, owners []string
+	hasTriggers := false
 	for _, r := range relations {
 		t, err := a.targetOf(r)
 		if err != nil {
 			return err
 		}
 		if t != nil {
-			tables = append(tables, t.reference)
+			tables, owners = append(tables, t.reference), append(owners, t.table.Owner)
+			hasTriggers = hasTriggers || t.table.IsPartitioned() || // Its partitions may have some.
+				slices.ContainsFunc(t.table.Triggers,
+					func(trigger catalog.Trigger) bool { return trigger.Firing.Fires(true) })
 		}
 	}
 	if tables == nil {
@@ -478,6 +484,12 @@ func (a *applier) truncate(relations []*relation, restartIdentity bool) error {
 	if restartIdentity {
 		text += " RESTART IDENTITY"
 	}
-	_, err := a.session.Exec(&Statement{Text: text})
+	// Tables that refer to each other must be truncated together, even if their owners differ. The subscription's owner
+	// may do so only if that fires no trigger.
+	owner := owners[0]
+	if slices.ContainsFunc(owners, func(other string) bool { return other != owner }) && !hasTriggers {
+		owner = a.definition.Owner
+	}
+	_, err := a.session.Exec(&Statement{Owner: owner, Text: text})
 	return err
 }

@@ -34,8 +34,9 @@ type snapshot struct {
 
 // pendingTable is a table that has yet to be copied.
 type pendingTable struct {
-	id   catalog.ID
-	name Name
+	id    catalog.ID
+	name  Name
+	owner string
 }
 
 // copyTables copies the tables that are not ready, each in its own transaction.
@@ -100,7 +101,7 @@ func (w *worker) pendingTables(ctx context.Context) (pending []pendingTable, _ e
 			if err != nil {
 				return err
 			}
-			pending = append(pending, pendingTable{table.Table, Name{schema.Name, r.Head().Name}})
+			pending = append(pending, pendingTable{table.Table, Name{schema.Name, r.Head().Name}, r.Head().Owner})
 		}
 		return nil
 	})
@@ -161,7 +162,7 @@ func (w *worker) copyTable(ctx context.Context, from snapshot, table pendingTabl
 	data, stop := w.readRows(ctx, conn, query, table.id)
 	defer stop()
 	c := &Copy{
-		Table: table.name, Columns: columns, Data: data, Origin: originAt(from.earliest),
+		Table: table.name, Owner: table.owner, Columns: columns, Data: data, Origin: originAt(from.earliest),
 		KeepOrigin: w.definition.MultiLeader,
 	}
 	err = session.Copy(c, func(ctx context.Context, t *txn.Txn, rows int64) error {

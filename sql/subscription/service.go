@@ -57,6 +57,8 @@ type Session interface {
 
 // Statement is a statement with its parameters, which are given as in a Bind message.
 type Statement struct {
+	// Owner is the role that runs it. Code that a table's owner has attached to the table must not run as a superuser.
+	Owner   string
 	Text    string
 	Types   []types.OID
 	Values  [][]byte
@@ -66,6 +68,7 @@ type Statement struct {
 // Copy describes the initial copy of a table.
 type Copy struct {
 	Table   Name
+	Owner   string // See Statement.Owner.
 	Columns []string
 	Data    io.Reader
 	Origin  hlc.Timestamp

@@ -202,14 +202,29 @@ func (t *target) where(s *Statement, old tuple) string {
 		conditions, unique = append(conditions, t.equals(s, i, old[i])), unique && !isNull(old[i])
 	}
 	condition := strings.Join(conditions, " AND ")
-	first := " FROM " + t.reference + " WHERE " + condition + " LIMIT 1)"
-	switch {
-	case unique:
+	if unique {
 		return condition
-	case t.table.IsPartitioned():
+	}
+	first := " FROM " + t.reference + " WHERE " + condition + t.identicalFirst(s, old) + " LIMIT 1)"
+	if t.table.IsPartitioned() {
 		return condition + " AND (tableoid, ctid) = (SELECT tableoid, ctid" + first
 	}
 	return "ctid = (SELECT ctid" + first
+}
+
+// identicalFirst returns an ORDER BY clause that prefers a row which is identical to old to one that is only equal, as
+// 1.0 is to 1.00. It is empty if the types have no such values.
+func (t *target) identicalFirst(s *Statement, old tuple) string {
+	var differences []string
+	for _, i := range t.identity {
+		if c := t.columns[i]; !isNull(old[i]) && rowenc.KeyIsLossy(c.Type) {
+			differences = append(differences, t.columnName(i)+"::text <> "+s.parameter(c, old[i])+"::text")
+		}
+	}
+	if differences == nil {
+		return ""
+	}
+	return " ORDER BY " + strings.Join(differences, " OR ")
 }
 
 func (t *target) delete(old tuple) *Statement {
@@ -226,7 +241,9 @@ func (t *target) update(old, new tuple) (s *Statement, mayMiss bool) {
 	var assignments []string
 	for i, v := range new {
 		switch c := t.columns[i]; {
-		case isUnchanged(v) || slices.Contains(t.identity, i) && sameValue(old[i], v):
+		case isUnchanged(v):
+		case slices.Contains(t.identity, i) && sameValue(old[i], v) && !rowenc.KeyIsLossy(c.Type):
+			// The local value is the same, because the row was found by it.
 		case c.Identity == catalog.IdentityAlways:
 			condition, mayMiss = condition+" AND "+t.equals(s, i, v), true
 		default:

@@ -59,7 +59,7 @@ func createDatabase(t *testing.T, server, name string) string {
 
 func startPostgres(t *testing.T) string {
 	t.Helper()
-	server, err := postgres.Start("fsync=off", "jit=off")
+	server, err := postgres.Start("fsync=off", "jit=off", "wal_level=logical")
 	if err != nil {
 		t.Fatal(err)
 	}

@@ -109,7 +109,19 @@ func TestMigrate(t *testing.T) {
 		CREATE MATERIALIZED VIEW totals AS SELECT count(*) FROM orders;
 		INSERT INTO "My shop".items (price, f) VALUES (1.50, 0.1), (NULL, 1e100);
 		INSERT INTO orders (item) VALUES (1), (2);
-		INSERT INTO notes VALUES ('a'), ('a')`)
+		INSERT INTO notes VALUES ('a'), ('a');
+		CREATE DOMAIN size AS int; CREATE TABLE legacy (id int PRIMARY KEY, n size); INSERT INTO legacy VALUES (0, 0);
+		ALTER TABLE legacy ADD CHECK (id > 0) NOT VALID; ALTER DOMAIN size ADD CHECK (VALUE > 0) NOT VALID;
+		COMMENT ON CONSTRAINT size_check ON DOMAIN size IS 'positive';
+		CREATE TABLE audit (id serial PRIMARY KEY);
+		CREATE FUNCTION log() RETURNS trigger LANGUAGE plpgsql
+			AS 'BEGIN INSERT INTO public.audit DEFAULT VALUES; RETURN NULL; END';
+		CREATE TRIGGER log AFTER INSERT ON notes FOR EACH ROW EXECUTE FUNCTION log();
+		ALTER TABLE notes ENABLE ALWAYS TRIGGER log;
+		CREATE FUNCTION audited() RETURNS int8 LANGUAGE sql AS 'SELECT count(*) FROM audit';
+		CREATE MATERIALIZED VIEW audits AS SELECT audited();
+		ALTER TABLE legacy OWNER TO app; ALTER TABLE legacy ENABLE ROW LEVEL SECURITY, FORCE ROW LEVEL SECURITY;
+		ALTER DATABASE postgres SET timezone = 'Asia/Tokyo'`)
 	target := admin.create(t, "shop")
 	m := migration{t, strings.Replace(source.url, "postgres@", "postgres:"+secret+"@", 1), target.url}
 	const full = "--replica-identity-full"
@@ -129,12 +141,20 @@ func TestMigrate(t *testing.T) {
 	source.query("INSERT INTO orders (item) VALUES (2); UPDATE notes SET body = 'b'")
 	m.expect(true, "Ready to cut over")
 
+	source.query("CREATE INDEX added ON notes (body)")
+	m.expect(false, "the schema on PostgreSQL has changed", "--cutover")
+	source.query("DROP INDEX added")
 	target.query("UPDATE notes SET body = 'wrong'")
 	m.expect(false, "public.notes: 2 rows", "--cutover")
 	target.query("UPDATE notes SET body = 'b'")
 
+	writer := connect(t, source.url)
+	writer.query("BEGIN; INSERT INTO notes VALUES ('open')")
+	m.expect(false, "has 1 open or prepared transactions", "--cutover")
+	writer.query("ROLLBACK")
+
 	// The cut-over waits for the lock while it compares the tables, and PostgreSQL changes meanwhile.
-	locker := connect(t, source.url)
+	locker := connect(t, target.url)
 	locker.query("BEGIN; LOCK old")
 	var output strings.Builder
 	early := m.command("--cutover")
@@ -142,17 +162,22 @@ func TestMigrate(t *testing.T) {
 	if err := early.Start(); err != nil {
 		t.Fatal(err)
 	}
-	source.await("SELECT count(*) FROM pg_locks WHERE NOT granted", "1")
-	locker.query("INSERT INTO notes VALUES ('late'); COMMIT")
+	target.await("SELECT count(*) FROM pg_stat_activity WHERE state = 'active' AND query LIKE '%ONLY public.old'", "1")
+	source.query("INSERT INTO notes VALUES ('late')")
+	locker.query("COMMIT")
 	if early.Wait() == nil || !strings.Contains(output.String(), "still being written to") {
 		t.Fatalf("the cut-over has missed a write:\n%s", &output)
 	}
 
-	m.expect(true, "The migration is complete", "--cutover")
+	m.expect(true, "defaults for TimeZone are not migrated", "--cutover", "--no-owner")
+	target.expect("TABLE audits; SELECT tgenabled FROM pg_trigger WHERE tgname = 'log'", "1;A")
 	target.expect(`INSERT INTO orders (item) VALUES (1) RETURNING id; SELECT nextval('unused'); TABLE totals;
 		SELECT obj_description(oid, 'pg_constraint') FROM pg_constraint
 			WHERE conrelid = 'orders'::regclass AND contype = 'f';
 		SELECT count(*) FROM pg_subscription`, "4;7;3;a key;0")
 	target.refuses("INSERT INTO orders (item) VALUES (3)", "23503")
+	target.expect("SELECT relforcerowsecurity FROM pg_class WHERE relname = 'legacy'", "t")
+	target.refuses("INSERT INTO legacy VALUES (-1, 1)", "23514")
+	target.refuses("INSERT INTO legacy VALUES (1, -1)", "23514")
 	source.expect(leftovers, "")
 }

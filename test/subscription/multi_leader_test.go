@@ -78,7 +78,7 @@ func TestTwoLeadersConverge(t *testing.T) {
 	leaders := []*database{a, b}
 	for _, d := range leaders {
 		d.query(`CREATE TABLE t (k int PRIMARY KEY, v text) PARTITION BY RANGE (k);
-			CREATE TABLE marks (k int PRIMARY KEY); CREATE TABLE ranks (k int PRIMARY KEY, rank int UNIQUE);
+			CREATE TABLE marks (k int PRIMARY KEY); CREATE TABLE ranks (k numeric PRIMARY KEY, rank int UNIQUE);
 			CREATE TABLE low PARTITION OF t FOR VALUES FROM (0) TO (4); CREATE TABLE high PARTITION OF t DEFAULT;
 			CREATE PUBLICATION p FOR TABLE t, marks, ranks WITH (publish_via_partition_root)`)
 	}
@@ -111,15 +111,18 @@ func TestTwoLeadersConverge(t *testing.T) {
 	// Rows that exchange unique values are published as deletions and insertions of the same keys.
 	a.query("INSERT INTO ranks VALUES (1, 1), (2, 2)")
 	a.query("UPDATE ranks SET rank = -rank; UPDATE ranks SET rank = 3 + rank")
+	a.query("INSERT INTO ranks VALUES (3.0, 3)")
+	b.query("INSERT INTO ranks VALUES (3.00, 4)")
 	partition(false)
 	settle()
 	const conflicts = `SELECT key, operation, found, resolution FROM cairn.subscription_conflicts ORDER BY key`
 	for _, d := range leaders {
-		d.expect("TABLE t ORDER BY k; TABLE ranks ORDER BY k", "1|b;3|b;6|b;7|first;8|b;1|2;2|1")
+		d.expect("TABLE t ORDER BY k; TABLE ranks ORDER BY k", "1|b;3|b;6|b;7|first;8|b;1|2;2|1;3.00|4")
 	}
-	a.expect(conflicts, "(k)=(3)|update|deleted|applied;(k)=(4)|update|deleted|skipped;(k)=(6)|insert|exists|applied")
+	a.expect(conflicts, "(k)=(3)|update|deleted|applied;(k)=(3.00)|insert|exists|applied;"+
+		"(k)=(4)|update|deleted|skipped;(k)=(6)|insert|exists|applied")
 	b.expect(conflicts, "(k)=(1)|update|changed|skipped;(k)=(2)|update|deleted|skipped;"+
-		"(k)=(3)|delete|changed|skipped;(k)=(6)|insert|changed|skipped")
+		"(k)=(3)|delete|changed|skipped;(k)=(3.0)|insert|changed|skipped;(k)=(6)|insert|changed|skipped")
 	if !strings.Contains(nodes[1].Log(), "replication conflict") {
 		t.Error("the conflicts were not logged")
 	}

@@ -49,7 +49,7 @@ func TestSubscriptions(t *testing.T) {
 		for name, run := range map[string]func(*testing.T, pair){
 			"changes": changes, "identities": identities, "filters": filters, "partitions": partitions,
 			"replica_role": replicaRole, "failures": failures, "lifecycle": lifecycle, "copies": copies,
-			"deadlock": deadlock, "rewrite": rewrite, "random": randomChanges,
+			"deadlock": deadlock, "rewrite": rewrite, "random": randomChanges, "equal_values": equalValues,
 		} {
 			t.Run(name, func(t *testing.T) {
 				t.Parallel()
@@ -116,6 +116,18 @@ func changes(_ *testing.T, p pair) {
 	p.source.await("SELECT confirmed_flush_lsn >= '"+end+"' FROM pg_replication_slots WHERE slot_name = 'changes'", "t")
 }
 
+// equalValues changes rows that differ only in the form of a value, and rows that exchange unique values.
+func equalValues(_ *testing.T, p pair) {
+	p.both(`CREATE TABLE forms (a int, n numeric, i interval); ALTER TABLE forms REPLICA IDENTITY FULL;
+		CREATE TABLE ranks (id int PRIMARY KEY, rank int UNIQUE DEFERRABLE)`)
+	p.source.query("CREATE PUBLICATION p FOR ALL TABLES")
+	p.subscribe("p", "")
+	p.source.query(`INSERT INTO forms VALUES (1, 1.0, '1 day'), (1, 1.00, '1 day'), (1, 1.0, '24 hours');
+		DELETE FROM forms WHERE i::text <> '1 day'; UPDATE forms SET a = 2 WHERE n::text = '1.00';
+		INSERT INTO ranks VALUES (1, 1), (2, 2); UPDATE ranks SET rank = 3 - rank`)
+	p.target.awaitEqual(p.source, "forms", "ranks")
+}
+
 func identities(_ *testing.T, p pair) {
 	p.both(`CREATE EXTENSION citext; CREATE EXTENSION ltree; CREATE TYPE point2 AS (x int, y int);
 		CREATE TABLE whole (a int, b text, j json, c point2, l ltree DEFAULT 'a.b');
@@ -171,15 +183,16 @@ func partitions(_ *testing.T, p pair) {
 func replicaRole(_ *testing.T, p pair) {
 	p.source.query("CREATE TABLE t (id int PRIMARY KEY); INSERT INTO t VALUES (1); CREATE PUBLICATION p FOR TABLE t")
 	p.target.query(`CREATE TABLE parent (id int PRIMARY KEY); CREATE TABLE t (id int PRIMARY KEY REFERENCES parent);
-		CREATE TABLE fired (name text, id int);
+		CREATE TABLE fired (name text, id int, role name DEFAULT current_user);
 		CREATE FUNCTION note() RETURNS trigger LANGUAGE plpgsql
 			AS 'BEGIN INSERT INTO public.fired VALUES (tg_name, new.id); RETURN new; END';
 		CREATE TRIGGER origin AFTER INSERT ON t FOR EACH ROW EXECUTE FUNCTION note();
 		CREATE TRIGGER replica AFTER INSERT ON t FOR EACH ROW EXECUTE FUNCTION note();
-		ALTER TABLE t ENABLE REPLICA TRIGGER replica`)
+		ALTER TABLE t ENABLE REPLICA TRIGGER replica;
+		CREATE ROLE keeper; ALTER TABLE t OWNER TO keeper; GRANT INSERT ON fired TO keeper`)
 	p.subscribe("p", "")
 	p.source.query("INSERT INTO t VALUES (2)")
-	p.target.await("TABLE fired ORDER BY id", "replica|1;replica|2")
+	p.target.await("TABLE fired ORDER BY id", "replica|1|keeper;replica|2|keeper")
 }
 
 func failures(_ *testing.T, p pair) {

@@ -25,7 +25,7 @@ func (c *converter) publication(n *pg.Node) parser.Node {
 			out.Action = "SET"
 		case s.Action == pg.AlterPublicationAction_AP_DropObjects:
 			out.Action = "DROP"
-		default:
+		case s.Action == pg.AlterPublicationAction_AP_AddObjects:
 			out.Action = "ADD"
 		}
 		return out

@@ -31,8 +31,10 @@ var meaningless = map[string]string{
 	"CreateRoleStmt.stmt_type":      "a GROUP is a ROLE, and a USER's LOGIN is tested elsewhere",
 	"IntoClause.on_commit":          "its default", "DefElem.arg_location": "for errors",
 	"NotifyStmt.payload_location": "for errors", "DefElem.defaction": "its default",
-	"MultiAssignRef.ncolumns": "the columns are there themselves",
-	"NamedArgExpr.argnumber":  "always -1 from the parser", "TypeName.typemod": "always -1 from the parser",
+	"CreateSubscriptionStmt.conninfo_location": "for errors",
+	"PublicationObjSpec.pubobjtype":            "the other fields say it",
+	"MultiAssignRef.ncolumns":                  "the columns are there themselves",
+	"NamedArgExpr.argnumber":                   "always -1 from the parser", "TypeName.typemod": "always -1 from the parser",
 }
 
 const refusedAnyway = "the statement is refused later, by what it does"
