@@ -56,7 +56,7 @@ func TestHotGroup(t *testing.T) {
 			}
 		}
 		for i, w := range writers {
-			run(t, w, []string{"COMMIT", "COMMIT", "COMMIT", "ROLLBACK"}[i%4])
+			run(t, w, "%s", []string{"COMMIT", "COMMIT", "COMMIT", "ROLLBACK"}[i%4])
 		}
 		compareAll(t, c)
 		if rows := storedRows(t, n, c, "sums"); rows < 2 || rows > 2*len(writers) {

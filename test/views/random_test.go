@@ -146,7 +146,7 @@ func TestRandom(t *testing.T) {
 	c := start(t).Connect(t, "")
 	for round := range uint64(*rounds) {
 		g := generator{rand.New(rand.NewPCG(*seed+round, 0))}
-		run(t, c, "ROLLBACK; DROP SCHEMA public CASCADE; CREATE SCHEMA public;"+randomTables)
+		run(t, c, "ROLLBACK; DROP SCHEMA public CASCADE; CREATE SCHEMA public; %s", randomTables)
 		var queries, history []string
 		for step := range 100 {
 			if step%5 == 0 && len(queries) < 8 && c.PgConn().TxStatus() == 'I' {

@@ -292,7 +292,7 @@ func TestSchemaChanges(t *testing.T) {
 func TestIndexOnGroups(t *testing.T) {
 	t.Parallel()
 	c := start(t).Connect(t, "")
-	run(t, c, "CREATE TABLE t AS SELECT nullif(k % 2, 0) AS a, k / 2 AS b FROM generate_series(0, 1999) k")
+	run(t, c, "CREATE TABLE t AS SELECT nullif(mod(k, 2), 0) AS a, k / 2 AS b FROM generate_series(0, 1999) k")
 	create(t, c, "v", "SELECT a, b, count(*) FROM t GROUP BY a, b")
 	run(t, c, "CREATE INDEX by_b ON v (b); ANALYZE v; INSERT INTO t VALUES (NULL, 7)")
 	if plan := sqltest.Rows(t, c, "EXPLAIN SELECT * FROM v WHERE b = 7"); !strings.Contains(plan, "by_b") {

@@ -34,7 +34,8 @@ var meaningless = map[string]string{
 	"CreateSubscriptionStmt.conninfo_location": "for errors",
 	"PublicationObjSpec.pubobjtype":            "the other fields say it",
 	"MultiAssignRef.ncolumns":                  "the columns are there themselves",
-	"NamedArgExpr.argnumber":                   "always -1 from the parser", "TypeName.typemod": "always -1 from the parser",
+	"NamedArgExpr.argnumber":                   "always -1 from the parser",
+	"TypeName.typemod":                         "always -1 from the parser",
 }
 
 const refusedAnyway = "the statement is refused later, by what it does"
