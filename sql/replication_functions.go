@@ -70,7 +70,8 @@ func init() {
 	for i, name := range []string{"get", "get_binary", "peek", "peek_binary"} {
 		consumes, data := i < 2, [...]string{"text", "bytea"}[i%2]
 		f := replicationFunction{
-			name: "pg_logical_slot_" + name + "_changes", usesSlots: true, set: true, acceptsNull: true,
+			oid: types.OID(9170 + i), name: "pg_logical_slot_" + name + "_changes",
+			usesSlots: true, set: true, acceptsNull: true,
 			parameters: "slot_name name, upto_lsn pg_lsn, upto_nchanges int4",
 			columns:    "lsn pg_lsn, xid xid, data " + data,
 			call: func(s *Session, ctx context.Context, a []types.Datum) (rowList, error) {
