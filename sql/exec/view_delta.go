@@ -30,14 +30,13 @@ type IncrementalView struct {
 	identity    []byte
 }
 
-// baseReads says how the delta query of a view reads the base tables.
+// baseReads says how the delta query of a view reads the base tables. The zero value is for ordinary reads.
 type baseReads uint8
 
 const (
-	ordinaryReads baseReads = iota
 	// validatedReads must still be valid at the commit, at every isolation level. Two transactions that each add one
 	// side of a joined row would otherwise both miss that row.
-	validatedReads
+	validatedReads baseReads = iota + 1
 	// latestReads ignore the snapshot. They are for tables whose writers are locked out.
 	latestReads
 )
