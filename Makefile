@@ -58,7 +58,7 @@ deps:
 # These targets compile quickly and share one build cache. Profile-guided optimization, debug information and the full
 # optimization of PostgreSQL's grammar, which is C, would add minutes to a first build.
 QUICK_BUILDS := backup-test run demo test long-test unit race simulation broken-rules damage-test cluster-test lint conformance
-QUICK_BUILDS += console-test monitoring-test metrics-reference
+QUICK_BUILDS += dump-test console-test monitoring-test metrics-reference
 QUICK_BUILDS += package-test manifest-test guide-test rolling-test
 $(QUICK_BUILDS): export GOFLAGS := $(shell $(GO) env GOFLAGS) -pgo=off -gcflags=all=-dwarf=false
 $(QUICK_BUILDS): export CGO_CFLAGS := -O1
@@ -83,7 +83,7 @@ background-checks:
 long-test: RACE += $(RACE_SQL)
 long-test: RACE_LONG :=
 long-test: SHORT :=
-long-test: deps unit simulation race broken-rules ## run the tests that are too slow for CI: all seeds, more race detection
+long-test: deps unit simulation race broken-rules dump-test ## run the tests that are too slow for CI: all seeds, more race detection
 
 unit: ## run the unit tests (all packages outside test/)
 	$(NODE_TEST) $(SHORT) $$($(GO) list ./... | grep -v /test/)
@@ -97,6 +97,10 @@ race:
 
 cluster-test: build ## run the tests that start real nodes
 	CAIRN_BINARY=$(CURDIR)/bin/cairn $(NODE_TEST) -count=1 $$($(GO) list ./test/... | grep -v /test/sim)
+
+.PHONY: dump-test
+dump-test: deps build ## copy each test schema by every dump format, a backup and a template; CI uses half of these ways
+	CAIRN_BINARY=$(CURDIR)/bin/cairn $(NODE_TEST) -count=1 ./test/dump -all-copies
 
 simulation: ## simulate whole clusters with faults in virtual time
 	$(TEST) $(SHORT) -count=1 ./test/sim/...

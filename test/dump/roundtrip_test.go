@@ -1,6 +1,7 @@
 package dump
 
 import (
+	"flag"
 	"fmt"
 	"os"
 	"path/filepath"
@@ -10,6 +11,8 @@ import (
 	"github.com/cairndb/cairn/test/cluster"
 )
 
+var allCopies = flag.Bool("all-copies", false, "copy each schema in every way, instead of in every second one")
+
 // TestRoundTrip checks the dump of each schema in testdata, and then that of the whole cluster.
 func TestRoundTrip(t *testing.T) {
 	t.Parallel()
@@ -18,7 +21,7 @@ func TestRoundTrip(t *testing.T) {
 		t.Fatalf("no schemas: %v", err)
 	}
 	postgres, cairn := startPostgres(t), cluster.StartSingle(t, t.TempDir()).URL()
-	for _, file := range files {
+	for i, file := range files {
 		name := strings.TrimSuffix(filepath.Base(file), ".sql")
 		t.Run(name, func(t *testing.T) {
 			script, err := os.ReadFile(file)
@@ -29,7 +32,7 @@ func TestRoundTrip(t *testing.T) {
 				psql(t, createDatabase(t, server, name), string(script))
 			}
 			checkPsql(t, inDatabase(t, postgres, name), inDatabase(t, cairn, name))
-			checkDatabase(t, postgres, cairn, name)
+			checkDatabase(t, postgres, cairn, name, i%2 == 0)
 		})
 	}
 	if !t.Failed() {
@@ -59,51 +62,51 @@ func TestIncrementalViews(t *testing.T) {
 }
 
 // checkDatabase compares the dumps of a database that both servers have, and restores Cairn's.
-func checkDatabase(t *testing.T, postgres, cairn, name string) {
+// Unless -all-copies is given, it uses either a backup and the directory format, or a template and the custom format.
+func checkDatabase(t *testing.T, postgres, cairn, name string, inDirectories bool) {
 	original := inDatabase(t, cairn, name)
 	plain := run(t, "", "pg_dump", original)
 	requireSameDump(t, "Cairn's dump differs from PostgreSQL's",
 		run(t, "", "pg_dump", inDatabase(t, postgres, name)), plain)
 
-	backups := t.TempDir()
-	for what, script := range map[string]string{
-		"a copy of the database": "CREATE DATABASE copied TEMPLATE " + name,
-		"a restored backup": job("backup('%s', database => '%s')", backups, name) +
-			job("restore('%s', into_database => 'copied')", backups),
-	} {
-		psql(t, cairn, script)
-		copied := inDatabase(t, cairn, "copied")
-		requireSameDump(t, what+" differs", plain, run(t, "", "pg_dump", copied))
+	// Even in PostgreSQL, a restored database may dump slightly differently. Compare Cairn with a restored copy.
+	reference := createDatabase(t, postgres, "copied")
+	defer psql(t, postgres, "DROP DATABASE copied")
+	psql(t, reference, plain)
+	restored := run(t, "", "pg_dump", reference)
+
+	copied := inDatabase(t, cairn, "copied")
+	check := func(what, want string) {
+		defer psql(t, cairn, "DROP DATABASE copied")
+		requireSameDump(t, what+" differs", want, run(t, "", "pg_dump", copied))
 		if problems := psql(t, copied, "SELECT * FROM cairn.check()"); problems != "" {
 			t.Errorf("%s is inconsistent:\n%s", what, problems)
 		}
-		psql(t, cairn, "DROP DATABASE copied")
 	}
+	if inDirectories || *allCopies {
+		backups, directory := t.TempDir(), filepath.Join(t.TempDir(), "dump")
+		psql(t, cairn, job("backup('%s', database => '%s')", backups, name)+
+			job("restore('%s', into_database => 'copied')", backups))
+		check("a restored backup", plain)
 
-	// Even in PostgreSQL, a restored database may dump slightly differently. Compare Cairn with a restored copy.
-	reference, restored := createDatabase(t, postgres, "restored"), createDatabase(t, cairn, "restored")
-	defer psql(t, postgres, "DROP DATABASE restored")
-	defer psql(t, cairn, "DROP DATABASE restored")
-	psql(t, reference, plain)
-	want := run(t, "", "pg_dump", reference)
-
-	directory := filepath.Join(t.TempDir(), "dump")
-	run(t, "", "pg_dump", "--format=directory", "--jobs=3", "--no-sync", "--file", directory, original)
-	run(t, "", "pg_restore", "--jobs=3", "--dbname", restored, directory)
-	requireSameDump(t, "the directory format was restored differently", want, run(t, "", "pg_dump", restored))
-
-	custom := run(t, "", "pg_dump", "--format=custom", original)
-	options := []string{"--clean", "--single-transaction", "--dbname", restored}
-	if strings.Contains(plain, "ATTACH PARTITION") {
-		// --clean tries to drop the inherited keys of partitions, which PostgreSQL refuses too.
-		psql(t, cairn, "DROP DATABASE restored")
-		createDatabase(t, cairn, "restored")
-		options = options[1:]
+		run(t, "", "pg_dump", "--format=directory", "--jobs=3", "--no-sync", "--file", directory, original)
+		run(t, "", "pg_restore", "--jobs=3", "--dbname", createDatabase(t, cairn, "copied"), directory)
+		check("a restored dump in the directory format", restored)
 	}
-	run(t, custom, "pg_restore", options...)
-	requireSameDump(t, "the custom format was restored differently", want, run(t, "", "pg_dump", restored))
-	if problems := psql(t, restored, "SELECT * FROM cairn.check()"); problems != "" {
-		t.Errorf("the restored database is inconsistent:\n%s", problems)
+	if !inDirectories || *allCopies {
+		psql(t, cairn, "CREATE DATABASE copied TEMPLATE "+name)
+		check("a copy of the database", plain)
+
+		options := []string{"--single-transaction", "--dbname", copied}
+		if strings.Contains(plain, "ATTACH PARTITION") {
+			// --clean tries to drop the inherited keys of partitions, which PostgreSQL refuses too.
+			createDatabase(t, cairn, "copied")
+		} else {
+			psql(t, cairn, "CREATE DATABASE copied TEMPLATE "+name)
+			options = append(options, "--clean")
+		}
+		run(t, run(t, "", "pg_dump", "--format=custom", original), "pg_restore", options...)
+		check("a restored dump in the custom format", restored)
 	}
 }
 
