@@ -4,8 +4,6 @@ import (
 	"context"
 	"time"
 
-	"github.com/prometheus/client_golang/prometheus"
-
 	"github.com/cairndb/cairn/sql/backup"
 	"github.com/cairndb/cairn/txn"
 )
@@ -15,14 +13,9 @@ const scheduleCheckInterval = 5 * time.Second
 // watchBackupSchedules exports the state of the cluster's backup schedules. It reads them in the background, because
 // /metrics must answer without a quorum. The metrics do not name the schedules, because they need no login.
 func (n *Node) watchBackupSchedules() {
-	gauge := func(name, help string) prometheus.Gauge {
-		g := prometheus.NewGauge(prometheus.GaugeOpts{Name: name, Help: help})
-		n.web.registry.MustRegister(g)
-		return g
-	}
-	total := gauge("cairn_backup_schedules", "Backup schedules of the cluster. All nodes report the same ones.")
-	failing := gauge("cairn_backup_schedules_failing", "Backup schedules whose last run failed or was canceled.")
-	overdue := gauge("cairn_backup_schedules_overdue", "Backup schedules whose next run is due but has not started.")
+	total := n.gauge("cairn_backup_schedules", "Backup schedules of the cluster. All nodes report the same ones.")
+	failing := n.gauge("cairn_backup_schedules_failing", "Backup schedules whose last run failed or was canceled.")
+	overdue := n.gauge("cairn_backup_schedules_overdue", "Backup schedules whose next run is due but has not started.")
 	n.run(func() {
 		var schedules []backup.Schedule
 		for pause(n.running, n.clock.InStep(scheduleCheckInterval)) {

@@ -177,3 +177,10 @@ func (c queueCollector) Collect(to chan<- prometheus.Metric) {
 		to <- prometheus.MustNewConstMetric(queueFailed, prometheus.CounterValue, float64(q.Failed), q.Name)
 	}
 }
+
+// gauge registers a gauge whose value the caller sets.
+func (n *Node) gauge(name, help string) prometheus.Gauge {
+	g := prometheus.NewGauge(prometheus.GaugeOpts{Name: name, Help: help})
+	n.web.registry.MustRegister(g)
+	return g
+}

@@ -16,18 +16,13 @@ const streamCheckInterval = 5 * time.Second
 // watchChangeStreams exports the state of the cluster's changefeeds and replication slots. Like watchBackupSchedules,
 // it reads them in the background and does not name them.
 func (n *Node) watchChangeStreams() {
-	gauge := func(name, help string) prometheus.Gauge {
-		g := prometheus.NewGauge(prometheus.GaugeOpts{Name: name, Help: help})
-		n.web.registry.MustRegister(g)
-		return g
-	}
-	feeds := gauge("cairn_changefeeds", "Changefeeds of the cluster that have not ended. All nodes report the same.")
-	failing := gauge("cairn_changefeeds_failing",
+	feeds := n.gauge("cairn_changefeeds", "Changefeeds of the cluster that have not ended. All nodes report the same.")
+	failing := n.gauge("cairn_changefeeds_failing",
 		"Changefeeds that are retrying after an error, such as of their sink.")
-	feedLag := gauge("cairn_changefeed_max_lag_seconds", "Age of the oldest checkpoint of any changefeed.")
-	slots := gauge("cairn_replication_slots", "Replication slots of the cluster. All nodes report the same.")
-	inactive := gauge("cairn_replication_slots_inactive", "Replication slots that no session is using.")
-	slotLag := gauge("cairn_replication_slot_max_lag_seconds", "Age of the oldest confirmed position of any slot.")
+	feedLag := n.gauge("cairn_changefeed_max_lag_seconds", "Age of the oldest checkpoint of any changefeed.")
+	slots := n.gauge("cairn_replication_slots", "Replication slots of the cluster. All nodes report the same.")
+	inactive := n.gauge("cairn_replication_slots_inactive", "Replication slots that no session is using.")
+	slotLag := n.gauge("cairn_replication_slot_max_lag_seconds", "Age of the oldest confirmed position of any slot.")
 	n.countChangefeedOutput()
 	n.run(func() {
 		var statuses []changefeed.Status
@@ -38,24 +33,24 @@ func (n *Node) watchChangeStreams() {
 				statuses, all = s, a
 			}
 			now := time.Unix(0, n.clock.PhysicalNow())
-			var lags [2]time.Duration
-			var troubled [2]float64
+			var maxFeedLag, maxSlotLag time.Duration
+			var failingFeeds, inactiveSlots float64
 			for _, s := range statuses {
-				if lags[0] = max(lags[0], s.Lag(now)); s.Problem != "" {
-					troubled[0]++
+				if maxFeedLag = max(maxFeedLag, s.Lag(now)); s.Problem != "" {
+					failingFeeds++
 				}
 			}
 			for _, slot := range all {
-				if lags[1] = max(lags[1], now.Sub(slot.Confirmed.Timestamp().Time())); slot.PID == 0 {
-					troubled[1]++
+				if maxSlotLag = max(maxSlotLag, now.Sub(slot.Confirmed.Timestamp().Time())); slot.PID == 0 {
+					inactiveSlots++
 				}
 			}
 			feeds.Set(float64(len(statuses)))
-			failing.Set(troubled[0])
-			feedLag.Set(lags[0].Seconds())
+			failing.Set(failingFeeds)
+			feedLag.Set(maxFeedLag.Seconds())
 			slots.Set(float64(len(all)))
-			inactive.Set(troubled[1])
-			slotLag.Set(lags[1].Seconds())
+			inactive.Set(inactiveSlots)
+			slotLag.Set(maxSlotLag.Seconds())
 		}
 	})
 }

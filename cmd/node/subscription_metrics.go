@@ -31,14 +31,10 @@ func (n *Node) watchSubscriptions() {
 		func(s *subscription.Service) *atomic.Int64 { return &s.Conflicts })
 	counter("cairn_subscription_errors_total", "Failures of this node's subscription workers.",
 		func(s *subscription.Service) *atomic.Int64 { return &s.Errors })
-	gauge := func(name, help string) prometheus.Gauge {
-		g := prometheus.NewGauge(prometheus.GaugeOpts{Name: name, Help: help})
-		n.web.registry.MustRegister(g)
-		return g
-	}
-	total := gauge("cairn_subscriptions", "Enabled subscriptions of the cluster. All nodes report the same ones.")
-	failing := gauge("cairn_subscriptions_failing", "Enabled subscriptions whose last attempt has failed.")
-	lag := gauge("cairn_subscription_lag_seconds", "The longest time by which a subscription is behind its publisher.")
+	total := n.gauge("cairn_subscriptions", "Enabled subscriptions of the cluster. All nodes report the same ones.")
+	failing := n.gauge("cairn_subscriptions_failing", "Enabled subscriptions whose last attempt has failed.")
+	lag := n.gauge("cairn_subscription_lag_seconds",
+		"The longest time by which a subscription is behind its publisher.")
 	n.run(func() {
 		var states []subscription.State
 		for pause(n.running, n.clock.InStep(subscriptionCheckInterval)) {
