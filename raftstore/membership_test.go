@@ -381,3 +381,43 @@ func TestNewReplicasDoWithoutTheFirstAfterACrashOfAll(t *testing.T) {
 		}
 	})
 }
+
+// In this test a replica is offline while all the other members are replaced. It knows none of the new ones, but must
+// follow their leader, or vote for one of them if the leader has died.
+func TestLaggingReplicaRespondsToUnknownMembers(t *testing.T) {
+	for _, leaderDies := range []bool{false, true} {
+		t.Run(fmt.Sprint("leader dies=", leaderDies), func(t *testing.T) {
+			synctest.Test(t, func(t *testing.T) {
+				net := newNetwork(1)
+				machines := newMachines(t, net, 5)
+				replicate(t, machines[:3], 1)
+				awaitMembers(t, machines, 1, []kvpb.StoreID{1, 2, 3})
+				r := holder(t, machines, 1)
+				followers := others(machines[:3], r)
+				lagging, old := followers[0], []*machine{followers[1], machineOf(machines, r)}
+				lagging.stop()
+				err := r.ChangeReplicas(t.Context(), []kvpb.ReplicaTarget{target(machines[3]), target(machines[4])},
+					[]kvpb.StoreID{old[0].id, old[1].id})
+				if err != nil {
+					t.Fatal(err)
+				}
+				running := machines[3:]
+				awaitMembers(t, running, 1, []kvpb.StoreID{lagging.id, 4, 5})
+				for _, m := range old {
+					m.stop()
+				}
+				if leader := holder(t, running, 1); leaderDies {
+					machineOf(running, leader).stop()
+					running = others(running, leader)
+				}
+				lagging.start()
+				running = append(slices.Clone(running), lagging)
+				defer stopMachines(running, net)
+				if err := put(holder(t, running, 1), "key", "value"); err != nil {
+					t.Fatal(err)
+				}
+				waitEqual(t, running, "key", "value")
+			})
+		})
+	}
+}

@@ -178,6 +178,7 @@ func (r *Replica) processRawNode() (more bool, err error) {
 			r.mu.Unlock()
 			return false, r.store.Engines.MarkDamaged(lost)
 		}
+		r.noteSenderLocked(m.From)
 		if r.filterMessageLocked(m) {
 			r.step(m.Raft)
 		}

@@ -4,6 +4,7 @@ import (
 	"encoding/binary"
 	"errors"
 	"fmt"
+	"slices"
 	"sync"
 	"sync/atomic"
 
@@ -78,6 +79,8 @@ type raftState struct {
 	// log is set once. Only its content needs the mutex.
 	log   *raftLog
 	inbox []Message
+	// newcomers are the senders of messages that are newer than the descriptor. See noteSenderLocked.
+	newcomers []kvpb.ReplicaDescriptor
 	// written is the last index that was handed to the log writer.
 	written   uint64
 	hardState hardState
@@ -342,7 +345,7 @@ func (r *Replica) step(m *raftpb.Message) {
 
 // appendOutgoingLocked addresses a Raft message, fills in its envelope and appends it to out.
 func (r *Replica) appendOutgoingLocked(out []Message, m *raftpb.Message) []Message {
-	if to, ok := replicaByID(r.Descriptor(), kvpb.ReplicaID(m.GetTo())); ok {
+	if to, ok := r.addressLocked(kvpb.ReplicaID(m.GetTo())); ok {
 		e := envelope{FortifyEpoch: r.fortifyLocked(m)}
 		if m.GetType() == raftpb.MsgHeartbeatResp {
 			e.Applied = r.view.Load().index
@@ -350,6 +353,32 @@ func (r *Replica) appendOutgoingLocked(out []Message, m *raftpb.Message) []Messa
 		out = append(out, Message{Range: r.id, To: to, Raft: m, envelope: e})
 	}
 	return out
+}
+
+// addressLocked returns the store of another replica, or false if it is unknown or has been removed.
+func (r *Replica) addressLocked(id kvpb.ReplicaID) (kvpb.ReplicaDescriptor, bool) {
+	if m, ok := replicaByID(r.Descriptor(), id); ok {
+		return m, true
+	}
+	for _, m := range r.mu.newcomers {
+		if m.Replica == id {
+			return m, true
+		}
+	}
+	return kvpb.ReplicaDescriptor{}, false
+}
+
+// noteSenderLocked remembers the sender of a message if it joined the range in a change that this replica has not
+// applied yet. The replica must be able to respond to it, because it may be the leader that brings that change, or a
+// candidate that needs this replica's vote.
+func (r *Replica) noteSenderLocked(from kvpb.ReplicaDescriptor) {
+	next := r.Descriptor().NextReplicaID
+	r.mu.newcomers = slices.DeleteFunc(r.mu.newcomers, func(m kvpb.ReplicaDescriptor) bool {
+		return m.Replica < next || m.Replica == from.Replica
+	})
+	if from.Replica >= next {
+		r.mu.newcomers = append(r.mu.newcomers, from)
+	}
 }
 
 // leaderChangedLocked records a change of leader that a Ready has reported.
