@@ -22,6 +22,12 @@ func newCachedRange(d *kvpb.RangeDescriptor, leaseholder kvpb.ReplicaDescriptor)
 	return r
 }
 
+// hasDescriptorOf reports whether two entries have the same generation of the same range. other may be nil.
+func (r *cachedRange) hasDescriptorOf(other *cachedRange) bool {
+	return other != nil && other.descriptor.Range == r.descriptor.Range &&
+		other.descriptor.Generation == r.descriptor.Generation
+}
+
 // keyHead is the first 16 bytes of a key, padded with zeroes. If the heads of two keys differ, they sort as the keys
 // do.
 type keyHead struct{ high, low uint64 }
@@ -137,11 +143,12 @@ func (c *rangeCache) replaceLocked(from, to int, with ...rangeEntry) {
 	}
 }
 
-// evict removes an entry unless it has been replaced in the meantime.
+// evict removes an entry unless another descriptor has replaced it in the meantime. A change of the leaseholder does
+// not count, because an outdated replica that keeps naming one would otherwise keep its descriptor in the cache.
 func (c *rangeCache) evict(r *cachedRange) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	if i, now := c.lookupLocked(r.descriptor.Start); now == r {
+	if i, now := c.lookupLocked(r.descriptor.Start); r.hasDescriptorOf(now) {
 		c.replaceLocked(i, i+1)
 	}
 }
@@ -152,8 +159,7 @@ func (c *rangeCache) setLeaseholder(r *cachedRange, leaseholder kvpb.ReplicaDesc
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	i, now := c.lookupLocked(r.descriptor.Start)
-	if now == nil || now.descriptor.Range != r.descriptor.Range ||
-		now.descriptor.Generation != r.descriptor.Generation {
+	if !r.hasDescriptorOf(now) {
 		return r
 	}
 	if now.leaseholder != leaseholder {

@@ -683,3 +683,28 @@ func TestReverseScanAfterUnpublishedSplit(t *testing.T) {
 		t.Errorf("the scan finds %s", got)
 	}
 }
+
+// In this test the router knows only the former nodes of a range. One of them has an outdated replica, which responds
+// with its own descriptor. The router must look the range up again.
+func TestOutdatedReplicaDoesNotPinItsDescriptor(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		c := newFakeCluster("\x04m")
+		r, moved := c.router(1), c.ranges[1]
+		outdated := moved.descriptor
+		r.Learn(kvpb.RangeInfo{Descriptor: outdated})
+		moved.descriptor.Generation++
+		moved.descriptor.Replicas = []kvpb.ReplicaDescriptor{{Node: 4, Store: 4, Replica: 4}}
+		moved.leaseholder = 4
+		c.publish(&moved.descriptor)
+		c.fail = func(node kvpb.NodeID, b *kvpb.BatchRequest) error {
+			if b.Range != outdated.Range || node == 4 {
+				return nil
+			}
+			return &kvpb.Error{Detail: &kvpb.NotLeaseholderError{Descriptor: outdated}}
+		}
+		get := kvpb.Request{Kind: kvpb.Get, Key: []byte("\x04z")}
+		if _, err := r.Send(t.Context(), &kvpb.BatchRequest{Requests: []kvpb.Request{get}}); err != nil {
+			t.Fatal(err)
+		}
+	})
+}

@@ -162,6 +162,9 @@ func run(t *testing.T, s Scenario, seed uint64, record *record) Statistics {
 			t.Fatalf("seed %d: %s: the cluster did not recover after all faults were healed: %v", seed, w.Name(), err)
 		}
 	}
+	if !s.MayStop {
+		c.Await("all nodes serve and all replicas have caught up", c.IsCaughtUp)
+	}
 	for _, w := range workloads {
 		statistics.Operations[w.Name()] = w.Operations()
 		if s.Unchecked {

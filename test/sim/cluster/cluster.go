@@ -20,6 +20,7 @@ import (
 	"errors"
 	"fmt"
 	"log/slog"
+	"math"
 	"math/rand/v2"
 	"os"
 	"slices"
@@ -250,6 +251,34 @@ func (c *Cluster) Ranges(ctx context.Context) ([]kvpb.RangeDescriptor, error) {
 		}
 	}
 	return all, nil
+}
+
+// IsCaughtUp reports whether every machine that has not been removed serves, and whether the replicas on those machines
+// have applied the descriptors in the range directory.
+func (c *Cluster) IsCaughtUp(ctx context.Context) bool {
+	ranges, err := c.Ranges(ctx)
+	if err != nil {
+		return false
+	}
+	for _, m := range c.Machines() {
+		n := m.Node()
+		if m.Removed() {
+			continue
+		}
+		if n == nil {
+			return false
+		}
+		applied := map[kvpb.RangeID]int64{}
+		for _, status := range n.Server().ReplicaStatuses(nil, math.MaxInt32) {
+			applied[status.Descriptor.Range] = int64(status.Descriptor.Generation)
+		}
+		for _, d := range ranges {
+			if _, member := d.ReplicaOn(kvpb.StoreID(n.ID())); member && applied[d.Range] < int64(d.Generation) {
+				return false
+			}
+		}
+	}
+	return true
 }
 
 // IsReplicatedOn reports whether every range has a voter on each of the machines and no other replica.
