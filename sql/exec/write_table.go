@@ -9,6 +9,7 @@ import (
 	"github.com/cairndb/cairn/kv/kvpb"
 	"github.com/cairndb/cairn/sql/access"
 	"github.com/cairndb/cairn/sql/catalog"
+	"github.com/cairndb/cairn/sql/pgerror"
 	"github.com/cairndb/cairn/sql/plan"
 	"github.com/cairndb/cairn/sql/rowenc"
 	"github.com/cairndb/cairn/sql/types"
@@ -526,9 +527,14 @@ func (w *tableWriter) sendBatch(ctx context.Context) error {
 			w.batch.DeferredChecks = append(w.batch.DeferredChecks, c.request)
 		}
 	}
-	_, err := w.rt.send(ctx, &w.batch)
+	hidden, err := w.hidesSnapshotRow(ctx)
 	if err != nil {
+		return err
+	}
+	if _, err = w.rt.send(ctx, &w.batch); err != nil {
 		err = w.explain(ctx, err)
+	} else if hidden {
+		err = pgerror.New(pgerror.SerializationFailure, "could not serialize access due to concurrent delete")
 	}
 	w.batch.Requests, w.checks, w.values, w.bytes = w.batch.Requests[:0], w.checks[:0], w.values[:0], 0
 	w.account.release()

@@ -125,6 +125,27 @@ func TestWritersOfOtherJoinedRows(t *testing.T) {
 	compareAll(t, c)
 }
 
+// TestKeyDeletedAfterTheSnapshot adds a key that is free now but taken in the transaction's snapshot. The views would
+// show both rows to that transaction.
+func TestKeyDeletedAfterTheSnapshot(t *testing.T) {
+	n, c := shop(t)
+	old := n.Connect(t, "")
+	for _, write := range []string{
+		"INSERT INTO orders VALUES (9, 1, 7)",
+		"INSERT INTO orders VALUES (9, 1, 7) ON CONFLICT (id) DO UPDATE SET amount = 7",
+		"UPDATE orders SET id = 9 WHERE id = 1",
+	} {
+		run(t, c, "INSERT INTO orders VALUES (9, 2, 5)")
+		run(t, old, "BEGIN ISOLATION LEVEL REPEATABLE READ; SELECT 1")
+		run(t, c, "DELETE FROM orders WHERE id = 9")
+		sqltest.Script(t, old, write+" -> 40001\nROLLBACK -> ROLLBACK")
+	}
+	sqltest.Script(t, old, `BEGIN ISOLATION LEVEL REPEATABLE READ; DELETE FROM orders WHERE id = 1 -> DELETE 1
+		UPDATE orders SET id = id - 1 WHERE id IN (2, 3) -> UPDATE 2
+		INSERT INTO orders VALUES (1, 1, 1) -> 23505
+		ROLLBACK -> ROLLBACK`)
+}
+
 // TestOlderSnapshots reads and writes in transactions that began before a view was created, refreshed or truncated.
 func TestOlderSnapshots(t *testing.T) {
 	n, c := shop(t)
