@@ -6,7 +6,7 @@ import (
 	"testing"
 	"testing/synctest"
 
-	"github.com/cairndb/cairn/test/crashfs"
+	"github.com/cairndb/cairn/cmd/sim/crashfs"
 )
 
 // TestPanicOfAClientStopsTheStore checks that a panic on a client's goroutine during Raft processing stops the store,

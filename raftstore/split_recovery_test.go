@@ -10,8 +10,8 @@ import (
 	"github.com/cockroachdb/pebble/v2/vfs"
 	"github.com/cockroachdb/pebble/v2/vfs/errorfs"
 
+	"github.com/cairndb/cairn/cmd/sim/crashfs"
 	"github.com/cairndb/cairn/kv/kvpb"
-	"github.com/cairndb/cairn/test/crashfs"
 	"github.com/cairndb/cairn/txn/hlc"
 )
 

@@ -8,8 +8,8 @@ import (
 
 	"github.com/cockroachdb/pebble/v2/vfs"
 
+	"github.com/cairndb/cairn/cmd/sim/crashfs"
 	"github.com/cairndb/cairn/kv/kvpb"
-	"github.com/cairndb/cairn/test/crashfs"
 )
 
 // benchServer is one node whose disk is memory, with rows.

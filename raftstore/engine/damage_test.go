@@ -17,9 +17,9 @@ import (
 	"github.com/cockroachdb/pebble/v2/vfs"
 	"github.com/cockroachdb/pebble/v2/vfs/errorfs"
 
+	"github.com/cairndb/cairn/cmd/sim/crashfs"
+	"github.com/cairndb/cairn/cmd/sim/damage"
 	"github.com/cairndb/cairn/raftstore/engine"
-	"github.com/cairndb/cairn/test/crashfs"
-	"github.com/cairndb/cairn/test/damage"
 )
 
 func must(t *testing.T, err error) {

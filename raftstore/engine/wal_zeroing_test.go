@@ -8,7 +8,7 @@ import (
 	"github.com/cockroachdb/pebble/v2"
 	"github.com/cockroachdb/pebble/v2/vfs"
 
-	"github.com/cairndb/cairn/test/crashfs"
+	"github.com/cairndb/cairn/cmd/sim/crashfs"
 )
 
 func TestSmallWritesRarelyMakeALogGrow(t *testing.T) {

@@ -18,7 +18,7 @@ import (
 	"github.com/cockroachdb/pebble/v2/vfs"
 	"github.com/jackc/pgx/v5"
 
-	"github.com/cairndb/cairn/test/damage"
+	"github.com/cairndb/cairn/cmd/sim/damage"
 )
 
 var allDamage = flag.Bool("all-damage", false, "damage every kind of file in a store in every way")

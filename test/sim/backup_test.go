@@ -8,9 +8,9 @@ import (
 
 	"github.com/jackc/pgx/v5"
 
+	"github.com/cairndb/cairn/cmd/sim/cluster"
 	"github.com/cairndb/cairn/kv/keys"
 	"github.com/cairndb/cairn/kv/kvpb"
-	"github.com/cairndb/cairn/test/sim/cluster"
 	"github.com/cairndb/cairn/test/sim/workload"
 	"github.com/cairndb/cairn/test/sqltest"
 	"github.com/cairndb/cairn/txn"

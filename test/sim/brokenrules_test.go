@@ -13,8 +13,8 @@ import (
 	"testing"
 	"time"
 
+	"github.com/cairndb/cairn/cmd/sim/nemesis"
 	"github.com/cairndb/cairn/kv/faultinject"
-	"github.com/cairndb/cairn/test/sim/nemesis"
 	"github.com/cairndb/cairn/test/sim/workload"
 )
 

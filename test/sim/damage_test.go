@@ -17,13 +17,13 @@ import (
 	"github.com/cockroachdb/pebble/v2/vfs"
 
 	"github.com/cairndb/cairn/cmd/node"
+	"github.com/cairndb/cairn/cmd/sim/cluster"
+	"github.com/cairndb/cairn/cmd/sim/crashfs"
+	"github.com/cairndb/cairn/cmd/sim/damage"
+	"github.com/cairndb/cairn/cmd/sim/nemesis"
 	"github.com/cairndb/cairn/kv/keys"
 	"github.com/cairndb/cairn/kv/kvpb"
 	"github.com/cairndb/cairn/raftstore/engine"
-	"github.com/cairndb/cairn/test/crashfs"
-	"github.com/cairndb/cairn/test/damage"
-	"github.com/cairndb/cairn/test/sim/cluster"
-	"github.com/cairndb/cairn/test/sim/nemesis"
 	"github.com/cairndb/cairn/txn"
 )
 

@@ -10,8 +10,8 @@ import (
 	"github.com/jackc/pgx/v5"
 
 	"github.com/cairndb/cairn/cmd/node"
-	"github.com/cairndb/cairn/test/sim/cluster"
-	"github.com/cairndb/cairn/test/sim/network"
+	"github.com/cairndb/cairn/cmd/sim/cluster"
+	"github.com/cairndb/cairn/cmd/sim/network"
 	"github.com/cairndb/cairn/test/sim/workload"
 	"github.com/cairndb/cairn/test/sqltest"
 )

@@ -11,7 +11,7 @@ import (
 	"testing"
 	"time"
 
-	"github.com/cairndb/cairn/test/sim/nemesis"
+	"github.com/cairndb/cairn/cmd/sim/nemesis"
 )
 
 // recordDir receives the records, relative to this package's directory.

@@ -10,12 +10,12 @@ import (
 	"time"
 
 	"github.com/cairndb/cairn/cmd/node"
+	"github.com/cairndb/cairn/cmd/sim/cluster"
+	"github.com/cairndb/cairn/cmd/sim/crashfs"
+	"github.com/cairndb/cairn/cmd/sim/damage"
 	"github.com/cairndb/cairn/kv/keys"
 	"github.com/cairndb/cairn/kv/kvpb"
 	"github.com/cairndb/cairn/raftstore"
-	"github.com/cairndb/cairn/test/crashfs"
-	"github.com/cairndb/cairn/test/damage"
-	"github.com/cairndb/cairn/test/sim/cluster"
 )
 
 // planRecovery waits until the recovery plan lists the expected number of lost nodes.

@@ -12,8 +12,8 @@ import (
 	"time"
 
 	"github.com/cairndb/cairn/cmd/node"
-	"github.com/cairndb/cairn/test/sim/cluster"
-	"github.com/cairndb/cairn/test/sim/network"
+	"github.com/cairndb/cairn/cmd/sim/cluster"
+	"github.com/cairndb/cairn/cmd/sim/network"
 )
 
 // roundTripCases are kinds of statements with the most round trips between nodes that each may take: with the leases on

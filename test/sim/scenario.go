@@ -28,8 +28,8 @@ import (
 	"testing/synctest"
 	"time"
 
-	"github.com/cairndb/cairn/test/sim/cluster"
-	"github.com/cairndb/cairn/test/sim/nemesis"
+	"github.com/cairndb/cairn/cmd/sim/cluster"
+	"github.com/cairndb/cairn/cmd/sim/nemesis"
 	"github.com/cairndb/cairn/test/sim/workload"
 )
 

@@ -9,9 +9,9 @@ import (
 	"testing/synctest"
 	"time"
 
+	"github.com/cairndb/cairn/cmd/sim/cluster"
 	"github.com/cairndb/cairn/kv/keys"
 	"github.com/cairndb/cairn/kv/kvpb"
-	"github.com/cairndb/cairn/test/sim/cluster"
 	"github.com/cairndb/cairn/txn/hlc"
 	"github.com/cairndb/cairn/txn/rangefeed"
 )

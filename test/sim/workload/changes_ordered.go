@@ -9,13 +9,13 @@ import (
 	"sync/atomic"
 	"time"
 
+	"github.com/cairndb/cairn/cmd/sim/cluster"
 	"github.com/cairndb/cairn/sql/catalog"
 	"github.com/cairndb/cairn/sql/changefeed"
 	"github.com/cairndb/cairn/sql/rowenc"
 	"github.com/cairndb/cairn/sql/rowfeed"
 	"github.com/cairndb/cairn/sql/types"
 	"github.com/cairndb/cairn/test/sim/check"
-	"github.com/cairndb/cairn/test/sim/cluster"
 	"github.com/cairndb/cairn/txn"
 	"github.com/cairndb/cairn/txn/hlc"
 )

@@ -9,9 +9,9 @@ import (
 	"sync/atomic"
 	"time"
 
+	"github.com/cairndb/cairn/cmd/sim/cluster"
 	"github.com/cairndb/cairn/kv/kvpb"
 	"github.com/cairndb/cairn/test/sim/check"
-	"github.com/cairndb/cairn/test/sim/cluster"
 	"github.com/cairndb/cairn/txn"
 )
 

@@ -12,9 +12,9 @@ import (
 
 	"github.com/jackc/pgx/v5"
 
+	"github.com/cairndb/cairn/cmd/sim/cluster"
 	"github.com/cairndb/cairn/kv/keys"
 	"github.com/cairndb/cairn/test/sim/check"
-	"github.com/cairndb/cairn/test/sim/cluster"
 )
 
 // Notifications is a workload of transactions that insert a row and notify. Each node has one listener that stays as

@@ -13,8 +13,8 @@ import (
 	"github.com/jackc/pgx/v5"
 	"github.com/jackc/pgx/v5/pgconn"
 
+	"github.com/cairndb/cairn/cmd/sim/cluster"
 	"github.com/cairndb/cairn/test/sim/check"
-	"github.com/cairndb/cairn/test/sim/cluster"
 )
 
 // ClientHost is the network host of the SQL clients.

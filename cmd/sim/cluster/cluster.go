@@ -29,10 +29,10 @@ import (
 	"time"
 
 	"github.com/cairndb/cairn/cmd/node"
+	"github.com/cairndb/cairn/cmd/sim/network"
 	kvcluster "github.com/cairndb/cairn/kv/cluster"
 	"github.com/cairndb/cairn/kv/keys"
 	"github.com/cairndb/cairn/kv/kvpb"
-	"github.com/cairndb/cairn/test/sim/network"
 )
 
 // MaxOffset is the --max-offset of the simulated nodes.

@@ -14,10 +14,10 @@ import (
 
 	"github.com/cockroachdb/pebble/v2/vfs"
 
+	"github.com/cairndb/cairn/cmd/sim/cluster"
+	"github.com/cairndb/cairn/cmd/sim/damage"
+	"github.com/cairndb/cairn/cmd/sim/network"
 	"github.com/cairndb/cairn/kv/kvpb"
-	"github.com/cairndb/cairn/test/damage"
-	"github.com/cairndb/cairn/test/sim/cluster"
-	"github.com/cairndb/cairn/test/sim/network"
 )
 
 // Fault is a kind of fault. Its value is its name in statistics.

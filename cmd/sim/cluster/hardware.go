@@ -13,7 +13,7 @@ import (
 	"github.com/cockroachdb/pebble/v2/vfs"
 	"github.com/cockroachdb/pebble/v2/vfs/errorfs"
 
-	"github.com/cairndb/cairn/test/crashfs"
+	"github.com/cairndb/cairn/cmd/sim/crashfs"
 )
 
 // clock is a machine's physical clock: virtual time plus an offset and a drift. It can jump in both directions.

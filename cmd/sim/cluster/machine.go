@@ -9,9 +9,9 @@ import (
 	"time"
 
 	"github.com/cairndb/cairn/cmd/node"
+	"github.com/cairndb/cairn/cmd/sim/network"
 	"github.com/cairndb/cairn/kv/kvpb"
 	"github.com/cairndb/cairn/raftstore"
-	"github.com/cairndb/cairn/test/sim/network"
 	"github.com/cairndb/cairn/txn"
 )
 
