@@ -165,6 +165,14 @@ func (n *Node) handleExchange(_ context.Context, r *cluster.ExchangeRequest) (*c
 	}
 	answer := n.directory.Answer(r)
 	answer.Clock = n.clock.PhysicalNow()
+	// A node sends its first heartbeat as soon as its store accepts replicas.
+	if r.From.Heartbeat == 1 {
+		select {
+		case <-n.hasRanges:
+			n.kv.NoticeNewStore()
+		default:
+		}
+	}
 	return answer, nil
 }
 

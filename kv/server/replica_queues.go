@@ -113,6 +113,18 @@ func (q *queues) takeNoticed() map[kvpb.RangeID]struct{} {
 	return taken
 }
 
+// NoticeNewStore makes the store consider its ranges that have few replicas, because another store has just become able
+// to take some. A new cluster thus replicates its data without waiting for the scanner, which finds the ranges beyond
+// the first scanChunk. It is safe for concurrent use.
+func (s *Server) NoticeNewStore() {
+	s.placement.invalidate()
+	for _, raft := range s.store.ReplicasFrom(nil, scanChunk) {
+		if d := raft.Descriptor(); len(d.Replicas) < allocator.DefaultReplicationFactor {
+			s.queues.notice(d.Range)
+		}
+	}
+}
+
 // forget drops all state of a removed range.
 func (q *queues) forget(id kvpb.RangeID) {
 	for _, w := range q.all() {
