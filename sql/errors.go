@@ -25,8 +25,7 @@ func clientError(err error) *pgerror.Error {
 		return pgerror.New(pgerror.LockNotAvailable, "could not obtain lock on row")
 	}
 	if e, ok := errors.AsType[*kvpb.AmbiguousResultError](err); ok {
-		return pgerror.New(pgerror.StatementCompletionUnknown, "it is not known whether the transaction was committed").
-			WithDetail("%s", e.Cause).WithHint("Check whether its changes are visible before you retry it.")
+		return completionUnknown().WithDetail("%s", e.Cause)
 	}
 	if e, ok := errors.AsType[*kvpb.StoreFullError](err); ok {
 		return pgerror.New(pgerror.DiskFull, "could not write: no space left on device").
@@ -122,6 +121,12 @@ func conflicting(t kvpb.TxnMeta) string {
 		return ""
 	}
 	return fmt.Sprintf(" The conflicting transaction is %s on node %d.", t.ID.Short(), t.Gateway)
+}
+
+// completionUnknown returns the error for a commit whose outcome is unknown.
+func completionUnknown() *pgerror.Error {
+	return pgerror.New(pgerror.StatementCompletionUnknown, "it is not known whether the transaction was committed").
+		WithHint("Check whether its changes are visible before you retry it.")
 }
 
 // isAmbiguous reports whether the outcome of a commit is unknown.

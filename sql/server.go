@@ -85,6 +85,9 @@ type Config struct {
 	// ObserveStatement and ObserveTransaction receive the duration of each statement and transaction in seconds. They
 	// must be safe for concurrent use, and may be nil.
 	ObserveStatement, ObserveTransaction func(seconds float64)
+	// TakeCommitFault reports whether a client's commit must fail with the given fault, and if so counts the fault as
+	// injected. It must be safe for concurrent use. It is nil except in tests.
+	TakeCommitFault func(CommitFault) bool
 }
 
 // Server is the SQL layer of a node. It owns the sessions and the state that they share, such as the statement cache

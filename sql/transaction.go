@@ -161,6 +161,9 @@ func (s *Session) publishLocks() {
 // commit commits the transaction. After an error the transaction is still open, and the caller must retry it or roll it
 // back.
 func (s *Session) commit(ctx context.Context) error {
+	if s.server.config.TakeCommitFault != nil && !s.isBackground() {
+		return s.commitWithFaults(ctx)
+	}
 	return s.commitBy(ctx, s.commitWithNotifications)
 }
 

@@ -17,6 +17,7 @@ import (
 	"github.com/cairndb/cairn/kv/rpc"
 	"github.com/cairndb/cairn/kv/version"
 	"github.com/cairndb/cairn/raftstore"
+	"github.com/cairndb/cairn/sql"
 	"github.com/cairndb/cairn/txn/hlc"
 )
 
@@ -76,6 +77,8 @@ type Config struct {
 	Dial   rpc.DialFunc
 	// Transport, if set, wraps the Raft transport. Simulations use it to drop, duplicate and reorder messages.
 	Transport func(raftstore.Transport) raftstore.Transport
+	// TakeCommitFault is as in sql.Config.
+	TakeCommitFault func(sql.CommitFault) bool
 }
 
 // DefaultConfig returns the defaults.

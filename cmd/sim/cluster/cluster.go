@@ -25,6 +25,7 @@ import (
 	"os"
 	"slices"
 	"sync"
+	"sync/atomic"
 	"testing"
 	"time"
 
@@ -44,15 +45,20 @@ type Options struct {
 	Seed  uint64
 	// Skewed gives each clock a random offset below MaxOffset.
 	Skewed bool
-	// MayStop allows nodes to stop themselves because of their clock or disk. Otherwise that fails the test.
+	// MayStop allows nodes to stop themselves because of their clock or disk. Otherwise that is reported.
 	MayStop bool
+	// RealTime is for a cluster outside a synctest bubble. Its network has no delays. Configure may give its nodes
+	// file systems of their own, on which a crash loses no writes, like the death of a process.
+	RealTime bool
 	// Configure, if set, adjusts the configuration of a node before each start. Machines are numbered from 0.
 	Configure func(machine int, c *node.Config)
 }
 
 // Cluster is a simulated cluster. Its methods are not safe for concurrent use unless their comments say so.
 type Cluster struct {
-	t       testing.TB
+	t       testing.TB // nil unless Start has created the cluster
+	report  func(error)
+	mayStop atomic.Bool
 	options Options
 	Network *network.Network
 
@@ -70,17 +76,31 @@ type Cluster struct {
 	wait      sync.WaitGroup // delayed messages and running nodes
 }
 
-// Start starts a cluster that is closed when the test ends. It waits until the initial ranges are fully replicated.
-func Start(t testing.TB, o Options) *Cluster {
+// New returns a cluster without machines, which the caller must close. See Boot. report receives the failures that no
+// injected fault explains, such as a node that stops itself. It must be safe for concurrent use and must not call the
+// cluster.
+func New(o Options, report func(error)) *Cluster {
 	c := &Cluster{
-		t: t, options: o, Network: network.New(o.Seed), random: rand.New(rand.NewPCG(o.Seed, 17)),
+		report: report, options: o, Network: network.New(o.Seed), random: rand.New(rand.NewPCG(o.Seed, 17)),
 		faults: map[string]int{}, leaders: map[leadership]uint64{}, votes: map[ballot]vote{},
 	}
-	t.Cleanup(c.Close)
-	for range o.Nodes {
-		c.Join()
+	if o.RealTime {
+		c.Network = network.NewImmediate()
 	}
-	c.Await("the first ranges have their replicas", func(ctx context.Context) bool {
+	c.mayStop.Store(o.MayStop)
+	return c
+}
+
+// Boot adds Options.Nodes machines and waits until the initial ranges are fully replicated.
+func (c *Cluster) Boot() error {
+	for range c.options.Nodes {
+		m := c.addMachine()
+		m.Start()
+		if err := c.awaitServing(m); err != nil {
+			return err
+		}
+	}
+	return c.Wait("the first ranges have their replicas", func(ctx context.Context) bool {
 		ranges, err := c.Ranges(ctx)
 		if err != nil || len(ranges) == 0 {
 			return false
@@ -92,14 +112,44 @@ func Start(t testing.TB, o Options) *Cluster {
 					voters++
 				}
 			}
-			if voters < min(o.Nodes, 3) {
+			if voters < min(c.options.Nodes, 3) {
 				return false
 			}
 		}
 		return true
 	})
+}
+
+// Resume takes the place of Boot if Options.Configure supplies the stores of an earlier cluster. It starts all machines
+// at once, because none can serve without a quorum.
+func (c *Cluster) Resume() error {
+	for range c.options.Nodes {
+		c.addMachine().disk.used = true
+	}
+	for _, m := range c.Machines() {
+		m.Start()
+	}
+	return c.awaitServing(c.Machines()...)
+}
+
+// Start boots a cluster that is closed when the test ends. Its failures fail the test.
+func Start(t testing.TB, o Options) *Cluster {
+	t.Helper()
+	c := New(o, func(err error) { t.Errorf("seed %d: %v", o.Seed, err) })
+	c.t = t
+	t.Cleanup(c.Close)
+	if err := c.Boot(); err != nil {
+		t.Fatalf("seed %d: %v", o.Seed, err)
+	}
 	return c
 }
+
+func (c *Cluster) reportf(format string, arguments ...any) {
+	c.report(fmt.Errorf(format, arguments...))
+}
+
+// AllowStops sets Options.MayStop from now on. It is safe for concurrent use.
+func (c *Cluster) AllowStops() { c.mayStop.Store(true) }
 
 // Close stops all nodes. Later calls do nothing.
 func (c *Cluster) Close() {
@@ -120,7 +170,9 @@ func (c *Cluster) Close() {
 	}
 	ends.Wait()
 	c.wait.Wait()
-	time.Sleep(clientsEnd)
+	if !c.options.RealTime {
+		time.Sleep(clientsEnd)
+	}
 }
 
 // clientsEnd is how long Close waits for abandoned client connections. pgx cancels their queries in the background,
@@ -173,22 +225,48 @@ func (c *Cluster) Faults() map[string]int {
 	return all
 }
 
-// Await waits until a condition holds, for at most three virtual minutes.
-func (c *Cluster) Await(what string, condition func(context.Context) bool) {
-	c.t.Helper()
-	deadline := time.Now().Add(3 * time.Minute)
+// Wait waits until a condition holds, and returns an error after three minutes. It is safe for concurrent use.
+func (c *Cluster) Wait(what string, condition func(context.Context) bool) error {
+	deadline, interval := time.Now().Add(3*time.Minute), 100*time.Millisecond
+	if c.options.RealTime {
+		interval = 2 * time.Millisecond
+	}
 	for {
 		ctx, cancel := context.WithTimeout(context.Background(), 10*time.Second)
 		holds := condition(ctx)
 		cancel()
 		if holds {
-			return
+			return nil
 		}
 		if time.Now().After(deadline) {
-			c.t.Fatalf("seed %d: timed out waiting until %s", c.options.Seed, what)
+			return fmt.Errorf("timed out waiting until %s", what)
 		}
-		time.Sleep(100 * time.Millisecond)
+		time.Sleep(interval)
 	}
+}
+
+// Await is Wait for a cluster that Start has returned. A timeout ends the test.
+func (c *Cluster) Await(what string, condition func(context.Context) bool) {
+	c.t.Helper()
+	if err := c.Wait(what, condition); err != nil {
+		c.t.Fatalf("seed %d: %v", c.options.Seed, err)
+	}
+}
+
+// awaitServing waits until the nodes of the machines serve. It returns an error as soon as one of them stops itself.
+func (c *Cluster) awaitServing(machines ...*Machine) (failure error) {
+	err := c.Wait("the nodes serve", func(context.Context) bool {
+		serving := true
+		for _, m := range machines {
+			if err := m.Failure(); err != nil {
+				failure = fmt.Errorf("%s did not start: %w", m.Name, err)
+				return true
+			}
+			serving = serving && m.Node() != nil
+		}
+		return serving
+	})
+	return errors.Join(failure, err)
 }
 
 // Heal ends all network, disk and clock faults and restarts the machines that are down.

@@ -25,6 +25,7 @@ type Machine struct {
 
 	mu      sync.Mutex
 	process *process    // guarded by mu; nil if the node is down
+	latest  *process    // guarded by mu; the process that was started last, even if it has ended
 	removed bool        // guarded by mu; the machine is never restarted
 	id      kvpb.NodeID // guarded by mu
 	failure error       // guarded by mu; why the last process stopped itself
@@ -44,9 +45,19 @@ type process struct {
 	dead  bool // guarded by mu; set at the moment of the crash
 }
 
-// Join adds a machine to the cluster and waits until its node serves.
+// Join adds a machine to the cluster and waits until its node serves. It reports a failure to start.
 func (c *Cluster) Join() *Machine {
+	m := c.addMachine()
+	m.Start()
+	if err := c.awaitServing(m); err != nil {
+		c.report(err)
+	}
+	return m
+}
+
+func (c *Cluster) addMachine() *Machine {
 	c.mu.Lock()
+	defer c.mu.Unlock()
 	index := len(c.machines)
 	m := &Machine{cluster: c, Name: fmt.Sprintf("n%d", index+1), index: index, disk: newDisk()}
 	m.clock = &clock{}
@@ -54,9 +65,6 @@ func (c *Cluster) Join() *Machine {
 		m.clock.set(time.Duration(c.random.Int64N(int64(MaxOffset * 9 / 10))))
 	}
 	c.machines = append(c.machines, m)
-	c.mu.Unlock()
-	m.Start()
-	c.Await(m.Name+" serves", func(context.Context) bool { return m.Node() != nil })
 	return m
 }
 
@@ -111,10 +119,16 @@ func (m *Machine) Start() {
 	}
 	ctx, cancel := context.WithCancel(context.Background())
 	p := &process{machine: m, host: m.cluster.Network.Host(m.Name), cancel: cancel, ended: make(chan struct{})}
-	m.process, m.failure = p, nil
+	previous := m.latest
+	m.process, m.latest, m.failure = p, p, nil
 	config := m.config(p)
 	m.disk.used = true
-	m.cluster.wait.Go(func() { p.run(ctx, config) })
+	m.cluster.wait.Go(func() {
+		if previous != nil && m.cluster.options.RealTime {
+			<-previous.ended // It may still be using the store.
+		}
+		p.run(ctx, config)
+	})
 }
 
 // run runs a node until it is killed or stops itself.
@@ -150,8 +164,8 @@ func (p *process) run(ctx context.Context, config node.Config) {
 func (m *Machine) noteID(id kvpb.NodeID) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
-	if c := m.cluster; m.id != 0 && m.id != id && !c.options.MayStop && !m.disk.replaced.Load() {
-		c.t.Errorf("seed %d: %s has rebuilt a store that was not damaged on purpose", c.options.Seed, m.Name)
+	if c := m.cluster; m.id != 0 && m.id != id && !c.mayStop.Load() && !m.disk.replaced.Load() {
+		c.reportf("%s has rebuilt a store that was not damaged on purpose", m.Name)
 	}
 	m.id = id
 }
@@ -178,8 +192,8 @@ func (p *process) over(err error) {
 	stopping := c.stopping
 	c.faults["node stopped itself"]++
 	c.mu.Unlock()
-	if !stopping && !harmed && !c.options.MayStop {
-		c.t.Errorf("seed %d: %s stopped itself: %v", c.options.Seed, m.Name, err)
+	if !stopping && !harmed && !c.mayStop.Load() {
+		c.reportf("%s stopped itself: %w", m.Name, err)
 	}
 }
 

@@ -72,7 +72,7 @@ func (c *Cluster) watch(from *process, messages []raftstore.Message) {
 		switch m.GetType() {
 		case raftpb.MsgApp, raftpb.MsgHeartbeat, raftpb.MsgSnap:
 			if other, known := c.leaders[term]; known && other != m.GetFrom() {
-				c.t.Errorf("seed %d: two leaders: replicas %d and %d of range %d, both in term %d", c.options.Seed,
+				c.reportf("two leaders: replicas %d and %d of range %d, both in term %d",
 					other, m.GetFrom(), term.of, term.term)
 			}
 			c.leaders[term] = m.GetFrom()
@@ -103,10 +103,10 @@ func (c *Cluster) checkVoteLocked(b ballot, v vote) {
 	case !known:
 		c.votes[b] = v
 	case earlier.candidate != v.candidate:
-		c.t.Errorf("seed %d: replica %d of range %d voted for both %d and %d in term %d", c.options.Seed,
+		c.reportf("replica %d of range %d voted for both %d and %d in term %d",
 			b.voter, b.of, earlier.candidate, v.candidate, b.term)
 	case v.candidate == b.voter && earlier.cast != v.cast:
-		c.t.Errorf("seed %d: replica %d of range %d campaigned twice for term %d", c.options.Seed,
+		c.reportf("replica %d of range %d campaigned twice for term %d",
 			b.voter, b.of, b.term)
 	}
 }

@@ -17,6 +17,7 @@ import (
 	"fmt"
 	"math/rand/v2"
 	"net"
+	"strings"
 	"sync"
 	"syscall"
 	"time"
@@ -58,15 +59,28 @@ func New(seed uint64) *Network {
 	}
 }
 
+// NewImmediate returns a network whose links have no delay. It is for real time, in which timers are too coarse for the
+// delays of New.
+func NewImmediate() *Network {
+	n := New(0)
+	n.defaults = Quality{}
+	return n
+}
+
 // Host is the network endpoint of one process. After a crash, a new Host with the same name replaces it.
 type Host struct {
 	network *Network
 	name    string
-	dead    bool // guarded by network.mu
+	// The remaining fields are guarded by network.mu.
+	dead         bool
+	tcpListeners []net.Listener
+	tcpConns     map[*net.TCPConn]struct{}
 }
 
 // Host returns the endpoint for a new process on the named machine.
-func (n *Network) Host(name string) *Host { return &Host{network: n, name: name} }
+func (n *Network) Host(name string) *Host {
+	return &Host{network: n, name: name, tcpConns: map[*net.TCPConn]struct{}{}}
+}
 
 func (n *Network) linkLocked(from, to string) *link {
 	key := [2]string{from, to}
@@ -202,13 +216,16 @@ type address string
 func (address) Network() string  { return "sim" }
 func (a address) String() string { return string(a) }
 
-// Listen listens at an address of the host, "name:port".
+// Listen listens at an address of the host, "name:port". The address "127.0.0.1:port" opens a real TCP port.
 func (h *Host) Listen(at string) (net.Listener, error) {
 	n := h.network
 	n.mu.Lock()
 	defer n.mu.Unlock()
 	if h.dead {
 		return nil, net.ErrClosed
+	}
+	if strings.HasPrefix(at, loopback+":") {
+		return h.listenTCPLocked(at)
 	}
 	if _, taken := n.listeners[at]; taken {
 		return nil, syscall.EADDRINUSE
@@ -324,6 +341,7 @@ func (h *Host) Crash() {
 	n.mu.Lock()
 	defer n.mu.Unlock()
 	h.dead = true
+	h.crashTCPLocked()
 	for _, l := range n.listeners {
 		if l.host == h {
 			l.closeLocked()

@@ -1,0 +1,54 @@
+package sql
+
+import (
+	"context"
+
+	"github.com/cairndb/cairn/sql/pgerror"
+)
+
+// CommitFault is a failure that a test forces on a commit, in order to exercise the error handling of an application.
+type CommitFault uint8
+
+// These are the commit faults.
+const (
+	SerializationFailure CommitFault = iota // the transaction is rolled back, and the client receives 40001
+	UnknownRolledBack                       // the transaction is rolled back, and the client receives 40003
+	UnknownCommitted                        // the transaction commits, and the client receives 40003
+)
+
+// clientError returns the error that the client receives. It is not one of package txn, so the session does not retry.
+func (f CommitFault) clientError() error {
+	e := completionUnknown()
+	if f == SerializationFailure {
+		e = pgerror.New(pgerror.SerializationFailure, "could not serialize access due to concurrent update").
+			WithHint(retryHint)
+	}
+	return e.WithDetail("The failure was injected by a test.")
+}
+
+// isBackground reports whether the session works for the server itself, for example for a job or a subscription.
+func (s *Session) isBackground() bool {
+	_, silent := s.client.(interface{ silent() })
+	return silent
+}
+
+func (silentClient) silent() {}
+
+// commitWithFaults is commit for a server with Config.TakeCommitFault. It spares transactions that write nothing,
+// because drivers and pools run those on their own.
+func (s *Session) commitWithFaults(ctx context.Context) error {
+	take, writes := s.server.config.TakeCommitFault, false
+	err := s.commitBy(ctx, func(ctx context.Context) error {
+		writes = s.tx.kv != nil && s.tx.kv.HasWrites()
+		for _, f := range []CommitFault{SerializationFailure, UnknownRolledBack} {
+			if writes && take(f) {
+				return f.clientError()
+			}
+		}
+		return s.commitWithNotifications(ctx)
+	})
+	if err == nil && writes && take(UnknownCommitted) {
+		return UnknownCommitted.clientError()
+	}
+	return err
+}
