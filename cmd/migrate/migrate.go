@@ -256,8 +256,6 @@ func (m *migration) say(format string, arguments ...any) {
 	}
 }
 
-func quoteLiteral(text string) string { return "'" + strings.ReplaceAll(text, "'", "''") + "'" }
-
 // collect returns the rows of a query.
 func collect[T any](ctx context.Context, conn *pgx.Conn, row pgx.RowToFunc[T], query string, args ...any) ([]T, error) {
 	rows, _ := conn.Query(ctx, query, args...)

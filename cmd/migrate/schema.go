@@ -15,6 +15,7 @@ import (
 
 	pg "github.com/pganalyze/pg_query_go/v6"
 
+	"github.com/cairndb/cairn/sql/bind"
 	"github.com/cairndb/cairn/sql/pgerror"
 )
 
@@ -179,7 +180,7 @@ func (m *migration) begin(ctx context.Context) (err error) {
 	// The password may come from this machine's environment or password file, which the nodes do not have.
 	connection := withPassword(m.From, m.source.Config().Password)
 	statements := fmt.Sprintf("CREATE SUBSCRIPTION %s CONNECTION %s PUBLICATION %s "+
-		"WITH (connect = false, slot_name = %[3]s)", subscriptionName, quoteLiteral(connection), slot)
+		"WITH (connect = false, slot_name = %[3]s)", subscriptionName, bind.QuoteString(connection), slot)
 	m.fingerprint, m.constraintsPending = s.fingerprint, len(s.constraints) > 0
 	if _, err := m.target.Exec(ctx, statements+"; "+m.comment()+"; COMMIT; RESET ALL"); err != nil {
 		return err
@@ -200,7 +201,7 @@ func (m *migration) comment() string {
 	if m.constraintsPending {
 		text += constraintsPending
 	}
-	return "COMMENT ON SUBSCRIPTION " + subscriptionName + " IS " + quoteLiteral(text)
+	return "COMMENT ON SUBSCRIPTION " + subscriptionName + " IS " + bind.QuoteString(text)
 }
 
 // checkSchema returns the source's schema if the migration has copied it, or an error if it has changed since.

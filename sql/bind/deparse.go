@@ -404,8 +404,9 @@ func (d *deparser) test(argument, parent plan.Scalar, words string) {
 	d.close()
 }
 
-// quote returns s as a string literal.
-func quote(s string) string { return "'" + strings.ReplaceAll(s, "'", "''") + "'" }
+// QuoteString returns s as a string constant, in the form that stored SQL has. Unlike quote_literal, it never returns
+// an escape string (E'…'), which replication commands do not accept. It requires standard_conforming_strings.
+func QuoteString(s string) string { return "'" + strings.ReplaceAll(s, "'", "''") + "'" }
 
 // deparseContext formats constants so that they can be parsed under any session settings.
 var deparseContext = &types.Context{}
@@ -433,19 +434,19 @@ func (d *deparser) constant(k *plan.Constant, typed bool) {
 	case types.Int4OID:
 		label = text[0] == '-'
 		if label {
-			text = quote(text)
+			text = QuoteString(text)
 		}
 	case types.NumericOID:
 		float := text[0] >= '0' && text[0] <= '9' && strings.ContainsAny(text, "eE.")
 		label = !float || k.T.Typmod >= 0
 		if !float {
-			text = quote(text)
+			text = QuoteString(text)
 		}
 	case types.BooleanOID:
 		label = false
 		text = map[bool]string{true: "true", false: "false"}[k.Value.Bool()]
 	default:
-		text = quote(text)
+		text = QuoteString(text)
 	}
 	d.text(text)
 	if typed && label {

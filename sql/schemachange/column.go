@@ -5,6 +5,7 @@ import (
 	"math"
 	"slices"
 
+	"github.com/cairndb/cairn/sql/bind"
 	"github.com/cairndb/cairn/sql/catalog"
 	"github.com/cairndb/cairn/sql/parser"
 	"github.com/cairndb/cairn/sql/pgerror"
@@ -243,7 +244,7 @@ func (c *tableChange) addSequence(
 
 // DefaultSequenceText returns the stored default expression of a serial or identity column.
 func DefaultSequenceText(schema *catalog.Schema, q *catalog.Sequence) string {
-	return "nextval(" + quoteLiteral(quote(schema.Name)+"."+quote(q.Name)) + "::regclass)"
+	return "nextval(" + bind.QuoteString(quote(schema.Name)+"."+quote(q.Name)) + "::regclass)"
 }
 
 // bindDefaults binds the defaults and generation expressions of new columns.

@@ -15,8 +15,6 @@ func quote(name string) string {
 	return `"` + strings.ReplaceAll(name, `"`, `""`) + `"`
 }
 
-func quoteLiteral(s string) string { return "'" + strings.ReplaceAll(s, "'", "''") + "'" }
-
 // reserved holds the keywords that must be quoted when they are used as identifiers.
 var reserved = func() map[string]bool {
 	m := map[string]bool{}

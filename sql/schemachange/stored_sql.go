@@ -175,7 +175,9 @@ func RenameInSQL(
 	if err != nil {
 		return err
 	}
-	constant := func(n catalog.Name) string { return quoteLiteral(quote(n.Schema)+"."+quote(n.Object)) + "::regclass" }
+	constant := func(n catalog.Name) string {
+		return bind.QuoteString(quote(n.Schema)+"."+quote(n.Object)) + "::regclass"
+	}
 	for _, s := range catalog.StoredSQLOf(d) {
 		*s.Text = cmp.Or(texts[*s.Text], *s.Text)
 		_, named := catalog.RelationsIn(*s.Text)

@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"github.com/cairndb/cairn/kv/version"
+	"github.com/cairndb/cairn/sql/bind"
 	"github.com/cairndb/cairn/sql/catalog"
 	"github.com/cairndb/cairn/sql/parser"
 	"github.com/cairndb/cairn/sql/parser/postgres"
@@ -60,10 +61,10 @@ func (env *Env) findSystemObject(ctx context.Context, verb string, o parser.Syst
 		return 0, missing
 	}
 	query := fmt.Sprintf("SELECT oid FROM pg_catalog.%s WHERE %sname = %s", kind.catalog, kind.prefix,
-		quoteLiteral(o.Name.Name))
+		bind.QuoteString(o.Name.Name))
 	if kind.inSchema && o.Name.Schema != "" {
 		query += fmt.Sprintf(" AND %snamespace IN (SELECT oid FROM pg_catalog.pg_namespace WHERE nspname = %s)",
-			kind.prefix, quoteLiteral(o.Name.Schema))
+			kind.prefix, bind.QuoteString(o.Name.Schema))
 	}
 	if o.Method != "" {
 		method, err := env.findSystemObject(ctx, verb,

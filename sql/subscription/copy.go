@@ -15,6 +15,7 @@ import (
 	"golang.org/x/sync/errgroup"
 
 	"github.com/cairndb/cairn/kv/kvpb"
+	"github.com/cairndb/cairn/sql/bind"
 	"github.com/cairndb/cairn/sql/catalog"
 	"github.com/cairndb/cairn/sql/pgerror"
 	"github.com/cairndb/cairn/txn"
@@ -137,7 +138,7 @@ func (w *worker) copyTable(ctx context.Context, from snapshot, table pendingTabl
 	}
 	defer closeConnection(conn.PgConn())
 	_, err = conn.Exec(ctx,
-		"BEGIN ISOLATION LEVEL REPEATABLE READ READ ONLY; SET TRANSACTION SNAPSHOT "+quoteLiteral(from.name))
+		"BEGIN ISOLATION LEVEL REPEATABLE READ READ ONLY; SET TRANSACTION SNAPSHOT "+bind.QuoteString(from.name))
 	if err != nil {
 		return publisherError("import the snapshot of the initial copy", err)
 	}

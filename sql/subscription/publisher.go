@@ -14,6 +14,7 @@ import (
 	"github.com/jackc/pgx/v5"
 	"github.com/jackc/pgx/v5/pgconn"
 
+	"github.com/cairndb/cairn/sql/bind"
 	"github.com/cairndb/cairn/sql/catalog"
 	"github.com/cairndb/cairn/sql/jobs"
 	"github.com/cairndb/cairn/sql/pgerror"
@@ -190,8 +191,6 @@ func quoteAll(names []string) string {
 	return strings.Join(quoted, ", ")
 }
 
-func quoteLiteral(text string) string { return "'" + strings.ReplaceAll(text, "'", "''") + "'" }
-
 // quoteName quotes every name, because the replication protocol has keywords of its own.
 func quoteName(name string) string { return pgx.Identifier{name}.Sanitize() }
 
@@ -234,7 +233,9 @@ func startStreaming(ctx context.Context, d *catalog.Subscription, from LSN) (_ *
 		publications[i] = quoteName(name)
 	}
 	options := pglogrepl.StartReplicationOptions{
-		PluginArgs: []string{"proto_version '1'", "publication_names " + quoteLiteral(strings.Join(publications, ","))},
+		PluginArgs: []string{
+			"proto_version '1'", "publication_names " + bind.QuoteString(strings.Join(publications, ",")),
+		},
 	}
 	if d.Binary {
 		options.PluginArgs = append(options.PluginArgs, "binary 'true'")

@@ -41,7 +41,7 @@ var allowed = map[string][]string{
 		"sql/textsearch", "sql/admission", "sql/placement", "sql/subscription", "sql/incremental",
 	},
 	"sql/subscription": {
-		"sql/catalog", "sql/jobs", "sql/partition", "sql/pgerror", "sql/rowenc", "sql/types", "txn",
+		"sql/bind", "sql/catalog", "sql/jobs", "sql/partition", "sql/pgerror", "sql/rowenc", "sql/types", "txn",
 	},
 	"sql/rowfeed": {
 		"sql/bind", "sql/catalog", "sql/exec", "sql/parser", "sql/pgerror", "sql/plan", "sql/rowenc", "sql/types",

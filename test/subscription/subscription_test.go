@@ -50,6 +50,7 @@ func TestSubscriptions(t *testing.T) {
 			"changes": changes, "identities": identities, "filters": filters, "partitions": partitions,
 			"replica_role": replicaRole, "failures": failures, "lifecycle": lifecycle, "copies": copies,
 			"deadlock": deadlock, "rewrite": rewrite, "random": randomChanges, "equal_values": equalValues,
+			"quoting": quoting,
 		} {
 			t.Run(name, func(t *testing.T) {
 				t.Parallel()
@@ -226,6 +227,18 @@ func failures(_ *testing.T, p pair) {
 	p.target.query("ALTER TABLE t ADD extra int")
 	p.target.await("SELECT extra FROM t WHERE id = 5", "5")
 	p.await("status", "streaming")
+}
+
+// quoting uses names with a quote and a backslash, which a replication command and a column's default put in strings.
+func quoting(_ *testing.T, p pair) {
+	const name = `"it's\"`
+	p.both("CREATE TABLE " + name + " (id serial PRIMARY KEY)")
+	p.source.query("CREATE PUBLICATION " + name + " FOR ALL TABLES")
+	p.subscribe(name, "")
+	p.source.query("INSERT INTO " + name + " VALUES (0)")
+	p.target.awaitEqual(p.source, name)
+	p.target.query(`ALTER SEQUENCE "it's\_id_seq" RENAME TO "\'"`)
+	p.target.expect("INSERT INTO "+name+" DEFAULT VALUES RETURNING id", "1")
 }
 
 // deadlock checks that a batch is retried, without an error, if it is the victim of a local transaction.
