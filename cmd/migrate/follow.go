@@ -4,32 +4,88 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"regexp"
 	"time"
 
 	"github.com/jackc/pgx/v5"
 
 	"github.com/cairndb/cairn/sql/jobs"
+	"github.com/cairndb/cairn/sql/pgerror"
 )
 
 // state is the subscription's row of cairn.subscriptions.
 type state struct {
 	status, applied, failure  string
 	tables, ready, copiedRows int64
+	// failures counts all failures since the subscription was created. failure is the latest, or "" after progress.
+	failures int64
 }
 
-// readState also shows the subscription's error, which the cluster keeps retrying.
 func (m *migration) readState(ctx context.Context) (s state, _ error) {
 	err := m.target.QueryRow(ctx, `
-		SELECT status, coalesce(applied_lsn::text, ''), coalesce(error, ''), tables, ready_tables, copied_rows
+		SELECT status, coalesce(applied_lsn::text, ''), coalesce(error, ''), tables, ready_tables, copied_rows, errors
 		FROM pg_cairn.subscriptions WHERE name = $1 AND database = current_database()`,
-		subscriptionName).Scan(&s.status, &s.applied, &s.failure, &s.tables, &s.ready, &s.copiedRows)
+		subscriptionName).Scan(&s.status, &s.applied, &s.failure, &s.tables, &s.ready, &s.copiedRows, &s.failures)
 	if errors.Is(err, pgx.ErrNoRows) {
 		err = errors.New("the subscription has been dropped")
 	}
-	if s.failure != "" {
+	return s, err
+}
+
+// watch is readState for a caller that waits for the subscription. It fails if there is no point in waiting.
+func (m *migration) watch(ctx context.Context) (state, error) {
+	s, err := m.readState(ctx)
+	switch {
+	case err != nil:
+		return s, err
+	case s.status == "disabled":
+		return s, errors.New("the subscription has been disabled; run this command again to enable it")
+	case m.stall.isHopeless(s):
+		return s, fmt.Errorf("the replication keeps failing: %s\nRemove the cause and run this command again, or end "+
+			"the migration with --abort. Until then the cluster keeps trying, and PostgreSQL keeps its write-ahead log",
+			s.failure)
+	case s.failure != "":
 		m.say("Warning: the replication has failed and is being retried: %s", s.failure)
 	}
-	return s, err
+	return s, nil
+}
+
+// These limit the failed retries of the subscription that a command waits for.
+const (
+	// One is not enough, because a failure is reported late, and so may be from before the user has removed its cause.
+	maxPermanentRetries = 2
+	// These take more than two minutes, which is enough for PostgreSQL to release the slot of a node that has died.
+	maxTemporaryRetries = 11
+)
+
+// stall follows a series of failures of the subscription between which it has made no progress.
+type stall struct{ first state }
+
+// isHopeless records the latest state, and reports whether the subscription has been retried often enough. The
+// failures before the first call do not count.
+func (t *stall) isHopeless(s state) bool {
+	if s.failure == "" || t.first.failure == "" || s.applied != t.first.applied || s.ready != t.first.ready {
+		t.first = s
+	}
+	retries := s.failures - t.first.failures
+	return retries >= maxTemporaryRetries || retries >= maxPermanentRetries && isPermanent(s.failure)
+}
+
+// sqlState matches a code in the text of an error. If PostgreSQL has reported the error, its code comes first.
+var sqlState = regexp.MustCompile(`\(SQLSTATE (\w{5})\)`)
+
+// isPermanent reports whether an error of the subscription is unlikely to go away by itself.
+func isPermanent(failure string) bool {
+	match := sqlState.FindStringSubmatch(failure)
+	if match == nil {
+		return false
+	}
+	switch code := match[1]; code[:2] {
+	case "08", "40", "53", "57", "58": // connections, conflicts, resources, shutdowns and unavailable nodes
+		return false
+	default:
+		return code != pgerror.ObjectInUse // The slot is in use until PostgreSQL notices that a node has died.
+	}
 }
 
 // maxReadyLag is the time within which Cairn must catch up before it is ready for the cut-over.
@@ -82,7 +138,7 @@ func (m *migration) awaitCopy(ctx context.Context, tables []table) error {
 		expected += t.Rows
 	}
 	for waited := false; ; waited = true {
-		s, err := m.readState(ctx)
+		s, err := m.watch(ctx)
 		if err != nil {
 			return err
 		}
@@ -118,7 +174,7 @@ func (m *migration) catchUp(ctx context.Context) error {
 		if err != nil || behind <= 0 {
 			return err
 		}
-		if _, err := m.readState(ctx); err != nil {
+		if _, err := m.watch(ctx); err != nil {
 			return err
 		}
 		most = max(most, behind)

@@ -69,6 +69,7 @@ type migration struct {
 	// fingerprint is that of the copied schema, or "".
 	fingerprint        string
 	constraintsPending bool
+	stall              stall
 	// said holds the messages so far, so that another attempt does not repeat them.
 	said map[string]bool
 }

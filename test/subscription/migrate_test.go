@@ -181,3 +181,19 @@ func TestMigrate(t *testing.T) {
 	target.refuses("INSERT INTO legacy VALUES (1, -1)", "23514")
 	source.expect(leftovers, "")
 }
+
+// TestMigrateStopsAtPermanentError lets a constraint on Cairn reject first a copied row and then a replicated one.
+func TestMigrateStopsAtPermanentError(t *testing.T) {
+	source, target := connect(t, startPostgres(t).URL), connect(t, cluster.StartSingle(t, t.TempDir()).URL())
+	source.query("CREATE TABLE t (id int PRIMARY KEY); INSERT INTO t VALUES (1)")
+	target.query("CREATE TABLE t (id int PRIMARY KEY, CONSTRAINT one CHECK (id <> 1), CONSTRAINT two CHECK (id <> 2))")
+	m := migration{t, source.url, target.url}
+	m.expect(false, `keeps failing: new row for relation "t" violates check constraint "one"`, "--skip-schema")
+	target.query("ALTER TABLE t DROP CONSTRAINT one")
+	m.expect(true, "Ready to cut over")
+
+	source.query("INSERT INTO t VALUES (2)")
+	m.expect(false, "Remove the cause and run this command again", "--cutover")
+	target.query("ALTER TABLE t DROP CONSTRAINT two")
+	m.expect(true, "The migration is complete", "--cutover")
+}
