@@ -3,6 +3,7 @@ package main
 import (
 	"context"
 	"fmt"
+	"io"
 
 	"github.com/jackc/pgx/v5"
 	"github.com/spf13/cobra"
@@ -121,13 +122,26 @@ The same stream is available in SQL: SELECT cairn.changes(tables => '{orders}');
 			return err
 		}
 		var message string
-		_, err = pgx.ForEachRow(rows, []any{&message}, func() error {
-			_, err := fmt.Fprintln(c.out, message)
-			return err
-		})
+		_, err = pgx.ForEachRow(rows, []any{&message}, func() error { return printLine(ctx, c.out, message) })
 		if ctx.Err() != nil {
 			return nil
 		}
 		return err
 	})
+}
+
+// printLine prints a line, or returns when the context ends. A write to a full pipe cannot be interrupted, so it is
+// then abandoned, and the caller must exit without writing more.
+func printLine(ctx context.Context, out io.Writer, line string) error {
+	written := make(chan error, 1)
+	go func() {
+		_, err := fmt.Fprintln(out, line)
+		written <- err
+	}()
+	select {
+	case err := <-written:
+		return err
+	case <-ctx.Done():
+		return ctx.Err()
+	}
 }

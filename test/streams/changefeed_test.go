@@ -1,12 +1,15 @@
 package streams
 
 import (
+	"context"
 	"encoding/json"
 	"errors"
 	"fmt"
+	"io"
 	"net/http"
 	"net/http/httptest"
 	"os"
+	"os/exec"
 	"path/filepath"
 	"regexp"
 	"slices"
@@ -161,6 +164,27 @@ func TestFormats(t *testing.T) {
 		}
 		if !slices.Equal(got, want) {
 			t.Errorf("got %q, want %q", got, want)
+		}
+	})
+	t.Run("tail with a full pipe", func(t *testing.T) {
+		db.run("CREATE DATABASE wide")
+		url := strings.Replace(node.URL(), "/postgres?", "/wide?", 1)
+		connect(t, url).run("CREATE TABLE t AS SELECT repeat('x', 1 << 20) FROM generate_series(1, 16)")
+		ctx, cancel := context.WithTimeout(t.Context(), patience)
+		defer cancel()
+		tail := exec.CommandContext(ctx, cluster.Binary(t), "changefeed", "tail", "--url", url, "--initial-scan")
+		out, err := tail.StdoutPipe()
+		if err == nil {
+			err = tail.Start()
+		}
+		if err == nil { // The command has then begun to print a row that is much larger than the pipe.
+			_, err = io.CopyN(io.Discard, out, 16<<10)
+		}
+		if err == nil {
+			err = errors.Join(tail.Process.Signal(os.Interrupt), tail.Wait())
+		}
+		if err != nil {
+			t.Error(err)
 		}
 	})
 	t.Run("Debezium", func(t *testing.T) {
