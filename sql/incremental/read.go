@@ -59,7 +59,7 @@ func (s *State) Bytes() (bytes int64) {
 func HasRows(state plan.Scalar) plan.Scalar {
 	return plan.InternalCall("has_rows", 'i', types.Boolean, []plan.Scalar{state},
 		func(_ *types.Context, a []types.Datum) (types.Datum, error) {
-			rows, err := countOf(a[0].S, 0)
+			rows, err := CountRows(a[0].S)
 			return types.Bool(rows > 0), err
 		})
 }

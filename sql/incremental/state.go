@@ -200,6 +200,10 @@ func errMalformed() error {
 		WithHint("Use REFRESH MATERIALIZED VIEW to compute the view again.")
 }
 
+// CountRows returns the number of rows in an encoded state, which is negative if it subtracts more than it adds. A
+// malformed state causes error XX001.
+func CountRows(encoded string) (int64, error) { return countOf(encoded, 0) }
+
 // countOf returns the number of an aggregate's inputs in an encoded state, or the number of rows for aggregate 0.
 func countOf(encoded string, aggregate int) (count int64, _ error) {
 	err := eachTerm(encoded, func(a int64) bool { return a == int64(aggregate) }, func(t *term) { count += t.count })

@@ -6,6 +6,7 @@ import (
 
 	"github.com/cairndb/cairn/sql/bind"
 	"github.com/cairndb/cairn/sql/catalog"
+	"github.com/cairndb/cairn/sql/incremental"
 	"github.com/cairndb/cairn/sql/parser"
 	"github.com/cairndb/cairn/sql/pgerror"
 	"github.com/cairndb/cairn/sql/plan"
@@ -186,6 +187,35 @@ func (env *Env) validateDomainCheck(ctx context.Context, t *catalog.Type, k *cat
 	})
 }
 
+// checkColumns calls check for every stored value in some columns of a locked table. separate is as for eachRow.
+func (env *Env) checkColumns(
+	ctx context.Context, t *catalog.Table, separate bool, columns []catalog.ColumnID,
+	check func(*catalog.Table, *catalog.Column, types.Datum) error,
+) error {
+	checkRow := func(row []types.Datum) error {
+		for _, id := range columns {
+			if err := check(t, t.Column(id), row[id-1]); err != nil {
+				return err
+			}
+		}
+		return nil
+	}
+	if t.StoresAggregateStates() {
+		// Only the grouping keys are stored. The other columns are computed, and cast to their types, by each read.
+		groups := incremental.KeyOf(t).Groups
+		columns = slices.DeleteFunc(columns, func(id catalog.ColumnID) bool { return !slices.Contains(groups, id) })
+		return env.checkGroups(ctx, t, separate, checkRow)
+	}
+	return env.eachRow(ctx, t, separate, nil, func(rows [][]types.Datum, _ *txn.Txn) error {
+		for _, row := range rows {
+			if err := checkRow(row); err != nil {
+				return err
+			}
+		}
+		return nil
+	})
+}
+
 // checkDomainColumns calls check for every value in the columns of a domain and of the domains based on it. It blocks
 // the writers of those tables until the transaction ends.
 func (env *Env) checkDomainColumns(
@@ -229,16 +259,7 @@ func (env *Env) checkDomainColumns(
 			if err != nil {
 				return err
 			}
-			if err := env.eachRow(ctx, table, separate, nil, func(rows [][]types.Datum, _ *txn.Txn) error {
-				for _, row := range rows {
-					for _, id := range columns {
-						if err := check(table, table.Column(id), row[id-1]); err != nil {
-							return err
-						}
-					}
-				}
-				return nil
-			}); err != nil {
+			if err := env.checkColumns(ctx, table, separate, columns, check); err != nil {
 				return err
 			}
 			// Writing the locked table removes its fence when the transaction commits.

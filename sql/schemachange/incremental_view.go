@@ -7,9 +7,11 @@ import (
 
 	"github.com/cairndb/cairn/kv/version"
 	"github.com/cairndb/cairn/sql/catalog"
+	"github.com/cairndb/cairn/sql/incremental"
 	"github.com/cairndb/cairn/sql/parser"
 	"github.com/cairndb/cairn/sql/pgerror"
 	"github.com/cairndb/cairn/sql/types"
+	"github.com/cairndb/cairn/txn"
 )
 
 // An incremental materialized view is listed in catalog.Table.MaintainedViews of its base tables while it is populated.
@@ -203,6 +205,37 @@ func (env *Env) emptyIncremental(ctx context.Context, view *catalog.Table, popul
 		return nil, err
 	}
 	return env.catalog.TableByID(ctx, n.ID)
+}
+
+// checkGroups returns an error if check rejects a group of a locked view with aggregates. It passes partial rows to
+// check, of which only the grouping columns have values. separate is as for eachRow.
+func (env *Env) checkGroups(
+	ctx context.Context, view *catalog.Table, separate bool, check func(row []types.Datum) error,
+) error {
+	// The partial rows of a group that has become empty cancel out. The rejected groups therefore exist only if their
+	// numbers of rows, which are never negative, have a positive sum.
+	var rejection error
+	var rejectedRows int64
+	key := incremental.KeyOf(view)
+	err := env.eachRow(ctx, view, separate, nil, func(rows [][]types.Datum, _ *txn.Txn) error {
+		for _, row := range rows {
+			if row[key.Entry-1].S != "" { // It is an input row.
+				continue
+			}
+			if err := check(row); err != nil {
+				count, malformed := incremental.CountRows(row[view.Incremental.State-1].S)
+				if malformed != nil {
+					return malformed
+				}
+				rejection, rejectedRows = err, rejectedRows+count
+			}
+		}
+		return nil
+	})
+	if err == nil && rejectedRows > 0 {
+		return rejection
+	}
+	return err
 }
 
 // eachMaintainedView calls change for each incremental view that is maintained for a locked table.

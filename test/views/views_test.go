@@ -309,6 +309,28 @@ func TestNewerDomainConstraint(t *testing.T) {
 	script(t, c, "DELETE FROM orders WHERE id = 1 -> DELETE 1\nINSERT INTO orders VALUES (1, 1, 10) -> 23514")
 }
 
+// TestAlterDomainOfGroups checks that ALTER DOMAIN sees a view's groups, and not the NULLs in its stored rows.
+func TestAlterDomainOfGroups(t *testing.T) {
+	n, c := shop(t)
+	run(t, c, "CREATE DOMAIN d AS int; CREATE TABLE t (id int PRIMARY KEY, k int); INSERT INTO t VALUES (1, 1)")
+	create(t, c, "v", "SELECT k::d, max(id)::d FROM t GROUP BY 1")
+	script(t, c, `ALTER DOMAIN d SET NOT NULL -> ALTER DOMAIN
+		ALTER DOMAIN d DROP NOT NULL -> ALTER DOMAIN
+		ALTER DOMAIN d ADD CONSTRAINT present CHECK (VALUE IS NOT NULL) -> ALTER DOMAIN
+		ALTER DOMAIN d DROP CONSTRAINT present -> ALTER DOMAIN
+		ALTER DOMAIN d ADD CHECK (VALUE > 1) -> 23514
+		INSERT INTO t VALUES (2, NULL), (3, NULL) -> INSERT 0 2
+		ALTER DOMAIN d SET NOT NULL -> 23502`)
+
+	// Concurrent writers empty the group of NULL, and leave partial rows that cancel out.
+	other := n.Connect(t, "")
+	run(t, other, "BEGIN ISOLATION LEVEL READ COMMITTED; DELETE FROM t WHERE id = 2")
+	run(t, c, "BEGIN ISOLATION LEVEL READ COMMITTED; DELETE FROM t WHERE id = 3")
+	run(t, other, "COMMIT")
+	run(t, c, "COMMIT")
+	script(t, c, "ALTER DOMAIN d SET NOT NULL -> ALTER DOMAIN")
+}
+
 // TestAnalyzeAfterTruncate must not wait for the transaction's own locks on the row counters of the emptied relations.
 func TestAnalyzeAfterTruncate(t *testing.T) {
 	_, c := shop(t)
