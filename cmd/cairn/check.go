@@ -1,9 +1,11 @@
 package main
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"io"
+	"os"
 	"os/signal"
 	"syscall"
 
@@ -36,7 +38,8 @@ The same check is available in SQL: SELECT * FROM cairn.check();`,
 		Example: `  cairn check --url=postgresql://postgres@127.0.0.1:26257/shop
   cairn check --url=postgresql://postgres@127.0.0.1:26257/shop orders sales.items`,
 	}
-	url := cmd.Flags().String("url", defaultWorkloadURL, "`address` of any node, with the database to check")
+	url := cmd.Flags().String("url", "",
+		"connection `URL` of the database to check (default $CAIRN_URL, or "+defaultWorkloadURL+")")
 	quiet := cmd.Flags().BoolP("quiet", "q", false, "print only problems, without progress")
 	cmd.RunE = func(cmd *cobra.Command, tables []string) error {
 		ctx, stop := signal.NotifyContext(cmd.Context(), syscall.SIGINT, syscall.SIGTERM)
@@ -44,6 +47,9 @@ The same check is available in SQL: SELECT * FROM cairn.check();`,
 		progress := cmd.ErrOrStderr()
 		if *quiet {
 			progress = io.Discard
+		}
+		if !cmd.Flags().Changed("url") {
+			*url = cmp.Or(os.Getenv("CAIRN_URL"), defaultWorkloadURL)
 		}
 		problems, err := runCheck(ctx, *url, tables, cmd.OutOrStdout(), progress)
 		if err != nil {
