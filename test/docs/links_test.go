@@ -14,6 +14,8 @@ var (
 	link        = regexp.MustCompile(`\]\(([^)#:]*)(?:#([^)]*))?\)`)
 	heading     = regexp.MustCompile(`(?m)^#+ (.*)$`)
 	punctuation = regexp.MustCompile(`[^\pL\pN _-]`)
+	// reference matches the label of a link whose target is defined elsewhere on the page, such as [text][pg-notify].
+	reference = regexp.MustCompile(`\]\[([a-z][a-z-]+)\]`)
 	// sourcePath matches a path in backticks, such as `sql/opt` or `sql/exec/spill_*.go`.
 	sourcePath = regexp.MustCompile("`((?:cmd|sql|kv|txn|raftstore|pgwire|docs|test)/[\\w./*-]+)`")
 )
@@ -57,6 +59,18 @@ func TestLinks(t *testing.T) {
 	for _, page := range pages(t) {
 		if !linked[page] {
 			t.Errorf("no page links to %s", page)
+		}
+	}
+}
+
+// TestReferences checks that every label of a link is defined.
+func TestReferences(t *testing.T) {
+	for _, page := range pages(t) {
+		text := prose(t, page)
+		for _, m := range reference.FindAllStringSubmatch(text, -1) {
+			if !strings.Contains(text, "\n["+m[1]+"]: ") {
+				t.Errorf("%s does not define the link %q", page, m[1])
+			}
 		}
 	}
 }
