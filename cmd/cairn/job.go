@@ -25,9 +25,9 @@ func jobCommand() *cobra.Command {
 	cmd := &cobra.Command{
 		Use:   "job",
 		Short: "List, watch, pause, resume and cancel jobs",
-		Long: `Backups, restores, imports and exports run as jobs in the cluster. A job continues
-if the command that started it ends, and another node resumes it if its node dies.
-Finished jobs are listed for 14 days.
+		Long: `Backups, restores, imports, exports and changefeeds run as jobs in the cluster. A
+job continues if the command that started it ends, and another node resumes it if
+its node dies. Finished jobs are listed for 14 days.
 
 The same information is available in SQL: SELECT * FROM cairn.jobs;`,
 	}
@@ -43,7 +43,7 @@ The same information is available in SQL: SELECT * FROM cairn.jobs;`,
 		{"watch", "Show a job's progress until it ends", ""},
 		{"pause", "Stop a job, but keep the work that it has done", "is paused"},
 		{"resume", "Continue a paused job", "is resumed"},
-		{"cancel", "Stop a job and remove what it has written", "is being canceled"},
+		{"cancel", "Stop a job and, unless it is a changefeed, remove what it has written", "is being canceled"},
 	} {
 		sub := &cobra.Command{Use: action.name + " ID", Short: action.help, Args: cobra.ExactArgs(1)}
 		cmd.AddCommand(withAdminClient(sub, func(ctx context.Context, c *adminClient, arguments []string) error {
