@@ -119,7 +119,9 @@ type Node struct {
 	// cancel cancels running.
 	cancel    context.CancelFunc
 	tasks     sync.WaitGroup
+	killed    atomic.Bool
 	closedSQL sync.Once
+	closedKV  sync.Once
 	closed    sync.Once
 }
 
@@ -346,6 +348,9 @@ func (n *Node) addressOfStore(store kvpb.StoreID) (string, bool) {
 }
 
 func (n *Node) senderOf(node kvpb.NodeID) (kv.Sender, bool) {
+	if n.killed.Load() {
+		return killedSender{}, true
+	}
 	address, ok := n.directory.Address(node)
 	if !ok || n.stopping.contains(node) {
 		return nil, false
@@ -493,6 +498,12 @@ func (n *Node) closeSQL() {
 	})
 }
 
+func (n *Node) closeKV() {
+	if n.kv != nil {
+		n.closedKV.Do(n.kv.Close)
+	}
+}
+
 // close stops the layers that have been started, in reverse order.
 func (n *Node) close() (err error) {
 	n.closed.Do(func() {
@@ -512,9 +523,7 @@ func (n *Node) close() (err error) {
 		stored := make(chan struct{})
 		go func() {
 			defer close(stored)
-			if n.kv != nil {
-				n.kv.Close()
-			}
+			n.closeKV()
 		}()
 		// Keep the connections open while the store sends its final liveness messages. Requests that wait for other
 		// nodes can prevent it from closing, so the wait is limited.

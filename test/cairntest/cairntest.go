@@ -201,7 +201,7 @@ func (c *Cluster) Node(i int) *Node {
 
 // Partition cuts the network between the given nodes and all others, in addition to earlier partitions. Messages are
 // held back without an error, and clients can still reach every node. The side with a majority of the replicas takes
-// over within about five seconds. Partition panics if one of the nodes does not exist.
+// over within several seconds. Partition panics if one of the nodes does not exist.
 func (c *Cluster) Partition(nodes ...int) {
 	for _, i := range nodes {
 		inside := c.Node(i).machine().Name

@@ -5,7 +5,10 @@ import (
 	"database/sql"
 	"errors"
 	"fmt"
+	"os/exec"
 	"strings"
+	"sync"
+	"sync/atomic"
 	"testing"
 	"time"
 
@@ -90,6 +93,10 @@ func TestAnyNodeMayBeKilledAtOnce(t *testing.T) {
 				t.Errorf("connecting to a killed node: %v", err)
 			}
 			runEventually(t, c.URL(), "CREATE TABLE IF NOT EXISTS t AS SELECT 7")
+			out, err := exec.CommandContext(t.Context(), "psql", "-XAt", "--command=TABLE t", c.URL()).CombinedOutput()
+			if err != nil || string(out) != "7\n" {
+				t.Errorf("psql: %v: %s", err, out)
+			}
 			n.Restart()
 			if got := number(t, connect(t, n.URL()), "TABLE t"); got != 7 {
 				t.Errorf("the restarted node read %d", got)
@@ -130,6 +137,43 @@ func TestDataSurvivesKillingAllNodes(t *testing.T) {
 				t.Errorf("read %d, error %v", got, err)
 			}
 		})
+	}
+}
+
+func TestNoAcknowledgedWriteIsLostWhileNodesRestart(t *testing.T) {
+	t.Parallel()
+	c := cairntest.Start(t, cairntest.Options{Nodes: 3})
+	execute(t, connect(t, c.URL()), "CREATE TABLE t (n serial PRIMARY KEY)")
+	ctx, stop := context.WithCancel(t.Context())
+	var acknowledged atomic.Int64
+	var writers sync.WaitGroup
+	defer writers.Wait()
+	defer stop()
+	for i := range 3 {
+		writers.Go(func() {
+			for ; ctx.Err() == nil; time.Sleep(10 * time.Millisecond) {
+				conn, err := pgx.Connect(ctx, c.Node(i).URL())
+				if err != nil {
+					continue
+				}
+				for ; err == nil; time.Sleep(5 * time.Millisecond) {
+					if _, err = conn.Exec(ctx, "INSERT INTO t DEFAULT VALUES"); err == nil {
+						acknowledged.Add(1)
+					}
+				}
+				conn.Close(ctx)
+			}
+		})
+	}
+	for i := range 3 {
+		before := acknowledged.Load()
+		eventually(t, "the writers make progress", func() bool { return acknowledged.Load() > before+20 })
+		c.Node(i).Restart()
+	}
+	stop()
+	writers.Wait()
+	if rows := number(t, connect(t, c.URL()), "SELECT count(*) FROM t"); int64(rows) < acknowledged.Load() {
+		t.Errorf("%d rows after %d acknowledged insertions", rows, acknowledged.Load())
 	}
 }
 
@@ -175,16 +219,16 @@ func TestFailNextCommit(t *testing.T) {
 	execute(t, conn, `CREATE TABLE t (id serial PRIMARY KEY, n int);
 		CREATE PROCEDURE p() LANGUAGE plpgsql AS 'BEGIN INSERT INTO t (n) VALUES (1); COMMIT; END'`)
 	const insert = "INSERT INTO t (n) VALUES ($1)"
-	exec := func(text string, arguments ...any) error {
+	run := func(text string, arguments ...any) error {
 		_, err := conn.Exec(ctx, text, arguments...)
 		return err
 	}
 	ways := map[string]func() error{
-		"simple":    func() error { return exec("INSERT INTO t (n) VALUES (1)") },
-		"extended":  func() error { return exec(insert, 1) },
-		"procedure": func() error { return exec("CALL p()") },
+		"simple":    func() error { return run("INSERT INTO t (n) VALUES (1)") },
+		"extended":  func() error { return run(insert, 1) },
+		"procedure": func() error { return run("CALL p()") },
 		"block": func() error {
-			return pgx.BeginFunc(ctx, conn, func(pgx.Tx) error { return exec(insert, 1) })
+			return pgx.BeginFunc(ctx, conn, func(pgx.Tx) error { return run(insert, 1) })
 		},
 		"pipeline": func() error {
 			var batch pgx.Batch
@@ -218,7 +262,7 @@ func TestFailNextCommit(t *testing.T) {
 			}
 		}
 		c.FailNextCommit(f.fault)
-		state := sqlState(exec("CREATE TABLE created ()"))
+		state := sqlState(run("CREATE TABLE created ()"))
 		if n := number(t, conn, "SELECT count(to_regclass('created'))"); state != f.state || n != f.rows {
 			t.Errorf("fault %d, CREATE TABLE: %s and %d tables", f.fault, state, n)
 		}

@@ -38,8 +38,8 @@ func (n *Node) configure(c *node.Config, logger *slog.Logger) {
 func (n *Node) URL() string { return urlOf(n.port.address) }
 
 // Kill ends the node as if its process had been killed. Its clients' connections are reset, and new ones are refused.
-// If it holds leases, other nodes take them over within about five seconds, during which statements may wait. Killing a
-// node that is down does nothing.
+// Statements on other nodes may wait for several seconds, until its leases have expired. Killing a node that is down
+// does nothing.
 func (n *Node) Kill() { n.machine().Kill() }
 
 // Restart starts the node again with its store, after killing it if it is running. It waits until the node accepts

@@ -29,7 +29,7 @@ func simulateBackups(t *testing.T, test func(*testing.T, backupRun)) {
 	location := "'" + t.TempDir() + "'"
 	synctest.Test(t, func(t *testing.T) {
 		c := cluster.Start(t, cluster.Options{Nodes: 1, Seed: 1})
-		conn, err := workload.Connect(t.Context(), &workload.Env{Cluster: c}, c.Machines()[0])
+		conn, err := workload.Connect(t.Context(), c.Machines()[0])
 		if err != nil {
 			t.Fatal(err)
 		}

@@ -34,7 +34,7 @@ type placementSession struct {
 }
 
 func connectTo(t *testing.T, c *cluster.Cluster, machine int) placementSession {
-	conn, err := workload.Connect(t.Context(), &workload.Env{Cluster: c}, c.Machines()[machine])
+	conn, err := workload.Connect(t.Context(), c.Machines()[machine])
 	if err != nil {
 		t.Fatal(err)
 	}

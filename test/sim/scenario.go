@@ -1,8 +1,6 @@
 // Package sim tests Cairn by simulation. It runs whole clusters in one process with virtual time, injects faults, and
-// checks the clients' histories for anomalies.
+// checks the clients' histories for anomalies. The clusters and the faults come from the subpackages of cmd/sim.
 //
-//	cluster   machines that run real nodes on an in-memory network, disk and clock
-//	nemesis   injects random hardware faults and administrative operations
 //	workload  generates the clients' operations
 //	check     pure functions that find anomalies in histories
 //	sim       scenarios that combine these, and the tests; with -tags brokenrules,

@@ -8,6 +8,8 @@ import (
 	"sync"
 	"time"
 
+	"github.com/jackc/pgx/v5"
+
 	"github.com/cairndb/cairn/cmd/node"
 	"github.com/cairndb/cairn/cmd/sim/network"
 	"github.com/cairndb/cairn/kv/kvpb"
@@ -140,10 +142,14 @@ func (p *process) run(ctx context.Context, config node.Config) {
 		return
 	}
 	p.machine.noteID(n.ID())
+	end := n.Close
+	if p.machine.cluster.options.RealTime {
+		end = n.Kill // Close can take seconds.
+	}
 	p.mu.Lock()
 	if p.dead {
 		p.mu.Unlock()
-		n.Close()
+		end()
 		return
 	}
 	p.node = n
@@ -156,7 +162,7 @@ func (p *process) run(ctx context.Context, config node.Config) {
 		p.over(err)
 	}
 	p.eager.Close()
-	n.Close()
+	end()
 }
 
 // noteID records the ID with which the node serves. A new ID means that the node has rebuilt its store, which would
@@ -278,6 +284,22 @@ func (m *Machine) IsUp() bool {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	return m.process != nil
+}
+
+// ClientHost is the network host of the SQL clients.
+const ClientHost = "client"
+
+// ClientConfig returns the configuration of a SQL connection to the machine's node. Closing such a connection never
+// waits for the network.
+func (m *Machine) ClientConfig() (*pgx.ConnConfig, error) {
+	config, err := pgx.ParseConfig(fmt.Sprintf("postgresql://postgres@%s:26257/postgres?sslmode=disable", m.Name))
+	if err != nil {
+		return nil, err
+	}
+	host := m.cluster.Network.Host(ClientHost)
+	config.DialFunc = func(ctx context.Context, _, address string) (net.Conn, error) { return host.Dial(ctx, address) }
+	config.LookupFunc = func(_ context.Context, name string) ([]string, error) { return []string{name}, nil }
+	return config, nil
 }
 
 // Disk returns the handle for injecting disk faults.

@@ -182,17 +182,21 @@ func (n *injection) last() {
 	n.note("healing")
 }
 
-// victim returns a random machine.
+// victim returns a random machine and notes the choice.
 func (n *injection) victim() *cluster.Machine {
+	m := n.anyMachine()
+	n.note("%s", m.Name)
+	return m
+}
+
+func (n *injection) anyMachine() *cluster.Machine {
 	var there []*cluster.Machine
 	for _, m := range n.cluster.Machines() {
 		if !m.Removed() {
 			there = append(there, m)
 		}
 	}
-	m := there[n.random.IntN(len(there))]
-	n.note("%s", m.Name)
-	return m
+	return there[n.random.IntN(len(there))]
 }
 
 func (n *injection) inject() {
@@ -400,7 +404,10 @@ func (n *injection) cut(f Fault) {
 	w := n.cluster.Network
 	victim := n.victim().Name
 	hears := n.random.IntN(2) == 0
-	other := n.victim().Name
+	other := n.anyMachine().Name
+	if f == Bridge {
+		n.note("%s", other)
+	}
 	n.eachLink(func(from, to string) {
 		switch {
 		case f == OneWay && hears && from == victim, f == OneWay && !hears && to == victim,
@@ -410,10 +417,8 @@ func (n *injection) cut(f Fault) {
 		}
 	})
 	if f == Stop {
-		for _, client := range []string{"client"} {
-			w.Cut(client, victim)
-			w.Cut(victim, client)
-		}
+		w.Cut(cluster.ClientHost, victim)
+		w.Cut(victim, cluster.ClientHost)
 	}
 	n.last()
 	w.HealAll()

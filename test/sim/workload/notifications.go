@@ -68,7 +68,7 @@ func (w *Notifications) Setup(ctx context.Context, e *Env) error {
 func (w *Notifications) listen(ctx context.Context, e *Env, m *cluster.Machine, brief bool) {
 	opening, cancel := context.WithTimeout(ctx, operationTimeout)
 	defer cancel()
-	conn, err := Connect(opening, e, m)
+	conn, err := Connect(opening, m)
 	if err != nil {
 		return
 	}

@@ -4,7 +4,6 @@ import (
 	"context"
 	"fmt"
 	"math/rand/v2"
-	"net"
 	"strings"
 	"sync"
 	"sync/atomic"
@@ -17,9 +16,6 @@ import (
 	"github.com/cairndb/cairn/test/sim/check"
 )
 
-// ClientHost is the network host of the SQL clients.
-const ClientHost = "client"
-
 // sessions keeps one connection for each client.
 type sessions struct {
 	mu       sync.Mutex
@@ -27,14 +23,11 @@ type sessions struct {
 }
 
 // Connect opens a session on a node. Closing it never waits for the network.
-func Connect(ctx context.Context, e *Env, m *cluster.Machine) (*pgx.Conn, error) {
-	config, err := pgx.ParseConfig(fmt.Sprintf("postgresql://postgres@%s:26257/postgres?sslmode=disable", m.Name))
+func Connect(ctx context.Context, m *cluster.Machine) (*pgx.Conn, error) {
+	config, err := m.ClientConfig()
 	if err != nil {
 		return nil, err
 	}
-	host := e.Cluster.Network.Host(ClientHost)
-	config.DialFunc = func(ctx context.Context, _, address string) (net.Conn, error) { return host.Dial(ctx, address) }
-	config.LookupFunc = func(_ context.Context, name string) ([]string, error) { return []string{name}, nil }
 	return pgx.ConnectConfig(ctx, config)
 }
 
@@ -49,7 +42,7 @@ func (s *sessions) session(ctx context.Context, e *Env, c *client) (*pgx.Conn, e
 	if conn != nil && !conn.IsClosed() {
 		return conn, nil
 	}
-	conn, err := Connect(ctx, e, c.machine())
+	conn, err := Connect(ctx, c.machine())
 	if err != nil {
 		return nil, err
 	}
@@ -155,7 +148,7 @@ func (e *Env) query(ctx context.Context, statement string, scan func(pgx.Rows) e
 	}
 	ctx, cancel := context.WithTimeout(ctx, 2*operationTimeout)
 	defer cancel()
-	conn, err := Connect(ctx, e, m)
+	conn, err := Connect(ctx, m)
 	if err != nil {
 		return err
 	}
