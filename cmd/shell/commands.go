@@ -86,9 +86,9 @@ func (s *shell) command(ctx context.Context, line string) error {
 		return s.include(ctx, argument)
 	case name == `\d` && argument != "":
 		relation := "E'" + strings.NewReplacer(`\`, `\\`, "'", "''").Replace(argument) + "'::pg_catalog.regclass"
-		return s.execute(ctx, statement{text: fmt.Sprintf(qualify(describeRelation), relation)}, nil)
+		return s.execute(ctx, Statement{Text: fmt.Sprintf(qualify(describeRelation), relation)}, nil)
 	case listings[name] != "" && argument == "":
-		return s.execute(ctx, statement{text: qualify(listings[name])}, nil)
+		return s.execute(ctx, Statement{Text: qualify(listings[name])}, nil)
 	}
 	return fmt.Errorf(`invalid command %s; \? lists the commands`, strings.TrimSpace(line))
 }

@@ -153,10 +153,10 @@ func (s *shell) read(ctx context.Context, in, data input) error {
 
 // runPending runs and removes the complete statements in pending. At the end of a script it runs the rest too.
 func (s *shell) runPending(ctx context.Context, pending *strings.Builder, data input, atEnd bool) error {
-	statements, rest := split(pending.String())
+	statements, rest := Split(pending.String())
 	pending.Reset()
-	pending.WriteString(rest.text)
-	if atEnd && rest.text != "" {
+	pending.WriteString(rest.Text)
+	if atEnd && rest.Text != "" {
 		statements = append(statements, rest)
 	}
 	for _, statement := range statements {
@@ -177,15 +177,15 @@ func (s *shell) prompt(continued bool) string {
 
 var transactionMarks = map[byte]string{'T': "*", 'E': "!"}
 
-func (s *shell) execute(ctx context.Context, statement statement, data input) (err error) {
+func (s *shell) execute(ctx context.Context, statement Statement, data input) (err error) {
 	began := time.Now()
-	if statement.readsInput {
-		err = s.copyFrom(ctx, statement.text, data)
+	if statement.ReadsInput {
+		err = s.copyFrom(ctx, statement.Text, data)
 	} else {
 		ctx, stop := signal.NotifyContext(ctx, os.Interrupt)
 		defer stop()
 		// An interrupt ends a script even if it came too late for the statement.
-		if err = Execute(ctx, s.conn, statement.text, &s.printer); err == nil && ctx.Err() != nil {
+		if err = Execute(ctx, s.conn, statement.Text, &s.printer); err == nil && ctx.Err() != nil {
 			err = errInterrupted
 		}
 	}

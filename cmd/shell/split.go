@@ -6,20 +6,21 @@ import (
 	"github.com/cairndb/cairn/sql/parser/postgres"
 )
 
-// statement is a part of the input that is sent by itself.
-type statement struct {
-	text       string
-	readsInput bool // it is COPY FROM STDIN
+// Statement is a part of the input that is sent by itself.
+type Statement struct {
+	Text       string
+	Offset     int  // of Text in the input, in bytes
+	ReadsInput bool // it is COPY FROM STDIN
 }
 
-// split returns the statements that end with a semicolon, and the incomplete rest. The rest is empty if it has only
+// Split returns the statements that end with a semicolon, and the incomplete rest. The rest is empty if it has only
 // white space and comments. A semicolon does not count within parentheses or BEGIN ATOMIC … END.
-func split(text string) (complete []statement, rest statement) {
+func Split(text string) (complete []Statement, rest Statement) {
 	tokens, err := postgres.Tokens(text)
 	if err != nil && strings.Contains(err.Error(), "unterminated") {
-		return nil, statement{text: text}
+		return nil, Statement{Text: text}
 	} else if err != nil {
-		return []statement{{text: text}}, rest // The server reports the error.
+		return []Statement{{Text: text}}, rest // The server reports the error.
 	}
 	first, parentheses, blocks := 0, 0, 0
 	for i, t := range tokens {
@@ -32,18 +33,18 @@ func split(text string) (complete []statement, rest statement) {
 			parentheses = max(parentheses-1, 0)
 		case parentheses > 0:
 		case t.Text == "stdin" && follows("from") && tokens[first].Text == "copy":
-			rest.readsInput = true
+			rest.ReadsInput = true
 		case t.Text == "atomic" && follows("begin") && tokens[first].Text == "create":
 			blocks++
 		case t.Text == "end" && (follows(";") || follows("atomic")):
 			blocks = max(blocks-1, 0)
 		case t.Text == ";" && blocks == 0:
-			rest.text = text[tokens[first].Start:t.End]
-			complete, rest, first = append(complete, rest), statement{}, i+1
+			rest.Text, rest.Offset = text[tokens[first].Start:t.End], tokens[first].Start
+			complete, rest, first = append(complete, rest), Statement{}, i+1
 		}
 	}
 	if first < len(tokens) {
-		rest.text = text[tokens[first].Start:]
+		rest.Text, rest.Offset = text[tokens[first].Start:], tokens[first].Start
 	}
 	return complete, rest
 }
