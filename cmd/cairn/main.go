@@ -36,7 +36,7 @@ To run a cluster, see "cairn start --help".`,
 		versionCommand())
 	root.AddCommand(backupCommand(), restoreCommand(), importCommand(), exportCommand(), jobCommand())
 	root.AddCommand(changefeedCommand())
-	root.AddCommand(sqlCommand(), debugCommand(), migrateCommand())
+	root.AddCommand(sqlCommand(), debugCommand(), migrateCommand(), simCommand())
 	if err := root.Execute(); err != nil {
 		fmt.Fprintln(os.Stderr, "cairn: "+err.Error())
 		var hinted *node.HintError
