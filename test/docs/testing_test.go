@@ -1,0 +1,67 @@
+package docs
+
+import (
+	"context"
+	"encoding/json"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"strings"
+	"testing"
+	"time"
+)
+
+func TestSimulationGuide(t *testing.T) { runGuide(t, "simulate-faults.md") }
+
+// TestLibraryGuide runs the Go code of the guide as the test of another module, which requires only Cairn.
+func TestLibraryGuide(t *testing.T) {
+	repository, err := filepath.Abs(root)
+	if err != nil {
+		t.Fatal(err)
+	}
+	ctx, cancel := context.WithTimeout(t.Context(), 15*time.Minute)
+	defer cancel()
+	goCommand := func(dir string, arguments ...string) []byte {
+		t.Helper()
+		command := exec.CommandContext(ctx, "go", arguments...)
+		// The modules that Cairn was built with must be enough.
+		command.Dir, command.Env = dir, append(os.Environ(), "GOPROXY=off", "GOWORK=off")
+		out, err := command.CombinedOutput()
+		if err != nil {
+			t.Fatalf("go %s: %v\n%s", strings.Join(arguments, " "), err, out)
+		}
+		return out
+	}
+
+	var directives struct{ Replace, Exclude []any }
+	if err := json.Unmarshal(goCommand(repository, "mod", "edit", "-json"), &directives); err != nil {
+		t.Fatal(err)
+	}
+	if len(directives.Replace)+len(directives.Exclude) > 0 {
+		t.Errorf("go.mod has directives that do not apply to the modules that import Cairn: %+v", directives)
+	}
+
+	var source string
+	for _, b := range readBlocks(t, filepath.Join(root, "docs/how-to/test-with-go.md")) {
+		if b.kind == "go tested" {
+			source += b.text
+		}
+	}
+	sums, err := os.ReadFile(filepath.Join(root, "go.sum"))
+	if err != nil {
+		t.Fatal(err)
+	}
+	dir := t.TempDir()
+	for name, content := range map[string]string{"shop_test.go": source, "go.sum": string(sums)} {
+		if err := os.WriteFile(filepath.Join(dir, name), []byte(content), 0o644); err != nil {
+			t.Fatal(err)
+		}
+	}
+	const module = "github.com/cairndb/cairn"
+	goCommand(dir, "mod", "init", "example.com/shop")
+	goCommand(dir, "mod", "edit", "-require", module+"@v0.0.0", "-replace", module+"="+repository)
+	out := string(goCommand(dir, "test", "-mod=mod", "-vet=off", "-count=1", "-v"))
+	if want := strings.Count(source, "\nfunc Test"); want == 0 || strings.Count(out, "--- PASS") != want {
+		t.Errorf("the guide has %d tests, but the output is:\n%s", want, out)
+	}
+}
