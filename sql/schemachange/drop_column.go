@@ -166,7 +166,7 @@ func (d *dependents) addViews(ctx context.Context, env *Env, views []*catalog.Vi
 			if err != nil {
 				return err
 			}
-			if o, ok := r.(*catalog.View); ok && (len(o.Rules) == 0 || slices.Contains(o.DependsOn, v.ID)) &&
+			if o := asView(r); o != nil && (len(o.Rules) == 0 || slices.Contains(o.DependsOn, v.ID)) &&
 				!slices.ContainsFunc(d.views, func(e *catalog.View) bool { return e.ID == o.ID }) {
 				d.add(env.objects.describe(ctx, o), env.objects.describe(ctx, v))
 				d.views = append(d.views, o)
