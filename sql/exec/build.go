@@ -187,6 +187,8 @@ func (b *builder) node(n plan.Node) (Operator, schema, error) {
 		return b.cteScan(n)
 	case *plan.RecursiveUnion:
 		return b.recursiveUnion(n)
+	case *plan.BidirectionalSearch:
+		return b.bidirectionalSearch(n)
 	case *plan.WorkScan:
 		return b.workScan(n)
 	case *plan.LockRows:

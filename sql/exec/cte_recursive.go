@@ -1,6 +1,7 @@
 package exec
 
 import (
+	"cmp"
 	"context"
 
 	"github.com/cairndb/cairn/sql/plan"
@@ -51,7 +52,7 @@ func (b *builder) recursiveUnion(n *plan.RecursiveUnion) (Operator, schema, erro
 	if r.fromStep, err = stepSchema.positions(n.StepColumns); err != nil {
 		return nil, nil, err
 	}
-	r.seen = newSeenRows(b.rt, s.types())
+	r.seen = newSeenRows(b.rt, s.types(), cmp.Or(n.Keys, len(s)))
 	return r, s, nil
 }
 

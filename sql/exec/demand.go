@@ -62,7 +62,7 @@ func demandOnInputs(n plan.Node, d demand) demand {
 			return nil
 		}
 		return d.allOrNext()
-	case *plan.Join, *plan.LookupJoin, *plan.ProjectSet, *plan.RecursiveUnion:
+	case *plan.Join, *plan.LookupJoin, *plan.ProjectSet, *plan.RecursiveUnion, *plan.BidirectionalSearch:
 		return d.allOrNext()
 	}
 	return d // Each input row produces at most one output row.

@@ -13,6 +13,7 @@ import (
 type seenRows struct {
 	rt     *runtime
 	types  []*types.T
+	keys   int // the number of leading columns that are compared
 	store  *rowStore // all seen rows, or those of one partition
 	table  *hashTable
 	known  *partitioner // the spilled seen rows; nil while they fit in memory
@@ -25,9 +26,9 @@ type seenRows struct {
 	hashes    []uint64
 }
 
-func newSeenRows(rt *runtime, ts []*types.T) *seenRows {
-	s := &seenRows{rt: rt, types: ts, store: newRowStore(rt, ts)}
-	s.table = newHashTable(s.store, firstNumbers(len(ts)))
+func newSeenRows(rt *runtime, ts []*types.T, keys int) *seenRows {
+	s := &seenRows{rt: rt, types: ts, keys: keys, store: newRowStore(rt, ts)}
+	s.table = newHashTable(s.store, firstNumbers(keys))
 	return s
 }
 
@@ -49,10 +50,12 @@ func (s *seenRows) forget() {
 	s.table.reset()
 }
 
+func (s *seenRows) hash(b *vector.Batch) []uint64 { return s.table.hash(b.Columns[:s.keys], rowsOf(b)) }
+
 // filter returns the rows of a batch that have not been seen before. After spilling has begun it returns none, and
 // endRound returns them instead.
 func (s *seenRows) filter(b *vector.Batch) (rows, error) {
-	hashes := s.table.hash(b.Columns, rowsOf(b))
+	hashes := s.hash(b)
 	if s.known != nil {
 		return rows{}, s.found.add(b.Columns, rowsOf(b), hashes, 0)
 	}
@@ -71,7 +74,7 @@ func (s *seenRows) filter(b *vector.Batch) (rows, error) {
 func (s *seenRows) add(b *vector.Batch, hashes []uint64) rows {
 	s.selection, s.hashes = s.selection[:0], s.hashes[:0]
 	for n := range b.Length {
-		if _, added := s.table.findOrAdd(b.Columns, b.Columns, b.Row(n), hashes[n]); added {
+		if _, added := s.table.findOrAdd(b.Columns[:s.keys], b.Columns, b.Row(n), hashes[n]); added {
 			s.selection, s.hashes = append(s.selection, int32(b.Row(n))), append(s.hashes, hashes[n])
 		}
 	}
@@ -104,7 +107,7 @@ func (s *seenRows) endRound(ctx context.Context) (*vector.Batch, error) {
 			s.part++
 			continue
 		}
-		new := s.add(s.batch, s.table.hash(s.batch.Columns, rowsOf(s.batch)))
+		new := s.add(s.batch, s.hash(s.batch))
 		if err := s.store.charge(); err != nil {
 			return nil, err
 		}
@@ -144,7 +147,7 @@ func (s *seenRows) nextPart() (bool, error) {
 			if s.batch.Length == 0 {
 				break
 			}
-			s.add(s.batch, s.table.hash(s.batch.Columns, rowsOf(s.batch)))
+			s.add(s.batch, s.hash(s.batch))
 			if err := s.store.charge(); err != nil {
 				return false, err
 			}

@@ -114,6 +114,8 @@ func (e *explainer) describe(x *explained, n plan.Node) {
 		x.kind, x.title = "WorkTable Scan", "WorkTable Scan on "+types.QuoteIdentifier(v.Work.Name)
 	case *plan.RecursiveUnion:
 		x.setKind("Recursive Union")
+	case *plan.BidirectionalSearch:
+		x.setKind("Bidirectional Search")
 	case *plan.Insert:
 		x.setModified("Insert", v.Table)
 		e.conflictLines(x, v)
@@ -191,7 +193,7 @@ func (e *explainer) indexJoinNode(v *plan.IndexJoin) *explained {
 func canFilter(n plan.Node) bool {
 	switch n.(type) {
 	case *plan.Values, *plan.Sort, *plan.Limit, *plan.SetOperation, *plan.DistinctRows, *plan.With, *plan.LockRows,
-		*plan.RecursiveUnion, *plan.Insert, *plan.Update, *plan.Delete:
+		*plan.RecursiveUnion, *plan.BidirectionalSearch, *plan.Insert, *plan.Update, *plan.Delete:
 		return false
 	}
 	return true

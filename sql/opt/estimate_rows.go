@@ -72,6 +72,8 @@ func (o *optimizer) estimateRows(g *group) float64 {
 		return rows / 2
 	case *plan.RecursiveUnion:
 		return rows * 10
+	case *plan.BidirectionalSearch:
+		return 1
 	}
 	return rows
 }

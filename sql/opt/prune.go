@@ -94,6 +94,11 @@ func (o *optimizer) prune(n plan.Node, needed plan.ColumnSet) plan.Node {
 		c.Initial = o.prune(x.Initial, plan.ColumnSetOf(x.InitialColumns...))
 		c.Step = o.prune(x.Step, plan.ColumnSetOf(x.StepColumns...))
 		return &c
+	case *plan.BidirectionalSearch:
+		c := *x
+		c.Forward = o.prune(x.Forward, plan.ColumnSetOf(x.ForwardColumns...))
+		c.Backward = o.prune(x.Backward, plan.ColumnSetOf(x.BackwardColumns...))
+		return &c
 	case *plan.LockRows:
 		need := needed.Clone()
 		for _, t := range x.Tables {

@@ -469,6 +469,23 @@ type RecursiveUnion struct {
 	Columns                     []ColumnID
 	InitialColumns, StepColumns []ColumnID
 	Work                        *WorkTable
+	// Keys, if it is not 0, is the number of leading Columns that decide whether a row is new. Of the rows that agree
+	// in them, only the first is kept. That makes the recursion a breadth-first search.
+	Keys int
+}
+
+// BidirectionalSearch finds a shortest path between two vertices by advancing a breadth-first search from each of them
+// until they meet. It yields the rows of Forward and Backward for one vertex on that path, or nothing if no path has at
+// most MaxLength edges.
+//
+// Each input must yield every vertex once, in the order of their distance. The first Keys of its columns identify the
+// vertex, and the next is its distance, of type integer.
+type BidirectionalSearch struct {
+	Estimate
+	Forward, Backward               Node
+	ForwardColumns, BackwardColumns []ColumnID
+	Keys                            int
+	MaxLength                       int64
 }
 
 // WorkTable holds the new rows from the previous iteration of a RecursiveUnion.

@@ -125,6 +125,9 @@ func (n *CTEScan) Output() []ColumnID { return n.Columns }
 // Output returns the columns.
 func (n *RecursiveUnion) Output() []ColumnID { return n.Columns }
 
+// Output implements Node.
+func (n *BidirectionalSearch) Output() []ColumnID { return ConcatIDs(n.ForwardColumns, n.BackwardColumns) }
+
 // Output returns the columns.
 func (n *WorkScan) Output() []ColumnID { return n.Columns }
 
@@ -205,6 +208,9 @@ func (n *CTEScan) Inputs() []Node { return nil }
 
 // Inputs returns the initial query and the step.
 func (n *RecursiveUnion) Inputs() []Node { return []Node{n.Initial, n.Step} }
+
+// Inputs implements Node.
+func (n *BidirectionalSearch) Inputs() []Node { return []Node{n.Forward, n.Backward} }
 
 // Inputs returns nothing.
 func (n *WorkScan) Inputs() []Node { return nil }

@@ -301,6 +301,12 @@ func mapInputs(n Node, input func(Node) Node) Node {
 			c.Initial, c.Step = l, r
 			return &c
 		}
+	case *BidirectionalSearch:
+		if l, r := input(x.Forward), input(x.Backward); l != x.Forward || r != x.Backward {
+			c := *x
+			c.Forward, c.Backward = l, r
+			return &c
+		}
 	case *With:
 		// A CTE is modified in place, because CTEScan nodes point to it. That is safe because it belongs to the plan
 		// under construction.
