@@ -288,10 +288,17 @@ random-indexes: ## compare random conditions with and without each kind of index
 	$(GO) test -count=1 -timeout 0 ./test/indexes -rounds 30 -seed $(or $(SEED),$(shell date +%s))
 
 random-views: ## compare random incremental views with their queries under random statements (SEED=n)
-	$(GO) test -count=1 -timeout 0 -run TestRandom ./test/views -rounds 1000 -seed $(or $(SEED),$(shell date +%s))
+	$(GO) test -count=1 -timeout 0 -run 'TestRandom$$' ./test/views -rounds 1000 -seed $(or $(SEED),$(shell date +%s))
 
 bench-views: build ## compare reading an incremental view of a million rows with a point read, and measure its writes
-	CAIRN_BINARY=$(CURDIR)/bin/cairn $(GO) test -run NONE -bench . -timeout 0 ./test/views
+	CAIRN_BINARY=$(CURDIR)/bin/cairn $(GO) test -run NONE -bench 'Read|Insert' -timeout 0 ./test/views
+
+.PHONY: random-graphs bench-graphs
+random-graphs: ## compare random graph patterns with joins and recursive CTEs on random graphs (SEED=n)
+	$(GO) test -count=1 -timeout 0 -run TestRandomGraphs ./test/views -rounds 200 -seed $(or $(SEED),$(shell date +%s))
+
+bench-graphs: deps build ## compare graph patterns on a million edges with joins and with PostgreSQL's recursive CTEs
+	CAIRN_BINARY=$(CURDIR)/bin/cairn $(GO) test -run NONE -bench Graph -benchtime 20s -timeout 0 ./test/views
 
 bench-catalog: deps build ## compare DDL and catalog queries with PostgreSQL 15 and write docs/benchmarks/catalog.md
 	CAIRN_BINARY=bin/cairn $(GO) run ./test/performance -catalog

@@ -59,6 +59,8 @@ const (
 	Twelfth Version = 12
 	// Thirteenth adds change streams and derived data.
 	Thirteenth Version = 13
+	// Fourteenth adds property graphs.
+	Fourteenth Version = 14
 )
 
 // The features. The value of each is the version that introduced it.
@@ -141,6 +143,9 @@ const (
 	// DerivedData enables incrementally maintained views and row TTL. An older node would not maintain the views, and
 	// would return expired rows.
 	DerivedData = Thirteenth
+	// PropertyGraphs enables CREATE PROPERTY GRAPH. An older node could not parse a graph's stored definition, and
+	// would drop the mark from its descriptor.
+	PropertyGraphs = Fourteenth
 )
 
 // Binary is the range of cluster versions that a binary supports.
@@ -152,7 +157,7 @@ type Binary struct {
 }
 
 // This describes the running binary.
-var This = Binary{Own: Thirteenth, Oldest: First}
+var This = Binary{Own: Fourteenth, Oldest: First}
 
 // OrFirst returns b, or the first release if b is zero because the binary reported no version.
 func (b Binary) OrFirst() Binary {

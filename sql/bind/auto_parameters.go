@@ -114,6 +114,13 @@ func (w *literalCollector) from(t parser.TableExpression) {
 		w.from(x.Left)
 		w.from(x.Right)
 		w.condition(x.On)
+	case *parser.GraphTable:
+		for _, path := range x.Paths {
+			for _, element := range path.Elements {
+				w.condition(element.Where)
+			}
+		}
+		w.condition(x.Where)
 	}
 }
 

@@ -40,6 +40,9 @@ type sortKey struct {
 
 // call binds a call of any kind of function.
 func (b *binder) call(s *scope, e *parser.Call) (plan.Scalar, error) {
+	if length := b.pathLength(s, e); length != nil {
+		return length, nil
+	}
 	e, err := b.withoutVoidParameters(s, e)
 	if err != nil {
 		return nil, err

@@ -19,6 +19,10 @@ func (d *deparser) traced(id plan.ColumnID) bool {
 		d.windowCall(w)
 		return true
 	}
+	if path := d.trace.paths[id]; path != "" {
+		d.text("path_length(" + types.QuoteIdentifier(path) + ")")
+		return true
+	}
 	if g := d.trace.groupings[id]; g != nil {
 		d.text("GROUPING(")
 		d.list(g.arguments, true)

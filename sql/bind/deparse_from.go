@@ -53,6 +53,8 @@ func (p *queryPrinter) table(e parser.TableExpression) {
 		p.alias(x, x.Alias)
 	case *parser.FunctionReference:
 		p.functions(x)
+	case *parser.GraphTable:
+		p.graphTable(x)
 	case *parser.Join:
 		p.join(x)
 	}

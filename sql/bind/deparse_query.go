@@ -136,6 +136,8 @@ func (p *queryPrinter) query(q parser.Node, names []string, visible bool) error 
 		p.with(x.With)
 		p.values(x)
 		p.setTail(&x.Tail)
+	case *parser.PropertyGraph:
+		p.propertyGraph(x)
 	default:
 		p.err = pgerror.Unsupported("this kind of query in a view")
 	}

@@ -43,6 +43,9 @@ type trace struct {
 	// rowTypes are the types of the whole-row references to each FROM item. Every value that is derived from such a row
 	// shares the Fields slice of its type, so renaming a field there affects all its uses.
 	rowTypes map[*relation][]*types.T
+	// matches are the uses of GRAPH_TABLE, and paths maps the results of path_length to their path variables.
+	matches map[*parser.GraphTable]tracedMatch
+	paths   map[plan.ColumnID]string
 	// groupedByKey are the tables with a column that may be selected only because their primary key is in GROUP BY.
 	groupedByKey []catalog.ID
 }
@@ -84,7 +87,8 @@ func newTrace() *trace {
 		aggregates: map[plan.ColumnID]*aggregateCall{}, windows: map[plan.ColumnID]*windowCall{},
 		groupings: map[plan.ColumnID]*groupingCall{}, sets: map[plan.ColumnID]plan.SetItem{},
 		relations: map[parser.TableExpression]tracedRelation{}, outputs: map[parser.TableExpression][]string{},
-		rowTypes: map[*relation][]*types.T{},
+		rowTypes: map[*relation][]*types.T{}, matches: map[*parser.GraphTable]tracedMatch{},
+		paths: map[plan.ColumnID]string{},
 	}
 }
 
@@ -164,13 +168,14 @@ func (t *trace) record(q *selectBinder) error {
 	return nil
 }
 
-// isCall reports whether a column is the result of an aggregate, window, GROUPING or set-returning call. t may be nil.
+// isCall reports whether a column is the result of an aggregate, window, GROUPING, set-returning or path_length call. t
+// may be nil.
 func (t *trace) isCall(id plan.ColumnID) bool {
 	if t == nil {
 		return false
 	}
 	_, set := t.sets[id]
-	return t.aggregates[id] != nil || t.windows[id] != nil || t.groupings[id] != nil || set
+	return t.aggregates[id] != nil || t.windows[id] != nil || t.groupings[id] != nil || set || t.paths[id] != ""
 }
 
 // rename sets the names of a query's result columns.

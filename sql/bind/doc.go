@@ -40,6 +40,7 @@
 //	from*.go                              tables, views, joins, functions and TABLESAMPLE in FROM
 //	set_operation.go                      UNION, INTERSECT, EXCEPT and VALUES
 //	cte.go, cte_search_cycle.go           WITH
+//	graph_*.go                            property graphs and GRAPH_TABLE
 //	lock.go, cursor.go                    FOR UPDATE and WHERE CURRENT OF
 //
 // Writes:

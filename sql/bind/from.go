@@ -62,6 +62,8 @@ func (b *binder) tableExpression(s *scope, e parser.TableExpression) (plan.Node,
 		node, relations, err = b.subqueryReference(s, x)
 	case *parser.FunctionReference:
 		node, relations, err = b.functionReference(s, x)
+	case *parser.GraphTable:
+		node, relations, err = b.graphTable(s, x)
 	case *parser.Listing:
 		node, relations, err = b.listing(s, x)
 	case *ruleRows:
@@ -322,6 +324,9 @@ func (b *binder) aliasColumns(r *relation, alias *parser.Alias) error {
 // view expands the view v by binding its query. locks are the locking clauses, such as FOR UPDATE, that apply to the
 // view and therefore to the tables in its query.
 func (b *binder) view(v *catalog.View, locks []parser.Lock) (*query, error) {
+	if v.Graph {
+		return nil, errGraphAsTable(v)
+	}
 	if b.opaqueViews {
 		return b.viewColumns(v), nil
 	}

@@ -74,6 +74,8 @@ type scope struct {
 	// preferred returns true for that name. See scope.target.
 	targets   []target
 	preferred func(name string) bool
+	// pathLengths maps the path variables of a GRAPH_TABLE to the columns that hold their numbers of edges.
+	pathLengths map[string]plan.ColumnID
 }
 
 // relation is a FROM item as name resolution sees it.
@@ -110,6 +112,8 @@ type relation struct {
 	use *relationUse
 	// recursive is true for the self-reference of a recursive CTE.
 	recursive bool
+	// graphElement is true for an element variable of GRAPH_TABLE, whose columns are properties.
+	graphElement bool
 }
 
 // relationColumn is a column of a relation.
@@ -245,6 +249,9 @@ func (b *binder) columnReference(s *scope, e *parser.ColumnReference) (plan.Scal
 		if err != nil {
 			return nil, err
 		}
+		if r != nil && r.graphElement {
+			return nil, b.elementAsValue(r, e.Position)
+		}
 		if r != nil {
 			return b.wholeRow(r, false), nil
 		}
@@ -285,6 +292,9 @@ func (b *binder) starReference(s *scope, e *parser.ColumnReference) (plan.Scalar
 	if r == nil {
 		return nil, b.missingFrom(s, schema, name, e.Position)
 	}
+	if r.graphElement {
+		return nil, b.elementAsValue(r, e.Position)
+	}
 	return b.wholeRow(r, true), nil
 }
 
@@ -304,6 +314,8 @@ func (b *binder) qualifiedColumn(
 		return nil, b.fail(e.Position, pgerror.AmbiguousColumn, "column reference %q is ambiguous", column)
 	case n == 1:
 		return b.positionedVariable(v, r, column, e.Position), nil
+	case r.graphElement:
+		return nil, b.unknownProperty(r, column, e.Position)
 	}
 	if v := b.constantSystemColumn(s, table, column); v != nil {
 		return v, nil

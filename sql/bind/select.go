@@ -21,6 +21,9 @@ func (b *binder) query(s *scope, e parser.Node, o queryOptions) (*query, error) 
 		return b.withCTEs(s, x.With, func() (*query, error) { return b.setOperation(s, x, o) })
 	case *parser.Values:
 		return b.withCTEs(s, x.With, func() (*query, error) { return b.valuesQuery(s, x, o) })
+	case *parser.PropertyGraph:
+		q, _, err := b.graphDefinition(x)
+		return q, err
 	}
 	return nil, pgerror.Unsupported("this kind of query")
 }

@@ -157,6 +157,9 @@ func (b *binder) updatable(s *scope, use *relationUse, tag plan.Tag) (*targetVie
 
 // updatableQuery parses the query of a view, and checks that its syntax allows automatic updates.
 func (b *binder) updatableQuery(v *catalog.View, tag plan.Tag) (*parser.Select, error) {
+	if v.Graph {
+		return nil, errGraphAsTable(v)
+	}
 	if b.viewDepth >= maxViewDepth {
 		return nil, pgerror.Newf(pgerror.StatementTooComplex, "views are nested too deeply at view %q", v.Name)
 	}

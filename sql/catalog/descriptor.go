@@ -207,6 +207,9 @@ type View struct {
 	Database ID `json:"database"`
 	// Query is the deparsed SQL of the query. All names are qualified as they were resolved when the view was created.
 	Query string `json:"query"`
+	// Graph is set for a property graph. Its Query is its definition, which begins with PROPERTY GRAPH, and it has no
+	// columns.
+	Graph bool `json:"graph,omitempty"`
 	// Columns are the view's output columns. They have no constraints and no storage.
 	Columns []Column `json:"columns"`
 	// DependsOn are the relations that Query reads.
@@ -323,6 +326,12 @@ func DatabaseOf(d Descriptor) ID {
 		return d.Database
 	}
 	return 0
+}
+
+// IsGraph reports whether d, which may be nil, is a property graph.
+func IsGraph(d Descriptor) bool {
+	v, ok := d.(*View)
+	return ok && v.Graph
 }
 
 // SecurityBarrier reports whether the view has the option security_barrier.

@@ -156,6 +156,9 @@ func KindName(d Descriptor) string {
 		}
 		return "table"
 	case *View:
+		if d.Graph {
+			return "property graph"
+		}
 		return "view"
 	case *Sequence:
 		return "sequence"

@@ -75,6 +75,8 @@ func checkTriggerRelation(r catalog.Relation, g *catalog.Trigger) error {
 		return pgerror.Newf(pgerror.WrongObjectType, "%q is a %s", name, catalog.KindName(r)).WithDetail("%s", detail)
 	}
 	switch kind := kindOf(r); {
+	case catalog.IsGraph(r):
+		return refuse("Property graphs cannot have triggers.")
 	case kind != parser.ObjectTable && kind != parser.ObjectView:
 		return cannotHaveTriggers(r)
 	case kind == parser.ObjectTable && g.Timing == catalog.InsteadOf:

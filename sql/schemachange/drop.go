@@ -48,7 +48,7 @@ func kindOf(r catalog.Relation) parser.ObjectKind {
 }
 
 // wrongKind returns PostgreSQL's error for a DROP of the wrong kind, such as DROP TABLE of a view.
-func wrongKind(wanted parser.ObjectKind, got parser.ObjectKind, name string) error {
+func wrongKind(wanted parser.ObjectKind, got parser.ObjectKind, name string) *pgerror.Error {
 	article := map[parser.ObjectKind]string{
 		parser.ObjectTable: "a table", parser.ObjectView: "a view", parser.ObjectSequence: "a sequence",
 		parser.ObjectIndex: "an index", parser.ObjectMaterializedView: "a materialized view",
@@ -80,7 +80,11 @@ func (env *Env) dropRelations(ctx context.Context, s *parser.Drop) error {
 				catalog.KindName(relation))
 			continue
 		} else if got != s.Kind {
-			return wrongKind(s.Kind, got, relation.Head().Name)
+			err := wrongKind(s.Kind, got, relation.Head().Name)
+			if catalog.IsGraph(relation) {
+				err = err.WithHint("Use DROP PROPERTY GRAPH to remove a property graph.")
+			}
+			return err
 		}
 		if err := env.auth.requireMayDrop(ctx, relation); err != nil {
 			return err

@@ -76,6 +76,8 @@ func subjectsOf(statement parser.Node) (subjects []subject) {
 			subjects = append(subjects, subjectsOf(n)...)
 		}
 		return subjects
+	case *parser.OnGraph:
+		return subjectsOf(s.Statement)
 	case *parser.Drop:
 		for _, name := range s.Names {
 			subjects = append(subjects, subject{name: name})

@@ -96,6 +96,12 @@ func handlerOf(statement parser.Node) *handler {
 			return withOwnTag((*Env).createMaterialized, s)
 		}
 		return withTag("CREATE VIEW", (*Env).createView, s)
+	case *parser.CreateGraph:
+		return withTag("CREATE PROPERTY GRAPH", (*Env).createGraph, s)
+	case *parser.AlterGraph:
+		return withTag("ALTER PROPERTY GRAPH", (*Env).alterGraph, s)
+	case *parser.OnGraph:
+		return withTag(onGraphTag(s), (*Env).onGraph, s)
 	case *parser.CreateEnum:
 		return withTag("CREATE TYPE", (*Env).createEnum, s)
 	case *parser.CreateComposite:

@@ -78,6 +78,8 @@ func obstacleIn(n any) string {
 		return "a subquery"
 	case *parser.FunctionReference:
 		return "a function in FROM"
+	case *parser.GraphTable:
+		return "GRAPH_TABLE"
 	case *parser.TableSample:
 		return "TABLESAMPLE"
 	case *parser.GroupingSet, *parser.Grouping:

@@ -36,12 +36,12 @@ func (env *Env) lockForRules(ctx context.Context, name parser.TableName) (catalo
 	if err != nil {
 		return nil, err
 	}
-	switch kindOf(r) {
-	case parser.ObjectMaterializedView:
+	if kindOf(r) == parser.ObjectMaterializedView {
 		return nil, pgerror.New(pgerror.FeatureNotSupported, "rules on materialized views are not supported")
-	case parser.ObjectSequence:
+	}
+	if kindOf(r) == parser.ObjectSequence || catalog.IsGraph(r) {
 		return nil, pgerror.Newf(pgerror.WrongObjectType, "relation %q cannot have rules", r.Head().Name).
-			WithDetail("This operation is not supported for sequences.")
+			WithDetail("This operation is not supported for %ss.", catalog.KindName(r))
 	}
 	return env.objects.lockForTriggers(ctx, catalog.AccessExclusive, r)
 }

@@ -94,7 +94,7 @@ func (env *Env) rewriteDependents(
 // read.
 func dependsOnLayout(d catalog.Relation) (depends bool, _ error) {
 	v := asView(d)
-	if v == nil {
+	if v == nil || v.Graph {
 		return false, nil
 	}
 	query, err := viewQuery(v)

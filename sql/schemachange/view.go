@@ -22,7 +22,8 @@ func (env *Env) createView(ctx context.Context, s *parser.CreateView) error {
 		return err
 	}
 	if temporary && !s.Temporary && s.Name.Schema == "" {
-		env.report.notice(pgerror.SuccessfulCompletion, "view %q will be a temporary view", s.Name.Name)
+		env.report.notice(pgerror.SuccessfulCompletion, "%s %q will be a temporary %[1]s",
+			catalog.KindName(v), s.Name.Name)
 	}
 	schema, err := env.relationSchema(ctx, s.Name, temporary || s.Temporary)
 	if err != nil {
@@ -52,12 +53,26 @@ func (env *Env) createView(ctx context.Context, s *parser.CreateView) error {
 	if err := env.auth.requireOwner(previous); err != nil {
 		return err
 	}
+	if previous.Graph && !v.Graph {
+		return pgerror.Newf(pgerror.WrongObjectType, "%q is a property graph", s.Name.Name)
+	}
 	if err := replaceable(previous, v); err != nil && (!s.AnyColumns || len(previous.Dependents) > 0) {
 		return err
 	}
+	if !v.Graph {
+		return env.replaceView(ctx, previous, v)
+	}
+	if len(previous.Triggers)+len(previous.Rules) > 0 {
+		return notGraph(previous)
+	}
+	return env.replaceGraph(ctx, previous, v, false)
+}
+
+// replaceView gives the view previous the query, the columns and the options of v.
+func (env *Env) replaceView(ctx context.Context, previous, v *catalog.View) error {
 	if slices.Contains(v.DependsOn, previous.ID) {
 		return pgerror.Newf(pgerror.InvalidObjectDefinition,
-			"infinite recursion detected in rules for relation %q", v.Name)
+			"infinite recursion detected in rules for relation %q", previous.Name)
 	}
 	for i, old := range previous.Columns {
 		if i < len(v.Columns) && v.Columns[i].Name == old.Name {
@@ -69,8 +84,7 @@ func (env *Env) createView(ctx context.Context, s *parser.CreateView) error {
 	}
 	n := catalog.Clone(previous)
 	n.Query, n.Columns, n.DependsOn, n.Check, n.Orphaned = v.Query, v.Columns, v.DependsOn, v.Check, false
-	n.ColumnsRead = v.ColumnsRead
-	n.Parameters = v.Parameters
+	n.ColumnsRead, n.Parameters, n.Graph = v.ColumnsRead, v.Parameters, v.Graph
 	if err := env.storeReplaced(ctx, previous, n); err != nil {
 		return err
 	}
@@ -117,6 +131,14 @@ func (env *Env) storeReplaced(ctx context.Context, old, v *catalog.View) error {
 
 // bindView binds a view's query and returns its columns, text and dependencies.
 func (env *Env) bindView(ctx context.Context, s *parser.CreateView) (*catalog.View, error) {
+	written, isGraph := s.Query.(*parser.PropertyGraph)
+	if isGraph {
+		g, err := env.completeGraph(ctx, written)
+		if err != nil {
+			return nil, err
+		}
+		s = &parser.CreateView{Query: g, Columns: s.Columns, Options: s.Options}
+	}
 	plan, err := env.binder.describeQuery(ctx, s.Query)
 	if err != nil {
 		return nil, err
@@ -127,7 +149,7 @@ func (env *Env) bindView(ctx context.Context, s *parser.CreateView) (*catalog.Vi
 	if len(s.Columns) > len(plan.Columns) {
 		return nil, pgerror.New(pgerror.Syntax, "CREATE VIEW specifies more column names than columns")
 	}
-	v := &catalog.View{}
+	v := &catalog.View{Graph: isGraph}
 	for i, column := range plan.Columns {
 		name, t := column.Name, column.Type
 		if i < len(s.Columns) {
@@ -192,6 +214,9 @@ var viewParameters = map[string]storageParameter{
 
 // setViewOptions applies the options of CREATE VIEW … WITH or ALTER VIEW … SET, and validates the check option.
 func (env *Env) setViewOptions(ctx context.Context, v *catalog.View, options []parser.Option) (err error) {
+	if v.Graph && len(options) > 0 {
+		return pgerror.Unsupported("option " + options[0].Name + " on a property graph")
+	}
 	var others []parser.Option
 	for _, o := range options {
 		if o.Name != "check_option" {

@@ -61,6 +61,34 @@ func TestIncrementalViews(t *testing.T) {
 	}
 }
 
+// TestPropertyGraphs copies graphs, which PostgreSQL 15 does not have, in each way.
+func TestPropertyGraphs(t *testing.T) {
+	t.Parallel()
+	script, err := os.ReadFile("testdata/cairn/property_graphs.sql")
+	if err != nil {
+		t.Fatal(err)
+	}
+	cairn, backups := cluster.StartSingle(t, t.TempDir()).URL(), t.TempDir()
+	original := createDatabase(t, cairn, "original")
+	psql(t, original, string(script))
+	psql(t, cairn, "CREATE DATABASE cloned TEMPLATE original; CREATE DATABASE cleaned TEMPLATE original;\n"+
+		job("backup('%s', database => 'original')", backups)+job("restore('%s', into_database => 'restored')", backups))
+	plain := run(t, "", "pg_dump", original)
+	psql(t, createDatabase(t, cairn, "loaded"), plain)
+	run(t, run(t, "", "pg_dump", "--format=custom", original),
+		"pg_restore", "--clean", "--single-transaction", "--dbname", inDatabase(t, cairn, "cleaned"))
+	const queries = "TABLE routes ORDER BY 1, 2; TABLE neighbors;" +
+		"SELECT graph::text FROM cairn.property_graphs ORDER BY 1"
+	want := psql(t, original, queries)
+	for _, name := range []string{"cloned", "restored", "loaded", "cleaned"} {
+		copied := inDatabase(t, cairn, name)
+		requireSameDump(t, "database "+name+" differs", plain, run(t, "", "pg_dump", copied))
+		if got := psql(t, copied, queries); got != want || !strings.Contains(got, "{2001,2002,2004}") {
+			t.Errorf("database %s has\n%s\ninstead of\n%s", name, got, want)
+		}
+	}
+}
+
 // checkDatabase compares the dumps of a database that both servers have, and restores Cairn's.
 // Unless -all-copies is given, it uses either a backup and the directory format, or a template and the custom format.
 func checkDatabase(t *testing.T, postgres, cairn, name string, inDirectories bool) {

@@ -204,6 +204,9 @@ func tablesRows(s *systemtable.Scan) error {
 			s.Emit(r.database, r.SchemaName(t.Schema), types.String(t.Name), types.String(kind),
 				yesOrNo(!t.IsVirtual()), yesOrNo(t.OfType != 0), typeCatalog, typeSchema, typeName)
 		case *catalog.View:
+			if t.Graph {
+				continue
+			}
 			allows, err := r.updatability(t, "is_insertable_into")
 			if err != nil {
 				return err
@@ -229,7 +232,7 @@ func viewsRows(s *systemtable.Scan) error {
 		return err
 	}
 	for _, x := range r.all {
-		if v, ok := x.(*catalog.View); ok {
+		if v, ok := x.(*catalog.View); ok && !v.Graph {
 			instead := func(e catalog.TriggerEvents) types.Datum {
 				return yesOrNo(v.Triggers.HasRowTrigger(catalog.InsteadOf, e))
 			}

@@ -4,8 +4,8 @@
 //	text → guard (nesting, operator chains) → libpg_query → protobuf → parser.Statement
 //
 // The converter is in statement.go, query.go, expression.go and the ddl files. asof.go and split_at.go add Cairn's own
-// syntax, literals.go computes query fingerprints without parsing, and redact.go removes secrets from statements that
-// are logged.
+// syntax, the graph files add SQL/PGQ, literals.go computes query fingerprints without parsing, and redact.go removes
+// secrets from statements that are logged.
 package postgres
 
 import (
@@ -66,7 +66,9 @@ func parseWith(c converter) ([]parser.Statement, error) {
 	}
 	tree, err := pg.Parse(text)
 	if err != nil {
-		return nil, syntaxError(text, err)
+		if tree, err = parseGraphs(&c, syntaxError(text, err)); err != nil {
+			return nil, err
+		}
 	}
 	statements := make([]parser.Statement, 0, len(tree.Stmts))
 	for _, raw := range tree.Stmts {
@@ -90,7 +92,9 @@ func convert(c converter, raw *pg.RawStmt) (s parser.Statement, err error) {
 	s.Offset = begin + len(own) - len(trimmed)
 	s.Text = strings.TrimRight(trimmed, " \t\r\n\f\v")
 	c.statementText = s.Text
-	s.AST = c.statement(raw.Stmt)
+	if s.AST = c.statement(raw.Stmt); c.isOnGraph(begin, end) {
+		s.AST = &parser.OnGraph{Statement: s.AST}
+	}
 	s.Parameters = c.parameters
 	return s, c.err
 }
@@ -169,8 +173,9 @@ var grammarErrors = []struct{ message, code, hint string }{
 // nil and are discarded.
 type converter struct {
 	text          string
-	statementText string // the part of text that is being converted
-	stored        bool   // see ParseStored
+	statementText string       // the part of text that is being converted
+	stored        bool         // see ParseStored
+	graphs        *graphParser // nil unless text contains SQL/PGQ
 	err           error
 	parameters    int
 }

@@ -26,6 +26,9 @@ func (c *converter) selectStatement(s *pg.SelectStmt) parser.Query {
 	if s == nil || c.err != nil {
 		return nil
 	}
+	if node := c.construct(s); node != nil {
+		return c.graphQuery(node)
+	}
 	if s.IntoClause != nil {
 		c.fail(
 			pgerror.New(pgerror.Syntax, "SELECT ... INTO is not allowed here").
@@ -110,6 +113,10 @@ func (c *converter) tableExpression(n *pg.Node) parser.TableExpression {
 	case *pg.Node_RangeVar:
 		return &parser.TableReference{TableName: c.tableName(v.RangeVar), Alias: c.alias(v.RangeVar.Alias)}
 	case *pg.Node_RangeSubselect:
+		if t, ok := c.construct(v.RangeSubselect.Subquery.GetSelectStmt()).(*parser.GraphTable); ok {
+			t.Alias = c.alias(v.RangeSubselect.Alias)
+			return t
+		}
 		return &parser.SubqueryReference{
 			Query: c.query(v.RangeSubselect.Subquery), Alias: c.alias(v.RangeSubselect.Alias),
 			Lateral: v.RangeSubselect.Lateral,

@@ -18,6 +18,12 @@ func (c *converter) statement(n *pg.Node) parser.Node {
 	}
 	switch v := n.Node.(type) {
 	case *pg.Node_SelectStmt:
+		if node := c.construct(v.SelectStmt); node != nil {
+			if s, ok := node.(parser.Node); ok {
+				return s
+			}
+			return c.graphQuery(node)
+		}
 		if into := takeInto(v.SelectStmt); into != nil {
 			t := c.tableOfQuery(into, c.selectStatement(v.SelectStmt))
 			t.SelectInto = true

@@ -1,0 +1,285 @@
+package schemachange
+
+import (
+	"cmp"
+	"context"
+	"maps"
+	"slices"
+	"strings"
+
+	"github.com/cairndb/cairn/sql/bind"
+	"github.com/cairndb/cairn/sql/catalog"
+	"github.com/cairndb/cairn/sql/parser"
+	"github.com/cairndb/cairn/sql/pgerror"
+	"github.com/cairndb/cairn/sql/types"
+)
+
+// A property graph is stored as a view without columns, whose query is the graph's definition. It therefore has a
+// view's dependencies, follows renames, and is backed up and dumped like a view: pg_dump, which does not know graphs,
+// writes CREATE VIEW name AS PROPERTY GRAPH ….
+
+func (env *Env) createGraph(ctx context.Context, s *parser.CreateGraph) error {
+	if s.IfNotExists {
+		schema, err := env.relationSchema(ctx, s.Name, s.Temporary)
+		if err != nil {
+			return err
+		}
+		if exists, err := env.objects.relationExists(ctx, schema, s.Name.Name); err != nil || exists {
+			env.report.notice(pgerror.DuplicateTable, "relation %q already exists, skipping", s.Name.Name)
+			return err
+		}
+	}
+	if s.Replace {
+		// CREATE OR REPLACE VIEW can replace a view without columns by a graph, but only because pg_dump needs that.
+		schema, err := env.relationSchema(ctx, s.Name, s.Temporary)
+		if err != nil {
+			return err
+		}
+		old, err := env.catalog.Relation(ctx, catalog.Name{Schema: schema.Name, Object: s.Name.Name})
+		if err != nil || old != nil && !catalog.IsGraph(old) {
+			return cmp.Or(err, notGraph(old))
+		}
+	}
+	return env.createView(ctx,
+		&parser.CreateView{Name: s.Name, Query: s.Graph, Replace: s.Replace, Temporary: s.Temporary})
+}
+
+func notGraph(r catalog.Relation) error {
+	return pgerror.Newf(pgerror.WrongObjectType, "%q is not a property graph", r.Head().Name)
+}
+
+// findGraph returns the property graph with a name. If there is none and missingOK is set, it returns nil.
+func (env *Env) findGraph(ctx context.Context, name parser.TableName, missingOK bool) (*catalog.View, error) {
+	r, err := env.catalog.Relation(ctx, nameOf(name))
+	switch {
+	case err != nil:
+		return nil, err
+	case r == nil && missingOK:
+		env.report.notice(pgerror.SuccessfulCompletion, "property graph %q does not exist, skipping", display(name))
+		return nil, nil
+	case r == nil:
+		return nil, pgerror.Newf(pgerror.UndefinedTable, "property graph %q does not exist", display(name))
+	case !catalog.IsGraph(r):
+		return nil, notGraph(r)
+	}
+	return r.(*catalog.View), nil
+}
+
+// onGraphTag returns the command tag of an OnGraph.
+func onGraphTag(s *parser.OnGraph) string {
+	switch s := s.Statement.(type) {
+	case *parser.Drop:
+		return "DROP PROPERTY GRAPH"
+	case *parser.Comment:
+		return "COMMENT"
+	case *parser.Grant:
+		if s.Revoke {
+			return "REVOKE"
+		}
+		return "GRANT"
+	}
+	return "ALTER PROPERTY GRAPH"
+}
+
+// onGraph checks that a statement names property graphs, and runs it as one about views.
+func (env *Env) onGraph(ctx context.Context, s *parser.OnGraph) error {
+	var names []parser.TableName
+	statement, missingOK := s.Statement, false
+	switch s := statement.(type) {
+	case *parser.Drop:
+		names, missingOK = s.Names, s.IfExists
+	case *parser.Rename:
+		names, missingOK = []parser.TableName{s.Table}, s.IfExists
+	case *parser.SetSchema:
+		names, missingOK = []parser.TableName{s.Table}, s.IfExists
+	case *parser.AlterTable:
+		names, missingOK = []parser.TableName{s.Table}, s.IfExists
+	case *parser.Comment:
+		names = []parser.TableName{s.Table}
+	case *parser.Grant:
+		for _, p := range s.Privileges {
+			if _, err := privilegeFor(p.Name, catalog.MaySelect, "property graph"); err != nil {
+				return err
+			}
+		}
+		names = s.Names
+	default:
+		return pgerror.Unsupported("this statement on a property graph")
+	}
+	var found []parser.TableName
+	for _, name := range names {
+		if g, err := env.findGraph(ctx, name, missingOK); err != nil {
+			return err
+		} else if g != nil {
+			found = append(found, name)
+		}
+	}
+	if len(found) == 0 {
+		return nil
+	}
+	if drop, ok := statement.(*parser.Drop); ok {
+		statement = &parser.Drop{Kind: drop.Kind, Names: found, Cascade: drop.Cascade}
+	}
+	_, err := Execute(ctx, env, statement)
+	return err
+}
+
+// definitionOf parses the definition of a graph. The caller may change the result.
+func definitionOf(v *catalog.View) (*parser.PropertyGraph, error) {
+	query, err := viewQuery(v)
+	if err != nil {
+		return nil, err
+	}
+	return query.(*parser.PropertyGraph), nil
+}
+
+func (env *Env) alterGraph(ctx context.Context, s *parser.AlterGraph) error {
+	old, err := env.findGraph(ctx, s.Name, s.IfExists)
+	if err != nil || old == nil {
+		return err
+	}
+	if err := env.auth.requireOwner(old); err != nil {
+		return err
+	}
+	g, err := definitionOf(old)
+	if err == nil {
+		err = changeDefinition(g, old.Name, s)
+	}
+	if err != nil {
+		return err
+	}
+	v, err := env.bindView(ctx, &parser.CreateView{Query: g})
+	if err != nil {
+		return err
+	}
+	if temporary, err := env.objects.isTemporary(ctx, old); err != nil {
+		return err
+	} else if reads, err := env.objects.readsTemporary(ctx, v.DependsOn); err != nil || reads && !temporary {
+		return cmp.Or[error](err, pgerror.New(pgerror.InvalidObjectDefinition,
+			"cannot add a temporary table to a property graph that is not temporary"))
+	}
+	return env.replaceGraph(ctx, old, v, s.Cascade)
+}
+
+// changeDefinition applies ALTER PROPERTY GRAPH to the definition of the graph with the given name.
+func changeDefinition(g *parser.PropertyGraph, name string, s *parser.AlterGraph) error {
+	elements, kind := &g.Vertices, "vertex"
+	if s.Edges {
+		elements, kind = &g.Edges, "edge"
+	}
+	if s.Action == parser.AddElements {
+		g.Vertices, g.Edges = append(g.Vertices, s.Added.Vertices...), append(g.Edges, s.Added.Edges...)
+	}
+	for _, alias := range s.Elements {
+		i := slices.IndexFunc(*elements, func(e *parser.GraphElement) bool { return e.Alias == alias })
+		if i < 0 {
+			return pgerror.Newf(pgerror.UndefinedObject, "property graph %q has no %s table %q", name, kind, alias)
+		}
+		if s.Action != parser.DropElements {
+			return changeLabels((*elements)[i], s)
+		}
+		*elements = slices.Delete(*elements, i, i+1)
+		references := func(e *parser.GraphElement) bool {
+			return e.Source.Vertex == alias ||
+				e.Destination.Vertex == alias
+		}
+		if i := slices.IndexFunc(g.Edges, references); i >= 0 && !s.Cascade {
+			return pgerror.Newf(pgerror.DependentObjectsStillExist,
+				"cannot drop vertex table %q of property graph %q because edge table %q depends on it",
+				alias, name, g.Edges[i].Alias).WithHint("Use CASCADE to drop its edge tables too.")
+		}
+		g.Edges = slices.DeleteFunc(g.Edges, references)
+	}
+	return nil
+}
+
+// changeLabels applies an ALTER PROPERTY GRAPH that changes the labels or properties of one element table.
+func changeLabels(e *parser.GraphElement, s *parser.AlterGraph) error {
+	if s.Action == parser.AddLabels {
+		e.Labels = append(e.Labels, s.Labels...)
+		return nil
+	}
+	label := e.Label(s.Labels[0].Name)
+	switch {
+	case label == nil:
+		return pgerror.Newf(pgerror.UndefinedObject, "element table %q has no label %q", e.Alias, s.Labels[0].Name)
+	case s.Action == parser.DropLabel && len(e.Labels) == 1:
+		return pgerror.Newf(pgerror.InvalidObjectDefinition, "cannot drop the last label of element table %q", e.Alias)
+	case s.Action == parser.DropLabel:
+		e.Labels = slices.DeleteFunc(e.Labels, func(l *parser.GraphLabel) bool { return l == label })
+	}
+	label.Properties = append(label.Properties, s.Labels[0].Properties...)
+	for _, name := range s.Properties {
+		i := slices.IndexFunc(label.Properties, func(p *parser.Target) bool { return p.Alias == name })
+		if i < 0 {
+			return pgerror.Newf(pgerror.UndefinedObject, "label %q of element table %q has no property %q",
+				label.Name, e.Alias, name)
+		}
+		label.Properties = slices.Delete(label.Properties, i, i+1)
+	}
+	return nil
+}
+
+// replaceGraph gives the graph old the definition of v. The views and routines that use a label or a property that no
+// longer exists are dropped if cascade is set, and cause error 2BP01 otherwise.
+func (env *Env) replaceGraph(ctx context.Context, old, v *catalog.View, cascade bool) error {
+	if old.Graph && len(old.Dependents) > 0 {
+		if err := env.binder.requireSameTypes(ctx, old, v); err != nil {
+			return err
+		}
+	}
+	if err := env.replaceView(ctx, old, v); err != nil {
+		return err
+	}
+	r, broken := env.newRemoval(), []string(nil)
+	for _, id := range old.Dependents {
+		d, err := env.catalog.RelationByID(ctx, id)
+		if err != nil {
+			return err
+		}
+		for _, text := range catalog.StoredSQLOf(d) {
+			_, err := env.binder.printSQL(ctx, d, text, bind.Renaming{})
+			if err == nil {
+				continue
+			} else if !strings.HasPrefix(pgerror.Code(err), "42") {
+				return err
+			}
+			// Of a table, or of a view whose rule is affected, only that part would have to be dropped.
+			droppable := text.Rule == nil && (asView(d) != nil || d.Kind() == catalog.FunctionKind)
+			if !cascade || !droppable {
+				return pgerror.Newf(pgerror.DependentObjectsStillExist,
+					"cannot change property graph %q because %s depends on it", old.Name, env.objects.describe(ctx, d)).
+					WithDetail("Its definition would fail: %v.", err).
+					WithHint("Drop it first. ALTER PROPERTY GRAPH … CASCADE drops views and routines.")
+			}
+			r.add(d)
+			broken = append(broken, env.objects.describe(ctx, d))
+			break
+		}
+	}
+	env.report.cascadeNotice(broken)
+	r.cascade = true
+	return r.run(ctx, true)
+}
+
+// requireSameTypes returns error 2BP01 if a property has different types in two versions of a graph.
+func (bn *binder) requireSameTypes(ctx context.Context, old, v *catalog.View) error {
+	var versions [2]map[string]*types.T
+	for i, graph := range []*catalog.View{old, v} {
+		g, err := definitionOf(graph)
+		if err == nil {
+			versions[i], err = bind.PropertyTypes(bn.storedContext(ctx), g)
+		}
+		if err != nil {
+			return err
+		}
+	}
+	for _, name := range slices.Sorted(maps.Keys(versions[0])) {
+		if t := versions[1][name]; t != nil && !bind.SamePropertyType(t, versions[0][name]) {
+			return pgerror.Newf(pgerror.DependentObjectsStillExist,
+				"cannot change the type of property %q because other objects depend on property graph %q", name,
+				old.Name)
+		}
+	}
+	return nil
+}
