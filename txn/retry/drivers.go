@@ -3,9 +3,11 @@ package retry
 import (
 	"context"
 	"database/sql"
+	"database/sql/driver"
 	"errors"
 
 	"github.com/jackc/pgx/v5"
+	"github.com/jackc/pgx/v5/pgconn"
 )
 
 // PgxBeginner is a *pgxpool.Pool, a *pgx.Conn or a *pgxpool.Conn. Only a pool replaces a lost connection.
@@ -33,6 +35,17 @@ func (t sqlTransaction) rollback(context.Context) error { return t.Rollback() }
 // isRolledBack reports whether the server answered COMMIT with ROLLBACK, which means that the function ignored a
 // database error.
 func isRolledBack(err error) bool { return errors.Is(err, pgx.ErrTxCommitRollback) }
+
+// isClosed reports whether a driver has found its connection closed.
+func isClosed(err error) bool {
+	return errors.Is(err, pgconn.ErrConnClosed) || errors.Is(err, driver.ErrBadConn)
+}
+
+// failedToConnect reports whether err is known to have occurred before a connection was made.
+func failedToConnect(err error) bool {
+	_, ok := errors.AsType[*pgconn.ConnectError](err)
+	return ok
+}
 
 // Pgx runs fn in a transaction of db and commits it, with retries as described in the package comment. fn must neither
 // commit nor roll back. Pgx returns fn's error, the server's error, an *UnknownOutcomeError, or the context's error

@@ -13,7 +13,8 @@
 //   - If it returns an error or panics, the transaction is rolled back. After 40001 or 40P01 it is retried.
 //   - If the server refuses the COMMIT, nothing was committed. After 40001 or 40P01 the transaction is retried.
 //   - If the response to COMMIT is lost or is 40003, the result is an UnknownOutcomeError. The transaction is not
-//     retried, because it may have committed.
+//     retried, because it may have committed, unless Options.Idempotent is set.
+//   - If the connection is lost before COMMIT, nothing was committed. Options.Reconnect retries the transaction.
 //
 // Retries use exponential backoff with full jitter (M. Brooker, "Exponential Backoff and Jitter"), so that conflicting
 // transactions do not collide again. No savepoints are used: each retry is a new transaction with a new snapshot.
@@ -27,7 +28,10 @@ import (
 	"database/sql"
 	"errors"
 	"fmt"
+	"io"
 	"math/rand/v2"
+	"net"
+	"strings"
 	"time"
 )
 
@@ -53,8 +57,11 @@ type Options struct {
 	// the actual pause is a random fraction of it. The defaults are 2 ms and 1 s.
 	FirstPause, LongestPause time.Duration
 	// Idempotent declares that committing the transaction twice is harmless, so that it is also retried after an
-	// unknown outcome.
+	// unknown outcome. If no later attempt succeeds, the outcome is still unknown.
 	Idempotent bool
+	// Reconnect also retries if no connection can be made, or if it is lost before COMMIT. Use it with a pool, which
+	// replaces the connection. A network error or timeout that the function itself returns is retried as well.
+	Reconnect bool
 	// OnRetry, if set, is called before each retry, for example for logging or metrics.
 	OnRetry func(Attempt)
 }
@@ -72,7 +79,7 @@ var ErrUnknownOutcome = errors.New("it is not known whether the transaction was 
 // UnknownOutcomeError reports that the transaction may have committed. Check whether its changes are visible before
 // running it again.
 type UnknownOutcomeError struct {
-	Err error // the error that occurred during COMMIT
+	Err error // the error of the last attempt
 }
 
 func (e *UnknownOutcomeError) Error() string { return ErrUnknownOutcome.Error() + ": " + e.Err.Error() }
@@ -91,6 +98,8 @@ const (
 	resolutionUnknown     = "08007"
 	connectionExceptions  = "08"
 	operatorInterventions = "57P" // the server is shutting down
+	protocolViolation     = "08P01"
+	databaseDropped       = "57P04"
 	rollbackTimeout       = 5 * time.Second
 	defaultFirstPause     = 2 * time.Millisecond
 	defaultLongestPause   = time.Second
@@ -118,6 +127,17 @@ func IsRetryable(err error) bool {
 
 // errLost is returned if the function ignored the loss of its connection.
 var errLost = errors.New("the connection was lost before COMMIT: nothing was committed")
+
+// isConnectionFailure reports whether err means that a connection could not be made or was lost.
+func isConnectionFailure(err error) bool {
+	if state := sqlState(err); state != "" {
+		return strings.HasPrefix(state, connectionExceptions) && state != protocolViolation ||
+			strings.HasPrefix(state, operatorInterventions) && state != databaseDropped
+	}
+	_, isNetwork := errors.AsType[*net.OpError](err)
+	return isNetwork || errors.Is(err, errLost) || errors.Is(err, context.DeadlineExceeded) ||
+		errors.Is(err, io.ErrUnexpectedEOF) || isClosed(err)
+}
 
 // commitOutcome classifies the error of a COMMIT.
 func commitOutcome(err error) error {
@@ -149,11 +169,48 @@ type transaction interface {
 func run[T transaction](
 	ctx context.Context, o Options, begin func(context.Context) (T, error), fn func(T) error,
 ) error {
+	return o.repeat(ctx, func() error { return once(ctx, begin, fn) })
+}
+
+// Statement is like Pgx for a function that runs one statement outside a transaction block, which saves the round
+// trips of BEGIN and COMMIT. Such a statement commits by itself, so its outcome is unknown if the connection is lost
+// at any time. Set Options.Idempotent for a query. Options.Isolation and Options.ReadOnly must not be set.
+func Statement(ctx context.Context, o Options, fn func() error) error {
+	if o.Isolation != Default || o.ReadOnly {
+		return errors.New("a statement outside a transaction block cannot have an isolation level or be read-only")
+	}
+	return o.repeat(ctx, func() error {
+		err := fn()
+		if sqlState(err) == completionUnknown ||
+			(isConnectionFailure(err) || errors.Is(err, context.Canceled)) && !failedToConnect(err) {
+			return &UnknownOutcomeError{err}
+		}
+		return err
+	})
+}
+
+// allowsRetry reports whether another attempt may follow one that has failed with err.
+func (o *Options) allowsRetry(err error) bool {
+	if errors.Is(err, ErrUnknownOutcome) {
+		return o.Idempotent
+	}
+	return IsRetryable(err) || o.Reconnect && isConnectionFailure(err)
+}
+
+// repeat calls attempt until it succeeds or fails with an error that is not retryable.
+func (o *Options) repeat(ctx context.Context, attempt func() error) (err error) {
+	mayHaveCommitted := false
+	defer func() {
+		if err != nil && mayHaveCommitted && !errors.Is(err, ErrUnknownOutcome) {
+			err = &UnknownOutcomeError{err} // The failure of a later attempt says nothing about the earlier one.
+		}
+	}()
 	for number := 1; ; number++ {
-		err := once(ctx, begin, fn)
-		if err == nil || !IsRetryable(err) && !(o.Idempotent && errors.Is(err, ErrUnknownOutcome)) {
+		err := attempt()
+		if err == nil || !o.allowsRetry(err) {
 			return err
 		}
+		mayHaveCommitted = mayHaveCommitted || errors.Is(err, ErrUnknownOutcome)
 		if o.Attempts > 0 && number >= o.Attempts {
 			return fmt.Errorf("gave up after %d attempts: %w", number, err)
 		}

@@ -40,6 +40,7 @@ func TestOutcomes(t *testing.T) {
 		name       string
 		fn, commit error // of the first attempt; later ones succeed
 		idempotent bool
+		reconnect  bool
 		attempts   int
 		rollbacks  int
 		unknown    bool
@@ -57,6 +58,12 @@ func TestOutcomes(t *testing.T) {
 		{name: "57P01 at COMMIT", commit: state("57P01"), attempts: 1, unknown: true},
 		{name: "connection lost at COMMIT", commit: io.ErrUnexpectedEOF, attempts: 1, unknown: true},
 		{name: "context ended at COMMIT", commit: context.Canceled, attempts: 1, unknown: true},
+		{name: "connection lost in the function", fn: io.ErrUnexpectedEOF, attempts: 1, rollbacks: 1},
+		{name: "reconnected", fn: io.ErrUnexpectedEOF, reconnect: true, attempts: 2, rollbacks: 1},
+		{name: "reconnected after 57P01", fn: state("57P01"), reconnect: true, attempts: 2, rollbacks: 1},
+		{name: "not reconnected after 57P04", fn: state("57P04"), reconnect: true, attempts: 1, rollbacks: 1},
+		{name: "not reconnected after another error", fn: broken, reconnect: true, attempts: 1, rollbacks: 1},
+		{name: "not reconnected at COMMIT", commit: io.ErrUnexpectedEOF, reconnect: true, attempts: 1, unknown: true},
 		{name: "lost, but idempotent", commit: io.ErrUnexpectedEOF, idempotent: true, attempts: 2},
 		{
 			name: "COMMIT answered with ROLLBACK", commit: pgx.ErrTxCommitRollback, attempts: 1, rollbacks: 1,
@@ -67,7 +74,8 @@ func TestOutcomes(t *testing.T) {
 		t.Run(test.name, func(t *testing.T) {
 			attempts := 0
 			tx := &fake{}
-			err := run(t.Context(), Options{Idempotent: test.idempotent}, func(context.Context) (*fake, error) {
+			o := Options{Idempotent: test.idempotent, Reconnect: test.reconnect}
+			err := run(t.Context(), o, func(context.Context) (*fake, error) {
 				tx.onCommit = nil
 				if attempts++; attempts == 1 {
 					tx.onCommit = test.commit
@@ -90,6 +98,38 @@ func TestOutcomes(t *testing.T) {
 				t.Errorf("%v", err)
 			}
 		})
+	}
+}
+
+func TestStatement(t *testing.T) {
+	_, refused := pgconn.Connect(t.Context(), "host="+t.TempDir()) // The directory has no socket.
+	lost, violation := io.ErrUnexpectedEOF, state("23505")
+	for name, test := range map[string]struct {
+		o       Options
+		errs    []error // of all attempts
+		unknown bool
+	}{
+		"40001":              {errs: []error{state("40001"), nil}},
+		"40003":              {errs: []error{state("40003")}, unknown: true},
+		"canceled":           {errs: []error{context.Canceled}, unknown: true},
+		"lost":               {o: Options{Reconnect: true}, errs: []error{lost}, unknown: true},
+		"refused":            {errs: []error{refused}},
+		"reconnected":        {o: Options{Reconnect: true}, errs: []error{refused, violation}},
+		"idempotent":         {o: Options{Reconnect: true, Idempotent: true}, errs: []error{lost, refused, nil}},
+		"lost, then refused": {o: Options{Idempotent: true}, errs: []error{lost, refused}, unknown: true},
+		"lost, then 40001": {
+			o: Options{Idempotent: true, Attempts: 2}, errs: []error{lost, state("40001")}, unknown: true,
+		},
+	} {
+		attempts := 0
+		err := Statement(t.Context(), test.o, func() error { attempts++; return test.errs[attempts-1] })
+		if attempts != len(test.errs) || !errors.Is(err, test.errs[attempts-1]) ||
+			errors.Is(err, ErrUnknownOutcome) != test.unknown {
+			t.Errorf("%s: %d attempts: %v", name, attempts, err)
+		}
+	}
+	if Statement(t.Context(), Options{ReadOnly: true}, func() error { return nil }) == nil {
+		t.Error("ReadOnly was ignored")
 	}
 }
 
