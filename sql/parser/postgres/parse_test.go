@@ -77,6 +77,16 @@ func TestTextsAndOffsetsOfSeveralStatements(t *testing.T) {
 
 // TestTooComplexTextsAreRefused checks that the guard rejects input that would overflow a stack in libpg_query or in
 // the code that reads its tree.
+func TestSplitAtAfterComments(t *testing.T) {
+	statements, err := Parse("SELECT 1;\n-- one\n/* two */ ALTER TABLE t SPLIT AT VALUES (1); -- three")
+	if err != nil || len(statements) != 2 {
+		t.Fatalf("%d statements: %v", len(statements), err)
+	}
+	if _, ok := statements[1].AST.(*parser.SplitAt); !ok {
+		t.Errorf("the second statement is a %T", statements[1].AST)
+	}
+}
+
 func TestTooComplexTextsAreRefused(t *testing.T) {
 	for name, text := range map[string]string{
 		"operator chain":     "SELECT 1" + strings.Repeat("+1", 200_000),

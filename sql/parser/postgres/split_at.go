@@ -25,7 +25,7 @@ func parseExtension(text string) ([]parser.Statement, bool, error) {
 	var statements []parser.Statement
 	found := false
 	for _, p := range pieces(text) {
-		m := splitAt.FindStringSubmatch(p.text)
+		m := splitAt.FindStringSubmatch(p.text[firstToken(p.text):])
 		if m == nil {
 			own, err := parsePiece(p)
 			if err != nil {
@@ -50,6 +50,14 @@ func parseExtension(text string) ([]parser.Statement, bool, error) {
 		})
 	}
 	return statements, found, nil
+}
+
+// firstToken returns the offset of the first token, after any comments, or 0 if there is no token.
+func firstToken(text string) int {
+	if s := (scanner{text: text}); s.next() != tokenEnd {
+		return s.at
+	}
+	return 0
 }
 
 func parseSplitAt(m []string) (*parser.SplitAt, error) {
