@@ -360,6 +360,13 @@ func (g *gather) report(s *scheduler, numbered []*measured) {
 		}
 		m.Total += slowest
 	}
+	for _, m := range numbered {
+		if join, ok := m.node.(*plan.Join); ok && join.Lateral { // Its right side has run as a part of it.
+			for right := m.inputs[1:]; len(right) > 0; right = right[0].inputs {
+				right[0].Rows, right[0].Loops = m.Rows, 1
+			}
+		}
+	}
 }
 
 func (m *measured) addReads(r *plan.ReadStats) {

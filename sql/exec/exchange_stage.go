@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/cairndb/cairn/kv/kvpb"
+	"github.com/cairndb/cairn/sql/catalog"
 	"github.com/cairndb/cairn/sql/plan"
 	"github.com/cairndb/cairn/sql/types"
 	"github.com/cairndb/cairn/txn"
@@ -64,6 +65,8 @@ type stageOperator struct {
 	NullAware  bool            `json:"nullAware,omitempty"`
 	Key        []*expression   `json:"key,omitempty"` // the values that a LookupJoin or an IndexJoin looks up
 
+	Sets []setFunctionCall `json:"sets,omitempty"` // Conditions apply to their results
+
 	Aggregates []aggregateCall `json:"aggregates,omitempty"`
 	Ordered    bool            `json:"ordered,omitempty"`
 	SortKeys   []plan.OrderKey `json:"sortKeys,omitempty"`
@@ -84,12 +87,25 @@ const (
 	aggregateOperator
 	distinctOperator
 	sortOperator
+	projectSetOperator
 )
 
 // computedColumn is the wire form of a plan.Item.
 type computedColumn struct {
 	ID    plan.ColumnID `json:"id"`
 	Value *expression   `json:"value"`
+}
+
+// setFunctionCall is the wire form of a plan.SetItem.
+type setFunctionCall struct {
+	Function  *overload     `json:"function"`
+	Arguments []*expression `json:"arguments,omitempty"`
+	Columns   []setResult   `json:"columns"`
+}
+
+type setResult struct {
+	ID   plan.ColumnID      `json:"id"`
+	Type catalog.StoredType `json:"type"`
 }
 
 // aggregateCall is the wire form of a plan.AggregateItem.
@@ -102,8 +118,9 @@ type aggregateCall struct {
 	Filter    plan.ColumnID   `json:"filter,omitempty"`
 }
 
-// node converts the operator back into a plan node.
-func (o *stageOperator) node(input plan.Node) (plan.Node, error) {
+// node converts the operator back into a node of p, whose input is p's current root.
+func (o *stageOperator) node(p *plan.Plan) (plan.Node, error) {
+	input := p.Root
 	conditions, err := scalarsOf(o.Conditions)
 	if err != nil {
 		return nil, err
@@ -147,8 +164,40 @@ func (o *stageOperator) node(input plan.Node) (plan.Node, error) {
 		return &plan.DistinctRows{Estimate: o.Estimate, Input: input, On: o.Columns, Ordered: o.Ordered}, nil
 	case sortOperator:
 		return &plan.Sort{Estimate: o.Estimate, Input: input, Keys: o.SortKeys, Limit: o.Limit}, nil
+	case projectSetOperator:
+		return o.projectSetNode(p, conditions)
 	}
 	return nil, errMalformedFragment
+}
+
+// projectSetNode is node for set-returning functions. It adds the types of their columns to p's metadata.
+func (o *stageOperator) projectSetNode(p *plan.Plan, conditions []plan.Scalar) (_ plan.Node, err error) {
+	n := &plan.ProjectSet{Estimate: o.Estimate, Input: p.Root, Sets: make([]plan.SetItem, len(o.Sets))}
+	for i, call := range o.Sets {
+		item := &n.Sets[i]
+		if item.Function, err = call.Function.bound(); err != nil {
+			return nil, err
+		}
+		if item.Arguments, err = scalarsOf(call.Arguments); err != nil {
+			return nil, err
+		}
+		for _, c := range call.Columns {
+			if c.ID < 1 || c.ID > maxColumnID {
+				return nil, errMalformedFragment
+			}
+			for len(p.Metadata) < int(c.ID) {
+				p.Metadata = append(p.Metadata, plan.ColumnMetadata{Type: types.Unknown})
+			}
+			if p.Metadata[c.ID-1].Type, err = typeOfStored(&c.Type); err != nil {
+				return nil, err
+			}
+			item.Columns = append(item.Columns, c.ID)
+		}
+	}
+	if len(conditions) == 0 {
+		return n, nil
+	}
+	return &plan.Filter{Estimate: o.Estimate, Input: n, Conditions: conditions}, nil
 }
 
 // readingNode is node for the operators that read an index.
@@ -224,7 +273,7 @@ func (e *stageExecution) closeInboxes() {
 
 // prepare takes the stage's inboxes and compiles its operators.
 func (e *stageExecution) prepare() (_ *Prepared, err error) {
-	var root plan.Node
+	stage := &plan.Plan{ReadOnly: true}
 	for i := range e.request.Operators {
 		o := &e.request.Operators[i]
 		if in := o.Inbox; in != nil {
@@ -234,12 +283,12 @@ func (e *stageExecution) prepare() (_ *Prepared, err error) {
 			}
 			e.inboxes = append(e.inboxes, in.inbox)
 		}
-		if root, err = o.node(root); err != nil {
+		if stage.Root, err = o.node(stage); err != nil {
 			return nil, err
 		}
-		e.nodes = append(e.nodes, root)
+		e.nodes = append(e.nodes, stage.Root)
 	}
-	p, err := Prepare(&plan.Plan{Root: root, ReadOnly: true})
+	p, err := Prepare(stage)
 	if err != nil {
 		return nil, err
 	}
@@ -250,7 +299,7 @@ func (e *stageExecution) prepare() (_ *Prepared, err error) {
 		}
 	}
 	b := &builder{stats: p.stats}
-	b.allowAnyOrder(root)
+	b.allowAnyOrder(stage.Root)
 	for _, n := range e.nodes {
 		if d, ok := n.(*plan.DistinctRows); ok && !d.Ordered {
 			b.allowAnyOrder(d.Input)

@@ -103,9 +103,13 @@ func (b *stepBuilder) encode(s *step, p *fragmentBuilder, needed plan.ColumnSet)
 		return false
 	}
 	used.Union(p.used)
-	for _, m := range s.local.inputs {
+	inputs, expands := s.local.inputs, s.operator.Kind == projectSetOperator
+	if expands {
+		inputs = inputs[:1] // The right side of a lateral join has become part of the operator.
+	}
+	for _, m := range inputs {
 		input := b.build(m, used)
-		if input == nil {
+		if input == nil || expands && input.atGateway {
 			return false
 		}
 		s.inputs = append(s.inputs, input)
@@ -230,7 +234,12 @@ func (b *stepBuilder) encodeOperator(s *step, p *fragmentBuilder, used *plan.Col
 		for _, item := range n.Items {
 			o.Computed = append(o.Computed, computedColumn{item.ID, p.expression(item.Value)})
 		}
+	case *plan.ProjectSet:
+		return encodeSets(s, p, n.Sets, nil)
 	case *plan.Join:
+		if sets, conditions := lateralSets(n); sets != nil {
+			return encodeSets(s, p, sets, conditions)
+		}
 		o.Kind, o.Join, o.Conditions = joinOperator, n.Kind, p.expressions(n.On)
 		o.EqualLeft, o.EqualRight, o.NullEqual, o.NullAware = n.EqualLeft, n.EqualRight, n.NullEqual, n.NullAware
 		used.AddAll(plan.ConcatIDs(n.EqualLeft, n.EqualRight))
@@ -256,6 +265,42 @@ func (b *stepBuilder) encodeOperator(s *step, p *fragmentBuilder, used *plan.Col
 	default:
 		return false
 	}
+	return true
+}
+
+// lateralSets returns the functions and the conditions of a join such as "t, unnest(t.tags)", which is equivalent to a
+// ProjectSet followed by a Filter. It returns nil for any other join.
+func lateralSets(n *plan.Join) ([]plan.SetItem, []plan.Scalar) {
+	right, conditions := n.Right, n.On
+	if filter, ok := right.(*plan.Filter); ok {
+		right, conditions = filter.Input, slices.Concat(filter.Conditions, n.On)
+	}
+	scan, ok := right.(*plan.FunctionScan)
+	if !ok || !n.Lateral || n.Kind != plan.Inner || scan.Ordinality != 0 || len(n.EqualLeft) > 0 {
+		return nil, nil
+	}
+	return scan.Sets, conditions
+}
+
+// encodeSets is encodeOperator for calls of set-returning functions, and conditions on their results.
+func encodeSets(s *step, p *fragmentBuilder, sets []plan.SetItem, conditions []plan.Scalar) bool {
+	o, out := &s.operator, s.local.schema
+	o.Kind = projectSetOperator
+	for _, item := range sets {
+		if item.Scalar != nil || plan.ReadsCatalog(item.Arguments) {
+			return false
+		}
+		call := setFunctionCall{Function: p.function(item.Function), Arguments: p.expressions(item.Arguments)}
+		for _, id := range item.Columns {
+			i := out.find(id)
+			if i < 0 {
+				return false
+			}
+			call.Columns = append(call.Columns, setResult{id, p.storedType(out[i].t)})
+		}
+		o.Sets = append(o.Sets, call)
+	}
+	o.Conditions = p.expressions(conditions)
 	return true
 }
 

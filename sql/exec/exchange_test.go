@@ -164,6 +164,39 @@ var distributedQueries = []string{
 	"select id, (select count(*) from wide where k < f.k) from few f where id < 4",
 }
 
+// TestExchangeOfSets checks that set-returning functions run where their input rows are.
+func TestExchangeOfSets(t *testing.T) {
+	c := newTestCluster(t, 0)
+	for query, atGateway := range map[string]bool{
+		"select g, count(*), sum(id) from indexed, generate_series(1, v) g where g <> 2 and g < k group by g": false,
+		"select w, count(*) from indexed, string_to_table(k::text, null) w group by w":                        false,
+		"select a, b, count(*) from indexed, unnest(string_to_array(k::text, '1'), '{1}'::int[]) u(a, b) " +
+			"group by a, b": false,
+		"select key, max(value) from indexed, jsonb_each_text(('{\"' || v::text || '\": 1}')::jsonb) group by 1": false,
+		"select a, b, count(*) from (select generate_series(1, v) a, generate_series(v, 5) b from indexed) s " +
+			"group by a, b": false,
+		"select n, count(*) from indexed, generate_series(2, v) with ordinality g(g, n) group by n": true,
+		"select g, count(*) from indexed left join generate_series(2, v) g on true group by g":      true,
+	} {
+		var shipped atomic.Bool
+		c.before = func(_ context.Context, _ kvpb.NodeID, m *message) error {
+			hasSets := func(o stageOperator) bool { return o.Sets != nil }
+			if m.Run != nil && slices.ContainsFunc(m.Run.Operators, hasSets) {
+				shipped.Store(true)
+			}
+			return nil
+		}
+		want, got := c.alone(query), c.distributed(query)
+		if !sameRows(want, got, false) || strings.HasPrefix(want, "ERROR") {
+			t.Errorf("%s\ngot  %s\nwant %s", query, beginning(got), beginning(want))
+		}
+		if failed := c.nodes[1].Statistics().Failed; shipped.Load() == atGateway || failed > 0 {
+			t.Errorf("%s: sent to other nodes: %v; failures: %d", query, shipped.Load(), failed)
+		}
+		c.checkReleased(query)
+	}
+}
+
 // TestExchange compares distributed queries with those of a single node, with and without spilling.
 func TestExchange(t *testing.T) {
 	for _, memory := range []int64{0, 2 << 20} {
