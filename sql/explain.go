@@ -6,6 +6,7 @@ import (
 	"time"
 
 	"github.com/cairndb/cairn/sql/bind"
+	"github.com/cairndb/cairn/sql/catalog"
 	"github.com/cairndb/cairn/sql/exec"
 	"github.com/cairndb/cairn/sql/explain"
 	"github.com/cairndb/cairn/sql/parser"
@@ -155,6 +156,7 @@ func (s *Session) runExplain(
 		}
 		options.Distribution = func(n plan.Node) [][2]string { return q.Distribution(ctx, n) }
 	}
+	options.Remains = s.remainingMembers(ctx, parameters)
 	lines, err := explain.Print(ctx, s.types.Budget, c.plan, options, stats)
 	if err != nil {
 		return err
@@ -166,6 +168,29 @@ func (s *Session) runExplain(
 	columns := explainColumns(n)
 	out.columns(columns)
 	return out.rows(columns, rows)
+}
+
+// remainingMembers returns the function for explain.Options.Remains. After an error, all members remain.
+func (s *Session) remainingMembers(ctx context.Context, parameters []types.Datum) func(*plan.Append, int) bool {
+	remaining := map[*plan.Append]map[catalog.ID]bool{}
+	return func(n *plan.Append, i int) bool {
+		if len(n.Pruning) == 0 {
+			return true
+		}
+		if remaining[n] == nil {
+			env := &exec.Env{Parameters: parameters}
+			s.fillEnv(env)
+			ids, err := exec.RemainingPartitions(ctx, env, n)
+			if err != nil {
+				ids = n.MemberIDs
+			}
+			remaining[n] = map[catalog.ID]bool{}
+			for _, id := range ids {
+				remaining[n][id] = true
+			}
+		}
+		return remaining[n][n.MemberIDs[i]]
+	}
 }
 
 // runWithStatistics runs a plan for EXPLAIN ANALYZE. It returns a function that yields the runtime statistics of each

@@ -112,6 +112,31 @@ func (a *appendScan) Open(ctx context.Context) (err error) {
 	return err
 }
 
+// RemainingPartitions returns, for EXPLAIN, the partitions of n that remain after pruning by the values that are known
+// when an execution begins, such as parameters and now(). It calls no routines.
+func RemainingPartitions(ctx context.Context, env *Env, n *plan.Append) ([]catalog.ID, error) {
+	q, err := Build(ctx, env, &plan.Plan{Root: &plan.Values{}, ReadOnly: true})
+	if err != nil {
+		return nil, err
+	}
+	defer func() { _ = q.Close() }()
+	if err := q.Open(ctx); err != nil {
+		return nil, err
+	}
+	return n.Partitions(func(e plan.Scalar) (types.Datum, bool) {
+		if !isExecutionConstant(e) {
+			return types.DNull, false
+		}
+		b := builder{rt: q.prepared.rt}
+		compiled, err := b.scalar(e, nil)
+		if err != nil || b.effects.lasting > 0 {
+			return types.DNull, false
+		}
+		d, err := evalOne(compiled)
+		return d, err == nil
+	})
+}
+
 // openNext opens the first waiting member.
 func (a *appendScan) openNext(ctx context.Context) (m *scanMember, err error) {
 	t := a.waiting[0]

@@ -219,7 +219,7 @@ type measured struct {
 	inputs    []*measured
 	gather    *gather // nil if a distributed part of the plan cannot end here
 	execution uint64
-	opened    time.Time
+	earlier   time.Duration // Total before the current loop
 	started   bool
 	failure   error // reported after the rows that were returned last
 	// meteredColumns is the number of the operator's output columns that exceed the plan's free allowance
@@ -240,10 +240,10 @@ func (m *measured) Open(ctx context.Context) error {
 		m.ActualStats, m.execution = plan.ActualStats{}, m.rt.execution
 	}
 	m.Loops++
-	m.started = false
-	m.opened = time.Now()
+	m.started, m.earlier = false, m.Total
+	begin := time.Now()
 	err := m.op.Open(ctx)
-	m.Total += time.Since(m.opened)
+	m.Total += time.Since(begin)
 	return err
 }
 
@@ -287,7 +287,7 @@ func (m *measured) next(ctx context.Context) (*vector.Batch, error) {
 	m.Total += time.Since(begin)
 	if !m.started {
 		m.started = true
-		m.Startup += m.Total
+		m.Startup += m.Total - m.earlier
 	}
 	if b != nil {
 		m.Rows += int64(b.Length)

@@ -26,6 +26,8 @@ type Options struct {
 	// If DistSQL is set, Distribution is called for additional properties of each node, as pairs of name and value.
 	DistSQL      bool
 	Distribution func(plan.Node) [][2]string
+	// Remains, if set, reports whether member i of an Append remains after the pruning that begins an execution.
+	Remains func(n *plan.Append, i int) bool
 }
 
 // Format is the output format. All formats except TextFormat yield a single row that contains line breaks.

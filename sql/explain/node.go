@@ -3,6 +3,7 @@ package explain
 import (
 	"cmp"
 	"fmt"
+	"strconv"
 	"strings"
 
 	"github.com/cairndb/cairn/sql/catalog"
@@ -522,18 +523,22 @@ func (e *explainer) conflictLines(x *explained, v *plan.Insert) {
 	}
 }
 
+// subplansRemoved is the property that counts the partitions which are pruned when an execution begins.
+const subplansRemoved = "Subplans Removed"
+
 // appendNode describes an Append. As in PostgreSQL, it lists the tables at all levels that remain after pruning.
 func (e *explainer) appendNode(x *explained, v *plan.Append) *explained {
-	for _, member := range flattened(v) {
+	members, removed := e.flattened(v)
+	for _, member := range members {
 		x.children = append(x.children, e.node(member))
 	}
 	switch {
 	case e.o.Executable:
 		x.kind, x.title = "Append", "Append on "+e.table(v.Table, v.Columns)
 		e.addFilter(x, v.Columns, v.Filter)
-	case len(x.children) == 1:
+	case len(x.children) == 1 && removed == 0:
 		return x.children[0]
-	case len(x.children) == 0:
+	case len(x.children) == 0 && removed == 0:
 		x.setKind("Result")
 		x.add("One-Time Filter", "false")
 	case v.Merge:
@@ -542,16 +547,25 @@ func (e *explainer) appendNode(x *explained, v *plan.Append) *explained {
 	default:
 		x.setKind("Append")
 	}
+	if removed > 0 {
+		x.add(subplansRemoved, strconv.Itoa(removed))
+	}
 	return x
 }
 
-func flattened(v *plan.Append) (members []plan.Node) {
-	for _, member := range v.Members {
-		if inner, ok := member.(*plan.Append); ok && (inner.Merge == v.Merge || len(inner.Members) < 2) {
-			members = append(members, flattened(inner)...)
-		} else {
+// flattened returns the members at all levels that an execution would keep, and the number of those that it would not.
+func (e *explainer) flattened(v *plan.Append) (members []plan.Node, removed int) {
+	for i, member := range v.Members {
+		inner, nested := member.(*plan.Append)
+		switch {
+		case e.o.Remains != nil && !e.o.Remains(v, i):
+			removed++
+		case nested && (inner.Merge == v.Merge || len(inner.Members) < 2):
+			more, fewer := e.flattened(inner)
+			members, removed = append(members, more...), removed+fewer
+		default:
 			members = append(members, member)
 		}
 	}
-	return members
+	return members, removed
 }

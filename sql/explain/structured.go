@@ -80,14 +80,18 @@ func (e *explainer) object(x *explained) object {
 	if measured {
 		loops := max(s.Loops, 1)
 		if e.o.Timing {
-			o.time("Actual Startup Time", s.Startup)
+			o.time("Actual Startup Time", s.Startup/time.Duration(loops))
 			o.time("Actual Total Time", s.Total/time.Duration(loops))
 		}
 		o.number("Actual Rows", "%d", s.Rows/loops)
 		o.number("Actual Loops", "%d", s.Loops)
 	}
 	for _, l := range e.properties(x) {
-		o.text(l[0], l[1])
+		if l[0] == subplansRemoved {
+			o.number(l[0], "%s", l[1])
+		} else {
+			o.text(l[0], l[1])
+		}
 	}
 	if measured {
 		for _, l := range e.reads(s) {

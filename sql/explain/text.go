@@ -63,7 +63,7 @@ func (e *explainer) costs(x *explained) string {
 		return b.String()
 	}
 	if e.o.Timing {
-		fmt.Fprintf(&b, " (actual time=%s..%s rows=%d loops=%d)", milliseconds(s.Startup),
+		fmt.Fprintf(&b, " (actual time=%s..%s rows=%d loops=%d)", milliseconds(s.Startup/time.Duration(s.Loops)),
 			milliseconds(s.Total/time.Duration(s.Loops)), s.Rows/s.Loops, s.Loops)
 	} else {
 		fmt.Fprintf(&b, " (actual rows=%d loops=%d)", s.Rows/s.Loops, s.Loops)
