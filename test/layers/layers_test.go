@@ -18,11 +18,14 @@ var vocabulary = []string{"txn/hlc", "kv/keys", "kv/kvpb", "kv/faultinject", "kv
 // allowed lists the packages that each package may import in production code, in addition to vocabulary. A trailing
 // /... matches all subpackages. docs/design/architecture.md describes the layers.
 var allowed = map[string][]string{
-	"cmd/...":      {"cmd/...", "pgwire/...", "sql/...", "txn", "txn/retry", "kv/...", "raftstore/..."},
-	"pgwire":       {"pgwire/hba", "sql/..."},
-	"pgwire/hba":   {},
-	"sql":          {"sql/...", "txn"},
-	"sql/settings": {"sql/catalog", "sql/charset", "sql/parser", "sql/plan", "sql/types", "sql/pgerror"},
+	"cmd/...": {
+		"cmd/...", "docs/examples", "pgwire/...", "sql/...", "txn", "txn/retry", "kv/...", "raftstore/...",
+	},
+	"docs/examples/...": {"txn/retry"},
+	"pgwire":            {"pgwire/hba", "sql/..."},
+	"pgwire/hba":        {},
+	"sql":               {"sql/...", "txn"},
+	"sql/settings":      {"sql/catalog", "sql/charset", "sql/parser", "sql/plan", "sql/types", "sql/pgerror"},
 	"sql/copyio": {"sql/catalog", "sql/charset", "sql/parser", "sql/settings", "sql/vector", "sql/types",
 		"sql/pgerror"},
 	"sql/introspect": {
