@@ -66,7 +66,8 @@ The seed repeats the faults and the scripts' random numbers, but not the exact
 interleaving, so a rare violation may need several runs to appear again.
 
 The exit status is 0 only if the invariants always held, each script ran to its
-end at least once, and some transaction committed writes. Otherwise it is 1.`
+end at least once, no script hangs without a fault, and some transaction
+committed writes. Otherwise it is 1.`
 
 // simFlags holds the flags of "cairn sim" that need converting, and the options that the others set.
 type simFlags struct {
@@ -173,8 +174,8 @@ func (f *simFlags) readFiles() (err error) {
 	for _, name := range f.scripts {
 		weight := int64(1)
 		if at := strings.LastIndex(name, "@"); at >= 0 {
-			if weight, err = strconv.ParseInt(name[at+1:], 10, 32); err != nil || weight < 0 {
-				return fmt.Errorf("--script=%s: the weight after @ must be an integer that is not negative", name)
+			if weight, err = strconv.ParseInt(name[at+1:], 10, 32); err != nil || weight < 1 {
+				return fmt.Errorf("--script=%s: the weight after @ must be a positive integer", name)
 			}
 			name = name[:at]
 		}
@@ -182,12 +183,7 @@ func (f *simFlags) readFiles() (err error) {
 		if err != nil {
 			return err
 		}
-		if weight > 0 {
-			f.Scripts = append(f.Scripts, sim.WeightedScript{Script: scripts[0], Weight: int(weight)})
-		}
-	}
-	if len(f.Scripts) == 0 {
-		return errors.New("at least one --script needs a weight above zero")
+		f.Scripts = append(f.Scripts, sim.WeightedScript{Script: scripts[0], Weight: int(weight)})
 	}
 	f.Invariants, err = readScripts(f.invariants...)
 	return err
@@ -212,6 +208,9 @@ func readScripts(names ...string) (scripts []*script.Script, _ error) {
 func (f *simFlags) simulate(out io.Writer) error {
 	finishHistory := func() error { return nil }
 	if f.history != "" {
+		if f.isInput(f.history) {
+			return fmt.Errorf("--history=%s would overwrite one of the input files", f.history)
+		}
 		file, err := os.Create(f.history)
 		if err != nil {
 			return err
@@ -235,6 +234,19 @@ func (f *simFlags) simulate(out io.Writer) error {
 		fmt.Fprintln(out, "The invariants held.")
 	}
 	return err
+}
+
+// isInput reports whether a path names one of the files that the simulation has read.
+func (f *simFlags) isInput(path string) bool {
+	inputs := slices.Concat(f.Setup, f.Invariants)
+	for _, s := range f.Scripts {
+		inputs = append(inputs, s.Script)
+	}
+	file, err := os.Stat(path)
+	return err == nil && slices.ContainsFunc(inputs, func(s *script.Script) bool {
+		input, err := os.Stat(s.Name)
+		return err == nil && os.SameFile(file, input)
+	})
 }
 
 // await waits for the result of the simulation, and shows its progress on standard error.

@@ -1,6 +1,8 @@
 package sim
 
 import (
+	"errors"
+	"fmt"
 	"math/rand/v2"
 	"slices"
 	"strings"
@@ -19,11 +21,40 @@ type client struct {
 	session session
 	// variables last from one completed run to the next, as in pgbench.
 	variables script.Variables
+	// stuck describes the statement that has timed out in the last run of a script, and is nil if none has.
+	stuck error
+}
+
+func (s *simulation) newClient(id int) *client {
+	return &client{simulation: s, id: id, variables: s.variables(id)}
+}
+
+func (c *client) connect() bool {
+	return c.session.ensureConnected(c.cluster, map[string]string{"default_transaction_isolation": c.Isolation})
+}
+
+// stuckTries is how often a script may time out after the faults have ended.
+const stuckTries = 3
+
+// requireProgress runs a script that has timed out again, after the faults have ended. It returns an error if the
+// script still times out, for example behind a prepared transaction that nothing will finish.
+func (c *client) requireProgress(chosen int) error {
+	defer c.session.close()
+	for try := range uint64(stuckTries) {
+		for deadline := time.Now().Add(recoveryTimeout); !c.connect(); time.Sleep(reconnectPause) {
+			if time.Now().After(deadline) {
+				return fmt.Errorf("no node has accepted a connection for %v without any faults", recoveryTimeout)
+			}
+		}
+		if err := c.runScript(chosen, rand.New(rand.NewPCG(c.Seed, try))); err != nil || c.stuck == nil {
+			return err
+		}
+	}
+	return c.stuck
 }
 
 func (c *client) run() {
 	defer c.session.close()
-	settings := map[string]string{"default_transaction_isolation": c.Isolation}
 	for count := uint64(0); ; count++ {
 		// Each run has its own random numbers, so that the retries and faults of one do not change the next.
 		random := rand.New(rand.NewPCG(c.Seed, uint64(c.id)<<40|count))
@@ -31,7 +62,7 @@ func (c *client) run() {
 		if !c.sleep(time.Duration(random.Int64N(int64(c.Think)+1)) + 10*time.Microsecond) {
 			return
 		}
-		for !c.session.ensureConnected(c.cluster, settings) {
+		for !c.connect() {
 			if !c.sleep(reconnectPause) {
 				return
 			}
@@ -65,6 +96,7 @@ func (c *client) runScript(chosen int, random *rand.Rand) error {
 	s := c.Scripts[chosen].Script
 	record := c.timeline.beginRun(c.id, c.session.node, s.Name)
 	defer record.end()
+	c.stuck = nil
 	cursor := s.Start(c.variables, random.Uint64(), random.Uint64())
 	resume, tries, commits := cursor.Clone(), 1, 0
 	for {
@@ -98,7 +130,13 @@ func (c *client) runScript(chosen int, random *rand.Rand) error {
 				c.session.close()
 			}
 		}
+		if errors.Is(err, errNoAnswer) {
+			c.stuck = statementError(step, fmt.Errorf("%w without any fault: is it waiting for a lock?", err))
+			c.timedOut[chosen].Store(true)
+		}
 		switch {
+		case c.stuck != nil && len(c.Faults) == 0:
+			return c.stuck
 		case isFault(err), isConflict(err) && c.session.conn == nil:
 			c.statistics.Interrupted.Add(1)
 		case isConflict(err) && tries < c.MaxTries && len(record.commits) == commits:
@@ -140,10 +178,7 @@ func (c *client) execute(statement string, record *run) (result, error) {
 		c.statistics.Commits.Add(1) // takeCommitFault counts the others.
 	}
 	if commits {
-		select {
-		case c.committed <- struct{}{}:
-		default:
-		}
+		c.wakeChecker()
 	}
 	return r, err
 }

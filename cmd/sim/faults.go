@@ -2,6 +2,7 @@ package sim
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"slices"
 	"strings"
@@ -46,6 +47,8 @@ func ParseFaults(names []string, nodes int) (groups []FaultGroup, _ error) {
 	for _, name := range names {
 		if g := FaultGroup(name); name != "all" && name != "none" && !slices.Contains(faultGroups, g) {
 			return nil, fmt.Errorf("%q is not all, none or one of %v", name, faultGroups)
+		} else if name == "none" && len(names) > 1 {
+			return nil, errors.New("none cannot be combined with other faults")
 		} else if !applies(g) {
 			return nil, fmt.Errorf("the faults of %q need several nodes", name)
 		}
@@ -106,6 +109,7 @@ func (s *simulation) takeCommitFault(f sql.CommitFault) bool {
 	}
 	if f == sql.UnknownCommitted {
 		s.statistics.Commits.Add(1)
+		s.wakeChecker() // The commit may be one within a procedure, which its client does not see.
 	}
 	if !s.injects(Commit) || s.cluster.IntN(commitFaultOdds) != 0 {
 		return false

@@ -70,6 +70,8 @@ type result struct {
 
 const keptRows = 10
 
+var errNoAnswer = errors.New("no answer")
+
 // execute runs a statement with the simple protocol. It closes the session after an error for which isFault holds.
 func (s *session) execute(statement string, timeout time.Duration) (r result, err error) {
 	ctx, cancel := context.WithTimeout(context.Background(), timeout)
@@ -96,7 +98,7 @@ func (s *session) execute(statement string, timeout time.Duration) (r result, er
 		r.tag = tag.String()
 	}
 	if err = results.Close(); pgconn.Timeout(err) {
-		err = fmt.Errorf("no answer within %v", timeout)
+		err = fmt.Errorf("%w within %v", errNoAnswer, timeout)
 	}
 	if isFault(err) {
 		s.close()

@@ -90,6 +90,8 @@ type simulation struct {
 	committed chan struct{}
 	// completed counts the completed runs of each script.
 	completed []atomic.Int64
+	// timedOut is set for each script in which a statement has had no answer.
+	timedOut []atomic.Bool
 	// began is set when the setup has ended.
 	began atomic.Bool
 
@@ -100,11 +102,12 @@ type simulation struct {
 // Run runs a simulation. It must be called in a testing/synctest bubble. See InVirtualTime.
 //
 // It returns a *Violation if an invariant is violated. It returns nil only if the invariants held at every check
-// including a final one, every script ran to its end at least once, and some transaction committed writes.
+// including a final one, every script ran to its end at least once and none is stuck, and some transaction committed
+// writes.
 func Run(o Options, statistics *Statistics) error {
 	s := &simulation{
 		Options: o, statistics: statistics, committed: make(chan struct{}, 1),
-		completed: make([]atomic.Int64, len(o.Scripts)),
+		completed: make([]atomic.Int64, len(o.Scripts)), timedOut: make([]atomic.Bool, len(o.Scripts)),
 	}
 	s.running, s.stop = context.WithCancel(context.Background())
 	defer s.stop()
@@ -145,6 +148,14 @@ func (s *simulation) err() error {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	return s.failure
+}
+
+// wakeChecker requests a check of the invariants. It does not block.
+func (s *simulation) wakeChecker() {
+	select {
+	case s.committed <- struct{}{}:
+	default:
+	}
 }
 
 // sleep waits, and reports whether the simulation is still running.
@@ -216,7 +227,7 @@ func (s *simulation) runClients(checker *checker, plan nemesis.Plan) {
 	faults := nemesis.Start(s.cluster, plan)
 	var work sync.WaitGroup
 	for id := range s.Clients {
-		work.Go((&client{simulation: s, id: id, variables: s.variables(id)}).run)
+		work.Go(s.newClient(id).run)
 	}
 	work.Go(checker.run)
 	const tick = 100 * time.Millisecond
@@ -233,6 +244,11 @@ func (s *simulation) runClients(checker *checker, plan nemesis.Plan) {
 // verdict checks the invariants for the last time, and returns the result of Run.
 func (s *simulation) verdict(checker *checker) error {
 	err := s.err()
+	for i := range s.Scripts {
+		if err == nil && s.timedOut[i].Load() {
+			err = s.newClient(0).requireProgress(i)
+		}
+	}
 	if err == nil {
 		err = cmp.Or(checker.insist(), s.err())
 	}

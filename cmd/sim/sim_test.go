@@ -52,6 +52,8 @@ func TestNoFailureLooksLikeSuccess(t *testing.T) {
 		{"BEGIN;" + withdraw + "ROLLBACK; SELECT 1", bankTotal, "no transaction committed any writes"},
 		{"\\if false\n" + withdraw + "\\endif", bankTotal, "no transaction committed any writes"},
 		{transfer + "SELECT pg_terminate_backend(pg_backend_pid())", bankTotal, "never ran to its end"},
+		{"SELECT pg_advisory_lock(1);\n" + transfer, bankTotal, "script:1: no answer within 20s without any fault"},
+		{"DO $$ BEGIN " + withdraw + "COMMIT; PERFORM pg_sleep(0.05);" + deposit + "END $$", bankTotal, "was violated"},
 		{transfer, "SELECT sum(n) = 2000 FROM a", "invariant:1: the invariant does not hold after the setup"},
 		{transfer, "SELECT FROM missing", "(SQLSTATE 42P01)"},
 		{transfer, "SELECT FROM a WHERE id = 1 AND 1 / (n / 1000) = 7", "(SQLSTATE 22012)"},
@@ -133,5 +135,13 @@ func TestSeedRepeatsFaults(t *testing.T) {
 	}
 	if first, again, other := faults(1), faults(1), faults(2); first != again || first == other {
 		t.Errorf("seed 1:\n%s\nagain:\n%s\nseed 2:\n%s", first, again, other)
+	}
+}
+
+func TestScriptThatStaysStuckAfterTheFaults(t *testing.T) {
+	_, err := simulate(t, "BEGIN;\n"+withdraw+deposit+"PREPARE TRANSACTION 'never finished'", "SELECT WHERE false",
+		func(o *Options) { o.Faults = []FaultGroup{Clock} })
+	if !strings.Contains(fmt.Sprint(err), "script:2: no answer within 20s") {
+		t.Error(err)
 	}
 }

@@ -73,6 +73,9 @@ func (n *Node) Running() bool { return n.machine().Node() != nil }
 // SkewClock sets the node's clock to the true time plus offset, which may be negative. That affects now() and every
 // timestamp that the node chooses. As in production, clocks must stay within 500 ms of each other. A node whose clock
 // is further from most others stops itself within a few seconds. To bring it back, correct its clock and restart it.
+//
+// A node never lets its timestamps go backward. If it has run with its clock ahead and the clock is then set back by
+// more than 500 ms, it cannot serve until the clock has caught up, even after a restart. So keep forward skews short.
 func (n *Node) SkewClock(offset time.Duration) {
 	c := n.cluster
 	c.control.Lock()

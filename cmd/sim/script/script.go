@@ -67,6 +67,7 @@ func Parse(name, text string) (*Script, error) {
 	if !utf8.ValidString(text) || strings.ContainsRune(text, 0) {
 		return nil, fmt.Errorf("%s is not text in UTF-8", name)
 	}
+	text = strings.TrimPrefix(text, "\uFEFF") // Like psql, skip a byte order mark.
 	p := &parser{script: &Script{Name: name}, pendingLine: 1}
 	if err := p.parse(strings.Split(strings.ReplaceAll(text, "\r\n", "\n"), "\n")); err != nil {
 		return nil, fmt.Errorf("%s:%d: %w", name, p.line, err)
