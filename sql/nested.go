@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	"github.com/cairndb/cairn/sql/bind"
+	"github.com/cairndb/cairn/sql/catalog"
 	"github.com/cairndb/cairn/sql/exec"
 	"github.com/cairndb/cairn/sql/parser"
 	"github.com/cairndb/cairn/sql/pgerror"
@@ -26,16 +27,16 @@ type nestedStatement struct {
 	statements []parser.Statement
 	// part is the target of a plpgsql.PartAssignment.
 	part parser.Expression
-	// inSQLRoutine selects the wording of errors for a routine in the language SQL. Such a statement has no CONTEXT
-	// line of its own.
-	inSQLRoutine bool
-	plan         *nestedPlan
+	// sqlRoutine is set for a statement of a routine in the language SQL. Such a statement has other error messages,
+	// and no CONTEXT line of its own.
+	sqlRoutine *catalog.Function
+	plan       *nestedPlan
 }
 
 // Context implements plpgsql.Activity.
 func (n *nestedStatement) Context() string {
 	switch {
-	case n.inSQLRoutine || n.source.Text == "":
+	case n.sqlRoutine != nil || n.source.Text == "":
 		return ""
 	case n.source.Kind == plpgsql.Expression:
 		return `SQL expression "` + n.source.Text + `"`
@@ -235,13 +236,13 @@ func (n *nestedStatement) checkAllowed() error {
 		switch ast := s.AST.(type) {
 		case *parser.Transaction:
 			switch message = "unsupported transaction command in PL/pgSQL"; {
-			case n.inSQLRoutine:
+			case n.sqlRoutine != nil:
 				message = commandName(ast) + " is not allowed in an SQL function"
 			case n.source.Kind == plpgsql.Dynamic:
 				message = "EXECUTE of transaction commands is not implemented"
 			}
 		case *parser.Copy:
-			if message = "cannot COPY to/from client in PL/pgSQL"; n.inSQLRoutine {
+			if message = "cannot COPY to/from client in PL/pgSQL"; n.sqlRoutine != nil {
 				message = "cannot COPY to/from client in an SQL function"
 			}
 			if ast.File != "" {
@@ -425,7 +426,7 @@ func (n *nestedStatement) runCall(
 
 // lendsCommit reports whether a procedure or DO block that this statement calls may end the transaction.
 func (n *nestedStatement) lendsCommit() bool {
-	return n.session.calls.top().mayCommit && n.source.Kind == plpgsql.Static && !n.inSQLRoutine
+	return n.session.calls.top().mayCommit && n.source.Kind == plpgsql.Static && n.sqlRoutine == nil
 }
 
 func (n *nestedStatement) Outputs(ctx context.Context, v bind.Variables) (outputs []plpgsql.Output, err error) {

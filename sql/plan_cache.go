@@ -60,6 +60,8 @@ type planNames struct {
 type recorder struct {
 	catalog.Resolver
 	tables []*catalog.Table
+	// definitions are the views and routines that were resolved. Unlike tables, they are not locked.
+	definitions []catalog.Descriptor
 	// uncommitted is set if the current transaction has changed one of the resolved relations.
 	uncommitted bool
 }
@@ -74,6 +76,23 @@ func (r *recorder) note(d catalog.Relation) {
 	if t, ok := d.(*catalog.Table); ok && t != nil && !t.IsVirtual() && !slices.Contains(r.tables, t) {
 		r.tables = append(r.tables, t)
 	}
+	if d.Kind() == catalog.ViewKind || d.Kind() == catalog.FunctionKind {
+		r.definitions = append(r.definitions, d)
+	}
+}
+
+func (r *recorder) Functions(ctx context.Context, name catalog.Name) ([]*catalog.Function, error) {
+	found, err := r.Resolver.Functions(ctx, name)
+	for _, f := range found {
+		r.definitions = append(r.definitions, f)
+	}
+	return found, err
+}
+
+// isOutdated reports whether the SQL of a resolved view or routine has been rewritten since. That happens if a table
+// or column in it is renamed while the statement waits for the table's lock. The old text may then name something else.
+func (r *recorder) isOutdated(x *catalog.Transaction) bool {
+	return slices.ContainsFunc(r.definitions, x.HasNewerSQL)
 }
 
 func (r *recorder) Relation(ctx context.Context, name catalog.Name) (catalog.Relation, error) {
@@ -268,13 +287,19 @@ func (s *Session) describe(
 	if err := s.openSchema(ctx); err != nil {
 		return nil, nil, err
 	}
-	c := s.planContext(ctx, s.tx.catalog, text, parameters)
-	c.DescribeOnly = true
-	plan, err := planner.Build(c, n)
-	if err != nil {
-		return nil, nil, err
+	for {
+		r := &recorder{Resolver: s.tx.catalog}
+		c := s.planContext(ctx, r, text, parameters)
+		c.DescribeOnly = true
+		plan, err := planner.Build(c, n)
+		if ctx.Err() == nil && r.isOutdated(s.tx.catalog) {
+			continue
+		}
+		if err != nil {
+			return nil, nil, err
+		}
+		return resultColumns(plan), plan.Parameters, nil
 	}
-	return resultColumns(plan), plan.Parameters, nil
 }
 
 func errResultTypeChanged() error {

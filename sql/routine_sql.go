@@ -50,7 +50,7 @@ func (s *Session) compileSQL(ctx context.Context, f *catalog.Function, call *typ
 		}
 		b.statements = append(b.statements, &nestedStatement{
 			session: s, source: plpgsql.Source{Text: f.Body, SQL: f.Body}, statements: statements[i : i+1],
-			inSQLRoutine: true,
+			sqlRoutine: f,
 		})
 	}
 	return b, nil

@@ -22,6 +22,9 @@ func (tx *transaction) planAndLock(
 	for {
 		r := &recorder{Resolver: tx.catalog}
 		plan, err := build(r)
+		if ctx.Err() == nil && r.isOutdated(tx.catalog) {
+			continue
+		}
 		if err != nil {
 			return nil, nil, nil, err
 		}

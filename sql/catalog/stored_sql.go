@@ -96,6 +96,13 @@ func StoredSQLOf(d Descriptor) []StoredSQL {
 	return all
 }
 
+// HasNewerSQL reports whether x now sees a later version of d whose stored SQL differs.
+func (x *Transaction) HasNewerSQL(d Descriptor) bool {
+	now := x.peek(d.Head().ID)
+	return now != nil && now.Head().Version > d.Head().Version &&
+		!slices.EqualFunc(StoredSQLOf(d), StoredSQLOf(now), func(a, b StoredSQL) bool { return *a.Text == *b.Text })
+}
+
 // nameChange records how one write of a descriptor can conflict with a concurrent rename: the SQL texts that it added,
 // and the names that it made invalid ("retired"), for example by renaming a schema.
 type nameChange struct {

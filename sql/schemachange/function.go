@@ -38,7 +38,9 @@ func (env *Env) createFunction(ctx context.Context, s *parser.CreateFunction) er
 	case !s.Replace:
 		return pgerror.Newf(pgerror.DuplicateFunction, "function %q already exists with same argument types", f.Name)
 	default:
-		err = env.replaceFunction(ctx, old, f)
+		if err = env.replaceFunction(ctx, old, f); err == nil {
+			err = env.refuseGraphCycle(ctx, old)
+		}
 	}
 	if err != nil {
 		return err

@@ -88,6 +88,9 @@ func (env *Env) replaceView(ctx context.Context, previous, v *catalog.View) erro
 	if err := env.storeReplaced(ctx, previous, n); err != nil {
 		return err
 	}
+	if err := env.refuseGraphCycle(ctx, n); err != nil {
+		return err
+	}
 	// The view may still use the row type of a relation that it no longer reads, so its uses are registered last.
 	if err := env.deps.addDependents(ctx, n, previous.DependsOn); err != nil {
 		return err
