@@ -123,9 +123,11 @@ type explained struct {
 	relation string
 	index    string
 	// variant holds the properties that the text format shows as part of the title, such as "Join Type".
-	variant  [][2]string
-	lines    [][2]string // other properties, as pairs of name and value
-	node     plan.Node
+	variant [][2]string
+	lines   [][2]string // other properties, as pairs of name and value
+	node    plan.Node
+	// lookups is set instead of node for the index scan that stands for the lookups of a join.
+	lookups  *plan.LookupJoin
 	children []*explained
 	// label introduces a subplan, for example "CTE x" or "SubPlan 1".
 	label string
@@ -195,10 +197,26 @@ func (e *explainer) reads(s *plan.ActualStats) [][2]string {
 }
 
 func (e *explainer) actual(x *explained) *plan.ActualStats {
-	if e.stats == nil || x.node == nil {
+	switch {
+	case e.stats == nil:
+		return nil
+	case x.lookups != nil:
+		return e.actualLookups(x.lookups)
+	case x.node == nil:
 		return nil
 	}
 	return e.stats(x.node)
+}
+
+// actualLookups derives the measurements of a join's lookups, which run once for each input row, from those of the join
+// and its input. The rows are the join's, because the executor does not count the matches separately.
+func (e *explainer) actualLookups(n *plan.LookupJoin) *plan.ActualStats {
+	join, input := e.stats(n), e.stats(n.Input)
+	if join == nil || input == nil {
+		return nil
+	}
+	own := max(join.Total-input.Total, 0)
+	return &plan.ActualStats{Loops: input.Rows, Rows: join.Rows, Startup: own, Total: own}
 }
 
 // width estimates the size of an output row in bytes.

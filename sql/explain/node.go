@@ -431,7 +431,7 @@ func (e *explainer) lookupNode(x *explained, v *plan.LookupJoin) {
 	if kind != "" {
 		x.title = "Nested Loop " + kind + "Join"
 	}
-	inner := &explained{kind: "Index Scan", relation: v.Table.Name, index: v.Index.Name}
+	inner := &explained{kind: "Index Scan", relation: v.Table.Name, index: v.Index.Name, lookups: v}
 	if v.Index.Encoding != catalog.PrimaryEncoding {
 		inner.kind = "Index Only Scan"
 	}

@@ -4,7 +4,7 @@ import "time"
 
 // ActualStats holds the measurements of EXPLAIN ANALYZE for one node.
 type ActualStats struct {
-	// Loops is the number of times that the node ran, and Rows is the total over all runs.
+	// Loops is the number of times that the node ran, and the next fields are totals over all runs.
 	Rows, Loops    int64
 	Startup, Total time.Duration
 	// Extra are additional lines of output, for example "Memory: 3kB".
