@@ -282,7 +282,9 @@ func (s *pathSearch) newRows() searchRows {
 // search returns the vertices that can be reached from start, in the order of their distance.
 func (s *pathSearch) search(start []plan.ColumnID, how search) (plan.Node, searchRows) {
 	initial, step, result := s.newRows(), s.newRows(), s.newRows()
-	work := &plan.WorkTable{Name: "frontier"}
+	// The step is planned for a small frontier, so that it uses indexes even if the tables have no statistics. A scan
+	// in every step would make the time grow with the product of the graph's size and its diameter.
+	work := &plan.WorkTable{Name: "frontier", Rows: 1}
 	var steps []branch
 	for _, o := range s.orientations(s.pattern) {
 		if how.backward {

@@ -347,6 +347,10 @@ func (m *matcher) bindExpressions() (columns []queryColumn, err error) {
 			return nil, pgerror.Newf(pgerror.TooManyColumns, "target lists can have at most %d entries", maxTargets)
 		}
 	}
+	if len(s.groupings) > 0 {
+		return nil, b.fail(s.groupings[0].positions[0], pgerror.Grouping,
+			"grouping operations are not allowed in GRAPH_TABLE")
+	}
 	b.trace.recordMatch(m, columns)
 	return columns, nil
 }

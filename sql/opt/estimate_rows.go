@@ -1,6 +1,7 @@
 package opt
 
 import (
+	"cmp"
 	"math"
 
 	"github.com/cairndb/cairn/sql/plan"
@@ -92,7 +93,7 @@ func (o *optimizer) leafRows(n plan.Node) float64 {
 	case *plan.CTEScan:
 		return x.CTE.Query.Estimated().Rows
 	case *plan.WorkScan:
-		return 100
+		return cmp.Or(x.Work.Rows, 100)
 	case *plan.Input:
 		if x.Rows > 0 {
 			return x.Rows

@@ -489,7 +489,11 @@ type BidirectionalSearch struct {
 }
 
 // WorkTable holds the new rows from the previous iteration of a RecursiveUnion.
-type WorkTable struct{ Name string }
+type WorkTable struct {
+	Name string
+	// Rows is the number of rows to plan Step for, or 0 for the optimizer's default.
+	Rows float64
+}
 
 // WorkScan reads a WorkTable.
 type WorkScan struct {

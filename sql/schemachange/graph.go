@@ -149,6 +149,9 @@ func (env *Env) alterGraph(ctx context.Context, s *parser.AlterGraph) error {
 		return err
 	}
 	v, err := env.bindView(ctx, &parser.CreateView{Query: g})
+	if env.catalog.HasNewerSQL(old) { // A rename has committed while the statement waited for a table.
+		return env.catalog.StaleDescriptorError(old.ID)
+	}
 	if err != nil {
 		return err
 	}
@@ -279,6 +282,42 @@ func (bn *binder) requireSameTypes(ctx context.Context, old, v *catalog.View) er
 			return pgerror.Newf(pgerror.DependentObjectsStillExist,
 				"cannot change the type of property %q because other objects depend on property graph %q", name,
 				old.Name)
+		}
+	}
+	return nil
+}
+
+// refuseGraphCycle returns error 42P17 if a view or routine that has just been replaced now depends on itself through a
+// property graph. pg_dump would break such a cycle with a placeholder for the graph, which no GRAPH_TABLE can use.
+func (env *Env) refuseGraphCycle(ctx context.Context, replaced catalog.Relation) error {
+	type step struct {
+		id    catalog.ID
+		graph string // the name of a graph on the way, or ""
+	}
+	start := step{id: replaced.Head().ID}
+	seen := map[step]bool{}
+	for queue := []step{start}; len(queue) > 0; queue = queue[1:] {
+		at := queue[0]
+		if at.id == start.id && at.graph != "" {
+			return pgerror.Newf(pgerror.InvalidObjectDefinition, "property graph %q would depend on itself", at.graph).
+				WithHint("Define a second graph for the view or function to query.")
+		}
+		d, err := env.catalog.Unlocked().RelationByID(ctx, at.id)
+		if err != nil {
+			return err
+		}
+		var uses []catalog.ID
+		if f, ok := d.(*catalog.Function); ok {
+			uses = append(calledFunctions(f), f.Reads()...)
+		} else if v := asView(d); v != nil {
+			if uses = append(catalog.FunctionsIn(v.Query), v.DependsOn...); v.Graph {
+				at.graph = v.Name
+			}
+		}
+		for _, id := range uses {
+			if next := (step{id, at.graph}); !seen[next] {
+				seen[next], queue = true, append(queue, next)
+			}
 		}
 	}
 	return nil

@@ -2,6 +2,7 @@ package views
 
 import (
 	"regexp"
+	"strings"
 	"testing"
 
 	"github.com/jackc/pgx/v5"
@@ -72,6 +73,7 @@ GRAPH_TABLE (g MATCH p = ANY SHORTEST (a WHERE a.id = people.id)->*(b WHERE b.id
 		MATCH (a)-[a]->(b) COLUMNS (a.id) -> 42712
 		MATCH (a)-[e]->{1,2}(b) COLUMNS (e.since) -> 42803
 		MATCH (a) COLUMNS (count(*)) -> 42803
+		MATCH (a) COLUMNS (grouping(a.id)) -> 42803
 		MATCH (a WHERE a.id) COLUMNS (a.id) -> 42804
 		MATCH (a) COLUMNS (a) -> 0A000
 		MATCH (a)->+(b) COLUMNS (a.id) -> 0A000
@@ -158,6 +160,13 @@ func TestGraphDefinitions(t *testing.T) {
 		CREATE MATERIALIZED VIEW m WITH (incremental) AS SELECT * FROM GRAPH_TABLE (g \
 			MATCH () COLUMNS (1 AS one)) -> 0A000
 		DROP PROPERTY GRAPH plain -> 42809
+		BEGIN; CREATE VIEW w AS SELECT * FROM GRAPH_TABLE (g MATCH (a IS person) COLUMNS (a.id)) -> CREATE VIEW
+		ALTER PROPERTY GRAPH g ADD VERTEX TABLES (w KEY (id)) -> 42P17
+		ROLLBACK; BEGIN; CREATE FUNCTION f() RETURNS int8 RETURN 1 -> CREATE FUNCTION
+		ALTER PROPERTY GRAPH g ADD VERTEX TABLES (keyless KEY (k) PROPERTIES (f() AS f)) -> ALTER PROPERTY GRAPH
+		CREATE OR REPLACE FUNCTION f() RETURNS int8 \
+			RETURN (SELECT count(*) FROM GRAPH_TABLE (g MATCH (IS person) COLUMNS (1 AS one))) -> 42P17
+		ROLLBACK -> ROLLBACK
 		CREATE TEMP TABLE scratch (k int PRIMARY KEY) -> CREATE TABLE
 		ALTER PROPERTY GRAPH g ADD VERTEX TABLES (scratch) -> 42P17
 
@@ -195,7 +204,12 @@ func TestSearchSpillsAndObeysLimits(t *testing.T) {
 	run(t, c, `INSERT INTO people SELECT g FROM generate_series(5, 8000) g;
 		INSERT INTO knows SELECT g / 2, g FROM generate_series(8, 8000) g; INSERT INTO knows SELECT 4,
 generate_series(5, 7);
-		ANALYZE; SET work_mem = '64kB'`)
+		SET work_mem = '64kB'`)
+	const query = "EXPLAIN (ANALYZE) SELECT FROM GRAPH_TABLE (g MATCH ANY SHORTEST (a WHERE a.id = 1)-[IS knows]->+" +
+		"(b WHERE b.id = 8000) COLUMNS (a.id))"
+	if plan := sqltest.Rows(t, c, query); strings.Contains(plan, "Hash Join") || strings.Contains(plan, "never") {
+		t.Errorf("a search without statistics has the plan %s", plan)
+	}
 	graphScript(t, c, `
 		SELECT count(*), max(n), \
 max(edges) FROM GRAPH_TABLE (g MATCH p = ANY SHORTEST (a WHERE a.id = 4)-[e IS knows]-*(b) \
