@@ -13,7 +13,7 @@ import (
 type seenRows struct {
 	rt     *runtime
 	types  []*types.T
-	keys   int // the number of leading columns that are compared
+	keys   int       // the number of leading columns that are compared
 	store  *rowStore // all seen rows, or those of one partition
 	table  *hashTable
 	known  *partitioner // the spilled seen rows; nil while they fit in memory

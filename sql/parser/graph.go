@@ -147,10 +147,10 @@ type EdgeDirection uint8
 
 // The directions. A vertex pattern has NotAnEdge.
 const (
-	NotAnEdge   EdgeDirection = iota
-	PointsRight               // -[]->
-	PointsLeft                // <-[]-
-	PointsAnyWay              // -[]-
+	NotAnEdge    EdgeDirection = iota
+	PointsRight                // -[]->
+	PointsLeft                 // <-[]-
+	PointsAnyWay               // -[]-
 )
 
 // Quantifier is {Min,Max}, the number of times that an edge pattern is repeated.

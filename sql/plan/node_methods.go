@@ -126,7 +126,9 @@ func (n *CTEScan) Output() []ColumnID { return n.Columns }
 func (n *RecursiveUnion) Output() []ColumnID { return n.Columns }
 
 // Output implements Node.
-func (n *BidirectionalSearch) Output() []ColumnID { return ConcatIDs(n.ForwardColumns, n.BackwardColumns) }
+func (n *BidirectionalSearch) Output() []ColumnID {
+	return ConcatIDs(n.ForwardColumns, n.BackwardColumns)
+}
 
 // Output returns the columns.
 func (n *WorkScan) Output() []ColumnID { return n.Columns }

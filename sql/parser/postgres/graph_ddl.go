@@ -141,7 +141,9 @@ func (p *graphParser) elementTable(edge bool) *parser.GraphElement {
 }
 
 func (p *graphParser) columns() (list []*parser.ColumnReference) {
-	p.list(func() { list = append(list, &parser.ColumnReference{Position: p.position(), Names: []string{p.name()}}) })
+	p.list(func() {
+		list = append(list, &parser.ColumnReference{Position: p.position(), Names: []string{p.name()}})
+	})
 	return list
 }
 
