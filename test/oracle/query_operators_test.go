@@ -141,7 +141,10 @@ func (g *generator) sortQuery() generatedQuery {
 func (g *generator) groupQuery() generatedQuery {
 	table := g.side()
 	from := "FROM " + table + " WHERE " + g.restriction(table)
-	switch g.IntN(5) {
+	switch g.IntN(6) {
+	case 3: // A distributed query calls the set-returning function on the nodes that hold the rows.
+		return unordered("SELECT e, count(*), count(k) FROM (SELECT k, %s AS e %s) x GROUP BY e",
+			g.pick("generate_series(1, n % 3)", "unnest(ARRAY[n % 5, id % 2])"), from)
 	case 0:
 		return unordered("SELECT count(*) FROM (SELECT DISTINCT k%s %s) x", g.pick("", ", n", ", s"), from)
 	case 1:
