@@ -18,7 +18,7 @@ import (
 
 // splitAt implements SPLIT AT, which splits the ranges of a table or index at given values of its leading key columns.
 // With s.Undo it implements UNSPLIT AT, after which small ranges are eventually merged at those keys. Both take effect
-// immediately and are not transactional.
+// immediately and are not transactional, except in the transaction that creates the table (see splitAtCommit).
 func (env *Env) splitAt(ctx context.Context, s *parser.SplitAt) error {
 	var t *catalog.Table
 	var ix *catalog.Index
@@ -39,10 +39,6 @@ func (env *Env) splitAt(ctx context.Context, s *parser.SplitAt) error {
 			return err
 		}
 		ix = &t.Primary
-	}
-	if env.catalog.Created(t.ID) {
-		return pgerror.New(pgerror.ObjectNotInPrerequisiteState,
-			"cannot split a table in the transaction that creates it")
 	}
 	layout := rowenc.NewLayout(t, ix)
 	c := env.binder.planContext(ctx)
@@ -71,7 +67,47 @@ func (env *Env) splitAt(ctx context.Context, s *parser.SplitAt) error {
 	if s.Undo {
 		kind = kvpb.AdminUnsplit
 	}
+	if env.catalog.Created(t.ID) {
+		env.splitAtCommit(t.ID, *ix, kind, keys)
+		return nil
+	}
 	return changeSplits(ctx, env.tx.db, kind, keys)
+}
+
+// splitAtCommit changes the split points of an index of a new table just before the transaction commits. Until then the
+// table may be dropped again, and a load or a rewrite may move the index to other keys. If the commit fails, a job
+// removes the split points.
+func (env *Env) splitAtCommit(table catalog.ID, ix catalog.Index, kind kvpb.Kind, keys [][]byte) {
+	x, cleanup, db := env.catalog, env.cleanup, env.tx.db
+	x.OnBeforeCommit(func(ctx context.Context) error {
+		t, err := x.TableByID(ctx, table)
+		if pgerror.Code(err) == pgerror.UndefinedTable {
+			return nil
+		} else if err != nil {
+			return err
+		}
+		indexes := append(t.PublicIndexes(), &t.Primary)
+		i := slices.IndexFunc(indexes, func(now *catalog.Index) bool { return now.OID == ix.OID })
+		if i < 0 {
+			return nil
+		}
+		spans := clearPayload{NeverVisible: true}
+		spans.addIndex(table, indexes[i].ID)
+		keep, err := cleanup.clearUnlessKept(ctx, spans)
+		if err != nil {
+			return err
+		}
+		keep()
+		return changeSplits(ctx, db, kind, moveKeys(keys, table, ix.ID, indexes[i].ID))
+	})
+}
+
+// moveKeys translates keys of the index before into the corresponding keys of the index after.
+func moveKeys(keys [][]byte, table catalog.ID, before, after catalog.IndexID) (moved [][]byte) {
+	for _, key := range keys {
+		moved = append(moved, slices.Concat(indexSpan(table, after).Key, key[len(indexSpan(table, before).Key):]))
+	}
+	return moved
 }
 
 // manualSplits returns the keys within a span at which SPLIT AT has split ranges. It asks each range of the span.
@@ -102,9 +138,7 @@ func (env *Env) copySplits(ctx context.Context, table catalog.ID, moved map[cata
 		if err != nil {
 			return err
 		}
-		for _, key := range splits {
-			copies = append(copies, slices.Concat(indexSpan(table, after).Key, key[len(old.Key):]))
-		}
+		copies = append(copies, moveKeys(splits, table, before, after)...)
 	}
 	return changeSplits(ctx, env.tx.db, kvpb.AdminSplit, copies)
 }

@@ -142,7 +142,8 @@ func TestPushdownToLeaseholders(t *testing.T) {
 	}
 }
 
-// TestSplitPointsSurviveNewIndexIDs runs the statements that move a table's rows to other keys.
+// TestSplitPointsSurviveNewIndexIDs runs the statements that move a table's rows to other keys, also in the
+// transaction that creates and splits the table.
 func TestSplitPointsSurviveNewIndexIDs(t *testing.T) {
 	d, err := node.StartDemo(t.Context(), 1, slog.New(slog.DiscardHandler))
 	if err != nil {
@@ -175,5 +176,17 @@ func TestSplitPointsSurviveNewIndexIDs(t *testing.T) {
 	for _, statement := range []string{"ALTER TABLE t ALTER id TYPE bigint", "TRUNCATE t"} {
 		execute(t, n, statement)
 		check(statement)
+	}
+	const create = `BEGIN; DROP TABLE t; CREATE TABLE t (id int PRIMARY KEY, note text); INSERT INTO t VALUES (1);
+		ALTER TABLE t SPLIT AT VALUES (25000), (50000);`
+	for _, rest := range []string{
+		"", "ALTER TABLE t ALTER id TYPE bigint", "SAVEPOINT s; ALTER TABLE t UNSPLIT AT VALUES (25000); ROLLBACK TO s",
+		"CREATE TABLE u (id int PRIMARY KEY); ALTER TABLE u SPLIT AT VALUES (1); DROP TABLE u",
+	} {
+		execute(t, n, create+rest+"; COMMIT")
+		check(create + rest)
+		if got := query(t, n, "SELECT count(*) FROM t"); got != 1 {
+			t.Errorf("after %s the table has %d rows", create+rest, got)
+		}
 	}
 }

@@ -11,8 +11,6 @@ CREATE TABLE shortener.links (
     expires_at timestamptz NOT NULL
 ) WITH (ttl = '0', ttl_column = expires_at);
 
-COMMIT; -- A table cannot be split in the transaction that creates it.
-
 -- Cairn splits ranges as they grow or get busy. Because the distribution of the codes is known, the table can also
 -- have four equal ranges from the start.
 ALTER TABLE shortener.links SPLIT AT VALUES ('C'), ('K'), ('S');

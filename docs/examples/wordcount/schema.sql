@@ -24,7 +24,5 @@ CREATE TABLE wordcount.steps (
     PRIMARY KEY (output, step)
 );
 
-COMMIT; -- A table cannot be split in the transaction that creates it.
-
 -- Cairn splits a large table by itself. The sample is small, so it needs help.
 ALTER TABLE wordcount.lines SPLIT AT VALUES (2), (3), (4), (5), (6);
