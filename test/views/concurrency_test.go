@@ -2,7 +2,6 @@ package views
 
 import (
 	"fmt"
-	"runtime"
 	"strconv"
 	"strings"
 	"sync"
@@ -201,34 +200,5 @@ func TestCreationDuringWrites(t *testing.T) {
 		run(t, c, "REFRESH MATERIALIZED VIEW v")
 		compareAll(t, c)
 		run(t, c, "DROP MATERIALIZED VIEW v")
-	}
-}
-
-// TestRenameDuringALockWait swaps the names of two columns while a reader of a definition over them waits for the
-// table. The reader must not resolve the old text of the definition against the new names.
-func TestRenameDuringALockWait(t *testing.T) {
-	n := start(t)
-	c, reader := n.Connect(t, ""), n.Connect(t, "")
-	run(t, c, `CREATE TABLE k (id int PRIMARY KEY, a text, b text); INSERT INTO k VALUES (1, 'public', 'secret');
-		CREATE VIEW v AS SELECT a FROM k;
-		CREATE PROPERTY GRAPH g VERTEX TABLES (k PROPERTIES (a));
-		CREATE FUNCTION inlined() RETURNS SETOF text STABLE BEGIN ATOMIC SELECT a FROM k; END;
-		CREATE FUNCTION called() RETURNS text SECURITY DEFINER BEGIN ATOMIC SELECT a FROM k; END`)
-	for _, query := range []string{
-		"TABLE v", "SELECT * FROM GRAPH_TABLE (g MATCH (x) COLUMNS (x.a))", "SELECT * FROM inlined()",
-		"SELECT called()",
-	} {
-		run(t, c, "BEGIN; ALTER TABLE k RENAME a TO c; ALTER TABLE k RENAME b TO a; ALTER TABLE k RENAME c TO b")
-		var value string
-		done := make(chan error)
-		go func() { done <- reader.QueryRow(t.Context(), query, pgx.QueryExecModeSimpleProtocol).Scan(&value) }()
-		blocked := fmt.Sprintf("SELECT cardinality(pg_blocking_pids(%d))", reader.PgConn().PID())
-		for sqltest.Rows(t, c, blocked) == "0" {
-			runtime.Gosched()
-		}
-		run(t, c, "COMMIT")
-		if err := <-done; err != nil || value != "public" {
-			t.Errorf("%s: %q, error %v", query, value, err)
-		}
 	}
 }

@@ -100,6 +100,7 @@ const (
 	operatorInterventions = "57P" // the server is shutting down
 	protocolViolation     = "08P01"
 	databaseDropped       = "57P04"
+	tooManyConnections    = "53300"
 	rollbackTimeout       = 5 * time.Second
 	defaultFirstPause     = 2 * time.Millisecond
 	defaultLongestPause   = time.Second
@@ -132,10 +133,12 @@ var errLost = errors.New("the connection was lost before COMMIT: nothing was com
 func isConnectionFailure(err error) bool {
 	if state := sqlState(err); state != "" {
 		return strings.HasPrefix(state, connectionExceptions) && state != protocolViolation ||
-			strings.HasPrefix(state, operatorInterventions) && state != databaseDropped
+			strings.HasPrefix(state, operatorInterventions) && state != databaseDropped ||
+			state == tooManyConnections && failedToConnect(err)
 	}
 	_, isNetwork := errors.AsType[*net.OpError](err)
-	return isNetwork || errors.Is(err, errLost) || errors.Is(err, context.DeadlineExceeded) ||
+	_, isLookup := errors.AsType[*net.DNSError](err)
+	return isNetwork || isLookup || errors.Is(err, errLost) || errors.Is(err, context.DeadlineExceeded) ||
 		errors.Is(err, io.ErrUnexpectedEOF) || isClosed(err)
 }
 

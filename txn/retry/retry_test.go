@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"net"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -103,6 +104,9 @@ func TestOutcomes(t *testing.T) {
 
 func TestStatement(t *testing.T) {
 	_, refused := pgconn.Connect(t.Context(), "host="+t.TempDir()) // The directory has no socket.
+	config, _ := pgconn.ParseConfig("host=db.example")
+	config.LookupFunc = func(context.Context, string) ([]string, error) { return nil, &net.DNSError{IsTemporary: true} }
+	_, unresolved := pgconn.ConnectConfig(t.Context(), config)
 	lost, violation := io.ErrUnexpectedEOF, state("23505")
 	for name, test := range map[string]struct {
 		o       Options
@@ -114,7 +118,7 @@ func TestStatement(t *testing.T) {
 		"canceled":           {errs: []error{context.Canceled}, unknown: true},
 		"lost":               {o: Options{Reconnect: true}, errs: []error{lost}, unknown: true},
 		"refused":            {errs: []error{refused}},
-		"reconnected":        {o: Options{Reconnect: true}, errs: []error{refused, violation}},
+		"reconnected":        {o: Options{Reconnect: true}, errs: []error{refused, unresolved, violation}},
 		"idempotent":         {o: Options{Reconnect: true, Idempotent: true}, errs: []error{lost, refused, nil}},
 		"lost, then refused": {o: Options{Idempotent: true}, errs: []error{lost, refused}, unknown: true},
 		"lost, then 40001": {
