@@ -558,8 +558,8 @@ func (e *explainer) flattened(v *plan.Append) (members []plan.Node, removed int)
 	for i, member := range v.Members {
 		inner, nested := member.(*plan.Append)
 		switch {
-		case e.o.Remains != nil && !e.o.Remains(v, i):
-			removed++
+		case e.o.Remains != nil && !e.o.Remains(v, i) && !e.hasRun(member):
+			removed += tableCount(member)
 		case nested && (inner.Merge == v.Merge || len(inner.Members) < 2):
 			more, fewer := e.flattened(inner)
 			members, removed = append(members, more...), removed+fewer
@@ -568,4 +568,22 @@ func (e *explainer) flattened(v *plan.Append) (members []plan.Node, removed int)
 		}
 	}
 	return members, removed
+}
+
+// hasRun reports whether EXPLAIN ANALYZE has executed n.
+func (e *explainer) hasRun(n plan.Node) bool {
+	s := e.actual(&explained{node: n})
+	return s != nil && s.Loops > 0
+}
+
+// tableCount returns the number of tables that a member of an Append reads.
+func tableCount(member plan.Node) (count int) {
+	inner, nested := member.(*plan.Append)
+	if !nested {
+		return 1
+	}
+	for _, m := range inner.Members {
+		count += tableCount(m)
+	}
+	return count
 }
