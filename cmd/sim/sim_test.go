@@ -52,7 +52,7 @@ func TestNoFailureLooksLikeSuccess(t *testing.T) {
 		{"BEGIN;" + withdraw + "ROLLBACK; SELECT 1", bankTotal, "no transaction committed any writes"},
 		{"\\if false\n" + withdraw + "\\endif", bankTotal, "no transaction committed any writes"},
 		{transfer + "SELECT pg_terminate_backend(pg_backend_pid())", bankTotal, "never ran to its end"},
-		{"SELECT pg_advisory_lock(1);\n" + transfer, bankTotal, "script:1: no answer within 20s without any fault"},
+		{"SELECT pg_sleep(60);\n" + transfer, bankTotal, "script:1: no answer within 20s without any fault"},
 		{"DO $$ BEGIN " + withdraw + "COMMIT; PERFORM pg_sleep(0.05);" + deposit + "END $$", bankTotal, "was violated"},
 		{transfer, "SELECT sum(n) = 2000 FROM a", "invariant:1: the invariant does not hold after the setup"},
 		{transfer, "SELECT FROM missing", "(SQLSTATE 42P01)"},
