@@ -40,6 +40,10 @@ func (env *Env) splitAt(ctx context.Context, s *parser.SplitAt) error {
 		}
 		ix = &t.Primary
 	}
+	if t.IsPartitioned() {
+		return pgerror.Newf(pgerror.WrongObjectType, "cannot split partitioned table %q, which stores no rows", t.Name).
+			WithHint("Split its partitions instead.")
+	}
 	layout := rowenc.NewLayout(t, ix)
 	c := env.binder.planContext(ctx)
 	keys := make([][]byte, 0, len(s.Rows))
