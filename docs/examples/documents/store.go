@@ -69,18 +69,18 @@ func scanBook(row pgx.CollectableRow) (Book, error) {
 // Migrate replaces the field "author" with the array "authors" in all documents, and then forbids the old format. It
 // calls progress after each batch. All clients must already write the new format. If it is interrupted, run it again.
 func (s *Store) Migrate(ctx context.Context, progress func(last uuid.UUID)) error {
+	const batch = 25
 	for last := uuid.Nil; ; progress(last) {
 		var ids []uuid.UUID
 		err := retry.Statement(ctx, idempotent, func() (err error) {
-			rows, _ := s.pool.Query(ctx, `SELECT id FROM documents.books WHERE id > $1 ORDER BY id LIMIT 25`, last)
+			// Batches overlap by one document, so that the first one can include the lowest possible ID.
+			rows, _ := s.pool.Query(ctx, `SELECT id FROM documents.books WHERE id >= $1 ORDER BY id LIMIT $2`, last,
+				batch)
 			ids, err = pgx.CollectRows(rows, pgx.RowTo[uuid.UUID])
 			return err
 		})
 		if err != nil {
 			return err
-		}
-		if len(ids) == 0 {
-			return s.requireNewFormat(ctx)
 		}
 		err = s.exec(ctx, `
 			UPDATE documents.books
@@ -88,6 +88,9 @@ func (s *Store) Migrate(ctx context.Context, progress func(last uuid.UUID)) erro
 			WHERE id = ANY ($1) AND body ? 'author'`, ids)
 		if err != nil {
 			return err
+		}
+		if len(ids) < batch {
+			return s.requireNewFormat(ctx)
 		}
 		last = ids[len(ids)-1]
 	}

@@ -11,8 +11,9 @@ import (
 	"log"
 	"net"
 	"net/http"
-	"strings"
+	"regexp"
 	"time"
+	"unicode/utf8"
 
 	"github.com/jackc/pgx/v5"
 	"github.com/jackc/pgx/v5/pgconn"
@@ -58,6 +59,11 @@ func run(ctx context.Context, url string, address string) error {
 	return server.Serve(listener)
 }
 
+var (
+	validURL  = regexp.MustCompile(`^https?://[^[:cntrl:]]+$`)
+	validCode = regexp.MustCompile(`^[[:alnum:]]+$`)
+)
+
 type service struct {
 	links *Links
 	base  string
@@ -66,8 +72,8 @@ type service struct {
 func (s *service) shorten(w http.ResponseWriter, r *http.Request) {
 	target := r.FormValue("url")
 	ttl, err := time.ParseDuration(cmp.Or(r.FormValue("ttl"), "720h"))
-	if err != nil || ttl <= 0 || !strings.HasPrefix(target, "https://") && !strings.HasPrefix(target, "http://") {
-		http.Error(w, "url must begin with http:// or https://, and ttl must be a duration such as 1h",
+	if err != nil || ttl <= 0 || !validURL.MatchString(target) || !utf8.ValidString(target) {
+		http.Error(w, "url must be an http:// or https:// address, and ttl must be a duration such as 1h",
 			http.StatusBadRequest)
 		return
 	}
@@ -80,7 +86,12 @@ func (s *service) shorten(w http.ResponseWriter, r *http.Request) {
 }
 
 func (s *service) redirect(w http.ResponseWriter, r *http.Request) {
-	switch target, err := s.links.Resolve(r.Context(), r.PathValue("code")); {
+	code := r.PathValue("code")
+	if !validCode.MatchString(code) {
+		http.NotFound(w, r)
+		return
+	}
+	switch target, err := s.links.Resolve(r.Context(), code); {
 	case errors.Is(err, pgx.ErrNoRows):
 		http.NotFound(w, r)
 	case err != nil:

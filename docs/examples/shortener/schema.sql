@@ -1,5 +1,3 @@
-BEGIN;
-
 CREATE SCHEMA shortener;
 
 -- Both keys are random, so inserts are spread evenly over both indexes. URLs themselves would make a poor key: they

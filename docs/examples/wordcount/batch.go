@@ -29,7 +29,9 @@ type Batch struct {
 // Run runs the steps that remain. It continues a batch with the same output that another process has begun.
 func (b *Batch) Run(ctx context.Context) error {
 	err := b.step(ctx, "import", func(tx pgx.Tx) (job int64, err error) {
-		if _, err := tx.Exec(ctx, `TRUNCATE wordcount.lines`); err != nil {
+		// An interrupted batch whose lines are removed here has to import them again.
+		_, err = tx.Exec(ctx, `TRUNCATE wordcount.lines; DELETE FROM wordcount.steps WHERE step = 'import'`)
+		if err != nil {
 			return 0, err
 		}
 		err = tx.QueryRow(ctx, `SELECT cairn.import($1, 'wordcount.lines')`, b.input).Scan(&job)

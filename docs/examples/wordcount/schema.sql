@@ -1,5 +1,3 @@
-BEGIN;
-
 CREATE SCHEMA wordcount;
 
 -- The table has no foreign keys, triggers or other indexes, so all nodes can import files into it at once.
@@ -12,7 +10,7 @@ CREATE TABLE wordcount.lines (
 
 CREATE VIEW wordcount.counts AS
     SELECT word, count(*) AS occurrences
-    FROM wordcount.lines, regexp_split_to_table(lower(text), '[^[:alpha:]]+') word
+    FROM wordcount.lines, regexp_split_to_table(lower(text), '[[:space:][:punct:][:digit:]]+') word
     WHERE word <> ''
     GROUP BY word;
 
