@@ -144,7 +144,7 @@ func TestRandomGraphs(t *testing.T) {
 	matched, bidirectional := 0, 0
 	for round := range uint64(*rounds) {
 		g := patternGenerator{rand.New(rand.NewPCG(*seed, round))}
-		run(t, c, fmt.Sprintf("SELECT setseed(%f);", g.Float64())+randomGraph)
+		run(t, c, "SELECT setseed(%f); %s", g.Float64(), randomGraph)
 		if round%4 > 0 {
 			run(t, c, `CREATE INDEX ON pp (s); CREATE INDEX ON pp (d); CREATE INDEX ON pq (s); CREATE INDEX ON pq (x,
 y);
