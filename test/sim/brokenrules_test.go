@@ -164,7 +164,8 @@ var brokenRules = []brokenRule{
 	{faultinject.PreparedReadsAreRefreshed, busy(1, prepared)},
 	{faultinject.WritesEndDeadSpans, busy(1, queue)},
 	{faultinject.EarlyResolutionLeavesReceipt, bursts(manyAccounts, nemesis.KillAll, nemesis.Split)},
-	{faultinject.WritesCheckDeferredReads, hard(slowLists, nemesis.Kill)},
+	// A transaction must outlast the failover that loses its lock, so that another one can write the key meanwhile.
+	{faultinject.WritesCheckDeferredReads, crowded(hard(slowestLists, nemesis.Kill))},
 	{faultinject.SharedReadsAreRecorded, busy(3, sqlBank)},
 	{faultinject.ReplayComparesResults, busy(1, sqlBank)},
 	{faultinject.DeferredChecksAreSent, busy(1, constraints)},
