@@ -89,10 +89,19 @@ func (r *recorder) Functions(ctx context.Context, name catalog.Name) ([]*catalog
 	return found, err
 }
 
-// isOutdated reports whether the SQL of a resolved view or routine has been rewritten since. That happens if a table
-// or column in it is renamed while the statement waits for the table's lock. The old text may then name something else.
-func (r *recorder) isOutdated(x *catalog.Transaction) bool {
-	return slices.ContainsFunc(r.definitions, x.HasNewerSQL)
+// buildRecorded builds a plan with a new recorder. It starts again if the SQL of a resolved view or routine has been
+// rewritten meanwhile. That happens if a table or column in it is renamed while the statement waits for the table's
+// lock. The old text may then name something else.
+func (tx *transaction) buildRecorded(
+	ctx context.Context, build func(catalog.Resolver) (*plan.Plan, error),
+) (*plan.Plan, *recorder, error) {
+	for {
+		r := &recorder{Resolver: tx.catalog}
+		p, err := build(r)
+		if ctx.Err() != nil || !slices.ContainsFunc(r.definitions, tx.catalog.HasNewerSQL) {
+			return p, r, err
+		}
+	}
 }
 
 func (r *recorder) Relation(ctx context.Context, name catalog.Name) (catalog.Relation, error) {
@@ -287,19 +296,15 @@ func (s *Session) describe(
 	if err := s.openSchema(ctx); err != nil {
 		return nil, nil, err
 	}
-	for {
-		r := &recorder{Resolver: s.tx.catalog}
+	p, _, err := s.tx.buildRecorded(ctx, func(r catalog.Resolver) (*plan.Plan, error) {
 		c := s.planContext(ctx, r, text, parameters)
 		c.DescribeOnly = true
-		plan, err := planner.Build(c, n)
-		if ctx.Err() == nil && r.isOutdated(s.tx.catalog) {
-			continue
-		}
-		if err != nil {
-			return nil, nil, err
-		}
-		return resultColumns(plan), plan.Parameters, nil
+		return planner.Build(c, n)
+	})
+	if err != nil {
+		return nil, nil, err
 	}
+	return resultColumns(p), p.Parameters, nil
 }
 
 func errResultTypeChanged() error {

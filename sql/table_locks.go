@@ -20,11 +20,7 @@ func (tx *transaction) planAndLock(
 	ctx context.Context, build func(catalog.Resolver) (*plan.Plan, error),
 ) (*plan.Plan, *recorder, []catalog.TableUse, error) {
 	for {
-		r := &recorder{Resolver: tx.catalog}
-		plan, err := build(r)
-		if ctx.Err() == nil && r.isOutdated(tx.catalog) {
-			continue
-		}
+		plan, r, err := tx.buildRecorded(ctx, build)
 		if err != nil {
 			return nil, nil, nil, err
 		}
