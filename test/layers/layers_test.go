@@ -13,7 +13,9 @@ import (
 const module = "github.com/cairndb/cairn/"
 
 // vocabulary lists the leaf packages that any package may import.
-var vocabulary = []string{"txn/hlc", "kv/keys", "kv/kvpb", "kv/faultinject", "kv/version", "kv/wire"}
+var vocabulary = []string{
+	"txn/hlc", "kv/keys", "kv/kvpb", "kv/faultinject", "kv/invariants", "kv/version", "kv/wire",
+}
 
 // allowed lists the packages that each package may import in production code, in addition to vocabulary. A trailing
 // /... matches all subpackages. docs/design/architecture.md describes the layers.
@@ -138,6 +140,7 @@ var allowed = map[string][]string{
 	"kv/keys":              {},
 	"kv/kvpb":              {},
 	"kv/faultinject":       {},
+	"kv/invariants":        {},
 	"kv/wire/...":          {},
 	"kv/version":           {},
 	"test/...":             {"cmd/...", "test/...", "pgwire", "sql/...", "txn", "kv/...", "raftstore/..."},
