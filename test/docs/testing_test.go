@@ -13,7 +13,7 @@ import (
 
 func TestSimulationGuide(t *testing.T) { runGuide(t, "simulate-faults.md") }
 
-// TestLibraryGuide runs the Go code of the guide as the test of another module, which requires only Cairn.
+// TestLibraryGuide runs the Go code of the guide as the test of another module that imports Cairn.
 func TestLibraryGuide(t *testing.T) {
 	repository, err := filepath.Abs(root)
 	if err != nil {
@@ -24,8 +24,7 @@ func TestLibraryGuide(t *testing.T) {
 	goCommand := func(dir string, arguments ...string) []byte {
 		t.Helper()
 		command := exec.CommandContext(ctx, "go", arguments...)
-		// The modules that Cairn was built with must be enough.
-		command.Dir, command.Env = dir, append(os.Environ(), "GOPROXY=off", "GOWORK=off")
+		command.Dir, command.Env = dir, append(os.Environ(), "GOWORK=off")
 		out, err := command.CombinedOutput()
 		if err != nil {
 			t.Fatalf("go %s: %v\n%s", strings.Join(arguments, " "), err, out)
@@ -47,20 +46,24 @@ func TestLibraryGuide(t *testing.T) {
 			source += b.text
 		}
 	}
-	sums, err := os.ReadFile(filepath.Join(root, "go.sum"))
-	if err != nil {
-		t.Fatal(err)
+	// The module starts from Cairn's own requirements, which are complete. With fewer, the go command would load the
+	// whole module graph, including old versions that no build needs.
+	files := map[string][]byte{"shop_test.go": []byte(source)}
+	for _, name := range []string{"go.mod", "go.sum"} {
+		if files[name], err = os.ReadFile(filepath.Join(root, name)); err != nil {
+			t.Fatal(err)
+		}
 	}
 	dir := t.TempDir()
-	for name, content := range map[string]string{"shop_test.go": source, "go.sum": string(sums)} {
-		if err := os.WriteFile(filepath.Join(dir, name), []byte(content), 0o644); err != nil {
+	for name, content := range files {
+		if err := os.WriteFile(filepath.Join(dir, name), content, 0o644); err != nil {
 			t.Fatal(err)
 		}
 	}
 	const module = "github.com/cairndb/cairn"
-	goCommand(dir, "mod", "init", "example.com/shop")
-	goCommand(dir, "mod", "edit", "-require", module+"@v0.0.0", "-replace", module+"="+repository)
-	out := string(goCommand(dir, "test", "-mod=mod", "-vet=off", "-count=1", "-v"))
+	goCommand(dir, "mod", "edit", "-module", "example.com/shop", "-require", module+"@v0.0.0",
+		"-replace", module+"="+repository)
+	out := string(goCommand(dir, "test", "-mod=readonly", "-vet=off", "-count=1", "-v"))
 	if want := strings.Count(source, "\nfunc Test"); want == 0 || strings.Count(out, "--- PASS") != want {
 		t.Errorf("the guide has %d tests, but the output is:\n%s", want, out)
 	}
