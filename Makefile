@@ -60,7 +60,8 @@ deps:
 QUICK_BUILDS := backup-test run demo test long-test unit race simulation broken-rules damage-test cluster-test lint conformance
 QUICK_BUILDS += dump-test console-test monitoring-test metrics-reference
 QUICK_BUILDS += package-test manifest-test guide-test rolling-test
-$(QUICK_BUILDS): export GOFLAGS := $(shell $(GO) env GOFLAGS) -pgo=off -gcflags=all=-dwarf=false
+QUICK_FLAGS  := $(shell $(GO) env GOFLAGS) -pgo=off -gcflags=all=-dwarf=false
+$(QUICK_BUILDS): export GOFLAGS := $(QUICK_FLAGS)
 $(QUICK_BUILDS): export CGO_CFLAGS := -O1
 
 # The compiler and the linters are faster if they collect garbage less often. Nodes tune their own collector unless GOGC
@@ -155,6 +156,45 @@ metrics-reference: build ## regenerate docs/reference/metrics.md from a running 
 
 broken-rules: ## disable safety rules one at a time and check that the simulation detects each
 	$(TEST) -count=1 -tags brokenrules -run 'BrokenRules' ./test/sim
+
+# Each part of `make coverage` adds to the totals in bin/coverage, so a part can be repeated alone. A part that fails
+# still adds what it has reached. Do not edit the source while a part runs.
+COVERAGE := $(CURDIR)/bin/coverage
+COVER    := -tags=invariants -cover -coverpkg=./cmd/...,./pgwire/...,./sql/...,./txn/...,./kv/...,./raftstore/...
+COVERAGE_PARTS := coverage-unit coverage-simulation coverage-cluster coverage-generators
+.PHONY: coverage coverage-add coverage-page $(COVERAGE_PARTS)
+coverage coverage-add coverage-page $(COVERAGE_PARTS): export GOFLAGS := $(QUICK_FLAGS)
+coverage coverage-add coverage-page $(COVERAGE_PARTS): export CGO_CFLAGS := -O1
+ADD_COVERAGE := $(MAKE) --no-print-directory coverage-add
+
+coverage: deps ## measure the statement coverage of all kinds of tests and write docs/benchmarks/coverage.md
+	rm -rf $(COVERAGE)
+	$(MAKE) --no-print-directory -k $(COVERAGE_PARTS) coverage-page
+
+coverage-add: ## add the coverage of some tests to the totals and report them (TESTS='./kv/server -run Split')
+	@rm -rf $(COVERAGE)/counters && mkdir -p $(COVERAGE)/counters
+	$(if $(findstring ./test/,$(TESTS)),$(TOOL) build $(COVER) -o $(COVERAGE)/cairn ./cmd/cairn)
+	CAIRN_BINARY=$(COVERAGE)/cairn $(TEST) -timeout 0 -count=1 $(COVER) \
+	  -exec 'env -u GOGC GOCOVERDIR=$(COVERAGE)/counters' $(TESTS) -args -test.gocoverdir=$(COVERAGE)/counters; \
+	status=$$?; $(GO) run ./test/coverage $(COVERAGE) && exit $$status
+
+coverage-page:
+	$(GO) run ./test/coverage -page docs/benchmarks/coverage.md $(COVERAGE)
+
+coverage-unit:
+	@$(ADD_COVERAGE) TESTS='$(SHORT) ./cmd/... ./pgwire/... ./sql/... ./txn/... ./kv/... ./raftstore/...'
+
+coverage-simulation:
+	@$(ADD_COVERAGE) TESTS='$(SHORT) ./test/sim'
+
+# TestLibraryGuide builds a program of its own, which is not measured.
+coverage-cluster:
+	@$(ADD_COVERAGE) TESTS='-skip TestLibraryGuide $(filter-out ./test/sim/,$(sort $(dir $(wildcard ./test/*/*_test.go))))'
+
+coverage-generators:
+	@$(ADD_COVERAGE) TESTS='./test/oracle -run TestRandomQueries -queries-for $(or $(DURATION),2m)'
+	@$(ADD_COVERAGE) TESTS='./test/transactions ./test/protocol -duration $(or $(DURATION),2m)'
+	@$(ADD_COVERAGE) TESTS='./test/cluster -run TestRandomConcurrency -concurrency $(or $(DURATION),2m)'
 
 HOURS ?= 1
 sim: ## simulate with random seeds until the first failure (HOURS=...)

@@ -362,13 +362,27 @@ func (n *Node) Connect(t Owner) *pgx.Conn {
 	return conn
 }
 
-func (n *Node) cleanUp(t Owner) {
-	select {
-	case <-n.exited:
-	default:
-		n.command.Process.Kill()
-		<-n.exited
+// exitTimeout limits the time that a node has to write its coverage counters.
+const exitTimeout = 10 * time.Second
+
+// end ends the process, if it is still running. A killed process writes no coverage counters, so while coverage is
+// measured, the node first receives the two signals that make it exit immediately.
+func (n *Node) end() {
+	if os.Getenv("GOCOVERDIR") != "" {
+		for _, s := range []os.Signal{syscall.SIGCONT, syscall.SIGTERM, syscall.SIGINT} {
+			_ = n.command.Process.Signal(s) // The process may have ended.
+		}
+		select {
+		case <-n.exited:
+		case <-time.After(exitTimeout):
+		}
 	}
+	_ = n.command.Process.Kill()
+	<-n.exited
+}
+
+func (n *Node) cleanUp(t Owner) {
+	n.end()
 	if t.Failed() {
 		t.Logf("log of the node at %s:\n%s", n.SQL, tail(n.Log(), 8000))
 	}
