@@ -402,7 +402,8 @@ func (n *Node) exchangeWith(ctx context.Context, address string) {
 	case err == nil:
 		n.dialer.MarkResponsive(address)
 		n.timings.noteHeartbeat(asked, r.Clock, n.clock.PhysicalNow())
-		if err := n.offsets.note(address, asked, r.Clock, n.clock.PhysicalNow()); err != nil {
+		n.offsets.note(address, asked, r.Clock, n.clock.PhysicalNow())
+		if err := n.offsets.checkRunning(address, n.countPeers()); err != nil {
 			n.fail(err)
 			return
 		}
@@ -417,6 +418,16 @@ func (n *Node) exchangeWith(ctx context.Context, address string) {
 	n.offsets.forget(address)
 }
 
+// countPeers returns the number of other nodes that are members of the cluster, whether or not they are alive.
+func (n *Node) countPeers() (peers int) {
+	for _, s := range n.directory.Nodes() {
+		if s.ID != n.identity.Node && s.Membership != cluster.Decommissioned {
+			peers++
+		}
+	}
+	return peers
+}
+
 // foreign returns the error for a peer that belongs to a different cluster than this store.
 func (n *Node) foreign(address, clusterID string) error {
 	return hint(
@@ -426,8 +437,8 @@ func (n *Node) foreign(address, clusterID string) error {
 	)
 }
 
-// checkCluster verifies that the reachable --join addresses belong to the store's cluster. It runs before the store's
-// replicas are started.
+// checkCluster verifies that the reachable --join addresses belong to the store's cluster and agree with this node's
+// clock. It runs before the store's replicas are started.
 func (n *Node) checkCluster(ctx context.Context) error {
 	for _, address := range n.config.Join {
 		if n.isSelf(address) {
@@ -445,9 +456,8 @@ func (n *Node) checkCluster(ctx context.Context) error {
 		if err != nil {
 			continue // Gossip repeats the check when the node becomes reachable.
 		}
-		if err := n.offsets.note(address, asked, r.Clock, n.clock.PhysicalNow()); err != nil {
-			return err
-		}
+		// The first peer may be the one whose clock is wrong, so the decision waits until all have been measured.
+		n.offsets.note(address, asked, r.Clock, n.clock.PhysicalNow())
 		if r.ClusterID != n.clusterID() {
 			return n.foreign(address, r.ClusterID)
 		}
@@ -457,7 +467,7 @@ func (n *Node) checkCluster(ctx context.Context) error {
 		n.directory.Learn(r.Nodes, r.FirstRange)
 		n.directory.LearnState(r.State)
 	}
-	return nil
+	return n.offsets.checkStarting()
 }
 
 // checkNotCopied returns an error if the peer at address knows another running process with this node's identity. Two

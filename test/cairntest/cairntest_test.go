@@ -206,6 +206,9 @@ func TestClockSkew(t *testing.T) {
 	}
 	n.SkewClock(-2 * time.Second)
 	eventually(t, "the node stops itself", func() bool { return !n.Running() })
+	if !c.Node(0).Running() || !c.Node(1).Running() {
+		t.Fatal("a node whose clock is correct has stopped too")
+	}
 	n.SkewClock(0)
 	if n.Restart(); !n.Running() {
 		t.Error("the node is down although its clock is correct")
