@@ -57,12 +57,20 @@ deps:
 
 # These targets compile quickly and share one build cache. Profile-guided optimization, debug information and the full
 # optimization of PostgreSQL's grammar, which is C, would add minutes to a first build.
-QUICK_BUILDS := backup-test run demo test long-test unit race simulation broken-rules damage-test cluster-test lint conformance
-QUICK_BUILDS += dump-test console-test monitoring-test metrics-reference
+QUICK_BUILDS := run demo conformance console-test monitoring-test metrics-reference
 QUICK_BUILDS += package-test manifest-test guide-test rolling-test
 QUICK_FLAGS  := $(shell $(GO) env GOFLAGS) -pgo=off -gcflags=all=-dwarf=false
 $(QUICK_BUILDS): export GOFLAGS := $(QUICK_FLAGS)
 $(QUICK_BUILDS): export CGO_CFLAGS := -O1
+
+# The tests, the simulation and the generators are quick builds that also have the assertions of kv/invariants and of
+# Pebble. All parts of `make test` must be among them, or it would compile most packages twice.
+CHECKED_BUILDS := test long-test unit race simulation cluster-test lint backup-test damage-test dump-test broken-rules
+CHECKED_BUILDS += sim sim-replay smith each-function fuzz
+$(CHECKED_BUILDS): export GOFLAGS := $(QUICK_FLAGS) -tags=invariants
+$(CHECKED_BUILDS): export CGO_CFLAGS := -O1
+random-%: export GOFLAGS := $(QUICK_FLAGS) -tags=invariants
+random-%: export CGO_CFLAGS := -O1
 
 # The compiler and the linters are faster if they collect garbage less often. Nodes tune their own collector unless GOGC
 # is set, so tests of real nodes run without it.
@@ -154,8 +162,10 @@ monitoring-test: deps build ## check the metrics, the alert rules and the dashbo
 metrics-reference: build ## regenerate docs/reference/metrics.md from a running node
 	CAIRN_BINARY=$(CURDIR)/bin/cairn $(NODE_TEST) -count=1 ./test/monitoring -run TestMetrics/reference -update
 
-broken-rules: ## disable safety rules one at a time and check that the simulation detects each
+# The simulation runs without the assertions here, because they would stop it before its checkers are put to the test.
+broken-rules: ## disable safety rules one at a time and check that the simulation and the assertions detect them
 	$(TEST) -count=1 -tags brokenrules -run 'BrokenRules' ./test/sim
+	$(TEST) -count=1 -tags brokenrules,invariants -run 'BrokenRules' ./kv/server
 
 # Each part of `make coverage` adds to the totals in bin/coverage, so a part can be repeated alone. A part that fails
 # still adds what it has reached. Do not edit the source while a part runs.
@@ -206,7 +216,7 @@ sim-replay: ## repeat a failed simulation with the same faults until it fails ag
 
 reliability: ## simulate, then write docs/benchmarks/reliability.md and its chart
 	@rm -f bin/simulation.jsonl && mkdir -p bin
-	CAIRN_SIM_STATISTICS=$(CURDIR)/bin/simulation.jsonl CAIRN_SIM_SEEDS=$(or $(SEEDS),5) $(GO) test -count=1 -timeout 0 -run 'TestScenarios|TestFailover' ./test/sim
+	CAIRN_SIM_STATISTICS=$(CURDIR)/bin/simulation.jsonl CAIRN_SIM_SEEDS=$(or $(SEEDS),5) $(GO) test -count=1 -timeout 0 -tags invariants -run 'TestScenarios|TestFailover' ./test/sim
 	CAIRN_SIM_STATISTICS=$(CURDIR)/bin/simulation.jsonl $(GO) test -count=1 -timeout 0 -tags brokenrules -run 'BrokenRules' ./test/sim
 	CAIRN_SIM_STATISTICS=$(CURDIR)/bin/simulation.jsonl CAIRN_CLUSTER_SECONDS=300 $(GO) test -count=1 -timeout 0 -run 'TestHistories' ./test/cluster
 	$(GO) run ./test/sim/report -statistics bin/simulation.jsonl

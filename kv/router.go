@@ -13,6 +13,7 @@ import (
 	"time"
 
 	"github.com/cairndb/cairn/kv/faultinject"
+	"github.com/cairndb/cairn/kv/invariants"
 	"github.com/cairndb/cairn/kv/keys"
 	"github.com/cairndb/cairn/kv/kvpb"
 	"github.com/cairndb/cairn/txn/hlc"
@@ -378,6 +379,9 @@ func (r *Router) sendTo(
 func (r *Router) sendToRange(
 	ctx context.Context, b *kvpb.BatchRequest, known *cachedRange, pauses *backoff,
 ) (*kvpb.BatchResponse, error) {
+	if invariants.Enabled && !within(b.Requests, &known.descriptor.RangeDescriptor) {
+		invariants.Violated("a batch is sent to range %d, which does not contain all its keys", known.descriptor.Range)
+	}
 	routed := *b
 	routed.AnyReplica = r.canUseFollower(b)
 	var order attempts
@@ -409,6 +413,9 @@ func (r *Router) sendToRange(
 		}
 		response, sent, err := r.sendTo(ctx, replica, &routed)
 		if err == nil {
+			if invariants.Enabled && len(response.Responses) != len(b.Requests) {
+				invariants.Violated("%d requests have %d responses", len(b.Requests), len(response.Responses))
+			}
 			r.config.Clock.Update(response.Now)
 			r.Learn(response.Ranges...)
 			kvpb.ReportContention(ctx, response.Contention)

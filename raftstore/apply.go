@@ -10,6 +10,7 @@ import (
 	"google.golang.org/protobuf/proto"
 
 	"github.com/cairndb/cairn/kv/faultinject"
+	"github.com/cairndb/cairn/kv/invariants"
 	"github.com/cairndb/cairn/kv/kvpb"
 )
 
@@ -17,6 +18,9 @@ import (
 // changes the replica itself (a split, a merge or a membership change) ends its batch. An error is fatal for the
 // replica, because the outcome of an entry must depend on the log alone.
 func (r *Replica) apply(entries []*raftpb.Entry) error {
+	if invariants.Enabled {
+		r.assertProcessing()
+	}
 	for len(entries) > 0 {
 		n, err := r.applyBatch(entries)
 		if err != nil {
@@ -344,6 +348,9 @@ func (r *Replica) remove() error {
 		}); err != nil {
 			r.store.Logger.Warn("failed to excise the SSTables of a removed replica", "range", r.id, "error", err)
 		}
+	}
+	if invariants.Enabled {
+		r.assertDurablyRemoved()
 	}
 	if err := r.deleteLog(); err != nil {
 		return err

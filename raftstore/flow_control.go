@@ -11,6 +11,7 @@ import (
 	"go.etcd.io/raft/v3/tracker"
 
 	"github.com/cairndb/cairn/kv/faultinject"
+	"github.com/cairndb/cairn/kv/invariants"
 	"github.com/cairndb/cairn/kv/keys"
 	"github.com/cairndb/cairn/kv/kvpb"
 	"github.com/cairndb/cairn/raftstore/engine"
@@ -251,6 +252,10 @@ func (r *Replica) truncate(to uint64) bool {
 	if err != nil {
 		r.mu.Unlock()
 		return false
+	}
+	if invariants.Enabled && durable.index < to {
+		invariants.Violated("range %d truncates its log up to %d, but has flushed only up to %d", r.id, to,
+			durable.index)
 	}
 	r.mu.log.truncate(to, term)
 	value := r.mu.log.begin().encode()

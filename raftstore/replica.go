@@ -12,6 +12,7 @@ import (
 	"go.etcd.io/raft/v3/raftpb"
 	"go.etcd.io/raft/v3/tracker"
 
+	"github.com/cairndb/cairn/kv/invariants"
 	"github.com/cairndb/cairn/kv/keys"
 	"github.com/cairndb/cairn/kv/kvpb"
 	"github.com/cairndb/cairn/raftstore/engine"
@@ -214,6 +215,9 @@ func confStateOf(d *kvpb.RangeDescriptor) *raftpb.ConfState {
 
 // publish makes the applied state visible to readers. The caller holds raftMu, or the replica is not shared yet.
 func (r *Replica) publish() {
+	if invariants.Enabled {
+		r.assertAdvances()
+	}
 	r.view.Store(&view{r.raftMu.applied, r.leasing.revoked})
 	r.noteChanged()
 }

@@ -14,6 +14,7 @@ import (
 	"go.etcd.io/raft/v3/raftpb"
 	"google.golang.org/protobuf/proto"
 
+	"github.com/cairndb/cairn/kv/invariants"
 	"github.com/cairndb/cairn/kv/keys"
 	"github.com/cairndb/cairn/kv/kvpb"
 	"github.com/cairndb/cairn/kv/version"
@@ -474,6 +475,10 @@ func (r *Replica) setReplacing(replacing bool) {
 // replaceLog resets the log to start after an installed snapshot.
 func (r *Replica) replaceLog(m *raftpb.Message, received *receivedSnapshot) error {
 	index := received.header.Index
+	if invariants.Enabled {
+		r.assertProcessing()
+		r.assertDurable(index)
+	}
 	r.flow.rewriteMu.Lock()
 	defer r.flow.rewriteMu.Unlock()
 	batch := r.store.Engines.Log.NewBatch()

@@ -7,6 +7,7 @@ import (
 	"slices"
 	"time"
 
+	"github.com/cairndb/cairn/kv/invariants"
 	"github.com/cairndb/cairn/kv/kvpb"
 	"github.com/cairndb/cairn/kv/version"
 )
@@ -30,6 +31,9 @@ func (t *Txn) commitWith(ctx context.Context, b *Batch) ([]kvpb.Response, error)
 	if len(t.flushes) > 0 || t.buffer.dataBytes()+requestBytes(b.Requests) > maxCommitBytes {
 		t.mu.Unlock()
 		return t.commitLarge(ctx, b)
+	}
+	if invariants.Enabled {
+		t.assertExclusiveLocked("commits")
 	}
 	start := t.sequence
 	var responses []kvpb.Response
@@ -100,6 +104,9 @@ func (t *Txn) commitWith(ctx context.Context, b *Batch) ([]kvpb.Response, error)
 	}
 	for i, at := range places {
 		responses[at] = got[i]
+	}
+	if invariants.Enabled {
+		t.assertCommitLocked(ended)
 	}
 	t.ended, t.status = true, kvpb.Committed
 	t.commit = ended.WriteTimestamp

@@ -6,6 +6,7 @@ import (
 	"errors"
 
 	"github.com/cairndb/cairn/kv/faultinject"
+	"github.com/cairndb/cairn/kv/invariants"
 	"github.com/cairndb/cairn/kv/kvpb"
 	"github.com/cairndb/cairn/txn/hlc"
 )
@@ -43,6 +44,9 @@ func (t *Txn) sendWithRefresh(
 ) (*kvpb.BatchResponse, hlc.Timestamp, error) {
 	for {
 		t.mu.Lock()
+		if invariants.Enabled {
+			t.assertTimestampsLocked()
+		}
 		b.Txn = t.txn
 		b.Gateway, b.LockTimeout = t.db.config.Node, cmp.Or(b.LockTimeout, t.lockTimeout)
 		b.CanForwardReadTimestamp = t.hasNoReadsLocked() && t.inFlight == 0 && !t.hasIntents &&

@@ -7,6 +7,7 @@ import (
 	"sync"
 	"time"
 
+	"github.com/cairndb/cairn/kv/invariants"
 	"github.com/cairndb/cairn/kv/kvpb"
 	"github.com/cairndb/cairn/txn/hlc"
 )
@@ -271,6 +272,9 @@ func (t *Txn) Restart() {
 		t.mu.Lock()
 	}
 	defer t.mu.Unlock()
+	if invariants.Enabled {
+		t.assertExclusiveLocked("restarts")
+	}
 	aborted := t.status == kvpb.Aborted || errors.As(t.failed, new(*kvpb.TransactionAbortedError))
 	t.failed, t.ended, t.committing, t.status = nil, false, false, kvpb.Pending
 	t.sequence, t.readSequence, t.savepoint, t.lastIntentSeq = 0, 0, 0, 0

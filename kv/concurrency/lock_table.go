@@ -7,6 +7,7 @@ import (
 
 	"github.com/tidwall/btree"
 
+	"github.com/cairndb/cairn/kv/invariants"
 	"github.com/cairndb/cairn/kv/keys"
 	"github.com/cairndb/cairn/kv/kvpb"
 )
@@ -350,6 +351,9 @@ func (t *lockTable) enqueue(l *lock, g *Guard, strength kvpb.LockStrength) {
 	i := sort.Search(len(l.queue), func(i int) bool { return l.queue[i].guard.arrival > g.arrival })
 	l.queue = slices.Insert(l.queue, i, &waiter{g, strength, true})
 	g.queued = append(g.queued, l)
+	if invariants.Enabled {
+		l.assertOrder()
+	}
 }
 
 // notify wakes the lock's waiters that are no longer blocked, and those that are pushing a transaction that is no
@@ -362,6 +366,9 @@ func (t *lockTable) notify(l *lock) {
 		t.notifyWaiter(l, w)
 		return !w.waiting
 	})
+	if invariants.Enabled {
+		l.assertOrder()
+	}
 	t.dropIfIdle(l)
 }
 

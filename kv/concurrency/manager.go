@@ -8,6 +8,7 @@ import (
 	"sync"
 	"time"
 
+	"github.com/cairndb/cairn/kv/invariants"
 	"github.com/cairndb/cairn/kv/kvpb"
 	"github.com/cairndb/cairn/txn/hlc"
 )
@@ -192,6 +193,7 @@ type Manager struct {
 	latches  latches   // guarded by mu
 	table    lockTable // guarded by mu
 	pushes   pushQueue // guarded by mu
+	granted  []grant   // guarded by mu; used only under the build tag "invariants"
 }
 
 // Init initializes a zero Manager. The Manager must not be copied afterwards.
@@ -293,6 +295,9 @@ func (m *Manager) latchAndScan(ctx context.Context, g *Guard) (decision, error) 
 		m.mu.Lock()
 	}
 	defer m.mu.Unlock()
+	if invariants.Enabled {
+		m.assertGrantLocked(g)
+	}
 	g.known = m.table.finished.count.Load()
 	if g.request.NoLockTable || len(g.request.Locks) == 0 {
 		return proceed, nil
@@ -307,6 +312,9 @@ func (m *Manager) latchAndScan(ctx context.Context, g *Guard) (decision, error) 
 func (m *Manager) unlatchLocked(g *Guard) {
 	if !g.latched {
 		return
+	}
+	if invariants.Enabled {
+		m.granted = slices.DeleteFunc(m.granted, func(other grant) bool { return other.guard == g })
 	}
 	m.latches.remove(g)
 	g.latched = false

@@ -10,9 +10,20 @@
 // Any package may import this one.
 package invariants
 
-import "fmt"
+import (
+	"fmt"
+	"runtime/debug"
+	"time"
+)
 
-// Violated panics with a message that names a broken invariant.
+// Violated ends the process with a panic that names a broken invariant and shows the caller's stack. It never returns.
+//
+// The panic happens in a goroutine of its own. Sessions and jobs recover from the panics of their goroutines, and a
+// test that expects some statements to fail would not notice the violation.
 func Violated(format string, arguments ...any) {
-	panic("invariant violated: " + fmt.Sprintf(format, arguments...))
+	message := fmt.Sprintf("invariant violated: %s\n\n%s", fmt.Sprintf(format, arguments...), debug.Stack())
+	go func() { panic(message) }()
+	for {
+		time.Sleep(time.Second)
+	}
 }

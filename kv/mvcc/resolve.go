@@ -4,6 +4,7 @@ import (
 	"bytes"
 
 	"github.com/cairndb/cairn/kv/faultinject"
+	"github.com/cairndb/cairn/kv/invariants"
 	"github.com/cairndb/cairn/kv/keys"
 	"github.com/cairndb/cairn/kv/kvpb"
 	"github.com/cairndb/cairn/raftstore/engine"
@@ -53,6 +54,9 @@ func (w *Writer) resolve(key []byte, intent *Intent, a *kvpb.ResolveArgs) error 
 			// above the commit timestamp. The last case is a delayed request that the coordinator had already retried:
 			// every write that was acknowledged to the coordinator is at or below the commit timestamp.
 			return err
+		}
+		if invariants.Enabled && s.at.Less(intent.Txn.WriteTimestamp) {
+			invariants.Violated("the intent on %x at %s commits lower, at %s", key, intent.Txn.WriteTimestamp, s.at)
 		}
 		p, _, err := w.newest(key)
 		if err != nil {

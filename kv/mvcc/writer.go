@@ -8,6 +8,7 @@ import (
 	"github.com/cockroachdb/pebble/v2"
 
 	"github.com/cairndb/cairn/kv/faultinject"
+	"github.com/cairndb/cairn/kv/invariants"
 	"github.com/cairndb/cairn/kv/keys"
 	"github.com/cairndb/cairn/kv/kvpb"
 	"github.com/cairndb/cairn/raftstore/engine"
@@ -289,6 +290,9 @@ func (w *Writer) write(key, value []byte, sequence int32, c *current) error {
 	} else {
 		w.Stats.LockCount++
 	}
+	if invariants.Enabled && c.exists && next.Txn.WriteTimestamp.LessEq(c.at) {
+		invariants.Violated("the intent on %x at %s is not above the version at %s", key, next.Txn.WriteTimestamp, c.at)
+	}
 	w.IntentsWritten, w.Strong = append(w.IntentsWritten, key), append(w.Strong, !next.Weak)
 	return w.putIntent(key, &next)
 }
@@ -322,6 +326,9 @@ const versionOverhead = 12
 
 // putVersion writes a committed version above the newest one, p. If replaces is true, it overwrites p instead.
 func (w *Writer) putVersion(key []byte, v *settled, p previous, replaces bool) error {
+	if invariants.Enabled && p.exists && !replaces && v.at.LessEq(p.at) {
+		invariants.Violated("the new version of %x at %s is not above the version at %s", key, v.at, p.at)
+	}
 	w.keyBuffer = engine.AppendVersion(w.keyBuffer[:0], key, v.at)
 	w.valueBuffer = appendValue(w.valueBuffer[:0], v.value, v.local, v.origin)
 	if !replaces {

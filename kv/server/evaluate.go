@@ -12,6 +12,7 @@ import (
 
 	"github.com/cairndb/cairn/kv/concurrency"
 	"github.com/cairndb/cairn/kv/faultinject"
+	"github.com/cairndb/cairn/kv/invariants"
 	"github.com/cairndb/cairn/kv/keys"
 	"github.com/cairndb/cairn/kv/kvpb"
 	"github.com/cairndb/cairn/kv/mvcc"
@@ -169,6 +170,9 @@ func (x *execution) readOnly() (err error) {
 			x.lockAfterWriteTooOld(i, err)
 			return &requestError{i, err}
 		}
+	}
+	if invariants.Enabled {
+		x.assertRead()
 	}
 	x.noteReads()
 	if !x.batch.Probe {
@@ -507,6 +511,11 @@ func (x *execution) beginWrite() closedts.Write {
 func (x *execution) underLease(c *raftstore.Command) error {
 	x.server.Clock.Update(x.writeAt) // Every served timestamp must be below the clock.
 	c.LeaseSequence = x.lease.Sequence
+	if invariants.Enabled {
+		if closed := x.replica.raft.Closed(); x.checkLease() == nil {
+			x.assertWrite(closed)
+		}
+	}
 	return x.checkLease()
 }
 
@@ -901,6 +910,9 @@ func (x *execution) resolveIntents(r *kvpb.Request, a *kvpb.Response) error {
 // applied updates the intent set, the lock table and the transaction outcomes after a batch has been applied. The
 // batch's latches are still held.
 func (x *execution) applied() {
+	if invariants.Enabled {
+		x.assertApplied()
+	}
 	r := x.replica
 	r.intents.applied(x.lease.Sequence, x.writer.IntentsWritten, x.writer.IntentsRemoved)
 	if dead := r.dead.Load(); dead != nil && len(x.effects.written) > 0 {

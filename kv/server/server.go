@@ -106,6 +106,8 @@ type Server struct {
 	// finished caches the outcomes of transactions, wherever they were anchored, for requests that meet their intents.
 	finished *concurrency.Finished
 	points   *pointReads // shared by the timestamp caches of all replicas
+	// recentReads is used only under the build tag "invariants".
+	recentReads recentReads
 
 	mu sync.RWMutex
 	// replicas holds the in-memory state of the active ranges.

@@ -12,6 +12,7 @@ import (
 
 	"github.com/cairndb/cairn/kv/concurrency"
 	"github.com/cairndb/cairn/kv/faultinject"
+	"github.com/cairndb/cairn/kv/invariants"
 	"github.com/cairndb/cairn/kv/keys"
 	"github.com/cairndb/cairn/kv/kvpb"
 	"github.com/cairndb/cairn/raftstore/engine"
@@ -72,6 +73,9 @@ func (x *execution) ownRecord() (*kvpb.Transaction, error) {
 }
 
 func (x *execution) putRecord(t *kvpb.Transaction) error {
+	if invariants.Enabled {
+		x.assertNotResurrected(t)
+	}
 	x.server.recorded.add(t.ID, x.began.Max(t.Heard()))
 	if len(t.Companions) > 0 {
 		c := *t

@@ -1,0 +1,44 @@
+//go:build brokenrules && invariants
+
+package server
+
+import (
+	"fmt"
+	"os"
+	"os/exec"
+	"strconv"
+	"strings"
+	"testing"
+
+	"github.com/cairndb/cairn/kv/faultinject"
+)
+
+const breakVariable = "CAIRN_BROKEN_RULE"
+
+func init() {
+	if rule, err := strconv.Atoi(os.Getenv(breakVariable)); err == nil {
+		faultinject.Break(faultinject.Rule(rule))
+	}
+}
+
+// TestBrokenRulesViolateInvariants breaks a rule in a child process that runs other tests of this package, and requires
+// an assertion to name the violation.
+func TestBrokenRulesViolateInvariants(t *testing.T) {
+	for _, c := range []struct {
+		rule           faultinject.Rule
+		tests, message string
+	}{
+		{faultinject.WritesAboveReads, "Bank", "lands below an earlier read"},
+		{faultinject.LatchesUntilApplied, "Bank", "released its latches"},
+	} {
+		t.Run(c.rule.String(), func(t *testing.T) {
+			child := exec.Command(os.Args[0], "-test.short", "-test.run="+c.tests)
+			child.Env = append(os.Environ(), fmt.Sprintf("%s=%d", breakVariable, c.rule))
+			out, _ := child.CombinedOutput()
+			_, violation, _ := strings.Cut(string(out), "panic: invariant violated: ")
+			if violation, _, _ = strings.Cut(violation, "\n"); !strings.Contains(violation, c.message) {
+				t.Errorf("no assertion says %q:\n%.2000s", c.message, out)
+			}
+		})
+	}
+}

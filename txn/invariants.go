@@ -1,0 +1,40 @@
+package txn
+
+// This file asserts the rules of the package comment. It is used only under the build tag "invariants".
+
+import (
+	"github.com/cairndb/cairn/kv/invariants"
+	"github.com/cairndb/cairn/kv/kvpb"
+)
+
+// assertTimestampsLocked checks that the write timestamp is at or above the read timestamp.
+func (t *Txn) assertTimestampsLocked() {
+	if c := t.txn; c.WriteTimestamp.Less(c.ReadTimestamp) {
+		invariants.Violated("transaction %s writes at %s, below its read timestamp %s", c.ID.Short(), c.WriteTimestamp,
+			c.ReadTimestamp)
+	}
+}
+
+// assertExclusiveLocked checks that no read is in flight during an operation that requires exclusive use.
+func (t *Txn) assertExclusiveLocked(operation string) {
+	if t.inFlight != 0 {
+		invariants.Violated("transaction %s %s with %d batches in flight", t.txn.ID.Short(), operation, t.inFlight)
+	}
+}
+
+// assertCommitLocked checks that a transaction's reads are valid at the timestamp at which it has committed.
+func (t *Txn) assertCommitLocked(ended *kvpb.Transaction) {
+	id, read, commit := t.txn.ID.Short(), t.txn.ReadTimestamp, ended.WriteTimestamp
+	switch {
+	case commit.Less(t.txn.WriteTimestamp):
+		invariants.Violated("transaction %s has committed at %s, below its writes at %s", id, commit,
+			t.txn.WriteTimestamp)
+	case t.options.Isolation.IsWeak():
+		if until := t.held.until; !until.IsEmpty() && until.Less(commit) {
+			invariants.Violated("transaction %s has committed at %s, but its locking reads hold only until %s", id,
+				commit, until)
+		}
+	case commit != read && !t.hasNoReadsLocked():
+		invariants.Violated("serializable transaction %s has read at %s and committed at %s", id, read, commit)
+	}
+}
