@@ -8,6 +8,7 @@ import (
 	"github.com/cockroachdb/pebble/v2"
 
 	"github.com/cairndb/cairn/kv/kvpb"
+	"github.com/cairndb/cairn/raftstore/engine"
 	"github.com/cairndb/cairn/txn/hlc"
 )
 
@@ -148,4 +149,42 @@ func TestQueueHeadTakesFewSteps(t *testing.T) {
 			t.Errorf("reverse %t: the cache has %d entries", reverse, n)
 		}
 	}
+}
+
+// TestAScanLearnsTheGapThatCollectionLeaves deletes versions from the engine, as garbage collection does.
+func TestAScanLearnsTheGapThatCollectionLeaves(t *testing.T) {
+	const size = 10 * minDeadRun
+	all := kvpb.Span{Key: churnKey(0), EndKey: churnKey(2*size + 1)}
+	c := &churn{script: newScript(t), now: 100}
+	c.write(0, 2*size+1, false, nil)
+	for i := range 2*size + 1 {
+		if i == size {
+			continue
+		}
+		version := engine.AppendVersion(nil, churnKey(i), hlc.Timestamp{WallTime: c.now})
+		if err := c.state.Delete(version, pebble.NoSync); err != nil {
+			t.Fatal(err)
+		}
+	}
+	expect := func(want int) {
+		t.Helper()
+		for _, reverse := range []bool{false, true} {
+			r := c.open(false)
+			found, err := r.Scan(all, reverse, &ReadOptions{Timestamp: hlc.Timestamp{WallTime: c.now}})
+			r.Close()
+			if err != nil || len(found.Rows) != want {
+				t.Errorf("the scan found %d rows (%v), want %d", len(found.Rows), err, want)
+			}
+		}
+	}
+	expect(1)
+	for _, reverse := range []bool{false, true} {
+		if near, _ := c.dead.next(all, reverse, hlc.Timestamp{WallTime: c.now}); near == nil {
+			t.Errorf("no gap is known (reverse: %t)", reverse)
+		}
+	}
+	expect(1)
+	c.write(5, 6, false, nil)
+	c.write(2*size-5, 2*size-4, false, nil)
+	expect(3)
 }

@@ -144,3 +144,48 @@ func TestStartingNodeRefusesBatchesUnambiguously(t *testing.T) {
 		t.Errorf("after HandleKV: %v", err)
 	}
 }
+
+func TestCallsCheckTheCallerAndReturnErrors(t *testing.T) {
+	for _, caller := range []Identity{Unauthenticated, Administrator, Node} {
+		server := NewServer(func(net.Conn) Identity { return caller })
+		Handle(server, "halve", Administrator, func(_ context.Context, n *int) (*int, error) {
+			if *n%2 != 0 {
+				return nil, errors.New("odd")
+			}
+			return new(*n / 2), nil
+		})
+		server.HandleBinary("echo", func(_ context.Context, request []byte) ([]byte, error) {
+			if len(request) == 0 {
+				return nil, errors.New("empty")
+			}
+			return request, nil
+		})
+		d, address, _ := startServer(t, server)
+		expect := func(required Identity, err error, want string) (succeeded bool) {
+			t.Helper()
+			if caller < required {
+				want = "permission denied"
+			}
+			if (err == nil) != (want == "") || err != nil && !strings.Contains(err.Error(), want) {
+				t.Errorf("caller %d got %v, want %q", caller, err, want)
+			}
+			return err == nil
+		}
+		half, err := Call[int, int](t.Context(), d, address, "halve", new(4))
+		if expect(Administrator, err, "") && *half != 2 {
+			t.Errorf("got %d", *half)
+		}
+		_, err = Call[int, int](t.Context(), d, address, "halve", new(3))
+		expect(Administrator, err, "odd")
+		_, err = Call[string, int](t.Context(), d, address, "halve", new("4"))
+		expect(Administrator, err, "malformed request")
+		_, err = Call[int, int](t.Context(), d, address, "unknown", new(4))
+		expect(Node, err, "does not answer")
+		echoed, err := d.CallBinary(t.Context(), address, "echo", []byte("abc"))
+		if expect(Node, err, "") && string(echoed) != "abc" {
+			t.Errorf("got %q", echoed)
+		}
+		_, err = d.CallBinary(t.Context(), address, "echo", nil)
+		expect(Node, err, "empty")
+	}
+}

@@ -431,10 +431,28 @@ func TestMalformedBatchesAreRefused(t *testing.T) {
 			{{Kind: kvpb.Kind(200), Key: key}},
 			{{Kind: kvpb.Invalid, Key: key}},
 			{{Kind: kvpb.GarbageCollect, Key: key, EndKey: end, RefreshFrom: hlc.MaxTimestamp}},
+			{{Kind: kvpb.GarbageCollect, Key: key, EndKey: end}, {Kind: kvpb.Get, Key: key}},
+			{{Kind: kvpb.Get, Key: key}, {Kind: kvpb.Get}},
+			{{Kind: kvpb.Get, Key: key}, {Kind: kvpb.AdminSplit, Key: key}},
+			{{Kind: kvpb.Get, Key: key}, {Kind: kvpb.HeartbeatTxn, Key: key}},
+			{{Kind: kvpb.AllocateSequence, Key: key}},
+			{{Kind: kvpb.Put, Key: key}, {Kind: kvpb.EndTxn, Key: key, EndTxn: &kvpb.EndTxnArgs{}}},
+			{{Kind: kvpb.FinalizeTxn, Key: key}},
+			{{Kind: kvpb.Scan, Key: key, EndKey: end, RefreshFrom: x.ReadTimestamp}},
 		} {
 			_, err := c.Send(ctx, &kvpb.BatchRequest{Header: kvpb.Header{Txn: x}, Requests: requests})
 			if e, ok := errors.AsType[*kvpb.RequestError](err); !ok {
 				c.t.Errorf("batch %d: %v, %v", i, err, e)
+			}
+		}
+		for _, q := range []kvpb.Request{
+			{Kind: kvpb.Get, Key: key, Lock: kvpb.LockUpdate},
+			{Kind: kvpb.PersistLocks, Key: key, EndKey: end},
+			{Kind: kvpb.Refresh, Key: key},
+		} {
+			_, err := c.Send(ctx, &kvpb.BatchRequest{Requests: []kvpb.Request{q}})
+			if !errors.As(err, new(*kvpb.RequestError)) {
+				c.t.Errorf("a request of kind %d without a transaction: %v", q.Kind, err)
 			}
 		}
 	})
