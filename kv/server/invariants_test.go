@@ -30,6 +30,10 @@ func TestBrokenRulesViolateInvariants(t *testing.T) {
 	}{
 		{faultinject.WritesAboveReads, "Bank", "lands below an earlier read"},
 		{faultinject.LatchesUntilApplied, "Bank", "released its latches"},
+		{faultinject.WriteTooOld, "Bank|ABatch", "is not above the version"},
+		{faultinject.NewLeaseAboveReads, "FollowTheLease|Transfer", "below the start of its lease"},
+		{faultinject.CommitAtReadTimestamp, "Bank", "and commits at"},
+		{faultinject.AbortedStaysAborted, "Abandoned|Deadlock", "resurrected"},
 	} {
 		t.Run(c.rule.String(), func(t *testing.T) {
 			child := exec.Command(os.Args[0], "-test.short", "-test.run="+c.tests)
