@@ -1,0 +1,37 @@
+-- pg_get_viewdef prints the rarer forms of expressions and FROM items as PostgreSQL does, plain and pretty.
+CREATE TYPE pair AS (x bigint, n int[]);
+CREATE DOMAIN positive AS int CHECK (VALUE > 0);
+CREATE TABLE t (a int, b int, s text, f bool, j jsonb, n int[], p pair, x xml);
+CREATE TABLE u (a int, c bigint);
+CREATE TABLE w (a bigint, d int);
+
+CREATE VIEW logic AS SELECT f AND (a > 1 OR NOT f) AS c1, NOT (f AND a > 1) AS c2, NOT NOT f AS c3,
+  (f OR a > 1) OR (f AND b > 1) AS c4, coalesce(f AND a > 1, NOT f, f OR b > 1) AS c5, (f AND a > 1) = (NOT f) AS c6,
+  a * b + a - (a - b) * (a / b) AS c7, a IS NOT DISTINCT FROM b AS c8 FROM t;
+CREATE VIEW casts AS SELECT (a + b)::text AS c1, (a IS NULL)::int AS c2, abs(a)::text AS c3, (f AND f)::text AS c4,
+  1::positive AS c5, '1'::positive AS c6, ROW(a, n)::pair AS c7, a::text::varchar(3) AS c8 FROM t;
+CREATE VIEW subscripts AS SELECT n[1:2] AS c1, n[:2] AS c2, n[a:] AS c3, (p).n[1] AS c4, j['k'][0] AS c5 FROM t;
+CREATE VIEW calls AS SELECT make_interval(days => a) AS c1, substring(s SIMILAR 'a' ESCAPE '#') AS c2,
+  substring(s FROM 'a') AS c3, concat_ws(',', VARIADIC n) AS c4, jsonb_extract_path(j, 'a', s) AS c5 FROM t;
+CREATE VIEW aggregates AS SELECT count(DISTINCT a) FILTER (WHERE b > 0) AS c1,
+  string_agg(s, ',' ORDER BY a, b DESC) AS c2, grouping(a, b) AS c3 FROM t GROUP BY ROLLUP (a, b);
+CREATE VIEW windows AS SELECT count(*) FILTER (WHERE f) OVER base AS c1,
+  sum(a) OVER (base ORDER BY b ROWS 2 PRECEDING) AS c2,
+  sum(a) OVER (ORDER BY b GROUPS BETWEEN 1 PRECEDING AND UNBOUNDED FOLLOWING EXCLUDE TIES) AS c3,
+  sum(a) OVER (ORDER BY b RANGE BETWEEN CURRENT ROW AND 3 FOLLOWING EXCLUDE CURRENT ROW) AS c4
+  FROM t WINDOW base AS (PARTITION BY a, s);
+CREATE VIEW markup AS SELECT xmlconcat(x, x) AS c2,
+  xmlelement(NAME "a b", xmlattributes(a, s AS "the text"), x, b) AS c3, xmlforest(a, s AS other) AS c4,
+  xmlpi(NAME php, s) AS c5, xmlparse(DOCUMENT s) AS c6, xmlserialize(CONTENT x AS text) AS c7,
+  xmlroot(x, VERSION '1.0', STANDALONE YES) AS c8, xmlroot(x, VERSION NO VALUE) AS c9 FROM t;
+CREATE VIEW functions AS SELECT l.v, z.e, z.g, r.i, r.k FROM ONLY t, LATERAL (SELECT t.a AS v) l,
+  unnest(t.n, ARRAY['a']) WITH ORDINALITY z(e, g, o),
+  ROWS FROM (generate_series(1, 2), jsonb_to_record(t.j) AS (k int)) r(i, k);
+CREATE VIEW natural_join AS SELECT a, c FROM t NATURAL JOIN u;
+CREATE VIEW merged AS SELECT a, c, d FROM u FULL JOIN w USING (a);
+CREATE VIEW nested_join AS SELECT c, d FROM w LEFT JOIN (t JOIN u USING (a) AS shared) ON true;
+CREATE VIEW locked AS SELECT a FROM u AS mine FOR UPDATE OF mine;
+
+\pset format unaligned
+SELECT relname, pg_get_viewdef(oid), pg_get_viewdef(oid, true) FROM pg_class
+WHERE relkind = 'v' AND relnamespace = 'public'::regnamespace ORDER BY 1;
