@@ -22,7 +22,7 @@ type boundCTE struct {
 	with    *withClause
 	state   bindingState
 	columns []queryColumn
-	cte     *plan.CTE
+	cte     plan.WithQuery
 	// visibleCTEs and scope are the environment of the CTE's query, for binding it again under NOT MATERIALIZED.
 	visibleCTEs *cteScope
 	scope       *scope
@@ -217,7 +217,7 @@ func (b *binder) bindCTEQuery(s *scope, bound *boundCTE) error {
 		return err
 	}
 	bound.columns = q.columns
-	bound.cte = &plan.CTE{Name: t.Name, Query: q.node}
+	bound.cte = plan.WithQuery{CTE: &plan.CTE{Name: t.Name}, Query: q.node}
 	for _, c := range q.columns {
 		bound.cte.Columns = append(bound.cte.Columns, c.id)
 	}
@@ -460,7 +460,7 @@ func (b *binder) cteReference(
 			break
 		}
 		q = fresh()
-		q.node = &plan.CTEScan{CTE: t.cte, Columns: ids(q)}
+		q.node = &plan.CTEScan{CTE: t.cte.CTE, Columns: ids(q)}
 	}
 	r := b.queryRelation(s, name, q)
 	if t.recursive == inStep {

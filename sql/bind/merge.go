@@ -27,7 +27,7 @@ type mergeBinder struct {
 	scan     *plan.Scan
 	whole    *scope // has both the source and the target
 	source   *scope
-	joined   *plan.CTE
+	joined   plan.WithQuery
 	number   plan.ColumnID
 	updates  []*plan.Update
 	returned []queryColumn // the RETURNING list, over the columns of joined
@@ -58,8 +58,8 @@ func (b *binder) merge(e *parser.Merge) (*query, error) {
 		if err := m.join(s); err != nil {
 			return nil, err
 		}
-		out := &plan.With{CTEs: []*plan.CTE{m.joined}, Input: &plan.Values{}}
-		byKind := map[parser.MergeKind][]*plan.CTE{}
+		out := &plan.With{CTEs: []plan.WithQuery{m.joined}, Input: &plan.Values{}}
+		byKind := map[parser.MergeKind][]plan.WithQuery{}
 		for i, c := range e.Clauses {
 			if c.Kind == parser.MergeNothing {
 				continue
@@ -108,7 +108,7 @@ func (m *mergeBinder) bindReturning() (err error) {
 }
 
 // result returns the node that computes RETURNING from the rows of the actions, and its columns.
-func (m *mergeBinder) result(actions []*plan.CTE) (plan.Node, []queryColumn) {
+func (m *mergeBinder) result(actions []plan.WithQuery) (plan.Node, []queryColumn) {
 	ids, fresh := m.freshColumns()
 	var rows plan.Node = &plan.Values{Columns: ids}
 	for _, action := range actions {
@@ -116,7 +116,7 @@ func (m *mergeBinder) result(actions []*plan.CTE) (plan.Node, []queryColumn) {
 		right, _ := m.freshColumns()
 		ids, fresh = m.freshColumns()
 		rows = &plan.SetOperation{
-			Operator: plan.Union, All: true, Left: rows, Right: &plan.CTEScan{CTE: action, Columns: right},
+			Operator: plan.Union, All: true, Left: rows, Right: &plan.CTEScan{CTE: action.CTE, Columns: right},
 			Columns: ids, LeftColumns: left, RightColumns: right,
 		}
 	}
@@ -234,7 +234,7 @@ func (m *mergeBinder) join(s *scope) error {
 	}
 	m.number = p.Named(number, "action")
 	node := p.Finish()
-	m.joined = &plan.CTE{Name: "merge", Query: node, Columns: plan.UniqueIDs(node.Output())}
+	m.joined = plan.WithQuery{CTE: &plan.CTE{Name: "merge", Columns: plan.UniqueIDs(node.Output())}, Query: node}
 	if err := m.bindReturning(); err != nil {
 		return err
 	}
@@ -284,10 +284,10 @@ func (m *mergeBinder) scopeOf(c *parser.MergeClause) *scope {
 }
 
 // action returns the CTE that carries out a WHEN clause.
-func (m *mergeBinder) action(c *parser.MergeClause, number int) (*plan.CTE, error) {
+func (m *mergeBinder) action(c *parser.MergeClause, number int) (plan.WithQuery, error) {
 	ids, fresh := m.freshColumns()
-	node, row, err := m.clause(c, number, &plan.CTEScan{CTE: m.joined, Columns: ids}, fresh)
-	out := &plan.CTE{Name: "merge", Query: node, SetsRowCount: true}
+	node, row, err := m.clause(c, number, &plan.CTEScan{CTE: m.joined.CTE, Columns: ids}, fresh)
+	out := plan.WithQuery{CTE: &plan.CTE{Name: "merge", SetsRowCount: true}, Query: node}
 	if err != nil || m.returned == nil {
 		return out, err
 	}

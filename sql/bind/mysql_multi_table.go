@@ -84,7 +84,7 @@ func (b *binder) changeJoined(first joinedRows, again func() (joinedRows, error)
 		if node = triggered(node); len(targets) == 1 {
 			return &query{node: node}, nil
 		}
-		all.CTEs = append(all.CTEs, &plan.CTE{Name: name.Name, Query: node, SetsRowCount: true})
+		all.CTEs = append(all.CTEs, plan.WithQuery{CTE: &plan.CTE{Name: name.Name, SetsRowCount: true}, Query: node})
 	}
 	return &query{node: all}, nil
 }

@@ -41,7 +41,7 @@ func (b *builder) forMembers() builder {
 		b.stats = map[plan.Node]*measured{}
 	}
 	c := *b
-	c.frames, c.operations, c.singles, c.columns = nil, 0, 0, 0
+	c.reads, c.operations, c.singles, c.columns = dependencies{}, 0, 0, 0
 	return c
 }
 

@@ -2,7 +2,6 @@ package exec
 
 import (
 	"context"
-	"slices"
 	"time"
 
 	"github.com/cairndb/cairn/sql/plan"
@@ -14,9 +13,9 @@ import (
 type builder struct {
 	rt   *runtime
 	plan *plan.Plan
-	// frames is a stack with one entry for each nested plan being built. An entry lists the outer columns that the plan
-	// uses.
-	frames [][]plan.ColumnID
+	// reads has the dependencies of the innermost nested plan that is being built. sources counts the row sources.
+	reads   dependencies
+	sources int
 	// ctes and work map each CTE and each work table of a recursive query to the buffer that holds its rows, so that
 	// the CTEScan and WorkScan nodes can find it.
 	ctes  map[*plan.CTE]*materializedCTE
@@ -44,38 +43,6 @@ type builder struct {
 	operations, singles, columns int
 	// member is set while the plan for one member of a hierarchy is built.
 	member *writeMember
-}
-
-// noteOuter records that the plan being built refers to a column that its own input does not produce, and that must
-// therefore come from an outer query.
-func (b *builder) noteOuter(id plan.ColumnID) {
-	if len(b.frames) == 0 {
-		b.frames = append(b.frames, nil)
-	}
-	top := &b.frames[len(b.frames)-1]
-	if !slices.Contains(*top, id) {
-		*top = append(*top, id)
-	}
-}
-
-// allKnown returns an error if the plan refers to a column that no operator produces.
-func (b *builder) allKnown() error {
-	if len(b.frames) > 0 && len(b.frames[0]) > 0 {
-		return internalf("no operator produces columns %v", b.frames[0])
-	}
-	return nil
-}
-
-// inner calls build to compile a nested plan, and returns the outer columns that this plan uses.
-func (b *builder) inner(build func() error) ([]plan.ColumnID, error) {
-	if len(b.frames) == 0 {
-		b.frames = append(b.frames, nil)
-	}
-	b.frames = append(b.frames, nil)
-	err := build()
-	uses := b.frames[len(b.frames)-1]
-	b.frames = b.frames[:len(b.frames)-1]
-	return uses, err
 }
 
 // use locates a column that a correlated subquery or the right side of a lateral join refers to. If the input schema s

@@ -9,14 +9,19 @@ import (
 	"github.com/cairndb/cairn/sql/vector"
 )
 
-// materializedCTE is a CTE that runs at most once, and only as far as its readers read. Its rows are kept in a spool.
+// materializedCTE is a CTE that runs only as far as its readers read. Its rows are kept in a spool, until the execution
+// ends or one of its dependencies changes.
 type materializedCTE struct {
+	rowSource
+	rt      *runtime
+	uses    dependencies
 	query   Operator
 	columns []int // positions of the table's columns in the query's batches
 	picked  []*vector.Vector
 	rows    *spool
 	opened  bool
 	done    bool
+	failure error  // ends the rows, for every reader that gets that far
 	writes  bool   // the CTE modifies rows, so it always runs to completion
 	demand  demand // how many rows the CTE scan that is currently reading is certain to need
 	// eager is set for the parts of a MERGE or a multi-table statement, which run in order before the main query.
@@ -27,8 +32,37 @@ type materializedCTE struct {
 	first, end int
 }
 
+// newCTE returns a CTE that keeps the columns at some positions of a query with the schema s.
+func (b *builder) newCTE(t *materializedCTE, s schema) *materializedCTE {
+	var ts []*types.T
+	for _, p := range t.columns {
+		ts = append(ts, s[p].t)
+	}
+	t.rowSource, t.rt, t.rows = b.newRowSource(), b.rt, newSpool(b.rt, ts)
+	b.rt.atEnd = append(b.rt.atEnd, func() { _ = t.discard() }) // The execution is over.
+	return t
+}
+
+// discard drops the rows, so that the next reader runs the query again.
+func (t *materializedCTE) discard() (err error) {
+	if t.opened && !t.done {
+		err = t.query.Close()
+	}
+	t.opened, t.done, t.demand, t.failure = false, false, nil, nil
+	t.rows.reset()
+	t.change(t.rt)
+	return err
+}
+
 // more reads another batch into the spool.
 func (t *materializedCTE) more(ctx context.Context) error {
+	if t.failure == nil {
+		t.failure = t.read(ctx)
+	}
+	return t.failure
+}
+
+func (t *materializedCTE) read(ctx context.Context) error {
 	if !t.opened {
 		t.opened = true
 		if err := t.query.Open(ctx); err != nil {
@@ -77,24 +111,27 @@ func (b *builder) with(n *plan.With) (Operator, schema, error) {
 			b.depth++
 		}
 		c := &materializedCTE{dispatch: slices.Index(t.Columns, t.Dispatch)}
-		query, s, err := b.buildFor(func() int { return c.demand.rows() }, rowGoal{}, t.Query)
+		var s schema
+		var err error
+		c.uses, err = b.inner(func() (err error) {
+			c.query, s, err = b.buildFor(func() int { return c.demand.rows() }, rowGoal{}, t.Query)
+			return err
+		})
 		if !t.SetsRowCount {
 			b.depth--
 		}
 		if err != nil {
 			return nil, nil, err
 		}
-		c.query, c.writes, c.eager = query, b.writes, t.SetsRowCount
+		for _, id := range c.uses.columns {
+			b.noteOuter(id)
+		}
+		c.writes, c.eager = b.writes, t.SetsRowCount
 		b.writes = b.writes || outside
 		if c.columns, err = s.positions(t.Columns); err != nil {
 			return nil, nil, err
 		}
-		var ts []*types.T
-		for _, p := range c.columns {
-			ts = append(ts, s[p].t)
-		}
-		c.rows = newSpool(b.rt, ts)
-		b.ctes[t] = c
+		b.ctes[t.CTE] = b.newCTE(c, s)
 		w.tables = append(w.tables, c)
 	}
 	var s schema
@@ -105,8 +142,11 @@ func (b *builder) with(n *plan.With) (Operator, schema, error) {
 
 func (w *with) Open(ctx context.Context) error {
 	for _, t := range w.tables {
-		t.opened, t.done, t.demand = false, false, nil
-		t.rows.reset()
+		if t.uses.changed(t.rt) {
+			if err := t.discard(); err != nil {
+				return err
+			}
+		}
 	}
 	if len(w.tables) > 0 && w.tables[0].dispatch >= 0 {
 		if err := w.takeTurns(ctx, w.tables[0], w.tables[1:]); err != nil {
@@ -142,6 +182,7 @@ func (w *with) takeTurns(ctx context.Context, source *materializedCTE, actions [
 			end++
 		}
 		source.first, source.end = source.end, source.end+end-i
+		source.change(source.rt)
 		for _, t := range actions {
 			t.opened, t.done = false, false
 			if len(t.columns) == 0 { // Otherwise RETURNING reads the rows of all turns.
@@ -168,20 +209,6 @@ func (w *with) Next(ctx context.Context) (*vector.Batch, error) {
 	return nil, nil
 }
 
-func (w *with) Close() error {
-	err := w.Operator.Close()
-	for _, t := range w.tables {
-		if t.opened {
-			if e := t.query.Close(); err == nil {
-				err = e
-			}
-		}
-		t.opened = false
-		t.rows.reset()
-	}
-	return err
-}
-
 // cteScan reads a materializedCTE.
 type cteScan struct {
 	table  *materializedCTE
@@ -195,6 +222,7 @@ func (b *builder) cteScan(n *plan.CTEScan) (Operator, schema, error) {
 	if t == nil {
 		return nil, nil, internalf("CTE %q is read outside of its WITH", n.CTE.Name)
 	}
+	b.noteSource(&t.rowSource)
 	s := make(schema, len(n.Columns))
 	for i, id := range n.Columns {
 		s[i] = column{id, t.rows.types[i]}
@@ -235,12 +263,7 @@ func (c *cteScan) Close() error { return nil }
 
 // materialized keeps the rows of an uncorrelated subquery, so that its volatile functions are not called again for
 // each outer row.
-func (b *builder) materialized(query Operator, s schema) Operator {
-	t := &materializedCTE{query: query, columns: firstNumbers(len(s)), rows: newSpool(b.rt, s.types()), dispatch: -1}
-	b.rt.atEnd = append(b.rt.atEnd, func() {
-		_ = t.query.Close() // The execution is over.
-		t.opened, t.done = false, false
-		t.rows.reset()
-	})
+func (b *builder) materialized(query Operator, s schema) *cteScan {
+	t := b.newCTE(&materializedCTE{query: query, columns: firstNumbers(len(s)), dispatch: -1}, s)
 	return &cteScan{table: t, out: &vector.Batch{Columns: newVectors(s.types())}}
 }

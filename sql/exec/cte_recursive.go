@@ -9,7 +9,10 @@ import (
 )
 
 // workTable holds the rows that the previous iteration of a recursive query produced.
-type workTable struct{ rows *spool }
+type workTable struct {
+	rowSource
+	rows *spool
+}
 
 // recursiveUnion executes WITH RECURSIVE. Each iteration, or round, runs step over the rows of the previous one.
 type recursiveUnion struct {
@@ -30,7 +33,7 @@ type recursiveUnion struct {
 
 func (b *builder) recursiveUnion(n *plan.RecursiveUnion) (Operator, schema, error) {
 	s := b.schemaOf(n.Columns)
-	work := &workTable{newSpool(b.rt, s.types())}
+	work := &workTable{rowSource: b.newRowSource(), rows: newSpool(b.rt, s.types())}
 	if b.work == nil {
 		b.work = map[*plan.WorkTable]*workTable{}
 	}
@@ -130,6 +133,7 @@ func (r *recursiveUnion) nextRound(ctx context.Context) error {
 		return nil
 	}
 	r.work.rows, r.next = r.next, r.work.rows
+	r.work.change(r.rt)
 	r.next.reset()
 	r.inStep, r.ended, r.running = true, false, r.step
 	return r.step.Open(ctx)
@@ -158,6 +162,7 @@ func (b *builder) workScan(n *plan.WorkScan) (Operator, schema, error) {
 	if w == nil {
 		return nil, nil, internalf("work table %q is read outside of its query", n.Work.Name)
 	}
+	b.noteSource(&w.rowSource)
 	s := make(schema, len(n.Columns))
 	for i, id := range n.Columns {
 		s[i] = column{id, w.rows.types[i]}

@@ -160,8 +160,8 @@ type runtime struct {
 	// value together with this number, and recompute it when the number changes.
 	execution uint64
 	// outer holds, by column ID, the values of the outer columns for the inner plans of lateral joins and subqueries.
-	// outerVersion is incremented on each change.
-	outer        []types.Datum
+	// outerVersion is incremented on each change of such a value or of a rowSource.
+	outer        []outerValue
 	outerVersion uint64
 
 	// rowByRow is set if one volatile call of the plan could observe another, as currval observes nextval. Operators
@@ -225,13 +225,19 @@ func (rt *runtime) endCall() {
 	rt.calls++
 }
 
+// outerValue is the value of an outer column. changedAt is runtime.outerVersion at the time when it was set.
+type outerValue struct {
+	value     types.Datum
+	changedAt uint64
+}
+
 // setOuter sets the value of an outer column.
 func (rt *runtime) setOuter(id plan.ColumnID, d types.Datum) {
 	for int(id) >= len(rt.outer) {
-		rt.outer = append(rt.outer, types.DNull)
+		rt.outer = append(rt.outer, outerValue{value: types.DNull})
 	}
-	rt.outer[id] = d
 	rt.outerVersion++
+	rt.outer[id] = outerValue{value: d, changedAt: rt.outerVersion}
 }
 
 // outerValue returns the value of an outer column.
@@ -239,5 +245,13 @@ func (rt *runtime) outerValue(id plan.ColumnID) types.Datum {
 	if int(id) >= len(rt.outer) {
 		return types.DNull
 	}
-	return rt.outer[id]
+	return rt.outer[id].value
+}
+
+// restoreOuter gives outer columns the values that they had earlier, which does not count as a change.
+func (rt *runtime) restoreOuter(columns []outerUse, values []outerValue) {
+	for i, u := range columns {
+		rt.outer[u.id] = values[i]
+	}
+	rt.outerVersion++
 }

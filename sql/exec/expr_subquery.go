@@ -31,8 +31,15 @@ type subquery struct {
 	column int  // position of the result column, for a scalar subquery or ARRAY(SELECT …)
 	nested bool // the result column is itself an array, so ARRAY(SELECT …) adds a dimension
 	outer  []outerUse
-	// volatile disables the cache of results for correlated subqueries.
+	// correlated is set if one of outer is a column of the query directly around the subquery.
+	correlated bool
+	// volatile is set if the query calls a volatile function.
 	volatile bool
+	// uses are the dependencies whose change discards all kept results. They include outer columns only for a volatile
+	// query that is not correlated, because the cache is otherwise keyed by their values.
+	uses dependencies
+	// materialized keeps the rows of such a query for ANY and ALL.
+	materialized *materializedCTE
 
 	left         []scalar // left operands, for Any and All
 	placeholders []plan.ColumnID
@@ -46,11 +53,11 @@ type subquery struct {
 	rows  *rowSet
 	inSet bool // all values fitted in the set
 
-	execution uint64
-	ready     bool // result or set has been computed, for an uncorrelated subquery
-	result    types.Datum
-	cache     map[string]types.Datum
-	key       []byte
+	ready  bool // result or set has been computed, for an uncorrelated subquery
+	result types.Datum
+	cache  map[string]types.Datum
+	key    []byte
+	memory account // for cache, set and rows
 	// failure is the error of the last run, and failedKey encodes the outer values of that run. The error is returned
 	// again for the same values without running the query. Otherwise nested subqueries would take exponential time,
 	// because each level retries a failed batch row by row.
@@ -61,11 +68,12 @@ type subquery struct {
 }
 
 func (b *builder) subquery(e *plan.Subquery, s schema) (scalar, error) {
-	q := &subquery{rt: b.rt, kind: e.Kind, t: e.T, placeholders: e.Placeholders}
+	q := &subquery{rt: b.rt, kind: e.Kind, t: e.T, placeholders: e.Placeholders, memory: account{rt: b.rt}}
 	var inner schema
 	var err error
 	outside, calls := b.volatile, b.effects.calls
 	b.volatile = false
+	queryIsVolatile := false
 	uses, err := b.inner(func() error {
 		var d demand
 		if e.Kind == plan.Exists || e.Kind == plan.All ||
@@ -77,9 +85,7 @@ func (b *builder) subquery(e *plan.Subquery, s schema) (scalar, error) {
 		if q.query, inner, err = b.buildFor(d, rowGoal{}, e.Query); err != nil {
 			return err
 		}
-		if e.Comparison != nil && len(e.Outer) == 0 && b.effects.calls > calls {
-			q.query = b.materialized(q.query, inner)
-		}
+		queryIsVolatile = b.effects.calls > calls
 		if e.Comparison != nil {
 			bounded := b.canRetryRowByRow
 			b.canRetryRowByRow = false
@@ -95,11 +101,21 @@ func (b *builder) subquery(e *plan.Subquery, s schema) (scalar, error) {
 	}
 	q.volatile = b.volatile
 	b.volatile = b.volatile || outside
-	for _, id := range uses {
-		if !containsID(e.Placeholders, id) {
-			q.outer = append(q.outer, b.use(id, s))
-		}
+	uses.columns = slices.DeleteFunc(uses.columns, func(id plan.ColumnID) bool {
+		return slices.Contains(e.Placeholders, id)
+	})
+	for _, id := range uses.columns {
+		u := b.use(id, s)
+		q.outer, q.correlated = append(q.outer, u), q.correlated || u.position >= 0
 	}
+	if q.uses = uses; q.correlated || !q.volatile {
+		q.uses.columns = nil
+	}
+	if e.Comparison != nil && queryIsVolatile && !q.correlated {
+		scan := b.materialized(q.query, inner)
+		q.query, q.materialized = scan, scan.table
+	}
+	b.rt.atEnd = append(b.rt.atEnd, q.memory.release)
 	if q.left, err = b.scalars(e.Left, s); err != nil {
 		return nil, err
 	}
@@ -132,15 +148,6 @@ func isEquality(comparison plan.Scalar) bool {
 	return ok && call.Function.Name == "="
 }
 
-func containsID(ids []plan.ColumnID, id plan.ColumnID) bool {
-	for _, i := range ids {
-		if i == id {
-			return true
-		}
-	}
-	return false
-}
-
 // setUpHash enables hashing if the comparison has the form placeholder = column.
 func (q *subquery) setUpHash(e *plan.Subquery, inner schema) {
 	call, ok := e.Comparison.(*plan.Call)
@@ -157,9 +164,10 @@ func (q *subquery) setUpHash(e *plan.Subquery, inner schema) {
 }
 
 func (q *subquery) eval(b *vector.Batch, r rows) (*vector.Vector, error) {
-	if q.execution != q.rt.execution {
-		q.execution, q.ready, q.failure = q.rt.execution, false, nil
-		clear(q.cache)
+	if q.uses.changed(q.rt) {
+		if err := q.forget(); err != nil {
+			return nil, err
+		}
 	}
 	q.out.Prepare(q.t, r.end())
 	if r.n == 0 {
@@ -196,9 +204,20 @@ func (q *subquery) eval(b *vector.Batch, r rows) (*vector.Vector, error) {
 	return &q.out, nil
 }
 
+// forget discards all kept results.
+func (q *subquery) forget() error {
+	q.ready, q.failure = false, nil
+	clear(q.cache)
+	q.memory.release()
+	if q.materialized != nil {
+		return q.materialized.discard()
+	}
+	return nil
+}
+
 // forRow returns the subquery's value for a row, from the cache if it is there.
 func (q *subquery) forRow(b *vector.Batch, i int) (types.Datum, error) {
-	plain := len(q.outer) == 0 && len(q.left) == 0
+	plain := len(q.left) == 0 && (len(q.outer) == 0 || q.volatile && !q.correlated)
 	if plain && q.ready {
 		return q.result, nil
 	}
@@ -243,7 +262,7 @@ func (q *subquery) forRow(b *vector.Batch, i int) (types.Datum, error) {
 	if q.cache == nil {
 		q.cache = map[string]types.Datum{}
 	}
-	if len(q.cache) < maxCachedResults && q.rt.memory.tryGrow(int64(len(key)+len(d.S)+128)+types.RefSize(d.Ref)) {
+	if len(q.cache) < maxCachedResults && q.memory.tryGrow(int64(len(key)+len(d.S)+128)+types.RefSize(d.Ref)) {
 		q.cache[key] = d
 	}
 	return d, nil
@@ -365,7 +384,6 @@ func (q *subquery) fillSet() error {
 	} else {
 		q.set.reset(q.set.t)
 	}
-	taken := int64(0)
 	for {
 		b, err := q.query.Next(ctx)
 		if err != nil {
@@ -379,15 +397,15 @@ func (q *subquery) fillSet() error {
 		if err != nil {
 			return err
 		}
-		if !q.rt.memory.tryGrow(bytes) {
+		if !q.memory.tryGrow(bytes) {
 			// Fall back to running the query for each value that is looked up.
 			q.ready, q.inSet = true, false
 			if q.set = (valueSet{t: q.set.t}); q.rows != nil {
 				q.rows.reset()
 			}
-			return q.rt.memory.resize(q.rt.memory.used - taken)
+			q.memory.release()
+			return nil
 		}
-		taken += bytes
 	}
 }
 

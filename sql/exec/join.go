@@ -29,7 +29,7 @@ func (b *builder) join(n *plan.Join) (Operator, schema, error) {
 	}
 	lateral := false
 	var outer []outerUse
-	for _, id := range uses {
+	for _, id := range uses.columns {
 		u := b.use(id, leftSchema)
 		if u.position >= 0 {
 			lateral = true

@@ -12,7 +12,8 @@ type lateralJoin struct {
 	left, right Operator
 	output      *joinOutput
 	outer       []outerUse
-	memo        *memoized // the same as right, or nil if its results cannot be reused
+	current     []outerValue // the values of outer for the left row whose right rows are being read
+	memo        *memoized    // the same as right, or nil if its results cannot be reused
 	input       *vector.Batch
 	row         int
 	open        bool // the right side is being read
@@ -61,14 +62,20 @@ func (j *lateralJoin) Next(ctx context.Context) (*vector.Batch, error) {
 }
 
 func (j *lateralJoin) add(ctx context.Context) (done bool, err error) {
+	if j.open {
+		// A subquery above this join may have set the same columns to the values of a row that was returned earlier.
+		j.rt.restoreOuter(j.outer, j.current)
+	}
 	for ; j.row < j.input.Length; j.row++ {
 		i := j.input.Row(j.row)
 		if !j.open {
 			if j.output.full() {
 				return false, nil
 			}
+			j.current = j.current[:0]
 			for _, u := range j.outer {
 				j.rt.setOuter(u.id, j.input.Columns[u.position].Datum(i))
+				j.current = append(j.current, j.rt.outer[u.id])
 			}
 			if err := j.right.Open(ctx); err != nil {
 				return false, err

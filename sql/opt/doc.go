@@ -12,7 +12,7 @@
 //
 // A rewrite must preserve more than the result. It must not change how often a volatile function is evaluated, make a
 // query fail for a row that PostgreSQL would have filtered out first, or move an expression that is not leakproof below
-// a security barrier. Rewrites copy the nodes that they change, except for CTEs.
+// a security barrier. Rewrites copy the nodes that they change.
 //
 // Rewrites:
 //

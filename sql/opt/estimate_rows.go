@@ -91,7 +91,7 @@ func (o *optimizer) leafRows(n plan.Node) float64 {
 	case *plan.FunctionScan:
 		return o.setRows(x.Sets)
 	case *plan.CTEScan:
-		return x.CTE.Query.Estimated().Rows
+		return o.cteRows[x.CTE]
 	case *plan.WorkScan:
 		return cmp.Or(x.Work.Rows, 100)
 	case *plan.Input:

@@ -21,7 +21,8 @@ func (o *optimizer) addSemiJoinReduction(c *candidates, g *group, p *joinPair, l
 		l.Rows <= maxParameterizedRows {
 		return
 	}
-	outer := &plan.CTE{Name: "outer_rows", Query: left, Columns: plan.UniqueIDs(left.Output())}
+	outer := &plan.CTE{Name: "outer_rows", Columns: plan.UniqueIDs(left.Output())}
+	tables := []plan.WithQuery{o.plannedCTE(outer, left)}
 	keys, copies := &plan.CTEScan{CTE: outer}, map[plan.ColumnID]plan.Scalar{}
 	for _, id := range outer.Columns {
 		m := o.Metadata[id-1]
@@ -50,7 +51,7 @@ func (o *optimizer) addSemiJoinReduction(c *candidates, g *group, p *joinPair, l
 	pair.left, pair.right = o.groupOf(&plan.CTEScan{CTE: outer, Columns: outer.Columns}), o.groupOf(reduced)
 	o.addHashJoin(&joined, g, &pair, p.kind)
 	e := joined.plan.Estimated()
-	c.add(costed(&plan.With{CTEs: []*plan.CTE{outer}, Input: joined.plan}, e.Rows, l.Cost+e.Startup, l.Cost+e.Cost))
+	c.add(costed(&plan.With{CTEs: tables, Input: joined.plan}, e.Rows, l.Cost+e.Startup, l.Cost+e.Cost))
 }
 
 // rewriteSourceScan finds the scan in the tree n that produces all the given columns, and returns a copy of the tree

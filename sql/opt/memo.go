@@ -68,10 +68,11 @@ func (o *optimizer) groupOf(n plan.Node) *group {
 		return &group{node: n, rows: -1}
 	case *plan.With:
 		// Plan the CTEs first, because the estimates of their scans need their row counts.
-		for _, t := range x.CTEs {
-			t.Query = o.best(o.groupOf(t.Query), allRowsAnyOrder)
+		with := &plan.With{CTEs: slices.Clone(x.CTEs), Input: x.Input}
+		for i, t := range x.CTEs {
+			with.CTEs[i] = o.plannedCTE(t.CTE, o.best(o.groupOf(t.Query), allRowsAnyOrder))
 		}
-		return &group{node: x, inputs: []*group{o.groupOf(x.Input)}, rows: -1}
+		return &group{node: with, inputs: []*group{o.groupOf(x.Input)}, rows: -1}
 	}
 	g := &group{rows: -1}
 	g.inputs = g.firstInput[:0]
@@ -80,6 +81,15 @@ func (o *optimizer) groupOf(n plan.Node) *group {
 		return in
 	}, o.planScalar)
 	return g
+}
+
+// plannedCTE pairs a CTE with its planned query, and records the row count for the estimates of its scans.
+func (o *optimizer) plannedCTE(t *plan.CTE, query plan.Node) plan.WithQuery {
+	if o.cteRows == nil {
+		o.cteRows = map[*plan.CTE]float64{}
+	}
+	o.cteRows[t] = query.Estimated().Rows
+	return plan.WithQuery{CTE: t, Query: query}
 }
 
 // columns returns the columns that every plan of the group yields. A plan may yield more.

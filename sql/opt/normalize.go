@@ -13,15 +13,6 @@ func (o *optimizer) normalize(n plan.Node) plan.Node {
 	o.Descend(0)
 	defer o.Ascend()
 	switch x := n.(type) {
-	case *plan.CTEScan:
-		if x.CTE.Inline {
-			p := &plan.Project{Input: x.CTE.Query}
-			for i, id := range x.Columns {
-				p.Items = append(p.Items, plan.Item{ID: id, Value: o.Variable(x.CTE.Columns[i])})
-			}
-			return o.normalize(p)
-		}
-		return n
 	case *plan.Limit:
 		if x.Barrier && !o.exposed.needs(x) {
 			return o.normalize(x.Input)
@@ -45,20 +36,50 @@ func (o *optimizer) normalize(n plan.Node) plan.Node {
 
 func keepScalar(s plan.Scalar) plan.Scalar { return s }
 
+// normalizeWith inlines CTEs before it normalizes anything that can read them, because the rewrites of a subquery must
+// know all of its outer columns, including those that an inlined query brings in.
 func (o *optimizer) normalizeWith(x *plan.With) plan.Node {
-	var tables []*plan.CTE
+	var tables []plan.WithQuery
+	inlined := map[*plan.CTE]plan.Node{}
 	for _, t := range x.CTEs {
-		if t.Inline || t.Unused {
+		if t.Unused {
+			continue
+		}
+		if t.Query = o.inlineCTEs(t.Query, inlined); t.Inline {
+			inlined[t.CTE] = t.Query
 			continue
 		}
 		t.Query = o.normalize(t.Query)
 		tables = append(tables, t)
 	}
-	in := o.normalize(x.Input)
+	in := o.normalize(o.inlineCTEs(x.Input, inlined))
 	if len(tables) == 0 {
 		return in
 	}
 	return &plan.With{CTEs: tables, Input: in}
+}
+
+// inlineCTEs replaces the scans of some CTEs by their queries, in a tree and in its subqueries.
+func (o *optimizer) inlineCTEs(root plan.Node, queries map[*plan.CTE]plan.Node) plan.Node {
+	if len(queries) == 0 {
+		return root
+	}
+	var node func(plan.Node) plan.Node
+	var scalar func(plan.Scalar) plan.Scalar
+	scalar = func(s plan.Scalar) plan.Scalar { return plan.MapChildren(s, scalar, node) }
+	node = func(n plan.Node) plan.Node {
+		o.Poll()
+		scan, ok := n.(*plan.CTEScan)
+		if !ok || queries[scan.CTE] == nil {
+			return plan.MapNode(n, node, scalar)
+		}
+		p := &plan.Project{Input: queries[scan.CTE]}
+		for i, id := range scan.Columns {
+			p.Items = append(p.Items, plan.Item{ID: id, Value: o.Variable(scan.CTE.Columns[i])})
+		}
+		return p
+	}
+	return node(root)
 }
 
 func (o *optimizer) normalizeFilter(x *plan.Filter) plan.Node {

@@ -63,7 +63,7 @@ func Optimize(logical plan.Logical, binder Binder, options Options) error {
 	return nil
 }
 
-// optimizer holds the state of one call of Optimize. It rebuilds nodes instead of modifying them, except for CTEs.
+// optimizer holds the state of one call of Optimize. It rebuilds nodes instead of modifying them.
 type optimizer struct {
 	*plan.Builder
 	logical plan.Logical
@@ -80,6 +80,8 @@ type optimizer struct {
 	exposed *exposure
 	// statistics has an entry for each scanned table that has statistics.
 	statistics map[catalog.ID]*statistics.Table
+	// cteRows has the estimated row count of each CTE that has been planned.
+	cteRows map[*plan.CTE]float64
 	// hierarchySizes caches the results of hierarchySize.
 	hierarchySizes map[catalog.ID]float64
 	// parameterSensitive is set if a custom plan may be much better than this one; see plan.Plan.ParameterSensitive.

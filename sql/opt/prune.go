@@ -85,10 +85,11 @@ func (o *optimizer) prune(n plan.Node, needed plan.ColumnSet) plan.Node {
 		c.Input = o.prune(x.Input, need)
 		return &c
 	case *plan.With:
-		for _, t := range x.CTEs {
-			t.Query = o.prune(t.Query, plan.ColumnSetOf(t.Columns...))
+		tables := slices.Clone(x.CTEs)
+		for i, t := range tables {
+			tables[i].Query = o.prune(t.Query, plan.ColumnSetOf(t.Columns...))
 		}
-		return &plan.With{CTEs: x.CTEs, Input: o.prune(x.Input, needed)}
+		return &plan.With{CTEs: tables, Input: o.prune(x.Input, needed)}
 	case *plan.RecursiveUnion:
 		c := *x
 		c.Initial = o.prune(x.Initial, plan.ColumnSetOf(x.InitialColumns...))

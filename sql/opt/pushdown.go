@@ -101,10 +101,11 @@ func (o *optimizer) push(n plan.Node, conditions []plan.Scalar) plan.Node {
 	case *plan.SetOperation:
 		return o.pushSetOperation(x, conditions)
 	case *plan.With:
-		for _, t := range x.CTEs {
-			t.Query = o.push(t.Query, nil)
+		tables := slices.Clone(x.CTEs)
+		for i, t := range tables {
+			tables[i].Query = o.push(t.Query, nil)
 		}
-		return &plan.With{CTEs: x.CTEs, Input: o.push(x.Input, conditions)}
+		return &plan.With{CTEs: tables, Input: o.push(x.Input, conditions)}
 	}
 	return plan.WithFilter(plan.MapNode(n, func(in plan.Node) plan.Node { return o.push(in, nil) }, keepScalar),
 		conditions)

@@ -20,15 +20,15 @@ func (o *optimizer) materializeKeys(n plan.Node) plan.Node {
 	case *plan.Project, *plan.RowTriggers:
 		return plan.MapNode(n, o.materializeKeys, keepScalar)
 	case *plan.Filter:
-		var tables []*plan.CTE
+		var tables []plan.WithQuery
 		conditions := slices.Clone(x.Conditions)
 		for i, c := range conditions {
 			sub := keySubquery(c, x.Input)
 			if sub == nil || !plan.NodeIsVolatile(sub.Query) {
 				continue
 			}
-			table := &plan.CTE{Name: "keys", Query: sub.Query, Columns: plan.UniqueIDs(sub.Columns)}
-			tables = append(tables, table)
+			table := &plan.CTE{Name: "keys", Columns: plan.UniqueIDs(sub.Columns)}
+			tables = append(tables, plan.WithQuery{CTE: table, Query: sub.Query})
 			conditions[i] = plan.MapScalar(c, func(s plan.Scalar) plan.Scalar {
 				if s == plan.Scalar(sub) {
 					return o.readingCTE(sub, table)

@@ -429,27 +429,37 @@ type FunctionScan struct {
 	Ordinality ColumnID
 }
 
-// CTE is a common table expression: a query that is computed once and read by CTEScan nodes.
+// CTE identifies a common table expression: a query that is computed once and read by CTEScan nodes. The query itself
+// is in the enclosing With, so that a rewrite can replace it without finding the readers.
 type CTE struct {
 	Name    string
-	Query   Node
 	Columns []ColumnID
-	// SetsRowCount is true if the rows that Query modifies count toward the statement's command tag. MERGE and
+	// SetsRowCount is true if the rows that the query modifies count toward the statement's command tag. MERGE and
 	// multi-table writes are planned as such CTEs.
 	SetsRowCount bool
 	// Dispatch, if not 0, is the column with the number of the WHEN clause of MERGE that applies to a row. The CTEs
 	// that follow this one and have SetsRowCount then take turns, so that they change the rows in the order of this
 	// CTE, which row-level triggers and volatile routines can observe.
 	Dispatch ColumnID
-	// The binder sets Inline if the optimizer should substitute Query for the CTEScan, and Unused if it should drop the
-	// CTE.
+	// The binder sets Inline if the optimizer may substitute the query for the only CTEScan, and Unused if it should
+	// drop the CTE.
 	Inline, Unused bool
 }
 
+// WithQuery is a CTE together with its query, which yields CTE.Columns.
+type WithQuery struct {
+	*CTE
+	Query Node
+}
+
 // With computes CTEs for Input. Data-modifying CTEs run to completion, and the others run only as far as they are read.
+// Each CTE is visible to the later ones and to Input, including their subqueries.
+//
+// A query may refer to outer columns. Those count as free columns of the With and not of the CTEScan, so a CTE is
+// constant for the nodes below its With, and no rewrite may move a CTEScan above it.
 type With struct {
 	Estimate
-	CTEs  []*CTE
+	CTEs  []WithQuery
 	Input Node
 }
 

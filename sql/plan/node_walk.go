@@ -308,14 +308,13 @@ func mapInputs(n Node, input func(Node) Node) Node {
 			return &c
 		}
 	case *With:
-		// A CTE is modified in place, because CTEScan nodes point to it. That is safe because it belongs to the plan
-		// under construction.
-		for _, t := range x.CTEs {
-			t.Query = input(t.Query)
+		tables := slices.Clone(x.CTEs)
+		for i := range tables {
+			tables[i].Query = input(tables[i].Query)
 		}
-		if in := input(x.Input); in != x.Input {
+		if in := input(x.Input); in != x.Input || !slices.Equal(tables, x.CTEs) {
 			c := *x
-			c.Input = in
+			c.CTEs, c.Input = tables, in
 			return &c
 		}
 	case *StatementTriggers:
