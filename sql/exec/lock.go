@@ -4,6 +4,7 @@ import (
 	"context"
 	"slices"
 
+	"github.com/cairndb/cairn/kv/keys"
 	"github.com/cairndb/cairn/kv/kvpb"
 	"github.com/cairndb/cairn/sql/catalog"
 	"github.com/cairndb/cairn/sql/plan"
@@ -245,43 +246,76 @@ func (l *lockRows) Next(ctx context.Context) (*vector.Batch, error) {
 // lock locks this table's rows for the selected rows of b, and returns those that were not skipped or deleted. Rows
 // that an outer join has NULL-extended are kept.
 func (t *lockedTable) lock(ctx context.Context, b *vector.Batch, selection []int32) ([]int32, error) {
-	if t.locker.table.Hierarchy != nil {
-		return t.lockMembers(ctx, b, selection)
-	}
-	var keys [][]byte
-	var owners []int32
-	kept := make([]bool, vector.Size)
+	var lost [vector.Size]bool
+	err := t.eachTable(ctx, b, selection, func(locker *rowLocker, keys [][]byte, rows []int32) error {
+		locked, err := locker.lockKeys(ctx, keys)
+		for k, i := range rows {
+			lost[i] = !locked[k]
+		}
+		return err
+	})
+	return slices.DeleteFunc(selection, func(i int32) bool { return lost[i] }), err
+}
+
+// eachTable calls visit for each run of the selected rows of b that one table stores, with a locker for that table and
+// the keys of the rows. There are several runs only for a hierarchy. It omits rows that an outer join has NULL-extended.
+func (t *lockedTable) eachTable(
+	ctx context.Context, b *vector.Batch, selection []int32,
+	visit func(locker *rowLocker, keys [][]byte, rows []int32) error,
+) error {
+	var rowKeys [][]byte
+	var rows []int32
 	values := make([]types.Datum, len(t.keys))
 	for _, i := range selection {
-		null := false
 		for k, p := range t.keys {
 			values[k] = b.Columns[p].Datum(int(i))
-			null = null || values[k].Null
 		}
-		if null {
-			kept[i] = true
+		if values[0].Null {
 			continue
 		}
-		key, _, err := t.locker.primary.AppendPartialKey(nil, values)
+		key, err := t.key(values)
 		if err != nil {
-			return nil, err
+			return err
 		}
-		keys, owners = append(keys, key), append(owners, i)
+		rowKeys, rows = append(rowKeys, key), append(rows, i)
 	}
-	if len(keys) > 0 {
-		locked, err := t.locker.lockKeys(ctx, keys)
+	for len(rows) > 0 {
+		locker, n, err := t.lockerFor(ctx, rowKeys)
 		if err != nil {
-			return nil, err
+			return err
 		}
-		for k := range locked {
-			kept[owners[k]] = locked[k]
+		if err := visit(locker, rowKeys[:n], rows[:n]); err != nil {
+			return err
 		}
+		rowKeys, rows = rowKeys[n:], rows[n:]
 	}
-	out := selection[:0]
-	for _, i := range selection {
-		if kept[i] {
-			out = append(out, i)
-		}
+	return nil
+}
+
+// key returns the key of the row with the given primary key. That of a hierarchy is the encoded key of the member's row.
+func (t *lockedTable) key(primaryKey []types.Datum) ([]byte, error) {
+	if t.locker.table.Hierarchy != nil {
+		return []byte(primaryKey[0].S), nil
 	}
-	return out, nil
+	key, _, err := t.locker.primary.AppendPartialKey(nil, primaryKey)
+	return key, err
+}
+
+// lockerFor returns the locker for the first of some keys, and the number of leading keys that belong to its table.
+func (t *lockedTable) lockerFor(ctx context.Context, rowKeys [][]byte) (*rowLocker, int, error) {
+	if t.locker.table.Hierarchy == nil {
+		return t.locker, len(rowKeys), nil
+	}
+	tableOf := func(key []byte) catalog.ID {
+		table, _, _, _ := keys.DecodeIndex(key)
+		return catalog.ID(table)
+	}
+	id, n := tableOf(rowKeys[0]), 1
+	for n < len(rowKeys) && tableOf(rowKeys[n]) == id {
+		n++
+	}
+	member, err := t.locker.rt.env.Members.Lock(ctx, catalog.TableUse{ID: id, Mode: catalog.RowShare})
+	locker := &rowLocker{rt: t.locker.rt, table: member, lock: t.locker.lock}
+	locker.batch.Latest = t.locker.batch.Latest
+	return locker, n, err
 }

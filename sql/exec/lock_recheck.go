@@ -7,7 +7,6 @@ import (
 
 	"github.com/cairndb/cairn/kv/kvpb"
 	"github.com/cairndb/cairn/sql/plan"
-	"github.com/cairndb/cairn/sql/types"
 	"github.com/cairndb/cairn/sql/vector"
 )
 
@@ -17,15 +16,13 @@ import (
 type recheckingLock struct {
 	*lockRows
 	rt *runtime
-	// reader reads the rows as of the cursor's view, to tell which have changed.
-	reader    *rowLocker
 	recheck   scalar
 	positions []int            // batch positions of the columns that recheck recomputes, in the order of its fields
 	columns   []*vector.Vector // copies of those columns, which hold the recomputed values of changed rows
 }
 
 func (b *builder) recheckingLock(n *plan.LockRows, l *lockRows, s schema) (Operator, schema, error) {
-	r := &recheckingLock{lockRows: l, rt: b.rt, reader: newRowLocker(b.rt, n.Tables[0].Table, plan.Locking{})}
+	r := &recheckingLock{lockRows: l, rt: b.rt}
 	var err error
 	if r.positions, err = s.positions(n.Rechecked); err != nil {
 		return nil, nil, err
@@ -66,35 +63,30 @@ func (r *recheckingLock) Next(ctx context.Context) (*vector.Batch, error) {
 // lock locks the newest versions of a batch's rows and selects those that still exist. It returns those among them that
 // have changed since the cursor's snapshot.
 func (r *recheckingLock) lock(ctx context.Context, b *vector.Batch) (changed []int32, err error) {
-	t := &r.tables[0]
-	keys, values := make([][]byte, b.Length), make([]types.Datum, len(t.keys))
-	for n := range keys {
-		for k, p := range t.keys {
-			values[k] = b.Columns[p].Datum(b.Row(n))
-		}
-		if keys[n], _, err = t.locker.primary.AppendPartialKey(nil, values); err != nil {
-			return nil, err
-		}
-	}
-	newest, err := t.locker.lockRows(ctx, keys)
-	if err != nil {
-		return nil, err
-	}
-	seen, err := r.reader.lockRows(ctx, keys)
-	if err != nil {
-		return nil, err
+	all := make([]int32, b.Length)
+	for n := range all {
+		all[n] = int32(b.Row(n))
 	}
 	r.selection = r.selection[:0]
-	for n := range keys {
-		if newest[n] == nil {
-			continue
+	err = r.tables[0].eachTable(ctx, b, all, func(locker *rowLocker, keys [][]byte, rows []int32) error {
+		newest, err := locker.lockRows(ctx, keys)
+		if err != nil {
+			return err
 		}
-		r.selection = append(r.selection, int32(b.Row(n)))
-		if !bytes.Equal(newest[n], seen[n]) {
-			changed = append(changed, int32(b.Row(n)))
+		// Read the rows as of the cursor's view too, to tell which have changed.
+		seen, err := (&rowLocker{rt: r.rt, table: locker.table}).lockRows(ctx, keys)
+		for n, i := range rows {
+			if newest[n] == nil {
+				continue
+			}
+			r.selection = append(r.selection, i)
+			if !bytes.Equal(newest[n], seen[n]) {
+				changed = append(changed, i)
+			}
 		}
-	}
-	return changed, nil
+		return err
+	})
+	return changed, err
 }
 
 // replace evaluates the query again for the changed rows. It puts their new values into out, and deselects those that

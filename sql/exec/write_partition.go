@@ -5,7 +5,6 @@ import (
 	"context"
 	"slices"
 
-	"github.com/cairndb/cairn/kv/keys"
 	"github.com/cairndb/cairn/sql/catalog"
 	"github.com/cairndb/cairn/sql/pgerror"
 	"github.com/cairndb/cairn/sql/plan"
@@ -166,44 +165,4 @@ func (k *keyChecks) moved(_ context.Context, t *catalog.Table, old, row []types.
 		}
 	}
 	return nil
-}
-
-// lockMembers is lockedTable.lock for a hierarchy, whose key column has the KV keys of the rows.
-func (t *lockedTable) lockMembers(ctx context.Context, b *vector.Batch, selection []int32) ([]int32, error) {
-	column, out := b.Columns[t.keys[0]], selection[:0]
-	for len(selection) > 0 {
-		if column.Null(int(selection[0])) {
-			out, selection = append(out, selection[0]), selection[1:]
-			continue
-		}
-		var run [][]byte
-		var id catalog.ID
-		for _, i := range selection {
-			if column.Null(int(i)) {
-				break
-			}
-			key := []byte(column.Datum(int(i)).S)
-			table, _, _, _ := keys.DecodeIndex(key)
-			if id != 0 && id != catalog.ID(table) {
-				break
-			}
-			run, id = append(run, key), catalog.ID(table)
-		}
-		rt := t.locker.rt
-		member, err := rt.env.Members.Lock(ctx, catalog.TableUse{ID: id, Mode: catalog.RowShare})
-		if err != nil {
-			return nil, err
-		}
-		locked, err := (&rowLocker{rt: rt, table: member, lock: t.locker.lock}).lockKeys(ctx, run)
-		if err != nil {
-			return nil, err
-		}
-		for n, i := range selection[:len(run)] {
-			if locked[n] {
-				out = append(out, i)
-			}
-		}
-		selection = selection[len(run):]
-	}
-	return out, nil
 }
