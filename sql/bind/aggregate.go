@@ -30,16 +30,20 @@ type groupingCall struct {
 
 // aggregate binds a call of an aggregate function without OVER.
 func (b *binder) aggregate(s *scope, name string, e *parser.Call) (plan.Scalar, error) {
-	if s.insideAggregate {
-		return nil, b.fail(e.Position, pgerror.Grouping, "aggregate function calls cannot be nested")
-	}
 	agg := &aggregateCall{distinct: e.Distinct, call: e}
-	err := b.aggregateParts(s, name, e, agg)
-	if err != nil {
+	before, existing := len(b.foldedAwayOperands), plan.ColumnID(len(b.Metadata))
+	if err := b.aggregateParts(s, name, e, agg); err != nil {
 		return nil, err
 	}
-	// The aggregate belongs to the innermost query level whose columns it uses.
+	// The aggregate belongs to the innermost query level whose columns it uses, even in operands that constant folding
+	// has dropped. Those may use ungrouped columns, so they are not checked against GROUP BY.
 	used := plan.ColumnsOf(agg.arguments...)
+	for _, id := range plan.ColumnsOf(b.foldedAwayOperands[before:]...).IDs() {
+		if id <= existing { // Later columns belong to subqueries within the arguments.
+			used.Add(id)
+		}
+	}
+	b.foldedAwayOperands = b.foldedAwayOperands[:before]
 	plan.AddColumns(&used, agg.filter)
 	for _, k := range agg.order {
 		plan.AddColumns(&used, k.value)
@@ -59,7 +63,8 @@ func (b *binder) aggregate(s *scope, name string, e *parser.Call) (plan.Scalar, 
 		return nil, b.fail(e.Position, pgerror.InvalidRecursion,
 			"aggregate functions are not allowed in a recursive query's recursive term")
 	}
-	if level.insideAggregate && level != s {
+	// An aggregate of an outer query is a constant here, so it may be in the argument of another.
+	if level.insideAggregate {
 		return nil, b.fail(e.Position, pgerror.Grouping, "aggregate function calls cannot be nested")
 	}
 	for _, id := range used.IDs() {
@@ -105,10 +110,7 @@ func (b *binder) aggregateParts(s *scope, name string, e *parser.Call, agg *aggr
 	sets := len(s.sets)
 	outer := s.insideAggregate
 	s.insideAggregate = true
-	// The arguments of an aggregate may use ungrouped columns, so operands that constant folding drops from them are
-	// forgotten and not checked against GROUP BY.
-	discarded := len(b.foldedAwayOperands)
-	defer func() { s.insideAggregate, b.foldedAwayOperands = outer, b.foldedAwayOperands[:discarded] }()
+	defer func() { s.insideAggregate = outer }()
 	if e.Star && len(e.Arguments) == 0 {
 		_, bound, err := b.resolveCall(name, e, nil, nil)
 		if err != nil && pgerror.Code(err) != pgerror.UndefinedFunction {

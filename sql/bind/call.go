@@ -112,6 +112,7 @@ func (b *binder) anyCall(s *scope, e *parser.Call) (plan.Scalar, error) {
 	} else if is {
 		return b.aggregate(s, name, e)
 	}
+	discarded := len(b.foldedAwayOperands)
 	values, at, err := b.callArguments(s, e)
 	if err != nil {
 		return nil, err
@@ -136,6 +137,7 @@ func (b *binder) anyCall(s *scope, e *parser.Call) (plan.Scalar, error) {
 	}
 	switch {
 	case bound.Kind == types.AggregateFunction, e.WithinGroup && hypotheticalSet(name) != nil:
+		b.foldedAwayOperands = b.foldedAwayOperands[:discarded] // The arguments are bound again.
 		return b.aggregate(s, name, e)
 	case bound.Kind == types.WindowFunction:
 		return nil, b.fail(e.Position, pgerror.WrongObjectType, "window function %s requires an OVER clause", name)

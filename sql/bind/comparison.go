@@ -346,6 +346,9 @@ func (b *binder) inList(
 	if b.mayBeUserOperator(e.Schema, map[bool]string{false: "=", true: "<>"}[e.Not], left.Type(), t) {
 		return nil, nil
 	}
+	if b.asWritten && t.Family == types.ArrayFamily {
+		return nil, nil // It would be printed as = ANY (ARRAY[…]), which compares the elements of the items.
+	}
 	equal, err := types.ResolveOperator("=", t, t)
 	if err != nil {
 		return nil, nil //nolint:nilerr // The caller falls back to ORs, which report the error.

@@ -473,8 +473,10 @@ func (b *binder) cteReference(
 	return q.node, []*relation{r}, b.aliasColumns(r, e.Alias)
 }
 
+// isRecursive reports whether a tree is a recursive query or a part of one.
 func isRecursive(n plan.Node) bool {
-	if _, ok := n.(*plan.RecursiveUnion); ok {
+	switch n.(type) {
+	case *plan.RecursiveUnion, *plan.WorkScan:
 		return true
 	}
 	for _, in := range n.Inputs() {

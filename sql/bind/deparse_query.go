@@ -258,7 +258,7 @@ func (p *queryPrinter) selectQuery(e *parser.Select, names []string, visible boo
 			if i > 0 {
 				p.text(", ")
 			}
-			p.sortExpression(s.targets[t].value)
+			p.sortTarget(s, t)
 		}
 		p.text(")")
 	}
@@ -285,7 +285,7 @@ func (p *queryPrinter) selectQuery(e *parser.Select, names []string, visible boo
 			if i > 0 {
 				p.text(", ")
 			}
-			p.sortExpression(s.targets[k.target].value)
+			p.sortTarget(s, k.target)
 			p.direction(k.descending, k.nullsFirst)
 		}
 	}
@@ -307,6 +307,16 @@ func (p *queryPrinter) direction(descending, nullsFirst bool) {
 	if nullsFirst != descending {
 		p.text(map[bool]string{true: " NULLS FIRST", false: " NULLS LAST"}[nullsFirst])
 	}
+}
+
+// sortTarget prints a key of ORDER BY or DISTINCT ON. Stored SQL refers to a subquery in the select list by its
+// position, because a copy may not be recognized as the same expression.
+func (p *queryPrinter) sortTarget(s *tracedSelect, i int) {
+	if p.session == nil && i < s.visible && plan.HasSubquery(s.targets[i].value) {
+		p.text(strconv.Itoa(i + 1))
+		return
+	}
+	p.sortExpression(s.targets[i].value)
 }
 
 // sortExpression prints a key of ORDER BY, GROUP BY or DISTINCT ON.
@@ -614,7 +624,9 @@ func (d *deparser) sublink(x *plan.Subquery) {
 	case plan.Exists:
 		d.text("EXISTS ")
 	case plan.Any:
-		if operator == "=" {
+		if e.Kind == parser.ScalarSubquery {
+			d.text(" " + operator + " ")
+		} else if operator == "=" {
 			d.text(" IN ")
 		} else {
 			d.text(" " + operator + " ANY ")

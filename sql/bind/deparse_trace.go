@@ -1,6 +1,8 @@
 package bind
 
 import (
+	"slices"
+
 	"github.com/cairndb/cairn/sql/catalog"
 	"github.com/cairndb/cairn/sql/parser"
 	"github.com/cairndb/cairn/sql/plan"
@@ -134,10 +136,13 @@ func (t *trace) recordWholeRow(r *relation, row *types.T) {
 	}
 }
 
-// record records a SELECT before it is rewritten for grouping.
+// record records a SELECT before it is rewritten for grouping. It copies the calls, which that modifies in place.
 func (t *trace) record(q *selectBinder) error {
 	s := &tracedSelect{visible: q.visible, where: q.where, having: q.having, order: q.order, on: q.on,
-		windows: q.s.boundWindows}
+		windows: map[*parser.Window]*windowCall{}}
+	for written, w := range q.s.boundWindows {
+		s.windows[written] = w.clone()
+	}
 	for i, x := range q.targets {
 		if q.options.keepUnknown && i < q.visible {
 			s.targets = append(s.targets, x)
@@ -152,17 +157,21 @@ func (t *trace) record(q *selectBinder) error {
 	}
 	t.selects[q.e] = s
 	for _, a := range q.s.aggregates {
-		t.aggregates[a.id] = a
+		written := *a
+		written.direct = slices.Clone(a.direct)
+		t.aggregates[a.id] = &written
 	}
 	for _, w := range q.s.windows {
-		t.windows[w.id] = w
+		t.windows[w.id] = w.clone()
 	}
 	for _, g := range q.s.groupings {
 		t.groupings[g.id] = g
 	}
 	for _, c := range q.s.sets {
+		written := c.item
+		written.Arguments = slices.Clone(written.Arguments)
 		for _, id := range c.item.Columns {
-			t.sets[id] = c.item
+			t.sets[id] = written
 		}
 	}
 	return nil

@@ -436,7 +436,8 @@ func (b *binder) explicitCast(x plan.Scalar, t *types.T, at parser.Position) (pl
 		cast, _ := types.FindCast(r.Type(), r.Type(), types.ExplicitCast)
 		return &plan.Cast{Input: r, Cast: cast}, nil
 	}
-	if r.Type().Domain != 0 && t.Domain == 0 {
+	// The result has neither the domain nor the modifier of the operand.
+	if from := r.Type(); t.Domain == 0 && (from.Domain != 0 || from.OID == t.OID && from.Typmod != t.Typmod) {
 		cast, _ := types.FindCast(r.Type(), t, types.ExplicitCast)
 		r = &plan.Cast{Input: r, Cast: cast}
 	}

@@ -136,6 +136,18 @@ func (b *binder) rowSubquery(s *scope, e *parser.Binary, sub *parser.Subquery) (
 	case len(row.Fields) > len(q.columns):
 		return nil, b.fail(e.Position, pgerror.Syntax, "subquery has too few columns")
 	}
+	if b.trace != nil {
+		// The query is only printed, and looks like a comparison with ANY except for that word.
+		written := *sub
+		written.Operator, written.Schema, written.LooseCoercion = e.Operator, e.Schema, e.LooseCoercion
+		out := &plan.Subquery{Kind: plan.Any, Query: q.node, T: types.Boolean}
+		for _, c := range q.columns {
+			out.Columns = append(out.Columns, c.id)
+		}
+		err := b.compareSubquery(out, row, &written)
+		out.Outer, b.trace.subqueries[out] = plan.OuterColumns(out.Query, out.Comparison, out.Placeholders), &written
+		return out, err
+	}
 	value := b.rowOfQuery(q)
 	shared := sharedOperands{b: b}
 	result := shared.operand(value)

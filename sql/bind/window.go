@@ -22,6 +22,12 @@ type windowCall struct {
 	call      *parser.Call
 }
 
+func (w *windowCall) clone() *windowCall {
+	c := *w
+	c.arguments, c.partition, c.order = slices.Clone(w.arguments), slices.Clone(w.partition), slices.Clone(w.order)
+	return &c
+}
+
 // window binds a call with OVER.
 func (b *binder) window(s *scope, name string, e *parser.Call) (plan.Scalar, error) {
 	switch {

@@ -73,6 +73,9 @@ func indexedColumn(s plan.Scalar, own plan.ColumnSet) *plan.Variable {
 			plan.IsInteger(v.T) && plan.IsInteger(x.Cast.To) && v.T.Size <= x.Cast.To.Size {
 			return v
 		}
+		if v.T.OID == x.Cast.To.OID && x.Cast.To.Typmod == -1 && v.T.CollatesLike(x.Cast.To) {
+			return v
+		}
 		if v.T.OID == types.OIDTypeOID && x.Cast.Relabel || x.Cast.Relabel && x.Cast.To.OID == types.OIDTypeOID {
 			return v
 		}

@@ -3,6 +3,7 @@ package plan
 import (
 	"reflect"
 
+	"github.com/cairndb/cairn/sql/catalog"
 	"github.com/cairndb/cairn/sql/types"
 )
 
@@ -80,6 +81,11 @@ func (r renaming) samePointer(a, b reflect.Value) bool {
 				// this package cannot compare.
 				return false
 			}
+		case *catalog.Table: // Each reference to a hierarchy has a descriptor of its own.
+			y := b.Interface().(*catalog.Table)
+			return x.ID == y.ID && (x.Hierarchy == nil) == (y.Hierarchy == nil)
+		case *catalog.Index:
+			return x.ID == b.Interface().(*catalog.Index).ID
 		case *types.T:
 			return x.Equal(b.Interface().(*types.T))
 		case *types.Bound:
