@@ -89,12 +89,20 @@ func (s *Session) runExecutable(ctx context.Context, p *portal) error {
 		(!p.limited || p.columns == nil) {
 		p.env.MayDeferChecks, s.frame.outputBegin = s.callbacks.mayDeferChecks, s.client.Mark()
 	}
+	s.printPlan(p.executable.Plan())
 	query, err := p.executable.Start(ctx, &p.env)
 	if err != nil {
 		return err
 	}
 	p.query, p.started, p.opened = query, true, false
 	return nil
+}
+
+// printPlan implements the setting debug_print_plan.
+func (s *Session) printPlan(p *plan.Plan) {
+	if s.settings.current.PrintPlan {
+		s.notice("LOG", pgerror.New(pgerror.SuccessfulCompletion, "plan:").WithDetail("%s", p.Dump()))
+	}
 }
 
 // mayDeferChecks implements exec.Env.MayDeferChecks. A duplicate key then fails the commit with a retryable error, and
@@ -260,6 +268,7 @@ func (s *Session) fillEnv(e *exec.Env) {
 	if e.Exchange, e.ForceParallel = s.server.exchange, current.ForceParallel; !current.Distribute {
 		e.Exchange = nil
 	}
+	e.BatchRows, e.ForceSpill = current.BatchRows, current.ForceSpill
 	e.BindExpression, e.Changed, e.ActAs = s.callbacks.bindExpression, s.callbacks.countChanges, s.callbacks.actAs
 	e.Callers, e.Replica, e.BindTriggerCondition = &s.callers, current.Replica, s.callbacks.bindCondition
 	e.TransitionTables, e.Restricted = s.calls.transitionTables(), s.frame.restricted

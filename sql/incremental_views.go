@@ -107,6 +107,7 @@ func (m *viewMaintainer) planned(
 	}
 	c := s.viewPlanContext(ctx, r, settings)
 	c.Disabled = plan.FullScans // Such a scan would conflict with all writers of its table.
+	c.DisabledRewrites = 0
 	var err error
 	if v.IncrementalView, err = planView(c, view, sources...); err != nil {
 		return nil, err

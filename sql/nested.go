@@ -348,6 +348,7 @@ func (n *nestedStatement) runPlannedOnce(
 	}
 	s.fillEnv(&e.env)
 	e.env.View = view
+	s.printPlan(executable.Plan())
 	q, err := executable.Start(ctx, &e.env)
 	if err != nil {
 		return result, err

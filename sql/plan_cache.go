@@ -54,6 +54,7 @@ type cachedPlan struct {
 type planNames struct {
 	database, user, searchPath, temporary string
 	disabled                              plan.Methods
+	disabledRewrites                      plan.Rewrites
 }
 
 // recorder is a resolver that records the tables that a plan depends on.
@@ -152,6 +153,7 @@ func (s *Session) planContext(
 		ParseExpression: s.parseExpression, Rights: s.rightsOf, Disabled: s.settings.current.Disabled,
 		CurrentKey: s.portals.currentKey, Variable: s.dialect.variable, List: s.dialect.list,
 		Substitution: s.frame.substitution, Trigger: s.triggerOfStatement(), Unlocked: s.tx.catalog.Unlocked(),
+		DisabledRewrites:  s.settings.current.DisabledRewrites,
 		WritersUnrecorded: !s.server.config.DB.Version().Active(version.SchemaFeatures),
 	}
 }
@@ -261,7 +263,7 @@ func (s *Session) planNames() planNames {
 	return planNames{
 		database: s.request.Database, user: s.CurrentUser(),
 		searchPath: s.settings.current.Get(settings.Builtin("search_path")), temporary: s.temporary.schema,
-		disabled: s.settings.current.Disabled,
+		disabled: s.settings.current.Disabled, disabledRewrites: s.settings.current.DisabledRewrites,
 	}
 }
 

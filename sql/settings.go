@@ -193,6 +193,7 @@ func (s *Session) applySettings() {
 // applyNames passes the current search path, user and temporary schema to the transaction's catalog.
 func (s *Session) applyNames() {
 	s.settings.names = s.planNames()
+	s.types.SettingsVersion++
 	if s.tx.catalog != nil {
 		s.tx.catalog.SetNames(s.names())
 	}

@@ -127,6 +127,7 @@ func newBinder(c *Context) *binder {
 		}
 	}
 	b.body = bodyOverParameters(c.Routine, c.ParameterTypes)
+	b.DisabledRewrites = c.DisabledRewrites
 	return b
 }
 

@@ -49,6 +49,8 @@ type Context struct {
 	// Disabled are the plan methods, such as sequential scans, that the optimizer should avoid. It receives them as
 	// opt.Options.Disabled. The binder adds sequential scans for a FORCE INDEX hint.
 	Disabled plan.Methods
+	// DisabledRewrites are the rewrites that the binder and the optimizer must not apply.
+	DisabledRewrites plan.Rewrites
 	// Cursor is true if the query belongs to a cursor, whose rows then carry the primary keys of their source rows (see
 	// plan.Plan.RowKeys). CurrentKey returns that key for a cursor's current row, which UPDATE and DELETE need for
 	// WHERE CURRENT OF.

@@ -57,7 +57,8 @@ func (b *binder) inlinable(bound *types.Bound) (*catalog.Function, parser.Query,
 		return nil, nil, b.ctx.Err()
 	}
 	b.Charge(int64(len(statements[0].Text)))
-	if q, ok := statements[0].AST.(parser.Query); ok {
+	// The result of a MySQL function is described by its body, so it is always inlined.
+	if q, ok := statements[0].AST.(parser.Query); ok && (bodyRulesOf(f).storesResult || b.Apply(plan.InlineFunction)) {
 		return f, q, nil
 	}
 	return nil, nil, nil
@@ -145,9 +146,12 @@ func (b *binder) inlineScalar(in clause, bound *types.Bound, arguments []plan.Sc
 	var value plan.Scalar
 	simple := false
 	q, spread, err := b.tryInlining(f, e, bound, values, func(q *query) bool {
-		if value, simple = valueOfQuery(b, q); simple && !plan.HasSubquery(value) {
+		value, simple = valueOfQuery(b, q)
+		if simple && !plan.HasSubquery(value) {
 			return f.Volatility == 'v' || !plan.IsVolatile(value)
 		}
+		// An uncorrelated subquery in the body runs once for each call, and not once for the statement.
+		simple = simple && !plan.DependsOnSettings(value)
 		return mayRead && !plan.NodeIsVolatile(q.node)
 	})
 	if q == nil {
@@ -182,12 +186,15 @@ func (b *binder) firstRow(q *query, bound *types.Bound, spread bool) (plan.Scala
 		id := q.columns[0].id
 		return &plan.Subquery{
 			Query: q.node, Columns: []plan.ColumnID{id}, Outer: plan.OuterColumns(q.node, nil, nil), T: b.TypeOf(id),
+			Inlined: true,
 		}, nil
 	}
 	for i, field := range bound.Return.Fields {
 		q.columns[i].name = field.Name
 	}
-	return b.mustCoerce(b.rowOfQuery(q), bound.Return, types.AssignmentCast, parser.NoPosition)
+	row := b.rowOfQuery(q)
+	row.Inlined = true
+	return b.mustCoerce(row, bound.Return, types.AssignmentCast, parser.NoPosition)
 }
 
 // valueOfQuery returns the expression of a query that has the form SELECT expression, and false for any other query.

@@ -1,6 +1,7 @@
 package exec
 
 import (
+	"cmp"
 	"context"
 	"time"
 
@@ -25,6 +26,8 @@ type builder struct {
 	subqueries map[*plan.Subquery]scalar
 	// writes is set once a data-modifying node has been built, and volatile once a volatile call has been compiled.
 	writes, volatile bool
+	// inlined is set within the body of an inlined function. See plan.Subquery.Inlined.
+	inlined bool
 	// triggers is set once a node has been built that can fire triggers.
 	triggers bool
 	// depth is the number of CTEs that enclose the node being built. Only rows that are modified at depth 0 count
@@ -231,8 +234,9 @@ func (m *measured) Next(ctx context.Context) (*vector.Batch, error) {
 	if err == nil {
 		err = m.chargeBatch(b)
 	}
-	if err == nil && b != nil && m.repeats && isOversized(b) {
-		m.split = &splitter{whole: b}
+	most := cmp.Or(m.rt.env.BatchRows, vector.Size)
+	if err == nil && b != nil && (m.repeats && isOversized(b) || b.Length > most) {
+		m.split = &splitter{whole: b, most: most}
 		return m.nextPart(ctx)
 	}
 	return b, err

@@ -15,6 +15,7 @@ type materializedCTE struct {
 	rowSource
 	rt      *runtime
 	uses    dependencies
+	valid   validity // expires when a setting changes, within an inlined function that reads settings
 	query   Operator
 	columns []int // positions of the table's columns in the query's batches
 	picked  []*vector.Vector
@@ -113,6 +114,7 @@ func (b *builder) with(n *plan.With) (Operator, schema, error) {
 		c := &materializedCTE{dispatch: slices.Index(t.Columns, t.Dispatch)}
 		var s schema
 		var err error
+		stable := b.effects.stable
 		c.uses, err = b.inner(func() (err error) {
 			c.query, s, err = b.buildFor(func() int { return c.demand.rows() }, rowGoal{}, t.Query)
 			return err
@@ -127,6 +129,7 @@ func (b *builder) with(n *plan.With) (Operator, schema, error) {
 			b.noteOuter(id)
 		}
 		c.writes, c.eager = b.writes, t.SetsRowCount
+		c.valid.fixed = b.effects.stable == stable || !b.inlined
 		b.writes = b.writes || outside
 		if c.columns, err = s.positions(t.Columns); err != nil {
 			return nil, nil, err
@@ -142,7 +145,8 @@ func (b *builder) with(n *plan.With) (Operator, schema, error) {
 
 func (w *with) Open(ctx context.Context) error {
 	for _, t := range w.tables {
-		if t.uses.changed(t.rt) {
+		if t.uses.changed(t.rt) || !t.valid.holds(t.rt) {
+			t.valid.renew(t.rt)
 			if err := t.discard(); err != nil {
 				return err
 			}

@@ -81,6 +81,8 @@ type effects struct {
 	// calls counts the calls of volatile functions. lasting counts the operations whose effect outlasts the row: row
 	// locks, and volatile calls that change state, such as nextval but not random.
 	calls, lasting int
+	// stable counts the calls and casts whose results depend on settings.
+	stable int
 	// sequences are the sequences that the calls advance. Zero stands for one that is not known before execution.
 	sequences []types.OID
 	// ordered is set if one call could observe another, as currval observes nextval.
@@ -105,6 +107,9 @@ func hasEffects(e plan.Scalar) bool {
 // a bulk INSERT can allocate the values of its serial columns for a whole batch.
 func (e *effects) noteCall(f *types.Bound, arguments []plan.Scalar) {
 	if f.Volatility != 'v' {
+		if plan.ReadsSettings(f) {
+			e.stable++
+		}
 		if f.Routine != nil {
 			e.lasting++ // The call is expensive, and its notices would reveal the rows that it was made for in vain.
 		}
@@ -139,6 +144,9 @@ type pace struct {
 	// volatile is set if the operator calls a volatile function. lasting is set if it locks rows or calls a function
 	// that changes state, which it must not do for rows that its consumer never reads.
 	volatile, lasting bool
+	// stable is set if the operator's results depend on settings. It must not compute a row before whatever may change
+	// them for that row has run: a volatile call, a BEFORE trigger, or the client between two fetches.
+	stable bool
 }
 
 // paceSince returns the pace for an operator. The caller saves b.effects, compiles the operator's expressions, and
@@ -150,6 +158,7 @@ func (b *builder) paceSince(before effects) pace {
 		demand:   b.demand,
 		volatile: b.effects.calls > before.calls,
 		lasting:  b.effects.lasting > before.lasting,
+		stable:   b.effects.stable > before.stable,
 	}
 }
 
@@ -174,7 +183,9 @@ func (p *pace) rows() int {
 	switch {
 	case p.volatile && (p.rt.rowByRow || p.lasting && p.rt.interleavesWithTriggers()):
 		return 1
-	case p.lasting:
+	case p.stable && (p.rt.rowByRow || p.rt.interleaving.applies):
+		return 1
+	case p.lasting || p.stable && p.rt.expected != allRows:
 		return p.demand.rows()
 	}
 	return allRows

@@ -86,3 +86,36 @@ func (b *builder) inner(build func() error) (dependencies, error) {
 	}
 	return nested, err
 }
+
+// validity says for how long a value may be kept that was computed without columns or volatile functions. That is until
+// the execution ends or, unless the value is fixed, until a setting changes. The zero value is expired.
+type validity struct {
+	// fixed is set if the value does not depend on settings.
+	fixed bool
+	// pinned is set if the value is treated as fixed in this execution, as the bounds of an index scan always are.
+	pinned              bool
+	execution, settings uint64
+}
+
+func validityOf(expressions ...plan.Scalar) validity {
+	return validity{fixed: !slices.ContainsFunc(expressions, plan.DependsOnSettings)}
+}
+
+func (v *validity) holds(rt *runtime) bool {
+	return v.execution == rt.execution && (v.fixed || v.pinned || v.settings == rt.settingsVersion())
+}
+
+// renew records that the value has just been computed.
+func (v *validity) renew(rt *runtime) {
+	*v = validity{fixed: v.fixed, execution: rt.execution}
+	if !v.fixed {
+		v.settings = rt.settingsVersion()
+	}
+}
+
+func (rt *runtime) settingsVersion() uint64 {
+	if rt.env.Types == nil {
+		return 0
+	}
+	return rt.env.Types.SettingsVersion
+}

@@ -110,6 +110,10 @@ type Env struct {
 	// that to small parts and to all nodes, and makes small reads use the scan cache.
 	Exchange      *Exchange
 	ForceParallel bool
+	// For testing, BatchRows limits the rows in each batch unless it is 0, and ForceSpill makes operators spill as soon
+	// as they hold any rows. Small tables then reach the code for large ones.
+	BatchRows  int
+	ForceSpill bool
 	// SkipForeignKeyChecks disables the checks and referential actions of the foreign keys that have ChecksOptional
 	// set.
 	SkipForeignKeyChecks bool

@@ -178,28 +178,27 @@ func (v *variable) eval(b *vector.Batch, _ rows) (*vector.Vector, error) {
 	return b.Columns[v.position], nil
 }
 
-// once caches an expression that has one value per execution, because it consists of constants, parameters and
-// non-volatile functions.
+// once caches an expression that consists of constants, parameters and non-volatile functions.
 type once struct {
-	rt        *runtime
-	s         scalar
-	t         *types.T
-	execution uint64
-	b         broadcast
-	meter     vectorMeter
+	rt    *runtime
+	s     scalar
+	t     *types.T
+	valid validity
+	b     broadcast
+	meter vectorMeter
 }
 
 func (o *once) isSingle() bool { return true }
 
 func (o *once) value() (types.Datum, error) {
-	// A volatile call can change the value of a stable one, as set_config changes current_setting.
-	if o.execution != o.rt.execution || o.rt.rowByRow {
+	// Besides the settings, a volatile call can change the catalog, which functions such as to_regclass read.
+	if !o.valid.holds(o.rt) || o.rt.rowByRow && !o.valid.fixed {
 		d, err := evalOne(o.s)
 		if err != nil {
 			return types.Datum{}, err
 		}
 		o.b.set(o.t, d)
-		o.execution = o.rt.execution
+		o.valid.renew(o.rt)
 	}
 	return o.b.d, nil
 }
@@ -254,7 +253,7 @@ func (b *builder) scalar(e plan.Scalar, s schema) (scalar, error) {
 	switch e.(type) {
 	case *plan.Call, *plan.Cast, *plan.ArrayOf, *plan.RowOf, *plan.Coalesce, *plan.Case:
 		if isExecutionConstant(e) {
-			return &once{rt: b.rt, s: compiled, t: e.Type(), meter: b.meter(&b.singles)}, nil
+			return &once{rt: b.rt, s: compiled, t: e.Type(), valid: validityOf(e), meter: b.meter(&b.singles)}, nil
 		}
 	}
 	return b.metered(compiled), nil
@@ -320,8 +319,8 @@ func (b *builder) operation(e plan.Scalar, s schema) (scalar, error) {
 	return nil, internalf("unknown expression %T", e)
 }
 
-// isExecutionConstant reports whether an expression has the same value throughout an execution, because it has no
-// columns, volatile functions or subqueries.
+// isExecutionConstant reports whether an expression has the same value for all rows while the settings stay the same,
+// because it has no columns, volatile functions or subqueries.
 func isExecutionConstant(e plan.Scalar) bool {
 	all := func(es []plan.Scalar) bool {
 		for _, e := range es {

@@ -305,6 +305,9 @@ func (b *builder) cast(e *plan.Cast, s schema) (scalar, error) {
 		return nil, err
 	}
 	from, to := e.Cast.From, e.Cast.To
+	if e.Cast.Volatility == 's' {
+		b.effects.stable++
+	}
 	if e.Cast.Relabel && kindOf(e.Input.Type()) == kindOf(to) || widens(from, to) {
 		return &relabeled{argument: input, t: to}, nil
 	}

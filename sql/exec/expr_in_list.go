@@ -116,19 +116,19 @@ func (s *valueSet) contains(out, v *vector.Vector, r rows, negated bool) {
 
 // inSet evaluates IN over a list that is constant throughout an execution.
 type inSet struct {
-	rt        *runtime
-	left      scalar
-	items     []scalar
-	t         *types.T
-	negated   bool
-	execution uint64
-	set       valueSet
-	out       vector.Vector
+	rt      *runtime
+	left    scalar
+	items   []scalar
+	t       *types.T
+	negated bool
+	valid   validity
+	set     valueSet
+	out     vector.Vector
 }
 
-// fill builds the set, once per execution.
+// fill builds the set, unless it is still valid.
 func (e *inSet) fill() error {
-	if e.execution == e.rt.execution {
+	if e.valid.holds(e.rt) {
 		return nil
 	}
 	e.set.reset(e.t)
@@ -139,7 +139,7 @@ func (e *inSet) fill() error {
 		}
 		e.set.add(d)
 	}
-	e.execution = e.rt.execution
+	e.valid.renew(e.rt)
 	return nil
 }
 
@@ -171,7 +171,9 @@ func (b *builder) inList(e *plan.InList, s schema) (scalar, error) {
 		allFixed = allFixed && isExecutionConstant(item) && item.Type().OID == e.Left.Type().OID
 	}
 	if allFixed && hashable(e.Equal, e.Left.Type()) {
-		return &inSet{rt: b.rt, left: left, items: items, t: e.Left.Type(), negated: e.Negated}, nil
+		return &inSet{
+			rt: b.rt, left: left, items: items, t: e.Left.Type(), negated: e.Negated, valid: validityOf(e.Items...),
+		}, nil
 	}
 	shared := &fixedVector{}
 	any := &logic{or: true}
@@ -220,7 +222,7 @@ type anyAll struct {
 	out         vector.Vector
 	// useSet is set for = ANY over an array that is constant throughout an execution.
 	useSet    bool
-	execution uint64
+	valid     validity
 	nullArray bool
 	set       valueSet
 }
@@ -238,7 +240,9 @@ func (b *builder) anyAll(e *plan.AnyAll, s schema) (scalar, error) {
 	elem := e.Array.Type().Elem
 	a.useSet = !e.All && isExecutionConstant(e.Array) && hashable(e.Operator, e.Left.Type()) && elem != nil &&
 		kindOf(elem) == kindOf(e.Left.Type())
-	a.set.t = e.Left.Type()
+	if a.useSet {
+		a.set.t, a.valid = e.Left.Type(), validityOf(e.Array)
+	}
 	return a, nil
 }
 
@@ -249,7 +253,7 @@ func (e *anyAll) eval(b *vector.Batch, r rows) (*vector.Vector, error) {
 	}
 	e.out.Prepare(types.Boolean, r.end())
 	if e.useSet {
-		if e.execution != e.rt.execution {
+		if !e.valid.holds(e.rt) {
 			d, err := evalOne(e.array)
 			if err != nil {
 				return nil, err
@@ -260,7 +264,7 @@ func (e *anyAll) eval(b *vector.Batch, r rows) (*vector.Vector, error) {
 					e.set.add(elem)
 				}
 			}
-			e.execution = e.rt.execution
+			e.valid.renew(e.rt)
 		}
 		if e.nullArray {
 			e.out.SetAllNull()

@@ -38,7 +38,9 @@ type subquery struct {
 	// uses are the dependencies whose change discards all kept results. They include outer columns only for a volatile
 	// query that is not correlated, because the cache is otherwise keyed by their values.
 	uses dependencies
-	// materialized keeps the rows of such a query for ANY and ALL.
+	// valid expires when a setting changes, if the query reads settings and PostgreSQL would run it for each row.
+	valid validity
+	// materialized keeps the rows of a volatile query that is not correlated, for ANY and ALL.
 	materialized *materializedCTE
 
 	left         []scalar // left operands, for Any and All
@@ -71,9 +73,12 @@ func (b *builder) subquery(e *plan.Subquery, s schema) (scalar, error) {
 	q := &subquery{rt: b.rt, kind: e.Kind, t: e.T, placeholders: e.Placeholders, memory: account{rt: b.rt}}
 	var inner schema
 	var err error
-	outside, calls := b.volatile, b.effects.calls
+	outside, calls, stable := b.volatile, b.effects.calls, b.effects.stable
 	b.volatile = false
 	queryIsVolatile := false
+	inlined := b.inlined
+	b.inlined = inlined || e.Inlined
+	defer func() { b.inlined = inlined }()
 	uses, err := b.inner(func() error {
 		var d demand
 		if e.Kind == plan.Exists || e.Kind == plan.All ||
@@ -111,6 +116,7 @@ func (b *builder) subquery(e *plan.Subquery, s schema) (scalar, error) {
 	if q.uses = uses; q.correlated || !q.volatile {
 		q.uses.columns = nil
 	}
+	q.valid.fixed = b.effects.stable == stable || len(q.outer) == 0 && !b.inlined
 	if e.Comparison != nil && queryIsVolatile && !q.correlated {
 		scan := b.materialized(q.query, inner)
 		q.query, q.materialized = scan, scan.table
@@ -164,7 +170,7 @@ func (q *subquery) setUpHash(e *plan.Subquery, inner schema) {
 }
 
 func (q *subquery) eval(b *vector.Batch, r rows) (*vector.Vector, error) {
-	if q.uses.changed(q.rt) {
+	if q.uses.changed(q.rt) || !q.valid.holds(q.rt) {
 		if err := q.forget(); err != nil {
 			return nil, err
 		}
@@ -207,6 +213,7 @@ func (q *subquery) eval(b *vector.Batch, r rows) (*vector.Vector, error) {
 // forget discards all kept results.
 func (q *subquery) forget() error {
 	q.ready, q.failure = false, nil
+	q.valid.renew(q.rt)
 	clear(q.cache)
 	q.memory.release()
 	if q.materialized != nil {

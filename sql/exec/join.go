@@ -54,6 +54,7 @@ func (b *builder) join(n *plan.Join) (Operator, schema, error) {
 		j := &lateralJoin{rt: b.rt, left: left, right: right, output: p, outer: outer}
 		if !p.pace.volatile && !p.pace.lasting {
 			j.memo = b.memoized(right, rightSchema, outer)
+			j.memo.valid.fixed = !p.pace.stable
 			j.right = j.memo
 		}
 		return j, out, nil

@@ -17,6 +17,7 @@ type memoized struct {
 	input   Operator
 	outer   []outerUse
 	results map[string][][]types.Datum
+	valid   validity
 	account account
 
 	key []byte
@@ -40,6 +41,10 @@ func (m *memoized) forget() {
 }
 
 func (m *memoized) Open(ctx context.Context) error {
+	if !m.valid.holds(m.rt) {
+		m.forget()
+		m.valid.renew(m.rt)
+	}
 	m.key = m.key[:0]
 	for _, u := range m.outer {
 		m.key = appendExactEncoding(m.key, u.t, m.rt.outerValue(u.id))

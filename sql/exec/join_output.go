@@ -93,7 +93,7 @@ func (p *joinOutput) reset() {
 
 // empty discards all slots.
 func (p *joinOutput) empty() {
-	p.n, p.source, p.capacity = 0, nil, vector.Size
+	p.n, p.source, p.capacity = 0, nil, cmp.Or(p.pace.rt.env.BatchRows, vector.Size)
 	if p.pace.rows() < vector.Size {
 		p.capacity = 1
 	}

@@ -258,7 +258,8 @@ func (t *lockedTable) lock(ctx context.Context, b *vector.Batch, selection []int
 }
 
 // eachTable calls visit for each run of the selected rows of b that one table stores, with a locker for that table and
-// the keys of the rows. There are several runs only for a hierarchy. It omits rows that an outer join has NULL-extended.
+// the keys of the rows. There are several runs only for a hierarchy. It omits rows that an outer join has
+// NULL-extended.
 func (t *lockedTable) eachTable(
 	ctx context.Context, b *vector.Batch, selection []int32,
 	visit func(locker *rowLocker, keys [][]byte, rows []int32) error,
@@ -292,7 +293,8 @@ func (t *lockedTable) eachTable(
 	return nil
 }
 
-// key returns the key of the row with the given primary key. That of a hierarchy is the encoded key of the member's row.
+// key returns the key of the row with the given primary key. That of a hierarchy is the encoded key of the member's
+// row.
 func (t *lockedTable) key(primaryKey []types.Datum) ([]byte, error) {
 	if t.locker.table.Hierarchy != nil {
 		return []byte(primaryKey[0].S), nil

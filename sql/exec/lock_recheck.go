@@ -15,7 +15,7 @@ import (
 // the newest version of the row instead and evaluates the query for that one row again, like PostgreSQL's EvalPlanQual.
 type recheckingLock struct {
 	*lockRows
-	rt *runtime
+	rt        *runtime
 	recheck   scalar
 	positions []int            // batch positions of the columns that recheck recomputes, in the order of its fields
 	columns   []*vector.Vector // copies of those columns, which hold the recomputed values of changed rows

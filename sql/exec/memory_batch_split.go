@@ -49,6 +49,7 @@ func isOversized(b *vector.Batch) bool {
 type splitter struct {
 	whole  *vector.Batch // nil once all rows have been returned
 	next   int
+	most   int // rows in a part
 	source []int32
 	part   vector.Batch
 }
@@ -59,7 +60,7 @@ type splitter struct {
 func (s *splitter) nextPart(c *types.Context) (*vector.Batch, error) {
 	b := s.whole
 	s.source = s.source[:0]
-	for bytes := int64(0); s.next < b.Length && bytes < vector.MaxBytes; s.next++ {
+	for bytes := int64(0); s.next < b.Length && bytes < vector.MaxBytes && len(s.source) < s.most; s.next++ {
 		i := b.Row(s.next)
 		total, largest := rowBytes(b.Columns, i)
 		if err := c.Reserve(total - largest); err != nil {

@@ -71,7 +71,7 @@ func (p *project) compute(b *vector.Batch) (_ *vector.Batch, err error) {
 		}
 	}
 	p.out.Columns = pick(p.out.Columns, b, p.keep)
-	if s := p.scan; s != nil && s.ahead.lent != nil && len(s.ahead.lent.computed) > 0 {
+	if s := p.scan; s != nil && s.ahead.lent != nil && len(s.ahead.lent.computed) > 0 && p.takesWholeBatches() {
 		p.out.Columns = append(p.out.Columns, s.ahead.lent.computed...)
 	} else if p.out.Columns, err = appendValues(p.out.Columns, p.items, b); err != nil {
 		return nil, err
@@ -90,4 +90,9 @@ func appendValues(values []*vector.Vector, items []scalar, b *vector.Batch) ([]*
 		values = append(values, v)
 	}
 	return values, nil
+}
+
+// takesWholeBatches reports whether the operator's batches are those of its input, and may be computed ahead.
+func (p *project) takesWholeBatches() bool {
+	return p.pace.rows() == allRows && p.pace.rt.env.BatchRows == 0
 }

@@ -369,7 +369,8 @@ func (s *rowStore) charge() error {
 func (s *rowStore) fits() (bool, error) {
 	n := s.uncharged
 	s.uncharged = 0
-	return s.account.fits(n)
+	fits, err := s.account.fits(n)
+	return fits && !(s.account.rt.env.ForceSpill && s.length > 0), err
 }
 
 // emit fills a batch with the rows starting at first, and returns their number.

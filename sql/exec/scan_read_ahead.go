@@ -221,8 +221,12 @@ func prepareConcurrent(s scalar) bool {
 	var parts []scalar
 	switch s := s.(type) {
 	case *variable, *constant, *fixedVector:
-	case *parameter, *once:
-		_, err := s.(single).value()
+	case *parameter:
+		_, err := s.value()
+		return err == nil
+	case *once:
+		_, err := s.value()
+		s.valid.pinned = true
 		return err == nil
 	case *perRow:
 		if !s.sessionless {
@@ -257,7 +261,7 @@ func prepareConcurrent(s scalar) bool {
 		if s.fill() != nil {
 			return false
 		}
-		parts = []scalar{s.left}
+		s.valid.pinned, parts = true, []scalar{s.left}
 	default:
 		return false
 	}

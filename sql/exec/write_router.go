@@ -105,6 +105,11 @@ func (b *builder) router(
 	}
 	b.writes, b.triggers = true, true
 	b.rt.routers++
+	if slices.ContainsFunc(t.Named().Triggers, func(g catalog.Trigger) bool {
+		return g.ForEachRow && g.Timing == catalog.Before
+	}) {
+		b.rt.interleaving.applies = true // The members, which will fire them, are built after the first rows are read.
+	}
 	b.rt.modifyingCTEs = b.rt.modifyingCTEs || b.depth > 0
 	r := &router{
 		Operator: b.pacedWrite(op, false), builder: b.forMembers(), rt: b.rt, template: n, table: t, supplied: supplied,

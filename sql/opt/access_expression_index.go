@@ -89,7 +89,8 @@ func (o *optimizer) addExpressionOrders(c *candidates, in *group, x *plan.Projec
 			}
 			value := o.indexExpression(scan, key.Column)
 			for _, i := range x.Items {
-				if value != nil && plan.EqualScalars(i.Value, value) && slices.Contains(keyColumns(c.order), i.ID) {
+				if value != nil && plan.EqualScalars(i.Value, value) &&
+					slices.Contains(plan.KeyColumns(c.order), i.ID) {
 					extended.Columns = append(extended.Columns, plan.TableColumn{ID: i.ID, Column: key.Column})
 				}
 			}

@@ -25,7 +25,7 @@ func (o *optimizer) compareDates(c plan.Scalar) plan.Scalar {
 		day := o.castConstant(timestamp, types.Date)
 		f, err := types.ResolveOperator(call.Function.Name, types.Date, types.Date)
 		if midnight := o.castConstant(day, timestamp.T); err == nil && !midnight.Value.Null &&
-			midnight.Value.I == timestamp.Value.I {
+			midnight.Value.I == timestamp.Value.I && o.Apply(plan.CompareDates) {
 			dates := *call
 			dates.Function, dates.Arguments = f, slices.Clone(call.Arguments)
 			dates.Arguments[side] = day

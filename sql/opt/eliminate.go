@@ -25,7 +25,7 @@ func (o *optimizer) neededGroups(x *plan.Aggregate, needed plan.ColumnSet) []pla
 		if id := groups[i]; !needed.Has(id) {
 			others := plan.ColumnSetOf(groups...)
 			others.Remove(id)
-			if o.Determines(x.Input, others, id) {
+			if o.Determines(x.Input, others, id) && o.Apply(plan.EliminateGroupColumns) {
 				groups = slices.Delete(groups, i, i+1)
 			}
 		}

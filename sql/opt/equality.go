@@ -3,6 +3,7 @@ package opt
 import (
 	"slices"
 
+	"github.com/cairndb/cairn/sql/catalog"
 	"github.com/cairndb/cairn/sql/plan"
 )
 
@@ -45,7 +46,7 @@ func (o *optimizer) closeEqualities(all []plan.Scalar) (closed, implied []plan.S
 			pairs = append(pairs, e)
 		}
 	}
-	if len(pairs) == 0 {
+	if len(pairs) == 0 || !o.Apply(plan.CloseEqualities) {
 		return all, nil
 	}
 	constants := map[plan.ColumnID]*plan.Equality{} // indexed by class
@@ -110,4 +111,79 @@ func (o *optimizer) closeEqualities(all []plan.Scalar) (closed, implied []plan.S
 		}
 	}
 	return append(given, closed...), implied
+}
+
+// equalAmong returns the classes of columns that are equal in all rows of the physical node n. It saves that work, and
+// returns no classes, unless a join somewhere in the statement equates a required column with another of the keys.
+func (o *optimizer) equalAmong(n plan.Node, provided, required []plan.OrderKey) (classes equalColumns) {
+	for _, k := range required {
+		joined := func(other plan.OrderKey) bool { return other.ID != k.ID && o.equals.same(other.ID, k.ID) }
+		if slices.ContainsFunc(provided, joined) || slices.ContainsFunc(required, joined) {
+			if o.Apply(plan.EqualOrders) {
+				classes.addNode(n)
+			}
+			break
+		}
+	}
+	return classes
+}
+
+// addNode adds the equalities that hold in all rows of the physical node n.
+func (e *equalColumns) addNode(n plan.Node) {
+	switch x := n.(type) {
+	case *plan.Scan:
+		e.addConditions(x.Filter)
+		if len(x.Spans) == 1 {
+			e.addKey(x.Index, x.Columns, x.Spans[0].Equal)
+		}
+	case *plan.Append:
+		e.addConditions(x.Filter)
+	case *plan.IndexJoin:
+		e.addConditions(x.Filter)
+		e.addNode(x.Input)
+	case *plan.LookupJoin:
+		if x.Kind == plan.Inner {
+			e.addConditions(x.On)
+			e.addKey(x.Index, x.Columns, x.Equal)
+		}
+		e.addNode(x.Input)
+	case *plan.Join:
+		if x.Kind == plan.Inner {
+			for i, id := range x.EqualLeft {
+				e.unite(id, x.EqualRight[i])
+			}
+			e.addConditions(x.On)
+			e.addNode(x.Right)
+		}
+		if x.Kind != plan.Right && x.Kind != plan.Full {
+			e.addNode(x.Left)
+		}
+	case *plan.Filter:
+		e.addConditions(x.Conditions)
+		e.addNode(x.Input)
+	case *plan.Aggregate:
+		if x.Ordered {
+			e.addNode(x.Input)
+		}
+	case *plan.Project, *plan.Sort, *plan.Limit, *plan.DistinctRows, *plan.LockRows:
+		e.addNode(n.Inputs()[0])
+	}
+}
+
+func (e *equalColumns) addConditions(conditions []plan.Scalar) {
+	for _, c := range conditions {
+		if q := plan.ParseEquality(c); q != nil && q.Right != nil {
+			e.unite(q.Left.ID, q.Right.ID)
+		}
+	}
+}
+
+// addKey adds the equalities of the leading key columns of an index with the values that are looked up in it.
+func (e *equalColumns) addKey(ix *catalog.Index, columns []plan.TableColumn, values []plan.Scalar) {
+	for i, value := range values {
+		key := plan.FindColumn(columns, ix.Columns[i].Column)
+		if id := comparedColumn(plan.StripTextCast(value)); id != 0 && key != 0 {
+			e.unite(key, id)
+		}
+	}
 }

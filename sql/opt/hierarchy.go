@@ -26,7 +26,7 @@ func OptimizeMember(logical plan.Logical, binder Binder, options Options, n *pla
 // appendOf returns an Append for a scan of a hierarchy, with the conditions for pruning.
 func (o *optimizer) appendOf(scan *plan.Scan) *plan.Append {
 	n := &plan.Append{Table: scan.Table, Columns: scan.Columns, Filter: scan.Filter, Fraction: 1}
-	if !n.Table.IsPartitioned() {
+	if !n.Table.IsPartitioned() || len(n.Filter) == 0 || !o.Apply(plan.PrunePartitions) {
 		return n
 	}
 	key, own := n.Table.PartitionKey(), plan.ColumnSetOf(n.Output()...)

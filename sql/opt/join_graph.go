@@ -220,7 +220,8 @@ func (g *joinGraph) classesOf(o *optimizer, on []plan.Scalar) []int {
 			continue
 		}
 		class := equal.find(e.Left.ID)
-		if known[class] == 0 && len(members[class].IDs()) <= maxClass {
+		// Only closeEqualities gives a class an edge for each pair of its columns.
+		if known[class] == 0 && len(members[class].IDs()) <= maxClass && o.Allows(plan.CloseEqualities) {
 			g.classes++
 			known[class] = g.classes
 		}

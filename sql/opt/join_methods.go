@@ -118,7 +118,8 @@ func (o *optimizer) addMergeJoins(c *candidates, g *group, p *joinPair) {
 
 func (o *optimizer) addMergeJoin(c *candidates, g *group, p *joinPair, left, right []plan.OrderKey) {
 	j := &plan.Join{
-		Kind: p.kind, Method: plan.Merge, On: p.rest, EqualLeft: keyColumns(left), EqualRight: keyColumns(right),
+		Kind: p.kind, Method: plan.Merge, On: p.rest, EqualLeft: plan.KeyColumns(left),
+		EqualRight: plan.KeyColumns(right),
 	}
 	j.Left = o.best(p.left, required{order: left, fraction: c.fraction})
 	j.Right = o.best(p.right, required{order: right, fraction: c.fraction})
@@ -324,6 +325,9 @@ func (o *optimizer) joinCanUseRange(p *joinPair) bool {
 
 // addParameterizedJoinFrom is addParameterizedJoin for one given plan of the left input.
 func (o *optimizer) addParameterizedJoinFrom(c *candidates, g *group, p *joinPair, left plan.Node) {
+	if !o.Apply(plan.ParameterizeJoin) {
+		return
+	}
 	l := left.Estimated()
 	o.replanning++
 	defer func() { o.replanning-- }()

@@ -44,7 +44,7 @@ func (o *optimizer) addSemiJoinReduction(c *candidates, g *group, p *joinPair, l
 	reduced := rewriteSourceScan(p.rightTree, compared, func(table plan.Node) plan.Node {
 		return &plan.Join{Kind: plan.Semi, Method: plan.NestedLoop, Left: table, Right: keys, On: on}
 	})
-	if reduced == nil || compared.Empty() {
+	if reduced == nil || compared.Empty() || !o.Apply(plan.ReduceBySemiJoin) {
 		return
 	}
 	pair, joined := *p, candidates{o: o, required: allRowsAnyOrder}

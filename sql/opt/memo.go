@@ -172,7 +172,7 @@ func (o *optimizer) sorted(n plan.Node, order []plan.OrderKey, fraction float64)
 		}
 	}
 	if s.Presorted > 0 {
-		runs := math.Max(1, o.distinctAmong(keyColumns(order[:s.Presorted]), n, in.Rows))
+		runs := math.Max(1, o.distinctAmong(plan.KeyColumns(order[:s.Presorted]), n, in.Rows))
 		run := sortCost(in.Rows / runs)
 		return costed(s, in.Rows, penalty+in.Startup+(in.Cost-in.Startup)/runs+run,
 			penalty+in.Cost+runs*run+in.Rows*0.1)
@@ -180,12 +180,4 @@ func (o *optimizer) sorted(n plan.Node, order []plan.OrderKey, fraction float64)
 	kept := math.Max(1, in.Rows*fraction)
 	work := in.Cost + in.Rows*math.Log2(kept+2)*0.1
 	return costed(s, in.Rows, penalty+work, penalty+work+in.Rows*0.05)
-}
-
-func keyColumns(keys []plan.OrderKey) []plan.ColumnID {
-	ids := make([]plan.ColumnID, len(keys))
-	for i, k := range keys {
-		ids[i] = k.ID
-	}
-	return ids
 }

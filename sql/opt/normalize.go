@@ -3,21 +3,27 @@ package opt
 import (
 	"slices"
 
+	"github.com/cairndb/cairn/kv/invariants"
 	"github.com/cairndb/cairn/sql/catalog"
 	"github.com/cairndb/cairn/sql/plan"
+	"github.com/cairndb/cairn/sql/types"
 )
 
 // normalize inlines CTEs, removes unnecessary security barriers and turns subqueries into joins. It works top-down, so
 // that the joins which replace a subquery are normalized too.
-func (o *optimizer) normalize(n plan.Node) plan.Node {
+func (o *optimizer) normalize(n plan.Node) (result plan.Node) {
 	o.Descend(0)
 	defer o.Ascend()
+	if invariants.Enabled {
+		defer o.verifyStep("normalize", n, nil, n.Output(), &result)
+	}
 	switch x := n.(type) {
 	case *plan.Limit:
-		if x.Barrier && !o.exposed.needs(x) {
+		// The conditions of a removed barrier must end up in its scan.
+		if x.Barrier && !o.exposed.needs(x) && o.Allows(plan.PushConditions) && o.Apply(plan.RemoveBarrier) {
 			return o.normalize(x.Input)
 		}
-		n = limitWindow(x)
+		n = o.limitWindow(x)
 	case *plan.Scan:
 		return o.computeTID(x)
 	case *plan.Update, *plan.Delete:
@@ -45,7 +51,8 @@ func (o *optimizer) normalizeWith(x *plan.With) plan.Node {
 		if t.Unused {
 			continue
 		}
-		if t.Query = o.inlineCTEs(t.Query, inlined); t.Inline {
+		t.Query = o.inlineCTEs(t.Query, inlined)
+		if t.Inline && o.Apply(plan.InlineCTE) {
 			inlined[t.CTE] = t.Query
 			continue
 		}
@@ -94,7 +101,7 @@ func (o *optimizer) normalizeFilter(x *plan.Filter) plan.Node {
 		if c, input = o.decorrelate(c, input); plan.HasSubquery(c) {
 			c, bounds = o.hoistBounds(c, input, bounds)
 		}
-		rest = append(rest, expandColumnList(c))
+		rest = append(rest, o.expandColumnList(c))
 	}
 	n := o.filterBelow(o.normalize(input), rest)
 	if len(bounds) == 0 {
@@ -117,7 +124,7 @@ func (o *optimizer) normalizeProject(x *plan.Project) plan.Node {
 }
 
 func (o *optimizer) normalizeJoin(x *plan.Join) plan.Node {
-	if regrouped, ok := regroupLateral(x); ok {
+	if regrouped, ok := regroupLateral(x); ok && o.Apply(plan.RegroupLateral) {
 		return o.normalizeJoin(regrouped)
 	}
 	left, right := x.Left, x.Right
@@ -129,7 +136,7 @@ func (o *optimizer) normalizeJoin(x *plan.Join) plan.Node {
 	for _, c := range x.On {
 		switch {
 		case !plan.HasSubquery(c):
-			on = append(on, expandColumnList(c))
+			on = append(on, o.expandColumnList(c))
 		case kind == plan.Inner:
 			above = append(above, c)
 		case kind == plan.Left && notVolatile(c) && !plan.ColumnsOf(c).Intersects(plan.ColumnSetOf(left.Output()...)):
@@ -175,12 +182,17 @@ func (o *optimizer) neverNull(n plan.Node, s plan.Scalar) bool {
 	switch x := s.(type) {
 	case *plan.Constant:
 		return !x.Value.Null
-	case *plan.Cast:
-		return o.neverNull(n, x.Input)
+	case *plan.Cast: // Others can yield NULL, such as that of an infinite timestamp to time.
+		from, to := x.Input.Type(), x.Cast.To
+		return (x.Cast.Relabel || isNumber(from) && isNumber(to) || plan.IsText(to)) && o.neverNull(n, x.Input)
 	case *plan.Variable:
 		return plan.ColumnNeverNull(n, x.ID)
 	}
 	return false
+}
+
+func isNumber(t *types.T) bool {
+	return plan.IsInteger(t) || t.Family == types.FloatFamily || t.Family == types.DecimalFamily
 }
 
 // indexBeginsWith reports whether a column comes from a scan in n and is the first key column of an index of that

@@ -52,13 +52,18 @@ func Optimize(logical plan.Logical, binder Binder, options Options) error {
 	for _, column := range logical.Plan.Columns {
 		wanted.Add(column.ID)
 	}
+	o.verify("bind", logical.Root)
 	root := o.normalize(logical.Root)
+	o.verify("normalize", root)
 	root = o.push(root, nil)
+	o.verify("push", root)
 	root = o.prune(root, wanted)
+	o.verify("prune", root)
 	if err := foldErrorIn(root, foldErrors); err != nil {
 		return err
 	}
 	logical.Plan.Root = o.best(o.groupOf(root), allRowsAnyOrder)
+	o.verify("search", logical.Plan.Root)
 	logical.Plan.ParameterSensitive = o.parameterSensitive
 	return nil
 }
@@ -76,6 +81,7 @@ type optimizer struct {
 	normalized map[*plan.Subquery]plan.Node
 	// planned caches the planned form of each subquery that remains a subplan.
 	planned map[*plan.Subquery]*plan.Subquery
+	// equals has the columns that any inner join of the statement equates. See equalAmong for those of one node.
 	equals  equalColumns
 	exposed *exposure
 	// statistics has an entry for each scanned table that has statistics.

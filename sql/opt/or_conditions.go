@@ -20,7 +20,7 @@ func (o *optimizer) factorOr(c plan.Scalar) []plan.Scalar {
 			return slices.ContainsFunc(list, func(y plan.Scalar) bool { return plan.EqualScalars(x, y) })
 		})
 	}
-	if len(common) == 0 {
+	if len(common) == 0 || !o.Apply(plan.FactorOr) {
 		return []plan.Scalar{c}
 	}
 	arms := make([]plan.Scalar, len(or.Arguments))
@@ -54,7 +54,7 @@ func (o *optimizer) deriveFromOr(or *plan.Or, own plan.ColumnSet) []plan.Scalar 
 	}
 	list := o.factorOr(about)
 	selectivity := o.selectivity(list)
-	if selectivity > maxDerivedSelectivity {
+	if selectivity > maxDerivedSelectivity || !o.Apply(plan.DeriveFromOr) {
 		return nil
 	}
 	if o.derivedSelectivity == nil {
@@ -103,12 +103,13 @@ func impliedConditionOn(c plan.Scalar, own plan.ColumnSet) plan.Scalar {
 
 // expandColumnList turns $1 IN (sender, recipient) into $1 = sender OR $1 = recipient, which can use an index on each
 // column. It returns any other condition unchanged.
-func expandColumnList(c plan.Scalar) plan.Scalar {
+func (o *optimizer) expandColumnList(c plan.Scalar) plan.Scalar {
 	in, ok := c.(*plan.InList)
 	isColumn := func(s plan.Scalar) bool { return comparedColumn(plan.StripTextCast(s)) != 0 }
 	if !ok || in.Negated || len(in.Items) < 2 || len(in.Items) > maxArms ||
 		slices.ContainsFunc(in.Items, func(s plan.Scalar) bool { return !isColumn(s) }) ||
-		!isColumn(in.Left) && (!plan.IsConstant(in.Left) || plan.HasSubquery(in.Left) || plan.IsVolatile(in.Left)) {
+		!isColumn(in.Left) && (!plan.IsConstant(in.Left) || plan.HasSubquery(in.Left) || plan.IsVolatile(in.Left)) ||
+		!o.Apply(plan.ExpandColumnList) {
 		return c
 	}
 	or := &plan.Or{}

@@ -130,15 +130,16 @@ func (o *optimizer) ordered(
 	o.Poll()
 	i := 0
 	var seen plan.ColumnSet
+	equals := o.equalAmong(n, provided, required)
 	for _, want := range required {
-		if constants.Has(want.ID) || seen.Has(o.equals.find(want.ID)) {
+		if constants.Has(want.ID) || seen.Has(equals.find(want.ID)) {
 			continue
 		}
-		for i < len(provided) && !o.equals.same(provided[i].ID, want.ID) &&
-			(constants.Has(provided[i].ID) || seen.Has(o.equals.find(provided[i].ID))) {
+		for i < len(provided) && !equals.same(provided[i].ID, want.ID) &&
+			(constants.Has(provided[i].ID) || seen.Has(equals.find(provided[i].ID))) {
 			i++
 		}
-		if i == len(provided) || !o.equals.same(provided[i].ID, want.ID) {
+		if i == len(provided) || !equals.same(provided[i].ID, want.ID) {
 			// The provided order lacks this sort column. That does not matter if the columns matched so far contain the
 			// primary key, because no ties remain: rows in the order of id also satisfy ORDER BY id, name.
 			return keyIsCovered(n, seen, constants)
@@ -149,7 +150,7 @@ func (o *optimizer) ordered(
 			return false
 		}
 		seen.Add(have.ID)
-		seen.Add(o.equals.find(have.ID))
+		seen.Add(equals.find(have.ID))
 		i++
 	}
 	return true

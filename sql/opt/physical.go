@@ -105,7 +105,8 @@ func (o *optimizer) addMergeUnion(c *candidates, g *group, x *plan.SetOperation)
 	n := *x
 	n.Left, n.Right, n.Order = side(g.inputs[0], x.LeftColumns), side(g.inputs[1], x.RightColumns), c.order
 	l, r := n.Left.Estimated(), n.Right.Estimated()
-	if l.Startup+r.Startup < (l.Cost+r.Cost)/2 { // Otherwise both inputs are sorted first, and one sort is simpler.
+	// If both inputs must be sorted first, one sort is simpler.
+	if l.Startup+r.Startup < (l.Cost+r.Cost)/2 && o.Apply(plan.MergeUnion) {
 		c.add(costed(&n, o.rowsOf(g), l.Startup+r.Startup, l.Cost+r.Cost+o.rowsOf(g)*mergeCost))
 	}
 }
@@ -236,7 +237,7 @@ func (g *group) hasKeys(order []plan.OrderKey) bool {
 // addAggregates adds candidates for hash aggregation, for streaming aggregation of sorted input, and for reading min
 // and max from indexes.
 func (o *optimizer) addAggregates(c *candidates, g *group, x *plan.Aggregate) {
-	if n := o.planExtrema(x); n != nil {
+	if n := o.planExtrema(x); n != nil && o.Apply(plan.ExtremaFromIndex) {
 		c.add(n)
 	}
 	grouped := len(x.GroupBy) > 0 && len(x.GroupingSets) == 0
@@ -427,7 +428,7 @@ func (o *optimizer) planLimit(g *group, x *plan.Limit) plan.Node {
 	}
 	in := o.best(g.inputs[0], need)
 	n, known := plan.ConstantLimit(x)
-	known = known && !x.WithTies
+	known = known && !x.WithTies && o.Apply(plan.PushLimit)
 	if l, ok := g.inputs[0].node.(*plan.LockRows); ok && x.Count != nil && (!known || !locksOnlyLimitedRows(in)) {
 		in = lockAbove(l, o.best(g.inputs[0].inputs[0], need))
 	}

@@ -87,7 +87,8 @@ func (o *optimizer) takeItems(
 	}
 	grows := func(s plan.Scalar) bool { return growsTooMuch(s, values) }
 	if len(values) == 0 || slices.ContainsFunc(j.On, grows) ||
-		slices.ContainsFunc(top.Items, func(i plan.Item) bool { return grows(i.Value) }) {
+		slices.ContainsFunc(top.Items, func(i plan.Item) bool { return grows(i.Value) }) ||
+		!o.Apply(plan.PullUpProjections) {
 		return plan.ColumnSetOf((*side).Output()...)
 	}
 	if *side = p.Input; len(stay) > 0 {
@@ -109,7 +110,7 @@ func (o *optimizer) takeItems(
 // discarded rows.
 func (o *optimizer) filterBelow(n plan.Node, conditions []plan.Scalar) plan.Node {
 	p, ok := n.(*plan.Project)
-	if !ok {
+	if !ok || !o.Allows(plan.PushConditions) {
 		return plan.WithFilter(n, conditions)
 	}
 	below, above := o.translate(p, conditions)

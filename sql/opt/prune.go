@@ -3,13 +3,18 @@ package opt
 import (
 	"slices"
 
+	"github.com/cairndb/cairn/kv/invariants"
 	"github.com/cairndb/cairn/sql/plan"
 )
 
 // prune removes unused scan columns, projection items, aggregates and window functions, and joins and groupings that
 // have no effect. needed are the columns that the ancestors of n use.
-func (o *optimizer) prune(n plan.Node, needed plan.ColumnSet) plan.Node {
+func (o *optimizer) prune(n plan.Node, needed plan.ColumnSet) (result plan.Node) {
 	o.Poll()
+	if invariants.Enabled {
+		wanted := slices.DeleteFunc(slices.Clone(n.Output()), func(id plan.ColumnID) bool { return !needed.Has(id) })
+		defer o.verifyStep("prune", n, nil, wanted, &result)
+	}
 	switch x := n.(type) {
 	case *plan.Scan:
 		c := *x
@@ -30,7 +35,7 @@ func (o *optimizer) prune(n plan.Node, needed plan.ColumnSet) plan.Node {
 	case *plan.Project:
 		return o.pruneProject(x, needed)
 	case *plan.Join:
-		if o.canEliminateLeftJoin(x, needed) {
+		if o.canEliminateLeftJoin(x, needed) && o.Apply(plan.EliminateLeftJoin) {
 			return o.prune(x.Left, needed)
 		}
 		need := withScalars(needed, x.On)
@@ -53,7 +58,7 @@ func (o *optimizer) prune(n plan.Node, needed plan.ColumnSet) plan.Node {
 	case *plan.Aggregate:
 		return o.pruneAggregate(x, needed)
 	case *plan.DistinctRows:
-		if o.IsUnique(x.Input, plan.ColumnSetOf(x.On...)) {
+		if o.IsUnique(x.Input, plan.ColumnSetOf(x.On...)) && o.Apply(plan.EliminateGrouping) {
 			return o.prune(x.Input, needed)
 		}
 		c := *x
@@ -254,6 +259,9 @@ func (o *optimizer) mergeProjects(above, below *plan.Project) plan.Node {
 		}
 		values[i.ID] = i.Value
 	}
+	if !o.Apply(plan.MergeProjections) {
+		return nil
+	}
 	for _, id := range above.Keep {
 		if values[id] == nil {
 			merged.Keep = append(merged.Keep, id)
@@ -285,7 +293,7 @@ func (o *optimizer) pruneAggregate(x *plan.Aggregate, needed plan.ColumnSet) pla
 		c.GroupingID = 0
 	}
 	if len(x.GroupingSets) == 0 && len(x.GroupBy) > 0 {
-		if len(c.Aggregates) == 0 && o.IsUnique(x.Input, need) {
+		if len(c.Aggregates) == 0 && o.IsUnique(x.Input, need) && o.Apply(plan.EliminateGrouping) {
 			return o.prune(x.Input, needed)
 		}
 		c.GroupBy = o.neededGroups(x, needed)

@@ -3,6 +3,7 @@ package opt
 import (
 	"slices"
 
+	"github.com/cairndb/cairn/kv/invariants"
 	"github.com/cairndb/cairn/sql/plan"
 )
 
@@ -14,8 +15,11 @@ func emptyNode(n plan.Node) plan.Node { return &plan.Values{Columns: plan.Unique
 
 // push performs predicate pushdown: it applies conditions to n, and moves them and the conditions within n as far down
 // as they filter the same rows. The result checks every one of the conditions somewhere.
-func (o *optimizer) push(n plan.Node, conditions []plan.Scalar) plan.Node {
+func (o *optimizer) push(n plan.Node, conditions []plan.Scalar) (result plan.Node) {
 	o.Poll()
+	if invariants.Enabled {
+		defer o.verifyStep("push", n, conditions, n.Output(), &result)
+	}
 	if slices.ContainsFunc(conditions, plan.IsNeverTrue) {
 		return emptyNode(n)
 	}
@@ -23,6 +27,9 @@ func (o *optimizer) push(n plan.Node, conditions []plan.Scalar) plan.Node {
 	case *plan.JoinGroup:
 		return o.pushGroup(x, conditions)
 	case *plan.Filter:
+		if !o.Apply(plan.PushConditions) {
+			return plan.WithFilter(plan.WithFilter(o.push(x.Input, nil), x.Conditions), conditions)
+		}
 		return o.push(x.Input, append(slices.Clone(x.Conditions), conditions...))
 	case *plan.Project:
 		return o.pushProject(x, conditions)
@@ -178,7 +185,8 @@ func (o *optimizer) pushJoin(x *plan.Join, conditions []plan.Scalar) plan.Node {
 		return o.pushInner(x, conditions)
 	case plan.Left:
 		// A condition that rejects NULL-extended rows makes this an inner join.
-		if slices.ContainsFunc(conditions, func(c plan.Scalar) bool { return rejectsNulls(c, right) }) {
+		if slices.ContainsFunc(conditions, func(c plan.Scalar) bool { return rejectsNulls(c, right) }) &&
+			o.Apply(plan.SimplifyOuterJoin) {
 			return o.push(
 				&plan.Join{
 					Kind: plan.Inner, Method: plan.NestedLoop, Left: x.Left, Right: x.Right, On: x.On,
@@ -202,7 +210,8 @@ func (o *optimizer) pushJoin(x *plan.Join, conditions []plan.Scalar) plan.Node {
 		)
 	case plan.Semi, plan.Anti:
 		if x.Kind == plan.Semi && !x.Lateral &&
-			o.IsUnique(x.Right, plan.WithEqualColumns(plan.ColumnSetOf(x.Left.Output()...), x.On)) {
+			o.IsUnique(x.Right, plan.WithEqualColumns(plan.ColumnSetOf(x.Left.Output()...), x.On)) &&
+			o.Apply(plan.SemiJoinAsInner) {
 			// With at most one match per row, a semi join is an inner join, which allows more join orders.
 			return o.push(&plan.Join{Kind: plan.Inner, Method: plan.NestedLoop, Left: x.Left, Right: x.Right, On: x.On},
 				conditions)
@@ -246,7 +255,7 @@ func (o *optimizer) pushLateral(x *plan.Join, conditions []plan.Scalar, right pl
 
 // pushInner flattens a tree of inner joins into a JoinGroup, and pushes conditions into its members.
 func (o *optimizer) pushInner(x *plan.Join, conditions []plan.Scalar) plan.Node {
-	inputs, all := flattenInner(x, conditions)
+	inputs, all := o.flattenInner(x, conditions)
 	if slices.ContainsFunc(all, plan.IsNeverTrue) {
 		return emptyNode(x)
 	}
@@ -327,7 +336,7 @@ func (o *optimizer) pushGroup(x *plan.JoinGroup, conditions []plan.Scalar) plan.
 
 // flattenInner returns the inputs and all conditions of a tree of inner joins. It treats a left join as an inner join
 // if a condition rejects its NULL-extended rows.
-func flattenInner(x *plan.Join, conditions []plan.Scalar) ([]plan.Node, []plan.Scalar) {
+func (o *optimizer) flattenInner(x *plan.Join, conditions []plan.Scalar) ([]plan.Node, []plan.Scalar) {
 	var inputs []plan.Node
 	all := slices.Clone(conditions)
 	var flatten func(plan.Node)
@@ -358,7 +367,8 @@ func flattenInner(x *plan.Join, conditions []plan.Scalar) ([]plan.Node, []plan.S
 			continue
 		}
 		right := plan.ColumnSetOf(j.Right.Output()...)
-		if slices.ContainsFunc(all, func(c plan.Scalar) bool { return rejectsNulls(c, right) }) {
+		if slices.ContainsFunc(all, func(c plan.Scalar) bool { return rejectsNulls(c, right) }) &&
+			o.Apply(plan.SimplifyOuterJoin) {
 			inputs = slices.Delete(inputs, i, i+1)
 			flatten(&plan.Join{Kind: plan.Inner, Method: plan.NestedLoop, Left: j.Left, Right: j.Right, On: j.On})
 			i = -1

@@ -18,7 +18,7 @@ import (
 
 // specialize returns the conditions with the values of the parameters substituted where that may enable an index.
 func (o *optimizer) specialize(conditions []plan.Scalar) []plan.Scalar {
-	if !slices.ContainsFunc(conditions, o.dependsOnValues) {
+	if !slices.ContainsFunc(conditions, o.dependsOnValues) || !o.Apply(plan.SpecializeParameters) {
 		return conditions
 	}
 	if len(o.options.Values) == 0 {

@@ -46,7 +46,8 @@ func (o *optimizer) hoistBounds(c plan.Scalar, input plan.Node, items []plan.Ite
 				return s // The subquery may not be reached.
 			case *plan.Subquery:
 				// A subquery with several rows is an error only if the table has a row to compare with.
-				if x.Kind != plan.One || len(x.Outer) > 0 || !o.IsUnique(o.normalizedQuery(x), plan.ColumnSet{}) {
+				if x.Kind != plan.One || len(x.Outer) > 0 || !o.IsUnique(o.normalizedQuery(x), plan.ColumnSet{}) ||
+					!o.Apply(plan.HoistBounds) {
 					return s
 				}
 				item := plan.Item{ID: o.NewColumn("bound", x.T), Value: x}

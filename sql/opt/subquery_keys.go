@@ -24,7 +24,7 @@ func (o *optimizer) materializeKeys(n plan.Node) plan.Node {
 		conditions := slices.Clone(x.Conditions)
 		for i, c := range conditions {
 			sub := keySubquery(c, x.Input)
-			if sub == nil || !plan.NodeIsVolatile(sub.Query) {
+			if sub == nil || !plan.NodeIsVolatile(sub.Query) || !o.Apply(plan.MaterializeKeys) {
 				continue
 			}
 			table := &plan.CTE{Name: "keys", Columns: plan.UniqueIDs(sub.Columns)}
@@ -126,5 +126,5 @@ func (o *optimizer) joinElements(c plan.Scalar, input plan.Node) (*plan.Join, bo
 	j.On = []plan.Scalar{
 		&plan.Call{Function: x.Operator, Arguments: []plan.Scalar{x.Left, o.Variable(element)}, Operator: "="},
 	}
-	return j, true
+	return j, o.Apply(plan.JoinElements)
 }

@@ -58,9 +58,9 @@ func (o *optimizer) unnest(c plan.Scalar, input plan.Node) (*plan.Join, bool) {
 			j.Kind = plan.Anti
 		}
 		j.Right, j.On, ok = o.pullUp(o.normalizedQuery(sub), anyRow)
-		return j, ok
+		return j, ok && o.Apply(plan.UnnestSubquery)
 	case plan.Any, plan.All:
-		if j.Right, j.On, ok = o.pullUp(o.normalizedQuery(sub), anyCopies); !ok {
+		if j.Right, j.On, ok = o.pullUp(o.normalizedQuery(sub), anyCopies); !ok || !o.Apply(plan.UnnestSubquery) {
 			return nil, false
 		}
 		if sub.Kind == plan.Any && !negated {
@@ -129,7 +129,9 @@ func (o *optimizer) compareAll(j *plan.Join, sub *plan.Subquery) bool {
 
 // compareNotIn adds the comparison of x NOT IN (SELECT y …) to an anti join.
 func (o *optimizer) compareNotIn(j *plan.Join, sub *plan.Subquery, equal *plan.Call) bool {
-	if len(sub.Left) == 1 && o.neverNull(j.Left, sub.Left[0]) && o.neverNull(j.Right, o.Variable(sub.Columns[0])) {
+	// An equality with hashing compares any two values that are not NULL. Others may be unknown, as that of rows is.
+	if len(sub.Left) == 1 && equal.Function.Hashable && o.neverNull(j.Left, equal.Arguments[0]) &&
+		o.neverNull(j.Right, equal.Arguments[1]) && o.Apply(plan.NotInWithoutNulls) {
 		j.On = append([]plan.Scalar{equal}, j.On...)
 		return true
 	}
@@ -160,7 +162,8 @@ func (o *optimizer) joinValue(c plan.Scalar, input plan.Node) (*plan.Join, bool)
 		}
 		sub, ok := value.(*plan.Subquery)
 		if !ok || column == nil || sub.Kind != plan.One || len(sub.Outer) > 0 || plan.NodeIsVolatile(sub.Query) ||
-			!indexBeginsWith(input, column.ID) || !o.IsUnique(sub.Query, plan.ColumnSet{}) {
+			!indexBeginsWith(input, column.ID) || !o.IsUnique(sub.Query, plan.ColumnSet{}) ||
+			!o.Apply(plan.JoinValue) {
 			continue
 		}
 		arguments := slices.Clone(call.Arguments)
@@ -183,7 +186,7 @@ func (o *optimizer) unnestLateral(j *plan.Join) {
 	if plan.NodeIsVolatile(j.Right) || queryMayFail(j.Right) || slices.ContainsFunc(j.On, plan.HasSubquery) {
 		return
 	}
-	if right, on, ok := o.pullUp(j.Right, allRows); ok {
+	if right, on, ok := o.pullUp(j.Right, allRows); ok && o.Apply(plan.DecorrelateLateral) {
 		j.Right, j.On, j.Lateral = right, append(slices.Clone(j.On), on...), false
 	}
 }
@@ -241,6 +244,9 @@ func (d *decorrelation) subquery(e *plan.Subquery, guarded bool) plan.Scalar {
 	if len(e.Outer) == 0 || !plan.ColumnSetOf(e.Outer...).SubsetOf(d.available) || plan.NodeIsVolatile(e.Query) {
 		return e
 	}
+	if plan.DependsOnSettings(e) && o.mayChangeSettings() {
+		return e // A join would compute the values of all rows under the settings of the first.
+	}
 	if r, ok := o.joined[e]; ok {
 		if plan.ColumnsOf(r).SubsetOf(plan.ColumnSetOf(d.input.Output()...)) {
 			return r
@@ -251,7 +257,7 @@ func (d *decorrelation) subquery(e *plan.Subquery, guarded bool) plan.Scalar {
 		return e
 	}
 	r, joined, ok := o.joinSubquery(e, d.input)
-	if !ok {
+	if !ok || !o.Apply(plan.DecorrelateSubquery) {
 		return e
 	}
 	if o.joined == nil {
@@ -259,6 +265,20 @@ func (d *decorrelation) subquery(e *plan.Subquery, guarded bool) plan.Scalar {
 	}
 	d.input, o.joined[e] = joined, r
 	return r
+}
+
+// mayChangeSettings reports whether the statement calls a volatile function or a row trigger while it reads its rows.
+func (o *optimizer) mayChangeSettings() bool {
+	var firesTriggers func(plan.Node) bool
+	firesTriggers = func(n plan.Node) bool {
+		_, ok := n.(*plan.RowTriggers)
+		return ok || slices.ContainsFunc(n.Inputs(), firesTriggers)
+	}
+	changes := func(f *types.Bound) bool {
+		return f.Volatility == 'v' && (f.Routine != nil || f.RunsQueries || f.Name == "set_config")
+	}
+	return firesTriggers(o.logical.Root) ||
+		plan.AnyNodeScalar(o.logical.Root, func(s plan.Scalar) bool { return plan.AnyCall(s, changes) })
 }
 
 // needsFullScanPerRow reports whether each run of the correlated subquery e would scan all its rows, because it equates
@@ -461,10 +481,10 @@ func (o *optimizer) joinAggregate(
 
 // needsOwnGroup reports whether an aggregate in a correlated subquery must be computed separately for each outer row,
 // which prevents decorrelation. That is so if its direct arguments use columns, which may be outer ones, as in
-// percentile_cont(outer.p) WITHIN GROUP (…). It is also so for a hypothetical-set aggregate such as rank(…) WITHIN
-// GROUP, whose result for no rows is not the NULL that a left join would supply.
+// percentile_cont(outer.p) WITHIN GROUP (…). It is also so if its result for no rows may not be the NULL that a left
+// join would supply, as for rank(…) WITHIN GROUP or a user-defined aggregate with an initial value.
 func needsOwnGroup(a plan.AggregateItem) bool {
-	return a.Function.Hypothetical != nil || !plan.ColumnsOf(a.Direct...).Empty()
+	return a.Function.Hypothetical != nil || a.Function.UserDefined || !plan.ColumnsOf(a.Direct...).Empty()
 }
 
 // groupByRow left-joins input with the subquery's rows in inner, and groups the result by all columns of input, so that

@@ -11,7 +11,7 @@ import (
 // query wants its rows in the window's order, the functions need only the first rows and their peers:
 //
 //	Limit(n) → Sort(k) → Window(ORDER BY k)   becomes   … → Window(ORDER BY k) → Limit(n, WITH TIES) → Sort(k)
-func limitWindow(x *plan.Limit) plan.Node {
+func (o *optimizer) limitWindow(x *plan.Limit) plan.Node {
 	count := x.Count
 	if n, known := plan.ConstantLimit(x); known {
 		count = &plan.Constant{Value: types.Int(n), T: types.Int8}
@@ -35,7 +35,7 @@ func limitWindow(x *plan.Limit) plan.Node {
 			}
 		case *plan.Window:
 			if len(y.PartitionBy) > 0 || len(y.OrderBy) == 0 || sorted && !slices.Equal(order, y.OrderBy) ||
-				slices.ContainsFunc(y.Functions, looksAhead) {
+				slices.ContainsFunc(y.Functions, looksAhead) || !o.Apply(plan.LimitWindow) {
 				return n
 			}
 			w := *y

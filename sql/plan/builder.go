@@ -11,6 +11,8 @@ type Builder struct {
 	Limits
 	// Metadata describes the columns allocated so far, indexed by ColumnID - 1.
 	Metadata []ColumnMetadata
+	// DisabledRewrites must not be applied. AppliedRewrites have been, if only to an alternative that was not chosen.
+	DisabledRewrites, AppliedRewrites Rewrites
 }
 
 // NewColumn allocates a column. The name is used only by EXPLAIN and in error messages.

@@ -83,6 +83,15 @@ func UniqueIDs(ids []ColumnID) []ColumnID {
 	return out
 }
 
+// KeyColumns returns the columns of sort keys.
+func KeyColumns(keys []OrderKey) []ColumnID {
+	ids := make([]ColumnID, len(keys))
+	for i, k := range keys {
+		ids[i] = k.ID
+	}
+	return ids
+}
+
 // UniqueKeys returns keys without those that repeat the column of an earlier key.
 func UniqueKeys(keys []OrderKey) []OrderKey {
 	var out []OrderKey

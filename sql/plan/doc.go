@@ -26,6 +26,7 @@
 //	column_set.go       sets of column IDs
 //	auto_parameter.go   parameters that replace literals, for the plan cache
 //	methods.go          the plan methods that the enable_* settings control
+//	rewrites.go         the names of the optional rewrites
 //	stats.go            the measurements of EXPLAIN ANALYZE
 //
 // The other files have the operations that more than one stage needs:
@@ -37,4 +38,5 @@
 //	scalar_properties.go                  volatility, leakproofness, size and cost of expressions
 //	node_properties.go                    keys, functional dependencies and nullability
 //	conditions.go, implication.go         conjuncts and equalities; proofs that conditions imply a predicate
+//	verify.go, dump.go                    the check of the invariants above; the structure of a plan as text
 package plan

@@ -44,6 +44,8 @@ type Plan struct {
 	ParameterSensitive bool
 	// Specialized is true for a custom plan that is correct only for the parameter values for which it was made.
 	Specialized bool
+	// Rewrites are those that were applied while the plan was built.
+	Rewrites Rewrites
 	// Epoch is the catalog's epoch at the time of planning, or 0 if the plan must not be cached.
 	Epoch uint64
 	// Settings names the session settings, such as the time zone, whose values were used during planning. A cached plan

@@ -254,8 +254,11 @@ type Subquery struct {
 	// Outer are the columns of outer queries that Query uses. If there are none, the subquery is uncorrelated and runs
 	// only once.
 	Outer []ColumnID
-	Name  string // for One, the name of the result column
-	T     *types.T
+	// Inlined is true for the body of a function. Like the call that it replaces, it runs again after a setting has
+	// changed, even if it is uncorrelated.
+	Inlined bool
+	Name    string // for One, the name of the result column
+	T       *types.T
 }
 
 // SubqueryKind is the way in which an expression uses the rows of a subquery.

@@ -269,3 +269,24 @@ func RowEqualities(e *Subquery) (left, right []Scalar) {
 	}
 	return left, right
 }
+
+// fixedFunctions are stable, but their results cannot change during a statement, whatever else it does.
+var fixedFunctions = []string{"now", "transaction_timestamp", "statement_timestamp", "current_database", ttlCutoff}
+
+// ReadsSettings reports whether the result of a function may change during a statement although it is not volatile.
+// That is so for nearly all stable functions, because a volatile function, a trigger or a SET between two fetches from
+// a cursor can change a setting.
+func ReadsSettings(f *types.Bound) bool {
+	return f.Volatility == 's' && !slices.Contains(fixedFunctions, f.Name)
+}
+
+// DependsOnSettings reports whether s, or a subquery in it, has a call for which ReadsSettings is true or a stable
+// cast.
+func DependsOnSettings(s Scalar) bool {
+	return AnyScalar(s, func(x Scalar) bool {
+		if call, ok := x.(*Call); ok {
+			return ReadsSettings(call.Function)
+		}
+		return ownVolatility(x) == 's'
+	})
+}

@@ -140,7 +140,7 @@ func init() {
 			minimum: "0", maximum: "1",
 		})
 	}
-	sorted = append(sorted, monitoringParameters()...)
+	sorted = slices.Concat(sorted, monitoringParameters(), debuggingParameters())
 	slices.SortFunc(sorted, func(a, b *Parameter) int {
 		return strings.Compare(strings.ToLower(a.Name), strings.ToLower(b.Name))
 	})

@@ -51,6 +51,7 @@ type Values struct {
 	// AdmissionControl is set unless the statements of the session bypass admission control.
 	AdmissionControl bool
 	Monitoring
+	Debugging
 }
 
 // methodSettings maps the enable_* parameters to the planner methods that they control.
@@ -167,6 +168,7 @@ func installHooks() {
 		})
 	}
 	apply("max_parallel_workers_per_gather", func(v *Values, value string) { v.Distribute = value != "0" })
+	apply("debug_print_plan", func(v *Values, value string) { v.PrintPlan = value == "on" })
 	apply("force_parallel_mode", func(v *Values, value string) { v.ForceParallel = value != "off" })
 	apply("session_replication_role", func(v *Values, value string) { v.Replica = value == "replica" })
 	apply("application_name", func(v *Values, value string) { v.ApplicationName = value })

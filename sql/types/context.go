@@ -21,6 +21,9 @@ type Context struct {
 	ExpiryTime int64
 	// Now implements clock_timestamp(). If it is nil, the system clock is used.
 	Now func() int64
+	// SettingsVersion changes whenever a setting or the current user does. The results of stable functions are valid
+	// only while it stays the same.
+	SettingsVersion uint64
 	// Location is the TimeZone setting. Nil means UTC.
 	Location *time.Location
 	// DateStyle and DateOrder are the two halves of the setting DateStyle.

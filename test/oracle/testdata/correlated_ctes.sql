@@ -18,7 +18,7 @@ SELECT id, has_big_sale(id) FROM shop ORDER BY id;
 
 -- A subquery can read the work table of a recursive query through a CTE.
 WITH RECURSIVE r(n) AS (SELECT 1 UNION ALL
-  (WITH last AS (SELECT n FROM r) SELECT m FROM (SELECT (SELECT max(n) FROM last) + 1 m) x WHERE m < 5))
+  (WITH last AS (SELECT n FROM r) SELECT m FROM (SELECT (SELECT max(n) FROM last) + 1 m OFFSET 0) x WHERE m < 5))
 SELECT * FROM r LIMIT 10;
 WITH RECURSIVE r(n) AS (SELECT 1 UNION ALL
   (WITH last AS MATERIALIZED (SELECT n FROM r) SELECT (SELECT max(n) FROM last) + 1 FROM last WHERE n < 4))

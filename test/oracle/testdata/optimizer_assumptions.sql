@@ -1,0 +1,44 @@
+-- A cast of a value that is not NULL can be NULL.
+CREATE TABLE event (at timestamp NOT NULL);
+CREATE TABLE slot (start time NOT NULL);
+INSERT INTO event VALUES ('infinity'), ('2020-01-01 10:00');
+INSERT INTO slot VALUES ('09:00');
+SELECT * FROM event WHERE at::time NOT IN (SELECT start FROM slot);
+SELECT * FROM slot WHERE start NOT IN (SELECT at::time FROM event);
+
+-- An aggregate need not be NULL for no rows.
+CREATE TABLE t (id int PRIMARY KEY, x int, y int);
+CREATE INDEX ON t (y);
+INSERT INTO t VALUES (1, 1, 3), (2, 2, 2), (3, 3, 1), (4, 4, 0);
+CREATE AGGREGATE total(int) (SFUNC = int4pl, STYPE = int, INITCOND = 0);
+SELECT id, (SELECT total(u.id) FROM t u WHERE u.x = t.y) FROM t ORDER BY id;
+
+-- Columns that a join equates are not yet equal below it.
+SET enable_sort = off;
+SELECT s.x FROM (SELECT x, y FROM t ORDER BY x LIMIT 2) s JOIN t ON s.x = t.id AND s.y = t.id;
+SELECT s.x FROM (SELECT x, y FROM t ORDER BY x DESC LIMIT 2) s JOIN t ON s.x = t.id AND s.y = t.id;
+RESET enable_sort;
+
+-- An aggregate belongs to the query whose columns it mentions, even if constant folding drops them.
+SELECT id, (SELECT sum(CASE WHEN true THEN t.x ELSE u.x END) FROM t u) FROM t ORDER BY id;
+SELECT y, total(coalesce(1, x)) FROM t GROUP BY y ORDER BY y;
+
+-- A cast drops the modifier of its operand.
+CREATE TABLE price (amount numeric(6, 2));
+INSERT INTO price VALUES (1);
+WITH RECURSIVE r(n) AS (SELECT amount::numeric FROM price UNION ALL SELECT n + 1 FROM r WHERE n < 2) SELECT * FROM r;
+
+-- The recursive term can read its work table several times through a CTE.
+WITH RECURSIVE r(n) AS (SELECT 1 UNION (WITH p AS NOT MATERIALIZED (SELECT * FROM r)
+  SELECT a.n + b.n FROM p a, p b WHERE a.n < 8)) SELECT * FROM r;
+
+-- Views keep the meaning of their queries.
+CREATE TABLE parted (a int) PARTITION BY LIST (a);
+CREATE VIEW v1 AS SELECT id FROM t WHERE (x, y) < (SELECT x, y FROM t WHERE id = 3);
+CREATE VIEW v2 AS SELECT id FROM t WHERE ARRAY[x] IN ('{1}', '{2}');
+CREATE VIEW v3 AS SELECT x % 2 AS odd, rank() OVER (ORDER BY x % 2) FROM t GROUP BY ROLLUP (x % 2);
+CREATE VIEW v4 AS SELECT DISTINCT (SELECT max(a) FROM parted) AS a ORDER BY a;
+SELECT * FROM v1 ORDER BY 1;
+SELECT * FROM v2 ORDER BY 1;
+SELECT * FROM v3 ORDER BY 1;
+SELECT * FROM v4;
