@@ -20,7 +20,7 @@ RACE_LONG := $(RACE_LONG)|TestMergeOfAnAbsentStore|TestSlowSnapshotIsSentOnce|Te
 RACE_LONG := $(RACE_LONG)|TestQuiescedRangesKeep|TestPowerFailureWhileRanges|TestThreeStoresReplicateSplitAndSpread
 STATICCHECK := honnef.co/go/tools/cmd/staticcheck@v0.8.2
 
-.PHONY: random-protocol random-transactions random-queries random-concurrency random-functions each-function
+.PHONY: random-protocol random-transactions random-queries random-types random-concurrency random-functions each-function
 .PHONY: bench-shapes bench-indexes random-indexes bench-views random-views conformance
 .PHONY: console-test monitoring-test metrics-reference
 .PHONY: queues bench-catalog bench-routines generate background-checks long-test broken-rules damage-test statement-limits
@@ -202,7 +202,8 @@ coverage-cluster:
 	@$(ADD_COVERAGE) TESTS='-skip TestLibraryGuide $(filter-out ./test/sim/,$(sort $(dir $(wildcard ./test/*/*_test.go))))'
 
 coverage-generators:
-	@$(ADD_COVERAGE) TESTS='./test/oracle -run TestRandomQueries -queries-for $(or $(DURATION),2m)'
+	@$(ADD_COVERAGE) TESTS='./test/queries -duration $(or $(DURATION),2m)'
+	@$(ADD_COVERAGE) TESTS='./test/oracle -run TestRandomTypes -queries-for $(or $(DURATION),2m)'
 	@$(ADD_COVERAGE) TESTS='./test/transactions ./test/protocol -duration $(or $(DURATION),2m)'
 	@$(ADD_COVERAGE) TESTS='./test/cluster -run TestRandomConcurrency -concurrency $(or $(DURATION),2m)'
 
@@ -234,8 +235,12 @@ random-protocol: deps build ## compare random protocol messages with PostgreSQL 
 random-transactions: deps build ## compare random transactions with PostgreSQL (DURATION=20m, SEED=...)
 	CAIRN_BINARY=$(CURDIR)/bin/cairn $(GO) test -count=1 -timeout 0 -v ./test/transactions -seed $(or $(SEED),0) -duration $(or $(DURATION),20m)
 
-random-queries: deps build ## compare random queries with PostgreSQL (DURATION=20m, SEED=...)
-	CAIRN_BINARY=$(CURDIR)/bin/cairn $(GO) test -count=1 -timeout 0 -run TestRandomQueries -v ./test/oracle \
+random-queries: deps build ## compare random statements with PostgreSQL, in every way of execution (DURATION=20m, SEED=...)
+	CAIRN_BINARY=$(CURDIR)/bin/cairn $(GO) test -count=1 -timeout 0 -v ./test/queries \
+	  -duration $(or $(DURATION),20m) -seed $(or $(SEED),$$(date +%s))
+
+random-types: deps build ## send each type through each operator, and compare with PostgreSQL (DURATION=20m, SEED=...)
+	CAIRN_BINARY=$(CURDIR)/bin/cairn $(GO) test -count=1 -timeout 0 -run TestRandomTypes -v ./test/oracle \
 	  -queries-for $(or $(DURATION),20m) -seed $(or $(SEED),$$(date +%s))
 
 random-concurrency: build ## run DML and DDL concurrently on three nodes (DURATION=20m, SEED=...)

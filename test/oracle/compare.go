@@ -10,8 +10,8 @@ import (
 	"github.com/jackc/pgx/v5/pgconn"
 )
 
-// firstUserOID is the first OID of extension and user-defined types. The two servers assign these OIDs differently.
-const firstUserOID = 9000
+// FirstUserOID is the first OID of extension and user-defined types. The two servers assign these OIDs differently.
+const FirstUserOID = 9000
 
 // Outcome is the result or error of a statement as a client sees it.
 type Outcome struct {
@@ -32,7 +32,7 @@ func Execute(ctx context.Context, conn *pgconn.PgConn, sql string) (Outcome, err
 		o = Outcome{}
 		for _, f := range reader.FieldDescriptions() {
 			o.Columns = append(o.Columns,
-				fmt.Sprintf("%s:%d:%d", f.Name, min(f.DataTypeOID, firstUserOID), f.TypeModifier))
+				fmt.Sprintf("%s:%d:%d", f.Name, min(f.DataTypeOID, FirstUserOID), f.TypeModifier))
 		}
 		for reader.NextRow() {
 			row := make([]string, len(reader.Values()))

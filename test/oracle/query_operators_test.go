@@ -2,12 +2,15 @@ package oracle_test
 
 import (
 	"fmt"
+	"math/rand/v2"
 	"slices"
 	"strings"
+
+	"github.com/cairndb/cairn/test/oracle"
 )
 
-// This file is the part of the query generator that sends each type through each operator. Its queries read two
-// tables, lhs and rhs, with these columns:
+// This file generates queries that send each type through each operator, with tables of all sizes. test/queries covers
+// the combinations of operators. The queries here read two tables, lhs and rhs, with these columns:
 //
 //	id  the primary key, 1 to the number of rows
 //	k   a value of the type under test, with repetitions and NULLs
@@ -18,6 +21,16 @@ import (
 //
 // Equal values may look different (1.0 and 1.00), and SQL leaves open which of them represents a group. Queries that
 // merge equal values therefore return counts and ids, and not k.
+
+type generator struct {
+	*rand.Rand
+	// key and payload are the types of the columns k and p. largeJoin is set if a join on k alone could have too many
+	// rows.
+	key, payload oracle.SampleType
+	largeJoin    bool
+}
+
+func (g *generator) pick(list ...string) string { return list[g.IntN(len(list))] }
 
 // generatedQuery is a statement whose outcome SQL determines, apart from the order of its rows unless ordered is set.
 type generatedQuery struct {
@@ -30,8 +43,8 @@ var rowCounts = []int{0, 1, 4, 5, 8, 9, 63, 64, 65, 110, 255, 256, 257, 1023, 10
 
 // typedTables draws new tables lhs and rhs. The statements in cairnOnly divide each into three ranges; they run
 // between definitions and rows.
-func (g *generator) typedTables(key sampleType) (definitions, cairnOnly, rows []string) {
-	all := slices.Concat(orderedTypes, unorderedTypes)
+func (g *generator) typedTables(key oracle.SampleType) (definitions, cairnOnly, rows []string) {
+	all := slices.Concat(oracle.OrderedTypes, oracle.UnorderedTypes)
 	g.key, g.payload = key, all[g.IntN(len(all))]
 	definitions = []string{"DROP TABLE IF EXISTS lhs, rhs"}
 	counts := [2]int{rowCounts[g.IntN(len(rowCounts))], rowCounts[g.IntN(len(rowCounts))]}
@@ -42,7 +55,7 @@ func (g *generator) typedTables(key sampleType) (definitions, cairnOnly, rows []
 	for i, table := range []string{"lhs", "rhs"} {
 		count := counts[i]
 		definitions = append(definitions, fmt.Sprintf(
-			"CREATE TABLE %s (id int PRIMARY KEY, k %s, p %s, n int, d int, s text)", table, key.name, g.payload.name))
+			"CREATE TABLE %s (id int PRIMARY KEY, k %s, p %s, n int, d int, s text)", table, key.Name, g.payload.Name))
 		for range g.IntN(3) {
 			definitions = append(definitions, "CREATE INDEX ON "+table+g.pick(
 				" (k)", " (k DESC, id)", " (n, k)", " (k) INCLUDE (p)", " (n)", " ((100 / d)) WHERE d <> 0"))
@@ -50,11 +63,16 @@ func (g *generator) typedTables(key sampleType) (definitions, cairnOnly, rows []
 		cairnOnly = append(cairnOnly,
 			fmt.Sprintf("ALTER TABLE %s SPLIT AT VALUES (%d), (%d)", table, count/3+1, count*2/3+2))
 		distinct, failing := max(30, count/(1+g.IntN(20))), 1+g.IntN(count+1)
-		rows = append(rows, fmt.Sprintf(`INSERT INTO %s SELECT id, k, %s, nullif(id * 7 %% %d, 3), id - %d,
+		// A node with little memory has no room for a whole batch of these rows beside the write buffer.
+		const rowsPerInsert = 500
+		repetition := 5 + max(counts[0], counts[1])/(1+g.IntN(4))
+		for first := 1; first <= count; first += rowsPerInsert {
+			rows = append(rows, fmt.Sprintf(`INSERT INTO %s SELECT id, k, %s, nullif(id * 7 %% %d, 3), id - %d,
   CASE WHEN id = %[4]d THEN 'none' ELSE lpad(id::text, 300, '0') END
-FROM (SELECT id, %s AS k, id %% 40 AS i FROM (SELECT id, id * 11 %% %d AS i FROM generate_series(1, %d) id) a) b`,
-			table, g.payload.valueOf(), 5+max(counts[0], counts[1])/(1+g.IntN(4)), failing, key.valueOf(),
-			distinct, count))
+FROM (SELECT id, %s AS k, id %% 40 AS i FROM (SELECT id, id * 11 %% %d AS i FROM generate_series(%d, %d) id) a) b`,
+				table, g.payload.ValueOf(), repetition, failing, key.ValueOf(), distinct, first,
+				min(first+rowsPerInsert-1, count)))
+		}
 	}
 	return definitions, cairnOnly, rows
 }
@@ -78,7 +96,7 @@ func ordered(format string, arguments ...any) generatedQuery {
 
 func (g *generator) side() string { return g.pick("lhs", "rhs") }
 
-func (g *generator) keyValue() string { return g.pick(g.key.edgeValues()...) }
+func (g *generator) keyValue() string { return g.pick(g.key.EdgeValues()...) }
 
 func (g *generator) someRows() int { return rowCounts[g.IntN(len(rowCounts))] }
 
@@ -183,7 +201,7 @@ func (g *generator) containerQuery() generatedQuery {
 	table := g.side()
 	switch g.IntN(4) {
 	case 0:
-		if g.key.name == "tags" { // Cairn has no arrays of domains over arrays, see docs/reference/differences.md.
+		if g.key.Name == "tags" { // Cairn has no arrays of domains over arrays, see docs/reference/differences.md.
 			break
 		}
 		return unordered("SELECT unnest(ARRAY(SELECT k FROM %s WHERE id = %d))::text", table, 1+g.IntN(30))
@@ -258,8 +276,8 @@ func (g *generator) countedQuery() generatedQuery {
 }
 
 // samplesQuery hashes, sorts or compares the sample values of a type. It needs no table.
-func (g *generator) samplesQuery(t sampleType) generatedQuery {
-	return unordered("WITH v AS MATERIALIZED (SELECT i, %s AS k FROM generate_series(0, 24) i) %s", t.valueOf(), g.pick(
+func (g *generator) samplesQuery(t oracle.SampleType) generatedQuery {
+	return unordered("WITH v AS MATERIALIZED (SELECT i, %s AS k FROM generate_series(0, 24) i) %s", t.ValueOf(), g.pick(
 		"SELECT a.i, b.i FROM v a JOIN v b ON a.k = b.k",
 		"SELECT a.i, b.i FROM v a LEFT JOIN v b ON a.k = b.k AND a.i <> b.i",
 		"SELECT min(i), count(*) FROM v GROUP BY k",
@@ -286,9 +304,9 @@ func (g *generator) arithmeticQuery() generatedQuery { return g.onEdges(g.pick(a
 // onEdges evaluates an expression of arithmetic for some edge values.
 func (g *generator) onEdges(expression string) generatedQuery {
 	sql := "SELECT " + expression
-	for _, t := range orderedTypes {
-		for operand := "{" + t.name + "}"; strings.Contains(sql, operand); {
-			sql = strings.Replace(sql, operand, g.pick(t.edgeValues()...), 1)
+	for _, t := range oracle.OrderedTypes {
+		for operand := "{" + t.Name + "}"; strings.Contains(sql, operand); {
+			sql = strings.Replace(sql, operand, g.pick(t.EdgeValues()...), 1)
 		}
 	}
 	return generatedQuery{sql: sql + " AS result"}

@@ -18,10 +18,10 @@ import (
 var (
 	randomSeed  = flag.Uint64("seed", 1, "of the random tests")
 	queriesTime = flag.Duration("queries-for", 0,
-		"for how long TestRandomQueries runs; by default it runs a few rounds")
+		"for how long TestRandomTypes runs; by default it runs a few rounds")
 )
 
-// queryEnvironments are the kinds of Cairn cluster on which TestRandomQueries runs, each for an equal share of time.
+// queryEnvironments are the kinds of Cairn cluster on which TestRandomTypes runs, each for an equal share of time.
 var queryEnvironments = []struct {
 	name string
 	// cache is the CACHE of the sequence that counts calls. A sequence skips up to 32 values when its range's lease
@@ -58,15 +58,14 @@ var forcedMethods = []string{
 
 const (
 	briefRounds = 1
-	// Each round runs this many queries of each of the generator's two parts.
+	// Each round runs this many queries.
 	queriesPerRound = 50
 	maxFindings     = 20
 )
 
-// TestRandomQueries compares random queries with PostgreSQL. Each round draws new tables, with or without
-// statistics, and runs queries with nested joins and subqueries (query_generator_test.go) and queries that send one
-// type through each operator (query_operators_test.go). A finding is reported with a script that reproduces it.
-func TestRandomQueries(t *testing.T) {
+// TestRandomTypes compares random queries that send one type through each operator with PostgreSQL. Each round draws
+// new tables, with or without statistics. A finding is reported with a script that reproduces it.
+func TestRandomTypes(t *testing.T) {
 	t.Logf("seed %d", *randomSeed)
 	for n, environment := range queryEnvironments {
 		t.Run(environment.name, func(t *testing.T) {
@@ -80,11 +79,11 @@ func TestRandomQueries(t *testing.T) {
 				r.servers[onCairn] += "&force_parallel_mode=on"
 				defer checkDistributed(t, node)
 			}
-			r.prepare(fmt.Sprint(sampleDefinitions, "; CREATE SEQUENCE calls CACHE ", environment.cache))
+			r.prepare(fmt.Sprint(oracle.SampleDefinitions, "; CREATE SEQUENCE calls CACHE ", environment.cache))
 			end := time.Now().Add(*queriesTime / time.Duration(len(queryEnvironments)))
-			types := r.Perm(len(orderedTypes))
+			types := r.Perm(len(oracle.OrderedTypes))
 			for round := 0; (round < briefRounds || time.Now().Before(end)) && r.findings < maxFindings; round++ {
-				r.round(orderedTypes[types[round%len(types)]])
+				r.round(oracle.OrderedTypes[types[round%len(types)]])
 				if time.Now().Before(end) {
 					r.sweep()
 				}
@@ -179,18 +178,12 @@ func (r *queryRunner) report(sql, difference string) {
 		*randomSeed, strings.Join(r.script, ";\n"), sql, maxShown, difference)
 }
 
-func (r *queryRunner) round(key sampleType) {
+func (r *queryRunner) round(key oracle.SampleType) {
 	common := len(r.script)
-	if r.prepare(r.tables()...) && r.analyze("r, s, u") {
-		for range queriesPerRound {
-			r.compare(generatedQuery{sql: r.query()}, trimNumerics)
-		}
-	}
-	r.script = r.script[:common]
 	definitions, splits, rows := r.typedTables(key)
 	if r.prepare(definitions...) && r.prepareCairn(splits...) && r.prepare(rows...) && r.analyze("lhs, rhs") {
 		for range queriesPerRound {
-			r.compare(r.typedQuery(), func(oracle.Outcome) {})
+			r.compare(r.typedQuery())
 		}
 	}
 	r.script = r.script[:common]
@@ -199,11 +192,11 @@ func (r *queryRunner) round(key sampleType) {
 // sweep runs one cheap query for every type and every arithmetic expression. A round has only one key type, so rounds
 // alone would take many minutes to reach a fault of a single type or function.
 func (r *queryRunner) sweep() {
-	for _, t := range orderedTypes {
-		r.compare(r.samplesQuery(t), func(oracle.Outcome) {})
+	for _, t := range oracle.OrderedTypes {
+		r.compare(r.samplesQuery(t))
 	}
 	for _, expression := range arithmetic {
-		r.compare(r.onEdges(expression), func(oracle.Outcome) {})
+		r.compare(r.onEdges(expression))
 	}
 }
 
@@ -215,14 +208,13 @@ func (r *queryRunner) analyze(tables string) bool {
 
 // compare runs a query on both servers, on Cairn with some planner methods turned off. The servers must return the
 // same rows or the same SQLSTATE, and must have called nextval equally often.
-func (r *queryRunner) compare(q generatedQuery, normalize func(oracle.Outcome)) {
+func (r *queryRunner) compare(q generatedQuery) {
 	const reset = "SELECT setval('calls', 1); "
 	statements := [2]string{reset + q.sql, withoutMethods(r.pick(forcedMethods...)) + reset + q.sql}
 	var out, calls [2]oracle.Outcome
 	for server, sql := range statements {
 		out[server] = r.execute(server, sql)
 		calls[server] = r.execute(server, "SELECT currval('calls')")
-		normalize(out[server])
 	}
 	if r.queries++; out[onPostgres].SQLState != "" {
 		r.rejected++
@@ -239,20 +231,5 @@ func (r *queryRunner) compare(q generatedQuery, normalize func(oracle.Outcome)) 
 		r.report(statements[onCairn], d)
 	} else if d := oracle.Difference(calls[onPostgres], calls[onCairn], true); d != "" {
 		r.report(statements[onCairn], fmt.Sprint("calls of nextval: ", d))
-	}
-}
-
-// trimNumerics removes trailing zeros, because either of the equal values 2 and 2.0 may represent a group. It also
-// removes the modifiers of column types, which in PostgreSQL depend on how far its planner simplifies a CASE.
-func trimNumerics(o oracle.Outcome) {
-	for i, column := range o.Columns {
-		o.Columns[i] = column[:strings.LastIndexByte(column, ':')]
-	}
-	for _, row := range o.Rows {
-		for i, v := range row {
-			if strings.Contains(v, ".") {
-				row[i] = strings.TrimSuffix(strings.TrimRight(v, "0"), ".")
-			}
-		}
 	}
 }
