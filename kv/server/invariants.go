@@ -74,6 +74,9 @@ func (x *execution) assertServed() {
 // assertRead checks a batch without writes that has been evaluated, and remembers its reads.
 func (x *execution) assertRead() {
 	x.assertServed()
+	if x.request.SkipsWriters {
+		return // A SKIP LOCKED read passes over the keys that are being written, at whatever timestamp.
+	}
 	for i, r := range x.checkedRequests() {
 		read := isRead(r.Kind) || r.Kind == kvpb.Refresh || r.Kind == kvpb.RefreshRange
 		if read && x.answers[i].Resume == nil && !readsNotifications(spanOf(&r)) {
