@@ -653,6 +653,9 @@ func (d *deparser) array(x *plan.ArrayOf) {
 	d.text("ARRAY[")
 	d.list(x.Elements, true)
 	d.text("]")
+	if x.T.IsVector() {
+		d.text("::" + d.typeName(x.T))
+	}
 }
 
 func castElements(list []plan.Scalar) ([]plan.Scalar, bool) {

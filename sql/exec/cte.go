@@ -44,6 +44,15 @@ func (b *builder) newCTE(t *materializedCTE, s schema) *materializedCTE {
 	return t
 }
 
+// refresh calls discard if the rows are no longer valid.
+func (t *materializedCTE) refresh() error {
+	if !t.uses.changed(t.rt) && t.valid.holds(t.rt) {
+		return nil
+	}
+	t.valid.renew(t.rt)
+	return t.discard()
+}
+
 // discard drops the rows, so that the next reader runs the query again.
 func (t *materializedCTE) discard() (err error) {
 	if t.opened && !t.done {
@@ -145,11 +154,8 @@ func (b *builder) with(n *plan.With) (Operator, schema, error) {
 
 func (w *with) Open(ctx context.Context) error {
 	for _, t := range w.tables {
-		if t.uses.changed(t.rt) || !t.valid.holds(t.rt) {
-			t.valid.renew(t.rt)
-			if err := t.discard(); err != nil {
-				return err
-			}
+		if err := t.refresh(); err != nil {
+			return err
 		}
 	}
 	if len(w.tables) > 0 && w.tables[0].dispatch >= 0 {
@@ -265,9 +271,28 @@ func (c *cteScan) Next(ctx context.Context) (*vector.Batch, error) {
 
 func (c *cteScan) Close() error { return nil }
 
-// materialized keeps the rows of an uncorrelated subquery, so that its volatile functions are not called again for
-// each outer row.
-func (b *builder) materialized(query Operator, s schema) *cteScan {
-	t := b.newCTE(&materializedCTE{query: query, columns: firstNumbers(len(s)), dispatch: -1}, s)
-	return &cteScan{table: t, out: &vector.Batch{Columns: newVectors(s.types())}}
+// materialized keeps the rows of a query with volatile functions until one of its dependencies changes, so that they
+// are not called again whenever the query is reopened.
+func (b *builder) materialized(query Operator, s schema, uses dependencies) Operator {
+	t := &materializedCTE{query: query, uses: uses, columns: firstNumbers(len(s)), dispatch: -1}
+	t.valid.fixed = true
+	scan := &cteScan{table: b.newCTE(t, s), out: &vector.Batch{Columns: newVectors(s.types())}}
+	return &with{Operator: scan, tables: []*materializedCTE{t}}
+}
+
+// keptFunctionScan builds a FunctionScan. As in PostgreSQL, it calls its functions again only if their arguments may
+// have changed, which matters if they are volatile.
+func (b *builder) keptFunctionScan(n *plan.FunctionScan) (op Operator, s schema, err error) {
+	calls := b.effects.calls
+	uses, err := b.inner(func() (err error) {
+		op, s, err = b.functionScan(n)
+		return err
+	})
+	for _, id := range uses.columns {
+		b.noteOuter(id)
+	}
+	if err == nil && b.effects.calls > calls {
+		op = b.materialized(op, s, uses)
+	}
+	return op, s, err
 }

@@ -40,8 +40,6 @@ type subquery struct {
 	uses dependencies
 	// valid expires when a setting changes, if the query reads settings and PostgreSQL would run it for each row.
 	valid validity
-	// materialized keeps the rows of a volatile query that is not correlated, for ANY and ALL.
-	materialized *materializedCTE
 
 	left         []scalar // left operands, for Any and All
 	placeholders []plan.ColumnID
@@ -118,8 +116,7 @@ func (b *builder) subquery(e *plan.Subquery, s schema) (scalar, error) {
 	}
 	q.valid.fixed = b.effects.stable == stable || len(q.outer) == 0 && !b.inlined
 	if e.Comparison != nil && queryIsVolatile && !q.correlated {
-		scan := b.materialized(q.query, inner)
-		q.query, q.materialized = scan, scan.table
+		q.query = b.materialized(q.query, inner, uses)
 	}
 	b.rt.atEnd = append(b.rt.atEnd, q.memory.release)
 	if q.left, err = b.scalars(e.Left, s); err != nil {
@@ -171,9 +168,10 @@ func (q *subquery) setUpHash(e *plan.Subquery, inner schema) {
 
 func (q *subquery) eval(b *vector.Batch, r rows) (*vector.Vector, error) {
 	if q.uses.changed(q.rt) || !q.valid.holds(q.rt) {
-		if err := q.forget(); err != nil {
-			return nil, err
-		}
+		q.ready, q.failure = false, nil
+		q.valid.renew(q.rt)
+		clear(q.cache)
+		q.memory.release()
 	}
 	q.out.Prepare(q.t, r.end())
 	if r.n == 0 {
@@ -208,18 +206,6 @@ func (q *subquery) eval(b *vector.Batch, r rows) (*vector.Vector, error) {
 		q.out.Set(i, d)
 	}
 	return &q.out, nil
-}
-
-// forget discards all kept results.
-func (q *subquery) forget() error {
-	q.ready, q.failure = false, nil
-	q.valid.renew(q.rt)
-	clear(q.cache)
-	q.memory.release()
-	if q.materialized != nil {
-		return q.materialized.discard()
-	}
-	return nil
 }
 
 // forRow returns the subquery's value for a row, from the cache if it is there.

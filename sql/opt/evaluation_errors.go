@@ -12,7 +12,7 @@ import (
 // this file tell the rewrites which expressions must therefore stay behind their conditions.
 
 // mayFail reports whether evaluating s can raise an error for some row. It ignores overflow in addition, subtraction
-// and multiplication.
+// and multiplication, but see queryMayFail.
 func mayFail(s plan.Scalar) bool {
 	return plan.AnyScalar(s, func(x plan.Scalar) bool {
 		switch e := x.(type) {
@@ -54,8 +54,49 @@ func isZero(k *plan.Constant) bool {
 	return true
 }
 
-// queryMayFail reports whether mayFail is true for any expression in a tree.
-func queryMayFail(n plan.Node) bool { return plan.AnyNodeScalar(n, mayFail) }
+// queryMayFail reports whether a tree can raise an error for some row, so that it must not be computed for more rows
+// than the query asks for. Unlike mayFail, it counts integer overflow in a projection: PostgreSQL too evaluates
+// conditions for arbitrary rows, but projections only for those that pass them.
+func queryMayFail(n plan.Node) bool {
+	fails := false
+	switch x := n.(type) {
+	case *plan.Project:
+		fails = slices.ContainsFunc(x.Items, func(i plan.Item) bool { return plan.AnyScalar(i.Value, mayOverflow) })
+	case *plan.Aggregate:
+		fails = slices.ContainsFunc(x.Aggregates, aggregateMayFail)
+	case *plan.Window:
+		fails = slices.ContainsFunc(x.Functions, func(f plan.WindowItem) bool { return !isTotal(f.Function) })
+	case *plan.FunctionScan:
+		fails = slices.ContainsFunc(x.Sets, setMayFail)
+	case *plan.ProjectSet:
+		fails = slices.ContainsFunc(x.Sets, setMayFail)
+	}
+	plan.VisitNodeScalars(n, func(s plan.Scalar) { fails = fails || mayFail(s) })
+	return fails || slices.ContainsFunc(n.Inputs(), queryMayFail)
+}
+
+func mayOverflow(s plan.Scalar) bool {
+	c, ok := s.(*plan.Call)
+	return ok && plan.IsInteger(c.Type()) && slices.Contains([]string{"+", "-", "*", "abs"}, c.Function.Name)
+}
+
+func aggregateMayFail(a plan.AggregateItem) bool { return !isTotal(a.Function) }
+
+func setMayFail(s plan.SetItem) bool { return s.Function != nil && !isTotal(s.Function) }
+
+// isTotal reports whether an aggregate, window or set-returning function is known to accept all inputs.
+func isTotal(f *types.Bound) bool {
+	switch f.Name {
+	case "count", "sum", "avg", "min", "max", "bool_and", "bool_or", "every", "string_agg", "json_agg", "jsonb_agg",
+		"row_number", "rank", "dense_rank", "lag", "lead", "first_value", "last_value", "unnest":
+		return true
+	case "array_agg": // Arrays must not be NULL, and must have the same dimensions.
+		return f.Args[0].Elem == nil
+	case "generate_series": // The step must not be zero.
+		return len(f.Args) == 2
+	}
+	return false
+}
 
 // guardedKey wraps a join key that may raise an error in a CASE, so that it is computed only for rows that satisfy
 // those join conditions which use only the key's own input. The parameter side holds that input's columns. For other

@@ -463,7 +463,9 @@ func (o *optimizer) joinAggregate(
 	if !ok || len(on) == 0 || queryMayFail(agg.Input) || slices.ContainsFunc(agg.Aggregates, needsOwnGroup) {
 		return nil, nil, false
 	}
-	if grouped, on, ok := o.groupByCorrelation(inner, on); ok {
+	// Grouping first would also compute the groups that match no outer row.
+	if grouped, on, ok := o.groupByCorrelation(inner, on); ok &&
+		!slices.ContainsFunc(agg.Aggregates, aggregateMayFail) {
 		join := &plan.Join{Kind: plan.Left, Method: plan.NestedLoop, Left: input, On: on}
 		join.Right = &plan.Aggregate{Input: grouped.Input, GroupBy: grouped.GroupBy, Aggregates: agg.Aggregates}
 		return zeroCounts(value, agg.Aggregates), join, true
@@ -532,8 +534,7 @@ func zeroCounts(value plan.Scalar, aggregates []plan.AggregateItem) plan.Scalar 
 // is true if mine is the right operand. For any other condition, mine is nil.
 func (o *optimizer) correlation(c plan.Scalar, own plan.ColumnSet) (mine, outer plan.Scalar, swapped bool) {
 	call, ok := c.(*plan.Call)
-	if !ok || call.Function.Name != "=" || len(call.Arguments) != 2 || !call.Function.IsOperator() ||
-		plan.HasSubquery(c) {
+	if !ok || !plan.IsEquivalence(call.Function) || plan.HasSubquery(c) {
 		return nil, nil, false
 	}
 	mine, outer = call.Arguments[0], call.Arguments[1]

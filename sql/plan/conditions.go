@@ -46,11 +46,19 @@ type Equality struct {
 	Right *Variable // nil if the right operand is constant
 }
 
+// IsEquivalence reports whether f is an operator = that agrees with grouping and with unique indexes: the values that
+// equal a given one are equal to each other. That is not so for boxes, which are compared by area. Nor is it for
+// timestamp = timestamptz, because two local times can stand for one instant when daylight saving time begins.
+func IsEquivalence(f *types.Bound) bool {
+	return f.Name == "=" && f.IsOperator() && (f.Hashable || f.Mergeable) &&
+		(f.Args[0].OID == types.TimestampTZOID) == (f.Args[1].OID == types.TimestampTZOID)
+}
+
 // ParseEquality recognizes a condition that equates a column with a column of the same type or with a constant
 // expression, which it puts on the right. It returns nil for any other condition.
 func ParseEquality(c Scalar) *Equality {
 	call, ok := c.(*Call)
-	if !ok || call.Function.Name != "=" || len(call.Arguments) != 2 || !call.Function.IsOperator() {
+	if !ok || !IsEquivalence(call.Function) {
 		return nil
 	}
 	l, _ := StripTextCast(call.Arguments[0]).(*Variable)

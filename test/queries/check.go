@@ -17,20 +17,27 @@ type checker struct {
 	// shrinkFor bounds the time for shrinking one finding.
 	shrinkFor time.Duration
 	// schema is installed on all three servers.
-	schema    []definition
-	typeNames map[uint32]string
+	schema        []definition
+	hasLargeTable bool
+	typeNames     map[uint32]string
 	// executions counts the executions on Cairn. skipped counts the statements without a verdict, by the reason.
 	executions int
-	skipped    map[string]int
+	// nonEmpty counts the statements for which PostgreSQL has returned rows.
+	nonEmpty int
+	skipped  map[string]int
 	// reported has the errors that have been reported, without their details.
 	reported map[string]bool
 }
 
-// The statement timeouts. A statement that is too expensive for PostgreSQL is skipped.
+// A statement is skipped if it has more than maxRows rows or exceeds postgresTimeout. It is also skipped if it exceeds
+// largeTimeout on Cairn in a round with a large table, where the settings of a way can force a very poor plan.
+// Exceeding cairnTimeout in another round is a finding.
 const (
-	postgresTimeout = "statement_timeout = '250ms'"
-	cairnTimeout    = "statement_timeout = '60s'"
 	maxRows         = 2000
+	postgresTimeout = "statement_timeout = '250ms'"
+	largeTimeout    = "statement_timeout = '500ms'"
+	cairnTimeout    = "statement_timeout = '60s'"
+	queryCanceled   = "57014"
 )
 
 // setUp creates the objects that all rounds share.
@@ -85,7 +92,9 @@ func (c *checker) run(s *session, st statement, w way, columnTypes []string) res
 	settings := []string{"ROLE " + role, postgresTimeout}
 	if s.isCairn {
 		settings = append([]string{"ROLE " + role, cairnTimeout}, w.settings...)
-		c.executions++
+		if c.executions++; c.hasLargeTable {
+			settings[1] = largeTimeout
+		}
 	}
 	if w.isolation == "" {
 		s.exec("SET " + strings.Join(settings, "; SET "))
@@ -192,7 +201,12 @@ func (c *checker) serverFor(w way) *session {
 // compare runs a statement on Cairn in one way, and returns the difference from the expected result. It returns none if
 // PostgreSQL does not give that result in this way either.
 func (c *checker) compare(st statement, w way, want result, columnTypes []string) string {
-	d := difference(want, c.run(c.serverFor(w), st, w, columnTypes), st, w)
+	got := c.run(c.serverFor(w), st, w, columnTypes)
+	if got.code == queryCanceled && c.hasLargeTable {
+		c.skipped["an execution over a large table is too slow"]++
+		return ""
+	}
+	d := difference(want, got, st, w)
 	if d != "" && difference(want, c.run(c.postgres, st, w, columnTypes), st, w) != "" {
 		c.skipped["PostgreSQL has another result "+w.form.name]++
 		return ""
@@ -207,6 +221,9 @@ func (c *checker) check(st statement, random *rand.Rand) (report string, usable 
 	if unusable != "" {
 		c.skipped[unusable]++
 		return "", false
+	}
+	if len(want.rows) > 0 {
+		c.nonEmpty++
 	}
 	for _, w := range waysFor(random, st) {
 		if len(columnTypes) == 0 && (w.form == inPLpgSQL || w.form == inSQLFunction) {

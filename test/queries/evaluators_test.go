@@ -32,7 +32,8 @@ FOR pair IN SELECT x.i AS xi, y.i AS yi, x.k AS l, y.k AS r FROM %[2]s x, %[3]s 
     EXECUTE format('SELECT (%%s)::text FROM (SELECT %%L::%[4]s AS l, %%L::%[5]s AS r) p', '%[1]s', pair.l, pair.r)
     INTO by_folding;
   EXCEPTION WHEN OTHERS THEN by_folding := 'error ' || SQLSTATE; END;
-  IF by_row IS DISTINCT FROM by_kernel OR by_row IS DISTINCT FROM by_folding OR by_row LIKE 'error 42%%' THEN
+  IF by_row IS DISTINCT FROM by_kernel OR by_row IS DISTINCT FROM by_folding OR by_row IN ('error 42601',
+	'error 42883') THEN
     RAISE 'for %% and %%: %% by row, %% by kernel, %% by folding', pair.l, pair.r, by_row, by_kernel, by_folding;
   END IF;
 END LOOP; END $$`

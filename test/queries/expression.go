@@ -23,11 +23,12 @@ const (
 // generator writes the schema and the statements of one round.
 type generator struct {
 	*rand.Rand
-	sample    oracle.SampleType
-	tables    []*table
-	views     []relation
-	functions []function
-	names     int
+	sample        oracle.SampleType
+	tables        []*table
+	views         []relation
+	functions     []function
+	names         int
+	hasLargeTable bool
 	// budget is the number of relations that the current statement may still read, apart from those that it needs.
 	budget int
 }

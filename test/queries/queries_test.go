@@ -62,12 +62,13 @@ func TestQueries(t *testing.T) {
 			break
 		}
 	}
-	t.Logf("%d rounds: %d of %d statements were checked, in %d executions", rounds, checked, generated, c.executions)
+	t.Logf("%d rounds: %d of %d statements were checked in %d executions, and %d of them return rows", rounds, checked,
+		generated, c.executions, c.nonEmpty)
 	for _, reason := range slices.Sorted(maps.Keys(c.skipped)) {
 		t.Logf("%6d skipped: %s", c.skipped[reason], reason)
 	}
-	if checked < generated*3/4 {
-		t.Error("the generator writes too many statements that cannot be checked")
+	if checked < generated*3/4 || c.nonEmpty < checked/3 {
+		t.Error("the generator writes too many statements that cannot be checked or return no rows")
 	}
 	if len(missing) > 0 {
 		t.Errorf("these kinds of plan nodes and expressions were never generated: %v",
@@ -122,6 +123,7 @@ func (c *checker) round(t *testing.T, seed uint64, generated, checked *int) stri
 	g := &generator{Rand: rand.New(rand.NewPCG(seed, 0))}
 	g.sample = oracle.OrderedTypes[seed%uint64(len(oracle.OrderedTypes))]
 	c.schema = g.schema()
+	c.hasLargeTable = g.hasLargeTable
 	if err := c.learnValues(g.sample); err != nil {
 		t.Fatal(err)
 	}

@@ -187,7 +187,7 @@ func (g *generator) query(s scope, classes []class, depth int) marked {
 		body = g.values(s, classes, depth)
 	case n < 34:
 		body = g.grouped(s, classes, depth)
-	case n < 42 && slices.Equal(classes, []class{number}):
+	case n < 46 && slices.Equal(classes, []class{number}):
 		return markQuery(classes, with+g.idiom(s))
 	case n < 39:
 		rows, _ := g.rows(s, classes, depth)
@@ -210,6 +210,13 @@ var idioms = []string{
 	"SELECT @C AS c1 FROM @R WHERE @C > (SELECT min(@C) FROM @R)",
 	"SELECT c1 FROM (SELECT id, sum(@C) OVER (ORDER BY id) AS c1 FROM @R ORDER BY id LIMIT 3) q",
 	"SELECT x.b + y.n AS c1 FROM u x JOIN (SELECT id, count(*) AS n FROM u GROUP BY id) y ON y.id = x.a WHERE x.b = @N",
+	"SELECT x.b AS c1 FROM @R x JOIN @R y ON x.a = 1 AND y.b = @N OR x.a = @N AND y.b = 3",
+	"SELECT y.b + z.n AS c1 FROM @R x, (@R y JOIN LATERAL (SELECT x.a AS n OFFSET 0) z ON z.n = y.a)",
+	"SELECT id AS c1 FROM @R UNION ALL SELECT id FROM @R ORDER BY 1 LIMIT 4",
+	"SELECT b AS c1 FROM @R WHERE id = (SELECT max(@C) FROM @R)",
+	"SELECT b AS c1 FROM @R x JOIN (SELECT id, t FROM @R) y USING (id, t)",
+	"SELECT id AS c1 FROM (SELECT id, a FROM @R) x NATURAL FULL JOIN (SELECT id, b FROM @R) y WHERE id > @N",
+	"SELECT count(*) AS c1 FROM @R x LEFT JOIN @R y ON x.id = y.a WHERE y IS NULL OR (y).b = @N",
 	"SELECT x.b AS c1 FROM (SELECT a, b FROM @R ORDER BY a, b LIMIT 3) x JOIN @R y ON x.a = y.id AND x.b = y.id",
 }
 

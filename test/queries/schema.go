@@ -139,6 +139,7 @@ func (g *generator) table(t *table) []marked {
 	}
 	statements = append(statements, g.tableRows(t.name, notNull, choose(g, 0, 1, 4, 6, 8, 8, 10, 10, 12)))
 	if t.name == "u" && g.percent(20) { // Some plans are chosen only for large tables.
+		g.hasLargeTable = true
 		statements = append(statements, fmt.Sprintf("INSERT INTO u (id, a, b, t, k) SELECT i, i %% 97, i %% 7, "+
 			"chr(97 + i %% 26), %s FROM generate_series(12, %d) i", g.sample.Cast(g.sample.Series),
 			choose(g, 60, 1100)))

@@ -33,6 +33,8 @@ CREATE SEQUENCE calls;
 SELECT n, (WITH c AS (SELECT nextval('calls') v) SELECT v + 100 * n FROM c) FROM generate_series(1, 3) n;
 SELECT n, (WITH c AS (SELECT nextval('calls') + 100 * n v) SELECT (SELECT v FROM c)) FROM (VALUES (1), (1), (2)) t(n);
 SELECT n, (SELECT array_agg((SELECT nextval('calls') + 100 * n) + 0 * id) FROM shop) FROM generate_series(1, 2) n;
+SELECT n, (SELECT v FROM nextval('calls') v WHERE n > 0), (SELECT v FROM abs(nextval('calls') + 0 * n) v)
+FROM generate_series(1, 3) n;
 
 -- A subquery above a lateral join does not disturb the join's outer columns between two batches.
 SELECT n, count(*), sum(CASE WHEN n = 1 THEN (SELECT count(*) FROM generate_series(1, n)) END), sum(v)

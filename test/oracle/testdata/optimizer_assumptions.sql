@@ -42,3 +42,23 @@ SELECT * FROM v1 ORDER BY 1;
 SELECT * FROM v2 ORDER BY 1;
 SELECT * FROM v3 ORDER BY 1;
 SELECT * FROM v4;
+
+-- Not every operator = agrees with grouping.
+CREATE TABLE shape (id int PRIMARY KEY, b box);
+INSERT INTO shape VALUES (1, '(0,0),(1,2)'), (2, '(0,0),(2,1)'), (3, '(0,0),(3,3)');
+SELECT id, (SELECT count(*) FROM shape s WHERE s.b = shape.b) FROM shape ORDER BY id;
+SET TimeZone = 'Europe/Berlin';
+CREATE TABLE wall_clock (at timestamp PRIMARY KEY);
+INSERT INTO wall_clock VALUES ('2020-03-29 02:30'), ('2020-03-29 03:30');
+CREATE TABLE instant AS SELECT timestamptz '2020-03-29 03:30' AS at;
+SELECT (SELECT count(*) FROM wall_clock w WHERE w.at = instant.at) FROM instant;
+SELECT (SELECT w.at FROM wall_clock w WHERE w.at = instant.at) FROM instant;
+RESET TimeZone;
+
+-- A subquery raises no error for the rows that match no outer row.
+CREATE TABLE detail (id int, n int, a int[], key text, j jsonb);
+INSERT INTO detail VALUES (1, 1, '{1}', 'a', '[1]'), (9, 2147483647, NULL, NULL, '5');
+SELECT id, (SELECT sum(n + 1) FROM detail d WHERE d.id = t.id), (SELECT array_agg(a) FROM detail d WHERE d.id = t.id),
+  (SELECT jsonb_object_agg(key, n) FROM detail d WHERE d.id = t.id),
+  (SELECT count(*) FROM detail d, jsonb_array_elements(j) WHERE d.id = t.id)
+FROM t ORDER BY id;
