@@ -196,7 +196,7 @@ func (v *targetView) bindFrom(
 	use.below.above = use
 	switch d := below.(type) {
 	case *catalog.Table:
-		if d.IsVirtual() {
+		if d.IsVirtual() || d.Query != "" {
 			return nil, nil, errNotUpdatable(v.view, tag, notFromSingleRelation)
 		}
 		d = withDescendants(d, from.Only, tag)
