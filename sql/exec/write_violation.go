@@ -47,21 +47,11 @@ func columnNames(t *catalog.Table, columns []catalog.ColumnID, quoted bool) stri
 	names := make([]string, len(columns))
 	for i, id := range columns {
 		names[i] = t.Columns[id-1].Name
-		if quoted && t.Columns[id-1].Computed == "" && !plainIdentifier(names[i]) {
-			names[i] = `"` + strings.ReplaceAll(names[i], `"`, `""`) + `"`
+		if quoted && t.Columns[id-1].Computed == "" {
+			names[i] = types.QuoteIdentifier(names[i])
 		}
 	}
 	return strings.Join(names, ", ")
-}
-
-// plainIdentifier reports whether a name needs no quotes, ignoring keywords.
-func plainIdentifier(name string) bool {
-	for i, c := range name {
-		if !(c >= 'a' && c <= 'z' || c == '_' || i > 0 && c >= '0' && c <= '9') {
-			return false
-		}
-	}
-	return name != ""
 }
 
 func valueTexts(rt *runtime, t *catalog.Table, columns []catalog.ColumnID, values []types.Datum) string {
