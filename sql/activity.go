@@ -30,6 +30,8 @@ type activity struct {
 	waits querystats.Waits
 	// awaitsAdmission is set while the running statement is in the queue of admission control.
 	awaitsAdmission atomic.Bool
+	// progress belongs to the innermost running command that reports its progress. It is nil if there is none.
+	progress atomic.Pointer[catalog.ProgressMeter]
 
 	mu sync.Mutex // guards the fields below
 	// ctx is the context of the running statement. It is reused for later statements until it is canceled.
@@ -187,6 +189,14 @@ func (a *activity) setTransaction(kv *txn.Txn) {
 	}
 }
 
+// beginProgress shows a command in the pg_stat_progress_* views until end is called.
+func (a *activity) beginProgress(initial catalog.Progress) (_ *catalog.ProgressMeter, end func()) {
+	meter := &catalog.ProgressMeter{}
+	meter.Update(func(p *catalog.Progress) { *p = initial })
+	outer := a.progress.Swap(meter)
+	return meter, func() { a.progress.Store(outer) }
+}
+
 func (a *activity) setApplicationName(name string) {
 	a.mu.Lock()
 	defer a.mu.Unlock()
@@ -253,7 +263,7 @@ func (a *activity) row(pid int32, r *ConnectRequest) catalog.Activity {
 	row := catalog.Activity{
 		PID: pid, Database: r.Database, User: r.User, ApplicationName: a.applicationName, State: a.state,
 		Query: a.query, BackendStart: a.backendStart, QueryStart: a.queryStart, XactStart: a.xactStart,
-		StateChange: a.stateChange, TLS: r.TLS,
+		StateChange: a.stateChange, TLS: r.TLS, Progress: a.progress.Load().Read(),
 	}
 	if r.ClientAddress.IsValid() {
 		row.ClientAddress, row.ClientPort = r.ClientAddress.Addr().String(), int32(r.ClientAddress.Port())
@@ -301,9 +311,12 @@ func hideActivity(rights *catalog.Rights, a *catalog.Activity) {
 	if rights != nil && (rights.Has(a.User) || rights.Has(catalog.ReadAllStats)) {
 		return
 	}
+	if a.Progress != nil {
+		a.Progress = &catalog.Progress{Command: a.Progress.Command}
+	}
 	*a = catalog.Activity{
 		PID: a.PID, Database: a.Database, User: a.User, ApplicationName: a.ApplicationName, Query: hiddenQuery,
-		Transaction: a.Transaction, Ended: a.Ended,
+		Transaction: a.Transaction, Ended: a.Ended, Progress: a.Progress,
 		BackendStart: noTime, QueryStart: noTime, XactStart: noTime, StateChange: noTime,
 	}
 }

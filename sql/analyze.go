@@ -55,6 +55,8 @@ func (s *Session) runVacuum(ctx context.Context, n *parser.Vacuum) (string, erro
 
 // finishVacuum removes the stale rows from a table's GIN indexes, if it may have any, and records the VACUUM.
 func (s *Session) finishVacuum(ctx context.Context, n *parser.Vacuum, t *catalog.Table) (err error) {
+	_, end := s.activity.beginProgress(catalog.Progress{Command: "VACUUM", Phase: "vacuuming indexes", Relation: t.ID})
+	defer end()
 	m := s.server.config.Catalog
 	var before catalog.RowCounters
 	if usesSegments(t) && !n.SkipIndexes {
@@ -209,6 +211,9 @@ func maintenanceVerb(n *parser.Vacuum) string {
 // analyze collects a table's statistics for the planner. An autocommit statement reads a historical snapshot, which
 // does not conflict with writers. In a transaction block, the statistics include the transaction's own writes.
 func (s *Session) analyze(ctx context.Context, r *analyze.Request) error {
+	_, end := s.activity.beginProgress(
+		catalog.Progress{Command: "ANALYZE", Phase: "acquiring sample rows", Relation: r.Table.ID})
+	defer end()
 	c := s.server.config
 	target, err := strconv.Atoi(s.settings.current.Get(settings.Builtin("default_statistics_target")))
 	if err != nil {

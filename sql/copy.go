@@ -13,6 +13,7 @@ import (
 	"github.com/cairndb/cairn/sql/planner"
 	"github.com/cairndb/cairn/sql/transfer"
 	"github.com/cairndb/cairn/sql/types"
+	"github.com/cairndb/cairn/sql/vector"
 )
 
 // runCopy runs COPY.
@@ -70,16 +71,24 @@ func copyColumns(t *catalog.Table, names []string, from bool) ([]*catalog.Column
 // copyFrom runs COPY table FROM STDIN and returns the number of rows.
 func (s *Session) copyFrom(ctx context.Context, n *parser.Copy, format *copyio.Format, p *prepared) (int64, error) {
 	var in *copyio.Reader
+	meter, end := s.activity.beginProgress(catalog.Progress{Command: "COPY FROM"})
+	defer end()
+	receive := func() ([]byte, error) {
+		data, err := s.client.CopyInData()
+		meter.Add(0, len(data))
+		return data, err
+	}
 	rows, err := s.copyRows(ctx, n, p.text, func(t *catalog.Table, columns []*catalog.Column) (copyio.Source, error) {
 		if err := format.Resolve(t, columns); err != nil {
 			return nil, err
 		}
 		s.tx.irreversible++
-		in = copyio.NewReader(s.copyEnv(), format, t, columns, s.client.CopyInData)
+		meter.Update(func(p *catalog.Progress) { p.Relation = t.ID })
+		in = copyio.NewReader(s.copyEnv(), format, t, columns, receive)
 		if n.Where == nil && !t.Triggers.MayFire(catalog.OnInsert) && !t.IsPartitioned() {
 			in.StopAtNull()
 		}
-		return in, s.client.CopyIn(len(columns), format.Binary())
+		return meteredSource{in, meter}, s.client.CopyIn(len(columns), format.Binary())
 	})
 	if err != nil {
 		return 0, err
@@ -89,6 +98,21 @@ func (s *Session) copyFrom(ctx context.Context, n *parser.Copy, format *copyio.F
 		return 0, in.Locate(s.statementError(ctx, err))
 	}
 	return rows, nil
+}
+
+// meteredSource counts the rows of a COPY FROM for pg_stat_progress_copy.
+type meteredSource struct {
+	copyio.Source
+	meter *catalog.ProgressMeter
+}
+
+// Next implements copyio.Source.
+func (m meteredSource) Next(ctx context.Context) (*vector.Batch, error) {
+	b, err := m.Source.Next(ctx)
+	if b != nil {
+		m.meter.Add(b.Length, 0)
+	}
+	return b, err
 }
 
 // copyRows inserts the rows of a COPY FROM with the given text, and returns their number.
@@ -221,12 +245,22 @@ func (s *Session) copyTo(ctx context.Context, n *parser.Copy, format *copyio.For
 			return 0, err
 		}
 	}
+	progress := catalog.Progress{Command: "COPY TO"}
+	if n.Table != nil {
+		relation, err := s.relationOf(ctx, n.Table)
+		if err != nil {
+			return 0, err
+		}
+		progress.Relation = relation.Head().ID
+	}
+	meter, end := s.activity.beginProgress(progress)
+	defer end()
 	q, err := s.openCopyQuery(ctx, c.plan)
 	if err != nil {
 		return 0, err
 	}
 	defer func() { _ = q.Close() }()
-	return s.sendCopy(ctx, q, columns, names, format)
+	return s.sendCopy(ctx, q, columns, names, format, meter)
 }
 
 // openCopyQuery starts the plan of a COPY TO or an export.
@@ -327,13 +361,17 @@ func resultless(n parser.Node) string {
 // sendCopy sends the rows of a query as COPY data and returns their number.
 func (s *Session) sendCopy(
 	ctx context.Context, q *exec.Query, columns []plan.ResultColumn, names []string, format *copyio.Format,
+	meter *catalog.ProgressMeter,
 ) (count int64, _ error) {
 	columnTypes := make([]*types.T, len(columns))
 	for i, c := range columns {
 		columnTypes[i] = c.Type
 	}
 	s.client.CopyOut(len(columns), format.Binary())
-	w := copyio.NewWriter(s.copyEnv(), format, columnTypes, s.client.CopyOutData)
+	w := copyio.NewWriter(s.copyEnv(), format, columnTypes, func(data []byte) error {
+		meter.Add(0, len(data))
+		return s.client.CopyOutData(data)
+	})
 	defer w.Close()
 	if err := w.Begin(names); err != nil {
 		return 0, err
@@ -353,6 +391,7 @@ func (s *Session) sendCopy(
 			}
 			count++
 		}
+		meter.Add(b.Length, 0)
 	}
 	if err := w.End(); err != nil {
 		return count, err

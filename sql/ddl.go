@@ -175,6 +175,7 @@ func (s *Session) schemaEnv(text string, following iter.Seq[parser.Node]) *schem
 			BeginTemporary: s.beginTemporary, VacateDatabase: s.vacateDatabase, ActAs: s.restrictTo,
 			ForbidBlock: s.tx.forbidBlock, Subscriptions: s.server.subscriptions,
 			Pace:               s.server.config.Admission.Pace,
+			BeginProgress:      s.activity.beginProgress,
 			Scanning:           s.frame.beginScan,
 			CheckFunctionBody:  s.checkFunctionBody,
 			SkipFunctionBodies: s.settings.current.Get(settings.Builtin("check_function_bodies")) == "off",

@@ -200,10 +200,12 @@ func (a *analysis) options() statistics.Options {
 	}
 	add := func(columns []uint32, target int) {
 		slices.Sort(columns)
-		known := slices.ContainsFunc(o.Groups, func(g statistics.GroupOptions) bool {
+		known := slices.IndexFunc(o.Groups, func(g statistics.GroupOptions) bool {
 			return slices.Equal(g.Columns, columns)
 		})
-		if len(columns) > 1 && !known && len(o.Groups) < maxGroups {
+		if known >= 0 {
+			o.Groups[known].Target = max(o.Groups[known].Target, target)
+		} else if len(columns) > 1 && len(o.Groups) < maxGroups {
 			o.Groups = append(o.Groups, statistics.GroupOptions{Columns: columns, Target: target})
 		}
 	}
@@ -212,9 +214,15 @@ func (a *analysis) options() statistics.Options {
 		if slices.ContainsFunc(object.Columns, func(id catalog.ColumnID) bool { return !looked(id) }) {
 			continue
 		}
-		target := 0
-		if slices.Contains(object.Kinds, catalog.CommonStatistics) {
-			target = a.request.Target
+		target := a.request.Target
+		if object.Target != nil && *object.Target >= 0 {
+			target = int(*object.Target)
+		}
+		if target == 0 {
+			continue
+		}
+		if !slices.Contains(object.Kinds, catalog.CommonStatistics) {
+			target = 0
 		}
 		columns := make([]uint32, len(object.Columns))
 		for i, id := range object.Columns {

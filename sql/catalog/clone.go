@@ -23,6 +23,7 @@ func Clone[D Descriptor](d D) D {
 	case *Role:
 		n := *d
 		n.MemberOf, n.AdminOf, n.Settings = slices.Clone(d.MemberOf), slices.Clone(d.AdminOf), maps.Clone(d.Settings)
+		n.Grantors = maps.Clone(d.Grantors)
 		c = &n
 	case *View:
 		n := *d

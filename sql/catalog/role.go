@@ -26,6 +26,9 @@ type Role struct {
 	// MemberOf are the roles that have been granted to this one, and AdminOf those of them with the admin option.
 	MemberOf []string `json:"memberOf,omitempty"`
 	AdminOf  []string `json:"adminOf,omitempty"`
+	// Grantors maps the ID of each role in MemberOf to that of the role that granted it, which may have been dropped
+	// since. The default is the bootstrap superuser.
+	Grantors map[ID]ID `json:"grantors,omitempty"`
 	// ConnLimit is how many sessions the role may have in the whole cluster, or -1 for any number.
 	ConnLimit int32 `json:"connLimit,omitempty"`
 	// Settings are the role's defaults by the ID of the database that they apply in, or 0 for all databases.

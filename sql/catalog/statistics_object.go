@@ -27,8 +27,8 @@ type StatisticsObject struct {
 	Kinds   []StatisticsKind `json:"kinds"`
 	// Schema is 0 in objects from earlier releases, which belong to the schema of their table. See SchemaIn.
 	Schema ID `json:"schema,omitempty"`
-	// Expressions are SQL texts, and Uses the columns that they refer to. They are only recorded, as is Target, the
-	// value of SET STATISTICS or nil.
+	// Expressions are SQL texts, and Uses the columns that they refer to. They are only recorded. Target is the
+	// value of SET STATISTICS, or nil.
 	Expressions []string   `json:"expressions,omitempty"`
 	Uses        []ColumnID `json:"uses,omitempty"`
 	Target      *int32     `json:"target,omitempty"`

@@ -172,6 +172,8 @@ type Activity struct {
 	Tables []TableUse `json:",omitempty"`
 	Wanted TableUse
 	TLS    *TLSInfo `json:",omitempty"` // nil if the connection is not encrypted
+	// Progress is nil unless the session is running a command that reports its progress.
+	Progress *Progress `json:",omitempty"`
 }
 
 // TLSInfo describes the encryption of a connection, for pg_stat_ssl.

@@ -99,7 +99,7 @@ func (in *Inspector) Definition(ctx context.Context, request types.DefinitionReq
 		return text, err == nil, err
 	case types.ViewDefinition:
 		f, ok, err := in.object(ctx, request.Object)
-		if err != nil || !ok {
+		if err != nil || !ok || f.index != nil {
 			return "", false, err
 		}
 		v, isView := f.relation.(*catalog.View)

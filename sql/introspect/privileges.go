@@ -34,6 +34,8 @@ func (in *Inspector) HasPrivilege(ctx context.Context, check types.PrivilegeChec
 		id := catalog.ID(check.Object)
 		if i := slices.IndexFunc(all, func(t *catalog.Type) bool { return t.ID == id || t.ArrayID == id }); i >= 0 {
 			object = all[i]
+		} else if _, exists, err := in.ObjectVisible(ctx, "pg_type", check.Object); !exists {
+			return false, false, err
 		}
 	case "pg_namespace":
 		d, err := x.SchemaByID(ctx, catalog.ID(check.Object))
@@ -57,19 +59,18 @@ func (in *Inspector) HasPrivilege(ctx context.Context, check types.PrivilegeChec
 		}
 		has, err = in.hasRole(ctx, r, o.Name, check)
 		return has, true, err
-	case "pg_parameter_acl":
-		d, err := in.sharedObject(ctx, check.Role)
-		role, ok := d.(*catalog.Role)
-		return ok && role.Superuser, true, err
 	case "pg_proc":
 		if d, err := x.Unlocked().RelationByID(ctx, catalog.ID(check.Object)); err != nil {
 			return false, false, err
 		} else if f, ok := d.(*catalog.Function); ok {
 			object = f
+		} else if _, builtIn := types.FunctionByOID(check.Object); !builtIn {
+			return false, false, nil
 		}
 	}
 	if object == nil {
-		return true, true, nil
+		has, err = in.hasFixedPrivilege(ctx, check)
+		return has, true, err
 	}
 	role := ""
 	if check.Role != 0 {
@@ -95,6 +96,18 @@ func (in *Inspector) HasPrivilege(ctx context.Context, check types.PrivilegeChec
 		}
 	}
 	return has, true, nil
+}
+
+// hasFixedPrivilege answers a check for an object whose privileges cannot be changed. Every role may use the built-in
+// functions, types and languages. Only superusers have privileges on tablespaces and parameters, or grant options.
+func (in *Inspector) hasFixedPrivilege(ctx context.Context, check types.PrivilegeCheck) (bool, error) {
+	if check.Catalog != "pg_tablespace" && check.Catalog != "pg_parameter_acl" &&
+		slices.Contains(check.WithGrant, false) {
+		return true, nil
+	}
+	d, err := in.sharedObject(ctx, check.Role)
+	role, ok := d.(*catalog.Role)
+	return ok && role.Superuser, err
 }
 
 // checkedPrivileges returns the privileges on the object or the columns that a privilege check asks about.

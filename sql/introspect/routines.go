@@ -63,9 +63,17 @@ func (in *Inspector) routineName(ctx context.Context, oid types.OID, signature b
 	return catalog.QualifiedFunctionName(ctx, x, f), true, err
 }
 
-// routineDefinition implements the pg_get_function* functions for a user-defined routine.
+// routine returns the built-in or user-defined function with an OID, or nil if there is none.
+func (in *Inspector) routine(ctx context.Context, oid types.OID) (*catalog.Function, error) {
+	if o, ok := types.FunctionByOID(oid); ok {
+		return catalog.BuiltInFunction(ctx, in.session.Catalog(), o)
+	}
+	return in.userFunction(ctx, oid)
+}
+
+// routineDefinition implements the pg_get_function* functions.
 func (in *Inspector) routineDefinition(ctx context.Context, request types.DefinitionRequest) (string, bool, error) {
-	f, err := in.userFunction(ctx, request.Object)
+	f, err := in.routine(ctx, request.Object)
 	if err != nil || f == nil {
 		return "", false, err
 	}

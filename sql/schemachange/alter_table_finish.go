@@ -230,6 +230,7 @@ func (a *alteration) transform(ctx context.Context) (func(row []types.Datum) err
 }
 
 func (a *alteration) buildIndexes(ctx context.Context, separate bool) error {
+	defer a.env.showIndexBuild("CREATE INDEX", false, a.table.ID)()
 	b := indexBuild{
 		env: a.env, source: a.old, target: a.table, separateTxns: separate, ingest: separate && a.env.tx.canLoad(),
 	}

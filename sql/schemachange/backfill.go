@@ -45,8 +45,25 @@ type indexBuild struct {
 	inserts bool
 }
 
+// showIndexBuild lists a command in pg_stat_progress_create_index until the result is called.
+func (env *Env) showIndexBuild(command string, concurrently bool, table catalog.ID) func() {
+	if concurrently {
+		command += " CONCURRENTLY"
+	}
+	outer := env.progress
+	meter, end := env.session.BeginProgress(catalog.Progress{Command: command, Phase: "initializing", Relation: table})
+	env.progress = meter
+	return func() {
+		env.progress = outer
+		end()
+	}
+}
+
 // run writes the index entries of all rows.
 func (b *indexBuild) run(ctx context.Context) error {
+	b.env.progress.Update(func(p *catalog.Progress) {
+		p.Phase, p.Relation, p.Rows = "building index", b.target.ID, 0
+	})
 	indexes := make([]*access.Index, len(b.indexes))
 	for i, ix := range b.indexes {
 		indexes[i] = access.NewIndex(b.target, ix)
@@ -88,7 +105,7 @@ func (b *indexBuild) run(ctx context.Context) error {
 			return err
 		}
 		var next []byte
-		tried := false
+		tried, count := false, 0
 		work := func(ctx context.Context, t *txn.Txn) error {
 			// A chunk must be retried if any of its rows is written meanwhile. On a busy table that happens to a large
 			// chunk every time, so each retry halves the size.
@@ -100,7 +117,7 @@ func (b *indexBuild) run(ctx context.Context) error {
 			if err != nil {
 				return err
 			}
-			next = n
+			next, count = n, len(rows)
 			return b.write(ctx, t, indexes, rows)
 		}
 		if b.separateTxns {
@@ -113,6 +130,7 @@ func (b *indexBuild) run(ctx context.Context) error {
 		if err != nil {
 			return err
 		}
+		b.env.progress.Add(count, 0)
 		s.advance(next)
 		s.limit = min(s.limit+s.limit/8+1, chunkRows)
 	}
@@ -190,6 +208,7 @@ func (b *indexBuild) load(ctx context.Context, s *rowScanner, indexes []*access.
 				}
 			}
 		}
+		b.env.progress.Add(len(page.rows), 0)
 		pages.free <- page.buffer
 	}
 	if !s.done() { // The reader stops without an error when ctx ends.

@@ -42,6 +42,7 @@ func (env *Env) createIndex(ctx context.Context, s *parser.CreateIndex) error {
 		}
 		return pgerror.Newf(pgerror.DuplicateTable, "relation %q already exists", s.Name)
 	}
+	defer env.showIndexBuild("CREATE INDEX", s.Concurrently, t.ID)()
 	online := s.Concurrently
 	if !online && env.tx.autoCommit && !env.catalog.Created(t.ID) {
 		small, err := env.tx.isSmall(ctx, t)

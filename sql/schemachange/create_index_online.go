@@ -116,6 +116,7 @@ func (env *Env) registerIndexUses(ctx context.Context, t *catalog.Table, compute
 // version of its table. backfillOnline waits until all writers use that version, makes the index WriteOnly, waits for
 // the writers again, and then writes the entries of the existing rows.
 func (env *Env) backfillOnline(ctx context.Context, id catalog.ID, ix *catalog.Index, version catalog.Version) error {
+	env.progress.Update(func(p *catalog.Progress) { p.Phase, p.Index = "waiting for writers before build", ix.OID })
 	if err := env.catalog.WaitForWriters(ctx, id, version); err != nil {
 		return err
 	}

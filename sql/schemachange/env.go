@@ -70,6 +70,8 @@ type Session struct {
 	// Scanning forbids writes to a table by the statements of functions, until done is called. The scan would miss
 	// their rows.
 	Scanning func(*catalog.Table) (done func())
+	// BeginProgress shows a command in the pg_stat_progress_* views until end is called.
+	BeginProgress func(catalog.Progress) (_ *catalog.ProgressMeter, end func())
 	// ChangeSettings applies SET or RESET to the settings of a role, database or routine, with the checks of a
 	// session's SET.
 	ChangeSettings func(context.Context, catalog.Settings, *parser.Set) (catalog.Settings, error)
@@ -114,6 +116,8 @@ type Env struct {
 	eventTag string
 	// extension is the extension whose script is running, or 0. It becomes the MemberOf of the new objects.
 	extension catalog.ID
+	// progress belongs to the running index build, or is nil.
+	progress *catalog.ProgressMeter
 }
 
 // NewEnv returns the environment for one statement.
@@ -121,6 +125,7 @@ func NewEnv(c Config) *Env {
 	if c.Session.ActAs == nil { // A job has no session, so its expressions cannot call routines.
 		c.Session.ActAs = func(string) func() { return func() {} }
 		c.Session.Scanning = func(*catalog.Table) func() { return func() {} }
+		c.Session.BeginProgress = func(catalog.Progress) (*catalog.ProgressMeter, func()) { return nil, func() {} }
 	}
 	return &Env{
 		catalog: c.Catalog,

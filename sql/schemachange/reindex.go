@@ -53,7 +53,10 @@ func (env *Env) reindex(ctx context.Context, s *parser.Reindex) error {
 			if s.Concurrently && !schema.IsTemporary() {
 				rebuild = env.rebuildOnline
 			}
+			end := env.showIndexBuild("REINDEX", s.Concurrently, target.table.ID)
+			env.progress.Update(func(p *catalog.Progress) { p.Index = oid })
 			name, err := rebuild(ctx, target.table.ID, oid)
+			end()
 			if err != nil {
 				return err
 			}
@@ -325,6 +328,7 @@ func (env *Env) rebuildOnline(ctx context.Context, table, oid catalog.ID) (strin
 	if err != nil {
 		return "", err
 	}
+	env.progress.SetPhase("waiting for readers before dropping")
 	_, _, err = retireIndex(ctx, env.tx.manager, undoPayload{table, old.ID}, env.catalog.WaitForVersion)
 	return old.Name, err
 }

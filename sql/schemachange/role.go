@@ -56,14 +56,14 @@ func (env *Env) createRole(ctx context.Context, s *parser.CreateRole) error {
 		return err
 	}
 	for _, of := range options["addroleto"].List {
-		if err := env.changeMembers(ctx, of, []string{r.Name}, false, false); err != nil {
+		if err := env.changeMembers(ctx, env.auth.user, of, []string{r.Name}, false, false); err != nil {
 			return err
 		}
 	}
-	if err := env.changeMembers(ctx, r.Name, options["adminmembers"].List, false, true); err != nil {
+	if err := env.changeMembers(ctx, env.auth.user, r.Name, options["adminmembers"].List, false, true); err != nil {
 		return err
 	}
-	return env.changeMembers(ctx, r.Name, options["rolemembers"].List, false, false)
+	return env.changeMembers(ctx, env.auth.user, r.Name, options["rolemembers"].List, false, false)
 }
 
 func (env *Env) alterRole(ctx context.Context, s *parser.AlterRole) error {
@@ -81,7 +81,7 @@ func (env *Env) alterRole(ctx context.Context, s *parser.AlterRole) error {
 	}
 	has := func(name string) bool { return options[name].Name != "" }
 	if has("rolemembers") { // ALTER GROUP has no other options.
-		return env.changeMembers(ctx, r.Name, options["rolemembers"].List, s.DropMembers, false)
+		return env.changeMembers(ctx, env.auth.user, r.Name, options["rolemembers"].List, s.DropMembers, false)
 	}
 	ownPassword := r.Name == env.auth.user && len(options) == 1 && has("password")
 	switch {

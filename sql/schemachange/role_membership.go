@@ -1,6 +1,7 @@
 package schemachange
 
 import (
+	"cmp"
 	"context"
 	"slices"
 
@@ -16,8 +17,9 @@ func (env *Env) grantRole(ctx context.Context, s *parser.GrantRole) (string, err
 			return "", err
 		}
 	}
+	grantor := cmp.Or(s.Grantor, env.auth.user)
 	for _, granted := range s.Granted {
-		if err := env.changeMembers(ctx, granted, s.Roles, s.Revoke, s.Admin); err != nil {
+		if err := env.changeMembers(ctx, grantor, granted, s.Roles, s.Revoke, s.Admin); err != nil {
 			return "", err
 		}
 	}
@@ -29,7 +31,7 @@ func (env *Env) grantRole(ctx context.Context, s *parser.GrantRole) (string, err
 
 // changeMembers adds members to a role or removes them. If admin is set, it grants the admin option as well, or revokes
 // only that.
-func (env *Env) changeMembers(ctx context.Context, role string, members []string, revoke, admin bool) error {
+func (env *Env) changeMembers(ctx context.Context, grantor, role string, members []string, revoke, admin bool) error {
 	if len(members) == 0 {
 		return nil
 	}
@@ -50,7 +52,7 @@ func (env *Env) changeMembers(ctx context.Context, role string, members []string
 		if err == nil && revoke {
 			err = env.removeMember(ctx, of, member, admin)
 		} else if err == nil {
-			err = env.addMember(ctx, of, member, admin)
+			err = env.addMember(ctx, grantor, of, member, admin)
 		}
 		if err != nil {
 			return err
@@ -59,7 +61,7 @@ func (env *Env) changeMembers(ctx context.Context, role string, members []string
 	return nil
 }
 
-func (env *Env) addMember(ctx context.Context, of, member *catalog.Role, admin bool) error {
+func (env *Env) addMember(ctx context.Context, grantor string, of, member *catalog.Role, admin bool) error {
 	switch {
 	case of.ID == catalog.DatabaseOwnerRoleID:
 		return pgerror.Newf(pgerror.InvalidGrantOperation, "role %q cannot have explicit members", of.Name)
@@ -79,7 +81,15 @@ func (env *Env) addMember(ctx context.Context, of, member *catalog.Role, admin b
 	if member.IsPredefined() {
 		return pgerror.Unsupported("granting a role to a predefined role")
 	}
+	by, err := env.auth.roleNamed(ctx, grantor)
+	if err != nil {
+		return err
+	}
 	n := catalog.Clone(member)
+	if n.Grantors == nil {
+		n.Grantors = map[catalog.ID]catalog.ID{}
+	}
+	n.Grantors[of.ID] = by.ID
 	if !isMember {
 		n.MemberOf = append(n.MemberOf, of.Name)
 	}
@@ -100,6 +110,7 @@ func (env *Env) removeMember(ctx context.Context, of, member *catalog.Role, admi
 	n, isRevoked := catalog.Clone(member), func(name string) bool { return name == of.Name }
 	if n.AdminOf = slices.DeleteFunc(n.AdminOf, isRevoked); !adminOnly {
 		n.MemberOf = slices.DeleteFunc(n.MemberOf, isRevoked)
+		delete(n.Grantors, of.ID)
 	}
 	return env.catalog.Write(ctx, n)
 }

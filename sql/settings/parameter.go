@@ -63,6 +63,7 @@ var onlyValues = map[string][]string{
 	"default_with_oids":           {"off"},
 	"track_activities":            {"on"},
 	"track_counts":                {"on"},
+	"track_functions":             {"none"},
 	"array_nulls":                 {"on"},
 	"transform_null_equals":       {"off"},
 	"allow_in_place_tablespaces":  {"off"},

@@ -94,6 +94,7 @@ var allowed = map[string][]string{
 	"sql/partition": {"sql/catalog", "sql/rowenc", "sql/types/...", "sql/pgerror"},
 	"sql/plan":      {"sql/partition", "sql/rowenc", "sql/catalog", "sql/parser", "sql/types", "sql/pgerror"},
 	"sql/catalog/...": {
+		"sql/charset",
 		"sql/access", "sql/catalog/...", "sql/statistics", "sql/rowenc", "sql/partition", "sql/parser/...",
 		"sql/textsearch", "sql/types/...",
 		"sql/pgerror", "sql/vector", "txn",

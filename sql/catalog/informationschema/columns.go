@@ -3,7 +3,6 @@ package informationschema
 import (
 	"cmp"
 	"strconv"
-	"strings"
 
 	"github.com/cairndb/cairn/sql/catalog"
 	"github.com/cairndb/cairn/sql/catalog/systemtable"
@@ -85,22 +84,12 @@ func (r *reader) column(relation catalog.Relation, number int, c *catalog.Column
 	r.Emit(r.database, r.SchemaName(relation.SchemaOf()), types.String(relation.Head().Name),
 		types.String(c.Name), types.Int(int64(number)), value,
 		yesOrNo(!notNull), types.String(dataType), length, octets, precision, radix, scale,
-		functions.DatetimePrecision(c.Type), intervalFields(c.Type),
+		functions.DatetimePrecision(c.Type), functions.IntervalFields(c.Type),
 		collation[0], collation[1], collation[2], domainCatalog, domainSchema, domainName, r.database, typeSchema,
 		types.String(c.Type.Name), types.String(strconv.Itoa(number)), yesOrNo(false),
 		yesOrNo(c.Identity != catalog.NoIdentity), identity[0], identity[1], identity[2], identity[3], identity[4],
 		yesOrNo(cycle), types.String(generated), expression, yesOrNo(updatable))
 	return nil
-}
-
-// intervalFields returns the value of interval_type for a type, such as "DAY TO SECOND(2)", or NULL.
-func intervalFields(t *types.T) types.Datum {
-	if t.OID == types.IntervalOID {
-		if _, fields, ok := strings.Cut(t.AsDomain(nil).String(), " "); ok {
-			return types.String(strings.ToUpper(fields))
-		}
-	}
-	return types.DNull
 }
 
 // dataType returns the value of data_type for a type, and the name of the type's schema.

@@ -22,6 +22,9 @@ var columns string
 //go:embed views.sql
 var views string
 
+//go:embed gaps.txt
+var gaps string
+
 func init() {
 	definitions := systemtable.Views(views)
 	maps.Copy(definitions, map[string]systemtable.Definition{
@@ -100,7 +103,7 @@ func init() {
 		"routine_column_usage": routineUsage(routineNameColumns+"table_catalog table_schema table_name column_name",
 			routineColumnUsage),
 	})
-	systemtable.Register(catalog.InformationSchemaName, columns, definitions)
+	systemtable.Register(catalog.InformationSchemaName, columns, gaps, definitions)
 }
 
 // reader is a scan together with the catalog data that most of the views need.
@@ -245,6 +248,10 @@ func viewsRows(s *systemtable.Scan) error {
 				types.String(strings.ToUpper(cmp.Or(v.Check, "none"))), yesOrNo(allows.Updatable),
 				yesOrNo(allows.Insertable), instead(catalog.OnUpdate), instead(catalog.OnDelete),
 				instead(catalog.OnInsert))
+		} else if t, ok := x.(*catalog.Table); ok && t.IsSystemView() {
+			no := yesOrNo(false)
+			s.Emit(r.database, r.SchemaName(t.Schema), types.String(t.Name), types.DNull, types.String("NONE"), no, no,
+				no, no, no)
 		}
 	}
 	return nil

@@ -10,7 +10,7 @@ import (
 	"github.com/cairndb/cairn/sql/types"
 )
 
-// The views routines and parameters list the routines that users have created, and the routine_*_usage views list the
+// The views routines and parameters list all routines, and the routine_*_usage views list the
 // objects that their defaults and SQL-standard bodies depend on.
 
 const routineNameColumns = "specific_catalog specific_schema specific_name routine_catalog routine_schema routine_name "
@@ -18,7 +18,7 @@ const routineNameColumns = "specific_catalog specific_schema specific_name routi
 const routineColumns = routineNameColumns + `
 	routine_type data_type type_udt_catalog type_udt_schema type_udt_name dtd_identifier routine_body
 	routine_definition external_language parameter_style is_deterministic sql_data_access is_null_call
-	schema_level_routine max_dynamic_result_sets security_type as_locator is_udt_dependent`
+	schema_level_routine max_dynamic_result_sets security_type as_locator is_udt_dependent external_name`
 
 const parameterColumns = `specific_catalog specific_schema specific_name ordinal_position parameter_mode is_result
 	as_locator parameter_name data_type udt_catalog udt_schema udt_name dtd_identifier parameter_default`
@@ -38,8 +38,24 @@ func readFunctions(s *systemtable.Scan) (*reader, []*catalog.Function, error) {
 	if err != nil {
 		return nil, nil, err
 	}
-	functions, err := s.Functions()
-	return r, slices.DeleteFunc(functions, func(f *catalog.Function) bool { return !r.has(f, catalog.MayExecute) }), err
+	builtIn, err := builtInFunctions(s)
+	if err != nil {
+		return nil, nil, err
+	}
+	defined, err := s.Functions()
+	defined = slices.DeleteFunc(defined, func(f *catalog.Function) bool { return !r.has(f, catalog.MayExecute) })
+	return r, append(builtIn, defined...), err
+}
+
+// builtInFunctions is like Scan.BuiltInFunctions, but also names the owner.
+func builtInFunctions(s *systemtable.Scan) ([]*catalog.Function, error) {
+	functions, err := s.BuiltInFunctions()
+	if superuser := s.Descriptor(catalog.BootstrapSuperuserID); superuser != nil {
+		for _, f := range functions {
+			f.Owner = superuser.Head().Name
+		}
+	}
+	return functions, err
 }
 
 func routinesRows(s *systemtable.Scan) error {
@@ -67,6 +83,10 @@ func routinesRows(s *systemtable.Scan) error {
 		if language == catalog.LanguageSQL {
 			body = "SQL"
 		}
+		externalName := types.DNull
+		if language == catalog.LanguageC {
+			externalName = text(source)
+		}
 		if f.SecurityDefiner {
 			security = "DEFINER"
 		}
@@ -78,6 +98,7 @@ func routinesRows(s *systemtable.Scan) error {
 			[]types.Datum{
 				text(body), definition, text(strings.ToUpper(language.String())), text("GENERAL"),
 				yesOrNo(f.Volatility == 'i'), text("MODIFIES"), nullCall, yes, types.Int(0), text(security), no, no,
+				externalName,
 			})...)
 	}
 	return nil
@@ -216,8 +237,12 @@ func routineGrants(withPublic bool) systemtable.Definition {
 		if err != nil {
 			return err
 		}
-		functions, err := s.Resolver.AllFunctions(s.Ctx)
-		for _, f := range functions {
+		builtIn, err := builtInFunctions(s)
+		if err != nil {
+			return err
+		}
+		defined, err := s.Functions()
+		for _, f := range append(builtIn, defined...) {
 			for _, g := range r.grantRows(nil, catalog.GrantsOf(f), f.Owner, catalog.MayExecute, withPublic) {
 				s.Emit(slices.Concat([]types.Datum{types.String(g.grantor), types.String(g.grantee)}, r.routineNames(f),
 					[]types.Datum{types.String(g.privilege), yesOrNo(g.grantable)})...)

@@ -6,9 +6,10 @@ SELECT grantee, role_name, is_grantable FROM information_schema.applicable_roles
 
 CREATE VIEW attributes (udt_catalog, udt_schema, udt_name, attribute_name, ordinal_position, is_nullable, data_type,
     character_maximum_length, character_octet_length, collation_catalog, collation_schema, collation_name,
-    numeric_precision, numeric_precision_radix, numeric_scale, datetime_precision, attribute_udt_catalog,
+    numeric_precision, numeric_precision_radix, numeric_scale, datetime_precision, interval_type, attribute_udt_catalog,
     attribute_udt_schema, attribute_udt_name, dtd_identifier, is_derived_reference_attribute) AS
-SELECT current_database(), cn.nspname, c.relname, a.attname, a.attnum, 'YES',
+SELECT current_database(), cn.nspname, c.relname, a.attname, a.attnum,
+    CASE WHEN t.typnotnull THEN 'NO' ELSE 'YES' END,
     CASE WHEN t.typcategory = 'A' AND t.typtype = 'b' THEN 'ARRAY' WHEN tn.nspname <> 'pg_catalog' THEN 'USER-DEFINED'
         ELSE format_type(t.oid, NULL) END,
     information_schema._pg_char_max_length(base.type, base.typmod),
@@ -18,6 +19,7 @@ SELECT current_database(), cn.nspname, c.relname, a.attname, a.attnum, 'YES',
     information_schema._pg_numeric_precision_radix(base.type, base.typmod),
     information_schema._pg_numeric_scale(base.type, base.typmod),
     information_schema._pg_datetime_precision(base.type, base.typmod),
+    information_schema._pg_interval_type(base.type, base.typmod),
     current_database(), tn.nspname, t.typname, a.attnum, 'NO'
 FROM pg_class c
     JOIN pg_namespace cn ON cn.oid = c.relnamespace
@@ -107,8 +109,8 @@ WHERE pg_has_role(base.typowner, 'USAGE');
 
 CREATE VIEW domains (domain_catalog, domain_schema, domain_name, data_type, character_maximum_length,
     character_octet_length, collation_catalog, collation_schema, collation_name, numeric_precision,
-    numeric_precision_radix, numeric_scale, datetime_precision, domain_default, udt_catalog, udt_schema, udt_name,
-    dtd_identifier) AS
+    numeric_precision_radix, numeric_scale, datetime_precision, interval_type, domain_default, udt_catalog, udt_schema,
+    udt_name, dtd_identifier) AS
 SELECT current_database(), n.nspname, t.typname,
     CASE bn.nspname WHEN 'pg_catalog' THEN format_type(base.oid, NULL) ELSE 'USER-DEFINED' END,
     information_schema._pg_char_max_length(base.oid, t.typtypmod),
@@ -118,6 +120,7 @@ SELECT current_database(), n.nspname, t.typname,
     information_schema._pg_numeric_precision_radix(base.oid, t.typtypmod),
     information_schema._pg_numeric_scale(base.oid, t.typtypmod),
     information_schema._pg_datetime_precision(base.oid, t.typtypmod),
+    information_schema._pg_interval_type(base.oid, t.typtypmod),
     t.typdefault, current_database(), bn.nspname, base.typname, 1
 FROM pg_type t
     JOIN pg_namespace n ON n.oid = t.typnamespace
@@ -128,21 +131,27 @@ FROM pg_type t
 WHERE has_type_privilege(t.oid, 'USAGE');
 
 CREATE VIEW element_types (object_catalog, object_schema, object_name, object_type, collection_type_identifier,
-    data_type, udt_catalog, udt_schema, udt_name, dtd_identifier) AS
+    collation_catalog, collation_schema, collation_name, data_type, udt_catalog, udt_schema, udt_name,
+    dtd_identifier) AS
 SELECT current_database(), o.schema, o.name, o.kind, o.identifier,
+    CASE WHEN o.collation_name IS NOT NULL THEN current_database() END, o.collation_schema, o.collation_name,
     CASE en.nspname WHEN 'pg_catalog' THEN format_type(element.oid, NULL) ELSE 'USER-DEFINED' END,
     current_database(), en.nspname, element.typname, 'a' || o.identifier
 FROM (
-    SELECT table_schema, table_name, 'TABLE', dtd_identifier, udt_schema, udt_name FROM information_schema.columns
-    UNION ALL SELECT udt_schema, udt_name, 'USER-DEFINED TYPE', dtd_identifier, attribute_udt_schema, attribute_udt_name
+    SELECT table_schema, table_name, 'TABLE', dtd_identifier, udt_schema, udt_name, collation_schema, collation_name
+    FROM information_schema.columns
+    UNION ALL SELECT udt_schema, udt_name, 'USER-DEFINED TYPE', dtd_identifier, attribute_udt_schema,
+        attribute_udt_name, collation_schema, collation_name
     FROM information_schema.attributes
-    UNION ALL SELECT domain_schema, domain_name, 'DOMAIN', dtd_identifier, udt_schema, udt_name
+    UNION ALL SELECT domain_schema, domain_name, 'DOMAIN', dtd_identifier, udt_schema, udt_name, collation_schema,
+        collation_name
     FROM information_schema.domains
-    UNION ALL SELECT specific_schema, specific_name, 'ROUTINE', dtd_identifier, type_udt_schema, type_udt_name
+    UNION ALL SELECT specific_schema, specific_name, 'ROUTINE', dtd_identifier, type_udt_schema, type_udt_name,
+        NULL, NULL
     FROM information_schema.routines
-    UNION ALL SELECT specific_schema, specific_name, 'ROUTINE', dtd_identifier, udt_schema, udt_name
+    UNION ALL SELECT specific_schema, specific_name, 'ROUTINE', dtd_identifier, udt_schema, udt_name, NULL, NULL
     FROM information_schema.parameters
-) o (schema, name, kind, identifier, type_schema, type_name)
+) o (schema, name, kind, identifier, type_schema, type_name, collation_schema, collation_name)
     JOIN pg_namespace n ON n.nspname = o.type_schema
     JOIN pg_type t ON (t.typnamespace, t.typname) = (n.oid, o.type_name) AND t.typlen = -1
     JOIN pg_type element ON element.oid = t.typelem
@@ -219,8 +228,7 @@ FROM pg_rewrite r
     JOIN pg_namespace pn ON pn.oid = p.pronamespace
 WHERE pg_has_role(p.proowner, 'USAGE');
 
--- The identifiers in the next three tables are those of ISO/IEC 9075. sql_features has no definition and is empty,
--- because Cairn makes no claim about the standard's individual features.
+-- The identifiers in the next three tables are those of ISO/IEC 9075.
 
 CREATE VIEW sql_implementation_info (implementation_info_id, implementation_info_name, integer_value,
     character_value) AS

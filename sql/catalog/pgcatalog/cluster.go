@@ -1,6 +1,7 @@
 package pgcatalog
 
 import (
+	"cmp"
 	"math"
 	"slices"
 	"strconv"
@@ -179,7 +180,8 @@ func memberRows(s *systemtable.Scan) error {
 	}
 	for _, r := range roles {
 		for _, g := range r.MemberOf {
-			s.Emit(systemtable.ID(ids[g]), systemtable.ID(r.ID), systemtable.ID(catalog.BootstrapSuperuserID),
+			grantor := cmp.Or(r.Grantors[ids[g]], catalog.BootstrapSuperuserID)
+			s.Emit(systemtable.ID(ids[g]), systemtable.ID(r.ID), systemtable.ID(grantor),
 				types.Bool(slices.Contains(r.AdminOf, g)))
 		}
 	}
@@ -231,17 +233,13 @@ func activityRows(s *systemtable.Scan) error {
 	if s.Session == nil {
 		return nil
 	}
-	databases, err := s.Resolver.Databases(s.Ctx)
+	ids, err := databaseIDs(s)
 	if err != nil {
 		return err
 	}
 	users, err := roleIDs(s)
 	if err != nil {
 		return err
-	}
-	ids := map[string]catalog.ID{}
-	for _, d := range databases {
-		ids[d.Name] = d.ID
 	}
 	for _, a := range s.Session.Activity(s.Ctx) {
 		xid := types.DNull
@@ -319,13 +317,9 @@ func lockRows(s *systemtable.Scan) error {
 	if s.Session == nil {
 		return nil
 	}
-	databases, err := s.Resolver.Databases(s.Ctx)
+	ids, err := databaseIDs(s)
 	if err != nil {
 		return err
-	}
-	ids := map[string]catalog.ID{}
-	for _, d := range databases {
-		ids[d.Name] = d.ID
 	}
 	for _, l := range s.Session.Locks(s.Ctx) {
 		database, relation, page, tuple, xid := types.DNull, types.DNull, types.DNull, types.DNull, types.DNull

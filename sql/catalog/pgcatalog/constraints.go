@@ -34,6 +34,8 @@ func constraintRows(s *systemtable.Scan) error {
 	for _, t := range all {
 		deleteSets := types.DNull // of the foreign key that row is called for
 		operators := types.DNull  // of the exclusion constraint whose row is being emitted
+		// equalities are the last three columns for the foreign key that row is called for.
+		equalities := [3]types.Datum{types.DNull, types.DNull, types.DNull}
 		row := func(oid catalog.ID, name string, kind byte, deferrable, deferred, valid bool, index, other catalog.ID,
 			update, remove, match byte, key []catalog.ColumnID, otherKey []int, expression string, from origin) bool {
 			referenced := types.DNull
@@ -49,7 +51,7 @@ func constraintRows(s *systemtable.Scan) error {
 				systemtable.ID(index), systemtable.ID(other), char(update), char(remove), char(match),
 				types.Bool(!from.OnlyInherited), types.Bool(from.noInherit), own, referenced,
 				systemtable.TextOrNull(expression), types.Int(0), types.Int(int64(from.InheritCount)),
-				systemtable.ID(from.parent), deleteSets, operators)
+				systemtable.ID(from.parent), deleteSets, operators, equalities[0], equalities[1], equalities[2])
 		}
 		for _, ix := range indexesOf(t) {
 			kind := byte('u')
@@ -94,6 +96,13 @@ func constraintRows(s *systemtable.Scan) error {
 			if ix := referenced.Index(f.ReferencedIndex); ix != nil {
 				index = ix.OID
 			}
+			if s.Uses("conpfeqop", "conppeqop", "conffeqop") {
+				parent, child := columnTypes(referenced, f.ReferencedColumns), columnTypes(t, f.Columns)
+				equalities = [3]types.Datum{
+					equalityOperators(parent, child), equalityOperators(parent, parent),
+					equalityOperators(child, child),
+				}
+			}
 			if !row(f.OID, f.Name, 'f', f.Deferrable, f.InitiallyDeferred, !f.NotValid, index, f.ReferencedTable,
 				actionCodes[f.OnUpdate], actionCodes[f.OnDelete], match, f.Columns,
 				referenced.AttributeNumbers(f.ReferencedColumns), "", copyOf(f.Parent, !t.IsPartitioned())) {
@@ -102,6 +111,25 @@ func constraintRows(s *systemtable.Scan) error {
 		}
 	}
 	return domainConstraintRows(s)
+}
+
+func columnTypes(t *catalog.Table, columns []catalog.ColumnID) []*types.T {
+	list := make([]*types.T, len(columns))
+	for i, id := range columns {
+		list[i] = t.Column(id).Type
+	}
+	return list
+}
+
+// equalityOperators returns the OIDs of the built-in operators = between pairs of types, with 0 where there is none.
+func equalityOperators(left, right []*types.T) types.Datum {
+	oids := make([]types.OID, len(left))
+	for i := range oids {
+		if operator, err := types.ResolveOperator("=", left[i], right[i]); err == nil {
+			oids[i] = operator.Overload.OID
+		}
+	}
+	return systemtable.Integers(types.ArrayTypeOf(types.OIDType), oids)
 }
 
 // domainConstraintRows emits the rows of pg_constraint for the check constraints of domains.
@@ -121,7 +149,8 @@ func domainConstraintRows(s *systemtable.Scan) error {
 			s.Emit(systemtable.ID(k.OID), types.String(k.Name), systemtable.ID(t.Schema), char('c'), types.Bool(false),
 				types.Bool(false), types.Bool(!k.NotValid), types.Int(0), types.Int(0), types.Int(0), char(' '),
 				char(' '), char(' '), types.Bool(true), types.Bool(false), types.DNull, types.DNull,
-				types.String(k.Expr), systemtable.ID(t.ID), types.Int(0), types.Int(0), types.DNull, types.DNull)
+				types.String(k.Expr), systemtable.ID(t.ID), types.Int(0), types.Int(0), types.DNull, types.DNull,
+				types.DNull, types.DNull, types.DNull)
 		}
 	}
 	return nil

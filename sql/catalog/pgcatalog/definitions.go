@@ -35,8 +35,13 @@ func declaredOID(f *catalog.Function, stored catalog.StoredType) types.Datum {
 	return systemtable.OID(t.DeclaredOID())
 }
 
+// aggregateRows shows a built-in aggregate without support functions, because it is not composed of any.
 func aggregateRows(s *systemtable.Scan) error {
-	all, err := s.Functions()
+	builtIn, err := s.BuiltInFunctions()
+	if err != nil {
+		return err
+	}
+	defined, err := s.Functions()
 	text := func(value *string) types.Datum {
 		if value == nil {
 			return types.DNull
@@ -44,7 +49,7 @@ func aggregateRows(s *systemtable.Scan) error {
 		return types.String(*value)
 	}
 	oid := systemtable.OID
-	for _, f := range all {
+	for _, f := range append(builtIn, defined...) {
 		a := f.Aggregate
 		if a == nil {
 			continue

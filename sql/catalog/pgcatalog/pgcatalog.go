@@ -12,6 +12,10 @@
 //	types.go         pg_type, pg_proc, pg_operator, ...
 //	extensions.go    pg_extension, pg_available_extensions, ...
 //	statistics.go    pg_stats, pg_stat_user_tables, ...
+//	extended_statistics.go pg_stats_ext, pg_statistic_ext_data, ...
+//	progress.go      pg_stat_progress_*
+//	conversions.go   pg_conversion
+//	gaps.txt         why the other tables are empty, and the other columns NULL
 //	large_objects.go pg_largeobject, pg_largeobject_metadata
 //	monitoring.go    pg_stat_database, pg_stat_ssl, ...
 //	views.sql        the views that are queries of others, such as pg_stat_user_indexes
@@ -42,6 +46,9 @@ var columns string
 //go:embed views.sql
 var views string
 
+//go:embed gaps.txt
+var gaps string
+
 // systemCatalogs are the tables of pg_catalog by name.
 var systemCatalogs = register()
 
@@ -50,14 +57,14 @@ func register() map[string]*catalog.Table {
 	for _, group := range []map[string]systemtable.Definition{
 		relationTables, typeTables, operatorClassTables, clusterTables, statisticsTables, subscriptionTables,
 		textSearchTables, securityTables, triggerTables, ruleTables, eventTriggerTables, extensionTables,
-		publicationTables,
+		publicationTables, progressTables, extendedStatisticsTables,
 		hierarchyTables, largeObjectTables, monitoringTables, systemtable.Views(views),
 	} {
 		for name, d := range group {
 			definitions[name] = d
 		}
 	}
-	return systemtable.Register(catalog.PgCatalogSchemaName, columns, definitions)
+	return systemtable.Register(catalog.PgCatalogSchemaName, columns, gaps, definitions)
 }
 
 // OIDs of system catalogs, for pg_depend and pg_description.
@@ -102,6 +109,16 @@ func roleIDs(s *systemtable.Scan) (map[string]catalog.ID, error) {
 	}
 	ids[""] = catalog.BootstrapSuperuserID
 	return ids, nil
+}
+
+// databaseIDs returns the OIDs of databases by name.
+func databaseIDs(s *systemtable.Scan) (map[string]catalog.ID, error) {
+	databases, err := s.Resolver.Databases(s.Ctx)
+	ids := make(map[string]catalog.ID, len(databases))
+	for _, d := range databases {
+		ids[d.Name] = d.ID
+	}
+	return ids, err
 }
 
 // indexesOf returns the indexes that clients see. That excludes the primary index of a table without a PRIMARY KEY.

@@ -19,7 +19,7 @@ var relationTables = map[string]systemtable.Definition{
 		Columns: `oid relname relnamespace relowner relam relfilenode relpages reltuples relhasindex relpersistence
 			relkind relnatts relchecks relhasrules relhastriggers relispopulated relreplident relacl reloptions
 			relrowsecurity relforcerowsecurity reltype reloftype relhassubclass relispartition relpartbound
-			relfrozenxid`,
+			relfrozenxid relminmxid relisshared`,
 		Lookups: "oid relname", References: "reltype", Schema: "relnamespace", Rows: classRows,
 	},
 	"pg_attribute": {
@@ -37,7 +37,7 @@ var relationTables = map[string]systemtable.Definition{
 	"pg_constraint": {
 		Columns: `oid conname connamespace contype condeferrable condeferred convalidated conrelid conindid confrelid
 			confupdtype confdeltype confmatchtype conislocal connoinherit conkey confkey conbin contypid
-			coninhcount conparentid confdelsetcols conexclop`,
+			coninhcount conparentid confdelsetcols conexclop conpfeqop conppeqop conffeqop`,
 		Lookups: "conrelid oid conname", References: "confrelid contypid conindid", Schema: "connamespace",
 		Rows: constraintRows,
 	},
@@ -116,13 +116,24 @@ func (c *class) emit(s *systemtable.Scan, owners map[string]catalog.ID) bool {
 	if c.kind != 'r' && c.kind != 'm' && c.kind != 'p' || c.schema == catalog.PgCatalogSchemaID {
 		identity = 'n'
 	}
+	firstMultiXact := int64(0)
+	if c.kind == 'r' || c.kind == 'm' {
+		firstMultiXact = 1
+	}
 	return s.Emit(systemtable.ID(c.id), types.String(c.name), systemtable.ID(c.schema), systemtable.ID(owners[c.owner]),
 		types.Int(c.method), systemtable.ID(file), types.Int(int64(c.pages)), types.Float(c.tuples),
 		types.Bool(c.hasIndex), char(persistence), char(c.kind), types.Int(int64(c.attributes)),
 		types.Int(int64(c.checks)), types.Bool(c.hasRules), types.Bool(c.hasTriggers), types.Bool(!c.unpopulated),
 		char(identity), c.acl, textsOrNull(c.parameters), types.Bool(c.rowSecurity), types.Bool(c.forceRowSecurity),
 		systemtable.ID(c.rowType), systemtable.ID(c.ofType), types.Bool(c.isParent), types.Bool(c.isPartition),
-		systemtable.TextOrNull(boundOf(s, c.table)), c.frozen)
+		systemtable.TextOrNull(boundOf(s, c.table)), c.frozen, types.Int(firstMultiXact),
+		types.Bool(c.schema == catalog.PgCatalogSchemaID && slices.Contains(sharedCatalogs, c.name)))
+}
+
+// sharedCatalogs are the system catalogs that have the same rows in all databases.
+var sharedCatalogs = []string{
+	"pg_auth_members", "pg_authid", "pg_database", "pg_db_role_setting", "pg_parameter_acl", "pg_replication_origin",
+	"pg_shdescription", "pg_shseclabel", "pg_subscription", "pg_tablespace",
 }
 
 // appendClasses appends the row of a relation and, for a table, the rows of its indexes. counters may be nil.

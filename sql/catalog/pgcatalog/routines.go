@@ -59,68 +59,25 @@ const procedureColumns = `oid proname pronamespace proowner prolang procost pror
 	proleakproof proisstrict proretset provolatile proparallel pronargs pronargdefaults prorettype proargtypes
 	proallargtypes proargmodes proargnames proargdefaults prosrc probin prosqlbody proconfig proacl`
 
-var procedureKinds = map[types.Kind]byte{
-	types.ScalarFunction: 'f', types.SetFunction: 'f', types.AggregateFunction: 'a', types.WindowFunction: 'w',
-}
-
 func procedureRows(s *systemtable.Scan) error {
-	no, null := types.Bool(false), types.DNull
-	installed, err := extensionsOf(s)
+	builtIn, err := s.BuiltInFunctions()
 	if err != nil {
 		return err
 	}
-	for _, f := range wantedBuiltIns(s) {
-		schema, exists := installed.schemaOf(s, f.OID)
-		if !exists || isDialectFunction(f.Name) {
-			continue
-		}
-		if f, err = catalog.MemberAsAltered(s.Ctx, s.Resolver, f); err != nil {
-			return err
-		}
-		rows := 0.0
-		if f.Kind == types.SetFunction {
-			rows = catalog.DefaultRows
-		}
-		language, library := internalLanguage, null
-		if e := f.OID.Extension(); e != nil && f.Kind != types.AggregateFunction {
-			language, library = cLanguage, types.String("$libdir/"+e.Name)
-		}
-		s.Emit(systemtable.OID(f.OID), types.String(f.Name), schema,
-			systemtable.ID(catalog.BootstrapSuperuserID), systemtable.ID(language), types.Float(1),
-			types.Float(rows), variadicElement(f), char(procedureKinds[f.Kind]), no, no, types.Bool(!f.CalledOnNull),
-			types.Bool(f.Kind == types.SetFunction), char(f.Volatility), char('s'), types.Int(int64(len(f.Args))),
-			types.Int(int64(len(f.Defaults))), systemtable.OID(f.Return.OID), argumentTypes(f), null, null,
-			textsOrNull(f.ArgNames), null, types.String(cmp.Or(f.Symbol, f.Name)), library, null, null, null)
-	}
-	all, err := s.Functions()
-	if err != nil || len(all) == 0 {
+	defined, err := s.Functions()
+	if err != nil {
 		return err
 	}
 	owners, err := roleIDs(s)
-	for i := 0; i < len(all) && err == nil; i++ {
-		err = emitRoutine(s, all[i], owners[all[i].Owner])
+	for _, f := range append(builtIn, defined...) {
+		if err == nil {
+			err = emitRoutine(s, f, owners[f.Owner])
+		}
 	}
 	return err
 }
 
-// wantedBuiltIns returns the built-in functions that a scan of pg_proc may want.
-func wantedBuiltIns(s *systemtable.Scan) []*types.Overload {
-	if oids, _ := s.Wanted(0); len(oids) == 1 {
-		if f, ok := types.FunctionByOID(types.OID(oids[0].I)); ok {
-			return []*types.Overload{f}
-		}
-		return nil
-	}
-	all := types.AllFunctions()
-	if names, restricted := s.Wanted(1); restricted {
-		return slices.DeleteFunc(slices.Clone(all), func(f *types.Overload) bool {
-			return !slices.ContainsFunc(names, func(name types.Datum) bool { return name.S == f.Name })
-		})
-	}
-	return all
-}
-
-// emitRoutine emits the row of pg_proc for a user-defined routine.
+// emitRoutine emits the row of pg_proc for a routine.
 func emitRoutine(s *systemtable.Scan, f *catalog.Function, owner catalog.ID) error {
 	o, err := f.Overload()
 	if err != nil {
@@ -156,6 +113,8 @@ func emitRoutine(s *systemtable.Scan, f *catalog.Function, owner catalog.ID) err
 	language, source := f.Source()
 	if f.Form == catalog.AggregateForm {
 		kind = 'a'
+	} else if builtIn, ok := types.FunctionByOID(o.OID); ok && builtIn.Kind == types.WindowFunction {
+		kind = 'w'
 	}
 	if f.ReturnsSet {
 		rows = float64(cmp.Or(f.Rows, catalog.DefaultRows))

@@ -1,9 +1,7 @@
 package pgcatalog
 
 import (
-	"cmp"
 	"math"
-	"strings"
 
 	"github.com/cairndb/cairn/sql/catalog"
 	"github.com/cairndb/cairn/sql/catalog/systemtable"
@@ -22,11 +20,6 @@ var statisticsTables = map[string]systemtable.Definition{
 		Columns: `starelid staattnum stainherit stanullfrac stawidth stadistinct stakind1 stanumbers1 stavalues1
 			stakind2 stavalues2 stakind3 stanumbers3`,
 		Lookups: "starelid", Rows: statisticRows,
-	},
-	"pg_statistic_ext": {
-		Columns: `oid stxrelid stxname stxnamespace stxowner stxstattarget stxkeys stxkind stxexprs`,
-		Lookups: "stxrelid oid stxname",
-		Rows:    statisticsObjectRows,
 	},
 	"pg_stat_all_tables":  {Columns: tableStatColumns, Lookups: "relid relname", Rows: tableStatRows},
 	"pg_stat_user_tables": {Columns: tableStatColumns, Lookups: "relid relname", Rows: tableStatRows},
@@ -128,9 +121,18 @@ func statisticRows(s *systemtable.Scan) error {
 			return s.Emit(systemtable.ID(t.ID), types.Int(int64(t.AttributeNumber(c.ID))),
 				types.Bool(t.IsPartitioned()),
 				types.Float(k.NullShare), types.Int(int64(math.Round(k.Width))), distinctShown(known, k),
-				types.Int(commonKind), numbersOf(k.Shares), textsOf(k.Type, k.Common), types.Int(histogramKind),
-				textsOf(k.Type, k.Bounds), types.Int(correlationKind), numbersOf([]float64{k.Correlation}))
+				slotKind(commonKind, k.Common), numbersOf(k.Shares), textsOf(k.Type, k.Common),
+				slotKind(histogramKind, k.Bounds), textsOf(k.Type, k.Bounds), types.Int(correlationKind),
+				numbersOf([]float64{k.Correlation}))
 		})
+}
+
+// slotKind returns the kind of a slot of pg_statistic, or 0 if the slot is unused because it has no values.
+func slotKind(kind int64, values []types.Datum) types.Datum {
+	if len(values) == 0 {
+		return types.Int(0)
+	}
+	return types.Int(kind)
 }
 
 // timeOf converts Unix nanoseconds to a timestamptz. It returns NULL for 0.
@@ -191,33 +193,4 @@ func indexStatRows(s *systemtable.Scan) error {
 		}
 	}
 	return err
-}
-
-func statisticsObjectRows(s *systemtable.Scan) error {
-	owners, err := roleIDs(s)
-	if err != nil {
-		return err
-	}
-	all, err := s.Tables()
-	if err != nil {
-		return err
-	}
-	for _, t := range all {
-		for _, o := range t.Statistics {
-			kinds := make([]types.Datum, len(o.Kinds))
-			for i, k := range o.Kinds {
-				kinds[i] = types.String(string(k))
-			}
-			if len(o.Expressions) > 0 {
-				kinds = append(kinds, char('e'))
-			}
-			target := cmp.Or(o.Target, new(int32(-1)))
-			s.Emit(systemtable.ID(o.OID), systemtable.ID(t.ID), types.String(o.Name), systemtable.ID(o.SchemaIn(t)),
-				systemtable.ID(owners[cmp.Or(o.Owner, t.Owner)]), types.Int(int64(*target)),
-				systemtable.Integers(types.Int2Vector, t.AttributeNumbers(o.Columns)),
-				types.ArrayOf(types.NewArray(types.CharType, kinds)),
-				systemtable.TextOrNull(strings.Join(o.Expressions, ", ")))
-		}
-	}
-	return nil
 }

@@ -15,11 +15,11 @@ var typeTables = map[string]systemtable.Definition{
 	"pg_type": {
 		Columns: `oid typname typnamespace typowner typlen typbyval typtype typcategory typispreferred typisdefined
 			typdelim typelem typarray typinput typoutput typreceive typsend typmodin typmodout typalign typstorage
-			typtypmod typcollation typrelid typnotnull typbasetype typdefault typdefaultbin typacl`,
+			typtypmod typcollation typrelid typnotnull typbasetype typdefault typdefaultbin typacl typndims`,
 		Lookups: "oid typname", References: "typrelid", Derived: elementsOfArrayNamed, Rows: typeRows,
 	},
 	"pg_enum":      {Columns: "oid enumtypid enumsortorder enumlabel", Lookups: "enumtypid", Rows: enumRows},
-	"pg_aggregate": {Columns: aggregateColumns, Rows: aggregateRows},
+	"pg_aggregate": {Columns: aggregateColumns, Lookups: "aggfnoid", Rows: aggregateRows},
 	"pg_proc":      {Columns: procedureColumns, Lookups: "oid proname", Rows: procedureRows},
 	"pg_operator": {
 		Columns: "oid oprname oprnamespace oprowner oprkind oprcanmerge oprcanhash oprleft oprright oprresult oprcom " +
@@ -33,6 +33,9 @@ var typeTables = map[string]systemtable.Definition{
 		Columns: "oid collname collnamespace collowner collprovider collisdeterministic collencoding collcollate " +
 			"collctype colliculocale",
 		Lookups: "oid", Rows: collationRows,
+	},
+	"pg_conversion": {
+		Columns: "oid conname connamespace conowner conforencoding contoencoding condefault", Rows: conversionRows,
 	},
 	"pg_language": {Columns: "oid lanname lanowner lanispl lanpltrusted lanplcallfoid laninline lanvalidator",
 		Rows: languageRows},
@@ -93,7 +96,7 @@ func typeRows(s *systemtable.Scan) error {
 			systemtable.OID(t.ArrayOID), io[0], io[1], io[2], io[3], io[4], io[5], char(alignment(t)),
 			char(catalog.DefaultStorage(t)),
 			types.Int(-1), systemtable.OID(t.CollationOID()), types.Int(0), types.Bool(false), types.Int(0),
-			types.DNull, types.DNull, types.DNull)
+			types.DNull, types.DNull, types.DNull, types.Int(0))
 	}
 	return userTypeRows(s)
 }
@@ -128,8 +131,12 @@ func userTypeRows(s *systemtable.Scan) error {
 				if id == d.ID {
 					acl = grantsOf(d)
 				}
+				dimensions := int64(0)
 				if kind == 'd' {
 					typmod = declaredTypmod(d.Base)
+					if d.Base.Elem != nil && d.Base.Domain == 0 {
+						dimensions = 1
+					}
 				}
 				s.Emit(systemtable.ID(id), types.String(name), systemtable.ID(d.Schema),
 					systemtable.ID(owners[d.Owner]), types.Int(int64(t.Size)), types.Bool(byValue(t)), char(kind),
@@ -138,7 +145,7 @@ func userTypeRows(s *systemtable.Scan) error {
 					char(catalog.DefaultStorage(t)), types.Int(typmod), systemtable.OID(t.CollationOID()),
 					systemtable.ID(relation),
 					types.Bool(notNull), systemtable.OID(base), systemtable.TextOrNull(s.Readable(dflt)),
-					systemtable.TextOrNull(dflt), acl)
+					systemtable.TextOrNull(dflt), acl, types.Int(dimensions))
 			}
 		}
 		switch d.Form {

@@ -31,6 +31,17 @@ WHERE q.relkind = 'S';
 
 CREATE VIEW pg_statio_user_sequences AS TABLE pg_statio_all_sequences;
 
+-- Logical decoding does not stream unfinished transactions.
+CREATE VIEW pg_stat_replication_slots (slot_name, stream_txns, stream_count, stream_bytes) AS
+SELECT slot_name, 0, 0, 0 FROM pg_replication_slots;
+
+-- Cairn is a single program without an installation tree. PostgreSQL shows the same words for a value that it lacks.
+CREATE VIEW pg_config AS
+SELECT name, CASE name WHEN 'VERSION' THEN split_part(version(), ' on ', 1) ELSE 'not recorded' END
+FROM unnest('{BINDIR, DOCDIR, HTMLDIR, INCLUDEDIR, PKGINCLUDEDIR, INCLUDEDIR-SERVER, LIBDIR, PKGLIBDIR, LOCALEDIR,
+    MANDIR, SHAREDIR, SYSCONFDIR, PGXS, CONFIGURE, CC, CPPFLAGS, CFLAGS, CFLAGS_SL, LDFLAGS, LDFLAGS_EX, LDFLAGS_SL,
+    LIBS, VERSION}'::text[]) name;
+
 -- The dependencies on roles of the shared objects and of those in the current database. As in PostgreSQL, those on the
 -- bootstrap superuser and the predefined roles are not recorded.
 CREATE VIEW pg_shdepend AS

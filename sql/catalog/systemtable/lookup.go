@@ -3,9 +3,11 @@ package systemtable
 import (
 	"context"
 	"slices"
+	"strings"
 
 	"github.com/cairndb/cairn/sql/catalog"
 	"github.com/cairndb/cairn/sql/types"
+	"github.com/cairndb/cairn/sql/types/mysqltypes"
 )
 
 // Wanted returns the values to which the query restricts lookup column n, and whether it restricts that column at all.
@@ -59,6 +61,35 @@ func (s *Scan) Schemas() ([]*catalog.Schema, error) { return candidates(s, s.Res
 func (s *Scan) Functions() ([]*catalog.Function, error) {
 	all, err := candidates(s, s.Resolver.AllFunctions)
 	return slices.DeleteFunc(all, func(f *catalog.Function) bool { return !f.Form.IsRoutine() }), err
+}
+
+// BuiltInFunctions returns the descriptions of the built-in functions, including the members of installed extensions,
+// that the query may want. A lookup column that is restricted must hold the OIDs or the names of functions.
+func (s *Scan) BuiltInFunctions() (functions []*catalog.Function, _ error) {
+	for _, o := range types.AllFunctions() {
+		// The functions that implement MySQL's dialect have neither OIDs nor declared types.
+		if strings.HasPrefix(o.Name, mysqltypes.Prefix) || !s.wantsFunction(o) {
+			continue
+		}
+		f, err := catalog.BuiltInFunction(s.Ctx, s.Resolver, o)
+		if err != nil {
+			return nil, err
+		}
+		if f != nil {
+			functions = append(functions, f)
+		}
+	}
+	return functions, nil
+}
+
+func (s *Scan) wantsFunction(o *types.Overload) bool {
+	matches := func(v types.Datum) bool { return v.S == o.Name || v.I == int64(o.OID) }
+	for n := range s.table.Virtual.Lookups {
+		if values, restricted := s.Wanted(n); restricted && !slices.ContainsFunc(values, matches) {
+			return false
+		}
+	}
+	return true
 }
 
 // Definitions is like Relations for the objects that Resolver.AllDefinitions lists.

@@ -1,16 +1,18 @@
 // Package systemtable builds the virtual tables of pg_catalog and information_schema from a list of their columns and
 // from functions that generate their rows.
 //
-//	columns.tsv (all columns in PostgreSQL 15) ──┐
-//	Definition (the columns that Cairn fills)  ──┴→ catalog.RegisterVirtual
+//	columns.tsv (all columns in PostgreSQL 15)  ──┐
+//	Definition (the columns that Cairn fills)   ──┼→ catalog.RegisterVirtual
+//	gaps.txt (the reason for each of the rest)  ──┘
 //
-// A table without a Definition describes a feature that Cairn does not have, so it is correctly empty. Tables are
-// registered during package initialization.
+// A table without rows or a column without values is a claim about the database, so neither can come about by omission:
+// see gaps.go. Tables are registered during package initialization.
 package systemtable
 
 import (
 	"cmp"
 	"context"
+	"errors"
 	"fmt"
 	"strconv"
 	"strings"
@@ -102,7 +104,7 @@ func (s *Scan) Rights() (*catalog.Rights, error) {
 // Definition describes how the rows of a virtual table are generated.
 type Definition struct {
 	// Columns names the columns for which Rows supplies values, separated by white space. The other columns are NULL,
-	// or zero if they are NOT NULL.
+	// or zero if they are NOT NULL, and must be listed among the gaps.
 	Columns string
 	// Lookups names the columns by which Scan.Relations and the like find descriptors, best first. In each row, such a
 	// column must hold an OID or name by which catalog.WithOID or catalog.Named finds the descriptor that yields the
@@ -114,22 +116,26 @@ type Definition struct {
 	Schema string
 	// Derived, if set, returns further searches for a name that the table computes and no descriptor stores.
 	Derived func(name string) []catalog.Search
-	// Rows calls Emit for each row. Alternatively, Query is a SELECT from other system tables that yields Columns. With
-	// neither, the table is empty.
+	// Rows calls Emit for each row. Alternatively, Query is a SELECT from other system tables that yields Columns.
 	Rows  func(*Scan) error
 	Query string
 }
 
 // Register registers the tables that columnList describes, with the rows of definitions, and returns them by name. Each
 // line of columnList has these tab-separated fields: the table's OID, name and kind, and a column's name, type and NOT
-// NULL flag.
-func Register(schema, columnList string, definitions map[string]Definition) map[string]*catalog.Table {
+// NULL flag. gapList explains the tables and columns that definitions lack, in the format of parseGaps. Register panics
+// if the three do not agree.
+func Register(schema, columnList, gapList string, definitions map[string]Definition) map[string]*catalog.Table {
 	tables := map[string]*catalog.Table{}
 	var t *catalog.Table
 	isView := false
+	gaps := parseGaps(gapList)
+	var problems []error
 	finish := func() {
 		if t != nil {
-			define(t, definitions[t.Name])
+			d, err := gaps.complete(t, definitions[t.Name])
+			problems = append(problems, err)
+			define(t, d)
 			t.Virtual.IsView = isView
 			delete(definitions, t.Name)
 			catalog.RegisterVirtual(schema, t)
@@ -156,6 +162,9 @@ func Register(schema, columnList string, definitions map[string]Definition) map[
 	finish()
 	for name := range definitions {
 		panic("systemtable: rows without columns: " + name)
+	}
+	if err := errors.Join(append(problems, gaps.unused())...); err != nil {
+		panic(fmt.Sprintf("systemtable: gaps.txt of %s:\n%v", schema, err))
 	}
 	return tables
 }

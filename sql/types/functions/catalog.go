@@ -196,18 +196,13 @@ func defineDefinitions(d definitions) {
 			}
 			return types.String(name), err
 		})
-	defineFunctionDefinitions(d)
-	null := func(*types.Context, []types.Datum) (types.Datum, error) { return types.DNull, nil }
+	definition("pg_get_function_arguments(oid)", types.FunctionArguments, nil)
+	definition("pg_get_function_identity_arguments(oid)", types.FunctionIdentity, nil)
+	definition("pg_get_function_result(oid)", types.FunctionResult, nil)
 	definition("pg_get_function_sqlbody(oid)", types.FunctionBody, nil)
 	definition("pg_get_function_arg_default(oid,int4)", types.FunctionArgumentDefault,
 		func(r *types.DefinitionRequest, a []types.Datum) { r.Column = int32(a[1].I) })
-	d.scalar("pg_relation_filepath(regclass)", null)
-	d.scalar("pg_tablespace_location(oid)", func(*types.Context, []types.Datum) (types.Datum, error) {
-		return types.String(""), nil
-	})
-	d.scalar("pg_relation_filenode(regclass)",
-		func(_ *types.Context, a []types.Datum) (types.Datum, error) { return a[0], nil })
-	empty := func(*types.Context, []types.Datum) (types.RowSource, error) { return &sliceRows{}, nil }
+	defineFiles(d)
 	d.rows("pg_options_to_table(_text)", func(_ *types.Context, a []types.Datum) (types.RowSource, error) {
 		rows := &sliceRows{}
 		for _, e := range a[0].Array().Elems {
@@ -221,14 +216,32 @@ func defineDefinitions(d definitions) {
 		return rows, nil
 	})
 	definePartitions(d)
-	for _, signature := range []string{
-		"pg_get_publication_tables(text)", "pg_available_extensions()", "pg_available_extension_versions()",
-		"pg_prepared_xact()",
-	} {
-		d.rows(signature, empty)
-	}
 	d.rows("pg_get_keywords()", keywordRows)
 }
+
+// defineFiles defines the functions that locate PostgreSQL's files.
+func defineFiles(d definitions) {
+	fileNode := queryValue(types.DNull, "SELECT nullif(relfilenode, 0) FROM pg_catalog.pg_class WHERE oid = $1")
+	d.queryingScalar("pg_relation_filenode(regclass)", fileNode)
+	d.queryingScalar("pg_relation_filepath(regclass)", func(ctx *types.Context, a []types.Datum) (types.Datum, error) {
+		node, err := fileNode(ctx, a)
+		if err != nil || node.Null {
+			return types.DNull, err
+		}
+		return types.DNull, pgerror.Unsupported("function pg_relation_filepath").
+			WithDetail("Relations are not stored in files of their own.")
+	})
+	d.scalar("pg_tablespace_location(oid)", func(_ *types.Context, a []types.Datum) (types.Datum, error) {
+		if oid := a[0].I; oid != 0 && oid != defaultTablespace && oid != globalTablespace {
+			return types.DNull, pgerror.Newf(pgerror.UndefinedFile,
+				"could not stat file \"pg_tblspc/%d\": No such file or directory", oid)
+		}
+		return types.String(""), nil
+	})
+}
+
+// The OIDs of the only two tablespaces.
+const defaultTablespace, globalTablespace = 1663, 1664
 
 // keywordRows implements pg_get_keywords.
 func keywordRows(*types.Context, []types.Datum) (types.RowSource, error) {
@@ -240,56 +253,6 @@ func keywordRows(*types.Context, []types.Datum) (types.RowSource, error) {
 		})
 	}
 	return rows, nil
-}
-
-// defineFunctionDefinitions implements the pg_get_function_* functions. Built-in functions are described from the
-// registry, and user-defined functions by asking the session.
-func defineFunctionDefinitions(d definitions) {
-	describe := func(kind types.DefinitionKind, f func(o *types.Overload) string) types.EvalFunc {
-		return func(ctx *types.Context, a []types.Datum) (types.Datum, error) {
-			if o, ok := types.FunctionByOID(types.OID(a[0].I)); ok {
-				return types.String(f(o)), nil
-			}
-			s, err := sessionOf(ctx)
-			if err != nil {
-				return types.DNull, err
-			}
-			return textOrNull(s.Definition(ctx.Ctx, types.DefinitionRequest{Kind: kind, Object: types.OID(a[0].I)}))
-		}
-	}
-	arguments := func(o *types.Overload) string {
-		parts := make([]string, len(o.Args))
-		for i, t := range o.Args {
-			if o.Variadic && i == len(o.Args)-1 {
-				parts[i] = "VARIADIC "
-			}
-			if i < len(o.ArgNames) && o.ArgNames[i] != "" {
-				parts[i] += types.QuoteIdentifier(o.ArgNames[i]) + " "
-			}
-			parts[i] += t.String()
-		}
-		if o.WithinGroup {
-			return orderedSetParameters(parts, o.OrderedSetArgs)
-		}
-		for i, t := range o.ReturnTypes {
-			parts = append(parts, "OUT "+types.QuoteIdentifier(o.ReturnNames[i])+" "+t.String())
-		}
-		return strings.Join(parts, ", ")
-	}
-	d.scalar("pg_get_function_arguments(oid)", describe(types.FunctionArguments, arguments))
-	d.scalar("pg_get_function_identity_arguments(oid)", describe(types.FunctionIdentity, arguments))
-	d.scalar("pg_get_function_result(oid)", describe(types.FunctionResult, func(o *types.Overload) string {
-		if o.Kind == types.SetFunction {
-			return "SETOF " + o.Return.String()
-		}
-		return o.Return.String()
-	}))
-}
-
-// orderedSetParameters joins the printed parameters of an ordered-set aggregate, given the number of direct ones.
-func orderedSetParameters(parts []string, direct int) string {
-	aggregated := parts[min(direct, len(parts)-1):] // VARIADIC "any" can be both direct and aggregated.
-	return strings.TrimSpace(strings.Join(parts[:direct], ", ") + " ORDER BY " + strings.Join(aggregated, ", "))
 }
 
 // defineNames implements the to_reg* and pg_*_is_visible functions.
@@ -514,13 +477,12 @@ func sizeBytes(ctx *types.Context, a []types.Datum) (types.Datum, error) {
 
 // defineTablespaceSize implements pg_tablespace_size for the two tablespaces that every cluster has.
 func defineTablespaceSize(d definitions) {
-	const defaultOID, globalOID = 1663, 1664
 	size := func(ctx *types.Context, s types.SessionFunctions, a []types.Datum) (types.Datum, error) {
 		switch {
-		case a[0].S == "pg_default", a[0].I == defaultOID:
+		case a[0].S == "pg_default", a[0].I == defaultTablespace:
 			bytes, err := s.ClusterSize(ctx.Ctx)
 			return types.Int(bytes), err
-		case a[0].S == "pg_global", a[0].I == globalOID:
+		case a[0].S == "pg_global", a[0].I == globalTablespace:
 			return types.Int(0), nil
 		}
 		return types.DNull, nil

@@ -19,7 +19,8 @@
 // The arguments have already been cast to the declared types, and a strict function never sees NULL. Use d.bind if the
 // code depends on the actual types, d.session if it needs the session, and d.rows, d.aggregate or d.window for the
 // other kinds of function. A function whose memory or time can be much more than proportional to its arguments must
-// call Context.Reserve and Context.Interrupted; see sql/types/guard.go.
+// call Context.Reserve and Context.Interrupted; see sql/types/guard.go. A function that always returns the same value
+// belongs in constants.go.
 //
 // Then declare it. With a PostgreSQL 15 server, run these commands in this directory:
 //

@@ -72,9 +72,6 @@ func defineEncodings(d definitions) {
 		}
 		return types.Int(-1), nil
 	})
-	d.scalar("getdatabaseencoding()", func(*types.Context, []types.Datum) (types.Datum, error) {
-		return types.String("UTF8"), nil
-	})
 	d.scalar("pg_client_encoding()", func(ctx *types.Context, _ []types.Datum) (types.Datum, error) {
 		if ctx.Session() != nil {
 			if value, ok := ctx.Session().Setting(ctx.Ctx, "client_encoding"); ok {

@@ -199,12 +199,6 @@ func defineJSONBuilding(d definitions) {
 				return finishJSON(ctx, appendJSON(nil, ctx, args[0], a[0], false), binary)
 			}
 		})
-		d.scalar(prefix+"_build_array()", func(*types.Context, []types.Datum) (types.Datum, error) {
-			return types.String("[]"), nil
-		})
-		d.scalar(prefix+"_build_object()", func(*types.Context, []types.Datum) (types.Datum, error) {
-			return types.String("{}"), nil
-		})
 		d.bind(prefix+"_build_array(any)", func(args []*types.T, _ *types.T) types.EvalFunc {
 			return func(ctx *types.Context, a []types.Datum) (types.Datum, error) {
 				b := []byte{'['}

@@ -96,7 +96,6 @@ func defineMath(d definitions) {
 	}
 	d.scalar("power(float8,float8)", power)
 	d.scalar("pow(float8,float8)", power)
-	d.scalar("pi()", func(*types.Context, []types.Datum) (types.Datum, error) { return types.Float(math.Pi), nil })
 	d.scalar("random()", func(ctx *types.Context, _ []types.Datum) (types.Datum, error) {
 		return types.Float(randomFloat(ctx)), nil
 	})

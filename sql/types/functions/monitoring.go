@@ -1,6 +1,7 @@
 package functions
 
 import (
+	"math"
 	"strconv"
 	"strings"
 
@@ -11,10 +12,18 @@ import (
 // PostgreSQL defines many system views in terms of functions, and tools call those functions directly. In Cairn the
 // views come first, and each function reads its view with the caller's privileges.
 
-// viewFunctions maps a set-returning function to the view that has the same rows.
+// viewFunctions maps a set-returning function to the query that reads its rows from a view.
 var viewFunctions = map[string]string{
-	"pg_show_all_settings": "pg_settings", "pg_lock_status": "pg_locks", "pg_cursor": "pg_cursors",
-	"pg_prepared_statement": "pg_prepared_statements", "pg_hba_file_rules": "pg_hba_file_rules",
+	"pg_show_all_settings": "TABLE pg_catalog.pg_settings", "pg_lock_status": "TABLE pg_catalog.pg_locks",
+	"pg_cursor": "TABLE pg_catalog.pg_cursors", "pg_prepared_statement": "TABLE pg_catalog.pg_prepared_statements",
+	"pg_hba_file_rules": "TABLE pg_catalog.pg_hba_file_rules", "pg_config": "TABLE pg_catalog.pg_config",
+
+	"pg_available_extensions": "SELECT name, default_version, comment FROM pg_catalog.pg_available_extensions",
+	"pg_available_extension_versions": `SELECT name, version, superuser, trusted, relocatable, schema, requires, comment
+		FROM pg_catalog.pg_available_extension_versions`,
+	"pg_prepared_xact": `SELECT transaction, gid, prepared, r.oid, d.oid FROM pg_catalog.pg_prepared_xacts
+		LEFT JOIN pg_catalog.pg_roles r ON rolname OPERATOR(pg_catalog.=) owner
+		LEFT JOIN pg_catalog.pg_database d ON datname OPERATOR(pg_catalog.=) database`,
 }
 
 // tableStatistics maps the x of pg_stat_get_x to its column of pg_stat_all_tables.
@@ -35,40 +44,50 @@ var databaseStatistics = map[string]string{
 }
 
 func defineMonitoring(d definitions) {
-	for name, view := range viewFunctions {
-		d.rows(name+"()", func(ctx *types.Context, _ []types.Datum) (types.RowSource, error) {
+	for name, query := range viewFunctions {
+		rows := func(ctx *types.Context, _ []types.Datum) (types.RowSource, error) {
 			s, err := sessionOf(ctx)
 			if err != nil {
 				return nil, err
 			}
-			_, rows, err := s.RunQuery(ctx.Statement(), "TABLE pg_catalog."+view)
+			_, rows, err := s.RunQuery(ctx.Statement(), query)
 			return rows, err
-		})
+		}
+		d.add(name+"()", types.Overload{Kind: types.SetFunction, RunsQueries: true, Rows: rows})
+	}
+	// For an object without statistics, a count is 0 and a time is NULL.
+	statistic := func(name, query string) {
+		d.queryingScalar("pg_stat_get_"+name+"(oid)",
+			queryValue(types.Datum{Null: strings.HasSuffix(name, "_time")}, query))
 	}
 	for name, column := range tableStatistics {
-		d.scalar("pg_stat_get_"+name+"(oid)", statistic(strings.HasSuffix(name, "_time"),
-			"SELECT "+column+" FROM pg_catalog.pg_stat_all_tables WHERE relid = $1"))
+		statistic(name, "SELECT "+column+" FROM pg_catalog.pg_stat_all_tables WHERE relid = $1")
 	}
 	for name, column := range databaseStatistics {
-		d.scalar("pg_stat_get_db_"+name+"(oid)", statistic(strings.HasSuffix(name, "_time"),
-			"SELECT "+column+" FROM pg_catalog.pg_stat_database WHERE datid = $1"))
+		statistic("db_"+name, "SELECT "+column+" FROM pg_catalog.pg_stat_database WHERE datid = $1")
 	}
-	d.scalar("pg_stat_get_numscans(oid)", statistic(false, `SELECT seq_scan FROM pg_catalog.pg_stat_all_tables
-		WHERE relid = $1 UNION ALL SELECT idx_scan FROM pg_catalog.pg_stat_all_indexes WHERE indexrelid = $1`))
-	// The statistics views keep no snapshot, so there is none to discard.
-	d.scalar("pg_stat_clear_snapshot()", func(*types.Context, []types.Datum) (types.Datum, error) {
-		return types.String(""), nil
+	statistic("numscans", `SELECT seq_scan FROM pg_catalog.pg_stat_all_tables WHERE relid = $1
+		UNION ALL SELECT idx_scan FROM pg_catalog.pg_stat_all_indexes WHERE indexrelid = $1`)
+	// Cairn assigns no multixact IDs, so the next one is always the first, and 0 is not a valid one.
+	d.scalar("mxid_age(xid)", func(_ *types.Context, a []types.Datum) (types.Datum, error) {
+		if a[0].I == 0 {
+			return types.Int(math.MaxInt32), nil
+		}
+		return types.Int(int64(int32(1 - uint32(a[0].I)))), nil
 	})
-	// Cairn has no multixacts, so none gets older.
-	d.scalar("mxid_age(xid)", func(*types.Context, []types.Datum) (types.Datum, error) { return types.Int(0), nil })
 	defineWALPositions(d)
 }
 
-// statistic returns a function that runs a query for one value, with its argument, an OID, in place of $1. Without a
-// row the result is 0, or NULL if it is a time.
-func statistic(isTime bool, query string) types.EvalFunc {
+// queryingScalar defines a scalar function that runs queries.
+func (d definitions) queryingScalar(signature string, eval types.EvalFunc) {
+	d.add(signature, types.Overload{RunsQueries: true, Eval: eval})
+}
+
+// queryValue returns a function that runs a query for one value, with its argument, an OID, in place of $1. Without a
+// row the result is otherwise.
+func queryValue(otherwise types.Datum, query string) types.EvalFunc {
 	return func(ctx *types.Context, a []types.Datum) (types.Datum, error) {
-		value := types.Datum{Null: isTime}
+		value := otherwise
 		_, err := eachRow(ctx, strings.ReplaceAll(query, "$1", "'"+strconv.FormatInt(a[0].I, 10)+"'"),
 			func(_ []types.Field, row []types.Datum) error {
 				value = row[0]
@@ -81,9 +100,6 @@ func statistic(isTime bool, query string) types.EvalFunc {
 // defineWALPositions defines the functions about the write-ahead log as those of a primary without standbys. Package
 // sql defines those that return the current position.
 func defineWALPositions(d definitions) {
-	for _, name := range []string{"pg_last_wal_receive_lsn", "pg_last_wal_replay_lsn"} {
-		d.scalar(name+"()", func(*types.Context, []types.Datum) (types.Datum, error) { return types.DNull, nil })
-	}
 	d.scalar("pg_is_wal_replay_paused()", func(*types.Context, []types.Datum) (types.Datum, error) {
 		return types.DNull, pgerror.New(pgerror.ObjectNotInPrerequisiteState, "recovery is not in progress").
 			WithHint("Recovery control functions can only be executed during recovery.")

@@ -201,9 +201,6 @@ func defineConnection(d definitions) {
 			}
 			return backendAnswer(s, a[0].I, found, err)
 		})
-	none := func(*types.Context, []types.Datum) (types.Datum, error) {
-		return arrayOf(types.Int4, nil), nil
-	}
 	d.session("pg_blocking_pids(int4)",
 		func(ctx *types.Context, s types.SessionFunctions, a []types.Datum) (types.Datum, error) {
 			pids, err := s.BlockingPIDs(ctx.Ctx, int32(a[0].I))
@@ -213,7 +210,6 @@ func defineConnection(d definitions) {
 			}
 			return arrayOf(types.Int4, list), err
 		})
-	d.scalar("pg_safe_snapshot_blocking_pids(int4)", none)
 }
 
 func backendAnswer(s types.SessionFunctions, pid int64, found bool, err error) (types.Datum, error) {
@@ -352,15 +348,9 @@ func isOtherTemporarySchema(ctx *types.Context, s types.SessionFunctions, a []ty
 }
 
 func defineServer(d definitions) {
-	no := func(*types.Context, []types.Datum) (types.Datum, error) { return types.Bool(false), nil }
-	null := func(*types.Context, []types.Datum) (types.Datum, error) { return types.DNull, nil }
-	d.scalar("pg_is_in_recovery()", no)
-	d.scalar("pg_jit_available()", no)
 	d.session("pg_is_other_temp_schema(oid)", isOtherTemporarySchema)
 	d.session("pg_my_temp_schema()", ownTemporarySchema)
 	defineTriggers(d)
-	d.scalar("pg_last_xact_replay_timestamp()", null)
-	d.scalar("pg_current_logfile()", null)
 	d.session("pg_postmaster_start_time()",
 		func(_ *types.Context, s types.SessionFunctions, _ []types.Datum) (types.Datum, error) {
 			return types.Int(s.ServerStartTime()), nil

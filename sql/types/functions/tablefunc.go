@@ -157,13 +157,16 @@ func checkCrosstabColumns(source, result []types.Field) error {
 	return nil
 }
 
+func errCategoriesShape() error {
+	return pgerror.New(pgerror.Syntax, `provided "categories" SQL must return 1 column of at least one row`)
+}
+
 // crosstabCategories returns the positions of the categories that a query lists.
 func crosstabCategories(ctx *types.Context, query string) (map[string]int, error) {
 	positions, bytes := map[string]int{}, int64(0)
-	wrongShape := pgerror.New(pgerror.Syntax, `provided "categories" SQL must return 1 column of at least one row`)
 	_, err := eachRow(ctx, query, func(columns []types.Field, values []types.Datum) error {
 		if len(columns) != 1 {
-			return wrongShape
+			return errCategoriesShape()
 		}
 		category := textOf(ctx, columns[0].Type, values[0])
 		if category.Null {
@@ -174,9 +177,6 @@ func crosstabCategories(ctx *types.Context, query string) (map[string]int, error
 		positions[category.S], bytes = len(positions), bytes+types.DatumBytes
 		return ctx.ReserveFor(category, &bytes)
 	})
-	if err == nil && len(positions) == 0 {
-		err = wrongShape
-	}
 	return positions, err
 }
 
@@ -192,7 +192,9 @@ func crosstabByCategory(ctx *types.Context, row *types.T, a []types.Datum) (type
 	_, err = eachRow(ctx, a[0].S, func(source []types.Field, values []types.Datum) (err error) {
 		leading := len(source) - 2
 		text := func(i int) types.Datum { return textOf(ctx, source[i].Type, values[i]) }
-		if leading < 1 {
+		if len(positions) == 0 { // Without source rows, this is not an error.
+			return errCategoriesShape()
+		} else if leading < 1 {
 			return invalidSource("The provided SQL must return 3  columns; rowid, category, and values.")
 		} else if want := leading + len(positions); len(t.columns) != want {
 			return pgerror.New(pgerror.Syntax, "invalid return type").WithDetail(

@@ -14,7 +14,7 @@ import (
 func defineTextSearchQueries(d definitions) {
 	d.querying("ts_stat(text)", lexemeStatistics)
 	d.querying("ts_stat(text,text)", lexemeStatistics)
-	d.add("ts_rewrite(tsquery,text)", types.Overload{RunsQueries: true, Eval: rewriteByQuery})
+	d.queryingScalar("ts_rewrite(tsquery,text)", rewriteByQuery)
 }
 
 // eachRowOfType is eachRow for a query that must have n columns of the type t. Otherwise the error is 22023.

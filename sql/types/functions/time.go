@@ -416,9 +416,6 @@ func defineJustification(d definitions) {
 	d.scalar("justify_hours(interval)", justify(true, false))
 	d.scalar("justify_days(interval)", justify(false, true))
 	d.scalar("justify_interval(interval)", justify(true, true))
-	d.scalar("isfinite(interval)", func(*types.Context, []types.Datum) (types.Datum, error) {
-		return types.Bool(true), nil
-	})
 	for _, t := range []*types.T{types.Date, types.Timestamp, types.TimestampTZ} {
 		d.scalar("isfinite("+t.Name+")", func(_ *types.Context, a []types.Datum) (types.Datum, error) {
 			return types.Bool(a[0].I != types.InfiniteTime && a[0].I != types.NegativeInfiniteTime), nil

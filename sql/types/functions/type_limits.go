@@ -1,6 +1,10 @@
 package functions
 
-import "github.com/cairndb/cairn/sql/types"
+import (
+	"strings"
+
+	"github.com/cairndb/cairn/sql/types"
+)
 
 // defineTypeLimits defines the helper functions of information_schema, which take the OID of a type and a modifier.
 func defineTypeLimits(d definitions) {
@@ -11,6 +15,7 @@ func defineTypeLimits(d definitions) {
 		"numeric_precision_radix": func(t *types.T) types.Datum { _, n, _ := NumericPrecision(t); return n },
 		"numeric_scale":           func(t *types.T) types.Datum { _, _, n := NumericPrecision(t); return n },
 		"datetime_precision":      DatetimePrecision,
+		"interval_type":           IntervalFields,
 	} {
 		d.scalar("_pg_"+name+"(oid,int4)", func(_ *types.Context, a []types.Datum) (types.Datum, error) {
 			t, builtIn := types.ByOID(types.OID(a[0].I))
@@ -83,6 +88,17 @@ func DatetimePrecision(t *types.T) types.Datum {
 			return types.Int(int64(precision))
 		}
 		return types.Int(6)
+	}
+	return types.DNull
+}
+
+// IntervalFields returns the fields to which an interval type is restricted, such as "DAY TO SECOND(2)". It is NULL for
+// other types.
+func IntervalFields(t *types.T) types.Datum {
+	if t.OID == types.IntervalOID {
+		if _, fields, ok := strings.Cut(t.AsDomain(nil).String(), " "); ok {
+			return types.String(strings.ToUpper(fields))
+		}
 	}
 	return types.DNull
 }

@@ -1,0 +1,31 @@
+package pgcatalog
+
+import (
+	_ "embed"
+	"fmt"
+	"strings"
+
+	"github.com/cairndb/cairn/sql/catalog"
+	"github.com/cairndb/cairn/sql/catalog/systemtable"
+	"github.com/cairndb/cairn/sql/charset"
+	"github.com/cairndb/cairn/sql/types"
+)
+
+//go:embed conversions.tsv
+var conversions string
+
+// conversionRows lists those of PostgreSQL's conversions that Cairn can perform.
+func conversionRows(s *systemtable.Scan) error {
+	for line := range strings.Lines(conversions) {
+		var oid, from, to int64
+		var name string
+		if _, err := fmt.Sscan(line, &oid, &name, &from, &to); err != nil {
+			return fmt.Errorf("conversions.tsv: %w", err)
+		}
+		if charset.ByID(from).RequireSupported() == nil && charset.ByID(to).RequireSupported() == nil {
+			s.Emit(types.Int(oid), types.String(name), systemtable.ID(catalog.PgCatalogSchemaID),
+				systemtable.ID(catalog.BootstrapSuperuserID), types.Int(from), types.Int(to), types.Bool(true))
+		}
+	}
+	return nil
+}
