@@ -63,6 +63,7 @@ up and down, inspects it, reads and writes rows, and runs transactions. The node
 program must continue on another one. Each of these steps counts as a test.`},
 	{Application, "Applications", `A script installs each application from Debian's package and uses it, while the
 node to which it is connected is killed and restarted. Each step of the script counts as a test.`},
+	{ApplicationTests, "The applications' own test suites", "The authors of each application wrote these tests."},
 }
 
 // report returns the text of docs/clients.md.

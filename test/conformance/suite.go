@@ -31,6 +31,8 @@ const (
 	OwnTests    Kind = ""
 	FirstUse    Kind = "first use"
 	Application Kind = "application"
+	// ApplicationTests is an application's own test suite.
+	ApplicationTests Kind = "application's tests"
 )
 
 // Suite describes a set of tests for the report.
