@@ -160,6 +160,9 @@ type runtime struct {
 	// only if tracksOwnRows is set, because nested statements can modify rows too and must be told apart.
 	ownRows       map[string]struct{}
 	tracksOwnRows bool
+	// trackedMembers are the members of hierarchies for which ownRows is kept in any case. Their triggers are not known
+	// until the statement reaches them.
+	trackedMembers map[catalog.ID]bool
 	// execution is incremented each time the plan is started. Expressions that depend only on parameters cache their
 	// value together with this number, and recompute it when the number changes.
 	execution uint64

@@ -320,12 +320,19 @@ func (r *router) compile(ctx context.Context, id memberID) (*writeMember, error)
 		return nil, err
 	}
 	m, b := &writeMember{router: r, id: id, relock: relock}, r.builder
-	b.plan, b.stats, b.member = p, nil, m
+	b.plan, b.stats, b.member, b.triggers = p, nil, m, false
 	var s schema
 	if m.Operator, s, err = b.build(p.Root); err != nil {
 		return nil, err
 	}
 	r.rt.rowByRow = r.rt.rowByRow || b.effects.ordered
+	if (b.triggers || p.CallsVolatileRoutines || r.builder.plan.CallsVolatileRoutines) && !id.moved &&
+		(r.rt.mayShareMembers || slices.ContainsFunc(m.writers, (*tableWriter).revisits)) {
+		if r.rt.trackedMembers == nil {
+			r.rt.trackedMembers = map[catalog.ID]bool{}
+		}
+		r.rt.trackedMembers[id.table] = true
+	}
 	m.positions, err = s.positions(r.columns)
 	return m, err
 }

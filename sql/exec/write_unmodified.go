@@ -45,7 +45,8 @@ func (u *unmodifiedRows) filter(ctx context.Context, b *vector.Batch) (*vector.B
 	rt, w := u.rt, u.writer
 	u.suspensions = rt.suspensions
 	// Without runtime.ownRows, only the transaction knows which rows the statement has modified.
-	asksForOwn := w != nil && w.revisits() && !rt.tracksOwnRows
+	tracked := rt.tracksOwnRowsOf(u.primary.Table)
+	asksForOwn := w != nil && w.revisits() && !tracked
 	if w != nil {
 		flush := w.flushPeers
 		if asksForOwn {
@@ -55,7 +56,7 @@ func (u *unmodifiedRows) filter(ctx context.Context, b *vector.Batch) (*vector.B
 			return nil, err
 		}
 	}
-	if !asksForOwn && !rt.tracksOwnRows && rt.suspensions == 0 {
+	if !asksForOwn && !tracked && rt.suspensions == 0 {
 		return b, nil
 	}
 	u.keys = u.keys[:0]
@@ -127,10 +128,15 @@ func errModifiedByNestedStatement(change string) error {
 // revisits reports whether the statement can come upon a row that it has already modified in the writer's table.
 func (w *tableWriter) revisits() bool { return w.repeats || w.contested }
 
+// tracksOwnRowsOf reports whether runtime.ownRows has the rows of a table that the statement may come upon again.
+func (rt *runtime) tracksOwnRowsOf(t *catalog.Table) bool {
+	return rt.tracksOwnRows || rt.trackedMembers[t.ID]
+}
+
 // noteOwnRow records in runtime.ownRows that the statement modifies a row.
 func (w *tableWriter) noteOwnRow(old []types.Datum) error {
 	rt := w.rt
-	if !rt.tracksOwnRows || !w.revisits() {
+	if !w.revisits() || !rt.tracksOwnRowsOf(w.table) {
 		return nil
 	}
 	key, err := w.primary.AppendKey(w.oldKey[:0], old)

@@ -48,7 +48,8 @@ func (g *generator) insert(s scope, t *table, target string) marked {
 	if t.key == nil || t.deferrable || g.percent(20) {
 		return into + rows
 	}
-	if g.percent(30) {
+	// PostgreSQL's minor versions differ in whether DO UPDATE can change a row that a view hides.
+	if target != t.name || g.percent(30) {
 		return into + rows + " ON CONFLICT DO NOTHING"
 	}
 	both := s.with(slices.Concat(qualified("x", tableColumns), qualified("excluded", tableColumns)))
