@@ -51,6 +51,9 @@ type router struct {
 	// elsewhere.
 	active *writeMember
 	moved  bool
+	// interrupted is the member from which the row has come that active is inserting. It must get to ask for more rows
+	// before the input's next batch is read, because its operators still refer to the current one.
+	interrupted *writeMember
 
 	selection        []int32
 	run, single, out vector.Batch
@@ -131,6 +134,7 @@ func (b *builder) router(
 
 func (r *router) Open(ctx context.Context) error {
 	r.batch, r.targets, r.next, r.failure, r.active, r.moved = nil, r.targets[:0], 0, nil, nil, false
+	r.interrupted = nil
 	for id, k := range r.keys {
 		if id != r.table.ID || k == nil {
 			delete(r.keys, id) // The partitions must be locked again, and may have changed.
@@ -151,7 +155,7 @@ func (r *router) Next(ctx context.Context) (*vector.Batch, error) {
 		m := r.active
 		b, err := m.Next(ctx)
 		if err == errFeedEmpty {
-			r.active = nil
+			r.active, r.interrupted = r.interrupted, nil
 			continue
 		}
 		if err != nil {
@@ -161,7 +165,7 @@ func (r *router) Next(ctx context.Context) (*vector.Batch, error) {
 		if !r.moved {
 			return &r.out, nil
 		}
-		r.moved = false
+		r.moved, r.interrupted = false, m
 		row := isolateRow(&r.single, &r.out, r.out.Row(0))
 		id, err := r.route(ctx, r.row.read(row.Columns, 0))
 		if err == nil {
@@ -341,8 +345,12 @@ func (r *router) compile(ctx context.Context, id memberID) (*writeMember, error)
 func (r *router) finish(ctx context.Context) error {
 	for _, m := range r.opened {
 		m.feed.ended = true
-		if _, err := m.Next(ctx); err != nil {
+		b, err := m.Next(ctx)
+		if err != nil {
 			return err
+		}
+		if b != nil {
+			return internalf("a member of %q has rows left after its input has ended", r.table.Name)
 		}
 	}
 	return nil

@@ -2,6 +2,7 @@ package opt
 
 import (
 	"github.com/cairndb/cairn/kv/invariants"
+	"github.com/cairndb/cairn/sql/pgerror"
 	"github.com/cairndb/cairn/sql/plan"
 )
 
@@ -53,5 +54,7 @@ func (o *optimizer) violated(pass, problem string, trees ...plan.Node) {
 	for _, n := range trees {
 		problem += "\n" + plan.Dump(n)
 	}
-	invariants.Violated("in the pass %q, after the rewrites [%s]: %s", pass, o.AppliedRewrites, problem)
+	// Only the statement fails, so that the query generator can go on to shrink it.
+	o.Check(pgerror.Newf(pgerror.Internal, "invalid plan in the pass %q, after the rewrites [%s]: %s", pass,
+		o.AppliedRewrites, problem))
 }

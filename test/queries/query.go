@@ -437,7 +437,7 @@ type statement struct {
 
 func (g *generator) statement() statement {
 	g.names, g.budget = 0, 2+g.IntN(6)
-	if g.percent(20) {
+	if g.percent(25) {
 		return statement{sql: g.modification(), writes: true}
 	}
 	classes, depth := g.classes(1+g.IntN(3)), 1+g.IntN(2)

@@ -9,3 +9,11 @@ CREATE TRIGGER note BEFORE UPDATE ON item_2 FOR EACH ROW EXECUTE FUNCTION note()
 UPDATE item SET n = n + 1 FROM generate_series(1, 3);
 SELECT * FROM item ORDER BY id;
 SELECT * FROM log;
+
+-- A row that moves is deleted from its partition, whatever the size of the next partition's batch.
+CREATE TABLE mover (id int) PARTITION BY LIST (id);
+CREATE TABLE mover_3 PARTITION OF mover FOR VALUES IN (3);
+CREATE TABLE mover_rest PARTITION OF mover DEFAULT;
+INSERT INTO mover VALUES (3), (9), (10);
+UPDATE mover SET id = id + 100;
+SELECT * FROM mover ORDER BY id;
