@@ -83,6 +83,11 @@ type binder struct {
 	tables map[catalog.ID]*catalog.Table
 	// foldErrors maps the constant expressions that failed during folding to their errors.
 	foldErrors map[plan.Scalar]error
+	// keepsForm turns off folding and inlining in the clauses that are matched against grouping sets. Expressions that
+	// have the same value, such as 1 + 1 and 2, must stay apart there, because a set can make one of them NULL.
+	keepsForm bool
+	// groupingSetQueries counts the queries with grouping sets that have been bound.
+	groupingSetQueries int
 	// foldedAwayOperands are the expressions from which constant folding has dropped operands, such as coalesce(0, x).
 	// They are kept so that checkDiscarded can still report x as missing from GROUP BY.
 	foldedAwayOperands []plan.Scalar

@@ -27,7 +27,7 @@ func ConstantFold(c *Context, s plan.Scalar) plan.Scalar {
 // fold evaluates one node whose operands have already been folded. If the evaluation fails, it leaves the node as it is
 // and records the error, because the node may be in a branch that is later eliminated.
 func (b *binder) fold(s plan.Scalar) plan.Scalar {
-	if b.asWritten {
+	if b.asWritten || b.keepsForm {
 		return s
 	}
 	b.Poll()

@@ -53,6 +53,7 @@ func (q *selectBinder) bindGroups() error {
 	if plain {
 		return nil
 	}
+	q.b.groupingSetQueries++
 	// The grouping sets are the cross product of the items' sets.
 	q.sets = [][]int{{}}
 	for _, sets := range lists {

@@ -31,7 +31,7 @@ var queryClauses = []clause{
 
 // inlinable returns the descriptor and the query of a function that is a candidate for inlining, or nil.
 func (b *binder) inlinable(bound *types.Bound) (*catalog.Function, parser.Query, error) {
-	if b.asWritten || b.trace != nil || bound.Return.OID == types.VoidOID ||
+	if b.asWritten || b.keepsForm || b.trace != nil || bound.Return.OID == types.VoidOID ||
 		bound.Return.OID == types.RecordOID && len(bound.Return.Fields) == 0 {
 		return nil, nil, nil
 	}
@@ -71,7 +71,7 @@ func (b *binder) tryInlining(
 	f *catalog.Function, e parser.Query, bound *types.Bound, arguments []plan.Scalar, accept func(*query) bool,
 ) (_ *query, spread bool, _ error) {
 	uses, writes, changed, locked, routines := b.uses, b.writes, b.changed, b.locked, b.routines
-	caller, nesting, laterCTEs := b.body, b.nesting, b.laterCTEs
+	caller, nesting, laterCTEs, groupingSetQueries := b.body, b.nesting, b.laterCTEs, b.groupingSetQueries
 	leave := b.enterStored("")
 	b.stored = f.Standard != nil
 	b.body, b.writes, b.laterCTEs = &routineBody{f, arguments, caller}, false, nil
@@ -83,7 +83,8 @@ func (b *binder) tryInlining(
 		spread, err = b.returnColumns(f, bound.Return, q)
 	}
 	leave()
-	accepted := err == nil && !b.writes && accept(q)
+	// Grouping sets tell two parameters apart, but could not tell their arguments apart if those were equal.
+	accepted := err == nil && !b.writes && b.groupingSetQueries == groupingSetQueries && accept(q)
 	b.body, b.nesting, b.laterCTEs, b.writes = caller, nesting, laterCTEs, writes
 	if accepted {
 		return q, spread, nil

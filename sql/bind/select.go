@@ -76,8 +76,10 @@ func (b *binder) selectQuery(s *scope, e *parser.Select, o queryOptions) (*query
 		{q.bindFrom, nil}, {q.bindTargets, &q.discardedAbove}, {q.bindWhere, nil}, {q.bindHaving, &q.discardedAbove},
 		{q.bindOrder, &q.discardedAbove}, {q.bindGroups, &q.discardedInKeys}, {q.bindDistinct, &q.discardedAbove},
 	} {
-		before := len(b.foldedAwayOperands)
-		if err := step.bind(); err != nil {
+		before, keepsForm := len(b.foldedAwayOperands), b.keepsForm
+		b.keepsForm = keepsForm || step.discarded != nil && slices.ContainsFunc(e.GroupBy, isGroupingSet)
+		err := step.bind()
+		if b.keepsForm = keepsForm; err != nil {
 			return nil, err
 		}
 		if step.discarded != nil {

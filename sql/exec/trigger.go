@@ -86,12 +86,15 @@ func newTriggerSet(
 
 // triggerSet is newTriggerSet for a node of the plan.
 func (b *builder) triggerSet(t *catalog.Table, event catalog.TriggerEvents, assigned []catalog.ColumnID) *triggerSet {
-	if m := b.member; m != nil && m.id.moved {
-		return m.triggerSet(t, event, catalog.OnUpdate, assigned)
-	} else if m != nil {
-		return m.triggerSet(t, event, event, assigned)
+	var s *triggerSet
+	switch m := b.member; {
+	case m == nil:
+		s = newTriggerSet(b.rt, t, event, assigned)
+	case m.id.moved:
+		s = m.triggerSet(t, event, catalog.OnUpdate, assigned)
+	default:
+		s = m.triggerSet(t, event, event, assigned)
 	}
-	s := newTriggerSet(b.rt, t, event, assigned)
 	b.triggers = b.triggers || s != nil
 	return s
 }

@@ -86,8 +86,9 @@ func (o *optimizer) withKeyType(c plan.Scalar, own plan.ColumnSet) plan.Scalar {
 			operands[1-side] = o.binder.Fold(&plan.Cast{Input: operands[1-side], Cast: cast})
 			if cast.To.OID == types.TimestampOID && cast.From.OID == types.TimestampTZOID &&
 				operator != []string{"<=", ">="}[side] {
-				// Around a change of daylight saving time, an earlier local time can stand for a later instant.
-				margin := &plan.Constant{Value: types.IntervalOf(types.IntervalValue{Micros: 3 * 3600e6}),
+				// Where clocks were put forward, an earlier local time can stand for a later instant. Some zones have
+				// skipped a whole day.
+				margin := &plan.Constant{Value: types.IntervalOf(types.IntervalValue{Micros: 24 * 3600e6}),
 					T: types.Interval}
 				earlier, err := o.binder.Operator("-", operands[1-side], margin)
 				if operands[1-side] = earlier; err != nil || operator == "=" {

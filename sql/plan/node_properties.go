@@ -52,10 +52,11 @@ func (b *Builder) IsUnique(n Node, columns ColumnSet) bool {
 		switch {
 		case x.Kind == Semi || x.Kind == Anti:
 			return b.IsUnique(x.Left, columns)
-		case x.Kind == Inner:
+		case x.Kind == Inner && !x.Lateral:
 			return b.joinsUniquely([]Node{x.Left, x.Right}, x.On, columns)
-		case x.Kind == Left && b.IsUnique(x.Left, columns):
+		case (x.Kind == Left || x.Kind == Inner) && b.IsUnique(x.Left, columns):
 			// The columns determine the left row, and therefore also the right columns that the join equates with it.
+			// A key of a lateral input says nothing before that, because it holds only within one run of the input.
 			known := columns.Clone()
 			known.AddAll(x.Left.Output())
 			return b.IsUnique(x.Right, WithEqualColumns(known, x.On))
@@ -153,7 +154,7 @@ func (b *Builder) Determines(n Node, columns ColumnSet, id ColumnID) bool {
 	case *Join:
 		return b.Determines(x.Left, columns, id) &&
 			(x.Kind != Right && x.Kind != Full || hasNonNullColumn(x.Left, columns)) ||
-			b.Determines(x.Right, columns, id) &&
+			!x.Lateral && b.Determines(x.Right, columns, id) &&
 				(x.Kind != Left && x.Kind != Full || hasNonNullColumn(x.Right, columns))
 	case *Filter, *Sort, *Limit, *LockRows, *JoinGroup:
 		return slices.ContainsFunc(n.Inputs(), func(in Node) bool { return b.Determines(in, columns, id) })

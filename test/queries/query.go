@@ -217,6 +217,8 @@ var idioms = []string{
 	"SELECT b AS c1 FROM @R x JOIN (SELECT id, t FROM @R) y USING (id, t)",
 	"SELECT id AS c1 FROM (SELECT id, a FROM @R) x NATURAL FULL JOIN (SELECT id, b FROM @R) y WHERE id > @N",
 	"SELECT count(*) AS c1 FROM @R x LEFT JOIN @R y ON x.id = y.a WHERE y IS NULL OR (y).b = @N",
+	"SELECT a AS c1 FROM @R WHERE b IN (SELECT x.b FROM @R x, LATERAL (SELECT max(id) m FROM @R WHERE a = x.a) y " +
+		"WHERE y.m = x.id)",
 	"SELECT x.b AS c1 FROM (SELECT a, b FROM @R ORDER BY a, b LIMIT 3) x JOIN @R y ON x.a = y.id AND x.b = y.id",
 }
 

@@ -62,3 +62,23 @@ SELECT id, (SELECT sum(n + 1) FROM detail d WHERE d.id = t.id), (SELECT array_ag
   (SELECT jsonb_object_agg(key, n) FROM detail d WHERE d.id = t.id),
   (SELECT count(*) FROM detail d, jsonb_array_elements(j) WHERE d.id = t.id)
 FROM t ORDER BY id;
+
+-- A key of a lateral subquery holds only for one row of the left input.
+SELECT id FROM shape WHERE EXISTS (SELECT FROM t JOIN LATERAL (SELECT max(id) m FROM t u WHERE u.x = t.x) s ON s.m = t.id)
+ORDER BY id;
+
+-- Equal text can differ under a nondeterministic collation.
+CREATE COLLATION blind (provider = icu, locale = 'und-u-ks-level2', deterministic = false);
+SELECT key FROM (SELECT key COLLATE blind FROM detail EXCEPT SELECT 'A') s WHERE key COLLATE "C" = 'a';
+
+-- A time zone can skip a whole day.
+SET TimeZone = 'Pacific/Apia';
+INSERT INTO wall_clock VALUES ('2011-12-30 12:00');
+SELECT * FROM wall_clock WHERE at >= timestamptz '2011-12-31 11:00' ORDER BY at;
+RESET TimeZone;
+
+-- Grouping sets distinguish expressions that have the same value.
+SELECT 1 + 1, 2, count(*) FROM t GROUP BY ROLLUP (1 + 1) ORDER BY 1;
+CREATE FUNCTION totals(int, int) RETURNS TABLE (a int, b int, n bigint) STABLE LANGUAGE sql
+AS 'SELECT $1, $2, count(*) FROM t GROUP BY ROLLUP ($1, $2)';
+SELECT * FROM totals(1, 1) ORDER BY 1, 2;
