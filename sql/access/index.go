@@ -16,7 +16,9 @@ import (
 type Index struct {
 	*rowenc.Layout
 	// Writer is the xmin that Entries records in the entries of a primary index, or 0.
-	Writer  uint32
+	Writer uint32
+	// Records is nil unless the index keeps a record for each row.
+	Records *rowenc.Records
 	primary *rowenc.Layout
 	// codecs has the codec of each key column of an inverted index.
 	codecs []codec
@@ -31,7 +33,7 @@ type Index struct {
 
 // NewIndex returns the Index for ix, which must be an index of t.
 func NewIndex(t *catalog.Table, ix *catalog.Index) *Index {
-	x := &Index{Layout: rowenc.NewLayout(t, ix)}
+	x := &Index{Layout: rowenc.NewLayout(t, ix), Records: rowenc.NewRecords(t, ix)}
 	if ix.IsOrdered() {
 		return x
 	}
@@ -50,6 +52,19 @@ func NewIndex(t *catalog.Table, ix *catalog.Index) *Index {
 	}
 	x.group = groupOf(ix, x.codecs)
 	return x
+}
+
+// Record calls visit with the key and value of a row's record, if the index keeps records. The row must have its
+// computed columns, and satisfy the predicate of a partial index.
+func (x *Index) Record(row []types.Datum, visit func(key, value []byte) error) error {
+	if x.Records == nil {
+		return nil
+	}
+	key, value, err := x.Records.Record(row)
+	if err != nil {
+		return err
+	}
+	return visit(key, value)
 }
 
 // invertedValue is the value of an entry of an inverted index. It carries no information, but an empty value would be

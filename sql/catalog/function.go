@@ -203,14 +203,6 @@ func (f *Function) HasInputTypes(inputs []*types.T) bool {
 	return slices.EqualFunc(inputs, f.Inputs(), func(t *types.T, p Parameter) bool { return StoredTypeOf(t) == p.Type })
 }
 
-// ComputesLike reports whether another version of the routine is certain to return the same results.
-func (f *Function) ComputesLike(other *Function) bool {
-	sameStandard := f.Standard == other.Standard ||
-		f.Standard != nil && other.Standard != nil && slices.Equal(f.Standard.Statements, other.Standard.Statements)
-	return f.Body == other.Body && sameStandard && f.Language == other.Language && f.Strict == other.Strict &&
-		slices.Equal(f.Settings, other.Settings)
-}
-
 // signature returns a string that distinguishes the function from its overloads.
 func (f *Function) signature() string {
 	var b strings.Builder

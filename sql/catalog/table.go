@@ -150,6 +150,10 @@ type Index struct {
 	InitiallyDeferred bool `json:"initiallyDeferred,omitempty"`
 	// Predicate is the computed column that holds the predicate of a partial index, or 0 if the index has all rows.
 	Predicate ColumnID `json:"predicate,omitempty"`
+	// Recorded is set if the index's expressions or predicate may give another result for the same row later. The index
+	// then records the results from which each row's entries were made (rowenc.Records). It changes the layout of the
+	// index's keys, so it can be set only before the index is built.
+	Recorded bool `json:"recorded,omitempty"`
 	// AfterSnapshot is set, in one transaction's private copy of the descriptor, if the index was built after that
 	// transaction's snapshot. The transaction maintains the index and checks constraints with it, but its queries must
 	// not read it, because the entries are not visible at its snapshot.
@@ -204,6 +208,16 @@ func (ix *Index) IsOrdered() bool { return ix.Method == "" && ix.Exclusion == ni
 // DeclaredUnique reports whether the index was declared UNIQUE or PRIMARY KEY. Unless Unique is set too, the
 // constraint is deferrable.
 func (ix *Index) DeclaredUnique() bool { return ix.Unique || ix.Deferrable && ix.Exclusion == nil }
+
+// ComputedColumnsOf returns the IDs of the computed columns that hold an index's expressions and predicate.
+func (t *Table) ComputedColumnsOf(ix *Index) (ids []ColumnID) {
+	for _, c := range t.ComputedColumns() {
+		if ix.Predicate == c.ID || ix.IsKeyColumn(c.ID) {
+			ids = append(ids, c.ID)
+		}
+	}
+	return ids
+}
 
 // Check is a check constraint.
 type Check struct {

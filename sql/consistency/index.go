@@ -27,10 +27,10 @@ type indexChecker interface {
 // indexCheck is the indexChecker of a B-tree.
 type indexCheck struct {
 	*tableCheck
-	index      *catalog.Index
-	layout     *rowenc.Layout
-	entries    *rowDecoder
-	indexExprs *exec.IndexEvaluator // computes the index's expressions and predicate; nil if it has none
+	index   *catalog.Index
+	layout  *rowenc.Layout
+	entries *rowDecoder
+	values  *exec.IndexValues
 	// matched counts the entries that were found under the key of a row and point to that row.
 	matched int
 }
@@ -43,13 +43,14 @@ func (c *tableCheck) newIndexCheck(ctx context.Context, ix *catalog.Index) (inde
 	if err != nil {
 		return nil, err
 	}
-	x := &indexCheck{tableCheck: c, index: ix, layout: rowenc.NewLayout(c.table, ix)}
-	if x.indexExprs, err = exec.NewIndexEvaluator(ctx, c.Env, c.table, computed); err != nil {
+	expressions, err := exec.NewIndexEvaluator(ctx, c.Env, c.table, computed)
+	if err != nil {
 		return nil, err
 	}
+	index := access.NewIndex(c.table, ix)
+	x := &indexCheck{tableCheck: c, index: ix, layout: index.Layout, values: exec.NewIndexValues(index, expressions)}
 	if !ix.IsOrdered() {
-		inverted := &invertedCheck{tableCheck: c, index: access.NewIndex(c.table, ix), computed: computed,
-			indexExprs: x.indexExprs}
+		inverted := &invertedCheck{tableCheck: c, index: index, computed: computed, values: x.values}
 		if err := inverted.prepare(ctx); err != nil {
 			inverted.close()
 			return nil, err
@@ -63,18 +64,21 @@ func (c *tableCheck) newIndexCheck(ctx context.Context, ix *catalog.Index) (inde
 func (x *indexCheck) close() {}
 
 // keyOf fills in the row's index expressions and returns the key of its entry, or nil if a partial index omits it.
-func (x *indexCheck) keyOf(row []types.Datum) ([]byte, error) {
-	if err := x.indexExprs.StoredRow(row); err != nil || !x.layout.HasEntryFor(row) {
+func (x *indexCheck) keyOf(ctx context.Context, row []types.Datum) ([]byte, error) {
+	if err := x.values.Fill(ctx, x.Env.Txn, row); err != nil || !x.layout.HasEntryFor(row) {
 		return nil, err
 	}
 	return x.layout.AppendKey(nil, row)
 }
 
 func (x *indexCheck) checkRows(ctx context.Context, rows [][]types.Datum) error {
+	if err := x.values.Prefetch(ctx, x.Env.Txn, rows...); err != nil {
+		return err
+	}
 	var indexed [][]types.Datum
 	var wanted [][]byte
 	for _, row := range rows {
-		key, err := x.keyOf(row)
+		key, err := x.keyOf(ctx, row)
 		if err != nil {
 			if ctx.Err() != nil {
 				return ctx.Err()
@@ -150,14 +154,14 @@ func (x *indexCheck) reportTaken(ctx context.Context, row []types.Datum, key, ow
 	if err != nil {
 		return err
 	}
-	if x.rowHasKey(owner, found[0].Value, key) {
+	if x.rowHasKey(ctx, owner, found[0].Value, key) {
 		return x.reportDuplicate(row)
 	}
 	return x.reportMissing(row)
 }
 
 // rowHasKey reports whether a stored row exists and should have an entry with the given key.
-func (x *indexCheck) rowHasKey(rowKey, rowValue, key []byte) bool {
+func (x *indexCheck) rowHasKey(ctx context.Context, rowKey, rowValue, key []byte) bool {
 	if rowValue == nil {
 		return false
 	}
@@ -165,7 +169,7 @@ func (x *indexCheck) rowHasKey(rowKey, rowValue, key []byte) bool {
 	if err != nil {
 		return false
 	}
-	want, err := x.keyOf(row)
+	want, err := x.keyOf(ctx, row)
 	return err == nil && bytes.Equal(want, key)
 }
 
@@ -241,7 +245,7 @@ func (x *indexCheck) findDangling(ctx context.Context, pairs []kvpb.KeyValue) er
 		return err
 	}
 	for i, entry := range entries {
-		if x.rowHasKey(rowKeys[i], found[i].Value, entryKeys[i]) {
+		if x.rowHasKey(ctx, rowKeys[i], found[i].Value, entryKeys[i]) {
 			continue
 		}
 		reason := "does not match the row"

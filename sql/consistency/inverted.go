@@ -16,9 +16,9 @@ import (
 // invertedCheck is the indexChecker of an inverted index. It also checks the index's exclusion constraint.
 type invertedCheck struct {
 	*tableCheck
-	index      *access.Index
-	computed   []plan.ColumnValue
-	indexExprs *exec.IndexEvaluator
+	index    *access.Index
+	computed []plan.ColumnValue
+	values   *exec.IndexValues
 	// matched counts the single entries that rows were found to have.
 	matched int
 	// inSegments has the entries that the index's segments stand for. It is nil if there are none.
@@ -99,8 +99,8 @@ func (x *invertedCheck) checkOtherParts(ctx context.Context) (err error) {
 }
 
 // entriesOf fills in a row's index expressions, and visits the entries that it should have.
-func (x *invertedCheck) entriesOf(row []types.Datum, visit func(key, value []byte) error) error {
-	if err := x.indexExprs.StoredRow(row); err != nil || !x.index.HasEntryFor(row) {
+func (x *invertedCheck) entriesOf(ctx context.Context, row []types.Datum, visit func(key, value []byte) error) error {
+	if err := x.values.Fill(ctx, x.Env.Txn, row); err != nil || !x.index.HasEntryFor(row) {
 		return err
 	}
 	return x.index.Entries(x.Env.Types, row, visit)
@@ -113,10 +113,13 @@ func (x *invertedCheck) checkRows(ctx context.Context, rows [][]types.Datum) err
 // findMissing looks up the entries of some rows, except for those that a segment has or that belong to another part of
 // x.inSegments.
 func (x *invertedCheck) findMissing(ctx context.Context, rows [][]types.Datum, firstPass bool) error {
+	if err := x.values.Prefetch(ctx, x.Env.Txn, rows...); err != nil {
+		return err
+	}
 	var keys, values [][]byte
 	var owners [][]types.Datum
 	for i, row := range rows {
-		err := x.entriesOf(row, func(key, value []byte) error {
+		err := x.entriesOf(ctx, row, func(key, value []byte) error {
 			if x.inSegments == nil || x.inSegments.Lacks(key) {
 				keys, values = append(keys, bytes.Clone(key)), append(values, bytes.Clone(value))
 				owners = append(owners, row)
@@ -201,7 +204,7 @@ func (x *invertedCheck) findDangling(ctx context.Context, pairs []kvpb.KeyValue)
 		if found[i].Value != nil {
 			detail = "An entry does not match the row."
 		}
-		if !x.rowHasKey(rowKeys[i], found[i].Value, entryKeys[i]) {
+		if !x.rowHasKey(ctx, rowKeys[i], found[i].Value, entryKeys[i]) {
 			key, _ := rowenc.Describe(x.Env.Types, x.primary, rowKeys[i]) // A damaged key is left out.
 			err = x.Report(Problem{Object: x.index.Index.Name, Kind: DanglingEntry, Key: key, Detail: detail})
 		}
@@ -210,12 +213,12 @@ func (x *invertedCheck) findDangling(ctx context.Context, pairs []kvpb.KeyValue)
 }
 
 // rowHasKey reports whether a stored row exists and should have an entry with the given key.
-func (x *invertedCheck) rowHasKey(rowKey, rowValue, key []byte) (has bool) {
+func (x *invertedCheck) rowHasKey(ctx context.Context, rowKey, rowValue, key []byte) (has bool) {
 	if rowValue == nil {
 		return false
 	}
 	row, err := x.rows.decode(rowKey, rowValue)
-	return err == nil && x.entriesOf(row, func(wanted, _ []byte) error {
+	return err == nil && x.entriesOf(ctx, row, func(wanted, _ []byte) error {
 		has = has || bytes.Equal(wanted, key)
 		return nil
 	}) == nil && has

@@ -90,7 +90,7 @@ func layoutOf(ix *catalog.Index, needed map[catalog.ColumnID]bool) catalog.Index
 	stored := slices.DeleteFunc(slices.Clone(ix.Stored), func(id catalog.ColumnID) bool { return !needed[id] })
 	return catalog.Index{
 		ID: ix.ID, Unique: ix.Unique, Columns: ix.Columns, Stored: stored, NullsNotDistinct: ix.NullsNotDistinct,
-		Encoding: ix.Encoding, Shards: ix.Shards, OID: ix.OID,
+		Encoding: ix.Encoding, Shards: ix.Shards, OID: ix.OID, Recorded: ix.Recorded,
 	}
 }
 

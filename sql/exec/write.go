@@ -224,6 +224,9 @@ func (u *update) Next(ctx context.Context) (*vector.Batch, error) {
 		if err := u.constraints.test(ctx, b); err != nil {
 			return nil, err
 		}
+		if err := u.writer.prefetchRecords(ctx, b, u.old, u.new); err != nil {
+			return nil, err
+		}
 		for n := range b.Length {
 			i := b.Row(n)
 			old, row := u.old.read(b.Columns, i), u.new.read(b.Columns, i)
@@ -301,6 +304,9 @@ func (d *remove) Next(ctx context.Context) (*vector.Batch, error) {
 			continue
 		}
 		if err := d.locks.take(ctx, d.old, b); err != nil {
+			return nil, err
+		}
+		if err := d.writer.prefetchRecords(ctx, b, d.old, nil); err != nil {
 			return nil, err
 		}
 		for n := range b.Length {

@@ -102,12 +102,18 @@ func (d *IndexEvaluator) compute(row []types.Datum, i int) error {
 }
 
 // Row sets the computed columns of a new row. The column with ID n is at position n-1.
-func (d *IndexEvaluator) Row(row []types.Datum) error {
+func (d *IndexEvaluator) Row(row []types.Datum) error { return d.rowExcept(row, nil) }
+
+// rowExcept is like Row, but leaves out some of the computed columns.
+func (d *IndexEvaluator) rowExcept(row []types.Datum, except []catalog.ColumnID) error {
 	if d == nil {
 		return nil
 	}
 	d.load(row, false)
-	for i := range d.columns {
+	for i, id := range d.columns {
+		if slices.Contains(except, id) {
+			continue
+		}
 		if err := d.compute(row, i); err != nil {
 			return err
 		}
@@ -115,18 +121,24 @@ func (d *IndexEvaluator) Row(row []types.Datum) error {
 	return nil
 }
 
-// StoredRow sets the computed columns of an existing row to the values that its index entries have. It does not check
-// domain constraints, because they may have changed since the row was written.
+// StoredRow sets the computed columns of an existing row. Unless an index has records, these are the values that its
+// entries have. StoredRow does not check domain constraints, because they may have changed since the row was written.
 //
 // If an expression fails for an index that is being built or dropped, the row has no entry there. If it fails for any
 // other index, the entry cannot be found, and StoredRow returns the error.
-func (d *IndexEvaluator) StoredRow(row []types.Datum) error {
+func (d *IndexEvaluator) StoredRow(row []types.Datum) error { return d.storedRowExcept(row, nil) }
+
+// storedRowExcept is like StoredRow, but leaves out some of the computed columns.
+func (d *IndexEvaluator) storedRowExcept(row []types.Datum, except []catalog.ColumnID) error {
 	if d == nil {
 		return nil
 	}
 	d.load(row, true)
 	d.absent = d.absent[:0]
 	for i, id := range d.columns {
+		if slices.Contains(except, id) {
+			continue
+		}
 		err := d.compute(row, i)
 		if err == nil {
 			continue

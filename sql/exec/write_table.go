@@ -31,6 +31,7 @@ type tableWriter struct {
 	primary    *rowenc.Layout
 	secondary  []*access.Index
 	indexExprs *IndexEvaluator // nil if no index has expressions or a predicate
+	recorded   recordedIndexes
 	batch      txn.Batch
 	bytes      int
 	// checks describes the conditional writes in batch, and values holds their key values for error messages.
@@ -87,7 +88,7 @@ func newTableWriter(rt *runtime, t *catalog.Table, computed []plan.ColumnValue) 
 			w.secondary = append(w.secondary, access.NewIndex(t, &t.Indexes[i]))
 		}
 	}
-	w.packing = newPacking(rt, w.secondary)
+	w.packing, w.recorded = newPacking(rt, w.secondary), newRecordedIndexes(t, w.secondary)
 	var err error
 	if w.expired, err = newExpiredRows(rt, t); err != nil {
 		return nil, err
@@ -172,6 +173,7 @@ func (w *tableWriter) discard() {
 	w.changes = catalog.RowChanges{Table: w.table.ID}
 	w.account.used, w.account.held = 0, 0
 	w.packing.discard()
+	w.recorded.prefetched = nil
 }
 
 func (w *tableWriter) closeLoaders() {
@@ -196,10 +198,14 @@ func (w *tableWriter) load(ctx context.Context, row []types.Datum) (err error) {
 		if !x.HasEntryFor(row) {
 			continue
 		}
+		add := func(key, value []byte) error { return w.loaders[i+1].Add(ctx, key, value) }
 		if packer := w.packing.packerFor(i); packer != nil {
 			err = packer.Add(w.rt.env.Types, row)
 		} else {
-			err = x.Entries(w.rt.env.Types, row, func(k, v []byte) error { return w.loaders[i+1].Add(ctx, k, v) })
+			err = x.Entries(w.rt.env.Types, row, add)
+		}
+		if err == nil {
+			err = x.Record(row, add)
 		}
 		if err != nil {
 			return w.explainLoad(ctx, x.Layout, err)
@@ -337,10 +343,16 @@ func (w *tableWriter) changeSecondary(ctx context.Context, old, row []types.Datu
 	}
 	w.unindexed = false
 	for i, x := range w.secondary {
+		from, to := old, row
+		if x.Records != nil {
+			if from, to, err = w.changeRecord(ctx, i, old, row); err != nil {
+				return err
+			}
+		}
 		if x.Index.IsOrdered() {
-			err = w.updateEntry(x.Layout, old, row)
+			err = w.updateEntry(x.Layout, from, to)
 		} else {
-			err = w.updateInverted(i, old, row)
+			err = w.updateInverted(i, from, to)
 		}
 		if err != nil {
 			return err
@@ -375,7 +387,7 @@ func (w *tableWriter) delete(ctx context.Context, row []types.Datum) error {
 	if err := w.noteOwnRow(row); err != nil {
 		return err
 	}
-	if err := w.indexExprs.StoredRow(row); err != nil {
+	if err := w.indexExprs.storedRowExcept(row, w.recorded.computed); err != nil {
 		return err
 	}
 	if err := w.recordChange(ctx, row, nil); err != nil {
@@ -402,10 +414,11 @@ func (w *tableWriter) update(ctx context.Context, old, row []types.Datum) error 
 		return err
 	}
 	if w.indexExprs != nil {
-		if err := w.indexExprs.StoredRow(old); err != nil {
+		if err := w.indexExprs.storedRowExcept(old, w.recorded.computed); err != nil {
 			return err
 		}
-		if err := w.indexExprs.Row(row); err != nil {
+		w.recorded.findUnchanged(w.table, old, row)
+		if err := w.indexExprs.rowExcept(row, w.recorded.unchanged); err != nil {
 			return err
 		}
 	}

@@ -27,6 +27,25 @@ func Volatility(s Scalar) byte {
 	return highest
 }
 
+// IsReproducible reports whether an immutable expression is certain to give the same result for the same columns in any
+// session and at any later time. That is not so if it is immutable only by a user's declaration, or depends on an
+// object that can be altered, such as a domain or a text search configuration.
+func IsReproducible(s Scalar) bool {
+	return !AnyScalar(s, func(x Scalar) bool {
+		switch e := x.(type) {
+		case *DomainValue:
+			return true
+		case *Call:
+			member := types.MemberByOID(e.Function.OID)
+			// hstore(record) is declared immutable, but the text of the fields depends on settings such as TimeZone.
+			isRow := func(a Scalar) bool { return a.Type().Family == types.TupleFamily }
+			return e.Function.Routine != nil || ReadsCatalog(e.Arguments) ||
+				member != nil && (member.Volatility != 'i' || slices.ContainsFunc(e.Arguments, isRow))
+		}
+		return false
+	})
+}
+
 // ownVolatility returns the volatility of one node without its operands.
 func ownVolatility(s Scalar) byte {
 	switch e := s.(type) {

@@ -7,7 +7,8 @@
 //
 // The "rest of primary key", or suffix, consists of the primary key columns that are not among the index's key columns.
 //
-// In a hash-sharded index, the number of the shard precedes the key columns (shard.go).
+// In a hash-sharded index, the number of the shard precedes the key columns (shard.go). An index whose expressions
+// are not reliably immutable also has a record for each row, and one more byte tells entries from records (records.go).
 //
 // Key columns use an order-preserving encoding, whose bytes sort as PostgreSQL sorts the values (key.go). In some
 // types, equal values have different representations, such as 1.0 and 1.00. If the key loses the representation, the

@@ -62,6 +62,9 @@ type Layout struct {
 // NewLayout returns the layout of ix, which must be an index of t.
 func NewLayout(t *catalog.Table, ix *catalog.Index) *Layout {
 	l := &Layout{Table: t, Index: ix, prefix: keys.Index(uint32(t.ID), uint32(ix.ID))}
+	if ix.Recorded {
+		l.prefix = append(l.prefix, entriesPart)
+	}
 	inKey := map[catalog.ColumnID]bool{}
 	for _, c := range ix.Columns {
 		l.key = append(l.key, newKeyColumn(t, c))

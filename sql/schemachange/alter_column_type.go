@@ -126,6 +126,12 @@ func (a *alteration) retype(
 		// If the expression's type has changed, so has the encoding of the index entries.
 		a.rewrite = a.rewrite || !k.Type.Equal(b.scalar.Type())
 		k.Type = b.scalar.Type()
+		for i := range t.Indexes {
+			ix := &t.Indexes[i]
+			if !ix.Recorded && !plan.IsReproducible(b.scalar) && slices.Contains(t.ComputedColumnsOf(ix), k.ID) {
+				ix.Recorded, a.rewrite = true, true
+			}
+		}
 		env.binder.describeComputed(t, k, b)
 	}
 	a.noteRetypedKeys(column.ID, value != nil)

@@ -38,7 +38,8 @@ type indexBuild struct {
 	// separateTxns is set if each chunk uses its own transaction instead of the statement's.
 	separateTxns bool
 	// ingest is set if the entries are ingested as SSTables, outside any transaction. No transaction may read the
-	// indexes. Other transactions may write them only if concurrent is set, and then the indexes must not be unique.
+	// indexes. Other transactions may write them only if concurrent is set, and then the indexes must be neither
+	// unique nor recorded.
 	ingest bool
 	// inserts is set if the build copies rows that the user is adding to the table, as in a bulk load. A duplicate key
 	// is then reported with INSERT's error message instead of CREATE INDEX's.
@@ -69,11 +70,7 @@ func (b *indexBuild) run(ctx context.Context) error {
 		indexes[i] = access.NewIndex(b.target, ix)
 		indexes[i].Writer = b.writer
 	}
-	if slices.ContainsFunc(b.indexes, func(ix *catalog.Index) bool {
-		return slices.ContainsFunc(b.target.ComputedColumns(), func(c *catalog.Column) bool {
-			return ix.Predicate == c.ID || ix.IsKeyColumn(c.ID)
-		})
-	}) {
+	if slices.ContainsFunc(b.indexes, func(ix *catalog.Index) bool { return b.target.ComputedColumnsOf(ix) != nil }) {
 		var err error
 		if b.derived, err = b.env.indexEvaluator(ctx, b.target); err != nil {
 			return err
@@ -314,6 +311,10 @@ func (b *indexBuild) loadFailed(l *rowenc.Layout, err error) error {
 
 // write writes the index entries of the rows through t, and checks unique indexes for duplicates.
 func (b *indexBuild) write(ctx context.Context, t *txn.Txn, indexes []*access.Index, rows [][]types.Datum) error {
+	rows, err := b.withoutRecord(ctx, t, indexes[0], rows)
+	if err != nil {
+		return err
+	}
 	batch := &txn.Batch{}
 	check := &txn.Batch{} // reads the keys that must not exist yet
 	type claim struct {
@@ -336,12 +337,15 @@ func (b *indexBuild) write(ctx context.Context, t *txn.Txn, indexes []*access.In
 				continue
 			}
 			var key, value []byte
-			err := l.Entries(b.env.types, row, func(k, v []byte) error {
+			put := func(k, v []byte) error {
 				key, value = bytes.Clone(k), bytes.Clone(v)
 				batch.Requests = append(batch.Requests, kvpb.Request{Kind: kvpb.Put, Key: key, Value: value})
 				return nil
-			})
-			if err != nil {
+			}
+			if err := l.Record(row, put); err != nil {
+				return err
+			}
+			if err := l.Entries(b.env.types, row, put); err != nil {
 				return err
 			}
 			if !l.MustBeUnique(row) {
@@ -373,8 +377,34 @@ func (b *indexBuild) write(ctx context.Context, t *txn.Txn, indexes []*access.In
 	if len(batch.Requests) == 0 {
 		return nil
 	}
-	_, err := t.Send(ctx, batch)
+	_, err = t.Send(ctx, batch)
 	return err
+}
+
+// withoutRecord leaves out the rows that a writer has recorded in x, which is the only index of a concurrent build.
+// Their entries exist already, and computing them again might give others.
+func (b *indexBuild) withoutRecord(
+	ctx context.Context, t *txn.Txn, x *access.Index, rows [][]types.Datum,
+) ([][]types.Datum, error) {
+	if !b.concurrent || x.Records == nil {
+		return rows, nil
+	}
+	batch := &txn.Batch{}
+	for _, row := range rows {
+		key, err := x.Records.Key(row)
+		if err != nil {
+			return nil, err
+		}
+		batch.Requests = append(batch.Requests, kvpb.Request{Kind: kvpb.Get, Key: key})
+	}
+	found, err := t.Send(ctx, batch)
+	var missing [][]types.Datum
+	for i := range found {
+		if found[i].Value == nil {
+			missing = append(missing, rows[i])
+		}
+	}
+	return missing, err
 }
 
 // sameRow reports whether two entries with the same key in a unique index belong to the same row. That happens if a
@@ -432,7 +462,7 @@ func (b *indexBuild) validateUnique(ctx context.Context, ix *catalog.Index) erro
 	if err != nil {
 		return err
 	}
-	span := indexSpan(b.target.ID, ix.ID)
+	span := entrySpan(l)
 	var last []byte
 	row, values := make([]types.Datum, len(b.target.Columns)), make([]types.Datum, len(columns))
 	for span.Key != nil {
@@ -515,4 +545,9 @@ func (env *Env) keyText(t *catalog.Table, columns []catalog.ColumnID, row []type
 func indexSpan(table catalog.ID, index catalog.IndexID) kvpb.Span {
 	p := keys.Index(uint32(table), uint32(index))
 	return kvpb.Span{Key: p, EndKey: keys.PrefixEnd(p)}
+}
+
+// entrySpan returns the span of an index's entries. Unlike indexSpan, it does not include the records of its rows.
+func entrySpan(l *rowenc.Layout) kvpb.Span {
+	return kvpb.Span{Key: l.Prefix(), EndKey: keys.PrefixEnd(l.Prefix())}
 }

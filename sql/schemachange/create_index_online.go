@@ -144,7 +144,7 @@ func (env *Env) backfillOnline(ctx context.Context, id catalog.ID, ix *catalog.I
 	b := indexBuild{
 		env: env, source: source, target: source, indexes: []*catalog.Index{target}, concurrent: true,
 		separateTxns: true,
-		ingest:       !small && !target.Unique && env.tx.canLoad(),
+		ingest:       !small && !target.Unique && !target.Recorded && env.tx.canLoad(),
 	}
 	return b.run(ctx)
 }

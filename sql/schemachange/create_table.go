@@ -10,6 +10,7 @@ import (
 	"github.com/cairndb/cairn/sql/catalog"
 	"github.com/cairndb/cairn/sql/parser"
 	"github.com/cairndb/cairn/sql/pgerror"
+	"github.com/cairndb/cairn/sql/plan"
 	"github.com/cairndb/cairn/sql/rowenc"
 	"github.com/cairndb/cairn/sql/types"
 )
@@ -423,6 +424,13 @@ func (c *tableChange) includedColumns(names []string) (stored []catalog.ColumnID
 func (c *tableChange) assignIDs(ctx context.Context, ix *catalog.Index) (err error) {
 	if err := c.env.requireIndexSupport(ix); err != nil {
 		return err
+	}
+	for _, id := range c.table.ComputedColumnsOf(ix) {
+		b, err := c.env.binder.bindStored(ctx, c.table, c.table.Column(id).Computed, nil, "index expressions")
+		if err != nil {
+			return err
+		}
+		ix.Recorded = ix.Recorded || !plan.IsReproducible(b.scalar)
 	}
 	ix.ID = c.table.NextIndex
 	c.table.NextIndex++

@@ -56,50 +56,7 @@ func (env *Env) createFunction(ctx context.Context, s *parser.CreateFunction) er
 		return err
 	}
 	// The body is checked last, because it may call the routine itself.
-	if err := env.checkBody(ctx, f); err != nil || old == nil || old.ComputesLike(f) {
-		return err
-	}
-	return env.rebuildIndexesCalling(ctx, f)
-}
-
-// rebuildIndexesCalling rebuilds the indexes whose expressions call a function that has been changed. PostgreSQL
-// leaves that to the user. In Cairn it is necessary, because deleting a row finds its index entries by computing them
-// again.
-func (env *Env) rebuildIndexesCalling(ctx context.Context, f *catalog.Function) error {
-	for _, id := range f.Dependents {
-		r, err := env.catalog.Unlocked().RelationByID(ctx, id)
-		if err != nil {
-			return err
-		}
-		if err := env.rebuildIndexesOn(ctx, r, func(_ *catalog.Table, c *catalog.Column) bool {
-			return catalog.Mentions(c.Computed, f)
-		}); err != nil {
-			return err
-		}
-	}
-	return nil
-}
-
-// rebuildIndexesOn rebuilds the indexes of r, if it is a table, that have an expression or predicate whose value may
-// have changed.
-func (env *Env) rebuildIndexesOn(
-	ctx context.Context, r catalog.Relation, changed func(*catalog.Table, *catalog.Column) bool,
-) error {
-	t, ok := r.(*catalog.Table)
-	if !ok || env.catalog.IsTemporary(t) && env.objects.schemaName(t.Schema) != env.catalog.Names().Temporary {
-		return nil
-	}
-	for _, ix := range t.PublicIndexes() {
-		if !slices.ContainsFunc(t.ComputedColumns(), func(c *catalog.Column) bool {
-			return (ix.Predicate == c.ID || ix.IsKeyColumn(c.ID)) && changed(t, c)
-		}) {
-			continue
-		}
-		if _, err := env.rebuildLocked(ctx, t.ID, ix.OID); err != nil {
-			return err
-		}
-	}
-	return nil
+	return env.checkBody(ctx, f)
 }
 
 func createFunctionTag(s *parser.CreateFunction) string {

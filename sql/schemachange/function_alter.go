@@ -145,7 +145,6 @@ func (env *Env) alterFunction(ctx context.Context, s *parser.AlterFunction) erro
 	if f.Form == catalog.AggregateForm {
 		return isAggregate(s.Name)
 	}
-	old := f
 	f = catalog.Clone(f)
 	if err := env.applyOptions(ctx, f, s.RoutineOptions); err != nil {
 		return err
@@ -153,10 +152,7 @@ func (env *Env) alterFunction(ctx context.Context, s *parser.AlterFunction) erro
 	if err := checkRows(f); err != nil {
 		return err
 	}
-	if err := env.catalog.Write(ctx, f); err != nil || old.ComputesLike(f) {
-		return err
-	}
-	return env.rebuildIndexesCalling(ctx, f)
+	return env.catalog.Write(ctx, f)
 }
 
 // moveFunction implements RENAME TO, if name is not empty, and otherwise SET SCHEMA. Stored SQL refers to functions by

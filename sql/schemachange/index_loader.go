@@ -33,8 +33,12 @@ func (l *indexLoader) add(ctx context.Context, row []types.Datum) error {
 	if !l.index.HasEntryFor(row) {
 		return nil
 	}
+	add := func(key, value []byte) error { return l.loader.Add(ctx, key, value) }
+	if err := l.index.Record(row, add); err != nil {
+		return err
+	}
 	if l.packer == nil {
-		return l.index.Entries(l.types, row, func(key, value []byte) error { return l.loader.Add(ctx, key, value) })
+		return l.index.Entries(l.types, row, add)
 	}
 	if err := l.packer.Add(l.types, row); err != nil {
 		return err

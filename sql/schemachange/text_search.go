@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"context"
 	"slices"
-	"strings"
 
 	"github.com/cairndb/cairn/kv/version"
 	"github.com/cairndb/cairn/sql/catalog"
@@ -229,45 +228,10 @@ func tokenTypesNamed(aliases []string) (tokens []textsearch.TokenType, _ error) 
 	return tokens, nil
 }
 
-// storeTextSearchObject stores a changed configuration or dictionary. It rebuilds the indexes whose expressions may
-// use it, because their entries would otherwise differ from the values by which writers find them.
+// storeTextSearchObject stores a changed configuration or dictionary.
 func (env *Env) storeTextSearchObject(ctx context.Context, f *catalog.Function) error {
 	if err := env.catalog.Write(ctx, f); err != nil {
 		return err
 	}
-	if err := env.deps.registerUses(ctx, f); err != nil {
-		return err
-	}
-	objects, err := env.objects.objectsOfDatabase(ctx)
-	if err != nil {
-		return err
-	}
-	users := textSearchUsers(f, catalog.Only[*catalog.Function](objects))
-	for _, r := range objects {
-		if err := env.rebuildIndexesOn(ctx, r, func(t *catalog.Table, c *catalog.Column) bool {
-			isNamed := func(f *catalog.Function) bool { return catalog.Mentions(c.Computed, f) }
-			return slices.ContainsFunc(users, isNamed) || slices.ContainsFunc(c.Uses, func(id catalog.ColumnID) bool {
-				read := t.Column(id).Type.OID
-				return read == types.RegconfigOID || read == types.RegdictionaryOID
-			})
-		}); err != nil {
-			return err
-		}
-	}
-	return nil
-}
-
-// textSearchUsers returns a configuration or dictionary, and the configurations and functions that may use it directly
-// or indirectly. The body of a function is not bound until it runs, so it counts if it contains the name at all.
-func textSearchUsers(changed *catalog.Function, all []*catalog.Function) []*catalog.Function {
-	users := []*catalog.Function{changed}
-	for i := 0; i < len(users); i++ {
-		for _, f := range all {
-			if !slices.Contains(users, f) && (slices.Contains(calledFunctions(f), users[i].ID) ||
-				strings.Contains(strings.ToLower(f.Body), strings.ToLower(users[i].Name))) {
-				users = append(users, f)
-			}
-		}
-	}
-	return users
+	return env.deps.registerUses(ctx, f)
 }

@@ -37,10 +37,10 @@ func (env *Env) VacuumIndexes(ctx context.Context, t *catalog.Table) error {
 
 // indexVacuum is the vacuum of one index.
 type indexVacuum struct {
-	env     *Env
-	table   *catalog.Table
-	index   *access.Index
-	derived *exec.IndexEvaluator
+	env    *Env
+	table  *catalog.Table
+	index  *access.Index
+	values *exec.IndexValues
 	// current has the entries that the table's rows should have.
 	current *access.EntryFilter
 }
@@ -58,9 +58,11 @@ func (v *indexVacuum) run(ctx context.Context) error {
 	if err != nil || !hasSegments {
 		return err
 	}
-	if v.derived, err = env.indexEvaluator(ctx, v.table); err != nil {
+	expressions, err := env.indexEvaluator(ctx, v.table)
+	if err != nil {
 		return err
 	}
+	v.values = exec.NewIndexValues(v.index, expressions)
 	defer env.session.ActAs(v.table.Owner)()
 	if v.current, err = access.NewEntryFilter(entries, vacuumFilterBits, env.types.Budget); err != nil {
 		return err
@@ -123,9 +125,12 @@ func (v *indexVacuum) readRows(ctx context.Context) error {
 		v.current.Add(key)
 		return nil
 	}
-	return v.env.eachRow(ctx, v.table, true, columns, func(rows [][]types.Datum, _ *txn.Txn) error {
+	return v.env.eachRow(ctx, v.table, true, columns, func(rows [][]types.Datum, t *txn.Txn) error {
+		if err := v.values.Prefetch(ctx, t, rows...); err != nil {
+			return err
+		}
 		for _, row := range rows {
-			err := v.derived.StoredRow(row)
+			err := v.values.Fill(ctx, t, row)
 			if err == nil && v.index.HasEntryFor(row) {
 				err = v.index.Entries(v.env.types, row, add)
 			}
@@ -193,7 +198,7 @@ func replaceSegments(ctx context.Context, t *txn.Txn, old, pruned []kvpb.KeyValu
 
 // eachChunk passes all entries of the index to visit. It reads each chunk in its own transaction.
 func (v *indexVacuum) eachChunk(ctx context.Context, visit func([]kvpb.KeyValue) error) error {
-	rest := indexSpan(v.table.ID, v.index.Index.ID)
+	rest := entrySpan(v.index.Layout)
 	for {
 		var found []kvpb.Response
 		err := v.env.tx.db.Run(ctx, txn.Options{Name: "vacuum", ReadOnly: true},
