@@ -3,7 +3,7 @@
 //
 //	text ──Parse──▶ Node ──Query (XPath 1.0)──▶ strings
 //
-// Document type declarations are preserved but not interpreted, so the entities that they define are unknown and
+// Document type declarations are preserved but not interpreted, so references to their entities are refused and
 // external resources are never read. Trees are immutable.
 package xml
 
@@ -17,14 +17,12 @@ import (
 	"strings"
 	"unicode"
 
-	"github.com/antchfx/xpath"
-
 	"github.com/cairndb/cairn/sql/pgerror"
 )
 
 // Node is a node of a parsed XML value, or its root.
 type Node struct {
-	kind                 xpath.NodeType
+	kind                 nodeKind
 	name                 xml.Name // Space is the prefix
 	text                 string
 	namespaces           []xml.Attr          // the namespaces that an element declares
@@ -32,17 +30,27 @@ type Node struct {
 	attributes, children []*Node
 	parent               *Node
 	place                int  // the index among the parent's attributes or children
+	order                int  // the position in document order
+	size                 int  // set on the root: the number of the other nodes
 	hasDoctype           bool // set on the root if there is a DOCTYPE, which only a document may have
 }
 
-// instructionNode is the node type of a processing instruction, which the XPath library lacks.
-const instructionNode xpath.NodeType = -1
+type nodeKind uint8
+
+const (
+	rootNode nodeKind = iota
+	elementNode
+	attributeNode
+	textNode
+	commentNode
+	instructionNode
+)
 
 // maxDepth limits the nesting of elements, as libxml2 does.
 const maxDepth = 256
 
 // Parse parses a document, which must have exactly one root element, or a content fragment. It returns 2200M for an
-// invalid document and 2200N for invalid content.
+// invalid document, 2200N for invalid content, and 0A000 for a reference to an entity that a DTD may declare.
 func Parse(text string, document bool) (*Node, error) {
 	_, body := CutDeclaration(text)
 	root, err := parse(body)
@@ -51,20 +59,39 @@ func Parse(text string, document bool) (*Node, error) {
 	}
 	switch {
 	case err == nil:
+		root.size = root.number(0) - 1
 		return root, nil
+	case err == errEntity:
+		return nil, pgerror.Unsupported("an XML entity of a document type declaration")
 	case document:
 		return nil, pgerror.New(pgerror.InvalidXMLDocument, "invalid XML document").WithDetail("%v", err)
 	}
 	return nil, pgerror.New(pgerror.InvalidXMLContent, "invalid XML content").WithDetail("%v", err)
 }
 
+// number sets the order of a node and of those below it, beginning with next, and returns the next unused number.
+func (n *Node) number(next int) int {
+	n.order = next
+	next++
+	for _, part := range slices.Concat(n.attributes, n.children) {
+		next = part.number(next)
+	}
+	return next
+}
+
+var errEntity = errors.New("reference to an entity of a DTD")
+
+// declaresEntities matches a document type declaration that declares entities or refers to an external DTD.
+var declaresEntities = regexp.MustCompile(`<!ENTITY|^DOCTYPE\s+\S+\s+(SYSTEM|PUBLIC)`)
+
 func parse(body string) (*Node, error) {
-	decoder, at, depth := xml.NewDecoder(strings.NewReader(body)), &Node{kind: xpath.RootNode}, 0
+	decoder, at, depth := xml.NewDecoder(strings.NewReader(body)), &Node{kind: rootNode}, 0
+	hasEntities := false
 	for {
 		token, err := decoder.RawToken()
 		switch t := token.(type) {
 		case xml.StartElement:
-			at = at.add(&at.children, &Node{kind: xpath.ElementNode, name: t.Name})
+			at = at.add(&at.children, &Node{kind: elementNode, name: t.Name})
 			if depth++; depth > maxDepth {
 				return nil, fmt.Errorf("elements are nested more than %d levels deep", maxDepth)
 			}
@@ -75,9 +102,9 @@ func parse(body string) (*Node, error) {
 			}
 			at, depth = at.parent, depth-1
 		case xml.CharData:
-			at.add(&at.children, &Node{kind: xpath.TextNode, text: string(t)})
+			at.add(&at.children, &Node{kind: textNode, text: string(t)})
 		case xml.Comment:
-			at.add(&at.children, &Node{kind: xpath.CommentNode, text: string(t)})
+			at.add(&at.children, &Node{kind: commentNode, text: string(t)})
 		case xml.ProcInst:
 			if strings.EqualFold(t.Target, "xml") {
 				return nil, errors.New("the XML declaration is malformed, or not at the beginning")
@@ -88,13 +115,15 @@ func parse(body string) (*Node, error) {
 				slices.ContainsFunc(at.children, (*Node).isContent) {
 				return nil, errors.New("only DOCTYPE may follow <!, and only before the content")
 			}
-			at.hasDoctype = true
+			at.hasDoctype, hasEntities = true, declaresEntities.Match(t)
 		}
 		switch {
 		case errors.Is(err, io.EOF) && depth > 0:
 			return nil, fmt.Errorf("<%s> is not closed", qualified(at.name))
 		case errors.Is(err, io.EOF):
 			return at, nil
+		case err != nil && hasEntities && strings.Contains(err.Error(), "invalid character entity"):
+			return nil, errEntity
 		case err != nil:
 			return nil, err
 		}
@@ -119,7 +148,7 @@ func (n *Node) setAttributes(attributes []xml.Attr) error {
 			}
 			n.namespaces, n.declared[a.Name] = append(n.namespaces, a), a.Value
 		default:
-			n.add(&n.attributes, &Node{kind: xpath.AttributeNode, name: a.Name, text: a.Value})
+			n.add(&n.attributes, &Node{kind: attributeNode, name: a.Name, text: a.Value})
 		}
 		seen[a.Name] = true
 	}
@@ -137,13 +166,13 @@ func declaring(prefix string) xml.Name {
 func qualified(n xml.Name) string { return strings.TrimPrefix(n.Space+":"+n.Local, ":") }
 
 func (n *Node) isContent() bool {
-	return n.kind == xpath.ElementNode || n.kind == xpath.TextNode && strings.TrimSpace(n.text) != ""
+	return n.kind == elementNode || n.kind == textNode && strings.TrimSpace(n.text) != ""
 }
 
 // IsDocument reports whether a value has exactly one root element and no text outside it.
 func (n *Node) IsDocument() bool {
 	i := slices.IndexFunc(n.children, (*Node).isContent)
-	return i >= 0 && n.children[i].kind == xpath.ElementNode &&
+	return i >= 0 && n.children[i].kind == elementNode &&
 		!slices.ContainsFunc(n.children[i+1:], (*Node).isContent)
 }
 

@@ -22,7 +22,7 @@ func defineXML(d definitions) {
 	for _, form := range []string{"", "_document", "_content"} {
 		d.scalar("xml_is_well_formed"+form+"(text)", func(ctx *types.Context, a []types.Datum) (types.Datum, error) {
 			_, err := xml.Parse(a[0].S, form == "_document" || form == "" && ctx.IsSet("xmloption", "document"))
-			return types.Bool(err == nil), nil
+			return isWellFormed(err)
 		})
 	}
 	exists := func(ctx *types.Context, a []types.Datum) (types.Datum, error) {
@@ -38,6 +38,14 @@ func defineXML(d definitions) {
 		})
 	}
 	d.aggregate("xmlagg(xml)", always(func() types.Accumulator { return &xmlJoin{} }))
+}
+
+// isWellFormed converts the error of xml.Parse to a boolean, unless it leaves open whether the text is well-formed.
+func isWellFormed(err error) (types.Datum, error) {
+	if pgerror.Code(err) == pgerror.FeatureNotSupported {
+		return types.DNull, err
+	}
+	return types.Bool(err == nil), nil
 }
 
 // queryXML evaluates an XPath. Its arguments are the path, the document, and an optional array of prefix and namespace
@@ -117,7 +125,7 @@ func xmlSyntax() []types.Overload {
 		{Name: "xml_is_document", Args: []*types.T{types.XML}, Return: types.Boolean,
 			Eval: func(_ *types.Context, a []types.Datum) (types.Datum, error) {
 				_, err := xml.Parse(a[0].S, true)
-				return types.Bool(err == nil), nil
+				return isWellFormed(err)
 			}},
 	}
 	for i := range list {
