@@ -29,13 +29,11 @@ func HashKey(t *catalog.Table, values []types.Datum) (hash uint64, _ error) {
 
 // CanHash returns an error unless a type can be part of the key for hash partitioning.
 func CanHash(t *types.T) error {
-	switch t = pghash.Unhashable(t); {
-	case t == nil:
-		return nil
-	case t.OID == types.JSONBOID, t.Family == types.MultirangeFamily:
-		return pgerror.Unsupported("hash partitioning by a value of type " + t.SQLName)
+	unhashable, err := pghash.Check(t)
+	if unhashable != nil {
+		return NoOperatorClass(unhashable, "hash")
 	}
-	return NoOperatorClass(t, "hash")
+	return err
 }
 
 // NoOperatorClass returns the error for a type that the access method of a partitioning strategy does not support.

@@ -30,7 +30,9 @@ func defineHashes(d definitions) {
 func bindHash(args []*types.T, _ *types.T) types.EvalFunc {
 	t := args[0]
 	return func(_ *types.Context, a []types.Datum) (types.Datum, error) {
-		if part := pghash.Unhashable(t); part != nil {
+		if part, err := pghash.Check(t); err != nil {
+			return types.DNull, err
+		} else if part != nil {
 			return types.DNull, pgerror.Newf(pgerror.UndefinedFunction,
 				"could not identify a hash function for type %s", part.SQLName)
 		}

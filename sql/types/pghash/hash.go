@@ -6,11 +6,13 @@ import (
 	"encoding/binary"
 	"math"
 	"math/bits"
+	"slices"
 	"strconv"
 	"strings"
 
 	"github.com/cockroachdb/apd/v3"
 
+	"github.com/cairndb/cairn/sql/pgerror"
 	"github.com/cairndb/cairn/sql/types"
 )
 
@@ -18,22 +20,30 @@ import (
 // function for the type, such as hashtext.
 type Seed uint64
 
-// Unhashable returns t, or the type of one of its elements or fields, if Value does not support it. Otherwise it
-// returns nil.
-func Unhashable(t *types.T) *types.T {
+// Check returns error 0A000 if PostgreSQL can hash the values of a type but Value would return other results.
+// Otherwise it returns nil and, if PostgreSQL has no hash function for t or for one of its parts, that type.
+func Check(t *types.T) (unhashable *types.T, err error) {
 	switch {
-	case t.OID == types.JSONBOID, t.Family == types.MultirangeFamily, t.OID == types.MoneyOID, t.Category == 'V',
-		t.Name == "tsvector", t.Name == "tsquery":
-		return t
+	case t.OID == types.JSONBOID, t.OID == types.HstoreOID, t.OID == types.ACLItemOID,
+		t.Family == types.MultirangeFamily:
+		return nil, pgerror.Unsupported("hashing a value of type " + t.SQLName)
+	case t.Collation.IsUserDefined() && t.Collation.IsNondeterministic():
+		// PostgreSQL hashes ICU's sort key, which even differs between versions of ICU.
+		return nil, pgerror.Unsupported("hashing a string with a nondeterministic collation")
+	case t.Family == types.RangeFamily:
+		return Check(t.Subtype)
+	case !t.HasEquality() && t.Elem == nil && t.Fields == nil, t.Category == 'V',
+		slices.Contains([]string{"money", "tsvector", "tsquery", "ltree", "cube", "vector"}, t.Name) && t.Schema == "":
+		return t, nil
 	case t.Family == types.ArrayFamily:
-		return Unhashable(t.Elem)
+		return Check(t.Elem)
 	}
 	for _, f := range t.Fields {
-		if part := Unhashable(f.Type); part != nil {
-			return part
+		if part, err := Check(f.Type); part != nil || err != nil {
+			return part, err
 		}
 	}
-	return nil
+	return nil, nil
 }
 
 // Value returns the hash of a value of type t, and 0 for NULL.
@@ -43,6 +53,9 @@ func (seed Seed) Value(t *types.T, d types.Datum) (uint64, error) {
 	}
 	switch t.Family {
 	case types.BoolFamily, types.IntFamily:
+		if t.OID == types.DateOID { // PostgreSQL's infinite dates are the extremes of 32 bits.
+			return seed.integer(min(max(d.I, math.MinInt32), math.MaxInt32), t.Size), nil
+		}
 		if t.OID != types.TimeTZOID {
 			return seed.integer(d.I, t.Size), nil
 		}
@@ -60,6 +73,13 @@ func (seed Seed) Value(t *types.T, d types.Datum) (uint64, error) {
 		v := d.Interval()
 		return seed.integer((int64(v.Months)*30+int64(v.Days))*86400e6+v.Micros, 8), nil
 	case types.ArrayFamily:
+		if t.OID == types.OIDVectorOID {
+			var oids []byte
+			for _, e := range d.Array().Elems {
+				oids = binary.LittleEndian.AppendUint32(oids, uint32(e.I))
+			}
+			return seed.bytes(oids), nil
+		}
 		return seed.elements(1, d.Array().Elems, func(int) *types.T { return t.Elem })
 	case types.TupleFamily:
 		return seed.elements(0, d.Tuple().Elems, func(i int) *types.T { return d.Tuple().Types[i] })
@@ -81,8 +101,12 @@ func (seed Seed) text(t *types.T, d types.Datum) (uint64, error) {
 		return seed.bytes([]byte(strings.TrimRight(d.S, " "))), nil
 	case t.OID == types.TidOID:
 		if narrow, wide := d.TID(); wide == "" {
-			return seed.integer(narrow, t.Size), nil
+			halves := binary.LittleEndian.AppendUint16(nil, uint16(narrow>>32)) // The block's high half comes first.
+			halves = binary.LittleEndian.AppendUint16(halves, uint16(narrow>>16))
+			return seed.bytes(binary.LittleEndian.AppendUint16(halves, uint16(narrow))), nil
 		}
+	case t.OID == types.CitextOID && !t.Collation.IsNondeterministic():
+		return seed.bytes([]byte(types.Citext.SortKey(d.S))), nil
 	case t.Name == "char":
 		return seed.integer(int64(int8((d.S + "\x00")[0])), 4), nil
 	case !t.IsEqualByBytes():
