@@ -225,6 +225,9 @@ func (s *Session) signatureOf(
 		return actual()
 	}
 	signature = plpgsql.Signature{Name: f.Name, ReturnsSet: f.ReturnsSet}
+	if call != nil {
+		signature.Collation = collationOf(call)
+	}
 	signature.Return = resolve(f.Return, func() *types.T { return call.Return })
 	declared, _ := f.Type(f.Return)
 	inputs, outputs, oneOutput := 0, 0, len(f.Outputs()) == 1 && f.Form == catalog.FunctionForm
@@ -237,8 +240,8 @@ func (s *Session) signatureOf(
 			}
 			return call.Columns[outputs].Type
 		})
-		if call != nil && t != nil && t.Collation == nil && collationOf(call) != nil {
-			t = t.WithCollation(collationOf(call), false)
+		if t != nil && t.Collation == nil && signature.Collation != nil {
+			t = t.WithCollation(signature.Collation, false)
 		}
 		signature.Parameters = append(signature.Parameters,
 			plpgsql.Parameter{Name: p.Name, Type: t, Input: p.Mode.IsInput(), Output: p.Mode.IsOutput()})

@@ -34,7 +34,7 @@ func (l *like) splitPattern(pattern string) {
 // the pattern could not be split.
 func (l *like) matches(s string) (bool, error) {
 	if l.parts == nil {
-		return types.Like(l.rt.ctx, s, l.last, false, false)
+		return types.Like(l.rt.ctx, s, l.last, false)
 	}
 	last := len(l.parts) - 1
 	s, found := strings.CutPrefix(s, l.parts[0])

@@ -87,6 +87,8 @@ func (c *compiler) variableDeclaration(name string) *variable {
 		var err error
 		t, err = c.collate(t, names)
 		c.check(err)
+	} else if c.routine.Collation != nil {
+		t = t.WithCollation(c.routine.Collation, false)
 	}
 	v := c.newVariable(name, c.variableType(name, t))
 	at := c.peek()

@@ -33,6 +33,8 @@ type Signature struct {
 	Return      *types.T
 	ReturnsSet  bool
 	Polymorphic bool
+	// Collation is that of the call's arguments, or nil. Variables without a COLLATE clause take it.
+	Collation *types.Collation
 }
 
 // Parameter is a parameter of a routine. Its name may be empty.

@@ -2,7 +2,6 @@ package regularexpression
 
 import (
 	"slices"
-	"strings"
 )
 
 // division is the state of assigning capture groups within a repetition such as (a|b)*: the repetition has completed
@@ -83,7 +82,7 @@ func (m *matcher) assignCaptures(n *node, begin, end int) bool {
 			return false
 		}
 		if m.expression.ignoreCase {
-			return strings.EqualFold(m.text[from:to], m.text[begin:end])
+			return m.expression.letters.equalFold(m.text[from:to], m.text[begin:end])
 		}
 		return m.text[from:to] == m.text[begin:end]
 	case sequence:

@@ -26,6 +26,7 @@ type Options struct {
 	DotExcludesNewline, LineAnchors bool
 	Expanded                        bool // x: ignore white space and comments
 	Literal                         bool // flag q: the pattern is a literal string
+	Letters                         Letters
 }
 
 // Expression is a compiled pattern. It is safe for concurrent use.
@@ -35,6 +36,7 @@ type Expression struct {
 	// groups is the number of capture groups.
 	groups     int
 	ignoreCase bool
+	letters    Letters
 	// references is set if the pattern has back references.
 	references bool
 	goRegexp   *regexp.Regexp // the equivalent for Go's regexp package, or nil
@@ -105,7 +107,10 @@ func Compile(limiter limit.Limiter, pattern string, options Options) (*Expressio
 	}
 	// Every byte of the pattern is also charged classBytes, without a cap, because a bracket expression compiles to one
 	// instruction and so can be longer than maximumProgram.
-	const classBytes = 32
+	classBytes := 32
+	if options.Letters.hasUnicodeClasses() {
+		classBytes = 4096
+	}
 	if err := limiter.Reserve(
 		int64(compileBytes*min(len(pattern), maximumProgram) + classBytes*len(pattern)),
 	); err != nil {
@@ -115,7 +120,7 @@ func Compile(limiter limit.Limiter, pattern string, options Options) (*Expressio
 	if err != nil {
 		return nil, err
 	}
-	cache.Put(key{strings.Clone(pattern), options}, e, len(pattern)+len(e.program))
+	cache.Put(key{strings.Clone(pattern), options}, e, len(pattern)*classBytes/32+len(e.program))
 	return e, nil
 }
 
@@ -125,13 +130,18 @@ func compile(pattern string, options Options) (*Expression, *pgerror.Error) {
 	if err != nil {
 		return nil, err
 	}
-	e := &Expression{root: root, groups: len(p.groups), ignoreCase: p.options.IgnoreCase, references: p.references}
+	e := &Expression{
+		root: root, groups: len(p.groups), ignoreCase: p.options.IgnoreCase, letters: options.Letters,
+		references: p.references,
+	}
 	c := compiler{groups: p.groups}
 	if !c.emit(root) {
 		return nil, errTooComplex()
 	}
 	e.program = c.program
-	if len(pattern)+len(e.program) <= maximumGoRegexp {
+	// Go's package ignores case by Unicode, but its words consist of ASCII characters.
+	if (e.letters == DefaultLetters || e.letters == ASCIILetters && !e.ignoreCase) &&
+		len(pattern)+len(e.program) <= maximumGoRegexp {
 		e.goRegexp = goRegexp(root, e.ignoreCase)
 	}
 	return e, nil

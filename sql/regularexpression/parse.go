@@ -4,7 +4,6 @@ import (
 	"slices"
 	"strconv"
 	"strings"
-	"unicode"
 	"unicode/utf8"
 
 	"github.com/cairndb/cairn/sql/pgerror"
@@ -85,12 +84,12 @@ func (c *class) contains(r rune) bool {
 }
 
 // matches is like contains, but can ignore case.
-func (c *class) matches(r rune, ignoreCase bool) bool {
+func (c *class) matches(r rune, ignoreCase bool, letters Letters) bool {
 	if !ignoreCase {
 		return c.contains(r)
 	}
 	found := c.contains(r) != c.negated
-	for f := unicode.SimpleFold(r); f != r && !found; f = unicode.SimpleFold(f) {
+	for f := letters.otherCase(r); f != r && !found; f = letters.otherCase(f) {
 		found = c.contains(f) != c.negated
 	}
 	return found != c.negated
@@ -471,7 +470,7 @@ func (p *parser) escape() (*node, *pgerror.Error) {
 		p.at += 2
 		return &node{kind: constraint, condition: condition}, nil
 	}
-	if ranges, negated, ok := shorthand(c); ok {
+	if ranges, negated, ok := p.shorthand(c); ok {
 		p.at += 2
 		return &node{kind: characters, class: class{ranges: ranges, negated: negated}}, nil
 	}
@@ -503,12 +502,12 @@ func (p *parser) reference(number int) (*node, *pgerror.Error) {
 }
 
 // shorthand returns the class of \d, \s, \w and their negations.
-func shorthand(c byte) (ranges []rune, negated, ok bool) {
+func (p *parser) shorthand(c byte) (ranges []rune, negated, ok bool) {
 	name := map[byte]string{'d': "digit", 's': "space", 'w': "word"}[c|0x20]
-	return namedClasses[name], c < 'a', name != ""
+	return p.options.Letters.class(name), c < 'a', name != ""
 }
 
-// namedClasses defines the [:name:] classes. They contain only ASCII characters, as in the C locale.
+// namedClasses defines the [:name:] classes. They are those of the C locale; see Letters.
 var namedClasses = map[string][]rune{
 	"alnum": {'0', '9', 'A', 'Z', 'a', 'z'}, "alpha": {'A', 'Z', 'a', 'z'}, "ascii": {0, 127},
 	"blank": {'\t', '\t', ' ', ' '}, "cntrl": {0, 31, 127, 127}, "digit": {'0', '9'}, "graph": {33, 126},
@@ -603,7 +602,7 @@ func (p *parser) bracket() (*node, *pgerror.Error) {
 // bracketItem reads a character, a range or a class within brackets.
 func (p *parser) bracketItem(c *class, first bool) *pgerror.Error {
 	if p.at+1 < len(p.text) && p.text[p.at] == '\\' {
-		if ranges, negated, ok := shorthand(p.text[p.at+1]); ok {
+		if ranges, negated, ok := p.shorthand(p.text[p.at+1]); ok {
 			p.at += 2
 			if negated {
 				ranges = complement(ranges)
@@ -617,12 +616,12 @@ func (p *parser) bracketItem(c *class, first bool) *pgerror.Error {
 		if err != nil {
 			return err
 		}
-		ranges, ok := namedClasses[name]
-		if !ok {
+		ranges := p.options.Letters.class(name)
+		if ranges == nil {
 			return invalid("invalid character class")
 		}
 		if p.options.IgnoreCase && (name == "lower" || name == "upper") {
-			ranges = namedClasses["alpha"]
+			ranges = p.options.Letters.class("alpha")
 		}
 		c.ranges = append(c.ranges, ranges...)
 		return nil

@@ -147,7 +147,7 @@ func (m *matcher) run(n *node, from, limit int, anywhere bool, matched func(t th
 		at += size
 		next.clear()
 		for _, t := range current.list {
-			if t.at < n.end && m.expression.program[t.at].node.class.matches(r, m.expression.ignoreCase) {
+			if e := m.expression; t.at < n.end && e.program[t.at].node.class.matches(r, e.ignoreCase, e.letters) {
 				m.follow(n, next, thread{t.at + 1, t.begin}, at)
 			}
 		}
@@ -192,11 +192,14 @@ func (m *matcher) follow(n *node, to *threads, t thread, at int) {
 	}
 }
 
-func (m *matcher) wordBefore(at int) bool { return at > 0 && isWord(m.text[at-1]) }
-func (m *matcher) wordAfter(at int) bool  { return at < len(m.text) && isWord(m.text[at]) }
+func (m *matcher) wordBefore(at int) bool {
+	r, _ := utf8.DecodeLastRuneInString(m.text[:at])
+	return at > 0 && m.expression.letters.isWord(r)
+}
 
-func isWord(c byte) bool {
-	return c == '_' || c >= '0' && c <= '9' || c >= 'a' && c <= 'z' || c >= 'A' && c <= 'Z'
+func (m *matcher) wordAfter(at int) bool {
+	r, _ := utf8.DecodeRuneInString(m.text[at:])
+	return at < len(m.text) && m.expression.letters.isWord(r)
 }
 
 func (m *matcher) holds(c condition, at int) bool {

@@ -1,15 +1,19 @@
 package types
 
 import (
+	"cmp"
+	"regexp"
 	"slices"
 	"strings"
 	"sync"
 	"unicode/utf8"
 
+	"golang.org/x/text/cases"
 	"golang.org/x/text/collate"
 	"golang.org/x/text/language"
 
 	"github.com/cairndb/cairn/sql/pgerror"
+	"github.com/cairndb/cairn/sql/regularexpression"
 )
 
 // Collation is a sort order for strings: either bytewise, or the Unicode Collation Algorithm (UTS #10) with the rules
@@ -21,8 +25,7 @@ type Collation struct {
 	Name string // stored in descriptors
 	// Provider is pg_collation.collprovider: 'c' for libc locale names and 'i' for ICU names.
 	Provider byte
-	// Language selects the rules for ordering and case conversion. If it is nil, ordering is bytewise and only ASCII
-	// letters have case.
+	// Language selects the rules for ordering and case conversion. If it is nil, ordering is bytewise.
 	Language *language.Tag
 	// Definition is the zero value for a built-in collation.
 	Definition CollationDefinition
@@ -106,6 +109,35 @@ func (c *Collation) String() string {
 
 // IsLinguistic reports whether the collation's order differs from bytewise order.
 func (c *Collation) IsLinguistic() bool { return c != nil && c.Language != nil }
+
+// Letters says which characters count as letters under the collation, which may be nil.
+func (c *Collation) Letters() regularexpression.Letters {
+	switch {
+	case c == nil:
+		return regularexpression.DefaultLetters
+	case c.Provider == 'i':
+		return regularexpression.ICULetters
+	case c.Language != nil || strings.Contains(c.Definition.CType, "."): // The locale C.utf8 only sorts like C.
+		return regularexpression.LibcLetters
+	}
+	return regularexpression.ASCIILetters
+}
+
+// lower converts a string as the function lower does under the collation, which may be nil.
+func (c *Collation) lower(s string) string {
+	switch c.Letters() {
+	case regularexpression.ICULetters:
+		return cases.Lower(*c.Language).String(s)
+	case regularexpression.ASCIILetters:
+		return strings.Map(func(r rune) rune {
+			if 'A' <= r && r <= 'Z' {
+				return r + 'a' - 'A'
+			}
+			return r
+		}, s)
+	}
+	return strings.ToLower(s)
+}
 
 const collateHint = "You can choose the collation by applying the COLLATE clause to one or both expressions."
 
@@ -264,6 +296,31 @@ func (b *Bound) collate(actual []*T) error {
 	}
 	b.Return = b.Return.CollatedAs(common)
 	return b.refuseNondeterministic(common.Collation)
+}
+
+// matchesPattern recognizes the names of the built-in functions that need Context.Collation.
+var matchesPattern = regexp.MustCompile(`regex|icn?like$|^substring$`)
+
+// passCollation makes a call that matches a pattern set Context.Collation, unless its arguments have the default one.
+func (b *Bound) passCollation() {
+	if len(b.Args) == 0 || b.Args[0].Collation == nil || b.UserDefined ||
+		!matchesPattern.MatchString(cmp.Or(b.Procedure, b.Name)) {
+		return
+	}
+	if b.Eval != nil {
+		b.Eval = underCollation(b.Args[0].Collation, b.Eval)
+	}
+	if b.Rows != nil {
+		b.Rows = underCollation(b.Args[0].Collation, b.Rows)
+	}
+}
+
+func underCollation[R any](c *Collation, call func(*Context, []Datum) (R, error)) func(*Context, []Datum) (R, error) {
+	return func(ctx *Context, a []Datum) (R, error) {
+		ctx.Collation = c
+		defer func() { ctx.Collation = nil }()
+		return call(ctx, a)
+	}
 }
 
 // comparison returns the predicate that maps the result of Compare to the operator's result, or nil if the operator is

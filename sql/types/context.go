@@ -52,6 +52,8 @@ type Context struct {
 	TriggerDepth int
 	// DDLEvent is the event of the innermost event trigger that is running, or nil.
 	DDLEvent *DDLEvent
+	// Collation is the collation of the arguments while a function that matches a pattern runs, and otherwise nil.
+	Collation *Collation
 	// Call is updated before each function call.
 	Call Call
 	// Warn is called when a function meets a bad value but could continue with a substitute. It returns nil if the

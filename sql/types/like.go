@@ -16,16 +16,10 @@ const longText = 256
 
 // Like matches a string against a LIKE pattern whose escape character is a backslash. If bytewise is set, _ matches one
 // byte instead of one character.
-func Like(ctx context.Context, s, pattern string, ignoreCase, bytewise bool) (bool, error) {
-	if ignoreCase {
-		s, pattern = strings.ToLower(s), strings.ToLower(pattern)
-	}
-	return like(ctx, s, pattern, bytewise)
-}
-
-// like matches from left to right. After a %, it tries the rest of the pattern at each position. It backtracks only to
+//
+// Like matches from left to right. After a %, it tries the rest of the pattern at each position. It backtracks only to
 // the last %, because retrying an earlier one cannot produce a new match.
-func like(ctx context.Context, s, pattern string, bytewise bool) (bool, error) {
+func Like(ctx context.Context, s, pattern string, bytewise bool) (bool, error) {
 	restPattern, restString, back := "", "", false
 	for {
 		if pattern == "" {

@@ -9,8 +9,8 @@ func defineRegularExpressions() {
 			if ignoreCase {
 				infix = "icregex"
 			}
-			options := regularexpression.Options{IgnoreCase: ignoreCase}
 			match := func(ctx *Context, a []Datum, negated bool) (Datum, error) {
+				options := regularexpression.Options{IgnoreCase: ignoreCase, Letters: ctx.Collation.Letters()}
 				expression, err := regularexpression.Compile(ctx, a[1].S, options)
 				if err != nil {
 					return DNull, err

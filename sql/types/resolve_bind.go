@@ -156,6 +156,7 @@ func addEvaluation(b *Bound, c *candidate) {
 	if o.BindRows != nil {
 		b.Rows = o.BindRows(args, b.Return)
 	}
+	b.passCollation()
 	if o.Accumulate != nil {
 		b.NewAccumulator = o.Accumulate(args, b.Return)
 	}

@@ -331,7 +331,11 @@ func defineLikes() {
 					suffix = "nlike"
 				}
 				define(prefix+infix+suffix, func(ctx *Context, a []Datum) (Datum, error) {
-					matched, err := Like(ctx.Statement(), a[0].S, a[1].S, ignoreCase, bytewise)
+					text, pattern := a[0].S, a[1].S
+					if ignoreCase {
+						text, pattern = ctx.Collation.lower(text), ctx.Collation.lower(pattern)
+					}
+					matched, err := Like(ctx.Statement(), text, pattern, bytewise)
 					return Bool(matched != negated), err
 				})
 			}

@@ -18,7 +18,7 @@ type pattern struct {
 // compilePattern compiles a pattern with the flags of a regexp_* function.
 func compilePattern(ctx *types.Context, text, flags string) (*pattern, error) {
 	p := &pattern{}
-	var o regularexpression.Options
+	o := regularexpression.Options{Letters: ctx.Collation.Letters()}
 	for _, f := range flags {
 		if f == 'g' {
 			p.global = true

@@ -10,6 +10,7 @@ import (
 	"golang.org/x/text/language"
 
 	"github.com/cairndb/cairn/sql/pgerror"
+	"github.com/cairndb/cairn/sql/regularexpression"
 	"github.com/cairndb/cairn/sql/types"
 )
 
@@ -444,10 +445,10 @@ func changeCase(
 ) func([]*types.T, *types.T) types.EvalFunc {
 	return func(args []*types.T, _ *types.T) types.EvalFunc {
 		change := letters
-		switch c := args[0].Collation; {
-		case c.IsLinguistic() && c.Provider == 'i':
+		switch c := args[0].Collation; c.Letters() {
+		case regularexpression.ICULetters:
 			change = func(s string) string { return byLanguage(*c.Language).String(s) }
-		case c != nil && !c.IsLinguistic():
+		case regularexpression.ASCIILetters:
 			change = func(s string) string { return asciiRuns.ReplaceAllStringFunc(s, letters) }
 		}
 		return func(_ *types.Context, a []types.Datum) (types.Datum, error) { return types.String(change(a[0].S)), nil }
