@@ -140,6 +140,12 @@ func (e *Encoding) Decode(text []byte) ([]byte, error) {
 			return nil, pgerror.Newf(pgerror.CharacterNotInRepertoire, "invalid byte sequence for encoding \"%s\": %s",
 				e.Name, hexBytes(character))
 		default:
+			if r, ok := e.exception(character); ok && r == utf8.RuneError {
+				return nil, untranslatable(character, e, UTF8)
+			} else if ok {
+				out = utf8.AppendRune(out, r)
+				break
+			}
 			length, _, err := decoder.Transform(decoded[:], character, true)
 			if r, _ := utf8.DecodeRune(decoded[:length]); err != nil || r == utf8.RuneError {
 				return nil, untranslatable(character, e, UTF8)
@@ -175,8 +181,11 @@ func (e *Encoding) encode(text []byte, substitute bool) ([]byte, error) {
 		r, n := utf8.DecodeRune(text)
 		if r < utf8.RuneSelf || e.isControl(r) {
 			out = append(out, byte(r))
+		} else if character := e.exceptionFor(r); character != "" {
+			out = append(out, character...)
 		} else if length, _, err := encoder.Transform(encoded[:], text[:n], true); err == nil &&
-			length == e.characterBytes(encoded[:length]) && e.isWellFormed(encoded[:length]) {
+			length == e.characterBytes(encoded[:length]) && e.isWellFormed(encoded[:length]) &&
+			!e.isException(encoded[:length]) {
 			out = append(out, encoded[:length]...)
 		} else if substitute {
 			out = append(out, '?')

@@ -433,6 +433,8 @@ func appendArrayKey(b []byte, t *types.T, a *types.Array) ([]byte, error) {
 	b = keys.EncodeUvarintAscending(b, uint64(len(a.Dims)))
 	for i := range a.Dims {
 		b = keys.EncodeVarintAscending(b, int64(a.Dims[i]))
+	}
+	for i := range a.Dims {
 		b = keys.EncodeVarintAscending(b, int64(a.Bounds[i]))
 	}
 	return b, nil

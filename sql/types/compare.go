@@ -3,6 +3,7 @@ package types
 import (
 	"bytes"
 	"cmp"
+	"slices"
 	"strings"
 
 	"github.com/cairndb/cairn/sql/pgerror"
@@ -110,14 +111,7 @@ func compareArrays(t *T, a, b *Array) int {
 	if len(a.Dims) != len(b.Dims) {
 		return len(a.Dims) - len(b.Dims)
 	}
-	// Compare dimension by dimension, as the key encoding does. PostgreSQL compares all lengths before any bound, which
-	// gives a different order only for arrays of three or more dimensions with equal elements.
-	for i := range a.Dims {
-		if c := cmp.Or(cmp.Compare(a.Dims[i], b.Dims[i]), cmp.Compare(a.Bounds[i], b.Bounds[i])); c != 0 {
-			return c
-		}
-	}
-	return 0
+	return cmp.Or(slices.Compare(a.Dims, b.Dims), slices.Compare(a.Bounds, b.Bounds))
 }
 
 func compareRows(a, b *Tuple) int {

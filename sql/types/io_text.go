@@ -37,8 +37,10 @@ func parseAndCoerce(ctx *Context, t *T, text string, explicit bool) (Datum, erro
 // parseBase reads a value without coercing it to the modifiers.
 func parseBase(ctx *Context, t *T, text string) (Datum, error) {
 	switch t.OID {
-	case TextOID, VarcharOID, BPCharOID, UnknownOID, CstringOID, RefcursorOID, PgNodeTreeOID, ACLItemOID, CitextOID:
+	case TextOID, VarcharOID, BPCharOID, UnknownOID, CstringOID, RefcursorOID, PgNodeTreeOID, CitextOID:
 		return String(text), nil
+	case ACLItemOID:
+		return parseACLItem(ctx, text)
 	case NameOID:
 		return String(TruncateName(text)), nil
 	case CharTypeOID:

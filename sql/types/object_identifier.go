@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"fmt"
 	"math"
+	"regexp"
 	"slices"
 	"strconv"
 	"strings"
@@ -371,6 +372,49 @@ func QuoteACLRole(name string) string {
 		return `"` + strings.ReplaceAll(name, `"`, `""`) + `"`
 	}
 	return name
+}
+
+// aclItemText matches the grantee, the privileges and the grantor in the input of an aclitem.
+var aclItemText = regexp.MustCompile(
+	`^\s*(?:(?:group|user)\s+)?("(?:[^"]|"")*"|\w*)\s*=([A-Za-z*]*)(?:/\s*("(?:[^"]|"")*"|\w+))?\s*$`)
+
+// aclLetters are the letters of the privileges, in the order in which an aclitem has them.
+const aclLetters = "arwdDxtXUCTcsA"
+
+// parseACLItem reads an aclitem, which is stored as its canonical text.
+func parseACLItem(ctx *Context, text string) (Datum, error) {
+	parts := aclItemText.FindStringSubmatch(text)
+	if parts == nil {
+		return DNull, invalidInput(ACLItem, text)
+	}
+	if strings.Trim(parts[2], aclLetters+"*") != "" {
+		return DNull, pgerror.Newf(pgerror.InvalidTextRepresentation, "invalid mode character: must be one of %q",
+			aclLetters)
+	}
+	if parts[3] == "" {
+		return DNull, pgerror.Unsupported("an aclitem without a grantor")
+	}
+	var roles [2]string
+	for i, name := range []string{parts[1], parts[3]} {
+		if strings.HasPrefix(name, `"`) {
+			name = strings.ReplaceAll(name[1:len(name)-1], `""`, `"`)
+		}
+		if roles[i] = QuoteACLRole(name); name == "" && i == 0 { // PUBLIC
+			continue
+		}
+		if _, err := Parse(ctx, Regrole, `"`+strings.ReplaceAll(name, `"`, `""`)+`"`); err != nil {
+			return DNull, err
+		}
+	}
+	privileges := ""
+	for _, letter := range strings.Split(aclLetters, "") {
+		if strings.Contains(parts[2], letter+"*") {
+			privileges += letter + "*"
+		} else if strings.Contains(parts[2], letter) {
+			privileges += letter
+		}
+	}
+	return String(roles[0] + "=" + privileges + "/" + roles[1]), nil
 }
 
 // NameCharacter computes name[n], which is the byte at a zero-based position.

@@ -17,7 +17,8 @@ import (
 // every row.
 //
 // Datum.S holds the block in 4 bytes, the length of the offset in 3 bytes, and the offset without leading zero bytes.
-// All three are big-endian, so the bytes sort as the values do.
+// All three are big-endian, so the bytes sort as the values do. The exception is (0,65535), which no row has. Clients
+// use it for the end of the block, so it is given the largest length and follows the wide values.
 const tidHeaderBytes = 7
 
 // maxOffsetDigits bounds the time that parsing takes. It is more than the largest key needs.
@@ -38,6 +39,9 @@ func makeTID(block uint32, offset []byte) Datum {
 	}
 	var scratch [48]byte
 	n := len(offset)
+	if block == 0 && string(offset) == "\xff\xff" {
+		n = 1<<24 - 1
+	}
 	b := append(binary.BigEndian.AppendUint32(scratch[:0], block), byte(n>>16), byte(n>>8), byte(n))
 	return String(string(append(b, offset...)))
 }
