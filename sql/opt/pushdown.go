@@ -195,10 +195,12 @@ func (o *optimizer) pushJoin(x *plan.Join, conditions []plan.Scalar) plan.Node {
 				conditions)
 		}
 		toLeft, above := plan.Partition(conditions, func(c plan.Scalar) bool {
-			return notVolatile(c) && !plan.ColumnsOf(c).Intersects(right)
+			used := plan.ColumnsOf(c)
+			return (notVolatile(c) || used.Intersects(left)) && !used.Intersects(right)
 		})
 		toRight, on := plan.Partition(x.On, func(c plan.Scalar) bool {
-			return notVolatile(c) && !plan.ColumnsOf(c).Intersects(left)
+			used := plan.ColumnsOf(c)
+			return (notVolatile(c) || used.Intersects(right)) && !used.Intersects(left)
 		})
 		return plan.WithFilter(
 			&plan.Join{
@@ -281,7 +283,8 @@ func (o *optimizer) pushInner(x *plan.Join, conditions []plan.Scalar) plan.Node 
 	g := &plan.JoinGroup{}
 	var above []plan.Scalar
 	for _, c := range all {
-		if plan.IsVolatile(c) {
+		// As in PostgreSQL, a volatile condition on one input is evaluated for the rows of that input.
+		if plan.IsVolatile(c) && len(touched(c)) != 1 {
 			above = append(above, c)
 			continue
 		}
