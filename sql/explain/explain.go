@@ -131,6 +131,8 @@ type explained struct {
 	children []*explained
 	// label introduces a subplan, for example "CTE x" or "SubPlan 1".
 	label string
+	// filter is a Filter above node that is shown as a part of it, or nil. The actual rows are those that pass it.
+	filter plan.Node
 }
 
 func (e *explainer) print() []string {
@@ -200,6 +202,8 @@ func (e *explainer) actual(x *explained) *plan.ActualStats {
 	switch {
 	case e.stats == nil:
 		return nil
+	case x.filter != nil && x.lookups == nil && e.stats(x.filter) != nil:
+		return e.stats(x.filter)
 	case x.lookups != nil:
 		return e.actualLookups(x.lookups)
 	case x.node == nil:

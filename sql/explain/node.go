@@ -24,6 +24,7 @@ func (e *explainer) node(n plan.Node) *explained {
 		if in := e.node(v.Input); canFilter(v.Input) {
 			in.add("Filter", e.scalars(v.Conditions))
 			e.addSubplans(in, v)
+			in.filter = v
 			return in
 		}
 	case *plan.Project:
