@@ -6,11 +6,13 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/cairndb/cairn/kv/keys"
 	"github.com/cairndb/cairn/sql/catalog"
 	"github.com/cairndb/cairn/sql/exec"
 	"github.com/cairndb/cairn/sql/parser"
 	"github.com/cairndb/cairn/sql/pgerror"
 	"github.com/cairndb/cairn/sql/plan"
+	"github.com/cairndb/cairn/sql/rowenc"
 	"github.com/cairndb/cairn/sql/types"
 	"github.com/cairndb/cairn/sql/vector"
 	"github.com/cairndb/cairn/txn"
@@ -38,6 +40,9 @@ type cursor struct {
 	read     int64         // the number of rows read from the query
 	failed   bool          // the query has failed
 	ended    bool          // the query has no more rows
+	// view and changed are the read view and the transaction's row counts at the time of DECLARE.
+	view    txn.View
+	changed []catalog.RowChanges
 }
 
 // retention says whether a cursor retains the rows that it has read, so that it can return to them.
@@ -119,6 +124,7 @@ func (s *Session) openCursor(
 		_ = s.portals.stop(portal)
 		return nil, err
 	}
+	portal.cursor.view, portal.cursor.changed = s.tx.kv.View(), slices.Clone(s.tx.changed)
 	s.tx.kv.PinSnapshot()
 	s.portals.byName[n.Name] = portal
 	return portal, nil
@@ -432,8 +438,8 @@ func (p *portal) fetchAt(ctx context.Context, n int64, emit func([]types.Datum) 
 }
 
 // currentKey returns the primary key of a cursor's current row in a table, for WHERE CURRENT OF.
-func (ps *portalSet) currentKey(name string, table *catalog.Table) ([]types.Datum, error) {
-	p := ps.byName[name]
+func (s *Session) currentKey(ctx context.Context, name string, table *catalog.Table) ([]types.Datum, error) {
+	p := s.portals.byName[name]
 	if p == nil {
 		return nil, pgerror.Newf(pgerror.InvalidCursorName, "cursor \"%s\" does not exist", name)
 	}
@@ -461,7 +467,43 @@ func (ps *portalSet) currentKey(name string, table *catalog.Table) ([]types.Datu
 	case p.cursor.current == nil:
 		return nil, pgerror.Newf(pgerror.InvalidCursorState, "cursor \"%s\" is not positioned on a row", name)
 	}
-	return p.cursor.current[len(p.columns)+at:], nil
+	key := p.cursor.current[len(p.columns)+at:][:len(table.Primary.Columns)]
+	return key, s.tx.refuseMovedKey(ctx, p.cursor, table, key)
+}
+
+// refuseMovedKey returns error 0A000 if the row that a cursor has read under a primary key may have another key by now,
+// or another row may have that key. That needs a write of the key since the cursor was opened, and a change of some
+// key or both a deletion and an insertion in the table.
+func (tx *transaction) refuseMovedKey(ctx context.Context, c *cursor, t *catalog.Table, values []types.Datum) error {
+	var key []byte
+	var err error
+	switch {
+	case t.Hierarchy != nil:
+		key = []byte(values[0].S)
+	case t.HasPrimaryKey():
+		key, _, err = rowenc.NewLayout(t, &t.Primary).AppendPartialKey(nil, values)
+	}
+	table, ok := keys.TableOf(key)
+	if err != nil || !ok { // A hidden row ID never changes and is not reused.
+		return err
+	}
+	before, now := changesOf(c.changed, catalog.ID(table)), changesOf(tx.changed, catalog.ID(table))
+	if now.Rekeyed == before.Rekeyed && (now.Deleted == before.Deleted || now.Inserted == before.Inserted) {
+		return nil
+	}
+	modified, err := tx.kv.Modified(ctx, c.view, [][]byte{key})
+	if err != nil || modified == nil || !modified[0] {
+		return err
+	}
+	return pgerror.Unsupported("WHERE CURRENT OF a row whose primary key may have been changed or reused").
+		WithHint("Select the row by its present key.")
+}
+
+func changesOf(all []catalog.RowChanges, table catalog.ID) catalog.RowChanges {
+	if i := slices.IndexFunc(all, func(c catalog.RowChanges) bool { return c.Table == table }); i >= 0 {
+		return all[i]
+	}
+	return catalog.RowChanges{}
 }
 
 // runCursor handles Execute for a cursor's portal. It continues from the cursor's position.

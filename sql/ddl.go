@@ -176,6 +176,7 @@ func (s *Session) schemaEnv(text string, following iter.Seq[parser.Node]) *schem
 			ForbidBlock: s.tx.forbidBlock, Subscriptions: s.server.subscriptions,
 			Pace:               s.server.config.Admission.Pace,
 			BeginProgress:      s.activity.beginProgress,
+			HasPendingEvents:   func(table catalog.ID) bool { return s.tx.deferred.HasPending(table) },
 			Scanning:           s.frame.beginScan,
 			CheckFunctionBody:  s.checkFunctionBody,
 			SkipFunctionBodies: s.settings.current.Get(settings.Builtin("check_function_bodies")) == "off",

@@ -84,7 +84,10 @@ func (s *Session) runExecutable(ctx context.Context, p *portal) error {
 		p.command.Name = "INSERT 0"
 	}
 	s.fillEnv(&p.env)
-	p.env.Parameters, p.env.MayDeferChecks = p.parameters, nil
+	p.env.Parameters, p.env.MayDeferChecks, p.env.ShowRows = p.parameters, nil, nil
+	if p.simple && p.prepared.cached.plan.Rewritten != nil {
+		p.env.ShowRows = s.showRuleRows
+	}
 	if c := p.prepared.cached; p.ofClient && c.plan.Tag == plan.TagInsert && c.plan.Rewritten == nil &&
 		(!p.limited || p.columns == nil) {
 		p.env.MayDeferChecks, s.frame.outputBegin = s.callbacks.mayDeferChecks, s.client.Mark()

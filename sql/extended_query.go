@@ -119,6 +119,9 @@ func (s *Session) describePrepared(ctx context.Context, p *prepared) (err error)
 		// here. Bind plans it again and reports the error, as in PostgreSQL.
 		p.columns, p.parameters, err = s.describe(ctx, p.statement.AST, p.text, p.declared)
 	}
+	if p.name != "" && p.cached != nil {
+		p.firstLiterals = p.cached.plan.Literals
+	}
 	p.described = err == nil
 	return err
 }

@@ -24,7 +24,7 @@ type openLargeObjects []openLargeObject
 
 type openLargeObject struct {
 	object *catalog.LargeObject
-	// view is nil if the descriptor is writable. Otherwise it keeps the reads consistent at READ COMMITTED.
+	// view is nil if the descriptor is writable. Otherwise it shows the object as it was when it was opened.
 	view     *txn.View
 	position int64
 }
@@ -156,7 +156,7 @@ func (s *sessionFunctions) OpenLargeObject(ctx context.Context, oid types.OID, w
 	}
 	open := openLargeObject{object: o}
 	if !writable {
-		open.view = new(s.tx.kv.View())
+		open.view = new(s.tx.kv.ViewOfAllWrites())
 		s.tx.kv.PinSnapshot()
 	}
 	s.tx.largeObjects = s.tx.largeObjects.with(descriptor, open)

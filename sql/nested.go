@@ -165,7 +165,7 @@ func (n *nestedStatement) evaluateQuery(
 		e = pgerror.Newf(pgerror.Syntax, "%s returned %d columns", what, len(result.RowType.Fields))
 	case result.Count > 1:
 		e = pgerror.New(pgerror.CardinalityViolation, "query returned more than one row")
-	case result.Count == 0 && want != nil && want.Domain != 0 && n.part == nil:
+	case result.Count == 0 && want != nil && want.Domain != 0 && n.source.Kind == plpgsql.Expression:
 		d, err = routineHost{n.session}.Convert(ctx, d, types.Text, want)
 		return d, want, err
 	default:

@@ -182,7 +182,7 @@ func (n *nestedStatement) build(
 	s := n.session
 	s.frame.substitution = sub
 	defer func() { s.frame.substitution = nil }()
-	c, err := s.buildParameterizedPlan(ctx, statement, n.source.SQL, nil, nil, values)
+	c, err := s.buildParameterizedPlan(ctx, statement, n.source.SQL, nil, nil, values, nil)
 	if f := n.sqlRoutine; f != nil && ctx.Err() == nil && s.tx.catalog.HasNewerSQL(f) {
 		// A rename has rewritten the body of the running routine, so its statements may now name something else.
 		return nil, s.tx.catalog.StaleDescriptorError(f.ID)

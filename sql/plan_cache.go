@@ -151,7 +151,7 @@ func (s *Session) planContext(
 		Ctx: ctx, Resolver: resolver, Types: &s.types, ParameterTypes: parameters, Text: text,
 		StoredGrammar: postgres.StoredGrammar, BodyGrammar: schemachange.BodyGrammar,
 		ParseExpression: s.parseExpression, Rights: s.rightsOf, Disabled: s.settings.current.Disabled,
-		CurrentKey: s.portals.currentKey, Variable: s.dialect.variable, List: s.dialect.list,
+		CurrentKey: s.currentKey, Variable: s.dialect.variable, List: s.dialect.list,
 		Substitution: s.frame.substitution, Trigger: s.triggerOfStatement(), Unlocked: s.tx.catalog.Unlocked(),
 		DisabledRewrites:  s.settings.current.DisabledRewrites,
 		WritersUnrecorded: !s.server.config.DB.Version().Active(version.SchemaFeatures),
@@ -163,7 +163,7 @@ func (s *Session) planContext(
 func (s *Session) buildPlan(
 	ctx context.Context, n parser.Node, text string, declared []*types.T, values []types.Datum,
 ) (*cachedPlan, error) {
-	c, err := s.buildParameterizedPlan(ctx, n, text, declared, nil, values)
+	c, err := s.buildParameterizedPlan(ctx, n, text, declared, nil, values, nil)
 	if err == nil && len(c.plan.Parameters) > len(values) {
 		return nil, s.refuseParameters(ctx, n, text)
 	}
@@ -188,10 +188,10 @@ func (s *Session) refuseParameters(ctx context.Context, n parser.Node, text stri
 
 // buildParameterizedPlan plans a statement and takes the table locks that it needs. The parameter open lists the
 // literals to be auto-parameterized, and may be nil. values holds the parameter values for a custom plan, and is nil
-// for a generic plan.
+// for a generic plan. literals is as in bind.Context.
 func (s *Session) buildParameterizedPlan(
 	ctx context.Context, n parser.Node, text string, parameters []*types.T, open map[*parser.Constant]int,
-	values []types.Datum,
+	values []types.Datum, literals map[plan.Literal]types.Datum,
 ) (*cachedPlan, error) {
 	if err := s.openSchema(ctx); err != nil {
 		return nil, err
@@ -210,7 +210,7 @@ func (s *Session) buildParameterizedPlan(
 	built, r, uses, err := s.tx.planAndLock(ctx, func(r catalog.Resolver) (built *plan.Plan, err error) {
 		planning := s.planContext(ctx, r, text, parameters)
 		planning.AutoParameters, planning.Values, planning.Cursor = open, values, cursor
-		planning.PlanMembers = planMembers
+		planning.PlanMembers, planning.Literals = planMembers, literals
 		footprint = s.tx.catalog.Record(func() {
 			if statement, ok := n.(*parser.CallProcedure); ok {
 				call, built, err = planner.BuildCall(planning, statement.Call)
@@ -340,7 +340,7 @@ func (s *Session) ensurePlan(ctx context.Context, p *prepared) error {
 		}
 	}
 	key := planKey{text: p.cacheText(), dialect: p.syntax, names: s.settings.names, types: typesKey(p.declared)}
-	if c := s.server.plans.get(key); c != nil && s.planIsValid(c) {
+	if c := s.server.plans.get(key); c != nil && s.planIsValid(c) && p.firstLiterals == nil {
 		if ok, err := s.tx.catalog.LockStatementTables(ctx, c.tables, c.uses); err != nil {
 			return err
 		} else if ok {
@@ -351,7 +351,7 @@ func (s *Session) ensurePlan(ctx context.Context, p *prepared) error {
 	if err != nil {
 		return err
 	}
-	if c.plan.Epoch != 0 && len(p.statement.Text) <= maxCachedText {
+	if c.plan.Epoch != 0 && len(p.statement.Text) <= maxCachedText && p.firstLiterals == nil {
 		// The size includes the whole query string, because the statement's text in the key is a substring that keeps
 		// it in memory.
 		s.server.plans.put(key, c, c.plan.Bytes+int64(len(p.text)+len(key.names.searchPath)+len(key.types)))
@@ -368,7 +368,7 @@ func (s *Session) planStatement(ctx context.Context, p *prepared, values []types
 	case p.described:
 		types = p.parameters
 	}
-	return s.buildParameterizedPlan(ctx, p.statement.AST, p.text, types, open, values)
+	return s.buildParameterizedPlan(ctx, p.statement.AST, p.text, types, open, values, p.firstLiterals)
 }
 
 // genericPlanThreshold is the number of consecutive custom plans that must equal the generic plan before custom
@@ -435,7 +435,7 @@ func (s *Session) planAsCursor(ctx context.Context, p *portal) (*exec.Prepared, 
 		var err error
 		declare := &parser.DeclareCursor{Query: query}
 		if c, err = s.buildParameterizedPlan(
-			ctx, declare, p.prepared.text, p.prepared.parameters, nil, values,
+			ctx, declare, p.prepared.text, p.prepared.parameters, nil, values, p.prepared.firstLiterals,
 		); err != nil {
 			return nil, err
 		}

@@ -30,6 +30,8 @@ type prepared struct {
 	described bool
 	// genericRuns and customRuns count the executions with the generic plan and with a custom plan.
 	genericRuns, customRuns int64
+	// firstLiterals is plan.Plan.Literals of the statement's first plan, if the statement has a name.
+	firstLiterals map[plan.Literal]types.Datum
 	// queryID identifies the statement in pg_stat_statements. It is 0 before the first execution.
 	queryID int64
 

@@ -10,6 +10,7 @@ import (
 	"github.com/cairndb/cairn/sql/exec"
 	"github.com/cairndb/cairn/sql/parser/postgres"
 	"github.com/cairndb/cairn/sql/pgerror"
+	"github.com/cairndb/cairn/sql/plan"
 	"github.com/cairndb/cairn/sql/types"
 )
 
@@ -67,4 +68,11 @@ func (s *Session) runReferentialAction(ctx context.Context, a *exec.ReferentialA
 	}
 	_, _, err = s.collect(ctx, c.plan, values)
 	return err
+}
+
+// showRuleRows implements exec.Env.ShowRows. As in PostgreSQL, only the simple protocol can carry such a result.
+func (s *Session) showRuleRows(columns []plan.ResultColumn) func([][]types.Datum) error {
+	out := &output{session: s, describe: true}
+	out.columns(columns)
+	return func(rows [][]types.Datum) error { return out.rows(columns, rows) }
 }

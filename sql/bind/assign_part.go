@@ -62,12 +62,12 @@ func (b *binder) withPart(
 		return nil, err
 	}
 	part := bound.(*plan.Subscript)
-	want := t
+	want := t.AsDomain(nil)
 	if !part.Slice {
 		want = t.Elem.WithTypmod(t.Typmod)
 	}
 	if len(inner) > 0 {
-		if value, err = b.withPart(s, part, want, target, inner, name, value, at); err != nil {
+		if value, err = b.withInnerPart(s, part, want, target, inner, name, value, at); err != nil {
 			return nil, err
 		}
 	}
@@ -82,6 +82,18 @@ func (b *binder) withPart(
 			WithHint("You will need to rewrite or cast the expression.")
 	}
 	return b.assignElements(old, t, part, converted, at), nil
+}
+
+// withInnerPart is withPart for a value that is itself an element or a field. It checks the domain of that value.
+func (b *binder) withInnerPart(
+	s *scope, old plan.Scalar, t *types.T, target parser.InsertColumn, steps []parser.IndirectionStep, name string,
+	value plan.Scalar, at parser.Position,
+) (plan.Scalar, error) {
+	changed, err := b.withPart(s, old, t, target, steps, name, value, at)
+	if err != nil {
+		return nil, err
+	}
+	return b.asDomain(changed, t.AsDomain(nil), t)
 }
 
 // withJSONPart returns a call that replaces a part of a jsonb value.
@@ -171,7 +183,7 @@ func (b *binder) withField(
 	}
 	want := t.Fields[i].Type
 	if len(steps) > 1 {
-		changed, err := b.withPart(s, row.Fields[i], want, target, steps[1:], field, value, at)
+		changed, err := b.withInnerPart(s, row.Fields[i], want, target, steps[1:], field, value, at)
 		row.Fields[i] = changed
 		return row, err
 	}

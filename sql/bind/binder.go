@@ -39,6 +39,7 @@ type binder struct {
 	// empty unless literals are auto-parameterized.
 	autoParameters []plan.AutoParameter
 	settings       []string
+	literals       map[plan.Literal]types.Datum // see plan.Plan.Literals
 	// uncacheable is true if the plan must not be cached, for example because it contains the value of 'now' or uses a
 	// descriptor that this transaction has not committed.
 	uncacheable bool
@@ -222,6 +223,8 @@ type query struct {
 	locked []plan.LockedTable
 	// sources are the scans of a cursor's query whose rows WHERE CURRENT OF can refer to.
 	sources []*plan.Scan
+	// ofSelectAction is set for the SELECT action of a rule, whose columns are not those of a RETURNING list.
+	ofSelectAction bool
 }
 
 // queryColumn is a result column of a query.

@@ -184,7 +184,7 @@ func (b *binder) checkPopulated(f *types.Bound, value plan.Scalar) (plan.Scalar,
 		!f.RunsQueries && !strings.Contains(cmp.Or(f.Procedure, f.Name), "populate_record") {
 		return value, nil
 	}
-	return b.domainValue(value, value.Type())
+	return b.checked(value, value.Type())
 }
 
 // inUserSchema reports whether a call is qualified with a schema other than pg_catalog and information_schema.
@@ -232,6 +232,14 @@ func (b *binder) resolveCall(
 	if bound.Routine != nil {
 		arguments, err := b.functionArguments(e, bound, values, at)
 		return arguments, bound, err
+	}
+	if err := b.refuseJSONCasts(bound, values, e.Position); err != nil {
+		return nil, nil, err
+	}
+	if texts, err := b.withDefinedTextCasts(bound, values); err != nil {
+		return nil, nil, err
+	} else if texts != nil {
+		return b.resolveCall(name, e, texts, at)
 	}
 	if last := len(values) - 1; e.Variadic && values[last].Type().Elem == nil &&
 		bound.Overload.Args[len(bound.Overload.Args)-1].OID == types.AnyOID {

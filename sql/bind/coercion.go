@@ -60,8 +60,11 @@ func leftmost(e parser.Expression) parser.Position {
 	return e.At()
 }
 
-// coerce converts s to a type. ok is false if the context allows no such cast. err is set if a literal or parameter
-// cannot take the type.
+// coerce converts s to a type, and checks the domains that it thereby gets. ok is false if the context allows no such
+// cast. err is set if a literal or parameter cannot take the type.
+//
+// An expression that is bound to be stored gets no checks for an implicit cast, because they would be printed as an
+// explicit one.
 func (b *binder) coerce(
 	s plan.Scalar, to *types.T, context types.CastContext, at parser.Position,
 ) (result plan.Scalar, ok bool, err error) {
@@ -71,6 +74,30 @@ func (b *binder) coerce(
 			return nil, false, err
 		}
 	}
+	if result, ok, err = b.castTo(s, to, context, at); !ok || err != nil {
+		return nil, false, err
+	}
+	if !to.HasDomain() || b.asWritten && context != types.ExplicitCast {
+		return result, true, nil
+	}
+	if row, ok := s.(*plan.RowOf); ok && !from.IsNamedRow() { // typeFields has checked some of the fields.
+		fields := make([]types.Field, len(row.Fields))
+		for i, f := range row.Fields {
+			fields[i].Type = f.Type()
+		}
+		from = types.RecordOf(fields)
+	} else if _, ok := result.(*plan.ArrayOf); ok && result != s { // coerceArray has checked the elements.
+		from = result.Type()
+	}
+	result, err = b.asDomain(result, from, to)
+	return result, err == nil, err
+}
+
+// castTo is coerce without the checks of domains.
+func (b *binder) castTo(
+	s plan.Scalar, to *types.T, context types.CastContext, at parser.Position,
+) (result plan.Scalar, ok bool, err error) {
+	from := s.Type()
 	if sameType(from, to) {
 		return s, true, nil
 	}
@@ -97,7 +124,7 @@ func (b *binder) coerce(
 			if err != nil || sameType(read, to) {
 				return k, err == nil, err
 			}
-			return b.coerce(k, to, context, at)
+			return b.castTo(k, to, context, at)
 		}
 	case *plan.Parameter:
 		if x.Literal != nil && from.OID == types.UnknownOID {
@@ -109,13 +136,13 @@ func (b *binder) coerce(
 			if err != nil {
 				return nil, false, err
 			}
-			return b.coerce(p, to, context, at)
+			return b.castTo(p, to, context, at)
 		}
 	case *plan.ArrayOf:
 		// A stored array is cast as a whole, because such a cast is not printed and those of its elements would be.
 		if to.Family == types.ArrayFamily && to.Elem != nil && to.OID != types.Int2VectorOID &&
 			to.OID != types.OIDVectorOID && !isStoredAssignment {
-			if r, ok, err := b.coerceArray(x, to, context, at); ok || err != nil {
+			if r, ok, err := b.coerceArray(x, to.AsDomain(nil), context, at); ok || err != nil {
 				return r, ok, err
 			}
 		}
@@ -130,12 +157,15 @@ func (b *binder) coerce(
 	if slices.Contains(b.supertypes(from), to.OID) {
 		return b.castToSupertype(s, to, context, at), true, nil
 	}
+	if err := b.refuseFieldCasts(s, to, context, at); err != nil {
+		return nil, false, err
+	}
 	cast, found := types.FindCast(from, to, context)
 	if !found && b.castsThroughText && context == types.AssignmentCast {
 		return castThroughText(s, to), true, nil
 	}
 	if !found && !b.builtInCastsOnly && b.refreshed() {
-		return b.coerce(s, to, context, at)
+		return b.castTo(s, to, context, at)
 	}
 	if !found {
 		return nil, false, nil
@@ -162,7 +192,9 @@ func (b *binder) typeFields(
 	typed.Fields = slices.Clone(row.Fields)
 	for i, f := range row.Fields {
 		want := to.Fields[i].Type
-		if _, nested := plan.RowConstructor(f); isUnknown(f) || nested && want.IsNamedRow() {
+		defined := b.definedCast(f.Type(), want)
+		if _, nested := plan.RowConstructor(f); isUnknown(f) || nested && want.IsNamedRow() ||
+			defined != nil && defined.Cast.Context <= context {
 			if typed.Fields[i], err = b.mustCoerce(f, want, context, at); err != nil {
 				return nil, err
 			}
@@ -213,7 +245,7 @@ func (b *binder) literal(
 	if k.Position > 0 {
 		at = k.Position
 	}
-	b.noteLiteral(to, k.Value.S)
+	varies := b.noteLiteral(to, k.Value.S)
 	if to.OID == types.RegclassOID {
 		if err := b.requireSchema(types.SchemaOfName(k.Value.S), at); err != nil {
 			return nil, err
@@ -223,7 +255,7 @@ func (b *binder) literal(
 	if o.Read == nil {
 		return nil, b.fail(at, pgerror.CannotCoerce, "cannot cast type unknown to %s", to.WithTypmod(-1).String())
 	}
-	d, err := o.Read.Eval(b.types, k.Value)
+	d, err := b.readLiteral(o.Read, k.Value, varies)
 	if err != nil {
 		if b.isNewLabel(to, k.Value.S) {
 			err = pgerror.Newf(pgerror.UnsafeNewEnumValue, "unsafe use of new value %q of enum type %s",
@@ -245,6 +277,26 @@ func (b *binder) literal(
 	return &plan.Constant{Value: d, T: to, Position: k.Position}, nil
 }
 
+// readLiteral runs the input function of a type. If the result varies with the settings or the time, it is recorded for
+// plan.Plan.Literals, or taken from Context.Literals.
+func (b *binder) readLiteral(read *types.BoundCast, text types.Datum, varies bool) (d types.Datum, err error) {
+	if !varies {
+		return read.Eval(b.types, text)
+	}
+	key := plan.Literal{Text: text.S, Type: read.To.OID, Typmod: read.To.Typmod}
+	d, known := b.c.Literals[key]
+	if !known {
+		if d, err = read.Eval(b.types, text); err != nil {
+			return d, err
+		}
+	}
+	if b.literals == nil {
+		b.literals = map[plan.Literal]types.Datum{}
+	}
+	b.literals[key] = d
+	return d, nil
+}
+
 // isNewLabel reports whether the current transaction has added label to the enum t. Such a label cannot be used until
 // all nodes know of it.
 func (b *binder) isNewLabel(t *types.T, label string) bool {
@@ -257,7 +309,8 @@ func (b *binder) isNewLabel(t *types.T, label string) bool {
 }
 
 // noteLiteral records the settings on which the value of a literal depends, and whether it depends on the current time.
-func (b *binder) noteLiteral(t *types.T, text string) {
+// It reports whether the literal is a date, a time or an interval.
+func (b *binder) noteLiteral(t *types.T, text string) bool {
 	base := t
 	for base.Elem != nil {
 		base = base.Elem
@@ -275,14 +328,17 @@ func (b *binder) noteLiteral(t *types.T, text string) {
 		if base.OID == types.TimeTZOID {
 			b.uncacheable = true // The offset of its time zone depends on the current date.
 		}
+		return true
 	case types.XMLOID:
 		b.dependOnSetting("xmloption")
 	case types.IntervalOID:
 		b.dependOnSetting("IntervalStyle")
+		return true
 	case types.RegclassOID, types.RegprocOID, types.RegprocedureOID, types.RegtypeOID, types.RegroleOID,
 		types.RegnamespaceOID:
 		b.dependOnSetting("search_path")
 	}
+	return false
 }
 
 // parameterAs infers the type of a parameter from its context. All uses of a parameter must infer the same type.
@@ -409,6 +465,11 @@ func (b *binder) operatorIn(
 	arguments := []plan.Scalar{right}
 	if left != nil {
 		arguments = []plan.Scalar{left, right}
+	}
+	if texts, err := b.withDefinedTextCasts(bound, arguments); err != nil {
+		return nil, err
+	} else if texts != nil {
+		return b.operatorIn(schema, name, texts[0], texts[1], at, positions...)
 	}
 	for i := range arguments {
 		p := at

@@ -173,7 +173,12 @@ func (b *binder) nullIfOf(value, right plan.Scalar, e *parser.NullIf) (plan.Scal
 		null := plan.When{Condition: b.fold(c), Result: &plan.Constant{Value: types.DNull, T: value.Type()}}
 		return b.fold(&plan.Case{Whens: []plan.When{null}, Else: value, T: value.Type()}), nil
 	}
-	return &plan.NullIf{Left: c.Arguments[0], Right: c.Arguments[1], Equal: c.Function}, nil
+	first := c.Arguments[0]
+	if t := first.Type(); t.Domain != 0 { // The result can be NULL, so it has the base type.
+		cast, _ := types.FindCast(t, t.AsDomain(nil), types.ImplicitCast)
+		first = &plan.Cast{Input: first, Cast: cast, Implicit: true}
+	}
+	return &plan.NullIf{Left: first, Right: c.Arguments[1], Equal: c.Function}, nil
 }
 
 func (b *binder) between(s *scope, e *parser.Between) (plan.Scalar, error) {
@@ -408,7 +413,7 @@ func (b *binder) anyAll(s *scope, e *parser.AnyAll) (plan.Scalar, error) {
 	if left, err = b.mustCoerce(left, bound.Args[0], types.ImplicitCast, leftmost(e.Left)); err != nil {
 		return nil, err
 	}
-	if !sameType(at.Elem, bound.Args[1]) {
+	if !sameType(at.Elem, bound.Args[1]) || needsChecks(at.Elem, bound.Args[1]) {
 		t := types.ArrayTypeOf(bound.Args[1])
 		if t == nil {
 			return nil, b.fail(e.Position, pgerror.UndefinedObject, "could not find array type for data type %s",

@@ -55,6 +55,9 @@ func (b *binder) array(s *scope, e *parser.Array, want *types.T) (plan.Scalar, e
 	if err != nil {
 		return nil, err
 	}
+	if nested && t.Domain != 0 {
+		return nil, b.unsupported(e.Position, "an array of a domain over an array")
+	}
 	if nested {
 		return &plan.ArrayOf{Elements: elements, T: t, Nested: true}, nil
 	}
@@ -235,7 +238,7 @@ func (b *binder) subscript(
 		out.Slice = out.Slice || step.Slice
 	}
 	if out.Slice {
-		out.T = t
+		out.T = t.AsDomain(nil)
 		if t.OID == types.Int2VectorOID || t.OID == types.OIDVectorOID {
 			out.T = types.ArrayTypeOf(t.Elem)
 		}

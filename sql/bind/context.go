@@ -33,6 +33,9 @@ type Context struct {
 	// Values are parameter values for the optimizer, which receives them as opt.Options.Values. The binder does not use
 	// them.
 	Values []types.Datum
+	// Literals is plan.Plan.Literals of an earlier plan of a prepared statement, or nil. These literals are not read
+	// again, so that their values do not follow a change of DateStyle or TimeZone.
+	Literals map[plan.Literal]types.Datum
 	// DescribeOnly stops after binding, so that constant expressions cannot fail. The plan then has only its Tag,
 	// Columns and Parameters.
 	DescribeOnly bool

@@ -30,7 +30,7 @@ func (b *binder) copyFrom(
 	}
 	x := &insertBinder{
 		b: b, s: &scope{}, e: &parser.Insert{Overriding: parser.OverridingSystem},
-		table: withDescendants(table, false, plan.TagInsert), use: use, where: where,
+		table: withDescendants(table, false, plan.TagInsert), use: use, where: where, copies: true,
 	}
 	input := &plan.Input{}
 	if len(columns) == 0 {
@@ -92,7 +92,7 @@ func (b *binder) inputOf(input *plan.Input, columns []*catalog.Column) (plan.Nod
 		if !c.Type.HasDomain() {
 			continue
 		}
-		v, err := b.assign(b.Variable(input.Columns[i]), c, parser.NoPosition)
+		v, err := b.checked(b.Variable(input.Columns[i]), c.Type)
 		if err != nil {
 			return nil, nil, err
 		}

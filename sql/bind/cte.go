@@ -354,7 +354,7 @@ func (b *binder) recursiveUnion(
 		if err != nil {
 			return nil, b.positioned(err, r.position)
 		}
-		if t.OID != ts[i].OID || t.Typmod != ts[i].Typmod {
+		if t.DeclaredOID() != ts[i].DeclaredOID() || t.Typmod != ts[i].Typmod {
 			return nil, b.fail(l.position, pgerror.DatatypeMismatch,
 				"recursive query %q column %d has type %s in non-recursive term but type %s overall", bound.parsed.Name,
 				i+1, ts[i].String(), t.String()).

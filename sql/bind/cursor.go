@@ -1,6 +1,7 @@
 package bind
 
 import (
+	"context"
 	"slices"
 
 	"github.com/cairndb/cairn/sql/catalog"
@@ -98,8 +99,8 @@ func (b *binder) currentOf(cursor string, node plan.Node, scan *plan.Scan, view 
 	}
 	for i, id := range primaryKeyOf(scan) {
 		value := plan.InternalCall("current_of", 's', b.TypeOf(id), []plan.Scalar{name},
-			func(_ *types.Context, arguments []types.Datum) (types.Datum, error) {
-				key, err := current(arguments[0].S, scan.Table)
+			func(ctx *types.Context, arguments []types.Datum) (types.Datum, error) {
+				key, err := current(ctx.Ctx, arguments[0].S, scan.Table)
 				if err != nil {
 					return types.DNull, err
 				}
@@ -115,5 +116,6 @@ func (b *binder) currentOf(cursor string, node plan.Node, scan *plan.Scan, view 
 }
 
 // CurrentKey returns the primary key of the row of a table on which a cursor is positioned. It returns error 34000 if
-// the cursor does not exist, and error 24000 if it is not on a row of that table.
-type CurrentKey func(cursor string, table *catalog.Table) ([]types.Datum, error)
+// the cursor does not exist, error 24000 if it is not on a row of that table, and error 0A000 if the key may no longer
+// identify the row.
+type CurrentKey func(ctx context.Context, cursor string, table *catalog.Table) ([]types.Datum, error)

@@ -31,7 +31,8 @@ type insertBinder struct {
 	values []plan.ColumnID
 	row    []plan.TableColumn
 	// where is the condition of COPY FROM, or nil.
-	where parser.Expression
+	where  parser.Expression
+	copies bool // the statement is COPY FROM
 }
 
 // insert binds INSERT. s is nil for a top-level statement.
@@ -293,6 +294,11 @@ func (x *insertBinder) defaultValue(c *catalog.Column) (plan.Scalar, error) {
 			c = &catalog.Column{ID: c.ID, Name: c.Name, Type: c.Type, Default: text}
 		}
 	}
+	if x.copies && c.Type.Domain != 0 { // As in PostgreSQL, COPY does not check the NULL of a column that it omits.
+		if text, err := catalog.DefaultOf(x.b.ctx, x.b.c.Resolver, c); err != nil || text == "" {
+			return &plan.Constant{Value: types.DNull, T: c.Type}, err
+		}
+	}
 	switch {
 	case c.Default != "" || c.Type.HasDomain():
 	case x.e.IgnoreErrors:
@@ -334,7 +340,10 @@ func (b *binder) assign(v plan.Scalar, c *catalog.Column, at parser.Position) (p
 			WithHint("You will need to rewrite or cast the expression.").
 			WithOrigin(pgerror.AssignedType)
 	}
-	return b.asDomain(r, c.Type)
+	if b.asWritten {
+		return b.asDomain(r, v.Type(), c.Type)
+	}
+	return r, nil
 }
 
 // querySource binds INSERT … SELECT.
@@ -388,7 +397,7 @@ func (b *binder) defaultValue(t *catalog.Table, c *catalog.Column) (plan.Scalar,
 		return nil, err
 	}
 	if written == "" {
-		return b.asDomain(&plan.Constant{Value: types.DNull, T: c.Type.AsDomain(nil)}, c.Type)
+		return b.checked(&plan.Constant{Value: types.DNull, T: c.Type.AsDomain(nil)}, c.Type)
 	}
 	if c.Identity != catalog.NoIdentity {
 		return b.assign(identityValue(c), c, parser.NoPosition)

@@ -51,7 +51,7 @@ func (x *insertBinder) setPart(row []plan.Scalar, i int, v plan.Scalar, at parse
 	}
 	whole, err := x.b.assignPart(x.s, old, x.e.Columns[i], c, v, at)
 	if err == nil && !slices.Contains(x.columns[i+1:], c) {
-		whole, err = x.b.asDomain(whole, c.Type)
+		whole, err = x.b.asDomain(whole, c.Type.AsDomain(nil), c.Type)
 	}
 	row[first] = whole
 	return err

@@ -100,6 +100,11 @@ func (b *binder) coerceJSONQuery(values []plan.Scalar, at []parser.Position, res
 		}
 		values[i] = x
 	}
+	for _, i := range []int{jsonOnEmpty, jsonOnError} {
+		if plan.IsVolatile(values[i]) { // It would be evaluated even where it is not needed.
+			return b.unsupported(at[i], "a volatile DEFAULT of an SQL/JSON function")
+		}
+	}
 	for i := jsonPassing; i < len(values); i++ {
 		switch values[i].Type().OID {
 		case types.DateOID, types.TimeOID, types.TimeTZOID, types.TimestampOID, types.TimestampTZOID:

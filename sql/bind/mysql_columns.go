@@ -57,7 +57,7 @@ func (b *binder) store(how storeMode, v plan.Scalar, c *catalog.Column, at parse
 	if v, err = b.typeAutoParameter(v); err != nil {
 		return nil, err
 	}
-	return b.asDomain(b.fold(storeCall(v, c, how.tolerant)), c.Type)
+	return b.checked(b.fold(storeCall(v, c, how.tolerant)), c.Type)
 }
 
 // storeCall returns a call that converts a value for a column that has a MySQLType. If tolerant is set, a NULL for a

@@ -175,16 +175,23 @@ func (b *binder) routineArguments(
 
 // asParameter converts an argument to the type of its parameter.
 func (b *binder) asParameter(v plan.Scalar, t *types.T, at parser.Position) (plan.Scalar, error) {
-	converted, err := b.mustCoerce(v, t, types.ImplicitCast, at)
-	if err != nil || v.Type().DeclaredOID() == t.DeclaredOID() {
+	return b.asParameterBy(v, t, types.ImplicitCast, at)
+}
+
+// asParameterBy is like asParameter with another kind of cast. Unlike coerce, it checks domains in stored SQL too.
+func (b *binder) asParameterBy(
+	v plan.Scalar, t *types.T, context types.CastContext, at parser.Position,
+) (plan.Scalar, error) {
+	converted, err := b.mustCoerce(v, t, context, at)
+	if err != nil || !b.asWritten || v.Type().DeclaredOID() == t.DeclaredOID() {
 		return converted, err
 	}
-	if converted.Type().Domain != 0 && t.Domain == 0 && b.asWritten {
+	if converted.Type().Domain != 0 && t.Domain == 0 {
 		// Show the conversion to the base type, which also keeps it when the text is bound again.
 		cast, _ := types.FindCast(converted.Type(), t, types.ImplicitCast)
 		converted = &plan.Cast{Input: converted, Cast: cast}
 	}
-	return b.asDomain(converted, t)
+	return b.asDomain(converted, v.Type(), t)
 }
 
 // defaultArgument binds the default of a parameter that a call omits.
@@ -200,13 +207,10 @@ func (b *binder) defaultArgument(p catalog.Parameter, t *types.T) (plan.Scalar, 
 	b.viewDepth++
 	v, err := b.scalar(&scope{clause: clause{name: "DEFAULT expressions"}}, e)
 	b.viewDepth--
-	if err == nil {
-		v, err = b.mustCoerce(v, t, types.AssignmentCast, parser.NoPosition)
-	}
 	if err != nil {
 		return nil, err
 	}
-	return b.asDomain(v, t)
+	return b.asParameterBy(v, t, types.AssignmentCast, parser.NoPosition)
 }
 
 // functionArguments completes the resolution of a call of a user-defined function, and returns its arguments.

@@ -124,9 +124,6 @@ func (b *binder) returnColumns(f *catalog.Function, result *types.T, q *query) (
 			cast, _ := types.FindCast(got, t, types.AssignmentCast)
 			v = &plan.Cast{Input: v, Cast: cast, Implicit: true}
 		}
-		if v, err = b.asDomain(v, t); err != nil {
-			return false, err
-		}
 		k.value, k.id = v, p.Named(v, k.name)
 	}
 	q.node = p.Finish()

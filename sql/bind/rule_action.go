@@ -200,8 +200,10 @@ func (b *binder) substitute(
 	if a.step == nil {
 		q = b.noRows(r.table)
 		q.node = plan.NewJoin(plan.Inner, r.node, q.node, nil)
-	} else if q, err = b.followStep(a.step, r, len(returning) > 0); err != nil || len(q.columns) == 0 {
-		return q, err
+	} else if q, err = b.followStep(a.step, r, len(returning) > 0); err != nil {
+		return nil, err
+	} else if len(q.columns) == 0 || q.ofSelectAction {
+		return q, nil
 	}
 	var row []plan.TableColumn
 	p, visible := b.NewProjector(q.node), r.table.VisibleColumns()
@@ -241,7 +243,8 @@ func (b *binder) noRows(t *catalog.Table) *query {
 	return b.viewColumns(v)
 }
 
-// followStep binds the action of a step. The result has columns only if returning is set and the action has RETURNING.
+// followStep binds the action of a step. The result has columns only if the action is a query, or if
+// returning is set and the action has RETURNING.
 func (b *binder) followStep(step *RuleStep, r *ruleRows, returning bool) (*query, error) {
 	rule := step.rule
 	action, err := b.parseRuleStatement(rule.Actions[step.action])
@@ -272,7 +275,7 @@ func (b *binder) followStep(step *RuleStep, r *ruleRows, returning bool) (*query
 		*returningList(action) = nil
 	}
 	q, err := b.ruleAction(action, r, r.scope(false))
-	if err == nil && returningOf(action) == nil {
+	if err == nil && !q.ofSelectAction && returningOf(action) == nil {
 		q.columns = nil
 	}
 	return q, err
@@ -318,7 +321,11 @@ func (b *binder) ruleAction(action parser.Node, r *ruleRows, outer *scope) (*que
 		if err != nil {
 			return nil, err
 		}
-		return b.query(s, joined, queryOptions{})
+		q, err := b.query(s, joined, queryOptions{})
+		if err == nil {
+			q.ofSelectAction = true
+		}
+		return q, err
 	}
 	return nil, pgerror.Unsupported("this kind of statement in a rule")
 }

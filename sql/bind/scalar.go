@@ -205,7 +205,10 @@ func (b *binder) parameter(p *parser.Parameter) (plan.Scalar, error) {
 	if t == types.Unknown && b.parameters[p.Number-1] != nil {
 		t = b.parameters[p.Number-1]
 	}
-	return &plan.Parameter{Index: p.Number, T: t}, nil
+	if b.c.Routine != nil || b.asWritten {
+		return &plan.Parameter{Index: p.Number, T: t}, nil
+	}
+	return b.checked(&plan.Parameter{Index: p.Number, T: t}, t) // The client's value was read as the base type.
 }
 
 func (b *binder) binary(s *scope, e *parser.Binary) (plan.Scalar, error) {
@@ -234,7 +237,11 @@ func (b *binder) binary(s *scope, e *parser.Binary) (plan.Scalar, error) {
 	if err != nil {
 		return nil, err
 	}
-	return b.binaryOf(e.Operator, left, right, e)
+	result, err := b.binaryOf(e.Operator, left, right, e)
+	if err != nil || e.Operator != "#=" || b.asWritten {
+		return result, err
+	}
+	return b.checked(result, result.Type()) // This operator of hstore is populate_record.
 }
 
 func (b *binder) binaryOf(operator string, left, right plan.Scalar, e *parser.Binary) (plan.Scalar, error) {
@@ -392,7 +399,7 @@ func (b *binder) cast(s *scope, e *parser.Cast) (plan.Scalar, error) {
 	}
 	var x plan.Scalar
 	if a, ok := e.Argument.(*parser.Array); ok && t.Elem != nil {
-		if x, err = b.array(s, a, t); err != nil {
+		if x, err = b.array(s, a, t.AsDomain(nil)); err != nil {
 			return nil, err
 		}
 		if array, ok := x.(*plan.ArrayOf); ok && b.text == "" {
@@ -409,7 +416,10 @@ func (b *binder) cast(s *scope, e *parser.Cast) (plan.Scalar, error) {
 	}
 	b.builtInCastsOnly = e.BuiltIn
 	defer func() { b.builtInCastsOnly = false }()
-	return b.explicitCast(x, t, at)
+	if x, err = b.explicitCast(x, t, at); err != nil {
+		return nil, err
+	}
+	return b.asInformationSchemaDomain(x, e.Type)
 }
 
 func (b *binder) explicitCast(x plan.Scalar, t *types.T, at parser.Position) (plan.Scalar, error) {
@@ -441,7 +451,7 @@ func (b *binder) explicitCast(x plan.Scalar, t *types.T, at parser.Position) (pl
 		cast, _ := types.FindCast(r.Type(), t, types.ExplicitCast)
 		r = &plan.Cast{Input: r, Cast: cast}
 	}
-	return b.asDomain(r, t)
+	return r, nil
 }
 
 func (b *binder) collate(s *scope, e *parser.Collate) (plan.Scalar, error) {

@@ -73,7 +73,7 @@ func (b *binder) finish(p *plan.Plan) {
 	p.ReadOnly, p.Volatile = !b.writes, b.routines.volatile || plan.AnyNodeScalar(p.Root, plan.IsVolatile)
 	p.Written = slices.Concat(b.changed, b.locked)
 	p.CallsRoutines, p.CallsVolatileRoutines = b.routines.any, b.routines.volatile
-	p.Settings, p.Rewrites = b.settings, b.AppliedRewrites
+	p.Settings, p.Literals, p.Rewrites = b.settings, b.literals, b.AppliedRewrites
 	if !b.uncacheable {
 		p.Epoch = b.c.Resolver.Epoch()
 	}

@@ -38,6 +38,9 @@ func (b *binder) subquery(s *scope, e *parser.Subquery) (plan.Scalar, error) {
 		}
 		out.T, out.Name = b.TypeOf(q.columns[0].id), q.columns[0].name
 		if e.Kind == parser.ArraySubquery {
+			if out.T.Domain != 0 && out.T.Elem != nil {
+				return nil, b.unsupported(e.Position, "an array of a domain over an array")
+			}
 			out.Kind = plan.Rows
 			t := types.ArrayTypeOf(out.T)
 			if t == nil {
@@ -92,7 +95,7 @@ func (b *binder) compareSubquery(out *plan.Subquery, left plan.Scalar, e *parser
 			return b.unsupported(at, "a comparison with a subquery of another type in a view")
 		}
 		if isUnknown(value) {
-			r, err := b.mustCoerce(value, right[i].Type().WithTypmod(-1), types.ImplicitCast, at)
+			r, err := b.mustCoerce(value, right[i].Type().AsDomain(nil).WithTypmod(-1), types.ImplicitCast, at)
 			if err != nil {
 				return err
 			}

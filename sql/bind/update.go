@@ -257,7 +257,8 @@ func (b *binder) assignments(
 	for i, o := range out {
 		if parts[o.Column] {
 			var err error
-			if out[i].Value, err = b.asDomain(o.Value, t.Column(o.Column).Type); err != nil {
+			whole := t.Column(o.Column).Type
+			if out[i].Value, err = b.asDomain(o.Value, whole.AsDomain(nil), whole); err != nil {
 				return nil, err
 			}
 		}

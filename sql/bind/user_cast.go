@@ -3,9 +3,11 @@ package bind
 import (
 	"cmp"
 	"slices"
+	"strings"
 
 	"github.com/cairndb/cairn/sql/catalog"
 	"github.com/cairndb/cairn/sql/parser"
+	"github.com/cairndb/cairn/sql/pgerror"
 	"github.com/cairndb/cairn/sql/plan"
 	"github.com/cairndb/cairn/sql/types"
 )
@@ -70,7 +72,67 @@ func (b *binder) userCast(
 	if err != nil {
 		return nil, err
 	}
-	return b.mustCoerce(result, to, context, at)
+	return b.mustCoerce(result, to.AsDomain(nil), context, at)
+}
+
+// refuseFieldCasts returns error 0A000 if a row that is not a constructor needs a user-defined cast for a field, which
+// the built-in conversion of rows would ignore.
+func (b *binder) refuseFieldCasts(s plan.Scalar, to *types.T, context types.CastContext, at parser.Position) error {
+	from := s.Type()
+	if _, isConstructor := s.(*plan.RowOf); isConstructor || len(from.Fields) != len(to.Fields) {
+		return nil
+	}
+	for i, field := range from.Fields {
+		if f := b.definedCast(field.Type, to.Fields[i].Type); f != nil && f.Cast.Context <= context {
+			return b.unsupported(at, "a user-defined cast of a field of a record")
+		}
+	}
+	return nil
+}
+
+// refuseJSONCasts returns error 0A000 if a function converts a value to JSON whose type, or that of one of its parts,
+// has a user-defined cast to json. PostgreSQL would use that cast.
+func (b *binder) refuseJSONCasts(f *types.Bound, arguments []plan.Scalar, at parser.Position) error {
+	isAnyType := func(t *types.T) bool { return t.IsPolymorphic() || t.OID == types.AnyOID || t.OID == types.RecordOID }
+	if !strings.Contains(f.Name, "json") || strings.Contains(f.Name, "populate") ||
+		!slices.ContainsFunc(f.Overload.Args, isAnyType) {
+		return nil
+	}
+	var hasCast func(t *types.T) bool
+	hasCast = func(t *types.T) bool {
+		switch {
+		case t.Elem != nil:
+			return hasCast(t.Elem)
+		case t.Family == types.TupleFamily:
+			return slices.ContainsFunc(t.Fields, func(f types.Field) bool { return hasCast(f.Type) })
+		}
+		return catalog.ID(t.OID) >= catalog.FirstUserID && b.definedCast(t, types.JSON) != nil
+	}
+	if slices.ContainsFunc(typesOfScalars(arguments), hasCast) {
+		return pgerror.Unsupported("a JSON function on a type with a user-defined cast to json").
+			WithHint("Cast the value to json explicitly.")
+	}
+	return nil
+}
+
+// withDefinedTextCasts applies user-defined casts to text to the arguments of a function that PostgreSQL defines by
+// such a cast, like the operator || between text and another type. It returns nil if there is none.
+func (b *binder) withDefinedTextCasts(f *types.Bound, arguments []plan.Scalar) (texts []plan.Scalar, err error) {
+	if !plan.CastsArgumentsToText(f) {
+		return nil, nil
+	}
+	for i, a := range arguments {
+		if a.Type().OID == types.TextOID || b.definedCast(a.Type(), types.Text) == nil {
+			continue
+		}
+		if texts == nil {
+			texts = slices.Clone(arguments)
+		}
+		if texts[i], err = b.mustCoerce(a, types.Text, types.ExplicitCast, parser.NoPosition); err != nil {
+			return nil, err
+		}
+	}
+	return texts, nil
 }
 
 func (b *binder) inOutCast(s plan.Scalar, to *types.T, at parser.Position) (plan.Scalar, error) {

@@ -225,15 +225,13 @@ func (b *binder) valueForVariable(value plan.Scalar, at parser.Position) (_ plan
 	sub := b.c.Substitution
 	b.castsThroughText = true
 	defer func() { b.castsThroughText = false }()
-	if sub.Part != nil {
-		value, err = b.withVariablePart(value, at)
-	} else {
-		value, err = b.mustCoerce(value, sub.Result, types.AssignmentCast, at)
+	if sub.Part == nil {
+		return b.mustCoerce(value, sub.Result, types.AssignmentCast, at)
 	}
-	if err != nil {
+	if value, err = b.withVariablePart(value, at); err != nil {
 		return nil, err
 	}
-	return b.asDomain(value, sub.Result)
+	return b.asDomain(value, sub.Result.AsDomain(nil), sub.Result)
 }
 
 // withVariablePart returns the variable in Substitution.Part with the element or field that it names replaced by value.

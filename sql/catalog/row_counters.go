@@ -51,6 +51,8 @@ type RowChanges struct {
 	// Unindexed counts the updated and deleted rows that have lost a term of a GIN index, whose segments may still name
 	// them.
 	Unindexed int64
+	// Rekeyed counts the updated rows whose primary key has changed.
+	Rekeyed int64
 }
 
 // Rows returns the total number of changed rows.
@@ -59,7 +61,7 @@ func (c *RowChanges) Rows() int64 { return c.Inserted + c.Updated + c.Deleted }
 // Add adds the counts of o, which must be for the same table.
 func (c *RowChanges) Add(o *RowChanges) {
 	c.Inserted, c.Updated, c.Deleted = c.Inserted+o.Inserted, c.Updated+o.Updated, c.Deleted+o.Deleted
-	c.Unindexed += o.Unindexed
+	c.Unindexed, c.Rekeyed = c.Unindexed+o.Unindexed, c.Rekeyed+o.Rekeyed
 }
 
 // A table is due for analysis once dueAfter rows plus the fraction dueAfterFraction of its rows have changed. These

@@ -62,6 +62,9 @@ type Env struct {
 	// bind.TableExpression does: Variables have the IDs of the table's columns. Referential actions need it for tables
 	// that the plan does not mention.
 	BindExpression func(ctx context.Context, table *catalog.Table, text string, want *types.T) (plan.Scalar, error)
+	// ShowRows begins to send the result of a rule's SELECT action to the client, and returns the function that sends
+	// its rows. If it is nil, the rows are discarded.
+	ShowRows func([]plan.ResultColumn) func([][]types.Datum) error
 	// BindTriggerCondition binds a catalog.Trigger.When, as bind.StoredTriggerCondition does.
 	BindTriggerCondition func(ctx context.Context, table *catalog.Table, stored string) (plan.Scalar, error)
 	// RunReferentialAction runs the action of a foreign key as a statement, with the current privileges.

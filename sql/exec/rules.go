@@ -6,6 +6,7 @@ import (
 
 	"github.com/cairndb/cairn/kv/kvpb"
 	"github.com/cairndb/cairn/sql/catalog"
+	"github.com/cairndb/cairn/sql/plan"
 	"github.com/cairndb/cairn/sql/types"
 	"github.com/cairndb/cairn/sql/vector"
 )
@@ -41,6 +42,9 @@ func (q *Query) readStep(ctx context.Context, step *Query, keep bool) error {
 	if err := step.Open(ctx); err != nil {
 		return err
 	}
+	if p := step.prepared.plan; p.Tag == plan.TagSelect && len(p.Columns) > 0 && q.prepared.rt.env.ShowRows != nil {
+		return showStep(ctx, step, q.prepared.rt.env.ShowRows(p.Columns))
+	}
 	var picked []*vector.Vector
 	for {
 		b, err := step.Next(ctx)
@@ -52,6 +56,25 @@ func (q *Query) readStep(ctx context.Context, step *Query, keep bool) error {
 			if err := q.buffered.add(picked, rowsOf(b)); err != nil {
 				return err
 			}
+		}
+	}
+}
+
+// showStep passes the rows of a rule's SELECT action to show.
+func showStep(ctx context.Context, step *Query, show func([][]types.Datum) error) error {
+	for {
+		b, err := step.Next(ctx)
+		if err != nil || b == nil {
+			return err
+		}
+		rows := make([][]types.Datum, b.Length)
+		for n := range rows {
+			for _, position := range step.Columns {
+				rows[n] = append(rows[n], b.Columns[position].Datum(b.Row(n)))
+			}
+		}
+		if err := show(rows); err != nil {
+			return err
 		}
 	}
 }

@@ -467,6 +467,9 @@ func (w *tableWriter) updateEntry(l *rowenc.Layout, old, row []types.Datum) erro
 		w.replace(bytes.Clone(w.newKey), value)
 		return nil
 	}
+	if isPrimary {
+		w.changes.Rekeyed++
+	}
 	w.request(kvpb.Delete, bytes.Clone(w.oldKey), nil)
 	if !receivesNewEntries(l.Index) {
 		return nil

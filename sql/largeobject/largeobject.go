@@ -25,16 +25,16 @@ const (
 	batchPages = 512
 )
 
-// Data is the content of a large object in a transaction. Its methods see all of the transaction's writes, and return
-// the errors of txn.Txn.Send. Offsets are in bytes, and must not be negative or exceed MaxBytes.
+// Data is the content of a large object in a transaction. Its methods return the errors of txn.Txn.Send.
+// Offsets are in bytes, and must not be negative or exceed MaxBytes.
 type Data struct {
 	txn    *txn.Txn
 	view   *txn.View
 	prefix []byte
 }
 
-// Open returns the content of an object. Size and ReadAt see the commits of other transactions as of view, or as of the
-// current statement if it is nil.
+// Open returns the content of an object. Size and ReadAt see it as of view. If that is nil, they see all of the
+// transaction's writes, and the commits of other transactions as of the current statement.
 func Open(t *txn.Txn, view *txn.View, o *catalog.LargeObject) Data { return Data{t, view, o.Pages()} }
 
 func (d Data) key(page int64) []byte {
@@ -48,7 +48,7 @@ func offsetOf(key []byte) int64 { return int64(binary.BigEndian.Uint32(key[len(k
 func (d Data) Size(ctx context.Context) (int64, error) {
 	found, err := d.txn.Send(ctx, &txn.Batch{
 		Requests: []kvpb.Request{{Kind: kvpb.ReverseScan, Key: d.prefix, EndKey: keys.PrefixEnd(d.prefix)}},
-		MaxKeys:  1, AllWrites: true, View: d.view,
+		MaxKeys:  1, AllWrites: d.view == nil, View: d.view,
 	})
 	if err != nil || len(found[0].Rows) == 0 {
 		return 0, err
@@ -145,8 +145,9 @@ func EachPage(
 func (d Data) scan(ctx context.Context, start, end []byte, visit func(key, value []byte) error) error {
 	for {
 		found, err := d.txn.Send(ctx, &txn.Batch{
-			Requests: []kvpb.Request{{Kind: kvpb.Scan, Key: start, EndKey: end}}, MaxKeys: batchPages, AllWrites: true,
-			View: d.view,
+			Requests: []kvpb.Request{{Kind: kvpb.Scan, Key: start, EndKey: end}}, MaxKeys: batchPages,
+			AllWrites: d.view == nil,
+			View:      d.view,
 		})
 		if err != nil {
 			return err

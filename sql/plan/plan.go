@@ -51,6 +51,8 @@ type Plan struct {
 	// Settings names the session settings, such as the time zone, whose values were used during planning. A cached plan
 	// is valid only for the same values.
 	Settings []string
+	// Literals has the values of the literals that are dates, times or intervals. It must not be modified.
+	Literals map[Literal]types.Datum
 	// DependsOnLiterals is true if binding would give a different plan for other values of the auto-parameterized
 	// literals, so that this plan must not be reused for them.
 	DependsOnLiterals bool
@@ -73,6 +75,13 @@ func (p *Plan) Statements() []*Plan {
 		return p.Rewritten.Steps
 	}
 	return []*Plan{p}
+}
+
+// Literal is a string literal, with the type as which it was read.
+type Literal struct {
+	Text   string
+	Type   types.OID
+	Typmod int32
 }
 
 // Tag identifies the kind of statement in the command tag that the client receives.

@@ -65,12 +65,21 @@ func ownVolatility(s Scalar) byte {
 	return 'i'
 }
 
+// CastsArgumentsToText reports whether PostgreSQL defines a function as an SQL function that casts its arguments to
+// text.
+func CastsArgumentsToText(f *types.Bound) bool {
+	switch cmp.Or(f.Procedure, f.Name) {
+	case "textanycat", "anytextcat", "quote_literal", "quote_nullable":
+		return true
+	}
+	return false
+}
+
 // callVolatility returns the volatility of a call. A few functions, such as text || anynonarray and quote_literal, are
 // declared stable only because they cast an argument of any type to text. PostgreSQL inlines them, so their real
 // volatility is that of the cast. For example, name || id is immutable for an integer id.
 func callVolatility(e *Call) byte {
-	switch cmp.Or(e.Function.Procedure, e.Function.Name) {
-	case "textanycat", "anytextcat", "quote_literal", "quote_nullable":
+	if CastsArgumentsToText(e.Function) {
 		for _, a := range e.Arguments {
 			if cast, ok := types.FindCast(a.Type(), types.Text, types.ExplicitCast); !ok || cast.Volatility != 'i' {
 				return e.Function.Volatility

@@ -83,6 +83,9 @@ func (r *rewriter) dependOn(p *plan.Plan) {
 	w := r.whole
 	w.Bytes += p.Bytes
 	w.Written, w.Settings = append(w.Written, p.Written...), append(w.Settings, p.Settings...)
+	if w.Literals == nil {
+		w.Literals = p.Literals // The statement's own plan comes first.
+	}
 	w.Volatile = w.Volatile || p.Volatile
 	w.CallsRoutines = w.CallsRoutines || p.CallsRoutines
 	w.CallsVolatileRoutines = w.CallsVolatileRoutines || p.CallsVolatileRoutines
@@ -100,7 +103,7 @@ func (r *rewriter) add(p *plan.Plan, path []bind.RuleStep, found bind.Rewriting)
 	if len(path) == 0 || !r.original && found.Tag == w.Tag && path[len(path)-1].Instead() {
 		steps.Counted, r.original = len(steps.Steps), len(path) == 0
 	}
-	if len(p.Columns) > 0 {
+	if len(p.Columns) > 0 && found.Tag != plan.TagSelect {
 		steps.Returning, w.Columns, w.Metadata = len(steps.Steps), p.Columns, p.Metadata
 		result := &plan.Values{}
 		for _, c := range p.Columns {

@@ -142,7 +142,7 @@ func (f *frame) assignConverted(t *target, d types.Datum) (err error) {
 	}
 	row.Tuple().Elems[t.reference.Index] = d
 	if s.t.Domain != 0 {
-		if row, err = f.convert(row, s.t, s.t); err != nil {
+		if row, err = f.convert(row, s.t.AsDomain(nil), s.t); err != nil {
 			return err
 		}
 	}
@@ -182,12 +182,14 @@ func (f *frame) assignRow(t *targets, values []types.Datum, rowType *types.T) er
 			values = nulls(len(rowType.Fields))
 		}
 		return f.store(v, types.NewRow(rowType, values), rowType)
+	case values == nil: // As in PostgreSQL, the domains of the fields are not checked.
+		return f.assign(wholeTarget(v), types.NewRow(v.t, nulls(len(v.t.Fields))), v.t.AsDomain(nil))
 	default:
 		d, err := f.convertRow(values, rowType, v.t)
 		if err != nil {
 			return err
 		}
-		return f.assign(wholeTarget(v), d, v.t)
+		return f.assign(wholeTarget(v), d, v.t.AsDomain(nil))
 	}
 	if err := f.checkFieldCount(values, len(t.list)); err != nil {
 		return err

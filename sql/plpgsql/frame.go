@@ -258,13 +258,13 @@ func (f *frame) convert(d types.Datum, from, to *types.T) (_ types.Datum, err er
 				return types.DNull, err
 			}
 		}
-		if to.Domain == 0 {
+		if to.Domain == 0 || to.Domain == from.Domain {
 			return d, nil
 		}
 		from = to.AsDomain(nil)
 	}
 	switch {
-	case to.Domain != 0 || to.Elem != nil && to.Elem.HasDomain():
+	case from.DeclaredOID() != to.DeclaredOID() && (to.Domain != 0 || to.Elem != nil && to.Elem.HasDomain()):
 	case d.Null, from.OID == to.OID && (to.Typmod == -1 || from.Typmod == to.Typmod):
 		return d, nil
 	}

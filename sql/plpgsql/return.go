@@ -169,7 +169,7 @@ func (f *frame) rowOfSet() (*types.T, error) {
 // finalResult converts the value of RETURN to the routine's result type.
 func (f *frame) finalResult() (types.Datum, error) {
 	r, t, want := f.routine, f.resultType, f.wantedType()
-	if t == want && t.Domain == 0 {
+	if t == want {
 		return f.value, nil
 	}
 	d := f.value

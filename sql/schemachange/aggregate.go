@@ -6,9 +6,11 @@ import (
 	"strconv"
 	"strings"
 
+	"github.com/cairndb/cairn/sql/bind"
 	"github.com/cairndb/cairn/sql/catalog"
 	"github.com/cairndb/cairn/sql/parser"
 	"github.com/cairndb/cairn/sql/pgerror"
+	"github.com/cairndb/cairn/sql/plan"
 	"github.com/cairndb/cairn/sql/types"
 )
 
@@ -208,10 +210,23 @@ func (d *aggregateDefinition) setState(ctx context.Context, m *catalog.Aggregate
 	}
 	if initial := d.options[prefix+"initcond"]; initial.Type != nil {
 		if m.Initial = &initial.Value; !state.IsPseudo() {
-			_, err = types.Parse(d.env.types, state, initial.Value)
+			err = d.env.checkLiteral(ctx, state, initial.Value)
 		}
 	}
 	return state, err
+}
+
+// checkLiteral returns an error unless a text is a value of a type, and satisfies the constraints of its domains.
+func (env *Env) checkLiteral(ctx context.Context, t *types.T, text string) error {
+	d, err := types.Parse(env.types, t, text)
+	if err != nil {
+		return err
+	}
+	checked, err := bind.DomainOf(env.binder.storedContext(ctx), &plan.Constant{Value: d, T: t}, t)
+	if err == nil {
+		_, err = env.evaluate(ctx, checked)
+	}
+	return err
 }
 
 // function resolves the support function that an option names, and returns it with its result type. The types may be

@@ -237,8 +237,12 @@ func (a *alteration) fillColumn(ctx context.Context, id catalog.ColumnID) error 
 		if err != nil {
 			return err
 		}
+		value, err := bind.DomainOf(env.binder.storedContext(ctx), b.scalar, column.Type)
+		if err != nil {
+			return err
+		}
 		a.rewrite, a.rewriteReason = true, a.rewriteReason|rewriteForDefault
-		a.set = append(a.set, columnValue{id, b.scalar, true})
+		a.set = append(a.set, columnValue{id, value, true})
 	case column.Default != "":
 		if column.OwnedSequence != 0 &&
 			slices.ContainsFunc(a.sequences, func(q *catalog.Sequence) bool { return q.ID == column.OwnedSequence }) {

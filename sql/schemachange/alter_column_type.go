@@ -63,7 +63,7 @@ func (a *alteration) alterType(ctx context.Context, c *parser.AlterCommand) erro
 			value = &plan.Cast{Input: &plan.Variable{ID: plan.ColumnID(column.ID), T: from}, Cast: cast}
 		}
 	}
-	if to.HasDomain() && catalog.StoredTypeOf(to) != catalog.StoredTypeOf(from) {
+	if to.HasDomain() && (using != nil || catalog.StoredTypeOf(to) != catalog.StoredTypeOf(from)) {
 		if value == nil {
 			value = &plan.Variable{ID: plan.ColumnID(column.ID), T: from}
 		}

@@ -72,6 +72,8 @@ type Session struct {
 	Scanning func(*catalog.Table) (done func())
 	// BeginProgress shows a command in the pg_stat_progress_* views until end is called.
 	BeginProgress func(catalog.Progress) (_ *catalog.ProgressMeter, end func())
+	// HasPendingEvents reports whether the transaction has deferred triggers or checks for rows of a table.
+	HasPendingEvents func(table catalog.ID) bool
 	// ChangeSettings applies SET or RESET to the settings of a role, database or routine, with the checks of a
 	// session's SET.
 	ChangeSettings func(context.Context, catalog.Settings, *parser.Set) (catalog.Settings, error)

@@ -8,6 +8,7 @@ import (
 	"sort"
 	"strings"
 
+	"github.com/cairndb/cairn/sql/bind"
 	"github.com/cairndb/cairn/sql/catalog"
 	"github.com/cairndb/cairn/sql/parser"
 	"github.com/cairndb/cairn/sql/partition"
@@ -162,7 +163,11 @@ func (env *Env) bindBoundValue(
 	if err != nil {
 		return catalog.BoundValue{}, err
 	}
-	d, err := env.evaluate(ctx, b.scalar)
+	value, err := bind.DomainOf(env.binder.storedContext(ctx), b.scalar, column.Type)
+	if err != nil {
+		return catalog.BoundValue{}, err
+	}
+	d, err := env.evaluate(ctx, value)
 	if err != nil {
 		return catalog.BoundValue{}, err
 	}

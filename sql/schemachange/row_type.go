@@ -285,6 +285,9 @@ func (env *Env) adaptContainers(
 
 // rewriteValues rewrites a table whose rows were stored with oldTypes.
 func (env *Env) rewriteValues(ctx context.Context, t *catalog.Table, oldTypes *catalog.TypeSet) error {
+	if pending := env.session.HasPendingEvents; pending != nil && pending(t.ID) { // Their rows have the old fields.
+		return pgerror.Unsupported("changing a type while a table that stores it has pending trigger events")
+	}
 	a, err := env.beginAlteration(ctx, t, []parser.AlterCommand{{Kind: parser.AlterColumnType}})
 	if err != nil {
 		return err

@@ -224,6 +224,9 @@ func (p *graphParser) isName(ahead int) bool {
 }
 
 func (p *graphParser) name() string {
+	if t := p.peek(0); strings.HasPrefix(strings.ToUpper(p.text[t.begin:t.end]), `U&"`) {
+		p.refuse("a name with Unicode escapes in SQL/PGQ", "")
+	}
 	if !p.isName(0) {
 		p.fail(p.errorNear(p.peek(0)))
 		return ""

@@ -103,14 +103,20 @@ func (t *jsonTable) level(document parser.Expression, path *pg.JsonTablePathSpec
 	}
 	out := &parser.Select{Position: parser.NoPosition}
 	var children []*pg.JsonTableColumn
+	var raising []parser.Expression
 	for _, n := range columns {
 		if column := n.GetJsonTableColumn(); column.Coltype == pg.JsonTableColumnType_JTC_NESTED {
 			children = append(children, column)
 		} else {
 			t.claim(column.Name, column.Location)
 			out.Targets = append(out.Targets, targetNamed(column.Name, t.column(name, column)))
+			if column.OnEmpty.GetBtype() == pg.JsonBehaviorType_JSON_BEHAVIOR_ERROR ||
+				column.OnError.GetBtype() == pg.JsonBehaviorType_JSON_BEHAVIOR_ERROR {
+				raising = append(raising, t.column(name, column))
+			}
 		}
 	}
+	out.Where = evaluating(raising)
 	if len(children) > 0 {
 		nested, names := t.siblings(name, children)
 		from = &parser.Join{
@@ -125,6 +131,19 @@ func (t *jsonTable) level(document parser.Expression, path *pg.JsonTablePathSpec
 	}
 	out.From = []parser.TableExpression{from}
 	return out
+}
+
+// evaluating returns a condition that is always true but evaluates some columns, so that they raise their errors even
+// if the query does not use them. It returns nil if there are none.
+func evaluating(columns []parser.Expression) parser.Expression {
+	if columns == nil {
+		return nil
+	}
+	count := &parser.Call{Position: parser.NoPosition, Names: []string{"num_nulls"}, BuiltIn: true, Arguments: columns}
+	return &parser.Binary{
+		Position: parser.NoPosition, Operator: ">=", Schema: parser.BuiltInOperators, Left: count,
+		Right: &parser.Constant{Position: parser.NoPosition, Kind: parser.IntegerConstant},
+	}
 }
 
 // siblings returns the union of the nested paths of a level, and the names of its columns.
