@@ -22,8 +22,6 @@ func TestRefusedInsteadOfWrong(t *testing.T) {
 		DELETE FROM t WHERE CURRENT OF c -> DELETE 0
 		INSERT INTO t VALUES (1); DELETE FROM t WHERE CURRENT OF c -> 0A000
 		ROLLBACK -> ROLLBACK
-		CREATE COLLATION blind (provider = icu, locale = 'und-u-ks-level2', deterministic = false) -> CREATE COLLATION
-		CREATE TABLE h (k text COLLATE blind) PARTITION BY HASH (k) -> 0A000
 		CREATE EXTENSION hstore; CREATE TABLE h (k hstore[]) PARTITION BY HASH (k) -> 0A000
 		CREATE DOMAIN numbers AS int[]; SELECT ARRAY['{1}'::numbers] -> 0A000
 		CREATE DOMAIN more AS int[]; SELECT ARRAY(SELECT '{1}'::more) -> 0A000

@@ -125,7 +125,7 @@ func TestLikeInParts(t *testing.T) {
 			l := &like{rt: &runtime{ctx: t.Context()}}
 			l.splitPattern(pattern)
 			got, err := l.matches(text)
-			want, wantErr := types.Like(t.Context(), text, pattern, false, false)
+			want, wantErr := types.Like(t.Context(), text, pattern, false)
 			if got != want || err != nil || wantErr != nil {
 				t.Errorf("%q LIKE %q is %v instead of %v (%v, %v)", text, pattern, got, want, err, wantErr)
 			}

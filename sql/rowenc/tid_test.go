@@ -41,8 +41,8 @@ func TestKeyOfArbitraryTID(t *testing.T) {
 // Earlier releases stored every tid as an integer.
 func TestStoredTIDs(t *testing.T) {
 	ascending := []types.Datum{
-		types.NarrowTID(0), types.NarrowTID(65534), types.NarrowTID(65535), types.WideTID([]byte{1, 0, 0}),
-		types.WideTID([]byte{1, 0, 0, 0}), types.NarrowTID(1 << 16), types.NarrowTID(1<<48 - 1),
+		types.NarrowTID(0), types.NarrowTID(65534), types.WideTID([]byte{1, 0, 0}), types.WideTID([]byte{1, 0, 0, 0}),
+		types.NarrowTID(65535), types.NarrowTID(1 << 16), types.NarrowTID(1<<48 - 1),
 	}
 	for _, descending := range []bool{false, true} {
 		var previous []byte

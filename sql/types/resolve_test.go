@@ -177,6 +177,6 @@ func FuzzParse(f *testing.F) {
 			_ = AppendText(nil, nil, typ, d)
 		}
 		_, _ = ParseTypeName(s)
-		_, _ = Like(t.Context(), s, s, true, false)
+		_, _ = Like(t.Context(), s, s, false)
 	})
 }

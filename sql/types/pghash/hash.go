@@ -27,9 +27,6 @@ func Check(t *types.T) (unhashable *types.T, err error) {
 	case t.OID == types.JSONBOID, t.OID == types.HstoreOID, t.OID == types.ACLItemOID,
 		t.Family == types.MultirangeFamily:
 		return nil, pgerror.Unsupported("hashing a value of type " + t.SQLName)
-	case t.Collation.IsUserDefined() && t.Collation.IsNondeterministic():
-		// PostgreSQL hashes ICU's sort key, which even differs between versions of ICU.
-		return nil, pgerror.Unsupported("hashing a string with a nondeterministic collation")
 	case t.Family == types.RangeFamily:
 		return Check(t.Subtype)
 	case !t.HasEquality() && t.Elem == nil && t.Fields == nil, t.Category == 'V',
@@ -109,6 +106,8 @@ func (seed Seed) text(t *types.T, d types.Datum) (uint64, error) {
 		return seed.bytes([]byte(types.Citext.SortKey(d.S))), nil
 	case t.Name == "char":
 		return seed.integer(int64(int8((d.S + "\x00")[0])), 4), nil
+	case t.Collation.IsUserDefined() && t.Collation.IsNondeterministic():
+		return seed.bytes(icuKey(t.SortKey(d.S))), nil
 	case !t.IsEqualByBytes():
 		return seed.bytes([]byte(t.SortKey(d.S))), nil
 	}

@@ -44,6 +44,13 @@ SELECT placement('timetz', '00:00+15:59', '12:00-03', '12:00+05:30', '24:00-15:5
 SELECT placement('interval', '0', '-1 day', '1 mon -30 days', '178000000 years', '-178000000 years', '2147483647 days');
 SELECT placement('text', '', 'a', 'a ', 'é', 'exactly twelve', 'twelve bytes', repeat('x', 5000));
 SELECT placement('text COLLATE "en-x-icu"', '', 'a', 'A', 'é');
+-- These hashes are those of ICU 72, which Debian 12 has.
+CREATE COLLATION level1 (provider = icu, locale = 'und-u-ks-level1', deterministic = false);
+CREATE COLLATION level2 (provider = icu, locale = 'und-u-ks-level2', deterministic = false);
+CREATE COLLATION level3 (provider = icu, locale = 'und', deterministic = false);
+SELECT placement(format('%s COLLATE level%s', type, level), '', 'y', 'Y ', 'Émile Müller', 'jo_doe+1@example.org',
+    repeat('ab', 60) || 'Çñ', repeat('a', 33), repeat('a', 34), (SELECT string_agg(chr(i), '') FROM generate_series(32, 126) i))
+  FROM generate_series(1, 3) level, unnest('{text,bpchar}'::text[]) type ORDER BY level, type;
 SELECT placement('varchar(5)', '', 'a', 'a ');
 SELECT placement('char(5)', '', 'a', 'a ', ' a');
 SELECT placement('char(5) COLLATE "en-x-icu"', '', 'a', 'a ', ' a');

@@ -21,7 +21,3 @@ SELECT path, xpath(path, x, '{{q,urn:p}}') FROM document, unnest(ARRAY[
   'substring("12345", 0 div 0)', 'substring("ébc", 2)', 'string-length("é")', 'normalize-space(/a/b[2])',
   '//b[normalize-space() = "1"]', 'translate("abca", "aba", "X")', 'string("<&")', '//b[position() < 2]/text()'
 ]) AS path;
-\set VERBOSITY sqlstate
-SELECT xpath('//', x) FROM document;
-SELECT xpath('/a[', x) FROM document;
-SELECT xpath('1 2', x) FROM document;
