@@ -27,7 +27,7 @@ func TestRefusedInsteadOfWrong(t *testing.T) {
 		CREATE DOMAIN more AS int[]; SELECT ARRAY(SELECT '{1}'::more) -> 0A000
 		CREATE TYPE mood AS ENUM ('1'); CREATE CAST (mood AS json) WITH INOUT -> CREATE CAST
 		SELECT to_json(ROW(ARRAY['1'::mood])) -> 0A000
-		CREATE TYPE holder AS (j json); SELECT s::holder FROM (SELECT '1'::mood) s -> 0A000
+		CREATE TYPE holder AS (j json); SELECT r::holder FROM (SELECT ROW('1'::mood) r) s -> 0A000
 		SELECT xml_is_well_formed('<!DOCTYPE a SYSTEM "a.dtd"><a>&nbsp;</a>') -> 0A000
 		SELECT xpath('//namespace::*', '<a/>') -> 0A000
 		CREATE VIEW v AS SELECT k::information_schema.cardinal_number FROM t -> 0A000

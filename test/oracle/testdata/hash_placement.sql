@@ -48,9 +48,10 @@ SELECT placement('text COLLATE "en-x-icu"', '', 'a', 'A', 'é');
 CREATE COLLATION level1 (provider = icu, locale = 'und-u-ks-level1', deterministic = false);
 CREATE COLLATION level2 (provider = icu, locale = 'und-u-ks-level2', deterministic = false);
 CREATE COLLATION level3 (provider = icu, locale = 'und', deterministic = false);
-SELECT placement(format('%s COLLATE level%s', type, level), '', 'y', 'Y ', 'Émile Müller', 'jo_doe+1@example.org',
-    repeat('ab', 60) || 'Çñ', repeat('a', 33), repeat('a', 34), (SELECT string_agg(chr(i), '') FROM generate_series(32, 126) i))
+SELECT placement(format('%s COLLATE level%s', type, level), '', 'y', 'Y', 'Émile Müller', 'jo_doe+1@example.org',
+    repeat('ab', 60) || 'Çñ', repeat('a', 33), repeat('a', 34))
   FROM generate_series(1, 3) level, unnest('{text,bpchar}'::text[]) type ORDER BY level, type;
+SELECT placement('text COLLATE level2', VARIADIC array_agg(chr(i))) FROM generate_series(32, 126) i;
 SELECT placement('varchar(5)', '', 'a', 'a ');
 SELECT placement('char(5)', '', 'a', 'a ', ' a');
 SELECT placement('char(5) COLLATE "en-x-icu"', '', 'a', 'a ', ' a');
