@@ -312,11 +312,16 @@ func (p *queryPrinter) direction(descending, nullsFirst bool) {
 // sortTarget prints a key of ORDER BY or DISTINCT ON. Stored SQL refers to a subquery in the select list by its
 // position, because a copy may not be recognized as the same expression.
 func (p *queryPrinter) sortTarget(s *tracedSelect, i int) {
-	if p.session == nil && i < s.visible && plan.HasSubquery(s.targets[i].value) {
+	if p.session == nil && i < s.visible &&
+		(plan.HasSubquery(s.targets[i].value) || isSignedConstant(s.targets[i].value)) {
 		p.text(strconv.Itoa(i + 1))
 		return
 	}
 	p.sortExpression(s.targets[i].value)
+}
+
+func isSignedConstant(s plan.Scalar) bool {
+	return isOperatorCall(s) && len(s.(*plan.Call).Arguments) == 1 && plan.ColumnsOf(s).Empty()
 }
 
 // sortExpression prints a key of ORDER BY, GROUP BY or DISTINCT ON.
@@ -329,6 +334,12 @@ func (p *queryPrinter) sortExpression(s plan.Scalar) {
 		// A bare number would be read as a position in the select list.
 		p.constant(k, false)
 		p.text("::" + p.typeName(k.T))
+		return
+	}
+	if isSignedConstant(s) {
+		// So would a number with a sign.
+		p.parenthesized(s)
+		p.text("::" + p.typeName(s.Type()))
 		return
 	}
 	v, isVariable := s.(*plan.Variable)

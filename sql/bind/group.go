@@ -353,8 +353,17 @@ func (q *selectBinder) checkGrouped(node *plan.Aggregate, ids []plan.ColumnID) e
 	detail := ""
 	determined := sync.OnceValue(func() plan.ColumnSet { return q.dependentColumns(node.GroupBy) })
 	replace := func(s plan.Scalar) plan.Scalar {
+		// A subquery computes an expression from the grouping columns. That differs from the grouping expression if
+		// only one of them is in the row's grouping set.
+		var inSubqueries map[plan.Scalar]bool
+		if q.sets != nil && s != nil {
+			inSubqueries = operationsInSubqueries(s)
+		}
 		return plan.MapScalar(s, func(x plan.Scalar) plan.Scalar {
 			for i, g := range q.groups {
+				if inSubqueries[x] {
+					break
+				}
 				if _, constant := g.(*plan.Constant); plan.EqualScalars(x, g) && (!constant || x == s) {
 					return b.Variable(ids[i])
 				} else if !constant && g.Type().OID == types.BooleanOID && plan.EqualScalars(x, b.negate(g)) {
@@ -404,6 +413,22 @@ func (q *selectBinder) checkGrouped(node *plan.Aggregate, ids []plan.ColumnID) e
 		q.node = &plan.Filter{Input: q.node, Conditions: plan.Conjuncts(q.having, nil)}
 	}
 	return nil
+}
+
+// operationsInSubqueries returns the expressions other than columns that occur in the subqueries of s.
+func operationsInSubqueries(s plan.Scalar) map[plan.Scalar]bool {
+	found := map[plan.Scalar]bool{}
+	note := func(x plan.Scalar) bool {
+		_, isColumn := x.(*plan.Variable)
+		found[x] = !isColumn
+		return false
+	}
+	plan.Walk(s, func(x plan.Scalar) {
+		if sub, ok := x.(*plan.Subquery); ok {
+			plan.AnyNodeScalar(sub.Query, func(top plan.Scalar) bool { return plan.AnyScalar(top, note) })
+		}
+	})
+	return found
 }
 
 // checkDiscarded reports ungrouped columns that constant folding has removed from the query, such as x in SELECT

@@ -255,7 +255,7 @@ func (m *mergeBinder) clauseNumber() (plan.Scalar, error) {
 		if unconditional[kind] {
 			return nil, pgerror.New(pgerror.Syntax, "unreachable WHEN clause specified after unconditional WHEN clause")
 		}
-		conditions := []plan.Scalar{&plan.IsNull{Argument: key, Negated: c.Matched}}
+		conditions := []plan.Scalar{isMissing(key, c.Matched)}
 		if c.Condition == nil {
 			unconditional[kind] = true
 		} else {

@@ -74,7 +74,7 @@ func (b *binder) changeJoined(first joinedRows, again func() (joinedRows, error)
 		if changed = append(changed, r.table.ID); r.nullable {
 			j.node = &plan.Filter{
 				Input:      j.node,
-				Conditions: []plan.Scalar{&plan.IsNull{Argument: b.Variable(r.presence()), Negated: true}},
+				Conditions: []plan.Scalar{isMissing(b.Variable(r.presence()), true)},
 			}
 		}
 		node, err := change(j, r)

@@ -42,9 +42,6 @@ func (b *binder) inlinable(bound *types.Bound) (*catalog.Function, parser.Query,
 	if b.c.DescribeOnly && !bodyRulesOf(f).storesResult {
 		return nil, nil, nil // The declared result type describes the call.
 	}
-	if f.Strict && slices.ContainsFunc(bound.Args, func(t *types.T) bool { return t.Family == types.TupleFamily }) {
-		return nil, nil, nil // IS NULL is also true for a row of NULLs, which a strict function does receive.
-	}
 	for depth, outer := 0, b.body; outer != nil; depth, outer = depth+1, outer.caller {
 		if outer.function.ID == f.ID || depth >= maxInlineDepth {
 			return nil, nil, nil
@@ -166,7 +163,7 @@ func (b *binder) inlineScalar(in clause, bound *types.Bound, arguments []plan.Sc
 	if f.Strict && len(values) > 0 {
 		var missing []plan.Scalar
 		for _, a := range values {
-			missing = append(missing, b.fold(&plan.IsNull{Argument: a}))
+			missing = append(missing, b.fold(isMissing(a, false)))
 		}
 		null := &plan.Constant{Value: types.DNull, T: value.Type()}
 		value = &plan.Case{
@@ -239,7 +236,7 @@ func (b *binder) inlineSet(bound *types.Bound, arguments []plan.Scalar) (*query,
 	if f.Strict && len(values) > 0 {
 		given := make([]plan.Scalar, len(values))
 		for i, a := range values {
-			given[i] = &plan.IsNull{Argument: a, Negated: true}
+			given[i] = isMissing(a, true)
 		}
 		q.node = &plan.Filter{Input: q.node, Conditions: given}
 	}

@@ -494,7 +494,13 @@ func (b *binder) caseOf(s *scope, e *parser.Case) (plan.Scalar, error) {
 		}
 	}
 	shared := sharedOperands{b: b}
-	if _, isRow := plan.RowConstructor(argument); isRow || e.LooseCoercion && argument != nil {
+	if _, isRow := plan.RowConstructor(argument); isRow && !e.LooseCoercion {
+		// The operand is evaluated once, so it is compared as a composite value and not field by field.
+		if argument, err = b.explicitCast(argument, types.Record, e.Position); err != nil {
+			return nil, err
+		}
+	}
+	if e.LooseCoercion && argument != nil {
 		argument = shared.operand(argument)
 	} else if argument != nil {
 		argument = shared.value(argument)

@@ -413,13 +413,22 @@ func (b *binder) rowOperand(s *scope, e parser.Expression) (plan.Scalar, error) 
 	return x, err
 }
 
+// isMissing is IS NULL, or IS NOT NULL if negated is set, except that it does not examine the fields of a row.
+func isMissing(value plan.Scalar, negated bool) plan.Scalar {
+	if value.Type().Family != types.TupleFamily {
+		return &plan.IsNull{Argument: value, Negated: negated}
+	}
+	counter := map[bool]string{false: "num_nulls", true: "num_nonnulls"}[negated]
+	return builtInCall("int4eq", builtInCall(counter, value), integer(1))
+}
+
 // ifPresent wraps value so that it is NULL where an outer join has NULL-extended the relation.
 func (b *binder) ifPresent(r *relation, value plan.Scalar) plan.Scalar {
 	if !r.nullable || b.asWritten {
 		return value
 	}
 	return &plan.Case{
-		Whens: []plan.When{{Condition: &plan.IsNull{Argument: b.Variable(r.presence()), Negated: true}, Result: value}},
+		Whens: []plan.When{{Condition: isMissing(b.Variable(r.presence()), true), Result: value}},
 		T:     value.Type(),
 	}
 }

@@ -98,7 +98,6 @@ func (b *binder) selectQuery(s *scope, e *parser.Select, o queryOptions) (*query
 		return nil, err
 	}
 	q.windows()
-	q.node = projectSets(q.node, q.s.sets)
 	return q.finish()
 }
 
@@ -478,7 +477,10 @@ func (q *selectBinder) finish() (*query, error) {
 		}
 	}
 	ids := make([]plan.ColumnID, len(q.targets))
-	late := q.postponedTargets()
+	late, setsAreLate := q.postponedTargets()
+	if !setsAreLate {
+		q.node = projectSets(q.node, q.s.sets)
+	}
 	q.project(ids, func(i int) bool { return !late[i] })
 	keys := make([]plan.OrderKey, len(q.order))
 	for i, k := range q.order {
@@ -506,9 +508,14 @@ func (q *selectBinder) finish() (*query, error) {
 	} else if len(keys) > 0 {
 		q.node = &plan.Sort{Input: q.node, Keys: plan.UniqueKeys(keys)}
 	}
+	if setsAreLate {
+		q.node = projectSets(q.node, q.s.sets)
+	}
 	if slices.Contains(late, true) {
 		q.project(ids, func(i int) bool { return late[i] })
-		q.node.(*plan.Project).AfterSort = true
+		if p, ok := q.node.(*plan.Project); ok {
+			p.AfterSort = true
+		}
 		if b.targetPositions == nil {
 			b.targetPositions = map[plan.ColumnID]int{}
 		}
@@ -546,17 +553,27 @@ func (q *selectBinder) finish() (*query, error) {
 // postponedTargets reports for each select-list item whether it is computed after the sort for ORDER BY instead of
 // before it. As in PostgreSQL, that applies to volatile items, and to subqueries if there is a LIMIT. For example,
 // SELECT nextval('s') FROM t ORDER BY a LIMIT 10 calls nextval ten times, in the order of the result.
-func (q *selectBinder) postponedTargets() []bool {
-	late := make([]bool, len(q.targets))
+//
+// It also applies to the set-returning functions, unless a key uses one, and setsAreLate is then true. DISTINCT ON thus
+// keeps all the rows that a function returns for the first row of a group.
+func (q *selectBinder) postponedTargets() (late []bool, setsAreLate bool) {
+	late = make([]bool, len(q.targets))
 	if len(q.order) == 0 || q.e.Distinct || q.rules().eagerTargets || q.b.trace != nil {
-		return late
+		return late, false
+	}
+	isKey := func(i int) bool {
+		return slices.Contains(q.on, i) || slices.ContainsFunc(q.order, func(k orderKey) bool { return k.target == i })
+	}
+	yieldsSet := func(i int) bool { return slices.ContainsFunc(plan.ColumnIDsOf(q.targets[i].value), q.s.yieldsSet) }
+	setsAreLate = len(q.s.sets) > 0
+	for i := 0; setsAreLate && i < len(q.targets); i++ {
+		setsAreLate = !isKey(i) || !yieldsSet(i)
 	}
 	for i, t := range q.targets {
-		isKey := slices.Contains(q.on, i) ||
-			slices.ContainsFunc(q.order, func(k orderKey) bool { return k.target == i })
-		late[i] = !isKey && (plan.IsVolatile(t.value) || q.e.Limit != nil && plan.HasSubquery(t.value))
+		late[i] = !isKey(i) &&
+			(plan.IsVolatile(t.value) || q.e.Limit != nil && plan.HasSubquery(t.value) || setsAreLate && yieldsSet(i))
 	}
-	return late
+	return late, setsAreLate
 }
 
 // project adds a projection that computes each q.targets[i] for which the callback wanted(i) returns true, and stores

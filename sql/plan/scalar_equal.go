@@ -114,7 +114,8 @@ func SameFunction(a, b *types.Bound) bool {
 		return a == b
 	}
 	return (a.Overload == b.Overload || a.OID == b.OID && (a.Routine != nil || a.OID.IsOfExtension())) &&
-		a.Quantifier == b.Quantifier && a.Return.Equal(b.Return)
+		a.Quantifier == b.Quantifier && a.VariadicArray == b.VariadicArray && a.Collected == b.Collected &&
+		slices.Equal(a.Order, b.Order) && a.Return.Equal(b.Return)
 }
 
 func equalCase(x *Case, b Scalar) bool {

@@ -59,15 +59,16 @@ func (c *tableChange) partitionKeyColumn(
 	ctx context.Context, e parser.IndexElement, column *catalog.Column,
 ) (catalog.IndexColumn, error) {
 	k := catalog.IndexColumn{Column: column.ID}
-	if t, _ := c.env.collated(ctx, column.Type, e.Collation); t != nil && t.Collation != column.Type.Collation {
-		k.Collation = t.Collation.String()
+	collation := column.Type.Collation
+	if t, _ := c.env.collated(ctx, column.Type, e.Collation); t != nil && t.Collation != collation {
+		k.Collation, collation = t.Collation.String(), t.Collation
 	}
 	if len(e.Class) == 0 {
 		return k, nil
 	}
 	switch name := e.Class[len(e.Class)-1]; {
 	case name == column.Type.Name+"_ops", name == "text_ops" && column.Type.OID == types.Varchar.OID:
-	case strings.HasSuffix(name, "_pattern_ops") && column.Type.IsCollatable(),
+	case strings.HasSuffix(name, "_pattern_ops") && column.Type.IsCollatable() && !collation.IsLinguistic(),
 		name == "oid_ops" && column.Type.OID == types.Int4.OID,
 		name == "varchar_ops" && column.Type.OID == types.Text.OID:
 		k.Class = name

@@ -189,6 +189,7 @@ var templates = map[class][]string{
 		"@N::int", "@N::bigint", "@N::numeric(12, 1)", "@N::float8::int", "@N::small", "length(@T)", "@B::int",
 		"cardinality(@A)", "(@A)[@N::int]", "array_position(@A, @N::int)", "(ROW(@N, @T)::item).n", "(@N +% @N)",
 		"(jsonb_build_object('x', @N::int) ->> 'x')::int", "current_setting('app.n')::int", "num_nulls(@N, @K)",
+		"num_nulls(VARIADIC @A)", "num_nulls(@A)", "CASE ROW(@N::int, @B) WHEN ROW(@N::int, @B) THEN 1 ELSE 0 END",
 		"extract(hour FROM (CASE WHEN @B THEN timestamp 'infinity' ELSE '2020-01-01 02:00' END)::time)",
 	},
 	text: {

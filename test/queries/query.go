@@ -219,6 +219,7 @@ var idioms = []string{
 	"SELECT count(*) AS c1 FROM @R x LEFT JOIN @R y ON x.id = y.a WHERE y IS NULL OR (y).b = @N",
 	"SELECT a AS c1 FROM @R WHERE b IN (SELECT x.b FROM @R x, LATERAL (SELECT max(id) m FROM @R WHERE a = x.a) y " +
 		"WHERE y.m = x.id)",
+	"SELECT c1 FROM (SELECT DISTINCT ON (a) a, unnest(v) AS c1 FROM @R ORDER BY a, v) q",
 	"SELECT x.b AS c1 FROM (SELECT a, b FROM @R ORDER BY a, b LIMIT 3) x JOIN @R y ON x.a = y.id AND x.b = y.id",
 }
 

@@ -1,0 +1,31 @@
+-- Calls that differ only in VARIADIC or in the order of named arguments are different expressions.
+SELECT concat(VARIADIC ARRAY[t, 'x']), concat(ARRAY[t, 'x']) FROM (VALUES ('a')) v(t);
+SELECT make_interval(days => n), make_interval(hours => n) FROM generate_series(1, 1) n;
+
+-- The operand of a simple CASE is compared as a whole.
+CREATE FUNCTION classify(x int) RETURNS int RETURN CASE ROW(x, 1) WHEN ROW(NULL::int, 1) THEN 1 ELSE 0 END;
+SELECT classify(NULL), classify(2);
+
+-- A row exists even if the fields of its composite key are NULL.
+CREATE TYPE two AS (a int, b int);
+CREATE TABLE keyed (k two PRIMARY KEY, v int);
+INSERT INTO keyed VALUES ((1, NULL), 1), ((NULL, NULL), 2), ((1, 1), 3);
+SELECT to_json(y), y.tableoid::regclass FROM keyed x LEFT JOIN keyed y ON x.v = y.v ORDER BY x.v;
+MERGE INTO keyed USING (SELECT k FROM keyed) s ON keyed.k = s.k
+WHEN MATCHED THEN UPDATE SET v = v + 10 WHEN NOT MATCHED THEN INSERT VALUES ((9, 9), 9);
+CREATE FUNCTION given(two) RETURNS int STRICT LANGUAGE sql AS 'SELECT 1';
+SELECT *, given(k), given(NULL) FROM keyed ORDER BY v;
+
+-- A set-returning function that is not a sort key runs after the sort and after DISTINCT ON.
+CREATE TABLE post (id int PRIMARY KEY, author int, tags text[]);
+INSERT INTO post VALUES (1, 1, '{a,b}'), (2, 1, '{d,c}'), (3, 2, '{e,f}');
+SELECT DISTINCT ON (author) author, unnest(tags) FROM post ORDER BY author, id DESC;
+SELECT DISTINCT ON (author) author, unnest(tags) AS tag FROM post ORDER BY author, tag;
+SELECT id, unnest(ARRAY[1 / (id - 1)]) + 1 FROM post ORDER BY id DESC LIMIT 2;
+
+-- A subquery computes a grouping expression again.
+SELECT id, id + 1, (SELECT id + 1) FROM post GROUP BY id, ROLLUP (id + 1) ORDER BY 1, 2;
+
+-- A negative sort key in a view is not a position.
+CREATE VIEW negative AS SELECT DISTINCT -(4::int) AS n ORDER BY n;
+SELECT * FROM negative;
