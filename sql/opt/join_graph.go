@@ -150,7 +150,7 @@ func (g *joinGraph) conditions(o *optimizer, on []plan.Scalar) []joinCondition {
 }
 
 // addInner adds a group of inner joins as if it were a left-deep tree. Each condition belongs to the first join at
-// which all of its relations are available.
+// which all of its relations are available. One that connects no two members belongs to the last join.
 func (g *joinGraph) addInner(o *optimizer, x *plan.JoinGroup, fits bool, room int) relationSet {
 	sets := make([]relationSet, len(x.Members))
 	for i, in := range x.Members {
@@ -167,14 +167,17 @@ func (g *joinGraph) addInner(o *optimizer, x *plan.JoinGroup, fits bool, room in
 	}
 	done, placed := sets[0], make([]bool, len(sets))
 	placed[0] = true
-	for range len(sets) - 1 {
+	applied := make([]bool, len(conditions))
+	for remaining := len(sets) - 1; remaining > 0; remaining-- {
 		next := g.nextInput(x, sets, uses, placed, done)
 		placed[next] = true
 		connected := false
 		for i := range conditions {
 			if uses[i]&sets[next] != 0 && uses[i]&done != 0 && uses[i].within(done|sets[next]) {
 				g.connect(joinEdge{conditions: conditions[i : i+1], class: classes[i], left: done, right: sets[next]})
-				connected = true
+				connected, applied[i] = true, true
+			} else if remaining == 1 && !applied[i] {
+				g.connect(joinEdge{conditions: conditions[i : i+1], left: done, right: sets[next]})
 			}
 		}
 		for _, l := range x.Links {

@@ -288,20 +288,19 @@ func (o *optimizer) pushInner(x *plan.Join, conditions []plan.Scalar) plan.Node 
 			above = append(above, c)
 			continue
 		}
-		switch list := touched(c); len(list) {
-		case 0:
-			// The condition uses no column of any input, so it has the same value for all rows. Check it as early as
-			// possible, in the first input.
-			pushed[0] = append(pushed[0], c)
-		case 1:
-			pushed[list[0]] = append(pushed[list[0]], c)
-		default:
-			for _, part := range o.factorOr(c) {
-				list := touched(part)
-				if len(list) == 1 {
-					pushed[list[0]] = append(pushed[list[0]], part)
-					continue
-				}
+		parts := []plan.Scalar{c}
+		if len(touched(c)) > 1 {
+			parts = o.factorOr(c)
+		}
+		for _, part := range parts {
+			switch list := touched(part); len(list) {
+			case 0:
+				// The condition uses no column of any input, so it has the same value for all rows. Check it as early
+				// as possible, in the first input.
+				pushed[0] = append(pushed[0], part)
+			case 1:
+				pushed[list[0]] = append(pushed[list[0]], part)
+			default:
 				g.On = append(g.On, part)
 				if or, ok := part.(*plan.Or); ok {
 					for _, i := range list {
