@@ -89,13 +89,28 @@ type storedRow struct {
 	values []types.Datum
 }
 
-func (c *ExclusionChecker) decode(key, value []byte) (storedRow, error) {
+// decode returns a row with the values from which its index entries were made. latest says how the row was read.
+func (c *ExclusionChecker) decode(ctx context.Context, key, value []byte, latest bool) (storedRow, error) {
 	row, values := slices.Repeat([]types.Datum{types.DNull}, len(c.table.Columns)), make([]types.Datum, len(c.stored))
 	if err := c.decoder.Decode(key, value, values); err != nil {
 		return storedRow{}, err
 	}
 	for i, id := range c.stored {
 		row[id-1] = values[i]
+	}
+	if records := c.index.Records; records != nil {
+		recordKey, err := records.Key(row)
+		if err != nil {
+			return storedRow{}, err
+		}
+		found, err := c.send(ctx, &txn.Batch{Requests: []kvpb.Request{{Kind: kvpb.Get, Key: recordKey}}}, latest)
+		if err != nil {
+			return storedRow{}, lockError(err, c.table)
+		}
+		// A record is missing if the row is outside a partial index, or if the index is newer than what was read.
+		if ix := c.index.Index; found[0].Value != nil || ix.Predicate != 0 && ix.State == catalog.Public {
+			return storedRow{key, row}, records.Decode(recordKey, found[0].Value, row)
+		}
 	}
 	return storedRow{key, row}, c.exprs.StoredRow(row)
 }
@@ -117,7 +132,7 @@ func (c *ExclusionChecker) get(ctx context.Context, key []byte, latest bool) (st
 	if err != nil || found[0].Value == nil {
 		return storedRow{}, lockError(err, c.table)
 	}
-	return c.decode(key, found[0].Value)
+	return c.decode(ctx, key, found[0].Value, latest)
 }
 
 // errConflictFound ends a search early.
@@ -212,7 +227,7 @@ func (c *ExclusionChecker) findConflict(
 		case value == nil:
 			other, err = c.get(ctx, key, c.latest)
 		default:
-			other, err = c.decode(key, value)
+			other, err = c.decode(ctx, key, value, c.latest)
 		}
 		if err != nil || other.key == nil {
 			return err
@@ -244,7 +259,7 @@ func (c *ExclusionChecker) compare(a, b []types.Datum) error {
 // constraint are set.
 func (c *ExclusionChecker) EachViolation(ctx context.Context, report func(row, other []types.Datum) error) error {
 	return c.scan(ctx, c.allRows(), func(key, value []byte) error {
-		row, err := c.decode(key, value)
+		row, err := c.decode(ctx, key, value, c.latest)
 		if err != nil {
 			return err
 		}

@@ -172,7 +172,8 @@ func identical(t *types.T, a, b types.Datum) bool {
 func (k *keyChecks) added(ctx context.Context, t *catalog.Table, old, row []types.Datum) error {
 	for i := range t.ForeignKeys {
 		fk := &t.ForeignKeys[i]
-		if !fk.IsChecked() || !k.enforced(fk, old != nil) || old != nil && sameIn(t, old, row, fk.Columns) {
+		// Values that are equal in this table can differ in the type or collation of the referenced key.
+		if !fk.IsChecked() || !k.enforced(fk, old != nil) || old != nil && identicalIn(t, old, row, fk.Columns) {
 			continue
 		}
 		nulls := 0
