@@ -52,6 +52,12 @@ func (b *binder) aggregate(s *scope, name string, e *parser.Call) (plan.Scalar, 
 	if level == nil {
 		level = s
 	}
+	for inner := s; inner != level; inner = inner.parent {
+		if b.levelOf(s, plan.ColumnsOf(agg.direct...)) == inner {
+			return nil, b.fail(e.Position, pgerror.Grouping,
+				"outer-level aggregate cannot contain a lower-level variable in its direct arguments")
+		}
+	}
 	if level != s && level.lateralActive {
 		return nil, b.fail(e.Position, pgerror.Grouping,
 			"aggregate functions are not allowed in FROM clause of their own query level")

@@ -74,8 +74,15 @@ func (b *binder) coerce(
 			return nil, false, err
 		}
 	}
-	if result, ok, err = b.castTo(s, to, context, at); !ok || err != nil {
+	if result, ok, err = b.castTo(s, to, context, at); err != nil {
 		return nil, false, err
+	}
+	if !ok {
+		if !b.mayCastThroughText(context) {
+			return nil, false, nil
+		}
+		result, err = b.checked(castThroughText(s, to), to)
+		return result, err == nil, err
 	}
 	if !to.HasDomain() || b.asWritten && context != types.ExplicitCast {
 		return result, true, nil
@@ -93,7 +100,12 @@ func (b *binder) coerce(
 	return result, err == nil, err
 }
 
-// castTo is coerce without the checks of domains.
+// mayCastThroughText reports whether a value for which there is no cast is converted by way of its text.
+func (b *binder) mayCastThroughText(context types.CastContext) bool {
+	return b.castsThroughText && context == types.AssignmentCast
+}
+
+// castTo is coerce without the checks of domains and the conversion through text.
 func (b *binder) castTo(
 	s plan.Scalar, to *types.T, context types.CastContext, at parser.Position,
 ) (result plan.Scalar, ok bool, err error) {
@@ -161,10 +173,7 @@ func (b *binder) castTo(
 		return nil, false, err
 	}
 	cast, found := types.FindCast(from, to, context)
-	if !found && b.castsThroughText && context == types.AssignmentCast {
-		return castThroughText(s, to), true, nil
-	}
-	if !found && !b.builtInCastsOnly && b.refreshed() {
+	if !found && !b.mayCastThroughText(context) && !b.builtInCastsOnly && b.refreshed() {
 		return b.castTo(s, to, context, at)
 	}
 	if !found {

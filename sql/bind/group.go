@@ -352,6 +352,37 @@ func (q *selectBinder) checkGrouped(node *plan.Aggregate, ids []plan.ColumnID) e
 	var failure error
 	detail := ""
 	determined := sync.OnceValue(func() plan.ColumnSet { return q.dependentColumns(node.GroupBy) })
+	column := func(x plan.Scalar) plan.Scalar {
+		v, ok := x.(*plan.Variable)
+		if !ok {
+			return nil
+		}
+		l := *b.label(v.ID)
+		if l.scope != q.s || l.aggregate || l.window || slices.Contains(node.GroupBy, v.ID) {
+			return v
+		}
+		r := q.relationOf(v.ID)
+		isDependent := r != nil && slices.Contains(dependent, r)
+		// The primary key of an inheritance parent does not cover its children, so a group can have several values.
+		varies := isDependent && b.trace == nil && r.table.Hierarchy != nil && !r.table.Named().IsPartitioned()
+		switch {
+		case isDependent && !varies:
+			if b.trace != nil {
+				b.trace.groupedByKey = append(b.trace.groupedByKey, r.table.ID)
+			}
+			node.GroupBy = append(node.GroupBy, v.ID)
+			for i, set := range node.GroupingSets {
+				node.GroupingSets[i] = append(set, v.ID)
+			}
+		case failure != nil:
+		case varies || q.rules().looseGrouping && (q.e.AnyValues || determined().Has(v.ID)):
+			x, failure = q.anyValue(node, v)
+			return cmp.Or(x, plan.Scalar(v))
+		default:
+			failure = q.ungrouped(v, detail)
+		}
+		return v
+	}
 	replace := func(s plan.Scalar) plan.Scalar {
 		// A subquery computes an expression from the grouping columns. That differs from the grouping expression if
 		// only one of them is in the row's grouping set.
@@ -361,43 +392,24 @@ func (q *selectBinder) checkGrouped(node *plan.Aggregate, ids []plan.ColumnID) e
 		}
 		return plan.MapScalar(s, func(x plan.Scalar) plan.Scalar {
 			for i, g := range q.groups {
-				if inSubqueries[x] {
-					break
+				if _, constant := g.(*plan.Constant); constant || inSubqueries[x] {
+					continue
 				}
-				if _, constant := g.(*plan.Constant); plan.EqualScalars(x, g) && (!constant || x == s) {
+				if plan.EqualScalars(x, g) {
 					return b.Variable(ids[i])
-				} else if !constant && g.Type().OID == types.BooleanOID && plan.EqualScalars(x, b.negate(g)) {
+				} else if g.Type().OID == types.BooleanOID && plan.EqualScalars(x, b.negate(g)) {
 					return &plan.Not{Argument: b.Variable(ids[i])}
 				}
 			}
-			v, ok := x.(*plan.Variable)
-			if !ok {
-				return nil
+			// The fields of a whole row that the primary key determines do not become NULL with the grouping columns.
+			if row, ok := x.(*plan.RowOf); ok && q.sets != nil &&
+				slices.ContainsFunc(dependent, func(r *relation) bool { return row.WholeRowOf == r }) {
+				return plan.MapScalar(row, column)
 			}
-			l := *b.label(v.ID)
-			if l.scope != q.s || l.aggregate || l.window || slices.Contains(node.GroupBy, v.ID) {
-				return v
-			}
-			if r := q.relationOf(v.ID); r != nil && slices.Contains(dependent, r) {
-				if b.trace != nil {
-					b.trace.groupedByKey = append(b.trace.groupedByKey, r.table.ID)
-				}
-				node.GroupBy = append(node.GroupBy, v.ID)
-				for i, set := range node.GroupingSets {
-					node.GroupingSets[i] = append(set, v.ID)
-				}
-				return v
-			}
-			if q.rules().looseGrouping && failure == nil && (q.e.AnyValues || determined().Has(v.ID)) {
-				x, failure = q.anyValue(node, v)
-				return cmp.Or(x, plan.Scalar(v))
-			}
-			if failure == nil {
-				failure = q.ungrouped(v, detail)
-			}
-			return v
+			return column(x)
 		})
 	}
+	q.replaceConstantKeys(ids)
 	q.replaceAbove(replace)
 	detail = "Direct arguments of an ordered-set aggregate must use only grouped columns."
 	for i := range node.Aggregates {
@@ -413,6 +425,30 @@ func (q *selectBinder) checkGrouped(node *plan.Aggregate, ids []plan.ColumnID) e
 		q.node = &plan.Filter{Input: q.node, Conditions: plan.Conjuncts(q.having, nil)}
 	}
 	return nil
+}
+
+// replaceConstantKeys replaces the grouping expressions that are constants by their columns. As in PostgreSQL, an equal
+// constant elsewhere stays as it is, unless it is a key of a window.
+func (q *selectBinder) replaceConstantKeys(ids []plan.ColumnID) {
+	for i, g := range q.groups {
+		if _, constant := g.(*plan.Constant); !constant {
+			continue
+		}
+		replace := func(s plan.Scalar) plan.Scalar {
+			if plan.EqualScalars(s, g) {
+				return q.b.Variable(ids[i])
+			}
+			return s
+		}
+		target := &q.targets[q.groupTargets[i]]
+		target.value = replace(target.value)
+		for _, w := range q.s.windows {
+			replaceEach(w.partition, replace)
+			for j := range w.order {
+				w.order[j].value = replace(w.order[j].value)
+			}
+		}
+	}
 }
 
 // operationsInSubqueries returns the expressions other than columns that occur in the subqueries of s.

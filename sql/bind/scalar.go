@@ -467,7 +467,7 @@ func (b *binder) collate(s *scope, e *parser.Collate) (plan.Scalar, error) {
 		return nil, b.positioned(err, e.Position)
 	}
 	t = t.WithCollation(t.Collation, true)
-	if v, ok := x.(*plan.Variable); ok && !b.asWritten && !b.c.Definition && t.CollatesLike(v.T) {
+	if v, ok := x.(*plan.Variable); ok && !b.asWritten && !b.keepsForm && !b.c.Definition && t.CollatesLike(v.T) {
 		// The COLLATE clause does not change how the column sorts, so return the column itself without a cast. That
 		// keeps its indexes usable.
 		return &plan.Variable{ID: v.ID, T: t, Position: v.Position}, nil
@@ -493,7 +493,7 @@ func (b *binder) caseOf(s *scope, e *parser.Case) (plan.Scalar, error) {
 			return nil, err
 		}
 	}
-	shared := sharedOperands{b: b}
+	shared := sharedOperands{b: b, neverCopies: b.keepsForm && !e.LooseCoercion}
 	if _, isRow := plan.RowConstructor(argument); isRow && !e.LooseCoercion {
 		// The operand is evaluated once, so it is compared as a composite value and not field by field.
 		if argument, err = b.explicitCast(argument, types.Record, e.Position); err != nil {

@@ -26,6 +26,8 @@ type sharedOperands struct {
 	b    *binder
 	lets []plan.Let // lets has one plan.Let for each shared operand. finish fills in their bodies.
 	err  error
+	// neverCopies gives even a small operand a plan.Let, so that the operations on it match no grouping expression.
+	neverCopies bool
 }
 
 // operand returns an expression with the value of x that the caller may use any number of times: either x itself or a
@@ -47,7 +49,8 @@ func (h *sharedOperands) operand(x plan.Scalar) plan.Scalar {
 // plan.Let will define. Unlike operand, it does so even for an expression that will be deparsed, which suits CASE x
 // WHEN …, because the deparser can print that Let.
 func (h *sharedOperands) value(x plan.Scalar) plan.Scalar {
-	if plan.SizeOf(x, maxCopiedNodes) <= maxCopiedNodes && !plan.IsVolatile(x) && !plan.HasSubquery(x) {
+	if !h.neverCopies && plan.SizeOf(x, maxCopiedNodes) <= maxCopiedNodes && !plan.IsVolatile(x) &&
+		!plan.HasSubquery(x) {
 		return x
 	}
 	id := h.b.NewColumn("value", x.Type())
@@ -74,7 +77,7 @@ func (h *sharedOperands) finish(body plan.Scalar, err error) (plan.Scalar, error
 	}
 	for _, let := range slices.Backward(h.lets) {
 		h.b.Poll()
-		if !h.b.asWritten && countUses(body, let.ID) <= 1 && !plan.TooHighToSubstitute(let.Value) {
+		if !h.b.asWritten && !h.neverCopies && countUses(body, let.ID) <= 1 && !plan.TooHighToSubstitute(let.Value) {
 			body = plan.Substitute(body, map[plan.ColumnID]plan.Scalar{let.ID: let.Value})
 			continue
 		}

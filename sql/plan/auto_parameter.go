@@ -34,7 +34,9 @@ func (o *AutoParameter) Value(c *types.Context, d types.Datum) (types.Datum, err
 // YEAR determines how the string is read.
 func NewAutoParameter(to *types.T, context types.CastContext) (o AutoParameter) {
 	base := to
-	if to.OID != types.IntervalOID {
+	if to.Elem != nil && to.Elem.Domain != 0 {
+		context = types.AssignmentCast // The domain's input function applies the modifier, and does not truncate.
+	} else if to.OID != types.IntervalOID {
 		base = to.WithTypmod(-1)
 	}
 	o.Read, _ = types.FindCast(types.Unknown, base, context)

@@ -11,3 +11,17 @@ UPDATE measure SET s.low = (s).low + 10, s.high = (s).high + 10, c[1] = c[1] + 1
 UPDATE measure SET s.low = 100, s.high = 50;
 UPDATE measure SET c[3] = 0;
 SELECT * FROM measure ORDER BY c;
+
+-- An assignment through text checks the fields, even if the value is a row of another named type.
+CREATE DOMAIN above_zero AS int CHECK (VALUE > 0);
+CREATE TYPE checked_pair AS (a above_zero, b int);
+CREATE TYPE plain_pair AS (a int, b int);
+CREATE FUNCTION checked_pairs(p plain_pair[]) RETURNS checked_pair[] LANGUAGE plpgsql
+  AS 'DECLARE c checked_pair[]; BEGIN c := p; RETURN c; END';
+SELECT checked_pairs('{"(1,0)"}');
+SELECT checked_pairs('{"(0,1)"}');
+
+-- The literal of an array is not truncated to the length of its elements' domain, unlike the operand of a cast.
+CREATE DOMAIN two_letters AS varchar(2);
+SELECT '{abc}'::two_letters[];
+SELECT '{abc}'::text[]::two_letters[], 'abc'::two_letters, '{abc}'::varchar(2)[];

@@ -29,3 +29,24 @@ SELECT id, id + 1, (SELECT id + 1) FROM post GROUP BY id, ROLLUP (id + 1) ORDER 
 -- A negative sort key in a view is not a position.
 CREATE VIEW negative AS SELECT DISTINCT -(4::int) AS n ORDER BY n;
 SELECT * FROM negative;
+
+-- A grouping expression is not found in a whole row, in a simple CASE, as an equal constant or without its COLLATE.
+CREATE TABLE single (id int PRIMARY KEY, x int, t text);
+INSERT INTO single VALUES (1, 1, 'a');
+SELECT single::text, x FROM single GROUP BY id, ROLLUP (x) ORDER BY x;
+SELECT 5 AS five, 5 AS other, sum(5) OVER () FROM single GROUP BY ROLLUP (five) ORDER BY five;
+SELECT CASE x WHEN 1 THEN 'y' END, grouping(x = 1) FROM single GROUP BY x, ROLLUP (x = 1) ORDER BY 2;
+SELECT CASE x WHEN 1 THEN 'y' END FROM single GROUP BY ROLLUP (CASE x WHEN 1 THEN 'y' END) ORDER BY 1;
+SELECT t COLLATE "C", grouping(t COLLATE "C") FROM single GROUP BY ROLLUP (t COLLATE "C"), t ORDER BY 2;
+
+-- The columns that depend on the primary key of an inheritance parent do not split its groups.
+CREATE TABLE single_child () INHERITS (single);
+INSERT INTO single_child VALUES (1, 2, 'b');
+SELECT id, count(*), x > 0, t < 'c' FROM single GROUP BY id;
+
+-- A condition that all arms of an OR over two tables share is checked even if it refers to neither table.
+PREPARE either (int) AS
+SELECT count(*) FROM single a JOIN single b ON $1 IS NOT NULL AND a.x = 1 OR $1 IS NOT NULL AND b.x = 2;
+EXECUTE either (NULL);
+SELECT n, (SELECT count(*) FROM single a, single b WHERE n > 1 AND a.x = 1 OR n > 1 AND b.x = 2)
+FROM generate_series(1, 2) n;

@@ -80,3 +80,12 @@ ROLLBACK TO s;
 SET CONSTRAINTS parent_pkey IMMEDIATE;
 TRUNCATE child;
 COMMIT;
+
+-- An update is checked if the values are equal in the referencing column but differ in the referenced key.
+CREATE COLLATION any_case (provider = icu, locale = 'und-u-ks-level2', deterministic = false);
+CREATE TABLE exact_names (name text PRIMARY KEY);
+CREATE TABLE loose_names (name text COLLATE any_case REFERENCES exact_names);
+INSERT INTO exact_names VALUES ('abc');
+INSERT INTO loose_names VALUES ('abc');
+UPDATE loose_names SET name = 'ABC';
+SELECT * FROM loose_names;

@@ -83,3 +83,20 @@ DROP TEXT SEARCH CONFIGURATION own;
 DELETE FROM documents WHERE id = 2;
 INSERT INTO documents VALUES (4, 'english', 'barking dogs');
 SELECT id FROM documents ORDER BY id;
+
+-- An exclusion constraint compares the values that were indexed.
+SET mislabeled.shift = 0;
+CREATE FUNCTION shifted_range(n int) RETURNS int4range LANGUAGE plpgsql IMMUTABLE AS $$
+DECLARE shift int := current_setting('mislabeled.shift');
+BEGIN RETURN int4range(n + shift, n + shift + 1); END $$;
+CREATE TABLE slots (id int PRIMARY KEY, n int, EXCLUDE USING gist (shifted_range(n) WITH &&) WHERE (id < 10));
+SET mislabeled.shift = 10;
+INSERT INTO slots VALUES (1, 2), (10, 3);
+SET mislabeled.shift = 0;
+DO $$ BEGIN INSERT INTO slots VALUES (2, 12); EXCEPTION WHEN exclusion_violation THEN RAISE 'conflict'; END $$;
+INSERT INTO slots VALUES (2, 12) ON CONFLICT DO NOTHING;
+INSERT INTO slots VALUES (3, 2), (4, 13);
+SELECT * FROM slots ORDER BY id;
+CREATE TABLE late_slots AS SELECT id, n FROM (VALUES (1, 1), (2, 1), (3, 2)) v(id, n);
+ALTER TABLE late_slots ADD EXCLUDE USING gist (shifted_range(n) WITH &&) WHERE (id < 10);
+ALTER TABLE late_slots ADD EXCLUDE USING gist (shifted_range(n) WITH &&) WHERE (id > 1);
