@@ -14,28 +14,33 @@ import (
 // each row with the last group. Groups are returned in order of first appearance.
 //
 // When no more groups fit in memory, the rows of new groups are spilled to disk. The groups in memory are completed and
-// returned first, and the spilled partitions are aggregated afterwards.
+// returned first, and the spilled partitions are aggregated afterwards. That would lose the order of the input, so
+// ordered input is never spilled: it is read no further until the groups in memory have been returned.
 type aggregate struct {
 	rt      *runtime
 	input   Operator
 	groupBy []int
 	sets    []*grouping
-	ordered bool
-	demand  demand
-	hasID   bool
-	done    bool // the input is exhausted
-	set     int  // index of the grouping set being emitted
-	emitted int
-	out     *vector.Batch
-	keys    []*vector.Vector
-	groups  []int32
-	nulls   []*vector.Vector // values for the columns that a grouping set omits
+	// sortedInput is set if the input is ordered by the grouping columns. ordered is set if, in addition, no aggregate
+	// sorts its rows, so that each group has its result as soon as the next begins.
+	sortedInput, ordered bool
+	demand               demand
+	hasID                bool
+	done                 bool // the input is exhausted
+	set                  int  // index of the grouping set being emitted
+	emitted              int
+	out                  *vector.Batch
+	keys                 []*vector.Vector
+	groups               []int32
+	nulls                []*vector.Vector // values for the columns that a grouping set omits
 	// complete is used only for input that is sorted by the grouping columns. It is the number of groups that can
 	// receive no more rows, and that Next must return before it reads more input.
 	complete int
 	known    []int32 // rows of a batch whose groups are in memory
 	overflow overflowRows
-	peak     int64 // size of the largest hash table, in bytes
+	// rest has the rows of the last batch of sorted input whose groups must wait for those in memory, or is nil.
+	rest *vector.Batch
+	peak int64 // size of the largest hash table, in bytes
 }
 
 // grouping holds the groups of one grouping set.
@@ -81,7 +86,8 @@ func (b *builder) aggregate(n *plan.Aggregate) (Operator, schema, error) {
 	if len(sets) == 0 {
 		sets = [][]plan.ColumnID{n.GroupBy}
 	}
-	a.ordered = n.Ordered && len(n.GroupingSets) == 0 && len(n.GroupBy) > 0
+	a.sortedInput = n.Ordered && len(n.GroupingSets) == 0 && len(n.GroupBy) > 0
+	a.ordered = a.sortedInput
 	for i := range n.Aggregates {
 		a.ordered = a.ordered && !sortsRows(&n.Aggregates[i])
 	}
@@ -175,7 +181,7 @@ func (b *builder) aggregateItem(
 }
 
 func (a *aggregate) Open(ctx context.Context) error {
-	a.done, a.set, a.emitted, a.complete, a.peak = false, 0, 0, 0, 0
+	a.done, a.set, a.emitted, a.complete, a.peak, a.rest = false, 0, 0, 0, 0, nil
 	for _, g := range a.sets {
 		g.reset()
 		g.spill.reset()
@@ -223,7 +229,7 @@ func (a *aggregate) Next(ctx context.Context) (*vector.Batch, error) {
 		}
 		a.complete, a.emitted = 0, 0
 	}
-	for !a.done {
+	for !a.done && a.rest == nil {
 		b, err := a.input.Next(ctx)
 		if err != nil {
 			if g := a.sets[0]; a.ordered && g.store.length > 1 && isRowError(err) {
@@ -268,6 +274,13 @@ func (a *aggregate) Next(ctx context.Context) (*vector.Batch, error) {
 			a.peak = max(a.peak, g.store.account.used)
 			g.reset()
 			a.emitted = 0
+			if rest := a.rest; rest != nil {
+				a.rest, g.spill.active = nil, false
+				if _, err := a.add(g, rest); err != nil {
+					return nil, err
+				}
+				return a.Next(ctx)
+			}
 			if more, err := a.addPartition(ctx, g); err != nil {
 				return nil, err
 			} else if !more {
@@ -352,6 +365,9 @@ func (a *aggregate) add(g *grouping, b *vector.Batch) (fits bool, err error) {
 			return false, err
 		}
 	}
+	if a.rest != nil {
+		return true, g.finish()
+	}
 	if len(g.columns) == 0 || g.spill.active || a.ordered && g.store.length == 1 {
 		// There is a single group, or new groups are already being spilled. The memory of the existing aggregate states
 		// cannot be freed in either case, so the query fails if they exceed the budget.
@@ -364,7 +380,8 @@ func (a *aggregate) add(g *grouping, b *vector.Batch) (fits bool, err error) {
 	return fits, err
 }
 
-// addKnown looks up the groups of a batch's rows. It returns the rows whose group is in memory, and spills the others.
+// addKnown looks up the groups of a batch's rows. It returns the rows whose group is in memory. It spills the others
+// or, if the input is sorted, leaves them in a.rest.
 func (a *aggregate) addKnown(
 	g *grouping, b *vector.Batch, keys []*vector.Vector, r rows, hashes []uint64,
 ) (rows, error) {
@@ -379,7 +396,14 @@ func (a *aggregate) addKnown(
 			a.overflow.add(i, hashes[n])
 		}
 	}
-	return rows{a.known, len(a.known)}, g.spill.put(0, b.Columns, a.overflow.rows(), a.overflow.hashes)
+	known, others := rows{a.known, len(a.known)}, a.overflow.rows()
+	if !a.sortedInput {
+		return known, g.spill.put(0, b.Columns, others, a.overflow.hashes)
+	}
+	if others.n > 0 {
+		a.rest = &vector.Batch{Columns: b.Columns, Length: others.n, Selection: others.selection}
+	}
+	return known, nil
 }
 
 func (a *aggregate) addOrdered(g *grouping, keys []*vector.Vector, r rows, groups []int32) {

@@ -86,6 +86,8 @@ var spillingQueries = []string{
 	"select count(distinct text), count(distinct left(text, 251)), max(text) from wide",
 	"select part, k, text, count(*), sum(id) from wide group by grouping sets ((part), (k), (text, part), ())",
 	"-select id, count(*), max(text) from wide group by id",
+	"*select text, count(distinct part), array_agg(id order by k, id) from (select left(text, 253) text, part, id, k " +
+		"from wide order by 1 offset 0) w group by text order by text",
 
 	"select a.id, b.id, a.text from wide a join wide b on a.text = b.text",
 	"select a.id, b.text from few a left join wide b on a.k = b.k and b.id % 2 = 0",
