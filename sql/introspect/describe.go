@@ -115,6 +115,10 @@ func (in *Inspector) describeBuiltIn(ctx context.Context, system string, object 
 			to, _ := in.regText(ctx, types.Regtype, c.To)
 			return "cast from " + from + " to " + to, nil
 		}
+	case "pg_conversion":
+		if name := pgcatalog.ConversionName(object); name != "" {
+			return "conversion " + name, nil
+		}
 	case "pg_ts_template":
 		if name := textsearch.Template(object).String(); name != "" {
 			return "text search template " + catalog.ExtensionQualifier(ctx, x, object) + name, nil

@@ -139,6 +139,19 @@ func (in *Inspector) object(ctx context.Context, oid types.OID) (f classObject, 
 	return classObject{relation: r}, r != nil, err
 }
 
+// compositeRelation returns a table without storage that stands for the row of a composite type in pg_class. It returns
+// nil if the OID is not that of such a row.
+func (in *Inspector) compositeRelation(ctx context.Context, oid types.OID) (*catalog.Table, error) {
+	all, err := catalog.Find[*catalog.Type](ctx, in.session.Catalog(), catalog.WithOID(catalog.ID(oid)))
+	for _, t := range all {
+		if oid != 0 && t.RelationID == catalog.ID(oid) {
+			header := catalog.Header{ID: t.RelationID, Name: t.Name, Owner: t.Owner}
+			return &catalog.Table{Header: header, Schema: t.Schema, Database: t.Database, Columns: t.Columns}, nil
+		}
+	}
+	return nil, err
+}
+
 func indexOf(t *catalog.Table, oid catalog.ID) *catalog.Index {
 	if t.Primary.OID == oid && t.HasPrimaryKey() {
 		return &t.Primary
@@ -259,6 +272,10 @@ func (in *Inspector) ObjectVisible(
 				return c.Qualifier(ctx, in.session.Catalog()) == "", true, nil
 			}
 		}
+		fallthrough
+	case "pg_conversion", "pg_ts_template":
+		description, err := in.describeBuiltIn(ctx, system, object)
+		return true, description != "", err
 	case "pg_statistic_ext":
 		return in.statisticsVisible(ctx, catalog.ID(object))
 	}

@@ -16,8 +16,15 @@ func (in *Inspector) HasPrivilege(ctx context.Context, check types.PrivilegeChec
 	switch check.Catalog {
 	case "pg_class":
 		f, ok, err := in.object(ctx, check.Object)
-		if err != nil || !ok {
+		if err != nil {
 			return false, false, err
+		}
+		if !ok {
+			composite, err := in.compositeRelation(ctx, check.Object)
+			if composite == nil {
+				return false, false, err
+			}
+			f.relation = composite
 		}
 		object = f.relation
 		if _, ok := object.(*catalog.Sequence); check.Sequence && !ok {

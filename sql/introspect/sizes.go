@@ -13,8 +13,12 @@ const sequenceBytes = 8192
 // RelationSize implements pg_relation_size and the related functions. See catalog.Transaction.EstimateBytes.
 func (in *Inspector) RelationSize(ctx context.Context, relation types.OID, part types.SizePart) (int64, bool, error) {
 	o, ok, err := in.object(ctx, relation)
-	if !ok || err != nil {
-		return 0, ok, err
+	if err != nil {
+		return 0, false, err
+	}
+	if !ok {
+		composite, err := in.compositeRelation(ctx, relation)
+		return 0, composite != nil, err
 	}
 	t, isTable := o.relation.(*catalog.Table)
 	var indexes []*catalog.Index

@@ -14,6 +14,17 @@ import (
 //go:embed conversions.tsv
 var conversions string
 
+// ConversionName returns the name of the built-in conversion with the given OID, or "" if there is none.
+func ConversionName(oid types.OID) string {
+	prefix := fmt.Sprint(uint32(oid), "\t")
+	for line := range strings.Lines(conversions) {
+		if strings.HasPrefix(line, prefix) {
+			return strings.Fields(line)[1]
+		}
+	}
+	return ""
+}
+
 // conversionRows lists those of PostgreSQL's conversions that Cairn can perform.
 func conversionRows(s *systemtable.Scan) error {
 	for line := range strings.Lines(conversions) {

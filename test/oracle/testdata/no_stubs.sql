@@ -111,3 +111,15 @@ SELECT has_tablespace_privilege('pg_default', 'CREATE'), has_function_privilege(
 RESET ROLE;
 SELECT grantor::regrole FROM pg_auth_members WHERE member = 'stub_member'::regrole;
 DROP ROLE stub_member, stub_group, stub_admin;
+
+-- Functions that take an OID know composite types and conversions, and return NULL only if there is no such object.
+CREATE TYPE sized_pair AS (a int, b int);
+SELECT pg_relation_size(oid), pg_total_relation_size(oid), has_table_privilege(oid, 'SELECT'),
+  has_table_privilege('public', oid, 'SELECT'), has_column_privilege(oid, 'b', 'UPDATE')
+FROM pg_class WHERE relname = 'sized_pair';
+SELECT pg_describe_object(tableoid, oid, 0), pg_conversion_is_visible(oid)
+FROM pg_conversion WHERE conname = 'utf8_to_iso_8859_1';
+SELECT pg_conversion_is_visible(1), pg_opclass_is_visible(1), pg_opfamily_is_visible(1), pg_ts_template_is_visible(1);
+SELECT (SELECT bool_and(pg_opclass_is_visible(oid) IS NOT NULL) FROM pg_opclass),
+  (SELECT bool_and(pg_opfamily_is_visible(oid) IS NOT NULL) FROM pg_opfamily),
+  (SELECT bool_and(pg_ts_template_is_visible(oid) IS NOT NULL) FROM pg_ts_template);
