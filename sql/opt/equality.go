@@ -37,10 +37,13 @@ const maxClass = 16
 //
 //	a = b, b = constant   adds a = constant, and moves the now redundant a = b to implied
 //	a = b, b = c          adds a = c, so that a and c can be joined first
+//
+// It records in o.closedClass the equalities of each class that ends up with one for every pair of its columns.
 func (o *optimizer) closeEqualities(all []plan.Scalar) (closed, implied []plan.Scalar) {
 	var classes equalColumns
 	var pairs []*plan.Equality
 	for _, c := range all {
+		delete(o.closedClass, c)
 		if e := plan.ParseEquality(c); e != nil && e.Right != nil && e.Left.ID != e.Right.ID {
 			classes.unite(e.Left.ID, e.Right.ID)
 			pairs = append(pairs, e)
@@ -78,9 +81,14 @@ func (o *optimizer) closeEqualities(all []plan.Scalar) (closed, implied []plan.S
 		}
 		joined[[2]plan.ColumnID{min(e.Left.ID, e.Right.ID), max(e.Left.ID, e.Right.ID)}] = true
 	}
+	numbers := map[plan.ColumnID]int{} // for the classes that get all pairs
 	for _, class := range order {
 		list := members[class]
 		k := constants[class]
+		if k == nil && len(list) <= maxClass {
+			o.closedClasses++
+			numbers[class] = o.closedClasses
+		}
 		for i, a := range list {
 			id := plan.StripTextCast(a).(*plan.Variable).ID
 			if k != nil && !fixed.Has(id) && a.Type().OID == k.Call.Arguments[0].Type().OID {
@@ -91,7 +99,7 @@ func (o *optimizer) closeEqualities(all []plan.Scalar) (closed, implied []plan.S
 			}
 			for _, b := range list[i+1:] {
 				other := plan.StripTextCast(b).(*plan.Variable).ID
-				if k == nil && len(list) <= maxClass && !joined[[2]plan.ColumnID{min(id, other), max(id, other)}] {
+				if numbers[class] != 0 && !joined[[2]plan.ColumnID{min(id, other), max(id, other)}] {
 					closed = append(closed,
 						&plan.Call{
 							Function: pairs[slices.IndexFunc(pairs,
@@ -110,7 +118,16 @@ func (o *optimizer) closeEqualities(all []plan.Scalar) (closed, implied []plan.S
 			given = append(given, c)
 		}
 	}
-	return append(given, closed...), implied
+	closed = append(given, closed...)
+	if o.closedClass == nil {
+		o.closedClass = map[plan.Scalar]int{}
+	}
+	for _, c := range closed {
+		if e := plan.ParseEquality(c); e != nil && e.Right != nil {
+			o.closedClass[c] = numbers[classes.find(e.Left.ID)]
+		}
+	}
+	return closed, implied
 }
 
 // equalAmong returns the classes of columns that are equal in all rows of the physical node n. It saves that work, and

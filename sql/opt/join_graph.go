@@ -24,7 +24,6 @@ type joinGraph struct {
 	relations []*group
 	outputs   []plan.ColumnSet
 	edges     []joinEdge
-	classes   int // number of equivalence classes of columns
 }
 
 // joinEdge is a join, or a condition of an inner join.
@@ -32,8 +31,8 @@ type joinEdge struct {
 	kind       plan.JoinKind
 	nullAware  bool
 	conditions []joinCondition
-	// class is the number of the equivalence class if the edge is an inner-join equality, or else 0. A class has an
-	// edge for each pair of its columns, so its edges imply each other.
+	// class is the number that optimizer.closedClass has for an inner join's condition, or else 0. The edges of a class
+	// imply each other.
 	class int
 	// left and right are the relations on the two sides of the join in the normalized tree.
 	left, right relationSet
@@ -160,10 +159,13 @@ func (g *joinGraph) addInner(o *optimizer, x *plan.JoinGroup, fits bool, room in
 			sets[i] = g.addRelation(o, in)
 		}
 	}
-	conditions, classes := g.conditions(o, x.On), g.classesOf(o, x.On)
+	conditions := g.conditions(o, x.On)
 	uses := make([]relationSet, len(conditions))
 	for i, c := range x.On {
 		uses[i] = g.relationsOf(c)
+		if e := plan.ParseEquality(c); e != nil && e.Right != nil {
+			o.equals.unite(e.Left.ID, e.Right.ID)
+		}
 	}
 	done, placed := sets[0], make([]bool, len(sets))
 	placed[0] = true
@@ -174,7 +176,9 @@ func (g *joinGraph) addInner(o *optimizer, x *plan.JoinGroup, fits bool, room in
 		connected := false
 		for i := range conditions {
 			if uses[i]&sets[next] != 0 && uses[i]&done != 0 && uses[i].within(done|sets[next]) {
-				g.connect(joinEdge{conditions: conditions[i : i+1], class: classes[i], left: done, right: sets[next]})
+				g.connect(joinEdge{
+					conditions: conditions[i : i+1], class: o.closedClass[x.On[i]], left: done, right: sets[next],
+				})
 				connected, applied[i] = true, true
 			} else if remaining == 1 && !applied[i] {
 				g.connect(joinEdge{conditions: conditions[i : i+1], left: done, right: sets[next]})
@@ -192,45 +196,6 @@ func (g *joinGraph) addInner(o *optimizer, x *plan.JoinGroup, fits bool, room in
 		done |= sets[next]
 	}
 	return done
-}
-
-// classesOf returns the joinEdge.class of each condition of a JoinGroup.
-func (g *joinGraph) classesOf(o *optimizer, on []plan.Scalar) []int {
-	numbers := make([]int, len(on))
-	equalities := make([]*plan.Equality, len(on))
-	var equal equalColumns
-	for i, c := range on {
-		if e := plan.ParseEquality(c); e != nil && e.Right != nil {
-			equalities[i] = e
-			equal.unite(e.Left.ID, e.Right.ID)
-			o.equals.unite(e.Left.ID, e.Right.ID)
-		}
-	}
-	members := map[plan.ColumnID]*plan.ColumnSet{}
-	for _, e := range equalities {
-		if e != nil {
-			class := equal.find(e.Left.ID)
-			if members[class] == nil {
-				members[class] = &plan.ColumnSet{}
-			}
-			members[class].Add(e.Left.ID)
-			members[class].Add(e.Right.ID)
-		}
-	}
-	known := map[plan.ColumnID]int{}
-	for i, e := range equalities {
-		if e == nil {
-			continue
-		}
-		class := equal.find(e.Left.ID)
-		// Only closeEqualities gives a class an edge for each pair of its columns.
-		if known[class] == 0 && len(members[class].IDs()) <= maxClass && o.Allows(plan.CloseEqualities) {
-			g.classes++
-			known[class] = g.classes
-		}
-		numbers[i] = known[class]
-	}
-	return numbers
 }
 
 // nextInput chooses the member of x that addInner joins next, and returns its index. Among the members that have not

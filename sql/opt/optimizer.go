@@ -97,6 +97,10 @@ type optimizer struct {
 	// derivedSelectivity maps an OR over several tables to the selectivity of the single-table conditions that were
 	// derived from it, so that it is not counted twice. See deriveFromOr.
 	derivedSelectivity map[*plan.Or]float64
+	// closedClass maps an equality to the number of its equivalence class if closeEqualities has given that class a
+	// condition for each pair of its columns. Only then may a join omit some. closedClasses is the last such number.
+	closedClass   map[plan.Scalar]int
+	closedClasses int
 	// expressionOrders holds the order of each projection that addExpressionOrders has planned. It may refer to the
 	// projection's items as well as to the columns of its input.
 	expressionOrders map[*plan.Project][]plan.OrderKey

@@ -78,6 +78,9 @@ func (g *generator) join(s scope, left source, depth int) source {
 		on = " ON " + equal
 	case g.percent(20):
 		on = " ON " + g.expression(inside, truth, depth)
+	case g.percent(12): // The optimizer takes the second equality out of the OR.
+		shared, split := plain(g.equality(left.columns, right.columns)), plain(g.equality(left.columns, right.columns))
+		on = fmt.Sprintf(" ON %s AND (%s AND %s OR %[2]s AND (%[3]s) IS NOT TRUE)", equal, shared, split)
 	default:
 		on = " ON " + equal +
 			g.sometimes(20, func() marked { return " AND " + g.equality(left.columns, right.columns) }) +
