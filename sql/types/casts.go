@@ -199,8 +199,10 @@ func (c *BoundCast) addGuard() {
 func makeCast(from, to *T, context CastContext) *BoundCast {
 	explicit := context == ExplicitCast
 	c := &BoundCast{From: from, To: to, Context: context, Volatility: 'i'}
+	// In the text of an array of a domain, the domain's input function applies the modifier, and does not truncate.
+	truncatesText := explicit && (to.Elem == nil || to.Elem.Domain == 0)
 	if from.OID == UnknownOID && to.OID != UnknownOID {
-		c.eval = func(ctx *Context, d Datum) (Datum, error) { return parseFor(ctx, to, d.S, explicit) }
+		c.eval = func(ctx *Context, d Datum) (Datum, error) { return parseFor(ctx, to, d.S, truncatesText) }
 		c.Volatility, _ = textVolatility(to)
 		return c
 	}
@@ -224,6 +226,7 @@ func makeCast(from, to *T, context CastContext) *BoundCast {
 		input, _ := textVolatility(to)
 		c.Volatility = max(output, input)
 		base := to.WithTypmod(-1)
+		explicit = truncatesText
 		c.eval = func(ctx *Context, d Datum) (Datum, error) {
 			return parseFor(ctx, base, from.Text(ctx, d), explicit)
 		}

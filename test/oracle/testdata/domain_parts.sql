@@ -24,4 +24,5 @@ SELECT checked_pairs('{"(0,1)"}');
 -- The literal of an array is not truncated to the length of its elements' domain, unlike the operand of a cast.
 CREATE DOMAIN two_letters AS varchar(2);
 SELECT '{abc}'::two_letters[];
+SELECT t::two_letters[] FROM (VALUES ('{abc}')) v(t);
 SELECT '{abc}'::text[]::two_letters[], 'abc'::two_letters, '{abc}'::varchar(2)[];
