@@ -383,6 +383,7 @@ func (q *selectBinder) checkGrouped(node *plan.Aggregate, ids []plan.ColumnID) e
 		}
 		return v
 	}
+	constant := q.replaceConstantKeys(ids)
 	replace := func(s plan.Scalar) plan.Scalar {
 		// A subquery computes an expression from the grouping columns. That differs from the grouping expression if
 		// only one of them is in the row's grouping set.
@@ -392,7 +393,7 @@ func (q *selectBinder) checkGrouped(node *plan.Aggregate, ids []plan.ColumnID) e
 		}
 		return plan.MapScalar(s, func(x plan.Scalar) plan.Scalar {
 			for i, g := range q.groups {
-				if _, constant := g.(*plan.Constant); constant || inSubqueries[x] {
+				if constant[i] || inSubqueries[x] {
 					continue
 				}
 				if plan.EqualScalars(x, g) {
@@ -409,7 +410,6 @@ func (q *selectBinder) checkGrouped(node *plan.Aggregate, ids []plan.ColumnID) e
 			return column(x)
 		})
 	}
-	q.replaceConstantKeys(ids)
 	q.replaceAbove(replace)
 	detail = "Direct arguments of an ordered-set aggregate must use only grouped columns."
 	for i := range node.Aggregates {
@@ -427,11 +427,12 @@ func (q *selectBinder) checkGrouped(node *plan.Aggregate, ids []plan.ColumnID) e
 	return nil
 }
 
-// replaceConstantKeys replaces the grouping expressions that are constants by their columns. As in PostgreSQL, an equal
-// constant elsewhere stays as it is, unless it is a key of a window.
-func (q *selectBinder) replaceConstantKeys(ids []plan.ColumnID) {
+// replaceConstantKeys replaces the grouping expressions that fold to constants by their columns, and reports which they
+// are. As in PostgreSQL, an equal constant elsewhere stays as it is, unless it is a key of a window.
+func (q *selectBinder) replaceConstantKeys(ids []plan.ColumnID) []bool {
+	constant := make([]bool, len(q.groups))
 	for i, g := range q.groups {
-		if _, constant := g.(*plan.Constant); !constant {
+		if constant[i] = plan.IsConstant(g) && plan.Volatility(g) == 'i' && !plan.HasSubquery(g); !constant[i] {
 			continue
 		}
 		replace := func(s plan.Scalar) plan.Scalar {
@@ -449,6 +450,7 @@ func (q *selectBinder) replaceConstantKeys(ids []plan.ColumnID) {
 			}
 		}
 	}
+	return constant
 }
 
 // operationsInSubqueries returns the expressions other than columns that occur in the subqueries of s.

@@ -26,7 +26,7 @@ func debuggingParameters() []*Parameter {
 	rewrites.read = func(text string) (string, error) {
 		set, ok := plan.ParseRewrites(text)
 		if !ok {
-			return "", rewrites.invalid(text).WithHint("Available values: " + plan.AllRewrites.String() + ".")
+			return "", rewrites.invalid(text).WithHint("Available values: %s.", plan.AllRewrites.String())
 		}
 		return strings.ReplaceAll(set.String(), " ", ""), nil
 	}
