@@ -150,7 +150,7 @@ func (b *builder) node(n plan.Node) (Operator, schema, error) {
 	case *plan.ProjectSet:
 		return b.projectSet(n)
 	case *plan.FunctionScan:
-		return b.keptFunctionScan(n)
+		return b.rowsFrom(n)
 	case *plan.With:
 		return b.with(n)
 	case *plan.CTEScan:

@@ -279,20 +279,3 @@ func (b *builder) materialized(query Operator, s schema, uses dependencies) Oper
 	scan := &cteScan{table: b.newCTE(t, s), out: &vector.Batch{Columns: newVectors(s.types())}}
 	return &with{Operator: scan, tables: []*materializedCTE{t}}
 }
-
-// keptFunctionScan builds a FunctionScan. As in PostgreSQL, it calls its functions again only if their arguments may
-// have changed, which matters if they are volatile.
-func (b *builder) keptFunctionScan(n *plan.FunctionScan) (op Operator, s schema, err error) {
-	calls := b.effects.calls
-	uses, err := b.inner(func() (err error) {
-		op, s, err = b.functionScan(n)
-		return err
-	})
-	for _, id := range uses.columns {
-		b.noteOuter(id)
-	}
-	if err == nil && b.effects.calls > calls {
-		op = b.materialized(op, s, uses)
-	}
-	return op, s, err
-}

@@ -1,6 +1,7 @@
 package exec
 
 import (
+	"cmp"
 	"context"
 
 	"github.com/cairndb/cairn/sql/plan"
@@ -245,31 +246,39 @@ func nextOfAll(ctx context.Context, calls []*setCall, columns []*vector.Vector, 
 	return any, nil
 }
 
-// functionScan executes plan.FunctionScan.
+// functionScan returns the rows of one function of a plan.FunctionScan.
 type functionScan struct {
 	rt          *runtime
-	calls       []*setCall
-	ordinality  bool
-	ordinal     int64
+	calls       []*setCall // one element
 	begun, done bool
 	out         *vector.Batch
 }
 
-func (b *builder) functionScan(n *plan.FunctionScan) (Operator, schema, error) {
-	calls, s, err := b.setCalls(n.Sets, nil)
+// functionScan builds the scan of one function. As in PostgreSQL, it calls the function again only if its arguments may
+// have changed, which matters if it is volatile.
+func (b *builder) functionScan(item plan.SetItem) (Operator, schema, error) {
+	f := &functionScan{rt: b.rt}
+	var s schema
+	calls := b.effects.calls
+	uses, err := b.inner(func() (err error) {
+		f.calls, s, err = b.setCalls([]plan.SetItem{item}, nil)
+		return err
+	})
 	if err != nil {
 		return nil, nil, err
 	}
-	if n.Ordinality != 0 {
-		s = append(s, column{n.Ordinality, types.Int8})
+	for _, id := range uses.columns {
+		b.noteOuter(id)
 	}
-	return &functionScan{
-		rt: b.rt, calls: calls, ordinality: n.Ordinality != 0, out: &vector.Batch{Columns: newVectors(s.types())},
-	}, s, nil
+	f.out = &vector.Batch{Columns: newVectors(s.types())}
+	if b.effects.calls > calls {
+		return b.materialized(f, s, uses), s, nil
+	}
+	return f, s, nil
 }
 
 func (f *functionScan) Open(context.Context) error {
-	f.ordinal, f.begun, f.done = 0, false, false
+	f.begun, f.done = false, false
 	return nil
 }
 
@@ -282,10 +291,8 @@ func (f *functionScan) Next(ctx context.Context) (*vector.Batch, error) {
 	}
 	if !f.begun { // The arguments are not evaluated unless a row is needed.
 		f.begun = true
-		for _, c := range f.calls {
-			if err := c.start(f.rt, oneRow, 0); err != nil {
-				return nil, err
-			}
+		if err := f.calls[0].start(f.rt, oneRow, 0); err != nil {
+			return nil, err
 		}
 	}
 	prepareVectors(f.out.Columns, vector.Size)
@@ -299,10 +306,6 @@ func (f *functionScan) Next(ctx context.Context) (*vector.Batch, error) {
 			f.done = true
 			break
 		}
-		if f.ordinality {
-			f.ordinal++
-			f.out.Columns[len(f.out.Columns)-1].Set(n, types.Int(f.ordinal))
-		}
 		bytes += ValueBytes(f.out.Columns, n)
 	}
 	if n == 0 {
@@ -313,8 +316,105 @@ func (f *functionScan) Next(ctx context.Context) (*vector.Batch, error) {
 }
 
 func (f *functionScan) Close() error {
-	for _, c := range f.calls {
-		c.stop()
+	f.calls[0].stop()
+	return nil
+}
+
+// rowsFrom executes a plan.FunctionScan that has several functions or an ordinality. It puts the rows of the functions
+// side by side, and pads the shorter results with NULLs.
+type rowsFrom struct {
+	inputs     []rowsFromInput
+	ordinality *vector.Vector // the last column of out, or nil
+	ordinal    int64
+	out        *vector.Batch
+}
+
+type rowsFromInput struct {
+	Operator
+	columns []*vector.Vector // its part of rowsFrom.out
+	batch   *vector.Batch    // nil before the first batch and after the last
+	next    int              // the first row of batch that has not been returned
+	done    bool
+}
+
+func (b *builder) rowsFrom(n *plan.FunctionScan) (Operator, schema, error) {
+	r := &rowsFrom{out: &vector.Batch{}}
+	var all schema
+	for _, item := range n.Sets {
+		op, s, err := b.functionScan(item)
+		if err != nil || len(n.Sets) == 1 && n.Ordinality == 0 {
+			return op, s, err
+		}
+		columns := newVectors(s.types())
+		r.inputs = append(r.inputs, rowsFromInput{Operator: op, columns: columns})
+		r.out.Columns, all = append(r.out.Columns, columns...), append(all, s...)
+	}
+	if n.Ordinality != 0 {
+		r.ordinality = newVectors([]*types.T{types.Int8})[0]
+		r.out.Columns, all = append(r.out.Columns, r.ordinality), append(all, column{n.Ordinality, types.Int8})
+	}
+	return r, all, nil
+}
+
+func (r *rowsFrom) Open(ctx context.Context) error {
+	r.ordinal = 0
+	for i := range r.inputs {
+		in := &r.inputs[i]
+		in.batch, in.next, in.done = nil, 0, false
+		if err := in.Open(ctx); err != nil {
+			return err
+		}
 	}
 	return nil
+}
+
+func (r *rowsFrom) Next(ctx context.Context) (_ *vector.Batch, err error) {
+	// The result ends where the first input batch does, because that input may reuse its memory for the next one.
+	n := 0
+	for i := range r.inputs {
+		in := &r.inputs[i]
+		if !in.done && (in.batch == nil || in.next == in.batch.Length) {
+			if in.batch, err = in.Next(ctx); err != nil {
+				return nil, err
+			}
+			in.next, in.done = 0, in.batch == nil
+		}
+		if !in.done && (n == 0 || in.batch.Length-in.next < n) {
+			n = in.batch.Length - in.next
+		}
+	}
+	if n == 0 {
+		return nil, nil
+	}
+	prepareVectors(r.out.Columns, n)
+	for i := range r.inputs {
+		r.inputs[i].copyRows(n)
+	}
+	for i := 0; i < n && r.ordinality != nil; i++ {
+		r.ordinal++
+		r.ordinality.Set(i, types.Int(r.ordinal))
+	}
+	r.out.Length = n
+	return r.out, nil
+}
+
+// copyRows copies the input's next n rows to its columns, or fills them with NULLs if it has ended.
+func (in *rowsFromInput) copyRows(n int) {
+	for c, v := range in.columns {
+		for i := range n {
+			if in.done {
+				v.SetNull(i)
+			} else {
+				v.Copy(i, in.batch.Columns[c], in.batch.Row(in.next+i))
+			}
+		}
+	}
+	in.next += n
+}
+
+func (r *rowsFrom) Close() (err error) {
+	for i := range r.inputs {
+		err = cmp.Or(err, r.inputs[i].Close())
+	}
+	return err
 }

@@ -111,3 +111,11 @@ SELECT set_config('x.y', id::text, false), name || current_setting('x.y') FROM z
 SELECT set_config('timezone', name, false), to_char(timestamptz '2020-01-01 00:00Z', 'HH24'),
   timestamptz '2020-01-01 00:00Z'::text FROM zone ORDER BY id;
 SELECT set_config('search_path', 'pg_catalog', true), current_schema FROM zone ORDER BY id;
+
+-- Each function of ROWS FROM is called again only if its own arguments have changed.
+CREATE SEQUENCE rows_from_calls;
+SELECT * FROM generate_series(1, 3) n, ROWS FROM (generate_series(1, n), nextval('rows_from_calls')) WITH ORDINALITY
+ORDER BY 1, 4;
+SELECT count(*), count(a), count(b), sum(a * o), sum(length(b) * o), max(c), count(c)
+FROM ROWS FROM (generate_series(1, 2500), unnest(array_fill(repeat('x', 9000), '{1300}')), nextval('rows_from_calls'))
+    WITH ORDINALITY r(a, b, c, o);
