@@ -244,23 +244,28 @@ func (s *Session) nestedView() *txn.View {
 // viewOfCall returns the read view of the read-only call at the given depth.
 func (s *Session) viewOfCall(i int) *txn.View {
 	f := s.calls.frames[i]
-	if f.hasView {
-		return &f.view
-	}
-	var outer routineFrame
-	if i > 0 {
-		outer = *s.calls.frames[i-1]
-	}
-	switch f.hasView = true; {
-	case f.callers > outer.callers:
-		f.view = s.callers.View(f.callers - 1)
-	case outer.readOnly:
-		f.view = *s.viewOfCall(i - 1)
-	default: // The caller is an expression that runs without a query, and counts as a statement of its own.
-		s.step()
-		f.view = s.tx.kv.View()
+	if !f.hasView {
+		f.view, f.hasView = s.viewOfCaller(i, f.callers), true
 	}
 	return &f.view
+}
+
+// viewOfCaller returns the read view of the statement that calls a function while the given numbers of routines and
+// executions are in progress.
+func (s *Session) viewOfCaller(routines, executions int) txn.View {
+	var outer routineFrame
+	if routines > 0 {
+		outer = *s.calls.frames[routines-1]
+	}
+	switch {
+	case executions > outer.callers:
+		return s.callers.View(executions - 1)
+	case outer.readOnly:
+		return *s.viewOfCall(routines - 1)
+	}
+	// The caller is an expression that runs without a query, and counts as a statement of its own.
+	s.step()
+	return s.tx.kv.View()
 }
 
 // step makes the transaction's writes so far visible, and at READ COMMITTED takes a new snapshot.

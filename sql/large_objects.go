@@ -24,7 +24,7 @@ type openLargeObjects []openLargeObject
 
 type openLargeObject struct {
 	object *catalog.LargeObject
-	// view is nil if the descriptor is writable. Otherwise it shows the object as it was when it was opened.
+	// view is nil if the descriptor is writable. Otherwise it is that of the statement that opened it.
 	view     *txn.View
 	position int64
 }
@@ -61,34 +61,32 @@ func (l openLargeObjects) get(descriptor int, forWriting bool) (openLargeObject,
 	return l[descriptor], nil
 }
 
-// findLargeObject returns the large object with an OID, or nil. function is the name of the calling function if that
-// changes the object, and otherwise empty.
-func (s *Session) findLargeObject(
-	ctx context.Context, oid types.OID, function string, lock kvpb.LockStrength,
-) (*catalog.LargeObject, error) {
+// useLargeObjects prepares the transaction for a function on large objects. function is its name if it changes an
+// object, and otherwise empty.
+func (s *Session) useLargeObjects(ctx context.Context, function string) error {
 	if !s.server.config.DB.Version().Active(version.SchemaFeatures) {
-		return nil, pgerror.Unsupported("a large object before all nodes are upgraded")
+		return pgerror.Unsupported("a large object before all nodes are upgraded")
 	}
 	if function != "" {
 		if err := s.tx.checkWritable(function); err != nil {
-			return nil, err
+			return err
 		}
 	}
-	if err := s.openSchema(ctx); err != nil {
-		return nil, err
-	}
-	return s.tx.catalog.LargeObject(ctx, catalog.ID(oid), lock)
+	return s.openSchema(ctx)
 }
 
 // CreateLargeObject implements types.SessionFunctions.
 func (s *sessionFunctions) CreateLargeObject(ctx context.Context, wanted types.OID) (types.OID, error) {
+	if err := s.useLargeObjects(ctx, "lo_create()"); err != nil {
+		return 0, err
+	}
 	for {
 		oid := wanted
 		if oid == 0 {
 			// A random OID needs no counter, and spreads the writes. Some clients take it for a signed number.
 			oid = types.OID(catalog.FirstUserID) + rand.N(math.MaxInt32-types.OID(catalog.FirstUserID))
 		}
-		existing, err := s.findLargeObject(ctx, oid, "lo_create()", kvpb.LockUpdate)
+		existing, err := s.tx.catalog.LargeObject(ctx, catalog.ID(oid), kvpb.LockUpdate)
 		if err != nil {
 			return 0, err
 		}
@@ -106,7 +104,10 @@ func (s *sessionFunctions) CreateLargeObject(ctx context.Context, wanted types.O
 
 // UnlinkLargeObject implements types.SessionFunctions.
 func (s *sessionFunctions) UnlinkLargeObject(ctx context.Context, oid types.OID) error {
-	o, err := s.findLargeObject(ctx, oid, "lo_unlink()", kvpb.LockUpdate)
+	if err := s.useLargeObjects(ctx, "lo_unlink()"); err != nil {
+		return err
+	}
+	o, err := s.tx.catalog.LargeObject(ctx, catalog.ID(oid), kvpb.LockUpdate)
 	if err != nil {
 		return err
 	}
@@ -133,7 +134,15 @@ func (s *sessionFunctions) OpenLargeObject(ctx context.Context, oid types.OID, w
 		// The lock keeps another transaction from unlinking the object, which would leave the new pages behind.
 		function, lock, needed = "lo_open(INV_WRITE)", kvpb.LockKeyShare, append(needed, catalog.MayUpdate)
 	}
-	o, err := s.findLargeObject(ctx, oid, function, lock)
+	if err := s.useLargeObjects(ctx, function); err != nil {
+		return 0, err
+	}
+	var view *txn.View
+	if !writable {
+		view = new(s.viewOfCaller(s.calls.depth, s.callers.Len()))
+		s.tx.kv.PinSnapshot()
+	}
+	o, err := s.tx.catalog.LargeObjectAt(ctx, catalog.ID(oid), lock, view)
 	if err != nil {
 		return 0, err
 	}
@@ -154,12 +163,7 @@ func (s *sessionFunctions) OpenLargeObject(ctx context.Context, oid types.OID, w
 			"a transaction cannot have more than %d open large objects",
 			maxOpenLargeObjects).WithHint("Close those that are no longer needed with lo_close.")
 	}
-	open := openLargeObject{object: o}
-	if !writable {
-		open.view = new(s.tx.kv.ViewOfAllWrites())
-		s.tx.kv.PinSnapshot()
-	}
-	s.tx.largeObjects = s.tx.largeObjects.with(descriptor, open)
+	s.tx.largeObjects = s.tx.largeObjects.with(descriptor, openLargeObject{object: o, view: view})
 	return descriptor, nil
 }
 

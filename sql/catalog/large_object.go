@@ -102,9 +102,17 @@ func UndefinedLargeObject(oid ID) error {
 // LargeObject returns a large object of the current database, or nil if it does not exist. It locks the object with the
 // given strength. Like the other methods for large objects, it sees the changes of the running statement.
 func (x *Transaction) LargeObject(ctx context.Context, oid ID, lock kvpb.LockStrength) (*LargeObject, error) {
+	return x.LargeObjectAt(ctx, oid, lock, nil)
+}
+
+// LargeObjectAt is like LargeObject, but reads under a view, unless that is nil.
+func (x *Transaction) LargeObjectAt(
+	ctx context.Context, oid ID, lock kvpb.LockStrength, view *txn.View,
+) (*LargeObject, error) {
 	database := x.CurrentDatabase().ID
 	found, err := x.txn.Send(ctx, &txn.Batch{
-		Requests: []kvpb.Request{{Kind: kvpb.Get, Key: largeObjectKey(database, oid), Lock: lock}}, AllWrites: true,
+		Requests:  []kvpb.Request{{Kind: kvpb.Get, Key: largeObjectKey(database, oid), Lock: lock}},
+		AllWrites: view == nil, View: view,
 	})
 	if err != nil || found[0].Value == nil {
 		return nil, err

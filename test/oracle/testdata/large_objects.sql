@@ -84,3 +84,17 @@ DROP ROLE lo_owner, lo_renamed;
 SELECT oid FROM pg_largeobject_metadata;
 SELECT DISTINCT loid FROM pg_largeobject;
 SELECT * FROM pg_description WHERE classoid = 'pg_largeobject'::regclass;
+
+-- A descriptor for reading sees what its statement sees, and so not the statement's own writes.
+SELECT lo_from_bytea(424242, 'x');
+SELECT lo_put(424242, 0, 'yy'), lo_get(424242);
+SELECT lo_get(lo_from_bytea(424243, 'x'));
+CREATE FUNCTION put_then_get() RETURNS bytea LANGUAGE plpgsql AS $$
+BEGIN
+    PERFORM lo_put(424242, 0, 'zzz');
+    RETURN lo_get(424242);
+END $$;
+CREATE FUNCTION stable_get() RETURNS bytea STABLE LANGUAGE plpgsql AS 'BEGIN RETURN lo_get(424242); END';
+SELECT put_then_get(), lo_get(424242), stable_get();
+DO $$ DECLARE o oid := lo_from_bytea(0, 'new'); BEGIN RAISE NOTICE '%', lo_get(o); PERFORM lo_unlink(o); END $$;
+SELECT lo_unlink(424242), lo_get(424242);
