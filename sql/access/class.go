@@ -117,6 +117,14 @@ func (c *Class) Accepts(t *types.T) bool {
 	return ok && cast.Relabel
 }
 
+// HasEqualityOf reports whether the class takes the same values for equal as a type that it accepts. For example,
+// text_ops distinguishes the upper and lower case of a citext, and bpchar_ops ignores the trailing spaces of a text.
+func (c *Class) HasEqualityOf(t *types.T) bool {
+	input := c.InputType().OID
+	return (input == types.CitextOID) == (t.OID == types.CitextOID) &&
+		(input == types.BPCharOID) == (t.OID == types.BPCharOID)
+}
+
 // ClassOf returns the operator class of the key column at a position of an index of t. It returns nil if the column's
 // type has none.
 func ClassOf(t *catalog.Table, ix *catalog.Index, position int) *Class {

@@ -186,6 +186,11 @@ func (c *tableChange) defineIndex(
 			return ix, nil, err
 		}
 		column := c.table.Column(key.Column)
+		if s.Unique || s.Exclusion != nil {
+			if err := checkClassEquality(m, key.Class, column.Type); err != nil {
+				return ix, nil, err
+			}
+		}
 		if names = append(names, unusedName(names, name)); column.Computed != "" {
 			key.Name = names[i]
 		}

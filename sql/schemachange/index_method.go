@@ -143,6 +143,17 @@ func (env *Env) checkIndexedType(ctx context.Context, m *access.Method, classNam
 	return nil
 }
 
+// checkClassEquality refuses a named operator class that would change which values of type t a constraint or a
+// partition key takes for equal, because keys are always encoded according to the column's type.
+func checkClassEquality(m *access.Method, className string, t *types.T) error {
+	if class := m.Class(className); class != nil && !class.HasEqualityOf(t) {
+		return pgerror.Unsupported("operator class "+className+" for type "+t.WithTypmod(-1).String()+
+			" in a constraint, a unique index or a partition key").
+			WithHint("Use an expression that casts the column to %s.", class.InputType())
+	}
+	return nil
+}
+
 // retypeIndexes checks that the indexes on a column of the table can hold its new type, and adapts them.
 func (a *alteration) retypeIndexes(ctx context.Context, id catalog.ColumnID, to *types.T) error {
 	t := a.table
@@ -160,6 +171,11 @@ func (a *alteration) retypeIndexes(ctx context.Context, id catalog.ColumnID, to 
 			m := access.MethodOf(ix)
 			if err := a.env.checkIndexedType(ctx, m, key.Class, to); err != nil {
 				return err
+			}
+			if ix.Unique || ix.Exclusion != nil {
+				if err := checkClassEquality(m, key.Class, to); err != nil {
+					return err
+				}
 			}
 			if ix.Centroids != nil && len(ix.Centroids.Mean) != int(to.Typmod) {
 				ix.Centroids, ix.TrainedRows = nil, 0

@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strings"
 
+	"github.com/cairndb/cairn/sql/access"
 	"github.com/cairndb/cairn/sql/catalog"
 	"github.com/cairndb/cairn/sql/exec"
 	"github.com/cairndb/cairn/sql/parser"
@@ -75,7 +76,7 @@ func (c *tableChange) partitionKeyColumn(
 	default:
 		return k, c.env.report.at(pgerror.Unsupported("operator class \""+name+"\" in a partition key"), e.Position)
 	}
-	return k, nil
+	return k, checkClassEquality(access.MethodNamed(catalog.BTree), k.Class, column.Type)
 }
 
 // partitionColumn returns the column for the element of a partition key with the given number, and adds a computed
