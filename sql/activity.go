@@ -24,6 +24,8 @@ type activity struct {
 	// txn and catalog belong to the open transaction. txn is nil if there is none.
 	txn     atomic.Pointer[txn.Txn]
 	catalog atomic.Pointer[catalog.Transaction]
+	// xid is the number that the open transaction has for pg_current_xact_id and xmin, or 0.
+	xid atomic.Uint32
 	// terminated is the reason why the session must end. It is changed under mu.
 	terminated atomic.Pointer[pgerror.Error]
 	// waits collects the lock waits of the running statement.
@@ -270,7 +272,10 @@ func (a *activity) row(pid int32, r *ConnectRequest) catalog.Activity {
 	}
 	switch {
 	case open != nil:
-		row.Transaction = open.ID().String()
+		row.Transaction, row.XID = open.ID().String(), a.xid.Load()
+		if row.XID == 0 && open.HasLocks() {
+			row.XID = catalog.TransactionNumber(row.Transaction)
+		}
 		if x := a.catalog.Load(); x != nil {
 			row.Tables, row.Wanted = x.Locks()
 		}
@@ -316,7 +321,7 @@ func hideActivity(rights *catalog.Rights, a *catalog.Activity) {
 	}
 	*a = catalog.Activity{
 		PID: a.PID, Database: a.Database, User: a.User, ApplicationName: a.ApplicationName, Query: hiddenQuery,
-		Transaction: a.Transaction, Ended: a.Ended, Progress: a.Progress,
+		Transaction: a.Transaction, Ended: a.Ended, XID: a.XID, Progress: a.Progress,
 		BackendStart: noTime, QueryStart: noTime, XactStart: noTime, StateChange: noTime,
 	}
 }

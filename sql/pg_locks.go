@@ -60,6 +60,14 @@ func (p *lockSnapshot) sessionOf(transaction string) *catalog.Activity {
 	return nil
 }
 
+// xidOf returns the number under which a transaction that holds a lock is shown.
+func (p *lockSnapshot) xidOf(transaction string) uint32 {
+	if session := p.sessionOf(transaction); session != nil && session.XID != 0 {
+		return session.XID
+	}
+	return catalog.TransactionNumber(transaction)
+}
+
 // isTableLock reports whether a key represents a lock on a whole table.
 func isTableLock(key []byte) bool {
 	_, index, _, ok := keys.DecodeIndex(key)
@@ -119,15 +127,15 @@ func (p *lockSnapshot) rows() []catalog.Lock {
 				Granted: true, WaitStart: noTime,
 			})
 		}
-		rows = append(rows,
-			catalog.Lock{
-				Type: "virtualxid", Virtual: fmt.Sprintf("%d/1", a.PID), PID: a.PID, Mode: "ExclusiveLock",
-				Granted: true, WaitStart: noTime,
-			},
-			catalog.Lock{
-				Type: "transactionid", Transaction: a.Transaction, PID: a.PID, Mode: "ExclusiveLock", Granted: true,
-				WaitStart: noTime,
+		rows = append(rows, catalog.Lock{
+			Type: "virtualxid", Virtual: fmt.Sprintf("%d/1", a.PID), PID: a.PID, Mode: "ExclusiveLock", Granted: true,
+			WaitStart: noTime,
+		})
+		if a.XID != 0 {
+			rows = append(rows, catalog.Lock{
+				Type: "transactionid", XID: a.XID, PID: a.PID, Mode: "ExclusiveLock", Granted: true, WaitStart: noTime,
 			})
+		}
 	}
 	for i := range p.locks {
 		k := &p.locks[i]
@@ -181,6 +189,6 @@ func (p *lockSnapshot) appendWaiter(
 		rows = append(rows, l)
 	}
 	return append(rows, catalog.Lock{
-		Type: "transactionid", Transaction: w.BlockedBy[0], PID: session.PID, Mode: "ShareLock", WaitStart: since,
+		Type: "transactionid", XID: p.xidOf(w.BlockedBy[0]), PID: session.PID, Mode: "ShareLock", WaitStart: since,
 	})
 }

@@ -131,6 +131,7 @@ func (s *sessionFunctions) CurrentQuery() string { return s.frame.query }
 func (s *sessionFunctions) TransactionID(ctx context.Context) (_ uint64, err error) {
 	if s.ensureTxn(); s.tx.xid == 0 {
 		s.tx.xid, err = s.server.xids.Next(ctx)
+		s.activity.xid.Store(uint32(s.tx.xid))
 	}
 	return s.tx.xid, err
 }

@@ -92,6 +92,7 @@ type transaction struct {
 // previous one.
 func (s *Session) initTransaction() {
 	s.tx.init(s.settings.snapshot())
+	s.activity.xid.Store(0)
 	s.dialect.applyNextModes(&s.tx)
 }
 

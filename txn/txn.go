@@ -354,6 +354,13 @@ func (t *Txn) HasWrites() bool {
 	return !t.buffer.empty() || t.hasIntents
 }
 
+// HasLocks reports whether the transaction may hold a lock or an intent.
+func (t *Txn) HasLocks() bool {
+	t.mu.Lock()
+	defer t.mu.Unlock()
+	return !t.locks.empty()
+}
+
 // Options returns the transaction's options.
 func (t *Txn) Options() Options { return t.options }
 

@@ -20,8 +20,9 @@ func BuiltInFunction(ctx context.Context, r Resolver, o *types.Overload) (*Funct
 	f := &Function{
 		Header: Header{ID: ID(o.OID), Name: o.Name}, Schema: PgCatalogSchemaID, Language: LanguageInternal,
 		Parameters: builtInParameters(o), Return: StoredTypeOf(o.Return), ReturnsSet: o.Kind == types.SetFunction,
-		Body: cmp.Or(o.Symbol, o.Name), Volatility: o.Volatility, Strict: !o.CalledOnNull, Parallel: 's',
+		Body: cmp.Or(o.Symbol, o.Name), Volatility: o.Volatility, Strict: !o.CalledOnNull,
 	}
+	f.Parallel, f.Leakproof = o.DeclaredSafety()
 	if o.Kind == types.AggregateFunction {
 		f.Form, f.Strict = AggregateForm, false
 		f.Aggregate = &Aggregate{Kind: 'n', Plain: AggregateMode{State: StoredType{OID: types.InternalOID, Typmod: -1}}}

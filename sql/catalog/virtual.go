@@ -163,6 +163,8 @@ type Activity struct {
 	// Transaction is the ID of the open transaction or, if Ended is set, of the last one. It is empty if there is none.
 	Transaction string
 	Ended       bool
+	// XID is backend_xid. It is 0 unless the open transaction has written, locked or asked for its number.
+	XID uint32
 	// WaitEventType and WaitEvent describe what the session is waiting for. They are empty if it is not waiting.
 	WaitEventType, WaitEvent string
 	// AdvisoryTransaction is the ID of the transaction that holds the session's advisory locks, or "".
@@ -206,7 +208,7 @@ type Lock struct {
 	Relation    ID     // for relation and tuple locks
 	Page, Tuple int64  // for tuple locks; a hash of the key, because Cairn has no pages
 	Virtual     string // for virtualxid locks
-	Transaction string // for transactionid locks; as in Activity
+	XID         uint32 // for transactionid locks
 	PID         int32  // the session that holds or awaits the lock
 	Mode        string
 	Advisory    AdvisoryLock
@@ -214,14 +216,14 @@ type Lock struct {
 	WaitStart   int64 // a timestamptz, or math.MinInt64 if not waiting
 }
 
-// TransactionNumber derives the xid that pg_locks and pg_stat_activity show for a transaction. Cairn's transaction IDs
-// are random strings, not numbers.
-func TransactionNumber(name string) int64 {
+// TransactionNumber derives an xid from the ID of a transaction, which is a random string. pg_locks and
+// pg_stat_activity show it for a transaction that has only locked, and so has no number for pg_current_xact_id yet.
+func TransactionNumber(name string) uint32 {
 	n, err := strconv.ParseUint(name[:min(len(name), 8)], 16, 32)
 	if err != nil || n < 3 {
 		return 3 // PostgreSQL's FirstNormalTransactionId
 	}
-	return int64(n)
+	return uint32(n)
 }
 
 // Updatability describes the changes that a view allows automatically or through rules.

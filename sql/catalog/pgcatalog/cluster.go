@@ -243,8 +243,8 @@ func activityRows(s *systemtable.Scan) error {
 	}
 	for _, a := range s.Session.Activity(s.Ctx) {
 		xid := types.DNull
-		if a.Transaction != "" && !a.Ended {
-			xid = types.Int(catalog.TransactionNumber(a.Transaction))
+		if a.XID != 0 {
+			xid = types.Int(int64(a.XID))
 		}
 		port, kind := types.Int(int64(a.ClientPort)), types.String("client backend")
 		if a.State == "" { // The user may not see the session's details.
@@ -331,7 +331,7 @@ func lockRows(s *systemtable.Scan) error {
 		case "relation":
 			database, relation = systemtable.ID(ids[l.Database]), systemtable.ID(l.Relation)
 		case "transactionid":
-			xid = types.Int(catalog.TransactionNumber(l.Transaction))
+			xid = types.Int(int64(l.XID))
 		case "advisory":
 			database, form = systemtable.ID(l.Advisory.Database), types.Int(int64(l.Advisory.Form))
 			class, object = types.Int(int64(uint32(l.Advisory.Number>>32))), types.Int(int64(uint32(l.Advisory.Number)))

@@ -26,6 +26,8 @@ dump procedures.tsv "select p.oid, proname, case when prolang = 14 then proname 
       order by p.oid"
 dump function_names.tsv "select distinct proname from pg_proc where pronamespace = 'pg_catalog'::regnamespace
     order by 1"
+dump function_safety.tsv "select oid, proparallel, proleakproof from pg_proc
+  where pronamespace = 'pg_catalog'::regnamespace and (proparallel <> 's' or proleakproof) order by 1"
 dump zones.tsv "select abbrev, extract(epoch from utc_offset)::int, is_dst from pg_timezone_abbrevs order by 1"
 # The abbreviations that stand for a zone and not for a fixed offset.
 dump changing_zones.tsv "select m[1], m[2] from pg_config,

@@ -123,3 +123,20 @@ SELECT pg_conversion_is_visible(1), pg_opclass_is_visible(1), pg_opfamily_is_vis
 SELECT (SELECT bool_and(pg_opclass_is_visible(oid) IS NOT NULL) FROM pg_opclass),
   (SELECT bool_and(pg_opfamily_is_visible(oid) IS NOT NULL) FROM pg_opfamily),
   (SELECT bool_and(pg_ts_template_is_visible(oid) IS NOT NULL) FROM pg_ts_template);
+
+SELECT oid::regprocedure, proparallel, proleakproof FROM pg_proc
+WHERE proname IN ('nextval', 'random', 'int4eq', 'numeric_eq', 'md5', 'abs', 'pg_backend_pid') ORDER BY oid;
+
+-- A transaction has a number only once it has locked or written.
+CREATE TABLE numbered_transactions AS SELECT 1 AS n;
+BEGIN;
+SELECT backend_xid FROM pg_stat_activity, numbered_transactions WHERE pid = pg_backend_pid();
+SELECT count(*) FROM pg_locks WHERE locktype = 'transactionid' AND pid = pg_backend_pid();
+SELECT * FROM numbered_transactions FOR UPDATE;
+SELECT count(*) FROM pg_locks WHERE locktype = 'transactionid' AND pid = pg_backend_pid();
+COMMIT;
+BEGIN;
+INSERT INTO numbered_transactions VALUES (2);
+SELECT backend_xid = pg_current_xact_id()::xid, transactionid = backend_xid
+FROM pg_stat_activity JOIN pg_locks USING (pid) WHERE locktype = 'transactionid' AND pid = pg_backend_pid();
+COMMIT;
