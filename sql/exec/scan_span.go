@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"github.com/cairndb/cairn/kv/keys"
+	"github.com/cairndb/cairn/sql/pgerror"
 	"github.com/cairndb/cairn/sql/plan"
 	"github.com/cairndb/cairn/sql/rowenc"
 	"github.com/cairndb/cairn/sql/types"
@@ -15,11 +16,36 @@ type keySpan struct{ start, end []byte }
 
 // indexSpan is a compiled plan.Span.
 type indexSpan struct {
-	equal                       []scalar
-	nullEqual                   []bool
-	low, high                   scalar
-	lowInclusive, highInclusive bool
-	notNull                     bool
+	equal     []scalar
+	nullEqual []bool
+	low, high *spanBound
+	notNull   bool
+}
+
+// spanBound is a compiled plan.Bound.
+type spanBound struct {
+	value               scalar
+	inclusive, optional bool
+}
+
+func (b *builder) spanBound(bound *plan.Bound) (*spanBound, error) {
+	if bound == nil {
+		return nil, nil
+	}
+	value, err := b.scalar(bound.Value, nil)
+	return &spanBound{value, bound.Inclusive, bound.Optional}, err
+}
+
+// eval returns the value of a bound, which may be nil. It returns false if the range is open at that end.
+func (b *spanBound) eval() (_ types.Datum, bounded bool, _ error) {
+	if b == nil {
+		return types.DNull, false, nil
+	}
+	d, err := evalOne(b.value)
+	if err != nil && b.optional && pgerror.Code(err) == pgerror.DatetimeFieldOverflow {
+		return types.DNull, false, nil
+	}
+	return d, true, err
 }
 
 func (b *builder) spans(spans []plan.Span) ([]indexSpan, error) {
@@ -31,17 +57,11 @@ func (b *builder) spans(spans []plan.Span) ([]indexSpan, error) {
 			return nil, err
 		}
 		to.nullEqual, to.notNull = from.NullEqual, from.NotNull
-		if from.Low != nil {
-			to.lowInclusive = from.Low.Inclusive
-			if to.low, err = b.scalar(from.Low.Value, nil); err != nil {
-				return nil, err
-			}
+		if to.low, err = b.spanBound(from.Low); err != nil {
+			return nil, err
 		}
-		if from.High != nil {
-			to.highInclusive = from.High.Inclusive
-			if to.high, err = b.scalar(from.High.Value, nil); err != nil {
-				return nil, err
-			}
+		if to.high, err = b.spanBound(from.High); err != nil {
+			return nil, err
 		}
 	}
 	return out, nil
@@ -97,40 +117,36 @@ func (x *indexSpan) appendRange(spans []keySpan, l *rowenc.Layout, prefix []byte
 func (x *indexSpan) ranged(l *rowenc.Layout, prefix []byte, at int) (keySpan, bool, error) {
 	t, descending := l.KeyColumn(at)
 	// first and last are the bounds in key order, which is reversed for a descending column.
-	first, firstInclusive, last, lastInclusive := x.low, x.lowInclusive, x.high, x.highInclusive
+	first, last := x.low, x.high
 	if descending {
-		first, firstInclusive, last, lastInclusive = last, lastInclusive, first, firstInclusive
-	}
-	bound := func(s scalar) ([]byte, bool, error) {
-		d, err := evalOne(s)
-		if err != nil || d.Null {
-			return nil, false, err
-		}
-		key, err := rowenc.AppendKey(slices.Clone(prefix), t, d, descending)
-		return key, err == nil, err
+		first, last = last, first
 	}
 	var s keySpan
-	if first != nil {
-		key, ok, err := bound(first)
-		if !ok {
-			return s, false, err
-		}
-		if s.start = key; !firstInclusive {
-			s.start = keys.PrefixEnd(key)
-		}
-	} else {
+	switch d, bounded, err := first.eval(); {
+	case !bounded:
 		s.start = keys.PrefixEnd(rowenc.AppendNullKey(slices.Clone(prefix), true)) // Skip the NULLs if they sort first.
-	}
-	if last != nil {
-		key, ok, err := bound(last)
-		if !ok {
+	case err != nil || d.Null:
+		return s, false, err
+	default:
+		if s.start, err = rowenc.AppendKey(slices.Clone(prefix), t, d, descending); err != nil {
 			return s, false, err
 		}
-		if s.end = key; lastInclusive {
-			s.end = keys.PrefixEnd(key)
+		if !first.inclusive {
+			s.start = keys.PrefixEnd(s.start)
 		}
-	} else {
+	}
+	switch d, bounded, err := last.eval(); {
+	case !bounded:
 		s.end = rowenc.AppendNullKey(slices.Clone(prefix), false) // Exclude the NULLs if they sort last.
+	case err != nil || d.Null:
+		return s, false, err
+	default:
+		if s.end, err = rowenc.AppendKey(slices.Clone(prefix), t, d, descending); err != nil {
+			return s, false, err
+		}
+		if last.inclusive {
+			s.end = keys.PrefixEnd(s.end)
+		}
 	}
 	return s, bytes.Compare(s.start, s.end) < 0, nil
 }

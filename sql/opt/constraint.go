@@ -2,7 +2,6 @@ package opt
 
 import (
 	"math"
-	"slices"
 
 	"github.com/cairndb/cairn/sql/plan"
 	"github.com/cairndb/cairn/sql/types"
@@ -111,15 +110,8 @@ func (o *optimizer) constrainCall(x *plan.Call, own plan.ColumnSet) *constraint 
 	if !o.usableValue(value, own) {
 		return nil
 	}
-	if weaker, ok := o.withKeyType(x, own).(*plan.Call); ok && weaker != x {
-		if _, isConstant := value.(*plan.Constant); isConstant && !o.isComputable(weaker, own) {
-			return nil // The date is outside the range of timestamps.
-		}
-		c := o.constrainCall(weaker, own)
-		if c != nil {
-			c.exact = false
-		}
-		return c
+	if weaker := o.withKeyType(x, own); weaker != plan.Scalar(x) {
+		return o.constrainInKeyType(weaker, own)
 	}
 	switch name {
 	case "=":
@@ -143,14 +135,6 @@ func (o *optimizer) constrainCall(x *plan.Call, own plan.ColumnSet) *constraint 
 		return constrainPattern(x, column)
 	}
 	return nil
-}
-
-// isComputable reports whether the operands of a call that do not use the columns own can be evaluated during planning.
-func (o *optimizer) isComputable(x *plan.Call, own plan.ColumnSet) bool {
-	return !slices.ContainsFunc(x.Arguments, func(a plan.Scalar) bool {
-		_, known := o.predictedValue(a)
-		return !known && o.usableValue(a, own)
-	})
 }
 
 func (o *optimizer) constrainIn(x *plan.InList, own plan.ColumnSet) *constraint {

@@ -32,7 +32,7 @@ func (o *optimizer) appendOf(scan *plan.Scan) *plan.Append {
 	key, own := n.Table.PartitionKey(), plan.ColumnSetOf(n.Output()...)
 	var conditions []plan.Scalar
 	for _, c := range scan.Filter {
-		conditions = append(conditions, o.withKeyType(c, own))
+		conditions = plan.Conjuncts(o.withKeyType(c, own), conditions)
 	}
 	// An access path uses one condition for each end of a range. The others can exclude further partitions.
 	for len(conditions) > 0 {
@@ -59,48 +59,6 @@ func (o *optimizer) appendOf(scan *plan.Scan) *plan.Append {
 		}
 	}
 	return n
-}
-
-// withKeyType turns a comparison of a date or timestamp column with a value of another of these types into a weaker
-// one within the column's type, which can prune. For example, day < now() becomes day <= now()::date.
-func (o *optimizer) withKeyType(c plan.Scalar, own plan.ColumnSet) plan.Scalar {
-	weaken := func(s plan.Scalar) plan.Scalar { return o.withKeyType(s, own) }
-	isTime := func(s plan.Scalar) bool {
-		return slices.Contains([]types.OID{types.DateOID, types.TimestampOID, types.TimestampTZOID}, s.Type().OID)
-	}
-	switch x := c.(type) {
-	case *plan.And, *plan.Or:
-		return plan.MapChildren(c, weaken, nil)
-	case *plan.Call:
-		operator := map[string]string{"=": "=", "<": "<=", "<=": "<=", ">": ">=", ">=": ">="}[x.Function.Name]
-		if operator == "" || len(x.Arguments) != 2 || !isTime(x.Arguments[0]) || !isTime(x.Arguments[1]) ||
-			x.Arguments[0].Type().OID == x.Arguments[1].Type().OID {
-			return c
-		}
-		for side, column := range x.Arguments {
-			if !o.usableValue(x.Arguments[1-side], own) {
-				continue
-			}
-			operands := slices.Clone(x.Arguments)
-			cast, _ := types.FindCast(operands[1-side].Type(), column.Type().WithTypmod(-1), types.ExplicitCast)
-			operands[1-side] = o.binder.Fold(&plan.Cast{Input: operands[1-side], Cast: cast})
-			if cast.To.OID == types.TimestampOID && cast.From.OID == types.TimestampTZOID &&
-				operator != []string{"<=", ">="}[side] {
-				// Where clocks were put forward, an earlier local time can stand for a later instant. Some zones have
-				// skipped a whole day.
-				margin := &plan.Constant{Value: types.IntervalOf(types.IntervalValue{Micros: 24 * 3600e6}),
-					T: types.Interval}
-				earlier, err := o.binder.Operator("-", operands[1-side], margin)
-				if operands[1-side] = earlier; err != nil || operator == "=" {
-					return c
-				}
-			}
-			if weaker, err := o.binder.Operator(operator, operands[0], operands[1]); err == nil {
-				return weaker
-			}
-		}
-	}
-	return c
 }
 
 func constantValue(s plan.Scalar) (types.Datum, bool) {

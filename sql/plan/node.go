@@ -92,6 +92,9 @@ type Span struct {
 type Bound struct {
 	Value     Scalar
 	Inclusive bool
+	// Optional is set if the scan's filter implies the bound. The range is then open at this end if Value is outside
+	// the range of dates or timestamps.
+	Optional bool
 }
 
 // IndexJoin fetches from the primary index the rows that Input identifies, usually by scanning a secondary index. It

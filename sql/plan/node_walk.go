@@ -22,7 +22,7 @@ func mapSpans(spans []Span, f func(Scalar) Scalar) ([]Span, bool) {
 		}
 		if v := f(b.Value); v != b.Value {
 			changed = true
-			return &Bound{Value: v, Inclusive: b.Inclusive}
+			return &Bound{Value: v, Inclusive: b.Inclusive, Optional: b.Optional}
 		}
 		return b
 	}

@@ -108,3 +108,19 @@ SELECT count(*) FROM e WHERE (b, a) NOT IN (SELECT e::bigint, x FROM f WHERE x I
 SELECT count(*) FROM e WHERE (b, a) NOT IN (SELECT e, x FROM f WHERE false);
 SELECT (a, s) IN (SELECT x, 'k_' || id FROM f WHERE id < 10), count(*) FROM e GROUP BY 1 ORDER BY 1;
 SELECT count(*) FROM e WHERE (n, id) NOT IN (SELECT id / 4.00, id FROM f);
+
+-- Samoa skipped 30 December 2011, so two dates stand for one instant. The last date has no timestamp.
+CREATE TABLE skipped_days (day date PRIMARY KEY, local timestamp UNIQUE, instant timestamptz UNIQUE);
+INSERT INTO skipped_days VALUES ('2011-12-29', '2011-12-29', '2011-12-29 UTC'), ('2011-12-30', '2011-12-30', NULL),
+    ('2011-12-31', '2011-12-31', 'infinity');
+SET enable_seqscan = off;
+SET timezone = 'Pacific/Apia';
+SELECT day FROM skipped_days WHERE day >= '2011-12-31'::timestamptz ORDER BY 1;
+SELECT day FROM skipped_days WHERE '2011-12-31'::timestamptz = day ORDER BY 1;
+SELECT day FROM skipped_days WHERE day >= (SELECT '4714-11-24 12:00 BC'::timestamptz) ORDER BY 1;
+SELECT day FROM skipped_days WHERE instant >= (SELECT '5874897-12-31'::date);
+SELECT day FROM skipped_days WHERE instant < '5874897-12-31'::date;
+SELECT day FROM skipped_days WHERE local = '5874897-12-31'::date;
+SELECT min(day ORDER BY instant) FROM skipped_days;
+RESET timezone;
+RESET enable_seqscan;
