@@ -381,7 +381,8 @@ func (o *optimizer) planExtrema(x *plan.Aggregate) plan.Node {
 
 // planExtremum plans one aggregate for planExtrema. Its argument is a column of the scan or one of the items.
 func (o *optimizer) planExtremum(scan *plan.Scan, items []plan.Item, a plan.AggregateItem) plan.Node {
-	if a.Function.Name != "min" && a.Function.Name != "max" || len(a.Arguments) != 1 || a.Filter != 0 {
+	if a.Function.Name != "min" && a.Function.Name != "max" || len(a.Arguments) != 1 || a.Filter != 0 ||
+		len(a.OrderBy) > 0 {
 		return nil
 	}
 	c, id := *scan, a.Arguments[0]
