@@ -81,7 +81,7 @@ func (f *frame) open() error {
 		if d.Null {
 			return pgerror.Newf(pgerror.NullValueNotAllowed, "frame %s offset must not be null", bound.name)
 		}
-		if negative(d) || isNaN(bound.b.t, d) {
+		if f.isNegative(bound.b.t, d) || isNaN(bound.b.t, d) {
 			if f.mode == plan.RangeFrame {
 				return pgerror.New("22013", "invalid preceding or following size in window function")
 			}
@@ -92,16 +92,23 @@ func (f *frame) open() error {
 	return nil
 }
 
-func negative(d types.Datum) bool {
-	switch v := d.Ref.(type) {
-	case *types.IntervalValue:
-		return types.Compare(types.Interval, d, types.IntervalOf(types.IntervalValue{})) < 0
-	case nil:
-		return d.I < 0 // also tests the sign bit of a float
-	default:
-		_ = v
-		return d.Decimal().Negative && !d.Decimal().IsZero()
+// isNegative reports whether an offset is less than zero. A time of day ignores the days and months of an interval.
+func (f *frame) isNegative(t *types.T, d types.Datum) bool {
+	switch {
+	case t.OID == types.Interval.OID && f.isTimeOfDay():
+		return d.Interval().Micros < 0
+	case t.OID == types.Interval.OID:
+		return types.Compare(t, d, types.IntervalOf(types.IntervalValue{})) < 0
+	case t.Family == types.FloatFamily:
+		return d.Float() < 0
+	case t.Family == types.DecimalFamily:
+		return d.Decimal().Sign() < 0
 	}
+	return d.I < 0
+}
+
+func (f *frame) isTimeOfDay() bool {
+	return f.sumType.OID == types.TimeOID || f.sumType.OID == types.TimeTZOID
 }
 
 func isNaN(t *types.T, d types.Datum) bool {
@@ -196,26 +203,20 @@ func (f *frame) rangeEdge(p *partitionRows, row int, b *frameBound, first bool) 
 		}
 		return end, nil
 	}
-	operator := f.minus
+	beyond := -1
 	if (b.kind == plan.Following) != key.descending {
-		operator = f.plus
+		beyond = 1
 	}
-	limit, err := operator.Call(f.rt.env.Types, []types.Datum{value, b.value})
-	outOfRange := err != nil &&
-		(pgerror.Code(err) == pgerror.NumericValueOutOfRange || pgerror.Code(err) == pgerror.DatetimeFieldOverflow)
-	if err != nil && !outOfRange {
+	limit, outOfRange, err := f.limit(value, b.value, beyond)
+	if err != nil {
 		return 0, err
 	}
 	nonNull := p.nonNullRows(key.position)
 	low, high := nonNull.start, nonNull.end
 	// position compares a value with the limit, in ascending order.
 	position := func(v types.Datum) int { return types.Compare(f.sumType, v, limit) }
-	beyond := 1
-	if operator == f.minus {
-		beyond = -1
-	}
 	switch {
-	case outOfRange || f.wrapsAround(value, b.value, limit, beyond):
+	case outOfRange:
 		// The limit lies beyond all finite values of the type.
 		position = func(v types.Datum) int { return cmp.Or(infiniteSign(f.sumType, v), -beyond) }
 	case isNaN(f.sumType, limit) && !isNaN(f.sumType, value):
@@ -251,14 +252,34 @@ func (f *frame) rangeEdge(p *partitionRows, row int, b *frameBound, first bool) 
 	return edge, failed
 }
 
-// wrapsAround reports whether adding (direction 1) or subtracting (direction -1) an offset has moved a time of day
-// past midnight.
-func (f *frame) wrapsAround(value, offset, limit types.Datum, direction int) bool {
-	if f.sumType.OID != types.TimeOID && f.sumType.OID != types.TimeTZOID {
-		return false
+// limit adds an offset to a value if direction is 1, and subtracts it if direction is -1. A time of day does not wrap
+// around at midnight, and a float overflows to infinity. For other types, it reports whether the result is out of
+// range.
+func (f *frame) limit(value, offset types.Datum, direction int) (_ types.Datum, outOfRange bool, _ error) {
+	if f.isTimeOfDay() {
+		// No two times of day are further apart than this, whatever their zones.
+		const most = int64(3 * 24 * time.Hour / time.Microsecond)
+		micros := min(offset.Interval().Micros, most) * int64(direction)
+		if f.sumType.OID == types.TimeOID {
+			return types.Int(value.I + micros), false, nil
+		}
+		local, zone := types.TimeTZParts(value.I)
+		return types.TimeTZOf(local+micros, zone), false, nil
 	}
-	const day = int64(24 * time.Hour / time.Microsecond)
-	return offset.Interval().Micros >= day || types.Compare(f.sumType, limit, value)*direction < 0
+	operator := f.plus
+	if direction < 0 {
+		operator = f.minus
+	}
+	limit, err := operator.Call(f.rt.env.Types, []types.Datum{value, offset})
+	switch {
+	case err == nil:
+		return limit, false, nil
+	case pgerror.Code(err) != pgerror.NumericValueOutOfRange && pgerror.Code(err) != pgerror.DatetimeFieldOverflow:
+		return limit, false, err
+	case f.sumType.Family == types.FloatFamily:
+		return types.Float(math.Inf(direction)), false, nil
+	}
+	return limit, true, nil
 }
 
 // infiniteSign returns 1 for NaN and infinity, -1 for minus infinity, and 0 for other values.

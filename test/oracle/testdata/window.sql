@@ -44,3 +44,11 @@ SELECT row_number() OVER (ORDER BY salary DESC NULLS LAST, empno), empno FROM em
 SELECT sum(1) OVER (ORDER BY x) FROM generate_series(1, 3) x;
 SELECT x, sum(x) OVER (ORDER BY x), avg(x) OVER (ORDER BY x ROWS 1 PRECEDING) FROM (VALUES (1.5), (2.5), (NULL)) v(x) ORDER BY x;
 SELECT pg_typeof(row_number() OVER ()), pg_typeof(ntile(1) OVER ()), pg_typeof(percent_rank() OVER ());
+
+-- RANGE compares times of day without wrapping around, and lets a float overflow.
+SELECT x, count(*) OVER (ORDER BY x RANGE BETWEEN '3 hours' PRECEDING AND '20 hours' FOLLOWING)
+FROM unnest('{10:00+05,01:00-08,23:00+12,05:00+00,01:00+10}'::timetz[]) x ORDER BY 1;
+SELECT x, count(*) OVER (ORDER BY x RANGE '-1 day 2 hours' PRECEDING) FROM unnest('{10:00,11:00,23:00}'::time[]) x;
+SELECT count(*) OVER (ORDER BY x RANGE '1 day -2 hours' PRECEDING) FROM unnest('{10:00}'::time[]) x;
+SELECT x, count(*) OVER (ORDER BY x RANGE BETWEEN '-0' PRECEDING AND 1e308 FOLLOWING)
+FROM unnest('{1e308,inf,-inf}'::float8[]) x ORDER BY 1;
