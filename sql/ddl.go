@@ -187,19 +187,20 @@ func (s *Session) schemaEnv(text string, following iter.Seq[parser.Node]) *schem
 // tablesInUse returns the tables and the plans of the running statements, open cursors and portals of the session.
 func (s *Session) tablesInUse() (read []*catalog.Table, plans []*plan.Plan) {
 	read = s.callers.TriggerTables()
-	for _, p := range s.callers.Plans() {
-		for _, column := range p.Metadata {
-			if column.Source != nil && !slices.Contains(read, column.Source) {
-				read = append(read, column.Source)
-			}
-		}
-		read, plans = append(read, p.Written...), append(plans, p)
-	}
+	plans = s.callers.Plans()
 	for _, p := range s.portals.byName {
 		// As in PostgreSQL, a query's portal uses its tables until it is closed, even after its last row.
 		if c := p.prepared.cached; c != nil && (p.query != nil || p.done && !p.held && !p.failed && c.plan.ReadOnly) {
 			read, plans = append(read, c.tables...), append(plans, c.plan)
 		}
+	}
+	for _, p := range plans {
+		for _, column := range p.Metadata {
+			if column.Source != nil && !slices.Contains(read, column.Source) {
+				read = append(read, column.Source)
+			}
+		}
+		read = append(read, p.Written...)
 	}
 	return read, plans
 }

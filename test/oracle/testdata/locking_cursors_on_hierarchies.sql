@@ -22,3 +22,12 @@ BEGIN
 END $$;
 COMMIT;
 SELECT * FROM job ORDER BY id;
+
+-- A cursor uses the partitions that it has not reached yet.
+CREATE TABLE unreached (n integer) PARTITION BY LIST (n);
+CREATE TABLE unreached_1 PARTITION OF unreached FOR VALUES IN (1);
+CREATE TABLE unreached_2 PARTITION OF unreached FOR VALUES IN (2);
+BEGIN;
+DECLARE reader CURSOR FOR SELECT count(*) FROM unreached;
+TRUNCATE unreached_2;
+ROLLBACK;
