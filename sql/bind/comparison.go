@@ -354,24 +354,31 @@ func (b *binder) inList(
 	if b.asWritten && t.Family == types.ArrayFamily {
 		return nil, nil // It would be printed as = ANY (ARRAY[…]), which compares the elements of the items.
 	}
-	equal, err := types.ResolveOperator("=", t, t)
+	// The operator is chosen for the left operand's own type. An integer is therefore compared with a real as a double
+	// precision, and is not rounded to a real.
+	compared := t
+	if mixed, err := types.ResolveOperator("=", left.Type(), t); err == nil && t.Family == types.FloatFamily &&
+		mixed.Args[0].Size > t.Size {
+		compared = mixed.Args[0]
+	}
+	equal, err := types.ResolveOperator("=", compared, compared)
 	if err != nil {
 		return nil, nil //nolint:nilerr // The caller falls back to ORs, which report the error.
 	}
-	convert := func(x plan.Scalar, p parser.Position) (plan.Scalar, error) {
+	convert := func(x plan.Scalar, t *types.T, p parser.Position) (plan.Scalar, error) {
 		y, err := b.mustCoerce(x, t.WithTypmod(-1), types.ImplicitCast, p)
 		if err != nil {
 			return nil, err
 		}
 		return b.mustCoerce(y, equal.Args[0], types.ImplicitCast, p)
 	}
-	l, err := convert(left, leftmost(e.Left))
+	l, err := convert(left, compared, leftmost(e.Left))
 	if err != nil {
 		return nil, err
 	}
 	list := make([]plan.Scalar, len(items))
 	for i, x := range items {
-		if list[i], err = convert(x, at[i]); err != nil {
+		if list[i], err = convert(x, t, at[i]); err != nil {
 			return nil, err
 		}
 	}

@@ -254,7 +254,8 @@ func (e *extreme) add(b *vector.Batch, r rows, groups []int32) error {
 		}
 		g := int(groups[n])
 		if e.has[g] {
-			if order := compareStored(v, i, &e.best, g); order == 0 || (order < 0) != e.least {
+			order := compareStored(v, i, &e.best, g)
+			if order != 0 && (order < 0) != e.least || order == 0 && e.keepsEqual(g, v, i) {
 				continue
 			}
 		}
@@ -262,6 +263,13 @@ func (e *extreme) add(b *vector.Batch, r rows, groups []int32) error {
 		e.set(g, v, i)
 	}
 	return nil
+}
+
+// keepsEqual reports whether the result of group g stays in place of the equal value i of v. As in PostgreSQL, the last
+// of values such as 1.0 and 1.00 is the result, except for the type character.
+func (e *extreme) keepsEqual(g int, v *vector.Vector, i int) bool {
+	c := &e.best
+	return c.kind == intKind || c.kind == stringKind && (c.t.OID == oidBPChar || c.strings[g] == v.Strings[i])
 }
 
 // set makes the non-NULL value i of v the result of group g. It copies a string, so as not to keep the batch's buffer

@@ -322,7 +322,12 @@ type extremum struct {
 }
 
 func (e *extremum) Add(_ *types.Context, a []types.Datum) error {
-	if !e.some || types.Compare(e.t, a[0], e.best)*e.sign > 0 {
+	order := 1
+	if e.some {
+		order = types.Compare(e.t, a[0], e.best) * e.sign
+	}
+	// As in PostgreSQL, the last of equal values is the result, except for the type character.
+	if order > 0 || order == 0 && e.t.OID != types.BPCharOID {
 		e.best, e.some = a[0], true
 	}
 	return nil

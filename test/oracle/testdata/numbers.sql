@@ -271,3 +271,7 @@ SELECT width_bucket('NaN', 3.0, 4.0, 888);
 SELECT width_bucket(5, ARRAY[3, NULL]);
 SELECT width_bucket(5, ARRAY[[3]]);
 SELECT width_bucket(5, '{}'::int[]), width_bucket('b', ARRAY['a', 'c']);
+
+SELECT i IN (1::real, 16777216::real), n IN (0.1::real, 2), n NOT IN (0.1, 2::real) FROM (VALUES (16777217, 0.1)) v(i, n);
+SELECT max(x), min(x), max(i) FROM (VALUES (1.0, interval '1 mon'), (1.00, '30 days')) v(x, i);
+SELECT max(x) OVER () FROM (VALUES (1.0), (1.00)) v(x);
