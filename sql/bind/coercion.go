@@ -1,6 +1,7 @@
 package bind
 
 import (
+	"cmp"
 	"slices"
 	"strings"
 
@@ -318,23 +319,26 @@ func (b *binder) isNewLabel(t *types.T, label string) bool {
 }
 
 // noteLiteral records the settings on which the value of a literal depends, and whether it depends on the current time.
-// It reports whether the literal is a date, a time or an interval.
-func (b *binder) noteLiteral(t *types.T, text string) bool {
-	base := t
-	for base.Elem != nil {
-		base = base.Elem
+// It reports whether the literal is or contains a date, a time or an interval.
+func (b *binder) noteLiteral(t *types.T, text string) (varies bool) {
+	if part := cmp.Or(t.Elem, t.Subtype); part != nil {
+		return b.noteLiteral(part, text)
 	}
-	switch base.OID {
+	for _, f := range t.Fields {
+		varies = b.noteLiteral(f.Type, text) || varies
+	}
+	switch t.OID {
 	case types.DateOID, types.TimestampOID, types.TimestampTZOID, types.TimeOID, types.TimeTZOID:
 		b.dependOnSetting("DateStyle")
 		b.dependOnSetting("TimeZone")
-		lower := strings.ToLower(text)
+		// The quotes and backslashes of an array, a range or a row can stand in the middle of a word.
+		lower := strings.ToLower(withoutQuoting.Replace(text))
 		for _, word := range []string{"now", "today", "tomorrow", "yesterday"} {
 			if strings.Contains(lower, word) {
 				b.uncacheable = true
 			}
 		}
-		if base.OID == types.TimeTZOID {
+		if t.OID == types.TimeTZOID {
 			b.uncacheable = true // The offset of its time zone depends on the current date.
 		}
 		return true
@@ -347,8 +351,10 @@ func (b *binder) noteLiteral(t *types.T, text string) bool {
 		types.RegnamespaceOID:
 		b.dependOnSetting("search_path")
 	}
-	return false
+	return varies
 }
+
+var withoutQuoting = strings.NewReplacer(`"`, "", `\`, "")
 
 // parameterAs infers the type of a parameter from its context. All uses of a parameter must infer the same type.
 func (b *binder) parameterAs(p *plan.Parameter, to *types.T, at parser.Position) (plan.Scalar, error) {

@@ -93,11 +93,24 @@ func (b *binder) foldNode(s plan.Scalar) plan.Scalar {
 	case *plan.ArrayOf:
 		return plan.FoldArray(e)
 	case *plan.Coalesce:
-		return foldCoalesce(e)
+		return withTypeOf(e, foldCoalesce(e))
 	case *plan.Case:
-		return foldCase(e)
+		return withTypeOf(e, foldCase(e))
 	}
 	return s
+}
+
+// withTypeOf removes the type modifier or the domain of the only remaining alternative of s, if s does not have it.
+func withTypeOf(s, alternative plan.Scalar) plan.Scalar {
+	from, to := alternative.Type(), s.Type()
+	if from.Typmod == to.Typmod && from.Domain == to.Domain || to.Typmod != -1 || to.Domain != 0 {
+		return alternative
+	}
+	if k, ok := alternative.(*plan.Constant); ok {
+		return &plan.Constant{Value: k.Value, T: to, Position: k.Position}
+	}
+	cast, _ := types.FindCast(from, to, types.ImplicitCast)
+	return &plan.Cast{Input: alternative, Cast: cast, Implicit: true}
 }
 
 func (b *binder) foldCall(e *plan.Call) plan.Scalar {
@@ -112,8 +125,8 @@ func (b *binder) foldCall(e *plan.Call) plan.Scalar {
 			}
 		}
 	}
-	// A user-defined function needs a running statement, so the executor calls it.
-	if !plan.AllConstant(e.Arguments) || f.Routine != nil {
+	// The executor calls a function whose result could differ in a later execution, such as a user-defined one.
+	if !plan.AllConstant(e.Arguments) || f.Routine != nil || plan.ConvertsFields(e) {
 		return e
 	}
 	args := make([]types.Datum, len(e.Arguments))
@@ -139,18 +152,15 @@ func (b *binder) foldCall(e *plan.Call) plan.Scalar {
 	return &plan.Constant{Value: d, T: f.Return}
 }
 
-// noteOutputSettings records the session setting that affects a constant-folded conversion to a string. For example,
-// 0.1::float8::text depends on extra_float_digits although the cast is declared immutable. Without the record, a
-// session with a different setting could reuse the cached plan.
+// noteOutputSettings records the session settings that can affect a constant-folded conversion to a string. For
+// example, 0.1::float8::text depends on extra_float_digits although the cast is declared immutable. Without the record,
+// a session with a different setting could reuse the cached plan.
 func (b *binder) noteOutputSettings(from, to *types.T) {
 	if from.Family == types.ArrayFamily && to.Family == types.ArrayFamily {
 		from, to = from.Elem, to.Elem
 	}
-	switch {
-	case to.Category != 'S':
-	case from.Family == types.FloatFamily, from.Category == 'G':
+	if to.Category == 'S' && from.Category != 'S' && from.Family != types.IntFamily {
 		b.dependOnSetting("extra_float_digits")
-	case from.OID == types.ByteaOID:
 		b.dependOnSetting("bytea_output")
 	}
 }

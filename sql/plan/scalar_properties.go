@@ -37,13 +37,18 @@ func IsReproducible(s Scalar) bool {
 			return true
 		case *Call:
 			member := types.MemberByOID(e.Function.OID)
-			// hstore(record) is declared immutable, but the text of the fields depends on settings such as TimeZone.
-			isRow := func(a Scalar) bool { return a.Type().Family == types.TupleFamily }
-			return e.Function.Routine != nil || ReadsCatalog(e.Arguments) ||
-				member != nil && (member.Volatility != 'i' || slices.ContainsFunc(e.Arguments, isRow))
+			return e.Function.Routine != nil || ReadsCatalog(e.Arguments) || ConvertsFields(e) ||
+				member != nil && member.Volatility != 'i'
 		}
 		return false
 	})
+}
+
+// ConvertsFields reports whether a call passes a row to a function of an extension. Functions such as hstore(record)
+// are declared immutable, but the text of the fields depends on settings such as TimeZone.
+func ConvertsFields(e *Call) bool {
+	isRow := func(a Scalar) bool { return a.Type().Family == types.TupleFamily }
+	return slices.ContainsFunc(e.Arguments, isRow) && types.MemberByOID(e.Function.OID) != nil
 }
 
 // ownVolatility returns the volatility of one node without its operands.
