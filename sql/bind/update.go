@@ -128,8 +128,10 @@ func (b *binder) updateOf(use *relationUse, out *plan.Update, set []plan.ColumnV
 	}
 	out.Checks = slices.DeleteFunc(out.Checks, func(k plan.Check) bool {
 		used := plan.ColumnsOf(k.Expr)
-		// The old row is not known to satisfy a NOT VALID check, so it applies even if its columns are unchanged.
-		if slices.ContainsFunc(t.Checks, func(c catalog.Check) bool { return c.Name == k.Name && c.NotValid }) {
+		// The old row is not known to satisfy a check that is NOT VALID or can change its result, so such a check
+		// applies even if its columns are unchanged.
+		if plan.Volatility(k.Expr) != 'i' || !plan.IsReproducible(k.Expr) || plan.HasSubquery(k.Expr) ||
+			slices.ContainsFunc(t.Checks, func(c catalog.Check) bool { return c.Name == k.Name && c.NotValid }) {
 			return false
 		}
 		for i := range out.New {

@@ -53,6 +53,8 @@ type Partitioning struct {
 	Strategy PartitionStrategy `json:"strategy"`
 	// Key has a computed column for each expression, as the key of an index does.
 	Key []IndexColumn `json:"key"`
+	// MayChange is set if an expression of the key is not plan.IsReproducible, so that any update can move a row.
+	MayChange bool `json:"mayChange,omitempty"`
 	// Slots are sorted by From, Modulus and Remainder.
 	Slots []PartitionSlot `json:"slots,omitempty"`
 	// Default is the default partition, or 0.

@@ -50,6 +50,13 @@ func (c *tableChange) setPartitionKey(ctx context.Context, s *parser.CreateTable
 			return err
 		}
 		p.Key = append(p.Key, k)
+		if column.Computed != "" {
+			b, err := c.env.binder.bindStored(ctx, c.table, column.Computed, nil, "partition key expressions")
+			if err != nil {
+				return err
+			}
+			p.MayChange = p.MayChange || !plan.IsReproducible(b.scalar)
+		}
 	}
 	c.table.Partitioning = p
 	return nil

@@ -100,3 +100,13 @@ SELECT * FROM slots ORDER BY id;
 CREATE TABLE late_slots AS SELECT id, n FROM (VALUES (1, 1), (2, 1), (3, 2)) v(id, n);
 ALTER TABLE late_slots ADD EXCLUDE USING gist (shifted_range(n) WITH &&) WHERE (id < 10);
 ALTER TABLE late_slots ADD EXCLUDE USING gist (shifted_range(n) WITH &&) WHERE (id > 1);
+
+-- Any update moves a row whose partition key has changed its value.
+CREATE FUNCTION shard_of(integer) RETURNS integer IMMUTABLE LANGUAGE plpgsql AS 'BEGIN RETURN 0; END';
+CREATE TABLE sharded (id integer, note text) PARTITION BY LIST (shard_of(id));
+CREATE TABLE sharded_0 PARTITION OF sharded FOR VALUES IN (0);
+CREATE TABLE sharded_1 PARTITION OF sharded FOR VALUES IN (1);
+INSERT INTO sharded VALUES (1), (2);
+CREATE OR REPLACE FUNCTION shard_of(integer) RETURNS integer IMMUTABLE LANGUAGE plpgsql AS 'BEGIN RETURN $1 % 2; END';
+UPDATE sharded SET note = 'moved';
+SELECT tableoid::regclass, * FROM sharded ORDER BY id;

@@ -38,3 +38,29 @@ SET app.tenant = 1;
 SET TimeZone = 'Asia/Tokyo';
 FETCH ALL c;
 ROLLBACK;
+
+-- A cached plan does not keep a value that was read or printed under other settings or at another time.
+CREATE EXTENSION hstore;
+CREATE EXTENSION cube;
+CREATE TYPE dated AS (day date, instant timestamptz);
+SELECT lower('[now,)'::tstzrange) = now(), ('(,n"o"w)'::dated).instant = now();
+SELECT lower('[now,)'::tstzrange) = now(), ('(,n"o"w)'::dated).instant = now();
+SELECT lower('[now,)'::tstzrange) = now(), ('(,n"o"w)'::dated).instant = now();
+SET timezone = 'UTC';
+SELECT '(01/02/2020,2020-01-01)'::dated;
+SELECT '{[01/02/2020,)}'::datemultirange;
+SELECT populate_record(NULL::dated, 'instant=>2020-01-02'), '0.3333333333333333'::cube::text;
+SET timezone = 'America/New_York';
+SET datestyle = 'iso, dmy';
+SET extra_float_digits = -3;
+SELECT '(01/02/2020,2020-01-01)'::dated;
+SELECT '{[01/02/2020,)}'::datemultirange;
+SELECT populate_record(NULL::dated, 'instant=>2020-01-02'), '0.3333333333333333'::cube::text;
+RESET ALL;
+
+-- A check that is not immutable applies to an update of any column.
+CREATE TABLE tenants (name text CHECK (name = current_setting('app.tenant')), n integer);
+SET app.tenant = 'a';
+INSERT INTO tenants VALUES ('a', 1);
+SET app.tenant = 'b';
+UPDATE tenants SET n = 2;
