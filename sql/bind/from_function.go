@@ -19,6 +19,7 @@ func (b *binder) functionReference(s *scope, e *parser.FunctionReference) (plan.
 		r.name = e.Alias.Name
 	}
 	functions := expandUnnest(e)
+	var checks []plan.Scalar // conditions that are true, unless a value violates its domain
 	for i, f := range functions {
 		definitions := f.Columns
 		if len(definitions) == 0 && len(functions) == 1 {
@@ -54,11 +55,15 @@ func (b *binder) functionReference(s *scope, e *parser.FunctionReference) (plan.
 		}
 		for j, id := range set.Columns {
 			*b.label(id) = columnLabel{scope: s, relation: r.name, column: columns[j]}
-			value, err := b.checkPopulated(set.SetItem.Function, b.Variable(id))
+			value := b.Variable(id)
+			r.columns = append(r.columns, relationColumn{name: columns[j], value: value})
+			check, err := b.checkPopulated(set.SetItem.Function, value)
 			if err != nil {
 				return nil, nil, err
 			}
-			r.columns = append(r.columns, relationColumn{name: columns[j], value: value})
+			if check != plan.Scalar(value) {
+				checks = append(checks, builtInCall("int4le", builtInCall("num_nulls", check), integer(1)))
+			}
 		}
 		node.Sets = append(node.Sets, set.SetItem)
 	}
@@ -76,6 +81,10 @@ func (b *binder) functionReference(s *scope, e *parser.FunctionReference) (plan.
 			names = append(names, c.name)
 		}
 		b.trace.relations[e] = tracedRelation{columns: names, functions: functions, sets: node.Sets}
+	}
+	if len(checks) > 0 {
+		// The Limit makes the checks see every row of the functions, whichever rows and columns the query needs.
+		return &plan.Limit{Input: plan.WithFilter(node, checks)}, []*relation{r}, err
 	}
 	return node, []*relation{r}, err
 }

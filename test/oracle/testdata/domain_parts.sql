@@ -26,3 +26,10 @@ CREATE DOMAIN two_letters AS varchar(2);
 SELECT '{abc}'::two_letters[];
 SELECT t::two_letters[] FROM (VALUES ('{abc}')) v(t);
 SELECT '{abc}'::text[]::two_letters[], 'abc'::two_letters, '{abc}'::varchar(2)[];
+
+-- The rows of json_populate_recordset are checked where they are made, whatever the query does with them.
+CREATE DOMAIN required_positive AS integer NOT NULL CHECK (VALUE > 0);
+CREATE TYPE populated AS (q required_positive, r integer);
+SELECT * FROM (VALUES (1), (2)) t(id) LEFT JOIN json_populate_recordset(NULL::populated, '[{"q": 1}]') x ON id = 1
+ORDER BY 1;
+SELECT r FROM json_populate_recordset(NULL::populated, '[{"q": -1, "r": 1}]') WHERE r = 2;
