@@ -297,6 +297,9 @@ func (t *T) Declared() string {
 		case BitOID:
 			return "\"bit\""
 		}
+		if e := t.Elem; e != nil && (e.OID == BPCharOID || e.OID == BitOID) {
+			return e.Declared() + "[]"
+		}
 	}
 	return t.String()
 }

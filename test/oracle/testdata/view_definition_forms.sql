@@ -35,3 +35,10 @@ CREATE VIEW locked AS SELECT a FROM u AS mine FOR UPDATE OF mine;
 \pset format unaligned
 SELECT relname, pg_get_viewdef(oid), pg_get_viewdef(oid, true) FROM pg_class
 WHERE relkind = 'v' AND relnamespace = 'public'::regnamespace ORDER BY 1;
+
+-- A stored cast to an array of bpchar or "bit" does not get a length of 1.
+CREATE VIEW unlimited_elements AS SELECT t::bpchar[] AS c, t::"bit"[] AS b FROM (VALUES ('{101}')) v(t);
+SELECT * FROM unlimited_elements;
+CREATE TABLE unlimited_defaults (n integer, c text[] DEFAULT '{abc}'::bpchar[], CHECK (c::bpchar[] <> '{a}'));
+INSERT INTO unlimited_defaults VALUES (1) RETURNING *;
+SELECT pg_get_constraintdef(oid) FROM pg_constraint WHERE conrelid = 'unlimited_defaults'::regclass;
