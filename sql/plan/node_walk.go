@@ -386,6 +386,8 @@ func mapInsert(x *Insert, input func(Node) Node, f func(Scalar) Scalar) Node {
 func producedHere(n Node, set *ColumnSet) {
 	switch x := n.(type) {
 	case *Filter, *Join, *DistinctRows, *Sort, *Limit, *LockRows, *Update, *Delete, *With, *StatementTriggers:
+	case *LookupJoin:
+		set.AddAll(TableColumnIDs(x.Columns))
 	case *RowTriggers:
 		set.AddAll(TableColumnIDs(x.Result))
 	case *Insert:
