@@ -270,13 +270,19 @@ func (b *binder) in(s *scope, e *parser.In) (plan.Scalar, error) {
 	}
 	shared := sharedOperands{b: b}
 	hasColumns := func(x plan.Scalar) bool { return !plan.ColumnsOf(x).Empty() }
-	if e.LooseCoercion || !b.asWritten && !plan.IsVolatile(left) ||
-		b.asWritten && (len(items) == 1 || !slices.ContainsFunc(items, hasColumns)) {
+	splits := len(items) > 1 && slices.ContainsFunc(items, hasColumns)
+	if !b.asWritten {
+		splits = plan.IsVolatile(left) || splits && !comparedAlike(append([]plan.Scalar{left}, items...))
+	}
+	if !splits || e.LooseCoercion {
 		return shared.finish(b.inValues(shared.operand(left), items, e, at))
 	}
 	// Split the list as PostgreSQL does: x IN (1, 2, a) becomes x IN (1, 2) OR x = a, with one test for all items
-	// without columns and one for each other item. The split determines how often a volatile x is evaluated, and how a
-	// stored expression is printed.
+	// without columns and one for each other item. The split determines the types in which values are compared, how
+	// often a volatile x is evaluated, and how a stored expression is printed.
+	if !plan.IsVolatile(left) {
+		left = shared.operand(left)
+	}
 	_, isRow := plan.RowConstructor(shared.mustCopy(left))
 	together, apart := plan.Partition(items, func(x plan.Scalar) bool { return !isRow && !hasColumns(x) })
 	groups := slices.Collect(slices.Chunk(items, 1))
@@ -293,6 +299,16 @@ func (b *binder) in(s *scope, e *parser.In) (plan.Scalar, error) {
 		return shared.finish(b.fold(&plan.And{Arguments: tests}), nil)
 	}
 	return shared.finish(b.fold(&plan.Or{Arguments: tests}), nil)
+}
+
+// comparedAlike reports whether comparing all operands in their common type is the same as comparing each pair with its
+// own operator. That is so if they have one type, apart from untyped literals, or are all integers.
+func comparedAlike(operands []plan.Scalar) bool {
+	typed := slices.DeleteFunc(operands, isUnknown)
+	return !slices.ContainsFunc(typed, func(x plan.Scalar) bool {
+		a, b := x.Type(), typed[0].Type()
+		return !(a.OID == b.OID && a.CollatesLike(b) || plan.IsInteger(a) && plan.IsInteger(b))
+	})
 }
 
 // inValues binds "left IN (items)" for operands that are already bound. The returned expression may contain left

@@ -20,6 +20,9 @@ func (b *binder) scalar(s *scope, e parser.Expression) (plan.Scalar, error) {
 	if err != nil {
 		return nil, err
 	}
+	if row, ok := plan.RowConstructor(r); ok && !isRowExpression(e) {
+		r = &plan.RowOf{Fields: row.Fields, T: row.T, Folded: true}
+	}
 	if b.trace != nil {
 		b.trace.scalars[e] = r
 	}

@@ -95,7 +95,12 @@ func (b *binder) compareSubquery(out *plan.Subquery, left plan.Scalar, e *parser
 			return b.unsupported(at, "a comparison with a subquery of another type in a view")
 		}
 		if isUnknown(value) {
-			r, err := b.mustCoerce(value, right[i].Type().AsDomain(nil).WithTypmod(-1), types.ImplicitCast, at)
+			to := right[i].Type()
+			if bound, err := b.resolveOperator(e.Schema, operator, types.Unknown, to); err == nil &&
+				!bound.Args[0].IsPseudo() {
+				to = bound.Args[0]
+			}
+			r, err := b.mustCoerce(value, to.AsDomain(nil).WithTypmod(-1), types.ImplicitCast, at)
 			if err != nil {
 				return err
 			}

@@ -54,7 +54,9 @@ func (o *optimizer) limitWindow(x *plan.Limit) plan.Node {
 // looksAhead reports whether a window function's result may depend on rows after the peers of the current one.
 func looksAhead(f plan.WindowItem) bool {
 	if f.Function.Window == nil {
-		return f.Frame.End.Kind > plan.CurrentRow
+		// Subtracting an interval such as '1 month -30 days' can give a later time.
+		end := f.Frame.End
+		return end.Kind > plan.CurrentRow || end.Offset != nil && end.Offset.Type().OID == types.IntervalOID
 	}
 	switch f.Function.Name {
 	case "row_number", "rank", "dense_rank":

@@ -196,13 +196,15 @@ type RowOf struct {
 	// only the binder interprets. Star is true if the reference was written with ".*".
 	WholeRowOf any
 	Star       bool
+	// Folded is set if the ROW(…) is what remains of another expression, such as a CASE or a call of a SQL function.
+	Folded bool
 }
 
 // RowConstructor reports whether s is ROW(…). Row constructors are compared field by field, whereas other rows are
 // compared as composite values.
 func RowConstructor(s Scalar) (*RowOf, bool) {
 	r, ok := s.(*RowOf)
-	return r, ok && r.WholeRowOf == nil
+	return r, ok && r.WholeRowOf == nil && !r.Folded
 }
 
 // Field selects a field of a row. Index begins at 0.

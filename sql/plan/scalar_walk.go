@@ -196,7 +196,7 @@ func MapChildren(s Scalar, f func(Scalar) Scalar, query func(Node) Node) Scalar 
 		}
 	case *RowOf:
 		if list, ok := MapList(e.Fields, f); ok {
-			return &RowOf{Fields: list, T: e.T, WholeRowOf: e.WholeRowOf, Star: e.Star}
+			return &RowOf{Fields: list, T: e.T, WholeRowOf: e.WholeRowOf, Star: e.Star, Folded: e.Folded}
 		}
 	case *Field:
 		if x := f(e.Row); x != e.Row {

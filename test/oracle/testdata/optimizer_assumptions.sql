@@ -82,3 +82,30 @@ SELECT 1 + 1, 2, count(*) FROM t GROUP BY ROLLUP (1 + 1) ORDER BY 1;
 CREATE FUNCTION totals(int, int) RETURNS TABLE (a int, b int, n bigint) STABLE LANGUAGE sql
 AS 'SELECT $1, $2, count(*) FROM t GROUP BY ROLLUP ($1, $2)';
 SELECT * FROM totals(1, 1) ORDER BY 1, 2;
+
+-- IN compares each item that has columns with an operator of its own.
+SELECT v IN ('b', c), i IN (j, f), a IN (16777216, r), a NOT IN (1, 2, r), (SELECT i) IN (j, f)
+FROM (VALUES ('a '::varchar, 'a'::char(3), 9007199254740993, 9007199254740992, 0::float8, 16777217, 0::real))
+    x(v, c, i, j, f, a, r);
+SELECT '10.0.0.1/8' = ANY (SELECT '10.0.0.0/8'::cidr), '{"a": 1}' ? ANY (SELECT 'a'::text);
+
+-- Constant folding and inlining change neither how a row is compared nor the modifier of a type.
+CREATE FUNCTION equal_values(anyelement, anyelement) RETURNS boolean IMMUTABLE LANGUAGE sql AS 'SELECT $1 = $2';
+SELECT equal_values(ROW(a, b), ROW(a, b)), coalesce(NULL, ROW(a, b)) = ROW(a, b), (ROW(ROW(a, b))).f1 = ROW(a, b)
+FROM (VALUES (1, NULL::integer)) x(a, b);
+CREATE VIEW folded AS
+SELECT CASE WHEN true THEN 1::numeric(3, 1) ELSE 2 END AS a, CASE WHEN true THEN v ELSE 'abc' END AS b
+FROM (VALUES ('a'::varchar(1))) x(v);
+SELECT format_type(atttypid, atttypmod) FROM pg_attribute WHERE attrelid = 'folded'::regclass AND attnum > 0;
+
+-- A frame that ends before the current row can still reach later ones.
+SELECT count(*) OVER (ORDER BY d RANGE BETWEEN UNBOUNDED PRECEDING AND '1 mon -30 days' PRECEDING)
+FROM generate_series(timestamp '2021-03-01', '2021-03-09', '1 day') d ORDER BY d LIMIT 2;
+
+-- The columns of a lookup in a semi join are not references to an outer query.
+CREATE TABLE looked_up (id integer PRIMARY KEY, n integer);
+CREATE TABLE looking (id bigint);
+BEGIN;
+DECLARE locking CURSOR FOR SELECT * FROM looking l WHERE EXISTS (SELECT FROM looked_up WHERE id = l.id AND n = 1) FOR SHARE;
+FETCH locking;
+COMMIT;
