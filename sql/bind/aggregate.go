@@ -104,11 +104,12 @@ func sameAggregate(a, c *aggregateCall) bool {
 	}
 	for i := range a.order {
 		if !plan.EqualScalars(a.order[i].value, c.order[i].value) || a.order[i].descending != c.order[i].descending ||
-			a.order[i].nullsFirst != c.order[i].nullsFirst {
+			a.order[i].nullsFirst != c.order[i].nullsFirst || plan.IsVolatile(a.order[i].value) {
 			return false
 		}
 	}
-	return !slices.ContainsFunc(a.arguments, plan.IsVolatile)
+	return !slices.ContainsFunc(slices.Concat(a.arguments, a.direct), plan.IsVolatile) &&
+		(a.filter == nil || !plan.IsVolatile(a.filter))
 }
 
 // aggregateParts binds the arguments, ORDER BY and FILTER of an aggregate call.

@@ -17,7 +17,12 @@ import (
 func (b *binder) assignPart(
 	s *scope, old plan.Scalar, target parser.InsertColumn, c *catalog.Column, value plan.Scalar, at parser.Position,
 ) (plan.Scalar, error) {
-	return b.withPart(s, old, c.Type, target, target.Steps, c.Name, value, at)
+	// old is used for each field, and can contain the values of earlier assignments to the column.
+	shared := sharedOperands{b: b}
+	if plan.IsVolatile(old) && !b.asWritten {
+		old = shared.value(old)
+	}
+	return shared.finish(b.withPart(s, old, c.Type, target, target.Steps, c.Name, value, at))
 }
 
 // withPart returns an expression for a copy of old, which has the type t, in which one element or field is replaced by
@@ -66,7 +71,15 @@ func (b *binder) withPart(
 	if !part.Slice {
 		want = t.Elem.WithTypmod(t.Typmod)
 	}
+	shared := sharedOperands{b: b}
 	if len(inner) > 0 {
+		// The subscripts are used to read the element and to write it.
+		part = plan.MapChildren(part, func(x plan.Scalar) plan.Scalar {
+			if x == part.Array || !plan.IsVolatile(x) || b.asWritten {
+				return x
+			}
+			return shared.value(x)
+		}, nil).(*plan.Subscript)
 		if value, err = b.withInnerPart(s, part, want, target, inner, name, value, at); err != nil {
 			return nil, err
 		}
@@ -81,7 +94,7 @@ func (b *binder) withPart(
 			want.WithTypmod(-1).String(), value.Type().WithTypmod(-1).String()).
 			WithHint("You will need to rewrite or cast the expression.")
 	}
-	return b.assignElements(old, t, part, converted, at), nil
+	return shared.finish(b.assignElements(old, t, part, converted, at), nil)
 }
 
 // withInnerPart is withPart for a value that is itself an element or a field. It checks the domain of that value.

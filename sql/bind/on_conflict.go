@@ -66,6 +66,9 @@ func (x *insertBinder) onConflict(node *plan.Insert, schema, name string) error 
 		return err
 	}
 	x.use.assign(set)
+	if b.trace == nil {
+		out.Shared = b.sharedSubqueries(set)
+	}
 	if out.Set, err = b.addOnUpdateColumns(x.table, out.Existing, set); err != nil {
 		return err
 	}

@@ -8,7 +8,6 @@ import (
 	"github.com/cairndb/cairn/sql/parser"
 	"github.com/cairndb/cairn/sql/pgerror"
 	"github.com/cairndb/cairn/sql/plan"
-	"github.com/cairndb/cairn/sql/types"
 )
 
 // update binds UPDATE. s is nil for a top-level statement.
@@ -91,7 +90,9 @@ func (b *binder) updateOf(use *relationUse, out *plan.Update, set []plan.ColumnV
 	if set, err = b.addOnUpdateColumns(t, old, set); err != nil {
 		return nil, err
 	}
-	p := b.NewProjector(b.evaluateSubqueriesOnce(node, set))
+	shared := b.NewProjector(node)
+	shared.Items = b.sharedSubqueries(set)
+	p := b.NewProjector(shared.Finish())
 	// Volatile functions are called in the order of the table's columns, as in PostgreSQL.
 	slices.SortStableFunc(set, func(a, c plan.ColumnValue) int { return int(a.Column) - int(c.Column) })
 	for _, v := range set {
@@ -145,26 +146,27 @@ func (b *binder) updateOf(use *relationUse, out *plan.Update, set []plan.ColumnV
 	return out, nil
 }
 
-// evaluateSubqueriesOnce projects the volatile subqueries of SET (a, b) = (SELECT …), and rewrites set to use the
-// results, because all columns must come from the same evaluation.
-func (b *binder) evaluateSubqueriesOnce(node plan.Node, set []plan.ColumnValue) plan.Node {
-	p, projected := b.NewProjector(node), map[plan.Scalar]plan.ColumnID{}
+// sharedSubqueries returns an item for each volatile subquery of SET (a, b) = (SELECT …), and rewrites set to use the
+// items, because all columns must come from the same evaluation.
+func (b *binder) sharedSubqueries(set []plan.ColumnValue) (items []plan.Item) {
+	shared := map[plan.ColumnID]plan.ColumnID{} // by the subquery's result column, which its copies have too
 	for i := range set {
 		set[i].Value = plan.MapScalar(set[i].Value, func(s plan.Scalar) plan.Scalar {
 			q, ok := s.(*plan.Subquery)
 			if !ok {
 				return nil
 			}
-			if q.T.Family != types.TupleFamily || !plan.IsVolatile(q) {
+			if !q.Spread || !plan.IsVolatile(q) {
 				return q
 			}
-			if projected[q] == 0 {
-				projected[q] = p.Column(q)
+			if shared[q.Columns[0]] == 0 {
+				shared[q.Columns[0]] = b.NewColumn("row", q.T)
+				items = append(items, plan.Item{ID: shared[q.Columns[0]], Value: q})
 			}
-			return b.Variable(projected[q])
+			return b.Variable(shared[q.Columns[0]])
 		})
 	}
-	return p.Finish()
+	return items
 }
 
 // showNewRow makes the names of the target's columns refer to the new values, for RETURNING.
@@ -330,6 +332,7 @@ func (b *binder) assignRow(
 			return err
 		}
 		row := b.rowOfQuery(q)
+		row.Spread = true
 		for i, f := range row.T.Fields {
 			values = append(values, &plan.Field{Row: row, Index: i, T: f.Type})
 		}

@@ -107,6 +107,7 @@ func (w *windowCall) equals(o *windowCall) bool {
 	same := func(a, b plan.FrameBound) bool { return a.Kind == b.Kind && plan.EqualScalars(a.Offset, b.Offset) }
 	return plan.SameFunction(w.function, o.function) && plan.EqualLists(w.arguments, o.arguments) &&
 		!slices.ContainsFunc(w.arguments, plan.IsVolatile) && plan.EqualScalars(w.filter, o.filter) &&
+		(w.filter == nil || !plan.IsVolatile(w.filter)) &&
 		sameWindow(w, o) && w.frame.Mode == o.frame.Mode && w.frame.Exclude == o.frame.Exclude &&
 		same(w.frame.Start, o.frame.Start) && same(w.frame.End, o.frame.End)
 }

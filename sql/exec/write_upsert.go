@@ -76,6 +76,8 @@ type conflictUpdate struct {
 	visible  []scalar
 	where    scalar // nil: always true
 	set      []setColumn
+	// shared is plan.OnConflict.Shared. Its results follow the other columns of combined while set is evaluated.
+	shared []scalar
 	// generated is plan.OnConflict.Generated.
 	generated []setColumn
 	// final has one vector for each column of the table, indexed by ordinal. It holds the values that the rows end up
@@ -189,8 +191,16 @@ func (b *builder) conflictUpdate(n *plan.Insert, i *insert, s schema) (*conflict
 		}
 		u.visible = append(u.visible, visible)
 	}
+	withShared := both
+	for _, item := range c.Shared {
+		value, err := b.scalar(item.Value, withShared)
+		if err != nil {
+			return nil, err
+		}
+		u.shared, withShared = append(u.shared, value), withShared.plus(schema{{item.ID, item.Value.Type()}})
+	}
 	for _, set := range c.Set {
-		value, err := b.scalar(set.Value, both)
+		value, err := b.scalar(set.Value, withShared)
 		if err != nil {
 			return nil, err
 		}
@@ -668,6 +678,14 @@ func (u *upsert) evaluateUpdate(old []types.Datum, at []int32) (bool, error) {
 		if ok, err := holds(up.where); !ok {
 			return false, err
 		}
+	}
+	defer func(columns []*vector.Vector) { up.combined.Columns = columns }(up.combined.Columns)
+	for _, shared := range up.shared {
+		v, err := shared.eval(&up.combined, r)
+		if err != nil {
+			return false, err
+		}
+		up.combined.Columns = append(up.combined.Columns, v)
 	}
 	for _, set := range up.set {
 		v, err := set.value.eval(&up.combined, r)

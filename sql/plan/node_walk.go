@@ -365,6 +365,11 @@ func mapInsert(x *Insert, input func(Node) Node, f func(Scalar) Scalar) Node {
 				ok = ok || (*values)[i].Value != v.Value
 			}
 		}
+		c.Shared = slices.Clone(c.Shared)
+		for i, item := range c.Shared {
+			c.Shared[i].Value = f(item.Value)
+			ok = ok || c.Shared[i].Value != item.Value
+		}
 		if conflict.Where != nil {
 			c.Where = f(conflict.Where)
 			ok = ok || c.Where != conflict.Where
@@ -392,9 +397,7 @@ func producedHere(n Node, set *ColumnSet) {
 		set.AddAll(TableColumnIDs(x.Result))
 	case *Insert:
 		if x.OnConflict != nil {
-			for _, c := range x.OnConflict.Existing {
-				set.Add(c.ID)
-			}
+			set.AddAll(x.OnConflict.columns())
 		}
 	default:
 		set.AddAll(n.Output())

@@ -46,6 +46,8 @@ type OnConflict struct {
 	Existing []TableColumn
 	Set      []ColumnValue
 	Where    Scalar // nil to update unconditionally
+	// Shared are further columns that Set sees. They are computed once for each row that satisfies Where.
+	Shared []Item
 	// Generated computes the generated columns from the row that results from Set and the BEFORE UPDATE triggers. That
 	// row has the IDs of Insert.Row.
 	Generated []ColumnValue
@@ -64,6 +66,15 @@ type OnConflict struct {
 	// SkipViolations, which requires InOrder, skips a new row that violates a check constraint or a foreign key, and
 	// raises a warning instead of an error.
 	SkipViolations bool
+}
+
+// columns returns the columns that the clause introduces for its own expressions.
+func (c *OnConflict) columns() []ColumnID {
+	ids := TableColumnIDs(c.Existing)
+	for _, item := range c.Shared {
+		ids = append(ids, item.ID)
+	}
+	return ids
 }
 
 // ColumnValue is a new value of a column.

@@ -259,8 +259,10 @@ type Subquery struct {
 	// Inlined is true for the body of a function. Like the call that it replaces, it runs again after a setting has
 	// changed, even if it is uncorrelated.
 	Inlined bool
-	Name    string // for One, the name of the result column
-	T       *types.T
+	// Spread is true for the source of SET (a, b) = (SELECT …), which occurs once for each column.
+	Spread bool
+	Name   string // for One, the name of the result column
+	T      *types.T
 }
 
 // SubqueryKind is the way in which an expression uses the rows of a subquery.

@@ -105,7 +105,7 @@ func ownColumns(n Node) []ColumnID {
 		return TableColumnIDs(x.Columns)
 	case *Insert:
 		if c := x.OnConflict; c != nil {
-			return TableColumnIDs(c.Existing, c.TableOID[:]...)
+			return append(c.columns(), c.TableOID[:]...)
 		}
 	}
 	return nil

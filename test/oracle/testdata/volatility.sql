@@ -119,3 +119,18 @@ ORDER BY 1, 4;
 SELECT count(*), count(a), count(b), sum(a * o), sum(length(b) * o), max(c), count(c)
 FROM ROWS FROM (generate_series(1, 2500), unnest(array_fill(repeat('x', 9000), '{1300}')), nextval('rows_from_calls'))
     WITH ORDINALITY r(a, b, c, o);
+
+-- A volatile expression is evaluated once for each place where it is written.
+CREATE SEQUENCE once;
+CREATE TYPE coordinates AS (x bigint, y bigint, z bigint);
+CREATE TABLE assigned (id integer PRIMARY KEY, a bigint, b bigint, p coordinates[], q coordinates) PARTITION BY HASH (id);
+CREATE TABLE assigned_0 PARTITION OF assigned FOR VALUES WITH (MODULUS 1, REMAINDER 0);
+INSERT INTO assigned VALUES (1, 0, 0, '{"(1,1,1)","(2,2,2)","(3,3,3)"}'), (2, 0, 0, NULL);
+UPDATE assigned SET p[nextval('once')].x = 9, q.x = nextval('once'), q.y = 0 WHERE id = 1 RETURNING p, q;
+INSERT INTO assigned VALUES (1), (2) ON CONFLICT (id)
+DO UPDATE SET (a, b) = (SELECT n, n FROM nextval('once') n WHERE excluded.id > 0) WHERE assigned.id = 2 RETURNING a, b;
+MERGE INTO assigned USING (SELECT 1 AS k) s ON id = k
+WHEN MATCHED THEN UPDATE SET (a, b) = (SELECT n, n FROM (SELECT nextval('once') + k) x(n));
+SELECT a, b FROM assigned ORDER BY id;
+SELECT array_agg(n ORDER BY random()) <> array_agg(n ORDER BY random()) FROM generate_series(1, 50) n;
+SELECT count(*) FILTER (WHERE nextval('once') > 0), count(*) FILTER (WHERE nextval('once') > 0), currval('once');
