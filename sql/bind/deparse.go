@@ -318,6 +318,9 @@ func (d *deparser) expression(s plan.Scalar, implicit bool) {
 			}
 			break
 		}
+		if d.setCall(x) {
+			break
+		}
 		d.text("ROW(")
 		for i, field := range x.Fields {
 			if i > 0 {

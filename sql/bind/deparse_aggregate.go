@@ -154,3 +154,21 @@ func (d *deparser) frameBound(b plan.FrameBound) {
 	}
 	d.text([...]string{"UNBOUNDED PRECEDING", "PRECEDING", "CURRENT ROW", "FOLLOWING", "UNBOUNDED FOLLOWING"}[b.Kind])
 }
+
+// setCall prints the call of a set-returning function with several OUT parameters if row is its result. Otherwise it
+// prints nothing and returns false.
+func (d *deparser) setCall(row *plan.RowOf) bool {
+	if d.trace == nil || !row.Folded || len(row.Fields) < 2 {
+		return false
+	}
+	first, ok := row.Fields[0].(*plan.Variable)
+	if !ok {
+		return false
+	}
+	s, ok := d.trace.sets[first.ID]
+	if !ok || !slices.Equal(plan.ColumnsOf(row).IDs(), s.Columns) {
+		return false
+	}
+	d.function(&plan.Call{Function: s.Function, Arguments: s.Arguments, Syntax: writtenCall(d.trace.calls[first.ID])})
+	return true
+}

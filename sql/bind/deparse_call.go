@@ -65,7 +65,12 @@ func (d *deparser) operator(x *plan.Call) {
 	last := len(x.Arguments) - 1
 	d.open()
 	if last > 0 {
-		d.operand(d.argument(x.Arguments[0], x.Function, 0), x, true, true)
+		left := d.argument(x.Arguments[0], x.Function, 0)
+		if isWrittenRow(left) && isWrittenRow(x.Arguments[1]) {
+			// Without a cast, the operands would be read back as row constructors, which are compared field by field.
+			left = &plan.Cast{Input: left, Cast: &types.BoundCast{From: left.Type(), To: types.Record}}
+		}
+		d.operand(left, x, true, true)
 		d.text(" ")
 	}
 	d.text(d.operatorName(x.Operator, x.Function) + " ")
@@ -75,6 +80,12 @@ func (d *deparser) operator(x *plan.Call) {
 	}
 	d.operand(d.argument(x.Arguments[last], x.Function, last), x, true, false)
 	d.close()
+}
+
+// isWrittenRow reports whether s is printed as ROW(…).
+func isWrittenRow(s plan.Scalar) bool {
+	_, ok := plan.RowConstructor(s)
+	return ok
 }
 
 // arguments prints the arguments of a call. If the call's syntax is known, they keep their written order and names, and

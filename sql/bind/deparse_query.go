@@ -342,6 +342,12 @@ func (p *queryPrinter) sortExpression(s plan.Scalar) {
 		p.text("::" + p.typeName(s.Type()))
 		return
 	}
+	if row, ok := s.(*plan.RowOf); ok && row.WholeRowOf != nil {
+		// A bare name could be taken for that of a result column.
+		starred := *row
+		starred.Star = true
+		s = &starred
+	}
 	v, isVariable := s.(*plan.Variable)
 	parentheses := p.pretty || isFunctionCall(s) || isVariable && p.trace.groupings[v.ID] == nil
 	if parentheses {

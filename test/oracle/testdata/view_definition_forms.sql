@@ -42,3 +42,11 @@ SELECT * FROM unlimited_elements;
 CREATE TABLE unlimited_defaults (n integer, c text[] DEFAULT '{abc}'::bpchar[], CHECK (c::bpchar[] <> '{a}'));
 INSERT INTO unlimited_defaults VALUES (1) RETURNING *;
 SELECT pg_get_constraintdef(oid) FROM pg_constraint WHERE conrelid = 'unlimited_defaults'::regclass;
+
+-- Stored SQL keeps the meaning of rows.
+CREATE TABLE with_null (a integer, b integer, same boolean GENERATED ALWAYS AS ((1, (a, b)) = (1, (a, b))) STORED);
+INSERT INTO with_null VALUES (1, NULL), (2, NULL);
+CREATE VIEW stored_rows AS
+SELECT -a AS x, x AS whole, (1, (a, b)) <> (1, (a, b)) AS differs, to_json(jsonb_each_text('{"a": 1}')) AS named
+FROM with_null x ORDER BY whole LIMIT 1;
+SELECT * FROM stored_rows;
