@@ -384,7 +384,8 @@ func (q *selectBinder) checkGrouped(node *plan.Aggregate, ids []plan.ColumnID) e
 		return v
 	}
 	constant := q.replaceConstantKeys(ids)
-	replace := func(s plan.Scalar) plan.Scalar {
+	var replace func(plan.Scalar) plan.Scalar
+	replace = func(s plan.Scalar) plan.Scalar {
 		// A subquery computes an expression from the grouping columns. That differs from the grouping expression if
 		// only one of them is in the row's grouping set.
 		var inSubqueries map[plan.Scalar]bool
@@ -398,8 +399,16 @@ func (q *selectBinder) checkGrouped(node *plan.Aggregate, ids []plan.ColumnID) e
 				}
 				if plan.EqualScalars(x, g) {
 					return b.Variable(ids[i])
-				} else if g.Type().OID == types.BooleanOID && plan.EqualScalars(x, b.negate(g)) {
+				}
+				// With grouping sets, the expressions have kept the form in which they were written.
+				if q.sets != nil || g.Type().OID != types.BooleanOID {
+					continue
+				}
+				if plan.EqualScalars(x, b.negate(g)) {
 					return &plan.Not{Argument: b.Variable(ids[i])}
+				}
+				if unflattened := withOperand(x, g, b.Variable(ids[i])); unflattened != nil {
+					return replace(unflattened)
 				}
 			}
 			// The fields of a whole row that the primary key determines do not become NULL with the grouping columns.
@@ -423,6 +432,30 @@ func (q *selectBinder) checkGrouped(node *plan.Aggregate, ids []plan.ColumnID) e
 	}
 	if q.having != nil {
 		q.node = &plan.Filter{Input: q.node, Conditions: plan.Conjuncts(q.having, nil)}
+	}
+	return nil
+}
+
+// withOperand undoes the flattening of nested ANDs or ORs. If the operands of key are consecutive operands of s, it
+// returns s with column in their place, and otherwise nil.
+func withOperand(s, key, column plan.Scalar) plan.Scalar {
+	splice := func(all, part []plan.Scalar) []plan.Scalar {
+		for i := 0; len(part) > 1 && i+len(part) <= len(all); i++ {
+			if plan.EqualLists(all[i:i+len(part)], part) {
+				return slices.Concat(all[:i], []plan.Scalar{column}, all[i+len(part):])
+			}
+		}
+		return nil
+	}
+	switch x := s.(type) {
+	case *plan.And:
+		if k, ok := key.(*plan.And); ok && splice(x.Arguments, k.Arguments) != nil {
+			return &plan.And{Arguments: splice(x.Arguments, k.Arguments)}
+		}
+	case *plan.Or:
+		if k, ok := key.(*plan.Or); ok && splice(x.Arguments, k.Arguments) != nil {
+			return &plan.Or{Arguments: splice(x.Arguments, k.Arguments)}
+		}
 	}
 	return nil
 }

@@ -298,7 +298,7 @@ func (b *binder) logical(s *scope, e *parser.Logical) (plan.Scalar, error) {
 // negate returns an expression for NOT x. Where x has a negated form, it uses that instead of a Not node: for example,
 // NOT (a IS NULL) becomes a IS NOT NULL.
 func (b *binder) negate(x plan.Scalar) plan.Scalar {
-	if !b.asWritten {
+	if !b.asWritten && !b.keepsForm {
 		switch e := x.(type) {
 		case *plan.IsNull:
 			if e.Argument.Type().Family != types.TupleFamily {

@@ -32,3 +32,8 @@ SELECT id, a, b, sum(b), grouping(a) FROM keyed GROUP BY id, ROLLUP (a) ORDER BY
 SELECT b + 1, count(*) FROM keyed GROUP BY GROUPING SETS ((id), (a, id)) HAVING b > 0 ORDER BY b;
 SELECT b FROM keyed GROUP BY ROLLUP (id);
 SELECT b FROM keyed GROUP BY GROUPING SETS ((id), (a));
+
+-- A key is recognized within a longer AND or OR, but under grouping sets its negation is another expression.
+SELECT a BETWEEN 2 AND 3 AND count(*) > 0, count(*) = 0 OR (a = 1 OR a = 2) FROM (VALUES (2)) v(a)
+GROUP BY a BETWEEN 2 AND 3, a = 1 OR a = 2;
+SELECT a IS NULL, a IS NOT NULL FROM (VALUES (2)) v(a) GROUP BY GROUPING SETS ((a), (a IS NULL)) ORDER BY 1;
