@@ -103,10 +103,14 @@ func (o *optimizer) constrainInKeyType(weaker plan.Scalar, own plan.ColumnSet) *
 	all := &constraint{}
 	for _, comparison := range plan.Conjuncts(weaker, nil) {
 		c := o.constrain(comparison, own)
-		if c == nil || c.equal != nil && !o.isComputable(c.equal[0]) {
+		if c == nil {
 			return nil
 		}
-		all.column, all.equal = c.column, c.equal
+		if c.equal != nil { // Unlike a key, a bound can be outside the range of the column's type.
+			bound := &plan.Bound{Value: c.equal[0], Inclusive: true}
+			c.low, c.high = bound, bound
+		}
+		all.column = c.column
 		all.low, all.high = cmp.Or(c.low, all.low), cmp.Or(c.high, all.high)
 	}
 	for _, b := range []*plan.Bound{all.low, all.high} {
@@ -115,17 +119,6 @@ func (o *optimizer) constrainInKeyType(weaker plan.Scalar, own plan.ColumnSet) *
 		}
 	}
 	return all
-}
-
-// isComputable reports false if a value does not depend on the execution and cannot be evaluated, as with the cast of a
-// date that is outside the range of timestamps.
-func (o *optimizer) isComputable(value plan.Scalar) bool {
-	cast, ok := value.(*plan.Cast)
-	if !ok {
-		return true
-	}
-	k, ok := cast.Input.(*plan.Constant)
-	return !ok || k.Value.Null || !o.castConstant(k, cast.Cast.To).Value.Null
 }
 
 // castConstant casts a constant to another type. The result is NULL if the cast fails.
