@@ -290,7 +290,7 @@ func (b *binder) literal(
 // readLiteral runs the input function of a type. If the result varies with the settings or the time, it is recorded for
 // plan.Plan.Literals, or taken from Context.Literals.
 func (b *binder) readLiteral(read *types.BoundCast, text types.Datum, varies bool) (d types.Datum, err error) {
-	if !varies {
+	if !varies || b.body != nil { // The body of an inlined function is not a part of the statement.
 		return read.Eval(b.types, text)
 	}
 	key := plan.Literal{Text: text.S, Type: read.To.OID, Typmod: read.To.Typmod}

@@ -269,7 +269,15 @@ func (b *binder) in(s *scope, e *parser.In) (plan.Scalar, error) {
 		return nil, err
 	}
 	shared := sharedOperands{b: b}
-	hasColumns := func(x plan.Scalar) bool { return !plan.ColumnsOf(x).Empty() }
+	// As in PostgreSQL, neither the columns of outer queries nor the parameters of an inlined function count.
+	hasColumns := func(x plan.Scalar) bool {
+		used := plan.ColumnsOf(x)
+		if b.body != nil {
+			used.Subtract(plan.ColumnsOf(b.body.arguments...))
+		}
+		level := b.levelOf(s, used)
+		return !used.Empty() && (level == nil || level == s)
+	}
 	splits := len(items) > 1 && slices.ContainsFunc(items, hasColumns)
 	if !b.asWritten {
 		splits = plan.IsVolatile(left) || splits && !comparedAlike(append([]plan.Scalar{left}, items...))

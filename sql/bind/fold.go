@@ -106,11 +106,16 @@ func withTypeOf(s, alternative plan.Scalar) plan.Scalar {
 	if from.Typmod == to.Typmod && from.Domain == to.Domain || to.Typmod != -1 || to.Domain != 0 {
 		return alternative
 	}
-	if k, ok := alternative.(*plan.Constant); ok {
+	return relabel(alternative, to)
+}
+
+// relabel gives an expression a type that differs from its own only in lacking a modifier or a domain.
+func relabel(s plan.Scalar, to *types.T) plan.Scalar {
+	if k, ok := s.(*plan.Constant); ok {
 		return &plan.Constant{Value: k.Value, T: to, Position: k.Position}
 	}
-	cast, _ := types.FindCast(from, to, types.ImplicitCast)
-	return &plan.Cast{Input: alternative, Cast: cast, Implicit: true}
+	cast, _ := types.FindCast(s.Type(), to, types.ImplicitCast)
+	return &plan.Cast{Input: s, Cast: cast, Implicit: true}
 }
 
 func (b *binder) foldCall(e *plan.Call) plan.Scalar {

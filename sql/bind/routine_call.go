@@ -183,8 +183,14 @@ func (b *binder) asParameterBy(
 	v plan.Scalar, t *types.T, context types.CastContext, at parser.Position,
 ) (plan.Scalar, error) {
 	converted, err := b.mustCoerce(v, t, context, at)
-	if err != nil || !b.asWritten || v.Type().DeclaredOID() == t.DeclaredOID() {
+	if err != nil || v.Type().DeclaredOID() == t.DeclaredOID() {
 		return converted, err
+	}
+	if !b.asWritten { // An inlined body must see the parameter's type, and not the argument's domain.
+		if converted.Type().Domain != 0 && t.Domain == 0 {
+			converted = relabel(converted, converted.Type().AsDomain(nil))
+		}
+		return converted, nil
 	}
 	if converted.Type().Domain != 0 && t.Domain == 0 {
 		// Show the conversion to the base type, which also keeps it when the text is bound again.

@@ -67,3 +67,12 @@ CREATE TYPE spot AS (x int, y int);
 CREATE FUNCTION spots() RETURNS SETOF spot LANGUAGE sql AS 'SELECT ROW(1, 2)::spot UNION ALL SELECT ROW(3, NULL)::spot';
 SELECT * FROM spots();
 SELECT s.y, s FROM spots() s;
+
+-- An inlined body sees its parameters as a call would.
+CREATE DOMAIN inlined_positive AS numeric CHECK (VALUE > 0);
+CREATE FUNCTION type_of_parameter(x numeric) RETURNS regtype STABLE LANGUAGE sql AS 'SELECT pg_typeof(x)';
+CREATE FUNCTION among(r real, n numeric) RETURNS boolean IMMUTABLE LANGUAGE sql AS 'SELECT r IN (n, 0.1)';
+SELECT type_of_parameter(n), among(r, n), (SELECT r IN (n, 0.1)) FROM (VALUES (0.1::real, 2::inlined_positive)) v(r, n);
+CREATE FUNCTION literal_now() RETURNS timestamptz STABLE LANGUAGE sql AS $$ SELECT 'now'::timestamptz $$;
+PREPARE is_now(integer) AS SELECT literal_now() = now(), $1;
+EXECUTE is_now(1);
