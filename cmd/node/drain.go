@@ -67,6 +67,12 @@ func (n *Node) handleDrain(ctx context.Context, r *drainRequest) (*DrainStatus, 
 	select {
 	case <-n.drained:
 		status.Done = true
+		// A lease can arrive late, from a node that had not yet heard of the drain. The status reports any that stay.
+		bounded, cancel := context.WithTimeout(ctx, leaseDrainTime)
+		defer cancel()
+		if n.kv.LeasesToMove() > 0 {
+			n.config.Logger.Info("transferred late leases", "error", n.kv.Drain(bounded))
+		}
 	default:
 	}
 	status.Connections, status.Leases = n.sql.Sessions(), n.kv.LeasesToMove()

@@ -191,9 +191,10 @@ func TestDrainCommand(t *testing.T) {
 	if _, err := idle.Exec(context.Background(), "SELECT 1"); err == nil {
 		t.Error("a drained node still answers")
 	}
-	if leases, ok := n.Metric("cairn_leases"); !ok || leases > 0 {
-		t.Errorf("a drained node has %v leases", leases)
-	}
+	n.waitFor(t, "transfer the leases that arrived during the drain", func() bool {
+		leases, ok := n.Metric("cairn_leases")
+		return ok && leases == 0
+	})
 	n.expect(t, true, []string{"node " + id + ": drained"}, "node", "drain")
 	c.Nodes[0].waitStatus(t, n, "draining", func(s cluster.Status) bool { return s.Draining && s.Live })
 	countPieces(t, c.Nodes[2])
