@@ -255,10 +255,10 @@ type cascade struct {
 	defaults  *Evaluator
 	generated []catalog.ColumnID
 	checks    []string
-	domains   int // number of the constraint's columns that have a domain type
-	// evaluates, in order, the generated columns, the checks, and the constraint's domain-typed columns
-	evaluator *Evaluator
-	row       []types.Datum
+	// generator evaluates the generated columns. checker evaluates the checks, and then the constraint's columns that
+	// have domains. Each is nil if it has no expressions.
+	generator, checker *Evaluator
+	row                []types.Datum
 }
 
 func (k *keyChecks) newCascade(ctx context.Context, m *KeyMapper, action catalog.Action) (*cascade, error) {
@@ -267,7 +267,7 @@ func (k *keyChecks) newCascade(ctx context.Context, m *KeyMapper, action catalog
 	if err := k.prepareValues(ctx, c, m); err != nil {
 		return nil, err
 	}
-	var expressions []plan.Scalar
+	var generated, expressions []plan.Scalar
 	for i := range t.Columns {
 		column := &t.Columns[i]
 		if column.Dropped || column.Generated == "" {
@@ -277,7 +277,7 @@ func (k *keyChecks) newCascade(ctx context.Context, m *KeyMapper, action catalog
 		if err != nil {
 			return nil, err
 		}
-		c.generated, expressions = append(c.generated, column.ID), append(expressions, e)
+		c.generated, generated = append(c.generated, column.ID), append(generated, e)
 	}
 	for i := range t.Checks {
 		check := &t.Checks[i]
@@ -299,13 +299,15 @@ func (k *keyChecks) newCascade(ctx context.Context, m *KeyMapper, action catalog
 		if err != nil {
 			return nil, err
 		}
-		c.domains, expressions = c.domains+1, append(expressions, e)
-	}
-	if len(expressions) == 0 {
-		return c, nil
+		expressions = append(expressions, e)
 	}
 	var err error
-	c.evaluator, err = NewEvaluator(ctx, k.rt.env, firstColumnIDs(len(t.Columns)), columnTypes(t), expressions)
+	if len(generated) > 0 {
+		c.generator, err = NewEvaluator(ctx, k.rt.env, firstColumnIDs(len(t.Columns)), columnTypes(t), generated)
+	}
+	if len(expressions) > 0 && err == nil {
+		c.checker, err = NewEvaluator(ctx, k.rt.env, firstColumnIDs(len(t.Columns)), columnTypes(t), expressions)
+	}
 	return c, err
 }
 
@@ -384,22 +386,23 @@ func (k *keyChecks) computedColumns(ctx context.Context, t *catalog.Table) ([]pl
 
 // complete computes the generated columns of c.row, which replaces old, and checks its constraints.
 func (c *cascade) complete(ctx context.Context, old []types.Datum) error {
-	if c.evaluator != nil {
+	if c.generator != nil {
 		// One pass is enough, because generated columns cannot refer to each other.
-		out, err := c.evaluator.Row(c.row)
+		out, err := c.generator.Row(c.row)
 		if err != nil {
 			return err
 		}
-		if len(c.generated) > 0 {
-			for i, id := range c.generated {
-				c.row[id-1] = out[i]
-			}
-			if out, err = c.evaluator.Row(c.row); err != nil {
-				return err
-			}
+		for i, id := range c.generated {
+			c.row[id-1] = out[i]
+		}
+	}
+	if c.checker != nil {
+		out, err := c.checker.Row(c.row)
+		if err != nil {
+			return err
 		}
 		for i, name := range c.checks {
-			if d := out[len(c.generated)+i]; !d.Null && !d.Bool() {
+			if d := out[i]; !d.Null && !d.Bool() {
 				return checkViolation(ctx, c.rt, c.table, name, failingRow(ctx, c.rt, c.table, c.row, nil))
 			}
 		}

@@ -89,3 +89,12 @@ INSERT INTO exact_names VALUES ('abc');
 INSERT INTO loose_names VALUES ('abc');
 UPDATE loose_names SET name = 'ABC';
 SELECT * FROM loose_names;
+
+-- A cascade computes the generated columns before it evaluates any check.
+CREATE TABLE cascading (id integer PRIMARY KEY);
+CREATE TABLE cascaded (id integer REFERENCES cascading ON UPDATE CASCADE, copy integer GENERATED ALWAYS AS (id) STORED,
+    CHECK (1 / (id - copy + 1) > 0));
+INSERT INTO cascading VALUES (2);
+INSERT INTO cascaded VALUES (2);
+UPDATE cascading SET id = 1;
+SELECT * FROM cascaded;
