@@ -97,7 +97,16 @@ func arrayOfElement(element *T) *T {
 	if element.Family == ArrayFamily && !element.IsVector() {
 		return nil
 	}
-	return ArrayTypeOf(element.WithTypmod(-1))
+	return ArrayTypeOf(unmodified(element))
+}
+
+// unmodified returns a type without its modifier. A domain, or an array of one, stays as it is, because the modifier is
+// a part of the domain's definition.
+func unmodified(t *T) *T {
+	if t.Domain != 0 || t.Elem != nil && t.Elem.Domain != 0 {
+		return t
+	}
+	return t.WithTypmod(-1)
 }
 
 // resolvePolymorphic infers polymorphic types from the actual argument types, like PostgreSQL's
@@ -150,7 +159,7 @@ func (p *polymorphism) inferSimple(declared, actual []*T) error {
 			if p.array != nil && p.array.OID != a.OID {
 				return notAlike(d, p.array, a)
 			}
-			p.array = a.AsDomain(nil).WithTypmod(-1)
+			p.array = unmodified(a.AsDomain(nil))
 		case d.OID == AnyRangeOID || d.OID == AnyMultirangeOID:
 			if err := inferRange(&p.ranges, d, a); err != nil {
 				return err
@@ -160,7 +169,7 @@ func (p *polymorphism) inferSimple(declared, actual []*T) error {
 		case p.element != nil && p.element.OID != a.OID:
 			return notAlike(AnyElement, p.element, a)
 		default:
-			p.element = a.WithTypmod(-1)
+			p.element = unmodified(a)
 		}
 	}
 	inconsistent := func(declared string, t *T) error {
@@ -174,7 +183,7 @@ func (p *polymorphism) inferSimple(declared, actual []*T) error {
 		if p.element != nil && p.element.OID != p.array.Elem.OID {
 			return inconsistent("anyarray", p.array)
 		}
-		p.element = p.array.Elem.WithTypmod(-1)
+		p.element = unmodified(p.array.Elem)
 	}
 	if p.ranges != nil {
 		if p.element != nil && p.element.OID != p.ranges.Subtype.OID {
@@ -223,7 +232,7 @@ func (p *polymorphism) inferCompatible(declared, actual []*T) error {
 	if err != nil {
 		return err
 	}
-	p.compatible = t.WithTypmod(-1)
+	p.compatible = unmodified(t)
 	if r := p.compatibleRange; r != nil && r.Subtype.OID != t.OID {
 		return mismatch("anycompatiblerange type %s does not match anycompatible type %s", r.SQLName, t.SQLName)
 	}

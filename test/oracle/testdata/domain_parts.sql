@@ -33,3 +33,10 @@ CREATE TYPE populated AS (q required_positive, r integer);
 SELECT * FROM (VALUES (1), (2)) t(id) LEFT JOIN json_populate_recordset(NULL::populated, '[{"q": 1}]') x ON id = 1
 ORDER BY 1;
 SELECT r FROM json_populate_recordset(NULL::populated, '[{"q": -1, "r": 1}]') WHERE r = 2;
+
+-- A polymorphic type resolves to a domain even if its base type has a modifier.
+CREATE DOMAIN price AS numeric(5, 2) CHECK (VALUE > 0);
+CREATE FUNCTION negated(x anyelement) RETURNS anyelement LANGUAGE plpgsql AS 'BEGIN RETURN -x; END';
+SELECT negated(1::price);
+SELECT array_append('{1}'::price[], '1.2345'), pg_typeof(array_append('{1}'::price[], 2::price));
+SELECT array_append('{1}'::price[], '-1');
