@@ -400,8 +400,10 @@ func (q *selectBinder) checkGrouped(node *plan.Aggregate, ids []plan.ColumnID) e
 				if plan.EqualScalars(x, g) {
 					return b.Variable(ids[i])
 				}
-				// With grouping sets, the expressions have kept the form in which they were written.
-				if q.sets != nil || g.Type().OID != types.BooleanOID {
+				// With grouping sets, the expressions have kept the form in which they were written. PostgreSQL
+				// parses IS NOT DISTINCT FROM as a negation, though.
+				d, isDistinct := g.(*plan.Distinct)
+				if q.sets != nil && (!isDistinct || d.Negated) || g.Type().OID != types.BooleanOID {
 					continue
 				}
 				if plan.EqualScalars(x, b.negate(g)) {
