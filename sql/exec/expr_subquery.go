@@ -2,6 +2,7 @@ package exec
 
 import (
 	"encoding/binary"
+	"fmt"
 	"slices"
 
 	"github.com/cairndb/cairn/sql/pgerror"
@@ -267,10 +268,26 @@ func appendExactEncoding(b []byte, t *types.T, d types.Datum) []byte {
 	if d.Null {
 		return append(b, 0)
 	}
-	if t.Family == types.TupleFamily {
-		b = append(b, 2)
-		for i, e := range d.Tuple().Elems {
-			b = appendExactEncoding(b, d.Tuple().Types[i], e)
+	switch {
+	case t.Family == types.TupleFamily:
+		row := d.Tuple()
+		b = binary.AppendUvarint(append(b, 2), uint64(len(row.Elems)))
+		for i, e := range row.Elems {
+			if !t.IsNamedRow() { // Anonymous records in one column can differ in the types and names of their fields.
+				b = binary.AppendUvarint(b, uint64(row.Types[i].DeclaredOID()))
+				if row.Type != nil && i < len(row.Type.Fields) {
+					b = append(b, row.Type.Fields[i].Name...)
+				}
+				b = append(b, 0)
+			}
+			b = appendExactEncoding(b, row.Types[i], e)
+		}
+		return b
+	case t.Family == types.ArrayFamily && t.Elem != nil && t.Elem.OID == types.RecordOID:
+		array := d.Array()
+		b = fmt.Append(append(b, 3), array.Dims, array.Bounds)
+		for _, e := range array.Elems {
+			b = appendExactEncoding(b, t.Elem, e)
 		}
 		return b
 	}
