@@ -29,6 +29,7 @@
 //	date_comparison.go       comparisons of dates with timestamps
 //	prune.go, eliminate.go   column pruning; elimination of joins and grouping columns
 //	evaluation_errors.go     the expressions that may fail, and the order of conditions
+//	input_order.go           the rows whose order decorrelation must not change
 //	security_barrier.go      removal of unnecessary security barriers
 //
 // Search:

@@ -2,6 +2,7 @@ package opt
 
 import (
 	"slices"
+	"strings"
 
 	"github.com/cairndb/cairn/sql/plan"
 	"github.com/cairndb/cairn/sql/types"
@@ -31,10 +32,21 @@ func mayFail(s plan.Scalar) bool {
 }
 
 func callMayFail(c *plan.Call) bool {
+	if c.Function.Routine != nil {
+		return true
+	}
 	switch c.Function.Name {
-	case "=", "<>", "<", "<=", ">", ">=", "+", "-", "*", "||", "~~", "!~~", "~~*", "!~~*", "->", "->>", "@>", "<@",
-		"&&", "lower", "upper", "length", "char_length", "btrim", "abs", "date_part", "extract", "date_trunc":
+	case "=", "<>", "<", "<=", ">", ">=", "~~", "!~~", "~~*", "!~~*", "->", "->>", "@>", "<@", "&&", "lower", "upper",
+		"length", "char_length", "btrim", "abs":
 		return false
+	case "+", "-", "*": // For other types than numbers and times, these operators have other errors than overflow.
+		return slices.ContainsFunc(c.Arguments, func(a plan.Scalar) bool {
+			return !strings.ContainsRune("NDT", rune(a.Type().Category))
+		})
+	case "||": // The dimensions of arrays must match.
+		return c.Type().Family == types.ArrayFamily
+	case "date_part", "extract", "date_trunc": // The unit must exist.
+		return !plan.ColumnsOf(c.Arguments[0]).Empty()
 	case "/", "%":
 		divisor, ok := c.Arguments[len(c.Arguments)-1].(*plan.Constant)
 		return !ok || !divisor.Value.Null && isZero(divisor)

@@ -28,7 +28,10 @@ func (o *optimizer) normalize(n plan.Node) (result plan.Node) {
 		return o.computeTID(x)
 	case *plan.Update, *plan.Delete:
 		n = plan.MapNode(n, o.materializeKeys, keepScalar)
+	case *plan.Sort, *plan.Aggregate:
+		o.noteReordered(n)
 	case *plan.With:
+		o.noteOrderedCTEs(x)
 		return o.normalizeWith(x)
 	case *plan.Filter:
 		return o.normalizeFilter(x)
@@ -156,7 +159,7 @@ func (o *optimizer) normalizeJoin(x *plan.Join) plan.Node {
 	}
 	j.Left, j.Right = o.normalize(left), o.normalize(right)
 	n := o.pullUpProjections(j)
-	if x.Lateral {
+	if x.Lateral && (!o.mustKeepOrder(left) || isPlainJoinInput(right)) {
 		o.unnestLateral(j)
 	}
 	return n

@@ -73,7 +73,10 @@ type optimizer struct {
 	*plan.Builder
 	logical plan.Logical
 	binder  Binder
-	options Options
+	// reordered and orderedCTEs are described in input_order.go.
+	reordered   map[plan.Node]bool
+	orderedCTEs map[*plan.CTE]bool
+	options     Options
 	// joined maps each decorrelated subquery to the expression that replaces it. A subquery can occur several times,
 	// for example as the operand of BETWEEN.
 	joined map[*plan.Subquery]plan.Scalar

@@ -195,7 +195,7 @@ func (o *optimizer) unnestLateral(j *plan.Join) {
 // the rewritten expression and its new input.
 func (o *optimizer) decorrelate(s plan.Scalar, input plan.Node) (plan.Scalar, plan.Node) {
 	o.Poll()
-	if !plan.HasSubquery(s) {
+	if !plan.HasSubquery(s) || o.mustKeepOrder(input) {
 		return s, input
 	}
 	d := decorrelation{o: o, input: input, available: plan.ColumnSetOf(input.Output()...)}

@@ -47,3 +47,23 @@ UPDATE shelf SET label = (SELECT title FROM book WHERE shelf = id) WHERE id = 4 
 DELETE FROM shelf WHERE id = 5 OR 50 IN (SELECT pages FROM book WHERE shelf = id);
 SELECT * FROM shelf ORDER BY id;
 DROP TABLE shelf, book;
+
+-- A correlated subquery does not change the order of rows that the query has sorted or listed.
+CREATE TABLE named (id integer PRIMARY KEY, name text);
+INSERT INTO named VALUES (1, 'c'), (2, 'a'), (3, 'b'), (400, '0');
+CREATE TABLE amounts AS SELECT n % 50 AS k, n AS v, CASE WHEN n % 50 = 7 THEN '5' ELSE '{}' END::jsonb AS d
+FROM generate_series(1, 1000) n;
+ANALYZE named, amounts;
+SELECT string_agg(name || (SELECT count(*) FROM amounts WHERE k = q.id), ' ') FROM (SELECT * FROM named ORDER BY name) q;
+WITH q AS MATERIALIZED (SELECT * FROM named ORDER BY name)
+SELECT name, (SELECT sum(v) FROM amounts WHERE k = q.id) FROM q LIMIT 1;
+SELECT array_agg(x * s) FROM generate_series(3, 1, -1) x LEFT JOIN LATERAL (SELECT sum(v) s FROM amounts WHERE k = x) l ON true;
+SELECT array_agg(x) FROM (VALUES (3), (1), (2)) v(x) WHERE (SELECT count(*) FROM amounts WHERE k = x) > 0;
+
+-- It is not computed for rows that no outer row selects, if that could fail.
+SELECT id, (SELECT max((d - 'a')::text) FROM amounts WHERE k = id) FROM named ORDER BY id;
+
+-- Its cache tells records of different shapes apart.
+SELECT (SELECT to_json(x)), (SELECT to_json(ARRAY[x]))
+FROM (SELECT a AS x FROM (SELECT 1 AS k) a UNION ALL SELECT b FROM (SELECT 1 AS j) b UNION ALL SELECT ROW(true)) q;
+SELECT to_json(CASE WHEN n = 1 THEN a ELSE b END) FROM (SELECT 1 AS k) a, (SELECT 1 AS j) b, generate_series(1, 2) n;
