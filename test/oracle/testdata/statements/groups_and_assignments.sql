@@ -38,7 +38,7 @@ SELECT DISTINCT ON (rank() OVER (ORDER BY c)) c FROM t ORDER BY rank() OVER (ORD
 SELECT DISTINCT grouping(c) FROM t GROUP BY CUBE (c) ORDER BY grouping(c);
 SELECT DISTINCT (SELECT max(e) FROM u WHERE u.a = t.a) FROM t ORDER BY (SELECT max(e) FROM u WHERE u.a = t.a);
 SELECT random() < 2 FROM t GROUP BY 1;
-SELECT a > 1 AND c > 0 AND true IS TRUE FROM t GROUP BY a > 1 AND c > 0;
+SELECT true IS TRUE AND (a > 1 AND c > 0) FROM t GROUP BY a > 1 AND c > 0;
 SELECT NOT (c IS NULL), NOT (c IN (1, 2)) FROM t GROUP BY c IS NULL, c IN (1, 2);
 SELECT text(a), int4('1'), float8(a), date('2020-01-01'), mood('sad'), positive(1) FROM t;
 SELECT text(a), a.text FROM t a;
