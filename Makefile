@@ -24,7 +24,7 @@ STATICCHECK := honnef.co/go/tools/cmd/staticcheck@v0.8.2
 .PHONY: bench-shapes bench-indexes random-indexes bench-views random-views conformance
 .PHONY: console-test monitoring-test metrics-reference
 .PHONY: queues bench-catalog bench-routines generate background-checks long-test broken-rules damage-test statement-limits
-.PHONY: help build run demo test deps unit race simulation sim reliability cluster-test slt lint bench bench-record bench-check bench-oltp bench-tpch bench-expressions smith fuzz bench-idle bench-splits bench-fourth-node bench-notifications bench-analysis bench-dialects profile clean allocator-sim
+.PHONY: help build run demo test deps unit race simulation sim reliability cluster-test slt lint vet bench bench-record bench-check bench-oltp bench-tpch bench-expressions smith fuzz bench-idle bench-splits bench-fourth-node bench-notifications bench-analysis bench-dialects profile clean allocator-sim
 
 help: ## show this list
 	@awk -F ':.*## ' '/^[a-z-]+:.*## / {printf "  make %-20s %s\n", $$1, $$2}' $(MAKEFILE_LIST)
@@ -65,7 +65,7 @@ $(QUICK_BUILDS): export CGO_CFLAGS := -O1
 
 # The tests, the simulation and the generators are quick builds that also have the assertions of kv/invariants and of
 # Pebble. All parts of `make test` must be among them, or it would compile most packages twice.
-CHECKED_BUILDS := test long-test unit race simulation cluster-test lint backup-test damage-test dump-test broken-rules
+CHECKED_BUILDS := test long-test unit race simulation cluster-test lint vet backup-test damage-test dump-test broken-rules
 CHECKED_BUILDS += sim sim-replay smith each-function fuzz
 $(CHECKED_BUILDS): export GOFLAGS := $(QUICK_FLAGS) -tags=invariants
 $(CHECKED_BUILDS): export CGO_CFLAGS := -O1
@@ -87,12 +87,12 @@ test: ## install the test dependencies and run the same checks as CI
 	@$(MAKE) --no-print-directory -j3 cluster-test unit background-checks
 
 background-checks:
-	@MAKEFLAGS= nice $(MAKE) --no-print-directory lint simulation race
+	@MAKEFLAGS= nice $(MAKE) --no-print-directory vet race simulation
 
 long-test: RACE += $(RACE_SQL)
 long-test: RACE_LONG :=
 long-test: SHORT :=
-long-test: deps unit simulation race broken-rules dump-test ## run the tests that are too slow for CI: all seeds, more race detection
+long-test: deps lint unit simulation cluster-test race broken-rules dump-test ## run the checks that are too slow for CI: staticcheck, upgrades, all seeds
 
 unit: ## run the unit tests (all packages outside test/)
 	$(NODE_TEST) $(SHORT) $$($(GO) list ./... | grep -v /test/)
@@ -105,7 +105,7 @@ race:
 	$(TEST) -race -gcflags='github.com/pingcap/...=-dwarf=false -N -l' -short -skip '$(RACE_SKIP)$(RACE_LONG)' $(RACE)
 
 cluster-test: build ## run the tests that start real nodes
-	CAIRN_BINARY=$(CURDIR)/bin/cairn $(NODE_TEST) -count=1 $$($(GO) list ./test/... | grep -v /test/sim)
+	CAIRN_BINARY=$(CURDIR)/bin/cairn $(NODE_TEST) $(SHORT) -count=1 $$($(GO) list ./test/... | grep -v /test/sim)
 
 .PHONY: dump-test
 dump-test: deps build ## copy each test schema by every dump format, a backup and a template; CI uses half of these ways
@@ -264,11 +264,13 @@ allocator-sim: ## simulate the allocator at full size (minutes) and write docs/b
 generate: ## regenerate the .pb.go files from the .proto files
 	$(GO) run ./kv/wire/protogen
 
-lint: ## run gofmt, go vet and staticcheck, and check line lengths
+lint: vet ## run the checks of make vet, and staticcheck
+	$(TOOL) run $(STATICCHECK) ./...
+
+vet: ## run gofmt and go vet, and check line lengths
 	@unformatted=$$(gofmt -l $$(git ls-files '*.go')); [ -z "$$unformatted" ] || { echo "not gofmt'ed: $$unformatted"; exit 1; }
 	$(TOOL) run ./test/linelength .
 	$(TOOL) vet ./...
-	$(TOOL) run $(STATICCHECK) ./...
 
 HOT       := ./txn/... ./kv/... ./raftstore/... ./sql/... ./pgwire/...
 BENCHSTAT := golang.org/x/perf/cmd/benchstat@v0.0.0-20260908200009-22c9c6c9d4da

@@ -39,9 +39,6 @@ type processFailover struct {
 // TestHistories runs clients against three processes under faults and checks their histories with the simulation's
 // checkers. CAIRN_CLUSTER_SECONDS sets the duration, and CAIRN_CLUSTER_SEED the faults.
 func TestHistories(t *testing.T) {
-	if testing.Short() {
-		t.Skip("takes a minute")
-	}
 	duration := 25 * time.Second
 	if seconds, err := strconv.Atoi(os.Getenv("CAIRN_CLUSTER_SECONDS")); err == nil {
 		duration = time.Duration(seconds) * time.Second
