@@ -108,12 +108,16 @@ func (g *generator) merge(s scope, t *table) marked {
 	source := s.with(qualified("y", columns))
 	both := s.with(slices.Concat(source.own, qualified("x", tableColumns)))
 	when := func(in scope) marked { return " AND " + g.expression(in, truth, 1) }
+	fixed := t.key
+	if t.hasTransitionTable { // PostgreSQL 15 leaves a row that MERGE moves out of the transition tables of UPDATE.
+		fixed = slices.Concat(fixed, t.partitionKey)
+	}
 	return fmt.Sprintf("MERGE INTO %s x USING (%s) y ON x.id = y.c1", t.name, rows) +
 		g.sometimes(50, func() marked {
 			return " WHEN MATCHED" + when(both) +
 				g.pick(" THEN DELETE", " THEN DO NOTHING")
 		}) +
-		g.sometimes(80, func() marked { return " WHEN MATCHED THEN UPDATE SET " + g.assignments(both, t.key) }) +
+		g.sometimes(80, func() marked { return " WHEN MATCHED THEN UPDATE SET " + g.assignments(both, fixed) }) +
 		" WHEN NOT MATCHED" + g.sometimes(30, func() marked { return when(source) }) +
 		g.fill(source, 1, " THEN INSERT (id, a, b, t, k) VALUES (y.c1, @N, y.c3, @T, y.c5)")
 }

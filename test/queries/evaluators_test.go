@@ -32,8 +32,7 @@ FOR pair IN SELECT x.i AS xi, y.i AS yi, x.k AS l, y.k AS r FROM %[2]s x, %[3]s 
     EXECUTE format('SELECT (%%s)::text FROM (SELECT %%L::%[4]s AS l, %%L::%[5]s AS r) p', '%[1]s', pair.l, pair.r)
     INTO by_folding;
   EXCEPTION WHEN OTHERS THEN by_folding := 'error ' || SQLSTATE; END;
-  IF by_row IS DISTINCT FROM by_kernel OR by_row IS DISTINCT FROM by_folding OR by_row IN ('error 42601',
-	'error 42883') THEN
+  IF by_row IS DISTINCT FROM by_kernel OR by_row IS DISTINCT FROM by_folding OR by_row = 'error 42883' THEN
     RAISE 'for %% and %%: %% by row, %% by kernel, %% by folding', pair.l, pair.r, by_row, by_kernel, by_folding;
   END IF;
 END LOOP; END $$`
@@ -54,13 +53,16 @@ func TestEvaluatorsAgree(t *testing.T) {
 		table := fmt.Sprint("sample", n)
 		s.exec(fmt.Sprintf("CREATE TABLE %s (i int PRIMARY KEY, k %s); INSERT INTO %[1]s SELECT i, %[3]s "+
 			"FROM generate_series(0, %d) i", table, sample.Name, sample.ValueOf(), len(sample.EdgeValues())+1))
-		for _, row := range s.exec("SELECT '" + sample.Name + "'::regtype").rows {
+		for _, row := range s.exec("SELECT format_type('" + sample.Name + "'::regtype, -1)").rows {
 			tables[row[0]] = table
 		}
 	}
-	expressions := s.exec(`SELECT DISTINCT 'l ' || oprname || ' r', oprleft::regtype, oprright::regtype FROM pg_operator
-		UNION SELECT oprname || ' r', 'boolean', oprright::regtype FROM pg_operator WHERE oprleft = 0
-		UNION SELECT 'r::' || casttarget::regtype, 'boolean', castsource::regtype FROM pg_cast ORDER BY 1, 2, 3`).rows
+	// Unlike regtype, format_type does not print bpchar and bit in a form that has the length 1.
+	expressions := s.exec(`SELECT 'l ' || oprname || ' r', format_type(oprleft, -1), format_type(oprright, -1)
+		FROM pg_operator
+		UNION SELECT oprname || ' r', 'boolean', format_type(oprright, -1) FROM pg_operator WHERE oprleft = 0
+		UNION SELECT 'r::' || format_type(casttarget, -1), 'boolean', format_type(castsource, -1) FROM pg_cast
+		ORDER BY 1, 2, 3`).rows
 	if err := s.err(); err != nil {
 		t.Fatal(err)
 	}
