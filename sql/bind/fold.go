@@ -8,22 +8,6 @@ import (
 	"github.com/cairndb/cairn/sql/types"
 )
 
-// ConstantFold evaluates the constant subexpressions of s. It returns s unchanged if that exceeds one of the
-// plan.Limits.
-func ConstantFold(c *Context, s plan.Scalar) plan.Scalar {
-	folded, err := withBinder(c, func(b *binder) (plan.Scalar, error) {
-		var all func(plan.Scalar) plan.Scalar
-		all = func(x plan.Scalar) plan.Scalar {
-			return b.fold(plan.MapChildren(x, all, func(n plan.Node) plan.Node { return n }))
-		}
-		return all(s), nil
-	})
-	if err != nil {
-		return s
-	}
-	return folded
-}
-
 // fold evaluates one node whose operands have already been folded. If the evaluation fails, it leaves the node as it is
 // and records the error, because the node may be in a branch that is later eliminated.
 func (b *binder) fold(s plan.Scalar) plan.Scalar {

@@ -148,16 +148,6 @@ func (q *selectBinder) groupingSets(g *parser.GroupingSet) ([][]int, error) {
 	switch g.Kind {
 	case parser.EmptyGroupingSet:
 		return [][]int{{}}, nil
-	case parser.SimpleGroupingSet:
-		var all []int
-		for _, e := range g.Elements {
-			set, err := q.groupItems(e)
-			if err != nil {
-				return nil, err
-			}
-			all = append(all, set...)
-		}
-		return [][]int{all}, nil
 	case parser.SetsGroupingSet:
 		var all [][]int
 		for _, e := range g.Elements {

@@ -216,7 +216,7 @@ func (b *stepBuilder) encodeOperator(s *step, p *fragmentBuilder, used *plan.Col
 	case *plan.LookupJoin:
 		o.Kind, o.Join, o.Index = lookupOperator, n.Kind, p.indexRead(n.Table, n.Index, n.Columns)
 		o.Key, o.Conditions = p.expressions(n.Equal), p.expressions(n.On)
-		return n.Lock == plan.Locking{} && b.placeIndex(s, n.Table, n.Index)
+		return b.placeIndex(s, n.Table, n.Index)
 	case *plan.IndexJoin:
 		o.Kind, o.Index = indexJoinOperator, p.indexRead(n.Table, &n.Table.Primary, n.Columns)
 		o.EqualLeft, o.Columns, o.Conditions = n.PrimaryKey, n.Keep, p.expressions(n.Filter)

@@ -71,17 +71,3 @@ func (e *Evaluator) Row(row []types.Datum) ([]types.Datum, error) {
 	}
 	return e.out, nil
 }
-
-// Batch evaluates the expressions over a batch that has a vector for each column. The results are defined at the
-// positions of the batch's rows, and are valid until the next call.
-func (e *Evaluator) Batch(b *vector.Batch) ([]*vector.Vector, error) {
-	out := make([]*vector.Vector, len(e.values))
-	for i, s := range e.values {
-		v, err := s.eval(b, rowsOf(b))
-		if err != nil {
-			return nil, err
-		}
-		out[i] = v
-	}
-	return out, nil
-}

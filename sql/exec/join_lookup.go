@@ -18,7 +18,7 @@ type lookupJoin struct {
 }
 
 func (b *builder) lookupJoin(n *plan.LookupJoin) (Operator, schema, error) {
-	l, s, err := b.lookupReader(n.Input, n.Equal, n.Table, n.Index, n.Lock)
+	l, s, err := b.lookupReader(n.Input, n.Equal, n.Table, n.Index, plan.Locking{})
 	if err != nil {
 		return nil, nil, err
 	}

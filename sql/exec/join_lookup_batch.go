@@ -30,10 +30,9 @@ type lookupReader struct {
 	key      []scalar // a row with a NULL in its key matches nothing, unless nullKeys is set
 	nullKeys bool
 	fetcher  fetcher
-	locker   *rowLocker // set for locking lookups in a secondary index
-	anyOrder bool       // see allowAnyOrder
-	offset   *limit     // a limit whose OFFSET is skipped without lookups, or nil
-	counted  bool       // each lookup counts as an index scan in the statistics views
+	anyOrder bool   // see allowAnyOrder
+	offset   *limit // a limit whose OFFSET is skipped without lookups, or nil
+	counted  bool   // each lookup counts as an index scan in the statistics views
 
 	taken int  // input rows read since Open
 	ended bool // the input is exhausted
@@ -78,9 +77,6 @@ func (b *builder) lookupReader(
 	if lock.Strength != kvpb.LockNone {
 		l.input.pace = b.lockingPace()
 	}
-	if lock.Strength != kvpb.LockNone && ix.ID != t.Primary.ID {
-		l.locker, l.fetcher.lock = newRowLocker(b.rt, t, lock), plan.Locking{}
-	}
 	l.key, err = b.scalars(key, s)
 	return l, s, err
 }
@@ -88,9 +84,7 @@ func (b *builder) lookupReader(
 func (l *lookupReader) Open(ctx context.Context) error {
 	l.pause()
 	l.taken, l.ended, l.order = 0, false, nil
-	if l.locker == nil {
-		l.fetcher.cache.use = l.rt.cacheUseFor(cacheLookups, l.fetcher.lock)
-	}
+	l.fetcher.cache.use = l.rt.cacheUseFor(cacheLookups, l.fetcher.lock)
 	return l.input.Open(ctx)
 }
 
@@ -260,31 +254,12 @@ func (l *lookupReader) nextPage(ctx context.Context) (err error) {
 	if l.page, err = l.fetcher.next(ctx); err != nil {
 		return err
 	}
-	if l.locker != nil {
-		return l.lockPage(ctx)
-	}
 	if l.anyOrder {
 		if l.call != l.rt.calls+1 {
 			l.call, l.rt.reading = l.rt.calls+1, append(l.rt.reading, l)
 		}
 		l.fetcher.readAhead(ctx)
 	}
-	return nil
-}
-
-// lockPage locks the rows of the page and drops those that are skipped.
-func (l *lookupReader) lockPage(ctx context.Context) error {
-	locked, origins := l.page[:0:0], l.fetcher.origin[:0:0]
-	for i := range l.page {
-		kept, err := l.locker.lockEntries(ctx, l.layout, []kvpb.KeyValue{l.page[i]})
-		if err != nil {
-			return err
-		}
-		if len(kept) > 0 {
-			locked, origins = append(locked, kept[0]), append(origins, l.fetcher.origin[i])
-		}
-	}
-	l.page, l.fetcher.origin = locked, origins
 	return nil
 }
 

@@ -76,29 +76,6 @@ func lockIgnoresUpdates(t *catalog.Table, strength kvpb.LockStrength) bool {
 		!slices.ContainsFunc(t.Indexes, func(ix catalog.Index) bool { return ix.Unique })
 }
 
-// lockEntries locks the rows that entries of a secondary index belong to, and
-// returns the entries of those that were locked.
-func (k *rowLocker) lockEntries(ctx context.Context, l *rowenc.Layout, page []kvpb.KeyValue) ([]kvpb.KeyValue, error) {
-	keys := make([][]byte, len(page))
-	for i := range page {
-		var err error
-		if keys[i], err = k.primaryKeyOf(l, page[i].Key, page[i].Value); err != nil {
-			return nil, err
-		}
-	}
-	locked, err := k.lockKeys(ctx, keys)
-	if err != nil {
-		return nil, err
-	}
-	kept := page[:0]
-	for i := range locked {
-		if locked[i] {
-			kept = append(kept, page[i])
-		}
-	}
-	return kept, nil
-}
-
 // primaryKeyOf returns the key of the row that an entry of an index belongs to.
 func (k *rowLocker) primaryKeyOf(l *rowenc.Layout, key, value []byte) ([]byte, error) {
 	if l.Index.Unique {

@@ -20,7 +20,7 @@ func readsMany(n *plan.Scan) bool { return n.Cost-n.Startup >= firstPageRows }
 // shouldPushDown reports whether the scan is large, takes no locks, and reads a range that another node serves.
 func (s *scan) shouldPushDown(ctx context.Context) bool {
 	n := s.node
-	return s.rt.env.RangeSpans != nil && s.locker == nil && n.Lock.Strength == kvpb.LockNone && readsMany(n) &&
+	return s.rt.env.RangeSpans != nil && n.Lock.Strength == kvpb.LockNone && readsMany(n) &&
 		slices.ContainsFunc(s.ranges, func(span keySpan) bool {
 			return slices.ContainsFunc(s.rt.rangeSpans(ctx, span), func(p RangeSpan) bool { return !p.Local })
 		})

@@ -26,7 +26,6 @@ type scan struct {
 	entries    *rowenc.Page
 	decoded    []bool // which columns of the current entries have been decoded
 	fetcher    fetcher
-	locker     *rowLocker // set for a locking scan of a secondary index
 	page       []kvpb.KeyValue
 	left       int64 // rows that may still be returned, or -1 for no limit
 	goal       rowGoal
@@ -130,9 +129,7 @@ func (b *builder) scan(n *plan.Scan) (Operator, schema, error) {
 	}
 	op.fetcher.statementRows, op.fetcher.filtered = true, len(n.Filter) > 0
 	if n.Lock.Strength != kvpb.LockNone && n.Index.ID != n.Table.Primary.ID {
-		// Lock the row in the primary index, not the secondary index entry.
-		op.locker = newRowLocker(b.rt, n.Table, n.Lock)
-		op.fetcher.lock = plan.Locking{}
+		return nil, nil, internalf("a scan of the secondary index %q cannot lock rows", n.Index.Name)
 	}
 	return op, s, nil
 }
@@ -388,14 +385,6 @@ func (s *scan) read(ctx context.Context, out *scanned) (more bool, err error) {
 			}
 			if len(s.page) == 0 {
 				return false, nil
-			}
-			if s.locker != nil {
-				if s.page, err = s.locker.lockEntries(ctx, s.layout, s.page); err != nil {
-					return false, err
-				}
-				if len(s.page) == 0 {
-					continue
-				}
 			}
 		} else if s.source == nil {
 			s.fetcher.readAhead(ctx)

@@ -20,7 +20,7 @@ func (b *builder) allowAnyOrder(n plan.Node) {
 	case *plan.Scan:
 		b.stats[n].op.(*scan).anyOrder = !b.volatile && n.Cost-n.Startup >= minBloomFilterRows
 	case *plan.LookupJoin:
-		b.stats[n].op.(*lookupJoin).anyOrder = !b.volatile && n.Lock.Strength == kvpb.LockNone
+		b.stats[n].op.(*lookupJoin).anyOrder = !b.volatile
 		b.allowAnyOrder(n.Input)
 	case *plan.IndexJoin:
 		b.stats[n].op.(*indexJoin).anyOrder = !b.volatile && n.Lock.Strength == kvpb.LockNone

@@ -328,7 +328,7 @@ const fewRows = 1000
 
 // scanBy builds the scan for a path. It adds an IndexJoin if the index does not cover the query.
 func (o *optimizer) scanBy(g *group, scan *plan.Scan, p *path, reverse bool, r *required) plan.Node {
-	s := &plan.Scan{Table: scan.Table, Index: p.index, Spans: p.spans, Reverse: reverse, Lock: scan.Lock}
+	s := &plan.Scan{Table: scan.Table, Index: p.index, Spans: p.spans, Reverse: reverse}
 	var predicate plan.Scalar
 	if p.index.Predicate != 0 {
 		predicate = o.indexExpression(scan, p.index.Predicate)
@@ -406,8 +406,7 @@ func splitFetched(conditions []plan.Scalar, missing plan.ColumnSet) (entry, row 
 
 // fetchRows completes the scan s of a non-covering index, and puts an IndexJoin above it.
 func (o *optimizer) fetchRows(scan, s *plan.Scan, filter []plan.Scalar, fetched, spanCost, rows float64) plan.Node {
-	join := &plan.IndexJoin{Table: scan.Table, Lock: scan.Lock}
-	s.Lock = plan.Locking{}
+	join := &plan.IndexJoin{Table: scan.Table}
 	for _, c := range scan.Columns {
 		if plan.IndexContains(scan.Table, s.Index, c.Column) {
 			s.Columns = append(s.Columns, c)
@@ -435,7 +434,7 @@ func (o *optimizer) addArrayLookups(c *candidates, g *group, scan *plan.Scan) {
 	var own plan.ColumnSet
 	for i, f := range scan.Filter {
 		x, ok := f.(*plan.AnyAll)
-		if !ok || x.All || x.Operator.Name != "=" || scan.Lock.Strength != 0 {
+		if !ok || x.All || x.Operator.Name != "=" {
 			continue
 		}
 		own = plan.ColumnSetOf(plan.TableColumnIDs(scan.Columns)...)

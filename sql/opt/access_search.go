@@ -235,7 +235,7 @@ func (o *optimizer) addSearch(c *candidates, g *group, scan *plan.Scan) {
 	}
 	s := &plan.Scan{
 		Table: scan.Table, Index: &scan.Table.Primary, Columns: scan.Columns, Filter: cheapestFirst(scan.Filter),
-		Lock: scan.Lock, Search: search.Search,
+		Search: search.Search,
 	}
 	startup := o.searchPenalty() + startCost*float64(1+search.conditions)
 	c.add(costed(s, o.rowsOf(g), startup, startup+o.tableRows(scan.Table)*search.selectivity*lookupCost))

@@ -11,8 +11,8 @@ import (
 // addLookupJoins adds candidates that look up each left row in an index of the right input's table. They preserve the
 // order of the left input.
 func (o *optimizer) addLookupJoins(c *candidates, g *group, p *joinPair) {
-	scan, ok := p.right.node.(*plan.Scan)
-	if !ok || p.nullAware || p.kind == plan.Right || p.kind == plan.Full || scan.Lock.Strength != 0 ||
+	_, ok := p.right.node.(*plan.Scan)
+	if !ok || p.nullAware || p.kind == plan.Right || p.kind == plan.Full ||
 		slices.ContainsFunc(p.on, plan.HasSubquery) {
 		return
 	}

@@ -408,7 +408,7 @@ type GroupingSetKind uint8
 // The kinds of grouping sets.
 const (
 	EmptyGroupingSet GroupingSetKind = iota
-	SimpleGroupingSet
+	_                                // PostgreSQL has this value only after parse analysis.
 	RollupGroupingSet
 	CubeGroupingSet
 	SetsGroupingSet

@@ -51,7 +51,8 @@ type Scan struct {
 	Limit int64
 	// LimitHint is the number of rows that the consumer is expected to read, or 0 for all. It sizes the first fetch.
 	LimitHint int64
-	Lock      Locking
+	// Lock is set only in a physical plan, and has a strength only if Index is the primary one.
+	Lock Locking
 	// IgnoredIndexes are the indexes that the optimizer must not choose for this scan.
 	IgnoredIndexes []catalog.IndexID
 	// Search and Nearest let a scan of the whole primary index skip rows, by consulting inverted indexes. At most one
@@ -129,8 +130,7 @@ type LookupJoin struct {
 	// Unique is true if at most one entry matches each input row.
 	Unique bool
 	// On holds further conditions over both sides.
-	On   []Scalar
-	Lock Locking
+	On []Scalar
 }
 
 // VirtualScan reads a virtual table.
