@@ -91,3 +91,35 @@ WITH c AS (INSERT INTO v VALUES (7, 'seven')) SELECT 1;
 CREATE OR REPLACE RULE r AS ON INSERT TO v DO INSTEAD (INSERT INTO log VALUES (1); INSERT INTO log VALUES (2));
 WITH c AS (INSERT INTO v VALUES (7, 'seven')) SELECT 1;
 SELECT * FROM log;
+
+-- Rare forms in stored SQL keep their meaning.
+CREATE TABLE stored (a integer PRIMARY KEY, b integer, c text);
+CREATE UNIQUE INDEX ON stored (lower(c));
+INSERT INTO stored VALUES (1, 2, 'x'), (2, 2, 'y');
+CREATE VIEW stored_forms AS SELECT DISTINCT ON (b, a) a, b, (ROW(a, c)).f2 FROM stored
+GROUP BY DISTINCT ROLLUP (a, b, c), ROLLUP (a) ORDER BY b, a, c, -1 + 0, +1;
+SELECT * FROM stored_forms;
+CREATE FUNCTION stored_writes() RETURNS bigint LANGUAGE sql BEGIN ATOMIC
+    UPDATE stored SET (b, c) = (b + 1, c || '!'), a = a + 10 WHERE a = 1;
+    INSERT INTO stored VALUES (3, 0, 'Y') ON CONFLICT ((lower(c))) DO UPDATE SET b = 7;
+    SELECT sum(a * b) FROM stored;
+END;
+SELECT stored_writes();
+CREATE TABLE ruled (a integer, b integer);
+CREATE RULE copy_b AS ON INSERT TO ruled DO ALSO UPDATE stored SET b = new.b;
+ALTER TABLE ruled DROP COLUMN a;
+ALTER TABLE ruled ALTER COLUMN b TYPE bigint;
+SELECT 1 + 1, rank() OVER (ORDER BY 1 + 1) FROM stored GROUP BY 1 + 1;
+SELECT (ARRAY[ROW(1, 2, 'z')::stored])[1].*;
+SELECT * FROM stored s, LATERAL (SELECT sum(sum(s.a))) q;
+SELECT (SELECT sum(rank() OVER ()) FROM stored);
+SELECT (a, b) = (SELECT 1) FROM stored;
+SELECT (a, b) = (SELECT 1, 2, 3) FROM stored;
+SELECT 1 AS x, 2 AS x UNION SELECT 3, 4 ORDER BY x;
+SELECT 1 UNION SELECT 2 ORDER BY 'x';
+SELECT s.a FROM (SELECT 1 AS a, 2 AS a) s;
+SELECT make_interval(days => 1, days => 2);
+WITH q AS (SELECT 1) SELECT FROM q FOR UPDATE OF q;
+SELECT FROM generate_series(1, 2) q FOR UPDATE OF q;
+WITH RECURSIVE q AS (SELECT 1 AS n UNION SELECT n, n FROM q) SELECT * FROM q;
+INSERT INTO stored VALUES (1) ON CONFLICT (other) DO NOTHING;
