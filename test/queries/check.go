@@ -29,15 +29,16 @@ type checker struct {
 	reported map[string]bool
 }
 
-// A statement is skipped if it has more than maxRows rows or exceeds postgresTimeout. It is also skipped if it exceeds
-// largeTimeout on Cairn in a round with a large table, where the settings of a way can force a very poor plan.
-// Exceeding cairnTimeout in another round is a finding.
+// A statement is skipped if it has more than maxRows rows or exceeds postgresTimeout. The settings of a way can force a
+// very poor plan on Cairn, so an execution is also skipped if it exceeds largeTimeout in a round with a large table, or
+// unoptimizedTimeout without some rewrites. Exceeding cairnTimeout in any other execution is a finding.
 const (
-	maxRows         = 2000
-	postgresTimeout = "statement_timeout = '250ms'"
-	largeTimeout    = "statement_timeout = '500ms'"
-	cairnTimeout    = "statement_timeout = '60s'"
-	queryCanceled   = "57014"
+	maxRows            = 2000
+	postgresTimeout    = "statement_timeout = '250ms'"
+	largeTimeout       = "statement_timeout = '500ms'"
+	unoptimizedTimeout = "statement_timeout = '10s'"
+	cairnTimeout       = "statement_timeout = '60s'"
+	queryCanceled      = "57014"
 )
 
 // setUp creates the objects that all rounds share.
@@ -94,6 +95,8 @@ func (c *checker) run(s *session, st statement, w way, columnTypes []string) res
 		settings = append([]string{"ROLE " + role, cairnTimeout}, w.settings...)
 		if c.executions++; c.hasLargeTable {
 			settings[1] = largeTimeout
+		} else if w.disablesRewrites() {
+			settings[1] = unoptimizedTimeout
 		}
 	}
 	if w.isolation == "" {
@@ -204,6 +207,10 @@ func (c *checker) compare(st statement, w way, want result, columnTypes []string
 	got := c.run(c.serverFor(w), st, w, columnTypes)
 	if got.code == queryCanceled && c.hasLargeTable {
 		c.skipped["an execution over a large table is too slow"]++
+		return ""
+	}
+	if got.code == queryCanceled && w.disablesRewrites() {
+		c.skipped["an execution without some rewrites is too slow"]++
 		return ""
 	}
 	d := difference(want, got, st, w)

@@ -22,6 +22,10 @@ type way struct {
 	choice int
 }
 
+func (w way) disablesRewrites() bool {
+	return slices.ContainsFunc(w.settings, func(s string) bool { return strings.HasPrefix(s, disabledRewrites) })
+}
+
 // form is a construct through which a statement runs.
 type form struct {
 	name string
@@ -59,9 +63,10 @@ var isolationLevels = []string{"READ COMMITTED", "REPEATABLE READ", "SERIALIZABL
 // The settings that change how a statement runs. force_parallel_mode makes even the smallest statement use the scan
 // cache, and all nodes of a cluster.
 const (
-	forceParallel = "force_parallel_mode = on"
-	forceSpill    = "debug_force_spill = on"
-	printPlan     = "debug_print_plan = on"
+	forceParallel    = "force_parallel_mode = on"
+	forceSpill       = "debug_force_spill = on"
+	disabledRewrites = "debug_disabled_rewrites = "
+	printPlan        = "debug_print_plan = on"
 )
 
 // waysFor returns the ways in which a statement runs: every form, every isolation level, every setting and both kinds
@@ -108,7 +113,7 @@ func randomSettings(random *rand.Rand) (settings []string) {
 	if random.IntN(2) == 0 {
 		oneIn := 2 << random.IntN(3)
 		off := slices.DeleteFunc(slices.Clone(rewrites), func(string) bool { return random.IntN(oneIn) > 0 })
-		settings = append(settings, "debug_disabled_rewrites = '"+strings.Join(off, ",")+"'")
+		settings = append(settings, disabledRewrites+"'"+strings.Join(off, ",")+"'")
 	}
 	if random.IntN(2) == 0 {
 		for _, method := range strings.Fields(methodSets[random.IntN(len(methodSets))]) {
