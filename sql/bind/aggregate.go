@@ -84,7 +84,7 @@ func (b *binder) aggregate(s *scope, name string, e *parser.Call) (plan.Scalar, 
 		}
 	}
 	for _, o := range level.aggregates {
-		if sameAggregate(o, agg) {
+		if sameAggregate(o, agg) && (!agg.isVolatile() || level.clause.namesTargets()) {
 			return b.Variable(o.id), nil
 		}
 	}
@@ -104,12 +104,17 @@ func sameAggregate(a, c *aggregateCall) bool {
 	}
 	for i := range a.order {
 		if !plan.EqualScalars(a.order[i].value, c.order[i].value) || a.order[i].descending != c.order[i].descending ||
-			a.order[i].nullsFirst != c.order[i].nullsFirst || plan.IsVolatile(a.order[i].value) {
+			a.order[i].nullsFirst != c.order[i].nullsFirst {
 			return false
 		}
 	}
-	return !slices.ContainsFunc(slices.Concat(a.arguments, a.direct), plan.IsVolatile) &&
-		(a.filter == nil || !plan.IsVolatile(a.filter))
+	return true
+}
+
+func (a *aggregateCall) isVolatile() bool {
+	return slices.ContainsFunc(slices.Concat(a.arguments, a.direct), plan.IsVolatile) ||
+		slices.ContainsFunc(a.order, func(k sortKey) bool { return plan.IsVolatile(k.value) }) ||
+		a.filter != nil && plan.IsVolatile(a.filter)
 }
 
 // aggregateParts binds the arguments, ORDER BY and FILTER of an aggregate call.

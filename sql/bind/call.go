@@ -356,8 +356,9 @@ func (b *binder) setInList(
 	}
 	if len(bound.ReturnTypes) <= 1 { // Identical calls are evaluated only once.
 		for _, o := range s.sets {
-			if plan.SameFunction(o.item.Function, bound) && bound.Volatility != 'v' &&
-				plan.EqualLists(o.item.Arguments, arguments) && !slices.ContainsFunc(arguments, plan.IsVolatile) {
+			if plan.SameFunction(o.item.Function, bound) && plan.EqualLists(o.item.Arguments, arguments) &&
+				(s.clause.namesTargets() || bound.Volatility != 'v' &&
+					!slices.ContainsFunc(arguments, plan.IsVolatile)) {
 				return b.Variable(o.item.Columns[0]), nil
 			}
 		}

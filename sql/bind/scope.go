@@ -508,3 +508,7 @@ func (b *binder) levelOf(s *scope, columns plan.ColumnSet) *scope {
 	}
 	return nil
 }
+
+// namesTargets reports whether an expression in the clause stands for an equal one in the select list, and so is not
+// evaluated again even if it is volatile.
+func (c clause) namesTargets() bool { return c == clauseOrderBy || c == clauseDistinct }

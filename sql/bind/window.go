@@ -92,7 +92,7 @@ func (b *binder) window(s *scope, name string, e *parser.Call) (plan.Scalar, err
 	if err := b.windowDefinition(s, e.Over, w, map[string]bool{}); err != nil {
 		return nil, err
 	}
-	if i := slices.IndexFunc(s.windows, w.equals); i >= 0 {
+	if i := slices.IndexFunc(s.windows, w.equals); i >= 0 && (!w.isVolatile() || s.clause.namesTargets()) {
 		return b.Variable(s.windows[i].id), nil
 	}
 	w.id = b.newColumn(name, w.function.Return, columnLabel{scope: s, window: true})
@@ -103,11 +103,14 @@ func (b *binder) window(s *scope, name string, e *parser.Call) (plan.Scalar, err
 	return b.Variable(w.id), nil
 }
 
+func (w *windowCall) isVolatile() bool {
+	return slices.ContainsFunc(w.arguments, plan.IsVolatile) || w.filter != nil && plan.IsVolatile(w.filter)
+}
+
 func (w *windowCall) equals(o *windowCall) bool {
 	same := func(a, b plan.FrameBound) bool { return a.Kind == b.Kind && plan.EqualScalars(a.Offset, b.Offset) }
 	return plan.SameFunction(w.function, o.function) && plan.EqualLists(w.arguments, o.arguments) &&
-		!slices.ContainsFunc(w.arguments, plan.IsVolatile) && plan.EqualScalars(w.filter, o.filter) &&
-		(w.filter == nil || !plan.IsVolatile(w.filter)) &&
+		plan.EqualScalars(w.filter, o.filter) &&
 		sameWindow(w, o) && w.frame.Mode == o.frame.Mode && w.frame.Exclude == o.frame.Exclude &&
 		same(w.frame.Start, o.frame.Start) && same(w.frame.End, o.frame.End)
 }

@@ -134,3 +134,11 @@ WHEN MATCHED THEN UPDATE SET (a, b) = (SELECT n, n FROM (SELECT nextval('once') 
 SELECT a, b FROM assigned ORDER BY id;
 SELECT array_agg(n ORDER BY random()) <> array_agg(n ORDER BY random()) FROM generate_series(1, 50) n;
 SELECT count(*) FILTER (WHERE nextval('once') > 0), count(*) FILTER (WHERE nextval('once') > 0), currval('once');
+
+-- ORDER BY refers to an equal expression in the select list, however volatile, also in a view.
+CREATE VIEW sorted_by_volatile AS
+SELECT DISTINCT sum(random()) AS total, sum(random()) OVER () AS running FROM generate_series(1, 30) n GROUP BY n
+ORDER BY total, running;
+SELECT array_agg(total) = array_agg(total ORDER BY total) FROM sorted_by_volatile;
+SELECT array_agg(x) = array_agg(x ORDER BY x)
+FROM (SELECT unnest(ARRAY[random()]) AS x FROM generate_series(1, 30) ORDER BY unnest(ARRAY[random()])) q;
