@@ -34,7 +34,8 @@ func (o *optimizer) hasDefinedOrder(n plan.Node) bool {
 		return x.Lateral && o.hasDefinedOrder(x.Left)
 	case *plan.DistinctRows:
 		return x.Ordered
-	case *plan.Project, *plan.Filter, *plan.Limit, *plan.LockRows:
+	case *plan.Project, *plan.Filter, *plan.Limit, *plan.LockRows, *plan.Insert, *plan.RowTriggers,
+		*plan.StatementTriggers:
 		return o.hasDefinedOrder(n.Inputs()[0])
 	}
 	return false
@@ -72,6 +73,16 @@ func (o *optimizer) noteReordered(n plan.Node) {
 func dependsOnOrder(a plan.AggregateItem) bool {
 	return len(a.OrderBy) == 0 && (a.Function.UserDefined ||
 		!slices.Contains([]string{"count", "sum", "avg", "min", "max", "bool_and", "bool_or"}, a.Function.Name))
+}
+
+// isJoinInPostgres reports whether PostgreSQL too turns a condition into a join, as it does with [NOT] EXISTS and IN.
+func isJoinInPostgres(c plan.Scalar) bool {
+	not, negated := c.(*plan.Not)
+	if negated {
+		c = not.Argument
+	}
+	sub, ok := c.(*plan.Subquery)
+	return ok && (sub.Kind == plan.Exists || sub.Kind == plan.Any && !negated && len(sub.Outer) == 0)
 }
 
 // isPlainJoinInput reports whether a lateral subquery only filters, projects and joins. PostgreSQL too turns such a

@@ -96,7 +96,12 @@ func (o *optimizer) normalizeFilter(x *plan.Filter) plan.Node {
 	input := x.Input
 	var rest []plan.Scalar
 	var bounds []plan.Item
+	keepsOrder := slices.ContainsFunc(x.Conditions, plan.HasSubquery) && o.mustKeepOrder(input)
 	for _, c := range o.specialize(x.Conditions) {
+		if keepsOrder && plan.HasSubquery(c) && !isJoinInPostgres(c) {
+			rest = append(rest, c)
+			continue
+		}
 		if joined, ok := o.unnest(c, input); ok {
 			input = joined
 			continue

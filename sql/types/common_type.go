@@ -36,7 +36,7 @@ func (u UserCasts) UnifyTypes(context string, ts []*T) (*T, error) {
 
 func sameShape(t, u *T) bool {
 	return slices.EqualFunc(t.Fields, u.Fields, func(f, g Field) bool {
-		return f.Name == g.Name && f.Type.OID == g.Type.OID && sameShape(f.Type, g.Type)
+		return f.Type.OID == g.Type.OID && sameShape(f.Type, g.Type)
 	})
 }
 

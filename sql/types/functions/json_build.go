@@ -135,9 +135,9 @@ func appendJSONArray(b []byte, ctx *types.Context, a *types.Array, lines bool) [
 	return b
 }
 
-// fieldOf returns the name and type of a row's field.
+// fieldOf returns the name and type of a row's field. Anonymous records in one column can have different names.
 func fieldOf(t *types.T, tuple *types.Tuple, i int) (string, *types.T) {
-	if i < len(t.Fields) {
+	if i < len(t.Fields) && (t.IsNamedRow() || tuple.Type == nil) {
 		return t.Fields[i].Name, tuple.Types[i]
 	}
 	return tuple.FieldName(i), tuple.Types[i]

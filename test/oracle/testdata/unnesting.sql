@@ -67,3 +67,12 @@ SELECT id, (SELECT max((d - 'a')::text) FROM amounts WHERE k = id) FROM named OR
 SELECT (SELECT to_json(x)), (SELECT to_json(ARRAY[x]))
 FROM (SELECT a AS x FROM (SELECT 1 AS k) a UNION ALL SELECT b FROM (SELECT 1 AS j) b UNION ALL SELECT ROW(true)) q;
 SELECT to_json(CASE WHEN n = 1 THEN a ELSE b END) FROM (SELECT 1 AS k) a, (SELECT 1 AS j) b, generate_series(1, 2) n;
+WITH RECURSIVE r(n, x) AS (SELECT 1, a FROM (SELECT 1 AS k) a UNION ALL SELECT 2, b FROM r, (SELECT 2 AS j) b WHERE n < 2)
+SELECT to_json(x), to_jsonb(x) FROM r;
+SELECT (x).k FROM (SELECT a AS x FROM (SELECT 1 AS k) a UNION ALL SELECT ROW(2)) q;
+
+-- Neither does NOT IN change the order, nor a subquery in RETURNING.
+SELECT string_agg(name, ' ') FROM (SELECT * FROM named ORDER BY name) q
+WHERE id NOT IN (SELECT k + 100 FROM amounts) AND (SELECT count(*) FROM amounts WHERE k = q.id) >= 0;
+INSERT INTO named VALUES (500, 'x'), (6, 'y'), (4, 'z'), (5, 'w')
+RETURNING name, (SELECT count(*) FROM amounts WHERE k = id);
