@@ -69,7 +69,7 @@ func (s *sessionFunctions) PreparedStatements() []catalog.PreparedStatement {
 		one := catalog.PreparedStatement{Name: name, Statement: p.text, Prepared: p.created, FromSQL: p.fromSQL,
 			GenericPlans: p.genericRuns, CustomPlans: p.customRuns}
 		for _, t := range p.parameters {
-			one.Parameters = append(one.Parameters, t.OID)
+			one.Parameters = append(one.Parameters, t.DeclaredOID())
 		}
 		list = append(list, one)
 	}
