@@ -118,6 +118,7 @@ SELECT (a, b) = (SELECT 1, 2, 3) FROM stored;
 SELECT 1 AS x, 2 AS x UNION SELECT 3, 4 ORDER BY x;
 SELECT 1 UNION SELECT 2 ORDER BY 'x';
 SELECT s.a FROM (SELECT 1 AS a, 2 AS a) s;
+\set VERBOSITY sqlstate
 SELECT make_interval(days => 1, days => 2);
 WITH q AS (SELECT 1) SELECT FROM q FOR UPDATE OF q;
 SELECT FROM generate_series(1, 2) q FOR UPDATE OF q;
