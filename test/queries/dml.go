@@ -87,7 +87,10 @@ func (g *generator) targetRows(s scope, t *table, keyword string) marked {
 		return " " + keyword + " " + other.sql + " WHERE " + g.equality(own.own, other.columns) +
 			g.sometimes(40, func() marked { return " AND " + g.expression(both, truth, 1) })
 	case n < 4: // as in a job queue
-		return fmt.Sprintf(" WHERE x.id IN (SELECT id FROM %s ORDER BY id LIMIT 3 FOR UPDATE SKIP LOCKED)", t.name)
+		// With a plain IN, PostgreSQL may run the subquery again after each change, and so exceed the limit.
+		return fmt.Sprintf(g.pick(" WHERE x.id = ANY (ARRAY(%s))",
+			" WHERE x.id IN (WITH picked AS MATERIALIZED (%s) SELECT id FROM picked)"),
+			"SELECT id FROM "+t.name+" ORDER BY id LIMIT 3 FOR UPDATE SKIP LOCKED")
 	}
 	return g.where(own, 1)
 }
