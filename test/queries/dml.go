@@ -10,7 +10,9 @@ import (
 func (g *generator) modification() marked {
 	t := choose(g, g.tables...)
 	with, s := g.with(scope{}, 1)
-	if g.percent(15) && !strings.Contains(with, "RECURSIVE") {
+	// For a MERGE into a partitioned table, PostgreSQL 15 leaves moved rows out of the transition tables of UPDATE, and
+	// can put an inserted row in place of an updated one.
+	if g.percent(15) && !strings.Contains(with, "RECURSIVE") && !(t.hasTransitionTable && t.partitionKey != nil) {
 		return with + g.merge(s, t)
 	}
 	target := t.name
@@ -111,16 +113,12 @@ func (g *generator) merge(s scope, t *table) marked {
 	source := s.with(qualified("y", columns))
 	both := s.with(slices.Concat(source.own, qualified("x", tableColumns)))
 	when := func(in scope) marked { return " AND " + g.expression(in, truth, 1) }
-	fixed := t.key
-	if t.hasTransitionTable { // PostgreSQL 15 leaves a row that MERGE moves out of the transition tables of UPDATE.
-		fixed = slices.Concat(fixed, t.partitionKey)
-	}
 	return fmt.Sprintf("MERGE INTO %s x USING (%s) y ON x.id = y.c1", t.name, rows) +
 		g.sometimes(50, func() marked {
 			return " WHEN MATCHED" + when(both) +
 				g.pick(" THEN DELETE", " THEN DO NOTHING")
 		}) +
-		g.sometimes(80, func() marked { return " WHEN MATCHED THEN UPDATE SET " + g.assignments(both, fixed) }) +
+		g.sometimes(80, func() marked { return " WHEN MATCHED THEN UPDATE SET " + g.assignments(both, t.key) }) +
 		" WHEN NOT MATCHED" + g.sometimes(30, func() marked { return when(source) }) +
 		g.fill(source, 1, " THEN INSERT (id, a, b, t, k) VALUES (y.c1, @N, y.c3, @T, y.c5)")
 }
