@@ -3,7 +3,7 @@
 GO       ?= go
 VERSION  ?= $(shell git describe --tags --always --dirty 2>/dev/null || echo unknown)
 LDFLAGS  := -X github.com/cairndb/cairn/cmd/node.Version=$(VERSION)
-# The packages that `make test` runs with the race detector. They share memory between goroutines and do not import the
+# The packages that `make race` runs with the race detector. They share memory between goroutines and do not import the
 # two SQL grammars, which take minutes to build with the detector. `make long-test` adds the packages that do.
 RACE     := ./raftstore ./raftstore/closedts ./raftstore/engine ./kv/server ./kv ./kv/cluster ./kv/concurrency ./kv/rpc \
             ./txn ./txn/hlc ./sql/catalog ./sql/jobs
@@ -87,12 +87,12 @@ test: ## install the test dependencies and run the same checks as CI
 	@$(MAKE) --no-print-directory -j3 cluster-test unit background-checks
 
 background-checks:
-	@MAKEFLAGS= nice $(MAKE) --no-print-directory vet race simulation
+	@MAKEFLAGS= nice $(MAKE) --no-print-directory vet simulation
 
 long-test: RACE += $(RACE_SQL)
 long-test: RACE_LONG :=
 long-test: SHORT :=
-long-test: deps lint unit simulation cluster-test race broken-rules dump-test ## run the checks that are too slow for CI: staticcheck, upgrades, all seeds
+long-test: deps lint unit simulation cluster-test race broken-rules dump-test ## run the checks that are too slow for CI: staticcheck, races, upgrades, all seeds
 
 unit: ## run the unit tests (all packages outside test/)
 	$(NODE_TEST) $(SHORT) $$($(GO) list ./... | grep -v /test/)
@@ -101,7 +101,7 @@ unit: ## run the unit tests (all packages outside test/)
 # linker may use their copies of generic code such as sync.Map in the whole program, and the detector would then miss
 # its synchronization and report false races.
 race: export CGO_CFLAGS := -O0
-race:
+race: ## run the tests of the concurrent packages with the race detector
 	$(TEST) -race -gcflags='github.com/pingcap/...=-dwarf=false -N -l' -short -skip '$(RACE_SKIP)$(RACE_LONG)' $(RACE)
 
 cluster-test: build ## run the tests that start real nodes
