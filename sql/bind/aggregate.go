@@ -83,12 +83,14 @@ func (b *binder) aggregate(s *scope, name string, e *parser.Call) (plan.Scalar, 
 				"aggregate function calls cannot contain window function calls")
 		}
 	}
-	for _, o := range level.aggregates {
-		if sameAggregate(o, agg) && (!agg.isVolatile() || level.clause.namesTargets()) {
-			return b.Variable(o.id), nil
-		}
+	first := slices.IndexFunc(level.aggregates, func(o *aggregateCall) bool { return sameAggregate(o, agg) })
+	if first >= 0 && (!agg.isVolatile() || level.clause.namesTargets()) {
+		return b.Variable(level.aggregates[first].id), nil
 	}
 	agg.id = b.newColumn(name, agg.function.Return, columnLabel{scope: level, aggregate: true})
+	if first >= 0 {
+		level.noteRepeated(agg.id, b.Variable(level.aggregates[first].id))
+	}
 	level.aggregates = append(level.aggregates, agg)
 	if b.trace != nil {
 		b.trace.calls[agg.id] = e

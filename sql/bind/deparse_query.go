@@ -309,15 +309,16 @@ func (p *queryPrinter) direction(descending, nullsFirst bool) {
 	}
 }
 
-// sortTarget prints a key of ORDER BY or DISTINCT ON. Stored SQL refers to a subquery in the select list by its
-// position, because a copy may not be recognized as the same expression.
+// sortTarget prints a key of ORDER BY or DISTINCT ON. Stored SQL refers to an item of the select list by its position
+// if a copy may not be recognized as the same expression, or may be taken for an equal volatile one.
 func (p *queryPrinter) sortTarget(s *tracedSelect, i int) {
-	if p.session == nil && i < s.visible &&
-		(plan.HasSubquery(s.targets[i].value) || isSignedConstant(s.targets[i].value)) {
+	value := s.targets[i].value
+	if p.session == nil && i < s.visible && (plan.HasSubquery(value) || isSignedConstant(value) ||
+		plan.IsVolatile(value) || slices.ContainsFunc(plan.ColumnsOf(value).IDs(), p.trace.isCall)) {
 		p.text(strconv.Itoa(i + 1))
 		return
 	}
-	p.sortExpression(s.targets[i].value)
+	p.sortExpression(value)
 }
 
 func isSignedConstant(s plan.Scalar) bool {

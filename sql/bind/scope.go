@@ -64,6 +64,8 @@ type scope struct {
 	catalogTable *catalog.Table
 	// locks are the query's locking clauses, which also apply to the subqueries and views in FROM.
 	locks []parser.Lock
+	// repeated maps the column of a volatile aggregate or window call to that of the first equal call.
+	repeated map[plan.ColumnID]plan.Scalar
 	// lateralActive is set while binding a LATERAL item, which can see the lateralOnly relations.
 	lateralActive bool
 	// writable is true if the statement may modify the tables in FROM, as MySQL's multi-table UPDATE and DELETE do.
@@ -511,4 +513,13 @@ func (b *binder) levelOf(s *scope, columns plan.ColumnSet) *scope {
 
 // namesTargets reports whether an expression in the clause stands for an equal one in the select list, and so is not
 // evaluated again even if it is volatile.
-func (c clause) namesTargets() bool { return c == clauseOrderBy || c == clauseDistinct }
+func (c clause) namesTargets() bool {
+	return c == clauseOrderBy || c == clauseDistinct || c == clauseGroupBy
+}
+
+func (s *scope) noteRepeated(id plan.ColumnID, first plan.Scalar) {
+	if s.repeated == nil {
+		s.repeated = map[plan.ColumnID]plan.Scalar{}
+	}
+	s.repeated[id] = first
+}

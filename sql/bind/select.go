@@ -276,6 +276,12 @@ func (q *selectBinder) targetWith(v plan.Scalar, e parser.Expression) int {
 			return i
 		}
 	}
+	// v uses the first of several equal volatile calls, whereas each target has its own.
+	for i := 0; i < len(q.targets) && len(q.s.repeated) > 0; i++ {
+		if plan.EqualScalars(plan.Substitute(q.targets[i].value, q.s.repeated), v) {
+			return i
+		}
+	}
 	q.targets = append(q.targets, target{
 		queryColumn: queryColumn{name: expressionName(e), value: v, position: leftmost(e)}, expression: e,
 	})

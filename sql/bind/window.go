@@ -92,10 +92,14 @@ func (b *binder) window(s *scope, name string, e *parser.Call) (plan.Scalar, err
 	if err := b.windowDefinition(s, e.Over, w, map[string]bool{}); err != nil {
 		return nil, err
 	}
-	if i := slices.IndexFunc(s.windows, w.equals); i >= 0 && (!w.isVolatile() || s.clause.namesTargets()) {
-		return b.Variable(s.windows[i].id), nil
+	first := slices.IndexFunc(s.windows, w.equals)
+	if first >= 0 && (!w.isVolatile() || s.clause.namesTargets()) {
+		return b.Variable(s.windows[first].id), nil
 	}
 	w.id = b.newColumn(name, w.function.Return, columnLabel{scope: s, window: true})
+	if first >= 0 {
+		s.noteRepeated(w.id, b.Variable(s.windows[first].id))
+	}
 	s.windows = append(s.windows, w)
 	if b.trace != nil {
 		b.trace.calls[w.id] = e

@@ -142,3 +142,9 @@ ORDER BY total, running;
 SELECT array_agg(total) = array_agg(total ORDER BY total) FROM sorted_by_volatile;
 SELECT array_agg(x) = array_agg(x ORDER BY x)
 FROM (SELECT unnest(ARRAY[random()]) AS x FROM generate_series(1, 30) ORDER BY unnest(ARRAY[random()])) q;
+CREATE VIEW sorted_by_second AS SELECT random() AS a, random() AS b FROM generate_series(1, 30) ORDER BY 2;
+SELECT array_agg(b) = array_agg(b ORDER BY b) FROM sorted_by_second;
+SELECT array_agg(b) = array_agg(b ORDER BY b) FROM (
+    SELECT sum(random()) + 1 AS a, sum(random()) + 2 AS b FROM generate_series(1, 30) n GROUP BY n
+    ORDER BY sum(random()) + 2) q;
+SELECT count(*) FROM (SELECT unnest(ARRAY[random(), 2]) GROUP BY unnest(ARRAY[random(), 2])) q;
