@@ -9,7 +9,6 @@ import (
 
 	"github.com/cairndb/cairn/kv/keys"
 	"github.com/cairndb/cairn/kv/kvpb"
-	"github.com/cairndb/cairn/kv/version"
 	"github.com/cairndb/cairn/sql/catalog"
 	"github.com/cairndb/cairn/sql/pgerror"
 	"github.com/cairndb/cairn/sql/types"
@@ -53,9 +52,6 @@ func advisoryKey(l catalog.AdvisoryLock) []byte {
 // AdvisoryLock implements types.SessionFunctions.
 func (s *sessionFunctions) AdvisoryLock(ctx context.Context, request types.AdvisoryLock) (bool, error) {
 	a, lock := &s.advisory, s.advisoryLock(request)
-	if !s.server.config.DB.Version().Active(version.LockStrengths) {
-		return false, pgerror.Unsupported("an advisory lock before the cluster's upgrade is final")
-	}
 	if err := cmp.Or(ctx.Err(), s.account.Resize(&a.bytes, int64(len(a.holds)+1)*advisoryLockBytes)); err != nil {
 		return false, err
 	}

@@ -5,7 +5,6 @@ import (
 	"slices"
 	"time"
 
-	"github.com/cairndb/cairn/kv/version"
 	"github.com/cairndb/cairn/sql/pgerror"
 	"github.com/cairndb/cairn/sql/types"
 )
@@ -76,9 +75,6 @@ func callAdmin[Result any](
 	}
 	if !rights.Superuser() {
 		return result, pgerror.Newf(pgerror.InsufficientPrivilege, "must be superuser to call %s", name)
-	}
-	if !s.server.config.DB.Version().Active(version.Backups) {
-		return result, pgerror.Unsupported(name + " before all nodes are upgraded")
 	}
 	if i := slices.IndexFunc(a.values[:f.required], func(d types.Datum) bool { return d.Null }); i >= 0 {
 		return result, pgerror.Newf(pgerror.NullValueNotAllowed, "%s must not be null", a.names[i])

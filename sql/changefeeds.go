@@ -7,7 +7,6 @@ import (
 	"strings"
 	"time"
 
-	"github.com/cairndb/cairn/kv/version"
 	"github.com/cairndb/cairn/sql/bind"
 	"github.com/cairndb/cairn/sql/catalog"
 	"github.com/cairndb/cairn/sql/catalog/systemtable"
@@ -67,9 +66,6 @@ func (a *namedArguments) flag(name string, byDefault bool) bool {
 func (s *Session) changefeedRequest(
 	ctx context.Context, a *namedArguments,
 ) (_ *changefeed.Request, subject string, err error) {
-	if !s.server.config.DB.Version().Active(version.ChangeStreams) {
-		return nil, "", pgerror.Unsupported("a changefeed before all nodes are upgraded")
-	}
 	r := &changefeed.Request{Envelope: cmp.Or(a.text("envelope"), changefeed.Native)}
 	native := r.Envelope == changefeed.Native
 	if !native && r.Envelope != changefeed.Debezium {

@@ -9,7 +9,6 @@ import (
 	"strconv"
 
 	"github.com/cairndb/cairn/kv/kvpb"
-	"github.com/cairndb/cairn/kv/version"
 	"github.com/cairndb/cairn/sql/catalog"
 	"github.com/cairndb/cairn/sql/largeobject"
 	"github.com/cairndb/cairn/sql/pgerror"
@@ -64,9 +63,6 @@ func (l openLargeObjects) get(descriptor int, forWriting bool) (openLargeObject,
 // useLargeObjects prepares the transaction for a function on large objects. function is its name if it changes an
 // object, and otherwise empty.
 func (s *Session) useLargeObjects(ctx context.Context, function string) error {
-	if !s.server.config.DB.Version().Active(version.SchemaFeatures) {
-		return pgerror.Unsupported("a large object before all nodes are upgraded")
-	}
 	if function != "" {
 		if err := s.tx.checkWritable(function); err != nil {
 			return err

@@ -9,7 +9,6 @@ import (
 	"time"
 
 	"github.com/cairndb/cairn/kv/kvpb"
-	"github.com/cairndb/cairn/kv/version"
 	"github.com/cairndb/cairn/sql/notify"
 	"github.com/cairndb/cairn/sql/parser"
 	"github.com/cairndb/cairn/sql/pgerror"
@@ -132,9 +131,6 @@ func (s *Session) runListen(l *parser.Listen) (string, error) {
 	case "notify":
 		return "NOTIFY", s.functions.Notify(l.Channel, l.Payload)
 	case "listen":
-		if err := s.requireNotifications("LISTEN"); err != nil {
-			return "", err
-		}
 		return "LISTEN", s.notifications.change(*l)
 	default:
 		// An idle session of PostgreSQL receives a notification almost at once, so clients expect those that were
@@ -147,14 +143,6 @@ func (s *Session) runListen(l *parser.Listen) (string, error) {
 	}
 }
 
-// requireNotifications refuses a statement while a node of the cluster may not know about the notification queue.
-func (s *Session) requireNotifications(statement string) error {
-	if !s.server.config.DB.Version().Active(version.Routines) {
-		return pgerror.Unsupported(statement + " before all nodes are upgraded")
-	}
-	return nil
-}
-
 // Notify implements types.SessionFunctions.
 func (s *sessionFunctions) Notify(channel, payload string) error {
 	switch {
@@ -164,9 +152,6 @@ func (s *sessionFunctions) Notify(channel, payload string) error {
 		return pgerror.New(pgerror.InvalidParameterValue, "channel name too long")
 	case len(payload) > maxPayloadBytes:
 		return pgerror.New(pgerror.InvalidParameterValue, "payload string too long")
-	}
-	if err := s.requireNotifications("NOTIFY"); err != nil {
-		return err
 	}
 	n, added := &s.notifications, notify.Notification{PID: s.pid, Channel: channel, Payload: payload}
 	if n.isPending[added] {

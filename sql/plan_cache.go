@@ -7,7 +7,6 @@ import (
 	"strings"
 	"sync/atomic"
 
-	"github.com/cairndb/cairn/kv/version"
 	"github.com/cairndb/cairn/sql/bind"
 	"github.com/cairndb/cairn/sql/catalog"
 	"github.com/cairndb/cairn/sql/exec"
@@ -153,8 +152,7 @@ func (s *Session) planContext(
 		ParseExpression: s.parseExpression, Rights: s.rightsOf, Disabled: s.settings.current.Disabled,
 		CurrentKey: s.currentKey, Variable: s.dialect.variable, List: s.dialect.list,
 		Substitution: s.frame.substitution, Trigger: s.triggerOfStatement(), Unlocked: s.tx.catalog.Unlocked(),
-		DisabledRewrites:  s.settings.current.DisabledRewrites,
-		WritersUnrecorded: !s.server.config.DB.Version().Active(version.SchemaFeatures),
+		DisabledRewrites: s.settings.current.DisabledRewrites,
 	}
 }
 

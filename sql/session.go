@@ -79,7 +79,7 @@ func newSession(server *Server, r ConnectRequest, client Client) *Session {
 	s.identities.ids = map[string]catalog.ID{}
 	s.advisory = advisoryLocks{account: &s.account, activity: &s.activity}
 	s.notifications.account, s.tx.replay.account = &s.account, &s.account
-	s.sequences = catalog.NewSequenceState(config.DB.NonTransactional(), config.DB.CanAllocateSequences)
+	s.sequences = catalog.NewSequenceState(config.DB.NonTransactional())
 	s.portals.statistics = server.statistics
 	s.activity.init(server.now())
 

@@ -97,7 +97,7 @@ func (s *Session) roleAndDatabaseNames(ctx context.Context) (map[uint32]string, 
 func (s *Session) statementsInfoRow(ctx context.Context, emit emitRow) error {
 	var total querystats.Info
 	for _, a := range s.gather(ctx, &PeerRequest{StatementsInfo: true}) {
-		if info := a.StatementsInfo; info != nil { // A node of an earlier release has none.
+		if info := a.StatementsInfo; info != nil {
 			total.Evictions += info.Evictions
 			if info.Reset.After(total.Reset) {
 				total.Reset = info.Reset

@@ -9,7 +9,6 @@ import (
 
 	"github.com/cairndb/cairn/kv/keys"
 	"github.com/cairndb/cairn/kv/kvpb"
-	"github.com/cairndb/cairn/kv/version"
 	"github.com/cairndb/cairn/sql/catalog"
 	"github.com/cairndb/cairn/sql/pgerror"
 	"github.com/cairndb/cairn/txn"
@@ -75,8 +74,6 @@ func (s *Session) checkPreparable(name string) error {
 		}
 	}
 	switch {
-	case !s.server.config.DB.Version().Active(version.PreparedTransactions):
-		return pgerror.Unsupported("PREPARE TRANSACTION before the cluster's upgrade is final")
 	case len(name) > maxPreparedNameBytes:
 		return pgerror.Newf(pgerror.InvalidParameterValue, "transaction identifier \"%s\" is too long", name)
 	case s.tx.showedTemporary:

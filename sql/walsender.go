@@ -8,7 +8,6 @@ import (
 	"time"
 
 	"github.com/cairndb/cairn/kv/kvpb"
-	"github.com/cairndb/cairn/kv/version"
 	"github.com/cairndb/cairn/sql/catalog"
 	"github.com/cairndb/cairn/sql/jobs"
 	"github.com/cairndb/cairn/sql/pgerror"
@@ -103,8 +102,6 @@ func (s *Session) checkReplication(ctx context.Context, x *catalog.Transaction) 
 	case !mayReplicate(role):
 		return nil,
 			pgerror.New(pgerror.InsufficientPrivilege, "must be superuser or replication role to use replication slots")
-	case !s.server.config.DB.Version().Active(version.ChangeStreams):
-		return nil, pgerror.Unsupported("logical replication before all nodes are upgraded")
 	case x.CurrentDatabase() == nil:
 		return nil, pgerror.Newf(pgerror.InvalidCatalogName, "database %q does not exist", s.request.Database)
 	}

@@ -68,9 +68,9 @@ func Run(ctx context.Context, r *Request) (*statistics.Table, error) {
 		return nil, err
 	}
 	span := rowSpan(r.Table)
-	if samples := r.DB.CanSample(); r.Live <= 2*smallTable || !samples {
+	if r.Live <= 2*smallTable {
 		a.collector = statistics.NewCollector(options)
-		if end, err := a.read(ctx, span, samples); err != nil || end {
+		if end, err := a.read(ctx, span, true); err != nil || end {
 			return a.collector.Finish(float64(a.collector.Rows()), 1), err
 		}
 	}

@@ -11,8 +11,8 @@ import (
 // readPartitions analyzes a partitioned table from the rows of its partitions, as if they were those of one table.
 func (a *analysis) readPartitions(ctx context.Context, options statistics.Options) (*statistics.Table, error) {
 	r, total := a.request, int64(0)
-	for i := 0; r.DB.CanSample() && i < len(r.Partitions); i++ {
-		_, size, err := r.DB.Sample(ctx, rowSpan(r.Partitions[i]), 0)
+	for _, t := range r.Partitions {
+		_, size, err := r.DB.Sample(ctx, rowSpan(t), 0)
 		if err != nil {
 			return nil, err
 		}

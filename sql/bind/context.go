@@ -71,8 +71,6 @@ type Context struct {
 	Substitution *Substitution
 	// Definition is true if the query defines a view or a new table, so that no client sees its result.
 	Definition bool
-	// WritersUnrecorded is set while the cluster may have nodes that write rows without their xmin.
-	WritersUnrecorded bool
 	// RulePath selects an action of a rule, which is bound in place of the statement. See Rewriting.
 	RulePath []RuleStep
 }

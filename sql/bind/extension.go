@@ -5,7 +5,6 @@ import (
 
 	"github.com/cairndb/cairn/sql/catalog"
 	"github.com/cairndb/cairn/sql/parser"
-	"github.com/cairndb/cairn/sql/pgerror"
 	"github.com/cairndb/cairn/sql/plan"
 	"github.com/cairndb/cairn/sql/types"
 )
@@ -15,13 +14,6 @@ import (
 // membersOf returns those of the functions or operators that belong to an extension.
 func membersOf(e *types.Extension, members []*types.Overload) []*types.Overload {
 	return slices.DeleteFunc(slices.Clone(members), func(o *types.Overload) bool { return o.OID.Extension() != e })
-}
-
-// alwaysAvailable returns those of the functions or operators that earlier releases have stored in SQL by name.
-func alwaysAvailable(members []*types.Overload) []*types.Overload {
-	return slices.DeleteFunc(slices.Clone(members), func(o *types.Overload) bool {
-		return !o.OID.Extension().WasAlwaysAvailable()
-	})
 }
 
 // memberFunctions returns the functions of extensions that the call e can mean.
@@ -41,20 +33,11 @@ func (b *binder) membersNamedBy(e *parser.Call) ([]*types.Overload, error) {
 	case e.Function != 0:
 		return membersOf(e.Function.Extension(), members), nil
 	case e.BuiltIn:
-		return alwaysAvailable(members), nil
+		return nil, nil
 	case len(e.Names) > 1:
 		schema = e.Names[len(e.Names)-2]
 	}
 	return catalog.VisibleMembers(b.ctx, b.c.Resolver, schema, members)
-}
-
-// resolveBuiltInOperator resolves an operator with the qualifier parser.BuiltInOperators.
-func resolveBuiltInOperator(name string, left, right *types.T) (*types.Bound, error) {
-	bound, err := types.ResolveOperator(name, left, right)
-	if pgerror.Code(err) != pgerror.UndefinedFunction {
-		return bound, err
-	}
-	return types.UserCasts(nil).ResolveOperator(alwaysAvailable(types.MemberOperators(name)), true, name, left, right)
 }
 
 // memberTypeCalled returns the type of an extension if the call e stands for a cast to it, as ltree('a.b') does.

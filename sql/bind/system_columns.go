@@ -33,9 +33,6 @@ func (b *binder) systemColumnsOf(t *catalog.Table) []*catalog.Column {
 	}
 	columns := []*catalog.Column{t.Column(catalog.XMinColumn), t.Column(catalog.XMaxColumn),
 		t.Column(catalog.TIDColumn)}
-	if b.c.WritersUnrecorded {
-		return columns[1:]
-	}
 	return columns
 }
 
@@ -151,8 +148,6 @@ func (b *binder) unavailableSystemColumn(s *scope, table, name string, at parser
 	switch {
 	case name == "cmin" || name == "cmax":
 		return b.unsupported(at, "the system column "+name)
-	case name == "xmin" && b.c.WritersUnrecorded:
-		return b.unsupported(at, "the system column xmin before all nodes are upgraded")
 	}
 	return b.unsupported(at, "the system column "+name+" in this context")
 }

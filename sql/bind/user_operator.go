@@ -51,7 +51,7 @@ func (b *binder) definedOperators(
 // resolveOperator resolves an operator that the statement names. left is nil for a prefix operator.
 func (b *binder) resolveOperator(schema, name string, left, right *types.T) (*types.Bound, error) {
 	if schema == parser.BuiltInOperators {
-		return resolveBuiltInOperator(name, left, right)
+		return types.ResolveOperator(name, left, right)
 	}
 	defined, builtIn, err := b.definedOperators(schema, name, left, right)
 	if err != nil {

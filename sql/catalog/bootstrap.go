@@ -57,8 +57,7 @@ const template0SchemaID, template1SchemaID ID = 13990, 13991
 func initialDatabases() (all []Descriptor) {
 	add := func(id, schema ID, name, comment string) *Database {
 		d := &Database{
-			Header:             Header{ID: id, Name: name, Version: 1, Owner: DefaultSuperuserName, Comment: comment},
-			ExplicitExtensions: true,
+			Header: Header{ID: id, Name: name, Version: 1, Owner: DefaultSuperuserName, Comment: comment},
 		}
 		all = append(all, d, &Schema{Database: id, Header: Header{
 			ID: schema, Name: PublicSchemaName, Version: 1, Owner: DatabaseOwnerRoleName,

@@ -42,12 +42,11 @@ func BuiltInFunction(ctx context.Context, r Resolver, o *types.Overload) (*Funct
 		f.Language, f.Library = LanguageC, "$libdir/"+e.Name
 	}
 	installed, err := ExtensionNamed(ctx, r, e.Name)
-	if installed != nil {
-		f.Schema = installed.Schema
-	} else if !IsImplicitExtension(r, e) {
+	if installed == nil {
 		return nil, err
 	}
-	return f, err
+	f.Schema = installed.Schema
+	return f, nil
 }
 
 func builtInParameters(o *types.Overload) []Parameter {

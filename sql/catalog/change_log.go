@@ -14,8 +14,7 @@ import (
 // its cache by reading only those. It is a ring of keys, which needs no cleanup. An entry holds its epoch followed by
 // the IDs, all big-endian.
 //
-// The log is only a shortcut. If an entry has been overwritten, or is missing because a node of an earlier release made
-// the change, the reader scans all descriptors.
+// The log is only a shortcut. If an entry has been overwritten, the reader scans all descriptors.
 const changeLogLength = 4096
 
 // logEpoch is an epoch as the key of snapshot.log.

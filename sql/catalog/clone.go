@@ -13,8 +13,8 @@ func Clone[D Descriptor](d D) D {
 	case *Database:
 		n := *d
 		n.Subscriptions = slices.Clone(d.Subscriptions)
-		n.Extensions, n.DefaultPrivileges = slices.Clone(d.Extensions), slices.Clone(d.DefaultPrivileges)
-		n.ExtensionComments, n.EventTriggers = maps.Clone(d.ExtensionComments), slices.Clone(d.EventTriggers)
+		n.DefaultPrivileges = slices.Clone(d.DefaultPrivileges)
+		n.EventTriggers = slices.Clone(d.EventTriggers)
 		n.Publications = slices.Clone(d.Publications)
 		c = &n
 	case *Schema:

@@ -118,8 +118,7 @@ type Fence struct {
 	Transaction uint64 `json:"transaction"` // unique within the process
 	// Shared is set if the fence blocks only writers, as for CREATE INDEX. Readers may continue, but must take their
 	// table locks in the KV lock table, as for a Guarded table. The fence's owner can then block them later by
-	// upgrading its lock, without storing another fence. A node of an older release, which does not know this field,
-	// blocks readers as well.
+	// upgrading its lock, without storing another fence.
 	Shared bool `json:"shared,omitempty"`
 }
 
@@ -139,14 +138,8 @@ func (h *Header) Head() *Header { return h }
 type Database struct {
 	Header
 	DatabaseOptions
-	// ExplicitExtensions is unset in a database from an earlier release. Such a database can still use the extensions
-	// that were always available then without creating them.
-	ExplicitExtensions bool `json:"explicitExtensions,omitempty"`
-	// Extensions are the names of the extensions that earlier releases have created in the database, and that have no
-	// descriptors yet. See ExtensionNamed.
-	Extensions []string `json:"extensions,omitempty"`
-	// ExtensionComments maps the name of such an extension, or plpgsql, to a comment that replaces its built-in one.
-	ExtensionComments map[string]string   `json:"extensionComments,omitempty"`
+	// PLpgSQLComment, unless nil, replaces the built-in comment on the extension plpgsql.
+	PLpgSQLComment    *string             `json:"plpgsqlComment,omitempty"`
 	DefaultPrivileges []DefaultPrivileges `json:"defaultPrivileges,omitempty"`
 	EventTriggers     []EventTrigger      `json:"eventTriggers,omitempty"`
 	Publications      []Publication       `json:"publications,omitempty"`
@@ -214,8 +207,7 @@ type View struct {
 	Columns []Column `json:"columns"`
 	// DependsOn are the relations that Query reads.
 	DependsOn []ID `json:"dependsOn,omitempty"`
-	// ColumnsRead has the columns that Query names, for pg_depend. Views from earlier releases lack it. It is replaced,
-	// never changed in place.
+	// ColumnsRead has the columns that Query names, for pg_depend. It is replaced, never changed in place.
 	ColumnsRead []ColumnList `json:"columnsRead,omitempty"`
 	// Check is the CHECK OPTION: "", local or cascaded.
 	Check string `json:"check,omitempty"`

@@ -53,8 +53,7 @@ const PLpgSQLExtensionID ID = 13559
 
 // ExtensionNamed returns the descriptor of an installed extension, or nil. It does not refresh the cache.
 //
-// The descriptor of plpgsql, and of an extension that an earlier release has recorded in Database.Extensions, is not
-// stored. Its Version is 0.
+// The descriptor of plpgsql is not stored. Its Version is 0.
 func ExtensionNamed(ctx context.Context, r Resolver, name string) (*Function, error) {
 	found, err := r.Definitions(ctx, ExtensionForm, Name{Object: name})
 	if err != nil {
@@ -64,7 +63,7 @@ func ExtensionNamed(ctx context.Context, r Resolver, name string) (*Function, er
 		return found[0], nil
 	}
 	database, e := r.CurrentDatabase(), types.ExtensionNamed(name)
-	if database == nil || e != types.PLpgSQL && !slices.Contains(database.Extensions, name) {
+	if database == nil || e != types.PLpgSQL {
 		return nil, nil
 	}
 	f := &Function{
@@ -72,19 +71,10 @@ func ExtensionNamed(ctx context.Context, r Resolver, name string) (*Function, er
 		Database: database.ID, Form: ExtensionForm, Return: StoredTypeOf(types.Void),
 		Extension: &Extension{Version: e.DefaultVersion()},
 	}
-	if comment, changed := database.ExtensionComments[name]; changed {
-		f.Comment = comment
+	if database.PLpgSQLComment != nil {
+		f.Comment = *database.PLpgSQLComment
 	}
-	if e == types.PLpgSQL {
-		return f, nil
-	}
-	// The OID is far above those of descriptors. pg_dump would omit an extension with the OID of a built-in object.
-	f.ID = 1<<31 + ID(slices.Index(types.Extensions, e))
-	public, err := r.SchemaNamed(ctx, PublicSchemaName)
-	if public != nil {
-		f.Schema = public.ID
-	}
-	return f, err
+	return f, nil
 }
 
 // InstalledExtensions returns the descriptors of the current database's extensions, ordered by ID.
@@ -100,13 +90,6 @@ func InstalledExtensions(ctx context.Context, r Resolver) (installed []*Function
 	return installed, nil
 }
 
-// IsImplicitExtension reports whether the current database can use an extension without creating it. Its members are
-// then found in both pg_catalog and public, as they were in the release that created the database.
-func IsImplicitExtension(r Resolver, e *types.Extension) bool {
-	database := r.CurrentDatabase()
-	return e.WasAlwaysAvailable() && database != nil && !database.ExplicitExtensions
-}
-
 // ExtensionPosition reports whether a name that is qualified with schema can mean a member of an extension. If schema
 // is empty, it looks at the search path, and also returns the position as in types.Overload.PathPosition.
 func ExtensionPosition(
@@ -114,8 +97,7 @@ func ExtensionPosition(
 ) (position int, visible bool, _ error) {
 	f, err := ExtensionNamed(ctx, r, e.Name)
 	if f == nil {
-		return 0, err == nil && IsImplicitExtension(r, e) &&
-			(schema == "" || schema == PublicSchemaName || schema == PgCatalogSchemaName), err
+		return 0, false, err
 	}
 	if schema != "" {
 		s, err := r.SchemaByID(ctx, f.Schema)
@@ -165,7 +147,7 @@ func memberTypeNamed(ctx context.Context, r Resolver, name Name, defined *Type) 
 }
 
 // ExtensionSchemaName returns the name of the schema of an extension. It is public if the database does not have the
-// extension; see IsImplicitExtension.
+// extension.
 func ExtensionSchemaName(ctx context.Context, r Resolver, e *types.Extension) string {
 	if f, _ := ExtensionNamed(ctx, r, e.Name); f != nil {
 		if s, _ := r.SchemaByID(ctx, f.Schema); s != nil {

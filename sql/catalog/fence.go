@@ -12,8 +12,8 @@ import (
 )
 
 // suspectedDeadlock is the timeout for the few waits that the deadlock detector cannot see, because the awaited
-// transaction holds no lock in the KV lock table. That happens only if its lock was lost when a range's lease moved, or
-// if its node runs a release without table locks. A wait that lasts this long is reported as a deadlock.
+// transaction holds no lock in the KV lock table. That happens only if its lock was lost when a range's lease moved.
+// A wait that lasts this long is reported as a deadlock.
 const suspectedDeadlock = 15 * time.Second
 
 // minNodeWait is the least time that a lock request waits for the other nodes to answer, however small its lock
@@ -55,10 +55,6 @@ func (x *Transaction) LockForSchemaChange(ctx context.Context, mode TableMode, r
 	if x.txn.Options().ReadOnly {
 		return errReadOnly
 	}
-	named := x.manager.locksTables()
-	if !named {
-		mode = AccessExclusive
-	}
 	var ids, unfenced []ID
 	for _, r := range relations {
 		id := r.Head().ID
@@ -77,8 +73,8 @@ func (x *Transaction) LockForSchemaChange(ctx context.Context, mode TableMode, r
 		return fenced && (x.holdsIn(id, mode) || x.holdsIn(id, AccessExclusive))
 	})
 	ctx = txn.OnBehalfOf(ctx, x.txn)
-	for i := 0; named && i < len(ids); i++ {
-		if err := x.lockNames(ctx, TableUse{ids[i], mode}, mode.changeLocks(ids[i])...); err != nil {
+	for _, id := range ids {
+		if err := x.lockNames(ctx, TableUse{id, mode}, mode.changeLocks(id)...); err != nil {
 			return err
 		}
 	}
@@ -87,9 +83,7 @@ func (x *Transaction) LockForSchemaChange(ctx context.Context, mode TableMode, r
 		return err
 	}
 	for _, id := range ids {
-		if !named {
-			x.granted(TableUse{id, mode})
-		} else if err := x.lockMarked(ctx, TableUse{id, mode}); err != nil {
+		if err := x.lockMarked(ctx, TableUse{id, mode}); err != nil {
 			return err
 		}
 	}
@@ -114,17 +108,11 @@ func (x *Transaction) putFences(ctx context.Context, ids []ID, shared bool) erro
 		if fence == nil {
 			break
 		}
-		if !m.locksTables() && x.copyHold(blocker).first != 0 {
-			return errDeadlock // the owner of the fence is waiting for x to end
-		}
 		// x got the table's KV locks, so the other fence's owner no longer holds them. Either it has ended and is about
 		// to remove its fence, or its node is dead.
 		if err := x.pollFence(ctx, blocker, fence); err != nil {
 			return err
 		}
-	}
-	if !m.locksTables() {
-		return nil
 	}
 	return x.awaitNodes(ctx, m.waitForNodesToLock)
 }
@@ -300,10 +288,8 @@ func (m *Manager) countFences(n int) {
 // table. It queues on the table's "fence" lock key (see table_lock.go), and still holds that lock when it returns, so
 // that the next schema change cannot overtake x.
 func (x *Transaction) waitForFence(ctx context.Context, u TableUse, f *Fence) error {
-	if x.manager.locksTables() {
-		if err := x.lockNames(ctx, u, u.Mode.fenceLock(u.ID)); err != nil {
-			return err
-		}
+	if err := x.lockNames(ctx, u, u.Mode.fenceLock(u.ID)); err != nil {
+		return err
 	}
 	return x.pollFence(ctx, u.ID, f)
 }
@@ -460,21 +446,19 @@ func (x *Transaction) WaitForVersion(ctx context.Context, id ID, v Version) erro
 
 func (x *Transaction) waitForUsers(ctx context.Context, id ID, v Version, writers bool) error {
 	m := x.manager
-	if m.locksTables() {
-		if err := m.refresh(ctx); err != nil {
-			return err
-		}
-		if err := x.awaitNodes(ctx, m.waitForNodesToLock); err != nil {
-			return err
-		}
-		lock := nameLock(id, outdatedPart, kvpb.LockUpdate)
-		if writers {
-			lock.Strength = kvpb.LockNoKeyUpdate
-		}
-		o := txn.NameOptions{Await: true, Timeout: x.lockTimeout}
-		if err := x.txn.LockNames(ctx, []txn.NameLock{lock}, o); err != nil {
-			return err
-		}
+	if err := m.refresh(ctx); err != nil {
+		return err
+	}
+	if err := x.awaitNodes(ctx, m.waitForNodesToLock); err != nil {
+		return err
+	}
+	lock := nameLock(id, outdatedPart, kvpb.LockUpdate)
+	if writers {
+		lock.Strength = kvpb.LockNoKeyUpdate
+	}
+	o := txn.NameOptions{Await: true, Timeout: x.lockTimeout}
+	if err := x.txn.LockNames(ctx, []txn.NameLock{lock}, o); err != nil {
+		return err
 	}
 	return x.awaitNodes(ctx, func(ctx context.Context) error {
 		return m.waitForOldVersionUsers(ctx, id, v, writers, x)

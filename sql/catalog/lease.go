@@ -10,7 +10,6 @@ import (
 
 	"github.com/cairndb/cairn/kv/keys"
 	"github.com/cairndb/cairn/kv/kvpb"
-	"github.com/cairndb/cairn/kv/version"
 	"github.com/cairndb/cairn/sql/pgerror"
 	"github.com/cairndb/cairn/txn"
 	"github.com/cairndb/cairn/txn/hlc"
@@ -99,8 +98,7 @@ func (m *Manager) renew(ctx context.Context, force bool) error {
 // it whenever they read the leases, and it would then fail for as long as any other change advances the epoch.
 func (m *Manager) refreshForLease(ctx context.Context, t *txn.Txn) (epoch uint64, err error) {
 	expiration := hlc.Timestamp{WallTime: m.expiration.Load()}
-	// An older node may judge a lease by a time after its read, and so overlook the next one.
-	if !t.ReadTimestamp().Less(expiration) || !m.config.DB.Version().Active(version.Routines) {
+	if !t.ReadTimestamp().Less(expiration) {
 		t.SetDeadline(hlc.Timestamp{}, nil)
 		return m.refreshThrough(ctx, t)
 	}

@@ -478,26 +478,14 @@ func TestConcurrentChangesOfOneObjectDontOverwriteEachOther(t *testing.T) {
 }
 
 func TestSequences(t *testing.T) {
-	n := cluster(t, 1)[0]
-	for _, canDraw := range []bool{true, false} {
-		testSequence(t, n.db.NonTransactional(), canDraw)
-	}
-}
-
-func testSequence(t *testing.T, sender kv.Sender, canAllocate bool) {
+	sender := cluster(t, 1)[0].db.NonTransactional()
 	ctx, one := t.Context(), types.Call{First: true, Rows: 1}
-	state := func() *catalog.SequenceState {
-		return catalog.NewSequenceState(sender, func() bool { return canAllocate })
-	}
 	q := &catalog.Sequence{
 		Header: catalog.Header{ID: 20000, Name: "s", Version: 1}, Increment: 2, Min: 1, Max: 9, Start: 1, Base: -1,
 		Cache: 2,
 	}
 	cached := []int64{1, 5, 3, 7, 9}
-	if !canAllocate { // the fallback takes one value at a time
-		q.ID, cached = 20001, []int64{1, 3, 5, 7, 9}
-	}
-	a, b := state(), state()
+	a, b := catalog.NewSequenceState(sender), catalog.NewSequenceState(sender)
 	if _, err := a.Last(); pgerror.Code(err) != pgerror.ObjectNotInPrerequisiteState {
 		t.Errorf("lastval: %v", err)
 	}
@@ -558,13 +546,13 @@ func (c *counted) Send(ctx context.Context, b *kvpb.BatchRequest) (*kvpb.BatchRe
 // that the values left over after an error are never returned.
 func TestSequenceValuesOfManyRows(t *testing.T) {
 	sender := &counted{Sender: cluster(t, 1)[0].db.NonTransactional()}
-	ctx, always := t.Context(), func() bool { return true }
+	ctx := t.Context()
 	for _, cache := range []int64{1, 30} {
 		q := &catalog.Sequence{
 			Header: catalog.Header{ID: catalog.ID(20000 + cache), Name: "s", Version: 1}, Increment: 1, Min: 1,
 			Max: 1000, Start: 1, Cache: cache,
 		}
-		s, other := catalog.NewSequenceState(sender, always), catalog.NewSequenceState(sender, always)
+		s, other := catalog.NewSequenceState(sender), catalog.NewSequenceState(sender)
 		sender.sent = 0
 		for i := range 60 { // the statement fails after 60 of its 100 rows
 			if v, err := s.Next(ctx, q, types.Call{First: i == 0, Rows: 100 - i}); err != nil || v != int64(i+1) {

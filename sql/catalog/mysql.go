@@ -2,7 +2,6 @@ package catalog
 
 import (
 	"cmp"
-	"encoding/json"
 	"strings"
 
 	"github.com/cairndb/cairn/sql/types/mysqltypes"
@@ -68,25 +67,4 @@ func (c *Column) MySQLType() *mysqltypes.ColumnType {
 		return &c.Dialect.Type
 	}
 	return mysqltypes.ColumnTypeOf(c.Type)
-}
-
-// decodeDialect reads the default dialect of a role or database that was stored before version.AccessControl, when it
-// was their only setting and had a field of its own.
-func decodeDialect(d Descriptor, encoded []byte) error {
-	if d.Kind() != RoleKind && d.Kind() != DatabaseKind {
-		return nil
-	}
-	var old struct {
-		Dialect string `json:"dialect"`
-	}
-	if err := json.Unmarshal(encoded, &old); err != nil || old.Dialect == "" {
-		return err
-	}
-	switch settings := (Settings{}).With(DialectSetting, old.Dialect); d := d.(type) {
-	case *Role:
-		d.Settings = map[ID]Settings{0: settings}
-	case *Database:
-		d.Settings = settings
-	}
-	return nil
 }

@@ -12,8 +12,8 @@ import (
 // that. Neither is stored. A row type is a Type of RowForm that is derived from the relation's descriptor when it is
 // needed, and the objects that use it are listed in the relation's Dependents.
 //
-// The OIDs of the two types are the relation's ID with high bits set, so relations from earlier releases have them too.
-// They stay below 2^31, because some drivers keep OIDs in signed integers.
+// The OIDs of the two types are the relation's ID with high bits set. They stay below 2^31, because some
+// drivers keep OIDs in signed integers.
 const (
 	rowTypeBit  ID = 1 << 30
 	rowArrayBit ID = 1 << 29

@@ -68,10 +68,9 @@ func advanceCounter(ctx context.Context, sender counterSender, r kvpb.Request) (
 // obtained from each. Its methods implement nextval, currval, lastval and setval, which are not transactional. It is
 // not safe for concurrent use.
 type SequenceState struct {
-	sender      counterSender
-	canAllocate func() bool
-	cached      map[ID]*reserved
-	last        ID // the sequence of the last call to Next
+	sender counterSender
+	cached map[ID]*reserved
+	last   ID // the sequence of the last call to Next
 
 	// used lists the sequences from which the current transaction has obtained values, and taken counts those values.
 	// lastBefore is the value of last before the first of them. irreversible is set if Rewind is not possible.
@@ -98,10 +97,9 @@ type reserved struct {
 	definedBefore bool
 }
 
-// NewSequenceState returns the state for a new session. s is the database's non-transactional sender, and canAllocate
-// reports whether all nodes understand kvpb.AllocateSequence.
-func NewSequenceState(s counterSender, canAllocate func() bool) *SequenceState {
-	return &SequenceState{sender: s, canAllocate: canAllocate, cached: map[ID]*reserved{}}
+// NewSequenceState returns the state for a new session. s is the database's non-transactional sender.
+func NewSequenceState(s counterSender) *SequenceState {
+	return &SequenceState{sender: s, cached: map[ID]*reserved{}}
 }
 
 // Next implements nextval. The error is 2200H if the sequence has reached its limit. The values for all rows of a call
@@ -223,14 +221,11 @@ func (s *SequenceState) reserve(ctx context.Context, q *Sequence, r *reserved, r
 // the counter in KV that all sessions share. If the transaction has altered the sequence, it uses the private counter
 // of the sequenceDraft instead.
 func (s *SequenceState) take(ctx context.Context, q *Sequence, a *kvpb.AllocateArgs) (last, taken int64, err error) {
-	switch {
-	case q.draft != nil:
+	if q.draft != nil {
 		last, taken = q.draft.take(a)
 		return last, taken, nil
-	case s.canAllocate():
-		return s.allocate(ctx, q, a)
 	}
-	return s.allocateByComparison(ctx, q, a)
+	return s.allocate(ctx, q, a)
 }
 
 // hasValueAfter reports whether the sequence can advance from a value without cycling.
@@ -254,31 +249,6 @@ func (s *SequenceState) allocate(
 		return 0, 0, err
 	}
 	return response.Int, response.NumKeys, nil
-}
-
-// allocateByComparison allocates one value with a conditional put. It replaces allocate while some node may not
-// understand kvpb.AllocateSequence.
-func (s *SequenceState) allocateByComparison(
-	ctx context.Context, q *Sequence, a *kvpb.AllocateArgs,
-) (last, taken int64, err error) {
-	for {
-		response, err := s.send(ctx, kvpb.Request{Kind: kvpb.Get, Key: q.Key()})
-		if err != nil {
-			return 0, 0, err
-		}
-		next := decodeCounter(response.Value) + a.Step
-		if outOfBounds(q, q.Base+next) {
-			if next = a.First; !a.Cycle {
-				return decodeCounter(response.Value), 0, nil
-			}
-		}
-		_, err = s.send(ctx, kvpb.Request{
-			Kind: kvpb.ConditionalPut, Key: q.Key(), Expected: response.Value, Value: encodeCounter(next),
-		})
-		if _, failed := errors.AsType[*kvpb.ConditionFailedError](err); !failed {
-			return next, 1, err
-		}
-	}
 }
 
 func outOfBounds(q *Sequence, v int64) bool { return v > q.Max || v < q.Min }
@@ -370,9 +340,6 @@ func (s *SequenceState) AdvancePast(ctx context.Context, q *Sequence, value int6
 	if q.Increment < 0 || value < q.Min {
 		return nil
 	}
-	if !s.canAllocate() {
-		return pgerror.Unsupported("a value for an AUTO_INCREMENT column before all nodes are upgraded")
-	}
 	s.irreversible = true
 	if r := s.cached[q.ID]; r != nil && r.left > 0 && r.next <= value {
 		passed := min((value-r.next)/q.Increment+1, r.left)
@@ -407,14 +374,7 @@ func (s *SequenceState) position(ctx context.Context, q *Sequence) (position, er
 	if err != nil {
 		return position{}, err
 	}
-	var counter int64
-	if s.canAllocate() {
-		counter, _, err = s.allocate(ctx, q, &kvpb.AllocateArgs{Step: q.Increment})
-	} else if stored, failed := s.send(ctx, kvpb.Request{Kind: kvpb.Get, Key: q.Key()}); failed == nil {
-		counter = decodeCounter(stored.Value)
-	} else {
-		err = failed
-	}
+	counter, _, err := s.allocate(ctx, q, &kvpb.AllocateArgs{Step: q.Increment})
 	return position{counter, bytes.Equal(mark.Value, alwaysCalled) || counter != decodeCounter(mark.Value)}, err
 }
 

@@ -40,7 +40,7 @@ func (d *sequenceDraft) take(a *kvpb.AllocateArgs) (last, taken int64) {
 // attaches a sequenceDraft to q, so that x takes values from a private counter, and arranges for the shared counter to
 // be updated when x commits.
 func (x *Transaction) DraftSequence(ctx context.Context, s *SequenceState, old, q *Sequence) error {
-	if x.Created(q.ID) || !s.canAllocate() {
+	if x.Created(q.ID) {
 		return nil
 	}
 	at, err := s.position(ctx, old)

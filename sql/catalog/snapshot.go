@@ -181,11 +181,8 @@ func (s *snapshot) with(changes map[ID]Descriptor, epoch uint64, at hlc.Timestam
 
 // put resolves the types of d and adds it to a snapshot under construction.
 func (s *snapshot) put(d Descriptor) error {
-	if s.types.attachInPlace(d) != nil {
-		s.types.substituteMissing(d)
-		if err := s.types.attachInPlace(d); err != nil {
-			return err
-		}
+	if err := s.types.attachInPlace(d); err != nil {
+		return err
 	}
 	h := d.Head()
 	s.byID.set(h.ID, d)

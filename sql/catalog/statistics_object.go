@@ -1,7 +1,6 @@
 package catalog
 
 import (
-	"cmp"
 	"slices"
 	"strings"
 
@@ -25,20 +24,15 @@ type StatisticsObject struct {
 	Name    string           `json:"name"`
 	Columns []ColumnID       `json:"columns"` // in ascending order
 	Kinds   []StatisticsKind `json:"kinds"`
-	// Schema is 0 in objects from earlier releases, which belong to the schema of their table. See SchemaIn.
-	Schema ID `json:"schema,omitempty"`
+	Schema  ID               `json:"schema"`
 	// Expressions are SQL texts, and Uses the columns that they refer to. They are only recorded. Target is the
 	// value of SET STATISTICS, or nil.
 	Expressions []string   `json:"expressions,omitempty"`
 	Uses        []ColumnID `json:"uses,omitempty"`
 	Target      *int32     `json:"target,omitempty"`
-	// Owner is empty in objects from earlier releases, which belong to the owner of their table.
-	Owner   string `json:"owner,omitempty"`
-	Comment string `json:"comment,omitempty"`
+	Owner       string     `json:"owner"`
+	Comment     string     `json:"comment,omitempty"`
 }
-
-// SchemaIn returns the ID of the schema of a statistics object of the table t.
-func (o *StatisticsObject) SchemaIn(t *Table) ID { return cmp.Or(o.Schema, t.Schema) }
 
 // statisticsKinds pairs each kind with its name in CREATE STATISTICS, in the order in which PostgreSQL shows them.
 var statisticsKinds = []namedStatisticsKind{

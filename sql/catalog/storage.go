@@ -85,7 +85,7 @@ func namesOf(d Descriptor) []nameKey {
 			}
 		}
 		for i := range d.Statistics {
-			names = append(names, nameKey{d.Statistics[i].SchemaIn(d), statisticsNames, d.Statistics[i].Name})
+			names = append(names, nameKey{d.Statistics[i].Schema, statisticsNames, d.Statistics[i].Name})
 		}
 		return names
 	case Relation:
@@ -207,9 +207,6 @@ func decode(kv kvpb.KeyValue) (Descriptor, error) {
 		return nil, damaged(fmt.Errorf("unknown kind %d", doc.Kind))
 	}
 	if err := json.Unmarshal(doc.Descriptor, d); err != nil {
-		return nil, damaged(err)
-	}
-	if err := decodeDialect(d, doc.Descriptor); err != nil {
 		return nil, damaged(err)
 	}
 	d.Head().ModificationTime = kv.Timestamp

@@ -10,7 +10,6 @@ import (
 
 	"github.com/cairndb/cairn/kv/keys"
 	"github.com/cairndb/cairn/kv/kvpb"
-	"github.com/cairndb/cairn/kv/version"
 	"github.com/cairndb/cairn/sql/pgerror"
 	"github.com/cairndb/cairn/txn"
 )
@@ -306,12 +305,6 @@ func (x *Transaction) LockTable(ctx context.Context, u TableUse) error {
 	if u.Mode <= RowExclusive {
 		return x.lockForStatement(ctx, u)
 	}
-	if !x.manager.locksTables() {
-		if u.Mode == ShareUpdateExclusive {
-			return nil // this mode conflicts only with schema changes, which their fences protect
-		}
-		return pgerror.Unsupported("LOCK TABLE in a strong mode before the cluster's upgrade is final")
-	}
 	if err := x.beginUpgrade(u); err != nil {
 		return err
 	}
@@ -392,9 +385,6 @@ func (x *Transaction) lockMarked(ctx context.Context, u TableUse) error {
 
 func isLockNotAvailable(err error) bool { return errors.As(err, new(*kvpb.LockNotAvailableError)) }
 
-// locksTables reports whether the cluster version supports table locks.
-func (m *Manager) locksTables() bool { return m.config.DB.Version().Active(version.TableLocks) }
-
 // guard sets a table's Guarded flag for LOCK TABLE, which makes all of the table's users take KV locks. The caller must
 // hold a lock on the table's "strong" lock key, which keeps unguard from clearing the flag.
 func (m *Manager) guard(ctx context.Context, id ID) error {
@@ -447,7 +437,7 @@ func (m *Manager) waitForNodesToLock(ctx context.Context) error {
 // A name may be that of an index, and unknown names are ignored. If the related parameter is true, the tables connected
 // to the named ones by foreign keys are included.
 func (x *Transaction) QueueForChange(ctx context.Context, mode TableMode, related bool, names ...Name) error {
-	if !x.manager.locksTables() || x.txn.Options().ReadOnly {
+	if x.txn.Options().ReadOnly {
 		return nil
 	}
 	var ids []ID
@@ -504,9 +494,6 @@ func (x *Transaction) DowngradeForOnlineChange(ctx context.Context, id ID) error
 // TryBlockSchemaChanges takes ShareUpdateExclusive on a table without waiting. It returns false if another transaction
 // is changing the table or holds a strong lock on it.
 func (x *Transaction) TryBlockSchemaChanges(ctx context.Context, id ID) (bool, error) {
-	if !x.manager.locksTables() {
-		return false, nil
-	}
 	defer x.SetLockWait(x.wait, x.lockTimeout)
 	x.SetLockWait(kvpb.WaitError, x.lockTimeout)
 	err := x.LockTable(ctx, TableUse{id, ShareUpdateExclusive})
@@ -555,7 +542,7 @@ func (m *Manager) lockUses(ctx context.Context) {
 		}
 		t, isTable := d.(*Table)
 		l := missing{x: x, id: h.id}
-		if mode := h.modes.weak(); h.locked < mode && m.marked(d.Head()) {
+		if mode := h.modes.weak(); h.locked < mode && marked(d.Head()) {
 			l.mode = mode
 		}
 		if s := h.outdatedLock(d.Head().Version); h.outdated < s && isTable && current.changesOnline(t) {
@@ -604,9 +591,8 @@ func (s *snapshot) changesOnline(t *Table) bool {
 }
 
 // marked reports whether a table's users must take KV locks instead of only recording their locks in memory, because
-// the table is Guarded or has a Fence. A Fence counts only if the cluster version supports table locks. A Guarded flag
-// proves that it does, even if this node has not learned of that version yet.
-func (m *Manager) marked(h *Header) bool { return h.Guarded || h.Fence != nil && m.locksTables() }
+// the table is Guarded or has a Fence.
+func marked(h *Header) bool { return h.Guarded || h.Fence != nil }
 
 // unguard clears the Guarded flag of tables that were marked more than GuardDuration ago and are not locked in a strong
 // mode, so that queries and DML on them need no KV lock requests again. Node 1 normally does this. The other nodes wait

@@ -41,11 +41,8 @@ type Type struct {
 	Base       *types.T   `json:"-"`
 	StoredBase StoredType `json:"base"`
 	NotNull    bool       `json:"notNull,omitempty"`
-	Default    string     `json:"default,omitempty"` // SQL text, or ""
-	// OwnDefault is set if Default is the domain's complete default, even when it is empty, because any default of the
-	// base domain was copied into it by CREATE DOMAIN. It is unset in domains from earlier releases, which fall back to
-	// the base domain's current default if Default is empty.
-	OwnDefault bool `json:"ownDefault,omitempty"`
+	// Default is SQL text, or "". CREATE DOMAIN copies the default of a base domain into it.
+	Default string `json:"default,omitempty"`
 	// Checks are the constraints of a domain. They refer to a single column named value.
 	Checks []Check `json:"checks,omitempty"`
 
@@ -145,19 +142,15 @@ func (t *Type) ValueTable() *Table {
 // DefaultOf returns the SQL text of a column's default: its own, or else that of its domain. It returns "" if there is
 // none.
 func DefaultOf(ctx context.Context, r Resolver, c *Column) (string, error) {
-	text := c.Default
-	for id := c.Type.Domain; text == "" && id != 0; {
-		found, err := r.RelationByID(ctx, ID(id))
-		domain, ok := found.(*Type)
-		if err != nil || !ok {
-			return "", err
-		}
-		if domain.OwnDefault {
-			return domain.Default, nil
-		}
-		text, id = domain.Default, domain.Base.Domain
+	if c.Default != "" || c.Type.Domain == 0 {
+		return c.Default, nil
 	}
-	return text, nil
+	found, err := r.RelationByID(ctx, ID(c.Type.Domain))
+	domain, ok := found.(*Type)
+	if err != nil || !ok {
+		return "", err
+	}
+	return domain.Default, nil
 }
 
 // TypeNamed resolves a type name like types.FromName, but also finds user-defined types, row types and the types of

@@ -342,23 +342,6 @@ func (s *TypeSet) attachInPlace(d Descriptor) error {
 	return nil
 }
 
-// substituteMissing repairs a freshly decoded descriptor whose columns refer to types that no longer exist. Earlier
-// releases could leave such a descriptor behind when DROP TYPE raced with CREATE, and it must not make the whole
-// catalog unreadable. A substitute is used only where no stored value can be misread: a missing domain is replaced by
-// its base type, and any missing type in a view by text.
-func (s *TypeSet) substituteMissing(d Descriptor) {
-	columns := columnsOf(d)
-	for i := range columns {
-		base := columns[i].StoredType
-		base.Domain, base.ElementDomain = 0, 0
-		if t, err := s.Load(base); err == nil {
-			columns[i].Type = t
-		} else if d.Kind() == ViewKind {
-			columns[i].Type = types.Text
-		}
-	}
-}
-
 // isAttached reports whether d needs no call of attach, because it uses no user-defined types or they were resolved in
 // a set of this lineage. It returns true for a nil d.
 func (s *TypeSet) isAttached(d Descriptor) bool {

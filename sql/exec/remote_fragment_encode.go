@@ -97,7 +97,7 @@ func layoutOf(ix *catalog.Index, needed map[catalog.ColumnID]bool) catalog.Index
 func (p *fragmentBuilder) storedType(t *types.T) catalog.StoredType {
 	for at := t; at != nil; at = at.Elem {
 		p.unsupported = p.unsupported || catalog.ID(at.OID) >= catalog.FirstUserID || at.Family == types.TupleFamily ||
-			at.IsPseudo() || at.OID == types.TidOID // Older nodes represent a tid differently.
+			at.IsPseudo() || at.OID == types.TidOID
 	}
 	p.unsupported = p.unsupported || t.Collation != nil
 	return catalog.StoredType{OID: t.OID, Typmod: t.Typmod}

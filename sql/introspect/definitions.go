@@ -190,7 +190,7 @@ func (in *Inspector) statisticsDefinition(ctx context.Context, request types.Def
 		if err != nil {
 			return "", false, err
 		}
-		schema, err := x.SchemaByID(ctx, o.SchemaIn(t))
+		schema, err := x.SchemaByID(ctx, o.Schema)
 		if err != nil || schema == nil {
 			return "", false, err
 		}

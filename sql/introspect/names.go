@@ -291,7 +291,7 @@ func (in *Inspector) statisticsVisible(ctx context.Context, oid catalog.ID) (vis
 		for _, o := range t.Statistics {
 			if o.OID == oid {
 				path, err := x.SearchPath(ctx)
-				return slices.ContainsFunc(path, func(s *catalog.Schema) bool { return s.ID == o.SchemaIn(t) }), true,
+				return slices.ContainsFunc(path, func(s *catalog.Schema) bool { return s.ID == o.Schema }), true,
 					err
 			}
 		}

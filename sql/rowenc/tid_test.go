@@ -38,7 +38,6 @@ func TestKeyOfArbitraryTID(t *testing.T) {
 	}
 }
 
-// Earlier releases stored every tid as an integer.
 func TestStoredTIDs(t *testing.T) {
 	ascending := []types.Datum{
 		types.NarrowTID(0), types.NarrowTID(65534), types.WideTID([]byte{1, 0, 0}), types.WideTID([]byte{1, 0, 0, 0}),
@@ -58,10 +57,6 @@ func TestStoredTIDs(t *testing.T) {
 				t.Errorf("the value %q decodes to %q, error %v", d.S, got.S, err)
 			}
 			previous = key
-		}
-		old, _ := AppendKey(nil, types.Int8, types.Int(1<<16), descending)
-		if key, _ := AppendKey(nil, types.Tid, types.NarrowTID(1<<16), descending); !bytes.Equal(key, old) {
-			t.Errorf("got the key %x, want %x", key, old)
 		}
 	}
 }

@@ -131,7 +131,7 @@ func (a *alteration) makeDeferrable(ix *catalog.Index, initiallyDeferred bool) e
 	ix.ID = t.NextIndex
 	t.NextIndex++
 	a.built = append(a.built, ix.ID)
-	return a.env.requireIndexSupport(ix)
+	return nil
 }
 
 // requireKeyNotNull makes the named columns of a new primary key NOT NULL. It ignores unknown names.

@@ -6,7 +6,6 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/cairndb/cairn/kv/version"
 	"github.com/cairndb/cairn/sql/catalog"
 	"github.com/cairndb/cairn/sql/parser"
 	"github.com/cairndb/cairn/sql/pgerror"
@@ -300,11 +299,11 @@ func (a *alteration) command(ctx context.Context, c *parser.AlterCommand) error 
 	case parser.EnableRule, parser.DisableRule, parser.EnableReplicaRule, parser.EnableAlwaysRule:
 		return a.setRuleFiring(c)
 	case parser.AddParent:
-		return cmp.Or(env.require(version.SchemaFeatures, "inheritance"), a.addParent(ctx, c.Other))
+		return a.addParent(ctx, c.Other)
 	case parser.DropParent:
 		return a.dropParent(ctx, c.Other)
 	case parser.SetOfType:
-		return cmp.Or(env.require(version.SchemaFeatures, "a typed table"), a.setOfType(ctx, c.Type))
+		return a.setOfType(ctx, c.Type)
 	case parser.DropOfType:
 		return a.dropOfType()
 	case parser.AlterNothing:

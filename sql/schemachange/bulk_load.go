@@ -90,7 +90,7 @@ func (env *Env) BeginLoad(ctx context.Context, t *catalog.Table) (*Load, error) 
 // A row that two of them load is recognized as a duplicate, because its entry in the primary index includes the ID of
 // the transaction that has written it (see txn.Loader).
 func (l *Load) CanDelegate() bool {
-	return l.shared && l.env.tx.db.CanLoadConcurrently() && len(l.Table.ForeignKeys) == 0 &&
+	return l.shared && len(l.Table.ForeignKeys) == 0 &&
 		!slices.ContainsFunc(l.Table.Indexes, func(ix catalog.Index) bool { return !ix.IsOrdered() })
 }
 

@@ -5,7 +5,6 @@ import (
 	"context"
 	"slices"
 
-	"github.com/cairndb/cairn/kv/version"
 	"github.com/cairndb/cairn/sql/catalog"
 	"github.com/cairndb/cairn/sql/parser"
 	"github.com/cairndb/cairn/sql/pgerror"
@@ -25,9 +24,6 @@ func (env *Env) newCast(from, to *types.T, cast catalog.Cast) *catalog.Function 
 }
 
 func (env *Env) createCast(ctx context.Context, s *parser.CreateCast) error {
-	if err := env.require(version.Routines, "CREATE CAST"); err != nil {
-		return err
-	}
 	var ends [2]*types.T
 	for i, n := range []*parser.TypeName{s.Source, s.Target} {
 		t, err := env.usableFunctionType(ctx, n)

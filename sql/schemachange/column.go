@@ -33,7 +33,7 @@ func (c *tableChange) newColumn(name string, t *types.T, at parser.Position) (*c
 				name, table.Name)
 		}
 	}
-	if err := c.env.requireStorable(name, t); err != nil {
+	if err := requireStorable(name, t); err != nil {
 		return nil, err
 	}
 	if len(table.VisibleColumns()) >= maxColumns {

@@ -5,7 +5,6 @@ import (
 	"math"
 	"strings"
 
-	"github.com/cairndb/cairn/kv/version"
 	"github.com/cairndb/cairn/sql/catalog"
 	"github.com/cairndb/cairn/sql/parser"
 	"github.com/cairndb/cairn/sql/pgerror"
@@ -31,9 +30,6 @@ func (env *Env) alterHint(t *catalog.Table, c *parser.AlterCommand) (err error) 
 		return pgerror.Newf(pgerror.FeatureNotSupported, "cannot alter system column %q", c.Name)
 	case column == nil || column.Hidden:
 		return catalog.UndefinedColumn(t, c.Name)
-	}
-	if err := env.require(version.SchemaFeatures, "ALTER TABLE … "+c.What); err != nil {
-		return err
 	}
 	switch c.Kind {
 	case parser.SetColumnStorage:
@@ -73,7 +69,7 @@ func (env *Env) setCompression(column *catalog.Column, name string) error {
 	case column.Compression == 0:
 		return pgerror.Newf(pgerror.InvalidParameterValue, "invalid compression method %q", name)
 	}
-	return env.require(version.SchemaFeatures, "COMPRESSION")
+	return nil
 }
 
 // mergeHints gives a column the compression method of another definition, and fails if their hints conflict.

@@ -3,7 +3,6 @@ package schemachange
 import (
 	"context"
 
-	"github.com/cairndb/cairn/kv/version"
 	"github.com/cairndb/cairn/sql/catalog"
 	"github.com/cairndb/cairn/sql/parser"
 	"github.com/cairndb/cairn/sql/pgerror"
@@ -49,7 +48,7 @@ func (env *Env) collatedType(
 	if err != nil {
 		return nil, err
 	}
-	return t, env.requireStorable(column, t)
+	return t, requireStorable(column, t)
 }
 
 // serialOf returns the integer type that a serial type stands for, or nil for any other type.
@@ -76,15 +75,12 @@ func (env *Env) collated(ctx context.Context, t *types.T, names []string) (*type
 	return catalog.Collate(ctx, env.catalog, t, names)
 }
 
-// requireStorable returns an error if a column's collation is indeterminate or cannot be stored yet.
-func (env *Env) requireStorable(column string, t *types.T) error {
-	switch {
-	case t.Collation.Conflict() != nil:
+// requireStorable returns an error if a column's collation is indeterminate.
+func requireStorable(column string, t *types.T) error {
+	if t.Collation.Conflict() != nil {
 		return pgerror.Newf(pgerror.IndeterminateCollation,
 			"no collation was derived for column %q with collatable type %s", column, t).
 			WithHint("Use the COLLATE clause to set the collation explicitly.")
-	case t.Collation.IsLinguistic() && !env.tx.db.Version().Active(version.Collations):
-		return pgerror.Unsupported("a language's collation before the cluster's upgrade is final")
 	}
 	return nil
 }

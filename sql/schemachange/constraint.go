@@ -5,7 +5,6 @@ import (
 	"context"
 	"slices"
 
-	"github.com/cairndb/cairn/kv/version"
 	"github.com/cairndb/cairn/sql/catalog"
 	"github.com/cairndb/cairn/sql/exec"
 	"github.com/cairndb/cairn/sql/parser"
@@ -61,11 +60,6 @@ func (c *tableChange) addConstraint(k *parser.Constraint) error {
 }
 
 func refuseCheckClauses(env *Env, k *parser.Constraint) error {
-	if k.NoInherit {
-		if err := env.require(version.SchemaFeatures, "NO INHERIT"); err != nil {
-			return err
-		}
-	}
 	if k.Deferrable || k.InitiallyDeferred {
 		return env.report.at(pgerror.New(pgerror.FeatureNotSupported, "CHECK constraints cannot be marked DEFERRABLE"),
 			k.Position)
@@ -152,7 +146,8 @@ var actions = map[parser.ReferentialAction]catalog.Action{
 // index in ForeignKeys.
 func (c *tableChange) makeForeignKey(ctx context.Context, k *parser.Constraint) (int, error) {
 	t, env := c.table, c.env
-	if err := env.refuseForeignKeyClauses(k); err != nil {
+	if k.Match == parser.MatchPartial {
+		err := pgerror.New(pgerror.FeatureNotSupported, "MATCH PARTIAL not yet implemented")
 		return 0, env.report.at(err, k.Position)
 	}
 	referenced, err := c.referencedTable(ctx, k)
@@ -239,16 +234,6 @@ func deleteSets(t *catalog.Table, k *parser.Constraint) (ids []catalog.ColumnID,
 		}
 	}
 	return ids, nil
-}
-
-func (env *Env) refuseForeignKeyClauses(k *parser.Constraint) error {
-	switch {
-	case k.Match == parser.MatchPartial:
-		return pgerror.New(pgerror.FeatureNotSupported, "MATCH PARTIAL not yet implemented")
-	case len(k.OnDeleteColumns) > 0:
-		return env.require(version.SchemaFeatures, "ON DELETE SET … with a column list")
-	}
-	return nil
 }
 
 // referencedTable returns the modifiable copy of the table that a foreign key references. That is either the table

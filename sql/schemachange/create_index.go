@@ -226,7 +226,7 @@ func (c *tableChange) indexKey(
 	} else if t, _ := c.env.collated(ctx, column.Type, e.Collation); t != nil && t.Collation != column.Type.Collation {
 		key.Collation = t.Collation.String()
 	}
-	return key, name, c.env.requireStorable(column.Name, column.Type)
+	return key, name, requireStorable(column.Name, column.Type)
 }
 
 // unusedName returns a name for an index column that is not in names, like PostgreSQL's ChooseIndexColumnNames.

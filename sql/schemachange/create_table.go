@@ -422,9 +422,6 @@ func (c *tableChange) includedColumns(names []string) (stored []catalog.ColumnID
 
 // assignIDs gives an index its ID and OIDs.
 func (c *tableChange) assignIDs(ctx context.Context, ix *catalog.Index) (err error) {
-	if err := c.env.requireIndexSupport(ix); err != nil {
-		return err
-	}
 	for _, id := range c.table.ComputedColumnsOf(ix) {
 		b, err := c.env.binder.bindStored(ctx, c.table, c.table.Column(id).Computed, nil, "index expressions")
 		if err != nil {

@@ -6,7 +6,6 @@ import (
 	"reflect"
 	"slices"
 
-	"github.com/cairndb/cairn/kv/version"
 	"github.com/cairndb/cairn/sql/bind"
 	"github.com/cairndb/cairn/sql/catalog"
 	"github.com/cairndb/cairn/sql/parser"
@@ -16,9 +15,6 @@ import (
 
 // createTrigger runs CREATE TRIGGER.
 func (env *Env) createTrigger(ctx context.Context, s *parser.CreateTrigger) error {
-	if err := env.require(version.Routines, "a trigger"); err != nil {
-		return err
-	}
 	r, err := env.existingRelation(ctx, s.Table)
 	if err != nil {
 		return err

@@ -7,7 +7,6 @@ import (
 	"strings"
 	"time"
 
-	"github.com/cairndb/cairn/kv/version"
 	"github.com/cairndb/cairn/sql/catalog"
 	"github.com/cairndb/cairn/sql/parser"
 	"github.com/cairndb/cairn/sql/pgerror"
@@ -43,7 +42,7 @@ func (env *Env) alterDatabase(ctx context.Context, s *parser.AlterDatabase) erro
 	}
 	n := catalog.Clone(d)
 	if s.Set != nil {
-		if n.Settings, err = env.changeSettings(ctx, d.Settings, s.Set); err != nil {
+		if n.Settings, err = env.session.ChangeSettings(ctx, d.Settings, s.Set); err != nil {
 			return err
 		}
 	}
@@ -87,9 +86,6 @@ func (env *Env) setDatabaseOption(d *catalog.Database, o parser.Option, earlier 
 			d.IsTemplate = on
 		} else {
 			d.RefusesConnections = !on
-		}
-		if d.IsTemplate || d.RefusesConnections {
-			return env.require(version.SchemaFeatures, strings.ToUpper(o.Name))
 		}
 		return nil
 	}
@@ -174,21 +170,8 @@ func (env *Env) createDatabase(ctx context.Context, s *parser.CreateDatabase) er
 	if old != nil {
 		return pgerror.Newf(pgerror.DuplicateDatabase, "database %q already exists", s.Name)
 	}
-	if template != nil {
-		d.ExplicitExtensions, d.Extensions = template.ExplicitExtensions, template.Extensions
-		d.ExtensionComments = template.ExtensionComments
-		return env.copyDatabase(ctx, template, d)
-	}
-	d.ExplicitExtensions = env.tx.db.Version().Active(version.SchemaFeatures)
-	if err := env.catalog.Create(ctx, d); err != nil {
-		return err
-	}
-	return env.catalog.Create(ctx, &catalog.Schema{
-		Header: catalog.Header{
-			Name: catalog.PublicSchemaName, Owner: catalog.DatabaseOwnerRoleName, Comment: "standard public schema",
-		},
-		Database: d.ID,
-	})
+	d.PLpgSQLComment = template.PLpgSQLComment
+	return env.copyDatabase(ctx, template, d)
 }
 
 // setCreationOption checks and applies an option of CREATE DATABASE. earlier are the options before it.

@@ -7,7 +7,6 @@ import (
 
 	"github.com/cairndb/cairn/kv/keys"
 	"github.com/cairndb/cairn/kv/kvpb"
-	"github.com/cairndb/cairn/kv/version"
 	"github.com/cairndb/cairn/sql/catalog"
 	"github.com/cairndb/cairn/sql/pgerror"
 	"github.com/cairndb/cairn/sql/types"
@@ -15,19 +14,18 @@ import (
 	"github.com/cairndb/cairn/txn/hlc"
 )
 
-// findTemplate returns the template of CREATE DATABASE, or nil for an empty database. A cluster that an earlier release
-// has created lacks template0 and template1, and their names then stand for an empty database.
+// findTemplate returns the template of CREATE DATABASE.
 func (env *Env) findTemplate(ctx context.Context, name string) (*catalog.Database, error) {
 	t, err := env.catalog.DatabaseNamed(ctx, name)
 	switch {
-	case err != nil || t == nil && (name == catalog.Template0Name || name == catalog.Template1Name):
+	case err != nil:
 		return nil, err
 	case t == nil:
 		return nil, catalog.UndefinedTemplate(name)
 	case !t.IsTemplate && !env.auth.rights.Owns(t):
 		return nil, pgerror.Newf(pgerror.InsufficientPrivilege, "permission denied to copy database %q", name)
 	}
-	return t, env.require(version.SchemaFeatures, "CREATE DATABASE … TEMPLATE")
+	return t, nil
 }
 
 // copyDatabase creates the database d as a copy of a template. Schema and rows are read at one timestamp, so the copy

@@ -52,9 +52,6 @@ func findDefaults(d *catalog.Database, role string, schema catalog.ID, class byt
 
 // alterDefaultPrivileges runs ALTER DEFAULT PRIVILEGES.
 func (env *Env) alterDefaultPrivileges(ctx context.Context, s *parser.AlterDefaultPrivileges) error {
-	if err := env.requireAccessControl("ALTER DEFAULT PRIVILEGES"); err != nil {
-		return err
-	}
 	grantees, err := env.auth.grantees(ctx, s.Action)
 	if err != nil {
 		return err

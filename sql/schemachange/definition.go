@@ -6,7 +6,6 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/cairndb/cairn/kv/version"
 	"github.com/cairndb/cairn/sql/catalog"
 	"github.com/cairndb/cairn/sql/parser"
 	"github.com/cairndb/cairn/sql/pgerror"
@@ -20,9 +19,6 @@ import (
 func defineTag(s *parser.Define) string { return "CREATE " + kindName(s.Kind) }
 
 func (env *Env) define(ctx context.Context, s *parser.Define) error {
-	if err := env.require(version.Routines, defineTag(s)); err != nil {
-		return err
-	}
 	if s.Kind == parser.ObjectType {
 		return env.createRange(ctx, s)
 	}

@@ -5,19 +5,15 @@ import (
 	"reflect"
 	"slices"
 
-	"github.com/cairndb/cairn/kv/version"
 	"github.com/cairndb/cairn/sql/catalog"
 	"github.com/cairndb/cairn/sql/parser"
-	"github.com/cairndb/cairn/sql/pgerror"
 	"github.com/cairndb/cairn/sql/types"
-	"github.com/cairndb/cairn/txn"
 )
 
 // dependencies maintains the lists of dependents in descriptors (catalog.Header.Dependents), and keeps the types that
 // a statement uses from being renamed or dropped concurrently.
 type dependencies struct {
 	catalog *catalog.Transaction
-	db      *txn.DB
 	// typesAtStart holds the user-defined types as they were when the statement began, before it resolved any name or
 	// waited for any lock. Comparing against it reveals a concurrent rename.
 	typesAtStart *catalog.TypeSet
@@ -85,9 +81,6 @@ func (deps *dependencies) registerCalls(ctx context.Context, r catalog.Relation)
 		if types.OID(id).IsOfExtension() {
 			continue
 		}
-		if !deps.db.Version().Active(version.Routines) {
-			return pgerror.Unsupported("a user-defined function in a definition before all nodes are upgraded")
-		}
 		if id == r.Head().ID {
 			continue
 		}
@@ -114,10 +107,6 @@ func (deps *dependencies) registerRowTypeUses(ctx context.Context, r catalog.Rel
 	relations, err := catalog.RowTypesIn(ctx, deps.catalog, r)
 	if err != nil {
 		return err
-	}
-	if len(relations) > 0 && !deps.db.Version().Active(version.Routines) {
-		// A node of an older release could not load a descriptor that refers to a row type.
-		return pgerror.Unsupported("the row type of a table before all nodes are upgraded")
 	}
 	slices.Sort(relations)
 	for _, id := range slices.Compact(relations) {

@@ -96,7 +96,7 @@ func (ds *descriptors) statisticsNamed(
 				continue
 			}
 			if i := slices.IndexFunc(t.Statistics, func(o catalog.StatisticsObject) bool {
-				return o.Name == name.Name && o.SchemaIn(t) == schema.ID
+				return o.Name == name.Name && o.Schema == schema.ID
 			}); i >= 0 {
 				return t, &t.Statistics[i], nil
 			}

@@ -36,7 +36,6 @@ func (env *Env) createDomain(ctx context.Context, s *parser.CreateDomain) error 
 	if t.Base, err = env.collated(ctx, t.Base, s.Collation); err != nil {
 		return err
 	}
-	t.OwnDefault = true
 	if t.Default, err = catalog.DefaultOf(ctx, env.catalog, &catalog.Column{Type: t.Base}); err != nil {
 		return err
 	}

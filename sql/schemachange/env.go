@@ -4,7 +4,6 @@ import (
 	"context"
 	"iter"
 
-	"github.com/cairndb/cairn/kv/version"
 	"github.com/cairndb/cairn/sql/bind"
 	"github.com/cairndb/cairn/sql/catalog"
 	"github.com/cairndb/cairn/sql/exec"
@@ -140,7 +139,7 @@ func NewEnv(c Config) *Env {
 		binder: binder{
 			catalog: c.Catalog, types: c.Types, text: c.Text, substitution: c.Substitution, trigger: c.Trigger,
 		},
-		deps:    dependencies{catalog: c.Catalog, db: c.DB},
+		deps:    dependencies{catalog: c.Catalog},
 		cleanup: cleanup{jobs: c.Jobs, catalog: c.Catalog, db: c.DB, manager: c.Manager},
 		dialect: dialectState{skipForeignKeyChecks: c.SkipForeignKeyChecks},
 
@@ -157,25 +156,9 @@ func (env *Env) execution() *exec.Env {
 	return &exec.Env{Txn: env.tx.kv, Types: env.types, Resolver: env.catalog}
 }
 
-// requireAccessControl refuses a feature of version.AccessControl while a node of the cluster could still ignore it.
-func (env *Env) requireAccessControl(feature string) error {
-	if !env.tx.db.Version().Active(version.AccessControl) {
-		return pgerror.Unsupported(feature + " before all nodes are upgraded")
-	}
-	return nil
-}
-
 // withoutPositions returns a copy of env whose errors have no positions, for statements where PostgreSQL's have none.
 func (env *Env) withoutPositions() *Env {
 	c := *env
 	c.report.text, c.binder.text = "", ""
 	return &c
-}
-
-// require refuses a statement while a node of the cluster could still misread the objects that the feature stores.
-func (env *Env) require(feature version.Version, statement string) error {
-	if !env.tx.db.Version().Active(feature) {
-		return pgerror.Unsupported(statement + " before all nodes are upgraded")
-	}
-	return nil
 }

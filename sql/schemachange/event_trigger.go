@@ -5,7 +5,6 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/cairndb/cairn/kv/version"
 	"github.com/cairndb/cairn/sql/catalog"
 	"github.com/cairndb/cairn/sql/parser"
 	"github.com/cairndb/cairn/sql/pgerror"
@@ -18,9 +17,6 @@ var eventNames = []string{catalog.DDLCommandStart, catalog.DDLCommandEnd, catalo
 
 // createEventTrigger runs CREATE EVENT TRIGGER.
 func (env *Env) createEventTrigger(ctx context.Context, s *parser.CreateEventTrigger) (err error) {
-	if err := env.require(version.Routines, "a trigger"); err != nil {
-		return err
-	}
 	if !env.auth.rights.Superuser() {
 		return pgerror.Newf(pgerror.InsufficientPrivilege, "permission denied to create event trigger %q", s.Name).
 			WithHint("Must be superuser to create an event trigger.")

@@ -5,7 +5,6 @@ import (
 	"context"
 	"slices"
 
-	"github.com/cairndb/cairn/kv/version"
 	"github.com/cairndb/cairn/sql/catalog"
 	"github.com/cairndb/cairn/sql/parser"
 	"github.com/cairndb/cairn/sql/pgerror"
@@ -30,14 +29,6 @@ func (env *Env) createExtension(ctx context.Context, s *parser.CreateExtension) 
 	if e == nil {
 		return pgerror.Newf(pgerror.FeatureNotSupported, "extension %q is not available", s.Name).
 			WithHint("The view pg_available_extensions lists the extensions that are built into Cairn.")
-	}
-	if err := env.require(version.SchemaFeatures, "CREATE EXTENSION"); err != nil {
-		return err
-	}
-	if e.Name == "pg_stat_statements" {
-		if err := env.require(version.StatementStatistics, "CREATE EXTENSION "+e.Name); err != nil {
-			return err
-		}
 	}
 	wanted := cmp.Or(options["new_version"], e.DefaultVersion())
 	if !slices.Contains(e.Versions, wanted) {
@@ -96,9 +87,6 @@ func (env *Env) installExtension(
 	if err := env.catalog.Create(ctx, f); err != nil {
 		return err
 	}
-	if catalog.IsImplicitExtension(env.catalog, e) {
-		return env.markMembersInStoredSQL(ctx)
-	}
 	return env.createMembers(ctx, f, schema)
 }
 
@@ -133,9 +121,6 @@ func (env *Env) installedExtension(ctx context.Context, name string) (*catalog.F
 // ownedExtension finds an extension and checks that the user owns it. The descriptor is a stored one unless the
 // extension is plpgsql.
 func (env *Env) ownedExtension(ctx context.Context, name string) (*catalog.Function, error) {
-	if err := env.adoptExtensions(ctx); err != nil {
-		return nil, err
-	}
 	f, err := env.installedExtension(ctx, name)
 	switch {
 	case err != nil:
@@ -213,10 +198,7 @@ func (env *Env) commentOnExtension(ctx context.Context, name, text string) error
 		return env.commentOn(ctx, f, text)
 	}
 	d := catalog.Clone(env.catalog.CurrentDatabase())
-	if d.ExtensionComments == nil {
-		d.ExtensionComments = map[string]string{}
-	}
-	d.ExtensionComments[name] = text
+	d.PLpgSQLComment = &text
 	return env.catalog.Write(ctx, d)
 }
 
@@ -236,41 +218,4 @@ func (env *Env) dropExtensions(ctx context.Context, s *parser.Drop) error {
 		}
 	}
 	return r.run(ctx, len(s.Names) > 1)
-}
-
-// adoptExtensions gives descriptors to the extensions that an earlier release has recorded in the database's
-// descriptor. They go to the owner of the database, who could drop them before. It also prints the database's stored
-// SQL again, because that release wrote their members by name, which does not reveal the dependency.
-func (env *Env) adoptExtensions(ctx context.Context) error {
-	database := catalog.Clone(env.catalog.CurrentDatabase())
-	if len(database.Extensions) == 0 {
-		return nil
-	}
-	if err := env.require(version.SchemaFeatures, "changing an extension"); err != nil {
-		return err
-	}
-	for _, name := range database.Extensions {
-		f, err := catalog.ExtensionNamed(ctx, env.catalog, name)
-		if err != nil {
-			return err
-		}
-		f.ID, f.Owner = 0, database.Owner
-		if err := env.catalog.Create(ctx, f); err != nil {
-			return err
-		}
-		delete(database.ExtensionComments, name)
-	}
-	database.Extensions = nil
-	if err := env.catalog.Write(ctx, database); err != nil {
-		return err
-	}
-	return env.markMembersInStoredSQL(ctx)
-}
-
-// adoptExtensionsIn is adoptExtensions before a change of a schema, which may be the one that holds those extensions.
-func (env *Env) adoptExtensionsIn(ctx context.Context, schema *catalog.Schema) error {
-	if schema.Name != catalog.PublicSchemaName {
-		return nil
-	}
-	return env.adoptExtensions(ctx)
 }

@@ -6,7 +6,6 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/cairndb/cairn/kv/version"
 	"github.com/cairndb/cairn/sql/catalog"
 	"github.com/cairndb/cairn/sql/parser"
 	"github.com/cairndb/cairn/sql/pgerror"
@@ -26,9 +25,6 @@ func linkTag(s *parser.LinkToExtension) string {
 }
 
 func (env *Env) linkToExtension(ctx context.Context, s *parser.LinkToExtension) error {
-	if err := env.require(version.SchemaFeatures, "linking an object to an extension"); err != nil {
-		return err
-	}
 	if s.Extension == "plpgsql" {
 		return pgerror.Unsupported("linking an object to the extension plpgsql")
 	}

@@ -7,9 +7,7 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/cairndb/cairn/kv/version"
 	"github.com/cairndb/cairn/sql/access"
-	"github.com/cairndb/cairn/sql/bind"
 	"github.com/cairndb/cairn/sql/catalog"
 	"github.com/cairndb/cairn/sql/parser"
 	"github.com/cairndb/cairn/sql/parser/postgres"
@@ -281,9 +279,6 @@ func (env *Env) alterMemberVolatility(ctx context.Context, n routineName, s pars
 
 // lockExtensions keeps the extensions whose built-in members r uses from being dropped concurrently.
 func (deps *dependencies) lockExtensions(ctx context.Context, r catalog.Relation) error {
-	if err := deps.requireMemberReferences(r); err != nil {
-		return err
-	}
 	for _, member := range catalog.MembersUsedBy(r) {
 		if err := deps.lockExtension(ctx, member.Extension()); err != nil {
 			return err
@@ -292,64 +287,18 @@ func (deps *dependencies) lockExtensions(ctx context.Context, r catalog.Relation
 	return nil
 }
 
-// requireMemberReferences returns 0A000 if the stored SQL of r refers to a member of an extension while a node of an
-// earlier release, which could not read that reference, may be running.
-func (deps *dependencies) requireMemberReferences(r catalog.Relation) error {
-	if !deps.db.Version().Active(version.SchemaFeatures) &&
-		slices.ContainsFunc(catalog.StoredSQLOf(r), func(s catalog.StoredSQL) bool { return namesMembers(*s.Text) }) {
-		return pgerror.Unsupported("an extension in a definition before all nodes are upgraded")
-	}
-	return nil
-}
-
-func namesMembers(stored string) bool {
-	return len(catalog.MemberTypesIn(stored)) > 0 ||
-		slices.ContainsFunc(catalog.FunctionsIn(stored), func(id catalog.ID) bool { return id < catalog.FirstUserID })
-}
-
 func (deps *dependencies) lockExtension(ctx context.Context, e *types.Extension) error {
 	switch f, err := catalog.ExtensionNamed(ctx, deps.catalog, e.Name); {
 	case err != nil:
 		return err
-	case f == nil && !catalog.IsImplicitExtension(deps.catalog, e):
+	case f == nil:
 		// It has been dropped since the statement resolved the member's name.
 		return deps.catalog.StaleDescriptorError(deps.catalog.CurrentDatabase().ID)
-	case f == nil || f.Version == 0 || f.Uncommitted:
+	case f.Version == 0 || f.Uncommitted:
 		return nil
 	default:
 		return deps.catalog.Write(ctx, catalog.Clone(f))
 	}
-}
-
-// markMembersInStoredSQL rewrites the stored SQL in which an earlier release has written members of extensions by name.
-func (env *Env) markMembersInStoredSQL(ctx context.Context) error {
-	objects, err := env.objects.objectsOfDatabase(ctx)
-	if err != nil {
-		return err
-	}
-	var rewritten []rewrittenSQL
-	for _, d := range objects {
-		texts := map[string]string{}
-		for _, s := range catalog.StoredSQLOf(d) {
-			text, err := env.binder.printSQL(ctx, d, s, bind.Renaming{})
-			if err != nil && !strings.HasPrefix(pgerror.Code(err), "42") { // An orphaned view cannot be bound.
-				return err
-			}
-			if err == nil && text != *s.Text && namesMembers(text) {
-				texts[*s.Text] = text
-			}
-		}
-		if len(texts) == 0 {
-			continue
-		}
-		if t, ok := d.(*catalog.Table); ok {
-			if _, err := env.objects.lockTable(ctx, t); err != nil {
-				return err
-			}
-		}
-		rewritten = append(rewritten, rewrittenSQL{d.Head().ID, texts})
-	}
-	return env.storeRewritten(ctx, rewritten)
 }
 
 // followExtension adds the members of a dropped extension, and collects the dependents of all its members.

@@ -9,7 +9,6 @@ import (
 	"strings"
 	"unicode/utf8"
 
-	"github.com/cairndb/cairn/kv/version"
 	"github.com/cairndb/cairn/sql/bind"
 	"github.com/cairndb/cairn/sql/catalog"
 	"github.com/cairndb/cairn/sql/parser"
@@ -20,9 +19,6 @@ import (
 
 // createFunction implements CREATE FUNCTION and CREATE PROCEDURE.
 func (env *Env) createFunction(ctx context.Context, s *parser.CreateFunction) error {
-	if err := env.require(version.Routines, createFunctionTag(s)); err != nil {
-		return err
-	}
 	f, err := env.defineFunction(ctx, s)
 	if err != nil {
 		return err
@@ -201,7 +197,6 @@ func (env *Env) setLanguage(f *catalog.Function, s *parser.CreateFunction) error
 		return pgerror.Unsupported(createFunctionTag(s) + " … LANGUAGE " + o.Value)
 	case o.Value == "c":
 		f.Language = catalog.LanguageC
-		return env.require(version.SchemaFeatures, "CREATE FUNCTION … LANGUAGE c")
 	default:
 		f.Language = catalog.LanguageInternal
 	}

@@ -6,7 +6,6 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/cairndb/cairn/kv/version"
 	"github.com/cairndb/cairn/sql/catalog"
 	"github.com/cairndb/cairn/sql/parser"
 	"github.com/cairndb/cairn/sql/pgerror"
@@ -129,9 +128,6 @@ func (env *Env) ownedFunction(ctx context.Context, n routineName) (*catalog.Func
 
 // alterFunction implements ALTER FUNCTION, PROCEDURE and ROUTINE with a list of options.
 func (env *Env) alterFunction(ctx context.Context, s *parser.AlterFunction) error {
-	if err := env.require(version.Routines, "ALTER "+kindName(s.Kind)); err != nil {
-		return err
-	}
 	name := routineName{s.Kind, s.Name, s.Parameters}
 	f, err := env.ownedFunction(ctx, name)
 	if pgerror.Code(err) == pgerror.FeatureNotSupported { // The function is built in.

@@ -228,7 +228,7 @@ func (env *Env) addColumnPrivilege(
 		}
 		to[columns[i].ID] |= privilege
 	}
-	return env.requireAccessControl("a privilege on a column")
+	return nil
 }
 
 // grantOn applies a GRANT or REVOKE to one object.
@@ -238,11 +238,6 @@ func (env *Env) grantOn(ctx context.Context, s *parser.Grant, d catalog.Descript
 	stored := isSchema && !schema.Virtual || d.Kind() == catalog.DatabaseKind || d.Kind() == catalog.LargeObjectKind
 	if h.ID < catalog.FirstUserID && !stored {
 		return pgerror.Unsupported("changing the privileges of system catalogs")
-	}
-	if d.Kind() == catalog.FunctionKind && s.Revoke {
-		if err := env.requireAccessControl("REVOKE ON FUNCTION"); err != nil {
-			return err
-		}
 	}
 	whole, columns, err := env.wantedPrivileges(s, d)
 	if err != nil {

@@ -6,7 +6,6 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/cairndb/cairn/kv/version"
 	"github.com/cairndb/cairn/sql/catalog"
 	"github.com/cairndb/cairn/sql/parser"
 	"github.com/cairndb/cairn/sql/pgerror"
@@ -16,9 +15,6 @@ import (
 // The binder checks the types. Defaults are taken from the tables as they are now, so a column or a foreign key that is
 // added later does not change the graph.
 func (env *Env) completeGraph(ctx context.Context, written *parser.PropertyGraph) (*parser.PropertyGraph, error) {
-	if err := env.require(version.PropertyGraphs, "a property graph"); err != nil {
-		return nil, err
-	}
 	g, tables, labels := &parser.PropertyGraph{}, map[string]*catalog.Table{}, map[string]*parser.GraphLabel{}
 	for _, element := range written.Elements() {
 		t, err := env.elementTable(ctx, element.Table.TableName)

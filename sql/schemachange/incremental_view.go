@@ -5,7 +5,6 @@ import (
 	"fmt"
 	"slices"
 
-	"github.com/cairndb/cairn/kv/version"
 	"github.com/cairndb/cairn/sql/catalog"
 	"github.com/cairndb/cairn/sql/incremental"
 	"github.com/cairndb/cairn/sql/parser"
@@ -46,9 +45,6 @@ func (env *Env) setViewParameters(t *catalog.Table, options []parser.Option) (bo
 
 // defineIncremental makes a new table, which has the columns of a query, an incremental view of that query.
 func (c *tableChange) defineIncremental(ctx context.Context, v *catalog.View) error {
-	if err := c.env.require(version.DerivedData, "an incremental materialized view"); err != nil {
-		return err
-	}
 	tables, err := c.env.incrementalTables(ctx, v.Query)
 	if err != nil {
 		return err

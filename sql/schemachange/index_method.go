@@ -5,7 +5,6 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/cairndb/cairn/kv/version"
 	"github.com/cairndb/cairn/sql/access"
 	"github.com/cairndb/cairn/sql/catalog"
 	"github.com/cairndb/cairn/sql/parser"
@@ -55,15 +54,6 @@ func (env *Env) indexMethod(ctx context.Context, s *parser.CreateIndex) (*access
 		return nil, pgerror.Newf(pgerror.FeatureNotSupported, "access method %q does not support %s", m.Name, lacks)
 	}
 	return m, nil
-}
-
-// requireIndexSupport refuses an index that a node of the previous release would misread.
-func (env *Env) requireIndexSupport(ix *catalog.Index) error {
-	if ix.IsOrdered() && ix.Shards == 0 && !(ix.Primary && ix.Deferrable) &&
-		!slices.ContainsFunc(ix.Columns, func(c catalog.IndexColumn) bool { return c.NullsFirst != c.Descending }) {
-		return nil
-	}
-	return env.require(version.SchemaFeatures, "this kind of index")
 }
 
 // setOperatorClass sets the operator class of a key column of type t from its element in CREATE INDEX.

@@ -6,7 +6,6 @@ import (
 	"maps"
 	"slices"
 
-	"github.com/cairndb/cairn/kv/version"
 	"github.com/cairndb/cairn/sql/catalog"
 	"github.com/cairndb/cairn/sql/parser"
 	"github.com/cairndb/cairn/sql/partition"
@@ -41,9 +40,6 @@ func invalidTable(format string, args ...any) *pgerror.Error {
 func (c *tableChange) startFrom(ctx context.Context, s *parser.CreateTable) error {
 	if len(s.Inherits) == 0 && s.PartitionOf == nil && s.OfType == nil && s.PartitionBy == nil {
 		return nil
-	}
-	if err := c.env.require(version.SchemaFeatures, "partitioning, inheritance or a typed table"); err != nil {
-		return err
 	}
 	c.inherited = map[catalog.ColumnID]*inheritedColumn{}
 	switch {

@@ -120,7 +120,7 @@ func clearSpans(ctx context.Context, db *txn.DB, j *jobs.Job, p clearPayload) er
 		} else if err := removeSplits(ctx, db, rest); err != nil {
 			return err
 		}
-		next, wait, err := clearSome(ctx, db, rest, progress.Since, progress.Key != nil && db.CanPurge())
+		next, wait, err := clearSome(ctx, db, rest, progress.Since, progress.Key != nil)
 		if err != nil {
 			return err
 		}

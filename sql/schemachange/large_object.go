@@ -6,7 +6,6 @@ import (
 	"strconv"
 
 	"github.com/cairndb/cairn/kv/kvpb"
-	"github.com/cairndb/cairn/kv/version"
 	"github.com/cairndb/cairn/sql/catalog"
 	"github.com/cairndb/cairn/sql/parser"
 	"github.com/cairndb/cairn/sql/pgerror"
@@ -42,9 +41,6 @@ func (env *Env) changeLargeObjectOwner(ctx context.Context, name parser.TableNam
 
 // commentOnLargeObject runs COMMENT ON LARGE OBJECT.
 func (env *Env) commentOnLargeObject(ctx context.Context, s *parser.Comment) error {
-	if err := env.require(version.LargeObjectComments, "COMMENT ON LARGE OBJECT"); err != nil {
-		return err
-	}
 	o, err := env.lockLargeObject(ctx, s.Table)
 	if err != nil {
 		return err

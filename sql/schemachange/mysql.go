@@ -6,7 +6,6 @@ import (
 	"reflect"
 	"slices"
 
-	"github.com/cairndb/cairn/kv/version"
 	"github.com/cairndb/cairn/sql/catalog"
 	"github.com/cairndb/cairn/sql/parser"
 	"github.com/cairndb/cairn/sql/parser/mysql"
@@ -41,19 +40,9 @@ func BodyGrammar(f *catalog.Function) parser.Grammar {
 	return postgres.Grammar
 }
 
-func (env *Env) requireMySQLDialect() error {
-	if !env.tx.db.Version().Active(version.MySQLDialect) {
-		return pgerror.Unsupported("MySQL's dialect before all nodes are upgraded")
-	}
-	return nil
-}
-
 // runBatch runs the list of statements into which the parser has translated one MySQL DDL statement. Afterwards it
 // resolves the foreign keys and views that were waiting for a table.
 func (env *Env) runBatch(ctx context.Context, s *parser.DDLBatch) (string, error) {
-	if err := env.requireMySQLDialect(); err != nil {
-		return "", err
-	}
 	env.tx.autoCommit = env.tx.autoCommit && len(s.List) == 1
 	tag := s.Tag
 	for _, n := range s.List {

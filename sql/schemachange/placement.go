@@ -3,7 +3,6 @@ package schemachange
 import (
 	"context"
 
-	"github.com/cairndb/cairn/kv/version"
 	"github.com/cairndb/cairn/sql/catalog"
 	"github.com/cairndb/cairn/sql/parser"
 	"github.com/cairndb/cairn/sql/pgerror"
@@ -13,9 +12,6 @@ import (
 // setDatabasePlacement sets or resets a placement parameter of a database that the user owns. The parameter is kept
 // among the database's settings, where pg_dump finds it.
 func (env *Env) setDatabasePlacement(ctx context.Context, d *catalog.Database, s *parser.Set) error {
-	if err := env.require(version.PlacementPolicies, s.Name); err != nil {
-		return err
-	}
 	n := catalog.Clone(d)
 	if s.ToDefault {
 		n.Settings = d.Settings.Without(s.Name)

@@ -33,9 +33,6 @@ func undefinedPolicy(t *catalog.Table, name string) error {
 
 // createPolicy runs CREATE POLICY.
 func (env *Env) createPolicy(ctx context.Context, s *parser.CreatePolicy) error {
-	if err := env.requireAccessControl("CREATE POLICY"); err != nil {
-		return err
-	}
 	t, err := env.lockPolicyTable(ctx, s.Table)
 	if err != nil {
 		return err
@@ -187,9 +184,6 @@ func (a *alteration) setRowSecurity(kind parser.AlterCommandKind) error {
 		a.table.RowSecurity = kind == parser.EnableRowSecurity
 	default:
 		a.table.ForceRowSecurity = kind == parser.ForceRowSecurity
-	}
-	if a.table.RowSecurity || a.table.ForceRowSecurity {
-		return a.env.requireAccessControl("row-level security")
 	}
 	return nil
 }

@@ -5,7 +5,6 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/cairndb/cairn/kv/version"
 	"github.com/cairndb/cairn/sql/catalog"
 	"github.com/cairndb/cairn/sql/parser"
 	"github.com/cairndb/cairn/sql/pgerror"
@@ -15,9 +14,6 @@ import (
 
 // createPublication runs CREATE PUBLICATION.
 func (env *Env) createPublication(ctx context.Context, s *parser.CreatePublication) (err error) {
-	if err := env.require(version.ChangeStreams, "a publication"); err != nil {
-		return err
-	}
 	database := catalog.Clone(env.catalog.CurrentDatabase())
 	if err := env.auth.rights.Require(database, catalog.MayCreate); err != nil {
 		return err

@@ -673,9 +673,6 @@ func (r *removal) removeDependent(ctx context.Context, of, dependent catalog.ID)
 
 // addSchema adds a schema, and as its dependents the objects in it that have not been added before.
 func (r *removal) addSchema(ctx context.Context, schema *catalog.Schema) error {
-	if err := r.env.adoptExtensionsIn(ctx, schema); err != nil {
-		return err
-	}
 	r.schemas = append(r.schemas, schema)
 	if err := r.addStatisticsIn(ctx, schema); err != nil {
 		return err

@@ -346,9 +346,6 @@ func (env *Env) renameSchema(ctx context.Context, s *parser.Rename) error {
 		return pgerror.Newf(pgerror.ReservedName, "unacceptable schema name %q", s.NewName).
 			WithDetail("The prefix \"pg_\" is reserved for system schemas.")
 	}
-	if err := env.adoptExtensionsIn(ctx, schema); err != nil {
-		return err
-	}
 	relations, err := catalog.ObjectsIn(ctx, env.catalog.Newest(), schema)
 	if err != nil {
 		return err

@@ -3,7 +3,6 @@ package schemachange
 import (
 	"slices"
 
-	"github.com/cairndb/cairn/kv/version"
 	"github.com/cairndb/cairn/sql/catalog"
 	"github.com/cairndb/cairn/sql/parser"
 	"github.com/cairndb/cairn/sql/pgerror"
@@ -12,9 +11,6 @@ import (
 // setReplicaIdentity implements REPLICA IDENTITY.
 func (a *alteration) setReplicaIdentity(c *parser.AlterCommand) error {
 	t := a.table
-	if err := a.env.require(version.SchemaFeatures, "REPLICA IDENTITY"); err != nil {
-		return err
-	}
 	if c.Name != "" {
 		if err := a.checkIdentityIndex(c.Name); err != nil {
 			return err

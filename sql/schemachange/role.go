@@ -1,14 +1,12 @@
 package schemachange
 
 import (
-	"cmp"
 	"context"
 	"slices"
 	"strconv"
 	"strings"
 
 	"github.com/cairndb/cairn/kv/kvpb"
-	"github.com/cairndb/cairn/kv/version"
 	"github.com/cairndb/cairn/sql/catalog"
 	"github.com/cairndb/cairn/sql/parser"
 	"github.com/cairndb/cairn/sql/pgerror"
@@ -109,11 +107,11 @@ func (env *Env) alterCommonSettings(ctx context.Context, s *parser.Set) error {
 		return notPermitted("must be superuser to alter settings globally")
 	}
 	r, err := catalog.BootstrapSuperuser(ctx, env.catalog)
-	if err := cmp.Or(err, env.require(version.SchemaFeatures, "ALTER ROLE ALL")); err != nil {
+	if err != nil {
 		return err
 	}
 	r = catalog.Clone(r)
-	if r.CommonSettings, err = env.changeSettings(ctx, r.CommonSettings, s); err != nil {
+	if r.CommonSettings, err = env.session.ChangeSettings(ctx, r.CommonSettings, s); err != nil {
 		return err
 	}
 	return env.catalog.Write(ctx, r)
@@ -144,7 +142,7 @@ func (env *Env) alterRoleSettings(ctx context.Context, s *parser.AlterRole) erro
 		}
 		database = d.ID
 	}
-	settings, err := env.changeSettings(ctx, r.Settings[database], s.Set)
+	settings, err := env.session.ChangeSettings(ctx, r.Settings[database], s.Set)
 	if err != nil {
 		return err
 	}
@@ -156,14 +154,6 @@ func (env *Env) alterRoleSettings(ctx context.Context, s *parser.AlterRole) erro
 		delete(n.Settings, database)
 	}
 	return env.catalog.Write(ctx, n)
-}
-
-// changeSettings applies SET or RESET to the defaults of a role or database.
-func (env *Env) changeSettings(ctx context.Context, old catalog.Settings, s *parser.Set) (catalog.Settings, error) {
-	if err := env.requireAccessControl("a default setting of a role or database"); err != nil {
-		return nil, err
-	}
-	return env.session.ChangeSettings(ctx, old, s)
 }
 
 // roleOptions applies the attributes of CREATE ROLE or ALTER ROLE to a role. It returns all options by name, including
@@ -184,11 +174,9 @@ func (env *Env) roleOptions(r *catalog.Role, list []parser.Option) (map[string]p
 		case "connectionlimit":
 			r.ConnLimit, err = env.connectionLimit(o)
 		case "validUntil":
-			if err = env.requireAccessControl("VALID UNTIL"); err == nil {
-				var until types.Datum
-				until, err = types.Parse(env.types, types.TimestampTZ, o.Value)
-				r.ValidUntil = &until.I
-			}
+			var until types.Datum
+			until, err = types.Parse(env.types, types.TimestampTZ, o.Value)
+			r.ValidUntil = &until.I
 		case "password":
 			if o.HasValue && o.Value == "" {
 				env.report.notice(pgerror.SuccessfulCompletion,
@@ -218,7 +206,7 @@ func (env *Env) connectionLimit(o parser.Option) (int32, error) {
 	if n == -1 {
 		return -1, nil
 	}
-	return int32(n), env.requireAccessControl("CONNECTION LIMIT")
+	return int32(n), nil
 }
 
 // passwordVerifier returns the stored form of a password. As in PostgreSQL, a text that is already a verifier is kept.

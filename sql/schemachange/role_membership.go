@@ -42,11 +42,6 @@ func (env *Env) changeMembers(ctx context.Context, grantor, role string, members
 	if err := env.auth.requireAdmin(ctx, of); err != nil {
 		return err
 	}
-	if admin {
-		if err := env.requireAccessControl("WITH ADMIN OPTION"); err != nil {
-			return err
-		}
-	}
 	for _, name := range members {
 		member, err := env.auth.roleNamed(ctx, name)
 		if err == nil && revoke {

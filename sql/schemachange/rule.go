@@ -5,7 +5,6 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/cairndb/cairn/kv/version"
 	"github.com/cairndb/cairn/sql/bind"
 	"github.com/cairndb/cairn/sql/catalog"
 	"github.com/cairndb/cairn/sql/parser"
@@ -48,9 +47,6 @@ func (env *Env) lockForRules(ctx context.Context, name parser.TableName) (catalo
 
 // createRule runs CREATE RULE.
 func (env *Env) createRule(ctx context.Context, s *parser.CreateRule) error {
-	if err := env.require(version.Routines, "a rule"); err != nil {
-		return err
-	}
 	r, err := env.lockForRules(ctx, s.Table)
 	if err != nil {
 		return err

@@ -31,7 +31,7 @@ func (tx *statementTxn) canUseSeparateTxns(t *catalog.Table) bool {
 // canLoad reports whether the transaction can use bulk ingestion. It must be able to move its timestamp past the
 // ingested data.
 func (tx *statementTxn) canLoad() bool {
-	return tx.db.CanLoad() && (tx.autoCommit || tx.kv.Options().Isolation != kvpb.Snapshot)
+	return tx.autoCommit || tx.kv.Options().Isolation != kvpb.Snapshot
 }
 
 // isSmall reports whether a table currently has at most smallTable committed rows.

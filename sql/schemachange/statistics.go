@@ -5,7 +5,6 @@ import (
 	"context"
 	"slices"
 
-	"github.com/cairndb/cairn/kv/version"
 	"github.com/cairndb/cairn/sql/catalog"
 	"github.com/cairndb/cairn/sql/parser"
 	"github.com/cairndb/cairn/sql/pgerror"
@@ -24,11 +23,6 @@ func (env *Env) createStatistics(ctx context.Context, s *parser.CreateStatistics
 	schema, err := env.creationSchema(ctx, s.Name)
 	if err != nil {
 		return err
-	}
-	if schema.ID != t.Schema || len(s.Expressions) > 0 {
-		if err := env.require(version.SchemaFeatures, "this form of CREATE STATISTICS"); err != nil {
-			return err
-		}
 	}
 	qualified := parser.TableName{Schema: schema.Name, Name: s.Name.Name}
 	if found, _, err := env.objects.statisticsNamed(ctx, qualified); err != nil || found != nil && s.IfNotExists {
@@ -121,17 +115,14 @@ func (env *Env) alterStatistics(ctx context.Context, s *parser.AlterStatistics) 
 
 // moveStatistics gives a statistics object another name or schema. An empty argument keeps the current one.
 func (env *Env) moveStatistics(ctx context.Context, name parser.TableName, newName, newSchema string) error {
-	t, o, err := env.statisticsToChange(ctx, name)
+	_, o, err := env.statisticsToChange(ctx, name)
 	if err != nil {
 		return err
 	}
-	if err := env.require(version.SchemaFeatures, "ALTER STATISTICS"); err != nil {
-		return err
-	}
-	to := parser.TableName{Schema: cmp.Or(newSchema, env.objects.schemaName(o.SchemaIn(t))),
+	to := parser.TableName{Schema: cmp.Or(newSchema, env.objects.schemaName(o.Schema)),
 		Name: cmp.Or(newName, o.Name)}
 	schema, err := env.objects.schemaNamed(ctx, to.Schema)
-	if err != nil || newName == "" && schema.ID == o.SchemaIn(t) {
+	if err != nil || newName == "" && schema.ID == o.Schema {
 		return err
 	}
 	if err := env.auth.requireCreate(schema); err != nil {
@@ -176,7 +167,7 @@ func (r *removal) addStatistics(
 			return err
 		}
 		if visible == nil || visible.OID != o.OID {
-			name = quote(r.env.objects.schemaName(o.SchemaIn(t))) + "." + name
+			name = quote(r.env.objects.schemaName(o.Schema)) + "." + name
 		}
 		r.depends("statistics object "+name, on)
 	}
@@ -238,7 +229,7 @@ func (env *Env) statisticsToChange(
 		return nil, nil, err
 	case t == nil:
 		return nil, nil, pgerror.Newf(pgerror.UndefinedObject, "statistics object %q does not exist", display(name))
-	case !env.auth.rights.Has(cmp.Or(o.Owner, t.Owner)):
+	case !env.auth.rights.Has(o.Owner):
 		return nil, nil, pgerror.Newf(pgerror.InsufficientPrivilege, "must be owner of statistics object %s", o.Name)
 	}
 	return t, o, nil

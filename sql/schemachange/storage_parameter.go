@@ -7,7 +7,6 @@ import (
 	"strconv"
 	"strings"
 
-	"github.com/cairndb/cairn/kv/version"
 	"github.com/cairndb/cairn/sql/access"
 	"github.com/cairndb/cairn/sql/catalog"
 	"github.com/cairndb/cairn/sql/parser"
@@ -189,16 +188,6 @@ func (env *Env) setTableParameters(recorded []string, options []parser.Option) (
 			if on, err := types.Parse(nil, types.Boolean, o.Value); err != nil || on.Bool() {
 				return nil, pgerror.New(pgerror.FeatureNotSupported, "tables declared WITH OIDS are not supported")
 			}
-		case placement.IsParameter(o.Name):
-			if err := env.require(version.PlacementPolicies, o.Name); err != nil {
-				return nil, err
-			}
-			own = append(own, o)
-		case catalog.IsTTLParameter(o.Name):
-			if err := env.require(version.DerivedData, "row TTL"); err != nil {
-				return nil, err
-			}
-			own = append(own, o)
 		default:
 			own = append(own, o)
 		}

@@ -139,9 +139,6 @@ func (env *Env) storeRewritten(ctx context.Context, rewritten []rewrittenSQL) er
 				*s.Text = text
 			}
 		}
-		if err := env.deps.requireMemberReferences(d); err != nil {
-			return err
-		}
 		if err := env.binder.describeIndexExpressions(ctx, d); err != nil {
 			return err
 		}

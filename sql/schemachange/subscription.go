@@ -5,7 +5,6 @@ import (
 	"context"
 	"slices"
 
-	"github.com/cairndb/cairn/kv/version"
 	"github.com/cairndb/cairn/sql/catalog"
 	"github.com/cairndb/cairn/sql/parser"
 	"github.com/cairndb/cairn/sql/pgerror"
@@ -17,9 +16,6 @@ import (
 
 // createSubscription runs CREATE SUBSCRIPTION.
 func (env *Env) createSubscription(ctx context.Context, s *parser.CreateSubscription) error {
-	if err := env.require(version.ChangeStreams, "a subscription"); err != nil {
-		return err
-	}
 	d := &catalog.Subscription{
 		Name: s.Name, Owner: env.auth.user, Connection: s.Connection, Publications: s.Publications, Slot: s.Name,
 		Enabled: true, SynchronousCommit: "off",

@@ -7,7 +7,6 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/cairndb/cairn/kv/version"
 	"github.com/cairndb/cairn/sql/bind"
 	"github.com/cairndb/cairn/sql/catalog"
 	"github.com/cairndb/cairn/sql/parser"
@@ -203,9 +202,7 @@ func (env *Env) commentOnOID(ctx context.Context, s *parser.CommentOnOID) error 
 func (env *Env) storeBuiltInComment(
 	ctx context.Context, s *parser.CommentOnSystemObject, system string, oid types.OID,
 ) error {
-	err := cmp.Or(env.requireSystemOwner(s.SystemObject),
-		env.require(version.SchemaFeatures, "COMMENT on a built-in object"))
-	if err != nil {
+	if err := env.requireSystemOwner(s.SystemObject); err != nil {
 		return err
 	}
 	d := catalog.Clone(env.catalog.CurrentDatabase())

@@ -5,7 +5,6 @@ import (
 	"context"
 	"slices"
 
-	"github.com/cairndb/cairn/kv/version"
 	"github.com/cairndb/cairn/sql/catalog"
 	"github.com/cairndb/cairn/sql/parser"
 	"github.com/cairndb/cairn/sql/pgerror"
@@ -15,9 +14,6 @@ import (
 
 // createTextSearchObject runs CREATE TEXT SEARCH CONFIGURATION or DICTIONARY.
 func (env *Env) createTextSearchObject(ctx context.Context, f *catalog.Function, s *parser.Define) (err error) {
-	if err := env.require(version.SchemaFeatures, defineTag(s)); err != nil {
-		return err
-	}
 	prefix, table := "cfg", "pg_ts_config"
 	if f.Return = catalog.StoredTypeOf(types.Void); f.Form == catalog.ConfigurationForm {
 		f.Configuration, err = env.defineConfiguration(ctx, s.Options)

@@ -5,7 +5,6 @@ import (
 	"context"
 	"slices"
 
-	"github.com/cairndb/cairn/kv/version"
 	"github.com/cairndb/cairn/sql/bind"
 	"github.com/cairndb/cairn/sql/catalog"
 	"github.com/cairndb/cairn/sql/parser"
@@ -200,7 +199,7 @@ func (a *alteration) setFiring(c *parser.AlterCommand) error {
 	if !found && c.Name != "" {
 		return undefinedTrigger(t, c.Name)
 	}
-	return a.env.require(version.Routines, "a trigger")
+	return nil
 }
 
 // partID identifies a trigger or a rule. Their OIDs come from one counter.

@@ -238,10 +238,7 @@ func (env *Env) setViewOptions(ctx context.Context, v *catalog.View, options []p
 				"WITH CHECK OPTION is supported only on automatically updatable views").WithHint("%s", why)
 		}
 	}
-	if len(others) == 0 {
-		return nil
-	}
-	return env.requireAccessControl("view option " + others[0].Name)
+	return nil
 }
 
 // alterViewOptions runs ALTER VIEW … SET or RESET.

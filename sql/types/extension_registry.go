@@ -2,7 +2,6 @@ package types
 
 import (
 	"slices"
-	"strconv"
 	"strings"
 )
 
@@ -28,12 +27,6 @@ type Extension struct {
 
 // DefaultVersion returns the newest version.
 func (e *Extension) DefaultVersion() string { return e.Versions[len(e.Versions)-1] }
-
-// WasAlwaysAvailable reports whether earlier releases let every database use the extension's members without CREATE
-// EXTENSION. SQL that they have stored names those members as if they were in pg_catalog.
-func (e *Extension) WasAlwaysAvailable() bool {
-	return len(e.members) > 0 && e.members[0][0] < firstMemberBlock
-}
 
 // Most extensions have one block of OIDs. functions/extensions.sql assigns the OIDs within a block.
 const firstMemberBlock, memberBlockSize = 14000, 200
@@ -112,28 +105,6 @@ func (oid OID) Extension() *Extension {
 
 // IsOfExtension reports whether a built-in type, function or operator is a member of an extension.
 func (oid OID) IsOfExtension() bool { return oid.Extension() != nil }
-
-// Earlier releases gave citext, vector and their arrays OIDs from 9101. Drivers take a type below 10000 for one of
-// pg_catalog and do not look it up, so these types have moved. Descriptors and messages between nodes, which are JSON,
-// keep the old numbers.
-const firstMovedType, lastMovedType, movedTypeDistance = CitextOID, VectorOID + 1, CitextOID - 9101
-
-// MarshalJSON implements json.Marshaler.
-func (oid OID) MarshalJSON() ([]byte, error) {
-	if oid >= firstMovedType && oid <= lastMovedType {
-		oid -= movedTypeDistance
-	}
-	return strconv.AppendUint(nil, uint64(oid), 10), nil
-}
-
-// UnmarshalJSON implements json.Unmarshaler.
-func (oid *OID) UnmarshalJSON(text []byte) error {
-	n, err := strconv.ParseUint(string(text), 10, 32)
-	if *oid = OID(n); *oid >= firstMovedType-movedTypeDistance && *oid <= lastMovedType-movedTypeDistance {
-		*oid += movedTypeDistance
-	}
-	return err
-}
 
 // StoredMemberTypes is the qualifier with which the SQL in the catalog refers to a type of an extension, whatever its
 // schema is. No schema can have this name.

@@ -197,7 +197,7 @@ func (d *dependencies) ofRelation(r catalog.Relation) error {
 		d.ofHierarchy(r)
 		for _, o := range r.Statistics {
 			object := address{class: pgStatisticExtOID, id: o.OID}
-			d.onSchema(object, o.SchemaIn(r))
+			d.onSchema(object, o.Schema)
 			d.onColumns(object, r, slices.Concat(o.Columns, o.Uses), automaticDependency)
 			d.onNamesIn(object, strings.Join(o.Expressions, " "))
 		}

@@ -53,8 +53,8 @@ func statisticsObjectRows(s *systemtable.Scan) error {
 	for _, t := range all {
 		for _, o := range t.Statistics {
 			target := cmp.Or(o.Target, new(int32(-1)))
-			s.Emit(systemtable.ID(o.OID), systemtable.ID(t.ID), types.String(o.Name), systemtable.ID(o.SchemaIn(t)),
-				systemtable.ID(owners[cmp.Or(o.Owner, t.Owner)]), types.Int(int64(*target)),
+			s.Emit(systemtable.ID(o.OID), systemtable.ID(t.ID), types.String(o.Name), systemtable.ID(o.Schema),
+				systemtable.ID(owners[o.Owner]), types.Int(int64(*target)),
 				systemtable.Integers(types.Int2Vector, t.AttributeNumbers(o.Columns)),
 				kindsOf(&o),
 				systemtable.TextOrNull(strings.Join(o.Expressions, ", ")))
@@ -121,8 +121,8 @@ func eachStatisticsObject(
 // names returns the values of statisticsNameColumns.
 func (o *statisticsObject) names(s *systemtable.Scan) []types.Datum {
 	return []types.Datum{
-		s.SchemaName(o.table.Schema), types.String(o.table.Name), s.SchemaName(o.SchemaIn(o.table)),
-		types.String(o.Name), types.String(cmp.Or(o.Owner, o.table.Owner)),
+		s.SchemaName(o.table.Schema), types.String(o.table.Name), s.SchemaName(o.Schema),
+		types.String(o.Name), types.String(o.Owner),
 	}
 }
 

@@ -36,12 +36,12 @@ func extensionsOf(s *systemtable.Scan) (installedExtensions, error) {
 
 // schemaOf returns the schema of a built-in type, function or operator. It returns false for a member of an extension
 // that the database cannot use.
-func (installed installedExtensions) schemaOf(s *systemtable.Scan, object types.OID) (types.Datum, bool) {
+func (installed installedExtensions) schemaOf(object types.OID) (types.Datum, bool) {
 	e := object.Extension()
 	if f := installed[e]; f != nil {
 		return systemtable.ID(f.Schema), true
 	}
-	return systemtable.ID(catalog.PgCatalogSchemaID), e == nil || catalog.IsImplicitExtension(s.Resolver, e)
+	return systemtable.ID(catalog.PgCatalogSchemaID), e == nil
 }
 
 func extensionRows(s *systemtable.Scan) error {

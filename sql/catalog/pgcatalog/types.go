@@ -68,7 +68,7 @@ func typeRows(s *systemtable.Scan) error {
 		if byOID && !slices.ContainsFunc(oids, func(v types.Datum) bool { return v.I == int64(t.OID) }) {
 			continue
 		}
-		schema, exists := installed.schemaOf(s, t.OID)
+		schema, exists := installed.schemaOf(t.OID)
 		if !exists {
 			continue
 		}
@@ -173,7 +173,7 @@ func userTypeRows(s *systemtable.Scan) error {
 // one, the result is an explicit NULL. Otherwise, restoring a dump would make the domain inherit the base domain's
 // default.
 func domainDefault(s *systemtable.Scan, d *catalog.Type) (string, error) {
-	if d.Default != "" || !d.OwnDefault {
+	if d.Default != "" {
 		return d.Default, nil
 	}
 	inherited, err := catalog.DefaultOf(s.Ctx, s.Resolver, &catalog.Column{Type: d.Base})
@@ -202,7 +202,7 @@ func operatorRows(s *systemtable.Scan) error {
 		return err
 	}
 	for _, o := range types.AllOperators() {
-		schema, exists := installed.schemaOf(s, o.OID)
+		schema, exists := installed.schemaOf(o.OID)
 		if !exists {
 			continue
 		}

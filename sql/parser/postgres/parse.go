@@ -17,7 +17,6 @@ import (
 
 	"github.com/cairndb/cairn/sql/parser"
 	"github.com/cairndb/cairn/sql/pgerror"
-	"github.com/cairndb/cairn/sql/types"
 )
 
 // Grammar and StoredGrammar wrap Parse and ParseStored for input whose size a client controls.
@@ -255,11 +254,6 @@ func (c *converter) typeName(t *pg.TypeName) *parser.TypeName {
 		return nil
 	}
 	name := names(t.Names)
-	if c.stored && len(name) == 1 { // Earlier releases stored the types of extensions without a qualifier.
-		if member, ok := types.MemberType(name[0]); ok && member.OID.Extension().WasAlwaysAvailable() {
-			name = []string{types.StoredMemberTypes, name[0]}
-		}
-	}
 	return &parser.TypeName{Position: position(t.Location), Names: name, Modifiers: c.expressions(t.Typmods),
 		ArrayDepth: len(t.ArrayBounds), SetOf: t.Setof, Percent: t.PctType}
 }
