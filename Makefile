@@ -92,7 +92,7 @@ background-checks:
 long-test: RACE += $(RACE_SQL)
 long-test: RACE_LONG :=
 long-test: SHORT :=
-long-test: deps lint unit simulation cluster-test race broken-rules dump-test ## run the checks that are too slow for CI: staticcheck, races, upgrades, all seeds
+long-test: deps lint unit simulation cluster-test race broken-rules dump-test ## run the checks that are too slow for CI: staticcheck, races, all seeds
 
 unit: ## run the unit tests (all packages outside test/)
 	$(NODE_TEST) $(SHORT) $$($(GO) list ./... | grep -v /test/)

@@ -151,7 +151,7 @@ func (r *Replica) recordApplied(batch *pebble.Batch, onlyWrites bool) error {
 	if r.raftMu.unrecorded = r.fastPath.active && onlyWrites; r.raftMu.unrecorded {
 		return nil
 	}
-	return setReplica(batch, r.id, kindApplied, r.raftMu.applied.encode(r.store.Version))
+	return setReplica(batch, r.id, kindApplied, r.raftMu.applied.encode())
 }
 
 func decodeConfChange(e *raftpb.Entry) (*raftpb.ConfChangeV2, error) {
@@ -268,7 +268,7 @@ func (r *Replica) prepareTrigger(batch *pebble.Batch, c *Command) error {
 	}
 	return writeReplica(batch, right, self.Replica, &appliedState{
 		index: initialIndex, term: initialTerm, lease: lease, stats: c.Split.RightStats,
-		closed: r.raftMu.applied.closed}, r.store.Version)
+		closed: r.raftMu.applied.closed})
 }
 
 // finishTrigger updates the in-memory state for a split, a merge, a descriptor change or a consistency check after the

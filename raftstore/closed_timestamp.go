@@ -7,7 +7,6 @@ import (
 	"go.etcd.io/raft/v3/raftpb"
 
 	"github.com/cairndb/cairn/kv/kvpb"
-	"github.com/cairndb/cairn/kv/version"
 	"github.com/cairndb/cairn/raftstore/closedts"
 	"github.com/cairndb/cairn/raftstore/liveness"
 	"github.com/cairndb/cairn/txn/hlc"
@@ -41,9 +40,6 @@ func newSideTransport(s *Store) *sideTransport {
 	}
 }
 
-// closesTimestamps reports whether the cluster version guarantees that all nodes respect closed timestamps.
-func (s *Store) closesTimestamps() bool { return s.Version.Active(version.ClosedTimestamps) }
-
 // closeTarget returns the highest timestamp that may be closed now.
 func (s *Store) closeTarget() hlc.Timestamp {
 	lag := closedts.DefaultLag
@@ -57,7 +53,7 @@ func (s *Store) closeTarget() hlc.Timestamp {
 // after each step of the liveness protocol, so any support that has expired by now is known.
 func (c *sideTransport) publish() {
 	s, now := c.store, c.store.Clock.Now()
-	if now.Less(c.next) || !s.closesTimestamps() || !s.leaderLeases() {
+	if now.Less(c.next) {
 		return
 	}
 	view := s.support.view.Load()
@@ -197,7 +193,7 @@ func (r *Replica) EndWrite(w closedts.Write) {
 // closedTimestampFor returns the closed timestamp for a command that is about to be proposed.
 func (r *Replica) closedTimestampFor(c *Command) hlc.Timestamp {
 	v := r.view.Load()
-	if c.lease != nil || c.LeaseSequence != v.lease.Sequence || !r.holds(&v.lease) || !r.store.closesTimestamps() {
+	if c.lease != nil || c.LeaseSequence != v.lease.Sequence || !r.holds(&v.lease) {
 		return hlc.Timestamp{}
 	}
 	upTo := r.store.closeTarget()
@@ -211,7 +207,7 @@ func (r *Replica) closedTimestampFor(c *Command) hlc.Timestamp {
 func (r *Replica) markIdleLocked() bool {
 	v, d := r.view.Load(), r.Descriptor()
 	if !r.leads() || r.leasing.leadership.Ended() || !r.holds(&v.lease) || v.lease.Sequence <= r.leasing.revoked ||
-		v.term != r.mu.term || v.frozen != nil || len(d.Replicas) == 1 || !r.store.closesTimestamps() {
+		v.term != r.mu.term || v.frozen != nil || len(d.Replicas) == 1 {
 		return true
 	}
 	c := &r.closed

@@ -66,8 +66,7 @@ type Lease struct {
 	// Expiration is the time until which the lease is valid even if its holder is not the leader. It never decreases
 	// within a Sequence.
 	Expiration hlc.Timestamp
-	// Sequence increases when the holder changes and when the holder reacquires the lease after a restart. An extension
-	// keeps it.
+	// Sequence increases when the holder changes and when the holder reacquires the lease after a restart.
 	Sequence int64
 }
 

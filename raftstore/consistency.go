@@ -13,7 +13,6 @@ import (
 
 	"github.com/cairndb/cairn/kv/keys"
 	"github.com/cairndb/cairn/kv/kvpb"
-	"github.com/cairndb/cairn/kv/version"
 	"github.com/cairndb/cairn/raftstore/engine"
 )
 
@@ -105,9 +104,6 @@ func contentOf(r checkReport) string {
 // CheckConsistency compares the data of all replicas of the range. It must be called on the leaseholder, and takes as
 // long as reading the range at checkBytesPerSecond.
 func (r *Replica) CheckConsistency(ctx context.Context) (CheckResult, error) {
-	if !r.store.Version.Active(version.ConsistencyChecks) {
-		return CheckResult{}, errors.New("consistency checks require a finalized cluster upgrade")
-	}
 	id := r.store.nextID.Add(1)
 	check := &consistencyCheck{id: id, reports: map[kvpb.ReplicaID]checkReport{}, changed: make(chan struct{}, 1)}
 	r.mu.Lock()

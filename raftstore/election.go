@@ -60,7 +60,7 @@ func (r *Replica) tickRaftLocked() {
 	}
 	if r.leads() {
 		r.mu.node.Tick()
-		if r.leasing.leadership.Ended() && r.store.leaderLeases() {
+		if r.leasing.leadership.Ended() {
 			if r.election.unsupportedTicks++; r.election.unsupportedTicks > stepDownTicks {
 				r.stepDownLocked()
 			}
@@ -173,7 +173,7 @@ func (r *Replica) fortifyLocked(m *raftpb.Message) uint64 {
 		return 0
 	}
 	leader := kvpb.ReplicaID(m.GetTo())
-	if m.GetTerm() != r.mu.term || leader != r.mu.leader || leader == r.replicaID || !r.store.leaderLeases() {
+	if m.GetTerm() != r.mu.term || leader != r.mu.leader || leader == r.replicaID {
 		return 0
 	}
 	d, ok := replicaByID(r.Descriptor(), leader)
@@ -187,11 +187,11 @@ func (r *Replica) fortifyLocked(m *raftpb.Message) uint64 {
 }
 
 // abandonProposalsLocked fails the proposals of a partitioned former leader with an ambiguous result, because it cannot
-// learn their outcome until the partition heals. It first waits until the lease and all requested leases have expired.
+// learn their outcome until the partition heals. It first waits until the lease has expired.
 // Any later request on this replica then runs under a lease or term that follows those proposals in the log, and sees
 // their effects if they applied.
 func (r *Replica) abandonProposalsLocked() {
-	until := r.view.Load().lease.Expiration.Max(r.leasing.requestedUntil).Max(r.leasing.leadership.Relied())
+	until := r.view.Load().lease.Expiration.Max(r.leasing.leadership.Relied())
 	if until.Less(r.store.Clock.Now()) {
 		r.failProposalsLocked("the range's other replicas are unreachable")
 	}

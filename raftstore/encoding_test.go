@@ -1,26 +1,19 @@
 package raftstore
 
 import (
-	"bytes"
-	"encoding/hex"
-	"os"
 	"reflect"
-	"strings"
 	"testing"
 
 	"go.etcd.io/raft/v3/raftpb"
 	"google.golang.org/protobuf/proto"
 
 	"github.com/cairndb/cairn/kv/kvpb"
-	"github.com/cairndb/cairn/kv/version"
-	"github.com/cairndb/cairn/kv/wire"
 	"github.com/cairndb/cairn/raftstore/closedts"
 	"github.com/cairndb/cairn/raftstore/liveness"
 	"github.com/cairndb/cairn/txn/hlc"
 )
 
-// encodingFixtures returns records that together set every field of the legacy encodings. Their legacy bytes are in
-// testdata/legacy_encodings, so existing fixtures must not change.
+// encodingFixtures returns a record of each kind.
 func encodingFixtures() map[string]any {
 	ts := func(n int64) hlc.Timestamp { return hlc.Timestamp{WallTime: n << 40, Logical: int32(n)} }
 	from := kvpb.ReplicaDescriptor{Node: 1, Store: 2, Replica: 3}
@@ -71,32 +64,21 @@ func encodingFixtures() map[string]any {
 			Changes: []closedts.Change{{Range: 7, Index: 15}, {Range: 8}}, Closed: ts(5),
 		}}},
 		"initial-snapshot": &SnapshotHeader{Descriptor: left, From: from, To: to, Index: 15, Term: 5},
-		"snapshot":         &SnapshotHeader{Descriptor: left, Message: raft, Clock: ts(8), Checksummed: true},
+		"snapshot":         &SnapshotHeader{Descriptor: left, Message: raft, Clock: ts(8)},
 		"own-support":      &liveness.Own{Epoch: 13, Until: ts(4), Met: true, Now: ts(8)},
 		"promise":          &promise,
 		"journal":          &journalEntry{rangeID: 7, index: 15, term: 5, data: []byte("e")},
 	}
 }
 
-// legacyCluster returns the last cluster version that uses the legacy encodings.
-func legacyCluster() *version.Cluster { return version.NewCluster(version.ProtobufRecords - 1) }
-
-func encodeFixture(fixture any, v *version.Cluster) []byte {
+func encodeFixture(fixture any) []byte {
 	switch f := fixture.(type) {
-	case *Command:
-		return f.encode(nil, v)
-	case *appliedState:
-		return f.encode(v)
 	case *Message:
-		return f.Encode(nil, v)
-	case *SnapshotHeader:
-		return f.Encode(nil, v)
-	case *liveness.Own:
-		return encodeOwnSupport(f, v)
-	case *liveness.Promise:
-		return encodePromise(*f, v)
+		return f.Encode(nil)
+	case *journalEntry:
+		return f.appendTo(nil)
 	default:
-		return f.(*journalEntry).appendTo(nil, v)
+		return f.(interface{ Append([]byte) []byte }).Append(nil)
 	}
 }
 
@@ -111,18 +93,12 @@ func decodeFixture(fixture any, b []byte) (any, error) {
 	case *Message:
 		m, _, err := DecodeMessage(b)
 		return &m, err
-	case *SnapshotHeader:
-		h, err := DecodeSnapshotHeader(b)
-		return &h, err
-	case *liveness.Own:
-		o, err := decodeOwnSupport(b)
-		return &o, err
-	case *liveness.Promise:
-		p, err := decodePromise(b)
-		return &p, err
-	default:
+	case *journalEntry:
 		last := new(journalEntry)
 		return last, decodeJournalRecord(b, func(e journalEntry) error { *last = e; return nil })
+	default:
+		record := reflect.New(reflect.TypeOf(fixture).Elem()).Interface()
+		return record, record.(interface{ Unmarshal([]byte) error }).Unmarshal(b)
 	}
 }
 
@@ -145,52 +121,13 @@ func checkDecodes(t *testing.T, name string, fixture any, b []byte) {
 	}
 }
 
-// TestLegacyEncodings pins the bytes that the releases before version.ProtobufRecords store and send.
-func TestLegacyEncodings(t *testing.T) {
-	golden, err := os.ReadFile("testdata/legacy_encodings")
-	if err != nil {
-		t.Fatal(err)
-	}
-	fixtures := encodingFixtures()
-	for line := range strings.Lines(string(golden)) {
-		name, encoded, _ := strings.Cut(strings.TrimSpace(line), " ")
-		want, err := hex.DecodeString(encoded)
-		if err != nil {
-			t.Fatal(err)
-		}
-		if got := encodeFixture(fixtures[name], legacyCluster()); !bytes.Equal(got, want) {
-			t.Errorf("%s is encoded as %x, want %x", name, got, want)
-		}
-		checkDecodes(t, name, fixtures[name], want)
-	}
-}
-
-func TestProtobufEncodingsRoundTrip(t *testing.T) {
+func TestEncodingsRoundTrip(t *testing.T) {
 	for name, fixture := range encodingFixtures() {
-		b := encodeFixture(fixture, nil)
-		if _, marked := wire.CutMarker(b); !marked {
-			t.Errorf("%s has the legacy encoding", name)
-		}
-		checkDecodes(t, name, fixture, b)
-	}
-}
-
-func TestJournalRecordSpansAnUpgrade(t *testing.T) {
-	want := []journalEntry{{rangeID: 1, index: 2, data: []byte("a")}, {rangeID: 3, index: 4, data: []byte("b")}}
-	record := want[1].appendTo(want[0].appendTo(nil, legacyCluster()), nil)
-	var got []journalEntry
-	err := decodeJournalRecord(record, func(e journalEntry) error { got = append(got, e); return nil })
-	if err != nil || !reflect.DeepEqual(got, want) {
-		t.Errorf("decoded %+v, %v, want %+v", got, err, want)
+		checkDecodes(t, name, fixture, encodeFixture(fixture))
 	}
 }
 
 func TestEnvelopesRoundTrip(t *testing.T) {
-	testEnvelopesRoundTrip(t, legacyCluster())
-	testEnvelopesRoundTrip(t, nil)
-}
-
-func testEnvelopesRoundTrip(t *testing.T, v *version.Cluster) {
 	ts := func(n int64) hlc.Timestamp { return hlc.Timestamp{WallTime: n, Logical: int32(n) + 1} }
 	kind := raftpb.MsgHeartbeatResp
 	for _, e := range []envelope{
@@ -205,7 +142,7 @@ func testEnvelopesRoundTrip(t *testing.T, v *version.Cluster) {
 	} {
 		m := Message{Range: 4, From: kvpb.ReplicaDescriptor{Store: 1}, To: kvpb.ReplicaDescriptor{Store: 2},
 			Raft: &raftpb.Message{Type: kind.Enum(), Term: pointer(5)}, envelope: e}
-		b := m.Encode([]byte("before"), v)
+		b := m.Encode([]byte("before"))
 		got, rest, err := DecodeMessage(append(b[len("before"):], "after"...))
 		if err != nil || string(rest) != "after" || got.Clock != e.Clock || got.FortifyEpoch != e.FortifyEpoch ||
 			got.Applied != e.Applied || got.Raft.GetTerm() != 5 || len(got.Raft.ProtoReflect().GetUnknown()) > 0 {
@@ -224,7 +161,7 @@ func BenchmarkEncoding(b *testing.B) {
 	fixtures := encodingFixtures()
 	c, m := fixtures["write"].(*Command), fixtures["raft"].(*Message)
 	c.Batch, m.Raft.Entries[0].Data = make([]byte, 300), make([]byte, 350)
-	command, message := c.encode(nil, nil), m.Encode(nil, nil)
+	command, message := c.Append(nil), m.Encode(nil)
 	run := func(name string, f func()) {
 		b.Run(name, func(b *testing.B) {
 			b.ReportAllocs()
@@ -233,8 +170,8 @@ func BenchmarkEncoding(b *testing.B) {
 			}
 		})
 	}
-	run("command/encode", func() { command = c.encode(command[:0], nil) })
+	run("command/encode", func() { command = c.Append(command[:0]) })
 	run("command/decode", func() { _, _ = decodeCommand(command) })
-	run("message/encode", func() { message = m.Encode(message[:0], nil) })
+	run("message/encode", func() { message = m.Encode(message[:0]) })
 	run("message/decode", func() { _, _, _ = DecodeMessage(message) })
 }

@@ -56,7 +56,7 @@ func (j *journal) add(r *Replica, entries []*raftpb.Entry) {
 	r.fastPath.journaledUpTo = j.next + 1
 	for _, e := range entries {
 		entry := journalEntry{rangeID: r.id, index: e.GetIndex(), term: e.GetTerm(), data: e.GetData()}
-		j.record = entry.appendTo(j.record, r.store.Version)
+		j.record = entry.appendTo(j.record)
 	}
 }
 
@@ -139,7 +139,7 @@ func (r *Replica) record() error {
 	r.raftMu.unrecorded = false
 	batch := r.store.Engines.State.NewBatch()
 	defer batch.Close()
-	if err := setReplica(batch, r.id, kindApplied, v.appliedState.encode(r.store.Version)); err != nil {
+	if err := setReplica(batch, r.id, kindApplied, v.appliedState.encode()); err != nil {
 		return err
 	}
 	return batch.Commit(pebble.NoSync)

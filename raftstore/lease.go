@@ -16,8 +16,7 @@ import (
 //   - Leader lease: the holder is the Raft leader, has applied an entry of its term, and has the support of a quorum
 //     (see package liveness). Maintaining it costs nothing per range.
 //   - Expiration-based lease: its expiration has not passed. This covers a lease that has just been transferred or
-//     inherited in a split, until its holder is elected. While the cluster version predates version.StoreSupport, all
-//     leases are of this kind and are extended through the log as requests arrive.
+//     inherited in a split, until its holder is elected.
 //
 // The invariant is that two replicas never serve at the same hybrid logical time. A holder stops using its lease the
 // maximum clock offset before the lease ends. A new lease starts either after the old holder has transferred it and
@@ -25,12 +24,8 @@ import (
 // past all support that earlier leaders relied on). Finally, a command applies only under the lease that it was
 // evaluated under.
 
-// Durations of expiration-based leases.
-const (
-	LeaseDuration = 3 * time.Second
-	// leaseRenewal is how long before its expiration a lease that is in use is extended.
-	leaseRenewal = 1500 * time.Millisecond
-)
+// LeaseDuration is the duration of an expiration-based lease.
+const LeaseDuration = 3 * time.Second
 
 // LeaseState is the validity of a lease at a given time.
 type LeaseState int
@@ -63,23 +58,14 @@ func leaseState(until, now hlc.Timestamp, maxOffset time.Duration) LeaseState {
 	}
 }
 
-// nextLease returns the lease that the Raft leader should request at now. disowned means that the leader holds the
-// current lease but must not use it, because a transfer failed or the lease predates a restart. expires asks for an
-// expiration-based lease.
-func nextLease(current Lease, asker kvpb.ReplicaDescriptor, now hlc.Timestamp, disowned, expires bool) (Lease, error) {
+// nextLease returns the lease that the Raft leader should request at now. The leader either does not hold the current
+// lease, or must not use it because a transfer failed or the lease predates a restart.
+func nextLease(current Lease, asker kvpb.ReplicaDescriptor, now hlc.Timestamp) (Lease, error) {
 	next := Lease{Holder: asker, Start: now, Expiration: now, Sequence: current.Sequence + 1}
-	if expires {
-		next.Expiration = now.Add(LeaseDuration)
-	}
 	mine := current.Holder.Replica == asker.Replica && current.Holder.Store == asker.Store
 	switch {
 	case current.Sequence == 0:
 		next.Start = hlc.Timestamp{}
-	case mine && !disowned:
-		// Keep the lease even if it has expired: either no other replica has had it in the meantime, or this request
-		// will be rejected. An idle range thus keeps its timestamp cache.
-		next.Start, next.Sequence = current.Start, current.Sequence
-		next.Expiration = next.Expiration.Max(current.Expiration)
 	case mine:
 		next.Start = now.Max(current.Start)
 	case now.Less(current.Expiration):
@@ -100,10 +86,6 @@ func leaseApplies(current, requested Lease, proposer kvpb.ReplicaID, madeUnder i
 		return false
 	}
 	byHolder := current.Sequence == 0 || proposer == current.Holder.Replica
-	if requested.Sequence == current.Sequence {
-		return byHolder && requested.Holder.Replica == current.Holder.Replica &&
-			current.Expiration.LessEq(requested.Expiration)
-	}
 	// The holder may transfer its lease early. Any other replica must start after the latest expiration.
 	return requested.Sequence == current.Sequence+1 && (byHolder || current.Expiration.LessEq(requested.Start))
 }

@@ -43,31 +43,19 @@ func TestNextLease(t *testing.T) {
 	one, two := kvpb.ReplicaDescriptor{Store: 1, Replica: 1}, kvpb.ReplicaDescriptor{Store: 2, Replica: 2}
 	now := at(0)
 	for _, c := range []struct {
-		name              string
-		current           Lease
-		disowned, expires bool
-		want              Lease
-		refused           bool
+		name    string
+		current Lease
+		want    Lease
+		refused bool
 	}{
 		{name: "the first one", want: Lease{Holder: one, Expiration: now, Sequence: 1}},
 		{
-			name: "the first one, that expires", expires: true,
-			want: Lease{Holder: one, Expiration: now.Add(LeaseDuration), Sequence: 1},
-		},
-		{
-			name: "its own goes on", expires: true,
-			current: Lease{Holder: one, Start: at(-9), Expiration: at(-5), Sequence: 4},
-			want:    Lease{Holder: one, Start: at(-9), Expiration: now.Add(LeaseDuration), Sequence: 4},
-		},
-		{name: "its own never goes back", current: Lease{Holder: one, Start: at(-9), Expiration: at(5), Sequence: 4},
-			want: Lease{Holder: one, Start: at(-9), Expiration: at(5), Sequence: 4}},
-		{
-			name: "its own, disowned", disowned: true,
+			name:    "its own, disowned",
 			current: Lease{Holder: one, Start: at(-9), Expiration: at(5), Sequence: 4},
 			want:    Lease{Holder: one, Start: now, Expiration: now, Sequence: 5},
 		},
 		{
-			name: "its own, disowned, given back by a faster clock", disowned: true,
+			name:    "its own, disowned, given back by a faster clock",
 			current: Lease{Holder: one, Start: at(3), Expiration: at(5), Sequence: 4},
 			want:    Lease{Holder: one, Start: at(3), Expiration: now, Sequence: 5},
 		},
@@ -80,7 +68,7 @@ func TestNextLease(t *testing.T) {
 			want: Lease{Holder: one, Start: now, Expiration: now, Sequence: 5},
 		},
 	} {
-		got, err := nextLease(c.current, one, now, c.disowned, c.expires)
+		got, err := nextLease(c.current, one, now)
 		if (err != nil) != c.refused || err == nil && got != c.want {
 			t.Errorf("%s: %+v, %v", c.name, got, err)
 		}
@@ -101,9 +89,7 @@ func TestLeaseApplies(t *testing.T) {
 		want      bool
 	}{
 		{"made under an earlier one", Lease{Holder: two, Start: at(10), Sequence: 4}, 2, 3, false},
-		{"an extension", Lease{Holder: one, Expiration: at(11), Sequence: 4}, 1, 4, true},
-		{"an extension that goes back", Lease{Holder: one, Expiration: at(9), Sequence: 4}, 1, 4, false},
-		{"an extension by somebody else", Lease{Holder: one, Expiration: at(11), Sequence: 4}, 2, 4, false},
+		{"the same sequence", Lease{Holder: one, Expiration: at(11), Sequence: 4}, 1, 4, false},
 		{"given away", Lease{Holder: two, Start: at(3), Sequence: 5}, 1, 4, true},
 		{"taken early", Lease{Holder: two, Start: at(9), Sequence: 5}, 2, 4, false},
 		{"taken", Lease{Holder: two, Start: at(10), Sequence: 5}, 2, 4, true},

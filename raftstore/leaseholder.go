@@ -12,7 +12,6 @@ import (
 
 	"github.com/cairndb/cairn/kv/faultinject"
 	"github.com/cairndb/cairn/kv/kvpb"
-	"github.com/cairndb/cairn/kv/version"
 	"github.com/cairndb/cairn/raftstore/liveness"
 	"github.com/cairndb/cairn/txn/hlc"
 )
@@ -26,8 +25,6 @@ type leaseholderState struct {
 	relied atomic.Int64
 	// attempt is the lease request in flight, or nil.
 	attempt *leaseAttempt
-	// requestedUntil is the latest expiration that this replica has requested for itself.
-	requestedUntil hlc.Timestamp
 	// revoked is the sequence of the last lease that this replica must not use, because it has transferred that lease
 	// or held it before a restart.
 	revoked int64
@@ -79,8 +76,7 @@ func (r *Replica) supportedBeyond(moment hlc.Timestamp) hlc.Timestamp {
 // relyLocked recomputes the support that the leader relies on. The support is not extended until an entry of the
 // current term has been applied, because an earlier entry might still change the lease.
 func (r *Replica) relyLocked() hlc.Timestamp {
-	if r.leads() && r.leasing.leadership.Term == r.mu.term && r.view.Load().term == r.mu.term && !r.mu.removed &&
-		r.store.leaderLeases() {
+	if r.leads() && r.leasing.leadership.Term == r.mu.term && r.view.Load().term == r.mu.term && !r.mu.removed {
 		r.leasing.leadership.Rely(r.store.support.view.Load(), r.replicaID, r.Descriptor())
 	}
 	until := r.leasing.leadership.Relied()
@@ -160,17 +156,10 @@ func (r *Replica) acquireLease(ctx context.Context) error {
 		return &RejectedError{Cause: "the new Raft leader has not applied an entry of its term yet"}
 	}
 	v := r.view.Load()
-	expires := !r.store.leaderLeases()
-	disowned := v.lease.Sequence <= v.revoked
-	if !r.holds(&v.lease) || disowned || expires {
-		next, err := nextLease(v.lease, r.Self(), r.store.Clock.Now(), disowned, expires)
+	if !r.holds(&v.lease) || v.lease.Sequence <= v.revoked {
+		next, err := nextLease(v.lease, r.Self(), r.store.Clock.Now())
 		if err != nil {
 			return &RejectedError{Cause: err.Error()}
-		}
-		if expires {
-			r.mu.Lock()
-			r.leasing.requestedUntil = r.leasing.requestedUntil.Max(next.Expiration)
-			r.mu.Unlock()
 		}
 		p, err := r.propose(&Command{LeaseSequence: v.lease.Sequence, lease: &next}, nil)
 		if err != nil {
@@ -242,20 +231,6 @@ func (s *Store) waitUntil(ctx context.Context, ts hlc.Timestamp) error {
 	}
 }
 
-// ExtendLease extends an expiration-based lease in the background if it is about to expire. It is cheap otherwise, and
-// the leaseholder calls it for every request.
-func (r *Replica) ExtendLease(now hlc.Timestamp) {
-	l := &r.view.Load().lease
-	if r.store.leaderLeases() || now.Less(l.Expiration.Add(-leaseRenewal)) {
-		return
-	}
-	r.mu.Lock()
-	defer r.mu.Unlock()
-	if r.leasing.attempt == nil {
-		r.attemptLeaseLocked()
-	}
-}
-
 // TransferLease transfers the lease and the Raft leadership to the replica on another store. This replica stops serving
 // before the transfer is proposed.
 func (r *Replica) TransferLease(ctx context.Context, to kvpb.StoreID) error {
@@ -311,7 +286,7 @@ type handoverState struct {
 }
 
 func (r *Replica) collectHandover(ctx context.Context) (state []byte, done func(), err error) {
-	if r.store.Handover == nil || !r.store.Version.Active(version.LeaseHandover) {
+	if r.store.Handover == nil {
 		return nil, func() {}, nil
 	}
 	return r.store.Handover(ctx, r)
@@ -351,7 +326,7 @@ func (r *Replica) canTakeOver(m *kvpb.ReplicaDescriptor) bool {
 // Silent reports whether a store that shares ranges with this one is unable to lead, because it is dead or has just
 // restarted.
 func (s *Store) Silent(id kvpb.StoreID) bool {
-	return id != s.Config.Store && s.leaderLeases() && s.support.view.Load().Silent(id)
+	return id != s.Config.Store && s.support.view.Load().Silent(id)
 }
 
 // transferLeadership asks Raft to make another replica the leader. Votes for the target bypass fortification, so this

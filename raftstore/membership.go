@@ -13,7 +13,6 @@ import (
 	"google.golang.org/protobuf/proto"
 
 	"github.com/cairndb/cairn/kv/kvpb"
-	"github.com/cairndb/cairn/kv/version"
 )
 
 // This file implements membership changes. Each step is one log entry that carries the resulting descriptor:
@@ -228,8 +227,6 @@ func (r *Replica) switchVoters(ctx context.Context, c replicaChange) error {
 		}
 	}
 	switch {
-	case !r.store.Version.Active(version.JointConfigurations):
-		return r.switchOneByOne(ctx, c)
 	case len(changes) == 1 && !c.self:
 		leaveJointTypes(next)
 		if err := r.changeTo(ctx, next, changes); err != nil {
@@ -241,36 +238,6 @@ func (r *Replica) switchVoters(ctx context.Context, c replicaChange) error {
 		}
 		if c.self {
 			return r.transferToSuccessor(ctx)
-		}
-	}
-	return r.finishChange(ctx, nil)
-}
-
-// switchOneByOne replaces switchVoters while the cluster version predates joint configurations.
-func (r *Replica) switchOneByOne(ctx context.Context, c replicaChange) error {
-	if c.self {
-		return errors.New("the leaseholder cannot remove itself: transfer the lease first")
-	}
-	one := func(
-		store kvpb.StoreID, as kvpb.ReplicaType, change func(kvpb.ReplicaDescriptor) []*raftpb.ConfChangeSingle,
-	) error {
-		next := copyDescriptor(r.Descriptor())
-		for i := range next.Replicas {
-			if m := &next.Replicas[i]; m.Store == store && m.Type != as {
-				m.Type = as
-				return r.changeTo(ctx, next, change(*m))
-			}
-		}
-		return nil
-	}
-	for _, t := range c.add {
-		if err := one(t.Store, kvpb.Voter, addVoterChange); err != nil {
-			return err
-		}
-	}
-	for _, m := range c.remove {
-		if err := one(m.Store, kvpb.Learner, addLearnerChange); err != nil {
-			return err
 		}
 	}
 	return r.finishChange(ctx, nil)

@@ -53,7 +53,7 @@ type checkReport struct {
 	kept kvpb.RangeStatistics
 }
 
-// SnapshotHeader precedes the content of a snapshot. A Transport uses Encode and DecodeSnapshotHeader.
+// SnapshotHeader precedes the content of a snapshot.
 type SnapshotHeader struct {
 	Descriptor kvpb.RangeDescriptor // as of Index
 	From       kvpb.ReplicaDescriptor
@@ -64,8 +64,6 @@ type SnapshotHeader struct {
 	Message *raftpb.Message
 	// Clock is the sender's clock reading. It is set only together with Message.
 	Clock hlc.Timestamp
-	// Checksummed is set if the content ends with a checksum.
-	Checksummed bool
 }
 
 // Append appends the encoding of m to b.
@@ -184,7 +182,6 @@ func (m *SnapshotHeader) Append(b []byte) []byte {
 		b = wire.AppendProto(b, 6, m.Message)
 	}
 	b = wire.AppendTimestamp(b, 7, m.Clock)
-	b = wire.AppendBool(b, 8, m.Checksummed)
 	return b
 }
 
@@ -208,8 +205,6 @@ func (m *SnapshotHeader) Unmarshal(b []byte) error {
 			d.Proto(m.Message)
 		case 7:
 			m.Clock = d.Timestamp()
-		case 8:
-			m.Checksummed = d.Bool()
 		}
 	}
 	return d.Err()

@@ -127,7 +127,7 @@ func (r *Replica) isIdleLocked() bool {
 	}
 	r.quiescence.idleTicks++
 	// A range's only replica quiesces immediately, because unquiescing it wakes no other replica.
-	return (r.quiescence.idleTicks >= quiesceAfterTicks || r.isAlone()) && r.store.leaderLeases()
+	return r.quiescence.idleTicks >= quiesceAfterTicks || r.isAlone()
 }
 
 // mayQuiesceLocked reports whether an idle replica can quiesce without leaving a reachable peer behind.

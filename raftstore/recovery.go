@@ -9,7 +9,6 @@ import (
 	"google.golang.org/protobuf/proto"
 
 	"github.com/cairndb/cairn/kv/kvpb"
-	"github.com/cairndb/cairn/kv/version"
 	"github.com/cairndb/cairn/raftstore/engine"
 )
 
@@ -78,8 +77,6 @@ func discardReplica(e *engine.Engines, state *pebble.Batch, discard Discard) err
 }
 
 func recoverRange(e *engine.Engines, state, log *pebble.Batch, r *RangeRecovery) error {
-	// The cluster version is unknown while the store is offline, so use the encoding that every version can read.
-	oldest := version.NewCluster(version.This.Oldest)
 	next := &r.Descriptor
 	d, err := storedDescriptor(e, next.Range)
 	switch {
@@ -90,7 +87,7 @@ func recoverRange(e *engine.Engines, state, log *pebble.Batch, r *RangeRecovery)
 	case d == nil && r.Source == nil:
 		return writeReplica(state, next, next.Replicas[0].Replica, &appliedState{
 			index: initialIndex, term: initialTerm,
-		}, oldest)
+		})
 	case d == nil || r.Source == nil || d.Generation != r.Source.Descriptor.Generation:
 		return ErrPlanOutdated
 	}
@@ -101,7 +98,7 @@ func recoverRange(e *engine.Engines, state, log *pebble.Batch, r *RangeRecovery)
 	if err := truncateAtMerge(e.Log, log, d.Range, applied.index); err != nil {
 		return err
 	}
-	return writeReplica(state, next, next.Replicas[0].Replica, &applied, oldest)
+	return writeReplica(state, next, next.Replicas[0].Replica, &applied)
 }
 
 // truncateAtMerge deletes a log from its first unapplied merge on. The merge would be rejected, and the entries after

@@ -115,10 +115,10 @@ func TestApplyRecovery(t *testing.T) {
 	defer e.Close()
 	report := survivor(1, 1, "", "", 1, initialIndex+3, 1, 2, 3)
 	state, log := e.State.NewBatch(), e.Log.NewBatch()
-	must(writeReplica(state, &report.Descriptor, 1, &appliedState{index: initialIndex, term: initialTerm}, nil))
+	must(writeReplica(state, &report.Descriptor, 1, &appliedState{index: initialIndex, term: initialTerm}))
 	for i, c := range []*Command{{}, {Merge: &MergeTrigger{}}, {}} {
 		index := uint64(initialIndex + 1 + i)
-		entry := &raftpb.Entry{Index: &index, Term: proto.Uint64(6), Data: c.encode(nil, nil)}
+		entry := &raftpb.Entry{Index: &index, Term: proto.Uint64(6), Data: c.Append(nil)}
 		must(writeLog(log, 1, []*raftpb.Entry{entry}, nil, 0))
 	}
 	must(errors.Join(state.Commit(pebble.NoSync), e.Log.Commit(log, pebble.Sync)))

@@ -15,8 +15,6 @@ import (
 	"google.golang.org/protobuf/proto"
 
 	"github.com/cairndb/cairn/kv/kvpb"
-	"github.com/cairndb/cairn/kv/version"
-	"github.com/cairndb/cairn/kv/wire"
 	"github.com/cairndb/cairn/raftstore/engine"
 )
 
@@ -44,9 +42,8 @@ const sideloadedName = "range-%d-%x.sst"
 // cutField splits an encoded command that begins with the given field into that field's content and the other fields.
 // The SSTable is always the first field, because its command has no batch.
 func cutField(data []byte, field protowire.Number) (content, rest []byte, found bool) {
-	data, marked := wire.CutMarker(data)
 	number, kind, n := protowire.ConsumeTag(data)
-	if !marked || n < 0 || number != field || kind != protowire.BytesType {
+	if n < 0 || number != field || kind != protowire.BytesType {
 		return nil, nil, false
 	}
 	content, m := protowire.ConsumeBytes(data[n:])
@@ -55,7 +52,7 @@ func cutField(data []byte, field protowire.Number) (content, rest []byte, found 
 
 // joinField is the inverse of cutField.
 func joinField(field protowire.Number, content, rest []byte) []byte {
-	data := wire.AppendMarker(make([]byte, 0, len(content)+len(rest)+16))
+	data := make([]byte, 0, len(content)+len(rest)+16)
 	return append(protowire.AppendBytes(protowire.AppendTag(data, field, protowire.BytesType), content), rest...)
 }
 
@@ -92,7 +89,7 @@ func (l *sideloader) path(id kvpb.RangeID, number uint64) string {
 // complete entry then goes to the log engine.
 func (l *sideloader) write(id kvpb.RangeID, data []byte) *thinEntry {
 	table, rest, found := cutField(data, sstableField)
-	if !found || !l.store.Version.Active(version.Sideloading) {
+	if !found {
 		return nil
 	}
 	file := sideloadedSSTable{

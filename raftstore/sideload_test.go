@@ -50,14 +50,14 @@ func TestAThinEntryIsCompletedExactly(t *testing.T) {
 		m := newMachines(t, newNetwork(1), 1)[0]
 		defer m.stop()
 		files := &m.store.sideloader
-		if files.write(1, (&Command{Batch: []byte("batch")}).encode(nil, nil)) != nil {
+		if files.write(1, (&Command{Batch: []byte("batch")}).Append(nil)) != nil {
 			t.Fatal("a command without an SSTable was sideloaded")
 		}
 		table, err := tableOf(m.store, "a", "value")
 		if err != nil {
 			t.Fatal(err)
 		}
-		data := (&Command{SSTable: table, LeaseSequence: 3, id: 7}).encode(nil, nil)
+		data := (&Command{SSTable: table, LeaseSequence: 3, id: 7}).Append(nil)
 		thin := files.write(1, data)
 		if thin == nil || len(thin.data) > 100 {
 			t.Fatalf("the thin entry is %v", thin)
@@ -162,7 +162,7 @@ func TestADamagedSideloadedFileDamagesTheStore(t *testing.T) {
 				defer m.stop()
 				var reported error
 				m.failed = func(err error) { reported = err }
-				thin := m.store.sideloader.write(1, (&Command{SSTable: []byte("table")}).encode(nil, nil))
+				thin := m.store.sideloader.write(1, (&Command{SSTable: []byte("table")}).Append(nil))
 				path := m.store.sideloader.path(1, thin.file.number)
 				err := engine.WriteFile(m.fs, path, []byte("cable"))
 				if missing {

@@ -8,8 +8,6 @@ import (
 
 	"github.com/cockroachdb/pebble/v2"
 	"go.etcd.io/raft/v3/raftpb"
-
-	"github.com/cairndb/cairn/kv/version"
 )
 
 // This file implements the single-replica fast path.
@@ -46,8 +44,7 @@ type fastPathState struct {
 // has no Ready.
 func (r *Replica) maybeEnterFastPathLocked() {
 	settled := r.raftMu.applied.term == r.mu.term && r.raftMu.applied.index == r.mu.written && r.mu.proposals.empty()
-	if !r.isAlone() || !r.leads() || !settled || r.fastPath.rawNodeWanted > 0 || r.leasing.leadership.Ended() ||
-		!r.store.Version.Active(version.Journal) {
+	if !r.isAlone() || !r.leads() || !settled || r.fastPath.rawNodeWanted > 0 || r.leasing.leadership.Ended() {
 		return
 	}
 	r.mu.log.dropCache()

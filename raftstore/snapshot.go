@@ -17,7 +17,6 @@ import (
 	"github.com/cairndb/cairn/kv/invariants"
 	"github.com/cairndb/cairn/kv/keys"
 	"github.com/cairndb/cairn/kv/kvpb"
-	"github.com/cairndb/cairn/kv/version"
 	"github.com/cairndb/cairn/raftstore/engine"
 )
 
@@ -112,8 +111,7 @@ func (r *Replica) sendSnapshot(
 	if err := readState(pinned, r.id, kindApplied, applied.decode); err != nil {
 		return 0, nil, err
 	}
-	header := SnapshotHeader{From: r.Self(), To: to, Index: applied.index, Term: applied.term,
-		Checksummed: r.store.Version.Active(version.SnapshotFiles)}
+	header := SnapshotHeader{From: r.Self(), To: to, Index: applied.index, Term: applied.term}
 	if err := readState(pinned, r.id, kindDescriptor, header.Descriptor.Unmarshal); err != nil {
 		return 0, nil, err
 	}
@@ -129,7 +127,7 @@ func (r *Replica) sendSnapshot(
 			ConfState: confStateOf(&header.Descriptor)}}
 	}
 	content := pull(func(out io.Writer) error {
-		return writeSnapshot(out, pinned, &header, applied.encode(r.store.Version))
+		return writeSnapshot(out, pinned, &header, applied.encode())
 	})
 	defer content.stop() // This must run before the pinned state is closed.
 	if err := r.store.Transport.Snapshot(ctx, header, r.store.sendingPacer.reader(ctx, content)); err != nil {

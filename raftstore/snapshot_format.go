@@ -25,8 +25,6 @@ import (
 //	key, value                                  a key-value pair        ┐ any number,
 //	"", size (8 bytes), first key, last key     followed by an SSTable  ┘ in key order
 //	"", checksum (4 bytes) of all preceding bytes
-//
-// The first release sends only key-value pairs (SnapshotHeader.Checksummed is false).
 
 const (
 	checksumBytes  = 4
@@ -60,7 +58,7 @@ func writeSnapshot(out io.Writer, from engine.Reader, h *SnapshotHeader, applied
 	}
 	for i, s := range spansOf(&h.Descriptor) {
 		var err error
-		if checkpoint, ok := from.(*engine.Checkpoint); ok && i == dataSpan && h.Checksummed {
+		if checkpoint, ok := from.(*engine.Checkpoint); ok && i == dataSpan {
 			err = w.writeSSTables(checkpoint, s)
 		} else if i != locksSpan || !faultinject.Broken(faultinject.SnapshotCarriesLocks) {
 			err = w.writePairs(from, s, nil)
@@ -69,7 +67,7 @@ func writeSnapshot(out io.Writer, from engine.Reader, h *SnapshotHeader, applied
 			return err
 		}
 	}
-	if err := w.out.Flush(); err != nil || !h.Checksummed {
+	if err := w.out.Flush(); err != nil {
 		return err
 	}
 	return errors.Join(w.write(nil, binary.BigEndian.AppendUint32(nil, w.sum)), w.out.Flush())
@@ -205,11 +203,6 @@ func (s *Store) readSnapshot(ctx context.Context, received *receivedSnapshot, co
 	}
 	header, into := &received.header, received.content
 	for hasTurn := false; ; {
-		if _, err := in.in.Peek(1); errors.Is(err, io.EOF) && !header.Checksummed {
-			return into.finish(header.To.Replica, &applied)
-		} else if err != nil {
-			return unexpectedEnd(err)
-		}
 		sum := in.sum // The next pair may be the checksum, which does not cover itself.
 		err := in.next(&key, &value)
 		if err != nil {
@@ -232,7 +225,7 @@ func (s *Store) readSnapshot(ctx context.Context, received *receivedSnapshot, co
 				// A truncated SSTable is detected because the stream then ends early too.
 				err = into.addSSTable(first, last, io.LimitReader(in, int64(binary.BigEndian.Uint64(value))))
 			}
-		case header.Checksummed && len(value) == checksumBytes && binary.BigEndian.Uint32(value) == sum:
+		case len(value) == checksumBytes && binary.BigEndian.Uint32(value) == sum:
 			return into.finish(header.To.Replica, &applied)
 		default:
 			err = fmt.Errorf("a snapshot of range %d was corrupted in transit", header.Descriptor.Range)

@@ -206,14 +206,14 @@ func (i *incomingState) endFile() error {
 // finish adds the replica's descriptor, ID and applied state to the content.
 func (i *incomingState) finish(id kvpb.ReplicaID, applied *appliedState) error {
 	if i.batch != nil {
-		return writeReplica(i.batch, i.descriptor, id, applied, i.store.Version)
+		return writeReplica(i.batch, i.descriptor, id, applied)
 	}
 	if err := i.endFile(); err != nil {
 		return err
 	}
 	records := i.store.Engines.State.NewIndexedBatch()
 	defer records.Close()
-	if err := writeReplica(records, i.descriptor, id, applied, i.store.Version); err != nil {
+	if err := writeReplica(records, i.descriptor, id, applied); err != nil {
 		return err
 	}
 	if err := i.beginFile(); err != nil {

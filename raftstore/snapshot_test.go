@@ -125,12 +125,7 @@ func TestLargeSnapshotComesInFiles(t *testing.T) {
 		machines := newMachines(t, net, 2)
 		fill(t, machines, "k", 5<<20)
 		var ingested atomic.Int64
-		net.onSnapshot = func(h SnapshotHeader) {
-			if !h.Checksummed {
-				t.Error("no checksum")
-			}
-			ingested.Add(1)
-		}
+		net.onSnapshot = func(SnapshotHeader) { ingested.Add(1) }
 		replicate(t, machines, 1)
 		if ingested.Load() == 0 {
 			t.Error("no snapshot was sent")
@@ -427,7 +422,7 @@ func crashAtOperation(t *testing.T, lagging bool, at int64) (reached bool) {
 }
 
 // stream returns the wire form of a snapshot.
-func stream(t *testing.T, r *Replica, checksummed bool) []byte {
+func stream(t *testing.T, r *Replica) []byte {
 	t.Helper()
 	var out bytes.Buffer
 	pinned, err := r.pinState(r.Descriptor())
@@ -436,8 +431,8 @@ func stream(t *testing.T, r *Replica, checksummed bool) []byte {
 	}
 	defer pinned.Close()
 	if err := writeSnapshot(
-		&out, pinned, &SnapshotHeader{Descriptor: *r.Descriptor(), Checksummed: checksummed},
-		r.raftMu.applied.encode(nil),
+		&out, pinned, &SnapshotHeader{Descriptor: *r.Descriptor()},
+		r.raftMu.applied.encode(),
 	); err != nil {
 		t.Fatal(err)
 	}
@@ -451,9 +446,9 @@ func TestBrokenSnapshotsAreRefused(t *testing.T) {
 		fill(t, machines, "a", 2<<20)
 		loadTables(t, machines[0], 16)
 		r := holder(t, machines, 1)
-		whole := stream(t, r, true)
+		whole := stream(t, r)
 		header := SnapshotHeader{
-			Descriptor: *r.Descriptor(), From: r.Self(), Checksummed: true,
+			Descriptor: *r.Descriptor(), From: r.Self(),
 			To:    kvpb.ReplicaDescriptor{Node: 2, Store: 2, Replica: 7, Type: kvpb.Learner},
 			Index: r.raftMu.applied.index,
 			Term:  r.raftMu.applied.term,
@@ -481,7 +476,7 @@ func TestBrokenSnapshotsAreRefused(t *testing.T) {
 			refused(fmt.Sprintf("ends after %d", at), bytes.NewReader(whole[:at]))
 			refused(fmt.Sprintf("fails after %d", at), io.MultiReader(bytes.NewReader(whole[:at]), failing{}))
 		}
-		refused("without its checksum", bytes.NewReader(stream(t, r, false)))
+		refused("without its checksum", bytes.NewReader(whole[:len(whole)-2-checksumBytes]))
 		narrow := header
 		narrow.Descriptor.End = []byte("\x04a0000010000")
 		if err := receiver.store.HandleSnapshot(context.Background(), narrow, bytes.NewReader(whole)); err == nil {
@@ -492,12 +487,7 @@ func TestBrokenSnapshotsAreRefused(t *testing.T) {
 		if err := receiver.store.HandleSnapshot(ctx, header, bytes.NewReader(whole)); err == nil {
 			t.Error("a cancelled snapshot is taken in")
 		}
-		// A snapshot in the format of the first release must be accepted.
-		old := header
-		old.Checksummed = false
-		if err := receiver.store.HandleSnapshot(
-			context.Background(), old, bytes.NewReader(stream(t, r, false)),
-		); err != nil {
+		if err := receiver.store.HandleSnapshot(context.Background(), header, bytes.NewReader(whole)); err != nil {
 			t.Error(err)
 		}
 		if _, here := receiver.store.Replica(1); !here {

@@ -27,14 +27,12 @@ func (r *Replica) NewSplit(
 	rightDescriptor.Range, rightDescriptor.Start = right, key
 	rightDescriptor.Generation++
 	t := &SplitTrigger{Left: left, Right: rightDescriptor, RightStats: rightStats}
-	if r.store.leaderLeases() {
-		now := r.store.Clock.Now()
-		t.LeaseUntil = now.Add(LeaseDuration)
-		if to, ok := d.ReplicaOn(rightLeaseholder); ok && to.Type.VotesNew() && to.Replica != r.replicaID &&
-			r.canTakeOver(&to) {
-			given := transferLease(r.view.Load().lease, to, now)
-			t.RightLease = &given
-		}
+	now := r.store.Clock.Now()
+	t.LeaseUntil = now.Add(LeaseDuration)
+	if to, ok := d.ReplicaOn(rightLeaseholder); ok && to.Type.VotesNew() && to.Replica != r.replicaID &&
+		r.canTakeOver(&to) {
+		given := transferLease(r.view.Load().lease, to, now)
+		t.RightLease = &given
 	}
 	return t, nil
 }

@@ -52,7 +52,6 @@ import (
 
 	"github.com/cairndb/cairn/kv/keys"
 	"github.com/cairndb/cairn/kv/kvpb"
-	"github.com/cairndb/cairn/kv/version"
 	"github.com/cairndb/cairn/raftstore/engine"
 	"github.com/cairndb/cairn/txn/hlc"
 )
@@ -98,8 +97,6 @@ type Config struct {
 	Transport Transport
 	Observer  Observer
 	Logger    *slog.Logger
-	// Version is the active cluster version. If it is nil, all features of this binary are active.
-	Version *version.Cluster
 	// OnProposalEnd, if not nil, receives the duration and the outcome of each proposal. It must not block.
 	OnProposalEnd func(time.Duration, error)
 	// SnapshotBytesPerSecond limits the total rate of outgoing snapshots. It is called repeatedly, so the rate can
@@ -364,7 +361,7 @@ func (s *Store) Bootstrap() error {
 	}
 	batch := s.Engines.State.NewBatch()
 	applied := &appliedState{index: initialIndex, term: initialTerm}
-	if err := writeReplica(batch, d, me.Replica, applied, s.Version); err != nil {
+	if err := writeReplica(batch, d, me.Replica, applied); err != nil {
 		return err
 	}
 	if err := batch.Commit(pebble.NoSync); err != nil {
@@ -384,7 +381,7 @@ func (s *Store) Bootstrap() error {
 
 // writeReplica writes the metadata of a new replica.
 func writeReplica(
-	w *pebble.Batch, d *kvpb.RangeDescriptor, id kvpb.ReplicaID, applied *appliedState, v *version.Cluster,
+	w *pebble.Batch, d *kvpb.RangeDescriptor, id kvpb.ReplicaID, applied *appliedState,
 ) error {
 	if err := setReplica(w, d.Range, kindReplica, binary.BigEndian.AppendUint32(nil, uint32(id))); err != nil {
 		return err
@@ -392,7 +389,7 @@ func writeReplica(
 	if err := setReplica(w, d.Range, kindDescriptor, d.Append(nil)); err != nil {
 		return err
 	}
-	return setReplica(w, d.Range, kindApplied, applied.encode(v))
+	return setReplica(w, d.Range, kindApplied, applied.encode())
 }
 
 func setReplica(w *pebble.Batch, id kvpb.RangeID, kind byte, value []byte) error {

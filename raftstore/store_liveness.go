@@ -13,7 +13,6 @@ import (
 	"go.etcd.io/raft/v3/raftpb"
 
 	"github.com/cairndb/cairn/kv/kvpb"
-	"github.com/cairndb/cairn/kv/version"
 	"github.com/cairndb/cairn/raftstore/engine"
 	"github.com/cairndb/cairn/raftstore/liveness"
 	"github.com/cairndb/cairn/txn/hlc"
@@ -79,9 +78,11 @@ func readSupport(db *engine.Log) (liveness.State, error) {
 	for iter.First(); iter.Valid(); iter.Next() {
 		switch key := iter.Key(); {
 		case len(key) == 9 && key[8] == supportOwn:
-			state.Own, err = decodeOwnSupport(iter.Value())
+			err = state.Own.Unmarshal(iter.Value())
 		case len(key) == 17 && key[8] == supportPromised:
-			state.Promised[kvpb.StoreID(binary.BigEndian.Uint64(key[9:]))], err = decodePromise(iter.Value())
+			var p liveness.Promise
+			err = p.Unmarshal(iter.Value())
+			state.Promised[kvpb.StoreID(binary.BigEndian.Uint64(key[9:]))] = p
 		}
 		if err != nil {
 			return state, err
@@ -161,7 +162,7 @@ func (p *supporter) handleReady() error {
 	if !ok {
 		return nil
 	}
-	if err := writeSupport(p.store.Engines.Log, &ready, p.store.Version); err != nil {
+	if err := writeSupport(p.store.Engines.Log, &ready); err != nil {
 		return err
 	}
 	p.view.Store(p.core.View())
@@ -186,7 +187,7 @@ func (p *supporter) send(messages []liveness.Message) {
 	}
 }
 
-func writeSupport(db *engine.Log, ready *liveness.Ready, v *version.Cluster) error {
+func writeSupport(db *engine.Log, ready *liveness.Ready) error {
 	if ready.Own == nil && len(ready.Promised) == 0 {
 		return nil
 	}
@@ -194,10 +195,10 @@ func writeSupport(db *engine.Log, ready *liveness.Ready, v *version.Cluster) err
 	defer batch.Close()
 	// Commit reports any error of these in-memory operations.
 	if ready.Own != nil {
-		_ = batch.Set(logKey(0, supportOwn), encodeOwnSupport(ready.Own, v), nil)
+		_ = batch.Set(logKey(0, supportOwn), ready.Own.Append(nil), nil)
 	}
 	for id, promise := range ready.Promised {
-		_ = batch.Set(promiseKey(id), encodePromise(promise, v), nil)
+		_ = batch.Set(promiseKey(id), promise.Append(nil), nil)
 	}
 	return db.Commit(batch, pebble.Sync)
 }
@@ -244,15 +245,12 @@ func (p *supporter) close() {
 	_ = p.handleReady()
 }
 
-// leaderLeases reports whether the cluster version allows leases that are based on store support.
-func (s *Store) leaderLeases() bool { return s.Version.Active(version.StoreSupport) }
-
 // updateClock advances the clock past a message's timestamp and reports whether the message is acceptable. The
 // timestamp may have been advanced by a third node's clock, so it is refused only if it is more than twice the maximum
 // offset ahead.
 func (s *Store) updateClock(remote hlc.Timestamp) bool {
 	if remote.IsEmpty() {
-		return true // The sender predates store liveness.
+		return true // The initial snapshot of a learner has no timestamp.
 	}
 	bound := 2 * s.Clock.MaxOffset()
 	if bound > 0 && time.Duration(remote.WallTime-s.Clock.PhysicalNow()) > bound {

@@ -52,7 +52,7 @@ func (e endpoint) Send(to kvpb.StoreID, messages []Message) bool {
 			continue
 		}
 		// Encode the message, so that stores share no memory.
-		b := m.Encode(nil, nil)
+		b := m.Encode(nil)
 		delay := time.Duration(n.random.Int64N(int64(2 * time.Millisecond)))
 		if n.pacers[to] != nil {
 			delay += n.pacers[to](len(b))

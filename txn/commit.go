@@ -9,7 +9,6 @@ import (
 
 	"github.com/cairndb/cairn/kv/invariants"
 	"github.com/cairndb/cairn/kv/kvpb"
-	"github.com/cairndb/cairn/kv/version"
 )
 
 // Commit commits the transaction. After a *kvpb.TransactionRetryError or *kvpb.TransactionAbortedError it can be
@@ -72,8 +71,7 @@ func (t *Txn) commitWith(ctx context.Context, b *Batch) ([]kvpb.Response, error)
 		t.hasIntents = hadIntents
 	}
 	end := kvpb.Request{Kind: kvpb.EndTxn, Key: t.txn.Key, Sequence: t.sequence, EndTxn: &kvpb.EndTxnArgs{
-		Commit: true, LockSpans: mergeSpans(t.locks.spans), Deadline: t.deadline,
-		Parallel: t.db.config.Version.Active(version.ParallelCommits),
+		Commit: true, LockSpans: mergeSpans(t.locks.spans), Deadline: t.deadline, Parallel: true,
 	}}
 	header := kvpb.Header{Wait: b.Wait, LockTimeout: b.LockTimeout}
 	t.mu.Unlock()

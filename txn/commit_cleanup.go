@@ -8,7 +8,6 @@ import (
 	"time"
 
 	"github.com/cairndb/cairn/kv/kvpb"
-	"github.com/cairndb/cairn/kv/version"
 )
 
 // This file cleans up after parallel commits. Nobody waits for that, because the commit is announced to the
@@ -32,8 +31,7 @@ const (
 func (db *DB) finishParallelCommit(committed *kvpb.Transaction, spans []kvpb.Span) {
 	w, r := &release{txn: committed, spans: spans}, &db.resolver
 	// Receipts are kept for single keys only.
-	if db.config.Version.Active(version.AnnouncedCommits) && len(spans) <= maxAnnounced &&
-		!slices.ContainsFunc(spans, func(s kvpb.Span) bool { return len(s.EndKey) > 0 }) {
+	if len(spans) <= maxAnnounced && !slices.ContainsFunc(spans, func(s kvpb.Span) bool { return len(s.EndKey) > 0 }) {
 		select {
 		case r.commits <- w:
 			select {

@@ -23,7 +23,7 @@ type Config struct {
 	Clock  *hlc.Clock
 	Node   kvpb.NodeID  // this node, the gateway
 	Logger *slog.Logger // may be nil
-	// Version is the active cluster version. If it is nil, all features of this binary are active.
+	// Version is the active cluster version. If it is nil, the cluster has this binary's version.
 	Version *version.Cluster
 	// ClockPeers are asked by the clock barrier. If it is nil, the barrier always waits.
 	ClockPeers ClockPeers
@@ -76,8 +76,8 @@ func (db *DB) Close() {
 // Clock returns the node's clock.
 func (db *DB) Clock() *hlc.Clock { return db.config.Clock }
 
-// Version returns the active cluster version. A nil result means that all features are active.
-func (db *DB) Version() *version.Cluster { return db.config.Version }
+// Version returns the active cluster version.
+func (db *DB) Version() version.Version { return db.config.Version.Version() }
 
 // NonTransactional returns a sender for batches outside any transaction, such as sequence allocations and splits.
 func (db *DB) NonTransactional() kv.Sender { return db.config.Sender }

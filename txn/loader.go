@@ -6,7 +6,6 @@ import (
 
 	"github.com/cairndb/cairn/kv/keys"
 	"github.com/cairndb/cairn/kv/kvpb"
-	"github.com/cairndb/cairn/kv/version"
 	"github.com/cairndb/cairn/txn/hlc"
 )
 
@@ -18,7 +17,7 @@ import (
 //	Add ─→ buffer, sorted if necessary ─→ one ingestion request at a time ─→ ranges
 //
 // A Loader from NewBackfiller allows concurrent writes to the index, but no reads. Other Loaders can fill one index
-// concurrently (see DB.CanLoadConcurrently), but a key that two of them add is reported as a duplicate only if its two
+// concurrently, but a key that two of them add is reported as a duplicate only if its two
 // values differ.
 //
 // A Loader handles the keys of one index and is not safe for concurrent use. It returns the ranges' errors, and a
@@ -59,20 +58,6 @@ type Budget interface {
 	// Shrink gives n bytes back.
 	Shrink(n int64)
 }
-
-// CanLoad reports whether the cluster version supports SSTable ingestion.
-func (db *DB) CanLoad() bool { return db.config.Version.Active(version.SSTableIngestion) }
-
-// CanLoadConcurrently reports whether the cluster version allows several Loaders for one index.
-func (db *DB) CanLoadConcurrently() bool { return db.config.Version.Active(version.ConcurrentLoads) }
-
-// CanAllocateSequences reports whether the cluster version supports allocating sequence values at the leaseholder.
-func (db *DB) CanAllocateSequences() bool {
-	return db.config.Version.Active(version.SequenceAllocation)
-}
-
-// CanPurge reports whether the cluster version supports kvpb.Purge.
-func (db *DB) CanPurge() bool { return db.config.Version.Active(version.Purges) }
 
 // NewLoader returns a Loader. Finish or Close must be called. budget, which may be nil, provides the memory for sorting
 // more than a few megabytes at once.

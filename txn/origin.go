@@ -9,7 +9,7 @@ import (
 
 // SetOrigin marks the transaction as the replica of one that another database has committed at the given time. All
 // versions and tombstones that it commits carry that time, so that a change stream can omit them and a later conflict
-// can be decided by the last writer. It must be called before the first write, and requires version.ChangeStreams.
+// can be decided by the last writer. It must be called before the first write.
 func (t *Txn) SetOrigin(at hlc.Timestamp) {
 	t.mu.Lock()
 	defer t.mu.Unlock()

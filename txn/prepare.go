@@ -76,7 +76,7 @@ func (t *Txn) Anchor(key []byte) kvpb.TxnMeta {
 
 // Prepare ends the first phase of a two-phase commit. After it has succeeded, the transaction can commit whatever
 // fails, and only FinishPrepared ends it; t is of no further use. The transaction keeps its locks, and also takes those
-// in names. The caller must call Anchor first, and the cluster must have version.PreparedTransactions.
+// in names. The caller must call Anchor first.
 //
 // After an error, the caller must roll the transaction back. A *kvpb.AmbiguousResultError means that the transaction
 // may have been prepared. The other errors are ErrTooManyLocks and those of Commit.

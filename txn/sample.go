@@ -6,7 +6,6 @@ import (
 	"encoding/binary"
 
 	"github.com/cairndb/cairn/kv/kvpb"
-	"github.com/cairndb/cairn/kv/version"
 )
 
 // Part is a sampled key span.
@@ -16,9 +15,6 @@ type Part struct {
 	Bytes  int64
 	Weight float64
 }
-
-// CanSample reports whether the cluster version supports Sample requests.
-func (db *DB) CanSample() bool { return db.config.Version.Active(version.Sampling) }
 
 // Sample returns the size of a span on disk in bytes, and a sample of small parts of the span. The parameter space is
 // the sampling interval: one part is chosen per that many bytes, and none if it is 0. A part is chosen with a

@@ -11,7 +11,6 @@ import (
 
 	"github.com/cairndb/cairn/kv"
 	"github.com/cairndb/cairn/kv/kvpb"
-	"github.com/cairndb/cairn/kv/version"
 	"github.com/cairndb/cairn/txn/hlc"
 )
 
@@ -103,7 +102,7 @@ func (t *Txn) Send(ctx context.Context, b *Batch) ([]kvpb.Response, error) {
 		}
 		return t.commitWith(ctx, b)
 	}
-	if b.AwaitsChanges && t.db.config.Version.Active(version.SchemaFeatures) {
+	if b.AwaitsChanges {
 		return t.sendBuffered(ctx, t.asProbe(b))
 	}
 	if kinds.ranges && len(b.Requests) > 1 {

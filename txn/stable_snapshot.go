@@ -7,7 +7,6 @@ import (
 
 	"github.com/cairndb/cairn/kv/keys"
 	"github.com/cairndb/cairn/kv/kvpb"
-	"github.com/cairndb/cairn/kv/version"
 )
 
 // A transaction normally fails as rarely as its isolation level allows. It moves its snapshot whenever that
@@ -29,8 +28,7 @@ const maxCheckedWrites = 128
 // to fail: a later transaction has read a key that it writes, and one of its own reads has changed before that. It does
 // nothing for other transactions. No read may be in progress.
 func (t *Txn) CheckCanCommit(ctx context.Context) error {
-	if o := t.options; !o.StableSnapshot || o.Isolation.IsWeak() ||
-		!t.db.config.Version.Active(version.SchemaFeatures) {
+	if o := t.options; !o.StableSnapshot || o.Isolation.IsWeak() {
 		return nil
 	}
 	var requests []kvpb.Request

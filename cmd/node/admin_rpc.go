@@ -46,7 +46,7 @@ type initResponse struct {
 // joinRequest asks a member of the cluster to assign node and store IDs to a new node.
 type joinRequest struct {
 	RPCAddress string `json:"rpcAddress"`
-	// Binary describes the new node's binary. The first release leaves it zero.
+	// Binary describes the new node's binary.
 	Binary version.Binary `json:"binary"`
 }
 
@@ -54,9 +54,9 @@ type joinResponse struct {
 	ClusterID string       `json:"clusterId"`
 	Node      kvpb.NodeID  `json:"node"`
 	Store     kvpb.StoreID `json:"store"`
-	// Version is the cluster version. The first release leaves it zero.
+	// Version is the cluster version.
 	Version version.Version `json:"version,omitempty"`
-	// Refused explains why the node cannot join. If it is set, the other fields are empty.
+	// Refused explains why the node cannot join. If it is set, the IDs are empty.
 	Refused *cluster.RefusedError `json:"refused,omitempty"`
 }
 
@@ -64,7 +64,7 @@ type nodesRequest struct{}
 
 type nodesResponse struct {
 	Nodes []cluster.Status `json:"nodes"`
-	// Self is the answering node, and Members is its memberAddresses. Older binaries leave both empty.
+	// Self is the answering node, and Members is its memberAddresses.
 	Self    kvpb.NodeID            `json:"self,omitempty"`
 	Members map[kvpb.NodeID]string `json:"members,omitempty"`
 }

@@ -28,8 +28,6 @@ func (c Connection) DebugZip(ctx context.Context, w io.Writer, timeout time.Dura
 		nodes = &nodesResponse{Members: map[kvpb.NodeID]string{0: c.Host}} // The node has not joined a cluster.
 	} else if err != nil {
 		return nil, err
-	} else if nodes.Members == nil {
-		return nil, fmt.Errorf("the node at %s runs a release that has no diagnostics", c.Host)
 	}
 	if err := a.collect(ctx, c, "cluster", true); err != nil {
 		return nil, err

@@ -2,14 +2,12 @@ package node
 
 import (
 	"context"
-	"errors"
 	"slices"
 
 	"github.com/cairndb/cairn/kv/allocator"
 	"github.com/cairndb/cairn/kv/cluster"
 	"github.com/cairndb/cairn/kv/keys"
 	"github.com/cairndb/cairn/kv/kvpb"
-	"github.com/cairndb/cairn/kv/version"
 )
 
 // These are the actions of a membershipRequest.
@@ -41,16 +39,9 @@ type membershipResponse struct {
 	Nodes []MemberStatus `json:"nodes"`
 }
 
-// errOldCluster rejects an operation that nodes with an older binary would not understand.
-var errOldCluster = errors.New(
-	"this operation requires a finalized cluster upgrade\n  see: cairn upgrade status")
-
 func (n *Node) handleMembership(ctx context.Context, r *membershipRequest) (*membershipResponse, error) {
 	if err := n.checkServing(); err != nil {
 		return nil, err
-	}
-	if !n.version.Active(version.Memberships) {
-		return nil, errOldCluster
 	}
 	last, err := n.lastNodeID(ctx)
 	if err != nil {

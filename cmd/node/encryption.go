@@ -42,7 +42,7 @@ func (k StoreKeys) unlock(disk vfs.FS, dir string) (_ vfs.FS, err error) {
 		return nil, explainLocked(err)
 	}
 	defer func() { err = errors.Join(err, lock.Close()) }()
-	// The files that stay readable hold no user data. Older binaries must be able to read the identity.
+	// The files that stay readable hold no user data. checkStoreVersion reads the identity without a key.
 	encrypted, err := encryption.Open(disk, dir, key, old, identityFile, identityCopy, engine.WatermarksFile)
 	if err != nil {
 		return nil, hint(fmt.Errorf("opening store %s with --store-key=%s: %w", dir, k.File, err),
@@ -82,7 +82,7 @@ func checkEncryption(disk vfs.FS, dir string, hasKey bool) error {
 		return nil
 	}
 	id, _, identityErr := readIdentity(disk, dir) // Opening the store reports the error.
-	if id != nil && id.Version == encryptedIdentity {
+	if id != nil && id.Encrypted {
 		return hint(fmt.Errorf("store %s is encrypted, but both copies of its keyring are missing", dir),
 			"put the keyring back, or start the node with an empty --store")
 	}

@@ -18,26 +18,33 @@ import (
 // identity is the content of a store's identity file. It is written when the node joins a cluster and when the cluster
 // version increases.
 type identity struct {
-	Version   int          `json:"version"`
 	ClusterID string       `json:"clusterId"`
 	Node      kvpb.NodeID  `json:"node"`
 	Store     kvpb.StoreID `json:"store"`
 	// Bootstrapping is true while the first node of a cluster is creating the first range. After a crash, the next
 	// start repeats the bootstrap.
 	Bootstrapping bool `json:"bootstrapping,omitempty"`
-	// ClusterVersion is the last cluster version that the node knew. The first release leaves it zero. RefusesBelow is
-	// the version of the oldest binary that may open the store.
-	ClusterVersion version.Version `json:"clusterVersion,omitempty"`
-	RefusesBelow   version.Version `json:"refusesBelow,omitempty"`
-	// Checksum covers the other fields of the file. It is empty if the file was written by a binary that maintains
-	// neither this checksum nor the store's watermarks.
-	Checksum string `json:"checksum,omitempty"`
+	// ClusterVersion is the last cluster version that the node knew. Every build has stored a number under this name,
+	// so each can tell that a store is not its own. RefusesBelow is the version of the oldest binary that may open it.
+	ClusterVersion version.Version `json:"version"`
+	RefusesBelow   version.Version `json:"refusesBelow"`
+	Encrypted      bool            `json:"encrypted,omitempty"`
+	// Checksum covers the other fields of the file.
+	Checksum string `json:"checksum"`
 }
 
-// expectFiles sets the options that say which files a store with this identity must have.
-func (id *identity) expectFiles(o *engine.Options) {
-	o.MustExist, o.MustHaveWatermarks = true, id.Checksum != ""
-	o.RefusesOlderBinaries = id.RefusesBelow >= version.Watermarks
+// checkStoreVersion returns an error if the binary b may not open the store in dir. It reads only the identity, which
+// is never encrypted. It must precede any other use of the store, because a refused store has to stay unchanged and
+// its files could look damaged to this binary. An unreadable identity is left for opening the store to report.
+func checkStoreVersion(fs vfs.FS, dir string, b version.Binary) error {
+	id, _, _ := readIdentity(fs, dir)
+	if id == nil {
+		return nil
+	}
+	if err := b.Check(id.ClusterVersion, id.RefusesBelow); err != nil {
+		return explainRefusal(fmt.Errorf("cannot open store %s: %w", dir, err))
+	}
+	return nil
 }
 
 // claim ties the store's data to the identity. A mismatch is not reported as damage, because a rebuild would then
@@ -51,24 +58,18 @@ func (id *identity) claim(e *engine.Engines) error {
 	return err
 }
 
-// These are the format versions of the identity file. The first release reads only firstIdentity, so writing
-// identityVersion prevents it from opening the store. In the same way, encryptedIdentity stops the releases that would
-// take encrypted files for damaged ones.
 const (
-	firstIdentity     = 1
-	identityVersion   = 2
-	encryptedIdentity = 3
-	identityFile      = "identity.json"
+	identityFile = "identity.json"
 	// identityCopy is a second copy, so that the loss of one small file does not cost the whole store.
 	identityCopy = "identity-copy.json"
 )
 
-// readIdentity returns the store's identity, or nil if it has none. intact reports whether both copies are valid and
-// have a checksum. If a copy exists but none is valid, the error is a *engine.DamageError.
+// readIdentity returns the store's identity, or nil if it has none. intact reports whether both copies are valid.
+// If a copy exists but none is valid, the error is a *engine.DamageError.
 func readIdentity(fs vfs.FS, dir string) (id *identity, intact bool, err error) {
 	var corrupt error
 	intact = true
-	// The main file takes precedence, because older binaries update only that one.
+	// The main file takes precedence, because it is written first.
 	for _, name := range []string{identityFile, identityCopy} {
 		path := fs.PathJoin(dir, name)
 		raw, err := engine.ReadFile(fs, path)
@@ -80,7 +81,7 @@ func readIdentity(fs vfs.FS, dir string) (id *identity, intact bool, err error) 
 			return nil, false, err
 		}
 		decoded, ok := decodeIdentity(raw)
-		intact = intact && ok && decoded.Checksum != ""
+		intact = intact && ok
 		if !ok {
 			corrupt = &engine.DamageError{Dir: dir, Cause: fmt.Errorf("%s is corrupt", path)}
 		} else if id == nil {
@@ -90,10 +91,6 @@ func readIdentity(fs vfs.FS, dir string) (id *identity, intact bool, err error) 
 	if id == nil {
 		return nil, false, corrupt
 	}
-	if id.Version > encryptedIdentity {
-		return nil, false, hint(fmt.Errorf("the store %s was written by a newer version of cairn", dir),
-			"start it with that version")
-	}
 	return id, intact, nil
 }
 
@@ -102,8 +99,12 @@ func decodeIdentity(raw []byte) (id *identity, ok bool) {
 	if json.Unmarshal(raw, id) != nil || id.ClusterID == "" || id.Node == 0 || id.Store == 0 {
 		return nil, false
 	}
+	if id.Checksum == "" {
+		// Some development builds wrote no checksum. Their stores must be refused, not rebuilt as damaged ones.
+		return id, id.ClusterVersion < version.First
+	}
 	checksum, err := identityChecksum(raw)
-	return id, err == nil && (id.Checksum == "" || id.Checksum == checksum)
+	return id, err == nil && id.Checksum == checksum
 }
 
 // identityChecksum returns the checksum of an encoded identity. It includes fields that this binary does not know.
@@ -119,12 +120,7 @@ func identityChecksum(raw []byte) (string, error) {
 
 // writeIdentity durably replaces both copies of the store's identity.
 func writeIdentity(fs vfs.FS, dir string, id identity) error {
-	id.Version = firstIdentity
-	if _, encrypted := fs.(*encryption.FS); encrypted {
-		id.Version = encryptedIdentity
-	} else if id.RefusesBelow > version.First {
-		id.Version = identityVersion
-	}
+	_, id.Encrypted = fs.(*encryption.FS)
 	raw, err := json.Marshal(&id)
 	if err != nil {
 		return err

@@ -81,8 +81,8 @@ func (n *Node) handleJoin(ctx context.Context, r *joinRequest) (*joinResponse, e
 	if err != nil {
 		return nil, err
 	}
-	if refusal := mayJoin(s, r.Binary); refusal != nil {
-		return refuseJoin(r, refusal)
+	if refusal := mayJoin(r.Binary, s.Version, s.Target); refusal != nil {
+		return &joinResponse{Version: s.Version, Refused: refusal}, nil
 	}
 	node, err := n.increment(ctx, keys.NodeIDAllocator, 1)
 	if err != nil {
@@ -95,19 +95,19 @@ func (n *Node) handleJoin(ctx context.Context, r *joinRequest) (*joinResponse, e
 	// Check again while adding the member, so that a concurrent finalization either sees the node or rejects it.
 	var refusal *cluster.RefusedError
 	s, err = n.changeState(ctx, func(s *cluster.State) (*cluster.State, error) {
-		if refusal = mayJoin(s, r.Binary); refusal != nil {
+		if refusal = mayJoin(r.Binary, s.Version, s.Target); refusal != nil {
 			return s, nil
 		}
 		next := s.Next()
 		next.Members[kvpb.NodeID(node)] = cluster.Member{
-			Binary: r.Binary.OrFirst(), RPCAddress: r.RPCAddress, Store: kvpb.StoreID(store)}
+			Binary: r.Binary, RPCAddress: r.RPCAddress, Store: kvpb.StoreID(store)}
 		return next, nil
 	})
 	if err != nil {
 		return nil, err
 	}
 	if refusal != nil {
-		return refuseJoin(r, refusal)
+		return &joinResponse{Version: s.Version, Refused: refusal}, nil
 	}
 	n.config.Logger.Info("a node has joined", "node", node, "rpc", r.RPCAddress)
 	return &joinResponse{
@@ -115,21 +115,9 @@ func (n *Node) handleJoin(ctx context.Context, r *joinRequest) (*joinResponse, e
 	}, nil
 }
 
-// refuseJoin rejects a join request. The first release understands only an RPC error.
-func refuseJoin(r *joinRequest, refusal *cluster.RefusedError) (*joinResponse, error) {
-	if r.Binary.Own == 0 {
-		return nil, refusal
-	}
-	return &joinResponse{Refused: refusal}, nil
-}
-
-// mayJoin returns the reason why the binary b cannot join the cluster, or nil if it can.
-func mayJoin(s *cluster.State, b version.Binary) *cluster.RefusedError {
-	err := b.Check(s.Version)
-	if err == nil && b.OrFirst().Own < s.Target {
-		err = &version.RefusedError{Binary: b.OrFirst(), Cluster: s.Target}
-	}
-	if refused, ok := errors.AsType[*version.RefusedError](err); ok {
+// mayJoin is like b.Check, but returns the refusal that is sent to the node.
+func mayJoin(b version.Binary, active, target version.Version) *cluster.RefusedError {
+	if refused, ok := errors.AsType[*version.RefusedError](b.Check(active, target)); ok {
 		return &cluster.RefusedError{Message: refused.Error(), Hint: refused.Hint()}
 	}
 	return nil
@@ -156,12 +144,7 @@ func (n *Node) handleExchange(_ context.Context, r *cluster.ExchangeRequest) (*c
 		return &cluster.ExchangeResponse{ClusterID: n.clusterID()}, nil
 	}
 	if refusal := n.refuse(&r.From); refusal != nil {
-		answer := &cluster.ExchangeResponse{ClusterID: n.clusterID(), Refused: refusal}
-		if r.From.Binary.Own == 0 {
-			// The first release ignores Refused, but it exits and prints the cluster ID if that differs from its own.
-			answer.ClusterID += ", upgraded: " + refusal.Message
-		}
-		return answer, nil
+		return &cluster.ExchangeResponse{ClusterID: n.clusterID(), Refused: refusal}, nil
 	}
 	answer := n.directory.Answer(r)
 	answer.Clock = n.clock.PhysicalNow()
@@ -267,16 +250,8 @@ func (n *Node) join(ctx context.Context) joinAttempt {
 			RPCAddress: n.rpcAddress, Binary: n.config.Binary,
 		})
 		cancel()
-		if err == nil && r.Refused != nil {
-			a.refused = hint(errors.New(r.Refused.Message), "%s", r.Refused.Hint)
-			return a
-		}
 		if err == nil {
-			a.identity = &identity{
-				ClusterID: r.ClusterID, Node: r.Node, Store: r.Store, ClusterVersion: r.Version,
-				RefusesBelow: r.Version,
-			}
-			return a
+			return n.joined(r)
 		}
 		n.config.Logger.Debug("can't join yet", "address", address, "error", err)
 		if _, ok := errors.AsType[*rpc.RemoteError](err); ok {
@@ -289,6 +264,20 @@ func (n *Node) join(ctx context.Context) joinAttempt {
 		a.unreachable = nil
 	}
 	return a
+}
+
+// joined returns the result of a join request that a member has answered.
+func (n *Node) joined(r *joinResponse) joinAttempt {
+	// This binary knows better than an older member whether there is an upgrade between their versions.
+	if err := n.config.Binary.Check(r.Version, r.Version); err != nil {
+		return joinAttempt{refused: explainRefusal(err)}
+	}
+	if r.Refused != nil {
+		return joinAttempt{refused: hint(errors.New(r.Refused.Message), "%s", r.Refused.Hint)}
+	}
+	return joinAttempt{identity: &identity{
+		ClusterID: r.ClusterID, Node: r.Node, Store: r.Store, ClusterVersion: r.Version, RefusesBelow: r.Version,
+	}}
 }
 
 // createClusterFor is like createCluster. Start later sends the outcome to answer, once the cluster is usable.

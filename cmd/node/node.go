@@ -177,6 +177,9 @@ func Start(ctx context.Context, c Config) (*Node, error) {
 func (n *Node) start(ctx context.Context) error {
 	running, cancel := context.WithCancel(context.Background())
 	n.cancel, n.running = cancel, running
+	if err := checkStoreVersion(n.config.FS, n.config.StoreDir, n.config.Binary); err != nil {
+		return err
+	}
 	if err := n.loadSecurity(); err != nil {
 		return err
 	}
@@ -201,13 +204,12 @@ func (n *Node) start(ctx context.Context) error {
 		if n.identity, err = n.becomeMember(ctx); err != nil {
 			return err
 		}
-		if err := n.checkVersion(); err != nil {
-			return err
-		}
 		if err := n.identity.claim(n.engines); err != nil {
 			return err
 		}
 	}
+	n.persisted, n.version = *n.identity, version.NewCluster(n.identity.ClusterVersion)
+	n.accepted.Store(uint32(n.identity.RefusesBelow))
 	if err := n.applyRecovery(); err != nil {
 		return err
 	}
@@ -293,7 +295,7 @@ func (n *Node) serveRPC(ctx context.Context) {
 
 // startKV starts the range server, the router and gossip.
 func (n *Node) startKV(running context.Context) error {
-	n.transport = rpc.NewTransport(n.dialer, n.addressOfStore, n.version, n.config.Logger)
+	n.transport = rpc.NewTransport(n.dialer, n.addressOfStore, n.config.Logger)
 	n.router = kv.NewRouter(kv.RouterConfig{
 		Node: n.identity.Node, Remote: n.senderOf, FirstRange: n.directory.FirstRange, Clock: n.clock,
 		Logger: n.config.Logger, ClosedLag: n.closedLag, Distance: n.distance,
@@ -305,7 +307,7 @@ func (n *Node) startKV(running context.Context) error {
 	var err error
 	n.kv, err = server.Open(server.Config{
 		Node: n.identity.Node, Store: n.identity.Store, Engines: n.engines, Clock: n.clock, Transport: transport,
-		Logger: n.config.Logger, Router: n.router, Directory: n.directory, Failed: n.storeFailed, Version: n.version,
+		Logger: n.config.Logger, Router: n.router, Directory: n.directory, Failed: n.storeFailed,
 		ClosedLag:      n.closedLag,
 		OnProposalEnd:  n.timings.proposal,
 		AwaitPolicies:  true,

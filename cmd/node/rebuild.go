@@ -13,7 +13,6 @@ import (
 	"github.com/cairndb/cairn/kv/cluster"
 	"github.com/cairndb/cairn/kv/kvpb"
 	"github.com/cairndb/cairn/kv/rpc"
-	"github.com/cairndb/cairn/kv/version"
 	"github.com/cairndb/cairn/raftstore/engine"
 )
 
@@ -157,8 +156,6 @@ func (n *Node) handleRetire(ctx context.Context, r *retireRequest) (*retireRespo
 	}
 	known := r.Node != 0
 	switch {
-	case !n.version.Active(version.Memberships):
-		return nil, errOldCluster
 	case known && r.ClusterID != n.clusterID():
 		return nil, fmt.Errorf("this node belongs to cluster %s, not to cluster %s", n.clusterID(), r.ClusterID)
 	case n.directory.Live(r.Node):

@@ -8,6 +8,7 @@ import (
 
 	"github.com/cockroachdb/pebble/v2/vfs"
 
+	"github.com/cairndb/cairn/kv/version"
 	"github.com/cairndb/cairn/raftstore"
 	"github.com/cairndb/cairn/raftstore/engine"
 	"github.com/cairndb/cairn/txn/hlc"
@@ -30,6 +31,9 @@ type Salvage struct {
 
 // PrepareSalvage finds out how much of a damaged store is readable, without changing the damaged files.
 func PrepareSalvage(fs vfs.FS, dir string, keys StoreKeys) (*Salvage, error) {
+	if err := checkStoreVersion(fs, dir, version.This); err != nil {
+		return nil, err
+	}
 	id, _, err := readIdentity(fs, dir)
 	if err != nil {
 		return nil, err
@@ -42,7 +46,7 @@ func PrepareSalvage(fs vfs.FS, dir string, keys StoreKeys) (*Salvage, error) {
 	}
 	s := &Salvage{fs: fs, dir: dir}
 	o := engine.Options{FS: fs, Dir: dir, Logger: slog.New(slog.DiscardHandler)}
-	id.expectFiles(&o)
+	o.MustExist, o.MustHaveWatermarks = true, true
 	engines, err := engine.Open(o)
 	if err == nil {
 		return nil, errors.Join(engines.Close(), hint(fmt.Errorf("store %s is not damaged", dir),

@@ -8,7 +8,6 @@ import (
 	"github.com/cairndb/cairn/kv/allocator"
 	"github.com/cairndb/cairn/kv/cluster"
 	"github.com/cairndb/cairn/kv/kvpb"
-	"github.com/cairndb/cairn/kv/version"
 	"github.com/cairndb/cairn/raftstore"
 	"github.com/cairndb/cairn/raftstore/closedts"
 )
@@ -40,11 +39,6 @@ func (n *Node) handleSettings(ctx context.Context, r *settingsRequest) (*setting
 		next := s.Next()
 		if err := next.Settings.Set(r.Name, r.Value); err != nil {
 			return nil, err
-		}
-		// Nodes with an older binary would ignore the setting. hold_version is exempt, because it controls the upgrade
-		// itself.
-		if r.Name != "hold_version" && !n.version.Active(version.Memberships) {
-			return nil, errOldCluster
 		}
 		if next.Settings == s.Settings {
 			return s, nil

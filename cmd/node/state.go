@@ -18,7 +18,7 @@ import (
 //
 //	changeState ─→ keys.ClusterState            gossip
 //	      └──────→ Directory.LearnState ←─────────┘
-//	                     └─→ adopt: identity file, version gate, own membership
+//	                     └─→ adopt: identity file, active version, own membership
 //
 // An upgrade is finalized in two steps, so that every store rejects older binaries before any node writes data that
 // they cannot read. First the state's Target is raised. Each node records in its identity file that older binaries are
@@ -82,11 +82,8 @@ func (n *Node) adopt() error {
 	s := n.directory.State()
 	refusesBelow := max(s.Version, s.Target)
 	// The identity file can be ahead of a directory that has not received any gossip yet.
-	if err := n.config.Binary.Check(max(s.Version, n.persisted.ClusterVersion)); err != nil {
-		return n.refused(err)
-	}
-	if refusesBelow > n.config.Binary.Own {
-		return n.refused(&version.RefusedError{Binary: n.config.Binary, Cluster: refusesBelow})
+	if err := n.config.Binary.Check(max(s.Version, n.persisted.ClusterVersion), s.Target); err != nil {
+		return explainRefusal(err)
 	}
 	next := n.persisted
 	next.ClusterVersion, next.RefusesBelow = max(next.ClusterVersion, s.Version), max(next.RefusesBelow, refusesBelow)
@@ -107,20 +104,8 @@ func (n *Node) adopt() error {
 	return nil
 }
 
-// checkVersion checks the versions in the identity file to determine whether this binary may open the store.
-func (n *Node) checkVersion() error {
-	n.persisted = *n.identity
-	n.version = version.NewCluster(n.identity.ClusterVersion)
-	n.accepted.Store(uint32(n.identity.RefusesBelow))
-	err := n.config.Binary.Check(n.identity.ClusterVersion)
-	if err == nil && n.config.Binary.Own < n.identity.RefusesBelow {
-		err = &version.RefusedError{Binary: n.config.Binary, Cluster: n.identity.RefusesBelow}
-	}
-	return n.refused(err)
-}
-
-// refused adds a hint to a *version.RefusedError. It returns other errors unchanged.
-func (n *Node) refused(err error) error {
+// explainRefusal adds a hint to a *version.RefusedError. It returns other errors unchanged.
+func explainRefusal(err error) error {
 	if r, ok := errors.AsType[*version.RefusedError](err); ok {
 		return hint(err, "%s", r.Hint())
 	}
@@ -131,8 +116,8 @@ func (n *Node) refused(err error) error {
 // node has been decommissioned.
 func (n *Node) register(ctx context.Context) error {
 	_, err := n.changeState(ctx, func(s *cluster.State) (*cluster.State, error) {
-		if err := n.config.Binary.Check(max(s.Version, s.Target)); err != nil {
-			return nil, n.refused(err)
+		if err := n.config.Binary.Check(s.Version, s.Target); err != nil {
+			return nil, explainRefusal(err)
 		}
 		m := s.Members[n.identity.Node]
 		if m.Membership == cluster.Decommissioned {
@@ -171,7 +156,8 @@ func (n *Node) refuse(from *cluster.Node) *cluster.RefusedError {
 	if s.Membership(from.ID) == cluster.Decommissioned || n.recovery.loses(from.ID) {
 		return decommissioned(from.ID)
 	}
-	return mayJoin(s, from.Binary)
+	// The directory may not have received any gossip yet.
+	return mayJoin(from.Binary, max(s.Version, n.version.Version()), s.Target)
 }
 
 // refreshInterval is how often a node reads the cluster state from the key space, in case the node that changed it died

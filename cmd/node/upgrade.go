@@ -59,7 +59,7 @@ func (n *Node) isFirstLive() bool {
 // is none.
 func (n *Node) obstacle(s *cluster.State, v version.Version) string {
 	for _, node := range n.directory.Nodes() {
-		if s.Membership(node.ID) != cluster.Decommissioned && node.Binary.OrFirst().Own < v {
+		if s.Membership(node.ID) != cluster.Decommissioned && node.Binary.Own < v {
 			return fmt.Sprintf("node %d runs an older binary (%s)", node.ID, node.Version)
 		}
 	}

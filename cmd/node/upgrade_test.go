@@ -37,7 +37,7 @@ func TestVersionsAreRefusedAtJoin(t *testing.T) {
 		hint   string
 	}{
 		{version.Binary{Own: own + 2, Oldest: own + 1}, "too new", "upgrade all nodes to a binary of version"},
-		{version.Binary{Own: version.First, Oldest: version.First}, "too old", "the binary that the other nodes run"},
+		{version.Binary{Own: version.First - 1, Oldest: 1}, "too old", "the binary that the other nodes run"},
 	} {
 		config := demoConfig(slog.New(slog.DiscardHandler))
 		config.Join, config.Binary = []string{d.Nodes[0].rpcAddress}, c.binary

@@ -34,7 +34,7 @@ const DeadAfter = 4 * time.Second
 // Store is a store's size and load as its node last reported it.
 type Store struct {
 	ID kvpb.StoreID `json:"id"`
-	// At is the node's wall time in nanoseconds when the metrics were collected. Older binaries leave it 0.
+	// At is the node's wall time in nanoseconds when the metrics were collected.
 	At             int64 `json:"at,omitempty"`
 	CapacityBytes  int64 `json:"capacityBytes"`
 	AvailableBytes int64 `json:"availableBytes"`
@@ -60,7 +60,7 @@ type Node struct {
 	HTTPAddress string `json:"httpAddress"`
 	Locality    string `json:"locality,omitempty"`
 	Version     string `json:"version"`
-	// Binary is the range of cluster versions that the node supports. The first release leaves it zero.
+	// Binary is the range of cluster versions that the node supports.
 	Binary version.Binary `json:"binary"`
 	// Accepted is the version of the oldest binary that may still be started on the
 	// node's store.
@@ -96,7 +96,7 @@ type ExchangeRequest struct {
 // ExchangeResponse has the records that are newer than the request's digest.
 type ExchangeResponse struct {
 	ClusterID string `json:"clusterId"`
-	// Clock is the peer's physical time in nanoseconds when it answered. Older binaries leave it 0.
+	// Clock is the peer's physical time in nanoseconds when it answered.
 	Clock      int64                 `json:"clock,omitempty"`
 	Nodes      []Node                `json:"nodes"`
 	FirstRange *kvpb.RangeDescriptor `json:"firstRange,omitempty"`

@@ -35,7 +35,7 @@ type Member struct {
 	Binary version.Binary `json:"binary"`
 	// RPCAddress is the node's address at that start.
 	RPCAddress string `json:"rpcAddress,omitempty"`
-	// Store is the node's store, or 0 if an older binary wrote the record.
+	// Store is the node's store.
 	Store kvpb.StoreID `json:"store,omitempty"`
 }
 
@@ -59,7 +59,7 @@ type Settings struct {
 // binary while the cluster version is being raised. Copies are spread by gossip. A State is immutable once it is
 // shared.
 type State struct {
-	// Generation counts the changes. It is 0 in a cluster at version.First, which stores no state.
+	// Generation counts the changes. It is 0 until the first node has stored the state.
 	Generation int64           `json:"generation"`
 	Version    version.Version `json:"version"`
 	// Target is the version that the cluster is being upgraded to. All nodes run a binary that supports it, and no node
@@ -85,13 +85,12 @@ func ReadState(ctx context.Context, sender kv.Sender) (*State, []byte, error) {
 
 // decodeState decodes a state. Empty input yields the state of a cluster that has not stored one.
 func decodeState(encoded []byte) (*State, error) {
-	s := &State{}
+	s := &State{Version: version.First}
 	if len(encoded) > 0 {
 		if err := json.Unmarshal(encoded, s); err != nil {
 			return nil, fmt.Errorf("the stored cluster state is corrupt: %w", err)
 		}
 	}
-	s.Version = max(s.Version, version.First)
 	return s, nil
 }
 
@@ -121,7 +120,7 @@ func (s *State) Membership(id kvpb.NodeID) Membership {
 func (s *State) Laggards(last kvpb.NodeID, v version.Version) []kvpb.NodeID {
 	var all []kvpb.NodeID
 	for id := kvpb.NodeID(1); id <= last; id++ {
-		if m := s.Members[id]; m.Membership != Decommissioned && m.Binary.OrFirst().Own < v {
+		if m := s.Members[id]; m.Membership != Decommissioned && m.Binary.Own < v {
 			all = append(all, id)
 		}
 	}

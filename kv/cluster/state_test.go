@@ -49,7 +49,7 @@ func TestPlanDecommission(t *testing.T) {
 		},
 		{"one that was never heard of", nil, nil, nodes(1, 2, 3), []kvpb.NodeID{6}, "", false},
 	} {
-		s := (&State{Version: version.Second}).Next()
+		s := (&State{Version: version.First}).Next()
 		for _, id := range c.leaving {
 			s.Members[id] = Member{Membership: Decommissioning}
 		}

@@ -37,8 +37,8 @@ const (
 	fastSearches   = 10 // searches at searchInterval before slowing to maxInterval
 	maxInterval    = 400 * time.Millisecond
 	forceAfter     = 120 * time.Millisecond
-	// selfAbortAfter is how long a pusher relies on another transaction to break a cycle. Nodes that run different
-	// releases can disagree about the victim.
+	// selfAbortAfter is how long a pusher relies on another transaction to break a cycle. Pushers that have seen
+	// different parts of the graph can disagree about the victim.
 	selfAbortAfter = 900 * time.Millisecond
 	pushAgain      = time.Second
 	maxSearch      = 200 // transactions queried in one search

@@ -4,8 +4,6 @@ import (
 	"errors"
 
 	"github.com/cairndb/cairn/kv/kvpb"
-	"github.com/cairndb/cairn/kv/version"
-	"github.com/cairndb/cairn/kv/wire"
 )
 
 // The locks of locking reads are unreplicated: they exist only in the leaseholder's memory. A leaseholder that
@@ -21,20 +19,11 @@ const (
 
 var errMalformedHandover = errors.New("malformed lock handover")
 
-// HandOver returns the unreplicated locks, encoded for the next leaseholder's TakeOver as the cluster version allows.
-// It also returns the transactions that hold one of these locks or wait for a lock. Both results are nil if there are
-// no such transactions. No request may be evaluating during the call.
-func (m *Manager) HandOver(v *version.Cluster) (held []byte, txns []kvpb.TxnMeta) {
+// HandOver returns the unreplicated locks, encoded for the next leaseholder's TakeOver. It also returns the
+// transactions that hold one of these locks or wait for a lock. No request may be evaluating during the call.
+func (m *Manager) HandOver() (held []byte, txns []kvpb.TxnMeta) {
 	h, waiting := m.collectLocks()
-	switch {
-	case len(h.txns)+len(waiting) == 0:
-		return nil, nil
-	case v.Active(version.ProtobufRecords):
-		held = h.Append(wire.AppendMarker(nil))
-	default:
-		held = h.encodeLegacy()
-	}
-	return held, append(h.txns, waiting...)
+	return h.Append(nil), append(h.txns, waiting...)
 }
 
 // collectLocks returns the unreplicated locks of unfinished transactions, and the transactions that wait for a lock.
@@ -84,14 +73,9 @@ func (h *holder) handedAcquisitions() (result []handedAcquisition) {
 
 // TakeOver installs the locks that the previous leaseholder's HandOver returned. It must be called before any request
 // is evaluated under the new lease. The manager keeps references into held.
-func (m *Manager) TakeOver(held []byte) (err error) {
+func (m *Manager) TakeOver(held []byte) error {
 	var handover lockHandover
-	if b, marked := wire.CutMarker(held); marked {
-		err = handover.Unmarshal(b)
-	} else {
-		err = handover.decodeLegacy(b)
-	}
-	if err != nil || !handover.isValid() {
+	if err := handover.Unmarshal(held); err != nil || !handover.isValid() {
 		return errMalformedHandover
 	}
 	m.mu.Lock()

@@ -297,7 +297,7 @@ func (s *script) run(d *datadriven.TestData) string {
 	case "lease-lost":
 		s.m.LeaseLost()
 	case "lease-given-away": // The next leaseholder's manager replaces this one.
-		held, _ := s.m.HandOver(nil)
+		held, _ := s.m.HandOver()
 		s.m.LeaseLost()
 		s.m = newManager(Config{Pusher: s})
 		if held == nil {
@@ -423,7 +423,7 @@ func TestMalformedLocksAreNotTakenOver(t *testing.T) {
 		m.LockAcquired(&kvpb.TxnMeta{ID: kvpb.TxnID{id + 1}, Key: []byte("anchor")}, []byte("shared"),
 			kvpb.LockShare, 1, false)
 	}
-	held, _ := m.HandOver(nil)
+	held, _ := m.HandOver()
 	if err := newManager(Config{}).TakeOver(held); err != nil {
 		t.Fatal(err)
 	}

@@ -109,7 +109,7 @@ func MergeMarks(start []byte) (from, to []byte) {
 // MergeMark returns the key that records that the range that started at start subsumed the range rangeID.
 func MergeMark(start []byte, rangeID int64) []byte {
 	from, _ := MergeMarks(start)
-	// Pad to 16 bytes, the length of the transaction ID in the other keys, which earlier releases rely on.
+	// Pad to 16 bytes, the length of the transaction ID in the other keys.
 	from = binary.BigEndian.AppendUint64(from, 0)
 	return binary.BigEndian.AppendUint64(from, uint64(rangeID))
 }

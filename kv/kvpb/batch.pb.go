@@ -31,7 +31,7 @@ const (
 	//
 	// With RefreshFrom, it is a history scan, which returns all versions after that timestamp, the newest of each key
 	// first, and a nil value for a deletion. If a limit stops it among the versions of a key, Resume begins at that
-	// key. A history scan must be non-transactional, and requires version.Backups. With Origins, its values have the form
+	// key. A history scan must be non-transactional. With Origins, its values have the form
 	// that mvcc.DecodeVersion reads.
 	Scan Kind = 2
 	// ReverseScan is Scan in descending order.
@@ -136,14 +136,14 @@ const (
 	// have intents, or if RefreshFrom must remain readable; Int then estimates for how many more nanoseconds.
 	Purge Kind = 34
 	// QueryReads forwards the write timestamp of Header.Txn above the reads of Key by other transactions, as a write of
-	// Key would. It neither reads, writes nor locks the key. It requires version.SchemaFeatures.
+	// Key would. It neither reads, writes nor locks the key.
 	QueryReads Kind = 35
 	// PersistLocks replicates the unreplicated locks that Header.Txn holds in [Key, EndKey), so that every later
 	// leaseholder restores them. With Lock, it first locks Key with at least that strength. A range with many locks
-	// stores only some and returns Resume. It requires version.PreparedTransactions.
+	// stores only some and returns Resume.
 	PersistLocks Kind = 36
 	// AnnounceCommit tells the leaseholder of Key that the transaction in Resolve is implicitly committed, and releases
-	// its lock on Key. It writes nothing. It and the next two kinds require version.AnnouncedCommits.
+	// its lock on Key. It writes nothing.
 	AnnounceCommit Kind = 37
 	// FinalizeTxn marks the record of the implicitly committed transaction in Resolve as committed. Key is its anchor.
 	// Found reports whether the record exists and is committed afterwards.
@@ -152,7 +152,7 @@ const (
 	// Key is its anchor.
 	DeleteTxn Kind = 39
 	// PollChanges returns in Changes the versions that the range of Key has committed since an earlier poll. It must be
-	// alone in a non-transactional batch without a timestamp, and requires version.ChangeStreams. See package rangefeed.
+	// alone in a non-transactional batch without a timestamp. See package rangefeed.
 	PollChanges Kind = 40
 )
 
@@ -259,10 +259,10 @@ type Header struct {
 	// See CanYield.
 	Yields bool
 	// GetBytes limits the size of the values that each range returns for a batch of only Gets. Zero means no limit. A
-	// Get past the limit is not evaluated, and its Resume is its key. Older nodes ignore the limit.
+	// Get past the limit is not evaluated, and its Resume is its key.
 	GetBytes int64
 	// Probe makes the locking reads of a batch without writes acquire no locks. They still wait for conflicting locks and
-	// intents at any timestamp, and fail on newer versions. It requires version.SchemaFeatures.
+	// intents at any timestamp, and fail on newer versions.
 	Probe bool
 	// Changes states that the batch locks keys in order to change them, unlike SELECT FOR UPDATE. It is only a hint for
 	// probes with AwaitsChanges, and is not handed over with a lease.
@@ -300,7 +300,7 @@ type Request struct {
 	Fragment []byte
 	Allocate *AllocateArgs
 	Poll     *PollArgs
-	// Origins asks for the origin timestamps of versions. It requires version.ChangeStreams.
+	// Origins asks for the origin timestamps of versions.
 	Origins bool
 	// Buffer is optional memory for the Rows of a Scan or ReverseScan that is served by the local node. The caller must
 	// not touch it until the response has arrived, and its next use invalidates the rows.

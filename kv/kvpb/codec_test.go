@@ -75,7 +75,7 @@ func details() []message {
 	}
 }
 
-// TestGoldenEncodings pins the bytes that earlier releases store and send. Each paragraph of the file has a type, its
+// TestGoldenEncodings pins the bytes that nodes store and send. Each paragraph of the file has a type, its
 // encoding and its value. An error is encoded as the Detail of an Error.
 func TestGoldenEncodings(t *testing.T) {
 	types := map[string]reflect.Type{}

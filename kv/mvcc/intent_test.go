@@ -9,7 +9,7 @@ import (
 	"github.com/cairndb/cairn/txn/hlc"
 )
 
-// TestIntentEncoding pins the bytes that earlier releases store and expect.
+// TestIntentEncoding pins the bytes that are stored.
 func TestIntentEncoding(t *testing.T) {
 	const golden = "0a140a100100000000000000000000000000000020081201761a0c0500000000000000000000002801" +
 		"220302016122010422020601"

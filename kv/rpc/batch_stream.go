@@ -6,19 +6,14 @@ import (
 
 	"storj.io/drpc"
 	"storj.io/drpc/drpcconn"
-	"storj.io/drpc/drpcmetadata"
 )
 
 // batchStream is a pooled connection that carries one batch at a time. Consecutive batches share a drpc stream, because
-// opening and closing a stream wakes more goroutines than a batch does. The client requests this with keepOpen in the
-// stream's metadata, and the server confirms it with staysOpen in each response. A server of the first release closes
-// the stream after one response.
+// opening and closing a stream wakes more goroutines than a batch does.
 type batchStream struct {
 	*drpcconn.Conn
 	stream drpc.Stream // nil if the next batch must open a stream
 }
-
-const keepOpen = "keep-open"
 
 // exchange sends an encoded batch to an address, and returns the tag and the body of the response.
 func (d *Dialer) exchange(ctx context.Context, address string, request []byte) (tag byte, body []byte, err error) {
@@ -36,7 +31,7 @@ func (d *Dialer) exchange(ctx context.Context, address string, request []byte) (
 	// Closing the connection tells the other node that the request was canceled.
 	keep := context.AfterFunc(ctx, func() { _ = s.Close() })
 	response, err := s.exchange(request)
-	if s.stream != nil && (err != nil || response[0]&staysOpen == 0) {
+	if s.stream != nil && err != nil {
 		_ = s.stream.Close()
 		s.stream = nil
 	}
@@ -48,12 +43,12 @@ func (d *Dialer) exchange(ctx context.Context, address string, request []byte) (
 	if err != nil {
 		return 0, nil, err
 	}
-	return response[0] &^ staysOpen, response[1:], nil
+	return response[0], response[1:], nil
 }
 
 func (s *batchStream) exchange(request []byte) ([]byte, error) {
 	if s.stream == nil {
-		stream, err := s.NewStream(drpcmetadata.Add(context.Background(), keepOpen, ""), methodBatch, frameEncoding{})
+		stream, err := s.NewStream(context.Background(), methodBatch, frameEncoding{})
 		if err != nil {
 			return nil, err
 		}

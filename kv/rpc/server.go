@@ -10,7 +10,6 @@ import (
 
 	"storj.io/drpc"
 	"storj.io/drpc/drpcctx"
-	"storj.io/drpc/drpcmetadata"
 	"storj.io/drpc/drpcserver"
 
 	"github.com/cairndb/cairn/kv"
@@ -106,10 +105,8 @@ func (s *Server) HandleRPC(stream drpc.Stream, name string) error {
 		return s.serveJSON(stream, handler.handle)
 	case s.binary[name] != nil:
 		return serveBinary(stream, s.binary[name])
-	case name == methodBatch && r != nil:
-		return r.serveBatches(stream)
 	case name == methodBatch:
-		return refuseBatch(stream)
+		return s.serveBatches(stream)
 	case name == methodRaft && r != nil:
 		return r.serveRaftMessages(stream)
 	case name == methodSnapshot && r != nil:
@@ -155,40 +152,30 @@ func serveBinary(stream drpc.Stream, handler func(context.Context, []byte) ([]by
 const (
 	tagResponse = 0
 	tagError    = 1
-	// staysOpen is set in the tag if the stream accepts another batch; see batchStream.
-	staysOpen = 0x80
 )
 
 // typicalBatchBytes is a buffer size that is enough for most batches and responses.
 const typicalBatchBytes = 384
 
-// refuseBatch answers a batch that arrives before HandleKV. The error makes the router try another replica, whereas a
-// failure of the stream would leave the outcome of a write ambiguous.
-func refuseBatch(stream drpc.Stream) error {
-	if err := stream.MsgRecv(&frame{}, frameEncoding{}); err != nil {
-		return err
-	}
-	refusal := kvpb.Error{Detail: &kvpb.UnavailableError{Cause: "the node is starting"}, Index: -1}
-	return stream.MsgSend(&frame{refusal.Append([]byte{tagError})}, frameEncoding{})
-}
 
 // serveBatches serves the batches of one stream.
-func (r *kvHandler) serveBatches(stream drpc.Stream) error {
-	metadata, _ := drpcmetadata.Get(stream.Context())
-	if _, asked := metadata[keepOpen]; !asked {
-		return r.serveBatch(stream, 0)
-	}
+func (s *Server) serveBatches(stream drpc.Stream) error {
 	for {
-		if err := r.serveBatch(stream, staysOpen); err != nil {
+		if err := s.serveBatch(stream); err != nil {
 			return err
 		}
 	}
 }
 
-func (r *kvHandler) serveBatch(stream drpc.Stream, flags byte) error {
+func (s *Server) serveBatch(stream drpc.Stream) error {
 	var in frame
 	if err := stream.MsgRecv(&in, frameEncoding{}); err != nil {
 		return err
+	}
+	r := s.kv.Load()
+	if r == nil { // Ending the stream instead would leave the sender in doubt whether the batch has taken effect.
+		refusal := kvpb.Error{Detail: &kvpb.UnavailableError{Cause: "the node is starting"}, Index: -1}
+		return stream.MsgSend(&frame{refusal.Append([]byte{tagError})}, frameEncoding{})
 	}
 	request := new(kvpb.BatchRequest)
 	if err := request.Unmarshal(in.bytes); err != nil {
@@ -200,8 +187,8 @@ func (r *kvHandler) serveBatch(stream drpc.Stream, flags byte) error {
 		if !ok {
 			return err
 		}
-		return stream.MsgSend(&frame{detail.Append([]byte{tagError | flags})}, frameEncoding{})
+		return stream.MsgSend(&frame{detail.Append([]byte{tagError})}, frameEncoding{})
 	}
-	return stream.MsgSend(&frame{response.Append(append(make([]byte, 0, typicalBatchBytes), tagResponse|flags))},
+	return stream.MsgSend(&frame{response.Append(append(make([]byte, 0, typicalBatchBytes), tagResponse))},
 		frameEncoding{})
 }

@@ -51,7 +51,7 @@ func TestRejectedSnapshotDoesNotBlockSender(t *testing.T) {
 			})
 			transport := NewTransport(dialer,
 				func(kvpb.StoreID) (string, bool) { return listener.Addr().String(), true },
-				nil, slog.New(slog.DiscardHandler))
+				slog.New(slog.DiscardHandler))
 			err = transport.Snapshot(ctx, raftstore.SnapshotHeader{}, io.LimitReader(endless{}, 64<<20))
 			if wanted := handler(strings.NewReader("")) == nil; wanted && err != nil ||
 				!wanted && (err == nil || !strings.Contains(err.Error(), refused.Error())) {

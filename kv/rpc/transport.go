@@ -12,7 +12,6 @@ import (
 	"storj.io/drpc"
 
 	"github.com/cairndb/cairn/kv/kvpb"
-	"github.com/cairndb/cairn/kv/version"
 	"github.com/cairndb/cairn/raftstore"
 )
 
@@ -39,7 +38,6 @@ const (
 type Transport struct {
 	dialer    *Dialer
 	address   func(kvpb.StoreID) (string, bool)
-	version   *version.Cluster
 	logger    *slog.Logger
 	ctx       context.Context
 	cancel    context.CancelFunc
@@ -65,14 +63,11 @@ type peer struct {
 	queue []raftstore.Message // guarded by mu; at most maxQueuedMessages
 }
 
-// NewTransport returns a transport that looks up stores with address, and encodes messages as the cluster version v
-// allows.
-func NewTransport(
-	dialer *Dialer, address func(kvpb.StoreID) (string, bool), v *version.Cluster, logger *slog.Logger,
-) *Transport {
+// NewTransport returns a transport that looks up stores with address.
+func NewTransport(dialer *Dialer, address func(kvpb.StoreID) (string, bool), logger *slog.Logger) *Transport {
 	ctx, cancel := context.WithCancel(context.Background())
 	return &Transport{
-		dialer: dialer, address: address, version: v, logger: logger, ctx: ctx, cancel: cancel,
+		dialer: dialer, address: address, logger: logger, ctx: ctx, cancel: cancel,
 		closing: make(chan struct{}), peers: map[peerKey]*peer{},
 	}
 }
@@ -180,7 +175,7 @@ func (t *Transport) stream(to kvpb.StoreID, p *peer) error {
 			last = true
 		}
 		for _, m := range p.take() {
-			buffer = m.Encode(buffer, t.version)
+			buffer = m.Encode(buffer)
 			if len(buffer) >= chunkBytes {
 				if err := stream.MsgSend(&frame{buffer}, frameEncoding{}); err != nil {
 					return err
@@ -215,7 +210,7 @@ func (t *Transport) Snapshot(ctx context.Context, header raftstore.SnapshotHeade
 		return err
 	}
 	defer stream.Close()
-	if err := sendPart(stream, header.Encode(nil, t.version)); err != nil {
+	if err := sendPart(stream, header.Append(nil)); err != nil {
 		return err
 	}
 	chunk := make([]byte, chunkBytes)
@@ -236,15 +231,7 @@ func (t *Transport) Snapshot(ctx context.Context, header raftstore.SnapshotHeade
 	if err := stream.CloseSend(); err != nil {
 		return err
 	}
-	var out frame
-	if err := stream.MsgRecv(&out, frameEncoding{}); err != nil {
-		return err
-	}
-	// An older node reports an error in the acknowledgment instead of ending the stream with it.
-	if len(out.bytes) > 0 {
-		return &RemoteError{Message: string(out.bytes)}
-	}
-	return nil
+	return stream.MsgRecv(&frame{}, frameEncoding{})
 }
 
 // sendPart sends a part of a snapshot. If the receiver has ended the stream, it returns the receiver's error.
@@ -283,8 +270,8 @@ func (r *kvHandler) serveSnapshot(stream drpc.Stream) error {
 	if err := stream.MsgRecv(&in, frameEncoding{}); err != nil {
 		return err
 	}
-	header, err := raftstore.DecodeSnapshotHeader(in.bytes)
-	if err != nil {
+	var header raftstore.SnapshotHeader
+	if err := header.Unmarshal(in.bytes); err != nil {
 		return err
 	}
 	content := newChunkReader(stream)

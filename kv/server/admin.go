@@ -15,7 +15,6 @@ import (
 	"github.com/cairndb/cairn/kv/keys"
 	"github.com/cairndb/cairn/kv/kvpb"
 	"github.com/cairndb/cairn/kv/mvcc"
-	"github.com/cairndb/cairn/kv/version"
 	"github.com/cairndb/cairn/raftstore"
 	"github.com/cairndb/cairn/raftstore/engine"
 	"github.com/cairndb/cairn/txn/hlc"
@@ -155,7 +154,7 @@ func (r *replica) tryCommit(
 func (s *Server) adminSplit(ctx context.Context, r *replica, key []byte) error {
 	d := r.raft.Descriptor()
 	switch {
-	case bytes.Equal(key, d.Start) && (d.Sticky || !s.Version.Active(version.Merges)):
+	case bytes.Equal(key, d.Start) && d.Sticky:
 		return nil
 	case bytes.Equal(key, d.Start):
 		return s.stick(ctx, r, key, true)

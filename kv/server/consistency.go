@@ -7,7 +7,6 @@ import (
 
 	"github.com/cairndb/cairn/kv/kvpb"
 	"github.com/cairndb/cairn/kv/mvcc"
-	"github.com/cairndb/cairn/kv/version"
 	"github.com/cairndb/cairn/raftstore"
 	"github.com/cairndb/cairn/raftstore/engine"
 )
@@ -32,9 +31,6 @@ func (s *Server) checkRange(ctx context.Context, id kvpb.RangeID) (again time.Du
 	}
 	if l := raft.Lease(s.Clock.Now()); !l.Mine || l.State != raftstore.LeaseUsable {
 		return 0, nil // The next leaseholder checks the range.
-	}
-	if !s.Version.Active(version.ConsistencyChecks) {
-		return s.CheckInterval, nil
 	}
 	result, err := raft.CheckConsistency(ctx)
 	if err != nil {

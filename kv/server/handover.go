@@ -10,8 +10,6 @@ import (
 	"github.com/cairndb/cairn/kv/concurrency"
 	"github.com/cairndb/cairn/kv/faultinject"
 	"github.com/cairndb/cairn/kv/kvpb"
-	"github.com/cairndb/cairn/kv/version"
-	"github.com/cairndb/cairn/kv/wire"
 	"github.com/cairndb/cairn/raftstore"
 	"github.com/cairndb/cairn/txn/hlc"
 )
@@ -168,9 +166,9 @@ func (s *Server) collectHandover(ctx context.Context, raft *raftstore.Replica) (
 	if !r.decides(&l.Lease) {
 		return nil, done, nil
 	}
-	held, txns := r.locks.HandOver(s.Version)
+	held, txns := r.locks.HandOver()
 	latest, since := r.decisions.all()
-	h := handoverState{locks: held, since: since.Max(s.ended.evictedThrough())}
+	h := handoverState{present: true, locks: held, since: since.Max(s.ended.evictedThrough())}
 	rates := r.load.rates()
 	h.reads, h.writes, h.scans = int64(rates.reads), int64(rates.writes), int64(rates.scans)
 	report := func(t kvpb.TxnMeta, status kvpb.TxnStatus, at hlc.Timestamp) {
@@ -200,7 +198,7 @@ func (s *Server) collectHandover(ctx context.Context, raft *raftstore.Replica) (
 			}
 		}
 	}
-	return h.encode(s.Version), done, nil
+	return h.Append(nil), done, nil
 }
 
 // decides reports whether this replica has been serving under the lease since its last restart. A Raft leader can
@@ -211,28 +209,11 @@ func (r *replica) decides(l *raftstore.Lease) bool {
 	return r.decidedUnder == l.Sequence
 }
 
-// encode returns the state in the encoding that the cluster version allows.
-func (h *handoverState) encode(v *version.Cluster) []byte {
-	if !v.Active(version.ProtobufRecords) {
-		return h.encodeLegacy()
-	}
-	return h.Append(wire.AppendMarker(nil))
-}
-
-// decode decodes either encoding into h, which must be zero. The result aliases b.
-func (h *handoverState) decode(b []byte) error {
-	b, marked := wire.CutMarker(b)
-	if !marked {
-		return h.decodeLegacy(b)
-	}
-	return h.Unmarshal(b)
-}
-
 // takeOver loads the previous leaseholder's handover state, and returns the time after which its decisions are
 // complete.
 func (r *replica) takeOver(state []byte) (since hlc.Timestamp, err error) {
 	var h handoverState
-	if err := h.decode(state); err != nil {
+	if err := h.Unmarshal(state); err != nil {
 		return since, fmt.Errorf("decoding the lease handover state: %w", err)
 	}
 	r.decisions.restart(h.since)

@@ -21,6 +21,8 @@ type handoverState struct {
 	reads  int64
 	writes int64
 	scans  int64
+	// present is always set, because an empty encoding means that the decisions of the previous leaseholder are unknown.
+	present bool
 }
 
 // Append appends the encoding of m to b.
@@ -33,6 +35,7 @@ func (m *handoverState) Append(b []byte) []byte {
 	b = wire.AppendInt(b, 4, m.reads)
 	b = wire.AppendInt(b, 5, m.writes)
 	b = wire.AppendInt(b, 6, m.scans)
+	b = wire.AppendBool(b, 7, m.present)
 	return b
 }
 
@@ -54,6 +57,8 @@ func (m *handoverState) Unmarshal(b []byte) error {
 			m.writes = d.Int()
 		case 6:
 			m.scans = d.Int()
+		case 7:
+			m.present = d.Bool()
 		}
 	}
 	return d.Err()

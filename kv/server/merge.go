@@ -13,7 +13,6 @@ import (
 	"github.com/cairndb/cairn/kv/concurrency"
 	"github.com/cairndb/cairn/kv/keys"
 	"github.com/cairndb/cairn/kv/kvpb"
-	"github.com/cairndb/cairn/kv/version"
 	"github.com/cairndb/cairn/raftstore"
 	"github.com/cairndb/cairn/raftstore/engine"
 	"github.com/cairndb/cairn/txn/hlc"
@@ -68,8 +67,6 @@ func (s *Server) adminMerge(ctx context.Context, r *replica, key []byte) error {
 		return malformed("the range does not end at the boundary to be removed")
 	case !mayMergeAt(key):
 		return malformed("system ranges cannot be merged")
-	case !s.Version.Active(version.Merges):
-		return malformed("range merges require a finalized cluster upgrade")
 	}
 	return s.merge(ctx, r)
 }
@@ -418,9 +415,6 @@ func (s *Server) resolveMerge(ctx context.Context, r *replica) (again time.Durat
 
 // adminUnsplit clears the sticky flag of the range's start key, so that the range may be merged.
 func (s *Server) adminUnsplit(ctx context.Context, r *replica, key []byte) error {
-	if !s.Version.Active(version.Merges) {
-		return malformed("UNSPLIT requires a finalized cluster upgrade")
-	}
 	return s.stick(ctx, r, key, false)
 }
 
@@ -459,7 +453,7 @@ func (s *Server) considerMerge(raft *raftstore.Replica) {
 	case raft.Frozen() != nil:
 		s.queues.merge.addAfter(d.Range, resolveMergeAfter)
 	case s.MergeAfter < 0 || !mayMergeAt(d.End) || stats.KeyBytes+stats.ValueBytes >= s.MaxRangeBytes/mergeSizePart ||
-		!s.Version.Active(version.Merges) || !s.policyOf(d).continues:
+		!s.policyOf(d).continues:
 	default:
 		if right, ok := s.store.ReplicaFor(d.End); ok {
 			other := right.Statistics()

@@ -111,7 +111,6 @@ func (r *replica) serve(ctx context.Context, ts hlc.Timestamp) (raftstore.LeaseS
 					return l, err
 				}
 			}
-			r.raft.ExtendLease(now)
 			return l, nil
 		}
 		if err := r.redirect(&l, now); err != nil {

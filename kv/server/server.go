@@ -35,7 +35,6 @@ import (
 	"github.com/cairndb/cairn/kv/concurrency"
 	"github.com/cairndb/cairn/kv/faultinject"
 	"github.com/cairndb/cairn/kv/kvpb"
-	"github.com/cairndb/cairn/kv/version"
 	"github.com/cairndb/cairn/raftstore"
 	"github.com/cairndb/cairn/raftstore/engine"
 	"github.com/cairndb/cairn/txn/hlc"
@@ -54,8 +53,6 @@ type Config struct {
 	Router kv.Sender
 	// Directory provides the gossiped state of all nodes. The server gossips the first range's descriptor through it.
 	Directory *cluster.Directory
-	// Version is the active cluster version. If it is nil, all features of this binary are active.
-	Version *version.Cluster
 	// AwaitPolicies keeps the ranges of tables from being moved or merged before the first call of SetPolicies.
 	AwaitPolicies bool
 	// MaxRangeBytes is the size at which a range is split. The default is DefaultMaxRangeBytes.
@@ -166,7 +163,7 @@ func Open(c Config) (*Server, error) {
 	s.queues.init(s)
 	store, err := raftstore.Open(raftstore.Config{
 		Node: c.Node, Store: c.Store, Engines: c.Engines, Clock: c.Clock, Transport: c.Transport,
-		Observer: s, Logger: c.Logger, Failed: c.Failed, Version: c.Version, Measure: measure,
+		Observer: s, Logger: c.Logger, Failed: c.Failed, Measure: measure,
 		Handover:               s.collectHandover,
 		OnProposalEnd:          c.OnProposalEnd,
 		ClosedLag:              c.ClosedLag,

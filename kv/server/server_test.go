@@ -192,7 +192,7 @@ func (e endpoint) Send(to kvpb.StoreID, messages []raftstore.Message) bool {
 		if c.cut[e.from] || c.cut[to] {
 			continue
 		}
-		b := m.Encode(nil, nil)
+		b := m.Encode(nil)
 		link := [2]kvpb.StoreID{e.from, to}
 		arrival := time.Now().Add(time.Duration(c.random.Int64N(int64(time.Millisecond))))
 		if last := c.arrivals[link]; !arrival.After(last) {

@@ -9,13 +9,13 @@ import (
 
 func TestIncompatibleBinariesAreRefused(t *testing.T) {
 	for _, c := range []struct {
-		own, oldest, cluster Version
-		says                 string // empty if the binary is accepted
+		own, oldest, active, target Version // relative to First
+		says                        string  // empty if the binary is accepted
 	}{
-		{2, 1, 1, ""}, {2, 1, 2, ""}, {2, 1, 0, ""}, {0, 0, 0, ""}, {0, 0, 1, ""},
-		{0, 0, 2, "too old"}, {2, 1, 3, "too old"}, {4, 3, 2, "too new"}, {4, 3, 3, ""},
+		{1, 0, 0, 0, ""}, {1, 0, 0, 1, ""}, {1, 0, 1, 1, ""}, {3, 2, 2, 0, ""},
+		{0, 0, 0, 1, "too old"}, {1, 0, 2, 0, "too old"}, {3, 2, 1, 0, "too new"}, {3, 2, 1, 2, "too new"},
 	} {
-		err := Binary{Own: c.own, Oldest: c.oldest}.Check(c.cluster)
+		err := Binary{Own: First + c.own, Oldest: First + c.oldest}.Check(First+c.active, First+c.target)
 		if c.says == "" {
 			if err != nil {
 				t.Errorf("%+v: %v", c, err)
@@ -27,20 +27,17 @@ func TestIncompatibleBinariesAreRefused(t *testing.T) {
 			t.Errorf("%+v: %v", c, err)
 		}
 	}
-	if err := This.Check(This.Own); err != nil {
+	if err := This.Check(This.Own, 0); err != nil {
 		t.Error(err)
 	}
 }
 
 func TestVersionNeverDecreases(t *testing.T) {
-	c := NewCluster(0)
-	if c.Version() != First || c.Active(Second) {
-		t.Errorf("a new cluster has version %d", c.Version())
-	}
+	c := NewCluster(First)
 	rises := make(chan bool, 8)
 	var all sync.WaitGroup
 	for range 8 {
-		all.Go(func() { rises <- c.Raise(Second) })
+		all.Go(func() { rises <- c.Raise(First + 1) })
 	}
 	all.Wait()
 	close(rises)
@@ -50,10 +47,7 @@ func TestVersionNeverDecreases(t *testing.T) {
 			rose++
 		}
 	}
-	if rose != 1 || !c.Active(Second) || c.Raise(First) || c.Version() != Second {
+	if rose != 1 || c.Raise(First) || c.Version() != First+1 {
 		t.Errorf("rose %d times, to %d", rose, c.Version())
-	}
-	if (*Cluster)(nil).Active(This.Own) != true {
-		t.Error("a nil Cluster must have this binary's features active")
 	}
 }

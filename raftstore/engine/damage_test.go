@@ -31,7 +31,7 @@ func must(t *testing.T, err error) {
 
 func openStore(fs vfs.FS, existing bool) (*engine.Engines, error) {
 	return engine.Open(engine.Options{FS: fs, Dir: "s", CacheBytes: 8 << 20, Logger: slog.New(slog.DiscardHandler),
-		MustExist: existing, MustHaveWatermarks: existing, RefusesOlderBinaries: existing})
+		MustExist: existing, MustHaveWatermarks: existing})
 }
 
 func key(i int) []byte { return engine.AppendKey(nil, fmt.Appendf(nil, "k%05d", i)) }
@@ -194,19 +194,19 @@ func TestWatermarksAreSyncedInTheBackground(t *testing.T) {
 	})
 }
 
-// TestOlderBinaryIsNotDamage uses a store without maintaining its watermarks, as after a rollback of an upgrade.
-func TestOlderBinaryIsNotDamage(t *testing.T) {
+// TestOutdatedWatermarks uses a store without maintaining its watermarks.
+func TestOutdatedWatermarks(t *testing.T) {
 	fs := crashfs.New()
 	e, err := openStore(fs, false)
 	must(t, err)
 	commit(t, e, 0, 10, 10)
 	must(t, e.Close())
-	older, err := pebble.Open("s/log", &pebble.Options{FS: fs})
+	direct, err := pebble.Open("s/log", &pebble.Options{FS: fs})
 	must(t, err)
-	must(t, older.Close())
+	must(t, direct.Close())
 
 	if _, err := openStore(fs, true); !isDamage(err) {
-		t.Errorf("opening a store that refuses older binaries returned %v", err)
+		t.Errorf("opening a store with outdated watermarks returned %v", err)
 	}
 	e, err = openStore(fs, false)
 	must(t, err)

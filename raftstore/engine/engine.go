@@ -126,12 +126,11 @@ type Options struct {
 	// failed write must never be acknowledged, so Fatal may return only if the node has been cut off from all others,
 	// as in simulations. The default panics.
 	Fatal func(error)
-	// MustExist is set if the store is known to have been created, and MustHaveWatermarks if it is known to have been
-	// opened by a binary that maintains watermarks. The absence of these files is then damage.
-	MustExist, MustHaveWatermarks bool
-	// RefusesOlderBinaries is set if no binary that ignores the watermarks can have opened the store since they were
-	// last written. Outdated watermarks are then damage, and otherwise they are replaced.
-	RefusesOlderBinaries bool
+	// MustExist is set if the store is known to have been created. The absence of a database is then damage.
+	MustExist bool
+	// MustHaveWatermarks makes missing or outdated watermarks count as damage. Otherwise they are created anew, as the
+	// working copy of a salvaged store requires.
+	MustHaveWatermarks bool
 }
 
 // Memory holds the limits of a store's buffers, in bytes.

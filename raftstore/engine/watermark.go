@@ -88,8 +88,7 @@ type watermarkFS struct {
 
 	mu sync.Mutex
 	// generation is the number of Log's OPTIONS file, which Pebble replaces whenever it opens the database. A higher
-	// number on disk shows that the watermarks are outdated: either an older binary has used the store without
-	// maintaining them, or the files come from different copies.
+	// number on disk shows that the watermarks are outdated, because the files come from different copies.
 	generation uint64            // guarded by mu
 	owner      uint64            // guarded by mu; a hash of the name given to Engines.Claim, or 0
 	marks      []watermark       // guarded by mu; in the order of creation
@@ -114,7 +113,7 @@ func openWatermarks(o Options) (*watermarkFS, error) {
 	generation, err := w.currentGeneration()
 	switch outdated := generation > w.generation; {
 	case err != nil:
-	case outdated && o.RefusesOlderBinaries:
+	case outdated && o.MustHaveWatermarks:
 		err = damaged(w.dir, fmt.Errorf("%s is older than %s, or they come from different stores",
 			path, w.PathJoin(w.dir, logDir)))
 	case outdated || missing:

@@ -64,7 +64,7 @@ func (s *Service) planBackup(ctx context.Context, job *jobs.Job, r *Request, a a
 	}
 	m := archive.Manifest{
 		ID: archive.NewID(end, job.ID), Start: end, End: end, Scope: r.Scope, Schedule: r.Schedule,
-		Cluster: s.config.ClusterID, Version: s.config.DB.Version().Version(),
+		Cluster: s.config.ClusterID, Version: s.config.DB.Version(),
 	}
 	var notes []string
 	switch {

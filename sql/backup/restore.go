@@ -58,7 +58,7 @@ func (s *Service) Restore(ctx context.Context, t *txn.Txn, user string, r *Resto
 	}
 	p := &restorePayload{RestoreRequest: *r}
 	_, err = a.Unlock(m, r.Passphrase)
-	if err := cmp.Or(m.CheckVersion(s.config.DB.Version().Version()), err, p.complete(m)); err != nil {
+	if err := cmp.Or(m.CheckVersion(s.config.DB.Version()), err, p.complete(m)); err != nil {
 		return 0, err
 	}
 	for _, member := range listing.Chain(m) {

@@ -2,12 +2,17 @@ package catalog_test
 
 import (
 	"cmp"
+	"encoding/binary"
 	"fmt"
 	"maps"
 	"math/rand/v2"
+	"slices"
 	"testing"
 
+	"github.com/cairndb/cairn/kv/keys"
+	"github.com/cairndb/cairn/kv/kvpb"
 	"github.com/cairndb/cairn/sql/catalog"
+	"github.com/cairndb/cairn/txn"
 )
 
 // requireNames checks that searches by name and lists show exactly the given tables out of t0 to t7.
@@ -53,10 +58,21 @@ func TestSearchesFollowChanges(t *testing.T) {
 			}
 			x.RollbackTo(saved)
 			requireNames(t, x, tables)
+			if step%5 == 0 { // Lose the log entry, as if it had been overwritten.
+				if err := cmp.Or(x.BeforeCommit(ctx), eraseChangeLog(t, x.Txn(), n.manager.Epoch()+1)); err != nil {
+					t.Fatal(err)
+				}
+			}
 		})
 		requireNames(t, old, before)
 		nodes[0].rollback(old)
 	}
+}
+
+func eraseChangeLog(t *testing.T, x *txn.Txn, epoch uint64) error {
+	key := binary.BigEndian.AppendUint16(slices.Clone(keys.SchemaLogPrefix), uint16(epoch))
+	_, err := x.Send(t.Context(), &txn.Batch{Requests: []kvpb.Request{{Kind: kvpb.Delete, Key: key}}})
+	return err
 }
 
 func TestFootprintOutlivesUnrelatedChanges(t *testing.T) {

@@ -104,3 +104,14 @@ func TestDrainTransfersLeasesThatArriveLate(t *testing.T) {
 		t.Errorf("a drained node has %v leases", leases)
 	}
 }
+
+// stop stops a node with SIGTERM.
+func (n *Node) stop(t testing.TB) {
+	t.Helper()
+	n.Signal(t, syscall.SIGTERM)
+	select {
+	case <-n.Exited():
+	case <-time.After(startTimeout):
+		t.Fatalf("the node does not stop:\n%s", n.Log())
+	}
+}

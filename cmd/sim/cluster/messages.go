@@ -26,7 +26,7 @@ func (c *Cluster) SetMessageFaults(f MessageFaults) {
 
 // copyOf returns a deep copy of a message.
 func copyOf(m *raftstore.Message) raftstore.Message {
-	b := m.Encode(nil, nil)
+	b := m.Encode(nil)
 	c, _, err := raftstore.DecodeMessage(b)
 	if err != nil {
 		panic(err)

@@ -12,7 +12,7 @@
 //
 //	Manifest → Contents → the index of each file → blocks
 //
-// Damage and missing files cause SQLSTATE XX001, a format of a later release 0A000, and a wrong passphrase 28P01.
+// Damage and missing files cause SQLSTATE XX001, an incompatible format 0A000, and a wrong passphrase 28P01.
 package archive
 
 import (

@@ -80,6 +80,24 @@ func TestMerge(t *testing.T) {
 	}
 }
 
+func TestBackupsOfDevelopmentBuildsAreRefused(t *testing.T) {
+	a, ctx, parent := newArchive(t), t.Context(), ""
+	for i := range int64(2) { // a full backup and an incremental one
+		m := &Manifest{ID: NewID(second(1), i), Parent: parent, Salt: []byte("salt"), Version: version.First - 1}
+		catalog, err := a.NewWriter(m.ID).Finish(ctx)
+		check(t, err)
+		check(t, a.WriteContents(ctx, m, &Contents{Catalog: catalog}))
+		check(t, a.Commit(ctx, m))
+		listing, err := a.List(ctx)
+		check(t, err)
+		_, err = listing.Covering(hlc.Timestamp{})
+		if pgerror.Code(err) != pgerror.FeatureNotSupported || listing[i].Status() != "incompatible" {
+			t.Errorf("backup %d is %s: %v", i, listing[i].Status(), err)
+		}
+		parent = m.ID
+	}
+}
+
 func TestForgedAndNewerManifestsAreRefused(t *testing.T) {
 	a, ctx := newArchive(t), t.Context()
 	m := &Manifest{ID: NewID(second(1), 1), Salt: []byte("salt"), Version: version.This.Own + 1}

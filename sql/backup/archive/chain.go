@@ -40,11 +40,11 @@ type Entry struct {
 	Problem error
 }
 
-// Status returns "complete", "incomplete", "damaged" or "too new".
+// Status returns "complete", "incomplete", "damaged" or "incompatible".
 func (e Entry) Status() string {
 	switch {
 	case e.Problem != nil && pgerror.Code(e.Problem) == pgerror.FeatureNotSupported:
-		return "too new"
+		return "incompatible"
 	case e.Problem != nil:
 		return "damaged"
 	case e.Manifest == nil:
@@ -77,7 +77,7 @@ func (a Archive) List(ctx context.Context) (all Listing, _ error) {
 		case objectstore.IsMissing(err):
 			err = nil
 		case err == nil:
-			err = all.checkParent(m)
+			err = all.check(m)
 		case !isProblem(err):
 			return nil, err
 		}
@@ -100,10 +100,14 @@ func (l Listing) find(id string) Entry {
 	return Entry{}
 }
 
-func (l Listing) checkParent(m *Manifest) error {
+// check returns the reason why a backup is unusable, or nil.
+func (l Listing) check(m *Manifest) error {
+	if err := m.CheckVersion(version.This.Own); err != nil {
+		return err
+	}
 	parent := l.find(m.Parent)
 	if m.Parent == "" || parent.Problem == nil && parent.Manifest != nil && parent.Manifest.End == m.Start {
-		return m.CheckVersion(version.This.Own)
+		return nil
 	}
 	return pgerror.Newf(pgerror.DataCorrupted, "backup %s depends on backup %s, which is missing or damaged",
 		m.ID, m.Parent)
@@ -209,7 +213,7 @@ func (a Archive) Verify(ctx context.Context, l Listing, passphrase string, progr
 		if e.Manifest == nil || e.Problem != nil {
 			continue
 		}
-		err := l.checkParent(e.Manifest)
+		err := l.check(e.Manifest)
 		if err == nil && (salt == nil || !bytes.Equal(salt, e.Manifest.Salt)) {
 			salt = e.Manifest.Salt
 			a, err = a.Unlock(e.Manifest, passphrase)

@@ -167,6 +167,11 @@ func (a Archive) ReadManifest(ctx context.Context, id string) (*Manifest, error)
 
 // CheckVersion returns error 0A000 if a cluster of the given version could misread the backup's data.
 func (m *Manifest) CheckVersion(cluster version.Version) error {
+	if m.Version < version.First {
+		return pgerror.Newf(pgerror.FeatureNotSupported,
+			"backup %s was made by an earlier development build of Cairn, whose format this binary cannot read", m.ID).
+			WithHint("Restore it with the binary that made it, and move the data from there with pg_dump.")
+	}
 	if m.Version > cluster {
 		return tooNew(m.ID, "version", int(m.Version), int(cluster))
 	}
