@@ -157,7 +157,6 @@ const (
 // typicalBatchBytes is a buffer size that is enough for most batches and responses.
 const typicalBatchBytes = 384
 
-
 // serveBatches serves the batches of one stream.
 func (s *Server) serveBatches(stream drpc.Stream) error {
 	for {
