@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"github.com/cairndb/cairn/kv/kvpb"
@@ -74,6 +75,7 @@ func TestABatchOverwritesItsOwnVersions(t *testing.T) {
 			return *c.sendAs(ctx, nil, kvpb.Request{Kind: kvpb.RangeStats, Key: key})[0].Stats
 		}
 		c.putAll(ctx, "a")
+		synctest.Wait() // The background work of the new store also writes to this range.
 		before := statistics()
 		c.sendAs(ctx, nil, kvpb.Request{Kind: kvpb.Put, Key: key, Value: []byte("long")},
 			kvpb.Request{Kind: kvpb.Delete, Key: key}, kvpb.Request{Kind: kvpb.Put, Key: key, Value: []byte("2")})
